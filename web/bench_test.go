@@ -1,15 +1,18 @@
 package web
 
 import (
+	"math"
 	"math/rand"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/specimens"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/demoserver/traffic"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -55,6 +58,49 @@ func BenchmarkPages(b *testing.B) {
 				}
 				b.SetBytes(int64(w.Body.Len()))
 			}
+		})
+	}
+}
+
+// BenchmarkFilteredPage draws the list of a million messages of the demo with a filter: rows,
+// total, histogram and names. "filter-x" is how many times as long that takes as without a filter.
+func BenchmarkFilteredPage(b *testing.B) {
+	const messages = 1_000_000
+	a := archive.New(archive.Config{MaxBytes: 1 << 30, BodyLimit: -1})
+	s, err := New(Config{Sources: []sources.Source{{Archive: a}}})
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer s.Close()
+	g, w, now := traffic.New(1), a.Writer(), time.Now()
+	for i := range messages {
+		m := g.Next()
+		w.Begin(&wire.Delivery{Exchange: []byte(m.Exchange), RoutingKey: []byte(m.RoutingKey), Header: m.Header},
+			now.Add(time.Duration(i-messages)*time.Millisecond))
+		w.Commit()
+	}
+	// median is of so many pages that those which build the columns do not count, in ms.
+	median := func(b *testing.B, target string) float64 {
+		took := make([]float64, 21)
+		for i := range took {
+			w, start := httptest.NewRecorder(), time.Now()
+			if s.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "http://localhost"+target, nil)); w.Code != http.StatusOK {
+				b.Fatal(w.Code, w.Body.String())
+			}
+			took[i] = time.Since(start).Seconds() * 1000
+		}
+		slices.Sort(took)
+		return took[len(took)/2]
+	}
+	for _, of := range []struct{ name, target string }{{"value", "/?q=tenant%3Dacme"}, {"name", "/?q=x-death"}} {
+		b.Run(of.name, func(b *testing.B) {
+			with, without := math.Inf(1), math.Inf(1)
+			for b.Loop() {
+				with, without = min(with, median(b, of.target)), min(without, median(b, "/"))
+			}
+			b.ReportMetric(with, "ms")
+			b.ReportMetric(with/without, "filter-x")
+			b.ReportMetric(0, "ns/op")
 		})
 	}
 }

@@ -122,7 +122,8 @@ func (s *Server) listPage(ctx context.Context, req request, selected archive.Mes
 			return p, err
 		}
 	}
-	if !req.Steps && req.ascending() && len(found.Messages) < req.limit && len(shown) == len(found.Messages) {
+	if !req.Steps && req.ascending() && len(found.Messages) < req.limit && len(shown) == len(found.Messages) &&
+		!found.Cut {
 		// What came after the cursor does not fill a page: show the newest.
 		req.After, req.Oldest, req.over = "", false, nil
 		if found, err = v.Find(ctx, req.filter, req.within()); err != nil {
@@ -135,10 +136,10 @@ func (s *Server) listPage(ctx context.Context, req request, selected archive.Mes
 	}
 	p.List = listing.List{
 		Rows:       rows,
-		Cut:        len(shown) < len(found.Messages),
+		Cut:        len(shown) < len(found.Messages) || found.Cut,
 		Total:      p.Broker.Kept.Messages,
 		Selected:   opened,
-		Incomplete: !found.Complete && (req.by != nil || len(found.Messages) < req.limit),
+		Incomplete: !found.Complete && (req.by != nil || len(found.Messages) < req.limit && !found.Cut),
 		Last:       last,
 		Sourced:    s.together(&req),
 	}

@@ -41,9 +41,11 @@ const (
 	minSegment  = 256 << 10
 	maxSegment  = 4 << 20
 	maxShapes   = 1<<16 - 1
-	shapeShare  = 32 // shapes take at most one part in so many of an archive's share
-	columnShare = 8  // columns likewise of a pool
-	fetchShare  = 16 // segments fetched from a shelf likewise
+	shapeShare  = 32       // shapes take at most one part in so many of an archive's share
+	columnShare = 8        // columns likewise of a pool
+	fetchShare  = 16       // segments fetched from a shelf likewise
+	shelveShare = 8        // what is on its way to a shelf likewise,
+	maxShelving = 16 << 20 // and so many bytes at most
 )
 
 func (c Config) withDefaults() Config {
@@ -86,6 +88,8 @@ type Archive struct {
 	evicted  atomic.Int64  // octets ever
 	pinned   *atomic.Int64 // evicted octets not yet collected
 	bell     bell
+
+	overdrawn atomic.Bool // see Overdrawn
 }
 
 // state is what readers see.
@@ -97,6 +101,9 @@ type state struct {
 	shapes   *shapeTable
 	// memory of the segments and the shapes' estimate when the state was made
 	bytes, shapeBytes int64
+	// sealedShapes is how many messages of the sealed segments have each shape, by its ID; nil
+	// until somebody asks.
+	sealedShapes atomic.Pointer[[]uint64]
 }
 
 // New returns an empty archive.

@@ -36,8 +36,9 @@ const (
 	FirstValue               // of a dictionary
 )
 
-// maxEntries bounds a dictionary by what a code can tell apart.
-const maxEntries = 1<<16 - int(FirstValue)
+// maxEntries bounds a dictionary by what a code can tell apart. One code is left over, so that a
+// loop over all of them ends.
+const maxEntries = 1<<16 - 1 - int(FirstValue)
 
 // Len is how many messages the segment has.
 func (c *Column) Len() int { return c.messages }

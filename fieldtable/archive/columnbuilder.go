@@ -1,6 +1,11 @@
 package archive
 
-import "slices"
+import (
+	"cmp"
+	"hash/maphash"
+	"math/bits"
+	"slices"
+)
 
 // ColumnBuilder collects a column, message after message. Its memory is used again for the next
 // one. The zero value is ready; one goroutine uses it at a time.
@@ -14,14 +19,19 @@ type ColumnBuilder struct {
 	Entries int
 
 	messages int
-	codes    []uint16
+	// Behind its length, codes has NoValue for the messages that are still to come.
+	codes []uint16
 
 	// The dictionary, until there are too many values.
 	counts []uint32
 	ends   []uint32
 	values []byte
-	index  map[string]uint16
-	last   uint16 // code of the last value: the next message often has the same
+	most   int // entries
+	// index has the codes by the hash of their values, NoValue where a place is free. Its length is
+	// a power of two, and half of it stays free. Unlike a map it copies no value.
+	index []uint16
+	seed  maphash.Seed
+	last  uint16 // code of the last value: the next message often has the same
 
 	keyed  bool
 	hashes []uint64
@@ -38,23 +48,22 @@ const (
 
 // Begin makes b ready for a segment of so many messages.
 func (b *ColumnBuilder) Begin(messages int) {
-	if b.index == nil {
-		b.index = make(map[string]uint16)
-	}
-	clear(b.index)
+	b.most = min(cmp.Or(b.Entries, max(messages/entryShare, leastEntries)), maxEntries, messages)
+	b.index = append(b.index[:0], make([]uint16, 2<<bits.Len(uint(b.most)))...) // #nosec G115 -- a count
+	b.seed = maphash.MakeSeed()
 	b.messages, b.keyed, b.last = messages, false, NoValue
-	b.codes, b.hashes = b.codes[:0], b.hashes[:0]
+	b.codes, b.hashes = slices.Grow(b.codes[:0], messages), b.hashes[:0]
+	clear(b.codes[:messages])
 	b.counts, b.ends, b.values = append(b.counts[:0], 0, 0, 0), b.ends[:0], b.values[:0]
 }
 
 // None adds a message without a value.
 func (b *ColumnBuilder) None() { b.add(NoValue) }
 
-// NoneUntil adds messages without a value until there are n.
+// NoneUntil adds messages without a value until there are n, which is not fewer than now.
 func (b *ColumnBuilder) NoneUntil(n int) {
-	for missing := n - len(b.codes); missing > 0; missing-- {
-		b.add(NoValue)
-	}
+	b.counts[NoValue] += uint32(n - len(b.codes)) // #nosec G115 -- a count
+	b.codes = b.codes[:n]
 }
 
 // Hidden adds a message with damage where a value may be.
@@ -91,18 +100,18 @@ func (b *ColumnBuilder) value(code uint16) []byte { return entryOf(b.values, b.e
 
 // entry returns the code of a value in the dictionary. ok is false where there is no room for it.
 func (b *ColumnBuilder) entry(value []byte) (code uint16, ok bool) {
-	if code, ok = b.index[string(value)]; ok {
-		return code, true
+	mask := uint64(len(b.index) - 1) // #nosec G115 -- a length
+	at := maphash.Bytes(b.seed, value) & mask
+	for ; b.index[at] != NoValue; at = (at + 1) & mask {
+		if code = b.index[at]; string(b.value(code)) == string(value) {
+			return code, true
+		}
 	}
-	most := min(max(b.messages/entryShare, leastEntries), maxEntries)
-	if b.Entries > 0 {
-		most = min(b.Entries, maxEntries)
-	}
-	if len(b.ends) >= most || len(b.values)+len(value) > valueShare*max(b.messages, leastEntries) {
+	if len(b.ends) >= b.most || len(b.values)+len(value) > valueShare*max(b.messages, leastEntries) {
 		return 0, false
 	}
 	code = uint16(len(b.counts)) // #nosec G115 -- at most maxEntries
-	b.index[string(value)] = code
+	b.index[at] = code
 	b.counts = append(b.counts, 0)
 	b.values = append(b.values, value...)
 	b.ends = append(b.ends, uint32(len(b.values))) // #nosec G115 -- far below

@@ -175,6 +175,7 @@ func (k *KeyCounter) addUnshaped(s Snapshot) {
 		if counts := g.ShapeCounts(); len(counts) == 0 || counts[0].ID != Unshaped {
 			continue
 		}
+		g = g.Here()
 		for i := n - 1; i >= 0; i-- {
 			if g.ShapeAt(i) == Unshaped && !k.Message(g.At(i)) {
 				return

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"hash/crc32"
+	"io"
 	"slices"
 	"time"
 
@@ -49,6 +50,8 @@ type Message struct {
 	seq   uint64
 	marks packedMarks
 	shape uint16
+	// cloned says that rec keeps no other message in memory.
+	cloned bool
 	// of the archive; nil for the zero Message
 	origin *Origin
 }
@@ -59,8 +62,18 @@ func (m Message) Bytes() int { return len(m.rec) }
 // Clone returns the message in memory of its own. One of the archive keeps a whole segment of it,
 // also when that has been evicted.
 func (m Message) Clone() Message {
-	m.rec = bytes.Clone(m.rec)
+	if !m.cloned {
+		m.rec, m.cloned = bytes.Clone(m.rec), true
+	}
 	return m
+}
+
+// OwnBytes is the memory that the message takes beside its archive: Bytes of a clone, else 0.
+func (m Message) OwnBytes() int {
+	if !m.cloned {
+		return 0
+	}
+	return len(m.rec)
 }
 
 // Marks say what a message's header table is like, worked out when it was appended, under the
@@ -110,6 +123,22 @@ func (m Message) RoutingKey() []byte { return m.part(partRoutingKey) }
 
 // Header is the content header as delivered.
 func (m Message) Header() wire.ContentHeader { return wire.ViewContentHeader(m.part(partHeader)) }
+
+// Property returns the encoded property with a flag of [wire.FlagOf], a short string with its
+// length octet. It is nil where the property is not set, and where it is set and cannot be read.
+// removed says that Config.Redact removed some of it. For a loop over many messages it is faster
+// than Header, which copies m.
+func (m *Message) Property(flag uint16) (encoded []byte, set, removed bool) {
+	h := wire.ViewContentHeader(m.part(partHeader))
+	if h.Flags()&flag == 0 {
+		return nil, false, false
+	}
+	from, to, ok := h.PropertyExtent(flag)
+	if !ok {
+		return nil, true, false
+	}
+	return h.Payload()[from:to:to], true, m.rec[recFlags]&recordRedacted != 0 && m.RemovedWithin(from, to)
+}
 
 // HeaderSize is how many octets the content header payload had; more than are kept only where it
 // was larger than the whole archive may be.
@@ -171,6 +200,18 @@ func (m Message) HeaderTable() ([]byte, bool) {
 // Body is what was kept of the body: all of it, or a prefix when it is shorter than BodySize.
 func (m Message) Body() []byte { return m.part(partBody) }
 
+// WithRest returns a clone with all of the body. rest writes what follows Body; its error is
+// returned with m as it is. Memory is taken for BodySize, which the caller must have bounded.
+func (m Message) WithRest(rest func(io.Writer) error) (Message, error) {
+	size := uint64(len(m.rec)-len(m.Body())) + m.BodySize() // #nosec G115 -- a length
+	whole := bytes.NewBuffer(append(make([]byte, 0, size), m.rec...))
+	if err := rest(whole); err != nil {
+		return m, err
+	}
+	m.rec, m.cloned = whole.Bytes(), true
+	return m, nil
+}
+
 // BodySize is the size of the body in octets, as delivered.
 func (m Message) BodySize() uint64 { return m.uint64(recBodySize) }
 
@@ -188,7 +229,7 @@ func (m Message) ShapeID() (id uint16, ok bool) { return m.shape, m.shape != Uns
 // Marks are those of the message's header table.
 func (m Message) Marks() Marks { return m.marks.unpack() }
 
-func (m Message) uint64(at int) uint64 {
+func (m *Message) uint64(at int) uint64 {
 	if m.rec == nil {
 		return 0
 	}
@@ -206,7 +247,7 @@ const (
 )
 
 // spans returns where the spans begin, also if there are none, and how many octets they take.
-func (m Message) spans() (start, size int) {
+func (m *Message) spans() (start, size int) {
 	start = recFixed + m.placesBytes()
 	if m.rec[recFlags]&recordHeaderCut != 0 {
 		start += 4
@@ -219,7 +260,7 @@ func (m Message) spans() (start, size int) {
 }
 
 // part slices one of the variable parts out of the record.
-func (m Message) part(p recordPart) []byte {
+func (m *Message) part(p recordPart) []byte {
 	if m.rec == nil {
 		return nil
 	}

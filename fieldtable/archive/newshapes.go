@@ -26,6 +26,7 @@ func (s Snapshot) NewShapes(since time.Time) (n int, ok bool) {
 				newer[c.ID] = true
 			}
 		case slices.ContainsFunc(g.ShapeCounts(), func(c ShapeCount) bool { return !older[c.ID] }):
+			g = g.Here()
 			first := sort.Search(g.Len(), func(i int) bool { return !g.At(i).Received().Before(since) })
 			for i := range g.Len() {
 				if i < first {

@@ -28,3 +28,6 @@ func (a *Archive) Origin() *Origin { return &a.cfg.Origin }
 
 // Origin is that of the archive which the message was stored in; nil for the zero Message.
 func (m Message) Origin() *Origin { return m.origin }
+
+// Origin is that of all its messages.
+func (g Segment) Origin() *Origin { return g.seg.origin }

@@ -31,10 +31,10 @@ func appendPlaces(rec []byte, at, size int, tags []uint16) []byte {
 	return rec
 }
 
-func (m Message) placed() bool { return m.rec != nil && m.rec[recFlags]&recordPlaced != 0 }
+func (m *Message) placed() bool { return m.rec != nil && m.rec[recFlags]&recordPlaced != 0 }
 
 // placesBytes is how many octets of the record are places.
-func (m Message) placesBytes() int {
+func (m *Message) placesBytes() int {
 	if !m.placed() {
 		return 0
 	}
@@ -42,7 +42,7 @@ func (m Message) placesBytes() int {
 }
 
 // placedTable returns the header table of a message that is placed.
-func (m Message) placedTable() []byte {
+func (m *Message) placedTable() []byte {
 	at := int(binary.LittleEndian.Uint16(m.rec[recFixed:]))
 	size := int(binary.LittleEndian.Uint16(m.rec[recFixed+placeBytes:]))
 	return m.rec[at : at+size : at+size]
@@ -101,12 +101,15 @@ func (g Segment) Warm(lo, hi int, field func(shape uint16) (i int, ok bool)) (su
 	}
 	for i := range targets[:n] {
 		t := &targets[i]
+		if t.field == TableEnd { // the property flags and the table's length lead there
+			sum += s.buf[min(t.at+2*line, last)]
+		}
 		if t.field >= 0 || t.field == TableEnd {
 			t.at = s.tag(t.at, t.field)
 		}
 	}
 	for _, t := range targets[:n] {
-		sum += s.buf[min(t.at, last)]
+		sum += s.buf[min(t.at, last)] + s.buf[min(t.at+line, last)] // an id seldom ends in its first line
 	}
 	return sum
 }

@@ -17,6 +17,8 @@ type Pool struct {
 	// mu is held while segments are made or let go of. It is taken before the mu of an archive.
 	mu       sync.Mutex
 	archives []*Archive
+	// shelving is left to whoever fills a shelf, for what is on its way there.
+	shelving int64
 }
 
 // NewPool returns memory for archives that together take at most so many bytes, of which there are
@@ -40,6 +42,7 @@ func (p *Pool) add(a *Archive) {
 	p.archives = append(p.archives, a)
 	if a.cfg.Shelf != nil {
 		p.fetched.bound(p.maxBytes / fetchShare)
+		p.shelving = min(p.maxBytes/shelveShare, maxShelving)
 	}
 }
 
@@ -48,7 +51,9 @@ func (p *Pool) part() int64 { return p.maxBytes / int64(len(p.archives)) }
 
 // segmentBytes is what the segments of all may take, of which shapes have a part. The caller holds
 // mu.
-func (p *Pool) segmentBytes() int64 { return p.maxBytes - p.columns.max - p.fetched.limit() }
+func (p *Pool) segmentBytes() int64 {
+	return p.maxBytes - p.columns.max - p.fetched.limit() - p.shelving
+}
 
 // others is what the archives but one take. The caller holds mu.
 func (p *Pool) others(but *Archive) (n int64) {

@@ -73,6 +73,10 @@ func (s *segment) end(i uint32) uint32 { return binary.LittleEndian.Uint32(s.slo
 
 func (s *segment) shape(i uint32) uint16 { return binary.LittleEndian.Uint16(s.slot(i)[slotShape:]) }
 
+func (s *segment) marks(i uint32) packedMarks {
+	return packedMarks(binary.LittleEndian.Uint32(s.slot(i)[slotMarks:]))
+}
+
 func (s *segment) record(i uint32) []byte {
 	start := uint32(0)
 	if i > 0 {
@@ -93,7 +97,7 @@ func (s *segment) load(i uint32, m *Message) {
 	m.seq = s.base + uint64(i)
 	m.marks = packedMarks(binary.LittleEndian.Uint32(slot[slotMarks:]))
 	m.shape = binary.LittleEndian.Uint16(slot[slotShape:])
-	m.origin = s.origin
+	m.origin, m.cloned = s.origin, false
 }
 
 // packedMarks: the number of headers, and two flags above it.

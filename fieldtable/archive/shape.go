@@ -73,12 +73,21 @@ func (s Snapshot) Shapes() iter.Seq2[uint16, *Shape] {
 // ShapeCounts returns how many messages of the snapshot have each shape, indexed by ID; at Unshaped
 // the messages without one. It is longer than any ID in the snapshot.
 func (s Snapshot) ShapeCounts() []uint64 {
-	counts := make([]uint64, len(s.st.shapes.slots))
-	for i := range s.st.segments {
-		for _, c := range s.Segment(i).ShapeCounts() {
-			counts[c.ID] += uint64(c.N)
+	add := func(to []uint64, segment int) {
+		for _, c := range s.Segment(segment).ShapeCounts() {
+			to[c.ID] += uint64(c.N)
 		}
 	}
+	sealed := s.st.sealedShapes.Load()
+	if sealed == nil {
+		sealed = new(make([]uint64, len(s.st.shapes.slots)))
+		for i := range s.Segments() - 1 {
+			add(*sealed, i)
+		}
+		s.st.sealedShapes.Store(sealed)
+	}
+	counts := slices.Clone(*sealed)
+	add(counts, s.Segments()-1)
 	return counts
 }
 

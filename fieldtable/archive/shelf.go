@@ -86,6 +86,9 @@ func (s Snapshot) Record(g Segment) SegmentRecord {
 	seconds := map[int64]uint32{}
 	var m Message
 	for i := range g.Len() {
+		if i%WarmMessages == 0 {
+			g.Warm(i, g.Len(), func(uint16) (int, bool) { return -1, true })
+		}
 		g.Load(i, &m)
 		seconds[floorDiv(m.ReceivedUnixNano(), int64(time.Second))]++
 	}
@@ -108,6 +111,17 @@ type away struct {
 	mu sync.Mutex // held while the segment is fetched, so that it is fetched once
 	// here is the segment with its memory, nil while that is not needed.
 	here atomic.Pointer[segment]
+}
+
+// renumber is the number that a shape has now, given the one that the shelf has.
+func (a *away) renumber(shape uint16) uint16 {
+	if a.unshaped {
+		return Unshaped
+	}
+	if now, ok := a.shapes[shape]; ok {
+		return now
+	}
+	return shape
 }
 
 // awayBytes is about what a segment takes that is on a shelf.
@@ -149,7 +163,7 @@ func (s *segment) comeHere() *segment {
 // fetch gets the segment from its shelf. What cannot be read is damaged messages without anything.
 func (s *segment) fetch() *segment {
 	n := s.n.Load()
-	here := &segment{base: s.base, origin: s.origin, counts: s.counts, fetched: true}
+	here := &segment{base: s.base, origin: s.origin, counts: s.counts, damaged: s.damaged, fetched: true}
 	here.n.Store(n)
 	here.oldest.Store(s.oldest.Load())
 	here.newest.Store(s.newest.Load())
@@ -160,13 +174,7 @@ func (s *segment) fetch() *segment {
 	}
 	here.buf = buf
 	for i := range n {
-		slot := here.slot(i)
-		shape := binary.LittleEndian.Uint16(slot[slotShape:])
-		if s.away.unshaped {
-			binary.LittleEndian.PutUint16(slot[slotShape:], Unshaped)
-		} else if now, ok := s.away.shapes[shape]; ok {
-			binary.LittleEndian.PutUint16(slot[slotShape:], now)
-		}
+		binary.LittleEndian.PutUint16(here.slot(i)[slotShape:], s.away.renumber(here.shape(i)))
 		rec := here.record(i)
 		if binary.LittleEndian.Uint64(rec[recReceived:]) == 0 && rec[recFlags] == 0 &&
 			binary.LittleEndian.Uint32(rec[recHeaderKept:]) == 0 {
@@ -300,6 +308,14 @@ func (a *Archive) Unshelved() (n int) {
 	}
 	return n
 }
+
+// MaxUnshelved is how many of the newest sealed segments stay in memory until the shelf has them,
+// also where that passes the bound.
+const MaxUnshelved = 6
+
+// Overdrawn reports whether such segments passed the bound when the last one was sealed. Whoever
+// fills the shelf then catches up before more is written.
+func (a *Archive) Overdrawn() bool { return a.overdrawn.Load() }
 
 // Forget lets go of segments that were on the shelf and are there no more: those whose messages all
 // have numbers below before.

@@ -9,13 +9,22 @@ import (
 type ColumnRecord struct {
 	Name    string // tells it from the others of its segment
 	Outline []byte // all but the codes
-	Codes   []byte
+	// Codes has one octet for each message where that tells them apart, else two, little-endian.
+	Codes []byte
 }
 
 // Record is what was collected since Begin, for a shelf.
 func (b *ColumnBuilder) Record(name ColumnName) ColumnRecord {
 	c := b.column()
-	r := ColumnRecord{Name: name.shelved(), Outline: c.appendOutline(nil), Codes: make([]byte, 0, 2*c.messages)}
+	r := ColumnRecord{Name: name.shelved(), Outline: c.appendOutline(nil)}
+	if !c.Keyed() && len(c.counts) <= 1<<8 {
+		r.Codes = make([]byte, c.messages)
+		for i, code := range c.Codes() {
+			r.Codes[i] = byte(code) // #nosec G115 -- there are so few
+		}
+		return r
+	}
+	r.Codes = make([]byte, 0, 2*c.messages)
 	for _, code := range c.Codes() {
 		r.Codes = binary.LittleEndian.AppendUint16(r.Codes, code)
 	}
@@ -59,15 +68,21 @@ func (c *columnCache) onShelf(g Segment, name ColumnName) *Column {
 func (s *shelvedColumn) fetch(c *Column) []uint16 {
 	raw := s.shelf.FetchColumn(s.first, s.name.shelved(), true)
 	codes := make([]uint16, c.messages)
-	sound := len(raw) == 2*len(codes)
-	for i := range codes {
-		if !sound {
-			break
+	sound, highest := true, NoValue
+	switch len(raw) {
+	case len(codes):
+		for i, code := range raw {
+			codes[i], highest = uint16(code), max(highest, uint16(code))
 		}
-		codes[i] = binary.LittleEndian.Uint16(raw[2*i:])
-		sound = c.Keyed() || int(codes[i]) < len(c.counts)
+	case 2 * len(codes):
+		for i := range codes {
+			codes[i] = binary.LittleEndian.Uint16(raw[2*i:])
+			highest = max(highest, codes[i])
+		}
+	default:
+		sound = false
 	}
-	if !sound {
+	if !sound || !c.Keyed() && int(highest) >= len(c.counts) {
 		for i := range codes {
 			codes[i] = Unread
 		}

@@ -167,6 +167,7 @@ func (g Segment) Keep(i int) Message {
 	seg := g.seg.present()
 	m := seg.message(g.index(i))
 	if seg.fetched {
+		m.cloned = g.n == 1 // a large message has a segment to itself, which is as good as a clone
 		m = m.Clone()
 	}
 	return m
@@ -184,6 +185,9 @@ func (g Segment) Here() Segment {
 	g.seg = g.seg.present()
 	return g
 }
+
+// Damaged is how many messages of a sealed segment are damaged somewhere.
+func (g Segment) Damaged() int { return g.seg.damaged }
 
 // Away reports whether the segment is on a shelf only.
 func (g Segment) Away() bool { return g.seg.away != nil }

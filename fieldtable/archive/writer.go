@@ -312,7 +312,7 @@ func (w *Writer) nextSegment(buf []byte) {
 	if n > 0 {
 		w.seg.counts = w.counter.count(w.seg, n)
 		for i := range n {
-			if packedMarks(binary.LittleEndian.Uint32(w.seg.slot(i)[slotMarks:]))&markDamaged != 0 {
+			if w.seg.marks(i)&markDamaged != 0 {
 				w.seg.damaged++
 			}
 		}
@@ -326,11 +326,16 @@ func (w *Writer) nextSegment(buf []byte) {
 	over := own + p.others(w.a) - p.segmentBytes()
 	next := newSegment(w.seg.base+uint64(n), buf, &w.a.cfg.Origin)
 	list := make([]*segment, 0, len(segments)+1)
-	for _, s := range segments {
+	overdrawn := false
+	for i, s := range segments {
 		if over > 0 && s.away == nil {
 			over -= p.take(w.a, own, over)
 		}
-		if over > 0 && s.away == nil {
+		switch {
+		case over <= 0 || s.away != nil:
+		case w.a.cfg.Shelf != nil && !s.shelved.Load() && len(segments)-i <= MaxUnshelved:
+			overdrawn = true
+		default:
 			had := s.bytes()
 			if s = w.a.evict(s); s != nil {
 				had -= s.bytes()
@@ -341,7 +346,8 @@ func (w *Writer) nextSegment(buf []byte) {
 			list = append(list, s)
 		}
 	}
-	if over > 0 { // nothing of its own is left
+	w.a.overdrawn.Store(overdrawn)
+	if over > 0 && !overdrawn { // nothing of its own is left
 		p.take(w.a, 0, over)
 	}
 	list = append(list, next)

@@ -9,10 +9,12 @@ import (
 // answers decides the messages of sealed segments by the plan of a filter. It belongs to one
 // goroutine.
 type answers struct {
-	plan   plan
-	union  truths          // that look found
-	asks   []*columnReader // what the plan asks
-	truths []truths
+	plan  plan
+	union truths          // that look found
+	asks  []*columnReader // what the plan asks
+	// Memory of all, candidates and every.
+	truths        []truths
+	some, indexes []int32
 	// answered counts the messages that were not looked at because of a column.
 	answered uint64
 }
@@ -31,7 +33,7 @@ func (r *PageRequest) answers(x *Matcher, s archive.Snapshot, columns archive.Co
 	a := &answers{plan: p.plan(x.filter.root)}
 	a.asks = p.readers
 	settled := x.filter.MatchesAll() || x.shaped && x.filter.byShape
-	if n := len(a.asks); n > mostColumns || n == 0 && !settled {
+	if n := len(a.asks); n > mostColumns || n == 0 && !settled && !p.damage {
 		return nil
 	}
 	return a
@@ -58,6 +60,50 @@ func (a *answers) all(t *stretch) []truths {
 		a.plan.fill(a.truths)
 	}
 	return a.truths
+}
+
+// candidates returns the indexes of the messages of t that may match by their truths, ascending.
+// They are valid until the next call.
+func (a *answers) candidates(t *stretch, all []truths) []int32 {
+	a.some = slices.Grow(a.some[:0], len(all))
+	some, n := a.some[:len(all)], uint64(0)
+	lo := t.lo
+	for i, truth := range all[lo:t.hi] {
+		some[n] = int32(lo + i) // #nosec G115 -- an index
+		n += truth.yes()
+	}
+	return some[:n]
+}
+
+// sift is all and candidates for who needs the truths of the candidates only. For a filter of one
+// condition on a dictionary, the most usual, that is one pass instead of two.
+func (a *answers) sift(t *stretch) (all []truths, candidates []int32) {
+	p, ok := a.plan.(*planColumn)
+	if !ok || p.column == nil || p.column.Keyed() {
+		all = a.all(t)
+		return all, a.candidates(t, all)
+	}
+	codes, byCode := p.column.Codes(), p.byCode
+	a.truths, a.some = slices.Grow(a.truths[:0], len(codes)), slices.Grow(a.some[:0], len(codes))
+	all, candidates = a.truths[:len(codes)], a.some[:len(codes)]
+	lo, n := t.lo, uint64(0)
+	for i, code := range codes[lo:t.hi] {
+		candidates[n] = int32(lo + i) // #nosec G115 -- an index
+		n += byCode[code].yes()
+	}
+	for _, i := range candidates[:n] {
+		all[i] = byCode[codes[i]]
+	}
+	return all, candidates[:n]
+}
+
+// every returns the indexes of all messages of t. They must not be changed.
+func (a *answers) every(t *stretch) []int32 {
+	a.indexes = slices.Grow(a.indexes, max(t.hi-len(a.indexes), 0))
+	for i := len(a.indexes); i < t.hi; i++ {
+		a.indexes = append(a.indexes, int32(i)) // #nosec G115 -- an index
+	}
+	return a.indexes[t.lo:t.hi]
 }
 
 // count is how many messages of the segment that look was called with last match, and how many may

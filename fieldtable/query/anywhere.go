@@ -225,8 +225,8 @@ type whereaboutsCounter struct {
 
 func (c *whereaboutsCounter) shape(uint16, uint64) bool { return false }
 
-func (c *whereaboutsCounter) segment(t *stretch, all []truths) {
-	eachYes(c, t, all)
+func (c *whereaboutsCounter) segment(g archive.Segment, matches []int32) {
+	showEach(c, g, matches)
 }
 
 func (c *whereaboutsCounter) message(m archive.Message) {

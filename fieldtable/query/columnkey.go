@@ -1,6 +1,7 @@
 package query
 
 import (
+	"bytes"
 	"strconv"
 	"time"
 )
@@ -31,6 +32,10 @@ func (d *datum) appendKey(dst []byte) (key []byte, ok bool) {
 }
 
 func appendTextKey(dst, text []byte) []byte {
+	// Most ids have a hyphen where no number has one, which is told sooner than digit by digit.
+	if i := bytes.IndexByte(text, '-'); i > 0 && text[i-1]|0x20 != 'e' {
+		return append(dst, text...)
+	}
 	if n, ok := parseDecimal(text); ok {
 		return n.appendKey(dst)
 	}

@@ -46,6 +46,8 @@ type planner struct {
 	snapshot archive.Snapshot
 	columns  archive.Columns
 	readers  []*columnReader
+	layouts  archive.LayoutReader // of all plans that it makes
+	damage   bool                 // one of them asks for damage
 }
 
 func (p *planner) plan(n node) plan {
@@ -62,6 +64,11 @@ func (p *planner) plan(n node) plan {
 			j.of = append(j.of, p.plan(of))
 		}
 		return j
+	case damageCheck:
+		if p.matcher.shaped {
+			p.damage = true
+			return &planDamage{planner: p}
+		}
 	case *condition:
 		shape := p.byShape(n)
 		if !columnable(n) {
@@ -69,7 +76,7 @@ func (p *planner) plan(n node) plan {
 		}
 		column := newPlanColumn(n, p.reader(n), shape)
 		if p.matcher.shaped && shape.settled {
-			return &planRest{shape, column}
+			return &planRest{planShape: shape, column: column}
 		}
 		return column
 	}
@@ -90,11 +97,11 @@ func (p *planner) reader(c *condition) *columnReader {
 
 func (p *planner) byShape(n node) *planShape {
 	return &planShape{
-		node:     n,
-		shaped:   p.matcher.shaped,
-		settled:  settledByShape(n),
-		view:     shapeView{dialect: p.matcher.dialect},
-		snapshot: p.snapshot,
+		node:    n,
+		shaped:  p.matcher.shaped,
+		settled: settledByShape(n),
+		view:    shapeView{dialect: p.matcher.dialect},
+		planner: p,
 	}
 }
 
@@ -110,51 +117,10 @@ func fillWith(out []truths, t truths) {
 	}
 }
 
-// planShape is what the names and types of a message say of a condition.
-type planShape struct {
-	node     node
-	shaped   bool // the shapes are of the dialect asked for
-	settled  bool // reading would tell no more
-	view     shapeView
-	snapshot archive.Snapshot
-
-	segment archive.Segment
-	byID    []truths // by the number of a shape in the segment
-	union   truths
-}
-
-func (p *planShape) look(t *stretch) truths {
-	p.segment, p.union = t.segment, openTruth
-	if !p.shaped {
-		return p.union
-	}
-	p.union = 0
-	counts := t.shapeCounts()
-	if n := int(counts[len(counts)-1].ID) + 1; n > len(p.byID) {
-		p.byID = make([]truths, n)
-	}
-	for _, c := range counts {
-		of := openTruth
-		if p.view.shape = p.snapshot.Shape(c.ID); p.view.shape != nil {
-			p.view.values = false
-			of = p.node.shape(&p.view)
-			if !p.settled || p.view.values {
-				of = open(of)
-			}
-		}
-		p.byID[c.ID] = of
-		p.union |= of
-	}
-	return p.union
-}
-
-func (p *planShape) fill(out []truths) {
-	if !p.shaped {
-		fillWith(out, p.union)
-		return
-	}
-	for i := range out {
-		out[i] = p.byID[p.segment.ShapeAt(i)]
+func fillByCode(out []truths, codes []uint16, byCode []truths) {
+	out = out[:len(codes)]
+	for i, code := range codes {
+		out[i] = byCode[code]
 	}
 }
 
@@ -172,14 +138,15 @@ type planColumn struct {
 	column *archive.Column
 	// without is what look was called with last, where it needed no column; nil: it did.
 	without *stretch
-	byCode  []truths // of the codes of the dictionary
-	keyed   []truths // of any code: otherwise, but for those found by the last look
-	found   []uint16
-	union   truths
+	// byCode is what the codes of the dictionary are. Of a keyed column, FirstValue stands for all
+	// values whose codes are not among found.
+	byCode []truths
+	found  []uint16
 }
 
 func newPlanColumn(c *condition, reader *columnReader, shape *planShape) *planColumn {
 	p := &planColumn{condition: c, reader: reader, shape: shape}
+	p.byCode = []truths{archive.NoValue: p.of(absent), archive.Hidden: p.of(unreadable), archive.Unread: openTruth}
 	var ok bool
 	if p.keys, p.otherwise, ok = equalities(c.test); !ok {
 		p.otherwise = openTruth
@@ -212,26 +179,15 @@ func (p *planColumn) lookAt(t *stretch) truths {
 	if p.column = p.reader.of(t.segment); p.column == nil {
 		return p.shape.look(t)
 	}
-	p.unfind()
+	p.byCode, p.found = p.byCode[:archive.FirstValue], p.found[:0]
 	if p.column.Keyed() {
-		p.union = p.lookKeyed()
-	} else {
-		p.union = p.lookDictionary()
+		return p.lookKeyed()
 	}
-	return p.union
-}
-
-// unfind forgets what was found in the last segment.
-func (p *planColumn) unfind() {
-	for _, code := range p.found {
-		p.keyed[code] = p.otherwise
-	}
-	p.found = p.found[:0]
+	return p.lookDictionary()
 }
 
 func (p *planColumn) lookDictionary() (union truths) {
 	counts := p.column.Counts()
-	p.byCode = append(p.byCode[:0], p.of(absent), p.of(unreadable), openTruth)
 	s := &p.reader.scratch
 	for code := archive.FirstValue; int(code) < len(counts); code++ {
 		t := p.condition.test.holds(s, p.reader.load(p.column.Value(code)))
@@ -249,17 +205,12 @@ func (p *planColumn) lookDictionary() (union truths) {
 }
 
 func (p *planColumn) lookKeyed() truths {
-	if p.keyed == nil {
-		p.keyed = make([]truths, 1<<16)
-		fillWith(p.keyed, p.otherwise)
-		p.keyed[archive.NoValue], p.keyed[archive.Hidden] = p.of(absent), p.of(unreadable)
-		p.keyed[archive.Unread] = openTruth
-	}
+	p.byCode = append(p.byCode, p.otherwise)
 	var union truths
 	values := p.column.Len()
 	for code, n := range p.column.Counts() {
 		if n > 0 {
-			union |= p.keyed[code]
+			union |= p.byCode[code]
 			values -= int(n)
 		}
 	}
@@ -268,7 +219,6 @@ func (p *planColumn) lookKeyed() truths {
 	}
 	for _, key := range p.keys {
 		if code, ok := p.column.Find(key); ok {
-			p.keyed[code] = openTruth
 			p.found = append(p.found, code)
 			union |= openTruth
 		}
@@ -284,18 +234,23 @@ func (p *planColumn) fill(out []truths) {
 		p.shape.fill(out)
 		return
 	}
-	byCode := p.codes()
-	for i, code := range p.column.Codes() {
-		out[i] = byCode[code]
+	codes, byCode := p.column.Codes(), p.byCode
+	if !p.column.Keyed() {
+		fillByCode(out, codes, byCode)
+		return
 	}
-}
-
-// codes is what the codes of the column are.
-func (p *planColumn) codes() []truths {
-	if p.column.Keyed() {
-		return p.keyed
+	var found [1 << 16 / 64]uint64
+	for _, code := range p.found {
+		found[code/64] |= 1 << (code % 64)
 	}
-	return p.byCode
+	for i, code := range codes {
+		// min(code, FirstValue), for which the compiler would branch, wrongly half of the time.
+		below := int(code) - int(archive.FirstValue)
+		out[i] = byCode[int(archive.FirstValue)+below&(below>>16)]
+		if found[code/64]&(1<<(code%64)) != 0 {
+			out[i] = openTruth
+		}
+	}
 }
 
 // count adds up the messages for which the condition is yes, and those for which damage leaves
@@ -304,7 +259,7 @@ func (p *planColumn) count(not bool) (n, damaged uint64, ok bool) {
 	if p.column == nil {
 		return 0, 0, false
 	}
-	byCode, others := p.codes(), p.column.Len()
+	byCode, others := p.byCode, p.column.Len()
 	ok = true
 	add := func(t truths, of int) {
 		if not {
@@ -334,6 +289,7 @@ func (p *planColumn) count(not bool) (n, damaged uint64, ok bool) {
 type planRest struct {
 	*planShape
 	column *planColumn
+	room   []truths
 }
 
 func (p *planRest) look(t *stretch) truths {
@@ -347,7 +303,7 @@ func (p *planRest) look(t *stretch) truths {
 		return union
 	}
 	for _, c := range t.shapeCounts() {
-		if of := p.byID[c.ID]; of&isOpen == 0 {
+		if of := p.of(c.ID); of&isOpen == 0 {
 			rest |= of
 		}
 	}
@@ -359,10 +315,11 @@ func (p *planRest) fill(out []truths) {
 	if p.column.column == nil {
 		return
 	}
-	byCode := p.column.codes()
-	for i, code := range p.column.column.Codes() {
+	p.room = slices.Grow(p.room[:0], len(out))[:len(out)]
+	p.column.fill(p.room)
+	for i, t := range p.room {
 		if out[i]&isOpen != 0 {
-			out[i] = byCode[code]
+			out[i] = t
 		}
 	}
 }
@@ -387,6 +344,7 @@ type planJunction struct {
 	truths []truths // what look found of each, turned round for OR
 	looked int      // how many were looked at: the others do not matter
 	room   []truths
+	joined *[256]truths // nil until it is needed
 }
 
 func (p *planJunction) look(t *stretch) truths {
@@ -406,7 +364,10 @@ func (p *planJunction) look(t *stretch) truths {
 }
 
 func (p *planJunction) fill(out []truths) {
-	fillWith(out, isYes)
+	if p.joined == nil {
+		p.joined = joinedTruths(p.or)
+	}
+	fillWith(out, truthOf(!p.or))
 	p.room = slices.Grow(p.room[:0], len(out))[:len(out)]
 	for i, of := range p.of[:p.looked] {
 		if p.truths[i] == isYes {
@@ -414,17 +375,22 @@ func (p *planJunction) fill(out []truths) {
 		}
 		of.fill(p.room)
 		for j, t := range p.room {
-			if p.or {
-				t = notOpen(t)
-			}
-			if t != isYes {
-				out[j] = andOpen(out[j], t)
+			out[j] = p.joined[out[j]<<4|t]
+		}
+	}
+}
+
+// joinedTruths has a AND b, or a OR b, at a<<4 | b. To look that up takes no branch.
+func joinedTruths(or bool) *[256]truths {
+	var joined [256]truths
+	for a := range truths(16) {
+		for b := range truths(16) {
+			if or {
+				joined[a<<4|b] = notOpen(andOpen(notOpen(a), notOpen(b)))
+			} else {
+				joined[a<<4|b] = andOpen(a, b)
 			}
 		}
 	}
-	if p.or {
-		for i, t := range out {
-			out[i] = notOpen(t)
-		}
-	}
+	return &joined
 }

@@ -97,33 +97,66 @@ func (r *columnReader) lack(g archive.Segment, keys [][]byte) bool {
 }
 
 func (r *columnReader) build(g archive.Segment, b *archive.ColumnBuilder) {
+	if r.buildOrigin(g, b) {
+		return
+	}
+	defer r.Rest()
 	g = g.Here()
 	t := stretch{segment: g, hi: g.Len()}
 	warms := r.warms(r.snapshot, &t)
 	fact := r.condition.prop != nil
 	s := &r.scratch
-	read := 0
+	read, d := 0, new(decision)
 	for i := range g.Len() {
 		if warms && i%archive.WarmMessages == 0 && fact {
 			r.warmed += g.Warm(i, t.hi, func(uint16) (int, bool) { return archive.TableEnd, true })
 		} else if warms && i%archive.WarmMessages == 0 {
 			r.warm(r.snapshot, &t, i, t.hi)
 		}
-		d := r.shape(r.snapshot, g.ShapeAt(i))
+		if !fact { // of which shapes say nothing
+			d = r.shape(r.snapshot, g.ShapeAt(i))
+		}
 		if d.decided {
 			b.None()
 			continue
 		}
 		g.Load(i, &s.message)
 		r.add(d, b)
-		if read++; read%betweenChecks == 0 {
+		if read++; read%betweenPauses == 0 {
 			runtime.Gosched()
 		}
 	}
 }
 
+// betweenPauses is how many messages are added to a column before others get their turn; they take
+// some 50 µs.
+const betweenPauses = 512
+
+// buildOrigin builds the column of $source or $queue, for which no message is needed. It reports
+// whether the operand is one of them.
+func (r *columnReader) buildOrigin(g archive.Segment, b *archive.ColumnBuilder) bool {
+	if r.condition.prop == nil {
+		return false
+	}
+	text, ok := originText(g.Origin(), r.condition.prop.name)
+	switch {
+	case !ok:
+	case text == "":
+		b.NoneUntil(g.Len())
+	default:
+		r.entry = append(append(r.entry[:0], entryText), text...)
+		for range g.Len() {
+			b.Value(r.entry)
+		}
+	}
+	return ok
+}
+
 // add adds what the message in the scratch memory has, whose shape leaves that open.
 func (r *columnReader) add(d *decision, b *archive.ColumnBuilder) {
+	if r.addPlaced(d, b) {
+		return
+	}
 	s := &r.scratch
 	s.start(r.dialect, nil, r.filter.keys)
 	s.shape, s.places = d.shape, d.places
@@ -142,6 +175,40 @@ func (r *columnReader) add(d *decision, b *archive.ColumnBuilder) {
 	}
 }
 
+// addPlaced is add of a header at the top level whose place is known, which is the most frequent
+// case by far: its octets are all that is needed. It reports whether this is one. Nothing was
+// removed from a message that has places.
+func (r *columnReader) addPlaced(d *decision, b *archive.ColumnBuilder) bool {
+	if len(d.places) != 1 || len(r.condition.path.steps) > 0 {
+		return false
+	}
+	table, at, ok := r.scratch.message.Place(d.places[0])
+	v := &r.scratch.inner
+	if !ok || !v.Seek(table, r.dialect, at) {
+		return false
+	}
+	r.scratch.bytesRead += int64(v.End() - at)
+	if r.entry, ok = appendHeaderEntry(r.entry[:0], v); ok {
+		b.Value(r.entry)
+	} else {
+		b.Unread()
+	}
+	return true
+}
+
+// appendHeaderEntry is appendEntry of a header's value.
+func appendHeaderEntry(dst []byte, v *fieldtable.Value) (_ []byte, ok bool) {
+	switch v.Kind() {
+	case fieldtable.KindTable, fieldtable.KindArray, fieldtable.KindInvalid:
+		return dst, false
+	}
+	encoded := v.Encoded()
+	if len(encoded) > maxColumnValue {
+		return dst, false
+	}
+	return append(append(dst, entryHeader), encoded...), true
+}
+
 // appendEntry writes d as a column has it. ok is false for what no column holds: what was removed,
 // tables and arrays, and what is long.
 func (d *datum) appendEntry(dst []byte) (_ []byte, ok bool) {
@@ -149,12 +216,7 @@ func (d *datum) appendEntry(dst []byte) (_ []byte, ok bool) {
 		return dst, false
 	}
 	if d.value != nil {
-		switch d.value.Kind() {
-		case fieldtable.KindTable, fieldtable.KindArray, fieldtable.KindInvalid:
-			return dst, false
-		}
-		encoded := d.value.Encoded()
-		return append(append(dst, entryHeader), encoded...), len(encoded) <= maxColumnValue
+		return appendHeaderEntry(dst, d.value)
 	}
 	be := binary.BigEndian
 	switch d.class {

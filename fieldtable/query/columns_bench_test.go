@@ -3,6 +3,7 @@ package query
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -106,9 +107,11 @@ func BenchmarkColumns(b *testing.B) {
 				}
 				return time.Since(start), n
 			}
-			first, want := took(PageRequest{})
-			plain, columns := time.Hour, time.Hour
+			first, plain, columns := time.Hour, time.Hour, time.Hour
 			for b.Loop() {
+				forgetColumns(a.Snapshot())
+				of, want := took(PageRequest{})
+				first = min(first, of)
 				of, n := took(PageRequest{plain: true})
 				plain = min(plain, of)
 				if n != want {
@@ -121,13 +124,62 @@ func BenchmarkColumns(b *testing.B) {
 			}
 			ms := func(d time.Duration) float64 { return d.Seconds() * 1000 }
 			b.ReportMetric(ms(first), "first-ms")
+			b.ReportMetric(float64(first)/float64(plain), "first/plain")
 			b.ReportMetric(ms(plain), "plain-ms")
 			b.ReportMetric(ms(columns), "ms")
 			b.ReportMetric(float64(plain)/float64(columns), "columns-x")
-			b.ReportMetric(float64(a.Stats().Columns)/demoMessages, "columns-B/msg")
 			b.ReportMetric(0, "ns/op")
 		})
 	}
+	b.Run("ingest", func(b *testing.B) { ingestBesideColumns(b, made().Snapshot()) })
+}
+
+// forgetColumns asks one segment for more names than are remembered.
+func forgetColumns(s archive.Snapshot) {
+	g := s.Segment(0)
+	for i := range 300 {
+		s.Columns().Of(g, archive.ColumnName{Name: fmt.Sprint(i)}, new(archive.ColumnBuilder),
+			func(c *archive.ColumnBuilder) { c.NoneUntil(g.Len()) })
+	}
+}
+
+// ingestBesideColumns appends the same messages to two archives that are full, in turns. One has
+// columns of all its segments, the other was never asked. "ingest-share" is the rate of the first
+// against that of the second, at the median of the turns.
+func ingestBesideColumns(b *testing.B, from archive.Snapshot) {
+	var deliveries []wire.Delivery
+	for i, g := 0, from.Segment(0); i < g.Len(); i++ {
+		m := g.At(i)
+		deliveries = append(deliveries, wire.Delivery{RoutingKey: m.RoutingKey(), Header: m.Header().Payload()})
+	}
+	turn := func(a *archive.Archive) float64 {
+		start := time.Now()
+		for i := range deliveries {
+			a.Writer().Begin(&deliveries[i], start)
+			a.Writer().Commit()
+		}
+		return time.Since(start).Seconds()
+	}
+	cfg := archive.Config{MaxBytes: 64 << 20}
+	asked, alone := archive.New(cfg), archive.New(cfg)
+	for alone.Stats().Evicted == 0 {
+		turn(asked)
+		turn(alone)
+	}
+	var shares []float64
+	for b.Loop() {
+		for range 30 {
+			if _, err := counting(b, asked.Snapshot(), "tenant = acme OR $message_id = x")(PageRequest{}); err != nil {
+				b.Fatal(err)
+			}
+			turn(alone) // the question has emptied the processor's caches
+			with, without := turn(asked), turn(alone)+turn(alone)
+			shares = append(shares, without/(with+turn(asked)))
+		}
+	}
+	slices.Sort(shares)
+	b.ReportMetric(shares[len(shares)/2], "ingest-share")
+	b.ReportMetric(0, "ns/op")
 }
 
 func counting(b *testing.B, s archive.Snapshot, filter string) func(PageRequest) (uint64, error) {

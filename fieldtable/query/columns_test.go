@@ -27,7 +27,8 @@ func columnMessage(r *rand.Rand, i int) testMessage {
 	}
 	add := func(name string, raw []byte) { m.props = append(m.props, wire.Property{Name: name, Raw: raw}) }
 	if r.Intn(8) > 0 {
-		add("message_id", []byte(pick(r, fmt.Sprint(i), fmt.Sprintf("id-%d", i), fmt.Sprintf("%d.0", i%50), "id-7")))
+		add("message_id", []byte(pick(r, fmt.Sprint(i), fmt.Sprintf("id-%d", i), fmt.Sprintf("%d.0", i%50), "id-7",
+			fmt.Sprintf("%d0E-1", i))))
 	}
 	if r.Intn(3) > 0 {
 		add("user_id", []byte(pick(r, "ann", "bob", "5")))
@@ -106,7 +107,7 @@ func columnFilter(r *rand.Rand, depth, messages int) string {
 		return "EXISTS(" + name + ")"
 	case 7:
 		return pick(r, "$redelivered", "type(u) = S", `type("t".u) <> int64`, "$received > 2023-11-14",
-			"$timestamp > 2023-11-14T22:13:20Z", "malformed()", "duplicate(u)")
+			"$timestamp > 2023-11-14T22:13:20Z", "malformed()", "duplicate(u)", "$source = here", "$queue IS NULL")
 	default:
 		return name + " " + pick(r, "=", "<>", "=", "<>", "<", ">=") + " " + value
 	}
@@ -150,6 +151,16 @@ func sameAnswers(t *testing.T, s archive.Snapshot, q *Filter, o *Operand, r Page
 		p, err := q.Top(t.Context(), s, r, o, descending)
 		return []any{seqs(p.Messages), p.Matched, p.Damaged, p.Complete, err}
 	}
+	names := func(r PageRequest) []any {
+		n, err := q.Names(t.Context(), s, r)
+		return []any{n.Keys, n.Matched, n.Damaged, err}
+	}
+	same("the names", names(r), names(plain))
+	kinds := func(r PageRequest) []any {
+		k, err := q.Kinds(t.Context(), s, r, testTime, time.Minute, 10)
+		return []any{k.Kinds, k.Matched, err}
+	}
+	same("the kinds", kinds(r), kinds(plain))
 	same("the top", top(r, true), top(plain, true))
 	same("the bottom", top(r, false), top(plain, false))
 	same("the histogram", histogram(r, nil), histogram(plain, nil))
@@ -175,6 +186,7 @@ func TestColumnsAnswerAsReadingDoes(t *testing.T) {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewSource(int64(i)))
+			cfg.Origin.Source = "here"
 			a := archive.New(cfg)
 			messages := 0
 			arrive := func(n int) {
@@ -189,13 +201,13 @@ func TestColumnsAnswerAsReadingDoes(t *testing.T) {
 			}
 			arrive(1500)
 			answered := uint64(0)
-			for range 30 {
+			for range 60 {
 				arrive(r.Intn(40))
 				q := compile(t, columnFilter(r, 2, messages))
 				o := operand(t, pick(r, "u", "a", "b", "$message_id", "$routing_key", "$user_id", `"t".u`, `"t".a`,
-					"a[*]", "a[0]", "JMSMessageID", "$timestamp"))
+					"a[*]", "a[0]", "JMSMessageID", "$timestamp", "$received", "$source"))
 				req := PageRequest{Limit: 5000, Budget: time.Hour, ArchiveDialect: cfg.Dialect}
-				req.Dialect = pick(r, fieldtable.Dialects()...)
+				req.Dialect = pick(r, cfg.Dialect, pick(r, fieldtable.Dialects()...))
 				switch r.Intn(4) {
 				case 0:
 					req.From = testTime.Add(time.Duration(r.Intn(500)) * time.Second)
@@ -228,6 +240,9 @@ func FuzzColumns(f *testing.F) {
 		f.Add(columnFilter(r, 2, 500), "u", randomTable(r), "id-7", int64(5))
 	}
 	f.Fuzz(func(t *testing.T, filter, by string, table []byte, id string, seed int64) {
+		if v, ok := ValueBefore(filter, len(filter)); ok && v.Start > len(filter) {
+			t.Fatalf("the last value begins at %d", v.Start)
+		}
 		q, err := Compile(filter)
 		if err != nil || len(filter) > 300 || len(table) > 1000 || len(id) > 255 {
 			return

@@ -8,21 +8,21 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 )
 
-// Completion is a name that can stand where the cursor is.
+// Completion is a name or a value that can stand where the cursor is.
 type Completion struct {
-	// Insert is the name as it has to be written in a filter.
+	// Insert is how it has to be written in a filter.
 	Insert string
-	// Name is a header's own name, or a property's with its $.
+	// Name is a header's own name, a property's with its $, or a value as displayed.
 	Name string
-	// Meaning describes a property.
+	// Meaning describes a property, or says that not all messages were counted.
 	Meaning string
-	// Count is how many messages carry the header, 0 for properties.
+	// Count is how many messages carry the header or the value, 0 for the name of a property.
 	Count uint64
 }
 
 // Complete proposes header names really seen and properties for the word that
 // ends at byte offset of the filter, at most limit of them. They replace src[start:offset].
-// There are none where a value is expected.
+// There are none where a value is expected: see [ValueBefore].
 func Complete(s archive.Snapshot, src string, offset, limit int) (items []Completion, start int) {
 	offset = max(0, min(offset, len(src)))
 	word, prev, ok := wordBefore(src[:min(offset, MaxSource)])

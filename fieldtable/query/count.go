@@ -34,11 +34,7 @@ type counter struct{ n uint64 }
 
 func (c *counter) message(archive.Message) { c.n++ }
 
-func (c *counter) segment(_ *stretch, all []truths) {
-	for _, t := range all {
-		c.n += t.yes()
-	}
-}
+func (c *counter) segment(_ archive.Segment, matches []int32) { c.n += uint64(len(matches)) }
 
 func (c *counter) shape(_ uint16, n uint64) bool {
 	c.n += n

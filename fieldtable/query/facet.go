@@ -133,7 +133,7 @@ type facetKey struct {
 type facetCounter struct {
 	operandReader
 	column  *columnReader // nil: the operand has none
-	matches []uint64      // scratch, by code
+	byCode  []uint32      // scratch
 	counts  map[facetKey]*uint64
 	tags    [256]uint64
 	matched uint64
@@ -163,34 +163,32 @@ func (c *facetCounter) message(m archive.Message) {
 }
 
 // segment adds up codes, and looks at a value once for all messages that have it.
-func (c *facetCounter) segment(t *stretch, all []truths) {
+func (c *facetCounter) segment(g archive.Segment, matches []int32) {
 	var column *archive.Column
 	if c.column != nil {
-		column = c.column.of(t.segment)
+		column = c.column.of(g)
 	}
 	if column == nil || column.Keyed() {
-		eachYes(c, t, all)
+		showEach(c, g, matches)
 		return
 	}
-	n := len(column.Counts())
-	c.matches = slices.Grow(c.matches[:0], n)[:n]
-	clear(c.matches)
-	for i, code := range column.Codes() {
-		c.matches[code] += all[i].yes()
-	}
-	c.matched += c.matches[archive.NoValue] + c.matches[archive.Hidden]
-	for i := archive.FirstValue; int(i) < n; i++ {
-		if of := c.matches[i]; of > 0 {
-			c.matched += of
-			c.with += of
-			c.add(&c.scratch, c.column.load(column.Value(i)), of)
+	c.byCode = countCodes(c.byCode, column, matches)
+	if c.byCode[archive.Unread] > 0 {
+		// The codes have the last word: they are all Unread where the shelf has lost them.
+		clear(c.byCode)
+		codes, here := column.Codes(), g.Here()
+		for _, i := range matches {
+			if c.byCode[codes[i]]++; codes[i] == archive.Unread {
+				c.message(here.At(int(i)))
+			}
 		}
 	}
-	if c.matches[archive.Unread] > 0 {
-		for i, code := range column.Codes() {
-			if code == archive.Unread && all[i]&isYes != 0 {
-				c.message(t.segment.At(i))
-			}
+	c.matched += uint64(c.byCode[archive.NoValue] + c.byCode[archive.Hidden])
+	for code := archive.FirstValue; int(code) < len(c.byCode); code++ {
+		if n := uint64(c.byCode[code]); n > 0 {
+			c.matched += n
+			c.with += n
+			c.add(&c.scratch, c.column.load(column.Value(code)), n)
 		}
 	}
 }

@@ -197,24 +197,24 @@ func (c *histogramCounter) barsOf(s *Scratch, d *datum) []uint64 {
 }
 
 // segment adds up the bars of the seconds in the segment, and looks at a value once.
-func (c *histogramCounter) segment(t *stretch, all []truths) {
-	seconds := c.seconds.of(t.segment)
+func (c *histogramCounter) segment(g archive.Segment, matches []int32) {
+	oldest, newest := g.Received()
+	if bar := c.barAt(oldest); bar >= 0 && bar == c.barAt(newest) && c.operand == nil {
+		c.counts[bar] += uint64(len(matches))
+		return
+	}
+	seconds := c.seconds.of(g)
 	var column *archive.Column
 	if c.column != nil {
-		column = c.column.of(t.segment)
+		column = c.column.of(g)
 	}
 	if seconds == nil || seconds.Keyed() || c.operand != nil && (column == nil || column.Keyed()) {
-		eachYes(c, t, all)
+		showEach(c, g, matches)
 		return
 	}
 	c.bars = append(c.bars[:0], -1, -1, -1)
 	for code := archive.FirstValue; int(code) < len(seconds.Counts()); code++ {
-		since := secondOf(seconds.Value(code)).Sub(c.start)
-		bar := int(since / c.width)
-		if since < 0 || bar >= len(c.counts) {
-			bar = -1
-		}
-		c.bars = append(c.bars, bar)
+		c.bars = append(c.bars, c.barAt(secondOf(seconds.Value(code))))
 	}
 	var codes []uint16
 	if c.operand != nil {
@@ -223,38 +223,40 @@ func (c *histogramCounter) segment(t *stretch, all []truths) {
 		clear(c.values)
 		c.values[archive.NoValue], c.values[archive.Hidden] = c.none, c.none
 	}
-	for i, second := range seconds.Codes() {
-		if all[i]&isYes != 0 && second == archive.Unread {
-			c.message(t.segment.At(i))
-			continue
-		}
-		bar := c.bars[second]
-		if all[i]&isYes == 0 || bar < 0 {
-			continue
-		}
-		if codes == nil {
+	received := seconds.Codes()
+	var unread []int32
+	for _, i := range matches {
+		switch bar := c.bars[received[i]]; {
+		case received[i] == archive.Unread || codes != nil && codes[i] == archive.Unread:
+			unread = append(unread, i)
+		case bar < 0:
+		case codes == nil:
 			c.counts[bar]++
-			continue
+		default:
+			code := codes[i]
+			if c.values[code] == nil {
+				c.values[code] = c.barsOf(&c.operand.scratch, c.column.load(column.Value(code)))
+			}
+			c.counts[bar]++
+			c.values[code][bar]++
 		}
-		code := codes[i]
-		if code == archive.Unread {
-			c.message(t.segment.At(i))
-			continue
-		}
-		if c.values[code] == nil {
-			c.values[code] = c.barsOf(&c.operand.scratch, c.column.load(column.Value(code)))
-		}
-		c.counts[bar]++
-		c.values[code][bar]++
 	}
+	showEach(c, g, unread)
+}
+
+// barAt is the bar of a moment, -1 where there is none.
+func (c *histogramCounter) barAt(t time.Time) int {
+	since := t.Sub(c.start)
+	if bar := int(since / c.width); since >= 0 && bar < len(c.counts) {
+		return bar
+	}
+	return -1
 }
 
 func (c *histogramCounter) shape(uint16, uint64) bool { return false }
 
 func (c *histogramCounter) message(m archive.Message) {
-	since := m.Received().Sub(c.start)
-	c.bar = int(since / c.width)
-	if since < 0 || c.bar >= len(c.counts) {
+	if c.bar = c.barAt(m.Received()); c.bar < 0 {
 		return
 	}
 	c.counts[c.bar]++

@@ -112,11 +112,16 @@ func (k *Kind) Add(other *Kind) {
 	if other.First.Before(k.First) {
 		k.First = other.First
 	}
-	if other.Last.After(k.Last) {
-		k.Last, k.Newest = other.Last, other.Newest
-	}
+	k.seen(other.Last, other.Newest)
 	for i, n := range other.Bars[:min(len(k.Bars), len(other.Bars))] {
 		k.Bars[i] += n
+	}
+}
+
+// seen takes a message for the newest if it is, in whatever order they are shown.
+func (k *Kind) seen(received time.Time, seq uint64) {
+	if received.After(k.Last) || received.Equal(k.Last) && seq > k.Newest {
+		k.Last, k.Newest = received, seq
 	}
 }
 
@@ -130,6 +135,7 @@ type kindCounter struct {
 	operands [kindProperties]operandReader
 	columns  [kindProperties]*columnReader
 	seconds  *secondsReader
+	layouts  archive.LayoutReader
 	start    time.Time
 	width    time.Duration
 	bars     int
@@ -211,26 +217,24 @@ func (c *kindCounter) add(k *Kind, seq uint64, received time.Time, damaged bool)
 	if k.First.IsZero() || received.Before(k.First) {
 		k.First = received
 	}
-	if !received.Before(k.Last) {
-		k.Last, k.Newest = received, max(k.Newest, seq)
-	}
+	k.seen(received, seq)
 	if since := received.Sub(c.start); since >= 0 && since < c.width*time.Duration(c.bars) {
 		k.Bars[since/c.width]++
 	}
 }
 
 // segment looks at a value once for all messages that have it.
-func (c *kindCounter) segment(t *stretch, all []truths) {
-	seconds := c.seconds.of(t.segment)
+func (c *kindCounter) segment(g archive.Segment, matches []int32) {
+	seconds := c.seconds.of(g)
 	if seconds == nil || seconds.Keyed() {
-		eachYes(c, t, all)
+		showEach(c, g, matches)
 		return
 	}
 	var codes [kindProperties][]uint16
 	for i, reader := range c.columns {
-		column := reader.of(t.segment)
+		column := reader.of(g)
 		if column == nil || column.Keyed() {
-			eachYes(c, t, all)
+			showEach(c, g, matches)
 			return
 		}
 		codes[i] = column.Codes()
@@ -241,20 +245,19 @@ func (c *kindCounter) segment(t *stretch, all []truths) {
 	}
 	clear(c.coded)
 	received := seconds.Codes()
-	g := t.segment.Here()
-	var m archive.Message
-	for i := range all {
-		if all[i]&isYes == 0 {
-			continue
-		}
-		coded := codedKind{shape: g.ShapeAt(i)}
-		read := received[i] == archive.Unread
+	column, layouts := c.layouts.Read(c.seconds.columns, g)
+	layoutCodes := column.Codes()
+	var unread []int32
+	for _, i := range matches {
+		layout := layouts[layoutCodes[i]]
+		coded := codedKind{shape: layout.Shape}
+		read := received[i] == archive.Unread || layout.Shape == archive.Unshaped
 		for j := range codes {
 			coded.codes[j] = codes[j][i]
 			read = read || codes[j][i] == archive.Unread
 		}
 		if read {
-			c.message(g.At(i))
+			unread = append(unread, i)
 			continue
 		}
 		k, ok := c.coded[coded]
@@ -267,9 +270,10 @@ func (c *kindCounter) segment(t *stretch, all []truths) {
 			c.coded[coded] = k
 		}
 		c.matched++
-		g.Load(i, &m)
-		c.add(k, m.Seq(), secondOf(seconds.Value(received[i])), m.Marks().Damaged)
+		seq := g.First() + uint64(i) // #nosec G115 -- an index
+		c.add(k, seq, secondOf(seconds.Value(received[i])), layout.Damaged)
 	}
+	showEach(c, g, unread)
 }
 
 // Layout is the names and types of a shape as one text: equal for layouts that are equal, whatever

@@ -21,8 +21,8 @@ type Names struct {
 // was counted so far.
 func (q *Filter) Names(ctx context.Context, s archive.Snapshot, r PageRequest) (Names, error) {
 	var workers []*nameCounter
-	explain, err := q.scan(ctx, s, r, func(archive.Columns) collector {
-		c := &nameCounter{unshaped: s.KeyCounter()}
+	explain, err := q.scan(ctx, s, r, func(columns archive.Columns) collector {
+		c := &nameCounter{unshaped: s.KeyCounter(), columns: columns}
 		workers = append(workers, c)
 		return c
 	})
@@ -64,27 +64,44 @@ type nameCounter struct {
 	shapes           []uint64 // messages by the ID of their shape
 	unshaped         *archive.KeyCounter
 	matched, damaged uint64
+
+	columns archive.Columns
+	layouts archive.LayoutReader
+	byCode  []uint32 // scratch
 }
 
 // shape asks for each message: its shape does not say what is damaged deeper in it.
 func (c *nameCounter) shape(uint16, uint64) bool { return false }
 
-func (c *nameCounter) segment(t *stretch, all []truths) {
-	eachYes(c, t, all)
+// segment counts by layouts, unless a message without a shape has to be read.
+func (c *nameCounter) segment(g archive.Segment, matches []int32) {
+	column, layouts := c.layouts.Read(c.columns, g)
+	c.byCode = countCodes(c.byCode, column, matches)
+	for code, n := range c.byCode {
+		if n > 0 && layouts[code].Shape == archive.Unshaped {
+			showEach(c, g, matches)
+			return
+		}
+	}
+	for code, n := range c.byCode {
+		c.add(layouts[code], uint64(n))
+	}
 }
 
 func (c *nameCounter) message(m archive.Message) {
-	c.matched++
-	if m.Marks().Damaged {
-		c.damaged++
-	}
 	id, ok := m.ShapeID()
 	if !ok {
 		c.unshaped.Message(m)
-		return
 	}
-	if missing := int(id) + 1 - len(c.shapes); missing > 0 {
+	c.add(archive.Layout{Shape: id, Damaged: m.Marks().Damaged}, 1)
+}
+
+func (c *nameCounter) add(l archive.Layout, n uint64) {
+	if c.matched += n; l.Damaged {
+		c.damaged += n
+	}
+	if missing := int(l.Shape) + 1 - len(c.shapes); missing > 0 {
 		c.shapes = append(c.shapes, make([]uint64, missing)...)
 	}
-	c.shapes[id]++
+	c.shapes[l.Shape] += n
 }

@@ -11,9 +11,9 @@ import (
 )
 
 // Sort puts messages, read under dialect d, in the order of an operand's values: numbers and times
-// as < has them, floats by the digits shown, text by its bytes. Different types stand one after the
-// other: void, booleans, numbers and times, text and octets, tables and arrays. Messages that
-// compare equal keep their order; those without a value come last either way.
+// as < has them, floats by the digits shown, text by its first 1,024 bytes. Different types stand
+// one after the other: void, booleans, numbers and times, text and octets, tables and arrays.
+// Messages that compare equal keep their order; those without a value come last either way.
 func Sort(messages []archive.Message, by *Operand, descending bool, d *fieldtable.Dialect) []archive.Message {
 	type row struct {
 		message archive.Message
@@ -58,14 +58,24 @@ const (
 func (o *Operand) sortKey(m archive.Message, d *fieldtable.Dialect, s *Scratch) (k sortKey) {
 	o.first(m, d, s, func(s *Scratch, d *datum) {
 		if !d.removed {
-			k = newSortKey(d)
+			k = newSortKey(d, nil).clone()
 		}
 	})
 	return k
 }
 
-// newSortKey refers to the bytes of text.
-func newSortKey(d *datum) sortKey {
+// maxSortText bounds the text of a key, so that keys are small whatever the messages are.
+const maxSortText = 1 << 10
+
+// clone is the key in memory of its own.
+func (k sortKey) clone() sortKey {
+	k.text = bytes.Clone(k.text)
+	k.number.whole, k.number.frac = bytes.Clone(k.number.whole), bytes.Clone(k.number.frac)
+	return k
+}
+
+// newSortKey refers to the bytes of text, and appends those of a number to digits.
+func newSortKey(d *datum, digits []byte) sortKey {
 	switch d.class {
 	case classVoid:
 		return sortKey{class: sortVoid}
@@ -75,11 +85,11 @@ func newSortKey(d *datum) sortKey {
 		}
 		return sortKey{class: sortFalse}
 	case classInt:
-		return scaledKey(strconv.AppendInt(nil, d.int, 10), 0)
+		return scaledKey(strconv.AppendInt(digits, d.int, 10), 0)
 	case classDecimal, classTime:
-		return scaledKey(strconv.AppendInt(nil, d.int, 10), d.scale)
+		return scaledKey(strconv.AppendInt(digits, d.int, 10), d.scale)
 	case classUint:
-		return scaledKey(strconv.AppendUint(nil, d.uint, 10), 0)
+		return scaledKey(strconv.AppendUint(digits, d.uint, 10), 0)
 	case classFloat:
 		switch {
 		case d.float != d.float:
@@ -89,13 +99,13 @@ func newSortKey(d *datum) sortKey {
 		case d.float-d.float != 0:
 			return sortKey{class: sortHighest}
 		}
-		return scaledKey(d.appendDisplayed(nil), 0)
+		return scaledKey(d.appendDisplayed(digits), 0)
 	case classText:
-		return sortKey{class: sortText, text: d.bytes}
+		return sortKey{class: sortText, text: d.bytes[:min(len(d.bytes), maxSortText)]}
 	}
 	if d.value != nil {
 		if octets, ok := d.value.Bytes(); ok {
-			return sortKey{class: sortText, text: octets}
+			return sortKey{class: sortText, text: octets[:min(len(octets), maxSortText)]}
 		}
 	}
 	return sortKey{class: sortOther}

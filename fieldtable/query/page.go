@@ -19,8 +19,14 @@ type Page struct {
 	Next uint64
 	// Complete: the whole range was looked at.
 	Complete bool
+	// Cut: it has fewer messages than it could, since they take more than PageBytes.
+	Cut bool
 	Explain
 }
+
+// PageBytes bounds the memory of the messages that a page has from a shelf, which are copies: see
+// [archive.Message.OwnBytes]. The message that passes it is the page's last.
+const PageBytes = 8 << 20
 
 // betweenChecks is how many messages are read between two looks at the clock and
 // the context; they take some 10 µs. Where columns answer, a segment lies between two looks.
@@ -56,7 +62,13 @@ func (q *Filter) Page(ctx context.Context, s archive.Snapshot, r PageRequest) (P
 		err = ctx.Err()
 		return err != nil || now().After(deadline)
 	}
-	unchecked := 0
+	unchecked, copied := 0, 0
+	keep := func(t *stretch, i int) {
+		t.segment = t.segment.Here()
+		m := t.segment.Keep(i)
+		p.Messages = append(p.Messages, m)
+		copied += m.OwnBytes()
+	}
 	for t := range r.stretches(s) {
 		if x.misses(s, &t) {
 			continue
@@ -70,11 +82,14 @@ func (q *Filter) Page(ctx context.Context, s archive.Snapshot, r PageRequest) (P
 			continue
 		}
 		var all []truths
+		warms := x.warms(s, &t)
 		if answered {
 			all = answers.all(&t)
+			warms = warms && answers.union&isOpen != 0 && len(answers.candidates(&t, all)) > len(all)/8
 		}
-		t.segment = t.segment.Here()
-		warms := x.warms(s, &t)
+		if !answered || warms {
+			t.segment = t.segment.Here()
+		}
 		for n := range t.hi - t.lo {
 			i, from := t.lo+n, t.lo+n
 			if !ascending {
@@ -90,20 +105,22 @@ func (q *Filter) Page(ctx context.Context, s archive.Snapshot, r PageRequest) (P
 				truth = all[i]
 				answers.answered++
 			} else {
+				t.segment = t.segment.Here()
 				truth, read = x.at(s, &t, i, &r)
 			}
 			seq := t.segment.First() + uint64(i)
 			switch truth.verdict() {
 			case Yes:
 				p.Matched++
-				p.Messages = append(p.Messages, t.segment.Keep(i))
+				keep(&t, i)
 			case Damaged:
 				p.Damaged++
 				if r.IncludeDamaged {
-					p.Messages = append(p.Messages, t.segment.Keep(i))
+					keep(&t, i)
 				}
 			}
-			if len(p.Messages) == limit {
+			if len(p.Messages) == limit || copied > cmp.Or(r.Bytes, PageBytes) {
+				p.Cut = len(p.Messages) < limit && r.further(s, seq) != 0
 				return finish(r.further(s, seq))
 			}
 			if !read {

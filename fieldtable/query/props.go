@@ -1,6 +1,7 @@
 package query
 
 import (
+	"encoding/binary"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -77,8 +78,8 @@ func properties() []property {
 			"bytes of the body",
 			func(m *archive.Message, d *datum) { d.setUint(m.BodySize()) },
 		),
-		origin("source", "source it comes from", func(o *archive.Origin) string { return o.Source }),
-		origin("queue", "queue or stream it was read from", func(o *archive.Origin) string { return o.Queue }),
+		origin("source", "source it comes from"),
+		origin("queue", "queue or stream it was read from"),
 		{
 			"header_count",
 			propertyNumber,
@@ -127,16 +128,28 @@ func fact(name string, kind propertyKind, meaning string, load func(*archive.Mes
 }
 
 // origin is a fact of the archive that holds the message, which may not be known.
-func origin(name, meaning string, text func(*archive.Origin) string) property {
+func origin(name, meaning string) property {
 	return property{name, propertyText, meaning, func(s *Scratch, d *datum) presence {
-		from := s.message.Origin()
-		if from == nil || text(from) == "" {
+		text, _ := originText(s.message.Origin(), name)
+		if text == "" {
 			return absent
 		}
-		s.origin = append(s.origin[:0], text(from)...)
+		s.origin = append(s.origin[:0], text...)
 		d.setText(s.origin)
 		return present
 	}}
+}
+
+// originText is what an origin says of a property. ok is false where that is none of its facts.
+func originText(o *archive.Origin, name string) (text string, ok bool) {
+	switch {
+	case o == nil:
+	case name == "source":
+		return o.Source, true
+	case name == "queue":
+		return o.Queue, true
+	}
+	return "", false
 }
 
 // basic is a property of the content header.
@@ -158,25 +171,23 @@ func basic(name string) property {
 		kind,
 		"property " + strings.ReplaceAll(name, "_", "-"),
 		func(s *Scratch, d *datum) presence {
-			h := s.message.Header()
-			if h.Flags()&flag == 0 {
+			raw, set, removed := s.message.Property(flag)
+			if !set {
 				return absent
 			}
-			p, ok := h.Property(name)
-			if !ok {
+			if raw == nil {
 				return unreadable
 			}
 			switch form {
 			case wire.FormOctet:
-				v, _ := p.Uint8()
-				d.setUint(uint64(v))
+				d.setUint(uint64(raw[0]))
 			case wire.FormTimestamp:
-				v, _ := p.Timestamp()
+				v := int64(binary.BigEndian.Uint64(raw)) // #nosec G115 -- as wire.Property has it
 				d.setTimestamp(fieldtable.Timestamp{Value: v, Unit: s.dialect.TimestampUnit()})
 			default:
-				d.setText(p.Raw)
+				d.setText(raw[1:])
 			}
-			d.removed = s.message.RemovedWithin(p.Offset, p.End)
+			d.removed = removed
 			return present
 		},
 	}

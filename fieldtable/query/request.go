@@ -29,6 +29,8 @@ type PageRequest struct {
 
 	// Limit is how many messages to return at most; 0: 100.
 	Limit int
+	// Bytes takes the place of PageBytes for Page; 0: it does not.
+	Bytes int
 	// Budget is how long to look for them; 0: DefaultBudget.
 	Budget time.Duration
 	// IncludeDamaged returns messages with the verdict Damaged too.

@@ -18,18 +18,34 @@ type collector interface {
 	// shape is told of n matching messages of a shape at once; false asks for
 	// each of them instead.
 	shape(id uint16, n uint64) bool
-	// segment is told of the messages of the segment of t that match: those whose truths have
-	// isYes.
-	segment(t *stretch, all []truths)
+	// segment is told of the messages of a sealed segment that match, by their indexes, ascending.
+	// There is at least one.
+	segment(g archive.Segment, matches []int32)
 }
 
-// eachYes shows a collector each of the messages that [collector.segment] tells of.
-func eachYes(c collector, t *stretch, all []truths) {
-	for i, of := range all {
-		if of&isYes != 0 {
-			c.message(t.segment.At(i))
+// showEach shows a collector some messages of a segment, one by one.
+func showEach(c collector, g archive.Segment, indexes []int32) {
+	if len(indexes) == 0 {
+		return
+	}
+	g = g.Here()
+	for _, i := range indexes {
+		c.message(g.At(int(i)))
+	}
+}
+
+// countCodes is how many of some messages have each code of a dictionary, in the memory of counts.
+// For all messages of the segment the codes are not needed.
+func countCodes(counts []uint32, column *archive.Column, matches []int32) []uint32 {
+	counts = append(counts[:0], column.Counts()...)
+	if len(matches) < column.Len() {
+		clear(counts)
+		codes := column.Codes()
+		for _, i := range matches {
+			counts[codes[i]]++
 		}
 	}
+	return counts
 }
 
 // scan shows every message of the range that matches to one of the collectors,
@@ -42,7 +58,7 @@ func (q *Filter) scan(
 	newCollector func(archive.Columns) collector,
 ) (Explain, error) {
 	start := time.Now()
-	work := slices.Collect(r.stretches(s))
+	work := slices.AppendSeq(make([]stretch, 0, s.Segments()), r.stretches(s))
 	workers := max(1, min(runtime.GOMAXPROCS(0), len(work)))
 	explain := q.explain(s, r.matcher(q))
 
@@ -115,7 +131,7 @@ func (w *scanWorker) run(t *stretch) {
 	}
 }
 
-// stops is called after each message that was read. It gives way to others, and reports whether the
+// stops is called for each message that is read. It gives way to others, and reports whether the
 // question is over.
 func (w *scanWorker) stops() bool {
 	if w.unchecked++; w.unchecked < betweenChecks {
@@ -144,64 +160,54 @@ func (w *scanWorker) byColumns(t *stretch) bool {
 			return true
 		}
 	}
-	all := w.answers.all(t)
-	fillWith(all[:t.lo], isNo)
-	fillWith(all[t.hi:], isNo)
-	if w.answers.union != isYes || t.timed {
-		w.readOpen(t, all)
-	} else {
-		w.answers.answered += t.len()
+	w.answers.answered += t.len()
+	if w.answers.union == isYes && !t.timed {
+		w.collector.segment(t.segment, w.answers.every(t))
+	} else if matches := w.settle(t); len(matches) > 0 {
+		w.collector.segment(t.segment, matches)
 	}
-	w.collector.segment(t, all)
 	return true
 }
 
-// readOpen reads the messages that columns leave open, and in a range of time those that match.
-// Where the question is over before, the rest is no.
-func (w *scanWorker) readOpen(t *stretch, all []truths) {
+// settle returns the indexes of the messages of t that match. It reads those that columns leave
+// open, and in a range of time all that may match. Where the question is over before, the rest does
+// not match.
+func (w *scanWorker) settle(t *stretch) []int32 {
 	read := isOpen
 	if t.timed {
 		read |= isYes
 	}
-	unread := 0
-	for i, truth := range all {
-		switch {
-		case truth&isYes == 0:
-		case truth&read != 0:
-			unread++
-		case truth != isYes:
-			all[i] = w.undecided()
+	all, candidates := w.answers.sift(t)
+	matches := candidates[:0]
+	warms, warmed := len(candidates) > len(all)/8, 0
+	for _, index := range candidates {
+		i := int(index)
+		truth := all[i]
+		if truth&read != 0 {
+			if w.stops() {
+				break
+			}
+			if t.segment.Away() {
+				t = t.here()
+			}
+			if warms && i >= warmed {
+				w.warm(w.snapshot, t, i, t.hi)
+				warmed = i + archive.WarmMessages
+			}
+			w.answers.answered--
+			truth = w.readOne(t, i, truth)
+		}
+		if truth == isYes || truth.verdict() == Damaged && w.undecided() {
+			matches = append(matches, index)
 		}
 	}
-	w.answers.answered += t.len() - uint64(unread) // #nosec G115 -- at most as many
-	if unread == 0 {
-		return
-	}
-	t = t.here()
-	warms, over := unread > len(all)/8, false
-	for i := t.lo; i < t.hi; i++ {
-		if warms && (i-t.lo)%archive.WarmMessages == 0 {
-			w.warm(w.snapshot, t, i, t.hi)
-		}
-		if all[i]&isYes == 0 || all[i]&read == 0 {
-			continue
-		}
-		truth := isNo
-		if !over {
-			truth = w.readOne(t, i, all[i])
-		}
-		if truth.verdict() == Damaged {
-			truth = w.undecided()
-		}
-		all[i] = truth
-		over = over || w.stops()
-	}
+	return matches
 }
 
 // undecided counts a message that damage leaves open, and says whether it is shown.
-func (w *scanWorker) undecided() truths {
+func (w *scanWorker) undecided() bool {
 	w.damaged++
-	return truthOf(w.request.IncludeDamaged)
+	return w.request.IncludeDamaged
 }
 
 // readOne decides message i of t, of which columns have told these truths.

@@ -16,21 +16,21 @@ const mostShelved = 24
 
 // ShelvedColumns makes the columns that a sealed segment has beside it on a shelf, so that the
 // questions of every day are answered without its messages: those of the frequent headers and of
-// some properties, of where messages died, and of when they were received. Messages are read
-// under the dialect d that the archive was made with, nil for Lenient.
+// some properties, of where messages died, of their layouts and of when they were received.
+// Messages are read under the dialect d that the archive was made with, nil for Lenient.
 func ShelvedColumns(s archive.Snapshot, g archive.Segment, d *fieldtable.Dialect) []archive.ColumnRecord {
 	r := PageRequest{ArchiveDialect: d}
 	seconds := newSecondsReader(archive.Columns{})
 	seconds.builder.Begin(g.Len())
 	seconds.build(g, &seconds.builder)
-	columns := []archive.ColumnRecord{seconds.builder.Record(seconds.name())}
+	columns := []archive.ColumnRecord{g.LayoutRecord(), seconds.builder.Record(seconds.name())}
 
 	var readers []shelvedReader
 	for _, of := range append(shelvedProperties(), headersIn(s, g, orLenient(d))...) {
 		if o, err := CompileOperand(of.operand); err == nil && columnable(&o.condition) {
 			reader := r.columnReader(s, archive.Columns{}, &o.condition)
 			reader.builder.Begin(g.Len())
-			readers = append(readers, shelvedReader{reader, of.flag})
+			readers = append(readers, shelvedReader{columnReader: reader, flag: of.flag})
 		}
 	}
 	// Of a message only those values are looked for that it can have by its shape and flags.
@@ -40,9 +40,12 @@ func ShelvedColumns(s archive.Snapshot, g archive.Segment, d *fieldtable.Dialect
 		id := g.ShapeAt(i)
 		some, known := open[id]
 		if !known {
-			some = slices.DeleteFunc(slices.Clone(readers), func(r shelvedReader) bool {
-				return r.shape(s, id).decided
-			})
+			for _, r := range readers {
+				if r.decision = *r.shape(s, id); !r.decision.decided {
+					r.decision.places = slices.Clone(r.decision.places)
+					some = append(some, r)
+				}
+			}
 			open[id] = some
 		}
 		g.Load(i, &m)
@@ -50,15 +53,16 @@ func ShelvedColumns(s archive.Snapshot, g archive.Segment, d *fieldtable.Dialect
 		if m.Marks().Damaged {
 			flags = math.MaxUint16
 		}
-		for _, r := range some {
+		for j := range some {
+			r := &some[j]
 			if r.flag != 0 && r.flag&flags == 0 {
 				continue
 			}
 			r.builder.NoneUntil(i)
 			r.scratch.message = m
-			r.add(r.shape(s, id), &r.builder)
+			r.add(&r.decision, &r.builder)
 		}
-		if i%betweenChecks == 0 {
+		if i%betweenPauses == 0 {
 			runtime.Gosched()
 		}
 	}
@@ -71,7 +75,8 @@ func ShelvedColumns(s archive.Snapshot, g archive.Segment, d *fieldtable.Dialect
 
 type shelvedReader struct {
 	*columnReader
-	flag uint16 // of the property that it reads; 0: it reads something else
+	flag     uint16   // of the property that it reads; 0: it reads something else
+	decision decision // of one shape
 }
 
 // shelvedOperand is what a column is made of.

@@ -1,10 +1,13 @@
 package query
 
 import (
+	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
@@ -113,5 +116,83 @@ func TestShelvedColumnsSpareTheirSegments(t *testing.T) {
 					s.Segments(), err)
 			}
 		})
+	}
+}
+
+// shelvedOrders is an archive of which most has left memory. Message i+1 was received i seconds
+// after testTime and has the tenant i%10; every fourth has retries, every thousandth is damaged.
+func shelvedOrders(n int) (*archive.Archive, *drawer) {
+	d := newDrawer(false)
+	a := archive.New(archive.Config{
+		MaxBytes: 1 << 20, SegmentBytes: 64 << 10, Shelf: d, Origin: archive.Origin{Source: "orders"},
+	})
+	for i := range n {
+		table := encode.Table(func(e *encode.Encoder) {
+			e.Str("tenant", fmt.Sprint("t", i%10))
+			e.Int32("rank", int32(i*37%n))
+			if i%4 == 0 {
+				e.Int32("retries", 1)
+			}
+			e.Nested("deep", func(e *encode.Encoder) { e.Void("last") })
+		})
+		if i%1000 == 999 {
+			table[len(table)-1] = '?'
+		}
+		appendMessage(a.Writer(), &testMessage{received: testTime.Add(time.Duration(i) * time.Second), table: table})
+		d.fill(a)
+	}
+	return a, d
+}
+
+// What stands around the rows of a page is counted without any message that left memory.
+func TestPanelsFetchNoSegment(t *testing.T) {
+	a, d := shelvedOrders(20_000)
+	s := a.Snapshot()
+	for filter, want := range map[string]struct{ matched, damaged uint64 }{
+		"retries":                 {5000, 0},
+		"tenant = t9":             {2000, 20},
+		"retries AND tenant = t2": {1000, 0},
+		"malformed()":             {20, 20},
+		"$source = orders":        {20_000, 20},
+	} {
+		q := compile(t, filter)
+		names, err1 := q.Names(t.Context(), s, PageRequest{})
+		bars, err2 := q.Histogram(t.Context(), s, PageRequest{}, 120, nil, 0)
+		kinds, err3 := q.Kinds(t.Context(), s, PageRequest{}, testTime, time.Hour, 10)
+		if err := errors.Join(err1, err2, err3); err != nil || names.Matched != want.matched ||
+			names.Damaged != want.damaged || bars.Matched != want.matched || kinds.Matched != want.matched {
+			t.Errorf("%s: %d, %d and %d match, %d damaged, want %v: %v", filter, names.Matched, bars.Matched,
+				kinds.Matched, names.Damaged, want, err)
+		}
+		if n := d.fetched.Swap(0); n > 0 {
+			t.Errorf("%s: %d segments are fetched", filter, n)
+		}
+	}
+}
+
+func TestTopByTimeFetchesTheEndOnly(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // each worker reads the first segment that it gets
+	a, d := shelvedOrders(20_000)
+	for descending, want := range map[bool][]uint64{false: {8, 18}, true: {19_998, 19_988}} {
+		r := PageRequest{Limit: 2, Budget: time.Hour}
+		p, err := compile(t, "tenant = t7").Top(t.Context(), a.Snapshot(), r, operand(t, "$received"), descending)
+		if n := d.fetched.Swap(0); err != nil || !slices.Equal(seqs(p.Messages), want) || p.Matched != 2000 || n > 1 {
+			t.Errorf("%v of %d, want %v; %d segments are fetched: %v", seqs(p.Messages), p.Matched, want, n, err)
+		}
+	}
+}
+
+// Rows from all over a shelf keep their own bytes in memory, and not the segments they were in.
+func TestTopKeepsNoSegment(t *testing.T) {
+	a, _ := shelvedOrders(20_000)
+	r := PageRequest{Budget: time.Hour, Before: a.Stats().Away}
+	p, err := compile(t, "").Top(t.Context(), a.Snapshot(), r, operand(t, "rank"), false)
+	if err != nil || len(p.Messages) != 100 {
+		t.Fatal(len(p.Messages), err)
+	}
+	for _, m := range p.Messages {
+		if m.OwnBytes() == 0 {
+			t.Fatalf("message %d keeps its segment", m.Seq())
+		}
 	}
 }

@@ -304,25 +304,45 @@ func (h ContentHeader) Survey() (table []byte, tableAt int, sound bool) {
 // Property returns the property with the spec's name, written with underscores; ok is false when it
 // is not set or stands behind damage.
 func (h ContentHeader) Property(name string) (Property, bool) {
-	wanted := FlagOf(name)
-	flags := h.Flags() &^ flagContinues
-	at, _, ok := h.propertyList()
-	if !ok || wanted == 0 || flags&wanted == 0 {
+	at, ok := h.propertyAt(FlagOf(name))
+	if !ok {
 		return Property{}, false
 	}
-	for flags &^= wanted - 1; ; { // those up to the one wanted
+	p, ok := cutProperty(h.payload, at, name)
+	return p, ok || p.Form() == FormTable && p.Raw != nil
+}
+
+// PropertyExtent is Offset and End of the property with a flag of [FlagOf], for who asks many
+// content headers and would not have a name looked up each time. ok is false when it is not set or
+// not whole.
+func (h ContentHeader) PropertyExtent(flag uint16) (offset, end int, ok bool) {
+	at, ok := h.propertyAt(flag)
+	if !ok {
+		return 0, 0, false
+	}
+	size := sizeOf(flag, h.payload[at:])
+	if size > uint64(len(h.payload)-at) {
+		return 0, 0, false
+	}
+	return at, at + int(size), true
+}
+
+// propertyAt is where the property with a flag begins.
+func (h ContentHeader) propertyAt(wanted uint16) (at int, ok bool) {
+	flags := h.Flags() &^ flagContinues
+	if at, _, ok = h.propertyList(); !ok || flags&wanted == 0 {
+		return 0, false
+	}
+	for flags &^= wanted | (wanted - 1); flags != 0; { // those before the one wanted
 		flag := flagContentType >> bits.LeadingZeros16(flags)
-		if flag == wanted {
-			p, ok := cutProperty(h.payload, at, name)
-			return p, ok || p.Form() == FormTable && p.Raw != nil
-		}
 		size := sizeOf(flag, h.payload[at:])
 		if size > uint64(len(h.payload)-at) {
-			return Property{}, false
+			return 0, false
 		}
 		flags &^= flag
 		at += int(size)
 	}
+	return at, true
 }
 
 // sizeOf is how many octets the property of a flag takes that begins b, as it says itself; at least

@@ -114,6 +114,7 @@ func (v View) merge(ctx context.Context, f *query.Filter, r Request) (p Page, _ 
 	fetch := func(i int, within time.Duration) error {
 		one := v.scan(i, r)
 		one.Limit, one.Budget = flows[i].more, max(within, 1)
+		one.Bytes = query.PageBytes / len(flows)
 		if flows[i].next != 0 && r.Ascending {
 			one.After = flows[i].next
 		} else if flows[i].next != 0 {
@@ -163,7 +164,8 @@ func (v View) merge(ctx context.Context, f *query.Filter, r Request) (p Page, _ 
 		}
 		return !slices.ContainsFunc(flows, flow.wants), nil
 	}
-	for len(p.Messages) < limit {
+	copied := 0
+	for len(p.Messages) < limit && copied <= query.PageBytes {
 		ok, err := heads()
 		if err != nil {
 			return p, err
@@ -182,6 +184,7 @@ func (v View) merge(ctx context.Context, f *query.Filter, r Request) (p Page, _ 
 		}
 		m := flows[at].found[0]
 		flows[at].pass()
+		copied += m.OwnBytes()
 		p.Messages = append(p.Messages, m)
 		if !r.IncludeDamaged || f.Match(m, cmp.Or(r.Dialect, v.members[at].Archive.Dialect()), &scratch) == query.Yes {
 			p.Matched++
@@ -190,6 +193,7 @@ func (v View) merge(ctx context.Context, f *query.Filter, r Request) (p Page, _ 
 	p.Elapsed = v.set.Now().Sub(begun)
 	p.Next = v.rest(flows, r)
 	p.Complete = p.Next == nil
+	p.Cut = !p.Complete && copied > query.PageBytes && len(p.Messages) < limit
 	return p, nil
 }
 

@@ -22,6 +22,8 @@ func (v View) Top(
 	r.Budget, r.Ascending = cmp.Or(r.Budget, v.set.Budget), false
 	f = cmp.Or(f, v.set.all)
 	p.Complete = true
+	limit := cmp.Or(max(r.Limit, 0), defaultLimit)
+	var ends []Key // the last messages before some that were left out for their bytes
 	for i, snap := range v.snaps {
 		found, err := f.Top(ctx, snap, v.scan(i, r), by, descending)
 		if len(v.snaps) == 1 {
@@ -36,11 +38,22 @@ func (v View) Top(
 		if err != nil {
 			return p, err
 		}
+		if found.Cut {
+			ends = append(ends, v.Key(found.Messages[len(found.Messages)-1]))
+		}
+		slices.SortStableFunc(p.Messages, func(a, b archive.Message) int {
+			return cmp.Compare(b.ReceivedUnixNano(), a.ReceivedUnixNano())
+		})
+		p.Messages = query.Sort(p.Messages, by, descending, r.Dialect)
+		copied := 0
+		for n, m := range p.Messages {
+			copied += m.OwnBytes()
+			if n+1 == limit || copied > query.PageBytes || slices.Contains(ends, v.Key(m)) {
+				p.Messages, p.Cut = slices.Delete(p.Messages, n+1, len(p.Messages)), n+1 < limit
+				ends = append(ends, v.Key(m))
+				break
+			}
+		}
 	}
-	slices.SortStableFunc(p.Messages, func(a, b archive.Message) int {
-		return cmp.Compare(b.ReceivedUnixNano(), a.ReceivedUnixNano())
-	})
-	p.Messages = query.Sort(p.Messages, by, descending, r.Dialect)
-	p.Messages = p.Messages[:min(len(p.Messages), cmp.Or(max(r.Limit, 0), defaultLimit))]
 	return p, nil
 }
