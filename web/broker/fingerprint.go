@@ -49,7 +49,7 @@ func newFingerprint() *fingerprint {
 
 // newLastingFingerprint returns one whose sums mean the same in every process that has the key.
 func newLastingFingerprint(key [32]byte) *fingerprint {
-	whole, part := &keyedSHA256{sha256.New(), key}, &keyedSHA256{sha256.New(), key}
+	whole, part := &keyedSHA256{Hash: sha256.New(), key: key}, &keyedSHA256{Hash: sha256.New(), key: key}
 	return &fingerprint{counts: true, hash: whole, field: func(b []byte) uint64 {
 		part.Reset()
 		_, _ = part.Write(b)
@@ -61,6 +61,7 @@ func newLastingFingerprint(key [32]byte) *fingerprint {
 type keyedSHA256 struct {
 	hash.Hash
 	key [32]byte
+	sum [sha256.Size]byte // for Sum64, so that it does not allocate
 }
 
 func (k *keyedSHA256) Reset() {
@@ -69,8 +70,7 @@ func (k *keyedSHA256) Reset() {
 }
 
 func (k *keyedSHA256) Sum64() uint64 {
-	var sum [sha256.Size]byte
-	return binary.BigEndian.Uint64(k.Sum(sum[:0]))
+	return binary.BigEndian.Uint64(k.Sum(k.sum[:0]))
 }
 
 // stampedBy notes which headers this broker stamps in a queue of this type; "": an unknown type.

@@ -1,13 +1,18 @@
 package history
 
 import (
-	"fmt"
+	"errors"
+	"math/rand"
+	"runtime"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/specimens"
+	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/demoserver/traffic"
 )
 
@@ -33,78 +38,136 @@ func (f *countingFile) ReadAt(p []byte, at int64) (int, error) {
 	return n, err
 }
 
-// BenchmarkHistory writes messages of the demo, a million or with the tag soak ten, without their
-// bodies: how many a second, and the part of the encoded octets that they take on disk. Then it
-// opens the folder again with 256 MiB of memory and asks. Each question is asked first of what is
-// on disk, and then again; "read" is the part of the files that the first one has read.
+// BenchmarkHistory writes messages without their bodies, a million or with the tag soak ten: how
+// many a second, and what they take on disk. They are those of the demo, their header tables alone,
+// or the mix of specimens. The demo's folder is then opened again with 256 MiB of memory and asked.
 func BenchmarkHistory(b *testing.B) {
-	for b.Loop() {
-		dir := fresh(b)
-		askTraffic(b, dir, fillWithTraffic(b, dir, benchmarkMessages))
+	b.Run("demo", func(b *testing.B) {
+		dir, g := fresh(b), traffic.New(1)
+		id, n := "", 0
+		figures := fillHistory(b, dir, benchmarkMessages, func() *wire.Delivery {
+			d := deliveryOf(g.Next())
+			if n++; id == "" && n > benchmarkMessages/3 {
+				p, _ := wire.ViewContentHeader(d.Header).Property("message_id")
+				id = string(p.Raw)
+			}
+			return d
+		})
+		for b.Loop() {
+			askHistory(b, dir, id, figures)
+		}
+		figures.report(b)
+	})
+	g, r := traffic.New(1), rand.New(rand.NewSource(1))
+	for _, of := range []struct {
+		name  string
+		table func() []byte
+	}{
+		{"tables", func() []byte {
+			for {
+				if table, ok := wire.ViewContentHeader(g.Next().Header).HeaderTable(); ok {
+					return table
+				}
+			}
+		}},
+		{"mix", func() []byte { return specimens.Mix(r) }},
+	} {
+		b.Run(of.name, func(b *testing.B) {
+			for b.Loop() {
+				fillHistory(b, fresh(b), benchmarkMessages, func() *wire.Delivery {
+					return &wire.Delivery{
+						Exchange: []byte("amq.topic"), RoutingKey: []byte("acme.orders.created"),
+						Header: wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: of.table()}),
+					}
+				}).report(b)
+			}
+		})
+	}
+}
+
+// figures are what was measured, by unit.
+type figures map[string]float64
+
+// least keeps the least of several runs.
+func (f figures) least(unit string, value float64) {
+	if before, ok := f[unit]; !ok || value < before {
+		f[unit] = value
+	}
+}
+
+func (f figures) report(b *testing.B) {
+	for unit, value := range f {
+		b.ReportMetric(value, unit)
 	}
 	b.ReportMetric(0, "ns/op")
 }
 
-// askTraffic opens a history and asks.
-func askTraffic(b *testing.B, dir, needle string) {
+// askHistory opens a history and asks. Each question is asked first of what is on disk, and then
+// again; "read" is the part of the files that the first one has read.
+func askHistory(b *testing.B, dir, id string, f figures) {
 	b.Helper()
 	size := bytesOf(b, dir)
+	runtime.GC()
 	start := time.Now()
 	d := &countingDisk{disk: &folder{path: dir}}
 	s, err := openOn(d, dir, Config{})
 	if err != nil {
 		b.Fatal(err)
 	}
+	defer s.Close()
 	a := archive.New(archive.Config{MaxBytes: 256 << 20, BodyLimit: -1, Shelf: s})
 	if _, err := s.Load(a, 0); err != nil {
 		b.Fatal(err)
 	}
 	ms := func(since time.Time) float64 { return time.Since(since).Seconds() * 1000 }
-	b.ReportMetric(ms(start), "open-ms")
+	f.least("open-ms", ms(start))
+	ctx, snap, r := b.Context(), a.Snapshot(), query.PageRequest{Limit: 50}
+	page := func(q *query.Filter) (uint64, error) {
+		p, err := q.Page(ctx, snap, r)
+		return p.Matched, err
+	}
+	count := func(q *query.Filter) (uint64, error) {
+		n, err := q.Count(ctx, snap, r)
+		return n.Matched, err
+	}
+	panels := func(q *query.Filter) (uint64, error) { // what stands around the rows of a page
+		h, err := q.Histogram(ctx, snap, r, 120, nil, 0)
+		n, other := q.Names(ctx, snap, r)
+		return min(h.Matched, n.Matched), errors.Join(err, other)
+	}
 	for _, question := range []struct {
 		name, filter string
-		limit        int // of a page; 0: it counts
+		ask          func(*query.Filter) (found uint64, err error)
 	}{
-		{"page", "", 50},
-		{"present", "x-death", 0},
-		{"needle", needle, 0},
-		{"count", "tenant = acme", 0},
+		{"page", "", page},
+		{"present", "x-death", count},
+		{"needle", "$message_id = '" + id + "'", count},
+		{"count", "tenant = acme", count},
+		{"panels", "tenant = acme", panels},
 	} {
-		var p query.Page
-		var c query.Count
 		q, err := query.Compile(question.filter)
 		if err != nil {
 			b.Fatal(err)
 		}
-		ask := func() {
-			var found uint64
-			if question.limit > 0 {
-				p, err = q.Page(b.Context(), a.Snapshot(), query.PageRequest{Limit: question.limit})
-				found = p.Matched
-			} else {
-				c, err = q.Count(b.Context(), a.Snapshot(), query.PageRequest{})
-				found = c.Matched
-			}
-			if err != nil || found == 0 {
+		ask := func(unit string) {
+			start := time.Now()
+			if found, err := question.ask(q); err != nil || found == 0 {
 				b.Fatalf("%s: %d found, %v", question.filter, found, err)
 			}
+			f.least(question.name+unit, ms(start))
 		}
 		read := d.read.Load()
-		start := time.Now()
-		ask()
-		b.ReportMetric(ms(start), question.name+"-first-ms")
-		b.ReportMetric(float64(d.read.Load()-read)/float64(size), question.name+"-read")
-		start = time.Now()
-		ask()
-		b.ReportMetric(ms(start), question.name+"-ms")
+		ask("-first-ms")
+		f.least(question.name+"-read", float64(d.read.Load()-read)/float64(size))
+		ask("-ms")
 	}
-	_ = s.Close()
 }
 
-// fillWithTraffic writes messages, and returns a filter for one of the first.
-func fillWithTraffic(b *testing.B, dir string, n int) (needle string) {
+// fillHistory writes n messages, a millisecond apart, with one sync for a batch. They are made up
+// while the clock stands, and it runs until they are sealed.
+func fillHistory(b *testing.B, dir string, n int, next func() *wire.Delivery) figures {
 	b.Helper()
-	const batch = 1000
+	const ahead, batch = 250_000, 1000 // the latter is the default prefetch
 	s, err := Open(dir, Config{})
 	if err != nil {
 		b.Fatal(err)
@@ -113,48 +176,41 @@ func fillWithTraffic(b *testing.B, dir string, n int) (needle string) {
 	if _, err := s.Load(a, 0); err != nil {
 		b.Fatal(err)
 	}
-	g, redactor := traffic.New(1), a.Redactor()
-	var encoded int64
-	var writing time.Duration
-	for range n / batch {
-		records := make([]*Record, batch)
-		for i := range records {
-			m := g.Next()
-			d := deliveryOf(m)
-			d.BodySize = 0
-			records[i] = s.NewRecord(d, noon)
-			encoded += int64(len(m.Header))
+	encoded, writing := 0, time.Duration(0)
+	deliveries, records, redactor := make([]*wire.Delivery, ahead), make([]*Record, batch), a.Redactor()
+	for done := 0; done < n; done += ahead {
+		for i := range deliveries {
+			d := next()
+			d.DeliveryTag, d.BodySize = uint64(done+i+1), 0
+			deliveries[i], encoded = d, encoded+len(d.Header)+len(d.Exchange)+len(d.RoutingKey)
 		}
 		start := time.Now()
-		for _, r := range records {
-			r.Seal(redactor, 0)
-		}
-		if _, err := s.Append(records); err != nil {
-			b.Fatal(err)
-		}
-		for _, r := range records {
-			if err := r.Store(a.Writer()); err != nil {
+		for some := range slices.Chunk(deliveries, batch) {
+			for i, d := range some {
+				records[i] = s.NewRecord(d, noon.Add(time.Duration(d.DeliveryTag)*time.Millisecond))
+				records[i].Seal(redactor, 0)
+			}
+			if _, err := s.Append(records); err != nil {
 				b.Fatal(err)
 			}
-			_ = s.Pace()
+			for _, r := range records {
+				if err := errors.Join(r.Store(a.Writer()), s.Pace()); err != nil {
+					b.Fatal(err)
+				}
+			}
+		}
+		if err := s.pace(0); err != nil {
+			b.Fatal(err)
 		}
 		writing += time.Since(start)
-	}
-	id, err := query.CompileOperand("$message_id")
-	if err != nil {
-		b.Fatal(err)
-	}
-	for m := range a.Snapshot().Forward(uint64(n / 3)) { // #nosec G115 -- a number of messages
-		if c := id.Cell(m, nil, new(query.Scratch)); c.Set {
-			needle = fmt.Sprintf("$message_id = '%s'", c.Text)
-			break
-		}
 	}
 	if err := s.Close(); err != nil {
 		b.Fatal(err)
 	}
-	b.ReportMetric(float64(n)/writing.Seconds(), "msgs/s")
-	b.ReportMetric(float64(bytesOf(b, dir))/float64(encoded), "disk-share")
-	b.ReportMetric(float64(encoded)/float64(n), "bytes/msg")
-	return needle
+	return figures{
+		"msgs/s":        float64(n) / writing.Seconds(),
+		"encoded-B/msg": float64(encoded) / float64(n),
+		"sealed-B/msg":  float64(s.sealedBytes) / float64(s.sealedMessages),
+		"disk-share":    float64(bytesOf(b, dir)) / float64(encoded),
+	}
 }

@@ -181,37 +181,67 @@ func (s *History) Rest(seq uint64, from int64, w io.Writer) error {
 	}
 	s.mu.Unlock()
 	if ok {
-		return m.read(from, func(p []byte) error {
-			_, err := w.Write(p)
-			return err
+		var unwritten error
+		err := m.read(from, func(p []byte) error {
+			_, unwritten = w.Write(p)
+			from += int64(len(p))
+			return unwritten
 		})
+		// A long download may outlast the log; then the sealed file has the rest.
+		if err == nil || unwritten != nil || seq > s.sealedTo.Load() {
+			return err
+		}
 	}
-	_, f, x, err := s.openSealed(seq)
+	l, body, err := s.sealedBody(seq)
+	if err != nil {
+		return err
+	}
+	skip := from - body.from
+	if skip < 0 {
+		return archive.ErrEvicted
+	}
+	f, err := s.disk.view(l.name)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	r := sealedReader{f: f, seed: s.seedOf(x.record.First), codec: s.codec}
-	for _, body := range x.bodies {
-		if x.record.First+uint64(body.message) != seq { // #nosec G115 -- an index
-			continue
+	r := sealedReader{f: f, seed: s.seedOf(l.first), codec: s.codec}
+	var raw []byte
+	for _, one := range body.blocks {
+		if raw, err = r.block(raw[:0], one); err != nil {
+			return fmt.Errorf("the body of message %d in %s: %w", seq, l.name, err)
 		}
-		var raw []byte
-		skip := from - body.from
-		if skip < 0 {
-			break
+		n := min(skip, int64(len(raw)))
+		skip -= n
+		if _, err := w.Write(raw[n:]); err != nil {
+			return err
 		}
-		for _, one := range body.blocks {
-			if raw, err = r.block(raw[:0], one); err != nil {
-				return err
-			}
-			n := min(skip, int64(len(raw)))
-			skip -= n
-			if _, err := w.Write(raw[n:]); err != nil {
-				return err
-			}
-		}
-		return nil
 	}
-	return archive.ErrEvicted
+	return nil
+}
+
+// bodiesRead are the bodies that the index of a file lists.
+type bodiesRead struct {
+	in     *sealedFile
+	bodies []sealedBody
+}
+
+// sealedBody is where the rest of a message's body is.
+func (s *History) sealedBody(seq uint64) (*sealedFile, sealedBody, error) {
+	read := s.bodiesRead.Load()
+	if read == nil || read.in != s.sealedWith(seq) {
+		l, f, x, err := s.openSealed(seq)
+		if err != nil {
+			return nil, sealedBody{}, err
+		}
+		_ = f.Close()
+		read = &bodiesRead{l, x.bodies}
+		s.bodiesRead.Store(read)
+	}
+	message := int(seq - read.in.first) // #nosec G115 -- an index
+	i, ok := slices.BinarySearchFunc(read.bodies, message, func(b sealedBody, m int) int { return b.message - m })
+	if !ok {
+		return nil, sealedBody{}, archive.ErrEvicted
+	}
+	return read.in, read.bodies[i], nil
 }

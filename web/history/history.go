@@ -98,6 +98,9 @@ type History struct {
 	readOnly bool
 
 	keysRead keysRead
+	// bodiesRead is of the file asked last: an export asks for one body after the other.
+	bodiesRead atomic.Pointer[bodiesRead]
+
 	arrivals atomic.Uint64
 	stop     context.CancelFunc
 	working  sync.WaitGroup
@@ -109,7 +112,8 @@ type History struct {
 
 	mu    sync.Mutex
 	files []*logFile // oldest first; replaced as a whole, and so are their sizes, under mu
-	// sealed files, oldest first, and what of the log is in none of them; both replaced under mu.
+	// sealed files, oldest first, and what of the log is in none of them. The first is replaced
+	// as a whole; the second is changed in place, so it is read under mu only.
 	sealed []*sealedFile
 	logged []logged
 	// room is what logged and added may take in sealed files, pending what added has in the log.

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/fieldtable/query"
 )
 
 // logged is a message in the log that is in no sealed file yet.
@@ -34,15 +33,24 @@ func roomOf(messages []logged) (bytes int64) {
 	return bytes
 }
 
-// ahead is how many segments may wait to be sealed before Append waits for them.
-const ahead = 3
+// ahead is how many segments may wait to be sealed before Append waits for them. One message
+// can end three more: for a gap before it, for its size, and for the size of the log.
+const ahead = archive.MaxUnshelved - 3
 
 // sealer turns the segments of an archive into files, on a goroutine of its own.
 type sealer struct {
 	archive *archive.Archive
 	wake    chan struct{}
-	// done has a token after each round.
+	// done has a token after each file and each round.
 	done chan struct{}
+}
+
+// signal leaves a token unless there is one.
+func signal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
 }
 
 // keep begins to seal what the archive seals. It is called once, after what the history has was put
@@ -62,10 +70,7 @@ func (s *History) keep() {
 			}
 			age.Stop()
 			s.sealAll()
-			select {
-			case s.sealer.done <- struct{}{}:
-			default:
-			}
+			signal(s.sealer.done)
 		}
 	})
 }
@@ -83,13 +88,13 @@ func (s *History) pace(ahead int) error {
 	if a == nil || s.stop == nil {
 		return nil
 	}
+	if a.Overdrawn() {
+		ahead = 0
+	}
 	for {
 		behind := a.Unshelved()
 		if behind > 0 {
-			select {
-			case s.sealer.wake <- struct{}{}:
-			default:
-			}
+			signal(s.sealer.wake)
 		}
 		if err := s.sealFailure(); err != nil {
 			return err
@@ -137,31 +142,42 @@ func (s *History) sealLoaded() {
 var errMissed = errors.New("messages have left memory before they could be written from the log into a file of " +
 	"their own; a restart does that")
 
+// roundFiles is how many files are sealed at most before those that are too old get their turn.
+const roundFiles = 64
+
 func (s *History) sealEach() error {
-	snap := s.sealer.archive.Snapshot()
-	for i := range snap.Segments() {
-		g := snap.Segment(i)
-		if !g.Sealed() || g.Away() || g.First() <= s.sealedTo.Load() {
-			continue
+	next := s.packAfter(s.sealedTo.Load())
+	defer func() {
+		if next != nil {
+			next.made.Wait()
 		}
+	}()
+	for n := 1; next != nil; n++ {
 		s.mu.Lock()
-		missed := len(s.logged) > 0 && s.logged[0].number < g.First()
+		missed := len(s.logged) > 0 && s.logged[0].number < next.first
 		s.mu.Unlock()
 		if missed {
 			return errMissed
 		}
-		columns := make(chan []archive.ColumnRecord, 1) // made while the records are written
-		go func() { columns <- query.ShelvedColumns(snap, g, s.sealer.archive.Dialect()) }()
-		if err := s.seal(snap.Record(g), columns); err != nil {
+		p := next
+		if next = nil; n < roundFiles {
+			next = s.packAfter(p.first)
+		} else {
+			signal(s.sealer.wake)
+		}
+		if err := s.seal(p); err != nil {
 			return err
 		}
-		s.sealer.archive.Shelved(g.First())
+		s.sealer.archive.Shelved(p.first)
+		signal(s.sealer.done)
 	}
 	return nil
 }
 
 // seal writes a segment into a file of its own.
-func (s *History) seal(r archive.SegmentRecord, columns <-chan []archive.ColumnRecord) error {
+func (s *History) seal(p *packed) error {
+	p.made.Wait()
+	r, w := &p.index.record, &p.writer
 	last := r.First + uint64(r.Messages) - 1 // #nosec G115 -- a number of messages
 	s.mu.Lock()
 	from, _ := slices.BinarySearchFunc(s.logged, r.First, byNumber)
@@ -173,11 +189,8 @@ func (s *History) seal(r archive.SegmentRecord, columns <-chan []archive.ColumnR
 	if err != nil {
 		return err
 	}
-	w := sealedWriter{
-		f: f, before: s.sealedTo.Load(), seed: header{first: r.First, key: s.key}.seed(), codec: s.codec,
-		others: s.others(), fetch: s.FetchColumn,
-	}
-	err = w.write(header{first: r.First, key: s.key}, r, messages, columns)
+	w.f, w.others, p.index.before = f, s.others(), s.sealedTo.Load()
+	err = w.write(p.index, messages, p.columns)
 	if err == nil {
 		err = f.Sync()
 	}
@@ -197,8 +210,9 @@ func (s *History) seal(r archive.SegmentRecord, columns <-chan []archive.ColumnR
 		keys: w.keys,
 	})
 	s.sealedTo.Store(last)
-	s.logged = append(s.logged[:0:0], s.logged[to:]...)
-	s.room -= roomOf(messages)
+	to, _ = slices.BinarySearchFunc(s.logged, last+1, byNumber) // a log may have been dropped meanwhile
+	s.room -= roomOf(s.logged[:to])
+	s.logged = slices.Delete(s.logged, 0, to)
 	return nil
 }
 
@@ -293,12 +307,11 @@ func (s *History) sealRoom() int64 {
 // sealedWriter writes a sealed file: a header, then what [index] lists, then the index twice, each
 // time before a trailer.
 type sealedWriter struct {
-	f      file
-	before uint64 // the last number that was sealed before
-	seed   uint32
-	codec  codec
-	at     int64
-	buf    []byte // what is at at and not written yet
+	f     file
+	seed  uint32
+	codec codec
+	at    int64
+	buf   []byte // what is at at and not written yet
 
 	index, indexBytes int64
 	sum               uint32
@@ -309,26 +322,9 @@ type sealedWriter struct {
 	fetch  func(first uint64, name string, codes bool) []byte
 }
 
-func (w *sealedWriter) write(
-	h header, r archive.SegmentRecord, messages []logged, columns <-chan []archive.ColumnRecord,
-) error {
-	w.buf = append(w.buf, h.encode()...)
-	x := index{before: w.before, record: r}
-	for from, i := 0, 0; i < r.Messages; {
-		n, to := 0, from
-		for ; i < r.Messages && (to-from < blockBytes || n == 0); i++ {
-			to = r.Ends(i)
-			n++
-		}
-		one := w.block(r.Records[from:to])
-		one.messages = n
-		x.records = append(x.records, one)
-		from = to
-		if err := w.flush(false); err != nil {
-			return err
-		}
-	}
-	x.slots = w.block(r.Slots)
+// write writes what was packed, which x lists, and all that follows it.
+func (w *sealedWriter) write(x index, messages []logged, columns []archive.ColumnRecord) error {
+	r := x.record
 	prints := make([]byte, 0, 8*r.Messages)
 	for _, m := range messages {
 		for len(prints)/8 < int(m.number-r.First) { // #nosec G115 -- an index
@@ -338,6 +334,9 @@ func (w *sealedWriter) write(
 	}
 	x.prints = w.block(prints)
 	for _, m := range messages {
+		if m.body == 0 {
+			continue
+		}
 		body := sealedBody{message: int(m.number - r.First)} // #nosec G115 -- an index
 		body.from = int64(r.Bodies(body.message))
 		if m.body <= body.from {
@@ -356,9 +355,9 @@ func (w *sealedWriter) write(
 		x.bodies = append(x.bodies, body)
 	}
 	left := roomOf(messages) - w.at - int64(len(w.buf)) - 2*int64(len(x.append(nil))+2*trailerBytes)
-	made, before := <-columns, w.at+int64(len(w.buf))
-	x.columns = w.writeColumns(made, left)
-	x.keys = w.writeKeys(r, made, left-(w.at+int64(len(w.buf))-before))
+	before := w.at + int64(len(w.buf))
+	x.columns = w.writeColumns(columns, left)
+	x.keys = w.writeKeys(r, columns, left-(w.at+int64(len(w.buf))-before))
 	w.columns, w.keys = x.columns, x.keys
 	idx := x.append(nil)
 	w.sum = checksum(w.seed, idx)
@@ -382,8 +381,11 @@ func (w *sealedWriter) block(raw []byte) block {
 	}
 }
 
+// flushBytes is much to be written.
+const flushBytes = 1 << 20
+
 func (w *sealedWriter) flush(all bool) error {
-	if len(w.buf) == 0 || !all && len(w.buf) < 1<<20 {
+	if len(w.buf) == 0 || !all && len(w.buf) < flushBytes {
 		return nil
 	}
 	n, err := w.f.WriteAt(w.buf, w.at)
@@ -396,9 +398,8 @@ func (w *sealedWriter) flush(all bool) error {
 // was checked.
 func (m *logged) read(from int64, each func([]byte) error) error {
 	l := m.log
-	w := newWindow(l.f, m.at+frameBytes+int64(maxRaw))
+	w := &window{f: l.f, size: m.at + m.bytes, buf: make([]byte, 0, min(windowBytes, m.bytes))}
 	f, ok := w.frame(m.at, l.seed)
-	w.size = m.at + frameBytes + int64(f.length) // #nosec G115 -- checked
 	if !ok || !w.checks(m.at, f) {
 		return errLogDamaged
 	}
