@@ -86,7 +86,7 @@ func (s *Server) serveWhole(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	f, n := export.Message(), int64(m.Bytes())
+	f, n := export.Message(), req.view.CopyBytes(m)
 	h := w.Header()
 	h.Set("Content-Type", f.Type)
 	h.Set("Content-Disposition", `attachment; filename="`+partName(r, "message", f.Extension)+`"`)
@@ -108,7 +108,7 @@ func (s *Server) serveWhole(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 		s.fullDecodes.Add(1)
-		m = m.Clone()
+		m = v.Copy(m)
 		if err := file.Write(m); err != nil {
 			return err
 		}

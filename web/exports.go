@@ -11,6 +11,10 @@ import (
 	"github.com/headerglass/headerglass/web/sources"
 )
 
+// wholeBodies is how large a body from a history may be to go into an export. The copies that a
+// format makes of it must fit the smallest budget; body.bin has a body of any size.
+const wholeBodies = 2 << 20
+
 // exportForms are the formats as a page offers them.
 func exportForms() (forms []listing.ExportForm) {
 	for _, f := range export.Formats() {

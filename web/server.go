@@ -207,12 +207,13 @@ func New(cfg Config) (*Server, error) {
 		exportStall: 30 * time.Second,
 	}
 	if s.sources, err = sources.New(sources.Config{
-		Sources: cfg.Sources,
-		Growing: cfg.Growing,
-		Notes:   cfg.Notes,
-		Queries: budget.NewLimiter(cfg.MaxQueries, queryWait),
-		Budget:  cfg.QueryBudget,
-		Now:     cfg.Now,
+		Sources:     cfg.Sources,
+		Growing:     cfg.Growing,
+		Notes:       cfg.Notes,
+		Queries:     budget.NewLimiter(cfg.MaxQueries, queryWait),
+		WholeBodies: wholeBodies,
+		Budget:      cfg.QueryBudget,
+		Now:         cfg.Now,
 	}); err != nil {
 		return nil, err
 	}

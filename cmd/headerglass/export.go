@@ -91,6 +91,7 @@ func (c *exportCmd) Run(ctx context.Context, std stdio) error {
 	defer end()
 	set, err := sources.New(sources.Config{
 		Sources: opened, Queries: budget.NewLimiter(1, time.Minute), Budget: math.MaxInt64, Now: time.Now,
+		WholeBodies: uint64(c.BodyLimit), // #nosec G115 -- a size
 	})
 	if err != nil {
 		return usageError{err.Error()}
@@ -207,6 +208,7 @@ func (c *exportCmd) open(
 			end()
 			return nil, nil, usageError{err.Error()}
 		}
+		list[len(list)-1].Rest = folder.Rest
 	}
 	for _, name := range files {
 		if err := c.read(ctx, std, log, name, add(name, nil)); err != nil {

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -134,6 +135,23 @@ func TestHistoryHasNoSeam(t *testing.T) {
 	}
 	if page := string(get(t, site+strings.TrimSuffix(path, "/body.bin"), http.StatusOK)); !strings.Contains(page, path) {
 		t.Error("the page does not offer the whole body")
+	}
+
+	// Files have the whole body too, from the page and from the command.
+	files := []string{filepath.Join(t.TempDir(), "all.jsonl"), filepath.Join(t.TempDir(), "all.parquet")}
+	if err := os.WriteFile(files[0], want, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if code, _, errs := runCLI(t, "", "export", "--out", files[1], dir); code != exitOK {
+		t.Fatalf("exit code %d: %s", code, errs)
+	}
+	for _, file := range files {
+		r := replayFiles(t, file)
+		r.awaitReplayed(t)
+		if got := get(t, r.site+path, http.StatusOK); !bytes.Equal(got, body) {
+			t.Errorf("%s has %d octets of a body of %d", file, len(got), len(body))
+		}
+		r.end(t)
 	}
 
 	r := replayFiles(t, "--memory", "2MiB", "--body-limit", "100B", dir)

@@ -14,6 +14,7 @@ func wireshark() Format {
 		Label:      "pcapng",
 		Use:        "for Wireshark",
 		Compressed: true, // no program that opens it would uncompress it first
+		Copies:     1,    // its frames
 		Begin: func(w io.Writer, s Selection) (Writer, error) {
 			c, err := capture.NewWriter(w, s.String())
 			return wiresharkWriter{c}, err

@@ -174,7 +174,7 @@ const (
 	eachBytes = 64 << 10
 )
 
-// Each calls do for the messages of a range, oldest first, until it fails. The messages are clones,
+// Each calls do for the messages of a range, oldest first, until it fails. They are made by Copy,
 // and nothing of the archives is kept meanwhile: what is evicted before its turn is left out, so
 // that do is called less often than the range counts. Their bytes are taken from room before. It
 // waits its turn for as long as ctx lasts.
@@ -274,10 +274,10 @@ func (v View) places(ctx context.Context, f *query.Filter, r Request, dst []plac
 
 func (v View) bytes(at place) (int64, error) {
 	m, err := v.members[at.member].Archive.Snapshot().Get(at.seq)
-	return int64(m.Bytes()), err
+	return v.CopyBytes(m), err
 }
 
 func (v View) clone(at place) (archive.Message, error) {
 	m, err := v.members[at.member].Archive.Snapshot().Get(at.seq)
-	return m.Clone(), err
+	return v.Copy(m), err
 }

@@ -59,6 +59,8 @@ type Config struct {
 	Budget time.Duration
 	// Now is the clock.
 	Now func() time.Time
+	// WholeBodies is up to how many octets a body is completed from a history for a file.
+	WholeBodies uint64
 }
 
 // Set is the sources that an explorer shows. It is safe for concurrent use.

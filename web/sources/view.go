@@ -1,7 +1,6 @@
 package sources
 
 import (
-	"io"
 	"slices"
 	"strings"
 
@@ -127,22 +126,6 @@ func (v View) Passage(m archive.Message) *source.Passage {
 		return v.members[i].Passage(m.Seq())
 	}
 	return nil
-}
-
-// Body is what writes the whole body of a message that has a part of it only; nil where nothing
-// can.
-func (v View) Body(m archive.Message) func(w io.Writer) error {
-	i := v.of(m)
-	if i < 0 || v.members[i].Rest == nil || uint64(len(m.Body())) == m.BodySize() || m.Lost() {
-		return nil
-	}
-	rest := v.members[i].Rest
-	return func(w io.Writer) error {
-		if _, err := w.Write(m.Body()); err != nil {
-			return err
-		}
-		return rest(m.Seq(), int64(len(m.Body())), w)
-	}
 }
 
 // Alone is v of one of its sources, or ErrNoSource.

@@ -1,0 +1,49 @@
+package sources
+
+import (
+	"io"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+)
+
+// Body is what writes the whole body of a message that has a part of it only; nil where nothing
+// can.
+func (v View) Body(m archive.Message) func(w io.Writer) error {
+	rest := v.restOf(m)
+	if rest == nil {
+		return nil
+	}
+	return func(w io.Writer) error {
+		if _, err := w.Write(m.Body()); err != nil {
+			return err
+		}
+		return rest(w)
+	}
+}
+
+// restOf is what writes the part of a body that its message lacks; nil where nothing can.
+func (v View) restOf(m archive.Message) func(w io.Writer) error {
+	i := v.of(m)
+	if i < 0 || v.members[i].Rest == nil || uint64(len(m.Body())) == m.BodySize() || m.Lost() {
+		return nil
+	}
+	rest := v.members[i].Rest
+	return func(w io.Writer) error { return rest(m.Seq(), int64(len(m.Body())), w) }
+}
+
+// Copy is a clone of a message for a file. It has the whole body where a history has that and
+// Config.WholeBodies allows it. Else it has the part that the archive keeps, and says so as ever.
+func (v View) Copy(m archive.Message) archive.Message {
+	if rest := v.restOf(m); rest != nil && m.BodySize() <= v.set.WholeBodies {
+		m, _ = m.WithRest(rest)
+	}
+	return m.Clone()
+}
+
+// CopyBytes is the memory that Copy takes.
+func (v View) CopyBytes(m archive.Message) int64 {
+	if v.restOf(m) != nil && m.BodySize() <= v.set.WholeBodies {
+		return int64(m.Bytes()-len(m.Body())) + int64(m.BodySize()) // #nosec G115 -- bounded
+	}
+	return int64(m.Bytes())
+}
