@@ -1,4 +1,4 @@
-// The filter's input offers the names of headers really seen: a combobox as the ARIA practices describe it.
+// The filter's input offers the names and values really seen: a combobox as the ARIA practices describe it.
 import { $, num } from "./dom.js";
 
 const input = $("#q");

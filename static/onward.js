@@ -2,7 +2,7 @@
 // somebody stops it.
 import { $, announce, count, numbered, on } from "./dom.js";
 import { adopt, rove } from "./rows.js";
-import { stopCounting } from "./summary.js";
+import { complete } from "./summary.js";
 
 const rows = $("#rows");
 let going = null; // aborts the search; null: it rests
@@ -72,15 +72,13 @@ async function goOn() {
     }
     going = null;
     announce(`Search ended: ${count(rows.children.length, "message")}`);
+    complete();
   } catch {
     if (!signal.aborted) stop();
   }
 }
 
-on("click", "#search button", () => {
-  stop();
-  stopCounting();
-});
+on("click", "#search button", stop);
 on("click", "#search a", (event) => {
   if (event.button || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return;
   event.preventDefault();

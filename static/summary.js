@@ -49,15 +49,12 @@ export function summary(counted) {
   put("#total", counted.total);
 }
 
-const counting = new AbortController();
-
-/** Ends the counting that took too long for the page. */
-export const stopCounting = () => counting.abort();
-
-// What took too long for the page comes after it.
-async function complete(url) {
+/** Fetches the counts that took too long for the page. */
+export async function complete() {
+  const url = $("#chart")?.dataset.summary;
+  if (!url) return;
   try {
-    const answer = await fetch(url, { signal: counting.signal });
+    const answer = await fetch(url);
     if (answer.ok) summary(await answer.json());
   } catch {
     // The page stays as it is, and says that it is not complete.
@@ -107,6 +104,5 @@ export function start() {
   startNames();
   on("pointerdown", "#chart svg", brush);
   on("click", "#chart svg", (event) => event.preventDefault());
-  const url = $("#chart")?.dataset.summary;
-  if (url) complete(url);
+  if (!$("#search")) complete(); // else after the search, which would have to wait for it
 }

@@ -24,7 +24,7 @@ func (b tab) click(selector string) {
 }
 
 // A search that took longer than a page may goes on by itself, rests when it is told to, and ends
-// where the page is full. What is counted beside it ends when it is told to rest.
+// where the page is full. Only then is the rest counted, or the search would have to wait for that.
 func TestSearchGoesOn(t *testing.T) {
 	assets, err := static.New()
 	if err != nil {
@@ -68,7 +68,6 @@ func TestSearchGoesOn(t *testing.T) {
 			case <-ask.gone:
 			}
 		case "/summary":
-			<-r.Context().Done()
 			close(counted)
 		default:
 			others.Config.Handler.ServeHTTP(w, r)
@@ -89,11 +88,16 @@ func TestSearchGoesOn(t *testing.T) {
 
 	b.click(stop)
 	<-ask.gone
-	<-counted
 	b.wait(seen(further) + ` && !` + seen(stop))
 	b.click(further)
 	ask = <-asks
+	select {
+	case <-counted:
+		t.Error("counting began before the search had ended")
+	default:
+	}
 	ask.answer <- listing.List{Rows: rows[5:50], Older: "5000"}
+	<-counted
 	b.wait(`!document.querySelector("#search") && document.querySelectorAll("#rows tr").length === 50`)
 	if got := b.text(`document.querySelector("#shown").textContent`); got != "12\u202f291 – 12\u202f340" {
 		t.Errorf("the pager says %q", got)

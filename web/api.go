@@ -367,7 +367,7 @@ func appendCell(b []byte, c query.Cell) []byte {
 
 const maxCompletions = 12
 
-// serveCompletions offers header names really seen, and properties, for the word that
+// serveCompletions offers header names and values really seen, and properties, for the word that
 // ends at byte "at" of the filter "q", by default its end. They stand in the place
 // of the bytes from "start" to there.
 func (s *Server) serveCompletions(w http.ResponseWriter, r *http.Request) error {
@@ -386,7 +386,16 @@ func (s *Server) serveCompletions(w http.ResponseWriter, r *http.Request) error 
 	if err != nil {
 		return err
 	}
-	items, start := v.Complete(q, at, maxCompletions)
+	var items []query.Completion
+	var start int
+	if typed, ok := query.ValueBefore(q, at); ok {
+		start = typed.Start
+		if items, err = v.CompleteValue(r.Context(), typed, maxCompletions); err != nil {
+			return err
+		}
+	} else {
+		items, start = v.Complete(q, at, maxCompletions)
+	}
 	b := []byte(`{`)
 	b = strconv.AppendInt(typedjson.AppendMember(b, "start"), int64(start), 10)
 	b = append(typedjson.AppendMember(b, "items"), '[')

@@ -251,7 +251,8 @@ func TestComplete(t *testing.T) {
 		{"q=te", `{"start":0,"items":[{"insert":"tenant","name":"tenant","meaning":"","count":2}]}` + "\n"},
 		{"q=tenant+%3D+%27%C3%BC%27+AND+MY", `{"start":18,"items":[{"insert":"\"my key\"","name":"my key","meaning":"","count":1}]}` + "\n"},
 		{"q=x-death+AND+a&at=1", `{"start":0,"items":[{"insert":"x-death","name":"x-death","meaning":"","count":1}]}` + "\n"},
-		{"q=tenant+%3D+t", `{"start":10,"items":[]}` + "\n"},
+		{"q=tenant+%3D+t", `{"start":9,"items":[]}` + "\n"},
+		{"q=tenant+%3D+", `{"start":9,"items":[{"insert":"'x'","name":"x","meaning":"","count":2}]}` + "\n"},
 	} {
 		t.Run(tt.query, func(t *testing.T) {
 			f := f.in(t)

@@ -88,7 +88,7 @@ func (s *Server) routes() []route {
 			schema: "Message", get: s.serveMessageJSON},
 		{path: "/api/keys", scoped: true, answers: "header names", schema: "Names", get: s.serveKeysJSON, work: 1 << 20},
 		{path: address.PathComplete, scoped: true, answers: "completions of a filter",
-			also: []address.Parameter{unfinished, cursor}, schema: "Completions", get: s.serveCompletions, work: 64 << 10},
+			also: []address.Parameter{unfinished, cursor}, schema: "Completions", get: s.serveCompletions, work: 1 << 20},
 		{path: "/api/sources", answers: "what is read, and its state", schema: "Sources", get: s.serveSourcesJSON, work: 64 << 10},
 		{path: address.PathWatches, answers: "what watches have counted", schema: "Watches", get: s.serveWatchesJSON, work: 64 << 10},
 		{path: "/api/status", answers: "state and counts", schema: "Status", get: s.serveStatusJSON, work: 64 << 10},

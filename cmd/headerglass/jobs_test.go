@@ -123,14 +123,14 @@ func (p *newcomer) click(words string) {
 	until(p.t, p.ctx, "what "+words+" leads to", fmt.Sprintf(`location.href !== %q && document.readyState === "complete"`, here))
 }
 
-// hit presses the mouse on the first link or button with these words, in it or beside the pointer,
-// that can be seen without scrolling. It waits until there is one.
+// hit presses the mouse on the first link, button or option with these words, in it or beside the
+// pointer, that can be seen without scrolling. It waits until there is one.
 func (p *newcomer) hit(words string) {
 	p.t.Helper()
 	p.steps++
 	spot := fmt.Sprintf(`(() => {
 		const has = (text) => `+"` ${text.replace(/\\s+/g, \" \")} `.includes(` ${%q} `)"+`;
-		for (const e of document.querySelectorAll("a, button")) {
+		for (const e of document.querySelectorAll("a, button, [role=option]")) {
 			const box = e.getBoundingClientRect();
 			const x = box.x + Math.min(box.width / 2, 60), y = box.y + box.height / 2;
 			if (box.width && has(e.innerText + " " + e.title) && e.contains(document.elementFromPoint(x, y))) return [x, y];
@@ -252,6 +252,13 @@ func TestJobsTakeFewSteps(t *testing.T) {
 			p.t.Fatal("nothing was saved")
 		}
 		p.within(4)
+	})
+	job("a value that one half remembers", func(p *newcomer) {
+		do(p.t, ctx, "begin to type", chromedp.Click("#q"), chromedp.KeyEvent("$app_id = sched"))
+		p.hit("scheduler")
+		do(p.t, ctx, "press Enter", chromedp.KeyEvent(kb.Enter))
+		until(p.t, ctx, "a third of the 5,000 jobs match",
+			`document.querySelector("#total strong")?.textContent.replace(/\D/g, "") === "1667"`)
 	})
 	job("what changed since 21:00", func(p *newcomer) {
 		p.click("Kinds")

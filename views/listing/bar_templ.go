@@ -135,7 +135,7 @@ func FilterBar(p Page) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 11, "</datalist> <kbd class=\"js\" aria-hidden=\"true\">/</kbd><ul id=\"q-names\" class=\"sheet\" role=\"listbox\" aria-label=\"Header names\" hidden></ul></div>")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 11, "</datalist> <kbd class=\"js\" aria-hidden=\"true\">/</kbd><ul id=\"q-names\" class=\"sheet\" role=\"listbox\" aria-label=\"Names and values\" hidden></ul></div>")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

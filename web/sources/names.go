@@ -209,3 +209,21 @@ func (v View) Complete(filter string, at, most int) (items []query.Completion, s
 	slices.SortStableFunc(items, func(a, b query.Completion) int { return cmp.Compare(b.Count, a.Count) })
 	return items[:min(most, len(items))], start
 }
+
+// completeTime is how long values are counted while somebody types.
+const completeTime = 100 * time.Millisecond
+
+// CompleteValue offers the most frequent values that begin like one, at most most. Where time runs
+// out, they are those of the newest messages. It waits its turn as Find does.
+func (v View) CompleteValue(ctx context.Context, typed query.UnfinishedValue, most int) ([]query.Completion, error) {
+	ctx, end, err := v.ask(ctx, completeTime)
+	if err != nil {
+		return nil, err
+	}
+	defer end()
+	facet, err := v.facet(ctx, typed.Filter, Request{}, typed.Operand, most)
+	if errors.Is(err, context.DeadlineExceeded) {
+		err = nil
+	}
+	return typed.Completions(facet), err
+}

@@ -135,7 +135,7 @@ const told = 10_000
 // facet counts the values of an operand in all sources, and has the most frequent ones.
 func (v View) facet(
 	ctx context.Context, f *query.Filter, r Request, split *query.Operand, most int,
-) (query.Facet, error) {
+) (_ query.Facet, ended error) {
 	if len(v.snaps) == 1 {
 		return f.Facet(ctx, v.snaps[0], v.scan(0, r), split, most)
 	}
@@ -159,8 +159,8 @@ func (v View) facet(
 			value.Count = 0
 			counts[value] += n
 		}
-		if err != nil {
-			return sum, err
+		if ended = err; ended != nil {
+			break
 		}
 	}
 	for value, n := range counts {
@@ -175,7 +175,7 @@ func (v View) facet(
 		sum.Other += value.Count
 	}
 	sum.Values = sum.Values[:most]
-	return sum, nil
+	return sum, ended
 }
 
 // histogram is so many bars of all sources over the time of r.
