@@ -60,8 +60,14 @@ var figures = [...]figure{
 	{"BenchmarkIngestPeers/bodies=1KiB", "headers-only-x", 5, false, "the same without bodies"},
 	{"BenchmarkColumns/count", "columns-x", 50, false, "a value counted by its column, so many times faster than by reading"},
 	{"BenchmarkColumns/needle", "columns-x", 500, false, "a message id found, so many times faster than by reading"},
-	{"BenchmarkColumns/header-needle", "columns-x", 250, false, "a header's value found, so many times faster than by reading"},
+	{"BenchmarkColumns/header-needle", "columns-x", 500, false, "a header's value found, so many times faster than by reading"},
 	{"BenchmarkColumns/facet", "columns-x", 40, false, "the values of a header, so many times faster than by reading"},
+	{"BenchmarkColumns/needle", "first/plain", 1.3, true, "the question that builds a column, of one that reads"},
+	{"BenchmarkColumns/ingest", "ingest-share", 0.97, false, "the rate of arrivals with columns, of that without"},
+	{"BenchmarkFilteredPage/value", "filter-x", 2.6, true, "the page of a million with a filter, of that without"},
+	{"BenchmarkHistory/demo", "disk-share", 0.25, true, "what a history takes on disk, of the encoded bytes"},
+	{"BenchmarkHistory/demo", "needle-read", 0.01, true, "so much of a history is read to find a message id"},
+	{"BenchmarkHistory/demo", "panels-read", 0.02, true, "so much of it for the total, histogram and names of a filter"},
 	{"BenchmarkPageOfSeveral/newest/64", "sources-x", 2, true, "the page of 64 sources, of that of one with as many messages"},
 	{"BenchmarkSources", "sources-x", 1.3, true, "processor time a message of 64 queues at 50,000/s, of that of one queue"},
 	{"BenchmarkNodeCPU", "cpu-ratio", 0.5, true, "processor time a message from a real RabbitMQ, of amqp091-go's"},
@@ -90,10 +96,19 @@ func (f figure) pattern() string {
 	return "^" + strings.Join(names[:min(len(names), 2)], "$/^") + "$"
 }
 
+// figuresStep checks the figures; with soak the history has ten million messages instead of one.
+func figuresStep(soak bool) func(context.Context, io.Writer) error {
+	tags := ""
+	if soak {
+		tags = "soak"
+	}
+	return func(ctx context.Context, out io.Writer) error { return checkFigures(ctx, out, tags) }
+}
+
 // checkFigures runs the benchmarks, again where a figure is missed: a machine that is busy with
 // something else spoils a ratio, never for the better. It fails where the best of three runs is not
 // near.
-func checkFigures(ctx context.Context, out io.Writer) error {
+func checkFigures(ctx context.Context, out io.Writer, tags string) error {
 	missing := figures[:]
 	for attempt := 1; len(missing) > 0; attempt++ {
 		var log bytes.Buffer
@@ -101,9 +116,9 @@ func checkFigures(ctx context.Context, out io.Writer) error {
 		for _, f := range missing {
 			patterns = append(patterns, f.pattern())
 		}
-		err := run(ctx, &log, []string{requireEnv}, "go", "test", "-run", "^$",
+		err := run(ctx, &log, []string{requireEnv}, "go", "test", "-tags", tags, "-run", "^$",
 			"-bench", strings.Join(slices.Compact(patterns), "|"), "-benchtime", "3x", "-timeout", "10m", "-p", "1",
-			"./fieldtable/query", "./web", "./web/broker", "./web/relay")
+			"./fieldtable/query", "./web", "./web/broker", "./web/history", "./web/relay")
 		if err != nil {
 			_, _ = out.Write(log.Bytes())
 			return err

@@ -64,7 +64,7 @@ func main() {
 		{"test", "every test, under the race detector where several things happen at once", testStep(*soak)},
 		{"lake", "DuckDB reads what is written for it, and is read", lakeStep(*soak)},
 		{"siege", "limits of memory, arrivals and page times under attack, on an otherwise idle machine", checkSiege},
-		{"figures", "the README's ratios against peers, on an otherwise idle machine", checkFigures},
+		{"figures", "the README's ratios against peers, on an otherwise idle machine", figuresStep(*soak)},
 		{"fuzz", "every fuzz target for a short time", fuzzStep(*fuzzTime)},
 	}
 	if *brokers == allBrokers {

@@ -57,13 +57,18 @@ const besieged = "HEADERGLASS_BESIEGED"
 // goes on reading, and one well-behaved person at another address gets each page, soon: where the
 // machine is so busy with something else that pages take longer before the siege than they do on an
 // idle one, by as many times as long, and twice at most. This is of use only where nothing else
-// runs, so it is a step of its own of cmd/check. There is no history: with one, pages and exports
-// go on into what is on disk, and the process takes more (web/README.md has the figures).
+// runs, so it is a step of its own of cmd/check.
 func TestSiege(t *testing.T) {
 	if site := os.Getenv(besieged); site != "" {
 		besiege(t, site)
 		return
 	}
+	t.Run("memory", func(t *testing.T) { withstand(t, "--accept-loss") })
+	t.Run("history", func(t *testing.T) { withstand(t, "--history="+filepath.Join(t.TempDir(), "history")) })
+}
+
+// withstand besieges an explorer that keeps messages as a flag says.
+func withstand(t *testing.T, keep string) {
 	const (
 		memory  = 64 << 20
 		budget  = 32 << 20
@@ -92,7 +97,7 @@ func TestSiege(t *testing.T) {
 		cmd.Path = program
 		cmd.Args = []string{
 			program, "serve", "--amqp", broker.URL(), "--queue", "q", "--mode", "drain", "--memory", "64MiB",
-			"--accept-loss",
+			keep,
 			"--listen", "127.0.0.1:0", "--tls-cert", cert, "--tls-key", key, "--log-level", "error",
 		}
 	})
