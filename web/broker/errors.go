@@ -111,6 +111,7 @@ func (c *Consumer) explain(p phase, err error, seen evidence) *Error {
 func causeOf(kind source.ErrorKind, from error) cause {
 	_, stalled := errors.AsType[*wire.StallError](from)
 	switch {
+	case kind == KindInternal: // it has said so, whatever became of the socket then
 	case isTimeout(from), isAny(from, resetErrors()):
 		return byNetwork
 	case kind == KindLost && !stalled:

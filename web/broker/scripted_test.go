@@ -35,6 +35,8 @@ type script struct {
 	// refusal is what a basic.consume is answered with in place of consume-ok, as channel.close
 	// 406.
 	refusal string
+	// unanswered reports whether consume-ok is left out; nil: it never is.
+	unanswered func() bool
 	// cancel reports whether a basic.cancel is answered; nil: each is.
 	cancel func(tag string) bool
 	// declare is called for each queue.declare, after its answer is sent; nil: nothing follows.
@@ -202,7 +204,9 @@ func (s *script) serve(c *scriptConn) {
 				continue
 			}
 			c.own++
-			c.method(channel, 60, 21, append([]byte{byte(len(tag))}, tag...))
+			if s.unanswered == nil || !s.unanswered() {
+				c.method(channel, 60, 21, append([]byte{byte(len(tag))}, tag...))
+			}
 			if s.consume != nil {
 				s.consume(c, tag, c.prefetch, rest[1:])
 			}

@@ -23,6 +23,7 @@ const (
 
 // attempt is what there is to know about a session when it has ended.
 type attempt struct {
+	asked    bool      // it got as far as to subscribe
 	consumed time.Time // when the broker answered basic.consume; zero: it never did
 	stored   uint64    // messages stored before it
 	waiting  int       // messages in the queue when it began
@@ -38,8 +39,9 @@ type attempt struct {
 // message that it cannot convert, and then each attempt uses up a delivery on a queue that counts
 // them.
 type stuck struct {
-	barren  int // losses in a row without progress
-	cut     int // those of them that were the network's, on a queue that counts deliveries
+	barren  int  // losses in a row without progress
+	cut     int  // those of them that were the network's, on a queue that counts deliveries
+	faulted bool // the broker has owned to a fault, in the last session with progress or since
 	leftOut uint64
 	last    int64 // offset of the last message left out
 }
@@ -54,22 +56,30 @@ type verdict struct {
 // ended judges a session that ended with e.
 func (c *Consumer) ended(a attempt, e *Error) verdict {
 	v := verdict{e: e}
-	if a.consumed.IsZero() {
+	// A broker that fails again may not get its reason out, or even consume-ok, and has counted the
+	// delivery all the same. Where that uses a message up, such a loss is taken for the same fault.
+	limited := a.counts && a.limit != noLimit
+	again := limited && c.stuck.faulted && a.asked && a.waiting > 0
+	answered := !a.consumed.IsZero()
+	if !answered && !again {
 		return v
 	}
 	// A copy's queue is new, so nothing tells what has come into it.
 	something := a.waiting > 0 || a.arrived || e.Kind == KindInternal || c.cfg.Mode == source.Copy
 	// A broker that fails at a message closes before it has sent anything of it.
-	network := e.cause == byNetwork || e.cause == byEither && a.begun
+	network := !again && (e.cause == byNetwork || e.cause == byEither && a.begun)
 	broken := e.broken() && something && !network
 	// The broker's own fault with one message under way is the fault of the message behind it,
 	// whatever was stored before.
-	atOnce := e.Kind == KindInternal && a.single
-	if c.counts.stored.Load() > a.stored && !(broken && atOnce) || c.now().Sub(a.consumed) >= fruitless {
-		c.stuck.barren, c.stuck.cut = 0, 0
+	atOnce := (e.Kind == KindInternal || again) && a.single
+	if c.counts.stored.Load() > a.stored && !(broken && atOnce) || answered && c.now().Sub(a.consumed) >= fruitless {
+		c.stuck.barren, c.stuck.cut, c.stuck.faulted = 0, 0, false
 		v.progress = true
 	}
-	if network && e.broken() && something && a.counts && a.limit != noLimit && !v.progress {
+	if e.Kind == KindInternal { // so what looked like the network may have been the broker
+		c.stuck.barren, c.stuck.cut, c.stuck.faulted = c.stuck.barren+c.stuck.cut, 0, true
+	}
+	if network && e.broken() && something && limited && !v.progress {
 		if c.stuck.cut++; c.stuck.cut >= patienceForCuts(a) {
 			v.e = c.cutOff(e)
 		}

@@ -66,6 +66,7 @@ func (s *session) subscribe() *Error {
 	c := s.c
 	careful := c.cfg.Mode != source.Stream && !s.browses() &&
 		(s.facts.counts() || s.facts.Type == "" || c.cfg.History != nil && c.cfg.Mode != source.Peek)
+	s.attempt.asked = true
 	e := s.consume(c.flow.begin(careful))
 	if c.cfg.Mode == source.Stream {
 		if e == nil {
