@@ -140,6 +140,9 @@ func (s *History) begin() error {
 		return err
 	}
 	h := header{first: s.next, key: s.key}
+	if l := s.newest(); l != nil && l.barren {
+		h.passed = 1 // its name has used the number up, which must not look like a lost message
+	}
 	if _, err = f.WriteAt(h.encode(), 0); err == nil {
 		err = f.Sync()
 	}
@@ -152,7 +155,7 @@ func (s *History) begin() error {
 		_ = s.disk.remove(name)
 		return err
 	}
-	l := &logFile{name: name, first: h.first, seed: h.seed(), f: f, size: headerBytes, read: true}
+	l := &logFile{name: name, first: h.first, passed: h.passed, seed: h.seed(), f: f, size: headerBytes, read: true}
 	s.setFiles(append(s.list(), l))
 	s.end, s.written, s.roll = headerBytes, headerBytes, false
 	return nil

@@ -127,6 +127,44 @@ func TestDamageIsNamedAndTheRestStaysReadable(t *testing.T) {
 	}
 }
 
+// A file whose first message was cut off keeps its name, so the next file passes over that number.
+// It is a loss only if the message had been whole, and the log went on behind it.
+func TestANumberPassedOverIsNoLoss(t *testing.T) {
+	for _, tc := range []struct {
+		name    string
+		written int  // messages, each in a file of its own; the second is cut off
+		begun   bool // another process was killed when it had created the third file
+		want    []int
+		lost    uint64
+	}{
+		{"killed while writing", 2, false, []int{0, 9}, 0},
+		{"killed again while starting", 2, true, []int{0, 9}, 0},
+		{"damaged later", 3, false, []int{0, 2, 9}, 1},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			dir := fresh(t)
+			s := open(t, dir, Config{fileBytes: 6000})
+			appendAll(t, s, messages(s, 0, tc.written, 5000))
+			s.Close()
+			change(t, filepath.Join(dir, logName(2)), func(b []byte) []byte { return b[:1000] })
+			if tc.begun {
+				if err := os.WriteFile(filepath.Join(dir, logName(3)), nil, 0o600); err != nil {
+					t.Fatal(err)
+				}
+			}
+			s = open(t, dir, Config{})
+			appendAll(t, s, messages(s, 9, 1, 10))
+			s.Close()
+			s = open(t, dir, Config{})
+			a, _ := load(t, s, archive.Config{})
+			st := s.Stats()
+			if !slices.Equal(numbers(a), tc.want) || st.Lost != tc.lost || int(st.Messages) != len(tc.want) {
+				t.Errorf("messages %v: %+v", numbers(a), st)
+			}
+		})
+	}
+}
+
 // TestEveryFlippedBitIsNoticed: whatever bit is flipped, no message is shown that is not as it was.
 func TestEveryFlippedBitIsNoticed(t *testing.T) {
 	dir := fresh(t)

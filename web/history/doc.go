@@ -14,8 +14,10 @@
 // the history is open, the file "history" holds a header alone. Other files are named after the
 // number of their first message: 20 digits, and ".log" or ".seg". Numbers begin at 1 and go up by
 // one a message, so what is missing can be counted. An archive gives messages the same numbers.
+// A log file that was cut off in its first message keeps its name. The next file then begins one
+// number later, and its header says that one was passed over.
 //
-//	header   "hglass\r\n", format uint32 1, 4 octets 0, number of the first message uint64,
+//	header   "hglass\r\n", format uint32 1, passed uint32, number of the first message uint64,
 //	         the history's key 32 octets, 4 octets 0, checksum uint32
 //	frame    number uint64, length uint64, kind uint32, checksum uint32, payload, checksum uint32
 //

@@ -35,12 +35,14 @@ func checksum(crc uint32, p []byte) uint32 {
 type header struct {
 	first uint64 // number of the first message; 0 in the file that is locked
 	key   [keyBytes]byte
+	// passed is how many numbers before first were given to no message.
+	passed uint32
 }
 
 func (h header) encode() []byte {
 	b := append(make([]byte, 0, headerBytes), magic()...)
 	b = binary.LittleEndian.AppendUint32(b, format)
-	b = binary.LittleEndian.AppendUint32(b, 0)
+	b = binary.LittleEndian.AppendUint32(b, h.passed)
 	b = binary.LittleEndian.AppendUint64(b, h.first)
 	b = append(b, h.key[:]...)
 	b = binary.LittleEndian.AppendUint32(b, 0)
@@ -53,6 +55,7 @@ func parseHeader(b []byte) (h header, ok bool) {
 		binary.LittleEndian.Uint32(b[headerBytes-4:]) != checksum(0, b[:headerBytes-4]) {
 		return header{}, false
 	}
+	h.passed = binary.LittleEndian.Uint32(b[12:])
 	h.first = binary.LittleEndian.Uint64(b[16:])
 	copy(h.key[:], b[24:])
 	return h, true

@@ -223,7 +223,7 @@ func (s *History) open() error {
 		}
 		h, ok := parseHeader(newWindow(l.f, l.size).from(0, headerBytes)[:min(headerBytes, l.size)])
 		if ok && h.first > 0 {
-			l.first = h.first
+			l.first, l.passed = h.first, h.passed
 			headers = append(headers, h)
 		} else if l.size > headerBytes {
 			s.note(Damage{File: name, Bytes: headerBytes})
@@ -339,6 +339,7 @@ func (s *History) readNewest() error {
 		s.next = max(s.next, found.next)
 		// what cannot be read stays as it is
 		s.end, s.written, s.roll = l.size, l.size, found.end != l.size
+		l.barren = s.roll && found.next == l.first
 		s.unclean = s.unclean || s.roll || found.last != kindClosed
 	}
 	s.durable = s.next

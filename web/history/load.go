@@ -42,7 +42,11 @@ func (s *History) load(a *archive.Archive, prints int) (l Loaded, err error) {
 	var found []uint64
 	files := s.list()
 	for i, f := range files {
-		n, of, err := s.loadLog(f, until(files, i), a)
+		end := until(files, i)
+		if end > 0 {
+			end -= uint64(files[i+1].passed)
+		}
+		n, of, err := s.loadLog(f, end, a)
 		if err != nil {
 			return l, s.explain(err)
 		}

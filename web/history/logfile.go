@@ -18,6 +18,10 @@ type logFile struct {
 	size     int64
 	messages uint64
 	read     bool // it was scanned, or written by this process
+	// passed is as in its header.
+	passed uint32
+	// barren says that the log was found to end in it, cut off before a first whole message.
+	barren bool
 }
 
 const (

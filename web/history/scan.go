@@ -73,7 +73,7 @@ type scan struct {
 }
 
 // scan reads a log file and calls each for every sound message, with its offset. Its damage has no
-// file name. until is the number of the next file's first message; 0: it is the newest file.
+// file name. until is one more than the number of its last message; 0: it is the newest file.
 func (l *logFile) scan(until uint64, each func(at int64, f frame, w *window)) (scan, error) {
 	s := scan{next: l.first, end: headerBytes}
 	w := newWindow(l.f, l.size)
