@@ -279,6 +279,8 @@ func (s *session) giveBack() {
 	arrived, held := s.sink.arrived.Load(), s.sink.held()
 	// Tag 0 is everything delivered on the channel, also what may still be on its way.
 	if s.ch.Nack(0, true, true) == nil {
+		s.c.counts.settling.Lock()
+		defer s.c.counts.settling.Unlock()
 		s.sink.settled.Store(arrived)
 		s.c.counts.givenBack.Add(held)
 	}

@@ -40,11 +40,15 @@ func settle(s *sink, ch acknowledger, quit <-chan struct{}, resize func(width in
 		}
 		s.attempted.Store(to)
 		n, err := s.acknowledge(ch, from, to)
+		s.counts.settling.Lock()
 		s.counts.acknowledged.Add(n)
+		if err == nil {
+			s.settled.Store(to)
+		}
+		s.counts.settling.Unlock()
 		if err != nil {
 			return false
 		}
-		s.settled.Store(to)
 		s.flow.acknowledged(to - from)
 		// What is set aside may fill the subscription, so that nothing comes any more.
 		if now, next := s.flow.wants(); next != now && len(s.aside.upTo(to)) >= now && s.arrived.Load() == to {

@@ -41,6 +41,11 @@ func (a *ackLog) acked() []uint64 {
 
 func testSink(t *testing.T, prefetch int) *sink {
 	t.Helper()
+	return newSink(testConsumer(t, prefetch))
+}
+
+func testConsumer(t *testing.T, prefetch int) *Consumer {
+	t.Helper()
 	c, err := New(Config{
 		URL:        "amqp://",
 		Queue:      "q",
@@ -52,7 +57,7 @@ func testSink(t *testing.T, prefetch int) *sink {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return newSink(c)
+	return c
 }
 
 func deliver(s *sink, tag uint64) {
@@ -89,6 +94,39 @@ func TestAcksNeverPassWhatIsStored(t *testing.T) {
 			t.Errorf("held %d, acknowledged %d", s.held(), s.counts.acknowledged.Load())
 		}
 	})
+}
+
+// Whenever the status is asked for, a delivery is either held or acknowledged.
+func TestStatusCountsEachDeliveryOnce(t *testing.T) {
+	const n = 50_000
+	c, quit := testConsumer(t, 100), make(chan struct{})
+	s := newSink(c)
+	c.current.Store(s)
+	s.arrived.Store(n)
+	close(quit)
+	var done sync.WaitGroup
+	defer done.Wait()
+	done.Go(func() {
+		for range n {
+			s.stored.Add(1)
+			settle(s, &ackLog{}, quit, nil)
+		}
+	})
+	for st := (source.Status{}); st.Acknowledged < n; {
+		if st = c.Status(); st.Held+st.Acknowledged != n {
+			t.Fatalf("%d held and %d acknowledged, of %d", st.Held, st.Acknowledged, n)
+		}
+	}
+}
+
+func TestAcknowledgedBeforeItsArrivalIsNoted(t *testing.T) {
+	s, quit := testSink(t, 100), make(chan struct{})
+	close(quit)
+	s.dealt(1)
+	settle(s, &ackLog{}, quit, nil)
+	if held := s.held(); held != 0 {
+		t.Errorf("%d are held", held)
+	}
 }
 
 func TestNoAckOnAChannelThatIsGone(t *testing.T) {

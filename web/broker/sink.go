@@ -114,9 +114,9 @@ func (s *sink) endLook() {
 
 // held is how many deliveries the broker waits for.
 func (s *sink) held() uint64 {
-	// settled first: it never passes the others, so the difference is not negative.
+	// A delivery may be acknowledged a moment before End notes that it has arrived.
 	settled := s.settled.Load()
-	return s.arrived.Load() - settled + uint64(len(s.aside.upTo(settled)))
+	return max(s.arrived.Load(), settled) - settled + uint64(len(s.aside.upTo(settled)))
 }
 
 // unsettled is how many deliveries are dealt with and not yet acknowledged.

@@ -245,10 +245,8 @@ func (t *tracker) observed(ready, others int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.s.Ready, t.s.Consumers, t.s.ObservedAt = uint64(max(ready, 0)), uint64(others), t.c.now()
-	t.s.Depth = t.s.Ready + t.c.counts.acknowledged.Load()
-	if sink := t.c.current.Load(); sink != nil {
-		t.s.Depth += sink.held()
-	}
+	held, acknowledged, _ := t.c.counts.deliveries(t.c.current.Load())
+	t.s.Depth = t.s.Ready + held + acknowledged
 }
 
 func (t *tracker) queueType(name string) {
@@ -298,22 +296,21 @@ func (t *tracker) snapshot() source.Status {
 	}
 	t.mu.Unlock()
 	c := t.c
+	sink := c.current.Load()
+	held, acknowledged, givenBack := c.counts.deliveries(sink)
+	s.Acknowledged, s.GivenBack = acknowledged, givenBack
+	// After those, so that no more seem to be acknowledged than are stored.
 	s.Stored, s.Known = c.counts.stored.Load(), c.counts.known.Load()
-	s.GivenBack, s.Acknowledged = c.counts.givenBack.Load(), c.counts.acknowledged.Load()
 	s.StreamOffset = c.counts.offset.Load()
 	s.OffsetGaps, s.LeftOut = c.counts.gaps.Load(), c.counts.leftOut.Load()
 	if c.cfg.History != nil {
 		stats := c.cfg.History.Stats()
 		s.History = &stats
 	}
-	sink := c.current.Load()
-	if sink == nil {
+	if sink == nil || s.Browsing {
 		return s
 	}
-	if s.Browsing {
-		return s
-	}
-	s.Held = sink.held()
+	s.Held = held
 	if note := c.asideNote(sink); note != "" {
 		s.Notes = append(slices.Clip(s.Notes), note)
 	}
