@@ -3,7 +3,7 @@ import { $, $$, on, remember, remembered, root, tell } from "./dom.js";
 import * as inspector from "./inspect.js";
 import * as live from "./live.js";
 import * as list from "./rows.js";
-import { start as summarise } from "./summary.js";
+import { summarise } from "./summary.js";
 import { times } from "./zone.js";
 
 const densities = ["compact", "normal", "comfortable"];

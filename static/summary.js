@@ -3,8 +3,6 @@
 import { $, $$, on, put } from "./dom.js";
 import { times } from "./zone.js";
 
-const lines = () => $$("#names .has, #names .do a").filter((line) => line.offsetParent);
-
 /** Makes one line of the panel, and what can be done with it, the only stop for Tab. */
 function roveNames(line = $("#names .has")) {
   for (const link of $$("#names a")) link.tabIndex = link === line || line?.nextElementSibling === link.parentElement ? 0 : -1;
@@ -23,6 +21,9 @@ function names(html) {
   if (values) $("#facet")?.replaceWith(values);
   roveNames();
   find();
+  // New lines are empty until the next frame, and a click on one would be lost.
+  const seen = $$("#names > ul > li").filter((line) => line.getBoundingClientRect().top < innerHeight);
+  for (const line of seen) line.style.contentVisibility = "visible";
 }
 
 function startNames() {
@@ -30,7 +31,7 @@ function startNames() {
   $("#find")?.addEventListener("input", find);
   on("focusin", "#names a", (_, link) => roveNames(link.closest(".verbs")?.previousElementSibling || link));
   on("keydown", "#names a", (event, link) => {
-    const all = lines();
+    const all = $$("#names .has, #names .do a").filter((line) => line.offsetParent);
     const at = all.indexOf(link.closest(".verbs")?.previousElementSibling || link);
     const to = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: all.length - 1 }[event.key];
     if (to === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
@@ -69,22 +70,20 @@ function brush(down, svg) {
   const box = svg.getBoundingClientRect();
   const at = (event) => Math.min(Math.max(Math.floor(((event.clientX - box.left) / box.width) * n), 0), n - 1);
   const first = at(down);
-  let [from, to] = [first, first];
+  let from, to;
   const band = document.createElementNS("http://www.w3.org/2000/svg", "rect");
   band.setAttribute("class", "brush");
   band.setAttribute("height", 40);
-  const mark = () => {
+  const mark = (event) => {
+    [from, to] = [Math.min(first, at(event)), Math.max(first, at(event))];
     band.setAttribute("x", from * 8);
     band.setAttribute("width", (to - from + 1) * 8);
   };
-  mark();
+  mark(down);
   svg.prepend(band);
   brushing = true;
   svg.setPointerCapture(down.pointerId);
-  svg.onpointermove = (move) => {
-    [from, to] = [Math.min(first, at(move)), Math.max(first, at(move))];
-    mark();
-  };
+  svg.onpointermove = mark;
   const stop = () => {
     svg.onpointermove = svg.onpointerup = svg.onpointercancel = null;
     brushing = false;
@@ -100,7 +99,7 @@ function brush(down, svg) {
   };
 }
 
-export function start() {
+export function summarise() {
   startNames();
   on("pointerdown", "#chart svg", brush);
   on("click", "#chart svg", (event) => event.preventDefault());

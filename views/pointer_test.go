@@ -167,6 +167,26 @@ func TestNamesAreLookedThrough(t *testing.T) {
 	b.wait(`document.querySelector("#rows tr").dataset.seq === "12341" && ` + left + ` === "x-first-death-queue"`)
 }
 
+// A press that comes between new counts and the next frame meets the link that was seen there.
+func TestNamesCanBePressedWhileDrawnAgain(t *testing.T) {
+	b := newTab(t, 1440, 500)
+	feed := newFeed(t)
+	server := fixtureServer(t, feed.serve, feed.opens)
+	b.do(chromedp.Navigate(server.URL + "/list"))
+	<-feed.opens
+	const link = `(document.elementFromPoint(60, 350).closest("#names a.has")?.querySelector("bdi").textContent || "")`
+	for _, scrolled := range []string{"0", "200"} {
+		b.wait(`(keys.scrollTop = ` + scrolled + `) === keys.scrollTop && ` + link + ` !== ""`)
+		seen := b.text(`(window.met = null,
+			new MutationObserver(() => window.met ??= ` + link + `).observe(names, {childList: true}), ` + link + `)`)
+		feed.send(map[string]any{"t": "status", "keys": b.text(`window.drawn ??= names.innerHTML`)})
+		b.wait(`met !== null`)
+		if met := b.text(`met`); met != seen {
+			t.Errorf("scrolled by %s: the pointer meets %q, not %q", scrolled, met, seen)
+		}
+	}
+}
+
 // Tab stops once at the names and once at a row of the tree, and from there at what can be done
 // with it.
 func TestTabStops(t *testing.T) {
