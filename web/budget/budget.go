@@ -11,6 +11,7 @@ package budget
 import (
 	"context"
 	"errors"
+	"math"
 	"sync"
 	"time"
 )
@@ -244,13 +245,21 @@ func (b *Budget) missing(s *Share, n int64) int64 {
 
 func (b *Budget) fits(s *Share, n int64) bool { return b.missing(s, n) <= 0 }
 
-// admit serves the queue. What does not fit holds up only others of its address, so that much work
-// of one does not keep another's little waiting.
+// admit serves the queue. What does not fit holds up others of its address, so that much work of
+// one does not keep another's little waiting. A page also holds up the addresses that would give
+// way to it: else they would take back the room that was made for it.
 func (b *Budget) admit() {
+	for b.admitSome() {
+	}
+}
+
+// admitSome goes through the queue once, and reports whether it has served anybody.
+func (b *Budget) admitSome() bool {
+	least := b.leastWaiting()
 	var behind map[string]bool
 	rest := b.queue[:0]
 	for _, w := range b.queue {
-		if !behind[w.s.addr] && b.fits(w.s, w.n) {
+		if !behind[w.s.addr] && b.holders[w.s.addr] <= least && b.fits(w.s, w.n) {
 			b.add(w.s, w.n)
 			close(w.ready)
 			continue
@@ -261,8 +270,23 @@ func (b *Budget) admit() {
 		behind[w.s.addr] = true
 		rest = append(rest, w)
 	}
+	served := len(rest) < len(b.queue)
 	clear(b.queue[len(rest):])
 	b.queue = rest
+	return served
+}
+
+// leastWaiting is the least that an address will hold with a page that is next in its line.
+func (b *Budget) leastWaiting() int64 {
+	least := int64(math.MaxInt64)
+	seen := make(map[string]bool)
+	for _, w := range b.queue {
+		if w.s.kind == Page && !seen[w.s.addr] {
+			least = min(least, b.holders[w.s.addr]+w.n)
+		}
+		seen[w.s.addr] = true
+	}
+	return least
 }
 
 // makeRoom tells work to give way, until there will be room for w: of the address that holds the
@@ -281,11 +305,17 @@ func (b *Budget) makeRoom(w *waiter) (missing int64) {
 			}
 		}
 	}
+	var kept int64 // by readers that should have given way by now
+	for s := range b.readers {
+		if s.told && now.Sub(s.toldAt) >= Patience {
+			kept = max(kept, s.pinned)
+		}
+	}
 	for {
-		var pinned int64
+		pinned := kept
 		most := b.largest(false)
 		if most != nil {
-			pinned = most.pinned
+			pinned = max(kept, most.pinned)
 		}
 		missing = max(held+pinned-b.max, kind-w.s.kind.share(b.max))
 		if missing <= 0 {

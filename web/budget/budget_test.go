@@ -213,3 +213,41 @@ func TestWhoIsToldAndStays(t *testing.T) {
 		other.Release()
 	})
 }
+
+// What one address gives up for another does not go to its own work that has waited longer.
+func TestRoomGoesToWhomItWasMadeFor(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := New(100)
+		for range 20 {
+			take(t, b, Page, "hog", 5)
+		}
+		for range 100 {
+			go func() { _, _ = b.Take(t.Context(), Page, "hog", 5, nil) }()
+		}
+		synctest.Wait()
+		begin := time.Now()
+		take(t, b, Page, "other", 10)
+		if d, told := time.Since(begin), b.Stats().Revoked[Page]; d != 0 || told != 2 {
+			t.Errorf("waited for %v, and %d gave way", d, told)
+		}
+	})
+}
+
+// A page that waits only for an export of its own address holds up nobody else.
+func TestAPageBehindItsOwnExport(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := New(100)
+		if !b.Open(Export, "a").TryGrow(50) {
+			t.Fatal("no room")
+		}
+		page, _ := take(t, b, Page, "b", 20)
+		for _, kind := range []Kind{Export, Page} {
+			go func() { _, _ = b.Take(t.Context(), kind, "c", 5, nil) }()
+			synctest.Wait()
+		}
+		begin := time.Now()
+		if err := page.Grow(t.Context(), 5); err != nil || time.Since(begin) != 0 {
+			t.Errorf("%v, after %v", err, time.Since(begin))
+		}
+	})
+}

@@ -122,3 +122,26 @@ func TestReadingGivesWay(t *testing.T) {
 		})
 	}
 }
+
+// What a reader keeps although it was told to give way is made up for by other work.
+func TestAReaderThatIsToldAndStays(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var evicted atomic.Int64
+		b := New(100)
+		b.Reads(evicted.Load)
+		stays, err := b.Take(t.Context(), Page, "hog", 10, func() {})
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, second := take(t, b, Page, "hog", 40)
+		stays.BeginReading()
+		defer stays.EndReading()
+		evicted.Store(60)
+		time.Sleep(2 * Wait) // the bubble's clock
+		begin := time.Now()
+		take(t, b, Page, "other", 10)
+		if d := time.Since(begin); !*second || d != 0 {
+			t.Errorf("told: %v, after %v", *second, d)
+		}
+	})
+}
