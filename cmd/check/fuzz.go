@@ -57,29 +57,32 @@ func fuzzStep(d time.Duration) func(context.Context, io.Writer) error {
 	}
 }
 
-// fuzz runs one target of the folder's test program in tmp. Go's fuzzer now and then reports its
-// own deadline as a failure, without an input that fails; such a run says nothing and is repeated
-// once.
+// fuzz runs one target of the folder's test program in tmp.
 func fuzz(ctx context.Context, out io.Writer, tmp, folder, name string, d time.Duration) error {
-	for attempt := 1; ; attempt++ {
-		cmd := exec.CommandContext(ctx, filepath.Join(tmp, filepath.Base(folder)+".test"), "-test.run=^$",
-			"-test.fuzz=^"+name+"$", "-test.fuzztime="+d.String(), "-test.fuzzminimizetime=10x",
-			"-test.fuzzcachedir="+filepath.Join(tmp, "found", folder)) // #nosec G204 -- the module's own tests
-		cmd.Dir = folder // an input that fails is written into its testdata
-		log, err := cmd.CombinedOutput()
-		if err == nil && bytes.Contains(log, []byte("without coverage guidance")) {
-			err = errors.New("go test -c has left out what fuzzing is guided by")
-		}
-		if err == nil {
-			return nil
-		}
-		own := bytes.Contains(log, []byte("context deadline exceeded")) && !bytes.Contains(log, []byte("Failing input"))
-		if !own || attempt == 2 {
-			_, _ = out.Write(log)
-			return err
-		}
+	test := func(args ...string) ([]byte, error) {
+		program := filepath.Join(tmp, filepath.Base(folder)+".test")
+		cmd := exec.CommandContext(ctx, program, args...) // #nosec G204 -- the module's own tests
+		cmd.Dir = folder                                  // an input that fails is written into its testdata
+		return cmd.CombinedOutput()
 	}
+	log, err := test("-test.run=^$", "-test.fuzz=^"+name+"$", "-test.fuzztime="+d.String(),
+		"-test.fuzzminimizetime=10x", "-test.fuzzcachedir="+filepath.Join(tmp, "found", folder))
+	switch {
+	case bytes.Contains(log, []byte("without coverage guidance")):
+		err = errors.New("go test -c has left out what fuzzing is guided by")
+	case err != nil && fuzzTimeIsUp.Match(log):
+		// An input that was being minimized at that moment is in testdata, but not in the log.
+		log, err = test("-test.run=^" + name + "$")
+	}
+	if err != nil {
+		_, _ = out.Write(log)
+	}
+	return err
 }
+
+// fuzzTimeIsUp matches the end of a run that took its whole time and has no other complaint. Before
+// Go 1.27 the fuzzer now and then reports that as a failure (go.dev/issue/75804).
+var fuzzTimeIsUp = regexp.MustCompile(`(?m)^--- FAIL: \w+ \(\S+\)\n +context deadline exceeded\nFAIL\n\z`)
 
 var fuzzTarget = regexp.MustCompile(`(?m)^func (Fuzz\w+)\(`)
 
