@@ -15,18 +15,16 @@ import (
 
 // historyFlags say where messages are kept on disk, and for how long.
 type historyFlags struct {
-	History           string        `placeholder:"DIR"  help:"Keep messages on disk in this folder, so that what left memory is still shown and a restart shows it again. Drain acknowledges only what is synced there. Each source has a folder of its own in it."`
-	HistorySize       byteSize      `placeholder:"SIZE" default:"${history_size}" help:"How large the history may grow. At the bound the oldest messages go; drain acknowledges nothing more instead (${default})."`
-	HistoryAge        time.Duration `placeholder:"AGE"  default:"${history_age}"  help:"After how long messages go from the history; 0s: never (${default})."`
-	HistoryDropOldest bool          `                   help:"At the bound, have drain drop the oldest messages of the history and go on; they are lost."`
+	History           string   `placeholder:"DIR"  help:"Keep messages on disk in this folder, so that what left memory is still shown and a restart shows it again. Drain acknowledges only what is synced there. Each source has a folder of its own in it."`
+	HistorySize       byteSize `placeholder:"SIZE" default:"${history_size}" help:"How large the history may grow. At the bound the oldest messages go; drain acknowledges nothing more instead (${default})."`
+	HistoryAge        age      `placeholder:"AGE"  default:"${history_age}"  help:"After how long messages go from the history; 0s: never (${default})."`
+	HistoryDropOldest bool     `                   help:"At the bound, have drain drop the oldest messages of the history and go on; they are lost."`
 }
 
 func (f *historyFlags) check() error {
 	switch {
 	case f.History != "" && f.HistorySize < history.MinMaxBytes:
 		return usageError{fmt.Sprintf("--history-size must be at least %dMiB", history.MinMaxBytes>>20)}
-	case f.HistoryAge < 0:
-		return usageError{"--history-age must not be below 0"}
 	case f.History == "" && f.HistoryDropOldest:
 		return usageError{"--history-drop-oldest needs --history"}
 	}
@@ -41,7 +39,7 @@ func (f *historyFlags) open(one *reading, of int, log *slog.Logger) (*history.Hi
 	}
 	return history.Open(filepath.Join(f.History, one.origin.Source), history.Config{
 		MaxBytes:   max(int64(f.HistorySize)/int64(of), history.MinMaxBytes),
-		MaxAge:     f.HistoryAge,
+		MaxAge:     time.Duration(f.HistoryAge),
 		DropOldest: f.HistoryDropOldest || one.cfg.Mode != source.Drain,
 		Logger:     log,
 	})

@@ -202,7 +202,7 @@ func newParser(c any, options ...kong.Option) (*kong.Kong, error) {
 		"hold":                 strings.TrimSuffix(broker.DefaultHold.String(), "0s"),
 		"prefetch":             strconv.Itoa(broker.DefaultPrefetch),
 		"history_size":         byteSize(history.DefaultMaxBytes).String(),
-		"history_age":          strings.TrimSuffix(history.DefaultMaxAge.String(), "0m0s"),
+		"history_age":          fmt.Sprint(history.DefaultMaxAge.Hours()/24, "d"),
 	}
 	return kong.New(c, append(options, kong.Name("headerglass"), vars)...)
 }

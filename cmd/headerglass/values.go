@@ -3,8 +3,10 @@ package main
 import (
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/dustin/go-humanize"
 
@@ -27,6 +29,23 @@ func (b *byteSize) UnmarshalText(text []byte) error {
 		return fmt.Errorf("%q is no size; write for example 256MiB", text)
 	}
 	*b = byteSize(n)
+	return nil
+}
+
+// age is a flag value such as 30d, 1.5d or 12h30m.
+type age time.Duration
+
+// UnmarshalText reads a number of days of 24 hours, or what [time.ParseDuration] reads.
+func (a *age) UnmarshalText(text []byte) error {
+	spelled, times := string(text), time.Duration(1)
+	if strings.TrimLeft(spelled, "0123456789.") == "d" {
+		spelled, times = strings.TrimSuffix(spelled, "d")+"h", 24
+	}
+	d, err := time.ParseDuration(spelled)
+	if err != nil || d < 0 || d > math.MaxInt64/times {
+		return fmt.Errorf("%q is no age; write for example 30d or 12h", text)
+	}
+	*a = age(d * times)
 	return nil
 }
 
