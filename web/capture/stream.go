@@ -373,12 +373,14 @@ func (s *stream) reserve(c *content, n int) bool {
 	return true
 }
 
-// body adds octets to a body as far as it is kept.
+// body adds octets to a body as far as it is kept. What is kept is a prefix: nothing is added
+// behind octets that were left out. Bodies leave a quarter of the room to frames and headers.
 func (s *stream) body(c *content, b []byte) {
+	unbroken := uint64(len(c.body)) == c.d.BodySize-c.left
 	b = b[:min(uint64(len(b)), c.left)]
 	c.left -= uint64(len(b))
 	b = b[:min(len(b), s.shared.bodyLimit-len(c.body))]
-	if s.reserve(c, len(b)) {
+	if unbroken && s.shared.kept+len(b) <= s.shared.most/4*3 && s.reserve(c, len(b)) {
 		c.body = append(c.body, b...)
 	}
 }
