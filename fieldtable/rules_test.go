@@ -132,7 +132,7 @@ func checkRoom(t *testing.T, p pkg) {
 		"web/broker":        {"fieldtable", "web/history"},
 		"web/live":          {"fieldtable", "web/budget"},
 		"web/demoserver":    {"fieldtable"},
-		"web/relay":         {"fieldtable", "web/capture"},
+		"web/relay":         {"fieldtable", "web/capture", "web/history"},
 		"views/kit":         {"fieldtable"},
 		"views/address":     {"fieldtable"},
 		"views/facts":       {"fieldtable", "views/address"},

@@ -176,8 +176,8 @@ type feed struct {
 	passage func(seq uint64) *source.Passage
 	// lookOn has more of a queue looked at; nil: nothing can
 	lookOn func() error
-	// rest writes what a body has behind the part in memory; nil: that is all
-	rest func(seq uint64, from int64, w io.Writer) error
+	// bodies has what a body has behind the part in memory; nil: that is all
+	bodies sources.Bodies
 	// only: its failure ends the explorer.
 	only bool
 	// close lets go of what it has on disk and in memory; nil: the end of the process does.
@@ -188,7 +188,7 @@ type feed struct {
 func (one feed) shown() sources.Source {
 	return sources.Source{
 		Name: one.archive.Origin().Source, Archive: one.archive, Status: one.status, Passage: one.passage,
-		Rest: one.rest, LookOn: one.lookOn,
+		Bodies: one.bodies, LookOn: one.lookOn,
 	}
 }
 

@@ -208,7 +208,7 @@ func (c *exportCmd) open(
 			end()
 			return nil, nil, usageError{err.Error()}
 		}
-		list[len(list)-1].Rest = folder.Rest
+		list[len(list)-1].Bodies = folder
 	}
 	for _, name := range files {
 		if err := c.read(ctx, std, log, name, add(name, nil)); err != nil {

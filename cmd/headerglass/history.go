@@ -33,14 +33,14 @@ func (f *historyFlags) check() error {
 
 // open opens the folder of one of so many sources, which has a part of the size; nil: none is
 // named.
-func (f *historyFlags) open(one *reading, of int, log *slog.Logger) (*history.History, error) {
+func (f *historyFlags) open(name string, mode source.Mode, of int, log *slog.Logger) (*history.History, error) {
 	if f.History == "" {
 		return nil, nil
 	}
-	return history.Open(filepath.Join(f.History, one.origin.Source), history.Config{
+	return history.Open(filepath.Join(f.History, name), history.Config{
 		MaxBytes:   max(int64(f.HistorySize)/int64(of), history.MinMaxBytes),
 		MaxAge:     time.Duration(f.HistoryAge),
-		DropOldest: f.HistoryDropOldest || one.cfg.Mode != source.Drain,
+		DropOldest: f.HistoryDropOldest || mode != source.Drain,
 		Logger:     log,
 	})
 }
@@ -86,7 +86,7 @@ func remembered(kept *history.History, a *archive.Archive) (feed, error) {
 	now := time.Now()
 	return feed{
 		archive: a,
-		rest:    kept.Rest,
+		bodies:  kept,
 		run: func(ctx context.Context) error {
 			<-ctx.Done()
 			return nil

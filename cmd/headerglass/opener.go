@@ -37,14 +37,14 @@ type opener struct {
 
 // open makes the archive of a source and its consumer, which nothing runs yet.
 func (o *opener) open(one reading, log *slog.Logger) (feed, error) {
-	kept, err := one.history.open(&one, o.histories, o.log)
+	kept, err := one.history.open(one.origin.Source, one.cfg.Mode, o.histories, o.log)
 	if err != nil {
 		return feed{}, err
 	}
 	f := feed{close: func() {}}
 	var shelf archive.Shelf
 	if kept != nil {
-		shelf, f.rest, f.close = kept, kept.Rest, func() { _ = kept.Close() }
+		shelf, f.bodies, f.close = kept, kept, func() { _ = kept.Close() }
 	}
 	f.archive = o.memory.archive(one.origin, shelf)
 	cfg := one.cfg

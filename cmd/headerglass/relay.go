@@ -12,8 +12,10 @@ import (
 	"os"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/relay"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 type relayCmd struct {
@@ -26,13 +28,15 @@ type relayCmd struct {
 	KeyFile    string `                                 placeholder:"PEM"       help:"Its private key." type:"existingfile"`
 	ServerName string `                                 placeholder:"NAME"      help:"The name that the broker's certificate must have, in place of the URL's host."`
 
+	historyFlags `group:"What is kept:"`
 	explorerFlags
 }
 
 // Help is what relay --help says beyond its flags.
 func (c *relayCmd) Help() string {
 	return "Clients connect to the relay in place of the broker. Bytes pass untouched in both directions, also " +
-		"when nothing reads them; what was published stands beside what was delivered."
+		"when nothing reads them; what was published stands beside what was delivered. A history " +
+		"keeps the messages and up to 4MiB of each body. Who sent one and what came of it is kept in memory only."
 }
 
 // ledgerShare is the part of --memory that the facts beside the messages may take.
@@ -40,6 +44,9 @@ const ledgerShare = 16
 
 // Run forwards and shows until a signal arrives.
 func (c *relayCmd) Run(ctx context.Context, std stdio) error {
+	if err := c.historyFlags.check(); err != nil {
+		return err
+	}
 	address, useTLS, host, err := c.broker()
 	if err != nil {
 		return err
@@ -59,7 +66,17 @@ func (c *relayCmd) Run(ctx context.Context, std stdio) error {
 	if err != nil {
 		return err
 	}
-	cfg.Archive = m.archive(archive.Origin{Source: "relay"}, nil)
+	origin := archive.Origin{Source: "relay"}
+	if cfg.History, err = c.open(origin.Source, source.Relayed, 1, cfg.Logger); err != nil {
+		return err
+	}
+	var shelf archive.Shelf
+	var bodies sources.Bodies
+	if cfg.History != nil {
+		defer cfg.History.Close()
+		shelf, bodies = cfg.History, cfg.History
+	}
+	cfg.Archive = m.archive(origin, shelf)
 	r, err := relay.New(cfg)
 	if err != nil {
 		return usageError{err.Error()}
@@ -70,6 +87,7 @@ func (c *relayCmd) Run(ctx context.Context, std stdio) error {
 		run:     func(ctx context.Context) error { return r.Serve(ctx, listener) },
 		status:  r.Status,
 		passage: r.Passage,
+		bodies:  bodies,
 		only:    true,
 	}}, nil)
 }

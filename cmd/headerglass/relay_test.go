@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -16,7 +17,7 @@ import (
 )
 
 // relaying runs `headerglass relay` in front of a built-in broker until the test ends.
-func relaying(t *testing.T) (site string, through string) {
+func relaying(t *testing.T, flags ...string) (site string, through string) {
 	t.Helper()
 	broker, err := demoserver.Listen("127.0.0.1:0", demoserver.Config{Username: "app", Password: "s3cret"})
 	if err != nil {
@@ -29,9 +30,9 @@ func relaying(t *testing.T) (site string, through string) {
 	var log bytes.Buffer
 	done := make(chan int)
 	go func() {
-		done <- run(ctx, []string{
+		done <- run(ctx, append([]string{
 			"relay", "--listen", "127.0.0.1:0", "--listen-amqp", "127.0.0.1:0", "--amqp", "amqp://" + broker.Addr().String(),
-		}, stdio{strings.NewReader(""), out, &log})
+		}, flags...), stdio{strings.NewReader(""), out, &log})
 	}()
 	t.Cleanup(func() {
 		stop()
@@ -125,6 +126,40 @@ func TestRelayShowsBothWays(t *testing.T) {
 	}
 }
 
+// What has passed is shown again after a restart. A body is offered whole only where it is.
+func TestRelayHistory(t *testing.T) {
+	flags := []string{"--history", filepath.Join(t.TempDir(), "history"), "--history-age", "30d"}
+	body := bytes.Repeat([]byte("0123456789"), 200_000)
+	t.Run("first run", func(t *testing.T) {
+		site, through := relaying(t, flags...)
+		conn, err := amqp.Dial(through)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+		ch, err := conn.Channel()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := ch.Publish("", "orders", false, false, amqp.Publishing{Body: body}); err != nil {
+			t.Fatal(err)
+		}
+		awaitStored(t, site, 1)
+		if err := ch.Publish("", "orders", false, false, amqp.Publishing{Body: bytes.Repeat(body, 3)}); err != nil {
+			t.Fatal(err)
+		}
+	})
+	site, _ := relaying(t, flags...)
+	list := string(get(t, site+"/?q="+url.QueryEscape("$method = publish"), http.StatusOK))
+	if n := strings.Count(list, ">publish</b>"); n != 2 || !strings.Contains(list, "history since") {
+		t.Errorf("%d publishes are listed, want 2 and since when there is a history", n)
+	}
+	if got := get(t, site+"/m/1/body.bin", http.StatusOK); !bytes.Equal(got, body) {
+		t.Errorf("%d octets of a body of %d", len(got), len(body))
+	}
+	get(t, site+"/m/2/body.bin", http.StatusConflict)
+}
+
 // What is wrong with the flags is said, and no URL is quoted.
 func TestRelayFlags(t *testing.T) {
 	for _, tt := range []struct {
@@ -135,6 +170,7 @@ func TestRelayFlags(t *testing.T) {
 		{"a scheme", "--amqp http://localhost", "the scheme is amqp or amqps"},
 		{"no host", "--amqp amqp://:5672", "it names no host"},
 		{"no URL", "--amqp amqp://app:s3cret@%zz", "this is no URL"},
+		{"a small history", "--history h --history-size 1MiB", "at least 64MiB"},
 		{"no address", "--listen-amqp 5673", "is no address"},
 		{"a key is missing", "--amqp-cert relay_test.go", "--amqp-cert and --amqp-key go together"},
 		{"no certificate", "--amqp amqps://localhost --ca-file relay_test.go", "there is no certificate in it"},

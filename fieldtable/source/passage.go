@@ -14,6 +14,10 @@ type Relay struct {
 	Foreign   uint64
 	ForeignAs string
 	Broken    uint64 // connections that could not be read on, for what a peer sent or a fault here
+	// Unwritten messages are not shown, since the history did not take them; UnwrittenAs is the
+	// last reason.
+	Unwritten   uint64
+	UnwrittenAs string
 }
 
 // Method is the method of class basic that a message came with.

@@ -2,6 +2,7 @@ package history
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"runtime"
@@ -170,17 +171,38 @@ func (s *History) sealedPrints(most int) (prints []uint64) {
 	return prints[max(0, len(prints)-most):]
 }
 
+// inLog is where a message is in the log, unless it is sealed or gone.
+func (s *History) inLog(seq uint64) (logged, bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if i, ok := slices.BinarySearchFunc(s.logged, seq, byNumber); ok {
+		return s.logged[i], true
+	}
+	return logged{}, false
+}
+
+// Lacks reports whether Rest is known to end before the size of a message's body, in octets: a
+// relay may have seen only a part. What cannot be read is for Rest to report.
+func (s *History) Lacks(seq, size uint64) bool {
+	m, ok := s.inLog(seq)
+	has := m.body
+	if !ok {
+		_, body, err := s.sealedBody(seq)
+		if err != nil {
+			return errors.Is(err, archive.ErrEvicted)
+		}
+		has = body.from
+		for _, one := range body.blocks {
+			has += one.raw
+		}
+	}
+	return uint64(has) < size // #nosec G115 -- a length
+}
+
 // Rest writes what the body of a message has behind so many octets, which the archive keeps. It
 // returns [archive.ErrEvicted] where the history does not have it.
 func (s *History) Rest(seq uint64, from int64, w io.Writer) error {
-	s.mu.Lock()
-	i, ok := slices.BinarySearchFunc(s.logged, seq, byNumber)
-	var m logged
-	if ok {
-		m = s.logged[i]
-	}
-	s.mu.Unlock()
-	if ok {
+	if m, ok := s.inLog(seq); ok {
 		var unwritten error
 		err := m.read(from, func(p []byte) error {
 			_, unwritten = w.Write(p)

@@ -69,7 +69,7 @@ type Config struct {
 }
 
 // History keeps messages on disk. One goroutine at a time may use it; Stats, Holds, NewRecord,
-// Fetch and Rest are safe for all.
+// Fetch, Lacks and Rest are safe for all.
 type History struct {
 	cfg     Config
 	dir     string

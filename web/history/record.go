@@ -14,7 +14,7 @@ import (
 // Record is one message on its way to the disk. As a frame's payload it is
 //
 //	format         uint8   1
-//	flags          uint8   1: redelivered
+//	flags          uint8   1: redelivered; bits 1 and 2: the wire.Method
 //	length of consumer tag, exchange, routing key: 3 × uint8, then 3 unused octets
 //	received       int64   Unix nanoseconds
 //	delivery tag   uint64
@@ -45,6 +45,8 @@ type head []byte
 const (
 	recordFormat = 1
 	redelivered  = 1
+	methodAt     = 1 // in the flags
+	methodMask   = 3
 
 	atFormat      = 0
 	atFlags       = 1
@@ -74,8 +76,9 @@ func (s *History) NewRecord(d *wire.Delivery, received time.Time) *Record {
 	}
 	h := make(head, fixedBytes, size)
 	h[atFormat] = recordFormat
+	h[atFlags] = byte(d.Method) << methodAt
 	if d.Redelivered {
-		h[atFlags] = redelivered
+		h[atFlags] |= redelivered
 	}
 	le := binary.LittleEndian
 	le.PutUint64(h[atReceived:], uint64(received.UnixNano()))
@@ -154,6 +157,9 @@ func (r *Record) Seal(redactor *archive.Redactor, print uint64) {
 // Delivery is how the message arrived. Its slices are the record's.
 func (r *Record) Delivery() wire.Delivery { return r.head.delivery() }
 
+// Number is the sequence number of a record that Append has kept.
+func (r *Record) Number() uint64 { return r.number }
+
 // Received is when the message arrived.
 func (r *Record) Received() time.Time { return r.head.received() }
 
@@ -212,6 +218,7 @@ func (h head) delivery() wire.Delivery {
 	key := exchange + int(h[atNames+1])
 	header := h.header()
 	return wire.Delivery{
+		Method:      wire.Method(h[atFlags] >> methodAt & methodMask),
 		DeliveryTag: binary.LittleEndian.Uint64(h[atDeliveryTag:]),
 		Redelivered: h[atFlags]&redelivered != 0,
 		ConsumerTag: h[fixedBytes:exchange],

@@ -25,6 +25,7 @@ type conversation struct {
 	unread atomic.Bool
 	// opened: the login is over, so nothing that follows is secret.
 	opened   atomic.Bool
+	now      time.Time // when what is being read passed; the reader may have waited for the disk since
 	begun    bool
 	head     []byte // the client's first octets, until they say what it speaks
 	channels map[uint16]*channel
@@ -81,7 +82,11 @@ func (r *Relay) read() {
 	for c := range r.queue.chunks {
 		r.take(c)
 		r.queue.done(c)
-		if len(r.queue.chunks) == 0 {
+		idle := len(r.queue.chunks) == 0
+		if idle || r.recorder.due(c.at) {
+			r.flush()
+		}
+		if idle {
 			time.Sleep(lull)
 		}
 	}
@@ -90,6 +95,7 @@ func (r *Relay) read() {
 // take reads a chunk. A fault in reading ends the reading of that connection, and nothing else.
 func (r *Relay) take(c chunk) {
 	talk := c.half.conversation
+	talk.now = c.at
 	defer func() {
 		if fault := recover(); fault != nil {
 			r.log.Error("a connection cannot be read on", "connection", talk.peer.ID, "fault", fmt.Sprint(fault))

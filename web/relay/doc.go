@@ -16,6 +16,12 @@
 // place for: the connection, the channel, and what came of the message, up to the size it is given;
 // the oldest lines go first.
 //
+// # History
+//
+// With a history, a message is shown once it is synced there, with up to 4 MiB of its body. Only
+// the reader waits for the disk. What cannot be written is counted and not shown. The ledger is not
+// written, so a message of an earlier run has its method, but no connection and no outcome.
+//
 // # Secrets
 //
 // Of connection.start-ok the name of the user is kept and nothing else of the SASL response; what

@@ -164,7 +164,7 @@ func (c *conversation) confirm(ch *channel, a *wire.Arguments, o outcome) {
 
 // settle writes an outcome into the lines of what a tag settles.
 func (c *conversation) settle(w *window, tag uint64, multiple bool, o outcome) {
-	r, now := c.relay, time.Now()
+	r, now := c.relay, c.now
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	w.take(tag, multiple, func(m awaited) { r.ledger.settle(m, o, nil, now) })
@@ -172,7 +172,7 @@ func (c *conversation) settle(w *window, tag uint64, multiple bool, o outcome) {
 
 // settleAll writes an outcome into all lines that wait for one on a channel.
 func (c *conversation) settleAll(ch *channel, o outcome, why *reason) {
-	r, now := c.relay, time.Now()
+	r, now := c.relay, c.now
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, w := range []*window{&ch.waiting, &ch.unacked} {
@@ -183,7 +183,7 @@ func (c *conversation) settleAll(ch *channel, o outcome, why *reason) {
 
 // settle writes an outcome that came at a time, unless there is one.
 func (l *ledger) settle(m awaited, o outcome, why *reason, at time.Time) {
-	if n := l.line(m.seq); n != nil && n.outcome == awaitedOutcome {
+	if n := l.line(m.line); n != nil && n.outcome == awaitedOutcome {
 		n.outcome, n.reason, n.after = o, why, max(at.Sub(m.at), 0)
 	}
 }
@@ -192,7 +192,8 @@ func (l *ledger) settle(m awaited, o outcome, why *reason, at time.Time) {
 func (h *half) Content(m capture.Content) {
 	c, d := h.conversation, m.Delivery
 	ch, a := c.channel(d.Channel), wire.ReadArguments(m.Args)
-	n := line{peer: c.peer, channel: d.Channel, key: c.relay.keyOf(d.Header, m.Body)}
+	prefix := m.Body[:min(len(m.Body), max(c.relay.cfg.Archive.BodyLimit(), 0))]
+	n := line{peer: c.peer, channel: d.Channel, key: c.relay.keyOf(d.Header, prefix)}
 	this := awaited{key: n.key, at: m.Received}
 	var waits *window
 	var why *reason
@@ -229,9 +230,14 @@ func (h *half) Content(m capture.Content) {
 	}
 
 	r := c.relay
-	r.writer.Begin(&d, m.Received)
-	r.writer.Body(m.Body)
-	this.seq = r.writer.Commit()
+	this.line = r.ledger.next()
+	if r.cfg.History != nil {
+		r.record(this.line, d, m.Received, m.Body)
+	} else {
+		r.writer.Begin(&d, m.Received)
+		r.writer.Body(m.Body)
+		n.seq = r.writer.Commit()
+	}
 	if waits != nil && waits.add(this) {
 		n.outcome = awaitedOutcome
 	}
@@ -241,7 +247,7 @@ func (h *half) Content(m capture.Content) {
 		n.reason = why
 		n.other = c.sendBack(ch, this, why)
 	}
-	r.ledger.add(this.seq, n)
+	r.ledger.add(n)
 	if n.flags&(flagMandatory|flagImmediate) != 0 && n.method == publish {
 		if len(ch.mandatory) == maxMandatory {
 			ch.mandatory = ch.mandatory[1:]
@@ -259,10 +265,10 @@ func (c *conversation) sendBack(ch *channel, back awaited, why *reason) uint64 {
 	}
 	m := ch.mandatory[i]
 	ch.mandatory = slices.Delete(ch.mandatory, i, i+1)
-	if n := c.relay.ledger.line(m.seq); n != nil {
-		n.outcome, n.reason, n.after, n.other = sentBack, why, max(back.at.Sub(m.at), 0), back.seq
+	if n := c.relay.ledger.line(m.line); n != nil {
+		n.outcome, n.reason, n.after, n.other = sentBack, why, max(back.at.Sub(m.at), 0), back.line
 	}
-	return m.seq
+	return m.line
 }
 
 // keyOf is the same for a message wherever it passes, whatever a broker did to its headers: that of

@@ -52,7 +52,7 @@ func (r *Relay) serve(ctx context.Context, client net.Conn) {
 	back.Go(func() { r.forward(client, broker, &c.server) })
 	r.forward(broker, client, &c.client)
 	back.Wait()
-	r.queue.chunks <- chunk{half: &c.client} // nothing is forwarded any more that could be held up
+	r.queue.chunks <- chunk{half: &c.client, at: time.Now()} // nothing is forwarded any more that could be held up
 }
 
 // dial connects to the broker.

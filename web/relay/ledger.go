@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"slices"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -8,10 +9,11 @@ import (
 
 // line is what the ledger has of a message.
 type line struct {
+	seq        uint64 // in the archive; 0: it waits for the disk, or could not be written
 	key        uint64 // that of every message with its message id or print
 	peer       *peer
 	subscribed *consumer // where a delivery comes from; nil: not known
-	other      uint64    // of a publish its basic.return, of a basic.return its publish; 0: none
+	other      uint64    // the line of a publish's basic.return, or of a basic.return's publish; 0: none
 	reason     *reason   // of the outcome; nil: none was given
 	after      time.Duration
 	channel    uint16
@@ -76,28 +78,37 @@ const (
 	pageLines = 1024
 )
 
-// ledger holds lines by the sequence number of their message. Its lines are consecutive: the relay
-// is the archive's only writer.
+// ledger holds lines, numbered from 1 in the order in which their messages passed. These are not
+// sequence numbers, since an outcome may come before a history has given its message one. Only the
+// reader changes the ledger.
 type ledger struct {
 	pages  [][]line      // all but the last full
-	first  uint64        // sequence number of the first line; 0: there is none yet
+	first  uint64        // number of the first line
 	most   int           // pages
 	oldest func() uint64 // the oldest message that is kept
 }
 
 func newLedger(size int64) ledger {
-	return ledger{most: int(max(size/(lineBytes*pageLines), 2))}
+	return ledger{first: 1, most: int(max(size/(lineBytes*pageLines), 2))}
 }
 
-// add appends the line of message seq, and drops pages that are too many or of messages that are
-// gone.
-func (l *ledger) add(seq uint64, n line) {
-	if l.first == 0 {
-		l.first = seq
+// next is the number of the line that is added next.
+func (l *ledger) next() uint64 {
+	last := len(l.pages) - 1
+	if last < 0 {
+		return l.first
 	}
+	return l.first + uint64(last*pageLines+len(l.pages[last]))
+}
+
+// gone reports whether the message of a line was stored and is not kept any more.
+func (l *ledger) gone(n line) bool { return n.seq < l.oldest() && n.seq != 0 }
+
+// add appends a line, and drops pages that are too many or of messages that are gone.
+func (l *ledger) add(n line) {
 	last := len(l.pages) - 1
 	if last < 0 || len(l.pages[last]) == pageLines {
-		for len(l.pages) > 0 && (len(l.pages) >= l.most || l.first+pageLines <= l.oldest()) {
+		for len(l.pages) > 0 && (len(l.pages) >= l.most || l.gone(l.pages[0][pageLines-1])) {
 			l.pages[0] = nil
 			l.pages = l.pages[1:]
 			l.first += pageLines
@@ -108,12 +119,25 @@ func (l *ledger) add(seq uint64, n line) {
 	l.pages[last] = append(l.pages[last], n)
 }
 
-// line is that of message seq, nil where there is none.
-func (l *ledger) line(seq uint64) *line {
-	if l.first == 0 || seq < l.first {
+// of is the line of message seq, nil where there is none.
+func (l *ledger) of(seq uint64) *line {
+	for _, page := range l.pages {
+		if last := page[len(page)-1].seq; last != 0 && last < seq {
+			continue
+		}
+		if i := slices.IndexFunc(page, func(n line) bool { return n.seq == seq }); i >= 0 {
+			return &page[i]
+		}
+	}
+	return nil
+}
+
+// line is that with a number, nil where there is none.
+func (l *ledger) line(number uint64) *line {
+	if number < l.first {
 		return nil
 	}
-	at := seq - l.first
+	at := number - l.first
 	page := at / pageLines
 	if page >= uint64(len(l.pages)) || at%pageLines >= uint64(len(l.pages[page])) {
 		return nil
@@ -123,10 +147,10 @@ func (l *ledger) line(seq uint64) *line {
 
 // alike calls each with the messages of a key, in order.
 func (l *ledger) alike(key uint64, each func(seq uint64, n *line)) {
-	for i, page := range l.pages {
+	for _, page := range l.pages {
 		for j := range page {
-			if page[j].key == key {
-				each(l.first+uint64(i*pageLines+j), &page[j])
+			if page[j].key == key && page[j].seq != 0 {
+				each(page[j].seq, &page[j])
 			}
 		}
 	}

@@ -22,5 +22,9 @@ func notesOf(r source.Relay) []string {
 		notes = append(notes, fmt.Sprintf("%s could not be read to the end. Everything was forwarded.",
 			plural.Of(r.Broken, "connection")))
 	}
+	if r.Unwritten > 0 {
+		notes = append(notes, fmt.Sprintf("%s could not be written and %s not shown: %s. Everything was forwarded.",
+			plural.Of(r.Unwritten, "message"), plural.Verb(r.Unwritten, "is", "are"), r.UnwrittenAs))
+	}
 	return notes
 }

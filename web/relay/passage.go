@@ -20,7 +20,7 @@ func (r *Relay) Passage(seq uint64) *source.Passage {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	n := r.ledger.line(seq)
+	n := r.ledger.of(seq)
 	if n == nil {
 		return nil
 	}
@@ -49,12 +49,16 @@ func (r *Relay) Passage(seq uint64) *source.Passage {
 	})
 	delivered := append(ways[deliver], ways[getOk]...)
 	slices.Sort(delivered)
+	var sure uint64
+	if other := r.ledger.line(n.other); other != nil {
+		sure = other.seq
+	}
 	switch n.method {
 	case publish:
 		p.Delivered = likeliest(kept, m, ways[publish], delivered, 0)
-		p.Returned = likeliest(kept, m, ways[publish], ways[returned], n.other)
+		p.Returned = likeliest(kept, m, ways[publish], ways[returned], sure)
 	case returned:
-		p.Published = likeliest(kept, m, ways[returned], ways[publish], n.other)
+		p.Published = likeliest(kept, m, ways[returned], ways[publish], sure)
 	default:
 		p.Published = likeliest(kept, m, delivered, ways[publish], 0)
 	}

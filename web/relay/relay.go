@@ -16,6 +16,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/capture"
+	"github.com/headerglass/headerglass/web/history"
 )
 
 // Config says what a Relay stands between. Address and Archive are required.
@@ -23,6 +24,8 @@ type Config struct {
 	Address string      // of the broker, host:port
 	TLS     *tls.Config // to the broker; nil: plain TCP
 	Archive *archive.Archive
+	// History keeps the messages on disk; nil: none. It must be the Archive's shelf.
+	History *history.History
 	// QueueBytes is how many bytes may wait to be read; what does not fit passes unread. 0: 16 MiB.
 	QueueBytes int64
 	// LedgerBytes is how much memory the facts beside the messages take at most. 0: 16 MiB.
@@ -45,12 +48,13 @@ const (
 
 // Relay forwards connections and reads along. Its methods are safe for concurrent use.
 type Relay struct {
-	cfg    Config
-	log    *slog.Logger
-	queue  queue
-	reader *capture.Reader
-	writer *archive.Writer // belongs to the goroutine of read
-	seed   maphash.Seed
+	cfg      Config
+	log      *slog.Logger
+	queue    queue
+	reader   *capture.Reader
+	writer   *archive.Writer // belongs to the goroutine of read
+	recorder recorder        // and so does this
+	seed     maphash.Seed
 
 	accepted  atomic.Uint64
 	forwarded atomic.Uint64 // octets, both ways
@@ -63,7 +67,7 @@ type Relay struct {
 	about  source.Relay
 }
 
-// New returns a relay that forwards nothing yet.
+// New loads the history and returns a relay that forwards nothing yet.
 func New(cfg Config) (*Relay, error) {
 	if _, _, err := net.SplitHostPort(cfg.Address); err != nil {
 		return nil, fmt.Errorf("relay: the broker's address %q: %w", cfg.Address, err)
@@ -71,18 +75,29 @@ func New(cfg Config) (*Relay, error) {
 	if cfg.Archive == nil {
 		return nil, errors.New("relay: no archive")
 	}
+	bodyLimit := cfg.Archive.BodyLimit()
+	if cfg.History != nil {
+		if cfg.Archive.Shelf() != archive.Shelf(cfg.History) {
+			return nil, errors.New("relay: the history is not the archive's shelf")
+		}
+		if _, err := cfg.History.Load(cfg.Archive, 0); err != nil {
+			return nil, err
+		}
+		bodyLimit = max(bodyLimit, recordedBody)
+	}
 	cfg.QueueBytes = cmp.Or(cfg.QueueBytes, defaultQueueBytes)
 	cfg.DialTimeout = cmp.Or(cfg.DialTimeout, defaultDialTimeout)
 	r := &Relay{
-		cfg:    cfg,
-		log:    cfg.Logger,
-		queue:  newQueue(cfg.QueueBytes),
-		reader: capture.NewReader(cfg.Archive.BodyLimit(), maxUnfinished),
-		writer: cfg.Archive.Writer(),
-		seed:   maphash.MakeSeed(),
-		ledger: newLedger(cmp.Or(cfg.LedgerBytes, defaultLedgerBytes)),
-		open:   map[net.Conn]struct{}{},
-		status: source.Status{State: source.Idle, Mode: source.Relayed, Name: cfg.Address, URL: "amqp://" + cfg.Address},
+		cfg:      cfg,
+		log:      cfg.Logger,
+		queue:    newQueue(cfg.QueueBytes),
+		reader:   capture.NewReader(bodyLimit, maxUnfinished),
+		writer:   cfg.Archive.Writer(),
+		recorder: recorder{redactor: cfg.Archive.Redactor()},
+		seed:     maphash.MakeSeed(),
+		ledger:   newLedger(cmp.Or(cfg.LedgerBytes, defaultLedgerBytes)),
+		open:     map[net.Conn]struct{}{},
+		status:   source.Status{State: source.Idle, Mode: source.Relayed, Name: cfg.Address, URL: "amqp://" + cfg.Address},
 	}
 	if cfg.TLS != nil {
 		r.status.URL = "amqps://" + cfg.Address
@@ -190,6 +205,9 @@ func (r *Relay) Status() source.Status {
 	about.Accepted, about.Forwarded = r.accepted.Load(), r.forwarded.Load()
 	about.Overlooked, about.Gaps = r.queue.overlooked.Load(), r.queue.gaps.Load()
 	s.Relay = &about
+	if r.cfg.History != nil {
+		s.History = new(r.cfg.History.Stats())
+	}
 	s.Notes = notesOf(about)
 	return s
 }

@@ -15,8 +15,14 @@ import (
 // before what the server does. It returns the relay once all of it has been read.
 func play(t *testing.T, turns ...any) *running {
 	t.Helper()
+	return playWith(t, Config{}, turns...)
+}
+
+func playWith(t *testing.T, cfg Config, turns ...any) *running {
+	t.Helper()
 	broker := listen(t)
-	r := run(t, Config{Address: broker.Addr().String()})
+	cfg.Address = broker.Addr().String()
+	r := run(t, cfg)
 	client, server := pair(t, r, broker)
 	from, to := client, server
 	for _, turn := range turns {
@@ -266,7 +272,7 @@ func TestLedgerIsBounded(t *testing.T) {
 	l := newLedger(3 * lineBytes * pageLines)
 	l.oldest = func() uint64 { return oldest }
 	for seq := uint64(1); seq <= 5*pageLines; seq++ {
-		l.add(seq, line{key: seq})
+		l.add(line{seq: seq, key: seq})
 	}
 	if len(l.pages) != 3 || l.line(2*pageLines) != nil || l.line(2*pageLines+1).key != 2*pageLines+1 {
 		t.Errorf("%d pages from %d", len(l.pages), l.first)
@@ -275,7 +281,7 @@ func TestLedgerIsBounded(t *testing.T) {
 		t.Error("the ends are wrong")
 	}
 	oldest = 4*pageLines + 7
-	l.add(5*pageLines+1, line{})
+	l.add(line{})
 	if len(l.pages) != 2 || l.first != 4*pageLines+1 {
 		t.Errorf("%d pages from %d", len(l.pages), l.first)
 	}

@@ -11,10 +11,10 @@ const maxAwaited = 1 << 16
 
 // awaited is a message whose outcome is not there yet.
 type awaited struct {
-	tag uint64 // publish sequence number, or delivery tag
-	seq uint64 // in the archive
-	key uint64
-	at  time.Time
+	tag  uint64 // publish sequence number, or delivery tag
+	line uint64 // in the ledger
+	key  uint64
+	at   time.Time
 }
 
 // window is what a channel waits for, by ascending tag.

@@ -6,11 +6,19 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 )
 
+// Bodies has what the bodies of messages have behind the part that their archive keeps.
+type Bodies interface {
+	// Lacks reports whether it has less than size octets of the body of message seq.
+	Lacks(seq, size uint64) bool
+	// Rest writes that body from an octet on.
+	Rest(seq uint64, from int64, w io.Writer) error
+}
+
 // Body is what writes the whole body of a message that has a part of it only; nil where nothing
 // can.
 func (v View) Body(m archive.Message) func(w io.Writer) error {
 	rest := v.restOf(m)
-	if rest == nil {
+	if rest == nil || v.members[v.of(m)].Bodies.Lacks(m.Seq(), m.BodySize()) {
 		return nil
 	}
 	return func(w io.Writer) error {
@@ -24,11 +32,11 @@ func (v View) Body(m archive.Message) func(w io.Writer) error {
 // restOf is what writes the part of a body that its message lacks; nil where nothing can.
 func (v View) restOf(m archive.Message) func(w io.Writer) error {
 	i := v.of(m)
-	if i < 0 || v.members[i].Rest == nil || uint64(len(m.Body())) == m.BodySize() || m.Lost() {
+	if i < 0 || v.members[i].Bodies == nil || uint64(len(m.Body())) == m.BodySize() || m.Lost() {
 		return nil
 	}
-	rest := v.members[i].Rest
-	return func(w io.Writer) error { return rest(m.Seq(), int64(len(m.Body())), w) }
+	bodies := v.members[i].Bodies
+	return func(w io.Writer) error { return bodies.Rest(m.Seq(), int64(len(m.Body())), w) }
 }
 
 // Copy is a clone of a message for a file. It has the whole body where a history has that and

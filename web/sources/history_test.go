@@ -45,7 +45,7 @@ func onDisk(t *testing.T, cfg Config, sources, n int, body []byte, bodyLimit int
 				t.Fatal(err)
 			}
 		}
-		cfg.Sources = append(cfg.Sources, Source{Name: name, Archive: a, Rest: h.Rest})
+		cfg.Sources = append(cfg.Sources, Source{Name: name, Archive: a, Bodies: h})
 	}
 	cfg.Queries, cfg.Budget, cfg.Now = budget.NewLimiter(1, time.Minute), time.Hour, time.Now
 	set, err := New(cfg)

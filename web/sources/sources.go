@@ -9,7 +9,6 @@ package sources
 import (
 	"errors"
 	"fmt"
-	"io"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -33,9 +32,8 @@ type Source struct {
 	Passage func(seq uint64) *source.Passage
 	// LookOn has more of a queue looked at, see source.Status.More. Nil: nothing can.
 	LookOn func() error
-	// Rest writes what the body of a message has behind the part that the archive has. Nil: nobody
-	// has it.
-	Rest func(seq uint64, from int64, w io.Writer) error
+	// Bodies has more of bodies than the archive. Nil: nobody has.
+	Bodies Bodies
 }
 
 // Key names a message. Sequence numbers are a source's own. Source is empty where there is one
