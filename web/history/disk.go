@@ -27,6 +27,7 @@ type disk interface {
 	// where it has none.
 	holds(name string, f file) (bool, error)
 	remove(name string) error
+	rename(from, to string) error // atomically replaces to
 	// sync makes sure that new names outlive a crash of the machine.
 	sync() error
 }
@@ -168,6 +169,8 @@ func (d *folder) holds(name string, f file) (bool, error) {
 }
 
 func (d *folder) remove(name string) error { return os.Remove(d.at(name)) }
+
+func (d *folder) rename(from, to string) error { return os.Rename(d.at(from), d.at(to)) }
 
 func (d *folder) sync() error {
 	f, err := os.Open(d.path)

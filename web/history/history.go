@@ -97,6 +97,9 @@ type History struct {
 	// readOnly says that it belongs to somebody else, is a copy, or cannot be written.
 	readOnly bool
 
+	saving sync.Mutex
+	saved  map[string][]byte // the small files by name; guarded by saving
+
 	keysRead keysRead
 	// bodiesRead is of the file asked last: an export asks for one body after the other.
 	bodiesRead atomic.Pointer[bodiesRead]

@@ -112,6 +112,15 @@ func (d *memoryDisk) remove(name string) error {
 	return nil
 }
 
+func (d *memoryDisk) rename(from, to string) error {
+	if d.fails() {
+		return errFault
+	}
+	d.now[to] = d.now[from]
+	delete(d.now, from)
+	return nil
+}
+
 func (d *memoryDisk) sync() error {
 	if d.fails() {
 		return errFault

@@ -92,7 +92,7 @@ func (s *History) restore() error {
 		if err := s.disk.lock(); err != nil {
 			return err
 		}
-		if err := s.writeKey(); err != nil {
+		if err := errors.Join(s.writeKey(), s.restoreSaved()); err != nil {
 			return err
 		}
 	}

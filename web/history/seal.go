@@ -185,7 +185,7 @@ func (s *History) seal(p *packed) error {
 	messages := slices.Clone(s.logged[from:to])
 	s.mu.Unlock()
 	name := sealedName(r.First)
-	f, err := s.createSealed(name)
+	f, err := createAnew(s.disk, name)
 	if err != nil {
 		return err
 	}
@@ -224,17 +224,6 @@ func byNumber(l logged, number uint64) int {
 		return 1
 	}
 	return 0
-}
-
-// createSealed creates a file, and removes one that an earlier attempt has left.
-func (s *History) createSealed(name string) (file, error) {
-	f, err := s.disk.create(name)
-	if errors.Is(err, fs.ErrExist) {
-		if err = s.disk.remove(name); err == nil {
-			f, err = s.disk.create(name)
-		}
-	}
-	return f, err
 }
 
 // expire drops the oldest sealed files: those whose messages are all too old, and as many as the
