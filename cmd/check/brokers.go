@@ -62,14 +62,19 @@ func installQpid(ctx context.Context, out io.Writer) error {
 // hangs shows its goroutines then.
 const brokersTimeout = "10m"
 
-// checkBrokers runs the tests that read a RabbitMQ of any version again, with RabbitMQ 4 in place
-// of the installed one, and those against Qpid Broker-J.
+// checkBrokers runs the tests that read a RabbitMQ of any version again, with RabbitMQ 4.0 and 4.2
+// in place of the installed one, and those against Qpid Broker-J.
 func checkBrokers(ctx context.Context, out io.Writer) error {
-	if rabbittest.InstalledMajor("/") < 4 {
-		fmt.Fprintln(out, "RabbitMQ 4")
-		env := []string{requireEnv, rabbittest.BrokerEnv + "=" + string(rabbittest.Version4)}
-		if err := goTest(ctx, out, env, "-timeout", brokersTimeout, "-run", "^TestNode", "./web/broker"); err != nil {
-			return fmt.Errorf("against RabbitMQ 4: %w", err)
+	versions := []rabbittest.Version{rabbittest.Version4, rabbittest.Version42}
+	if rabbittest.InstalledMajor("/") >= 4 {
+		versions = versions[1:]
+	}
+	for _, version := range versions {
+		fmt.Fprintln(out, version)
+		env := []string{requireEnv, rabbittest.BrokerEnv + "=" + string(version)}
+		args := []string{"-timeout", brokersTimeout, "-run", "^TestNode", "./web/broker", "./cmd/headerglass"}
+		if err := goTest(ctx, out, env, args...); err != nil {
+			return fmt.Errorf("against %s: %w", version, err)
 		}
 	}
 	fmt.Fprintln(out, "Qpid Broker-J")

@@ -69,7 +69,7 @@ func toolsStep(all bool) func(context.Context, io.Writer) error {
 		if err := installTree(ctx, out); err != nil || !all {
 			return err
 		}
-		return installQpid(ctx, out)
+		return errors.Join(installRabbitMQ42(ctx, out), installQpid(ctx, out))
 	}
 }
 

@@ -36,7 +36,7 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
-	if os.Getenv(rabbittest.BrokerEnv) == string(rabbittest.Version4) {
+	if os.Getenv(rabbittest.BrokerEnv) != "" { // it names some RabbitMQ 4
 		node4 = node
 	}
 	code := m.Run()

@@ -24,6 +24,8 @@ const (
 	Any Version = ""
 	// Version4 is RabbitMQ 4: the installed one, or else that of Debian 13 in Tree.
 	Version4 Version = "rabbitmq-4"
+	// Version42 is conda-forge's build of CondaRelease, in CondaPrefix.
+	Version42 Version = "rabbitmq-4.2"
 )
 
 // Tree is the folder below the user's cache that holds a Debian 13 with RabbitMQ 4, on an older
@@ -57,7 +59,8 @@ const (
 
 // installation is a RabbitMQ: that of this machine, or that of a tree.
 type installation struct {
-	root string // of the tree; "" for this machine's own
+	root  string // of the tree; "" for this machine's own
+	conda string // prefix of a conda environment; "" for a Debian package
 }
 
 // find looks for the RabbitMQ of a version.
@@ -70,6 +73,8 @@ func find(v Version) (installation, error) {
 	}
 	installed := InstalledMajor("/")
 	switch {
+	case v == Version42:
+		return findConda()
 	case v == Any && installed > 0:
 		return installation{}, nil
 	case v == Any:
@@ -86,7 +91,7 @@ func find(v Version) (installation, error) {
 	if InstalledMajor(tree) < 4 {
 		return installation{}, fmt.Errorf("RabbitMQ 4 is neither installed nor in %s", tree)
 	}
-	return installation{tree}, nil
+	return installation{root: tree}, nil
 }
 
 // Require skips the test where the RabbitMQ of that version is missing, or fails it where
@@ -119,6 +124,11 @@ exec chroot --userspec="$user" "$tree" /usr/bin/env -i "$@"`
 // command returns one that runs a program of RabbitMQ in dir, which is below os.TempDir.
 func (i installation) command(dir string, env []string, program string, args ...string) *exec.Cmd {
 	path := filepath.Join(scripts, program)
+	if i.conda != "" {
+		// The start script finds erl through PATH, and this RabbitMQ needs the one beside it.
+		path = filepath.Join(i.conda, condaScripts, program)
+		env = append(env, "PATH="+filepath.Join(i.conda, "bin")+string(os.PathListSeparator)+os.Getenv("PATH"))
+	}
 	if i.root == "" {
 		cmd := exec.Command(path, args...) // #nosec G204 -- test code: RabbitMQ's own programs
 		cmd.Env, cmd.Dir = env, dir
