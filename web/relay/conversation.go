@@ -82,6 +82,7 @@ func (r *Relay) read() {
 	for c := range r.queue.chunks {
 		r.take(c)
 		r.queue.done(c)
+		r.reclaim(c.half, c.buf == nil)
 		idle := len(r.queue.chunks) == 0
 		if idle || r.recorder.due(c.at) {
 			r.flush()

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"os"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -40,7 +41,7 @@ func (r *Relay) serve(ctx context.Context, client net.Conn) {
 	if err != nil {
 		if ctx.Err() == nil {
 			r.log.Warn("the broker cannot be reached", "address", r.cfg.Address, "error", err)
-			r.enter(source.Reconnecting, "The broker at "+r.cfg.Address+" cannot be reached: "+err.Error()+".")
+			r.unreachable(err)
 		}
 		return
 	}
@@ -65,17 +66,27 @@ func (r *Relay) dial(ctx context.Context) (net.Conn, error) {
 	return new(net.Dialer).DialContext(ctx, "tcp", r.cfg.Address)
 }
 
-// shrinkAfter is how many reads in a row must fit a small buffer before it is taken again.
-const shrinkAfter = 16
+// largeLease is how long a direction reads into large buffers before it must fill a small one
+// again. Without a limit, a connection would keep 64 KiB for as long as it is idle after a burst.
+const largeLease = 50 * time.Millisecond
 
 // forward copies from src to dst until the end of src, and then ends that direction of dst. Where
 // one of them fails it closes both, which ends the other direction too.
 func (r *Relay) forward(dst, src net.Conn, h *half) {
-	large, little, used := false, 0, 0
+	large, used := false, 0
 	buf := r.queue.buffer(large)
-	defer func() { buf.release() }()
+	defer func() {
+		buf.release()
+		if large {
+			<-r.queue.leases
+		}
+	}()
 	for {
 		n, err := src.Read(buf.b[used:])
+		if large && errors.Is(err, os.ErrDeadlineExceeded) {
+			<-r.queue.leases
+			large, err = false, src.SetReadDeadline(time.Time{})
+		}
 		if n > 0 {
 			b := buf.b[used : used+n]
 			r.forwarded.Add(uint64(n))
@@ -88,21 +99,17 @@ func (r *Relay) forward(dst, src net.Conn, h *half) {
 				err = werr
 			}
 			used += n
-			if n == len(buf.b) {
-				large, little = true, 0
-			} else if little++; n > smallBuffer {
-				little = 0
-			} else if little >= shrinkAfter {
-				large = false
+			if err == nil && !large && used == len(buf.b) && r.queue.lease() {
+				large, err = true, src.SetReadDeadline(time.Now().Add(largeLease))
 			}
-			switch {
-			case err != nil:
-			case (len(buf.b) == largeBuffer) != large || buf.users.Load() > 1 && used > len(buf.b)*3/4:
-				buf.release()
-				buf, used = r.queue.buffer(large), 0
-			case buf.users.Load() == 1:
-				used = 0
-			}
+		}
+		switch {
+		case err != nil:
+		case (len(buf.b) == largeBuffer) != large || buf.users.Load() > 1 && used > len(buf.b)*3/4:
+			buf.release()
+			buf, used = r.queue.buffer(large), 0
+		case buf.users.Load() == 1:
+			used = 0
 		}
 		switch {
 		case err == nil:

@@ -144,10 +144,16 @@ func TestBrokerNotThere(t *testing.T) {
 		return err == nil
 	})
 	defer again.Close()
+	until(t, "it is ready without a client", func() bool { s := r.Status(); return s.State.Ready() && s.Error == "" })
+	probe, err := again.Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+	ends(t, probe)
+	probe.Close()
 	client, server := pair(t, r, again)
 	send(t, client, []byte(opening))
 	expect(t, server, []byte(opening))
-	until(t, "it is ready", func() bool { s := r.Status(); return s.State.Ready() && s.Error == "" })
 }
 
 // What is not AMQP 0-9-1 passes, and the status says what it is.

@@ -8,9 +8,12 @@ import (
 
 // Sizes of buffers. Connections that are idle or slow have a small one.
 const (
-	smallBuffer = 4 << 10
+	smallBuffer = 2 << 10
 	largeBuffer = 64 << 10
 )
+
+// maxLeases is how many directions may read into large buffers at once.
+const maxLeases = 64
 
 // buffer is octets that are being forwarded and read. Reads follow each other in it until it is
 // full, so that what waits takes hardly more memory than its octets. It goes back to its pool when
@@ -19,6 +22,8 @@ type buffer struct {
 	b     []byte
 	users atomic.Int32
 	pool  *sync.Pool
+	// chunks counts its chunks in the queue. One of them keeps all of b in memory.
+	chunks atomic.Int32
 	// wipe says that it holds octets of a connection's opening.
 	wipe bool
 }
@@ -45,14 +50,15 @@ type chunk struct {
 }
 
 // maxChunks bounds the chunks that wait, however small they are.
-const maxChunks = 1 << 13
+const maxChunks = 1 << 14
 
 // queue holds what waits to be read.
 type queue struct {
 	chunks       chan chunk
-	most         int64        // octets that may wait
-	waiting      atomic.Int64 // of these
+	most         int64        // limit of waiting
+	waiting      atomic.Int64 // size of the buffers that have chunks in the queue
 	small, large *sync.Pool
+	leases       chan struct{} // a semaphore for large buffers
 
 	overlooked atomic.Uint64 // octets that did not fit
 	gaps       atomic.Uint64 // how often some did not
@@ -64,7 +70,20 @@ func newQueue(most int64) queue {
 		p.New = func() any { return &buffer{b: make([]byte, size), pool: p} }
 		return p
 	}
-	return queue{chunks: make(chan chunk, maxChunks), most: most, small: pool(smallBuffer), large: pool(largeBuffer)}
+	return queue{
+		chunks: make(chan chunk, maxChunks), most: most,
+		small: pool(smallBuffer), large: pool(largeBuffer), leases: make(chan struct{}, maxLeases),
+	}
+}
+
+// lease takes a slot of leases, if one is free.
+func (q *queue) lease() bool {
+	select {
+	case q.leases <- struct{}{}:
+		return true
+	default:
+		return false
+	}
 }
 
 // share is what one direction of a connection may take of the queue.
@@ -84,7 +103,7 @@ func (q *queue) buffer(large bool) *buffer {
 // offer queues b, which are octets of buf, where there is room.
 func (q *queue) offer(h *half, buf *buffer, b []byte, at time.Time) {
 	size := int64(len(b))
-	if q.reserve(h, size) {
+	if q.reserve(h, buf, size) {
 		buf.users.Add(1)
 		select {
 		case q.chunks <- chunk{h, buf, b, h.lost, at}:
@@ -92,7 +111,7 @@ func (q *queue) offer(h *half, buf *buffer, b []byte, at time.Time) {
 			return
 		default:
 			buf.users.Add(-1)
-			q.free(h, size)
+			q.free(h, buf, size)
 		}
 	}
 	if h.lost == 0 {
@@ -102,17 +121,22 @@ func (q *queue) offer(h *half, buf *buffer, b []byte, at time.Time) {
 	q.overlooked.Add(uint64(len(b)))
 }
 
-func (q *queue) reserve(h *half, size int64) bool {
-	all, own := q.waiting.Add(size), h.waiting.Add(size)
-	if all <= q.most && own <= q.most/share {
-		return true
+func (q *queue) reserve(h *half, buf *buffer, size int64) bool {
+	fits := h.waiting.Add(size) <= q.most/share
+	// A limit below the size of one buffer must still let something through.
+	if buf.chunks.Add(1) == 1 && q.waiting.Add(int64(len(buf.b))) > max(q.most, largeBuffer) {
+		fits = false
 	}
-	q.free(h, size)
-	return false
+	if !fits {
+		q.free(h, buf, size)
+	}
+	return fits
 }
 
-func (q *queue) free(h *half, size int64) {
-	q.waiting.Add(-size)
+func (q *queue) free(h *half, buf *buffer, size int64) {
+	if buf.chunks.Add(-1) == 0 {
+		q.waiting.Add(-int64(len(buf.b)))
+	}
 	h.waiting.Add(-size)
 }
 
@@ -121,6 +145,6 @@ func (q *queue) done(c chunk) {
 	if c.buf == nil {
 		return
 	}
-	q.free(c.half, int64(len(c.b)))
+	q.free(c.half, c.buf, int64(len(c.b)))
 	c.buf.release()
 }

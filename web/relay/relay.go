@@ -56,6 +56,9 @@ type Relay struct {
 	recorder recorder        // and so does this
 	seed     maphash.Seed
 
+	reclaimer  reclaimer
+	dialFailed chan struct{} // wakes probe
+
 	accepted  atomic.Uint64
 	forwarded atomic.Uint64 // octets, both ways
 
@@ -99,6 +102,7 @@ func New(cfg Config) (*Relay, error) {
 		open:     map[net.Conn]struct{}{},
 		status:   source.Status{State: source.Idle, Mode: source.Relayed, Name: cfg.Address, URL: "amqp://" + cfg.Address},
 	}
+	r.reclaimer.open, r.dialFailed = map[*conversation]struct{}{}, make(chan struct{}, 1)
 	if cfg.TLS != nil {
 		r.status.URL = "amqps://" + cfg.Address
 	}
@@ -121,7 +125,10 @@ func (r *Relay) Serve(ctx context.Context, l net.Listener) error {
 	var reading, forwarding sync.WaitGroup
 	reading.Go(r.read)
 	r.enter(source.Consuming, "")
+	probing, stopProbing := context.WithCancel(ctx)
+	forwarding.Go(func() { r.probe(probing) })
 	err := r.accept(ctx, l, &forwarding)
+	stopProbing()
 	_ = l.Close()
 	r.hangUp()
 	forwarding.Wait()
