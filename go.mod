@@ -37,6 +37,8 @@ require (
 	golang.org/x/time v0.16.0
 )
 
+require github.com/google/flatbuffers v26.12.11+incompatible
+
 require (
 	github.com/a-h/parse v0.0.0-20250122154542-74294addb73e // indirect
 	github.com/andybalholm/brotli v1.2.7 // indirect

@@ -8,12 +8,12 @@ import (
 	"path/filepath"
 )
 
-// lakeStep has DuckDB read what is written for it, and reads what DuckDB has written; with soak
-// Spark, too.
+// lakeStep has DuckDB and pandas read what is written for them, and reads what they have written;
+// with soak Spark, too.
 func lakeStep(soak bool) func(context.Context, io.Writer) error {
-	packages, tests := []string{"duckdb==2.0.1"}, "^TestDuckDB$"
+	packages, tests := []string{"duckdb==2.0.1", "pandas==3.1.2", "pyarrow==27.0.0"}, "^Test(DuckDB|Pandas)"
 	if soak {
-		packages, tests = append(packages, "pyspark==4.1.1"), "^Test(DuckDB|Spark)$"
+		packages, tests = append(packages, "pyspark==4.1.1"), "^Test(DuckDB|Pandas|Spark)"
 	}
 	return func(ctx context.Context, out io.Writer) error { return checkLake(ctx, out, packages, tests) }
 }
@@ -34,7 +34,7 @@ func checkLake(ctx context.Context, out io.Writer, packages []string, tests stri
 		append([]string{filepath.Join(home, "bin", "pip")}, pip...),
 	} {
 		if err := run(ctx, out, nil, step[0], step[1:]...); err != nil {
-			return fmt.Errorf("installing DuckDB: %w", err)
+			return fmt.Errorf("installing DuckDB and pandas: %w", err)
 		}
 	}
 	env := []string{requireEnv, "HEADERGLASS_LAKE=" + home}

@@ -2,11 +2,14 @@ package main
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"log/slog"
 	"slices"
 	"sync"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/lake"
 )
@@ -21,8 +24,14 @@ func (f *explorerFlags) keepers(
 	}
 	for i := range feeds {
 		one := &feeds[i]
-		k, err := lake.New(lake.Config{Dir: f.Lake, Archive: one.archive, Dialect: d, Logger: log})
+		k, err := lake.New(lake.Config{
+			Dir: f.Lake, Archive: one.archive, Dialect: d, Logger: log,
+			HistoryID: historyID(one.archive), Status: one.status,
+		})
 		if err != nil {
+			for _, opened := range list {
+				_ = opened.Close()
+			}
 			return nil, usageError{"--lake: " + err.Error()}
 		}
 		status := one.status
@@ -34,6 +43,17 @@ func (f *explorerFlags) keepers(
 		list = append(list, k)
 	}
 	return list, nil
+}
+
+// historyID identifies the history behind an archive without revealing its key; empty: it has none.
+func historyID(a *archive.Archive) string {
+	h, ok := a.Shelf().(interface{ Key() [32]byte })
+	if !ok {
+		return ""
+	}
+	key := h.Key()
+	sum := sha256.Sum256(append([]byte("lake"), key[:]...))
+	return hex.EncodeToString(sum[:16])
 }
 
 // keep runs the keepers until the function that it returns is called, which waits until all that

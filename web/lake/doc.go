@@ -5,6 +5,12 @@
 // as text; content_header and body are the octets as delivered, so that a message can be made again
 // from its row.
 //
+// # Directories
+//
+// A [Keeper] writes the messages of a source below a directory that it locks. A checkpoint there
+// says which messages are in finished files. With it a later run writes what a crash left only in
+// the history, and skips what it reads again from a queue, a stream or a file.
+//
 // # Text
 //
 // Columns of text hold UTF-8, which every program can read. Octets that are no UTF-8 are written as

@@ -14,6 +14,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/gofrs/flock"
+
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
@@ -49,6 +51,12 @@ type Config struct {
 	Logger   *slog.Logger        // nil: none
 	// Create creates a file that is to be written. Nil: os.OpenFile.
 	Create func(name string) (File, error)
+	// HistoryID identifies the history behind Archive, in every run; empty: there is none. With it,
+	// the Keeper resumes after the last message of that history that is in a finished file.
+	HistoryID string
+	// Status returns the status of the source. Its mode and product tell whether a message can be
+	// one that an earlier run wrote, which is then skipped. Nil: every message is written.
+	Status func() source.Status
 }
 
 // File is what is written.
@@ -61,12 +69,17 @@ type File interface {
 // Keeper writes the messages of an archive to a folder, file after file. What it cannot write stays
 // in the archive and is tried again, for as long as it is there.
 type Keeper struct {
-	cfg Config
-	dir string // of the source
+	cfg       Config
+	dir       string // of the source
+	lock      *flock.Flock
+	histories map[string]uint64 // of the checkpoint that New found
+	resumed   bool              // that checkpoint knows Config.HistoryID
 
 	// For the goroutine of Run.
-	done uint64 // the last message that is in a file, or was missed
-	open *unfinished
+	done  uint64 // the last message that is in a finished file, or was skipped or missed
+	read  uint64 // the last message that was looked at
+	dedup dedup
+	open  *unfinished
 
 	mu    sync.Mutex
 	stats source.Lake // guarded by mu
@@ -81,14 +94,13 @@ type unfinished struct {
 	out   *bufio.Writer
 	bytes int64
 	w     *Writer
-	first uint64 // message
-	last  uint64
 	rows  int
 	until time.Time
 }
 
-// New returns a keeper of what comes after the messages that the archive has now. Files that an
-// earlier process has left unfinished are removed.
+// New locks the source's directory and returns a keeper of the messages that the archive gets from
+// now on, and of those in its history that an earlier keeper did not finish writing. Unfinished
+// files are removed. It fails if another keeper has the directory.
 func New(cfg Config) (*Keeper, error) {
 	cfg.MaxBytes = cmp.Or(cfg.MaxBytes, DefaultMaxBytes)
 	cfg.MaxAge = cmp.Or(cfg.MaxAge, DefaultMaxAge)
@@ -106,7 +118,35 @@ func New(cfg Config) (*Keeper, error) {
 	if err := os.MkdirAll(k.dir, 0o700); err != nil {
 		return nil, err
 	}
-	return k, k.clean()
+	var err error
+	if k.lock, err = lockDir(k.dir); err != nil {
+		return nil, err
+	}
+	if err := k.resume(); err != nil {
+		return nil, errors.Join(err, k.Close())
+	}
+	return k, nil
+}
+
+// resume continues from the checkpoint.
+func (k *Keeper) resume() error {
+	c, err := k.loadCheckpoint()
+	if err != nil {
+		return err
+	}
+	k.histories, k.dedup = c.Histories, newDedup(c.Fingerprints)
+	if last, ok := c.Histories[k.cfg.HistoryID]; ok {
+		if last < k.done {
+			k.cfg.Logger.Info("lake: catching up from the history",
+				"source", k.cfg.Archive.Origin().Source, "messages", k.done-last)
+		}
+		k.done, k.resumed = min(last, k.done), true
+	}
+	k.read = k.done
+	if err := k.clean(); err != nil {
+		return err
+	}
+	return k.commit(k.done, "", "") // for a crash before the first file is finished
 }
 
 // clean removes what an earlier process has left unfinished.
@@ -137,6 +177,7 @@ func (k *Keeper) count(change func(*source.Lake)) {
 
 // Run writes until ctx is done, and then what there is up to now. No error ends it.
 func (k *Keeper) Run(ctx context.Context) {
+	defer func() { _ = k.Close() }()
 	for ctx.Err() == nil {
 		err := k.write(ctx)
 		if err == nil && k.Stats().Trouble != "" {
@@ -183,14 +224,12 @@ func (k *Keeper) probe() error {
 
 // await returns when there is something to do.
 func (k *Keeper) await(ctx context.Context) {
-	after := k.done
 	if k.open != nil {
-		after = k.open.last
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithDeadline(ctx, k.open.until)
 		defer cancel()
 	}
-	_ = k.cfg.Archive.Wait(ctx, after)
+	_ = k.cfg.Archive.Wait(ctx, k.read)
 }
 
 // write writes what has come, and finishes a file that is old enough.
@@ -211,46 +250,56 @@ func (k *Keeper) write(ctx context.Context) error {
 // some writes some messages. more: there are others.
 func (k *Keeper) some() (more bool, err error) {
 	snap := k.cfg.Archive.Snapshot()
-	after := k.done
-	if k.open != nil {
-		after = k.open.last
-	}
-	if missed := int64(snap.First()) - int64(after) - 1; missed > 0 { // #nosec G115 -- numbers of messages
-		after = snap.First() - 1
-		k.count(func(s *source.Lake) { s.Missed += uint64(missed) }) // #nosec G115 -- positive
+	if first := snap.First(); first > k.read+1 {
+		missed := first - k.read - 1
+		k.count(func(s *source.Lake) { s.Missed += missed })
 		k.cfg.Logger.Warn("lake: messages were evicted before they were written",
 			"source", k.cfg.Archive.Origin().Source, "messages", missed)
-		if k.open == nil {
-			k.done = after
+		if k.read = first - 1; k.open == nil {
+			k.done = k.read
 		}
 	}
+	var status source.Status
+	if k.cfg.Status != nil {
+		status = k.cfg.Status()
+	}
 	n := 0
-	for m := range snap.Forward(after) {
+	for m := range snap.Forward(k.read) {
 		if n++; n > someMessages {
 			return true, nil
 		}
-		if err := k.one(m); err != nil {
+		if err := k.one(m, status); err != nil {
 			return false, err
 		}
+		k.read = m.Seq()
+	}
+	k.read = max(k.read, snap.Last()) // a history may pass over numbers
+	if k.open == nil && len(k.dedup.pending) > 0 && k.cfg.HistoryID != "" {
+		// After a crash these duplicates would come from the history and count as new.
+		return false, k.finish()
 	}
 	return false, nil
 }
 
-// one writes a message.
-func (k *Keeper) one(m archive.Message) error {
+// one writes a message, unless the lake has it.
+func (k *Keeper) one(m archive.Message, status source.Status) error {
 	at := m.Received().UTC()
 	hour := filepath.Join(at.Format("date=2006-01-02"), at.Format("hour=15"))
-	if k.open != nil && (k.open.hour != hour || k.open.bytes >= k.cfg.MaxBytes-2*groupBytes) {
+	if k.open != nil && (k.open.hour != hour || k.open.bytes >= k.cfg.MaxBytes-2*groupBytes ||
+		len(k.dedup.pending) >= maxFingerprints) {
 		if err := k.finish(); err != nil {
 			return err
 		}
+	}
+	if k.isDuplicate(m, status) {
+		return nil
 	}
 	if k.open == nil {
 		if err := k.begin(m, hour); err != nil {
 			return err
 		}
 	}
-	k.open.last, k.open.rows = m.Seq(), k.open.rows+1
+	k.open.rows++
 	return k.open.w.Write(m)
 }
 
@@ -258,7 +307,7 @@ func (k *Keeper) begin(m archive.Message, hour string) error {
 	if err := os.MkdirAll(filepath.Join(k.dir, hour), 0o700); err != nil {
 		return err
 	}
-	u := &unfinished{hour: hour, from: m.Received().UTC(), first: m.Seq(), until: time.Now().Add(k.cfg.MaxAge)}
+	u := &unfinished{hour: hour, from: m.Received().UTC(), until: time.Now().Add(k.cfg.MaxAge)}
 	u.name = filepath.Join(k.dir, hour, unfinishedBefore+time.Now().UTC().Format("20060102T150405.000000000")+unfinishedAfter)
 	var err error
 	if u.f, err = k.cfg.Create(u.name); err != nil {
@@ -283,12 +332,16 @@ func (c fileCounter) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// finish ends the file and gives it its name.
+// finish ends the file, if one is open, and commits what has been read.
 func (k *Keeper) finish() error {
 	u := k.open
 	if u == nil {
-		return nil
+		if k.read == k.done {
+			return nil
+		}
+		return k.commit(k.read, "", "")
 	}
+	u.w.declareArrowSchema()
 	err := u.w.Close()
 	if err == nil {
 		err = u.out.Flush()
@@ -304,12 +357,12 @@ func (k *Keeper) finish() error {
 	}
 	name, err := k.vacant(u)
 	if err == nil {
-		err = os.Rename(u.name, name)
+		err = k.commit(k.read, u.name, name)
 	}
 	if err != nil {
 		return err
 	}
-	k.open, k.done = nil, u.last
+	k.open = nil
 	k.count(func(s *source.Lake) {
 		s.Messages += uint64(u.rows) // #nosec G115 -- a count
 		s.Bytes += uint64(u.bytes)   // #nosec G115 -- a size
@@ -339,10 +392,12 @@ func (k *Keeper) vacant(u *unfinished) (string, error) {
 // fail gives the file up. Its messages are written again, as far as they are kept until then.
 func (k *Keeper) fail(err error) {
 	if u := k.open; u != nil {
-		k.open, k.done = nil, u.first-1
+		k.open = nil
 		_ = u.f.Close()
-		_ = os.Remove(u.name)
+		k.abandon(u.name)
 	}
+	k.read = k.done
+	k.dedup.rollback()
 	trouble := "The lake cannot be written: " + err.Error() + ". It is tried again."
 	was := k.Stats().Trouble
 	k.count(func(s *source.Lake) { s.Trouble = trouble })

@@ -1,0 +1,134 @@
+package lake
+
+import (
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+)
+
+// A data file and the checkpoint that counts it must appear together, or a crash between the two
+// would lose or double rows. So the checkpoint is first synced as nextCheckpointName, naming the
+// data file's temporary name. Renaming the data file is the commit. After a crash, the next
+// checkpoint therefore holds if, and only if, that temporary file is gone.
+const (
+	checkpointName     = ".headerglass.checkpoint"
+	nextCheckpointName = ".headerglass.checkpoint.next"
+)
+
+// checkpoint says which messages are in the finished files of a source.
+type checkpoint struct {
+	// Histories has the number of the last message that was written, by Config.HistoryID.
+	Histories map[string]uint64 `json:"histories,omitempty"`
+	// Fingerprints are those of dedup, 8 bytes each, the oldest first.
+	Fingerprints []byte `json:"fingerprints,omitempty"`
+	// Temporary is the data file that this checkpoint commits with, relative to the source's
+	// directory; empty: none.
+	Temporary string `json:"temporary,omitempty"`
+}
+
+// loadCheckpoint completes or undoes an interrupted commit and returns the checkpoint. It must run
+// before temporary files are removed.
+func (k *Keeper) loadCheckpoint() (checkpoint, error) {
+	current, next := filepath.Join(k.dir, checkpointName), filepath.Join(k.dir, nextCheckpointName)
+	c, valid, err := readCheckpoint(next)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		err = nil
+	case err != nil:
+	case valid && (c.Temporary == "" || isGone(filepath.Join(k.dir, c.Temporary))):
+		err = os.Rename(next, current)
+	default:
+		err = os.Remove(next)
+	}
+	if err != nil {
+		return checkpoint{}, err
+	}
+	c, valid, err = readCheckpoint(current)
+	if errors.Is(err, fs.ErrNotExist) {
+		return checkpoint{}, nil
+	}
+	if err == nil && !valid {
+		k.cfg.Logger.Warn("lake: the checkpoint is damaged and ignored; rows may be missing or written again",
+			"file", current)
+	}
+	return c, err
+}
+
+func readCheckpoint(name string) (c checkpoint, valid bool, err error) {
+	b, err := os.ReadFile(name) // #nosec G304 -- in the directory of the source
+	if err != nil || json.Unmarshal(b, &c) != nil {
+		return checkpoint{}, false, err
+	}
+	return c, true, nil
+}
+
+func isGone(name string) bool {
+	_, err := os.Lstat(name)
+	return errors.Is(err, fs.ErrNotExist)
+}
+
+// commit records that the messages up to last are dealt with, and gives the data file temporary its
+// final name. Without a data file both names are empty.
+func (k *Keeper) commit(last uint64, temporary, final string) error {
+	next := filepath.Join(k.dir, nextCheckpointName)
+	needed := k.cfg.HistoryID != "" || len(k.dedup.pending) > 0
+	if needed {
+		if err := k.writeCheckpoint(next, last, temporary); err != nil {
+			return err
+		}
+	}
+	if temporary != "" {
+		if err := os.Rename(temporary, final); err != nil {
+			return err
+		}
+		syncDir(filepath.Dir(final))
+	}
+	k.dedup.commit()
+	k.done = last
+	if needed {
+		if err := os.Rename(next, filepath.Join(k.dir, checkpointName)); err != nil {
+			k.cfg.Logger.Warn("lake: the checkpoint keeps its temporary name until the next start", "error", err)
+		}
+	}
+	return nil
+}
+
+func (k *Keeper) writeCheckpoint(name string, last uint64, temporary string) (err error) {
+	c := checkpoint{Histories: map[string]uint64{}, Fingerprints: k.dedup.encode()}
+	maps.Copy(c.Histories, k.histories)
+	if k.cfg.HistoryID != "" {
+		c.Histories[k.cfg.HistoryID] = last
+	}
+	if temporary != "" {
+		if c.Temporary, err = filepath.Rel(k.dir, temporary); err != nil {
+			return err
+		}
+		syncDir(filepath.Dir(temporary))
+	}
+	f, err := os.OpenFile(name, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600) // #nosec G304 -- as above
+	if err != nil {
+		return err
+	}
+	err = errors.Join(json.NewEncoder(f).Encode(c), f.Sync(), f.Close())
+	syncDir(k.dir)
+	return err
+}
+
+// abandon removes a data file that was not committed. A checkpoint that names it goes first, since
+// it would otherwise count as committed.
+func (k *Keeper) abandon(temporary string) {
+	if err := os.Remove(filepath.Join(k.dir, nextCheckpointName)); err == nil || errors.Is(err, fs.ErrNotExist) {
+		_ = os.Remove(temporary)
+	}
+}
+
+// syncDir makes the names in a directory durable, where the file system supports that.
+func syncDir(dir string) {
+	if f, err := os.Open(dir); err == nil { // #nosec G304 -- a directory of the lake
+		_ = f.Sync()
+		_ = f.Close()
+	}
+}

@@ -1,0 +1,146 @@
+package lake
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/binary"
+	"slices"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+// maxFingerprints is how many messages of a source are recognized in a later run.
+const maxFingerprints = 1 << 18
+
+// dedup recognizes messages that an earlier run wrote and left in their queue, stream or file. It
+// counts: if the lake has two identical messages and a third arrives, the third is written.
+type dedup struct {
+	earlier   []uint64         // fingerprints from the checkpoint, the oldest first
+	unmatched map[uint64]int32 // how many of each of earlier this run has not read again
+	current   []uint64         // of this run's committed messages that can be read again
+	pending   []sighting       // since the last commit
+}
+
+// sighting is a message that was read.
+type sighting struct {
+	fingerprint uint64
+	matched     bool // one of dedup.earlier
+	stays       bool // a later run can read it again
+}
+
+func newDedup(encoded []byte) dedup {
+	d := dedup{unmatched: map[uint64]int32{}}
+	for ; len(encoded) >= 8; encoded = encoded[8:] {
+		f := binary.LittleEndian.Uint64(encoded)
+		d.earlier = append(d.earlier, f)
+		d.unmatched[f]++
+	}
+	return d
+}
+
+// isDuplicate records m and reports whether the lake has it from an earlier run.
+func (k *Keeper) isDuplicate(m archive.Message, status source.Status) bool {
+	d := &k.dedup
+	stays := status.Mode == source.Peek || status.Mode == source.Stream || status.Mode == source.Replay
+	if !stays && (status.Mode != source.Drain || len(d.earlier) == 0) {
+		return false
+	}
+	// RabbitMQ marks every message that a peek has requeued. Qpid Broker-J browses, and marks none.
+	isNew := status.Mode.Shared() && status.Product == source.RabbitMQ && !m.Redelivered()
+	// A history drops what it has already. What it lets through is new, even if it has a twin.
+	isNew = isNew || k.resumed && stays
+	s := sighting{fingerprint: fingerprint(m, status.Mode == source.Replay), stays: stays}
+	if s.matched = !isNew && d.unmatched[s.fingerprint] > 0; s.matched {
+		d.unmatched[s.fingerprint]--
+	}
+	if s.matched || s.stays {
+		d.pending = append(d.pending, s)
+	}
+	return s.matched
+}
+
+// commit keeps the pending sightings.
+func (d *dedup) commit() { d.current, d.pending = d.withPending(), nil }
+
+// rollback forgets the pending sightings, whose messages are read again.
+func (d *dedup) rollback() {
+	for _, s := range d.pending {
+		if s.matched {
+			d.unmatched[s.fingerprint]++
+		}
+	}
+	d.pending = nil
+}
+
+func (d *dedup) withPending() []uint64 {
+	all := slices.Clip(d.current)
+	for _, s := range d.pending {
+		if s.stays {
+			all = append(all, s.fingerprint)
+		}
+	}
+	return all[max(len(all)-maxFingerprints, 0):]
+}
+
+// encode returns the newest fingerprints as they will be after commit.
+func (d *dedup) encode() (encoded []byte) {
+	var all []uint64
+	for _, f := range d.earlier {
+		if d.unmatched[f] > 0 {
+			d.unmatched[f]--
+			all = append(all, f)
+		}
+	}
+	for _, f := range all {
+		d.unmatched[f]++
+	}
+	all = append(all, d.withPending()...)
+	for _, f := range all[max(len(all)-maxFingerprints, 0):] {
+		encoded = binary.LittleEndian.AppendUint64(encoded, f)
+	}
+	return encoded
+}
+
+// fingerprint is the same for every delivery of a message: it ignores the order of the headers and
+// those that a broker rewrites on delivery. In a file, the time of receipt tells twins apart.
+// Checkpoints store fingerprints, so the function must not change.
+func fingerprint(m archive.Message, withTime bool) uint64 {
+	var b []byte
+	add := func(part []byte) { b = append(binary.AppendUvarint(b, uint64(len(part))), part...) }
+	if withTime {
+		b = binary.AppendVarint(b, m.ReceivedUnixNano())
+	}
+	add(m.Exchange())
+	add(m.RoutingKey())
+	b = binary.AppendUvarint(b, m.BodySize())
+	for _, name := range wire.PropertyNames() {
+		if p, ok := m.Header().Property(name); ok && name != "headers" {
+			add([]byte(name))
+			add(p.Raw)
+		}
+	}
+	if table, ok := m.HeaderTable(); ok {
+		var fields [][]byte
+		s := fieldtable.View(table, fieldtable.Lenient()).Scan()
+		for at := s.Offset(); s.Skip(); at = s.Offset() {
+			switch field := table[at:s.Offset()]; string(field[1 : 1+int(field[0])]) {
+			case "x-delivery-count", "x-acquired-count", "x-opt-rabbitmq-sent-time":
+			default:
+				fields = append(fields, field)
+			}
+		}
+		if s.Err() != nil {
+			fields = [][]byte{table}
+		}
+		slices.SortFunc(fields, bytes.Compare)
+		for _, field := range fields {
+			add(field)
+		}
+	}
+	body := sha256.Sum256(m.Body())
+	sum := sha256.Sum256(append(b, body[:]...))
+	return binary.LittleEndian.Uint64(sum[:])
+}
