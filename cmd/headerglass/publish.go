@@ -8,18 +8,17 @@ import (
 	"fmt"
 	"io"
 	"iter"
-	"maps"
 	"os"
 	"runtime/debug"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/dustin/go-humanize"
 	"github.com/schollz/progressbar/v3"
 	"golang.org/x/term"
 
-	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/wire"
@@ -36,6 +35,8 @@ type publishCmd struct {
 	Rate            float64  `placeholder:"N"    help:"How many messages a second at most (0: as fast as the broker takes them)." default:"0"`
 	Count           int      `placeholder:"N"    help:"Publish only the first N messages (0: all)." default:"0"`
 	Memory          byteSize `placeholder:"SIZE" help:"How many bytes of messages the files may hold (${default})." default:"1GiB"`
+	Direction       string   `placeholder:"WHICH" help:"Which messages to take of a relay's export or a capture, which have each twice: published, delivered, or auto for the published ones if a file has any." default:"auto" enum:"auto,published,delivered"`
+	Accept          []string `placeholder:"RISK" help:"Publish in spite of a risk. redacted: values that --redact removed go out as zeros and asterisks. May be repeated." env:"-"`
 	DryRun          bool     `                   help:"Say what would be published and where, and do nothing."`
 	Yes             bool     `                   help:"Do not ask first. Without a terminal nothing is published unless this is said."`
 }
@@ -56,14 +57,31 @@ func (c *publishCmd) AfterApply() error {
 	case len(*c.Exchange) > 255 || c.RoutingKey != nil && len(*c.RoutingKey) > 255:
 		return usageError{"an exchange's name and a routing key have at most 255 bytes"}
 	}
+	for _, risk := range c.Accept {
+		if risk != acceptRedacted {
+			return usageError{fmt.Sprintf("--accept %q is not a risk of publish; valid: %s", risk, acceptRedacted)}
+		}
+	}
 	return nil
+}
+
+// acceptRedacted is the one risk that publish can be told to accept.
+const acceptRedacted = "redacted"
+
+// acceptsRedacted reads the environment itself: serve shares the variable, so other risks in it are
+// not an error.
+func (c *publishCmd) acceptsRedacted() bool {
+	inEnv := strings.Fields(strings.ReplaceAll(os.Getenv(envPrefix+"_ACCEPT"), ",", " "))
+	return slices.Contains(c.Accept, acceptRedacted) || slices.Contains(inEnv, acceptRedacted)
 }
 
 // parcel is a message to publish, and where it came from.
 type parcel struct {
 	broker.Publication
-	file   string
-	number int // in the file, from 1
+	file     string
+	number   int // in the file, from 1
+	method   wire.Method
+	redacted bool
 }
 
 func (p parcel) String() string {
@@ -72,7 +90,7 @@ func (p parcel) String() string {
 
 // Run publishes the messages of the files, after it has said what and where.
 func (c *publishCmd) Run(ctx context.Context, std stdio) error {
-	parcels, err := c.read(ctx, std)
+	parcels, notes, err := c.read(ctx, std)
 	if err != nil {
 		return err
 	}
@@ -82,12 +100,16 @@ func (c *publishCmd) Run(ctx context.Context, std stdio) error {
 	if err != nil {
 		return usageError{err.Error()}
 	}
-	for _, line := range plan(parcels, publisher.Target()) {
+	for _, line := range c.plan(parcels, notes, publisher) {
 		fmt.Fprintln(std.out, line)
 	}
 	if c.DryRun {
 		fmt.Fprintln(std.out, "Nothing was published: this was a dry run.")
 		return nil
+	}
+	if !c.acceptsRedacted() && slices.ContainsFunc(parcels, func(p parcel) bool { return p.redacted }) {
+		return usageError{"nothing was published: the messages have redacted values, which consumers would take " +
+			"for real ones; use an export made without --redact, or say --accept " + acceptRedacted}
 	}
 	if !c.Yes {
 		if err := ask(std); err != nil {
@@ -97,31 +119,33 @@ func (c *publishCmd) Run(ctx context.Context, std stdio) error {
 	return publishAll(ctx, std, publisher, parcels)
 }
 
-// read reads every file, in their order.
-func (c *publishCmd) read(ctx context.Context, std stdio) ([]parcel, error) {
-	var parcels []parcel
+// read reads every file, in their order. The notes are lines for the plan.
+func (c *publishCmd) read(ctx context.Context, std stdio) (parcels []parcel, notes []string, err error) {
 	for i := 0; i < len(c.Files); i++ {
 		name := c.Files[i]
 		if header, ok := readContentHeader(name); ok {
 			p := parcel{Publication: broker.Publication{Header: header}, file: name, number: 1}
 			if wire.ViewContentHeader(header).BodySize() > 0 {
 				if i++; i == len(c.Files) {
-					return nil, usageError{fmt.Sprintf("%s is a content header: name the file with its body after it", name)}
+					return nil, nil, usageError{fmt.Sprintf("%s is a content header: name the file with its body after it", name)}
 				}
 				body, err := os.ReadFile(c.Files[i]) // #nosec G304 -- the file that the command line names
 				if err != nil {
-					return nil, usageError{err.Error()}
+					return nil, nil, usageError{err.Error()}
 				}
 				p.Body = body
 			}
 			parcels = append(parcels, p)
 			continue
 		}
-		more, err := c.readFile(ctx, std, name)
+		more, fileNotes, err := c.readFile(ctx, std, name)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		parcels = append(parcels, more...)
+		for _, note := range fileNotes {
+			notes = append(notes, name+": "+note+".")
+		}
 	}
 	if c.Count > 0 {
 		parcels = parcels[:min(c.Count, len(parcels))]
@@ -131,7 +155,7 @@ func (c *publishCmd) read(ctx context.Context, std stdio) ([]parcel, error) {
 			parcels[i].RoutingKey = []byte(*c.RoutingKey)
 		}
 	}
-	return parcels, nil
+	return parcels, notes, nil
 }
 
 // readContentHeader reads a file that is the payload of one content header of class basic, as the
@@ -151,77 +175,43 @@ func readContentHeader(name string) (payload []byte, ok bool) {
 }
 
 // readFile reads an export or a capture. A file that is damaged is not published in part.
-func (c *publishCmd) readFile(ctx context.Context, std stdio, name string) ([]parcel, error) {
+func (c *publishCmd) readFile(ctx context.Context, std stdio, name string) ([]parcel, []string, error) {
 	f, err := capture.Open(name)
 	if err != nil {
-		return nil, usageError{err.Error()}
+		return nil, nil, usageError{err.Error()}
 	}
 	defer f.Close()
 	a := archive.New(archive.Config{MaxBytes: int64(c.Memory), BodyLimit: maxPublishedBody})
 	read := watchReading(std.err, f)
-	_, err = f.Read(ctx, capture.Config{Archive: a, BodyLimit: maxPublishedBody})
+	report, err := f.Read(ctx, capture.Config{Archive: a, BodyLimit: maxPublishedBody})
 	read()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	switch stats := a.Stats(); {
 	case stats.Evicted > 0:
-		return nil, usageError{fmt.Sprintf("%s holds more than --memory %s of messages", name, humanize.IBytes(uint64(c.Memory)))}
+		return nil, nil, usageError{
+			fmt.Sprintf("%s holds more than --memory %s of messages", name, humanize.IBytes(uint64(c.Memory))),
+		}
 	case stats.Stored == 0:
-		return nil, usageError{fmt.Sprintf("%s holds no messages", name)}
+		return nil, nil, usageError{fmt.Sprintf("%s holds no messages", name)}
 	}
 	var parcels []parcel
 	for m := range a.Snapshot().Forward(0) {
 		parcels = append(parcels, parcel{
 			Publication: broker.Publication{RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), Body: m.Body()},
-			file:        name, number: len(parcels) + 1,
+			file:        name, number: len(parcels) + 1, method: m.Method(), redacted: m.Redacted(),
 		})
 	}
-	return parcels, nil
-}
-
-// plan says what is going to be published, and what may come of it.
-func plan(parcels []parcel, target string) []string {
-	files := map[string]bool{}
-	keys := map[string]int{}
-	damaged, copies, timed := 0, 0, 0
-	for _, p := range parcels {
-		files[p.file] = true
-		keys[string(p.RoutingKey)]++
-		h := wire.ViewContentHeader(p.Header)
-		if encoded, ok := h.HeaderTable(); ok {
-			table := fieldtable.View(encoded, fieldtable.RabbitMQ())
-			if table.Valid() != nil {
-				damaged++
-			}
-			if _, err := table.Lookup("CC"); err == nil {
-				copies++
-			}
-		}
-		if _, ok := h.Property("expiration"); ok {
-			timed++
-		}
+	notes := report.Notes()
+	if f.Format() == capture.Parquet {
+		notes = append(notes, repeatsWithoutDirection(parcels)...)
 	}
-	lines := []string{fmt.Sprintf("%s of %s, to %s", plural.Of(len(parcels), "message"), plural.Of(len(files), "file"), target)}
-	const most = 10
-	for i, key := range slices.Sorted(maps.Keys(keys)) {
-		if i == most {
-			lines = append(lines, fmt.Sprintf("  and %s more", plural.Of(len(keys)-most, "routing key")))
-			break
-		}
-		lines = append(lines, fmt.Sprintf("  %s with routing key %q", plural.Of(keys[key], "message"), key))
+	parcels, leftOut := oneDirection(parcels, c.Direction)
+	if len(parcels) == 0 {
+		return nil, nil, usageError{fmt.Sprintf("%s holds no %s messages; leave out --direction", name, c.Direction)}
 	}
-	if damaged > 0 {
-		lines = append(lines, plural.Of(damaged, "message")+" with a header table that RabbitMQ cannot read: "+
-			"it ends the connection there, and what follows goes over another.")
-	}
-	if copies > 0 {
-		lines = append(lines, plural.Of(copies, "message")+" with a CC header: RabbitMQ also delivers to the routing keys in it.")
-	}
-	if timed > 0 {
-		lines = append(lines, plural.Of(timed, "message")+" with an expiration: a queue drops or dead-letters them when it has passed.")
-	}
-	return lines
+	return parcels, append(notes, leftOut...), nil
 }
 
 // ask asks on the terminal.
@@ -252,59 +242,63 @@ func publishAll(ctx context.Context, std stdio, publisher *broker.Publisher, par
 			done.say("The broker takes no messages for now: " + reason)
 		}
 	}
-	var failed []broker.Outcome
+	var unconfirmed []broker.Outcome
 	var err error
-	confirmed := 0
+	fates := map[broker.Fate]int{}
 	for from, next := 0, 0; from < len(parcels); from = next {
 		next = len(parcels)
 		var told []broker.Outcome
-		err = publisher.Publish(ctx, publications(parcels[from:]), func(o broker.Outcome) {
-			if o.Fate == broker.Confirmed {
-				confirmed++
-				done.add()
-				return
-			}
+		var ended atomic.Bool // the rest need not be listed as unsent one by one
+		err = publisher.Publish(ctx, publications(parcels[from:], &ended), func(o broker.Outcome) {
 			o.Index += from
-			if told = append(told, o); o.Fatal {
-				next = o.Index + 1
+			switch o.Fate {
+			case broker.Confirmed:
+				fates[o.Fate]++
+				done.add()
+			case broker.Unsent:
+				ended.Store(true)
+			default:
+				told = append(told, o)
 			}
 		})
+		if i := slices.IndexFunc(told, func(o broker.Outcome) bool { return o.Fatal }); i >= 0 {
+			next, err = told[i].Index+1, nil // the error is printed with the message
+		}
 		for _, o := range told {
-			if o.Fatal {
-				err = nil // it is told with the message
-			}
 			if o.Index < next {
-				failed = append(failed, o)
+				unconfirmed = append(unconfirmed, o)
+				fates[o.Fate]++
 				done.add()
 			}
 		}
 	}
 	done.end()
-	unsent := 0
-	for _, o := range failed {
-		if o.Fate == broker.Unsent {
-			unsent++
-			continue
-		}
+	slices.SortFunc(unconfirmed, func(a, b broker.Outcome) int { return a.Index - b.Index })
+	for _, o := range unconfirmed {
 		fmt.Fprintf(std.out, "%s: %s: %s\n", o.Fate, parcels[o.Index], o.Reason)
 	}
-	if unsent > 0 {
+	if unsent := len(parcels) - len(unconfirmed) - fates[broker.Confirmed]; unsent > 0 {
 		fmt.Fprintf(std.out, "not sent: %s\n", plural.Of(unsent, "message"))
 	}
-	fmt.Fprintf(std.out, "%s confirmed\n", plural.Of(confirmed, "message"))
+	if n := fates[broker.Unverified]; n > 0 {
+		fmt.Fprintf(std.out, "%s unverified\n", plural.Of(n, "message"))
+	}
+	fmt.Fprintf(std.out, "%s confirmed\n", plural.Of(fates[broker.Confirmed], "message"))
 	if err != nil {
 		return err
 	}
-	if len(failed) > 0 {
+	// The broker has an unverified message, so a script that tried again would double it.
+	if fates[broker.Confirmed]+fates[broker.Unverified] < len(parcels) {
 		return exitCode(exitFailed)
 	}
 	return nil
 }
 
-func publications(parcels []parcel) iter.Seq[broker.Publication] {
+// publications yields the messages until ended is set.
+func publications(parcels []parcel, ended *atomic.Bool) iter.Seq[broker.Publication] {
 	return func(yield func(broker.Publication) bool) {
 		for _, p := range parcels {
-			if !yield(p.Publication) {
+			if ended.Load() || !yield(p.Publication) {
 				return
 			}
 		}

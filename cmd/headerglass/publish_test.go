@@ -25,7 +25,12 @@ type publishing struct {
 // startPublishing declares the queue q on a node of RabbitMQ.
 func startPublishing(t *testing.T) *publishing {
 	t.Helper()
-	node := rabbittest.NewLazy(rabbittest.Options{})
+	return startPublishingWith(t, rabbittest.Options{})
+}
+
+func startPublishingWith(t *testing.T, o rabbittest.Options) *publishing {
+	t.Helper()
+	node := rabbittest.NewLazy(o)
 	n := node.Node(t)
 	t.Cleanup(node.Stop)
 	p := &publishing{url: n.URL(n.VHost(t)), management: n.ManagementURL(), dir: t.TempDir()}

@@ -2,7 +2,6 @@ package broker
 
 import (
 	"bufio"
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -44,11 +43,12 @@ type Fate uint8
 
 // The fates of a Publication.
 const (
-	Confirmed Fate = iota + 1 // the broker has it: it was routed to a queue, or nobody wanted it
-	Returned                  // mandatory, and the broker could route it to no queue
-	Refused                   // the broker said no, or it cannot be sent
-	Unknown                   // sent, and the connection ended before the broker's word on it
-	Unsent                    // the connection ended before it was sent
+	Confirmed  Fate = iota + 1 // its routing key led to a queue, and the broker has it there
+	Returned                   // mandatory, and the broker could route it to no queue
+	Refused                    // the broker said no, or it cannot be sent
+	Unknown                    // sent, and the connection ended before the broker's word on it
+	Unsent                     // the connection ended before it was sent
+	Unverified                 // the broker took it, but perhaps not for the target of its routing key
 )
 
 func (f Fate) String() string {
@@ -63,6 +63,8 @@ func (f Fate) String() string {
 		return "unknown"
 	case Unsent:
 		return "not sent"
+	case Unverified:
+		return "unverified"
 	}
 	return "none"
 }
@@ -72,16 +74,18 @@ type Outcome struct {
 	Index  int // of the Publication, from 0
 	Fate   Fate
 	Reason string // in words; empty for Confirmed
-	// Fatal says that the broker refused it by ending the connection. It was alone under way, so
-	// that those behind it can be published by another call.
+	// Fatal says that the broker closed the channel or connection because of one message, and that
+	// those after this one can be published by another call. If the fate is Refused, it was this
+	// message; if it is Unknown, this was the last of several in flight.
 	Fatal bool
 }
 
 // Publisher puts messages on one exchange, as they are: no client library encodes a header table.
 type Publisher struct {
 	// c dials, opens and puts errors into words. It never runs.
-	c    *Consumer
-	rate float64
+	c       *Consumer
+	rate    float64
+	caveats []caveat
 	// Blocked, if set, is called when the broker stops reading, with its reason, and with "" when
 	// it reads on.
 	Blocked func(reason string)
@@ -91,13 +95,15 @@ type Publisher struct {
 	settled  *sync.Cond       // something was settled, or the connection ended
 	ended    *Error           // why nothing more comes
 	outcomes func(Outcome)
+	accepted accepted
 }
 
 // sent is a message that the broker has not settled yet.
 type sent struct {
 	index int
 	Publication
-	returned string // why the broker returned it; empty: it did not
+	returned string  // why the broker returned it; empty: it did not
+	ifAcked  Outcome // what a confirm without a return means
 }
 
 // NewPublisher checks cfg, of which it takes the connection's settings and Exchange, where an empty
@@ -124,6 +130,7 @@ func NewPublisher(cfg Config, rate float64) (*Publisher, error) {
 			secrets: secretForms(e.username, e.password, e.urlPassword),
 		},
 		rate: rate, waiting: make(map[uint64]*sent),
+		caveats: caveats(), accepted: accepted{keys: map[string]bool{}},
 	}
 	p.settled = sync.NewCond(&p.mu)
 	return p, nil
@@ -156,8 +163,8 @@ func (p *Publisher) dial(ctx context.Context) (context.Context, context.CancelFu
 // The error is why the connection could not be opened or ended early; what was refused or returned
 // is told as an outcome only. When ctx ends, nothing more is sent.
 //
-// RabbitMQ closes the connection at a table that it cannot read. Such a message travels alone, so
-// that it is the one that is named.
+// RabbitMQ closes the channel or the connection at a message that it rejects. A message that it may
+// reject travels alone, so that it is the one that is named.
 func (p *Publisher) Publish(ctx context.Context, messages iter.Seq[Publication], tell func(Outcome)) error {
 	p.outcomes, p.ended = tell, nil
 	dialing, cancel, raw, e := p.dial(ctx)
@@ -211,7 +218,7 @@ func (p *Publisher) Publish(ctx context.Context, messages iter.Seq[Publication],
 		}
 		p.end(p.c.explain(phaseRun, cause, raw.seen()))
 	})
-	failure := p.sendAll(ctx, t, conn.Config.FrameSize, messages)
+	failure := p.sendAll(ctx, t, conn, messages)
 	stop := time.AfterFunc(p.c.cfg.CloseTimeout, func() { _ = raw.Close() })
 	defer stop.Stop()
 	_ = conn.Close()
@@ -236,13 +243,19 @@ func (p *Publisher) checkExchange(conn *amqp.Connection) error {
 	return ch.Close()
 }
 
-func (p *Publisher) sendAll(ctx context.Context, t *publishing, frameMax int, messages iter.Seq[Publication]) error {
+func (p *Publisher) sendAll(
+	ctx context.Context, t *publishing, conn *amqp.Connection, messages iter.Seq[Publication],
+) error {
+	frameMax := conn.Config.FrameSize
 	if frameMax <= 0 {
 		frameMax = publishFrame
 	}
 	// What is under way when ctx ends is waited for, but not for long.
 	defer context.AfterFunc(ctx, func() {
-		time.AfterFunc(p.c.cfg.CloseTimeout, func() { p.end(p.interrupted()) })
+		time.AfterFunc(p.c.cfg.CloseTimeout, func() {
+			p.end(p.interrupted())
+			_ = t.Close() // a blocked broker answers no checkTarget
+		})
 	})()
 	var frames []byte
 	var due time.Time
@@ -253,7 +266,7 @@ func (p *Publisher) sendAll(ctx context.Context, t *publishing, frameMax int, me
 			p.tell(Outcome{Index: index, Fate: Refused, Reason: why})
 			continue
 		}
-		alone := !readable(m) || p.claimsAnother(m)
+		alone := p.travelsAlone(m)
 		room := underWay - 1
 		if alone {
 			room = 0
@@ -262,9 +275,14 @@ func (p *Publisher) sendAll(ctx context.Context, t *publishing, frameMax int, me
 			p.tell(Outcome{Index: index, Fate: Unsent, Reason: p.why()})
 			continue
 		}
+		target := p.checkTarget(conn, m)
+		if target.Index = index; target.Fate == Refused {
+			p.tell(target)
+			continue
+		}
 		tag++
 		p.mu.Lock()
-		p.waiting[tag] = &sent{index: index, Publication: m}
+		p.waiting[tag] = &sent{index: index, Publication: m, ifAcked: target}
 		p.mu.Unlock()
 		frames = appendPublish(frames[:0], t.channel, p.c.cfg.Exchange, m, frameMax)
 		if err := t.send(frames); err != nil {
@@ -400,12 +418,19 @@ func (p *Publisher) why() string {
 func (p *Publisher) giveUp() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	reply, ok := errors.AsType[*amqp.Error](p.ended.Err)
+	rejected := ok && reply.Server && blamesMessage(reply)
 	fate := Unknown
-	if reply, ok := errors.AsType[*amqp.Error](p.ended.Err); ok && reply.Server && len(p.waiting) == 1 {
+	switch {
+	case len(p.waiting) == 1 && (rejected || ok && reply.Code == amqp.AccessRefused):
 		fate = Refused
+	case rejected:
+		p.accepted.distrust = true
 	}
-	for _, tag := range slices.Sorted(maps.Keys(p.waiting)) {
-		p.outcomes(Outcome{Index: p.waiting[tag].index, Fate: fate, Reason: p.ended.Msg, Fatal: fate == Refused})
+	for i, tag := range slices.Sorted(maps.Keys(p.waiting)) {
+		p.outcomes(Outcome{
+			Index: p.waiting[tag].index, Fate: fate, Reason: p.ended.Msg, Fatal: rejected && i == len(p.waiting)-1,
+		})
 	}
 	clear(p.waiting)
 	return p.ended
@@ -435,11 +460,12 @@ func (p *Publisher) onSettled(tag uint64, multiple, accepted bool) {
 			continue
 		}
 		delete(p.waiting, t)
+		p.accepted.add(s.Publication)
 		switch {
 		case s.returned != "":
 			p.outcomes(Outcome{Index: s.index, Fate: Returned, Reason: s.returned})
 		case accepted:
-			p.outcomes(Outcome{Index: s.index, Fate: Confirmed})
+			p.outcomes(s.ifAcked)
 		default:
 			p.outcomes(Outcome{
 				Index: s.index, Fate: Refused,
@@ -448,29 +474,4 @@ func (p *Publisher) onSettled(tag uint64, multiple, accepted bool) {
 		}
 	}
 	p.settled.Broadcast()
-}
-
-// onReturn finds the message that came back. basic.return does not name it; messages come back in
-// the order they were sent in, each before its confirm (https://www.rabbitmq.com/docs/confirms).
-func (p *Publisher) onReturn(r returned) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	var found *sent
-	for _, tag := range slices.Sorted(maps.Keys(p.waiting)) {
-		s := p.waiting[tag]
-		if s.returned != "" || !bytes.Equal(s.RoutingKey, r.routingKey) {
-			continue
-		}
-		if bytes.Equal(s.Header, r.header) {
-			found = s
-			break
-		}
-		// A broker may encode the table anew.
-		if found == nil && wire.ViewContentHeader(r.header).BodySize() == uint64(len(s.Body)) {
-			found = s
-		}
-	}
-	if found != nil {
-		found.returned = fmt.Sprintf("the broker returned it: %d %s", r.code, p.c.withoutSecrets(string(r.text)))
-	}
 }

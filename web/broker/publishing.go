@@ -2,7 +2,9 @@ package broker
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/binary"
+	"hash/crc32"
 	"sync"
 	"time"
 
@@ -39,7 +41,7 @@ type publishing struct {
 
 	channel uint16
 	// settled is called by the library's reader for basic.ack and basic.nack, returned for
-	// basic.return with its arguments and the content header's payload.
+	// basic.return once its body has passed.
 	settled  func(tag uint64, multiple, accepted bool)
 	returned func(r returned)
 	pending  returned
@@ -50,6 +52,7 @@ type returned struct {
 	code                       uint16
 	text, exchange, routingKey []byte
 	header                     []byte
+	bodyCRC                    uint32
 }
 
 // Write is called by the library with whole frames: it flushes after each, and none that it writes
@@ -139,15 +142,20 @@ func (p *publishing) take(f wire.Frame) bool {
 			return false
 		}
 		p.skipHeader = false
-		p.pending.header = f.Payload
+		p.pending.header = bytes.Clone(f.Payload)
 		p.skip = wire.ViewContentHeader(f.Payload).BodySize()
-		p.returned(p.pending)
+		if p.skip == 0 {
+			p.returned(p.pending)
+		}
 		return true
 	case wire.FrameBody:
 		if uint64(len(f.Payload)) > p.skip {
 			return false
 		}
-		p.skip -= uint64(len(f.Payload))
+		p.pending.bodyCRC = crc32.Update(p.pending.bodyCRC, crc32.IEEETable, f.Payload)
+		if p.skip -= uint64(len(f.Payload)); p.skip == 0 && len(f.Payload) > 0 {
+			p.returned(p.pending)
+		}
 		return true
 	}
 	return false

@@ -1,0 +1,70 @@
+package main
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/web/broker"
+)
+
+// The plan lists so many routing keys, and so many messages for each caveat.
+const (
+	plannedKeys     = 10
+	plannedExamples = 3
+)
+
+// plan says what is going to be published, and what may come of it. notes are about the files.
+func (c *publishCmd) plan(parcels []parcel, notes []string, publisher *broker.Publisher) []string {
+	files := map[string]bool{}
+	keys := map[string]int{}
+	counts, examples := map[string]int{}, map[string][]string{}
+	var caveats []string
+	for _, p := range parcels {
+		files[p.file] = true
+		keys[string(p.RoutingKey)]++
+		texts := publisher.Caveats(p.Publication)
+		if p.redacted {
+			texts = append(texts, c.redactedCaveat())
+		}
+		for _, text := range texts {
+			if counts[text]++; counts[text] == 1 {
+				caveats = append(caveats, text)
+			}
+			if counts[text] <= plannedExamples {
+				examples[text] = append(examples[text], p.String())
+			}
+		}
+	}
+	lines := []string{fmt.Sprintf("%s of %s, to %s",
+		plural.Of(len(parcels), "message"), plural.Of(len(files), "file"), publisher.Target())}
+	for i, key := range slices.Sorted(maps.Keys(keys)) {
+		if i == plannedKeys {
+			lines = append(lines, fmt.Sprintf("  and %s more", plural.Of(len(keys)-plannedKeys, "routing key")))
+			break
+		}
+		lines = append(lines, fmt.Sprintf("  %s with routing key %q", plural.Of(keys[key], "message"), key))
+	}
+	lines = append(lines, notes...)
+	for _, text := range caveats {
+		lines = append(lines, plural.Of(counts[text], "message")+" "+text+".", "  "+strings.Join(examples[text], "\n  "))
+		if more := counts[text] - plannedExamples; more > 0 {
+			lines = append(lines, fmt.Sprintf("  and %d more", more))
+		}
+	}
+	unchecked := "Not checked: a queue at its length limit drops its oldest message for each new one, by default."
+	if *c.Exchange != "" {
+		unchecked += " If the exchange has an alternate exchange, a message that only that one routes is confirmed too."
+	}
+	return append(lines, unchecked)
+}
+
+func (c *publishCmd) redactedCaveat() string {
+	const text = "with redacted values, in whose place consumers would get zeros and asterisks: "
+	if c.acceptsRedacted() {
+		return text + "accepted"
+	}
+	return text + "nothing is published without --accept " + acceptRedacted
+}

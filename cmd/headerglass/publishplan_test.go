@@ -1,0 +1,176 @@
+package main
+
+import (
+	"encoding/base64"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/broker/rabbittest"
+)
+
+// lineWith is a message for queue q in an export.jsonl. members are more JSON members, each with a
+// comma before it.
+func lineWith(body, members string, properties ...wire.Property) string {
+	header := wire.AppendContentHeaderPayload(nil, uint64(len(body)), properties...)
+	return fmt.Sprintf(
+		`{"received":"2026-03-01T12:00:00Z","routing_key":"q","content_header_base64":%q,"body_base64":%q%s}`+"\n",
+		base64.StdEncoding.EncodeToString(header), base64.StdEncoding.EncodeToString([]byte(body)), members)
+}
+
+func textProperty(name, value string) wire.Property {
+	return wire.Property{Name: name, Raw: []byte(value)}
+}
+
+func oneHeader(name string, tag byte, payload string) wire.Property {
+	return wire.Property{Name: "headers", Raw: encode.Table(func(e *encode.Encoder) {
+		e.Value(name, tag, []byte(payload))
+	})}
+}
+
+const emptyArray = "\x00\x00\x00\x00"
+
+func relayedOrder() string {
+	return lineWith("order", `,"method":"publish"`) + lineWith("order", `,"method":"get-ok"`) +
+		lineWith("order", `,"method":"deliver"`) + lineWith("order", `,"method":"return"`)
+}
+
+func wantSaid(t *testing.T, said string, wants ...string) {
+	t.Helper()
+	for _, want := range wants {
+		if !strings.Contains(said, want) {
+			t.Errorf("%q is not in:\n%s", want, said)
+		}
+	}
+}
+
+// dryRun needs no broker.
+func dryRun(t *testing.T, args ...string) (code int, said string) {
+	t.Helper()
+	code, out, errs := runCLI(t, "", append([]string{"publish", "--dry-run", "--exchange", ""}, args...)...)
+	return code, out + errs
+}
+
+func TestPublishPlan_NamesWhatIsKnown(t *testing.T) {
+	plain := lineWith("body", "")
+	for _, tt := range []struct{ name, file, flags, want string }{
+		{"a truncated body", plain + strings.Replace(plain, "Ym9keQ==", "Ym8=", 1), "",
+			"1 message with a truncated body, which cannot be published.\n  message 2 of "},
+		{"a cut-off export", plain + `{"missing":5,"reason":"evicted"}`, "",
+			"5 messages are missing, because the export was cut off"},
+		{"CC", lineWith("", "", oneHeader("CC", 'A', emptyArray)), "", "1 message with a CC header"},
+		{"BCC", lineWith("", "", oneHeader("BCC", 'A', emptyArray)), "", "1 message with a BCC header"},
+		{"another user", lineWith("", "", textProperty("user_id", "guest")) +
+			lineWith("", "", textProperty("user_id", "shop")), "", "1 message with the user_id of another user"},
+		{"direct reply-to", lineWith("", "", textProperty("reply_to", "amq.rabbitmq.reply-to")), "", "(direct reply-to)"},
+		{"a bad expiration", strings.Repeat(lineWith("", "", textProperty("expiration", "soon")), 5), "",
+			"5 messages with an expiration that is not"},
+		{"a relay's export", relayedOrder(), "", "1 message of 1 file"},
+		{"what is left out", relayedOrder(), "", "2 delivered messages left out"},
+		{"its deliveries", relayedOrder(), "--direction delivered", "2 messages of 1 file"},
+		{"only returns", lineWith("", `,"method":"return"`), "", "1 message of 1 file"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			file := writeFile(t, filepath.Join(t.TempDir(), "export.jsonl"), tt.file)
+			code, said := dryRun(t, append(strings.Fields(tt.flags), file)...)
+			if code != exitOK {
+				t.Errorf("exit code %d", code)
+			}
+			wantSaid(t, said, tt.want)
+		})
+	}
+}
+
+func TestPublishPlan_DirectionsInEveryFormat(t *testing.T) {
+	dir := t.TempDir()
+	from := writeFile(t, filepath.Join(dir, "relay.jsonl"), relayedOrder())
+	for _, format := range []string{"jsonl", "zip", "pcapng", "parquet"} {
+		file := filepath.Join(dir, "export."+format)
+		if code, said := exporting(t, from, "--out", file); code != exitOK {
+			t.Fatal(said)
+		}
+		_, said := dryRun(t, file)
+		if format == "parquet" {
+			wantSaid(t, said, "3 messages with the routing key and body of an earlier one")
+			continue
+		}
+		wantSaid(t, said, "1 message of 1 file", "2 delivered messages left out", "1 returned message left out")
+	}
+}
+
+func TestPublishFlags_UsageErrors(t *testing.T) {
+	t.Setenv("HEADERGLASS_ACCEPT", "loss,auto-delete")
+	file := writeFile(t, filepath.Join(t.TempDir(), "export.jsonl"), lineWith("", ""))
+	if code, said := dryRun(t, file); code != exitOK {
+		t.Errorf("with the risks of serve in the environment: %s", said)
+	}
+	for flags, want := range map[string]string{
+		"--accept loss":         `"loss" is not a risk of publish; valid: redacted`,
+		"--direction published": "holds no published messages",
+	} {
+		code, said := dryRun(t, append(strings.Fields(flags), file)...)
+		if wantSaid(t, said, want); code != exitUsage {
+			t.Errorf("%s: exit code %d", flags, code)
+		}
+	}
+}
+
+// publishFile publishes an export and returns the bodies that q then holds, which it empties.
+func (p *publishing) publishFile(t *testing.T, file string, flags ...string) (code int, said string, bodies []string) {
+	t.Helper()
+	args := []string{"publish", "--yes", "--amqp", p.url, "--exchange", "", file}
+	code, out, errs := runCLI(t, "", append(args, flags...)...)
+	for {
+		d, ok, err := p.ch.Get("q", true)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !ok {
+			return code, out + errs, bodies
+		}
+		bodies = append(bodies, string(d.Body))
+	}
+}
+
+func TestNodePublishAndLake(t *testing.T) {
+	p := startPublishingWith(t, rabbittest.Options{Config: "max_message_size = 4096\n"})
+	for name, rejected := range map[string]string{
+		"direct reply-to":        lineWith("x", "", textProperty("reply_to", "amq.rabbitmq.reply-to")),
+		"too large":              lineWith(strings.Repeat("x", 4097), ""),
+		"expiration is no time":  lineWith("x", "", textProperty("expiration", "soon")),
+		"expiration is negative": lineWith("x", "", textProperty("expiration", "-1")),
+		"expiration is too far":  lineWith("x", "", textProperty("expiration", "315360000001")),
+		"another user":           lineWith("x", "", textProperty("user_id", "shop")),
+		"CC is no array":         lineWith("x", "", oneHeader("CC", 'S', "\x00\x00\x00\x01q")),
+		"truncated":              strings.Replace(lineWith("body", ""), "Ym9keQ==", "Ym8=", 1),
+	} {
+		t.Run("the neighbours go on/"+name, func(t *testing.T) {
+			var export string
+			var want []string
+			for i := range 150 {
+				if i == 50 || i == 100 {
+					export += rejected
+				}
+				want = append(want, fmt.Sprintf("%03d", i))
+				export += lineWith(want[i], "", textProperty("delivery_mode", "\x02"))
+			}
+			code, said, bodies := p.publishFile(t, p.file(t, "export.jsonl", []byte(export)))
+			wantSaid(t, said, "refused: message 51 of", "refused: message 102 of", "\n150 messages confirmed")
+			if code != exitFailed || !slices.Equal(bodies, want) {
+				t.Errorf("exit code %d, and the queue has %v", code, bodies)
+			}
+		})
+	}
+	t.Run("a relay's export goes out once", func(t *testing.T) {
+		code, said, bodies := p.publishFile(t, p.file(t, "relay.jsonl", []byte(relayedOrder())))
+		if code != exitOK || len(bodies) != 1 {
+			t.Errorf("exit code %d, and the queue has %q: %s", code, bodies, said)
+		}
+	})
+	t.Run("the lake after kill -9", func(t *testing.T) { lakeAfterKill(t, p) })
+	t.Run("the lake after peeks", func(t *testing.T) { lakeAfterPeeks(t, p) })
+}
