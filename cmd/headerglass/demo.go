@@ -34,7 +34,6 @@ func (c *demoCmd) Run(ctx context.Context, std stdio) error {
 	if err := c.historyFlags.check(); err != nil {
 		return err
 	}
-	c.HistoryDropOldest = true // there is more where it came from
 	endpoint, err := demoserver.Listen("127.0.0.1:0", demoserver.Config{
 		Product: "headerglass demo", AnyArgument: true,
 	})
@@ -71,7 +70,7 @@ func (c *demoCmd) queue(endpoint *demoserver.Server, name string) reading {
 
 func (c *demoCmd) reading(endpoint *demoserver.Server, name string, cfg broker.Config) reading {
 	cfg.URL, cfg.DialTimeout = endpoint.URL(), 5*time.Second
-	return reading{origin: archive.Origin{Source: name}, cfg: cfg, history: c.historyFlags}
+	return reading{origin: archive.Origin{Source: name}, cfg: cfg, history: c.historyFlags, demo: true}
 }
 
 // estate is what orders travel through: the queues, a stream of them, and a copy of all that is

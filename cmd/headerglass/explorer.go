@@ -134,12 +134,9 @@ func (f *explorerFlags) explore(ctx context.Context, std stdio, readings []readi
 	if q == nil && len(searches) > 0 {
 		q = new(queues)
 	}
-	o := &opener{flags: f, log: f.logger(std.err), histories: len(named)}
-	if len(searches) > 0 {
-		o.histories += mostFound
-	}
+	o := &opener{flags: f, log: f.logger(std.err)}
 	if q != nil {
-		q.opener, q.searches = o, searches
+		q.opener, q.searches, o.listed = o, searches, q.listed
 	}
 	var err error
 	if o.memory, err = f.memory(); err != nil {
@@ -151,11 +148,7 @@ func (f *explorerFlags) explore(ctx context.Context, std stdio, readings []readi
 	var feeds []feed
 	alone := len(named) == 1 && !q.grows()
 	for _, one := range named {
-		log := o.log
-		if !alone {
-			log = log.With("source", one.origin.Source)
-		}
-		opened, err := o.open(one, log)
+		opened, err := o.open(one, alone)
 		if err != nil {
 			return err
 		}
@@ -178,6 +171,8 @@ type feed struct {
 	lookOn func() error
 	// bodies has what a body has behind the part in memory; nil: that is all
 	bodies sources.Bodies
+	// unlisted: its queue is not among those that the page lists.
+	unlisted bool
 	// only: its failure ends the explorer.
 	only bool
 	// close lets go of what it has on disk and in memory; nil: the end of the process does.
@@ -188,7 +183,7 @@ type feed struct {
 func (one feed) shown() sources.Source {
 	return sources.Source{
 		Name: one.archive.Origin().Source, Archive: one.archive, Status: one.status, Passage: one.passage,
-		Bodies: one.bodies, LookOn: one.lookOn,
+		Bodies: one.bodies, LookOn: one.lookOn, Unlisted: one.unlisted,
 	}
 }
 

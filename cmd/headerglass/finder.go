@@ -122,21 +122,21 @@ func (f *finder) look(ctx context.Context) (asked bool) {
 func (f *finder) start(ctx context.Context, s *search, list []source.Queue) (read int, why string) {
 	why = fmt.Sprintf("an explorer finds %d sources at most", mostFound)
 	for _, q := range list {
-		if f.opener.set.Queues()[q.Name] != "" {
+		one := s.source(q)
+		if f.opener.registry.reads(one) {
 			read++
 			continue
 		}
 		if len(f.open) >= mostFound && !f.makeRoom() {
 			return read, why
 		}
-		one := s.source(q)
-		end, err := f.opener.start(ctx, one)
+		name, end, err := f.opener.start(ctx, one)
 		if err != nil {
 			why = err.Error()
 			continue
 		}
 		read++
-		f.open = append(f.open, &found{one.origin.Source, q.Name, end})
+		f.open = append(f.open, &found{name, q.Name, end})
 	}
 	return read, why
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker"
+	"github.com/headerglass/headerglass/web/history"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -79,6 +80,7 @@ func TestFinder(t *testing.T) {
 		}
 		return names
 	}
+	second := history.Origin{Nodes: []string{"127.0.0.1:1"}, VHost: "/", Queue: "q a"}.Qualify("q-a")
 	for _, step := range []struct {
 		name    string
 		queues  []string
@@ -97,18 +99,18 @@ func TestFinder(t *testing.T) {
 			says: `What is read of the pattern "q*" is not known: the API is away.`,
 		},
 		{
-			name: "two of one name", queues: append(numbered(0, 3), "q/a", "q a"), want: []string{"q001", "q002", "q000", "q-a"},
-			says: `Of 5 queues for the pattern "q*" 4 are read: two sources of one name: q-a.`, asked: true,
+			name: "two of one name", queues: append(numbered(0, 3), "q/a", "q a"),
+			want: []string{"q001", "q002", "q000", "q-a", second}, asked: true,
 		},
 		{
 			name: "a thousand", queues: numbered(0, 500), more: 500,
-			want:  append([]string{"q001", "q002", "q000", "q-a"}, numbered(3, 63)...),
-			says:  `Of 1000 queues for the pattern "q*" 63 are read: an explorer finds 64 sources at most.`,
+			want:  append([]string{"q001", "q002", "q000", "q-a", second}, numbered(3, 62)...),
+			says:  `Of 1000 queues for the pattern "q*" 62 are read: an explorer finds 64 sources at most.`,
 			asked: true,
 		},
 		{
-			name: "some are deleted", queues: numbered(3, 65), deleted: []string{"q001", "q000"},
-			want: append([]string{"q002", "q-a"}, numbered(3, 65)...), asked: true,
+			name: "some are deleted", queues: numbered(3, 64), deleted: []string{"q001", "q000"},
+			want: append([]string{"q002", "q-a", second}, numbered(3, 64)...), asked: true,
 		},
 	} {
 		t.Run(step.name, func(t *testing.T) {

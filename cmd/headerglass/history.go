@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -16,9 +17,21 @@ import (
 // historyFlags say where messages are kept on disk, and for how long.
 type historyFlags struct {
 	History           string   `placeholder:"DIR"  help:"Keep messages on disk in this folder, so that what left memory is still shown and a restart shows it again. Drain acknowledges only what is synced there. Each source has a folder of its own in it."`
-	HistorySize       byteSize `placeholder:"SIZE" default:"${history_size}" help:"How large the history may grow. At the bound the oldest messages go; drain acknowledges nothing more instead (${default})."`
-	HistoryAge        age      `placeholder:"AGE"  default:"${history_age}"  help:"After how long messages go from the history; 0s: never (${default})."`
-	HistoryDropOldest bool     `                   help:"At the bound, have drain drop the oldest messages of the history and go on; they are lost."`
+	HistorySize       byteSize `placeholder:"SIZE" default:"${history_size}" help:"How large the histories of all sources may grow together. At the limit the oldest messages are deleted, but not drained ones: drain stops acknowledging instead (${default})."`
+	HistoryAge        ageLimit `placeholder:"AGE"  help:"After how long messages are deleted from the history; 0s: never. Without it, drained messages keep the limit that drain ran with (${history_age})."`
+	HistoryDropOldest bool     `                   help:"At the size limit, delete the oldest messages even if they were drained; they are lost."`
+}
+
+// ageLimit is an age that knows whether it was given: the default must not delete drained messages.
+type ageLimit struct {
+	age   age
+	given bool
+}
+
+// UnmarshalText reads an age.
+func (a *ageLimit) UnmarshalText(text []byte) error {
+	a.given = true
+	return a.age.UnmarshalText(text)
 }
 
 func (f *historyFlags) check() error {
@@ -31,18 +44,65 @@ func (f *historyFlags) check() error {
 	return nil
 }
 
-// open opens the folder of one of so many sources, which has a part of the size; nil: none is
-// named.
-func (f *historyFlags) open(name string, mode source.Mode, of int, log *slog.Logger) (*history.History, error) {
-	if f.History == "" {
+// config returns the settings of the history of a source.
+func (f *historyFlags) config(src history.Source, log *slog.Logger) history.Config {
+	cfg := history.Config{
+		MaxBytes: int64(f.HistorySize), MaxAge: time.Duration(f.HistoryAge.age), DropOldest: f.HistoryDropOldest,
+		Source: &src, Logger: log,
+	}
+	if !f.HistoryAge.given {
+		cfg.MaxAge, src.DefaultAge = history.DefaultMaxAge, true
+	}
+	return cfg
+}
+
+// openHistory opens the history of the relay to a broker, or returns nil without --history.
+func (c *relayCmd) openHistory(name, address string, log *slog.Logger) (*history.History, error) {
+	if c.History == "" {
 		return nil, nil
 	}
-	return history.Open(filepath.Join(f.History, name), history.Config{
-		MaxBytes:   max(int64(f.HistorySize)/int64(of), history.MinMaxBytes),
-		MaxAge:     time.Duration(f.HistoryAge),
-		DropOldest: f.HistoryDropOldest || mode != source.Drain,
-		Logger:     log,
-	})
+	src := history.Source{Origin: history.Origin{Nodes: []string{address}}, Mode: source.Relayed, Dialect: c.Dialect}
+	dir, owner := history.Locate(c.History, name, src.Origin)
+	dir = filepath.Join(c.History, dir)
+	logOtherOwner(log, dir, owner)
+	return history.Open(dir, c.config(src, log))
+}
+
+// logOtherOwner says why a source starts a history under a name with a suffix.
+func logOtherOwner(log *slog.Logger, dir string, owner *history.Origin) {
+	if owner != nil && !history.Is(dir) {
+		log.Warn("the history of this name belongs to another source, so a new one is started",
+			"folder", dir, "other", owner.String())
+	}
+}
+
+// recordProduct adds to run that the history learns the broker's product, once that is known.
+func recordProduct(f feed, kept *history.History, log *slog.Logger) func(context.Context) error {
+	return func(ctx context.Context) error {
+		ctx, stop := context.WithCancel(ctx)
+		var recording sync.WaitGroup
+		defer recording.Wait()
+		defer stop()
+		recording.Go(func() {
+			tick := time.NewTicker(time.Second)
+			defer tick.Stop()
+			product := ""
+			for product == "" && ctx.Err() == nil {
+				select {
+				case <-ctx.Done():
+				case <-tick.C:
+				}
+				product = f.status().Product
+			}
+			if product == "" {
+				return
+			}
+			if err := kept.SetProduct(product); err != nil {
+				log.Warn("the history cannot record the broker's product", "error", err)
+			}
+		})
+		return f.run(ctx)
+	}
 }
 
 // openHistories opens the histories among files to read, and returns the other files. A folder may
@@ -95,7 +155,7 @@ func remembered(kept *history.History, a *archive.Archive) (feed, error) {
 			stats := kept.Stats()
 			return source.Status{
 				State: source.Replayed, Since: now, Mode: source.Replay,
-				Name: filepath.Base(kept.Dir()), History: &stats,
+				Name: filepath.Base(kept.Dir()), History: &stats, Product: kept.Product(),
 			}
 		},
 	}, nil

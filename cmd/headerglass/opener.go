@@ -2,14 +2,15 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
+	"path/filepath"
 	"runtime/debug"
-	"slices"
+	"sync"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker"
+	"github.com/headerglass/headerglass/web/history"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -21,30 +22,75 @@ type reading struct {
 	draw func(source.Status) source.Status
 	// history is where it is kept on disk.
 	history historyFlags
+	// demo says that the broker is the built-in one, whose messages are not worth protecting.
+	demo bool
 	// search: this is no source, but finds some; nil: it is one.
 	search *search
 }
 
 // opener opens sources: those that the flags name, and those that come while the explorer runs.
 type opener struct {
-	flags     *explorerFlags
-	memory    *memory
-	log       *slog.Logger
-	histories int // among how many --history-size is divided
+	flags  *explorerFlags
+	memory *memory
+	log    *slog.Logger
+	// listed is the broker and virtual host whose queues the page lists; nil: it lists none.
+	listed *history.Origin
 
 	set *sources.Set // where those that come later are shown
+
+	registry registry
+	budgets  sync.Map // a *history.Budget for each --history directory
 }
 
-// open makes the archive of a source and its consumer, which nothing runs yet.
-func (o *opener) open(one reading, log *slog.Logger) (feed, error) {
-	kept, err := one.history.open(one.origin.Source, one.cfg.Mode, o.histories, o.log)
+// openHistory opens the history of a registered source, or returns nil without --history.
+func (o *opener) openHistory(one reading, r registration) (*history.History, error) {
+	if r.dir == "" {
+		return nil, nil
+	}
+	src := history.Source{Origin: r.origin, Mode: one.cfg.Mode, Dialect: o.flags.Dialect}
+	if one.demo {
+		src.Mode = source.Demo
+	}
+	root, err := filepath.Abs(one.history.History)
+	if err != nil {
+		return nil, err
+	}
+	cfg := one.history.config(src, o.log)
+	budget, _ := o.budgets.LoadOrStore(root, new(history.Budget))
+	cfg.Budget, _ = budget.(*history.Budget)
+	return history.Open(r.dir, cfg)
+}
+
+// open makes the archive of a source and its consumer, which nothing runs yet. The source's name,
+// which is that of the archive's origin, may get a suffix. Unless the source is alone, its log
+// lines carry that name.
+func (o *opener) open(one reading, alone bool) (feed, error) {
+	r, owner, err := o.registry.register(one)
 	if err != nil {
 		return feed{}, err
 	}
-	f := feed{close: func() {}}
+	one.origin.Source = r.name
+	log := o.log
+	if !alone {
+		log = log.With("source", r.name)
+	}
+	logOtherOwner(log, r.dir, owner)
+	f := feed{close: func() { o.registry.unregister(r.name) }}
+	if o.listed != nil {
+		f.unlisted = !o.listed.Same(history.Origin{Nodes: r.origin.Nodes, VHost: r.origin.VHost})
+	}
+	kept, err := o.openHistory(one, r)
+	if err != nil {
+		f.close()
+		return feed{}, err
+	}
 	var shelf archive.Shelf
 	if kept != nil {
-		shelf, f.bodies, f.close = kept, kept, func() { _ = kept.Close() }
+		shelf, f.bodies = kept, kept
+		f.close = func() {
+			_ = kept.Close()
+			o.registry.unregister(r.name)
+		}
 	}
 	f.archive = o.memory.archive(one.origin, shelf)
 	cfg := one.cfg
@@ -56,30 +102,30 @@ func (o *opener) open(one reading, log *slog.Logger) (feed, error) {
 		return feed{}, usageError{err.Error()}
 	}
 	f.run, f.status, f.lookOn = consumer.Run, consumer.Status, consumer.LookOn
+	if kept != nil {
+		f.run = recordProduct(f, kept, log)
+	}
 	if one.draw != nil {
 		f.status = func() source.Status { return one.draw(consumer.Status()) }
 	}
 	return f, nil
 }
 
-// start opens a source while the explorer runs, shows it and reads until ctx is done. What it
-// returns ends that, gives back what is held and takes the source away.
-func (o *opener) start(ctx context.Context, one reading) (end func(), err error) {
+// start opens a source while the explorer runs, shows it and reads until ctx is done. It returns
+// the source's name, and a function that ends it, requeues what it holds and takes it away.
+func (o *opener) start(ctx context.Context, one reading) (name string, end func(), err error) {
 	if err := o.memory.fits(1); err != nil {
-		return nil, err
-	}
-	name := one.origin.Source
-	if slices.Contains(o.set.Names(), name) { // before its history is opened twice
-		return nil, fmt.Errorf("two sources of one name: %s", name)
+		return "", nil, err
 	}
 	d, err := o.flags.dialect()
 	if err != nil {
-		return nil, err
+		return "", nil, err
 	}
-	opened, err := o.open(one, o.log.With("source", name))
+	opened, err := o.open(one, false)
 	if err != nil {
-		return nil, err
+		return "", nil, err
 	}
+	name = opened.archive.Origin().Source
 	feeds := []feed{opened} // whose status keepers adds to
 	keepers, err := o.flags.keepers(feeds, d, o.log)
 	if err == nil {
@@ -88,7 +134,7 @@ func (o *opener) start(ctx context.Context, one reading) (end func(), err error)
 	if err != nil {
 		opened.archive.Leave()
 		opened.close()
-		return nil, err
+		return "", nil, err
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
@@ -99,7 +145,7 @@ func (o *opener) start(ctx context.Context, one reading) (end func(), err error)
 			o.log.Error("a source has ended", "source", name, "error", err)
 		}
 	}()
-	return func() {
+	return name, func() {
 		cancel()
 		<-done
 		o.set.Remove(name)

@@ -12,6 +12,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web"
 	"github.com/headerglass/headerglass/web/broker"
+	"github.com/headerglass/headerglass/web/history"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -21,8 +22,9 @@ const mostPicked = 4
 // queues is what is asked of the broker's queues while the explorer runs, and what is opened of
 // them.
 type queues struct {
-	lister   *broker.Lister // nil: the page does not list them
-	pick     *picker        // nil: nothing can be opened from the page
+	lister   *broker.Lister  // nil: the page does not list them
+	listed   *history.Origin // the broker and virtual host of lister
+	pick     *picker         // nil: nothing can be opened from the page
 	searches []reading
 	opener   *opener
 	finder   *finder // nil: nothing is searched
@@ -41,7 +43,11 @@ func (c *serveCmd) queues() (*queues, error) {
 	if err != nil {
 		return nil, usageError{err.Error()}
 	}
-	q := &queues{lister: lister}
+	listed, err := originOf(cfg)
+	if err != nil {
+		return nil, err
+	}
+	q := &queues{lister: lister, listed: &listed}
 	if c.Pick {
 		q.pick = &picker{base: cfg, open: make(map[string]*picked)}
 	}
@@ -140,10 +146,9 @@ func (p *picker) Open(l web.Look) (string, error) {
 	if len(p.open) >= mostPicked {
 		return "", fmt.Errorf("%d sources are open from this page, which is the most; end one first", mostPicked)
 	}
-	name := sources.Name(from)
 	ctx, cancel := context.WithTimeout(p.ctx, cfg.Hold)
-	end, err := p.opener.start(ctx, reading{
-		origin: archive.Origin{Source: name, Queue: l.Queue},
+	name, end, err := p.opener.start(ctx, reading{
+		origin: archive.Origin{Source: sources.Name(from), Queue: l.Queue},
 		cfg:    cfg,
 		draw: func(s source.Status) source.Status {
 			if ctx.Err() != nil && s.State == source.Stopped && s.Error == "" {

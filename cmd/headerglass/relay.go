@@ -12,7 +12,6 @@ import (
 	"os"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/relay"
 	"github.com/headerglass/headerglass/web/sources"
@@ -67,7 +66,7 @@ func (c *relayCmd) Run(ctx context.Context, std stdio) error {
 		return err
 	}
 	origin := archive.Origin{Source: "relay"}
-	if cfg.History, err = c.open(origin.Source, source.Relayed, 1, cfg.Logger); err != nil {
+	if cfg.History, err = c.openHistory(origin.Source, address, cfg.Logger); err != nil {
 		return err
 	}
 	var shelf archive.Shelf

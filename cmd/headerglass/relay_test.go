@@ -19,12 +19,22 @@ import (
 // relaying runs `headerglass relay` in front of a built-in broker until the test ends.
 func relaying(t *testing.T, flags ...string) (site string, through string) {
 	t.Helper()
+	return relayingTo(t, relayedBroker(t), flags...)
+}
+
+func relayedBroker(t *testing.T) *demoserver.Server {
+	t.Helper()
 	broker, err := demoserver.Listen("127.0.0.1:0", demoserver.Config{Username: "app", Password: "s3cret"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { broker.Close() })
 	broker.Declare("orders")
+	return broker
+}
+
+func relayingTo(t *testing.T, broker *demoserver.Server, flags ...string) (site string, through string) {
+	t.Helper()
 	ctx, stop := context.WithCancel(context.Background())
 	out := &lineWriter{lines: make(chan string, 16)}
 	var log bytes.Buffer
@@ -128,10 +138,11 @@ func TestRelayShowsBothWays(t *testing.T) {
 
 // What has passed is shown again after a restart. A body is offered whole only where it is.
 func TestRelayHistory(t *testing.T) {
+	broker := relayedBroker(t)
 	flags := []string{"--history", filepath.Join(t.TempDir(), "history"), "--history-age", "30d"}
 	body := bytes.Repeat([]byte("0123456789"), 200_000)
 	t.Run("first run", func(t *testing.T) {
-		site, through := relaying(t, flags...)
+		site, through := relayingTo(t, broker, flags...)
 		conn, err := amqp.Dial(through)
 		if err != nil {
 			t.Fatal(err)
@@ -149,7 +160,7 @@ func TestRelayHistory(t *testing.T) {
 			t.Fatal(err)
 		}
 	})
-	site, _ := relaying(t, flags...)
+	site, _ := relayingTo(t, broker, flags...)
 	list := string(get(t, site+"/?q="+url.QueryEscape("$method = publish"), http.StatusOK))
 	if n := strings.Count(list, ">publish</b>"); n != 2 || !strings.Contains(list, "history since") {
 		t.Errorf("%d publishes are listed, want 2 and since when there is a history", n)

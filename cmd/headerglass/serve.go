@@ -252,16 +252,16 @@ func (c *serveCmd) all(kctx *kong.Context) (list []reading, err error) {
 	return append(list, c.readings()...), nil
 }
 
-// distinct refuses two sources of one name.
+// distinct refuses two sources of one name, unless a suffix tells them apart.
 func distinct(list []reading) error {
-	at := make(map[string]int)
 	named, _ := apart(list)
 	for i, one := range named {
-		if j, ok := at[one.origin.Source]; ok {
-			return usageError{fmt.Sprintf("two sources of one name, %s: %s and %s",
-				one.origin.Source, what(named[j].cfg), what(one.cfg))}
+		for _, other := range named[:i] {
+			if other.origin.Source == one.origin.Source && one.clashes(other) {
+				return usageError{fmt.Sprintf("two sources of one name, %s: %s and %s",
+					one.origin.Source, what(other.cfg), what(one.cfg))}
+			}
 		}
-		at[one.origin.Source] = i
 	}
 	return nil
 }

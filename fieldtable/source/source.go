@@ -120,6 +120,8 @@ type History struct {
 	Dropped         uint64 // given up for newer ones, or for their age, since the start
 	Bytes, MaxBytes int64
 	Oldest          time.Time // about when the oldest was received; zero: it is in memory as well
+	// SharedIn is the directory whose histories share MaxBytes; empty: it is not shared.
+	SharedIn string
 	// Damage says in a sentence each, without a full stop, what cannot be read and where. Lost is
 	// how many messages are known to be lost by it, those of places that are not in the list
 	// included.

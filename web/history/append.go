@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"io/fs"
-	"slices"
 )
 
 // Append writes sealed records and returns when they are synced. It returns how many are kept: all
@@ -13,11 +12,16 @@ func (s *History) Append(records []*Record) (n int, err error) {
 	if s.readOnly {
 		return 0, s.explain(ErrReadOnly)
 	}
+	s.writing.Lock()
+	defer s.writing.Unlock()
 	if s.broken {
 		return 0, errors.New("it has failed before and was not checked")
 	}
 	s.refused, s.kept = 0, 0
-	if err = s.Pace(); err != nil {
+	if err = s.saveManifest(); err == nil {
+		err = s.Pace()
+	}
+	if err != nil {
 		return 0, s.fail(err, 0)
 	}
 	for _, r := range records {
@@ -31,15 +35,14 @@ func (s *History) Append(records []*Record) (n int, err error) {
 		}
 	}
 	s.measure()
+	s.unstored.Store(int64(s.kept))
 	return s.kept, err
 }
 
 // take writes a record, without a sync.
 func (s *History) take(r *Record) error {
 	size := r.Size()
-	if err := s.trim(); err != nil {
-		return s.fail(err, 0)
-	}
+	s.trim()
 	switch {
 	case r.err != nil:
 		return s.fail(r.err, size)
@@ -48,19 +51,15 @@ func (s *History) take(r *Record) error {
 	}
 	if !s.fits(r) {
 		// What is sealed takes less, and the log makes way for it.
-		err := s.pace(0)
-		if err == nil {
-			err = s.trim()
-		}
-		if err != nil {
+		if err := s.pace(0); err != nil {
 			return s.fail(err, size)
 		}
-		if !s.cfg.DropOldest && !s.fits(r) {
-			s.refused = size
-			return ErrFull
-		}
+		s.trim()
 	}
-	if err := s.makeRoom(r); err != nil {
+	if err := s.makeRoom(r); errors.Is(err, ErrFull) {
+		s.refused = size
+		return err
+	} else if err != nil {
 		return s.fail(err, size)
 	}
 	if err := s.put(r); err != nil {
@@ -92,9 +91,16 @@ func (s *History) fits(r *Record) bool {
 
 // used is how many octets the files have with what is not synced yet, without those that trim is
 // going to remove.
-func (s *History) used() (bytes int64) {
+func (s *History) used() int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	return s.usedLocked()
+}
+
+func (s *History) usedLocked() (bytes int64) {
+	for _, l := range s.retired {
+		bytes += l.size
+	}
 	for i, l := range s.files {
 		if next := until(s.files, i); next == 0 || next > s.sealedTo.Load()+1 {
 			bytes += l.size
@@ -112,22 +118,31 @@ func (s *History) newest() *logFile {
 	return files[len(files)-1]
 }
 
-// makeRoom begins the next file where the newest has enough, and drops the oldest ones where the
-// bound demands it.
+// makeRoom drops the oldest files where the bound demands and allows it, or returns ErrFull. It
+// begins the next file where the newest has enough.
 func (s *History) makeRoom(r *Record) error {
+	for !s.fits(r) {
+		if !s.mayDropOldest() {
+			return ErrFull
+		}
+		if err := s.dropOldest(); err != nil {
+			return err
+		}
+	}
 	size := r.Size()
+	if b := s.cfg.Budget; b != nil && !b.claim(s, size+r.room()) {
+		if err := b.makeRoom(s, size+r.room()); err != nil {
+			return err
+		}
+	}
 	// A file without a message yet is named after the same number as the next one would be.
 	if s.newest() == nil || s.roll || s.end+size > s.fileBytes() && s.next > s.newest().first {
 		if err := s.begin(); err != nil {
 			return err
 		}
 	}
-	for !s.fits(r) {
-		if err := s.drop(); err != nil {
-			return err
-		}
-	}
-	return s.trim() // what fits has left out
+	s.trim() // what fits has left out
+	return nil
 }
 
 // begin begins the next file.
@@ -188,39 +203,6 @@ func (s *History) create() (file, error) {
 	}
 }
 
-// drop removes the oldest file.
-func (s *History) drop() error {
-	s.mu.Lock()
-	sealed := s.sealed
-	s.mu.Unlock()
-	if len(sealed) > 0 {
-		return s.dropSealed(sealed[0])
-	}
-	files := s.list()
-	if len(files) == 1 {
-		if err := s.begin(); err != nil {
-			return err
-		}
-		files = s.list()
-	}
-	l := files[0]
-	if err := s.disk.remove(l.name); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	s.setFiles(files[1:])
-	s.mu.Lock()
-	s.stats.Dropped += l.messages
-	s.logged = slices.DeleteFunc(slices.Clone(s.logged), func(m logged) bool {
-		if m.log == l {
-			s.room -= m.room()
-		}
-		return m.log == l
-	})
-	s.mu.Unlock()
-	_ = l.f.Close()
-	return nil
-}
-
 // put writes a record behind what is there.
 func (s *History) put(r *Record) error {
 	l := s.newest()
@@ -230,7 +212,11 @@ func (s *History) put(r *Record) error {
 	s.mu.Lock()
 	s.room += r.room()
 	s.pending += r.Size()
+	s.claimed = 0
 	s.mu.Unlock()
+	if l.oldest.IsZero() {
+		l.oldest = r.Received()
+	}
 	r.number = s.next
 	length := uint64(r.Size() - frameBytes)
 	var sum uint32

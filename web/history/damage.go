@@ -21,6 +21,8 @@ type Damage struct {
 	Block          int // of a sealed file, from 1 on; 0: none
 	// Index says that it is the index of a sealed file, without which nothing of it can be read.
 	Index bool
+
+	manifest bool // it is the manifest
 }
 
 // String is a sentence without the full stop.
@@ -30,6 +32,8 @@ func (d Damage) String() string {
 		where = fmt.Sprintf("%s, block %d at offset %d, %s", d.File, d.Block, d.Offset, humanize.IBytes(uint64(max(d.Bytes, 0))))
 	}
 	switch {
+	case d.manifest:
+		return d.File + " cannot be read: no message is lost, but their origin, mode and redaction are unknown"
 	case d.Whole:
 		return "no file of the log is in the folder: what the history had kept is lost"
 	case d.Index:

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 
 	"github.com/gofrs/flock"
 )
@@ -45,7 +46,7 @@ type file interface {
 type folder struct {
 	path string
 	mine *flock.Flock
-	info fs.FileInfo // of the locked file
+	info atomic.Value // the fs.FileInfo of the locked file
 }
 
 func (d *folder) at(name string) string { return filepath.Join(d.path, name) }
@@ -82,7 +83,8 @@ func (d *folder) lock() error {
 	if d.mine != nil {
 		_ = d.mine.Close()
 	}
-	d.mine, d.info = mine, info
+	d.mine = mine
+	d.info.Store(info)
 	d.sign()
 	return nil
 }
@@ -119,7 +121,8 @@ func (d *folder) unlock() error { return d.mine.Close() }
 
 func (d *folder) locked() bool {
 	info, err := os.Lstat(d.at(lockFile))
-	return err == nil && os.SameFile(info, d.info)
+	mine, ok := d.info.Load().(fs.FileInfo)
+	return err == nil && ok && os.SameFile(info, mine)
 }
 
 func (d *folder) names() (names []string, err error) {

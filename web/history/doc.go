@@ -51,6 +51,16 @@
 // the log that it takes the place of is within the bound; therefore a message may have a quarter of
 // the bound ([ErrTooLarge]).
 //
+// Histories with one Config.Budget share the bound. Every deletion is logged.
+//
+// # The manifest
+//
+// With a Config.Source, "manifest.json" records the origin and the dialect, and for each run of
+// messages the mode, the redaction and the age limit. It decides which messages a later start may
+// delete, and which it must check before it shows them redacted. Messages that it does not describe
+// count as drained, with no age limit and an unknown redaction. Files named "state-*" belong to
+// [History.SaveState].
+//
 // # What is kept
 //
 // Everything that arrived: the content header as delivered and the whole body, whatever an archive

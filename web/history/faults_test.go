@@ -73,6 +73,9 @@ func faulty(t *testing.T, left int, forever bool, restart string) bool {
 			fill(1, 1030<<10) // apart, and in the next file
 		}
 	}
+	if len(d.busy) > 0 {
+		t.Fatalf("operation %d: removed while open: %v", left, d.busy)
+	}
 	failed := d.failed
 	d.left = -1
 	if restart != "machine stops" && s != nil {
@@ -84,6 +87,9 @@ func faulty(t *testing.T, left int, forever bool, restart string) bool {
 			kept = append(kept, sent, sent+1)
 		}
 		_ = s.Close()
+		for _, f := range d.now {
+			f.handles.Store(0) // the process ends
+		}
 	} else {
 		d = d.crash()
 	}

@@ -61,8 +61,15 @@ type Config struct {
 	// MaxAge is after how long messages are dropped, some at a time; 0: never.
 	MaxAge time.Duration
 	Now    func() time.Time // nil: time.Now
-	// Logger is told of damage; nil: nobody.
+	// Logger is told of damage and of every deletion; nil: nobody.
 	Logger *slog.Logger
+
+	// Source is recorded in the history; nil: nothing is. With a Source, every mode but drain drops
+	// the oldest messages at the bound, except that messages which a drain may have acknowledged are
+	// dropped only with DropOldest. Open refuses a history that records another origin.
+	Source *Source
+	// Budget shares MaxBytes with other histories, from Load to Close; nil: it is not shared.
+	Budget *Budget
 
 	fileBytes int64 // how large a file of the log grows; 0: as the bound says
 	keyFiles  int   // how many sealed files have their keys together; 0: 64
@@ -76,6 +83,15 @@ type History struct {
 	disk    disk
 	key     [keyBytes]byte
 	unclean bool
+
+	// writing is held while the log is changed: by Append, Check and Close, and by whileIdle. It
+	// guards the fields from here to added. unstored counts the records of the last Append that have
+	// not reached the archive yet; while it is 0, whoever holds writing may use the archive's Writer.
+	writing    sync.Mutex
+	unstored   atomic.Int64
+	begun      bool   // the manifest has the run of this start
+	unsaved    bool   // the manifest has changed
+	unrestored string // the last error that checkPresence has logged
 
 	// Messages below durable are synced, those from there to next are not: all of these are in the
 	// newest file, which reaches to written and, with what is still in buf, to end.
@@ -110,6 +126,8 @@ type History struct {
 	codec    codec
 	sealer   sealer
 	sealing  sync.Mutex // held while files are sealed and dropped
+	leaving  bool       // Close was called; guarded by sealing
+	dropping sync.Mutex // held while a sealed file is deleted, and while deleted ones are looked for
 	// sealedTo is the number of the last message in a sealed file.
 	sealedTo atomic.Uint64
 
@@ -125,7 +143,12 @@ type History struct {
 	sealedBytes    int64
 	sealedMessages uint64
 	failure        error // of sealing
-	stats          source.History
+	// retired are closed log files that are still to be removed; changed under writing and mu.
+	retired []*logFile
+	// granted is how large the Budget lets the files grow, claimed what the next record may add.
+	granted, claimed int64
+	manifest         manifest // its Runs are replaced as a whole
+	stats            source.History
 }
 
 // Open opens the history in a folder, or creates both. Only one process at a time may have it open.
@@ -170,6 +193,9 @@ func newHistory(d disk, dir string, cfg Config) *History {
 	s := &History{cfg: cfg, dir: dir, disk: d, codec: newCodec(), stats: source.History{MaxBytes: cfg.MaxBytes}}
 	s.sealer.wake, s.sealer.done = make(chan struct{}, 1), make(chan struct{}, 1)
 	s.stop = func() {}
+	if cfg.Budget != nil {
+		s.stats.SharedIn = filepath.Dir(s.Dir())
+	}
 	return s
 }
 
@@ -197,6 +223,9 @@ func (s *History) open() error {
 	if err != nil {
 		return err
 	}
+	if err := s.loadManifest(names); err != nil {
+		return err
+	}
 	var files []*logFile
 	var sealed []string
 	var headers []header // those that are sound
@@ -204,6 +233,9 @@ func (s *History) open() error {
 	for _, name := range names {
 		if _, ok := parseSealedName(name); ok {
 			sealed = append(sealed, name)
+			continue
+		}
+		if name == witnessFile && s.cfg.Source != nil {
 			continue
 		}
 		if strings.HasPrefix(name, apartPrefix) && !s.readOnly {
@@ -520,6 +552,14 @@ func (s *History) Dir() string { return filepath.Clean(s.dir) }
 func (s *History) Close() error {
 	s.stop()
 	s.working.Wait()
+	s.sealing.Lock()
+	s.leaving = true
+	s.sealing.Unlock()
+	if s.cfg.Budget != nil {
+		s.cfg.Budget.leave(s)
+	}
+	s.writing.Lock()
+	defer s.writing.Unlock()
 	if s.closed {
 		return nil
 	}
@@ -528,7 +568,8 @@ func (s *History) Close() error {
 		s.closeFiles()
 		return nil
 	}
-	err := s.restore() // what was deleted and is still open is lost after this
+	_ = s.removeRetired() // the next start removes what is left
+	err := s.restore()    // what was deleted and is still open is lost after this
 	if err == nil && !s.broken && s.marked {
 		err = s.mark(kindClosed)
 	}
@@ -588,6 +629,7 @@ func (s *History) largest() int64 { return s.largestLog() / 4 }
 // limitSegment ends a segment of the archive that would be sealed with much more than it keeps in
 // memory, so that the log makes way for a sealed file of that in time.
 func (s *History) limitSegment(w *archive.Writer, bytes int64) {
+	defer s.unstored.Add(-1) // this is the last use of w for a message
 	if s.readOnly {
 		return
 	}

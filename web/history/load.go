@@ -16,12 +16,38 @@ type Loaded struct {
 // returns the prints of the newest so many messages. What is in sealed files is fetched when it is
 // looked at; what is in the log is put into the archive. From then on what the archive seals is
 // sealed on disk, see [History.Pace]. It is called once, before Append.
+//
+// Load fails if stored messages still have values that the archive redacts and that would be shown.
 func (s *History) Load(a *archive.Archive, prints int) (l Loaded, err error) {
-	l, err = s.load(a, prints)
-	if err == nil && !s.readOnly {
-		s.keep()
+	if err := s.checkRedaction(a); err != nil {
+		return l, s.explain(err)
 	}
-	return l, err
+	if l, err = s.load(a, prints); err != nil || s.readOnly {
+		return l, err
+	}
+	// Expire before the fingerprints are handed out. A drain would otherwise take a redelivery for
+	// a duplicate of a message that is about to be deleted, and acknowledge it without storing it.
+	before := s.Stats().Dropped
+	s.sealAll()
+	if dropped := s.Stats().Dropped - before; dropped > 0 {
+		sealed := min(l.Sealed, dropped)
+		l.Sealed, l.Stored = l.Sealed-sealed, l.Stored-min(l.Stored, dropped-sealed)
+		l.Prints = l.Prints[uint64(len(l.Prints))-min(uint64(len(l.Prints)), l.Sealed+l.Stored):]
+	}
+	s.beginRun(new(a.Redaction().String()))
+	_ = s.saveManifest() // Append tries again and reports it; showing messages needs no writing
+	if runs := s.runsOf(s.next-1, s.next); len(runs) > 1 && s.maxAge(runs[0]) != s.maxAge(runs[1]) {
+		a.Writer().Seal() // a file expires as a whole
+	}
+	if oldest := s.runsOf(1, 1)[0]; s.begun && oldest.Mode == modeUnknown && s.maxAge(oldest) == 0 {
+		s.cfg.Logger.Warn("the history has messages of an older release, which may have drained them: they are "+
+			"deleted only if an age limit is given, or dropping the oldest is allowed", "folder", s.dir)
+	}
+	if s.cfg.Budget != nil {
+		s.cfg.Budget.join(s)
+	}
+	s.keep()
+	return l, nil
 }
 
 func (s *History) load(a *archive.Archive, prints int) (l Loaded, err error) {
@@ -40,13 +66,13 @@ func (s *History) load(a *archive.Archive, prints int) (l Loaded, err error) {
 	s.mu.Unlock()
 	w.Restore(records)
 	var found []uint64
-	files := s.list()
+	files, step := s.list(), ageSteps
 	for i, f := range files {
 		end := until(files, i)
 		if end > 0 {
 			end -= uint64(files[i+1].passed)
 		}
-		n, of, err := s.loadLog(f, end, a)
+		n, of, err := s.loadLog(f, end, a, &step)
 		if err != nil {
 			return l, s.explain(err)
 		}
@@ -58,16 +84,26 @@ func (s *History) load(a *archive.Archive, prints int) (l Loaded, err error) {
 	}
 	l.Prints = found[max(0, len(found)-prints):]
 	w.StartAt(s.next)
+	s.unstored.Store(0)
 	s.measure()
 	return l, nil
 }
 
 // loadLog puts what a log file has, and no sealed file, into an archive.
-func (s *History) loadLog(f *logFile, until uint64, a *archive.Archive) (n uint64, prints []uint64, err error) {
+// step is the lowest ageStep of the messages loaded so far.
+func (s *History) loadLog(
+	f *logFile, until uint64, a *archive.Archive, step *int,
+) (n uint64, prints []uint64, err error) {
 	sealedTo := s.sealedTo.Load() // what is sealed meanwhile is in the archive
 	var some []logged
+	var steps []int // the ageStep of each
 	result, err := f.scan(until, func(at int64, fr frame, w *window) {
+		received := receivedOf(w, at)
+		if f.oldest.IsZero() {
+			f.oldest = received
+		}
 		if fr.number > sealedTo {
+			steps = append(steps, s.ageStep(fr.number, received))
 			some = append(some, logged{
 				number: fr.number, print: printOf(w, at), log: f, at: at,
 				bytes: frameBytes + int64(fr.length), body: bodySize(w, at, fr), // #nosec G115 -- checked
@@ -82,7 +118,11 @@ func (s *History) loadLog(f *logFile, until uint64, a *archive.Archive) (n uint6
 	}
 	win := newWindow(f.f, f.size)
 	w := a.Writer()
-	for _, m := range some {
+	for i, m := range some {
+		if steps[i] < *step && !s.readOnly {
+			w.Seal() // so that old messages need not wait for newer ones to expire
+			*step = steps[i]
+		}
 		if !m.load(win, w, int64(a.BodyLimit())) {
 			continue
 		}
@@ -95,9 +135,7 @@ func (s *History) loadLog(f *logFile, until uint64, a *archive.Archive) (n uint6
 		s.limitSegment(w, m.bytes)
 		if a.Unshelved() > 1 && !s.readOnly {
 			s.sealLoaded() // told by Append where it fails
-			if err := s.trim(); err != nil {
-				return n, prints, err
-			}
+			s.trim()
 		}
 	}
 	return n, prints, nil

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // logFile is one file of the log.
@@ -18,6 +19,8 @@ type logFile struct {
 	size     int64
 	messages uint64
 	read     bool // it was scanned, or written by this process
+	// oldest is when its first message was received; zero: it has none, or was not loaded.
+	oldest time.Time
 	// passed is as in its header.
 	passed uint32
 	// barren says that the log was found to end in it, cut off before a first whole message.
@@ -76,4 +79,12 @@ func printOf(w *window, at int64) uint64 {
 		return 0
 	}
 	return binary.LittleEndian.Uint64(p[atPrint:])
+}
+
+func receivedOf(w *window, at int64) time.Time {
+	p := w.from(at+frameHeaderBytes, fixedBytes)
+	if len(p) < fixedBytes {
+		return time.Time{}
+	}
+	return head(p).received()
 }

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"sync/atomic"
 )
 
 var errFault = errors.New("the disk fails")
@@ -21,6 +22,8 @@ type memoryDisk struct {
 	forever bool // it goes on failing
 	failed  bool
 	random  *rand.Rand
+	// busy has the files that were to be removed or renamed while open, which Windows refuses.
+	busy []string
 }
 
 func newMemoryDisk() *memoryDisk {
@@ -85,14 +88,24 @@ func (d *memoryDisk) create(name string) (file, error) {
 		return nil, errFault
 	}
 	d.now[name] = &memoryFile{disk: d}
-	return d.now[name], nil
+	return d.open(name)
 }
 
 func (d *memoryDisk) open(name string) (file, error) {
 	if d.now[name] == nil {
 		return nil, fs.ErrNotExist
 	}
+	d.now[name].handles.Add(1)
 	return d.now[name], nil
+}
+
+// refuses reports whether a file is open.
+func (d *memoryDisk) refuses(name string) bool {
+	open := d.now[name] != nil && d.now[name].handles.Load() > 0
+	if open {
+		d.busy = append(d.busy, name)
+	}
+	return open
 }
 
 func (d *memoryDisk) view(name string) (file, error) { return d.open(name) }
@@ -105,7 +118,7 @@ func (d *memoryDisk) holds(name string, f file) (bool, error) {
 }
 
 func (d *memoryDisk) remove(name string) error {
-	if d.fails() {
+	if d.refuses(name) || d.fails() {
 		return errFault
 	}
 	delete(d.now, name)
@@ -113,7 +126,7 @@ func (d *memoryDisk) remove(name string) error {
 }
 
 func (d *memoryDisk) rename(from, to string) error {
-	if d.fails() {
+	if d.refuses(from) || d.refuses(to) || d.fails() {
 		return errFault
 	}
 	d.now[to] = d.now[from]
@@ -133,6 +146,7 @@ func (d *memoryDisk) sync() error {
 type memoryFile struct {
 	disk        *memoryDisk
 	now, synced []byte
+	handles     atomic.Int32 // how often it is open
 }
 
 func (f *memoryFile) ReadAt(p []byte, at int64) (int, error) {
@@ -179,4 +193,8 @@ func (f *memoryFile) Truncate(size int64) error {
 }
 
 func (f *memoryFile) Size() (int64, error) { return int64(len(f.now)), nil }
-func (f *memoryFile) Close() error         { return nil }
+
+func (f *memoryFile) Close() error {
+	f.handles.Add(-1)
+	return nil
+}

@@ -34,7 +34,7 @@ func (s *History) Holds() error {
 		return goneError{name: lockFile}
 	}
 	for _, l := range slices.Backward(s.list()) {
-		if err := s.inPlace(l); err != nil {
+		if err := s.inPlace(l); err != nil && slices.Contains(s.list(), l) { // else trimmed meanwhile
 			return err
 		}
 	}
@@ -43,7 +43,10 @@ func (s *History) Holds() error {
 
 // inPlace reports whether a file is the one in the folder.
 func (s *History) inPlace(l *logFile) error {
-	same, err := s.disk.holds(l.name, l.f)
+	s.mu.Lock()
+	f := l.f
+	s.mu.Unlock()
+	same, err := s.disk.holds(l.name, f)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return goneError{name: l.name}
@@ -62,9 +65,12 @@ func (s *History) Check() error {
 	if s.readOnly {
 		return s.explain(ErrReadOnly)
 	}
+	s.writing.Lock()
+	defer s.writing.Unlock()
 	if err := s.restore(); err != nil {
 		return s.explain(err)
 	}
+	_ = s.removeRetired() // trim has logged it
 	if s.sealer.archive != nil && s.sealFailure() != nil {
 		s.sealAll()
 		if err := s.sealFailure(); err != nil {
@@ -77,10 +83,69 @@ func (s *History) Check() error {
 		}
 		s.broken, s.refused = false, 0
 	}
-	if !s.cfg.DropOldest && s.refused+room(s.refused, s.refused) > s.largestLog()-s.sealRoom()-s.used() {
+	// A drain acknowledges duplicates without an Append, so the mode must be on disk by now.
+	if err := s.saveManifest(); err != nil {
+		return s.explain(err)
+	}
+	need := s.refused + room(s.refused, s.refused)
+	if need > s.largestLog()-s.sealRoom()-s.used() && !s.mayDropOldest() {
 		return ErrFull
 	}
+	if b := s.cfg.Budget; b != nil && !b.mayDrop() {
+		return b.makeRoom(s, need)
+	}
 	return nil
+}
+
+// checkPresence reports files that somebody else has deleted, and writes again those that it can.
+// Holds does that for the log, but only when messages arrive.
+func (s *History) checkPresence() {
+	s.dropping.Lock()
+	s.mu.Lock()
+	sealed := s.sealed
+	s.mu.Unlock()
+	names, err := s.disk.names()
+	s.dropping.Unlock()
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return
+	}
+	slices.Sort(names)
+	absent := func(name string) bool {
+		_, found := slices.BinarySearch(names, name)
+		return !found
+	}
+	for _, f := range sealed {
+		if absent(f.name) && s.markMissing(f) {
+			s.note(Damage{File: f.name, Missing: true, First: f.first, Lost: f.messages})
+		}
+	}
+	if s.cfg.Source == nil {
+		return
+	}
+	s.whileIdle(func() {
+		err := s.restore()
+		if err == nil && !s.keyless && (absent(keyFile) || slices.ContainsFunc(s.savedNames(), absent)) {
+			s.cfg.Logger.Warn("files that describe the history were deleted by somebody else; they are written again",
+				"folder", s.dir)
+			err = errors.Join(s.writeKey(), s.restoreSaved())
+		}
+		if err != nil && err.Error() != s.unrestored {
+			s.unrestored = err.Error()
+			s.cfg.Logger.Error("the history was changed by somebody else", "folder", s.dir, "error", err)
+		}
+	})
+}
+
+// markMissing takes a deleted segment file out of the counts, and reports whether it was in them.
+func (s *History) markMissing(f *sealedFile) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if f.missing || !slices.Contains(s.sealed, f) {
+		return false
+	}
+	f.missing = true
+	s.sealedBytes, s.sealedMessages = s.sealedBytes-f.size, s.sealedMessages-f.messages
+	return true
 }
 
 // restore puts what was deleted into the folder again. What was replaced is somebody else's.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
-	"io/fs"
 	"slices"
 	"time"
 
@@ -59,24 +58,21 @@ func (s *History) keep() {
 	ctx, stop := context.WithCancel(context.Background())
 	s.stop = stop
 	s.working.Go(func() {
+		tick := time.NewTicker(s.upkeepPeriod())
+		defer tick.Stop()
 		for {
-			age := time.NewTimer(agePeriod)
 			select {
 			case <-ctx.Done():
-				age.Stop()
 				return
 			case <-s.sealer.wake:
-			case <-age.C:
+			case <-tick.C:
+				s.checkPresence()
 			}
-			age.Stop()
 			s.sealAll()
 			signal(s.sealer.done)
 		}
 	})
 }
-
-// agePeriod is how often files are looked at that may have become too old.
-const agePeriod = 10 * time.Minute
 
 // Pace has what was stored into the archive sealed, and waits where that is behind. It is called
 // after each message that was stored there.
@@ -119,7 +115,8 @@ func (s *History) sealAll() {
 	defer s.sealing.Unlock()
 	err := s.sealEach()
 	if err == nil {
-		err = s.expire()
+		// Expire even if the tail cannot be flushed: on a full disk that makes room for it.
+		err = errors.Join(s.upkeep(), s.expire())
 	}
 	s.mu.Lock()
 	s.failure = err
@@ -224,62 +221,6 @@ func byNumber(l logged, number uint64) int {
 		return 1
 	}
 	return 0
-}
-
-// expire drops the oldest sealed files: those whose messages are all too old, and as many as the
-// bound demands where the oldest are to make way.
-func (s *History) expire() error {
-	for {
-		s.mu.Lock()
-		var oldest *sealedFile
-		if len(s.sealed) > 0 {
-			oldest = s.sealed[0]
-		}
-		s.mu.Unlock()
-		if oldest == nil {
-			return nil
-		}
-		old := s.cfg.MaxAge > 0 && s.cfg.Now().Sub(time.Unix(0, oldest.newest)) > s.cfg.MaxAge
-		if !old && (!s.cfg.DropOldest || s.used() <= s.largestLog()-s.sealRoom()) {
-			return nil
-		}
-		if err := s.dropSealed(oldest); err != nil {
-			return err
-		}
-	}
-}
-
-// dropSealed removes the oldest sealed file.
-func (s *History) dropSealed(f *sealedFile) error {
-	if err := s.disk.remove(f.name); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	s.mu.Lock()
-	if len(s.sealed) > 0 && s.sealed[0] == f {
-		s.sealed = s.sealed[1:]
-		s.sealedBytes, s.sealedMessages = s.sealedBytes-f.size, s.sealedMessages-f.messages
-		s.stats.Dropped += f.messages
-	}
-	s.mu.Unlock()
-	if a := s.sealer.archive; a != nil {
-		a.Forget(f.last() + 1)
-	}
-	return nil
-}
-
-// trim removes the log files of which every message is in a sealed file.
-func (s *History) trim() error {
-	for {
-		files := s.list()
-		if len(files) < 2 || files[1].first > s.sealedTo.Load()+1 {
-			return nil
-		}
-		if err := s.disk.remove(files[0].name); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-		s.setFiles(files[1:])
-		_ = files[0].f.Close()
-	}
 }
 
 // sealRoom is what sealed files may take for a moment beside the log that they take the place of.

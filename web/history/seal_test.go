@@ -61,7 +61,8 @@ func TestDownloadOutlastsTheLog(t *testing.T) {
 	w := &interrupted{by: func() {
 		take(2, 10)
 		a.Writer().Seal()
-		if err := errors.Join(s.pace(0), s.trim()); err != nil || s.list()[0].first == 1 {
+		err := s.pace(0)
+		if s.trim(); err != nil || s.list()[0].first == 1 {
 			t.Fatalf("the log is still there: %v", err)
 		}
 	}}

@@ -281,7 +281,7 @@ func TestOldFilesGo(t *testing.T) {
 	s.sealAll()
 	st, snap := s.Stats(), a.Snapshot()
 	if left, _ := filepath.Glob(filepath.Join(dir, "*"+sealedSuffix)); len(left) != 0 || len(files) == 0 ||
-		st.Dropped == 0 || st.Messages+st.Dropped != 3000 || snap.First() != st.Dropped+1 {
+		st.Dropped != 3000 || st.Messages != 0 || snap.Len() != 0 {
 		t.Errorf("%v, %+v, from %d on", left, st, snap.First())
 	}
 }

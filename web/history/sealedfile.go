@@ -26,6 +26,8 @@ type sealedFile struct {
 	sum               uint32
 	columns           block // where the list of its columns is
 	keys              block // where the list of the keys of several files is; empty: it has none
+	// missing says that somebody else has deleted it; guarded by History.mu.
+	missing bool
 	// record is what the index says, until the archive has it.
 	record *archive.SegmentRecord
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
+	"slices"
 	"strings"
 )
 
@@ -69,6 +71,12 @@ func (s *History) saveFile(name string, data []byte) error {
 	}
 	s.saved[name] = append([]byte{}, data...)
 	return nil
+}
+
+func (s *History) savedNames() []string {
+	s.saving.Lock()
+	defer s.saving.Unlock()
+	return slices.Collect(maps.Keys(s.saved))
 }
 
 // restoreSaved writes the small files again after the directory was deleted.

@@ -34,6 +34,9 @@ type Source struct {
 	LookOn func() error
 	// Bodies has more of bodies than the archive. Nil: nobody has.
 	Bodies Bodies
+	// Unlisted says that its queue is in another virtual host or at another broker than the queues
+	// that the page lists, so that a listed queue of the same name is not this source.
+	Unlisted bool
 }
 
 // Key names a message. Sequence numbers are a source's own. Source is empty where there is one
@@ -178,11 +181,11 @@ func (s *Set) LookOn(name string) error {
 	return errors.New("there is no source of this name that could look on")
 }
 
-// Queues are the queues that are read, with the name of the source that reads each.
+// Queues are the listed queues that are read, with the name of the source that reads each.
 func (s *Set) Queues() map[string]string {
 	by := make(map[string]string)
 	for _, m := range *s.members.Load() {
-		if from := m.Archive.Origin(); from != nil && from.Queue != "" {
+		if from := m.Archive.Origin(); from != nil && from.Queue != "" && !m.Unlisted {
 			by[from.Queue] = m.Name
 		}
 	}

@@ -73,6 +73,7 @@ func (v View) Broker() (b source.Broker) {
 func together(all []Named) source.Status {
 	sum := source.Status{Name: plural.Of(uint64(len(all)), "source"), State: source.Idle}
 	var trouble []string
+	sharedLimits := map[string]int64{} // by directory; a shared limit counts once
 	for i, one := range all {
 		if i == 0 || attention(one.State) > attention(sum.State) {
 			sum.State, sum.Since, sum.NextAttempt = one.State, one.Since, one.NextAttempt
@@ -109,7 +110,10 @@ func together(all []Named) source.Status {
 			all.Messages += h.Messages
 			all.Dropped += h.Dropped
 			all.Bytes += h.Bytes
-			all.MaxBytes += h.MaxBytes
+			all.MaxBytes += max(h.MaxBytes-sharedLimits[h.SharedIn], 0)
+			if h.SharedIn != "" {
+				sharedLimits[h.SharedIn] = max(sharedLimits[h.SharedIn], h.MaxBytes)
+			}
 			all.Lost += h.Lost
 			all.Damage = append(slices.Clip(all.Damage), h.Damage...)
 			sum.History = &all
