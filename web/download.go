@@ -51,6 +51,9 @@ func (s *Server) serveBody(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if m.BodyRedacted() {
+		return errBodyRedacted
+	}
 	prefix := r.URL.Query().Get(prefixOnly.Name) == "1"
 	if whole := v.Body(m); whole != nil && !prefix {
 		h := w.Header()

@@ -26,6 +26,7 @@ var (
 	errForgotten    = errors.New("web: the filter of a link is no longer kept")
 	errNoHeaders    = errors.New("web: message has no headers property")
 	errBodyPrefix   = errors.New("web: only a prefix of the body was kept")
+	errBodyRedacted = errors.New("web: the body was redacted")
 	errHeaderPrefix = errors.New("web: only a prefix of the content header was kept")
 	errNoPage       = errors.New("web: no such page")
 	errMethod       = errors.New("web: method not allowed")
@@ -119,6 +120,7 @@ func (s *Server) statusTable() []struct {
 			"This message has no headers property, so there is no field table to download."},
 		{errBodyPrefix, http.StatusConflict,
 			"Only a prefix of this body was kept, so it cannot be downloaded as delivered."},
+		{errBodyRedacted, http.StatusConflict, "This body was removed by redaction, so it cannot be downloaded."},
 		{errHeaderPrefix, http.StatusConflict,
 			"Only a prefix of this content header was kept, so it cannot be downloaded as delivered."},
 		{errNoPage, http.StatusNotFound, "There is no such page."},

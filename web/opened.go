@@ -128,7 +128,7 @@ func (s *Server) factsOf(from sources.View, m archive.Message) facts.Message {
 	if ok {
 		v.HeadersOffset = h.HeaderTableOffset()
 	}
-	v.Removed = m.Removed()
+	v.Removed, v.BodyRedacted = m.Removed(), m.BodyRedacted()
 	v.Properties, v.PropertiesErr = properties(h)
 	return v
 }

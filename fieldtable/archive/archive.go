@@ -52,6 +52,7 @@ func (c Config) withDefaults() Config {
 	if c.Pool == nil {
 		c.Pool = NewPool(cmp.Or(c.MaxBytes, DefaultMaxBytes))
 	}
+	c.Origin.redacts = c.Redact != nil
 	c.BodyLimit = max(cmp.Or(c.BodyLimit, DefaultBodyLimit), 0)
 	if c.Dialect == nil {
 		c.Dialect = fieldtable.Lenient()

@@ -15,6 +15,10 @@ import (
 // Span is a run of octets of a content header payload.
 type Span struct{ From, To int }
 
+// BodySpan returns the Span that stands for the whole body among those given to
+// [Writer.BeginRedacted].
+func BodySpan() Span { return Span{-1, -1} }
+
 // blanker finds what a Redaction removes from content headers. It belongs to the writer and keeps
 // its memory for the next message.
 type blanker struct {
@@ -63,7 +67,7 @@ func (b *blanker) hits(name []byte) bool {
 // newBlanker returns nil where nothing is to be removed. Messages are read in d, and as those of
 // all read them that disagree with it on where a value ends.
 func newBlanker(r *Redaction, d *fieldtable.Dialect, all []*fieldtable.Dialect) *blanker {
-	if r == nil {
+	if r == nil || len(r.headers)+len(r.properties) == 0 {
 		return nil
 	}
 	b := &blanker{Redaction: r, dialect: d, known: make(map[string]bool)}

@@ -41,6 +41,8 @@ const (
 	recordPlaced      = 8
 	recordMethod      = 3 << recordMethodAt // the wire.Method, in two bits
 	recordMethodAt    = 4
+
+	recordBodyRedacted = 64
 )
 
 // Message is a view of one message kept. It is a value, valid for as long as it is held, also after
@@ -149,8 +151,14 @@ func (m Message) HeaderSize() int {
 	return len(m.part(partHeader))
 }
 
-// Redacted reports whether Config.Redact removed anything from the message.
-func (m Message) Redacted() bool { return m.rec != nil && m.rec[recFlags]&recordRedacted != 0 }
+// Redacted reports whether redaction removed anything from the message, values or the body, in this
+// archive or before the message was exported.
+func (m Message) Redacted() bool {
+	return m.rec != nil && m.rec[recFlags]&(recordRedacted|recordBodyRedacted) != 0
+}
+
+// BodyRedacted reports whether redaction removed the body. Body is empty then, and BodySize is not.
+func (m Message) BodyRedacted() bool { return m.rec != nil && m.rec[recFlags]&recordBodyRedacted != 0 }
 
 // Removed returns the octets of the content header payload that Config.Redact removed, in order;
 // nil where there are none. Of a nested table it covers everything in it, though types and lengths
@@ -202,7 +210,11 @@ func (m Message) Body() []byte { return m.part(partBody) }
 
 // WithRest returns a clone with all of the body. rest writes what follows Body; its error is
 // returned with m as it is. Memory is taken for BodySize, which the caller must have bounded.
+// A redacted body stays empty.
 func (m Message) WithRest(rest func(io.Writer) error) (Message, error) {
+	if m.BodyRedacted() {
+		return m.Clone(), nil
+	}
 	size := uint64(len(m.rec)-len(m.Body())) + m.BodySize() // #nosec G115 -- a length
 	whole := bytes.NewBuffer(append(make([]byte, 0, size), m.rec...))
 	if err := rest(whole); err != nil {

@@ -12,7 +12,12 @@ type Origin struct {
 	Queue string
 	// Contract is what the headers of the messages were agreed to be; nil: nothing was.
 	Contract Contract
+
+	redacts bool // the archive has a Config.Redact
 }
+
+// Redacts reports whether the archive that the messages are in has a Config.Redact. o may be nil.
+func (o *Origin) Redacts() bool { return o != nil && o.redacts }
 
 // Contract holds messages against what their headers were agreed to be. It is safe for concurrent
 // use.

@@ -16,11 +16,12 @@ import (
 // A value is removed by overwriting its octets in the stored copy: texts, and names inside a
 // removed table, with '*', everything else with zeros. Types and lengths stay, so the table keeps
 // its structure and every offset. Where damage makes the rest of a table, or of the content header,
-// unreadable, no name in it can be told, so that rest is removed too. Bodies, routing keys and the
-// names of headers are not touched.
+// unreadable, no name in it can be told, so that rest is removed too. Routing keys and the names of
+// headers are not touched. With the pattern $body, no part of the body is stored; its size stays.
 type Redaction struct {
 	headers    []glob
 	properties []string
+	body       bool
 	text       string
 }
 
@@ -29,9 +30,17 @@ type Redaction struct {
 // begins with $ is for basic properties, such as $user_id; any other is for headers, \$user_id for
 // one that is called so. A list without patterns gives nil. A pattern that matches no header is an
 // error: who asks for redaction must not go without it.
+//
+// Line ends, white space, ; and | separate patterns too, and a # that begins a word starts a
+// comment. "a b" redacts the headers a, b and "a b". $body, which no wildcard matches, removes the
+// body.
 func ParseRedaction(list string) (*Redaction, error) {
 	if !utf8.ValidString(list) {
 		return nil, errors.New("a pattern is not UTF-8")
+	}
+	list, err := commaList(list)
+	if err != nil {
+		return nil, err
 	}
 	r := &Redaction{text: list}
 	for rest := list; rest != ""; {
@@ -45,12 +54,14 @@ func ParseRedaction(list string) (*Redaction, error) {
 		case err != nil:
 			return nil, err
 		case len(g) == 0:
+		case property && slices.Equal(g, glob("$body")):
+			r.body = true
 		case property:
 			names := propertiesLike(g[1:])
 			if len(names) == 0 {
 				text := strings.TrimRight(strings.TrimSuffix(rest[:len(rest)-len(after)], ","), " ")
 				return nil, fmt.Errorf(
-					"%s is no property: there are $%s; for all headers write *",
+					"%s is no property: there are $%s, $body; for all headers write *",
 					text,
 					strings.Join(propertiesLike(glob{anyNumber}), ", $"),
 				)
@@ -61,7 +72,7 @@ func ParseRedaction(list string) (*Redaction, error) {
 		}
 		rest = after
 	}
-	if len(r.headers) == 0 && len(r.properties) == 0 {
+	if len(r.headers) == 0 && len(r.properties) == 0 && !r.body {
 		return nil, nil
 	}
 	return r, nil
@@ -69,7 +80,6 @@ func ParseRedaction(list string) (*Redaction, error) {
 
 // canMatch reports why a pattern, as it is written in text, matches nothing that it is meant for.
 func canMatch(g glob, text string) error {
-	const most = 255 // octets of a name
 	plain := 0
 	for _, r := range g {
 		if r >= 0 {
@@ -80,19 +90,22 @@ func canMatch(g glob, text string) error {
 	switch {
 	case strings.Contains(strings.NewReplacer(`\\`, "", `\"`, "").Replace(text), `"`):
 		return fmt.Errorf(`%s: a pattern has no quotes around it; write \$user_id for a header of that name, and \" for a quote`, text)
-	case plain > most:
-		return fmt.Errorf("a pattern is longer than the %d octets that a name has", most)
+	case plain > maxName:
+		return fmt.Errorf("a pattern is longer than the %d octets that a name has", maxName)
 	}
-	return nil
+	return strayCharacter(text)
 }
 
-// String returns the list that r was read from.
+// String returns the list that r was read from, with commas as separators and without comments.
 func (r *Redaction) String() string {
 	if r == nil {
 		return ""
 	}
 	return r.text
 }
+
+// removesBody reports whether bodies are removed. r may be nil.
+func (r *Redaction) removesBody() bool { return r != nil && r.body }
 
 // header reports whether the values of headers of that name are removed.
 func (r *Redaction) header(name []byte) bool {

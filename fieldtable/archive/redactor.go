@@ -17,6 +17,10 @@ func (a *Archive) Redactor() *Redactor {
 	return &Redactor{newBlanker(a.cfg.Redact, a.cfg.Dialect, fieldtable.Dialects())}
 }
 
+// RedactsBodies reports whether Config.Redact has $body. A store before or beside the archive must
+// then keep no part of a body either.
+func (a *Archive) RedactsBodies() bool { return a.cfg.Redact.removesBody() }
+
 // Redact overwrites a content header payload where values are to be removed, and returns where that
 // is, in order. See Redaction.
 func (r *Redactor) Redact(payload []byte) []Span {

@@ -3,6 +3,7 @@ package archive
 import (
 	"encoding/binary"
 	"runtime"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -104,6 +105,7 @@ func (w *Writer) Begin(d *wire.Delivery, received time.Time) { w.BeginRedacted(d
 
 // BeginRedacted is Begin for a message that was redacted before: removed are the octets of its
 // content header that are not those which arrived. What Config.Redact removes now is added to them.
+// If [BodySpan] is among them, the body was removed.
 func (w *Writer) BeginRedacted(d *wire.Delivery, received time.Time, removed []Span) {
 	if len(w.seg.buf) == 0 { // the first message; archives may have come to the pool meanwhile
 		w.measure()
@@ -136,6 +138,10 @@ func (w *Writer) BeginRedacted(d *wire.Delivery, received time.Time, removed []S
 		}
 	}
 	w.bodyRoom = int(min(d.BodySize, uint64(w.a.cfg.BodyLimit), uint64(limit-fixed)))
+	withoutBody := d.BodySize > 0 && (w.a.RedactsBodies() || slices.Contains(removed, BodySpan()))
+	if withoutBody {
+		w.bodyRoom = 0
+	}
 
 	size := fixed + w.bodyRoom
 	w.open, w.apart = true, size+slotBytes > w.segmentBytes
@@ -158,6 +164,9 @@ func (w *Writer) BeginRedacted(d *wire.Delivery, received time.Time, removed []S
 	w.rec[recFlags] = byte(d.Method) << recordMethodAt & recordMethod
 	if d.Redelivered {
 		w.rec[recFlags] |= recordRedelivered
+	}
+	if withoutBody {
+		w.rec[recFlags] |= recordBodyRedacted
 	}
 	w.rec[recNames], w.rec[recNames+1], w.rec[recNames+2] = byte(len(consumerTag)), byte(len(exchange)), byte(len(key))
 	if placed {

@@ -109,7 +109,8 @@ func properties() []property {
 		"what is kept of the body",
 		func(s *Scratch, d *datum) presence {
 			b := s.message.Body()
-			if d.setText(b); len(b) == 0 && s.message.BodySize() > 0 {
+			d.setText(b)
+			if d.removed = s.message.BodyRedacted(); !d.removed && len(b) == 0 && s.message.BodySize() > 0 {
 				return absent
 			}
 			return present

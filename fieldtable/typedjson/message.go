@@ -119,7 +119,7 @@ func appendProperties(dst []byte, h wire.ContentHeader, d *fieldtable.Dialect) [
 //	{"headers":[{"offset":27,"end":35}],"properties":["user_id"]}
 //
 // with offsets as those of the table's fields. A range is the payload of a value, everything in a
-// table or array, or what damage leaves unreadable.
+// table or array, or what damage leaves unreadable. "body":true is added if the body was removed.
 func appendRedacted(dst []byte, m archive.Message) []byte {
 	h, removed := m.Header(), m.Removed()
 	encoded, _ := m.HeaderTable()
@@ -147,5 +147,9 @@ func appendRedacted(dst []byte, m archive.Message) []byte {
 			}
 		}
 	}
-	return append(dst, ']', '}')
+	dst = append(dst, ']')
+	if m.BodyRedacted() {
+		dst = append(AppendMember(dst, "body"), "true"...)
+	}
+	return append(dst, '}')
 }

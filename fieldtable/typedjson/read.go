@@ -24,6 +24,8 @@ type Message struct {
 	// the payload of the frame; nil where it is not there
 	ContentHeader []byte `json:"content_header_base64"`
 	Body          []byte `json:"body_base64"`
+	// Redacted is the member of that name, which Removed interprets; nil if there is none.
+	Redacted json.RawMessage `json:"redacted,omitempty"`
 }
 
 // Delivery is the message as it was delivered, but for its body.

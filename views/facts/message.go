@@ -38,6 +38,7 @@ type Message struct {
 	PropertiesErr string // why the properties end early; "" = they do not
 	Body          []byte // what is kept of it
 	BodySize      uint64 // bytes, as declared
+	BodyRedacted  bool   // redaction removed the body
 	// Passage is how the message passed through a relay; nil: it did not, or that is not known.
 	Passage *source.Passage
 }

@@ -821,7 +821,7 @@ func messageMarks(in *Opened) templ.Component {
 					return templ_7745c5c3_Err
 				}
 			}
-			if len(in.Message.Removed) > 0 {
+			if len(in.Message.Removed) > 0 || in.Message.BodyRedacted {
 				templ_7745c5c3_Err = kit.RedactedMark().Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err

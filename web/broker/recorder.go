@@ -260,7 +260,7 @@ func (sp *recorder) unknown(batch []recorded) (news []fresh, err error) {
 		if m.print != nil {
 			d := x.record.Delivery()
 			m.print.begin(&d, x.record.Received())
-			if err := x.record.Body(m.print.body); err != nil {
+			if err := x.record.BodyOrDigest(m.print.body); err != nil {
 				return append(news, fresh{index: i}), err
 			}
 			if print = m.print.sum(); sp.knows(x, print) {
@@ -269,6 +269,10 @@ func (sp *recorder) unknown(batch []recorded) (news []fresh, err error) {
 			}
 		}
 		x.record.Seal(sp.redactor, print)
+		if sp.peekedBeforeRestart(x.record) {
+			sp.sink.counts.known.Add(1)
+			continue
+		}
 		news = append(news, fresh{x.record, print, i})
 	}
 	return news, nil

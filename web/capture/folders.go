@@ -118,8 +118,12 @@ func (s *streams) folder(d *folder, left *int64) error {
 	if err := checkReceived(e.Received); err != nil {
 		return &Error{Entry: d.header.Name, Err: err}
 	}
+	removed, err := e.Removed()
+	if err != nil {
+		return &Error{Entry: d.message.Name, Err: err}
+	}
 	delivery := e.Delivery()
-	s.record(&delivery, e.Received, e.Body)
+	s.record(&delivery, e.Received, e.Body, removed)
 	return nil
 }
 

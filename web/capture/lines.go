@@ -77,8 +77,12 @@ func (s *streams) line(text []byte) error {
 	if err := checkReceived(e.Received); err != nil {
 		return err
 	}
+	removed, err := e.Removed()
+	if err != nil {
+		return err
+	}
 	d := e.Delivery()
-	s.record(&d, e.Received, e.Body)
+	s.record(&d, e.Received, e.Body, removed)
 	return nil
 }
 

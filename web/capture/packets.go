@@ -11,6 +11,8 @@ import (
 	"github.com/gopacket/gopacket"
 	"github.com/gopacket/gopacket/layers"
 	"github.com/gopacket/gopacket/pcapgo"
+
+	"github.com/headerglass/headerglass/web/internal/redacted"
 )
 
 const (
@@ -24,9 +26,7 @@ const (
 )
 
 // packetSource reads packets from a file. The data is valid until the next call.
-type packetSource interface {
-	ZeroCopyReadPacketData() ([]byte, gopacket.CaptureInfo, error)
-}
+type packetSource func() ([]byte, gopacket.CaptureInfo, pcapgo.NgPacketOptions, error)
 
 // readPackets reads a pcap or pcapng file into f.
 func readPackets(ctx context.Context, r io.Reader, format Format, f *flows) error {
@@ -46,7 +46,7 @@ func readPackets(ctx context.Context, r io.Reader, format Format, f *flows) erro
 		if err != nil {
 			return fail(truncated(err))
 		}
-		source = ng
+		source = ng.ZeroCopyReadPacketDataWithOptions
 		linkType = func(ci gopacket.CaptureInfo) layers.LinkType {
 			t, _ := ci.AncillaryData[0].(layers.LinkType)
 			return t
@@ -56,7 +56,10 @@ func readPackets(ctx context.Context, r io.Reader, format Format, f *flows) erro
 		if err != nil {
 			return fail(truncated(err))
 		}
-		source = old
+		source = func() ([]byte, gopacket.CaptureInfo, pcapgo.NgPacketOptions, error) {
+			data, ci, err := old.ZeroCopyReadPacketData()
+			return data, ci, pcapgo.NgPacketOptions{}, err
+		}
 		linkType = func(gopacket.CaptureInfo) layers.LinkType { return old.LinkType() }
 	}
 	for {
@@ -64,7 +67,7 @@ func readPackets(ctx context.Context, r io.Reader, format Format, f *flows) erro
 			return ctx.Err()
 		}
 		start = meter.n - int64(in.Buffered())
-		data, ci, err := source.ZeroCopyReadPacketData()
+		data, ci, options, err := source()
 		if err != nil {
 			// In pcap an end right after a packet's header is reported like one before it.
 			if errors.Is(err, io.EOF) && (format == Pcapng || meter.n-int64(in.Buffered()) == start) {
@@ -74,7 +77,7 @@ func readPackets(ctx context.Context, r io.Reader, format Format, f *flows) erro
 		}
 		meter.allowance = min(maxPacket, meter.allowance+int64(len(data))+perPacket)
 		f.Packets++
-		f.decode(data, ci, linkType(ci))
+		f.decode(data, ci, linkType(ci), marksIn(options.Comments))
 	}
 }
 
@@ -111,7 +114,7 @@ func (m *meter) Read(p []byte) (int, error) {
 
 // decode finds the TCP segment in a packet, the innermost one where one network is carried by
 // another.
-func (a *flows) decode(data []byte, ci gopacket.CaptureInfo, t layers.LinkType) {
+func (a *flows) decode(data []byte, ci gopacket.CaptureInfo, t layers.LinkType, marks redacted.Marks) {
 	switch {
 	case t == layers.LinkTypeIPv4 || t == layers.LinkTypeIPv6:
 		t = layers.LinkTypeRaw
@@ -141,7 +144,9 @@ func (a *flows) decode(data []byte, ci gopacket.CaptureInfo, t layers.LinkType) 
 	}
 	switch {
 	case tcp != nil:
-		a.packet(k, segment{seq: tcp.Seq, syn: tcp.SYN, data: tcp.Payload, clipped: clipped, at: ci.Timestamp})
+		a.packet(k, segment{
+			seq: tcp.Seq, syn: tcp.SYN, data: tcp.Payload, clipped: clipped, at: ci.Timestamp, marks: marks,
+		})
 	case len(p.Layers()) == 0 || p.Layers()[0].LayerType() == gopacket.LayerTypeDecodeFailure:
 		a.Foreign++
 	}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/redacted"
 )
 
 // Listener is told what a stream is made of, in order.
@@ -23,6 +24,8 @@ type Content struct {
 	Received time.Time
 	Body     []byte // as much of it as is kept
 	Whole    bool   // all of the body came
+
+	marks redacted.Marks
 }
 
 // Reader follows connections while they last. What it keeps of frames and contents that are not

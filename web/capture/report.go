@@ -107,8 +107,8 @@ type recorder struct {
 	Report
 }
 
-func (r *recorder) record(d *wire.Delivery, received time.Time, body []byte) {
-	r.writer.Begin(d, received)
+func (r *recorder) record(d *wire.Delivery, received time.Time, body []byte, removed []archive.Span) {
+	r.writer.BeginRedacted(d, received, removed)
 	r.writer.Body(body)
 	r.writer.Commit()
 	r.Messages++
@@ -119,7 +119,7 @@ func (r *recorder) Method(uint16, uint16, uint16, []byte) {}
 
 // Content takes a message of a capture.
 func (r *recorder) Content(c Content) {
-	r.record(&c.Delivery, c.Received, c.Body)
+	r.record(&c.Delivery, c.Received, c.Body, c.marks.Spans(c.Delivery.Header))
 	switch c.Method {
 	case wire.MethodBasicPublish:
 		r.Published++

@@ -23,7 +23,7 @@ func readRows(ctx context.Context, r io.ReaderAt, size int64, s *streams) error 
 			Redelivered: row.Redelivered,
 			Header:      row.ContentHeader,
 			BodySize:    row.BodySize,
-		}, row.Received, row.Body[:min(len(row.Body), s.bodyLimit)])
+		}, row.Received, row.Body[:min(len(row.Body), s.bodyLimit)], row.Removed)
 		return nil
 	})
 	if err != nil && ctx.Err() == nil {

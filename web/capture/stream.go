@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/redacted"
 )
 
 const (
@@ -55,6 +56,8 @@ type stream struct {
 	started  bool // octets have been seen
 	speaks   bool // a frame has been seen
 	contents map[uint16]*content
+	// marks are for the message that begins in the packet being read.
+	marks redacted.Marks
 }
 
 // content is a message in progress on a channel.
@@ -67,6 +70,7 @@ type content struct {
 	left     uint64    // octets of the body still to come
 	body     []byte    // as much of it as is kept
 	reserved int       // octets of keeping.kept that are its own
+	marks    redacted.Marks
 }
 
 func newStream(s *streams) stream {
@@ -331,6 +335,9 @@ func (s *stream) frame(f wire.Frame) {
 		c.d.Header = c.header
 		c.d.BodySize = wire.ViewContentHeader(c.d.Header).BodySize()
 		c.left = c.d.BodySize
+		if c.marks.Body() {
+			c.left = 0 // no body frames follow
+		}
 		if c.left == 0 {
 			s.finish(f.Channel)
 		}
@@ -352,9 +359,10 @@ func (s *stream) begin(channel uint16, method uint16, args []byte) {
 		return
 	}
 	c := s.shared.content()
-	if !s.reserve(c, len(args)) {
+	if !s.reserve(c, len(args)+len(s.marks)) {
 		return
 	}
+	c.marks, s.marks = s.marks, ""
 	c.method = method
 	c.args = append(c.args[:0], args...)
 	c.d, _ = readContentMethod(method, c.args)
@@ -400,6 +408,7 @@ func (s *stream) finish(channel uint16) {
 	}
 	s.to.Content(Content{
 		Method: c.method, Args: c.args, Delivery: c.d, Received: c.received, Body: c.body, Whole: c.left == 0,
+		marks: c.marks,
 	})
 }
 

@@ -6,6 +6,8 @@ import (
 	"net/netip"
 	"slices"
 	"time"
+
+	"github.com/headerglass/headerglass/web/internal/redacted"
 )
 
 const (
@@ -31,7 +33,11 @@ type segment struct {
 	data    []byte
 	clipped int // octets after data that are not in the capture
 	at      time.Time
+	marks   redacted.Marks // of the message that begins in it
 }
+
+// bytes is the memory that a pending segment takes.
+func (s segment) bytes() int { return len(s.data) + len(s.marks) }
 
 // flow puts one direction of a TCP connection in order. FIN and RST are not needed for that: a
 // stream ends with the file, or where a new connection uses the same ports.
@@ -128,8 +134,8 @@ func (a *flows) end(f *flow) {
 
 // hold keeps a segment until what comes before it is there, or too much waits.
 func (a *flows) hold(f *flow, seg segment) {
-	for len(f.pending) > 0 && (len(f.pending) >= maxPending || f.bytes+len(seg.data) > maxPendingBytes ||
-		len(seg.data) > a.most-a.kept) {
+	for len(f.pending) > 0 && (len(f.pending) >= maxPending || f.bytes+seg.bytes() > maxPendingBytes ||
+		seg.bytes() > a.most-a.kept) {
 		a.skip(f)
 	}
 	if int32(seg.seq-f.next) <= 0 {
@@ -137,14 +143,14 @@ func (a *flows) hold(f *flow, seg segment) {
 		a.drain(f)
 		return
 	}
-	if !a.reserve(len(seg.data)) {
+	if !a.reserve(seg.bytes()) {
 		f.stream.gap()
 		f.next = seg.seq
 		f.take(seg)
 		return
 	}
 	seg.data = slices.Clone(seg.data)
-	f.bytes += len(seg.data)
+	f.bytes += seg.bytes()
 	at, _ := slices.BinarySearchFunc(f.pending, seg, func(p, seg segment) int { return int(int32(p.seq - seg.seq)) })
 	f.pending = slices.Insert(f.pending, at, seg)
 }
@@ -173,8 +179,8 @@ func (a *flows) takePending(f *flow) {
 	seg := f.pending[0]
 	f.pending[0] = segment{}
 	f.pending = f.pending[1:]
-	f.bytes -= len(seg.data)
-	a.kept -= len(seg.data)
+	f.bytes -= seg.bytes()
+	a.kept -= seg.bytes()
 	f.take(seg)
 }
 
@@ -188,7 +194,9 @@ func (f *flow) take(seg segment) {
 	clipped := seg.clipped - max(0, again-len(seg.data))
 	f.next = seg.seq + uint32(len(seg.data)+seg.clipped)
 	if len(data) > 0 {
+		f.stream.marks = seg.marks
 		f.stream.data(data, seg.at)
+		f.stream.marks = ""
 	}
 	if clipped > 0 {
 		f.stream.gap()

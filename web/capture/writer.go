@@ -94,7 +94,7 @@ func (w *Writer) Write(m archive.Message) error {
 	}
 	w.frames = wire.AppendContentHeader(w.frames, 1, header)
 	w.frames = wire.AppendBody(w.frames, 1, m.Body(), bodyFrame)
-	if err := w.send(from, to, w.frames, comment(m)); err != nil {
+	if err := w.send(from, to, w.frames, append([]string{comment(m)}, marksComments(m)...)...); err != nil {
 		return err
 	}
 	if cap(w.frames) > largeBuffer {
@@ -106,14 +106,16 @@ func (w *Writer) Write(m archive.Message) error {
 // comment is what a message's first packet says.
 func comment(m archive.Message) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "headerglass message %d", m.Seq())
-	if m.Redacted() {
-		b.WriteString("; some of its values were overwritten before it was stored")
+	fmt.Fprintf(&b, "%s%d", messageComment, m.Seq())
+	if len(m.Removed()) > 0 {
+		b.WriteString(overwrittenComment)
 	}
 	if kept, size := len(m.Header().Payload()), m.HeaderSize(); kept < size {
 		fmt.Fprintf(&b, "; only the first %d of %s of its content header were kept", kept, plural.Of(size, "octet"))
 	}
-	if kept, size := len(m.Body()), m.BodySize(); uint64(kept) < size {
+	if kept, size := len(m.Body()), m.BodySize(); m.BodyRedacted() {
+		b.WriteString("; its body was removed before it was stored")
+	} else if uint64(kept) < size {
 		fmt.Fprintf(&b, "; only the first %d of %s of its body were kept", kept, plural.Of(size, "octet"))
 	}
 	return b.String()
@@ -163,22 +165,22 @@ func (w *Writer) handshake() error {
 	)
 }
 
-// send writes octets of the stream, with the comment on the first packet.
-func (w *Writer) send(from, to *endpoint, b []byte, comment string) error {
+// send writes octets of the stream, with the comments on the first packet.
+func (w *Writer) send(from, to *endpoint, b []byte, comments ...string) error {
 	for len(b) > 0 {
 		part := b[:min(len(b), mss)]
 		b = b[len(part):]
-		if err := w.emit(from, to, layers.TCP{PSH: len(b) == 0, ACK: true}, part, comment); err != nil {
+		if err := w.emit(from, to, layers.TCP{PSH: len(b) == 0, ACK: true}, part, comments...); err != nil {
 			return err
 		}
 		from.seq += uint32(len(part))
-		comment = ""
+		comments = nil
 	}
 	return nil
 }
 
 // emit writes one packet.
-func (w *Writer) emit(from, to *endpoint, tcp layers.TCP, payload []byte, comment string) error {
+func (w *Writer) emit(from, to *endpoint, tcp layers.TCP, payload []byte, comments ...string) error {
 	ip := layers.IPv4{
 		Version:  4,
 		TTL:      64,
@@ -201,8 +203,8 @@ func (w *Writer) emit(from, to *endpoint, tcp layers.TCP, payload []byte, commen
 		return err
 	}
 	var options pcapgo.NgPacketOptions
-	if comment != "" {
-		options.Comments = []string{comment}
+	if len(comments) > 0 && comments[0] != "" {
+		options.Comments = comments
 	}
 	data := w.packet.Bytes()
 	info := gopacket.CaptureInfo{Timestamp: w.last, CaptureLength: len(data), Length: len(data)}

@@ -19,7 +19,12 @@ func parquetRows() Format {
 		Memory:     lake.Memory,
 		Copies:     lake.Copies,
 		Begin: func(w io.Writer, s Selection) (Writer, error) {
-			return lake.NewWriter(w, s.Dialect, s.String())
+			file, err := lake.NewWriter(w, s.Dialect, s.String())
+			if err != nil {
+				return nil, err
+			}
+			file.KeepMarks() // any message of a selection may be a redacted one
+			return file, nil
 		},
 	}
 }

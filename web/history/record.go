@@ -1,9 +1,11 @@
 package history
 
 import (
+	"crypto/sha256"
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"hash"
 	"io"
 	"time"
 
@@ -14,7 +16,7 @@ import (
 // Record is one message on its way to the disk. As a frame's payload it is
 //
 //	format         uint8   1
-//	flags          uint8   1: redelivered; bits 1 and 2: the wire.Method
+//	flags          uint8   1: redelivered; bits 1 and 2: the wire.Method; 8: the body is redacted
 //	length of consumer tag, exchange, routing key: 3 × uint8, then 3 unused octets
 //	received       int64   Unix nanoseconds
 //	delivery tag   uint64
@@ -35,6 +37,8 @@ type Record struct {
 	err  error // why apart could not be written
 	// number is what Append has given it.
 	number uint64
+	// digest takes the place of a redacted body. It stays in memory. nil: the body is kept.
+	digest hash.Hash
 
 	history *History
 }
@@ -47,6 +51,7 @@ const (
 	redelivered  = 1
 	methodAt     = 1 // in the flags
 	methodMask   = 3
+	bodyRedacted = 8
 
 	atFormat      = 0
 	atFlags       = 1
@@ -66,7 +71,8 @@ const (
 )
 
 // NewRecord starts a record. Its body is written as it arrives, then it is sealed. It needs no more
-// than a mebibyte of memory for the body, however large that is.
+// than a mebibyte of memory for the body, however large that is. If the archive given to Load
+// redacts bodies, no part of the body reaches the disk, not even a temporary file.
 func (s *History) NewRecord(d *wire.Delivery, received time.Time) *Record {
 	names := [3][]byte{d.ConsumerTag, d.Exchange, d.RoutingKey}
 	size := fixedBytes + len(d.Header)
@@ -89,7 +95,11 @@ func (s *History) NewRecord(d *wire.Delivery, received time.Time) *Record {
 		h = append(h, name...)
 	}
 	r := &Record{head: append(h, d.Header...), most: s.largest() - frameBytes - int64(size), history: s}
-	if d.BodySize > uint64(max(r.most, 0)) {
+	declared := max(d.BodySize, wire.ViewContentHeader(d.Header).BodySize())
+	if a := s.sealer.archive; a != nil && a.RedactsBodies() && declared > 0 {
+		r.head[atFlags] |= bodyRedacted
+		r.digest = sha256.New()
+	} else if d.BodySize > uint64(max(r.most, 0)) {
 		r.most = -1 // nothing of it needs to be kept
 	} else {
 		r.body = make([]byte, 0, min(d.BodySize, bodyAhead))
@@ -99,6 +109,10 @@ func (s *History) NewRecord(d *wire.Delivery, received time.Time) *Record {
 
 // Write adds to the body. It never fails: what cannot be kept is told by Append.
 func (r *Record) Write(chunk []byte) {
+	if r.digest != nil {
+		_, _ = r.digest.Write(chunk)
+		return
+	}
 	r.size += int64(len(chunk))
 	switch {
 	case r.size > r.most:
@@ -145,13 +159,30 @@ func (r *Record) Seal(redactor *archive.Redactor, print uint64) {
 	spans := redactor.Redact(r.head.header())
 	le := binary.LittleEndian
 	le.PutUint32(r.head[atRemoved:], uint32(len(spans)))
-	if len(spans) == 0 {
+	if !r.Redacted() {
 		le.PutUint64(r.head[atPrint:], print)
 	}
 	for _, s := range spans {
 		r.head = le.AppendUint32(r.head, uint32(s.From))
 		r.head = le.AppendUint32(r.head, uint32(s.To))
 	}
+}
+
+// Redacted reports whether a sealed record lacks values or its body because of redaction.
+func (r *Record) Redacted() bool { return r.head.uint32(atRemoved) > 0 || r.digest != nil }
+
+// SetPrint gives a sealed record a deduplication fingerprint for [Loaded.Prints]. The fingerprint
+// is written to disk, so it must be computed only from what Delivery and Body return after Seal.
+func (r *Record) SetPrint(print uint64) { binary.LittleEndian.PutUint64(r.head[atPrint:], print) }
+
+// BodyOrDigest is Body, except that it passes a digest in place of a redacted body. The digest
+// tells messages apart in memory and must not be stored: it would confirm a guess of the body.
+func (r *Record) BodyOrDigest(each func([]byte)) error {
+	if r.digest == nil {
+		return r.Body(each)
+	}
+	each(r.digest.Sum(nil))
+	return nil
 }
 
 // Delivery is how the message arrived. Its slices are the record's.
@@ -237,14 +268,14 @@ func (h head) print() uint64 { return binary.LittleEndian.Uint64(h[atPrint:]) }
 
 func (h head) removed() []archive.Span {
 	n := int(h.uint32(atRemoved))
-	if n == 0 {
-		return nil
-	}
 	spans := make([]archive.Span, n)
 	at := h.headerAt() + int(h.uint32(atHeader))
 	for i := range spans {
 		spans[i] = archive.Span{From: int(h.uint32(at)), To: int(h.uint32(at + 4))}
 		at += spanBytes
+	}
+	if h[atFlags]&bodyRedacted != 0 {
+		spans = append(spans, archive.BodySpan())
 	}
 	return spans
 }

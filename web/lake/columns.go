@@ -11,6 +11,8 @@ const (
 	colBodySize      = "body_size"
 	colBody          = "body"
 	colContentHeader = "content_header"
+	colRedacted      = "redacted"
+	colHeaders       = "headers"
 )
 
 // row is a message as the schema has it. Its fields are the columns in their order; no value is
@@ -47,9 +49,16 @@ type row struct {
 	ContentHeader []byte `parquet:"content_header"`
 }
 
+// markedRow is a row with the message's redaction marks; see [redacted.Marks].
+type markedRow struct {
+	row
+	Redacted string `parquet:"redacted,dict"`
+}
+
 func schema() *parquet.Schema { return parquet.SchemaOf(row{}) }
 
-// Columns are the names of a file's columns, in order.
+// Columns are the names of the columns that every file has, in order. The column redacted may
+// follow them; see [NewWriter].
 func Columns() (names []string) {
 	for _, f := range schema().Fields() {
 		names = append(names, f.Name())

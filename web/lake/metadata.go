@@ -55,10 +55,21 @@ type element struct {
 	unit       unit
 }
 
-// leaf is a column that stands in no group.
+// leaf is a column that stands in no group, or the keys or values of a map.
 type leaf struct {
 	element
-	at int // among all columns with values
+	at    int // among all columns with values
+	index int // in the schema
+	// around is how many optional or repeated groups enclose it: above 0 only within a map.
+	around uint32
+}
+
+// defined is the definition level of a value that is present.
+func (l leaf) defined() uint32 {
+	if l.repetition == 1 {
+		return l.around + 1
+	}
+	return l.around
 }
 
 // chunk is a column's part of a row group.
@@ -252,13 +263,13 @@ func (m *metadata) leaf(name string) (l leaf, ok bool) {
 	}
 	at := 0            // of the next column with values
 	var inside []int64 // how many elements are still to come in each group around
-	for _, e := range m.schema[1:] {
+	for i, e := range m.schema[1:] {
 		top := len(inside) == 0
 		if !top {
 			inside[len(inside)-1]--
 		}
 		if top && e.name == name {
-			return leaf{e, at}, true
+			return leaf{element: e, at: at, index: i + 1}, true
 		}
 		if e.children > 0 {
 			inside = append(inside, e.children)

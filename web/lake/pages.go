@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
+	"math/bits"
 
 	"github.com/klauspost/compress/snappy"
 	"github.com/klauspost/compress/zstd"
@@ -180,8 +181,9 @@ type column struct {
 	unpacker *unpacker
 	at, end  int64 // of the next page, and of the last, in bytes from the file's first
 
-	left   int    // values of the page that are still to come
-	levels hybrid // whether each is there; only where it is optional
+	left    int    // values of the page that are still to come
+	levels  hybrid // whether each is there; only where it is optional
+	repeats hybrid // repetition levels; only within a map
 	// Of these there is one, which the page's encoding decides.
 	encoding int64
 	plain    []byte
@@ -227,8 +229,8 @@ func (c *column) next() ([]byte, error) {
 		}
 	}
 	c.left--
-	if c.repetition == 1 {
-		if there, err := c.levels.next(); err != nil || there == 0 {
+	if c.defined() > 0 {
+		if level, err := c.levels.next(); err != nil || level < c.defined() {
 			return nil, err
 		}
 	}
@@ -375,7 +377,8 @@ func (c *column) takeValues(h pageHeader, body []byte) error {
 		if h.repeats+h.levels > int64(len(body)) {
 			return errPage
 		}
-		c.levels = hybrid{b: body[h.repeats:][:h.levels], width: 1}
+		c.levels = hybrid{b: body[h.repeats:][:h.levels], width: bits.Len32(c.defined())}
+		c.repeats = hybrid{b: body[:h.repeats], width: 1}
 		body = body[h.repeats+h.levels:]
 	}
 	codec := c.codec
@@ -386,7 +389,13 @@ func (c *column) takeValues(h pageHeader, body []byte) error {
 	if body, err = c.unpacker.page(codec, body, h.size-h.repeats-h.levels); err != nil {
 		return err
 	}
-	if h.kind == pageData && c.repetition == 1 {
+	if h.kind == pageData && c.around > 0 {
+		c.repeats = hybrid{width: 1}
+		if c.repeats.b, body, err = counted(body); err != nil {
+			return err
+		}
+	}
+	if h.kind == pageData && c.defined() > 0 {
 		var levels []byte
 		if levels, body, err = counted(body); err != nil {
 			return err
@@ -394,7 +403,7 @@ func (c *column) takeValues(h pageHeader, body []byte) error {
 		if h.levelEncoding != encodingRLE {
 			return errEncoding
 		}
-		c.levels = hybrid{b: levels, width: 1}
+		c.levels = hybrid{b: levels, width: bits.Len32(c.defined())}
 	}
 	c.left, c.encoding, c.plain, c.bit = int(min(h.values, 1<<31)), h.encoding, body, 0
 	return c.begin(body)

@@ -8,6 +8,9 @@ import (
 	"io"
 	"math"
 	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/web/internal/redacted"
 )
 
 // Row is what a message is made again from. Its slices are not used again.
@@ -19,6 +22,10 @@ type Row struct {
 	BodySize      uint64 // octets, as delivered; Body may be only the beginning
 	ContentHeader []byte // the payload of the frame
 	Body          []byte
+	// Removed is what redaction removed, as [archive.Writer.BeginRedacted] takes it.
+	Removed []archive.Span
+
+	marked bool // the row has a value in the column redacted
 }
 
 // want is a column that is read.
@@ -42,6 +49,7 @@ func wants() []want {
 		{colBodySize, "whole numbers of 64 bits", true, func(l leaf) bool { return l.physical == physicalInt64 }},
 		{colContentHeader, "octets", false, octets},
 		{colBody, "octets", false, octets},
+		{colRedacted, "text", true, octets},
 	}
 }
 
@@ -60,7 +68,7 @@ func Read(ctx context.Context, r io.ReaderAt, size int64, bodyLimit int, each fu
 	for _, w := range wants() {
 		l, ok := m.leaf(w.name)
 		switch {
-		case !ok && w.may:
+		case !ok && w.may, ok && w.name == colRedacted && (l.children > 0 || l.repetition > 1 || !w.fits(l)):
 			continue
 		case !ok:
 			return fmt.Errorf("the column %s is missing: messages are made again from received, exchange, routing_key, "+
@@ -83,7 +91,8 @@ func Read(ctx context.Context, r io.ReaderAt, size int64, bodyLimit int, each fu
 				return err
 			}
 		}
-		for range g.rows {
+		unmarked := newPlaceholders(&m, g, r, size, u)
+		for i := range g.rows {
 			if done%rowsBetween == 0 && ctx.Err() != nil {
 				return ctx.Err()
 			}
@@ -95,6 +104,9 @@ func Read(ctx context.Context, r io.ReaderAt, size int64, bodyLimit int, each fu
 			left -= int64(len(row.ContentHeader) + len(row.Body) + len(row.Exchange) + len(row.RoutingKey) + 1)
 			if left < 0 {
 				return errInflation
+			}
+			if !row.marked {
+				row.Removed = unmarked.spans(i, row.ContentHeader)
 			}
 			if err := each(row); err != nil {
 				return fmt.Errorf("row %d: %w", done, err)
@@ -142,6 +154,8 @@ func next(columns []*column, there []want) (r Row, err error) {
 			r.ContentHeader = v
 		case colBody:
 			r.Body = v
+		case colRedacted:
+			r.Removed, r.marked = redacted.Marks(v).Spans(r.ContentHeader), v != nil
 		}
 	}
 	if r.BodySize > math.MaxInt64 { // it is not there

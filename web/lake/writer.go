@@ -11,6 +11,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/redacted"
 )
 
 const (
@@ -38,18 +39,31 @@ const (
 // Writer writes a file. It keeps a row group in memory; see Memory.
 type Writer struct {
 	dialect *fieldtable.Dialect
-	file    *parquet.GenericWriter[row]
-	held    int // bytes of messages in the row group
+	file    rowWriter // nil until the first row, which may decide the schema
+	open    func(marked bool) rowWriter
+	marked  bool // the file has the column redacted
+	held    int  // bytes of messages in the row group
 	row     []parquet.Row
 	text    []byte // what the values of row are slices of
 	fields  []field
 	seen    map[string]bool
 }
 
+// rowWriter is a [parquet.GenericWriter] of either schema.
+type rowWriter interface {
+	parquet.RowWriter
+	Flush() error
+	Close() error
+}
+
 // field is a header that is shown.
 type field struct{ name, tag, text []byte }
 
 // NewWriter begins a file on w. about says what is in it.
+//
+// The file has the column redacted only if its first message is redacted or comes from an archive
+// that redacts. Other files keep the schema of older ones, because DuckDB's SELECT * fails on a
+// directory whose first file has a column that a later one lacks.
 func NewWriter(w io.Writer, d *fieldtable.Dialect, about string) (*Writer, error) {
 	if d == nil {
 		d = fieldtable.Lenient()
@@ -58,26 +72,44 @@ func NewWriter(w io.Writer, d *fieldtable.Dialect, about string) (*Writer, error
 	if err != nil {
 		return nil, err
 	}
+	options := []parquet.WriterOption{
+		parquet.Compression(codec),
+		parquet.PageBufferSize(pageBytes),
+		parquet.DictionaryMaxBytes(dictBytes),
+		parquet.CreatedBy("headerglass", "", ""),
+		parquet.KeyValueMetadata("headerglass", about),
+		// These are no values that anybody looks for between two others, and they may be large.
+		parquet.SkipPageBounds(colBody),
+		parquet.SkipPageBounds(colContentHeader),
+		parquet.SkipPageBounds("headers", "key_value", "value"),
+	}
 	return &Writer{
 		dialect: d,
-		file: parquet.NewGenericWriter[row](w,
-			parquet.Compression(codec),
-			parquet.PageBufferSize(pageBytes),
-			parquet.DictionaryMaxBytes(dictBytes),
-			parquet.CreatedBy("headerglass", "", ""),
-			parquet.KeyValueMetadata("headerglass", about),
-			// These are no values that anybody looks for between two others, and they may be large.
-			parquet.SkipPageBounds(colBody),
-			parquet.SkipPageBounds(colContentHeader),
-			parquet.SkipPageBounds("headers", "key_value", "value"),
-		),
+		open: func(marked bool) rowWriter {
+			if marked {
+				return parquet.NewGenericWriter[markedRow](w, options...)
+			}
+			return parquet.NewGenericWriter[row](w, options...)
+		},
 		row:  make([]parquet.Row, 1),
 		seen: make(map[string]bool),
 	}, nil
 }
 
+// KeepMarks gives the file the column redacted whatever its first message is. It has no effect
+// after the first Write.
+func (w *Writer) KeepMarks() { w.begin(true) }
+
+// begin fixes the schema, unless it is fixed already.
+func (w *Writer) begin(marked bool) {
+	if w.file == nil {
+		w.file, w.marked = w.open(marked), marked
+	}
+}
+
 // Write adds a row. Once a row group is full it goes to the writer below.
 func (w *Writer) Write(m archive.Message) error {
+	w.begin(m.Redacted() || m.Origin().Redacts())
 	w.fill(m)
 	if _, err := w.file.WriteRows(w.row); err != nil {
 		return err
@@ -94,12 +126,17 @@ func (w *Writer) Write(m archive.Message) error {
 
 // Flush ends the row group.
 func (w *Writer) Flush() error {
-	w.held = 0
+	if w.held = 0; w.file == nil {
+		return nil
+	}
 	return w.file.Flush()
 }
 
 // Close writes what is left, and the footer. Without it the file is none.
-func (w *Writer) Close() error { return w.file.Close() }
+func (w *Writer) Close() error {
+	w.begin(false)
+	return w.file.Close()
+}
 
 // fill makes the row of a message.
 func (w *Writer) fill(m archive.Message) {
@@ -129,6 +166,9 @@ func (w *Writer) fill(m archive.Message) {
 	r.add(parquet.Int64Value(clip(m.BodySize())))
 	r.bytes(m.Body())
 	r.bytes(m.Header().Payload())
+	if w.marked {
+		r.bytes([]byte(redacted.Of(m)))
+	}
 	w.row[0] = r.row
 }
 
@@ -160,7 +200,7 @@ func (w *Writer) read(m archive.Message) {
 		next.text = w.keep(func(dst []byte) []byte {
 			was := len(dst)
 			if m.ValueRemoved(&f.Value) {
-				return append(dst, "(redacted)"...)
+				return append(dst, redactedText...)
 			}
 			switch f.Value.Kind() {
 			case fieldtable.KindLongStr, fieldtable.KindShortStr:

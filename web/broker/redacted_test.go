@@ -1,0 +1,105 @@
+package broker
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/history"
+)
+
+// readRedacted reads queue q into the history in dir until n deliveries are stored or skipped. It
+// returns what the history holds afterwards.
+func (c *client) readRedacted(t *testing.T, mode source.Mode, dir, patterns string, n uint64) archive.Snapshot {
+	t.Helper()
+	redaction, err := archive.ParseRedaction(patterns)
+	if err != nil {
+		t.Fatal(err)
+	}
+	h := openHistory(t, dir, history.Config{})
+	a := archive.New(archive.Config{Redact: redaction, Shelf: h})
+	r := run(t, Config{URL: c.url(), Queue: "q", Mode: mode, History: h, Archive: a})
+	until(t, fmt.Sprint(n, " deliveries"), func() bool { s := r.Status(); return s.Stored+s.Known >= n })
+	if mode == source.Drain {
+		until(t, "acknowledgements", func() bool { return r.Status().Acknowledged >= n })
+	}
+	if err := r.stop(t); err != nil {
+		t.Fatal(err)
+	}
+	if err := h.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return a.Snapshot()
+}
+
+func storedPrints(t *testing.T, dir string) []uint64 {
+	t.Helper()
+	h := openHistory(t, dir, history.Config{})
+	loaded, err := h.Load(archive.New(archive.Config{Shelf: h}), 1000)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return loaded.Prints
+}
+
+func TestNodeRedactedPeekStoresEachMessageOnce(t *testing.T) {
+	for _, patterns := range []string{"n", "$body", "n,$body"} {
+		t.Run(patterns, func(t *testing.T) {
+			c := dial(t)
+			c.declare(t, "q", nil)
+			c.publish(t, "", "q", 100, 50)
+			dir := filepath.Join(t.TempDir(), "history")
+			for start, queued := range []uint64{50, 50, 60, 60} {
+				if start == 2 {
+					c.publish(t, "", "q", 150, 10)
+				}
+				if got := c.readRedacted(t, source.Peek, dir, patterns, queued).Last(); got != queued {
+					t.Fatalf("start %d: the history has %d of %d messages", start+1, got, queued)
+				}
+				c.ready(t, "q", int(queued)) // #nosec G115 -- small
+			}
+			// These messages differ only in what is redacted, so nothing on disk may differ.
+			if prints := slices.Compact(storedPrints(t, dir)); patterns == "n,$body" && len(prints) != 1 {
+				t.Errorf("the stored fingerprints depend on redacted values: %x", prints)
+			}
+		})
+	}
+}
+
+func TestNodeRedactedBodiesStayOutOfTheHistory(t *testing.T) {
+	c := dial(t)
+	c.declare(t, "q", nil)
+	for i := range 20 {
+		body := fmt.Sprint("s3cr3t-", i)
+		if i == 7 {
+			body = strings.Repeat(body, 400_000) // large enough for a file of its own
+		}
+		if err := c.Publish("", "q", false, false, amqp.Publishing{Body: []byte(body)}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c.ready(t, "q", 20)
+	dir := filepath.Join(t.TempDir(), "history")
+	c.readRedacted(t, source.Drain, dir, "$body", 20)
+	c.ready(t, "q", 0)
+	if files := readAll(t, dir); strings.Contains(files, "s3cr3t") || len(files) > 1<<20 {
+		t.Errorf("the history has %d bytes, or a body", len(files))
+	}
+	h := openHistory(t, dir, history.Config{})
+	a := archive.New(archive.Config{Shelf: h})
+	loaded, err := h.Load(a, 20)
+	if err != nil || a.Snapshot().Len() != 20 || slices.Max(loaded.Prints) != 0 {
+		t.Fatalf("%d of 20 messages, fingerprints %x, %v", a.Snapshot().Len(), loaded.Prints, err)
+	}
+	for m := range a.Snapshot().Forward(0) {
+		if !m.BodyRedacted() || len(m.Body()) > 0 || m.BodySize() < 8 {
+			t.Errorf("message %d: redacted %t, %d of %d bytes", m.Seq(), m.BodyRedacted(), len(m.Body()), m.BodySize())
+		}
+	}
+}

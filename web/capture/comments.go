@@ -1,0 +1,45 @@
+package capture
+
+import (
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/web/internal/redacted"
+)
+
+// Comments on the first packet of a message in a pcapng export. The reader depends on their words.
+const (
+	messageComment     = "headerglass message "
+	overwrittenComment = "; some of its values were overwritten before it was stored"
+	marksComment       = "headerglass redacted: "
+
+	// maxMarksComment keeps a comment within the 65,535 bytes of a pcapng option.
+	maxMarksComment = 60_000
+)
+
+// marksComments returns the redaction marks of m as comments, several if they are long.
+func marksComments(m archive.Message) (comments []string) {
+	for rest := string(redacted.Of(m)); rest != ""; {
+		n := min(len(rest), maxMarksComment)
+		comments, rest = append(comments, marksComment+rest[:n]), rest[n:]
+	}
+	return comments
+}
+
+// marksIn returns the redaction marks in the comments of a packet. Older exports say only that
+// values were overwritten.
+func marksIn(comments []string) redacted.Marks {
+	var exact strings.Builder
+	var marks redacted.Marks
+	for _, c := range comments {
+		if part, ok := strings.CutPrefix(c, marksComment); ok {
+			exact.WriteString(part)
+		} else if strings.HasPrefix(c, messageComment) && strings.Contains(c, overwrittenComment) {
+			marks = redacted.Unspecified
+		}
+	}
+	if exact.Len() > 0 {
+		return redacted.Marks(exact.String())
+	}
+	return marks
+}
