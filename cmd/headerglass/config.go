@@ -1,10 +1,12 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/BurntSushi/toml"
 	"github.com/alecthomas/kong"
@@ -30,7 +32,7 @@ func (f configFile) read() (config, error) {
 	}
 	c := config{top: make(map[string]any)}
 	if err := toml.Unmarshal(b, &c.top); err != nil {
-		return config{}, f.wrong(err.Error())
+		return config{}, f.wrong(tomlError(err, b))
 	}
 	if tables, ok := c.top["source"]; ok {
 		if c.sources, ok = tables.([]map[string]any); !ok {
@@ -46,7 +48,7 @@ func (f configFile) wrong(why string) error {
 }
 
 // BeforeResolve gives the flags of the command the values at the top of the file. Flags on the
-// command line and in the environment win.
+// command line and in the environment win, except that redact adds to them.
 func (f configFile) BeforeResolve(ctx *kong.Context, trace *kong.Path) error {
 	f, _ = ctx.FlagValue(trace.Flag).(configFile)
 	c, err := f.read()
@@ -63,6 +65,9 @@ func (f configFile) BeforeResolve(ctx *kong.Context, trace *kong.Path) error {
 		return err
 	}
 	ctx.AddResolver(kong.ResolverFunc(func(_ *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
+		if flag.Name == redactKey {
+			return nil, nil // added below, not overridden
+		}
 		for _, name := range flag.Envs {
 			if os.Getenv(name) != "" {
 				return nil, nil
@@ -74,7 +79,32 @@ func (f configFile) BeforeResolve(ctx *kong.Context, trace *kong.Path) error {
 		}
 		return value, nil
 	}))
+	if patterns, ok := c.top[redactKey]; ok {
+		if err := addConfiguredRedaction(ctx, patterns); err != nil {
+			return f.wrong(redactKey + ": " + err.Error())
+		}
+	}
 	return nil
+}
+
+// tomlError describes a syntax error. The parser quotes what it found, so its words are left out
+// where that may be part of a secret, such as a password without quotes.
+func tomlError(err error, file []byte) string {
+	e, ok := errors.AsType[toml.ParseError](err)
+	if !ok {
+		return err.Error()
+	}
+	key := e.LastKey[strings.LastIndex(e.LastKey, ".")+1:]
+	lines := strings.Split(string(file), "\n")
+	if !isSecretFlag(key) && e.Position.Line >= 1 && e.Position.Line <= len(lines) {
+		key, _, _ = strings.Cut(lines[e.Position.Line-1], "=")
+		key = strings.Trim(key, " \t\"'")
+	}
+	if !isSecretFlag(key) {
+		return err.Error()
+	}
+	return fmt.Sprintf("line %d: %s is not valid TOML: give the key once, with its value in single quotes",
+		e.Position.Line, key)
 }
 
 // known refuses keys that are no flags, and names the nearest that is.
@@ -135,7 +165,12 @@ func (f configFile) reading(
 			args = append(args, asFlags(key, value)...)
 		}
 	}
-	if _, err := parser.Parse(args); err != nil {
+	_, err = parser.Parse(args)
+	if secrets, ok := kctx.Stderr.(*scrubber); ok {
+		secrets.learnArgs(args)
+		secrets.learnFlags(parser.Model.Node)
+	}
+	if err != nil {
 		return nil, f.wrong(where + err.Error())
 	}
 	for _, given := range kctx.Path {

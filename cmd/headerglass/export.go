@@ -160,7 +160,7 @@ func (c *exportCmd) write(std stdio, fill func(io.Writer, *progress) error, coun
 		}
 	}()
 	out := bufio.NewWriterSize(f, 1<<20)
-	bar := newProgress(std.err, count, "writing")
+	bar := newProgress(unscrubbed(std.err), count, "writing")
 	err = fill(out, bar)
 	bar.end()
 	if err == nil {

@@ -29,8 +29,8 @@ type pageFlags struct {
 // keepFlags say what is kept of a message, and how much of all.
 type keepFlags struct {
 	Memory    byteSize  `default:"${memory}" placeholder:"SIZE" help:"How many bytes of messages to keep; the oldest go first (${default})."`
-	BodyLimit byteSize  `default:"${body_limit}" placeholder:"SIZE" help:"How much of each body to keep (${default})."`
-	Redact    redaction `placeholder:"PATTERNS" help:"Store messages without the values of these headers, at every level, and $$properties: comma-separated, * and ? stand for characters. For example authorization,x-api-*,$$user_id; a header of that name is \\$$user_id."`
+	BodyLimit byteSize  `default:"${body_limit}" placeholder:"SIZE" help:"How much of each body to keep in memory (${default}). A history keeps whole bodies, unless --redact has $$body."`
+	Redact    redaction `placeholder:"PATTERNS" help:"Store messages without the values of these headers, at every level, $$properties and $$body: comma-separated, * and ? stand for characters. For example authorization,x-api-*,$$user_id; a header of that name is \\$$user_id. Repeats, the environment and the config file add up."`
 	Lake      string    `placeholder:"DIR" help:"Also write every message into Parquet files below this folder, source=NAME/date=DATE/hour=HOUR, for DuckDB, Spark and others: one file for at most 5 minutes or 128 MiB. It promises nothing: what drain has acknowledged only --history keeps. One explorer for each source."`
 }
 

@@ -119,6 +119,8 @@ func untilSignal() (context.Context, context.CancelFunc) {
 // run is main without the process: it parses args, runs the command and returns the exit code.
 func run(ctx context.Context, args []string, std stdio) int {
 	dropEmptyEnv()
+	secrets := newScrubber(std.err, args)
+	std.err = secrets
 	if err := onlyText(args); err != nil {
 		fmt.Fprintln(std.err, "headerglass:", seen(err))
 		return exitUsage
@@ -141,7 +143,9 @@ func run(ctx context.Context, args []string, std stdio) int {
 	if complete(parser) {
 		return exitOK
 	}
+	warnOfMisspeltEnv(std.err, parser.Model)
 	kctx, err := parser.Parse(args)
+	secrets.learnFlags(parser.Model.Node)
 	if helped {
 		return exitOK
 	}
@@ -156,7 +160,7 @@ func run(ctx context.Context, args []string, std stdio) int {
 	case errors.As(err, &code):
 		return int(code)
 	}
-	fmt.Fprintln(std.err, "headerglass:", seen(err))
+	fmt.Fprintln(std.err, "headerglass:", seen(withoutSecretTail(err, args)))
 	if _, wrong := errors.AsType[*kong.ParseError](err); wrong {
 		fmt.Fprintln(std.err, "headerglass: --help shows the flags")
 		return exitUsage

@@ -3,13 +3,11 @@ package main
 import (
 	"fmt"
 	"io"
-	"os"
 	"sync"
 	"time"
 
 	"github.com/dustin/go-humanize"
 	"github.com/schollz/progressbar/v3"
-	"golang.org/x/term"
 
 	"github.com/headerglass/headerglass/web/capture"
 )
@@ -26,7 +24,7 @@ func watchReading(w io.Writer, f *capture.File) (end func()) {
 	}
 	var bar *progressbar.ProgressBar
 	every := sayEvery
-	if t, ok := w.(*os.File); ok && term.IsTerminal(int(t.Fd())) { // #nosec G115 -- a file descriptor is small
+	if isTerminal(w) {
 		every = barEvery
 		bar = progressbar.NewOptions64(size,
 			progressbar.OptionSetWriter(w), progressbar.OptionSetDescription("reading "+f.Name()),

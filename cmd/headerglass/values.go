@@ -3,14 +3,13 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"math"
 	"os"
 	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
-
-	"github.com/headerglass/headerglass/fieldtable/archive"
 )
 
 // byteSize is a flag value such as 256MiB, 64kB or 1048576, in bytes.
@@ -49,17 +48,6 @@ func (a *age) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// redaction is a flag value such as authorization,x-api-*.
-type redaction struct{ value *archive.Redaction }
-
-// UnmarshalText refuses a list that names nothing: who asks for redaction must not go without it.
-func (r *redaction) UnmarshalText(text []byte) (err error) {
-	if r.value, err = archive.ParseRedaction(string(text)); err == nil && r.value == nil {
-		return errors.New("there is no pattern in it; write for example authorization,x-api-*, or leave the flag out")
-	}
-	return err
-}
-
 // secret is a flag value that must never be shown. Given as @FILE it is read from that file, so
 // that it stands neither in the process list nor in the environment.
 type secret struct{ value string }
@@ -82,7 +70,11 @@ func (s *secret) UnmarshalText(text []byte) error {
 	}
 	raw, err := os.ReadFile(file) // #nosec G304 -- the file that the command line names
 	if err != nil {
-		return err
+		if e, ok := errors.AsType[*fs.PathError](err); ok {
+			err = e.Err // the name may be a password that begins with @
+		}
+		return fmt.Errorf("a value that begins with @ names a file, and this file cannot be read: %w; "+
+			"put a secret that itself begins with @ into a file", err)
 	}
 	s.value = strings.TrimSuffix(strings.TrimSuffix(string(raw), "\n"), "\r")
 	return nil

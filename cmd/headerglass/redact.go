@@ -1,0 +1,85 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+)
+
+// redactKey is the name of --redact, and its key in a config file.
+const redactKey = "redact"
+
+// redaction is the value of --redact, such as authorization,x-api-*. Unlike with other flags, no
+// source of patterns overrides another: a pattern that was dropped in silence would leak a secret.
+type redaction struct {
+	value *archive.Redaction
+	lists []string // that value was parsed from
+}
+
+// UnmarshalText adds a list of patterns. It refuses a list that names nothing.
+func (r *redaction) UnmarshalText(text []byte) error {
+	one, err := archive.ParseRedaction(string(text))
+	switch {
+	case err != nil:
+		return err
+	case one == nil:
+		return errors.New("there is no pattern in it; write for example authorization,x-api-*, or leave the flag out")
+	case slices.Contains(r.lists, one.String()):
+		return nil
+	}
+	r.lists = append(r.lists, one.String())
+	r.value, err = archive.ParseRedaction(strings.Join(r.lists, ","))
+	return err
+}
+
+// BeforeApply adds the patterns of the environment and the config file, which r holds at this
+// point, to those of the command line, with which kong is about to replace r.
+func (r *redaction) BeforeApply(ctx *kong.Context, trace *kong.Path) error {
+	if !ctx.Value(trace).IsValid() {
+		return nil // not on the command line
+	}
+	given := ctx.Value(trace).Addr().Interface().(*redaction)
+	for _, name := range trace.Flag.Envs { // kong forgives an invalid variable that a flag overrides
+		if list := os.Getenv(name); list != "" {
+			if err := given.UnmarshalText([]byte(list)); err != nil {
+				return fmt.Errorf("%s: %w", name, err)
+			}
+		}
+	}
+	for _, list := range r.lists {
+		if err := given.UnmarshalText([]byte(list)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addConfiguredRedaction adds the value of redact in a config file, a string or an array of them.
+func addConfiguredRedaction(ctx *kong.Context, value any) error {
+	lists, ok := value.([]any)
+	if !ok {
+		lists = []any{value}
+	}
+	if len(lists) == 0 {
+		return errors.New("there is no pattern in it; leave the key out")
+	}
+	flags := ctx.Flags()
+	flag := flags[slices.IndexFunc(flags, func(f *kong.Flag) bool { return f.Name == redactKey })]
+	r := flag.Target.Addr().Interface().(*redaction)
+	for _, list := range lists {
+		text, ok := list.(string)
+		if !ok {
+			return fmt.Errorf(`%v is not a pattern; write for example ["authorization", "x-api-*"]`, list)
+		}
+		if err := r.UnmarshalText([]byte(text)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,229 @@
+package main
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/url"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/alecthomas/kong"
+	"golang.org/x/term"
+)
+
+const (
+	// hiddenSecret is printed in place of a secret.
+	hiddenSecret = "***"
+	// A secret shorter than minSecret bytes is hidden only where the context marks it as one, and a
+	// secret shorter than minInsideWord only as a whole word. Otherwise it would garble every line,
+	// and the gaps would give it away.
+	minSecret     = 4
+	minInsideWord = 8
+)
+
+// scrubber is the command's standard error. Every error and log line passes through it, whoever
+// wrote the text. It hides the password of anything that looks like a URL, and the secrets that it
+// has learnt from arguments, the environment and files. A secret must arrive in one Write, as it
+// does from fmt and slog.
+type scrubber struct {
+	out io.Writer
+
+	urlPassword, envValue, jsonString *regexp.Regexp
+
+	mu      sync.Mutex
+	secrets []string // in every spelling, longest first
+}
+
+// newScrubber returns a scrubber that knows the secrets in args and in the environment. It reads
+// them before they are parsed, because the parser's errors quote them.
+func newScrubber(out io.Writer, args []string) *scrubber {
+	s := &scrubber{
+		out:         out,
+		urlPassword: regexp.MustCompile(`(?i)((?:amqp|http)s?:/+[^\s:/@"]*:)[^\s"]*@`),
+		envValue:    regexp.MustCompile(`(from envar \w+_(?:PASSWORD|SECRET)=)"(?:[^"\\]|\\.)*"`),
+		jsonString:  regexp.MustCompile(`"(?:[^"\\]|\\.)*"`),
+	}
+	s.learnArgs(args)
+	for _, e := range os.Environ() {
+		name, value, _ := strings.Cut(e, "=")
+		if flag, ok := strings.CutPrefix(name, envPrefix+"_"); ok {
+			s.learn(strings.ReplaceAll(strings.ToLower(flag), "_", "-"), value)
+		}
+	}
+	return s
+}
+
+// isSecretFlag reports whether a flag of this name has the type secret.
+func isSecretFlag(name string) bool {
+	return slices.Contains([]string{"amqp", "amqp-password", "management", "notify", "notify-secret"}, name)
+}
+
+// learnArgs learns the secrets in a command line that has not been parsed.
+func (s *scrubber) learnArgs(args []string) {
+	flag := ""
+	for _, arg := range args {
+		s.learn(flag, arg)
+		flag = ""
+		if name, ok := strings.CutPrefix(arg, "--"); ok {
+			if name, value, joined := strings.Cut(name, "="); joined {
+				s.learn(name, value)
+			} else {
+				flag = name
+			}
+		}
+	}
+}
+
+// learnFlags learns the values of parsed flags, which may have come from files.
+func (s *scrubber) learnFlags(node *kong.Node) {
+	eachFlag(node, func(f *kong.Flag) {
+		if value, ok := f.Target.Interface().(secret); ok {
+			s.learn(f.Name, value.value)
+		}
+	})
+}
+
+// learn learns the value of a flag, or with an empty name that of any other argument.
+func (s *scrubber) learn(flag, value string) {
+	// The addresses of the broker and its management API belong in the log, without the password.
+	if isSecretFlag(flag) && flag != "amqp" && flag != "management" && value != "guest" {
+		s.add(value)
+	}
+	// This does not use url.Parse: the URLs that end up in errors are the malformed ones.
+	_, rest, isURL := strings.Cut(value, "://")
+	if !isURL {
+		rest = value
+	}
+	end := strings.LastIndex(rest, "@")
+	user, password, _ := strings.Cut(rest[:max(end, 0)], ":")
+	if password == "" {
+		return
+	}
+	s.add(":" + password + "@")
+	if isURL && password != user {
+		s.add(password)
+		if decoded, err := url.PathUnescape(password); err == nil {
+			s.add(decoded)
+		}
+	}
+}
+
+// add adds a secret as it is, and as URLs, %q and seen spell it.
+func (s *scrubber) add(secret string) {
+	if len(secret) < minSecret && (len(secret) < 3 || secret[0] != ':') {
+		return
+	}
+	quoted := strconv.Quote(secret)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, form := range []string{
+		secret, quoted[1 : len(quoted)-1], seen(errors.New(secret)),
+		url.QueryEscape(secret), url.PathEscape(secret), url.UserPassword("", secret).String()[1:],
+	} {
+		if !slices.Contains(s.secrets, form) {
+			s.secrets = append(s.secrets, form)
+		}
+	}
+	slices.SortStableFunc(s.secrets, func(a, b string) int { return cmp.Compare(len(b), len(a)) })
+}
+
+// Write writes p without its secrets. A line of the JSON log stays valid JSON.
+func (s *scrubber) Write(p []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var text string
+	if len(p) > 0 && p[0] == '{' && json.Valid(p) {
+		text = s.jsonString.ReplaceAllStringFunc(string(p), s.scrubJSON)
+	} else {
+		text = s.scrub(string(p))
+	}
+	if _, err := io.WriteString(s.out, text); err != nil {
+		return 0, err
+	}
+	return len(p), nil
+}
+
+// scrubJSON scrubs one JSON string, given with its quotes.
+func (s *scrubber) scrubJSON(literal string) string {
+	var text string
+	if err := json.Unmarshal([]byte(literal), &text); err != nil {
+		return s.scrub(literal)
+	}
+	if clean := s.scrub(text); clean != text {
+		encoded, _ := json.Marshal(clean) // a string always encodes
+		return string(encoded)
+	}
+	return literal
+}
+
+func (s *scrubber) scrub(text string) string {
+	for _, secret := range s.secrets {
+		switch {
+		case secret[0] == ':' && secret[len(secret)-1] == '@':
+			text = strings.ReplaceAll(text, secret, ":"+hiddenSecret+"@")
+		case len(secret) < minInsideWord:
+			text = hideWord(text, secret)
+		default:
+			text = strings.ReplaceAll(text, secret, hiddenSecret)
+		}
+	}
+	text = s.urlPassword.ReplaceAllString(text, "${1}"+hiddenSecret+"@")
+	return s.envValue.ReplaceAllString(text, "${1}"+hiddenSecret)
+}
+
+// hideWord hides word wherever no letter or digit touches it.
+func hideWord(text, word string) string {
+	alphanumeric := func(i int) bool {
+		return i >= 0 && i < len(text) && (text[i]|' ' >= 'a' && text[i]|' ' <= 'z' || text[i] >= '0' && text[i] <= '9')
+	}
+	for from := 0; ; {
+		i := strings.Index(text[from:], word)
+		if i < 0 {
+			return text
+		}
+		if i += from; alphanumeric(i-1) || alphanumeric(i+len(word)) {
+			from = i + 1
+			continue
+		}
+		text, from = text[:i]+hiddenSecret+text[i+len(word):], i+len(hiddenSecret)
+	}
+}
+
+// withoutSecretTail replaces the parser's error about a stray argument that follows the value of a
+// secret flag. Such an argument is probably the rest of a password that the shell split at a space.
+func withoutSecretTail(err error, args []string) error {
+	flag, values := "", 0
+	for _, arg := range args {
+		if name, ok := strings.CutPrefix(arg, "--"); ok {
+			var joined bool
+			if flag, _, joined = strings.Cut(name, "="); joined {
+				values = 1
+			} else {
+				values = 0
+			}
+		} else if values++; values > 1 && isSecretFlag(flag) && strings.HasPrefix(err.Error(), "unexpected argument "+arg) {
+			return errors.New("unexpected argument after the value of --" + flag + "; put a value with spaces in quotes")
+		}
+	}
+	return err
+}
+
+// unscrubbed returns the writer below a scrubber, for output that holds only numbers.
+func unscrubbed(w io.Writer) io.Writer {
+	if s, ok := w.(*scrubber); ok {
+		return s.out
+	}
+	return w
+}
+
+// isTerminal reports whether what is written to w appears on a terminal.
+func isTerminal(w io.Writer) bool {
+	f, ok := unscrubbed(w).(*os.File)
+	return ok && term.IsTerminal(int(f.Fd())) // #nosec G115 -- a file descriptor is small
+}
