@@ -127,7 +127,7 @@ func (c *publishCmd) read(ctx context.Context, std stdio) (parcels []parcel, not
 			p := parcel{Publication: broker.Publication{Header: header}, file: name, number: 1}
 			if wire.ViewContentHeader(header).BodySize() > 0 {
 				if i++; i == len(c.Files) {
-					return nil, nil, usageError{fmt.Sprintf("%s is a content header: name the file with its body after it", name)}
+					return nil, nil, usageError{name + " is a content header: name the file with its body after it"}
 				}
 				body, err := os.ReadFile(c.Files[i]) // #nosec G304 -- the file that the command line names
 				if err != nil {

@@ -49,7 +49,8 @@ func (c *publishCmd) plan(parcels []parcel, notes []string, publisher *broker.Pu
 	}
 	lines = append(lines, notes...)
 	for _, text := range caveats {
-		lines = append(lines, plural.Of(counts[text], "message")+" "+text+".", "  "+strings.Join(examples[text], "\n  "))
+		lines = append(lines, plural.Of(counts[text], "message")+" "+text+".")
+		lines = append(lines, "  "+strings.Join(examples[text], "\n  "))
 		if more := counts[text] - plannedExamples; more > 0 {
 			lines = append(lines, fmt.Sprintf("  and %d more", more))
 		}

@@ -66,7 +66,8 @@ func TestPublishPlan_NamesWhatIsKnown(t *testing.T) {
 		{"BCC", lineWith("", "", oneHeader("BCC", 'A', emptyArray)), "", "1 message with a BCC header"},
 		{"another user", lineWith("", "", textProperty("user_id", "guest")) +
 			lineWith("", "", textProperty("user_id", "shop")), "", "1 message with the user_id of another user"},
-		{"direct reply-to", lineWith("", "", textProperty("reply_to", "amq.rabbitmq.reply-to")), "", "(direct reply-to)"},
+		{"direct reply-to", lineWith("", "", textProperty("reply_to", "amq.rabbitmq.reply-to")), "",
+			"(direct reply-to)"},
 		{"a bad expiration", strings.Repeat(lineWith("", "", textProperty("expiration", "soon")), 5), "",
 			"5 messages with an expiration that is not"},
 		{"a relay's export", relayedOrder(), "", "1 message of 1 file"},

@@ -66,7 +66,7 @@ func TestRelayMemory_2000Connections(t *testing.T) {
 		}
 		sending.Wait()
 	}
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", relay.cmd.Process.Pid))
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", relay.cmd.Process.Pid)) // #nosec G304 -- the child
 	if err != nil {
 		t.Fatal(err)
 	}

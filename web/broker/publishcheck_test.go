@@ -14,6 +14,7 @@ import (
 
 func copiedTo(header, key string) []byte {
 	return encode.Table(func(e *encode.Encoder) {
+		// #nosec G115 -- a short key
 		e.Value(header, 'A', append([]byte{0, 0, 0, byte(5 + len(key)), 'S', 0, 0, 0, byte(len(key))}, key...))
 	})
 }

@@ -55,7 +55,8 @@ func TestKeeper_CrashAtEachStepLosesAndDoublesNothing(t *testing.T) {
 		return errors.Join(k.open.w.Close(), k.open.out.Flush())
 	}
 	prepare := func(k *Keeper) error {
-		return errors.Join(closeFile(k), k.writeCheckpoint(filepath.Join(k.dir, nextCheckpointName), k.read, k.open.name))
+		next := filepath.Join(k.dir, nextCheckpointName)
+		return errors.Join(closeFile(k), k.writeCheckpoint(next, k.read, k.open.name))
 	}
 	for name, beforeCrash := range map[string]func(*Keeper) error{
 		"the file is open": func(*Keeper) error { return nil },
@@ -137,7 +138,8 @@ func TestKeeper_SkipsWhatAnEarlierRunWrote(t *testing.T) {
 		runs          []run
 		want          string
 	}{
-		{"peeks", source.RabbitMQ, []run{{source.Peek, "a b"}, {source.Peek, "a' c"}, {source.Peek, "a' b' c'"}}, "a b c"},
+		{"peeks", source.RabbitMQ,
+			[]run{{source.Peek, "a b"}, {source.Peek, "a' c"}, {source.Peek, "a' b' c'"}}, "a b c"},
 		{"twins are counted", source.RabbitMQ, []run{{source.Peek, "a a"}, {source.Peek, "a' a' a'"}}, "a a a"},
 		{"a first delivery is new", source.RabbitMQ, []run{{source.Peek, "a"}, {source.Peek, "a"}}, "a a"},
 		{"browsing marks nothing", "qpid", []run{{source.Peek, "a"}, {source.Peek, "a b"}}, "a b"},

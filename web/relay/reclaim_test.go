@@ -34,7 +34,8 @@ func TestMemory_IdleConnectionsKeepNothingOfABurst(t *testing.T) {
 			broker := peerOf(t, func(c net.Conn) {
 				_, _ = io.CopyBuffer(struct{ io.Writer }{c}, struct{ io.Reader }{c}, make([]byte, 1<<10))
 			})
-			r := run(t, Config{Address: broker, LedgerBytes: 1, Archive: archive.New(archive.Config{MaxBytes: 1 << 20})})
+			small := archive.New(archive.Config{MaxBytes: 1 << 20})
+			r := run(t, Config{Address: broker, LedgerBytes: 1, Archive: small})
 			sent := append([]byte(opening), burst...)
 			before := liveHeap()
 			for range clients {
