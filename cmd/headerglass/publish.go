@@ -78,10 +78,11 @@ func (c *publishCmd) acceptsRedacted() bool {
 // parcel is a message to publish, and where it came from.
 type parcel struct {
 	broker.Publication
-	file     string
-	number   int // in the file, from 1
-	method   wire.Method
-	redacted bool
+	file   string
+	number int // in the file, from 1
+	method wire.Method
+	// A message whose body was redacted cannot be sent, so redacted is false for it.
+	redacted, bodyRedacted bool
 }
 
 func (p parcel) String() string {
@@ -200,7 +201,8 @@ func (c *publishCmd) readFile(ctx context.Context, std stdio, name string) ([]pa
 	for m := range a.Snapshot().Forward(0) {
 		parcels = append(parcels, parcel{
 			Publication: broker.Publication{RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), Body: m.Body()},
-			file:        name, number: len(parcels) + 1, method: m.Method(), redacted: m.Redacted(),
+			file:        name, number: len(parcels) + 1, method: m.Method(),
+			redacted: m.Redacted() && !m.BodyRedacted(), bodyRedacted: m.BodyRedacted(),
 		})
 	}
 	notes := report.Notes()

@@ -26,7 +26,10 @@ func (c *publishCmd) plan(parcels []parcel, notes []string, publisher *broker.Pu
 		files[p.file] = true
 		keys[string(p.RoutingKey)]++
 		texts := publisher.Caveats(p.Publication)
-		if p.redacted {
+		switch {
+		case p.bodyRedacted:
+			texts = []string{"with a redacted body, which cannot be published"}
+		case p.redacted:
 			texts = append(texts, c.redactedCaveat())
 		}
 		for _, text := range texts {

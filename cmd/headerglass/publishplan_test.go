@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/base64"
 	"fmt"
+	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -172,6 +173,42 @@ func TestNodePublishAndLake(t *testing.T) {
 			t.Errorf("exit code %d, and the queue has %q: %s", code, bodies, said)
 		}
 	})
+	t.Run("redacted values", func(t *testing.T) { publishRedacted(t, p) })
 	t.Run("the lake after kill -9", func(t *testing.T) { lakeAfterKill(t, p) })
 	t.Run("the lake after peeks", func(t *testing.T) { lakeAfterPeeks(t, p) })
+}
+
+func publishRedacted(t *testing.T, p *publishing) {
+	from := p.file(t, "plain.jsonl", []byte(
+		lineWith("one", "")+lineWith("two", "", oneHeader("amount", 'I', "\x00\x00\x07\xcf"))))
+	for _, format := range []string{"jsonl", "zip", "pcapng", "parquet"} {
+		redactedWith := func(pattern string) string {
+			r := replayFiles(t, "--redact", pattern, from)
+			defer r.end(t)
+			r.awaitReplayed(t)
+			export := get(t, r.site+"/export."+format, http.StatusOK)
+			return writeFile(t, filepath.Join(t.TempDir(), "export."+format), string(export))
+		}
+		values := redactedWith("amount")
+		_, said := dryRun(t, values)
+		wantSaid(t, said, "1 message with redacted values", "without --accept redacted.\n  message 2 of")
+		for _, tt := range []struct {
+			file, env, flags string
+			code, published  int
+			said             string
+		}{
+			{values, "", "", exitUsage, 0, "say --accept redacted"},
+			{values, "loss", "", exitUsage, 0, "say --accept redacted"},
+			{values, "loss", "--accept redacted", exitOK, 2, "asterisks: accepted"},
+			{values, "loss,redacted", "", exitOK, 2, "2 messages confirmed"},
+			{values, "", "--count 1", exitOK, 1, "1 message confirmed"},
+			{redactedWith("$body"), "", "--accept redacted", exitFailed, 0, "2 messages with a redacted body"},
+		} {
+			t.Setenv("HEADERGLASS_ACCEPT", tt.env)
+			code, said, bodies := p.publishFile(t, tt.file, strings.Fields(tt.flags)...)
+			if wantSaid(t, said, tt.said); code != tt.code || len(bodies) != tt.published {
+				t.Errorf("%+v: exit code %d, and the queue has %q", tt, code, bodies)
+			}
+		}
+	}
 }

@@ -17,7 +17,13 @@ import (
 // fillLake writes a message for each tenant through a Keeper, and returns the archive.
 func fillLake(t *testing.T, dir, name string, tenants ...string) *archive.Archive {
 	t.Helper()
-	a := archive.New(archive.Config{Origin: archive.Origin{Source: name}, MaxBytes: 1 << 20})
+	cfg := archive.Config{Origin: archive.Origin{Source: name}, MaxBytes: 1 << 20}
+	if name == "refunds" { // its files have the column redacted
+		var err error
+		cfg.Redact, err = archive.ParseRedaction("card")
+		must(t, err)
+	}
+	a := archive.New(cfg)
 	k, err := New(Config{Dir: dir, Archive: a, HistoryID: name})
 	if err != nil {
 		t.Fatal(err)
@@ -45,9 +51,9 @@ pandas.read_parquet(lake + "/source=orders").iloc[::-1][
     ["received", "exchange", "routing_key", "content_header", "body"]].to_parquet(back)
 
 # Some readers believe the declared Arrow schema, so it must agree with the Parquet one.
-file = pq.ParquetFile(glob.glob(lake + "/*/*/*/*.parquet")[0])
-declared = pyarrow.ipc.read_schema(pyarrow.py_buffer(base64.b64decode(file.metadata.metadata[b"ARROW:schema"])))
-print(declared.names == file.schema_arrow.names, [f.name for f, g in zip(declared, file.schema_arrow) if f != g])
+for file in map(pq.ParquetFile, glob.glob(lake + "/*/*/*/*.parquet")):
+    declared = pyarrow.ipc.read_schema(pyarrow.py_buffer(base64.b64decode(file.metadata.metadata[b"ARROW:schema"])))
+    print(declared.names == file.schema_arrow.names, [f.name for f, g in zip(declared, file.schema_arrow) if f != g])
 `
 
 func TestPandas_ReadsALake(t *testing.T) {
@@ -55,7 +61,7 @@ func TestPandas_ReadsALake(t *testing.T) {
 	a := fillLake(t, dir, "orders", "acme", "initech")
 	fillLake(t, dir, "refunds", "acme")
 	const want = "[('orders', '2026-03-01', 12, 'acme'), ('orders', '2026-03-01', 12, 'initech'), " +
-		"('refunds', '2026-03-01', 12, 'acme')]\n1\n['refunds']\nTrue []"
+		"('refunds', '2026-03-01', 12, 'acme')]\n1\n['refunds']\nTrue []\nTrue []"
 	if got := python(t, askPandas, dir, back); got != want {
 		t.Errorf("pandas says\n%s\nwant\n%s", got, want)
 	}
