@@ -220,12 +220,13 @@ func redactOlderHistory(t *testing.T, node *rabbittest.Node) {
 
 	// Without its manifest it is a history of an older release. Under this name it is the relay's.
 	dir := filepath.Join(p.dir, "relay")
-	err := errors.Join(os.Remove(filepath.Join(p.dir, "q", "manifest.json")), os.Rename(filepath.Join(p.dir, "q"), dir))
+	err := errors.Join(os.Rename(filepath.Join(p.dir, "q"), dir), os.Remove(filepath.Join(dir, "manifest.json")))
 	if err != nil || !history.Is(dir) {
 		t.Fatal(err)
 	}
 	refused("not recorded", "replay", dir)
-	refused("not recorded", "relay", "--amqp", "amqp://"+node.Addr(), "--listen-amqp", "127.0.0.1:0", "--history", p.dir)
+	refused("not recorded",
+		"relay", "--amqp", "amqp://"+node.Addr(), "--listen-amqp", "127.0.0.1:0", "--history", p.dir)
 	expectCounts(t, p.dir, n)
 	p.expectReady(t, "q", 5)
 }

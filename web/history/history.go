@@ -65,8 +65,8 @@ type Config struct {
 	Logger *slog.Logger
 
 	// Source is recorded in the history; nil: nothing is. With a Source, every mode but drain drops
-	// the oldest messages at the bound, except that messages which a drain may have acknowledged are
-	// dropped only with DropOldest. Open refuses a history that records another origin.
+	// the oldest messages at the bound, except that messages which a drain may have acknowledged
+	// are dropped only with DropOldest. Open refuses a history that records another origin.
 	Source *Source
 	// Budget shares MaxBytes with other histories, from Load to Close; nil: it is not shared.
 	Budget *Budget
@@ -85,8 +85,8 @@ type History struct {
 	unclean bool
 
 	// writing is held while the log is changed: by Append, Check and Close, and by whileIdle. It
-	// guards the fields from here to added. unstored counts the records of the last Append that have
-	// not reached the archive yet; while it is 0, whoever holds writing may use the archive's Writer.
+	// guards the fields from here to added. unstored counts the records of the last Append that
+	// are not in the archive yet; while it is 0, whoever holds writing may use its Writer.
 	writing    sync.Mutex
 	unstored   atomic.Int64
 	begun      bool   // the manifest has the run of this start

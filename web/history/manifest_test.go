@@ -123,6 +123,9 @@ func TestLoad_RefusesValuesThatItCannotHide(t *testing.T) {
 		{"only in the log", []write{{"", true, true}}, "n", "", "message 1"},
 		{"one start without", []write{{"n", true, false}, {"", true, false}}, "n", "message 2", "message 2"},
 		{"an older release after", []write{{"n", true, false}, {"", false, false}}, "n", "message 2", "message 2"},
+		{"bodies", []write{{"", true, false}}, "$body", "message 1", "message 1"},
+		{"bodies in the log", []write{{"", true, true}}, "$body", "message 1", "message 1"},
+		{"bodies, not recorded, but redacted", []write{{"$body", false, false}}, "$body", "", ""},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			dir := fresh(t)

@@ -18,9 +18,8 @@ func (s *History) checkRedaction(a *archive.Archive) error {
 	if a.Redaction() == nil {
 		return nil
 	}
-	c := redactionCheck{History: s, patterns: a.Redaction().String(), redactor: a.Redactor()}
-	if b, ok := any(a).(interface{ RedactsBodies() bool }); ok {
-		c.bodies = b.RedactsBodies()
+	c := redactionCheck{
+		History: s, patterns: a.Redaction().String(), redactor: a.Redactor(), bodies: a.RedactsBodies(),
 	}
 	seq, err := c.sealedFiles()
 	if seq == 0 && err == nil {
@@ -70,10 +69,16 @@ func (c *redactionCheck) trustsAll(first, last uint64) bool {
 	return !slices.ContainsFunc(c.runsOf(first, last), func(r run) bool { return !c.trusts(r) })
 }
 
-// changes reports whether redaction would change a content header.
-func (c *redactionCheck) changes(header []byte) bool {
+// changes reports whether redaction would change a content header outside the spans that an earlier
+// redaction has removed.
+func (c *redactionCheck) changes(header []byte, removed []archive.Span) bool {
 	c.scratch = append(c.scratch[:0], header...)
 	c.redactor.Redact(c.scratch)
+	for _, s := range removed {
+		if 0 <= s.From && s.From < s.To && s.To <= len(header) {
+			copy(c.scratch[s.From:s.To], header[s.From:s.To])
+		}
+	}
 	return !bytes.Equal(c.scratch, header)
 }
 
@@ -105,7 +110,7 @@ func (c *redactionCheck) sealedFiles() (uint64, error) {
 			if m.Lost() {
 				return 0, fmt.Errorf("message %d in %s cannot be read", m.Seq(), f.name)
 			}
-			if c.bodies && len(m.Body()) > 0 || c.changes(m.Header().Payload()) {
+			if c.bodies && len(m.Body()) > 0 || c.changes(m.Header().Payload(), m.Removed()) {
 				return m.Seq(), nil
 			}
 		}
@@ -127,7 +132,7 @@ func (c *redactionCheck) logFiles() (seq uint64, err error) {
 				return
 			}
 			h := readHead(w, at, f)
-			if h != nil && (c.bodies && bodySize(w, at, f) > 0 || !c.readOnly && c.changes(h.header())) {
+			if h != nil && (c.bodies && bodySize(w, at, f) > 0 || !c.readOnly && c.changes(h.header(), h.removed())) {
 				seq = f.number
 			}
 		})
