@@ -1,6 +1,7 @@
 package typedjson
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -41,17 +42,15 @@ func (m *Message) Removed() ([]archive.Span, error) {
 		}
 		spans = append(spans, archive.Span{From: p.End - len(p.Raw), To: p.End})
 	}
-	if len(spans) > 0 || !marks.Body {
-		spans = append(spans, afterDamage(h)...)
-	}
+	spans = append(spans, afterDamage(h)...)
 	if marks.Body {
 		spans = append(spans, archive.BodySpan())
 	}
 	return spans, nil
 }
 
-// afterDamage returns the bytes after damage in the property list. Every redaction of values
-// overwrites them, and the JSON form has no name for them.
+// afterDamage returns the bytes after damage in the property list if redaction has overwritten
+// them. The JSON form has no name for them.
 func afterDamage(h wire.ContentHeader) []archive.Span {
 	damage, ok := errors.AsType[*wire.PropertyError](h.Valid())
 	if !ok {
@@ -65,6 +64,9 @@ func afterDamage(h wire.ContentHeader) []archive.Span {
 		case wire.FormShortStr:
 			from++ // its length stays
 		}
+	}
+	if from >= len(h.Payload()) || len(bytes.Trim(h.Payload()[from:], "*")) > 0 {
+		return nil
 	}
 	return []archive.Span{{From: from, To: len(h.Payload())}}
 }
