@@ -136,18 +136,19 @@ func (b *blanker) table(encoded []byte, base int) {
 		b.remove(Span{base + min(4, len(encoded)), base + len(encoded)}, '*')
 		return
 	}
-	b.walk(t.Scan(), len(encoded), walkMode{named: true, certain: true})
+	b.walk(t.Scan(), len(encoded), walkMode{named: true, top: true, certain: true})
 	for walked := uint64(0); b.disputed&^walked != 0; { // the other readings may meet other tags
 		i := bits.TrailingZeros64(b.disputed &^ walked)
 		walked |= 1 << i
 		b.reading = b.others[i]
-		b.walk(fieldtable.View(encoded, b.reading).Scan(), len(encoded), walkMode{named: true})
+		b.walk(fieldtable.View(encoded, b.reading).Scan(), len(encoded), walkMode{named: true, top: true})
 	}
 }
 
 // walkMode says what is walked, and what to remove from it where no name in it asks for that.
 type walkMode struct {
 	named   bool // a table, not an array
+	top     bool // the header table itself
 	all     bool // everything: a name around it asked for it
 	certain bool // what cannot be read: no other reading is any likelier
 }
@@ -158,7 +159,7 @@ func (b *blanker) walk(s fieldtable.Scanner, end int, mode walkMode) {
 	for s.Next() {
 		v, name := s.Value(), s.Name()
 		b.disputed |= b.contested[v.Tag()]
-		hit := mode.all || mode.named && b.hits(name)
+		hit := mode.all || mode.named && b.hits(name) && !(mode.top && b.keepsOffset(name, v))
 		payload := Span{b.base + v.End() - len(v.Raw()), b.base + v.End()}
 		if mode.all {
 			b.fill(Span{b.base + v.Offset() - len(name), b.base + v.Offset()}, '*')

@@ -4,6 +4,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
 func TestParseRedaction_Separators(t *testing.T) {
@@ -72,6 +75,24 @@ func TestParseRedaction_BodyOnlyByName(t *testing.T) {
 		r, err := ParseRedaction(list)
 		if err != nil || r.removesBody() != want {
 			t.Errorf("%s removes bodies: %t, %v", list, r.removesBody(), err)
+		}
+	}
+}
+
+func TestRedaction_StreamOffsetOnlyByName(t *testing.T) {
+	table := encode.Table(func(e *encode.Encoder) {
+		e.Int64("x-stream-offset", 7)
+		e.Str("x-stream-offset", "text")
+		e.Nested("inner", func(e *encode.Encoder) { e.Int64("x-stream-offset", 7) })
+	})
+	for list, want := range map[string]int{"x-*": 2, "x-*,X-Stream-Offset": 3} {
+		r, err := ParseRedaction(list)
+		if err != nil {
+			t.Fatal(err)
+		}
+		payload := wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: table})
+		if got := New(Config{Redact: r}).Redactor().Redact(payload); len(got) != want {
+			t.Errorf("%s redacts %v, want %d values", list, got, want)
 		}
 	}
 }

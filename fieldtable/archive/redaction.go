@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -33,7 +34,7 @@ type Redaction struct {
 //
 // Line ends, white space, ; and | separate patterns too, and a # that begins a word starts a
 // comment. "a b" redacts the headers a, b and "a b". $body, which no wildcard matches, removes the
-// body.
+// body. No wildcard matches the x-stream-offset that a broker adds either.
 func ParseRedaction(list string) (*Redaction, error) {
 	if !utf8.ValidString(list) {
 		return nil, errors.New("a pattern is not UTF-8")
@@ -106,6 +107,15 @@ func (r *Redaction) String() string {
 
 // removesBody reports whether bodies are removed. r may be nil.
 func (r *Redaction) removesBody() bool { return r != nil && r.body }
+
+// keepsOffset reports whether a top-level header is a stream offset that only a wildcard matches.
+// It is kept because a restart resumes after the last stored offset. Without it, every start would
+// store the stream again.
+func (r *Redaction) keepsOffset(name []byte, v fieldtable.Value) bool {
+	const offset = "x-stream-offset"
+	return string(name) == offset && v.Tag() == 'l' &&
+		!slices.ContainsFunc(r.headers, func(g glob) bool { return slices.Equal(g, glob(offset)) })
+}
 
 // header reports whether the values of headers of that name are removed.
 func (r *Redaction) header(name []byte) bool {

@@ -24,7 +24,11 @@ func (c *client) readRedacted(t *testing.T, mode source.Mode, dir, patterns stri
 	}
 	h := openHistory(t, dir, history.Config{})
 	a := archive.New(archive.Config{Redact: redaction, Shelf: h})
-	r := run(t, Config{URL: c.url(), Queue: "q", Mode: mode, History: h, Archive: a})
+	cfg := Config{URL: c.url(), Queue: "q", Mode: mode, History: h, Archive: a}
+	if mode == source.Stream {
+		cfg.Offset = "first"
+	}
+	r := run(t, cfg)
 	until(t, fmt.Sprint(n, " deliveries"), func() bool { s := r.Status(); return s.Stored+s.Known >= n })
 	if mode == source.Drain {
 		until(t, "acknowledgements", func() bool { return r.Status().Acknowledged >= n })
@@ -69,6 +73,24 @@ func TestNodeRedactedPeekStoresEachMessageOnce(t *testing.T) {
 				t.Errorf("the stored fingerprints depend on redacted values: %x", prints)
 			}
 		})
+	}
+}
+
+func TestNodeRedactedStreamResumes(t *testing.T) {
+	c := dial(t)
+	c.declare(t, "q", amqp.Table{"x-queue-type": "stream"})
+	dir := filepath.Join(t.TempDir(), "history")
+	want := c.publish(t, "", "q", 0, 30)
+	c.readRedacted(t, source.Stream, dir, "*", 30)
+	want = append(want, c.publish(t, "", "q", 30, 10)...)
+	var got []string
+	for m := range c.readRedacted(t, source.Stream, dir, "*", 10).Forward(0) {
+		if got = append(got, string(m.Body())); len(m.Removed()) != 1 {
+			t.Errorf("message %d: redacted %v, want the header n alone", m.Seq(), m.Removed())
+		}
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("the history has %v, want 1 to 40", got)
 	}
 }
 
