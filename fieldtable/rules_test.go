@@ -126,8 +126,8 @@ func checkRoom(t *testing.T, p pkg) {
 		"web/budget":        {},
 		"web/sources":       {"fieldtable", "web/budget"},
 		"web/export":        {"fieldtable", "web/capture", "web/lake"},
-		"web/capture":       {"fieldtable", "web/lake"},
-		"web/lake":          {"fieldtable"},
+		"web/capture":       {"fieldtable", "web/lake", "web/internal/redacted"},
+		"web/lake":          {"fieldtable", "web/internal/redacted"},
 		"web/history":       {"fieldtable"},
 		"web/broker":        {"fieldtable", "web/history"},
 		"web/live":          {"fieldtable", "web/budget"},
@@ -144,6 +144,8 @@ func checkRoom(t *testing.T, p pkg) {
 		"views/queues":      over("views/shell"),
 		"views/compare":     over("views/shell", "views/opened"),
 		"views":             over("views/shell", "views/listing", "views/opened", "views/compare"),
+
+		"web/internal/redacted": {"fieldtable"},
 	}
 	room := strings.TrimPrefix(p.ImportPath, module+"/")
 	allowed, ok := rooms[room]

@@ -65,7 +65,8 @@ func TestRedact_PlaceholdersDoNotMatchAfterReplay(t *testing.T) {
 			"retries = 0": "1 message", "$user_id LIKE '%'": "0 messages",
 		} {
 			out := filepath.Join(t.TempDir(), "out.jsonl")
-			if _, said, errs := runCLI(t, "", "export", file, "--q", filter, "--out", out); !strings.HasPrefix(said, want) {
+			_, said, errs := runCLI(t, "", "export", file, "--q", filter, "--out", out)
+			if !strings.HasPrefix(said, want) {
 				t.Errorf("%s, %s: %s%s, want %s", format, filter, said, errs, want)
 			}
 		}

@@ -201,14 +201,14 @@ func withoutSecretTail(err error, args []string) error {
 	flag, values := "", 0
 	for _, arg := range args {
 		if name, ok := strings.CutPrefix(arg, "--"); ok {
-			var joined bool
-			if flag, _, joined = strings.Cut(name, "="); joined {
-				values = 1
-			} else {
-				values = 0
-			}
-		} else if values++; values > 1 && isSecretFlag(flag) && strings.HasPrefix(err.Error(), "unexpected argument "+arg) {
-			return errors.New("unexpected argument after the value of --" + flag + "; put a value with spaces in quotes")
+			flag, _, _ = strings.Cut(name, "=")
+			values = min(strings.Count(name, "="), 1)
+			continue
+		}
+		values++
+		if values > 1 && isSecretFlag(flag) && strings.HasPrefix(err.Error(), "unexpected argument "+arg) {
+			return errors.New("unexpected argument after the value of --" + flag +
+				"; put a value with spaces in quotes")
 		}
 	}
 	return err

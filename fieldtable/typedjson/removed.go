@@ -31,7 +31,8 @@ func (m *Message) Removed() ([]archive.Span, error) {
 	base := h.HeaderTableOffset()
 	for _, r := range marks.Headers {
 		if r.Offset < 0 || r.Offset >= r.End || r.End > len(table) {
-			return nil, fmt.Errorf(`"redacted" names bytes %d to %d, which are not in the header table`, r.Offset, r.End)
+			return nil, fmt.Errorf(`"redacted" names bytes %d to %d, which are not in the header table`,
+				r.Offset, r.End)
 		}
 		spans = append(spans, archive.Span{From: base + r.Offset, To: base + r.End})
 	}
