@@ -2,16 +2,20 @@ package main
 
 import (
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
+	"github.com/headerglass/headerglass/web/capture"
 )
 
 // lineWith is a message for queue q in an export.jsonl. members are more JSON members, each with a
@@ -96,12 +100,42 @@ func TestPublishPlan_DirectionsInEveryFormat(t *testing.T) {
 			t.Fatal(said)
 		}
 		_, said := dryRun(t, file)
-		if format == "parquet" {
-			wantSaid(t, said, "3 messages with the routing key and body of an earlier one")
-			continue
-		}
 		wantSaid(t, said, "1 message of 1 file", "2 delivered messages left out", "1 returned message left out")
 	}
+}
+
+func TestPublishPlan_ParquetWithoutDirections(t *testing.T) {
+	dir := t.TempDir()
+	r := replayFiles(t, "--lake", dir, writeFile(t, filepath.Join(t.TempDir(), "relay.jsonl"), relayedOrder()))
+	r.awaitReplayed(t)
+	r.end(t)
+	files, err := filepath.Glob(filepath.Join(dir, "*", "*", "*", "*.parquet"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, said := dryRun(t, files...)
+	wantSaid(t, said, "4 messages of 1 file", "3 messages with the routing key and body of an earlier one")
+}
+
+func TestPublishPlan_CutOffCapture(t *testing.T) {
+	a := archive.New(archive.Config{MaxBytes: 1 << 20})
+	messages := a.Writer()
+	messages.Begin(&wire.Delivery{Header: wire.AppendContentHeaderPayload(nil, 0)}, time.Now())
+	seq := messages.Commit()
+	m, err := a.Snapshot().Get(seq)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var file strings.Builder
+	w, err := capture.NewWriter(&file, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(w.Write(m), w.End(capture.CutOff(5))); err != nil {
+		t.Fatal(err)
+	}
+	_, said := dryRun(t, writeFile(t, filepath.Join(t.TempDir(), "export.pcapng"), file.String()))
+	wantSaid(t, said, "1 message of 1 file", "5 messages are missing, because the export was cut off")
 }
 
 func TestPublishFlags_UsageErrors(t *testing.T) {

@@ -77,6 +77,9 @@ func readPackets(ctx context.Context, r io.Reader, format Format, f *flows) erro
 		}
 		meter.allowance = min(maxPacket, meter.allowance+int64(len(data))+perPacket)
 		f.Packets++
+		for _, comment := range options.Comments {
+			f.Missing += cut(comment)
+		}
 		f.decode(data, ci, linkType(ci), marksIn(options.Comments))
 	}
 }

@@ -18,6 +18,7 @@ func readRows(ctx context.Context, r io.ReaderAt, size int64, s *streams) error 
 			return errHeader
 		}
 		s.record(&wire.Delivery{
+			Method:      row.Method,
 			Exchange:    row.Exchange,
 			RoutingKey:  row.RoutingKey,
 			Redelivered: row.Redelivered,

@@ -12,6 +12,7 @@ const (
 	colBody          = "body"
 	colContentHeader = "content_header"
 	colRedacted      = "redacted"
+	colMethod        = "method"
 	colHeaders       = "headers"
 )
 
@@ -49,16 +50,17 @@ type row struct {
 	ContentHeader []byte `parquet:"content_header"`
 }
 
-// markedRow is a row with the message's redaction marks; see [redacted.Marks].
+// markedRow is a row with the message's redaction marks (see [redacted.Marks]) and its method.
 type markedRow struct {
 	row
 	Redacted string `parquet:"redacted,dict"`
+	Method   string `parquet:"method,dict"`
 }
 
 func schema() *parquet.Schema { return parquet.SchemaOf(row{}) }
 
-// Columns are the names of the columns that every file has, in order. The column redacted may
-// follow them; see [NewWriter].
+// Columns are the names of the columns that every file has, in order. The columns redacted and
+// method may follow them; see [NewWriter].
 func Columns() (names []string) {
 	for _, f := range schema().Fields() {
 		names = append(names, f.Name())

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/internal/redacted"
 )
 
@@ -24,6 +25,7 @@ type Row struct {
 	Body          []byte
 	// Removed is what redaction removed, as [archive.Writer.BeginRedacted] takes it.
 	Removed []archive.Span
+	Method  wire.Method // Deliver where the file does not say
 
 	marked bool // the row has a value in the column redacted
 }
@@ -50,6 +52,7 @@ func wants() []want {
 		{colContentHeader, "octets", false, octets},
 		{colBody, "octets", false, octets},
 		{colRedacted, "text", true, octets},
+		{colMethod, "text", true, octets},
 	}
 }
 
@@ -67,8 +70,9 @@ func Read(ctx context.Context, r io.ReaderAt, size int64, bodyLimit int, each fu
 	var there []want
 	for _, w := range wants() {
 		l, ok := m.leaf(w.name)
+		added := w.name == colRedacted || w.name == colMethod // older files may use the name otherwise
 		switch {
-		case !ok && w.may, ok && w.name == colRedacted && (l.children > 0 || l.repetition > 1 || !w.fits(l)):
+		case !ok && w.may, ok && added && (l.children > 0 || l.repetition > 1 || !w.fits(l)):
 			continue
 		case !ok:
 			return fmt.Errorf("the column %s is missing: messages are made again from received, exchange, routing_key, "+
@@ -154,6 +158,8 @@ func next(columns []*column, there []want) (r Row, err error) {
 			r.ContentHeader = v
 		case colBody:
 			r.Body = v
+		case colMethod:
+			r.Method = wire.MethodByName(string(v))
 		case colRedacted:
 			r.Removed, r.marked = redacted.Marks(v).Spans(r.ContentHeader), v != nil
 		}

@@ -168,6 +168,7 @@ func (w *Writer) fill(m archive.Message) {
 	r.bytes(m.Header().Payload())
 	if w.marked {
 		r.bytes([]byte(redacted.Of(m)))
+		r.bytes([]byte(m.Method().String()))
 	}
 	w.row[0] = r.row
 }
