@@ -39,6 +39,8 @@ require (
 
 require github.com/google/flatbuffers v26.12.11+incompatible
 
+require github.com/dlclark/regexp2 v1.12.0
+
 require (
 	github.com/a-h/parse v0.0.0-20250122154542-74294addb73e // indirect
 	github.com/andybalholm/brotli v1.2.7 // indirect

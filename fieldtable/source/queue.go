@@ -20,6 +20,13 @@ type Queue struct {
 	// dead-letters it. Limited: there is one.
 	DeliveryLimit int64
 	Limited       bool
+	AutoDelete    bool
+	// Delays is set for a delay queue: one with a message TTL, a dead-letter exchange and no known
+	// consumer.
+	Delays bool
+	// These are set where the broker did not report Ready and Unacknowledged, Consumers, the rates,
+	// or the policy with all that follows from it. The zero values then mean nothing.
+	DepthUnknown, ConsumersUnknown, RatesUnknown, PolicyUnknown bool
 }
 
 // Counts reports whether the queue counts deliveries, so that looking uses messages up.

@@ -72,7 +72,8 @@ type Config struct {
 	// Hold is how long peek keeps a message before it gives all of them back. It must stay below
 	// the broker's consumer timeout.
 	Hold time.Duration
-	// Pause is how long peek leaves the queue alone between giving back and looking again.
+	// Pause is how long peek leaves the queue alone between giving back and looking again. A
+	// queue that counts each peek is read again only after [Consumer.LookOn].
 	Pause time.Duration
 	// Prefetch bounds what is delivered ahead of the acknowledgements in the other modes, 1 to
 	// 65,535 messages.
@@ -86,6 +87,9 @@ type Config struct {
 	AcceptLoss bool
 	// AcceptRedeliveryCount lets peek read queues that count deliveries: quorum queues.
 	AcceptRedeliveryCount bool
+	// Accept lists the risks that the preflight check lets pass. AcceptLoss and
+	// AcceptRedeliveryCount are the same as source.RiskLoss and source.RiskRedeliveryCount here.
+	Accept []source.Risk
 
 	// ManagementURL is the HTTP API of RabbitMQ's management plugin,
 	// http://[user:password@]host:15672; empty: not asked. Without a user name, that of the AMQP

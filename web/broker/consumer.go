@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"slices"
 	"sync/atomic"
 	"time"
 	"unicode/utf8"
@@ -25,12 +26,16 @@ type Consumer struct {
 	now        func() time.Time
 	reach      func(ctx context.Context, network, address string) (net.Conn, error)
 
+	checkOnly bool          // a session ends after the preflight check
+	reread    chan struct{} // a token asks peek to read a released queue again
+
 	running atomic.Bool
 	// patience is after how long the broker has taken messages back that were held, in nanoseconds;
 	// 0: it never has.
 	patience atomic.Int64
 	flow     *flow
-	stuck    stuck // belongs to Run
+	stuck    stuck      // belongs to Run
+	seek     streamSeek // belongs to Run, and to the recorder of its connection
 	status   *tracker
 	counts   counters
 	// delivered belongs to Run, and to the reader goroutine of the one connection that Run has
@@ -47,6 +52,7 @@ func New(cfg Config) (*Consumer, error) {
 		err = cfg.complete()
 	}
 	c := &Consumer{cfg: cfg, endpoint: e, now: time.Now, reach: new(net.Dialer).DialContext}
+	c.reread = make(chan struct{}, 1)
 	if err == nil && cfg.Mode == source.Stream {
 		c.offset, err = parseOffset(cfg.Offset)
 	}
@@ -74,8 +80,9 @@ func New(cfg Config) (*Consumer, error) {
 		c.flow.room = recordAhead / 2
 	}
 	if c.offset.isNumber {
-		// a broker may begin at the start of the chunk that holds it
-		c.delivered.next, c.delivered.resumes = c.offset.number, true
+		c.delivered.stream.moveTo(c.offset.number)
+	} else if c.offset.word == "first" {
+		c.delivered.stream.fromFirst = true
 	}
 	if err := c.restore(); err != nil {
 		return nil, &Error{Kind: KindConfig, Msg: err.Error(), Err: err}
@@ -118,6 +125,10 @@ func (cfg *Config) complete() error {
 	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
+	}
+	cfg.AcceptLoss = cfg.AcceptLoss || slices.Contains(cfg.Accept, source.RiskLoss)
+	if cfg.AcceptRedeliveryCount {
+		cfg.Accept = append(slices.Clip(cfg.Accept), source.RiskRedeliveryCount)
 	}
 	const maxName = 255 // bytes of a short string
 	switch {
@@ -170,13 +181,19 @@ func (c *Consumer) Run(ctx context.Context) error {
 		c.status.connecting()
 		began := c.now()
 		a, e := c.session(ctx)
-		if ctx.Err() != nil {
-			return nil
+		if ctx.Err() != nil || a.released {
+			c.rememberStop(a, verdict{})
+			if !a.released || !c.awaitReread(ctx) {
+				return nil
+			}
+			continue
 		}
 		if e == nil {
 			e = &Error{Kind: KindLost, Msg: "the connection ended"}
 		}
 		v := c.ended(a, e)
+		c.rememberStop(a, v)
+		c.seek.ended(a, e)
 		if e = v.e; v.progress {
 			wait.reset()
 		}
@@ -208,20 +225,6 @@ func (c *Consumer) Run(ctx context.Context) error {
 		case <-timer.C:
 		}
 	}
-}
-
-// ask learns what the management API knows about the queue.
-func (c *Consumer) ask(ctx context.Context) queueFacts {
-	if c.management == nil || c.cfg.Mode == source.Copy {
-		return unknownQueue()
-	}
-	facts, err := c.management.queue(ctx, c.endpoint.vhost, c.cfg.Queue)
-	if err != nil {
-		c.status.managementFailed(c.withoutSecrets(err.Error()))
-		return unknownQueue()
-	}
-	c.status.facts(facts)
-	return facts
 }
 
 // Status is cheap and safe for concurrent use.

@@ -8,10 +8,7 @@ type delivered struct {
 	print  *fingerprint // peek and drain; with a history the recorder's
 	seen   *seen        // peek
 	recent *recent      // drain; with a history the recorder's
-	next   int64        // stream: the lowest offset not stored yet
-	// resumes says that a stream is read from next, and no longer from where the configuration
-	// says.
-	resumes bool
+	stream *streamPosition
 }
 
 func newDelivered(cfg Config) *delivered {
@@ -20,6 +17,9 @@ func newDelivered(cfg Config) *delivered {
 	case source.Peek:
 		m.print, m.seen = newFingerprint(), newSeen(4*MaxWindow)
 		m.print.annotations = true
+	case source.Stream:
+		m.stream = &streamPosition{filter: newStreamFilter(&cfg)}
+		m.stream.gaps.log = cfg.Logger
 	case source.Drain:
 		m.print, m.recent = newFingerprint(), newRecent(MaxWindow+1)
 	}
@@ -28,14 +28,6 @@ func newDelivered(cfg Config) *delivered {
 		m.print.annotations = cfg.Mode == source.Peek
 	}
 	return m
-}
-
-// passed notes that a stream has been read up to an offset.
-func (m *delivered) passed(offset int64, counts *counters) {
-	if m.resumes && offset > m.next {
-		counts.gaps.Add(uint64(offset - m.next)) // #nosec G115 -- positive
-	}
-	m.next, m.resumes = offset+1, true
 }
 
 // finish is called after a connection: s is the sink that it had.

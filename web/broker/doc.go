@@ -9,9 +9,9 @@
 //
 //   - Peek holds up to Window messages unacknowledged and gives them back with one
 //     basic.nack(multiple, requeue), on exit and after Hold. Messages that come again are
-//     recognised by their bytes and stored once. Classic queues keep their order. Quorum queues
-//     count every return and may drop or dead-letter a message that returns too often, so peek
-//     refuses them unless told otherwise.
+//     recognised by their bytes and stored once. The order is kept. Before RabbitMQ 4.3 a quorum
+//     queue counts every requeue, so peek refuses it unless told otherwise, reads it once, and
+//     requeues by closing the channel.
 //   - Drain acknowledges a message once it is stored: in the archive, or with a History on disk and
 //     synced. If a message cannot be stored, drain gives back this one and all that came after it,
 //     and acknowledges nothing until there is room again.
@@ -19,8 +19,12 @@
 //     an exchange.
 //   - Stream consumes from an offset and acknowledges for credit only.
 //
-// Nothing but copy declares anything on the broker; the other modes declare passively, to learn
-// whether the queue is there.
+// # The preflight check
+//
+// Before it subscribes or binds, a session gathers facts about the queue or exchange, each yes, no
+// or unknown. One function without I/O then decides by a table of risks whether to proceed, warn or
+// refuse. Only copy creates anything on the broker. The other declares are passive, or carry an
+// invalid argument so that the broker's refusal reveals what exists.
 //
 // # Queues that count deliveries
 //

@@ -1,8 +1,9 @@
 package broker
 
 import (
-	"errors"
+	"context"
 	"fmt"
+	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
@@ -36,14 +37,42 @@ func browsing() amqp.Table { return amqp.Table{"x-filter-no-consume": true} }
 // missing ends the session when the observer's passive declare finds no queue. Some brokers send no
 // basic.cancel when a queue is deleted, so the consumer would wait for ever.
 func (s *session) missing(err error) {
-	e, ok := errors.AsType[*amqp.Error](err)
-	if !ok || !e.Server || e.Code != amqp.NotFound {
+	if !isReply(err, amqp.NotFound) {
 		return
 	}
 	s.gone <- &Error{
 		Kind: KindCancelled, Err: err,
 		Msg: fmt.Sprintf("%s was deleted: the broker does not know it any more (404)", s.c.target()),
 	}
+}
+
+// cancelledByBroker explains a basic.cancel of the broker. It usually means that the queue was
+// deleted, but from RabbitMQ 4.3 on a quorum queue also ends a consumer timeout this way.
+func (s *session) cancelledByBroker(ctx context.Context) *Error {
+	c := s.c
+	if s.facts.queue.FreeRequeue && s.sink.held() > 0 && s.queueMayExist(ctx) {
+		if first := s.sink.firstAt.Load(); first != 0 && c.cfg.Mode == source.Peek {
+			c.patience.Store(int64(max(c.now().Sub(time.Unix(0, first)), time.Second)))
+		}
+		return &Error{Kind: KindTimeout, Msg: fmt.Sprintf(
+			"the broker's consumer timeout expired: it cancelled the consumer of %s and requeued its messages", c.target())}
+	}
+	return &Error{Kind: KindCancelled, Msg: fmt.Sprintf(
+		"the broker cancelled the consumer: %s was deleted, or the node that held it is gone", c.target())}
+}
+
+// queueMayExist reports false if the broker says that the queue does not exist.
+func (s *session) queueMayExist(ctx context.Context) bool {
+	return s.within(ctx, s.c.endpoint.dialTimeout, func() *Error {
+		ch, err := s.conn.Channel()
+		if err == nil {
+			_, err = ch.QueueDeclarePassive(s.queue, false, false, false, false, nil)
+		}
+		if isReply(err, amqp.NotFound) {
+			return s.explain(phaseDeclare, err)
+		}
+		return nil
+	}) == nil
 }
 
 // idle tells a queue that loses nothing by being drained, such as Qpid's with

@@ -70,55 +70,12 @@ func (m *management) get(ctx context.Context, query url.Values, answer any, miss
 	return nil
 }
 
-// queue returns the facts about a queue.
-func (m *management) queue(ctx context.Context, vhost, name string) (queueFacts, error) {
-	var answer struct {
-		Type            string `json:"type"`
-		Policy          string `json:"policy"`
-		Arguments       object `json:"arguments"`
-		EffectivePolicy object `json:"effective_policy_definition"`
-	}
-	missing := fmt.Sprintf("queue %q in vhost %q", name, vhost)
-	if err := m.get(ctx, nil, &answer, missing, "queues", vhost, name); err != nil {
-		return queueFacts{}, err
-	}
-	facts := queueFacts{
-		Type: answer.Type, Policy: answer.Policy, Managed: true,
-		DeliveryLimit: deliveryLimit(answer.Arguments, answer.EffectivePolicy),
-		Limited:       len(limits(answer.Arguments, answer.EffectivePolicy)) > 0,
-	}
-	_ = json.Unmarshal(answer.Arguments["x-single-active-consumer"], &facts.SingleActive) // absent: false
-	return facts, nil
-}
-
-// limits are what a queue's arguments and its policy say of its delivery limit.
-func limits(arguments, policy object) (list []int64) {
-	for _, raw := range []json.RawMessage{arguments["x-delivery-limit"], policy["delivery-limit"]} {
-		var n int64
-		if raw != nil && json.Unmarshal(raw, &n) == nil {
-			list = append(list, n)
-		}
-	}
-	return list
-}
-
-// deliveryLimit is the limit of a queue, or noLimit where nothing sets one. The lower of argument
-// and policy applies.
-func deliveryLimit(arguments, policy object) int64 {
-	least := int64(noLimit)
-	for _, n := range limits(arguments, policy) {
-		if n >= 0 && (least == noLimit || n < least) {
-			least = n
-		}
-	}
-	return least
-}
-
 // object is a JSON object; RabbitMQ writes some empty ones as [].
 type object map[string]json.RawMessage
 
 func (o *object) UnmarshalJSON(b []byte) error {
 	if string(b) == "[]" {
+		*o = object{} // empty, which is not absent
 		return nil
 	}
 	return json.Unmarshal(b, (*map[string]json.RawMessage)(o))

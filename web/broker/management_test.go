@@ -6,6 +6,9 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 func TestManagementFacts(t *testing.T) {
@@ -20,58 +23,50 @@ func TestManagementFacts(t *testing.T) {
 	defer s.Close()
 	u, _ := url.Parse(s.URL)
 	u.User = url.UserPassword("monitor", "s3cret")
-	m, err := newManagement(u.String()+"/prefix/", "amqp-user", "amqp-pass", s.Client())
+	c, err := New(Config{
+		URL: "amqp://amqp-user:amqp-pass@127.0.0.1/", Queue: "a/b", ManagementURL: u.String() + "/prefix/",
+		Archive: archive.New(archive.Config{}),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
+	rabbit3, rabbit4 := source.Broker{Product: "RabbitMQ", Version: "3.10.8"}, source.Broker{Product: "RabbitMQ", Version: "4.0.5"}
+	const noPolicy = `"effective_policy_definition":[]`
 	for _, tc := range []struct {
 		status int
+		broker source.Broker
 		answer string
 		want   queueFacts
 		words  string
 	}{
-		{200, `{"type":"classic","arguments":{},"effective_policy_definition":{}}`, queueFacts{
-			Type:          "classic",
-			DeliveryLimit: -1,
-			Managed:       true,
-		}, ""},
-		{200, `{"type":"quorum","arguments":[],"effective_policy_definition":[]}`, queueFacts{
-			Type:          "quorum",
-			DeliveryLimit: -1,
-			Managed:       true,
-		}, ""},
-		{200, `{"type":"quorum","policy":"p","arguments":{"x-delivery-limit":9},"effective_policy_definition":{"delivery-limit":20}}`, queueFacts{
-			Type:          "quorum",
-			Policy:        "p",
-			DeliveryLimit: 9,
-			Managed:       true,
-			Limited:       true,
-		}, ""},
-		{200, `{"type":"quorum","arguments":{"x-delivery-limit":"many"}}`, queueFacts{
-			Type:          "quorum",
-			DeliveryLimit: -1,
-			Managed:       true,
-		}, ""},
-		{200, `{"type":"quorum","arguments":{"x-delivery-limit":-1,"x-single-active-consumer":true}}`, queueFacts{
-			Type:          "quorum",
-			DeliveryLimit: -1,
-			Managed:       true,
-			Limited:       true,
-			SingleActive:  true,
-		}, ""},
-		{200, `<html>`, queueFacts{}, "did not answer with JSON"},
-		{401, `{}`, queueFacts{}, `refused user "monitor"`},
-		{404, `{}`, queueFacts{}, `does not know queue "a/b" in vhost "/"`},
-		{500, `{}`, queueFacts{}, "answered 500"},
+		{200, rabbit4, `{"type":"classic","auto_delete":true,"arguments":{},"effective_policy_definition":{}}`,
+			queueFacts{Type: "classic", DeliveryLimit: noLimit, AutoDelete: yes, Delays: no}, ""},
+		{200, rabbit3, `{"type":"quorum","arguments":[],` + noPolicy + `}`,
+			queueFacts{Type: "quorum", DeliveryLimit: noLimit, Delays: no}, ""},
+		{200, rabbit4, `{"type":"quorum","arguments":[],` + noPolicy + `}`,
+			queueFacts{Type: "quorum", DeliveryLimit: 20, Delays: no}, ""},
+		{200, rabbit4, `{"type":"quorum","policy":"p","arguments":{"x-delivery-limit":9},` +
+			`"effective_policy_definition":{"delivery-limit":20}}`,
+			queueFacts{Type: "quorum", Policy: "p", DeliveryLimit: 9, Delays: no}, ""},
+		{200, rabbit3, `{"type":"quorum","arguments":{"x-delivery-limit":"many"},` + noPolicy + `}`,
+			queueFacts{Type: "quorum", DeliveryLimit: noLimit, Delays: no}, ""},
+		{200, rabbit4, `{"type":"quorum","arguments":{"x-delivery-limit":-1,"x-single-active-consumer":true},` + noPolicy + `}`,
+			queueFacts{Type: "quorum", DeliveryLimit: noLimit, SingleActive: true, Delays: no}, ""},
+		// Without the policy field a lower limit may apply, whatever the argument says.
+		{200, rabbit4, `{"type":"quorum","arguments":{"x-delivery-limit":50}}`,
+			queueFacts{Type: "quorum", DeliveryLimit: unknownLimit}, ""},
+		{200, rabbit4, `<html>`, queueFacts{}, "did not answer with JSON"},
+		{401, rabbit4, `{}`, queueFacts{}, `refused user "monitor"`},
+		{404, rabbit4, `{}`, queueFacts{}, `does not know queue "a/b" in vhost "/"`},
+		{500, rabbit4, `{}`, queueFacts{}, "answered 500"},
 	} {
 		status, answer = tc.status, tc.answer
-		facts, err := m.queue(t.Context(), "/", "a/b")
-		if tc.words == "" && (err != nil || facts != tc.want) {
-			t.Errorf("%s: %+v, %v", tc.answer, facts, err)
+		facts, failure := c.ask(t.Context()).queueFacts(tc.broker), c.Status().Management
+		if tc.words == "" && (failure != "" || facts != tc.want) {
+			t.Errorf("%s: %+v, %v", tc.answer, facts, failure)
 		}
-		if tc.words != "" &&
-			(err == nil || !strings.Contains(err.Error(), tc.words) || strings.Contains(err.Error(), "s3cret")) {
-			t.Errorf("%s: %v", tc.answer, err)
+		if !strings.Contains(failure, tc.words) || strings.Contains(failure, "s3cret") {
+			t.Errorf("%s: %v", tc.answer, failure)
 		}
 	}
 	if user, pass, _ := got.BasicAuth(); user != "monitor" || pass != "s3cret" ||
@@ -79,8 +74,8 @@ func TestManagementFacts(t *testing.T) {
 		t.Errorf("asked %s as %s", got.URL.EscapedPath(), user)
 	}
 	s.Close()
-	if _, err := m.queue(t.Context(), "/", "q"); err == nil || strings.Contains(err.Error(), "s3cret") ||
-		!strings.Contains(err.Error(), "cannot be reached") {
-		t.Error(err)
+	c.ask(t.Context())
+	if failure := c.Status().Management; strings.Contains(failure, "s3cret") || !strings.Contains(failure, "cannot be reached") {
+		t.Error(failure)
 	}
 }

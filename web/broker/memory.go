@@ -16,38 +16,28 @@ type memoryStore struct {
 	writer *archive.Writer
 	// noStream is what to say when a message of a stream has no offset.
 	noStream *Error
-	filter   *streamFilter // nil: none
-	aged     uint32        // looks that before.seen knows to have ended
+	aged     uint32 // looks that before.seen knows to have ended
 
-	// The delivery in progress.
-	skip   bool // of a stream, below the offset asked for or left out
-	left   bool // left out by the filter
-	offset int64
+	place place // of the delivery in progress, in a stream
 }
 
 func newMemoryStore(c *Consumer, s *sink) *memoryStore {
 	return &memoryStore{
 		sink: s, mode: c.cfg.Mode, before: c.delivered, writer: c.cfg.Archive.Writer(), noStream: c.refuseNoStream(),
-		filter: newStreamFilter(&c.cfg),
 	}
 }
 
 func (m *memoryStore) begin(d *wire.Delivery, now time.Time) {
-	m.skip = false
 	if m.mode == source.Stream {
-		offset, ok := headerInt(d, streamOffsetKey)
-		if !ok {
+		var ok bool
+		if m.place, ok = m.before.stream.classify(d); !ok {
 			m.sink.refuse(m.noStream)
-		}
-		m.offset, m.skip = offset, offset < m.before.next
-		if m.left = !m.skip && !m.filter.admits(d); m.left {
-			m.skip = true
 		}
 	}
 	if m.before.print != nil {
 		m.before.print.begin(d, now)
 	}
-	if !m.skip {
+	if !m.place.skipped() {
 		m.writer.Begin(d, now)
 	}
 }
@@ -56,7 +46,7 @@ func (m *memoryStore) body(chunk []byte) {
 	if m.before.print != nil {
 		m.before.print.body(chunk)
 	}
-	if !m.skip {
+	if !m.place.skipped() {
 		m.writer.Body(chunk)
 	}
 }
@@ -64,27 +54,19 @@ func (m *memoryStore) body(chunk []byte) {
 func (m *memoryStore) end(tag uint64, redelivered bool) {
 	counts := m.sink.counts
 	switch {
-	case m.left:
-		counts.leftOut.Add(1)
-		m.passed()
-	case m.skip:
-		counts.known.Add(1)
+	case m.place.skipped():
 	case m.known(tag, redelivered):
 		m.writer.Abort()
 		counts.known.Add(1)
 	default:
 		m.writer.Commit()
 		counts.stored.Add(1)
-		if m.mode == source.Stream {
-			counts.offset.Store(m.offset)
-			m.passed()
-		}
+	}
+	if m.mode == source.Stream {
+		m.before.stream.passed(m.place, counts)
 	}
 	m.sink.dealt(tag)
 }
-
-// passed notes that a stream has been read up to the message that has just arrived.
-func (m *memoryStore) passed() { m.before.passed(m.offset, m.sink.counts) }
 
 // known reports whether the message that has just arrived was stored before, and remembers it.
 func (m *memoryStore) known(tag uint64, redelivered bool) bool {
@@ -106,7 +88,7 @@ func (m *memoryStore) known(tag uint64, redelivered bool) bool {
 }
 
 func (m *memoryStore) abort() {
-	if !m.skip {
+	if !m.place.skipped() {
 		m.writer.Abort()
 	}
 }

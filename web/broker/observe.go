@@ -2,6 +2,8 @@ package broker
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -18,6 +20,7 @@ func (s *session) observe(ctx context.Context) {
 	}
 	silent := 0
 	var idle idle
+	var tail unreadTail
 	for {
 		began := s.changes.Load()
 		q, err := ch.QueueDeclarePassive(s.queue, false, false, false, false, nil)
@@ -26,15 +29,16 @@ func (s *session) observe(ctx context.Context) {
 			return
 		}
 		next := ticker.C
-		if own := int(s.own.Load()); began%2 == 0 && s.changes.Load() == began {
-			others := max(q.Consumers-own, 0)
+		if own := s.ownConsumers(); began%2 == 0 && s.changes.Load() == began {
+			others := max(q.Consumers-own, s.waitingConsumers(ctx))
 			s.c.status.observed(q.Messages, others)
 			idle.observe(s, q.Messages, others)
+			tail.observe(s, q.Messages)
 			if silent++; q.Messages == 0 || others == 0 || s.sink.arrived.Load() > 0 {
 				silent = 0
 			}
 			s.c.status.standby(silent >= silentLooks)
-			if s.facts.SingleActive && s.c.cfg.Mode == source.Peek && others > 0 && s.sink.held() > 0 {
+			if s.facts.queue.SingleActive && s.c.cfg.Mode == source.Peek && others > 0 && s.sink.held() > 0 {
 				select {
 				case s.yield <- struct{}{}:
 				default:
@@ -50,6 +54,52 @@ func (s *session) observe(ctx context.Context) {
 		}
 	}
 }
+
+// waitingConsumers returns how many other consumers the management API lists for a quorum queue
+// with a single active consumer, and 0 for any other. Before RabbitMQ 4.3 a passive declare does
+// not count those that wait their turn.
+func (s *session) waitingConsumers(ctx context.Context) (n int) {
+	c, q := s.c, s.facts.queue
+	if !q.SingleActive || q.Type != "quorum" || q.FreeRequeue || c.management == nil {
+		return 0
+	}
+	var listed struct {
+		Consumers []struct {
+			Tag string `json:"consumer_tag"`
+		} `json:"consumer_details"`
+	}
+	// If it fails, the other consumers wait until the hold ends, as the preflight warning says.
+	_ = c.management.get(ctx, nil, &listed, c.target(), "queues", c.endpoint.vhost, s.queue)
+	for _, consumer := range listed.Consumers {
+		if !strings.HasPrefix(consumer.Tag, consumerTag) {
+			n++
+		}
+	}
+	return n
+}
+
+// retire records the subscription that was just cancelled. The caller holds subscribing.
+func (s *session) retire() {
+	last := s.sink.arrived.Load()
+	if s.facts.queue.Type != "quorum" || last == s.readingFrom {
+		return
+	}
+	retired := append(s.unsettledRetired(), last)
+	s.retired.Store(&retired)
+}
+
+// unsettledRetired returns a copy of the entries of retired that the broker still counts.
+func (s *session) unsettledRetired() []uint64 {
+	retired := s.retired.Load()
+	if retired == nil {
+		return nil
+	}
+	settled := s.sink.settled.Load()
+	return slices.DeleteFunc(slices.Clone(*retired), func(last uint64) bool { return last <= settled })
+}
+
+// ownConsumers returns how many of the consumers that the broker counts are this session's.
+func (s *session) ownConsumers() int { return int(s.own.Load()) + len(s.unsettledRetired()) }
 
 // silentLooks is how often in a row messages must wait, another consumer be there, and nothing
 // arrive, before this one is taken for a standby.

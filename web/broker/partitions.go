@@ -63,13 +63,9 @@ func (l *Lister) Partitions(ctx context.Context, name string) ([]string, error) 
 
 // bound are the queues bound to an exchange.
 func (l *Lister) bound(ctx context.Context, name string) ([]string, error) {
-	var bindings []struct {
-		Destination string `json:"destination"`
-		Type        string `json:"destination_type"`
-		Arguments   object `json:"arguments"`
-	}
 	missing := fmt.Sprintf("super stream %q in vhost %q", name, l.vhost)
-	if err := l.management.get(ctx, nil, &bindings, missing, "exchanges", l.vhost, name, "bindings", "source"); err != nil {
+	bindings, err := l.management.bindings(ctx, l.vhost, name, missing)
+	if err != nil {
 		return nil, errors.New(masked(err.Error(), l.secrets))
 	}
 	order := make(map[string]int)

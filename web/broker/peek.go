@@ -7,8 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/headerglass/headerglass/fieldtable/plural"
-
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
@@ -46,7 +44,10 @@ func (s *session) peek(ctx context.Context) *Error {
 			})
 		})
 		hold.Stop()
-		if e != nil || ctx.Err() != nil {
+		// Where each peek counts, reading again unasked would use up the messages' deliveries.
+		once := s.facts.peekCounts() || c.status.deliveriesCounted() && !s.facts.queue.FreeRequeue
+		s.attempt.released = once && ctx.Err() == nil && (e == nil || e.Kind == KindTimeout)
+		if e != nil || ctx.Err() != nil || once {
 			s.leave(true)
 			return e
 		}
@@ -80,9 +81,27 @@ func (s *session) peek(ctx context.Context) *Error {
 	}
 }
 
-// LookOn has peek hold as many messages more as Status.More says, so that it sees what stands
-// behind those that it holds. Its error is a plain sentence.
+// awaitReread blocks until LookOn asks for the queue to be read again, and returns false if ctx is
+// done first.
+func (c *Consumer) awaitReread(ctx context.Context) bool {
+	c.delivered.seen.end()
+	c.status.released()
+	select {
+	case <-ctx.Done():
+		return false
+	case <-c.reread:
+		return true
+	}
+}
+
+// LookOn raises the peek window by Status.More, so that messages further back in the queue are
+// delivered. If Status.Released is set, it reads the queue again instead. Its error is a plain
+// sentence.
 func (c *Consumer) LookOn() error {
+	if c.status.takeRelease() {
+		c.reread <- struct{}{}
+		return nil
+	}
 	more := c.Status().More
 	if more == 0 {
 		return errors.New("nothing more can be looked at now without harm to the queue or to who else reads it")
@@ -112,72 +131,6 @@ func (c *Consumer) hold() time.Duration {
 	return c.cfg.Hold
 }
 
-// judge decides what to do about a message, given how often the queue has delivered it before.
-func (s *session) judge(count int64) *Error {
-	c, limit := s.c, s.facts.DeliveryLimit
-	c.status.counted(count)
-	if c.cfg.Mode != source.Peek {
-		if s.facts.near(count) {
-			c.flow.caution(growth * growth)
-		}
-		return nil
-	}
-	if !s.facts.counts() { // its type is not known, but this queue counts
-		known := s.facts
-		known.Type = "quorum"
-		if e := c.refuseCounted(known); e != nil {
-			return e
-		}
-	}
-	if s.facts.near(count) {
-		return &Error{
-			Kind: KindQueueType,
-			Msg: fmt.Sprintf(
-				"a message of %s has been given back %s, and after %d the queue drops or dead-letters it: "+
-					"everything was given back, and peek stops at half; each further start gives the message at the head back once more",
-				c.target(), plural.Of(count, "time"), limit,
-			),
-		}
-	}
-	return nil
-}
-
-// refuseCounted says why peek must not read a queue that counts deliveries; nil: it may.
-func (c *Consumer) refuseCounted(f queueFacts) *Error {
-	const least = 10 // with a lower limit there is no half to stop at
-	switch limit := f.DeliveryLimit; {
-	case !c.cfg.AcceptRedeliveryCount:
-		return c.refuseQuorum()
-	case limit == unknownLimit && c.management != nil:
-		return &Error{
-			Kind: KindPrecondition,
-			Msg: fmt.Sprintf(
-				"%s counts deliveries, and without the management API peek cannot know after how many a message is dropped: "+
-					"nothing was read",
-				c.target(),
-			),
-		}
-	case limit == unknownLimit:
-		return &Error{
-			Kind: KindQueueType,
-			Msg: remedied(fmt.Sprintf(
-				"%s counts deliveries, and peek does not know after how many a message is dropped: nothing was read",
-				c.target(),
-			), c.cfg.Remedies.Limit),
-		}
-	case limit >= 0 && limit < least:
-		return &Error{
-			Kind: KindQueueType,
-			Msg: remedied(fmt.Sprintf(
-				"%s drops or dead-letters a message that was given back more than %s, which is too few for peek: "+
-					"nothing was read",
-				c.target(), plural.Of(limit, "time"),
-			), c.cfg.Remedies.Few),
-		}
-	}
-	return nil
-}
-
 // impatient learns from the broker's words after how long it takes back what is held.
 func (c *Consumer) impatient(words string) {
 	const before = "Timeout value used: "
@@ -186,33 +139,5 @@ func (c *Consumer) impatient(words string) {
 		if n, _ := fmt.Sscanf(rest, "%d ms", &ms); n == 1 && ms > 0 && ms < int64(time.Hour/time.Millisecond)*24*365 {
 			c.patience.Store(ms * int64(time.Millisecond))
 		}
-	}
-}
-
-func (c *Consumer) refuseQuorum() *Error {
-	return &Error{
-		Kind: KindQueueType,
-		Msg: remedied(fmt.Sprintf(
-			"%s counts deliveries, as quorum queues do: each time peek gives a message back it comes nearer to being "+
-				"dropped or dead-lettered, so peek stops",
-			c.target(),
-		), c.cfg.Remedies.Counted),
-	}
-}
-
-func (c *Consumer) refuseStream() *Error {
-	return &Error{
-		Kind: KindQueueType,
-		Msg: remedied(
-			c.target()+" is a stream, which nothing is removed from", c.cfg.Remedies.Stream),
-	}
-}
-
-func (c *Consumer) refuseNoStream() *Error {
-	return &Error{
-		Kind: KindQueueType,
-		Msg: remedied(
-			c.target()+" is not a stream, so acknowledging would remove its messages: nothing was acknowledged",
-			c.cfg.Remedies.NoStream),
 	}
 }

@@ -4,15 +4,17 @@ import "github.com/headerglass/headerglass/fieldtable/source"
 
 // queueFacts is what is known about a queue.
 type queueFacts struct {
-	Type    string // "classic", "quorum" or "stream"; "": not known
-	Policy  string
-	Managed bool // the management API has told
-	// DeliveryLimit is how often the queue takes a message back; once more, and it drops or
+	Type   string // "classic", "quorum" or "stream"; "": not known
+	Policy string
+	// DeliveryLimit is how often a message may be requeued; once more, and the queue drops or
 	// dead-letters it.
 	DeliveryLimit int64
-	// Limited says that an argument or a policy sets DeliveryLimit, if only to none.
-	Limited      bool
-	SingleActive bool // it serves one consumer at a time
+	SingleActive  bool // it serves one consumer at a time
+	AutoDelete    answer
+	Delays        answer // it has a message TTL and a dead-letter exchange
+	// FreeRequeue is set if basic.nack does not count toward DeliveryLimit (RabbitMQ 4.3), and
+	// DelaysRequeue if it hides the message for a while.
+	FreeRequeue, DelaysRequeue bool
 }
 
 // Values of DeliveryLimit that are no limit.
@@ -24,16 +26,15 @@ const (
 // defaultLimit is the limit of a quorum queue that nothing else is set for, from RabbitMQ 4.0 on.
 const defaultLimit = 20
 
-func unknownQueue() queueFacts { return queueFacts{DeliveryLimit: unknownLimit} }
-
-// complete adds what follows from the broker's product and version.
-func (f *queueFacts) complete(rabbitMQ4 bool) {
-	switch {
-	case f.Type == "classic" && !f.Limited, f.Type == "stream":
+// complete adds what follows from the queue's type and the broker's version.
+func (f *queueFacts) complete(b source.Broker) {
+	if f.Type == "classic" && f.DeliveryLimit == unknownLimit || f.Type == "stream" {
 		f.DeliveryLimit = noLimit
-	case f.Type == "quorum" && f.Managed && !f.Limited && rabbitMQ4:
-		f.DeliveryLimit = defaultLimit
 	}
+	if f.Type == "quorum" || f.Type == "stream" { // neither can be declared auto-delete
+		f.AutoDelete = no
+	}
+	f.FreeRequeue = f.Type == "quorum" && b.Product == source.RabbitMQ && b.AtLeast(4, 3)
 }
 
 // counts reports whether the queue counts deliveries, so that reading without acknowledging uses
@@ -52,17 +53,30 @@ func (f *queueFacts) near(count int64) bool {
 	return count >= f.DeliveryLimit/2
 }
 
-// refusal says why a mode must not read the queue; nil: it may.
-func (c *Consumer) refusal(f queueFacts) *Error {
-	switch {
-	case c.cfg.Mode == source.Stream:
-		if f.Type != "stream" && f.Type != "" {
-			return c.refuseNoStream()
-		}
-	case f.Type == "stream" && c.cfg.Mode != source.Copy:
+// wrongType returns an error if the mode cannot read a queue of this type at all.
+func (c *Consumer) wrongType(queueType string) *Error {
+	switch stream := c.cfg.Mode == source.Stream; {
+	case stream && queueType != "stream" && queueType != "":
+		return c.refuseNoStream()
+	case !stream && queueType == "stream":
 		return c.refuseStream()
-	case c.cfg.Mode == source.Peek && f.counts():
-		return c.refuseCounted(f)
 	}
 	return nil
+}
+
+func (c *Consumer) refuseStream() *Error {
+	return &Error{
+		Kind: KindQueueType,
+		Msg: remedied(
+			c.target()+" is a stream, which nothing is removed from", c.cfg.Remedies.Stream),
+	}
+}
+
+func (c *Consumer) refuseNoStream() *Error {
+	return &Error{
+		Kind: KindQueueType,
+		Msg: remedied(
+			c.target()+" is not a stream, so acknowledging would remove its messages: nothing was acknowledged",
+			c.cfg.Remedies.NoStream),
+	}
 }

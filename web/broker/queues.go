@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/policy"
 )
 
 // Lister asks a broker which queues there are.
@@ -81,21 +82,48 @@ func (l *Lister) list(ctx context.Context, query url.Values) (source.Queues, err
 	query.Set("page_size", strconv.Itoa(MostQueues))
 	query.Set("sort", "name")
 	query.Set("columns", queueColumns)
-	var answer struct {
-		Filtered int           `json:"filtered_count"`
-		Total    int           `json:"total_count"`
-		Items    []listedQueue `json:"items"`
-	}
+	var answer queuePage
 	missing := fmt.Sprintf("vhost %q", l.vhost)
 	if err := l.management.get(ctx, query, &answer, missing, "queues", l.vhost); err != nil {
 		return source.Queues{}, errors.New(masked(err.Error(), l.secrets))
 	}
+	if slices.ContainsFunc(answer.Items, func(q listedQueue) bool { return q.Ready == nil }) {
+		var totals queuePage
+		if l.management.get(ctx, withTotals(query), &totals, missing, "queues", l.vhost) == nil {
+			answer.addTotals(totals.Items)
+		}
+	}
+	policies := l.management.policies(ctx, l.vhost)
 	list := source.Queues{VHost: l.vhost, Matching: answer.Filtered, Total: answer.Total}
 	for _, one := range answer.Items {
-		list.List = append(list.List, one.queue())
+		list.List = append(list.List, one.queue(policies))
 	}
 	slices.SortFunc(list.List, func(a, b source.Queue) int { return cmp.Compare(a.Name, b.Name) })
 	return list, nil
+}
+
+type queuePage struct {
+	Filtered int           `json:"filtered_count"`
+	Total    int           `json:"total_count"`
+	Items    []listedQueue `json:"items"`
+}
+
+// withTotals asks the queues themselves for their depths. The statistics lack them for a new queue,
+// and always when the metrics collector is off.
+func withTotals(query url.Values) url.Values {
+	query.Set("disable_stats", "true")
+	query.Set("enable_queue_totals", "true")
+	return query
+}
+
+// addTotals fills in the depths that the page lacks.
+func (p *queuePage) addTotals(totals []listedQueue) {
+	for i := range p.Items {
+		q := &p.Items[i]
+		if at := slices.IndexFunc(totals, func(t listedQueue) bool { return t.Name == q.Name }); at >= 0 && q.Ready == nil {
+			q.Ready, q.Unacknowledged = totals[at].Ready, totals[at].Unacknowledged
+		}
+	}
 }
 
 // Queue returns one queue by its whole name. Its errors are as those of List.
@@ -106,22 +134,24 @@ func (l *Lister) Queue(ctx context.Context, name string) (source.Queue, error) {
 	if err != nil {
 		return source.Queue{}, errors.New(masked(err.Error(), l.secrets))
 	}
-	return answer.queue(), nil
+	return answer.queue(l.management.policies(ctx, l.vhost)), nil
 }
 
 // queueColumns are what is asked for of a queue: all of it would be several times as long.
-const queueColumns = "name,type,state,exclusive,policy,consumers,messages_ready,messages_unacknowledged,arguments," +
-	"effective_policy_definition,message_stats.publish_details.rate,message_stats.deliver_get_details.rate"
+const queueColumns = "name,type,state,exclusive,auto_delete,policy,consumers,messages_ready,messages_unacknowledged," +
+	"arguments,effective_policy_definition,message_stats.publish_details.rate,message_stats.deliver_get_details.rate"
 
-// listedQueue is a queue as the management API tells of it.
+// listedQueue is a queue as the management API tells of it. The pointers and EffectivePolicy are
+// nil where the broker has no statistics for the queue.
 type listedQueue struct {
 	Name            string `json:"name"`
 	Type            string `json:"type"`
 	State           string `json:"state"`
 	Exclusive       bool   `json:"exclusive"`
 	Policy          string `json:"policy"`
-	Consumers       int    `json:"consumers"`
-	Ready           int64  `json:"messages_ready"`
+	AutoDelete      *bool  `json:"auto_delete"`
+	Consumers       *int   `json:"consumers"`
+	Ready           *int64 `json:"messages_ready"`
 	Unacknowledged  int64  `json:"messages_unacknowledged"`
 	Arguments       object `json:"arguments"`
 	EffectivePolicy object `json:"effective_policy_definition"`
@@ -135,22 +165,29 @@ type queueRate struct {
 	Rate float64 `json:"rate"`
 }
 
-func (one *listedQueue) queue() source.Queue {
-	q := source.Queue{
-		Name: one.Name, Type: one.Type, State: one.State, Exclusive: one.Exclusive, Policy: one.Policy,
-		Consumers: one.Consumers, Ready: one.Ready, Unacknowledged: one.Unacknowledged,
-		In: one.Stats.Publish.Rate, Out: one.Stats.Deliver.Rate,
+func (q *listedQueue) queue(policies *policy.Set) source.Queue {
+	possible := q.possiblePolicies(policies)
+	listed := source.Queue{
+		Name: q.Name, Type: q.Type, State: q.State, Exclusive: q.Exclusive, Policy: q.policyName(possible),
+		Unacknowledged: q.Unacknowledged, In: q.Stats.Publish.Rate, Out: q.Stats.Deliver.Rate,
+		AutoDelete:   q.AutoDelete != nil && *q.AutoDelete,
+		DepthUnknown: q.Ready == nil, ConsumersUnknown: q.Consumers == nil, RatesUnknown: q.Consumers == nil,
+		PolicyUnknown: possible == nil,
 	}
-	text := func(argument, policy string) (s string, set bool) {
-		raw := one.EffectivePolicy[policy]
-		if argued := one.Arguments[argument]; argued != nil {
-			raw = argued
-		}
-		return s, json.Unmarshal(raw, &s) == nil
+	if q.Ready != nil {
+		listed.Ready = *q.Ready
 	}
-	q.DeadLetterExchange, q.Dead = text("x-dead-letter-exchange", "dead-letter-exchange")
-	q.DeadLetterKey, _ = text("x-dead-letter-routing-key", "dead-letter-routing-key")
-	q.DeliveryLimit = deliveryLimit(one.Arguments, one.EffectivePolicy)
-	q.Limited = q.DeliveryLimit > noLimit
-	return q
+	if q.Consumers != nil {
+		listed.Consumers = *q.Consumers
+	}
+	listed.Delays = q.delays(possible) == yes && listed.Consumers == 0
+	var named policy.Effective
+	if at := slices.IndexFunc(possible, func(p policy.Effective) bool { return p.Name == listed.Policy }); at >= 0 {
+		named = possible[at]
+	}
+	listed.Dead = json.Unmarshal(q.setting("dead-letter-exchange", named), &listed.DeadLetterExchange) == nil
+	_ = json.Unmarshal(q.setting("dead-letter-routing-key", named), &listed.DeadLetterKey) // absent: empty
+	listed.DeliveryLimit = max(q.deliveryLimit(possible, source.Broker{}), noLimit)
+	listed.Limited = listed.DeliveryLimit > noLimit
+	return listed
 }

@@ -42,20 +42,10 @@ func TestNodeManagementTellsTypeAndLimit(t *testing.T) {
 	c.publish(t, "", "q", 0, 3)
 	r := run(t, Config{URL: c.url(), Queue: "q", ManagementURL: c.node.ManagementURL()})
 	st := r.untilState(t, source.Stopped)
-	if st.Kind != KindQueueType || st.QueueType != "quorum" || st.Product != "" {
-		t.Errorf("%+v", st) // no connection was needed
+	if st.Kind != KindQueueType || st.QueueType != "quorum" || st.DeliveryLimit != 5 || st.Policy != "limited" {
+		t.Errorf("%+v", st)
 	}
-	until(t, "the policy applies", func() bool {
-		facts, err := r.management.queue(t.Context(), c.vhost, "q")
-		if err != nil {
-			t.Fatal(err)
-		}
-		return facts == queueFacts{Type: "quorum", DeliveryLimit: 5, Policy: "limited", Managed: true, Limited: true}
-	})
-	if _, err := r.management.queue(t.Context(), c.vhost, "nothing"); err == nil ||
-		!strings.Contains(err.Error(), `does not know queue "nothing"`) {
-		t.Error(err)
-	}
+	c.ready(t, "q", 3)
 }
 
 // TestNodeConsumerTimeout: the broker takes back what is held for too long; that has words of its

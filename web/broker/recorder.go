@@ -32,13 +32,6 @@ type recorded struct {
 	place
 }
 
-// place is where in a stream a message is.
-type place struct {
-	offset int64
-	left   bool // left out by the filter
-	known  bool // stored before
-}
-
 // recorder writes the deliveries of one connection to disk, on a goroutine of its own, as many with
 // one transaction as have arrived meanwhile, and then into the archive. The reader never waits for
 // it: the broker sends no more than the prefetch ahead of the acknowledgements, and when that is
@@ -56,10 +49,7 @@ type recorder struct {
 	room   chan struct{} // a token says that some of what was waiting is on disk
 	writer *archive.Writer
 
-	// Of a stream.
-	from     int64 // offsets below were stored before
-	noStream *Error
-	filter   *streamFilter // nil: none
+	noStream *Error // what to say when a message of a stream has no offset
 
 	// The delivery in progress.
 	record *history.Record
@@ -78,9 +68,7 @@ func newRecorder(c *Consumer, s *sink) *recorder {
 		quit:     make(chan struct{}),
 		room:     make(chan struct{}, 1),
 		writer:   c.cfg.Archive.Writer(),
-		from:     c.delivered.next,
 		noStream: c.refuseNoStream(),
-		filter:   newStreamFilter(&c.cfg),
 	}
 	s.holds = c.holds
 	sp.done.Go(sp.run)
@@ -88,16 +76,13 @@ func newRecorder(c *Consumer, s *sink) *recorder {
 }
 
 func (sp *recorder) begin(d *wire.Delivery, now time.Time) {
-	sp.place = place{}
 	if sp.c.cfg.Mode == source.Stream {
-		offset, ok := headerInt(d, streamOffsetKey)
-		if !ok {
+		var ok bool
+		if sp.place, ok = sp.c.delivered.stream.classify(d); !ok {
 			sp.sink.refuse(sp.noStream)
 		}
-		sp.place = place{offset: offset, known: offset < sp.from}
-		sp.place.left = !sp.place.known && !sp.filter.admits(d)
 	}
-	if !sp.place.known && !sp.place.left {
+	if !sp.place.skipped() {
 		sp.record = sp.c.cfg.History.NewRecord(d, now)
 	}
 }
@@ -214,6 +199,9 @@ type fresh struct {
 // write stores what is new and reports whether all of it could be.
 func (sp *recorder) write(batch []recorded) bool {
 	news, err := sp.unknown(batch)
+	if err == nil && len(news) > 0 && sp.c.cfg.Mode == source.Stream {
+		err = sp.c.openRange(batch[news[0].index].offset)
+	}
 	if err == nil {
 		news, err = sp.store(batch, news)
 	}
@@ -305,18 +293,8 @@ func (sp *recorder) passed(batch []recorded) {
 	if sp.c.cfg.Mode != source.Stream {
 		return
 	}
-	counts, before := sp.sink.counts, sp.c.delivered
 	for _, x := range batch {
-		switch {
-		case x.known:
-			counts.known.Add(1)
-			continue
-		case x.left:
-			counts.leftOut.Add(1)
-		default:
-			counts.offset.Store(x.offset)
-		}
-		before.passed(x.offset, counts)
+		sp.c.delivered.stream.passed(x.place, sp.sink.counts)
 	}
 }
 
@@ -430,7 +408,7 @@ func (c *Consumer) restore() error {
 		c.cfg.Logger.Info("there is a history", "folder", c.cfg.History.Dir(), "messages", n)
 	}
 	if c.cfg.Mode == source.Stream {
-		c.resume()
+		return c.resume()
 	}
 	for _, print := range loaded.Prints {
 		switch {
@@ -445,19 +423,4 @@ func (c *Consumer) restore() error {
 		c.delivered.recent.disconnected(0)
 	}
 	return nil
-}
-
-// resume has a stream read on behind what the history has of it. Where an offset, a time or an age
-// was asked for that is later, it is read from there.
-func (c *Consumer) resume() {
-	snap := c.cfg.Archive.Snapshot()
-	m, err := snap.Get(snap.Last())
-	if err != nil {
-		return
-	}
-	offset, ok := headerInt(&wire.Delivery{Header: m.Header().Payload()}, streamOffsetKey)
-	if next := offset + 1; ok && next > c.delivered.next {
-		c.delivered.next = next
-		c.delivered.resumes = c.offset.isNumber || c.offset.word == "first"
-	}
 }

@@ -1,5 +1,12 @@
 package broker
 
+import (
+	"cmp"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
+
 // Remedies are what whoever runs the explorer can do about what a sentence says, in the words of
 // the program: its flags. An empty one is left out.
 type Remedies struct {
@@ -14,6 +21,17 @@ type Remedies struct {
 
 	HistoryFull string
 	HistorySize string // a message is larger than a quarter of the history; a sentence
+
+	// Accept says how to accept any other risk of the preflight check. RISK stands for its name.
+	Accept string
+}
+
+// forRisk returns what lets a source continue in spite of a risk.
+func (r Remedies) forRisk(risk source.Risk) string {
+	own := map[source.Risk]string{
+		source.RiskRedeliveryCount: r.Counted, source.RiskUnknownLimit: r.Limit, source.RiskLowLimit: r.Few,
+	}
+	return cmp.Or(own[risk], strings.ReplaceAll(r.Accept, "RISK", string(risk)))
 }
 
 // remedied adds what can be done to what is wrong.

@@ -43,7 +43,11 @@ type script struct {
 	declare func(c *scriptConn)
 	// settled is called for basic.ack and basic.nack.
 	settled func(method uint16, tag uint64)
-	dialled atomic.Int32
+	// queueType is what the type probe is told; empty: quorum.
+	queueType string
+	// readOnly refuses every passive declare with 403, as RabbitMQ 4.2.6 does to such a user.
+	readOnly bool
+	dialled  atomic.Int32
 }
 
 type scriptConn struct {
@@ -52,13 +56,14 @@ type scriptConn struct {
 	prefetch uint16
 	next     uint64 // delivery tag
 	own      uint32 // consumers
+	channel  uint16 // of the last consumer that is no probe
 }
 
 // dial is Consumer.reach.
 func (s *script) dial(context.Context, string, string) (net.Conn, error) {
 	client, server := net.Pipe()
 	s.dialled.Add(1)
-	c := &scriptConn{Conn: server, next: 1, out: make(chan []byte, 1<<16)}
+	c := &scriptConn{Conn: server, next: 1, channel: 1, out: make(chan []byte, 1<<16)}
 	go s.serve(c)
 	go c.write()
 	return client, nil
@@ -102,7 +107,7 @@ func (c *scriptConn) close(channel, code uint16, text string) {
 // cancelled answers basic.cancel.
 func (c *scriptConn) cancelled(tag string) {
 	c.own--
-	c.method(1, 60, 31, append([]byte{byte(len(tag))}, tag...))
+	c.method(c.channel, 60, 31, append([]byte{byte(len(tag))}, tag...))
 }
 
 // deliver sends a message of one octet with the header table.
@@ -112,8 +117,8 @@ func (c *scriptConn) deliver(tag string, redelivered bool, table []byte) {
 	if table != nil {
 		header = content(table, []byte("b"))
 	}
-	c.send(1, 2, header)
-	c.send(1, 3, []byte("b"))
+	c.send(c.channel, 2, header)
+	c.send(c.channel, 3, []byte("b"))
 }
 
 // begin sends a basic.deliver and nothing of what must follow.
@@ -125,7 +130,7 @@ func (c *scriptConn) begin(tag string, redelivered bool) {
 	if redelivered {
 		flag = 1
 	}
-	c.method(1, 60, 60, append(args, flag, 0, 1, 'k'))
+	c.method(c.channel, 60, 60, append(args, flag, 0, 1, 'k'))
 }
 
 func short(b []byte) (string, []byte) { return string(b[1 : 1+int(b[0])]), b[1+int(b[0]):] }
@@ -178,11 +183,23 @@ func (s *script) serve(c *scriptConn) {
 		case 20<<16 | 40:
 			c.method(channel, 20, 41, nil)
 		case 40<<16 | 10:
+			if s.readOnly {
+				c.close(channel, 403, "ACCESS_REFUSED - configure access to exchange refused")
+				continue
+			}
 			c.method(channel, 40, 11, nil)
 		case 50<<16 | 20:
 			c.method(channel, 50, 21, nil)
 		case 50<<16 | 10: // queue.declare
-			name, _ := short(args[2:])
+			name, rest := short(args[2:])
+			if s.readOnly && name != "" {
+				c.close(channel, 403, "ACCESS_REFUSED - configure access to queue refused")
+				continue
+			}
+			if passive := rest[0]&1 != 0; !passive && name != "" {
+				c.close(channel, 406, "PRECONDITION_FAILED - inequivalent arg 'x-max-length' for queue 'q'")
+				continue
+			}
 			ok := binary.BigEndian.AppendUint32(append([]byte{byte(len(name))}, name...), s.waiting)
 			c.method(channel, 50, 11, binary.BigEndian.AppendUint32(ok, s.others+c.own))
 			if s.declare != nil {
@@ -194,11 +211,16 @@ func (s *script) serve(c *scriptConn) {
 		case 60<<16 | 20:
 			_, rest := short(args[2:])
 			tag, rest := short(rest)
-			if tag == probeTag {
-				c.close(channel, 406, "PRECONDITION_FAILED - x-stream-offset not supported for queues of queue type "+
-					"rabbit_quorum_queue")
+			if tag == probeTag && s.queueType == "stream" { // which has no message for a probe
+				c.method(channel, 60, 21, append([]byte{byte(len(tag))}, tag...))
 				continue
 			}
+			if tag == probeTag {
+				c.close(channel, 406, "PRECONDITION_FAILED - x-stream-offset not supported for queues of queue type "+
+					"rabbit_"+cmp.Or(s.queueType, "quorum")+"_queue")
+				continue
+			}
+			c.channel = channel
 			if s.refusal != "" {
 				c.close(channel, 406, s.refusal)
 				continue
@@ -212,7 +234,9 @@ func (s *script) serve(c *scriptConn) {
 			}
 		case 60<<16 | 30:
 			tag, _ := short(args)
-			if s.cancel == nil || s.cancel(tag) {
+			if tag == probeTag {
+				c.method(channel, 60, 31, append([]byte{byte(len(tag))}, tag...))
+			} else if s.cancel == nil || s.cancel(tag) {
 				c.cancelled(tag)
 			}
 		case 60<<16 | 80, 60<<16 | 120:
@@ -231,6 +255,9 @@ func (s *script) start(t *testing.T, cfg Config) (c *Consumer, stop func()) {
 		cfg.Queue = "q"
 	}
 	cfg.AcceptLoss = true
+	if cfg.Mode == source.Stream {
+		s.queueType = "stream"
+	}
 	c, err := New(cfg)
 	if err != nil {
 		t.Fatal(err)

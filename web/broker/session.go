@@ -26,7 +26,8 @@ type session struct {
 	transport *transport
 	ch        *amqp.Channel
 	queue     string // read from: the configured one, or the copy's
-	facts     queueFacts
+	managed   managed
+	facts     preflightFacts
 
 	// subscribing guards the subscription, which two goroutines change in the modes that
 	// acknowledge.
@@ -35,9 +36,13 @@ type session struct {
 	reading     string // the consumer tag of the subscription; empty: there is none
 	width       int    // messages that the subscription may have under way
 	tags        int    // consumer tags used
+	readingFrom uint64 // the last delivery tag before the subscription
 	// changes is odd while the subscription changes: the broker may then count none of it, or two.
 	changes atomic.Uint64
 	own     atomic.Int64 // subscriptions
+	// retired holds the last delivery tag of each cancelled subscription to a quorum queue, which
+	// counts it as a consumer until its messages are settled.
+	retired atomic.Pointer[[]uint64]
 	attempt attempt
 
 	connClosed, chClosed chan *amqp.Error
@@ -52,17 +57,14 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 	if e := c.checkHistory(); e != nil {
 		return attempt{}, e
 	}
-	facts := c.ask(ctx)
-	if e := c.refusal(facts); e != nil && e.final() {
-		return attempt{}, e
-	}
+	managed := c.ask(ctx)
 	if c.delivered.seen != nil {
 		c.delivered.seen.begin()
 	}
 	s := &session{
-		c: c, queue: c.cfg.Queue, sink: newSink(c), facts: facts,
+		c: c, queue: c.cfg.Queue, sink: newSink(c), managed: managed,
 		gone: make(chan *Error, 1), yield: make(chan struct{}, 1),
-		attempt: attempt{stored: c.counts.stored.Load()},
+		attempt: attempt{stored: c.counts.stored.Load(), acked: c.counts.acknowledged.Load()},
 	}
 	var e *Error
 	if s.conn, s.transport, e = c.connect(ctx, s.sink); e == nil {
@@ -70,7 +72,8 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 	}
 	c.delivered.finish(s.sink)
 	s.attempt.arrived, s.attempt.begun = s.sink.arrived.Load() > 0, s.sink.begun.Load()
-	s.attempt.single, s.attempt.counts, s.attempt.limit = s.width == 1, s.facts.counts(), s.facts.DeliveryLimit
+	s.attempt.single = s.width == 1
+	s.attempt.counts, s.attempt.limit = s.facts.queue.counts(), s.facts.queue.DeliveryLimit
 	return s.attempt, e
 }
 
@@ -95,12 +98,15 @@ func (s *session) run(ctx context.Context) *Error {
 		if e := s.open(); e != nil {
 			return e
 		}
-		if e := s.prepare(); e != nil {
+		if e := s.prepare(); e != nil || c.checkOnly {
+			return e
+		}
+		if e := s.position(); e != nil {
 			return e
 		}
 		return s.subscribe()
 	})
-	if e != nil {
+	if e != nil || c.checkOnly {
 		s.leave(false)
 		return e
 	}
@@ -112,6 +118,17 @@ func (s *session) run(ctx context.Context) *Error {
 		return s.peek(ctx)
 	}
 	return s.acknowledge(ctx)
+}
+
+// position binds a copy, or finds the offset at which to read a stream.
+func (s *session) position() *Error {
+	switch s.c.cfg.Mode {
+	case source.Copy:
+		return s.bindCopy()
+	case source.Stream:
+		return s.seekStream()
+	}
+	return nil
 }
 
 func text(t amqp.Table, name string) string {
@@ -195,13 +212,7 @@ func (s *session) wait(ctx context.Context, due <-chan time.Time, look func() *E
 				s.cancelled = nil
 				continue
 			}
-			return &Error{
-				Kind: KindCancelled,
-				Msg: fmt.Sprintf(
-					"the broker cancelled the consumer: %s was deleted, or the node that held it is gone",
-					s.c.target(),
-				),
-			}
+			return s.cancelledByBroker(ctx)
 		case b, ok := <-s.blocked:
 			if !ok {
 				s.blocked = nil
@@ -246,6 +257,7 @@ func (s *session) deadline() (stop func() bool) {
 func (s *session) cancel() {
 	if s.reading != "" && !s.ch.IsClosed() {
 		_ = s.ch.Cancel(s.reading, false)
+		s.retire()
 	}
 	s.reading = ""
 }
@@ -277,13 +289,25 @@ func (s *session) giveBack() {
 		return
 	}
 	arrived, held := s.sink.arrived.Load(), s.sink.held()
-	// Tag 0 is everything delivered on the channel, also what may still be on its way.
-	if s.ch.Nack(0, true, true) == nil {
+	if s.requeue() == nil {
 		s.c.counts.settling.Lock()
 		defer s.c.counts.settling.Unlock()
 		s.sink.settled.Store(arrived)
 		s.c.counts.givenBack.Add(held)
 	}
+}
+
+// requeue returns everything delivered on the channel, also what is still in flight.
+//
+// Before RabbitMQ 4.3, a quorum queue without a delivery limit moves nacked messages to its tail.
+// Closing the channel keeps their order and counts the same, so it is used on every quorum queue.
+// From 4.3 on it is the other way round: a nack is free, and closing counts. A stream has nothing
+// to requeue, and RabbitMQ 3 closes the connection if asked to.
+func (s *session) requeue() error {
+	if q := s.facts.queue; q.Type == "quorum" && !q.FreeRequeue || s.c.cfg.Mode == source.Stream {
+		return s.ch.Close()
+	}
+	return s.ch.Nack(0, true, true)
 }
 
 // leave closes channel and connection in order.

@@ -79,8 +79,7 @@ type sink struct {
 	looks atomic.Uint32
 	// brokenOff is what to say when the broker ends a message early.
 	brokenOff *Error
-	// probedOffset is the highest x-stream-offset that the probe was given; -1: none.
-	probedOffset atomic.Int64
+	probe     streamProbe
 }
 
 func newSink(c *Consumer) *sink {
@@ -95,7 +94,6 @@ func newSink(c *Consumer) *sink {
 			),
 		},
 	}
-	s.probedOffset.Store(-1)
 	s.batch.Store(uint64(max(c.cfg.Prefetch/4, 1)))
 	if c.cfg.History != nil {
 		s.store = newRecorder(c, s)
@@ -156,9 +154,7 @@ func (s *sink) rouse() {
 // Begin implements wire.Sink.
 func (s *sink) Begin(d *wire.Delivery) {
 	if s.probed = string(d.ConsumerTag) == probeTag; s.probed {
-		if offset, ok := headerInt(d, streamOffsetKey); ok {
-			s.probedOffset.Store(max(offset, s.probedOffset.Load()))
-		}
+		s.probe.begin(d)
 		return
 	}
 	now := s.now()
@@ -174,7 +170,8 @@ func (s *sink) Begin(d *wire.Delivery) {
 // judge looks at how often a queue that counts deliveries has given the message back.
 func (s *sink) judge(d *wire.Delivery) {
 	guard := s.guard.Load()
-	if guard == nil {
+	// On a first delivery the header is a publisher's or a forwarder's, not this queue's count.
+	if guard == nil || !d.Redelivered {
 		return
 	}
 	count, counted := headerInt(d, deliveryCountKey)
@@ -187,14 +184,17 @@ func (s *sink) judge(d *wire.Delivery) {
 
 // Body implements wire.Sink.
 func (s *sink) Body(_ uint16, chunk []byte) {
-	if !s.probed {
-		s.store.body(chunk)
+	if s.probed {
+		s.probe.body(chunk)
+		return
 	}
+	s.store.body(chunk)
 }
 
 // End implements wire.Sink.
 func (s *sink) End(uint16) {
 	if s.probed {
+		s.probe.end()
 		return
 	}
 	defer s.arrived.Store(s.tag)

@@ -124,16 +124,32 @@ func (t *tracker) lost(at time.Time) {
 	t.lostAt = at
 }
 
-// note says what there is to know about the queue before it is read.
-func (t *tracker) note(notes ...string) {
+// preflight publishes the result of the preflight check, and logs the findings that are new.
+func (t *tracker) preflight(result source.Preflight) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for _, n := range notes {
-		if !slices.Contains(t.notes, n) {
-			t.log.Warn(n)
+	for _, f := range result.Findings {
+		level := slog.LevelInfo
+		if f.Verdict == source.Warn && (f.Known || !f.Accepted) {
+			level = slog.LevelWarn
+		}
+		// A refusal is logged as a whole, as the error that it becomes.
+		if result.Verdict != source.Refuse && (f.Known || !f.Accepted) && !slices.Contains(t.s.Preflight.Findings, f) {
+			t.log.Log(context.Background(), level, f.Text, "risk", string(f.Risk), "accepted", f.Accepted)
 		}
 	}
-	t.notes = notes
+	t.s.Preflight = result
+}
+
+// streamNote adds a sentence about where a stream is read, and keeps the latest few.
+func (t *tracker) streamNote(note string) {
+	const most = 3
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if !slices.Contains(t.notes, note) {
+		t.log.Warn(note)
+		t.notes = append(t.notes[max(0, len(t.notes)-most+1):], note)
+	}
 }
 
 // standby says whether this consumer gets nothing though messages wait and another is there.
@@ -163,10 +179,11 @@ func (t *tracker) counted(count int64) {
 	t.s.DeliveryCount = max(t.s.DeliveryCount, uint64(max(count, 0)))
 }
 
-func (t *tracker) limit(limit int64) {
+// deliveriesCounted reports whether a message has arrived with a delivery count.
+func (t *tracker) deliveriesCounted() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.s.DeliveryLimit = uint64(max(limit, 0))
+	return t.s.DeliveryCount > 0
 }
 
 func (t *tracker) width(width int) {
@@ -181,6 +198,27 @@ func (t *tracker) paused(until time.Time) {
 	t.enter(source.Paused)
 	t.s.NextAttempt = until
 	t.log.Info("gave everything back, looking again soon", "queue", t.s.Queue, "at", until.Format(time.RFC3339))
+}
+
+// released notes that peek has requeued everything and waits to be asked again.
+func (t *tracker) released() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.enter(source.Paused)
+	t.s.Released, t.succeeds = true, 0 // reading again is no reconnect
+	t.log.Info(releasedNote, "queue", t.s.Queue)
+}
+
+const releasedNote = "All messages were requeued. Each peek at this queue counts as a delivery, " +
+	"so it is read again only on request."
+
+// takeRelease reports whether peek waits to be asked, and lets only one caller ask.
+func (t *tracker) takeRelease() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	was := t.s.Released
+	t.s.Released = false
+	return was
 }
 
 func (t *tracker) blocked(active bool, reason string) {
@@ -258,14 +296,14 @@ func (t *tracker) queueType(name string) {
 func (t *tracker) facts(f queueFacts) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.s.QueueType, t.s.Policy, t.s.Management = f.Type, f.Policy, ""
+	t.s.QueueType, t.s.Policy = f.Type, f.Policy
 	t.s.DeliveryLimit = uint64(max(f.DeliveryLimit, 0))
 }
 
 func (t *tracker) managementFailed(sentence string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.s.Management != sentence {
+	if t.s.Management != sentence && sentence != "" {
 		t.log.Warn(sentence)
 	}
 	t.s.Management = sentence
@@ -282,7 +320,13 @@ func (t *tracker) rabbitMQ(major, minor int) bool {
 func (t *tracker) snapshot() source.Status {
 	t.mu.Lock()
 	s := t.s
-	s.Notes = slices.Clone(t.notes)
+	if s.Preflight.Verdict != source.Refuse {
+		s.Notes = s.Preflight.Warnings()
+	}
+	s.Notes = append(s.Notes, t.notes...)
+	if s.Released {
+		s.Notes = append(s.Notes, releasedNote)
+	}
 	if t.waits {
 		s.Notes = append(s.Notes, standbyNote)
 	}
@@ -303,6 +347,9 @@ func (t *tracker) snapshot() source.Status {
 	s.Stored, s.Known = c.counts.stored.Load(), c.counts.known.Load()
 	s.StreamOffset = c.counts.offset.Load()
 	s.OffsetGaps, s.LeftOut = c.counts.gaps.Load(), c.counts.leftOut.Load()
+	if p := c.delivered.stream; p != nil {
+		s.Notes = append(s.Notes, p.gaps.notes()...)
+	}
 	if c.cfg.History != nil {
 		stats := c.cfg.History.Stats()
 		s.History = &stats

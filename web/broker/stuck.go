@@ -21,12 +21,17 @@ const (
 	firstWaitBarren = 30 * time.Second
 )
 
+// unknownDepth is the depth of a queue that the user may not declare passively.
+const unknownDepth = -1
+
 // attempt is what there is to know about a session when it has ended.
 type attempt struct {
 	asked    bool      // it got as far as to subscribe
 	consumed time.Time // when the broker answered basic.consume; zero: it never did
 	stored   uint64    // messages stored before it
-	waiting  int       // messages in the queue when it began
+	acked    uint64    // messages acknowledged before it
+	waiting  int       // messages in the queue when it began, or unknownDepth
+	released bool      // peek has requeued everything, and reads again only on request
 	arrived  bool      // a delivery
 	begun    bool      // a delivery, and be it in part
 	single   bool      // no more than one message could be under way at the end
@@ -44,6 +49,9 @@ type stuck struct {
 	faulted bool // the broker has owned to a fault, in the last session with progress or since
 	leftOut uint64
 	last    int64 // offset of the last message left out
+
+	recalled bool       // the history's record was read
+	saved    stopRecord // as it is in the history
 }
 
 // verdict is what follows from the end of a session.
@@ -59,13 +67,13 @@ func (c *Consumer) ended(a attempt, e *Error) verdict {
 	// A broker that fails again may not get its reason out, or even consume-ok, and has counted the
 	// delivery all the same. Where that uses a message up, such a loss is taken for the same fault.
 	limited := a.counts && a.limit != noLimit
-	again := limited && c.stuck.faulted && a.asked && a.waiting > 0
+	again := limited && c.stuck.faulted && a.asked && a.waiting != 0
 	answered := !a.consumed.IsZero()
 	if !answered && !again {
 		return v
 	}
 	// A copy's queue is new, so nothing tells what has come into it.
-	something := a.waiting > 0 || a.arrived || e.Kind == KindInternal || c.cfg.Mode == source.Copy
+	something := a.waiting != 0 || a.arrived || e.Kind == KindInternal || c.cfg.Mode == source.Copy
 	// A broker that fails at a message closes before it has sent anything of it.
 	network := !again && (e.cause == byNetwork || e.cause == byEither && a.begun)
 	broken := e.broken() && something && !network
@@ -155,14 +163,17 @@ func (e *Error) broken() bool {
 // leaveOut has a stream read on behind the message that cannot be delivered, and reports whether it
 // does.
 func (c *Consumer) leaveOut(e *Error) bool {
-	d := c.delivered
 	// Where the connection merely ended, there may be no message at that offset yet.
-	if c.cfg.Mode != source.Stream || !d.resumes || e.Kind != KindInternal && e.Kind != KindProtocol {
+	if c.cfg.Mode != source.Stream || e.Kind != KindInternal && e.Kind != KindProtocol {
+		return false
+	}
+	next, resumes := c.delivered.stream.resumeAt()
+	if !resumes {
 		return false
 	}
 	c.stuck.leftOut++
-	c.stuck.last = d.next
-	d.next++
+	c.stuck.last = next
+	c.delivered.stream.moveTo(next + 1)
 	c.stuck.barren = 0
 	c.status.leftOut(c.stuck.leftOut, c.stuck.last)
 	return true
@@ -175,8 +186,8 @@ func (c *Consumer) undeliverable(cause *Error, final bool) *Error {
 		"or move it with a policy that sets message-ttl and dead-letter-exchange"
 	if c.cfg.Mode == source.Stream {
 		where = fmt.Sprintf("the message of %s behind what was read", c.target())
-		if c.delivered.resumes {
-			where = fmt.Sprintf("the message at offset %d of %s", c.delivered.next, c.target())
+		if next, resumes := c.delivered.stream.resumeAt(); resumes {
+			where = fmt.Sprintf("the message at offset %d of %s", next, c.target())
 		}
 		past = c.cfg.Remedies.Offset
 	}

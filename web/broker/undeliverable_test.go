@@ -135,11 +135,11 @@ func TestVersion4PeekLeavesACountingQueueAsItWas(t *testing.T) {
 		reads   bool
 		words   string
 	}{
-		{"default", nil, true, 16, true, "after 20 the queue drops"},
-		{"twelve", int32(12), true, 10, true, "after 12 the queue drops"},
-		{"five", int32(5), true, 10, false, "more than 5 times"},
-		{"three", int32(3), false, 10, false, "peek does not know after how many"},
-		{"default unknown", nil, false, 30, false, "peek does not know after how many"},
+		{"default", nil, true, 16, true, "half of the limit of 20"},
+		{"twelve", int32(12), true, 10, true, "half of the limit of 12"},
+		{"five", int32(5), true, 10, false, "limit of 5 is too low"},
+		{"three", int32(3), false, 10, false, "Could not check the delivery limit"},
+		{"default unknown", nil, false, 30, false, "Could not check the delivery limit"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			args := amqp.Table{"x-queue-type": "quorum"}
@@ -187,7 +187,7 @@ func TestVersion4ManagementKnowsTheLimits(t *testing.T) {
 	c.managed(t, "none")
 	cfg.Queue = "none"
 	st := run(t, cfg).untilState(t, source.Consuming)
-	if st.DeliveryLimit != 0 || len(st.Notes) != 1 || !strings.Contains(st.Notes[0], "its order changes") {
+	if st.DeliveryLimit != 0 || len(st.Notes) != 0 {
 		t.Errorf("limit %d, notes %q", st.DeliveryLimit, st.Notes)
 	}
 	c.node.Do(t, http.MethodPut, "policies/"+c.vhost+"/limited", map[string]any{

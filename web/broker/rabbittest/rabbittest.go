@@ -161,9 +161,10 @@ log.file.level = info
 %s
 `, n.port, n.tlsPort, n.CA.File(n.dir), certFile, keyFile, n.httpPort, o.Config)
 	files := map[string]string{
-		"rabbitmq.conf":   config,
-		"enabled_plugins": "[rabbitmq_management,rabbitmq_auth_mechanism_ssl,rabbitmq_jms_topic_exchange].\n",
-		"env.conf":        "",
+		"rabbitmq.conf": config,
+		"enabled_plugins": "[rabbitmq_management,rabbitmq_auth_mechanism_ssl,rabbitmq_jms_topic_exchange," +
+			"rabbitmq_consistent_hash_exchange].\n",
+		"env.conf": "",
 	}
 	if o.Advanced != "" {
 		files["advanced.config"] = o.Advanced
@@ -399,6 +400,7 @@ func (n *Node) API(method, path string, request, answer any) error {
 		return err
 	}
 	req.SetBasicAuth(Username, Password)
+	req.Header.Set("Content-Type", "application/json")
 	resp, err := n.client.Do(req)
 	if err != nil {
 		return err

@@ -1,0 +1,78 @@
+package source
+
+// Risk names a way in which reading can lose, divert or delay messages.
+type Risk string
+
+// The risks that make a source refuse to read, or warn, unless the user accepts them.
+const (
+	RiskLoss            Risk = "loss"               // drain keeps removed messages in memory only
+	RiskRedeliveryCount Risk = "redelivery-count"   // each peek counts toward a delivery limit
+	RiskUnknownLimit    Risk = "unknown-limit"      // that limit could not be determined
+	RiskLowLimit        Risk = "low-limit"          // a message is close to that limit
+	RiskAutoDelete      Risk = "auto-delete"        // the queue is deleted with its last consumer
+	RiskDelayQueue      Risk = "delay-queue"        // held messages do not expire, so retries stop
+	RiskSingleActive    Risk = "single-active"      // other consumers wait for this one
+	RiskUndeliverable   Risk = "undeliverable"      // the broker fails on the first message
+	RiskAlternate       Risk = "alternate-exchange" // a copy starves the alternate exchange
+	RiskExchangeType    Risk = "exchange-type"      // the exchange picks one queue per message
+	RiskCopyDeadLetters Risk = "copy-dead-letters"  // a policy dead-letters the copies
+	RiskMandatory       Risk = "mandatory"          // publishers no longer get basic.return
+	RiskNoMatch         Risk = "no-match"           // the binding key matches nothing
+)
+
+// Risks returns all risks.
+func Risks() []Risk {
+	return []Risk{
+		RiskLoss, RiskRedeliveryCount, RiskUnknownLimit, RiskLowLimit, RiskAutoDelete, RiskDelayQueue, RiskSingleActive,
+		RiskUndeliverable, RiskAlternate, RiskExchangeType, RiskCopyDeadLetters, RiskMandatory, RiskNoMatch,
+	}
+}
+
+// Verdict is the decision of the preflight check.
+type Verdict string
+
+// The verdicts. The empty Verdict means that the check has not run.
+const (
+	Proceed Verdict = "proceed"
+	Warn    Verdict = "warn"
+	Refuse  Verdict = "refuse"
+)
+
+// Preflight is the result of the check that runs before a source subscribes or binds. The log, the
+// page and the API all show this one value.
+type Preflight struct {
+	Verdict  Verdict // the most severe verdict among the findings
+	Findings []Finding
+	// Refusal names every refused risk and all that is needed to continue. It is empty unless
+	// Verdict is Refuse.
+	Refusal string
+}
+
+// Finding is a risk that applies to a source, or that could not be ruled out.
+type Finding struct {
+	Risk     Risk
+	Verdict  Verdict
+	Known    bool   // false if the risk could not be checked
+	Accepted bool   // the user has accepted the risk
+	Text     string // whole sentences, without secrets
+}
+
+// Warnings returns the text of each warning that the user has not accepted.
+func (p Preflight) Warnings() (texts []string) {
+	for _, f := range p.Findings {
+		if f.Verdict == Warn && !f.Accepted {
+			texts = append(texts, f.Text)
+		}
+	}
+	return texts
+}
+
+// Harmless reports whether the check has run and found no risk.
+func (p Preflight) Harmless() bool {
+	for _, f := range p.Findings {
+		if f.Verdict != Proceed || f.Accepted {
+			return false
+		}
+	}
+	return p.Verdict == Proceed
+}

@@ -1,0 +1,212 @@
+package broker
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/policy"
+)
+
+// managed is what the management API said about a source. A nil field was not asked or not told.
+type managed struct {
+	queue    *listedQueue
+	exchange *listedExchange
+	bindings []listedBinding
+	policies *policy.Set
+}
+
+type listedExchange struct {
+	Type      string `json:"type"`
+	Arguments object `json:"arguments"`
+}
+
+type listedBinding struct {
+	Destination string `json:"destination"`
+	Type        string `json:"destination_type"`
+	Key         string `json:"routing_key"`
+	Arguments   object `json:"arguments"`
+}
+
+// ask queries the management API, if there is one, about the queue or exchange.
+func (c *Consumer) ask(ctx context.Context) (m managed) {
+	if c.management == nil {
+		return m
+	}
+	vhost := c.endpoint.vhost
+	missing := fmt.Sprintf("%s in vhost %q", c.target(), vhost)
+	var err error
+	if c.cfg.Mode == source.Copy {
+		if err = c.management.get(ctx, nil, &m.exchange, missing, "exchanges", vhost, c.cfg.Exchange); err == nil {
+			// Without the bindings, every key counts as one that changes routing.
+			m.bindings, _ = c.management.bindings(ctx, vhost, c.cfg.Exchange, missing)
+		}
+	} else {
+		err = c.management.get(ctx, nil, &m.queue, missing, "queues", vhost, c.cfg.Queue)
+	}
+	if err != nil {
+		c.status.managementFailed(c.withoutSecrets(err.Error()))
+		return managed{}
+	}
+	c.status.managementFailed("")
+	m.policies = c.management.policies(ctx, vhost)
+	return m
+}
+
+// bindings returns the bindings whose source is the exchange.
+func (m *management) bindings(ctx context.Context, vhost, exchange, missing string) (list []listedBinding, err error) {
+	err = m.get(ctx, nil, &list, missing, "exchanges", vhost, exchange, "bindings", "source")
+	return list, err
+}
+
+// policies returns the policies of a virtual host, or nil if they cannot be listed.
+func (m *management) policies(ctx context.Context, vhost string) *policy.Set {
+	var user, operator []policy.Policy
+	if m.get(ctx, nil, &user, "policies", "policies", vhost) != nil ||
+		m.get(ctx, nil, &operator, "operator policies", "operator-policies", vhost) != nil {
+		return nil
+	}
+	return policy.NewSet(user, operator)
+}
+
+// possiblePolicies returns each policy that may apply to the queue, or nil if that is unknown. The
+// queue's own statistics are the last resort: they lag behind a change, and may be absent.
+func (q *listedQueue) possiblePolicies(set *policy.Set) []policy.Effective {
+	switch {
+	case set != nil && q.Type != "":
+		return set.Resolve(q.Name, q.Type)
+	case q.EffectivePolicy != nil:
+		return []policy.Effective{{Name: q.Policy, Definition: q.EffectivePolicy}}
+	}
+	return nil
+}
+
+// policyName returns the name of the queue's policy, as far as it can be told.
+func (q *listedQueue) policyName(possible []policy.Effective) string {
+	if len(possible) == 1 {
+		return possible[0].Name
+	}
+	return q.Policy
+}
+
+// setting returns a queue's argument x-KEY, or else the key of its policy.
+func (q *listedQueue) setting(key string, p policy.Effective) json.RawMessage {
+	if raw := q.Arguments["x-"+key]; raw != nil {
+		return raw
+	}
+	return p.Definition[key]
+}
+
+// delays reports whether messages expire in the queue and are then dead-lettered.
+func (q *listedQueue) delays(possible []policy.Effective) answer {
+	delays := func(p policy.Effective) bool {
+		return q.setting("message-ttl", p) != nil && q.setting("dead-letter-exchange", p) != nil
+	}
+	switch {
+	case q.Type == "stream":
+		return no
+	case delays(policy.Effective{}), slices.ContainsFunc(possible, delays):
+		return yes
+	case possible == nil:
+		return unknown
+	}
+	return no
+}
+
+// deliveryLimit returns the lowest limit that may apply to the queue at broker b.
+func (q *listedQueue) deliveryLimit(possible []policy.Effective, b source.Broker) int64 {
+	rabbit := b.Product == source.RabbitMQ
+	switch {
+	case q.Type != "quorum" && rabbit, q.Type == "stream":
+		return noLimit
+	case q.Type != "quorum": // LavinMQ has limits on classic queues
+		return lowestLimit(limits(q.Arguments, q.EffectivePolicy))
+	case possible == nil:
+		return unknownLimit
+	}
+	var all []int64
+	for _, p := range possible {
+		set := limits(q.Arguments, p.Definition)
+		switch {
+		case rabbit && b.AtLeast(4, 0) && len(set) == 0:
+			set = []int64{defaultLimit}
+		case rabbit && !b.AtLeast(4, 0) && slices.ContainsFunc(set, func(n int64) bool { return n < 0 }):
+			set = []int64{0} // -1 is not "unlimited" before 4.0: the first requeue exceeds it
+		}
+		all = append(all, set...)
+	}
+	return lowestLimit(all)
+}
+
+// limits returns the delivery limits that a queue's arguments and its policy set.
+func limits(arguments, definition object) (list []int64) {
+	for _, raw := range []json.RawMessage{arguments["x-delivery-limit"], definition["delivery-limit"]} {
+		var n int64
+		if json.Unmarshal(raw, &n) == nil {
+			list = append(list, n)
+		}
+	}
+	return list
+}
+
+// lowestLimit returns the lowest limit that is not negative, or noLimit.
+func lowestLimit(list []int64) int64 {
+	if list = slices.DeleteFunc(list, func(n int64) bool { return n < 0 }); len(list) == 0 {
+		return noLimit
+	}
+	return slices.Min(list)
+}
+
+// queueFacts returns what the management API said about a queue of broker b.
+func (m managed) queueFacts(b source.Broker) queueFacts {
+	q := m.queue
+	if q == nil {
+		return queueFacts{DeliveryLimit: unknownLimit}
+	}
+	possible := q.possiblePolicies(m.policies)
+	f := queueFacts{
+		Type: q.Type, Policy: q.policyName(possible), DeliveryLimit: q.deliveryLimit(possible, b), Delays: q.delays(possible),
+	}
+	if q.AutoDelete != nil {
+		f.AutoDelete = answerOf(*q.AutoDelete)
+	}
+	_ = json.Unmarshal(q.Arguments["x-single-active-consumer"], &f.SingleActive) // absent: false
+	hides := func(raw json.RawMessage) bool { return string(raw) == `"all"` || string(raw) == `"returned"` }
+	f.DelaysRequeue = hides(q.Arguments["x-delayed-retry-type"]) ||
+		slices.ContainsFunc(possible, func(p policy.Effective) bool { return hides(p.Definition["delayed-retry-type"]) })
+	return f
+}
+
+// policySets reports whether a policy sets key for the named queue or exchange.
+func (m managed) policySets(key, name, kind string) answer {
+	if m.policies == nil {
+		return unknown
+	}
+	return answerOf(slices.ContainsFunc(m.policies.Resolve(name, kind), func(p policy.Effective) bool {
+		return p.Definition[key] != nil
+	}))
+}
+
+// exchangeFacts returns what the management API said about the named exchange.
+func (m managed) exchangeFacts(name string) (x exchangeFacts) {
+	if m.exchange == nil {
+		return x
+	}
+	x.Type, x.Alternate = m.exchange.Type, m.policySets("alternate-exchange", name, policy.Exchange)
+	if x.Type == "x-delayed-message" { // it routes as the type in this argument
+		_ = json.Unmarshal(m.exchange.Arguments["x-delayed-type"], &x.Type)
+	}
+	if m.exchange.Arguments["alternate-exchange"] != nil {
+		x.Alternate = yes
+	}
+	for _, b := range m.bindings {
+		if b.Type == "queue" { // a bound exchange may still route a message nowhere
+			x.Keys = append(x.Keys, b.Key)
+		}
+	}
+	slices.Sort(x.Keys)
+	x.Keys = slices.Compact(x.Keys)
+	return x
+}

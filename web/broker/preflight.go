@@ -1,0 +1,122 @@
+package broker
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
+
+// answer is a fact that may not be known. The zero value is unknown, so that a fact nobody has
+// gathered never reads as "no".
+type answer uint8
+
+const (
+	unknown answer = iota
+	no
+	yes
+)
+
+func answerOf(b bool) answer {
+	if b {
+		return yes
+	}
+	return no
+}
+
+// preflightFacts is everything that the preflight check decides on.
+type preflightFacts struct {
+	mode     source.Mode
+	name     string // of the queue or exchange
+	browses  bool   // peek acquires no message at this broker
+	queue    queueFacts
+	exchange exchangeFacts
+	bindings []string // the keys that a copy binds
+	// consumers is the number of other consumers, or -1 if the broker would not tell.
+	consumers int
+	// deliveryCount is how often the message that has just arrived was requeued before.
+	deliveryCount int64
+	// stoppedBefore is set if the history says that the first message cannot be delivered.
+	stoppedBefore bool
+}
+
+// peekCounts reports whether a requeue uses up one of a message's deliveries.
+func (f *preflightFacts) peekCounts() bool {
+	return f.queue.counts() && !f.queue.FreeRequeue && !f.browses
+}
+
+// decide is the preflight check. It does no I/O.
+func decide(f *preflightFacts, accepted []source.Risk, remedies Remedies) source.Preflight {
+	result := source.Preflight{Verdict: source.Proceed}
+	var reasons, steps []string
+	for _, rule := range riskRules() {
+		if !slices.Contains(rule.modes, f.mode) {
+			continue
+		}
+		finding := rule.check(f)
+		if finding.Verdict == "" {
+			continue
+		}
+		finding.Risk, finding.Accepted = rule.risk, slices.Contains(accepted, rule.risk)
+		if finding.Accepted && finding.Verdict == source.Refuse {
+			finding.Verdict = source.Warn
+		}
+		result.Findings = append(result.Findings, finding)
+		switch {
+		case finding.Verdict == source.Refuse:
+			result.Verdict = source.Refuse
+			reasons = append(reasons, finding.Text)
+			if step := remedies.forRisk(rule.risk); step != "" {
+				steps = append(steps, step)
+			}
+		case finding.Verdict == source.Warn && result.Verdict == source.Proceed:
+			result.Verdict = source.Warn
+		}
+	}
+	if len(steps) > 0 {
+		reasons = append(reasons, fmt.Sprintf("To continue, %s.", strings.Join(steps, ", and ")))
+	}
+	result.Refusal = strings.Join(reasons, " ")
+	return result
+}
+
+// check runs the preflight check, publishes its result, and returns the refusal, if any.
+func (c *Consumer) check(f *preflightFacts) *Error {
+	result := decide(f, c.cfg.Accept, c.cfg.Remedies)
+	c.status.preflight(result)
+	if result.Verdict != source.Refuse {
+		return nil
+	}
+	// A management API that is down may be back at the next attempt, and then tell the limit.
+	onlyUnknown := !slices.ContainsFunc(result.Findings, func(f source.Finding) bool {
+		return f.Verdict == source.Refuse && f.Known
+	})
+	if onlyUnknown && c.management != nil {
+		return &Error{Kind: KindPrecondition, Msg: result.Refusal}
+	}
+	return &Error{Kind: KindQueueType, Msg: result.Refusal}
+}
+
+// Preflight connects to the broker and runs the check that a [Consumer] with this configuration
+// would run, without subscribing or binding. A refusal is a result; the error reports that the
+// check could not run. cfg.Archive and cfg.History are ignored.
+func Preflight(ctx context.Context, cfg Config) (source.Preflight, error) {
+	cfg.Archive, cfg.History, cfg.Logger = archive.New(archive.Config{}), nil, nil
+	c, err := New(cfg)
+	if err != nil {
+		return source.Preflight{}, err
+	}
+	c.checkOnly = true
+	_, e := c.session(ctx)
+	result := c.Status().Preflight
+	switch {
+	case result.Verdict != "":
+		return result, nil
+	case e != nil:
+		return result, e
+	}
+	return result, ctx.Err()
+}

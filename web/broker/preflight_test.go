@@ -1,0 +1,187 @@
+package broker
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
+
+// outline is a preflight result in short: each risk with its verdict, and "?" if it is unknown.
+func outline(p source.Preflight) string {
+	var parts []string
+	for _, f := range p.Findings {
+		part := fmt.Sprintf("%s %s", f.Verdict, f.Risk)
+		if !f.Known {
+			part += "?"
+		}
+		parts = append(parts, part)
+	}
+	return strings.Join(parts, ", ")
+}
+
+func TestDecide(t *testing.T) {
+	peek := func(q queueFacts) preflightFacts { return preflightFacts{mode: source.Peek, name: "q", queue: q} }
+	quorum := func(limit int64) queueFacts {
+		return queueFacts{Type: "quorum", DeliveryLimit: limit, AutoDelete: no, Delays: no}
+	}
+	copies := func(kind string, alternate answer, key string, bound ...string) preflightFacts {
+		return preflightFacts{
+			mode: source.Copy, name: "x", bindings: []string{key},
+			exchange: exchangeFacts{Type: kind, Alternate: alternate, Keys: bound, CopyDeadLetters: no},
+		}
+	}
+	counted := []source.Risk{source.RiskRedeliveryCount}
+	autoDelete := queueFacts{Type: "classic", DeliveryLimit: noLimit, AutoDelete: yes, Delays: no}
+	free := quorum(unknownLimit)
+	free.FreeRequeue, free.DelaysRequeue = true, true
+	for _, tc := range []struct {
+		name     string
+		facts    preflightFacts
+		accepted []source.Risk
+		want     string
+	}{
+		{"classic", peek(queueFacts{Type: "classic", DeliveryLimit: noLimit, AutoDelete: no, Delays: no}), nil, ""},
+		{"nothing known", peek(queueFacts{DeliveryLimit: unknownLimit}), nil, "warn auto-delete?, proceed delay-queue?"},
+		{"auto-delete", peek(autoDelete), nil, "refuse auto-delete"},
+		{"auto-delete, accepted", peek(autoDelete), []source.Risk{source.RiskAutoDelete}, "warn auto-delete"},
+		{"auto-delete, in use", preflightFacts{mode: source.Drain, queue: autoDelete, consumers: 1}, nil, "warn auto-delete"},
+		{"auto-delete, users unknown", preflightFacts{mode: source.Drain, queue: autoDelete, consumers: -1}, nil,
+			"refuse auto-delete"},
+		{"quorum", peek(quorum(20)), nil, "refuse redelivery-count"},
+		{"quorum, accepted", peek(quorum(20)), counted, "warn redelivery-count"},
+		{"quorum, limit unknown", peek(quorum(unknownLimit)), counted, "warn redelivery-count, refuse unknown-limit?"},
+		{"quorum, limit 9", peek(quorum(9)), counted, "warn redelivery-count, refuse low-limit"},
+		{"quorum, drain", preflightFacts{mode: source.Drain, queue: quorum(2)}, nil, ""},
+		{"4.3 with delayed retry", peek(free), nil, "warn delay-queue"},
+		{"exchange unknown", preflightFacts{mode: source.Copy, bindings: []string{"#"}}, nil,
+			"warn exchange-type?, warn alternate-exchange?, warn copy-dead-letters?, warn mandatory?"},
+		{"topic", copies("topic", no, "#", "a"), nil, "warn mandatory?"},
+		{"alternate", copies("topic", yes, "#", "a"), nil, "refuse alternate-exchange"},
+		{"alternate, key in use", copies("topic", yes, "a", "a"), nil, ""},
+		{"alternate, bound fanout", copies("fanout", yes, "#", ""), nil, ""},
+		{"alternate, unbound fanout", copies("fanout", yes, "#"), nil, "refuse alternate-exchange"},
+		{"alternate, headers", copies("headers", yes, "", ""), nil, "refuse alternate-exchange"},
+		{"wildcard on direct", copies("direct", yes, "#", "a"), nil, "warn no-match"},
+		{"hash", copies("x-consistent-hash", no, "1", "1"), nil, "refuse exchange-type, warn mandatory?"},
+		{"plugin", copies("x-new", no, "#"), nil, "warn exchange-type?, warn mandatory?"},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			got := decide(&tc.facts, tc.accepted, Remedies{})
+			refused := strings.Contains(tc.want, "refuse")
+			if outline(got) != tc.want || (got.Verdict == source.Refuse) != refused || (got.Refusal != "") != refused ||
+				got.Harmless() != (tc.want == "") {
+				t.Errorf("got %q, want %q: %+v", outline(got), tc.want, got)
+			}
+		})
+	}
+}
+
+func TestDecide_OneRefusalNamesEverythingNeeded(t *testing.T) {
+	f := preflightFacts{
+		mode: source.Peek, name: "q", stoppedBefore: true,
+		queue: queueFacts{Type: "quorum", DeliveryLimit: unknownLimit, AutoDelete: no},
+	}
+	got := decide(&f, nil, Remedies{Counted: "allow counting", Limit: "name the API", Accept: "accept RISK"}).Refusal
+	if !strings.HasPrefix(got, `Queue "q" is a quorum queue.`) ||
+		!strings.HasSuffix(got, "To continue, allow counting, and name the API, and accept undeliverable.") {
+		t.Error(got)
+	}
+}
+
+// deliverOnce gives each subscription one message.
+func deliverOnce(redelivered bool, table []byte) func(*scriptConn, string, uint16, []byte) {
+	return func(c *scriptConn, tag string, _ uint16, _ []byte) { c.deliver(tag, redelivered, table) }
+}
+
+func TestRabbitMQ43_PeekNeedsNoFlagAndNacks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &script{product: "RabbitMQ", version: "4.3.0", waiting: 2}
+		s.consume = deliverOnce(true, encode.Table(func(e *encode.Encoder) { e.Int64(deliveryCountKey, 19) }))
+		nacks := make(chan uint16, 100)
+		s.settled = func(method uint16, _ uint64) { nacks <- method }
+		c, stop := s.start(t, Config{Hold: time.Minute})
+		time.Sleep(100 * time.Second) // into the second peek cycle
+		synctest.Wait()
+		if st := c.Status(); st.State != source.Consuming || st.Error != "" || st.Held != 2 || st.GivenBack != 2 {
+			t.Errorf("%+v", st)
+		}
+		stop()
+		// Closing with unacked messages would count, so each cycle must end with basic.nack.
+		if len(nacks) != 2 || <-nacks != 120 || <-nacks != 120 {
+			t.Errorf("%d more settlements", len(nacks))
+		}
+	})
+}
+
+func TestRabbitMQ43_ConsumerTimeoutIsNotADeletedQueue(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &script{product: "RabbitMQ", version: "4.3.5", waiting: 1}
+		var timeOut func()
+		s.consume = func(c *scriptConn, tag string, _ uint16, _ []byte) {
+			c.deliver(tag, false, nil)
+			timeOut = func() { c.method(c.channel, 60, 30, append(append([]byte{0x0B}, consumerTag...), 1)) }
+		}
+		c, stop := s.start(t, Config{Window: 1})
+		defer stop()
+		time.Sleep(4 * time.Minute)
+		synctest.Wait()
+		timeOut()
+		synctest.Wait()
+		if st := c.Status(); st.Kind != KindTimeout || strings.Contains(st.Error, "deleted") {
+			t.Errorf("%s: %s", st.Kind, st.Error)
+		}
+		time.Sleep(10 * time.Second)
+		synctest.Wait()
+		if st := c.Status(); st.GiveBackAt.Sub(st.HeldSince) != 2*time.Minute || st.Stored != 1 {
+			t.Errorf("holds for %s, %d stored", st.GiveBackAt.Sub(st.HeldSince), st.Stored)
+		}
+	})
+}
+
+func TestReadOnlyUser_ReadsWithoutPassiveDeclare(t *testing.T) {
+	for _, tc := range []struct {
+		version string
+		cfg     Config
+		want    string
+	}{
+		{"4.2.6", Config{Window: 1}, "warn auto-delete?, proceed delay-queue?"},
+		{"4.3.0", Config{Mode: source.Drain}, "warn auto-delete?"},
+		{"4.3.0", Config{Mode: source.Copy, Exchange: "x"}, "warn exchange-type?, warn alternate-exchange?, warn mandatory?"},
+	} {
+		t.Run(tc.version+" "+string(tc.cfg.Mode), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := &script{product: "RabbitMQ", version: tc.version, readOnly: true, queueType: "classic"}
+				s.consume = deliverOnce(false, nil)
+				c, stop := s.start(t, tc.cfg)
+				defer stop()
+				time.Sleep(2 * observeEvery)
+				synctest.Wait()
+				st := c.Status()
+				if st.Stored != 1 || st.Error != "" || s.dialled.Load() != 1 || outline(st.Preflight) != tc.want {
+					t.Errorf("%s: %+v", outline(st.Preflight), st)
+				}
+			})
+		})
+	}
+}
+
+func TestDeliveryCount_IsBelievedOnlyOnARedelivery(t *testing.T) {
+	for _, redelivered := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			s := &script{product: "other", version: "1", waiting: 1}
+			s.consume = deliverOnce(redelivered, encode.Table(func(e *encode.Encoder) { e.Int64(deliveryCountKey, 19) }))
+			c, stop := s.start(t, Config{})
+			defer stop()
+			time.Sleep(time.Second)
+			synctest.Wait()
+			if st := c.Status(); (st.State == source.Stopped) != redelivered || (st.DeliveryCount == 19) != redelivered {
+				t.Errorf("redelivered %t: %s, count %d", redelivered, st.State, st.DeliveryCount)
+			}
+		})
+	}
+}

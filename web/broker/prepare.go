@@ -1,0 +1,98 @@
+package broker
+
+import (
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
+
+// prepare gathers the facts about the queue or exchange and runs the preflight check on them. It
+// neither subscribes nor binds.
+func (s *session) prepare() *Error {
+	c := s.c
+	s.facts = preflightFacts{mode: c.cfg.Mode, name: c.cfg.Queue, browses: s.browses(), consumers: -1}
+	gather := s.gatherQueue
+	if c.cfg.Mode == source.Copy {
+		gather = s.gatherExchange
+	}
+	if e := gather(); e != nil {
+		return e
+	}
+	if e := c.check(&s.facts); e != nil {
+		return e
+	}
+	// Where the queue is known not to count, a publisher wrote any x-delivery-count.
+	if q := s.facts.queue; !s.browses() && c.cfg.Mode.Shared() && (q.counts() || q.Type == "") {
+		judge := s.judge
+		s.sink.guard.Store(&judge)
+	}
+	return nil
+}
+
+func (s *session) gatherQueue() *Error {
+	c, q := s.c, &s.facts.queue
+	*q = s.managed.queueFacts(s.broker())
+	var declared amqp.Queue
+	// RabbitMQ 4.2.6 and 4.3.0 refuse a passive declare to users who may still consume.
+	told, e := s.permitted(func() (err error) {
+		declared, err = s.ch.QueueDeclarePassive(s.queue, false, false, false, false, nil)
+		return err
+	})
+	if e != nil {
+		return e
+	}
+	s.attempt.waiting = unknownDepth
+	if told {
+		s.attempt.waiting, s.facts.consumers = declared.Messages, declared.Consumers
+	}
+	if c.cfg.Mode.Shared() {
+		if err := s.askBroker(q); err != nil {
+			return s.explain(phaseDeclare, err)
+		}
+		c.delivered.print.stampedBy(s.broker(), q.Type)
+		s.facts.stoppedBefore = c.recallStop(s.attempt.waiting)
+	}
+	q.complete(s.broker())
+	c.status.facts(*q)
+	return c.wrongType(q.Type)
+}
+
+// askBroker learns over AMQP what the management API has not told.
+func (s *session) askBroker(q *queueFacts) (err error) {
+	// Before 3.9 the type probe subscribes, and its cancel would delete an auto-delete queue.
+	probeIsSafe := s.c.status.rabbitMQ(3, 9)
+	if q.Type == "" && probeIsSafe {
+		if q.Type, err = s.probe(); err != nil {
+			return err
+		}
+	}
+	if q.AutoDelete == unknown && q.Type != "quorum" && q.Type != "stream" && s.broker().Product == source.RabbitMQ {
+		if err = s.askQueueByDeclare(q); err != nil {
+			return err
+		}
+	}
+	if q.Type == "" && !probeIsSafe && q.AutoDelete != yes && s.broker().TellsQueueType() && s.c.cfg.Mode == source.Peek {
+		q.Type, err = s.probe()
+	}
+	return err
+}
+
+// judge reacts to a message that the queue has requeued count times before.
+func (s *session) judge(count int64) *Error {
+	c, f := s.c, s.facts
+	c.status.counted(count)
+	if c.cfg.Mode != source.Peek {
+		if f.queue.near(count) {
+			c.flow.caution(growth * growth)
+		}
+		return nil
+	}
+	if f.queue.counts() && !f.queue.near(count) {
+		return nil
+	}
+	if !f.queue.counts() { // its type is not known, but this queue counts
+		f.queue.Type = "quorum"
+	}
+	f.deliveryCount = count
+	return c.check(&f)
+}

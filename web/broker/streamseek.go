@@ -1,0 +1,149 @@
+package broker
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"strings"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+// streamSeek is what seekStream keeps between connections.
+type streamSeek struct {
+	record streamRecord
+	// start is the offset at which this run began, if startKnown.
+	start      int64
+	startKnown bool
+	// deleted is set once the broker has said that the stream is gone.
+	deleted bool
+	// checked is set once the configured offset was compared with the end of the stream.
+	checked bool
+	// probeFailed is set if the broker failed on a message that a probe asked for. The next
+	// connection then subscribes without probing, and deals with that message as with any other.
+	probeFailed bool
+}
+
+// ended is told how a connection ended.
+func (k *streamSeek) ended(a attempt, e *Error) {
+	k.probeFailed = !a.asked && e.Kind == KindInternal
+	switch e.Kind {
+	case KindCancelled, KindNotFound:
+		// RabbitMQ also answers 404 for a stream that exists and is not running.
+		reply, replied := errors.AsType[*amqp.Error](e.Err)
+		k.deleted = k.deleted || !replied || strings.Contains(reply.Reason, "no queue")
+	case KindNoReplica: // the broker also cancels a consumer when its node loses its replica
+		k.deleted = false
+	}
+}
+
+// seekStream decides at which offset the stream is read.
+func (s *session) seekStream() *Error {
+	c, k, p := s.c, &s.c.seek, s.c.delivered.stream
+	if !k.probeFailed {
+		if e := s.checkRecreated(); e != nil {
+			return e
+		}
+		if e := s.checkStart(); e != nil {
+			return e
+		}
+	}
+	if next, resumes := p.resumeAt(); !k.startKnown && c.counts.stored.Load() == 0 {
+		k.start, k.startKnown = next, resumes || c.offset.word == "first"
+	}
+	p.connect()
+	return nil
+}
+
+// checkStart turns "next" into a number, so that a connection that breaks before the first message
+// skips nothing. It also moves a configured offset that is past the end of the stream back to the
+// end: the broker would otherwise drop everything that arrives until that offset is reached.
+func (s *session) checkStart() *Error {
+	c, k, p := s.c, &s.c.seek, s.c.delivered.stream
+	next, resumes := p.resumeAt()
+	switch {
+	case c.offset.word == "next" && !resumes:
+		end, found, e := s.findEnd(false)
+		if found {
+			p.moveTo(end)
+		}
+		return e
+	case k.checked || !c.offset.isNumber || next != c.offset.number || next == 0:
+		return nil
+	}
+	k.checked = true
+	if _, exists, e := s.messageAt(next); exists || e != nil {
+		return e
+	}
+	end, found, e := s.findEnd(true)
+	if found && end < next {
+		p.moveTo(end)
+		c.status.streamNote(fmt.Sprintf("Offset %d is past the end of the stream. Reading starts with the next message, "+
+			"at offset %d.", next, end))
+	}
+	return e
+}
+
+// checkRecreated reads the stream from its start if it was deleted and declared again. Its offsets
+// then begin anew at 0, and resuming would skip the first messages.
+func (s *session) checkRecreated() *Error {
+	c, k := s.c, &s.c.seek
+	recreated, e := s.recreated()
+	if !recreated || e != nil {
+		return e
+	}
+	if err := c.saveRanges(streamRecord{SinceSeq: c.cfg.Archive.Snapshot().Last() + 1}); err != nil {
+		return c.historyError(err)
+	}
+	k.deleted, k.checked, k.start, k.startKnown = false, true, 0, true
+	c.delivered.stream.restart()
+	c.status.streamNote("The stream was deleted and declared again. The new stream is read from its first message.")
+	return nil
+}
+
+// recreated reports whether the stream is another one than was read before. AMQP gives a stream no
+// identity, so unless the deletion was seen, it compares the last stored message with the one that
+// now has its offset.
+func (s *session) recreated() (bool, *Error) {
+	c, k := s.c, &s.c.seek
+	snap := c.cfg.Archive.Snapshot()
+	offset, stored := offsetOf(snap, snap.Last())
+	stored = stored && snap.Last() >= k.record.SinceSeq
+	if k.deleted && (stored || k.startKnown) {
+		return true, nil
+	}
+	k.deleted = false
+	if !stored {
+		return false, nil
+	}
+	now, exists, e := s.messageAt(offset)
+	if e != nil {
+		return false, e
+	}
+	if exists { // with a higher offset, retention has removed the message
+		before, err := snap.Get(snap.Last())
+		return err == nil && now.offset == offset && !now.same(before), nil
+	}
+	end, found, e := s.findEnd(true)
+	return found && end <= offset, e
+}
+
+// same reports whether a stored message may be the probed one.
+func (p *probed) same(m archive.Message) bool {
+	if wire.ViewContentHeader(p.Header).BodySize() != m.BodySize() || !bytes.Equal(p.RoutingKey, m.RoutingKey()) {
+		return false
+	}
+	if m.Redacted() {
+		return true
+	}
+	sum := newFingerprint()
+	sum.annotations = true
+	compared := min(len(p.body), len(m.Body()))
+	sum.begin(&wire.Delivery{Header: p.Header}, m.Received())
+	probedSum := sum.sum()
+	sum.begin(&wire.Delivery{Header: m.Header().Payload()}, m.Received())
+	return probedSum == sum.sum() && bytes.Equal(p.body[:compared], m.Body()[:compared])
+}
