@@ -294,9 +294,28 @@ func appendSources(b []byte, v sources.View) []byte {
 		b = strconv.AppendInt(typedjson.AppendMember(b, "max_bytes"), one.Kept.MaxBytes, 10)
 		b = strconv.AppendFloat(typedjson.AppendMember(b, "rate"), one.Kept.Rate, 'f', -1, 64)
 		b = appendStrings(typedjson.AppendMember(b, "notes"), one.Notes)
+		b = appendPreflight(typedjson.AppendMember(b, "preflight"), one.Preflight)
 		b = append(b, '}')
 	}
 	return append(b, ']')
+}
+
+// appendPreflight writes the result of the preflight check, or null if it has not run.
+func appendPreflight(b []byte, p source.Preflight) []byte {
+	if p.Verdict == "" {
+		return append(b, "null"...)
+	}
+	b = typedjson.AppendString(typedjson.AppendMember(append(b, '{'), "verdict"), string(p.Verdict))
+	b = append(typedjson.AppendMember(b, "findings"), '[')
+	for _, f := range p.Findings {
+		b = append(typedjson.AppendNext(b), '{')
+		b = typedjson.AppendString(typedjson.AppendMember(b, "risk"), string(f.Risk))
+		b = typedjson.AppendString(typedjson.AppendMember(b, "verdict"), string(f.Verdict))
+		b = strconv.AppendBool(typedjson.AppendMember(b, "known"), f.Known)
+		b = strconv.AppendBool(typedjson.AppendMember(b, "accepted"), f.Accepted)
+		b = append(typedjson.AppendString(typedjson.AppendMember(b, "text"), f.Text), '}')
+	}
+	return append(b, ']', '}')
 }
 
 func appendStrings(b []byte, all []string) []byte {

@@ -53,12 +53,13 @@ const maxQueueName = 255
 // serveQueues lists the broker's queues.
 func (s *Server) serveQueues(w http.ResponseWriter, r *http.Request) error {
 	v := r.URL.Query()
-	return s.queuesPage(w, r, v.Get("look"), v.Get("copy") == "1", nil)
+	return s.queuesPage(w, r, Look{Queue: v.Get("look")}, v.Get("copy") == "1", nil)
 }
 
-// queuesPage is that page; look is the queue that is about to be looked into, failed why the last
+// queuesPage is that page; asked is the source that is about to be opened, failed why the last
 // thing could not be done.
-func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, look string, copies bool, failed error) error {
+func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, copies bool, failed error) error {
+	look := asked.Queue
 	if s.cfg.Queues == nil {
 		return errNoQueues
 	}
@@ -82,9 +83,12 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, look string,
 			Token: s.token, Window: rules.Window, Hold: rules.Hold, Most: rules.Most, Counted: rules.Counted,
 			Remedy: rules.Remedy, Opened: s.cfg.Pick.Opened(),
 		}
-		p.Copy = copies
+		p.Copy, p.Exchange, p.Key = copies, asked.Exchange, asked.Key
 		if look != "" {
 			found, err := s.queue(r.Context(), look)
+			if err == nil {
+				p.Preflight, err = s.preflight(r.Context(), Look{Queue: look, Stream: found.Type == "stream"})
+			}
 			if err == nil {
 				p.Look = &found
 			} else if failed == nil {
@@ -110,6 +114,30 @@ func (s *Server) queue(ctx context.Context, name string) (source.Queue, error) {
 		return q, &sentenceError{errPick, sentence(err)}
 	}
 	return q, nil
+}
+
+// preflight checks a source before it is opened. Its error is a sentence.
+func (s *Server) preflight(ctx context.Context, l Look) (source.Preflight, error) {
+	if s.cfg.Preflight == nil {
+		return source.Preflight{}, nil
+	}
+	result, err := s.cfg.Preflight(ctx, l)
+	if err != nil {
+		return result, &sentenceError{errPick, sentence(err)}
+	}
+	return result, nil
+}
+
+// openChecked opens a source unless the preflight check refuses it.
+func (s *Server) openChecked(ctx context.Context, l Look) (name string, err error) {
+	result, err := s.preflight(ctx, l)
+	switch {
+	case err != nil:
+		return "", err
+	case result.Verdict == source.Refuse:
+		return "", &sentenceError{errPick, result.Refusal}
+	}
+	return s.cfg.Pick.Open(l)
 }
 
 // sentence ends an error with a full stop.
@@ -158,11 +186,11 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 			if look.Stream = q.Type == "stream"; look.Stream {
 				look.From = form.Get("from")
 			}
-			name, err = s.cfg.Pick.Open(look)
+			name, err = s.openChecked(r.Context(), look)
 		}
 	case "copy":
 		look = Look{Exchange: form.Get("exchange"), Key: form.Get("key")}
-		name, err = s.cfg.Pick.Open(look)
+		name, err = s.openChecked(r.Context(), look)
 	default:
 		return &paramError{"form", "The form came in a shape that this page does not send."}
 	}
@@ -170,7 +198,7 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 		if !errors.Is(err, errPick) {
 			err = &sentenceError{errPick, sentence(err)}
 		}
-		return s.queuesPage(w, r, look.Queue, look.Exchange != "", err)
+		return s.queuesPage(w, r, look, look.Exchange != "", err)
 	}
 	http.Redirect(w, r, links.OfSource(name), http.StatusSeeOther)
 	return nil

@@ -135,7 +135,7 @@ func TestLookSaysWhatItDoes(t *testing.T) {
 		says        []string
 		may         bool
 	}{
-		{"classic", "orders", rules, []string{"Up to 500 messages are held", "after 90 seconds", "None is lost."}, true},
+		{"classic", "orders", rules, []string{"Up to 500 messages are held", "after 90 seconds"}, true},
 		{"counts, not allowed", "orders.dlq", rules, []string{"delivery limit of 7", "counts deliveries; ask for it."}, false},
 		{"counts, allowed", "orders.dlq", counted, []string{"delivery limit of 7", "Peek stops at half"}, true},
 		{"stream", "<b>", rules, []string{"A stream is only read", `value="next"`}, true},
@@ -150,7 +150,7 @@ func TestLookSaysWhatItDoes(t *testing.T) {
 		})
 	}
 	f := picking(t, &fakePicker{rules: rules})
-	f.get("/queues?copy=1").want(http.StatusOK).wantText("Nothing is taken from any other queue.", `name="exchange"`)
+	f.get("/queues?copy=1").want(http.StatusOK).wantText("The exchange is checked first.", `name="exchange"`)
 	f.get("/queues?look=gone").want(http.StatusConflict).wantText("does not know queue")
 }
 

@@ -88,6 +88,9 @@ type Config struct {
 	// Pick opens sources from the page of the queues. Nil: nothing can be opened there. Growing
 	// must be set with it.
 	Pick Picker
+	// Preflight checks what opening a source would do, without opening it. Nil: Pick opens sources
+	// unchecked.
+	Preflight func(ctx context.Context, l Look) (source.Preflight, error)
 	// TraceURL is where recognised traces are shown: an http or https address
 	// with {trace} and, if wanted, {span} in it. "": nowhere.
 	TraceURL string

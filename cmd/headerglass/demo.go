@@ -70,6 +70,7 @@ func (c *demoCmd) queue(endpoint *demoserver.Server, name string) reading {
 
 func (c *demoCmd) reading(endpoint *demoserver.Server, name string, cfg broker.Config) reading {
 	cfg.URL, cfg.DialTimeout = endpoint.URL(), 5*time.Second
+	cfg.Accept = source.Risks() // the built-in endpoint has nobody's messages
 	return reading{origin: archive.Origin{Source: name}, cfg: cfg, history: c.historyFlags, demo: true}
 }
 

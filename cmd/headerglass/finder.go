@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -103,8 +104,12 @@ func (f *finder) look(ctx context.Context) (asked bool) {
 		case all == 0:
 			notes = append(notes, fmt.Sprintf("There is no queue for %s.", one.search.what))
 		}
-		read, why := f.start(ctx, one.search, list.List)
-		if read < all {
+		wanted, skipped := f.withoutDelayQueues(one.search, list.List)
+		if len(skipped) > 0 {
+			notes = append(notes, delayNote(one.search.what, skipped))
+		}
+		all -= len(skipped)
+		if read, why := f.start(ctx, one.search, wanted); read < all {
 			notes = append(notes, fmt.Sprintf("Of %s for %s %d %s read: %s.", plural.Of(all, "queue"), one.search.what,
 				read, plural.Verb(read, "is", "are"), why))
 		}
@@ -116,6 +121,31 @@ func (f *finder) look(ctx context.Context) (asked bool) {
 	}
 	f.notes.Store(&notes)
 	return asked
+}
+
+// withoutDelayQueues splits off the delay queues, whose retries a peek would stop. Nobody has named
+// them, so nobody has chosen that.
+func (f *finder) withoutDelayQueues(s *search, list []source.Queue) (wanted []source.Queue, skipped []string) {
+	for _, q := range list {
+		one := s.source(q)
+		if q.Delays && !slices.Contains(one.cfg.Accept, source.RiskDelayQueue) && !f.opener.registry.reads(one) {
+			skipped = append(skipped, strconv.Quote(q.Name))
+		} else {
+			wanted = append(wanted, q)
+		}
+	}
+	return wanted, skipped
+}
+
+func delayNote(search string, skipped []string) string {
+	const named = 5
+	names := strings.Join(skipped[:min(len(skipped), named)], ", ")
+	if len(skipped) > named {
+		names += ", …"
+	}
+	return fmt.Sprintf("Skipped %s for %s: %s. Messages that peek holds do not expire, so their retries would stop. "+
+		"To read such a queue, name it with --queue, or add --accept %s.",
+		plural.Of(len(skipped), "delay queue"), search, names, source.RiskDelayQueue)
 }
 
 // start has every queue of a list read, and returns how many are and why the others are not.

@@ -39,6 +39,7 @@ func TestUsageErrors(t *testing.T) {
 		{"what to drop of no history", []string{"--queue", "q", "--history-drop-oldest"}, "needs --history"},
 		{"a history of no age", []string{"--queue", "q", "--history-age=-1h"}, "--history-age"},
 		{"a history of no size", []string{"--queue", "q", "--mode", "drain", "--history", filepath.Join(t.TempDir(), "s"), "--history-size", "1MiB"}, "64MiB"},
+		{"a risk that does not exist", []string{"--queue", "q", "--accept", "everything"}, "valid: loss, redelivery-count"},
 		{"a mode that does not exist", []string{"--queue", "q", "--mode", "browse"}, "browse"},
 		{"a window of nothing", []string{"--queue", "q", "--window", "0"}, "window"},
 		{"a window over 16 bits", []string{"--queue", "q", "--window", "65536"}, "window"},

@@ -132,6 +132,9 @@ func (o *opener) start(ctx context.Context, one reading) (name string, end func(
 		err = o.set.Add(feeds[0].shown())
 	}
 	if err != nil {
+		for _, k := range keepers {
+			_ = k.Close()
+		}
 		opened.archive.Leave()
 		opened.close()
 		return "", nil, err

@@ -64,7 +64,7 @@ func (q *queues) attach(cfg *web.Config) {
 		cfg.Queues, cfg.Queue = q.lister.List, q.lister.Queue
 	}
 	if q.pick != nil {
-		cfg.Pick = q.pick
+		cfg.Pick, cfg.Preflight = q.pick, q.pick.preflight
 	}
 	if len(q.searches) > 0 {
 		q.finder = newFinder(q.opener, q.searches)
@@ -128,19 +128,37 @@ func (p *picker) Opened() []string {
 	return names
 }
 
-// Open starts a source. Whatever it is, nothing is removed from a queue.
-func (p *picker) Open(l web.Look) (string, error) {
-	cfg, from := p.base, l.Queue
+// config returns the consumer's configuration for what was picked.
+func (p *picker) config(l web.Look) (broker.Config, error) {
+	cfg := p.base
 	cfg.Mode, cfg.Queue = source.Peek, l.Queue
 	switch {
 	case l.Queue == "" && l.Exchange == "":
-		return "", errors.New("say which exchange to copy from")
+		return cfg, errors.New("say which exchange to copy from")
 	case l.Queue == "":
 		cfg.Mode, cfg.Exchange, cfg.Bindings = source.Copy, l.Exchange, []string{l.Key}
-		from = l.Exchange
 	case l.Stream:
 		cfg.Mode, cfg.Offset = source.Stream, l.From
 	}
+	return cfg, nil
+}
+
+// preflight runs the check that Open's source would run, and opens nothing.
+func (p *picker) preflight(ctx context.Context, l web.Look) (source.Preflight, error) {
+	cfg, err := p.config(l)
+	if err != nil {
+		return source.Preflight{}, err
+	}
+	return broker.Preflight(ctx, cfg)
+}
+
+// Open starts a source. Whatever it is, nothing is removed from a queue.
+func (p *picker) Open(l web.Look) (string, error) {
+	cfg, err := p.config(l)
+	if err != nil {
+		return "", err
+	}
+	from := cmp.Or(l.Queue, l.Exchange)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.open) >= mostPicked {

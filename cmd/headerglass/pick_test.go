@@ -74,7 +74,7 @@ func pickFromPage(t *testing.T, p *publishing) {
 	press(t, ctx, "The broker's queues")
 	until(t, ctx, "the queues are listed", `location.pathname === "/queues" && document.readyState === "complete"`)
 	says := map[string]string{
-		"pick.classic": "A classic queue puts them back where they stood.",
+		"pick.classic": "None is lost.",
 		"pick.quorum":  "its delivery limit of 20",
 		"pick.stream":  "A stream is only read.",
 	}

@@ -238,7 +238,7 @@ func ask(std stdio) error {
 // publishAll publishes and says what became of each message that is not confirmed. Where the broker
 // ends the connection at one, those behind it go over another.
 func publishAll(ctx context.Context, std stdio, publisher *broker.Publisher, parcels []parcel) error {
-	done := newProgress(std.err, len(parcels), "publishing")
+	done := newProgress(unscrubbed(std.err), len(parcels), "publishing")
 	publisher.Blocked = func(reason string) {
 		if reason != "" {
 			done.say("The broker takes no messages for now: " + reason)

@@ -46,6 +46,7 @@ type modeFlags struct {
 	Prefetch              int           `default:"${prefetch}" help:"How many messages may be under way in the other modes, 1 to 65535 (${default})."`
 	AcceptLoss            bool          `help:"Let drain remove messages that are then kept in memory only."`
 	AcceptRedeliveryCount bool          `help:"Let peek read a quorum queue, which counts each delivery against its delivery limit; --management tells the limit."`
+	Accept                []source.Risk `placeholder:"RISK" help:"Continue in spite of a risk that the preflight check names, such as auto-delete; may be repeated."`
 }
 
 type serveCmd struct {
@@ -77,7 +78,7 @@ func (c *sourceFlags) bounds() error {
 	case c.Hold <= 0:
 		return usageError{"--hold must be above 0"}
 	}
-	return nil
+	return checkRisks(c.Accept)
 }
 
 // check says what is wrong with the flags together.
@@ -200,6 +201,7 @@ func (c *sourceFlags) config() broker.Config {
 		Prefetch:              c.Prefetch,
 		AcceptLoss:            c.AcceptLoss,
 		AcceptRedeliveryCount: c.AcceptRedeliveryCount,
+		Accept:                c.Accept,
 		ManagementURL:         c.Management.value,
 		Remedies:              brokerRemedies(),
 	}
@@ -290,12 +292,12 @@ func (c *sourceFlags) publishing(exchange, key string) func(source.Status) sourc
 
 // brokerRemedies name the flags that help where the consumer says what is wrong.
 func brokerRemedies() broker.Remedies {
-	const instead = "read a copy instead with --exchange and --binding"
 	return broker.Remedies{
 		Loss:        "keep them on disk with --history DIR, or allow it with --accept-loss",
-		Counted:     instead + ", or allow it with --accept-redelivery-count",
-		Limit:       "name the management API, which knows, with --management",
-		Few:         instead,
+		Counted:     "add --accept-redelivery-count",
+		Limit:       "add --management URL to look up the limit (or --accept unknown-limit)",
+		Few:         "add --accept low-limit (--exchange reads copies instead, and counts nothing)",
+		Accept:      "add --accept RISK",
 		Stream:      "read it with --offset and without --mode",
 		NoStream:    "read it without --offset",
 		Offset:      "read on behind it, with a higher --offset",

@@ -20,8 +20,11 @@ type Page struct {
 	Pick *Pick
 	// Look is the queue that is about to be looked into; nil: none.
 	Look *source.Queue
-	// Copy: an exchange is about to be copied.
-	Copy bool
+	// Preflight is the result of the check for Look; the zero value if it has not run.
+	Preflight source.Preflight
+	// Copy: an exchange is about to be copied. Exchange and Key are what the form last held.
+	Copy          bool
+	Exchange, Key string
 	// Error is why the last thing could not be done; "": it could, or there was none.
 	Error string
 }
@@ -54,9 +57,19 @@ func (p Page) count() string {
 	return kit.Plural(p.Total, "queue")
 }
 
+// told returns text, or "unknown" for a value that the broker did not report.
+func told(text string, unknown bool) string {
+	if unknown {
+		return "unknown"
+	}
+	return text
+}
+
 // limit is the delivery limit in words.
 func limit(q source.Queue) string {
 	switch {
+	case q.PolicyUnknown && q.Type == "quorum":
+		return "unknown"
 	case q.Limited:
 		return kit.Num(q.DeliveryLimit)
 	case q.Type == "quorum":
@@ -68,7 +81,7 @@ func limit(q source.Queue) string {
 // target is where dead letters go.
 func target(q source.Queue) string {
 	if !q.Dead {
-		return "–"
+		return told("–", q.PolicyUnknown)
 	}
 	exchange := q.DeadLetterExchange
 	if exchange == "" {
@@ -81,7 +94,7 @@ func target(q source.Queue) string {
 }
 
 // does says, before it happens, what looking into a queue does to it.
-func (p *Pick) does(q source.Queue) []string {
+func (p *Pick) does(q source.Queue, checked source.Preflight) []string {
 	if q.Type == "stream" {
 		return []string{
 			"A stream is only read. Nothing is taken out of it, and nothing changes for others.",
@@ -94,8 +107,11 @@ func (p *Pick) does(q source.Queue) []string {
 		"All of them are given back after " + hold(p.Hold) +
 			", or when you end it. They are then marked as redelivered.",
 	}
-	if !q.Counts() {
-		return append(list, "A classic queue puts them back where they stood. None is lost.")
+	switch {
+	case checked.Harmless():
+		return append(list, "None is lost.")
+	case checked.Verdict != "" || !q.Counts(): // the findings say what else happens
+		return list
 	}
 	after := "its delivery limit, which is 20 on RabbitMQ 4 unless something sets another"
 	if q.Limited {
@@ -108,10 +124,12 @@ func (p *Pick) does(q source.Queue) []string {
 }
 
 // refused says why a queue cannot be looked into; "": it can.
-func (p *Pick) refused(q source.Queue) string {
+func (p *Pick) refused(q source.Queue, checked source.Preflight) string {
 	switch {
 	case p.full():
 		return fmt.Sprintf("%s are open from this page, which is the most. End one first.", kit.Plural(p.Most, "source"))
+	case checked.Verdict != "":
+		return checked.Refusal
 	case q.Counts() && q.Type != "stream" && !p.Counted:
 		return "This explorer may not do that to a queue that counts deliveries" + p.Remedy + "."
 	}
@@ -121,8 +139,10 @@ func (p *Pick) refused(q source.Queue) string {
 // copies says what a copy of an exchange does.
 func (p *Pick) copies() []string {
 	return []string{
-		"The broker copies what the exchange routes from now on into a queue of the explorer's own. Nothing is " +
-			"taken from any other queue.",
+		"The broker copies what the exchange routes from now on into a queue of the explorer's own.",
+		"A message that matches only this binding is no longer returned to a publisher that set the mandatory flag.",
+		"The exchange is checked first. The copy is refused if it is known to take messages from a consumer or " +
+			"from an alternate exchange.",
 		"That queue goes after " + hold(p.Hold) + ", or when you end it.",
 	}
 }

@@ -39,15 +39,15 @@ func conductOf(s source.Status) conduct {
 	case source.Peek:
 		c.badge = "peek: holds " + kit.Num(s.Held) + ", returns " + plural.Verb(s.Held, "it", "them") + " on exit"
 		c.doing = "Messages are taken without acknowledging them, kept from other consumers while they are held, " +
-			"and given back to the queue with basic.nack. None is removed."
+			"and then requeued."
+		if s.Preflight.Harmless() {
+			c.doing += " None is removed."
+		}
 		c.exit = "On exit what is held, " + kit.Plural(s.Held, "message") +
-			", is given back with basic.nack and requeue, flagged as redelivered. " +
+			", is requeued and flagged as redelivered. " +
 			"If the process is killed, the broker requeues them itself."
 		if s.Held == 0 {
 			c.exit = "On exit there is nothing to give back at the moment."
-		}
-		if s.QueueType == "quorum" {
-			c.exit += " This queue counts deliveries, and that was accepted: each look costs every message in it one."
 		}
 		if s.Browsing {
 			c.badge = "peek: takes nothing"
@@ -70,9 +70,12 @@ func conductOf(s source.Status) conduct {
 			c.doing = "What is acknowledged here stays in the queue: its consumers remove nothing."
 		}
 	case source.Copy:
-		c.badge, c.acked = "copy: takes nothing", "Acknowledged in the explorer's own queue"
-		c.doing = "The explorer has a queue of its own, bound beside the others and deleted with it. " +
-			"What other consumers get does not change."
+		c.badge, c.acked = "copy: own queue", "Acknowledged in the explorer's own queue"
+		c.doing = "The explorer has a queue of its own, bound beside the others and deleted with it."
+		if s.Preflight.Harmless() {
+			c.badge = "copy: takes nothing"
+			c.doing += " What other consumers get does not change."
+		}
 		c.exit = "On exit the explorer's own queue is deleted with what is left in it."
 	case source.Stream:
 		c.badge, c.acked = "stream: reads only", "Acknowledged to get more, removing nothing"
@@ -96,6 +99,9 @@ func conductOf(s source.Status) conduct {
 		c.badge = "demo: made-up messages, built-in broker"
 		c.doing = "The messages are made up by this process and read from an AMQP endpoint that it has built in. " +
 			"No broker is connected and no queue is touched."
+	}
+	if s.Preflight.Verdict == source.Refuse {
+		c.badge, c.doing, c.exit = string(s.Mode)+": refused", "The preflight check refused to read this source.", ""
 	}
 	if s.Consumers > 0 && s.Mode.Shared() {
 		c.badge += " · shared with " + kit.Plural(s.Consumers, "other consumer")

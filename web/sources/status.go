@@ -124,15 +124,32 @@ func together(all []Named) source.Status {
 		sum.GivenBack += one.GivenBack
 		sum.Acknowledged += one.Acknowledged
 	}
-	sum.Error = strings.Join(trouble, " ")
+	sum.Error, sum.Notes = strings.Join(trouble, " "), knownWarnings(all)
 	return sum
+}
+
+// knownWarnings returns the first few preflight warnings about risks that are known to apply. Each
+// source's own page has all of its warnings.
+func knownWarnings(all []Named) (texts []string) {
+	const most = 3
+	for _, one := range all {
+		for _, f := range one.Preflight.Findings {
+			if f.Verdict == source.Warn && f.Known && !f.Accepted {
+				texts = append(texts, f.Text)
+			}
+		}
+	}
+	if more := len(texts) - most; more > 0 {
+		texts = append(texts[:most], "The pages of the sources have "+plural.Of(more, "more warning")+".")
+	}
+	return texts
 }
 
 // Ready reports whether every source of v consumes, or rests as it is meant to.
 func (v View) Ready() bool {
 	for _, m := range v.members {
 		s := m.Status()
-		rests := len(v.members) > 1 && s.State == source.Paused && s.Error == ""
+		rests := (len(v.members) > 1 || s.Released) && s.State == source.Paused && s.Error == ""
 		if !s.State.Ready() && !rests {
 			return false
 		}
