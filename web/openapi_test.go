@@ -208,6 +208,9 @@ func everyShape(t *testing.T) *fixture {
 		c.Sources[0].Status = func() source.Status {
 			return source.Status{
 				State: source.Reconnecting, Since: noon, Mode: source.Copy, Name: "orders.dlq", Error: "No such exchange.",
+				Preflight: source.Preflight{Verdict: source.Warn, Findings: []source.Finding{
+					{Risk: source.RiskMandatory, Verdict: source.Warn, Text: "A warning."},
+				}},
 				Notes: []string{"a note"}, Gaps: []source.Gap{{From: noon, To: noon.Add(time.Minute)}},
 				ObservedAt: noon, Ready: 7,
 				History: &source.History{Messages: 1, Bytes: 2, MaxBytes: 3, Damage: []string{"a block"}},

@@ -29,7 +29,7 @@ func TestSafety(t *testing.T) {
 	}
 	html := viewtest.Render(t, BrokerStrip(held, viewtest.Now))
 	for _, part := range []string{
-		"peek: holds 1, returns it on exit · shared with 2 other consumers", "On exit what is held, 1 message, is given back", "1 of 1000", "13 min", "Given back so far", "quorum", "Waiting in the queue",
+		"peek: holds 1, returns it on exit · shared with 2 other consumers", "On exit what is held, 1 message, is requeued", "1 of 1000", "13 min", "Given back so far", "quorum", "Waiting in the queue",
 		"Connections made again", "Delivered again, kept once",
 	} {
 		if !strings.Contains(html, part) {
@@ -130,13 +130,21 @@ func TestBrokerFactsByMode(t *testing.T) {
 	}
 }
 
-// TestPeekOfAQuorumQueueNamesTheCost: it is read only where that was accepted.
-func TestPeekOfAQuorumQueueNamesTheCost(t *testing.T) {
-	const cost = "each look costs every message in it one"
-	for _, queueType := range []string{"classic", "quorum"} {
-		c := conductOf(source.Status{Mode: source.Peek, QueueType: queueType, Held: 3})
-		if strings.Contains(c.exit, cost) != (queueType == "quorum") {
-			t.Errorf("%s: %s", queueType, c.exit)
+// TestSafetyShowsThePreflight: it names what was accepted, and promises no more than was checked.
+func TestSafetyShowsThePreflight(t *testing.T) {
+	const cost, promise = "Each peek counts toward its delivery limit.", "None is removed."
+	counted := source.Finding{Risk: source.RiskRedeliveryCount, Verdict: source.Warn, Accepted: true, Text: cost}
+	for _, tc := range []struct {
+		checked       source.Preflight
+		cost, promise bool
+	}{
+		{source.Preflight{}, false, false},
+		{source.Preflight{Verdict: source.Proceed}, false, true},
+		{source.Preflight{Verdict: source.Warn, Findings: []source.Finding{counted}}, true, false},
+	} {
+		html := viewtest.Render(t, BrokerStrip(source.Status{Mode: source.Peek, Preflight: tc.checked}, viewtest.Now))
+		if strings.Contains(html, cost) != tc.cost || strings.Contains(html, promise) != tc.promise {
+			t.Errorf("%+v: %s", tc.checked, html)
 		}
 	}
 }
