@@ -134,7 +134,7 @@ func appendSummary(b []byte, m archive.Message, req request, scratch *query.Scra
 			b = append(b, ',')
 		}
 		b = append(typedjson.AppendString(b, req.Columns[i]), ':')
-		b = appendCell(b, o.Cell(m, req.dialect, scratch))
+		b = appendCell(b, o.Cell(m, req.dialectOf(m), scratch))
 	}
 	b = append(b, '}')
 	if m.Redacted() {
@@ -188,7 +188,7 @@ func (s *Server) writeMessageJSON(w io.Writer, m archive.Message, req request) e
 	}
 	defer s.buffers.Put(buf)
 	var err error
-	*buf, err = typedjson.WriteMessage(w, *buf, m, req.dialect, appendPassage(nil, req.view.Passage(m)))
+	*buf, err = typedjson.WriteMessage(w, *buf, m, req.dialectOf(m), appendPassage(nil, req.view.Passage(m)))
 	if err == nil {
 		_, err = w.Write([]byte{'\n'})
 	}

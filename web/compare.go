@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/a-h/templ"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/views/address"
@@ -63,6 +65,9 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 		case err != nil:
 			return err
 		default:
+			if req.dialect == nil {
+				req.dialect = v.DialectOf(m) // a comparison has one dialect: that of its first message
+			}
 			one := s.factsOf(v, m)
 			one.Passage = v.Passage(m)
 			ms = append(ms, one)
@@ -72,7 +77,7 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	page := func() templ.Component {
-		d := compare.Build(ms, req.dialect, p.Links)
+		d := compare.Build(ms, cmp.Or(req.dialect, fieldtable.Lenient()), p.Links)
 		d.Notes, d.Gone = append(notes, d.Notes...), gone
 		return compare.Page(p, d)
 	}
@@ -171,7 +176,7 @@ func (s *Server) compareNeighbour(
 	return &shownError{&sentenceError{errNotAlike, none}, func(failure) (templ.Component, error) {
 		p := s.frame(&request{view: v})
 		p.Title = "Compare"
-		d := compare.Build([]facts.Message{s.factsOf(v, m)}, s.dialect(v), p.Links)
+		d := compare.Build([]facts.Message{s.factsOf(v, m)}, cmp.Or(s.dialect(v), v.DialectOf(m)), p.Links)
 		d.Notes = append(d.Notes, none)
 		return compare.Page(p, d), nil
 	}}

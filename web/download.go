@@ -96,7 +96,7 @@ func (s *Server) serveWhole(w http.ResponseWriter, r *http.Request) error {
 	if r.Method == http.MethodHead {
 		return nil
 	}
-	m, req = archive.Message{}, request{dialect: req.dialect} // to wait for room may take a while
+	m, req = archive.Message{}, request{dialect: req.dialectOf(m)} // to wait for room may take a while
 	return s.stream(w, r, f.Memory+n, false, func(_ context.Context, out *streamed) error {
 		v, _, err := s.view(r, address.State{})
 		if err != nil {

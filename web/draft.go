@@ -1,8 +1,10 @@
 package web
 
 import (
+	"cmp"
 	"net/http"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/web/contract"
 )
 
@@ -20,7 +22,7 @@ func (s *Server) serveDraft(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	draft, err := contract.Draft(names, req.dialect)
+	draft, err := contract.Draft(names, cmp.Or(req.dialect, fieldtable.Lenient()))
 	if err != nil {
 		return err
 	}

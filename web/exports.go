@@ -45,14 +45,15 @@ func (s *Server) serveExport(f export.Format) handler {
 				return err
 			}
 			selected := export.Selection{
-				Filter:  req.filter,
-				Dialect: req.dialect,
-				Columns: req.columns,
-				Paths:   req.Columns,
-				Sourced: s.sources.Several(),
-				Last:    over.Last,
-				Count:   over.Count,
-				More:    over.More,
+				Filter:    req.filter,
+				Dialect:   req.dialect,
+				DialectOf: req.dialectOf,
+				Columns:   req.columns,
+				Paths:     req.Columns,
+				Sourced:   s.sources.Several(),
+				Last:      over.Last,
+				Count:     over.Count,
+				More:      over.More,
 			}
 			h := w.Header()
 			h.Set("Content-Type", f.Type)

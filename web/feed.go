@@ -76,6 +76,9 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 			return s.liveStatus(ctx, page)
 		},
 	}
+	if req.dialect == nil {
+		stream.Dialects = view.Dialects()
+	}
 	if together {
 		stream.Text = func(at []uint64) string { return view.Text(at) }
 	}

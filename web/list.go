@@ -100,7 +100,7 @@ func (s *Server) listPage(ctx context.Context, req request, selected archive.Mes
 	if err != nil {
 		return p, err
 	}
-	req.telling = telling(found.Messages, req.dialect)
+	req.telling = telling(found.Messages, req.dialectOf)
 	page := fitting{
 		view: v, gaps: p.Broker.Gaps, links: p.Links,
 		list: listing.List{Selected: opened, Sourced: s.together(&req)},
@@ -344,11 +344,11 @@ func rows(v sources.View, ms []archive.Message, req request, gaps []source.Gap) 
 	rs := make([]listing.Row, 0, len(ms))
 	var scratch query.Scratch
 	if req.telling == nil {
-		req.telling = telling(ms, req.dialect)
+		req.telling = telling(ms, req.dialectOf)
 	}
 	for _, m := range ms {
 		r := row(v, m, req, &scratch)
-		r.Undecided = req.Damaged && r.Damaged && req.filter.Match(m, req.dialect, &scratch) == query.Damaged
+		r.Undecided = req.Damaged && r.Damaged && req.filter.Match(m, req.dialectOf(m), &scratch) == query.Damaged
 		rs = append(rs, r)
 	}
 	if req.Sort.Path == "" && len(gaps) > 0 {
@@ -399,7 +399,7 @@ func row(v sources.View, m archive.Message, req request, scratch *query.Scratch)
 		Redacted:    m.Redacted(),
 	}
 	if agreed := m.Origin().Contract; agreed != nil {
-		r.Violates, _ = agreed.Violates(m, req.dialect)
+		r.Violates, _ = agreed.Violates(m, req.dialectOf(m))
 	}
 	for _, n := range v.Preview(m, previewKeys) {
 		if n.Times > 1 {
@@ -408,13 +408,13 @@ func row(v sources.View, m archive.Message, req request, scratch *query.Scratch)
 		r.Keys = append(r.Keys, n.Name)
 	}
 	if req.clock != nil {
-		c := req.clock.Cell(m, req.dialect, scratch)
-		said := momentOf(req.clock, &c, m, req.dialect)
+		c := req.clock.Cell(m, req.dialectOf(m), scratch)
+		said := momentOf(req.clock, &c, m, req.dialectOf(m))
 		r.Said = &said
 	}
-	r.Told = told(m, req.telling, req.dialect, scratch)
+	r.Told = told(m, req.telling, req.dialectOf(m), scratch)
 	for i, o := range req.columns {
-		c := o.Cell(m, req.dialect, scratch)
+		c := o.Cell(m, req.dialectOf(m), scratch)
 		if c.IsHeader() {
 			c.Text = cellText(c.Value)
 		} else {
@@ -422,7 +422,7 @@ func row(v sources.View, m archive.Message, req request, scratch *query.Scratch)
 			c.Text = bytes.Clone(c.Text[:min(len(c.Text), maxCellBytes)])
 		}
 		r.Cells = append(r.Cells, c)
-		if t := momentOf(o, &c, m, req.dialect); !t.IsZero() {
+		if t := momentOf(o, &c, m, req.dialectOf(m)); !t.IsZero() {
 			if r.Moments == nil {
 				r.Moments = make([]time.Time, len(req.columns))
 			}

@@ -55,7 +55,7 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	shown.Whole = req.view.Body(m) != nil
 	o := opened.Build(shown, opened.Options{
 		Links:    p.Links,
-		Dialect:  req.dialect,
+		Dialect:  req.dialectOf(m),
 		Older:    older,
 		Newer:    newer,
 		Now:      p.Now,
@@ -63,7 +63,7 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 		FrameMax: s.frameMax(req.view, m),
 		Print:    printed(m),
 
-		Violations: violations(m, req.dialect),
+		Violations: violations(m, req.dialectOf(m)),
 
 		Counterpart: s.counterpart(req.view, shown),
 	})

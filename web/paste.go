@@ -2,6 +2,7 @@ package web
 
 import (
 	"bytes"
+	"cmp"
 	"compress/flate"
 	"encoding/base64"
 	"encoding/binary"
@@ -90,7 +91,7 @@ func (s *Server) servePasteUpload(w http.ResponseWriter, r *http.Request) error 
 			return unknown
 		}
 		req.dialect = d
-		if d != s.dialect(req.view) {
+		if d != cmp.Or(s.dialect(req.view), fieldtable.Lenient()) {
 			req.Dialect = dialect
 		}
 	}
@@ -192,6 +193,9 @@ func unpack(param string) ([]byte, error) {
 // pastePage shows p, or the form alone when there is nothing to show or err
 // says why it cannot be shown.
 func (s *Server) pastePage(w http.ResponseWriter, r *http.Request, req request, p paste, as string, err error) error {
+	if req.dialect == nil { // the sources differ, and these bytes are of none of them
+		req.dialect = fieldtable.Lenient()
+	}
 	page := s.frame(&req)
 	page.Title = "Inspect bytes"
 	form := views.Paste{MaxBytes: maxPaste, Text: p.text}

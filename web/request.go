@@ -36,12 +36,12 @@ type request struct {
 	// filterErr says why the filter does not compile; nil: it does.
 	filterErr error
 	columns   []*query.Operand
-	telling   []*query.Operand // whose values tell the rows apart; nil: those of the rows themselves
-	clock     *query.Operand   // the time that the page is about; nil: that of receipt
-	by        *query.Operand   // what a page is put in order by; nil: arrival
-	dialect   *fieldtable.Dialect
-	limit     int           // 1…maxLimit
-	budget    time.Duration // for putting messages in order; 0: that of a page
+	telling   []*query.Operand    // whose values tell the rows apart; nil: those of the rows themselves
+	clock     *query.Operand      // the time that the page is about; nil: that of receipt
+	by        *query.Operand      // what a page is put in order by; nil: arrival
+	dialect   *fieldtable.Dialect // nil: each source has its own
+	limit     int                 // 1…maxLimit
+	budget    time.Duration       // for putting messages in order; 0: that of a page
 }
 
 // parse reads the parameters of r.
@@ -199,6 +199,14 @@ func dialectParam(name string) (*fieldtable.Dialect, error) {
 		return nil, &paramError{"dialect", "There is no dialect of this name: " + err.Error() + "."}
 	}
 	return d, nil
+}
+
+// dialectOf returns the dialect that reads m.
+func (r *request) dialectOf(m archive.Message) *fieldtable.Dialect {
+	if r.dialect != nil {
+		return r.dialect
+	}
+	return r.view.DialectOf(m)
 }
 
 // ascending reports whether the messages wanted are those next to After, and not the newest.

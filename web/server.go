@@ -48,8 +48,8 @@ type Config struct {
 	Growing bool
 	// Notes are plain sentences about the sources together. Nil: there is nothing to say.
 	Notes func() []string
-	// Dialect reads field tables unless a request asks for another. Nil: that of the broker's
-	// product where it has one of its own, else fieldtable.Lenient.
+	// Dialect reads field tables unless a request asks for another. Nil: each source's own, see
+	// [sources.View.Dialect].
 	Dialect *fieldtable.Dialect
 	// Logger may be nil.
 	Logger  *slog.Logger
@@ -300,14 +300,11 @@ func validTraceURL(address string) bool {
 	return strings.Contains(address, "://"+u.Host) // so nothing in the host is replaced
 }
 
-// dialect reads field tables where a request asks for none. It may change once, when the broker has
-// said which product it is.
+// dialect returns the dialect for a request that names none, or nil if the sources of v differ and
+// each is read with its own.
 func (s *Server) dialect(v sources.View) *fieldtable.Dialect {
-	switch {
-	case s.cfg.Dialect != nil:
+	if s.cfg.Dialect != nil {
 		return s.cfg.Dialect
-	case v.Broker().Product == source.BrokerJ:
-		return fieldtable.QpidJava()
 	}
-	return fieldtable.Lenient()
+	return v.Dialect()
 }

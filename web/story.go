@@ -36,7 +36,7 @@ func (s *Server) steps(req *request) func([]archive.Message, []listing.Row) {
 					Unread:  left < 0,
 				}
 				if !step.Unread {
-					step.Step = facts.StepBetween(before, after, req.dialect)
+					step.Step = facts.StepBetween(before, after, req.dialectOf(m))
 				}
 				rows[i].Step = step
 			}

@@ -32,7 +32,7 @@ var alwaysTelling = [...]struct{ operand, word string }{
 }
 
 // telling are the operands whose values tell messages apart, the most useful first.
-func telling(ms []archive.Message, d *fieldtable.Dialect) []*query.Operand {
+func telling(ms []archive.Message, dialectOf func(archive.Message) *fieldtable.Dialect) []*query.Operand {
 	var first []string
 	spread := newSpread()
 	var scratch query.Scratch
@@ -42,7 +42,7 @@ func telling(ms []archive.Message, d *fieldtable.Dialect) []*query.Operand {
 			continue
 		}
 		for _, m := range ms {
-			if c := o.Cell(m, d, &scratch); c.Set && !c.Removed {
+			if c := o.Cell(m, dialectOf(m), &scratch); c.Set && !c.Removed {
 				spread.add(always.operand, string(c.Text))
 			}
 		}
@@ -53,7 +53,7 @@ func telling(ms []archive.Message, d *fieldtable.Dialect) []*query.Operand {
 	}
 	for _, m := range ms {
 		encoded, _ := m.HeaderTable()
-		scan := fieldtable.View(encoded, d).Scan()
+		scan := fieldtable.View(encoded, dialectOf(m)).Scan()
 		for i := 0; i < maxLookedAt && scan.Next(); i++ {
 			if f := scan.Field(); scalar(f.Value) && !ofBroker(f.Name) {
 				spread.add(query.Name(f.Name), string(cellText(f.Value)))

@@ -27,7 +27,7 @@ func spreadsheet() Format {
 		Use:       "the columns shown, for a spreadsheet",
 		Columns:   true,
 		Begin: func(w io.Writer, s Selection) (Writer, error) {
-			c := &csvWriter{w: csv.NewWriter(w), columns: s.Columns, dialect: s.Dialect}
+			c := &csvWriter{w: csv.NewWriter(w), columns: s.Columns, dialect: s.dialect}
 			if c.sourced = s.Sourced; c.sourced {
 				c.cells = append(c.cells, "source")
 			}
@@ -55,7 +55,7 @@ const maxCell = 128 << 10
 type csvWriter struct {
 	w       *csv.Writer
 	columns []*query.Operand
-	dialect *fieldtable.Dialect
+	dialect func(archive.Message) *fieldtable.Dialect
 	sourced bool // each line begins with the message's source
 	scratch query.Scratch
 	cells   []string
@@ -77,7 +77,7 @@ func (c *csvWriter) Write(m archive.Message) error {
 		strconv.Itoa(len(encoded)),
 		strconv.FormatUint(m.BodySize(), 10))
 	for _, o := range c.columns {
-		switch v := o.Cell(m, c.dialect, &c.scratch); {
+		switch v := o.Cell(m, c.dialect(m), &c.scratch); {
 		case v.Damaged:
 			c.cells = append(c.cells, "(damaged)")
 		case !v.Set:

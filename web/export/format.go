@@ -66,6 +66,8 @@ type Cutter interface {
 type Selection struct {
 	Filter  *query.Filter
 	Dialect *fieldtable.Dialect // reads the tables
+	// DialectOf returns the dialect of one message, for sources that differ. Nil: Dialect reads all.
+	DialectOf func(archive.Message) *fieldtable.Dialect
 	// Columns are the values that a table of messages shows of each, Paths what they are called.
 	Columns []*query.Operand
 	Paths   []string
@@ -79,6 +81,13 @@ type Selection struct {
 	More bool
 	// Alone: it is one message that was asked for by its number, Last.
 	Alone bool
+}
+
+func (s Selection) dialect(m archive.Message) *fieldtable.Dialect {
+	if s.DialectOf != nil {
+		return s.DialectOf(m)
+	}
+	return s.Dialect
 }
 
 // String says what a file holds, for those who find it later.

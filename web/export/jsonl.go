@@ -29,7 +29,7 @@ type jsonlWriter struct {
 
 func (e *jsonlWriter) Write(m archive.Message) error {
 	var err error
-	if e.buf, err = typedjson.WriteWhole(e.w, e.buf, m, e.s.Dialect); err != nil {
+	if e.buf, err = typedjson.WriteWhole(e.w, e.buf, m, e.s.dialect(m)); err != nil {
 		return err
 	}
 	_, err = e.w.Write([]byte{'\n'})

@@ -3,6 +3,7 @@ package export
 import (
 	"io"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/web/lake"
 )
 
@@ -24,7 +25,18 @@ func parquetRows() Format {
 				return nil, err
 			}
 			file.KeepMarks() // any message of a selection may be a redacted one
-			return file, nil
+			return parquetWriter{file, s}, nil
 		},
 	}
+}
+
+// parquetWriter reads each message with the dialect of its source.
+type parquetWriter struct {
+	*lake.Writer
+	selection Selection
+}
+
+func (w parquetWriter) Write(m archive.Message) error {
+	w.SetDialect(w.selection.dialect(m))
+	return w.Writer.Write(m)
 }

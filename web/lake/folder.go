@@ -45,12 +45,15 @@ type Config struct {
 	// source=NAME/date=YYYY-MM-DD/hour=HH below it, by the time of receipt in UTC.
 	Dir      string
 	Archive  *archive.Archive
-	Dialect  *fieldtable.Dialect // nil: lenient
+	Dialect  *fieldtable.Dialect // nil: SourceDialect, or lenient
 	MaxBytes int64               // 0: DefaultMaxBytes
 	MaxAge   time.Duration       // 0: DefaultMaxAge
 	Logger   *slog.Logger        // nil: none
 	// Create creates a file that is to be written. Nil: os.OpenFile.
 	Create func(name string) (File, error)
+	// SourceDialect returns the dialect of the source, which is used if Dialect is nil. It is called
+	// for every message, because it may change once the broker has said which product it is.
+	SourceDialect func() *fieldtable.Dialect
 	// HistoryID identifies the history behind Archive, in every run; empty: there is none. With it,
 	// the Keeper resumes after the last message of that history that is in a finished file.
 	HistoryID string
@@ -298,6 +301,9 @@ func (k *Keeper) one(m archive.Message, status source.Status) error {
 		if err := k.begin(m, hour); err != nil {
 			return err
 		}
+	}
+	if k.cfg.Dialect == nil && k.cfg.SourceDialect != nil {
+		k.open.w.SetDialect(k.cfg.SourceDialect())
 	}
 	k.open.rows++
 	return k.open.w.Write(m)

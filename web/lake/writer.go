@@ -96,6 +96,14 @@ func NewWriter(w io.Writer, d *fieldtable.Dialect, about string) (*Writer, error
 	}, nil
 }
 
+// SetDialect sets the dialect for the messages written from now on. Nil means lenient.
+func (w *Writer) SetDialect(d *fieldtable.Dialect) {
+	if d == nil {
+		d = fieldtable.Lenient()
+	}
+	w.dialect = d
+}
+
 // KeepMarks gives the file the column redacted whatever its first message is. It has no effect
 // after the first Write.
 func (w *Writer) KeepMarks() { w.begin(true) }

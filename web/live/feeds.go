@@ -107,6 +107,8 @@ type Config struct {
 type Stream struct {
 	Filter  *query.Filter
 	Dialect *fieldtable.Dialect
+	// Dialects has a dialect for each of Archives, and replaces Dialect. It may be nil.
+	Dialects []*fieldtable.Dialect
 	// Addr is who the feed counts for. "": the remote address of the request.
 	Addr string
 	// Archives are followed, at least one.

@@ -2,6 +2,7 @@ package live
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -53,6 +54,9 @@ const verdictsKept = 2048
 func (fs *Feeds) open(
 	ctx context.Context, s Stream, a *archive.Archive, addr string, end context.CancelCauseFunc,
 ) (*feedOf, error) {
+	if i := slices.Index(s.Archives, a); i >= 0 && i < len(s.Dialects) {
+		s.Dialect = s.Dialects[i]
+	}
 	key := filterKey{a, s.Filter.String(), s.Dialect}
 	if one := fs.join(key, nil, end); one != nil {
 		return one, nil

@@ -59,6 +59,9 @@ func boundary(next uint64, ascending bool) uint64 {
 func (v View) scan(i int, r Request) query.PageRequest {
 	one := r.PageRequest
 	one.ArchiveDialect = v.members[i].Archive.Dialect()
+	if one.Dialect == nil {
+		one.Dialect = v.members[i].ownDialect()
+	}
 	one.Now = v.set.Now
 	one.Before, one.After = 0, 0
 	if r.Under != nil {
@@ -186,7 +189,7 @@ func (v View) merge(ctx context.Context, f *query.Filter, r Request) (p Page, _ 
 		flows[at].pass()
 		copied += m.OwnBytes()
 		p.Messages = append(p.Messages, m)
-		if !r.IncludeDamaged || f.Match(m, cmp.Or(r.Dialect, v.members[at].Archive.Dialect()), &scratch) == query.Yes {
+		if !r.IncludeDamaged || f.Match(m, cmp.Or(r.Dialect, v.members[at].dialect()), &scratch) == query.Yes {
 			p.Matched++
 		}
 	}

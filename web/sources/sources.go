@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -37,6 +38,10 @@ type Source struct {
 	// Unlisted says that its queue is in another virtual host or at another broker than the queues
 	// that the page lists, so that a listed queue of the same name is not this source.
 	Unlisted bool
+	// Dialect returns the dialect that reads this source's field tables unless a request or the
+	// configuration names one. It is called for every query, from any goroutine, because the result
+	// may change once the broker has said which product it is. Nil: the source has none of its own.
+	Dialect func() *fieldtable.Dialect
 }
 
 // Key names a message. Sequence numbers are a source's own. Source is empty where there is one

@@ -28,7 +28,7 @@ type Config struct {
 	Watches []Watch
 	// Sources are those at the start. What they hold already is not counted.
 	Sources []sources.Source
-	// Dialect reads field tables. Nil: fieldtable.Lenient.
+	// Dialect reads field tables. Nil: each source's own dialect, or else fieldtable.Lenient.
 	Dialect *fieldtable.Dialect
 	// Hook is told when a watch goes above its rate. Nil: nobody is.
 	Hook *Hook
@@ -154,6 +154,8 @@ func (w *Watcher) Run(ctx context.Context, set *sources.Set) {
 // follower is how far the watches have got in one source.
 type follower struct {
 	name     string
+	source   sources.Source
+	dialect  *fieldtable.Dialect // of the matchers
 	status   func() source.Status
 	memos    *query.Memos
 	matchers []*query.Matcher // of the watches that have a filter, in their order
@@ -167,21 +169,35 @@ type follower struct {
 
 func (w *Watcher) follow(one sources.Source) *follower {
 	f := &follower{
-		name: one.Name, status: one.Status, memos: query.NewMemos(one.Archive),
+		name: one.Name, source: one, status: one.Status, memos: query.NewMemos(one.Archive),
 		matched: make([]uint64, len(w.cfg.Watches)), since: w.started.UnixNano(),
 	}
 	if one.Status().Mode == source.Replay {
 		f.since = 0 // all of a file arrives now
 	}
-	for _, watch := range w.cfg.Watches {
-		f.matchers = append(f.matchers, watch.Filter.Matcher(one.Archive.Dialect(), w.cfg.Dialect))
-	}
+	f.compile(w)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, c := range w.counts {
 		c.total[f.name] += 0 // so that it is there before the first match
 	}
 	return f
+}
+
+// compile makes the matchers, and makes them again when the source's dialect has changed: it is not
+// known before the broker has said which product it is.
+func (f *follower) compile(w *Watcher) {
+	d := w.cfg.Dialect
+	if d == nil && f.source.Dialect != nil {
+		d = f.source.Dialect()
+	}
+	if f.matchers != nil && d == f.dialect {
+		return
+	}
+	f.dialect, f.matchers = d, nil
+	for _, watch := range w.cfg.Watches {
+		f.matchers = append(f.matchers, watch.Filter.Matcher(f.source.Archive.Dialect(), d))
+	}
 }
 
 // look counts what has arrived since the last look.
@@ -193,6 +209,7 @@ func (f *follower) look(ctx context.Context, w *Watcher) {
 	if snap.Last() <= f.after {
 		return
 	}
+	f.compile(w)
 	for g := range snap.SegmentsForward(f.after) {
 		if _, newest := g.Received(); newest.UnixNano() >= f.since {
 			break
