@@ -55,7 +55,7 @@ func main() {
 	steps := []step{
 		{"tools", "install RabbitMQ, Chromium and what else the tests need", toolsStep(*brokers == allBrokers)},
 		{"format", "gofmt", checkFormat},
-		{"widths", "comments of at most 100 columns, code of at most 120", checkWidths},
+		{"lint", "golangci-lint, ESLint and tsc on new files", checkLint},
 		{"modules", "go.mod tidy, module sums", checkModules},
 		{"generated", "templ output is what is committed", checkGenerated},
 		{"vet", "go vet, with all build tags", command("go", "vet", "-tags", "soak,qpid,siege,clients,lake", "./...")},

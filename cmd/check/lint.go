@@ -1,0 +1,159 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	_ "embed"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"go/build"
+	"io"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+const golangciLint = "github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0"
+
+// allTags are the build tags that select further tests.
+const allTags = "soak,qpid,siege,clients,lake"
+
+// olderFiles lists the files that predate the linters. It is committed because a shallow clone
+// cannot ask git for it.
+//
+//go:embed lint/older.txt
+var olderFiles string
+
+// newFiles returns the source files with these extensions that must pass the linters, with forward
+// slashes.
+func newFiles(extensions ...string) ([]string, error) {
+	files, err := sourceFiles(extensions...)
+	older := strings.Fields(olderFiles)
+	var added []string
+	for _, file := range files {
+		file = filepath.ToSlash(file)
+		foreign := strings.HasPrefix(file, "static/vendor/") || strings.Contains(file, "/testdata/")
+		if !foreign && !slices.Contains(older, file) {
+			added = append(added, file)
+		}
+	}
+	return added, err
+}
+
+// checkLint lints the new Go and JavaScript files. Each linter must first reject a faulty sample,
+// so that a broken configuration cannot pass everything.
+func checkLint(ctx context.Context, out io.Writer) error {
+	return errors.Join(checkGoLint(ctx, out), checkScriptLint(ctx, out))
+}
+
+func checkGoLint(ctx context.Context, out io.Writer) error {
+	program, err := goProgram(ctx, out, golangciLint)
+	if err != nil {
+		return err
+	}
+	sample, err := lintGo(ctx, program, []string{"cmd/check/lint/testdata/faulty.go"})
+	if err != nil {
+		return err
+	}
+	for _, linter := range []string{"errcheck", "gosec"} {
+		if !slices.ContainsFunc(sample, func(f finding) bool { return f.FromLinter == linter }) {
+			return fmt.Errorf("%s accepts the faulty sample", linter)
+		}
+	}
+	files, err := newFiles(".go")
+	if err != nil {
+		return err
+	}
+	findings, err := lintGo(ctx, program, files)
+	if err != nil {
+		return err
+	}
+	for _, f := range findings {
+		fmt.Fprintf(out, "%s:%d: %s (%s)\n", f.Pos.Filename, f.Pos.Line, f.Text, f.FromLinter)
+	}
+	fmt.Fprintf(out, "golangci-lint: %d files, %d findings\n", len(files), len(findings))
+	if len(findings) > 0 {
+		return fmt.Errorf("golangci-lint has %d findings", len(findings))
+	}
+	return nil
+}
+
+// finding is an issue in golangci-lint's JSON report.
+type finding struct {
+	FromLinter, Text string
+	Pos              struct {
+		Filename string
+		Line     int
+	}
+}
+
+// lintGo returns the findings in files. The linter sees only what build constraints select, so it
+// runs again with other constraints until every file was included once.
+func lintGo(ctx context.Context, program string, files []string) ([]finding, error) {
+	var all []finding
+	for _, target := range []struct{ goos, tags string }{
+		{"linux", allTags}, {"linux", ""}, {"windows", ""}, {"darwin", ""},
+	} {
+		constraints := build.Default
+		constraints.GOOS, constraints.BuildTags = target.goos, strings.Split(target.tags, ",")
+		var included, rest []string
+		for _, file := range files {
+			ok, err := constraints.MatchFile(path.Split(file))
+			if err != nil {
+				return nil, err
+			}
+			if ok {
+				included = append(included, file)
+			} else {
+				rest = append(rest, file)
+			}
+		}
+		if files = rest; len(included) == 0 {
+			continue
+		}
+		found, err := runGolangci(ctx, program, target.goos, target.tags, included)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, found...)
+	}
+	if len(files) > 0 {
+		return nil, fmt.Errorf("no build includes %s: add the build tag to allTags", strings.Join(files, ", "))
+	}
+	return all, nil
+}
+
+func runGolangci(ctx context.Context, program, goos, tags string, files []string) (_ []finding, err error) {
+	tmp, err := os.MkdirTemp("", "headerglass-lint-")
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(tmp)) }()
+	var packages []string
+	for _, file := range files {
+		packages = append(packages, "./"+path.Dir(file))
+	}
+	slices.Sort(packages)
+	args := []string{
+		"run", "--issues-exit-code=0", "--build-tags=" + tags, "--output.json.path=" + filepath.Join(tmp, "report"),
+	}
+	var log bytes.Buffer
+	if err := run(ctx, &log, []string{"GOOS=" + goos}, program, append(args, slices.Compact(packages)...)...); err != nil {
+		return nil, fmt.Errorf("%w: %s", err, log.Bytes())
+	}
+	text, err := os.ReadFile(filepath.Clean(filepath.Join(tmp, "report")))
+	if err != nil {
+		return nil, err
+	}
+	var report struct{ Issues []finding }
+	if err := json.Unmarshal(text, &report); err != nil {
+		return nil, fmt.Errorf("read golangci-lint's report: %w", err)
+	}
+	// A compile error in any file keeps the linters from seeing its whole package.
+	return slices.DeleteFunc(report.Issues, func(f finding) bool {
+		return f.FromLinter != "typecheck" && !slices.Contains(files, filepath.ToSlash(f.Pos.Filename))
+	}), nil
+}

@@ -1,0 +1,11 @@
+// The lint step copies this file next to the installed packages, so that the imports resolve.
+import js from "@eslint/js";
+import globals from "globals";
+
+export default [
+  js.configs.recommended,
+  {
+    languageOptions: { globals: globals.browser },
+    rules: { eqeqeq: "error", "no-eval": "error", "no-implied-eval": "error", "no-var": "error" },
+  },
+];
