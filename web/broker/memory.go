@@ -16,7 +16,7 @@ type memoryStore struct {
 	writer *archive.Writer
 	// noStream is what to say when a message of a stream has no offset.
 	noStream *Error
-	aged     uint32 // looks that before.seen knows to have ended
+	dedup    deduplicator
 
 	place place // of the delivery in progress, in a stream
 }
@@ -24,6 +24,7 @@ type memoryStore struct {
 func newMemoryStore(c *Consumer, s *sink) *memoryStore {
 	return &memoryStore{
 		sink: s, mode: c.cfg.Mode, before: c.delivered, writer: c.cfg.Archive.Writer(), noStream: c.refuseNoStream(),
+		dedup: deduplicator{before: c.delivered},
 	}
 }
 
@@ -70,20 +71,14 @@ func (m *memoryStore) end(tag uint64, redelivered bool) {
 
 // known reports whether the message that has just arrived was stored before, and remembers it.
 func (m *memoryStore) known(tag uint64, redelivered bool) bool {
-	switch m.mode {
-	case source.Peek:
-		for ; m.aged != m.sink.looks.Load(); m.aged++ {
-			m.before.seen.end()
-			m.before.seen.begin()
-		}
-		return m.before.seen.meet(m.before.print.sum())
-	case source.Drain:
-		print := m.before.print.sum()
-		if m.before.recent.claim(print, redelivered, m.sink.now()) {
-			return true
-		}
-		m.before.recent.stored(print, tag)
+	if m.before.print == nil {
+		return false
 	}
+	print := m.before.print.sum()
+	if m.dedup.duplicate(print, m.sink.looks.Load(), redelivered, m.before.print.arrived) {
+		return true
+	}
+	m.dedup.stored(print, tag)
 	return false
 }
 

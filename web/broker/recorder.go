@@ -55,7 +55,7 @@ type recorder struct {
 	record *history.Record
 	place  place
 
-	aged uint32 // looks that seen knows to have ended
+	dedup deduplicator
 }
 
 func newRecorder(c *Consumer, s *sink) *recorder {
@@ -68,6 +68,7 @@ func newRecorder(c *Consumer, s *sink) *recorder {
 		quit:     make(chan struct{}),
 		room:     make(chan struct{}, 1),
 		writer:   c.cfg.Archive.Writer(),
+		dedup:    deduplicator{before: c.delivered},
 		noStream: c.refuseNoStream(),
 	}
 	s.holds = c.holds
@@ -220,7 +221,9 @@ func (sp *recorder) write(batch []recorded) bool {
 	dealt := len(batch)
 	if len(news) > 0 {
 		dealt = news[0].index
-		sp.unseen(news)
+		for _, f := range news {
+			sp.dedup.failed(f.print)
+		}
 	}
 	sp.passed(batch[:dealt])
 	if dealt > 0 {
@@ -251,7 +254,7 @@ func (sp *recorder) unknown(batch []recorded) (news []fresh, err error) {
 			if err := x.record.BodyOrDigest(m.print.body); err != nil {
 				return append(news, fresh{index: i}), err
 			}
-			if print = m.print.sum(); sp.knows(x, print) {
+			if print = m.print.sum(); sp.dedup.duplicate(print, x.look, x.redelivered, x.record.Received()) {
 				sp.sink.counts.known.Add(1)
 				continue
 			}
@@ -264,28 +267,6 @@ func (sp *recorder) unknown(batch []recorded) (news []fresh, err error) {
 		news = append(news, fresh{x.record, print, i})
 	}
 	return news, nil
-}
-
-// knows reports whether a message was stored before.
-func (sp *recorder) knows(x recorded, print uint64) bool {
-	m := sp.c.delivered
-	if m.recent != nil {
-		return m.recent.claim(print, x.redelivered, x.record.Received())
-	}
-	for ; sp.aged != x.look; sp.aged++ {
-		m.seen.end()
-		m.seen.begin()
-	}
-	return m.seen.meet(print)
-}
-
-// unseen forgets messages that peek has met and that could not be stored.
-func (sp *recorder) unseen(news []fresh) {
-	if m := sp.c.delivered; m.seen != nil {
-		for _, f := range news {
-			m.seen.forget(f.print)
-		}
-	}
 }
 
 // passed notes how far a stream has been read.
@@ -301,29 +282,21 @@ func (sp *recorder) passed(batch []recorded) {
 // store writes messages to disk and then into the archive, and returns those that could not be. One
 // that is larger than a quarter of the history is set aside.
 func (sp *recorder) store(batch []recorded, news []fresh) ([]fresh, error) {
-	for len(news) > 0 {
-		records := make([]*history.Record, len(news))
-		for i, f := range news {
-			records[i] = f.record
-		}
-		n, err := sp.c.cfg.History.Append(records)
-		for _, f := range news[:n] {
-			if e := f.record.Store(sp.writer); e != nil {
-				sp.c.cfg.Logger.Warn("a message is on disk, and cannot be shown before a restart", "error", e)
-			}
-			_ = sp.c.cfg.History.Pace() // the next Append says what is wrong
-			sp.sink.counts.stored.Add(1)
-			if recent := sp.c.delivered.recent; recent != nil {
-				recent.stored(f.print, batch[f.index].tag)
-			}
-		}
-		if news = news[n:]; !errors.Is(err, history.ErrTooLarge) {
-			return news, err
-		}
-		sp.sink.aside.add(batch[news[0].index].tag)
-		news = news[1:]
+	records := make([]*history.Record, len(news))
+	for i, f := range news {
+		records[i] = f.record
 	}
-	return nil, nil
+	var stored uint64
+	done, err := sp.c.cfg.History.Commit(records, sp.writer, func(i int, skipped error) {
+		if tag := batch[news[i].index].tag; skipped != nil {
+			sp.sink.aside.add(tag)
+		} else {
+			sp.dedup.stored(news[i].print, tag)
+			stored++
+		}
+	})
+	sp.sink.counts.stored.Add(stored)
+	return news[done:], err
 }
 
 // holds reports whether what is stored is still on disk. It is asked before each acknowledgement.

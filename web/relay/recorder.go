@@ -1,7 +1,6 @@
 package relay
 
 import (
-	"errors"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -72,32 +71,20 @@ func (r *Relay) flush() {
 // write returns how many of the batch are dealt with, and why the others are not.
 func (r *Relay) write() (done int, err error) {
 	rec := &r.recorder
-	for err = r.cfg.History.Check(); err == nil && done < len(rec.batch); {
-		var n int
-		n, err = r.cfg.History.Append(rec.batch[done:])
-		for range n {
-			r.show(rec.batch[done], rec.lines[done])
-			done++
+	if err := r.cfg.History.Check(); err != nil {
+		return 0, err
+	}
+	return r.cfg.History.Commit(rec.batch, r.writer, func(i int, skipped error) {
+		if skipped != nil {
+			r.unwritten(1, skipped)
+			return
 		}
-		if errors.Is(err, history.ErrTooLarge) {
-			r.unwritten(1, err)
-			done, err = done+1, nil
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		if n := r.ledger.line(rec.lines[i]); n != nil {
+			n.seq = rec.batch[i].Number()
 		}
-	}
-	return done, err
-}
-
-// show puts a message that is on disk into the archive.
-func (r *Relay) show(one *history.Record, line uint64) {
-	r.mu.Lock()
-	if n := r.ledger.line(line); n != nil {
-		n.seq = one.Number()
-	}
-	r.mu.Unlock()
-	if err := one.Store(r.writer); err != nil {
-		r.log.Warn("a message is on disk, and cannot be shown before a restart", "error", err)
-	}
-	_ = r.cfg.History.Pace() // the next Append says what is wrong
+	})
 }
 
 func (r *Relay) unwritten(messages int, why error) {
