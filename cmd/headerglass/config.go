@@ -13,6 +13,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/nearest"
 	"github.com/headerglass/headerglass/web/sources"
+	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 // configFile is the name of a TOML file: [[source]] tables with the flags of a source as keys, and
@@ -119,7 +120,7 @@ func (f configFile) known(where string, table map[string]any, names []string) er
 
 // readings are the sources of the file. What the top of the file says of sources holds for each,
 // and so do the flags of the command line, which win.
-func (f configFile) readings(kctx *kong.Context) (list []reading, err error) {
+func (f configFile) readings(kctx *kong.Context) (list []supervisor.Spec, err error) {
 	c, err := f.read()
 	if err != nil {
 		return nil, err
@@ -141,7 +142,7 @@ func (f configFile) readings(kctx *kong.Context) (list []reading, err error) {
 
 func (f configFile) reading(
 	where, name string, table, top map[string]any, kctx *kong.Context,
-) ([]reading, error) {
+) ([]supervisor.Spec, error) {
 	var flags struct{ sourceFlags }
 	parser, err := newParser(&flags, kong.DefaultEnvars(envPrefix))
 	if err != nil {
@@ -193,10 +194,10 @@ func (f configFile) reading(
 	if len(list) != 1 {
 		return nil, f.wrong(fmt.Sprintf("%sa name is for one source, and this table names %d", where, len(list)))
 	}
-	if s := list[0].search; s != nil {
-		return nil, f.wrong(fmt.Sprintf("%sa name is for one source, and there may be several for %s", where, s.what))
+	if s := list[0].Search; s != nil {
+		return nil, f.wrong(fmt.Sprintf("%sa name is for one source, and there may be several for %s", where, s.What))
 	}
-	if list[0].origin.Source = name; name != sources.Name(name) {
+	if list[0].Name = name; name != sources.Name(name) {
 		return nil, f.wrong(where + "a name holds letters, digits and -._ only")
 	}
 	return list, nil

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -8,6 +9,9 @@ import (
 	"testing"
 
 	"github.com/alecthomas/kong"
+
+	"github.com/headerglass/headerglass/web/sources"
+	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 // parseServe parses a command line and returns the sources that it names, each in a few words.
@@ -22,11 +26,15 @@ func parseServe(args ...string) (c cli, list []string, err error) {
 	}
 	all, err := c.Serve.all(kctx)
 	if err == nil {
-		err = distinct(all)
+		sup := supervisor.New(supervisor.Config{Memory: 1 << 30})
+		defer sup.Close()
+		err = sup.StartAll(all)
 	}
 	for _, one := range all {
-		list = append(list, fmt.Sprintf("%s: %s %s%s of %s window %d", one.origin.Source, one.cfg.Mode,
-			one.cfg.Queue, one.cfg.Exchange, one.cfg.URL, one.cfg.Window))
+		b := one.Broker
+		name := cmp.Or(one.Name, sources.Name(b.Queue+b.Exchange))
+		list = append(list, fmt.Sprintf("%s: %s %s%s of %s window %d", name, b.Mode,
+			b.Queue, b.Exchange, b.URL, b.Window))
 	}
 	return c, list, err
 }

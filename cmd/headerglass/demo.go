@@ -5,11 +5,11 @@ import (
 	"errors"
 	"time"
 
-	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/demoserver"
 	"github.com/headerglass/headerglass/web/demoserver/traffic"
+	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 type demoCmd struct {
@@ -46,14 +46,14 @@ func (c *demoCmd) Run(ctx context.Context, std stdio) error {
 	cfg := traffic.Config{Seed: c.Seed, Rate: c.Rate, Count: c.Messages}
 	readings := c.estate(endpoint)
 	if c.Single {
-		readings = []reading{c.queue(endpoint, demoQueue)}
+		readings = []supervisor.Spec{c.queue(endpoint, demoQueue)}
 		endpoint.Declare(demoQueue)
 		go func() { fed <- traffic.Feed(feedCtx, endpoint, demoQueue, cfg) }()
 	} else {
 		traffic.DeclareEstate(endpoint)
 		go func() { fed <- traffic.FeedEstate(feedCtx, endpoint, cfg) }()
 	}
-	err = c.explore(ctx, std, readings, nil)
+	err = c.explore(ctx, std, exploration{specs: readings, single: "demo --single has one source"})
 	stopFeed()
 	if feedErr := <-fed; feedErr != nil && !errors.Is(feedErr, context.Canceled) {
 		err = errors.Join(err, feedErr)
@@ -62,26 +62,24 @@ func (c *demoCmd) Run(ctx context.Context, std stdio) error {
 }
 
 // queue is a queue of the built-in endpoint as a source.
-func (c *demoCmd) queue(endpoint *demoserver.Server, name string) reading {
-	one := c.reading(endpoint, name, broker.Config{Mode: source.Drain, Queue: name, AcceptLoss: true})
-	one.origin.Queue, one.draw = name, demoStatus
+func (c *demoCmd) queue(endpoint *demoserver.Server, name string) supervisor.Spec {
+	one := c.reading(endpoint, broker.Config{Mode: source.Drain, Queue: name, AcceptLoss: true})
+	one.Status = demoStatus
 	return one
 }
 
-func (c *demoCmd) reading(endpoint *demoserver.Server, name string, cfg broker.Config) reading {
+func (c *demoCmd) reading(endpoint *demoserver.Server, cfg broker.Config) supervisor.Spec {
 	cfg.URL, cfg.DialTimeout = endpoint.URL(), 5*time.Second
 	cfg.Accept = source.Risks() // the built-in endpoint has nobody's messages
-	return reading{origin: archive.Origin{Source: name}, cfg: cfg, history: c.historyFlags, demo: true}
+	return supervisor.Spec{Broker: &cfg, History: c.history(), Demo: true}
 }
 
 // estate is what orders travel through: the queues, a stream of them, and a copy of all that is
 // published.
-func (c *demoCmd) estate(endpoint *demoserver.Server) []reading {
-	stream := c.reading(endpoint, traffic.Events,
-		broker.Config{Mode: source.Stream, Queue: traffic.Events, Offset: "first"})
-	stream.origin.Queue = traffic.Events
-	audit := c.reading(endpoint, traffic.Audit, broker.Config{Mode: source.Copy, Exchange: traffic.Audit})
-	return []reading{
+func (c *demoCmd) estate(endpoint *demoserver.Server) []supervisor.Spec {
+	stream := c.reading(endpoint, broker.Config{Mode: source.Stream, Queue: traffic.Events, Offset: "first"})
+	audit := c.reading(endpoint, broker.Config{Mode: source.Copy, Exchange: traffic.Audit})
+	return []supervisor.Spec{
 		c.queue(endpoint, traffic.Orders), c.queue(endpoint, traffic.Retry), c.queue(endpoint, traffic.Dead),
 		stream, audit,
 	}

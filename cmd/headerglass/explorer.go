@@ -11,16 +11,17 @@ import (
 	"net/http"
 	"os/signal"
 	"runtime/debug"
+	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
-	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web"
 	"github.com/headerglass/headerglass/web/access"
-	"github.com/headerglass/headerglass/web/sources"
+	"github.com/headerglass/headerglass/web/broker"
+	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 // shutdownTime bounds how long open requests may take to end after a signal.
@@ -127,94 +128,85 @@ func (f *explorerFlags) dialect() (*fieldtable.Dialect, error) {
 	return d, nil
 }
 
-// explore serves what is read and runs the consumers until ctx is done. One that fails is a state
-// of that source; where there is only one its end is that of the command.
-func (f *explorerFlags) explore(ctx context.Context, std stdio, readings []reading, q *queues) error {
-	named, searches := apart(readings)
-	if q == nil && len(searches) > 0 {
-		q = new(queues)
-	}
-	o := &opener{flags: f, log: f.logger(std.err)}
-	if q != nil {
-		q.opener, q.searches, o.listed = o, searches, q.listed
-	}
-	var err error
-	if o.memory, err = f.memory(); err != nil {
-		return err
-	}
-	if err := o.memory.fits(len(named)); err != nil {
-		return err
-	}
-	var feeds []feed
-	alone := len(named) == 1 && !q.grows()
-	for _, one := range named {
-		opened, err := o.open(one, alone)
-		if err != nil {
+// exploration is what a command wants shown.
+type exploration struct {
+	specs []supervisor.Spec
+	// listed is the broker whose queues the page lists, or nil. With pick, the page may open them.
+	listed *broker.Config
+	pick   bool
+	// single says how the command can serve one source instead of several.
+	single string
+	// opened, if set, is called when the sources are open.
+	opened func()
+}
+
+// open opens the sources, and tells the page about them.
+func (x exploration) open(sup *supervisor.Supervisor, page *web.Config) error {
+	if x.listed != nil {
+		if err := sup.ListQueues(page, *x.listed, x.pick); err != nil {
 			return err
 		}
-		defer opened.close()
-		opened.only = one.cfg.ExitOnError || alone
-		feeds = append(feeds, opened)
 	}
-	return f.show(ctx, std, o.log, feeds, q)
-}
-
-// feed is where the messages of an archive come from.
-type feed struct {
-	archive *archive.Archive
-	// run writes them until ctx is done; an earlier end is an error
-	run    func(ctx context.Context) error
-	status func() source.Status
-	// passage is how a message passed; nil: it is no relay
-	passage func(seq uint64) *source.Passage
-	// lookOn has more of a queue looked at; nil: nothing can
-	lookOn func() error
-	// bodies has what a body has behind the part in memory; nil: that is all
-	bodies sources.Bodies
-	// unlisted: its queue is not among those that the page lists.
-	unlisted bool
-	// only: its failure ends the explorer.
-	only bool
-	// close lets go of what it has on disk and in memory; nil: the end of the process does.
-	close func()
-}
-
-// shown is the feed as pages have it.
-func (one feed) shown() sources.Source {
-	return sources.Source{
-		Name: one.archive.Origin().Source, Archive: one.archive, Status: one.status, Passage: one.passage,
-		Bodies: one.bodies, LookOn: one.lookOn, Unlisted: one.unlisted,
+	page.Growing = page.Growing || slices.ContainsFunc(x.specs, isSearch)
+	if len(x.specs) == 1 && !page.Growing {
+		x.specs[0].Alone = true
 	}
+	if err := sup.StartAll(x.specs); err != nil {
+		return err
+	}
+	page.Sources, page.Notes = sup.Sources(), sup.Notes
+	if x.opened != nil {
+		x.opened()
+	}
+	return nil
 }
 
-// show serves the archives and runs the feeds until ctx is done, or the server or what must not
-// fail fails. The address is printed once the explorer answers.
-func (f *explorerFlags) show(ctx context.Context, std stdio, log *slog.Logger, feeds []feed, q *queues) error {
-	d, err := f.dialect()
+func isSearch(s supervisor.Spec) bool { return s.Search != nil }
+
+// explore serves the page and reads the sources until ctx is done, or the server or an essential
+// source fails.
+func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) error {
+	log := f.logger(std.err)
+	sup, err := f.supervisor(std, log)
 	if err != nil {
 		return err
 	}
-	keepers, err := f.keepers(feeds, d, log)
-	if err != nil {
+	defer sup.Close()
+	cfg := f.pageConfig(log)
+	if cfg.Dialect, err = f.dialect(); err != nil {
 		return err
 	}
-	var shown []sources.Source
-	for _, one := range feeds {
-		shown = append(shown, one.shown())
-	}
-	watches, err := f.watcher(shown, d, log)
-	if err != nil {
+	if err := x.open(sup, &cfg); err != nil {
 		return err
 	}
-	guard, tlsConfig, err := f.access(log)
+	if cfg.Watches, err = f.watcher(cfg.Sources, cfg.Dialect, log); err != nil {
+		return err
+	}
+	var tlsConfig *tls.Config
+	if cfg.Guard, tlsConfig, err = f.access(log); err != nil {
+		return usageError{err.Error()}
+	}
+	if cfg.Views, err = readViews(f.Views, cfg.Sources, cfg.Growing); err != nil {
+		return err
+	}
+	site, err := web.New(cfg)
+	if wrong, ok := errors.AsType[*web.ConfigError](err); ok {
+		flag := map[string]string{"TraceURL": "--trace-url", "BasePath": "--base-path"}[wrong.Field]
+		return usageError{fmt.Sprintf("%s %q: %s", flag, wrong.Value, wrong.Msg)}
+	}
 	if err != nil {
 		return usageError{err.Error()}
 	}
-	cfg := web.Config{
-		Watches:        watches,
-		Guard:          guard,
-		Sources:        shown,
-		Dialect:        d,
+	defer site.Close()
+	return f.serve(ctx, std, log, site, tlsConfig, func(ctx context.Context) error {
+		defer count(ctx, cfg.Watches, site.Sources())()
+		return sup.Run(ctx, site.Sources())
+	})
+}
+
+// pageConfig returns the page's settings that come straight from flags.
+func (f *explorerFlags) pageConfig(log *slog.Logger) web.Config {
+	return web.Config{
 		Logger:         log,
 		Version:        buildVersion(debug.ReadBuildInfo()),
 		AllowedHosts:   f.AllowHost,
@@ -237,21 +229,14 @@ func (f *explorerFlags) show(ctx context.Context, std stdio, log *slog.Logger, f
 			Pick:   "start the explorer with --pick to allow it",
 		},
 	}
-	if q != nil {
-		q.attach(&cfg)
-	}
-	if cfg.Views, err = readViews(f.Views, shown, cfg.Growing); err != nil {
-		return err
-	}
-	site, err := web.New(cfg)
-	if wrong, ok := errors.AsType[*web.ConfigError](err); ok {
-		flag := map[string]string{"TraceURL": "--trace-url", "BasePath": "--base-path"}[wrong.Field]
-		return usageError{fmt.Sprintf("%s %q: %s", flag, wrong.Value, wrong.Msg)}
-	}
-	if err != nil {
-		return usageError{err.Error()}
-	}
-	defer site.Close()
+}
+
+// serve listens, and runs the server and read until ctx is done or either ends. It prints the URL
+// once the explorer answers.
+func (f *explorerFlags) serve(
+	ctx context.Context, std stdio, log *slog.Logger, site *web.Server, tlsConfig *tls.Config,
+	read func(context.Context) error,
+) error {
 	listener, err := net.Listen("tcp", f.Listen)
 	if err != nil {
 		return fmt.Errorf("the explorer cannot listen: %w; --listen chooses another address", err)
@@ -262,39 +247,20 @@ func (f *explorerFlags) show(ctx context.Context, std stdio, log *slog.Logger, f
 	if tlsConfig != nil {
 		scheme, serve = "https", func(l net.Listener) error { return server.ServeTLS(l, "", "") }
 	}
-
-	ctx, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
-	if q != nil {
-		defer q.begin(ctx, site.Sources())()
-	}
-	ended := keep(keepers)
-	defer ended()
-	defer count(ctx, watches, site.Sources())()
-	consumed := make(chan error, len(feeds))
-	for _, one := range feeds {
-		go func() {
-			err := one.run(ctx)
-			switch {
-			case err == nil || one.only:
-			case ctx.Err() == nil:
-				log.Error("a source has ended", "source", one.archive.Origin().Source, "error", err)
-				err = nil
-			}
-			if err != nil {
-				stop(err)
-			}
-			consumed <- err
-		}()
-	}
-	served := make(chan error, 1)
-	go func() {
-		err := serve(listener)
-		if !errors.Is(err, http.ErrServerClosed) {
-			stop(err)
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	var readErr, serveErr error
+	var running sync.WaitGroup
+	running.Go(func() {
+		defer stop()
+		readErr = read(ctx)
+	})
+	running.Go(func() {
+		defer stop()
+		if err := serve(listener); !errors.Is(err, http.ErrServerClosed) {
+			serveErr = err
 		}
-		served <- err
-	}()
+	})
 	fmt.Fprintf(std.out, "headerglass: %s://%s%s/\n", scheme, listener.Addr(), strings.TrimRight(f.BasePath, "/"))
 
 	<-ctx.Done()
@@ -304,14 +270,6 @@ func (f *explorerFlags) show(ctx context.Context, std stdio, log *slog.Logger, f
 	if server.Shutdown(shutdown) != nil {
 		_ = server.Close()
 	}
-	serveErr := <-served
-	var runErr error
-	for range feeds {
-		runErr = errors.Join(runErr, <-consumed)
-	}
-	ended() // which writes what has come until now
-	if errors.Is(serveErr, http.ErrServerClosed) {
-		serveErr = nil
-	}
-	return errors.Join(serveErr, runErr)
+	running.Wait()
+	return errors.Join(serveErr, readErr)
 }

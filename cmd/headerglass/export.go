@@ -14,16 +14,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dustin/go-humanize"
-
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/budget"
-	"github.com/headerglass/headerglass/web/capture"
 	"github.com/headerglass/headerglass/web/export"
 	"github.com/headerglass/headerglass/web/sources"
+	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 type exportCmd struct {
@@ -181,65 +179,33 @@ func (c *exportCmd) write(std stdio, fill func(io.Writer, *progress) error, coun
 	return os.Rename(f.Name(), c.Out)
 }
 
-// open reads the sources. end closes what stays open meanwhile.
+// open reads the sources. end closes what stays open meanwhile. A file that is damaged is not
+// exported in part.
 func (c *exportCmd) open(
 	ctx context.Context, std stdio, log *slog.Logger,
 ) (list []sources.Source, end func(), err error) {
-	folders, files, err := openHistories(c.Sources, log)
+	specs, err := supervisor.Inputs(c.Sources)
 	if err != nil {
 		return nil, nil, err
 	}
-	end = func() {
-		for _, folder := range folders {
-			_ = folder.Close()
+	cfg := supervisorConfig(c.Memory, std, log)
+	cfg.Unshared, cfg.BodyLimit = true, int(c.BodyLimit)
+	sup := supervisor.New(cfg)
+	for _, spec := range specs {
+		var loaded []supervisor.Loaded
+		name, err := sup.Start(spec)
+		if err == nil {
+			loaded, err = sup.Load(ctx, name)
 		}
-	}
-	var origins []archive.Origin
-	add := func(from string, shelf archive.Shelf) *archive.Archive {
-		origins = append(origins, archive.Origin{Source: newName(filepath.Base(from), origins)})
-		a := archive.New(archive.Config{
-			MaxBytes: int64(c.Memory), BodyLimit: int(c.BodyLimit), Origin: origins[len(origins)-1], Shelf: shelf,
-		})
-		list = append(list, sources.Source{Name: a.Origin().Source, Archive: a})
-		return a
-	}
-	for _, folder := range folders {
-		if _, err := folder.Load(add(folder.Dir(), folder), 0); err != nil {
-			end()
-			return nil, nil, usageError{err.Error()}
-		}
-		list[len(list)-1].Bodies = folder
-	}
-	for _, name := range files {
-		if err := c.read(ctx, std, log, name, add(name, nil)); err != nil {
-			end()
+		if err != nil {
+			sup.Close()
 			return nil, nil, err
 		}
+		for _, file := range loaded {
+			for _, note := range file.Report.Notes() {
+				log.Warn(file.Name + ": " + note)
+			}
+		}
 	}
-	return list, end, nil
-}
-
-// read reads a file. One that is damaged is not exported in part.
-func (c *exportCmd) read(
-	ctx context.Context, std stdio, log *slog.Logger, name string, a *archive.Archive,
-) error {
-	f, err := capture.Open(name)
-	if err != nil {
-		return usageError{err.Error()}
-	}
-	defer f.Close()
-	read := watchReading(std.err, f)
-	report, err := f.Read(ctx, capture.Config{Archive: a, BodyLimit: int(c.BodyLimit)})
-	read()
-	if err != nil {
-		return err
-	}
-	for _, note := range report.Notes() {
-		log.Warn(name + ": " + note)
-	}
-	if a.Stats().Evicted > 0 {
-		return usageError{fmt.Sprintf("%s holds more than --memory %s of messages",
-			name, humanize.IBytes(uint64(c.Memory)))}
-	}
-	return nil
+	return sup.Sources(), sup.Close, nil
 }

@@ -1,17 +1,11 @@
 package main
 
 import (
-	"context"
 	"fmt"
-	"log/slog"
-	"os"
-	"path/filepath"
-	"sync"
 	"time"
 
-	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/history"
+	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 // historyFlags say where messages are kept on disk, and for how long.
@@ -44,119 +38,11 @@ func (f *historyFlags) check() error {
 	return nil
 }
 
-// config returns the settings of the history of a source.
-func (f *historyFlags) config(src history.Source, log *slog.Logger) history.Config {
-	cfg := history.Config{
-		MaxBytes: int64(f.HistorySize), MaxAge: time.Duration(f.HistoryAge.age), DropOldest: f.HistoryDropOldest,
-		Source: &src, Logger: log,
+// history returns where and how long the messages of a source are stored.
+func (f *historyFlags) history() supervisor.History {
+	h := supervisor.History{Dir: f.History, MaxBytes: int64(f.HistorySize), DropOldest: f.HistoryDropOldest}
+	if f.HistoryAge.given {
+		h.MaxAge = new(time.Duration(f.HistoryAge.age))
 	}
-	if !f.HistoryAge.given {
-		cfg.MaxAge, src.DefaultAge = history.DefaultMaxAge, true
-	}
-	return cfg
-}
-
-// openHistory opens the history of the relay to a broker, or returns nil without --history.
-func (c *relayCmd) openHistory(name, address string, log *slog.Logger) (*history.History, error) {
-	if c.History == "" {
-		return nil, nil
-	}
-	src := history.Source{Origin: history.Origin{Nodes: []string{address}}, Mode: source.Relayed, Dialect: c.Dialect}
-	dir, owner := history.Locate(c.History, name, src.Origin)
-	dir = filepath.Join(c.History, dir)
-	logOtherOwner(log, dir, owner)
-	return history.Open(dir, c.config(src, log))
-}
-
-// logOtherOwner says why a source starts a history under a name with a suffix.
-func logOtherOwner(log *slog.Logger, dir string, owner *history.Origin) {
-	if owner != nil && !history.Is(dir) {
-		log.Warn("the history of this name belongs to another source, so a new one is started",
-			"folder", dir, "other", owner.String())
-	}
-}
-
-// recordProduct adds to run that the history learns the broker's product, once that is known.
-func recordProduct(f feed, kept *history.History, log *slog.Logger) func(context.Context) error {
-	return func(ctx context.Context) error {
-		ctx, stop := context.WithCancel(ctx)
-		var recording sync.WaitGroup
-		defer recording.Wait()
-		defer stop()
-		recording.Go(func() {
-			tick := time.NewTicker(time.Second)
-			defer tick.Stop()
-			product := ""
-			for product == "" && ctx.Err() == nil {
-				select {
-				case <-ctx.Done():
-				case <-tick.C:
-				}
-				product = f.status().Product
-			}
-			if product == "" {
-				return
-			}
-			if err := kept.SetProduct(product); err != nil {
-				log.Warn("the history cannot record the broker's product", "error", err)
-			}
-		})
-		return f.run(ctx)
-	}
-}
-
-// openHistories opens the histories among files to read, and returns the other files. A folder may
-// be that of one source or have several in it.
-func openHistories(names []string, log *slog.Logger) (list []*history.History, files []string, err error) {
-	for _, name := range names {
-		info, err := os.Stat(name)
-		if err != nil || !info.IsDir() {
-			files = append(files, name)
-			continue
-		}
-		dirs := []string{name}
-		if !history.Is(name) {
-			entries, _ := os.ReadDir(name)
-			dirs = nil
-			for _, e := range entries {
-				if dir := filepath.Join(name, e.Name()); history.Is(dir) {
-					dirs = append(dirs, dir)
-				}
-			}
-		}
-		if len(dirs) == 0 {
-			return nil, nil, usageError{fmt.Sprintf("%s is a folder and no history is in it", name)}
-		}
-		for _, dir := range dirs {
-			one, err := history.View(dir, log)
-			if err != nil {
-				return nil, nil, usageError{err.Error()}
-			}
-			list = append(list, one)
-		}
-	}
-	return list, files, nil
-}
-
-// remembered shows what a history has.
-func remembered(kept *history.History, a *archive.Archive) (feed, error) {
-	if _, err := kept.Load(a, 0); err != nil {
-		return feed{}, err
-	}
-	now := time.Now()
-	return feed{
-		archive: a,
-		bodies:  kept,
-		run: func(ctx context.Context) error {
-			<-ctx.Done()
-			return nil
-		},
-		status: func() source.Status {
-			stats := kept.Stats()
-			return source.Status{
-				State: source.Replayed, Since: now, Mode: source.Replay,
-				Name: filepath.Base(kept.Dir()), History: &stats, Product: kept.Product(),
-			}
-		},
-	}, nil
+	return h
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 	"github.com/headerglass/headerglass/web/history"
+	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 // TestNodeHistory starts explorers with different flags on one history directory, and counts the
@@ -86,11 +87,15 @@ func (p *publishing) drainInto(t *testing.T, dir string, n int, flags ...string)
 // historyCounts returns how many messages each history below dir has, by the order of their names.
 func historyCounts(t *testing.T, dir string) (counts []uint64) {
 	t.Helper()
-	all, _, err := openHistories([]string{dir}, nil)
+	all, err := supervisor.Inputs([]string{dir})
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, h := range all {
+	for _, spec := range all {
+		h, err := history.View(spec.Stored, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
 		counts = append(counts, h.Stats().Messages)
 		if err := h.Close(); err != nil {
 			t.Fatal(err)

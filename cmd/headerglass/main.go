@@ -35,6 +35,7 @@ import (
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/history"
 	"github.com/headerglass/headerglass/web/live"
+	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 // Exit codes. Scripts depend on them.
@@ -165,7 +166,8 @@ func run(ctx context.Context, args []string, std stdio) int {
 		fmt.Fprintln(std.err, "headerglass: --help shows the flags")
 		return exitUsage
 	}
-	if _, wrong := errors.AsType[usageError](err); wrong {
+	_, badSpec := errors.AsType[*supervisor.SpecError](err)
+	if _, wrong := errors.AsType[usageError](err); wrong || badSpec {
 		return exitUsage
 	}
 	return exitFailed

@@ -15,15 +15,14 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/dustin/go-humanize"
 	"github.com/schollz/progressbar/v3"
 	"golang.org/x/term"
 
-	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/capture"
+	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 type publishCmd struct {
@@ -177,36 +176,32 @@ func readContentHeader(name string) (payload []byte, ok bool) {
 
 // readFile reads an export or a capture. A file that is damaged is not published in part.
 func (c *publishCmd) readFile(ctx context.Context, std stdio, name string) ([]parcel, []string, error) {
-	f, err := capture.Open(name)
-	if err != nil {
-		return nil, nil, usageError{err.Error()}
-	}
-	defer f.Close()
-	a := archive.New(archive.Config{MaxBytes: int64(c.Memory), BodyLimit: maxPublishedBody})
-	read := watchReading(std.err, f)
-	report, err := f.Read(ctx, capture.Config{Archive: a, BodyLimit: maxPublishedBody})
-	read()
+	cfg := supervisorConfig(c.Memory, std, nil)
+	cfg.Unshared, cfg.BodyLimit = true, maxPublishedBody
+	sup := supervisor.New(cfg)
+	defer sup.Close()
+	source, err := sup.Start(supervisor.Spec{Files: []string{name}})
 	if err != nil {
 		return nil, nil, err
 	}
-	switch stats := a.Stats(); {
-	case stats.Evicted > 0:
-		return nil, nil, usageError{
-			fmt.Sprintf("%s holds more than --memory %s of messages", name, humanize.IBytes(uint64(c.Memory))),
-		}
-	case stats.Stored == 0:
+	loaded, err := sup.Load(ctx, source)
+	if err != nil {
+		return nil, nil, err
+	}
+	file := loaded[0]
+	if file.Archive.Stats().Stored == 0 {
 		return nil, nil, usageError{fmt.Sprintf("%s holds no messages", name)}
 	}
 	var parcels []parcel
-	for m := range a.Snapshot().Forward(0) {
+	for m := range file.Archive.Snapshot().Forward(0) {
 		parcels = append(parcels, parcel{
 			Publication: broker.Publication{RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), Body: m.Body()},
 			file:        name, number: len(parcels) + 1, method: m.Method(),
 			redacted: m.Redacted() && !m.BodyRedacted(), bodyRedacted: m.BodyRedacted(),
 		})
 	}
-	notes := report.Notes()
-	if f.Format() == capture.Parquet {
+	notes := file.Report.Notes()
+	if file.Format == capture.Parquet {
 		notes = append(notes, repeatsWithoutDirection(parcels)...)
 	}
 	parcels, leftOut := oneDirection(parcels, c.Direction)

@@ -11,10 +11,9 @@ import (
 	"net/url"
 	"os"
 
-	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/relay"
-	"github.com/headerglass/headerglass/web/sources"
+	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 type relayCmd struct {
@@ -50,45 +49,21 @@ func (c *relayCmd) Run(ctx context.Context, std stdio) error {
 	if err != nil {
 		return err
 	}
-	cfg := relay.Config{Address: address, LedgerBytes: int64(c.Memory) / ledgerShare, Logger: c.logger(std.err)}
+	cfg := relay.Config{Address: address, LedgerBytes: int64(c.Memory) / ledgerShare}
 	if useTLS {
 		if cfg.TLS, err = c.toBroker(host); err != nil {
 			return err
 		}
 	}
-	listener, err := c.listen(cfg.Logger)
+	listener, err := c.listen(c.logger(std.err))
 	if err != nil {
 		return err
 	}
 	defer listener.Close()
-	m, err := c.memory()
-	if err != nil {
-		return err
-	}
-	origin := archive.Origin{Source: "relay"}
-	if cfg.History, err = c.openHistory(origin.Source, address, cfg.Logger); err != nil {
-		return err
-	}
-	var shelf archive.Shelf
-	var bodies sources.Bodies
-	if cfg.History != nil {
-		defer cfg.History.Close()
-		shelf, bodies = cfg.History, cfg.History
-	}
-	cfg.Archive = m.archive(origin, shelf)
-	r, err := relay.New(cfg)
-	if err != nil {
-		return usageError{err.Error()}
-	}
-	fmt.Fprintf(std.out, "headerglass: %s relays to %s\n", listener.Addr(), address)
-	return c.show(ctx, std, cfg.Logger, []feed{{
-		archive: cfg.Archive,
-		run:     func(ctx context.Context) error { return r.Serve(ctx, listener) },
-		status:  r.Status,
-		passage: r.Passage,
-		bodies:  bodies,
-		only:    true,
-	}}, nil)
+	return c.explore(ctx, std, exploration{
+		specs:  []supervisor.Spec{{Relay: &cfg, Listener: listener, History: c.history()}},
+		opened: func() { fmt.Fprintf(std.out, "headerglass: %s relays to %s\n", listener.Addr(), address) },
+	})
 }
 
 // broker reads --amqp.

@@ -214,7 +214,7 @@ func TestReplayPastTheMemory(t *testing.T) {
 	}
 	r := replayFiles(t, "--memory", "1MiB", file)
 	r.awaitReplayed(t)
-	if code, log := r.end(t); code != exitOK || !strings.Contains(log, "a larger --memory keeps them") {
+	if code, log := r.end(t); code != exitOK || !strings.Contains(log, "a limit above --memory 1MiB keeps them") {
 		t.Errorf("exit code %d: %s", code, log)
 	}
 }

@@ -8,11 +8,10 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/snippet"
 	"github.com/headerglass/headerglass/web/broker"
-	"github.com/headerglass/headerglass/web/sources"
+	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 // sourceFlags say what is read, from where and how. A table of the configuration file has them,
@@ -136,7 +135,7 @@ func (c *sourceFlags) split() (queues, streams []string) {
 }
 
 // readings are the sources that the flags name.
-func (c *sourceFlags) readings() (list []reading) {
+func (c *sourceFlags) readings() (list []supervisor.Spec) {
 	queues, streams := c.split()
 	for _, q := range queues {
 		if isPattern(q) {
@@ -162,35 +161,32 @@ func (c *sourceFlags) readings() (list []reading) {
 		}
 		cfg := c.config()
 		cfg.Mode, cfg.Exchange, cfg.Bindings = source.Copy, e, c.Binding
-		list = append(list, c.reading(e, "", cfg, c.publishing(e, key)))
+		list = append(list, c.spec(cfg, e, key))
 	}
 	return list
 }
 
 // ofQueue reads a queue.
-func (c *sourceFlags) ofQueue(q string) reading {
+func (c *sourceFlags) ofQueue(q string) supervisor.Spec {
 	cfg := c.config()
 	cfg.Mode, cfg.Queue = source.Peek, q
 	if c.Mode == "drain" {
 		cfg.Mode = source.Drain
 	}
-	return c.reading(q, q, cfg, c.publishing("amq.default", q))
+	return c.spec(cfg, "amq.default", q)
 }
 
 // ofStream reads a stream.
-func (c *sourceFlags) ofStream(q string) reading {
+func (c *sourceFlags) ofStream(q string) supervisor.Spec {
 	cfg := c.config()
 	cfg.Mode, cfg.Queue, cfg.Offset = source.Stream, q, c.Offset
 	cfg.StreamFilters, cfg.StreamUnfiltered = c.StreamFilter, c.StreamUnfiltered
-	return c.reading(q, q, cfg, c.publishing("amq.default", q))
+	return c.spec(cfg, "amq.default", q)
 }
 
-func (c *sourceFlags) reading(
-	from, queue string, cfg broker.Config, draw func(source.Status) source.Status,
-) reading {
-	return reading{
-		origin: archive.Origin{Source: sources.Name(from), Queue: queue}, cfg: cfg, draw: draw, history: c.historyFlags,
-	}
+// spec is a source at the broker, which a message published to this exchange and key reaches.
+func (c *sourceFlags) spec(cfg broker.Config, exchange, key string) supervisor.Spec {
+	return supervisor.Spec{Broker: &cfg, History: c.history(), Status: c.publishing(exchange, key)}
 }
 
 // config is what the flags say of every source.
@@ -215,25 +211,24 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error
 	if err != nil {
 		return err
 	}
-	if err := distinct(list); err != nil {
-		return err
+	for _, spec := range list {
+		if !isSearch(spec) {
+			spec.Broker.ExitOnError = c.ExitOnError
+		} else if c.ExitOnError {
+			return usageError{"--exit-on-error is for sources that are named, and not for " + spec.Search.What}
+		}
 	}
-	if _, searches := apart(list); c.ExitOnError && len(searches) > 0 {
-		return usageError{"--exit-on-error is for sources that are named, and not for " + searches[0].search.what}
+	x := exploration{specs: list, pick: c.Pick}
+	if c.Management.value != "" {
+		x.listed = new(c.config())
+	} else if c.Pick {
+		return usageError{"--pick lists the broker's queues: it needs --management"}
 	}
-	for i := range list {
-		one := &list[i]
-		one.cfg.ExitOnError = c.ExitOnError
-	}
-	q, err := c.queues()
-	if err != nil {
-		return err
-	}
-	return c.explore(ctx, std, list, q)
+	return c.explore(ctx, std, x)
 }
 
 // all are the sources that the flags and the file name.
-func (c *serveCmd) all(kctx *kong.Context) (list []reading, err error) {
+func (c *serveCmd) all(kctx *kong.Context) (list []supervisor.Spec, err error) {
 	if c.Share.of > 0 && len(c.SuperStream) == 0 && c.Config == "" {
 		return nil, usageError{"--share needs --super-stream"}
 	}
@@ -252,28 +247,6 @@ func (c *serveCmd) all(kctx *kong.Context) (list []reading, err error) {
 		return nil, err
 	}
 	return append(list, c.readings()...), nil
-}
-
-// distinct refuses two sources of one name, unless a suffix tells them apart.
-func distinct(list []reading) error {
-	named, _ := apart(list)
-	for i, one := range named {
-		for _, other := range named[:i] {
-			if other.origin.Source == one.origin.Source && one.clashes(other) {
-				return usageError{fmt.Sprintf("two sources of one name, %s: %s and %s",
-					one.origin.Source, what(other.cfg), what(one.cfg))}
-			}
-		}
-	}
-	return nil
-}
-
-// what is read, in a few words.
-func what(cfg broker.Config) string {
-	if cfg.Mode == source.Copy {
-		return fmt.Sprintf("exchange %q", cfg.Exchange)
-	}
-	return fmt.Sprintf("queue %q", cfg.Queue)
 }
 
 // publishing adds to a status a shell command that puts one message with a header where the

@@ -1,0 +1,49 @@
+package main
+
+import (
+	"fmt"
+	"log/slog"
+	"os"
+	"runtime/debug"
+
+	"github.com/headerglass/headerglass/web/capture"
+	"github.com/headerglass/headerglass/web/contract"
+	"github.com/headerglass/headerglass/web/supervisor"
+)
+
+// supervisorConfig returns what every command that opens sources has in common.
+func supervisorConfig(memory byteSize, std stdio, log *slog.Logger) supervisor.Config {
+	return supervisor.Config{
+		Memory: int64(memory), Logger: log, Version: buildVersion(debug.ReadBuildInfo()),
+		Progress: func(f *capture.File) func() { return watchReading(std.err, f) },
+		Hints: supervisor.Hints{
+			Memory: fmt.Sprint("--memory ", memory),
+			Lake:   "--lake",
+			Delay:  "To read such a queue, name it with --queue, or add --accept delay-queue.",
+		},
+	}
+}
+
+// supervisor returns the supervisor of an explorer's sources.
+func (f *explorerFlags) supervisor(std stdio, log *slog.Logger) (_ *supervisor.Supervisor, err error) {
+	cfg := supervisorConfig(f.Memory, std, log)
+	cfg.BodyLimit, cfg.Redact, cfg.Lake = int(f.BodyLimit), f.Redact.value, f.Lake
+	if cfg.BodyLimit == 0 {
+		cfg.BodyLimit = -1 // to the archive, 0 means its default
+	}
+	if cfg.Dialect, err = f.dialect(); err != nil {
+		return nil, err
+	}
+	if len(f.Contract) > 0 {
+		if cfg.Contract, err = contract.Load(f.Contract...); err != nil {
+			return nil, usageError{"--contract: " + err.Error()}
+		}
+	}
+	if os.Getenv("GOMEMLIMIT") == "" {
+		// Evicted segments are most of this process's garbage. A limit near its allowance has them
+		// collected early; without one it grows to twice --memory. The program's own 24 MiB of
+		// resident code do not count here, and 16 MiB are spare.
+		debug.SetMemoryLimit(int64(f.Memory)*115/100 + 24<<20 + f.budget())
+	}
+	return supervisor.New(cfg), nil
+}

@@ -1,0 +1,143 @@
+package supervisor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/capture"
+)
+
+// fileReader reads exports and captures into one archive.
+type fileReader struct {
+	cfg     *Config
+	files   []*capture.File
+	archive *archive.Archive
+	alone   bool
+	status  atomic.Pointer[source.Status]
+}
+
+// openFiles opens the files, so that one of an unknown kind is refused before anything is shown.
+func (s *Supervisor) openFiles(m *member) error {
+	r := &fileReader{cfg: &s.cfg, archive: m.Archive, alone: m.spec.Alone}
+	for _, name := range m.spec.Files {
+		f, err := capture.Open(name)
+		if err != nil {
+			return err
+		}
+		r.files = append(r.files, f)
+		m.closers = append(m.closers, func() { _ = f.Close() }) // it was only read
+	}
+	r.enter(source.Replaying, nil)
+	m.files, m.read, m.Status = r, r.replay, r.snapshot
+	return nil
+}
+
+func (r *fileReader) enter(state source.State, trouble error) {
+	const named = 3
+	var names []string
+	for _, f := range r.files[:min(len(r.files), named)] {
+		names = append(names, filepath.Base(f.Name()))
+	}
+	if more := len(r.files) - named; more > 0 {
+		names = append(names, fmt.Sprintf("and %d more", more))
+	}
+	s := source.Status{State: state, Since: time.Now(), Mode: source.Replay, Name: strings.Join(names, ", ")}
+	if trouble != nil {
+		s.Error = strings.ReplaceAll(trouble.Error(), "\n", "; ")
+	}
+	r.status.Store(&s)
+}
+
+// snapshot returns the status with how far the files are read.
+func (r *fileReader) snapshot() source.Status {
+	s := *r.status.Load()
+	for _, f := range r.files {
+		read, size := f.Progress()
+		s.FileRead, s.FileSize = s.FileRead+read, s.FileSize+size
+	}
+	return s
+}
+
+func (r *fileReader) readFile(ctx context.Context, f *capture.File) (capture.Report, error) {
+	if r.cfg.Progress != nil {
+		defer r.cfg.Progress(f)()
+	}
+	return f.Read(ctx, capture.Config{Archive: r.archive, BodyLimit: max(r.cfg.BodyLimit, 0)})
+}
+
+func logNotes(log *slog.Logger, name string, report capture.Report) {
+	for _, note := range report.Notes() {
+		log.Warn(name + ": " + note)
+	}
+}
+
+// replay reads the files as far as they can be read, and then waits until ctx is done. It returns
+// what was damaged. The only source of a command returns at once if there is nothing to show.
+func (r *fileReader) replay(ctx context.Context) (trouble error) {
+	log, empty := r.cfg.Logger, true
+	for _, f := range r.files {
+		report, err := r.readFile(ctx, f)
+		if ctx.Err() != nil {
+			return nil
+		}
+		log.Info("read "+f.Name(), "format", f.Format().String(), "found", report.String())
+		logNotes(log, f.Name(), report)
+		if err != nil {
+			err = fmt.Errorf("%w; %s before that %s shown", err,
+				plural.Of(report.Messages, "message"), plural.Verb(report.Messages, "is", "are"))
+			log.Error(err.Error())
+		}
+		trouble, empty = errors.Join(trouble, err), empty && report.Messages == 0
+	}
+	if empty {
+		trouble = errors.Join(trouble, errors.New("there are no AMQP 0-9-1 messages in what could be read"))
+		if r.alone {
+			return trouble
+		}
+	}
+	if evicted := r.archive.Stats().Evicted; evicted > 0 {
+		log.Warn("the first messages were evicted; a limit above "+r.cfg.Hints.Memory+" keeps them", "messages", evicted)
+	}
+	r.enter(source.Replayed, trouble)
+	<-ctx.Done()
+	return trouble
+}
+
+// Loaded is a file that Load has read.
+type Loaded struct {
+	Name    string
+	Format  capture.Format
+	Report  capture.Report
+	Archive *archive.Archive
+}
+
+// Load reads all files of a source to their ends, for a command that does not call Run. Unlike a
+// replay, it fails if a file is damaged or does not fit into memory, so that no command acts on a
+// part. It returns nothing for a source without files.
+func (s *Supervisor) Load(ctx context.Context, name string) (loaded []Loaded, err error) {
+	for _, m := range s.all() {
+		if m.Name != name || m.files == nil {
+			continue
+		}
+		for _, f := range m.files.files {
+			report, err := m.files.readFile(ctx, f)
+			if err != nil {
+				return nil, err
+			}
+			if m.Archive.Stats().Evicted > 0 {
+				return nil, specErrorf("%s holds more than %s of messages", f.Name(), s.cfg.Hints.Memory)
+			}
+			loaded = append(loaded, Loaded{f.Name(), f.Format(), report, m.Archive})
+		}
+	}
+	return loaded, nil
+}

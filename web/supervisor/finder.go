@@ -1,0 +1,163 @@
+package supervisor
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker"
+)
+
+const (
+	// mostFound is how many sources all searches together may start.
+	mostFound = 64
+	// listEvery is how often the broker is asked for its queues, and retryAfter how soon if it gave
+	// no answer.
+	listEvery  = time.Minute
+	retryAfter = 5 * time.Second
+)
+
+// Search finds queues while the Supervisor runs: those that match a pattern, or the partitions of a
+// super stream.
+type Search struct {
+	// What is searched, in a few words, such as `the pattern "orders.*"`.
+	What string
+	// List returns the queues that match now, or the first ones if there are many.
+	List func(ctx context.Context) (source.Queues, error)
+	// Spec returns the source that reads one of them. Its Broker is set.
+	Spec func(q source.Queue) Spec
+}
+
+// finder starts the sources that searches find. A source whose queue is deleted stays, reads on if
+// the queue comes back, and is stopped only when its slot is needed.
+type finder struct {
+	supervisor *Supervisor
+	searches   []*Search
+	started    []string // names, the oldest first
+	notes      atomic.Pointer[[]string]
+}
+
+// Notes returns a sentence for each search that finds nothing, or is not read in full.
+func (s *Supervisor) Notes() []string {
+	if notes := s.finder.notes.Load(); notes != nil {
+		return *notes
+	}
+	return nil
+}
+
+// run searches until ctx is done.
+func (f *finder) run(ctx context.Context) {
+	for ctx.Err() == nil {
+		wait := listEvery
+		if !f.searchAll(ctx) {
+			wait = retryAfter
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(wait):
+		}
+	}
+}
+
+// searchAll runs each search once, and reports whether all brokers answered.
+func (f *finder) searchAll(ctx context.Context) (answered bool) {
+	var notes []string
+	answered = true
+	for _, search := range f.searches {
+		list, err := search.List(ctx)
+		switch {
+		case ctx.Err() != nil:
+			return true
+		case err != nil:
+			answered = false
+			notes = append(notes, fmt.Sprintf("What is read of %s is not known: %v.", search.What, err))
+		case list.Matching == 0:
+			notes = append(notes, fmt.Sprintf("There is no queue for %s.", search.What))
+		default:
+			notes = append(notes, f.startAll(search, list)...)
+		}
+	}
+	for _, note := range notes {
+		if !slices.Contains(f.supervisor.Notes(), note) {
+			f.supervisor.cfg.Logger.Warn(note)
+		}
+	}
+	f.notes.Store(&notes)
+	return answered
+}
+
+// startAll starts a source for each queue that has none, and returns notes about the rest.
+func (f *finder) startAll(search *Search, list source.Queues) (notes []string) {
+	read, why := 0, fmt.Sprintf("an explorer finds %d sources at most", mostFound)
+	var delayQueues []string
+	for _, q := range list.List {
+		spec := search.Spec(q)
+		switch {
+		case f.supervisor.registry.reads(spec):
+			read++
+		// A peek would stop their retries, and nobody has chosen that by naming them.
+		case q.Delays && !slices.Contains(spec.Broker.Accept, source.RiskDelayQueue):
+			delayQueues = append(delayQueues, strconv.Quote(q.Name))
+		case len(f.started) < mostFound || f.stopDeleted():
+			name, err := f.supervisor.Start(endsWhenDeleted(spec))
+			if err != nil {
+				why = err.Error()
+				continue
+			}
+			read++
+			f.started = append(f.started, name)
+		}
+	}
+	if len(delayQueues) > 0 {
+		notes = append(notes, f.delayNote(search, delayQueues))
+	}
+	if wanted := list.Matching - len(delayQueues); read < wanted {
+		notes = append(notes, fmt.Sprintf("Of %s for %s %d %s read: %s.", plural.Of(wanted, "queue"), search.What,
+			read, plural.Verb(read, "is", "are"), why))
+	}
+	return notes
+}
+
+func (f *finder) delayNote(search *Search, skipped []string) string {
+	const named = 5
+	names := strings.Join(skipped[:min(len(skipped), named)], ", ")
+	if len(skipped) > named {
+		names += ", …"
+	}
+	return fmt.Sprintf("Skipped %s for %s: %s. Messages that peek holds do not expire, so their retries would stop. %s",
+		plural.Of(len(skipped), "delay queue"), search.What, names, f.supervisor.cfg.Hints.Delay)
+}
+
+// stopDeleted stops the oldest source whose queue was deleted, and reports whether there was one.
+func (f *finder) stopDeleted() bool {
+	for _, m := range f.supervisor.all() {
+		if i := slices.Index(f.started, m.Name); i >= 0 && m.Status().State == source.Ended {
+			f.supervisor.Stop(m.Name)
+			f.started = slices.Delete(f.started, i, i+1)
+			return true
+		}
+	}
+	return false
+}
+
+// endsWhenDeleted makes a deleted queue a state of its source instead of a failure.
+func endsWhenDeleted(spec Spec) Spec {
+	inner := spec.Status
+	spec.Status = func(s source.Status) source.Status {
+		if inner != nil {
+			s = inner(s)
+		}
+		if s.Kind == broker.KindNotFound || s.Kind == broker.KindCancelled {
+			s.State, s.Error, s.Kind, s.NextAttempt = source.Ended, "", "", time.Time{}
+			s.Notes = append(slices.Clip(s.Notes), "The queue was deleted. If it comes back, it is read on.")
+		}
+		return s
+	}
+	return spec
+}

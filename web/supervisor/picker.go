@@ -1,0 +1,112 @@
+package supervisor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web"
+	"github.com/headerglass/headerglass/web/broker"
+)
+
+// mostPicked is how many sources may be open from the page at once.
+const mostPicked = 4
+
+// ListQueues makes the page list the queues of the broker and virtual host of base, which must name
+// a management API. With pick set, the page may also open them as sources. Call it before Start.
+func (s *Supervisor) ListQueues(page *web.Config, base broker.Config, pick bool) error {
+	lister, err := broker.NewLister(base)
+	if err != nil {
+		return &SpecError{err}
+	}
+	listed, err := originOf(&base)
+	if err != nil {
+		return err
+	}
+	s.listed, page.Queues, page.Queue = &listed, lister.List, lister.Queue
+	if pick {
+		p := &picker{supervisor: s, base: base}
+		page.Pick, page.Preflight, page.Growing = p, p.preflight, true
+	}
+	return nil
+}
+
+// picker opens sources from the page. It implements [web.Picker], and never drains.
+type picker struct {
+	supervisor *Supervisor
+	base       broker.Config
+
+	mu     sync.Mutex
+	opened []string // the oldest first
+}
+
+func (p *picker) Rules() web.PickRules {
+	return web.PickRules{Window: p.base.Window, Hold: p.base.Hold, Most: mostPicked}
+}
+
+func (p *picker) Opened() []string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Clone(p.opened)
+}
+
+// config returns the consumer's configuration for what was picked.
+func (p *picker) config(l web.Look) (broker.Config, error) {
+	cfg := p.base
+	cfg.Mode, cfg.Queue = source.Peek, l.Queue
+	switch {
+	case l.Queue == "" && l.Exchange == "":
+		return cfg, errors.New("say which exchange to copy from")
+	case l.Queue == "":
+		cfg.Mode, cfg.Exchange, cfg.Bindings = source.Copy, l.Exchange, []string{l.Key}
+	case l.Stream:
+		cfg.Mode, cfg.Offset = source.Stream, l.From
+	}
+	return cfg, nil
+}
+
+// preflight runs the check that Open's source would run, and opens nothing.
+func (p *picker) preflight(ctx context.Context, l web.Look) (source.Preflight, error) {
+	cfg, err := p.config(l)
+	if err != nil {
+		return source.Preflight{}, err
+	}
+	return broker.Preflight(ctx, cfg)
+}
+
+func (p *picker) Open(l web.Look) (string, error) {
+	cfg, err := p.config(l)
+	if err != nil {
+		return "", err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(p.opened) >= mostPicked {
+		return "", fmt.Errorf("%d sources are open from this page, which is the most; end one first", mostPicked)
+	}
+	name, err := p.supervisor.Start(Spec{Broker: &cfg, For: cfg.Hold})
+	if err != nil {
+		return "", err
+	}
+	p.opened = append(p.opened, name)
+	p.supervisor.cfg.Logger.Info("a source was opened from the page", "source", name, "mode", cfg.Mode)
+	return name, nil
+}
+
+func (p *picker) End(name string) error {
+	p.mu.Lock()
+	i := slices.Index(p.opened, name)
+	if i >= 0 {
+		p.opened = slices.Delete(p.opened, i, i+1)
+	}
+	p.mu.Unlock()
+	if i < 0 {
+		return errors.New("no source of this name is open from this page")
+	}
+	p.supervisor.Stop(name)
+	p.supervisor.cfg.Logger.Info("a source was ended from the page", "source", name)
+	return nil
+}

@@ -1,0 +1,53 @@
+package supervisor
+
+import (
+	"net"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker"
+	"github.com/headerglass/headerglass/web/relay"
+)
+
+// Spec describes a source. Exactly one of Broker, Relay, Files, Stored and Search is set.
+type Spec struct {
+	// Name is what URLs call the source; see sources.Name. If empty, it is derived from what is read.
+	Name string
+
+	// Broker reads a queue, a stream or an exchange. The Supervisor fills in Archive, History, Logger
+	// and Version.
+	Broker *broker.Config
+	// Relay forwards the connections that Listener accepts. The Supervisor fills in Archive, History
+	// and Logger.
+	Relay    *relay.Config
+	Listener net.Listener
+	// Files are exports or captures, which are read one after the other into one source.
+	Files []string
+	// Stored is the directory of a history, which is opened read-only.
+	Stored string
+	// Search finds queues while the Supervisor runs, and starts a source for each.
+	Search *Search
+
+	// History stores the messages of Broker or Relay on disk.
+	History History
+	// Alone marks the command's only source. Its failure ends Run, and its log lines omit its name.
+	Alone bool
+	// Demo marks the built-in broker, whose port changes and whose messages need no protection.
+	Demo bool
+	// For ends reading after this time, and keeps what was read. 0 means no limit.
+	For time.Duration
+	// Status, if set, changes what the source reports about itself.
+	Status func(source.Status) source.Status
+}
+
+// History says where and how long messages are stored. The zero value stores nothing.
+type History struct {
+	// Dir has a subdirectory for each source. All running sources in it share MaxBytes.
+	Dir      string
+	MaxBytes int64
+	// MaxAge is the age limit, or 0 for none. If it is nil, the default applies, but not to messages
+	// that were drained earlier.
+	MaxAge *time.Duration
+	// DropOldest deletes the oldest messages at MaxBytes even if they were drained.
+	DropOldest bool
+}
