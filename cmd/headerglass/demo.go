@@ -71,7 +71,7 @@ func (c *demoCmd) queue(endpoint *demoserver.Server, name string) supervisor.Spe
 func (c *demoCmd) reading(endpoint *demoserver.Server, cfg broker.Config) supervisor.Spec {
 	cfg.URL, cfg.DialTimeout = endpoint.URL(), 5*time.Second
 	cfg.Accept = source.Risks() // the built-in endpoint has nobody's messages
-	return supervisor.Spec{Broker: &cfg, History: c.history(), Demo: true}
+	return supervisor.Spec{Broker: &cfg, History: c.history(), Demo: true, Status: harmless}
 }
 
 // estate is what orders travel through: the queues, a stream of them, and a copy of all that is
@@ -88,5 +88,12 @@ func (c *demoCmd) estate(endpoint *demoserver.Server) []supervisor.Spec {
 // demoStatus draws the consumer of the built-in endpoint: what it acknowledges is nobody's.
 func demoStatus(s source.Status) source.Status {
 	s.Mode = source.Demo
+	return harmless(s)
+}
+
+// harmless drops what the preflight check could not find out about the built-in endpoint, which has
+// no auto-delete queue, policy or alternate exchange.
+func harmless(s source.Status) source.Status {
+	s.Preflight = source.Preflight{Verdict: source.Proceed}
 	return s
 }

@@ -273,6 +273,7 @@ func (t *tracker) stopped(e *Error) {
 		return
 	}
 	t.enter(source.Stopped)
+	t.s.Released = false
 	if e != nil {
 		t.s.Error, t.s.Kind = e.Msg, e.Kind
 		t.log.Error(e.Msg, "kind", string(e.Kind))
