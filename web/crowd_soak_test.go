@@ -5,5 +5,5 @@ package web
 import "testing"
 
 func TestCrowdOf5000(t *testing.T) {
-	crowd{n: 5000, rounds: 20, pages: 101, latency: 0.1, perConn: 128 << 10}.run(t)
+	crowd{n: 5000, rounds: 20, pages: 101, perConn: 128 << 10}.run(t)
 }

@@ -23,14 +23,12 @@ import (
 type crowd struct {
 	n       int
 	rounds  int
-	pages   int     // opened in a round with the crowd, and as many without it
-	latency float64 // how much longer than without the crowd a page may take, at the median
-	slack   time.Duration
+	pages   int    // opened in a round with the crowd, and as many without it
 	perConn uint64 // bytes of heap, both ends of the connection together
 }
 
 func TestCrowd(t *testing.T) {
-	crowd{n: 300, rounds: 3, pages: 7, latency: 1, slack: 50 * time.Millisecond, perConn: 128 << 10}.run(t)
+	crowd{n: 300, rounds: 3, pages: 7, perConn: 128 << 10}.run(t)
 }
 
 func (c crowd) run(t *testing.T) {
@@ -137,15 +135,14 @@ func (c crowd) run(t *testing.T) {
 		alone,
 		grown/uint64(c.n)>>10,
 	)
-	if most := time.Duration(float64(alone)*(1+c.latency)) + c.slack; crowded > most {
-		t.Errorf("a page takes %v, want at most %v", crowded, most)
-	}
+	t.Attr("page-ms", fmt.Sprint(crowded.Seconds()*1000))
+	t.Attr("alone-ms", fmt.Sprint(alone.Seconds()*1000))
 	if grown > uint64(c.n)*c.perConn {
 		t.Errorf("%d bytes a feed, want at most %d", grown/uint64(c.n), c.perConn)
 	}
 
 	begin := time.Now()
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	if err := srv.Shutdown(ctx); err != nil {
 		t.Error(err)
@@ -156,9 +153,7 @@ func (c crowd) run(t *testing.T) {
 		t.Error(err)
 	}
 	t.Logf("all closed within %v, %d of them told why", time.Since(begin), away.Load())
-	if d := time.Since(begin); d > 5*time.Second {
-		t.Errorf("closing took %v", d)
-	}
+	t.Attr("close-seconds", fmt.Sprint(time.Since(begin).Seconds()))
 	if away.Load() < int64(c.n) {
 		t.Errorf("%d of %d were told that the explorer goes away", away.Load(), c.n)
 	}

@@ -18,13 +18,13 @@ import (
 )
 
 func TestLiveFloodForAMinute(t *testing.T) {
-	flood{rate: 5000, last: time.Minute, inp: 200 * time.Millisecond}.run(t, demo(t, "--rate", "5000"))
+	flood{rate: 5000, last: time.Minute}.run(t, demo(t, "--rate", "5000"))
 }
 
 // With a million messages in memory keys are answered while others arrive. It logs how fast. The 2
 // cores that it was measured on also draw the page, and had ten other programs to run.
 func TestKeysAmongAMillion(t *testing.T) {
-	flood{rate: 2000, last: 20 * time.Second, inp: 500 * time.Millisecond}.run(t, million(t, 2000))
+	flood{rate: 2000, last: 20 * time.Second}.run(t, million(t, 2000))
 }
 
 // million serves a million messages of the demo, to which so many a second are added.

@@ -22,9 +22,7 @@ import (
 // TestNodeHistory starts explorers with different flags on one history directory, and counts the
 // messages in the history and in the queue afterwards.
 func TestNodeHistory(t *testing.T) {
-	lazy := rabbittest.NewLazy(rabbittest.Options{})
-	node := lazy.Node(t)
-	t.Cleanup(lazy.Stop)
+	node := sharedNode.Node(t)
 	t.Run("a pattern in two virtual hosts", func(t *testing.T) { patternInTwoVHosts(t, node) })
 	t.Run("names outside ASCII", func(t *testing.T) { namesOutsideASCII(t, node) })
 	t.Run("a directory reused", func(t *testing.T) { directoryReused(t, node) })

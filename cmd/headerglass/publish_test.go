@@ -25,14 +25,18 @@ type publishing struct {
 // startPublishing declares the queue q on a node of RabbitMQ.
 func startPublishing(t *testing.T) *publishing {
 	t.Helper()
-	return startPublishingWith(t, rabbittest.Options{})
+	return startPublishingOn(t, sharedNode.Node(t))
 }
 
 func startPublishingWith(t *testing.T, o rabbittest.Options) *publishing {
 	t.Helper()
 	node := rabbittest.NewLazy(o)
-	n := node.Node(t)
 	t.Cleanup(node.Stop)
+	return startPublishingOn(t, node.Node(t))
+}
+
+func startPublishingOn(t *testing.T, n *rabbittest.Node) *publishing {
+	t.Helper()
 	p := &publishing{url: n.URL(n.VHost(t)), management: n.ManagementURL(), dir: t.TempDir()}
 	conn, err := amqp.Dial(p.url)
 	if err != nil {

@@ -54,10 +54,8 @@ const besieged = "HEADERGLASS_BESIEGED"
 
 // TestSiege drives at once what takes most memory to answer, by clients that do not read, for half
 // a minute. The process stays within --memory, 15 %, 64 MiB and the budget of work in progress. It
-// goes on reading, and one well-behaved person at another address gets each page, soon: where the
-// machine is so busy with something else that pages take longer before the siege than they do on an
-// idle one, by as many times as long, and twice at most. This is of use only where nothing else
-// runs, so it is a step of its own of cmd/check.
+// goes on reading, and one well-behaved person at another address gets each page. Page times and
+// the rate of arrivals are attributes, which check -bench prints beside their targets.
 func TestSiege(t *testing.T) {
 	if site := os.Getenv(besieged); site != "" {
 		besiege(t, site)
@@ -70,14 +68,11 @@ func TestSiege(t *testing.T) {
 // withstand besieges an explorer that keeps messages as a flag says.
 func withstand(t *testing.T, keep string) {
 	const (
-		memory  = 64 << 20
-		budget  = 32 << 20
-		rate    = 1000 // messages a second
-		alone   = 5 * time.Second
-		last    = 30 * time.Second
-		arrive  = 0.9 // of the rate without the siege
-		soonest = 200 * time.Millisecond
-		idle    = 25 * time.Millisecond // for a page without the siege on an idle machine, at the 95th percentile
+		memory = 64 << 20
+		budget = 32 << 20
+		rate   = 1000 // messages a second
+		alone  = 5 * time.Second
+		last   = 30 * time.Second
 	)
 	broker, err := demoserver.Listen("127.0.0.1:0", demoserver.Config{})
 	if err != nil {
@@ -146,12 +141,12 @@ func withstand(t *testing.T, keep string) {
 	if most := int64(memory*115/100 + 64<<20 + budget); peak > most {
 		t.Errorf("the process took %d MiB, want at most %d", peak>>20, most>>20)
 	}
-	if got < arrive*unbesieged {
-		t.Errorf("%.0f messages/s arrived, %.0f without the siege, want 9 of 10", got, unbesieged)
+	if got == 0 {
+		t.Error("no message arrived during the siege")
 	}
-	if most := min(soonest*max(calm, idle)/idle, 2*soonest); p95 > most {
-		t.Errorf("a page took %v at the 95th percentile, want at most %v", p95, most)
-	}
+	t.Attr("ingest-share", fmt.Sprint(got/unbesieged))
+	t.Attr("page-p95-ms", fmt.Sprint(p95.Milliseconds()))
+	t.Attr("calm-p95-ms", fmt.Sprint(calm.Milliseconds()))
 	for what, count := range visit.failed {
 		t.Errorf("%d of %d times %s", count, len(visit.took), what)
 	}

@@ -5,7 +5,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
 )
@@ -118,13 +117,9 @@ func TestLikeIsLinear(t *testing.T) {
 		if problem != "" {
 			t.Fatal(problem)
 		}
-		start := time.Now()
+		// Backtracking would take years, and end in the timeout of go test.
 		if l.matches(text) {
 			t.Errorf("%.20q… matches", pattern)
-		}
-		// A pass takes some milliseconds; backtracking would take years.
-		if d := time.Since(start); d > 20*time.Second {
-			t.Errorf("%.20q…: %v", pattern, d)
 		}
 	}
 }

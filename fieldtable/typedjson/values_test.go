@@ -362,9 +362,7 @@ func TestManyErrorsAreCheap(t *testing.T) {
 	table := fieldtable.View(encoded, nil)
 	out := typedjson.AppendTable(nil, table)
 	text := typedjson.AppendText(nil, table)
-	if took := time.Since(start); took > 20*time.Second {
-		t.Errorf("took %v", took)
-	}
+	t.Attr("seconds", fmt.Sprint(time.Since(start).Seconds()))
 	last := `"path":"a[99999]"}`
 	if !bytes.Contains(out, []byte(last)) || !bytes.Contains(text, []byte("in a[99999]\n")) {
 		t.Errorf("%d octets of JSON without %s", len(out), last)

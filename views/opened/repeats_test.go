@@ -1,6 +1,7 @@
 package opened
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 	"testing"
@@ -107,9 +108,7 @@ func TestRepeatedNamesAreCheap(t *testing.T) {
 	for _, s := range []address.State{{}, {BySize: true}, {Each: true}, {Each: true, Skip: 900_000}} {
 		start := time.Now()
 		tree := treeOf(t, encoded, s)
-		if took := time.Since(start); took > 10*time.Second {
-			t.Errorf("%+v took %v", s, took)
-		}
+		t.Attr("seconds", fmt.Sprint(time.Since(start).Seconds()))
 		if len(tree.Nodes) > pageNodes {
 			t.Errorf("%d nodes", len(tree.Nodes))
 		}

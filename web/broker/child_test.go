@@ -131,6 +131,7 @@ func (ch *child) kill(t *testing.T) {
 }
 
 func TestNodePeekRemovesNothingWhenKilled(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	bodies := c.publish(t, "", "q", 0, 80)
@@ -148,6 +149,7 @@ func TestNodePeekRemovesNothingWhenKilled(t *testing.T) {
 // TestNodeHistoryIsWholeWhenKilled: a drain is killed again and again while messages arrive. Each
 // of them is then in the history or still in the queue, and in the end each is shown once.
 func TestNodeHistoryIsWholeWhenKilled(t *testing.T) {
+	t.Parallel()
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {
 			c := dial(t)
@@ -200,6 +202,7 @@ func TestNodeHistoryIsWholeWhenKilled(t *testing.T) {
 // TestVersion4CrashLoopUsesNothingUp: a drain of a quorum queue that is killed 25 times just after
 // it has begun to read leaves each message in the queue or in the history.
 func TestVersion4CrashLoopUsesNothingUp(t *testing.T) {
+	t.Parallel()
 	c := dialNode(t, node4)
 	c.declare(t, "loop", amqp.Table{"x-queue-type": "quorum"})
 	want := c.publish(t, "", "loop", 0, 3000)
@@ -232,6 +235,7 @@ func TestVersion4CrashLoopUsesNothingUp(t *testing.T) {
 // TestNodeTerminatedUnderLoad: SIGTERM ends a peek and a drain within ten seconds, with code 0 and
 // everything given back.
 func TestNodeTerminatedUnderLoad(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "peeked", nil)
 	c.declare(t, "drained", nil)

@@ -67,6 +67,7 @@ func unhex(t *testing.T, s string) []byte {
 // TestNodeClassicQueueTables: up to 3.12 a classic queue keeps a table's octets; since then it is
 // written anew, sorted and without duplicates.
 func TestNodeClassicQueueTables(t *testing.T) {
+	t.Parallel()
 	published := unhex(t, "00000018"+"017a4900000001"+"01614900000002"+"017a530000000374776f") // z=1, a=2, z="two"
 	sorted := unhex(t, "0000000e"+"01614900000002"+"017a4900000001")                           // a=2, z=1
 	onEach(t, func(t *testing.T, c *client) {
@@ -87,6 +88,7 @@ func TestNodeClassicQueueTables(t *testing.T) {
 
 // TestNodeTagsWrittenAnew: where a table is written anew, L becomes l, and a boolean 0 or 1.
 func TestNodeTagsWrittenAnew(t *testing.T) {
+	t.Parallel()
 	published := unhex(t, "0000000f"+"016c4c0000000000000007"+"01747402") // l (tag L) = 7, t = 2
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {
@@ -112,6 +114,7 @@ func TestNodeTagsWrittenAnew(t *testing.T) {
 
 // TestNodeQuorumCountsReturns: before 4.3 each return counts.
 func TestNodeQuorumCountsReturns(t *testing.T) {
+	t.Parallel()
 	onEach(t, func(t *testing.T, c *client) {
 		c.declare(t, "q", amqp.Table{"x-queue-type": "quorum"})
 		c.publish(t, "", "q", 0, 1)
@@ -138,6 +141,7 @@ func TestNodeQuorumCountsReturns(t *testing.T) {
 // TestNodeStreamLosesArraysAndTables: all of them before 3.13, since then those under names that do
 // not begin with x-.
 func TestNodeStreamLosesArraysAndTables(t *testing.T) {
+	t.Parallel()
 	onEach(t, func(t *testing.T, c *client) {
 		c.declare(t, "stream", amqp.Table{"x-queue-type": "stream"})
 		got := c.delivered(t, "stream", encode.Table(func(e *encode.Encoder) {

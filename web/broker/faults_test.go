@@ -93,6 +93,7 @@ func TestNodeKilledAndRestarted(t *testing.T) {
 
 // TestNodeErrorsInWords: each failure has words and a kind of its own.
 func TestNodeErrorsInWords(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	n := c.node
@@ -208,6 +209,7 @@ func closedPort(t *testing.T) string {
 }
 
 func TestNodeTLS(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	c.publish(t, "", "q", 0, 5)
@@ -256,6 +258,7 @@ func TestNodeTLS(t *testing.T) {
 }
 
 func TestNodeQueueDeleted(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	c.publish(t, "", "q", 0, 5)

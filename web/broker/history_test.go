@@ -341,6 +341,7 @@ func TestHistoryBehind(t *testing.T) {
 // is not acknowledged before they are there again, and nothing of what was acknowledged is missing
 // on disk.
 func TestNodeHistoryDeletedWhileDraining(t *testing.T) {
+	t.Parallel()
 	for name, remove := range map[string]func(dir string) error{
 		"files": func(dir string) error {
 			logs, err := filepath.Glob(filepath.Join(dir, "*.log"))
@@ -391,6 +392,7 @@ func TestNodeHistoryDeletedWhileDraining(t *testing.T) {
 // TestNodeHistoryReplacedWhileDraining: another history in its place is not written to, and nothing
 // is acknowledged.
 func TestNodeHistoryReplacedWhileDraining(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	dir := filepath.Join(t.TempDir(), "history")
@@ -414,6 +416,7 @@ func TestNodeHistoryReplacedWhileDraining(t *testing.T) {
 // TestNodeMessageLargerThanTheHistory: it stays in the queue, what is before and behind it is
 // taken, and a larger history takes it.
 func TestNodeMessageLargerThanTheHistory(t *testing.T) {
+	t.Parallel()
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {
 			c := dial(t)
@@ -561,6 +564,7 @@ func TestPeekRemembersWhatItHasShown(t *testing.T) {
 
 // TestNodeStreamGoesOnBehindItsHistory: a restart reads what came since, and nothing twice.
 func TestNodeStreamGoesOnBehindItsHistory(t *testing.T) {
+	t.Parallel()
 	c, bodies := stream(t, 200)
 	dir := filepath.Join(t.TempDir(), "history")
 	for _, offset := range []string{"first", "150", "1h"} {

@@ -16,6 +16,7 @@ import (
 // TestNodeJMSSelectors: a selector chooses what RabbitMQ's exchange for JMS chooses by it. That
 // takes it as the Erlang term that the JMS client makes of it.
 func TestNodeJMSSelectors(t *testing.T) {
+	t.Parallel()
 	const car, on, off, n, missing = `{'ident',<<"car">>}`, `{'ident',<<"on">>}`, `{'ident',<<"off">>}`,
 		`{'ident',<<"n">>}`, `{'ident',<<"missing">>}`
 	c := dial(t)

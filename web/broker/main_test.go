@@ -16,7 +16,9 @@ import (
 	"github.com/headerglass/headerglass/web/eventually"
 )
 
-// node is one RabbitMQ node for all tests of the package, started by the first that asks.
+// node is one RabbitMQ node for all tests of the package, started by the first that asks. A test
+// that stays in its own virtual host calls t.Parallel. One that kills the node, changes its
+// settings or reads its log must not.
 var node = rabbittest.NewLazy(rabbittest.Options{})
 
 // node4 is one of RabbitMQ 4, which counts and encodes otherwise than RabbitMQ 3. Tests that need

@@ -126,6 +126,7 @@ func (c *client) drained(t *testing.T, queue string) (bodies []string) {
 }
 
 func TestNodePeekRemovesNothingAndKeepsTheOrder(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	bodies := c.publish(t, "", "q", 0, 300)
@@ -152,6 +153,7 @@ func TestNodePeekRemovesNothingAndKeepsTheOrder(t *testing.T) {
 // TestNodePeekLooksOn: a person sees what stands behind a full window, and the queue is as it was
 // afterwards.
 func TestNodePeekLooksOn(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	sent := c.publish(t, "", "q", 0, 25)
@@ -207,6 +209,7 @@ func TestLookOnHarmsNobody(t *testing.T) {
 }
 
 func TestNodePeekLooksAgainAndShowsOnce(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	c.publish(t, "", "q", 0, 20)
@@ -233,6 +236,7 @@ func TestNodePeekLooksAgainAndShowsOnce(t *testing.T) {
 }
 
 func TestNodeDrain(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	bodies := c.publish(t, "", "q", 0, 2000)
@@ -248,6 +252,7 @@ func TestNodeDrain(t *testing.T) {
 }
 
 func TestNodeCopyHarmsNobody(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	if err := c.ExchangeDeclare("events", "topic", true, false, false, false, nil); err != nil {
 		t.Fatal(err)
@@ -327,6 +332,7 @@ func TestNodeCopyGaps(t *testing.T) {
 }
 
 func TestNodePeekRefusesQuorumQueueWithoutReadingOneMessage(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(3)})
 	c.publish(t, "", "q", 0, 10)
@@ -346,6 +352,7 @@ func TestNodePeekRefusesQuorumQueueWithoutReadingOneMessage(t *testing.T) {
 }
 
 func TestNodePeekOfAStreamIsRefused(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "s", amqp.Table{"x-queue-type": "stream"})
 	r := run(t, Config{URL: c.url(), Queue: "s"})
@@ -356,6 +363,7 @@ func TestNodePeekOfAStreamIsRefused(t *testing.T) {
 }
 
 func TestNodeStreamModeNeverRemovesFromAQueueThatIsNoStream(t *testing.T) {
+	t.Parallel()
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {
 			c := dial(t)
@@ -374,6 +382,7 @@ func TestNodeStreamModeNeverRemovesFromAQueueThatIsNoStream(t *testing.T) {
 
 // TestNodeTwoExplorersKnowOfEachOther: each sees how many others read the queue, and sees them go.
 func TestNodeTwoExplorersKnowOfEachOther(t *testing.T) {
+	t.Parallel()
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
@@ -392,11 +401,12 @@ func TestNodeTwoExplorersKnowOfEachOther(t *testing.T) {
 				"each sees the other",
 				func() bool { return a.Status().Consumers == 1 && b.Status().Consumers == 1 },
 			)
+			stopped := time.Now()
 			if err := b.stop(t); err != nil {
 				t.Fatal(err)
 			}
 			until(t, "one sees the other go", func() bool { return a.Status().Consumers == 0 })
-			if st := a.Status(); st.State != source.Consuming || time.Since(st.ObservedAt) > 2*observeEvery {
+			if st := a.Status(); st.State != source.Consuming || st.ObservedAt.Before(stopped) {
 				t.Errorf("%+v", st)
 			}
 		})

@@ -24,6 +24,7 @@ func deadAddress(t *testing.T) string {
 // TestNodeAmongDeadAddresses: the next node is tried where one is not there, and again when the
 // connection to it is cut. The password is in no line of the log.
 func TestNodeAmongDeadAddresses(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	bodies := c.publish(t, "", "q", 0, 3)
@@ -81,6 +82,7 @@ func TestTurn(t *testing.T) {
 
 // TestNodePublisherAmongDeadAddresses: publishing tries the nodes too.
 func TestNodePublisherAmongDeadAddresses(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	p, through := via(t, c.url())

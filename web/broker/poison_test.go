@@ -190,6 +190,7 @@ func (c *rawClient) publish(queue string, header, body []byte) {
 
 // TestNodePoison: what RabbitMQ lets through, and what it makes itself.
 func TestNodePoison(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	raw := rawDial(t, c.node.Addr(), c.vhost)
@@ -223,6 +224,7 @@ func TestNodePoison(t *testing.T) {
 // TestNodeHeaderGrownPastFrameMax: dead-lettering adds x-death to a content header that was as
 // large as a frame may be.
 func TestNodeHeaderGrownPastFrameMax(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "dead", nil)
 	c.declare(t, "q", amqp.Table{

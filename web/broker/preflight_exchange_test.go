@@ -25,6 +25,7 @@ func (c *client) copyOf(exchange, management string, keys ...string) Config {
 }
 
 func TestNodeCopyLeavesTheAlternateExchangeItsMessages(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	management := c.node.ManagementURL()
 	c.exchange(t, "unrouted", "fanout", nil, "unrouted", "")
@@ -56,6 +57,7 @@ func TestNodeCopyLeavesTheAlternateExchangeItsMessages(t *testing.T) {
 }
 
 func TestNodeCopyTakesNothingFromAHashExchange(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.exchange(t, "hash", "x-consistent-hash", nil, "worker", "1")
 	checked(t, c.copyOf("hash", c.node.ManagementURL(), "1"), "refuse exchange-type, warn mandatory?")
@@ -67,6 +69,7 @@ func TestNodeCopyTakesNothingFromAHashExchange(t *testing.T) {
 }
 
 func TestNodeCopyOfADirectExchangeOffersItsKeys(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.exchange(t, "direct", "direct", nil, "work", "created", "paid")
 	_, st := checked(t, c.copyOf("direct", c.node.ManagementURL()), "warn no-match")
@@ -77,6 +80,7 @@ func TestNodeCopyOfADirectExchangeOffersItsKeys(t *testing.T) {
 }
 
 func TestNodeCopyIsNotDeadLetteredByACatchAllPolicy(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.exchange(t, "dlx", "fanout", nil, "dlq", "")
 	must(t, c.ExchangeDeclare("events", "topic", true, false, false, false, nil))

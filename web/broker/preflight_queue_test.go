@@ -61,6 +61,7 @@ func checked(t *testing.T, cfg Config, want string) (*running, source.Status) {
 }
 
 func TestNodeAutoDeleteQueueIsRefusedAndKeepsItsMessages(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	for _, durable := range []bool{true, false} {
 		queue := fmt.Sprint("durable-", durable)
@@ -84,6 +85,7 @@ func TestNodeAutoDeleteQueueIsRefusedAndKeepsItsMessages(t *testing.T) {
 }
 
 func TestNodeFailingDeclaresCreateNothing(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	conn, err := amqp.Dial(c.url())
 	must(t, err)
@@ -104,6 +106,7 @@ func TestNodeFailingDeclaresCreateNothing(t *testing.T) {
 }
 
 func TestNodeReadOnlyUserIsToldWhatCouldNotBeChecked(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	c.publish(t, "", "q", 0, 5)
@@ -117,6 +120,7 @@ func TestNodeReadOnlyUserIsToldWhatCouldNotBeChecked(t *testing.T) {
 }
 
 func TestNodeDelayQueueGetsAWarning(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "by-argument", amqp.Table{
 		"x-expires": int32(3_600_000), "x-message-ttl": int32(600_000), "x-dead-letter-exchange": "",
@@ -181,6 +185,7 @@ func (c *client) unlimitedQuorum(t *testing.T, queue string, args amqp.Table) {
 }
 
 func TestNodeQuorumPeekReadsOnceAndKeepsTheOrder(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.unlimitedQuorum(t, "unlimited", amqp.Table{})
 	c.declare(t, "limited", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)})
@@ -211,6 +216,7 @@ func TestNodeQuorumPeekReadsOnceAndKeepsTheOrder(t *testing.T) {
 }
 
 func TestNodeQuorumPeekIsNotItsOwnOtherConsumer(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.unlimitedQuorum(t, "q", amqp.Table{"x-single-active-consumer": true})
 	c.publish(t, "", "q", 0, 5)
@@ -226,6 +232,7 @@ func TestNodeQuorumPeekIsNotItsOwnOtherConsumer(t *testing.T) {
 }
 
 func TestNodeQuorumPeekIgnoresACopiedDeliveryCount(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)})
 	for range 3 {
@@ -243,6 +250,7 @@ func TestNodeQuorumPeekIgnoresACopiedDeliveryCount(t *testing.T) {
 
 // TestNodeNegativeDeliveryLimit: -1 means "unlimited" only from RabbitMQ 4.0 on.
 func TestNodeNegativeDeliveryLimit(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(-1)})
 	c.publish(t, "", "q", 0, 5)
@@ -263,6 +271,7 @@ func TestNodeNegativeDeliveryLimit(t *testing.T) {
 }
 
 func TestVersion4RestartedDrainLeavesTheUndeliverableMessage(t *testing.T) {
+	t.Parallel()
 	c := dialNode(t, node4)
 	for _, exitOnError := range []bool{false, true} {
 		queue, dir := fmt.Sprint("q-", exitOnError), filepath.Join(t.TempDir(), "history")

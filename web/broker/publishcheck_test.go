@@ -20,6 +20,7 @@ func copiedTo(header, key string) []byte {
 }
 
 func TestNodePublish_CopiesDoNotConfirmTheTarget(t *testing.T) {
+	t.Parallel()
 	for _, header := range []string{"CC", "BCC"} {
 		t.Run(header, func(t *testing.T) {
 			c := dial(t)
@@ -57,6 +58,7 @@ func TestNodePublish_CopiesDoNotConfirmTheTarget(t *testing.T) {
 // The messages have one routing key and one body, and their headers are not sorted, so no return
 // has the bytes that were published.
 func TestNodePublish_ReturnsAreToldApartByTheirHeaders(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum"}) // its confirms come after the returns
 	if err := c.QueueBind("q", "", "amq.headers", false, amqp.Table{"tenant": "acme"}); err != nil {
@@ -79,6 +81,7 @@ func TestNodePublish_ReturnsAreToldApartByTheirHeaders(t *testing.T) {
 }
 
 func TestNodePublish_Permissions(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	if err := c.QueueBind("q", "#", "amq.topic", false, nil); err != nil {

@@ -53,6 +53,7 @@ func to(key string, table []byte, body string) Publication {
 
 // RabbitMQ up to 3.12 hands on what it gets, so what a consumer sees tells what was published.
 func TestNodePublishesByteForByte(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	if c.node.AtLeast(3, 13) {
 		t.Log("this broker encodes tables anew: only their number is compared")
@@ -94,6 +95,7 @@ func TestNodePublishesByteForByte(t *testing.T) {
 }
 
 func TestNodePublishNamesWhatIsReturnedAndRefused(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	c.declare(t, "full", amqp.Table{"x-max-length": int32(1), "x-overflow": "reject-publish"})
@@ -150,6 +152,7 @@ func TestNodePublishNamesWhatIsReturnedAndRefused(t *testing.T) {
 }
 
 func TestNodePublishUnderAnotherUsersName(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	claims := to("q", nil, "")
@@ -168,6 +171,7 @@ func TestNodePublishUnderAnotherUsersName(t *testing.T) {
 }
 
 func TestNodePublishToAnExchangeThatIsNotThere(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	p, err := NewPublisher(Config{URL: c.url(), Exchange: "missing"}, 0)
 	if err != nil {
@@ -183,6 +187,7 @@ func TestNodePublishToAnExchangeThatIsNotThere(t *testing.T) {
 // TestNodePublishOutlivesTheHeartbeat: the library sees next to nothing of a busy connection, and
 // must not take it for dead.
 func TestNodePublishOutlivesTheHeartbeat(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	const n = 70
@@ -208,6 +213,7 @@ func TestNodePublishOutlivesTheHeartbeat(t *testing.T) {
 }
 
 func TestNodePublishInterrupted(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -230,6 +236,7 @@ func TestNodePublishInterrupted(t *testing.T) {
 // TestNodePublishPassesOverReturnedBodies: what comes back may have a body of any size, and nothing
 // of it reaches the library.
 func TestNodePublishPassesOverReturnedBodies(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	big := strings.Repeat("x", 400_000)

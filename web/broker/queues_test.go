@@ -15,6 +15,7 @@ import (
 // TestNodeQueuesAreListed: what the management API tells of queues of each type, with what their
 // arguments and policies say.
 func TestNodeQueuesAreListed(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "orders", amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "orders.dlq"})
 	c.declare(t, "orders.dlq", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(9)})
@@ -80,6 +81,7 @@ func TestNodeQueuesAreListed(t *testing.T) {
 
 // TestNodeQueuesMatchAPattern: names match as a whole, whatever characters they have.
 func TestNodeQueuesMatchAPattern(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	for _, name := range []string{"orders", "orders.dlq", "orders.€", "Orders.x", "my.orders.dlq", "orders+"} {
 		c.declare(t, name, nil)
@@ -113,6 +115,7 @@ func TestNodeQueuesMatchAPattern(t *testing.T) {
 // TestNodePartitions: the partitions of a super stream stand in its bindings, in their order; who
 // cannot ask for bindings goes by names.
 func TestNodePartitions(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	err := c.ExchangeDeclare("s", "direct", true, false, false, false, amqp.Table{"x-super-stream": true})
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 )
 
 func TestNodeQuorumQueueSurvivesFiveRefusedExplorers(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(3)})
 	c.publish(t, "", "q", 0, 11)
@@ -32,6 +33,7 @@ func TestNodeQuorumQueueSurvivesFiveRefusedExplorers(t *testing.T) {
 }
 
 func TestNodeManagementTellsTypeAndLimit(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(9)})
 	c.node.Do(t, http.MethodPut, "policies/"+c.vhost+"/limited", map[string]any{
@@ -88,6 +90,7 @@ func TestNodeConsumerTimeout(t *testing.T) {
 // TestNodeForgedDeliveryCount: in a classic queue anybody may have written the header that quorum
 // queues count in.
 func TestNodeForgedDeliveryCount(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	for range 3 {
@@ -111,6 +114,7 @@ func TestNodeForgedDeliveryCount(t *testing.T) {
 
 // TestNodeDrainOfAStream: acknowledging removes nothing from a stream, so drain does not claim it.
 func TestNodeDrainOfAStream(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "s", amqp.Table{"x-queue-type": "stream"})
 	c.publish(t, "", "s", 0, 5)

@@ -53,6 +53,7 @@ func storedPrints(t *testing.T, dir string) []uint64 {
 }
 
 func TestNodeRedactedPeekStoresEachMessageOnce(t *testing.T) {
+	t.Parallel()
 	for _, patterns := range []string{"n", "$body", "n,$body"} {
 		t.Run(patterns, func(t *testing.T) {
 			c := dial(t)
@@ -77,6 +78,7 @@ func TestNodeRedactedPeekStoresEachMessageOnce(t *testing.T) {
 }
 
 func TestNodeRedactedStreamResumes(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "stream"})
 	dir := filepath.Join(t.TempDir(), "history")
@@ -95,6 +97,7 @@ func TestNodeRedactedStreamResumes(t *testing.T) {
 }
 
 func TestNodeRedactedBodiesStayOutOfTheHistory(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
 	for i := range 20 {

@@ -49,6 +49,7 @@ func relayed(t *testing.T, raw string) (r *relay.Relay, a *archive.Archive, thro
 // What a publisher writes through the relay is shown as it wrote it, and what a consumer gets as it
 // got it, whatever the broker does in between.
 func TestNodeRelayed(t *testing.T) {
+	t.Parallel()
 	for name, lazy := range map[string]*rabbittest.Lazy{"this run's": node, "RabbitMQ 4": node4} {
 		t.Run(name, func(t *testing.T) {
 			c := dialNode(t, lazy)

@@ -13,6 +13,7 @@ import (
 // TestVersion4SingleActiveConsumer: peek says before it reads that others wait, and makes way when
 // one comes.
 func TestVersion4SingleActiveConsumer(t *testing.T) {
+	t.Parallel()
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) { makesWay(t, kind) })
 	}

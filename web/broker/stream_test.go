@@ -19,6 +19,7 @@ func stream(t *testing.T, n int) (*client, []string) {
 }
 
 func TestNodeStreamFromEachOffset(t *testing.T) {
+	t.Parallel()
 	c, bodies := stream(t, 300)
 	for _, tc := range []struct {
 		offset string
@@ -47,6 +48,7 @@ func TestNodeStreamFromEachOffset(t *testing.T) {
 }
 
 func TestNodeStreamNext(t *testing.T) {
+	t.Parallel()
 	c, _ := stream(t, 50)
 	r := run(t, Config{URL: c.url(), Queue: "s", Mode: source.Stream})
 	r.untilState(t, source.Consuming)
@@ -58,6 +60,7 @@ func TestNodeStreamNext(t *testing.T) {
 }
 
 func TestNodeStreamResumesAfterEachCutWithNothingTwiceAndNothingSkipped(t *testing.T) {
+	t.Parallel()
 	c, bodies := stream(t, 500)
 	p, through := via(t, c.url())
 	r := run(t, Config{URL: through, Queue: "s", Mode: source.Stream, Offset: "first", Prefetch: 10})
@@ -77,6 +80,7 @@ func TestNodeStreamResumesAfterEachCutWithNothingTwiceAndNothingSkipped(t *testi
 }
 
 func TestNodeTwoReadersOfAStreamSeeTheSame(t *testing.T) {
+	t.Parallel()
 	c, bodies := stream(t, 200)
 	a := run(t, Config{URL: c.url(), Queue: "s", Mode: source.Stream, Offset: "first"})
 	b := run(t, Config{URL: c.url(), Queue: "s", Mode: source.Stream, Offset: "first"})

@@ -13,6 +13,7 @@ import (
 // TestNodeStreamFilter: only what the filter wants is shown, whatever else is in its chunks, and
 // gaps in the offsets are counted.
 func TestNodeStreamFilter(t *testing.T) {
+	t.Parallel()
 	onEach(t, func(t *testing.T, c *client) {
 		c.declare(t, "s", amqp.Table{"x-queue-type": "stream"})
 		const rounds = 40

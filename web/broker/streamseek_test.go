@@ -44,6 +44,7 @@ func (c *client) readStream(t *testing.T, dir string, cfg Config, want []string)
 }
 
 func TestNodeStreamRecreatedWhileItIsRead(t *testing.T) {
+	t.Parallel()
 	c, want := stream(t, 50)
 	p, through := via(t, c.url())
 	r := run(t, Config{URL: through, Queue: "s", Mode: source.Stream, Offset: "first"})
@@ -60,6 +61,7 @@ func TestNodeStreamRecreatedWhileItIsRead(t *testing.T) {
 }
 
 func TestNodeStreamRecreatedBetweenStarts(t *testing.T) {
+	t.Parallel()
 	c, want := stream(t, 50)
 	dir := filepath.Join(t.TempDir(), "history")
 	c.readStream(t, dir, Config{Offset: "first"}, want)
@@ -73,6 +75,7 @@ func TestNodeStreamRecreatedBetweenStarts(t *testing.T) {
 }
 
 func TestNodeStreamOffsetPastTheEnd(t *testing.T) {
+	t.Parallel()
 	c, _ := stream(t, 50)
 	r := run(t, Config{URL: c.url(), Queue: "s", Mode: source.Stream, Offset: "1000"})
 	r.untilState(t, source.Consuming)
@@ -85,6 +88,7 @@ func TestNodeStreamOffsetPastTheEnd(t *testing.T) {
 }
 
 func TestNodeStreamEarlierOffsetFillsTheHistory(t *testing.T) {
+	t.Parallel()
 	c, all := stream(t, 60)
 	dir := filepath.Join(t.TempDir(), "history")
 	c.readStream(t, dir, Config{Offset: "40"}, all[40:])
@@ -96,6 +100,7 @@ func TestNodeStreamEarlierOffsetFillsTheHistory(t *testing.T) {
 }
 
 func TestNodeStreamNewFilterFillsTheHistory(t *testing.T) {
+	t.Parallel()
 	c := dial(t)
 	c.declare(t, "s", amqp.Table{"x-queue-type": "stream"})
 	for _, body := range strings.Fields("a1 b1 c1 a2 b2 c2 a3") {
@@ -113,6 +118,7 @@ func TestNodeStreamNewFilterFillsTheHistory(t *testing.T) {
 }
 
 func TestNodeStreamShowsTheGapOfCompressedEntries(t *testing.T) {
+	t.Parallel()
 	c, _ := stream(t, 1)
 	// This is how the stream protocol's reader writes a sub-entry of five gzipped messages.
 	c.node.Eval(t, fmt.Sprintf(`{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"%s">>, queue, <<"s">>)),

@@ -13,6 +13,7 @@ import (
 // TestNodeStreamNextSkipsNothingOverAReconnect: the connection of a reader that has seen nothing
 // yet breaks, and what is published before it is back is shown.
 func TestNodeStreamNextSkipsNothingOverAReconnect(t *testing.T) {
+	t.Parallel()
 	for _, before := range []int{0, 1, 3000} {
 		t.Run(fmt.Sprint(before), func(t *testing.T) {
 			c := dial(t)

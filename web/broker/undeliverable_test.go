@@ -54,6 +54,7 @@ func undeliverables() map[string]map[string]any {
 // TestVersion4MessageThatTheBrokerCannotDeliver: it costs no other message, and its own is not used
 // up.
 func TestVersion4MessageThatTheBrokerCannotDeliver(t *testing.T) {
+	t.Parallel()
 	c := dialNode(t, node4)
 	for _, tc := range []struct {
 		name  string
@@ -126,6 +127,7 @@ func TestVersion4MessageThatTheBrokerCannotDeliver(t *testing.T) {
 
 // TestVersion4PeekLeavesACountingQueueAsItWas: however often it is started, no message is used up.
 func TestVersion4PeekLeavesACountingQueueAsItWas(t *testing.T) {
+	t.Parallel()
 	c := dialNode(t, node4)
 	for _, tc := range []struct {
 		name    string
@@ -176,6 +178,7 @@ func TestVersion4PeekLeavesACountingQueueAsItWas(t *testing.T) {
 
 // TestVersion4ManagementKnowsTheLimits: what nothing is set for has the default of 20.
 func TestVersion4ManagementKnowsTheLimits(t *testing.T) {
+	t.Parallel()
 	c := dialNode(t, node4)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum"})
 	c.managed(t, "q")

@@ -4,6 +4,8 @@ package browsertest
 import (
 	"context"
 	"os"
+	"slices"
+	"strings"
 	"sync"
 	"testing"
 
@@ -16,9 +18,13 @@ import (
 
 // Start starts a Chromium with an empty profile and returns the context of its first tab. It ends
 // with the test. Where there is no Chromium the test is skipped, or fails if HEADERGLASS_REQUIRE is
-// 1; -short skips it too. HEADERGLASS_CHROMIUM names another program.
+// 1; -short skips it too, and so does "browser" in the list HEADERGLASS_WITHOUT.
+// HEADERGLASS_CHROMIUM names another program.
 func Start(t testing.TB) context.Context {
 	t.Helper()
+	if slices.Contains(strings.Split(os.Getenv("HEADERGLASS_WITHOUT"), ","), "browser") {
+		t.Skip("left out by HEADERGLASS_WITHOUT")
+	}
 	if testing.Short() {
 		t.Skip("drives a browser, which -short leaves out")
 	}

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -95,16 +96,21 @@ func find(v Version) (installation, error) {
 }
 
 // Require skips the test where the RabbitMQ of that version is missing, or fails it where
-// RequireEnv is 1.
+// RequireEnv is 1. It also skips the test if HEADERGLASS_WITHOUT lists "broker", or lists
+// "versions" and the test asks for a particular one. The lower tiers of cmd/check set that.
 func Require(tb testing.TB, v Version) {
 	tb.Helper()
+	without := strings.Split(os.Getenv("HEADERGLASS_WITHOUT"), ",")
+	if slices.Contains(without, "broker") || v != Any && slices.Contains(without, "versions") {
+		tb.Skip("left out by HEADERGLASS_WITHOUT")
+	}
 	_, err := find(v)
 	switch {
 	case err == nil:
 	case os.Getenv(RequireEnv) == "1":
 		tb.Fatalf("required, but: %v", err)
 	default:
-		tb.Skipf("%v; go run ./cmd/check -only tools installs it", err)
+		tb.Skipf("%v; go run ./cmd/check -all -only tools installs it", err)
 	}
 }
 
