@@ -8,6 +8,8 @@ before:
     - mkdir -p cmd/headerglass/packaging/build
     - sh -c 'go run ./cmd/headerglass man > cmd/headerglass/packaging/build/headerglass.1'
     - sh -ec 'for s in bash zsh fish; do go run ./cmd/headerglass completion $s > cmd/headerglass/packaging/build/$s; done'
+    - sh -c 'go run ./cmd/headerglass/packaging/notices > cmd/headerglass/packaging/build/THIRD-PARTY-NOTICES.txt'
+    - sh -c 'GOBIN="$PWD/cmd/headerglass/packaging/build" go install github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.10.0'
 
 builds:
   - main: ./cmd/headerglass
@@ -15,7 +17,7 @@ builds:
     goos: [linux, darwin, windows]
     goarch: [amd64, arm64]
     flags: [-trimpath]
-    ldflags: [-s -w]
+    ldflags: ["-s -w -X main.releaseVersion={{ .Version }}"]
     mod_timestamp: "{{ .CommitTimestamp }}"
 
 archives:
@@ -23,6 +25,7 @@ archives:
     format_overrides: [{goos: windows, formats: [zip]}]
     files:
       - README.md
+      - {src: cmd/headerglass/packaging/build/THIRD-PARTY-NOTICES.txt, dst: THIRD-PARTY-NOTICES.txt}
       - {src: cmd/headerglass/packaging/build/headerglass.1, dst: headerglass.1}
       - {src: cmd/headerglass/packaging/headerglass.service, dst: headerglass.service}
       - {src: cmd/headerglass/packaging/headerglass.conf, dst: headerglass.conf}
@@ -40,6 +43,8 @@ nfpms:
         type: config|noreplace
         file_info: {mode: 0600}
       - {src: cmd/headerglass/packaging/build/headerglass.1, dst: /usr/share/man/man1/headerglass.1}
+      - src: cmd/headerglass/packaging/build/THIRD-PARTY-NOTICES.txt
+        dst: /usr/share/doc/headerglass/THIRD-PARTY-NOTICES.txt
       - {src: cmd/headerglass/packaging/build/bash, dst: /usr/share/bash-completion/completions/headerglass}
       - {src: cmd/headerglass/packaging/build/zsh, dst: /usr/share/zsh/vendor-completions/_headerglass}
       - {src: cmd/headerglass/packaging/build/fish, dst: /usr/share/fish/vendor_completions.d/headerglass.fish}
@@ -48,12 +53,14 @@ dockers_v2:
   - dockerfile: cmd/headerglass/packaging/Dockerfile
     images: [ghcr.io/headerglass/headerglass]
     tags: ["{{ .Version }}", latest]
+    extra_files: [cmd/headerglass/packaging/build/THIRD-PARTY-NOTICES.txt]
     platforms: [linux/amd64, linux/arm64]
 
 sboms:
   - artifacts: binary
     documents: ["{{ .ProjectName }}-{{ .Os }}-{{ .Arch }}.cdx.json"]
-    cmd: cyclonedx-gomod
+    # A hook above installs it. It runs in dist.
+    cmd: ../cmd/headerglass/packaging/build/cyclonedx-gomod
     args: [bin, -json, -output, $document, $artifact]
 
 release:

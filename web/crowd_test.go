@@ -136,6 +136,7 @@ func (c crowd) run(t *testing.T) {
 		grown/uint64(c.n)>>10,
 	)
 	t.Attr("page-ms", fmt.Sprint(crowded.Seconds()*1000))
+	t.Attr("page/alone", fmt.Sprint(float64(crowded)/float64(alone)))
 	t.Attr("alone-ms", fmt.Sprint(alone.Seconds()*1000))
 	if grown > uint64(c.n)*c.perConn {
 		t.Errorf("%d bytes a feed, want at most %d", grown/uint64(c.n), c.perConn)

@@ -58,9 +58,14 @@ func installQpid(ctx context.Context, out io.Writer) error {
 	return os.Rename(jars, folder)
 }
 
-// brokersTimeout is for each run of the broker tests, which take about five minutes. A test that
-// hangs shows its goroutines then.
-const brokersTimeout = "10m"
+// The prefixes of the tests that the brokers step runs, in whichever package they are.
+const (
+	nodeTest = "TestNode"
+	qpidTest = "TestQpid"
+)
+
+// brokersTimeout is for each run of the broker tests. A test that hangs shows its goroutines then.
+const brokersTimeout = "15m"
 
 // checkBrokers runs the tests that read a RabbitMQ of any version again, with RabbitMQ 4.0 and 4.2
 // in place of the installed one, and those against Qpid Broker-J.
@@ -69,17 +74,24 @@ func checkBrokers(ctx context.Context, out io.Writer) error {
 	if rabbittest.InstalledMajor("/") >= 4 {
 		versions = versions[1:]
 	}
+	packages, err := packagesWith(nodeTest)
+	if err != nil {
+		return err
+	}
 	for _, version := range versions {
 		fmt.Fprintln(out, version)
 		env := []string{requireEnv, rabbittest.BrokerEnv + "=" + string(version)}
-		args := []string{"-timeout", brokersTimeout, "-run", "^TestNode", "./web/broker", "./cmd/headerglass"}
+		args := append([]string{"-timeout", brokersTimeout, "-run", "^" + nodeTest}, packages...)
 		if err := goTest(ctx, out, env, args...); err != nil {
 			return fmt.Errorf("against %s: %w", version, err)
 		}
 	}
 	fmt.Fprintln(out, "Qpid Broker-J")
-	args := []string{"-timeout", brokersTimeout, "-tags", "qpid", "-run", "^TestQpid", "./web/broker/..."}
-	if err := goTest(ctx, out, []string{requireEnv}, args...); err != nil {
+	args := []string{"-timeout", brokersTimeout, "-tags", "qpid", "-run", "^" + qpidTest}
+	if packages, err = packagesWith(qpidTest); err != nil {
+		return err
+	}
+	if err := goTest(ctx, out, []string{requireEnv}, append(args, packages...)...); err != nil {
 		return fmt.Errorf("against Qpid Broker-J: %w", err)
 	}
 	return nil

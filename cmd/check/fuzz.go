@@ -20,7 +20,7 @@ import (
 // and in testdata.
 func fuzzStep(d time.Duration) func(context.Context, io.Writer) error {
 	return func(ctx context.Context, out io.Writer) error {
-		targets, err := fuzzTargets()
+		targets, err := testFunctions("Fuzz")
 		if err != nil {
 			return err
 		}
@@ -83,28 +83,3 @@ func fuzz(ctx context.Context, out io.Writer, tmp, folder, name string, d time.D
 // fuzzTimeIsUp matches the end of a run that took its whole time and has no other complaint. Before
 // Go 1.27 the fuzzer now and then reports that as a failure (go.dev/issue/75804).
 var fuzzTimeIsUp = regexp.MustCompile(`(?m)^--- FAIL: \w+ \(\S+\)\n +context deadline exceeded\nFAIL\n\z`)
-
-var fuzzTarget = regexp.MustCompile(`(?m)^func (Fuzz\w+)\(`)
-
-// fuzzTargets returns the names of the fuzz targets by the folder that has them.
-func fuzzTargets() (map[string][]string, error) {
-	files, err := sourceFiles(".go")
-	if err != nil {
-		return nil, err
-	}
-	targets := map[string][]string{}
-	for _, file := range files {
-		if !strings.HasSuffix(file, "_test.go") {
-			continue
-		}
-		text, err := os.ReadFile(file) // #nosec G304 -- a file of the project
-		if err != nil {
-			return nil, err
-		}
-		for _, match := range fuzzTarget.FindAllSubmatch(text, -1) {
-			folder := "./" + filepath.ToSlash(filepath.Dir(file))
-			targets[folder] = append(targets[folder], string(match[1]))
-		}
-	}
-	return targets, nil
-}

@@ -2,12 +2,14 @@
 // check and every test, and says at the end what passed, what failed and what could not run. It
 // exits 1 unless everything ran and passed.
 //
-//	go run ./cmd/check               everything, against the RabbitMQ that is installed
-//	go run ./cmd/check -brokers all  also against RabbitMQ 4 and Qpid Broker-J, as CI runs it
-//	go run ./cmd/check -release      also builds archives, packages and the image, and looks into them
-//	go run ./cmd/check -clients      also asks released clients whether the page is right about them
-//	go run ./cmd/check -only test    one step (or several, separated by commas)
-//	go run ./cmd/check -list         the names of the steps
+//	go run ./cmd/check -quick      static checks and fast tests, without a broker or a browser
+//	go run ./cmd/check             every functional test, with RabbitMQ and Chromium
+//	go run ./cmd/check -all        everything that CI runs
+//	go run ./cmd/check -bench      times and ratios beside their targets; gates nothing
+//	go run ./cmd/check -only lint  one step (or several, separated by commas)
+//	go run ./cmd/check -list       the steps, and the lowest tier that runs each
+//
+// static/manual/development.md describes the steps.
 package main
 
 import (
@@ -18,8 +20,6 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
-	"slices"
-	"strings"
 	"syscall"
 	"time"
 )
@@ -28,6 +28,7 @@ import (
 // step failed or could not run.
 type step struct {
 	name  string
+	tier  tier // the lowest that runs the step
 	about string
 	run   func(ctx context.Context, out io.Writer) error
 }
@@ -39,60 +40,28 @@ type result struct {
 }
 
 func main() {
-	only := flag.String("only", "", "run these steps only, separated by commas")
+	var o options
+	flag.BoolVar(&o.quick, "quick", false, "run the static checks and the fast tests, without a broker or a browser")
+	flag.BoolVar(&o.all, "all", false, "run everything that CI runs")
+	flag.BoolVar(&o.bench, "bench", false, "print times and ratios beside their targets; a miss is no failure")
+	flag.StringVar(&o.only, "only", "", "run these steps only, separated by commas")
 	list := flag.Bool("list", false, "list the steps")
-	fuzzTime := flag.Duration("fuzztime", 2*time.Second, "how long each fuzz target runs")
-	soak := flag.Bool("soak", false, "also run the long tests")
-	brokers := flag.String("brokers", "", "\"all\": also run the tests of brokers against RabbitMQ 4 and Qpid Broker-J")
-	release := flag.Bool("release", false, "also build what people install, as a snapshot, and look into it")
-	clients := flag.Bool("clients", false, "also compare what the page says of clients with what their releases read and write")
+	flag.DurationVar(&o.fuzzTime, "fuzztime", 0, "also fuzz, each target for so long (-all fuzzes for 2s)")
+	flag.BoolVar(&o.soak, "soak", false, "also run the long tests")
+	flag.StringVar(&o.brokers, "brokers", "", `"all": also test against RabbitMQ 4 and Qpid Broker-J`)
+	flag.BoolVar(&o.release, "release", false, "also build and inspect a snapshot release")
+	flag.BoolVar(&o.clients, "clients", false, "also compare what the page says of clients with their releases")
 	flag.Parse()
-	if *brokers != "" && *brokers != allBrokers {
-		fmt.Fprintf(os.Stderr, "check: -brokers %q is unknown: it is \"all\" or left out\n", *brokers)
+	steps, err := o.plan()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "check:", err)
 		os.Exit(2)
 	}
-
-	steps := []step{
-		{"tools", "install RabbitMQ, Chromium and what else the tests need", toolsStep(*brokers == allBrokers)},
-		{"format", "gofmt", checkFormat},
-		{"lint", "golangci-lint, ESLint and tsc on new files", checkLint},
-		{"modules", "go.mod tidy, module sums", checkModules},
-		{"generated", "templ output is what is committed", checkGenerated},
-		{"vet", "go vet, with all build tags", command("go", "vet", "-tags", "soak,qpid,siege,clients,lake", "./...")},
-		{"static", "staticcheck", command("go", "tool", "staticcheck", "./...")},
-		{"build", "Linux, macOS and Windows on amd64 and arm64", checkBuilds},
-		{"test", "every test, under the race detector where several things happen at once", testStep(*soak)},
-		{"lake", "DuckDB reads what is written for it, and is read", lakeStep(*soak)},
-		{"siege", "limits of memory, arrivals and page times under attack, on an otherwise idle machine", checkSiege},
-		{"figures", "the README's ratios against peers, on an otherwise idle machine", figuresStep(*soak)},
-		{"fuzz", "every fuzz target for a short time", fuzzStep(*fuzzTime)},
-	}
-	if *brokers == allBrokers {
-		after := slices.IndexFunc(steps, func(s step) bool { return s.name == "test" }) + 1
-		steps = slices.Insert(steps, after,
-			step{"brokers", "the tests of brokers, against RabbitMQ 4 and Qpid Broker-J", checkBrokers})
-	}
-	if *release {
-		steps = append(steps, step{"release", "archives, packages and the image, as a snapshot", checkRelease})
-	}
-	if *clients {
-		steps = append(steps, step{"clients", "what the page says of clients, against their releases", checkClients})
-	}
 	if *list {
-		for _, s := range steps {
-			fmt.Printf("%-10s %s\n", s.name, s.about)
+		for _, s := range o.steps() {
+			fmt.Printf("%-10s %-8s %s\n", s.name, s.tier, s.about)
 		}
 		return
-	}
-	if *only != "" {
-		names := strings.Split(*only, ",")
-		for _, n := range names {
-			if !slices.ContainsFunc(steps, func(s step) bool { return s.name == n }) {
-				fmt.Fprintf(os.Stderr, "check: there is no step %q; -list names them\n", n)
-				os.Exit(2)
-			}
-		}
-		steps = slices.DeleteFunc(steps, func(s step) bool { return !slices.Contains(names, s.name) })
 	}
 	if err := goToRoot(); err != nil {
 		fmt.Fprintln(os.Stderr, "check:", err)
@@ -122,7 +91,9 @@ func main() {
 func summarise(out io.Writer, results []result, planned int) int {
 	fmt.Fprintln(out, "\n== summary")
 	failed := planned - len(results)
+	var total time.Duration
 	for _, r := range results {
+		total += r.took
 		word := "ok    "
 		if r.err != nil {
 			word = "FAILED"
@@ -134,6 +105,7 @@ func summarise(out io.Writer, results []result, planned int) int {
 		}
 		fmt.Fprintln(out)
 	}
+	fmt.Fprintf(out, "%.1f minutes in all\n", total.Minutes())
 	fmt.Fprintf(out, "%d passed, %d failed\n", planned-failed, failed)
 	if failed > 0 {
 		return 1

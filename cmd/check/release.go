@@ -18,11 +18,15 @@ import (
 	"strings"
 )
 
-// The programs that build a release, run from their modules.
-const (
-	goreleaser = "github.com/goreleaser/goreleaser/v2@v2.15.1"
-	cyclonedx  = "github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.10.0"
-)
+// releaseCommand is the line that the README gives for building a release. The image is built
+// separately, without a Docker engine.
+const releaseCommand = "go run github.com/goreleaser/goreleaser/v2@v2.15.1 release --snapshot --clean --skip=docker"
+
+// noticesFile holds the licenses of the third-party code in the program.
+const noticesFile = "THIRD-PARTY-NOTICES.txt"
+
+// noticesPath is where a hook of .goreleaser.yaml writes the notices.
+const noticesPath = "cmd/headerglass/packaging/build/" + noticesFile
 
 // releaseTools are what looks into a release.
 func releaseTools() []tool {
@@ -40,25 +44,13 @@ func checkRelease(ctx context.Context, out io.Writer) error {
 	if err := installMissing(ctx, out, policyFile, releaseTools()); err != nil {
 		return err
 	}
-	bin, err := os.MkdirTemp("", "release")
-	if err != nil {
-		return err
-	}
-	defer func() { _ = os.RemoveAll(bin) }()
-	env := []string{"GOBIN=" + bin, "PATH=" + bin + string(os.PathListSeparator) + os.Getenv("PATH")}
-	if err := run(ctx, out, env, "go", "install", cyclonedx); err != nil {
-		return err
-	}
-	if err := run(ctx, out, env, "go", "run", goreleaser, "check"); err != nil {
-		return err
-	}
-	// The image is built below, without a daemon.
-	if err := run(ctx, out, env, "go", "run", goreleaser, "release", "--snapshot", "--clean", "--skip=docker"); err != nil {
+	if err := runAll(ctx, out, strings.Fields(releaseCommand)); err != nil {
 		return err
 	}
 	return errors.Join(
 		checkArchives(),
 		checkPackages(ctx),
+		checkVersionAndNotices(ctx),
 		run(ctx, out, nil, "systemd-analyze", "security", "--offline=yes", "--no-pager", "--threshold=15",
 			"cmd/headerglass/packaging/headerglass.service"),
 		checkImage(ctx, out),
@@ -100,7 +92,7 @@ func checkArchives() error {
 			if parts := goos + "-" + goarch + ".cdx.json"; !listed[archive] || !listed[parts] {
 				return fmt.Errorf("dist/checksums.txt has no %s or no %s", archive, parts)
 			}
-			if err := checkArchive(archive, program, "headerglass.1", "README.md"); err != nil {
+			if err := checkArchive(archive, program, "headerglass.1", "README.md", noticesFile); err != nil {
 				return err
 			}
 		}
@@ -161,6 +153,7 @@ func checkPackages(ctx context.Context) error {
 		"/usr/lib/systemd/system/headerglass.service",
 		"/etc/headerglass/headerglass.conf",
 		"/usr/share/man/man1/headerglass.1",
+		"/usr/share/doc/headerglass/" + noticesFile,
 		"/usr/share/bash-completion/completions/headerglass",
 		"/usr/share/zsh/vendor-completions/_headerglass",
 		"/usr/share/fish/vendor_completions.d/headerglass.fish",
@@ -204,6 +197,13 @@ func checkImage(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	if err := copyFile(filepath.Join(files, "headerglass"), program); err != nil {
+		return err
+	}
+	notices := filepath.Join(root, "files", noticesPath)
+	if err := os.MkdirAll(filepath.Dir(notices), 0o755); err != nil {
+		return err
+	}
+	if err := copyFile(notices, noticesPath); err != nil {
 		return err
 	}
 	buildah := func(out io.Writer, args ...string) error {

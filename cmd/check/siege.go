@@ -5,20 +5,9 @@ import (
 	"io"
 )
 
-// checkSiege besieges an explorer for half a minute, without a history and with one. It runs alone
-// and without the race detector, since it measures. A machine that is busy with something else
-// spoils what it measures, never for the better, so the better of two runs counts.
+// checkSiege overloads an explorer for half a minute, without a history and with one. It runs alone
+// and without the race detector, which multiplies the memory that the test bounds.
 func checkSiege(ctx context.Context, out io.Writer) error {
-	for _, kept := range []string{"memory", "history"} {
-		siege := []string{"test", "-tags", "siege", "-count", "1", "-timeout", "5m", "-run", "^TestSiege$/" + kept}
-		siege = append(siege, "-v", "./cmd/headerglass")
-		err := run(ctx, out, []string{requireEnv}, "go", siege...)
-		if err != nil && ctx.Err() == nil {
-			err = run(ctx, out, []string{requireEnv}, "go", siege...)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	args := []string{"-tags", "siege", "-count", "1", "-timeout", "10m", "-run", "^TestSiege$", "./cmd/headerglass"}
+	return goTest(ctx, out, []string{requireEnv}, args...)
 }

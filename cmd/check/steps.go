@@ -120,12 +120,13 @@ func checkGenerated(ctx context.Context, out io.Writer) error {
 	return nil
 }
 
+// checkBuilds uses the flags of a release, whose builds then come from the build cache.
 func checkBuilds(ctx context.Context, out io.Writer) error {
 	for _, goos := range []string{"linux", "darwin", "windows"} {
 		for _, arch := range []string{"amd64", "arm64"} {
 			fmt.Fprintf(out, "%s/%s\n", goos, arch)
 			env := []string{"GOOS=" + goos, "GOARCH=" + arch, "CGO_ENABLED=0"}
-			if err := run(ctx, out, env, "go", "build", "./..."); err != nil {
+			if err := run(ctx, out, env, "go", "build", "-trimpath", "./..."); err != nil {
 				return fmt.Errorf("%s/%s: %w", goos, arch, err)
 			}
 		}

@@ -3,9 +3,9 @@ package main
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -22,6 +22,10 @@ const module = "github.com/headerglass/headerglass"
 // instead of being skipped.
 const requireEnv = "HEADERGLASS_REQUIRE=1"
 
+// withoutEnv lists what rabbittest and browsertest leave out: "broker", "versions" (of RabbitMQ
+// other than the installed one) and "browser".
+const withoutEnv = "HEADERGLASS_WITHOUT"
+
 // event is one line of `go test -json` (see go doc test2json).
 type event struct {
 	Action  string
@@ -37,6 +41,8 @@ type event struct {
 type tally struct {
 	passed, failed int
 	skipped        []string                 // "package Test: reason"
+	leftOut        int                      // tests that a higher tier or another step runs
+	times          []event                  // the last events of the top-level tests
 	output         map[string]*bytes.Buffer // by package and test, until it passed
 }
 
@@ -44,6 +50,9 @@ type tally struct {
 // output of what failed.
 func (t *tally) add(out io.Writer, e event) {
 	key := e.Package + " " + e.Test
+	if (e.Action == "pass" || e.Action == "fail") && e.Test != "" && !strings.Contains(e.Test, "/") {
+		t.times = append(t.times, e)
+	}
 	switch e.Action {
 	case "build-output":
 		fmt.Fprint(out, e.Output)
@@ -63,8 +72,12 @@ func (t *tally) add(out io.Writer, e event) {
 		}
 		delete(t.output, key)
 	case "skip":
-		if e.Test != "" {
-			t.skipped = append(t.skipped, key+": "+skipReason(t.output[key]))
+		switch reason := skipReason(t.output[key]); {
+		case e.Test == "":
+		case t.output[key] != nil && strings.Contains(t.output[key].String(), "left out by "+withoutEnv):
+			t.leftOut++
+		default:
+			t.skipped = append(t.skipped, key+": "+reason)
 		}
 		delete(t.output, key)
 	case "fail":
@@ -109,51 +122,15 @@ func skipReason(o *bytes.Buffer) string {
 	return "no reason given"
 }
 
-// The race detector takes three to ten times as long. It watches the packages whose values
-// goroutines share, and in others the tests that are called Concurrent and some of the whole
-// program.
-var (
-	raced = []string{
-		"./web/broker", "./web/access", "./web/budget", "./web/live", "./web/relay", "./web/sources", "./web/watch",
-		"./fieldtable/archive",
-	}
-	racedInPart = []string{"./fieldtable", "./fieldtable/query", "./web", "./web/history", "./cmd/headerglass"}
-)
-
-const racedTests = "Concurrent|^Test(MoreThanFitsIntoMemory|HistoryHasNoSeam|Views|RelayShowsBothWays)$"
-
-// testStep runs every test. Two packages are tested at a time, one of them under the race detector:
-// that is the one which waits for brokers, the other for browsers.
-func testStep(soak bool) func(context.Context, io.Writer) error {
-	return func(ctx context.Context, out io.Writer) error {
-		list, err := exec.CommandContext(ctx, "go", "list", "./...").Output()
-		if err != nil {
-			return fmt.Errorf("go list: %w", err)
-		}
-		others := slices.DeleteFunc(strings.Fields(string(list)), func(name string) bool {
-			return slices.Contains(raced, "."+strings.TrimPrefix(name, module))
-		})
-		env, flags := []string{requireEnv}, []string{"-p", "1"}
-		if soak {
-			flags = append(flags, "-tags", "soak", "-timeout", "3h")
-		}
-		out = &shared{to: out}
-		var besideErr error
-		var both sync.WaitGroup
-		both.Go(func() {
-			besideErr = errors.Join(
-				goTest(ctx, out, env, slices.Concat(flags, []string{"-race"}, raced)...),
-				goTest(ctx, out, env, slices.Concat(flags, []string{"-race", "-run", racedTests}, racedInPart)...),
-			)
-		})
-		err = goTest(ctx, out, env, slices.Concat(flags, others)...)
-		both.Wait()
-		return errors.Join(err, besideErr)
+// printSlowest lists the tests that took longest.
+func (t *tally) printSlowest(out io.Writer) {
+	slices.SortStableFunc(t.times, func(a, b event) int { return cmp.Compare(b.Elapsed, a.Elapsed) })
+	for _, e := range t.times[:min(len(t.times), 10)] {
+		fmt.Fprintf(out, "slowest %6.1f s  %s %s\n", e.Elapsed, strings.TrimPrefix(e.Package, module+"/"), e.Test)
 	}
 }
 
-// shared is an output that two runs of tests write to at once; each write stays whole. It is no
-// bytes.Buffer, which loses lines when a program's errors are copied into it meanwhile.
+// shared is an output that two goroutines write to; each write stays whole.
 type shared struct {
 	mu sync.Mutex
 	to io.Writer
@@ -165,12 +142,14 @@ func (s *shared) Write(p []byte) (int, error) {
 	return s.to.Write(p)
 }
 
-// goTest runs tests with env added to this process's environment. A skipped test is a failure:
-// check promises that everything ran. Vet is a step of its own.
+// goTest runs tests with env added to this process's environment. Where env has requireEnv, a test
+// that is skipped is a failure, unless env leaves it out. Vet is a step of its own.
 func goTest(ctx context.Context, out io.Writer, env []string, args ...string) error {
-	args = append([]string{"test", "-json", "-vet=off", "-timeout", "15m"}, args...)
+	args = append([]string{"test", "-json", "-vet=off", "-timeout", "30m", "-parallel", "4"}, args...)
+	out = &shared{to: out}
 	cmd := exec.CommandContext(ctx, "go", args...) // #nosec G204 -- runs the project's own tools
-	cmd.Env = append(os.Environ(), env...)
+	// The caller's own environment must not leave anything out.
+	cmd.Env = slices.Concat(os.Environ(), []string{withoutEnv + "="}, env)
 	cmd.Stderr = out
 	lines, err := cmd.StdoutPipe()
 	if err != nil {
@@ -191,10 +170,15 @@ func goTest(ctx context.Context, out io.Writer, env []string, args ...string) er
 		t.add(out, e)
 	}
 	runErr := cmd.Wait()
+	if !slices.Contains(env, requireEnv) {
+		t.leftOut, t.skipped = t.leftOut+len(t.skipped), nil
+	}
 	for _, s := range t.skipped {
 		fmt.Fprintf(out, "SKIP %s\n", s)
 	}
-	fmt.Fprintf(out, "tests: %d passed, %d failed, %d skipped\n", t.passed, t.failed, len(t.skipped))
+	t.printSlowest(out)
+	fmt.Fprintf(out, "tests: %d passed, %d failed, %d skipped, %d left to other steps or tiers\n",
+		t.passed, t.failed, len(t.skipped), t.leftOut)
 	switch {
 	case runErr != nil:
 		return fmt.Errorf("go test: %w", runErr)

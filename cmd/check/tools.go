@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 )
 
 // tool is a program that the tests start.
@@ -63,13 +64,15 @@ const policyFile = "/usr/sbin/policy-rc.d"
 // adds what the tests against all brokers need.
 func toolsStep(all bool) func(context.Context, io.Writer) error {
 	return func(ctx context.Context, out io.Writer) error {
-		if err := installMissing(ctx, out, policyFile, testTools()); err != nil {
+		// Installing mostly waits, so the tests are compiled meanwhile. Later steps report what
+		// does not compile.
+		var compiling sync.WaitGroup
+		defer compiling.Wait()
+		compiling.Go(func() { _ = run(ctx, io.Discard, nil, "go", "list", "-export", "-deps", "-test", "./...") })
+		if err := installMissing(ctx, out, policyFile, testTools()); err != nil || !all {
 			return err
 		}
-		if err := installTree(ctx, out); err != nil || !all {
-			return err
-		}
-		return errors.Join(installRabbitMQ42(ctx, out), installQpid(ctx, out))
+		return errors.Join(installTree(ctx, out), installRabbitMQ42(ctx, out), installQpid(ctx, out))
 	}
 }
 

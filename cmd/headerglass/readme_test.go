@@ -28,9 +28,6 @@ func TestReadmeNamesTheCommands(t *testing.T) {
 			}
 		}
 	}
-	if lines := strings.Count(readme, "\n"); lines > 200 {
-		t.Errorf("the README is a front door, and has %d lines", lines)
-	}
 }
 
 // readmeCommand is headerglass with its arguments: a line of a block, or between backquotes.

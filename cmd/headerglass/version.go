@@ -1,10 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"runtime"
 	"runtime/debug"
 )
+
+// releaseVersion is set by the linker in a release build, to the version in the archive's name.
+var releaseVersion string
 
 type versionCmd struct{}
 
@@ -26,7 +30,7 @@ func buildVersion(info *debug.BuildInfo, ok bool) string {
 	if !ok {
 		return "unknown version"
 	}
-	version, revision, dirty := info.Main.Version, "", ""
+	version, revision, dirty := cmp.Or(releaseVersion, info.Main.Version), "", ""
 	for _, s := range info.Settings {
 		switch {
 		case s.Key == "vcs.revision":

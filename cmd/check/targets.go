@@ -1,0 +1,91 @@
+package main
+
+// counts are the documented figures that are the same on every machine. The figures step holds
+// them. Tests assert the paths that must not allocate at all.
+func counts() []figure {
+	const history = "BenchmarkHistory/demo"
+	return []figure{
+		{"BenchmarkMemory", "heap-B/msg", atMost, 664, "heap bytes per message", []string{"encoded-B/msg"}},
+		{"BenchmarkMemory", "objects", atMost, 1000, "heap objects for a million messages", nil},
+		{history, "disk-share", atMost, 0.25, "size on disk over encoded size", []string{"encoded-B/msg"}},
+		{history, "needle-read", atMost, 0.01, "share of a history read to find a message id", nil},
+		{history, "panels-read", atMost, 0.02, "share read for a filter's total, histogram and names", nil},
+	}
+}
+
+// timings are the times and ratios that -bench prints.
+func timings() []figure {
+	const (
+		peers   = "BenchmarkPeers/mix"
+		ingest  = "BenchmarkIngestPeers/bodies=1KiB"
+		columns = "BenchmarkColumns/"
+	)
+	units := func(names ...string) []string { return names }
+	scan, calm := units("ms", "plain-ms"), units("calm-p95-ms")
+	return []figure{
+		{peers, "lookup-x", atLeast, 75, "lookup, speed over amqp091-go", units("ns/lookup", "ns/amqp091-go")},
+		{peers, "valid-x", atLeast, 55, "validation, speed over amqp091-go", units("ns/valid", "ns/amqp091-go")},
+		{peers, "project3/lookup", atMost, 1.4, "time for three keys over one", units("ns/project3", "ns/lookup")},
+		{peers, "lookup/hard-coded", atMost, 1.15, "dialect tables over fixed tags", units("ns/lookup", "ns/hard-coded")},
+		{"BenchmarkScale/idle", "count-tenant-x", atLeast, 40, "count, speed over decoding", units("ms/count-tenant")},
+		{"BenchmarkScale/ingesting", "ingest-share", atLeast, 0.8, "ingest rate kept while filters run", nil},
+		{
+			ingest, "archive-x", atLeast, 2.5, "socket to archive, rate over amqp091-go",
+			units("msgs/s-archive", "msgs/s-amqp091-go"),
+		},
+		{
+			ingest, "headers-only-x", atLeast, 5, "the same without bodies",
+			units("msgs/s-headers-only", "msgs/s-amqp091-go"),
+		},
+		{columns + "count", "columns-x", atLeast, 50, "count by index, speed over a scan", scan},
+		{columns + "needle", "columns-x", atLeast, 500, "message id by index, speed over a scan", scan},
+		{columns + "header-needle", "columns-x", atLeast, 500, "header value by index, speed over a scan", scan},
+		{columns + "facet", "columns-x", atLeast, 40, "values of a header by index, speed over a scan", scan},
+		{columns + "needle", "first/plain", atMost, 1.3, "building an index over a scan", units("first-ms", "plain-ms")},
+		{columns + "ingest", "ingest-share", atLeast, 0.97, "ingest rate with indexes over without", nil},
+		{"BenchmarkFilteredPage/value", "filter-x", atMost, 2.6, "filtered page over unfiltered", units("ms")},
+		{
+			"BenchmarkHistory/demo", "disk-share", atMost, 0.25, "size of a history over encoded size",
+			units("msgs/s", "needle-ms", "count-ms"),
+		},
+		{"BenchmarkPageOfSeveral/newest/64", "sources-x", atMost, 2, "page of 64 sources over one", units("ns/op")},
+		{
+			"BenchmarkSources", "sources-x", atMost, 1.3, "CPU per message of 64 queues over one",
+			units("cpu-ns/message", "cpu-ns/message-of-one"),
+		},
+		{
+			"BenchmarkNodeCPU", "cpu-ratio", atMost, 0.5, "CPU per message from RabbitMQ over amqp091-go",
+			units("cpu-ns/message", "cpu-ns/message-amqp091-go"),
+		},
+		{
+			"BenchmarkThroughput", "relay/plain", atLeast, 0.9, "relay throughput over a plain proxy",
+			units("msgs/s-relay", "msgs/s-plain"),
+		},
+		{"BenchmarkLatency", "µs-added", atMost, 50, "µs that the relay adds", units("µs-relay", "µs-direct")},
+
+		{"TestSiege/memory", "page-p95-ms", atMost, 200, "page time under overload", calm},
+		{"TestSiege/memory", "ingest-share", atLeast, 0.9, "ingest rate kept under overload", nil},
+		{"TestSiege/history", "page-p95-ms", atMost, 200, "page time under overload, with a history", calm},
+		{"TestSiege/history", "ingest-share", atLeast, 0.9, "ingest rate kept, with a history", nil},
+		{"TestLiveFlood", "key-p95-ms", atMost, 3000, "key press to paint at 2,000 messages/s", nil},
+		{"TestLiveFlood", "ingest-share", atLeast, 0.8, "ingest rate kept with an open tab", nil},
+		{"TestCrowd", "page/alone", atMost, 2, "page time with 300 live feeds over none", units("page-ms", "alone-ms")},
+		{"TestCrowd", "close-seconds", atMost, 5, "closing 300 live feeds", nil},
+		{"TestPeersThatNeverRead", "seconds", atMost, 5, "longest wait beside 100 stalled feeds", nil},
+		{"TestSlowloris", "seconds", atMost, 2, "slowest page beside 300 slow clients", nil},
+		{"TestFilterAbuse", "seconds", atMost, 3, "slowest response to an abusive filter", nil},
+		{"TestConcurrentScans", "seconds", atMost, 5, "slowest response during 100 scans", nil},
+		{"TestHostileTablesAreCheap", "seconds", atMost, 20, "reading the worst table", nil},
+		{"TestManyErrorsAreCheap", "seconds", atMost, 20, "printing a table with 100,000 errors", nil},
+		{"TestRepeatedNamesAreCheap", "seconds", atMost, 10, "tree of a million repeated names", nil},
+	}
+}
+
+// soakTimings are reported by tests with the build tag soak.
+func soakTimings() []figure {
+	return []figure{
+		{"TestLiveFloodForAMinute", "key-p95-ms", atMost, 200, "key press to paint at 5,000 messages/s", nil},
+		{"TestKeysAmongAMillion", "key-p95-ms", atMost, 500, "key press to paint among a million messages", nil},
+		{"TestCrowdOf5000", "page/alone", atMost, 1.1, "page time with 5,000 live feeds over none", []string{"alone-ms"}},
+	}
+}

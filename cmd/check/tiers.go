@@ -1,0 +1,140 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+)
+
+// tier says how much a run checks. Each tier runs the steps of those below it.
+type tier int
+
+const (
+	tierQuick tier = iota
+	tierDefault
+	tierAll
+	tierBench // in no tier: only -bench and -only run it
+)
+
+func (t tier) String() string { return [...]string{"-quick", "default", "-all", "-bench"}[t] }
+
+// options are the command line's flags.
+type options struct {
+	quick, all, bench      bool
+	soak, release, clients bool
+	only, brokers          string
+	fuzzTime               time.Duration
+}
+
+func (o options) tier() tier {
+	switch {
+	case o.all:
+		return tierAll
+	case o.quick:
+		return tierQuick
+	}
+	return tierDefault
+}
+
+// everyBroker reports whether the run uses other brokers than the installed RabbitMQ.
+func (o options) everyBroker() bool { return o.all || o.brokers == allBrokers }
+
+// steps returns every step, in the order in which they run.
+func (o options) steps() []step {
+	return []step{
+		{"tools", tierDefault, "install RabbitMQ, Chromium and what else the tests need", toolsStep(o.everyBroker())},
+		{"format", tierQuick, "gofmt", checkFormat},
+		{"modules", tierDefault, "go.mod is tidy, module sums match", checkModules},
+		{"generated", tierQuick, "templ output is what is committed", checkGenerated},
+		{"vet", tierQuick, "go vet, with all build tags", command("go", "vet", "-tags", allTags, "./...")},
+		{"static", tierDefault, "staticcheck", command("go", "tool", "staticcheck", "./...")},
+		{"lint", tierAll, "golangci-lint, ESLint and tsc on new files", checkLint},
+		{"test", tierQuick, "the tests of this tier", o.runTests},
+		{"lake", tierDefault, "DuckDB and pandas read and write Parquet", lakeStep(o.soak)},
+		{"race", tierAll, "every test that needs no browser, under the race detector", checkRaces},
+		{"brokers", tierAll, "the broker tests against RabbitMQ 4.0, 4.2 and Qpid Broker-J", checkBrokers},
+		{"siege", tierAll, "the overload test: bounded memory, and every page is served", checkSiege},
+		{"figures", tierAll, "documented counts: allocations, heap, bytes read, size on disk", checkCounts},
+		{"fuzz", tierAll, "every fuzz target for a short time", fuzzStep(cmp.Or(o.fuzzTime, 2*time.Second))},
+		{"build", tierAll, "Linux, macOS and Windows on amd64 and arm64", checkBuilds},
+		{"release", tierAll, "archives, packages and the image, as a snapshot", checkRelease},
+		{"clients", tierAll, "what the page says of clients, against their releases", checkClients},
+		{"bench", tierBench, "times and ratios beside their targets; a miss is no failure", benchStep(o.soak)},
+	}
+}
+
+// plan returns the steps that the options select.
+func (o options) plan() ([]step, error) {
+	switch {
+	case o.brokers != "" && o.brokers != allBrokers:
+		return nil, fmt.Errorf(`-brokers %q is unknown: it is "all" or left out`, o.brokers)
+	case o.quick && (o.all || o.soak || o.brokers != ""):
+		return nil, errors.New("-quick cannot be combined with -all, -soak or -brokers")
+	}
+	steps := o.steps()
+	if o.only != "" {
+		names := strings.Split(o.only, ",")
+		for i, name := range names {
+			if name == "widths" { // a former step: gofmt is all that checks the layout now
+				names[i] = "format"
+			} else if !slices.ContainsFunc(steps, func(s step) bool { return s.name == name }) {
+				return nil, fmt.Errorf("there is no step %q; -list names them", name)
+			}
+		}
+		return slices.DeleteFunc(steps, func(s step) bool { return !slices.Contains(names, s.name) }), nil
+	}
+	added := map[string]bool{
+		"brokers": o.everyBroker(), "release": o.release, "clients": o.clients, "fuzz": o.fuzzTime > 0,
+		"bench": o.bench, "tools": o.bench,
+	}
+	benchOnly := o.bench && !o.quick && !o.all
+	return slices.DeleteFunc(steps, func(s step) bool {
+		return !added[s.name] && (benchOnly || s.tier > o.tier())
+	}), nil
+}
+
+// crashTests are the crash matrices, which -all runs.
+const crashTests = `^TestAHundredKills$|^TestNode.*WhenKilled$`
+
+// slowTests need neither a broker nor a browser, but take too long for -quick.
+const slowTests = `^Test(SLOW)$`
+
+// slowPackages start first, so that the run does not end with one of them on a single core.
+func slowPackages() []string {
+	return []string{"./web/broker", "./cmd/headerglass", "./views", "./web"}
+}
+
+// testCommand returns the environment and the arguments of the test step.
+func (o options) testCommand() (env, args []string) {
+	env, args = []string{requireEnv}, []string{"-p", "2"}
+	switch {
+	case o.quick:
+		env = []string{withoutEnv + "=broker,browser"}
+		args = []string{"-p", "4", "-short", "-skip", crashTests + "|" + slowTests}
+	case o.soak:
+		args = []string{"-p", "1", "-tags", "soak", "-timeout", "3h"}
+		if !o.everyBroker() {
+			env = append(env, withoutEnv+"=versions")
+		}
+	case !o.everyBroker():
+		env = append(env, withoutEnv+"=versions")
+		args = append(args, "-skip", crashTests)
+	}
+	return env, slices.Concat(args, slowPackages(), []string{"./..."})
+}
+
+func (o options) runTests(ctx context.Context, out io.Writer) error {
+	env, args := o.testCommand()
+	return goTest(ctx, out, env, args...)
+}
+
+// checkRaces leaves out the browser tests, whose time goes into Chromium.
+func checkRaces(ctx context.Context, out io.Writer) error {
+	args := slices.Concat([]string{"-race", "-p", "2"}, slowPackages(), []string{"./..."})
+	return goTest(ctx, out, []string{requireEnv, withoutEnv + "=browser"}, args...)
+}

@@ -1,0 +1,110 @@
+package main
+
+import (
+	"bytes"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestPlan(t *testing.T) {
+	const standard = "tools format modules generated vet static test lake"
+	for _, tt := range []struct {
+		options options
+		want    string // empty: an error
+	}{
+		{options{quick: true}, "format generated vet test"},
+		{options{}, standard},
+		{options{all: true}, "tools format modules generated vet static lint test lake race brokers siege figures " +
+			"fuzz build release clients"},
+		{options{bench: true}, "tools bench"},
+		{options{brokers: "all", release: true, clients: true}, standard + " brokers release clients"},
+		{options{fuzzTime: time.Second}, standard + " fuzz"},
+		{options{only: "fuzz,widths,figures"}, "format figures fuzz"},
+		{options{only: "nothing"}, ""},
+		{options{brokers: "some"}, ""},
+		{options{quick: true, all: true}, ""},
+	} {
+		steps, err := tt.options.plan()
+		var names []string
+		for _, s := range steps {
+			names = append(names, s.name)
+		}
+		if got := strings.Join(names, " "); got != tt.want || (err != nil) != (tt.want == "") {
+			t.Errorf("%+v: got %q, %v, want %q", tt.options, got, err, tt.want)
+		}
+	}
+}
+
+func TestTestCommand_AllLeavesNothingOut(t *testing.T) {
+	env, args := options{all: true}.testCommand()
+	narrows := func(arg string) bool { return arg == "-skip" || arg == "-short" || arg == "-run" }
+	if !slices.Equal(env, []string{requireEnv}) || slices.ContainsFunc(args, narrows) || !slices.Contains(args, "./...") {
+		t.Errorf("-all runs go test %q with %q", args, env)
+	}
+}
+
+func TestDocumentedCommands(t *testing.T) {
+	want := map[string][]string{".ci/run": {"go run ./cmd/check -all"}, "README.md": {releaseCommand}}
+	for _, s := range (options{}).steps() {
+		want["static/manual/development.md"] = append(want["static/manual/development.md"], "| `"+s.name+"` |")
+	}
+	root, err := os.OpenRoot("../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = root.Close() })
+	for name, phrases := range want {
+		text, err := root.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, phrase := range phrases {
+			if !bytes.Contains(text, []byte(phrase)) {
+				t.Errorf("%s does not contain %q", name, phrase)
+			}
+		}
+	}
+}
+
+// No CI step runs -bench, so this notices a benchmark or test that was renamed.
+func TestFigures_NameExistingFunctions(t *testing.T) {
+	t.Chdir("../..")
+	functions, err := testFunctions("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var all []string
+	for _, names := range functions {
+		all = append(all, names...)
+	}
+	for _, f := range slices.Concat(counts(), timings(), soakTimings()) {
+		if name, _, _ := strings.Cut(f.name, "/"); !slices.Contains(all, name) {
+			t.Errorf("there is no function %s", name)
+		}
+	}
+}
+
+func TestFigure_Report(t *testing.T) {
+	measured := parseResults("goos: linux\nBenchmarkScale/idle-2 \t 10\t 39.9 count-x\t 0.04 ms/page\n" +
+		"=== ATTR  TestAbuse/a seconds 3.01\n=== ATTR  TestAbuse/b seconds 1\nPASS\n")
+	for _, tt := range []struct {
+		figure  figure
+		reached bool
+	}{
+		{figure{name: "BenchmarkScale/idle", unit: "count-x", limit: atLeast, bound: 39.9}, true},
+		{figure{name: "BenchmarkScale/idle", unit: "count-x", limit: atLeast, bound: 40}, false},
+		{figure{name: "TestAbuse", unit: "seconds", limit: atMost, bound: 3}, false},
+		{figure{name: "TestAbuse/b", unit: "seconds", limit: atMost, bound: 1}, true},
+	} {
+		if reached, err := tt.figure.report(io.Discard, measured); reached != tt.reached || err != nil {
+			t.Errorf("%+v: reached is %v, %v", tt.figure, reached, err)
+		}
+	}
+	if _, err := (figure{name: "TestAbuse", unit: "bytes"}).report(io.Discard, measured); err == nil {
+		t.Error("a figure that was not measured is no error")
+	}
+}
