@@ -63,7 +63,8 @@ func installScriptLinters(ctx context.Context, out io.Writer) (string, error) {
 		if err := os.CopyFS(dir, os.DirFS(lintDir)); err != nil {
 			return err
 		}
-		return run(ctx, out, nil, "npm", "ci", "--prefix", dir, "--no-audit", "--no-fund", "--ignore-scripts")
+		return run(ctx, out, nil, "npm", "ci", "--prefix", dir, "--no-audit", "--no-fund", "--ignore-scripts",
+			"--loglevel", "error")
 	})
 }
 

@@ -6,8 +6,9 @@ func counts() []figure {
 	const history = "BenchmarkHistory/demo"
 	return []figure{
 		{"BenchmarkMemory", "heap-B/msg", atMost, 664, "heap bytes per message", []string{"encoded-B/msg"}},
-		{"BenchmarkMemory", "objects", atMost, 1000, "heap objects for a million messages", nil},
-		{history, "disk-share", atMost, 0.25, "size on disk over encoded size", []string{"encoded-B/msg"}},
+		{"BenchmarkMemory", "objects", atMost, 750, "heap objects for a million messages", nil},
+		{"BenchmarkMemory", "allocs/op", atMost, 50_000, "allocations while a million messages are stored", nil},
+		{history, "disk-share", atMost, 0.21, "size on disk over encoded size", []string{"encoded-B/msg"}},
 		{history, "needle-read", atMost, 0.01, "share of a history read to find a message id", nil},
 		{history, "panels-read", atMost, 0.02, "share read for a filter's total, histogram and names", nil},
 	}

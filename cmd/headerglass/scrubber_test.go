@@ -12,7 +12,7 @@ import (
 )
 
 func TestScrubber_ErrorsShowNoPassword(t *testing.T) {
-	const url = "amqp://ann:zq7x@127.0.0.1:1/"
+	const url = "amqp://ann:zq7x@127.0.0.1:1/" // #nosec G101 -- a made-up password
 	config := func(text string) []string { return []string{"--config", writeConfig(t, text)} }
 	for _, tt := range []struct {
 		name, env string
@@ -46,7 +46,7 @@ func TestScrubber_ErrorsShowNoPassword(t *testing.T) {
 }
 
 func TestScrubber_LogShowsNoSecretFromAFile(t *testing.T) {
-	const password = `p"ss/wörd<1>`
+	const password = `p"ss/wörd<1>` // #nosec G101 -- a made-up password
 	dir := t.TempDir()
 	args := []string{
 		"--amqp-password=@" + writeFile(t, filepath.Join(dir, "password"), password+"\n"),

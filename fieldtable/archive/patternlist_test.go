@@ -53,7 +53,7 @@ func TestParseRedaction_Separators(t *testing.T) {
 }
 
 func TestParseRedaction_RefusesWhatCannotBeMeant(t *testing.T) {
-	for list, want := range map[string]string{
+	for list, want := range map[string]string{ // #nosec G101 -- header names, not credentials
 		"'a,b'":                   "not a valid pattern",
 		"“a”":                     "not a valid pattern",
 		"[a, b]":                  "not a valid pattern",

@@ -3,6 +3,7 @@ package lake
 import (
 	"bytes"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -23,7 +24,7 @@ func TestRedactedColumn(t *testing.T) {
 		d := wire.Delivery{Header: wire.AppendContentHeaderPayload(nil, 0)}
 		if i%5 > 0 {
 			table := encode.Table(func(e *encode.Encoder) {
-				e.Str("padding", string(bytes.Repeat([]byte{'a' + byte(i%26)}, i%300)))
+				e.Str("padding", strings.Repeat("abcdefghijklmnopqrstuvwxyz"[i%26:][:1], i%300))
 				e.Int32([]string{"retries", "amount"}[i%2], int32(i%3))
 			})
 			d.Header = wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: table})
