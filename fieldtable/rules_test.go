@@ -129,7 +129,7 @@ func checkRoom(t *testing.T, p pkg) {
 		"web/capture":       {"fieldtable", "web/lake", "web/internal/redacted"},
 		"web/lake":          {"fieldtable", "web/internal/redacted"},
 		"web/history":       {"fieldtable"},
-		"web/broker":        {"fieldtable", "web/history"},
+		"web/broker":        {"fieldtable", "web/history", "web/broker/internal"},
 		"web/live":          {"fieldtable", "web/budget"},
 		"web/demoserver":    {"fieldtable"},
 		"web/relay":         {"fieldtable", "web/capture", "web/history"},
