@@ -62,7 +62,8 @@
 //	5L, 1.5f, 2d, 0xFF   what the number equals, and what is           as the number
 //	                     displayed as that word; 0x of octets
 //
-// A number of digits alone that begins with 0 is refused: it is octal in Java and C.
+// A number with leading zeros is decimal: 010 is 10. [Filter.Notes] says so, because it is octal in
+// Java and C.
 //
 // Numbers are compared exactly, whatever their types, with one exception: a literal with a point or
 // an exponent is first rounded to the width of the float that it is compared with, float32 for tag

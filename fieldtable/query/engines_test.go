@@ -305,8 +305,6 @@ func TestSelectorsRefusedWithAReason(t *testing.T) {
 		{"XPATH('//book')", "not into the body"},
 		{"REGEX('^a', car)", "MATCHES"},
 		{"UPPER(car) = 'BLUE'", "(?i)"},
-		{"n = 0777", "octal"},
-		{"0777L = n", "write 777 for the number"},
 		{"+car", "Expected a comparison"},
 		{"car = NULL", "IS NULL"},
 		{"n == 5 == 5", "one operator"},

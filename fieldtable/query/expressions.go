@@ -272,9 +272,6 @@ func newConstant(t token) (*constant, *Error) {
 	case isBoolWord(t.text):
 		c.class, c.bool = resultBool, strings.EqualFold(t.text, "true")
 	default:
-		if err := refuseOctal(t); err != nil {
-			return nil, err
-		}
 		digits := t.text
 		if n, ok := suffixedNumber(digits); ok {
 			digits = plainDigits(n, digits)
@@ -285,21 +282,6 @@ func newConstant(t token) (*constant, *Error) {
 		}
 	}
 	return c, nil
-}
-
-func refuseOctal(t token) *Error {
-	if t.kind != tokWord || !octal(t.text) {
-		return nil
-	}
-	digits := strings.TrimRight(t.text, "lL")
-	digits = strings.TrimLeft(digits[:len(digits)-1], "0") + digits[len(digits)-1:]
-	return errorAt(
-		t,
-		"%s is octal in Java, and decimal elsewhere: write %s for the number, '%s' for the text.",
-		t.text,
-		digits,
-		t.text,
-	)
 }
 
 // comparisonOf reads what is asked of an expression.

@@ -51,7 +51,37 @@ func (q *Filter) Notes(seen []archive.KeyCount) []Note {
 	for _, text := range q.textsInArithmetic() {
 		notes = append(notes, Note{Text: text + " is no number: what is calculated with it is unknown."})
 	}
+	notes = append(notes, q.leadingZeros()...)
 	return notes[:min(len(notes), maxNotes)]
+}
+
+// leadingZeros returns a note for each number that a JMS selector would read as octal.
+func (q *Filter) leadingZeros() (notes []Note) {
+	var noted []string
+	l := lexer{src: q.text}
+	for len(notes) < maxNotes {
+		t, err := l.next()
+		if err != nil || t.kind == tokEnd {
+			break
+		}
+		if t.kind != tokWord || !octal(t.text) || slices.Contains(noted, t.text) {
+			continue
+		}
+		noted = append(noted, t.text)
+		digits := strings.TrimLeft(strings.TrimRight(t.text, "lL"), "+-")
+		value := cmp.Or(strings.TrimLeft(digits, "0"), "0")
+		if t.text[0] == '-' {
+			value = "-" + value
+		}
+		n := Note{Text: t.text + " is the decimal number " + value + " here; Java and JMS selectors read it as octal."}
+		for _, spelling := range []string{value, "'" + t.text + "'"} {
+			if filter, ok := q.respelled(t.text, spelling); ok {
+				n.Readings = append(n.Readings, filter)
+			}
+		}
+		notes = append(notes, n)
+	}
+	return notes
 }
 
 // textsInArithmetic are the texts that are written where only numbers can be calculated with.

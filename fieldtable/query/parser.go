@@ -647,9 +647,6 @@ func (p *parser) literal(c *condition, where string, equality bool) (literal, *E
 	case t.kind != tokWord && t.kind != tokName && t.kind != tokText:
 		return literal{}, p.expected("Expected a value %s: a word, a number or text in single quotes", where)
 	}
-	if err := refuseOctal(t); err != nil {
-		return literal{}, err
-	}
 	if t.kind == tokWord && p.peek().is("(") {
 		return literal{}, unknownFunction(t)
 	}

@@ -184,8 +184,6 @@ func TestCompileErrors(t *testing.T) {
 		{"a LIKE '" + strings.Repeat("_", 65) + "'", 7, 74, "at most 64"},
 		{"'x'", 3, 3, "Expected a comparison after a value"},
 		{"5", 1, 1, "Expected a comparison after a value"},
-		{"a = 0777", 4, 8, "write 777 for the number, '0777' for the text"},
-		{"a IN (1, 007)", 9, 12, "write 7 for the number"},
 		{"a[*] + 1 = 2", 11, 12, "[*] stands for several values"},
 		{"$headers = (a)", 13, 14, "can only be there or not"},
 		{"5 < $routing_key + ", 19, 19, "Expected a value"},
