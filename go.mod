@@ -41,6 +41,10 @@ require github.com/google/flatbuffers v26.12.11+incompatible
 
 require github.com/dlclark/regexp2 v1.12.0
 
+require go.etcd.io/bbolt v1.5.0
+
+require golang.org/x/exp v0.0.0-20261211212107-2c960c75c82f
+
 require (
 	github.com/a-h/parse v0.0.42 // indirect
 	github.com/andybalholm/brotli v1.3.0 // indirect
@@ -79,10 +83,10 @@ require (
 	github.com/xdg-go/stringprep v1.0.5 // indirect
 	go.yaml.in/yaml/v4 v4.0.0
 	golang.org/x/exp/typeparams v0.0.0-20231108232855-2478ac86f678 // indirect
-	golang.org/x/mod v0.43.0 // indirect
+	golang.org/x/mod v0.44.0 // indirect
 	golang.org/x/sync v0.25.0 // indirect
 	golang.org/x/text v0.45.0
-	golang.org/x/tools v0.53.0 // indirect
+	golang.org/x/tools v0.54.0
 	google.golang.org/protobuf v1.36.12
 	gopkg.in/tomb.v1 v1.0.0-20141024135613-dd632973f1e7 // indirect
 	honnef.co/go/tools v0.8.2 // indirect

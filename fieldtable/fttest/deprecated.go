@@ -4,7 +4,7 @@
 package fttest
 
 import (
-	"math/rand/v2"
+	"math/rand"
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/specimens"

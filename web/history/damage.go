@@ -23,6 +23,7 @@ type Damage struct {
 	Index bool
 
 	manifest bool // it is the manifest
+	spooled  bool // it is a record of a spool
 }
 
 // String is a sentence without the full stop.
@@ -34,6 +35,8 @@ func (d Damage) String() string {
 	switch {
 	case d.manifest:
 		return d.File + " cannot be read: no message is lost, but their origin, mode and redaction are unknown"
+	case d.spooled:
+		return d.File + " has a damaged record: its " + d.lost()
 	case d.Whole:
 		return "no file of the log is in the folder: what the history had kept is lost"
 	case d.Index:

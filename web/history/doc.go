@@ -61,6 +61,14 @@
 // count as drained, with no age limit and an unknown redaction. Files named "state-*" belong to
 // [History.SaveState].
 //
+// A stream, an exchange copy and a relay read such messages once, and lift that protection if every
+// one shows that no drain stored it.
+//
+// # Other versions
+//
+// A history with any file of a newer format is refused, and not changed. The spool of release
+// e44430a is read by [View] and migrated by [History.Load]; see [Spool].
+//
 // # What is kept
 //
 // Everything that arrived: the content header as delivered and the whole body, whatever an archive

@@ -1,12 +1,13 @@
 package history
 
 import (
-	"bytes"
 	"encoding/binary"
 	"hash/crc32"
 )
 
 const (
+	// format must be raised whenever an older version would misread a file. Add a fixture of the
+	// new format to cmd/headerglass/testdata/releases then.
 	format      = 1
 	headerBytes = 64
 	keyBytes    = 32
@@ -51,8 +52,7 @@ func (h header) encode() []byte {
 
 // parseHeader reports whether b is a header of this format.
 func parseHeader(b []byte) (h header, ok bool) {
-	if len(b) != headerBytes || !bytes.Equal(b[:8], magic()) || binary.LittleEndian.Uint32(b[8:]) != format ||
-		binary.LittleEndian.Uint32(b[headerBytes-4:]) != checksum(0, b[:headerBytes-4]) {
+	if headerFormat(b) != format {
 		return header{}, false
 	}
 	h.passed = binary.LittleEndian.Uint32(b[12:])

@@ -71,8 +71,9 @@ type Config struct {
 	// Budget shares MaxBytes with other histories, from Load to Close; nil: it is not shared.
 	Budget *Budget
 
-	fileBytes int64 // how large a file of the log grows; 0: as the bound says
-	keyFiles  int   // how many sealed files have their keys together; 0: 64
+	fileBytes int64  // how large a file of the log grows; 0: as the bound says
+	keyFiles  int    // how many sealed files have their keys together; 0: 64
+	spool     string // the file that Load copies, for a view of a spool
 }
 
 // History keeps messages on disk. One goroutine at a time may use it; Stats, Holds, NewRecord,
@@ -83,6 +84,8 @@ type History struct {
 	disk    disk
 	key     [keyBytes]byte
 	unclean bool
+	// temporary is the directory that Close removes; only the view of a spool has one.
+	temporary string
 
 	// writing is held while the log is changed: by Append, Check and Close, and by whileIdle. It
 	// guards the fields from here to added. unstored counts the records of the last Append that
@@ -166,6 +169,9 @@ func openOn(d disk, dir string, cfg Config) (*History, error) {
 		return nil, fmt.Errorf("a history has at least %d MiB", MinMaxBytes>>20)
 	}
 	s := newHistory(d, dir, cfg)
+	if err := checkFormats(d); err != nil {
+		return nil, s.explain(err)
+	}
 	locked := d.lock()
 	s.readOnly = errors.Is(locked, syscall.EROFS) || errors.Is(locked, fs.ErrPermission)
 	if locked != nil && !s.readOnly {
@@ -200,10 +206,16 @@ func newHistory(d disk, dir string, cfg Config) *History {
 }
 
 // View opens the history in a folder to read it: one that an explorer is at work on, or a copy of
-// one. Nothing in the folder is changed.
+// one. Nothing in the folder is changed. dir may also be a file that [Spool] has returned.
 func View(dir string, log *slog.Logger) (*History, error) {
+	if isSpool(dir) {
+		return viewSpool(dir, log)
+	}
 	s := newHistory(&folder{path: dir}, dir, Config{Logger: log})
 	s.readOnly = true
+	if err := checkFormats(s.disk); err != nil {
+		return nil, s.explain(err)
+	}
 	if err := s.open(); err != nil {
 		s.closeFiles()
 		return nil, s.explain(err)
@@ -265,7 +277,9 @@ func (s *History) open() error {
 		}
 		files = append(files, l)
 	}
-	if err := s.readKey(headers, len(files) > 0); err != nil {
+	// A crash can tear the header of the very first file, before anything was stored.
+	torn := len(files) == 1 && len(sealed) == 0 && files[0].size <= headerBytes && !slices.Contains(names, keyFile)
+	if err := s.readKey(headers, len(files) > 0 && !torn); err != nil {
 		return err
 	}
 	slices.SortFunc(files, func(a, b *logFile) int { return cmp.Compare(a.first, b.first) })
@@ -307,6 +321,7 @@ func (s *History) readKey(headers []header, some bool) error {
 		return errors.New("it is damaged or is no history: no file in it has a sound header")
 	default:
 		_, _ = rand.Read(s.key[:])
+		s.adoptSpoolKey()
 	}
 	s.keyless = true
 	return nil
@@ -574,7 +589,10 @@ func (s *History) Close() error {
 		err = s.mark(kindClosed)
 	}
 	s.closeFiles()
-	return errors.Join(err, s.disk.unlock())
+	if err = errors.Join(err, s.disk.unlock()); s.temporary != "" {
+		err = errors.Join(err, os.RemoveAll(s.temporary))
+	}
+	return err
 }
 
 func (s *History) closeFiles() {

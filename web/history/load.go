@@ -18,11 +18,15 @@ type Loaded struct {
 // sealed on disk, see [History.Pace]. It is called once, before Append.
 //
 // Load fails if stored messages still have values that the archive redacts and that would be shown.
+// With a Config.Source at a broker, it first migrates a spool beside the history's directory.
 func (s *History) Load(a *archive.Archive, prints int) (l Loaded, err error) {
 	if err := s.checkRedaction(a); err != nil {
 		return l, s.explain(err)
 	}
 	if l, err = s.load(a, prints); err != nil || s.readOnly {
+		return l, err
+	}
+	if err := s.migrate(a, &l, prints); err != nil {
 		return l, err
 	}
 	// Expire before the fingerprints are handed out. A drain would otherwise take a redelivery for
@@ -40,8 +44,9 @@ func (s *History) Load(a *archive.Archive, prints int) (l Loaded, err error) {
 		a.Writer().Seal() // a file expires as a whole
 	}
 	if oldest := s.runsOf(1, 1)[0]; s.begun && oldest.Mode == modeUnknown && s.maxAge(oldest) == 0 {
-		s.cfg.Logger.Warn("the history has messages of an older release, which may have drained them: they are "+
-			"deleted only if an age limit is given, or dropping the oldest is allowed", "folder", s.dir)
+		s.cfg.Logger.Warn("the history has messages of an older release, which may have drained them: unless "+
+			"their contents rule that out, they are deleted only if an age limit is given, or dropping the oldest "+
+			"is allowed", "folder", s.dir)
 	}
 	if s.cfg.Budget != nil {
 		s.cfg.Budget.join(s)

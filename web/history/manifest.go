@@ -34,6 +34,8 @@ type Source struct {
 	// DefaultAge says that nobody asked for Config.MaxAge, so that it does not apply to messages
 	// that an earlier drain stored.
 	DefaultAge bool
+	// KeepAll treats the size limit in every mode as drain does: only Config.DropOldest deletes.
+	KeepAll bool
 }
 
 // manifest is the content of manifestFile.
@@ -69,9 +71,9 @@ func readManifest(d disk) (m manifest, err error) {
 	if err != nil || data == nil {
 		return m, err
 	}
-	var version struct{ Format int }
+	var version struct{ Format uint64 }
 	if json.Unmarshal(data, &version) == nil && version.Format > manifestFormat {
-		return m, fmt.Errorf("%s has format %d: it was written by a newer version", manifestFile, version.Format)
+		return m, newerError{manifestFile, version.Format}
 	}
 	err = json.Unmarshal(data, &m)
 	byFirst := func(a, b run) int { return cmp.Compare(a.First, b.First) }

@@ -156,7 +156,10 @@ func (r *Record) room() int64 { return room(r.Size(), frameBytes+int64(len(r.hea
 // [Loaded.Prints]; where something was removed it is not kept, since with it a removed value could
 // be guessed.
 func (r *Record) Seal(redactor *archive.Redactor, print uint64) {
-	spans := redactor.Redact(r.head.header())
+	r.seal(redactor.Redact(r.head.header()), print)
+}
+
+func (r *Record) seal(spans []archive.Span, print uint64) {
 	le := binary.LittleEndian
 	le.PutUint32(r.head[atRemoved:], uint32(len(spans)))
 	if !r.Redacted() {

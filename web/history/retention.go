@@ -76,7 +76,7 @@ func (s *History) oldestLocked() (uint64, bool) {
 // mayDrop reports whether a message may be deleted to make room.
 func (s *History) mayDrop(seq uint64) bool {
 	src := s.cfg.Source
-	return s.cfg.DropOldest || src != nil && src.Mode != source.Drain && !s.runsOf(seq, seq)[0].Drained
+	return s.cfg.DropOldest || src != nil && src.Mode != source.Drain && !src.KeepAll && !s.runsOf(seq, seq)[0].Drained
 }
 
 // mayDropOldest reports whether there is a message that may be deleted to make room. Only the

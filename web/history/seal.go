@@ -57,6 +57,7 @@ func signal(c chan<- struct{}) {
 func (s *History) keep() {
 	ctx, stop := context.WithCancel(context.Background())
 	s.stop = stop
+	s.working.Go(func() { s.reclassify(ctx, s.sealer.archive) })
 	s.working.Go(func() {
 		tick := time.NewTicker(s.upkeepPeriod())
 		defer tick.Stop()
