@@ -22,6 +22,7 @@ type sourceFlags struct {
 	connectionFlags `group:"The broker:"`
 	Management      secret `group:"The broker:" placeholder:"URL" help:"RabbitMQ's management API, http://host:15672, to learn the queue's type first; or @FILE with it."`
 	historyFlags    `group:"What is kept:"`
+	spoolFlags
 }
 
 // namedFlags name what is read.
@@ -58,7 +59,7 @@ type serveCmd struct {
 
 // bounds says which bound is out of bounds.
 func (c *sourceFlags) bounds() error {
-	if err := c.historyFlags.check(); err != nil {
+	if err := c.checkStorage(); err != nil {
 		return err
 	}
 	switch {
@@ -207,6 +208,7 @@ func (c *sourceFlags) config() broker.Config {
 
 // Run shows what is read until a signal arrives.
 func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error {
+	c.warnOfIgnoredSpool(std.err)
 	list, err := c.all(kctx)
 	if err != nil {
 		return err

@@ -31,6 +31,7 @@ func (s *Supervisor) openHistory(m *member, r registration) (err error) {
 
 func (s *Supervisor) writableHistory(spec Spec, r registration) (*history.History, error) {
 	src := history.Source{Origin: r.origin, Mode: source.Relayed, Dialect: "auto", DefaultAge: spec.History.MaxAge == nil}
+	src.KeepAll = spec.History.KeepAll
 	switch {
 	case spec.Demo:
 		src.Mode = source.Demo
@@ -107,10 +108,17 @@ func (m *member) recordProduct() (stop func()) {
 }
 
 // Inputs returns a Spec for each history and each file among paths, the histories first. A
-// directory is one history, or has several in it.
+// directory is one history, or has several in it. A spool counts as a history.
 func Inputs(paths []string) ([]Spec, error) {
 	var stored, files []Spec
 	for _, path := range paths {
+		before, spool := len(stored), history.Spool(path)
+		if spool != "" {
+			stored = append(stored, Spec{Stored: spool})
+		}
+		if spool != "" && spool == path {
+			continue
+		}
 		if info, err := os.Stat(path); err != nil || !info.IsDir() {
 			files = append(files, Spec{Files: []string{path}})
 			continue
@@ -123,7 +131,6 @@ func Inputs(paths []string) ([]Spec, error) {
 		if err != nil {
 			return nil, &SpecError{err}
 		}
-		before := len(stored)
 		for _, e := range entries {
 			if dir := filepath.Join(path, e.Name()); history.Is(dir) {
 				stored = append(stored, Spec{Stored: dir})

@@ -23,7 +23,7 @@ type Spec struct {
 	Listener net.Listener
 	// Files are exports or captures, which are read one after the other into one source.
 	Files []string
-	// Stored is the directory of a history, which is opened read-only.
+	// Stored is the directory of a history or the file of a spool, which is opened read-only.
 	Stored string
 	// Search finds queues while the Supervisor runs, and starts a source for each.
 	Search *Search
@@ -50,4 +50,6 @@ type History struct {
 	MaxAge *time.Duration
 	// DropOldest deletes the oldest messages at MaxBytes even if they were drained.
 	DropOldest bool
+	// KeepAll protects messages at MaxBytes in every mode as if they were drained.
+	KeepAll bool
 }

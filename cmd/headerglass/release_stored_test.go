@@ -1,0 +1,269 @@
+package main
+
+import (
+	"archive/tar"
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/demoserver"
+	"github.com/headerglass/headerglass/web/eventually"
+	"github.com/headerglass/headerglass/web/history"
+)
+
+var releaseBinary = flag.String("release.binary", "", "start this binary, to record or check what a release does")
+
+// startReleased starts the program that -release.binary names, or else this one.
+func startReleased(t *testing.T, env []string, args ...string) *child {
+	t.Helper()
+	return startChildWith(t, func(cmd *exec.Cmd) {
+		if cmd.Env = append(cmd.Env, env...); *releaseBinary != "" {
+			cmd.Path, cmd.Args = *releaseBinary, append([]string{*releaseBinary}, args...)
+		}
+	}, args...)
+}
+
+func noError(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// storedBy unpacks the files that a release wrote; see testdata/releases/README.md.
+func storedBy(t *testing.T, release string) string {
+	t.Helper()
+	packed, err := fs.ReadFile(os.DirFS("testdata/releases"), release+".tar.gz")
+	noError(t, err)
+	unzipped, err := gzip.NewReader(bytes.NewReader(packed))
+	noError(t, err)
+	root, err := os.OpenRoot(t.TempDir())
+	noError(t, err)
+	defer func() { noError(t, root.Close()) }()
+	for files := tar.NewReader(unzipped); ; {
+		f, err := files.Next()
+		if errors.Is(err, io.EOF) {
+			return root.Name()
+		}
+		noError(t, err)
+		if f.Typeflag == tar.TypeReg {
+			data, err := io.ReadAll(files)
+			noError(t, errors.Join(err, root.MkdirAll(filepath.Dir(f.Name), 0o700), root.WriteFile(f.Name, data, 0o600)))
+		}
+	}
+}
+
+func contentsOf(t *testing.T, dir string) map[string]string {
+	t.Helper()
+	files, root := map[string]string{}, os.DirFS(dir)
+	noError(t, fs.WalkDir(root, ".", func(name string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		data, err := fs.ReadFile(root, name)
+		files[name] = string(data)
+		return err
+	}))
+	return files
+}
+
+// storedMessage is what every format keeps of a message.
+type storedMessage struct {
+	Exchange   string
+	RoutingKey string `json:"routing_key"`
+	Header     []byte `json:"content_header_base64"`
+	Body       []byte `json:"body_base64"`
+}
+
+func readJSONL(t *testing.T, dir, name string) (messages []storedMessage) {
+	t.Helper()
+	data, err := fs.ReadFile(os.DirFS(dir), name)
+	noError(t, err)
+	for line := range bytes.Lines(data) {
+		var m storedMessage
+		noError(t, json.Unmarshal(line, &m))
+		messages = append(messages, m)
+	}
+	return messages
+}
+
+func exportOf(t *testing.T, path string, flags ...string) []storedMessage {
+	t.Helper()
+	dir := t.TempDir()
+	code, _, said := runCLI(t, "", append([]string{"export", "--out", filepath.Join(dir, "x.jsonl"), path}, flags...)...)
+	if code != exitOK || strings.Contains(said, "damaged") {
+		t.Fatalf("export %s: exit code %d: %s", path, code, said)
+	}
+	return readJSONL(t, dir, "x.jsonl")
+}
+
+// Each file has, byte for byte, the messages that its release listed in export.jsonl.
+func TestRelease_StoredFilesOpenWhole(t *testing.T) {
+	for release, names := range map[string][]string{
+		"e44430a": {"export.jsonl", "export.zip", "export.pcapng", "spool", "spool/messages.bolt"},
+		"b182346": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
+	} {
+		dir := storedBy(t, release)
+		before, want := contentsOf(t, dir), readJSONL(t, dir, "export.jsonl")
+		for _, name := range names {
+			paths, _ := filepath.Glob(filepath.Join(dir, name))
+			if got := exportOf(t, paths[0]); len(got) != 200 || !reflect.DeepEqual(got, want) {
+				t.Errorf("%s %s: %d messages, or other ones", release, name, len(got))
+			}
+		}
+		if !maps.Equal(before, contentsOf(t, dir)) {
+			t.Errorf("%s: reading has changed the files", release)
+		}
+	}
+}
+
+func TestRelease_SegmentFilesOpenWhole(t *testing.T) {
+	dir := filepath.Join(storedBy(t, "b182346"), "sealed")
+	got := exportOf(t, dir)
+	if len(got) != 200 || string(got[99].Body) != strings.Repeat("order 100 ", 500_000) {
+		t.Fatalf("%d messages, or the large body differs", len(got))
+	}
+	if n := len(exportOf(t, dir, "--q", "retries = 010 AND tenant = acme")); n != 10 {
+		t.Errorf("%d matches, want 10", n)
+	}
+}
+
+// ordersBroker returns a broker with n messages in the queue "orders".
+func ordersBroker(t *testing.T, n int) *demoserver.Server {
+	t.Helper()
+	broker, err := demoserver.Listen("127.0.0.1:0", demoserver.Config{})
+	noError(t, err)
+	t.Cleanup(func() { noError(t, broker.Close()) })
+	broker.Declare("orders")
+	broker.DeclareExchange("amq.topic", "topic")
+	for i := range n {
+		noError(t, broker.Publish(t.Context(), "orders", demoserver.Message{Body: fmt.Append(nil, "new ", i)}))
+	}
+	return broker
+}
+
+func TestRelease_ConfigAndViewsOpen(t *testing.T) {
+	dir := storedBy(t, "b182346")
+	c := startReleased(t, nil, "serve", "--amqp", ordersBroker(t, 3).URL(), "--listen", "127.0.0.1:0",
+		"--config", filepath.Join(dir, "config.toml"), "--views", filepath.Join(dir, "views.toml"))
+	awaitStored(t, c.site, 3)
+	get(t, c.site+"/s/dead/m/3", http.StatusOK)
+	get(t, c.site+"/s/amq.topic/", http.StatusOK)
+	if page := get(t, c.site+"/views", http.StatusOK); !bytes.Contains(page, []byte("Acme retries")) {
+		t.Errorf("the view is missing: %s", page)
+	}
+}
+
+func TestRelease_ServeMigratesASpoolOnce(t *testing.T) {
+	dir := storedBy(t, "e44430a")
+	spool, want := filepath.Join(dir, "spool"), readJSONL(t, dir, "export.jsonl")
+	before := contentsOf(t, spool)["messages.bolt"]
+	broker := ordersBroker(t, 0)
+	for i, how := range []struct{ env, flags []string }{
+		{env: []string{"HEADERGLASS_SPOOL=" + spool}},
+		{flags: []string{"--spool", spool, "--spool-size", "64MiB", "--spool-drop-oldest"}},
+		{flags: []string{"--history", spool}},
+	} {
+		for n := range 5 {
+			noError(t, broker.Publish(t.Context(), "orders", demoserver.Message{Body: fmt.Append(nil, "new ", i, n)}))
+		}
+		c := startChild(t, how.env, append([]string{
+			"--amqp", broker.URL(), "--queue", "orders", "--mode", "drain", "--listen", "127.0.0.1:0",
+		}, how.flags...)...)
+		queueDrained := func() bool { q, _ := broker.Queue("orders"); return q.Ready+q.Unsettled == 0 }
+		eventually.True(t, time.Minute, "the queue is drained", queueDrained)
+		get(t, c.site+"/m/1", http.StatusOK)
+		c.end(t)
+		if got := exportOf(t, spool); len(got) != 200+5*(i+1) || !reflect.DeepEqual(got[:200], want) {
+			t.Fatalf("start %d: %d messages, or other ones: %s", i+1, len(got), &c.log)
+		}
+	}
+	if contentsOf(t, spool)["messages.bolt"] != before {
+		t.Error("the spool was changed")
+	}
+}
+
+func TestRelease_ReplayRedactsASpool(t *testing.T) {
+	dir, temp := storedBy(t, "e44430a"), t.TempDir()
+	for name, flags := range map[string][]string{"spool": {"--redact", "token"}, "spool-redacted": nil} {
+		c := startChild(t, []string{"TMPDIR=" + temp},
+			append([]string{"replay", filepath.Join(dir, name), "--listen", "127.0.0.1:0"}, flags...)...)
+		if m := get(t, c.site+"/api/messages/20", http.StatusOK); bytes.Contains(m, []byte("secret-")) ||
+			!bytes.Contains(m, []byte(`"redacted"`)) {
+			t.Errorf("%s: %s", name, m)
+		}
+		c.end(t)
+	}
+	if left := contentsOf(t, temp); len(left) > 0 {
+		t.Errorf("%d temporary files are left", len(left))
+	}
+}
+
+func TestSpoolFlags(t *testing.T) {
+	for args, want := range map[string]string{
+		"--spool a":                             "a 4GiB age 0s drop false keep true",
+		"--spool a --history a/":                "a 4GiB age 0s drop false keep true",
+		"--spool a --spool-size 1GiB":           "a 1GiB age 0s drop false keep true",
+		"--spool a --history-size 9GiB":         "a 9GiB age 0s drop false keep true",
+		"--spool a --history-age 1h":            "a 4GiB age 1h0m0s drop false keep true",
+		"--spool a --spool-drop-oldest":         "a 4GiB age 0s drop true keep true",
+		"--history b --spool-size 4GiB":         "b 4GiB age <nil> drop false keep false",
+		"--history b --spool a --spool-size 1B": "b 64GiB age <nil> drop false keep false",
+		"--spool-drop-oldest":                   " 64GiB age <nil> drop false keep false",
+		"--spool a --spool-size 1MiB":           "--spool-size must be at least 64MiB",
+	} {
+		var c cli
+		parser, err := newParser(&c)
+		noError(t, err)
+		_, err = parser.Parse(strings.Fields(args))
+		noError(t, err)
+		h := c.Serve.history()
+		got := fmt.Sprintf("%s %v age %v drop %v keep %v", h.Dir, byteSize(h.MaxBytes), h.MaxAge, h.DropOldest, h.KeepAll)
+		if err := c.Serve.bounds(); err != nil {
+			got = err.Error()
+		}
+		if got != want {
+			t.Errorf("%s: %s, want %s", args, got, want)
+		}
+	}
+}
+
+// A b182346 history has no manifest. Years later, its messages expire by default because they
+// show that they were not drained.
+func TestRelease_UndrainedHistoriesExpire(t *testing.T) {
+	for _, tt := range []struct {
+		dir      string
+		mode     source.Mode
+		exchange string
+	}{
+		{"stream/events", source.Stream, ""},
+		{"copy/amq.topic", source.Copy, "amq.topic"},
+		{"relay/relay", source.Relayed, ""},
+	} {
+		h, err := history.Open(filepath.Join(storedBy(t, "b182346"), tt.dir), history.Config{
+			MaxAge: time.Second, Now: func() time.Time { return time.Date(2100, 1, 1, 0, 0, 0, 0, time.UTC) },
+			Source: &history.Source{Mode: tt.mode, Origin: history.Origin{Exchange: tt.exchange}, DefaultAge: true},
+		})
+		noError(t, err)
+		_, err = h.Load(archive.New(archive.Config{Shelf: h}), 0)
+		noError(t, err)
+		eventually.True(t, time.Minute, tt.dir+" expires", func() bool { return h.Stats().Dropped == 20 })
+		noError(t, h.Close())
+	}
+}
