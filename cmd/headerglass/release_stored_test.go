@@ -64,7 +64,8 @@ func storedBy(t *testing.T, release string) string {
 		noError(t, err)
 		if f.Typeflag == tar.TypeReg {
 			data, err := io.ReadAll(files)
-			noError(t, errors.Join(err, root.MkdirAll(filepath.Dir(f.Name), 0o700), root.WriteFile(f.Name, data, 0o600)))
+			noError(t, errors.Join(err, root.MkdirAll(filepath.Dir(f.Name), 0o700)))
+			noError(t, root.WriteFile(f.Name, data, 0o600))
 		}
 	}
 }
@@ -106,7 +107,8 @@ func readJSONL(t *testing.T, dir, name string) (messages []storedMessage) {
 func exportOf(t *testing.T, path string, flags ...string) []storedMessage {
 	t.Helper()
 	dir := t.TempDir()
-	code, _, said := runCLI(t, "", append([]string{"export", "--out", filepath.Join(dir, "x.jsonl"), path}, flags...)...)
+	args := append([]string{"export", "--out", filepath.Join(dir, "x.jsonl"), path}, flags...)
+	code, _, said := runCLI(t, "", args...)
 	if code != exitOK || strings.Contains(said, "damaged") {
 		t.Fatalf("export %s: exit code %d: %s", path, code, said)
 	}
@@ -234,7 +236,8 @@ func TestSpoolFlags(t *testing.T) {
 		_, err = parser.Parse(strings.Fields(args))
 		noError(t, err)
 		h := c.Serve.history()
-		got := fmt.Sprintf("%s %v age %v drop %v keep %v", h.Dir, byteSize(h.MaxBytes), h.MaxAge, h.DropOldest, h.KeepAll)
+		got := fmt.Sprintf("%s %v age %v drop %v keep %v",
+			h.Dir, byteSize(h.MaxBytes), h.MaxAge, h.DropOldest, h.KeepAll)
 		if err := c.Serve.bounds(); err != nil {
 			got = err.Error()
 		}

@@ -141,7 +141,8 @@ func TestSpool_NewerOrDamagedIsRefused(t *testing.T) {
 			t.Errorf("view of format %s: %v", format, err)
 		}
 		s := open(t, filepath.Join(root, "q"), as(source.Drain, 0))
-		if _, err := s.Load(archive.New(archive.Config{Shelf: s}), 0); err == nil || !strings.Contains(err.Error(), want) {
+		_, err := s.Load(archive.New(archive.Config{Shelf: s}), 0)
+		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("migration of format %s: %v", format, err)
 		}
 	}
