@@ -61,8 +61,8 @@ func fuzzStep(d time.Duration) func(context.Context, io.Writer) error {
 func fuzz(ctx context.Context, out io.Writer, tmp, folder, name string, d time.Duration) error {
 	test := func(args ...string) ([]byte, error) {
 		program := filepath.Join(tmp, filepath.Base(folder)+".test")
-		cmd := exec.CommandContext(ctx, program, args...) // #nosec G204 -- the module's own tests
-		cmd.Dir = folder                                  // an input that fails is written into its testdata
+		cmd := exec.CommandContext(ctx, program, args...)
+		cmd.Dir = folder // an input that fails is written into its testdata
 		return cmd.CombinedOutput()
 	}
 	log, err := test("-test.run=^$", "-test.fuzz=^"+name+"$", "-test.fuzztime="+d.String(),

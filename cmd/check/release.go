@@ -67,7 +67,7 @@ func checkArchives() error {
 	listed := map[string]bool{} // by the end of the name
 	for line := range strings.Lines(string(sums)) {
 		sum, name, _ := strings.Cut(strings.TrimSpace(line), "  ")
-		file, err := os.ReadFile(filepath.Join("dist", name)) // #nosec G304 -- what was just built
+		file, err := os.ReadFile(filepath.Join("dist", name))
 		if err != nil {
 			return err
 		}
@@ -164,7 +164,7 @@ func checkPackages(ctx context.Context) error {
 			return fmt.Errorf("%d packages that end in %s, not 2: %w", len(packages), ending, err)
 		}
 		for _, name := range packages {
-			files, err := exec.CommandContext(ctx, list[0], append(list[1:], name)...).Output() // #nosec G204
+			files, err := exec.CommandContext(ctx, list[0], append(list[1:], name)...).Output()
 			if err != nil {
 				return fmt.Errorf("%s: %w", name, err)
 			}
@@ -193,7 +193,7 @@ func checkImage(ctx context.Context, out io.Writer) error {
 	platform := "linux/" + runtime.GOARCH
 	files := filepath.Join(root, "files", platform)
 	program := filepath.Join(built[0], "headerglass")
-	if err := os.MkdirAll(files, 0o755); err != nil { // #nosec G301 -- an image's files
+	if err := os.MkdirAll(files, 0o755); err != nil {
 		return err
 	}
 	if err := copyFile(filepath.Join(files, "headerglass"), program); err != nil {
@@ -246,9 +246,9 @@ func checkImage(ctx context.Context, out io.Writer) error {
 
 // copyFile writes a copy of a program.
 func copyFile(to, from string) error {
-	b, err := os.ReadFile(from) // #nosec G304 -- what was just built
+	b, err := os.ReadFile(from)
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(to, b, 0o755) // #nosec G306 -- a program
+	return os.WriteFile(to, b, 0o755)
 }

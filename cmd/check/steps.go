@@ -21,7 +21,7 @@ func command(name string, args ...string) func(context.Context, io.Writer) error
 // run starts one program with env added to this process's environment and copies what it prints to
 // out.
 func run(ctx context.Context, out io.Writer, env []string, name string, args ...string) error {
-	cmd := exec.CommandContext(ctx, name, args...) // #nosec G204 -- runs the project's own tools
+	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Env = append(os.Environ(), env...)
 	cmd.Stdout, cmd.Stderr = out, out
 	if err := cmd.Run(); err != nil {
@@ -88,7 +88,7 @@ func checkGenerated(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(filepath.Join(tmp, "go.mod"), gomod, 0o600); err != nil { // #nosec G703 -- its own folder
+	if err := os.WriteFile(filepath.Join(tmp, "go.mod"), gomod, 0o600); err != nil {
 		return err
 	}
 	if err := run(ctx, out, nil, "go", "tool", "templ", "generate", "-path", tmp); err != nil {
@@ -100,12 +100,12 @@ func checkGenerated(ctx context.Context, out io.Writer) error {
 		}
 		want, err := os.ReadFile(
 			filepath.Join(tmp, filepath.FromSlash(path)),
-		) // #nosec G304 -- a file of a temporary folder that check has made
+		)
 		if err != nil {
 			return err
 		}
 		if got, err := os.ReadFile(filepath.FromSlash(path)); err != nil ||
-			!bytes.Equal(got, want) { // #nosec G122 -- compares a file of the project with what was generated
+			!bytes.Equal(got, want) {
 			stale++
 			fmt.Fprintf(out, "%s is not what templ generates\n", path)
 		}

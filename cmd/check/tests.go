@@ -147,7 +147,7 @@ func (s *shared) Write(p []byte) (int, error) {
 func goTest(ctx context.Context, out io.Writer, env []string, args ...string) error {
 	args = append([]string{"test", "-json", "-vet=off", "-timeout", "30m", "-parallel", "4"}, args...)
 	out = &shared{to: out}
-	cmd := exec.CommandContext(ctx, "go", args...) // #nosec G204 -- runs the project's own tools
+	cmd := exec.CommandContext(ctx, "go", args...)
 	// The caller's own environment must not leave anything out.
 	cmd.Env = slices.Concat(os.Environ(), []string{withoutEnv + "="}, env)
 	cmd.Stderr = out

@@ -47,8 +47,7 @@ func watchReading(w io.Writer, f *capture.File) (end func()) {
 				_ = bar.Set64(min(read, size-1)) // full only when it has ended
 				continue
 			}
-			of := humanize.IBytes(uint64(size)) // #nosec G115 -- a length
-			// #nosec G115 -- not below 0
+			of := humanize.IBytes(uint64(size))
 			fmt.Fprintf(w, "%s: %s of %s read\n", f.Name(), humanize.IBytes(uint64(read)), of)
 		}
 	})

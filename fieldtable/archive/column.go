@@ -85,7 +85,7 @@ func hashOf(key []byte) uint64 {
 }
 
 func codeOf(hash uint64) uint16 {
-	code := uint16(hash) // #nosec G115 -- 16 bits of it
+	code := uint16(hash)
 	if code < FirstValue {
 		code += FirstValue
 	}

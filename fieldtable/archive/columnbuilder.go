@@ -49,7 +49,7 @@ const (
 // Begin makes b ready for a segment of so many messages.
 func (b *ColumnBuilder) Begin(messages int) {
 	b.most = min(cmp.Or(b.Entries, max(messages/entryShare, leastEntries)), maxEntries, messages)
-	b.index = append(b.index[:0], make([]uint16, 2<<bits.Len(uint(b.most)))...) // #nosec G115 -- a count
+	b.index = append(b.index[:0], make([]uint16, 2<<bits.Len(uint(b.most)))...)
 	b.seed = maphash.MakeSeed()
 	b.messages, b.keyed, b.last = messages, false, NoValue
 	b.codes, b.hashes = slices.Grow(b.codes[:0], messages), b.hashes[:0]
@@ -62,7 +62,7 @@ func (b *ColumnBuilder) None() { b.add(NoValue) }
 
 // NoneUntil adds messages without a value until there are n, which is not fewer than now.
 func (b *ColumnBuilder) NoneUntil(n int) {
-	b.counts[NoValue] += uint32(n - len(b.codes)) // #nosec G115 -- a count
+	b.counts[NoValue] += uint32(n - len(b.codes))
 	b.codes = b.codes[:n]
 }
 
@@ -100,7 +100,7 @@ func (b *ColumnBuilder) value(code uint16) []byte { return entryOf(b.values, b.e
 
 // entry returns the code of a value in the dictionary. ok is false where there is no room for it.
 func (b *ColumnBuilder) entry(value []byte) (code uint16, ok bool) {
-	mask := uint64(len(b.index) - 1) // #nosec G115 -- a length
+	mask := uint64(len(b.index) - 1)
 	at := maphash.Bytes(b.seed, value) & mask
 	for ; b.index[at] != NoValue; at = (at + 1) & mask {
 		if code = b.index[at]; string(b.value(code)) == string(value) {
@@ -110,11 +110,11 @@ func (b *ColumnBuilder) entry(value []byte) (code uint16, ok bool) {
 	if len(b.ends) >= b.most || len(b.values)+len(value) > valueShare*max(b.messages, leastEntries) {
 		return 0, false
 	}
-	code = uint16(len(b.counts)) // #nosec G115 -- at most maxEntries
+	code = uint16(len(b.counts))
 	b.index[at] = code
 	b.counts = append(b.counts, 0)
 	b.values = append(b.values, value...)
-	b.ends = append(b.ends, uint32(len(b.values))) // #nosec G115 -- far below
+	b.ends = append(b.ends, uint32(len(b.values)))
 	return code, true
 }
 
@@ -122,7 +122,7 @@ func (b *ColumnBuilder) entry(value []byte) (code uint16, ok bool) {
 func (b *ColumnBuilder) toKeyed() {
 	codes := []uint16{NoValue, Hidden, Unread}
 	for i := range b.ends {
-		codes = append(codes, b.hash(b.value(FirstValue+uint16(i)))) // #nosec G115 -- at most maxEntries
+		codes = append(codes, b.hash(b.value(FirstValue+uint16(i))))
 	}
 	b.counts, b.keyed = b.counts[:FirstValue], true
 	clear(b.counts)

@@ -55,17 +55,17 @@ func name(buf []byte, at uint32) []byte { return buf[at+1 : at+1+uint32(buf[at])
 
 // add adds the name whose length is at buf[at], and reports whether it was there.
 func (d *duplicates) add(buf []byte, at int) bool {
-	added := name(buf, uint32(at)) // #nosec G115 -- a table has less than 4 GiB
+	added := name(buf, uint32(at))
 	if len(d.slots) == 0 {
 		for _, other := range d.names {
 			if bytes.Equal(added, name(buf, other)) {
 				return true
 			}
 		}
-	} else if d.find(buf, added, uint32(len(d.names)+1)) { // #nosec G115 -- as above
+	} else if d.find(buf, added, uint32(len(d.names)+1)) {
 		return true
 	}
-	d.names = append(d.names, uint32(at)) // #nosec G115 -- as above
+	d.names = append(d.names, uint32(at))
 	if n := len(d.names); n >= fewNames && 2*n >= len(d.slots) {
 		d.grow(buf, 4*n)
 	}
@@ -97,7 +97,7 @@ func (d *duplicates) grow(buf []byte, least int) {
 		clear(d.slots)
 	}
 	for i, at := range d.names {
-		d.find(buf, name(buf, at), uint32(i+1)) // #nosec G115 -- as above
+		d.find(buf, name(buf, at), uint32(i+1))
 	}
 }
 

@@ -42,7 +42,7 @@ func (s Snapshot) Damaged() (n uint64) {
 	var m Message
 	for g, end := range s.SegmentsBackward(0) {
 		if g.sealed {
-			n += uint64(g.seg.damaged) // #nosec G115 -- a number of messages
+			n += uint64(g.seg.damaged)
 			continue
 		}
 		for i := range end {

@@ -40,7 +40,7 @@ func (r *LayoutReader) Read(c Columns, g Segment) (*Column, []Layout) {
 	}
 	r.byCode = append(r.byCode[:0], make([]Layout, FirstValue)...)
 	for code := int(FirstValue); code < len(column.Counts()); code++ {
-		r.byCode = append(r.byCode, g.layout(column.Value(uint16(code)))) // #nosec G115 -- a code
+		r.byCode = append(r.byCode, g.layout(column.Value(uint16(code))))
 	}
 	return column, r.byCode
 }

@@ -215,7 +215,7 @@ func (m Message) WithRest(rest func(io.Writer) error) (Message, error) {
 	if m.BodyRedacted() {
 		return m.Clone(), nil
 	}
-	size := uint64(len(m.rec)-len(m.Body())) + m.BodySize() // #nosec G115 -- a length
+	size := uint64(len(m.rec)-len(m.Body())) + m.BodySize()
 	whole := bytes.NewBuffer(append(make([]byte, 0, size), m.rec...))
 	if err := rest(whole); err != nil {
 		return m, err

@@ -73,7 +73,7 @@ func (s Snapshot) Record(g Segment) SegmentRecord {
 		Damaged:  seg.damaged,
 		Records:  seg.buf[:records:records],
 		Slots:    seg.buf[len(seg.buf)-g.Len()*slotBytes:],
-		Ends:     func(i int) int { return int(seg.end(uint32(i))) }, // #nosec G115 -- an index
+		Ends:     func(i int) int { return int(seg.end(uint32(i))) },
 		Bodies:   func(i int) int { return len(g.At(i).Body()) },
 	}
 	for _, c := range seg.counts {
@@ -224,7 +224,7 @@ func (s *segment) lose(i uint32) {
 	if oldest == math.MaxInt64 {
 		oldest = 0
 	}
-	binary.LittleEndian.PutUint64(rec[recReceived:], uint64(oldest)) // #nosec G115 -- read back as it is
+	binary.LittleEndian.PutUint64(rec[recReceived:], uint64(oldest))
 }
 
 // Lost reports whether nothing of the message can be read any more, because the disk that it was on
@@ -356,7 +356,7 @@ func (w *Writer) Restore(records []SegmentRecord) {
 
 func (w *Writer) restore(r SegmentRecord) *segment {
 	s := &segment{base: r.First, origin: &w.a.cfg.Origin, damaged: r.Damaged}
-	s.n.Store(uint32(r.Messages)) // #nosec G115 -- as it was
+	s.n.Store(uint32(r.Messages))
 	s.oldest.Store(r.Oldest)
 	s.newest.Store(r.Newest)
 	left := s.withoutMemory(w.a)

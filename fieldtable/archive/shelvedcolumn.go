@@ -20,7 +20,7 @@ func (b *ColumnBuilder) Record(name ColumnName) ColumnRecord {
 	if !c.Keyed() && len(c.counts) <= 1<<8 {
 		r.Codes = make([]byte, c.messages)
 		for i, code := range c.Codes() {
-			r.Codes[i] = byte(code) // #nosec G115 -- there are so few
+			r.Codes[i] = byte(code)
 		}
 		return r
 	}
@@ -108,7 +108,7 @@ func (c *columnCache) keep(s *shelvedColumn, of *Column, codes []uint16) {
 // number before them; then how many lines its filter has, and these, as little-endian words; or 0,
 // how many values there are, the length of each, and all of them.
 func (c *Column) appendOutline(b []byte) []byte {
-	put := func(n int) { b = binary.AppendUvarint(b, uint64(n)) } // #nosec G115 -- lengths
+	put := func(n int) { b = binary.AppendUvarint(b, uint64(n)) }
 	put(len(c.counts))
 	for _, n := range c.counts {
 		put(int(n))
@@ -146,7 +146,7 @@ func parseOutline(b []byte, messages int) *Column {
 	}
 	c := &Column{messages: messages}
 	for range min(next(), len(b)) {
-		c.counts = append(c.counts, uint32(next())) // #nosec G115 -- bounded
+		c.counts = append(c.counts, uint32(next()))
 	}
 	const lineBytes = 8 * filterWords
 	if lines := next(); lines > 0 {
@@ -164,7 +164,7 @@ func parseOutline(b []byte, messages int) *Column {
 	}
 	end := uint32(0)
 	for range min(next(), len(b)) {
-		end += uint32(next()) // #nosec G115 -- bounded
+		end += uint32(next())
 		c.ends = append(c.ends, end)
 	}
 	if bad || len(c.counts) != len(c.ends)+int(FirstValue) || int(end) != len(b) {

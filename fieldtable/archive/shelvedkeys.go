@@ -22,7 +22,7 @@ func SplitKeys(outline []byte, messages int) [][]byte {
 	}
 	parts := make([][]byte, KeyParts)
 	for i := range parts {
-		first, behind := c.keys.linesOf(uint64(i)) // #nosec G115 -- an index
+		first, behind := c.keys.linesOf(uint64(i))
 		parts[i] = binary.AppendUvarint(nil, uint64(len(c.keys)))
 		for _, line := range c.keys[first:behind] {
 			for _, word := range line {
@@ -54,7 +54,7 @@ func lacks(part []byte, hash uint64) bool {
 	}
 	f := filter{{}}
 	for i := range f[0] {
-		f[0][i] = binary.LittleEndian.Uint64(lines[at+8*uint64(i):]) // #nosec G115 -- an index
+		f[0][i] = binary.LittleEndian.Uint64(lines[at+8*uint64(i):])
 	}
 	return !f.has(hash)
 }

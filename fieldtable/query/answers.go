@@ -69,7 +69,7 @@ func (a *answers) candidates(t *stretch, all []truths) []int32 {
 	some, n := a.some[:len(all)], uint64(0)
 	lo := t.lo
 	for i, truth := range all[lo:t.hi] {
-		some[n] = int32(lo + i) // #nosec G115 -- an index
+		some[n] = int32(lo + i)
 		n += truth.yes()
 	}
 	return some[:n]
@@ -88,7 +88,7 @@ func (a *answers) sift(t *stretch) (all []truths, candidates []int32) {
 	all, candidates = a.truths[:len(codes)], a.some[:len(codes)]
 	lo, n := t.lo, uint64(0)
 	for i, code := range codes[lo:t.hi] {
-		candidates[n] = int32(lo + i) // #nosec G115 -- an index
+		candidates[n] = int32(lo + i)
 		n += byCode[code].yes()
 	}
 	for _, i := range candidates[:n] {
@@ -101,7 +101,7 @@ func (a *answers) sift(t *stretch) (all []truths, candidates []int32) {
 func (a *answers) every(t *stretch) []int32 {
 	a.indexes = slices.Grow(a.indexes, max(t.hi-len(a.indexes), 0))
 	for i := len(a.indexes); i < t.hi; i++ {
-		a.indexes = append(a.indexes, int32(i)) // #nosec G115 -- an index
+		a.indexes = append(a.indexes, int32(i))
 	}
 	return a.indexes[t.lo:t.hi]
 }

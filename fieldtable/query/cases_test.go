@@ -32,7 +32,7 @@ func caseLine(text string, callers *runtime.Frames) string {
 	for more := true; more; {
 		var frame runtime.Frame
 		frame, more = callers.Next()
-		src, err := os.ReadFile(frame.File) // #nosec G304 -- a test of this package
+		src, err := os.ReadFile(frame.File)
 		if err != nil || !strings.HasSuffix(frame.File, "_test.go") {
 			continue
 		}

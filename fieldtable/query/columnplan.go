@@ -270,9 +270,9 @@ func (p *planColumn) count(not bool) (n, damaged uint64, ok bool) {
 		case t&isOpen != 0:
 			ok = false
 		case t == isYes:
-			n += uint64(of) // #nosec G115 -- a count
+			n += uint64(of)
 		default:
-			damaged += uint64(of) // #nosec G115 -- likewise
+			damaged += uint64(of)
 		}
 	}
 	for code, of := range p.column.Counts() {

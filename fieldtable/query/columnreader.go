@@ -223,11 +223,11 @@ func (d *datum) appendEntry(dst []byte) (_ []byte, ok bool) {
 	case classText:
 		return append(append(dst, entryText), d.bytes...), len(d.bytes) <= maxColumnValue
 	case classInt:
-		return be.AppendUint64(append(dst, entryInt), uint64(d.int)), true // #nosec G115 -- read back as it is
+		return be.AppendUint64(append(dst, entryInt), uint64(d.int)), true
 	case classUint:
 		return be.AppendUint64(append(dst, entryUint), d.uint), true
 	case classTime:
-		return be.AppendUint64(append(dst, entryTime, byte(d.scale)), uint64(d.int)), true // #nosec G115 -- likewise
+		return be.AppendUint64(append(dst, entryTime, byte(d.scale)), uint64(d.int)), true
 	case classBool:
 		if d.bool {
 			return append(dst, entryBool, 1), true
@@ -250,11 +250,11 @@ func (r *columnReader) load(entry []byte) *datum {
 	case entryText:
 		d.class, d.bytes = classText, rest
 	case entryInt:
-		d.class, d.int = classInt, int64(be.Uint64(rest)) // #nosec G115 -- as it was written
+		d.class, d.int = classInt, int64(be.Uint64(rest))
 	case entryUint:
 		d.class, d.uint = classUint, be.Uint64(rest)
 	case entryTime:
-		d.class, d.scale, d.int = classTime, int(rest[0]), int64(be.Uint64(rest[1:])) // #nosec G115 -- likewise
+		d.class, d.scale, d.int = classTime, int(rest[0]), int64(be.Uint64(rest[1:]))
 	case entryBool:
 		d.class, d.bool = classBool, rest[0] == 1
 	}

@@ -37,7 +37,6 @@ func (r *secondsReader) build(g archive.Segment, b *archive.ColumnBuilder) {
 			g.Warm(i, g.Len(), func(uint16) (int, bool) { return -1, true })
 		}
 		g.Load(i, &m)
-		// #nosec G115 -- secondOf turns it back
 		binary.BigEndian.PutUint64(r.second[:], uint64(m.Received().Unix()))
 		b.Value(r.second[:])
 	}
@@ -45,5 +44,5 @@ func (r *secondsReader) build(g archive.Segment, b *archive.ColumnBuilder) {
 
 // secondOf is a value of such a column.
 func secondOf(value []byte) time.Time {
-	return time.Unix(int64(binary.BigEndian.Uint64(value)), 0) // #nosec G115 -- of newSecondsReader
+	return time.Unix(int64(binary.BigEndian.Uint64(value)), 0)
 }

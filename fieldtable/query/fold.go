@@ -31,10 +31,10 @@ func newFinder(text string) finder {
 	const most = 255
 	last := len(f.low) - 1
 	for i := range f.skip {
-		f.skip[i] = uint8(min(last+1, most)) // #nosec G115 -- at most most
+		f.skip[i] = uint8(min(last+1, most))
 	}
 	for i, c := range f.low[:max(last, 0)] {
-		far := uint8(min(last-i, most)) // #nosec G115 -- at most most
+		far := uint8(min(last-i, most))
 		f.skip[c] = far
 		if 'a' <= c && c <= 'z' {
 			f.skip[c-'a'+'A'] = far

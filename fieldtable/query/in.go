@@ -25,7 +25,7 @@ func newIn(values []literal, not bool) *inList {
 	n := &inList{not: not, values: slices.Clone(values), words: make(map[string]struct{})}
 	for i, l := range values {
 		if l.kind == literalNumber {
-			n.others = append(n.others, uint16(i)) // #nosec G115 -- below maxList
+			n.others = append(n.others, uint16(i))
 		} else {
 			n.words[string(l.text)] = struct{}{}
 		}

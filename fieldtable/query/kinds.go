@@ -270,7 +270,7 @@ func (c *kindCounter) segment(g archive.Segment, matches []int32) {
 			c.coded[coded] = k
 		}
 		c.matched++
-		seq := g.First() + uint64(i) // #nosec G115 -- an index
+		seq := g.First() + uint64(i)
 		c.add(k, seq, secondOf(seconds.Value(received[i])), layout.Damaged)
 	}
 	showEach(c, g, unread)
@@ -284,7 +284,7 @@ func (k *Kind) Layout() string {
 	}
 	var b strings.Builder
 	for _, f := range k.Shape.Fields {
-		b.WriteByte(byte(len(f.Name))) // #nosec G115 -- a short string
+		b.WriteByte(byte(len(f.Name)))
 		b.WriteString(f.Name)
 		b.WriteByte(f.Tag)
 	}

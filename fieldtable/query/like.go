@@ -150,7 +150,7 @@ func newWildRun(runes []rune) *wildRun {
 		p.ascii = new([utf8.RuneSelf]uint8)
 		for i, m := range p.masks {
 			if m.r < utf8.RuneSelf {
-				p.ascii[m.r] = uint8(i + 1) // #nosec G115 -- at most maxWild
+				p.ascii[m.r] = uint8(i + 1)
 			}
 		}
 	}

@@ -183,7 +183,7 @@ func basic(name string) property {
 			case wire.FormOctet:
 				d.setUint(uint64(raw[0]))
 			case wire.FormTimestamp:
-				v := int64(binary.BigEndian.Uint64(raw)) // #nosec G115 -- as wire.Property has it
+				v := int64(binary.BigEndian.Uint64(raw))
 				d.setTimestamp(fieldtable.Timestamp{Value: v, Unit: s.dialect.TimestampUnit()})
 			default:
 				d.setText(raw[1:])

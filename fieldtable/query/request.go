@@ -86,9 +86,9 @@ func (t *stretch) here() *stretch {
 // last is the number of the last message in an order.
 func (t *stretch) last(ascending bool) uint64 {
 	if ascending {
-		return t.segment.First() + uint64(t.hi) - 1 // #nosec G115 -- hi is a length
+		return t.segment.First() + uint64(t.hi) - 1
 	}
-	return t.segment.First() + uint64(t.lo) // #nosec G115 -- an index
+	return t.segment.First() + uint64(t.lo)
 }
 
 func (t *stretch) len() uint64 { return uint64(t.hi - t.lo) }

@@ -39,7 +39,7 @@ func damaged(name, reason, note string, encoded []byte) Specimen {
 }
 
 func clients() []Specimen {
-	r := rand.New(rand.NewSource(1)) // #nosec G404 -- the same messages each time
+	r := rand.New(rand.NewSource(1))
 	return []Specimen{
 		{Name: "celery", Note: "a Celery task: many voids, an array of two voids, an empty table", Encoded: Celery(r)},
 		{

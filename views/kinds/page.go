@@ -182,7 +182,7 @@ func (t Tally) spark() string {
 		b.WriteString(strconv.Itoa(i*4) + " ")
 		y := 15
 		if n > 0 {
-			y = 14 - int(13*uint64(n)/uint64(top)) // #nosec G115 -- at most 13
+			y = 14 - int(13*uint64(n)/uint64(top))
 		}
 		b.WriteString(strconv.Itoa(y))
 	}

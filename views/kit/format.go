@@ -98,7 +98,7 @@ func Itoa[T ~int | ~int64 | ~uint64](n T) string {
 	if n < 0 {
 		return strconv.FormatInt(int64(n), 10)
 	}
-	return strconv.FormatUint(uint64(n), 10) // #nosec G115 -- not below 0
+	return strconv.FormatUint(uint64(n), 10)
 }
 
 // Text draws parts: plain text, and escapes told apart from it. With breaks, a line ends after its

@@ -121,7 +121,7 @@ func (l *list) fields(b []byte, base, level int) {
 		case protowire.VarintType:
 			v, _ := protowire.ConsumeVarint(value)
 			row.Type, row.Text = "varint", strconv.FormatUint(v, 10)
-			if signed := int64(v); signed < 0 { // #nosec G115 -- as int32 and int64 are sent
+			if signed := int64(v); signed < 0 {
 				row.Text += " or " + strconv.FormatInt(signed, 10)
 			}
 		case protowire.Fixed32Type:

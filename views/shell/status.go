@@ -242,7 +242,7 @@ func StateWords(s source.Status) string {
 	if s.State != source.Replaying || s.FileSize == 0 {
 		return s.State.String()
 	}
-	read, size := uint64(max(s.FileRead, 0)), uint64(max(s.FileSize, 0)) // #nosec G115 -- not below 0
+	read, size := uint64(max(s.FileRead, 0)), uint64(max(s.FileSize, 0))
 	return s.State.String() + ": " + kit.Percent(read, size) + " of " + kit.Size(s.FileSize)
 }
 

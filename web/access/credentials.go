@@ -151,7 +151,7 @@ func eachLine(name string, f func(line string) error) error {
 	if info.Size() > maxCredentialsBytes {
 		return fmt.Errorf("%s is larger than %d bytes", name, maxCredentialsBytes)
 	}
-	raw, err := os.ReadFile(name) // #nosec G304 -- the file that --auth-file or --token-file names
+	raw, err := os.ReadFile(name)
 	if err != nil {
 		return err
 	}

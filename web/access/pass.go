@@ -53,7 +53,7 @@ func (g *Guard) Pass(r *http.Request, feed string) (id Identity, ok bool) {
 func (g *Guard) GivePass(w http.ResponseWriter, r *http.Request, id Identity, feed string) {
 	// A Secure cookie would not come back over plain HTTP. Whoever claims a proxy that is not there
 	// harms only the cookie that is theirs.
-	http.SetCookie(w, &http.Cookie{ // #nosec G124 -- Secure where the connection is
+	http.SetCookie(w, &http.Cookie{
 		Name:     passName,
 		Value:    g.newPass(id, feed, g.now().Add(passTime)),
 		Path:     feed,

@@ -153,7 +153,7 @@ func (f *fingerprint) justNow(value []byte) bool {
 	if len(value) != 9 || value[0] != 'l' {
 		return false
 	}
-	at := time.UnixMilli(int64(binary.BigEndian.Uint64(value[1:]))) // #nosec G115 -- as it was written
+	at := time.UnixMilli(int64(binary.BigEndian.Uint64(value[1:])))
 	return f.arrived.Sub(at).Abs() <= clockSkew
 }
 

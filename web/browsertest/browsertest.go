@@ -31,7 +31,7 @@ func Start(t testing.TB) context.Context {
 	path := ""
 	for _, p := range []string{os.Getenv("HEADERGLASS_CHROMIUM"), "/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"} {
 		if _, err := os.Stat(p); p != "" &&
-			err == nil { // #nosec G703 -- test code: looks for a browser where the environment says
+			err == nil {
 			path = p
 			break
 		}

@@ -122,7 +122,7 @@ const readBuffer = 64 << 10
 // Open opens a file, or a pipe, and finds out what it is, by its first bytes and not by its name.
 // The error is ErrFormat, ErrEmpty, ErrStream, or why it cannot be read.
 func Open(name string) (*File, error) {
-	f, err := os.Open(name) // #nosec G304 -- the file that the command line names
+	f, err := os.Open(name)
 	if err != nil {
 		return nil, err
 	}

@@ -40,7 +40,7 @@ type named struct {
 func Load(files ...string) (*Contract, error) {
 	c := new(Contract)
 	for _, file := range files {
-		text, err := os.ReadFile(file) // #nosec G304 -- named by the operator
+		text, err := os.ReadFile(file)
 		if err != nil {
 			return nil, err
 		}

@@ -70,18 +70,18 @@ func noise(s *History, random *rand.ChaCha8, n, names, size int) *Record {
 		for range names {
 			name := make([]byte, 200)
 			_, _ = random.Read(name)
-			e.Int32(string(name), int32(n)) // #nosec G115 -- small
+			e.Int32(string(name), int32(n))
 		}
 	})
 	b := make([]byte, size)
 	_, _ = random.Read(b)
-	binary.BigEndian.PutUint64(b, uint64(n)) // #nosec G115 -- small
+	binary.BigEndian.PutUint64(b, uint64(n))
 	r := s.NewRecord(&wire.Delivery{
-		DeliveryTag: uint64(n), BodySize: uint64(size), // #nosec G115 -- small
+		DeliveryTag: uint64(n), BodySize: uint64(size),
 		Header: wire.AppendContentHeaderPayload(nil, uint64(size), wire.Property{Name: "headers", Raw: table}),
 	}, noon)
 	r.Write(b)
-	r.Seal(plain(), uint64(n)) // #nosec G115 -- small
+	r.Seal(plain(), uint64(n))
 	return r
 }
 
@@ -140,7 +140,7 @@ func TestTheBoundHoldsWhileFilesAreSealed(t *testing.T) {
 				if m.most > MinMaxBytes || m.most < MinMaxBytes/2 {
 					t.Errorf("the files have had %d octets of %d", m.most, MinMaxBytes)
 				}
-				if st.Messages+st.Dropped != uint64(kept) || !drop && st.Dropped > 0 { // #nosec G115 -- small
+				if st.Messages+st.Dropped != uint64(kept) || !drop && st.Dropped > 0 {
 					t.Errorf("kept %d; %+v", kept, st)
 				}
 				t.Logf("kept %d, at most %d octets", kept, m.most)

@@ -19,7 +19,7 @@ type sealedColumn struct {
 //	where the first outline begins, the columns
 func (w *sealedWriter) writeColumns(columns []archive.ColumnRecord, room int64) block {
 	start := w.at + int64(len(w.buf))
-	list := binary.AppendUvarint(nil, uint64(start)) // #nosec G115 -- an offset
+	list := binary.AppendUvarint(nil, uint64(start))
 	empty := len(list)
 	for _, c := range columns {
 		before := len(w.buf)
@@ -43,7 +43,7 @@ const maxColumnEntry = 2 << 10
 // findColumn looks for a column in such a list. ok is false where that is no list.
 func findColumn(list []byte, name string) (c sealedColumn, found, ok bool) {
 	r := reader{b: list}
-	r.at = int64(min(r.uint(), 1<<62)) // #nosec G115 -- bounded
+	r.at = int64(min(r.uint(), 1<<62))
 	for len(r.b) > 0 {
 		c = sealedColumn{r.octets(), r.block(), r.block()}
 		if string(c.name) == name {

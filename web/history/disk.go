@@ -151,7 +151,7 @@ func (d *folder) open(name string) (file, error) {
 func (d *folder) view(name string) (file, error) { return d.openFile(name, os.O_RDONLY) }
 
 func (d *folder) openFile(name string, flag int) (file, error) {
-	f, err := os.OpenFile(d.at(name), flag|noFollow, 0o600) // #nosec G304 -- in the folder that --history names
+	f, err := os.OpenFile(d.at(name), flag|noFollow, 0o600)
 	if err != nil {
 		return nil, err
 	}

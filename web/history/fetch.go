@@ -34,7 +34,7 @@ func (s *History) Fetch(first uint64) []byte {
 			for n := int(next.Add(1)) - 1; n < len(x.records); n = int(next.Add(1)) - 1 {
 				for ; i < n; i++ {
 					at += x.records[i].raw
-					from += uint64(x.records[i].messages) // #nosec G115 -- a number of messages
+					from += uint64(x.records[i].messages)
 				}
 				one := x.records[n]
 				whole := buf[at : at+one.raw : at+one.raw]
@@ -43,7 +43,7 @@ func (s *History) Fetch(first uint64) []byte {
 				} else {
 					clear(whole)
 					s.note(Damage{File: l.name, Offset: one.at, Bytes: one.bytes, Block: n + 1, First: from,
-						Lost: uint64(one.messages)}) // #nosec G115 -- likewise
+						Lost: uint64(one.messages)})
 				}
 			}
 		})
@@ -196,7 +196,7 @@ func (s *History) Lacks(seq, size uint64) bool {
 			has += one.raw
 		}
 	}
-	return uint64(has) < size // #nosec G115 -- a length
+	return uint64(has) < size
 }
 
 // Rest writes what the body of a message has behind so many octets, which the archive keeps. It
@@ -260,7 +260,7 @@ func (s *History) sealedBody(seq uint64) (*sealedFile, sealedBody, error) {
 		read = &bodiesRead{l, x.bodies}
 		s.bodiesRead.Store(read)
 	}
-	message := int(seq - read.in.first) // #nosec G115 -- an index
+	message := int(seq - read.in.first)
 	i, ok := slices.BinarySearchFunc(read.bodies, message, func(b sealedBody, m int) int { return b.message - m })
 	if !ok {
 		return nil, sealedBody{}, archive.ErrEvicted

@@ -441,7 +441,7 @@ func (s *History) readSealed(names []string) error {
 		if before > 0 && x.before > before {
 			s.note(Damage{File: sealedName(before + 1), Missing: true, First: before + 1, Lost: x.before - before})
 		}
-		l.messages, l.oldest, l.newest = uint64(x.record.Messages), x.record.Oldest, x.record.Newest // #nosec G115
+		l.messages, l.oldest, l.newest = uint64(x.record.Messages), x.record.Oldest, x.record.Newest
 		l.index, l.indexBytes, l.sum, l.record = t.at, t.bytes, t.sum, &x.record
 		l.columns, l.keys = x.columns, x.keys
 		s.sealed = append(s.sealed, l)

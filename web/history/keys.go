@@ -41,7 +41,7 @@ func (w *sealedWriter) writeKeys(r archive.SegmentRecord, columns []archive.Colu
 		return block{}
 	}
 	start := w.at + int64(len(w.buf))
-	list := binary.AppendUvarint(nil, uint64(start)) // #nosec G115 -- an offset
+	list := binary.AppendUvarint(nil, uint64(start))
 	list = binary.AppendUvarint(list, uint64(len(w.others)+1))
 	for _, l := range w.others {
 		list = binary.AppendUvarint(list, l.first)
@@ -67,7 +67,7 @@ func (w *sealedWriter) writeKeys(r archive.SegmentRecord, columns []archive.Colu
 			}
 		}
 		for _, l := range w.others {
-			add(archive.SplitKeys(w.fetch(l.first, c.Name, false), int(l.messages))) // #nosec G115 -- bounded
+			add(archive.SplitKeys(w.fetch(l.first, c.Name, false), int(l.messages)))
 		}
 		add(own)
 		if w.at+int64(len(w.buf)+2*len(list))-start+size+size>>8+maxKeysEntry > room {
@@ -92,7 +92,7 @@ const maxKeysEntry = 4 << 10
 // list.
 func findKeys(list []byte, name string, part int) (files []uint64, one block, ok bool) {
 	r := reader{b: list}
-	r.at = int64(min(r.uint(), 1<<62)) // #nosec G115 -- bounded
+	r.at = int64(min(r.uint(), 1<<62))
 	for range r.count() {
 		files = append(files, r.uint())
 	}

@@ -111,7 +111,7 @@ func (s *History) loadLog(
 			steps = append(steps, s.ageStep(fr.number, received))
 			some = append(some, logged{
 				number: fr.number, print: printOf(w, at), log: f, at: at,
-				bytes: frameBytes + int64(fr.length), body: bodySize(w, at, fr), // #nosec G115 -- checked
+				bytes: frameBytes + int64(fr.length), body: bodySize(w, at, fr),
 			})
 		}
 	})
@@ -168,7 +168,7 @@ func (m *logged) load(win *window, w *archive.Writer, bodyLimit int64) bool {
 	w.StartAt(m.number)
 	w.BeginRedacted(&d, h.received(), h.removed())
 	from := m.at + frameHeaderBytes + int64(len(h))
-	end := min(m.at+frameHeaderBytes+int64(f.length), from+bodyLimit) // #nosec G115 -- checked
+	end := min(m.at+frameHeaderBytes+int64(f.length), from+bodyLimit)
 	for from < end {
 		b := win.from(from, 1)
 		if b = b[:min(int64(len(b)), end-from)]; len(b) == 0 {

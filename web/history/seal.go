@@ -176,7 +176,7 @@ func (s *History) sealEach() error {
 func (s *History) seal(p *packed) error {
 	p.made.Wait()
 	r, w := &p.index.record, &p.writer
-	last := r.First + uint64(r.Messages) - 1 // #nosec G115 -- a number of messages
+	last := r.First + uint64(r.Messages) - 1
 	s.mu.Lock()
 	from, _ := slices.BinarySearchFunc(s.logged, r.First, byNumber)
 	to, _ := slices.BinarySearchFunc(s.logged, last+1, byNumber)
@@ -201,9 +201,9 @@ func (s *History) seal(p *packed) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.sealedBytes, s.sealedMessages = s.sealedBytes+w.at, s.sealedMessages+uint64(r.Messages) // #nosec G115
+	s.sealedBytes, s.sealedMessages = s.sealedBytes+w.at, s.sealedMessages+uint64(r.Messages)
 	s.sealed = append(slices.Clip(s.sealed), &sealedFile{
-		name: name, first: r.First, messages: uint64(r.Messages), oldest: r.Oldest, newest: r.Newest, // #nosec G115
+		name: name, first: r.First, messages: uint64(r.Messages), oldest: r.Oldest, newest: r.Newest,
 		size: w.at, index: w.index, indexBytes: w.indexBytes, sum: w.sum, columns: w.columns,
 		keys: w.keys,
 	})
@@ -258,7 +258,7 @@ func (w *sealedWriter) write(x index, messages []logged, columns []archive.Colum
 	r := x.record
 	prints := make([]byte, 0, 8*r.Messages)
 	for _, m := range messages {
-		for len(prints)/8 < int(m.number-r.First) { // #nosec G115 -- an index
+		for len(prints)/8 < int(m.number-r.First) {
 			prints = append(prints, make([]byte, 8)...)
 		}
 		prints = binary.LittleEndian.AppendUint64(prints, m.print)
@@ -268,7 +268,7 @@ func (w *sealedWriter) write(x index, messages []logged, columns []archive.Colum
 		if m.body == 0 {
 			continue
 		}
-		body := sealedBody{message: int(m.number - r.First)} // #nosec G115 -- an index
+		body := sealedBody{message: int(m.number - r.First)}
 		body.from = int64(r.Bodies(body.message))
 		if m.body <= body.from {
 			continue
@@ -339,7 +339,7 @@ func (m *logged) read(from int64, each func([]byte) error) error {
 		return errLogDamaged
 	}
 	from += m.at + frameHeaderBytes + int64(len(h))
-	end := m.at + frameHeaderBytes + int64(f.length) // #nosec G115 -- checked
+	end := m.at + frameHeaderBytes + int64(f.length)
 	for from < end {
 		p := w.from(from, int(min(bodyBlock, end-from)))
 		if p = p[:min(int64(len(p)), bodyBlock, end-from)]; len(p) == 0 {

@@ -109,10 +109,10 @@ func (x *index) append(b []byte) []byte {
 	r := &x.record
 	put(x.before)
 	put(r.First)
-	put(uint64(r.Messages)) // #nosec G115 -- a number of messages
+	put(uint64(r.Messages))
 	b = binary.AppendVarint(b, r.Oldest)
 	b = binary.AppendVarint(b, r.Newest)
-	put(uint64(r.Damaged)) // #nosec G115 -- likewise
+	put(uint64(r.Damaged))
 	put(uint64(len(r.Shapes)))
 	for _, sh := range r.Shapes {
 		put(uint64(sh.ID))
@@ -129,28 +129,28 @@ func (x *index) append(b []byte) []byte {
 	}
 	put(uint64(len(x.records)))
 	for _, one := range x.records {
-		put(uint64(one.messages)) // #nosec G115 -- likewise
+		put(uint64(one.messages))
 		blocks(one)
 	}
 	blocks(x.slots, x.prints)
 	put(uint64(len(x.bodies)))
 	for _, body := range x.bodies {
-		put(uint64(body.message)) // #nosec G115 -- an index
-		put(uint64(body.from))    // #nosec G115 -- a length
+		put(uint64(body.message))
+		put(uint64(body.from))
 		put(uint64(len(body.blocks)))
 		blocks(body.blocks...)
 	}
-	put(uint64(x.columns.at)) // #nosec G115 -- an offset
+	put(uint64(x.columns.at))
 	blocks(x.columns)
-	put(uint64(x.keys.at)) // #nosec G115 -- likewise
+	put(uint64(x.keys.at))
 	blocks(x.keys)
 	return b
 }
 
 // append writes where a block is: behind the one before.
 func (b *block) append(dst []byte) []byte {
-	dst = binary.AppendUvarint(dst, uint64(b.raw))   // #nosec G115 -- a length
-	dst = binary.AppendUvarint(dst, uint64(b.bytes)) // #nosec G115 -- likewise
+	dst = binary.AppendUvarint(dst, uint64(b.raw))
+	dst = binary.AppendUvarint(dst, uint64(b.bytes))
 	return binary.AppendUvarint(dst, uint64(b.sum))
 }
 
@@ -166,9 +166,9 @@ func (r *reader) block() (one block) {
 	raw, bytes := r.uint(), r.uint()
 	r.bad = r.bad || raw > maxRaw || bytes > maxRaw
 	if !r.bad {
-		one.raw, one.bytes = int64(raw), int64(bytes) // #nosec G115 -- bounded
+		one.raw, one.bytes = int64(raw), int64(bytes)
 	}
-	one.sum = uint32(r.uint()) // #nosec G115 -- as it was
+	one.sum = uint32(r.uint())
 	r.at += one.bytes
 	return one
 }
@@ -200,7 +200,7 @@ func (r *reader) count() int {
 		r.b, r.bad = nil, true
 		return 0
 	}
-	return int(n) // #nosec G115 -- bounded
+	return int(n)
 }
 
 func (r *reader) octets() []byte {
@@ -218,23 +218,23 @@ func parseIndex(b []byte) (x index, ok bool) {
 	s.First = r.uint()
 	messages := r.uint()
 	r.bad = r.bad || messages > maxMessages
-	s.Messages = int(min(messages, maxMessages)) // #nosec G115 -- bounded
+	s.Messages = int(min(messages, maxMessages))
 	s.Oldest, s.Newest = r.int(), r.int()
-	s.Damaged = int(min(r.uint(), maxMessages)) // #nosec G115 -- bounded
+	s.Damaged = int(min(r.uint(), maxMessages))
 	for range r.count() {
 		sh := archive.ShapeRecord{}
-		sh.ID, sh.N, sh.Key = uint16(r.uint()), uint32(r.uint()), string(r.octets()) // #nosec G115 -- as they were
+		sh.ID, sh.N, sh.Key = uint16(r.uint()), uint32(r.uint()), string(r.octets())
 		s.Shapes = append(s.Shapes, sh)
 	}
 	second := int64(0)
 	for range r.count() {
 		second += r.int()
-		n := uint32(r.uint()) // #nosec G115 -- likewise
+		n := uint32(r.uint())
 		s.Arrivals = append(s.Arrivals, archive.Arrivals{Second: second, N: n})
 	}
 	in := 0
 	for range r.count() {
-		n := int(min(r.uint(), maxMessages)) // #nosec G115 -- bounded
+		n := int(min(r.uint(), maxMessages))
 		one := r.block()
 		one.messages = n
 		in += n
@@ -242,19 +242,19 @@ func parseIndex(b []byte) (x index, ok bool) {
 	}
 	x.slots, x.prints = r.block(), r.block()
 	for range r.count() {
-		body := sealedBody{message: int(min(r.uint(), maxMessages))} // #nosec G115 -- bounded
-		body.from = int64(min(r.uint(), maxRaw))                     // #nosec G115 -- bounded
+		body := sealedBody{message: int(min(r.uint(), maxMessages))}
+		body.from = int64(min(r.uint(), maxRaw))
 		for range r.count() {
 			body.blocks = append(body.blocks, r.block())
 		}
 		x.bodies = append(x.bodies, body)
 	}
 	if len(r.b) > 0 { // files of before have no columns
-		r.at = int64(min(r.uint(), 1<<62)) // #nosec G115 -- bounded
+		r.at = int64(min(r.uint(), 1<<62))
 		x.columns = r.block()
 	}
 	if len(r.b) > 0 { // nor keys
-		r.at = int64(min(r.uint(), 1<<62)) // #nosec G115 -- bounded
+		r.at = int64(min(r.uint(), 1<<62))
 		x.keys = r.block()
 	}
 	return x, !r.bad && len(r.b) == 0 && s.First > 0 && s.Messages > 0 && in == s.Messages
@@ -289,7 +289,7 @@ func parseTrailer(b []byte, seed uint32) (t trailer, ok bool) {
 		binary.LittleEndian.Uint32(b[28:]) != checksum(seed, b[:28]) {
 		return t, false
 	}
-	t.at, t.bytes = int64(binary.LittleEndian.Uint64(b[8:])), int64(binary.LittleEndian.Uint64(b[16:])) // #nosec G115
+	t.at, t.bytes = int64(binary.LittleEndian.Uint64(b[8:])), int64(binary.LittleEndian.Uint64(b[16:]))
 	t.sum = binary.LittleEndian.Uint32(b[24:])
 	return t, t.at >= headerBytes && t.bytes > 0 && t.bytes <= maxIndex
 }

@@ -112,7 +112,6 @@ func New(cfg Config) (*Keeper, error) {
 	}
 	if cfg.Create == nil {
 		cfg.Create = func(name string) (File, error) {
-			// #nosec G304 -- below the folder that is meant
 			return os.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 		}
 	}
@@ -370,8 +369,8 @@ func (k *Keeper) finish() error {
 	}
 	k.open = nil
 	k.count(func(s *source.Lake) {
-		s.Messages += uint64(u.rows) // #nosec G115 -- a count
-		s.Bytes += uint64(u.bytes)   // #nosec G115 -- a size
+		s.Messages += uint64(u.rows)
+		s.Bytes += uint64(u.bytes)
 		s.Files++
 		s.Trouble = ""
 	})

@@ -204,7 +204,7 @@ func readLogicalUnit(t *thrift) (u unit) {
 			}
 			t.structure(func(id int64, kind byte) {
 				if id >= 1 && id <= 3 {
-					u = unit(id) // #nosec G115 -- 1 to 3
+					u = unit(id)
 				}
 				t.skip(kind, false)
 			})

@@ -149,13 +149,13 @@ func (u *unpacker) page(codec int64, b []byte, size int64) ([]byte, error) {
 
 func (u *unpacker) unzstd(b []byte, size int64) ([]byte, error) {
 	var head zstd.Header
-	most := uint64(max(zstdWindow, size)) // #nosec G115 -- positive
+	most := uint64(max(zstdWindow, size))
 	if err := head.Decode(b); err != nil || head.WindowSize > most {
 		return nil, errPage
 	}
 	if u.zstd == nil {
 		d, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true),
-			zstd.WithDecoderMaxWindow(uint64(max(u.most, zstdWindow)))) // #nosec G115 -- positive
+			zstd.WithDecoderMaxWindow(uint64(max(u.most, zstdWindow))))
 		if err != nil {
 			return nil, err
 		}
@@ -246,10 +246,10 @@ func (c *column) next() ([]byte, error) {
 		return c.entries[c.starts[n]+4 : c.starts[n+1]], nil
 	case encodingRLE:
 		n, err := c.numbers.next()
-		return []byte{byte(n)}, err // #nosec G115 -- one bit
+		return []byte{byte(n)}, err
 	case encodingDeltaInts:
 		n, err := c.deltas.next()
-		return binary.LittleEndian.AppendUint64(nil, uint64(n)), err // #nosec G115 -- its bits
+		return binary.LittleEndian.AppendUint64(nil, uint64(n)), err
 	case encodingDeltaLengths:
 		n, err := c.deltas.next()
 		if err != nil || n < 0 || n > int64(len(c.plain)) {

@@ -177,11 +177,11 @@ const julian = 2440588
 // time reads a time.
 func (c *column) time(v []byte) time.Time {
 	if c.physical == physicalInt96 { // nanoseconds of the day, and the day
-		n := int64(binary.LittleEndian.Uint64(v)) // #nosec G115 -- its bits
+		n := int64(binary.LittleEndian.Uint64(v))
 		days := int64(binary.LittleEndian.Uint32(v[8:])) - julian
 		return time.Unix(days*86400, 0).Add(time.Duration(n)).UTC()
 	}
-	n := int64(binary.LittleEndian.Uint64(v)) // #nosec G115 -- its bits
+	n := int64(binary.LittleEndian.Uint64(v))
 	switch c.unit {
 	case millis:
 		return time.UnixMilli(n).UTC()

@@ -63,7 +63,7 @@ func (t *thrift) uvarint() uint64 {
 
 func (t *thrift) integer() int64 {
 	n := t.uvarint()
-	return int64(n>>1) ^ -int64(n&1) // #nosec G115 -- zigzag
+	return int64(n>>1) ^ -int64(n&1)
 }
 
 func (t *thrift) take(n uint64) []byte {

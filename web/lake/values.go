@@ -31,7 +31,7 @@ func (h *hybrid) next() (uint32, error) {
 	}
 	n := unpack(h.packed, h.bit, h.width)
 	h.bit += h.width
-	return uint32(n), nil // #nosec G115 -- of at most 32 bits
+	return uint32(n), nil
 }
 
 // run begins the next run that has numbers.
@@ -42,7 +42,7 @@ func (h *hybrid) run() error {
 			return errPage
 		}
 		h.b = h.b[size:]
-		n := int(head >> 1) // #nosec G115 -- checked
+		n := int(head >> 1)
 		if head&1 == 1 {
 			bytes := min(n*h.width, len(h.b)) // the last group may be shorter than it says
 			h.packed, h.bit = h.b[:bytes:bytes], 0
@@ -114,8 +114,8 @@ func newDeltas(b []byte) (d deltas, err error) {
 		return d, errPage
 	}
 	return deltas{
-		b: b[size:], minis: int(head[1]), each: int(head[0] / head[1]), // #nosec G115 -- checked
-		total: int(head[2]), value: first, // #nosec G115 -- checked
+		b: b[size:], minis: int(head[1]), each: int(head[0] / head[1]),
+		total: int(head[2]), value: first,
 	}, nil
 }
 
@@ -134,7 +134,7 @@ func (d *deltas) next() (int64, error) {
 		}
 	}
 	width := int(d.widths[0])
-	d.value += d.least + int64(unpack(d.mini, d.at, width)) // #nosec G115 -- it wraps, as written
+	d.value += d.least + int64(unpack(d.mini, d.at, width))
 	d.at += width
 	if d.left--; d.left == 0 {
 		d.widths = d.widths[1:]

@@ -182,7 +182,7 @@ func (w *Writer) fill(m archive.Message) {
 }
 
 // clip makes a signed number, which is what all programs have, of one that a peer may have claimed.
-func clip(n uint64) int64 { return int64(min(n, math.MaxInt64)) } // #nosec G115 -- bounded
+func clip(n uint64) int64 { return int64(min(n, math.MaxInt64)) }
 
 // read collects the headers of m as they are shown, of duplicates the first, up to the first
 // damage.

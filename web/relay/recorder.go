@@ -90,6 +90,6 @@ func (r *Relay) write() (done int, err error) {
 func (r *Relay) unwritten(messages int, why error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.about.Unwritten += uint64(messages) // #nosec G115 -- a count
+	r.about.Unwritten += uint64(messages)
 	r.about.UnwrittenAs = why.Error()
 }

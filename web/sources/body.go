@@ -51,7 +51,7 @@ func (v View) Copy(m archive.Message) archive.Message {
 // CopyBytes is the memory that Copy takes.
 func (v View) CopyBytes(m archive.Message) int64 {
 	if v.restOf(m) != nil && m.BodySize() <= v.set.WholeBodies {
-		return int64(m.Bytes()-len(m.Body())) + int64(m.BodySize()) // #nosec G115 -- bounded
+		return int64(m.Bytes()-len(m.Body())) + int64(m.BodySize())
 	}
 	return int64(m.Bytes())
 }

@@ -16,7 +16,7 @@ func (v View) Progress(r Request, next Position) (p Progress) {
 		for at := range snap.Segments() {
 			g := snap.Segment(at)
 			oldest, newest := g.Received()
-			n := uint64(g.Len()) // #nosec G115 -- a length
+			n := uint64(g.Len())
 			if n == 0 || !r.To.IsZero() && !oldest.Before(r.To) || newest.Before(r.From) {
 				continue
 			}
@@ -27,7 +27,7 @@ func (v View) Progress(r Request, next Position) (p Progress) {
 				continue
 			}
 			if left < n && !g.Away() {
-				newest = g.At(int(left) - 1).Received() // #nosec G115 -- at most n
+				newest = g.At(int(left) - 1).Received()
 			}
 			if newest.After(p.Back) {
 				p.Back = newest

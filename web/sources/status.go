@@ -15,7 +15,7 @@ func (v View) status(i int) source.Status { return v.statusWith(i, v.members[i].
 func (v View) statusWith(i int, stats archive.Stats) source.Status {
 	status := v.members[i].Status()
 	status.Kept = source.Kept{
-		Messages: uint64(v.snaps[i].Len()), // #nosec G115 -- a length
+		Messages: uint64(v.snaps[i].Len()),
 		Evicted:  stats.Evicted,
 		Oldest:   stats.Oldest,
 		InMemory: stats.InMemory,

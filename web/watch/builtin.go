@@ -51,7 +51,7 @@ func (f *follower) ask(w *Watcher) {
 func ofDeadLetters(snap archive.Snapshot) bool {
 	for _, k := range snap.Keys() {
 		if k.Key == "x-death" {
-			return k.Count > uint64(snap.Len())/2 // #nosec G115 -- a length
+			return k.Count > uint64(snap.Len())/2
 		}
 	}
 	return false
@@ -132,5 +132,5 @@ func (k *newKinds) count(snap archive.Snapshot) uint64 {
 	if !ok {
 		return 0
 	}
-	return uint64(n) // #nosec G115 -- a count
+	return uint64(n)
 }

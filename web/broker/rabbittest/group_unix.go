@@ -21,7 +21,7 @@ func killGroup(leader *os.Process) { _ = syscall.Kill(-leader.Pid, syscall.SIGKI
 // the process whose number is in a file.
 func watch(leader int, inside string) *exec.Cmd {
 	const script = `read line; kill -9 -"$1"; [ ! -e "$2" ] || kill -9 "$(cat "$2")"`
-	cmd := exec.Command("/bin/sh", "-c", script, "sh", strconv.Itoa(leader), inside) // #nosec G204 -- test code
+	cmd := exec.Command("/bin/sh", "-c", script, "sh", strconv.Itoa(leader), inside)
 	cmd.SysProcAttr = lead()
 	return cmd
 }

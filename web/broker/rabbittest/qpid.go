@@ -157,7 +157,7 @@ func (q *Qpid) start() error {
 		return err
 	}
 	defer out.Close()
-	java := exec.Command( // #nosec G204 -- test code: the broker that a test starts
+	java := exec.Command(
 		"java", "-Xmx256m", "-XX:TieredStopAtLevel=1", "-Dqpid.work_dir="+q.dir,
 		"-cp", filepath.Join(q.jars, "*"), "org.apache.qpid.server.Main",
 		"-st", "JSON", "-sp", filepath.Join(q.dir, "config.json"), "-icp", filepath.Join(q.dir, "initial.json"),

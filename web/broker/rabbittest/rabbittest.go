@@ -197,7 +197,7 @@ func freePorts() (a, b, c, d, e int, err error) {
 
 func listenBelow() (l net.Listener, err error) {
 	for range 100 {
-		port := firstPort + rand.IntN(lastPort-firstPort) // #nosec G404 -- any will do
+		port := firstPort + rand.IntN(lastPort-firstPort)
 		if l, err = net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port))); err == nil {
 			return l, nil
 		}
@@ -305,7 +305,7 @@ func (n *Node) lastWords() string {
 	for _, name := range []string{"output", "log/rabbit.log"} {
 		b, _ := os.ReadFile(
 			filepath.Join(n.dir, name),
-		) // #nosec G304 -- test code: files of the node that a test starts
+		)
 		all = append(all, b[max(0, len(b)-2000):]...)
 	}
 	return string(bytes.ToValidUTF8(all, []byte("?")))

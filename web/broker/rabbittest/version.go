@@ -136,7 +136,7 @@ func (i installation) command(dir string, env []string, program string, args ...
 		env = append(env, "PATH="+filepath.Join(i.conda, "bin")+string(os.PathListSeparator)+os.Getenv("PATH"))
 	}
 	if i.root == "" {
-		cmd := exec.Command(path, args...) // #nosec G204 -- test code: RabbitMQ's own programs
+		cmd := exec.Command(path, args...)
 		cmd.Env, cmd.Dir = env, dir
 		return cmd
 	}
@@ -150,7 +150,7 @@ func (i installation) command(dir string, env []string, program string, args ...
 	line = append(line, env...)
 	line = append(line, "PATH=/usr/sbin:/usr/bin:/sbin:/bin", path)
 	line = append(line, args...)
-	return exec.Command(line[0], line[1:]...) // #nosec G204 -- test code: RabbitMQ's own programs
+	return exec.Command(line[0], line[1:]...)
 }
 
 // insideFile is where the number of a program's process in a tree is written.

@@ -34,7 +34,7 @@ const (
 // New returns a generator for a seed.
 func New(seed uint64) *Generator {
 	return &Generator{
-		r:     rand.New(rand.NewPCG(seed, 0x6865616465726773)), // #nosec G404 -- the same seed makes the same messages
+		r:     rand.New(rand.NewPCG(seed, 0x6865616465726773)),
 		clock: time.Date(2026, time.November, 2, 8, 0, 0, 0, time.UTC),
 		odd:   curiosities(),
 	}
