@@ -14,10 +14,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
-	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/export"
 	"github.com/headerglass/headerglass/web/sources"
@@ -51,22 +49,19 @@ func (c *exportCmd) format() (export.Format, error) {
 	return export.Format{}, usageError{fmt.Sprintf("the name %s says no format: say it with --format", c.Out)}
 }
 
-// selection is what to export, but for the messages.
-func (c *exportCmd) selection() (s export.Selection, err error) {
-	if s.Filter, err = query.Compile(c.Q); err != nil {
-		return s, usageError{"--q: " + err.Error()}
+// query compiles the flags that select messages and columns.
+func (c *exportCmd) query() (sources.Query, error) {
+	q, err := sources.QueryText{Filter: c.Q, Dialect: c.Dialect, Columns: c.Cols}.Compile()
+	invalid, ok := errors.AsType[*sources.QueryError](err)
+	switch {
+	case !ok:
+		return q, err
+	case invalid.Field == "filter":
+		return q, usageError{"--q: " + invalid.Err.Error()}
+	case invalid.Field == "columns":
+		return q, usageError{fmt.Sprintf("--cols %s: %v", invalid.Text, invalid.Err)}
 	}
-	if s.Dialect, err = fieldtable.DialectByName(c.Dialect); err != nil {
-		return s, usageError{err.Error()}
-	}
-	for _, path := range c.Cols {
-		o, err := query.CompileOperand(path)
-		if err != nil {
-			return s, usageError{fmt.Sprintf("--cols %s: %v", path, err)}
-		}
-		s.Columns, s.Paths = append(s.Columns, o), append(s.Paths, path)
-	}
-	return s, nil
+	return q, usageError{invalid.Err.Error()}
 }
 
 // Run writes the messages that match to the file.
@@ -75,7 +70,7 @@ func (c *exportCmd) Run(ctx context.Context, std stdio) error {
 	if err != nil {
 		return err
 	}
-	selected, err := c.selection()
+	q, err := c.query()
 	if err != nil {
 		return err
 	}
@@ -98,20 +93,22 @@ func (c *exportCmd) Run(ctx context.Context, std stdio) error {
 	if f.Most > 0 {
 		most = f.Most
 	}
-	within := sources.Request{PageRequest: query.PageRequest{Dialect: selected.Dialect}}
 	view := set.View()
-	over, err := view.Newest(ctx, selected.Filter, within, most)
+	over, err := view.Newest(ctx, q.Filter, q.Request(), most)
 	if err != nil {
 		return err
 	}
-	selected.Sourced, selected.Last, selected.Count, selected.More = set.Several(), over.Last, over.Count, over.More
+	selected := export.Selection{
+		Filter: q.Filter, Dialect: q.Dialect, Columns: q.Columns, Paths: q.Paths,
+		Sourced: set.Several(), Last: over.Last, Count: over.Count, More: over.More,
+	}
 	if err := c.write(std, func(w io.Writer, bar *progress) error {
 		file, err := f.Begin(w, selected)
 		if err != nil {
 			return err
 		}
 		n := 0
-		if err := view.Each(ctx, selected.Filter, within, over, nil, func(m archive.Message) error {
+		if err := view.Each(ctx, q.Filter, q.Request(), over, nil, func(m archive.Message) error {
 			n++
 			bar.add()
 			return file.Write(m)

@@ -3,6 +3,7 @@ package query
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -21,19 +22,35 @@ func (q *Filter) Top(
 		page.Next = 0
 		return page, err
 	}
-	if by.text == "$received" { // with the likeliest first, few segments have to be read
-		r.Ascending = !descending
+	page, _, err := q.Sorted(ctx, s, r, Order{{by, descending}}, nil, 0)
+	return page, err
+}
+
+// Sorted is Top for an order of one or more terms, a page at a time. If after is not nil, the page
+// starts with the messages that have the same keys and a sequence number below tie, followed by
+// those that sort after it. more reports whether further matches may follow the page.
+func (q *Filter) Sorted(
+	ctx context.Context, s archive.Snapshot, r PageRequest, order Order, after *Rank, tie uint64,
+) (p Page, more bool, err error) {
+	if len(order) == 1 && order[0].By.text == "$seq" {
+		return q.sortedBySeq(ctx, s, r, order[0].Descending, after, tie)
 	}
+	if order[0].By.text == "$received" { // with the likeliest first, few segments have to be read
+		r.Ascending = !order[0].Descending
+	}
+	limit := cmp.Or(max(r.Limit, 0), defaultLimit)
+	r.Limit = min(limit, math.MaxInt/4) + 1 // the extra row tells whether there are more
 	within, cancel := context.WithTimeout(ctx, cmp.Or(r.Budget, DefaultBudget))
 	defer cancel()
 	var workers []*topCollector
 	explain, err := q.scan(within, s, r, func(columns archive.Columns) collector {
-		c := newTopCollector(s, &r, by, descending, columns)
+		c := newTopCollector(s, &r, order, columns)
+		c.after, c.tie = after, tie
 		workers = append(workers, c)
 		return c
 	})
-	p := Page{Complete: err == nil, Explain: explain}
-	all := newTopCollector(s, &r, by, descending, archive.Columns{})
+	p = Page{Complete: err == nil, Explain: explain}
+	all := newTopCollector(s, &r, order, archive.Columns{})
 	for _, c := range workers {
 		p.Matched += c.matched
 		all.rows = append(all.rows, c.rows...)
@@ -42,14 +59,38 @@ func (q *Filter) Top(
 		p.Matched -= p.Damaged
 	}
 	all.cut()
-	p.Messages = fetchRows(ctx, s, all.rows)
-	p.Cut = len(p.Messages) < len(all.rows)
-	return p, ctx.Err()
+	rows := all.rows[:min(len(all.rows), limit)]
+	p.Messages = fetchRows(ctx, s, rows)
+	p.Cut = len(p.Messages) < len(rows)
+	return p, len(p.Messages) < len(all.rows), ctx.Err()
+}
+
+// sortedBySeq needs no sort: messages are stored in this order.
+func (q *Filter) sortedBySeq(
+	ctx context.Context, s archive.Snapshot, r PageRequest, descending bool, after *Rank, tie uint64,
+) (Page, bool, error) {
+	r.Ascending = !descending
+	if after != nil {
+		var again uint64 // 1 if the cursor came from another source's message with the same number
+		if after.seq < tie {
+			again = 1
+		}
+		if descending {
+			r.Before = min(cmp.Or(r.Before, math.MaxUint64), after.seq+again)
+		} else {
+			r.After = max(r.After, after.seq-again)
+		}
+	}
+	p, err := q.Page(ctx, s, r)
+	more := p.Next != 0
+	p.Complete = p.Complete || p.Cut || len(p.Messages) == cmp.Or(max(r.Limit, 0), defaultLimit)
+	p.Next = 0
+	return p, more && len(p.Messages) > 0, err
 }
 
 // fetchRows returns the messages of the first rows, as many as PageBytes allow; none where ctx
 // ends. It goes by their numbers, so that each segment is fetched once.
-func fetchRows(ctx context.Context, s archive.Snapshot, rows []topRow) []archive.Message {
+func fetchRows(ctx context.Context, s archive.Snapshot, rows []Rank) []archive.Message {
 	ranks := make([]int, len(rows))
 	for i := range ranks {
 		ranks[i] = i
@@ -76,33 +117,43 @@ func fetchRows(ctx context.Context, s archive.Snapshot, rows []topRow) []archive
 // topCollector is one worker's share.
 type topCollector struct {
 	byTime     bool // the operand is $received
-	descending bool
+	terms      Order
+	descending bool // of the first term
 	limit      int
 	matched    uint64
 
 	// rows are the first of the messages seen, and some that came after them and may be too many.
-	rows []topRow
+	// They refer to no message: each would keep a whole segment in memory.
+	rows []Rank
 	// last is the last of the first, once there are as many as the limit.
-	last *topRow
+	last *Rank
+	// after and tie are the cursor, see Sorted.
+	after *Rank
+	tie   uint64
 
 	operand operandReader
 	key     sortKey // that it has read last
 	digits  [32]byte
-	column  *columnReader // nil: the operand has none
-	keys    []sortKey     // scratch, by code
-	behind  []bool        // likewise: no message of the segment with this code can be among the first
+	others  []operandReader // of the further terms
+	rest    []sortKey       // that they have read last
+	column  *columnReader   // nil: the operand has none
+	keys    []sortKey       // scratch, by code
+	behind  []bool          // likewise: no message of the segment with this code can be among the first
 }
 
-// topRow refers to no message: each would keep a whole segment in memory.
-type topRow struct {
-	seq uint64
-	key sortKey
-}
-
-func newTopCollector(
-	s archive.Snapshot, r *PageRequest, by *Operand, descending bool, columns archive.Columns,
-) *topCollector {
-	c := &topCollector{descending: descending, limit: cmp.Or(max(r.Limit, 0), defaultLimit)}
+func newTopCollector(s archive.Snapshot, r *PageRequest, order Order, columns archive.Columns) *topCollector {
+	by := order[0].By
+	c := &topCollector{terms: order, descending: order[0].Descending, limit: r.Limit}
+	c.rest = make([]sortKey, len(order)-1)
+	for i, term := range order[1:] {
+		var digits [32]byte
+		c.others = append(c.others, newOperandReader(term.By, r, func(_ *Scratch, d *datum) bool {
+			if !d.removed {
+				c.rest[i] = newSortKey(d, digits[:0])
+			}
+			return false
+		}))
+	}
 	c.byTime = by.text == "$received"
 	c.operand = newOperandReader(by, r, func(_ *Scratch, d *datum) bool {
 		if !d.removed {
@@ -122,6 +173,12 @@ func (c *topCollector) message(m archive.Message) {
 	c.matched++
 	c.key = sortKey{}
 	c.operand.read(m)
+	if len(c.others) > 0 && !c.isBehind(m.Seq(), &c.key) && !c.isListed(&c.key) {
+		clear(c.rest)
+		for i := range c.others {
+			c.others[i].read(m)
+		}
+	}
 	c.add(m.Seq(), &c.key)
 }
 
@@ -147,7 +204,7 @@ func (c *topCollector) segment(g archive.Segment, matches []int32) {
 	}
 	c.behind = c.behind[:0]
 	for code := range c.keys {
-		c.behind = append(c.behind, c.isBehind(newest, &c.keys[code]))
+		c.behind = append(c.behind, c.isBehind(newest, &c.keys[code]) || c.isListed(&c.keys[code]))
 	}
 	if !slices.Contains(c.behind, false) && column.Counts()[archive.Unread] == 0 {
 		c.matched += uint64(len(matches))
@@ -156,7 +213,7 @@ func (c *topCollector) segment(g archive.Segment, matches []int32) {
 	codes := column.Codes()
 	var unread []int32
 	for _, i := range slices.Backward(matches) {
-		if code := codes[i]; code == archive.Unread {
+		if code := codes[i]; code == archive.Unread || len(c.others) > 0 && !c.behind[code] {
 			unread = append(unread, i)
 		} else if c.matched++; !c.behind[code] {
 			c.add(g.First()+uint64(i), &c.keys[code]) // #nosec G115 -- an index
@@ -176,16 +233,35 @@ func (c *topCollector) bestTime(g archive.Segment) sortKey {
 	return newSortKey(&d, c.digits[:0])
 }
 
-// isBehind reports whether enough messages are known that come before one.
+// isBehind reports whether enough messages are known that come before one with this first key.
 func (c *topCollector) isBehind(seq uint64, key *sortKey) bool {
-	return c.last != nil && cmp.Or(key.order(&c.last.key, c.descending), cmp.Compare(c.last.seq, seq)) > 0
+	if c.last == nil {
+		return false
+	}
+	order := key.order(&c.last.key, c.descending)
+	return order > 0 || order == 0 && len(c.others) == 0 && seq < c.last.seq
 }
 
+// isListed reports whether every message with this first key sorts before the cursor.
+func (c *topCollector) isListed(key *sortKey) bool {
+	return c.after != nil && key.order(&c.after.key, c.descending) < 0
+}
+
+// add keeps a message unless it is off the page. Its further keys are in c.rest.
 func (c *topCollector) add(seq uint64, key *sortKey) {
-	if c.isBehind(seq, key) {
+	if c.isBehind(seq, key) || c.isListed(key) {
 		return
 	}
-	c.rows = append(c.rows, topRow{seq, key.clone()})
+	row := Rank{seq, *key, c.rest}
+	if c.last != nil && c.order(&row, c.last) > 0 ||
+		c.after != nil && cmp.Or(c.terms.Compare(&row, c.after), cmp.Compare(c.tie, seq)) <= 0 {
+		return
+	}
+	row.key, row.rest = key.clone(), make([]sortKey, len(c.rest))
+	for i := range c.rest {
+		row.rest[i] = c.rest[i].clone()
+	}
+	c.rows = append(c.rows, row)
 	if len(c.rows) >= 2*c.limit {
 		c.cut()
 	}
@@ -193,7 +269,7 @@ func (c *topCollector) add(seq uint64, key *sortKey) {
 
 // cut puts the rows in order and lets go of those beyond the limit.
 func (c *topCollector) cut() {
-	slices.SortFunc(c.rows, func(a, b topRow) int { return c.order(&a, &b) })
+	slices.SortFunc(c.rows, func(a, b Rank) int { return c.order(&a, &b) })
 	if len(c.rows) >= c.limit {
 		clear(c.rows[c.limit:])
 		c.rows = c.rows[:c.limit]
@@ -202,6 +278,6 @@ func (c *topCollector) cut() {
 	}
 }
 
-func (c *topCollector) order(a, b *topRow) int {
-	return cmp.Or(a.key.order(&b.key, c.descending), cmp.Compare(b.seq, a.seq))
+func (c *topCollector) order(a, b *Rank) int {
+	return cmp.Or(c.terms.Compare(a, b), cmp.Compare(b.seq, a.seq))
 }

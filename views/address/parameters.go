@@ -257,8 +257,12 @@ var parameters = [...]Parameter{
 		write: func(s *State) string { return s.Find },
 	},
 	{
-		Name: "sort", Meaning: "the column that a page is put in order by", Pages: onLists | OnListJSON | OnViews,
-		read:  func(s *State, v string) bool { s.Sort = parseSort(v); return len(s.Sort.Path) <= maxColumns },
+		Name: "sort", Meaning: "sort keys, separated by commas: paths, each with an optional :desc",
+		Pages: onLists | OnListJSON | OnViews,
+		read: func(s *State, v string) bool {
+			s.Sort = parseSort(v)
+			return len(s.Sort.Path)+len(s.Sort.Then) <= maxColumns && (s.Sort.Path != "" || s.Sort.Then == "")
+		},
 		write: func(s *State) string { return s.Sort.String() },
 	},
 	{

@@ -90,18 +90,25 @@ func (s State) Keyed() State {
 	return s
 }
 
-// Sort is an order of the rows of one page. The zero value is newest first.
+// Sort is an order of all matches. The zero value is newest first.
 type Sort struct {
 	Path string // the column
 	Desc bool
+	// Then has the further sort keys as the URL writes them, separated by commas.
+	Then string
 }
 
-// parseSort reads a column's path with ":desc", ":asc" or nothing behind it.
-func parseSort(s string) Sort {
-	if path, ok := strings.CutSuffix(s, ":desc"); ok {
-		return Sort{path, true}
+// parseSort reads sort keys separated by commas: paths with an optional ":desc" or ":asc".
+func parseSort(s string) (sort Sort) {
+	terms := splitPaths(s)
+	if len(terms) == 0 {
+		return sort
 	}
-	return Sort{strings.TrimSuffix(s, ":asc"), false}
+	sort.Then = strings.Join(terms[1:], ",")
+	if sort.Path, sort.Desc = strings.CutSuffix(terms[0], ":desc"); !sort.Desc {
+		sort.Path = strings.TrimSuffix(sort.Path, ":asc")
+	}
+	return sort
 }
 
 // String is the order as the address has it.
@@ -109,11 +116,18 @@ func (s Sort) String() string {
 	if s.Path == "" {
 		return ""
 	}
+	direction, comma := ":asc", ""
 	if s.Desc {
-		return s.Path + ":desc"
+		direction = ":desc"
 	}
-	return s.Path + ":asc"
+	if s.Then != "" {
+		comma = ","
+	}
+	return s.Path + direction + comma + s.Then
 }
+
+// Terms returns the sort keys, each a path with an optional ":desc" or ":asc".
+func (s Sort) Terms() []string { return splitPaths(s.String()) }
 
 // Parse reads the state of a page out of a URL's query. What cannot be read is left at its zero
 // value and named in the second result, in the order of [Parameters].

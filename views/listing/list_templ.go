@@ -1720,6 +1720,8 @@ func listCaption(q address.State) string {
 		return "Messages, oldest first, with what changed from each to the next"
 	case s.Path == "":
 		return "Messages, newest first"
+	case s.Then != "":
+		return "Messages sorted by " + kit.VisibleText([]byte(strings.Join(s.Terms(), ", then ")))
 	case s.Desc:
 		return "Messages by falling " + kit.VisibleText([]byte(s.Path))
 	default:

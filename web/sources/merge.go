@@ -27,6 +27,9 @@ type Page struct {
 	// Next is the place to go on from, as the next request's Under, or its Over where the order is
 	// oldest first; nil: there is nothing further.
 	Next Position
+	// Resume takes the place of Next for a sorted page: it is the next query's Resume, or nil after
+	// the last match. Following it gives every match only while each page is Complete.
+	Resume *SortCursor
 }
 
 // defaultLimit is that of query.PageRequest.

@@ -1,0 +1,146 @@
+package sources
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/query"
+)
+
+// Query selects messages and says how to list them. It knows nothing of HTTP or flags: the page,
+// the JSON API and the command line each compile one from a [QueryText] and set its cursor and
+// limits. The zero value lists the newest messages.
+type Query struct {
+	// Filter selects the messages; nil selects all. With a Clock it includes the time range.
+	Filter *query.Filter
+	// From (inclusive) and To (exclusive) limit the time on Clock. A zero time is no limit.
+	From, To time.Time
+	// Clock is the time that the range and the histogram refer to. Nil: the time of receipt.
+	Clock *query.Operand
+	// Dialect reads the field tables. Nil: each source's own.
+	Dialect *fieldtable.Dialect
+	// IncludeDamaged also lists messages that are too damaged for the filter to decide.
+	IncludeDamaged bool
+
+	// Columns are the values to show of each message, and Paths their names as they were written.
+	Columns []*query.Operand
+	Paths   []string
+	// Order sorts all matches. Nil: they are listed in the order of receipt.
+	Order query.Order
+
+	// Under and Over limit the messages to those below and above a position. Nil is no limit.
+	Under, Over Position
+	// Ascending takes the page next to Over instead of the newest. Order overrides it.
+	Ascending bool
+	// Resume continues a sorted list after the page that returned it, see [Page].
+	Resume *SortCursor
+
+	// Limit is the most messages on a page. 0: 100.
+	Limit int
+	// Budget is how long to search for one page. 0: [Config.Budget].
+	Budget time.Duration
+}
+
+// Request returns q in the form that summaries, ranges and neighbours take beside q.Filter.
+func (q *Query) Request() Request {
+	r := Request{Clock: q.Clock, Under: q.Under, Over: q.Over, PageRequest: query.PageRequest{
+		Ascending: q.Ascending, Dialect: q.Dialect, Limit: q.Limit, Budget: q.Budget, IncludeDamaged: q.IncludeDamaged,
+	}}
+	if q.Clock == nil { // otherwise the filter has the range
+		r.From, r.To = q.From, q.To
+	}
+	return r
+}
+
+// Run returns one page of the matches of q: sorted if q has an Order, else newest first. It waits
+// for a free query slot; the error is budget.ErrBusy or that of ctx.
+func (v View) Run(ctx context.Context, q Query) (Page, error) {
+	if len(q.Order) == 0 {
+		return v.Find(ctx, q.Filter, q.Request())
+	}
+	return v.sorted(ctx, q.Filter, q.Request(), q.Order, q.Resume)
+}
+
+// QueryText is a [Query] as a user wrote it. Empty fields select the defaults.
+type QueryText struct {
+	Filter   string
+	From, To time.Time
+	Clock    string   // a header path or $property
+	Dialect  string   // a name
+	Columns  []string // header paths and $properties
+	Sort     []string // likewise, each optionally followed by :asc or :desc
+}
+
+// QueryError says which field of a [QueryText] is invalid.
+type QueryError struct {
+	Field string // "filter", "clock", "dialect", "columns" or "sort"
+	Text  string // the invalid value
+	Err   error  // a *query.Error if the value has a syntax error
+}
+
+func (e *QueryError) Error() string { return e.Field + ": " + e.Err.Error() }
+
+func (e *QueryError) Unwrap() error { return e.Err }
+
+// maxSortTerms limits the memory of a sort: each term keeps up to 1 KiB for each row.
+const maxSortTerms = 4
+
+// Compile returns the query or a *QueryError. If only the filter is invalid, the rest of the query
+// is returned with the error, so that a page can show the error among its columns.
+func (t QueryText) Compile() (q Query, err error) {
+	q = Query{From: t.From, To: t.To, Paths: t.Columns}
+	if t.Dialect != "" {
+		if q.Dialect, err = fieldtable.DialectByName(t.Dialect); err != nil {
+			return Query{}, &QueryError{"dialect", t.Dialect, err}
+		}
+	}
+	for _, path := range t.Columns {
+		o, err := query.CompileOperand(path)
+		if err != nil {
+			return Query{}, &QueryError{"columns", path, err}
+		}
+		q.Columns = append(q.Columns, o)
+	}
+	if len(t.Sort) > maxSortTerms {
+		return Query{}, &QueryError{"sort", strings.Join(t.Sort, ","), errors.New("a sort has at most 4 keys")}
+	}
+	for _, text := range t.Sort {
+		path, descending := strings.CutSuffix(text, ":desc")
+		if !descending {
+			path = strings.TrimSuffix(path, ":asc")
+		}
+		o, err := query.CompileOperand(path)
+		if err != nil {
+			return Query{}, &QueryError{"sort", path, err}
+		}
+		q.Order = append(q.Order, query.SortTerm{By: o, Descending: descending})
+	}
+	if q.Filter, err = query.Compile(t.Filter); err != nil {
+		return q, &QueryError{"filter", t.Filter, err}
+	}
+	if t.Clock != "" {
+		if q.Clock, err = query.CompileOperand(t.Clock); err == nil {
+			q.Filter, err = query.Compile(t.filterWithRange())
+		}
+		if err != nil {
+			return Query{}, &QueryError{"clock", t.Clock, err}
+		}
+	}
+	return q, nil
+}
+
+// filterWithRange adds the time range to the filter. The archive is ordered by the time of receipt
+// only, so a range on another clock is an ordinary condition.
+func (t QueryText) filterWithRange() string {
+	filter := t.Filter
+	if !t.From.IsZero() {
+		filter = query.Conjoin(filter, t.Clock+" >= '"+t.From.Format(time.RFC3339Nano)+"'")
+	}
+	if !t.To.IsZero() {
+		filter = query.Conjoin(filter, t.Clock+" < '"+t.To.Format(time.RFC3339Nano)+"'")
+	}
+	return filter
+}
