@@ -14,6 +14,7 @@ import (
 
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/eventually"
+	"github.com/headerglass/headerglass/web/internal/respond"
 )
 
 // deaf is a browser that reads nothing until it is told to.
@@ -57,8 +58,8 @@ func TestAnswersWaitAlone(t *testing.T) {
 				f.ServeHTTP(d, r)
 			}()
 			<-d.stuck
-			if n := heldBy(f); n == 0 || n > 2*collectMost {
-				t.Errorf("%d bytes are held for a compressed answer, want one or two steps of %d", n, collectMost)
+			if n := heldBy(f); n == 0 || n > 2*respond.MaxChunk {
+				t.Errorf("%d bytes are held for a compressed answer, want one or two steps of %d", n, respond.MaxChunk)
 			}
 			close(d.reading)
 			<-ended
@@ -94,7 +95,7 @@ func TestNoRoom(t *testing.T) {
 // What is written so far is forgotten when making an answer fails.
 func TestCollectedErrors(t *testing.T) {
 	f := newFixture(t)
-	h := f.handle(f.collect(1, f.pages, func(w http.ResponseWriter, r *http.Request) error {
+	h := f.handle(f.respond.Buffer(1, f.pages, func(w http.ResponseWriter, r *http.Request) error {
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
 		_, _ = w.Write(bytes.Repeat([]byte("half a page"), 10_000))
 		return errNoHeaders
@@ -112,7 +113,7 @@ func TestAnswersGiveWay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, func(c *Config, _ *archiveConfig) { c.Budget = 4 << 20 })
 		making := make(chan struct{})
-		h := f.handle(f.collect(2<<20, f.pages, func(w http.ResponseWriter, r *http.Request) error {
+		h := f.handle(f.respond.Buffer(2<<20, f.pages, func(w http.ResponseWriter, r *http.Request) error {
 			close(making)
 			<-r.Context().Done()
 			return context.Cause(r.Context())

@@ -17,6 +17,8 @@ import (
 	"github.com/headerglass/headerglass/views/compare"
 	"github.com/headerglass/headerglass/views/facts"
 	"github.com/headerglass/headerglass/views/kit"
+	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/pasted"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -25,7 +27,7 @@ import (
 // comparison of one message with its older or newer neighbour of the same
 // exchange and routing key.
 func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
-	req, err := s.parseAround(r)
+	req, err := s.params.ParseAnyFilter(r)
 	if err != nil {
 		return err
 	}
@@ -38,7 +40,7 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	v := req.view
+	v := req.View
 	if with := values.Get("with"); with != "" {
 		return s.compareNeighbour(w, r, req, keys, with)
 	}
@@ -65,8 +67,8 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 		case err != nil:
 			return err
 		default:
-			if req.dialect == nil {
-				req.dialect = v.DialectOf(m) // a comparison has one dialect: that of its first message
+			if req.Query.Dialect == nil {
+				req.Query.Dialect = v.DialectOf(m) // a comparison has one dialect: that of its first message
 			}
 			one := s.factsOf(v, m)
 			one.Passage = v.Passage(m)
@@ -77,7 +79,7 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	page := func() templ.Component {
-		d := compare.Build(ms, cmp.Or(req.dialect, fieldtable.Lenient()), p.Links)
+		d := compare.Build(ms, cmp.Or(req.Query.Dialect, fieldtable.Lenient()), p.Links)
 		d.Notes, d.Gone = append(notes, d.Notes...), gone
 		return compare.Page(p, d)
 	}
@@ -100,10 +102,10 @@ func keptByBrowser(given []string) (map[address.Key]facts.Message, error) {
 		if err != nil {
 			return nil, err
 		}
-		payload, err := unpack(packed)
+		payload, err := pasted.Unpack(packed)
 		h := wire.ViewContentHeader(payload)
 		if err != nil || len(keys) != 1 || len(payload) < wire.ContentHeaderFixed || h.ClassID() != wire.ClassBasic {
-			return nil, &paramError{"kept", "What this browser kept of a message is cut or changed."}
+			return nil, params.Invalid("kept", "What this browser kept of a message is cut or changed.")
 		}
 		m := facts.Message{Partial: true, Source: keys[0].Source, Seq: keys[0].Seq, ContentHeader: payload}
 		if m.Headers, m.HasHeaders = h.HeaderTable(); m.HasHeaders {
@@ -136,11 +138,11 @@ func compareKeys(given []string) ([]address.Key, error) {
 			}
 			seq, err := strconv.ParseUint(number, 10, 64)
 			if err != nil || seq == 0 {
-				return nil, &paramError{
+				return nil, params.Invalid(
 					"m",
-					"A message is named by its sequence number, which is a whole number from 1, with its source " +
+					"A message is named by its sequence number, which is a whole number from 1, with its source "+
 						"and a colon before it where there are several.",
-				}
+				)
 			}
 			if k := (address.Key{Source: name, Seq: seq}); !slices.Contains(keys, k) {
 				keys = append(keys, k)
@@ -148,7 +150,7 @@ func compareKeys(given []string) ([]address.Key, error) {
 		}
 	}
 	if len(keys) > compare.Max {
-		return nil, &paramError{"m", "At most " + strconv.Itoa(compare.Max) + " messages are compared at once."}
+		return nil, params.Invalid("m", "At most "+strconv.Itoa(compare.Max)+" messages are compared at once.")
 	}
 	return keys, nil
 }
@@ -156,14 +158,14 @@ func compareKeys(given []string) ([]address.Key, error) {
 func (s *Server) compareNeighbour(
 	w http.ResponseWriter,
 	r *http.Request,
-	req request,
+	req params.Request,
 	keys []address.Key,
 	with string,
 ) error {
 	if len(keys) != 1 || with != "older" && with != "newer" {
-		return &paramError{"with", `The parameter "with" is "older" or "newer", beside one message.`}
+		return params.Invalid("with", `The parameter "with" is "older" or "newer", beside one message.`)
 	}
-	v := req.view
+	v := req.View
 	m, err := v.Get(sources.Key(keys[0]))
 	if err != nil {
 		return err
@@ -174,9 +176,9 @@ func (s *Server) compareNeighbour(
 	}
 	none := "No " + with + " message kept here has the exchange and routing key of message " + words(keys[0]) + "."
 	return &shownError{&sentenceError{errNotAlike, none}, func(failure) (templ.Component, error) {
-		p := s.frame(&request{view: v})
+		p := s.frame(&params.Request{View: v})
 		p.Title = "Compare"
-		d := compare.Build([]facts.Message{s.factsOf(v, m)}, cmp.Or(s.dialect(v), v.DialectOf(m)), p.Links)
+		d := compare.Build([]facts.Message{s.factsOf(v, m)}, cmp.Or(s.params.DefaultDialect(v), v.DialectOf(m)), p.Links)
 		d.Notes = append(d.Notes, none)
 		return compare.Page(p, d), nil
 	}}

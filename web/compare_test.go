@@ -7,6 +7,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/pasted"
 )
 
 func TestDiff(t *testing.T) {
@@ -59,9 +60,9 @@ func TestDiffOfEvicted(t *testing.T) {
 
 	// What a browser kept since it was marked is compared all the same.
 	header := wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: table("k", "once")})
-	f.get("/diff?m=1&m="+u(last)+"&kept=1~"+pack(header)).want(http.StatusOK).
+	f.get("/diff?m=1&m="+u(last)+"&kept=1~"+pasted.Pack(header)).want(http.StatusOK).
 		wantText("Compare 2 messages", "once", "This browser kept its headers and properties")
-	for _, bad := range []string{"1~", "1~AAAA", "x~" + pack(header), "1~" + pack([]byte("short"))} {
+	for _, bad := range []string{"1~", "1~AAAA", "x~" + pasted.Pack(header), "1~" + pasted.Pack([]byte("short"))} {
 		f.get("/diff?m=1&kept=" + bad).want(http.StatusBadRequest)
 	}
 	f.get("/diff?m=1&m=" + u(last) + "&m=" + u(last-1)).want(http.StatusOK).wantText("Message 1 was kept once")

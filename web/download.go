@@ -11,6 +11,8 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/web/export"
+	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/respond"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -43,11 +45,11 @@ func (s *Server) serveContentHeader(w http.ResponseWriter, r *http.Request) erro
 
 // serveBody serves a body that was kept whole, in memory or in the history.
 func (s *Server) serveBody(w http.ResponseWriter, r *http.Request) error {
-	v, _, err := s.view(r, address.State{})
+	v, _, err := s.params.View(r, address.State{})
 	if err != nil {
 		return err
 	}
-	m, err := s.message(v, r)
+	m, err := params.Message(v, r)
 	if err != nil {
 		return err
 	}
@@ -64,7 +66,7 @@ func (s *Server) serveBody(w http.ResponseWriter, r *http.Request) error {
 			return nil
 		}
 		v, m = sources.View{}, archive.Message{} // to wait for room may take a while
-		return s.stream(w, r, bodyPiece, false, func(_ context.Context, out *streamed) error { return whole(out) })
+		return s.respond.Stream(w, r, bodyPiece, false, func(_ context.Context, out *respond.Streamed) error { return whole(out) })
 	}
 	v, m = sources.View{}, archive.Message{}
 	name := "body"
@@ -81,32 +83,33 @@ func (s *Server) serveBody(w http.ResponseWriter, r *http.Request) error {
 
 // serveWhole serves one message as an export of it alone.
 func (s *Server) serveWhole(w http.ResponseWriter, r *http.Request) error {
-	req, err := s.parseAround(r)
+	req, err := s.params.ParseAnyFilter(r)
 	if err != nil {
 		return err
 	}
-	m, err := s.message(req.view, r)
+	m, err := params.Message(req.View, r)
 	if err != nil {
 		return err
 	}
-	f, n := export.Message(), req.view.CopyBytes(m)
+	f, n := export.Message(), req.View.CopyBytes(m)
 	h := w.Header()
 	h.Set("Content-Type", f.Type)
 	h.Set("Content-Disposition", `attachment; filename="`+partName(r, "message", f.Extension)+`"`)
 	if r.Method == http.MethodHead {
 		return nil
 	}
-	m, req = archive.Message{}, request{dialect: req.dialectOf(m)} // to wait for room may take a while
-	return s.stream(w, r, f.Memory+n, false, func(_ context.Context, out *streamed) error {
-		v, _, err := s.view(r, address.State{})
+	dialect := req.DialectOf(m)
+	m, req = archive.Message{}, params.Request{} // to wait for room may take a while
+	return s.respond.Stream(w, r, f.Memory+n, false, func(_ context.Context, out *respond.Streamed) error {
+		v, _, err := s.params.View(r, address.State{})
 		if err != nil {
 			return err
 		}
-		m, err := s.message(v, r)
+		m, err := params.Message(v, r)
 		if err != nil {
 			return err
 		}
-		file, err := f.Begin(out, export.Selection{Dialect: req.dialect, Last: m.Seq(), Count: 1, Alone: true})
+		file, err := f.Begin(out, export.Selection{Dialect: dialect, Last: m.Seq(), Count: 1, Alone: true})
 		if err != nil {
 			return err
 		}
@@ -138,11 +141,11 @@ func (s *Server) download(
 	octets func(archive.Message) ([]byte, error),
 ) error {
 	find := func() ([]byte, error) {
-		v, _, err := s.view(r, address.State{})
+		v, _, err := s.params.View(r, address.State{})
 		if err != nil {
 			return nil, err
 		}
-		m, err := s.message(v, r)
+		m, err := params.Message(v, r)
 		if err != nil {
 			return nil, err
 		}
@@ -161,7 +164,7 @@ func (s *Server) download(
 	}
 	n := len(b)
 	b = nil
-	return s.stream(w, r, int64(n), false, func(_ context.Context, out *streamed) error {
+	return s.respond.Stream(w, r, int64(n), false, func(_ context.Context, out *respond.Streamed) error {
 		b, err := find() // again, because waiting for room may take a while
 		if err != nil {
 			return err

@@ -11,24 +11,27 @@ import (
 	"strings"
 
 	"github.com/a-h/templ"
+	"github.com/go-chi/chi/v5"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/fieldtable/typedjson"
+	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/budget"
+	"github.com/headerglass/headerglass/web/internal/api"
+	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/pasted"
+	"github.com/headerglass/headerglass/web/internal/respond"
 	"github.com/headerglass/headerglass/web/live"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
 var (
 	errHandshake    = errors.New("web: broken websocket handshake")
-	errForgotten    = errors.New("web: the filter of a link is no longer kept")
 	errNoHeaders    = errors.New("web: message has no headers property")
 	errBodyPrefix   = errors.New("web: only a prefix of the body was kept")
 	errBodyRedacted = errors.New("web: the body was redacted")
 	errHeaderPrefix = errors.New("web: only a prefix of the content header was kept")
-	errNoPage       = errors.New("web: no such page")
 	errMethod       = errors.New("web: method not allowed")
 	errNoExports    = errors.New("web: exports are switched off")
 	errURLTooLong   = errors.New("web: request target too long")
@@ -38,9 +41,6 @@ var (
 	errForeign      = errors.New("web: fetched by another site")
 	errEarlierRun   = errors.New("web: the message of a link is not kept")
 	errNotAlike     = errors.New("web: no message alike")
-	errOvertaken    = errors.New("web: messages were evicted before they were exported")
-	errPaste        = errors.New("web: bytes that cannot be shown")
-	errPasteTooBig  = errors.New("web: too many bytes to show")
 	errNoQueues     = errors.New("web: nobody can be asked which queues there are")
 	errNoPick       = errors.New("web: nothing can be opened from the page")
 	errToken        = errors.New("web: a form of another page")
@@ -48,17 +48,9 @@ var (
 	errPanic        = errors.New("web: panic in a handler")
 
 	// What is turned away before the login, for its method.
-	errNowhere    = fmt.Errorf("%w to send to", errNoPage)
+	errNowhere    = fmt.Errorf("%w to send to", params.ErrNoPage)
 	errFormMethod = fmt.Errorf("%w, POST is", errMethod)
 )
-
-// paramError is a request parameter that cannot be understood.
-type paramError struct {
-	Name string // of the parameter
-	Msg  string // one plain sentence for the reader
-}
-
-func (e *paramError) Error() string { return "web: parameter " + e.Name + ": " + e.Msg }
 
 // sentenceError says for itself what it means to the reader. Its status is that of the error it
 // stands for.
@@ -106,8 +98,10 @@ func (s *Server) statusTable() []struct {
 		msg    string
 	}{
 		{errHandshake, http.StatusBadRequest, "This is no websocket handshake that RFC 6455 allows."},
-		{errForgotten, http.StatusGone,
+		{params.ErrForgotten, http.StatusGone,
 			"The filter of this link is too long for an address, and it is no longer kept: enter it again."},
+		{params.ErrCursorExpired, http.StatusGone,
+			"The cursor of this sorted list has expired: start again from the first page."},
 		{errEarlierRun, http.StatusGone,
 			"This link is from an earlier run of the explorer, and its message is not among those that are kept now."},
 		{archive.ErrEvicted, http.StatusGone,
@@ -123,7 +117,7 @@ func (s *Server) statusTable() []struct {
 		{errBodyRedacted, http.StatusConflict, "This body was removed by redaction, so it cannot be downloaded."},
 		{errHeaderPrefix, http.StatusConflict,
 			"Only a prefix of this content header was kept, so it cannot be downloaded as delivered."},
-		{errNoPage, http.StatusNotFound, "There is no such page."},
+		{params.ErrNoPage, http.StatusNotFound, "There is no such page."},
 		{errFormMethod, http.StatusMethodNotAllowed, "This page takes a form: use GET, HEAD or POST."},
 		{errMethod, http.StatusMethodNotAllowed, "The explorer only reads: use GET or HEAD."},
 		{errNoQueues, http.StatusNotFound,
@@ -131,11 +125,10 @@ func (s *Server) statusTable() []struct {
 		{errNoPick, http.StatusForbidden, remedied("Nothing can be opened from this page", s.cfg.Remedies.Pick)},
 		{errToken, http.StatusForbidden, "This form is from an earlier run of the explorer: load the page again."},
 		{errPick, http.StatusConflict, "This cannot be opened."},
-		{errPaste, http.StatusBadRequest, "These bytes cannot be shown."},
-		{errPasteTooBig, http.StatusRequestEntityTooLarge,
+		{pasted.ErrTooBig, http.StatusRequestEntityTooLarge,
 			remedied("This is more than the page takes", s.cfg.Remedies.Paste)},
 		{errNoExports, http.StatusForbidden, "Exports are switched off on this explorer."},
-		{errOvertaken, http.StatusServiceUnavailable,
+		{respond.ErrOvertaken, http.StatusServiceUnavailable,
 			"Messages were evicted before they were written; try again, or ask for fewer."},
 		{errURLTooLong, http.StatusRequestURITooLong, "The address is longer than the explorer accepts."},
 		{errHost, http.StatusForbidden,
@@ -168,6 +161,7 @@ type Remedies struct {
 	Paste  string // about bytes that are too many for a page
 	Queues string // about queues that cannot be listed
 	Pick   string // about a page that opens nothing
+	Single string // about a message URL that names none of several sources
 	// Body is a sentence about bodies of which only a prefix was kept.
 	Body string
 }
@@ -187,8 +181,12 @@ func (s *Server) failureOf(err error) failure {
 		f.Status, f.Msg, f.Offset, f.End = http.StatusBadRequest, wrong.Msg, wrong.Offset, wrong.End
 		return f
 	}
-	if wrong, ok := errors.AsType[*paramError](err); ok {
+	if wrong, ok := errors.AsType[*params.Error](err); ok {
 		f.Status, f.Msg = http.StatusBadRequest, wrong.Msg
+		return f
+	}
+	if wrong, ok := errors.AsType[pasted.Error](err); ok {
+		f.Status, f.Msg = http.StatusBadRequest, string(wrong)
 		return f
 	}
 	if limit, ok := errors.AsType[*access.LimitError](err); ok {
@@ -216,7 +214,7 @@ const retryAfterSeconds = 2
 
 // handler is a route's function. Before it has written anything it may
 // return an error, which becomes a status and a sentence.
-type handler func(w http.ResponseWriter, r *http.Request) error
+type handler = respond.Handler
 
 // handle turns h into an http.HandlerFunc that answers errors.
 func (s *Server) handle(h handler) http.HandlerFunc {
@@ -236,6 +234,9 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, err error) {
 		return // nobody is left to read an answer
 	}
 	f := s.failureOf(err)
+	if errors.Is(err, sources.ErrNoSource) && chi.URLParam(r, "source") == "" && chi.URLParam(r, "seq") != "" {
+		f.Msg = s.needsSource(r)
+	}
 	if own, ok := errors.AsType[*shownError](err); ok && s.errorFormat(r, f) == formatHTML {
 		page, err := own.page(f)
 		if err == nil {
@@ -267,9 +268,7 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, err error) {
 	}
 	switch s.errorFormat(r, f) {
 	case formatJSON:
-		h.Set("Content-Type", "application/json")
-		w.WriteHeader(f.Status)
-		_, _ = w.Write(appendError(nil, f))
+		api.WriteError(w, f.Status, f.Msg, f.Offset)
 	case formatHTML:
 		s.errorPage(w, r, f)
 	default:
@@ -298,10 +297,10 @@ const (
 // errorFormat is the form in which r wants to hear of f. Who is not let in
 // never gets a page: pages name the queue and the broker's state.
 func (s *Server) errorFormat(r *http.Request, f failure) format {
-	if underAPI(s.relative(r.URL.Path)) {
+	if api.Serves(s.relative(r.URL.Path)) {
 		return formatJSON
 	}
-	if s.beforeLogin(f) || full(f.Err) {
+	if s.beforeLogin(f) || errors.Is(f.Err, budget.ErrFull) {
 		return formatText
 	}
 	accept := r.Header.Get("Accept")
@@ -330,15 +329,15 @@ func (s *Server) beforeLogin(f failure) bool {
 	return errors.Is(f.Err, errNowhere)
 }
 
-// appendError appends the JSON form of f.
-func appendError(dst []byte, f failure) []byte {
-	dst = append(dst, `{"error":{"status":`...)
-	dst = strconv.AppendInt(dst, int64(f.Status), 10)
-	dst = append(dst, `,"message":`...)
-	dst = typedjson.AppendString(dst, f.Msg)
-	if f.Offset >= 0 {
-		dst = append(dst, `,"offset":`...)
-		dst = strconv.AppendInt(dst, int64(f.Offset), 10)
+// needsSource explains the 404 of a message whose URL names none of several sources.
+func (s *Server) needsSource(r *http.Request) string {
+	const mostNames = 5
+	sentence := "Several sources are read, so the URL of a message names its source: " +
+		s.base + address.PathSource + "SOURCE" + s.relative(r.URL.Path)
+	if names := s.sources.Names(); len(names) > mostNames {
+		sentence += ", where SOURCE is a name such as " + names[0]
+	} else if len(names) > 0 {
+		sentence += ", where SOURCE is " + strings.Join(names, " or ")
 	}
-	return append(dst, "}}\n"...)
+	return remedied(sentence, s.cfg.Remedies.Single)
 }

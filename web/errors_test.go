@@ -14,6 +14,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/budget"
+	"github.com/headerglass/headerglass/web/internal/params"
 )
 
 // Every failure has a status and a sentence, whether or not anyone has filled in a remedy.
@@ -22,7 +23,7 @@ func TestEveryFailureHasAStatusAndASentence(t *testing.T) {
 	without := newFixture(t, func(c *Config, _ *archive.Config) { c.Remedies = Remedies{} })
 	_, bad := query.Compile("(")
 	errs := []error{
-		bad, &paramError{"q", "Sentence."}, &access.LimitError{Wait: time.Second}, errPanic, errors.New("anything"),
+		bad, params.Invalid("q", "Sentence."), &access.LimitError{Wait: time.Second}, errPanic, errors.New("anything"),
 		&shownError{&sentenceError{archive.ErrEvicted, "Own."}, nil},
 	}
 	for _, line := range with.statusTable() {

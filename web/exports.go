@@ -8,6 +8,8 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/web/export"
+	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/respond"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -34,21 +36,21 @@ func (s *Server) serveExport(f export.Format) handler {
 		if s.cfg.NoExports {
 			return errNoExports
 		}
-		req, err := s.parse(r)
+		req, err := s.params.Parse(r)
 		if err != nil {
 			return err
 		}
-		req.view = req.view.At(nil) // what is evicted meanwhile is not kept
-		return s.stream(w, r, f.Memory, !f.Compressed, func(ctx context.Context, out *streamed) error {
-			over, err := req.view.Newest(ctx, req.filter, req.within(), s.exportLimit(r, f))
+		req.View = req.View.At(nil) // what is evicted meanwhile is not kept
+		return s.respond.Stream(w, r, f.Memory, !f.Compressed, func(ctx context.Context, out *respond.Streamed) error {
+			over, err := req.View.Newest(ctx, req.Query.Filter, req.Query.Request(), s.exportLimit(r, f))
 			if err != nil {
 				return err
 			}
 			selected := export.Selection{
-				Filter:    req.filter,
-				Dialect:   req.dialect,
-				DialectOf: req.dialectOf,
-				Columns:   req.columns,
+				Filter:    req.Query.Filter,
+				Dialect:   req.Query.Dialect,
+				DialectOf: req.DialectOf,
+				Columns:   req.Query.Columns,
 				Paths:     req.Columns,
 				Sourced:   s.sources.Several(),
 				Last:      over.Last,
@@ -80,8 +82,8 @@ func (s *Server) exportLimit(r *http.Request, f export.Format) int {
 }
 
 func (s *Server) writeExport(
-	ctx context.Context, r *http.Request, out *streamed, f export.Format,
-	req request, over sources.Range, selected export.Selection,
+	ctx context.Context, r *http.Request, out *respond.Streamed, f export.Format,
+	req params.Request, over sources.Range, selected export.Selection,
 ) error {
 	file, err := f.Begin(out, selected)
 	if err != nil {
@@ -106,7 +108,7 @@ func (s *Server) writeExport(
 		}
 		return file.Write(m)
 	}
-	if err := req.view.Each(ctx, req.filter, req.within(), over, out, write); err != nil {
+	if err := req.View.Each(ctx, req.Query.Filter, req.Query.Request(), over, out, write); err != nil {
 		return err
 	}
 	if n < over.Count {
@@ -118,7 +120,7 @@ func (s *Server) writeExport(
 				return err
 			}
 		}
-		return errOvertaken
+		return respond.ErrOvertaken
 	}
 	return file.Close()
 }

@@ -293,21 +293,21 @@ func TestExportWaitsLongerThanBrowsersMay(t *testing.T) {
 			f.add(message{body: make([]byte, 1000)})
 		}
 		f.sources.Queries = budget.NewLimiter(1, time.Minute)
-		f.exportStall = 200 * time.Millisecond
+		f.respond.Stall = 200 * time.Millisecond
 		hold := func() {
 			release, err := f.sources.Queries.Acquire(t.Context())
 			if err != nil {
 				t.Error(err)
 				return
 			}
-			time.AfterFunc(2*f.exportStall, release)
+			time.AfterFunc(2*f.respond.Stall, release)
 		}
 		once := sync.OnceFunc(hold)
 		srv := httptest.NewUnstartedServer(nil)
 		srv.Config = HTTPServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			f.ServeHTTP(&interrupted{w, once}, r)
 		}))
-		srv.Config.WriteTimeout = f.exportStall
+		srv.Config.WriteTimeout = f.respond.Stall
 		srv.EnableHTTP2 = proto == "HTTP/2.0"
 		srv.StartTLS()
 		hold()

@@ -17,6 +17,8 @@ import (
 	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/budget"
+	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/preview"
 	"github.com/headerglass/headerglass/web/live"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -34,27 +36,27 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 	if !s.hosts.OwnOrigin(r) {
 		return errOrigin
 	}
-	req, err := s.parse(r)
+	req, err := s.params.Parse(r)
 	if err != nil {
 		return err
 	}
 	// Links in what is streamed lead to the newest page, not to the cursor.
-	after, addr := req.over, clientOf(r)
+	after, addr := req.Query.Over, clientOf(r)
 	if !r.URL.Query().Has("after") {
-		after = req.view.End()
+		after = req.View.End()
 	} else if after == nil {
-		after = make(sources.Position, len(req.view.End()))
+		after = make(sources.Position, len(req.View.End()))
 	}
-	req.Before, req.After, req.Oldest, req.under, req.over = "", "", false, nil, nil
-	req.view = req.view.At(nil) // or it would keep what is evicted while the feed lasts
-	view, together := req.view, s.together(&req)
-	telling := operandsOf(r.URL.Query()["telling"])
+	req.DropCursors()
+	req.View = req.View.At(nil) // or it would keep what is evicted while the feed lasts
+	view, together := req.View, req.Together
+	telling := preview.Compile(r.URL.Query()["telling"])
 	page := s.parts.open(s, req, addr)
 	defer s.parts.close(page)
 	in := s.stillIn(r)
 	stream := live.Stream{
-		Filter:   page.req.filter,
-		Dialect:  req.dialect,
+		Filter:   page.req.Query.Filter,
+		Dialect:  req.Query.Dialect,
 		Addr:     addr,
 		Archives: view.Archives(),
 		After:    after,
@@ -62,7 +64,7 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 		Rows: func(ctx context.Context, w io.Writer, snaps []archive.Snapshot, ms []archive.Message) error {
 			v := view.At(snaps)
 			drawn := page.req
-			drawn.telling = telling
+			drawn.Preview = telling
 			l := listing.List{Rows: rows(v, ms, drawn, v.Status().Gaps), Sourced: together}
 			for i := range l.Rows {
 				l.Rows[i].New = len(ms) <= 12 // many at once leave no time to fade in
@@ -76,7 +78,7 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 			return s.liveStatus(ctx, page)
 		},
 	}
-	if req.dialect == nil {
+	if req.Query.Dialect == nil {
 		stream.Dialects = view.Dialects()
 	}
 	if together {
@@ -108,7 +110,7 @@ type feedKey struct {
 // livePage is the newest drawing for one address.
 type livePage struct {
 	key   feedKey
-	req   request
+	req   params.Request
 	links address.Links
 	share *budget.Share // of what is drawn
 	feeds int           // open with this address; guarded by liveParts.mu
@@ -132,8 +134,8 @@ const (
 )
 
 // open is the page of what req asks for, for one more feed.
-func (l *liveParts) open(s *Server, req request, addr string) *livePage {
-	key := feedKey{req.source, req.State.Encode()}
+func (l *liveParts) open(s *Server, req params.Request, addr string) *livePage {
+	key := feedKey{req.Source, req.State.Encode()}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	p := l.pages[key]
@@ -142,8 +144,8 @@ func (l *liveParts) open(s *Server, req request, addr string) *livePage {
 			l.pages = make(map[feedKey]*livePage)
 		}
 		for _, other := range l.pages {
-			if other.req.filter.String() == req.filter.String() {
-				req.filter = other.req.filter // which the feeds share too
+			if other.req.Query.Filter.String() == req.Query.Filter.String() {
+				req.Query.Filter = other.req.Query.Filter // which the feeds share too
 				break
 			}
 		}
@@ -187,7 +189,7 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 	}
 	st := page.status
 	var buf bytes.Buffer
-	v := req.view.Now()
+	v := req.View.Now()
 	if err := shell.BrokerStrip(v.Status(), now).Render(ctx, &buf); err != nil {
 		return st, err
 	}
@@ -197,7 +199,7 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 		return st, err
 	}
 	st.Sources = buf.String()
-	partial := !req.filter.MatchesAll() || !req.From.IsZero()
+	partial := !req.Query.Filter.MatchesAll() || !req.From.IsZero()
 	if !partial && (page.keys.IsZero() || now.Sub(page.keys) >= keysEvery) {
 		page.keys = now
 		keys, err := drawNames(ctx, sources.Summary{Names: v.AllNames()}, req, links)

@@ -6,9 +6,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kinds"
+	"github.com/headerglass/headerglass/web/contract"
+	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -19,7 +22,7 @@ const kindsLonger = 10 * time.Second
 // serveKinds serves the kinds of messages that match, and what is different since a time or from
 // the messages of another filter.
 func (s *Server) serveKinds(w http.ResponseWriter, r *http.Request) error {
-	req, err := s.parse(r)
+	req, err := s.params.Parse(r)
 	if err != nil {
 		return err
 	}
@@ -28,7 +31,7 @@ func (s *Server) serveKinds(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	found, err := req.view.Kinds(r.Context(), of, against, req.within(), limit)
+	found, err := req.View.Kinds(r.Context(), of, against, req.Query.Request(), limit)
 	if err != nil {
 		return err
 	}
@@ -38,23 +41,23 @@ func (s *Server) serveKinds(w http.ResponseWriter, r *http.Request) error {
 		Compared: against != nil, Complete: found.Complete,
 		Width: found.Width,
 	}
-	p.Title, p.Agreed = "Kinds", req.view.Agreed()
+	p.Title, p.Agreed = "Kinds", req.View.Agreed()
 	p.Groups, p.More = kinds.Group(kindsOf(found), p.Compared)
 	if against != nil {
-		changes, err := req.view.Changes(r.Context(), of, *against, req.within(), limit)
+		changes, err := req.View.Changes(r.Context(), of, *against, req.Query.Request(), limit)
 		if err != nil {
 			return err
 		}
 		p.Changes = changesOf(changes)
-	} else if p.Deaths, err = req.view.Deaths(r.Context(), of, req.within(), limit); err != nil {
+	} else if p.Deaths, err = req.View.Deaths(r.Context(), of, req.Query.Request(), limit); err != nil {
 		return err
 	}
-	p.Oldest, p.Newest, _ = req.view.Span()
+	p.Oldest, p.Newest, _ = req.View.Span()
 	return s.render(w, r, http.StatusOK, kinds.Document(p))
 }
 
 // kindsLimit is how long a request may look for kinds.
-func (s *Server) kindsLimit(req *request) time.Duration {
+func (s *Server) kindsLimit(req *params.Request) time.Duration {
 	if req.Longer {
 		return kindsLonger
 	}
@@ -62,18 +65,18 @@ func (s *Server) kindsLimit(req *request) time.Duration {
 }
 
 // sides are the messages that a request asks for, and those that they are compared with; nil: none.
-func sides(req *request) (of sources.Side, against *sources.Side, err error) {
-	of = sources.Side{Filter: req.filter, From: req.From, To: req.To}
+func sides(req *params.Request) (of sources.Side, against *sources.Side, err error) {
+	of = sources.Side{Filter: req.Query.Filter, From: req.From, To: req.To}
 	switch {
 	case req.Against != "":
 		other, err := query.Compile(req.Against)
 		if err != nil {
-			return of, nil, &paramError{"against", "The filter to compare with does not read: " + err.Error() + "."}
+			return of, nil, params.Invalid("against", "The filter to compare with does not read: "+err.Error()+".")
 		}
 		return of, &sources.Side{Filter: other, From: req.From, To: req.To}, nil
 	case !req.Since.IsZero():
 		of.From = req.Since
-		return of, &sources.Side{Filter: req.filter, From: req.From, To: req.Since}, nil
+		return of, &sources.Side{Filter: req.Query.Filter, From: req.From, To: req.Since}, nil
 	}
 	return of, nil, nil
 }
@@ -108,4 +111,28 @@ func kindsOf(found sources.Kinds) []kinds.Kind {
 		all = append(all, one)
 	}
 	return all
+}
+
+// serveDraft serves a schema of the headers that the messages which match have.
+func (s *Server) serveDraft(w http.ResponseWriter, r *http.Request) error {
+	req, err := s.params.Parse(r)
+	if err != nil {
+		return err
+	}
+	of, _, err := sides(&req)
+	if err != nil {
+		return err
+	}
+	names, err := req.View.NamesOf(r.Context(), of, req.Query.Request(), s.kindsLimit(&req))
+	if err != nil {
+		return err
+	}
+	draft, err := contract.Draft(names, cmp.Or(req.Query.Dialect, fieldtable.Lenient()))
+	if err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/schema+json")
+	w.Header().Set("Content-Disposition", `attachment; filename="contract.json"`)
+	_, err = w.Write(draft)
+	return err
 }

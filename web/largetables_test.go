@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/web/internal/respond"
 )
 
 // endless is a table of n fields without a name and a value, two octets each.
@@ -90,7 +91,7 @@ func TestSlowReadersGiveBackWhatTheyHaveRead(t *testing.T) {
 	}()
 	<-d.stuck
 	before := heldBy(f)
-	if before < 3*collectLeast {
+	if before < 3*respond.MinChunk {
 		t.Fatalf("%d bytes are too few to say anything", before)
 	}
 	parts := 0

@@ -3,7 +3,6 @@ package web
 import (
 	"bytes"
 	"context"
-	"encoding/hex"
 	"errors"
 	"net/http"
 	"slices"
@@ -21,17 +20,19 @@ import (
 	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/web/budget"
+	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/preview"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
 // serveList serves the list of messages. A filter that does not compile is shown
 // in its place with status 400, to who reads pages.
 func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
-	req, err := s.parseAround(r)
+	req, err := s.params.ParseAnyFilter(r)
 	if err != nil {
 		return err
 	}
-	if word, ok := query.Lone(req.Q, req.view.Names()); ok && req.view.Kept() > 0 && !address.IsLong(req.Q) {
+	if word, ok := query.Lone(req.Q, req.View.Names()); ok && req.View.Kept() > 0 && !address.IsLong(req.Q) {
 		// No header has this name: it is looked for everywhere.
 		links := s.links(&req)
 		to := links.Filter(query.Anywhere(word))
@@ -47,8 +48,8 @@ func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
 		p, err := s.listPage(r.Context(), req, archive.Message{})
 		return views.Document(views.Page{Page: p}), err
 	}
-	if req.filterErr != nil {
-		return &shownError{req.filterErr, func(failure) (templ.Component, error) { return page() }}
+	if req.FilterErr != nil {
+		return &shownError{req.FilterErr, func(failure) (templ.Component, error) { return page() }}
 	}
 	p, err := page()
 	if err != nil {
@@ -59,219 +60,130 @@ func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
 
 // listPage builds the page of the list that req asks for, with selected as
 // the opened message; the zero Message opens none.
-func (s *Server) listPage(ctx context.Context, req request, selected archive.Message) (listing.Page, error) {
-	p := listing.Page{Frame: s.frame(&req)}
-	v := req.view
-	opened, last := address.Key{}, s.after(&req, v.End())
-	if !selected.IsZero() {
-		opened = address.Key(v.Key(selected))
-	}
-	p.Sources = s.overview()
-	p.Bar = listing.QueryBar{
-		Query:   req.Q,
-		Live:    req.filterErr == nil && req.Before == "" && !req.ascending() && growing(req.State),
-		Run:     s.run,
-		Started: s.started,
-	}
+func (s *Server) listPage(ctx context.Context, req params.Request, selected archive.Message) (listing.Page, error) {
+	p := listing.Page{Frame: s.frame(&req), Sources: s.overview()}
+	p.Bar = listing.QueryBar{Query: req.Q, Run: s.run, Started: s.started}
 	if !s.cfg.NoExports {
 		p.Bar.Exports, p.Bar.ExportLimit = exportForms(), s.cfg.ExportLimit
 	}
-	all := sources.Summary{Names: v.AllNames()}
-	var err error
-	if req.filterErr != nil {
-		// What is clicked on replaces a filter that cannot be added to.
-		p.Links.State.Q, p.Links.State.Facet = "", ""
-		p.Chart = chart(sources.Summary{Histogram: v.Arrivals(req.within())}, req)
-		p.Bar.Error, _ = errors.AsType[*query.Error](req.filterErr)
-		p.List = listing.List{
-			Total:    p.Broker.Kept.Messages,
-			Empty:    listing.EmptyNoMatch,
-			Selected: opened,
-			Last:     last,
-			Sourced:  s.together(&req),
-		}
-		p.Keys, err = namesPanel(ctx, all, req, nil, p.Links)
+	p.List = listing.List{
+		Total: p.Broker.Kept.Messages, Last: req.CursorAbove(req.View.End()), Sourced: req.Together,
+	}
+	if !selected.IsZero() {
+		p.List.Selected = address.Key(req.View.Key(selected))
+	}
+	if req.FilterErr != nil {
+		err := showFilterError(ctx, &p, req)
 		return p, err
 	}
-	if req.by != nil { // of everything that matches
-		req.Before, req.After, req.Oldest, req.under, req.over = "", "", false, nil, nil
-	}
-	found, err := req.find(ctx)
-	if err != nil {
-		return p, err
-	}
-	req.telling = telling(found.Messages, req.dialectOf)
 	page := fitting{
-		view: v, gaps: p.Broker.Gaps, links: p.Links,
-		list: listing.List{Selected: opened, Sourced: s.together(&req)},
+		view: req.View, gaps: p.Broker.Gaps, links: p.Links,
+		list: listing.List{Selected: p.List.Selected, Sourced: req.Together},
 	}
 	if req.Steps {
 		page.steps = s.steps(&req)
 	}
-	shown, rows, err := page.fit(ctx, found.Messages, req)
+	w, err := page.findWindow(ctx, &req, selected)
 	if err != nil {
 		return p, err
 	}
-	if !selected.IsZero() && req.by == nil && req.Before == "" && !req.ascending() && !contains(shown, selected) {
-		req.under = v.Above(selected)
-		req.Before, p.Bar.Live = s.before(&req, req.under), false
-		if found, err = v.Find(ctx, req.filter, req.within()); err != nil {
-			return p, err
-		}
-		if shown, rows, err = page.fit(ctx, found.Messages, req); err != nil {
-			return p, err
-		}
-	}
-	if !req.Steps && req.ascending() && len(found.Messages) < req.limit && len(shown) == len(found.Messages) &&
-		!found.Cut {
-		// What came after the cursor does not fill a page: show the newest.
-		req.After, req.Oldest, req.over = "", false, nil
-		if found, err = v.Find(ctx, req.filter, req.within()); err != nil {
-			return p, err
-		}
-		p.Bar.Live = growing(req.State)
-		if shown, rows, err = page.fit(ctx, found.Messages, req); err != nil {
-			return p, err
-		}
-	}
-	p.List = listing.List{
-		Rows:       rows,
-		Cut:        len(shown) < len(found.Messages) || found.Cut,
-		Total:      p.Broker.Kept.Messages,
-		Selected:   opened,
-		Incomplete: !found.Complete && (req.by != nil || len(found.Messages) < req.limit && !found.Cut),
-		Last:       last,
-		Sourced:    s.together(&req),
-	}
-	for _, o := range req.telling {
+	s.showWindow(&p, &req, &w)
+	err = s.showSummary(ctx, &p, req, w.found)
+	return p, err
+}
+
+// showFilterError fills in the page of a filter that does not compile.
+func showFilterError(ctx context.Context, p *listing.Page, req params.Request) (err error) {
+	// What is clicked on replaces a filter that cannot be added to.
+	p.Links.State.Q, p.Links.State.Facet = "", ""
+	p.Chart = chart(sources.Summary{Histogram: req.View.Arrivals(req.Query.Request())}, req)
+	p.Bar.Error, _ = errors.AsType[*query.Error](req.FilterErr)
+	p.List.Empty = listing.EmptyNoMatch
+	p.Keys, err = namesPanel(ctx, sources.Summary{Names: req.View.AllNames()}, req, nil, p.Links)
+	return err
+}
+
+// showWindow fills in the rows, their columns and the links to other pages.
+func (s *Server) showWindow(p *listing.Page, req *params.Request, w *listWindow) {
+	l := &p.List
+	p.Bar.Live = req.Before == "" && !req.Query.Ascending && growing(req.State)
+	l.Rows, l.Cut, l.Incomplete = w.rows, w.cut(), w.incomplete(req)
+	l.Columns = columns(req.Columns, l.Rows)
+	for _, o := range req.Preview {
 		p.Bar.Telling = append(p.Bar.Telling, o.String())
-		p.List.Telling = append(p.List.Telling, word(o))
+		l.Telling = append(l.Telling, preview.Label(o))
 	}
-	if found.Next != nil {
-		p.List.Older = s.before(&req, found.Next)
+	w.setCursors(l, req)
+	switch {
+	case req.Steps:
+		l.Steps = params.MaxSteps
+	case l.Incomplete && req.Query.Order != nil:
+		l.Search = &listing.Search{Onward: p.Links.Onward("", 0)}
+	case l.Incomplete && l.Older != "" && !l.Cut && !req.Query.Ascending:
+		l.Search = s.search(req, w.found.Next, len(w.shown))
 	}
-	p.List.Columns = columns(req.Columns, p.List.Rows)
-	from := req.over // where the page begins
-	if !req.ascending() {
-		if from = req.under; from == nil {
-			from = v.End()
+	if len(w.found.Messages) == 0 {
+		l.Empty, l.NewerIsLatest = emptyReason(req.View, *req), req.Before != ""
+		if l.Empty == listing.EmptyNoMatch {
+			l.Notes = notes(*req, req.View)
 		}
 	}
-	if len(shown) > 0 && req.by == nil && (p.List.Cut || req.ascending()) {
-		p.List.Older = ""
-		if older := v.Lowest(shown, from); v.Reaches(older) {
-			p.List.Older = s.before(&req, older)
-		}
-	}
-	if p.List.Incomplete && p.List.Older != "" && !p.List.Cut && !req.ascending() {
-		p.List.Search = s.search(&req, found.Next, len(shown))
-	}
-	if p.List.Incomplete && req.by != nil {
-		p.List.Search = &listing.Search{Onward: p.Links.Onward("", 0)}
-	}
-	if (req.Before != "" || req.ascending()) && len(shown) > 0 {
-		p.List.Newer = s.after(&req, v.Highest(shown, from))
-	}
-	if req.Steps {
-		p.List.Steps, p.List.Older, p.List.Newer = maxSteps, "", ""
-		if (found.Next != nil || p.List.Cut) && len(shown) > 0 {
-			// The next page begins with the last one of this page, so that no step is left out.
-			p.List.Later = s.after(&req, v.Highest(shown[:max(len(shown)-1, 1)], from))
-		}
-	}
-	if len(found.Messages) == 0 {
-		p.List.Empty = emptyReason(v, req)
-		p.List.NewerIsLatest = req.Before != ""
-		if p.List.Empty == listing.EmptyNoMatch {
-			p.List.Notes = notes(req, v)
-		}
-	}
+}
+
+// showSummary fills in what the page says about all matches: chart, facet, names and count.
+func (s *Server) showSummary(ctx context.Context, p *listing.Page, req params.Request, found sources.Page) error {
+	v := req.View
 	sum, err := s.summaryOfPage(ctx, v, req, found)
 	switch {
 	case errors.Is(err, budget.ErrBusy):
 		// The page asks again by itself; until then it has what costs nothing.
-		sum = all
-		sum.Histogram, sum.Names.Complete = v.Arrivals(req.within()), false
-		sum.Histogram.Complete = false
+		sum = sources.Summary{Names: v.AllNames(), Histogram: v.Arrivals(req.Query.Request())}
+		sum.Names.Complete, sum.Histogram.Complete = false, false
 	case err != nil:
-		return p, err
+		return err
 	}
 	p.Chart, p.List.Count = chart(sum, req), sum.Total
 	if p.Facet, err = facet(v, sum, req).Fit(ctx, p.Chart, p.Links, room(maxFacetBytes, p.Links)); err != nil {
-		return p, err
+		return err
 	}
 	if p.Keys, err = namesPanel(ctx, sum, req, p.Facet, p.Links); err != nil {
-		return p, err
+		return err
 	}
-	if req.filter.MatchesAll() && sum.Total == nil {
-		return p, nil
+	if req.Query.Filter.MatchesAll() && sum.Total == nil {
+		return nil
 	}
 	if sum.Total == nil || sum.Total.Matched < found.Matched {
 		p.List.Count = &query.Count{Matched: found.Matched, Explain: found.Explain}
 	}
-	if p.List.Text, _ = req.filter.Anywhere(); p.List.Text != "" && len(found.Messages) > 0 {
-		p.List.Where, err = v.Whereabouts(ctx, req.filter, req.within(), p.List.Text, pageTime)
+	return showFilter(ctx, p, req, found)
+}
+
+// showFilter fills in the conditions of the filter, where its text was found, and what it cost.
+func showFilter(ctx context.Context, p *listing.Page, req params.Request, found sources.Page) (err error) {
+	if p.List.Text, _ = req.Query.Filter.Anywhere(); p.List.Text != "" && len(found.Messages) > 0 {
+		p.List.Where, err = req.View.Whereabouts(ctx, req.Query.Filter, req.Query.Request(), p.List.Text, pageTime)
 		if err != nil {
-			return p, err
+			return err
 		}
 	}
 	if !address.IsLong(req.Q) {
 		typed, err := query.Compile(req.Q)
 		if err != nil {
-			return p, err
+			return err
 		}
 		p.Bar.Chips = chips(typed)
 	}
 	p.Bar.Explain = &found.Explain
-	return p, nil
-}
-
-// maxRowsBytes is how much of a page its rows take, drawn.
-const maxRowsBytes = 120_000
-
-// fitting draws the rows of a page.
-type fitting struct {
-	view  sources.View
-	gaps  []source.Gap
-	links address.Links
-	list  listing.List // what it says about its rows
-	// steps tells a story of its messages, the oldest first; nil: they are in the usual order.
-	steps func([]archive.Message, []listing.Row)
-}
-
-// fit is as many of the messages found, newest first, as a page has room for: those next to its
-// cursor, and one at least; and their rows, drawn.
-func (f fitting) fit(
-	ctx context.Context, ms []archive.Message, req request,
-) ([]archive.Message, []listing.Row, error) {
-	l := f.list
-	if f.steps != nil {
-		ms = slices.Clone(ms)
-		slices.Reverse(ms)
-		l.Rows = rows(f.view, ms, req, nil)
-		f.steps(ms, l.Rows)
-		err := l.Fit(ctx, f.links, room(maxRowsBytes, f.links))
-		return ms[:len(l.Rows)], l.Rows, err
-	}
-	l.Rows = rows(f.view, ms, req, f.gaps)
-	if req.ascending() {
-		slices.Reverse(l.Rows)
-	}
-	err := l.Fit(ctx, f.links, room(maxRowsBytes, f.links))
-	if req.ascending() {
-		slices.Reverse(l.Rows)
-		return ms[len(ms)-len(l.Rows):], l.Rows, err
-	}
-	return ms[:len(l.Rows)], l.Rows, err
+	return nil
 }
 
 // notes say why nothing matches. What they propose stands in links whole, so that a long filter has
 // none.
-func notes(req request, v sources.View) []query.Note {
+func notes(req params.Request, v sources.View) []query.Note {
 	if address.IsLong(req.Q) {
 		return nil
 	}
-	filter := req.filter
+	filter := req.Query.Filter
 	if text, ok := filter.Anywhere(); ok {
 		// It may have been meant as a name.
 		named, err := query.Compile(text)
@@ -282,7 +194,7 @@ func notes(req request, v sources.View) []query.Note {
 	}
 	var notes []query.Note
 	for _, n := range filter.Notes(v.Names()) {
-		n.Readings = slices.DeleteFunc(n.Readings, func(reading string) bool { return reading == req.filter.String() })
+		n.Readings = slices.DeleteFunc(n.Readings, func(reading string) bool { return reading == req.Query.Filter.String() })
 		notes = append(notes, n)
 	}
 	return notes
@@ -304,11 +216,11 @@ func chips(q *query.Filter) []listing.Chip {
 	return cs
 }
 
-func emptyReason(v sources.View, req request) listing.EmptyReason {
+func emptyReason(v sources.View, req params.Request) listing.EmptyReason {
 	switch {
 	case v.Kept() == 0:
 		return listing.EmptyNoMessages
-	case req.under != nil && !v.Reaches(req.under):
+	case req.Query.Under != nil && !v.Reaches(req.Query.Under):
 		return listing.EmptyEndOfList
 	}
 	return listing.EmptyNoMatch
@@ -340,15 +252,15 @@ func columns(paths []string, rows []listing.Row) []listing.Column {
 // previewKeys is how many header names a row previews.
 const previewKeys = 6
 
-func rows(v sources.View, ms []archive.Message, req request, gaps []source.Gap) []listing.Row {
+func rows(v sources.View, ms []archive.Message, req params.Request, gaps []source.Gap) []listing.Row {
 	rs := make([]listing.Row, 0, len(ms))
 	var scratch query.Scratch
-	if req.telling == nil {
-		req.telling = telling(ms, req.dialectOf)
+	if req.Preview == nil {
+		req.Preview = preview.Fields(ms, req.DialectOf)
 	}
 	for _, m := range ms {
 		r := row(v, m, req, &scratch)
-		r.Undecided = req.Damaged && r.Damaged && req.filter.Match(m, req.dialectOf(m), &scratch) == query.Damaged
+		r.Undecided = req.Damaged && r.Damaged && req.Query.Filter.Match(m, req.DialectOf(m), &scratch) == query.Damaged
 		rs = append(rs, r)
 	}
 	if req.Sort.Path == "" && len(gaps) > 0 {
@@ -377,7 +289,7 @@ func fillGaps(v sources.View, rs []listing.Row, gaps []source.Gap) {
 
 // row draws a message from its record, its marks and its shape; only a column
 // reads its table, as far as the column's path.
-func row(v sources.View, m archive.Message, req request, scratch *query.Scratch) listing.Row {
+func row(v sources.View, m archive.Message, req params.Request, scratch *query.Scratch) listing.Row {
 	encoded, ok := m.HeaderTable()
 	marks := m.Marks()
 	k := v.Key(m)
@@ -399,7 +311,7 @@ func row(v sources.View, m archive.Message, req request, scratch *query.Scratch)
 		Redacted:    m.Redacted(),
 	}
 	if agreed := m.Origin().Contract; agreed != nil {
-		r.Violates, _ = agreed.Violates(m, req.dialectOf(m))
+		r.Violates, _ = agreed.Violates(m, req.DialectOf(m))
 	}
 	for _, n := range v.Preview(m, previewKeys) {
 		if n.Times > 1 {
@@ -407,24 +319,24 @@ func row(v sources.View, m archive.Message, req request, scratch *query.Scratch)
 		}
 		r.Keys = append(r.Keys, n.Name)
 	}
-	if req.clock != nil {
-		c := req.clock.Cell(m, req.dialectOf(m), scratch)
-		said := momentOf(req.clock, &c, m, req.dialectOf(m))
+	if req.Query.Clock != nil {
+		c := req.Query.Clock.Cell(m, req.DialectOf(m), scratch)
+		said := momentOf(req.Query.Clock, &c, m, req.DialectOf(m))
 		r.Said = &said
 	}
-	r.Told = told(m, req.telling, req.dialectOf(m), scratch)
-	for i, o := range req.columns {
-		c := o.Cell(m, req.dialectOf(m), scratch)
+	r.Told = preview.Values(m, req.Preview, req.DialectOf(m), scratch)
+	for i, o := range req.Query.Columns {
+		c := o.Cell(m, req.DialectOf(m), scratch)
 		if c.IsHeader() {
-			c.Text = cellText(c.Value)
+			c.Text = preview.CellText(c.Value)
 		} else {
 			// what scratch holds is used again
-			c.Text = bytes.Clone(c.Text[:min(len(c.Text), maxCellBytes)])
+			c.Text = bytes.Clone(c.Text[:min(len(c.Text), preview.MaxCellBytes)])
 		}
 		r.Cells = append(r.Cells, c)
-		if t := momentOf(o, &c, m, req.dialectOf(m)); !t.IsZero() {
+		if t := momentOf(o, &c, m, req.DialectOf(m)); !t.IsZero() {
 			if r.Moments == nil {
-				r.Moments = make([]time.Time, len(req.columns))
+				r.Moments = make([]time.Time, len(req.Query.Columns))
 			}
 			r.Moments[i] = t
 		}
@@ -450,18 +362,4 @@ func momentOf(o *query.Operand, c *query.Cell, m archive.Message, d *fieldtable.
 		t, _ = stamp.Time()
 	}
 	return t
-}
-
-// maxCellBytes is how much of a long value a cell gets to show.
-const maxCellBytes = 1 << 10
-
-// cellText is the displayed text of v, its beginning where it is long.
-func cellText(v fieldtable.Value) []byte {
-	if text, ok := v.Text(); ok {
-		return text[:min(len(text), maxCellBytes)]
-	}
-	if octets, ok := v.Bytes(); ok {
-		return hex.AppendEncode(nil, octets[:min(len(octets), maxCellBytes/2)])
-	}
-	return v.AppendText(nil)
 }

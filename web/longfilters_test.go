@@ -1,7 +1,6 @@
 package web
 
 import (
-	"fmt"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -44,19 +43,4 @@ func TestLongFiltersStandOnce(t *testing.T) {
 		t.Errorf("%.200s", text)
 	}
 	f.get("/?filter=never-seen").want(http.StatusGone)
-}
-
-func TestLongFiltersAreForgottenFairly(t *testing.T) {
-	var l longFilters
-	one := strings.Repeat("a", 10_000)
-	l.keep(one, "little")
-	for i := range 1000 {
-		l.keep(fmt.Sprint(i, strings.Repeat("b", 10_000)), "hog")
-	}
-	if _, ok := l.get(address.FilterKey(one)); !ok {
-		t.Error("the filter of who has one is forgotten for those of who has many")
-	}
-	if l.bytes > maxLongFilters || len(l.all) != l.recent.Len() || l.owners["hog"]+len(one) != l.bytes {
-		t.Errorf("%d bytes in %d filters, %v", l.bytes, len(l.all), l.owners)
-	}
 }

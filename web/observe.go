@@ -3,7 +3,6 @@ package web
 import (
 	"net/http"
 	"runtime/debug"
-	"strconv"
 	"time"
 
 	"github.com/go-chi/chi/v5"
@@ -57,7 +56,7 @@ func (s *Server) observe(next http.Handler) http.Handler {
 			case status == 0:
 				status = http.StatusOK
 			}
-			s.requests.WithLabelValues(route, strconv.Itoa(status)).Inc()
+			s.metrics.CountRequest(route, status)
 			s.logger.Debug(
 				"request",
 				"method",

@@ -2,23 +2,24 @@ package web
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"net/http"
 	"strconv"
 
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/listing"
+	"github.com/headerglass/headerglass/web/internal/api"
+	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
 // search is how far a search has come that found less than a page before its time was over; rows is
 // how many the page has now.
-func (s *Server) search(req *request, next sources.Position, rows int) *listing.Search {
-	p := req.view.Progress(req.within(), next)
+func (s *Server) search(req *params.Request, next sources.Position, rows int) *listing.Search {
+	p := req.View.Progress(req.Query.Request(), next)
 	return &listing.Search{
 		Looked: p.Looked, All: p.All, Back: p.Back,
-		Onward: s.links(req).Onward(s.before(req, next), rows),
+		Onward: s.links(req).Onward(req.CursorBelow(next), rows),
 	}
 }
 
@@ -35,48 +36,50 @@ type onward struct {
 // serveOnward goes on with the search of a page, for as long as one page may take. Where messages
 // are put in order, all of them are looked at anew, for longer.
 func (s *Server) serveOnward(w http.ResponseWriter, r *http.Request) error {
-	req, err := s.parse(r)
+	req, err := s.params.Parse(r)
 	if err != nil {
 		return err
 	}
 	have, err := strconv.ParseUint(r.URL.Query().Get(address.RowsOfPage), 10, 16)
 	if err != nil && r.URL.Query().Has(address.RowsOfPage) {
-		return &paramError{address.RowsOfPage, "The parameter " + address.RowsOfPage + " of this address is no number of rows."}
+		return params.Invalid(address.RowsOfPage, "The parameter "+address.RowsOfPage+" of this address is no number of rows.")
 	}
-	req.After, req.Oldest, req.over = "", false, nil
-	req.limit = max(req.limit-int(have), 1) // #nosec G115 -- of 16 bits
-	req.budget = summaryTime
-	from := req.under
+	req.DropAfter()
+	req.Query.Limit = max(req.Query.Limit-int(have), 1) // #nosec G115 -- of 16 bits
+	if req.Query.Order != nil {
+		req.Query.Budget = summaryTime
+	}
+	from := req.Query.Under
 	if from == nil {
-		from = req.view.End()
+		from = req.View.End()
 	}
-	found, err := req.find(r.Context())
+	found, err := req.View.Run(r.Context(), req.Query)
 	if err != nil {
 		return err
 	}
 	p := listing.Page{Frame: s.frame(&req), Bar: listing.QueryBar{Query: req.Q}}
-	page := fitting{view: req.view, gaps: p.Broker.Gaps, links: p.Links, list: listing.List{Sourced: s.together(&req)}}
+	page := fitting{view: req.View, gaps: p.Broker.Gaps, links: p.Links, list: listing.List{Sourced: req.Together}}
 	shown, rows, err := page.fit(r.Context(), found.Messages, req)
 	if err != nil {
 		return err
 	}
 	p.List = listing.List{
-		Rows: rows, Total: p.Broker.Kept.Messages, Sourced: s.together(&req), Empty: listing.EmptyNoMatch,
+		Rows: rows, Total: p.Broker.Kept.Messages, Sourced: req.Together, Empty: listing.EmptyNoMatch,
 	}
 	switch {
-	case req.by != nil: // there is no next page
+	case req.Query.Order != nil: // there is no next page
 		p.List.Incomplete = !found.Complete
 	case len(shown) < len(found.Messages):
-		p.List.Older = s.before(&req, req.view.Lowest(shown, from))
+		p.List.Older = req.CursorBelow(req.View.Lowest(shown, from))
 	case found.Next != nil:
-		p.List.Older = s.before(&req, found.Next)
-		if len(shown) < req.limit {
+		p.List.Older = req.CursorBelow(found.Next)
+		if len(shown) < req.Query.Limit {
 			p.List.Search = s.search(&req, found.Next, int(have)+len(shown)) // #nosec G115 -- likewise
 		}
 	default:
-		p.List.Notes = notes(req, req.view)
+		p.List.Notes = notes(req, req.View)
 	}
-	answer := onward{Anew: req.by != nil}
+	answer := onward{Anew: req.Query.Order != nil}
 	var buf bytes.Buffer
 	err = listing.LiveRows(p.List, p.Links).Render(r.Context(), &buf)
 	answer.Rows = buf.String()
@@ -91,10 +94,5 @@ func (s *Server) serveOnward(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	b, err := json.Marshal(answer)
-	if err != nil {
-		return err
-	}
-	w.Header().Set("Content-Type", "application/json")
-	return writeJSON(w, b)
+	return api.Write(w, answer)
 }

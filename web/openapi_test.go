@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"strings"
 	"testing"
@@ -18,6 +19,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/specimens"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/api"
 	"github.com/headerglass/headerglass/web/watch"
 )
 
@@ -120,15 +122,15 @@ func TestAnswersAreAsOpenAPISays(t *testing.T) {
 		holds(fmt.Sprintf("/s/orders/api/messages/%d?dialect=qpid-java", seq), 200)
 	}
 	for path := range document.Paths.Map() {
-		if underAPI(path) && !asked[path] && !asked["/s/{source}"+path] {
+		if api.Serves(path) && !asked[path] && !asked["/s/{source}"+path] {
 			t.Errorf("%s was not asked", path)
 		}
 	}
-	var all any
-	if err := json.Unmarshal(schemas, &all); err != nil {
+	var said struct{ Components struct{ Schemas any } }
+	if err := json.Unmarshal(f.get("/api/openapi.json").body, &said); err != nil {
 		t.Fatal(err)
 	}
-	for name := range namedMembers(all) {
+	for name := range namedMembers(said.Components.Schemas) {
 		if !seen[name] {
 			t.Errorf("no answer has the member %s", name)
 		}
@@ -228,7 +230,7 @@ func everyShape(t *testing.T) *fixture {
 			e.Value("when", 'T', []byte{0, 0, 0, 0, 0x65, 0x53, 0xf1, 0})
 			e.Value("odd", 't', []byte{2})
 			e.Str("\xff", "\xfe")
-			e.Str("long", strings.Repeat("x", maxCell+1))
+			e.Str("long", strings.Repeat("x", 128<<10+1))
 		})},
 		{Name: "delivery_mode", Raw: []byte{2}}, {Name: "priority", Raw: []byte{9}},
 		{Name: "correlation_id", Raw: []byte{0xff}}, {Name: "reply_to", Raw: []byte("r")},
@@ -257,7 +259,7 @@ func TestParametersAreAsOpenAPISays(t *testing.T) {
 	f := everyShape(t)
 	document, _ := f.saidOpenAPI()
 	for path, item := range document.Paths.Map() {
-		if !underAPI(path) {
+		if !api.Serves(path) {
 			continue
 		}
 		address := strings.NewReplacer("{seq}", "1", "{source}", "orders").Replace(path)
@@ -284,11 +286,11 @@ func TestParametersAreAsOpenAPISays(t *testing.T) {
 // A login is asked for everywhere but where the document says that none is.
 func TestLoginsAreAsOpenAPISays(t *testing.T) {
 	f := newGuarded(t).fixture
-	document, err := f.openAPI()
-	if err != nil {
+	document := httptest.NewRecorder()
+	if err := f.serveOpenAPI(document, nil); err != nil {
 		t.Fatal(err)
 	}
-	read, err := openapi3.NewLoader().LoadFromData(document)
+	read, err := openapi3.NewLoader().LoadFromData(document.Body.Bytes())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,8 +3,12 @@ package web
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
+	"regexp"
 	"strconv"
+
+	"github.com/go-chi/chi/v5"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -19,13 +23,14 @@ import (
 	"github.com/headerglass/headerglass/views/opened"
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/contract"
+	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
 // serveMessage serves one message: the whole page, or what stands in the inspector
 // when htmx asks for it.
 func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
-	req, err := s.parseAround(r)
+	req, err := s.params.ParseAnyFilter(r)
 	if err != nil {
 		return err
 	}
@@ -37,7 +42,7 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	var p views.Page
 	if partial || req.Full {
 		p.Frame, p.Bar.Query = s.frame(&req), req.Q
-		p.Bar.Error, _ = errors.AsType[*query.Error](req.filterErr)
+		p.Bar.Error, _ = errors.AsType[*query.Error](req.FilterErr)
 	} else if p.Page, err = s.listPage(r.Context(), req, m); err != nil {
 		return err
 	}
@@ -50,22 +55,22 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	}
 	older, newer := neighbours(r.Context(), req, m, p.List.Rows)
 	p.Title = "#" + strconv.FormatUint(m.Seq(), 10)
-	shown := s.factsOf(req.view, m)
-	shown.Passage = req.view.Passage(m)
-	shown.Whole = req.view.Body(m) != nil
+	shown := s.factsOf(req.View, m)
+	shown.Passage = req.View.Passage(m)
+	shown.Whole = req.View.Body(m) != nil
 	o := opened.Build(shown, opened.Options{
 		Links:    p.Links,
-		Dialect:  req.dialectOf(m),
+		Dialect:  req.DialectOf(m),
 		Older:    older,
 		Newer:    newer,
 		Now:      p.Now,
 		TraceURL: s.cfg.TraceURL,
-		FrameMax: s.frameMax(req.view, m),
+		FrameMax: s.frameMax(req.View, m),
 		Print:    printed(m),
 
-		Violations: violations(m, req.dialectOf(m)),
+		Violations: violations(m, req.DialectOf(m)),
 
-		Counterpart: s.counterpart(req.view, shown),
+		Counterpart: s.counterpart(req.View, shown),
 	})
 	p.Opened = &o
 	if partial {
@@ -85,16 +90,6 @@ func violations(m archive.Message, d *fieldtable.Dialect) (list []opened.Violati
 		list = append(list, opened.Violation(v))
 	}
 	return list
-}
-
-// contract counts how often headers were held against the contract, and were not as agreed.
-func (s *Server) contract() (checked, violations uint64) {
-	for _, a := range s.sources.View().Archives() {
-		if agreed, ok := a.Origin().Contract.(*contract.Contract); ok { // one for all sources
-			return agreed.Counts()
-		}
-	}
-	return 0, 0
 }
 
 // frameMax is the largest frame that was agreed upon with the broker which m comes from.
@@ -169,9 +164,9 @@ func properties(h wire.ContentHeader) (list []wire.Property, damage string) {
 // neighbours are the messages before and after m under the filter; the zero Key where there is
 // none, or none is found in time. Those on the page beside it need not be looked for.
 func neighbours(
-	ctx context.Context, req request, m archive.Message, rows []listing.Row,
+	ctx context.Context, req params.Request, m archive.Message, rows []listing.Row,
 ) (older, newer address.Key) {
-	v := req.view
+	v := req.View
 	for i, r := range rows {
 		if r.Key() != address.Key(v.Key(m)) {
 			continue
@@ -184,14 +179,50 @@ func neighbours(
 		}
 	}
 	if older.Seq == 0 {
-		if other := v.Older(ctx, req.filter, req.within(), m); !other.IsZero() {
+		if other := v.Older(ctx, req.Query.Filter, req.Query.Request(), m); !other.IsZero() {
 			older = address.Key(v.Key(other))
 		}
 	}
 	if newer.Seq == 0 {
-		if other := v.Newer(ctx, req.filter, req.within(), m); !other.IsZero() {
+		if other := v.Newer(ctx, req.Query.Filter, req.Query.Request(), m); !other.IsZero() {
 			newer = address.Key(v.Key(other))
 		}
 	}
 	return older, newer
 }
+
+// aPrint is what a link carries of the content of its message, see [archive.Message.Print].
+var aPrint = regexp.MustCompile(`^[0-9a-f]{8}$`)
+
+// linked is the message that r asks for: the one with the number in its path or, where the link has
+// a print, the one with that print. If that has another number, the answer redirects to it, and ok
+// is false. A link that is from an earlier run of the explorer never shows another message.
+func (s *Server) linked(
+	w http.ResponseWriter, r *http.Request, req params.Request,
+) (m archive.Message, ok bool, err error) {
+	m, err = params.Message(req.View, r)
+	want := r.URL.Query().Get("f")
+	switch {
+	case want == "":
+		return m, err == nil, err
+	case !aPrint.MatchString(want):
+		return m, false, params.Invalid("f", "A link has the print of its message as eight hexadecimal digits.")
+	case err != nil && !errors.Is(err, archive.ErrEvicted) && !errors.Is(err, archive.ErrNotYet):
+		return m, false, err
+	case err == nil && printed(m) == want:
+		return m, true, nil
+	}
+	source := chi.URLParam(r, "source")
+	found, in := req.View.Printed(r.Context(), source, func(m archive.Message) bool { return printed(m) == want })
+	switch {
+	case !in && errors.Is(err, archive.ErrEvicted):
+		return m, false, err // which may be why
+	case !in:
+		return m, false, errEarlierRun
+	}
+	http.Redirect(w, r, s.links(&req).Printed(address.Key(req.View.Key(found)), want), http.StatusFound)
+	return found, false, nil
+}
+
+// printed is the print of a message as links have it.
+func printed(m archive.Message) string { return fmt.Sprintf("%08x", m.Print()) }

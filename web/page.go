@@ -6,19 +6,23 @@ import (
 	"net/url"
 	"time"
 
+	"github.com/a-h/templ"
+
 	"github.com/headerglass/headerglass/views"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
+	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/views/shell"
+	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
 // frame is what every page has around its content.
-func (s *Server) frame(req *request) shell.Frame {
+func (s *Server) frame(req *params.Request) shell.Frame {
 	return shell.Frame{
 		Links:  s.links(req),
 		Assets: s.assets,
-		Broker: req.view.Status(),
+		Broker: req.View.Status(),
 		Queues: s.cfg.Queues != nil,
 		Token:  s.token,
 		Watch:  s.cfg.Watches != nil,
@@ -36,11 +40,11 @@ func (s *Server) errorPage(w http.ResponseWriter, r *http.Request, f failure) {
 	if len(bad) > 0 {
 		q = address.State{}
 	}
-	req := request{State: q, view: s.sources.View()}
-	if v, name, err := s.view(r, q); err == nil {
-		req.view, req.source = v, name
+	req := params.Request{State: q, View: s.sources.View()}
+	if v, name, err := s.params.View(r, q); err == nil {
+		req.View, req.Source = v, name
 	}
-	frame, problem := s.frame(&req), s.problem(req.view, f)
+	frame, problem := s.frame(&req), s.problem(req.View, f)
 	frame.Title = problem.Title
 	page := views.ErrorPage(frame, problem)
 	if wantsPart(r) {
@@ -64,7 +68,7 @@ func (s *Server) problem(v sources.View, f failure) *kit.Problem {
 	first, last, some := v.Range()
 	switch f.Status {
 	case http.StatusGone:
-		if errors.Is(f.Err, errForgotten) {
+		if errors.Is(f.Err, params.ErrForgotten) {
 			p.Title = "Forgotten"
 			break
 		}
@@ -82,7 +86,7 @@ func (s *Server) problem(v sources.View, f failure) *kit.Problem {
 		}
 	case http.StatusNotFound:
 		p.Title = "Not found"
-		if errors.Is(f.Err, errNoPage) || errors.Is(f.Err, sources.ErrNoSource) {
+		if errors.Is(f.Err, params.ErrNoPage) || errors.Is(f.Err, sources.ErrNoSource) {
 			break
 		}
 		if some {
@@ -107,4 +111,33 @@ func (s *Server) problem(v sources.View, f failure) *kit.Problem {
 // wantsPart reports whether htmx asks for the content of the inspector alone.
 func wantsPart(r *http.Request) bool {
 	return r.Header.Get("Hx-Request") == "true" && r.Header.Get("Hx-History-Restore-Request") != "true"
+}
+
+// render writes a component as a page, or as part of one. An answer that is collected can still
+// become an error page when it fails.
+func (s *Server) render(w http.ResponseWriter, r *http.Request, status int, c templ.Component) error {
+	h := w.Header()
+	h.Set("Content-Type", "text/html; charset=utf-8")
+	h.Add("Vary", "HX-Request")
+	w.WriteHeader(status)
+	return c.Render(r.Context(), w)
+}
+
+func noStore(h http.Header) { h.Set("Cache-Control", "no-store") }
+
+// overview is a line for each of several sources; none where there is only one.
+func (s *Server) overview() []listing.Source {
+	if !s.sources.Several() {
+		return nil
+	}
+	var list []listing.Source
+	for _, l := range s.sources.Overview() {
+		list = append(list, listing.Source(l))
+	}
+	return list
+}
+
+// links are those of a page that shows what req asks for.
+func (s *Server) links(req *params.Request) address.Links {
+	return address.Links{Base: s.base, Source: req.Source, State: req.State}
 }

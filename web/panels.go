@@ -3,7 +3,6 @@ package web
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"net/http"
 	"strings"
@@ -14,6 +13,8 @@ import (
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/listing"
+	"github.com/headerglass/headerglass/web/internal/api"
+	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -29,22 +30,22 @@ const (
 // summarise counts until ctx is done or limit is over. A header that no filter could name has no
 // values.
 func (s *Server) summarise(
-	ctx context.Context, v sources.View, req request, limit time.Duration,
+	ctx context.Context, v sources.View, req params.Request, limit time.Duration,
 ) (sources.Summary, error) {
 	var split *query.Operand
 	if req.Facet != "" {
 		split, _ = query.CompileOperand(req.Facet) // facet says what is wrong with it
 	}
-	return v.Summarise(ctx, req.filter, req.within(), split, limit)
+	return v.Summarise(ctx, req.Query.Filter, req.Query.Request(), split, limit)
 }
 
 // summaryOfPage is the summary of a page with what was found. Where these are all that match, they
 // need not be looked for again.
 func (s *Server) summaryOfPage(
-	ctx context.Context, v sources.View, req request, found sources.Page,
+	ctx context.Context, v sources.View, req params.Request, found sources.Page,
 ) (sources.Summary, error) {
-	whole := !req.filter.MatchesAll() && !req.Damaged && req.Facet == "" && req.by == nil && req.clock == nil &&
-		req.under == nil && req.over == nil && req.From.IsZero() && req.To.IsZero()
+	whole := !req.Query.Filter.MatchesAll() && !req.Damaged && req.Facet == "" && req.Query.Order == nil && req.Query.Clock == nil &&
+		req.Query.Under == nil && req.Query.Over == nil && req.From.IsZero() && req.To.IsZero()
 	if whole {
 		if sum, ok := v.Whole(found); ok {
 			return sum, nil
@@ -54,12 +55,12 @@ func (s *Server) summaryOfPage(
 }
 
 // chart is the histogram of a summary as a page draws it.
-func chart(sum sources.Summary, req request) listing.Histogram {
+func chart(sum sources.Summary, req params.Request) listing.Histogram {
 	return listing.Histogram{Histogram: sum.Histogram, Filtered: sum.Filtered, From: req.From, To: req.To}
 }
 
 // facet is the values of the header that req names; nil: it names none.
-func facet(v sources.View, sum sources.Summary, req request) *listing.Facet {
+func facet(v sources.View, sum sources.Summary, req params.Request) *listing.Facet {
 	if sum.Facet != nil {
 		return &listing.Facet{Facet: *sum.Facet, Kept: v.Kept()}
 	}
@@ -96,10 +97,10 @@ const maxFacetBytes = 24_000
 // namesPanel is the most frequent header names of a summary, with the values of the one that is
 // open: nil where these come from elsewhere. Those that a filter reads are marked; f may be nil.
 func namesPanel(
-	ctx context.Context, sum sources.Summary, req request, open *listing.Facet, links address.Links,
+	ctx context.Context, sum sources.Summary, req params.Request, open *listing.Facet, links address.Links,
 ) (listing.KeyList, error) {
 	names := named(sum.Names.Keys, req.Find)
-	_, single := req.view.Single()
+	_, single := req.View.Single()
 	l := listing.KeyList{
 		Keys:     names[:min(maxKeys, len(names))],
 		Active:   make(map[string]bool),
@@ -112,8 +113,8 @@ func namesPanel(
 		Values:   (sum.Names.Matched > 0 || sum.Total != nil) && len(links.Latest()) < maxOffering,
 		More:     max(0, len(names)-maxKeys),
 	}
-	if req.filter != nil {
-		for _, k := range req.filter.Keys() {
+	if req.Query.Filter != nil {
+		for _, k := range req.Query.Filter.Keys() {
 			l.Active[k] = true
 		}
 	}
@@ -144,7 +145,7 @@ type parts struct {
 }
 
 func drawParts(
-	ctx context.Context, v sources.View, sum sources.Summary, req request, links address.Links,
+	ctx context.Context, v sources.View, sum sources.Summary, req params.Request, links address.Links,
 ) (parts, error) {
 	chart := chart(sum, req)
 	var p parts
@@ -169,7 +170,7 @@ func drawParts(
 
 // drawNames is the panel of names without the values of the one that is open, which have a part of
 // their own.
-func drawNames(ctx context.Context, sum sources.Summary, req request, links address.Links) (string, error) {
+func drawNames(ctx context.Context, sum sources.Summary, req params.Request, links address.Links) (string, error) {
 	keys, err := namesPanel(ctx, sum, req, nil, links)
 	if err != nil {
 		return "", err
@@ -181,11 +182,11 @@ func drawNames(ctx context.Context, sum sources.Summary, req request, links addr
 
 // serveSummary answers a page that was drawn before everything was counted.
 func (s *Server) serveSummary(w http.ResponseWriter, r *http.Request) error {
-	req, err := s.parse(r)
+	req, err := s.params.Parse(r)
 	if err != nil {
 		return err
 	}
-	v := req.view
+	v := req.View
 	sum, err := s.summarise(r.Context(), v, req, summaryTime)
 	if err != nil {
 		return err
@@ -198,10 +199,5 @@ func (s *Server) serveSummary(w http.ResponseWriter, r *http.Request) error {
 	if p.Keys, err = drawNames(r.Context(), sum, req, links); err != nil {
 		return err
 	}
-	b, err := json.Marshal(p)
-	if err != nil {
-		return err
-	}
-	w.Header().Set("Content-Type", "application/json")
-	return writeJSON(w, b)
+	return api.Write(w, p)
 }

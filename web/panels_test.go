@@ -158,7 +158,7 @@ func TestPageWhileBusy(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	req, err := f.parse(requestFor(t, "/?facet=tenant"))
+	req, err := f.params.Parse(requestFor(t, "/?facet=tenant"))
 	if err != nil {
 		t.Fatal(err)
 	}

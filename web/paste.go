@@ -3,13 +3,9 @@ package web
 import (
 	"bytes"
 	"cmp"
-	"compress/flate"
-	"encoding/base64"
-	"encoding/binary"
+	"context"
 	"errors"
-	"io"
 	"net/http"
-	"net/url"
 
 	"github.com/a-h/templ"
 
@@ -22,53 +18,44 @@ import (
 	"github.com/headerglass/headerglass/views/facts"
 	"github.com/headerglass/headerglass/views/opened"
 	"github.com/headerglass/headerglass/views/shell"
+	"github.com/headerglass/headerglass/web/capture"
+	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/pasted"
 )
 
 const (
-	maxPaste      = 1 << 20           // bytes of an upload, and of what an address holds once unpacked
-	maxUpload     = maxPaste + 64<<10 // with the rest of the form
-	maxPasteParam = 24 << 10          // of the parameter that holds bytes in an address
+	maxPasteParam = 24 << 10 // of the parameter that holds bytes in an address
 	// of one that also goes into a Location header, which proxies keep short
 	redirectParam = 6 << 10
-	packedParam   = "z" // base64url of DEFLATE (RFC 1951)
 )
-
-func badPaste(sentence string) error { return &sentenceError{errPaste, sentence} }
-
-// paste is what someone gave to look at.
-type paste struct {
-	data []byte
-	text string // as typed; "" when it was a file or in an address
-	how  string // how the bytes were given: readHex and the like
-}
 
 // servePaste shows bytes from elsewhere as the inspector shows a message's. They
 // are in the address: as hex, as base64, or packed in z, which upload makes.
 func (s *Server) servePaste(w http.ResponseWriter, r *http.Request) error {
 	v := r.URL.Query()
 	digits := ""
-	if !v.Has(packedParam) && !v.Has("base64") {
+	if !v.Has(pasted.PackedParam) && !v.Has("base64") {
 		// Beside bytes, hex is an offset into them, as for any message.
 		digits = v.Get("hex")
 		v.Del("hex")
 		r = r.Clone(r.Context())
 		r.URL.RawQuery = v.Encode()
 	}
-	req, err := s.parseAround(r)
+	req, err := s.params.ParseAnyFilter(r)
 	if err != nil {
 		return err
 	}
-	var p paste
+	var p pasted.Input
 	switch {
 	case digits != "":
-		p.how = readHex
-		p.data, err = fromHex(digits)
+		p.How = pasted.Hex
+		p.Data, err = pasted.FromHex(digits)
 	case v.Get("base64") != "":
-		p.how = readBase64
-		p.data, err = fromBase64(v.Get("base64"))
-	case v.Get(packedParam) != "":
-		p.how = v.Get("read")
-		p.data, err = unpack(v.Get(packedParam))
+		p.How = pasted.Base64
+		p.Data, err = pasted.FromBase64(v.Get("base64"))
+	case v.Get(pasted.PackedParam) != "":
+		p.How = v.Get("read")
+		p.Data, err = pasted.Unpack(v.Get(pasted.PackedParam))
 	}
 	return s.pastePage(w, r, req, p, v.Get("as"), err)
 }
@@ -76,41 +63,41 @@ func (s *Server) servePaste(w http.ResponseWriter, r *http.Request) error {
 // servePasteUpload takes what the form of inspect sends. It is the one route that
 // answers POST: bytes that someone pastes or has in a file can be longer than
 // an address, and without a script only a POST carries a file. It changes
-// nothing and keeps nothing, takes maxPaste at most, and, as secure sees to
+// nothing and keeps nothing, takes pasted.MaxBytes at most, and, as secure sees to
 // for every request with another method than GET, comes from no other site's
 // page.
 func (s *Server) servePasteUpload(w http.ResponseWriter, r *http.Request) error {
-	req, err := s.parseAround(r)
+	req, err := s.params.ParseAnyFilter(r)
 	if err != nil {
 		return err
 	}
-	p, dialect, err := readUpload(w, r)
+	p, dialect, err := pasted.ReadUpload(w, r)
 	if dialect != "" {
-		d, unknown := dialectParam(dialect)
+		d, unknown := params.DialectByName(dialect)
 		if unknown != nil {
 			return unknown
 		}
-		req.dialect = d
-		if d != cmp.Or(s.dialect(req.view), fieldtable.Lenient()) {
+		req.Query.Dialect = d
+		if d != cmp.Or(s.params.DefaultDialect(req.View), fieldtable.Lenient()) {
 			req.Dialect = dialect
 		}
 	}
-	if err == nil && bytes.HasPrefix(p.data, []byte("\x1f\x8b")) {
-		err = badPaste(
+	if err == nil && bytes.HasPrefix(p.Data, []byte("\x1f\x8b")) {
+		err = pasted.Error(
 			"This is compressed with gzip: uncompress it first. The command headerglass replay opens compressed captures as they are.",
 		)
 	}
-	if err != nil || len(p.data) == 0 {
+	if err != nil || len(p.Data) == 0 {
 		if err == nil {
-			err = badPaste("Paste some bytes, or choose a file.")
+			err = pasted.Error("Paste some bytes, or choose a file.")
 		}
 		return s.pastePage(w, r, req, p, "", err)
 	}
-	if packed := pack(p.data); len(packed) <= redirectParam {
+	if packed := pasted.Pack(p.Data); len(packed) <= redirectParam {
 		l := address.Links{
 			Base:   s.base,
 			State:  address.State{Dialect: req.Dialect},
-			Pasted: pasted(packed, p.how, ""),
+			Pasted: pasted.Params(packed, p.How, ""),
 		}
 		http.Redirect(w, r, l.Opened(address.Key{}, func(*address.State) {}), http.StatusSeeOther)
 		return nil
@@ -118,103 +105,31 @@ func (s *Server) servePasteUpload(w http.ResponseWriter, r *http.Request) error 
 	return s.pastePage(w, r, req, p, "", nil)
 }
 
-// readUpload reads the form: a file if there is one, the text otherwise.
-func readUpload(w http.ResponseWriter, r *http.Request) (p paste, dialect string, err error) {
-	r.Body = http.MaxBytesReader(w, r.Body, maxUpload)
-	parts, err := r.MultipartReader()
-	if err != nil {
-		return p, "", badPaste("The form came in a shape that this page does not send.")
-	}
-	for {
-		part, err := parts.NextPart()
-		if err == io.EOF {
-			return p, dialect, nil
-		}
-		var b []byte
-		if err == nil {
-			b, err = io.ReadAll(io.LimitReader(part, maxPaste+1))
-		}
-		if _, ok := errors.AsType[*http.MaxBytesError](err); ok || len(b) > maxPaste {
-			return paste{}, dialect, errPasteTooBig
-		}
-		if err != nil {
-			return paste{}, dialect, badPaste("The form ended early.")
-		}
-		switch part.FormName() {
-		case "dialect":
-			dialect = string(b)
-		case "bytes":
-			if len(bytes.TrimSpace(b)) == 0 || p.data != nil {
-				break
-			}
-			p.text = string(b)
-			if p.data, p.how, err = fromText(p.text); err != nil {
-				return p, dialect, err
-			}
-		case "file":
-			if len(b) > 0 {
-				p.text = ""
-				p.data, p.how = fromFile(b)
-			}
-		}
-	}
-}
-
-func pack(data []byte) string {
-	var b bytes.Buffer
-	z, err := flate.NewWriter(&b, flate.BestCompression)
-	if err == nil {
-		_, err = z.Write(data)
-	}
-	if err == nil {
-		err = z.Close()
-	}
-	if err != nil { // of a buffer in memory: never
-		return ""
-	}
-	return base64.RawURLEncoding.EncodeToString(b.Bytes())
-}
-
-func unpack(param string) ([]byte, error) {
-	packed, err := base64.RawURLEncoding.DecodeString(param)
-	if err != nil {
-		return nil, badPaste("The bytes in this address are cut or changed.")
-	}
-	data, err := io.ReadAll(io.LimitReader(flate.NewReader(bytes.NewReader(packed)), maxPaste+1))
-	if err != nil {
-		return nil, badPaste("The bytes in this address are cut or changed.")
-	}
-	if len(data) > maxPaste {
-		return nil, errPasteTooBig
-	}
-	return data, nil
-}
-
 // pastePage shows p, or the form alone when there is nothing to show or err
 // says why it cannot be shown.
-func (s *Server) pastePage(w http.ResponseWriter, r *http.Request, req request, p paste, as string, err error) error {
-	if req.dialect == nil { // the sources differ, and these bytes are of none of them
-		req.dialect = fieldtable.Lenient()
+func (s *Server) pastePage(w http.ResponseWriter, r *http.Request, req params.Request, p pasted.Input, as string, err error) error {
+	if req.Query.Dialect == nil { // the sources differ, and these bytes are of none of them
+		req.Query.Dialect = fieldtable.Lenient()
 	}
 	page := s.frame(&req)
 	page.Title = "Inspect bytes"
-	form := views.Paste{MaxBytes: maxPaste, Text: p.text}
-	if err == nil && isCSV(p.data) {
-		err = badPaste("This is the explorer's CSV, which has values and no bytes: export JSON lines, zip or pcapng.")
-	} else if err == nil && isCapture(p.data) {
-		form.Found, err = s.pastedCapture(r.Context(), page.Links, p.data)
-	} else if err == nil && len(p.data) > 0 {
+	form := views.Paste{MaxBytes: pasted.MaxBytes, Text: p.Text}
+	if err == nil && pasted.IsCSV(p.Data) {
+		err = pasted.Error("This is the explorer's CSV, which has values and no bytes: export JSON lines, zip or pcapng.")
+	} else if err == nil && pasted.IsCapture(p.Data) {
+		form.Found, err = s.pastedCapture(r.Context(), page.Links, p.Data)
+	} else if err == nil && len(p.Data) > 0 {
 		form.Opened, form.Listing, err = s.openPasted(page, req, p, as)
 	}
 	for _, d := range fieldtable.Dialects() {
 		form.Dialects = append(form.Dialects, opened.DialectOption{
 			Name:        d.Name(),
 			Description: d.Description(),
-			Selected:    d == req.dialect,
+			Selected:    d == req.Query.Dialect,
 		})
 	}
-	switch {
-	case errors.Is(err, errPaste), errors.Is(err, errPasteTooBig):
+	switch _, invalid := errors.AsType[pasted.Error](err); {
+	case invalid, errors.Is(err, pasted.ErrTooBig):
 		return &shownError{err, func(f failure) (templ.Component, error) {
 			form.Error = f.Msg
 			return views.PastePage(page, form), nil
@@ -232,25 +147,25 @@ func (s *Server) pastePage(w http.ResponseWriter, r *http.Request, req request, 
 // they are too many for that, there is a listing in place of the inspector.
 func (s *Server) openPasted(
 	page shell.Frame,
-	req request,
-	p paste,
+	req params.Request,
+	p pasted.Input,
 	as string,
 ) (*opened.Opened, *views.Listing, error) {
-	data := p.data
-	packed := pack(data)
+	data := p.Data
+	packed := pasted.Pack(data)
 	const table, header = "field table", "content header"
 	links := func(as string) address.Links {
 		l := page.Links
-		l.Pasted = pasted(packed, p.how, as)
+		l.Pasted = pasted.Params(packed, p.How, as)
 		return l
 	}
-	o := opened.Options{Dialect: req.dialect, Now: page.Now, TraceURL: s.cfg.TraceURL}
+	o := opened.Options{Dialect: req.Query.Dialect, Now: page.Now, TraceURL: s.cfg.TraceURL}
 	m := facts.Message{}
 	ch := wire.ViewContentHeader(data)
 	possible := len(data) >= wire.ContentHeaderFixed && ch.ClassID() == wire.ClassBasic
-	if as == "header" || as == "" && possible && !tableFits(data) {
+	if as == "header" || as == "" && possible && !pasted.TableFits(data) {
 		if !possible {
-			return nil, nil, badPaste(
+			return nil, nil, pasted.Error(
 				"A content header begins with 00 3c, the number of class basic, and has 14 bytes at least.",
 			)
 		}
@@ -261,12 +176,12 @@ func (s *Server) openPasted(
 		}
 		m.Properties, m.PropertiesErr = properties(ch)
 		m.BodySize = ch.BodySize()
-		o.Pasted = &opened.Pasted{Size: len(data), As: header, How: p.how, Other: table}
+		o.Pasted = &opened.Pasted{Size: len(data), As: header, How: p.How, Other: table}
 		as = "header"
 	} else {
 		m.Headers, m.HasHeaders = data, true
-		o.Pasted = &opened.Pasted{Size: len(data), As: table, How: p.how}
-		if whole := withLength(data); !tableFits(data) && fieldtable.View(whole, req.dialect).Valid() == nil {
+		o.Pasted = &opened.Pasted{Size: len(data), As: table, How: p.How}
+		if whole := pasted.WithLength(data); !pasted.TableFits(data) && fieldtable.View(whole, req.Query.Dialect).Valid() == nil {
 			m.Headers, o.Pasted.As = whole, "field table without its length"
 		}
 		if possible {
@@ -287,7 +202,7 @@ func (s *Server) openPasted(
 		s.fullDecodes.Add(1)
 		l := &views.Listing{Size: len(data), As: o.Pasted.As}
 		if m.HasHeaders {
-			l.Table = typedjson.AppendText(nil, fieldtable.View(m.Headers, req.dialect))
+			l.Table = typedjson.AppendText(nil, fieldtable.View(m.Headers, req.Query.Dialect))
 		}
 		return nil, l, nil
 	}
@@ -298,26 +213,48 @@ func (s *Server) openPasted(
 	return &in, nil, nil
 }
 
-// withLength puts the length that data has before it.
-func withLength(data []byte) []byte {
-	whole := binary.BigEndian.AppendUint32(nil, uint32(len(data))) // #nosec G115 -- at most maxPaste
-	return append(whole, data...)
-}
+const (
+	maxFound      = 100       // messages of a capture that are listed
+	maxFoundLinks = 256 << 10 // octets of all the addresses that open them
+)
 
-// pasted are the parameters that hold bytes: packed, how they were given, and what they are read
-// as.
-func pasted(packed, how, as string) string {
-	v := url.Values{packedParam: {packed}}
-	if how != "" {
-		v.Set("read", how)
+// pastedCapture lists the messages of a packet capture, each with a link that carries its content
+// header. A message is on the wire what it is in the capture or less, so an archive of a few times
+// its size holds them all.
+func (s *Server) pastedCapture(ctx context.Context, links address.Links, data []byte) (*views.Found, error) {
+	f, err := capture.New("the capture", bytes.NewReader(data), int64(len(data)))
+	if err != nil {
+		return nil, pasted.Error(err.Error())
 	}
-	if as != "" {
-		v.Set("as", as)
+	if f.Format() == capture.Parquet { // a page of it may be far larger than what was sent
+		return nil, pasted.Error("A Parquet file is not read here; the command headerglass replay opens it.")
 	}
-	return v.Encode()
-}
-
-// tableFits reports whether the first four bytes are the length of the rest.
-func tableFits(data []byte) bool {
-	return len(data) >= 4 && uint64(binary.BigEndian.Uint32(data)) == uint64(len(data)-4)
+	a := archive.New(archive.Config{MaxBytes: 8 * pasted.MaxBytes, BodyLimit: -1, Dialect: s.params.DefaultDialect(s.sources.View())})
+	report, err := f.Read(ctx, capture.Config{Archive: a})
+	found := &views.Found{Kind: pasted.KindOf(f.Format()), Notes: report.Notes()}
+	if err != nil {
+		if ctx.Err() != nil {
+			return nil, err
+		}
+		// What came before the damage is worth showing.
+		found.Notes = append(found.Notes, err.Error())
+	}
+	size := 0
+	for m := range a.Snapshot().Forward(0) {
+		if len(found.Messages) == maxFound {
+			break
+		}
+		header := m.Header().Payload()
+		one := views.FoundMessage{Received: m.Received(), Exchange: m.Exchange(), RoutingKey: m.RoutingKey(),
+			Headers: m.Marks().HeaderCount, Size: len(header)}
+		if packed := pasted.Pack(header); len(packed) <= maxPasteParam && size+len(packed) <= maxFoundLinks {
+			size += len(packed)
+			l := links
+			l.Pasted = pasted.Params(packed, pasted.Unspecified, "header")
+			one.URL = l.Opened(address.Key{}, func(*address.State) {})
+		}
+		found.Messages = append(found.Messages, one)
+	}
+	found.More = a.Snapshot().Len() - len(found.Messages)
+	return found, nil
 }

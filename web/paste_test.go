@@ -16,6 +16,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/pasted"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -67,7 +68,7 @@ func TestInspect(t *testing.T) {
 		"hex=" + url.QueryEscape("0x"+hex.EncodeToString(encoded[:9])+" \n"+hex.EncodeToString(encoded[9:])),
 		"base64=" + url.QueryEscape(base64.StdEncoding.EncodeToString(encoded)),
 		"base64=" + base64.RawURLEncoding.EncodeToString(encoded),
-		"z=" + pack(encoded),
+		"z=" + pasted.Pack(encoded),
 	} {
 		before := f.FullDecodes()
 		r := f.get("/inspect?"+q).
@@ -81,13 +82,13 @@ func TestInspect(t *testing.T) {
 		}
 	}
 	for q, status := range map[string]int{
-		"hex=zz":                    400,
-		"hex=0":                     400,
-		"base64=%21%21":             400,
-		"z=%21":                     400,
-		"z=" + pack(encoded)[:8]:    400,
-		"hex=00&as=header":          400,
-		"hex=00000000&dialect=nope": 400,
+		"hex=zz":                        400,
+		"hex=0":                         400,
+		"base64=%21%21":                 400,
+		"z=%21":                         400,
+		"z=" + pasted.Pack(encoded)[:8]: 400,
+		"hex=00&as=header":              400,
+		"hex=00000000&dialect=nope":     400,
 	} {
 		t.Run(q, func(t *testing.T) {
 			f := f.in(t)
@@ -104,7 +105,7 @@ func TestInspectAContentHeader(t *testing.T) {
 	r := f.get("/inspect?hex="+hex.EncodeToString(payload)).
 		want(http.StatusOK).
 		wantText("read as a content header", "content_type", "text/plain", "tenant", "1 field")
-	other, _ := attr(find(r.html(), "href", "/inspect?as=table&read=hex&z="+pack(payload)), "href")
+	other, _ := attr(find(r.html(), "href", "/inspect?as=table&read=hex&z="+pasted.Pack(payload)), "href")
 	if other == "" {
 		t.Fatal("no link to read it as a table")
 	}
@@ -123,7 +124,7 @@ func TestInspectKeepsTheBytesInItsLinks(t *testing.T) {
 		})
 		e.Str("after", "x")
 	})
-	page := f.get("/glass/inspect?z=" + pack(big)).want(http.StatusOK)
+	page := f.get("/glass/inspect?z=" + pasted.Pack(big)).want(http.StatusOK)
 	links := 0
 	for n := range page.html().Descendants() {
 		href, _ := attr(n, "href")
@@ -176,12 +177,12 @@ func TestUpload(t *testing.T) {
 			}
 			r := f.send(nil, append(slices.Clone(fields), "dialect", "lenient")...).
 				want(http.StatusSeeOther).
-				wantHeader("Location", "/inspect?"+read+"z="+pack(encoded))
+				wantHeader("Location", "/inspect?"+read+"z="+pasted.Pack(encoded))
 			f.get(r.Header.Get("Location")).want(http.StatusOK).wantText(said, "acme")
 		})
 	}
 	f.send(nil, "file", string(encoded), "dialect", "rabbitmq").
-		wantHeader("Location", "/inspect?z="+pack(encoded)+"&dialect=rabbitmq")
+		wantHeader("Location", "/inspect?z="+pasted.Pack(encoded)+"&dialect=rabbitmq")
 	f.send([]string{"Accept", "text/html"}, "bytes", "not <bytes>").
 		want(http.StatusBadRequest).
 		wantText("neither hex nor base64", "not &lt;bytes&gt;")
@@ -217,11 +218,11 @@ func TestUpload(t *testing.T) {
 	if bytes.Contains(r.body, []byte("/inspect?")) {
 		t.Error("a page that is in no address has links to itself")
 	}
-	huge := strings.Repeat("x", maxPaste+1)
+	huge := strings.Repeat("x", pasted.MaxBytes+1)
 	f.send(nil, "file", huge).want(http.StatusRequestEntityTooLarge).wantText("headerglass decode")
 
 	// A bomb in an address unpacks to no more than the bound.
-	f.get("/inspect?z=" + pack(make([]byte, maxPaste+1))).want(http.StatusRequestEntityTooLarge)
+	f.get("/inspect?z=" + pasted.Pack(make([]byte, pasted.MaxBytes+1))).want(http.StatusRequestEntityTooLarge)
 }
 
 // The one route that takes a POST takes it from the explorer's own pages only, and only there.

@@ -12,6 +12,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/queues"
+	"github.com/headerglass/headerglass/web/internal/params"
 )
 
 // Look is what a person asks to see from the page of the queues: a queue, or copies of what an
@@ -63,13 +64,13 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 	if s.cfg.Queues == nil {
 		return errNoQueues
 	}
-	req, err := s.parseAround(r)
+	req, err := s.params.ParseAnyFilter(r)
 	if err != nil {
 		return err
 	}
 	p := queues.Page{Find: r.URL.Query().Get("name"), Sources: s.sources.Queues()}
 	if len(p.Find) > maxQueueName || len(look) > maxQueueName {
-		return &paramError{"name", "The name of a queue has at most 255 bytes."}
+		return params.Invalid("name", "The name of a queue has at most 255 bytes.")
 	}
 	listed, err := s.cfg.Queues(r.Context(), p.Find)
 	if err == nil {
@@ -158,7 +159,7 @@ func sentence(err error) string {
 func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	r.Body = http.MaxBytesReader(w, r.Body, 16<<10)
 	if err := r.ParseForm(); err != nil {
-		return &paramError{"form", "The form came in a shape that this page does not send."}
+		return params.Invalid("form", "The form came in a shape that this page does not send.")
 	}
 	form := r.PostForm
 	if s.cfg.Pick == nil && form.Get("do") != "more" {
@@ -192,7 +193,7 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 		look = Look{Exchange: form.Get("exchange"), Key: form.Get("key")}
 		name, err = s.openChecked(r.Context(), look)
 	default:
-		return &paramError{"form", "The form came in a shape that this page does not send."}
+		return params.Invalid("form", "The form came in a shape that this page does not send.")
 	}
 	if err != nil {
 		if !errors.Is(err, errPick) {
@@ -206,7 +207,7 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 
 // lookOn has more looked at of a source, and leads back to its list.
 func (s *Server) lookOn(w http.ResponseWriter, r *http.Request, name string) error {
-	req, err := s.parseAround(r)
+	req, err := s.params.ParseAnyFilter(r)
 	if err != nil {
 		return err
 	}

@@ -9,20 +9,22 @@ import (
 
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/web/export"
+	"github.com/headerglass/headerglass/web/internal/api"
+	"github.com/headerglass/headerglass/web/internal/params"
 )
 
 // route is a line of the surface.
 type route struct {
-	path    string  // what it answers to; {seq} is a message's sequence number, {source} a source's name
-	answers string  // what it is for, in a few words; "": only pages and their scripts ask for it
-	get     handler // for GET, and for HEAD without the body
-	post    handler // for POST; nil: nothing may be sent there
-	form    form    // what is sent there
+	path    string    // what it answers to; {seq} is a message's sequence number, {source} a source's name
+	answers string    // what it is for, in a few words; "": only pages and their scripts ask for it
+	get     handler   // for GET, and for HEAD without the body
+	post    handler   // for POST; nil: nothing may be sent there
+	form    *api.Form // what is sent there
 	// on says whose parameters it takes, and also those that it alone has.
 	on   address.Pages
 	also []address.Parameter
 	// media is the type of what it answers, the zero value a page. schema names what JSON looks
-	// like, in schemas.json.
+	// like, in the OpenAPI document.
 	media, schema string
 	// scoped: below /s/{source} it answers for that source.
 	scoped bool
@@ -35,27 +37,27 @@ type route struct {
 	work int64
 	// long: to make it may take longer than a page, so that pages do not wait for it.
 	long bool
-}
-
-// form is what a page's form sends.
-type form struct {
-	does   string // in a few words
-	media  string // type of what is sent
-	fields []string
-	leads  string // where the answer redirects to
+	// sorts: it is long if the request has a sort, which must read every match.
+	sorts bool
 }
 
 // routes is the whole surface: the router, what is checked before it, errors and the documentation
 // follow this table.
 func (s *Server) routes() []route {
 	const octets, text = "application/octet-stream", "text/plain; charset=utf-8"
-	bytes := form{
-		"pasted bytes, as a form sends them", "multipart/form-data", []string{"bytes", "file", "dialect"},
-		"to an address that has the bytes",
+	bytes := &api.Form{
+		Summary: "pasted bytes, as a form sends them", Media: "multipart/form-data",
+		Fields: []string{"bytes", "file", "dialect"}, Redirect: "to an address that has the bytes",
 	}
-	pick := form{
-		"opens a source, ends one, or has more of a queue looked at", "application/x-www-form-urlencoded",
-		[]string{"token", "do", "queue", "from", "exchange", "key", "source"}, "to the source, or back to the queues",
+	pick := &api.Form{
+		Summary:  "opens a source, ends one, or has more of a queue looked at",
+		Media:    "application/x-www-form-urlencoded",
+		Fields:   []string{"token", "do", "queue", "from", "exchange", "key", "source"},
+		Redirect: "to the source, or back to the queues",
+	}
+	metrics := func(w http.ResponseWriter, r *http.Request) error {
+		s.metrics.ServeHTTP(w, r)
+		return nil
 	}
 	table := []route{
 		{path: address.PathList, scoped: true, answers: "the list", on: address.OnList, get: s.serveList, work: 1 << 20},
@@ -83,19 +85,19 @@ func (s *Server) routes() []route {
 		{path: address.PathFeed, scoped: true, answers: "new rows as they arrive", on: address.OnFeed, get: s.serveFeed, feed: true},
 		{path: address.PathStatic + "*", get: s.serveAsset},
 		{path: "/api/messages", scoped: true, answers: "the list as JSON", on: address.OnListJSON,
-			also: []address.Parameter{explain}, schema: "Listing", get: s.serveMessagesJSON, work: 1 << 20},
+			also: []address.Parameter{explain}, schema: "Listing", get: s.api.Messages, work: 1 << 20, sorts: true},
 		{path: address.PathMessageJSON, scoped: true, answers: "one message as JSON", on: address.OnMessageJSON,
-			schema: "Message", get: s.serveMessageJSON},
-		{path: "/api/keys", scoped: true, answers: "header names", schema: "Names", get: s.serveKeysJSON, work: 1 << 20},
+			schema: "Message", get: s.api.Message},
+		{path: "/api/keys", scoped: true, answers: "header names", schema: "Names", get: s.api.Keys, work: 1 << 20},
 		{path: address.PathComplete, scoped: true, answers: "completions of a filter",
-			also: []address.Parameter{unfinished, cursor}, schema: "Completions", get: s.serveCompletions, work: 1 << 20},
-		{path: "/api/sources", answers: "what is read, and its state", schema: "Sources", get: s.serveSourcesJSON, work: 64 << 10},
-		{path: address.PathWatches, answers: "what watches have counted", schema: "Watches", get: s.serveWatchesJSON, work: 64 << 10},
-		{path: "/api/status", answers: "state and counts", schema: "Status", get: s.serveStatusJSON, work: 64 << 10},
+			also: []address.Parameter{unfinished, cursor}, schema: "Completions", get: s.api.Completions, work: 1 << 20},
+		{path: "/api/sources", answers: "what is read, and its state", schema: "Sources", get: s.api.Sources, work: 64 << 10},
+		{path: address.PathWatches, answers: "what watches have counted", schema: "Watches", get: s.api.Watches, work: 64 << 10},
+		{path: "/api/status", answers: "state and counts", schema: "Status", get: s.api.Status, work: 64 << 10},
 		{path: "/api/openapi.json", answers: "all of this, as OpenAPI 3.1", schema: "OpenAPI", get: s.serveOpenAPI, work: 64 << 10},
-		{path: "/healthz", answers: "alive", media: text, get: s.serveHealth, open: true},
-		{path: "/readyz", answers: "connected and consuming", media: text, get: s.serveReady, open: true},
-		{path: "/metrics", answers: "Prometheus", media: text, get: s.serveMetrics()},
+		{path: "/healthz", answers: "alive", media: text, get: s.api.Health, open: true},
+		{path: "/readyz", answers: "connected and consuming", media: text, get: s.api.Ready, open: true},
+		{path: "/metrics", answers: "Prometheus", media: text, get: metrics},
 	}
 	for _, f := range export.Formats() {
 		table = append(table, route{
@@ -117,13 +119,18 @@ func withSources(table []route) []route {
 	return table
 }
 
-// underAPI reports whether whoever asks for a path expects JSON, whatever comes of it.
-func underAPI(path string) bool {
-	if rest, ok := strings.CutPrefix(path, address.PathSource); ok {
-		_, rest, _ = strings.Cut(rest, "/")
-		path = "/" + rest
+// serveOpenAPI serves the table of routes as an OpenAPI document.
+func (s *Server) serveOpenAPI(w http.ResponseWriter, _ *http.Request) error {
+	d := api.Document{Version: s.cfg.Version, Base: s.base, Login: s.cfg.Guard != nil}
+	for _, r := range s.routes() {
+		if r.answers != "" {
+			d.Routes = append(d.Routes, api.Route{
+				Path: r.path, Summary: r.answers, Pages: r.on, Parameters: r.also, Schema: r.schema, Media: r.media,
+				Scoped: r.scoped, Open: r.open, Feed: r.feed, Form: r.form,
+			})
+		}
 	}
-	return path == "/api" || strings.HasPrefix(path, "/api/")
+	return d.Write(w)
 }
 
 // allow lists the methods that r answers to.
@@ -150,7 +157,7 @@ func (s *Server) newRouter() http.Handler {
 	r := chi.NewRouter()
 	s.router, s.surface = r, make(map[string]route)
 	r.Use(s.observe, s.admit, s.secure, s.underBase, middleware.GetHead)
-	r.NotFound(s.handle(func(http.ResponseWriter, *http.Request) error { return errNoPage }))
+	r.NotFound(s.handle(func(http.ResponseWriter, *http.Request) error { return params.ErrNoPage }))
 	r.MethodNotAllowed(s.handle(func(http.ResponseWriter, *http.Request) error { return errMethod }))
 	for _, one := range withSources(s.routes()) {
 		s.surface[one.path] = one
@@ -158,15 +165,27 @@ func (s *Server) newRouter() http.Handler {
 		if one.long {
 			turns = s.long
 		}
-		if one.work > 0 {
-			one.get = s.collect(one.work, turns, one.get)
+		if one.sorts {
+			one.get = bySort(s.respond.Buffer(one.work, s.long, one.get), s.respond.Buffer(one.work, turns, one.get))
+		} else if one.work > 0 {
+			one.get = s.respond.Buffer(one.work, turns, one.get)
 		}
 		r.Get(one.path, s.handle(one.get))
 		if one.post != nil {
-			r.Post(one.path, s.handle(s.collect(one.work, turns, one.post)))
+			r.Post(one.path, s.handle(s.respond.Buffer(one.work, turns, one.post)))
 		}
 	}
 	return r
+}
+
+// bySort chooses a handler by whether the request has a sort.
+func bySort(sorted, unsorted handler) handler {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		if strings.Contains(r.URL.RawQuery, "sort=") && r.URL.Query().Get("sort") != "" {
+			return sorted(w, r)
+		}
+		return unsorted(w, r)
+	}
 }
 
 // route finds the line of a request; its zero value where there is none.
@@ -221,3 +240,17 @@ func (s *Server) underBase(next http.Handler) http.Handler {
 		next.ServeHTTP(w, r2)
 	})
 }
+
+// Parameters that one route alone takes.
+var (
+	explain = address.Parameter{
+		Name: "explain", Meaning: "1: say how the answer was reached", Values: []string{"1"},
+	}
+	prefixOnly = address.Parameter{
+		Name: "prefix", Meaning: "1: what was kept, though that is not all of it", Values: []string{"1"},
+	}
+	unfinished = address.Parameter{Name: "q", Meaning: "the filter as far as it is written"}
+	cursor     = address.Parameter{
+		Name: "at", Meaning: "the byte of it that the word to complete ends at; its end, if absent", Number: true,
+	}
+)

@@ -14,31 +14,32 @@ import (
 	"testing"
 
 	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/web/internal/api"
 )
 
-// readmeOnHTTP is what the README says about HTTP.
-func readmeOnHTTP(t *testing.T) string {
+// manualOnHTTP returns the manual's page about HTTP, and its section with the tables of routes.
+func manualOnHTTP(t *testing.T) (page, routes string) {
 	t.Helper()
-	readme, err := os.ReadFile("README.md")
+	b, err := os.ReadFile("../static/manual/http-api.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, section, ok := strings.Cut(string(readme), "\n## HTTP\n")
+	_, routes, ok := strings.Cut(string(b), "\n## Routes\n")
 	if !ok {
-		t.Fatal("the README has no section on HTTP")
+		t.Fatal("the manual has no section Routes")
 	}
-	section, _, _ = strings.Cut(section, "\n## ")
-	return section
+	routes, _, _ = strings.Cut(routes, "\n## ")
+	return string(b), routes
 }
 
-// readmeRow is a line of the README's table: what it is for, by the routes that it lists.
-var readmeRow = regexp.MustCompile("(?m)^\\| (`.*?`) \\|(.*)")
+// manualRow is a line of the manual's table: what it is for, by the routes that it lists.
+var manualRow = regexp.MustCompile("(?m)^\\| (`.*?`) \\|(.*)")
 
-// readmeRoutes are the routes that the README lists, each with the text of its line.
-func readmeRoutes(section string) map[string]string {
+// manualRoutes are the routes that the manual lists, each with the text of its line.
+func manualRoutes(section string) map[string]string {
 	listed := make(map[string]string)
 	span := regexp.MustCompile("`([^`]+)`")
-	for _, m := range readmeRow.FindAllStringSubmatch(section, -1) {
+	for _, m := range manualRow.FindAllStringSubmatch(section, -1) {
 		method, path := "GET", ""
 		for _, s := range span.FindAllStringSubmatch(m[1], -1) {
 			one := s[1]
@@ -56,11 +57,11 @@ func readmeRoutes(section string) map[string]string {
 	return listed
 }
 
-// The README lists the surface: each route that a person or a program asks for, with its methods.
+// The manual lists the surface: each route that a person or a program asks for, with its methods.
 // Both it and the document that programs read name every parameter, for the API on its own line.
-func TestREADMEFollowsOpenAPI(t *testing.T) {
-	section := readmeOnHTTP(t)
-	listed := readmeRoutes(section)
+func TestManualFollowsOpenAPI(t *testing.T) {
+	section, routes := manualOnHTTP(t)
+	listed := manualRoutes(routes)
 	document, _ := newFixture(t).saidOpenAPI()
 	var want []string
 	for path, item := range document.Paths.Map() {
@@ -71,12 +72,12 @@ func TestREADMEFollowsOpenAPI(t *testing.T) {
 			want = append(want, method+" "+path)
 			for _, p := range operation.Parameters {
 				where := section
-				if underAPI(path) {
+				if api.Serves(path) {
 					where = listed[method+" "+path]
 				}
 				named := regexp.MustCompile("[`?&{]" + regexp.QuoteMeta(p.Value.Name) + "[`=}]")
 				if !named.MatchString(where) {
-					t.Errorf("the README does not name the parameter %s of %s: %s",
+					t.Errorf("the manual does not name the parameter %s of %s: %s",
 						p.Value.Name, path, p.Value.Description)
 				}
 			}
@@ -84,7 +85,7 @@ func TestREADMEFollowsOpenAPI(t *testing.T) {
 	}
 	slices.Sort(want)
 	if got := slices.Sorted(maps.Keys(listed)); !slices.Equal(got, want) {
-		t.Errorf("the README lists\n%s\nthe document\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+		t.Errorf("the manual lists\n%s\nthe document\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
 }
 

@@ -17,18 +17,21 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/go-chi/chi/v5"
-	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/static"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/budget"
+	"github.com/headerglass/headerglass/web/internal/api"
+	"github.com/headerglass/headerglass/web/internal/metrics"
+	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/pasted"
+	"github.com/headerglass/headerglass/web/internal/respond"
 	"github.com/headerglass/headerglass/web/live"
 	"github.com/headerglass/headerglass/web/sources"
 	"github.com/headerglass/headerglass/web/watch"
@@ -121,37 +124,38 @@ const (
 	pagesLine   = 64  // answers that wait for a processor
 )
 
+// queryWait is how long a query waits for others to end before it is refused.
+const queryWait = 2 * time.Second
+
 // Server serves the explorer. It is safe for concurrent use.
 type Server struct {
-	cfg         Config
-	token       string // goes with every form that changes something
-	sources     *sources.Set
-	logger      *slog.Logger
-	base        string // "" or "/path", without a slash at the end
-	started     time.Time
-	run         string // when it was started, as RFC 3339 has it: tells this run from another
-	hosts       access.Hosts
-	live        *live.Feeds
-	parts       liveParts
-	assets      *static.Assets
-	budget      *budget.Budget
-	longFilters longFilters
+	cfg     Config
+	token   string // goes with every form that changes something
+	sources *sources.Set
+	logger  *slog.Logger
+	base    string // "" or "/path", without a slash at the end
+	started time.Time
+	run     string // when it was started, as RFC 3339 has it: tells this run from another
+	hosts   access.Hosts
+	live    *live.Feeds
+	parts   liveParts
+	assets  *static.Assets
+	budget  *budget.Budget
+	params  *params.Parser
+	respond *respond.Responder
+	api     *api.API
+	metrics *metrics.Metrics
 	// admitted has a place for each request under way; feeds have bounds of their own.
 	admitted *budget.Limiter
 	// pages has a place for each answer that may be made at once before it is sent: as many for one
 	// address as there are processors but one. What waits keeps its request in memory.
 	pages *budget.Limiter
 	// long is the same of what takes long, such as exports: half of the processors.
-	long        *budget.Limiter
-	compressors sync.Pool     // of *gzip.Writer
-	buffers     sync.Pool     // of *[]byte, for the JSON of one message
-	exportStall time.Duration // how long an export waits for a browser to take some more
+	long *budget.Limiter
 	// one for each table decoded whole, of a message opened, exported or pasted
 	fullDecodes atomic.Uint64
 	// exportsCutOff counts exports that eviction overtook.
 	exportsCutOff atomic.Uint64
-	registry      *prometheus.Registry
-	requests      *prometheus.CounterVec
 	handler       http.Handler
 	router        chi.Routes       // what handler knows
 	surface       map[string]route // by path
@@ -206,8 +210,6 @@ func New(cfg Config) (*Server, error) {
 		}),
 		pages: budget.NewTurns(budget.Limits{All: 4 * procs, Each: max(1, procs-1), Line: pagesLine, Wait: queryWait}),
 		long:  budget.NewTurns(budget.Limits{All: max(1, procs/2)}),
-
-		exportStall: 30 * time.Second,
 	}
 	if s.sources, err = sources.New(sources.Config{
 		Sources:     cfg.Sources,
@@ -228,7 +230,17 @@ func New(cfg Config) (*Server, error) {
 		Now:             cfg.Now,
 		Logger:          cfg.Logger,
 	})
-	s.newMetrics()
+	s.params = &params.Parser{Sources: s.sources, Dialect: cfg.Dialect, Now: cfg.Now}
+	s.respond = &respond.Responder{
+		Budget: s.budget, Pages: s.pages, Long: s.long, Logger: s.logger,
+		Stall: 30 * time.Second, MaxUpload: pasted.MaxUpload, Fail: s.answer,
+	}
+	s.api = &api.API{Parser: s.params, Responder: s.respond, Watcher: cfg.Watches, FullDecodes: &s.fullDecodes}
+	s.metrics = metrics.New(metrics.Config{
+		Version: cfg.Version, Sources: s.sources, Watches: cfg.Watches, Feeds: s.live, Budget: s.budget,
+		Admitted: s.admitted, Pages: s.pages, Long: s.long,
+		FullDecodes: &s.fullDecodes, ExportsCutOff: &s.exportsCutOff,
+	})
 	s.handler = s.newRouter()
 	return s, nil
 }
@@ -298,13 +310,4 @@ func validTraceURL(address string) bool {
 		return false
 	}
 	return strings.Contains(address, "://"+u.Host) // so nothing in the host is replaced
-}
-
-// dialect returns the dialect for a request that names none, or nil if the sources of v differ and
-// each is read with its own.
-func (s *Server) dialect(v sources.View) *fieldtable.Dialect {
-	if s.cfg.Dialect != nil {
-		return s.cfg.Dialect
-	}
-	return v.Dialect()
 }

@@ -130,7 +130,7 @@ func TestSeveralSources(t *testing.T) {
 		{"/s/orders/m/300", 404, ""},
 		{"/s/nowhere/", 404, "No source has this name."},
 		{"/s/nowhere/api/messages", 404, `{"error":{"status":404`},
-		{"/m/3", 404, "its source in it"},
+		{"/m/3", 404, "/s/SOURCE/m/3"},
 		{"/api/messages?q=%24source+%3D+orders&limit=1", 200, `"matched":1`},
 		{"/api/messages?before=5", 400, "before"},
 		{"/s/orders/api/messages?before=~AQ", 400, "before"},

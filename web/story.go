@@ -8,19 +8,18 @@ import (
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/facts"
 	"github.com/headerglass/headerglass/views/listing"
+	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
 const (
-	// maxSteps is how many messages a page of a story has. They are decoded, and no others.
-	maxSteps = 100
 	// maxStepBytes is how many bytes of header tables are compared for one page.
 	maxStepBytes = 4 << 20
 )
 
 // steps puts into the rows of messages, oldest first, what led to each from the one before it.
-func (s *Server) steps(req *request) func([]archive.Message, []listing.Row) {
-	links, view := s.links(req), req.view
+func (s *Server) steps(req *params.Request) func([]archive.Message, []listing.Row) {
+	links, view := s.links(req), req.View
 	return func(ms []archive.Message, rows []listing.Row) {
 		left := maxStepBytes
 		var before facts.Message
@@ -36,7 +35,7 @@ func (s *Server) steps(req *request) func([]archive.Message, []listing.Row) {
 					Unread:  left < 0,
 				}
 				if !step.Unread {
-					step.Step = facts.StepBetween(before, after, req.dialectOf(m))
+					step.Step = facts.StepBetween(before, after, req.DialectOf(m))
 				}
 				rows[i].Step = step
 			}
@@ -47,15 +46,15 @@ func (s *Server) steps(req *request) func([]archive.Message, []listing.Row) {
 
 // isStory reports whether what is found in all of several sources is best told as a story: more
 // than one message, and few enough for one page.
-func (s *Server) isStory(ctx context.Context, req request, filter string) (bool, error) {
-	if !s.together(&req) || address.IsLong(filter) {
+func (s *Server) isStory(ctx context.Context, req params.Request, filter string) (bool, error) {
+	if !req.Together || address.IsLong(filter) {
 		return false, nil
 	}
 	f, err := query.Compile(filter)
 	if err != nil {
 		return false, nil
 	}
-	r := sources.Request{PageRequest: query.PageRequest{Dialect: req.dialect, Limit: maxSteps + 1}}
-	found, err := req.view.Find(ctx, f, r)
-	return found.Complete && len(found.Messages) > 1 && len(found.Messages) <= maxSteps, err
+	r := sources.Request{PageRequest: query.PageRequest{Dialect: req.Query.Dialect, Limit: params.MaxSteps + 1}}
+	found, err := req.View.Find(ctx, f, r)
+	return found.Complete && len(found.Messages) > 1 && len(found.Messages) <= params.MaxSteps, err
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/web/internal/params"
 )
 
 // told are the visible words of the rows of a page, a line for each row.
@@ -91,7 +92,7 @@ func TestPastedIDBecomesAStory(t *testing.T) {
 // A long story goes on on another page, which begins with the last message of this one.
 func TestLongStory(t *testing.T) {
 	f := newSeveral(t, 0)
-	for i := range 2*maxSteps - 1 {
+	for i := range 2*params.MaxSteps - 1 {
 		f.addTo(i%2, "id", "1", "n", strconv.Itoa(i))
 	}
 	next := regexp.MustCompile(`rel="next" href="([^"]*)">Next steps`)

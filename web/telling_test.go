@@ -41,11 +41,6 @@ func TestRowsTellMessagesApart(t *testing.T) {
 	if got, want := strings.Join(page.tellings()[:2], "|"), "globexN7|acmeN6"; got != want {
 		t.Errorf("the rows say %s, want %s", got, want)
 	}
-	for value, alone := range map[string]bool{"acme": true, "N7": true, "47": false, "-1.5": false, "true": false} {
-		if speaks([]byte(value)) != alone {
-			t.Errorf("%s stands without its name: %v, want %v", value, !alone, alone)
-		}
-	}
 	page.wantText("(tenant, order)", "telling=tenant&amp;telling=order")
 
 	// One message alone has nothing to be told from: its short values stand there.

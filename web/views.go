@@ -1,7 +1,6 @@
 package web
 
 import (
-	"encoding/json"
 	"net/http"
 	"time"
 
@@ -21,7 +20,7 @@ type View struct {
 
 // serveViews serves the saved views, and what the watches have counted.
 func (s *Server) serveViews(w http.ResponseWriter, r *http.Request) error {
-	req, err := s.parseAround(r)
+	req, err := s.params.ParseAnyFilter(r)
 	if err != nil {
 		return err
 	}
@@ -59,41 +58,4 @@ func (s *Server) serveViews(w http.ResponseWriter, r *http.Request) error {
 		p.Watches = append(p.Watches, one)
 	}
 	return s.render(w, r, http.StatusOK, saved.Document(p))
-}
-
-// serveWatchesJSON serves what the watches have counted.
-func (s *Server) serveWatchesJSON(w http.ResponseWriter, _ *http.Request) error {
-	type one struct {
-		Name    string            `json:"name"`
-		Filter  *string           `json:"filter"`
-		Above   string            `json:"above"`
-		Matches uint64            `json:"matches"`
-		Recent  uint64            `json:"recent"`
-		Since   *time.Time        `json:"since"`
-		Sources map[string]uint64 `json:"sources"`
-	}
-	answer := struct {
-		Watches []one  `json:"watches"`
-		Trouble string `json:"trouble"`
-	}{Watches: []one{}}
-	if s.cfg.Watches != nil {
-		answer.Trouble = s.cfg.Watches.Trouble()
-		for _, c := range s.cfg.Watches.Counts() {
-			o := one{Name: c.Name, Above: c.Above.String(), Matches: c.Total(), Recent: c.Recent, Sources: c.Sources}
-			if c.Filter != nil {
-				text := c.Filter.String()
-				o.Filter = &text
-			}
-			if !c.Since.IsZero() {
-				since := c.Since.UTC()
-				o.Since = &since
-			}
-			answer.Watches = append(answer.Watches, o)
-		}
-	}
-	b, err := json.Marshal(answer)
-	if err != nil {
-		return err
-	}
-	return writeJSON(w, b)
 }

@@ -66,7 +66,7 @@ func TestDraftContract(t *testing.T) {
 	}
 	// What it was drafted from is as agreed.
 	for m := range f.archive.Snapshot().Forward(0) {
-		all, known := agreed.Violations(m, f.dialect(f.sources.View()))
+		all, known := agreed.Violations(m, f.params.DefaultDialect(f.sources.View()))
 		if !known || len(all) > 0 {
 			t.Fatalf("message %d: %v", m.Seq(), all)
 		}

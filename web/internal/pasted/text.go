@@ -1,4 +1,4 @@
-package web
+package pasted
 
 import (
 	"encoding/base64"
@@ -12,30 +12,30 @@ import (
 
 // How bytes were given, as the page says it and the parameter read of its address.
 const (
-	readHex     = "hex"
+	Hex         = "hex"
 	readDump    = "hexdump"
-	readBase64  = "base64"
+	Base64      = "base64"
 	readExport  = "export" // and captures, which are no text
-	readPerhaps = ""       // the bytes themselves, or an address that does not say
+	Unspecified = ""       // the bytes themselves, or an address that does not say
 )
 
 // fromText reads a hexdump, hex or base64, in this order, and says which it was. Hex of an odd
 // number of digits is a mistake, and never base64.
 func fromText(text string) (data []byte, how string, err error) {
-	if isCapture([]byte(strings.TrimSpace(text))) {
+	if IsCapture([]byte(strings.TrimSpace(text))) {
 		return []byte(strings.TrimSpace(text)), readExport, nil
 	}
 	if b, ok := fromDump(text); ok {
 		return b, readDump, nil
 	}
 	if digits, ok := hexDigits(text); ok {
-		b, err := fromHex(digits)
-		return b, readHex, err
+		b, err := FromHex(digits)
+		return b, Hex, err
 	}
-	if b, err := fromBase64(text); err == nil {
-		return b, readBase64, nil
+	if b, err := FromBase64(text); err == nil {
+		return b, Base64, nil
 	}
-	return nil, "", badPaste("These characters are neither hex nor base64.")
+	return nil, "", Error("These characters are neither hex nor base64.")
 }
 
 // hexDigits is what text is without white space and a leading 0x; ok is false where anything else
@@ -45,41 +45,43 @@ func hexDigits(text string) (digits string, ok bool) {
 	return digits, digits != "" && strings.Trim(digits, "0123456789abcdefABCDEF") == ""
 }
 
-func fromHex(text string) ([]byte, error) {
+// FromHex decodes hex digits, ignoring white space and a leading 0x.
+func FromHex(text string) ([]byte, error) {
 	digits, ok := hexDigits(text)
 	if !ok {
-		return nil, badPaste("These characters are not hex.")
+		return nil, Error("These characters are not hex.")
 	}
 	b, err := hex.DecodeString(digits)
 	if err != nil {
-		return nil, badPaste("These are " + strconv.Itoa(len(digits)) +
+		return nil, Error("These are " + strconv.Itoa(len(digits)) +
 			" hex digits, an odd number: one is missing, or one too many.")
 	}
 	return b, nil
 }
 
-func fromBase64(text string) ([]byte, error) {
+// FromBase64 decodes standard or URL-safe base64, with or without padding.
+func FromBase64(text string) ([]byte, error) {
 	packed := strings.NewReplacer("-", "+", "_", "/").
 		Replace(strings.TrimRight(strings.Join(strings.Fields(text), ""), "="))
 	b, err := base64.RawStdEncoding.DecodeString(packed)
 	if err != nil {
-		return nil, badPaste("These characters are not base64.")
+		return nil, Error("These characters are not base64.")
 	}
 	return b, nil
 }
 
 // fromFile takes a file that holds hex or a hexdump as its bytes, and any other as it is.
 func fromFile(b []byte) (data []byte, how string) {
-	if isCapture(b) {
+	if IsCapture(b) {
 		return b, readExport
 	}
 	if decoded, ok := fromDump(string(b)); ok {
 		return decoded, readDump
 	}
-	if decoded, err := fromHex(string(b)); err == nil {
-		return decoded, readHex
+	if decoded, err := FromHex(string(b)); err == nil {
+		return decoded, Hex
 	}
-	return b, readPerhaps
+	return b, Unspecified
 }
 
 // dumpLine is an offset of four hex digits or more, and what follows it: bytes, and perhaps the
@@ -157,13 +159,13 @@ func dumpBytes(rest string, n int, unknown bool) (b []byte, used int) {
 	return b, used
 }
 
-// isCSV reports whether data begins as the explorer's own spreadsheet does.
-func isCSV(data []byte) bool {
+// IsCSV reports whether data begins as the explorer's own spreadsheet does.
+func IsCSV(data []byte) bool {
 	return strings.HasPrefix(string(data[:min(len(data), 64)]), "seq,received,exchange,")
 }
 
-// kindOf names a file of messages in words.
-func kindOf(f capture.Format) string {
+// KindOf names a file of messages in words.
+func KindOf(f capture.Format) string {
 	switch f {
 	case capture.JSONL, capture.Zip:
 		return "export"

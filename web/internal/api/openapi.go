@@ -1,8 +1,6 @@
-package web
+package api
 
 import (
-	_ "embed"
-	"encoding/json"
 	"net/http"
 	"regexp"
 	"strings"
@@ -11,96 +9,114 @@ import (
 	"github.com/headerglass/headerglass/views/address"
 )
 
-// schemas.json says what the JSON of the API looks like, by name. It is the one part of the
-// document that is not made from the table of routes; tests hold real answers against it.
-//
-//go:embed schemas.json
-var schemas []byte
+// Route is a route as the OpenAPI document describes it.
+type Route struct {
+	Path, Summary string
+	// Pages selects the shared parameters that the route takes; Parameters are its own.
+	Pages      address.Pages
+	Parameters []address.Parameter
+	// Schema names the schema of a JSON response. Media is the type of any other; empty for HTML.
+	Schema, Media string
+	// Scoped routes also exist below /s/{source}. Open routes need no login. Feed is the websocket.
+	Scoped, Open, Feed bool
+	// Form is what may be posted. Nil: nothing.
+	Form *Form
+}
 
-// Parameters that one route alone takes.
-var (
-	explain = address.Parameter{
-		Name: "explain", Meaning: "1: say how the answer was reached", Values: []string{"1"},
-	}
-	prefixOnly = address.Parameter{
-		Name: "prefix", Meaning: "1: what was kept, though that is not all of it", Values: []string{"1"},
-	}
-	unfinished = address.Parameter{Name: "q", Meaning: "the filter as far as it is written"}
-	cursor     = address.Parameter{
-		Name: "at", Meaning: "the byte of it that the word to complete ends at; its end, if absent", Number: true,
-	}
-)
+// Form is what a page's form sends.
+type Form struct {
+	Summary  string
+	Media    string
+	Fields   []string
+	Redirect string // where the response leads
+}
 
-type object = map[string]any
+// Document describes a server.
+type Document struct {
+	Version string
+	Base    string // the path that it is served under
+	Login   bool   // it asks for a login
+	Routes  []Route
+}
+
+// Serves reports whether path is below /api, where errors are JSON too.
+func Serves(path string) bool {
+	if rest, ok := strings.CutPrefix(path, address.PathSource); ok {
+		_, rest, _ = strings.Cut(rest, "/")
+		path = "/" + rest
+	}
+	return path == "/api" || strings.HasPrefix(path, "/api/")
+}
 
 // inPath finds the parameters in a route's path.
 var inPath = regexp.MustCompile(`\{(\w+)\}`)
 
-// openAPI writes the surface down as an OpenAPI 3.1 document.
-func (s *Server) openAPI() ([]byte, error) {
+// Write sends the document as OpenAPI 3.1.
+func (d Document) Write(w http.ResponseWriter) error {
+	components, err := schemas()
+	if err != nil {
+		return err
+	}
 	paths := object{}
-	for _, one := range s.routes() {
-		if one.answers == "" {
-			continue
-		}
-		paths[one.path] = one.operations("")
-		if one.scoped {
-			one.path = address.PathSource + "{source}" + one.path
-			paths[one.path] = one.operations(", of one source")
+	for _, one := range d.Routes {
+		paths[one.Path] = one.operations("")
+		if one.Scoped {
+			one.Path = address.PathSource + "{source}" + one.Path
+			paths[one.Path] = one.operations(", of one source")
 		}
 	}
 	document := object{
 		"openapi": "3.1.0",
 		"info": object{
-			"title": "headerglass", "version": s.cfg.Version,
-			"description": "Headers of AMQP 0-9-1 messages, as delivered. No route changes anything, but for the form " +
-				"of the queues, which opens and ends sources where the command line allows it, and has more of a queue " +
-				"looked at where that harms nobody. " +
+			"title": "headerglass", "version": d.Version,
+			"description": "Headers of AMQP 0-9-1 messages, as delivered. No route changes anything, but for the " +
+				"form of the queues, which opens and ends sources where the command line allows it, and has more " +
+				"of a queue looked at where that harms nobody. " +
 				"Whatever answers to GET answers to HEAD too, without the body.",
 		},
-		"servers": []object{{"url": s.base + "/"}},
+		"servers": []object{{"url": d.Base + "/"}},
 		"paths":   paths,
 		"components": object{
-			"schemas": json.RawMessage(schemas),
+			"schemas": components,
 			"securitySchemes": object{
 				"basic":  object{"type": "http", "scheme": "basic"},
 				"bearer": object{"type": "http", "scheme": "bearer"},
 			},
 		},
 	}
-	if s.base == "" {
+	if d.Base == "" {
 		delete(document, "servers") // the one it was read from
 	}
-	if s.cfg.Guard != nil {
+	if d.Login {
 		document["security"] = []object{{"basic": []string{}}, {"bearer": []string{}}}
 	}
-	return json.Marshal(document)
+	return Write(w, document)
 }
 
 // operations are those of one path.
-func (r route) operations(whose string) object {
+func (r Route) operations(whose string) object {
 	get := object{
-		"summary": r.answers + whose, "parameters": r.parameters(),
+		"summary": r.Summary + whose, "parameters": r.parameters(),
 		"responses": object{"200": r.answer(), "default": r.failure()},
 	}
-	if r.feed {
+	if r.Feed {
 		get["responses"] = object{"101": object{"description": "a websocket"}, "default": r.failure()}
 	}
-	if r.open {
+	if r.Open {
 		get["security"] = []object{} // no login is asked for
 	}
 	all := object{"get": get}
-	if r.post != nil {
+	if r.Form != nil {
 		fields := object{}
-		for _, name := range r.form.fields {
+		for _, name := range r.Form.Fields {
 			fields[name] = object{"type": "string"}
 		}
 		form := object{"type": "object", "properties": fields}
 		all["post"] = object{
-			"summary":     r.form.does,
-			"requestBody": object{"content": object{r.form.media: object{"schema": form}}},
+			"summary":     r.Form.Summary,
+			"requestBody": object{"content": object{r.Form.Media: object{"schema": form}}},
 			"responses": object{
-				"200": r.answer(), "default": r.failure(), "303": object{"description": r.form.leads},
+				"200": r.answer(), "default": r.failure(), "303": object{"description": r.Form.Redirect},
 			},
 		}
 	}
@@ -108,9 +124,9 @@ func (r route) operations(whose string) object {
 }
 
 // parameters are those of the path and those behind the question mark.
-func (r route) parameters() []object {
+func (r Route) parameters() []object {
 	all := []object{}
-	for _, m := range inPath.FindAllStringSubmatch(r.path, -1) {
+	for _, m := range inPath.FindAllStringSubmatch(r.Path, -1) {
 		p := object{"name": m[1], "in": "path", "required": true}
 		switch m[1] {
 		case "seq":
@@ -121,11 +137,11 @@ func (r route) parameters() []object {
 		all = append(all, p)
 	}
 	for _, p := range address.Parameters() {
-		if p.Pages&r.on != 0 {
+		if p.Pages&r.Pages != 0 {
 			all = append(all, inQuery(p))
 		}
 	}
-	for _, p := range r.also {
+	for _, p := range r.Parameters {
 		all = append(all, inQuery(p))
 	}
 	return all
@@ -152,38 +168,29 @@ func inQuery(p address.Parameter) object {
 }
 
 // answer is what the route gives where it does not fail.
-func (r route) answer() object {
+func (r Route) answer() object {
 	schema := object{"type": "string"}
-	media := r.media
+	media := r.Media
 	switch {
-	case r.schema != "":
-		media, schema = "application/json", object{"$ref": "#/components/schemas/" + r.schema}
+	case r.Schema != "":
+		media, schema = "application/json", ref(r.Schema)
 	case media == "":
 		media = "text/html; charset=utf-8"
 	case !strings.HasPrefix(media, "text/"):
 		schema = object{} // octets
 	}
-	return object{"description": r.answers, "content": object{media: object{"schema": schema}}}
+	return object{"description": r.Summary, "content": object{media: object{"schema": schema}}}
 }
 
 // failure is how any failure is told.
-func (r route) failure() object {
-	sentence, text := object{"$ref": "#/components/schemas/Failure"}, object{"type": "string"}
+func (r Route) failure() object {
+	sentence, text := ref("Failure"), object{"type": "string"}
 	content := object{
 		"application/json": object{"schema": sentence}, "text/plain; charset=utf-8": object{"schema": text},
 		"text/html; charset=utf-8": object{"schema": text},
 	}
-	if underAPI(r.path) {
+	if Serves(r.Path) {
 		content = object{"application/json": object{"schema": sentence}}
 	}
 	return object{"description": "what is wrong, in one sentence", "content": content}
-}
-
-// serveOpenAPI serves the document.
-func (s *Server) serveOpenAPI(w http.ResponseWriter, _ *http.Request) error {
-	b, err := s.openAPI()
-	if err != nil {
-		return err
-	}
-	return writeJSON(w, b)
 }

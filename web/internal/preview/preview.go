@@ -1,8 +1,10 @@
-package web
+// Package preview chooses the fields that the rows of a list show.
+package preview
 
 import (
 	"bytes"
 	"cmp"
+	"encoding/hex"
 	"maps"
 	"slices"
 	"strings"
@@ -31,8 +33,8 @@ var alwaysTelling = [...]struct{ operand, word string }{
 	{"$type", "type"},
 }
 
-// telling are the operands whose values tell messages apart, the most useful first.
-func telling(ms []archive.Message, dialectOf func(archive.Message) *fieldtable.Dialect) []*query.Operand {
+// Fields are the operands whose values tell messages apart, the most useful first.
+func Fields(ms []archive.Message, dialectOf func(archive.Message) *fieldtable.Dialect) []*query.Operand {
 	var first []string
 	spread := newSpread()
 	var scratch query.Scratch
@@ -56,7 +58,7 @@ func telling(ms []archive.Message, dialectOf func(archive.Message) *fieldtable.D
 		scan := fieldtable.View(encoded, dialectOf(m)).Scan()
 		for i := 0; i < maxLookedAt && scan.Next(); i++ {
 			if f := scan.Field(); scalar(f.Value) && !ofBroker(f.Name) {
-				spread.add(query.Name(f.Name), string(cellText(f.Value)))
+				spread.add(query.Name(f.Name), string(CellText(f.Value)))
 			}
 		}
 	}
@@ -135,8 +137,8 @@ func (s spread) useful(n int) []string {
 	return names
 }
 
-// told are the values of a message under these operands, as far as it has them.
-func told(m archive.Message, by []*query.Operand, d *fieldtable.Dialect, scratch *query.Scratch) []listing.Told {
+// Values are the values of a message under these operands, as far as it has them.
+func Values(m archive.Message, by []*query.Operand, d *fieldtable.Dialect, scratch *query.Scratch) []listing.Told {
 	var all []listing.Told
 	for _, o := range by {
 		c := o.Cell(m, d, scratch)
@@ -144,7 +146,7 @@ func told(m archive.Message, by []*query.Operand, d *fieldtable.Dialect, scratch
 			continue
 		}
 		all = append(all, listing.Told{
-			Name: word(o), Value: string(kit.Clip(c.Text, maxToldBytes)),
+			Name: Label(o), Value: string(kit.Clip(c.Text, maxToldBytes)),
 			Plain: speaks(c.Text),
 		})
 		if len(all) == maxTold {
@@ -163,8 +165,8 @@ func speaks(text []byte) bool {
 	return len(bytes.Trim(text, "0123456789.-+")) > 0
 }
 
-// word is what a row calls an operand.
-func word(o *query.Operand) string {
+// Label is what a row calls an operand.
+func Label(o *query.Operand) string {
 	for _, always := range alwaysTelling {
 		if o.String() == always.operand {
 			return always.word
@@ -173,12 +175,26 @@ func word(o *query.Operand) string {
 	return o.String()
 }
 
-// operandsOf compiles the operands that an address names; what does not read is left out.
-func operandsOf(texts []string) (os []*query.Operand) {
+// Compile compiles the operands that an address names; what does not read is left out.
+func Compile(texts []string) (os []*query.Operand) {
 	for _, text := range texts[:min(len(texts), maxTelling)] {
 		if o, err := query.CompileOperand(text); err == nil {
 			os = append(os, o)
 		}
 	}
 	return os
+}
+
+// MaxCellBytes is how much of a long value a cell gets to show.
+const MaxCellBytes = 1 << 10
+
+// CellText is the displayed text of v, its beginning where it is long.
+func CellText(v fieldtable.Value) []byte {
+	if text, ok := v.Text(); ok {
+		return text[:min(len(text), MaxCellBytes)]
+	}
+	if octets, ok := v.Bytes(); ok {
+		return hex.AppendEncode(nil, octets[:min(len(octets), MaxCellBytes/2)])
+	}
+	return v.AppendText(nil)
 }

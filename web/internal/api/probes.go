@@ -1,24 +1,24 @@
-package web
+package api
 
 import (
 	"io"
 	"net/http"
 )
 
-// serveHealth says that the process serves requests.
-func (s *Server) serveHealth(w http.ResponseWriter, r *http.Request) error {
+// Health says that the process serves requests.
+func (a *API) Health(w http.ResponseWriter, r *http.Request) error {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	_, _ = io.WriteString(w, "ok\n")
 	return nil
 }
 
-// serveReady says whether messages can arrive: 503 unless every source is connected and consuming,
+// Ready says whether messages can arrive: 503 unless every source is connected and consuming,
 // or rests as it is meant to. A full window counts as consuming, and files that have been read
 // count as all that is to come. It says the state that needs attention most, and names no source:
 // it asks for no login.
-func (s *Server) serveReady(w http.ResponseWriter, r *http.Request) error {
+func (a *API) Ready(w http.ResponseWriter, r *http.Request) error {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-	v := s.sources.View()
+	v := a.Parser.Sources.View()
 	state := v.Status().State
 	if !v.Ready() {
 		w.WriteHeader(http.StatusServiceUnavailable)

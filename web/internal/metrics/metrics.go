@@ -1,7 +1,10 @@
-package web
+// Package metrics serves the Prometheus metrics of an explorer.
+package metrics
 
 import (
 	"net/http"
+	"strconv"
+	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
@@ -10,7 +13,35 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/budget"
+	"github.com/headerglass/headerglass/web/contract"
+	"github.com/headerglass/headerglass/web/live"
+	"github.com/headerglass/headerglass/web/sources"
+	"github.com/headerglass/headerglass/web/watch"
 )
+
+// Config says what is measured.
+type Config struct {
+	Version string
+	Sources *sources.Set
+	Watches *watch.Watcher // may be nil
+	Feeds   *live.Feeds
+	Budget  *budget.Budget
+	// Admitted limits the active requests; Pages and Long limit those that use a processor.
+	Admitted, Pages, Long *budget.Limiter
+
+	FullDecodes, ExportsCutOff *atomic.Uint64
+}
+
+// Metrics is an http.Handler that serves a registry of its own.
+type Metrics struct {
+	http.Handler
+	requests *prometheus.CounterVec
+}
+
+// CountRequest counts a finished HTTP request.
+func (m *Metrics) CountRequest(route string, status int) {
+	m.requests.WithLabelValues(route, strconv.Itoa(status)).Inc()
+}
 
 // metric is a line of what /metrics says of the explorer.
 type metric struct {
@@ -25,7 +56,7 @@ type reading struct {
 	source  source.Status // of the source that a metric is about
 	archive archive.Stats
 	budget  budget.Stats
-	server  *Server
+	server  *Config
 }
 
 // lake is what was written of the source; nothing, where nothing is to be.
@@ -63,12 +94,7 @@ func sourceMetrics() []metric {
 		{"lake_missed_total", counter, "Messages evicted before they were written into a Parquet file.",
 			func(r *reading) float64 { return float64(r.lake().Missed) }},
 		{"lake_failing", gauge, "1 while the folder of Parquet files cannot be written.",
-			func(r *reading) float64 {
-				if r.lake().Trouble != "" {
-					return 1
-				}
-				return 0
-			}},
+			func(r *reading) float64 { return oneIf(r.lake().Trouble != "") }},
 	}
 }
 
@@ -77,15 +103,17 @@ func metrics() []metric {
 	const gauge, counter = prometheus.GaugeValue, prometheus.CounterValue
 	return []metric{
 		{"full_decodes_total", counter, "Header tables decoded whole, once for each message opened or exported.",
-			func(r *reading) float64 { return float64(r.server.FullDecodes()) }},
-		{"contract_checks_total", counter, "Messages held against the contract, each time one is listed or asked for by violates().",
+			func(r *reading) float64 { return float64(r.server.FullDecodes.Load()) }},
+		{"contract_checks_total", counter,
+			"Messages held against the contract, each time one is listed or asked for by violates().",
 			func(r *reading) float64 { checked, _ := r.server.contract(); return float64(checked) }},
 		{"contract_violations_total", counter, "Messages among them whose headers were not as agreed.",
 			func(r *reading) float64 { _, violations := r.server.contract(); return float64(violations) }},
-		{"exports_cut_off_total", counter, "Exports cut off because messages were evicted before they were written.",
-			func(r *reading) float64 { return float64(r.server.exportsCutOff.Load()) }},
+		{"exports_cut_off_total", counter,
+			"Exports cut off because messages were evicted before they were written.",
+			func(r *reading) float64 { return float64(r.server.ExportsCutOff.Load()) }},
 		{"websocket_clients", gauge, "Open live feeds.",
-			func(r *reading) float64 { return float64(r.server.live.Conns()) }},
+			func(r *reading) float64 { return float64(r.server.Feeds.Conns()) }},
 		{"budget_max_bytes", gauge, "Bytes that work in progress may take.",
 			func(r *reading) float64 { return float64(r.budget.Max) }},
 		{"budget_waiting", gauge, "Pieces of work that wait for bytes.",
@@ -93,16 +121,16 @@ func metrics() []metric {
 		{"budget_pinned_bytes", gauge, "Bytes of the budget that were evicted and are still being read.",
 			func(r *reading) float64 { return float64(r.budget.Pinned) }},
 		{"requests_under_way", gauge, "Requests that have begun and not ended, but for live feeds.",
-			func(r *reading) float64 { return float64(r.server.admitted.Stats().Running) }},
+			func(r *reading) float64 { return float64(r.server.Admitted.Stats().Running) }},
 		{"requests_refused_total", counter, "Requests refused because their address had too many under way.",
-			func(r *reading) float64 { return float64(r.server.admitted.Stats().Refused) }},
+			func(r *reading) float64 { return float64(r.server.Admitted.Stats().Refused) }},
 		{"turns_waiting", gauge, "Answers that wait for a processor.",
 			func(r *reading) float64 {
-				return float64(r.server.pages.Stats().Waiting + r.server.long.Stats().Waiting)
+				return float64(r.server.Pages.Stats().Waiting + r.server.Long.Stats().Waiting)
 			}},
 		{"turns_refused_total", counter, "Answers refused because no processor became free for their address.",
 			func(r *reading) float64 {
-				return float64(r.server.pages.Stats().Refused + r.server.long.Stats().Refused)
+				return float64(r.server.Pages.Stats().Refused + r.server.Long.Stats().Refused)
 			}},
 	}
 }
@@ -127,18 +155,18 @@ func kindMetrics() []kindMetric {
 	}
 }
 
-// newMetrics sets up a registry of the server's own.
-func (s *Server) newMetrics() {
-	s.requests = prometheus.NewCounterVec(prometheus.CounterOpts{
+// New registers the metrics of cfg.
+func New(cfg Config) *Metrics {
+	requests := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "headerglass_http_requests_total",
 		Help: "HTTP requests by route and status.",
 	}, []string{"route", "status"})
 	build := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name:        "headerglass_build_info",
 		Help:        "Always 1; the label says which version this is.",
-		ConstLabels: prometheus.Labels{"version": s.cfg.Version},
+		ConstLabels: prometheus.Labels{"version": cfg.Version},
 	}, func() float64 { return 1 })
-	c := &collector{server: s, metrics: metrics(), sources: sourceMetrics(), kinds: kindMetrics()}
+	c := &collector{server: &cfg, metrics: metrics(), sources: sourceMetrics(), kinds: kindMetrics()}
 	for _, m := range c.metrics {
 		c.descs = append(c.descs, prometheus.NewDesc("headerglass_"+m.name, m.help, nil, nil))
 	}
@@ -155,22 +183,15 @@ func (s *Server) newMetrics() {
 		"Messages evicted before the watches had looked at them.", []string{"source"}, nil)
 	c.state = prometheus.NewDesc("headerglass_broker_state",
 		"1 for the state that the connection to the broker is in.", []string{"source", "state"}, nil)
-	s.registry = prometheus.NewRegistry()
-	s.registry.MustRegister(s.requests, build, c,
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(requests, build, c,
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-}
-
-func (s *Server) serveMetrics() handler {
-	h := promhttp.HandlerFor(s.registry, promhttp.HandlerOpts{})
-	return func(w http.ResponseWriter, r *http.Request) error {
-		h.ServeHTTP(w, r)
-		return nil
-	}
+	return &Metrics{promhttp.HandlerFor(registry, promhttp.HandlerOpts{}), requests}
 }
 
 // collector reads the archive, the source and the server once for each scrape.
 type collector struct {
-	server  *Server
+	server  *Config
 	metrics []metric
 	descs   []*prometheus.Desc // of metrics, in their order
 	state   *prometheus.Desc
@@ -200,7 +221,7 @@ func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 }
 
 func (c *collector) Collect(ch chan<- prometheus.Metric) {
-	r := &reading{budget: c.server.budget.Stats(), server: c.server}
+	r := &reading{budget: c.server.Budget.Stats(), server: c.server}
 	for i, m := range c.metrics {
 		ch <- prometheus.MustNewConstMetric(c.descs[i], m.kind, m.value(r))
 	}
@@ -209,7 +230,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 			ch <- prometheus.MustNewConstMetric(c.kindDescs[i], m.kind, m.value(r.budget, of), of.String())
 		}
 	}
-	if w := c.server.cfg.Watches; w != nil {
+	if w := c.server.Watches; w != nil {
 		counter := func(desc *prometheus.Desc, n uint64, labels ...string) {
 			ch <- prometheus.MustNewConstMetric(desc, prometheus.CounterValue, float64(n), labels...)
 		}
@@ -222,7 +243,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 			counter(c.missed, n, from)
 		}
 	}
-	for _, one := range c.server.sources.View().Statuses() {
+	for _, one := range c.server.Sources.View().Statuses() {
 		r.source, r.archive = one.Status, one.Archive
 		for i, m := range c.sources {
 			ch <- prometheus.MustNewConstMetric(c.sourceDescs[i], m.kind, m.value(r), one.Name)
@@ -237,5 +258,25 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 			}
 		}
 		state(1, now)
+		// The history was called the spool once, and alerts written then still use these names.
+		state(oneIf(one.State == source.HistoryFull), "spool full")
+		state(oneIf(one.State == source.HistoryFailed), "spool failed")
 	}
+}
+
+func oneIf(b bool) float64 {
+	if b {
+		return 1
+	}
+	return 0
+}
+
+// contract counts how often headers were held against the contract, and were not as agreed.
+func (c *Config) contract() (checked, violations uint64) {
+	for _, a := range c.Sources.View().Archives() {
+		if agreed, ok := a.Origin().Contract.(*contract.Contract); ok { // one for all sources
+			return agreed.Counts()
+		}
+	}
+	return 0, 0
 }

@@ -1,4 +1,4 @@
-package web
+package respond
 
 import (
 	"bufio"
@@ -19,8 +19,8 @@ const streamBuffer = 32 << 10
 // maxRest is how long such an answer rests at most after each part, while pages are made.
 const maxRest = 50 * time.Millisecond
 
-// streamed is an answer that is sent while it is made.
-type streamed struct {
+// Streamed is an answer that is sent while it is made.
+type Streamed struct {
 	*bufio.Writer
 	ctx   context.Context // ends when the answer must give way to others
 	share *budget.Share   // streamSpare of it are there for the messages being written
@@ -32,7 +32,7 @@ type streamed struct {
 const streamSpare = 256 << 10
 
 // Take takes n bytes for what is being written, and Give gives them back.
-func (o *streamed) Take(n int64) error {
+func (o *Streamed) Take(n int64) error {
 	if more := o.held + n - max(o.held, streamSpare); more > 0 {
 		if err := o.share.Grow(o.ctx, more); err != nil {
 			return err
@@ -42,27 +42,27 @@ func (o *streamed) Take(n int64) error {
 	return nil
 }
 
-func (o *streamed) Give(n int64) {
+func (o *Streamed) Give(n int64) {
 	o.held -= n
 	if less := o.held + n - max(o.held, streamSpare); less > 0 {
 		o.share.Shrink(less)
 	}
 }
 
-// stream sends what write writes, which takes n bytes and what it asks for besides. Nothing of the
+// Stream sends what write writes, which takes n bytes and what it asks for besides. Nothing of the
 // archive may be kept while it writes: a browser that reads slowly would keep evicted messages in
 // memory. zipped: it may be sent with gzip.
-func (s *Server) stream(
-	w http.ResponseWriter, r *http.Request, n int64, zipped bool, write func(ctx context.Context, out *streamed) error,
+func (s *Responder) Stream(
+	w http.ResponseWriter, r *http.Request, n int64, zipped bool, write func(context.Context, *Streamed) error,
 ) error {
 	ctx, cancel := context.WithCancelCause(r.Context())
 	defer cancel(nil)
 	control := http.NewResponseController(w)
 	n += streamBuffer + streamSpare
-	if zipped = zipped && acceptsGzip(r); zipped {
+	if zipped = zipped && AcceptsGzip(r); zipped {
 		n += gzipBytes
 	}
-	share, err := s.budget.Take(ctx, budget.Export, clientOf(r), n, func() {
+	share, err := s.Budget.Take(ctx, budget.Export, budget.Addr(ctx), n, func() {
 		cancel(budget.ErrFull)
 		_ = control.SetWriteDeadline(time.Now())
 	})
@@ -70,17 +70,17 @@ func (s *Server) stream(
 		return err
 	}
 	defer share.Release()
-	patient := &patientWriter{ctx: ctx, w: w, control: control, share: share, turns: s.long, stall: s.exportStall}
-	patient.busy = func() bool { return s.pages.Stats().Running > 0 }
+	patient := &patientWriter{ctx: ctx, w: w, control: control, share: share, turns: s.Long, stall: s.Stall}
+	patient.busy = func() bool { return s.Pages.Stats().Running > 0 }
 	// Exports of whoever asks must not keep pages waiting for a processor.
-	if patient.leave, err = s.long.Again(ctx); err != nil {
+	if patient.leave, err = s.Long.Again(ctx); err != nil {
 		return cmp.Or(context.Cause(ctx), err)
 	}
 	defer func() { patient.leave() }()
 	patient.since = time.Now()
 	patient.wait()
 	defer patient.hurry() // for what is still in buffers
-	out := &streamed{ctx: ctx, share: share}
+	out := &Streamed{ctx: ctx, share: share}
 	below := io.Writer(patient)
 	var z *gzip.Writer
 	if zipped {
@@ -90,7 +90,7 @@ func (s *Server) stream(
 	}
 	out.Writer = bufio.NewWriterSize(below, streamBuffer)
 	err = write(share.With(ctx), out)
-	overtaken := errors.Is(err, errOvertaken) && patient.begun // and says so at its end
+	overtaken := errors.Is(err, ErrOvertaken) && patient.begun // and says so at its end
 	if err == nil || overtaken {
 		err = cmp.Or(out.Flush(), err)
 	}
@@ -101,7 +101,7 @@ func (s *Server) stream(
 		_ = control.Flush()
 	}
 	if err != nil && patient.begun {
-		s.logger.Debug("answer cut off", "path", r.URL.Path, "error", err)
+		s.Logger.Debug("answer cut off", "path", r.URL.Path, "error", err)
 		panic(http.ErrAbortHandler) // the browser must see that it is not whole
 	}
 	if err != nil && errors.Is(context.Cause(ctx), budget.ErrFull) {

@@ -1,4 +1,4 @@
-package web
+package respond
 
 import (
 	"bytes"
@@ -17,22 +17,22 @@ import (
 )
 
 const (
-	// collectLeast and collectMost are how many bytes of an answer are taken from the budget at a
+	// MinChunk and MaxChunk are how many bytes of an answer are taken from the budget at a
 	// time: as many as there are already.
-	collectLeast = 2 << 10
-	collectMost  = 64 << 10
+	MinChunk = 2 << 10
+	MaxChunk = 64 << 10
 	// collectSpare is for what comes after a part, such as its last line's end.
 	collectSpare = 64
 	// gzipBytes is what a compressor takes.
 	gzipBytes = 1 << 20
 )
 
-// collect makes an answer whole before any of it is sent: a failure can still become an error page,
+// Buffer makes an answer whole before any of it is sent: a failure can still become an error page,
 // and what it was made of, the messages above all, is let go of before anybody waits for a browser
 // that reads slowly. It takes the bytes that making it takes, work, from the budget, and then those
 // of the answer, compressed where the browser knows gzip. Meanwhile it has one of turns: whoever
 // waits for that needs no bytes yet, but for what is uploaded, which arrives before.
-func (s *Server) collect(work int64, turns *budget.Limiter, h handler) handler {
+func (s *Responder) Buffer(work int64, turns *budget.Limiter, h Handler) Handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		ctx, cancel := context.WithCancelCause(r.Context())
 		defer cancel(nil)
@@ -56,7 +56,7 @@ func (s *Server) collect(work int64, turns *budget.Limiter, h handler) handler {
 				return err
 			}
 		}
-		share, err := s.budget.Take(ctx, budget.Page, clientOf(r), work+gzipBytes, func() {
+		share, err := s.Budget.Take(ctx, budget.Page, budget.Addr(ctx), work+gzipBytes, func() {
 			cancel(budget.ErrFull)
 			if receiving.Load() {
 				_ = control.SetReadDeadline(time.Now())
@@ -73,7 +73,7 @@ func (s *Server) collect(work int64, turns *budget.Limiter, h handler) handler {
 			receiving.Store(true)
 			share.Stall()
 			// An error stays there to be read after what has arrived.
-			body, _ := io.ReadAll(io.LimitReader(r.Body, maxUpload+1))
+			body, _ := io.ReadAll(io.LimitReader(r.Body, s.MaxUpload+1))
 			r.Body = io.NopCloser(io.MultiReader(bytes.NewReader(body), r.Body))
 			share.Resume()
 			receiving.Store(false)
@@ -86,16 +86,16 @@ func (s *Server) collect(work int64, turns *budget.Limiter, h handler) handler {
 		}
 		share.BeginReading()
 		defer share.EndReading()
-		c := &collected{ctx: ctx, share: share, pool: &s.compressors, header: w.Header(), gzip: acceptsGzip(r)}
+		c := &collected{ctx: ctx, share: share, pool: &s.compressors, header: w.Header(), gzip: AcceptsGzip(r)}
 		if err := h(c, r.WithContext(ctx)); err != nil {
 			if c.ctx.Err() != nil {
 				return context.Cause(ctx)
 			}
-			if full(err) {
+			if errors.Is(err, budget.ErrFull) {
 				return err
 			}
 			c.drop()
-			s.answer(c, r, err)
+			s.Fail(c, r, err)
 		}
 		if err := c.finish(); err != nil {
 			return err
@@ -133,7 +133,7 @@ type collected struct {
 	gzip   bool // the browser knows it
 	status int
 	z      *gzip.Writer // nil: what is written is kept as it is
-	chunks [][]byte     // of collectMost at most, taken from the budget
+	chunks [][]byte     // of MaxChunk at most, taken from the budget
 	size   int
 	err    error // why it cannot be whole
 }
@@ -183,7 +183,7 @@ func (k keeper) Write(b []byte) (n int, err error) {
 	for len(b) > 0 && c.err == nil {
 		last := len(c.chunks) - 1
 		if last < 0 || len(c.chunks[last]) == cap(c.chunks[last]) {
-			room := min(max(len(b)+collectSpare, c.size, collectLeast), collectMost)
+			room := min(max(len(b)+collectSpare, c.size, MinChunk), MaxChunk)
 			if c.err = c.share.Grow(c.ctx, int64(room)); c.err != nil {
 				break
 			}
@@ -234,6 +234,3 @@ func (c *collected) drop() {
 	c.chunks, c.size = nil, 0
 	c.header.Del("Content-Encoding")
 }
-
-// full reports whether err is about too little room, which the answer to it must not need.
-func full(err error) bool { return errors.Is(err, budget.ErrFull) }

@@ -1,0 +1,267 @@
+// Package params turns the path and the parameters of an HTTP request into a sources.Query, for
+// pages and for the JSON API alike.
+package params
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/web/budget"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+const (
+	defaultLimit = 50
+	maxLimit     = 1000
+	maxColumns   = 16
+	// MaxSteps is how many messages a page of a message trace has. Only these are decoded.
+	MaxSteps = 100
+)
+
+var (
+	// ErrNoPage is returned for a path that names nothing.
+	ErrNoPage = errors.New("web: no such page")
+	// ErrForgotten is returned if a link names a long filter that is no longer cached.
+	ErrForgotten = errors.New("web: the filter of a link is no longer kept")
+	// ErrCursorExpired is returned for the cursor of a sorted list that is no longer cached.
+	ErrCursorExpired = errors.New("web: the cursor of a sorted list is no longer kept")
+)
+
+// Error is a request parameter that cannot be understood.
+type Error struct {
+	Name string // of the parameter
+	Msg  string // one plain sentence for the reader
+}
+
+func (e *Error) Error() string { return "web: parameter " + e.Name + ": " + e.Msg }
+
+// Invalid returns an *Error.
+func Invalid(name, sentence string) error { return &Error{name, sentence} }
+
+// Parser reads requests. It is safe for concurrent use.
+type Parser struct {
+	Sources *sources.Set
+	// Dialect is used unless a request names one. Nil: each source's own.
+	Dialect *fieldtable.Dialect
+	Now     func() time.Time
+
+	// filters holds the filters that are too long for every link of a page, by the key that links
+	// carry instead.
+	filters cache[string]
+	cursors cache[sortedCursor]
+}
+
+// Request is what the parameters of a page or of the API ask for.
+type Request struct {
+	address.State
+	// Query is the compiled form of State. Its Filter is nil only if FilterErr is set.
+	Query sources.Query
+	// FilterErr says why the filter does not compile.
+	FilterErr error
+	// View has all sources, or only the one named Source.
+	View   sources.View
+	Source string
+	// Together is set if View merges several sources, whose cursors are texts and not numbers.
+	Together bool
+	// Preview has the fields that rows show. Nil: they are chosen from the rows.
+	Preview []*query.Operand
+}
+
+// Parse reads the parameters of r.
+func (p *Parser) Parse(r *http.Request) (Request, error) {
+	req, err := p.ParseAnyFilter(r)
+	return req, cmp.Or(err, req.FilterErr)
+}
+
+// ParseAnyFilter is Parse, except that an invalid filter only sets FilterErr, so that a page can
+// show the error in place.
+func (p *Parser) ParseAnyFilter(r *http.Request) (req Request, err error) {
+	q, err := p.state(r)
+	if err != nil {
+		return Request{}, err
+	}
+	if req.View, req.Source, err = p.View(r, q); err != nil {
+		return Request{}, err
+	}
+	req.State, req.Together = q, p.Sources.Several() && req.Source == ""
+	resume, err := p.resume(&req)
+	if err != nil {
+		return Request{}, err
+	}
+	under, err := req.position("before", req.Before)
+	if err != nil {
+		return Request{}, err
+	}
+	over, err := req.position("after", req.After)
+	if err != nil {
+		return Request{}, err
+	}
+	if req.Oldest {
+		over = make(sources.Position, len(req.View.End()))
+	}
+	if err := req.compile(); err != nil {
+		return Request{}, err
+	}
+	req.Query.Under, req.Query.Over, req.Query.Resume = under, over, resume
+	req.Query.Ascending = req.Before == "" && over != nil
+	req.Query.Limit, req.Query.IncludeDamaged = min(cmp.Or(q.Limit, defaultLimit), maxLimit), q.Damaged
+	if req.Query.Dialect == nil {
+		req.Query.Dialect = p.DefaultDialect(req.View)
+	}
+	return req, nil
+}
+
+// state reads the query string, and resolves ages and the keys of long filters.
+func (p *Parser) state(r *http.Request) (address.State, error) {
+	values, err := url.ParseQuery(r.URL.RawQuery)
+	if err != nil {
+		return address.State{}, Invalid("query", "The parameters of this address are not URL-encoded correctly.")
+	}
+	q, bad := address.Parse(values)
+	if len(bad) > 0 {
+		what := "cannot be understood."
+		value, most := strings.Join(values[bad[0]], ""), address.Most(bad[0])
+		switch {
+		case !utf8.ValidString(value):
+			what = `is not UTF-8; other bytes are written \xNN in double quotes.`
+		case most > 0 && len(value) > most:
+			// Every link of the page would carry it.
+			what = "has more than " + strconv.Itoa(most) + " bytes; the name of one header has at most 255."
+		}
+		return address.State{}, Invalid(bad[0], "The parameter "+bad[0]+" of this address "+what)
+	}
+	if q.Ago > 0 {
+		q.From, q.Ago = p.Now().Add(-q.Ago).Truncate(time.Second), 0
+		if !q.From.Before(q.To) {
+			q.To = time.Time{} // of the range before
+		}
+	}
+	if q.Key != "" && q.Q == "" {
+		var ok bool
+		if q.Q, ok = p.filters.get(q.Key); !ok {
+			return q, ErrForgotten
+		}
+	}
+	if q.And != "" {
+		q.Q = query.Conjoin(q.Q, q.And)
+	}
+	q.Key, q.And = "", ""
+	if address.IsLong(q.Q) && len(q.Q) <= query.MaxSource {
+		p.filters.put(address.FilterKey(q.Q), q.Q, len(q.Q), budget.Addr(r.Context()))
+	}
+	if q.Steps {
+		q.Before, q.Sort, q.Limit = "", address.Sort{}, MaxSteps
+		q.Oldest = q.After == ""
+	}
+	return q.Keyed(), nil
+}
+
+// compile sets Query and FilterErr from State.
+func (r *Request) compile() (err error) {
+	if len(r.Columns) > maxColumns {
+		return Invalid("cols", "A list has at most "+strconv.Itoa(maxColumns)+" columns.")
+	}
+	text := sources.QueryText{
+		Filter: r.Q, From: r.From, To: r.To, Dialect: r.Dialect, Columns: r.Columns, Sort: r.Sort.Terms(),
+	}
+	if r.Clock != "" {
+		text.Clock = r.ClockPath()
+	}
+	r.Query, err = text.Compile()
+	if invalid, ok := errors.AsType[*sources.QueryError](err); ok {
+		if invalid.Field != "filter" {
+			return explain(invalid)
+		}
+		r.FilterErr = invalid.Err
+	}
+	for i, column := range r.Query.Columns {
+		if slices.ContainsFunc(r.Query.Columns[:i], func(o *query.Operand) bool { return o.String() == column.String() }) {
+			return Invalid("cols", "A column is named twice.")
+		}
+	}
+	return nil
+}
+
+// explain words an invalid part of a query as the error of its parameter.
+func explain(e *sources.QueryError) error {
+	name := "sort"
+	switch e.Field {
+	case "dialect":
+		return unknownDialect(e.Err)
+	case "clock":
+		return e.Err
+	case "columns":
+		name = "cols"
+	}
+	if syntax, ok := errors.AsType[*query.Error](e.Err); ok {
+		return Invalid(name, "The column "+e.Text+" does not read: "+syntax.Msg+" at character "+
+			strconv.Itoa(utf8.RuneCountInString(e.Text[:syntax.Offset])+1)+".")
+	}
+	return Invalid(name, "The parameter "+name+" is not valid: "+e.Err.Error()+".")
+}
+
+func unknownDialect(err error) error {
+	return Invalid("dialect", "There is no dialect of this name: "+err.Error()+".")
+}
+
+// DialectByName returns the dialect that a parameter names.
+func DialectByName(name string) (*fieldtable.Dialect, error) {
+	d, err := fieldtable.DialectByName(name)
+	if err != nil {
+		return nil, unknownDialect(err)
+	}
+	return d, nil
+}
+
+// DefaultDialect returns the dialect for a request that names none, or nil if the sources of v
+// differ and each is read with its own.
+func (p *Parser) DefaultDialect(v sources.View) *fieldtable.Dialect {
+	if p.Dialect != nil {
+		return p.Dialect
+	}
+	return v.Dialect()
+}
+
+// DialectOf returns the dialect that reads m.
+func (r *Request) DialectOf(m archive.Message) *fieldtable.Dialect {
+	if r.Query.Dialect != nil {
+		return r.Query.Dialect
+	}
+	return r.View.DialectOf(m)
+}
+
+// View returns the sources that a request is about, and the name of the source that its links lead
+// to, which is empty for all. A message opened beside the list of all sources is about all.
+func (p *Parser) View(r *http.Request, q address.State) (v sources.View, name string, err error) {
+	name = chi.URLParam(r, "source")
+	if name == "" || q.All {
+		return p.Sources.View(), "", nil
+	}
+	v, err = p.Sources.Of(name)
+	if !p.Sources.Several() {
+		name = ""
+	}
+	return v, name, err
+}
+
+// Message returns the message that the path of r names.
+func Message(v sources.View, r *http.Request) (archive.Message, error) {
+	seq, err := strconv.ParseUint(chi.URLParam(r, "seq"), 10, 64)
+	if err != nil || seq == 0 {
+		return archive.Message{}, ErrNoPage
+	}
+	return v.Get(sources.Key{Source: chi.URLParam(r, "source"), Seq: seq})
+}

@@ -1,0 +1,129 @@
+package web
+
+import (
+	"context"
+	"slices"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/listing"
+	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/preview"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+// listWindow is the part of the matches that one page of the list shows.
+type listWindow struct {
+	found sources.Page
+	shown []archive.Message // those of found that fit on the page
+	rows  []listing.Row     // of shown
+}
+
+// findWindow runs the query of req and renders as many rows as fit. It moves the cursors of req if
+// they would miss the selected message, or give a short page at the newest end.
+func (f fitting) findWindow(ctx context.Context, req *params.Request, selected archive.Message) (listWindow, error) {
+	if req.Query.Order != nil { // a sorted page has the first of all matches
+		req.DropCursors()
+	}
+	w, err := f.fetch(ctx, req, true)
+	atNewest := req.Query.Order == nil && req.Before == "" && !req.Query.Ascending
+	switch {
+	case err != nil:
+		return w, err
+	case atNewest && !selected.IsZero() && !contains(w.shown, selected):
+		req.Query.Under = req.View.Above(selected)
+		req.Before = req.CursorBelow(req.Query.Under)
+		return f.fetch(ctx, req, false)
+	case req.Query.Ascending && !req.Steps && len(w.found.Messages) < req.Query.Limit && !w.cut():
+		req.DropAfter()
+		return f.fetch(ctx, req, false)
+	}
+	return w, nil
+}
+
+// fetch runs the query once. The first run also chooses the preview fields.
+func (f fitting) fetch(ctx context.Context, req *params.Request, first bool) (w listWindow, err error) {
+	if w.found, err = req.View.Run(ctx, req.Query); err != nil {
+		return w, err
+	}
+	if first {
+		req.Preview = preview.Fields(w.found.Messages, req.DialectOf)
+	}
+	w.shown, w.rows, err = f.fit(ctx, w.found.Messages, *req)
+	return w, err
+}
+
+// cut reports whether matches were left off the page because of their size.
+func (w *listWindow) cut() bool { return len(w.shown) < len(w.found.Messages) || w.found.Cut }
+
+// incomplete reports whether the search ran out of time before the page was full.
+func (w *listWindow) incomplete(req *params.Request) bool {
+	return !w.found.Complete && (req.Query.Order != nil || len(w.found.Messages) < req.Query.Limit && !w.found.Cut)
+}
+
+// setCursors gives l the cursors of the pages before and after the window.
+func (w *listWindow) setCursors(l *listing.List, req *params.Request) {
+	v, start := req.View, req.Query.Over
+	if !req.Query.Ascending {
+		if start = req.Query.Under; start == nil {
+			start = v.End()
+		}
+	}
+	if req.Steps {
+		if (w.found.Next != nil || w.cut()) && len(w.shown) > 0 {
+			// The next page begins with the last one of this page, so that no step is left out.
+			l.Later = req.CursorAbove(v.Highest(w.shown[:max(len(w.shown)-1, 1)], start))
+		}
+		return
+	}
+	if len(w.shown) > 0 && req.Query.Order == nil && (w.cut() || req.Query.Ascending) {
+		if older := v.Lowest(w.shown, start); v.Reaches(older) {
+			l.Older = req.CursorBelow(older)
+		}
+	} else if w.found.Next != nil {
+		l.Older = req.CursorBelow(w.found.Next)
+	}
+	if (req.Before != "" || req.Query.Ascending) && len(w.shown) > 0 {
+		l.Newer = req.CursorAbove(v.Highest(w.shown, start))
+	}
+}
+
+// maxRowsBytes is how much of a page its rows take, drawn.
+const maxRowsBytes = 120_000
+
+// fitting draws the rows of a page.
+type fitting struct {
+	view  sources.View
+	gaps  []source.Gap
+	links address.Links
+	list  listing.List // what it says about its rows
+	// steps tells a story of its messages, the oldest first; nil: they are in the usual order.
+	steps func([]archive.Message, []listing.Row)
+}
+
+// fit is as many of the messages found, newest first, as a page has room for: those next to its
+// cursor, and one at least; and their rows, drawn.
+func (f fitting) fit(
+	ctx context.Context, ms []archive.Message, req params.Request,
+) ([]archive.Message, []listing.Row, error) {
+	l := f.list
+	if f.steps != nil {
+		ms = slices.Clone(ms)
+		slices.Reverse(ms)
+		l.Rows = rows(f.view, ms, req, nil)
+		f.steps(ms, l.Rows)
+		err := l.Fit(ctx, f.links, room(maxRowsBytes, f.links))
+		return ms[:len(l.Rows)], l.Rows, err
+	}
+	l.Rows = rows(f.view, ms, req, f.gaps)
+	if req.Query.Ascending {
+		slices.Reverse(l.Rows)
+	}
+	err := l.Fit(ctx, f.links, room(maxRowsBytes, f.links))
+	if req.Query.Ascending {
+		slices.Reverse(l.Rows)
+		return ms[len(ms)-len(l.Rows):], l.Rows, err
+	}
+	return ms[:len(l.Rows)], l.Rows, err
+}
