@@ -66,7 +66,9 @@ func (s *Server) serveBody(w http.ResponseWriter, r *http.Request) error {
 			return nil
 		}
 		v, m = sources.View{}, archive.Message{} // to wait for room may take a while
-		return s.respond.Stream(w, r, bodyPiece, false, func(_ context.Context, out *respond.Streamed) error { return whole(out) })
+		return s.respond.Stream(w, r, bodyPiece, false, func(_ context.Context, out *respond.Streamed) error {
+			return whole(out)
+		})
 	}
 	v, m = sources.View{}, archive.Message{}
 	name := "body"

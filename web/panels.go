@@ -44,8 +44,9 @@ func (s *Server) summarise(
 func (s *Server) summaryOfPage(
 	ctx context.Context, v sources.View, req params.Request, found sources.Page,
 ) (sources.Summary, error) {
-	whole := !req.Query.Filter.MatchesAll() && !req.Damaged && req.Facet == "" && req.Query.Order == nil && req.Query.Clock == nil &&
-		req.Query.Under == nil && req.Query.Over == nil && req.From.IsZero() && req.To.IsZero()
+	whole := !req.Query.Filter.MatchesAll() && !req.Damaged && req.Facet == "" &&
+		req.Query.Order == nil && req.Query.Clock == nil && req.Query.Under == nil && req.Query.Over == nil &&
+		req.From.IsZero() && req.To.IsZero()
 	if whole {
 		if sum, ok := v.Whole(found); ok {
 			return sum, nil

@@ -107,7 +107,9 @@ func (s *Server) servePasteUpload(w http.ResponseWriter, r *http.Request) error 
 
 // pastePage shows p, or the form alone when there is nothing to show or err
 // says why it cannot be shown.
-func (s *Server) pastePage(w http.ResponseWriter, r *http.Request, req params.Request, p pasted.Input, as string, err error) error {
+func (s *Server) pastePage(
+	w http.ResponseWriter, r *http.Request, req params.Request, p pasted.Input, as string, err error,
+) error {
 	if req.Query.Dialect == nil { // the sources differ, and these bytes are of none of them
 		req.Query.Dialect = fieldtable.Lenient()
 	}
@@ -181,7 +183,8 @@ func (s *Server) openPasted(
 	} else {
 		m.Headers, m.HasHeaders = data, true
 		o.Pasted = &opened.Pasted{Size: len(data), As: table, How: p.How}
-		if whole := pasted.WithLength(data); !pasted.TableFits(data) && fieldtable.View(whole, req.Query.Dialect).Valid() == nil {
+		if whole := pasted.WithLength(data); !pasted.TableFits(data) &&
+			fieldtable.View(whole, req.Query.Dialect).Valid() == nil {
 			m.Headers, o.Pasted.As = whole, "field table without its length"
 		}
 		if possible {
@@ -229,7 +232,9 @@ func (s *Server) pastedCapture(ctx context.Context, links address.Links, data []
 	if f.Format() == capture.Parquet { // a page of it may be far larger than what was sent
 		return nil, pasted.Error("A Parquet file is not read here; the command headerglass replay opens it.")
 	}
-	a := archive.New(archive.Config{MaxBytes: 8 * pasted.MaxBytes, BodyLimit: -1, Dialect: s.params.DefaultDialect(s.sources.View())})
+	a := archive.New(archive.Config{
+		MaxBytes: 8 * pasted.MaxBytes, BodyLimit: -1, Dialect: s.params.DefaultDialect(s.sources.View()),
+	})
 	report, err := f.Read(ctx, capture.Config{Archive: a})
 	found := &views.Found{Kind: pasted.KindOf(f.Format()), Notes: report.Notes()}
 	if err != nil {

@@ -26,9 +26,10 @@ func twoDialects(t *testing.T, configured *fieldtable.Dialect) *fixture {
 		c.Sources = append(c.Sources, sources.Source{Name: "rabbit", Archive: rabbit, Dialect: fieldtable.Lenient})
 	})
 	for a, sent := range map[*archive.Archive]int64{f.archive: 1700000000123, rabbit: 1700000000} {
+		stamp := binary.BigEndian.AppendUint64(nil, uint64(sent)) // #nosec G115 -- positive
 		(&fixture{archive: a}).add(message{
 			headers: encode.Table(func(e *encode.Encoder) { e.Timestamp("sent", sent) }),
-			props:   []wire.Property{{Name: "timestamp", Raw: binary.BigEndian.AppendUint64(nil, uint64(sent))}},
+			props:   []wire.Property{{Name: "timestamp", Raw: stamp}},
 		})
 	}
 	return f

@@ -53,7 +53,7 @@ func (a *API) Messages(w http.ResponseWriter, r *http.Request) error {
 			b = append(b, ',')
 		}
 		if b = appendSummary(b, m, &req, &scratch); len(b) > flushBytes { // columns may hold long values
-			if _, err := w.Write(b); err != nil {
+			if _, err := w.Write(b); err != nil { // #nosec G705 -- JSON, and declared as such
 				return nil // the client went away
 			}
 			b = b[:0]

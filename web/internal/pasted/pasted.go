@@ -134,7 +134,7 @@ func Params(packed, how, as string) string {
 
 // TableFits reports whether the first four bytes are the length of the rest.
 func TableFits(data []byte) bool {
-	return len(data) >= 4 && uint64(binary.BigEndian.Uint32(data)) == uint64(len(data)-4)
+	return len(data) >= 4 && int64(binary.BigEndian.Uint32(data)) == int64(len(data)-4)
 }
 
 // IsCapture reports whether data is a packet capture or an export of messages, not compressed as a
