@@ -102,7 +102,9 @@ func (o options) plan() ([]step, error) {
 const crashTests = `^TestAHundredKills$|^TestNode.*WhenKilled$`
 
 // slowTests need neither a broker nor a browser, but take too long for -quick.
-const slowTests = `^Test(Slowloris|SlowReaders|ConcurrentScans)$`
+const slowTests = `^Test(Slowloris|SlowReaders|ConcurrentScans|ExportsThatAreCutOffSaySo|` +
+	`ParquetThatIsCutOffIsNone|ExportDuringEviction|TheBoundHoldsWhileFilesAreSealed|EveryFlippedBit.*|` +
+	`DamageIsNamedAndTheRestStaysReadable|NothingThatWasKeptIsLost|HalfOpenConnection.*)$`
 
 // slowPackages start first, so that the run does not end with one of them on a single core.
 func slowPackages() []string {

@@ -184,7 +184,7 @@ func (c *topCollector) message(m archive.Message) {
 
 // segment makes a key once for each value of a dictionary.
 func (c *topCollector) segment(g archive.Segment, matches []int32) {
-	newest := g.First() + uint64(matches[len(matches)-1]) // #nosec G115 -- an index
+	newest := g.First() + uint64(matches[len(matches)-1])
 	if c.byTime && c.isBehind(newest, new(c.bestTime(g))) {
 		c.matched += uint64(len(matches))
 		return
@@ -216,7 +216,7 @@ func (c *topCollector) segment(g archive.Segment, matches []int32) {
 		if code := codes[i]; code == archive.Unread || len(c.others) > 0 && !c.behind[code] {
 			unread = append(unread, i)
 		} else if c.matched++; !c.behind[code] {
-			c.add(g.First()+uint64(i), &c.keys[code]) // #nosec G115 -- an index
+			c.add(g.First()+uint64(i), &c.keys[code])
 		}
 	}
 	showEach(c, g, unread)
