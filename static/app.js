@@ -58,7 +58,7 @@ function resume() {
 }
 
 function nothing() {
-  tell(inspector.chosen() ? "No filter says that of this value" : "Point at a header first, or move the focus to one");
+  tell(inspector.chosen() ? "This value cannot be used in that filter" : "Hover over or focus a header first");
 }
 
 const actions = {

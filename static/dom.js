@@ -60,7 +60,7 @@ export function remember(change) {
   }
 }
 
-export const num = (n) => (n < 10000 ? String(n) : n.toLocaleString("en").replaceAll(",", "\u202f"));
+export const num = (n) => n.toLocaleString("en");
 export const count = (n, noun) => `${num(n)} ${noun}${n === 1 ? "" : "s"}`;
 
 export async function copy(text, what) {

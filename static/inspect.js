@@ -55,7 +55,7 @@ function readBytes() {
 // What an element of the inspector is called, so that its successor on the next page can be told.
 function nameOf(element) {
   const words = element.name || element.getAttribute("aria-label") || element.textContent;
-  return `${element.closest("section, form")?.className} ${words.replace(/[\d\s\u202f]+/g, "")}`;
+  return `${element.closest("section, form")?.className} ${words.replace(/[\d\s,]+/g, "")}`;
 }
 
 /** Puts the focus back where it was before the inspector was replaced: a page of it keeps the reader's place. */
@@ -343,8 +343,8 @@ function textOf(row) {
 async function copyValue(row) {
   const broken = row.classList.contains("broken");
   if (!broken && !$(".type :is(.tag-F, .tag-A)", row)) {
-    if ($(".value .v", row)) copy(textOf(row), $(".v.cut", row) && !$(".whole", row) ? "What is shown of the value" : "Value");
-    else tell("This value is not kept");
+    if ($(".value .v", row)) copy(textOf(row), $(".v.cut", row) && !$(".whole", row) ? "Visible part of the value" : "Value");
+    else tell("This value is not stored");
     return;
   }
   const { s, e } = nodes.find((n) => n.row === row);

@@ -67,7 +67,7 @@ function draw() {
   const still = paused();
   const dead = lost();
   root.toggleAttribute("data-lost", dead);
-  const news = dead ? `No news since ${moment(new Date(heard))}` : told;
+  const news = dead ? `No updates since ${moment(new Date(heard))}` : told;
   if ($("#news").textContent !== news) $("#news").textContent = news;
   $("#news").hidden = !news;
   button.setAttribute("aria-pressed", String(!still));
@@ -208,7 +208,7 @@ async function poll() {
     const to = cursor($("#live", page).dataset.after);
     if (attempts < 2) return; // the websocket is back
     if ($("#live", page).dataset.run !== button.dataset.run) return restarted();
-    if (!polls) tell("Websockets do not get through: new rows come every 5 s");
+    if (!polls) tell("WebSocket unavailable: polling every 5 s");
     polls = true;
     hear();
     const all = [...$("#rows", page).children].filter((row) => row.dataset.seq);
@@ -329,7 +329,7 @@ export function start() {
   });
   if (sessionStorage.getItem("headerglass-restarted")) {
     sessionStorage.removeItem("headerglass-restarted");
-    told = `The explorer was started again at ${moment(new Date(button.dataset.run))}`;
+    told = `headerglass restarted at ${moment(new Date(button.dataset.run))}`;
   }
   setInterval(watch, 1000);
   setInterval(poll, 5000);

@@ -62,13 +62,13 @@ export function mark(seq = here()) {
   const seqs = marked();
   if (seqs.includes(seq)) {
     keep(seqs.filter((s) => s !== seq));
-    tell(`Message ${seq} is not marked any more`);
+    tell(`Message ${seq} unmarked`);
   } else if (seqs.length === most) {
-    tell(`At most ${most} messages are compared at once`);
+    tell(`At most ${most} messages can be compared at once`);
   } else {
     keep([...seqs, seq]);
     copyOf(seq);
-    tell(`Message ${seq} marked, ${count(seqs.length + 1, "message")} in all`);
+    tell(`Message ${seq} marked, ${count(seqs.length + 1, "message")} in total`);
   }
 }
 

@@ -17,7 +17,7 @@ function keep(key, value) {
   try {
     localStorage.setItem(key, JSON.stringify(value));
   } catch {
-    tell("This browser keeps nothing for this page");
+    tell("Browser storage is unavailable");
   }
 }
 
@@ -73,12 +73,12 @@ async function count() {
   // A number above the count is of an earlier run of the explorer.
   const news = watches.map(({ name, matches }) => [name, matches - (seen[name] <= matches ? seen[name] : 0)]).filter(([, n]) => n);
   const fresh = news.reduce((sum, [, n]) => sum + n, 0);
-  const title = document.title.replace(/\(\d[\d\u202f]*\) /, "");
+  const title = document.title.replace(/\(\d[\d,]*\) /, "");
   document.title = fresh ? `(${num(fresh)}) ${title}` : title;
   $("b", link)?.remove();
   link.classList.toggle("above", watches.some((one) => one.since));
   const told = news.map(([name, n]) => `${num(n)} ${name}`).join(", ");
-  link.title = fresh ? `New since you last looked here: ${told}` : "Saved views, and watches";
+  link.title = fresh ? `New since your last visit: ${told}` : "Saved views and watches";
   link.ariaLabel = link.title;
   $("span", link)?.remove();
   if (!fresh) return;

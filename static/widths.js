@@ -18,7 +18,7 @@ for (const head of heads) {
   if (kept > 0) head.style.width = `${kept}px`;
   const edge = document.createElement("span");
   edge.className = "edge";
-  edge.title = "Pull to change the width; a double click gives it back";
+  edge.title = "Drag to resize; double-click to reset";
   edge.addEventListener("pointerdown", (event) => {
     event.preventDefault();
     edge.setPointerCapture(event.pointerId);

@@ -187,7 +187,7 @@ func TestLiveFeed(t *testing.T) {
 	if got := b.text(`document.querySelector("#rows tr .k").textContent`); got != "<b>live</b>" {
 		t.Errorf("a live row's key is %q", got)
 	}
-	if got := b.text(`document.querySelector("#shown").textContent`); got != "12\u202f241 – 12\u202f342" {
+	if got := b.text(`document.querySelector("#shown").textContent`); got != "12,241 – 12,342" {
 		t.Errorf("the pager says %q", got)
 	}
 
@@ -259,7 +259,7 @@ func TestLiveFeed(t *testing.T) {
 		feed.rows(seq, seq+50, 0)
 		seq += 50
 	}
-	b.wait(pill + ` === "Paused · 1000 new (u)"`)
+	b.wait(pill + ` === "Paused · 1,000 new (u)"`)
 	b.do(chromedp.Click("#live"))
 	b.wait(first + ` === "` + kit.Itoa(seq) + `" && document.querySelectorAll("#rows tr").length === 150`)
 	b.do(chromedp.Evaluate[chromedp.Void](`document.activeElement.blur()`))

@@ -371,7 +371,7 @@ func fixtures(t testing.TB, assets *static.Assets) []fixture {
 		Status: 410,
 		Title:  "Evicted",
 		Msg:    "Message 17 was kept once and has made way for newer ones.",
-		Hint:   "Raise --memory to keep more; 12\u202f340 messages since 11:03 fit into 256 MiB.",
+		Hint:   "Raise --memory to keep more; 12,340 messages since 11:03 fit into 256 MiB.",
 		Action: "Newest messages",
 		URL:    "/",
 	}

@@ -166,7 +166,7 @@ func TestMarks(t *testing.T) {
 	b.keys("=")
 	b.wait(toast + ` === "Mark two messages with x first"`)
 	b.keys("y")
-	b.wait(toast + ` === "Point at a header first, or move the focus to one"`)
+	b.wait(toast + ` === "Hover over or focus a header first"`)
 	b.keys("j", "x")
 	b.wait(toast + ` === "Message 12340 marked, 1 message in all"`)
 	b.wait(

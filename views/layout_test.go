@@ -101,7 +101,7 @@ func TestLayout(t *testing.T) {
 			"true",
 		)
 	}
-	long("88\u202f888\u202f888")
+	long("88,888,888")
 
 	// Dumps in a narrow column are whole lines.
 	lines := `Math.round(document.querySelector("#tree tr[data-path='digest'] .dump").offsetHeight / 20)`
@@ -155,7 +155,7 @@ func TestLayout(t *testing.T) {
 		`[...document.querySelectorAll("thead th")].filter(e => e.offsetWidth > 1).map(e => e.classList[0]).join()`,
 		"seq,route,col,marks",
 	)
-	long("8\u202f888\u202f888")
+	long("8,888,888")
 }
 
 func zoned(zone string, now time.Time) Page {
@@ -177,10 +177,10 @@ func TestWords(t *testing.T) {
 		page templ.Component
 		want string
 	}{
-		{"one to compare", compare.Page(shell.Frame{}, d), "Message 12 338 is held for comparison. Add a second one."},
+		{"one to compare", compare.Page(shell.Frame{}, d), "Message 12 338 is selected for comparison. Add a second one."},
 		{"zone with a name", Document(zoned("Asia/Kolkata", viewtest.Now)), "Time IST"},
 		{"zone without one", Document(zoned("America/Sao_Paulo", viewtest.Now)), "Time UTC-03"},
-		{"zone, no time", Document(zoned("Asia/Kolkata", time.Time{})), "Times Asia/KolkataThis computer's zone"},
+		{"zone, no time", Document(zoned("Asia/Kolkata", time.Time{})), "Times Asia/KolkataLocal time zone"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			if got := viewtest.Words(viewtest.Render(t, tt.page)); !strings.Contains(got, tt.want) {

@@ -341,7 +341,7 @@ func TestPagesFollow(t *testing.T) {
 		`window.copied?.split(" ").length === 15004 && copied.startsWith("00 00 3a 98 49 00 00 00 00 49 00 00 00 01 ")`,
 	)
 	b.wait(
-		`!document.querySelector("#toast").hidden && document.querySelector("#toast").textContent === "15\u202f004 bytes as hex copied"`,
+		`!document.querySelector("#toast").hidden && document.querySelector("#toast").textContent === "15,004 bytes as hex copied"`,
 	)
 
 	head := `(r => r.top >= 0 && r.bottom < innerHeight)(document.querySelector(".headers .head").getBoundingClientRect())`

@@ -86,7 +86,7 @@ func TestRemovedValues(t *testing.T) {
 	if n := strings.Count(html, kit.RemovedText); n != 6 {
 		t.Errorf("%q stands %d times, want 6", kit.RemovedText, n)
 	}
-	if !strings.Contains(html, "as delivered but for what redaction removed") ||
+	if !strings.Contains(html, "as delivered except for redacted values") ||
 		strings.Contains(html, "nothing was changed") {
 		t.Error("the page says that everything is as delivered")
 	}

@@ -24,11 +24,11 @@ func TestBodiesAreLaidOpen(t *testing.T) {
 		m            message
 		button, then string
 	}{
-		{"gzip", message{body: packed.Bytes()}, "gzip: lay open", "&#34;customer&#34;: &#34;ACME&#34;"},
+		{"gzip", message{body: packed.Bytes()}, "gzip: decode", "&#34;customer&#34;: &#34;ACME&#34;"},
 		{"fields by number", message{
 			props: []wire.Property{text("content_type", "application/x-protobuf")},
 			body:  []byte("\x12\x07testing"),
-		}, "Protocol Buffers: lay open", "testing"},
+		}, "Protocol Buffers: decode", "testing"},
 		{"text", message{body: []byte("plain text")}, "", ""},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -36,7 +36,7 @@ func TestBodiesAreLaidOpen(t *testing.T) {
 			seq := f.add(tc.m)
 			closed := string(f.get("/m/" + strconv.FormatUint(seq, 10)).want(http.StatusOK).body)
 			if tc.button == "" {
-				if strings.Contains(closed, ": lay open") {
+				if strings.Contains(closed, ": decode") {
 					t.Error("there is something to lay open")
 				}
 				return

@@ -49,18 +49,18 @@ func TestChanges(t *testing.T) {
 		want []string
 	}{
 		{"since=2026-03-01T12:01:40Z", []string{
-			"legacy vanished −100 0% 0 100% 100",
-			"version as I int32 vanished −100 0% 0 100% 100",
+			"legacy disappeared −100 0% 0 100% 100",
+			"version as I int32 disappeared −100 0% 0 100% 100",
 			"version as S longstr appeared +100 100% 100 0% 0",
 			"version = S 2 appeared +100 100% 100 0% 0",
-			"version = I 1 vanished −100 0% 0 100% 100",
+			"version = I 1 disappeared −100 0% 0 100% 100",
 			"region = S north changed −70 20% 20 90% 90",
 			"region = S south changed +70 80% 80 10% 10",
 			"retry appeared +50 50% 50 0% 0",
 		}},
 		{"since=2026-03-01T12:00:50Z&to=2026-03-01T12:01:40Z", nil},
 		{"q=region+%3D+south&against=region+%3D+north&from=2026-03-01T12:01:40Z", []string{
-			"region = S north vanished −100 0% 0 100% 20",
+			"region = S north disappeared −100 0% 0 100% 20",
 			"region = S south appeared +100 100% 80 0% 0",
 		}},
 	} {
@@ -86,7 +86,7 @@ func TestChangesLead(t *testing.T) {
 	f.fillChanges()
 	r := f.get("/kinds?since=2026-03-01T12:01:40Z").want(http.StatusOK)
 	got := tableLines(r, "changes")
-	if len(got) != 8 || !strings.HasPrefix(got[0], "legacy vanished") || !strings.HasPrefix(got[7], "retry appeared") {
+	if len(got) != 8 || !strings.HasPrefix(got[0], "legacy disappeared") || !strings.HasPrefix(got[7], "retry appeared") {
 		t.Fatalf("%q", got)
 	}
 	lead := map[string]int{}
@@ -119,7 +119,7 @@ func TestWhatAlwaysChangesIsNoNews(t *testing.T) {
 	}
 	got := tableLines(f.get("/kinds?since=2026-03-01T12:01:40Z").want(http.StatusOK), "changes")
 	slices.Sort(got)
-	if want := []string{"version = S 0 vanished −100 0% 0 100% 100", "version = S 1 appeared +100 100% 100 0% 0"}; !slices.Equal(got, want) {
+	if want := []string{"version = S 0 disappeared −100 0% 0 100% 100", "version = S 1 appeared +100 100% 100 0% 0"}; !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

@@ -65,7 +65,7 @@ func TestGapsStandBetweenTheMessages(t *testing.T) {
 			}
 		})
 	}
-	f.get("/").wantText("Not connected, and not copied", "4 times, last from")
+	f.get("/").wantText("Disconnected, not copied", "4 times, last from")
 }
 
 // TestLiveRowsTellGaps: the first message after a gap brings the line.

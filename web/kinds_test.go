@@ -57,7 +57,7 @@ func (f *fixture) fillKinds() {
 
 func TestKinds(t *testing.T) {
 	f := newFixture(t)
-	f.get("/kinds").want(http.StatusOK).wantText("No message matches here")
+	f.get("/kinds").want(http.StatusOK).wantText("No messages match")
 	f.fillKinds()
 	for _, tt := range []struct {
 		ask  string
@@ -155,7 +155,7 @@ func TestKindsSayWhyMessagesDied(t *testing.T) {
 	}
 	page := f.get("/kinds").want(http.StatusOK)
 	got := strings.Join(strings.Fields(text(find(page.html(), "class", "why"))), " ")
-	if want := "What their consumer wroteno such article 2 · 67%time-out 1 · 33%"; got != want {
+	if want := "Consumer errorsno such article 2 · 67%time-out 1 · 33%"; got != want {
 		t.Errorf("it says %s, want %s", got, want)
 	}
 	page.wantText(`href="/?q=x-exception-message+%3D+%27time-out%27"`)

@@ -98,7 +98,7 @@ func TestCursorPagesSurviveEviction(t *testing.T) {
 	if f.archive.Snapshot().First() <= 100 {
 		t.Fatal("nothing was evicted")
 	}
-	f.get(next).want(http.StatusOK).wantText("Nothing older is kept")
+	f.get(next).want(http.StatusOK).wantText("No older messages")
 }
 
 func TestListFilters(t *testing.T) {
@@ -222,13 +222,13 @@ func TestANameRepeatedThousandsOfTimes(t *testing.T) {
 		}
 		e.Str("other", "x")
 	})})
-	f.get("/").want(http.StatusOK).wantText("tenant ×5000 · other", "Up to 5000 fields of this name in one message")
+	f.get("/").want(http.StatusOK).wantText("tenant ×5,000 · other", "Up to 5,000 fields of this name in one message")
 	r := f.get("/m/1?order=size").want(http.StatusOK).
-		wantText("×5000", "show each of the 5000", "duplicate%28tenant%29", "100 % of the table")
+		wantText("×5,000", "show each of the 5,000", "duplicate%28tenant%29", "100 % of the table")
 	if n := len(r.body); n > 200_000 {
 		t.Errorf("the page has %d bytes", n)
 	}
-	f.get("/?q=duplicate(tenant)").want(http.StatusOK).wantText("tenant ×5000")
+	f.get("/?q=duplicate(tenant)").want(http.StatusOK).wantText("tenant ×5,000")
 }
 
 // A word or an id that is no header's name is looked for everywhere, and the page says where it is.
@@ -261,9 +261,9 @@ func TestALoneWordIsLookedForEverywhere(t *testing.T) {
 	}{
 		{"found", everywhere("a-4711"), []string{"1 match", "1 has it in order"}},
 		{"nearest name", everywhere("x-deth"), []string{
-			"Of 10 messages kept none has x-deth in a header's name", "has a header x-deth", "Bodies were not looked at", "x-death",
+			"Of 10 stored messages, none has x-deth in a header name", "has a header x-deth", "Bodies were not searched", "x-death",
 		}},
-		{"nearest filter", "/?q=Tenant+%3D+t1", []string{"Of 10 messages kept none matches", "header Tenant", "tenant = t1"}},
+		{"nearest filter", "/?q=Tenant+%3D+t1", []string{"Of 10 stored messages, none matches", "header Tenant", "tenant = t1"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			got := strings.Join(strings.Fields(text(f.in(t).get(tt.path).want(http.StatusOK).html())), " ")

@@ -57,7 +57,7 @@ func TestSearchGoesOn(t *testing.T) {
 		steps, looked := 0, 0
 		for search := find(page, "id", "search"); search != nil; steps++ {
 			now, _ := strconv.Atoi(value(find(search, "aria-label", "Searched"), "value"))
-			if now <= looked || now >= 3000 || !strings.Contains(text(search), "of 3000 messages") {
+			if now <= looked || now >= 3000 || !strings.Contains(text(search), "of 3,000 messages") {
 				t.Fatalf("%s: %d looked at after %d: %q", c.filter, now, looked, text(search))
 			}
 			looked = now

@@ -47,7 +47,7 @@ func TestPagesThatAreCutFollowEachOther(t *testing.T) {
 			for path, pages := tt.first, 0; ; pages++ {
 				r := f.get(path).want(http.StatusOK)
 				if pages == 0 {
-					r.wantText("as many as one page has room for")
+					r.wantText("truncated to the page size")
 				}
 				for _, row := range r.rows() {
 					seen[row] = true

@@ -76,7 +76,7 @@ func TestFacetPanel(t *testing.T) {
 	if got := fmt.Sprint(values); got != "[shop 4 100]" {
 		t.Errorf("in a time range %s", got)
 	}
-	f.get("/?facet=a+b").want(http.StatusOK).wantText("This cannot be read")
+	f.get("/?facet=a+b").want(http.StatusOK).wantText("Invalid expression")
 	if n := f.FullDecodes(); n != 0 {
 		t.Errorf("%d decodes", n)
 	}
@@ -136,7 +136,7 @@ func TestCountsAreBoundedInTime(t *testing.T) {
 		t.Error("a page that is counted in part does not say so")
 	}
 	m := f.get("/summary?q=tenant+%3D+%27t1%27&facet=tenant").want(http.StatusOK).json()
-	for name, part := range map[string]string{"chart": "<svg", "facet": "1000", "total": "1000"} {
+	for name, part := range map[string]string{"chart": "<svg", "facet": "1,000", "total": "1,000"} {
 		t.Run(name, func(t *testing.T) {
 			if !strings.Contains(fmt.Sprint(m[name]), part) {
 				t.Errorf("%s: no %s in %.300s", name, part, m[name])
@@ -146,7 +146,7 @@ func TestCountsAreBoundedInTime(t *testing.T) {
 	if strings.Contains(fmt.Sprint(m["total"]), "at least") {
 		t.Errorf("total %s", m["total"])
 	}
-	f.get("/summary").wantText(`"total":"3000 messages"`)
+	f.get("/summary").wantText(`"total":"3,000 messages"`)
 	f.get("/summary?q=%28").want(http.StatusBadRequest)
 }
 
@@ -178,7 +178,7 @@ func TestDamagedAreOffered(t *testing.T) {
 	if got := fmt.Sprint(r.rows()); got != "[2]" {
 		t.Errorf("rows %s", got)
 	}
-	r = f.get("/?q=tenant+%3D+%27t1%27&damaged=1").want(http.StatusOK).wantText("undecided", "leave them out")
+	r = f.get("/?q=tenant+%3D+%27t1%27&damaged=1").want(http.StatusOK).wantText("undecided", "hide them")
 	if got := fmt.Sprint(r.rows()); got != "[4 2]" {
 		t.Errorf("with the damaged: %s", got)
 	}
@@ -216,7 +216,7 @@ func TestExplain(t *testing.T) {
 	f.add(message{})
 	f.get("/?q=tenant%3Dt1").
 		want(http.StatusOK).
-		wantText("reads 1 header", "1 of 2 shapes can match", "0 decoded", "1 decided by shape")
+		wantText("reads 1 header", "1 of 2 schemas can match", "0 decoded", "1 decided by schema")
 	m := f.get("/api/messages?q=tenant%3Dt1&explain=1").want(http.StatusOK).json()
 	e, ok := m["explain"].(map[string]any)
 	if !ok {
@@ -308,9 +308,9 @@ func TestNamesFollowFilterAndRange(t *testing.T) {
 		with       []string
 		without    []string
 	}{
-		{"all", "/", []string{"Propertiestype+", "tenant S 9 ∃", "that the box above finds"}, []string{"rare-99", "damaged"}},
+		{"all", "/", []string{"Propertiestype+", "tenant S 9 ∃", "search above"}, []string{"rare-99", "damaged"}},
 		{"found", "/?find=ONLY", []string{"only-here S 1 ∃"}, []string{"tenant", "rarer"}},
-		{"none", "/?find=%3Cb%3E", []string{"No name holds <b>"}, nil},
+		{"none", "/?find=%3Cb%3E", []string{"No name contains <b>"}, nil},
 		{"filter", "/?q=tenant+%3D+t1", []string{"Headers 1tenant S 3 ∃"}, []string{"only-here", "rare-"}},
 		{"no match", "/?q=tenant+%3D+t9", []string{"Propertiestype+", "No header names here"}, nil},
 		{"range", "/?to=2026-03-01T12:00:04Z", []string{"tenant S 4 ∃"}, []string{"rare-"}},

@@ -60,7 +60,7 @@ func TestInspectACaptureOfNothing(t *testing.T) {
 	for _, octets := range []string{"d4c3b2a102000400", "0a0d0d0a", "a1b23c4d"} {
 		f.get("/inspect?hex="+octets).
 			want(http.StatusOK).
-			wantText("No AMQP 0-9-1 message is in this capture", "the capture: ")
+			wantText("No AMQP 0-9-1 messages in this capture", "the capture: ")
 	}
 	b, err := hex.DecodeString("1f8b08000000000000ff")
 	if err != nil {

@@ -166,14 +166,14 @@ func TestUpload(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := f.in(t)
-			read, said := "", "Nothing of it is stored"
+			read, said := "", "Nothing is stored"
 			switch name {
 			case "hexdump", "hexdump file":
-				read, said = "read=hexdump&", "Given as hexdump."
+				read, said = "read=hexdump&", "Entered as hexdump."
 			case "hex", "file of hex":
-				read, said = "read=hex&", "Given as hex."
+				read, said = "read=hex&", "Entered as hex."
 			case "base64":
-				read, said = "read=base64&", "Given as base64."
+				read, said = "read=base64&", "Entered as base64."
 			}
 			r := f.send(nil, append(slices.Clone(fields), "dialect", "lenient")...).
 				want(http.StatusSeeOther).
@@ -214,7 +214,7 @@ func TestUpload(t *testing.T) {
 	}
 	large = encode.Table(func(e *encode.Encoder) { e.Bytes("noise", large); e.Str("<last>", "x") })
 	r := f.send(nil, "file", string(large), "dialect", "rabbitmq").want(http.StatusOK).
-		wantText("too many for an address", "dialect rabbitmq,", "&lt;last&gt;", "headerglass decode")
+		wantText("too large for a URL", "dialect rabbitmq,", "&lt;last&gt;", "headerglass decode")
 	if bytes.Contains(r.body, []byte("/inspect?")) {
 		t.Error("a page that is in no address has links to itself")
 	}

@@ -107,7 +107,7 @@ func TestQueuesAreListed(t *testing.T) {
 	f.get("/").wantText(`href="/queues"`)
 	r := f.get("/queues").want(http.StatusOK).wantText(
 		"719", "limited", "(default) → parked", "dlx", "&lt;b&gt;", "3 queues", `<a href="/s/orders/">Show</a>`)
-	for _, none := range []string{"Look…", "token", "<form class=\"ask\"", "<b>"} {
+	for _, none := range []string{"Open…", "token", "<form class=\"ask\"", "<b>"} {
 		if strings.Contains(string(r.body), none) {
 			t.Errorf("%q is on the page", none)
 		}
@@ -128,7 +128,7 @@ func TestLookSaysWhatItDoes(t *testing.T) {
 	counted.Counted = true
 	full := rules
 	full.Most = 0
-	const button = ">Look into it</button>"
+	const button = ">Open queue</button>"
 	for _, tc := range []struct {
 		name, queue string
 		rules       PickRules
@@ -136,10 +136,10 @@ func TestLookSaysWhatItDoes(t *testing.T) {
 		may         bool
 	}{
 		{"classic", "orders", rules, []string{"Up to 500 messages are held", "after 90 seconds"}, true},
-		{"counts, not allowed", "orders.dlq", rules, []string{"delivery limit of 7", "counts deliveries; ask for it."}, false},
+		{"counts, not allowed", "orders.dlq", rules, []string{"delivery limit of 7", "is not allowed; ask for it."}, false},
 		{"counts, allowed", "orders.dlq", counted, []string{"delivery limit of 7", "Peek stops at half"}, true},
-		{"stream", "<b>", rules, []string{"A stream is only read", `value="next"`}, true},
-		{"too many", "orders", full, []string{"which is the most"}, false},
+		{"stream", "<b>", rules, []string{"Reading a stream removes nothing", `value="next"`}, true},
+		{"too many", "orders", full, []string{"which is the limit"}, false},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			p := &fakePicker{rules: tc.rules}
@@ -159,7 +159,7 @@ func TestLookSaysWhatItDoes(t *testing.T) {
 func TestPickOpensAndEnds(t *testing.T) {
 	p := &fakePicker{rules: PickRules{Window: 10, Hold: time.Hour, Most: 4}, opened: []string{"a", "b"}}
 	f := picking(t, p)
-	page := f.get("/queues").wantText(`aria-label="End a"`)
+	page := f.get("/queues").wantText(`aria-label="Close a"`)
 	token := string(regexp.MustCompile(`name="token" value="([^"]+)"`).FindSubmatch(page.body)[1])
 	for _, tc := range []struct {
 		name   string
@@ -193,7 +193,7 @@ func TestPickOpensAndEnds(t *testing.T) {
 		t.Errorf("open are %v", p.opened)
 	}
 	p.fails = errors.New("two sources of one name: a")
-	send("do", "look", "queue", "orders").want(http.StatusConflict).wantText("Two sources of one name: a.", "Look into")
+	send("do", "look", "queue", "orders").want(http.StatusConflict).wantText("Two sources of one name: a.", "Open queue")
 }
 
 // TestLookOn: where a full window hides what stands behind it, the page has a button for more. It
@@ -216,7 +216,7 @@ func TestLookOn(t *testing.T) {
 	})
 	f.add(message{headers: table("tenant", "acme")})
 	page := f.get("/?q=tenant+%3D+nobody").want(http.StatusOK).wantText(
-		"Nothing matches", kit.Num(1000)+" of "+kit.Num(5200)+" looked at", "Look at "+kit.Num(1000)+" more", `action="/queues?q=tenant`)
+		"Nothing matches", "Only the oldest 1,000 of 5,200 messages were searched.", "Peek at "+kit.Num(1000)+" more", `action="/queues?q=tenant`)
 	token := string(regexp.MustCompile(`name="token" value="([^"]+)"`).FindSubmatch(page.body)[1])
 	f.pick(nil, "do", "more", "source", "orders").want(http.StatusForbidden)
 	f.pick([]string{"Origin", "https://evil.example"}, "do", "more", "source", "orders", "token", token).

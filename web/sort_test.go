@@ -44,7 +44,7 @@ func TestSortedPage(t *testing.T) {
 			if got := fmt.Sprint(r.rows()); got != want {
 				t.Errorf("%s: %s, want %s", query, got, want)
 			}
-			r.wantText("the 17 messages that come first of all", "Go live")
+			r.wantText("the first 17 messages in this order", "Go live")
 			if find(r.html(), "data-url", "/live?cols=n") != nil {
 				t.Error("new messages would be put above a page in another order")
 			}

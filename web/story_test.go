@@ -59,9 +59,9 @@ func TestFollow(t *testing.T) {
 	}
 	// A value of an opened message leads there, from the page of one source too.
 	f.get("/s/orders/m/1").want(http.StatusOK).wantText(
-		`<a href="/?q=id+%3D+%274711%27&amp;steps=1" aria-label="The same in all sources"`)
+		`<a href="/?q=id+%3D+%274711%27&amp;steps=1" aria-label="Follow across all sources"`)
 	f.get("/s/orders/?facet=id").want(http.StatusOK).wantText(
-		`href="/?q=id+%3D+%274711%27&amp;steps=1" aria-label="The same in all sources"`)
+		`href="/?q=id+%3D+%274711%27&amp;steps=1" aria-label="Follow across all sources"`)
 	// Opened beside it, the message is in the story still.
 	beside := f.get("/s/payments.dlq/m/2?all=1&q=id+%3D+%274711%27&steps=1", "Accept", "text/html").want(http.StatusOK)
 	if got := strings.Join(beside.rows(), " "); got != "orders:1 orders:2 payments.dlq:2" {
@@ -122,7 +122,7 @@ func TestStoryReadsNoMoreThanAPageMay(t *testing.T) {
 		f.addTo(0, "id", "1", "big", big)
 	}
 	page := f.get("/?q=id+%3D+%271%27&steps=1", "Accept", "text/html").want(http.StatusOK)
-	unread := strings.Count(string(page.body), "too large to be compared here")
+	unread := strings.Count(string(page.body), "too large to compare here")
 	if n := f.fullDecodes.Load(); n != 3 || unread != 3 {
 		t.Errorf("%d messages of a quarter each were read, and %d steps are not compared", n, unread)
 	}

@@ -29,12 +29,12 @@ func TestViolations(t *testing.T) {
 	f := newFixture(t, func(_ *Config, c *archive.Config) { c.Origin.Contract = agreed })
 	f.add(message{headers: table("tenant", "acme")})
 	f.add(message{headers: table("tenant", "<other>")})
-	const mark = "The headers are not as the contract says"
+	const mark = "The headers violate the contract"
 	if marked := strings.Count(string(f.get("/").body), mark); marked != 1 {
 		t.Errorf("%d rows are marked", marked)
 	}
 	f.get("/metrics").wantText("\nheaderglass_contract_checks_total 2\n", "\nheaderglass_contract_violations_total 1\n")
-	f.get("/m/2?view=full").want(http.StatusOK).wantText("Not as the contract says", "value must be &#39;acme&#39;")
+	f.get("/m/2?view=full").want(http.StatusOK).wantText("Contract violations", "value must be &#39;acme&#39;")
 	if got := fmt.Sprint(f.get("/?q=violates()").want(http.StatusOK).rows()); got != "[2]" {
 		t.Errorf("the filter finds %s", got)
 	}

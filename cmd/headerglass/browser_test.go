@@ -412,7 +412,7 @@ func TestRowsComeWithoutWebsockets(t *testing.T) {
 	}
 	for _, until := range []string{
 		`document.querySelector("#live .word").textContent === "Every 5 s"`,
-		`document.querySelector("#toast").textContent.startsWith("Websockets do not get through")`,
+		`document.querySelector("#toast").textContent.startsWith("WebSocket unavailable")`,
 		`(window.newest = +document.querySelector("#rows tr").dataset.seq) > 0`,
 		`+document.querySelector("#rows tr").dataset.seq > window.newest`,
 	} {

@@ -78,10 +78,10 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 		"orders.dlq, queue orders.dlq, consuming; events, stream events, consuming; " +
 		"audit, copy of exchange audit, consuming"`)
 	until(t, ctx, "rate, sparkline, kept, waiting, damaged, new layouts", lines+`.every((r) =>
-		/^[\d.]+\/s$/.test(r.cells[3].innerText) && r.cells[4].offsetWidth > 50 &&
+		/^[\d.,]+\/s$/.test(r.cells[3].innerText) && r.cells[4].offsetWidth > 50 &&
 		r.querySelector(".spark path").getAttribute("d").split("L").length > 10 &&
-		+r.cells[5].innerText.replace(/\D/g, "") > 0 && /^\d+$/.test(r.cells[6].innerText) &&
-		/^\d+$/.test(r.cells[7].innerText) && /^(–|\d+)$/.test(r.cells[8].innerText))`)
+		+r.cells[5].innerText.replace(/\D/g, "") > 0 && /^[\d,]+$/.test(r.cells[6].innerText) &&
+		/^[\d,]+$/.test(r.cells[7].innerText) && /^(–|\d+)$/.test(r.cells[8].innerText))`)
 
 	do(t, ctx, "narrow to the dead letters", chromedp.Click(`table.sources tr:nth-child(3) a`))
 	until(t, ctx, "only they are listed", `location.pathname === "/s/orders.dlq/" &&

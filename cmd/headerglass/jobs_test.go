@@ -28,7 +28,7 @@ import (
 	"github.com/headerglass/headerglass/web/sources"
 )
 
-var pictures = flag.String("pictures", "", "folder that TestJobsTakeFewSteps writes the README's pictures into")
+var pictures = flag.String("pictures", "", "directory that TestJobsTakeFewSteps writes the README's picture to")
 
 // evening serves the demo's estate as it was from 20:00 to 22:00, with 5,000 messages in the queue
 // of jobs. At 21:00 a release of one of their publishers began to write retries as text, and one
@@ -218,9 +218,8 @@ func TestJobsTakeFewSteps(t *testing.T) {
 	job("kind and reason of dead letters", func(p *newcomer) {
 		p.click("orders.dlq")
 		p.click("Kinds")
-		p.sees("checkout", "OrderPlaced", "Why they died", "expired", "timeout calling payments after 30s")
+		p.sees("checkout", "OrderPlaced", "Dead-letter reasons", "expired", "timeout calling payments after 30s")
 		p.within(2)
-		p.picture("reasons")
 	})
 	job("the headers of a dead letter", func(p *newcomer) {
 		p.click("orders.dlq")
@@ -235,12 +234,10 @@ func TestJobsTakeFewSteps(t *testing.T) {
 		p.click("app_id")
 		p.sees("billing")
 		p.within(3)
-		p.picture("publisher")
 	})
 	job("bytes of the poison message", func(p *newcomer) {
 		p.click("Show the damaged messages")
-		p.click("1235")
-		p.picture("damaged")
+		p.click("1,235")
 		p.hit("Download this message")
 		select {
 		case file := <-saved:
@@ -265,7 +262,6 @@ func TestJobsTakeFewSteps(t *testing.T) {
 		p.click("21:00")
 		p.sees("What changed since 21:00", "longstr", "appeared")
 		p.within(2)
-		p.picture("changes")
 	})
 	t.Run("the story of a customer", func(t *testing.T) {
 		p := &newcomer{t: t, ctx: ctx, site: site}
@@ -278,7 +274,6 @@ func TestJobsTakeFewSteps(t *testing.T) {
 		do(t, ctx, "press Enter", chromedp.KeyEvent(kb.Enter))
 		p.sees("added", "x-death", "orders.retry", "orders.dlq", "events")
 		p.within(2)
-		p.picture("story")
 	})
 	complaints.Check(t)
 }

@@ -70,28 +70,28 @@ func pickFromPage(t *testing.T, p *publishing) {
 		t.Fatal(err)
 	}
 	do(t, ctx, "open the list", chromedp.Navigate(site+"/"))
-	until(t, ctx, "nothing is read yet", `document.body.textContent.includes("Nothing is read yet")`)
-	press(t, ctx, "The broker's queues")
+	until(t, ctx, "nothing is read yet", `document.body.textContent.includes("No source is open")`)
+	press(t, ctx, "Queues")
 	until(t, ctx, "the queues are listed", `location.pathname === "/queues" && document.readyState === "complete"`)
 	says := map[string]string{
 		"pick.classic": "None is lost.",
 		"pick.quorum":  "its delivery limit of 20",
-		"pick.stream":  "A stream is only read.",
+		"pick.stream":  "Reading a stream removes nothing",
 	}
 	for _, q := range queues {
 		do(t, ctx, "open the queues", chromedp.Navigate(site+"/queues?name="+q.name))
-		press(t, ctx, "Look…")
+		press(t, ctx, "Open…")
 		until(t, ctx, "it says what it does", fmt.Sprintf(`document.querySelector(".ask")?.textContent.includes(%q)`, says[q.name]))
 		browsertest.Axe(t, ctx, q.name)
-		press(t, ctx, "Look into it")
+		press(t, ctx, "Open queue")
 		until(t, ctx, "its messages are seen", fmt.Sprintf(
 			`location.pathname === %q && document.querySelectorAll("#rows tr[data-seq]").length === %d`, "/s/"+q.name+"/", n))
 	}
 	do(t, ctx, "open the queues", chromedp.Navigate(site+"/queues"))
 	for _, q := range queues {
-		press(t, ctx, "End "+q.name)
+		press(t, ctx, "Close "+q.name)
 		until(t, ctx, "it has ended", fmt.Sprintf(`document.readyState === "complete" &&
-			document.querySelector("[aria-label='End %s']") === null`, q.name))
+			document.querySelector("[aria-label='Close %s']") === null`, q.name))
 	}
 	complaints.Check(t)
 	for _, q := range queues[:2] {

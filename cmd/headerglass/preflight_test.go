@@ -108,7 +108,7 @@ func refusalIsTheSameEverywhere(t *testing.T, p *publishing) {
 	}
 	for _, path := range []string{"/s/temporary/", "/queues?look=temporary"} {
 		page := html.UnescapeString(string(get(t, site+path, http.StatusOK)))
-		if !strings.Contains(page, s.Error) || strings.Contains(page, "None is") || strings.Contains(page, "Look into it</b") {
+		if !strings.Contains(page, s.Error) || strings.Contains(page, "None is") || strings.Contains(page, "Open queue</b") {
 			t.Errorf("%s: %s", path, page)
 		}
 	}

@@ -15,8 +15,8 @@ import (
 func viewsAndWatches(t *testing.T, ctx context.Context, site string) {
 	t.Helper()
 	do(t, ctx, "open", chromedp.Navigate(site+"/?q=tenant+%3D+acme&cols=tenant"), chromedp.WaitReady("#rows a"))
-	until(t, ctx, "the title counts what is new", `/^\([1-9]\d*\) demo · headerglass$/.test(document.title) &&
-		document.querySelector("#views b").textContent === document.title.match(/\d+/)[0] &&
+	until(t, ctx, "the title counts what is new", `/^\([1-9][\d,]*\) demo · headerglass$/.test(document.title) &&
+		document.querySelector("#views b").textContent === document.title.match(/[\d,]+/)[0] &&
 		document.querySelector("#views span").innerText.includes("acme")`)
 	do(t, ctx, "look at the watches", chromedp.Click("#views"), chromedp.WaitVisible("#save input"))
 	until(t, ctx, "its matches, and the title without them", `document.title === "Views · demo · headerglass" &&

@@ -24,7 +24,7 @@ import (
 )
 
 const (
-	// Max is how many messages are compared at once.
+	// Max is how many messages can be compared at once.
 	Max        = 8
 	diffValues = 2000 // of one message's header table
 	diffClip   = 240  // bytes of a value that is shown
@@ -189,7 +189,7 @@ func Build(ms []facts.Message, d *fieldtable.Dialect, links address.Links) Compa
 				diff.Notes = append(
 					diff.Notes,
 					fmt.Sprintf(
-						"Message %d has more than %s header values: only the first are compared one by one, the table as a whole is all the same.",
+						"Message %d has more than %s header values: only the first are compared individually, but the table is still compared as a whole.",
 						m.Seq,
 						kit.Num(diffValues),
 					),
@@ -200,7 +200,7 @@ func Build(ms []facts.Message, d *fieldtable.Dialect, links address.Links) Compa
 				diff.Notes = append(
 					diff.Notes,
 					fmt.Sprintf(
-						"The headers of message %d are damaged at byte %s; what can be read is compared.",
+						"The headers of message %d are damaged at byte %s; the readable part is compared.",
 						m.Seq,
 						kit.Offset(damage.Offset),
 					),
@@ -237,7 +237,7 @@ func Build(ms []facts.Message, d *fieldtable.Dialect, links address.Links) Compa
 	}
 	diff.Passages = passages(ms, d)
 	if len(ms) > 1 && reordered(orders) {
-		diff.Notes = append(diff.Notes, "Fields that the messages share stand in another order on the wire.")
+		diff.Notes = append(diff.Notes, "The shared fields are in a different order on the wire.")
 	}
 	groups := make([]Group, Same+1)
 	for _, key := range rows.keys {
@@ -294,7 +294,7 @@ func sum(s []byte, whole uint64) []byte {
 	h := sha256.Sum256(s)
 	text := "SHA-256 " + hex.EncodeToString(h[:])
 	if uint64(len(s)) < whole {
-		text += " of the first " + kit.Num(len(s)) + " B, which are all that is kept"
+		text += " of the first " + kit.Num(len(s)) + " B (the rest is not stored)"
 	} else {
 		text = kit.Num(len(s)) + " B, " + text
 	}
@@ -407,7 +407,7 @@ func (c *diffCollector) value(v fieldtable.Value, path, key string, nth, level i
 		case len(text) == 0:
 			d.cell.Parts = []kit.Part{{Text: `""`}}
 		case len(text) > diffClip:
-			d.cell.Parts = append(d.cell.Parts, kit.Part{Text: fmt.Sprintf("… %s in all", kit.Size(len(v.Raw())))})
+			d.cell.Parts = append(d.cell.Parts, kit.Part{Text: fmt.Sprintf("… %s in total", kit.Size(len(v.Raw())))})
 		}
 	}
 	if at, ok := v.Timestamp(); ok && !d.cell.Removed {

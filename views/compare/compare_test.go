@@ -70,7 +70,7 @@ func TestDiff(t *testing.T) {
 			t.Errorf("missing: %s", want)
 		}
 	}
-	if len(d.Notes) != 1 || !strings.Contains(d.Notes[0], "another order") {
+	if len(d.Notes) != 1 || !strings.Contains(d.Notes[0], "different order") {
 		t.Errorf("notes %q", d.Notes)
 	}
 	if t.Failed() {

@@ -56,7 +56,7 @@ func Changes(published, delivered Message, d *fieldtable.Dialect) []Change {
 		c.table("", fieldsOf(before.Scan()), fieldsOf(after.Scan()))
 		c.tags()
 		if len(c.told) == 0 {
-			c.say(Change{{"header table written otherwise", false}})
+			c.say(Change{{"header table encoded differently", false}})
 		}
 	}
 	c.properties(published.Properties, delivered.Properties)
@@ -119,7 +119,7 @@ func (c *changes) table(path string, before, after []named) {
 		}
 	}
 	if !slices.IsSorted(order) {
-		word := "in another order"
+		word := "reordered"
 		if slices.IsSortedFunc(after, func(a, b named) int { return strings.Compare(a.name, b.name) }) {
 			word = "sorted"
 		}
@@ -222,7 +222,7 @@ func (c *changes) value(path string, before, after fieldtable.Value) {
 	case before.Tag() != after.Tag():
 		c.retag(before.Tag(), after.Tag())
 	default:
-		c.say(Change{{path, true}, {" written otherwise, with the same meaning", false}})
+		c.say(Change{{path, true}, {" encoded differently, with the same meaning", false}})
 	}
 }
 

@@ -36,7 +36,7 @@ func (c Change) word() string {
 	case c.Against == 0 && c.Count > 0:
 		return "appeared"
 	case c.Count == 0:
-		return "vanished"
+		return "disappeared"
 	}
 	return "changed"
 }

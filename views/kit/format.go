@@ -13,16 +13,13 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/plural"
 )
 
-// narrowSpace parts groups of three digits without letting them break apart.
-const narrowSpace = "\u202f"
-
-// Num writes a whole number with its digits in groups of three.
+// Num writes a whole number with commas between thousands.
 func Num[T ~int | ~int64 | ~uint64](n T) string {
 	s, sign := Itoa(n), ""
 	if s[0] == '-' {
 		sign, s = "-", s[1:]
 	}
-	if len(s) < 5 { // four digits read well as they are
+	if len(s) < 4 {
 		return sign + s
 	}
 	head := len(s) % 3
@@ -33,7 +30,7 @@ func Num[T ~int | ~int64 | ~uint64](n T) string {
 	for ; head < len(s); head += 3 {
 		groups = append(groups, s[head:head+3])
 	}
-	return sign + strings.Join(groups, narrowSpace)
+	return sign + strings.Join(groups, ",")
 }
 
 // Plural writes a count with its noun, given for one: "1 field", "12 fields".
@@ -131,8 +128,7 @@ func Visible(s []byte) templ.Component {
 	return Text(Parts(s), false)
 }
 
-// whole draws a sentence of ours in which neither a number nor an option of the command line is
-// broken into two lines.
+// whole draws a sentence of ours without breaking a command-line flag across lines.
 func whole(sentence string) templ.Component {
 	return templ.ComponentFunc(func(ctx context.Context, w io.Writer) error {
 		for i, word := range strings.Split(sentence, " ") {
@@ -144,13 +140,8 @@ func whole(sentence string) templ.Component {
 			if option {
 				b.WriteString(`<span class="option">`)
 			}
-			for j, group := range strings.Split(word, narrowSpace) {
-				if j > 0 {
-					b.WriteString(narrowSpace)
-				}
-				if err := Visible([]byte(group)).Render(ctx, &b); err != nil {
-					return err
-				}
+			if err := Visible([]byte(word)).Render(ctx, &b); err != nil {
+				return err
 			}
 			if option {
 				b.WriteString(`</span>`)

@@ -103,7 +103,7 @@ func (l *list) fields(b []byte, base, level int) {
 	for at := 0; at < len(b); {
 		num, kind, n := protowire.ConsumeTag(b[at:])
 		if n < 0 {
-			l.damage(level, base+at, "no field of a message begins here")
+			l.damage(level, base+at, "not the start of a valid field")
 			return
 		}
 		row := bodies.Row{Level: level, Offset: base + at, Name: strconv.Itoa(int(num))}
@@ -160,7 +160,7 @@ func MessagePack(b []byte, most int) (rows []bodies.Row, more bool) {
 	l := &list{max: most}
 	rest, ok := l.value(b, b, 0, "")
 	if ok && len(rest) > 0 {
-		l.damage(0, len(b)-len(rest), "octets follow the last value")
+		l.damage(0, len(b)-len(rest), "trailing bytes after the last value")
 	}
 	return l.rows, l.more
 }
@@ -236,7 +236,7 @@ func (l *list) value(all, b []byte, level int, name string) (rest []byte, ok boo
 		}
 	}
 	if err != nil {
-		return fail("the value cannot be read, or is incomplete")
+		return fail("the value is invalid or incomplete")
 	}
 	row.End = len(all) - len(rest)
 	if !l.add(row) {
@@ -255,7 +255,7 @@ func (l *list) value(all, b []byte, level int, name string) (rest []byte, ok boo
 				name = hex.EncodeToString(before[:min(len(before)-len(rest), 64)])
 			}
 			if err != nil {
-				l.damage(level+1, row.End, "a key of the map cannot be read, or is missing")
+				l.damage(level+1, row.End, "a map key is invalid or missing")
 				return nil, false
 			}
 		}

@@ -146,9 +146,9 @@ func reader(name string, b []byte) (io.Reader, error) {
 func sentence(err error) string {
 	switch {
 	case errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF):
-		return "it ends early"
+		return "the data is truncated"
 	case errors.Is(err, zstd.ErrWindowSizeExceeded), errors.Is(err, zstd.ErrDecoderSizeExceeded):
-		return "it asks for more memory than it is given"
+		return "it exceeds the memory limit"
 	}
 	return err.Error()
 }

@@ -86,7 +86,7 @@ func TestLayersAreTakenOff(t *testing.T) {
 func TestDamagedLayersShowWhatWasReadable(t *testing.T) {
 	long := []byte(strings.Repeat("0123456789", 10_000))
 	for _, tc := range []struct{ name, damage string }{
-		{"gzip", "it ends early"}, {"zstd", "it ends early"}, {"zlib", "it ends early"},
+		{"gzip", "the data is truncated"}, {"zstd", "the data is truncated"}, {"zlib", "the data is truncated"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			b := packed(t, tc.name, long)
@@ -159,7 +159,7 @@ func TestProtobuf(t *testing.T) {
 		{"a float", "15 00 00 c0 3f", "2 fixed32 \"1069547520 or 1.5\" 0-5 \n"},
 		{"a double", "09 00 00 00 00 00 00 f8 3f", "1 fixed64 \"4609434218613702656 or 1.5\" 0-9 \n"},
 		{"cut off", "08 96 01 12 07 74", "1 varint \"150\" 0-3 \n  \"\" 4-4 the value is incomplete\n"},
-		{"no field", "07", "  \"\" 0-0 no field of a message begins here\n"},
+		{"no field", "07", "  \"\" 0-0 not the start of a valid field\n"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			if got := rows(Protobuf(octets(t, tc.octets), 100)); got != tc.want {
@@ -180,8 +180,8 @@ func TestMessagePack(t *testing.T) {
 		{"octets", "c4 02 00 ff", " bin \"00ff\" 0-4 \n"},
 		{"a timestamp", "d6 ff 00 00 00 00", " timestamp \"1970-01-01T00:00:00Z\" 0-6 \n"},
 		{"a key that is no text", "81 01 c0", " map \"1 items\" 0-1 \n  01 nil \"nil\" 2-3 \n"},
-		{"a count that is not there", "df ff ff ff ff", " map \"4294967295 items\" 0-5 \n    \"\" 5-5 a key of the map cannot be read, or is missing\n"},
-		{"more behind it", "c0 c0", " nil \"nil\" 0-1 \n  \"\" 1-1 octets follow the last value\n"},
+		{"a count that is not there", "df ff ff ff ff", " map \"4294967295 items\" 0-5 \n    \"\" 5-5 a map key is invalid or missing\n"},
+		{"more behind it", "c0 c0", " nil \"nil\" 0-1 \n  \"\" 1-1 trailing bytes after the last value\n"},
 		{"nothing", "", "  \"\" 0-0 the value is missing\n"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

@@ -133,7 +133,7 @@ func barTitle(bar int, h Histogram, loc *time.Location) string {
 		}
 	}
 	if rest := h.Counts[bar] - min(told, h.Counts[bar]); len(h.Series) > 0 && rest > 0 {
-		w.WriteString("\n" + kit.Num(rest) + " another or none")
+		w.WriteString("\n" + kit.Num(rest) + " other or none")
 	}
 	return w.String()
 }

@@ -33,7 +33,7 @@ func TestBarParts(t *testing.T) {
 			}
 		})
 	}
-	if got := barTitle(0, h, time.UTC); !strings.HasSuffix(got, "UTC\n20 a\n10 b\n10 another or none") {
+	if got := barTitle(0, h, time.UTC); !strings.HasSuffix(got, "UTC\n20 a\n10 b\n10 other or none") {
 		t.Errorf("in words: %q", got)
 	}
 }

@@ -44,20 +44,20 @@ func TestCountsRead(t *testing.T) {
 		},
 		{
 			"looked at", func(n uint64) string { return facet(query.Facet{}, n) },
-			[3]string{"In 0 of 0 messages,", "In 0 of 1 message,", "In 0 of 2 messages,"},
+			[3]string{"after 0 of 0 messages:", "after 0 of 1 message:", "after 0 of 2 messages:"},
 		},
 		{
 			"rarer names", func(n uint64) string {
 				return viewtest.Render(t, KeyPanel(KeyList{More: int(n)}, nil, Histogram{}, links))
 			},
-			[3]string{"", "and 1 rarer name", "and 2 rarer names"},
+			[3]string{"", "and 1 rarer name:", "and 2 rarer names:"},
 		},
 		{
 			"nothing matches",
 			func(n uint64) string {
 				return viewtest.Render(t, Messages(Page{List: List{Empty: EmptyNoMatch, Total: n}}))
 			},
-			[3]string{"Of 0 messages kept none", "Of 1 message kept none", "Of 2 messages kept none"},
+			[3]string{"Of 0 stored messages, none", "Of 1 stored message, none", "Of 2 stored messages, none"},
 		},
 	} {
 		for n, want := range tt.want {

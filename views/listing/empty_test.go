@@ -17,10 +17,10 @@ func TestStoppedDoesNotKeepTrying(t *testing.T) {
 			html := viewtest.Render(t, Empty(p))
 			trying, stopped := strings.Contains(
 				html,
-				"keeps trying",
+				"keeps retrying",
 			), strings.Contains(
 				html,
-				"does not read on by itself",
+				"restart headerglass",
 			)
 			wantStopped, wantTrying := state == source.Stopped, state != source.Stopped && state != source.Ended
 			if stopped != wantStopped || trying != wantTrying {

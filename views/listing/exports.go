@@ -14,11 +14,11 @@ type ExportForm struct {
 func exportWords(q address.State) string {
 	switch ranged := !q.From.IsZero() || !q.To.IsZero(); {
 	case q.Q != "" && ranged:
-		return "Matching messages of this time"
+		return "Matching messages in this time range"
 	case q.Q != "":
 		return "Matching messages"
 	case ranged:
-		return "Messages of this time"
+		return "Messages in this time range"
 	}
 	return "All messages"
 }

@@ -63,7 +63,7 @@ func Overview(all []Source, links address.Links) templ.Component {
 					return templ_7745c5c3_Err
 				}
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 5, "</th><th scope=\"col\" class=\"reads\">What is read</th><th scope=\"col\">State</th><th scope=\"col\" class=\"n\">Rate</th><th scope=\"col\" class=\"spark\"><span class=\"vh\">Arrivals in the last 5 minutes</span></th><th scope=\"col\" class=\"n\">Kept</th><th scope=\"col\" class=\"n\"><abbr title=\"Messages that wait in the broker\">Waiting</abbr></th><th scope=\"col\" class=\"n\">Damaged</th><th scope=\"col\" class=\"n\"><abbr title=\"Header layouts that no message kept had more than 10 minutes ago\">New kinds</abbr></th></tr></thead> <tbody>")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 5, "</th><th scope=\"col\" class=\"reads\">Reading</th><th scope=\"col\">State</th><th scope=\"col\" class=\"n\">Rate</th><th scope=\"col\" class=\"spark\"><span class=\"vh\">Arrivals in the last 5 minutes</span></th><th scope=\"col\" class=\"n\">Stored</th><th scope=\"col\" class=\"n\"><abbr title=\"Messages ready for delivery in the broker\">Ready</abbr></th><th scope=\"col\" class=\"n\">Damaged</th><th scope=\"col\" class=\"n\"><abbr title=\"Header schemas first seen in the last 10 minutes, among stored messages\">New kinds</abbr></th></tr></thead> <tbody>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

@@ -91,7 +91,7 @@ func bodyPane(in *Opened) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 7, " were kept")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 7, " were stored")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

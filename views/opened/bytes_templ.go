@@ -28,7 +28,7 @@ func hexPane(in *Opened) templ.Component {
 		}
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 1, "<section class=\"bytespane\" id=\"bytes\" aria-labelledby=\"h-bytes\"><div class=\"head\"><button type=\"button\" class=\"icon js\" id=\"fold\" aria-controls=\"hex\" aria-expanded=\"true\" aria-label=\"Show the bytes\" title=\"Fold or show the bytes\">")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 1, "<section class=\"bytespane\" id=\"bytes\" aria-labelledby=\"h-bytes\"><div class=\"head\"><button type=\"button\" class=\"icon js\" id=\"fold\" aria-controls=\"hex\" aria-expanded=\"true\" aria-label=\"Show the bytes\" title=\"Show or hide the bytes\">")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -92,7 +92,7 @@ func hexPane(in *Opened) templ.Component {
 			}
 			if in.Pasted != nil {
 			} else if len(in.Message.Removed) > 0 {
-				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 6, "as delivered but for what redaction removed, which reads * or 00")
+				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 6, "as delivered, with redacted bytes shown as * or 00")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

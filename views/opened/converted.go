@@ -45,7 +45,7 @@ const rabbitOwnAnnotations = "x-opt-rabbitmq- x-opt-mqtt-"
 
 // lostFromAMQP10 is what RabbitMQ's conversion for AMQP 0-9-1 consumers leaves out (mc_amqpl,
 // convert_from).
-const lostFromAMQP10 = "What the conversion drops cannot be seen here: to, subject, absolute-expiry-time, group-sequence, " +
+const lostFromAMQP10 = "The conversion drops these, so they are not shown: to, subject, absolute-expiry-time, group-sequence, " +
 	"annotations whose names do not begin with x-, the milliseconds of timestamps, and the tags of binary and " +
 	"unsigned long values. Later releases of RabbitMQ 4 also leave out NaN, infinities and decimals; in a list the values " +
 	"after them move up."
@@ -106,14 +106,14 @@ func converted(m facts.Message, t fieldtable.Table) *Converted {
 		f := s.Field()
 		if _, ok := sectionOctets(f); ok {
 			certain = true
-			c.Evidence = append(c.Evidence, "the header "+kit.VisibleText(f.Name)+" holds a section in AMQP 1.0 encoding")
+			c.Evidence = append(c.Evidence, "the header "+kit.VisibleText(f.Name)+" contains a section in AMQP 1.0 encoding")
 		} else if bytes.HasPrefix(f.Name, []byte(annotationPrefix)) && !rabbitsOwn(f.Name) {
-			c.Evidence = append(c.Evidence, "the header "+kit.VisibleText(f.Name)+" is named as a message annotation")
+			c.Evidence = append(c.Evidence, "the header "+kit.VisibleText(f.Name)+" is named like a message annotation")
 		}
 	}
 	for _, name := range []string{"message_id", "correlation_id"} {
 		if strings.HasPrefix(property(m, name), uuidPrefix) {
-			c.Evidence = append(c.Evidence, "the property "+name+" is written as a UUID of AMQP 1.0 is")
+			c.Evidence = append(c.Evidence, "the property "+name+" is formatted like an AMQP 1.0 UUID")
 		}
 	}
 	if len(c.Evidence) == 0 {
@@ -132,7 +132,7 @@ func toLaidOpen(q *address.State) { q.Tab, q.At, q.Skip = address.TabLaidOpen, 0
 func jms(name, what, contentType string) *Converted {
 	return &Converted{
 		Name:     name,
-		Says:     "The body is that of " + what + " of Apache Qpid's JMS client for AMQP 0-x.",
+		Says:     "The body is " + what + " from Apache Qpid's JMS client for AMQP 0-x.",
 		Evidence: []string{"the property content_type is " + contentType},
 	}
 }

@@ -41,8 +41,8 @@ func TestConverted(t *testing.T) {
 		{"a plain UUID", []wire.Property{text("message_id", "00112233-4455-6677-8899-aabbccddeeff")}, "", ""},
 		{"an annotation", nil, "x-opt-jms-msg-type", perhaps},
 		{"RabbitMQ's own annotation", nil, "x-opt-rabbitmq-received-time", ""},
-		{"a map message", []wire.Property{text("content_type", "jms/map-message")}, "", "a map message of Apache Qpid's"},
-		{"a stream message", []wire.Property{text("content_type", "jms/stream-message")}, "", "a stream message of Apache Qpid's"},
+		{"a map message", []wire.Property{text("content_type", "jms/map-message")}, "", "a map message from Apache Qpid's"},
+		{"a stream message", []wire.Property{text("content_type", "jms/stream-message")}, "", "a stream message from Apache Qpid's"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			table := fieldtable.Table{}

@@ -61,7 +61,7 @@ func TestCountsRead(t *testing.T) {
 		},
 		{
 			"values read alike", func(n int) string { return alike(n, 0) },
-			[3]string{"reads 0 values as shown", "reads 1 value as shown", "reads 2 values as shown"},
+			[3]string{"decodes 0 values as shown", "decodes 1 value as shown", "decodes 2 values as shown"},
 		},
 		{
 			"values read otherwise", func(n int) string { return alike(max(n, 1), max(n, 1)) },

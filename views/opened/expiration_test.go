@@ -31,7 +31,7 @@ func TestExpirationOfQpidIsATime(t *testing.T) {
 			if !tt.noted {
 				return
 			}
-			if row.Notes[0].Text != "the time at which it expires" || row.Notes[0].Guess != tt.guess {
+			if row.Notes[0].Text != "expiry time" || row.Notes[0].Guess != tt.guess {
 				t.Errorf("%+v", row.Notes[0])
 			}
 			if got := row.Notes[1].Time.UnixMilli(); got != 1700000000123 {

@@ -16,13 +16,13 @@ import (
 // Inside is what a body is wrapped in, or a form of its octets that can be laid open.
 type Inside struct {
 	Name string // of the outermost: "gzip", "base64", "MessagePack" …
-	Kept int    // how many octets of the body were kept, where that is not all of them
+	Kept int    // how many octets of the body were stored, where that is not all of them
 	// What follows is only read on its tab.
 	Layers   []layers.Layer
 	Contents string // the name of what is inside of all layers; "": text, or nothing that is known
 	Part     *LaidOpen
 	Text     []kit.Part
-	JSON     bool // Text is JSON, laid out
+	JSON     bool // Text is JSON, formatted
 	Dump     []kit.DumpRow
 	Size     int // octets inside of all layers
 	Shown    int // of them, as text or as a dump
@@ -136,7 +136,7 @@ func unwrapped(one layers.Layer) string {
 	says := kit.Size(len(one.Inside)) + " inside"
 	switch {
 	case one.Damage != "":
-		says += "; it cannot be unpacked further: " + one.Damage
+		says += "; decoding stopped: " + one.Damage
 	case one.More:
 		says = "more than " + says + ", of which this is the beginning"
 	}

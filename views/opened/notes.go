@@ -50,6 +50,6 @@ func expirationNotes(text []byte, d *fieldtable.Dialect, now time.Time) []Note {
 	if _, ok := ts.Time(); !ok {
 		return nil
 	}
-	meaning := Note{Text: "the time at which it expires", Guess: d.TimestampUnit() != fieldtable.Milliseconds}
+	meaning := Note{Text: "expiry time", Guess: d.TimestampUnit() != fieldtable.Milliseconds}
 	return append([]Note{meaning}, timestampNotes(ts, now)...)
 }

@@ -83,15 +83,15 @@ func (p *Passage) outcome() string {
 	case source.Rejected:
 		return "rejected" + after
 	case source.Requeued:
-		return "given back to the queue" + after
+		return "requeued" + after
 	case source.Closed:
-		return "the channel ended before an answer" + after
+		return "unsettled when the channel closed" + after
 	case source.Missed:
-		return "not known: some of this connection passed unread"
+		return "unknown: part of this connection was not decoded"
 	}
 	switch {
 	case p.Method == source.Publish:
-		return "the publisher asked for no confirm"
+		return "publisher confirms are off"
 	case p.NoAck:
 		return "needs no acknowledgement"
 	}

@@ -59,7 +59,7 @@ func uuidNote(s []byte) (Note, bool) {
 	case version == '7': // section 5.7: the first 48 bits are Unix milliseconds
 		ms, _ := strconv.ParseInt(string(s[:8])+string(s[9:13]), 16, 64)
 		n.Time = time.UnixMilli(ms).UTC()
-		n.Text = "UUID version 7, made " + kit.Stamp(n.Time)
+		n.Text = "UUID version 7, created " + kit.Stamp(n.Time)
 	case version >= '1' && version <= '8':
 		n.Text = "UUID version " + string(version)
 	}

@@ -15,7 +15,7 @@ func TestRecognise(t *testing.T) {
 		{"id", "6F1C2D0E-8C1B-4D3E-9A53-FF7E0D2A91AA", "guess: UUID version 4"},
 		{"id", "00000000-0000-0000-0000-000000000000", "guess: nil UUID"},
 		// RFC 9562, appendix A.6.
-		{"id", "017f22e2-79b0-7cc3-98c4-dc0c0c07398f", "guess: UUID version 7, made 2022-02-22 19:22:22 UTC"},
+		{"id", "017f22e2-79b0-7cc3-98c4-dc0c0c07398f", "guess: UUID version 7, created 2022-02-22 19:22:22 UTC"},
 		{"id", "6f1c2d0e-8c1b-4d3e-9a53-ff7e0d2a91ag", ""},
 		{"id", "6f1c2d0e-8c1b-4d3e-9a53-ff7e0d2a91a", ""},
 		{"at", "2026-11-29T03:04:05.0000000Z", "guess: time 2026-11-29 03:04:05 UTC, 10 h ago"},

@@ -53,11 +53,11 @@ func TestRepeatedNames(t *testing.T) {
 		want  string
 	}{
 		{"few stand each", 3, address.State{}, "a tenant tenant tenant large b"},
-		{"many stand together", 5000, address.State{}, "a tenant×5000 large b"},
-		{"by name", 5000, address.State{Sorted: true}, "a b large tenant×5000"},
-		{"by size", 5000, address.State{BySize: true}, "tenant×5000 large a b"},
+		{"many stand together", 5000, address.State{}, "a tenant×5,000 large b"},
+		{"by name", 5000, address.State{Sorted: true}, "a b large tenant×5,000"},
+		{"by size", 5000, address.State{BySize: true}, "tenant×5,000 large a b"},
 		{"few by size", 3, address.State{BySize: true}, "large tenant tenant tenant a b"},
-		{"by sender", 5000, address.State{Packs: true}, " a tenant×5000 large b"},
+		{"by sender", 5000, address.State{Packs: true}, " a tenant×5,000 large b"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			tree := treeOf(t, repeatedTable(c.n), c.state)

@@ -492,9 +492,9 @@ func nameNote(name []byte) (note string, common bool) {
 		case i == 0:
 			return "name does not begin with a letter, $ or #", r == '_'
 		case r == '-' || r == '.' || r == ':' || r == '/':
-			note, common = "name holds "+string(r), true
+			note, common = "name contains "+string(r), true
 		default:
-			return "name holds " + kit.VisibleText([]byte(string(r))), false
+			return "name contains " + kit.VisibleText([]byte(string(r))), false
 		}
 	}
 	return note, common

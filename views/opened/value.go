@@ -27,7 +27,7 @@ type Value struct {
 	Quoted  bool       // drawn between quotation marks that are not part of the text
 	Dump    []kit.DumpRow
 	Notes   []Note
-	JSON    []kit.Part // a text that reads as JSON, laid out; nil = it does not
+	JSON    []kit.Part // a text that reads as JSON, formatted; nil = it does not
 
 	Size int // bytes of the whole value, for texts and bytes
 	// Clipped says that Parts or Dump hold only the beginning. All or AllDump then hold the rest of

@@ -109,7 +109,7 @@ func buildDeaths(t fieldtable.Table, o TreeOptions) (d Deaths, ok bool) {
 	}
 	d.URL = b.at(field.Offset, 0)
 	if facts.Without(b.Removed, field.Value) {
-		d.Odd = "The header was stored without its value: redaction removes it."
+		d.Odd = "The header's value was removed by redaction."
 		return d, true
 	}
 	array, isArray := field.Value.Array()
@@ -265,11 +265,11 @@ func reasonWords(reason string) string {
 	case "rejected":
 		return "a consumer rejected it without requeueing"
 	case "expired":
-		return "it outlived its time to live"
+		return "its TTL expired"
 	case "maxlen":
 		return "the queue was over its length limit"
 	case "delivery_limit":
-		return "it was returned more often than the quorum queue allows"
+		return "it exceeded the quorum queue's delivery limit"
 	default:
 		return ""
 	}
@@ -302,5 +302,5 @@ func deathsSentence(d *Deaths) string {
 	case uncounted > 1:
 		s += "; " + kit.Plural(uncounted, "entry") + " have no usable count"
 	}
-	return s + ". The latest stands first, as RabbitMQ writes it; a time is that of an entry's first death."
+	return s + ". Newest first, as RabbitMQ writes it; each time is the entry's first death."
 }

@@ -118,7 +118,7 @@ func TestDeathsWithoutUsableCounts(t *testing.T) {
 			d := deathsOf(t, encode.Table(func(e *encode.Encoder) {
 				e.Array("x-death", func(e *encode.Encoder) { two(e); c.other(e) })
 			}))
-			if got := deathsSentence(d); !strings.HasPrefix(got, c.want+" The latest") {
+			if got := deathsSentence(d); !strings.HasPrefix(got, c.want+" Newest first") {
 				t.Errorf("says %q", got)
 			}
 		})
@@ -158,7 +158,7 @@ func TestFlatDeaths(t *testing.T) {
 			}
 			f := d.Flat[0]
 			if f.When != "first" || f.Queue.text() != "orders" || f.Reason.text() != "expired" || !f.Exchange.empty() ||
-				f.Reading != "it outlived its time to live" || f.URL == "" || d.Missing != (c.name == "alone") {
+				f.Reading != "its TTL expired" || f.URL == "" || d.Missing != (c.name == "alone") {
 				t.Errorf("%+v", f)
 			}
 		})

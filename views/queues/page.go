@@ -50,7 +50,7 @@ func (p Page) count() string {
 	of := fmt.Sprintf(" of %s", kit.Plural(p.Total, "queue"))
 	switch shown := len(p.List); {
 	case shown < p.Matching:
-		return fmt.Sprintf("%s of %s with such a name; narrow it to see the others", kit.Num(shown), kit.Num(p.Matching))
+		return fmt.Sprintf("%s of %s matching queues; narrow the search to see the others", kit.Num(shown), kit.Num(p.Matching))
 	case p.Find != "":
 		return kit.Num(shown) + of
 	}
@@ -97,15 +97,15 @@ func target(q source.Queue) string {
 func (p *Pick) does(q source.Queue, checked source.Preflight) []string {
 	if q.Type == "stream" {
 		return []string{
-			"A stream is only read. Nothing is taken out of it, and nothing changes for others.",
-			"Reading ends after " + hold(p.Hold) + ", or when you end it.",
+			"Reading a stream removes nothing and does not affect other consumers.",
+			"Reading ends after " + hold(p.Hold) + ", or when you close the source.",
 		}
 	}
 	list := []string{
-		fmt.Sprintf("Up to %s are held unacknowledged. No other consumer gets these meanwhile.",
+		fmt.Sprintf("Up to %s are held unacked. Other consumers cannot receive them meanwhile.",
 			kit.Plural(p.Window, "message")),
-		"All of them are given back after " + hold(p.Hold) +
-			", or when you end it. They are then marked as redelivered.",
+		"All of them are requeued after " + hold(p.Hold) +
+			", or when you close the source. They are then marked as redelivered.",
 	}
 	switch {
 	case checked.Harmless():
@@ -113,13 +113,13 @@ func (p *Pick) does(q source.Queue, checked source.Preflight) []string {
 	case checked.Verdict != "" || !q.Counts(): // the findings say what else happens
 		return list
 	}
-	after := "its delivery limit, which is 20 on RabbitMQ 4 unless something sets another"
+	after := "its delivery limit, which defaults to 20 on RabbitMQ 4"
 	if q.Limited {
 		after = fmt.Sprintf("its delivery limit of %s", kit.Num(q.DeliveryLimit))
 	}
 	return append(list,
-		"This queue counts deliveries. Each message that is given back comes one nearer to "+after+
-			"; beyond it the queue drops or dead-letters the message. Peek stops at half of it.",
+		"This queue counts deliveries. Each requeue counts toward "+after+
+			"; beyond that, the queue drops or dead-letters the message. Peek stops at half the limit.",
 	)
 }
 
@@ -127,11 +127,11 @@ func (p *Pick) does(q source.Queue, checked source.Preflight) []string {
 func (p *Pick) refused(q source.Queue, checked source.Preflight) string {
 	switch {
 	case p.full():
-		return fmt.Sprintf("%s are open from this page, which is the most. End one first.", kit.Plural(p.Most, "source"))
+		return fmt.Sprintf("%s are open from this page, which is the limit. Close one first.", kit.Plural(p.Most, "source"))
 	case checked.Verdict != "":
 		return checked.Refusal
 	case q.Counts() && q.Type != "stream" && !p.Counted:
-		return "This explorer may not do that to a queue that counts deliveries" + p.Remedy + "."
+		return "Peeking at a queue with a delivery limit is not allowed" + p.Remedy + "."
 	}
 	return ""
 }
@@ -139,11 +139,11 @@ func (p *Pick) refused(q source.Queue, checked source.Preflight) string {
 // copies says what a copy of an exchange does.
 func (p *Pick) copies() []string {
 	return []string{
-		"The broker copies what the exchange routes from now on into a queue of the explorer's own.",
+		"From now on, the broker copies the exchange's messages to a temporary queue owned by headerglass.",
 		"A message that matches only this binding is no longer returned to a publisher that set the mandatory flag.",
 		"The exchange is checked first. The copy is refused if it is known to take messages from a consumer or " +
 			"from an alternate exchange.",
-		"That queue goes after " + hold(p.Hold) + ", or when you end it.",
+		"The temporary queue is deleted after " + hold(p.Hold) + ", or when you close the source.",
 	}
 }
 

@@ -38,7 +38,7 @@ func display(zone string) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = choice("zone", "Times", "page", zone, "local", "This computer's zone").Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = choice("zone", "Times", "page", zone, "local", "Local time zone").Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

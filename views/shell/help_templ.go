@@ -89,7 +89,7 @@ func help(links address.Links) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 7, "</tbody></table><p class=\"m\">A header's name stands bare, or in double quotes; a text stands in single quotes. Names with <code>$</code> are properties and facts of the delivery.</p></section><section><h3>Keys</h3><table class=\"plain keys-table\"><caption class=\"vh\">Keys</caption> <tbody>")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 7, "</tbody></table><p class=\"m\">Write header names bare or in double quotes, and strings in single quotes. Names with <code>$</code> are properties and delivery fields.</p></section><section><h3>Keys</h3><table class=\"plain keys-table\"><caption class=\"vh\">Keys</caption> <tbody>")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -180,7 +180,7 @@ func help(links address.Links) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 17, "\">Inspect bytes from elsewhere</a>, pasted or from a file, as if they were a message's.</p><p class=\"m js\">They are off while you type, and can be switched off under Display.</p></section></div></div>")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 17, "\">Inspect bytes from elsewhere</a>, pasted or from a file, like a message's headers.</p><p class=\"m js\">Shortcuts are ignored while you type, and can be turned off under Display.</p></section></div></div>")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

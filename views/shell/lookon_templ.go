@@ -82,7 +82,7 @@ func LookOn(p Frame, name string, s source.Status) templ.Component {
 					return templ_7745c5c3_Err
 				}
 			} else {
-				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 6, "<button type=\"submit\" title=\"They are held as the others are, and given back with them\">Look at ")
+				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 6, "<button type=\"submit\" title=\"They stay unacked and are requeued with the others\">Peek at ")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

@@ -34,70 +34,70 @@ type conduct struct {
 
 // conductOf words what the source does.
 func conductOf(s source.Status) conduct {
-	c := conduct{class: "safe", icon: "shield", badge: string(s.Mode), doing: "Nothing is consumed at the moment."}
+	c := conduct{class: "safe", icon: "shield", badge: string(s.Mode), doing: "Nothing is being consumed."}
 	switch s.Mode {
 	case source.Peek:
-		c.badge = "peek: holds " + kit.Num(s.Held) + ", returns " + plural.Verb(s.Held, "it", "them") + " on exit"
-		c.doing = "Messages are taken without acknowledging them, kept from other consumers while they are held, " +
+		c.badge = "peek: holds " + kit.Num(s.Held) + ", requeues " + plural.Verb(s.Held, "it", "them") + " on exit"
+		c.doing = "Messages are held unacked, which hides them from other consumers, " +
 			"and then requeued."
 		if s.Preflight.Harmless() {
 			c.doing += " None is removed."
 		}
-		c.exit = "On exit what is held, " + kit.Plural(s.Held, "message") +
-			", is requeued and flagged as redelivered. " +
+		c.exit = "On exit, " + kit.Plural(s.Held, "unacked message") + " " + plural.Verb(s.Held, "is", "are") +
+			" requeued and flagged as redelivered. " +
 			"If the process is killed, the broker requeues them itself."
 		if s.Held == 0 {
-			c.exit = "On exit there is nothing to give back at the moment."
+			c.exit = "There is currently nothing to requeue on exit."
 		}
 		if s.Browsing {
 			c.badge = "peek: takes nothing"
-			c.doing = "The broker lets the queue be browsed: no message is taken, none counts as delivered, and other " +
-				"consumers get each of them as ever."
-			c.exit = "On exit there is nothing to give back."
+			c.doing = "The broker supports browsing: no message is removed or counted as delivered, and other " +
+				"consumers receive them as usual."
+			c.exit = "There is nothing to requeue on exit."
 		}
 	case source.Drain:
-		c.class, c.icon, c.badge, c.acked = "takes", "drain", "drain: removes messages", "Acknowledged, so removed"
-		c.doing = "Each message is acknowledged with basic.ack once it is stored here: it leaves the queue for good."
-		c.exit = "On exit what is stored has been acknowledged; what is still under way goes back to the queue. " +
-			"Messages kept only in memory are gone with this process."
+		c.class, c.icon, c.badge, c.acked = "takes", "drain", "drain: removes messages", "Acked and removed"
+		c.doing = "Each message is acknowledged with basic.ack once it is stored here, which permanently removes it from the queue."
+		c.exit = "On exit, stored messages have been acked and messages in flight are requeued. " +
+			"Messages stored only in memory are lost."
 		if s.History != nil {
-			c.exit = "On exit what is on disk has been acknowledged, and the next start shows it again; " +
-				"what is still under way goes back to the queue."
+			c.exit = "On exit, messages on disk have been acked and are shown again after a restart; " +
+				"messages in flight are requeued."
 		}
 		if s.Undrained {
 			c.class, c.icon = "safe", "shield"
-			c.badge, c.acked = "drain: this queue keeps its messages", "Acknowledged, removing nothing"
-			c.doing = "What is acknowledged here stays in the queue: its consumers remove nothing."
+			c.badge, c.acked = "drain: this queue keeps its messages", "Acked, not removed"
+			c.doing = "Acked messages stay in this queue: its consumers are non-destructive."
 		}
 	case source.Copy:
-		c.badge, c.acked = "copy: own queue", "Acknowledged in the explorer's own queue"
-		c.doing = "The explorer has a queue of its own, bound beside the others and deleted with it."
+		c.badge, c.acked = "copy: own queue", "Acked in the temporary queue"
+		c.doing = "headerglass binds its own temporary queue alongside the existing ones."
 		if s.Preflight.Harmless() {
 			c.badge = "copy: takes nothing"
-			c.doing += " What other consumers get does not change."
+			c.doing += " Other consumers are not affected."
 		}
-		c.exit = "On exit the explorer's own queue is deleted with what is left in it."
+		c.exit = "On exit, the temporary queue is deleted with any remaining messages."
 	case source.Stream:
-		c.badge, c.acked = "stream: reads only", "Acknowledged to get more, removing nothing"
+		c.badge, c.acked = "stream: reads only", "Acked for credit, not removed"
 		c.doing = "A stream is read at an offset. Reading removes nothing and other readers are not affected."
 		if len(s.StreamFilters) > 0 {
-			c.doing += " Only messages that the stream filter wants are shown, so offsets between them are missing here."
+			c.doing += " Only messages that match the stream filter are shown, so offsets have gaps."
 		} else if s.OffsetGaps > 0 {
-			c.doing += " Offsets between those shown are not delivered over AMQP 0-9-1: entries that a stream client has " +
-				"compressed, which only the stream protocol reads, or messages that the stream keeps no longer."
+			c.doing += " Missing offsets are not delivered over AMQP 0-9-1: they are entries compressed by a stream " +
+				"client, which only the stream protocol can read, or messages that the stream no longer retains."
 		}
-		c.exit = "On exit the consumer is cancelled; the stream stays as it is."
+		c.exit = "On exit, the consumer is cancelled; the stream is unchanged."
 	case source.Replay:
 		c.badge = "replay: files, no broker"
-		c.doing = "The messages come from files. No broker is connected, and the files stay as they are."
+		c.doing = "The messages come from files. No broker is connected, and the files are not modified."
 	case source.Relayed:
-		c.badge = "relay: passes everything on"
-		c.doing = "Clients connect here in place of the broker. Every byte is passed on as it is, in both directions, " +
-			"and read along; nothing is added, and nobody waits for the explorer."
-		c.exit = "On exit the connections that pass through here end, as when a broker goes away."
+		c.badge = "relay: forwards everything"
+		c.doing = "Clients connect here instead of to the broker. Every byte is forwarded unchanged in both directions " +
+			"and decoded on the side; nothing is added, and decoding never blocks traffic."
+		c.exit = "On exit, relayed connections are closed, as if the broker had stopped."
 	case source.Demo:
-		c.badge = "demo: made-up messages, built-in broker"
-		c.doing = "The messages are made up by this process and read from an AMQP endpoint that it has built in. " +
+		c.badge = "demo: sample messages, built-in broker"
+		c.doing = "This process generates the messages and reads them from a built-in AMQP endpoint. " +
 			"No broker is connected and no queue is touched."
 	}
 	if s.Preflight.Verdict == source.Refuse {
@@ -166,70 +166,70 @@ func safetyFacts(s source.Status, now time.Time) []fact {
 		if s.Window > 0 {
 			held += " of " + kit.Num(s.Window)
 		}
-		add("Held now, unacknowledged", held)
+		add("Held unacked", held)
 		add("Held since", when(s.HeldSince))
-		add("Given back at the latest", when(s.GiveBackAt))
-		add("Given back so far", kit.Num(s.GivenBack))
+		add("Requeue deadline", when(s.GiveBackAt))
+		add("Requeued so far", kit.Num(s.GivenBack))
 	}
 	if name := conductOf(s).acked; name != "" && (s.Acknowledged > 0 || s.Mode == source.Drain) {
 		add(name, kit.Num(s.Acknowledged))
 	}
-	counted("Delivered again, kept once", s.Known)
+	counted("Duplicate redeliveries skipped", s.Known)
 	if s.Mode == source.Stream && s.StreamOffset >= 0 {
 		add("Offset of the last message", kit.Num(s.StreamOffset))
 	}
 	foreign("Stream filter", strings.Join(s.StreamFilters, ", "))
 	counted("Offsets not delivered", s.OffsetGaps)
-	counted("Delivered and not wanted by the filter", s.LeftOut)
+	counted("Delivered but filtered out", s.LeftOut)
 	if !s.ObservedAt.IsZero() {
-		add("Waiting in the queue", kit.Num(s.Ready))
+		add("Ready in the queue", kit.Num(s.Ready))
 		add("Other consumers", kit.Num(s.Consumers))
-		add("Asked the broker", when(s.ObservedAt))
+		add("Last checked", when(s.ObservedAt))
 	}
 	foreign("Queue type", s.QueueType)
 	foreign("Policy", s.Policy)
 	counted("Delivery limit", s.DeliveryLimit)
-	counted("Given back before, at most", s.DeliveryCount)
+	counted("Highest delivery count", s.DeliveryCount)
 	if s.Mode == source.Drain {
-		counted("Under way at most, now", s.Prefetch)
+		counted("Current prefetch limit", s.Prefetch)
 	}
-	counted("Left out, since undeliverable", s.Undeliverable)
+	counted("Skipped as undeliverable", s.Undeliverable)
 	state := s.State.String()
 	if since := when(s.Since); since != "" {
 		state += " since " + since
 	}
 	add("State", state)
 	add("Next attempt", when(s.NextAttempt))
-	counted("Connections made again", s.Reconnects)
+	counted("Reconnects", s.Reconnects)
 	if n := len(s.Gaps); n > 0 {
 		last := s.Gaps[n-1]
-		add("Not connected, and not copied", kit.Plural(n, "time")+", last from "+when(last.From)+" to "+when(last.To))
+		add("Disconnected, not copied", kit.Plural(n, "time")+", last from "+when(last.From)+" to "+when(last.To))
 	}
 	if r := s.Relay; r != nil {
-		add("Connections now", kit.Num(r.Open))
-		add("Connections since the start", kit.Num(r.Accepted))
-		add("Passed on", kit.Size(r.Forwarded))
-		counted("Connections that passed unread", r.Foreign)
+		add("Open connections", kit.Num(r.Open))
+		add("Connections since startup", kit.Num(r.Accepted))
+		add("Forwarded", kit.Size(r.Forwarded))
+		counted("Connections not decoded", r.Foreign)
 		if r.Overlooked > 0 {
-			add("Passed on and not read", kit.Size(r.Overlooked)+" at "+kit.Plural(r.Gaps, "place"))
+			add("Forwarded but not decoded", kit.Size(r.Overlooked)+" in "+kit.Plural(r.Gaps, "gap"))
 		}
 	}
 	if s.Mode.AtBroker() || s.Relay != nil {
 		foreign("Broker", strings.TrimSpace(s.Product+" "+s.Version))
-		foreign("Address", s.URL)
+		foreign("URL", s.URL)
 	}
 	kept := kit.Plural(s.Kept.Messages, "message") + ", " + kit.Size(s.Kept.Bytes)
 	if s.Kept.MaxBytes > 0 {
 		kept += " of " + kit.Size(s.Kept.MaxBytes)
 	}
-	add("Kept here", kept)
-	add("Oldest kept", when(s.Kept.Oldest))
-	counted("Made way for newer ones", s.Kept.Evicted)
+	add("Stored here", kept)
+	add("Oldest stored", when(s.Kept.Oldest))
+	counted("Evicted", s.Kept.Evicted)
 	if sp := s.History; sp != nil {
 		add("In memory since", when(s.Kept.InMemory))
 		add("On disk", kit.Plural(sp.Messages, "message")+", "+kit.Size(sp.Bytes)+" of "+kit.Size(sp.MaxBytes))
-		counted("Dropped from disk for newer ones", sp.Dropped)
-		counted("Lost on disk by damage", sp.Lost)
+		counted("Evicted from disk", sp.Dropped)
+		counted("Lost to disk corruption", sp.Lost)
 		for _, d := range sp.Damage {
 			foreign("Damaged on disk", d)
 		}
@@ -252,16 +252,16 @@ func LookedAt(s source.Status) string {
 	if s.Mode != source.Peek || s.Browsing || s.Held == 0 || s.Ready == 0 || s.ObservedAt.IsZero() {
 		return ""
 	}
-	return kit.Num(s.Held) + " of " + kit.Num(s.Held+s.Ready) + " looked at"
+	return kit.Num(s.Held) + " of " + kit.Num(s.Held+s.Ready) + " peeked"
 }
 
 // keptWords say how much is kept, and with a history since when.
 func keptWords(s source.Status, now time.Time) string {
 	if looked := LookedAt(s); looked != "" && s.History == nil {
-		return looked + " · " + kit.Num(s.Kept.Messages) + " kept"
+		return looked + " · " + kit.Num(s.Kept.Messages) + " stored"
 	}
 	if s.History == nil {
-		return kit.Num(s.Kept.Messages) + " kept"
+		return kit.Num(s.Kept.Messages) + " stored"
 	}
 	var words []string
 	if t := s.Kept.InMemory; !t.IsZero() {
@@ -296,7 +296,7 @@ func keptTitle(s source.Status) string {
 		t = kit.Plural(k.Messages, "message") + "; in memory " + t
 	}
 	if k.Evicted > 0 {
-		t += "; " + kit.Plural(k.Evicted, "older one") + " made way"
+		t += "; " + kit.Num(k.Evicted) + " evicted"
 	}
 	return t
 }
@@ -308,9 +308,9 @@ func notes(s source.Status) []string {
 	}
 	first := "The history is damaged: " + s.History.Damage[0]
 	if more := len(s.History.Damage) - 1; more > 0 {
-		first += "; and " + kit.Plural(uint64(more), "more place") + ", " + kit.Plural(s.History.Lost, "message") + " lost in all"
+		first += "; and " + kit.Plural(uint64(more), "more error") + ", " + kit.Plural(s.History.Lost, "message") + " lost in total"
 	}
-	return append([]string{first + ". What else is there is shown."}, s.Notes...)
+	return append([]string{first + ". The remaining messages are shown."}, s.Notes...)
 }
 
 // TroubleWords say since when something is wrong and what comes next.

@@ -29,8 +29,8 @@ func TestSafety(t *testing.T) {
 	}
 	html := viewtest.Render(t, BrokerStrip(held, viewtest.Now))
 	for _, part := range []string{
-		"peek: holds 1, returns it on exit · shared with 2 other consumers", "On exit what is held, 1 message, is requeued", "1 of 1000", "13 min", "Given back so far", "quorum", "Waiting in the queue",
-		"Connections made again", "Delivered again, kept once",
+		"peek: holds 1, requeues it on exit · shared with 2 other consumers", "On exit, 1 unacked message is requeued", "1 of 1,000", "13 min", "Requeued so far", "quorum", "Ready in the queue",
+		"Reconnects", "Duplicate redeliveries skipped",
 	} {
 		if !strings.Contains(html, part) {
 			t.Errorf("no %q", part)
@@ -51,7 +51,7 @@ func TestSafety(t *testing.T) {
 		History: &source.History{Messages: 1204, Dropped: 7, Bytes: 3 << 20, MaxBytes: 1 << 30},
 	}
 	html = viewtest.Render(t, BrokerStrip(recorded, viewtest.Now))
-	for _, part := range []string{"the next start shows it again", "1204 messages, 3.0 MiB of 1.0 GiB", "Dropped from disk"} {
+	for _, part := range []string{"shown again after a restart", "1,204 messages, 3.0 MiB of 1.0 GiB", "Evicted from disk"} {
 		if !strings.Contains(html, part) {
 			t.Errorf("no %q with a history", part)
 		}
@@ -65,7 +65,7 @@ func TestSafety(t *testing.T) {
 	recorded.Notes = []string{"left out"}
 	html = viewtest.Render(t, BrokerStrip(recorded, viewtest.Now))
 	for _, part := range []string{
-		"The history is damaged: 1.log at offset 3; and 1 more place, 7 messages lost in all. ", "left out", "Lost on disk", "&lt;b&gt;",
+		"The history is damaged: 1.log at offset 3; and 1 more error, 7 messages lost in total. ", "left out", "Lost to disk", "&lt;b&gt;",
 	} {
 		if !strings.Contains(html, part) {
 			t.Errorf("no %q with a damaged history", part)
@@ -169,9 +169,9 @@ func TestEveryModeIsWorded(t *testing.T) {
 				}
 			}
 			want := map[source.Mode]string{
-				source.Drain:  "Acknowledged, so removed",
-				source.Copy:   "Acknowledged in the explorer's own queue",
-				source.Stream: "Acknowledged to get more, removing nothing",
+				source.Drain:  "Acked and removed",
+				source.Copy:   "Acked in the temporary queue",
+				source.Stream: "Acked for credit, not removed",
 			}[m]
 			if acknowledged != want {
 				t.Errorf("acknowledging is called %q, want %q", acknowledged, want)
@@ -220,12 +220,12 @@ func TestBrowsingAndUndrained(t *testing.T) {
 		has, not []string
 	}{
 		{"browsing", source.Status{Mode: source.Peek, Browsing: true, Window: 10},
-			[]string{"peek: takes nothing", "none counts as delivered"}, []string{"basic.nack", "Held now", "returns"}},
+			[]string{"peek: takes nothing", "or counted as delivered"}, []string{"basic.nack", "Held unacked", "requeues"}},
 		{
 			"undrained",
 			source.Status{Mode: source.Drain, Undrained: true, Acknowledged: 7},
-			[]string{"this queue keeps its messages", "Acknowledged, removing nothing"},
-			[]string{"so removed", "for good", "badge takes"},
+			[]string{"this queue keeps its messages", "Acked, not removed"},
+			[]string{"and removed", "permanently", "badge takes"},
 		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -253,11 +253,11 @@ func TestCountsRead(t *testing.T) {
 	}{
 		{
 			"held", func(n uint64) string { return conductOf(source.Status{Mode: source.Peek, Held: n}).badge },
-			[3]string{"holds 0, returns them", "holds 1, returns it", "holds 2, returns them"},
+			[3]string{"holds 0, requeues them", "holds 1, requeues it", "holds 2, requeues them"},
 		},
 		{
 			"given back", func(n uint64) string { return conductOf(source.Status{Mode: source.Peek, Held: n}).exit },
-			[3]string{"nothing to give back", "what is held, 1 message, is", "what is held, 2 messages, is"},
+			[3]string{"nothing to requeue", "1 unacked message is", "2 unacked messages are"},
 		},
 		{
 			"shared", func(n uint64) string { return conductOf(source.Status{Mode: source.Drain, Consumers: n}).badge },
@@ -265,7 +265,7 @@ func TestCountsRead(t *testing.T) {
 		},
 		{
 			"evicted", func(n uint64) string { return keptTitle(source.Status{Kept: source.Kept{Evicted: n}}) },
-			[3]string{"0 B", "1 older one made way", "2 older ones made way"},
+			[3]string{"0 B", "1 evicted", "2 evicted"},
 		},
 	} {
 		for n, want := range tt.want {
@@ -285,12 +285,12 @@ func TestGapsInAStreamAreExplained(t *testing.T) {
 		s        source.Status
 		has, not string
 	}{
-		{"none", source.Status{Mode: source.Stream}, "reads only", "offsets between"},
+		{"none", source.Status{Mode: source.Stream}, "reads only", "offsets have gaps"},
 		{"a filter", source.Status{
 			Mode:          source.Stream,
 			StreamFilters: []string{"eu"},
 			OffsetGaps:    3,
-		}, "that the stream filter wants", "compressed"},
+		}, "that match the stream filter", "compressed"},
 		{"no filter", source.Status{Mode: source.Stream, OffsetGaps: 3}, "compressed", "stream filter"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -318,7 +318,7 @@ func TestHowFar(t *testing.T) {
 		change func(*source.Status)
 		want   string
 	}{
-		{"a window", func(*source.Status) {}, "1000 of 5200 looked at"},
+		{"a window", func(*source.Status) {}, "1,000 of 5,200 peeked"},
 		{"all", func(s *source.Status) { s.Ready = 0 }, ""},
 		{"not asked", func(s *source.Status) { s.ObservedAt = time.Time{} }, ""},
 		{"drained", func(s *source.Status) { s.Mode = source.Drain }, ""},
