@@ -11,10 +11,12 @@ require (
 	github.com/alecthomas/mango-kong v0.1.0
 	github.com/chromedp/cdproto v0.162.1
 	github.com/chromedp/chromedp v0.24.8
+	github.com/dlclark/regexp2 v1.12.0
 	github.com/dustin/go-humanize v1.1.0
 	github.com/getkin/kin-openapi v0.154.0
 	github.com/go-chi/chi/v5 v5.5.0
 	github.com/gofrs/flock v0.13.2
+	github.com/google/flatbuffers v26.12.11+incompatible
 	github.com/gopacket/gopacket v1.8.0
 	github.com/gorilla/websocket v1.5.3
 	github.com/klauspost/compress v1.21.0
@@ -29,21 +31,16 @@ require (
 	github.com/tdewolff/minify/v2 v2.25.0
 	github.com/willabides/kongplete v0.4.0
 	github.com/xdg-go/scram v1.4.1
+	github.com/yuin/goldmark v1.8.8
+	go.etcd.io/bbolt v1.5.0
 	go.uber.org/goleak v1.3.0
 	golang.org/x/crypto v0.62.0
+	golang.org/x/exp v0.0.0-20261211212107-2c960c75c82f
 	golang.org/x/net v0.65.0
 	golang.org/x/sys v0.51.0
 	golang.org/x/term v0.49.0
 	golang.org/x/time v0.16.0
 )
-
-require github.com/google/flatbuffers v26.12.11+incompatible
-
-require github.com/dlclark/regexp2 v1.12.0
-
-require go.etcd.io/bbolt v1.5.0
-
-require golang.org/x/exp v0.0.0-20261211212107-2c960c75c82f
 
 require (
 	github.com/a-h/parse v0.0.42 // indirect

@@ -37,7 +37,7 @@ func (f configFile) read() (config, error) {
 	}
 	if tables, ok := c.top["source"]; ok {
 		if c.sources, ok = tables.([]map[string]any); !ok {
-			return config{}, f.wrong("a source is a table: write [[source]] above its keys")
+			return config{}, f.wrong("source must be a table: put [[source]] above its keys")
 		}
 		delete(c.top, "source")
 	}
@@ -112,7 +112,7 @@ func tomlError(err error, file []byte) string {
 func (f configFile) known(where string, table map[string]any, names []string) error {
 	for _, key := range slices.Sorted(maps.Keys(table)) {
 		if !slices.Contains(names, key) {
-			return f.wrong(fmt.Sprintf("%sthere is no key %q; the nearest is %q", where, key, nearest.To(key, names)))
+			return f.wrong(fmt.Sprintf("%sunknown key %q; did you mean %q?", where, key, nearest.To(key, names)))
 		}
 	}
 	return nil
@@ -192,13 +192,13 @@ func (f configFile) reading(
 		return list, nil
 	}
 	if len(list) != 1 {
-		return nil, f.wrong(fmt.Sprintf("%sa name is for one source, and this table names %d", where, len(list)))
+		return nil, f.wrong(fmt.Sprintf("%sname requires exactly one source, but this table has %d", where, len(list)))
 	}
 	if s := list[0].Search; s != nil {
-		return nil, f.wrong(fmt.Sprintf("%sa name is for one source, and there may be several for %s", where, s.What))
+		return nil, f.wrong(fmt.Sprintf("%sname requires exactly one source, but %s can match several", where, s.What))
 	}
 	if list[0].Name = name; name != sources.Name(name) {
-		return nil, f.wrong(where + "a name holds letters, digits and -._ only")
+		return nil, f.wrong(where + "a name may contain only letters, digits and -._")
 	}
 	return list, nil
 }

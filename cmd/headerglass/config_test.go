@@ -98,17 +98,17 @@ binding = ["#"]
 // What a file says wrongly is told in a sentence.
 func TestWrongConfig(t *testing.T) {
 	for _, tt := range []struct{ name, text, want string }{
-		{"an unknown key", "memori = '1MiB'", `there is no key "memori"; the nearest is "memory"`},
-		{"an unknown key of a source", "[[source]]\nqueu = 'q'", `source 1: there is no key "queu"; the nearest is "queue"`},
-		{"a flag that is no source's", "[[source]]\nname='a'\nqueue='q'\nmemory='1MiB'", `source "a": there is no key "memory"`},
-		{"two of one name", "[[source]]\nqueue='q'\n[[source]]\nname='q'\nqueue='r'", `two sources of one name, q`},
-		{"one name for two", "[[source]]\nname='a'\nqueue=['q','r']", "a name is for one source, and this table names 2"},
-		{"an unfit name", "[[source]]\nname='a/b'\nqueue='q'", "letters, digits and -._ only"},
-		{"a name for a pattern", "[[source]]\nname='a'\nqueue='q*'\nmanagement='http://h'", `there may be several for the pattern "q*"`},
-		{"nothing to read", "[[source]]\nname='a'", `source "a": say what to read`},
+		{"an unknown key", "memori = '1MiB'", `unknown key "memori"; did you mean "memory"?`},
+		{"an unknown key of a source", "[[source]]\nqueu = 'q'", `source 1: unknown key "queu"; did you mean "queue"?`},
+		{"a flag that is no source's", "[[source]]\nname='a'\nqueue='q'\nmemory='1MiB'", `source "a": unknown key "memory"`},
+		{"two of one name", "[[source]]\nqueue='q'\n[[source]]\nname='q'\nqueue='r'", `two sources are named q`},
+		{"one name for two", "[[source]]\nname='a'\nqueue=['q','r']", "name requires exactly one source, but this table has 2"},
+		{"an unfit name", "[[source]]\nname='a/b'\nqueue='q'", "only letters, digits and -._"},
+		{"a name for a pattern", "[[source]]\nname='a'\nqueue='q*'\nmanagement='http://h'", `the pattern "q*" can match several`},
+		{"nothing to read", "[[source]]\nname='a'", `source "a": no source given`},
 		{"a value that is none", "[[source]]\nqueue='q'\nwindow='many'", "source 1: --window"},
 		{"no TOML", "source = [", "--config "},
-		{"a source that is no table", "source = 'q'", "write [[source]]"},
+		{"a source that is no table", "source = 'q'", "put [[source]]"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			if _, _, err := parseServe("--config", writeConfig(t, tt.text)); err == nil ||

@@ -19,15 +19,15 @@ import (
 const maxDecodeInput = 64 << 20
 
 type decodeCmd struct {
-	Dialect string `default:"lenient" help:"How to read the tags: ${enum}."                                                                            enum:"${dialects}"`
-	Format  string `default:"text"    help:"text or json."                                                                                             enum:"text,json"`
-	Input   string `default:"auto"    help:"How the bytes are written; auto takes only hex digits and white space as hex and anything else as binary." enum:"auto,hex,base64,binary"`
-	File    string `default:"-"       help:"The file to read, or - for standard input."                                                                                                                                                                              arg:"" optional:""`
+	Dialect string `default:"lenient" help:"Dialect of the type tags: ${enum}."                                                                            enum:"${dialects}"`
+	Format  string `default:"text"    help:"Output format: text or json."                                                                                             enum:"text,json"`
+	Input   string `default:"auto"    help:"Input encoding: auto, hex, base64 or binary. auto reads hex digits and white space as hex, and anything else as binary." enum:"auto,hex,base64,binary"`
+	File    string `default:"-"       help:"File to read, or - for standard input."                                                                                                                                                                              arg:"" optional:""`
 }
 
 // Help is what decode --help says beyond its flags.
 func (c *decodeCmd) Help() string {
-	return "Exit codes: 0: the whole table could be read; 1: a part of it is damaged; 2: the input is not what it was said to be; 3: the output could not be written."
+	return "Exit codes: 0 if the table is valid, 1 if it is damaged, 2 if the input cannot be read, 3 if the output cannot be written."
 }
 
 // Run prints the table and returns exit code 1 if any part of it is damaged.
@@ -94,7 +94,7 @@ func readInput(file string, stdin io.Reader) ([]byte, error) {
 		return nil, fmt.Errorf("reading %s: %w", file, err)
 	}
 	if len(raw) > maxDecodeInput {
-		return nil, fmt.Errorf("the input is larger than %d bytes: that is no field table", maxDecodeInput)
+		return nil, fmt.Errorf("the input is larger than %d bytes: too large for a field table", maxDecodeInput)
 	}
 	return raw, nil
 }

@@ -274,7 +274,7 @@ func TestDecodeThatCannotWrite(t *testing.T) {
 	}
 	if _, help, _ := runCLI(t, "", "decode", "--help"); !strings.Contains(
 		strings.Join(strings.Fields(help), " "),
-		"3: the output could not be written",
+		"3 if the output cannot be written",
 	) {
 		t.Errorf("the help does not name the exit code: %s", help)
 	}

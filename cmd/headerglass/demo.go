@@ -13,12 +13,12 @@ import (
 )
 
 type demoCmd struct {
-	Rate     float64 `default:"50" help:"Messages a second (${default}); 0 sends them as fast as they are taken."`
-	Messages uint64  `default:"0"  help:"How many messages to send before falling idle; 0 goes on for ever."`
-	Seed     uint64  `default:"1"  help:"The same seed makes the same messages (${default})."`
-	Single   bool    `            help:"Send everything to one queue, and read that one."`
+	Rate     float64 `default:"50" help:"Messages per second (${default}); 0 for no limit."`
+	Messages uint64  `default:"0"  help:"Number of messages to send; 0 for no limit."`
+	Seed     uint64  `default:"1"  help:"Random seed; the same seed gives the same messages (${default})."`
+	Single   bool    `            help:"Send all messages to one queue, and read only that queue."`
 
-	historyFlags `group:"What is kept:"`
+	historyFlags `group:"Storage:"`
 	explorerFlags
 }
 
@@ -29,7 +29,7 @@ const demoQueue = "demo"
 // broker.
 func (c *demoCmd) Run(ctx context.Context, std stdio) error {
 	if c.Rate < 0 {
-		return usageError{"--rate cannot be below 0"}
+		return usageError{"--rate must not be negative"}
 	}
 	if err := c.historyFlags.check(); err != nil {
 		return err

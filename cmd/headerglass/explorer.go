@@ -33,37 +33,37 @@ func (f *explorerFlags) AfterApply() error {
 	signal.Ignore(syscall.SIGPIPE)
 	host, port, err := net.SplitHostPort(f.Listen)
 	if err != nil {
-		return usageError{fmt.Sprintf("--listen %q is no address; write for example 127.0.0.1:8080", f.Listen)}
+		return usageError{fmt.Sprintf("--listen %q is not a valid address: use HOST:PORT, such as 127.0.0.1:8080", f.Listen)}
 	}
 	if _, err := net.LookupPort("tcp", port); err != nil {
 		return usageError{
-			fmt.Sprintf("--listen %q: a port is a number from 0 to 65535; write for example 127.0.0.1:8080", f.Listen),
+			fmt.Sprintf("--listen %q: the port must be a number from 0 to 65535, as in 127.0.0.1:8080", f.Listen),
 		}
 	}
 	login := f.AuthFile != "" || f.TokenFile != ""
 	switch {
 	case login && f.AllowAnonymous:
 		return usageError{
-			"--allow-anonymous and a login exclude each other: leave out --auth-file and --token-file, or let it ask",
+			"--allow-anonymous cannot be combined with --auth-file or --token-file",
 		}
 	case !isLoopback(host) && !login && !f.AllowAnonymous:
 		return usageError{
 			fmt.Sprintf(
-				"--listen %s would show every message to whoever reaches that address; ask for a login with --auth-file or --token-file, listen on 127.0.0.1, or say --allow-anonymous",
+				"--listen %s would show every message to anyone who can reach that address; require a login with --auth-file or --token-file, listen on 127.0.0.1, or add --allow-anonymous",
 				f.Listen,
 			),
 		}
 	case (f.TLSCert == "") != (f.TLSKey == ""):
-		return usageError{"--tls-cert and --tls-key go together"}
+		return usageError{"--tls-cert and --tls-key must be given together"}
 	}
 	if f.MaxLive < 1 || f.MaxLivePerAddr < 1 || f.MaxQueries < 1 {
 		return usageError{"--max-live, --max-live-per-address and --max-queries must be at least 1"}
 	}
 	if f.ExportLimit < 1 {
-		return usageError{"--export-limit must be at least 1; --no-exports refuses every export"}
+		return usageError{"--export-limit must be at least 1; use --no-exports to disable exports"}
 	}
 	if f.QueryBudget <= 0 {
-		return usageError{"--query-budget must be above 0"}
+		return usageError{"--query-budget must be greater than 0"}
 	}
 	if f.Memory < 1<<20 {
 		return usageError{"--memory must be at least 1MiB"}
@@ -104,7 +104,7 @@ func (f *explorerFlags) access(log *slog.Logger) (guard *access.Guard, tlsConfig
 		}
 	}
 	if host, _, _ := net.SplitHostPort(f.Listen); tlsConfig == nil && !isLoopback(host) {
-		log.Warn("messages, and passwords if any, cross the network unencrypted; --tls-cert and --tls-key encrypt them")
+		log.Warn("messages and passwords are sent unencrypted; use --tls-cert and --tls-key for HTTPS")
 	}
 	return guard, tlsConfig, nil
 }
@@ -221,12 +221,12 @@ func (f *explorerFlags) pageConfig(log *slog.Logger) web.Config {
 		ExportLimit:    f.ExportLimit,
 		NoExports:      f.NoExports,
 		Remedies: web.Remedies{
-			Host:   "name it with --allow-host to allow it",
-			Memory: "a larger --memory keeps more",
-			Paste:  "the command headerglass decode takes more",
-			Body:   "A larger --body-limit keeps whole bodies of the messages to come.",
-			Queues: "name the broker's management API with --management",
-			Pick:   "start the explorer with --pick to allow it",
+			Host:   "allow it with --allow-host",
+			Memory: "raise --memory to keep more",
+			Paste:  "use headerglass decode for larger input",
+			Body:   "Raise --body-limit to keep the whole bodies of future messages.",
+			Queues: "start headerglass with --management URL",
+			Pick:   "start headerglass with --pick to allow it",
 		},
 	}
 }
@@ -239,7 +239,7 @@ func (f *explorerFlags) serve(
 ) error {
 	listener, err := net.Listen("tcp", f.Listen)
 	if err != nil {
-		return fmt.Errorf("the explorer cannot listen: %w; --listen chooses another address", err)
+		return fmt.Errorf("cannot listen: %w; choose another address with --listen", err)
 	}
 	server := web.HTTPServer(site)
 	server.TLSConfig = tlsConfig

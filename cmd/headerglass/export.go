@@ -23,16 +23,16 @@ import (
 )
 
 type exportCmd struct {
-	Sources []string `arg:"" name:"source" help:"Exports, captures and Parquet files, as replay opens them, and folders that --history has written."`
+	Sources []string `arg:"" name:"source" help:"Exports, packet captures, Parquet files and history directories, as for replay."`
 
-	Out       string   `required:"" placeholder:"FILE"   help:"The file to write. It appears once it is whole."`
-	Format    string   `            placeholder:"FORMAT" help:"jsonl, zip, csv, pcapng or parquet; without it the end of the file's name says which." enum:",jsonl,zip,csv,pcapng,parquet" default:""`
-	Q         string   `            placeholder:"FILTER" help:"Only the messages that match this filter."`
-	Cols      []string `            placeholder:"PATHS"  help:"The columns of a CSV: header paths and $$properties, comma-separated."`
-	Dialect   string   `default:"lenient"               help:"How to read the tags (${enum})." enum:"${dialects}"`
-	Memory    byteSize `default:"1GiB"  placeholder:"SIZE" help:"How many bytes of messages the sources may hold that are no history (${default})."`
-	BodyLimit byteSize `default:"16MiB" placeholder:"SIZE" help:"How much of each body to read (${default})."`
-	Overwrite bool     `                                help:"Write over a file of that name."`
+	Out       string   `required:"" placeholder:"FILE"   help:"File to write. It appears only when it is complete."`
+	Format    string   `            placeholder:"FORMAT" help:"Output format: jsonl, zip, csv, pcapng or parquet (by default, the extension of --out)." enum:",jsonl,zip,csv,pcapng,parquet" default:""`
+	Q         string   `            placeholder:"FILTER" help:"Export only the messages that match this filter."`
+	Cols      []string `            placeholder:"PATHS"  help:"CSV columns: header paths and $$properties, comma-separated."`
+	Dialect   string   `default:"lenient"               help:"Dialect of the type tags (${enum})." enum:"${dialects}"`
+	Memory    byteSize `default:"1GiB"  placeholder:"SIZE" help:"Memory limit for the messages of each input file (${default})."`
+	BodyLimit byteSize `default:"16MiB" placeholder:"SIZE" help:"Bytes to read of each body (${default})."`
+	Overwrite bool     `                                help:"Replace the output file if it exists."`
 }
 
 // format is the one that is meant.
@@ -46,7 +46,7 @@ func (c *exportCmd) format() (export.Format, error) {
 			return f, nil
 		}
 	}
-	return export.Format{}, usageError{fmt.Sprintf("the name %s says no format: say it with --format", c.Out)}
+	return export.Format{}, usageError{fmt.Sprintf("cannot tell the format from the name %s: add --format", c.Out)}
 }
 
 // query compiles the flags that select messages and columns.
@@ -124,7 +124,7 @@ func (c *exportCmd) Run(ctx context.Context, std stdio) error {
 	}
 	what := plural.Of(selected.Count, "message")
 	if selected.More {
-		what = "the newest " + what + ", which is as many as such a file holds,"
+		what = "the newest " + what + " (the limit of this format)"
 	}
 	fmt.Fprintf(std.out, "%s in %s\n", what, c.Out)
 	return nil
@@ -139,7 +139,7 @@ func (c *exportCmd) vacant() error {
 	case err != nil:
 		return usageError{err.Error()}
 	}
-	return usageError{c.Out + " is there already; --overwrite writes over it"}
+	return usageError{c.Out + " already exists; add --overwrite to replace it"}
 }
 
 // write writes beside the file and renames, so that what has the name is whole.

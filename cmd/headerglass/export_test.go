@@ -74,14 +74,14 @@ func TestExportRefuses(t *testing.T) {
 		code int
 		want string
 	}{
-		{"a file that is there", []string{"--out", there, source}, exitUsage, "is there already; --overwrite"},
-		{"no format", []string{"--out", filepath.Join(dir, "x"), source}, exitUsage, "say it with --format"},
+		{"a file that is there", []string{"--out", there, source}, exitUsage, "already exists; add --overwrite"},
+		{"no format", []string{"--out", filepath.Join(dir, "x"), source}, exitUsage, "add --format"},
 		{"an unknown format", []string{"--out", none, "--format", "xml", source}, exitUsage, "must be one of"},
 		{"a filter that does not read", []string{"--out", none, "--q", "(", source}, exitUsage, "--q: "},
 		{"a column that does not read", []string{"--out", none, "--cols", "a[", source}, exitUsage, "--cols a["},
 		{"no source", []string{"--out", none, filepath.Join(dir, "nothing")}, exitUsage, "nothing"},
 		{"a damaged source", []string{"--out", none, broken}, exitFailed, "line 2"},
-		{"a folder that is none", []string{"--out", none, dir}, exitUsage, "no history is in it"},
+		{"a folder that is none", []string{"--out", none, dir}, exitUsage, "contains no history"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			if code, said := exporting(t, tt.args...); code != tt.code || !strings.Contains(said, tt.want) {

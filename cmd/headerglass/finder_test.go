@@ -27,7 +27,7 @@ func findByPattern(t *testing.T, p *publishing) {
 	site, end := startPicking(t, "--amqp", p.url, "--management", p.management, "--queue", "find.*", "--queue", "nothing?")
 	eventual(t, "two queues are found and read", func() bool { return states(t, site) == "find.a consuming 1, find.b consuming 1" })
 	status := string(get(t, site+"/api/status", http.StatusOK))
-	if says := `There is no queue for the pattern \"nothing?\".`; !strings.Contains(status, says) {
+	if says := `No queue matches the pattern \"nothing?\".`; !strings.Contains(status, says) {
 		t.Errorf("%s is not in %s", says, status)
 	}
 	if _, err := p.ch.QueueDelete("find.b", false, false, false); err != nil {

@@ -10,9 +10,9 @@ import (
 
 // historyFlags say where messages are kept on disk, and for how long.
 type historyFlags struct {
-	History           string   `placeholder:"DIR"  help:"Keep messages on disk in this folder, so that what left memory is still shown and a restart shows it again. Drain acknowledges only what is synced there. Each source has a folder of its own in it."`
-	HistorySize       byteSize `placeholder:"SIZE" default:"${history_size}" help:"How large the histories of all sources may grow together. At the limit the oldest messages are deleted, but not drained ones: drain stops acknowledging instead (${default})."`
-	HistoryAge        ageLimit `placeholder:"AGE"  help:"After how long messages are deleted from the history; 0s: never. Without it, drained messages keep the limit that drain ran with (${history_age})."`
+	History           string   `placeholder:"DIR"  help:"Store messages in this directory, one subdirectory per source, so that they outlast eviction and restarts. Drain acknowledges a message only after it is synced there."`
+	HistorySize       byteSize `placeholder:"SIZE" default:"${history_size}" help:"Size limit for the histories of all sources together. At the limit the oldest messages are deleted, but not drained ones: drain stops acknowledging instead (${default})."`
+	HistoryAge        ageLimit `placeholder:"AGE"  help:"Delete messages from the history after this time; 0s for never. Without it, drained messages keep the limit that drain ran with (${history_age})."`
 	HistoryDropOldest bool     `                   help:"At the size limit, delete the oldest messages even if they were drained; they are lost."`
 }
 

@@ -167,7 +167,7 @@ func TestHistoryHasNoSeam(t *testing.T) {
 	if code, log := r.end(t); code != exitOK {
 		t.Errorf("exit code %d: %s", code, log)
 	}
-	if code, _, errs := runCLI(t, "", "replay", t.TempDir()); code != exitUsage || !strings.Contains(errs, "no history is in it") {
+	if code, _, errs := runCLI(t, "", "replay", t.TempDir()); code != exitUsage || !strings.Contains(errs, "contains no history") {
 		t.Errorf("exit code %d: %s", code, errs)
 	}
 }

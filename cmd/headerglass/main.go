@@ -9,6 +9,7 @@
 //	headerglass publish   messages of an export, byte for byte, on an exchange
 //	headerglass decode    one field table from a file or standard input, as text or JSON
 //	headerglass version   what was built
+//	headerglass help      a page of the manual
 //	headerglass completion, headerglass man    for a shell's tab key, and the manual page
 package main
 
@@ -52,36 +53,30 @@ const envPrefix = "HEADERGLASS"
 // cli is the command line. Every flag can also be set as envPrefix, _ and its name in capitals,
 // with _ for -.
 type cli struct {
-	Serve   serveCmd   `cmd:"" default:"withargs" help:"Show a queue, an exchange or a stream of a broker (the default command)."`
-	Demo    demoCmd    `cmd:""                    help:"Show realistic traffic from a built-in endpoint; no broker is needed."`
-	Replay  replayCmd  `cmd:""                    help:"Show the messages in files: exports of the explorer, and captures of AMQP traffic; no broker is needed."`
-	Relay   relayCmd   `cmd:""                    help:"Stand between clients and their broker, and show what passes."`
-	Export  exportCmd  `cmd:""                    help:"Write messages of exports, captures and histories to a file; no page is shown."`
-	Publish publishCmd `cmd:""                    help:"Put messages of an export on an exchange, byte for byte."`
-	Decode  decodeCmd  `cmd:""                    help:"Decode one field table, given with its 4-byte length."`
-	Version versionCmd `cmd:""                    help:"Say what was built."`
+	// Images often set HEADERGLASS_VERSION for their own ends, so this flag has no variable.
+	ShowVersion kong.VersionFlag `name:"version" env:"-" help:"Print the version."`
 
-	Completion completionCmd `cmd:"" help:"Print what a shell needs to complete commands and flags."`
-	Man        manCmd        `cmd:"" help:"Print the manual page." hidden:""`
+	Serve   serveCmd   `cmd:"" default:"withargs" help:"Browse queues, exchanges and streams of a broker (the default command)."`
+	Demo    demoCmd    `cmd:""                    help:"Browse sample traffic from a built-in broker."`
+	Replay  replayCmd  `cmd:""                    help:"Browse exports, packet captures and histories, without a broker."`
+	Relay   relayCmd   `cmd:""                    help:"Proxy client connections to a broker, and browse their messages."`
+	Export  exportCmd  `cmd:""                    help:"Filter and convert exports, packet captures and histories."`
+	Publish publishCmd `cmd:""                    help:"Publish exported messages to an exchange, byte for byte."`
+	Decode  decodeCmd  `cmd:""                    help:"Decode one field table, including its 4-byte length prefix."`
+	Version versionCmd `cmd:""                    help:"Print the version."`
+	Help    helpCmd    `cmd:"" help:"Print a page of the manual."`
+
+	Completion completionCmd `cmd:"" help:"Print a shell completion script."`
+	Man        manCmd        `cmd:"" help:"Print the man page." hidden:""`
 }
 
 // What help and the manual page say first.
 const (
 	about     = "A web explorer for AMQP 0-9-1 message headers."
 	aboutLong = "It reads a queue, an exchange or a stream and shows each message's header table in a browser, " +
-		"byte for byte as it was delivered. Every flag can also be set in the environment: " + envPrefix +
-		"_QUEUE is --queue."
+		"byte for byte as it was delivered. " + aboutEnv
+	aboutEnv = "Every flag can also be set in the environment: " + envPrefix + "_QUEUE is --queue."
 )
-
-// help prints what a command does and its flags, and once for all of them how the environment sets
-// them.
-func help(options kong.HelpOptions, ctx *kong.Context) error {
-	if err := kong.DefaultHelpPrinter(options, ctx); err != nil {
-		return err
-	}
-	_, err := fmt.Fprintln(ctx.Stdout, "\nEvery flag can also be set in the environment: "+envPrefix+"_QUEUE is --queue.")
-	return err
-}
 
 // stdio is what a command reads and writes, so that a test can stand in for a terminal.
 type stdio struct {
@@ -145,6 +140,10 @@ func run(ctx context.Context, args []string, std stdio) int {
 		return exitOK
 	}
 	warnOfMisspeltEnv(std.err, parser.Model)
+	if len(args) == 0 && !configuredByEnv() {
+		_ = printUsage(parser)
+		return exitUsage
+	}
 	kctx, err := parser.Parse(args)
 	secrets.learnFlags(parser.Model.Node)
 	if helped {
@@ -163,7 +162,7 @@ func run(ctx context.Context, args []string, std stdio) int {
 	}
 	fmt.Fprintln(std.err, "headerglass:", seen(withoutSecretTail(err, args)))
 	if _, wrong := errors.AsType[*kong.ParseError](err); wrong {
-		fmt.Fprintln(std.err, "headerglass: --help shows the flags")
+		fmt.Fprintln(std.err, "headerglass: run with --help to see the flags")
 		return exitUsage
 	}
 	_, badSpec := errors.AsType[*supervisor.SpecError](err)
@@ -194,6 +193,7 @@ func newParser(c any, options ...kong.Option) (*kong.Kong, error) {
 		dialects = append(dialects, d.Name())
 	}
 	vars := kong.Vars{
+		"version":  versionLine(),
 		"dialects": strings.Join(dialects, ","),
 		// Defaults stand where they apply; the flags read them there.
 		"dialect":              autoDialect,

@@ -16,19 +16,19 @@ func TestUsageErrors(t *testing.T) {
 		args []string
 		want string // in what is printed
 	}{
-		{"nothing to read", nil, "--queue NAME"},
+		{"a broker and nothing to read", []string{"--amqp", "amqp://h/"}, "--queue NAME"},
 		{"serve with nothing to read", []string{"serve"}, "--exchange NAME"},
 		{"a flag that does not exist", []string{"demo", "--fast"}, "--fast"},
 		{"a command that does not exist", []string{"explode"}, "explode"},
-		{"two sources of one name", []string{"--exchange", "q", "--exchange", "q"}, `two sources of one name, q: exchange "q" and exchange "q"`},
-		{"a queue twice", []string{"--queue", "a/b", "--queue", "a/b"}, "two sources of one name, a-b"},
-		{"a pattern that nobody can look up", []string{"--queue", "orders.*"}, "--queue orders.* is a pattern: --management"},
-		{"a pattern to drain", []string{"--queue", "a?", "--management", "http://h", "--mode", "drain"}, "whole names of queues"},
+		{"two sources of one name", []string{"--exchange", "q", "--exchange", "q"}, `two sources are named q: exchange "q" and exchange "q"`},
+		{"a queue twice", []string{"--queue", "a/b", "--queue", "a/b"}, "two sources are named a-b"},
+		{"a pattern that nobody can look up", []string{"--queue", "orders.*"}, "Queue patterns require --management URL."},
+		{"a pattern to drain", []string{"--queue", "a?", "--management", "http://h", "--mode", "drain"}, "exact queue names"},
 		{"a pattern that must not fail", []string{"--queue", "a?", "--management", "http://h", "--exit-on-error"}, "--exit-on-error"},
-		{"a share above its number", []string{"--super-stream", "s", "--share", "6/5"}, `"6/5" is no share; write for example 2/5`},
-		{"a share of none", []string{"--super-stream", "s", "--share", "0/3"}, `"0/3" is no share`},
-		{"a share that is no number", []string{"--super-stream", "s", "--share", "x"}, `"x" is no share`},
-		{"a share with more behind it", []string{"--super-stream", "s", "--share", "1/3/5"}, `"1/3/5" is no share`},
+		{"a share above its number", []string{"--super-stream", "s", "--share", "6/5"}, `"6/5" is not a valid share: use K/N, such as 2/5`},
+		{"a share of none", []string{"--super-stream", "s", "--share", "0/3"}, `"0/3" is not a valid share`},
+		{"a share that is no number", []string{"--super-stream", "s", "--share", "x"}, `"x" is not a valid share`},
+		{"a share with more behind it", []string{"--super-stream", "s", "--share", "1/3/5"}, `"1/3/5" is not a valid share`},
 		{"a share of nothing", []string{"--queue", "q", "--share", "1/3"}, "--share needs --super-stream"},
 		{"a super stream of no broker", []string{"--super-stream", "s", "--amqp", "http://u:hunter2@h/"}, "amqp"},
 		{"memory for some", []string{"--queue", "a", "--queue", "b", "--memory", "1MiB"}, "too little for 2 sources"},
@@ -75,7 +75,7 @@ func TestUsageErrors(t *testing.T) {
 		{"a flag that turns the line around", []string{"--\u2066x\u009b"}, `--\u2066x\u009b`},
 		{"a file that is not UTF-8", []string{"replay", "caf\xe9"}, "argument 2 is not UTF-8"},
 		{"a vhost that is not UTF-8", []string{"--queue", "q", "--amqp", "amqp://h/caf%e9"}, "not UTF-8"},
-		{"two brokers", []string{"--queue", "q", "--amqp", "amqp://g:hunter1@h/v,amqp://g:hunter2@h2/v"}, "not one address"},
+		{"two brokers", []string{"--queue", "q", "--amqp", "amqp://g:hunter1@h/v,amqp://g:hunter2@h2/v"}, "is ambiguous"},
 		{"a broker URL of another scheme", []string{"--queue", "q", "--amqp", "http://u:hunter2@h/"}, "amqp"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

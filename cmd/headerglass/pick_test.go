@@ -145,12 +145,15 @@ func startPicking(t *testing.T, args ...string) (site string, end func()) {
 	go func() {
 		done <- run(ctx, append(args, "--listen", "127.0.0.1:0"), stdio{strings.NewReader(""), out, &log})
 	}()
-	select {
-	case line := <-out.lines:
-		_, address, _ := strings.Cut(line, "http://")
-		site = "http://" + strings.TrimSuffix(strings.TrimSpace(address), "/")
-	case code := <-done:
-		t.Fatalf("exit code %d: %s", code, log.String())
+	for site == "" { // the relay prints a line before its URL
+		select {
+		case line := <-out.lines:
+			if _, address, ok := strings.Cut(line, "http://"); ok {
+				site = "http://" + strings.TrimSuffix(strings.TrimSpace(address), "/")
+			}
+		case code := <-done:
+			t.Fatalf("exit code %d: %s", code, log.String())
+		}
 	}
 	return site, func() {
 		t.Helper()

@@ -26,18 +26,18 @@ import (
 )
 
 type publishCmd struct {
-	Files []string `arg:"" name:"file" help:"Files with the messages: export.jsonl, export.zip, export.pcapng and export.parquet of the explorer, captures of AMQP traffic, or a content-header.bin and after it its body.bin."`
+	Files []string `arg:"" name:"file" help:"Exports (jsonl, zip, pcapng, parquet), packet captures, or a content-header.bin followed by its body.bin."`
 
-	connectionFlags `group:"The broker:"`
-	Exchange        *string  `placeholder:"NAME" help:"The exchange to publish to. An empty name is the default exchange, whose routing keys are queues."`
-	RoutingKey      *string  `placeholder:"KEY"  help:"The routing key of every message, in place of each message's own."`
-	Rate            float64  `placeholder:"N"    help:"How many messages a second at most (0: as fast as the broker takes them)." default:"0"`
-	Count           int      `placeholder:"N"    help:"Publish only the first N messages (0: all)." default:"0"`
-	Memory          byteSize `placeholder:"SIZE" help:"How many bytes of messages the files may hold (${default})." default:"1GiB"`
-	Direction       string   `placeholder:"WHICH" help:"Which messages to take of a relay's export or a capture, which have each twice: published, delivered, or auto for the published ones if a file has any." default:"auto" enum:"auto,published,delivered"`
-	Accept          []string `placeholder:"RISK" help:"Publish in spite of a risk. redacted: values that --redact removed go out as zeros and asterisks. May be repeated." env:"-"`
-	DryRun          bool     `                   help:"Say what would be published and where, and do nothing."`
-	Yes             bool     `                   help:"Do not ask first. Without a terminal nothing is published unless this is said."`
+	connectionFlags `group:"Broker:"`
+	Exchange        *string  `placeholder:"NAME" help:"Exchange to publish to. An empty name is the default exchange, which routes by queue name."`
+	RoutingKey      *string  `placeholder:"KEY"  help:"Routing key for all messages, instead of each message's own."`
+	Rate            float64  `placeholder:"N"    help:"Maximum messages per second; 0 for no limit." default:"0"`
+	Count           int      `placeholder:"N"    help:"Publish only the first N messages; 0 for all." default:"0"`
+	Memory          byteSize `placeholder:"SIZE" help:"Memory limit for the messages of each file (${default})." default:"1GiB"`
+	Direction       string   `placeholder:"WHICH" help:"A relay export or capture has each message twice. Take the published or the delivered copies; auto prefers published." default:"auto" enum:"auto,published,delivered"`
+	Accept          []string `placeholder:"RISK" help:"Publish in spite of a risk. redacted: values that --redact removed are sent as zeros and asterisks. Repeatable." env:"-"`
+	DryRun          bool     `                   help:"Print the plan, and publish nothing."`
+	Yes             bool     `                   help:"Do not ask for confirmation. Required without a terminal."`
 }
 
 // maxPublishedBody is the largest body that is read from a file, in octets: four times what
@@ -49,12 +49,12 @@ func (c *publishCmd) AfterApply() error {
 	switch {
 	case c.Exchange == nil:
 		return usageError{
-			"say where to publish: --exchange NAME, or --exchange '' for the default exchange, whose routing keys are queues",
+			"publish requires --exchange NAME, or --exchange '' for the default exchange, which routes by queue name",
 		}
 	case c.Rate < 0 || c.Count < 0:
-		return usageError{"--rate and --count must not be below 0"}
+		return usageError{"--rate and --count must not be negative"}
 	case len(*c.Exchange) > 255 || c.RoutingKey != nil && len(*c.RoutingKey) > 255:
-		return usageError{"an exchange's name and a routing key have at most 255 bytes"}
+		return usageError{"an exchange name or routing key is limited to 255 bytes"}
 	}
 	for _, risk := range c.Accept {
 		if risk != acceptRedacted {
@@ -109,7 +109,7 @@ func (c *publishCmd) Run(ctx context.Context, std stdio) error {
 	}
 	if !c.acceptsRedacted() && slices.ContainsFunc(parcels, func(p parcel) bool { return p.redacted }) {
 		return usageError{"nothing was published: the messages have redacted values, which consumers would take " +
-			"for real ones; use an export made without --redact, or say --accept " + acceptRedacted}
+			"for real ones; use an export made without --redact, or add --accept " + acceptRedacted}
 	}
 	if !c.Yes {
 		if err := ask(std); err != nil {
@@ -127,7 +127,7 @@ func (c *publishCmd) read(ctx context.Context, std stdio) (parcels []parcel, not
 			p := parcel{Publication: broker.Publication{Header: header}, file: name, number: 1}
 			if wire.ViewContentHeader(header).BodySize() > 0 {
 				if i++; i == len(c.Files) {
-					return nil, nil, usageError{name + " is a content header: name the file with its body after it"}
+					return nil, nil, usageError{name + " is a content header: pass its body file as the next argument"}
 				}
 				body, err := os.ReadFile(c.Files[i]) // #nosec G304 -- the file that the command line names
 				if err != nil {
@@ -190,7 +190,7 @@ func (c *publishCmd) readFile(ctx context.Context, std stdio, name string) ([]pa
 	}
 	file := loaded[0]
 	if file.Archive.Stats().Stored == 0 {
-		return nil, nil, usageError{fmt.Sprintf("%s holds no messages", name)}
+		return nil, nil, usageError{fmt.Sprintf("%s contains no messages", name)}
 	}
 	var parcels []parcel
 	for m := range file.Archive.Snapshot().Forward(0) {
@@ -206,7 +206,7 @@ func (c *publishCmd) readFile(ctx context.Context, std stdio, name string) ([]pa
 	}
 	parcels, leftOut := oneDirection(parcels, c.Direction)
 	if len(parcels) == 0 {
-		return nil, nil, usageError{fmt.Sprintf("%s holds no %s messages; leave out --direction", name, c.Direction)}
+		return nil, nil, usageError{fmt.Sprintf("%s contains no %s messages; remove --direction", name, c.Direction)}
 	}
 	return parcels, append(notes, leftOut...), nil
 }
@@ -215,7 +215,7 @@ func (c *publishCmd) readFile(ctx context.Context, std stdio, name string) ([]pa
 func ask(std stdio) error {
 	in, ok := std.in.(*os.File)
 	if !ok || !term.IsTerminal(int(in.Fd())) { // #nosec G115 -- a file descriptor is small
-		return usageError{"nothing was published: there is no terminal to ask on, so say --yes"}
+		return usageError{"nothing was published: there is no terminal to confirm on; add --yes"}
 	}
 	fmt.Fprint(std.out, "Publish? [y/N] ")
 	line, err := bufio.NewReader(in).ReadString('\n')
@@ -236,7 +236,7 @@ func publishAll(ctx context.Context, std stdio, publisher *broker.Publisher, par
 	done := newProgress(unscrubbed(std.err), len(parcels), "publishing")
 	publisher.Blocked = func(reason string) {
 		if reason != "" {
-			done.say("The broker takes no messages for now: " + reason)
+			done.say("The broker has blocked publishing: " + reason)
 		}
 	}
 	var unconfirmed []broker.Outcome

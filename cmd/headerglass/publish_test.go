@@ -116,8 +116,8 @@ func TestPublish(t *testing.T) {
 		{"the first one only", []string{"--yes", "--count", "1", export}, exitOK, []string{"1 message confirmed"}, 1},
 		{"a header and a body", []string{"--yes", "--routing-key", "q", head, body}, exitOK, []string{"1 message confirmed"}, 1},
 		{"a header of no body", []string{"--yes", "--routing-key", "q", empty}, exitOK, []string{"1 message confirmed"}, 1},
-		{"a header without its body", []string{"--yes", head}, exitUsage, []string{"name the file with its body"}, 0},
-		{"the wrong body", []string{"--yes", "--routing-key", "q", head, export}, exitFailed, []string{"refused: ", "its body has 4 octets"}, 0},
+		{"a header without its body", []string{"--yes", head}, exitUsage, []string{"pass its body file"}, 0},
+		{"the wrong body", []string{"--yes", "--routing-key", "q", head, export}, exitFailed, []string{"refused: ", "its body has 4 bytes"}, 0},
 		{"poison", []string{"--yes", poison}, exitFailed, []string{
 			"1 message with a header table that RabbitMQ cannot read",
 			"refused: message 1 of " + poison,

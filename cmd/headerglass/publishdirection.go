@@ -29,10 +29,10 @@ func oneDirection(all []parcel, direction string) (kept []parcel, notes []string
 		case way == direction || direction == "auto" && kept == nil:
 			kept = ways[way]
 		case way == "returned":
-			notes = append(notes, plural.Of(n, "returned message")+" left out: a return repeats a published message")
+			notes = append(notes, plural.Of(n, "returned message")+" skipped: a return repeats a published message")
 		default:
 			notes = append(notes, fmt.Sprintf(
-				"%s left out, so that none goes out twice; --direction %s takes %s instead",
+				"%s skipped, so that none is published twice; --direction %s takes %s instead",
 				plural.Of(n, way+" message"), way, plural.Verb(n, "it", "them")))
 		}
 	}

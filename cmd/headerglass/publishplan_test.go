@@ -76,7 +76,7 @@ func TestPublishPlan_NamesWhatIsKnown(t *testing.T) {
 		{"a bad expiration", strings.Repeat(lineWith("", "", textProperty("expiration", "soon")), 5), "",
 			"5 messages with an expiration that is not"},
 		{"a relay's export", relayedOrder(), "", "1 message of 1 file"},
-		{"what is left out", relayedOrder(), "", "2 delivered messages left out"},
+		{"what is left out", relayedOrder(), "", "2 delivered messages skipped"},
 		{"its deliveries", relayedOrder(), "--direction delivered", "2 messages of 1 file"},
 		{"only returns", lineWith("", `,"method":"return"`), "", "1 message of 1 file"},
 	} {
@@ -100,7 +100,7 @@ func TestPublishPlan_DirectionsInEveryFormat(t *testing.T) {
 			t.Fatal(said)
 		}
 		_, said := dryRun(t, file)
-		wantSaid(t, said, "1 message of 1 file", "2 delivered messages left out", "1 returned message left out")
+		wantSaid(t, said, "1 message of 1 file", "2 delivered messages skipped", "1 returned message skipped")
 	}
 }
 
@@ -146,7 +146,7 @@ func TestPublishFlags_UsageErrors(t *testing.T) {
 	}
 	for flags, want := range map[string]string{
 		"--accept loss":         `"loss" is not a risk of publish; valid: redacted`,
-		"--direction published": "holds no published messages",
+		"--direction published": "contains no published messages",
 	} {
 		code, said := dryRun(t, append(strings.Fields(flags), file)...)
 		if wantSaid(t, said, want); code != exitUsage {
@@ -231,8 +231,8 @@ func publishRedacted(t *testing.T, p *publishing) {
 			code, published  int
 			said             string
 		}{
-			{values, "", "", exitUsage, 0, "say --accept redacted"},
-			{values, "loss", "", exitUsage, 0, "say --accept redacted"},
+			{values, "", "", exitUsage, 0, "add --accept redacted"},
+			{values, "loss", "", exitUsage, 0, "add --accept redacted"},
 			{values, "loss", "--accept redacted", exitOK, 2, "asterisks: accepted"},
 			{values, "loss,redacted", "", exitOK, 2, "2 messages confirmed"},
 			{values, "", "--count 1", exitOK, 1, "1 message confirmed"},

@@ -29,7 +29,7 @@ func (r *redaction) UnmarshalText(text []byte) error {
 	case err != nil:
 		return err
 	case one == nil:
-		return errors.New("there is no pattern in it; write for example authorization,x-api-*, or leave the flag out")
+		return errors.New("no pattern given: use a list such as authorization,x-api-*, or leave the flag out")
 	case slices.Contains(r.lists, one.String()):
 		return nil
 	}
@@ -67,7 +67,7 @@ func addConfiguredRedaction(ctx *kong.Context, value any) error {
 		lists = []any{value}
 	}
 	if len(lists) == 0 {
-		return errors.New("there is no pattern in it; leave the key out")
+		return errors.New("no pattern given: remove the key")
 	}
 	flags := ctx.Flags()
 	flag := flags[slices.IndexFunc(flags, func(f *kong.Flag) bool { return f.Name == redactKey })]
@@ -75,7 +75,7 @@ func addConfiguredRedaction(ctx *kong.Context, value any) error {
 	for _, list := range lists {
 		text, ok := list.(string)
 		if !ok {
-			return fmt.Errorf(`%v is not a pattern; write for example ["authorization", "x-api-*"]`, list)
+			return fmt.Errorf(`%v is not a pattern: use a list such as ["authorization", "x-api-*"]`, list)
 		}
 		if err := r.UnmarshalText([]byte(text)); err != nil {
 			return err

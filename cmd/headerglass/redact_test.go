@@ -47,7 +47,7 @@ func TestRedact_InvalidSourceIsNeverOverridden(t *testing.T) {
 		{"a", "redact = []", "no pattern"},
 		{"a", `redact = "# later"`, "no pattern"},
 		{"'a'", `redact = "b"`, "HEADERGLASS_REDACT"},
-		{"a", "[[source]]\nqueue = 'r'\nredact = 'b'", `no key "redact"`},
+		{"a", "[[source]]\nqueue = 'r'\nredact = 'b'", `unknown key "redact"`},
 	} {
 		t.Setenv("HEADERGLASS_REDACT", tt.env)
 		_, _, err := parseServe("--queue", "q", "--redact", "c", "--config", writeConfig(t, tt.config))

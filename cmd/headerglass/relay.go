@@ -17,24 +17,24 @@ import (
 )
 
 type relayCmd struct {
-	ListenAmqp string `default:"127.0.0.1:5673"         placeholder:"HOST:PORT" help:"Where clients connect in place of the broker (${default})."`
-	AmqpCert   string `                                 placeholder:"PEM"       help:"Certificate chain for clients that connect with amqps; read again when it changes." type:"existingfile"`
-	AmqpKey    string `                                 placeholder:"PEM"       help:"Its private key." type:"existingfile"`
-	Amqp       string `default:"amqp://localhost:5672" placeholder:"URL"       help:"The broker, amqp:// or amqps://host:port (${default}). Clients log in themselves."`
-	CaFile     string `                                 placeholder:"PEM"       help:"Certificates to trust for amqps, in place of the system's." type:"existingfile"`
+	ListenAmqp string `default:"127.0.0.1:5673"         placeholder:"HOST:PORT" help:"Address that clients connect to instead of the broker (${default})."`
+	AmqpCert   string `                                 placeholder:"PEM"       help:"Certificate chain for clients that connect with amqps. Reloaded when it changes." type:"existingfile"`
+	AmqpKey    string `                                 placeholder:"PEM"       help:"Private key of that certificate." type:"existingfile"`
+	Amqp       string `default:"amqp://localhost:5672" placeholder:"URL"       help:"Broker URL, amqp[s]://host:port (${default}). Clients use their own credentials."`
+	CaFile     string `                                 placeholder:"PEM"       help:"CA certificates for amqps, instead of the system's." type:"existingfile"`
 	CertFile   string `                                 placeholder:"PEM"       help:"Client certificate for amqps." type:"existingfile"`
-	KeyFile    string `                                 placeholder:"PEM"       help:"Its private key." type:"existingfile"`
-	ServerName string `                                 placeholder:"NAME"      help:"The name that the broker's certificate must have, in place of the URL's host."`
+	KeyFile    string `                                 placeholder:"PEM"       help:"Private key of that certificate." type:"existingfile"`
+	ServerName string `                                 placeholder:"NAME"      help:"Name to verify the broker's certificate against, instead of the URL's host."`
 
-	historyFlags `group:"What is kept:"`
+	historyFlags `group:"Storage:"`
 	explorerFlags
 }
 
 // Help is what relay --help says beyond its flags.
 func (c *relayCmd) Help() string {
-	return "Clients connect to the relay in place of the broker. Bytes pass untouched in both directions, also " +
-		"when nothing reads them; what was published stands beside what was delivered. A history " +
-		"keeps the messages and up to 4MiB of each body. Who sent one and what came of it is kept in memory only."
+	return "Clients connect to the relay instead of the broker. It forwards all bytes unchanged, and shows each " +
+		"message as published and as delivered. A history stores the messages with up to 4MiB of each body; " +
+		"senders and outcomes are kept in memory only."
 }
 
 // ledgerShare is the part of --memory that the facts beside the messages may take.
@@ -69,20 +69,20 @@ func (c *relayCmd) Run(ctx context.Context, std stdio) error {
 // broker reads --amqp.
 func (c *relayCmd) broker() (address string, useTLS bool, host string, err error) {
 	wrong := func(why string) (string, bool, string, error) {
-		return "", false, "", usageError{"--amqp: " + why + "; write for example amqp://broker:5672"}
+		return "", false, "", usageError{"--amqp: " + why + "; use a URL such as amqp://broker:5672"}
 	}
 	u, err := url.Parse(c.Amqp)
 	if err != nil {
-		return wrong("this is no URL") // the error quotes it, and it may hold a password
+		return wrong("not a valid URL") // the error quotes it, and it may hold a password
 	}
 	port := map[string]string{"amqp": "5672", "amqps": "5671"}[u.Scheme]
 	switch {
 	case port == "":
-		return wrong("the scheme is amqp or amqps")
+		return wrong("the scheme must be amqp or amqps")
 	case u.User != nil || u.Path != "" && u.Path != "/" || u.RawQuery != "":
-		return wrong("clients log in themselves and name their vhost, so the relay takes no more than a host and a port")
+		return wrong("the relay takes only a host and a port, because clients send their own credentials and vhost")
 	case u.Hostname() == "":
-		return wrong("it names no host")
+		return wrong("the host is missing")
 	}
 	if u.Port() != "" {
 		port = u.Port()
@@ -103,11 +103,11 @@ func (c *relayCmd) toBroker(host string) (*tls.Config, error) {
 		}
 		cfg.RootCAs = x509.NewCertPool()
 		if !cfg.RootCAs.AppendCertsFromPEM(raw) {
-			return nil, usageError{"--ca-file: there is no certificate in it"}
+			return nil, usageError{"--ca-file: the file contains no certificate"}
 		}
 	}
 	if (c.CertFile == "") != (c.KeyFile == "") {
-		return nil, usageError{"--cert-file and --key-file go together"}
+		return nil, usageError{"--cert-file and --key-file must be given together"}
 	}
 	if c.CertFile != "" {
 		pair, err := tls.LoadX509KeyPair(c.CertFile, c.KeyFile)
@@ -124,9 +124,9 @@ func (c *relayCmd) listen(log *slog.Logger) (net.Listener, error) {
 	host, _, err := net.SplitHostPort(c.ListenAmqp)
 	switch {
 	case err != nil:
-		return nil, usageError{fmt.Sprintf("--listen-amqp %q is no address; write for example 127.0.0.1:5673", c.ListenAmqp)}
+		return nil, usageError{fmt.Sprintf("--listen-amqp %q is not a valid address: use HOST:PORT, such as 127.0.0.1:5673", c.ListenAmqp)}
 	case (c.AmqpCert == "") != (c.AmqpKey == ""):
-		return nil, usageError{"--amqp-cert and --amqp-key go together"}
+		return nil, usageError{"--amqp-cert and --amqp-key must be given together"}
 	}
 	var cfg *tls.Config
 	if c.AmqpCert != "" {
@@ -135,11 +135,11 @@ func (c *relayCmd) listen(log *slog.Logger) (net.Listener, error) {
 		}
 		cfg.NextProtos = nil // AMQP names none
 	} else if !isLoopback(host) {
-		log.Warn("passwords and messages of clients cross the network unencrypted; --amqp-cert and --amqp-key encrypt them")
+		log.Warn("client passwords and messages are sent unencrypted; use --amqp-cert and --amqp-key for TLS")
 	}
 	l, err := net.Listen("tcp", c.ListenAmqp)
 	if err != nil {
-		return nil, errors.Join(errors.New("the relay cannot listen; --listen-amqp chooses another address"), err)
+		return nil, errors.Join(errors.New("the relay cannot listen; choose another address with --listen-amqp"), err)
 	}
 	if cfg != nil {
 		l = tls.NewListener(l, cfg)

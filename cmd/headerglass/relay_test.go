@@ -176,15 +176,15 @@ func TestRelayFlags(t *testing.T) {
 	for _, tt := range []struct {
 		name, flags, says string
 	}{
-		{"a login", "--amqp amqp://app:s3cret@localhost", "clients log in themselves"},
-		{"a vhost", "--amqp amqp://localhost/shop", "clients log in themselves"},
-		{"a scheme", "--amqp http://localhost", "the scheme is amqp or amqps"},
-		{"no host", "--amqp amqp://:5672", "it names no host"},
-		{"no URL", "--amqp amqp://app:s3cret@%zz", "this is no URL"},
+		{"a login", "--amqp amqp://app:s3cret@localhost", "clients send their own credentials"},
+		{"a vhost", "--amqp amqp://localhost/shop", "clients send their own credentials"},
+		{"a scheme", "--amqp http://localhost", "the scheme must be amqp or amqps"},
+		{"no host", "--amqp amqp://:5672", "the host is missing"},
+		{"no URL", "--amqp amqp://app:s3cret@%zz", "not a valid URL"},
 		{"a small history", "--history h --history-size 1MiB", "at least 64MiB"},
-		{"no address", "--listen-amqp 5673", "is no address"},
-		{"a key is missing", "--amqp-cert relay_test.go", "--amqp-cert and --amqp-key go together"},
-		{"no certificate", "--amqp amqps://localhost --ca-file relay_test.go", "there is no certificate in it"},
+		{"no address", "--listen-amqp 5673", "is not a valid address"},
+		{"a key is missing", "--amqp-cert relay_test.go", "--amqp-cert and --amqp-key must be given together"},
+		{"no certificate", "--amqp amqps://localhost --ca-file relay_test.go", "contains no certificate"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			var said bytes.Buffer

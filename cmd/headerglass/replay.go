@@ -8,7 +8,7 @@ import (
 )
 
 type replayCmd struct {
-	Files  []string `arg:"" name:"file" help:"Files to read, each a source of its own: export.jsonl, export.zip, export.pcapng and export.parquet of the explorer, what DuckDB or Spark made of the latter, and captures of AMQP 0-9-1 traffic as tcpdump and Wireshark write them (pcap, pcapng). All but zip and Parquet may be compressed with gzip. And folders that --history has written, also while it writes, and copies of them."`
+	Files  []string `arg:"" name:"file" help:"Exports (jsonl, zip, pcapng, parquet), Parquet files from DuckDB or Spark, packet captures (pcap, pcapng) and history directories. Each becomes a source. All files but zip and Parquet may be gzipped."`
 	Single bool     `help:"Read all files into one source, in their order, so that /m/1 is the first message."`
 
 	explorerFlags

@@ -190,7 +190,7 @@ func TestReplayRefusals(t *testing.T) {
 		{"a file of no known kind", []string{text}, exitUsage, "notes.txt: this is no export (jsonl, zip, pcapng, parquet) and no capture (pcap, pcapng)"},
 		{"an empty file", []string{empty}, exitUsage, "empty.pcap: the file is empty"},
 		{"a good file and another", []string{capture, text}, exitUsage, "notes.txt"},
-		{"a capture of nothing", []string{"--listen", "127.0.0.1:0", capture}, exitFailed, "there are no AMQP 0-9-1 messages in what could be read"},
+		{"a capture of nothing", []string{"--listen", "127.0.0.1:0", capture}, exitFailed, "no AMQP 0-9-1 messages were found"},
 		{"open to the network", []string{"--listen", "0.0.0.0:0", capture}, exitUsage, "--allow-anonymous"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

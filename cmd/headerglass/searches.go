@@ -64,7 +64,7 @@ func (s *share) UnmarshalText(text []byte) error {
 	var rest string
 	n, _ := fmt.Sscanf(string(text)+" ", "%d/%d%s", &s.part, &s.of, &rest)
 	if n != 2 || s.part < 1 || s.part > s.of {
-		return fmt.Errorf("%q is no share; write for example 2/5, the second of five", text)
+		return fmt.Errorf("%q is not a valid share: use K/N, such as 2/5 for the second of five", text)
 	}
 	return nil
 }

@@ -17,43 +17,43 @@ import (
 // sourceFlags say what is read, from where and how. A table of the configuration file has them,
 // too.
 type sourceFlags struct {
-	namedFlags      `group:"What to read:"`
-	modeFlags       `group:"What that does to a queue:"`
-	connectionFlags `group:"The broker:"`
-	Management      secret `group:"The broker:" placeholder:"URL" help:"RabbitMQ's management API, http://host:15672, to learn the queue's type first; or @FILE with it."`
-	historyFlags    `group:"What is kept:"`
+	namedFlags      `group:"Sources:"`
+	modeFlags       `group:"Reading:"`
+	connectionFlags `group:"Broker:"`
+	Management      secret `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672, or @FILE. Enables the queue list, patterns and a fuller preflight check."`
+	historyFlags    `group:"Storage:"`
 	spoolFlags
 }
 
 // namedFlags name what is read.
 type namedFlags struct {
-	Queue            []string `placeholder:"NAME" help:"A queue or stream to read; may be repeated. A pattern such as orders.* reads every queue that --management lists with such a name, also those to come (* is any text, ? one character)." sep:"none"`
-	Exchange         []string `placeholder:"NAME" help:"Read copies from this exchange through a queue of the explorer's own; may be repeated." sep:"none"`
-	Binding          []string `placeholder:"KEY" help:"A binding key for --exchange; may be repeated (# reaches everything on a topic exchange)." sep:"none"`
-	Stream           []string `placeholder:"NAME" help:"A stream to read beside queues, from --offset on; may be repeated." sep:"none"`
-	SuperStream      []string `placeholder:"NAME" help:"A super stream to read from --offset on, each of its partitions as a source; may be repeated." sep:"none"`
-	Share            share    `placeholder:"K/N" help:"Read one of N shares of the partitions of --super-stream, so that N explorers read each message once."`
-	Offset           string   `placeholder:"WHERE" help:"Where to read --stream from, or --queue where there is no --stream: first, last, next, an offset, an RFC 3339 time, or an age such as 15m."`
-	StreamFilter     []string `placeholder:"VALUE" sep:"none" help:"Of a stream, read messages with this x-stream-filter-value only; repeatable."`
+	Queue            []string `placeholder:"NAME" help:"Queue to read, or a pattern with * and ? such as orders.*, which needs --management and also finds queues created later. Repeatable." sep:"none"`
+	Exchange         []string `placeholder:"NAME" help:"Exchange to copy messages from, through a temporary queue. Repeatable." sep:"none"`
+	Binding          []string `placeholder:"KEY" help:"Binding key for --exchange (by default #, which matches everything on a topic exchange). Repeatable." sep:"none"`
+	Stream           []string `placeholder:"NAME" help:"Stream to read, starting at --offset. Repeatable." sep:"none"`
+	SuperStream      []string `placeholder:"NAME" help:"Super stream to read, starting at --offset. Each partition becomes a source. Repeatable." sep:"none"`
+	Share            share    `placeholder:"K/N" help:"Read share K of N of the --super-stream partitions, so that N instances together read each message once."`
+	Offset           string   `placeholder:"WHERE" help:"Where to start in a stream: first, last, next, an offset, an RFC 3339 time, or an age such as 15m. Without --stream, it makes --queue a stream."`
+	StreamFilter     []string `placeholder:"VALUE" sep:"none" help:"Read only stream messages with this x-stream-filter-value. Repeatable."`
 	StreamUnfiltered bool     `help:"With --stream-filter, also read messages that have no x-stream-filter-value."`
 }
 
 // modeFlags say how it is read.
 type modeFlags struct {
-	Mode                  string        `help:"peek gives every message back on exit; drain removes what it has stored (${default})." default:"peek" enum:"peek,drain"`
-	Window                int           `default:"${window}" help:"How many messages peek holds at most, 1 to 65535 (${default})."`
-	Hold                  time.Duration `default:"${hold}" help:"How long peek holds them before it gives them back; keep it below the broker's consumer timeout (${default})."`
-	Prefetch              int           `default:"${prefetch}" help:"How many messages may be under way in the other modes, 1 to 65535 (${default})."`
-	AcceptLoss            bool          `help:"Let drain remove messages that are then kept in memory only."`
-	AcceptRedeliveryCount bool          `help:"Let peek read a quorum queue, which counts each delivery against its delivery limit; --management tells the limit."`
-	Accept                []source.Risk `placeholder:"RISK" help:"Continue in spite of a risk that the preflight check names, such as auto-delete; may be repeated."`
+	Mode                  string        `help:"peek requeues every message; drain removes each message once it is stored (${default})." default:"peek" enum:"peek,drain"`
+	Window                int           `default:"${window}" help:"Maximum number of messages that peek holds unacked, 1 to 65535 (${default})."`
+	Hold                  time.Duration `default:"${hold}" help:"How long peek holds messages before it requeues them; keep it below the broker's consumer timeout (${default})."`
+	Prefetch              int           `default:"${prefetch}" help:"Maximum number of messages in flight for drain, copies and streams, 1 to 65535 (${default})."`
+	AcceptLoss            bool          `help:"Allow drain without --history. Removed messages then exist only in memory."`
+	AcceptRedeliveryCount bool          `help:"Allow peek on a quorum queue, where each peek counts toward the delivery limit. Needs --management to look up the limit."`
+	Accept                []source.Risk `placeholder:"RISK" help:"Continue in spite of a risk that the preflight check names, such as auto-delete. Repeatable."`
 }
 
 type serveCmd struct {
 	sourceFlags
-	Config      configFile `group:"What to read:" placeholder:"FILE" help:"Read more sources from a TOML file: [[source]] tables with the flags of a source as keys and a name, other flags at the top. Flags win over the file."`
-	Pick        bool       `group:"What to read:" help:"Let the page open queues, streams and copies of exchanges that --management lists, to look into them for --hold at most; nothing is removed."`
-	ExitOnError bool       `group:"The broker:" help:"End with exit code 1 at the first error in place of trying again."`
+	Config      configFile `group:"Sources:" placeholder:"FILE" help:"TOML file with flags as top-level keys and sources as [[source]] tables. The command line and the environment override it."`
+	Pick        bool       `group:"Sources:" help:"Allow users of the page to open queues (peek only), streams and exchange copies, each for at most --hold. Needs --management."`
+	ExitOnError bool       `group:"Broker:" help:"Exit with code 1 at the first error instead of retrying."`
 	explorerFlags
 }
 
@@ -66,17 +66,17 @@ func (c *sourceFlags) bounds() error {
 	case c.Window < 1 || c.Window > broker.MaxWindow:
 		return usageError{
 			fmt.Sprintf(
-				"--window %d: the window is 1 to %d messages, what a prefetch count can say",
+				"--window %d: the window must be 1 to %d messages",
 				c.Window,
 				broker.MaxWindow,
 			),
 		}
 	case c.Prefetch < 1 || c.Prefetch > broker.MaxWindow:
 		return usageError{
-			fmt.Sprintf("--prefetch %d: the prefetch count is 1 to %d messages", c.Prefetch, broker.MaxWindow),
+			fmt.Sprintf("--prefetch %d: the prefetch count must be 1 to %d messages", c.Prefetch, broker.MaxWindow),
 		}
 	case c.Hold <= 0:
-		return usageError{"--hold must be above 0"}
+		return usageError{"--hold must be greater than 0"}
 	}
 	return checkRisks(c.Accept)
 }
@@ -91,28 +91,26 @@ func (c *sourceFlags) check() error {
 	switch {
 	case !c.named():
 		return usageError{
-			"say what to read: --queue NAME to look into a queue, or --exchange NAME --binding KEY for copies of what " +
-				"an exchange routes; headerglass demo needs neither",
+			"no source given: add --queue NAME, --stream NAME or --exchange NAME; headerglass demo needs no broker",
 		}
 	case pattern >= 0 && c.Management.value == "":
-		return usageError{fmt.Sprintf("--queue %s is a pattern: --management names who lists the queues", c.Queue[pattern])}
+		return usageError{fmt.Sprintf("Queue patterns require --management URL. (--queue %s is a pattern.)", c.Queue[pattern])}
 	case pattern >= 0 && c.Mode == "drain":
 		return usageError{fmt.Sprintf(
-			"--mode drain removes messages, so it takes whole names of queues and no pattern such as %s", c.Queue[pattern])}
+			"--mode drain removes messages, so it requires exact queue names, not a pattern such as %s", c.Queue[pattern])}
 	case len(queues) == 0 && len(streams) == 0 && c.Mode != "peek",
 		len(queues)+len(streams) == 0 && c.Offset != "":
 		return usageError{
-			"--mode and --offset are for --queue: what an exchange routes is copied, and nothing is removed",
+			"--mode and --offset do not apply to --exchange, which only copies messages",
 		}
 	case (len(c.StreamFilter) > 0 || c.StreamUnfiltered) && len(streams) == 0:
-		return usageError{"--stream-filter and --stream-unfiltered are for a stream: " +
-			"say with --offset where to read it from"}
+		return usageError{"--stream-filter and --stream-unfiltered require a stream: use --stream, or add --offset"}
 	case c.StreamUnfiltered && len(c.StreamFilter) == 0:
-		return usageError{"--stream-unfiltered adds to --stream-filter: without a filter all messages are read"}
+		return usageError{"--stream-unfiltered requires --stream-filter"}
 	case len(c.Binding) > 0 && len(c.Exchange) == 0:
 		return usageError{"--binding needs --exchange"}
 	case c.Offset != "" && c.Mode == "drain" && len(queues) == 0:
-		return usageError{"--offset reads a stream, which keeps its messages: leave out --mode drain"}
+		return usageError{"--offset reads a stream, which cannot be drained: remove --mode drain"}
 	}
 	if pattern >= 0 || len(c.SuperStream) > 0 {
 		if _, err := broker.NewLister(c.config()); err != nil {
@@ -217,14 +215,14 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error
 		if !isSearch(spec) {
 			spec.Broker.ExitOnError = c.ExitOnError
 		} else if c.ExitOnError {
-			return usageError{"--exit-on-error is for sources that are named, and not for " + spec.Search.What}
+			return usageError{"--exit-on-error works only with named sources, not with " + spec.Search.What}
 		}
 	}
 	x := exploration{specs: list, pick: c.Pick}
 	if c.Management.value != "" {
 		x.listed = new(c.config())
 	} else if c.Pick {
-		return usageError{"--pick lists the broker's queues: it needs --management"}
+		return usageError{"--pick requires --management URL"}
 	}
 	return c.explore(ctx, std, x)
 }
@@ -268,16 +266,16 @@ func (c *sourceFlags) publishing(exchange, key string) func(source.Status) sourc
 // brokerRemedies name the flags that help where the consumer says what is wrong.
 func brokerRemedies() broker.Remedies {
 	return broker.Remedies{
-		Loss:        "keep them on disk with --history DIR, or allow it with --accept-loss",
+		Loss:        "add --history DIR to store them on disk, or --accept-loss",
 		Counted:     "add --accept-redelivery-count",
 		Limit:       "add --management URL to look up the limit (or --accept unknown-limit)",
 		Few:         "add --accept low-limit (--exchange reads copies instead, and counts nothing)",
 		Accept:      "add --accept RISK",
-		Stream:      "read it with --offset and without --mode",
-		NoStream:    "read it without --offset",
-		Offset:      "read on behind it, with a higher --offset",
-		Binding:     "leave it out with other --binding keys",
-		HistoryFull: "start again with a larger --history-size, another --history folder, or --history-drop-oldest",
-		HistorySize: "A larger --history-size takes them.",
+		Stream:      "read it with --stream, or with --offset and without --mode",
+		NoStream:    "read it with --queue and without --offset",
+		Offset:      "restart with a higher --offset",
+		Binding:     "exclude it with other --binding keys",
+		HistoryFull: "restart with a larger --history-size, another --history directory, or --history-drop-oldest",
+		HistorySize: "Raise --history-size to store them.",
 	}
 }

@@ -25,7 +25,7 @@ func (b byteSize) String() string {
 func (b *byteSize) UnmarshalText(text []byte) error {
 	n, err := humanize.ParseBytes(string(text))
 	if err != nil || n > 1<<62 {
-		return fmt.Errorf("%q is no size; write for example 256MiB", text)
+		return fmt.Errorf("%q is not a valid size: use a value such as 256MiB", text)
 	}
 	*b = byteSize(n)
 	return nil
@@ -42,7 +42,7 @@ func (a *age) UnmarshalText(text []byte) error {
 	}
 	d, err := time.ParseDuration(spelled)
 	if err != nil || d < 0 || d > math.MaxInt64/times {
-		return fmt.Errorf("%q is no age; write for example 30d or 12h", text)
+		return fmt.Errorf("%q is not a valid age: use a value such as 30d or 12h", text)
 	}
 	*a = age(d * times)
 	return nil

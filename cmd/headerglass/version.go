@@ -12,17 +12,16 @@ var releaseVersion string
 
 type versionCmd struct{}
 
-// Run prints one line: the version, the commit where the build knows it, the Go release and the
-// platform.
+// Run prints the same line as --version.
 func (versionCmd) Run(std stdio) error {
-	_, err := fmt.Fprintln(
-		std.out,
-		"headerglass",
-		buildVersion(debug.ReadBuildInfo()),
-		runtime.Version(),
-		runtime.GOOS+"/"+runtime.GOARCH,
-	)
+	_, err := fmt.Fprintln(std.out, versionLine())
 	return err
+}
+
+// versionLine returns the version, the commit if the build knows it, the Go release and the platform.
+func versionLine() string {
+	return fmt.Sprintf("headerglass %s %s %s/%s",
+		buildVersion(debug.ReadBuildInfo()), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 }
 
 // buildVersion says which source was built, as far as the Go tool recorded it.

@@ -50,15 +50,15 @@ func readViews(file string, shown []sources.Source, growing bool) (list []web.Vi
 			known = []string{"view"}
 		}
 		last := key[len(key)-1]
-		return nil, wrong("", fmt.Errorf("there is no key %q; the nearest is %q", last, nearest.To(last, known)))
+		return nil, wrong("", fmt.Errorf("unknown key %q; did you mean %q?", last, nearest.To(last, known)))
 	}
 	for i, one := range read.View {
 		where := fmt.Sprintf("view %q: ", one.Name)
 		if one.Name == "" {
-			return nil, wrong(fmt.Sprintf("view %d: ", i+1), errors.New("it has no name"))
+			return nil, wrong(fmt.Sprintf("view %d: ", i+1), errors.New("name is missing"))
 		}
 		if slices.ContainsFunc(list, func(other web.View) bool { return other.Name == one.Name }) {
-			return nil, wrong(where, errors.New("there are two of this name"))
+			return nil, wrong(where, errors.New("the name is used twice"))
 		}
 		view, err := one.view(shown, growing)
 		if err != nil {
@@ -77,7 +77,7 @@ func (n namedView) view(shown []sources.Source, growing bool) (v web.View, err e
 	}
 	for _, column := range append(slices.Clip(n.Columns), strings.TrimSuffix(n.Sort, ":desc")) {
 		if _, err := query.CompileOperand(column); err != nil && column != "" {
-			return v, fmt.Errorf("the column %s does not read", column)
+			return v, fmt.Errorf("the column %s is not valid", column)
 		}
 	}
 	var bad []string
@@ -87,7 +87,7 @@ func (n namedView) view(shown []sources.Source, growing bool) (v web.View, err e
 	}
 	if n.Time != "" {
 		if v.Last, err = time.ParseDuration(n.Time); err != nil || v.Last <= 0 {
-			return v, fmt.Errorf("the time %q is no age; write for example 15m or 24h", n.Time)
+			return v, fmt.Errorf("time %q is not a valid age: use a value such as 15m or 24h", n.Time)
 		}
 	}
 	if n.Source == "" {
@@ -98,7 +98,7 @@ func (n namedView) view(shown []sources.Source, growing bool) (v web.View, err e
 		names = append(names, one.Name)
 	}
 	if !growing && !slices.Contains(names, n.Source) {
-		return v, fmt.Errorf("there is no source %q; the nearest is %q", n.Source, nearest.To(n.Source, names))
+		return v, fmt.Errorf("unknown source %q; did you mean %q?", n.Source, nearest.To(n.Source, names))
 	}
 	if growing || len(names) > 1 {
 		v.Source = n.Source

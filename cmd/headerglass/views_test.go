@@ -16,13 +16,13 @@ import (
 func TestWrongViewsAndWatches(t *testing.T) {
 	for text, want := range map[string]string{
 		"[[view]]\nname = 'a'\nfilter = 'tenant = = 3'": `view "a": the filter tenant = = 3 does not read at character 10: `,
-		"[[view]]\nname = 'a'\nfliter = 'x'":            `there is no key "fliter"; the nearest is "filter"`,
-		"[[views]]\nname = 'a'":                         `there is no key "views"; the nearest is "view"`,
-		"[[view]]\nfilter = 'x'":                        "view 1: it has no name",
-		"[[view]]\nname = 'a'\n[[view]]\nname = 'a'":    "two of this name",
-		"[[view]]\nname = 'a'\ntime = 'yesterday'":      `the time "yesterday" is no age`,
-		"[[view]]\nname = 'a'\ncolumns = ['a[']":        "the column a[ does not read",
-		"[[view]]\nname = 'a'\nsource = 'order'":        `there is no source "order"; the nearest is "orders"`,
+		"[[view]]\nname = 'a'\nfliter = 'x'":            `unknown key "fliter"; did you mean "filter"?`,
+		"[[views]]\nname = 'a'":                         `unknown key "views"; did you mean "view"?`,
+		"[[view]]\nfilter = 'x'":                        "view 1: name is missing",
+		"[[view]]\nname = 'a'\n[[view]]\nname = 'a'":    "the name is used twice",
+		"[[view]]\nname = 'a'\ntime = 'yesterday'":      `time "yesterday" is not a valid age`,
+		"[[view]]\nname = 'a'\ncolumns = ['a[']":        "the column a[ is not valid",
+		"[[view]]\nname = 'a'\nsource = 'order'":        `unknown source "order"; did you mean "orders"?`,
 		"[[view]":                                       "--views",
 	} {
 		file := filepath.Join(t.TempDir(), "views.toml")
@@ -39,7 +39,7 @@ func TestWrongViewsAndWatches(t *testing.T) {
 		"does not read at character 1: There is no $userid": {"--watch", "a=$userid = x"},
 		"two watches are called a":                          {"--watch", "a=x", "--watch", "a=y"},
 		"--notify: a webhook is an http or https address":   {"--notify", "hunter2"},
-		"--notify-secret signs what --notify is told":       {"--notify-secret", "hunter2"},
+		"--notify-secret requires --notify":                 {"--notify-secret", "hunter2"},
 	} {
 		code, _, errs := runCLI(t, "", append([]string{"demo", "--listen", "127.0.0.1:0"}, args...)...)
 		if code != exitUsage || !strings.Contains(errs, want) || strings.Contains(errs, "hunter2") {

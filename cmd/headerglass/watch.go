@@ -12,10 +12,10 @@ import (
 
 // watchFlags say what is counted as it arrives, and who is told.
 type watchFlags struct {
-	Views        string   `placeholder:"FILE"        type:"existingfile" help:"A TOML file with views that everyone finds on the page: [[view]] tables with name, filter, columns, sort, time (an age such as 1h) and source."`
-	Watch        []string `placeholder:"NAME=FILTER" sep:"none" help:"Count the messages that match as they arrive, on the page and in /metrics. With a rate behind the filter, as in 'poison=malformed() above 5/m' (or s, h), --notify is told when more than that match. May be repeated."`
-	Notify       secret   `placeholder:"URL"                    help:"A webhook that gets JSON when a watch goes above its rate, a dead-letter queue grows or a new kind of message appears: one a minute at most, tried again for an hour; or @FILE with it."`
-	NotifySecret secret   `placeholder:"SECRET"                 help:"Sign what the webhook gets by HMAC-SHA256 as Standard Webhooks says, in the header webhook-signature; or @FILE with it."`
+	Views        string   `placeholder:"FILE"        type:"existingfile" help:"TOML file with saved views for all users: [[view]] tables with name, filter, columns, sort, time (an age such as 1h) and source."`
+	Watch        []string `placeholder:"NAME=FILTER" sep:"none" help:"Count matching messages as they arrive, on the page and in /metrics. With a rate, as in 'poison=malformed() above 5/m' (or /s, /h), --notify is called when it is exceeded. Repeatable."`
+	Notify       secret   `placeholder:"URL"                    help:"Webhook URL, or @FILE. It is called when a watch exceeds its rate, a dead-letter queue grows or a new header schema appears: at most once a minute, with retries for an hour."`
+	NotifySecret secret   `placeholder:"SECRET"                 help:"Secret, or @FILE, for signing webhook calls as Standard Webhooks specifies (HMAC-SHA256)."`
 }
 
 // watcher counts what arrives from the sources.
@@ -35,7 +35,7 @@ func (f *watchFlags) watcher(shown []sources.Source, d *fieldtable.Dialect, log 
 		}
 		cfg.Hook = hook
 	} else if f.NotifySecret.value != "" {
-		return nil, usageError{"--notify-secret signs what --notify is told, which is missing"}
+		return nil, usageError{"--notify-secret requires --notify"}
 	}
 	w, err := watch.New(cfg)
 	if err != nil {

@@ -66,11 +66,11 @@ func (c *Consumer) asideNote(s *sink) string {
 	if n == 0 {
 		return ""
 	}
-	note := fmt.Sprintf("Larger than a quarter of the history of %s, and so left in %s unacknowledged: %s.",
+	note := fmt.Sprintf("Too large for the history (over a quarter of %s), and left unacked in %s: %s.",
 		humanize.IBytes(uint64(c.cfg.History.Stats().MaxBytes)), c.target(), messages(n))
-	then := " Later messages are read on."
+	then := " Later messages are still read."
 	if n >= c.cfg.Prefetch {
-		then = " They are as many as may be under way, so nothing else is delivered."
+		then = " They fill the prefetch, so nothing else is delivered."
 	}
 	if more := c.cfg.Remedies.HistorySize; more != "" {
 		then += " " + more

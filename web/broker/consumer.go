@@ -135,7 +135,7 @@ func (cfg *Config) complete() error {
 	case cfg.Archive == nil:
 		return errors.New("there is no archive to write to")
 	case cfg.History != nil && cfg.Archive.Shelf() != archive.Shelf(cfg.History):
-		return errors.New("the history is not the shelf of the archive")
+		return errors.New("the history is not the archive's backing store")
 	case !cfg.Mode.AtBroker():
 		return errors.New("the mode is unknown")
 	case cfg.Window < 1 || cfg.Window > MaxWindow:
@@ -145,7 +145,7 @@ func (cfg *Config) complete() error {
 	case cfg.Mode != source.Copy && cfg.Queue == "":
 		return errors.New("no queue is given")
 	case len(cfg.Queue) > maxName || len(cfg.Exchange) > maxName:
-		return fmt.Errorf("a queue's or exchange's name has at most %d bytes", maxName)
+		return fmt.Errorf("a queue or exchange name is limited to %d bytes", maxName)
 	case cfg.Mode == source.Copy && cfg.Exchange == "":
 		return errors.New("no exchange is given to copy from: the default exchange cannot be bound to")
 	case cfg.Mode == source.Drain && !cfg.AcceptLoss && cfg.History == nil:
@@ -162,7 +162,7 @@ func (cfg *Config) complete() error {
 	}
 	for _, key := range cfg.Bindings {
 		if len(key) > maxName {
-			return fmt.Errorf("a binding key has at most %d bytes", maxName)
+			return fmt.Errorf("a binding key is limited to %d bytes", maxName)
 		}
 	}
 	return nil

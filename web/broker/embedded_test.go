@@ -192,7 +192,7 @@ func TestMessageBrokenOff(t *testing.T) {
 			}
 			r := run(t, cfg)
 			st := r.untilKind(t, KindLost)
-			if !strings.Contains(st.Error, `broke off a message of queue "q"`) || st.State != source.Reconnecting ||
+			if !strings.Contains(st.Error, `aborted a message from queue "q"`) || st.State != source.Reconnecting ||
 				st.Acknowledged != uint64(tc.acknowledged) {
 				t.Errorf("%+v", st)
 			}

@@ -134,7 +134,7 @@ func oneAddress(u *url.URL) error {
 	}
 	switch {
 	case u.Fragment != "" || strings.Contains(rest, "@"):
-		return errors.New("the AMQP URL is not one address: in user name, password and vhost the characters " +
+		return errors.New("the AMQP URL is ambiguous: in user name, password and vhost the characters " +
 			": / ? # @ % must be percent-encoded, and a second URL must not follow: " +
 			"the nodes of one cluster are host:port,host:port")
 	case !utf8.ValidString(u.Path) || !utf8.ValidString(u.User.String()) || !utf8.ValidString(u.User.Username()):
@@ -199,7 +199,7 @@ func (e *endpoint) tlsConfig() (*tls.Config, error) {
 		}
 		t.RootCAs = x509.NewCertPool()
 		if !t.RootCAs.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("the CA file %s holds no PEM certificate", e.caFile)
+			return nil, fmt.Errorf("the CA file %s contains no PEM certificate", e.caFile)
 		}
 	}
 	if e.certFile != "" {

@@ -153,7 +153,7 @@ func (c *Consumer) handshakeSentence(address string, err error, seen evidence) (
 	begin := string(seen.begin)
 	switch {
 	case errors.Is(err, amqp.ErrSASL):
-		return KindLogin, fmt.Sprintf("%s offers no login mechanism that fits", address)
+		return KindLogin, fmt.Sprintf("%s offers no supported login mechanism", address)
 	case isTimeout(seen.err), errors.Is(seen.err, net.ErrClosed):
 		return KindLost, fmt.Sprintf(
 			"%s accepted the connection but did not complete the AMQP handshake within %s",
@@ -163,7 +163,7 @@ func (c *Consumer) handshakeSentence(address string, err error, seen evidence) (
 		return KindProtocol, fmt.Sprintf(
 			"%s speaks another version of AMQP (it answers with %s) and not 0-9-1", address, version(begin[4:8]))
 	case strings.HasPrefix(begin, "HTTP"):
-		return KindProtocol, fmt.Sprintf("%s answers with HTTP and not with AMQP: is that another port's number?", address)
+		return KindProtocol, fmt.Sprintf("%s answers with HTTP and not with AMQP: check the port number", address)
 	case begin == "" && seen.uncertified:
 		return KindTLS, fmt.Sprintf(
 			"%s asks for a client certificate, and closed the connection when none was given", address)
@@ -328,20 +328,20 @@ func (c *Consumer) replySentence(p phase, e *amqp.Error) (source.ErrorKind, stri
 	case amqp.PreconditionFailed:
 		if strings.Contains(e.Reason, "running replica") {
 			return KindNoReplica, fmt.Sprintf(
-				"%s has no running replica to read from where this explorer is connected (406): %s", what, said(e))
+				"%s has no running replica to read from on the connected node (406): %s", what, said(e))
 		}
 		if strings.Contains(e.Reason, "timed out") {
 			c.impatient(e.Reason)
 			return KindTimeout, fmt.Sprintf(
-				"the broker's consumer timeout ran out (406): messages were held longer than it allows, and it has taken them back: %s",
+				"the broker's consumer timeout expired (406), and it requeued the unacked messages: %s",
 				said(e),
 			)
 		}
-		return KindPrecondition, fmt.Sprintf("the broker does not do this with %s (406): %s", what, said(e))
+		return KindPrecondition, fmt.Sprintf("the broker refused an operation on %s (406): %s", what, said(e))
 	case amqp.ConnectionForced:
 		return KindClosed, fmt.Sprintf("the broker closed the connection (320): %s", said(e))
 	case amqp.InternalError:
-		return KindInternal, fmt.Sprintf("the broker closed the connection for a fault of its own (541): %s", said(e))
+		return KindInternal, fmt.Sprintf("the broker closed the connection with an internal error (541): %s", said(e))
 	case amqp.ResourceError:
 		return KindClosed, fmt.Sprintf("the broker lacks resources (506): %s", said(e))
 	}
@@ -373,8 +373,8 @@ func said(e *amqp.Error) string {
 func (c *Consumer) lostSentence(err, from error) (source.ErrorKind, string) {
 	address := c.endpoint.address()
 	if e, ok := errors.AsType[*wire.StallError](from); ok {
-		return KindLost, fmt.Sprintf("the broker has sent a part of a message of %s and nothing more of it for %s: "+
-			"neither it nor what followed was acknowledged", c.target(), e.Stall)
+		return KindLost, fmt.Sprintf("the broker sent part of a message from %s and nothing more of it for %s: "+
+			"it and all later messages stay unacked", c.target(), e.Stall)
 	}
 	if e, ok := errors.AsType[*wire.FrameError](from); ok {
 		return KindProtocol, fmt.Sprintf("%s broke the protocol: %v", address, e)

@@ -415,7 +415,7 @@ func TestBrokerThatIsSlowToTakeBack(t *testing.T) {
 		synctest.Wait()
 		st := c.Status()
 		if st.Stored != 5 || st.State != source.Reconnecting || st.Kind != KindLost ||
-			!strings.Contains(st.Error, `did not answer within 100ms when the messages of queue "q" were given back`) ||
+			!strings.Contains(st.Error, `did not answer within 100ms while the messages of queue "q" were requeued`) ||
 			time.Until(st.NextAttempt) > 2*time.Second {
 			t.Errorf("%+v", st)
 		}
@@ -462,5 +462,5 @@ func TestSystemErrorsInWords(t *testing.T) {
 		check(KindHistory, "is full", e.Kind, e.Msg)
 	}
 	e := c.historyError(fmt.Errorf("the history: %w", history.ErrReadOnly))
-	check(KindHistory, "is read-only: what is in it is shown", e.Kind, e.Msg)
+	check(KindHistory, "is read-only: its messages are shown", e.Kind, e.Msg)
 }

@@ -42,7 +42,7 @@ func (s *session) missing(err error) {
 	}
 	s.gone <- &Error{
 		Kind: KindCancelled, Err: err,
-		Msg: fmt.Sprintf("%s was deleted: the broker does not know it any more (404)", s.c.target()),
+		Msg: fmt.Sprintf("%s was deleted (404)", s.c.target()),
 	}
 }
 

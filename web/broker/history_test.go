@@ -298,6 +298,7 @@ func TestHistoryBehind(t *testing.T) {
 		sink:     s,
 		redactor: c.cfg.Archive.Redactor(),
 		writer:   c.cfg.Archive.Writer(),
+		dedup:    deduplicator{before: c.delivered},
 		in:       make(chan recorded, c.cfg.Prefetch),
 		quit:     make(chan struct{}),
 	} // does not run yet
@@ -438,7 +439,7 @@ func TestNodeMessageLargerThanTheHistory(t *testing.T) {
 			st := r.Status()
 			if st.State != source.Consuming || st.Held != 1 || len(st.Notes) != 1 ||
 				!strings.Contains(st.Notes[0], ": 1 message.") ||
-				!strings.HasSuffix(st.Notes[0], " Later messages are read on. A larger one takes them.") {
+				!strings.HasSuffix(st.Notes[0], " Later messages are still read. A larger one takes them.") {
 				t.Errorf("%+v", st)
 			}
 			if err := r.stop(t); err != nil {
@@ -480,7 +481,7 @@ func TestHistoryConfig(t *testing.T) {
 		Queue:   "q",
 		Archive: archive.New(archive.Config{}),
 		History: openHistory(t, filepath.Join(t.TempDir(), "history"), history.Config{}),
-	}); err == nil || !strings.Contains(err.Error(), "the history is not the shelf of the archive") {
+	}); err == nil || !strings.Contains(err.Error(), "the history is backing store") {
 		t.Error(err)
 	}
 	if _, err := New(Config{

@@ -44,7 +44,7 @@ func parseOffset(s string) (offset, error) {
 		return offset{age: d}, nil
 	}
 	return offset{}, fmt.Errorf(
-		"the stream offset %q is none of first, last, next, a number, an RFC 3339 time, and an age such as 15m or 2d",
+		"the stream offset %q is not valid: use first, last, next, a number, an RFC 3339 time, or an age such as 15m or 2d",
 		s,
 	)
 }

@@ -58,7 +58,7 @@ func (s *session) peek(ctx context.Context) *Error {
 			return &Error{
 				Kind: KindLost,
 				Msg: fmt.Sprintf(
-					"%s did not answer within %s when the messages of %s were given back: the connection was closed, which gives them back, too",
+					"%s did not answer within %s while the messages of %s were requeued; closing the connection requeued them",
 					c.endpoint.address(),
 					c.cfg.CloseTimeout,
 					c.target(),
@@ -104,7 +104,7 @@ func (c *Consumer) LookOn() error {
 	}
 	more := c.Status().More
 	if more == 0 {
-		return errors.New("nothing more can be looked at now without harm to the queue or to who else reads it")
+		return errors.New("the peek window cannot be raised now without affecting the queue or its other consumers")
 	}
 	c.flow.widen(int(more)) // #nosec G115 -- at most MaxWindow
 	if sink := c.current.Load(); sink != nil {

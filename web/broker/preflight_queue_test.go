@@ -165,7 +165,7 @@ func TestNodePolicyWithoutStatistics(t *testing.T) {
 				until(t, "the list has the depth and the limit", func() bool {
 					got, err := l.List(t.Context(), "")
 					must(t, err)
-					if lazy == quiet && got.List[0].Ready != 7 {
+					if q := got.List[0]; lazy == quiet && !q.DepthUnknown && q.Ready != 7 {
 						t.Fatalf("%+v", got.List[0])
 					}
 					return got.List[0].Ready == 7 && got.List[1].DeliveryLimit == 2

@@ -46,7 +46,7 @@ func caveats() []caveat {
 		},
 		{
 			"with a header table that RabbitMQ cannot read: it ends the connection there, " +
-				"and what follows goes over another", true,
+				"and later messages use a new one", true,
 			func(_ *Publisher, m Publication) bool { return !readable(m) },
 		},
 		{
@@ -170,7 +170,7 @@ func (p *Publisher) checkTarget(conn *amqp.Connection, m Publication) Outcome {
 	_, cc := headerOf(m, "CC")
 	_, bcc := headerOf(m, "BCC")
 	queue := string(m.RoutingKey)
-	const because = "the broker took it, but a key in its CC or BCC header may be all that matched: "
+	const because = "the broker confirmed it, but a key in its CC or BCC header may be all that matched: "
 	switch {
 	case p.c.cfg.Exchange == "" && strings.HasPrefix(queue, directReplyTo+"."):
 		return Outcome{Fate: Unverified, Reason: "the broker confirms a direct reply even if its requester is gone"}

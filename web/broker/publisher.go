@@ -48,7 +48,7 @@ const (
 	Refused                    // the broker said no, or it cannot be sent
 	Unknown                    // sent, and the connection ended before the broker's word on it
 	Unsent                     // the connection ended before it was sent
-	Unverified                 // the broker took it, but perhaps not for the target of its routing key
+	Unverified                 // the broker confirmed it, but perhaps not for the target of its routing key
 )
 
 func (f Fate) String() string {
@@ -112,7 +112,7 @@ type sent struct {
 func NewPublisher(cfg Config, rate float64) (*Publisher, error) {
 	e, err := newEndpoint(cfg)
 	if err == nil && len(cfg.Exchange) > 255 {
-		err = errors.New("an exchange's name has at most 255 bytes")
+		err = errors.New("an exchange name is limited to 255 bytes")
 	}
 	if err != nil {
 		return nil, &Error{Kind: KindConfig, Msg: err.Error(), Err: err}
@@ -315,14 +315,14 @@ func unsendable(m Publication, frameMax int) string {
 		return "it has no content header of class basic"
 	case h.BodySize() != uint64(len(m.Body)):
 		return fmt.Sprintf("its body has %s and only %d of them %s kept",
-			plural.Of(h.BodySize(), "octet"), len(m.Body), plural.Verb(len(m.Body), "was", "were"))
+			plural.Of(h.BodySize(), "byte"), len(m.Body), plural.Verb(len(m.Body), "was", "were"))
 	case len(m.Header)+wire.FrameOverhead > frameMax:
 		return fmt.Sprintf(
-			"its content header needs a frame of %d octets and the broker takes at most %d",
+			"its content header needs a frame of %d bytes, and the broker's limit is %d",
 			len(m.Header)+wire.FrameOverhead, frameMax,
 		)
 	case len(m.RoutingKey) > 255:
-		return "a routing key has at most 255 octets"
+		return "a routing key is limited to 255 bytes"
 	}
 	return ""
 }
@@ -469,7 +469,7 @@ func (p *Publisher) onSettled(tag uint64, multiple, accepted bool) {
 		default:
 			p.outcomes(Outcome{
 				Index: s.index, Fate: Refused,
-				Reason: "the broker refused it (basic.nack): a queue that it is for is full or cannot take it",
+				Reason: "the broker refused it (basic.nack): a target queue is full or unavailable",
 			})
 		}
 	}

@@ -125,8 +125,8 @@ func TestNodePublishNamesWhatIsReturnedAndRefused(t *testing.T) {
 	for i, want := range map[int]string{
 		1: "the broker returned it: 312 NO_ROUTE",
 		3: "the broker refused it (basic.nack)",
-		4: "its body has 5 octets and only 3 of them were kept",
-		5: "its content header needs a frame of 131105 octets and the broker takes at most 131072",
+		4: "its body has 5 bytes and only 3 of them were kept",
+		5: "its content header needs a frame of 131105 bytes, and the broker's limit is 131072",
 	} {
 		if !strings.HasPrefix(outcomes[i].Reason, want) {
 			t.Errorf("message %d: %q, want %q", i, outcomes[i].Reason, want)

@@ -68,7 +68,7 @@ func (c *Consumer) refuseStream() *Error {
 	return &Error{
 		Kind: KindQueueType,
 		Msg: remedied(
-			c.target()+" is a stream, which nothing is removed from", c.cfg.Remedies.Stream),
+			c.target()+" is a stream, which cannot be peeked at or drained", c.cfg.Remedies.Stream),
 	}
 }
 

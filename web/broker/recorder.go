@@ -143,7 +143,7 @@ func (sp *recorder) offer(x recorded) {
 	sp.sink.refuse(&Error{
 		Kind: KindHistoryBehind,
 		Msg: fmt.Sprintf(
-			"messages of %s arrive faster than the history can be written: what was not written was given back, and fewer are under way from now on",
+			"messages of %s arrive faster than the history can be written: the unwritten ones were requeued, and the prefetch is now lower",
 			sp.c.target(),
 		),
 	})
@@ -319,7 +319,7 @@ func (c *Consumer) checkHistory() *Error {
 }
 
 func (c *Consumer) historyError(err error) *Error {
-	const after = "nothing more is acknowledged, and what was not stored was given back"
+	const after = "nothing more is acknowledged, and unstored messages were requeued"
 	sp := c.cfg.History
 	switch {
 	case errors.Is(err, history.ErrFull):
@@ -327,7 +327,7 @@ func (c *Consumer) historyError(err error) *Error {
 			Kind: KindHistoryFull,
 			Err:  err,
 			Msg: remedied(fmt.Sprintf(
-				"the history in %s has reached its bound of %s: %s",
+				"the history in %s has reached its size limit of %s: %s",
 				sp.Dir(),
 				humanize.IBytes(uint64(sp.Stats().MaxBytes)),
 				after,
@@ -337,15 +337,15 @@ func (c *Consumer) historyError(err error) *Error {
 		return &Error{
 			Kind: KindHistory,
 			Err:  err,
-			Msg: fmt.Sprintf("somebody else has changed the history in %s: %v: %s; what was deleted is written again, and what was "+
-				"replaced has to be put back", sp.Dir(), innermost(err), after),
+			Msg: fmt.Sprintf("another process has changed the history in %s: %v: %s; deleted files are written again, "+
+				"but replaced files must be restored", sp.Dir(), innermost(err), after),
 		}
 	case errors.Is(err, history.ErrReadOnly):
 		return &Error{
 			Kind: KindHistory,
 			Err:  err,
-			Msg: fmt.Sprintf("the folder of the history in %s is read-only: what is in it is shown, and nothing is read from the "+
-				"broker; make it writable and start again", sp.Dir()),
+			Msg: fmt.Sprintf("the history directory %s is read-only: its messages are shown, but nothing is read from the "+
+				"broker; make it writable and restart headerglass", sp.Dir()),
 		}
 	case isAny(err, diskFullErrors()):
 		return &Error{
@@ -378,7 +378,7 @@ func (c *Consumer) restore() error {
 		return err
 	}
 	if n := loaded.Stored + loaded.Sealed; n > 0 {
-		c.cfg.Logger.Info("there is a history", "folder", c.cfg.History.Dir(), "messages", n)
+		c.cfg.Logger.Info("loaded the history", "folder", c.cfg.History.Dir(), "messages", n)
 	}
 	if c.cfg.Mode == source.Stream {
 		return c.resume()

@@ -304,7 +304,7 @@ func (h *handshake) refine(c *Consumer, err error, e *Error) *Error {
 	case fault != nil:
 		return said("the login at %s failed: %s", address, c.withoutSecrets(fault.Error()))
 	case errors.Is(err, amqp.ErrSASL) && len(h.offered) == 0:
-		return said("%s offers no way to log in", address)
+		return said("%s offers no login mechanism", address)
 	case errors.Is(err, amqp.ErrSASL):
 		return said("%s offers the login mechanisms %s, and none of them fits: tried %s",
 			address, c.withoutSecrets(list(h.offered)), list(c.endpoint.mechanisms))

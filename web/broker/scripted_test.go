@@ -291,8 +291,8 @@ func TestBrokerThatFailsWhileItDelivers(t *testing.T) {
 		state            source.State
 		words            string
 	}{
-		{"drain, type unknown", Config{Mode: source.Drain}, "other", "1", [2]int{2, 3}, 14, source.Reconnecting, "at the head of queue"},
-		{"peek, type unknown", Config{}, "other", "1", [2]int{2, 3}, 14, source.Reconnecting, "at the head of queue"},
+		{"drain, type unknown", Config{Mode: source.Drain}, "other", "1", [2]int{2, 3}, 14, source.Reconnecting, "the first message of queue"},
+		{"peek, type unknown", Config{}, "other", "1", [2]int{2, 3}, 14, source.Reconnecting, "the first message of queue"},
 		{"drain, quorum", Config{Mode: source.Drain}, "RabbitMQ", "4.0.5", [2]int{2, 2}, 2, source.Stopped, "uses up a delivery"},
 		{"copy", Config{
 			Mode:     source.Copy,
@@ -417,7 +417,7 @@ func TestPartOfAMessage(t *testing.T) {
 				}
 				is(19*time.Second, source.Consuming, "", "")
 				is(1500*time.Millisecond, source.Reconnecting, KindLost, "and nothing more of it for 20s")
-				is(22*time.Second, source.Reconnecting, KindUndeliverable, "fails while delivering what is at the head")
+				is(22*time.Second, source.Reconnecting, KindUndeliverable, "fails while delivering the first message")
 			})
 		})
 	}
@@ -451,7 +451,7 @@ func TestStreamReadsOnBehindWhatCannotBeDelivered(t *testing.T) {
 					t.Errorf("%d stored, %d left out, the last at %d, %s: %s",
 						st.Stored, st.Undeliverable, st.UndeliverableAt, st.State, st.Error)
 				}
-				if len(st.Notes) != 1 || !strings.Contains(st.Notes[0], "2 messages of this stream were left out") {
+				if len(st.Notes) != 1 || !strings.Contains(st.Notes[0], "2 messages of this stream were skipped") {
 					t.Errorf("notes: %q", st.Notes)
 				}
 				if int(s.dialled.Load()) > 10 {

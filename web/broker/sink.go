@@ -89,7 +89,7 @@ func newSink(c *Consumer) *sink {
 		brokenOff: &Error{
 			Kind: KindLost,
 			Msg: fmt.Sprintf(
-				"the broker broke off a message of %s and went on with others: neither it nor what followed was acknowledged",
+				"the broker aborted a message from %s and continued with others: it and all later messages stay unacked",
 				c.target(),
 			),
 		},

@@ -77,7 +77,7 @@ func (t *tracker) undrained() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if !t.s.Undrained {
-		t.log.Warn("what is acknowledged stays in the queue: it removes nothing for its consumers", "queue", t.s.Queue)
+		t.log.Warn("acknowledged messages stay in the queue: its consumers are non-destructive", "queue", t.s.Queue)
 	}
 	t.s.Undrained = true
 }
@@ -162,8 +162,8 @@ func (t *tracker) standby(yes bool) {
 	t.waits = yes
 }
 
-const standbyNote = "Messages wait and another consumer is there, but nothing arrives here: " +
-	"the queue may serve one consumer at a time (x-single-active-consumer), or the other one may go first."
+const standbyNote = "Messages are ready and the queue has another consumer, but none arrive here: " +
+	"the queue may serve one consumer at a time (x-single-active-consumer), or the other consumer has a higher priority."
 
 // leftOut says how many messages of a stream were left out, the last one at this offset.
 func (t *tracker) leftOut(n uint64, offset int64) {
@@ -197,7 +197,7 @@ func (t *tracker) paused(until time.Time) {
 	defer t.mu.Unlock()
 	t.enter(source.Paused)
 	t.s.NextAttempt = until
-	t.log.Info("gave everything back, looking again soon", "queue", t.s.Queue, "at", until.Format(time.RFC3339))
+	t.log.Info("requeued all messages until the next peek cycle", "queue", t.s.Queue, "at", until.Format(time.RFC3339))
 }
 
 // released notes that peek has requeued everything and waits to be asked again.
@@ -332,7 +332,7 @@ func (t *tracker) snapshot() source.Status {
 		s.Notes = append(s.Notes, standbyNote)
 	}
 	if s.Undeliverable > 0 {
-		s.Notes = append(s.Notes, fmt.Sprintf("%s of this stream %s left out, the last at offset %d: the broker fails "+
+		s.Notes = append(s.Notes, fmt.Sprintf("%s of this stream %s skipped, the last at offset %d: the broker fails "+
 			"while it delivers such a message, and its log says why.",
 			plural.Of(s.Undeliverable, "message"), plural.Verb(s.Undeliverable, "was", "were"), s.UndeliverableAt))
 	}

@@ -17,7 +17,7 @@ const streamFilterKey = "x-stream-filter-value"
 func checkStreamFilter(cfg *Config) error {
 	switch {
 	case len(cfg.StreamFilters) == 0 && cfg.StreamUnfiltered:
-		return errors.New("messages without a filter value are read anyway unless there is a filter for a stream")
+		return errors.New("including unfiltered messages requires a stream filter")
 	case len(cfg.StreamFilters) > 0 && cfg.Mode != source.Stream:
 		return errors.New("only streams are filtered by the broker")
 	case slices.Contains(cfg.StreamFilters, ""):

@@ -131,7 +131,7 @@ func TestNodeStreamShowsTheGapOfCompressedEntries(t *testing.T) {
 		return
 	}
 	// RabbitMQ 3.10 fails on the entry instead of skipping it.
-	r.untilNote(t, "left out, the last at offset 1")
+	r.untilNote(t, "skipped, the last at offset 1")
 	r.untilNote(t, "offsets 2–5. Likely cause: retention removed them, or a stream client published them as compressed")
 }
 

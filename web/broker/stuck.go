@@ -146,7 +146,7 @@ func patienceForCuts(a attempt) int {
 func (c *Consumer) cutOff(cause *Error) *Error {
 	return &Error{Kind: KindLost, stops: true, Err: cause, Msg: fmt.Sprintf(
 		"the connection was lost %s in a row before a message of %s could be stored (%s); "+
-			"each attempt uses up a delivery, so this explorer has stopped",
+			"each attempt uses up a delivery, so reading has stopped",
 		plural.Of(c.stuck.cut, "time"), c.target(), cause.Msg)}
 }
 
@@ -181,11 +181,11 @@ func (c *Consumer) leaveOut(e *Error) bool {
 
 // undeliverable says that the broker fails at a message. final: reading on would harm the queue.
 func (c *Consumer) undeliverable(cause *Error, final bool) *Error {
-	where := "what is at the head of " + c.target()
+	where := "the first message of " + c.target()
 	past := "take that message out with a client of the protocol it was published with, such as AMQP 1.0, " +
 		"or move it with a policy that sets message-ttl and dead-letter-exchange"
 	if c.cfg.Mode == source.Stream {
-		where = fmt.Sprintf("the message of %s behind what was read", c.target())
+		where = fmt.Sprintf("the next message of %s", c.target())
 		if next, resumes := c.delivered.stream.resumeAt(); resumes {
 			where = fmt.Sprintf("the message at offset %d of %s", next, c.target())
 		}
@@ -196,7 +196,7 @@ func (c *Consumer) undeliverable(cause *Error, final bool) *Error {
 	}
 	then := ""
 	if final {
-		then = "; each attempt uses up a delivery, so this explorer has stopped"
+		then = "; each attempt uses up a delivery, so reading has stopped"
 	}
 	if past != "" {
 		then += "; to get past it, " + past

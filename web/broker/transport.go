@@ -204,7 +204,7 @@ func (c *Consumer) open(ctx context.Context, t io.ReadWriteCloser, raw *watched)
 	if !stop() {
 		return nil, &Error{
 			Kind: KindLost,
-			Msg:  "the connection was given up while it was opened",
+			Msg:  "the connection attempt was cancelled",
 			Err:  context.Cause(ctx),
 		}
 	}

@@ -99,7 +99,7 @@ func (r *fileReader) replay(ctx context.Context) (trouble error) {
 		trouble, empty = errors.Join(trouble, err), empty && report.Messages == 0
 	}
 	if empty {
-		trouble = errors.Join(trouble, errors.New("there are no AMQP 0-9-1 messages in what could be read"))
+		trouble = errors.Join(trouble, errors.New("no AMQP 0-9-1 messages were found"))
 		if r.alone {
 			return trouble
 		}
@@ -134,7 +134,7 @@ func (s *Supervisor) Load(ctx context.Context, name string) (loaded []Loaded, er
 				return nil, err
 			}
 			if m.Archive.Stats().Evicted > 0 {
-				return nil, specErrorf("%s holds more than %s of messages", f.Name(), s.cfg.Hints.Memory)
+				return nil, specErrorf("%s has more messages than fit into %s", f.Name(), s.cfg.Hints.Memory)
 			}
 			loaded = append(loaded, Loaded{f.Name(), f.Format(), report, m.Archive})
 		}

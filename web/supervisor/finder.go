@@ -76,9 +76,9 @@ func (f *finder) searchAll(ctx context.Context) (answered bool) {
 			return true
 		case err != nil:
 			answered = false
-			notes = append(notes, fmt.Sprintf("What is read of %s is not known: %v.", search.What, err))
+			notes = append(notes, fmt.Sprintf("Could not list the queues for %s: %v.", search.What, err))
 		case list.Matching == 0:
-			notes = append(notes, fmt.Sprintf("There is no queue for %s.", search.What))
+			notes = append(notes, fmt.Sprintf("No queue matches %s.", search.What))
 		default:
 			notes = append(notes, f.startAll(search, list)...)
 		}
@@ -94,7 +94,7 @@ func (f *finder) searchAll(ctx context.Context) (answered bool) {
 
 // startAll starts a source for each queue that has none, and returns notes about the rest.
 func (f *finder) startAll(search *Search, list source.Queues) (notes []string) {
-	read, why := 0, fmt.Sprintf("an explorer finds %d sources at most", mostFound)
+	read, why := 0, fmt.Sprintf("the limit is %d sources", mostFound)
 	var delayQueues []string
 	for _, q := range list.List {
 		spec := search.Spec(q)
@@ -118,7 +118,7 @@ func (f *finder) startAll(search *Search, list source.Queues) (notes []string) {
 		notes = append(notes, f.delayNote(search, delayQueues))
 	}
 	if wanted := list.Matching - len(delayQueues); read < wanted {
-		notes = append(notes, fmt.Sprintf("Of %s for %s %d %s read: %s.", plural.Of(wanted, "queue"), search.What,
+		notes = append(notes, fmt.Sprintf("Of %s that match %s, %d %s read: %s.", plural.Of(wanted, "queue"), search.What,
 			read, plural.Verb(read, "is", "are"), why))
 	}
 	return notes
@@ -155,7 +155,7 @@ func endsWhenDeleted(spec Spec) Spec {
 		}
 		if s.Kind == broker.KindNotFound || s.Kind == broker.KindCancelled {
 			s.State, s.Error, s.Kind, s.NextAttempt = source.Ended, "", "", time.Time{}
-			s.Notes = append(slices.Clip(s.Notes), "The queue was deleted. If it comes back, it is read on.")
+			s.Notes = append(slices.Clip(s.Notes), "The queue was deleted. Reading resumes if it is declared again.")
 		}
 		return s
 	}

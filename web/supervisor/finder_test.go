@@ -78,12 +78,12 @@ func TestFinder(t *testing.T) {
 		says    string
 		asked   bool
 	}{
-		{name: "nothing matches", says: `There is no queue for the pattern "q*".`, asked: true},
+		{name: "nothing matches", says: `No queue matches the pattern "q*".`, asked: true},
 		{name: "two match", queues: numbered(1, 3), want: numbered(1, 3), asked: true},
 		{name: "one more", queues: numbered(0, 3), want: []string{"q001", "q002", "q000"}, asked: true},
 		{
 			name: "nobody answers", fails: errors.New("the API is away"), want: []string{"q001", "q002", "q000"},
-			says: `What is read of the pattern "q*" is not known: the API is away.`,
+			says: `Could not list the queues for the pattern "q*": the API is away.`,
 		},
 		{
 			name: "two of one name", queues: append(numbered(0, 3), "q/a", "q a"),
@@ -92,7 +92,7 @@ func TestFinder(t *testing.T) {
 		{
 			name: "a thousand", queues: numbered(0, 500), more: 500,
 			want:  append([]string{"q001", "q002", "q000", "q-a", second}, numbered(3, 62)...),
-			says:  `Of 1000 queues for the pattern "q*" 62 are read: an explorer finds 64 sources at most.`,
+			says:  `Of 1000 queues that match the pattern "q*", 62 are read: the limit is 64 sources.`,
 			asked: true,
 		},
 		{

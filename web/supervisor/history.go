@@ -137,7 +137,7 @@ func Inputs(paths []string) ([]Spec, error) {
 			}
 		}
 		if len(stored) == before {
-			return nil, specErrorf("%s is a folder and no history is in it", path)
+			return nil, specErrorf("the directory %s contains no history", path)
 		}
 	}
 	return append(stored, files...), nil

@@ -178,7 +178,7 @@ func (m *member) launch(r *run) {
 		case m.spec.Alone || b != nil && b.ExitOnError:
 			r.fail()
 		case ctx.Err() == nil: // the other sources go on, and this one shows its state
-			m.log.Error("a source has ended", "error", m.err)
+			m.log.Error("a source has stopped", "error", m.err)
 			m.err = nil
 		}
 	})

@@ -77,7 +77,7 @@ func distinct(specs []Spec) error {
 			originA, errA := a.identity()
 			originB, errB := b.identity()
 			if a.hasOwnName() || b.hasOwnName() || errA == nil && errB == nil && originA.Same(originB) {
-				return specErrorf("two sources of one name, %s: %s and %s", a.wantedName(), what(b), what(a))
+				return specErrorf("two sources are named %s: %s and %s", a.wantedName(), what(b), what(a))
 			}
 		}
 	}
@@ -155,7 +155,7 @@ func (g *registry) nameLive(spec Spec, log *slog.Logger) (r registration, err er
 	}
 	for i := g.index(r.name); i >= 0; i = g.index(r.name) {
 		if r.name == qualified || spec.hasOwnName() || g.running[i].origin.Same(r.origin) {
-			return r, fmt.Errorf("two sources of one name: %s", r.name)
+			return r, fmt.Errorf("two sources are named %s", r.name)
 		}
 		r.name = qualified
 	}

@@ -59,7 +59,7 @@ func (p *picker) config(l web.Look) (broker.Config, error) {
 	cfg.Mode, cfg.Queue = source.Peek, l.Queue
 	switch {
 	case l.Queue == "" && l.Exchange == "":
-		return cfg, errors.New("say which exchange to copy from")
+		return cfg, errors.New("enter the name of an exchange")
 	case l.Queue == "":
 		cfg.Mode, cfg.Exchange, cfg.Bindings = source.Copy, l.Exchange, []string{l.Key}
 	case l.Stream:
@@ -85,7 +85,7 @@ func (p *picker) Open(l web.Look) (string, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.opened) >= mostPicked {
-		return "", fmt.Errorf("%d sources are open from this page, which is the most; end one first", mostPicked)
+		return "", fmt.Errorf("%d sources are open from this page, which is the limit; close one first", mostPicked)
 	}
 	name, err := p.supervisor.Start(Spec{Broker: &cfg, For: cfg.Hold})
 	if err != nil {
@@ -107,6 +107,6 @@ func (p *picker) End(name string) error {
 		return errors.New("no source of this name is open from this page")
 	}
 	p.supervisor.Stop(name)
-	p.supervisor.cfg.Logger.Info("a source was ended from the page", "source", name)
+	p.supervisor.cfg.Logger.Info("a source was closed from the page", "source", name)
 	return nil
 }

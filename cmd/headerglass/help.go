@@ -1,0 +1,99 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/headerglass/headerglass/fieldtable/nearest"
+	"github.com/headerglass/headerglass/static/manual"
+)
+
+type helpCmd struct {
+	Page string `arg:"" optional:"" default:"index" help:"Page of the manual; without it, the list of pages."`
+}
+
+// Run prints a page of the manual, or the flags of a command that has no page of its name.
+func (c *helpCmd) Run(kctx *kong.Context, std stdio) error {
+	name := strings.ReplaceAll(strings.ToLower(strings.TrimSuffix(c.Page, ".md")), " ", "-")
+	if page, ok := manual.Markdown(name); ok {
+		_, err := std.out.Write(regexp.MustCompile(`(?m)^<!--.*-->\n`).ReplaceAll(page, nil))
+		return err
+	}
+	if slices.ContainsFunc(kctx.Model.Children, func(n *kong.Node) bool { return n.Name == name }) {
+		return printUsage(kctx.Kong, name)
+	}
+	return usageError{fmt.Sprintf("the manual has no page %q; did you mean %q? headerglass help lists the pages",
+		c.Page, nearest.To(name, manual.Names()))}
+}
+
+// printUsage prints the usage of a command, or of the program if there is none.
+func printUsage(parser *kong.Kong, command ...string) error {
+	_, _ = parser.Parse(append(command, "--help")) // it prints, and then misses required arguments
+	return nil
+}
+
+// examples returns the command lines that follow a command's usage line. The empty name stands for
+// the program.
+func examples(command string) []string {
+	const broker = "--amqp amqp://user:password@broker/vhost"
+	return map[string][]string{
+		"": {"demo", broker + " --queue orders.dlq", "help getting-started"},
+		"serve": {
+			broker + " --queue orders.dlq",
+			broker + " --queue orders.dlq --mode drain --history ./history",
+			broker + " --exchange orders --binding 'order.#'",
+		},
+		"demo":   {"demo", "demo --single --rate 1000"},
+		"replay": {"replay export.zip", "replay ./history", "replay --single monday.jsonl tuesday.jsonl"},
+		"relay": {
+			"relay --amqp amqp://broker:5672",
+			"relay --amqp amqp://broker:5672 --listen-amqp 127.0.0.1:5673 --history ./history",
+		},
+		"export": {
+			"export ./history --out all.parquet",
+			"export export.zip --q 'retries > 2' --cols tenant,retries --out retried.csv",
+		},
+		"publish": {
+			"publish " + broker + " --exchange orders --dry-run export.zip",
+			"publish " + broker + " --exchange '' --routing-key test.queue export.zip",
+		},
+		"decode":     {"decode headers.bin", "decode --dialect qpid-java --format json headers.bin"},
+		"version":    {"version", "--version"},
+		"help":       {"help", "help filters"},
+		"completion": {"completion bash > ~/.local/share/bash-completion/completions/headerglass", "completion fish | source"},
+		"man":        {"man > headerglass.1", "man | man -l -"},
+	}[command]
+}
+
+// help prints a command's usage line, its examples, and then what it does and its flags.
+func help(options kong.HelpOptions, ctx *kong.Context) error {
+	out, command := ctx.Stdout, ""
+	if selected := ctx.Selected(); selected != nil {
+		command = selected.Name
+	}
+	var text strings.Builder
+	ctx.Stdout = &text
+	err := kong.DefaultHelpPrinter(options, ctx)
+	if ctx.Stdout = out; err != nil {
+		return err
+	}
+	usage, rest, _ := strings.Cut(text.String(), "\n")
+	usage += "\n\nExamples:\n"
+	for _, line := range examples(command) {
+		usage += "  headerglass " + line + "\n"
+	}
+	_, err = io.WriteString(out, usage+rest+"\n"+aboutEnv+"\n")
+	return err
+}
+
+// configuredByEnv reports whether the environment says what serve should read.
+func configuredByEnv() bool {
+	return slices.ContainsFunc([]string{"QUEUE", "STREAM", "SUPER_STREAM", "EXCHANGE", "CONFIG", "PICK"},
+		func(name string) bool { return os.Getenv(envPrefix+"_"+name) != "" })
+}
