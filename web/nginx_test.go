@@ -24,19 +24,19 @@ import (
 	"github.com/headerglass/headerglass/web/selfsigned"
 )
 
-const proxied = "explorer.example.com" // as the block in README.md has it
+const proxied = "explorer.example.com" // as the block in deployment.md has it
 
-// nginxBlock is the block of README.md.
+// nginxBlock is the block of deployment.md.
 func nginxBlock(t *testing.T) string {
 	t.Helper()
-	doc, err := os.ReadFile("README.md")
+	doc, err := os.ReadFile("../static/manual/deployment.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, block, found := strings.Cut(string(doc), "```nginx\n")
 	block, _, closed := strings.Cut(block, "```\n")
 	if !found || !closed {
-		t.Fatal("README.md has no block for nginx")
+		t.Fatal("deployment.md has no block for nginx")
 	}
 	return block
 }
@@ -69,7 +69,7 @@ func startNginx(t *testing.T, upstream string) string {
 		"proxy_pass http://127.0.0.1:8080;": "proxy_pass " + upstream + ";",
 	} {
 		if strings.Count(block, old) != 1 {
-			t.Fatalf("README.md's block does not have %q once", old)
+			t.Fatalf("deployment.md's block does not have %q once", old)
 		}
 		block = strings.Replace(block, old, is, 1)
 	}
@@ -112,7 +112,7 @@ func startNginx(t *testing.T, upstream string) string {
 	return address
 }
 
-// TestBehindNginx runs nginx as README.md says: under a path, with TLS and a login.
+// TestBehindNginx runs nginx as deployment.md says: under a path, with TLS and a login.
 func TestBehindNginx(t *testing.T) {
 	g := newGuarded(t)
 	f := newFixture(t, func(c *Config, _ *archiveConfig) {

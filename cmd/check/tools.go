@@ -34,7 +34,7 @@ func testTools() []tool {
 		{"tshark", []string{"tshark"}, "the tests that open exports with Wireshark"},
 		{"python3", []string{"python3"}, "the tests that read generated Python back"},
 		{"nodejs", []string{"node"}, "the tests that read generated JavaScript back"},
-		{"nginx", []string{"/usr/sbin/nginx", "nginx"}, "the test that runs the proxy of web/README.md"},
+		{"nginx", []string{"/usr/sbin/nginx", "nginx"}, "the test that runs the proxy of the deployment page"},
 		{"ruby", []string{"ruby"}, "the tests that read generated Ruby back"},
 		{"ruby-amq-protocol", []string{"/var/lib/dpkg/info/ruby-amq-protocol.list"}, "the tests that encode as Bunny does"},
 		{"php-cli", []string{"php"}, "the tests that read generated PHP back"},

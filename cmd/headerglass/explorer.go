@@ -173,6 +173,7 @@ func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) e
 	}
 	defer sup.Close()
 	cfg := f.pageConfig(log)
+	cfg.Remedies.Single = x.single
 	if cfg.Dialect, err = f.dialect(); err != nil {
 		return err
 	}

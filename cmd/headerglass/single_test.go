@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -17,7 +18,9 @@ func TestReplaySingle(t *testing.T) {
 	}
 	several := replayFiles(t, first, second)
 	several.awaitReplayed(t)
-	get(t, several.site+"/m/1", http.StatusNotFound)
+	if said := string(get(t, several.site+"/m/1", http.StatusNotFound)); !strings.Contains(said, "replay --single") {
+		t.Errorf("the 404 says: %s", said)
+	}
 	third := get(t, several.site+"/s/second.jsonl/m/1/content-header.bin", http.StatusOK)
 	several.end(t)
 

@@ -481,7 +481,7 @@ func TestHistoryConfig(t *testing.T) {
 		Queue:   "q",
 		Archive: archive.New(archive.Config{}),
 		History: openHistory(t, filepath.Join(t.TempDir(), "history"), history.Config{}),
-	}); err == nil || !strings.Contains(err.Error(), "the history is backing store") {
+	}); err == nil || !strings.Contains(err.Error(), "the history is not the archive's backing store") {
 		t.Error(err)
 	}
 	if _, err := New(Config{

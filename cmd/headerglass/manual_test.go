@@ -1,0 +1,208 @@
+package main
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/static/manual"
+)
+
+var updateManual = flag.Bool("update", false, "rewrite the generated tables of the manual")
+
+const (
+	repository = "../.."
+	manualDir  = repository + "/static/manual"
+)
+
+func read(t *testing.T, name string) string {
+	t.Helper()
+	raw, err := os.ReadFile(filepath.Clean(name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(raw)
+}
+
+// documents returns the paths of the manual's pages and of the READMEs.
+func documents() []string {
+	paths := []string{repository + "/README.md", repository + "/web/README.md", repository + "/fieldtable/README.md"}
+	for _, name := range manual.Names() {
+		paths = append(paths, filepath.Join(manualDir, name+".md"))
+	}
+	return paths
+}
+
+// cell escapes prose for a Markdown table, and code a piece of code.
+func cell(s string) string {
+	return strings.NewReplacer(`\`, `\\`, "|", `\|`, "*", `\*`, "<", `\<`, "[", `\[`, "_", `\_`).Replace(s)
+}
+
+func code(s string) string { return "`" + strings.ReplaceAll(s, "|", `\|`) + "`" }
+
+// commandTables lists each command with its flags. A flag that serve has too is only named.
+func commandTables(t *testing.T) string {
+	parser, err := newParser(&cli{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var b strings.Builder
+	ofServe := map[string]string{}
+	for _, command := range parser.Model.Children {
+		fmt.Fprintf(&b, "## %s\n\n%s\n\n```\n", command.Name, cell(command.Help))
+		for _, example := range examples(command.Name) {
+			fmt.Fprintln(&b, "headerglass", example)
+		}
+		b.WriteString("```\n\n")
+		var rows, shared []string
+		for _, argument := range command.Positional {
+			rows = append(rows, fmt.Sprintf("| %s | %s |\n", code(strings.ToUpper(argument.Name)), cell(argument.Help)))
+		}
+		for _, f := range slices.DeleteFunc(slices.Clone(command.Flags), func(f *kong.Flag) bool { return f.Hidden }) {
+			if f.Help == "" {
+				t.Errorf("%s --%s has no help", command.Name, f.Name)
+			}
+			if ofServe[f.Name] == f.Help {
+				shared = append(shared, code("--"+f.Name))
+				continue
+			}
+			if command.Name == "serve" {
+				ofServe[f.Name] = f.Help
+			}
+			usage := "--" + f.Name
+			if !f.IsBool() {
+				usage += " " + cmp.Or(f.PlaceHolder, "VALUE")
+			}
+			rows = append(rows, fmt.Sprintf("| %s | %s |\n", code(usage), cell(f.Help)))
+		}
+		if len(rows) > 0 {
+			b.WriteString("| Argument or flag | Meaning |\n|---|---|\n" + strings.Join(rows, "") + "\n")
+		}
+		if len(shared) > 0 {
+			b.WriteString("As for [serve](#serve): " + strings.Join(shared, ", ") + ".\n\n")
+		}
+	}
+	return strings.TrimSuffix(b.String(), "\n")
+}
+
+func TestManual_GeneratedTablesAreCurrent(t *testing.T) {
+	filters, dialects := "| Filter | Meaning |\n|---|---|\n", "| Dialect | Reads tags as |\n|---|---|\n"
+	for _, e := range query.Help() {
+		filters += fmt.Sprintf("| %s | %s |\n", code(e.Example), cell(e.Meaning))
+	}
+	for _, d := range fieldtable.Dialects() {
+		dialects += fmt.Sprintf("| %s | %s |\n", code(d.Name()), cell(d.Description()))
+	}
+	for name, want := range map[string]string{"commands": commandTables(t), "filters": filters, "dialects": dialects} {
+		path, begin, end := filepath.Join(manualDir, name+".md"), "<!-- generated: "+name+" -->\n", "<!-- end -->\n"
+		before, rest, _ := strings.Cut(read(t, path), begin)
+		got, after, found := strings.Cut(rest, end)
+		switch {
+		case !found:
+			t.Errorf("%s has no generated section", path)
+		case *updateManual:
+			if err := os.WriteFile(path, []byte(before+begin+want+end+after), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		case got != want:
+			t.Errorf("%s is out of date: run go test ./cmd/headerglass -run Generated -update", path)
+		}
+	}
+}
+
+func TestManual_LinksLeadSomewhere(t *testing.T) {
+	links := 0
+	for _, path := range documents() {
+		prose := regexp.MustCompile("(?s)```.*?```").ReplaceAllString(read(t, path), "")
+		for _, m := range regexp.MustCompile(`\]\(([^)]*)\)`).FindAllStringSubmatch(prose, -1) {
+			if links++; strings.HasPrefix(m[1], "https://") {
+				continue
+			}
+			file, anchor, _ := strings.Cut(m[1], "#")
+			target := filepath.Join(filepath.Dir(path), cmp.Or(file, filepath.Base(path)))
+			// The explorer serves the manual alone, so its pages can link only to each other.
+			leaves := filepath.Dir(path) == filepath.Clean(manualDir) && filepath.Dir(target) != filepath.Dir(path)
+			if _, err := os.Stat(target); err != nil || leaves {
+				t.Errorf("%s: broken link %s", path, m[1])
+				continue
+			}
+			if anchor == "" {
+				continue
+			}
+			_, html, err := manual.HTML([]byte(read(t, target)), func(name string) string { return name })
+			if err != nil || !strings.Contains(html, ` id="`+anchor+`"`) {
+				t.Errorf("%s: %s has no such section (%v)", path, m[1], err)
+			}
+		}
+	}
+	if links < 2*len(manual.Names()) {
+		t.Errorf("only %d links were found", links)
+	}
+}
+
+func TestManual_EveryPageAndPackageIsListed(t *testing.T) {
+	readme, index := read(t, repository+"/README.md"), read(t, manualDir+"/index.md")
+	for _, name := range slices.DeleteFunc(manual.Names(), func(name string) bool { return name == manual.Index }) {
+		if !strings.Contains(index, "("+name+".md)") || !strings.Contains(readme, "(static/manual/"+name+".md)") {
+			t.Errorf("the index or the README does not list the page %s", name)
+		}
+	}
+	if words := len(strings.Fields(readme)); words > 1100 {
+		t.Errorf("the README has %d words", words)
+	}
+	packages, err := exec.CommandContext(t.Context(), "go", "list", "../../web/...", "../../fieldtable/...").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, path := range strings.Fields(string(packages)) {
+		dir := strings.TrimPrefix(path, "github.com/headerglass/headerglass/")
+		top, _, _ := strings.Cut(dir, "/")
+		if !strings.Contains(read(t, filepath.Join(repository, top, "README.md")), "| `"+dir+"` |") {
+			t.Errorf("%s/README.md does not list %s", top, dir)
+		}
+	}
+}
+
+func TestHelp(t *testing.T) {
+	for _, tc := range []struct {
+		args []string
+		code int
+		want string
+	}{
+		{nil, exitUsage, "Usage: headerglass <command> [flags]\n\nExamples:\n  headerglass demo\n"},
+		{[]string{"--version"}, exitOK, versionLine() + "\n"},
+		{[]string{"help"}, exitOK, "# The headerglass manual\n"},
+		{[]string{"help", "Filters.md"}, exitOK, "## Forms\n\n| Filter |"},
+		{[]string{"help", "export"}, exitOK, "Examples:\n  headerglass export "},
+		{[]string{"help", "histry"}, exitUsage, `did you mean "history"?`},
+		{[]string{"help", "../manual/index"}, exitUsage, "has no page"},
+	} {
+		if code, out, errs := runCLI(t, "", tc.args...); code != tc.code || !strings.Contains(out+errs, tc.want) {
+			t.Errorf("%q: exit code %d: %s%s", tc.args, code, out, errs)
+		}
+	}
+	t.Setenv("HEADERGLASS_QUEUE", "orders.*")
+	if _, out, errs := runCLI(t, ""); out != "" || !strings.Contains(errs, "Queue patterns require") {
+		t.Errorf("with a source in the environment: %s%s", out, errs)
+	}
+	parser, err := newParser(&cli{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, command := range parser.Model.Children {
+		if n := len(examples(command.Name)); n < 2 || n > 3 {
+			t.Errorf("%s has %d examples", command.Name, n)
+		}
+	}
+}

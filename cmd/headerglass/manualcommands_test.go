@@ -1,0 +1,170 @@
+package main
+
+import (
+	"encoding/hex"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+	"golang.org/x/crypto/bcrypt"
+)
+
+// documented is a headerglass command line from a code block.
+type documented struct {
+	where, line string
+	stdin       string // what printf pipes into it
+	prints      string // the rest of the block, if stdin is set
+}
+
+func documentedCommands(t *testing.T, paths []string) (all []documented) {
+	command := regexp.MustCompile(`(?m)^(?:\$ )?(?:printf (\w+) \| )?(?:headerglass|go run \./cmd/headerglass) (.*)\n`)
+	for _, path := range paths {
+		for _, block := range regexp.MustCompile("(?s)```.*?\n(.*?)```").FindAllStringSubmatch(read(t, path), -1) {
+			text := strings.ReplaceAll(block[1], "\\\n", "")
+			for _, m := range command.FindAllStringSubmatch(text, -1) {
+				_, prints, _ := strings.Cut(text, m[0])
+				all = append(all, documented{filepath.Base(path), m[2], m[1], prints})
+			}
+		}
+	}
+	return all
+}
+
+// stage is a broker and a directory with everything that the documented commands name.
+type stage struct {
+	*publishing
+	relayed string // the broker's URL without a login
+}
+
+// args splits a command line as a shell would, and points its URLs and absolute paths at the stage.
+func (s stage) args(line string) (args []string) {
+	for _, word := range regexp.MustCompile(`'[^']*'|\S+`).FindAllString(line, -1) {
+		if word == "|" || word == ">" || word == "#" {
+			break
+		}
+		word = strings.Trim(word, "'")
+		previous := ""
+		if len(args) > 0 {
+			previous = args[len(args)-1]
+		}
+		switch {
+		case previous == "--amqp" && args[0] == "relay":
+			word = s.relayed
+		case previous == "--amqp" && !strings.HasPrefix(word, "@"):
+			word = s.url
+		case previous == "--management":
+			word = s.management
+		case previous == "--listen-amqp" || previous == "--listen":
+			word = "127.0.0.1:0"
+		case previous != "--base-path" && strings.HasPrefix(word, "/"):
+			word = "." + word
+		case strings.HasPrefix(word, "@/"):
+			word = "@." + word[1:]
+		case strings.HasSuffix(word, "*.parquet"):
+			word = strings.Replace(word, "*", "part", 1)
+		}
+		args = append(args, word)
+	}
+	return args
+}
+
+func newStage(t *testing.T) stage {
+	s := stage{publishing: startPublishing(t)}
+	_, address, _ := strings.Cut(s.url, "@")
+	address, _, _ = strings.Cut(address, "/")
+	s.relayed = "amqp://" + address
+	for _, queue := range []string{"orders.dlq", "payments.dlq", "test.queue"} {
+		s.fill(t, queue, false, nil, 3)
+	}
+	for _, stream := range []string{"events", "invoices-0", "invoices-1"} {
+		s.fill(t, stream, false, amqp.Table{"x-queue-type": "stream"}, 1)
+	}
+	for _, exchange := range []string{"audit", "orders"} {
+		if err := s.ch.ExchangeDeclare(exchange, "topic", true, false, false, false, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	block := func(page, language string) string {
+		_, text, _ := strings.Cut(read(t, filepath.Join(manualDir, page)), "```"+language+"\n")
+		text, _, _ = strings.Cut(text, "```")
+		return text
+	}
+	hash, err := bcrypt.GenerateFromPassword([]byte("secret"), bcrypt.MinCost)
+	table, hexErr := hex.DecodeString("000000100674656e616e74530000000461636d65")
+	if err != nil || hexErr != nil {
+		t.Fatal(err, hexErr)
+	}
+	files := map[string]string{
+		"etc/headerglass/amqp": s.url,
+		"sources.toml":         strings.ReplaceAll(block("sources.md", "toml"), "@/", "@./"),
+		"contract.json":        block("contracts.md", "json"),
+		"users":                "alice:" + string(hash) + "\n",
+		"headers.bin":          string(table),
+		"acme.jsonl":           exportedLine("a"), "monday.jsonl": exportedLine("b"), "tuesday.jsonl": exportedLine("c"),
+	}
+	t.Chdir(s.dir)
+	for name, content := range files {
+		if os.MkdirAll(filepath.Dir(name), 0o700) != nil || os.WriteFile(name, []byte(content), 0o600) != nil {
+			t.Fatal("cannot write", name)
+		}
+	}
+	if err := os.Mkdir("acme", 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"export.zip", "poison.zip", "acme/part.parquet"} {
+		if code, said := exporting(t, "acme.jsonl", "--out", name); code != exitOK {
+			t.Fatal(said)
+		}
+	}
+	return s
+}
+
+// TestNodeManualCommandsRun runs every headerglass command in the README and the manual, which
+// include the examples of --help. An explorer must become ready; any other command must succeed.
+func TestNodeManualCommandsRun(t *testing.T) {
+	commands := documentedCommands(t, documents())
+	if len(commands) < 40 {
+		t.Fatalf("only %d commands were found", len(commands))
+	}
+	s := newStage(t)
+	for i, c := range commands {
+		t.Run(fmt.Sprint(c.where, "/", i), func(t *testing.T) {
+			t.Log("headerglass", c.line)
+			args := s.args(c.line)
+			switch {
+			case slices.Contains([]string{"export", "publish", "decode", "version", "--version", "help", "completion", "man"},
+				args[0]):
+				runToEnd(t, c, args)
+			case args[0] == "relay":
+				runUntilReady(t, append(args, "--listen-amqp", "127.0.0.1:0"))
+			default:
+				runUntilReady(t, args)
+			}
+		})
+	}
+}
+
+func runToEnd(t *testing.T, c documented, args []string) {
+	if args[0] == "publish" {
+		args = append(args, "--yes") // there is no terminal to confirm on
+	}
+	code, out, errs := runCLI(t, c.stdin, args...)
+	if code != exitOK || c.stdin != "" && out != c.prints {
+		t.Errorf("exit code %d: %s%s", code, out, errs)
+	}
+}
+
+func runUntilReady(t *testing.T, args []string) {
+	site, end := startPicking(t, args...)
+	defer end()
+	eventual(t, "it is ready", func() bool {
+		resp, err := http.Get(site + "/readyz")
+		return err == nil && resp.Body.Close() == nil && resp.StatusCode == http.StatusOK
+	})
+}
