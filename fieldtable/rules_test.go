@@ -141,6 +141,7 @@ func checkRoom(t *testing.T, p pkg) {
 		"views/shell":       over("static"),
 		"views/listing":     over("views/shell"),
 		"views/opened":      over("views/snippet", "views/layers"),
+		"views/help":        over("views/shell"),
 		"views/queues":      over("views/shell"),
 		"views/compare":     over("views/shell", "views/opened"),
 		"views":             over("views/shell", "views/listing", "views/opened", "views/compare"),

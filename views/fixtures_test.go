@@ -354,7 +354,7 @@ func fixtures(t testing.TB, assets *static.Assets) []fixture {
 	p.List = listing.List{
 		Empty: listing.EmptyNoMatch,
 		Notes: []query.Note{{
-			Text:     "No message that is kept has a header tennant.",
+			Text:     "No stored message has a header tennant.",
 			Readings: []string{"tenant = 'acme'", "tenant-id = 'acme'"},
 		}},
 		Total: 12340,

@@ -228,7 +228,7 @@ func TestAPIErrors(t *testing.T) {
 		status int
 		want   string
 	}{
-		{"/api/messages/1", 410, `{"error":{"status":410,"message":"This message was kept once and has been evicted to make room for newer ones."}}`},
+		{"/api/messages/1", 410, `{"error":{"status":410,"message":"This message has been evicted to free memory for newer ones."}}`},
 		{"/api/messages/10001", 404, `{"error":{"status":404,"message":"No message has this number yet."}}`},
 		{"/api/messages/0", 404, `{"error":{"status":404,"message":"There is no such page."}}`},
 		{"/api/messages/x", 404, `{"error":{"status":404,"message":"There is no such page."}}`},

@@ -54,12 +54,12 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 		m, err := v.Get(sources.Key(k))
 		switch part, ok := kept[k]; {
 		case errors.Is(err, archive.ErrEvicted) && ok:
-			notes = append(notes, "Message "+words(k)+" is evicted. This browser kept its headers and properties since it was marked: "+
-				"no more is compared.")
+			notes = append(notes, "Message "+words(k)+" was evicted. Only the headers and properties that this browser saved "+
+				"are compared.")
 			ms, err = append(ms, part), nil
 		case errors.Is(err, archive.ErrEvicted):
 			gone = append(gone, k)
-			notes = append(notes, "Message "+words(k)+" was kept once and has been evicted.")
+			notes = append(notes, "Message "+words(k)+" has been evicted.")
 		case errors.Is(err, archive.ErrNotYet):
 			notes = append(notes, "There is no message "+words(k)+" yet.")
 		case errors.Is(err, sources.ErrNoSource):
@@ -105,7 +105,7 @@ func keptByBrowser(given []string) (map[address.Key]facts.Message, error) {
 		payload, err := pasted.Unpack(packed)
 		h := wire.ViewContentHeader(payload)
 		if err != nil || len(keys) != 1 || len(payload) < wire.ContentHeaderFixed || h.ClassID() != wire.ClassBasic {
-			return nil, params.Invalid("kept", "What this browser kept of a message is cut or changed.")
+			return nil, params.Invalid("kept", "This browser's saved copy of a message is truncated or changed.")
 		}
 		m := facts.Message{Partial: true, Source: keys[0].Source, Seq: keys[0].Seq, ContentHeader: payload}
 		if m.Headers, m.HasHeaders = h.HeaderTable(); m.HasHeaders {
@@ -174,7 +174,7 @@ func (s *Server) compareNeighbour(
 		http.Redirect(w, r, address.Links{Base: s.base}.Diff(keys[0], address.Key(v.Key(other))), http.StatusSeeOther)
 		return nil
 	}
-	none := "No " + with + " message kept here has the exchange and routing key of message " + words(keys[0]) + "."
+	none := "No " + with + " stored message has the exchange and routing key of message " + words(keys[0]) + "."
 	return &shownError{&sentenceError{errNotAlike, none}, func(failure) (templ.Component, error) {
 		p := s.frame(&params.Request{View: v})
 		p.Title = "Compare"

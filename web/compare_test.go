@@ -56,7 +56,7 @@ func TestDiffOfEvicted(t *testing.T) {
 		t.Fatal("nothing was evicted")
 	}
 	f.get("/diff?m=1&m="+u(last), "Accept", "text/html").want(http.StatusGone).
-		wantText("Message 1 was kept once and has been evicted.", `data-gone="1"`)
+		wantText("Message 1 has been evicted.", `data-gone="1"`)
 
 	// What a browser kept since it was marked is compared all the same.
 	header := wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: table("k", "once")})

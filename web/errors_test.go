@@ -63,7 +63,7 @@ func TestErrorPages(t *testing.T) {
 		{"/m/1", 410, "Evicted"},
 		{"/m/10001", 404, "Not found"},
 		{"/nowhere", 404, "Not found"},
-		{"/?before=x", 400, "Cannot be understood"},
+		{"/?before=x", 400, "Invalid request"},
 	} {
 		t.Run(tt.path, func(t *testing.T) {
 			f := f.in(t)
@@ -81,7 +81,7 @@ func TestErrorPages(t *testing.T) {
 			f.get(tt.path).want(tt.status).wantHeader("Content-Type", "text/plain; charset=utf-8")
 		})
 	}
-	f.get("/m/1", "Accept", "text/html").wantText("The oldest message kept is")
+	f.get("/m/1", "Accept", "text/html").wantText("The oldest stored message is")
 }
 
 func TestPanicIsAnsweredAndLogged(t *testing.T) {

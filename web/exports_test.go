@@ -168,7 +168,7 @@ func TestNoExports(t *testing.T) {
 	for _, path := range exportPaths() {
 		if r := f.get(path).want(http.StatusForbidden); string(
 			r.body,
-		) != "Exports are switched off on this explorer.\n" {
+		) != "Exports are disabled on this explorer.\n" {
 			t.Errorf("%s: %q", path, r.body)
 		}
 	}

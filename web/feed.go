@@ -190,7 +190,7 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 	st := page.status
 	var buf bytes.Buffer
 	v := req.View.Now()
-	if err := shell.BrokerStrip(v.Status(), now).Render(ctx, &buf); err != nil {
+	if err := shell.StatusStrip(shell.Frame{Links: links, Broker: v.Status(), Token: s.token, Now: now}).Render(ctx, &buf); err != nil {
 		return st, err
 	}
 	st.HTML = buf.String()

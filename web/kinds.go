@@ -71,7 +71,7 @@ func sides(req *params.Request) (of sources.Side, against *sources.Side, err err
 	case req.Against != "":
 		other, err := query.Compile(req.Against)
 		if err != nil {
-			return of, nil, params.Invalid("against", "The filter to compare with does not read: "+err.Error()+".")
+			return of, nil, params.Invalid("against", "The filter to compare with is not valid: "+err.Error()+".")
 		}
 		return of, &sources.Side{Filter: other, From: req.From, To: req.To}, nil
 	case !req.Since.IsZero():

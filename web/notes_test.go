@@ -11,9 +11,9 @@ func TestNotes(t *testing.T) {
 	f := newFixture(t)
 	f.add(message{headers: table("weight", "5", "n", "1", "m", "1")})
 	for _, tt := range []struct{ filter, says, reading string }{
-		{"weight-1 = 4", "No message that is kept has a header weight-1.", "weight - 1 = 4"},
+		{"weight-1 = 4", "No stored message has a header weight-1.", "weight - 1 = 4"},
 		{"n > m", "m is compared as text here, and is also the name of a header.", "n > (m)"},
-		{"wieght = 5", "No message that is kept has a header wieght.", "weight = 5"},
+		{"wieght = 5", "No stored message has a header wieght.", "weight = 5"},
 	} {
 		t.Run(tt.filter, func(t *testing.T) {
 			q := url.QueryEscape(tt.filter)

@@ -42,8 +42,7 @@ func (s *Server) serveOnward(w http.ResponseWriter, r *http.Request) error {
 	}
 	have, err := strconv.ParseUint(r.URL.Query().Get(address.RowsOfPage), 10, 16)
 	if err != nil && r.URL.Query().Has(address.RowsOfPage) {
-		return params.Invalid(address.RowsOfPage,
-			"The parameter "+address.RowsOfPage+" of this address is no number of rows.")
+		return params.Invalid(address.RowsOfPage, "The parameter "+address.RowsOfPage+" is not a valid number of rows.")
 	}
 	req.DropAfter()
 	req.Query.Limit = max(req.Query.Limit-int(have), 1) // #nosec G115 -- of 16 bits

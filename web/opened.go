@@ -206,7 +206,7 @@ func (s *Server) linked(
 	case want == "":
 		return m, err == nil, err
 	case !aPrint.MatchString(want):
-		return m, false, params.Invalid("f", "A link has the print of its message as eight hexadecimal digits.")
+		return m, false, params.Invalid("f", "The checksum in a link must be eight hexadecimal digits.")
 	case err != nil && !errors.Is(err, archive.ErrEvicted) && !errors.Is(err, archive.ErrNotYet):
 		return m, false, err
 	case err == nil && printed(m) == want:

@@ -65,6 +65,9 @@ func (s *Server) problem(v sources.View, f failure) *kit.Problem {
 		Action: "Show the newest messages",
 		URL:    address.Links{Base: s.base}.Home(),
 	}
+	if topic := topicOf(f); topic != "" {
+		p.Help = address.Links{Base: s.base}.Help(topic)
+	}
 	first, last, some := v.Range()
 	switch f.Status {
 	case http.StatusGone:
@@ -78,7 +81,7 @@ func (s *Server) problem(v sources.View, f failure) *kit.Problem {
 		}
 		p.Title = "Evicted"
 		if some {
-			p.Hint = "The oldest message kept is " + kit.Num(first)
+			p.Hint = "The oldest stored message is " + kit.Num(first)
 			if oldest := v.Status().Kept.Oldest; !oldest.IsZero() {
 				p.Hint += ", received " + kit.Stamp(oldest.Truncate(time.Millisecond))
 			}
@@ -90,17 +93,17 @@ func (s *Server) problem(v sources.View, f failure) *kit.Problem {
 			break
 		}
 		if some {
-			p.Hint = "Messages " + kit.Num(first) + " to " + kit.Num(last) + " are kept."
+			p.Hint = "Messages " + kit.Num(first) + " to " + kit.Num(last) + " are stored."
 		} else if v.Kept() == 0 {
 			p.Hint = "No message has arrived yet."
 		}
 	case http.StatusBadRequest:
-		p.Title = "Cannot be understood"
-		p.Action = "Start afresh"
+		p.Title = "Invalid request"
+		p.Action = "Start over"
 	case http.StatusServiceUnavailable:
 		p.Title = "Busy"
 	case http.StatusConflict:
-		p.Title = "Not whole"
+		p.Title = "Incomplete"
 		p.Hint = s.cfg.Remedies.Body
 	case http.StatusInternalServerError:
 		p.Title = "Failed"

@@ -168,7 +168,7 @@ func (s *Server) openPasted(
 	if as == "header" || as == "" && possible && !pasted.TableFits(data) {
 		if !possible {
 			return nil, nil, pasted.Error(
-				"A content header begins with 00 3c, the number of class basic, and has 14 bytes at least.",
+				"A content header begins with 00 3c, the number of class basic, and has at least 14 bytes.",
 			)
 		}
 		m.ContentHeader = data
@@ -230,7 +230,7 @@ func (s *Server) pastedCapture(ctx context.Context, links address.Links, data []
 		return nil, pasted.Error(err.Error())
 	}
 	if f.Format() == capture.Parquet { // a page of it may be far larger than what was sent
-		return nil, pasted.Error("A Parquet file is not read here; the command headerglass replay opens it.")
+		return nil, pasted.Error("This page cannot read Parquet; open the file with headerglass replay.")
 	}
 	a := archive.New(archive.Config{
 		MaxBytes: 8 * pasted.MaxBytes, BodyLimit: -1, Dialect: s.params.DefaultDialect(s.sources.View()),

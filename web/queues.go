@@ -70,7 +70,7 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 	}
 	p := queues.Page{Find: r.URL.Query().Get("name"), Sources: s.sources.Queues()}
 	if len(p.Find) > maxQueueName || len(look) > maxQueueName {
-		return params.Invalid("name", "The name of a queue has at most 255 bytes.")
+		return params.Invalid("name", "A queue name is limited to 255 bytes.")
 	}
 	listed, err := s.cfg.Queues(r.Context(), p.Find)
 	if err == nil {
@@ -159,7 +159,7 @@ func sentence(err error) string {
 func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	r.Body = http.MaxBytesReader(w, r.Body, 16<<10)
 	if err := r.ParseForm(); err != nil {
-		return params.Invalid("form", "The form came in a shape that this page does not send.")
+		return params.Invalid("form", "The form data is not valid.")
 	}
 	form := r.PostForm
 	if s.cfg.Pick == nil && form.Get("do") != "more" {
@@ -193,7 +193,7 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 		look = Look{Exchange: form.Get("exchange"), Key: form.Get("key")}
 		name, err = s.openChecked(r.Context(), look)
 	default:
-		return params.Invalid("form", "The form came in a shape that this page does not send.")
+		return params.Invalid("form", "The form data is not valid.")
 	}
 	if err != nil {
 		if !errors.Is(err, errPick) {

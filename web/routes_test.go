@@ -3,89 +3,32 @@ package web
 import (
 	"go/scanner"
 	"go/token"
-	"maps"
 	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
-
-	"github.com/headerglass/headerglass/views/address"
-	"github.com/headerglass/headerglass/web/internal/api"
 )
 
-// manualOnHTTP returns the manual's page about HTTP, and its section with the tables of routes.
-func manualOnHTTP(t *testing.T) (page, routes string) {
-	t.Helper()
-	b, err := os.ReadFile("../static/manual/http-api.md")
+// The generated table of routes names each parameter; the rest of the page must explain it.
+func TestManualExplainsEveryParameter(t *testing.T) {
+	page, err := os.ReadFile("../static/manual/http-api.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, routes, ok := strings.Cut(string(b), "\n## Routes\n")
-	if !ok {
-		t.Fatal("the manual has no section Routes")
-	}
-	routes, _, _ = strings.Cut(routes, "\n## ")
-	return string(b), routes
-}
-
-// manualRow is a line of the manual's table: what it is for, by the routes that it lists.
-var manualRow = regexp.MustCompile("(?m)^\\| (`.*?`) \\|(.*)")
-
-// manualRoutes are the routes that the manual lists, each with the text of its line.
-func manualRoutes(section string) map[string]string {
-	listed := make(map[string]string)
-	span := regexp.MustCompile("`([^`]+)`")
-	for _, m := range manualRow.FindAllStringSubmatch(section, -1) {
-		method, path := "GET", ""
-		for _, s := range span.FindAllStringSubmatch(m[1], -1) {
-			one := s[1]
-			if before, after, ok := strings.Cut(one, " "); ok {
-				method, one = before, after
-			}
-			one, _, _ = strings.Cut(one, "?")
-			if ext, ok := strings.CutPrefix(one, "."); ok { // another form of the same file
-				one = path[:strings.LastIndex(path, ".")+1] + ext
-			}
-			path = one
-			listed[method+" "+path] = m[0]
-		}
-	}
-	return listed
-}
-
-// The manual lists the surface: each route that a person or a program asks for, with its methods.
-// Both it and the document that programs read name every parameter, for the API on its own line.
-func TestManualFollowsOpenAPI(t *testing.T) {
-	section, routes := manualOnHTTP(t)
-	listed := manualRoutes(routes)
+	_, prose, _ := strings.Cut(string(page), "<!-- end -->")
 	document, _ := newFixture(t).saidOpenAPI()
-	var want []string
 	for path, item := range document.Paths.Map() {
-		if strings.HasPrefix(path, address.PathSource) {
-			continue // as for all sources
-		}
-		for method, operation := range item.Operations() {
-			want = append(want, method+" "+path)
+		for _, operation := range item.Operations() {
 			for _, p := range operation.Parameters {
-				where := section
-				if api.Serves(path) {
-					where = listed[method+" "+path]
-				}
-				named := regexp.MustCompile("[`?&{]" + regexp.QuoteMeta(p.Value.Name) + "[`=}]")
-				if !named.MatchString(where) {
-					t.Errorf("the manual does not name the parameter %s of %s: %s",
-						p.Value.Name, path, p.Value.Description)
+				named := regexp.MustCompile("[`?&]" + regexp.QuoteMeta(p.Value.Name) + "[`=]")
+				if p.Value.In == "query" && !named.MatchString(prose) {
+					t.Errorf("the manual does not explain the parameter %s of %s", p.Value.Name, path)
 				}
 			}
 		}
-	}
-	slices.Sort(want)
-	if got := slices.Sorted(maps.Keys(listed)); !slices.Equal(got, want) {
-		t.Errorf("the manual lists\n%s\nthe document\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
 }
 

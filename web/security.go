@@ -31,7 +31,7 @@ func (s *Server) secure(next http.Handler) http.Handler {
 	crossOrigin := http.NewCrossOriginProtection()
 	for _, origin := range s.hosts.Origins() {
 		if err := crossOrigin.AddTrustedOrigin(origin); err != nil {
-			s.logger.Warn("this name is no origin", "host", origin, "error", err)
+			s.logger.Warn("this name is not a valid origin", "host", origin, "error", err)
 		}
 	}
 	crossOrigin.SetDenyHandler(s.handle(func(_ http.ResponseWriter, r *http.Request) error {

@@ -183,7 +183,7 @@ func New(cfg Config) (*Server, error) {
 	}
 	if cfg.TraceURL != "" && !validTraceURL(cfg.TraceURL) {
 		return nil, &ConfigError{"TraceURL", cfg.TraceURL,
-			"a trace URL is an http or https address with {trace} in its path, query or fragment"}
+			"a trace URL must be an http or https URL with {trace} in its path, query or fragment"}
 	}
 	base, err := cleanBase(cfg.BasePath)
 	if err != nil {
@@ -252,7 +252,7 @@ func cleanBase(p string) (string, error) {
 		return "", nil
 	}
 	if p[0] != '/' || strings.Contains(p, "//") || strings.Contains(p, "/.") || strings.ContainsFunc(p, notInBase) {
-		return "", &ConfigError{"BasePath", p, "a base path begins with / and holds only letters, digits and -._~/"}
+		return "", &ConfigError{"BasePath", p, "a base path must begin with / and contain only letters, digits and -._~/"}
 	}
 	return p, nil
 }

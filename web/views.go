@@ -53,7 +53,7 @@ func (s *Server) serveViews(w http.ResponseWriter, r *http.Request) error {
 		case c.Name == watch.DeadLetters:
 			one.Means, one.URL = "Messages by which dead-letter queues have grown", all.Filter("x-death")
 		case c.Name == watch.NewKinds:
-			one.Means, one.URL = "Header layouts that no older message has", all.Changes(p.Now.Add(-10*time.Minute))
+			one.Means, one.URL = "Header schemas that no older message has", all.Changes(p.Now.Add(-10*time.Minute))
 		}
 		p.Watches = append(p.Watches, one)
 	}

@@ -31,6 +31,7 @@ func testTools() []tool {
 			[]string{"/usr/bin/chromium", "chromium", "chromium-browser", "google-chrome"},
 			"the browser tests",
 		},
+		{"curl", []string{"curl"}, "the test that runs the manual's commands"},
 		{"tshark", []string{"tshark"}, "the tests that open exports with Wireshark"},
 		{"python3", []string{"python3"}, "the tests that read generated Python back"},
 		{"nodejs", []string{"node"}, "the tests that read generated JavaScript back"},

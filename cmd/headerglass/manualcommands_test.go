@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -108,7 +109,9 @@ func newStage(t *testing.T) stage {
 		"headers.bin":          string(table),
 		"acme.jsonl":           exportedLine("a"), "monday.jsonl": exportedLine("b"), "tuesday.jsonl": exportedLine("c"),
 	}
+	files["var/spool/hg/messages.bolt"] = contentsOf(t, filepath.Join(storedBy(t, "e44430a"), "spool"))["messages.bolt"]
 	t.Chdir(s.dir)
+	t.Setenv("HEADERGLASS_AMQP", s.url) // for a command that names no broker
 	for name, content := range files {
 		if os.MkdirAll(filepath.Dir(name), 0o700) != nil || os.WriteFile(name, []byte(content), 0o600) != nil {
 			t.Fatal("cannot write", name)
@@ -142,11 +145,34 @@ func TestNodeManualCommandsRun(t *testing.T) {
 				args[0]):
 				runToEnd(t, c, args)
 			case args[0] == "relay":
+				t.Setenv("HEADERGLASS_AMQP", s.relayed)
 				runUntilReady(t, append(args, "--listen-amqp", "127.0.0.1:0"))
 			default:
 				runUntilReady(t, args)
 			}
 		})
+	}
+}
+
+// TestManual_CurlCommandsRun runs the manual's curl commands against the demo.
+func TestManual_CurlCommandsRun(t *testing.T) {
+	var lines []string
+	for _, path := range documents() {
+		lines = append(lines, regexp.MustCompile(`(?m)^curl .*`).FindAllString(read(t, path), -1)...)
+	}
+	site, end := startPicking(t, "demo", "--single", "--rate", "0", "--messages", "20")
+	defer end()
+	sourcesWhen(t, site, "the messages are there", func(s checkedSource) bool { return s.Stored == 20 })
+	for _, line := range lines {
+		args := stage{}.args(strings.ReplaceAll(line, "http://127.0.0.1:8080", site))
+		curl := exec.CommandContext(t.Context(), "curl", append(args[1:], "--fail", "--noproxy", "*")...) // #nosec G204 -- the manual's
+		curl.Dir = t.TempDir()
+		if out, err := curl.CombinedOutput(); err != nil {
+			t.Errorf("%s: %v: %s", line, err, out)
+		}
+	}
+	if len(lines) == 0 {
+		t.Error("no curl command was found")
 	}
 }
 

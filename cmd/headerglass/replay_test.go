@@ -187,7 +187,7 @@ func TestReplayRefusals(t *testing.T) {
 		{"no file", nil, exitUsage, "<file>"},
 		{"an absent file", []string{filepath.Join(dir, "absent.pcap")}, exitUsage, "absent.pcap"},
 		{"a folder", []string{dir}, exitUsage, dir},
-		{"a file of no known kind", []string{text}, exitUsage, "notes.txt: this is no export (jsonl, zip, pcapng, parquet) and no capture (pcap, pcapng)"},
+		{"a file of no known kind", []string{text}, exitUsage, "notes.txt: this is neither an export (jsonl, zip, pcapng, parquet) nor a capture (pcap, pcapng)"},
 		{"an empty file", []string{empty}, exitUsage, "empty.pcap: the file is empty"},
 		{"a good file and another", []string{capture, text}, exitUsage, "notes.txt"},
 		{"a capture of nothing", []string{"--listen", "127.0.0.1:0", capture}, exitFailed, "no AMQP 0-9-1 messages were found"},

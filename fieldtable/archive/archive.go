@@ -65,7 +65,7 @@ func (c Config) withDefaults() Config {
 
 // ErrEvicted and ErrNotYet say why a snapshot does not have a message.
 var (
-	ErrEvicted = errors.New("the message has been evicted: older messages make room for newer ones")
+	ErrEvicted = errors.New("the message has been evicted: memory was needed for newer ones")
 	ErrNotYet  = errors.New("no message with this number has arrived yet")
 )
 

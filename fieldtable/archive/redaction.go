@@ -62,7 +62,7 @@ func ParseRedaction(list string) (*Redaction, error) {
 			if len(names) == 0 {
 				text := strings.TrimRight(strings.TrimSuffix(rest[:len(rest)-len(after)], ","), " ")
 				return nil, fmt.Errorf(
-					"%s is no property: there are $%s, $body; for all headers write *",
+					"%s is not a property: the properties are $%s, $body; for all headers write *",
 					text,
 					strings.Join(propertiesLike(glob{anyNumber}), ", $"),
 				)
@@ -92,7 +92,7 @@ func canMatch(g glob, text string) error {
 	case strings.Contains(strings.NewReplacer(`\\`, "", `\"`, "").Replace(text), `"`):
 		return fmt.Errorf(`%s: a pattern has no quotes around it; write \$user_id for a header of that name, and \" for a quote`, text)
 	case plain > maxName:
-		return fmt.Errorf("a pattern is longer than the %d octets that a name has", maxName)
+		return fmt.Errorf("a pattern is longer than a name can be (%d bytes)", maxName)
 	}
 	return strayCharacter(text)
 }

@@ -42,7 +42,7 @@
 //
 // On the right of a header or property, a word alone is a value. Everywhere else in a sum a word is
 // a header's name, as it is on the right in parentheses or brackets; with a - before it, it is the
-// opposite of that header. Since names may hold - and /, these operators need a space before them.
+// opposite of that header. Since names may contain - and /, these operators need a space before them.
 // What has a value on the left and a header on the right is turned round; BETWEEN and IN with sums
 // are written as comparisons, CONTAINS is written with LIKE.
 //

@@ -369,11 +369,11 @@ func (p *parser) calculable(expressions ...expression) (err *Error) {
 		e.conditions(func(c *condition) {
 			for _, s := range c.path.steps {
 				if s.index == each {
-					err = errorAt(p.last, "[*] stands for several values, which arithmetic cannot be done with.")
+					err = errorAt(p.last, "[*] selects several values, so it cannot be used in arithmetic.")
 				}
 			}
 			if c.prop != nil && c.prop.kind == propertyPresence {
-				err = errorAt(p.last, "$%s can only be there or not; ask for the headers by their names.", c.prop.name)
+				err = errorAt(p.last, "$%s can only be tested for presence; name the headers instead.", c.prop.name)
 			}
 		})
 	}

@@ -30,10 +30,10 @@ func Help() []HelpEntry {
 		{`tenant: acme`, `another way to write =; so is ==, and != for <>`},
 		{
 			`anywhere('acme')`,
-			`the text stands in a name, in a value at any depth, or in a property; upper and lower case are the same`,
+			`the text appears in a name, a value at any depth, or a property; ignores case`,
 		},
 		{`eta IS NULL`, `absent or void; IS NOT NULL is the opposite`},
-		{`EXISTS(eta)`, `there, even if void, or a boolean that is false`},
+		{`EXISTS(eta)`, `present, even if void or false`},
 		{`x-death[0].reason = rejected`, `inside arrays and tables`},
 		{`x-death[*].reason = expired`, `any element of the array`},
 		{`"stamps".group`, `a table's own name needs double quotes before a dot, since dots may be part of a name`},
@@ -49,9 +49,9 @@ func Help() []HelpEntry {
 		},
 		{
 			`price * 2 >= total`,
-			`arithmetic with + - * / % and headers on both sides; names may hold - and /, so these need spaces`,
+			`arithmetic with + - * / % and headers on both sides; names may contain - and /, so these need spaces`,
 		},
-		{`retries > (limit)`, `a header on the right stands in parentheses or in brackets; a word alone is text`},
+		{`retries > (limit)`, `a header on the right needs parentheses or brackets; a bare word is text`},
 		{`5 < retries`, `a value may come first`},
 		{
 			`$received > NOW() - 3600`,
@@ -59,7 +59,7 @@ func Help() []HelpEntry {
 		},
 		{
 			`n = 0xFF OR n = 5L OR n = 1.5f`,
-			`numbers as Java writes them; 0xFF are octets too; a number must not begin with 0`,
+			`numbers as Java writes them; 0xFF also matches bytes; a leading 0 does not mean octal`,
 		},
 		{
 			`JMSPriority > 4`,
@@ -75,10 +75,10 @@ func Help() []HelpEntry {
 		{`duplicate(tenant)`, `the header occurs more than once; comparisons use the first`},
 		{`duplicate()`, `any header does`},
 		{`malformed()`, `the header table, or another property, is damaged`},
-		{`violates()`, `the headers are not as the contract says that the explorer was given`},
+		{`violates()`, `the headers violate the contract (--contract)`},
 		{`$routing_key LIKE 'acme.%'`, `properties and delivery facts begin with $: ` + propertyNames()},
 		{`$received > '2026-01-31' AND $size > 1000`, `times and bytes`},
-		{`$body LIKE '%acme%'`, `what is kept of the body`},
+		{`$body LIKE '%acme%'`, `searches the stored part of the body`},
 		{`$redelivered`, `the flag is set`},
 		{`$message_id`, `the property is set`},
 	}

@@ -190,9 +190,9 @@ func (l *lexer) unexpected() *Error {
 	case r == utf8.RuneError && n == 1:
 		return errorAt(at, "Byte 0x%02X is not UTF-8: write \\x%02x in double quotes.", l.src[l.pos], l.src[l.pos])
 	case !unicode.IsPrint(r):
-		return errorAt(at, "The character U+%04X cannot stand here: a name or value with it needs quotes.", r)
+		return errorAt(at, "The character U+%04X is not allowed here: a name or value with it needs quotes.", r)
 	}
-	return errorAt(at, "%c cannot stand here: a name or value with it needs quotes.", r)
+	return errorAt(at, "%c is not allowed here: a name or value with it needs quotes.", r)
 }
 
 // quotedText reads text in single quotes, in which two single quotes stand for
@@ -240,7 +240,7 @@ func (l *lexer) name() (token, *Error) {
 			return token{}, &Error{
 				i,
 				min(i+2, len(l.src)),
-				`After a backslash in double quotes stands ", \ or x with two hex digits.`,
+				`In double quotes, a backslash must be followed by ", \ or x with two hex digits.`,
 			}
 		}
 	}

@@ -71,7 +71,7 @@ func (p *parser) matches(c *condition, not bool) (node, *Error) {
 		return nil, err
 	}
 	if c.prop != nil && c.prop.kind != propertyText {
-		return nil, errorAt(p.last, "$%s is no text: MATCHES cannot be asked of it.", c.prop.name)
+		return nil, errorAt(p.last, "$%s is not text, so MATCHES does not apply.", c.prop.name)
 	}
 	at := p.tok
 	if at.kind != tokText && at.kind != tokName {
@@ -89,7 +89,7 @@ func (p *parser) matches(c *condition, not bool) (node, *Error) {
 		if e, ok := errors.AsType[*syntax.Error](err); ok {
 			reason = e.Code.String()
 		}
-		return nil, errorAt(at, "Go's regexp does not read this regular expression: %s.", reason)
+		return nil, errorAt(at, "This regular expression is not valid: %s.", reason)
 	}
 	if programSize(parsed) > maxProgram {
 		return nil, errorAt(at, "This regular expression repeats too much.")

@@ -49,7 +49,7 @@ func (q *Filter) Notes(seen []archive.KeyCount) []Note {
 		}
 	})
 	for _, text := range q.textsInArithmetic() {
-		notes = append(notes, Note{Text: text + " is no number: what is calculated with it is unknown."})
+		notes = append(notes, Note{Text: text + " is not a number, so arithmetic with it gives unknown."})
 	}
 	notes = append(notes, q.leadingZeros()...)
 	return notes[:min(len(notes), maxNotes)]
@@ -179,9 +179,9 @@ func (q *Filter) missing(c *condition, names map[string]bool, seen []archive.Key
 		return Note{}, false
 	}
 	name := c.path.name
-	n.Text = "No message that is kept has a header " + string(appendName(nil, name)) + "."
+	n.Text = "No stored message has a header " + string(appendName(nil, name)) + "."
 	if filter, ok := q.apart(name, names); ok {
-		n.Text += " Names may hold - and /: arithmetic needs spaces around them."
+		n.Text += " Names may contain - and /: arithmetic needs spaces around them."
 		n.Readings = append(n.Readings, filter)
 	}
 	if filter, ok := q.withColon(name, names); ok {

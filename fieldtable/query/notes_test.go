@@ -21,10 +21,10 @@ func TestNotes(t *testing.T) {
 		{Key: "n"},
 		{Key: "m"},
 	}
-	const noHeader = "No message that is kept has a header "
-	const spaces = " Names may hold - and /: arithmetic needs spaces around them."
+	const noHeader = "No stored message has a header "
+	const spaces = " Names may contain - and /: arithmetic needs spaces around them."
 	alsoName := func(word string) string { return word + " is compared as text here, and is also the name of a header." }
-	noNumber := func(text string) string { return text + " is no number: what is calculated with it is unknown." }
+	noNumber := func(text string) string { return text + " is not a number, so arithmetic with it gives unknown." }
 	for _, tt := range []struct {
 		filter string
 		want   []Note

@@ -539,7 +539,7 @@ func (p *parser) duplicate() (node, *Error) {
 			name: t.text,
 		}, p.expect(
 			")",
-			"after the name, since only headers at top level can be asked for",
+			"after the name, since only top-level headers are allowed here",
 		)
 }
 
@@ -664,7 +664,7 @@ func (p *parser) like(c *condition, not bool) (node, *Error) {
 		return nil, err
 	}
 	if c.prop != nil && c.prop.kind != propertyText {
-		return nil, errorAt(p.last, "$%s is no text: LIKE cannot be asked of it.", c.prop.name)
+		return nil, errorAt(p.last, "$%s is not text, so LIKE does not apply.", c.prop.name)
 	}
 	at := p.tok
 	pattern, err := p.literal(c, "after LIKE", false)
@@ -697,7 +697,7 @@ func (p *parser) containing(c *condition, not bool) (node, *Error) {
 		return nil, err
 	}
 	if c.prop != nil && c.prop.kind != propertyText {
-		return nil, errorAt(p.last, "$%s is no text: CONTAINS cannot be asked of it.", c.prop.name)
+		return nil, errorAt(p.last, "$%s is not text, so CONTAINS does not apply.", c.prop.name)
 	}
 	at := p.tok
 	text, err := p.literal(c, "to look for", false)

@@ -106,7 +106,7 @@ func properties() []property {
 	return append(list, property{
 		bodyProperty,
 		propertyText,
-		"what is kept of the body",
+		"the stored part of the body",
 		func(s *Scratch, d *datum) presence {
 			b := s.message.Body()
 			d.setText(b)
@@ -158,7 +158,7 @@ func basic(name string) property {
 	kind, form, flag := propertyText, wire.FormOf(name), wire.FlagOf(name)
 	switch form {
 	case wire.FormTable:
-		return property{name, propertyPresence, "the header table is there", func(s *Scratch, d *datum) presence {
+		return property{name, propertyPresence, "the header table is present", func(s *Scratch, d *datum) presence {
 			*d = datum{}
 			return s.tableState()
 		}}
@@ -198,7 +198,7 @@ func basic(name string) property {
 func (p *property) accepts(l *literal, equality bool) (problem string) {
 	switch {
 	case p.kind == propertyPresence:
-		return "can only be there or not; ask for the headers by their names"
+		return "can only be tested for presence; name the headers instead"
 	case p.kind == propertyNumber && l.kind != literalNumber:
 		return "is a number"
 	case p.kind == propertyTime && l.kind != literalNumber && !l.isTime:

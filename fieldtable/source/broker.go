@@ -73,25 +73,25 @@ func facts() []fact {
 		open  = [2]int{}
 	)
 	const classic, quorum, stream = "classic", "quorum", "stream"
-	const rewritten = "fields are sorted by name, of several with one name one is left, " +
+	const rewritten = "fields are sorted by name, duplicates are dropped, " +
 		"tag L becomes l and a boolean is 0 or 1. The order that the publisher wrote and its duplicates " +
 		"cannot be known here."
 	return []fact{
 		{RabbitMQ, first, mc, classic, "A classic queue of this version delivers header tables as they were published, " +
-			"octet for octet."},
-		{RabbitMQ, first, mc, quorum, "A quorum queue of this version writes each header table anew: tag L becomes l and a " +
+			"byte for byte."},
+		{RabbitMQ, first, mc, quorum, "A quorum queue of this version re-encodes each header table: tag L becomes l and a " +
 			"boolean is 0 or 1."},
 		{RabbitMQ, mc, four, "", "With the feature flag message_containers, which cannot be seen from here, this version " +
-			"writes each header table anew: " + rewritten},
-		{RabbitMQ, four, open, "", "This version writes each header table anew before it is delivered: " + rewritten},
+			"re-encodes each header table: " + rewritten},
+		{RabbitMQ, four, open, "", "This version re-encodes each header table before it is delivered: " + rewritten},
 		{RabbitMQ, first, mc, stream, "A stream of this version adds x-stream-offset, and loses arrays and tables."},
 		{RabbitMQ, mc, open, stream, "A stream adds x-stream-offset, and loses arrays and tables under names that do not " +
 			"begin with x-."},
-		{RabbitMQ, first, four, quorum, "Every return of a message counts in x-delivery-count, also when the connection " +
+		{RabbitMQ, first, four, quorum, "Every requeue of a message counts in x-delivery-count, also when the connection " +
 			"ends. There is no delivery limit unless one was set."},
-		{RabbitMQ, four, delay, quorum, "Every return of a message counts in x-delivery-count, also when the connection " +
+		{RabbitMQ, four, delay, quorum, "Every requeue of a message counts in x-delivery-count, also when the connection " +
 			"ends. Unless another delivery limit was set, a message is dropped or dead-lettered after 20."},
-		{RabbitMQ, delay, open, quorum, "What is given back with basic.nack counts in x-acquired-count only. A reject or a " +
+		{RabbitMQ, delay, open, quorum, "A requeue with basic.nack counts in x-acquired-count only. A reject or a " +
 			"lost connection counts in x-delivery-count, and after 20, unless another delivery limit was set, a message " +
 			"is dropped or dead-lettered."},
 		{BrokerJ, first, open, "", "Qpid Broker-J delivers header tables as they were published, damaged ones too. " +

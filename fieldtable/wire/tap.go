@@ -66,7 +66,7 @@ type FrameError struct {
 // Error gives one plain line.
 func (e *FrameError) Error() string { return fmt.Sprintf("channel %d: %s", e.Channel, e.Reason) }
 
-// StallError is what Read returns when a delivery has stood still for longer than TapConfig.Stall.
+// StallError is what Read returns when a delivery has stalled for longer than TapConfig.Stall.
 type StallError struct {
 	Channel uint16
 	Stall   time.Duration
@@ -74,7 +74,7 @@ type StallError struct {
 
 // Error gives one plain line.
 func (e *StallError) Error() string {
-	return fmt.Sprintf("channel %d: a delivery has stood still for %s", e.Channel, e.Stall)
+	return fmt.Sprintf("channel %d: a delivery has stalled for %s", e.Channel, e.Stall)
 }
 
 const (
@@ -410,13 +410,13 @@ func (t *Tap) header(b []byte, c *content, size uint32) bool {
 	switch {
 	case c.state == wantBody:
 		t.fail(c.d.Channel, "content header where %s of a body %s to come",
-			plural.Of(c.left, "octet"), plural.Verb(c.left, "was", "were"))
+			plural.Of(c.left, "byte"), plural.Verb(c.left, "was", "were"))
 		return true
 	case size < ContentHeaderFixed:
-		t.fail(c.d.Channel, "content header of %s is too short to name its body size", plural.Of(size, "octet"))
+		t.fail(c.d.Channel, "content header of %s is too short to name its body size", plural.Of(size, "byte"))
 		return true
 	case uint64(size) > uint64(t.maxHeader):
-		t.fail(c.d.Channel, "content header of %s is larger than the limit of %d", plural.Of(size, "octet"), t.maxHeader)
+		t.fail(c.d.Channel, "content header of %s is larger than the limit of %d", plural.Of(size, "byte"), t.maxHeader)
 		return true
 	}
 	whole := int(size) + FrameOverhead
@@ -455,7 +455,7 @@ func (t *Tap) body(c *content, size uint32) {
 		return
 	case uint64(size) > c.left:
 		t.fail(c.d.Channel, "body frame of %s where %d %s to come",
-			plural.Of(size, "octet"), c.left, plural.Verb(c.left, "was", "were"))
+			plural.Of(size, "byte"), c.left, plural.Verb(c.left, "was", "were"))
 		return
 	}
 	t.take(FrameHead)
@@ -482,7 +482,7 @@ func (t *Tap) pass(size uint32) {
 	t.stage, t.left = passing, uint64(size)+FrameOverhead
 }
 
-// stalled reports whether a delivery has stood still for too long, and ends the stream then.
+// stalled reports whether a delivery has stalled for too long, and ends the stream then.
 func (t *Tap) stalled() bool {
 	for channel, c := range t.contents {
 		switch {

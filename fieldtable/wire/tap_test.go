@@ -488,7 +488,7 @@ func TestTapStall(t *testing.T) {
 					t.Fatal("ended early:", <-ended)
 				}
 				send(other, time.Millisecond)
-				if err := <-ended; !errors.As(err, new(*StallError)) || err.Error() != "channel 1: a delivery has stood still for 10s" {
+				if err := <-ended; !errors.As(err, new(*StallError)) || err.Error() != "channel 1: a delivery has stalled for 10s" {
 					t.Error(err)
 				}
 			})

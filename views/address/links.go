@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
@@ -384,6 +385,9 @@ func (l Links) Paste() string { return l.Base + PathPaste }
 
 // Queues is the page of the broker's queues.
 func (l Links) Queues() string { return l.Base + PathQueues }
+
+// Help is a page of the manual, such as "filters" or "limits#memory". The empty topic is its index.
+func (l Links) Help(topic string) string { return strings.TrimSuffix(l.Base+PathHelp+"/"+topic, "/") }
 
 // LookOn is where the form goes that has more of a queue looked at. It leads back to the list.
 func (l Links) LookOn() string { return l.url(PathQueues, l.State.fromStart()) }

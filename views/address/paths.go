@@ -13,6 +13,8 @@ const (
 	PathDraft       = "/contract.json"
 	PathQueues      = "/queues"
 	PathViews       = "/views"
+	PathHelp        = "/help"
+	PathHelpPage    = PathHelp + "/{page}"
 	PathFeed        = "/live"
 	PathSummary     = "/summary"
 	PathOnward      = "/onward"

@@ -91,7 +91,7 @@ func TestGoldens(t *testing.T) {
 	none.List = List{
 		Empty: EmptyNoMatch,
 		Notes: []query.Note{{
-			Text:     "No message that is kept has a header tenant.",
+			Text:     "No stored message has a header tenant.",
 			Readings: []string{"tenant-id = 'acme'"},
 		}},
 		Total: 1,

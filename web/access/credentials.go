@@ -107,7 +107,7 @@ func (h *hasher) readCredentials(userFile, tokenFile string) (*credentials, erro
 func (h *hasher) addUser(c *credentials, line string) error {
 	name, hash, ok := strings.Cut(line, ":")
 	if !ok || name == "" {
-		return errors.New("no user:hash; htpasswd -B writes such lines")
+		return errors.New("expected user:hash, as htpasswd -B writes it")
 	}
 	if !strings.HasPrefix(hash, "$2a$") && !strings.HasPrefix(hash, "$2b$") && !strings.HasPrefix(hash, "$2y$") {
 		return errors.New("the password is not hashed with bcrypt; htpasswd -B does that")
@@ -120,7 +120,7 @@ func (h *hasher) addUser(c *credentials, line string) error {
 		return fmt.Errorf("bcrypt cost %d is more than %d: each login would take seconds", cost, maxBcryptCost)
 	}
 	if c.users[name] != nil {
-		return errors.New("this user stands on an earlier line too")
+		return errors.New("this user is also on an earlier line")
 	}
 	u := &user{hash: []byte(hash), cost: cost, id: Identity(h.digest("user", []byte(name), []byte(hash)))}
 	c.users[name] = u
@@ -133,7 +133,7 @@ func (h *hasher) addUser(c *credentials, line string) error {
 
 func (h *hasher) addToken(c *credentials, line string) error {
 	if len(line) < minTokenBytes {
-		return fmt.Errorf("a token has at least %d characters; openssl rand -hex 32 makes one", minTokenBytes)
+		return fmt.Errorf("a token needs at least %d characters; openssl rand -hex 32 makes one", minTokenBytes)
 	}
 	d := h.digest("token", []byte(line))
 	c.tokens = append(c.tokens, d)

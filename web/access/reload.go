@@ -69,11 +69,11 @@ func (r *reloaded[T]) refresh() {
 	r.seen = found
 	v, err := r.read()
 	if err != nil {
-		r.logger.Error(fmt.Sprintf("the changed %s cannot be used; the old one stays", r.what), "error", err)
+		r.logger.Error(fmt.Sprintf("the changed %s is not valid; the previous one stays in use", r.what), "error", err)
 		return
 	}
 	r.value.Store(v)
-	r.logger.Info(fmt.Sprintf("the %s has changed and was read again", r.what))
+	r.logger.Info(fmt.Sprintf("the %s has changed and was reloaded", r.what))
 }
 
 func (r *reloaded[T]) stat() []os.FileInfo {

@@ -134,7 +134,7 @@ func TestNodeQuorumCountsReturns(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		says(t, c.broker(), "quorum", "Every return of a message counts in x-delivery-count")
+		says(t, c.broker(), "quorum", "Every requeue of a message counts in x-delivery-count")
 	})
 }
 

@@ -48,7 +48,7 @@ func (f Format) String() string {
 
 // Why a file is of none of the kinds that can be read.
 var (
-	ErrFormat = errors.New("this is no export (jsonl, zip, pcapng, parquet) and no capture (pcap, pcapng)")
+	ErrFormat = errors.New("this is neither an export (jsonl, zip, pcapng, parquet) nor a capture (pcap, pcapng)")
 	ErrEmpty  = errors.New("the file is empty")
 	// ErrStream is of a zip or a Parquet file in a pipe.
 	ErrStream = errors.New("zip and Parquet are read from their end, which a pipe does not allow: " +

@@ -32,8 +32,8 @@ const (
 
 var (
 	errDirectory = fmt.Errorf("the directory of the zip takes more than %d MiB", maxDirectory>>20)
-	errInflation = errors.New("the files of the zip are larger in all than anything that compresses to its size")
-	errNoFolders = errors.New("there is no content-header.bin in the zip: it is no export of messages")
+	errInflation = errors.New("the files of the zip decompress to an implausible size")
+	errNoFolders = errors.New("there is no content-header.bin in the zip: it is not an export of messages")
 	errHeader    = fmt.Errorf("a content header has more than %d MiB", maxFrame>>20)
 )
 

@@ -19,8 +19,8 @@ const maxLine = 64 << 20
 
 var (
 	errLineLength = fmt.Errorf("a message takes more than %d MiB", maxLine>>20)
-	errNoContent  = errors.New("content_header_base64 is missing: this is no line of an export")
-	errTime       = errors.New("received is missing, or in a year that nothing was received in")
+	errNoContent  = errors.New("content_header_base64 is missing: this is not a line of an export")
+	errTime       = errors.New("received is missing, or out of range")
 )
 
 // checkReceived refuses times that an archive, which counts nanoseconds in 64 bits, cannot keep.

@@ -26,7 +26,7 @@ type Report struct {
 	Breaks uint64
 	// Clipped packets are shorter in the capture than they were on the wire.
 	Clipped uint64
-	// Foreign packets are of a kind of network that cannot be read.
+	// Foreign packets have an unsupported link type.
 	Foreign uint64
 	// Encrypted and AMQP10 count the streams of TLS and of AMQP 1.0, one for each direction.
 	Encrypted, AMQP10 uint64
@@ -92,8 +92,8 @@ func (r Report) Notes() []string {
 	}
 	note(r.Clipped, "packet was clipped when it was captured; tcpdump -s 0 keeps it whole",
 		"packets were clipped when they were captured; tcpdump -s 0 keeps them whole")
-	note(r.Foreign, "packet is of a kind of network that cannot be read",
-		"packets are of a kind of network that cannot be read")
+	note(r.Foreign, "packet has an unsupported link type",
+		"packets have an unsupported link type")
 	note(r.Encrypted, "stream is encrypted with TLS and cannot be read",
 		"streams are encrypted with TLS and cannot be read")
 	note(r.AMQP10, "stream speaks AMQP 1.0, which has no field tables",

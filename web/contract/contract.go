@@ -55,29 +55,29 @@ func Load(files ...string) (*Contract, error) {
 func (c *Contract) add(file string, text []byte) error {
 	var document any
 	if err := yaml.Unmarshal(text, &document); err != nil {
-		return fmt.Errorf("%s does not read: %w", file, err)
+		return fmt.Errorf("%s cannot be parsed: %w", file, err)
 	}
 	root, ok := document.(map[string]any)
 	if !ok {
-		return fmt.Errorf("%s is neither an AsyncAPI document nor a JSON Schema: it is no object", file)
+		return fmt.Errorf("%s is neither an AsyncAPI document nor a JSON Schema: it is not an object", file)
 	}
 	compiler := jsonschema.NewCompiler()
 	compiler.DefaultDraft(jsonschema.Draft7) // as in AsyncAPI
 	compiler.UseLoader(nowhere{})
 	url := "contract:///document"
 	if err := compiler.AddResource(url, document); err != nil {
-		return fmt.Errorf("%s does not read: %w", file, err)
+		return fmt.Errorf("%s cannot be parsed: %w", file, err)
 	}
 	places := []place{{"", ""}}
 	if version, ok := root["asyncapi"]; ok {
 		if places = placesIn(root); len(places) == 0 {
-			return fmt.Errorf("%s is AsyncAPI %v, but no message in it says anything of its headers", file, version)
+			return fmt.Errorf("%s is AsyncAPI %v, but none of its messages has a headers schema", file, version)
 		}
 	}
 	for _, at := range places {
 		schema, err := compiler.Compile(url + "#" + at.pointer)
 		if err != nil {
-			return fmt.Errorf("%s at %s is no schema: %s", file, "#"+at.pointer, sentence(err))
+			return fmt.Errorf("%s at %s is not a valid schema: %s", file, "#"+at.pointer, sentence(err))
 		}
 		c.schemas = append(c.schemas, named{at.name, schema})
 	}

@@ -159,7 +159,7 @@ func TestRemovedValues(t *testing.T) {
 func TestBadDocuments(t *testing.T) {
 	for _, tt := range []struct{ name, document, want string }{
 		{"no YAML", "a: [1", "line 2"},
-		{"no object", "[1, 2]", "it is no object"},
+		{"no object", "[1, 2]", "it is not an object"},
 		{"no headers", "asyncapi: 3.0.0\nchannels: {}", "no message in it says anything of its headers"},
 		{"no schema", "asyncapi: 3.0.0\ncomponents: {messages: {a: {headers: {type: 7}}}}", "#/components/messages/a/headers"},
 		{"elsewhere", `{"$ref": "http://example.org/schema.json"}`, "refers to another document"},

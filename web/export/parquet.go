@@ -14,7 +14,7 @@ func parquetRows() Format {
 		Extension:  "parquet",
 		Type:       "application/vnd.apache.parquet",
 		Label:      "Parquet",
-		Use:        "a row a message for DuckDB, Spark and others, with its bytes; headerglass replay opens it",
+		Use:        "one row per message for DuckDB, Spark and others, with its bytes; headerglass replay opens it",
 		Compressed: true,
 		Decodes:    true,
 		Memory:     lake.Memory,

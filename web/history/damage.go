@@ -38,15 +38,15 @@ func (d Damage) String() string {
 	case d.spooled:
 		return d.File + " has a damaged record: its " + d.lost()
 	case d.Whole:
-		return "no file of the log is in the folder: what the history had kept is lost"
+		return "the directory has no log file: the history's messages are lost"
 	case d.Index:
-		return fmt.Sprintf("%s has no sound index: the messages from %d on that were in it are lost", d.File, d.First)
+		return fmt.Sprintf("%s has no valid index: its messages, from %d on, are lost", d.File, d.First)
 	case d.Missing:
 		return d.File + " is not there: " + d.lost()
 	case d.Cut:
-		return where + " at the end are no whole message: a write that was cut off before it was acknowledged, or damage"
+		return where + " at the end are not a complete message: a write that was cut off before it was acknowledged, or damage"
 	case d.Bytes == 0:
-		return fmt.Sprintf("%s goes no further than offset %d, or a file behind it is missing: %s", d.File, d.Offset, d.lost())
+		return fmt.Sprintf("%s goes no further than offset %d, or a later file is missing: %s", d.File, d.Offset, d.lost())
 	case d.Lost == 0:
 		return where + " are damaged: no message is lost"
 	}

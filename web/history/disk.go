@@ -202,20 +202,20 @@ func (f *folderFile) Size() (int64, error) {
 func private(info fs.FileInfo, dir bool) error {
 	what, mode := "file", fs.FileMode(0o600)
 	if dir {
-		what, mode = "folder", 0o700
+		what, mode = "directory", 0o700
 	}
 	switch {
 	case info.Mode()&fs.ModeSymlink != 0:
 		return fmt.Errorf("it is a link: name the %s itself", what)
 	case info.IsDir() != dir || !dir && !info.Mode().IsRegular():
-		return fmt.Errorf("it is no %s", what)
+		return fmt.Errorf("it is not a %s", what)
 	}
 	if err := owned(info, dir); err != nil {
 		return err
 	}
 	if modes && info.Mode().Perm()&0o077 != 0 {
-		return fmt.Errorf("others may enter or read it: messages are kept in a %s of mode %04o, so name one that does not "+
-			"exist yet, or say chmod %o", what, mode, mode)
+		return fmt.Errorf("other users can access it: messages need a %s of mode %04o, so name one that does not "+
+			"exist yet, or run chmod %o", what, mode, mode)
 	}
 	return nil
 }

@@ -36,7 +36,7 @@
 //
 // # Damage
 //
-// What does not fit its checksum is never shown. A [Damage] says in which file and block, where,
+// What does not match its checksum is never shown. A [Damage] says in which file and block, where,
 // and which messages are lost; what follows stays readable. What was cut off by the end of the
 // process was never acknowledged and comes again. A sealed file that was being written then is
 // written again from the log.

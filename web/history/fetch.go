@@ -132,7 +132,7 @@ func (r *sealedReader) block(dst []byte, b block) ([]byte, error) {
 		return dst, err
 	}
 	if checksum(r.seed, r.buf) != b.sum {
-		return dst, fmt.Errorf("the block at offset %d does not fit its checksum", b.at)
+		return dst, fmt.Errorf("the block at offset %d does not match its checksum", b.at)
 	}
 	start := len(dst)
 	dst, err := r.codec.dec.DecodeAll(r.buf, dst)

@@ -44,12 +44,12 @@ const (
 
 var (
 	// ErrFull says that the bound is reached.
-	ErrFull = errors.New("the history has reached its bound")
+	ErrFull = errors.New("the history has reached its size limit")
 	// ErrTooLarge says that a message is larger than all of the history.
 	ErrTooLarge = errors.New("the message is larger than a quarter of the history")
 
 	// ErrReadOnly says that the folder was read-only when the history was opened.
-	ErrReadOnly = errors.New("the folder is read-only")
+	ErrReadOnly = errors.New("the directory is read-only")
 
 	errInUse = errors.New("is in use by another process")
 )
@@ -166,7 +166,7 @@ func openOn(d disk, dir string, cfg Config) (*History, error) {
 		cfg.MaxBytes = DefaultMaxBytes
 	}
 	if cfg.MaxBytes < MinMaxBytes {
-		return nil, fmt.Errorf("a history has at least %d MiB", MinMaxBytes>>20)
+		return nil, fmt.Errorf("a history needs at least %d MiB", MinMaxBytes>>20)
 	}
 	s := newHistory(d, dir, cfg)
 	if err := checkFormats(d); err != nil {
@@ -318,7 +318,7 @@ func (s *History) readKey(headers []header, some bool) error {
 			s.note(Damage{File: keyFile, Bytes: int64(len(b))})
 		}
 	case some || s.readOnly:
-		return errors.New("it is damaged or is no history: no file in it has a sound header")
+		return errors.New("it is damaged or is not a history: none of its files has a valid header")
 	default:
 		_, _ = rand.Read(s.key[:])
 		s.adoptSpoolKey()

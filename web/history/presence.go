@@ -125,13 +125,13 @@ func (s *History) checkPresence() {
 	s.whileIdle(func() {
 		err := s.restore()
 		if err == nil && !s.keyless && (absent(keyFile) || slices.ContainsFunc(s.savedNames(), absent)) {
-			s.cfg.Logger.Warn("files that describe the history were deleted by somebody else; they are written again",
+			s.cfg.Logger.Warn("files that describe the history were deleted by another process; they are written again",
 				"folder", s.dir)
 			err = errors.Join(s.writeKey(), s.restoreSaved())
 		}
 		if err != nil && err.Error() != s.unrestored {
 			s.unrestored = err.Error()
-			s.cfg.Logger.Error("the history was changed by somebody else", "folder", s.dir, "error", err)
+			s.cfg.Logger.Error("the history was changed by another process", "folder", s.dir, "error", err)
 		}
 	})
 }
@@ -172,7 +172,7 @@ func (s *History) restore() error {
 		if err := s.rewrite(l); err != nil {
 			return fmt.Errorf("%s was deleted and cannot be written again: %w", l.name, err)
 		}
-		s.cfg.Logger.Warn("a file of the history was deleted by somebody else; it was written again", "folder", s.dir,
+		s.cfg.Logger.Warn("a file of the history was deleted by another process; it was written again", "folder", s.dir,
 			"file", l.name)
 	}
 	return s.Holds()

@@ -303,7 +303,7 @@ func TestPresence_DeletedFilesAreReported(t *testing.T) {
 			t.Errorf("not written again: %v", err)
 		}
 	}
-	if n := strings.Count(log.String(), "deleted by somebody else"); n != 2 {
+	if n := strings.Count(log.String(), "deleted by another process"); n != 2 {
 		t.Errorf("the log says:\n%s", &log)
 	}
 }

@@ -137,7 +137,7 @@ func (s *History) sealLoaded() {
 }
 
 // errMissed keeps the log as it is, so that nothing of it is lost.
-var errMissed = errors.New("messages have left memory before they could be written from the log into a file of " +
+var errMissed = errors.New("messages were evicted before they could be moved from the log to a segment file of " +
 	"their own; a restart does that")
 
 // roundFiles is how many files are sealed at most before those that are too old get their turn.

@@ -159,7 +159,7 @@ func (k *Keeper) clean() error {
 			!strings.HasPrefix(name, unfinishedBefore) || !strings.HasSuffix(name, unfinishedAfter) {
 			return err
 		}
-		k.cfg.Logger.Info("lake: a file that was not finished is removed", "file", path)
+		k.cfg.Logger.Info("lake: removed an unfinished file", "file", path)
 		return os.Remove(path)
 	})
 }
@@ -201,7 +201,7 @@ func (k *Keeper) Run(ctx context.Context) {
 	}
 	if err != nil {
 		k.fail(err)
-		k.cfg.Logger.Error("lake: the last messages are not in it",
+		k.cfg.Logger.Error("lake: the last messages were not written",
 			"source", k.cfg.Archive.Origin().Source, "messages", k.cfg.Archive.Snapshot().Last()-k.done)
 	}
 }
@@ -374,7 +374,7 @@ func (k *Keeper) finish() error {
 		s.Files++
 		s.Trouble = ""
 	})
-	k.cfg.Logger.Debug("lake: a file is written", "file", name, "messages", u.rows, "bytes", u.bytes)
+	k.cfg.Logger.Debug("lake: wrote a file", "file", name, "messages", u.rows, "bytes", u.bytes)
 	return nil
 }
 
@@ -403,11 +403,11 @@ func (k *Keeper) fail(err error) {
 	}
 	k.read = k.done
 	k.dedup.rollback()
-	trouble := "The lake cannot be written: " + err.Error() + ". It is tried again."
+	trouble := "The lake cannot be written: " + err.Error() + ". Retrying."
 	was := k.Stats().Trouble
 	k.count(func(s *source.Lake) { s.Trouble = trouble })
 	if was != trouble {
-		k.cfg.Logger.Error("lake: cannot be written; it is tried again, reading goes on",
+		k.cfg.Logger.Error("lake: write failed and will be retried; reading continues",
 			"source", k.cfg.Archive.Origin().Source, "error", err)
 	}
 }
@@ -418,7 +418,7 @@ func Notes(s source.Lake) (notes []string) {
 		notes = append(notes, s.Trouble)
 	}
 	if s.Missed > 0 {
-		notes = append(notes, fmt.Sprintf("%s %s evicted before the lake could take %s.", plural.Of(s.Missed, "message"),
+		notes = append(notes, fmt.Sprintf("%s %s evicted before the lake could write %s.", plural.Of(s.Missed, "message"),
 			plural.Verb(s.Missed, "was", "were"), plural.Verb(s.Missed, "it", "them")))
 	}
 	return notes

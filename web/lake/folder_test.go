@@ -137,7 +137,7 @@ func TestKeeperTriesAgain(t *testing.T) {
 		synctest.Wait()
 		time.Sleep(DefaultMaxAge)
 		synctest.Wait()
-		want := "The lake cannot be written: no space left on device. It is tried again."
+		want := "The lake cannot be written: no space left on device. Retrying."
 		if notes := Notes(k.Stats()); !slices.Equal(notes, []string{want}) {
 			t.Fatalf("notes %q", notes)
 		}

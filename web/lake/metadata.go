@@ -20,11 +20,11 @@ const (
 
 // Why a file is not read.
 var (
-	errCutOff = errors.New("the file ends without the description of its contents: " +
-		"its writing was cut off, or it is not all there")
-	errFooter    = fmt.Errorf("the description of the file's contents takes more than %d MiB", maxFooter>>20)
+	errCutOff = errors.New("the file has no Parquet footer: " +
+		"it is truncated, or was never finished")
+	errFooter    = fmt.Errorf("the Parquet footer is larger than %d MiB", maxFooter>>20)
 	errEncrypted = errors.New("the file is encrypted")
-	errMany      = errors.New("the file has more columns or row groups than any that is read")
+	errMany      = errors.New("the file has too many columns or row groups")
 )
 
 // Physical types of columns.

@@ -53,9 +53,9 @@ const (
 )
 
 var (
-	errPageSize = errors.New("a page is larger than any that is read")
-	errCodec    = errors.New("is compressed in a way that is not read: write it with zstd, snappy, gzip or lz4_raw")
-	errEncoding = errors.New("is encoded in a way that is not read: write it as version 1 of the format")
+	errPageSize = errors.New("a page is too large")
+	errCodec    = errors.New("uses an unsupported compression: write it with zstd, snappy, gzip or lz4_raw")
+	errEncoding = errors.New("uses an unsupported encoding: write it as version 1 of the format")
 )
 
 // pageHeader stands before a page.

@@ -75,7 +75,7 @@ func Read(ctx context.Context, r io.ReaderAt, size int64, bodyLimit int, each fu
 		case !ok && w.may, ok && added && (l.children > 0 || l.repetition > 1 || !w.fits(l)):
 			continue
 		case !ok:
-			return fmt.Errorf("the column %s is missing: messages are made again from received, exchange, routing_key, "+
+			return fmt.Errorf("the column %s is missing: messages are rebuilt from received, exchange, routing_key, "+
 				"content_header and body", w.name)
 		case l.children > 0 || l.repetition > 1 || !w.fits(l):
 			return fmt.Errorf("the column %s is of another type: its values must be %s", w.name, w.what)
@@ -121,7 +121,7 @@ func Read(ctx context.Context, r io.ReaderAt, size int64, bodyLimit int, each fu
 }
 
 var (
-	errInflation = errors.New("the rows are larger in all than anything that compresses to the file's size")
+	errInflation = errors.New("the rows decompress to an implausible size")
 
 	errNoHeader = errors.New("there is no content_header")
 	errNoTime   = errors.New("there is no time of receipt")

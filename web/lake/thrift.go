@@ -5,7 +5,7 @@ import (
 	"errors"
 )
 
-var errMetadata = errors.New("the description of the file's contents is damaged")
+var errMetadata = errors.New("the Parquet footer is damaged")
 
 // thrift reads structures of the compact protocol; see
 // https://github.com/apache/thrift/blob/master/doc/specs/thrift-compact-protocol.md. Nothing is

@@ -111,7 +111,7 @@ func (c *conn) run(ctx context.Context, cancel context.CancelFunc) {
 		case c.feeds.ctx.Err() != nil:
 			c.refuse(websocket.CloseGoingAway, "the explorer is shutting down")
 		case errors.Is(context.Cause(ctx), budget.ErrFull):
-			c.refuse(websocket.CloseTryAgainLater, "the explorer has too much to do")
+			c.refuse(websocket.CloseTryAgainLater, "the explorer is overloaded")
 		}
 	}
 	_ = c.ws.Close()

@@ -99,7 +99,7 @@ func (r *Relay) take(c chunk) {
 	talk.now = c.at
 	defer func() {
 		if fault := recover(); fault != nil {
-			r.log.Error("a connection cannot be read on", "connection", talk.peer.ID, "fault", fmt.Sprint(fault))
+			r.log.Error("a connection can no longer be parsed", "connection", talk.peer.ID, "fault", fmt.Sprint(fault))
 			talk.abandon()
 		}
 	}()
@@ -178,7 +178,7 @@ func (c *conversation) foreign(what string) {
 	c.unread.Store(true)
 	c.head = nil
 	r := c.relay
-	r.log.Info("a connection passes unread", "peer", c.peer.Peer, "speaks", what)
+	r.log.Info("a connection is forwarded without being parsed", "peer", c.peer.Peer, "speaks", what)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.about.Foreign++

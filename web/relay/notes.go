@@ -11,7 +11,7 @@ import (
 func notesOf(r source.Relay) []string {
 	var notes []string
 	if r.Overlooked > 0 {
-		notes = append(notes, fmt.Sprintf("Reading was behind: %s passed unread at %s. Messages there are not shown.",
+		notes = append(notes, fmt.Sprintf("The parser fell behind: %s were forwarded unread, at %s. Those messages are not shown.",
 			plural.Of(r.Overlooked, "byte"), plural.Of(r.Gaps, "place")))
 	}
 	if r.Foreign > 0 {

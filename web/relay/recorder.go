@@ -55,7 +55,7 @@ func (r *Relay) flush() {
 		done, rec.failure = r.write()
 		rec.tried = time.Now()
 		if before == nil && rec.failure != nil {
-			r.log.Error("messages pass without being shown", "error", rec.failure)
+			r.log.Error("messages are forwarded but not shown", "error", rec.failure)
 		}
 	}
 	if rec.failure != nil {

@@ -123,14 +123,14 @@ func (s *Set) Add(one Source) error {
 		one.Status = func() source.Status { return source.Status{} }
 	}
 	if s.Several() && one.Name != Name(one.Name) {
-		return fmt.Errorf("%q cannot be the name of a source: it holds letters, digits and -._ only", one.Name)
+		return fmt.Errorf("%q is not a valid source name: use letters, digits and -._ only", one.Name)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var list []*member
 	for _, other := range *s.members.Load() {
 		if other.Name == one.Name {
-			return fmt.Errorf("two sources of one name: %s", one.Name)
+			return fmt.Errorf("two sources are named %s", one.Name)
 		}
 		list = append(list, other)
 	}
@@ -183,7 +183,7 @@ func (s *Set) LookOn(name string) error {
 			return m.LookOn()
 		}
 	}
-	return errors.New("there is no source of this name that could look on")
+	return errors.New("no source of this name can read further")
 }
 
 // Queues are the listed queues that are read, with the name of the source that reads each.

@@ -42,7 +42,7 @@ type Hook struct {
 func NewHook(address, secret string) (*Hook, error) {
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		return nil, errors.New("a webhook is an http or https address") // which is not repeated
+		return nil, errors.New("a webhook must be an http or https URL") // which is not repeated
 	}
 	h := &Hook{address: u}
 	encoded, isEncoded := strings.CutPrefix(secret, "whsec_")
@@ -71,7 +71,7 @@ func (h *Hook) post(ctx context.Context, transport http.RoundTripper, id string,
 	defer cancel()
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, h.address.String(), bytes.NewReader(body))
 	if err != nil {
-		return errors.New("the webhook's address cannot be asked")
+		return errors.New("the webhook URL is not valid")
 	}
 	now := strconv.FormatInt(time.Now().Unix(), 10)
 	r.Header.Set("Content-Type", "application/json")
@@ -94,7 +94,7 @@ func (h *Hook) post(ctx context.Context, transport http.RoundTripper, id string,
 	defer answer.Body.Close()
 	_, _ = io.CopyN(io.Discard, answer.Body, 4<<10)
 	if answer.StatusCode/100 != 2 {
-		return fmt.Errorf("the webhook at %s does not take it: %d %s", h.address.Host, answer.StatusCode,
+		return fmt.Errorf("the webhook at %s refused the call: %d %s", h.address.Host, answer.StatusCode,
 			http.StatusText(answer.StatusCode))
 	}
 	return nil
@@ -151,7 +151,7 @@ func (w *Watcher) deliver(ctx context.Context, transport http.RoundTripper, body
 		case err == nil:
 			return
 		case time.Since(begun)+again > retriedFor:
-			w.cfg.Logger.Error(trouble + "; this notification is given up")
+			w.cfg.Logger.Error(trouble + "; giving up on this notification")
 			return
 		}
 		w.cfg.Logger.Warn(trouble, "again in", again.String())

@@ -74,7 +74,7 @@ var rated = regexp.MustCompile(`^(?s)(.*?)\s*\babove\s+(\S*)$`)
 func Parse(text string) (Watch, error) {
 	name, filter, found := strings.Cut(text, "=")
 	if !found || name == "" || name != sources.Name(name) {
-		return Watch{}, errors.New("a watch is a name of letters, digits and -._ before a filter, " +
+		return Watch{}, errors.New("a watch must be NAME=FILTER, with a name of letters, digits and -._, " +
 			"such as poison=malformed()")
 	}
 	w := Watch{Name: name}
@@ -91,7 +91,7 @@ func Parse(text string) (Watch, error) {
 		return w, nil
 	}
 	if wrongRate != "" {
-		return w, fmt.Errorf("%s: %q is no rate; write for example above 5/m, with s, m or h", name, wrongRate)
+		return w, fmt.Errorf("%s: %q is not a valid rate: use a value such as above 5/m, with s, m or h", name, wrongRate)
 	}
 	return w, fmt.Errorf("%s: %w", name, Unreadable(strings.TrimSpace(filter), err))
 }
@@ -103,5 +103,5 @@ func Unreadable(filter string, err error) error {
 		return err
 	}
 	at := utf8.RuneCountInString(filter[:min(wrong.Offset, len(filter))]) + 1
-	return fmt.Errorf("the filter %s does not read at character %d: %s", filter, at, wrong.Msg)
+	return fmt.Errorf("the filter %s is not valid at character %d: %s", filter, at, wrong.Msg)
 }

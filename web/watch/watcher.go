@@ -94,7 +94,7 @@ func New(cfg Config) (*Watcher, error) {
 	names := make(map[string]bool)
 	for _, one := range append(cfg.Watches[:len(cfg.Watches):len(cfg.Watches)], builtIn()...) {
 		if names[one.Name] {
-			return nil, fmt.Errorf("two watches are called %s", one.Name)
+			return nil, fmt.Errorf("two watches are named %s", one.Name)
 		}
 		names[one.Name] = true
 		c := &count{Watch: one, recent: window{unit: one.Above.Span() / 60}, total: make(map[string]uint64)}

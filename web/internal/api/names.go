@@ -92,13 +92,13 @@ const maxCompletions = 12
 func (a *API) Completions(w http.ResponseWriter, r *http.Request) error {
 	values, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
-		return params.Invalid("query", "The parameters of this address are not URL-encoded correctly.")
+		return params.Invalid("query", "The parameters of this URL are not URL-encoded correctly.")
 	}
 	q := values.Get("q")
 	at := len(q)
 	if text := values.Get("at"); text != "" {
 		if at, err = strconv.Atoi(text); err != nil || at < 0 || at > len(q) {
-			return params.Invalid("at", "The parameter at of this address is not a place in the filter.")
+			return params.Invalid("at", "The parameter at is not an offset within the filter.")
 		}
 	}
 	v, _, err := a.Parser.View(r, address.State{})

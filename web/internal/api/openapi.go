@@ -69,10 +69,9 @@ func (d Document) Write(w http.ResponseWriter) error {
 		"openapi": "3.1.0",
 		"info": object{
 			"title": "headerglass", "version": d.Version,
-			"description": "Headers of AMQP 0-9-1 messages, as delivered. No route changes anything, but for the " +
-				"form of the queues, which opens and ends sources where the command line allows it, and has more " +
-				"of a queue looked at where that harms nobody. " +
-				"Whatever answers to GET answers to HEAD too, without the body.",
+			"description": "Headers of AMQP 0-9-1 messages, as delivered. Only POST /queues changes anything: " +
+				"it opens and closes sources if the command line allows that, and raises peek windows. " +
+				"Every GET route also answers HEAD.",
 		},
 		"servers": []object{{"url": d.Base + "/"}},
 		"paths":   paths,
@@ -131,8 +130,10 @@ func (r Route) parameters() []object {
 		switch m[1] {
 		case "seq":
 			p["description"], p["schema"] = "the message's sequence number", object{"type": "integer", "minimum": 1}
+		case "page":
+			p["description"], p["schema"] = "the name of a page of the manual", object{"type": "string"}
 		default:
-			p["description"], p["schema"] = "the name of what is read", object{"type": "string"}
+			p["description"], p["schema"] = "the name of a source", object{"type": "string"}
 		}
 		all = append(all, p)
 	}
@@ -192,5 +193,5 @@ func (r Route) failure() object {
 	if Serves(r.Path) {
 		content = object{"application/json": object{"schema": sentence}}
 	}
-	return object{"description": "what is wrong, in one sentence", "content": content}
+	return object{"description": "the error, in one sentence", "content": content}
 }

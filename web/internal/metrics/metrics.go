@@ -3,7 +3,9 @@ package metrics
 
 import (
 	"net/http"
+	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -71,21 +73,21 @@ func (r *reading) lake() source.Lake {
 func sourceMetrics() []metric {
 	const gauge, counter = prometheus.GaugeValue, prometheus.CounterValue
 	return []metric{
-		{"messages_stored", gauge, "Messages kept now.",
+		{"messages_stored", gauge, "Messages stored now.",
 			func(r *reading) float64 { return float64(r.archive.Stored - r.archive.Evicted) }},
-		{"messages_evicted_total", counter, "Messages that gave way to newer ones.",
+		{"messages_evicted_total", counter, "Messages evicted from memory.",
 			func(r *reading) float64 { return float64(r.archive.Evicted) }},
-		{"archive_bytes", gauge, "Bytes that the archive keeps.",
+		{"archive_bytes", gauge, "Bytes of messages in memory.",
 			func(r *reading) float64 { return float64(r.archive.Bytes) }},
-		{"archive_max_bytes", gauge, "Bytes that the archive may keep.",
+		{"archive_max_bytes", gauge, "Memory limit for messages, in bytes.",
 			func(r *reading) float64 { return float64(r.archive.MaxBytes) }},
-		{"archive_pinned_bytes", gauge, "Bytes evicted that readers still hold.",
+		{"archive_pinned_bytes", gauge, "Evicted bytes that readers still reference.",
 			func(r *reading) float64 { return float64(r.archive.Pinned) }},
-		{"ingest_rate", gauge, "Messages arrived in a second, averaged over the last few.",
+		{"ingest_rate", gauge, "Messages received per second, averaged over a few seconds.",
 			func(r *reading) float64 { return r.source.Kept.Rate }},
 		{"messages_held", gauge, "Messages held unacknowledged at the broker.",
 			func(r *reading) float64 { return float64(r.source.Held) }},
-		{"messages_given_back_total", counter, "Messages given back to the queue.",
+		{"messages_given_back_total", counter, "Messages requeued.",
 			func(r *reading) float64 { return float64(r.source.GivenBack) }},
 		{"messages_acknowledged_total", counter, "Messages acknowledged, so removed from the queue.",
 			func(r *reading) float64 { return float64(r.source.Acknowledged) }},
@@ -93,7 +95,7 @@ func sourceMetrics() []metric {
 			func(r *reading) float64 { return float64(r.lake().Messages) }},
 		{"lake_missed_total", counter, "Messages evicted before they were written into a Parquet file.",
 			func(r *reading) float64 { return float64(r.lake().Missed) }},
-		{"lake_failing", gauge, "1 while the folder of Parquet files cannot be written.",
+		{"lake_failing", gauge, "1 while the directory of Parquet files cannot be written.",
 			func(r *reading) float64 { return oneIf(r.lake().Trouble != "") }},
 	}
 }
@@ -105,30 +107,30 @@ func metrics() []metric {
 		{"full_decodes_total", counter, "Header tables decoded whole, once for each message opened or exported.",
 			func(r *reading) float64 { return float64(r.server.FullDecodes.Load()) }},
 		{"contract_checks_total", counter,
-			"Messages held against the contract, each time one is listed or asked for by violates().",
+			"Contract validations, one each time a message is listed or tested by violates().",
 			func(r *reading) float64 { checked, _ := r.server.contract(); return float64(checked) }},
-		{"contract_violations_total", counter, "Messages among them whose headers were not as agreed.",
+		{"contract_violations_total", counter, "Contract validations that failed.",
 			func(r *reading) float64 { _, violations := r.server.contract(); return float64(violations) }},
 		{"exports_cut_off_total", counter,
 			"Exports cut off because messages were evicted before they were written.",
 			func(r *reading) float64 { return float64(r.server.ExportsCutOff.Load()) }},
 		{"websocket_clients", gauge, "Open live feeds.",
 			func(r *reading) float64 { return float64(r.server.Feeds.Conns()) }},
-		{"budget_max_bytes", gauge, "Bytes that work in progress may take.",
+		{"budget_max_bytes", gauge, "Memory budget of active requests, in bytes.",
 			func(r *reading) float64 { return float64(r.budget.Max) }},
-		{"budget_waiting", gauge, "Pieces of work that wait for bytes.",
+		{"budget_waiting", gauge, "Requests that wait for memory.",
 			func(r *reading) float64 { return float64(r.budget.Waiting) }},
 		{"budget_pinned_bytes", gauge, "Bytes of the budget that were evicted and are still being read.",
 			func(r *reading) float64 { return float64(r.budget.Pinned) }},
-		{"requests_under_way", gauge, "Requests that have begun and not ended, but for live feeds.",
+		{"requests_under_way", gauge, "Requests in flight, other than live feeds.",
 			func(r *reading) float64 { return float64(r.server.Admitted.Stats().Running) }},
-		{"requests_refused_total", counter, "Requests refused because their address had too many under way.",
+		{"requests_refused_total", counter, "Requests refused because their address had too many in flight.",
 			func(r *reading) float64 { return float64(r.server.Admitted.Stats().Refused) }},
-		{"turns_waiting", gauge, "Answers that wait for a processor.",
+		{"turns_waiting", gauge, "Responses that wait for a CPU.",
 			func(r *reading) float64 {
 				return float64(r.server.Pages.Stats().Waiting + r.server.Long.Stats().Waiting)
 			}},
-		{"turns_refused_total", counter, "Answers refused because no processor became free for their address.",
+		{"turns_refused_total", counter, "Responses refused because no CPU became free for their address.",
 			func(r *reading) float64 {
 				return float64(r.server.Pages.Stats().Refused + r.server.Long.Stats().Refused)
 			}},
@@ -146,43 +148,88 @@ type kindMetric struct {
 func kindMetrics() []kindMetric {
 	const gauge, counter = prometheus.GaugeValue, prometheus.CounterValue
 	return []kindMetric{
-		{"budget_bytes", gauge, "Bytes that work in progress takes.",
+		{"budget_bytes", gauge, "Memory used by active requests, in bytes.",
 			func(b budget.Stats, of budget.Kind) float64 { return float64(b.Held[of]) }},
-		{"budget_refused_total", counter, "Pieces of work refused because too few bytes were free.",
+		{"budget_refused_total", counter, "Requests refused for lack of memory.",
 			func(b budget.Stats, of budget.Kind) float64 { return float64(b.Refused[of]) }},
-		{"budget_gave_way_total", counter, "Pieces of work ended because others needed their bytes.",
+		{"budget_gave_way_total", counter, "Requests cancelled to free memory for others.",
 			func(b budget.Stats, of budget.Kind) float64 { return float64(b.Revoked[of]) }},
 	}
 }
 
+// Description is a metric as the manual lists it.
+type Description struct {
+	Name, Help string
+	Labels     []string
+}
+
+// The metrics that are in no table, because each is collected in a way of its own.
+func requestsMetric() Description {
+	return Description{"headerglass_http_requests_total", "HTTP requests by route and status.", []string{"route", "status"}}
+}
+
+func buildMetric() Description {
+	return Description{"headerglass_build_info", "Always 1; the label is the version.", []string{"version"}}
+}
+
+func matchesMetric() Description {
+	const help = "Messages that matched a watch when they arrived."
+	return Description{"headerglass_watch_matches_total", help, []string{"watch", "source"}}
+}
+
+func missedMetric() Description {
+	const help = "Messages evicted before the watches reached them."
+	return Description{"headerglass_watch_missed_total", help, []string{"source"}}
+}
+
+func stateMetric() Description {
+	return Description{"headerglass_broker_state", "1 for the state that the source is in.", []string{"source", "state"}}
+}
+
+func (d Description) desc() *prometheus.Desc {
+	return prometheus.NewDesc(d.Name, d.Help, d.Labels, nil)
+}
+
+// Descriptions returns all metrics but those of the Go runtime and the process, sorted by name.
+func Descriptions() []Description {
+	all := []Description{requestsMetric(), buildMetric(), matchesMetric(), missedMetric(), stateMetric()}
+	for _, m := range metrics() {
+		all = append(all, Description{"headerglass_" + m.name, m.help, nil})
+	}
+	for _, m := range sourceMetrics() {
+		all = append(all, Description{"headerglass_" + m.name, m.help, []string{"source"}})
+	}
+	for _, m := range kindMetrics() {
+		all = append(all, Description{"headerglass_" + m.name, m.help, []string{"work"}})
+	}
+	slices.SortFunc(all, func(a, b Description) int { return strings.Compare(a.Name, b.Name) })
+	return all
+}
+
 // New registers the metrics of cfg.
 func New(cfg Config) *Metrics {
-	requests := prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "headerglass_http_requests_total",
-		Help: "HTTP requests by route and status.",
-	}, []string{"route", "status"})
+	r, b := requestsMetric(), buildMetric()
+	requests := prometheus.NewCounterVec(prometheus.CounterOpts{Name: r.Name, Help: r.Help}, r.Labels)
 	build := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name:        "headerglass_build_info",
-		Help:        "Always 1; the label says which version this is.",
-		ConstLabels: prometheus.Labels{"version": cfg.Version},
+		Name: b.Name, Help: b.Help, ConstLabels: prometheus.Labels{b.Labels[0]: cfg.Version},
 	}, func() float64 { return 1 })
-	c := &collector{server: &cfg, metrics: metrics(), sources: sourceMetrics(), kinds: kindMetrics()}
+	descs := map[string]*prometheus.Desc{}
+	for _, d := range Descriptions() {
+		descs[strings.TrimPrefix(d.Name, "headerglass_")] = d.desc()
+	}
+	c := &collector{
+		server: &cfg, metrics: metrics(), sources: sourceMetrics(), kinds: kindMetrics(),
+		matches: matchesMetric().desc(), missed: missedMetric().desc(), state: stateMetric().desc(),
+	}
 	for _, m := range c.metrics {
-		c.descs = append(c.descs, prometheus.NewDesc("headerglass_"+m.name, m.help, nil, nil))
+		c.descs = append(c.descs, descs[m.name])
 	}
 	for _, m := range c.sources {
-		c.sourceDescs = append(c.sourceDescs,
-			prometheus.NewDesc("headerglass_"+m.name, m.help, []string{"source"}, nil))
+		c.sourceDescs = append(c.sourceDescs, descs[m.name])
 	}
 	for _, m := range c.kinds {
-		c.kindDescs = append(c.kindDescs, prometheus.NewDesc("headerglass_"+m.name, m.help, []string{"work"}, nil))
+		c.kindDescs = append(c.kindDescs, descs[m.name])
 	}
-	c.matches = prometheus.NewDesc("headerglass_watch_matches_total",
-		"Messages that matched a watch when they arrived.", []string{"watch", "source"}, nil)
-	c.missed = prometheus.NewDesc("headerglass_watch_missed_total",
-		"Messages evicted before the watches had looked at them.", []string{"source"}, nil)
-	c.state = prometheus.NewDesc("headerglass_broker_state",
-		"1 for the state that the connection to the broker is in.", []string{"source", "state"}, nil)
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(requests, build, c,
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))

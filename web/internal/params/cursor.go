@@ -25,7 +25,7 @@ func (r *Request) position(name string, c address.Cursor) (sources.Position, err
 	} else if p, ok := r.View.Position(string(c), name == "before"); ok {
 		return p, nil
 	}
-	return nil, Invalid(name, "The parameter "+name+" of this address is no place in this list.")
+	return nil, Invalid(name, "The parameter "+name+" is not a valid cursor for this list.")
 }
 
 // CursorBelow returns the value of "before" that lists the messages below p.

@@ -128,11 +128,11 @@ func (p *Parser) ParseAnyFilter(r *http.Request) (req Request, err error) {
 func (p *Parser) state(r *http.Request) (address.State, error) {
 	values, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
-		return address.State{}, Invalid("query", "The parameters of this address are not URL-encoded correctly.")
+		return address.State{}, Invalid("query", "The parameters of this URL are not URL-encoded correctly.")
 	}
 	q, bad := address.Parse(values)
 	if len(bad) > 0 {
-		what := "cannot be understood."
+		what := "is not valid."
 		value, most := strings.Join(values[bad[0]], ""), address.Most(bad[0])
 		switch {
 		case !utf8.ValidString(value):
@@ -141,7 +141,7 @@ func (p *Parser) state(r *http.Request) (address.State, error) {
 			// Every link of the page would carry it.
 			what = "has more than " + strconv.Itoa(most) + " bytes; the name of one header has at most 255."
 		}
-		return address.State{}, Invalid(bad[0], "The parameter "+bad[0]+" of this address "+what)
+		return address.State{}, Invalid(bad[0], "The parameter "+bad[0]+" "+what)
 	}
 	if q.Ago > 0 {
 		q.From, q.Ago = p.Now().Add(-q.Ago).Truncate(time.Second), 0
@@ -207,7 +207,7 @@ func explain(e *sources.QueryError) error {
 		name = "cols"
 	}
 	if syntax, ok := errors.AsType[*query.Error](e.Err); ok {
-		return Invalid(name, "The column "+e.Text+" does not read: "+syntax.Msg+" at character "+
+		return Invalid(name, "The column "+e.Text+" is not valid: "+syntax.Msg+" at character "+
 			strconv.Itoa(utf8.RuneCountInString(e.Text[:syntax.Offset])+1)+".")
 	}
 	return Invalid(name, "The parameter "+name+" is not valid: "+e.Err.Error()+".")

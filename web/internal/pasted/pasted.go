@@ -44,7 +44,7 @@ func ReadUpload(w http.ResponseWriter, r *http.Request) (p Input, dialect string
 	r.Body = http.MaxBytesReader(w, r.Body, MaxUpload)
 	parts, err := r.MultipartReader()
 	if err != nil {
-		return p, "", Error("The form came in a shape that this page does not send.")
+		return p, "", Error("The form data is not valid.")
 	}
 	for {
 		part, err := parts.NextPart()
@@ -101,11 +101,11 @@ func Pack(data []byte) string {
 func Unpack(param string) ([]byte, error) {
 	packed, err := base64.RawURLEncoding.DecodeString(param)
 	if err != nil {
-		return nil, Error("The bytes in this address are cut or changed.")
+		return nil, Error("The bytes in this URL are truncated or changed.")
 	}
 	data, err := io.ReadAll(io.LimitReader(flate.NewReader(bytes.NewReader(packed)), MaxBytes+1))
 	if err != nil {
-		return nil, Error("The bytes in this address are cut or changed.")
+		return nil, Error("The bytes in this URL are truncated or changed.")
 	}
 	if len(data) > MaxBytes {
 		return nil, ErrTooBig

@@ -101,7 +101,7 @@ func (s *Responder) Stream(
 		_ = control.Flush()
 	}
 	if err != nil && patient.begun {
-		s.Logger.Debug("answer cut off", "path", r.URL.Path, "error", err)
+		s.Logger.Debug("response cut off", "path", r.URL.Path, "error", err)
 		panic(http.ErrAbortHandler) // the browser must see that it is not whole
 	}
 	if err != nil && errors.Is(context.Cause(ctx), budget.ErrFull) {

@@ -1,0 +1,58 @@
+package shell
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
+
+const preflightTopic = "reading-queues#the-preflight-check"
+
+// errorTopic returns the section of the manual that explains a source's error.
+func errorTopic(s source.Status) string {
+	switch {
+	case s.Preflight.Verdict == source.Refuse:
+		return preflightTopic
+	case strings.HasPrefix(string(s.Kind), "history"):
+		return "history#when-messages-are-deleted"
+	case s.Kind == "undeliverable":
+		return "reading-queues#undeliverable-messages"
+	case s.Kind == "ack_timeout":
+		return "reading-queues#peek"
+	case s.Kind == "queue_type":
+		return "reading-queues#modes"
+	case s.Kind == "":
+		return modeTopic(s)
+	}
+	return "brokers#connection-errors"
+}
+
+// noteTopic returns the section of the manual that explains one of a source's notes.
+func noteTopic(s source.Status, note string) string {
+	switch {
+	case slices.Contains(s.Preflight.Warnings(), note):
+		return preflightTopic
+	case s.History != nil && strings.Contains(note, "history"):
+		return "history#files"
+	case s.Lake != nil && strings.Contains(note, "lake"):
+		return "parquet"
+	case s.Released:
+		return "reading-queues#quorum-queues"
+	}
+	return modeTopic(s)
+}
+
+func modeTopic(s source.Status) string {
+	switch {
+	case s.Mode == source.Replay:
+		return "export-and-replay"
+	case s.Mode == source.Relayed:
+		return "relay"
+	case s.URL == "": // a summary of several sources
+		return "sources"
+	case s.Mode == source.Stream:
+		return "reading-queues#streams"
+	}
+	return "reading-queues#modes"
+}
