@@ -251,17 +251,15 @@ func TestSpoolFlags(t *testing.T) {
 // show that they were not drained.
 func TestRelease_UndrainedHistoriesExpire(t *testing.T) {
 	for _, tt := range []struct {
-		dir      string
-		mode     source.Mode
-		exchange string
+		dir  string
+		mode source.Mode
 	}{
-		{"stream/events", source.Stream, ""},
-		{"copy/amq.topic", source.Copy, "amq.topic"},
-		{"relay/relay", source.Relayed, ""},
+		{"stream/events", source.Stream},
+		{"relay/relay", source.Relayed},
 	} {
 		h, err := history.Open(filepath.Join(storedBy(t, "b182346"), tt.dir), history.Config{
 			MaxAge: time.Second, Now: func() time.Time { return time.Date(2100, 1, 1, 0, 0, 0, 0, time.UTC) },
-			Source: &history.Source{Mode: tt.mode, Origin: history.Origin{Exchange: tt.exchange}, DefaultAge: true},
+			Source: &history.Source{Mode: tt.mode, DefaultAge: true},
 		})
 		noError(t, err)
 		_, err = h.Load(archive.New(archive.Config{Shelf: h}), 0)

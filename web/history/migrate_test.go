@@ -189,7 +189,6 @@ func TestReclassify_NeedsEveryMessageToBeUndrained(t *testing.T) {
 	drained := wire.Delivery{ConsumerTag: own, Header: plainHeader}
 	streamed := wire.Delivery{ConsumerTag: own, Header: offset}
 	copied := wire.Delivery{ConsumerTag: own, Exchange: []byte("x"), Header: plainHeader}
-	peeked := wire.Delivery{ConsumerTag: own, Exchange: []byte("x"), Header: plainHeader, Redelivered: true}
 	published := wire.Delivery{Method: wire.Publish, Header: plainHeader}
 	delivered := wire.Delivery{ConsumerTag: []byte("worker"), Header: plainHeader}
 	for i, tt := range []struct {
@@ -199,9 +198,7 @@ func TestReclassify_NeedsEveryMessageToBeUndrained(t *testing.T) {
 	}{
 		{source.Stream, []wire.Delivery{streamed, streamed}, true},
 		{source.Stream, []wire.Delivery{streamed, drained}, false},
-		{source.Copy, []wire.Delivery{copied, copied}, true},
-		{source.Copy, []wire.Delivery{copied, drained}, false},
-		{source.Copy, []wire.Delivery{copied, peeked}, false},
+		{source.Copy, []wire.Delivery{copied, copied}, false},
 		{source.Relayed, []wire.Delivery{published, delivered}, true},
 		{source.Relayed, []wire.Delivery{published, drained}, false},
 		{source.Peek, []wire.Delivery{streamed}, false},

@@ -25,10 +25,9 @@ func undrained(m archive.Message, src *Source) bool {
 		table, _ := m.HeaderTable()
 		v, ok := fieldtable.View(table, fieldtable.Lenient()).Get("x-stream-offset")
 		return ok && v.Tag() == 'l'
-	case source.Copy:
-		// A copy's queue has no other consumer that could have requeued the message.
-		return string(m.Exchange()) == src.Origin.Exchange && !m.Redelivered()
 	}
+	// A copied message looks exactly like one drained from a queue with the name of its exchange,
+	// which is how MassTransit and NServiceBus name their queues.
 	return false
 }
 
