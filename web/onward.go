@@ -45,7 +45,7 @@ func (s *Server) serveOnward(w http.ResponseWriter, r *http.Request) error {
 		return params.Invalid(address.RowsOfPage, "The parameter "+address.RowsOfPage+" is not a valid number of rows.")
 	}
 	req.DropAfter()
-	req.Query.Limit = max(req.Query.Limit-int(have), 1) // #nosec G115 -- of 16 bits
+	req.Query.Limit = max(req.Query.Limit-int(have), 1)
 	if req.Query.Order != nil {
 		req.Query.Budget = summaryTime
 	}
@@ -74,7 +74,7 @@ func (s *Server) serveOnward(w http.ResponseWriter, r *http.Request) error {
 	case found.Next != nil:
 		p.List.Older = req.CursorBelow(found.Next)
 		if len(shown) < req.Query.Limit {
-			p.List.Search = s.search(&req, found.Next, int(have)+len(shown)) // #nosec G115 -- likewise
+			p.List.Search = s.search(&req, found.Next, int(have)+len(shown))
 		}
 	default:
 		p.List.Notes = notes(req, req.View)

@@ -272,7 +272,7 @@ func (s *Server) underBase(next http.Handler) http.Handler {
 				r,
 				target,
 				http.StatusPermanentRedirect,
-			) // #nosec G710 -- begins with the base path, and that with one slash
+			)
 			return
 		}
 		r2 := new(http.Request)

@@ -82,7 +82,7 @@ func (c *decodeCmd) offerOthers(w io.Writer, encoded []byte) {
 func readInput(file string, stdin io.Reader) ([]byte, error) {
 	in := stdin
 	if file != "-" {
-		f, err := os.Open(file) // #nosec G304 -- the file that the command line names
+		f, err := os.Open(file)
 		if err != nil {
 			return nil, err
 		}

@@ -84,7 +84,7 @@ func (c *exportCmd) Run(ctx context.Context, std stdio) error {
 	defer end()
 	set, err := sources.New(sources.Config{
 		Sources: opened, Queries: budget.NewLimiter(1, time.Minute), Budget: math.MaxInt64, Now: time.Now,
-		WholeBodies: uint64(c.BodyLimit), // #nosec G115 -- a size
+		WholeBodies: uint64(c.BodyLimit),
 	})
 	if err != nil {
 		return usageError{err.Error()}

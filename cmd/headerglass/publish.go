@@ -129,7 +129,7 @@ func (c *publishCmd) read(ctx context.Context, std stdio) (parcels []parcel, not
 				if i++; i == len(c.Files) {
 					return nil, nil, usageError{name + " is a content header: pass its body file as the next argument"}
 				}
-				body, err := os.ReadFile(c.Files[i]) // #nosec G304 -- the file that the command line names
+				body, err := os.ReadFile(c.Files[i])
 				if err != nil {
 					return nil, nil, usageError{err.Error()}
 				}
@@ -161,7 +161,7 @@ func (c *publishCmd) read(ctx context.Context, std stdio) (parcels []parcel, not
 // readContentHeader reads a file that is the payload of one content header of class basic, as the
 // explorer's content-header.bin is.
 func readContentHeader(name string) (payload []byte, ok bool) {
-	f, err := os.Open(name) // #nosec G304 -- the file that the command line names
+	f, err := os.Open(name)
 	if err != nil {
 		return nil, false
 	}
@@ -214,7 +214,7 @@ func (c *publishCmd) readFile(ctx context.Context, std stdio, name string) ([]pa
 // ask asks on the terminal.
 func ask(std stdio) error {
 	in, ok := std.in.(*os.File)
-	if !ok || !term.IsTerminal(int(in.Fd())) { // #nosec G115 -- a file descriptor is small
+	if !ok || !term.IsTerminal(int(in.Fd())) {
 		return usageError{"nothing was published: there is no terminal to confirm on; add --yes"}
 	}
 	fmt.Fprint(std.out, "Publish? [y/N] ")
@@ -314,7 +314,7 @@ const sayEvery = 5 * time.Second
 
 func newProgress(w io.Writer, of int, doing string) *progress {
 	p := &progress{w: w, of: of, said: time.Now()}
-	if f, ok := w.(*os.File); ok && term.IsTerminal(int(f.Fd())) { // #nosec G115 -- a file descriptor is small
+	if f, ok := w.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		p.bar = progressbar.NewOptions(of,
 			progressbar.OptionSetWriter(w), progressbar.OptionSetDescription(doing),
 			progressbar.OptionShowCount(), progressbar.OptionShowIts(), progressbar.OptionSetItsString("messages"),

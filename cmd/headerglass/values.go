@@ -68,7 +68,7 @@ func (s *secret) UnmarshalText(text []byte) error {
 		s.value = string(text)
 		return nil
 	}
-	raw, err := os.ReadFile(file) // #nosec G304 -- the file that the command line names
+	raw, err := os.ReadFile(file)
 	if err != nil {
 		if e, ok := errors.AsType[*fs.PathError](err); ok {
 			err = e.Err // the name may be a password that begins with @

@@ -96,10 +96,10 @@ func TestParseRedaction(t *testing.T) {
 		})
 	}
 	for list, want := range map[string]string{
-		"$userid":              "$userid is no property: there are $content_type",
-		"a, $headers , b":      "$headers is no property",
-		"$routing_key":         "$routing_key is no property",
-		"$":                    "$ is no property",
+		"$userid":              "$userid is not a property: the properties are $content_type",
+		"a, $headers , b":      "$headers is not a property",
+		"$routing_key":         "$routing_key is not a property",
+		"$":                    "$ is not a property",
 		`authorization,token\`: "ends with",
 		"\xff":                 "UTF-8",
 	} {

@@ -62,7 +62,7 @@ func TestParseRedaction_RefusesWhatCannotBeMeant(t *testing.T) {
 		"a\x1b":                   "not a valid pattern",
 		"x-api- *":                "every header",
 		"a # the token, x-secret": "is a comment",
-		"$body.card":              "is no property",
+		"$body.card":              "is not a property",
 	} {
 		if _, err := ParseRedaction(list); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", list, err, want)

@@ -311,11 +311,11 @@ func TestTapResults(t *testing.T) {
 		"wrong end of body": {nil, []string{begin(1, 1, "a", 2), "abort 1 goes on=false body=6162"},
 			"channel 1: body frame ends in 0x07 instead of 0xCE"},
 		"body too long": {nil, []string{begin(1, 1, "a", 3), "abort 1 goes on=false body="},
-			"channel 1: body frame of 4 octets where 3 were to come"},
+			"channel 1: body frame of 4 bytes where 3 were to come"},
 		"header over limit": {
 			nil,
 			[]string{"abort 1 goes on=false body="},
-			"channel 1: content header of 301 octets is larger than the limit of 300",
+			"channel 1: content header of 301 bytes is larger than the limit of 300",
 		},
 		"ends in body": {nil, []string{begin(1, 1, "a", 5), "abort 1 goes on=false body=6865"}, "EOF"},
 	}

@@ -106,7 +106,7 @@ func (c *Consumer) LookOn() error {
 	if more == 0 {
 		return errors.New("the peek window cannot be raised now without affecting the queue or its other consumers")
 	}
-	c.flow.widen(int(more)) // #nosec G115 -- at most MaxWindow
+	c.flow.widen(int(more))
 	if sink := c.current.Load(); sink != nil {
 		sink.rouse()
 	}
@@ -119,7 +119,7 @@ func (c *Consumer) more(s *source.Status) uint64 {
 	if s.QueueType != "classic" || s.DeliveryLimit > 0 || s.ObservedAt.IsZero() || s.Consumers > 0 || s.Ready == 0 {
 		return 0
 	}
-	return min(uint64(c.cfg.Window), MaxWindow-s.Window) // #nosec G115 -- both are at most MaxWindow
+	return min(uint64(c.cfg.Window), MaxWindow-s.Window)
 }
 
 // hold is how long peek holds messages: no longer than half of the time after which the broker has

@@ -2,7 +2,7 @@ package broker
 
 import (
 	"crypto/hmac"
-	"crypto/md5" // #nosec G501 -- CRAM-MD5 is defined with it (RFC 2195)
+	"crypto/md5"
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
@@ -268,7 +268,7 @@ func (h *handshake) respond(args []byte, answer func(string) (string, error)) er
 	if err != nil {
 		return h.fails(err)
 	}
-	response := binary.BigEndian.AppendUint32(nil, uint32(len(text))) // #nosec G115 -- some hundred octets
+	response := binary.BigEndian.AppendUint32(nil, uint32(len(text)))
 	_, err = h.Conn.Write(wire.AppendMethod(nil, 0, classConnection, methodSecureOk, append(response, text...)))
 	return err
 }

@@ -363,7 +363,7 @@ func (t *tracker) snapshot() source.Status {
 		s.Notes = append(slices.Clip(s.Notes), note)
 	}
 	if s.Mode == source.Peek {
-		s.Window = uint64(c.flow.window()) // #nosec G115 -- at most MaxWindow
+		s.Window = uint64(c.flow.window())
 	}
 	if at := sink.firstAt.Load(); at != 0 && s.Held > 0 && s.Mode == source.Peek {
 		s.HeldSince = time.Unix(0, at)
