@@ -234,7 +234,7 @@ func TestAPIErrors(t *testing.T) {
 		{"/api/messages/x", 404, `{"error":{"status":404,"message":"There is no such page."}}`},
 		{"/api/nowhere", 404, `{"error":{"status":404,"message":"There is no such page."}}`},
 		{"/api", 404, `{"error":{"status":404,"message":"There is no such page."}}`},
-		{"/api/messages?limit=x", 400, `{"error":{"status":400,"message":"The parameter limit of this address cannot be understood."}}`},
+		{"/api/messages?limit=x", 400, `{"error":{"status":400,"message":"The parameter limit is not valid."}}`},
 	} {
 		t.Run(tt.path, func(t *testing.T) {
 			f := f.in(t)

@@ -47,8 +47,8 @@ func TestColumnsAreOperands(t *testing.T) {
 		})
 	}
 	for path, said := range map[string]string{
-		"/api/messages?cols=nope[":     "The column nope[ does not read",
-		"/api/messages?sort=x[":        "The column x[ does not read",
+		"/api/messages?cols=nope[":     "The column nope[ is not valid",
+		"/api/messages?sort=x[":        "The column x[ is not valid",
 		"/api/messages?cols=ключ=1":    "at character 5",
 		"/api/messages?cols=$nope":     "$nope",
 		"/api/messages?cols=a,%22a%22": "A column is named twice.",

@@ -40,7 +40,7 @@ func TestDiff(t *testing.T) {
 	}
 	f.get("/diff?m=4&with=older").want(http.StatusSeeOther).wantHeader("Location", "/diff?m=4&m=1")
 	f.get("/diff?m=1&with=newer").want(http.StatusSeeOther).wantHeader("Location", "/diff?m=1&m=4")
-	f.get("/diff?m=1&with=older").want(http.StatusNotFound).wantText("No older message kept here")
+	f.get("/diff?m=1&with=older").want(http.StatusNotFound).wantText("No older stored message")
 	f.get("/diff?m=9&with=older").want(http.StatusNotFound)
 	f.get("/m/1").wantText(`href="/diff?m=1&amp;with=older"`, `action="/diff"`)
 }
@@ -61,10 +61,10 @@ func TestDiffOfEvicted(t *testing.T) {
 	// What a browser kept since it was marked is compared all the same.
 	header := wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: table("k", "once")})
 	f.get("/diff?m=1&m="+u(last)+"&kept=1~"+pasted.Pack(header)).want(http.StatusOK).
-		wantText("Compare 2 messages", "once", "This browser kept its headers and properties")
+		wantText("Compare 2 messages", "once", "Only the headers and properties that this browser saved")
 	for _, bad := range []string{"1~", "1~AAAA", "x~" + pasted.Pack(header), "1~" + pasted.Pack([]byte("short"))} {
 		f.get("/diff?m=1&kept=" + bad).want(http.StatusBadRequest)
 	}
-	f.get("/diff?m=1&m=" + u(last) + "&m=" + u(last-1)).want(http.StatusOK).wantText("Message 1 was kept once")
+	f.get("/diff?m=1&m=" + u(last) + "&m=" + u(last-1)).want(http.StatusOK).wantText("Message 1 has been evicted")
 	f.get("/diff?m=1&with=newer").want(http.StatusGone)
 }

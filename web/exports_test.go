@@ -452,7 +452,7 @@ func TestParquetThatIsCutOffIsNone(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = file.Read(t.Context(), capture.Config{Archive: archive.New(archive.Config{})})
-	if err == nil || !strings.Contains(err.Error(), "its writing was cut off") {
+	if err == nil || !strings.Contains(err.Error(), "has no Parquet footer") {
 		t.Errorf("it is read: %v", err)
 	}
 	f.get("/metrics").want(http.StatusOK).wantText("headerglass_exports_cut_off_total 1")

@@ -175,7 +175,7 @@ func TestSortedAPI_CursorOutlivesItsMessage(t *testing.T) {
 func TestSortedAPI_InvalidKeys(t *testing.T) {
 	f := newFixture(t)
 	for sort, want := range map[string]string{
-		"a,b,c,d,e": "at most 4 keys", "a,(": "The column ( does not read", ":desc,a": "cannot be understood",
+		"a,b,c,d,e": "at most 4 keys", "a,(": "The column ( is not valid", ":desc,a": "is not valid",
 	} {
 		f.get("/api/messages?sort=" + sort).want(http.StatusBadRequest).wantText(want)
 	}

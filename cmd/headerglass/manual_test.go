@@ -60,7 +60,7 @@ func commandTables(t *testing.T) string {
 	var b strings.Builder
 	ofServe := map[string]string{}
 	for _, command := range parser.Model.Children {
-		fmt.Fprintf(&b, "## %s\n\n%s\n\n```\n", command.Name, cell(command.Help))
+		fmt.Fprintf(&b, "## headerglass %s\n\n%s\n\n```\n", command.Name, cell(command.Help))
 		for _, example := range examples(command.Name) {
 			fmt.Fprintln(&b, "headerglass", example)
 		}
@@ -90,7 +90,7 @@ func commandTables(t *testing.T) string {
 			b.WriteString("| Argument or flag | Meaning |\n|---|---|\n" + strings.Join(rows, "") + "\n")
 		}
 		if len(shared) > 0 {
-			b.WriteString("As for [serve](#serve): " + strings.Join(shared, ", ") + ".\n\n")
+			b.WriteString("As for [serve](#headerglass-serve): " + strings.Join(shared, ", ") + ".\n\n")
 		}
 	}
 	return strings.TrimSuffix(b.String(), "\n")

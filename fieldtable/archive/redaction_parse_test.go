@@ -12,8 +12,8 @@ func TestPatternsThatCannotMatch(t *testing.T) {
 		{`token,"x-api-key"`, "no quotes"},
 		{`x-"*`, "no quotes"},
 		{`\\"x"`, "no quotes"},
-		{strings.Repeat("n", 256), "255 octets"},
-		{strings.Repeat("é", 128) + "*", "255 octets"},
+		{strings.Repeat("n", 256), "255 bytes"},
+		{strings.Repeat("é", 128) + "*", "255 bytes"},
 	} {
 		t.Run(tc.list[:min(len(tc.list), 20)], func(t *testing.T) {
 			if _, err := ParseRedaction(tc.list); err == nil || !strings.Contains(err.Error(), tc.want) {

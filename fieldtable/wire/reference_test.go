@@ -139,11 +139,11 @@ func refer(stream []byte, maxHeader int) reading {
 			switch {
 			case c.begun:
 				return fail(fmt.Sprintf("content header where %s of a body %s to come",
-					plural.Of(c.left, "octet"), plural.Verb(c.left, "was", "were")))
+					plural.Of(c.left, "byte"), plural.Verb(c.left, "was", "were")))
 			case size < 14:
-				return fail(fmt.Sprintf("content header of %s is too short to name its body size", plural.Of(size, "octet")))
+				return fail(fmt.Sprintf("content header of %s is too short to name its body size", plural.Of(size, "byte")))
 			case size > uint64(maxHeader):
-				return fail(fmt.Sprintf("content header of %s is larger than the limit of %d", plural.Of(size, "octet"), maxHeader))
+				return fail(fmt.Sprintf("content header of %s is larger than the limit of %d", plural.Of(size, "byte"), maxHeader))
 			case !whole:
 				return finish(nil, io.EOF.Error())
 			case end() != 0xCE:
@@ -165,7 +165,7 @@ func refer(stream []byte, maxHeader int) reading {
 				return fail("body frame where a content header was to come")
 			case size > c.left:
 				return fail(fmt.Sprintf("body frame of %s where %d %s to come",
-					plural.Of(size, "octet"), c.left, plural.Verb(c.left, "was", "were")))
+					plural.Of(size, "byte"), c.left, plural.Verb(c.left, "was", "were")))
 			}
 			sink.Body(channel, there)
 			if !whole {

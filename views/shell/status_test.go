@@ -105,10 +105,10 @@ func TestBrokerFactsByMode(t *testing.T) {
 		mode                source.Mode
 		queueType, has, not string
 	}{
-		{source.Peek, "classic", "octet for octet", "stream"},
-		{source.Drain, "", "octet for octet", "sorted by name"},
-		{source.Copy, "", "octet for octet", "quorum"},
-		{source.Stream, "", "loses arrays", "octet for octet"},
+		{source.Peek, "classic", "byte for byte", "stream"},
+		{source.Drain, "", "byte for byte", "sorted by name"},
+		{source.Copy, "", "byte for byte", "quorum"},
+		{source.Stream, "", "loses arrays", "byte for byte"},
 	} {
 		t.Run(string(tt.mode), func(t *testing.T) {
 			s := source.Status{Mode: tt.mode, QueueType: tt.queueType, Product: source.RabbitMQ, Version: "3.10.8"}

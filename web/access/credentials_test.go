@@ -57,7 +57,7 @@ func TestCredentialFilesAreReadAgain(t *testing.T) {
 	}
 	g.clock.forward(reloadInterval)
 	g.admits("ann", g.basic("ann", "another"))
-	if n := strings.Count(g.log.String(), "the old one stays"); n != 2 {
+	if n := strings.Count(g.log.String(), "the previous one stays in use"); n != 2 {
 		t.Errorf("logged %d times, want 2:\n%s", n, g.log)
 	}
 	write(t, g.users, "cat:"+hashed(t, "cat's")+"\n")
@@ -75,8 +75,8 @@ func TestCredentialFilesThatCannotBeUsed(t *testing.T) {
 		{"nothing", "", "", "neither"},
 		{"no users", "# none\n\n", "", "empty"},
 		{"no tokens", "", "\n", "empty"},
-		{"no hash", "ann\n", "", "line 1: no user:hash"},
-		{"no name", ":" + hash, "", "line 1: no user:hash"},
+		{"no hash", "ann\n", "", "line 1: expected user:hash"},
+		{"no name", ":" + hash, "", "line 1: expected user:hash"},
 		{"plain password", "# x\nann:secret-word\n", "", "line 2: the password is not hashed with bcrypt"},
 		{"MD5", "ann:$apr1$x$secret-word\n", "", "not hashed with bcrypt"},
 		{"SHA-1", "ann:{SHA}secret-word\n", "", "not hashed with bcrypt"},
@@ -84,7 +84,7 @@ func TestCredentialFilesThatCannotBeUsed(t *testing.T) {
 		{"cut hash", "ann:" + hash[:40] + "\n", "", "damaged"},
 		{"costly", "ann:" + costly + "\n", "", "cost 31"},
 		{"twice", "ann:" + hash + "\nbob:" + hash + "\nann:" + hash + "\n", "", "line 3: this user"},
-		{"short token", "", "secret-word\n", "line 1: a token has at least 16"},
+		{"short token", "", "secret-word\n", "line 1: a token needs at least 16"},
 		{"huge", "", strings.Repeat("x", maxCredentialsBytes+1), "larger than"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -100,7 +100,7 @@ func TestCertificateIsReadAgain(t *testing.T) {
 			t.Errorf("certificate %d while the new pair does not match", n)
 		}
 	}
-	if n := strings.Count(f.log.String(), "the old one stays"); n != 1 {
+	if n := strings.Count(f.log.String(), "the previous one stays in use"); n != 1 {
 		t.Errorf("logged %d times: %s", n, f.log)
 	}
 	write(t, f.key, string(fresh))

@@ -72,9 +72,9 @@ func TestNodeClassicQueueTables(t *testing.T) {
 	sorted := unhex(t, "0000000e"+"01614900000002"+"017a4900000001")                           // a=2, z=1
 	onEach(t, func(t *testing.T, c *client) {
 		c.declare(t, "q", amqp.Table{"x-queue-type": "classic"})
-		want, words := published, "as they were published, octet for octet"
+		want, words := published, "as they were published, byte for byte"
 		if c.node.AtLeast(3, 13) {
-			want, words = sorted, "fields are sorted by name, of several with one name one is left"
+			want, words = sorted, "fields are sorted by name, duplicates are dropped"
 		}
 		if got := c.delivered(t, "q", published); !bytes.Equal(got, want) {
 			t.Errorf("%s delivers %x", c.node.Version(), got)

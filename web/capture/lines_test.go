@@ -64,7 +64,7 @@ func TestLinesThatCannotBeRead(t *testing.T) {
 		"cut off":           {line(0, "")[:50], "line 3: unexpected end of JSON input"},
 		"no JSON":           {"hello", "line 3: invalid character 'h'"},
 		"another object":    {`{"messages":[]}`, "line 3: content_header_base64 is missing"},
-		"a time of nothing": {strings.Replace(line(0, ""), "2026-03-01", "0001-01-01", 1), "line 3: received is missing, or in a year"},
+		"a time of nothing": {strings.Replace(line(0, ""), "2026-03-01", "0001-01-01", 1), "line 3: received is missing, or out of range"},
 		"no base64":         {line(0, `,"body_base64":"*"`), "line 3: illegal base64 data"},
 		"no hex":            {line(0, `,"exchange":{"hex":"zz"}`), "line 3: encoding/hex"},
 		"a wrong type":      {line(0, `,"redelivered":"yes"`), "line 3: json: cannot unmarshal string"},

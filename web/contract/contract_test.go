@@ -160,10 +160,10 @@ func TestBadDocuments(t *testing.T) {
 	for _, tt := range []struct{ name, document, want string }{
 		{"no YAML", "a: [1", "line 2"},
 		{"no object", "[1, 2]", "it is not an object"},
-		{"no headers", "asyncapi: 3.0.0\nchannels: {}", "no message in it says anything of its headers"},
+		{"no headers", "asyncapi: 3.0.0\nchannels: {}", "none of its messages has a headers schema"},
 		{"no schema", "asyncapi: 3.0.0\ncomponents: {messages: {a: {headers: {type: 7}}}}", "#/components/messages/a/headers"},
 		{"elsewhere", `{"$ref": "http://example.org/schema.json"}`, "refers to another document"},
-		{"a circle", "asyncapi: 3.0.0\ncomponents: {messages: {a: {$ref: '#/components/messages/a'}}}", "no message"},
+		{"a circle", "asyncapi: 3.0.0\ncomponents: {messages: {a: {$ref: '#/components/messages/a'}}}", "none of its messages"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			_, err := load(t, tt.document)

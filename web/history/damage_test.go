@@ -92,7 +92,7 @@ func TestDamageIsNamedAndTheRestStaysReadable(t *testing.T) {
 		{"a message cut out", func(b []byte) []byte { return slices.Delete(b, at(5), at(6)) }, keep, []int{5}, "message 6 is lost"},
 		{"noise in between", func(b []byte) []byte { return slices.Insert(b, at(5), bytes.Repeat([]byte("noise"), 99)...) }, keep, nil, "no message is lost"},
 		{"half a message cut out", func(b []byte) []byte { return slices.Delete(b, at(5)+40, at(5)+2040) }, keep, []int{5}, "message 6 is lost"},
-		{"cut at the end", func(b []byte) []byte { return b[:at(n-1)+99] }, keep, []int{n - 1}, "99 B at the end are no whole message"},
+		{"cut at the end", func(b []byte) []byte { return b[:at(n-1)+99] }, keep, []int{n - 1}, "99 B at the end are not a complete message"},
 		{"a copy of a message", func(b []byte) []byte { return slices.Insert(b, at(9), b[at(3):at(4)]...) }, keep, nil, "no message is lost"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -223,7 +223,7 @@ func TestMissingFilesAreNamed(t *testing.T) {
 	if int(l.Stored) != n-lost || len(numbers(a)) != n-lost || int(st.Lost) != lost || int(st.Messages) != n-lost {
 		t.Errorf("%d lost: %+v, %+v", lost, l, st)
 	}
-	want := fmt.Sprintf("a file behind it is missing: %d messages, %d to %d, are lost", lost, from, to-1)
+	want := fmt.Sprintf("a later file is missing: %d messages, %d to %d, are lost", lost, from, to-1)
 	if len(st.Damage) != 1 || !strings.Contains(st.Damage[0], want) ||
 		!strings.Contains(st.Damage[0], filepath.Base(files[0])) {
 		t.Errorf("it says %q", st.Damage)
@@ -235,7 +235,7 @@ func TestMissingFilesAreNamed(t *testing.T) {
 		}
 	}
 	s = open(t, dir, Config{})
-	if st := s.Stats(); len(st.Damage) != 1 || !strings.Contains(st.Damage[0], "no file of the log") || !s.Unclean() {
+	if st := s.Stats(); len(st.Damage) != 1 || !strings.Contains(st.Damage[0], "has no log file") || !s.Unclean() {
 		t.Errorf("all are gone: %q", st.Damage)
 	}
 }
@@ -257,7 +257,7 @@ func TestNoHistory(t *testing.T) {
 	change(t, filepath.Join(dir, keyFile), flip(3))
 	change(t, logs(t, dir)[0], flip(3))
 	_, err := Open(dir, Config{})
-	if err == nil || !strings.Contains(err.Error(), "is damaged or is no history") || !strings.Contains(err.Error(), dir) {
+	if err == nil || !strings.Contains(err.Error(), "is damaged or is not a history") || !strings.Contains(err.Error(), dir) {
 		t.Error(err)
 	}
 }

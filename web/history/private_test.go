@@ -39,7 +39,7 @@ func TestNotItsOwn(t *testing.T) {
 			do(os.Mkdir(dir, 0o700), os.WriteFile(dir+".txt", []byte("mine"), 0o600),
 				os.Symlink(dir+".txt", filepath.Join(dir, lockFile)))
 		}, "it is a link"},
-		{"the log is a folder", func(dir string) { do(os.Mkdir(dir, 0o700), os.Mkdir(filepath.Join(dir, logName(1)), 0o700)) }, "it is no file"},
+		{"the log is a folder", func(dir string) { do(os.Mkdir(dir, 0o700), os.Mkdir(filepath.Join(dir, logName(1)), 0o700)) }, "it is not a file"},
 		{"another user's", func(dir string) { do(os.Mkdir(dir, 0o700), os.Chown(dir, 12345, -1)) }, "another user"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

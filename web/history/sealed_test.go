@@ -127,7 +127,7 @@ func TestDamageInSealedFiles(t *testing.T) {
 		s := open(t, dir, Config{})
 		a, _ := load(t, s, small)
 		got, _ := readable(a)
-		if all := strings.Join(s.Stats().Damage, "\n"); len(got) != n-in || !strings.Contains(all, "no sound index") {
+		if all := strings.Join(s.Stats().Damage, "\n"); len(got) != n-in || !strings.Contains(all, "no valid index") {
 			t.Errorf("%d are readable of %d: %q", len(got), n, all)
 		}
 	})

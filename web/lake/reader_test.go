@@ -236,8 +236,8 @@ func TestSaysWhatIsWrong(t *testing.T) {
 		file []byte
 		want string
 	}{
-		{"too short", file[:11], "its writing was cut off"},
-		{"cut off", file[:len(file)-100], "its writing was cut off"},
+		{"too short", file[:11], "has no Parquet footer"},
+		{"cut off", file[:len(file)-100], "has no Parquet footer"},
 		{"encrypted", append(bytes.Clone(file[:len(file)-4]), "PARE"...), "encrypted"},
 		{"a footer that is longer than the file", append(bytes.Clone(file[:len(file)-8]), "\xff\xff\xff\x7fPAR1"...), "is damaged"},
 		{"a column that is missing", write(t, []none{{}}), "the column routing_key is missing"},

@@ -242,7 +242,7 @@ func TestBytesPassWhileNothingIsRead(t *testing.T) {
 	}
 	s := r.Status()
 	if s.Relay.Overlooked != overlooked || s.Relay.Gaps == 0 || len(s.Notes) != 1 ||
-		!strings.HasPrefix(s.Notes[0], "Reading was behind: ") {
+		!strings.HasPrefix(s.Notes[0], "The parser fell behind: ") {
 		t.Errorf("%+v %q", s.Relay, s.Notes)
 	}
 }

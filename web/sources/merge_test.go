@@ -268,8 +268,8 @@ func TestSet(t *testing.T) {
 		source Source
 		want   string
 	}{
-		{Source{Name: "a", Archive: other}, "two sources of one name: a"},
-		{Source{Name: "x/y", Archive: other}, `"x/y" cannot be the name of a source: it holds letters, digits and -._ only`},
+		{Source{Name: "a", Archive: other}, "two sources are named a"},
+		{Source{Name: "x/y", Archive: other}, `"x/y" is not a valid source name: use letters, digits and -._ only`},
 		{Source{Name: "c"}, "sources: no archive"},
 	} {
 		if err := set.Add(tt.source); err == nil || err.Error() != tt.want {

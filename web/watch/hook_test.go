@@ -155,7 +155,7 @@ func TestHookIsToldAgain(t *testing.T) {
 		q.put("a", "")
 		time.Sleep(10 * time.Second)
 		synctest.Wait()
-		if want := "the webhook at hooks.example does not take it: 503 Service Unavailable"; w.Trouble() != want {
+		if want := "the webhook at hooks.example refused the call: 503 Service Unavailable"; w.Trouble() != want {
 			t.Errorf("the trouble is %q, want %q", w.Trouble(), want)
 		}
 		q.put("b", "")

@@ -32,10 +32,10 @@ func TestParse(t *testing.T) {
 		"malformed()":                 "such as poison=malformed()",
 		"tenant = acme":               "such as poison=malformed()",
 		"=x":                          "such as poison=malformed()",
-		"p=malformed() above 5":       `p: "5" is no rate; write for example above 5/m`,
-		"p=malformed() above -1/m":    `"-1/m" is no rate`,
-		"p=malformed() above 5/d":     `"5/d" is no rate`,
-		"p=tenant = = acme above 5/m": "p: the filter tenant = = acme does not read at character 10: ",
+		"p=malformed() above 5":       `p: "5" is not a valid rate: use a value such as above 5/m`,
+		"p=malformed() above -1/m":    `"-1/m" is not a valid rate`,
+		"p=malformed() above 5/d":     `"5/d" is not a valid rate`,
+		"p=tenant = = acme above 5/m": "p: the filter tenant = = acme is not valid at character 10: ",
 		"p=$userid":                   "$user_id",
 	} {
 		if _, err := Parse(text); err == nil || !strings.Contains(err.Error(), want) {
