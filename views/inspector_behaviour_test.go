@@ -168,7 +168,7 @@ func TestMarks(t *testing.T) {
 	b.keys("y")
 	b.wait(toast + ` === "Hover over or focus a header first"`)
 	b.keys("j", "x")
-	b.wait(toast + ` === "Message 12340 marked, 1 message in all"`)
+	b.wait(toast + ` === "Message 12340 marked, 1 message in total"`)
 	b.wait(
 		`document.querySelector("#marks span")?.textContent === "1 marked" && document.querySelector("#marks a").hidden`,
 	)
