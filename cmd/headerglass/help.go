@@ -41,7 +41,7 @@ func printUsage(parser *kong.Kong, command ...string) error {
 // examples returns the command lines that follow a command's usage line. The empty name stands for
 // the program.
 func examples(command string) []string {
-	const broker = "--amqp amqp://user:password@broker/vhost"
+	const broker = "--amqp amqp://user:password@broker/vhost" // #nosec G101 -- placeholders
 	return map[string][]string{
 		"": {"demo", broker + " --queue orders.dlq", "help getting-started"},
 		"serve": {

@@ -38,7 +38,7 @@ func TestWrongViewsAndWatches(t *testing.T) {
 		"such as poison=malformed()":                        {"--watch", "malformed()"},
 		"does not read at character 1: There is no $userid": {"--watch", "a=$userid = x"},
 		"two watches are called a":                          {"--watch", "a=x", "--watch", "a=y"},
-		"--notify: a webhook must be an http or https URL":   {"--notify", "hunter2"},
+		"--notify: a webhook must be an http or https URL":  {"--notify", "hunter2"},
 		"--notify-secret requires --notify":                 {"--notify-secret", "hunter2"},
 	} {
 		code, _, errs := runCLI(t, "", append([]string{"demo", "--listen", "127.0.0.1:0"}, args...)...)
