@@ -71,7 +71,7 @@ func (c *comparison) unreadable(flaw *SyntaxError, octets []byte) []Reading {
 		rest := container{root: octets, end: len(octets), d: c.client.dialect}
 		claims := flaw.Err == ErrTableLengthOverrun && c.client.slack == javaSlack && rest.valid(true) == nil
 		if c.client.slack == bunnySlack && near || claims {
-			c.note(0, "", "goes on after the damage, with whatever then is before it")
+			c.note(0, "", "continues after the damage, and may misread what follows")
 		} else {
 			if c.client.deletes {
 				c.client.Refusal = "closes the connection" // this it sees at once
@@ -165,7 +165,7 @@ func (c *comparison) compare(mine, theirs *Scanner) bool {
 			return c.lost(at, w, theirs)
 		}
 		if c.client.losesShortTail && mine.end-int(at) <= 3 {
-			c.note(at, "", "loses what begins in the last 3 octets of a table or array")
+			c.note(at, "", "drops a field that begins in the last 3 bytes of a table or array")
 			continue
 		}
 		if mine.named && !c.duplicate(at, same[string(mine.Name())]) {
@@ -215,23 +215,23 @@ func (c *comparison) compareDamage(mine, theirs *Scanner) bool {
 	}
 	e := theirs.damage()
 	if c.client.arraysEndEarly && !mine.named && e.Offset == mine.end {
-		c.note(at, "", "takes it for the end of the array")
+		c.note(at, "", "reads it as the end of the array")
 		return true
 	}
 	if left := mine.root[min(e.Offset+4, mine.end):mine.end]; c.client.takesWhatIsLeft && e.Err == ErrLengthOverrun &&
 		c.client.dialect.isText(e.Tag) {
-		c.note(at, string(left), "takes what is left")
+		c.note(at, string(left), "reads the remaining bytes")
 		return true
 	}
 	if c.client.slack.takes(e, mine) {
-		c.note(at, "", "goes on after the damage, with whatever then is before it")
+		c.note(at, "", "continues after the damage, and may misread what follows")
 		return true
 	}
 	if c.client.deletes && e.Err == ErrLengthOverrun && c.client.dialect.isText(e.Tag) {
 		// It believes the length before it looks at what is there. Beyond 31 bits Java refuses it.
 		if n := binary.BigEndian.Uint32(mine.root[e.Offset:]); n >= 1<<20 && n <= math.MaxInt32 {
-			c.add(at, Other{Client: c.client.Name, Fatal: true, Why: "accepts the message; when it next checks the queue, it takes " +
-				plural.Of(n, "octet") + " of memory for this value, and fails without them"})
+			c.add(at, Other{Client: c.client.Name, Fatal: true, Why: "accepts the message; when it next checks the queue, it allocates " +
+				plural.Of(n, "byte") + " of memory for this value, and fails if it cannot"})
 			return false
 		}
 	}
@@ -274,7 +274,7 @@ func widthOf(k Kind) int {
 // name notes what the client makes of a name.
 func (c *comparison) name(offset uint64, name []byte) {
 	if c.client.replacesInNames && !utf8.Valid(name) {
-		c.note(offset, "", "replaces octets of the name that are no UTF-8")
+		c.note(offset, "", "replaces bytes of the name that are not UTF-8")
 	}
 	if c.client.numbersFirst && isIndex(name) {
 		c.note(offset, "", "puts names that are numbers first")
@@ -294,8 +294,8 @@ func (d *Dialect) isText(tag byte) bool {
 
 // lost notes that the client takes w, which begins at offset, to be of another length than it has.
 func (c *comparison) lost(offset uint64, w Value, theirs *Scanner) bool {
-	why := fmt.Sprintf("reads %s as %s of %s and loses its place",
-		AppendTag(nil, w.tag), w.kind, plural.Of(len(w.Raw()), "octet"))
+	why := fmt.Sprintf("reads %s as %s of %s and misreads the rest",
+		AppendTag(nil, w.tag), w.kind, plural.Of(len(w.Raw()), "byte"))
 	for theirs.Next() {
 	}
 	if e := theirs.damage(); e != nil {
@@ -365,11 +365,11 @@ func (b *behaviour) refusal(s *Scanner, w Value) string {
 	if s.named {
 		switch name := s.Name(); {
 		case b.names == utf8Names && !utf8.Valid(name):
-			return "the name is no UTF-8"
+			return "the name is not UTF-8"
 		case (b.names == nonEmptyNames || b.names == shortNames) && len(name) == 0:
 			return "the name is empty"
 		case b.names == shortNames && len(name) > 128:
-			return "the name has more than 128 octets"
+			return "the name has more than 128 bytes"
 		}
 	}
 	switch w.kind {
@@ -397,12 +397,12 @@ func (b *behaviour) invalid(s *Scanner, w Value) string {
 		return ""
 	}
 	if s.named && !utf8.Valid(s.Name()) {
-		return "the name is no UTF-8"
+		return "the name is not UTF-8"
 	}
 	switch w.kind {
 	case KindLongStr:
 		if !utf8.Valid(halvesReplaced(w.Raw())) {
-			return "the text is no UTF-8"
+			return "the text is not UTF-8"
 		}
 	case KindTable:
 		if len(w.Raw()) == 0 {
@@ -424,9 +424,9 @@ func (b *behaviour) reads(w, v Value) (text, why string) {
 		theirs, _ := w.Bool()
 		if ours, ok := v.Bool(); ok && ours != theirs {
 			if b.dialect.trueIsOne {
-				return shown(w), "takes only the octet 1 for true"
+				return shown(w), "reads only the byte 1 as true"
 			}
-			return shown(w), "takes every octet but 0 for true"
+			return shown(w), "reads every byte but 0 as true"
 		}
 		return "", ""
 	case KindFloat32:
@@ -444,7 +444,7 @@ func (b *behaviour) reads(w, v Value) (text, why string) {
 		return b.readsTimestamp(w, v)
 	case KindChar8:
 		if raw := w.Raw(); b.signedChars && len(raw) == 1 && raw[0] > 127 {
-			return string(0xff00 + rune(raw[0])), "takes the octet for a signed number"
+			return string(0xff00 + rune(raw[0])), "reads the byte as a signed number"
 		}
 	case KindLongStr:
 		raw := w.Raw()
@@ -456,12 +456,12 @@ func (b *behaviour) reads(w, v Value) (text, why string) {
 			if b.isSpring {
 				text = javaText(raw)
 			}
-			return text, "replaces octets that are no UTF-8"
+			return text, "replaces bytes that are not UTF-8"
 		}
 	}
 	if len(w.Raw()) == 0 && (w.kind == KindTable && b.emptyTableIsNull || w.kind == KindArray && b.emptyArrayIsNull ||
 		w.kind == KindBytes && b.emptyBytesIsNull) {
-		return "null", "takes none for null"
+		return "null", "reads an empty value as null"
 	}
 	if n, ok := w.Int64(); ok && b.doublesOnly && int64(float64(n)) != n {
 		return strconv.FormatFloat(float64(n), 'f', -1, 64), "holds integers as doubles, exact to 53 bits"
@@ -528,7 +528,7 @@ func (b *behaviour) readsDecimal(w Value) (text, why string) {
 		) + "." + strings.Repeat(
 			"0",
 			int(d.Scale),
-		), "takes the digits for the value without scaling them"
+		), "reads the digits without applying the scale"
 	}
 	return "", ""
 }
@@ -549,10 +549,10 @@ func (b *behaviour) readsTimestamp(w, v Value) (text, why string) {
 	case b.timestamps == unsignedTimestamps && ts.Value < 0:
 		return strconv.FormatUint(uint64(ts.Value), 10) + " s", "reads the timestamp unsigned"
 	case b.timestamps == numberTimestamps && uint64(ts.Value) > lastSecond:
-		return strconv.FormatUint(uint64(ts.Value), 10), "makes a number of a time beyond the year 9999"
+		return strconv.FormatUint(uint64(ts.Value), 10), "reads a time beyond the year 9999 as a number"
 	case b.timestamps == guessedTimestamps && uint64(ts.Value) > math.MaxUint32:
 		n := Timestamp{Value: int64(uint64(ts.Value) / 1000)}
-		return shownTime(n), "takes it for milliseconds, because it exceeds 32 bits"
+		return shownTime(n), "reads it as milliseconds, because it exceeds 32 bits"
 	case b.timestamps == multipliedSeconds && (ts.Value > math.MaxInt64/1000 || ts.Value < math.MinInt64/1000):
 		return shownTime(Timestamp{Value: ts.Value * 1000, Unit: Milliseconds}), "multiplies by 1000 beyond 64 bits"
 	}

@@ -273,8 +273,8 @@ func TestReadingsOfNoTable(t *testing.T) {
 // Broker-J takes some messages and deletes them afterwards, which its users must know.
 func TestReadingsSayWhatIsDeleted(t *testing.T) {
 	for _, tt := range []struct{ name, table, why string }{
-		{"text", "\x00\x00\x00\x0d\x04testS\x00\x00\x00\x03\x5c\x6d\xb4", "the text is no UTF-8"},
-		{"name", "\x00\x00\x00\x04\x01\xfft\x01", "the name is no UTF-8"},
+		{"text", "\x00\x00\x00\x0d\x04testS\x00\x00\x00\x03\x5c\x6d\xb4", "the text is not UTF-8"},
+		{"name", "\x00\x00\x00\x04\x01\xfft\x01", "the name is not UTF-8"},
 		{"empty table", "\x00\x00\x00\x07\x01GF\x00\x00\x00\x00", "the nested table is empty"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -294,7 +294,7 @@ func TestReadingsSayWhatIsDeleted(t *testing.T) {
 // Broker-J believes a length before it looks at what there is.
 func TestReadingsSayWhatTakesMemory(t *testing.T) {
 	for length, want := range map[string]string{
-		"\x7f\xff\xff\xff": "takes 2147483647 octets of memory",
+		"\x7f\xff\xff\xff": "allocates 2147483647 bytes of memory",
 		"\x00\x00\x00\x09": "deletes it",
 		"\xff\xff\xff\xff": "deletes it", // to Java a number below zero
 	} {
@@ -317,9 +317,9 @@ func TestReadingsOfSpring(t *testing.T) {
 	}{
 		{func(e *encode.Encoder) { e.Int64("x-delay", -1000) }, "1000"},
 		{func(e *encode.Encoder) { e.Int64("x-delay", 1000) }, ""},
-		{func(e *encode.Encoder) { e.Str("x-delay", "1000") }, "loses x-delay where it is no number"},
+		{func(e *encode.Encoder) { e.Str("x-delay", "1000") }, "drops x-delay unless it is a number"},
 		{func(e *encode.Encoder) { e.Int32("retry-count", 3) }, "loses retry-count"},
-		{func(e *encode.Encoder) { e.Str("x-death", "x") }, "loses x-death"},
+		{func(e *encode.Encoder) { e.Str("x-death", "x") }, "drops x-death"},
 		{func(e *encode.Encoder) {
 			e.Array("x-death", func(e *encode.Encoder) { e.Nested("", func(e *encode.Encoder) { e.Int64("count", 1) }) })
 		}, ""},

@@ -13,10 +13,10 @@ func springTakes(name []byte, v Value) (text, why string) {
 	switch string(name) {
 	case "x-delay":
 		if !isNumber {
-			return "", "loses x-delay where it is no number"
+			return "", "drops x-delay unless it is a number"
 		}
 		if text = strconv.FormatInt(max(n, -n), 10); text != shown(v) {
-			return text, "drops the sign of x-delay and what is behind its point"
+			return text, "drops the sign and the fraction of x-delay"
 		}
 	case "retry-count":
 		return "", "loses retry-count from the headers: it is the retryCount of the properties"
@@ -27,7 +27,7 @@ func springTakes(name []byte, v Value) (text, why string) {
 				return "", ""
 			}
 		}
-		return "", "loses x-death where it is no array that begins with a table"
+		return "", "drops x-death unless it is an array that begins with a table"
 	}
 	return "", ""
 }

@@ -63,7 +63,7 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 		case errors.Is(err, archive.ErrNotYet):
 			notes = append(notes, "There is no message "+words(k)+" yet.")
 		case errors.Is(err, sources.ErrNoSource):
-			notes = append(notes, "There is no source that message "+words(k)+" could be of.")
+			notes = append(notes, "Message "+words(k)+" names an unknown source.")
 		case err != nil:
 			return err
 		default:

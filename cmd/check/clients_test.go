@@ -259,7 +259,7 @@ func saidOf(at map[int][]fieldtable.Other, s *fieldtable.Scanner, named bool) (t
 			}
 			if o.Text == "" && (strings.Contains(o.Why, "keeps only") || strings.Contains(o.Why, "loses")) {
 				kept = false
-			} else if o.Text != "" || o.Why == "takes none for null" {
+			} else if o.Text != "" || o.Why == "reads an empty value as null" {
 				value = plain(f.Value, o.Text)
 				if strings.Contains(o.Why, "makes a number") {
 					value = "n:" + o.Text

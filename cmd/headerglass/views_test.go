@@ -15,7 +15,7 @@ import (
 // What is wrong with views and watches is said in a sentence, with what was probably meant.
 func TestWrongViewsAndWatches(t *testing.T) {
 	for text, want := range map[string]string{
-		"[[view]]\nname = 'a'\nfilter = 'tenant = = 3'": `view "a": the filter tenant = = 3 does not read at character 10: `,
+		"[[view]]\nname = 'a'\nfilter = 'tenant = = 3'": `view "a": the filter tenant = = 3 is not valid at character 10: `,
 		"[[view]]\nname = 'a'\nfliter = 'x'":            `unknown key "fliter"; did you mean "filter"?`,
 		"[[views]]\nname = 'a'":                         `unknown key "views"; did you mean "view"?`,
 		"[[view]]\nfilter = 'x'":                        "view 1: name is missing",
@@ -36,8 +36,8 @@ func TestWrongViewsAndWatches(t *testing.T) {
 	}
 	for want, args := range map[string][]string{
 		"such as poison=malformed()":                        {"--watch", "malformed()"},
-		"does not read at character 1: There is no $userid": {"--watch", "a=$userid = x"},
-		"two watches are called a":                          {"--watch", "a=x", "--watch", "a=y"},
+		"is not valid at character 1: There is no $userid": {"--watch", "a=$userid = x"},
+		"two watches are named a":                          {"--watch", "a=x", "--watch", "a=y"},
 		"--notify: a webhook must be an http or https URL":  {"--notify", "hunter2"},
 		"--notify-secret requires --notify":                 {"--notify-secret", "hunter2"},
 	} {

@@ -12,7 +12,7 @@ func Help() []HelpEntry {
 		{`NOT x-death`, `does not have it`},
 		{`tenant = acme`, `the header's displayed text is acme, whatever its type`},
 		{`tenant = "acme corp"`, `the same, for a value with other characters than letters, digits and -_.:$#@/`},
-		{`tenant = 'acme'`, `is text, and this text`},
+		{`tenant = 'acme'`, `is a string with exactly this value`},
 		{`retries = 3`, `is any kind of number equal to 3, or text that reads as one`},
 		{
 			`retries > 2.5 AND tenant <> acme`,

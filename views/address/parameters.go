@@ -78,7 +78,7 @@ var parameters = [...]Parameter{
 		write: func(s *State) string { return short(s.Q) },
 	},
 	{
-		Name: "filter", Meaning: "a filter that is too long to stand in every link, as links have it",
+		Name: "filter", Meaning: "the token of a cached filter that is too long for a link",
 		Pages: onLists | OnFeed | onFiles | OnKinds | OnViews,
 		read:  func(s *State, v string) bool { s.Key = v; return true },
 		write: func(s *State) string { return cmp.Or(s.keyOfFilter(), s.Key) },
@@ -143,7 +143,7 @@ var parameters = [...]Parameter{
 		write: func(s *State) string { return moment(s.To) },
 	},
 	{
-		Name: "time", Meaning: "what the times of the list, from and to are: sent (the timestamp property) or died (the last death)",
+		Name: "time", Meaning: "the time that the list, from and to use: sent (the timestamp property) or died (the last death)",
 		Pages: onLists | OnFeed | onFiles | OnViews, Values: []string{ClockSent, ClockDied},
 		read:  func(s *State, v string) bool { s.Clock = v; return v == ClockSent || v == ClockDied },
 		write: func(s *State) string { return s.Clock },
@@ -252,7 +252,7 @@ var parameters = [...]Parameter{
 		write: func(s *State) string { return s.Facet },
 	},
 	{
-		Name: "find", Meaning: "what the names listed beside the messages hold", Pages: onLists | OnFeed,
+		Name: "find", Meaning: "text that the header names in the sidebar must contain", Pages: onLists | OnFeed,
 		read:  func(s *State, v string) bool { s.Find = v; return len(v) <= maxFind },
 		write: func(s *State) string { return s.Find },
 	},
@@ -302,7 +302,7 @@ var parameters = [...]Parameter{
 		},
 	},
 	{
-		Name: "since", Meaning: "the moment that what is newer is compared with what is older at", Pages: OnKinds,
+		Name: "since", Meaning: "the time that splits older from newer messages", Pages: OnKinds,
 		read:  func(s *State, v string) bool { return readMoment(&s.Since, v, s.Location()) },
 		write: func(s *State) string { return moment(s.Since) },
 	},
@@ -312,7 +312,7 @@ var parameters = [...]Parameter{
 		write: func(s *State) string { return s.Against },
 	},
 	{
-		Name: "longer", Meaning: "1: look for longer than a page may take", Pages: OnKinds, Values: []string{"1"},
+		Name: "longer", Meaning: "1: use the longer time limit", Pages: OnKinds, Values: []string{"1"},
 		read: func(s *State, v string) bool { s.Longer = v == "1"; return s.Longer },
 		write: func(s *State) string {
 			if s.Longer {
@@ -323,16 +323,16 @@ var parameters = [...]Parameter{
 	},
 	{Name: "slow", Meaning: "1: fewer, larger batches", Pages: OnFeed, Values: []string{"1"}},
 	{Name: "telling", Meaning: "a header whose value rows show, to tell messages apart", Pages: OnFeed, Repeats: true},
-	{Name: "f", Meaning: "the print of the message that a link means", Pages: OnMessage},
-	{Name: "run", Meaning: "the run of the explorer that the page is of", Pages: OnFeed},
+	{Name: "f", Meaning: "the fingerprint of the linked message", Pages: OnMessage},
+	{Name: "run", Meaning: "the id of the server run that rendered the page", Pages: OnFeed},
 	{Name: "m", Meaning: "a message to compare", Pages: OnCompare, Repeats: true},
-	{Name: "kept", Meaning: "what a browser kept of a message to compare that is evicted", Pages: OnCompare, Repeats: true},
+	{Name: "kept", Meaning: "a browser's saved copy of an evicted message", Pages: OnCompare, Repeats: true},
 	{
 		Name: "with", Meaning: "older or newer: the nearest of the same routing key",
 		Pages: OnCompare, Values: []string{"older", "newer"},
 	},
-	{Name: "name", Meaning: "what the names of queues hold", Pages: OnQueues},
-	{Name: "look", Meaning: "the queue that is about to be looked into", Pages: OnQueues},
+	{Name: "name", Meaning: "text that queue names must contain", Pages: OnQueues},
+	{Name: "look", Meaning: "the queue to open", Pages: OnQueues},
 	{Name: "copy", Meaning: "1: an exchange is about to be copied", Pages: OnQueues, Values: []string{"1"}},
 	{Name: "base64", Meaning: "the bytes, as base64", Pages: OnPaste},
 	{Name: "z", Meaning: "the bytes, deflated, as base64", Pages: OnPaste},

@@ -21,7 +21,7 @@ func (adminWriter) style() style {
 		name: "rabbitmqadmin", label: "rabbitmqadmin", client: "rabbitmqadmin", comment: "# ", indent: "  ",
 		table: [2]string{"{", "}"}, array: [2]string{"[", "]"}, none: [2]string{"{}", "[]"},
 		gathered: true,
-		order:    "the broker writes the fields in an order of its own",
+		order:    "the broker reorders the fields",
 	}
 }
 
@@ -55,13 +55,13 @@ func (adminWriter) scalar(v fieldtable.Value) literal {
 		}
 		return literal{code: jsonText(s), tag: 'S'}
 	case fieldtable.KindVoid:
-		return literal{why: "the broker takes no null from JSON"}
+		return literal{why: "the broker does not accept null in JSON"}
 	case fieldtable.KindDecimal, fieldtable.KindBytes, fieldtable.KindChar8, fieldtable.KindTimestamp:
 		return literal{why: "JSON has no such type"}
 	}
 	n, ok := integerOf(v)
 	if !ok {
-		return literal{why: "the broker writes no integer beyond 63 bits"}
+		return literal{why: "the broker cannot write integers beyond 63 bits"}
 	}
 	return literal{code: strconv.FormatInt(n, 10), tag: 'l'}
 }
@@ -92,7 +92,7 @@ func (adminWriter) message(c *coder, m facts.Message, headers string) string {
 	if strings.Contains(exchange+string(m.RoutingKey), "\x00") {
 		c.comments = append(
 			c.comments,
-			"no argument of a command can hold the zero bytes of the exchange or routing key: they are left out",
+			"a command argument cannot contain zero bytes: those of the exchange or routing key are omitted",
 		)
 	}
 	args := []string{shellArg("exchange=" + exchange), shellArg("routing_key=" + string(m.RoutingKey))}

@@ -13,15 +13,15 @@ const again = "headerglass"
 
 // publishAgain is how headerglass publishes a message again.
 func publishAgain(m facts.Message) string {
-	const zeros = "# no argument of a command can hold the zero bytes of the exchange or routing key: they are left out\n"
+	const zeros = "# a command argument cannot contain zero bytes: those of the exchange or routing key are omitted\n"
 	var b strings.Builder
-	b.WriteString("# Byte for byte: the table is not encoded anew. It says first what is sent and where.\n")
-	b.WriteString("# The file is message.zip as this page offers it for download.\n")
+	b.WriteString("# Publishes byte for byte, without re-encoding. It first prints what it will send, and where.\n")
+	b.WriteString("# Download message.zip from this page first.\n")
 	if strings.Contains(string(m.Exchange)+string(m.RoutingKey), "\x00") {
 		b.WriteString(zeros)
 	}
 	if len(m.Removed) > 0 {
-		b.WriteString("# What was removed before the message was stored is sent as the bytes that stand in its place.\n")
+		b.WriteString("# Redacted values are sent as their placeholder bytes.\n")
 	}
 	name := ""
 	if m.Source != "" {

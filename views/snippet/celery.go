@@ -36,14 +36,14 @@ func (celeryWriter) scalar(v fieldtable.Value) literal {
 	case fieldtable.KindBool, fieldtable.KindTimestamp, fieldtable.KindVoid:
 		l := pikaWriter{}.scalar(v)
 		if l.code == "" {
-			l.why = "Python takes times between the years 1970 and 9999"
+			l.why = "Python accepts times between the years 1970 and 9999"
 		}
 		return l
 	}
 	n, ok := integerOf(v)
 	switch {
 	case !ok:
-		return literal{why: "py-amqp writes no integer beyond 63 bits"}
+		return literal{why: "py-amqp cannot write integers beyond 63 bits"}
 	case n > 1<<31-1 || n < -(1<<31-1):
 		return literal{code: strconv.FormatInt(n, 10), tag: 'L'}
 	}
@@ -77,7 +77,7 @@ func (celeryWriter) message(c *coder, m facts.Message, headers string) string {
 	message = append(message, c.props(m, propertyNames(same), func(name string, p wire.Property) literal {
 		if n, ok := number(p); ok {
 			if n < 0 {
-				return literal{why: "py-amqp takes no time before 1970"}
+				return literal{why: "py-amqp does not accept times before 1970"}
 			}
 			return literal{code: fmt.Sprintf("%s=%d", name, n)}
 		}

@@ -57,7 +57,7 @@ func (csharpWriter) scalar(v fieldtable.Value) literal {
 		return whole("%du", 'i')
 	case fieldtable.KindInt64, fieldtable.KindUint64:
 		if !fits {
-			return literal{why: "RabbitMQ.Client writes no integer beyond 63 bits"}
+			return literal{why: "RabbitMQ.Client cannot write integers beyond 63 bits"}
 		}
 		return whole("%dL", 'l')
 	case fieldtable.KindFloat32:

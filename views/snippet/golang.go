@@ -51,7 +51,7 @@ func (goWriter) scalar(v fieldtable.Value) literal {
 		return integer("uint32", 'i')
 	case fieldtable.KindInt64, fieldtable.KindUint64:
 		if !fits {
-			return literal{why: "amqp091-go writes no integer beyond 63 bits"}
+			return literal{why: "amqp091-go cannot write integers beyond 63 bits"}
 		}
 		return integer("int64", 'l')
 	case fieldtable.KindFloat32:

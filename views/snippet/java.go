@@ -69,7 +69,7 @@ func (javaWriter) scalar(v fieldtable.Value) literal {
 		return whole("%d", 'I')
 	case fieldtable.KindUint32, fieldtable.KindInt64, fieldtable.KindUint64:
 		if !fits {
-			return literal{why: "the Java client writes no integer beyond 63 bits"}
+			return literal{why: "the Java client cannot write integers beyond 63 bits"}
 		}
 		return whole("%dL", 'l')
 	case fieldtable.KindFloat32:

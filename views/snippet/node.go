@@ -85,7 +85,7 @@ func (nodeWriter) scalar(v fieldtable.Value) literal {
 	case fieldtable.KindInt64, fieldtable.KindUint64:
 		switch {
 		case !fits:
-			return literal{why: "amqplib writes no integer beyond 63 bits"}
+			return literal{why: "amqplib cannot write integers beyond 63 bits"}
 		case n > exact || n < -exact:
 			return literal{code: fmt.Sprintf(`{"!": "int64", value: %dn}`, n), tag: 'l'}
 		}
@@ -146,7 +146,7 @@ func (nodeWriter) message(c *coder, m facts.Message, headers string) string {
 			n, ok := number(p)
 			switch {
 			case ok && (n < 0 || n > 1<<53-1):
-				return literal{why: "amqplib takes times from 0 to 2^53 seconds"}
+				return literal{why: "amqplib accepts times from 0 to 2^53 seconds"}
 			case ok:
 				return literal{code: fmt.Sprintf("%s: %d", name, n)}
 			case !utf8.Valid(p.Raw):

@@ -89,7 +89,7 @@ func (phpWriter) scalar(v fieldtable.Value) literal {
 		}
 		return whole("INT_LONGLONG", 'l')
 	case fieldtable.KindFloat32, fieldtable.KindFloat64:
-		return literal{why: "php-amqplib writes no floats"}
+		return literal{why: "php-amqplib cannot write floats"}
 	case fieldtable.KindDecimal:
 		d, _ := v.Decimal()
 		return literal{code: fmt.Sprintf("new PhpAmqpLib\\Wire\\AMQPDecimal(%d, %d)", d.Unscaled, d.Scale), tag: 'D'}
@@ -102,7 +102,7 @@ func (phpWriter) scalar(v fieldtable.Value) literal {
 	case fieldtable.KindTimestamp:
 		ts, _ := v.Timestamp()
 		if ts.Value < 0 {
-			return literal{why: "php-amqplib takes no time before 1970"}
+			return literal{why: "php-amqplib does not accept times before 1970"}
 		}
 		return typed("TIMESTAMP", strconv.FormatInt(ts.Value, 10), 'T')
 	case fieldtable.KindVoid:
@@ -121,7 +121,7 @@ func (phpWriter) message(c *coder, m facts.Message, headers string) string {
 		n, ok := number(p)
 		switch {
 		case ok && n < 0:
-			return literal{why: "php-amqplib takes no time before 1970"}
+			return literal{why: "php-amqplib does not accept times before 1970"}
 		case ok:
 			return literal{code: fmt.Sprintf("'%s' => %d", name, n)}
 		}

@@ -66,7 +66,7 @@ func (pikaWriter) scalar(v fieldtable.Value) literal {
 		return boolLiteral(v, "True", "False")
 	case fieldtable.KindFloat32, fieldtable.KindFloat64:
 		if f, _ := v.Float64(); math.IsNaN(f) || math.IsInf(f, 0) {
-			return literal{why: "pika writes no NaN and no infinity, at which RabbitMQ closes the connection"}
+			return literal{why: "pika cannot write NaN or infinity, and RabbitMQ would close the connection"}
 		}
 		return pyFloat(v)
 	case fieldtable.KindDecimal:
@@ -85,7 +85,7 @@ func (pikaWriter) scalar(v fieldtable.Value) literal {
 	case fieldtable.KindTimestamp:
 		ts, _ := v.Timestamp()
 		if _, ok := ts.Time(); !ok || ts.Value < 0 {
-			return literal{why: "pika takes times between the years 1970 and 9999"}
+			return literal{why: "pika accepts times between the years 1970 and 9999"}
 		}
 		return literal{
 			code: fmt.Sprintf("datetime.datetime.fromtimestamp(%d, datetime.timezone.utc)", ts.Value),
@@ -96,7 +96,7 @@ func (pikaWriter) scalar(v fieldtable.Value) literal {
 	}
 	n, ok := integerOf(v)
 	if !ok {
-		return literal{why: "pika writes no integer beyond 63 bits"}
+		return literal{why: "pika cannot write integers beyond 63 bits"}
 	}
 	switch {
 	case n != int64(int32(n)):
@@ -117,7 +117,7 @@ func (pikaWriter) message(c *coder, m facts.Message, headers string) string {
 		c.props(m, propertyNames(func(s string) string { return s }), func(name string, p wire.Property) literal {
 			if n, ok := number(p); ok {
 				if n < 0 {
-					return literal{why: "pika takes no negative number"}
+					return literal{why: "pika does not accept negative numbers"}
 				}
 				return literal{code: fmt.Sprintf("%s=%d", name, n)}
 			}

@@ -55,7 +55,7 @@ func (rubyWriter) scalar(v fieldtable.Value) literal {
 	case fieldtable.KindFloat32, fieldtable.KindFloat64:
 		return rubyFloat(v)
 	case fieldtable.KindDecimal:
-		return literal{why: "Bunny writes other digits than a decimal's own"}
+		return literal{why: "Bunny changes the digits of a decimal"}
 	case fieldtable.KindLongStr, fieldtable.KindShortStr:
 		s, _ := v.Text()
 		return literal{code: rubyText(s), tag: 'S'}
@@ -70,7 +70,7 @@ func (rubyWriter) scalar(v fieldtable.Value) literal {
 	}
 	n, ok := integerOf(v)
 	if !ok {
-		return literal{why: "Bunny writes no integer beyond 63 bits"}
+		return literal{why: "Bunny cannot write integers beyond 63 bits"}
 	}
 	return literal{code: strconv.FormatInt(n, 10), tag: 'l'}
 }

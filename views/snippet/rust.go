@@ -92,7 +92,7 @@ func (rustWriter) scalar(v fieldtable.Value) literal {
 		return typed("LongUInt", 'i')
 	case fieldtable.KindInt64, fieldtable.KindUint64:
 		if !fits {
-			return literal{why: "lapin writes no integer beyond 63 bits"}
+			return literal{why: "lapin cannot write integers beyond 63 bits"}
 		}
 		return typed("LongLongInt", 'l')
 	case fieldtable.KindFloat32:

@@ -250,7 +250,7 @@ func (c *coder) damage(s fieldtable.Scanner) []entry {
 		return nil
 	}
 	d := facts.NewDamage(s.Err(), s.Offset(), s.Offset())
-	return []entry{{notes: []string{fmt.Sprintf("the headers cannot be read on from byte %d: %s", d.Offset, d.Reason())}}}
+	return []entry{{notes: []string{fmt.Sprintf("the headers are unreadable from byte %d: %s", d.Offset, d.Reason())}}}
 }
 
 func (c *coder) field(f fieldtable.Field) entry { return c.fieldAt(f, 0) }
@@ -446,7 +446,7 @@ func (c *coder) bodyNotes(m facts.Message) []string {
 		}
 	}
 	if bodyFromFile(m) {
-		return []string{"the file is body.bin as this page offers it for download"}
+		return []string{"download body.bin from this page first"}
 	}
 	return nil
 }

@@ -48,9 +48,9 @@ func wants() []want {
 		{colExchange, "text", false, octets},
 		{colRoutingKey, "text", false, octets},
 		{colRedelivered, "true or false", true, func(l leaf) bool { return l.physical == physicalBoolean }},
-		{colBodySize, "whole numbers of 64 bits", true, func(l leaf) bool { return l.physical == physicalInt64 }},
-		{colContentHeader, "octets", false, octets},
-		{colBody, "octets", false, octets},
+		{colBodySize, "64-bit integers", true, func(l leaf) bool { return l.physical == physicalInt64 }},
+		{colContentHeader, "bytes", false, octets},
+		{colBody, "bytes", false, octets},
 		{colRedacted, "text", true, octets},
 		{colMethod, "text", true, octets},
 	}
