@@ -48,7 +48,7 @@ func TestTestCommand_AllLeavesNothingOut(t *testing.T) {
 }
 
 func TestDocumentedCommands(t *testing.T) {
-	want := map[string][]string{".ci/run": {"go run ./cmd/check -all"}, "README.md": {releaseCommand}}
+	want := map[string][]string{".ci/run": {"go run ./cmd/check -all"}, "static/manual/deployment.md": {releaseCommand}}
 	for _, s := range (options{}).steps() {
 		want["static/manual/development.md"] = append(want["static/manual/development.md"], "| `"+s.name+"` |")
 	}
