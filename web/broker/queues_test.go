@@ -55,10 +55,11 @@ func TestNodeQueuesAreListed(t *testing.T) {
 	if err != nil || len(some.List) != 1 || some.List[0].Name != "orders.dlq" || some.Matching != 1 || some.Total != 3 {
 		t.Errorf("%+v, %v", some, err)
 	}
-	one, err := l.Queue(t.Context(), "orders.dlq")
-	if one.State = ""; err != nil || one != want[2] {
-		t.Errorf("%+v, %v", one, err)
-	}
+	until(t, "one queue is reported like in the list", func() bool { // its statistics are cached apart
+		one, err := l.Queue(t.Context(), "orders.dlq")
+		one.State = ""
+		return err == nil && one == want[2]
+	})
 	if _, err := l.Queue(t.Context(), "orders.d"); err == nil || !strings.Contains(err.Error(), `does not know queue "orders.d"`) {
 		t.Error(err)
 	}
