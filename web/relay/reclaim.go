@@ -31,13 +31,16 @@ func (r *Relay) reclaim(h *half, ended bool) {
 	}
 	// An outcome is of no use once the message's line has left the ledger. Pruning after every
 	// quarter of the ledger limits the entries of all channels together to 1.25 times its lines.
-	if next := r.ledger.next(); next-rc.prunedAt >= uint64(r.ledger.most)*pageLines/4 { // #nosec G115 -- positive
+	r.mu.Lock()
+	first, next, most := r.ledger.first, r.ledger.next(), r.ledger.most
+	r.mu.Unlock()
+	if next-rc.prunedAt >= uint64(most)*pageLines/4 { // #nosec G115 -- positive
 		rc.prunedAt = next
 		for c := range rc.open {
 			for _, ch := range c.channels {
-				ch.waiting.items = fromLine(ch.waiting.items, r.ledger.first)
-				ch.unacked.items = fromLine(ch.unacked.items, r.ledger.first)
-				ch.mandatory = fromLine(ch.mandatory, r.ledger.first)
+				ch.waiting.items = fromLine(ch.waiting.items, first)
+				ch.unacked.items = fromLine(ch.unacked.items, first)
+				ch.mandatory = fromLine(ch.mandatory, first)
 			}
 		}
 	}
