@@ -136,7 +136,7 @@ func TestSeveralSources(t *testing.T) {
 		{"/s/orders/api/messages?before=~AQ", 400, "before"},
 		{"/api/messages?before=orders:3&limit=1", 200, `"source":"payments.dlq"`},
 		{"/diff?m=orders:3&m=payments.dlq:3", 200, `href="/s/payments.dlq/m/3?all=1"`},
-		{"/diff?m=orders:3&m=nowhere:3", 404, "There is no source"},
+		{"/diff?m=orders:3&m=nowhere:3", 404, "names an unknown source"},
 		{"/diff?m=orders:3&with=older", 303, ""},
 		{"/readyz", 503, "reconnecting"},
 		{"/metrics", 200, `headerglass_messages_held{source="payments.dlq"} 3`},
