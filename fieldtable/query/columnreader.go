@@ -48,7 +48,7 @@ func columnable(c *condition) bool {
 	}
 	if c.prop != nil {
 		switch c.prop.name {
-		case "received", "seq", "delivery_tag", bodyProperty:
+		case "received", "seq", "delivery_tag", "time", "failure.time", "failure.stack", bodyProperty:
 			return false
 		}
 		return c.prop.kind != propertyPresence

@@ -134,7 +134,7 @@ func (c *condition) cost() cost {
 	switch {
 	case c.prop == nil:
 		return costTable
-	case c.prop.name == bodyProperty:
+	case c.prop.name == bodyProperty, c.prop.derived():
 		return costWalk
 	}
 	return costFacts

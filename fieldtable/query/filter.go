@@ -76,6 +76,8 @@ type Scratch struct {
 	// origin is the property of the archive that is looked at.
 	origin []byte
 	names  map[string]struct{}
+	// failed is made when a failure is first asked for.
+	failed *failureCache
 	// bytesRead counts the bytes of header tables that were looked at.
 	bytesRead int64
 }
@@ -104,6 +106,9 @@ func (q *Filter) match(m archive.Message, d *fieldtable.Dialect, memo *fieldtabl
 func (s *Scratch) start(d *fieldtable.Dialect, memo *fieldtable.Memo, keys []string) {
 	s.dialect, s.memo, s.keys, s.shape = d, memo, keys, nil
 	s.looked, s.projected = false, false
+	if s.failed != nil {
+		s.failed.begun = false
+	}
 }
 
 // tableState finds the header table. It is unreadable where the property is set

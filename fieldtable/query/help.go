@@ -76,6 +76,7 @@ func Help() []HelpEntry {
 		{`duplicate()`, `any header does`},
 		{`malformed()`, `the header table, or another property, is damaged`},
 		{`violates()`, `the headers violate the contract (--contract)`},
+		{`$failure.reason = rejected`, `the root cause of a failed message, by the convention of its framework`},
 		{`$routing_key LIKE 'acme.%'`, `properties and delivery facts begin with $: ` + propertyNames()},
 		{`$received > '2026-01-31' AND $size > 1000`, `times and bytes`},
 		{`$body LIKE '%acme%'`, `searches the stored part of the body`},

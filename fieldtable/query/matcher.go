@@ -100,7 +100,7 @@ func (x *Matcher) MatchMemo(s archive.Snapshot, m archive.Message, memo *fieldta
 func (x *Matcher) Rest() {
 	s := &x.scratch
 	s.message, s.memo, s.encoded = archive.Message{}, nil, nil
-	s.datum, s.inner = datum{}, fieldtable.Value{}
+	s.datum, s.inner, s.failed = datum{}, fieldtable.Value{}, nil
 	clear(s.values[:cap(s.values)])
 }
 

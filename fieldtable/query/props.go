@@ -103,6 +103,7 @@ func properties() []property {
 	for _, name := range wire.PropertyNames() {
 		list = append(list, basic(name))
 	}
+	list = append(list, failureProperties()...)
 	return append(list, property{
 		bodyProperty,
 		propertyText,

@@ -1,0 +1,155 @@
+// Package failure reads why, where and when a message failed from what RabbitMQ and messaging
+// frameworks write into it. Each convention is one entry of a table and reads only its own headers.
+package failure
+
+import (
+	"bytes"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
+)
+
+// Failure is the root cause of a message's failure. A nil or zero field is unknown. The slices refer
+// to the message or the Reader.
+type Failure struct {
+	Convention []byte
+	// Reason is RabbitMQ's (rejected, expired, maxlen, delivery_limit) or the framework's.
+	Reason []byte
+	// Type, Message and Stack describe the exception.
+	Type, Message, Stack []byte
+	// Queue is where the message failed; Exchange and RoutingKey are how it got there.
+	Queue, Exchange, RoutingKey []byte
+	Time                        time.Time
+	Attempts                    uint64
+}
+
+// convention is how one framework records a failure.
+type convention struct {
+	name string
+	// marker is the header that only this framework's failed messages have. Without one, read has to
+	// recognize the message itself.
+	marker string
+	// read fills in r.failure, which already has what RabbitMQ recorded. It reports whether the
+	// message follows the convention, and changes nothing if not.
+	read func(r *Reader) bool
+}
+
+// conventions lists the frameworks. The first that matches is used.
+func conventions() [9]convention {
+	return [...]convention{
+		{"masstransit", "MT-Reason", readMassTransit},
+		{"nservicebus", "NServiceBus.FailedQ", readNServiceBus},
+		{"rebus", "rbs2-error-details", readRebus},
+		{"wolverine", "exception-type", readWolverine},
+		{"symfony", symfonyStamp + "SentToFailureTransportStamp", readSymfony},
+		{"spring", "x-exception-message", readSpring},
+		{"celery", "task", readCelery},
+		{"dramatiq", "", readDramatiq},
+		{"easynetq", "", readEasyNetQ},
+	}
+}
+
+// Reader reads one message after another without allocating for each. The zero value is ready.
+type Reader struct {
+	message *archive.Message
+	table   fieldtable.Table
+	failure Failure
+	// text holds what had to be unescaped or copied for the current message.
+	text []byte
+}
+
+// Begin turns to the next message. Results for the one before become invalid.
+func (r *Reader) Begin(m *archive.Message, d *fieldtable.Dialect) {
+	encoded, _ := m.HeaderTable()
+	r.message, r.table, r.text = m, fieldtable.View(encoded, d), r.text[:0]
+}
+
+// Failure returns the message's failure, or nil if it records none. damaged says that the header table
+// ends in damage, which may hide one.
+func (r *Reader) Failure() (f *Failure, damaged bool) {
+	r.failure = Failure{}
+	all := conventions()
+	var markers [len(all) + 2]string
+	var values [len(markers)]fieldtable.Value
+	for i, c := range all {
+		markers[i] = c.marker
+	}
+	markers[len(all)], markers[len(all)+1] = "x-death", "x-first-death-reason"
+	if encoded, ok := r.message.HeaderTable(); ok && len(encoded) > 0 {
+		_, err := r.table.Project(markers[:], values[:])
+		damaged = err != nil
+	}
+	name := ""
+	if r.readDeaths(values[len(all)]) || r.readFirstDeath(values[len(all)+1]) {
+		name = "rabbitmq"
+	}
+	for i, c := range all {
+		if (c.marker == "" || !values[i].IsZero()) && c.read(r) {
+			name = c.name
+			break
+		}
+	}
+	if name == "" {
+		return nil, damaged
+	}
+	f = &r.failure
+	f.Convention = r.keep(name)
+	f.Reason, f.Queue, f.Type = shortName(f.Reason), shortName(f.Queue), shortName(f.Type)
+	return f, damaged
+}
+
+// maxName limits reasons, queues and exception types, so that a filter can always spell them out.
+const maxName = 255
+
+func shortName(b []byte) []byte {
+	if len(b) == 0 {
+		return nil
+	}
+	return b[:min(len(b), maxName)]
+}
+
+// thrown starts a failure that a framework recorded. A rejection that RabbitMQ recorded is the same
+// event and stays. Any other dead-lettering, such as from a delay queue, is not the cause.
+func (r *Reader) thrown() *Failure {
+	if !isRejection(r.failure.Reason) {
+		r.failure = Failure{Reason: r.keep("exception")}
+	}
+	return &r.failure
+}
+
+func isRejection(reason []byte) bool {
+	return string(reason) == "rejected" || string(reason) == "delivery_limit"
+}
+
+// setText replaces *field unless b is empty.
+func setText(field *[]byte, b []byte) {
+	if len(b) > 0 {
+		*field = b
+	}
+}
+
+func (f *Failure) setTime(t time.Time) {
+	if !t.IsZero() {
+		f.Time = t
+	}
+}
+
+// setRetries raises the attempts to the first one plus so many retries.
+func (f *Failure) setRetries(retries uint64) { f.Attempts = max(f.Attempts, retries+1) }
+
+// setException takes the type and the message from a line such as "Shop.PaymentException: Declined".
+func (f *Failure) setException(line []byte) {
+	line = bytes.TrimSpace(line)
+	name, message, _ := bytes.Cut(line, []byte(": "))
+	if bytes.ContainsRune(name, ' ') || string(line) == redacted {
+		name, message = nil, line
+	}
+	setText(&f.Type, name)
+	setText(&f.Message, message)
+}
+
+func firstLine(b []byte) []byte {
+	line, _, _ := bytes.Cut(b, []byte("\n"))
+	return bytes.TrimSpace(line)
+}

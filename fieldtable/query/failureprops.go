@@ -1,0 +1,152 @@
+package query
+
+import (
+	"strings"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/internal/failure"
+)
+
+// failureCache reads the failure of the current message once for all conditions.
+type failureCache struct {
+	reader      failure.Reader
+	begun, read bool
+	failure     *failure.Failure
+	presence    presence
+	template    []byte
+}
+
+func (s *Scratch) failureReader() *failure.Reader {
+	if s.failed == nil {
+		s.failed = new(failureCache)
+	}
+	c := s.failed
+	if !c.begun {
+		c.begun, c.read = true, false
+		c.reader.Begin(&s.message, s.dialect)
+	}
+	return &c.reader
+}
+
+// failure returns the failure of the current message, which is nil unless it is present.
+func (s *Scratch) failure() (*failure.Failure, presence) {
+	reader := s.failureReader()
+	c := s.failed
+	if !c.read {
+		var damaged bool
+		c.failure, damaged = reader.Failure()
+		switch c.read = true; {
+		case c.failure != nil:
+			c.presence = present
+		case damaged || s.tableState() == unreadable:
+			c.presence = unreadable
+		default:
+			c.presence = absent
+		}
+	}
+	return c.failure, c.presence
+}
+
+// template returns the exception message with its ids masked, or nil. It is valid until the next call.
+func (s *Scratch) template(f *failure.Failure) []byte {
+	s.failed.template = failure.AppendTemplate(s.failed.template[:0], f.Message)
+	if len(s.failed.template) == 0 {
+		return nil
+	}
+	return s.failed.template
+}
+
+// eventTime is the value of $time.
+func (s *Scratch) eventTime() time.Time {
+	if f, _ := s.failure(); f != nil && !f.Time.IsZero() {
+		return f.Time
+	}
+	if sent := s.failureReader().Sent(); !sent.IsZero() {
+		return sent
+	}
+	return s.message.Received()
+}
+
+// derived reports whether the property is worked out from several headers.
+func (p *property) derived() bool {
+	return p.name == "time" || p.name == "publisher" || strings.HasPrefix(p.name, "failure.")
+}
+
+// failureProperties are $time, $publisher and the fields of $failure.
+func failureProperties() []property {
+	type fail = *failure.Failure
+	of := func(name string, kind propertyKind, meaning string, load func(*Scratch, fail, *datum) bool) property {
+		return property{"failure." + name, kind, meaning, func(s *Scratch, d *datum) presence {
+			f, p := s.failure()
+			if p == present && !load(s, f, d) {
+				return absent
+			}
+			return p
+		}}
+	}
+	text := func(name, meaning string, get func(*Scratch, fail) []byte) property {
+		return of(name, propertyText, meaning, func(s *Scratch, f fail, d *datum) bool {
+			d.setText(get(s, f))
+			return d.bytes != nil
+		})
+	}
+	return []property{
+		{"time", propertyTime, "when it failed, else was published, else arrived", func(s *Scratch, d *datum) presence {
+			d.setInstant(s.eventTime().UnixNano())
+			return present
+		}},
+		{"publisher", propertyText, "who published it, as far as it says so", func(s *Scratch, d *datum) presence {
+			if d.setText(s.failureReader().Publisher()); d.bytes == nil {
+				return absent
+			}
+			return present
+		}},
+		text("reason", "why it failed, such as rejected or expired", func(_ *Scratch, f fail) []byte { return f.Reason }),
+		text("type", "the exception's type", func(_ *Scratch, f fail) []byte { return f.Type }),
+		text("message", "the exception's message", func(_ *Scratch, f fail) []byte { return f.Message }),
+		text("template", "the exception's message with # for ids and numbers", (*Scratch).template),
+		text("stack", "the exception's stack trace", func(_ *Scratch, f fail) []byte { return f.Stack }),
+		text("queue", "the queue in which it failed", func(_ *Scratch, f fail) []byte { return f.Queue }),
+		text("exchange", "its exchange before it failed", func(_ *Scratch, f fail) []byte { return f.Exchange }),
+		text("routing_key", "its routing key before it failed", func(_ *Scratch, f fail) []byte { return f.RoutingKey }),
+		of("time", propertyTime, "when it failed", func(_ *Scratch, f fail, d *datum) bool {
+			d.setInstant(f.Time.UnixNano())
+			return !f.Time.IsZero()
+		}),
+		of("attempts", propertyNumber, "how often it was tried", func(_ *Scratch, f fail, d *datum) bool {
+			d.setUint(f.Attempts)
+			return f.Attempts > 0
+		}),
+		text("convention", "who recorded the failure", func(_ *Scratch, f fail) []byte { return f.Convention }),
+	}
+}
+
+// Failure is the root cause of a message's failure: the fields of $failure. An empty or zero field is
+// unknown, but the default exchange is empty too.
+type Failure struct {
+	Convention, Reason          string
+	Type, Message, Stack        string
+	Queue, Exchange, RoutingKey string
+	Time                        time.Time
+	Attempts                    uint64
+}
+
+// FailureOf returns the failure that m records, or nil. Message and Stack are cut at 64 KiB. d is nil
+// for Lenient.
+func FailureOf(m archive.Message, d *fieldtable.Dialect) *Failure {
+	var r failure.Reader
+	r.Begin(&m, orLenient(d))
+	f, _ := r.Failure()
+	if f == nil {
+		return nil
+	}
+	text := func(b []byte) string { return string(b[:min(len(b), 64<<10)]) }
+	return &Failure{
+		Convention: text(f.Convention), Reason: text(f.Reason),
+		Type: text(f.Type), Message: text(f.Message), Stack: text(f.Stack),
+		Queue: text(f.Queue), Exchange: text(f.Exchange), RoutingKey: text(f.RoutingKey),
+		Time: f.Time, Attempts: f.Attempts,
+	}
+}
