@@ -18,6 +18,7 @@ const (
 	RiskCopyDeadLetters Risk = "copy-dead-letters"  // a policy dead-letters the copies
 	RiskMandatory       Risk = "mandatory"          // publishers no longer get basic.return
 	RiskNoMatch         Risk = "no-match"           // the binding key matches nothing
+	RiskBrokerMemory    Risk = "broker-memory"      // a long scan may raise the broker's memory alarm
 )
 
 // Risks returns all risks.
@@ -25,6 +26,7 @@ func Risks() []Risk {
 	return []Risk{
 		RiskLoss, RiskRedeliveryCount, RiskUnknownLimit, RiskLowLimit, RiskAutoDelete, RiskDelayQueue, RiskSingleActive,
 		RiskUndeliverable, RiskAlternate, RiskExchangeType, RiskCopyDeadLetters, RiskMandatory, RiskNoMatch,
+		RiskBrokerMemory,
 	}
 }
 

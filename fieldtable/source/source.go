@@ -58,6 +58,9 @@ type Status struct {
 	// Depth is what Ready would be then without this explorer: with the messages that it held, and
 	// those that it had removed since its start.
 	Depth uint64
+	// Unread is how many messages of Depth have not been delivered here.
+	Unread uint64
+	Scan   Scan
 
 	// Browsing says that Peek takes nothing: the broker shows messages without delivering them.
 	Browsing bool

@@ -69,6 +69,11 @@ type Config struct {
 
 	// Window bounds what peek holds unacknowledged, 1 to 65,535 messages.
 	Window int
+	// Scan says when peek reads beyond Window.
+	Scan ScanMode
+	// Snapshot makes peek requeue everything as soon as it has read all that it may, and read again
+	// only after [Consumer.LookOn].
+	Snapshot bool
 	// Hold is how long peek keeps a message before it gives all of them back. It must stay below
 	// the broker's consumer timeout.
 	Hold time.Duration

@@ -34,6 +34,7 @@ type Consumer struct {
 	// 0: it never has.
 	patience atomic.Int64
 	flow     *flow
+	scan     *scanner
 	stuck    stuck      // belongs to Run
 	seek     streamSeek // belongs to Run, and to the recorder of its connection
 	status   *tracker
@@ -72,7 +73,7 @@ func New(cfg Config) (*Consumer, error) {
 		c.secrets = append(c.secrets, secretForms(c.management.username, c.management.password)...)
 	}
 	c.delivered = newDelivered(cfg)
-	c.flow = &flow{most: cfg.Prefetch}
+	c.flow, c.scan = &flow{most: cfg.Prefetch}, newScanner(cfg.Scan)
 	if cfg.Mode == source.Peek {
 		c.flow.most = cfg.Window
 	}
@@ -183,7 +184,7 @@ func (c *Consumer) Run(ctx context.Context) error {
 		a, e := c.session(ctx)
 		if ctx.Err() != nil || a.released {
 			c.rememberStop(a, verdict{})
-			if !a.released || !c.awaitReread(ctx) {
+			if !a.released || !c.awaitReread(ctx, a.byRequest) {
 				return nil
 			}
 			continue

@@ -17,6 +17,9 @@ func newDelivered(cfg Config) *delivered {
 	case source.Peek:
 		m.print, m.seen = newFingerprint(), newSeen(4*MaxWindow)
 		m.print.annotations = true
+		if cfg.Scan != ScanNever {
+			m.seen.limit = maxScan + MaxWindow
+		}
 	case source.Stream:
 		m.stream = &streamPosition{filter: newStreamFilter(&cfg)}
 		m.stream.gaps.log = cfg.Logger

@@ -18,9 +18,11 @@ func (s *session) observe(ctx context.Context) {
 	if err != nil {
 		return
 	}
-	silent := 0
+	silent, start := 0, time.Now()
 	var idle idle
 	var tail unreadTail
+	var observed bool
+	var arrivedBefore uint64 // at the previous observation
 	for {
 		began := s.changes.Load()
 		q, err := ch.QueueDeclarePassive(s.queue, false, false, false, false, nil)
@@ -31,28 +33,51 @@ func (s *session) observe(ctx context.Context) {
 		next := ticker.C
 		if own := s.ownConsumers(); began%2 == 0 && s.changes.Load() == began {
 			others := max(q.Consumers-own, s.waitingConsumers(ctx))
-			s.c.status.observed(q.Messages, others)
+			arrived := s.sink.arrived.Load()
+			settled := observed && arrived == arrivedBefore
+			observed, arrivedBefore = true, arrived
+			s.c.status.observed(q.Messages, others, settled)
+			if s.c.cfg.Mode == source.Peek && !s.browses() {
+				if soon := s.steerPeek(ctx, q.Messages, others, settled); soon > 0 {
+					next = time.After(soon)
+				}
+			}
 			idle.observe(s, q.Messages, others)
 			tail.observe(s, q.Messages)
 			if silent++; q.Messages == 0 || others == 0 || s.sink.arrived.Load() > 0 {
 				silent = 0
 			}
-			s.c.status.standby(silent >= silentLooks)
+			s.c.status.standby(silent >= silentLooks && time.Since(start) >= observeEvery)
 			if s.facts.queue.SingleActive && s.c.cfg.Mode == source.Peek && others > 0 && s.sink.held() > 0 {
-				select {
-				case s.yield <- struct{}{}:
-				default:
-				}
+				notify(s.yield)
 			}
 		} else {
 			next = time.After(observeAgain) // what the broker counts of this explorer is not known
 		}
 		select {
 		case <-next:
+		case <-s.c.scan.wake:
 		case <-ctx.Done():
 			return
 		}
 	}
+}
+
+// steerPeek grows the window or ends a snapshot. It returns how soon to observe again, or 0 for the
+// usual interval.
+func (s *session) steerPeek(ctx context.Context, ready, others int, settled bool) time.Duration {
+	const whileReading, whileScanned = 200 * time.Millisecond, time.Second
+	c := s.c
+	grew, status := s.scan(ctx, ready, others), c.Status()
+	switch {
+	case grew, !settled && (ready > 0 || status.Unread > 0 || c.cfg.Snapshot):
+		return whileReading
+	case c.cfg.Snapshot && (ready == 0 || s.windowFull()) && s.sink.unsettled() == s.sink.held():
+		notify(c.scan.release)
+	case c.scan.hasGrown(), c.cfg.Snapshot: // a consumer that appears must not wait long for its messages
+		return whileScanned
+	}
+	return 0
 }
 
 // waitingConsumers returns how many other consumers the management API lists for a quorum queue

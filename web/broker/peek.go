@@ -21,7 +21,7 @@ func (s *session) peek(ctx context.Context) *Error {
 	for {
 		hold := time.NewTimer(c.cfg.Hold)
 		hold.Stop()
-		armed := false
+		armed, told := false, 0
 		e := s.wait(ctx, hold.C, func() *Error {
 			first := s.sink.firstAt.Load()
 			if first == 0 {
@@ -33,6 +33,10 @@ func (s *session) peek(ctx context.Context) *Error {
 			}
 			window := c.flow.window()
 			if s.width >= window {
+				if s.windowFull() && told != window {
+					told = window
+					notify(c.scan.wake)
+				}
 				return nil
 			}
 			// The first message was judged, and the window opens; or somebody wants to see more.
@@ -46,6 +50,8 @@ func (s *session) peek(ctx context.Context) *Error {
 		hold.Stop()
 		// Where each peek counts, reading again unasked would use up the messages' deliveries.
 		once := s.facts.peekCounts() || c.status.deliveriesCounted() && !s.facts.queue.FreeRequeue
+		s.attempt.byRequest = !once && (s.releasing || c.cfg.Snapshot)
+		once = once || s.attempt.byRequest
 		s.attempt.released = once && ctx.Err() == nil && (e == nil || e.Kind == KindTimeout)
 		if e != nil || ctx.Err() != nil || once {
 			s.leave(true)
@@ -70,6 +76,11 @@ func (s *session) peek(ctx context.Context) *Error {
 		pause := time.NewTimer(c.cfg.Pause)
 		e = s.wait(ctx, pause.C, nil)
 		pause.Stop()
+		if s.releasing {
+			s.attempt.released, s.attempt.byRequest = e == nil && ctx.Err() == nil, true
+			s.leave(false)
+			return e
+		}
 		if e == nil && ctx.Err() == nil {
 			e = s.within(ctx, c.endpoint.dialTimeout, s.subscribe)
 		}
@@ -83,14 +94,17 @@ func (s *session) peek(ctx context.Context) *Error {
 
 // awaitReread blocks until LookOn asks for the queue to be read again, and returns false if ctx is
 // done first.
-func (c *Consumer) awaitReread(ctx context.Context) bool {
+func (c *Consumer) awaitReread(ctx context.Context, byRequest bool) bool {
 	c.delivered.seen.end()
-	c.status.released()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-c.reread:
-		return true
+	c.status.released(byRequest)
+	for {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-c.scan.release: // it came too late, and must not end the next cycle
+		case <-c.reread:
+			return true
+		}
 	}
 }
 

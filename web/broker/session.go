@@ -44,6 +44,9 @@ type session struct {
 	// counts it as a consumer until its messages are settled.
 	retired atomic.Pointer[[]uint64]
 	attempt attempt
+	// releasing says that peek was asked to requeue everything and not to read again.
+	releasing bool
+	memory    brokerMemory
 
 	connClosed, chClosed chan *amqp.Error
 	cancelled            chan string
@@ -192,6 +195,9 @@ func (s *session) wait(ctx context.Context, due <-chan time.Time, look func() *E
 			return nil
 		case <-s.yield:
 			return nil
+		case <-s.c.scan.release:
+			s.releasing = true
+			return nil
 		case <-wake:
 			if len(s.sink.halt) > 0 {
 				continue
@@ -289,6 +295,7 @@ func (s *session) giveBack() {
 		return
 	}
 	arrived, held := s.sink.arrived.Load(), s.sink.held()
+	s.c.status.requeueing(held)
 	if s.requeue() == nil {
 		s.c.counts.settling.Lock()
 		defer s.c.counts.settling.Unlock()

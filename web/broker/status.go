@@ -27,6 +27,9 @@ type tracker struct {
 	stored   uint64 // when the session came to read
 	notes    []string
 	waits    bool // see standby
+
+	releaseNote string
+	reached     uint64 // how many messages peek held when it last requeued
 }
 
 func newTracker(c *Consumer) *tracker {
@@ -201,13 +204,18 @@ func (t *tracker) paused(until time.Time) {
 }
 
 // released notes that peek has requeued everything and waits to be asked again.
-func (t *tracker) released() {
+func (t *tracker) released(byRequest bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.enter(source.Paused)
 	t.s.Released, t.succeeds = true, 0 // reading again is no reconnect
-	t.log.Info(releasedNote, "queue", t.s.Queue)
+	if t.releaseNote = releasedNote; byRequest {
+		t.releaseNote = snapshotNote
+	}
+	t.log.Info(t.releaseNote, "queue", t.s.Queue)
 }
+
+const snapshotNote = "All messages were requeued. This is a snapshot: the queue is read again only on request."
 
 const releasedNote = "All messages were requeued. Each peek at this queue counts as a delivery, " +
 	"so it is read again only on request."
@@ -280,12 +288,32 @@ func (t *tracker) stopped(e *Error) {
 	}
 }
 
-func (t *tracker) observed(ready, others int) {
+// observed notes the broker's counts. Unless they are settled, messages are in flight that the ready
+// count or the held count may have or lack, so their sum is not a peeked queue's depth.
+func (t *tracker) observed(ready, others int, settled bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.s.Ready, t.s.Consumers, t.s.ObservedAt = uint64(max(ready, 0)), uint64(others), t.c.now()
 	held, acknowledged, _ := t.c.counts.deliveries(t.c.current.Load())
+	if t.s.Mode == source.Peek && !settled {
+		t.s.Depth = max(t.s.Depth, held)
+		return
+	}
 	t.s.Depth = t.s.Ready + held + acknowledged
+}
+
+// depthBeforePeek notes the queue's depth while nothing is held.
+func (t *tracker) depthBeforePeek(ready int) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.s.Depth, t.reached = uint64(max(ready, 0)), 0
+}
+
+// requeueing notes how far into the queue peek has come.
+func (t *tracker) requeueing(held uint64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.reached = held
 }
 
 func (t *tracker) queueType(name string) {
@@ -326,7 +354,7 @@ func (t *tracker) snapshot() source.Status {
 	}
 	s.Notes = append(s.Notes, t.notes...)
 	if s.Released {
-		s.Notes = append(s.Notes, releasedNote)
+		s.Notes = append(s.Notes, t.releaseNote)
 	}
 	if t.waits {
 		s.Notes = append(s.Notes, standbyNote)
@@ -339,11 +367,18 @@ func (t *tracker) snapshot() source.Status {
 	if t.troubled && s.State == source.Consuming && t.c.counts.stored.Load() > t.stored {
 		s.Error, s.Kind, s.Attempts = "", "", 0
 	}
+	reached := t.reached
 	t.mu.Unlock()
 	c := t.c
 	sink := c.current.Load()
 	held, acknowledged, givenBack := c.counts.deliveries(sink)
 	s.Acknowledged, s.GivenBack = acknowledged, givenBack
+	if held > 0 || s.Mode != source.Peek {
+		reached = held + acknowledged
+	}
+	if s.Mode != source.Stream && !s.Browsing && !s.Undrained {
+		s.Unread = s.Depth - min(s.Depth, reached)
+	}
 	// After those, so that no more seem to be acknowledged than are stored.
 	s.Stored, s.Known = c.counts.stored.Load(), c.counts.known.Load()
 	s.StreamOffset = c.counts.offset.Load()
@@ -371,6 +406,7 @@ func (t *tracker) snapshot() source.Status {
 		if s.State == source.Consuming && s.Held >= s.Window {
 			s.State, s.More = source.WindowFull, c.more(&s)
 		}
+		c.scan.describe(&s)
 	}
 	return s
 }

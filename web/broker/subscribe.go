@@ -15,6 +15,7 @@ func (s *session) subscribe() *Error {
 	careful := c.cfg.Mode != source.Stream && !s.browses() &&
 		(q.counts() || q.Type == "" || c.cfg.History != nil && c.cfg.Mode != source.Peek)
 	s.attempt.asked = true
+	c.scan.reset(c.flow, s.scannable())
 	e := s.consume(c.flow.begin(careful))
 	if c.cfg.Mode == source.Stream {
 		if e == nil {
@@ -59,7 +60,10 @@ func (s *session) consume(width int) *Error {
 		return s.explain(phaseDeclare, err)
 	}
 	tag := consumerTag
-	if s.tags++; s.tags > 1 {
+	if s.tags++; s.tags > 9 {
+		// Up to RabbitMQ 3.13 a quorum queue requeues subscriptions in the order of their tags.
+		tag = fmt.Sprintf("%s n%06d", consumerTag, s.tags)
+	} else if s.tags > 1 {
 		tag = fmt.Sprintf("%s %d", consumerTag, s.tags)
 	}
 	before := s.sink.arrived.Load()

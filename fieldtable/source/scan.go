@@ -1,0 +1,21 @@
+package source
+
+// Scan is what a user can do about a queue that is deeper than the peek window.
+type Scan struct {
+	// Offered says that ScanAll would read further. Running says that it is doing so.
+	Offered, Running bool
+	// Releasable says that Release would requeue something.
+	Releasable bool
+	// BrokerBytes estimates the broker's memory for holding the whole queue unacked.
+	BrokerBytes uint64
+}
+
+// PeekAction is a request to a source that peeks.
+type PeekAction string
+
+// The requests that a Scan offers.
+const (
+	ScanAll  PeekAction = "scan"    // read the whole queue
+	StopScan PeekAction = "stop"    // read no further, and keep holding what was read
+	Release  PeekAction = "release" // requeue everything, and read again only on request
+)
