@@ -62,11 +62,11 @@ func TestAPIMessages(t *testing.T) {
 			"header_count":1,"header_bytes":20,"body_bytes":0,"body_kept":0,"damaged":true,"duplicates":false,"columns":{}},
 		{"seq":2,"received":"2026-03-01T12:00:01.000000000Z","exchange":"shop","routing_key":"a.b","redelivered":true,
 			"header_count":5,"header_bytes":75,"body_bytes":6,"body_kept":4,"damaged":false,"duplicates":true,"columns":{}}
-		],"matched":2,"scanned":2,"damaged":0,"next":2}`)
+		],"matched":2,"scanned":2,"damaged":0,"next":2,"coverage":{"complete":true,"searched":3,"total":3,"why":null}}`)
 	f.get("/api/messages?before=2").same(`{"messages":[
 		{"seq":1,"received":"2026-03-01T12:00:00.000000000Z","exchange":"","routing_key":"none","redelivered":false,
 			"header_count":0,"header_bytes":0,"body_bytes":0,"body_kept":0,"damaged":false,"duplicates":false,"columns":{}}
-		],"matched":1,"scanned":1,"damaged":0,"next":null}`)
+		],"matched":1,"scanned":1,"damaged":0,"next":null,"coverage":{"complete":true,"searched":3,"total":3,"why":null}}`)
 }
 
 func TestAPIMessagesFilterAndColumns(t *testing.T) {
@@ -78,7 +78,7 @@ func TestAPIMessagesFilterAndColumns(t *testing.T) {
 			"big":{"tag":"l","type":"int64","value":"9007199254740993","offset":37,"end":46},
 			"list[0]":{"tag":"t","type":"bool","value":true,"offset":73,"end":75},
 			"absent":null}}
-		],"matched":1,"scanned":2,"damaged":1,"next":2}`)
+		],"matched":1,"scanned":2,"damaged":1,"next":2,"coverage":{"complete":true,"searched":3,"total":3,"why":null}}`)
 }
 
 // after gives the messages next to the cursor, newest first like every page,
@@ -160,7 +160,7 @@ func TestAPIDialect(t *testing.T) {
 
 func TestAPIKeys(t *testing.T) {
 	f := newFixture(t)
-	f.get("/api/keys").same(`{"keys":[]}`)
+	f.get("/api/keys").same(`{"keys":[],"coverage":{"complete":true,"searched":0,"total":0,"why":null}}`)
 	f.add(message{headers: table("b", "1", "a", "2")})
 	f.add(message{headers: table("b", "1")})
 	f.add(message{headers: encode.Table(func(e *encode.Encoder) {
@@ -168,7 +168,7 @@ func TestAPIKeys(t *testing.T) {
 		e.Str("k\xff", "")
 	})})
 	f.get("/api/keys").
-		same(`{"keys":[{"key":"b","count":3,"tags":{"I":1,"S":2}},{"key":"a","count":1,"tags":{"S":1}},{"key":null,"key_hex":"6bff","count":1,"tags":{"S":1}}]}`)
+		same(`{"keys":[{"key":"b","count":3,"tags":{"I":1,"S":2}},{"key":"a","count":1,"tags":{"S":1}},{"key":null,"key_hex":"6bff","count":1,"tags":{"S":1}}],"coverage":{"complete":true,"searched":3,"total":3,"why":null}}`)
 }
 
 func TestAPIStatus(t *testing.T) {

@@ -82,6 +82,6 @@ func TestAfterZero(t *testing.T) {
 			}
 		})
 	}
-	f.get("/api/messages?after=0&limit=3").wantText(`"next":3}`)
+	f.get("/api/messages?after=0&limit=3").wantText(`"next":3,`)
 	f.get("/?after=0&limit=3").want(http.StatusOK).wantText(`data-seq="1"`, `data-seq="3"`)
 }

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"strconv"
@@ -40,6 +41,7 @@ func (s *Server) serveExport(f export.Format) handler {
 		if err != nil {
 			return err
 		}
+		incomplete := req.View.Coverage(req.Query.Request()).Remark()
 		req.View = req.View.At(nil) // what is evicted meanwhile is not kept
 		return s.respond.Stream(w, r, f.Memory, !f.Compressed, func(ctx context.Context, out *respond.Streamed) error {
 			over, err := req.View.Newest(ctx, req.Query.Filter, req.Query.Request(), s.exportLimit(r, f))
@@ -47,19 +49,21 @@ func (s *Server) serveExport(f export.Format) handler {
 				return err
 			}
 			selected := export.Selection{
-				Filter:    req.Query.Filter,
-				Dialect:   req.Query.Dialect,
-				DialectOf: req.DialectOf,
-				Columns:   req.Query.Columns,
-				Paths:     req.Columns,
-				Sourced:   s.sources.Several(),
-				Last:      over.Last,
-				Count:     over.Count,
-				More:      over.More,
+				Filter:     req.Query.Filter,
+				Dialect:    req.Query.Dialect,
+				DialectOf:  req.DialectOf,
+				Columns:    req.Query.Columns,
+				Paths:      req.Columns,
+				Sourced:    s.sources.Several(),
+				Last:       over.Last,
+				Count:      over.Count,
+				More:       over.More,
+				Incomplete: incomplete,
 			}
 			h := w.Header()
 			h.Set("Content-Type", f.Type)
 			h.Set("Content-Disposition", `attachment; filename="`+f.FileName(selected)+`"`)
+			h.Set("Headerglass-Coverage", cmp.Or(incomplete, "complete"))
 			if r.Method == http.MethodHead {
 				return nil
 			}

@@ -52,7 +52,9 @@ func (s *Server) serveKinds(w http.ResponseWriter, r *http.Request) error {
 	} else if p.Deaths, err = req.View.Deaths(r.Context(), of, req.Query.Request(), limit); err != nil {
 		return err
 	}
-	p.Oldest, p.Newest, _ = req.View.Span()
+	if p.Oldest, p.Newest, _ = req.View.Span(); req.Clock == address.ClockEvent {
+		p.Oldest, p.Newest = req.View.EventSpan(r.Context(), req.Query.Request(), limit)
+	}
 	return s.render(w, r, http.StatusOK, kinds.Document(p))
 }
 
@@ -66,19 +68,33 @@ func (s *Server) kindsLimit(req *params.Request) time.Duration {
 
 // sides are the messages that a request asks for, and those that they are compared with; nil: none.
 func sides(req *params.Request) (of sources.Side, against *sources.Side, err error) {
-	of = sources.Side{Filter: req.Query.Filter, From: req.From, To: req.To}
-	switch {
+	var other sources.Side
+	switch of, _ = side(req, req.Q, req.From, req.To); { // the request has compiled this one
 	case req.Against != "":
-		other, err := query.Compile(req.Against)
-		if err != nil {
+		if other, err = side(req, req.Against, req.From, req.To); err != nil {
 			return of, nil, params.Invalid("against", "The filter to compare with is not valid: "+err.Error()+".")
 		}
-		return of, &sources.Side{Filter: other, From: req.From, To: req.To}, nil
 	case !req.Since.IsZero():
-		of.From = req.Since
-		return of, &sources.Side{Filter: req.Query.Filter, From: req.From, To: req.Since}, nil
+		if of, err = side(req, req.Q, req.Since, req.To); err == nil {
+			other, err = side(req, req.Q, req.From, req.Since)
+		}
+		if err != nil {
+			return of, nil, params.Invalid("since", "The filter is too long to compare by this clock.")
+		}
+	default:
+		return of, nil, nil
 	}
-	return of, nil, nil
+	return of, &other, nil
+}
+
+// side is the messages that match a filter in a range on the request's clock.
+func side(req *params.Request, filter string, from, to time.Time) (sources.Side, error) {
+	if req.Query.Clock == nil {
+		f, err := query.Compile(filter)
+		return sources.Side{Filter: f, From: from, To: to}, err
+	}
+	q, err := sources.QueryText{Filter: filter, From: from, To: to, Clock: req.ClockPath()}.Compile()
+	return sources.Side{Filter: q.Filter}, err
 }
 
 func changesOf(found sources.Changes) kinds.Changes {

@@ -28,7 +28,7 @@ import (
 // serveList serves the list of messages. A filter that does not compile is shown
 // in its place with status 400, to who reads pages.
 func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
-	req, err := s.params.ParseAnyFilter(r)
+	req, err := s.parseListPage(r)
 	if err != nil {
 		return err
 	}
@@ -352,6 +352,9 @@ func momentOf(o *query.Operand, c *query.Cell, m archive.Message, d *fieldtable.
 		return t
 	case o.String() == "$received":
 		return m.Received()
+	case o.String() == "$time" || o.String() == "$failure.time":
+		t, _ = time.Parse(time.RFC3339Nano, string(c.Text))
+		return t
 	case o.String() == "$timestamp":
 		if p, set := m.Header().Property("timestamp"); set {
 			stamp.Value, ok = p.Timestamp()

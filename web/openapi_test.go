@@ -110,6 +110,8 @@ func TestAnswersAreAsOpenAPISays(t *testing.T) {
 	holds("/s/orders/api/keys", 200)
 	holds("/s/orders/api/complete?q=ten", 200)
 	holds("/api/keys", 200)
+	holds("/api/failures", 200)
+	holds("/s/orders/api/failures", 200)
 	holds("/api/complete?q=ten", 200)
 	holds("/api/complete?q=$", 200)
 	holds("/api/complete?q=ten&at=9", 400)

@@ -68,6 +68,7 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 		FrameMax: s.frameMax(req.View, m),
 		Print:    printed(m),
 
+		Failure:    query.FailureOf(m, req.DialectOf(m)),
 		Violations: violations(m, req.DialectOf(m)),
 
 		Counterpart: s.counterpart(req.View, shown),

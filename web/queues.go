@@ -40,6 +40,7 @@ type Picker interface {
 // PickRules are what a Picker does to a queue.
 type PickRules struct {
 	Window int           // messages held at most
+	Scans  bool          // more than Window if the queue has no other consumer
 	Hold   time.Duration // after which a source ends by itself
 	Most   int           // sources open at once
 	// Counted: queues that count deliveries may be looked into. Remedy ends the sentence that says
@@ -81,7 +82,7 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 	if s.cfg.Pick != nil {
 		rules := s.cfg.Pick.Rules()
 		p.Pick = &queues.Pick{
-			Token: s.token, Window: rules.Window, Hold: rules.Hold, Most: rules.Most, Counted: rules.Counted,
+			Token: s.token, Window: rules.Window, Scans: rules.Scans, Hold: rules.Hold, Most: rules.Most, Counted: rules.Counted,
 			Remedy: rules.Remedy, Opened: s.cfg.Pick.Opened(),
 		}
 		p.Copy, p.Exchange, p.Key = copies, asked.Exchange, asked.Key
@@ -162,7 +163,9 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 		return params.Invalid("form", "The form data is not valid.")
 	}
 	form := r.PostForm
-	if s.cfg.Pick == nil && form.Get("do") != "more" {
+	action := source.PeekAction(form.Get("do"))
+	steers := action == "more" || action == source.ScanAll || action == source.StopScan || action == source.Release
+	if s.cfg.Pick == nil && !steers {
 		return errNoPick
 	}
 	if subtle.ConstantTimeCompare([]byte(form.Get("token")), []byte(s.token)) != 1 {
@@ -170,8 +173,8 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	}
 	links := address.Links{Base: s.base}
 	name := form.Get("source")
-	if form.Get("do") == "more" {
-		return s.lookOn(w, r, name)
+	if steers {
+		return s.steerPeek(w, r, name, action)
 	}
 	look := Look{Queue: form.Get("queue")}
 	var err error
@@ -205,13 +208,18 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// lookOn has more looked at of a source, and leads back to its list.
-func (s *Server) lookOn(w http.ResponseWriter, r *http.Request, name string) error {
+// steerPeek changes how far a source peeks, and leads back to its list.
+func (s *Server) steerPeek(w http.ResponseWriter, r *http.Request, name string, action source.PeekAction) error {
 	req, err := s.params.ParseAnyFilter(r)
 	if err != nil {
 		return err
 	}
-	if err := s.sources.LookOn(name); err != nil {
+	if action == "more" {
+		err = s.sources.LookOn(name)
+	} else {
+		err = s.sources.Peek(name, action)
+	}
+	if err != nil {
 		return &sentenceError{errPick, sentence(err)}
 	}
 	links := s.links(&req)

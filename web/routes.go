@@ -50,7 +50,7 @@ func (s *Server) routes() []route {
 		Fields: []string{"bytes", "file", "dialect"}, Redirect: "to a URL that contains the bytes",
 	}
 	pick := &api.Form{
-		Summary:  "Opens or closes a source, raises a peek window, or reads a queue again",
+		Summary:  "Opens or closes a source, or scans, releases or rereads a queue",
 		Media:    "application/x-www-form-urlencoded",
 		Fields:   []string{"token", "do", "queue", "from", "exchange", "key", "source"},
 		Redirect: "to the source, or back to the queues",
@@ -87,6 +87,9 @@ func (s *Server) routes() []route {
 		{path: address.PathKinds, scoped: true,
 			answers: "Messages grouped by publisher, exchange, type and header schema",
 			on:      address.OnKinds, get: s.serveKinds, work: 8 << 20, long: true},
+		{path: address.PathFailures, scoped: true,
+			answers: "Failed messages grouped by cause",
+			on:      address.OnFailures, get: s.serveFailures, work: 8 << 20, long: true},
 		{path: address.PathQueues,
 			answers: "Up to 500 of the broker's queues",
 			on:      address.OnQueues, get: s.serveQueues, post: s.servePick, form: pick, work: 2 << 20},
@@ -115,6 +118,9 @@ func (s *Server) routes() []route {
 		{path: address.PathMessageJSON, scoped: true,
 			answers: "One message as typed JSON",
 			on:      address.OnMessageJSON, schema: "Message", get: s.api.Message},
+		{path: "/api/failures", scoped: true,
+			answers: "Failed messages grouped by cause, as JSON",
+			on:      address.OnFailures, schema: "FailureGroups", get: s.api.Failures, work: 8 << 20, long: true},
 		{path: "/api/keys", scoped: true,
 			answers: "Header names with their message counts, in total and by type tag",
 			schema:  "Names", get: s.api.Keys, work: 1 << 20},

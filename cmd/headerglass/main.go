@@ -112,6 +112,18 @@ func untilSignal() (context.Context, context.CancelFunc) {
 	return signal.NotifyContext(context.Background(), signals...)
 }
 
+// expandURL turns the short form "URL QUEUE" at the start of args into flags.
+func expandURL(args []string) []string {
+	if len(args) == 0 || !strings.HasPrefix(args[0], "amqp://") && !strings.HasPrefix(args[0], "amqps://") {
+		return args
+	}
+	flags, rest := []string{"--amqp", args[0]}, args[1:]
+	if len(rest) > 0 && !strings.HasPrefix(rest[0], "-") {
+		flags, rest = append(flags, "--queue", rest[0]), rest[1:]
+	}
+	return append(flags, rest...)
+}
+
 // run is main without the process: it parses args, runs the command and returns the exit code.
 func run(ctx context.Context, args []string, std stdio) int {
 	dropEmptyEnv()
@@ -144,7 +156,7 @@ func run(ctx context.Context, args []string, std stdio) int {
 		_ = printUsage(parser)
 		return exitUsage
 	}
-	kctx, err := parser.Parse(args)
+	kctx, err := parser.Parse(expandURL(args))
 	secrets.learnFlags(parser.Model.Node)
 	if helped {
 		return exitOK
@@ -204,7 +216,6 @@ func newParser(c any, options ...kong.Option) (*kong.Kong, error) {
 		"max_queries":          strconv.Itoa(web.DefaultQueries),
 		"query_budget":         query.DefaultBudget.String(),
 		"export_limit":         strconv.Itoa(web.DefaultExportLimit),
-		"window":               strconv.Itoa(broker.DefaultWindow),
 		"hold":                 strings.TrimSuffix(broker.DefaultHold.String(), "0s"),
 		"prefetch":             strconv.Itoa(broker.DefaultPrefetch),
 		"history_size":         byteSize(history.DefaultMaxBytes).String(),

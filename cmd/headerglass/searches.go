@@ -51,7 +51,11 @@ func (c *sourceFlags) searching(
 			if q.Type == "stream" {
 				return c.ofStream(q.Name)
 			}
-			return c.ofQueue(q.Name)
+			spec := c.ofQueue(q.Name)
+			if spec.Broker.Scan == broker.ScanAuto { // a pattern may match hundreds of backlogs
+				spec.Broker.Scan = broker.ScanOnRequest
+			}
+			return spec
 		},
 	}}
 }

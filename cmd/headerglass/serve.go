@@ -40,8 +40,8 @@ type namedFlags struct {
 
 // modeFlags say how it is read.
 type modeFlags struct {
-	Mode                  string        `help:"peek requeues every message; drain removes each message once it is stored (${default})." default:"peek" enum:"peek,drain"`
-	Window                int           `default:"${window}" help:"Maximum number of messages that peek holds unacked, 1 to 65535 (${default})."`
+	Mode                  string        `help:"peek holds messages and requeues them; snapshot reads the whole queue and requeues it at once; drain removes each message once it is stored (${default})." default:"peek" enum:"peek,snapshot,drain"`
+	Window                window        `placeholder:"N" help:"Maximum number of messages that peek holds unacked: 1 to 65535, all, or auto (the default), which is 1000 with other consumers and at least 10000 without."`
 	Hold                  time.Duration `default:"${hold}" help:"How long peek holds messages before it requeues them; keep it below the broker's consumer timeout (${default})."`
 	Prefetch              int           `default:"${prefetch}" help:"Maximum number of messages in flight for drain, copies and streams, 1 to 65535 (${default})."`
 	AcceptLoss            bool          `help:"Allow drain without --history. Removed messages then exist only in memory."`
@@ -63,14 +63,6 @@ func (c *sourceFlags) bounds() error {
 		return err
 	}
 	switch {
-	case c.Window < 1 || c.Window > broker.MaxWindow:
-		return usageError{
-			fmt.Sprintf(
-				"--window %d: the window must be 1 to %d messages",
-				c.Window,
-				broker.MaxWindow,
-			),
-		}
 	case c.Prefetch < 1 || c.Prefetch > broker.MaxWindow:
 		return usageError{
 			fmt.Sprintf("--prefetch %d: the prefetch count must be 1 to %d messages", c.Prefetch, broker.MaxWindow),
@@ -191,7 +183,7 @@ func (c *sourceFlags) spec(cfg broker.Config, exchange, key string) supervisor.S
 // config is what the flags say of every source.
 func (c *sourceFlags) config() broker.Config {
 	cfg := broker.Config{
-		Window:                c.Window,
+		Snapshot:              c.Mode == "snapshot",
 		Hold:                  c.Hold,
 		Prefetch:              c.Prefetch,
 		AcceptLoss:            c.AcceptLoss,
@@ -200,6 +192,7 @@ func (c *sourceFlags) config() broker.Config {
 		ManagementURL:         c.Management.value,
 		Remedies:              brokerRemedies(),
 	}
+	c.Window.apply(&cfg)
 	c.connect(&cfg)
 	return cfg
 }
@@ -275,6 +268,7 @@ func brokerRemedies() broker.Remedies {
 		NoStream:    "read it with --queue and without --offset",
 		Offset:      "restart with a higher --offset",
 		Binding:     "exclude it with other --binding keys",
+		ScanMemory:  "restart with a larger --memory, or with --history DIR and enough --history-size",
 		HistoryFull: "restart with a larger --history-size, another --history directory, or --history-drop-oldest",
 		HistorySize: "Raise --history-size to store them.",
 	}

@@ -332,6 +332,11 @@ func (l Links) FindFields() [][2]string { return l.State.inList().HiddenFields("
 // Kinds is the kinds of messages under the current filter and range.
 func (l Links) Kinds() string { return l.urlOn(l.list(PathKinds), l.State.fromStart(), OnKinds) }
 
+// Failures is the causes of the failed messages under the current filter and range.
+func (l Links) Failures() string {
+	return l.urlOn(l.list(PathFailures), l.State.fromStart(), OnFailures)
+}
+
 // Draft is a schema of the headers under the current filter and range, to begin a contract with.
 func (l Links) Draft() string { return l.urlOn(l.list(PathDraft), l.State.fromStart(), OnKinds) }
 
@@ -367,7 +372,7 @@ func (l Links) KindsForm() string { return l.Base + l.list(PathKinds) }
 // KindsFields is described with KindsForm.
 func (l Links) KindsFields(without ...string) [][2]string {
 	s := State{Q: l.State.Q, Key: l.State.Key, Zone: l.State.Zone, From: l.State.From, To: l.State.To}
-	s.Dialect, s.Since, s.Against = l.State.Dialect, l.State.Since, l.State.Against
+	s.Dialect, s.Since, s.Against, s.Clock = l.State.Dialect, l.State.Since, l.State.Against, l.State.Clock
 	return s.HiddenFields(without...)
 }
 

@@ -27,6 +27,7 @@ const (
 	OnKinds                         // the kinds of messages, and what has changed
 	OnQueues                        // the broker's queues
 	OnViews                         // saved views, one of which the list may become
+	OnFailures                      // failed messages by cause
 )
 
 const (
@@ -73,18 +74,18 @@ func Parameters() []Parameter { return slices.Clone(parameters[:]) }
 // each.
 var parameters = [...]Parameter{
 	{
-		Name: "q", Meaning: "the filter", Pages: onLists | OnFeed | onFiles | OnKinds | OnViews,
+		Name: "q", Meaning: "the filter", Pages: onLists | OnFeed | onFiles | OnKinds | OnViews | OnFailures,
 		read:  func(s *State, v string) bool { s.Q = v; return true },
 		write: func(s *State) string { return short(s.Q) },
 	},
 	{
 		Name: "filter", Meaning: "the token of a cached filter that is too long for a link",
-		Pages: onLists | OnFeed | onFiles | OnKinds | OnViews,
+		Pages: onLists | OnFeed | onFiles | OnKinds | OnViews | OnFailures,
 		read:  func(s *State, v string) bool { s.Key = v; return true },
 		write: func(s *State) string { return cmp.Or(s.keyOfFilter(), s.Key) },
 	},
 	{
-		Name: "and", Meaning: "one more condition for that filter", Pages: onLists | OnFeed | onFiles | OnKinds | OnViews,
+		Name: "and", Meaning: "one more condition for that filter", Pages: onLists | OnFeed | onFiles | OnKinds | OnViews | OnFailures,
 		read:  func(s *State, v string) bool { s.And = v; return true },
 		write: func(s *State) string { return s.And },
 	},
@@ -116,13 +117,13 @@ var parameters = [...]Parameter{
 		values: func(s *State) []string { return s.Columns },
 	},
 	{
-		Name: "tz", Meaning: "the time zone of the page", Pages: onLists | OnFeed | onFiles | OnPaste | OnKinds | OnViews,
+		Name: "tz", Meaning: "the time zone of the page", Pages: onLists | OnFeed | onFiles | OnPaste | OnKinds | OnViews | OnFailures,
 		read:  readZone,
 		write: func(s *State) string { return s.Zone },
 	},
 	{
 		Name: "from", Meaning: "received at or after this time, or no longer ago than 15m or 1h",
-		Pages: onLists | OnFeed | onFiles | OnKinds | OnViews,
+		Pages: onLists | OnFeed | onFiles | OnKinds | OnViews | OnFailures,
 		read: func(s *State, v string) bool {
 			if ago, err := time.ParseDuration(v); err == nil && ago > 0 {
 				s.Ago = ago
@@ -138,19 +139,19 @@ var parameters = [...]Parameter{
 		},
 	},
 	{
-		Name: "to", Meaning: "received before", Pages: onLists | onFiles | OnKinds | OnViews,
+		Name: "to", Meaning: "received before", Pages: onLists | onFiles | OnKinds | OnViews | OnFailures,
 		read:  func(s *State, v string) bool { return readMoment(&s.To, v, s.Location()) },
 		write: func(s *State) string { return moment(s.To) },
 	},
 	{
-		Name: "time", Meaning: "the time that the list, from and to use: sent (the timestamp property) or died (the last death)",
-		Pages: onLists | OnFeed | onFiles | OnViews, Values: []string{ClockSent, ClockDied},
-		read:  func(s *State, v string) bool { s.Clock = v; return v == ClockSent || v == ClockDied },
+		Name: "time", Meaning: "the time that the list, from and to use: event ($time), sent, died or received",
+		Pages: onLists | OnFeed | onFiles | OnKinds | OnViews | OnFailures, Values: clocks(),
+		read:  func(s *State, v string) bool { s.Clock = v; return slices.Contains(clocks(), v) },
 		write: func(s *State) string { return s.Clock },
 	},
 	{
 		Name: "dialect", Meaning: "how tables are read",
-		Pages: onLists | OnFeed | onFiles | OnMessageJSON | OnCompare | OnPaste | OnKinds | OnViews,
+		Pages: onLists | OnFeed | onFiles | OnMessageJSON | OnCompare | OnPaste | OnKinds | OnViews | OnFailures,
 		read:  func(s *State, v string) bool { s.Dialect = v; return true },
 		write: func(s *State) string { return s.Dialect },
 	},

@@ -9,6 +9,7 @@ const (
 	PathMessage     = messages + "{seq}"
 	PathCompare     = "/diff"
 	PathPaste       = "/inspect"
+	PathFailures    = "/failures"
 	PathKinds       = "/kinds"
 	PathDraft       = "/contract.json"
 	PathQueues      = "/queues"

@@ -22,7 +22,13 @@ const (
 const (
 	ClockSent = "sent" // the timestamp property
 	ClockDied = "died" // the last death
+	// ClockEvent is the failure, else the publishing, else the arrival.
+	ClockEvent = "event"
+	// ClockReceived asks for the time of receipt where a page would choose another clock.
+	ClockReceived = "received"
 )
+
+func clocks() []string { return []string{ClockSent, ClockDied, ClockEvent, ClockReceived} }
 
 // ClockPath is the operand that the page's time comes from.
 func (s State) ClockPath() string {
@@ -31,6 +37,8 @@ func (s State) ClockPath() string {
 		return "$timestamp"
 	case ClockDied:
 		return "x-death[0].time"
+	case ClockEvent:
+		return "$time"
 	}
 	return "$received"
 }

@@ -88,7 +88,7 @@ func Messages(p Page) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			var templ_7745c5c3_Var4 = []any{"rows", templ.KV("alike", p.List.alike()), templ.KV("days", p.Links.State.Clock != ""), templ.KV("wide", len(p.List.Columns) > 0)}
+			var templ_7745c5c3_Var4 = []any{"rows", templ.KV("alike", p.List.alike()), templ.KV("days", p.Links.State.ClockPath() != "$received"), templ.KV("wide", len(p.List.Columns) > 0)}
 			templ_7745c5c3_Err = templ.RenderCSSItems(ctx, templ_7745c5c3_ElementWriter, templ_7745c5c3_Var4...)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
@@ -1701,6 +1701,8 @@ func clockWord(s address.State) string {
 		return "Sent"
 	case address.ClockDied:
 		return "Died"
+	case address.ClockEvent:
+		return "Happened"
 	}
 	return "Time"
 }

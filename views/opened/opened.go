@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/facts"
@@ -29,6 +30,8 @@ type Options struct {
 	// Counterpart is the message as it passed a relay the other way: what was delivered of a
 	// publish, or what was published of a delivery. Nil = that is not known.
 	Counterpart *facts.Message
+	// Failure is the root cause that the message records; nil = none.
+	Failure *query.Failure
 	// Violations are what is not as agreed in the headers; nil: nothing, or nothing was agreed.
 	Violations []Violation
 	// Pasted says that the message is bytes from elsewhere; Links then has Pasted set. Nil = it is
@@ -65,6 +68,7 @@ type Opened struct {
 	Body     Body
 	// Readings is how clients read the table; only worked out on its tab.
 	Readings []fieldtable.Reading
+	Failure  *query.Failure // as in Options
 	// Deaths is the x-death header; nil = there is none.
 	Deaths *Deaths
 	// Converted is what is known of another protocol that the message comes from; nil = nothing.
@@ -112,7 +116,7 @@ func Build(m facts.Message, o Options) Opened {
 	o.Links.Open = m.Key()
 	in := Opened{
 		Links: o.Links, Message: m, Older: o.Older, Newer: o.Newer, Now: o.Now, Print: o.Print, Pasted: o.Pasted,
-		Violations: o.Violations,
+		Violations: o.Violations, Failure: o.Failure,
 	}
 	if size := len(m.ContentHeader) + wire.FrameOverhead; o.FrameMax > 0 && size > o.FrameMax {
 		in.FrameMax = o.FrameMax

@@ -37,7 +37,9 @@ func (in *Opened) facts() (list []fact) {
 			add("Sent", in.sent(i))
 		}
 	}
-	if in.Links.State.Tab != address.TabDeaths { // which says it at length
+	if in.Failure != nil {
+		add("Failed", failureWords(in.Failure))
+	} else if in.Links.State.Tab != address.TabDeaths { // which says it at length
 		add("Died", in.died())
 	}
 	return list

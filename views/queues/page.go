@@ -32,6 +32,7 @@ type Page struct {
 // Pick is how queues are looked into from the page.
 type Pick struct {
 	Token  string // goes with every form
+	Scans  bool   // more than Window is held if the queue has no other consumer
 	Window int    // messages that a look holds at most
 	Hold   time.Duration
 	// Counted: queues that count deliveries may be looked into.
@@ -106,6 +107,9 @@ func (p *Pick) does(q source.Queue, checked source.Preflight) []string {
 			kit.Plural(p.Window, "message")),
 		"All of them are requeued after " + hold(p.Hold) +
 			", or when you close the source. They are then marked as redelivered.",
+	}
+	if p.Scans {
+		list[0] += " Without other consumers, up to the whole queue is held."
 	}
 	switch {
 	case checked.Harmless():

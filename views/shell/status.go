@@ -49,6 +49,9 @@ func conductOf(s source.Status) conduct {
 		if s.Held == 0 {
 			c.exit = "There is currently nothing to requeue on exit."
 		}
+		if s.Released {
+			c.badge = "peek: released, holds nothing"
+		}
 		if s.Browsing {
 			c.badge = "peek: takes nothing"
 			c.doing = "The broker supports browsing: no message is removed or counted as delivered, and other " +
@@ -218,16 +221,12 @@ func safetyFacts(s source.Status, now time.Time) []fact {
 		foreign("Broker", strings.TrimSpace(s.Product+" "+s.Version))
 		foreign("URL", s.URL)
 	}
-	kept := kit.Plural(s.Kept.Messages, "message") + ", " + kit.Size(s.Kept.Bytes)
-	if s.Kept.MaxBytes > 0 {
-		kept += " of " + kit.Size(s.Kept.MaxBytes)
-	}
-	add("Stored here", kept)
+	add("Stored here", kit.Plural(s.Kept.Messages, "message")+", "+sizeOf(s.Kept.Bytes, s.Kept.MaxBytes))
 	add("Oldest stored", when(s.Kept.Oldest))
 	counted("Evicted", s.Kept.Evicted)
 	if sp := s.History; sp != nil {
 		add("In memory since", when(s.Kept.InMemory))
-		add("On disk", kit.Plural(sp.Messages, "message")+", "+kit.Size(sp.Bytes)+" of "+kit.Size(sp.MaxBytes))
+		add("On disk", kit.Plural(sp.Messages, "message")+", "+sizeOf(sp.Bytes, sp.MaxBytes))
 		counted("Evicted from disk", sp.Dropped)
 		counted("Lost to disk corruption", sp.Lost)
 		for _, d := range sp.Damage {
@@ -235,6 +234,14 @@ func safetyFacts(s source.Status, now time.Time) []fact {
 		}
 	}
 	return facts
+}
+
+// sizeOf is a size with its limit, if it has one.
+func sizeOf(used, limit int64) string {
+	if limit <= 0 {
+		return kit.Size(used)
+	}
+	return kit.Size(used) + " of " + kit.Size(limit)
 }
 
 // StateWords are the state, and how far a file is read.
@@ -249,10 +256,32 @@ func StateWords(s source.Status) string {
 // LookedAt says how much of a queue is held to be looked at, "" where that is all of it or the
 // broker was not asked.
 func LookedAt(s source.Status) string {
-	if s.Mode != source.Peek || s.Browsing || s.Held == 0 || s.Ready == 0 || s.ObservedAt.IsZero() {
+	if s = withDepth(s); s.Mode != source.Peek || s.Browsing || s.Held == 0 || s.Unread == 0 {
 		return ""
 	}
-	return kit.Num(s.Held) + " of " + kit.Num(s.Held+s.Ready) + " peeked"
+	return kit.Num(s.Held) + " of " + kit.Num(s.Depth) + " peeked"
+}
+
+// withDepth completes the status of a source that reports only its held and ready messages.
+func withDepth(s source.Status) source.Status {
+	if s.Mode == source.Peek && !s.Browsing && s.Depth == 0 && s.Held > 0 && !s.ObservedAt.IsZero() {
+		s.Depth, s.Unread = s.Held+s.Ready, s.Ready
+	}
+	return s
+}
+
+// CoverageWords say which part of a queue was not read. They are empty if there is none.
+func CoverageWords(s source.Status) string {
+	switch s = withDepth(s); {
+	case s.Unread == 0 || s.Mode != source.Peek && s.Mode != "":
+		return ""
+	case s.Depth <= s.Unread: // several sources, or none of its messages has arrived
+		return kit.Plural(s.Unread, "queued message") + " " + plural.Verb(s.Unread, "was", "were") + " not searched."
+	case s.Scan.Running:
+		return "Scanning: " + kit.Num(s.Depth-s.Unread) + " of " + kit.Num(s.Depth) + " messages."
+	}
+	return "Only the oldest " + kit.Num(s.Depth-s.Unread) + " of " + kit.Num(s.Depth) + " messages " +
+		plural.Verb(s.Depth-s.Unread, "was", "were") + " searched."
 }
 
 // keptWords say how much is kept, and with a history since when.
@@ -288,10 +317,7 @@ func sinceWhen(t, now time.Time) string {
 
 func keptTitle(s source.Status) string {
 	k := s.Kept
-	t := kit.Size(k.Bytes)
-	if k.MaxBytes > 0 {
-		t += " of " + kit.Size(k.MaxBytes)
-	}
+	t := sizeOf(k.Bytes, k.MaxBytes)
 	if s.History != nil {
 		t = kit.Plural(k.Messages, "message") + "; in memory " + t
 	}

@@ -37,6 +37,8 @@ func noteTopic(s source.Status, note string) string {
 		return "history#files"
 	case s.Lake != nil && strings.Contains(note, "lake"):
 		return "parquet"
+	case strings.HasPrefix(note, "The scan") || strings.Contains(note, "snapshot"):
+		return "reading-queues#the-whole-queue"
 	case s.Released:
 		return "reading-queues#quorum-queues"
 	}

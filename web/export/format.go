@@ -79,6 +79,8 @@ type Selection struct {
 	Count int
 	// More: older ones match too, and were left out because of a limit.
 	More bool
+	// Incomplete says which messages of the source could not be searched; empty: none.
+	Incomplete string
 	// Alone: it is one message that was asked for by its number, Last.
 	Alone bool
 }
@@ -101,6 +103,9 @@ func (s Selection) String() string {
 	}
 	if s.More {
 		what += fmt.Sprintf(" (only the newest %d)", s.Count)
+	}
+	if s.Incomplete != "" {
+		what += "; " + s.Incomplete
 	}
 	return what
 }

@@ -14,6 +14,9 @@ import (
 // over is what matches over a time that the messages say themselves. Bars lack what has none of the
 // 10,000 most frequent times, and then the histogram is not complete.
 func (v View) over(ctx context.Context, f *query.Filter, r Request, clock *query.Operand) (query.Histogram, error) {
+	if clock.String() == "$time" {
+		return v.overEventTime(ctx, f, r)
+	}
 	// The unit of a timestamp depends on the dialect, so sources that differ are counted one by one.
 	parts := []View{v}
 	if r.Dialect == nil && v.Dialect() == nil {

@@ -33,6 +33,8 @@ type Source struct {
 	Passage func(seq uint64) *source.Passage
 	// LookOn has more of a queue looked at, see source.Status.More. Nil: nothing can.
 	LookOn func() error
+	// Peek carries out what source.Status.Scan offers. Nil: nothing is offered.
+	Peek func(source.PeekAction) error
 	// Bodies has more of bodies than the archive. Nil: nobody has.
 	Bodies Bodies
 	// Unlisted says that its queue is in another virtual host or at another broker than the queues
@@ -184,6 +186,18 @@ func (s *Set) LookOn(name string) error {
 		}
 	}
 	return errors.New("no source of this name can read further")
+}
+
+// Peek passes a request to a source that peeks; the only one needs no name. Its errors are plain
+// sentences.
+func (s *Set) Peek(name string, action source.PeekAction) error {
+	all := *s.members.Load()
+	for _, m := range all {
+		if (m.Name == name || name == "" && len(all) == 1) && m.Peek != nil {
+			return m.Peek(action)
+		}
+	}
+	return errors.New("no source of this name peeks")
 }
 
 // Queues are the listed queues that are read, with the name of the source that reads each.

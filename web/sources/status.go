@@ -119,6 +119,7 @@ func together(all []Named) source.Status {
 			sum.History = &all
 		}
 		sum.Held += one.Held
+		sum.Unread += one.Unread
 		sum.Stored += one.Stored
 		sum.Known += one.Known
 		sum.GivenBack += one.GivenBack

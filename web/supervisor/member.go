@@ -104,7 +104,7 @@ func (s *Supervisor) openBroker(m *member) error {
 	if err != nil {
 		return err
 	}
-	m.read, m.Status, m.LookOn = consumer.Run, consumer.Status, consumer.LookOn
+	m.read, m.Status, m.LookOn, m.Peek = consumer.Run, consumer.Status, consumer.LookOn, consumer.Peek
 	return nil
 }
 

@@ -44,7 +44,7 @@ type picker struct {
 }
 
 func (p *picker) Rules() web.PickRules {
-	return web.PickRules{Window: p.base.Window, Hold: p.base.Hold, Most: mostPicked}
+	return web.PickRules{Window: p.base.Window, Scans: p.base.Scan >= broker.ScanAuto, Hold: p.base.Hold, Most: mostPicked}
 }
 
 func (p *picker) Opened() []string {

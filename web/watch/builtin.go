@@ -47,14 +47,10 @@ func (f *follower) ask(w *Watcher) {
 	}
 }
 
-// ofDeadLetters reports whether most of the messages have died before.
+// ofDeadLetters reports whether most of the newest messages record a failure.
 func ofDeadLetters(snap archive.Snapshot) bool {
-	for _, k := range snap.Keys() {
-		if k.Key == "x-death" {
-			return k.Count > uint64(snap.Len())/2
-		}
-	}
-	return false
+	failed, sampled := sources.SampleWith(snap, "$failure.convention")
+	return failed > sampled/2
 }
 
 // passesOn reports whether messages have died in the very queue that they are read from: there they

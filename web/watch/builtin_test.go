@@ -57,7 +57,7 @@ func TestBuiltIn(t *testing.T) {
 		}
 		go w.Run(t.Context(), set)
 		for minute := range 15 {
-			q.put("x-death", "")
+			q.put("NServiceBus.FailedQ", "billing")
 			if minute == 12 {
 				q.put("x-death-2", "")
 				depth.Store(4)

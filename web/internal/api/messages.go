@@ -63,6 +63,11 @@ func (a *API) Messages(w http.ResponseWriter, r *http.Request) error {
 		Matched: p.Matched, Scanned: p.Scanned + p.Skipped + p.Answered, Damaged: p.Damaged,
 		Next: next{a.Parser.Next(r.Context(), &req, &p), req.Together},
 	}
+	covered := req.View.Coverage(req.Query.Request())
+	if !p.Complete && !p.Cut && len(p.Messages) < req.Query.Limit { // next continues the search
+		covered.TimedOut(end.Scanned)
+	}
+	end.Coverage = newCoverage(covered)
 	if r.URL.Query().Get("explain") == "1" {
 		end.Explain = newExplanation(p.Explain, req.Query.Filter.Notes(req.View.Names()))
 	}
@@ -154,13 +159,16 @@ func (a *API) Message(w http.ResponseWriter, r *http.Request) error {
 const maxCollected = 64 << 10
 
 func (a *API) writeMessage(w io.Writer, m archive.Message, req params.Request) error {
-	passage, err := passageMember(req.View.Passage(m))
+	more, err := passageMember(req.View.Passage(m))
+	if err == nil {
+		more, err = appendFailureMember(more, query.FailureOf(m, req.DialectOf(m)))
+	}
 	if err != nil {
 		return err
 	}
 	buf := a.buffer()
 	defer a.buffers.Put(buf)
-	if *buf, err = typedjson.WriteMessage(w, (*buf)[:0], m, req.DialectOf(m), passage); err == nil {
+	if *buf, err = typedjson.WriteMessage(w, (*buf)[:0], m, req.DialectOf(m), more); err == nil {
 		_, err = w.Write([]byte{'\n'})
 	}
 	return err

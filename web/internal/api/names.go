@@ -12,10 +12,12 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 type names struct {
-	Keys []headerName `json:"keys"`
+	Keys     []headerName `json:"keys"`
+	Coverage coverage     `json:"coverage"`
 }
 
 type headerName struct {
@@ -69,7 +71,7 @@ func (a *API) Keys(w http.ResponseWriter, r *http.Request) error {
 			keys[i].Key, keys[i].KeyHex = nil, hex.EncodeToString([]byte(k.Key))
 		}
 	}
-	return Write(w, &names{keys})
+	return Write(w, &names{keys, newCoverage(v.Coverage(sources.Request{}))})
 }
 
 type completions struct {

@@ -70,7 +70,7 @@ func (d Document) Write(w http.ResponseWriter) error {
 		"info": object{
 			"title": "headerglass", "version": d.Version,
 			"description": "Headers of AMQP 0-9-1 messages, as delivered. Only POST /queues changes anything: " +
-				"it opens and closes sources if the command line allows that, and raises peek windows. " +
+				"it opens and closes sources if the command line allows that, and controls how far they peek. " +
 				"Every GET route also answers HEAD.",
 		},
 		"servers": []object{{"url": d.Base + "/"}},

@@ -21,19 +21,22 @@ type components map[reflect.Type]string
 
 func newComponents() components {
 	return components{
-		reflect.TypeFor[listing]():      "Listing",
-		reflect.TypeFor[explanation]():  "Explanation",
-		reflect.TypeFor[passage]():      "Passage",
-		reflect.TypeFor[names]():        "Names",
-		reflect.TypeFor[completions]():  "Completions",
-		reflect.TypeFor[sourceList]():   "Sources",
-		reflect.TypeFor[sourceStatus](): "Source",
-		reflect.TypeFor[preflight]():    "Preflight",
-		reflect.TypeFor[watchList]():    "Watches",
-		reflect.TypeFor[watchCount]():   "Watch",
-		reflect.TypeFor[status]():       "Status",
-		reflect.TypeFor[history]():      "History",
-		reflect.TypeFor[failure]():      "Failure",
+		reflect.TypeFor[listing]():        "Listing",
+		reflect.TypeFor[explanation]():    "Explanation",
+		reflect.TypeFor[passage]():        "Passage",
+		reflect.TypeFor[names]():          "Names",
+		reflect.TypeFor[completions]():    "Completions",
+		reflect.TypeFor[sourceList]():     "Sources",
+		reflect.TypeFor[sourceStatus]():   "Source",
+		reflect.TypeFor[preflight]():      "Preflight",
+		reflect.TypeFor[watchList]():      "Watches",
+		reflect.TypeFor[watchCount]():     "Watch",
+		reflect.TypeFor[status]():         "Status",
+		reflect.TypeFor[history]():        "History",
+		reflect.TypeFor[coverage]():       "Coverage",
+		reflect.TypeFor[failureGroups]():  "FailureGroups",
+		reflect.TypeFor[messageFailure](): "MessageFailure",
+		reflect.TypeFor[failure]():        "Failure",
 	}
 }
 

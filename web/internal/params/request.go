@@ -177,7 +177,7 @@ func (r *Request) compile() (err error) {
 	text := sources.QueryText{
 		Filter: r.Q, From: r.From, To: r.To, Dialect: r.Dialect, Columns: r.Columns, Sort: r.Sort.Terms(),
 	}
-	if r.Clock != "" {
+	if r.Clock != "" && r.Clock != address.ClockReceived {
 		text.Clock = r.ClockPath()
 	}
 	r.Query, err = text.Compile()

@@ -1,0 +1,70 @@
+// Package failures renders failed messages grouped by their cause.
+package failures
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/shell"
+)
+
+// Page is the causes of the failed messages under a filter.
+type Page struct {
+	shell.Frame
+	Groups []Group
+	// Matched counts the messages that match, Failed those that record a failure, and Other those whose
+	// cause is not shown.
+	Matched, Failed, Other uint64
+	// TimedOut says that some stored messages were not searched.
+	TimedOut bool
+}
+
+// Group is the messages of one cause.
+type Group struct {
+	query.Cause
+	query.Timeline
+	Publishers []string
+	Example    address.Key
+	// Traits are header values that these messages have much more often than the others.
+	Traits []Trait
+}
+
+// Trait is a value, and how many messages of a group have it.
+type Trait struct {
+	Name, Value string
+	Count       uint64
+}
+
+// maxPublishers is how many publishers a row names.
+const maxPublishers = 3
+
+// where is the reason and the queue, such as "rejected in orders".
+func (g *Group) where() string {
+	if g.Queue == "" {
+		return g.Reason
+	}
+	return g.Reason + " in " + g.Queue
+}
+
+// exception is the type and the masked message.
+func (g *Group) exception() string {
+	if g.Type == "" || g.Template == "" {
+		return g.Type + g.Template
+	}
+	return g.Type + ": " + g.Template
+}
+
+// bars is an SVG path with a bar for each interval, 4 units apart and at most 16 high.
+func (g *Group) bars() string {
+	var b strings.Builder
+	top := slices.Max(append(slices.Clip(g.Bars), 1))
+	for i, n := range g.Bars {
+		if n > 0 {
+			fmt.Fprintf(&b, "M%d 16v-%dh3V16z", 4*i, 2+14*n/top)
+		}
+	}
+	return b.String()
+}

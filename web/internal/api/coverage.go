@@ -1,0 +1,26 @@
+package api
+
+import "github.com/headerglass/headerglass/web/sources"
+
+type coverage struct {
+	Complete bool      `json:"complete"`
+	Searched uint64    `json:"searched" doc:"messages that the answer covers"`
+	Total    *uint64   `json:"total" doc:"messages that a complete answer would cover; null if unknown"`
+	Why      shortfall `json:"why" doc:"null if it is complete"`
+}
+
+func newCoverage(c sources.Coverage) coverage {
+	result := coverage{Complete: c.Why == "", Searched: c.Searched, Why: shortfall(c.Why)}
+	if c.TotalKnown {
+		result.Total = new(c.Total)
+	}
+	return result
+}
+
+type shortfall sources.Shortfall
+
+func (s shortfall) MarshalJSON() ([]byte, error) { return marshal(nullIfEmpty(string(s))) }
+
+func (shortfall) schema() object {
+	return object{"enum": []any{nil, sources.ShortWindow, sources.ShortOfTime, sources.ShortMemory, sources.ShortGap}}
+}

@@ -1,0 +1,99 @@
+package api
+
+import (
+	"net/http"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+type failureGroups struct {
+	Groups   []failureGroup `json:"groups" doc:"the most frequent cause first"`
+	Matched  uint64         `json:"matched"`
+	Failed   uint64         `json:"failed" doc:"matching messages that record a failure"`
+	Other    uint64         `json:"other" doc:"failed messages in no group, because there are too many causes"`
+	Coverage coverage       `json:"coverage"`
+}
+
+type failureGroup struct {
+	Reason     *octets  `json:"reason"`
+	Queue      *octets  `json:"queue"`
+	Type       *octets  `json:"type"`
+	Message    *octets  `json:"message" doc:"with # for ids and numbers"`
+	Count      uint64   `json:"count"`
+	Filter     string   `json:"filter" doc:"of the matching messages, selects exactly this group's"`
+	First      instant  `json:"first"`
+	Last       instant  `json:"last"`
+	Publishers []octets `json:"publishers"`
+	Example    example  `json:"example"`
+}
+
+type example struct {
+	Source string `json:"source,omitempty"`
+	Seq    uint64 `json:"seq"`
+}
+
+// maxFailureGroups limits a response to about 1 MiB.
+const maxFailureGroups = 500
+
+// Failures serves the failed messages that match, grouped by cause.
+func (a *API) Failures(w http.ResponseWriter, r *http.Request) error {
+	req, err := a.Parser.Parse(r)
+	if err != nil {
+		return err
+	}
+	found, err := req.View.Failures(r.Context(), req.Query, max(a.Parser.Sources.Budget, sortBudget))
+	if err != nil {
+		return err
+	}
+	found.Keep(maxFailureGroups)
+	groups := convert(found.Groups, func(g sources.FailureGroup) failureGroup {
+		return failureGroup{
+			Reason: knownText(g.Reason), Queue: knownText(g.Queue), Type: knownText(g.Type), Message: knownText(g.Template),
+			Count: g.Count, Filter: g.Filter(), First: instant(g.First), Last: instant(g.Last),
+			Publishers: convert(g.Publishers, func(name string) octets { return octets(name) }),
+			Example:    example{g.Example.Source, g.Example.Seq},
+		}
+	})
+	return Write(w, &failureGroups{groups, found.Matched, found.Failed, found.Other, newCoverage(found.Coverage)})
+}
+
+// messageFailure is the root cause of one message's failure.
+type messageFailure struct {
+	Convention string  `json:"convention"`
+	Reason     *octets `json:"reason"`
+	Type       *octets `json:"type"`
+	Message    *octets `json:"message" doc:"at most 64 KiB"`
+	Stack      *octets `json:"stack" doc:"at most 64 KiB"`
+	Queue      *octets `json:"queue"`
+	Exchange   *octets `json:"exchange" doc:"null for the default exchange too"`
+	RoutingKey *octets `json:"routing_key"`
+	Time       instant `json:"time"`
+	Attempts   *uint64 `json:"attempts"`
+}
+
+// appendFailureMember appends the member "failure" with its leading comma, unless f is nil.
+func appendFailureMember(dst []byte, f *query.Failure) ([]byte, error) {
+	if f == nil {
+		return dst, nil
+	}
+	member := messageFailure{
+		Convention: f.Convention, Reason: knownText(f.Reason),
+		Type: knownText(f.Type), Message: knownText(f.Message), Stack: knownText(f.Stack),
+		Queue: knownText(f.Queue), Exchange: knownText(f.Exchange), RoutingKey: knownText(f.RoutingKey),
+		Time: instant(f.Time),
+	}
+	if f.Attempts > 0 {
+		member.Attempts = new(f.Attempts)
+	}
+	b, err := marshal(&member)
+	return append(append(dst, `,"failure":`...), b...), err
+}
+
+// knownText returns nil for the empty string.
+func knownText(s string) *octets {
+	if s == "" {
+		return nil
+	}
+	return new(octets(s))
+}
