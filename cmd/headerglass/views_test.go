@@ -35,11 +35,11 @@ func TestWrongViewsAndWatches(t *testing.T) {
 		}
 	}
 	for want, args := range map[string][]string{
-		"such as poison=malformed()":                        {"--watch", "malformed()"},
+		"such as poison=malformed()":                       {"--watch", "malformed()"},
 		"is not valid at character 1: There is no $userid": {"--watch", "a=$userid = x"},
 		"two watches are named a":                          {"--watch", "a=x", "--watch", "a=y"},
-		"--notify: a webhook must be an http or https URL":  {"--notify", "hunter2"},
-		"--notify-secret requires --notify":                 {"--notify-secret", "hunter2"},
+		"--notify: a webhook must be an http or https URL": {"--notify", "hunter2"},
+		"--notify-secret requires --notify":                {"--notify-secret", "hunter2"},
 	} {
 		code, _, errs := runCLI(t, "", append([]string{"demo", "--listen", "127.0.0.1:0"}, args...)...)
 		if code != exitUsage || !strings.Contains(errs, want) || strings.Contains(errs, "hunter2") {
