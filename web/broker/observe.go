@@ -21,8 +21,7 @@ func (s *session) observe(ctx context.Context) {
 	silent, start := 0, time.Now()
 	var idle idle
 	var tail unreadTail
-	var observed bool
-	var arrivedBefore uint64 // at the previous observation
+	var quiet quiet
 	for {
 		began := s.changes.Load()
 		q, err := ch.QueueDeclarePassive(s.queue, false, false, false, false, nil)
@@ -33,9 +32,7 @@ func (s *session) observe(ctx context.Context) {
 		next := ticker.C
 		if own := s.ownConsumers(); began%2 == 0 && s.changes.Load() == began {
 			others := max(q.Consumers-own, s.waitingConsumers(ctx))
-			arrived := s.sink.arrived.Load()
-			settled := observed && arrived == arrivedBefore
-			observed, arrivedBefore = true, arrived
+			settled := quiet.settled(s, q.Messages, others)
 			s.c.status.observed(q.Messages, others, settled)
 			if s.c.cfg.Mode == source.Peek && !s.browses() {
 				if soon := s.steerPeek(ctx, q.Messages, others, settled); soon > 0 {
@@ -61,6 +58,25 @@ func (s *session) observe(ctx context.Context) {
 			return
 		}
 	}
+}
+
+// quiet tells from consecutive observations whether messages are in flight.
+type quiet struct {
+	arrived uint64
+	since   time.Time // when arrived was first seen; zero before the first observation
+}
+
+// settled reports whether the ready and the held messages add up to the queue's depth. A quorum queue
+// counts messages as unacked before it has read them from disk, so a depth that shrinks although nobody
+// else consumes is believed only after a while.
+func (q *quiet) settled(s *session, ready, others int) bool {
+	const patience = 2 * time.Second
+	if arrived := s.sink.arrived.Load(); q.since.IsZero() || arrived != q.arrived {
+		q.arrived, q.since = arrived, time.Now()
+		return false
+	}
+	depth := uint64(max(ready, 0)) + s.sink.held()
+	return others > 0 || depth >= s.c.Status().Depth || time.Since(q.since) >= patience
 }
 
 // steerPeek grows the window or ends a snapshot. It returns how soon to observe again, or 0 for the

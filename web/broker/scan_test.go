@@ -97,6 +97,25 @@ func TestNodeScanYieldsToAnotherConsumer(t *testing.T) {
 	c.sameOrder(t, "q", sent)
 }
 
+// A quorum queue counts the scan's cancelled subscriptions as consumers, which must not hide a real one.
+func TestNodeScanOfAQuorumQueueYields(t *testing.T) {
+	t.Parallel()
+	c := dial(t)
+	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum"})
+	c.publish(t, "", "q", 0, 3000)
+	c.ready(t, "q", 3000)
+	r := run(t, Config{
+		URL: c.url(), Queue: "q", Scan: ScanAuto,
+		Accept: []source.Risk{source.RiskRedeliveryCount, source.RiskUnknownLimit},
+	})
+	r.untilStored(t, 3000)
+	must(t, c.Qos(1, 0, false))
+	_, err := c.Consume("q", "", false, false, false, false, nil)
+	must(t, err)
+	until(t, "the queue is released", func() bool { return r.Status().Released })
+	c.ready(t, "q", 2999)
+}
+
 func TestNodeSnapshot(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
