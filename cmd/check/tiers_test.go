@@ -18,7 +18,7 @@ func TestPlan(t *testing.T) {
 	}{
 		{options{quick: true}, "format generated vet test"},
 		{options{}, standard},
-		{options{all: true}, "tools format modules generated vet static lint test lake race brokers siege figures " +
+		{options{all: true}, "tools format modules generated vet static lint test lake workers race brokers siege figures " +
 			"fuzz build release clients"},
 		{options{bench: true}, "tools bench"},
 		{options{brokers: "all", release: true, clients: true}, standard + " brokers release clients"},
