@@ -15,8 +15,6 @@ const (
 	maxFailureRows = 100
 	// failuresTime is longer than a list's limit, because a part of the causes is of little use.
 	failuresTime = 10 * time.Second
-	// traitsTime is for all rows together. Those that it does not reach have no typical values.
-	traitsTime = 1500 * time.Millisecond
 )
 
 // serveFailures serves the failed messages that match, grouped by cause.
@@ -35,13 +33,12 @@ func (s *Server) serveFailures(w http.ResponseWriter, r *http.Request) error {
 		TimedOut: found.TimedOut(),
 	}
 	p.Title = "Failures"
-	traits := req.View.Traits(r.Context(), req.Query, found.Groups, traitsTime)
-	for i, g := range found.Groups {
-		row := failures.Group{Cause: g.Cause, Timeline: g.Timeline, Publishers: g.Publishers, Example: address.Key(g.Example)}
-		for _, t := range traits[i] {
-			row.Traits = append(row.Traits, failures.Trait{Name: t.Operand, Value: t.Value.Text, Count: t.Count})
-		}
-		p.Groups = append(p.Groups, row)
+	traits := req.View.Traits(r.Context(), req.Query, &found, failuresTime)
+	for _, g := range found.Groups {
+		p.Groups = append(p.Groups, failures.Group{
+			Cause: g.Cause, Timeline: g.Timeline, Publishers: g.Publishers,
+			Example: address.Key(g.Example), Traits: traits[g.Cause],
+		})
 	}
 	return s.render(w, r, http.StatusOK, failures.Document(p))
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/alecthomas/kong"
+
 	"github.com/headerglass/headerglass/web/broker"
 )
 
@@ -13,12 +15,17 @@ type window struct {
 	all      bool
 }
 
-// UnmarshalText reads a window.
-func (w *window) UnmarshalText(text []byte) error {
-	n, err := strconv.ParseInt(string(text), 0, 32)
+// Decode reads a window, which a config file may give as a number.
+func (w *window) Decode(ctx *kong.DecodeContext) error {
+	token, err := ctx.Scan.PopValue("window")
+	if err != nil {
+		return err
+	}
+	text := fmt.Sprint(token.Value)
+	n, err := strconv.ParseInt(text, 0, 32)
 	switch {
-	case string(text) == "auto" || string(text) == "all":
-		*w = window{all: string(text) == "all"}
+	case text == "auto" || text == "all":
+		*w = window{all: text == "all"}
 	case err != nil || n < 1 || n > broker.MaxWindow:
 		return fmt.Errorf("the window must be auto, all, or 1 to %d messages, not %q", broker.MaxWindow, text)
 	default:

@@ -29,13 +29,7 @@ type Group struct {
 	Publishers []string
 	Example    address.Key
 	// Traits are header values that these messages have much more often than the others.
-	Traits []Trait
-}
-
-// Trait is a value, and how many messages of a group have it.
-type Trait struct {
-	Name, Value string
-	Count       uint64
+	Traits []query.Trait
 }
 
 // maxPublishers is how many publishers a row names.

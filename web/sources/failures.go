@@ -54,8 +54,7 @@ func (v View) Failures(ctx context.Context, q Query, limit time.Duration) (Failu
 		return Failures{}, err
 	}
 	defer end()
-	r := q.Request()
-	r = Side{From: r.From, To: r.To}.request(r)
+	r := q.whole()
 	// Finding the axis must leave time for the groups. If it is cut short, only the bars are incomplete.
 	spanCtx, cancel := context.WithTimeout(ctx, limit/3)
 	defer cancel()
@@ -95,6 +94,12 @@ func (v View) Failures(ctx context.Context, q Query, limit time.Duration) (Failu
 		found.Coverage.TimedOut(searched)
 	}
 	return found, nil
+}
+
+// whole is the request for all matches of q, without cursors or a limit.
+func (q *Query) whole() Request {
+	r := q.Request()
+	return Side{From: r.From, To: r.To}.request(r)
 }
 
 func timedOutOrNil(err error) bool { return err == nil || errors.Is(err, context.DeadlineExceeded) }
