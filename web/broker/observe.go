@@ -75,8 +75,12 @@ func (q *quiet) settled(s *session, ready, others int) bool {
 		q.arrived, q.since = arrived, time.Now()
 		return false
 	}
-	depth := uint64(max(ready, 0)) + s.sink.held()
-	return others > 0 || depth >= s.c.Status().Depth || time.Since(q.since) >= patience
+	held := s.sink.held()
+	if others > 0 || uint64(max(ready, 0))+held >= s.c.Status().Depth {
+		return true
+	}
+	moreIsComing := ready > 0 && held > 0 && !s.windowFull()
+	return !moreIsComing && time.Since(q.since) >= patience
 }
 
 // steerPeek grows the window or ends a snapshot. It returns how soon to observe again, or 0 for the
