@@ -143,7 +143,7 @@ func TestLossesAreSaid(t *testing.T) {
 		{"node", nil, "sends an empty table where there is none"},
 		{"node", none, ""},
 		{"rust", two, "sorts fields by their names"},
-		{"rabbitmqadmin", two, "in an order of its own"},
+		{"rabbitmqadmin", two, "reorders the fields"},
 		{"python", two, ""},
 	} {
 		t.Run(fmt.Sprintf("%s/%x", tt.lang, tt.headers), func(t *testing.T) {
