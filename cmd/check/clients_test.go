@@ -257,11 +257,13 @@ func saidOf(at map[int][]fieldtable.Other, s *fieldtable.Scanner, named bool) (t
 			if strings.Contains(o.Why, "of the name") {
 				name = strings.ToValidUTF8(name, "\uFFFD")
 			}
-			if o.Text == "" && (strings.Contains(o.Why, "keeps only") || strings.Contains(o.Why, "loses")) {
+			lost := slices.ContainsFunc([]string{"keeps only", "loses", "drops ", "misreads the rest"},
+				func(words string) bool { return strings.Contains(o.Why, words) })
+			if o.Text == "" && lost {
 				kept = false
 			} else if o.Text != "" || o.Why == "reads an empty value as null" {
 				value = plain(f.Value, o.Text)
-				if strings.Contains(o.Why, "makes a number") {
+				if strings.Contains(o.Why, "9999 as a number") {
 					value = "n:" + o.Text
 				}
 			}
