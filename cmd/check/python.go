@@ -35,7 +35,7 @@ func pythonStep(packages []string, variable string, args ...string) func(context
 		if err != nil {
 			return err
 		}
-		defer os.RemoveAll(home)
+		defer func() { _ = os.RemoveAll(home) }()
 		pip := append([]string{"install", "--quiet", "--disable-pip-version-check"}, packages...)
 		for _, step := range [][]string{
 			{"/usr/bin/python3", "-m", "venv", home},

@@ -138,7 +138,8 @@ func TestNodeBacklog(t *testing.T) {
 		t.Errorf("%d tables were decoded", n)
 	}
 	press(t, ctx, "exception")
-	says("main", "200 ")
+	says("body", "200 matches")
+	says("#rows", "order 20200 <b>not</b> found")
 	do(t, ctx, "open a message", chromedp.Navigate(site+"/m/20200"))
 	press(t, ctx, "Release")
 	says("#broker", "This is a snapshot")

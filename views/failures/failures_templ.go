@@ -230,7 +230,7 @@ func table(p Page) templ.Component {
 		}
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
-		zone, message, and := p.Links.State.Location(), p.Links.Messages(), p.Links.Ands()
+		zone, message := p.Links.State.Location(), p.Links.Messages()
 		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 16, "<div class=\"wide\" tabindex=\"0\" role=\"group\" aria-label=\"Causes\"><table class=\"kinds\"><caption class=\"vh\">Failed messages by cause</caption> <thead><tr><th scope=\"col\">Cause</th><th scope=\"col\" class=\"n\">Messages</th><th scope=\"col\">Share</th><th scope=\"col\" class=\"spark\">Timeline</th><th scope=\"col\">First and last, ")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
@@ -254,7 +254,7 @@ func table(p Page) templ.Component {
 				return templ_7745c5c3_Err
 			}
 			var templ_7745c5c3_Var12 string
-			templ_7745c5c3_Var12, templ_7745c5c3_Err = templruntime.NewAttributeExpression(and(g.Filter())).ResolveURL(ctx)
+			templ_7745c5c3_Var12, templ_7745c5c3_Err = templruntime.NewAttributeExpression(g.list(p.Links)).ResolveURL(ctx)
 			if templ_7745c5c3_Err != nil {
 				return templ.Error{Err: templ_7745c5c3_Err, FileName: `views/failures/failures.templ`, Line: 69, Col: 46}
 			}

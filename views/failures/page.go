@@ -35,6 +35,15 @@ type Group struct {
 // maxPublishers is how many publishers a row names.
 const maxPublishers = 3
 
+// list is the URL of the group's messages, with columns for what differs within one cause.
+func (g *Group) list(links address.Links) string {
+	links.State.Columns = []string{"$message_id", "$publisher", "$failure.attempts"}
+	if g.Template != "" {
+		links.State.Columns = append(links.State.Columns, "$failure.message")
+	}
+	return links.And(g.Filter())
+}
+
 // where is the reason and the queue, such as "rejected in orders".
 func (g *Group) where() string {
 	if g.Queue == "" {

@@ -89,11 +89,13 @@ func (s *session) steerPeek(ctx context.Context, ready, others int, settled bool
 	const whileReading, whileScanned = 200 * time.Millisecond, time.Second
 	c := s.c
 	grew, status := s.scan(ctx, ready, others), c.Status()
+	// A queue that keeps receiving never settles, so having caught up with it is enough.
+	done := ready == 0 && status.Unread == 0 || settled && (ready == 0 || s.windowFull())
 	switch {
+	case c.cfg.Snapshot && done && !grew && s.sink.unsettled() >= status.Held:
+		notify(c.scan.release)
 	case grew, !settled && (ready > 0 || status.Unread > 0 || c.cfg.Snapshot):
 		return whileReading
-	case c.cfg.Snapshot && (ready == 0 || s.windowFull()) && s.sink.unsettled() == s.sink.held():
-		notify(c.scan.release)
 	case c.scan.hasGrown(), c.cfg.Snapshot: // a consumer that appears must not wait long for its messages
 		return whileScanned
 	}

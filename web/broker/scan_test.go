@@ -133,6 +133,22 @@ func TestNodeSnapshot(t *testing.T) {
 	c.sameOrder(t, "q", sent)
 }
 
+func TestNodeSnapshotOfABusyQueueEnds(t *testing.T) {
+	t.Parallel()
+	c := dial(t)
+	c.declare(t, "q", nil)
+	n := len(c.publish(t, "", "q", 0, 1500))
+	r := run(t, Config{URL: c.url(), Queue: "q", Scan: ScanWhole, Snapshot: true})
+	until(t, "the queue is released", func() bool {
+		n += len(c.publish(t, "", "q", n, 1))
+		return r.Status().Released
+	})
+	if stored := r.Status().Stored; stored < 1500 {
+		t.Errorf("%d are stored", stored)
+	}
+	c.ready(t, "q", n)
+}
+
 func TestNodeScanStopsBeforeItEvicts(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
