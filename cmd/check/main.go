@@ -43,7 +43,7 @@ func main() {
 	var o options
 	flag.BoolVar(&o.quick, "quick", false, "run the static checks and the fast tests, without a broker or a browser")
 	flag.BoolVar(&o.all, "all", false, "run everything that CI runs")
-	flag.BoolVar(&o.bench, "bench", false, "print times and ratios beside their targets; a miss is no failure")
+	flag.BoolVar(&o.bench, "bench", false, "print times and ratios beside their targets; a miss does not fail")
 	flag.StringVar(&o.only, "only", "", "run these steps only, separated by commas")
 	list := flag.Bool("list", false, "list the steps")
 	flag.DurationVar(&o.fuzzTime, "fuzztime", 0, "also fuzz, each target for so long (-all fuzzes for 2s)")

@@ -65,7 +65,7 @@ func (o options) steps() []step {
 		{"build", tierAll, "Linux, macOS and Windows on amd64 and arm64", checkBuilds},
 		{"release", tierAll, "archives, packages and the image, as a snapshot", checkRelease},
 		{"clients", tierAll, "what the page says of clients, against their releases", checkClients},
-		{"bench", tierBench, "times and ratios beside their targets; a miss is no failure", benchStep(o.soak)},
+		{"bench", tierBench, "times and ratios beside their targets; a miss does not fail", benchStep(o.soak)},
 	}
 }
 

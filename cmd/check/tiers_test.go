@@ -105,6 +105,6 @@ func TestFigure_Report(t *testing.T) {
 		}
 	}
 	if _, err := (figure{name: "TestAbuse", unit: "bytes"}).report(io.Discard, measured); err == nil {
-		t.Error("a figure that was not measured is no error")
+		t.Error("a figure that was not measured did not fail")
 	}
 }

@@ -108,7 +108,7 @@ func TestWrongConfig(t *testing.T) {
 		{"nothing to read", "[[source]]\nname='a'", `source "a": no source given`},
 		{"a value that is none", "[[source]]\nqueue='q'\nwindow='many'", "source 1: --window"},
 		{"no TOML", "source = [", "--config "},
-		{"a source that is no table", "source = 'q'", "put [[source]]"},
+		{"a source that is not a table", "source = 'q'", "put [[source]]"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			if _, _, err := parseServe("--config", writeConfig(t, tt.text)); err == nil ||

@@ -19,7 +19,7 @@ type spoolFlags struct {
 	SpoolDropOldest bool      `hidden:"" help:"--history-drop-oldest."`
 }
 
-// spoolIgnored reports whether --history names another directory than --spool. That is no error,
+// spoolIgnored reports whether --history names another directory than --spool. That is allowed,
 // because b182346 ran with a HEADERGLASS_SPOOL that was left in its environment.
 func (c *sourceFlags) spoolIgnored() bool {
 	return c.Spool != "" && c.History != "" && filepath.Clean(c.Spool) != filepath.Clean(c.History)

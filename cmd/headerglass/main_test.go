@@ -27,7 +27,7 @@ func TestUsageErrors(t *testing.T) {
 		{"a pattern that must not fail", []string{"--queue", "a?", "--management", "http://h", "--exit-on-error"}, "--exit-on-error"},
 		{"a share above its number", []string{"--super-stream", "s", "--share", "6/5"}, `"6/5" is not a valid share: use K/N, such as 2/5`},
 		{"a share of none", []string{"--super-stream", "s", "--share", "0/3"}, `"0/3" is not a valid share`},
-		{"a share that is no number", []string{"--super-stream", "s", "--share", "x"}, `"x" is not a valid share`},
+		{"a share that is not a number", []string{"--super-stream", "s", "--share", "x"}, `"x" is not a valid share`},
 		{"a share with more behind it", []string{"--super-stream", "s", "--share", "1/3/5"}, `"1/3/5" is not a valid share`},
 		{"a share of nothing", []string{"--queue", "q", "--share", "1/3"}, "--share needs --super-stream"},
 		{"a super stream of no broker", []string{"--super-stream", "s", "--amqp", "http://u:hunter2@h/"}, "amqp"},

@@ -177,11 +177,11 @@ func TestNodePublishAndLake(t *testing.T) {
 	for name, rejected := range map[string]string{
 		"direct reply-to":        lineWith("x", "", textProperty("reply_to", "amq.rabbitmq.reply-to")),
 		"too large":              lineWith(strings.Repeat("x", 4097), ""),
-		"expiration is no time":  lineWith("x", "", textProperty("expiration", "soon")),
+		"invalid expiration":     lineWith("x", "", textProperty("expiration", "soon")),
 		"expiration is negative": lineWith("x", "", textProperty("expiration", "-1")),
 		"expiration is too far":  lineWith("x", "", textProperty("expiration", "315360000001")),
 		"another user":           lineWith("x", "", textProperty("user_id", "shop")),
-		"CC is no array":         lineWith("x", "", oneHeader("CC", 'S', "\x00\x00\x00\x01q")),
+		"CC is not an array":     lineWith("x", "", oneHeader("CC", 'S', "\x00\x00\x00\x01q")),
 		"truncated":              strings.Replace(lineWith("body", ""), "Ym9keQ==", "Ym8=", 1),
 	} {
 		t.Run("the neighbours go on/"+name, func(t *testing.T) {
