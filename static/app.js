@@ -15,7 +15,7 @@ function check(name, value) {
 }
 
 function set(name, value) {
-  const plain = { theme: "auto", density: "normal", zone: "page", keyboard: "on", bytes: "on" };
+  const plain = { theme: "auto", density: "normal", zone: "page", keyboard: "on", bytes: "on", sources: "line" };
   remember({ [name]: value });
   if (value === plain[name]) delete root.dataset[name];
   else root.dataset[name] = value;
@@ -77,6 +77,7 @@ const actions = {
   "copy-path": () => inspector.copyChosen("path") || nothing(),
   download: () => $("#download")?.click(),
   hex: () => {
+    $(`[data-shows]:not([data-shows="raw"]) [data-pane="headers"]`)?.click();
     $("[data-bytes] #fold")?.click();
     $("#hex")?.focus();
   },
@@ -137,6 +138,14 @@ on("click", "#fold", (_, button) => {
   set("bytes", root.dataset.bytes ? "on" : "off");
   button.ariaExpanded = !root.dataset.bytes;
 });
+
+on("click", "#details", () => set("sources", root.dataset.sources ? "line" : "table"));
+
+// Counts are renewed while a backlog arrives, unless somebody is typing.
+function reloadSoon() {
+  setTimeout(() => ($("input:focus") ? reloadSoon() : location.reload()), 1000);
+}
+if ("reload" in root.dataset) reloadSoon();
 
 on("click", ".range", () => import("./moment.js"));
 const widths = () => import("./widths.js");

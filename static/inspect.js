@@ -12,6 +12,7 @@ let part; // of the tree, that is shown
 
 /** Reads what the server drew; called for every message that is opened. */
 export function inspect() {
+  if ($(".panetabs")) import("./panes.js").then((panes) => panes.restorePane());
   refocus();
   const before = part;
   const state = new URLSearchParams(location.search);
@@ -330,37 +331,10 @@ export function verb(name) {
   return Boolean(link);
 }
 
-function textOf(row) {
-  const whole = $(".whole", row) || $(".value > .v, .value summary > .v", row);
-  if (!whole) return "";
-  if (whole.matches(".dump") || $(".dump", whole)) {
-    return [...whole.textContent.matchAll(/^(?:[0-9a-f]{4,}  )?((?:[0-9a-f]{2} ?)+)/gm)].map((m) => m[1].trim()).join(" ");
-  }
-  return whole.textContent;
-}
-
-/** Copies the value of a row: a lone one as it is shown, a table, an array and damage as bytes. */
-async function copyValue(row) {
-  const broken = row.classList.contains("broken");
-  if (!broken && !$(".type :is(.tag-F, .tag-A)", row)) {
-    if ($(".value .v", row)) copy(textOf(row), $(".v.cut", row) && !$(".whole", row) ? "Visible part of the value" : "Value");
-    else tell("This value is not stored");
-    return;
-  }
-  const { s, e } = nodes.find((n) => n.row === row);
-  let bytes = onPage(s) && onPage(e - 1) ? bytesOf(s, e - 1).match(/../g) : null;
-  const file = $("#download");
-  if (!bytes && file) {
-    const answer = await fetch(file.href).catch(() => null);
-    if (answer?.ok) bytes = Array.from(new Uint8Array(await answer.arrayBuffer()).slice(s, e), (b) => b.toString(16).padStart(2, "0"));
-  }
-  if (!bytes) {
-    tell("Not copied: its bytes are not on this page");
-    return;
-  }
-  // Before the value stands its tag, and before that a field's name.
-  if (!broken) bytes = bytes.slice($(".ix", row) ? 1 : 2 + parseInt(bytes[0], 16));
-  copy(bytes.join(" "), `${count(bytes.length, "byte")} as hex`);
+function copyValue(row) {
+  const { s, e } = nodes.find((n) => n.row === row) || {};
+  const digits = e && onPage(s) && onPage(e - 1) ? bytesOf(s, e - 1) : "";
+  import("./copy.js").then((values) => values.copyValue(row, digits));
 }
 
 export function copyChosen(what) {

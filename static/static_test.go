@@ -88,7 +88,8 @@ func TestEmbeddedFiles(t *testing.T) {
 // itself as they travel. The bound is on what is written here; htmx comes on top, complete.js comes
 // with the focus of the filter, marks.js with the first mark, lastcopy.js with an eviction,
 // onward.js with a search that takes long, views.js where something is watched, drop.js once the
-// page is there, moment.js with the sheet of times and widths.js with the heads of columns.
+// page is there, moment.js with the sheet of times, widths.js with the heads of columns, panes.js
+// with a message, and copy.js with the first copied value.
 func TestScriptsAreSmall(t *testing.T) {
 	a, err := New()
 	if err != nil {
@@ -97,6 +98,7 @@ func TestScriptsAreSmall(t *testing.T) {
 	sum := 0
 	later := []string{
 		"complete.js", "marks.js", "lastcopy.js", "onward.js", "views.js", "drop.js", "moment.js", "widths.js",
+		"panes.js", "copy.js",
 	}
 	for name, hashed := range a.hashed {
 		if path.Ext(name) == ".js" && path.Dir(name) == "." && !slices.Contains(later, name) {

@@ -58,7 +58,7 @@ func TestLayout(t *testing.T) {
 	size(1440, 900)
 	b.do(chromedp.Navigate(server.URL+"/message"), chromedp.WaitReady("#tree tr[tabindex='0']"))
 	is("rows of the strip", `new Set([...document.querySelectorAll(".strip > div")].map(e => e.offsetTop)).size`, "1")
-	is("a tag's name", `document.querySelector("#tree .kind").offsetWidth`, "1")
+	is("a tag's name", `document.querySelector("#tree .kind").offsetWidth > 20`, "true")
 	point("#tree tr[data-path='x-death[0].reason'] .value")
 	b.wait(`document.querySelector("#where").textContent.endsWith("x-death[0].reason")`)
 	is(
@@ -105,6 +105,7 @@ func TestLayout(t *testing.T) {
 
 	// Dumps in a narrow column are whole lines.
 	lines := `Math.round(document.querySelector("#tree tr[data-path='digest'] .dump").offsetHeight / 20)`
+	size(1920, 900)
 	is("lines of a dump", lines, "2")
 	size(375, 900)
 	is("lines of a narrow dump", lines, "4") // the bytes, and the characters under them
@@ -118,7 +119,7 @@ func TestLayout(t *testing.T) {
 	}
 	is(
 		"a tab in forced colours",
-		`[...document.querySelectorAll(".tabs a")].map(e => getComputedStyle(e).borderBottomColor === "rgb(255, 255, 255)").join()`,
+		`[...document.querySelectorAll(".headers .tabs a")].map(e => getComputedStyle(e).borderBottomColor === "rgb(255, 255, 255)").join()`,
 		"false,true,true",
 	)
 	is(

@@ -174,7 +174,7 @@ func TestNamesCanBePressedWhileDrawnAgain(t *testing.T) {
 	server := fixtureServer(t, feed.serve, feed.opens)
 	b.do(chromedp.Navigate(server.URL + "/list"))
 	<-feed.opens
-	const link = `(document.elementFromPoint(60, 350).closest("#names a.has")?.querySelector("bdi").textContent || "")`
+	const link = `(document.elementFromPoint(60, 400).closest("#names a.has")?.querySelector("bdi").textContent || "")`
 	for _, scrolled := range []string{"0", "200"} {
 		b.wait(`(keys.scrollTop = ` + scrolled + `) === keys.scrollTop && ` + link + ` !== ""`)
 		seen := b.text(`(window.met = null,
@@ -201,7 +201,7 @@ func TestTabStops(t *testing.T) {
 		t.Errorf("the list is skipped to by %s", got)
 	}
 	b.do(chromedp.Focus("#names a"))
-	for range 10 { // over eight properties
+	for range 11 { // over nine properties
 		b.keys(kb.ArrowDown)
 	}
 	b.keys(kb.ArrowUp)
@@ -376,7 +376,7 @@ func TestFocusFollowsVerbs(t *testing.T) {
 	b.waitAcross(`location.search === "?q=tenant" && document.activeElement.querySelector("bdi")?.textContent === "tenant"`)
 	b.do(chromedp.Navigate(server.URL + "/message"))
 	b.wait(`document.querySelector("#tree tr[tabindex='0']") !== null`)
-	b.do(chromedp.Focus(".props tr[data-path='$content_type'] .verbs a"))
+	b.do(chromedp.Click(`[data-pane="properties"]`), chromedp.Focus(".props tr[data-path='$content_type'] .verbs a"))
 	b.keys("f")
 	b.waitAcross(`location.search.startsWith("?q=%24content_type") && document.activeElement.closest("#rows") !== null`)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kinds"
+	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/contract"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/sources"
@@ -22,8 +23,8 @@ const kindsLonger = 10 * time.Second
 // serveKinds serves the kinds of messages that match, and what is different since a time or from
 // the messages of another filter.
 func (s *Server) serveKinds(w http.ResponseWriter, r *http.Request) error {
-	req, err := s.params.Parse(r)
-	if err != nil {
+	req, err := s.parsePage(r)
+	if err = cmp.Or(err, req.FilterErr); err != nil {
 		return err
 	}
 	limit := s.kindsLimit(&req)
@@ -41,7 +42,7 @@ func (s *Server) serveKinds(w http.ResponseWriter, r *http.Request) error {
 		Compared: against != nil, Complete: found.Complete,
 		Width: found.Width,
 	}
-	p.Title, p.Agreed = "Kinds", req.View.Agreed()
+	p.Title, p.Section, p.Agreed = "Breakdown", shell.SectionBreakdown, req.View.Agreed()
 	p.Groups, p.More = kinds.Group(kindsOf(found), p.Compared)
 	if against != nil {
 		changes, err := req.View.Changes(r.Context(), of, *against, req.Query.Request(), limit)

@@ -155,8 +155,8 @@ func TestKindsSayWhyMessagesDied(t *testing.T) {
 	}
 	page := f.get("/kinds").want(http.StatusOK)
 	got := strings.Join(strings.Fields(text(find(page.html(), "class", "why"))), " ")
-	if want := "Consumer errorsno such article 2 · 67%time-out 1 · 33%"; got != want {
+	if want := "Dead-letter reasonsexception 3 · 100% Consumer errorsno such article 2 · 67%time-out 1 · 33%"; got != want {
 		t.Errorf("it says %s, want %s", got, want)
 	}
-	page.wantText(`href="/?q=x-exception-message+%3D+%27time-out%27"`)
+	page.wantText(`href="/?q=%24failure.template+%3D+%27time-out%27"`)
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/listing"
+	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/preview"
@@ -28,9 +29,13 @@ import (
 // serveList serves the list of messages. A filter that does not compile is shown
 // in its place with status 400, to who reads pages.
 func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
-	req, err := s.parseListPage(r)
+	req, err := s.parsePage(r)
 	if err != nil {
 		return err
+	}
+	if first := s.firstPage(r, &req); first != "" {
+		http.Redirect(w, r, first, http.StatusSeeOther)
+		return nil
 	}
 	if word, ok := query.Lone(req.Q, req.View.Names()); ok && req.View.Kept() > 0 && !address.IsLong(req.Q) {
 		// No header has this name: it is looked for everywhere.
@@ -62,6 +67,7 @@ func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
 // the opened message; the zero Message opens none.
 func (s *Server) listPage(ctx context.Context, req params.Request, selected archive.Message) (listing.Page, error) {
 	p := listing.Page{Frame: s.frame(&req), Sources: s.overview()}
+	p.Section = shell.SectionMessages
 	p.Bar = listing.QueryBar{Query: req.Q, Run: s.run, Started: s.started}
 	if !s.cfg.NoExports {
 		p.Bar.Exports, p.Bar.ExportLimit = exportForms(), s.cfg.ExportLimit
@@ -309,6 +315,7 @@ func row(v sources.View, m archive.Message, req params.Request, scratch *query.S
 		Damaged:     marks.Damaged,
 		Duplicates:  marks.Duplicates,
 		Redacted:    m.Redacted(),
+		Left:        m.Left(),
 	}
 	if agreed := m.Origin().Contract; agreed != nil {
 		r.Violates, _ = agreed.Violates(m, req.DialectOf(m))

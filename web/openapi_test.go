@@ -97,6 +97,7 @@ func TestAnswersAreAsOpenAPISays(t *testing.T) {
 			}
 		})
 	}
+	f.archive.MarkLeft(func(seq uint64) bool { return seq == 1 })
 	holds("/api/messages", 200)
 	holds("/api/messages?explain=1&q=nosuchname%20%3D%20x", 200)
 	holds("/api/messages?cols=$exchange,$routing_key,$user_id,tenant,list,authorization,deep,when,long&limit=1000", 200)

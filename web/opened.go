@@ -30,7 +30,7 @@ import (
 // serveMessage serves one message: the whole page, or what stands in the inspector
 // when htmx asks for it.
 func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
-	req, err := s.params.ParseAnyFilter(r)
+	req, err := s.parsePage(r)
 	if err != nil {
 		return err
 	}
@@ -112,6 +112,7 @@ func (s *Server) factsOf(from sources.View, m archive.Message) facts.Message {
 		Received:      m.Received(),
 		DeliveryTag:   m.DeliveryTag(),
 		Redelivered:   m.Redelivered(),
+		Left:          m.Left(),
 		Exchange:      m.Exchange(),
 		RoutingKey:    m.RoutingKey(),
 		ConsumerTag:   m.ConsumerTag(),

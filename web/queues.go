@@ -5,6 +5,7 @@ import (
 	"crypto/subtle"
 	"errors"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/a-h/templ"
@@ -12,6 +13,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/queues"
+	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/internal/params"
 )
 
@@ -22,6 +24,8 @@ type Look struct {
 	// Stream: it is one, and From is where to begin: "first", "last" or "next".
 	Stream bool
 	From   string
+	// AcceptCount accepts source.RiskRedeliveryCount.
+	AcceptCount bool
 
 	Exchange, Key string // for copies; Queue is empty
 }
@@ -99,7 +103,7 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 		}
 	}
 	page := s.frame(&req)
-	page.Title = "Queues"
+	page.Title, page.Section = "Queues", shell.SectionQueues
 	if failed != nil {
 		return &shownError{failed, func(f failure) (templ.Component, error) {
 			p.Error = f.Msg
@@ -164,7 +168,8 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	}
 	form := r.PostForm
 	action := source.PeekAction(form.Get("do"))
-	steers := action == "more" || action == source.ScanAll || action == source.StopScan || action == source.Release
+	steers := slices.Contains(
+		[]source.PeekAction{"more", source.ScanAll, source.StopScan, source.Release, source.AcceptCount}, action)
 	if s.cfg.Pick == nil && !steers {
 		return errNoPick
 	}
@@ -176,7 +181,7 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	if steers {
 		return s.steerPeek(w, r, name, action)
 	}
-	look := Look{Queue: form.Get("queue")}
+	look := Look{Queue: form.Get("queue"), AcceptCount: form.Get("accept") == string(source.RiskRedeliveryCount)}
 	var err error
 	switch form.Get("do") {
 	case "end":
@@ -204,11 +209,12 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 		}
 		return s.queuesPage(w, r, look, look.Exchange != "", err)
 	}
+	s.awaitFirstMessages(r.Context(), name)
 	http.Redirect(w, r, links.OfSource(name), http.StatusSeeOther)
 	return nil
 }
 
-// steerPeek changes how far a source peeks, and leads back to its list.
+// steerPeek changes how far a source peeks, and leads back to the page that asked.
 func (s *Server) steerPeek(w http.ResponseWriter, r *http.Request, name string, action source.PeekAction) error {
 	req, err := s.params.ParseAnyFilter(r)
 	if err != nil {
@@ -224,6 +230,16 @@ func (s *Server) steerPeek(w http.ResponseWriter, r *http.Request, name string, 
 	}
 	links := s.links(&req)
 	links.Source = name
-	http.Redirect(w, r, links.Latest(), http.StatusSeeOther)
+	back := links.MessageList()
+	switch section := shell.Section(r.PostForm.Get("back")); {
+	case action == source.AcceptCount:
+		s.awaitFirstMessages(r.Context(), name)
+		back = links.OfSource(name)
+	case section == shell.SectionFailures:
+		back = links.Failures()
+	case section == shell.SectionBreakdown:
+		back = links.Kinds()
+	}
+	http.Redirect(w, r, back, http.StatusSeeOther)
 	return nil
 }

@@ -225,7 +225,7 @@ func TestLookOn(t *testing.T) {
 		t.Fatal("it was looked on for another page")
 	}
 	f.pick(nil, "do", "more", "source", "nowhere", "token", token).want(http.StatusConflict)
-	for name, leads := range map[string]string{"": "/", "orders": "/s/orders/"} {
+	for name, leads := range map[string]string{"": "/?view=list", "orders": "/s/orders/?view=list"} {
 		f.pick(nil, "do", "more", "source", name, "token", token).want(http.StatusSeeOther).wantHeader("Location", leads)
 	}
 	if asked != 2 {

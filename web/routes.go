@@ -52,7 +52,7 @@ func (s *Server) routes() []route {
 	pick := &api.Form{
 		Summary:  "Opens or closes a source, or scans, releases or rereads a queue",
 		Media:    "application/x-www-form-urlencoded",
-		Fields:   []string{"token", "do", "queue", "from", "exchange", "key", "source"},
+		Fields:   []string{"token", "do", "queue", "from", "exchange", "key", "source", "accept", "back"},
 		Redirect: "to the source, or back to the queues",
 	}
 	metrics := func(w http.ResponseWriter, r *http.Request) error {

@@ -266,7 +266,7 @@ func TestOverview(t *testing.T) {
 		{"/", "orders", "peek at queue orders|consuming|0/s|6|–|0|1"},
 		{"/", "payments.dlq", "peek at queue payments.dlq|window full|0/s|4|–|0|0"},
 		{"/", "audit", "copy of exchange audit|reconnecting|0/s|0|–|0|–"},
-		{"/s/orders/", "orders", "peek at queue orders|consuming|0/s|6|–|0|1"},
+		{"/s/orders/?view=list", "orders", "peek at queue orders|consuming|0/s|6|–|0|1"},
 	} {
 		t.Run(tt.path+tt.name, func(t *testing.T) {
 			page := string(f.in(t).get(tt.path, "Accept", "text/html").want(http.StatusOK).body)

@@ -38,7 +38,7 @@ func TestRowsTellMessagesApart(t *testing.T) {
 		)})
 	}
 	page := f.get("/").want(http.StatusOK)
-	if got, want := strings.Join(page.tellings()[:2], "|"), "globexN7|acmeN6"; got != want {
+	if got, want := strings.Join(page.tellings()[:2], "|"), "tenantglobexorderN7|tenantacmeorderN6"; got != want {
 		t.Errorf("the rows say %s, want %s", got, want)
 	}
 	page.wantText("(tenant, order)", "telling=tenant&amp;telling=order")

@@ -6,6 +6,7 @@ import (
 
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/saved"
+	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/watch"
 )
 
@@ -25,7 +26,7 @@ func (s *Server) serveViews(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	p := saved.Page{Frame: s.frame(&req)}
-	p.Title = "Views"
+	p.Title, p.Section = "Views", shell.SectionViews
 	for _, one := range s.cfg.Views {
 		if one.Last > 0 {
 			one.State.From = p.Now.Add(-one.Last)

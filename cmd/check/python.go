@@ -15,17 +15,29 @@ func lakeStep(soak bool) func(context.Context, io.Writer) error {
 	if soak {
 		packages, tests = append(packages, "pyspark==4.1.1"), "^Test(DuckDB|Pandas|Spark)"
 	}
-	return pythonStep(packages, "HEADERGLASS_LAKE", "-tags", "lake", "-run", tests, "./web/lake")
+	return pythonStep(packages, nil, "HEADERGLASS_LAKE", "-tags", "lake", "-run", tests, "./web/lake")
 }
 
-// workersStep has real Celery and Dramatiq workers fail tasks, and reads their dead-letter queues.
+// workersStep has real Celery, Dramatiq and Spring workers fail tasks, and reads their dead-letter queues.
 func workersStep() func(context.Context, io.Writer) error {
-	return pythonStep([]string{"celery==5.7.0", "dramatiq==2.2.1", "pika==1.5.2"},
-		"HEADERGLASS_VENV", "-tags", "workers", "-run", "^TestWorkers$", "./cmd/headerglass")
+	spring := func(ctx context.Context, out io.Writer, home string) error {
+		tools := []tool{
+			{"maven", []string{"mvn"}, "installing Spring AMQP"}, {"default-jdk-headless", []string{"javac"}, "a Spring listener"},
+		}
+		if err := installMissing(ctx, out, policyFile, tools); err != nil {
+			return err
+		}
+		return installJava(ctx, out, home)
+	}
+	return pythonStep([]string{"celery==5.7.0", "dramatiq==2.2.1", "pika==1.5.2"}, spring,
+		"HEADERGLASS_VENV", "-tags", "workers", "-run", "^TestWorkers", "./cmd/headerglass")
 }
 
 // pythonStep installs packages into a virtual environment, and runs go test with its path in a variable.
-func pythonStep(packages []string, variable string, args ...string) func(context.Context, io.Writer) error {
+// installMore, if set, adds other things to that directory.
+func pythonStep(
+	packages []string, installMore func(context.Context, io.Writer, string) error, variable string, args ...string,
+) func(context.Context, io.Writer) error {
 	return func(ctx context.Context, out io.Writer) error {
 		venv := tool{"python3-venv", []string{"/var/lib/dpkg/info/python3-venv.list"}, "installing Python packages"}
 		if err := installMissing(ctx, out, policyFile, append(testTools(), venv)); err != nil {
@@ -43,6 +55,11 @@ func pythonStep(packages []string, variable string, args ...string) func(context
 		} {
 			if err := run(ctx, out, nil, step[0], step[1:]...); err != nil {
 				return fmt.Errorf("installing %v: %w", packages, err)
+			}
+		}
+		if installMore != nil {
+			if err := installMore(ctx, out, home); err != nil {
+				return err
 			}
 		}
 		return goTest(ctx, out, []string{requireEnv, variable + "=" + home}, append([]string{"-count", "1"}, args...)...)

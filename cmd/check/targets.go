@@ -38,6 +38,8 @@ func timings() []figure {
 			ingest, "headers-only-x", atLeast, 5, "the same without bodies",
 			units("msgs/s-headers-only", "msgs/s-amqp091-go"),
 		},
+		{"BenchmarkBacklogScan", "scan/discard", atMost, 1.1, "scan of 100,000, time over a consumer's", units("s/scan", "s/discard")},
+		{"BenchmarkBacklogScan", "s/first-rows", atMost, 1, "seconds until its first rows", nil},
 		{columns + "count", "columns-x", atLeast, 50, "count by index, speed over a scan", scan},
 		{columns + "needle", "columns-x", atLeast, 500, "message id by index, speed over a scan", scan},
 		{columns + "header-needle", "columns-x", atLeast, 500, "header value by index, speed over a scan", scan},

@@ -56,7 +56,7 @@ func (o options) steps() []step {
 		{"lint", tierAll, "golangci-lint, ESLint and tsc on new files", checkLint},
 		{"test", tierQuick, "the tests of this tier", o.runTests},
 		{"lake", tierDefault, "DuckDB and pandas read and write Parquet", lakeStep(o.soak)},
-		{"workers", tierAll, "real Celery and Dramatiq workers fill dead-letter queues", workersStep()},
+		{"workers", tierAll, "real Celery, Dramatiq and Spring workers fill dead-letter queues", workersStep()},
 		{"race", tierAll, "every test that needs no browser, under the race detector", checkRaces},
 		{"brokers", tierAll, "the broker tests against RabbitMQ 4.0, 4.2 and Qpid Broker-J", checkBrokers},
 		{"siege", tierAll, "the overload test: bounded memory, and every page is served", checkSiege},

@@ -119,8 +119,8 @@ func (f configFile) known(where string, table map[string]any, names []string) er
 }
 
 // readings are the sources of the file. What the top of the file says of sources holds for each,
-// and so do the flags of the command line, which win.
-func (f configFile) readings(kctx *kong.Context) (list []supervisor.Spec, err error) {
+// and so do the flags of the command line, which win. complete is called with the flags of each table.
+func (f configFile) readings(kctx *kong.Context, complete func(*sourceFlags)) (list []supervisor.Spec, err error) {
 	c, err := f.read()
 	if err != nil {
 		return nil, err
@@ -131,7 +131,7 @@ func (f configFile) readings(kctx *kong.Context) (list []supervisor.Spec, err er
 		if name != "" {
 			where = fmt.Sprintf("source %q: ", name)
 		}
-		some, err := f.reading(where, name, table, c.top, kctx)
+		some, err := f.reading(where, name, table, c.top, kctx, complete)
 		if err != nil {
 			return nil, err
 		}
@@ -141,7 +141,7 @@ func (f configFile) readings(kctx *kong.Context) (list []supervisor.Spec, err er
 }
 
 func (f configFile) reading(
-	where, name string, table, top map[string]any, kctx *kong.Context,
+	where, name string, table, top map[string]any, kctx *kong.Context, complete func(*sourceFlags),
 ) ([]supervisor.Spec, error) {
 	var flags struct{ sourceFlags }
 	parser, err := newParser(&flags, kong.DefaultEnvars(envPrefix))
@@ -184,6 +184,7 @@ func (f configFile) reading(
 			}
 		}
 	}
+	complete(&flags.sourceFlags)
 	if err := flags.check(); err != nil {
 		return nil, f.wrong(where + err.Error())
 	}

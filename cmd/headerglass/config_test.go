@@ -24,7 +24,7 @@ func parseServe(args ...string) (c cli, list []string, err error) {
 	if err != nil {
 		return c, nil, err
 	}
-	all, err := c.Serve.all(kctx)
+	all, err := c.Serve.all(kctx, func(*sourceFlags) {})
 	if err == nil {
 		sup := supervisor.New(supervisor.Config{Memory: 1 << 30})
 		defer sup.Close()

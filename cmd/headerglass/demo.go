@@ -43,7 +43,7 @@ func (c *demoCmd) Run(ctx context.Context, std stdio) error {
 	defer endpoint.Close()
 	feedCtx, stopFeed := context.WithCancel(ctx)
 	fed := make(chan error, 1)
-	cfg := traffic.Config{Seed: c.Seed, Rate: c.Rate, Count: c.Messages}
+	cfg := traffic.Config{Seed: c.Seed, Rate: c.Rate, Count: c.Messages, Today: !c.Single}
 	readings := c.estate(endpoint)
 	if c.Single {
 		readings = []supervisor.Spec{c.queue(endpoint, demoQueue)}
@@ -79,10 +79,8 @@ func (c *demoCmd) reading(endpoint *demoserver.Server, cfg broker.Config) superv
 func (c *demoCmd) estate(endpoint *demoserver.Server) []supervisor.Spec {
 	stream := c.reading(endpoint, broker.Config{Mode: source.Stream, Queue: traffic.Events, Offset: "first"})
 	audit := c.reading(endpoint, broker.Config{Mode: source.Copy, Exchange: traffic.Audit})
-	return []supervisor.Spec{
-		c.queue(endpoint, traffic.Orders), c.queue(endpoint, traffic.Retry), c.queue(endpoint, traffic.Dead),
-		stream, audit,
-	}
+	dead := c.reading(endpoint, broker.Config{Mode: source.Peek, Queue: traffic.Dead, Window: 2 * traffic.MaxDeadLetters})
+	return []supervisor.Spec{c.queue(endpoint, traffic.Orders), c.queue(endpoint, traffic.Retry), dead, stream, audit}
 }
 
 // demoStatus draws the consumer of the built-in endpoint: what it acknowledges is nobody's.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -71,6 +72,7 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 		t.Fatal(err)
 	}
 	do(t, ctx, "open the list", chromedp.Navigate(site+"/"), chromedp.WaitVisible("#rows a"))
+	press(t, ctx, "Details")
 	const lines = `[...document.querySelectorAll("table.sources tbody tr")]`
 	until(t, ctx, "a line for each source: name, what is read, state", lines+`.map(
 		(r) => [...r.cells].slice(0, 3).map((c) => c.innerText.trim()).join(", ")).join("; ") ===
@@ -84,6 +86,8 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 		/^[\d,]+$/.test(r.cells[7].innerText) && /^(–|\d+)$/.test(r.cells[8].innerText))`)
 
 	do(t, ctx, "narrow to the dead letters", chromedp.Click(`table.sources tr:nth-child(3) a`))
+	until(t, ctx, "their causes", `location.pathname === "/s/orders.dlq/failures" && document.readyState === "complete"`)
+	press(t, ctx, "Messages")
 	until(t, ctx, "only they are listed", `location.pathname === "/s/orders.dlq/" &&
 		document.querySelector("#rows tr[data-seq]") !== null && [...document.querySelectorAll("#rows tr[data-seq]")].every((r) => r.dataset.seq.startsWith("orders.dlq:"))`)
 	until(t, ctx, "the scripts are there", `document.readyState === "complete"`)
@@ -125,10 +129,11 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 	until(t, ctx, "the whole comparison", `location.pathname === "/diff" &&
 		new URL(location).searchParams.getAll("m").length === 2`)
 
+	seq := fmt.Sprint(getJSON[struct{ Messages []struct{ Seq int } }](t, site+"/s/orders.dlq/api/messages?limit=1").Messages[0].Seq)
 	// From an opened message: its message id is followed by the link beside it.
-	do(t, ctx, "a dead letter", chromedp.Navigate(site+"/s/orders.dlq/m/1"), chromedp.WaitVisible(`#inspector .props`))
+	do(t, ctx, "a dead letter", chromedp.Navigate(site+"/s/orders.dlq/m/"+seq+"#h-properties"), chromedp.WaitVisible(`#inspector .props`))
 	do(t, ctx, "follow its message id", chromedp.Click(`.props tr[data-path="$message_id"] a.act`))
 	until(t, ctx, "its story", `location.pathname === "/" &&
-		document.querySelector("#rows tr.step + tr[data-seq='orders.dlq:1']") !== null`)
+		document.querySelector("#rows tr.step + tr[data-seq='orders.dlq:`+seq+`']") !== null`)
 	complaints.Check(t)
 }

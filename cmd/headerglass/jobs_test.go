@@ -217,8 +217,8 @@ func TestJobsTakeFewSteps(t *testing.T) {
 	}
 	job("kind and reason of dead letters", func(p *newcomer) {
 		p.click("orders.dlq")
-		p.click("Kinds")
-		p.sees("checkout", "OrderPlaced", "Dead-letter reasons", "expired", "timeout calling payments after 30s")
+		p.click("Breakdown")
+		p.sees("checkout", "OrderPlaced", "Dead-letter reasons", "rejected", "timeout calling payments after #")
 		p.within(2)
 	})
 	job("the headers of a dead letter", func(p *newcomer) {
@@ -258,7 +258,7 @@ func TestJobsTakeFewSteps(t *testing.T) {
 			`document.querySelector("#total strong")?.textContent.replace(/\D/g, "") === "1667"`)
 	})
 	job("what changed since 21:00", func(p *newcomer) {
-		p.click("Kinds")
+		p.click("Breakdown")
 		p.click("21:00")
 		p.sees("What changed since 21:00", "longstr", "appeared")
 		p.within(2)

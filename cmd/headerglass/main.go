@@ -1,6 +1,7 @@
 // Command headerglass shows the headers of AMQP 0-9-1 messages in a browser, byte for byte as they
 // were delivered.
 //
+//	headerglass URL [QUEUE]   a queue of a broker, or the list of its queues
 //	headerglass demo      a built-in broker endpoint with realistic traffic: nothing else is needed
 //	headerglass serve     read a queue, an exchange or a stream of a real broker (the default command)
 //	headerglass replay    the messages in exports and in captures of AMQP traffic, without a broker
@@ -112,18 +113,6 @@ func untilSignal() (context.Context, context.CancelFunc) {
 	return signal.NotifyContext(context.Background(), signals...)
 }
 
-// expandURL turns the short form "URL QUEUE" at the start of args into flags.
-func expandURL(args []string) []string {
-	if len(args) == 0 || !strings.HasPrefix(args[0], "amqp://") && !strings.HasPrefix(args[0], "amqps://") {
-		return args
-	}
-	flags, rest := []string{"--amqp", args[0]}, args[1:]
-	if len(rest) > 0 && !strings.HasPrefix(rest[0], "-") {
-		flags, rest = append(flags, "--queue", rest[0]), rest[1:]
-	}
-	return append(flags, rest...)
-}
-
 // run is main without the process: it parses args, runs the command and returns the exit code.
 func run(ctx context.Context, args []string, std stdio) int {
 	dropEmptyEnv()
@@ -156,14 +145,15 @@ func run(ctx context.Context, args []string, std stdio) int {
 		_ = printUsage(parser)
 		return exitUsage
 	}
-	kctx, err := parser.Parse(expandURL(args))
+	expanded, form := expandURL(args)
+	kctx, err := parser.Parse(expanded)
 	secrets.learnFlags(parser.Model.Node)
 	if helped {
 		return exitOK
 	}
 	if err == nil {
 		kctx.BindTo(ctx, (*context.Context)(nil))
-		err = kctx.Run(std)
+		err = kctx.Run(std, form)
 	}
 	var code exitCode
 	switch {

@@ -69,7 +69,7 @@ func pickFromPage(t *testing.T, p *publishing) {
 	if err := browsertest.Viewport(ctx, 1440, 900, "light"); err != nil {
 		t.Fatal(err)
 	}
-	do(t, ctx, "open the list", chromedp.Navigate(site+"/"))
+	do(t, ctx, "open the list", chromedp.Navigate(site+"/?view=list"))
 	until(t, ctx, "nothing is read yet", `document.body.textContent.includes("No source is open")`)
 	press(t, ctx, "Queues")
 	until(t, ctx, "the queues are listed", `location.pathname === "/queues" && document.readyState === "complete"`)

@@ -39,7 +39,7 @@ func startReleased(t *testing.T, env []string, args ...string) *child {
 	}, args...)
 }
 
-func noError(t *testing.T, err error) {
+func noError(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)

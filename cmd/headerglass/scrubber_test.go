@@ -62,7 +62,7 @@ func TestScrubber_LogShowsNoSecretFromAFile(t *testing.T) {
 	}
 	ctx, err := parser.Parse(args)
 	if err == nil {
-		_, err = c.Serve.Config.readings(ctx)
+		_, err = c.Serve.Config.readings(ctx, func(*sourceFlags) {})
 	}
 	if err != nil {
 		t.Fatal(err)

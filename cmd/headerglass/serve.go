@@ -20,9 +20,11 @@ type sourceFlags struct {
 	namedFlags      `group:"Sources:"`
 	modeFlags       `group:"Reading:"`
 	connectionFlags `group:"Broker:"`
-	Management      secret `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672, or @FILE. Enables the queue list, patterns and a fuller preflight check."`
+	Management      secret `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672, or @FILE; auto looks for it on the broker's host, and off does not. Enables the queue list, patterns and a fuller preflight check."`
 	historyFlags    `group:"Storage:"`
 	spoolFlags
+
+	asks bool // the page may accept that a peek counts as a delivery
 }
 
 // namedFlags name what is read.
@@ -52,7 +54,7 @@ type modeFlags struct {
 type serveCmd struct {
 	sourceFlags
 	Config      configFile `group:"Sources:" placeholder:"FILE" help:"TOML file with flags as top-level keys and sources as [[source]] tables. The command line and the environment override it."`
-	Pick        bool       `group:"Sources:" help:"Allow users of the page to open queues (peek only), streams and exchange copies, each for at most --hold. Needs --management."`
+	Pick        bool       `group:"Sources:" help:"Allow users of the page to open queues (peek only), streams and exchange copies, each for at most --hold."`
 	ExitOnError bool       `group:"Broker:" help:"Exit with code 1 at the first error instead of retrying."`
 	explorerFlags
 }
@@ -83,7 +85,8 @@ func (c *sourceFlags) check() error {
 	switch {
 	case !c.named():
 		return usageError{
-			"no source given: add --queue NAME, --stream NAME or --exchange NAME; headerglass demo needs no broker",
+			"no source given: add --queue NAME, --stream NAME or --exchange NAME, or choose one on the page with " +
+				"headerglass amqp://user:password@host/vhost (elsewhere than on loopback, add --pick); headerglass demo needs no broker",
 		}
 	case pattern >= 0 && c.Management.value == "":
 		return usageError{fmt.Sprintf("Queue patterns require --management URL. (--queue %s is a pattern.)", c.Queue[pattern])}
@@ -184,6 +187,7 @@ func (c *sourceFlags) spec(cfg broker.Config, exchange, key string) supervisor.S
 func (c *sourceFlags) config() broker.Config {
 	cfg := broker.Config{
 		Snapshot:              c.Mode == "snapshot",
+		Asks:                  c.asks,
 		Hold:                  c.Hold,
 		Prefetch:              c.Prefetch,
 		AcceptLoss:            c.AcceptLoss,
@@ -198,9 +202,17 @@ func (c *sourceFlags) config() broker.Config {
 }
 
 // Run shows what is read until a signal arrives.
-func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error {
+func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form urlForm) error {
 	c.warnOfIgnoredSpool(std.err)
-	list, err := c.all(kctx)
+	if form {
+		c.applyURLForm()
+	}
+	log, asks := c.logger(std.err), c.asks || c.Pick
+	complete := func(f *sourceFlags) {
+		f.asks, f.Management.value = asks, resolveManagement(ctx, f.Management.value, &f.connectionFlags, log)
+	}
+	complete(&c.sourceFlags)
+	list, err := c.all(kctx, complete)
 	if err != nil {
 		return err
 	}
@@ -212,21 +224,19 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error
 		}
 	}
 	x := exploration{specs: list, pick: c.Pick}
-	if c.Management.value != "" {
+	if c.Management.value != "" || c.Pick {
 		x.listed = new(c.config())
-	} else if c.Pick {
-		return usageError{"--pick requires --management URL"}
 	}
 	return c.explore(ctx, std, x)
 }
 
 // all are the sources that the flags and the file name.
-func (c *serveCmd) all(kctx *kong.Context) (list []supervisor.Spec, err error) {
+func (c *serveCmd) all(kctx *kong.Context, complete func(*sourceFlags)) (list []supervisor.Spec, err error) {
 	if c.Share.of > 0 && len(c.SuperStream) == 0 && c.Config == "" {
 		return nil, usageError{"--share needs --super-stream"}
 	}
 	if c.Config != "" {
-		if list, err = c.Config.readings(kctx); err != nil {
+		if list, err = c.Config.readings(kctx, complete); err != nil {
 			return nil, err
 		}
 	}

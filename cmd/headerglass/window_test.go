@@ -24,7 +24,7 @@ func TestWindow(t *testing.T) {
 		var c cli
 		parser, err := newParser(&c)
 		if err == nil {
-			_, err = parser.Parse(expandURL(strings.Fields("amqp://broker orders " + flags)))
+			_, err = parser.Parse(expanded(strings.Fields("amqp://broker orders " + flags)))
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -32,6 +32,40 @@ func TestWindow(t *testing.T) {
 		cfg := c.Serve.readings()[0].Broker
 		if got := (reach{cfg.Window, cfg.Scan, cfg.Snapshot}); got != want || cfg.Queue != "orders" {
 			t.Errorf("%q: %+v of queue %q, want %+v", flags, got, cfg.Queue, want)
+		}
+	}
+}
+
+func expanded(args []string) []string {
+	flags, _ := expandURL(args)
+	return flags
+}
+
+func TestURLFormImpliesPickOnlyOnAPrivatePage(t *testing.T) {
+	for line, want := range map[string]struct{ pick, asks bool }{
+		"amqp://h":                                   {true, true},
+		"serve --listen localhost:1 amqp://h":        {true, true},
+		"amqp://h q":                                 {false, true},
+		"amqp://h --allow-host hg.example":           {},
+		"amqp://h --trusted-proxy 10.0.0.0/8":        {},
+		"amqp://h --token-file main.go":              {},
+		"amqp://h --listen :8080 --allow-anonymous":  {},
+		"--amqp amqp://h --queue q --management off": {},
+	} {
+		var c cli
+		parser, err := newParser(&c)
+		if err != nil {
+			t.Fatal(err)
+		}
+		args, form := expandURL(strings.Fields(line))
+		if _, err := parser.Parse(args); err != nil {
+			t.Fatalf("%s: %v", line, err)
+		}
+		if form {
+			c.Serve.applyURLForm()
+		}
+		if c.Serve.Pick != want.pick || c.Serve.asks != want.asks {
+			t.Errorf("%s: pick %t, asks %t", line, c.Serve.Pick, c.Serve.asks)
 		}
 	}
 }

@@ -10,16 +10,46 @@ import (
 	"testing"
 )
 
-// TestWorkers reads what real Dramatiq and Celery workers leave in their dead-letter queues. The step
-// "workers" of cmd/check installs them.
-func TestWorkers(t *testing.T) {
-	p := startPublishing(t)
-	p.fill(t, "mail.dlq", false, nil, 0)
-	python := filepath.Join(os.Getenv("HEADERGLASS_VENV"), "bin", "python")
-	// #nosec G204 G702 -- the check's own interpreter
-	if out, err := exec.CommandContext(t.Context(), python, "testdata/workers.py", p.url).CombinedOutput(); err != nil {
+// python runs a script of testdata with the broker's URL, and returns its output. The step "workers" of
+// cmd/check installs the clients.
+func (p *publishing) python(t *testing.T, script string, args ...string) string {
+	t.Helper()
+	return output(t, filepath.Join(os.Getenv("HEADERGLASS_VENV"), "bin", "python"), append([]string{"testdata/" + script, p.url}, args...)...)
+}
+
+func (p *publishing) spring(t *testing.T, mode string) string {
+	t.Helper()
+	return output(t, "java", "-cp", filepath.Join(os.Getenv("HEADERGLASS_VENV"), "spring", "*"), "testdata/SpringWorker.java", p.url, mode)
+}
+
+func output(t *testing.T, program string, args ...string) string {
+	t.Helper()
+	out, err := exec.CommandContext(t.Context(), program, args...).CombinedOutput() // #nosec G204 G702 -- the check's own
+	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
+	return string(out)
+}
+
+func TestWorkersBacklogFromTheBrokersURL(t *testing.T) {
+	for kind, args := range deadLetterQueueKinds() {
+		t.Run(kind, func(t *testing.T) {
+			p := startPublishing(t)
+			p.declareBacklog(t, args)
+			p.python(t, "backlog.py")
+			p.backlogFromURL(t, kind == "quorum")
+		})
+	}
+}
+
+// TestWorkers reads what real Dramatiq, Celery and Spring workers leave in their dead-letter queues.
+func TestWorkers(t *testing.T) {
+	p := startPublishing(t)
+	for _, queue := range []string{"mail.dlq", "invoices", "invoices.dlq"} {
+		p.fill(t, queue, false, nil, 0)
+	}
+	p.python(t, "workers.py")
+	p.spring(t, "broken")
 	type cause struct {
 		Reason, Queue, Type, Message string
 		Count                        int
@@ -31,6 +61,7 @@ func TestWorkers(t *testing.T) {
 	}{
 		{"billing.XQ", "dramatiq", "", 2, cause{"rejected", "billing", "LookupError", "order # not found", 3}},
 		{"mail.dlq", "celery", "@", 3, cause{"rejected", "mail", "", "", 3}},
+		{"invoices.dlq", "spring", "", 0, cause{"exception", "", "java.lang.IllegalStateException", "order # not found", 3}},
 	} {
 		p.untilWaiting(t, tc.queue, 3)
 		site, end := startPicking(t, p.url, tc.queue)

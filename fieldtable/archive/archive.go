@@ -53,6 +53,7 @@ func (c Config) withDefaults() Config {
 		c.Pool = NewPool(cmp.Or(c.MaxBytes, DefaultMaxBytes))
 	}
 	c.Origin.redacts = c.Redact != nil
+	c.Origin.left = new(atomic.Pointer[func(uint64) bool])
 	c.BodyLimit = max(cmp.Or(c.BodyLimit, DefaultBodyLimit), 0)
 	if c.Dialect == nil {
 		c.Dialect = fieldtable.Lenient()

@@ -1,6 +1,10 @@
 package archive
 
-import "github.com/headerglass/headerglass/fieldtable"
+import (
+	"sync/atomic"
+
+	"github.com/headerglass/headerglass/fieldtable"
+)
 
 // Origin is where the messages of an archive come from.
 type Origin struct {
@@ -13,7 +17,8 @@ type Origin struct {
 	// Contract is what the headers of the messages were agreed to be; nil: nothing was.
 	Contract Contract
 
-	redacts bool // the archive has a Config.Redact
+	redacts bool                                   // the archive has a Config.Redact
+	left    *atomic.Pointer[func(seq uint64) bool] // see Archive.MarkLeft
 }
 
 // Redacts reports whether the archive that the messages are in has a Config.Redact. o may be nil.

@@ -150,3 +150,6 @@ func FailureOf(m archive.Message, d *fieldtable.Dialect) *Failure {
 		Time: f.Time, Attempts: f.Attempts,
 	}
 }
+
+// MarksFailure reports whether messages with a header of this name record a failure.
+func MarksFailure(header string) bool { return failure.Marks(header) }

@@ -65,6 +65,9 @@ func properties() []property {
 				bool:  m.Redelivered(),
 			}
 		}),
+		fact("left", propertyBool, "a later peek no longer found it in its queue", func(m *archive.Message, d *datum) {
+			*d = datum{class: classBool, bool: m.Left()}
+		}),
 		fact(
 			"received",
 			propertyTime,

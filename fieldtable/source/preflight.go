@@ -69,6 +69,17 @@ func (p Preflight) Warnings() (texts []string) {
 	return texts
 }
 
+// Confirmable reports whether the only refusal is that a peek counts toward a known delivery limit,
+// which a page may ask the user about.
+func (p Preflight) Confirmable() bool {
+	for _, f := range p.Findings {
+		if f.Verdict == Refuse && f.Risk != RiskRedeliveryCount {
+			return false
+		}
+	}
+	return p.Verdict == Refuse
+}
+
 // Harmless reports whether the check has run and found no risk.
 func (p Preflight) Harmless() bool {
 	for _, f := range p.Findings {

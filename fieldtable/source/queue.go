@@ -24,6 +24,8 @@ type Queue struct {
 	// Delays is set for a delay queue: one with a message TTL, a dead-letter exchange and no known
 	// consumer.
 	Delays bool
+	// HoldsDeadLetters is set if it is named like a dead-letter queue, or is where dead letters end up.
+	HoldsDeadLetters bool
 	// These are set where the broker did not report Ready and Unacknowledged, Consumers, the rates,
 	// or the policy with all that follows from it. The zero values then mean nothing.
 	DepthUnknown, ConsumersUnknown, RatesUnknown, PolicyUnknown bool
@@ -38,4 +40,6 @@ type Queues struct {
 	List  []Queue // by name
 	// Matching is how many there are of such a name, Total how many in all.
 	Matching, Total int
+	// Unlisted is set if there is no management API to ask.
+	Unlisted bool
 }

@@ -6,6 +6,8 @@ type Scan struct {
 	Offered, Running bool
 	// Releasable says that Release would requeue something.
 	Releasable bool
+	// Asking says that peek reads nothing until AcceptCount.
+	Asking bool
 	// BrokerBytes estimates the broker's memory for holding the whole queue unacked.
 	BrokerBytes uint64
 }
@@ -18,4 +20,19 @@ const (
 	ScanAll  PeekAction = "scan"    // read the whole queue
 	StopScan PeekAction = "stop"    // read no further, and keep holding what was read
 	Release  PeekAction = "release" // requeue everything, and read again only on request
+	// AcceptCount accepts RiskRedeliveryCount.
+	AcceptCount PeekAction = "accept"
 )
+
+// Loading reports whether messages that already exist are still being read, so that an answer about
+// them is about to change.
+func (s Status) Loading() bool {
+	switch s.State {
+	case Idle, Connecting, Replaying:
+		return s.Error == ""
+	case Consuming, WindowFull:
+		filling := s.State == Consuming && s.Unread > 0 && s.Consumers == 0
+		return s.Behind || s.Scan.Running || s.Mode == Peek && filling
+	}
+	return false
+}

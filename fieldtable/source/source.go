@@ -61,6 +61,10 @@ type Status struct {
 	// Unread is how many messages of Depth have not been delivered here.
 	Unread uint64
 	Scan   Scan
+	// Left is how many stored messages the last complete peek no longer found in the queue.
+	Left uint64
+	// Behind is set until a stream has been read to its end for the first time.
+	Behind bool
 
 	// Browsing says that Peek takes nothing: the broker shows messages without delivering them.
 	Browsing bool

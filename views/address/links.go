@@ -104,6 +104,15 @@ func (l Links) List() string { return l.url(l.list(PathList), l.State.inList()) 
 // Latest is the newest page under the current filter.
 func (l Links) Latest() string { return l.url(l.list(PathList), l.State.fromStart()) }
 
+// MessageList is Latest, but never the bare URL, which leads a browser to a source's first page.
+func (l Links) MessageList() string {
+	link := l.Latest()
+	if !strings.Contains(link, "?") {
+		link += "?view=list"
+	}
+	return link
+}
+
 // Older is the page of messages before a place.
 func (l Links) Older(than Cursor) string {
 	q := l.State.fromStart()

@@ -19,6 +19,7 @@ type Message struct {
 	Seq         uint64
 	Received    time.Time
 	DeliveryTag uint64
+	Left        bool // it is no longer in its queue
 	Redelivered bool
 	Exchange    []byte
 	RoutingKey  []byte

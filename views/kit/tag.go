@@ -21,9 +21,10 @@ func TagLetter(tag byte) string {
 // class V.
 func TagClass(tag byte) string { return ValueClass(fieldtable.Lenient().Kind(tag)) }
 
-// TagBadge is the letter of a tag in the colour of its type.
+// TagBadge is the letter of a tag in the colour of its type. Where there is room, CSS adds the type's name.
 func TagBadge(tag byte) templ.Component {
-	return templ.Raw(`<b class="tag tag-` + TagClass(tag) + `">` + html.EscapeString(TagLetter(tag)) + `</b>`)
+	return templ.Raw(`<b class="tag tag-` + TagClass(tag) + `" data-type="` + html.EscapeString(TagName(tag)) + `">` +
+		html.EscapeString(TagLetter(tag)) + `</b>`)
 }
 
 // TagName is the type that a tag stands for where only the tag is known.

@@ -96,6 +96,7 @@ type Row struct {
 	Damaged     bool         // somewhere in the table or in the other properties
 	Duplicates  bool         // a name more than once at top level
 	Redacted    bool         // stored without some of its values
+	Left        bool         // it is no longer in its queue
 	Violates    bool         // its headers are not as agreed
 	Undecided   bool         // listed although the filter cannot decide it
 	Keys        []string     // the first few names, a preview; nil leaves it out
@@ -149,7 +150,7 @@ const cellTime = "2006-01-02 15:04:05"
 func (l *List) columnClass(i int) string {
 	const tag = 3 // letters that a type's mark takes the room of
 	c := l.Columns[i]
-	most := utf8.RuneCountInString(c.Path) + tag*(len(c.Tags)+1) // with the way to drop it
+	most := utf8.RuneCountInString(columnLabel(c.Path)) + tag*(len(c.Tags)+1) // with the way to drop it
 	for _, r := range l.Rows {
 		if !r.moment(i).IsZero() {
 			most = max(most, tag+len(cellTime))
@@ -158,6 +159,21 @@ func (l *List) columnClass(i int) string {
 		}
 	}
 	return "col " + widthClass(float64(most)*cellRune, widthLeast)
+}
+
+// columnLabel is the heading of a column.
+func columnLabel(path string) string {
+	switch path {
+	case "$failure.reason":
+		return "Reason"
+	case "$failure.queue":
+		return "Origin"
+	case "$failure.message":
+		return "Exception"
+	case "$failure.attempts":
+		return "Attempts"
+	}
+	return path
 }
 
 // routeClass is the class of the column of routes, as wide as those of the page need.
@@ -188,7 +204,7 @@ func (l *List) alike() bool {
 // marked reports whether a row has a mark, whose word needs room.
 func (l *List) marked() bool {
 	return slices.ContainsFunc(l.Rows, func(r Row) bool {
-		return r.Undecided || r.Damaged || r.Violates || r.Duplicates || r.Redelivered || r.Redacted
+		return r.Undecided || r.Damaged || r.Violates || r.Duplicates || r.Redelivered || r.Redacted || r.Left
 	})
 }
 

@@ -49,9 +49,9 @@ func (k KeyList) properties() []offeredProperty {
 		{"$type", "type"}, {"$app_id", "app_id"}, {"$user_id", "user_id"}, {"$content_type", "content_type"},
 		{"$exchange", "exchange"}, {"$routing_key", "routing key"},
 	}...)
-	if slices.ContainsFunc(k.Keys, func(c archive.KeyCount) bool { return c.Key == "x-death" }) {
-		offered = append(offered,
-			offeredProperty{"x-death[0].queue", "death queue"}, offeredProperty{"x-death[0].reason", "death reason"})
+	if slices.ContainsFunc(k.Keys, func(c archive.KeyCount) bool { return query.MarksFailure(c.Key) }) {
+		offered = append(offered, offeredProperty{"$failure.queue", "origin queue"},
+			offeredProperty{"$failure.reason", "failure reason"}, offeredProperty{"$failure.type", "exception"})
 	}
 	return offered
 }

@@ -10,7 +10,7 @@ import (
 // Pack is the software whose headers stand together in the order "by pack".
 type Pack uint8
 
-// The packs, in the order they are shown in.
+// The packs.
 const (
 	PackRabbitMQ Pack = iota
 	PackCelery
@@ -19,12 +19,25 @@ const (
 	PackSpring
 	PackTracing
 	PackOther
+	// PackCloudEvents follows PackOther, whose released value must not change.
+	PackCloudEvents
 	packs
 )
 
 func (p Pack) String() string {
-	names := [...]string{"RabbitMQ", "Celery", "MassTransit", "NServiceBus", "Spring", "Tracing", "Other"}
-	return names[min(p, PackOther)]
+	names := [...]string{"RabbitMQ", "Celery", "MassTransit", "NServiceBus", "Spring", "Tracing", "Other", "CloudEvents"}
+	if p >= packs {
+		p = PackOther
+	}
+	return names[p]
+}
+
+// rank is the order in which packs are shown.
+func (p Pack) rank() int {
+	if p == PackOther {
+		return int(packs)
+	}
+	return int(p)
 }
 
 // packOf says who sets a header of this name, as far as names tell. celery says that the table is
@@ -44,6 +57,8 @@ func packOf(name []byte, celery bool) Pack {
 	case slices.Contains([]string{"traceparent", "tracestate", "baggage", "b3", "uber-trace-id"}, lower),
 		strings.HasPrefix(lower, "x-b3-"):
 		return PackTracing
+	case begins("cloudEvents:", "cloudEvents_"):
+		return PackCloudEvents
 	case begins("MT-"):
 		return PackMassTransit
 	case begins("NServiceBus.", "$.diagnostics."):
@@ -84,7 +99,7 @@ func byPack(s fieldtable.Scanner, fields []fieldtable.Field) (of []Pack, counts 
 	celery := isCelery(s)
 	slices.SortStableFunc(
 		fields,
-		func(a, b fieldtable.Field) int { return int(packOf(a.Name, celery)) - int(packOf(b.Name, celery)) },
+		func(a, b fieldtable.Field) int { return packOf(a.Name, celery).rank() - packOf(b.Name, celery).rank() },
 	)
 	of = make([]Pack, len(fields))
 	for i, f := range fields {

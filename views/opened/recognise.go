@@ -27,6 +27,9 @@ func recognise(name, s []byte, now time.Time, traceURL string) []Note {
 	if n, ok := traceContext(strings.ToLower(string(name)), string(s), traceURL); ok {
 		return n
 	}
+	if isPrintedObject(string(s)) {
+		return []Note{{Text: "the publisher printed an object instead of its value", Guess: true}}
+	}
 	if note, ok := uuidNote(s); ok {
 		return []Note{note}
 	}

@@ -2,7 +2,9 @@
 package queues
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -56,6 +58,17 @@ func (p Page) count() string {
 		return kit.Num(shown) + of
 	}
 	return kit.Plural(p.Total, "queue")
+}
+
+// deadLettersFirst returns the dead-letter queues, the fullest first, and then the others by name.
+func (p Page) deadLettersFirst() []source.Queue {
+	rank := func(q source.Queue) int64 {
+		if !q.HoldsDeadLetters {
+			return -1
+		}
+		return q.Ready + q.Unacknowledged
+	}
+	return slices.SortedStableFunc(slices.Values(p.List), func(a, b source.Queue) int { return cmp.Compare(rank(b), rank(a)) })
 }
 
 // told returns text, or "unknown" for a value that the broker did not report.
@@ -132,6 +145,7 @@ func (p *Pick) refused(q source.Queue, checked source.Preflight) string {
 	switch {
 	case p.full():
 		return fmt.Sprintf("%s are open from this page, which is the limit. Close one first.", kit.Plural(p.Most, "source"))
+	case checked.Confirmable():
 	case checked.Verdict != "":
 		return checked.Refusal
 	case q.Counts() && q.Type != "stream" && !p.Counted:

@@ -12,12 +12,30 @@ import (
 
 // Frame is what stands around every page.
 type Frame struct {
-	Title  string         // before " · headerglass"; "" = the queue's name
-	Links  address.Links  // what every URL on the page is built from
-	Assets *static.Assets // hashed URLs of the scripts and styles; nil draws the page without them
-	Broker source.Status
-	Queues bool      // the broker's queues can be listed
-	Token  string    // goes with forms that change something; "": there is none on the page
-	Watch  bool      // something is watched
-	Now    time.Time // what relative times count from; zero leaves them out
+	Title   string         // before " · headerglass"; "" = the queue's name
+	Section Section        // of the navigation; "": none
+	Links   address.Links  // what every URL on the page is built from
+	Assets  *static.Assets // hashed URLs of the scripts and styles; nil draws the page without them
+	Broker  source.Status
+	Queues  bool      // the broker's queues can be listed
+	Token   string    // goes with forms that change something; "": there is none on the page
+	Watch   bool      // something is watched
+	Now     time.Time // what relative times count from; zero leaves them out
+}
+
+// Section is an entry of the navigation.
+type Section string
+
+// The sections that have a page.
+const (
+	SectionMessages  Section = "messages"
+	SectionFailures  Section = "failures"
+	SectionBreakdown Section = "breakdown"
+	SectionQueues    Section = "queues"
+	SectionViews     Section = "views"
+)
+
+// reloads reports whether the page's counts are about to change, and no live feed updates them.
+func (p Frame) reloads() bool {
+	return (p.Section == SectionFailures || p.Section == SectionBreakdown) && p.Broker.Loading()
 }

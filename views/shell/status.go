@@ -52,6 +52,12 @@ func conductOf(s source.Status) conduct {
 		if s.Released {
 			c.badge = "peek: released, holds nothing"
 		}
+		if s.Scan.Asking {
+			c.badge = "peek: not started"
+		}
+		if s.DeliveryLimit > 0 && s.Stored+s.Known > 0 {
+			c.badge += " · delivery " + kit.Num(s.DeliveryCount+1) + " of " + kit.Num(s.DeliveryLimit)
+		}
 		if s.Browsing {
 			c.badge = "peek: takes nothing"
 			c.doing = "The broker supports browsing: no message is removed or counted as delivered, and other " +
@@ -103,7 +109,7 @@ func conductOf(s source.Status) conduct {
 		c.doing = "This process generates the messages and reads them from a built-in AMQP endpoint. " +
 			"No broker is connected and no queue is touched."
 	}
-	if s.Preflight.Verdict == source.Refuse {
+	if s.Preflight.Verdict == source.Refuse && !s.Scan.Asking {
 		c.badge, c.doing, c.exit = string(s.Mode)+": refused", "The preflight check refused to read this source.", ""
 	}
 	if s.Consumers > 0 && s.Mode.Shared() {
@@ -273,6 +279,8 @@ func withDepth(s source.Status) source.Status {
 // CoverageWords say which part of a queue was not read. They are empty if there is none.
 func CoverageWords(s source.Status) string {
 	switch s = withDepth(s); {
+	case s.Behind && s.Error == "":
+		return "The stream is still being read: its newest messages were not searched."
 	case s.Unread == 0 || s.Mode != source.Peek && s.Mode != "":
 		return ""
 	case s.Depth <= s.Unread: // several sources, or none of its messages has arrived

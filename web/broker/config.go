@@ -92,6 +92,8 @@ type Config struct {
 	AcceptLoss bool
 	// AcceptRedeliveryCount lets peek read queues that count deliveries: quorum queues.
 	AcceptRedeliveryCount bool
+	// Asks makes peek wait for source.AcceptCount where only AcceptRedeliveryCount is missing.
+	Asks bool
 	// Accept lists the risks that the preflight check lets pass. AcceptLoss and
 	// AcceptRedeliveryCount are the same as source.RiskLoss and source.RiskRedeliveryCount here.
 	Accept []source.Risk

@@ -192,6 +192,12 @@ func (c *Consumer) Run(ctx context.Context) error {
 		if e == nil {
 			e = &Error{Kind: KindLost, Msg: "the connection ended"}
 		}
+		if c.cfg.Asks && !c.cfg.ExitOnError && e.final() && c.Status().Preflight.Confirmable() {
+			if !c.awaitConsent(ctx) {
+				return nil
+			}
+			continue
+		}
 		v := c.ended(a, e)
 		c.rememberStop(a, v)
 		c.seek.ended(a, e)

@@ -23,9 +23,12 @@ func (d *deduplicator) duplicate(print uint64, cycle uint32, redelivered bool, a
 }
 
 // stored records that a message which was no duplicate is now stored.
-func (d *deduplicator) stored(print, tag uint64) {
-	if d.before.recent != nil {
+func (d *deduplicator) stored(print, tag, seq uint64) {
+	switch {
+	case d.before.recent != nil:
 		d.before.recent.stored(print, tag)
+	case d.before.seen != nil:
+		d.before.seen.locate(print, seq)
 	}
 }
 

@@ -54,14 +54,8 @@ func (m *memoryStore) body(chunk []byte) {
 
 func (m *memoryStore) end(tag uint64, redelivered bool) {
 	counts := m.sink.counts
-	switch {
-	case m.place.skipped():
-	case m.known(tag, redelivered):
-		m.writer.Abort()
-		counts.known.Add(1)
-	default:
-		m.writer.Commit()
-		counts.stored.Add(1)
+	if !m.place.skipped() {
+		m.commit(tag, redelivered)
 	}
 	if m.mode == source.Stream {
 		m.before.stream.passed(m.place, counts)
@@ -69,17 +63,18 @@ func (m *memoryStore) end(tag uint64, redelivered bool) {
 	m.sink.dealt(tag)
 }
 
-// known reports whether the message that has just arrived was stored before, and remembers it.
-func (m *memoryStore) known(tag uint64, redelivered bool) bool {
-	if m.before.print == nil {
-		return false
+// commit stores the message that has just arrived, unless it was stored before.
+func (m *memoryStore) commit(tag uint64, redelivered bool) {
+	var print uint64
+	if f := m.before.print; f != nil {
+		if print = f.sum(); m.dedup.duplicate(print, m.sink.looks.Load(), redelivered, f.arrived) {
+			m.writer.Abort()
+			m.sink.counts.known.Add(1)
+			return
+		}
 	}
-	print := m.before.print.sum()
-	if m.dedup.duplicate(print, m.sink.looks.Load(), redelivered, m.before.print.arrived) {
-		return true
-	}
-	m.dedup.stored(print, tag)
-	return false
+	m.dedup.stored(print, tag, m.writer.Commit())
+	m.sink.counts.stored.Add(1)
 }
 
 func (m *memoryStore) abort() {

@@ -3,11 +3,13 @@ package broker
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
+
+// whileReading is how often the broker is asked while a backlog arrives.
+const whileReading = 200 * time.Millisecond
 
 // observe asks on a channel of its own how many messages wait and who else reads, until it may not
 // or the connection ends.
@@ -22,6 +24,7 @@ func (s *session) observe(ctx context.Context) {
 	var idle idle
 	var tail unreadTail
 	var quiet quiet
+	var stream catchUp
 	for {
 		began := s.changes.Load()
 		q, err := ch.QueueDeclarePassive(s.queue, false, false, false, false, nil)
@@ -38,6 +41,8 @@ func (s *session) observe(ctx context.Context) {
 				if soon := s.steerPeek(ctx, q.Messages, others, settled); soon > 0 {
 					next = time.After(soon)
 				}
+			} else if stream.observe(s, q.Messages) {
+				next = time.After(whileReading)
 			}
 			idle.observe(s, q.Messages, others)
 			tail.observe(s, q.Messages)
@@ -86,15 +91,23 @@ func (q *quiet) settled(s *session, ready, others int) bool {
 // steerPeek grows the window or ends a snapshot. It returns how soon to observe again, or 0 for the
 // usual interval.
 func (s *session) steerPeek(ctx context.Context, ready, others int, settled bool) time.Duration {
-	const whileReading, whileScanned = 200 * time.Millisecond, time.Second
+	const whileScanned = time.Second
 	c := s.c
 	grew, status := s.scan(ctx, ready, others), c.Status()
 	// A queue that keeps receiving never settles, so having caught up with it is enough.
 	done := ready == 0 && status.Unread == 0 || settled && (ready == 0 || s.windowFull())
+	if status.State != source.Paused {
+		if done && ready == 0 && others == 0 && s.sink.unsettled() >= status.Held {
+			s.left.observe(s)
+		}
+		if settled || c.cfg.Snapshot && done {
+			c.status.elsewhere(s.heldElsewhere(ctx, ready, others))
+		}
+	}
 	switch {
 	case c.cfg.Snapshot && done && !grew && s.sink.unsettled() >= status.Held:
 		notify(c.scan.release)
-	case grew, !settled && (ready > 0 || status.Unread > 0 || c.cfg.Snapshot):
+	case grew, !settled && (ready > 0 || status.Unread > 0 || c.cfg.Snapshot || others > 0 && status.Held == 0):
 		return whileReading
 	case c.scan.hasGrown(), c.cfg.Snapshot: // a consumer that appears must not wait long for its messages
 		return whileScanned
@@ -102,27 +115,30 @@ func (s *session) steerPeek(ctx context.Context, ready, others int, settled bool
 	return 0
 }
 
-// waitingConsumers returns how many other consumers the management API lists for a quorum queue
-// with a single active consumer, and 0 for any other. Before RabbitMQ 4.3 a passive declare does
-// not count those that wait their turn.
-func (s *session) waitingConsumers(ctx context.Context) (n int) {
-	c, q := s.c, s.facts.queue
-	if !q.SingleActive || q.Type != "quorum" || q.FreeRequeue || c.management == nil {
-		return 0
+// catchUp notices when a stream has been read to its end for the first time. The broker's count of a
+// stream's messages lags and says nothing of offsets, so a pause in the deliveries has to confirm it.
+type catchUp struct {
+	arrived uint64
+	lulls   int // observations in a row with hardly any delivery
+}
+
+// observe reports whether the stream is still being caught up with.
+func (u *catchUp) observe(s *session, depth int) bool {
+	const fewDeliveries, enoughLulls, patientLulls = 200, 2, 10
+	if s.c.cfg.Mode != source.Stream || !s.c.Status().Behind {
+		return false
 	}
-	var listed struct {
-		Consumers []struct {
-			Tag string `json:"consumer_tag"`
-		} `json:"consumer_details"`
+	arrived := s.sink.arrived.Load()
+	if u.lulls++; arrived-u.arrived > min(fewDeliveries, s.sink.batch.Load()) {
+		u.lulls = 0
 	}
-	// If it fails, the other consumers wait until the hold ends, as the preflight warning says.
-	_ = c.management.get(ctx, nil, &listed, c.target(), "queues", c.endpoint.vhost, s.queue)
-	for _, consumer := range listed.Consumers {
-		if !strings.HasPrefix(consumer.Tag, consumerTag) {
-			n++
-		}
+	u.arrived = arrived
+	next, _ := s.c.delivered.stream.resumeAt()
+	if u.lulls >= patientLulls || u.lulls >= enoughLulls && next >= int64(depth) {
+		s.c.status.caughtUp()
+		return false
 	}
-	return n
+	return true
 }
 
 // retire records the subscription that was just cancelled. The caller holds subscribing.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -105,6 +106,19 @@ func (c *Consumer) awaitReread(ctx context.Context, byRequest bool) bool {
 		case <-c.reread:
 			return true
 		}
+	}
+}
+
+// awaitConsent blocks until the user accepts that a peek counts as a delivery, and returns false if ctx is
+// done first.
+func (c *Consumer) awaitConsent(ctx context.Context) bool {
+	c.status.asking()
+	select {
+	case <-ctx.Done():
+		return false
+	case <-c.reread:
+		c.cfg.Accept = append(slices.Clip(c.cfg.Accept), source.RiskRedeliveryCount)
+		return true
 	}
 }
 

@@ -20,7 +20,7 @@ import (
 // Lister asks a broker which queues there are.
 type Lister struct {
 	cfg        Config
-	management *management // nil: only Partitions can be asked
+	management *management // nil: only names are known
 	vhost      string
 	secrets    []string
 }
@@ -48,14 +48,19 @@ func NewLister(cfg Config) (*Lister, error) {
 // MostQueues is how many queues List returns at most: a page of the management API.
 const MostQueues = 500
 
-// List returns the queues whose names hold a text, the first [MostQueues] by name. Its errors are
+// List returns the queues whose names hold a text, at most [MostQueues], by name. Its errors are
 // plain sentences without credentials.
 func (l *Lister) List(ctx context.Context, name string) (source.Queues, error) {
+	if l.management == nil {
+		return source.Queues{VHost: l.vhost, Unlisted: true}, nil
+	}
 	query := url.Values{}
 	if name != "" {
 		query.Set("name", name)
 	}
-	return l.list(ctx, query)
+	list, err := l.list(ctx, query)
+	l.addDeadLetterQueues(ctx, &list, name != "")
+	return list, err
 }
 
 // Match is as List, of the queues whose whole names are as a pattern says: * stands for any
@@ -128,7 +133,10 @@ func (p *queuePage) addTotals(totals []listedQueue) {
 
 // Queue returns one queue by its whole name. Its errors are as those of List.
 func (l *Lister) Queue(ctx context.Context, name string) (source.Queue, error) {
-	var answer listedQueue
+	answer := listedQueue{Name: name}
+	if l.management == nil {
+		return answer.queue(nil), nil
+	}
 	missing := fmt.Sprintf("queue %q in vhost %q", name, l.vhost)
 	err := l.management.get(ctx, url.Values{"columns": {queueColumns}}, &answer, missing, "queues", l.vhost, name)
 	if err != nil {

@@ -35,7 +35,7 @@ func TestNodeQueuesAreListed(t *testing.T) {
 		{Name: "orders", Type: "classic", Ready: 3, Dead: true, DeadLetterKey: "orders.dlq", DeliveryLimit: noLimit},
 		{
 			Name: "orders.dlq", Type: "quorum", Policy: "limited", Dead: true, DeadLetterExchange: "parked",
-			DeliveryLimit: 5, Limited: true,
+			DeliveryLimit: 5, Limited: true, HoldsDeadLetters: true,
 		},
 	}
 	var got source.Queues

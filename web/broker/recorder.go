@@ -287,12 +287,13 @@ func (sp *recorder) store(batch []recorded, news []fresh) ([]fresh, error) {
 		records[i] = f.record
 	}
 	var stored uint64
+	last := sp.c.cfg.Archive.Snapshot().Last()
 	done, err := sp.c.cfg.History.Commit(records, sp.writer, func(i int, skipped error) {
 		if tag := batch[news[i].index].tag; skipped != nil {
 			sp.sink.aside.add(tag)
 		} else {
-			sp.dedup.stored(news[i].print, tag)
 			stored++
+			sp.dedup.stored(news[i].print, tag, last+stored)
 		}
 	})
 	sp.sink.counts.stored.Add(stored)
@@ -383,13 +384,19 @@ func (c *Consumer) restore() error {
 	if c.cfg.Mode == source.Stream {
 		return c.resume()
 	}
+	intact := c.cfg.History.Stats().Lost == 0 // otherwise the fingerprints have gaps
+	seq := c.cfg.Archive.Snapshot().Last() - uint64(len(loaded.Prints))
 	for _, print := range loaded.Prints {
+		seq++
 		switch {
 		case print == 0:
 		case c.delivered.recent != nil:
 			c.delivered.recent.stored(print, 0)
 		case c.delivered.seen != nil:
 			c.delivered.seen.shown(print)
+			if intact {
+				c.delivered.seen.locate(print, seq)
+			}
 		}
 	}
 	if c.delivered.recent != nil {

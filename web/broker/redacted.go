@@ -29,6 +29,8 @@ func (sp *recorder) peekedBeforeRestart(r *history.Record) bool {
 // claim reports whether a message with this fingerprint was loaded from the history and has not
 // been claimed yet, and counts it off.
 func (s *seen) claim(h uint64) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	e := s.entries[h]
 	if e.shown == 0 {
 		return false

@@ -33,6 +33,7 @@ type scanner struct {
 	possible bool   // on this queue
 	asked    bool   // for the whole queue
 	stopped  bool   // by the user
+	unasked  bool   // the scan goes on without having been asked for
 	grown    int    // how much of the window is due to the scan
 	halt     string // why a scan that was asked for does not go on
 }
@@ -49,12 +50,12 @@ func notify(ch chan<- struct{}) {
 }
 
 // reset shrinks the window to what it was before the scan, and reports whether it had grown.
-func (sc *scanner) reset(f *flow, possible bool) bool {
+func (sc *scanner) reset(f *flow, possible, unasked bool) bool {
 	sc.mu.Lock()
 	defer sc.mu.Unlock()
 	grown := sc.grown
 	f.widen(-grown)
-	sc.possible, sc.grown, sc.halt = possible, 0, ""
+	sc.possible, sc.unasked, sc.grown, sc.halt = possible, unasked, 0, ""
 	return grown > 0
 }
 
@@ -76,13 +77,13 @@ func (s *session) scannable() bool {
 func (s *session) scan(ctx context.Context, ready, others int) bool {
 	c, sc := s.c, s.c.scan
 	if others > 0 {
-		if sc.reset(c.flow, s.scannable()) {
+		if sc.reset(c.flow, s.scannable(), false) {
 			c.cfg.Logger.Info("another consumer has appeared; requeueing the scanned messages", "queue", s.queue)
 			notify(s.yield)
 		}
 		return false
 	}
-	unasked := c.cfg.Scan == ScanAuto && !s.delaysMessages()
+	unasked := s.scansUnasked()
 	sc.mu.Lock()
 	asked := sc.asked
 	wanted := sc.possible && !sc.stopped && (asked || unasked)
@@ -97,7 +98,7 @@ func (s *session) scan(ctx context.Context, ready, others int) bool {
 	if halt != "" && halt != sc.halt {
 		c.cfg.Logger.Warn(halt, "queue", s.queue)
 	}
-	if sc.halt = halt; step == 0 || sc.stopped || c.flow.window() != window {
+	if sc.halt, sc.unasked = halt, unasked && step > 0; step == 0 || sc.stopped || c.flow.window() != window {
 		return false
 	}
 	sc.grown += step
@@ -110,6 +111,8 @@ func (s *session) scan(ctx context.Context, ready, others int) bool {
 func (s *session) windowFull() bool {
 	return s.sink.unsettled() >= uint64(s.c.flow.window()) // #nosec G115 -- the window is positive
 }
+
+func (s *session) scansUnasked() bool { return s.c.cfg.Scan == ScanAuto && !s.delaysMessages() }
 
 // delaysMessages reports whether holding messages is known to stop their retries.
 func (s *session) delaysMessages() bool {
@@ -128,6 +131,11 @@ func (c *Consumer) Peek(action source.PeekAction) error {
 	sc.mu.Lock()
 	defer sc.mu.Unlock()
 	switch {
+	case action == source.AcceptCount:
+		if !c.status.takeQuestion() {
+			return errors.New("there is nothing to accept")
+		}
+		c.reread <- struct{}{}
 	case action == source.ScanAll && (offer.Offered || offer.Running):
 		sc.asked, sc.stopped = true, false
 		notify(sc.wake)
@@ -159,5 +167,6 @@ func (sc *scanner) describe(s *source.Status) {
 		s.Notes = append(s.Notes[:len(s.Notes):len(s.Notes)], sc.halt)
 		return
 	}
-	s.Scan.Running, s.Scan.Offered, s.Scan.BrokerBytes = sc.asked, !sc.asked, s.Depth*heldMessageBytes
+	running := sc.asked || sc.unasked && !sc.stopped
+	s.Scan.Running, s.Scan.Offered, s.Scan.BrokerBytes = running, !running, s.Depth*heldMessageBytes
 }

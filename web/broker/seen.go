@@ -1,5 +1,7 @@
 package broker
 
+import "sync"
+
 // seen tells the messages of a look that an earlier look has shown from those that are new. It
 // counts: of k messages with the same bytes, k are shown.
 //
@@ -7,36 +9,50 @@ package broker
 // course age what is remembered: a message that two of them in a row have not met is forgotten, and
 // would be shown again. The number of entries is bounded.
 type seen struct {
-	limit   int
-	look    uint32 // number of the current look
-	ended   uint32 // looks that ran their course
+	limit int
+
+	mu      sync.Mutex // the observer reads what the store writes
+	look    uint32     // number of the current look
+	ended   uint32     // looks that ran their course
 	entries map[uint64]seenEntry
+	twins   map[uint64][]uint64 // the sequence numbers of the copies after the first
 }
 
 type seenEntry struct {
+	seq    uint64 // of the first copy; 0: not known
 	shown  uint32 // most in any look
 	inLook uint32 // in look
 	look   uint32
 	ended  uint32 // of seen when met last
 }
 
-func newSeen(limit int) *seen { return &seen{limit: limit, entries: map[uint64]seenEntry{}} }
+func newSeen(limit int) *seen {
+	return &seen{limit: limit, entries: map[uint64]seenEntry{}, twins: map[uint64][]uint64{}}
+}
 
 // begin starts a look.
-func (s *seen) begin() { s.look++ }
+func (s *seen) begin() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.look++
+}
 
 // end ends a look that ran its course and forgets what was not met for long.
 func (s *seen) end() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	s.ended++
 	for h, e := range s.entries {
 		if s.ended-e.ended > 2 {
-			delete(s.entries, h)
+			s.remove(h)
 		}
 	}
 }
 
 // known counts a message and reports whether it was shown before.
 func (s *seen) meet(h uint64) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	e, ok := s.entries[h]
 	if e.look != s.look {
 		e.look, e.inLook = s.look, 0
@@ -54,6 +70,8 @@ func (s *seen) meet(h uint64) bool {
 
 // shown remembers a message that an earlier process has shown.
 func (s *seen) shown(h uint64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	e := s.entries[h]
 	e.shown++
 	e.ended = s.ended
@@ -61,17 +79,27 @@ func (s *seen) shown(h uint64) {
 }
 
 // forget has a message shown when it is met next.
-func (s *seen) forget(h uint64) { delete(s.entries, h) }
+func (s *seen) forget(h uint64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.remove(h)
+}
+
+func (s *seen) remove(h uint64) {
+	delete(s.entries, h)
+	delete(s.twins, h)
+}
 
 // makeRoom forgets what the current look has not met, or else anything: showing a message twice is
 // the lesser harm.
 func (s *seen) makeRoom() {
 	for h, e := range s.entries {
 		if e.look != s.look {
-			delete(s.entries, h)
+			s.remove(h)
 		}
 	}
 	if len(s.entries) >= s.limit {
 		clear(s.entries)
+		clear(s.twins)
 	}
 }

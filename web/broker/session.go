@@ -47,6 +47,7 @@ type session struct {
 	// releasing says that peek was asked to requeue everything and not to read again.
 	releasing bool
 	memory    brokerMemory
+	left      leftMarker
 
 	connClosed, chClosed chan *amqp.Error
 	cancelled            chan string
@@ -66,6 +67,7 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 	}
 	s := &session{
 		c: c, queue: c.cfg.Queue, sink: newSink(c), managed: managed,
+		left: leftMarker{storedAtStart: c.cfg.Archive.Snapshot().Last()},
 		gone: make(chan *Error, 1), yield: make(chan struct{}, 1),
 		attempt: attempt{stored: c.counts.stored.Load(), acked: c.counts.acknowledged.Load()},
 	}

@@ -28,15 +28,15 @@ type tracker struct {
 	notes    []string
 	waits    bool // see standby
 
-	releaseNote string
-	reached     uint64 // how many messages peek held when it last requeued
+	releaseNote, elsewhereNote string
+	reached                    uint64 // how many messages peek held when it last requeued
 }
 
 func newTracker(c *Consumer) *tracker {
 	t := &tracker{c: c, log: c.cfg.Logger, s: source.Status{
 		State: source.Idle, Since: c.now(), Mode: c.cfg.Mode, URL: c.endpoint.String(), VHost: c.endpoint.vhost,
 		Name: c.cfg.Queue, Queue: c.cfg.Queue, Window: uint64(c.cfg.Window),
-		StreamFilters: c.cfg.StreamFilters,
+		StreamFilters: c.cfg.StreamFilters, Behind: c.cfg.Mode == source.Stream && c.offset.word != "next",
 	}}
 	if c.cfg.Mode == source.Copy {
 		t.s.Name, t.s.Queue = c.cfg.Exchange, ""
@@ -168,6 +168,29 @@ func (t *tracker) standby(yes bool) {
 const standbyNote = "Messages are ready and the queue has another consumer, but none arrive here: " +
 	"the queue may serve one consumer at a time (x-single-active-consumer), or the other consumer has a higher priority."
 
+// elsewhere sets the note about messages that others hold; "" removes it.
+func (t *tracker) elsewhere(note string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if note != "" && t.elsewhereNote == "" {
+		t.log.Warn(note, "queue", t.s.Queue)
+	}
+	t.elsewhereNote = note
+}
+
+// left notes how many stored messages are no longer in the queue.
+func (t *tracker) left(n uint64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.s.Left = n
+}
+
+func (t *tracker) caughtUp() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.s.Behind = false
+}
+
 // leftOut says how many messages of a stream were left out, the last one at this offset.
 func (t *tracker) leftOut(n uint64, offset int64) {
 	t.mu.Lock()
@@ -220,12 +243,34 @@ const snapshotNote = "All messages were requeued. This is a snapshot: the queue 
 const releasedNote = "All messages were requeued. Each peek at this queue counts as a delivery, " +
 	"so it is read again only on request."
 
+// asking notes that peek waits for the user to accept what the preflight check has refused.
+func (t *tracker) asking() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.enter(source.Paused)
+	t.s.Scan.Asking = true
+	t.log.Warn(t.s.Preflight.Refusal + " Or accept it on the page.")
+}
+
+// takeQuestion reports whether peek waits for that, and lets only one caller answer.
+func (t *tracker) takeQuestion() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	was := t.s.Scan.Asking
+	if t.s.Scan.Asking = false; was {
+		t.enter(source.Connecting)
+	}
+	return was
+}
+
 // takeRelease reports whether peek waits to be asked, and lets only one caller ask.
 func (t *tracker) takeRelease() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	was := t.s.Released
-	t.s.Released = false
+	if t.s.Released = false; was {
+		t.enter(source.Connecting)
+	}
 	return was
 }
 
@@ -355,6 +400,9 @@ func (t *tracker) snapshot() source.Status {
 	s.Notes = append(s.Notes, t.notes...)
 	if s.Released {
 		s.Notes = append(s.Notes, t.releaseNote)
+	}
+	if t.elsewhereNote != "" {
+		s.Notes = append(s.Notes, t.elsewhereNote)
 	}
 	if t.waits {
 		s.Notes = append(s.Notes, standbyNote)

@@ -15,7 +15,7 @@ func (s *session) subscribe() *Error {
 	careful := c.cfg.Mode != source.Stream && !s.browses() &&
 		(q.counts() || q.Type == "" || c.cfg.History != nil && c.cfg.Mode != source.Peek)
 	s.attempt.asked = true
-	c.scan.reset(c.flow, s.scannable())
+	c.scan.reset(c.flow, s.scannable(), s.scansUnasked())
 	e := s.consume(c.flow.begin(careful))
 	if c.cfg.Mode == source.Stream {
 		if e == nil {

@@ -64,8 +64,11 @@ func (v View) Coverage(r Request) Coverage {
 			total = s.Depth
 		}
 		c.Searched, c.Total = c.Searched+stored, c.Total+total
-		// The depth is unknown while a file is read, and before a queue has answered.
-		pending := s.State == source.Replaying || s.Mode.Shared() && s.ObservedAt.IsZero() && s.State != source.Consuming
+		// The depth is unknown while a file or a stream is read, before a queue has answered, and if other
+		// consumers hold a part of it.
+		pending := s.State == source.Replaying || s.Behind ||
+			s.Mode.Shared() && s.ObservedAt.IsZero() && s.State != source.Consuming ||
+			s.Mode == source.Peek && !s.Browsing && s.Consumers > 0 && s.Unread == 0
 		missed := s.History != nil && s.History.Lost > 0 || s.Undeliverable > 0 || s.Relay != nil && s.Relay.Gaps > 0 ||
 			slices.ContainsFunc(s.Gaps, func(g source.Gap) bool {
 				return g.To.After(r.From) && (r.To.IsZero() || g.From.Before(r.To))

@@ -3,26 +3,20 @@ package sources
 import (
 	"context"
 	"errors"
-	"slices"
-	"strings"
 	"time"
 
-	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 )
 
 // deathValues is how many values are told of each reason.
 const deathValues = 4
 
-// Deaths are why messages of a side died: the broker's reasons, and what consumers wrote of theirs,
-// the most frequent first. It reads no message where none kept has died. It ends when ctx is done
-// or limit is over, with what it has, and waits its turn as Find does.
+// Deaths are who published the messages of a side and why they failed, the most frequent values first.
+// It ends when ctx is done or limit is over, with what it has, and waits its turn as Find does.
 func (v View) Deaths(ctx context.Context, of Side, r Request, limit time.Duration) (list []query.Facet, err error) {
-	names := v.Names()
-	for _, operand := range []string{"x-death[0].reason", "x-exception-message"} {
-		header, _, _ := strings.Cut(operand, "[")
-		if !slices.ContainsFunc(names, func(k archive.KeyCount) bool { return k.Key == header }) {
-			continue
+	for _, operand := range []string{"$failure.reason", "$failure.type", "$failure.template", "$publisher"} {
+		if len(list) == 0 && operand != "$failure.reason" && operand != "$publisher" {
+			continue // nothing has failed
 		}
 		split, err := query.CompileOperand(operand)
 		if err != nil {

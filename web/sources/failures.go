@@ -142,13 +142,14 @@ func (v View) EventSpan(ctx context.Context, r Request, limit time.Duration) (fi
 	return span.First, span.Last
 }
 
-// axisOver returns so many bars of a round width that cover the span.
+// axisOver returns up to so many bars of a round width that cover the span.
 func axisOver(span query.Timeline, bars int) query.Axis {
 	if span.Count == 0 {
 		return query.Axis{}
 	}
 	width := query.BarWidth(span.Last.Sub(span.First)+1, bars)
-	return query.Axis{Start: span.First.Truncate(width), Width: width, Bars: bars}
+	start := span.First.Truncate(width)
+	return query.Axis{Start: start, Width: width, Bars: min(max(int(span.Last.Sub(start)/width)+1, causeBars), bars)}
 }
 
 // overEventTime is the histogram of the matches by $time.

@@ -2,33 +2,70 @@ package sources
 
 import (
 	"slices"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
-// AllInMode reports whether every source of v reads in this mode.
-func (v View) AllInMode(mode source.Mode) bool {
-	return !slices.ContainsFunc(v.members, func(m *member) bool { return m.Status().Mode != mode })
+// Backlog describes peeked queues, judging by a sample of their messages.
+type Backlog struct {
+	// Failed says that most messages record a failure, and Old that most had been waiting when they were read.
+	Failed, Old bool
+	// Columns tell the causes and ids of failed messages.
+	Columns []string
 }
 
-// MostlyFailed reports whether most messages record a failure, judging by a sample.
-func (v View) MostlyFailed() bool { return v.shareWith("$failure.convention") > 0.5 }
-
-// FailureColumns returns the columns for a list of failed messages that the sample has values for.
-func (v View) FailureColumns() []string {
-	return slices.DeleteFunc([]string{"$failure.reason", "$failure.queue", "$failure.message", "$message_id"},
-		func(operand string) bool { return v.shareWith(operand) == 0 })
-}
-
-func (v View) shareWith(operand string) float64 {
-	var with, all int
-	for _, snap := range v.snaps {
-		w, n := SampleWith(snap, operand)
-		with, all = with+w, all+n
+// Backlog returns the zero value unless every source of v peeks.
+func (v View) Backlog() (b Backlog) {
+	if slices.ContainsFunc(v.members, func(m *member) bool { return m.Status().Mode != source.Peek }) {
+		return b
 	}
-	return float64(with) / float64(max(all, 1))
+	const waiting = 10 * time.Minute // more than clocks differ by
+	names := []string{"$failure.reason", "$failure.queue", "$failure.message", "$message_id", "$correlation_id", "$time"}
+	operands := make([]*query.Operand, len(names))
+	for i, name := range names {
+		operands[i], _ = query.CompileOperand(name) // they are valid
+	}
+	with := map[string]int{}
+	var sampled, old int
+	var scratch query.Scratch
+	for i, snap := range v.snaps {
+		for _, m := range spreadSample(snap) {
+			sampled++
+			for _, o := range operands {
+				cell := o.Cell(m, v.members[i].dialect(), &scratch)
+				if o.String() == "$time" {
+					if at, err := time.Parse(time.RFC3339Nano, string(cell.Text)); err == nil && m.Received().Sub(at) > waiting {
+						old++
+					}
+				} else if cell.Set {
+					with[o.String()]++
+				}
+			}
+		}
+	}
+	b.Failed, b.Old = with["$failure.reason"] > sampled/2, old > sampled/2
+	if with["$message_id"] >= with["$correlation_id"] {
+		delete(with, "$correlation_id")
+	}
+	if b.Failed {
+		b.Columns = slices.DeleteFunc(names, func(name string) bool { return with[name] == 0 })
+	}
+	return b
+}
+
+// spreadSample returns some messages from all over the newest 50,000. Older ones are likely to be on disk.
+func spreadSample(snap archive.Snapshot) (sample []archive.Message) {
+	const size, reach = 32, 50_000
+	n := uint64(min(snap.Len(), reach)) // #nosec G115 -- a length
+	for i := range min(n, size) {
+		if m, err := snap.Get(snap.Last() - i*n/min(n, size)); err == nil {
+			sample = append(sample, m)
+		}
+	}
+	return sample
 }
 
 // SampleWith counts how many of the newest few messages have a value for a valid operand.

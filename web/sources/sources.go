@@ -188,16 +188,18 @@ func (s *Set) LookOn(name string) error {
 	return errors.New("no source of this name can read further")
 }
 
-// Peek passes a request to a source that peeks; the only one needs no name. Its errors are plain
-// sentences.
+// Peek passes a request to a source that peeks, or without a name to all that take it. Its errors are
+// plain sentences.
 func (s *Set) Peek(name string, action source.PeekAction) error {
-	all := *s.members.Load()
-	for _, m := range all {
-		if (m.Name == name || name == "" && len(all) == 1) && m.Peek != nil {
-			return m.Peek(action)
+	err := errors.New("no source of this name peeks")
+	for _, m := range *s.members.Load() {
+		if (m.Name == name || name == "") && m.Peek != nil {
+			if refused := m.Peek(action); err != nil {
+				err = refused
+			}
 		}
 	}
-	return errors.New("no source of this name peeks")
+	return err
 }
 
 // Queues are the listed queues that are read, with the name of the source that reads each.

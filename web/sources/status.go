@@ -120,6 +120,11 @@ func together(all []Named) source.Status {
 		}
 		sum.Held += one.Held
 		sum.Unread += one.Unread
+		sum.Left += one.Left
+		sum.Behind = sum.Behind || one.Behind
+		sum.Scan.Offered, sum.Scan.Running = sum.Scan.Offered || one.Scan.Offered, sum.Scan.Running || one.Scan.Running
+		sum.Scan.BrokerBytes += one.Scan.BrokerBytes
+		sum.Undeliverable += one.Undeliverable
 		sum.Stored += one.Stored
 		sum.Known += one.Known
 		sum.GivenBack += one.GivenBack

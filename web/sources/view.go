@@ -113,7 +113,7 @@ func (v View) of(m archive.Message) int {
 // Get returns a message, [archive.ErrEvicted], [archive.ErrNotYet] or [ErrNoSource].
 func (v View) Get(k Key) (archive.Message, error) {
 	for i, m := range v.members {
-		if m.Name == k.Source || k.Source == "" && !v.set.Several() {
+		if m.Name == k.Source || k.Source == "" && len(*v.set.members.Load()) == 1 {
 			return v.snaps[i].Get(k.Seq)
 		}
 	}

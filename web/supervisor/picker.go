@@ -15,8 +15,8 @@ import (
 // mostPicked is how many sources may be open from the page at once.
 const mostPicked = 4
 
-// ListQueues makes the page list the queues of the broker and virtual host of base, which must name
-// a management API. With pick set, the page may also open them as sources. Call it before Start.
+// ListQueues makes the page list the queues of the broker and virtual host of base, if that names a
+// management API. With pick set, the page may also open queues as sources. Call it before Start.
 func (s *Supervisor) ListQueues(page *web.Config, base broker.Config, pick bool) error {
 	lister, err := broker.NewLister(base)
 	if err != nil {
@@ -56,7 +56,8 @@ func (p *picker) Opened() []string {
 // config returns the consumer's configuration for what was picked.
 func (p *picker) config(l web.Look) (broker.Config, error) {
 	cfg := p.base
-	cfg.Mode, cfg.Queue = source.Peek, l.Queue
+	cfg.Mode, cfg.Queue, cfg.Asks = source.Peek, l.Queue, false
+	cfg.AcceptRedeliveryCount = cfg.AcceptRedeliveryCount || l.AcceptCount
 	switch {
 	case l.Queue == "" && l.Exchange == "":
 		return cfg, errors.New("enter the name of an exchange")

@@ -50,6 +50,16 @@ func conventions() [9]convention {
 	}
 }
 
+// Marks reports whether a header is one that only failed messages have.
+func Marks(header string) bool {
+	for _, c := range conventions() {
+		if c.marker == header && header != "" && c.name != "celery" { // every task has Celery's
+			return true
+		}
+	}
+	return header == "x-death" || header == "x-first-death-reason"
+}
+
 // Reader reads one message after another without allocating for each. The zero value is ready.
 type Reader struct {
 	message *archive.Message

@@ -27,6 +27,8 @@ type death struct {
 	count         int64
 }
 
+const declined = "Shop.PaymentException|Card was declined"
+
 // diedAt is 2026-12-01T09:00:00Z.
 const diedAt = 1796115600
 

@@ -181,18 +181,28 @@ log.file.level = info
 // one when a node comes back.
 const firstPort, lastPort = 20_000, 32_000
 
-// freePorts finds ports that nothing listens on now.
+// freePorts finds ports that nothing listens on now. As with RabbitMQ's defaults, the management port c is
+// 10,000 above the AMQP port a.
 func freePorts() (a, b, c, d, e int, err error) {
-	var ports [5]int
-	for i := range ports {
+	const distance = 10_000
+	var ports []int
+	for tries := 0; len(ports) < 5; tries++ {
 		l, err := listenBelow()
 		if err != nil {
 			return 0, 0, 0, 0, 0, err
 		}
 		defer l.Close()
-		ports[i] = l.Addr().(*net.TCPAddr).Port
+		port := l.Addr().(*net.TCPAddr).Port
+		if len(ports) > 0 {
+			ports = append(ports, port)
+		} else if below, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port-distance))); err == nil {
+			defer below.Close()
+			ports = []int{port - distance, port}
+		} else if tries == 100 {
+			return 0, 0, 0, 0, 0, err
+		}
 	}
-	return ports[0], ports[1], ports[2], ports[3], ports[4], nil
+	return ports[0], ports[2], ports[1], ports[3], ports[4], nil
 }
 
 func listenBelow() (l net.Listener, err error) {

@@ -3,6 +3,7 @@ package traffic
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -26,6 +27,10 @@ const (
 	waits     = 3 * time.Second
 )
 
+// MaxDeadLetters is the length limit of the dead-letter queue with Config.Today. Nothing empties that queue,
+// and a full one would stop the feed.
+const MaxDeadLetters = 9000
+
 // DeclareEstate creates the queues and the exchange that an estate's messages go to.
 func DeclareEstate(s *demoserver.Server) {
 	for _, queue := range []string{Orders, Retry, Dead, Events} {
@@ -38,9 +43,22 @@ func DeclareEstate(s *demoserver.Server) {
 func FeedEstate(ctx context.Context, s *demoserver.Server, cfg Config) error {
 	DeclareEstate(s)
 	e := NewEstate(cfg.Seed)
+	var waiting []Delivery
+	if cfg.Today {
+		e.g.now = time.Now
+		waiting = e.backlog(time.Now())
+	}
+	for _, d := range waiting {
+		if err := s.Publish(ctx, d.Queue, d.Message); err != nil {
+			return err
+		}
+	}
 	return feed(ctx, cfg, func() error {
 		p := e.Next()
 		for _, d := range p.Deliveries {
+			if q, _ := s.Queue(d.Queue); cfg.Today && d.Queue == Dead && q.Ready+q.Unsettled >= MaxDeadLetters {
+				continue
+			}
 			if err := s.Publish(ctx, d.Queue, d.Message); err != nil {
 				return err
 			}
@@ -121,10 +139,7 @@ func (e *Estate) later(after time.Duration, do func() Parcel) {
 // place publishes an order.
 func (e *Estate) place() Parcel {
 	d := e.g.tick()
-	o := &order{
-		number: d.order(), customer: "C-" + d.hex(6), tenant: d.tenant(), trace: d.traceparent(), id: d.uuid(),
-		session: d.uuid(), placed: d.now, cents: d.cents(), key: "order." + d.of("placed", "placed", "changed"),
-	}
+	o := newOrder(d)
 	e.orders++
 	fate := d.IntN(20)
 	if e.orders == 2 {
@@ -157,7 +172,7 @@ func (e *Estate) work() time.Duration { return time.Duration(200+e.g.r.IntN(600)
 func (e *Estate) reject(o *order, left int) Parcel {
 	d := e.g.tick()
 	if left == 1 && len(o.deaths) > 0 {
-		o.failure = d.of("timeout calling payments after 30s", "card expired", "no such article: 40417")
+		o.fail(d)
 		m := o.message("", Dead, nil)
 		return Parcel{Deliveries: []Delivery{{Dead, m}}, Audited: &m}
 	}
@@ -187,7 +202,24 @@ type order struct {
 	placed                                    time.Time
 	deaths                                    []death // the last one first
 	first                                     death
-	failure                                   string
+	exception, failure                        string
+	extra                                     []header
+}
+
+func newOrder(d *draw) *order {
+	return &order{
+		number: d.order(), customer: "C-" + d.hex(6), tenant: d.tenant(), trace: d.traceparent(), id: d.uuid(),
+		session: d.uuid(), placed: d.now, cents: d.cents(), key: "order." + d.of("placed", "placed", "changed"),
+	}
+}
+
+// fail has the worker give up for one of the usual reasons.
+func (o *order) fail(d *draw) {
+	o.exception, o.failure, _ = strings.Cut(d.of(
+		"java.net.SocketTimeoutException: timeout calling payments after 30s",
+		"shop.PaymentException: card expired",
+		fmt.Sprint("shop.NotFoundException: no such article: ", 40_000+o.number%1000),
+	), ": ")
 }
 
 // death is an entry of x-death.
@@ -233,6 +265,7 @@ func (o *order) headers(offset *int64) []byte {
 		text("traceparent", o.trace),
 		{"event-version", func(e *encoder, name string) { e.Int32(name, 2) }},
 	}
+	list = append(list, o.extra...)
 	if offset != nil {
 		list = append(list, header{"x-stream-offset", func(e *encoder, name string) { e.Int64(name, *offset) }})
 	}
@@ -251,7 +284,8 @@ func (o *order) headers(offset *int64) []byte {
 		slices.SortFunc(list, func(a, b header) int { return strings.Compare(a.name, b.name) })
 	}
 	if o.failure != "" {
-		list = append(list, text("x-exception-message", o.failure))
+		list = append(list, text("x-exception-message", o.failure), text("x-exception-stacktrace",
+			o.exception+": "+o.failure+"\n\tat shop.OrderListener.onOrder(OrderListener.java:42)\n"))
 	}
 	return encode.Table(func(e *encoder) {
 		for _, h := range list {

@@ -12,6 +12,8 @@ type Config struct {
 	Seed  uint64
 	Rate  float64 // messages a second; 0: as fast as they are taken
 	Count uint64  // 0: for ever; else idle after so many
+	// Today gives the messages of FeedEstate the current time, and starts with a backlog of dead letters.
+	Today bool
 }
 
 // Feed publishes a generator's messages to the queue until ctx is done, and then returns its error.

@@ -17,8 +17,9 @@ import (
 type Generator struct {
 	r     *rand.Rand
 	made  uint64
-	clock time.Time // of the senders; it moves on with each message
-	odd   []maker   // still to be shown among the first messages
+	clock time.Time        // of the senders; it moves on with each message
+	now   func() time.Time // what messages are stamped with; nil: clock
+	odd   []maker          // still to be shown among the first messages
 }
 
 // maker draws one message.
@@ -52,6 +53,9 @@ func (g *Generator) Next() demoserver.Message {
 // tick moves the senders' clock on.
 func (g *Generator) tick() *draw {
 	g.clock = g.clock.Add(time.Duration(1+g.r.IntN(40)) * time.Millisecond)
+	if g.now != nil {
+		return &draw{Rand: g.r, now: g.now().UTC()}
+	}
 	return &draw{Rand: g.r, now: g.clock}
 }
 

@@ -40,8 +40,8 @@ func (a *API) Messages(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if sorted && !p.Complete { // the page would be wrong, and its cursor would skip matches
-		return context.DeadlineExceeded
+	if sorted && !p.Complete { // a cursor would skip the matches that were not seen
+		p.Resume, p.Next = nil, nil
 	}
 	w.Header().Set("Content-Type", "application/json")
 	buf := a.buffer()
@@ -64,7 +64,7 @@ func (a *API) Messages(w http.ResponseWriter, r *http.Request) error {
 		Next: next{a.Parser.Next(r.Context(), &req, &p), req.Together},
 	}
 	covered := req.View.Coverage(req.Query.Request())
-	if !p.Complete && !p.Cut && len(p.Messages) < req.Query.Limit { // next continues the search
+	if !p.Complete && (sorted || !p.Cut && len(p.Messages) < req.Query.Limit) {
 		covered.TimedOut(end.Scanned)
 	}
 	end.Coverage = newCoverage(covered)
@@ -115,6 +115,9 @@ func appendSummary(b []byte, m archive.Message, req *params.Request, scratch *qu
 	b = append(b, '}')
 	if m.Redacted() {
 		b = append(typedjson.AppendMember(b, "redacted"), "true"...)
+	}
+	if m.Left() {
+		b = append(typedjson.AppendMember(b, "left"), "true"...)
 	}
 	return append(b, '}')
 }

@@ -20,6 +20,7 @@ type status struct {
 	Gaps        []gap          `json:"gaps" doc:"when a copy was not connected"`
 	History     *history       `json:"history" doc:"what is on disk"`
 	Sources     []sourceStatus `json:"sources"`
+	Coverage    coverage       `json:"coverage"`
 }
 
 type broker struct {
@@ -51,7 +52,7 @@ func (a *API) Status(w http.ResponseWriter, _ *http.Request) error {
 		Mode:   string(s.Mode), Held: s.Held, Stored: s.Kept.Messages, Evicted: s.Kept.Evicted, Bytes: s.Kept.Bytes,
 		Rate: s.Kept.Rate, FullDecodes: a.FullDecodes.Load(), Notes: orEmpty(s.Notes),
 		Gaps:    convert(s.Gaps, func(g source.Gap) gap { return gap{instant(g.From), instant(g.To)} }),
-		Sources: convert(v.Statuses(), newSourceStatus),
+		Sources: convert(v.Statuses(), newSourceStatus), Coverage: newCoverage(v.Coverage(sources.Request{})),
 	}
 	if h := s.History; h != nil {
 		result.History = &history{h.Messages, h.Dropped, h.Bytes, h.MaxBytes, h.Lost, orEmpty(h.Damage)}

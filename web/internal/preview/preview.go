@@ -2,7 +2,6 @@
 package preview
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/hex"
 	"maps"
@@ -28,7 +27,7 @@ const (
 
 // alwaysTelling are the operands that come first wherever they differ, with the word for them.
 var alwaysTelling = [...]struct{ operand, word string }{
-	{"x-death[0].reason", "died"},
+	{"$failure.reason", "failed"},
 	{"$app_id", "from"},
 	{"$type", "type"},
 }
@@ -145,24 +144,12 @@ func Values(m archive.Message, by []*query.Operand, d *fieldtable.Dialect, scrat
 		if !c.Set || c.Removed || len(c.Text) == 0 {
 			continue
 		}
-		all = append(all, listing.Told{
-			Name: Label(o), Value: string(kit.Clip(c.Text, maxToldBytes)),
-			Plain: speaks(c.Text),
-		})
+		all = append(all, listing.Told{Name: Label(o), Value: string(kit.Clip(c.Text, maxToldBytes))})
 		if len(all) == maxTold {
 			break
 		}
 	}
 	return all
-}
-
-// speaks reports whether a value says enough without its name, which numbers and booleans do not.
-func speaks(text []byte) bool {
-	switch string(text) {
-	case "true", "false", "True", "False":
-		return false
-	}
-	return len(bytes.Trim(text, "0123456789.-+")) > 0
 }
 
 // Label is what a row calls an operand.

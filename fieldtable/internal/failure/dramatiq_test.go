@@ -2,13 +2,6 @@ package failure
 
 import "testing"
 
-func TestCelery(t *testing.T) {
-	m := message{headers: []string{"task", "shop.charge", "origin", "gen1@web", "retries", "2"}}
-	m.expect(t, "none")
-	m.deaths = []death{{"rejected", "celery", 1}}
-	m.expect(t, "celery|rejected|celery|shop|placed|||09:00:00|3")
-}
-
 func TestDramatiq(t *testing.T) {
 	const body = `{"queue_name":"default","actor_name":"charge","args":[{"options":1}],"options":{"retries":2,"traceback":` +
 		`"Traceback (most recent call last):\n  File \"a.py\", line 3, in charge\n    raise X\nValueError: no card\nsecond line\n"}}`

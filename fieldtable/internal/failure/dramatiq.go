@@ -2,18 +2,6 @@ package failure
 
 import "bytes"
 
-// readCelery adds the task's retries to a dead-lettering. Celery keeps exceptions in its result
-// backend, not in the message.
-func readCelery(r *Reader) bool {
-	if r.failure.Reason == nil || r.header("origin") == nil && r.header("lang") == nil {
-		return false
-	}
-	if isRejection(r.failure.Reason) {
-		r.failure.setRetries(r.number("retries"))
-	}
-	return true
-}
-
 // readDramatiq reads the body of a message that a worker rejected into a queue named *.XQ. The
 // traceback is that of the attempt before the last: without a retry there is none.
 func readDramatiq(r *Reader) bool {

@@ -1,0 +1,210 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/browsertest"
+)
+
+// visit starts a browser at a site's first page. The test fails if the browser complains.
+func visit(t *testing.T, site string) *newcomer {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(browsertest.Start(t), 5*time.Minute)
+	t.Cleanup(cancel)
+	var complaints browsertest.Complaints
+	if err := complaints.Listen(ctx); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { complaints.Check(t) })
+	if err := browsertest.Viewport(ctx, 1440, 900, "light"); err != nil {
+		t.Fatal(err)
+	}
+	p := &newcomer{t: t, ctx: ctx, site: site}
+	p.open("/")
+	return p
+}
+
+func (p *newcomer) open(path string) {
+	p.t.Helper()
+	p.steps = 0
+	do(p.t, p.ctx, "open "+path, chromedp.Navigate(p.site+path))
+}
+
+// reads waits until an element has a text, on a page that is not about to reload.
+func (p *newcomer) reads(selector, text string) {
+	p.t.Helper()
+	until(p.t, p.ctx, selector+" says "+text, fmt.Sprintf(`document.readyState === "complete" &&
+		!("reload" in document.documentElement.dataset) && document.querySelector(%q)?.innerText.includes(%q)`, selector, text))
+}
+
+// audit runs axe in both themes, and keeps a screenshot of each.
+func (p *newcomer) audit(name string) {
+	p.t.Helper()
+	for _, scheme := range []string{"dark", "light"} {
+		if err := browsertest.Viewport(p.ctx, 1440, 900, scheme); err != nil {
+			p.t.Fatal(err)
+		}
+		browsertest.Axe(p.t, p.ctx, name)
+		picture, err := chromedp.Run(p.ctx, chromedp.CaptureScreenshot())
+		if err == nil {
+			err = os.WriteFile(filepath.Join(p.t.ArtifactDir(), name+"-"+scheme+".png"), picture, 0o600)
+		}
+		if err != nil {
+			p.t.Fatal(err)
+		}
+	}
+}
+
+// find types a text into the search box, which is one click, and presses Enter.
+func (p *newcomer) find(text string) {
+	p.t.Helper()
+	p.steps++
+	do(p.t, p.ctx, "search for "+text, chromedp.Click("#q"), chromedp.SendKeys("#q", text+kb.Enter))
+}
+
+func (p *newcomer) firstRowIsInTheTopThird() {
+	p.t.Helper()
+	if y := awaited[float64](p.t, p.ctx, "a row", `document.querySelector("#rows tr")?.getBoundingClientRect().bottom`); y > 300 {
+		p.t.Errorf("the first row ends at %.0f px", y)
+	}
+}
+
+// TestDemoTellsItsStories follows the common tasks of the getting-started page.
+func TestDemoTellsItsStories(t *testing.T) {
+	began := time.Now().UTC().Truncate(time.Hour).Add(-time.Hour)
+	p := visit(t, demoOfFive(t, "--query-budget", "1m"))
+	p.firstRowIsInTheTopThird()
+	p.click("orders.dlq")
+	p.sees("java.lang.ClassCastException", "2.4.0")
+	p.click("Breakdown")
+	p.click(began.Format("15:04"))
+	p.sees("retries", "longstr", "appeared")
+	p.audit("breakdown")
+
+	p.open("/")
+	p.click("retries")
+	p.sees("retries") // not under the search box
+	p.click("longstr")
+	p.click("app_id")
+	p.sees("checkout")
+
+	p.open("/")
+	p.click("Show the damaged messages")
+	p.reads("#rows", "damaged")
+
+	p.open("/s/orders.dlq/m/1")
+	p.sees("Stack trace", "int32")
+	eval[any](t, p.ctx, `Object.defineProperty(navigator, "clipboard", {value: {writeText: async (s) => { window.copied = s; }}});
+		document.querySelector("tr[data-path='x-exception-stacktrace'] .copy").click(); null`)
+	until(t, p.ctx, "the real value is copied", `window.copied?.endsWith("\n\tat shop.OrderListener.onOrder(OrderListener.java:42)\n")`)
+	p.hit("Body")
+	p.sees("orderId")
+	p.hit("Older")
+	p.hit("Properties")
+	p.sees("message_id")
+	p.hit("Raw")
+	p.sees("Bytes")
+	p.audit("raw")
+}
+
+// backlogFromURL counts the clicks from a broker's URL to the answers about the backlog in orders.dlq.
+func (p *publishing) backlogFromURL(t *testing.T, quorum bool) {
+	site, end := startPicking(t, p.url)
+	user := visit(t, site)
+	user.reads("tbody tr", "orders.dlq")
+	user.audit("queues")
+	user.click("Open…")
+	if quorum {
+		user.sees("counts toward its delivery limit", "Peek once")
+		user.click("Peek once")
+	} else {
+		user.click("Open queue")
+	}
+	user.reads("#summary", "20,200 of 20,200 messages failed.")
+	user.reads("tbody tr:nth-child(1)", "expired in mail\t16,800")
+	user.reads("tbody tr:nth-child(2)", "rejected in orders\t3,200")
+	user.within(2)
+	user.audit("failures")
+
+	user.find("id-15778")
+	user.reads("#rows", "15,778")
+	user.within(3)
+	user.firstRowIsInTheTopThird()
+	user.audit("found")
+
+	user.open("/s/orders.dlq/")
+	user.steps = 2
+	user.click("Breakdown")
+	user.click("10 minutes ago")
+	user.sees("tenant", "appeared")
+	user.within(4)
+	if n := getJSON[struct {
+		N int `json:"full_decodes"`
+	}](t, site+"/api/status").N; n > 0 {
+		t.Errorf("%d tables were decoded", n)
+	}
+	end()
+	p.untilWaiting(t, "orders.dlq", backlogSize)
+}
+
+func deadLetterQueueKinds() map[string]amqp.Table {
+	return map[string]amqp.Table{"classic": nil, "quorum": {"x-queue-type": "quorum"}}
+}
+
+func TestNodeBacklogFromTheBrokersURL(t *testing.T) {
+	for kind, args := range deadLetterQueueKinds() {
+		t.Run(kind, func(t *testing.T) {
+			p := startPublishing(t)
+			p.makeBacklog(t, args)
+			p.backlogFromURL(t, kind == "quorum")
+		})
+	}
+}
+
+func TestNodePageAsksBeforeItCounts(t *testing.T) {
+	p := startPublishing(t)
+	p.fill(t, "counted", false, amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)}, 5)
+	site, end := startPicking(t, p.url, "counted")
+	user := visit(t, site)
+	user.reads("#question", "delivery limit of 20")
+	user.audit("question")
+	p.untilWaiting(t, "counted", 5)
+	user.hit("Peek once")
+	user.reads("#broker", "delivery 1 of 20")
+	user.hit("Release")
+	user.reads("#broker", "Rescan")
+	p.untilWaiting(t, "counted", 5)
+	if _, ok, err := p.ch.Get("counted", true); !ok || err != nil {
+		t.Fatal(err)
+	}
+	user.hit("Rescan")
+	user.reads("#broker", "delivery 2 of 20")
+	user.reads("#left", "1 stored message left the queue")
+	user.click("show")
+	user.reads("#rows tr.left", "left")
+	user.reads("#total", "1 match")
+	user.audit("left")
+	end()
+	p.untilWaiting(t, "counted", 4)
+}
+
+func TestNodeQueueIsNamedWithoutTheManagementAPI(t *testing.T) {
+	p := startPublishing(t)
+	p.fill(t, "named", false, nil, 3)
+	site, end := startPicking(t, p.url, "--management", "off")
+	user := visit(t, site)
+	do(t, user.ctx, "name it", chromedp.SendKeys(`[name="look"]`, "named"+kb.Enter))
+	user.click("Open queue")
+	user.reads("#broker", "3 stored")
+	end()
+	p.untilWaiting(t, "named", 3)
+}

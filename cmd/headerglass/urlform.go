@@ -1,0 +1,65 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"net"
+	"slices"
+	"strings"
+
+	"github.com/headerglass/headerglass/web/broker"
+)
+
+// urlForm says that the command line was "headerglass URL [QUEUE]", which has more helpful defaults than
+// the flags that it stands for.
+type urlForm bool
+
+// expandURL turns that form into flags.
+func expandURL(args []string) ([]string, urlForm) {
+	isURL := func(arg string) bool { return strings.HasPrefix(arg, "amqp://") || strings.HasPrefix(arg, "amqps://") }
+	at := slices.IndexFunc(args, isURL)
+	if at < 0 || at > 0 && (args[at-1] == "--amqp" || args[0] != "serve" && !strings.HasPrefix(args[0], "-")) {
+		return args, false
+	}
+	flags, rest := []string{"--amqp", args[at]}, args[at+1:]
+	if len(rest) > 0 && !strings.HasPrefix(rest[0], "-") {
+		flags, rest = append(flags, "--queue", rest[0]), rest[1:]
+	}
+	return slices.Concat(args[:at], flags, rest), true
+}
+
+// Values of --management that are not URLs.
+const (
+	managementAuto = "auto"
+	managementOff  = "off"
+)
+
+// resolveManagement replaces auto and off with a URL, or with "" for none.
+func resolveManagement(ctx context.Context, value string, connection *connectionFlags, log *slog.Logger) string {
+	switch value {
+	case managementOff:
+		return ""
+	case managementAuto:
+		var cfg broker.Config
+		connection.connect(&cfg)
+		found, err := broker.FindManagement(ctx, cfg)
+		if err != nil {
+			log.Warn("continuing without the management API; name it with --management URL", "reason", err.Error())
+			return ""
+		}
+		log.Info("found the management API", "url", found)
+		return found
+	}
+	return value
+}
+
+// applyURLForm sets the defaults of that form.
+func (c *serveCmd) applyURLForm() {
+	c.Management.value = cmp.Or(c.Management.value, managementAuto)
+	// Whoever can reach such a page could also have started the command.
+	host, _, _ := net.SplitHostPort(c.Listen)
+	private := isLoopback(host) && c.AuthFile == "" && c.TokenFile == "" && len(c.TrustedProxy)+len(c.AllowHost) == 0
+	c.asks = private
+	c.Pick = c.Pick || private && !c.named() && c.Config == ""
+}

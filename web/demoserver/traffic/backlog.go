@@ -1,0 +1,36 @@
+package traffic
+
+import "time"
+
+// The backlog: a few orders fail all the time. On the hour, one to two hours ago, release 2.4 of the
+// checkout service began to send retries as text, which the worker cannot read.
+const (
+	backlogSpan   = 4 * time.Hour
+	usualEvery    = 40 * time.Second
+	incidentEvery = 5 * time.Second
+)
+
+// backlog returns the dead letters that have piled up until now, the oldest first.
+func (e *Estate) backlog(now time.Time) (dead []Delivery) {
+	incident := now.Truncate(time.Hour).Add(-time.Hour)
+	for at := now.Add(-backlogSpan).Truncate(usualEvery); at.Before(now); at = at.Add(incidentEvery) {
+		usual := at.Truncate(usualEvery).Equal(at)
+		if !usual && at.Before(incident) {
+			continue
+		}
+		d := &draw{Rand: e.g.r, now: at}
+		o := newOrder(d)
+		o.die(death{reason: "rejected", queue: Orders, exchange: shop, key: o.key, time: at})
+		o.die(death{reason: "expired", queue: Retry, exchange: retryWait, key: o.key, time: at})
+		o.die(death{reason: "rejected", queue: Orders, exchange: shop, key: o.key, time: at})
+		if usual {
+			o.fail(d)
+			o.extra = []header{text("app-version", "2.3.1"), {"retries", func(e *encoder, name string) { e.Int32(name, 2) }}}
+		} else {
+			o.exception, o.failure = "java.lang.ClassCastException", "class java.lang.String cannot be cast to class java.lang.Integer"
+			o.extra = []header{text("app-version", "2.4.0"), text("retries", "2")}
+		}
+		dead = append(dead, Delivery{Dead, o.message("", Dead, nil)})
+	}
+	return dead
+}

@@ -1,0 +1,66 @@
+package web
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/web/internal/params"
+)
+
+// parsePage parses a request for a page. A backlog arrives all at once, so its pages show when and why
+// its messages failed, unless the URL chooses a clock or a time of receipt.
+func (s *Server) parsePage(r *http.Request) (params.Request, error) {
+	req, err := s.params.ParseAnyFilter(r)
+	values := r.URL.Query()
+	_, notAnAge := time.ParseDuration(values.Get("from"))
+	if err != nil || req.Clock != "" || !req.From.IsZero() && notAnAge != nil || !req.To.IsZero() || req.Steps {
+		return req, err
+	}
+	backlog := req.View.Backlog()
+	if !backlog.Failed && !backlog.Old {
+		return req, nil
+	}
+	values.Set("time", address.ClockEvent)
+	if len(req.Columns) == 0 {
+		values.Set("cols", strings.Join(backlog.Columns, ","))
+	}
+	withDefaults := r.Clone(r.Context())
+	withDefaults.URL.RawQuery = values.Encode()
+	return s.params.ParseAnyFilter(withDefaults)
+}
+
+// firstPage returns where a browser that asks for the bare list is better off, or "".
+func (s *Server) firstPage(r *http.Request, req *params.Request) string {
+	links := address.Links{Base: s.base, Source: req.Source}
+	switch {
+	case r.URL.RawQuery != "" || !strings.Contains(r.Header.Get("Accept"), "text/html"):
+	case s.cfg.Pick != nil && len(s.sources.Names()) == 0:
+		return links.Queues()
+	case req.View.Backlog().Failed:
+		return links.Failures()
+	}
+	return ""
+}
+
+// awaitFirstMessages gives a source that has just started a moment to show what its first page is.
+func (s *Server) awaitFirstMessages(ctx context.Context, name string) {
+	const enough = 100
+	ctx, cancel := context.WithTimeout(ctx, 1500*time.Millisecond)
+	defer cancel()
+	tick := time.NewTicker(20 * time.Millisecond)
+	defer tick.Stop()
+	for {
+		v, err := s.sources.View().Alone(name)
+		if err != nil || v.Kept() >= enough || !v.Status().Loading() {
+			return
+		}
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
