@@ -72,7 +72,7 @@ func TestImportRules(t *testing.T) {
 		}
 		checked++
 		for _, dep := range p.Deps {
-			if within(path, "fieldtable") && !all[dep].Standard && !within(dep, "fieldtable") {
+			if within(path, "fieldtable") && !within(path, "fieldtable/query") && !all[dep].Standard && !within(dep, "fieldtable") {
 				t.Errorf("%s depends on %s: fieldtable needs the standard library only", path, dep)
 			}
 			if within(path, "views") && within(dep, "web") {

@@ -33,10 +33,7 @@ func exportForms() (forms []listing.ExportForm) {
 // What arrives meanwhile is left out. Where some of them are evicted before they are written, the
 // answer is cut off: what looks whole is whole.
 func (s *Server) serveExport(f export.Format) handler {
-	return func(w http.ResponseWriter, r *http.Request) error {
-		if s.cfg.NoExports {
-			return errNoExports
-		}
+	return s.exporting(func(w http.ResponseWriter, r *http.Request) error {
 		req, err := s.params.Parse(r)
 		if err != nil {
 			return err
@@ -69,6 +66,16 @@ func (s *Server) serveExport(f export.Format) handler {
 			}
 			return s.writeExport(ctx, r, out, f, req, over, selected)
 		})
+	})
+}
+
+// exporting refuses a route that hands out many whole messages if exports are disabled.
+func (s *Server) exporting(serve handler) handler {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		if s.cfg.NoExports {
+			return errNoExports
+		}
+		return serve(w, r)
 	}
 }
 

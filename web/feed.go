@@ -17,6 +17,7 @@ import (
 	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/budget"
+	"github.com/headerglass/headerglass/web/internal/api"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/preview"
 	"github.com/headerglass/headerglass/web/live"
@@ -49,6 +50,11 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 	}
 	req.DropCursors()
 	req.View = req.View.At(nil) // or it would keep what is evicted while the feed lasts
+	if format := r.URL.Query().Get("format"); format == "flat" {
+		return s.serveFlatFeed(w, r, req, after)
+	} else if format != "" {
+		return params.Invalid("format", "The parameter format must be flat, or be left out.")
+	}
 	view, together := req.View, req.Together
 	telling := preview.Compile(r.URL.Query()["telling"])
 	page := s.parts.open(s, req, addr)
@@ -87,7 +93,29 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 	if r.URL.Query().Get("slow") == "1" {
 		stream.Interval = live.SlowInterval
 	}
-	err = s.live.Serve(w, r, stream)
+	return feedError(s.live.Serve(w, r, stream))
+}
+
+// serveFlatFeed streams whole messages to a program.
+func (s *Server) serveFlatFeed(w http.ResponseWriter, r *http.Request, req params.Request, after sources.Position) error {
+	if s.cfg.NoExports {
+		return errNoExports
+	}
+	if req.View.Now().Ahead(after) {
+		return params.Invalid("after", "The parameter after names a message that has not arrived.")
+	}
+	addr, in := clientOf(r), s.stillIn(r)
+	feed := api.FlatFeed{API: s.api, Request: req, After: after, Share: s.budget.Open(budget.Feed, addr), Allowed: func() error {
+		if !in() {
+			return access.ErrLogin
+		}
+		return nil
+	}}
+	defer feed.Share.Release()
+	return feedError(s.live.ServeFrames(w, r, addr, feed.Run))
+}
+
+func feedError(err error) error {
 	if _, ok := errors.AsType[websocket.HandshakeError](err); ok {
 		return errHandshake
 	}

@@ -40,11 +40,12 @@ func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
 	if word, ok := query.Lone(req.Q, req.View.Names()); ok && req.View.Kept() > 0 && !address.IsLong(req.Q) {
 		// No header has this name: it is looked for everywhere.
 		links := s.links(&req)
-		to := links.Filter(query.Anywhere(word))
-		if story, err := s.isStory(r.Context(), req, query.Anywhere(word)); err != nil {
+		filter := filterForID(r.Context(), req, word)
+		to := links.Filter(filter)
+		if story, err := s.isStory(r.Context(), req, filter); err != nil {
 			return err
 		} else if story {
-			to = links.Follow(query.Anywhere(word))
+			to = links.Follow(filter)
 		}
 		http.Redirect(w, r, to, http.StatusSeeOther)
 		return nil
@@ -266,7 +267,7 @@ func rows(v sources.View, ms []archive.Message, req params.Request, gaps []sourc
 	}
 	for _, m := range ms {
 		r := row(v, m, req, &scratch)
-		r.Undecided = req.Damaged && r.Damaged && req.Query.Filter.Match(m, req.DialectOf(m), &scratch) == query.Damaged
+		r.Undecided = req.Damaged && req.Query.Filter.Match(m, req.DialectOf(m), &scratch) == query.Damaged
 		rs = append(rs, r)
 	}
 	if req.Sort.Path == "" && len(gaps) > 0 {
@@ -296,15 +297,16 @@ func fillGaps(v sources.View, rs []listing.Row, gaps []source.Gap) {
 // row draws a message from its record, its marks and its shape; only a column
 // reads its table, as far as the column's path.
 func row(v sources.View, m archive.Message, req params.Request, scratch *query.Scratch) listing.Row {
-	encoded, ok := m.HeaderTable()
-	marks := m.Marks()
+	shown := m.Unwrapped()
+	encoded, ok := shown.HeaderTable()
+	marks := shown.Marks()
 	k := v.Key(m)
 	r := listing.Row{
 		Source:      k.Source,
 		Seq:         k.Seq,
 		Received:    m.Received(),
-		Exchange:    m.Exchange(),
-		RoutingKey:  m.RoutingKey(),
+		Exchange:    shown.Exchange(),
+		RoutingKey:  shown.RoutingKey(),
 		Method:      m.Method(),
 		Redelivered: m.Redelivered(),
 		NoHeaders:   !ok,

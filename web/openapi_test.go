@@ -112,6 +112,11 @@ func TestAnswersAreAsOpenAPISays(t *testing.T) {
 	holds("/s/orders/api/complete?q=ten", 200)
 	holds("/api/keys", 200)
 	holds("/api/failures", 200)
+	for _, path := range []string{"/api/count?q=tenant", "/api/values?of=tenant", "/api/values?of=$routing_key", "/api/histogram"} {
+		holds(path, 200)
+		holds("/s/orders"+path, 200)
+	}
+	holds("/api/values?of=a[", 400)
 	holds("/s/orders/api/failures", 200)
 	holds("/api/complete?q=ten", 200)
 	holds("/api/complete?q=$", 200)

@@ -58,6 +58,7 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	shown := s.factsOf(req.View, m)
 	shown.Passage = req.View.Passage(m)
 	shown.Whole = req.View.Body(m) != nil
+	fields, moreFields := query.BodyFields(m, maxBodyFields)
 	o := opened.Build(shown, opened.Options{
 		Links:    p.Links,
 		Dialect:  req.DialectOf(m),
@@ -68,6 +69,8 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 		FrameMax: s.frameMax(req.View, m),
 		Print:    printed(m),
 
+		BodyFields: fields, MoreBodyFields: moreFields,
+		Wrapper:    wrapperOf(m),
 		Failure:    query.FailureOf(m, req.DialectOf(m)),
 		Violations: violations(m, req.DialectOf(m)),
 
@@ -78,6 +81,18 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 		return s.render(w, r, http.StatusOK, views.InspectorPane(p.Links, p.Opened, nil))
 	}
 	return s.render(w, r, http.StatusOK, views.Document(p))
+}
+
+// maxBodyFields is how many fields of a JSON body get verbs. Each has five links.
+const maxBodyFields = 40
+
+// wrapperOf returns the firehose's message around m, or nil.
+func wrapperOf(m archive.Message) *opened.Wrapper {
+	if !m.Traced() {
+		return nil
+	}
+	encoded, _ := m.HeaderTable()
+	return &opened.Wrapper{RoutingKey: m.RoutingKey(), Headers: encoded, ContentHeader: m.Header().Payload()}
 }
 
 // violations are what is not as agreed in the headers of m.
@@ -104,6 +119,7 @@ func (s *Server) frameMax(v sources.View, m archive.Message) int {
 // factsOf is everything that is kept of m. It counts as one full decode.
 func (s *Server) factsOf(from sources.View, m archive.Message) facts.Message {
 	s.fullDecodes.Add(1)
+	m = m.Unwrapped()
 	encoded, ok := m.HeaderTable()
 	h := m.Header()
 	v := facts.Message{

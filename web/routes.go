@@ -109,7 +109,7 @@ func (s *Server) routes() []route {
 		{path: address.PathOnward, scoped: true, get: s.serveOnward, on: address.OnList, work: 1 << 20, long: true},
 		{path: address.PathFeed, scoped: true,
 			answers: "A websocket that sends new rows as they arrive",
-			on:      address.OnFeed, get: s.serveFeed, feed: true},
+			on:      address.OnFeed, also: []address.Parameter{feedFormat()}, get: s.serveFeed, feed: true},
 		{path: address.PathStatic + "*", get: s.serveAsset},
 		{path: "/api/messages", scoped: true,
 			answers: "A page of matching messages as JSON",
@@ -118,6 +118,18 @@ func (s *Server) routes() []route {
 		{path: address.PathMessageJSON, scoped: true,
 			answers: "One message as typed JSON",
 			on:      address.OnMessageJSON, schema: "Message", get: s.api.Message},
+		{path: "/api/messages.jsonl", scoped: true,
+			answers: "A page of matching messages as in a JSON Lines export, with its cursors in Headerglass-Page",
+			on:      address.OnListJSON, media: "application/jsonl", get: s.exporting(s.api.WholeMessages)},
+		{path: "/api/count", scoped: true,
+			answers: "The number of matching messages",
+			on:      address.OnFailures, schema: "Count", get: s.api.Count, work: 64 << 10, long: true},
+		{path: "/api/values", scoped: true,
+			answers: "The most frequent values of a path among the matching messages",
+			on:      address.OnFailures, also: valuesParameters(), schema: "Values", get: s.api.Values, work: 8 << 20, long: true},
+		{path: "/api/histogram", scoped: true,
+			answers: "The number of matching messages over time",
+			on:      address.OnFailures, schema: "Histogram", get: s.api.Histogram, work: 1 << 20, long: true},
 		{path: "/api/failures", scoped: true,
 			answers: "Failed messages grouped by cause, as JSON",
 			on:      address.OnFailures, schema: "FailureGroups", get: s.api.Failures, work: 8 << 20, long: true},
@@ -303,3 +315,14 @@ var (
 		Name: "at", Meaning: "the byte offset where the word to complete ends; by default the end", Number: true,
 	}
 )
+
+func valuesParameters() []address.Parameter {
+	return []address.Parameter{
+		{Name: "of", Meaning: "the header path, $property or body field"},
+		{Name: "limit", Meaning: "values to return, 20 by default and 10,000 at most", Number: true},
+	}
+}
+
+func feedFormat() address.Parameter {
+	return address.Parameter{Name: "format", Meaning: "flat: one JSON object for each message", Values: []string{"flat"}}
+}

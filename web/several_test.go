@@ -270,7 +270,8 @@ func TestOverview(t *testing.T) {
 	} {
 		t.Run(tt.path+tt.name, func(t *testing.T) {
 			page := string(f.in(t).get(tt.path, "Accept", "text/html").want(http.StatusOK).body)
-			_, rest, ok := strings.Cut(page, `href="/s/`+tt.name+`/"`)
+			_, table, _ := strings.Cut(page, `<table class="sources`)
+			_, rest, ok := strings.Cut(table, `href="/s/`+tt.name+`/"`)
 			if !ok {
 				t.Fatalf("no line of %s in %.3000s", tt.name, page)
 			}

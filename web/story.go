@@ -44,6 +44,23 @@ func (s *Server) steps(req *params.Request) func([]archive.Message, []listing.Ro
 	}
 }
 
+// filterForID returns the filter that looks for a pasted id: in headers and properties or, if no message
+// has it there and a body may have it, in bodies.
+func filterForID(ctx context.Context, req params.Request, id string) string {
+	mayMatch := func(filter string) bool {
+		f, err := query.Compile(filter)
+		if err != nil {
+			return false
+		}
+		found, err := req.View.Find(ctx, f, sources.Request{PageRequest: query.PageRequest{Dialect: req.Query.Dialect, Limit: 1}})
+		return err != nil || len(found.Messages) > 0 || !found.Complete
+	}
+	if !mayMatch(query.Anywhere(id)) && mayMatch(query.InBody(id)) {
+		return query.InBody(id)
+	}
+	return query.Anywhere(id)
+}
+
 // isStory reports whether what is found in all of several sources is best told as a story: more
 // than one message, and few enough for one page.
 func (s *Server) isStory(ctx context.Context, req params.Request, filter string) (bool, error) {

@@ -31,6 +31,7 @@ func testTools() []tool {
 			[]string{"/usr/bin/chromium", "chromium", "chromium-browser", "google-chrome"},
 			"the browser tests",
 		},
+		{"jq", []string{"jq"}, "the benchmarks of query and of body fields"},
 		{"curl", []string{"curl"}, "the test that runs the manual's commands"},
 		{"tshark", []string{"tshark"}, "the tests that open exports with Wireshark"},
 		{"python3", []string{"python3"}, "the tests that read generated Python back"},

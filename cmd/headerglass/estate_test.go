@@ -77,7 +77,7 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 	until(t, ctx, "a line for each source: name, what is read, state", lines+`.map(
 		(r) => [...r.cells].slice(0, 3).map((c) => c.innerText.trim()).join(", ")).join("; ") ===
 		"orders, queue orders, consuming; orders.retry, queue orders.retry, consuming; " +
-		"orders.dlq, queue orders.dlq, consuming; events, stream events, consuming; " +
+		"orders.dlq, peek at queue orders.dlq, consuming; events, stream events, consuming; " +
 		"audit, copy of exchange audit, consuming"`)
 	until(t, ctx, "rate, sparkline, kept, waiting, damaged, new layouts", lines+`.every((r) =>
 		/^[\d.,]+\/s$/.test(r.cells[3].innerText) && r.cells[4].offsetWidth > 50 &&

@@ -2,43 +2,45 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
-	"log/slog"
 	"math"
 	"os"
 	"path/filepath"
 	"strings"
-	"time"
 
+	"github.com/alecthomas/kong"
+
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/answer"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
-	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/export"
 	"github.com/headerglass/headerglass/web/sources"
-	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 type exportCmd struct {
-	Sources []string `arg:"" name:"source" help:"Exports, packet captures, Parquet files and history directories, as for replay."`
+	Sources []string `arg:"" optional:"" name:"source" help:"Exports, packet captures, Parquet files and history directories, as for replay; - is standard input."`
 
-	Out       string   `required:"" placeholder:"FILE"   help:"File to write. It appears only when it is complete."`
-	Format    string   `            placeholder:"FORMAT" help:"Output format: jsonl, zip, csv, pcapng or parquet (by default, the extension of --out)." enum:",jsonl,zip,csv,pcapng,parquet" default:""`
+	Out       string   `required:"" placeholder:"FILE"   help:"File to write, or - for standard output. A file appears only when it is complete."`
+	Format    string   `            placeholder:"FORMAT" help:"Output format: jsonl, zip, csv, pcapng or parquet (by default, the extension of --out, and jsonl for -)." enum:",jsonl,zip,csv,pcapng,parquet" default:""`
 	Q         string   `            placeholder:"FILTER" help:"Export only the messages that match this filter."`
 	Cols      []string `            placeholder:"PATHS"  help:"CSV columns: header paths and $$properties, comma-separated."`
 	Dialect   string   `default:"lenient"               help:"Dialect of the type tags (${enum})." enum:"${dialects}"`
-	Memory    byteSize `default:"1GiB"  placeholder:"SIZE" help:"Memory limit for the messages of each input file (${default})."`
-	BodyLimit byteSize `default:"16MiB" placeholder:"SIZE" help:"Bytes to read of each body (${default})."`
 	Overwrite bool     `                                help:"Replace the output file if it exists."`
+	inputFlags
+	brokerSource
 }
 
 // format is the one that is meant.
 func (c *exportCmd) format() (export.Format, error) {
 	name := c.Format
-	if name == "" {
+	if name == "" && c.Out == "-" {
+		name = "jsonl"
+	} else if name == "" {
 		name = strings.TrimPrefix(filepath.Ext(c.Out), ".")
 	}
 	for _, f := range export.Formats() {
@@ -49,46 +51,66 @@ func (c *exportCmd) format() (export.Format, error) {
 	return export.Format{}, usageError{fmt.Sprintf("cannot tell the format from the name %s: add --format", c.Out)}
 }
 
-// query compiles the flags that select messages and columns.
-func (c *exportCmd) query() (sources.Query, error) {
-	q, err := sources.QueryText{Filter: c.Q, Dialect: c.Dialect, Columns: c.Cols}.Compile()
-	invalid, ok := errors.AsType[*sources.QueryError](err)
-	switch {
-	case !ok:
-		return q, err
-	case invalid.Field == "filter":
-		return q, usageError{"--q: " + invalid.Err.Error()}
-	case invalid.Field == "columns":
-		return q, usageError{fmt.Sprintf("--cols %s: %v", invalid.Text, invalid.Err)}
-	}
-	return q, usageError{invalid.Err.Error()}
-}
-
 // Run writes the messages that match to the file.
-func (c *exportCmd) Run(ctx context.Context, std stdio) error {
+func (c *exportCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error {
+	if c.yield(kctx, len(c.Sources) > 0); c.named()+min(len(c.Sources), 1) != 1 {
+		return usageError{"name one source: files, or --queue, --stream or --exchange with --amqp"}
+	}
 	f, err := c.format()
 	if err != nil {
 		return err
 	}
-	q, err := c.query()
+	q, err := compileFlags(sources.QueryText{Filter: c.Q, Dialect: c.Dialect, Columns: c.Cols})
 	if err != nil {
 		return err
 	}
 	if err := c.vacant(); err != nil {
 		return err
 	}
-	opened, end, err := c.open(ctx, std, slog.New(slog.NewTextHandler(std.err, nil)))
+	outliveClosedPipe()
+	if c.named() > 0 {
+		return unlessClosedPipe(c.fromBroker(ctx, std, f, q))
+	}
+	return unlessClosedPipe(c.fromFiles(ctx, std, f, q))
+}
+
+// fromBroker writes the messages as they are read. What was read is written after an interrupt too.
+func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, q sources.Query) error {
+	const largestSeq = 999_999_999 // it is unknown, and decides how wide the numbers in a zip's names are
+	var covered sources.Coverage
+	written, endless := 0, c.Exchange != ""
+	if err := c.write(std, func(w io.Writer) error {
+		file, err := f.Begin(w, export.Selection{
+			Filter: q.Filter, Dialect: q.Dialect, Columns: q.Columns, Paths: q.Paths, Last: largestSeq,
+		})
+		if err != nil {
+			return err
+		}
+		a := answer.Answer{Question: answer.Question{Query: q}, Write: func(m archive.Message) error {
+			if written++; f.Most > 0 && written > f.Most {
+				return fmt.Errorf("a %s file holds at most %d messages: export to jsonl or parquet", f.Extension, f.Most)
+			}
+			return file.Write(m)
+		}}
+		if covered, err = c.read(ctx, std, endless, a.Add); err != nil {
+			return err
+		}
+		return file.Close()
+	}); err != nil {
+		return err
+	}
+	if c.wrote(std, plural.Of(written, "message")); endless {
+		return nil
+	}
+	return incomplete(ctx, std.err, covered, brokerAdvice())
+}
+
+func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q sources.Query) error {
+	set, end, err := c.open(ctx, std, c.Sources)
 	if err != nil {
 		return err
 	}
 	defer end()
-	set, err := sources.New(sources.Config{
-		Sources: opened, Queries: budget.NewLimiter(1, time.Minute), Budget: math.MaxInt64, Now: time.Now,
-		WholeBodies: uint64(c.BodyLimit),
-	})
-	if err != nil {
-		return usageError{err.Error()}
-	}
 	most := math.MaxInt - 1
 	if f.Most > 0 {
 		most = f.Most
@@ -102,7 +124,9 @@ func (c *exportCmd) Run(ctx context.Context, std stdio) error {
 		Filter: q.Filter, Dialect: q.Dialect, Columns: q.Columns, Paths: q.Paths,
 		Sourced: set.Several(), Last: over.Last, Count: over.Count, More: over.More,
 	}
-	if err := c.write(std, func(w io.Writer, bar *progress) error {
+	if err := c.write(std, func(w io.Writer) error {
+		bar := newProgress(unscrubbed(std.err), selected.Count, "writing")
+		defer bar.end()
 		file, err := f.Begin(w, selected)
 		if err != nil {
 			return err
@@ -119,22 +143,30 @@ func (c *exportCmd) Run(ctx context.Context, std stdio) error {
 			return fmt.Errorf("%s could not be read", plural.Of(selected.Count-n, "message"))
 		}
 		return file.Close()
-	}, selected.Count); err != nil {
+	}); err != nil {
 		return err
 	}
 	what := plural.Of(selected.Count, "message")
 	if selected.More {
 		what = "the newest " + what + " (the limit of this format)"
 	}
-	fmt.Fprintf(std.out, "%s in %s\n", what, c.Out)
+	c.wrote(std, what)
 	return nil
+}
+
+func (c *exportCmd) wrote(std stdio, what string) {
+	if c.Out == "-" {
+		_, _ = fmt.Fprintln(std.err, what)
+	} else {
+		_, _ = fmt.Fprintf(std.out, "%s in %s\n", what, c.Out)
+	}
 }
 
 // vacant refuses to write over a file.
 func (c *exportCmd) vacant() error {
 	_, err := os.Lstat(c.Out)
 	switch {
-	case c.Overwrite || errors.Is(err, fs.ErrNotExist):
+	case c.Out == "-" || c.Overwrite || errors.Is(err, fs.ErrNotExist):
 		return nil
 	case err != nil:
 		return usageError{err.Error()}
@@ -143,7 +175,15 @@ func (c *exportCmd) vacant() error {
 }
 
 // write writes beside the file and renames, so that what has the name is whole.
-func (c *exportCmd) write(std stdio, fill func(io.Writer, *progress) error, count int) (err error) {
+func (c *exportCmd) write(std stdio, fill func(io.Writer) error) (err error) {
+	if c.Out == "-" {
+		var spool answer.Spool
+		out := bufio.NewWriterSize(std.out, 64<<10)
+		if c.named() > 0 && c.Exchange == "" {
+			out.Reset(&spool)
+		}
+		return cmp.Or(fill(out), out.Flush(), spool.Drain(std.out))
+	}
 	f, err := os.CreateTemp(filepath.Dir(c.Out), "."+filepath.Base(c.Out)+".*.tmp")
 	if err != nil {
 		return err
@@ -155,10 +195,7 @@ func (c *exportCmd) write(std stdio, fill func(io.Writer, *progress) error, coun
 		}
 	}()
 	out := bufio.NewWriterSize(f, 1<<20)
-	bar := newProgress(unscrubbed(std.err), count, "writing")
-	err = fill(out, bar)
-	bar.end()
-	if err == nil {
+	if err = fill(out); err == nil {
 		err = out.Flush()
 	}
 	if err == nil {
@@ -174,35 +211,4 @@ func (c *exportCmd) write(std stdio, fill func(io.Writer, *progress) error, coun
 		return err
 	}
 	return os.Rename(f.Name(), c.Out)
-}
-
-// open reads the sources. end closes what stays open meanwhile. A file that is damaged is not
-// exported in part.
-func (c *exportCmd) open(
-	ctx context.Context, std stdio, log *slog.Logger,
-) (list []sources.Source, end func(), err error) {
-	specs, err := supervisor.Inputs(c.Sources)
-	if err != nil {
-		return nil, nil, err
-	}
-	cfg := supervisorConfig(c.Memory, std, log)
-	cfg.Unshared, cfg.BodyLimit = true, int(c.BodyLimit)
-	sup := supervisor.New(cfg)
-	for _, spec := range specs {
-		var loaded []supervisor.Loaded
-		name, err := sup.Start(spec)
-		if err == nil {
-			loaded, err = sup.Load(ctx, name)
-		}
-		if err != nil {
-			sup.Close()
-			return nil, nil, err
-		}
-		for _, file := range loaded {
-			for _, note := range file.Report.Notes() {
-				log.Warn(file.Name + ": " + note)
-			}
-		}
-	}
-	return sup.Sources(), sup.Close, nil
 }

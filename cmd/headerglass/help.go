@@ -55,7 +55,13 @@ func examples(command string) []string {
 			"relay --amqp amqp://broker:5672",
 			"relay --amqp amqp://broker:5672 --listen-amqp 127.0.0.1:5673 --history ./history",
 		},
+		"query": {
+			"query " + broker + " --queue orders.dlq --failures",
+			"query " + broker + " --queue orders.dlq --q 'tenant = acme' --count",
+			"query export.zip --top tenant",
+		},
 		"export": {
+			"export " + broker + " --queue orders.dlq --out backup.jsonl",
 			"export ./history --out all.parquet",
 			"export export.zip --q 'retries > 2' --cols tenant,retries --out retried.csv",
 		},

@@ -123,20 +123,32 @@ func (p *newcomer) click(words string) {
 	until(p.t, p.ctx, "what "+words+" leads to", fmt.Sprintf(`location.href !== %q && document.readyState === "complete"`, here))
 }
 
+// clickType filters by one of the types of the header whose values are shown.
+func (p *newcomer) clickType(name string) {
+	p.t.Helper()
+	p.hitAmong("#facet .types a", name)
+	until(p.t, p.ctx, "the list is filtered", `location.search.includes("type%28") && document.readyState === "complete"`)
+}
+
 // hit presses the mouse on the first link, button or option with these words, in it or beside the
 // pointer, that can be seen without scrolling. It waits until there is one.
 func (p *newcomer) hit(words string) {
 	p.t.Helper()
+	p.hitAmong("a, button, [role=option]", words)
+}
+
+func (p *newcomer) hitAmong(selector, words string) {
+	p.t.Helper()
 	p.steps++
 	spot := fmt.Sprintf(`(() => {
 		const has = (text) => `+"` ${text.replace(/\\s+/g, \" \")} `.includes(` ${%q} `)"+`;
-		for (const e of document.querySelectorAll("a, button, [role=option]")) {
+		for (const e of document.querySelectorAll(%q)) {
 			const box = e.getBoundingClientRect();
 			const x = box.x + Math.min(box.width / 2, 60), y = box.y + box.height / 2;
 			if (box.width && has(e.innerText + " " + e.title) && e.contains(document.elementFromPoint(x, y))) return [x, y];
 		}
 		return null;
-	})()`, words)
+	})()`, words, selector)
 	at := awaited[[]float64](p.t, p.ctx, "somebody sees "+words, `document.readyState === "complete" && `+spot)
 	do(p.t, p.ctx, "click "+words, chromedp.MouseClickXY(at[0], at[1]))
 }
@@ -230,7 +242,7 @@ func TestJobsTakeFewSteps(t *testing.T) {
 	})
 	job("who writes retries as text", func(p *newcomer) {
 		p.click("retries")
-		p.click("longstr")
+		p.clickType("longstr")
 		p.click("app_id")
 		p.sees("billing")
 		p.within(3)

@@ -6,6 +6,7 @@
 //	headerglass serve     read a queue, an exchange or a stream of a real broker (the default command)
 //	headerglass replay    the messages in exports and in captures of AMQP traffic, without a broker
 //	headerglass relay     stands between clients and their broker, and shows what passes
+//	headerglass query     counts or prints matching messages of a broker, files or an explorer
 //	headerglass export    messages of files as another file: Parquet, JSON lines, zip, CSV, pcapng
 //	headerglass publish   messages of an export, byte for byte, on an exchange
 //	headerglass decode    one field table from a file or standard input, as text or JSON
@@ -46,6 +47,8 @@ const (
 	exitFailed = 1 // the work failed, or decode found damage
 	exitUsage  = 2 // wrong flags, or input that could not be read as asked
 	exitOutput = 3 // decode could not write what it has read
+
+	exitIncomplete = 3 // a command that reads messages did not get to all of them
 )
 
 // envPrefix begins the environment variables that stand for flags.
@@ -61,7 +64,8 @@ type cli struct {
 	Demo    demoCmd    `cmd:""                    help:"Browse sample traffic from a built-in broker."`
 	Replay  replayCmd  `cmd:""                    help:"Browse exports, packet captures and histories, without a broker."`
 	Relay   relayCmd   `cmd:""                    help:"Proxy client connections to a broker, and browse their messages."`
-	Export  exportCmd  `cmd:""                    help:"Filter and convert exports, packet captures and histories."`
+	Query   queryCmd   `cmd:""                    help:"Count or print matching messages of a broker, files or a running explorer."`
+	Export  exportCmd  `cmd:""                    help:"Write the messages of a queue, exports, packet captures or histories to a file."`
 	Publish publishCmd `cmd:""                    help:"Publish exported messages to an exchange, byte for byte."`
 	Decode  decodeCmd  `cmd:""                    help:"Decode one field table, including its 4-byte length prefix."`
 	Version versionCmd `cmd:""                    help:"Print the version."`

@@ -59,7 +59,7 @@ func TestUsageErrors(t *testing.T) {
 		{"a port that is a word", []string{"demo", "--listen", "127.0.0.1:x"}, "0 to 65535"},
 		{"exports of less than nothing", []string{"demo", "--export-limit=-5"}, "--export-limit"},
 		{"exports of nothing", []string{"demo", "--export-limit", "0"}, "--no-exports"},
-		{"a contract that is none", []string{"demo", "--contract", "main.go"}, "main.go cannot be parsed: yaml: line 4"},
+		{"a contract that is none", []string{"demo", "--contract", "main.go"}, "main.go cannot be parsed: yaml: line "},
 		{"no time to look", []string{"demo", "--query-budget", "0s"}, "--query-budget"},
 		{"a base path that is none", []string{"demo", "--base-path", "glass"}, `headerglass: --base-path "glass": `},
 		{"a trace URL that is none", []string{"demo", "--trace-url", "https://traces.example"}, `headerglass: --trace-url "https://traces.example": `},

@@ -57,7 +57,7 @@ func (s stage) args(line string) (args []string) {
 		switch {
 		case previous == "--amqp" && args[0] == "relay":
 			word = s.relayed
-		case previous == "--amqp" && !strings.HasPrefix(word, "@"):
+		case previous == "--amqp" && !strings.HasPrefix(word, "@"), previous == "" && strings.HasPrefix(word, "amqp"):
 			word = s.url
 		case previous == "--management":
 			word = s.management
@@ -141,7 +141,7 @@ func TestNodeManualCommandsRun(t *testing.T) {
 			t.Log("headerglass", c.line)
 			args := s.args(c.line)
 			switch {
-			case slices.Contains([]string{"export", "publish", "decode", "version", "--version", "help", "completion", "man"},
+			case slices.Contains([]string{"query", "export", "publish", "decode", "version", "--version", "help", "completion", "man"},
 				args[0]):
 				runToEnd(t, c, args)
 			case args[0] == "relay":

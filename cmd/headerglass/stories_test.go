@@ -93,7 +93,7 @@ func TestDemoTellsItsStories(t *testing.T) {
 	p.open("/")
 	p.click("retries")
 	p.sees("retries") // not under the search box
-	p.click("longstr")
+	p.clickType("longstr")
 	p.click("app_id")
 	p.sees("checkout")
 
@@ -124,7 +124,7 @@ func (p *publishing) backlogFromURL(t *testing.T, quorum bool) {
 	user.audit("queues")
 	user.click("Open…")
 	if quorum {
-		user.sees("counts toward its delivery limit", "Peek once")
+		user.sees("is a quorum queue", "Peek once")
 		user.click("Peek once")
 	} else {
 		user.click("Open queue")

@@ -19,8 +19,11 @@ type urlForm bool
 func expandURL(args []string) ([]string, urlForm) {
 	isURL := func(arg string) bool { return strings.HasPrefix(arg, "amqp://") || strings.HasPrefix(arg, "amqps://") }
 	at := slices.IndexFunc(args, isURL)
-	if at < 0 || at > 0 && (args[at-1] == "--amqp" || args[0] != "serve" && !strings.HasPrefix(args[0], "-")) {
+	if at < 0 || at > 0 && args[0] != "serve" && !strings.HasPrefix(args[0], "-") {
 		return args, false
+	}
+	if before := args[max(at-1, 0)]; strings.HasPrefix(before, "-") && !strings.Contains(before, "=") {
+		return args, false // it may be that flag's value
 	}
 	flags, rest := []string{"--amqp", args[at]}, args[at+1:]
 	if len(rest) > 0 && !strings.HasPrefix(rest[0], "-") {

@@ -43,6 +43,7 @@ const (
 	recordMethodAt    = 4
 
 	recordBodyRedacted = 64
+	recordTraced       = 128
 )
 
 // Message is a view of one message kept. It is a value, valid for as long as it is held, also after
@@ -67,6 +68,12 @@ func (m Message) Clone() Message {
 	if !m.cloned {
 		m.rec, m.cloned = bytes.Clone(m.rec), true
 	}
+	return m
+}
+
+// As returns m under another number and origin, for a message that was read from another explorer.
+func (m Message) As(seq uint64, origin *Origin) Message {
+	m.seq, m.origin = seq, origin
 	return m
 }
 

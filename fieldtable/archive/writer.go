@@ -40,6 +40,10 @@ type Writer struct {
 	bodyRoom int // octets of the body that may still be kept
 	received int64
 	shape    shapeKey
+
+	// If it is a wrapper of the firehose, shape is that of unwrapper.payload.
+	unwrapper     Unwrapper
+	wrapperFields int
 }
 
 // maxRecord keeps lengths and offsets well within 32 bits.
@@ -129,10 +133,11 @@ func (w *Writer) BeginRedacted(d *wire.Delivery, received time.Time, removed []S
 	}
 	fixed += len(header)
 	placed, table, tableSize := false, 0, 0
+	traced := !cut && string(exchange) == traceExchange
 	if !redacted {
 		table, tableSize = w.read(header)
 		places := placesSize(w.shape.fields)
-		if placed = w.shape.fields > 0 && !w.shape.large && fixed+places <= min(maxPlace, limit); placed {
+		if placed = !traced && w.shape.fields > 0 && !w.shape.large && fixed+places <= min(maxPlace, limit); placed {
 			fixed += places
 			table += fixed - len(header)
 		}
@@ -194,6 +199,9 @@ func (w *Writer) BeginRedacted(d *wire.Delivery, received time.Time, removed []S
 		}
 		w.read(w.rec[w.header:w.body])
 	}
+	if traced {
+		w.readTraced()
+	}
 }
 
 // redact finds what must be removed from a content header payload, adds what was removed before,
@@ -245,14 +253,18 @@ func (w *Writer) Commit() (seq uint64) {
 		w.nextSegment(buf[:size])
 		w.rec = w.rec[:len(w.rec):len(w.rec)]
 	}
-	shape, duplicates := w.intern(&w.shape, w.rec[w.header:w.body])
+	payload, fields := w.rec[w.header:w.body], w.shape.fields
+	if w.rec[recFlags]&recordTraced != 0 {
+		payload, fields = w.unwrapper.payload, w.wrapperFields
+	}
+	shape, duplicates := w.intern(&w.shape, payload)
 	w.shapes.use(shape)
 
 	seg, n := w.seg, w.seg.n.Load()
 	w.at += uint32(len(w.rec))
 	slot := seg.slot(n)
 	binary.LittleEndian.PutUint32(slot[slotEnd:], w.at)
-	binary.LittleEndian.PutUint32(slot[slotMarks:], uint32(packMarks(w.shape.fields, w.shape.damaged, duplicates)))
+	binary.LittleEndian.PutUint32(slot[slotMarks:], uint32(packMarks(fields, w.shape.damaged, duplicates)))
 	binary.LittleEndian.PutUint16(slot[slotShape:], shape)
 	if w.received < seg.oldest.Load() {
 		seg.oldest.Store(w.received)

@@ -16,8 +16,8 @@ func hasAlias(word string) bool {
 		return false
 	}
 	section, rest := cutSection(word)
-	if section == "a" {
-		return rest != ""
+	if _, ok := aliasedHeader(section, rest); ok {
+		return true
 	}
 	_, found := aliasOf(word)
 	_, missing := notInAMQP091(word)
@@ -31,7 +31,7 @@ func mayBeAlias(word string) bool {
 // alias gives the condition what its name means besides a header; its error says that AMQP 0-9-1
 // has nothing of that name.
 func (p *parser) alias(c *condition, name token) *Error {
-	if section, rest := cutSection(name.text); section == "a" && rest != "" {
+	if rest, ok := aliasedHeader(cutSection(name.text)); ok {
 		c.also = &condition{path: path{name: rest}, slot: p.slot(rest)}
 		return nil
 	}
@@ -43,6 +43,15 @@ func (p *parser) alias(c *condition, name token) *Error {
 		return errorAt(name, "AMQP 0-9-1 has no %s: put %s in double quotes if it is a header's name.", what, name.text)
 	}
 	return nil
+}
+
+// aliasedHeader returns the header that a.NAME means, or properties.headers.NAME, which is where the
+// management API and the firehose put it.
+func aliasedHeader(section, rest string) (name string, ok bool) {
+	if section == "p" {
+		rest, ok = strings.CutPrefix(rest, "headers.")
+	}
+	return rest, rest != "" && (ok || section == "a")
 }
 
 // cutSection parts a name of RabbitMQ's SQL filters at its first dot: p and h for the properties

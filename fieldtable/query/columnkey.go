@@ -15,7 +15,7 @@ import (
 func (d *datum) appendKey(dst []byte) (key []byte, ok bool) {
 	var buf [20]byte
 	switch d.class {
-	case classText:
+	case classText, classNumber:
 		return appendTextKey(dst, d.bytes), true
 	case classInt:
 		return appendScaledKey(dst, strconv.AppendInt(buf[:0], d.int, 10), 0), true

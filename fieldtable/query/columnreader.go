@@ -33,6 +33,7 @@ const (
 	entryUint        // 8 octets
 	entryTime        // the scale, 8 octets
 	entryBool        // 1 octet
+	entryNumber      // the digits of a JSON number
 )
 
 // maxColumnValue bounds a value in a column, in octets. Messages with a longer one are read.
@@ -46,9 +47,12 @@ func columnable(c *condition) bool {
 			return false
 		}
 	}
+	if c.body != nil {
+		return c.body.columnable()
+	}
 	if c.prop != nil {
 		switch c.prop.name {
-		case "received", "seq", "delivery_tag", "left", "time", "failure.time", "failure.stack", bodyProperty:
+		case "received", "seq", "delivery_tag", "left", "time", "failure.time", "failure.stack":
 			return false
 		}
 		return c.prop.kind != propertyPresence
@@ -222,6 +226,8 @@ func (d *datum) appendEntry(dst []byte) (_ []byte, ok bool) {
 	switch d.class {
 	case classText:
 		return append(append(dst, entryText), d.bytes...), len(d.bytes) <= maxColumnValue
+	case classNumber:
+		return append(append(dst, entryNumber), d.bytes...), len(d.bytes) <= maxColumnValue
 	case classInt:
 		return be.AppendUint64(append(dst, entryInt), uint64(d.int)), true
 	case classUint:
@@ -249,6 +255,8 @@ func (r *columnReader) load(entry []byte) *datum {
 	switch entry[0] {
 	case entryText:
 		d.class, d.bytes = classText, rest
+	case entryNumber:
+		d.class, d.bytes = classNumber, rest
 	case entryInt:
 		d.class, d.int = classInt, int64(be.Uint64(rest))
 	case entryUint:

@@ -9,6 +9,8 @@ type condition struct {
 	// path is empty where prop is set.
 	path path
 	prop *property
+	// body is set with prop if that is $body or a field of it.
+	body *bodyPath
 	// slot is the place of the path's first name among the query's keys.
 	slot int
 	test predicate
@@ -49,7 +51,9 @@ func outcome(p presence, t predicate) truths {
 
 func (c *condition) eval(s *Scratch) truths {
 	var t truths
-	if c.prop != nil {
+	if c.body != nil {
+		t = c.body.eval(s, c)
+	} else if c.prop != nil {
 		if p := c.prop.load(s, &s.datum); p == present {
 			t = s.holds(c.test)
 		} else {
@@ -134,7 +138,7 @@ func (c *condition) cost() cost {
 	switch {
 	case c.prop == nil:
 		return costTable
-	case c.prop.name == bodyProperty, c.prop.derived():
+	case c.body != nil, c.prop.derived():
 		return costWalk
 	}
 	return costFacts

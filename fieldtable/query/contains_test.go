@@ -63,11 +63,11 @@ func TestBody(t *testing.T) {
 		whole, cut, empty Verdict
 		none              Verdict
 	}{
-		{"$body LIKE '%order%'", Yes, Yes, No, Unknown},
-		{"$body CONTAINS 'missing'", No, No, No, Unknown},
-		{"$body = 'the order'", Yes, Yes, No, Unknown},
-		{"$body MATCHES '^the'", Yes, Yes, No, Unknown},
-		{"$body = ''", No, No, Yes, Unknown},
+		{"$body LIKE '%order%'", Yes, Yes, No, Damaged},
+		{"$body CONTAINS 'missing'", No, Damaged, No, Damaged},
+		{"$body = 'the order'", Yes, Damaged, No, Damaged},
+		{"$body MATCHES '^the'", Yes, Yes, No, Damaged},
+		{"$body = ''", No, No, Yes, Damaged},
 		{"$body IS NULL", No, No, No, Yes},
 		{"anywhere('order')", No, No, No, No},
 	} {

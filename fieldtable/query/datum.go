@@ -19,7 +19,8 @@ const (
 	classFloat
 	classDecimal // int × 10^-scale
 	classText
-	classTime // int × 10^-scale seconds since 1970
+	classTime   // int × 10^-scale seconds since 1970
+	classNumber // of a JSON body: bytes has its digits
 )
 
 // datum is one value under test: a header's, a property's or a delivery fact's.
@@ -121,7 +122,7 @@ func (d *datum) cmpTime(t time.Time) int {
 // number reports whether d is displayed as a number.
 func (d *datum) number() bool {
 	switch d.class {
-	case classInt, classUint, classDecimal:
+	case classInt, classUint, classDecimal, classNumber:
 		return true
 	case classFloat:
 		return !math.IsNaN(d.float) && !math.IsInf(d.float, 0)

@@ -109,7 +109,13 @@ func resultOf(s *Scratch, d *datum) result {
 	case classBool:
 		return result{state: isYes, class: resultBool, bool: d.bool}
 	case classText:
+		if d.value == nil { // the next field of a body is read into the same memory
+			return result{state: isYes, class: resultText, text: bytes.Clone(d.bytes)}
+		}
 		return result{state: isYes, class: resultText, text: d.bytes}
+	case classNumber:
+		n, _ := writtenNumber(string(d.bytes)) // every JSON number is one
+		return n
 	case classInt:
 		return exactResult(resultWhole, new(big.Rat).SetInt64(d.int))
 	case classUint:

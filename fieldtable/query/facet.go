@@ -35,11 +35,19 @@ type FacetValue struct {
 	Text string
 	// Cut: Text is only the beginning of longer values.
 	Cut bool
-	// Kind is KindInvalid and Tag 0 for properties.
+	// Kind is KindInvalid and Tag 0 for properties. A field of the body has a Kind and no Tag.
 	Kind  fieldtable.Kind
 	Tag   byte
 	Count uint64
 	unit  fieldtable.Unit // of timestamps
+}
+
+// Type returns the name of the value's type, or "" for a property.
+func (v FacetValue) Type() string {
+	if v.Kind == fieldtable.KindInvalid {
+		return ""
+	}
+	return v.Kind.String()
 }
 
 // Filter writes the condition that the facet's operand has this value, "" where the
@@ -113,7 +121,7 @@ func (q *Filter) Facet(ctx context.Context, s archive.Snapshot, r PageRequest, o
 		)
 	}
 	slices.SortFunc(f.Values, func(a, b FacetValue) int {
-		return cmp.Or(cmp.Compare(b.Count, a.Count), strings.Compare(a.Text, b.Text), cmp.Compare(a.Tag, b.Tag))
+		return cmp.Or(cmp.Compare(b.Count, a.Count), strings.Compare(a.Text, b.Text), cmp.Compare(a.Tag, b.Tag), cmp.Compare(b.Kind, a.Kind))
 	})
 	for _, v := range f.Values[min(limit, len(f.Values)):] {
 		f.Other += v.Count
@@ -202,6 +210,8 @@ func (c *facetCounter) add(s *Scratch, d *datum, times uint64) {
 	if d.value != nil {
 		kind, tag = d.value.Kind(), d.value.Tag()
 		c.tags[tag] += times
+	} else if b := c.condition.body; b != nil && len(b.steps) > 0 {
+		kind = d.jsonKind()
 	}
 	// Written like this, the string is only made for a value that is new.
 	if n, ok := c.counts[facetKey{string(text), cut, kind, tag}]; ok {

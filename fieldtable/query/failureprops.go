@@ -137,6 +137,7 @@ type Failure struct {
 // for Lenient.
 func FailureOf(m archive.Message, d *fieldtable.Dialect) *Failure {
 	var r failure.Reader
+	m = m.Unwrapped()
 	r.Begin(&m, orLenient(d))
 	f, _ := r.Failure()
 	if f == nil {

@@ -78,6 +78,9 @@ type Scratch struct {
 	names  map[string]struct{}
 	// failed is made when a failure is first asked for.
 	failed *failureCache
+	// body and traced are made when they are first needed.
+	body   *bodyCache
+	traced *archive.Unwrapper
 	// bytesRead counts the bytes of header tables that were looked at.
 	bytesRead int64
 }
@@ -109,6 +112,20 @@ func (s *Scratch) start(d *fieldtable.Dialect, memo *fieldtable.Memo, keys []str
 	if s.failed != nil {
 		s.failed.begun = false
 	}
+	if s.body != nil {
+		s.body.read = false
+	}
+	if s.message.Traced() {
+		s.unwrap()
+	}
+}
+
+// unwrap replaces a wrapper of the firehose with the message in it.
+func (s *Scratch) unwrap() {
+	if s.traced == nil {
+		s.traced = new(archive.Unwrapper)
+	}
+	s.message, s.memo = s.traced.Searchable(&s.message), nil
 }
 
 // tableState finds the header table. It is unreadable where the property is set

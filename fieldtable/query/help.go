@@ -79,7 +79,8 @@ func Help() []HelpEntry {
 		{`$failure.reason = rejected`, `the root cause of a failed message, by the convention of its framework`},
 		{`$routing_key LIKE 'acme.%'`, `properties and delivery facts begin with $: ` + propertyNames()},
 		{`$received > '2026-01-31' AND $size > 1000`, `times and bytes`},
-		{`$body LIKE '%acme%'`, `searches the stored part of the body`},
+		{`$body LIKE '%acme%'`, `searches the body, decompressed; what a truncated one does not settle is counted as unknown`},
+		{`$body.items[*].sku = 'A-4711'`, `a field of a JSON body`},
 		{`$redelivered`, `the flag is set`},
 		{`$message_id`, `the property is set`},
 	}

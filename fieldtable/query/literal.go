@@ -211,7 +211,7 @@ func (l *literal) cmp(d *datum) (sign int, ok bool) {
 		return l.num.cmpFloat(d.float, d.narrow)
 	case classDecimal, classTime:
 		return l.num.cmpScaled(d.int, d.scale), true
-	case classText:
+	case classText, classNumber:
 		return l.num.cmpText(d.bytes)
 	}
 	return 0, false

@@ -101,6 +101,7 @@ func (x *Matcher) Rest() {
 	s := &x.scratch
 	s.message, s.memo, s.encoded = archive.Message{}, nil, nil
 	s.datum, s.inner, s.failed = datum{}, fieldtable.Value{}, nil
+	s.body, s.traced = nil, nil
 	clear(s.values[:cap(s.values)])
 }
 

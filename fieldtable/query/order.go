@@ -90,6 +90,8 @@ func newSortKey(d *datum, digits []byte) sortKey {
 		return scaledKey(strconv.AppendInt(digits, d.int, 10), d.scale)
 	case classUint:
 		return scaledKey(strconv.AppendUint(digits, d.uint, 10), 0)
+	case classNumber:
+		return scaledKey(append(digits, d.bytes...), 0)
 	case classFloat:
 		switch {
 		case d.float != d.float:

@@ -289,26 +289,34 @@ func (p *parser) path(name token) (*condition, *Error) {
 	if p.rename != nil {
 		c.path.name = p.rename(name.text)
 	}
+	if err := p.steps(c, name); err != nil {
+		return nil, err
+	}
+	c.slot = p.slot(c.path.name)
+	if name.kind == tokWord && len(c.path.steps) == 0 && c.path.name == name.text {
+		return c, p.alias(c, name)
+	}
+	return c, nil
+}
+
+// steps adds the steps that follow a name to c's path.
+func (p *parser) steps(c *condition, name token) *Error {
 	for {
 		switch {
 		case p.tok.is("["):
 			if err := p.index(c); err != nil {
-				return nil, err
+				return err
 			}
 		case p.tok.kind == tokWord && p.tok.off == p.last.end && p.tok.text[0] == '.' &&
 			(p.last.kind == tokName || p.last.is("]")):
 			if err := p.names(c); err != nil {
-				return nil, err
+				return err
 			}
 		default:
-			c.slot = p.slot(c.path.name)
-			if name.kind == tokWord && len(c.path.steps) == 0 && c.path.name == name.text {
-				return c, p.alias(c, name)
-			}
-			return c, nil
+			return nil
 		}
 		if len(c.path.steps) > maxSteps {
-			return nil, &Error{
+			return &Error{
 				name.off,
 				p.last.end,
 				"A path may go at most " + strconv.Itoa(maxSteps) + " levels down.",
@@ -424,11 +432,17 @@ func (p *parser) property() (node, *Error) {
 }
 
 func (p *parser) propertyName() (*condition, *Error) {
+	if isBodyOperand(p.tok.text) {
+		return p.bodyOperand()
+	}
 	t := p.tok
 	if err := p.advance(); err != nil {
 		return nil, err
 	}
 	t = p.withoutColon(t)
+	if isBodyOperand(t.text) { // $body: text
+		return &condition{prop: new(wholeBody()), body: &bodyPath{}}, nil
+	}
 	prop, ok := propertyByName(t.text[1:])
 	if !ok {
 		return nil, errorAt(
@@ -520,7 +534,7 @@ func (p *parser) exists() (node, *Error) {
 	if err != nil {
 		return nil, err
 	}
-	c.test = existence{call: c.prop == nil || c.prop.kind == propertyBool}
+	c.test = existence{call: c.prop == nil || c.prop.kind == propertyBool || c.body != nil && len(c.body.steps) > 0}
 	return c.finish(), p.expect(")", "after the name")
 }
 

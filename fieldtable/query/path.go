@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
 )
 
 // path names a header, and optionally a place inside its table or array.
@@ -22,8 +23,8 @@ type step struct {
 }
 
 const (
-	byName = -1
-	each   = -2
+	byName = body.ByName
+	each   = body.Each
 )
 
 // wants is the only kind of value that the step can enter.
@@ -42,7 +43,11 @@ func (p path) String() string {
 	} else {
 		b = appendName(b, p.name)
 	}
-	for _, s := range p.steps {
+	return string(p.steps.append(b))
+}
+
+func (st steps) append(b []byte) []byte {
+	for _, s := range st {
 		switch {
 		case s.index == each:
 			b = append(b, "[*]"...)
@@ -56,7 +61,7 @@ func (p path) String() string {
 			b = appendQuoted(append(b, '.'), s.name)
 		}
 	}
-	return string(b)
+	return b
 }
 
 // Name writes a header's name as a path: bare where the filter language and fieldtable's Table.At

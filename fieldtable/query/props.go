@@ -107,23 +107,8 @@ func properties() []property {
 		list = append(list, basic(name))
 	}
 	list = append(list, failureProperties()...)
-	return append(list, property{
-		bodyProperty,
-		propertyText,
-		"the stored part of the body",
-		func(s *Scratch, d *datum) presence {
-			b := s.message.Body()
-			d.setText(b)
-			if d.removed = s.message.BodyRedacted(); !d.removed && len(b) == 0 && s.message.BodySize() > 0 {
-				return absent
-			}
-			return present
-		},
-	})
+	return append(list, wholeBody())
 }
-
-// bodyProperty is the only property that may be large.
-const bodyProperty = "body"
 
 func fact(name string, kind propertyKind, meaning string, load func(*archive.Message, *datum)) property {
 	return property{name, kind, meaning, func(s *Scratch, d *datum) presence {

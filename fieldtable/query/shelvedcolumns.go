@@ -50,7 +50,7 @@ func ShelvedColumns(s archive.Snapshot, g archive.Segment, d *fieldtable.Dialect
 		}
 		g.Load(i, &m)
 		flags := m.Header().Flags()
-		if m.Marks().Damaged {
+		if m.Marks().Damaged || m.Traced() {
 			flags = math.MaxUint16
 		}
 		for j := range some {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 )
 
@@ -91,4 +92,11 @@ func (c *eachMessage) message(m archive.Message) {
 	c.scratch.message = m
 	c.scratch.start(d, nil, nil)
 	c.visit(&c.scratch)
+}
+
+// EventTime returns the $time of m, read under dialect d.
+func (s *Scratch) EventTime(m archive.Message, d *fieldtable.Dialect) time.Time {
+	s.message = m
+	s.start(orLenient(d), nil, nil)
+	return s.eventTime()
 }

@@ -32,6 +32,11 @@ type Options struct {
 	Counterpart *facts.Message
 	// Failure is the root cause that the message records; nil = none.
 	Failure *query.Failure
+	// BodyFields are the first values of a JSON body, and MoreBodyFields says that it has others.
+	BodyFields     []query.BodyField
+	MoreBodyFields bool
+	// Wrapper is the firehose's message that contained this one; nil = it was not traced.
+	Wrapper *Wrapper
 	// Violations are what is not as agreed in the headers; nil: nothing, or nothing was agreed.
 	Violations []Violation
 	// Pasted says that the message is bytes from elsewhere; Links then has Pasted set. Nil = it is
@@ -69,6 +74,10 @@ type Opened struct {
 	// Readings is how clients read the table; only worked out on its tab.
 	Readings []fieldtable.Reading
 	Failure  *query.Failure // as in Options
+	// BodyFields, MoreBodyFields and Wrapper are as in Options.
+	BodyFields     []query.BodyField
+	MoreBodyFields bool
+	Wrapper        *Wrapper
 	// Deaths is the x-death header; nil = there is none.
 	Deaths *Deaths
 	// Converted is what is known of another protocol that the message comes from; nil = nothing.
@@ -116,7 +125,7 @@ func Build(m facts.Message, o Options) Opened {
 	o.Links.Open = m.Key()
 	in := Opened{
 		Links: o.Links, Message: m, Older: o.Older, Newer: o.Newer, Now: o.Now, Print: o.Print, Pasted: o.Pasted,
-		Violations: o.Violations, Failure: o.Failure,
+		Violations: o.Violations, Failure: o.Failure, BodyFields: o.BodyFields, MoreBodyFields: o.MoreBodyFields, Wrapper: o.Wrapper,
 	}
 	if size := len(m.ContentHeader) + wire.FrameOverhead; o.FrameMax > 0 && size > o.FrameMax {
 		in.FrameMax = o.FrameMax

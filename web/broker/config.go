@@ -107,6 +107,8 @@ type Config struct {
 	Remedies Remedies
 
 	Archive *archive.Archive
+	// Writer takes the messages instead of Archive, for a reader that keeps none. It excludes History.
+	Writer Writer
 	// Logger gets one line for each change of state; nil: none.
 	Logger *slog.Logger
 	// Name is the connection's name on the broker; empty: "headerglass".

@@ -137,6 +137,8 @@ func (cfg *Config) complete() error {
 		return errors.New("there is no archive to write to")
 	case cfg.History != nil && cfg.Archive.Shelf() != archive.Shelf(cfg.History):
 		return errors.New("the history is not the archive's backing store")
+	case cfg.Writer != nil && (cfg.History != nil || cfg.Mode == source.Drain):
+		return errors.New("a writer of its own excludes a history and drain")
 	case !cfg.Mode.AtBroker():
 		return errors.New("the mode is unknown")
 	case cfg.Window < 1 || cfg.Window > MaxWindow:

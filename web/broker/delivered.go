@@ -20,6 +20,9 @@ func newDelivered(cfg Config) *delivered {
 		if cfg.Scan != ScanNever {
 			m.seen.limit = maxScan + MaxWindow
 		}
+		if cfg.readsOnce() {
+			m.print = nil
+		}
 	case source.Stream:
 		m.stream = &streamPosition{filter: newStreamFilter(&cfg)}
 		m.stream.gaps.log = cfg.Logger

@@ -3,7 +3,6 @@ package broker
 import (
 	"time"
 
-	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
@@ -13,7 +12,7 @@ type memoryStore struct {
 	sink   *sink
 	mode   source.Mode
 	before *delivered
-	writer *archive.Writer
+	writer Writer
 	// noStream is what to say when a message of a stream has no offset.
 	noStream *Error
 	dedup    deduplicator
@@ -23,7 +22,7 @@ type memoryStore struct {
 
 func newMemoryStore(c *Consumer, s *sink) *memoryStore {
 	return &memoryStore{
-		sink: s, mode: c.cfg.Mode, before: c.delivered, writer: c.cfg.Archive.Writer(), noStream: c.refuseNoStream(),
+		sink: s, mode: c.cfg.Mode, before: c.delivered, writer: c.cfg.writer(), noStream: c.refuseNoStream(),
 		dedup: deduplicator{before: c.delivered},
 	}
 }

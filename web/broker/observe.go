@@ -134,7 +134,11 @@ func (u *catchUp) observe(s *session, depth int) bool {
 	}
 	u.arrived = arrived
 	next, _ := s.c.delivered.stream.resumeAt()
-	if u.lulls >= patientLulls || u.lulls >= enoughLulls && next >= int64(depth) {
+	reached := u.lulls >= patientLulls || u.lulls >= enoughLulls && next >= int64(depth)
+	if s.streamEnd > 0 && arrived > 0 { // the last offsets never arrive if the broker cannot convert them
+		reached = next >= s.streamEnd || u.lulls >= 5*patientLulls
+	}
+	if reached {
 		s.c.status.caughtUp()
 		return false
 	}

@@ -22,7 +22,7 @@ func (s *session) peek(ctx context.Context) *Error {
 	for {
 		hold := time.NewTimer(c.cfg.Hold)
 		hold.Stop()
-		armed, told := false, 0
+		armed, told, depth := false, 0, c.Status().Depth
 		e := s.wait(ctx, hold.C, func() *Error {
 			first := s.sink.firstAt.Load()
 			if first == 0 {
@@ -31,6 +31,10 @@ func (s *session) peek(ctx context.Context) *Error {
 			if !armed {
 				armed = true
 				hold.Reset(time.Unix(0, first).Add(c.hold()).Sub(c.now()))
+			}
+			if c.cfg.Snapshot && depth > 0 && s.sink.unsettled() >= depth { // it need not wait for the next observation
+				depth = 0
+				notify(c.scan.wake)
 			}
 			window := c.flow.window()
 			if s.width >= window {

@@ -52,7 +52,9 @@ func (s *session) gatherQueue() *Error {
 		if err := s.askBroker(q); err != nil {
 			return s.explain(phaseDeclare, err)
 		}
-		c.delivered.print.stampedBy(s.broker(), q.Type)
+		if c.delivered.print != nil {
+			c.delivered.print.stampedBy(s.broker(), q.Type)
+		}
 		s.facts.stoppedBefore = c.recallStop(s.attempt.waiting)
 	}
 	q.complete(s.broker())

@@ -57,7 +57,7 @@ func TestNodeQueuesAreListed(t *testing.T) {
 	}
 	until(t, "one queue is reported like in the list", func() bool { // its statistics are cached apart
 		one, err := l.Queue(t.Context(), "orders.dlq")
-		one.State = ""
+		one.State, one.HoldsDeadLetters = "", true // only a list tells that
 		return err == nil && one == want[2]
 	})
 	if _, err := l.Queue(t.Context(), "orders.d"); err == nil || !strings.Contains(err.Error(), `does not know queue "orders.d"`) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -57,7 +58,7 @@ func TestNodeRescanMarksWhatHasLeft(t *testing.T) {
 
 func TestNodeRestartMarksWhatHasLeft(t *testing.T) {
 	t.Parallel()
-	c, dir := dial(t), t.TempDir()
+	c, dir := dial(t), filepath.Join(t.TempDir(), "history")
 	c.declare(t, "q", nil)
 	c.publish(t, "", "q", 0, 4)
 	for _, left := range [][]string{nil, {"1"}, {"1", "2"}} {

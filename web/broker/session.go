@@ -48,6 +48,8 @@ type session struct {
 	releasing bool
 	memory    brokerMemory
 	left      leftMarker
+	// streamEnd is the offset after a stream's last message when the session began; 0 if it is unknown.
+	streamEnd int64
 
 	connClosed, chClosed chan *amqp.Error
 	cancelled            chan string

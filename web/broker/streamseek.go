@@ -54,6 +54,12 @@ func (s *session) seekStream() *Error {
 	if next, resumes := p.resumeAt(); !k.startKnown && c.counts.stored.Load() == 0 {
 		k.start, k.startKnown = next, resumes || c.offset.word == "first"
 	}
+	if c.cfg.readsOnce() {
+		var e *Error
+		if s.streamEnd, _, e = s.findEnd(true); e != nil {
+			return e
+		}
+	}
 	p.connect()
 	return nil
 }

@@ -42,7 +42,7 @@ func spreadsheet() Format {
 				"body_bytes",
 			)
 			for _, path := range s.Paths {
-				c.cells = append(c.cells, textCell([]byte(path)))
+				c.cells = append(c.cells, TextCell([]byte(path)))
 			}
 			return c, c.w.Write(c.cells)
 		},
@@ -70,8 +70,8 @@ func (c *csvWriter) Write(m archive.Message) error {
 	c.cells = append(c.cells,
 		strconv.FormatUint(m.Seq(), 10),
 		m.Received().UTC().Format(time.RFC3339Nano),
-		textCell(m.Exchange()),
-		textCell(m.RoutingKey()),
+		TextCell(m.Exchange()),
+		TextCell(m.RoutingKey()),
 		strconv.FormatBool(m.Redelivered()),
 		strconv.Itoa(m.Marks().HeaderCount),
 		strconv.Itoa(len(encoded)),
@@ -91,7 +91,7 @@ func (c *csvWriter) Write(m archive.Message) error {
 		case v.IsHeader():
 			c.cells = append(c.cells, valueCell(v.Value))
 		default:
-			c.cells = append(c.cells, textCell(v.Text))
+			c.cells = append(c.cells, TextCell(v.Text))
 		}
 	}
 	return c.w.Write(c.cells)
@@ -107,7 +107,7 @@ func valueCell(v fieldtable.Value) string {
 	switch v.Kind() {
 	case fieldtable.KindLongStr, fieldtable.KindShortStr:
 		text, _ := v.Text()
-		return textCell(text)
+		return TextCell(text)
 	case fieldtable.KindBytes, fieldtable.KindChar8:
 		return hexCell(v.Raw())
 	case fieldtable.KindTable, fieldtable.KindArray:
@@ -120,7 +120,8 @@ func valueCell(v fieldtable.Value) string {
 	return string(v.AppendText(nil))
 }
 
-func textCell(b []byte) string {
+// TextCell returns a publisher's text as a CSV cell that no spreadsheet runs as a formula.
+func TextCell(b []byte) string {
 	if !utf8.Valid(b) {
 		return hexCell(b) + " (not UTF-8)"
 	}

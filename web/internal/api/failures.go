@@ -42,7 +42,7 @@ func (a *API) Failures(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	found, err := req.View.Failures(r.Context(), req.Query, max(a.Parser.Sources.Budget, sortBudget))
+	found, err := req.View.Failures(r.Context(), req.Query, a.wholeScan())
 	if err != nil {
 		return err
 	}

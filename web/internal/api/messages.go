@@ -13,6 +13,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/respond"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 // Messages are appended piece by piece instead of marshalled, because one can be larger than the
@@ -32,16 +33,9 @@ func (a *API) Messages(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	sorted := req.Query.Order != nil
-	if sorted {
-		req.Query.Budget = max(a.Parser.Sources.Budget, sortBudget)
-	}
-	p, err := req.View.Run(r.Context(), req.Query)
+	p, covered, err := a.page(r.Context(), &req)
 	if err != nil {
 		return err
-	}
-	if sorted && !p.Complete { // a cursor would skip the matches that were not seen
-		p.Resume, p.Next = nil, nil
 	}
 	w.Header().Set("Content-Type", "application/json")
 	buf := a.buffer()
@@ -63,10 +57,6 @@ func (a *API) Messages(w http.ResponseWriter, r *http.Request) error {
 		Matched: p.Matched, Scanned: p.Scanned + p.Skipped + p.Answered, Damaged: p.Damaged,
 		Next: next{a.Parser.Next(r.Context(), &req, &p), req.Together},
 	}
-	covered := req.View.Coverage(req.Query.Request())
-	if !p.Complete && (sorted || !p.Cut && len(p.Messages) < req.Query.Limit) {
-		covered.TimedOut(end.Scanned)
-	}
 	end.Coverage = newCoverage(covered)
 	if r.URL.Query().Get("explain") == "1" {
 		end.Explain = newExplanation(p.Explain, req.Query.Filter.Notes(req.View.Names()))
@@ -81,6 +71,23 @@ func (a *API) Messages(w http.ResponseWriter, r *http.Request) error {
 	}
 	_, _ = w.Write(b) // #nosec G705 -- JSON, and declared as such; an error means that the client went away
 	return nil
+}
+
+// page finds the messages of one page.
+func (a *API) page(ctx context.Context, req *params.Request) (sources.Page, sources.Coverage, error) {
+	sorted := req.Query.Order != nil
+	if sorted {
+		req.Query.Budget = a.wholeScan()
+	}
+	p, err := req.View.Run(ctx, req.Query)
+	if sorted && !p.Complete { // a cursor would skip the matches that were not seen
+		p.Resume, p.Next = nil, nil
+	}
+	covered := req.View.Coverage(req.Query.Request())
+	if !p.Complete && (sorted || !p.Cut && len(p.Messages) < req.Query.Limit) {
+		covered.TimedOut(p.Scanned + p.Skipped + p.Answered)
+	}
+	return p, covered, err
 }
 
 // appendSummary appends one entry of a listing; nothing of it needs a decoded

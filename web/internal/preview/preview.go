@@ -53,7 +53,7 @@ func Fields(ms []archive.Message, dialectOf func(archive.Message) *fieldtable.Di
 		delete(spread.of, always.operand)
 	}
 	for _, m := range ms {
-		encoded, _ := m.HeaderTable()
+		encoded, _ := m.Unwrapped().HeaderTable()
 		scan := fieldtable.View(encoded, dialectOf(m)).Scan()
 		for i := 0; i < maxLookedAt && scan.Next(); i++ {
 			if f := scan.Field(); scalar(f.Value) && !ofBroker(f.Name) {

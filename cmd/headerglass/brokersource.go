@@ -1,0 +1,124 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"runtime/debug"
+	"slices"
+	"time"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/answer"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+// brokerSource names what query and export read from a broker. It has no --mode: nothing is removed.
+type brokerSource struct {
+	Queue    string   `group:"Broker:" placeholder:"NAME" help:"Queue to read. Its messages are requeued in their order."`
+	Stream   string   `group:"Broker:" placeholder:"NAME" help:"Stream to read, from --offset to its end."`
+	Offset   string   `group:"Broker:" placeholder:"WHERE" help:"Where to start in a stream: first (the default), last, next, an offset, an RFC 3339 time, or an age such as 15m."`
+	Exchange string   `group:"Broker:" placeholder:"NAME" help:"Exchange to copy messages from, until an interrupt."`
+	Binding  []string `group:"Broker:" placeholder:"KEY" help:"Binding key for --exchange (by default #). Repeatable." sep:"none"`
+	Window   window   `group:"Broker:" placeholder:"N" help:"Maximum number of messages to read from a queue: 1 to 65535, or all (the default)."`
+	accessToBroker
+}
+
+// accessToBroker is how a command that ends by itself reaches a broker, and which risks it may take.
+type accessToBroker struct {
+	connectionFlags       `group:"Broker:"`
+	Management            secret        `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, or @FILE; auto looks for it on the broker's host. It tells a queue's delivery limit and the broker's memory."`
+	AcceptRedeliveryCount bool          `group:"Broker:" help:"Allow reading a quorum queue, where each read counts toward the delivery limit."`
+	Accept                []source.Risk `group:"Broker:" placeholder:"RISK" help:"Continue in spite of a risk that the preflight check names. Repeatable."`
+}
+
+func (f *accessToBroker) config(ctx context.Context, stderr io.Writer) broker.Config {
+	log := slog.New(warnings{stderr})
+	cfg := broker.Config{
+		Mode: source.Peek, Scan: broker.ScanWhole, AcceptRedeliveryCount: f.AcceptRedeliveryCount, Accept: f.Accept,
+		ManagementURL: resolveManagement(ctx, f.Management.value, &f.connectionFlags, log),
+		Remedies:      brokerRemedies(), Logger: log, Version: buildVersion(debug.ReadBuildInfo()),
+	}
+	f.connect(&cfg)
+	return cfg
+}
+
+// named returns how many sources the flags name.
+func (f *brokerSource) named() int {
+	return len(slices.DeleteFunc([]string{f.Queue, f.Stream, f.Exchange}, func(name string) bool { return name == "" }))
+}
+
+// typed reports whether one of the flags is on the command line, and not just in the environment.
+func typed(kctx *kong.Context, names ...string) bool {
+	return slices.ContainsFunc(kctx.Path, func(p *kong.Path) bool {
+		return p.Flag != nil && !p.Resolved && slices.Contains(names, p.Flag.Name)
+	})
+}
+
+// yield forgets the names that come from the environment if the command line names another source.
+func (f *brokerSource) yield(kctx *kong.Context, otherSource bool) {
+	if !otherSource && !typed(kctx, "queue", "stream", "exchange") {
+		return
+	}
+	for flag, name := range map[string]*string{"queue": &f.Queue, "stream": &f.Stream, "exchange": &f.Exchange} {
+		if !typed(kctx, flag) {
+			*name = ""
+		}
+	}
+}
+
+// read passes the messages to visit in batches.
+func (f *brokerSource) read(
+	ctx context.Context, std stdio, follow bool, visit func(context.Context, sources.View) error,
+) (sources.Coverage, error) {
+	if err := checkRisks(f.Accept); err != nil {
+		return sources.Coverage{}, err
+	}
+	cfg := f.config(ctx, std.err)
+	if cfg.Queue = f.Queue; f.Window.messages > 0 {
+		cfg.Window, cfg.Scan = f.Window.messages, broker.ScanNever
+	}
+	if f.Exchange != "" {
+		cfg.Mode, cfg.Exchange, cfg.Bindings = source.Copy, f.Exchange, f.Binding
+	} else if f.Stream != "" || f.Offset != "" {
+		cfg.Mode, cfg.Queue, cfg.Offset = source.Stream, cmp.Or(f.Stream, f.Queue), cmp.Or(f.Offset, "first")
+	}
+	meter := readMeter{w: unscrubbed(std.err), terminal: isTerminal(std.err), quiet: follow, said: time.Now()}
+	defer meter.clear()
+	covered, err := answer.Reading{Config: cfg, Follow: follow, Visit: visit, Progress: meter.show}.Run(ctx)
+	return covered, asUsage(err)
+}
+
+// readMeter says how far a queue is read: in place on a terminal, and a line every few seconds elsewhere.
+type readMeter struct {
+	w                      io.Writer
+	terminal, quiet, shown bool
+	said                   time.Time
+}
+
+func (m *readMeter) show(s source.Status) {
+	text := fmt.Sprint(s.Stored, " messages read")
+	if s.Unread > 0 {
+		text = fmt.Sprintf("%d of %d messages read", s.Stored, s.Depth)
+	}
+	switch {
+	case m.quiet:
+	case m.terminal:
+		_, _ = fmt.Fprintf(m.w, "\r%-40s\r", text)
+		m.shown = true
+	case time.Since(m.said) >= sayEvery:
+		_, _ = fmt.Fprintln(m.w, text)
+		m.said = time.Now()
+	}
+}
+
+func (m *readMeter) clear() {
+	if m.shown {
+		_, _ = fmt.Fprintf(m.w, "\r%40s\r", "")
+	}
+}

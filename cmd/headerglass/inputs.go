@@ -1,0 +1,112 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/answer"
+	"github.com/headerglass/headerglass/web/sources"
+	"github.com/headerglass/headerglass/web/supervisor"
+)
+
+// inputFlags say how query and export read files.
+type inputFlags struct {
+	Memory    byteSize `default:"1GiB"  placeholder:"SIZE" help:"Memory limit for the messages of each input file (${default})."`
+	BodyLimit byteSize `default:"16MiB" placeholder:"SIZE" help:"Bytes to read of each body in a file or history (${default})."`
+}
+
+// open reads files and opens histories; "-" is standard input. A damaged file is not read in part. end
+// closes what stays open.
+func (f *inputFlags) open(ctx context.Context, std stdio, paths []string) (set *sources.Set, end func(), err error) {
+	paths, remove, err := withStdinAsFile(paths, std.in)
+	if err != nil {
+		return nil, nil, err
+	}
+	log := slog.New(slog.NewTextHandler(std.err, nil))
+	cfg := supervisorConfig(f.Memory, std, log)
+	cfg.Unshared, cfg.BodyLimit = true, int(f.BodyLimit)
+	sup := supervisor.New(cfg)
+	end = func() {
+		sup.Close()
+		remove()
+	}
+	if err = load(ctx, sup, paths, log); err == nil {
+		if set, err = answer.NewSet(sup.Sources(), uint64(max(f.BodyLimit, 0))); err != nil {
+			err = usageError{err.Error()}
+		}
+	}
+	if err != nil {
+		end()
+		return nil, nil, err
+	}
+	return set, end, nil
+}
+
+func load(ctx context.Context, sup *supervisor.Supervisor, paths []string, log *slog.Logger) error {
+	specs, err := supervisor.Inputs(paths)
+	if err != nil {
+		return err
+	}
+	for _, spec := range specs {
+		name, err := sup.Start(spec)
+		if err != nil {
+			return err
+		}
+		loaded, err := sup.Load(ctx, name)
+		if err != nil {
+			return err
+		}
+		for _, file := range loaded {
+			for _, note := range file.Report.Notes() {
+				log.Warn(file.Name + ": " + note)
+			}
+		}
+	}
+	return nil
+}
+
+// withStdinAsFile replaces "-" with a temporary copy of standard input, because zip and Parquet are read
+// from their ends.
+func withStdinAsFile(paths []string, stdin io.Reader) (replaced []string, remove func(), err error) {
+	at := slices.Index(paths, "-")
+	if at < 0 {
+		return paths, func() {}, nil
+	}
+	if slices.Contains(paths[at+1:], "-") {
+		return nil, nil, usageError{"standard input (-) is named twice"}
+	}
+	dir, err := os.MkdirTemp("", "headerglass-")
+	if err != nil {
+		return nil, nil, fmt.Errorf("copy standard input: %w", err)
+	}
+	remove = func() { _ = os.RemoveAll(dir) }
+	replaced = slices.Clone(paths)
+	replaced[at] = filepath.Join(dir, "stdin")
+	file, err := os.Create(replaced[at])
+	if err == nil {
+		_, err = io.Copy(file, stdin)
+		_ = file.Close()
+	}
+	if err != nil {
+		remove()
+		return nil, nil, fmt.Errorf("copy standard input: %w", err)
+	}
+	return replaced, remove, nil
+}
+
+// storedCoverage is that of an answer about all that files and histories hold.
+func storedCoverage(set *sources.Set) sources.Coverage {
+	kept := set.View().Kept()
+	c := sources.Coverage{Searched: kept, Total: kept, TotalKnown: true}
+	for _, one := range set.All() {
+		if h := one.Status().History; h != nil && h.Lost > 0 {
+			c.Total, c.Why = c.Total+h.Lost, sources.ShortGap
+		}
+	}
+	return c
+}

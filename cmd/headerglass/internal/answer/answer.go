@@ -1,0 +1,132 @@
+// Package answer answers one question about messages for a terminal or a script. The messages come from
+// a broker in batches, from files, or from a running explorer.
+package answer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+// Question is what a user asks. Without Count, Top and Failures it lists messages.
+type Question struct {
+	sources.Query
+	Count    bool
+	Top      *query.Operand
+	Failures bool
+	// Rows limits the listed messages, values or groups. 0: no limit.
+	Rows int
+}
+
+// Lists reports whether the answer is a list of messages.
+func (q *Question) Lists() bool { return !q.Count && q.Top == nil && !q.Failures }
+
+// Answer adds up what was found in one part of the messages after another.
+type Answer struct {
+	Question
+	// Write gets each listed message: at once, or from Finish if they are sorted.
+	Write func(archive.Message) error
+
+	// Matched is the result of Count. Undecided counts the messages that may match too.
+	Matched, Undecided uint64
+	// Bounded says that there were too many distinct values or causes to count each.
+	Bounded bool
+
+	listed int
+	sorted []rankedMessage
+	values map[valueKey]uint64
+	groups map[query.Cause]*Group
+}
+
+// ErrEnough ends reading once Rows messages are listed. The answer is complete.
+var ErrEnough = errors.New("enough messages are listed")
+
+// unlimited is the time limit of a scan: whoever runs a command can interrupt it.
+const unlimited = time.Duration(math.MaxInt64)
+
+// Add adds the messages of a view. The error may be ErrEnough.
+func (a *Answer) Add(ctx context.Context, v sources.View) (err error) {
+	switch {
+	case a.Top != nil:
+		return a.addValues(ctx, v)
+	case a.Failures:
+		err = a.addGroups(ctx, v)
+	case a.Count:
+	case len(a.Order) > 0:
+		err = a.addSorted(ctx, v)
+	default:
+		err = v.EachAfter(ctx, a.Query, nil, nil, a.list)
+	}
+	if err != nil {
+		return err
+	}
+	n, _, err := v.Count(ctx, a.Query, unlimited)
+	a.Matched, a.Undecided = a.Matched+n.Matched, a.Undecided+n.Damaged
+	return err
+}
+
+func (a *Answer) list(m archive.Message) error {
+	if err := a.Write(m); err != nil {
+		return err
+	}
+	if a.listed++; a.listed == a.Rows {
+		return ErrEnough
+	}
+	return nil
+}
+
+type rankedMessage struct {
+	archive.Message
+	rank query.Rank
+}
+
+// addSorted merges the first matches of v into those of the parts before.
+func (a *Answer) addSorted(ctx context.Context, v sources.View) error {
+	const pageRows = 10_000
+	var scratch query.Scratch
+	q, rows := a.Query, cmp.Or(a.Rows, math.MaxInt)
+	for found := 0; found < rows; {
+		q.Limit = min(rows-found, pageRows)
+		p, err := v.Run(ctx, q)
+		if err != nil {
+			return err
+		}
+		for _, m := range p.Messages {
+			a.sorted = append(a.sorted, rankedMessage{v.Copy(m), q.Order.Rank(m, q.Dialect, &scratch)})
+		}
+		if found, q.Resume = found+len(p.Messages), p.Resume; p.Resume == nil {
+			break
+		}
+	}
+	if len(a.sorted) > rows {
+		a.sort()
+		a.sorted = slices.Delete(a.sorted, rows, len(a.sorted))
+	}
+	return nil
+}
+
+// sort puts the newest first among equals, as the page does.
+func (a *Answer) sort() {
+	slices.SortStableFunc(a.sorted, func(x, y rankedMessage) int {
+		return cmp.Or(a.Order.Compare(&x.rank, &y.rank),
+			cmp.Compare(y.ReceivedUnixNano(), x.ReceivedUnixNano()), cmp.Compare(y.Seq(), x.Seq()))
+	})
+}
+
+// Finish writes the messages of a sorted list.
+func (a *Answer) Finish() error {
+	a.sort()
+	for _, m := range a.sorted {
+		if err := a.Write(m.Message); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,223 @@
+package answer
+
+import (
+	"cmp"
+	"encoding/csv"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/typedjson"
+	"github.com/headerglass/headerglass/web/export"
+)
+
+// The formats of a Printer.
+const (
+	Table = "table"
+	Flat  = "flat"
+	JSONL = "jsonl"
+	CSV   = "csv"
+)
+
+// Printer writes an answer in one format.
+type Printer struct {
+	W      io.Writer
+	Format string
+	// Width is that of the terminal, or 0. Bold allows escape sequences.
+	Width int
+	Bold  bool
+	// Sourced says that the messages are of several sources.
+	Sourced bool
+
+	table *table
+	file  export.Writer
+}
+
+// Attach makes p write the messages that a lists.
+func (p *Printer) Attach(a *Answer) {
+	switch p.Format {
+	case Flat:
+		flat, line := export.Flat{Columns: a.Columns, Paths: a.Paths}, []byte(nil)
+		a.Write = func(m archive.Message) error {
+			line = append(flat.Append(line[:0], m, a.Dialect), '\n')
+			_, err := p.W.Write(line)
+			return err
+		}
+	case Table:
+		rows := messageRows{q: &a.Question}
+		a.Write = func(m archive.Message) error {
+			names, row := rows.of(m, p.Sourced)
+			if p.table == nil {
+				p.table = p.newTable(names)
+			}
+			return p.table.add(row)
+		}
+	default:
+		a.Write = func(m archive.Message) error {
+			if err := p.beginFile(a); err != nil {
+				return err
+			}
+			return p.file.Write(m)
+		}
+	}
+}
+
+func (p *Printer) beginFile(a *Answer) (err error) {
+	for _, f := range export.Formats() {
+		if p.file == nil && f.Extension == p.Format {
+			p.file, err = f.Begin(p.W, export.Selection{
+				Filter: a.Filter, Dialect: a.Dialect, Columns: a.Columns, Paths: a.Paths, Sourced: p.Sourced,
+			})
+		}
+	}
+	return err
+}
+
+func (p *Printer) newTable(names []string) *table {
+	return &table{w: p.W, names: names, width: p.Width, bold: p.Bold}
+}
+
+// Flush writes the rows that are held back.
+func (p *Printer) Flush() error {
+	if p.table != nil {
+		return p.table.flush()
+	}
+	if p.file != nil {
+		return p.file.Close() // JSON Lines and CSV have no trailer, so more rows may follow
+	}
+	return nil
+}
+
+// Finish writes what is known only when everything is read.
+func (p *Printer) Finish(a *Answer) error {
+	if a.Count {
+		_, err := fmt.Fprintln(p.W, a.Matched)
+		return err
+	}
+	var err error
+	if !a.Lists() {
+		err = p.writeRows(a.tally())
+	} else if err = p.beginFile(a); err == nil { // a CSV without rows still has its header line
+		err = a.Finish()
+	}
+	if err != nil {
+		return err
+	}
+	return p.Flush()
+}
+
+func (p *Printer) writeRows(names []string, rows [][]cell) (err error) {
+	switch p.Format {
+	case Table:
+		if names[len(names)-1] == "filter" { // it repeats the other columns, and never fits
+			names = names[:len(names)-1]
+		}
+		p.table = p.newTable(names)
+		for i := 0; i < len(rows) && err == nil; i++ {
+			err = p.table.add(rows[i][:len(names)])
+		}
+	case CSV:
+		records := [][]string{names}
+		for _, row := range rows {
+			record := make([]string, len(row))
+			for i, c := range row {
+				record[i] = export.TextCell([]byte(c.text))
+			}
+			records = append(records, record)
+		}
+		err = csv.NewWriter(p.W).WriteAll(records)
+	default:
+		for i := 0; i < len(rows) && err == nil; i++ {
+			_, err = p.W.Write(jsonLine(names, rows[i]))
+		}
+	}
+	return err
+}
+
+func jsonLine(names []string, row []cell) []byte {
+	line := []byte{'{'}
+	for i, c := range row {
+		switch line = typedjson.AppendMember(line, names[i]); {
+		case c.null:
+			line = append(line, "null"...)
+		case c.number:
+			line = append(line, c.text...)
+		default:
+			line = typedjson.AppendOctets(line, []byte(c.text))
+		}
+	}
+	return append(line, "}\n"...)
+}
+
+// messageRows turns messages into the rows of a table.
+type messageRows struct {
+	q       *Question
+	scratch query.Scratch
+}
+
+// maxCellBytes is more than any terminal shows of one value.
+const maxCellBytes = 1000
+
+func (r *messageRows) of(m archive.Message, sourced bool) (names []string, row []cell) {
+	add := func(name string, c cell) {
+		if len(c.text) > maxCellBytes {
+			c.text = c.text[:maxCellBytes] + "…"
+		}
+		names, row = append(names, name), append(row, c)
+	}
+	if sourced {
+		add("source", cell{text: m.Origin().Source})
+	}
+	add("seq", number(m.Seq()))
+	add("time", moment(r.scratch.EventTime(m, r.q.Dialect)))
+	for i, o := range r.q.Columns {
+		c := o.Cell(m, r.q.Dialect, &r.scratch)
+		switch {
+		case c.Damaged:
+			add(r.q.Paths[i], cell{text: "(unreadable)"})
+		case c.Removed:
+			add(r.q.Paths[i], cell{text: "(redacted)"})
+		default:
+			add(r.q.Paths[i], cell{text: string(c.Text), number: c.Number})
+		}
+	}
+	if len(r.q.Columns) == 0 {
+		shown := m.Unwrapped()
+		add("routing_key", cell{text: string(shown.RoutingKey())})
+		add("summary", cell{text: summary(shown, r.q.Dialect)})
+	}
+	return names, row
+}
+
+// summary says why a message failed, and then lists the headers that are not about that.
+func summary(m archive.Message, d *fieldtable.Dialect) string {
+	var parts []string
+	f := query.FailureOf(m, d)
+	if f != nil {
+		cause := f.Reason
+		if f.Queue != "" {
+			cause += " in " + f.Queue
+		}
+		if detail := cmp.Or(f.Message, f.Type); detail != "" {
+			firstLine, _, _ := strings.Cut(detail, "\n")
+			cause += ": " + firstLine
+		}
+		parts = append(parts, cause+";")
+	}
+	encoded, _ := m.HeaderTable()
+	for s, size := fieldtable.View(encoded, d).Scan(), 0; size < maxCellBytes && s.Next(); {
+		name, v := string(s.Name()), s.Value()
+		if f != nil && strings.HasPrefix(name, "x-") {
+			continue
+		}
+		text, isText := v.Text()
+		if !isText {
+			text = v.AppendText(nil)
+		}
+		parts, size = append(parts, name+"="+string(text[:min(len(text), maxCellBytes)])), size+len(name)+len(text)
+	}
+	return strings.TrimSuffix(strings.Join(parts, " "), ";")
+}

@@ -1,0 +1,231 @@
+package answer
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/url"
+	"strconv"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/typedjson"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+// Server is a running explorer.
+type Server struct {
+	// URL may end in /s/NAME for one source. Token is sent as a Bearer token.
+	URL   *url.URL
+	Token string
+	// Parameters select the messages, as in the URL of a page.
+	Parameters url.Values
+	// Follow goes on with arrivals until the context ends.
+	Follow bool
+	// Flush is called after each page. Sourced is called before a page with messages of several sources.
+	Flush   func() error
+	Sourced func()
+}
+
+// remoteCoverage is the API's form of sources.Coverage.
+type remoteCoverage struct {
+	Searched uint64
+	Total    *uint64
+	Why      sources.Shortfall
+}
+
+func (c remoteCoverage) local() sources.Coverage {
+	return sources.Coverage{Searched: c.Searched, Total: *cmp.Or(c.Total, new(uint64)), TotalKnown: c.Total != nil, Why: c.Why}
+}
+
+// Ask has the explorer answer the question of a.
+func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
+	if a.Lists() {
+		return s.list(ctx, a)
+	}
+	var got struct {
+		Count, Undecided, Other uint64
+		Bounded                 bool
+		Values                  []remoteValue
+		Groups                  []remoteGroup
+		Coverage                *remoteCoverage
+	}
+	path, more := "count", url.Values{}
+	if a.Top != nil {
+		path, more = "values", url.Values{"of": {a.Top.String()}, "limit": {strconv.Itoa(cmp.Or(a.Rows, 10_000))}}
+	} else if a.Failures {
+		path = "failures"
+	}
+	resp, err := s.get(ctx, path, more)
+	if err != nil {
+		return sources.Coverage{}, err
+	}
+	defer func() { _ = resp.Body.Close() }()
+	if err := json.NewDecoder(resp.Body).Decode(&got); err != nil || got.Coverage == nil {
+		return sources.Coverage{}, s.notAnExplorer()
+	}
+	a.Matched, a.Undecided = got.Count, got.Undecided
+	a.Bounded = got.Bounded || got.Other > 0 && (a.Failures || a.Rows == 0 || a.Rows > len(got.Values))
+	for _, v := range got.Values {
+		a.addValue(string(v.Text), v.Type, v.Cut, v.Count)
+	}
+	for _, g := range got.Groups {
+		a.addGroup(g.local())
+	}
+	return got.Coverage.local(), nil
+}
+
+type remoteValue struct {
+	Text  typedjson.Octets
+	Type  string
+	Cut   bool
+	Count uint64
+}
+
+type remoteGroup struct {
+	Reason, Queue, Type, Message typedjson.Octets
+	Count                        uint64
+	First, Last                  time.Time
+}
+
+func (g *remoteGroup) local() Group {
+	return Group{
+		query.Cause{Reason: string(g.Reason), Queue: string(g.Queue), Type: string(g.Type), Template: string(g.Message)},
+		query.Timeline{Count: g.Count, First: g.First, Last: g.Last},
+	}
+}
+
+// remotePage is the header Headerglass-Page.
+type remotePage struct {
+	Next, End string
+	Evicted   uint64
+	Coverage  remoteCoverage
+}
+
+// pollEvery is how often Follow asks for arrivals.
+const pollEvery = 250 * time.Millisecond
+
+func (s *Server) list(ctx context.Context, a *Answer) (covered sources.Coverage, err error) {
+	sorted := len(a.Order) > 0
+	for cursor := "0"; ; {
+		page, err := s.page(ctx, a, cursor)
+		switch {
+		case errors.Is(err, ErrEnough) && !sorted:
+			return sources.Coverage{}, nil // what was not read comes after these
+		case errors.Is(err, ErrEnough):
+			return page.Coverage.local(), nil
+		case err != nil:
+			return covered, err
+		}
+		// An unsorted page that ran out of time has a cursor to go on with.
+		if now := page.Coverage.local(); sorted || now.Why != sources.ShortOfTime {
+			covered = now
+		}
+		if cursor != "0" && page.Evicted > 0 {
+			return covered, fmt.Errorf("the explorer evicted %d messages before they were read", page.Evicted)
+		}
+		if err := s.Flush(); err != nil || page.Next == "" && !s.Follow {
+			return covered, err
+		}
+		if cursor = cmp.Or(page.Next, page.End); page.Next == "" {
+			select {
+			case <-ctx.Done():
+				return covered, ctx.Err()
+			case <-time.After(pollEvery):
+			}
+		}
+	}
+}
+
+// page lists the messages after a cursor.
+func (s *Server) page(ctx context.Context, a *Answer, cursor string) (page remotePage, err error) {
+	const pageRows = 1000
+	rows := pageRows
+	if a.Rows > 0 {
+		rows = min(rows, a.Rows-a.listed)
+	}
+	resp, err := s.get(ctx, "messages.jsonl", url.Values{"after": {cursor}, "limit": {strconv.Itoa(rows)}})
+	if err != nil {
+		return page, err
+	}
+	defer func() { _ = resp.Body.Close() }()
+	if json.Unmarshal([]byte(resp.Header.Get("Headerglass-Page")), &page) != nil {
+		return page, s.notAnExplorer()
+	}
+	if _, err := strconv.ParseUint(page.End, 10, 64); err != nil { // only one source has numbers as cursors
+		s.Sourced()
+	}
+	store := archive.New(archive.Config{MaxBytes: 64 << 30, SegmentBytes: 256 << 10, BodyLimit: largestBody})
+	w := store.Writer()
+	for lines := json.NewDecoder(resp.Body); ; {
+		m, err := nextMessage(lines, store, w)
+		if errors.Is(err, io.EOF) {
+			return page, nil
+		} else if err != nil {
+			return page, fmt.Errorf("the response of the explorer at %s broke off: %w", s.URL.Redacted(), err)
+		}
+		if err := a.list(m); err != nil {
+			return page, err
+		}
+	}
+}
+
+func nextMessage(lines *json.Decoder, store *archive.Archive, w *archive.Writer) (archive.Message, error) {
+	var line struct {
+		typedjson.Message
+		Seq    uint64 `json:"seq"`
+		Source string `json:"source"`
+	}
+	if err := lines.Decode(&line); err != nil {
+		return archive.Message{}, err
+	}
+	removed, err := line.Removed()
+	if err != nil {
+		return archive.Message{}, err
+	}
+	w.BeginRedacted(new(line.Delivery()), line.Received, removed)
+	w.Body(line.Body)
+	seq := w.Commit()
+	m, err := store.Snapshot().Get(seq)
+	return m.As(line.Seq, &archive.Origin{Source: line.Source}), err
+}
+
+func (s *Server) notAnExplorer() error {
+	return fmt.Errorf("%s does not answer as headerglass does: check --server, and the explorer's version", s.URL.Redacted())
+}
+
+// get returns a response with status 200, or an error that is one sentence.
+func (s *Server) get(ctx context.Context, route string, more url.Values) (*http.Response, error) {
+	u := s.URL.JoinPath("api", route)
+	maps.Copy(more, s.Parameters)
+	u.RawQuery = more.Encode()
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+	if s.Token != "" {
+		req.Header.Set("Authorization", "Bearer "+s.Token)
+	}
+	resp, err := http.DefaultClient.Do(req) // #nosec G704 -- the user named this server
+	if failed, ok := errors.AsType[*url.Error](err); ok {
+		return nil, fmt.Errorf("cannot reach the explorer at %s: %w", s.URL.Redacted(), failed.Err)
+	} else if err != nil || resp.StatusCode == http.StatusOK {
+		return resp, err
+	}
+	defer func() { _ = resp.Body.Close() }()
+	var refusal struct{ Error struct{ Message string } }
+	_ = json.NewDecoder(io.LimitReader(resp.Body, 64<<10)).Decode(&refusal)
+	switch {
+	case resp.StatusCode == http.StatusUnauthorized:
+		return nil, fmt.Errorf("the explorer at %s needs a valid login: pass --token", s.URL.Redacted())
+	case refusal.Error.Message == "":
+		return nil, s.notAnExplorer()
+	}
+	return nil, fmt.Errorf("the explorer at %s answered %d: %s", s.URL.Redacted(), resp.StatusCode, refusal.Error.Message)
+}

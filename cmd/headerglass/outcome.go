@@ -1,0 +1,69 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os/signal"
+	"syscall"
+
+	"github.com/headerglass/headerglass/web/broker"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+// warnings is a log for commands that end by themselves. It leaves errors out, because they are returned.
+type warnings struct{ w io.Writer }
+
+func (warnings) Enabled(_ context.Context, level slog.Level) bool { return level == slog.LevelWarn }
+func (h warnings) WithAttrs([]slog.Attr) slog.Handler             { return h }
+func (h warnings) WithGroup(string) slog.Handler                  { return h }
+
+func (h warnings) Handle(_ context.Context, r slog.Record) error {
+	_, err := fmt.Fprintln(h.w, "headerglass: warning:", seen(errors.New(r.Message)))
+	return err
+}
+
+// asUsage gives a wrong broker configuration the exit code of wrong flags.
+func asUsage(err error) error {
+	if e, ok := errors.AsType[*broker.Error](err); ok && e.Kind == broker.KindConfig {
+		return usageError{e.Msg}
+	}
+	return err
+}
+
+// outliveClosedPipe makes a write to a closed standard output an error instead of the end of the process,
+// so that messages are requeued in order.
+func outliveClosedPipe() { signal.Ignore(syscall.SIGPIPE) }
+
+// unlessClosedPipe returns nil if the reader of the output has had enough, as head does.
+func unlessClosedPipe(err error) error {
+	if errors.Is(err, syscall.EPIPE) {
+		return nil
+	}
+	return err
+}
+
+// incomplete says why an answer does not cover every message, and returns its exit code. It returns nil
+// for a complete one.
+func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage, advice map[sources.Shortfall]string) error {
+	why := advice[covered.Why]
+	switch {
+	case covered.Why == "":
+		return nil
+	case ctx.Err() != nil:
+		why = "it was interrupted"
+	case why == "":
+		why = "messages were lost before they could be read"
+	}
+	_, _ = fmt.Fprintf(stderr, "headerglass: %s: %s\n", covered.Remark(), why)
+	return exitCode(exitIncomplete)
+}
+
+func brokerAdvice() map[sources.Shortfall]string {
+	return map[sources.Shortfall]string{
+		sources.ShortWindow: "the rest is beyond --window or a limit named above, or the queue has other consumers, " +
+			"which limits a read to 1000 messages unless --window gives a number",
+	}
+}

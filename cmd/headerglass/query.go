@@ -1,0 +1,200 @@
+package main
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/alecthomas/kong"
+	"golang.org/x/term"
+
+	"github.com/headerglass/headerglass/cmd/headerglass/internal/answer"
+	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+type queryCmd struct {
+	Sources []string `arg:"" optional:"" name:"source" help:"Exports, packet captures, Parquet files and history directories; - is standard input."`
+
+	Q     string   `group:"Selection:" placeholder:"FILTER" help:"Only the messages that match this filter, or that contain this id."`
+	From  moment   `group:"Selection:" placeholder:"TIME" help:"Only messages with a $$time at or after this, such as '2026-12-25 14:05' or 15m."`
+	To    moment   `group:"Selection:" placeholder:"TIME" help:"Only messages with a $$time before this." env:"-"`
+	Cols  []string `group:"Selection:" placeholder:"PATHS" help:"Columns: header paths, $$properties and body fields, comma-separated."`
+	Sort  []string `group:"Selection:" placeholder:"PATHS" help:"Sort keys, comma-separated, each with an optional :desc. By default the oldest message comes first."`
+	Limit int      `group:"Selection:" placeholder:"N" help:"Print at most N messages, values or groups."`
+
+	Count    bool   `group:"Answer:" xor:"answer" help:"Print the number of matching messages."`
+	Top      string `group:"Answer:" xor:"answer" placeholder:"PATH" help:"Print the values of this path with their counts, the most frequent first."`
+	Failures bool   `group:"Answer:" xor:"answer" help:"Print the causes of failed messages with their counts."`
+	Follow   bool   `group:"Answer:" xor:"answer" help:"Go on printing messages as they arrive, until an interrupt."`
+	Format   string `group:"Answer:" placeholder:"FORMAT" help:"table (the default on a terminal), flat (the default elsewhere; JSON for jq), jsonl (lossless) or csv."`
+	Dialect  string `group:"Answer:" default:"lenient" help:"Dialect of the type tags (${enum})." enum:"auto,${dialects}"`
+
+	Server string `group:"Explorer:" placeholder:"URL" help:"Ask the explorer at this URL; with /s/NAME, one of its sources."`
+	Token  secret `group:"Explorer:" placeholder:"TOKEN" help:"A token of its --token-file, or @FILE."`
+
+	brokerSource
+	inputFlags `group:"Files:"`
+}
+
+// check says what is wrong with the flags together.
+func (c *queryCmd) check(kctx *kong.Context) error {
+	c.yield(kctx, len(c.Sources) > 0 || typed(kctx, "server"))
+	if !typed(kctx, "server") && (len(c.Sources) > 0 || typed(kctx, "queue", "stream", "exchange")) {
+		c.Server = ""
+	}
+	named := c.named() + min(len(c.Sources), 1) + min(len(c.Server), 1)
+	lists := !c.Count && c.Top == "" && !c.Failures
+	switch {
+	case !strings.Contains(",,table,flat,jsonl,csv,", ","+c.Format+","):
+		return usageError{fmt.Sprintf("--format %q is not a format: use table, flat, jsonl or csv", c.Format)}
+	case named != 1:
+		return usageError{"name one source: --queue, --stream or --exchange with --amqp, or --server URL, or files"}
+	case c.Limit < 0:
+		return usageError{"--limit must not be negative"}
+	case c.Follow && len(c.Sources) > 0:
+		return usageError{"--follow needs a broker or --server: files get no new messages"}
+	case c.Exchange != "" && (!lists || len(c.Sort) > 0):
+		return usageError{"--exchange has no end, so its messages can only be listed as they arrive; use --limit N or interrupt it"}
+	case c.Follow && len(c.Sort) > 0:
+		return usageError{"--follow prints messages as they arrive, so it excludes --sort"}
+	}
+	c.Follow = c.Follow || c.Exchange != ""
+	return nil
+}
+
+// question compiles the flags, and returns them as the parameters of the API too.
+func (c *queryCmd) question() (q answer.Question, parameters url.Values, err error) {
+	text := sources.QueryText{
+		Filter: withPastedID(c.Q), From: c.From.at, To: c.To.at, Columns: c.Cols, Sort: c.Sort,
+		Dialect: strings.Replace(c.Dialect, autoDialect, "lenient", 1),
+	}
+	parameters = url.Values{"q": {text.Filter}, "sort": {strings.Join(c.Sort, ",")}}
+	if text.Dialect != "lenient" { // otherwise the explorer's own applies
+		parameters.Set("dialect", text.Dialect)
+	}
+	for name, at := range map[string]time.Time{"from": text.From, "to": text.To} {
+		if !at.IsZero() {
+			text.Clock, parameters["time"], parameters[name] = "$time", []string{address.ClockEvent}, []string{at.UTC().Format(time.RFC3339Nano)}
+		}
+	}
+	q = answer.Question{Count: c.Count, Failures: c.Failures, Rows: c.Limit}
+	if q.Query, err = compileFlags(text); err != nil || c.Top == "" {
+		return q, parameters, err
+	}
+	if q.Top, err = query.CompileOperand(c.Top); err != nil {
+		err = usageError{fmt.Sprintf("--top %s: %v", c.Top, err)}
+	}
+	return q, parameters, err
+}
+
+// printer returns the printer for out, which stands for standard output.
+func (c *queryCmd) printer(std stdio, out io.Writer) *answer.Printer {
+	p := &answer.Printer{W: out, Format: cmp.Or(c.Format, answer.Flat)}
+	if f, ok := std.out.(*os.File); ok && isTerminal(f) {
+		p.Format, p.Bold = cmp.Or(c.Format, answer.Table), os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"
+		p.Width, _, _ = term.GetSize(int(f.Fd())) // #nosec G115 -- a file descriptor is small
+	}
+	return p
+}
+
+// Run prints the answer.
+func (c *queryCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error {
+	if err := c.check(kctx); err != nil {
+		return err
+	}
+	question, parameters, err := c.question()
+	if err != nil {
+		return err
+	}
+	outliveClosedPipe()
+	var spool answer.Spool
+	out := bufio.NewWriterSize(std.out, 64<<10)
+	if c.named() > 0 && !c.Follow {
+		out.Reset(&spool)
+	}
+	a, p := &answer.Answer{Question: question}, c.printer(std, out)
+	p.Attach(a)
+	flush := func() error {
+		if !c.Follow {
+			return nil
+		}
+		return cmp.Or(p.Flush(), out.Flush())
+	}
+	covered, err := c.ask(ctx, std, a, p, parameters, flush)
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
+		covered.Why, err = sources.ShortOfTime, nil
+	}
+	if err == nil {
+		err = p.Finish(a)
+	}
+	if err = cmp.Or(err, out.Flush(), spool.Drain(std.out)); err != nil {
+		return unlessClosedPipe(err)
+	}
+	if c.Follow && ctx.Err() != nil {
+		return nil
+	}
+	return c.report(ctx, std.err, a, covered)
+}
+
+// ask reads the source into a.
+func (c *queryCmd) ask(
+	ctx context.Context, std stdio, a *answer.Answer, p *answer.Printer, parameters url.Values, flush func() error,
+) (sources.Coverage, error) {
+	switch {
+	case c.Server != "":
+		u, err := url.Parse(c.Server)
+		if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+			return sources.Coverage{}, usageError{"--server is not a valid URL: use one such as http://127.0.0.1:8080"}
+		}
+		server := answer.Server{
+			URL: u, Token: c.Token.value, Parameters: parameters, Follow: c.Follow, Flush: flush, Sourced: func() { p.Sourced = true },
+		}
+		return server.Ask(ctx, a)
+	case c.named() > 0:
+		return c.read(ctx, std, c.Follow, func(ctx context.Context, v sources.View) error {
+			return cmp.Or(a.Add(ctx, v), flush())
+		})
+	}
+	set, end, err := c.open(ctx, std, c.Sources)
+	if err != nil {
+		return sources.Coverage{}, err
+	}
+	defer end()
+	p.Sourced = set.Several()
+	if err = a.Add(ctx, set.View()); errors.Is(err, answer.ErrEnough) {
+		err = nil
+	}
+	return storedCoverage(set), err
+}
+
+// report says on standard error what the answer lacks.
+func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answer, covered sources.Coverage) error {
+	if a.Undecided > 0 {
+		_, _ = fmt.Fprintf(stderr, "headerglass: %s may match too: the headers are damaged, or the body is truncated or not JSON\n",
+			plural.Of(a.Undecided, "other message"))
+	}
+	advice := brokerAdvice()
+	if c.Server != "" {
+		advice = map[sources.Shortfall]string{
+			sources.ShortWindow: "the explorer has not read the rest; use Scan all on its page",
+			sources.ShortOfTime: "the explorer ran out of time; narrow it with --from and --to",
+			sources.ShortMemory: "the explorer has evicted the rest",
+		}
+	}
+	err := incomplete(ctx, stderr, covered, advice)
+	if a.Bounded {
+		_, _ = fmt.Fprintln(stderr, "headerglass: incomplete: there are too many distinct values to count each; narrow it with --q")
+		return exitCode(exitIncomplete)
+	}
+	return err
+}

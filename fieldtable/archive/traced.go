@@ -1,0 +1,168 @@
+package archive
+
+import (
+	"encoding/binary"
+	"slices"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+// RabbitMQ's firehose publishes a copy of each message to this exchange. The copy has the body of the
+// original, and its properties and headers as a nested table. The archive stores that wrapper byte for
+// byte, and rebuilds the original when it is read.
+const traceExchange = "amq.rabbitmq.trace"
+
+// Traced reports whether m is a wrapper of RabbitMQ's firehose.
+func (m *Message) Traced() bool { return m.rec != nil && m.rec[recFlags]&recordTraced != 0 }
+
+// Unwrapped returns the message that a wrapper of the firehose contains, and any other message as it is.
+func (m Message) Unwrapped() Message {
+	if !m.Traced() {
+		return m
+	}
+	var u Unwrapper
+	return u.unwrap(&m, false)
+}
+
+// Unwrapper unwraps one message after another in the same memory. The zero value is ready.
+type Unwrapper struct {
+	wrapper []byte // the content header payload
+	table   int    // where its header table begins
+	removed []Span // of the wrapper
+
+	payload []byte // of the original
+	mapped  []Span // removed, in payload
+	fields  int    // headers of the original
+	rec     []byte
+}
+
+// Searchable is m.Unwrapped with the wrapper's headers after the original's, so that filters find both.
+// m must be Traced. The result is valid until the next call.
+func (u *Unwrapper) Searchable(m *Message) Message { return u.unwrap(m, true) }
+
+func (u *Unwrapper) unwrap(m *Message, withWrapper bool) Message {
+	outer, ok := u.rebuild(m.part(partHeader), m.Removed(), withWrapper)
+	if !ok {
+		return *m
+	}
+	exchange, _ := lookup(outer, "exchange_name").Text()
+	keys, _ := lookup(outer, "routing_keys").Array()
+	first, _ := keys.Index(0)
+	key, _ := first.Text()
+	exchange, key = short(exchange), short(key)
+
+	le := binary.LittleEndian
+	rec := append(u.rec[:0], m.rec[:recFixed]...)
+	rec[recFlags] &^= recordTraced | recordPlaced | recordRedacted
+	rec[recNames+1], rec[recNames+2] = byte(len(exchange)), byte(len(key)) // #nosec G115 -- short strings
+	le.PutUint32(rec[recHeaderKept:], uint32(len(u.payload)))              // #nosec G115 -- within maxRecord
+	if len(u.mapped) > 0 {
+		spans := appendSpans(nil, u.mapped)
+		rec[recFlags] |= recordRedacted
+		rec = append(le.AppendUint32(rec, uint32(len(spans))), spans...) // #nosec G115 -- likewise
+	}
+	for _, part := range [...][]byte{m.ConsumerTag(), exchange, key, u.payload, m.Body()} {
+		rec = append(rec, part...)
+	}
+	u.rec = rec
+	marks := m.Marks()
+	return Message{
+		rec: rec, seq: m.seq, origin: m.origin, shape: m.shape, cloned: true,
+		marks: packMarks(u.fields, marks.Damaged, marks.Duplicates),
+	}
+}
+
+func lookup(t fieldtable.Table, name string) fieldtable.Value {
+	v, _ := t.Get(name)
+	return v
+}
+
+// rebuild sets u.payload to the original's content header, and returns the wrapper's headers. ok is false
+// if wrapper is not one.
+func (u *Unwrapper) rebuild(wrapper []byte, removed []Span, withWrapper bool) (outer fieldtable.Table, ok bool) {
+	h := wire.ViewContentHeader(wrapper)
+	encoded, _ := h.HeaderTable()
+	outer = fieldtable.View(encoded, fieldtable.Lenient())
+	properties, ok := lookup(outer, "properties").Table()
+	if !ok || lookup(outer, "exchange_name").IsZero() || outer.Valid() != nil {
+		return outer, false
+	}
+	u.wrapper, u.table, u.removed = wrapper, h.HeaderTableOffset(), removed
+	u.payload, u.mapped, u.fields = append(u.payload[:0], wrapper[:wire.ContentHeaderFixed]...), u.mapped[:0], 0
+	var flags uint16
+	for _, name := range wire.PropertyNames() {
+		v := lookup(properties, name)
+		if name == "headers" && (withWrapper || !v.IsZero()) {
+			u.appendHeaders(v, outer, withWrapper)
+		} else if !u.appendProperty(wire.FormOf(name), v) {
+			continue
+		}
+		flags |= wire.FlagOf(name)
+	}
+	binary.BigEndian.PutUint16(u.payload[wire.ContentHeaderFixed-2:], flags)
+	return outer, true
+}
+
+// appendProperty reports whether v is a value for a property of this form.
+func (u *Unwrapper) appendProperty(form wire.Form, v fieldtable.Value) bool {
+	text, isText := v.Text()
+	n, isNumber := v.Uint64()
+	if stamp, ok := v.Timestamp(); ok {
+		n, isNumber = uint64(stamp.Value), true // #nosec G115 -- the same 64 bits
+	}
+	start := len(u.payload)
+	switch {
+	case form == wire.FormShortStr && isText && len(text) <= 255:
+		u.payload = append(u.payload, byte(len(text))) // #nosec G115 -- checked above
+		u.copy(v.End()-len(text), v.End())
+		return true
+	case form == wire.FormOctet && isNumber:
+		u.payload = append(u.payload, byte(n)) // #nosec G115 -- it was a byte
+	case form == wire.FormTimestamp && isNumber:
+		u.payload = binary.BigEndian.AppendUint64(u.payload, n)
+	default:
+		return false
+	}
+	if at := u.table + v.End() - 1; slices.ContainsFunc(u.removed, func(s Span) bool { return s.From <= at && at < s.To }) {
+		u.mapped = append(u.mapped, Span{start, len(u.payload)})
+	}
+	return true
+}
+
+func (u *Unwrapper) appendHeaders(headers fieldtable.Value, outer fieldtable.Table, withWrapper bool) {
+	start := len(u.payload)
+	u.payload = append(u.payload, 0, 0, 0, 0)
+	own, ok := headers.Table()
+	for scan := own.Scan(); ok && scan.Next(); u.fields++ {
+		f := scan.Field()
+		u.copy(f.Offset, f.End)
+	}
+	for scan := outer.Scan(); withWrapper && scan.Next(); {
+		if f := scan.Field(); !ok || lookup(own, string(f.Name)).IsZero() {
+			u.copy(f.Offset, f.End)
+		}
+	}
+	binary.BigEndian.PutUint32(u.payload[start:], uint32(len(u.payload)-start-4)) // #nosec G115 -- within maxRecord
+}
+
+// copy appends a part of the wrapper's header table, and carries over what redaction removed of it.
+func (u *Unwrapper) copy(from, to int) {
+	from, to = u.table+from, u.table+to
+	shift := len(u.payload) - from
+	for _, s := range u.removed {
+		if s.From < to && from < s.To {
+			u.mapped = append(u.mapped, Span{max(s.From, from) + shift, min(s.To, to) + shift})
+		}
+	}
+	u.payload = append(u.payload, u.wrapper[from:to]...)
+}
+
+// readTraced gives a wrapper in progress the header schema that filters will see.
+func (w *Writer) readTraced() {
+	if _, ok := w.unwrapper.rebuild(w.rec[w.header:w.body], nil, true); ok {
+		w.rec[recFlags] |= recordTraced
+		w.wrapperFields = w.shape.fields
+		w.read(w.unwrapper.payload)
+	}
+}

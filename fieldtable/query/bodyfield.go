@@ -1,0 +1,274 @@
+package query
+
+import (
+	"bytes"
+	"strconv"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+// bodyProperty is the only property that may be large.
+const bodyProperty = "body"
+
+// bodyCache decodes the body of the current message once for all conditions.
+type bodyCache struct {
+	decoder     body.Decoder
+	text        []byte
+	read, whole bool
+}
+
+// bodyText returns the decoded body. whole is false if that is only its beginning.
+func (s *Scratch) bodyText() (text []byte, whole bool) {
+	if s.body == nil {
+		s.body = new(bodyCache)
+	}
+	c, m := s.body, &s.message
+	if !c.read {
+		declared := func(name string) []byte {
+			encoded, _, _ := m.Property(wire.FlagOf(name))
+			return encoded[min(len(encoded), 1):]
+		}
+		c.text, c.whole = c.decoder.Text(m.Body(), declared("content_encoding"), declared("content_type"))
+		c.read, c.whole = true, c.whole && uint64(len(m.Body())) == m.BodySize()
+	}
+	return c.text, c.whole
+}
+
+// Body returns the body of m decompressed and as UTF-8, valid until s is used again. whole is false if
+// that is only its beginning.
+func (s *Scratch) Body(m archive.Message) (text []byte, whole bool) {
+	s.message = m
+	s.start(fieldtable.Lenient(), nil, nil)
+	return s.bodyText()
+}
+
+// wholeBody is the property $body.
+func wholeBody() property {
+	return property{bodyProperty, propertyText, "the body, decompressed; $body.a.b is a field of it", func(s *Scratch, d *datum) presence {
+		text, whole := s.bodyText()
+		d.setText(text)
+		if d.removed = s.message.BodyRedacted(); !d.removed && len(text) == 0 && !whole {
+			return unreadable
+		}
+		return present
+	}}
+}
+
+// bodyPath is $body, or with steps a field of a JSON body, such as
+//
+//	$body.items[*].sku
+type bodyPath struct{ steps []body.Step }
+
+// bodyOperand reads $body and the steps after it.
+func (p *parser) bodyOperand() (*condition, *Error) {
+	// The lexer takes "$body.a.b" for one word. Split off, its rest reads like the steps after a quoted name.
+	const n = len("$" + bodyProperty)
+	word := p.tok
+	if p.last = (token{kind: tokName, off: word.off, end: word.off + n}); len(word.text) > n {
+		p.tok = token{kind: tokWord, off: word.off + n, end: word.end, text: word.text[n:]}
+	} else if err := p.advance(); err != nil {
+		return nil, err
+	}
+	var parsed condition
+	if err := p.steps(&parsed, word); err != nil {
+		return nil, err
+	}
+	if len(parsed.path.steps) == 0 {
+		return &condition{prop: new(wholeBody()), body: &bodyPath{}}, nil
+	}
+	b := &bodyPath{}
+	for _, s := range parsed.path.steps {
+		b.steps = append(b.steps, body.Step{Name: s.name, Index: s.index})
+	}
+	return &condition{prop: &property{name: bodyName(b.steps), load: b.first}, body: b}, nil
+}
+
+func isBodyOperand(word string) bool {
+	const n = len("$" + bodyProperty)
+	return len(word) >= n && strings.EqualFold(word[1:n], bodyProperty) && (len(word) == n || word[n] == '.')
+}
+
+// bodyName writes a path without its $.
+func bodyName(path []body.Step) string {
+	var st steps
+	for _, s := range path {
+		st = append(st, step{s.Name, s.Index})
+	}
+	return string(st.append([]byte(bodyProperty)))
+}
+
+// columnable reports whether the path names one small value.
+func (b *bodyPath) columnable() bool {
+	for _, s := range b.steps {
+		if s.Index == body.Each {
+			return false
+		}
+	}
+	return len(b.steps) > 0
+}
+
+// find calls visit with each value in s.datum, until it returns false.
+func (b *bodyPath) find(s *Scratch, visit func() (more bool)) presence {
+	if s.message.BodyRedacted() {
+		s.datum = datum{class: classText, removed: true}
+		visit()
+		return present
+	}
+	text, whole := s.bodyText()
+	if len(text) == 0 && whole {
+		return absent
+	}
+	found := absent
+	outcome := s.body.decoder.Find(text, whole, b.steps, func(v body.Value) bool {
+		s.datum.setJSON(v)
+		found = present
+		return visit()
+	})
+	if outcome == body.Unreadable {
+		return unreadable
+	}
+	return found
+}
+
+func (b *bodyPath) first(s *Scratch, d *datum) presence {
+	p := b.find(s, func() bool { return false })
+	*d = s.datum
+	return p
+}
+
+func (b *bodyPath) eval(s *Scratch, c *condition) truths {
+	if len(b.steps) == 0 {
+		return evalBodyText(s, c)
+	}
+	result := isNo
+	switch b.find(s, func() bool {
+		result = result.or(s.holds(c.test))
+		return result != isYes
+	}) {
+	case absent:
+		return c.test.absent()
+	case unreadable:
+		return result.or(undecided(c.test))
+	}
+	return result
+}
+
+// evalBodyText tests $body. Of a truncated body, only what its beginning settles is yes or no.
+func evalBodyText(s *Scratch, c *condition) truths {
+	switch c.test.(type) {
+	case existence, nullCheck: // these ask whether any of the body is stored
+		if m := &s.message; len(m.Body()) == 0 && m.BodySize() > 0 && !m.BodyRedacted() {
+			return c.test.absent()
+		}
+		s.datum = datum{class: classText, removed: s.message.BodyRedacted()}
+		return s.holds(c.test)
+	}
+	if p := c.prop.load(s, &s.datum); p != present {
+		return outcome(p, c.test)
+	}
+	text, whole := s.bodyText()
+	if s.datum.removed {
+		return s.holds(c.test)
+	}
+	switch test := c.test.(type) {
+	case *likePattern:
+		last := test.pieces[len(test.pieces)-1]
+		endsOpen := len(test.pieces) > 1 && last.wild == nil && len(last.text) == 0
+		// A pattern may also be about the bytes as they were sent, such as the magic number of gzip.
+		raw := s.message.Body()
+		found := test.matches(text) || !sameBytes(raw, text) && test.matches(raw)
+		head := test.pieces[0]
+		ruledOut := head.wild == nil && len(text) >= len(head.text) && head.prefix(text) < 0
+		if !whole && (found && !endsOpen || !found && !ruledOut) {
+			return noOrYes
+		}
+		return truthOf(found != test.not)
+	case *regularExpression:
+		if !whole && (!test.re.Match(text) || bytes.ContainsAny(test.pattern.text, "$z")) {
+			return noOrYes
+		}
+	case *comparison:
+		if !whole && bytes.HasPrefix(test.to.text, text) {
+			return noOrYes
+		}
+	case *inList, *betweenBounds:
+		if !whole {
+			return noOrYes
+		}
+	}
+	return s.holds(c.test)
+}
+
+func sameBytes(a, b []byte) bool { return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0]) }
+
+// setJSON keeps a number that is not an int64 as its digits, so that none is rounded.
+func (d *datum) setJSON(v body.Value) {
+	switch *d = (datum{bytes: v.Text}); v.Kind {
+	case '"':
+		d.class = classText
+	case 'n':
+		d.class = classVoid
+	case 't', 'f':
+		d.class, d.bool = classBool, v.Kind == 't'
+	case '0':
+		d.class = classNumber
+		if len(v.Text) <= len("-9223372036854775808") && !bytes.ContainsAny(v.Text, ".eE") {
+			if n, err := strconv.ParseInt(string(v.Text), 10, 64); err == nil {
+				d.class, d.int = classInt, n
+			}
+		}
+	}
+}
+
+// jsonKind returns the field table type that is closest to that of a JSON value.
+func (d *datum) jsonKind() fieldtable.Kind {
+	switch d.class {
+	case classText:
+		return fieldtable.KindLongStr
+	case classInt:
+		return fieldtable.KindInt64
+	case classNumber:
+		return fieldtable.KindDecimal
+	case classBool:
+		return fieldtable.KindBool
+	case classVoid:
+		return fieldtable.KindVoid
+	}
+	if bytes.HasPrefix(d.bytes, []byte("[")) {
+		return fieldtable.KindArray
+	}
+	return fieldtable.KindTable
+}
+
+// BodyField is a value in a JSON body that is neither an object nor an array.
+type BodyField struct {
+	// Path is its operand, such as $body.items[0].sku.
+	Path  string
+	Value FacetValue
+}
+
+// BodyFields returns the first fields of m's body, or nil if it is not a JSON object or array. more reports
+// whether there are others.
+func BodyFields(m archive.Message, limit int) (fields []BodyField, more bool) {
+	var s Scratch
+	text, whole := s.Body(m)
+	s.body.decoder.Leaves(text, whole, maxSteps, func(path []body.Step, v body.Value) bool {
+		if more = len(fields) == limit; !more {
+			s.datum.setJSON(v)
+			shown := v.Text[:min(len(v.Text), maxFacetText)]
+			value := FacetValue{Text: string(shown), Cut: len(shown) < len(v.Text), Kind: s.datum.jsonKind()}
+			if name := bodyName(path); len(name) < maxFacetText {
+				fields = append(fields, BodyField{"$" + name, value})
+			}
+		}
+		return !more
+	})
+	return fields, more
+}
+
+// InBody writes the filter for the messages whose body contains a text.
+func InBody(text string) string { return "$body CONTAINS " + Text(text) }

@@ -1,0 +1,224 @@
+package query
+
+import (
+	"bytes"
+	"compress/flate"
+	"compress/gzip"
+	"compress/zlib"
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+func storeBody(a *archive.Archive, text string, props ...wire.Property) archive.Message {
+	w, size := a.Writer(), uint64(len(text))
+	w.Begin(&wire.Delivery{Header: wire.AppendContentHeaderPayload(nil, size, props...), BodySize: size}, time.Now())
+	w.Body([]byte(text))
+	seq := w.Commit()
+	m, _ := a.Snapshot().Get(seq)
+	return m
+}
+
+func bodyMessage(text string, limit int, props ...wire.Property) archive.Message {
+	return storeBody(archive.New(archive.Config{MaxBytes: 4 << 20, BodyLimit: limit}), text, props...)
+}
+
+func expectVerdicts(t *testing.T, m archive.Message, want map[string]Verdict) {
+	t.Helper()
+	for src, verdict := range want {
+		f, err := Compile(src)
+		if err != nil {
+			t.Fatalf("%s: %v", src, err)
+		}
+		if again, err := Compile(f.String()); err != nil || again.String() != f.String() {
+			t.Errorf("%s is written as %s: %v", src, f, err)
+		}
+		if got := f.Match(m, nil, new(Scratch)); got != verdict {
+			t.Errorf("%s: %s, want %s", src, got, verdict)
+		}
+	}
+}
+
+const orderBody = `{"order":{"id":"A-4711","total":12345678901234567890.10,"n":3,"paid":false,"note":null},
+	"a b":"caf\u00e9","items":[{"sku":"x","q":1},{"q":2,"tags":["t"]},{"sku":"y"}],"order":0,"same":"caf\u00e9","other":"th\u00e9"}`
+
+func TestBodyFields(t *testing.T) {
+	expectVerdicts(t, bodyMessage(orderBody, 0), map[string]Verdict{
+		`$body.order.id = 'A-4711'`: Yes, `$BODY.order.id: A-4711`: Yes, `$body.Order.id`: No,
+		`$body.order.total = 12345678901234567890.1`: Yes, `$body.order.total = 12345678901234567890.2`: No,
+		`$body.order.total > 12345678901234567890`: Yes, `$body.order.total * 10 = 123456789012345678901`: Yes,
+		`$body.order.n = '3'`: No, `$body.order.n IN (2, 3)`: Yes, `$body.order.n + 1 = 4`: Yes,
+		`$body.order.paid`: No, `EXISTS($body.order.paid)`: Yes, `$body.order.note IS NULL`: Yes,
+		`$body.missing = 1`: Unknown, `$body.order.id.deeper`: No, `$body.order`: Yes,
+		`$body."a b" = 'café'`: Yes, `$body.same = ($body.other)`: No,
+		`$body.items[*].sku = y`: Yes, `$body.items[*].sku = z`: No, `$body.items[1].sku`: No,
+		`$body.items[2].sku LIKE 'y%'`: Yes, `$body.items[*].tags[*] = t`: Yes, `$body[0]`: No,
+		`$body: x`: No, `$body CONTAINS 'A-4711'`: Yes,
+	})
+}
+
+func TestBodyThatCannotBeReadIsNeverNo(t *testing.T) {
+	expectVerdicts(t, bodyMessage(`{"a":1,"list":[1,2],"n":12345,"z":"end"}`, len(`{"a":1,"list":[1,2],"n":123`)), map[string]Verdict{
+		`$body.a = 1`: Yes, `$body.a = 2`: No, `$body.list[*] = 3`: No,
+		`$body.n = 123`: Damaged, `$body.z = end`: Damaged, `NOT $body.z`: Damaged,
+		`$body LIKE '%list%'`: Yes, `$body LIKE '%end%'`: Damaged, `$body NOT LIKE '%end%'`: Damaged,
+		`$body LIKE '%123'`: Damaged, `$body LIKE '<%'`: No, `$body MATCHES 'end'`: Damaged, `$body = 'x'`: No,
+	})
+	for _, text := range []string{"404 not found", "<xml/>", `{"b" 1}`, "\x1f\x8b\x08 not gzip"} {
+		expectVerdicts(t, bodyMessage(text, 0), map[string]Verdict{`$body.a = 1`: Damaged})
+	}
+	expectVerdicts(t, bodyMessage("", 0), map[string]Verdict{`$body.a`: No})
+	expectVerdicts(t, bodyMessage("x", -1), map[string]Verdict{`$body LIKE '%y%'`: Damaged})
+}
+
+func packed[W io.WriteCloser](text string, compressor func(io.Writer) W) string {
+	var b bytes.Buffer
+	w := compressor(&b)
+	_, _ = io.WriteString(w, text)
+	_ = w.Close()
+	return b.String()
+}
+
+func TestBodyEncodings(t *testing.T) {
+	const text, latin = `{"name":"café"}`, "{\"name\":\"caf\xe9\"}"
+	var utf16 strings.Builder
+	for _, b := range []byte(latin) {
+		utf16.Write([]byte{b, 0})
+	}
+	for name, tc := range map[string]struct{ body, contentType, encoding string }{
+		"gzip":          {packed(text, gzip.NewWriter), "", ""},
+		"Spring's gzip": {packed(latin, gzip.NewWriter), "", "gzip:ISO-8859-1"},
+		"zlib":          {packed(text, zlib.NewWriter), "", "utf-8"},
+		"raw deflate":   {packed(text, func(w io.Writer) *flate.Writer { f, _ := flate.NewWriter(w, 5); return f }), "", "deflate:UTF-8"},
+		"zstd":          {packed(text, func(w io.Writer) *zstd.Encoder { z, _ := zstd.NewWriter(w); return z }), "", "zstd"},
+		"BOM":           {"\ufeff" + text, "", ""},
+		"UTF-16":        {"\xff\xfe" + utf16.String(), "", ""},
+		"charset":       {latin, "application/json; charset=iso-8859-1", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := bodyMessage(tc.body, 0,
+				wire.Property{Name: "content_type", Raw: []byte(tc.contentType)}, wire.Property{Name: "content_encoding", Raw: []byte(tc.encoding)})
+			expectVerdicts(t, m, map[string]Verdict{`$body.name = 'café'`: Yes, `$body LIKE '%café%'`: Yes, `$body.x`: No})
+		})
+	}
+	bomb := packed(`{"first":1,"pad":"`+strings.Repeat("x", 8<<20)+`","last":1}`, gzip.NewWriter)
+	expectVerdicts(t, bodyMessage(bomb, 0), map[string]Verdict{
+		`$body.first = 1`: Yes, `$body.last = 1`: Damaged, `$body LIKE "\x1f\x8b%"`: Yes,
+	})
+}
+
+// Enough messages to seal segments, so that the second round is answered from indexes.
+func TestBodyFieldsAreCountedAndSorted(t *testing.T) {
+	a := archive.New(archive.Config{SegmentBytes: 16 << 10})
+	for i := range 3000 {
+		storeBody(a, []string{`{"v":"7"}`, `{"v":7}`, `{"v":10.50}`, `{"v":null}`, `{"w":1}`, `oops`}[i%6])
+	}
+	all, _ := Compile("")
+	v, _ := CompileOperand("$body.v")
+	for range 3 {
+		facet, err := all.Facet(t.Context(), a.Snapshot(), PageRequest{}, v, 10)
+		var got []string
+		for _, value := range facet.Values {
+			f, _ := Compile(value.Filter(facet.Operand))
+			n, _ := f.Count(t.Context(), a.Snapshot(), PageRequest{})
+			got = append(got, fmt.Sprint(f, " ", value.Count, " ", n.Matched, " ", n.Damaged))
+		}
+		want := "$body.v = 10.50 500 500 500|$body.v = '7' 500 500 500|$body.v = 7 500 1000 500|$body.v IS NULL 500 1000 500"
+		if err != nil || strings.Join(got, "|") != want {
+			t.Errorf("%q, %v", got, err)
+		}
+		numbers, _ := Compile("$body.v > 0 AND $body.v <> '7'")
+		top, _ := numbers.Top(t.Context(), a.Snapshot(), PageRequest{Limit: 1, Budget: time.Minute}, v, true)
+		if first := string(top.Messages[0].Body()); first != `{"v":10.50}` {
+			t.Errorf("the largest is %s", first)
+		}
+	}
+}
+
+func TestFiltersWithoutBodyReadNone(t *testing.T) {
+	var s Scratch
+	f, _ := Compile("tenant = acme OR anywhere('x') OR $size > 1000")
+	if f.Match(bodyMessage(orderBody, 0), nil, &s); s.body != nil {
+		t.Error("the body was decoded")
+	}
+}
+
+// FuzzBodyFields checks that every field that is listed is found again by its filter.
+func FuzzBodyFields(f *testing.F) {
+	f.Add(`{"a":[1,{"b.c":"x\n"}],"":true,"n":1e400}`)
+	f.Add(packed("[1]", gzip.NewWriter))
+	f.Fuzz(func(t *testing.T, text string) {
+		m := bodyMessage(text, 0)
+		fields, _ := BodyFields(m, 20)
+		var decoded any
+		_ = json.Unmarshal([]byte(text), &decoded)
+		again, _ := json.Marshal(decoded)
+		for _, field := range fields {
+			filter, err := Compile(field.Value.Filter(field.Path))
+			if err != nil {
+				continue // a number beyond the language's range
+			}
+			if filter.Match(m, nil, new(Scratch)) != Yes && string(again) == text { // no name is there twice
+				t.Errorf("%s does not match", filter)
+			}
+		}
+	})
+}
+
+func traceOf(a *archive.Archive, tenant string) archive.Message {
+	table := encode.Table(func(e *encode.Encoder) {
+		e.Str("exchange_name", "shop")
+		e.Nested("properties", func(e *encode.Encoder) {
+			e.Str("message_id", "m1")
+			e.Int32("delivery_mode", 2)
+			e.Int64("timestamp", 1796115600)
+			e.Nested("headers", func(e *encode.Encoder) { e.Str("tenant", tenant); e.Str("token", "secret"); e.Str("node", "mine") })
+		})
+		e.Array("routing_keys", func(e *encode.Encoder) { e.Str("", "placed") })
+		e.Str("node", "rabbit@a")
+		e.Str("user", "ann")
+	})
+	w := a.Writer()
+	w.Begin(&wire.Delivery{
+		Exchange: []byte("amq.rabbitmq.trace"), RoutingKey: []byte("publish.shop"), BodySize: 7,
+		Header: wire.AppendContentHeaderPayload(nil, 7, wire.Property{Name: "headers", Raw: table}),
+	}, time.Now())
+	w.Body([]byte(`{"a":1}`))
+	seq := w.Commit()
+	m, _ := a.Snapshot().Get(seq)
+	return m
+}
+
+func TestTracedMessagesMatchAsTheOriginal(t *testing.T) {
+	redact, _ := archive.ParseRedaction("token")
+	a := archive.New(archive.Config{Redact: redact, SegmentBytes: 16 << 10})
+	m := traceOf(a, "acme")
+	expectVerdicts(t, m, map[string]Verdict{
+		`tenant = acme`: Yes, `properties.headers.tenant = acme`: Yes, `"properties".headers.tenant = acme`: Yes,
+		`user = ann`: Yes, `node = mine`: Yes, `token = '******'`: Unknown, `$body.a = 1`: Yes,
+		`$exchange = shop AND $routing_key = placed AND $message_id = m1 AND $delivery_mode = 2 AND $timestamp = 1796115600`: Yes,
+	})
+	original := m.Unwrapped()
+	if original.Header().Valid() != nil || original.Marks().HeaderCount != 3 || len(original.Removed()) != 1 ||
+		string(m.Exchange()) != "amq.rabbitmq.trace" || m.Marks().HeaderCount != 5 {
+		t.Errorf("unwrapped to %x", original.Header().Payload())
+	}
+	for range 500 {
+		traceOf(a, "globex")
+	}
+	for _, src := range []string{"tenant = acme", "tenant = acme", "tenant AND $seq = 1"} {
+		f, _ := Compile(src)
+		if n, err := f.Count(t.Context(), a.Snapshot(), PageRequest{}); n.Matched != 1 || err != nil {
+			t.Errorf("%s: %d, %v", src, n.Matched, err)
+		}
+	}
+}

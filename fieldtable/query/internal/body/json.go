@@ -1,0 +1,173 @@
+package body
+
+import (
+	"bytes"
+
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// Step goes one level down: to the member Name if Index is ByName, to every element if it is Each, and
+// otherwise to that element.
+type Step struct {
+	Name  string
+	Index int
+}
+
+// Special values of Step.Index.
+const (
+	ByName = -1
+	Each   = -2
+)
+
+// Value is a JSON value. Text is a string without quotes and escapes, and anything else as it is written.
+type Value struct {
+	// Kind is the first character of the value; '0' stands for every number.
+	Kind byte
+	Text []byte
+}
+
+// Outcome is how a search ended.
+type Outcome uint8
+
+// The outcomes.
+const (
+	// Finished: every value at the path was visited, or visit has stopped the search.
+	Finished Outcome = iota
+	// Unreadable: the text is not JSON, or ends, before that.
+	Unreadable
+)
+
+// Find calls visit for the values at a path until it returns false. It skips all other values, and reads
+// no further than it must. Of several members with one name, the first counts. whole says that text is not
+// truncated. A Value is valid during the call.
+func (d *Decoder) Find(text []byte, whole bool, path []Step, visit func(Value) (more bool)) Outcome {
+	d.begin(text)
+	search := search{d: d, visit: visit, end: int64(len(text))}
+	if whole {
+		search.end = -1
+	}
+	// Plain text such as "404 not found" begins like JSON.
+	if kind := d.tokens.PeekKind(); kind != '{' && kind != '[' && !jsontext.Value(text).IsValid() {
+		return Unreadable
+	}
+	if search.descend(path, false); search.failed {
+		return Unreadable
+	}
+	return Finished
+}
+
+func (d *Decoder) begin(text []byte) {
+	d.source = *bytes.NewBuffer(text) // which the tokenizer reads in place
+	d.tokens.Reset(&d.source, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+}
+
+type search struct {
+	d     *Decoder
+	visit func(Value) bool
+	end   int64 // where truncated text ends; -1 if it is whole
+	// done is set when there is no reason to read on, and failed if that reason is an error.
+	done, failed bool
+}
+
+func (s *search) check(err error) bool {
+	if err != nil {
+		s.done, s.failed = true, true
+	}
+	return !s.done
+}
+
+// descend searches the next value. With consume set it reads all of that value, because more follows that
+// is searched too.
+func (s *search) descend(path []Step, consume bool) {
+	tokens := &s.d.tokens
+	if len(path) == 0 {
+		if v, ok := s.value(); ok {
+			s.done = !s.visit(v)
+		}
+		return
+	}
+	step, open, closing := path[0], jsontext.Kind('['), jsontext.Kind(']')
+	if step.Index == ByName {
+		open, closing = '{', '}'
+	}
+	if kind := tokens.PeekKind(); kind != open {
+		if consume || kind == 0 {
+			s.check(tokens.SkipValue())
+		}
+		return
+	}
+	_, _ = tokens.ReadToken() // it was peeked at
+	for i, found := 0, false; !s.done && tokens.PeekKind() != closing; i++ {
+		wanted := step.Index == i || step.Index == Each
+		if step.Index == ByName {
+			name, ok := s.value()
+			wanted = ok && !found && string(name.Text) == step.Name
+		}
+		switch {
+		case s.done:
+		case !wanted:
+			s.check(tokens.SkipValue())
+		case step.Index != Each && !consume:
+			s.descend(path[1:], false)
+			return
+		default:
+			found = true
+			s.descend(path[1:], true)
+		}
+	}
+	if !s.done {
+		_, _ = tokens.ReadToken()
+	}
+}
+
+func (s *search) value() (Value, bool) {
+	raw, err := s.d.tokens.ReadValue()
+	if !s.check(err) {
+		return Value{}, false
+	}
+	v := Value{byte(raw.Kind()), raw}
+	switch {
+	case v.Kind == '0' && s.d.tokens.InputOffset() == s.end: // more digits may have followed
+		s.done, s.failed = true, true
+		return v, false
+	case v.Kind == '"' && bytes.IndexByte(raw, '\\') < 0:
+		v.Text = raw[1 : len(raw)-1]
+	case v.Kind == '"':
+		s.d.quoted, _ = jsontext.AppendUnquote(s.d.quoted[:0], raw) // invalid UTF-8 becomes U+FFFD
+		v.Text = s.d.quoted
+	}
+	return v, true
+}
+
+// Leaves calls visit for each value that is neither an object nor an array, until it returns false or the
+// text stops being JSON. Its arguments are valid during the call.
+func (d *Decoder) Leaves(text []byte, whole bool, maxDepth int, visit func([]Step, Value) (more bool)) {
+	d.begin(text)
+	s := search{d: d, end: int64(len(text))}
+	if whole {
+		s.end = -1
+	}
+	var walk func(path []Step)
+	walk = func(path []Step) {
+		kind := d.tokens.PeekKind()
+		if kind != '{' && kind != '[' || len(path) == maxDepth {
+			v, ok := s.value()
+			s.done = !ok || len(path) == 0 || !visit(path, v)
+			return
+		}
+		_, _ = d.tokens.ReadToken()
+		const toClosing = '}' - '{' // as from [ to ]
+		for i := 0; !s.done && d.tokens.PeekKind() != kind+toClosing; i++ {
+			step := Step{Index: i}
+			if kind == '{' {
+				name, _ := s.value()
+				step = Step{string(name.Text), ByName}
+			}
+			if !s.done {
+				walk(append(path, step))
+			}
+		}
+		_, _ = d.tokens.ReadToken()
+	}
+	walk(nil)
+}

@@ -1,0 +1,102 @@
+package api
+
+import (
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/internal/params"
+)
+
+// wholeScan is the time limit of an answer that has to see every match.
+func (a *API) wholeScan() time.Duration { return max(a.Parser.Sources.Budget, sortBudget) }
+
+type matchCount struct {
+	Count     uint64   `json:"count"`
+	Undecided uint64   `json:"undecided" doc:"further messages that may match: they are damaged, or their body is truncated or unreadable"`
+	Coverage  coverage `json:"coverage"`
+}
+
+// Count serves the number of messages that match.
+func (a *API) Count(w http.ResponseWriter, r *http.Request) error {
+	req, err := a.Parser.Parse(r)
+	if err != nil {
+		return err
+	}
+	n, covered, err := req.View.Count(r.Context(), req.Query, a.wholeScan())
+	if err != nil {
+		return err
+	}
+	return Write(w, &matchCount{n.Matched, n.Damaged, newCoverage(covered)})
+}
+
+type valueCounts struct {
+	Values    []valueCount `json:"values" doc:"the most frequent first"`
+	Matched   uint64       `json:"matched"`
+	Undecided uint64       `json:"undecided" doc:"further messages that may match"`
+	With      uint64       `json:"with" doc:"matching messages that have a value"`
+	Other     uint64       `json:"other" doc:"occurrences of values that are not listed"`
+	Bounded   bool         `json:"bounded" doc:"there were too many distinct values to count each, so counts may be too low"`
+	Coverage  coverage     `json:"coverage"`
+}
+
+type valueCount struct {
+	Text  octets  `json:"text"`
+	Type  *string `json:"type" doc:"null for a property"`
+	Count uint64  `json:"count"`
+	Cut   bool    `json:"cut,omitempty" doc:"text is the first 256 bytes of longer values"`
+}
+
+const (
+	defaultValues = 20
+	maxValues     = 10_000
+)
+
+// Values serves the most frequent values of a path.
+func (a *API) Values(w http.ResponseWriter, r *http.Request) error {
+	req, err := a.Parser.Parse(r)
+	if err != nil {
+		return err
+	}
+	path := r.URL.Query().Get("of")
+	if path == "" {
+		return params.Invalid("of", "The parameter of is missing: name a header, such as of=tenant.")
+	}
+	of, err := query.CompileOperand(path)
+	if err != nil {
+		return params.Invalid("of", "The parameter of is not a valid path: "+err.Error()+".")
+	}
+	most := defaultValues
+	if n, err := strconv.Atoi(r.URL.Query().Get("limit")); err == nil && n > 0 {
+		most = min(n, maxValues)
+	}
+	f, covered, err := req.View.Values(r.Context(), req.Query, of, most, a.wholeScan())
+	if err != nil {
+		return err
+	}
+	values := convert(f.Values, func(v query.FacetValue) valueCount {
+		return valueCount{octets(v.Text), nullIfEmpty(v.Type()), v.Count, v.Cut}
+	})
+	return Write(w, &valueCounts{values, f.Matched, f.Damaged, f.With, f.Other, f.Bounded, newCoverage(covered)})
+}
+
+type histogram struct {
+	Start    instant  `json:"start" doc:"of the first bar; null if there are none"`
+	WidthMS  float64  `json:"width_ms" doc:"of each bar"`
+	Counts   []uint64 `json:"counts"`
+	Coverage coverage `json:"coverage"`
+}
+
+// Histogram serves the number of matches over time.
+func (a *API) Histogram(w http.ResponseWriter, r *http.Request) error {
+	req, err := a.Parser.Parse(r)
+	if err != nil {
+		return err
+	}
+	h, covered, err := req.View.Histogram(r.Context(), req.Query, a.wholeScan())
+	if err != nil {
+		return err
+	}
+	return Write(w, &histogram{instant(h.Start), milliseconds(h.Width), orEmpty(h.Counts), newCoverage(covered)})
+}

@@ -1,0 +1,100 @@
+package sources
+
+import (
+	"context"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
+)
+
+// Count counts the matches of q, until ctx is done or limit is over. Like Values and Histogram, it waits
+// for a query slot as Find does, and a timeout is not an error but shows in the coverage.
+func (v View) Count(ctx context.Context, q Query, limit time.Duration) (query.Count, Coverage, error) {
+	var n query.Count
+	covered, err := v.cover(ctx, q, limit, func(ctx context.Context, r Request) (_ query.Explain, err error) {
+		n, err = v.count(ctx, q.Filter, r)
+		return n.Explain, err
+	})
+	return n, covered, err
+}
+
+// Values returns the most frequent values of an operand among the matches of q.
+func (v View) Values(
+	ctx context.Context, q Query, of *query.Operand, most int, limit time.Duration,
+) (query.Facet, Coverage, error) {
+	var f query.Facet
+	covered, err := v.cover(ctx, q, limit, func(ctx context.Context, r Request) (_ query.Explain, err error) {
+		f, err = v.facet(ctx, q.Filter, r, of, most)
+		return f.Explain, err
+	})
+	return f, covered, err
+}
+
+// Histogram counts the matches of q over time, in the bars that the page shows.
+func (v View) Histogram(ctx context.Context, q Query, limit time.Duration) (query.Histogram, Coverage, error) {
+	h := query.Histogram{Complete: true}
+	covered, err := v.cover(ctx, q, limit, func(ctx context.Context, r Request) (_ query.Explain, err error) {
+		axis, ok := v.axis(r)
+		switch {
+		case ok && q.Clock != nil:
+			h, err = v.over(ctx, q.Filter, r, q.Clock)
+		case ok:
+			// Unlike the page, this shows nothing around the range, so that the bars add up to the count.
+			within := q.Filter
+			if within, err = withinReceived(within, r.From, r.To); err == nil {
+				r.From, r.To = axis.from, axis.to
+				h, err = v.histogram(ctx, within, r, axis.bars, nil)
+			}
+		}
+		return h.Explain, err
+	})
+	if err == nil && !h.Complete && covered.Why != ShortOfTime { // it had too many distinct times
+		covered.TimedOut(h.Scanned + h.Skipped + h.Answered)
+	}
+	return h, covered, err
+}
+
+func withinReceived(f *query.Filter, from, to time.Time) (*query.Filter, error) {
+	if from.IsZero() && to.IsZero() {
+		return f, nil
+	}
+	return query.Compile(QueryText{Filter: f.String(), From: from, To: to, Clock: "$received"}.filterWithRange())
+}
+
+// cover runs a scan over all matches of q, and returns how far it came.
+func (v View) cover(
+	ctx context.Context, q Query, limit time.Duration, scan func(context.Context, Request) (query.Explain, error),
+) (Coverage, error) {
+	ctx, end, err := v.ask(ctx, limit)
+	if err != nil {
+		return Coverage{}, err
+	}
+	defer end()
+	r := q.whole()
+	covered := v.Coverage(r)
+	e, err := scan(ctx, r)
+	if !timedOutOrNil(err) {
+		return Coverage{}, err
+	}
+	if err != nil {
+		covered.TimedOut(e.Scanned + e.Skipped + e.Answered)
+	}
+	return covered, nil
+}
+
+// EachAfter is Each for the matches of q between a position and the end of v. Nil is the beginning.
+func (v View) EachAfter(ctx context.Context, q Query, after Position, room Room, do func(archive.Message) error) error {
+	if after == nil {
+		after = make(Position, len(v.members))
+	}
+	return v.Each(ctx, q.Filter, q.Request(), Range{From: after, To: v.End(), Count: 1}, room, do)
+}
+
+// EvictedAfter counts the messages after a position that v no longer has.
+func (v View) EvictedAfter(p Position) (n uint64) {
+	for i, snap := range v.snaps {
+		n += snap.First() - min(snap.First(), p[i]+1)
+	}
+	return n
+}
