@@ -123,6 +123,8 @@ func (s *Server) statusTable() []struct {
 		{errNoQueues, http.StatusNotFound,
 			remedied("The queue list needs the broker's management API", s.cfg.Remedies.Queues)},
 		{errNoPick, http.StatusForbidden, remedied("Opening sources from the page is disabled", s.cfg.Remedies.Pick)},
+		{errNoActions, http.StatusForbidden, remedied("Actions are disabled on this page", s.cfg.Remedies.Actions)},
+		{errNotOperator, http.StatusForbidden, "This login may not take actions."},
 		{errToken, http.StatusForbidden, "This form is from an earlier run of the explorer: load the page again."},
 		{errPick, http.StatusConflict, "This cannot be opened."},
 		{pasted.ErrTooBig, http.StatusRequestEntityTooLarge,
@@ -155,6 +157,7 @@ func (s *Server) statusTable() []struct {
 // Remedies are what whoever runs the explorer can do about what a page says, in the words of the
 // command line. "": the page does not say.
 type Remedies struct {
+	Actions string // actions are disabled
 	// Each of these ends a sentence.
 	Host   string // about a host name that is not answered to
 	Memory string // about messages that were evicted

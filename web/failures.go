@@ -32,6 +32,9 @@ func (s *Server) serveFailures(w http.ResponseWriter, r *http.Request) error {
 		TimedOut: found.TimedOut(),
 	}
 	p.Title, p.Section = "Failures", shell.SectionFailures
+	if p.Peeking = s.peekingSources(); !s.sources.Several() && len(p.Peeking) > 0 {
+		p.Peeking = []string{""}
+	}
 	traits := req.View.Traits(r.Context(), req.Query, &found, failuresTime)
 	for _, g := range found.Groups {
 		p.Groups = append(p.Groups, failures.Group{

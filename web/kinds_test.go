@@ -158,5 +158,5 @@ func TestKindsSayWhyMessagesDied(t *testing.T) {
 	if want := "Dead-letter reasonsexception 3 · 100% Consumer errorsno such article 2 · 67%time-out 1 · 33%"; got != want {
 		t.Errorf("it says %s, want %s", got, want)
 	}
-	page.wantText(`=%24failure.template+%3D+%27time-out%27`)
+	page.wantText(`q=%24failure.template+%3D+time-out&amp;`)
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/budget"
+	"github.com/headerglass/headerglass/web/internal/acting"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/preview"
 	"github.com/headerglass/headerglass/web/sources"
@@ -69,7 +70,7 @@ func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
 func (s *Server) listPage(ctx context.Context, req params.Request, selected archive.Message) (listing.Page, error) {
 	p := listing.Page{Frame: s.frame(&req), Sources: s.overview()}
 	p.Section = shell.SectionMessages
-	p.Bar = listing.QueryBar{Query: req.Q, Run: s.run, Started: s.started}
+	p.Bar = listing.QueryBar{Query: req.Q, Run: s.run, Started: s.started, Acts: acting.Peeks(req.View)}
 	if !s.cfg.NoExports {
 		p.Bar.Exports, p.Bar.ExportLimit = exportForms(), s.cfg.ExportLimit
 	}

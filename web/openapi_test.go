@@ -2,7 +2,9 @@ package web
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -19,6 +21,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/specimens"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/internal/api"
 	"github.com/headerglass/headerglass/web/watch"
 )
@@ -117,6 +120,16 @@ func TestAnswersAreAsOpenAPISays(t *testing.T) {
 		holds("/s/orders"+path, 200)
 	}
 	holds("/api/values?of=a[", 400)
+	holds("/api/values?of=long", 200)
+	asked["/api/messages.jsonl"], asked["/s/{source}/api/messages.jsonl"] = true, true // it is not JSON
+	f.cfg.Actions = &action.Desk{Borrow: func(context.Context, string) (action.Broker, string, func(), error) {
+		return nil, "", nil, errors.New("no broker")
+	}}
+	if _, err := f.cfg.Actions.Plan("orders", action.Request{Verb: action.Delete}); err != nil {
+		t.Fatal(err)
+	}
+	holds("/api/actions", 200)
+	holds("/s/orders/api/actions", 200)
 	holds("/s/orders/api/failures", 200)
 	holds("/api/complete?q=ten", 200)
 	holds("/api/complete?q=$", 200)
@@ -265,19 +278,20 @@ func everyShape(t *testing.T) *fixture {
 // value that is named is taken.
 func TestParametersAreAsOpenAPISays(t *testing.T) {
 	f := everyShape(t)
+	f.cfg.Actions = new(action.Desk)
 	document, _ := f.saidOpenAPI()
 	for path, item := range document.Paths.Map() {
 		if !api.Serves(path) {
 			continue
 		}
-		address := strings.NewReplacer("{seq}", "1", "{source}", "orders").Replace(path)
+		address := strings.NewReplacer("{seq}", "1", "{source}", "orders").Replace(path) + "?of=tenant"
 		for _, p := range item.Get.Parameters {
 			if p.Value.In != "query" {
 				continue
 			}
 			t.Run(path+" "+p.Value.Name, func(t *testing.T) {
 				f := f.in(t)
-				with := address + "?" + p.Value.Name + "="
+				with := address + "&" + p.Value.Name + "="
 				schema := p.Value.Schema.Value
 				if schema.Type.Is("integer") {
 					f.get(with + "x").want(http.StatusBadRequest)

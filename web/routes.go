@@ -55,6 +55,12 @@ func (s *Server) routes() []route {
 		Fields:   []string{"token", "do", "queue", "from", "exchange", "key", "source", "accept", "back"},
 		Redirect: "to the source, or back to the queues",
 	}
+	step := &api.Form{
+		Summary:  "Plans an action on the matching messages, or confirms, stops or restores the one with this id",
+		Media:    "application/x-www-form-urlencoded",
+		Fields:   []string{"token", "do", "to", "m", "set", "unset", "count"},
+		Redirect: "from the page, to the action",
+	}
 	metrics := func(w http.ResponseWriter, r *http.Request) error {
 		s.metrics.ServeHTTP(w, r)
 		return nil
@@ -93,6 +99,13 @@ func (s *Server) routes() []route {
 		{path: address.PathQueues,
 			answers: "Up to 500 of the broker's queues",
 			on:      address.OnQueues, get: s.serveQueues, post: s.servePick, form: pick, work: 2 << 20},
+		{path: address.PathActions, scoped: true,
+			answers: "Redriving, moving or deleting the matching messages; with id, the plan, progress or result",
+			on:      address.OnFailures, also: actionID(), get: s.serveActions, post: s.serveActionStep, form: step, work: 2 << 20, long: true},
+		{path: "/api/actions", scoped: true,
+			answers: "The latest actions, and the token for taking one",
+			on:      address.OnFailures, also: actionID(), schema: "Actions",
+			get: s.serveActionList, post: s.serveActionStep, form: step, work: 2 << 20, long: true},
 		{path: address.PathViews, scoped: true,
 			answers: "Saved views and watch counts",
 			on:      address.OnViews, get: s.serveViews, work: 1 << 20},
@@ -325,4 +338,8 @@ func valuesParameters() []address.Parameter {
 
 func feedFormat() address.Parameter {
 	return address.Parameter{Name: "format", Meaning: "flat: one JSON object for each message", Values: []string{"flat"}}
+}
+
+func actionID() []address.Parameter {
+	return []address.Parameter{{Name: "id", Meaning: "an action of this run"}}
 }

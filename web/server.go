@@ -26,6 +26,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/static"
 	"github.com/headerglass/headerglass/web/access"
+	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/internal/api"
 	"github.com/headerglass/headerglass/web/internal/metrics"
@@ -94,6 +95,10 @@ type Config struct {
 	// Preflight checks what opening a source would do, without opening it. Nil: Pick opens sources
 	// unchecked.
 	Preflight func(ctx context.Context, l Look) (source.Preflight, error)
+	// Actions runs redrives, moves and deletes. Nil: the page only shows the commands for them. With a Guard,
+	// only the users in Operators may take them.
+	Actions   *action.Desk
+	Operators []string
 	// TraceURL is where recognised traces are shown: an http or https address
 	// with {trace} and, if wanted, {span} in it. "": nowhere.
 	TraceURL string

@@ -43,6 +43,7 @@ func timings() []figure {
 		{"BenchmarkQueryCount", "query-x", atLeast, 4, "query --count, speed over Get messages and jq", units("s/query", "s/get-jq")},
 		{"BenchmarkQueryCount", "peak-MiB", atMost, 64, "its peak RSS for 100,000 messages", nil},
 		{"BenchmarkBodyField", "field-x", atLeast, 10, "count by a body field, speed over jq", units("s/field", "s/jq")},
+		{"BenchmarkMove", "move/shovel", atLeast, 0.5, "move, rate over a shovel's", units("msgs/s-move", "msgs/s-shovel", "peak-MiB")},
 		{columns + "count", "columns-x", atLeast, 50, "count by index, speed over a scan", scan},
 		{columns + "needle", "columns-x", atLeast, 500, "message id by index, speed over a scan", scan},
 		{columns + "header-needle", "columns-x", atLeast, 500, "header value by index, speed over a scan", scan},

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"os"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -53,7 +54,12 @@ func (c *demoCmd) Run(ctx context.Context, std stdio) error {
 		traffic.DeclareEstate(endpoint)
 		go func() { fed <- traffic.FeedEstate(feedCtx, endpoint, cfg) }()
 	}
-	err = c.explore(ctx, std, exploration{specs: readings, single: "demo --single has one source"})
+	x := exploration{specs: readings, single: "demo --single has one source"}
+	if c.private() && !c.Single {
+		x.journal, _ = os.MkdirTemp("", "headerglass-demo-") // without one, the demo has no actions
+		defer func() { _ = os.RemoveAll(x.journal) }()
+	}
+	err = c.explore(ctx, std, x)
 	stopFeed()
 	if feedErr := <-fed; feedErr != nil && !errors.Is(feedErr, context.Canceled) {
 		err = errors.Join(err, feedErr)

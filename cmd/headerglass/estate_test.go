@@ -42,7 +42,9 @@ func awaitDead(t *testing.T, site string) (customer string, sources []string) {
 			customer = m.Columns.Customer.Value
 			sources = getJSON[told](t, site+"/api/messages?q=customer+%3D+%27"+customer+"%27").sources()
 			distinct := slices.Compact(slices.Sorted(slices.Values(sources)))
-			if strings.Join(distinct, " ") == "audit events orders orders.dlq orders.retry" {
+			audited := len(slices.DeleteFunc(slices.Clone(sources), func(name string) bool { return name != "audit" }))
+			// The dead letter is audited too, and that copy may arrive after it.
+			if strings.Join(distinct, " ") == "audit events orders orders.dlq orders.retry" && audited == 2 {
 				return customer, sources
 			}
 		}
@@ -131,7 +133,7 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 
 	seq := fmt.Sprint(getJSON[struct{ Messages []struct{ Seq int } }](t, site+"/s/orders.dlq/api/messages?limit=1").Messages[0].Seq)
 	// From an opened message: its message id is followed by the link beside it.
-	do(t, ctx, "a dead letter", chromedp.Navigate(site+"/s/orders.dlq/m/"+seq+"#h-properties"), chromedp.WaitVisible(`#inspector .props`))
+	do(t, ctx, "a dead letter", chromedp.Navigate(site+"/s/orders.dlq/m/"+seq+"#h-properties"), chromedp.WaitVisible(`#inspector .properties .props`))
 	do(t, ctx, "follow its message id", chromedp.Click(`.props tr[data-path="$message_id"] a.act`))
 	until(t, ctx, "its story", `location.pathname === "/" &&
 		document.querySelector("#rows tr.step + tr[data-seq='orders.dlq:`+seq+`']") !== null`)

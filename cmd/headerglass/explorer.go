@@ -136,6 +136,9 @@ type exploration struct {
 	pick   bool
 	// single says how the command can serve one source instead of several.
 	single string
+	// journal, if set, allows actions. With a login, only operators may take them.
+	journal   string
+	operators []string
 	// opened, if set, is called when the sources are open.
 	opened func()
 }
@@ -180,6 +183,7 @@ func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) e
 	if err := x.open(sup, &cfg); err != nil {
 		return err
 	}
+	defer x.openDesk(sup, &cfg)()
 	if cfg.Watches, err = f.watcher(cfg.Sources, cfg.Dialect, log); err != nil {
 		return err
 	}
@@ -222,12 +226,13 @@ func (f *explorerFlags) pageConfig(log *slog.Logger) web.Config {
 		ExportLimit:    f.ExportLimit,
 		NoExports:      f.NoExports,
 		Remedies: web.Remedies{
-			Host:   "allow it with --allow-host",
-			Memory: "raise --memory to keep more",
-			Paste:  "use headerglass decode for larger input",
-			Body:   "Raise --body-limit to keep the whole bodies of future messages.",
-			Queues: "start headerglass with --management URL",
-			Pick:   "start headerglass with --pick to allow it",
+			Host:    "allow it with --allow-host",
+			Memory:  "raise --memory to keep more",
+			Paste:   "use headerglass decode for larger input",
+			Body:    "Raise --body-limit to keep the whole bodies of future messages.",
+			Queues:  "start headerglass with --management URL",
+			Actions: "start headerglass with --allow-actions",
+			Pick:    "start headerglass with --pick to allow it",
 		},
 	}
 }

@@ -69,6 +69,20 @@ func examples(command string) []string {
 			"publish " + broker + " --exchange orders --dry-run export.zip",
 			"publish " + broker + " --exchange '' --routing-key test.queue export.zip",
 		},
+		"redrive": {
+			"redrive " + broker + " --queue orders.dlq --q '$failure.reason = rejected' --dry-run",
+			"redrive " + broker + " --queue orders.dlq --q 'tenant = acme' --set retries=0",
+		},
+		"move": {
+			"move " + broker + " --queue orders.dlq --q 'tenant = acme' --to test.queue",
+			"move " + broker + " --queue orders.dlq --all --limit 1 --to test.queue",
+		},
+		"delete": {
+			"delete " + broker + " --queue orders.dlq --q '$failure.reason = expired'",
+			"delete " + broker + " --queue orders.dlq --all --dry-run",
+		},
+		"journal":    {"journal", "journal last"},
+		"restore":    {"restore " + broker + " last --dry-run", "restore " + broker + " last"},
 		"decode":     {"decode headers.bin", "decode --dialect qpid-java --format json headers.bin"},
 		"version":    {"version", "--version"},
 		"help":       {"help", "help filters"},

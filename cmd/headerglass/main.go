@@ -9,6 +9,8 @@
 //	headerglass query     counts or prints matching messages of a broker, files or an explorer
 //	headerglass export    messages of files as another file: Parquet, JSON lines, zip, CSV, pcapng
 //	headerglass publish   messages of an export, byte for byte, on an exchange
+//	headerglass redrive, move, delete    chosen messages of a queue, with the originals in a journal
+//	headerglass journal, restore         past actions, and the way back
 //	headerglass decode    one field table from a file or standard input, as text or JSON
 //	headerglass version   what was built
 //	headerglass help      a page of the manual
@@ -67,6 +69,11 @@ type cli struct {
 	Query   queryCmd   `cmd:""                    help:"Count or print matching messages of a broker, files or a running explorer."`
 	Export  exportCmd  `cmd:""                    help:"Write the messages of a queue, exports, packet captures or histories to a file."`
 	Publish publishCmd `cmd:""                    help:"Publish exported messages to an exchange, byte for byte."`
+	Redrive redriveCmd `cmd:"" help:"Send chosen dead letters back to the queues where they failed."`
+	Move    moveCmd    `cmd:"" help:"Move chosen messages to another queue."`
+	Delete  deleteCmd  `cmd:"" help:"Remove chosen messages from a queue, and keep them in the journal."`
+	Journal journalCmd `cmd:"" help:"List past actions, or describe one."`
+	Restore restoreCmd `cmd:"" help:"Put the originals of an action back into their queue."`
 	Decode  decodeCmd  `cmd:""                    help:"Decode one field table, including its 4-byte length prefix."`
 	Version versionCmd `cmd:""                    help:"Print the version."`
 	Help    helpCmd    `cmd:"" help:"Print a page of the manual."`

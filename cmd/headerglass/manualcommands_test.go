@@ -112,6 +112,8 @@ func newStage(t *testing.T) stage {
 	files["var/spool/hg/messages.bolt"] = contentsOf(t, filepath.Join(storedBy(t, "e44430a"), "spool"))["messages.bolt"]
 	t.Chdir(s.dir)
 	t.Setenv("HEADERGLASS_AMQP", s.url) // for a command that names no broker
+	t.Setenv("HEADERGLASS_JOURNAL", "journal")
+	asked(t, "", "delete", "--queue", "test.queue", "--all", "--yes") // so that there is a last action
 	for name, content := range files {
 		if os.MkdirAll(filepath.Dir(name), 0o700) != nil || os.WriteFile(name, []byte(content), 0o600) != nil {
 			t.Fatal("cannot write", name)
@@ -141,7 +143,7 @@ func TestNodeManualCommandsRun(t *testing.T) {
 			t.Log("headerglass", c.line)
 			args := s.args(c.line)
 			switch {
-			case slices.Contains([]string{"query", "export", "publish", "decode", "version", "--version", "help", "completion", "man"},
+			case slices.Contains([]string{"redrive", "move", "delete", "restore", "journal", "query", "export", "publish", "decode", "version", "--version", "help", "completion", "man"},
 				args[0]):
 				runToEnd(t, c, args)
 			case args[0] == "relay":
@@ -177,8 +179,11 @@ func TestManual_CurlCommandsRun(t *testing.T) {
 }
 
 func runToEnd(t *testing.T, c documented, args []string) {
-	if args[0] == "publish" {
+	switch args[0] {
+	case "publish", "redrive", "move", "delete", "restore":
 		args = append(args, "--yes") // there is no terminal to confirm on
+	case "export":
+		args = append(args, "--overwrite")
 	}
 	code, out, errs := runCLI(t, c.stdin, args...)
 	if code != exitOK || c.stdin != "" && out != c.prints {

@@ -53,9 +53,10 @@ type modeFlags struct {
 
 type serveCmd struct {
 	sourceFlags
-	Config      configFile `group:"Sources:" placeholder:"FILE" help:"TOML file with flags as top-level keys and sources as [[source]] tables. The command line and the environment override it."`
-	Pick        bool       `group:"Sources:" help:"Allow users of the page to open queues (peek only), streams and exchange copies, each for at most --hold."`
-	ExitOnError bool       `group:"Broker:" help:"Exit with code 1 at the first error instead of retrying."`
+	Config          configFile `group:"Sources:" placeholder:"FILE" help:"TOML file with flags as top-level keys and sources as [[source]] tables. The command line and the environment override it."`
+	Pick            bool       `group:"Sources:" help:"Allow users of the page to open queues (peek only), streams and exchange copies, each for at most --hold."`
+	ExitOnError     bool       `group:"Broker:" help:"Exit with code 1 at the first error instead of retrying."`
+	pageActionFlags `group:"Actions:"`
 	explorerFlags
 }
 
@@ -224,6 +225,9 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 		}
 	}
 	x := exploration{specs: list, pick: c.Pick}
+	if err := c.allow(&x, &c.explorerFlags); err != nil {
+		return err
+	}
 	if c.Management.value != "" || c.Pick {
 		x.listed = new(c.config())
 	}

@@ -108,7 +108,7 @@ func TestDemoTellsItsStories(t *testing.T) {
 	until(t, p.ctx, "the real value is copied", `window.copied?.endsWith("\n\tat shop.OrderListener.onOrder(OrderListener.java:42)\n")`)
 	p.hit("Body")
 	p.sees("orderId")
-	p.hit("Older")
+	p.hit("Newer")
 	p.hit("Properties")
 	p.sees("message_id")
 	p.hit("Raw")

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
-	"net"
 	"slices"
 	"strings"
 
@@ -60,9 +59,6 @@ func resolveManagement(ctx context.Context, value string, connection *connection
 // applyURLForm sets the defaults of that form.
 func (c *serveCmd) applyURLForm() {
 	c.Management.value = cmp.Or(c.Management.value, managementAuto)
-	// Whoever can reach such a page could also have started the command.
-	host, _, _ := net.SplitHostPort(c.Listen)
-	private := isLoopback(host) && c.AuthFile == "" && c.TokenFile == "" && len(c.TrustedProxy)+len(c.AllowHost) == 0
-	c.asks = private
-	c.Pick = c.Pick || private && !c.named() && c.Config == ""
+	c.asks = c.private()
+	c.Pick = c.Pick || c.private() && !c.named() && c.Config == ""
 }

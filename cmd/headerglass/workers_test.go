@@ -42,7 +42,8 @@ func TestWorkersBacklogFromTheBrokersURL(t *testing.T) {
 	}
 }
 
-// TestWorkers reads what real Dramatiq, Celery and Spring workers leave in their dead-letter queues.
+// TestWorkers reads what real Dramatiq, Celery and Spring workers leave in their dead-letter queues, and
+// redrives it to the fixed workers.
 func TestWorkers(t *testing.T) {
 	p := startPublishing(t)
 	for _, queue := range []string{"mail.dlq", "invoices", "invoices.dlq"} {
@@ -85,5 +86,15 @@ func TestWorkers(t *testing.T) {
 		}
 		end()
 		p.untilWaiting(t, tc.queue, 3)
+	}
+
+	redrive := []string{"redrive", "--amqp", p.url, "--journal", t.TempDir(), "--all", "--yes", "--queue"}
+	asked(t, "", append(redrive, "mail.dlq")...)
+	asked(t, "", append(redrive, "invoices.dlq", "--to", "invoices")...)
+	if celery, spring := p.python(t, "fixed.py"), p.spring(t, "fixed"); !strings.Contains(celery, "tasks done: 3") || strings.Count(spring, "471") != 3 {
+		t.Errorf("the fixed workers printed:\n%s\n%s", celery, spring)
+	}
+	for _, queue := range []string{"mail", "mail.dlq", "invoices", "invoices.dlq"} {
+		p.untilWaiting(t, queue, 0)
 	}
 }

@@ -133,6 +133,12 @@ type Failure struct {
 	Attempts                    uint64
 }
 
+// Resets reports whether a retry removes a header that the framework has added.
+func (f *Failure) Resets(header string) bool { return failure.Resets(f.Convention, header) }
+
+// NamesQueue reports whether Queue is a queue of the broker. Symfony names a transport instead.
+func (f *Failure) NamesQueue() bool { return f.Queue != "" && f.Convention != "symfony" }
+
 // FailureOf returns the failure that m records, or nil. Message and Stack are cut at 64 KiB. d is nil
 // for Lenient.
 func FailureOf(m archive.Message, d *fieldtable.Dialect) *Failure {

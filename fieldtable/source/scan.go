@@ -20,6 +20,8 @@ const (
 	ScanAll  PeekAction = "scan"    // read the whole queue
 	StopScan PeekAction = "stop"    // read no further, and keep holding what was read
 	Release  PeekAction = "release" // requeue everything, and read again only on request
+	// Yield is Release, also if nothing is held at the moment.
+	Yield PeekAction = "yield"
 	// AcceptCount accepts RiskRedeliveryCount.
 	AcceptCount PeekAction = "accept"
 )

@@ -508,3 +508,11 @@ func (l Links) Complete() string { return l.Base + l.list(PathComplete) }
 
 // Static is the address of an asset, given its hashed name.
 func (l Links) Static(hashed string) string { return l.Base + PathStatic + hashed }
+
+// Actions is the page on which the matches of the list are redriven, moved or deleted.
+func (l Links) Actions() string { return l.urlOn(l.list(PathActions), l.State.fromStart(), OnFailures) }
+
+// Job is the page of an action.
+func (l Links) Job(id string) string {
+	return l.Base + l.list(PathActions) + "?id=" + url.QueryEscape(id)
+}

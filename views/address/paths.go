@@ -13,6 +13,7 @@ const (
 	PathKinds       = "/kinds"
 	PathDraft       = "/contract.json"
 	PathQueues      = "/queues"
+	PathActions     = "/actions"
 	PathViews       = "/views"
 	PathHelp        = "/help"
 	PathHelpPage    = PathHelp + "/{page}"

@@ -14,7 +14,9 @@ import (
 // Page is the causes of the failed messages under a filter.
 type Page struct {
 	shell.Frame
-	Groups []Group
+	// Peeking has the sources whose queues can be acted on, as keys of messages name them.
+	Peeking []string
+	Groups  []Group
 	// Matched counts the messages that match, Failed those that record a failure, and Other those whose
 	// cause is not shown.
 	Matched, Failed, Other uint64
@@ -70,4 +72,10 @@ func (g *Group) bars() string {
 		}
 	}
 	return b.String()
+}
+
+// actions leads to the actions on the group's messages in the source of its example.
+func (g *Group) actions(links address.Links) string {
+	links.Source, links.State.And = g.Example.Source, g.Filter()
+	return links.Actions()
 }

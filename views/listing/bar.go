@@ -28,6 +28,8 @@ type QueryBar struct {
 	// many messages a file holds at most.
 	Exports     []ExportForm
 	ExportLimit int
+	// Acts says that the messages are in a queue that can be acted on.
+	Acts bool
 }
 
 // Chip is one part of a filter.

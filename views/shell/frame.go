@@ -19,6 +19,8 @@ type Frame struct {
 	Broker  source.Status
 	Queues  bool      // the broker's queues can be listed
 	Token   string    // goes with forms that change something; "": there is none on the page
+	Reload  bool      // the page is about to change, and loads itself again
+	Acting  bool      // an action has borrowed the source's queue, so its state would mislead
 	Watch   bool      // something is watched
 	Now     time.Time // what relative times count from; zero leaves them out
 }
@@ -37,5 +39,5 @@ const (
 
 // reloads reports whether the page's counts are about to change, and no live feed updates them.
 func (p Frame) reloads() bool {
-	return (p.Section == SectionFailures || p.Section == SectionBreakdown) && p.Broker.Loading()
+	return p.Reload || (p.Section == SectionFailures || p.Section == SectionBreakdown) && p.Broker.Loading()
 }

@@ -82,6 +82,16 @@ func New(cfg Config) (*Guard, error) {
 // Knows reports whether an identity can still log in. It is quick.
 func (g *Guard) Knows(id Identity) bool { return g.creds.get().ids[id] }
 
+// User returns the name of the user with this identity. A token has none.
+func (g *Guard) User(id Identity) string {
+	for name, u := range g.creds.get().users {
+		if u.id == id {
+			return name
+		}
+	}
+	return ""
+}
+
 // Login finds out who sent r, or why that cannot be: ErrLogin, ErrBusy or
 // a *LimitError.
 func (g *Guard) Login(r *http.Request) (Identity, error) {

@@ -26,7 +26,9 @@ type Consumer struct {
 	now        func() time.Time
 	reach      func(ctx context.Context, network, address string) (net.Conn, error)
 
-	checkOnly bool          // a session ends after the preflight check
+	checkOnly bool // a session ends after the preflight check
+	// whileHeld, if set, is called between reading a snapshot and requeueing it.
+	whileHeld func(context.Context, *heldQueue)
 	reread    chan struct{} // a token asks peek to read a released queue again
 
 	running atomic.Bool

@@ -167,6 +167,9 @@ func blamesMessage(reply *amqp.Error) bool {
 // not be sent. A message counts as routed if a key in CC or BCC finds a queue, so the broker
 // confirms it although its own routing key finds none.
 func (p *Publisher) checkTarget(conn *amqp.Connection, m Publication) Outcome {
+	if p.routed {
+		return Outcome{Fate: Confirmed}
+	}
 	_, cc := headerOf(m, "CC")
 	_, bcc := headerOf(m, "BCC")
 	queue := string(m.RoutingKey)

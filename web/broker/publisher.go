@@ -86,6 +86,9 @@ type Publisher struct {
 	c       *Consumer
 	rate    float64
 	caveats []caveat
+	// inFlight is how many messages may be unconfirmed. routed says that a Router has checked where they go.
+	inFlight int
+	routed   bool
 	// Blocked, if set, is called when the broker stops reading, with its reason, and with "" when
 	// it reads on.
 	Blocked func(reason string)
@@ -129,7 +132,7 @@ func NewPublisher(cfg Config, rate float64) (*Publisher, error) {
 			cfg: cfg, endpoint: e, now: time.Now, reach: new(net.Dialer).DialContext,
 			secrets: secretForms(e.username, e.password, e.urlPassword),
 		},
-		rate: rate, waiting: make(map[uint64]*sent),
+		rate: rate, inFlight: underWay, waiting: make(map[uint64]*sent),
 		caveats: caveats(), accepted: accepted{keys: map[string]bool{}},
 	}
 	p.settled = sync.NewCond(&p.mu)
@@ -267,7 +270,7 @@ func (p *Publisher) sendAll(
 			continue
 		}
 		alone := p.travelsAlone(m)
-		room := underWay - 1
+		room := p.inFlight - 1
 		if alone {
 			room = 0
 		}

@@ -143,7 +143,7 @@ func (c *Consumer) Peek(action source.PeekAction) error {
 		return errors.New("the queue cannot be scanned now: it is read whole, has another consumer, or memory is short")
 	case action == source.StopScan:
 		sc.asked, sc.stopped = false, true
-	case action == source.Release && offer.Releasable:
+	case action == source.Release && offer.Releasable, action == source.Yield:
 		notify(sc.release)
 	default:
 		return errors.New("no messages are held")

@@ -88,6 +88,7 @@ func (c *conn) onChannel(m method, id uint16, a *wire.Arguments) {
 	case basicPublish:
 		a.Uint16()
 		ch.incoming = &incoming{message: Message{Exchange: string(a.ShortStr()), RoutingKey: string(a.ShortStr())}}
+		ch.incoming.mandatory = a.Uint8()&1 != 0
 		if e := ch.incoming.message.Exchange; e != "" && s.kinds[e] == "" {
 			c.failChannel(ch, notFound("exchange", e, s.cfg.VHost), m)
 		}

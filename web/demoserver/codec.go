@@ -48,6 +48,7 @@ const (
 	basicDeliver        method = 60<<16 | 60
 	basicGet            method = 60<<16 | 70
 	basicGetOk          method = 60<<16 | 71
+	basicReturn         method = 60<<16 | 50
 	basicGetEmpty       method = 60<<16 | 72
 	basicAck            method = 60<<16 | 80
 	basicReject         method = 60<<16 | 90

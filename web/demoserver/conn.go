@@ -71,9 +71,10 @@ type delivered struct {
 
 // incoming is a message that a client is publishing.
 type incoming struct {
-	message Message
-	left    uint64
-	header  bool
+	message   Message
+	left      uint64
+	header    bool
+	mandatory bool
 }
 
 func newConn(s *Server, nc net.Conn) *conn {
@@ -373,7 +374,21 @@ func (c *conn) content(kind byte, id uint16, payload []byte) (after func(), ok b
 		return nil, true
 	}
 	ch.incoming = nil
-	names := c.s.route(in.message.Exchange, in.message.RoutingKey)
+	var names []string
+	for _, key := range append(in.message.takeBCC(), in.message.RoutingKey) {
+		names = append(names, c.s.route(in.message.Exchange, key)...)
+	}
+	slices.Sort(names)
+	if names = slices.Compact(names); len(names) == 0 && in.mandatory {
+		c.out.method(id, basicReturn, func() {
+			c.out.u16(312)
+			c.out.short("NO_ROUTE")
+			c.out.short(in.message.Exchange)
+			c.out.short(in.message.RoutingKey)
+		})
+		c.out.content(id, &in.message, c.frameMax)
+		c.poke()
+	}
 	return func() {
 		for _, name := range names {
 			// Waits while the queue is full: the client feels it as TCP backpressure.

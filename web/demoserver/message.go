@@ -2,7 +2,9 @@ package demoserver
 
 import (
 	"encoding/binary"
+	"slices"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -26,4 +28,26 @@ func (m *Message) complete() {
 	m.Header = binary.BigEndian.AppendUint32(make([]byte, 0, wire.ContentHeaderFixed), wire.ClassBasic<<16)
 	m.Header = binary.BigEndian.AppendUint64(m.Header, uint64(len(m.Body)))
 	m.Header = append(m.Header, 0, 0)
+}
+
+// takeBCC removes the header BCC, and returns the further routing keys in it.
+func (m *Message) takeBCC() (keys []string) {
+	h := wire.ViewContentHeader(m.Header)
+	table, ok := h.HeaderTable()
+	for scan := fieldtable.View(table, fieldtable.RabbitMQ()).Scan(); ok && scan.Next(); {
+		f := scan.Field()
+		list, isArray := f.Value.Array()
+		if string(f.Name) != "BCC" || !isArray {
+			continue
+		}
+		for each := list.Scan(); each.Next(); {
+			key, _ := each.Value().Text()
+			keys = append(keys, string(key))
+		}
+		at := h.HeaderTableOffset()
+		m.Header = slices.Concat(m.Header[:at+f.Offset], m.Header[at+f.End:])
+		binary.BigEndian.PutUint32(m.Header[at:], uint32(len(table)-4-(f.End-f.Offset))) // #nosec G115 -- it was longer before
+		break
+	}
+	return keys
 }

@@ -41,11 +41,8 @@ func (v View) Histogram(ctx context.Context, q Query, limit time.Duration) (quer
 			h, err = v.over(ctx, q.Filter, r, q.Clock)
 		case ok:
 			// Unlike the page, this shows nothing around the range, so that the bars add up to the count.
-			within := q.Filter
-			if within, err = withinReceived(within, r.From, r.To); err == nil {
-				r.From, r.To = axis.from, axis.to
-				h, err = v.histogram(ctx, within, r, axis.bars, nil)
-			}
+			r.From, r.To = axis.from, axis.to
+			h, err = v.histogram(ctx, q.FilterWithRange(), r, axis.bars, nil)
 		}
 		return h.Explain, err
 	})
@@ -55,11 +52,16 @@ func (v View) Histogram(ctx context.Context, q Query, limit time.Duration) (quer
 	return h, covered, err
 }
 
-func withinReceived(f *query.Filter, from, to time.Time) (*query.Filter, error) {
-	if from.IsZero() && to.IsZero() {
-		return f, nil
+// FilterWithRange returns the filter with the time range as a part of it.
+func (q *Query) FilterWithRange() *query.Filter {
+	if q.Clock != nil || q.From.IsZero() && q.To.IsZero() {
+		return q.Filter
 	}
-	return query.Compile(QueryText{Filter: f.String(), From: from, To: to, Clock: "$received"}.filterWithRange())
+	f, err := query.Compile(QueryText{Filter: q.Filter.String(), From: q.From, To: q.To, Clock: "$received"}.filterWithRange())
+	if err != nil { // the filter was at the limit of its length
+		return q.Filter
+	}
+	return f
 }
 
 // cover runs a scan over all matches of q, and returns how far it came.
@@ -89,6 +91,23 @@ func (v View) EachAfter(ctx context.Context, q Query, after Position, room Room,
 		after = make(Position, len(v.members))
 	}
 	return v.Each(ctx, q.Filter, q.Request(), Range{From: after, To: v.End(), Count: 1}, room, do)
+}
+
+// EachStored calls do for each match of q, oldest first, without completing its body from a history. The
+// message is valid during the call.
+func (v View) EachStored(ctx context.Context, q Query, do func(archive.Message) error) error {
+	r := q.whole()
+	r.Ascending, r.Limit, r.Over = true, maxLook, make(Position, len(v.members))
+	for r.Over != nil {
+		p, err := v.look(ctx, q.Filter, r)
+		for i := 0; i < len(p.Messages) && err == nil; i++ {
+			err = do(p.Messages[i])
+		}
+		if r.Over = p.Next; err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // EvictedAfter counts the messages after a position that v no longer has.

@@ -127,6 +127,12 @@ func Inputs(paths []string) ([]Spec, error) {
 			stored = append(stored, Spec{Stored: path})
 			continue
 		}
+		if actions, err := journalInputs(path); err != nil {
+			return nil, &SpecError{err}
+		} else if len(actions) > 0 {
+			files = append(files, actions...)
+			continue
+		}
 		entries, err := os.ReadDir(path)
 		if err != nil {
 			return nil, &SpecError{err}

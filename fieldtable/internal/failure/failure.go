@@ -4,6 +4,7 @@ package failure
 
 import (
 	"bytes"
+	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -33,21 +34,38 @@ type convention struct {
 	// read fills in r.failure, which already has what RabbitMQ recorded. It reports whether the
 	// message follows the convention, and changes nothing if not.
 	read func(r *Reader) bool
+	// resets has the headers that a retry removes, separated by spaces. A final * stands for any rest.
+	resets string
 }
 
 // conventions lists the frameworks. The first that matches is used.
 func conventions() [9]convention {
 	return [...]convention{
-		{"masstransit", "MT-Reason", readMassTransit},
-		{"nservicebus", "NServiceBus.FailedQ", readNServiceBus},
-		{"rebus", "rbs2-error-details", readRebus},
-		{"wolverine", "exception-type", readWolverine},
-		{"symfony", symfonyStamp + "SentToFailureTransportStamp", readSymfony},
-		{"spring", "x-exception-message", readSpring},
-		{"celery", "task", readCelery},
-		{"dramatiq", "", readDramatiq},
-		{"easynetq", "", readEasyNetQ},
+		{"masstransit", "MT-Reason", readMassTransit, "MT-Fault-* MT-Reason MT-Redelivery-Count"},
+		{"nservicebus", "NServiceBus.FailedQ", readNServiceBus, "NServiceBus.FailedQ NServiceBus.ExceptionInfo.* NServiceBus.Retries NServiceBus.TimeOfFailure"},
+		{"rebus", "rbs2-error-details", readRebus, "rbs2-error-details rbs2-source-queue rbs2-delivery-count"},
+		{"wolverine", "exception-type", readWolverine, "attempts exception-* failed-at original-*"},
+		{"symfony", symfonySent, readSymfony, symfonySent + " " + symfonyStamp + "ErrorDetailsStamp"},
+		{"spring", "x-exception-message", readSpring, "x-exception-message x-exception-stacktrace x-original-exchange x-original-routingKey retry-count"},
+		{"celery", "task", readCelery, ""},
+		{"dramatiq", "", readDramatiq, ""},
+		{"easynetq", "", readEasyNetQ, ""},
 	}
+}
+
+// Resets reports whether a retry of a message of this convention removes a header.
+func Resets(name, header string) bool {
+	for _, c := range conventions() {
+		if c.name != name {
+			continue
+		}
+		for pattern := range strings.FieldsSeq(c.resets) {
+			if prefix, open := strings.CutSuffix(pattern, "*"); header == pattern || open && strings.HasPrefix(header, prefix) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // Marks reports whether a header is one that only failed messages have.

@@ -4,6 +4,8 @@ import "github.com/headerglass/headerglass/fieldtable/internal/jsonpath"
 
 const symfonyStamp = `X-Message-Stamp-Symfony\Component\Messenger\Stamp\`
 
+const symfonySent = symfonyStamp + "SentToFailureTransportStamp"
+
 // readSymfony reads the stamps of the JSON serializer. Each header is an array, oldest first. The
 // queue is the name of a transport.
 func readSymfony(r *Reader) bool {
@@ -11,7 +13,7 @@ func readSymfony(r *Reader) bool {
 	details := jsonpath.Value(r.header(symfonyStamp + "ErrorDetailsStamp")).Last()
 	f.Type, f.Message = r.jsonText(details.Member("exceptionClass")), r.jsonText(details.Member("exceptionMessage"))
 	f.Stack = r.jsonText(details.Member("flattenException").Member("trace_as_string"))
-	sent := jsonpath.Value(r.header(symfonyStamp + "SentToFailureTransportStamp")).Last()
+	sent := jsonpath.Value(r.header(symfonySent)).Last()
 	setText(&f.Queue, r.jsonText(sent.Member("originalReceiverName")))
 	// The last of these stamps is added on the way to the failure transport, with the count reset.
 	redelivery := jsonpath.Value(r.header(symfonyStamp + "RedeliveryStamp")).Last()

@@ -69,8 +69,8 @@ func (d Document) Write(w http.ResponseWriter) error {
 		"openapi": "3.1.0",
 		"info": object{
 			"title": "headerglass", "version": d.Version,
-			"description": "Headers of AMQP 0-9-1 messages, as delivered. Only POST /queues changes anything: " +
-				"it opens and closes sources if the command line allows that, and controls how far they peek. " +
+			"description": "Headers of AMQP 0-9-1 messages, as delivered. Only POST changes anything, and only as far as " +
+				"the command line allows: /queues opens sources and controls how far they peek, and /actions changes queues. " +
 				"Every GET route also answers HEAD.",
 		},
 		"servers": []object{{"url": d.Base + "/"}},
@@ -113,6 +113,7 @@ func (r Route) operations(whose string) object {
 		form := object{"type": "object", "properties": fields}
 		all["post"] = object{
 			"summary":     r.Form.Summary,
+			"parameters":  r.parameters(),
 			"requestBody": object{"content": object{r.Form.Media: object{"schema": form}}},
 			"responses": object{
 				"200": r.answer(), "default": r.failure(), "303": object{"description": r.Form.Redirect},

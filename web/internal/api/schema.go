@@ -33,6 +33,7 @@ func newComponents() components {
 		reflect.TypeFor[watchCount]():     "Watch",
 		reflect.TypeFor[status]():         "Status",
 		reflect.TypeFor[history]():        "History",
+		reflect.TypeFor[actionList]():     "Actions",
 		reflect.TypeFor[matchCount]():     "Count",
 		reflect.TypeFor[valueCounts]():    "Values",
 		reflect.TypeFor[histogram]():      "Histogram",

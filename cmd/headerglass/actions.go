@@ -1,0 +1,195 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/user"
+	"strings"
+
+	"golang.org/x/term"
+
+	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/broker"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+// actionFlags are those of every command that changes a queue. What decides which messages go where is
+// never read from the environment.
+type actionFlags struct {
+	journalFlag
+	Limit  int     `placeholder:"N" help:"Act on the first N messages only." env:"-"`
+	Rate   float64 `placeholder:"N" help:"Maximum messages per second." env:"-"`
+	DryRun bool    `help:"Print the plan, and change nothing."`
+	Yes    bool    `help:"Do not ask for confirmation. Required without a terminal." env:"-"`
+	accessToBroker
+}
+
+// takeFlags select messages of a queue.
+type takeFlags struct {
+	Queue string `required:"" placeholder:"NAME" help:"Queue to take the messages from."`
+	Q     string `placeholder:"FILTER" help:"Act on the messages that match this filter." env:"-"`
+	All   bool   `help:"Act on every message." env:"-"`
+	actionFlags
+}
+
+type redriveCmd struct {
+	takeFlags
+	To    string   `placeholder:"QUEUE" help:"Send all messages to this queue, instead of each to its origin." env:"-"`
+	Set   []string `placeholder:"NAME=VALUE" help:"Set a header. It keeps its type unless one is named, as in retries:int32=0. Repeatable." sep:"none" env:"-"`
+	Unset []string `placeholder:"NAME" help:"Remove a header, or a property such as $$user_id. Repeatable." sep:"none" env:"-"`
+}
+
+type moveCmd struct {
+	takeFlags
+	To string `required:"" placeholder:"QUEUE" help:"Queue to move the messages to." env:"-"`
+}
+
+type deleteCmd struct{ takeFlags }
+
+type restoreCmd struct {
+	ID string `arg:"" name:"id" help:"Action to undo, or last."`
+	actionFlags
+}
+
+// Run sends messages back to where they failed.
+func (c *redriveCmd) Run(ctx context.Context, std stdio) error {
+	edits, err := action.ParseEdits(c.Set, c.Unset)
+	if err != nil {
+		return usageError{"--set and --unset: " + err.Error()}
+	}
+	return c.take(ctx, std, action.Request{Verb: action.Redrive, To: c.To, Edits: edits})
+}
+
+// Run moves messages to another queue.
+func (c *moveCmd) Run(ctx context.Context, std stdio) error {
+	return c.take(ctx, std, action.Request{Verb: action.Move, To: c.To})
+}
+
+// Run removes messages, and keeps them in the journal.
+func (c *deleteCmd) Run(ctx context.Context, std stdio) error {
+	return c.take(ctx, std, action.Request{Verb: action.Delete})
+}
+
+// Run puts the originals of an action back.
+func (c *restoreCmd) Run(ctx context.Context, std stdio) error {
+	return c.act(ctx, std, "", action.Request{Verb: action.Restore, ID: c.ID})
+}
+
+func (f *takeFlags) take(ctx context.Context, std stdio, r action.Request) error {
+	q, err := compileFlags(sources.QueryText{Filter: f.Q})
+	switch {
+	case err != nil:
+		return err
+	case f.All && f.Q != "", !f.All && q.Filter.MatchesAll(): // an empty --q is often an unset shell variable
+		return usageError{"choose the messages with either --q FILTER or --all"}
+	case !f.All:
+		r.Filter = q.Filter
+	}
+	return f.act(ctx, std, f.Queue, r)
+}
+
+func (f *actionFlags) act(ctx context.Context, std stdio, queue string, r action.Request) (err error) {
+	if err := checkRisks(f.Accept); err != nil {
+		return err
+	}
+	if r.Journal, err = f.journalDir(); err != nil {
+		return err
+	}
+	outliveClosedPipe()
+	cfg := f.config(ctx, std.err)
+	cfg.Name = "headerglass " + string(r.Verb)
+	if r.Broker, err = broker.NewRouter(cfg); err != nil {
+		return asUsage(err)
+	}
+	r.Queue, r.User, r.Limit, r.Rate, r.DryRun = queue, localUser(), f.Limit, f.Rate, f.DryRun
+	var bar *progress
+	r.Confirm = func(ctx context.Context, p *action.Plan) error {
+		if printLines(std.out, p.Lines); p.Count == 0 || f.DryRun {
+			return nil
+		}
+		if !f.Yes {
+			if err := confirmPlan(ctx, std, p); err != nil {
+				return err
+			}
+		}
+		bar = newProgress(unscrubbed(std.err), p.Count, string(r.Verb))
+		return nil
+	}
+	r.Progress = func(done int) {
+		for bar.n < done {
+			bar.add()
+		}
+	}
+	report, err := action.Run(ctx, r)
+	if bar != nil {
+		bar.end()
+	}
+	return f.conclude(std, r.Verb, report, err)
+}
+
+// conclude prints the report, and returns what decides the exit code.
+func (f *actionFlags) conclude(std stdio, verb action.Verb, report action.Report, err error) error {
+	printLines(std.out, report.Lines)
+	if report.ID != "" && verb != action.Restore {
+		printLines(std.out, []string{fmt.Sprintf("Journal id: %s (headerglass restore puts the originals back)", report.ID)})
+	}
+	if f.DryRun && err == nil {
+		printLines(std.out, []string{"Nothing was changed: this was a dry run."})
+	}
+	wrong, isUsage := errors.AsType[action.UsageError](err)
+	switch {
+	case isUsage:
+		return usageError{wrong.Error()}
+	case err != nil:
+		return asUsage(err)
+	case report.Failed > 0:
+		return exitCode(exitFailed)
+	case report.Partial:
+		return exitCode(exitIncomplete)
+	}
+	return nil
+}
+
+// printLines escapes what publishers may have put into the lines.
+func printLines(w io.Writer, lines []string) {
+	for _, line := range lines {
+		_, _ = fmt.Fprintln(w, strings.ReplaceAll(seen(errors.New(line)), "\n", `\n`))
+	}
+}
+
+func confirmPlan(ctx context.Context, std stdio, p *action.Plan) error {
+	in, ok := std.in.(*os.File)
+	if !ok || !term.IsTerminal(int(in.Fd())) { // #nosec G115 -- a file descriptor is small
+		return usageError{"nothing was changed: there is no terminal to confirm on; add --yes"}
+	}
+	_, _ = fmt.Fprintf(std.out, "%s%s %s? [y/N] ", strings.ToUpper(string(p.Verb[:1])), p.Verb[1:], plural.Of(p.Count, "message"))
+	typed := make(chan string, 1)
+	go func() { // it may outlive the question, but not the process
+		line, _ := bufio.NewReader(in).ReadString('\n')
+		typed <- strings.ToLower(strings.TrimSpace(line))
+	}()
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case line := <-typed:
+		if line == "y" || line == "yes" {
+			return nil
+		}
+	}
+	_, _ = fmt.Fprintln(std.out, "Nothing was changed.")
+	return exitCode(exitFailed)
+}
+
+// localUser is who runs this process.
+func localUser() string {
+	host, _ := os.Hostname()
+	if u, err := user.Current(); err == nil {
+		return u.Username + "@" + host
+	}
+	return fmt.Sprintf("uid %d@%s", os.Getuid(), host)
+}

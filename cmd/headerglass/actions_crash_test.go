@@ -1,0 +1,148 @@
+//go:build unix
+
+package main
+
+import (
+	"bufio"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/broker/rabbittest"
+)
+
+// killedMove kills a move at a random moment after its plan, or sometimes before it.
+func (a *actingOn) killedMove(flags ...string) {
+	cmd := childCommand(a.t.Context(), a.args("move", append(flags, "--queue", "dlq", "--all", "--to", "target", "--yes")...)...)
+	out, err := cmd.StdoutPipe()
+	noError(a.t, err)
+	noError(a.t, cmd.Start())
+	if rand.IntN(5) > 0 { // #nosec G404 -- a moment
+		_, _ = bufio.NewReader(out).ReadString('\n')
+	}
+	time.Sleep(rand.N(80 * time.Millisecond)) // #nosec G404 -- a moment
+	_ = cmd.Process.Kill()
+	_ = cmd.Wait()
+	eventual(a.t, "the broker has noticed", func() bool {
+		q, err := a.ch.QueueDeclarePassive("dlq", true, false, false, false, nil)
+		return err == nil && q.Consumers == 0
+	})
+}
+
+func TestNodeMoveLosesNothingWhenKilled(t *testing.T) {
+	const rounds, kills, n = 10, 5, 1500 // few kills a round, since each costs a quorum queue's messages a delivery
+	for kind, args := range deadLetterQueueKinds() {
+		t.Run(kind, func(t *testing.T) {
+			a := startActing(t, sharedNode.Node(t))
+			a.queue("dlq", args)
+			a.queue("target", args)
+			for range rounds {
+				a.put("", "dlq", 0, n)
+				a.untilWaiting(t, "dlq", n)
+				for range kills {
+					a.killedMove()
+				}
+				eventual(t, "the queue is empty", func() bool {
+					time.Sleep(200 * time.Millisecond)
+					code, out, _ := runCLI(t, "", a.args("move", "--queue", "dlq", "--all", "--to", "target", "--yes")...)
+					return code == exitOK && strings.Contains(out, "nothing to move")
+				})
+				a.account(n, kills*100, "target")
+				a.journal = a.t.TempDir() // the next round has the same messages
+			}
+		})
+	}
+}
+
+func (a *actingOn) reconnect(node *rabbittest.Node) {
+	a.url, a.management = node.URL(a.vhost), node.ManagementURL()
+	conn, err := amqp.Dial(a.url)
+	noError(a.t, err)
+	a.t.Cleanup(func() { _ = conn.Close() })
+	a.ch, err = conn.Channel()
+	noError(a.t, err)
+}
+
+func TestNodeMoveGoesOnAfterItsBrokerWhenKilled(t *testing.T) {
+	lazy := rabbittest.NewLazy(rabbittest.Options{})
+	t.Cleanup(lazy.Stop)
+	node := lazy.Node(t)
+
+	a := startActing(t, node)
+	noError(t, a.ch.Confirm(false)) // so that the broker syncs what the test publishes
+	code, said := a.during(node.Kill)
+	if code != exitFailed {
+		t.Errorf("exit code %d: %s", code, said)
+	}
+	noError(t, node.Restart())
+	a.reconnect(node)
+	t.Log(a.act(exitOK, "move", "--queue|q|--all|--to|target"))
+	a.account(400, 100, "target")
+
+	a = startActing(t, node)
+	code, said = a.during(func() { node.Eval(t, "vm_memory_monitor:set_vm_memory_high_watermark(0.0000001).") })
+	if code != exitIncomplete || !strings.Contains(said, "blocked publishing") {
+		t.Errorf("exit code %d: %s", code, said)
+	}
+	if a.waitingIn(t, "q") == 0 {
+		t.Error("nothing was requeued during the alarm")
+	}
+	node.Eval(t, "vm_memory_monitor:set_vm_memory_high_watermark(0.6).")
+	a.act(exitOK, "move", "--queue|q|--all|--to|target")
+	a.account(400, 100, "target")
+}
+
+// A limit on the size of files fails writes as a full disk does.
+func TestNodeMoveOnAFullDisk(t *testing.T) {
+	a := startActing(t, sharedNode.Node(t))
+	a.queue("target", nil)
+	a.put("", "q", 0, 1000)
+	a.untilWaiting(t, "q", 1000)
+	child := childCommand(t.Context(), a.args("move", "--queue", "q", "--all", "--to", "target", "--yes")...)
+	limited := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `trap '' XFSZ; ulimit -f 40; exec "$@"`, "sh"}, child.Args...)...) // #nosec G204 -- this binary
+	limited.Env = child.Env
+	if out, err := limited.CombinedOutput(); err == nil || !strings.Contains(string(out), "the journal cannot be written") {
+		t.Errorf("%v: %s", err, out)
+	}
+	a.expect("target", "")
+	a.account(1000, 0, "q")
+	if left, _ := os.ReadDir(a.journal); len(left) != 1 { // the locks
+		t.Error(left)
+	}
+}
+
+func TestVersion4ClusterMove(t *testing.T) {
+	rabbittest.Require(t, rabbittest.Version4)
+	cluster, err := rabbittest.StartCluster(3, rabbittest.Options{Version: rabbittest.Version4})
+	noError(t, err)
+	defer cluster.Stop()
+	const n = 1000
+	a := startActing(t, cluster.Nodes[0])
+	for _, queue := range []string{"dlq", "target"} {
+		a.queue(queue, amqp.Table{"x-queue-type": "quorum"}) // this node leads both
+	}
+	a.put("", "dlq", 0, n)
+	a.untilWaiting(t, "dlq", n)
+	a.reconnect(cluster.Nodes[1])
+	move := a.args("move", "--queue", "dlq", "--all", "--to", "target", "--yes")
+	said := make(chan string)
+	go func() {
+		code, out, errs := runCLI(t, "", append(move, "--rate", "200")...)
+		said <- fmt.Sprint(code, out, errs)
+	}()
+	eventual(t, "it is under way", func() bool { return a.waitingIn(t, "target") > 50 })
+	cluster.Nodes[0].Kill()
+	t.Log(<-said)
+	eventual(t, "the queue is empty", func() bool {
+		time.Sleep(time.Second)
+		code, out, _ := runCLI(t, "", move...)
+		return code == exitOK && strings.Contains(out, "nothing to move")
+	})
+	a.account(n, 100, "target")
+}

@@ -1,0 +1,363 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/broker/rabbittest"
+)
+
+// actingOn is a virtual host with a journal.
+type actingOn struct {
+	*publishing
+	t              *testing.T
+	node           *rabbittest.Node
+	vhost, journal string
+}
+
+func startActing(t *testing.T, node *rabbittest.Node) *actingOn {
+	p := startPublishingOn(t, node)
+	parsed, err := url.Parse(p.url)
+	noError(t, err)
+	return &actingOn{p, t, node, parsed.Path[1:], filepath.Join(t.TempDir(), "journal")}
+}
+
+func (a *actingOn) args(command string, flags ...string) []string {
+	return append([]string{
+		command, "--amqp", a.url, "--management", a.management, "--journal", a.journal, "--accept", "redelivery-count",
+	}, flags...)
+}
+
+// act runs a command with --yes, and checks its exit code and its output.
+func (a *actingOn) act(want int, command, flags string, says ...string) string {
+	a.t.Helper()
+	code, out, errs := runCLI(a.t, "", a.args(command, append(strings.Split(flags, "|"), "--yes")...)...)
+	if code != want || slices.ContainsFunc(says, func(s string) bool { return !strings.Contains(out+errs, s) }) {
+		a.t.Fatalf("%s %s: exit code %d, want %d and %q:\n%s%s", command, flags, code, want, says, out, errs)
+	}
+	return out
+}
+
+func (a *actingOn) queue(name string, args amqp.Table) { a.fill(a.t, name, false, args, 0) }
+
+// put publishes persistent messages with the ids from to to-1.
+func (a *actingOn) put(exchange, key string, from, to int, change ...func(*amqp.Publishing)) {
+	for i := from; i < to; i++ {
+		m := amqp.Publishing{MessageId: fmt.Sprint(i), DeliveryMode: amqp.Persistent, Headers: amqp.Table{"i": int32(i)}, Body: fmt.Append(nil, i)} // #nosec G115 -- small
+		for _, f := range change {
+			f(&m)
+		}
+		noError(a.t, a.ch.Publish(exchange, key, false, false, m))
+	}
+}
+
+// take removes the messages of a queue that has n, or with reject has the broker dead-letter them.
+func (a *actingOn) take(queue string, n int, reject bool) (all []amqp.Delivery) {
+	a.t.Helper()
+	a.untilWaiting(a.t, queue, n)
+	if n == 0 {
+		return nil
+	}
+	noError(a.t, a.ch.Qos(1000, 0, false))
+	deliveries, err := a.ch.Consume(queue, "take", false, false, false, false, nil)
+	noError(a.t, err)
+	for range n {
+		d := <-deliveries
+		if all = append(all, d); reject {
+			noError(a.t, d.Reject(false))
+		} else {
+			noError(a.t, d.Ack(false))
+		}
+	}
+	noError(a.t, a.ch.Cancel("take", false))
+	return all
+}
+
+// expect empties a queue, and compares its bodies in their order.
+func (a *actingOn) expect(queue, bodies string) []amqp.Delivery {
+	a.t.Helper()
+	var got []string
+	all := a.take(queue, len(strings.Fields(bodies)), false)
+	for _, d := range all {
+		got = append(got, string(d.Body))
+	}
+	if strings.Join(got, " ") != bodies {
+		a.t.Errorf("%s has %q, want %s", queue, got, bodies)
+	}
+	return all
+}
+
+// deadLetters rejects n messages in "orders", which has another subscriber and a direct dead-letter exchange.
+func (a *actingOn) deadLetters(n int, dlq amqp.Table) {
+	noError(a.t, a.ch.ExchangeDeclare("shop", "topic", true, false, false, false, nil))
+	noError(a.t, a.ch.ExchangeDeclare("dlx", "direct", true, false, false, false, nil))
+	a.queue("orders", amqp.Table{"x-dead-letter-exchange": "dlx"})
+	a.queue("audit", nil)
+	a.queue("dlq", dlq)
+	for _, b := range [][3]string{{"orders", "order.*", "shop"}, {"audit", "#", "shop"}, {"dlq", "order.placed", "dlx"}} {
+		noError(a.t, a.ch.QueueBind(b[0], b[1], b[2], false, nil))
+	}
+	a.put("shop", "order.placed", 0, n, func(m *amqp.Publishing) {
+		m.Headers["small"], m.Headers["raw"], m.Headers["retries"] = int16(-2), []byte{0, 0xff}, int8(5)
+	})
+	a.take("audit", n, false)
+	a.take("orders", n, true)
+	a.untilWaiting(a.t, "dlq", n)
+}
+
+func TestNodeActions(t *testing.T) {
+	for kind, dlq := range deadLetterQueueKinds() {
+		t.Run("redrive from a "+kind+" queue", func(t *testing.T) { redriveAndFailAgain(startActing(t, sharedNode.Node(t)), dlq) })
+		t.Run("delete from a "+kind+" queue", func(t *testing.T) { deleteAndRestore(startActing(t, sharedNode.Node(t)), dlq) })
+	}
+	for name, test := range map[string]func(*actingOn){
+		"nothing happens unasked":         nothingHappensUnasked,
+		"a queue is named like the key":   queueNamedLikeTheKey,
+		"targets are missing or full":     missingAndFullTargets,
+		"routing headers and user ids":    routingHeadersAndUserIDs,
+		"frameworks":                      frameworksAreRedriven,
+		"a journal cannot be written":     unwritableJournal,
+		"a target is deleted midway":      targetDeletedMidway,
+		"so is one with its own exchange": func(a *actingOn) { a.queue("key", nil); targetDeletedMidway(a) },
+		"two operators at once":           twoOperators,
+		"connections are cut":             connectionsAreCut,
+	} {
+		t.Run(name, func(t *testing.T) { test(startActing(t, sharedNode.Node(t))) })
+	}
+}
+
+func redriveAndFailAgain(a *actingOn, dlq amqp.Table) {
+	a.deadLetters(6, dlq)
+	a.act(exitOK, "redrive", "--queue|dlq|--q|i IN (1, 4)|--set|retries=0|--set|cloudEvents:id=x|--unset|small",
+		`redrive 2 messages to queue "orders"`, "drop header x-death (2 messages)", "2 messages redriven.")
+	d := a.take("orders", 2, true)[0]
+	want := amqp.Table{"i": int32(1), "raw": []byte{0, 0xff}, "retries": int8(0), "cloudEvents:id": "x", "x-headerglass-redrives": int32(1)}
+	if d.RoutingKey != "order.placed" || d.MessageId != "1" || d.DeliveryMode != amqp.Persistent || !reflect.DeepEqual(d.Headers, want) {
+		a.t.Errorf("%+v", d)
+	}
+	a.untilWaiting(a.t, "dlq", 6)
+	a.act(exitOK, "redrive", "--queue|dlq|--q|x-headerglass-redrives|--limit|1")
+	if again := a.expect("orders", "1"); again[0].Headers["x-headerglass-redrives"] != int32(2) {
+		a.t.Error(again[0].Headers)
+	}
+	a.expect("audit", "")
+	a.expect("dlq", "0 2 3 5 4")
+	a.act(exitOK, "restore", "last", "The copies that were redriven remain")
+	if back := a.expect("dlq", "1")[0]; back.RoutingKey != "order.placed" || back.Headers["x-death"] == nil {
+		a.t.Errorf("%+v", back)
+	}
+}
+
+func deleteAndRestore(a *actingOn, args amqp.Table) {
+	withDLX := amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "q"}
+	for name, value := range args {
+		withDLX[name] = value
+	}
+	a.queue("dlq", withDLX)
+	large := bytes.Repeat([]byte("x"), 300<<10)
+	a.put("", "dlq", 0, 4)
+	a.put("", "dlq", 9, 10, func(m *amqp.Publishing) { m.Body = large })
+	a.untilWaiting(a.t, "dlq", 5)
+	a.act(exitOK, "delete", "--queue|dlq|--q|i IN (0, 2, 9)", "3 messages deleted.")
+	a.untilWaiting(a.t, "dlq", 2)
+	a.expect("q", "")
+	if got := asked(a.t, "", "query", a.journal, "--count"); got != "3\n" {
+		a.t.Errorf("the journal has %s", got)
+	}
+	a.act(exitOK, "restore", "last", "3 messages restored.")
+	a.act(exitOK, "restore", "last", "There is nothing to restore.")
+	a.expect("dlq", "1 3 0 2 "+string(large))
+	listed, detail := asked(a.t, "", "journal", "--journal", a.journal), asked(a.t, "", "journal", "last", "--journal", a.journal)
+	if !strings.Contains(listed, "3 of 3 done, 3 restored") || !strings.Contains(detail, "i IN (0, 2, 9)") || !strings.Contains(detail, localUser()) {
+		a.t.Error(listed, detail)
+	}
+}
+
+func nothingHappensUnasked(a *actingOn) {
+	a.deadLetters(3, nil)
+	for name, value := range map[string]string{"YES": "true", "ALL": "true", "TO": "q", "Q": "i = 1"} {
+		a.t.Setenv("HEADERGLASS_"+name, value)
+	}
+	for flags, want := range map[string]int{
+		"--all": exitUsage, "--yes": exitUsage, "--yes --q=": exitUsage, "--yes --all --q=i": exitUsage, "--all --yes --dry-run": exitOK,
+		"--all --yes --to=dlq": exitUsage, "--all --yes --set=retries:int8=300": exitUsage, "--all --yes --set=retries=many": exitFailed,
+	} {
+		code, out, errs := runCLI(a.t, "", a.args("redrive", append(strings.Fields(flags), "--queue", "dlq")...)...)
+		if code != want || strings.Contains(out, `queue "q"`) {
+			a.t.Errorf("%s: exit code %d: %s%s", flags, code, out, errs)
+		}
+		a.untilWaiting(a.t, "dlq", 3)
+	}
+	a.expect("dlq", "0 1 2")
+	if left, _ := filepath.Glob(filepath.Join(a.journal, "*", "*.json*")); len(left) > 0 {
+		a.t.Error(left)
+	}
+}
+
+func queueNamedLikeTheKey(a *actingOn) {
+	a.deadLetters(2, nil)
+	a.queue("order.placed", nil)
+	a.act(exitOK, "redrive", "--queue|dlq|--all", "through a temporary exchange")
+	a.take("orders", 2, true)
+	a.expect("order.placed", "")
+	a.expect("dlq", "0 1")
+	var exchanges []struct{ Name string }
+	noError(a.t, a.node.API(http.MethodGet, "exchanges/"+a.vhost, nil, &exchanges))
+	if strings.Contains(fmt.Sprint(exchanges), "headerglass") {
+		a.t.Error(exchanges)
+	}
+}
+
+func missingAndFullTargets(a *actingOn) {
+	a.put("", "q", 0, 5)
+	a.untilWaiting(a.t, "q", 5)
+	a.queue("drops", amqp.Table{"x-max-length": 2})
+	a.queue("rejects", amqp.Table{"x-max-length": 1, "x-overflow": "reject-publish"})
+	a.put("", "drops", 7, 8)
+	a.put("", "rejects", 8, 9)
+	a.untilWaiting(a.t, "rejects", 1)
+	a.act(exitFailed, "move", "--queue|q|--all|--to|nowhere", `5 messages cannot go: queue "nowhere" does not exist (#1 "0", #2 "1"`)
+	a.act(exitFailed, "redrive", "--queue|q|--all", "does not name the queue")
+	a.act(exitFailed, "move", "--queue|q|--all|--to|drops", "4 messages cannot go", "length limit", "1 message moved.")
+	a.act(exitFailed, "move", "--queue|q|--all|--to|rejects|--management|off", "Could not check the length limit", "basic.nack", "0 messages moved.")
+	a.expect("drops", "7 0")
+	a.expect("q", "1 2 3 4")
+}
+
+func routingHeadersAndUserIDs(a *actingOn) {
+	a.queue("copied", nil)
+	a.queue("target", nil)
+	login, _ := url.Parse(a.url)
+	a.put("", "q", 0, 1, func(m *amqp.Publishing) { m.Headers["CC"] = []any{"copied"} })
+	a.put("", "q", 1, 2, func(m *amqp.Publishing) { m.UserId = login.User.Username() })
+	a.expect("copied", "0")
+	a.node.Do(a.t, http.MethodPut, "users/mover", map[string]any{"password": "made-up", "tags": "management"})
+	a.node.Do(a.t, http.MethodPut, "permissions/"+a.vhost+"/mover", map[string]any{"configure": ".*", "write": ".*", "read": ".*"})
+	const other = "|--amqp-user|mover|--amqp-password|made-up"
+	a.act(exitFailed, "move", "--queue|q|--all|--to|target"+other, "drop header CC", "user_id of another user", "1 message moved.")
+	a.act(exitOK, "redrive", "--queue|q|--all|--to|target|--unset|$user_id"+other, "drop property user_id")
+	if moved := a.expect("target", "0 1")[0]; !reflect.DeepEqual(moved.Headers, amqp.Table{"i": int32(0)}) || moved.RoutingKey != "q" {
+		a.t.Errorf("%+v", moved)
+	}
+	a.expect("copied", "")
+}
+
+func frameworksAreRedriven(a *actingOn) {
+	a.queue("billing", nil)
+	for i, headers := range []amqp.Table{
+		{"MT-Reason": "fault", "MT-Fault-Message": "no", "MT-Fault-InputAddress": "rabbitmq://h/billing", "MT-Redelivery-Count": 3},
+		{"NServiceBus.FailedQ": "billing", "NServiceBus.ExceptionInfo.Message": "no", "NServiceBus.Retries": "3"},
+		{"rbs2-error-details": "no", "rbs2-source-queue": "billing", "rbs2-delivery-count": "6"},
+		{"exception-type": "E", "original-destination": "rabbitmq://queue/billing", "attempts": "3", "x-deduplication-header": "d"},
+		{"x-exception-message": "no", "x-original-exchange": "shop", "x-original-routingKey": "billing"},
+	} {
+		a.put("", "q", i, i+1, func(m *amqp.Publishing) { m.Headers = headers })
+	}
+	a.put("", "q", 5, 6, func(m *amqp.Publishing) {
+		m.Body = []byte(`{"RoutingKey":"k","Exchange":"e","Queue":"billing","Exception":"E: no","Message":"5",` +
+			`"BasicProperties":{"Type":"Order","DeliveryMode":2,"AppId":"stale","AppIdPresent":false,"Headers":{}}}`)
+	})
+	a.untilWaiting(a.t, "q", 6)
+	a.act(exitFailed, "redrive", "--queue|q|--all", "5 messages redriven.", "a target must be given")
+	a.act(exitOK, "redrive", "--queue|q|--all|--to|billing")
+	all := a.expect("billing", "0 1 2 3 5 4")
+	for _, d := range all {
+		if !reflect.DeepEqual(d.Headers, amqp.Table{"x-headerglass-redrives": int32(1)}) {
+			a.t.Errorf("%s: %v", d.Body, d.Headers)
+		}
+	}
+	if d := all[4]; d.Type != "Order" || d.AppId != "" || d.DeliveryMode != amqp.Persistent || d.RoutingKey != "k" {
+		a.t.Errorf("%+v", d)
+	}
+}
+
+func unwritableJournal(a *actingOn) {
+	a.put("", "q", 0, 3)
+	noError(a.t, os.WriteFile(a.journal, nil, 0o600))
+	a.act(exitFailed, "delete", "--queue|q|--all", "the journal cannot be written")
+	a.expect("q", "0 1 2")
+}
+
+// during runs a slow move of 400 messages from q to target, and calls disturb once it is under way.
+func (a *actingOn) during(disturb func()) (code int, said string) {
+	a.queue("target", nil)
+	noError(a.t, a.ch.QueueBind("q", "", "amq.fanout", false, nil))
+	a.put("amq.fanout", "key", 0, 400)
+	a.untilWaiting(a.t, "q", 400)
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		var errs string
+		code, said, errs = runCLI(a.t, "", a.args("move", "--queue", "q", "--all", "--to", "target", "--rate", "100", "--yes")...)
+		said += errs
+	}()
+	eventual(a.t, "it is under way", func() bool { return a.waitingIn(a.t, "target") > 10 })
+	disturb()
+	<-done
+	return code, said
+}
+
+func targetDeletedMidway(a *actingOn) {
+	code, said := a.during(func() {
+		_, err := a.ch.QueueDelete("target", false, false, false)
+		noError(a.t, err)
+	})
+	if code != exitFailed || !strings.Contains(said, "312 NO_ROUTE") && !strings.Contains(said, "does not exist") {
+		a.t.Errorf("exit code %d: %s", code, said)
+	}
+	a.act(exitOK, "restore", "last")
+	a.account(400, 0, "q")
+}
+
+func twoOperators(a *actingOn) {
+	code, said := a.during(func() {
+		a.put("", "q", 400, 410)
+		a.untilWaiting(a.t, "q", 10)
+		a.act(exitOK, "move", "--queue|q|--all|--to|target", "10 messages moved.")
+		a.put("", "q", 410, 411) // it arrives after both plans
+	})
+	if code != exitOK || !strings.Contains(said, "400 messages moved.") {
+		a.t.Errorf("exit code %d: %s", code, said)
+	}
+	a.expect("q", "410")
+	a.account(410, 0, "target")
+}
+
+func connectionsAreCut(a *actingOn) {
+	code, said := a.during(func() {
+		a.node.Eval(a.t, `[rabbit_networking:close_connection(C, "cut") || C <- rabbit_networking:connections(),
+			string:find(io_lib:format("~p", [rabbit_networking:connection_info(C, [client_properties])]), "headerglass move") =/= nomatch].`)
+	})
+	if code != exitFailed {
+		a.t.Errorf("exit code %d: %s", code, said)
+	}
+	a.act(exitOK, "move", "--queue|q|--all|--to|target", "goes on with the interrupted action")
+	a.expect("q", "")
+	a.account(400, 100, "target")
+}
+
+// account empties the queues, and checks that they have each of n messages, and few of them twice.
+func (a *actingOn) account(n, duplicates int, queues ...string) {
+	a.t.Helper()
+	time.Sleep(200 * time.Millisecond) // a closed channel requeues a moment later
+	ids, total := map[string]bool{}, 0
+	for _, queue := range queues {
+		for _, d := range a.take(queue, a.waitingIn(a.t, queue), false) {
+			ids[d.MessageId], total = true, total+1
+		}
+	}
+	if a.t.Logf("%d messages, %d duplicates", len(ids), total-len(ids)); len(ids) != n || total-n > duplicates {
+		a.t.Errorf("%d of %d messages, and %d duplicates where %d are allowed", len(ids), n, total-len(ids), duplicates)
+	}
+}

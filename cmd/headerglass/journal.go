@@ -1,0 +1,130 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/headerglass/headerglass/web/action"
+)
+
+type journalFlag struct {
+	Journal string `placeholder:"DIR" help:"Directory that keeps the originals of all actions (by default headerglass/journal in the user's state directory)."`
+}
+
+func (f journalFlag) journalDir() (string, error) {
+	if f.Journal != "" {
+		return f.Journal, nil
+	}
+	state, err := stateDir()
+	if err != nil {
+		return "", usageError{"there is no home directory for the journal: name one with --journal DIR"}
+	}
+	return filepath.Join(state, "headerglass", "journal"), nil
+}
+
+func stateDir() (string, error) {
+	if dir := os.Getenv("XDG_STATE_HOME"); filepath.IsAbs(dir) {
+		return dir, nil
+	}
+	switch runtime.GOOS {
+	case "windows":
+		return os.UserCacheDir() // LocalAppData, which nothing clears and which does not roam
+	case "darwin":
+		return os.UserConfigDir()
+	}
+	home, err := os.UserHomeDir()
+	return filepath.Join(home, ".local", "state"), err
+}
+
+type journalCmd struct {
+	ID string `arg:"" optional:"" name:"id" help:"Action to show in detail, or last."`
+	journalFlag
+}
+
+// Run lists the actions, or describes one.
+func (c *journalCmd) Run(std stdio) error {
+	dir, err := c.journalDir()
+	if err != nil {
+		return err
+	}
+	if c.ID != "" {
+		r, err := action.Find(dir, c.ID)
+		if wrong, ok := errors.AsType[action.UsageError](err); ok {
+			return usageError{wrong.Error()}
+		} else if err == nil {
+			printLines(std.out, describeAction(dir, &r))
+		}
+		return err
+	}
+	records, err := action.List(dir)
+	if len(records) == 0 {
+		printLines(std.out, []string{"The journal " + dir + " has no actions."})
+		return err
+	}
+	table := tabwriter.NewWriter(std.out, 0, 0, 2, ' ', 0)
+	_, _ = fmt.Fprintln(table, "id\taction\tqueue\tuser\toutcome\tmessages")
+	for _, r := range records {
+		cells := []string{r.ID, string(r.Verb), r.Queue, r.User, outcomeOf(dir, &r), selectionOf(&r)}
+		for i, text := range cells {
+			cells[i] = strings.ReplaceAll(seen(errors.New(text)), "\n", `\n`)
+		}
+		_, _ = fmt.Fprintln(table, strings.Join(cells, "\t"))
+	}
+	return cmp.Or(table.Flush(), err)
+}
+
+func outcomeOf(dir string, r *action.Record) string {
+	done, restored, err := action.Counts(dir, r.ID)
+	text := fmt.Sprintf("%d of %d done", done, r.Planned)
+	if restored > 0 {
+		text += fmt.Sprintf(", %d restored", restored)
+	}
+	switch {
+	case err != nil:
+		return "unreadable"
+	case !r.Finished:
+		return text + ", not finished"
+	}
+	return text
+}
+
+func selectionOf(r *action.Record) string {
+	if r.Chosen > 0 {
+		return strings.TrimSuffix(strconv.Itoa(r.Chosen)+" chosen on the page: "+r.Filter, ": ")
+	}
+	return cmp.Or(r.Filter, "all")
+}
+
+func describeAction(dir string, r *action.Record) []string {
+	lines := []string{
+		fmt.Sprintf("Action %s: %s, by %s at %s", r.ID, r.Verb, r.User, r.Started.Format(time.RFC3339)),
+		fmt.Sprintf("Queue: %q in vhost %q at %s", r.Queue, r.VHost, r.Broker),
+		"Messages: " + selectionOf(r),
+	}
+	if r.To != "" {
+		lines = append(lines, fmt.Sprintf("Target: %q", r.To))
+	}
+	if len(r.Continues) > 0 {
+		lines = append(lines, "Continues: "+strings.Join(r.Continues, ", "))
+	}
+	lines = append(append(append(lines, r.Edits...), r.Refused...), "Outcome: "+outcomeOf(dir, r))
+	for _, run := range r.Runs {
+		head := fmt.Sprintf("%s by %s", run.Verb, run.User)
+		if !run.Ended.IsZero() {
+			head += ", ended at " + run.Ended.Format(time.RFC3339)
+		}
+		lines = append(lines, strings.TrimSpace(head+": "+run.Error))
+		for _, line := range run.Lines {
+			lines = append(lines, "  "+line)
+		}
+	}
+	return append(lines, "Originals: headerglass replay "+filepath.Join(dir, r.ID))
+}

@@ -1,0 +1,152 @@
+package main
+
+import (
+	"encoding/json"
+	"io"
+	"net/http"
+	"net/url"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+	amqp "github.com/rabbitmq/amqp091-go"
+	"golang.org/x/crypto/bcrypt"
+)
+
+func TestNodeActionsOnThePage(t *testing.T) {
+	a := startActing(t, sharedNode.Node(t))
+	a.deadLetters(40, nil)
+	twin := func(m *amqp.Publishing) { m.Headers = amqp.Table{"x-exception-message": "twins"} }
+	for range 3 {
+		a.put("", "dlq", 77, 78, twin)
+	}
+	a.untilWaiting(t, "dlq", 43)
+
+	site, end := startPicking(t, a.url, "dlq")
+	sourcesWhen(t, site, "it is read", func(s checkedSource) bool { return s.Stored == 43 })
+	if page := string(get(t, site+"/actions?q=i%3D1", http.StatusOK)); !strings.Contains(page, "--queue dlq --q &#39;i=1&#39;") || strings.Contains(page, "Plan a") {
+		t.Errorf("without --allow-actions: %s", page)
+	}
+	get(t, site+"/api/actions", http.StatusForbidden)
+	end()
+
+	site, end = startPicking(t, a.url, "dlq", "--allow-actions", "--journal", a.journal, "--redact", "raw")
+	end = sync.OnceFunc(end)
+	defer end()
+	sourcesWhen(t, site, "it is read", func(s checkedSource) bool { return s.Stored == 43 })
+	user := visit(t, site)
+	user.reads("tbody tr", "rejected in orders")
+	user.audit("failures-with-actions")
+	user.click("Redrive…")
+	user.audit("choice")
+	user.click("Plan a redrive")
+	user.reads(".ask", `redrive 40 messages to queue "orders"`)
+	user.audit("plan")
+	user.hit("Redrive 40 messages")
+	user.reads(".ask", "40 messages redriven.")
+	user.within(3)
+	user.audit("result")
+	if d := a.take("orders", 40, false)[0]; string(d.Headers["raw"].([]byte)) != "\x00\xff" {
+		t.Errorf("the redacted copy was sent: %v", d.Headers)
+	}
+	user.click("Restore…")
+	user.reads(".ask", "The copies that were redriven remain")
+	user.hit("Restore 40 messages")
+	user.reads(".ask", "40 messages restored.")
+
+	user.open("/actions?q=x-exception-message")
+	do(t, user.ctx, "tick two of three twins", chromedp.Click(`input[value="41"]`), chromedp.Click(`input[value="43"]`))
+	user.click("Plan a delete")
+	user.reads(".ask", "delete 2 messages")
+	do(t, user.ctx, "type the count", chromedp.SendKeys(`input[name=count]`, "2"))
+	user.hit("Delete 2 messages")
+	user.reads(".ask", "2 messages deleted.")
+	end()
+	if left := a.take("dlq", 41, false); string(left[0].Body) != "77" || string(left[1].Body) != "0" {
+		t.Errorf("%s, %s", left[0].Body, left[1].Body)
+	}
+}
+
+func TestNodeActionsNeedAnOperator(t *testing.T) {
+	a := startActing(t, sharedNode.Node(t))
+	a.put("", "q", 0, 3)
+	a.untilWaiting(t, "q", 3)
+	hash, err := bcrypt.GenerateFromPassword([]byte("secret"), bcrypt.MinCost)
+	noError(t, err)
+	const token = "a-made-up-token-for-tests" // #nosec G101 -- made up
+	users := writeFile(t, filepath.Join(t.TempDir(), "users"), "ann:"+string(hash)+"\nbob:"+string(hash)+"\n")
+	serve := []string{"--amqp", a.url, "--queue", "q", "--allow-actions", "--journal", a.journal}
+	for _, flags := range [][]string{{"--auth-file", users}, {"--allow-host", "hg.example"}, {"--operator", "ann"}} {
+		if code, _, errs := runCLI(t, "", append(serve, flags...)...); code != exitUsage || !strings.Contains(errs, "--operator") {
+			t.Errorf("%q: exit code %d: %s", flags, code, errs)
+		}
+	}
+	site, end := startPicking(t, append(serve, "--auth-file", users, "--operator", "ann",
+		"--token-file", writeFile(t, filepath.Join(t.TempDir(), "tokens"), token))...)
+	end = sync.OnceFunc(end)
+	defer end()
+	type answer struct {
+		Token   string
+		Stored  int
+		Actions []struct {
+			ID, Stage string
+			Done      int
+		}
+	}
+	call := func(want int, login, path string, form url.Values, header ...string) (got answer) {
+		t.Helper()
+		method := map[bool]string{true: http.MethodGet, false: http.MethodPost}[form == nil]
+		req, err := http.NewRequestWithContext(t.Context(), method, site+path, strings.NewReader(form.Encode()))
+		noError(t, err)
+		name, password, _ := strings.Cut(login, ":")
+		req.SetBasicAuth(name, password)
+		req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+		if len(header) > 0 {
+			req.Header.Set(header[0], header[1])
+		}
+		resp, err := http.DefaultClient.Do(req) // #nosec G704 -- the test's own explorer
+		noError(t, err)
+		body, _ := io.ReadAll(resp.Body)
+		if _ = resp.Body.Close(); resp.StatusCode != want || json.Unmarshal(body, &got) != nil {
+			t.Fatalf("%s %s as %s: %d %s", method, path, name, resp.StatusCode, body)
+		}
+		return got
+	}
+	eventual(t, "it is read", func() bool { return call(200, "bob:secret", "/api/status", nil).Stored == 3 })
+	key := call(200, "ann:secret", "/api/actions", nil).Token
+	plan := url.Values{"token": {key}, "do": {"delete"}}
+	call(403, "bob:secret", "/api/actions", plan)
+	call(403, "ann:"+token, "/api/actions", plan)
+	call(403, "ann:secret", "/api/actions", url.Values{"do": {"delete"}})
+	call(403, "ann:secret", "/api/actions", plan, "Sec-Fetch-Site", "cross-site")
+	job := "/api/actions?id=" + call(200, "ann:secret", "/api/actions?q=i%3D1", plan).Actions[0].ID
+	eventual(t, "it is planned", func() bool { return call(200, "ann:secret", job, nil).Actions[0].Stage == "planned" })
+	call(400, "ann:secret", job, url.Values{"token": {key}, "do": {"confirm"}, "count": {"3"}})
+	call(200, "ann:secret", job, url.Values{"token": {key}, "do": {"confirm"}, "count": {"1"}})
+	eventual(t, "it has ended", func() bool { return call(200, "ann:secret", job, nil).Actions[0].Stage == "ended" })
+	call(409, "ann:secret", job, url.Values{"token": {key}, "do": {"confirm"}, "count": {"1"}})
+	end()
+	a.expect("q", "0 2")
+	if detail := asked(t, "", "journal", "last", "--journal", a.journal); !strings.Contains(detail, "by ann ") {
+		t.Error(detail)
+	}
+}
+
+func TestDemoRedrivesAFailureGroup(t *testing.T) {
+	site, end := startPicking(t, "demo", "--rate", "1")
+	defer end()
+	sourcesWhen(t, site, "the backlog is read", func(s checkedSource) bool { return s.Name == "orders.dlq" && s.Stored > 300 })
+	user := visit(t, site)
+	user.open("/s/orders.dlq/failures")
+	user.reads("tbody", "card expired")
+	user.click("Redrive…")
+	user.click("Plan a redrive")
+	user.reads(".ask", `to queue "orders"`)
+	user.hitAmong("button.go", "Redrive")
+	user.reads(".ask", "messages redriven.")
+	if report := eval[string](t, user.ctx, `document.querySelector("main").innerText`); strings.Contains(report, "failed,") || strings.Contains(report, "Not found") {
+		t.Error(report)
+	}
+}

@@ -1,0 +1,178 @@
+// Package action redrives, moves and deletes chosen messages of a queue, and restores them.
+//
+// An action never reads an explorer's copy. It holds the queue's messages unacked and plans. For each
+// message it then takes these steps, and the next only when the one before is done:
+//
+//  1. the original is synced to the journal;
+//  2. it is published as mandatory, and confirmed without a return;
+//  3. that is synced to the journal;
+//  4. it is acknowledged.
+//
+// A crash at any point therefore leaves a message in its queue, in its target, or in both.
+package action
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
+
+// Verb is what an action does.
+type Verb string
+
+// The verbs. Restore undoes one of the others.
+const (
+	Redrive Verb = "redrive"
+	Move    Verb = "move"
+	Delete  Verb = "delete"
+	Restore Verb = "restore"
+)
+
+func (v Verb) past() string {
+	return map[Verb]string{Redrive: "redriven", Move: "moved", Delete: "deleted", Restore: "restored"}[v]
+}
+
+// Request is an action that somebody asks for.
+type Request struct {
+	Verb Verb
+	// Broker is closed by Run. Queue is where the messages are; Restore takes it from the journal.
+	Broker Broker
+	Queue  string
+	// Journal is the journal's directory, and User who is recorded in it.
+	Journal, User string
+
+	// Filter selects the messages; nil selects all. With Chosen it is only recorded.
+	Filter *query.Filter
+	Chosen *Chosen
+	// ID is the action to restore, or "last".
+	ID string
+	// To is the queue that all messages are sent to, instead of their origins.
+	To    string
+	Edits Edits
+	// Limit is the most messages to act on, and Rate the most a second. 0: no limit.
+	Limit  int
+	Rate   float64
+	DryRun bool
+
+	// Confirm is called with the plan, while the messages are held. Its error ends the action with nothing
+	// changed. It must return when its context ends.
+	Confirm func(context.Context, *Plan) error
+	// Progress, if set, is called with the number of messages that are dealt with.
+	Progress func(done int)
+}
+
+// Report is what an action has done.
+type Report struct {
+	// ID names it in the journal. It is empty if nothing was begun.
+	ID string
+	// Done counts the messages that were acted on, Failed those that stay where they were for a reason.
+	Done, Failed int
+	// Partial says that there may be more to do, because not all was read or the action was stopped.
+	Partial bool
+	// Lines are sentences for the user. They may quote publishers.
+	Lines []string
+}
+
+// UsageError is a request that cannot be meant.
+type UsageError string
+
+func (e UsageError) Error() string { return string(e) }
+
+func (r *Request) check() error {
+	switch {
+	case r.Limit < 0 || r.Rate < 0:
+		return UsageError("the limit and the rate must not be negative")
+	case r.Verb == Move && r.To == "":
+		return UsageError("move needs the name of a target queue")
+	case len(r.To) > 255:
+		return UsageError("a queue name is limited to 255 bytes")
+	case r.To != "" && r.To == r.Queue:
+		return UsageError("the target is the queue that the messages are in")
+	case !slices.Contains([]Verb{Redrive, Move, Delete, Restore}, r.Verb):
+		return UsageError("the action must be redrive, move or delete")
+	}
+	return nil
+}
+
+// Run plans an action, asks for confirmation, and carries it out. The report is valid with an error too.
+// When ctx ends, what is in flight is finished, and the rest is requeued.
+func Run(ctx context.Context, r Request) (report Report, err error) {
+	defer r.Broker.Close()
+	if err := r.check(); err != nil {
+		return report, err
+	}
+	x := &execution{Request: r, report: &report}
+	if r.Verb == Restore {
+		err = x.restore(ctx)
+	} else {
+		err = x.takeFromQueue(ctx)
+	}
+	if ctx.Err() != nil && errors.Is(err, context.Cause(ctx)) { // a signal has a cause of its own
+		err = context.Canceled
+	}
+	if stopped(err) {
+		report.Partial = true
+		if !errors.Is(err, ErrStopped) {
+			err = errors.New("stopped on request")
+		}
+		report.Lines, err = append(report.Lines, fmt.Sprintf("The action was %v. Run it again to go on.", err)), nil
+	}
+	return report, err
+}
+
+// stopped reports whether an action ended early on purpose.
+func stopped(err error) bool {
+	return errors.Is(err, context.Canceled) || errors.Is(err, ErrStopped)
+}
+
+// takeFromQueue is a redrive, a move or a delete.
+func (x *execution) takeFromQueue(ctx context.Context) (err error) {
+	x.record = newRecord(&x.Request)
+	if !x.DryRun {
+		if x.entry, err = stage(x.Journal); err != nil {
+			return err
+		}
+		defer x.entry.close()
+	}
+	earlier, err := unfinished(x.Journal, &x.record)
+	if err != nil {
+		return err
+	}
+	defer earlier.close()
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	s := newSelector(ctx, x, earlier, stop)
+	return x.Broker.Hold(ctx, x.Queue, s, func(ctx context.Context, held Held) error {
+		plan, err := s.finish(ctx, held.Status())
+		if err == nil {
+			err = x.confirm(ctx, plan)
+		}
+		if err != nil || x.DryRun || plan.Count == 0 {
+			return err
+		}
+		return x.carryOut(ctx, plan, held, earlier)
+	})
+}
+
+func (x *execution) confirm(ctx context.Context, plan *Plan) error {
+	x.report.Failed, x.report.Partial = plan.refused.total, plan.partial
+	if err := x.Confirm(ctx, plan); ctx.Err() == nil {
+		return err
+	}
+	return context.Cause(ctx)
+}
+
+// partialRead says what of a queue was not read, or returns "".
+func partialRead(s source.Status) string {
+	switch {
+	case s.Consumers > 0:
+		return fmt.Sprintf("The queue has other consumers, so only %d of its messages were read.", s.Stored)
+	case s.Unread > 0:
+		return fmt.Sprintf("Only %d of the queue's %d messages were read.", s.Stored, s.Stored+s.Unread)
+	}
+	return ""
+}

@@ -1,0 +1,106 @@
+package action
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+// Broker is one virtual host of a broker. Package broker implements it.
+type Broker interface {
+	// Location returns its address without the login, and the virtual host.
+	Location() (address, vhost string)
+	// User returns the name of the login. impersonates reports whether that user is known to be allowed to
+	// publish another's user_id.
+	User(ctx context.Context) (name string, impersonates bool)
+	// Hold reads a queue into w as a snapshot does, with its preflight check and its limits. It then calls
+	// use while the messages stay unacked, and requeues in their order those that use has not acknowledged.
+	// The context of use also ends, with a cause, if the messages cannot be held any longer.
+	Hold(ctx context.Context, queue string, w Writer, use func(context.Context, Held) error) error
+	// Exists reports whether a queue may exist: it is false only if the broker says that it does not.
+	Exists(ctx context.Context, queue string) (bool, error)
+	Target(ctx context.Context, queue string) (Target, error)
+	// Send publishes messages as mandatory, and tells the outcome of each that it took. Calls of tell do not
+	// overlap. The error is why the connection ended early.
+	Send(ctx context.Context, route Route, messages iter.Seq[Message], tell func(Outcome)) error
+	Close()
+}
+
+// Writer takes deliveries as an *archive.Writer does.
+type Writer interface {
+	Begin(d *wire.Delivery, received time.Time)
+	Body(chunk []byte)
+	Commit() (seq uint64)
+	Abort()
+}
+
+// Held is the unacked messages of a queue.
+type Held interface {
+	// Status is that of the moment when reading ended.
+	Status() source.Status
+	// Ack removes deliveries from the queue.
+	Ack(tags []uint64) error
+	// Sync returns once the broker has received every acknowledgement so far.
+	Sync() error
+}
+
+// Target is what is known of a queue that messages are to be sent to.
+type Target struct {
+	// Missing is set only if the queue is known not to exist.
+	Missing bool
+	// Room and RoomBytes are how many messages and body bytes fit below its length limits. They are
+	// math.MaxInt64 without a limit, and if LimitKnown is false.
+	Room, RoomBytes int64
+	LimitKnown      bool
+}
+
+// Route is how messages reach exactly one queue.
+type Route struct {
+	Queue string
+	// OwnExchange sends them through a temporary fanout exchange. Otherwise they go to the default exchange,
+	// and the routing key or the BCC header of each must name Queue.
+	OwnExchange bool
+	// Owner makes that exchange's name unique. A later Send with the same owner removes what a crash has left.
+	Owner string
+	// Rate limits the messages a second. 0: no limit.
+	Rate float64
+	// InFlight is how many messages may be unconfirmed.
+	InFlight int
+	// Blocked is called when the broker blocks publishing.
+	Blocked func(reason string)
+}
+
+// Message is published byte for byte. Header is the payload of its content header.
+type Message struct{ RoutingKey, Header, Body []byte }
+
+// Fate is what became of a Message.
+type Fate uint8
+
+// The fates. The zero value is the one that removes nothing and claims nothing.
+const (
+	Unknown   Fate = iota // sent, and the connection ended before the broker's answer
+	Confirmed             // without a return
+	Refused               // returned or nacked
+	Unsent
+)
+
+// Outcome tells the fate of one Message.
+type Outcome struct {
+	Index  int // from 0
+	Fate   Fate
+	Reason string
+	// Fatal says that the broker closed the connection because of one message, so that another Send can
+	// go on with the rest.
+	Fatal bool
+}
+
+var (
+	// ErrStopped is wrapped by the cause of an end that is a precaution and not a failure.
+	ErrStopped = errors.New("stopped early")
+	// ErrNoRoute is wrapped by the error of Send if nothing was sent because of this route alone.
+	ErrNoRoute = errors.New("no route")
+)

@@ -1,0 +1,213 @@
+package action
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+)
+
+// Desk runs the actions that are asked for on a page, one at a time, each in the background between its
+// requests. It is safe for concurrent use.
+type Desk struct {
+	// Journal is the journal's directory.
+	Journal string
+	// Borrow makes the explorer requeue what it holds of a source's queue, and returns that queue.
+	// giveBack is called when the action has ended. Its error is a plain sentence.
+	Borrow func(ctx context.Context, source string) (b Broker, queue string, giveBack func(), err error)
+
+	mu      sync.Mutex
+	jobs    []*job // the latest, oldest first
+	closed  bool
+	running sync.WaitGroup
+}
+
+// Stage is how far a Job is.
+type Stage string
+
+// The stages of a Job.
+const (
+	Planning Stage = "planning"
+	Planned  Stage = "planned" // it waits for confirmation
+	Running  Stage = "running"
+	Ended    Stage = "ended"
+)
+
+// Job is an action of a Desk at one moment.
+type Job struct {
+	ID, Source string
+	Verb       Verb
+	Stage      Stage
+	// Plan and Count are set from Planned on. Done counts the messages that are dealt with.
+	Plan        []string
+	Count, Done int
+	// Report and Error are set at the end.
+	Report Report
+	Error  string
+}
+
+type job struct {
+	Job
+	user      string
+	confirmed chan struct{}
+	stop      context.CancelFunc
+}
+
+const (
+	keptJobs = 20
+	// confirmTime is how long a plan keeps its queue's messages from everybody else.
+	confirmTime = 5 * time.Minute
+)
+
+var (
+	// ErrBusy refuses an action while another is running.
+	ErrBusy = errors.New("another action is running; wait for it, or stop it")
+	// ErrNoJob is returned for an id that is unknown, or whose job is not at the stage for this step.
+	ErrNoJob = errors.New("this action is not waiting any more; plan it again")
+
+	errNotConfirmed = errors.New("the plan was not confirmed in time, and nothing was changed")
+)
+
+// Plan starts to plan a request on a source, and returns the job's id. An earlier plan that still waits for
+// confirmation is dropped. The Desk fills in the broker, the journal and the callbacks.
+func (d *Desk) Plan(source string, r Request) (id string, err error) {
+	if err := r.check(); err != nil {
+		return "", err
+	}
+	if err := d.dropPlan(); err != nil {
+		return "", err
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.closed || len(d.jobs) > 0 && d.jobs[len(d.jobs)-1].Stage != Ended {
+		return "", ErrBusy
+	}
+	ctx, stop := context.WithCancel(context.Background())
+	j := &job{Job{ID: rand.Text(), Source: source, Verb: r.Verb, Stage: Planning}, r.User, make(chan struct{}), stop}
+	d.jobs = append(d.jobs[max(len(d.jobs)-keptJobs, 0):], j)
+	d.running.Go(func() {
+		defer stop()
+		report, err := d.run(ctx, j, r)
+		d.update(func() {
+			if j.Stage, j.Report = Ended, report; err != nil {
+				j.Error = err.Error()
+			}
+		})
+	})
+	return j.ID, nil
+}
+
+func (d *Desk) dropPlan() error {
+	jobs := d.Jobs()
+	if len(jobs) == 0 || jobs[0].Stage == Ended {
+		return nil
+	}
+	if jobs[0].Stage != Planned {
+		return ErrBusy
+	}
+	d.Stop(jobs[0].ID)
+	d.Await(context.Background(), jobs[0].ID, 10*time.Second, Planned)
+	return nil
+}
+
+func (d *Desk) run(ctx context.Context, j *job, r Request) (Report, error) {
+	b, queue, giveBack, err := d.Borrow(ctx, j.Source)
+	if err != nil {
+		return Report{}, err
+	}
+	defer giveBack()
+	r.Broker, r.Queue, r.Journal = b, queue, d.Journal
+	r.Progress = func(done int) { d.update(func() { j.Done = done }) }
+	r.Confirm = func(ctx context.Context, p *Plan) error {
+		if d.update(func() { j.Plan, j.Count = p.Lines, p.Count }); p.Count == 0 {
+			return nil
+		}
+		d.update(func() { j.Stage = Planned })
+		select {
+		case <-j.confirmed:
+			return nil
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(confirmTime):
+			return errNotConfirmed
+		}
+	}
+	return Run(ctx, r)
+}
+
+func (d *Desk) update(change func()) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	change()
+}
+
+func (d *Desk) find(id string) *job {
+	if i := slices.IndexFunc(d.jobs, func(j *job) bool { return j.ID == id }); i >= 0 {
+		return d.jobs[i]
+	}
+	return nil
+}
+
+// Jobs returns the latest jobs, the newest first.
+func (d *Desk) Jobs() (jobs []Job) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, j := range slices.Backward(d.jobs) {
+		jobs = append(jobs, j.Job)
+	}
+	return jobs
+}
+
+// Await returns a job once it has left the given stages, or as it is after the timeout.
+func (d *Desk) Await(ctx context.Context, id string, timeout time.Duration, while ...Stage) (_ Job, ok bool) {
+	for deadline := time.Now().Add(timeout); ; time.Sleep(10 * time.Millisecond) {
+		jobs := d.Jobs()
+		i := slices.IndexFunc(jobs, func(j Job) bool { return j.ID == id })
+		if i < 0 {
+			return Job{}, false
+		}
+		if !slices.Contains(while, jobs[i].Stage) || ctx.Err() != nil || time.Now().After(deadline) {
+			return jobs[i], true
+		}
+	}
+}
+
+// Confirm carries out a plan. For a delete, count must be its number of messages.
+func (d *Desk) Confirm(id, user string, count int) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	switch j := d.find(id); {
+	case j == nil || j.Stage != Planned:
+		return ErrNoJob
+	case user != j.user:
+		return UsageError("a plan can be confirmed only by the user who made it")
+	case j.Verb == Delete && count != j.Count:
+		return UsageError("to delete the messages, type their number")
+	default:
+		j.Stage = Running
+		close(j.confirmed)
+		return nil
+	}
+}
+
+// Stop ends a job at any stage. What is in flight is finished, and the rest is requeued.
+func (d *Desk) Stop(id string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if j := d.find(id); j != nil {
+		j.stop()
+	}
+}
+
+// Close stops what is running, and returns when its messages are requeued.
+func (d *Desk) Close() {
+	d.mu.Lock()
+	d.closed = true
+	for _, j := range d.jobs {
+		j.stop()
+	}
+	d.mu.Unlock()
+	d.running.Wait()
+}

@@ -1,0 +1,150 @@
+package web
+
+import (
+	"crypto/subtle"
+	"errors"
+	"net/http"
+	"slices"
+
+	"github.com/headerglass/headerglass/views/actions"
+	"github.com/headerglass/headerglass/web/access"
+	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/internal/acting"
+	"github.com/headerglass/headerglass/web/internal/api"
+	"github.com/headerglass/headerglass/web/internal/params"
+)
+
+var (
+	errNoActions   = errors.New("web: actions are switched off")
+	errNotOperator = errors.New("web: this login may not take actions")
+)
+
+// operator returns who is recorded for the actions of a request, or why it may take none.
+func (s *Server) operator(r *http.Request) (user string, err error) {
+	switch {
+	case s.cfg.Actions == nil:
+		return "", errNoActions
+	case s.cfg.Guard == nil:
+		return "the page, from " + clientOf(r), nil
+	}
+	id, _ := r.Context().Value(identityKey{}).(access.Identity)
+	if user = s.cfg.Guard.User(id); user == "" || !slices.Contains(s.cfg.Operators, user) {
+		return "", errNotOperator
+	}
+	return user, nil
+}
+
+// serveActions serves the choice of messages, or with an id the plan, the progress or the result of an action.
+func (s *Server) serveActions(w http.ResponseWriter, r *http.Request) error {
+	req, err := s.params.Parse(r)
+	if err != nil {
+		return err
+	}
+	_, refused := s.operator(r)
+	if id := r.URL.Query().Get("id"); id != "" {
+		if refused != nil {
+			return refused
+		}
+		return s.serveJob(w, r, &req, id)
+	}
+	c := actions.Choice{Frame: s.frame(&req)}
+	c.Title = "Redrive, move or delete"
+	if refused != nil {
+		c.Refusal = s.failureOf(refused).Msg
+	}
+	if acting.Peeks(req.View) {
+		if err := acting.Describe(r.Context(), &req, &c); err != nil {
+			return err
+		}
+	} else {
+		c.Broker.Queue, c.Elsewhere = "", s.peekingSources()
+	}
+	return s.render(w, r, http.StatusOK, actions.ChoiceDocument(c))
+}
+
+func (s *Server) peekingSources() []string {
+	return slices.DeleteFunc(s.sources.Names(), func(name string) bool {
+		v, err := s.sources.Of(name)
+		return err != nil || !acting.Peeks(v)
+	})
+}
+
+func (s *Server) serveJob(w http.ResponseWriter, r *http.Request, req *params.Request, id string) error {
+	j, err := acting.Await(r.Context(), s.cfg.Actions, id)
+	if err != nil {
+		return actionError(err)
+	}
+	p := actions.Job{
+		Frame: s.frame(req), ID: id, Verb: string(j.Verb), Stage: string(j.Stage),
+		Plan: j.Plan, Report: j.Report.Lines, Count: j.Count, Done: j.Done,
+	}
+	p.Title, p.Reload, p.Acting = p.Verb, j.Stage == action.Planning || j.Stage == action.Running, true
+	if j.Error != "" {
+		p.Error = sentence(errors.New(j.Error))
+	}
+	if j.Verb != action.Restore && j.Report.Done > 0 {
+		p.Restorable = j.Report.ID
+	}
+	return s.render(w, r, http.StatusOK, actions.JobDocument(p))
+}
+
+// serveActionList serves the latest actions as JSON.
+func (s *Server) serveActionList(w http.ResponseWriter, r *http.Request) error {
+	if _, err := s.operator(r); err != nil {
+		return err
+	}
+	if _, err := s.params.Parse(r); err != nil {
+		return err
+	}
+	jobs := s.cfg.Actions.Jobs()
+	if id := r.URL.Query().Get("id"); id != "" {
+		j, err := acting.Await(r.Context(), s.cfg.Actions, id)
+		if err != nil {
+			return actionError(err)
+		}
+		jobs = []action.Job{j}
+	}
+	return api.WriteActions(w, s.token, jobs)
+}
+
+// serveActionStep plans, confirms, stops or restores. As secure sees to, it comes from the same origin.
+func (s *Server) serveActionStep(w http.ResponseWriter, r *http.Request) error {
+	user, err := s.operator(r)
+	if err != nil {
+		return err
+	}
+	r.Body = http.MaxBytesReader(w, r.Body, 64<<10)
+	if err := r.ParseForm(); err != nil {
+		return params.Invalid("form", "The form data is not valid.")
+	}
+	if subtle.ConstantTimeCompare([]byte(r.PostForm.Get("token")), []byte(s.token)) != 1 {
+		return errToken
+	}
+	if r.PostForm.Has("q") { // ignoring it would choose every message
+		return params.Invalid("q", "The filter belongs in the URL, not in the form.")
+	}
+	req, err := s.params.Parse(r)
+	if err != nil {
+		return err
+	}
+	j, err := acting.Step(r.Context(), s.cfg.Actions, &req, user, r.Form.Get("id"), r.PostForm)
+	if err != nil {
+		return actionError(err)
+	}
+	s.logger.Info("an action was asked for", "step", r.PostForm.Get("do"), "action", string(j.Verb), "source", j.Source, "user", user)
+	if api.Serves(s.relative(r.URL.Path)) {
+		return api.WriteActions(w, s.token, []action.Job{j})
+	}
+	http.Redirect(w, r, s.links(&req).Job(j.ID), http.StatusSeeOther)
+	return nil
+}
+
+func actionError(err error) error {
+	if wrong, ok := errors.AsType[action.UsageError](err); ok {
+		return params.Invalid("form", sentence(wrong))
+	}
+	if errors.Is(err, action.ErrBusy) || errors.Is(err, action.ErrNoJob) {
+		return &sentenceError{errPick, sentence(err)}
+	}
+	return err
+}

@@ -1,0 +1,204 @@
+package broker
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"iter"
+	"math"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/action"
+)
+
+// Router implements action.Broker: it holds queues, looks them up and sends messages to them by name. It is
+// not safe for concurrent use.
+type Router struct {
+	cfg        Config
+	dialer     *Publisher
+	management *management // nil: not asked
+	conn       *amqp.Connection
+	raw        *watched
+}
+
+// NewRouter checks cfg, of which it takes all but the source and the storage. It dials when it is first asked.
+func NewRouter(cfg Config) (*Router, error) {
+	p, err := NewPublisher(cfg, 0)
+	if err != nil {
+		return nil, err
+	}
+	r, e := &Router{cfg: cfg, dialer: p}, p.c.endpoint
+	if cfg.ManagementURL != "" {
+		if r.management, err = newManagement(cfg.ManagementURL, e.username, e.password, &http.Client{Timeout: e.dialTimeout}); err != nil {
+			return nil, &Error{Kind: KindConfig, Msg: err.Error(), Err: err}
+		}
+	}
+	return r, nil
+}
+
+// Close closes the connection, if there is one.
+func (r *Router) Close() {
+	if r.conn != nil {
+		_ = r.conn.CloseDeadline(time.Now().Add(DefaultCloseTimeout))
+		_ = r.raw.Close()
+	}
+}
+
+// onChannel runs f on a channel of its own, since a refusal closes the channel. A refusal is returned as
+// its reply code, and is not an error.
+func (r *Router) onChannel(ctx context.Context, f func(*amqp.Channel) error) (refusal int, err error) {
+	if r.conn == nil || r.conn.IsClosed() {
+		dialing, cancel, raw, e := r.dialer.dial(ctx)
+		defer cancel()
+		if e != nil {
+			return 0, e
+		}
+		if r.conn, e = r.dialer.c.open(dialing, raw, raw); e != nil {
+			_ = raw.Close()
+			return 0, e
+		}
+		r.raw = raw
+	}
+	raw := r.raw
+	defer time.AfterFunc(r.dialer.c.endpoint.dialTimeout, func() { _ = raw.Close() }).Stop()
+	ch, err := r.conn.Channel()
+	if err == nil {
+		err = f(ch)
+		_ = ch.Close()
+	}
+	if reply, ok := errors.AsType[*amqp.Error](err); ok && reply.Server && !r.conn.IsClosed() {
+		return reply.Code, nil
+	}
+	if err != nil {
+		return 0, r.dialer.c.explain(phaseRun, err, raw.seen())
+	}
+	return 0, nil
+}
+
+// Location implements action.Broker.
+func (r *Router) Location() (address, vhost string) {
+	nodes, vhost, _ := r.cfg.Location() // NewRouter has checked it
+	return strings.Join(slices.Sorted(slices.Values(nodes)), ","), vhost
+}
+
+// Exists implements action.Broker.
+func (r *Router) Exists(ctx context.Context, queue string) (bool, error) {
+	t, _, err := r.declared(ctx, queue)
+	return !t.Missing, err
+}
+
+func (r *Router) declared(ctx context.Context, queue string) (t action.Target, ready int64, err error) {
+	t = action.Target{Missing: queue == "", Room: math.MaxInt64, RoomBytes: math.MaxInt64}
+	if t.Missing { // to queue.declare, the empty name is the channel's last queue
+		return t, 0, nil
+	}
+	refusal, err := r.onChannel(ctx, func(ch *amqp.Channel) error {
+		q, err := ch.QueueDeclarePassive(queue, false, false, false, false, nil)
+		ready = int64(q.Messages)
+		return err
+	})
+	t.Missing = refusal == amqp.NotFound
+	return t, ready, err
+}
+
+// Target implements action.Broker. Only the management API tells length limits.
+func (r *Router) Target(ctx context.Context, queue string) (action.Target, error) {
+	t, ready, err := r.declared(ctx, queue)
+	if err != nil || t.Missing || r.management == nil {
+		return t, err
+	}
+	var listed struct {
+		listedQueue
+		ReadyBytes int64 `json:"message_bytes_ready"`
+	}
+	vhost := r.dialer.c.endpoint.vhost
+	if r.management.get(ctx, nil, &listed, "the queue", "queues", vhost, queue) != nil {
+		return t, nil //nolint:nilerr // the limit is unknown, which t says
+	}
+	possible := listed.possiblePolicies(r.management.policies(ctx, vhost))
+	t.LimitKnown = possible != nil
+	definitions := []object{}
+	for _, p := range possible {
+		definitions = append(definitions, p.Definition)
+	}
+	room := func(key string, used int64) int64 {
+		least := int64(math.MaxInt64)
+		for _, settings := range append(definitions, object{key: listed.Arguments["x-"+key]}) {
+			var limit int64
+			if json.Unmarshal(settings[key], &limit) == nil && listed.Type != "stream" {
+				least = min(least, max(limit-used, 0))
+			}
+		}
+		return least
+	}
+	t.Room, t.RoomBytes = room("max-length", ready), room("max-length-bytes", listed.ReadyBytes)
+	return t, nil
+}
+
+// User implements action.Broker.
+func (r *Router) User(ctx context.Context) (name string, impersonates bool) {
+	name = r.dialer.c.endpoint.username
+	var who struct {
+		Name string
+		Tags json.RawMessage // a list, or before RabbitMQ 3.9 one string
+	}
+	if r.management == nil || r.management.get(ctx, url.Values{}, &who, "the user", "whoami") != nil {
+		return name, false
+	}
+	tags := strings.FieldsFunc(string(who.Tags), func(c rune) bool { return strings.ContainsRune(`[]", `, c) })
+	return name, who.Name == name && slices.Contains(tags, "impersonator")
+}
+
+// Send implements action.Broker.
+func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq[action.Message], tell func(action.Outcome)) error {
+	cfg := r.cfg
+	if cfg.Exchange = ""; route.OwnExchange {
+		cfg.Exchange = fmt.Sprintf("headerglass.to.%.8x", sha256.Sum256([]byte(route.Owner+route.Queue)))
+		if err := r.bindOwnExchange(ctx, cfg.Exchange, route.Queue); err != nil {
+			return err
+		}
+		defer func() {
+			_, _ = r.onChannel(context.WithoutCancel(ctx), func(ch *amqp.Channel) error { return ch.ExchangeDelete(cfg.Exchange, false, false) })
+		}()
+	}
+	p, err := NewPublisher(cfg, route.Rate)
+	if err != nil {
+		return err
+	}
+	p.inFlight, p.routed = route.InFlight, true
+	p.Blocked = func(reason string) {
+		if reason != "" {
+			route.Blocked(reason)
+		}
+	}
+	fates := map[Fate]action.Fate{Confirmed: action.Confirmed, Returned: action.Refused, Refused: action.Refused, Unsent: action.Unsent}
+	return p.Publish(ctx, func(yield func(Publication) bool) {
+		messages(func(m action.Message) bool { return yield(Publication(m)) })
+	}, func(o Outcome) {
+		tell(action.Outcome{Index: o.Index, Fate: fates[o.Fate], Reason: o.Reason, Fatal: o.Fatal})
+	})
+}
+
+func (r *Router) bindOwnExchange(ctx context.Context, exchange, queue string) error {
+	refusal, err := r.onChannel(ctx, func(ch *amqp.Channel) error {
+		// A policy could give it an alternate exchange, but it is never without its binding: it is deleted with it.
+		if err := ch.ExchangeDeclare(exchange, amqp.ExchangeFanout, false, true, false, false, nil); err != nil {
+			return err
+		}
+		return ch.QueueBind(queue, "", exchange, false, nil)
+	})
+	if refusal != 0 {
+		_, _ = r.onChannel(ctx, func(ch *amqp.Channel) error { return ch.ExchangeDelete(exchange, true, false) })
+		return fmt.Errorf("%w: a queue is named like the routing key and would get a copy, and the exchange %s that avoids "+
+			"this cannot be declared and bound (reply %d)", action.ErrNoRoute, exchange, refusal)
+	}
+	return err
+}

@@ -1,0 +1,42 @@
+package api
+
+import (
+	"net/http"
+
+	"github.com/headerglass/headerglass/web/action"
+)
+
+type actionList struct {
+	Token   string      `json:"token" doc:"send it with every POST"`
+	Actions []actionJob `json:"actions" doc:"the latest of this run, the newest first; after a POST or with id, only that one"`
+}
+
+type actionJob struct {
+	ID      string   `json:"id"`
+	Source  string   `json:"source"`
+	Action  string   `json:"action" enum:"redrive,move,delete,restore"`
+	Stage   string   `json:"stage" enum:"planning,planned,running,ended"`
+	Plan    []octets `json:"plan"`
+	Count   int      `json:"count" doc:"messages in the plan"`
+	Done    int      `json:"done" doc:"messages that were acted on; while it runs, also those that failed"`
+	Failed  int      `json:"failed"`
+	Partial bool     `json:"partial"`
+	Report  []octets `json:"report"`
+	Journal *string  `json:"journal" doc:"its id in the journal"`
+	Error   *octets  `json:"error"`
+}
+
+// WriteActions sends jobs, and the token that changes them.
+func WriteActions(w http.ResponseWriter, token string, jobs []action.Job) error {
+	text := func(line string) octets { return octets(line) }
+	return Write(w, &actionList{token, convert(jobs, func(j action.Job) actionJob {
+		if j.Stage == action.Ended {
+			j.Done = j.Report.Done
+		}
+		return actionJob{
+			ID: j.ID, Source: j.Source, Action: string(j.Verb), Stage: string(j.Stage), Plan: convert(j.Plan, text),
+			Count: j.Count, Done: j.Done, Failed: j.Report.Failed, Partial: j.Report.Partial, Report: convert(j.Report.Lines, text),
+			Journal: nullIfEmpty(j.Report.ID), Error: knownText(j.Error),
+		}
+	})})
+}

@@ -1,0 +1,74 @@
+package supervisor
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/broker"
+)
+
+// Desk returns a desk for actions on the queues that are peeked at.
+func (s *Supervisor) Desk(journal string) *action.Desk {
+	return &action.Desk{Journal: journal, Borrow: s.borrow}
+}
+
+// borrow has a source requeue what it holds, so that an action can receive it.
+func (s *Supervisor) borrow(ctx context.Context, name string) (_ action.Broker, queue string, giveBack func(), err error) {
+	all := s.all()
+	i := slices.IndexFunc(all, func(m *member) bool { return m.Name == name })
+	if i < 0 || all[i].spec.Broker == nil || all[i].spec.Broker.Mode != source.Peek {
+		return nil, "", nil, errors.New("actions need a source that peeks at a queue")
+	}
+	m := all[i]
+	before := m.Status()
+	cfg := *m.spec.Broker
+	cfg.Logger, cfg.Version, cfg.Name, cfg.Hold, cfg.Scan = m.log, s.cfg.Version, "headerglass action", 0, broker.ScanWhole
+	for _, f := range before.Preflight.Findings { // also what was accepted on the page
+		if f.Accepted {
+			cfg.Accept = append(slices.Clip(cfg.Accept), f.Risk)
+		}
+	}
+	giveBack = func() {
+		// Reading again marks what has left the queue, but would cost a quorum queue's messages a delivery.
+		if before.QueueType != "quorum" && m.Status().Released {
+			_ = m.LookOn()
+		}
+	}
+	router, err := broker.NewRouter(cfg)
+	if err != nil {
+		return nil, "", nil, err
+	}
+	return router, cfg.Queue, giveBack, awaitRelease(ctx, m)
+}
+
+func awaitRelease(ctx context.Context, m *member) error {
+	timeout := time.After(time.Minute)
+	for {
+		status := m.Status()
+		if status.Released || status.Scan.Asking || status.State == source.Stopped || status.State == source.Ended {
+			return nil
+		}
+		_ = m.Peek(source.Yield)
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-timeout:
+			return errors.New("the explorer could not requeue the messages that it holds")
+		case <-time.After(20 * time.Millisecond):
+		}
+	}
+}
+
+// journalInputs returns a source for each action of a journal, or for the one that dir is.
+func journalInputs(dir string) (specs []Spec, err error) {
+	files, err := action.Originals(dir)
+	for _, id := range slices.Sorted(maps.Keys(files)) {
+		specs = append(specs, Spec{Name: id, Files: []string{files[id]}})
+	}
+	return specs, err
+}
