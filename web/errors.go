@@ -128,7 +128,7 @@ func (s *Server) statusTable() []struct {
 		{errToken, http.StatusForbidden, "This form is from an earlier run of the explorer: load the page again."},
 		{errPick, http.StatusConflict, "This cannot be opened."},
 		{pasted.ErrTooBig, http.StatusRequestEntityTooLarge,
-			remedied("This input is too large for the page", s.cfg.Remedies.Paste)},
+			remedied("This input is too large for the page, which takes 1 MiB", s.cfg.Remedies.Paste)},
 		{errNoExports, http.StatusForbidden, "Exports are disabled on this explorer."},
 		{respond.ErrOvertaken, http.StatusServiceUnavailable,
 			"Messages were evicted before they were written; try again, or ask for fewer."},

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/web/internal/params"
 )
@@ -15,8 +16,8 @@ import (
 func (s *Server) parsePage(r *http.Request) (params.Request, error) {
 	req, err := s.params.ParseAnyFilter(r)
 	values := r.URL.Query()
-	_, notAnAge := time.ParseDuration(values.Get("from"))
-	if err != nil || req.Clock != "" || !req.From.IsZero() && notAnAge != nil || !req.To.IsZero() || req.Steps {
+	_, isAge := spelled.Duration(values.Get("from"))
+	if err != nil || req.Clock != "" || !req.From.IsZero() && !isAge || !req.To.IsZero() || req.Steps {
 		return req, err
 	}
 	backlog := req.View.Backlog()

@@ -87,6 +87,8 @@ func (f *takeFlags) take(ctx context.Context, std stdio, r action.Request) error
 		return err
 	case f.All && f.Q != "", !f.All && q.Filter.MatchesAll(): // an empty --q is often an unset shell variable
 		return usageError{"choose the messages with either --q FILTER or --all"}
+	case q.Filter.NeedsContract():
+		return usageError{"--q: violates() needs a contract, which this command does not take"}
 	case !f.All:
 		r.Filter = q.Filter
 	}

@@ -19,7 +19,7 @@ func BenchmarkMove(b *testing.B) {
 	program := filepath.Join(b.TempDir(), "headerglass")
 	noError(b, exec.CommandContext(b.Context(), "go", "build", "-o", program, ".").Run()) // #nosec G204 -- a temporary file
 	q := startBenchQueues(b, rabbittest.Options{})
-	q.node.Eval(b, "application:ensure_all_started(rabbitmq_shovel).")
+	q.node.Eval(b, "rabbit:start_apps([rabbitmq_shovel]).")
 	var ours, peer time.Duration
 	var peak float64
 	for b.Loop() {

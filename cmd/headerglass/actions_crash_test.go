@@ -62,8 +62,12 @@ func TestNodeMoveLosesNothingWhenKilled(t *testing.T) {
 
 func (a *actingOn) reconnect(node *rabbittest.Node) {
 	a.url, a.management = node.URL(a.vhost), node.ManagementURL()
-	conn, err := amqp.Dial(a.url)
-	noError(a.t, err)
+	var conn *amqp.Connection
+	var err error
+	eventual(a.t, "the virtual host runs on the node", func() bool {
+		conn, err = amqp.Dial(a.url)
+		return err == nil
+	})
 	a.t.Cleanup(func() { _ = conn.Close() })
 	a.ch, err = conn.Channel()
 	noError(a.t, err)
@@ -136,7 +140,7 @@ func TestVersion4ClusterMove(t *testing.T) {
 		code, out, errs := runCLI(t, "", append(move, "--rate", "200")...)
 		said <- fmt.Sprint(code, out, errs)
 	}()
-	eventual(t, "it is under way", func() bool { return a.waitingIn(t, "target") > 50 })
+	eventual(t, "it has begun", func() bool { return a.waitingIn(t, "target") > 50 })
 	cluster.Nodes[0].Kill()
 	t.Log(<-said)
 	eventual(t, "the queue is empty", func() bool {

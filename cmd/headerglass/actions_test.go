@@ -289,7 +289,7 @@ func unwritableJournal(a *actingOn) {
 	a.expect("q", "0 1 2")
 }
 
-// during runs a slow move of 400 messages from q to target, and calls disturb once it is under way.
+// during runs a slow move of 400 messages from q to target, and calls disturb once it has begun.
 func (a *actingOn) during(disturb func()) (code int, said string) {
 	a.queue("target", nil)
 	noError(a.t, a.ch.QueueBind("q", "", "amq.fanout", false, nil))
@@ -302,7 +302,7 @@ func (a *actingOn) during(disturb func()) (code int, said string) {
 		code, said, errs = runCLI(a.t, "", a.args("move", "--queue", "q", "--all", "--to", "target", "--rate", "100", "--yes")...)
 		said += errs
 	}()
-	eventual(a.t, "it is under way", func() bool { return a.waitingIn(a.t, "target") > 10 })
+	eventual(a.t, "it has begun", func() bool { return a.waitingIn(a.t, "target") > 10 })
 	disturb()
 	<-done
 	return code, said

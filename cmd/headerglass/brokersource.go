@@ -13,6 +13,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/headerglass/headerglass/cmd/headerglass/internal/answer"
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/sources"
@@ -74,7 +75,7 @@ func (f *brokerSource) yield(kctx *kong.Context, otherSource bool) {
 
 // read passes the messages to visit in batches.
 func (f *brokerSource) read(
-	ctx context.Context, std stdio, follow bool, visit func(context.Context, sources.View) error,
+	ctx context.Context, std stdio, contract archive.Contract, follow bool, visit func(context.Context, sources.View) error,
 ) (sources.Coverage, error) {
 	if err := checkRisks(f.Accept); err != nil {
 		return sources.Coverage{}, err
@@ -90,7 +91,7 @@ func (f *brokerSource) read(
 	}
 	meter := readMeter{w: unscrubbed(std.err), terminal: isTerminal(std.err), quiet: follow, said: time.Now()}
 	defer meter.clear()
-	covered, err := answer.Reading{Config: cfg, Follow: follow, Visit: visit, Progress: meter.show}.Run(ctx)
+	covered, err := answer.Reading{Config: cfg, Contract: contract, Follow: follow, Visit: visit, Progress: meter.show}.Run(ctx)
 	return covered, asUsage(err)
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/headerglass/headerglass/fieldtable/nearest"
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/web/sources"
 	"github.com/headerglass/headerglass/web/supervisor"
 )
@@ -27,7 +28,7 @@ type config struct {
 }
 
 func (f configFile) read() (config, error) {
-	b, err := os.ReadFile(string(f))
+	b, err := spelled.ReadFile(string(f), maxSettingsMiB)
 	if err != nil {
 		return config{}, usageError{"--config: " + err.Error()}
 	}
@@ -77,6 +78,10 @@ func (f configFile) BeforeResolve(ctx *kong.Context, trace *kong.Path) error {
 		value, ok := c.top[flag.Name]
 		if !ok {
 			return nil, nil
+		}
+		switch value.(type) {
+		case int64, float64: // as on the command line, so that it is parsed and refused alike
+			return fmt.Sprint(value), nil
 		}
 		return value, nil
 	}))

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/base64"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -11,7 +12,10 @@ import (
 	"unicode"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web"
 )
 
 // maxDecodeInput bounds what decode reads into memory, in bytes. A field table lives in one frame,
@@ -21,7 +25,7 @@ const maxDecodeInput = 64 << 20
 type decodeCmd struct {
 	Dialect string `default:"lenient" help:"Dialect of the type tags: ${enum}."                                                                            enum:"${dialects}"`
 	Format  string `default:"text"    help:"Output format: text or json."                                                                                             enum:"text,json"`
-	Input   string `default:"auto"    help:"Input encoding: auto, hex, base64 or binary. auto reads hex digits and white space as hex, and anything else as binary." enum:"auto,hex,base64,binary"`
+	Input   string `default:"auto"    help:"Input encoding: auto, hex, base64 or binary. auto recognizes hex, hexdumps, base64 and a whole content header." enum:"auto,hex,base64,binary"`
 	File    string `default:"-"       help:"File to read, or - for standard input."                                                                                                                                                                              arg:"" optional:""`
 }
 
@@ -43,6 +47,12 @@ func (c *decodeCmd) Run(std stdio) error {
 	encoded, err := parseInput(raw, c.Input)
 	if err != nil {
 		return usageError{err.Error()}
+	}
+	if h := wire.ViewContentHeader(encoded); c.Input == "auto" && bytes.HasPrefix(encoded, []byte{0, wire.ClassBasic, 0, 0}) && h.Valid() == nil {
+		var ok bool
+		if encoded, ok = h.HeaderTable(); !ok {
+			return usageError{"the input is a content header without the headers property"}
+		}
 	}
 	t := fieldtable.View(encoded, d)
 	var dst []byte
@@ -101,11 +111,17 @@ func readInput(file string, stdin io.Reader) ([]byte, error) {
 
 // parseInput turns what was given into the bytes of the table.
 func parseInput(raw []byte, form string) ([]byte, error) {
-	if form == "auto" {
-		form = "binary"
-		if isHex(raw) {
+	if text, err := spelled.Text(raw); err == nil && form != "binary" && (form != "auto" || isHex(text)) {
+		if raw = text; form == "auto" {
 			form = "hex"
 		}
+	}
+	if form == "auto" {
+		data, ok := web.ParseBytes(raw)
+		if !ok {
+			return nil, errors.New("the input is an export or a capture, not one table: read it with query or replay")
+		}
+		return data, nil
 	}
 	switch form {
 	case "hex":

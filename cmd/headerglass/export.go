@@ -64,7 +64,7 @@ func (c *exportCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) erro
 	if err != nil {
 		return err
 	}
-	if err := c.vacant(); err != nil {
+	if err := cmp.Or(c.useContract(std, q.Filter), c.vacant()); err != nil {
 		return err
 	}
 	outliveClosedPipe()
@@ -92,7 +92,7 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 			}
 			return file.Write(m)
 		}}
-		if covered, err = c.read(ctx, std, endless, a.Add); err != nil {
+		if covered, err = c.read(ctx, std, c.contract, endless, a.Add); err != nil {
 			return err
 		}
 		return file.Close()
@@ -115,7 +115,7 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 	if f.Most > 0 {
 		most = f.Most
 	}
-	view := set.View()
+	view, truncated := set.View(), 0
 	over, err := view.Newest(ctx, q.Filter, q.Request(), most)
 	if err != nil {
 		return err
@@ -133,7 +133,9 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 		}
 		n := 0
 		if err := view.Each(ctx, q.Filter, q.Request(), over, nil, func(m archive.Message) error {
-			n++
+			if n++; uint64(len(m.Body())) < m.BodySize() && !m.BodyRedacted() {
+				truncated++
+			}
 			bar.add()
 			return file.Write(m)
 		}); err != nil {
@@ -150,7 +152,10 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 	if selected.More {
 		what = "the newest " + what + " (the limit of this format)"
 	}
-	c.wrote(std, what)
+	if c.wrote(std, what); truncated > 0 && !f.Columns {
+		_, _ = fmt.Fprintf(std.err, "headerglass: warning: %s only a part of the body: the source has no more, or --body-limit is too low\n",
+			plural.Of(truncated, "message")+plural.Verb(truncated, " has", " have"))
+	}
 	return nil
 }
 

@@ -10,6 +10,8 @@ import (
 	"slices"
 
 	"github.com/headerglass/headerglass/cmd/headerglass/internal/answer"
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/sources"
 	"github.com/headerglass/headerglass/web/supervisor"
 )
@@ -18,6 +20,21 @@ import (
 type inputFlags struct {
 	Memory    byteSize `default:"1GiB"  placeholder:"SIZE" help:"Memory limit for the messages of each input file (${default})."`
 	BodyLimit byteSize `default:"16MiB" placeholder:"SIZE" help:"Bytes to read of each body in a file or history (${default})."`
+	Contract  []string `placeholder:"FILE" help:"AsyncAPI document or JSON Schema for the filter violates(). Repeatable." type:"existingfile"`
+
+	contract archive.Contract
+}
+
+// useContract loads the contract if the filter needs one.
+func (f *inputFlags) useContract(std stdio, filter *query.Filter) (err error) {
+	switch {
+	case !filter.NeedsContract():
+		return nil
+	case len(f.Contract) == 0:
+		return usageError{"--q: violates() needs --contract FILE"}
+	}
+	f.contract, err = loadContract(f.Contract, slog.New(slog.NewTextHandler(std.err, nil)))
+	return err
 }
 
 // open reads files and opens histories; "-" is standard input. A damaged file is not read in part. end
@@ -29,7 +46,7 @@ func (f *inputFlags) open(ctx context.Context, std stdio, paths []string) (set *
 	}
 	log := slog.New(slog.NewTextHandler(std.err, nil))
 	cfg := supervisorConfig(f.Memory, std, log)
-	cfg.Unshared, cfg.BodyLimit = true, int(f.BodyLimit)
+	cfg.Unshared, cfg.BodyLimit, cfg.Contract = true, int(f.BodyLimit), f.contract
 	sup := supervisor.New(cfg)
 	end = func() {
 		sup.Close()

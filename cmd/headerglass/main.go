@@ -24,9 +24,11 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"reflect"
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 	_ "time/tzdata" // time zones are asked for by name, also where the system has no list of them
 	"unicode"
 	"unicode/utf8"
@@ -222,7 +224,8 @@ func newParser(c any, options ...kong.Option) (*kong.Kong, error) {
 		"history_size":         byteSize(history.DefaultMaxBytes).String(),
 		"history_age":          fmt.Sprint(history.DefaultMaxAge.Hours()/24, "d"),
 	}
-	return kong.New(c, append(options, kong.Name("headerglass"), vars)...)
+	return kong.New(c, append(options, kong.Name("headerglass"), vars,
+		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(decodeDuration)))...)
 }
 
 // onlyText refuses arguments and variables that are not UTF-8: taken as text they would name

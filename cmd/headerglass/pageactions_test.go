@@ -63,6 +63,7 @@ func TestNodeActionsOnThePage(t *testing.T) {
 	do(t, user.ctx, "type the count", chromedp.SendKeys(`input[name=count]`, "2"))
 	user.hit("Delete 2 messages")
 	user.reads(".ask", "2 messages deleted.")
+	do(t, user.ctx, "leave", chromedp.Navigate("about:blank"))
 	end()
 	if left := a.take("dlq", 41, false); string(left[0].Body) != "77" || string(left[1].Body) != "0" {
 		t.Errorf("%s, %s", left[0].Body, left[1].Body)
@@ -137,7 +138,13 @@ func TestNodeActionsNeedAnOperator(t *testing.T) {
 func TestDemoRedrivesAFailureGroup(t *testing.T) {
 	site, end := startPicking(t, "demo", "--rate", "1")
 	defer end()
-	sourcesWhen(t, site, "the backlog is read", func(s checkedSource) bool { return s.Name == "orders.dlq" && s.Stored > 300 })
+	eventual(t, "the backlog is read", func() bool {
+		n := getJSON[struct {
+			Count    int
+			Coverage struct{ Complete bool }
+		}](t, site+"/s/orders.dlq/api/count")
+		return n.Count > 800 && n.Coverage.Complete
+	})
 	user := visit(t, site)
 	user.open("/s/orders.dlq/failures")
 	user.reads("tbody", "card expired")
@@ -149,4 +156,5 @@ func TestDemoRedrivesAFailureGroup(t *testing.T) {
 	if report := eval[string](t, user.ctx, `document.querySelector("main").innerText`); strings.Contains(report, "failed,") || strings.Contains(report, "Not found") {
 		t.Error(report)
 	}
+	do(t, user.ctx, "leave", chromedp.Navigate("about:blank"))
 }

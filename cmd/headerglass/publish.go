@@ -82,6 +82,7 @@ type parcel struct {
 	method wire.Method
 	// A message whose body was redacted cannot be sent, so redacted is false for it.
 	redacted, bodyRedacted bool
+	reconstructed          bool
 }
 
 func (p parcel) String() string {
@@ -198,6 +199,7 @@ func (c *publishCmd) readFile(ctx context.Context, std stdio, name string) ([]pa
 			Publication: broker.Publication{RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), Body: m.Body()},
 			file:        name, number: len(parcels) + 1, method: m.Method(),
 			redacted: m.Redacted() && !m.BodyRedacted(), bodyRedacted: m.BodyRedacted(),
+			reconstructed: string(m.ConsumerTag()) == wire.ReconstructedTag,
 		})
 	}
 	notes := file.Report.Notes()

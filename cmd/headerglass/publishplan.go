@@ -32,6 +32,9 @@ func (c *publishCmd) plan(parcels []parcel, notes []string, publisher *broker.Pu
 		case p.redacted:
 			texts = append(texts, c.redactedCaveat())
 		}
+		if p.reconstructed {
+			texts = append(texts, "reconstructed from another tool's JSON, so the types of their headers are guesses")
+		}
 		for _, text := range texts {
 			if counts[text]++; counts[text] == 1 {
 				caveats = append(caveats, text)

@@ -29,7 +29,7 @@ type queryCmd struct {
 	From  moment   `group:"Selection:" placeholder:"TIME" help:"Only messages with a $$time at or after this, such as '2026-12-25 14:05' or 15m."`
 	To    moment   `group:"Selection:" placeholder:"TIME" help:"Only messages with a $$time before this." env:"-"`
 	Cols  []string `group:"Selection:" placeholder:"PATHS" help:"Columns: header paths, $$properties and body fields, comma-separated."`
-	Sort  []string `group:"Selection:" placeholder:"PATHS" help:"Sort keys, comma-separated, each with an optional :desc. By default the oldest message comes first."`
+	Sort  []string `group:"Selection:" placeholder:"PATHS" help:"Sort keys, comma-separated, each with an optional :desc. By default the oldest message comes first." env:"-"`
 	Limit int      `group:"Selection:" placeholder:"N" help:"Print at most N messages, values or groups."`
 
 	Count    bool   `group:"Answer:" xor:"answer" help:"Print the number of matching messages."`
@@ -116,6 +116,11 @@ func (c *queryCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error
 	if err != nil {
 		return err
 	}
+	if c.Server == "" {
+		if err := c.useContract(std, question.Filter); err != nil {
+			return err
+		}
+	}
 	outliveClosedPipe()
 	var spool answer.Spool
 	out := bufio.NewWriterSize(std.out, 64<<10)
@@ -161,7 +166,7 @@ func (c *queryCmd) ask(
 		}
 		return server.Ask(ctx, a)
 	case c.named() > 0:
-		return c.read(ctx, std, c.Follow, func(ctx context.Context, v sources.View) error {
+		return c.read(ctx, std, c.contract, c.Follow, func(ctx context.Context, v sources.View) error {
 			return cmp.Or(a.Add(ctx, v), flush())
 		})
 	}

@@ -11,7 +11,14 @@ import (
 )
 
 // isPattern reports whether the name of a queue is a pattern for several.
-func isPattern(queue string) bool { return strings.ContainsAny(queue, "*?") }
+func isPattern(queue string) bool {
+	return strings.ContainsAny(strings.NewReplacer(`\*`, "", `\?`, "").Replace(queue), "*?")
+}
+
+// literalName returns the queue that a name which is not a pattern stands for: events.\* is events.*.
+func literalName(queue string) string {
+	return strings.NewReplacer(`\*`, "*", `\?`, "?").Replace(queue)
+}
 
 // matching finds queues by a pattern of their names.
 func (c *sourceFlags) matching(pattern string) supervisor.Spec {

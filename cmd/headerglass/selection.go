@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -20,12 +21,9 @@ func (m *moment) UnmarshalText(text []byte) error {
 		m.at = time.Now().Add(-time.Duration(ago))
 		return nil
 	}
-	spelled := strings.Replace(string(text), " ", "T", 1)
-	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04Z07:00", "2006-01-02T15:04:05", "2006-01-02T15:04", time.DateOnly} {
-		if at, err := time.ParseInLocation(layout, spelled, time.Local); err == nil {
-			m.at = at
-			return nil
-		}
+	var ok bool
+	if m.at, ok = spelled.Time(string(text), time.Local); ok {
+		return nil
 	}
 	return fmt.Errorf("%q is not a valid time: use a value such as '2026-12-25 14:05', 15m or 7d", text)
 }

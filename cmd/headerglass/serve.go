@@ -29,7 +29,7 @@ type sourceFlags struct {
 
 // namedFlags name what is read.
 type namedFlags struct {
-	Queue            []string `placeholder:"NAME" help:"Queue to read, or a pattern with * and ? such as orders.*, which needs --management and also finds queues created later. Repeatable." sep:"none"`
+	Queue            []string `placeholder:"NAME" help:"Queue to read, or a pattern with * and ? such as orders.*, which needs --management and also finds queues created later. A backslash before * or ? makes it a part of the name. Repeatable." sep:"none"`
 	Exchange         []string `placeholder:"NAME" help:"Exchange to copy messages from, through a temporary queue. Repeatable." sep:"none"`
 	Binding          []string `placeholder:"KEY" help:"Binding key for --exchange (by default #, which matches everything on a topic exchange). Repeatable." sep:"none"`
 	Stream           []string `placeholder:"NAME" help:"Stream to read, starting at --offset. Repeatable." sep:"none"`
@@ -136,7 +136,7 @@ func (c *sourceFlags) readings() (list []supervisor.Spec) {
 		if isPattern(q) {
 			list = append(list, c.matching(q))
 		} else {
-			list = append(list, c.ofQueue(q))
+			list = append(list, c.ofQueue(literalName(q)))
 		}
 	}
 	for _, q := range streams {
@@ -146,7 +146,7 @@ func (c *sourceFlags) readings() (list []supervisor.Spec) {
 		case isPattern(q):
 			list = append(list, c.matching(q))
 		default:
-			list = append(list, c.ofStream(q))
+			list = append(list, c.ofStream(literalName(q)))
 		}
 	}
 	for _, e := range c.Exchange {

@@ -6,6 +6,7 @@ import (
 	"os"
 	"runtime/debug"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/web/capture"
 	"github.com/headerglass/headerglass/web/contract"
 	"github.com/headerglass/headerglass/web/supervisor"
@@ -34,10 +35,8 @@ func (f *explorerFlags) supervisor(std stdio, log *slog.Logger) (_ *supervisor.S
 	if cfg.Dialect, err = f.dialect(); err != nil {
 		return nil, err
 	}
-	if len(f.Contract) > 0 {
-		if cfg.Contract, err = contract.Load(f.Contract...); err != nil {
-			return nil, usageError{"--contract: " + err.Error()}
-		}
+	if cfg.Contract, err = loadContract(f.Contract, log); err != nil {
+		return nil, err
 	}
 	if os.Getenv("GOMEMLIMIT") == "" {
 		// Evicted segments are most of this process's garbage. A limit near its allowance has them
@@ -46,4 +45,19 @@ func (f *explorerFlags) supervisor(std stdio, log *slog.Logger) (_ *supervisor.S
 		debug.SetMemoryLimit(int64(f.Memory)*115/100 + 24<<20 + f.budget())
 	}
 	return supervisor.New(cfg), nil
+}
+
+// loadContract returns nil if no file is named.
+func loadContract(files []string, log *slog.Logger) (archive.Contract, error) {
+	if len(files) == 0 {
+		return nil, nil
+	}
+	agreed, err := contract.Load(files...)
+	if err != nil {
+		return nil, usageError{"--contract: " + err.Error()}
+	}
+	for _, note := range agreed.Notes() {
+		log.Info("contract: " + note)
+	}
+	return agreed, nil
 }

@@ -4,12 +4,16 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"math"
-	"os"
+	"reflect"
+	"regexp"
 	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 )
 
 // byteSize is a flag value such as 256MiB, 64kB or 1048576, in bytes.
@@ -24,6 +28,9 @@ func (b byteSize) String() string {
 // of 1024.
 func (b *byteSize) UnmarshalText(text []byte) error {
 	n, err := humanize.ParseBytes(string(text))
+	if ambiguous := regexp.MustCompile(`,(\d{0,2}|\d{4,})(\D|$)`); ambiguous.Match(text) { // 1,5G is not 15 GB
+		return fmt.Errorf("%q is not a valid size: write a fraction with a point, such as 1.5GiB", text)
+	}
 	if err != nil || n > 1<<62 {
 		return fmt.Errorf("%q is not a valid size: use a value such as 256MiB", text)
 	}
@@ -34,19 +41,32 @@ func (b *byteSize) UnmarshalText(text []byte) error {
 // age is a flag value such as 30d, 1.5d or 12h30m.
 type age time.Duration
 
-// UnmarshalText reads a number of days of 24 hours, or what [time.ParseDuration] reads.
+// UnmarshalText reads a duration that is not negative.
 func (a *age) UnmarshalText(text []byte) error {
-	spelled, times := string(text), time.Duration(1)
-	if strings.TrimLeft(spelled, "0123456789.") == "d" {
-		spelled, times = strings.TrimSuffix(spelled, "d")+"h", 24
-	}
-	d, err := time.ParseDuration(spelled)
-	if err != nil || d < 0 || d > math.MaxInt64/times {
+	d, ok := spelled.Duration(string(text))
+	if !ok || d < 0 {
 		return fmt.Errorf("%q is not a valid age: use a value such as 30d or 12h", text)
 	}
-	*a = age(d * times)
+	*a = age(d)
 	return nil
 }
+
+// decodeDuration reads every flag that is a time.Duration.
+func decodeDuration(ctx *kong.DecodeContext, target reflect.Value) error {
+	token, err := ctx.Scan.PopValue("duration")
+	if err != nil {
+		return err
+	}
+	d, ok := spelled.Duration(fmt.Sprint(token.Value))
+	if !ok {
+		return fmt.Errorf("%q is not a valid duration: use a number with a unit, such as 90s, 15m or 7d", fmt.Sprint(token.Value))
+	}
+	target.SetInt(int64(d))
+	return nil
+}
+
+// maxSettingsMiB limits a config file, a file of views, and a secret in a file.
+const maxSettingsMiB = 4
 
 // secret is a flag value that must never be shown. Given as @FILE it is read from that file, so
 // that it stands neither in the process list nor in the environment.
@@ -60,15 +80,15 @@ func (s secret) String() string {
 	return "(hidden)"
 }
 
-// UnmarshalText takes the value itself, or with a leading @ the name of the file that holds it; one
-// line end after it is dropped.
+// UnmarshalText takes the value itself, or with a leading @ the name of the file that holds it; line
+// ends and blank lines after it are dropped.
 func (s *secret) UnmarshalText(text []byte) error {
 	file, isFile := strings.CutPrefix(string(text), "@")
 	if !isFile {
 		s.value = string(text)
 		return nil
 	}
-	raw, err := os.ReadFile(file)
+	raw, err := spelled.ReadFile(file, maxSettingsMiB)
 	if err != nil {
 		if e, ok := errors.AsType[*fs.PathError](err); ok {
 			err = e.Err // the name may be a password that begins with @
@@ -76,6 +96,6 @@ func (s *secret) UnmarshalText(text []byte) error {
 		return fmt.Errorf("a value that begins with @ names a file, and this file cannot be read: %w; "+
 			"put a secret that itself begins with @ into a file", err)
 	}
-	s.value = strings.TrimSuffix(strings.TrimSuffix(string(raw), "\n"), "\r")
+	s.value = regexp.MustCompile(`\r$|\n\s*$`).ReplaceAllString(string(raw), "")
 	return nil
 }

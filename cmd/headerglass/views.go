@@ -6,12 +6,12 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/BurntSushi/toml"
 
 	"github.com/headerglass/headerglass/fieldtable/nearest"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/web"
 	"github.com/headerglass/headerglass/web/sources"
@@ -40,7 +40,11 @@ func readViews(file string, shown []sources.Source, growing bool) (list []web.Vi
 		return usageError{fmt.Sprintf("--views %s: %s%v", file, where, err)}
 	}
 	var read struct{ View []namedView }
-	meta, err := toml.DecodeFile(file, &read)
+	text, err := spelled.ReadFile(file, maxSettingsMiB)
+	if err != nil {
+		return nil, wrong("", err)
+	}
+	meta, err := toml.Decode(string(text), &read)
 	if err != nil {
 		return nil, wrong("", err)
 	}
@@ -86,7 +90,7 @@ func (n namedView) view(shown []sources.Source, growing bool) (v web.View, err e
 		return v, fmt.Errorf("its %s is too long", bad[0])
 	}
 	if n.Time != "" {
-		if v.Last, err = time.ParseDuration(n.Time); err != nil || v.Last <= 0 {
+		if v.Last, _ = spelled.Duration(n.Time); v.Last <= 0 {
 			return v, fmt.Errorf("time %q is not a valid age: use a value such as 15m or 24h", n.Time)
 		}
 	}

@@ -69,7 +69,7 @@ func TestWorkers(t *testing.T) {
 		sourcesWhen(t, site, "3 are stored", func(s checkedSource) bool { return s.Stored == 3 })
 		groups := getJSON[struct{ Groups []cause }](t, site+"/api/failures").Groups
 		if len(groups) != 1 || groups[0] != tc.cause {
-			t.Errorf("%s: %+v", tc.queue, groups)
+			t.Errorf("%s: %+v in %.3000s", tc.queue, groups, get(t, site+"/api/messages/1", 200))
 		}
 		type named struct{ Publishers []string }
 		for _, g := range getJSON[struct{ Groups []named }](t, site+"/api/failures").Groups {

@@ -84,6 +84,9 @@ func (l *lexer) next() (token, *Error) {
 	case '=', '<', '>', '!':
 		return l.operator()
 	}
+	if t, ok := l.curlyText(); ok {
+		return t, nil
+	}
 	end := l.pos
 	for end < len(l.src) {
 		r, n := utf8.DecodeRuneInString(l.src[end:])
@@ -99,6 +102,23 @@ func (l *lexer) next() (token, *Error) {
 		return l.take(tokPunct, 1, "+"), nil
 	}
 	return token{}, l.unexpected()
+}
+
+// curlyText reads a text or a name in the quotes that chats and word processors put in place of ' and ".
+func (l *lexer) curlyText() (t token, ok bool) {
+	open, n := utf8.DecodeRuneInString(l.src[l.pos:])
+	kind, closing := tokText, "’‘"
+	if strings.ContainsRune("“”„", open) {
+		kind, closing = tokName, "”“"
+	} else if !strings.ContainsRune("‘’‚", open) {
+		return t, false
+	}
+	inner := l.src[l.pos+n:]
+	end := strings.IndexAny(inner, closing)
+	if end < 0 {
+		return t, false
+	}
+	return l.take(kind, n+end+len("”"), inner[:end]), true
 }
 
 // skip passes white space and comments: -- with a space or the line's end after it, and /* … */.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 )
 
 type literalKind uint8
@@ -116,20 +117,7 @@ func octal(s string) bool {
 
 // parseTime reads RFC 3339; the zone (then UTC), the seconds and the time of day
 // may be left out.
-func parseTime(s string) (time.Time, bool) {
-	if len(s) < len(time.DateOnly) || s[4] != '-' {
-		return time.Time{}, false
-	}
-	for _, layout := range [...]string{
-		time.RFC3339Nano, "2006-01-02T15:04:05", "2006-01-02T15:04Z07:00", "2006-01-02T15:04",
-		"2006-01-02 15:04:05Z07:00", time.DateTime, "2006-01-02 15:04", time.DateOnly,
-	} {
-		if t, err := time.Parse(layout, s); err == nil {
-			return t, true
-		}
-	}
-	return time.Time{}, false
-}
+func parseTime(s string) (time.Time, bool) { return spelled.Time(s, time.UTC) }
 
 // constant is the literal as one side of a calculation.
 func (l *literal) constant() (*constant, *Error) {

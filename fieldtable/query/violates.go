@@ -26,3 +26,17 @@ func (contractCheck) shape(*shapeView) truths { return anyTruth }
 
 func (contractCheck) cost() cost               { return costWalk }
 func (contractCheck) append(dst []byte) []byte { return append(dst, "violates()"...) }
+
+// NeedsContract reports whether the filter has violates().
+func (q *Filter) NeedsContract() bool {
+	for l, name := (lexer{src: q.String()}), false; ; {
+		t, err := l.next()
+		switch {
+		case err != nil || t.kind == tokEnd:
+			return false
+		case name && t.kind == tokPunct && t.text == "(":
+			return true
+		}
+		name = t.kind == tokWord && t.text == "violates"
+	}
+}

@@ -36,3 +36,7 @@ func MethodByName(name string) Method {
 	}
 	return Deliver
 }
+
+// ReconstructedTag is the consumer tag of a message that was rebuilt from another tool's JSON, so that its
+// wire types are guesses. As a consumer tag, the mark survives an export.
+const ReconstructedTag = "headerglass: reconstructed"

@@ -97,7 +97,7 @@ func ChoiceDocument(c Choice) templ.Component {
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}
-					templ_7745c5c3_Err = text(c.Filter).Render(ctx, templ_7745c5c3_Buffer)
+					templ_7745c5c3_Err = kit.Visible([]byte(c.Filter)).Render(ctx, templ_7745c5c3_Buffer)
 					if templ_7745c5c3_Err != nil {
 						return templ_7745c5c3_Err
 					}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 )
 
 // Pages is a set of pages that take a parameter.
@@ -125,7 +126,7 @@ var parameters = [...]Parameter{
 		Name: "from", Meaning: "received at or after this time, or no longer ago than 15m or 1h",
 		Pages: onLists | OnFeed | onFiles | OnKinds | OnViews | OnFailures,
 		read: func(s *State, v string) bool {
-			if ago, err := time.ParseDuration(v); err == nil && ago > 0 {
+			if ago, _ := spelled.Duration(v); ago > 0 {
 				s.Ago = ago
 				return true
 			}
@@ -385,15 +386,11 @@ func readZone(s *State, v string) bool {
 }
 
 func readMoment(t *time.Time, v string, zone *time.Location) bool {
-	for _, layout := range []string{
-		time.RFC3339Nano, "2006-01-02T15:04:05.999999999", "2006-01-02T15:04", "2006-01-02",
-	} {
-		if read, err := time.ParseInLocation(layout, v, zone); err == nil {
-			*t = read.UTC()
-			return true
-		}
+	read, ok := spelled.Time(v, zone)
+	if ok {
+		*t = read.UTC()
 	}
-	return false
+	return ok
 }
 
 func moment(t time.Time) string {

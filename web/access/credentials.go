@@ -11,7 +11,6 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"os"
 	"runtime"
 	"strings"
 	"sync"
@@ -19,6 +18,8 @@ import (
 	"time"
 
 	"golang.org/x/crypto/bcrypt"
+
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 )
 
 const (
@@ -144,14 +145,7 @@ func (h *hasher) addToken(c *credentials, line string) error {
 // eachLine calls f for every line that is neither empty nor a comment; a file
 // without one is an error. Errors name the line, never what it says.
 func eachLine(name string, f func(line string) error) error {
-	info, err := os.Stat(name)
-	if err != nil {
-		return err
-	}
-	if info.Size() > maxCredentialsBytes {
-		return fmt.Errorf("%s is larger than %d bytes", name, maxCredentialsBytes)
-	}
-	raw, err := os.ReadFile(name)
+	raw, err := spelled.ReadFile(name, maxCredentialsBytes>>20)
 	if err != nil {
 		return err
 	}

@@ -30,9 +30,13 @@ func newManagement(raw, username, password string, client *http.Client) (*manage
 		m.password, _ = u.User.Password()
 	}
 	u.User, u.RawQuery, u.Fragment = nil, "", ""
+	u.Path, u.RawPath = withoutAPI(u.Path), withoutAPI(u.RawPath)
 	m.base = u
 	return m, nil
 }
+
+// withoutAPI removes /api, which is in the URLs that people copy, and which get adds.
+func withoutAPI(path string) string { return strings.TrimSuffix(strings.TrimSuffix(path, "/"), "/api") }
 
 // get asks for a path below /api, of which each part is escaped, and reads the answer. missing is
 // the sentence for what is not there. Errors are plain sentences without credentials.

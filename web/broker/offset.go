@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 )
 
 // offset is where a stream is read from: one of the fields.
@@ -32,15 +34,10 @@ func parseOffset(s string) (offset, error) {
 		}
 		return offset{number: n, isNumber: true}, nil
 	}
-	if t, err := time.Parse(time.RFC3339, s); err == nil {
+	if t, ok := spelled.Time(s, time.Local); ok {
 		return offset{at: t}, nil
 	}
-	if days, ok := strings.CutSuffix(s, "d"); ok {
-		if n, err := strconv.ParseUint(days, 10, 15); err == nil {
-			return offset{age: time.Duration(n) * 24 * time.Hour}, nil
-		}
-	}
-	if d, err := time.ParseDuration(s); err == nil && d > 0 {
+	if d, ok := spelled.Duration(s); ok && (d > 0 || strings.HasSuffix(s, "d")) {
 		return offset{age: d}, nil
 	}
 	return offset{}, fmt.Errorf(

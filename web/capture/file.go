@@ -3,8 +3,10 @@ package capture
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -12,13 +14,17 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/klauspost/compress/zstd"
+	"golang.org/x/text/encoding/unicode"
+
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 )
 
 // Format is the kind of a file.
 type Format uint8
 
-// The formats that can be read. Each but Zip and Parquet may be compressed with gzip.
+// The formats that can be read. Each but Zip and Parquet may be compressed with gzip or zstd.
 const (
 	JSONL   Format = iota + 1 // the explorer's export: typed JSON, a message a line
 	Zip                       // the explorer's export: a folder for each message
@@ -83,11 +89,12 @@ func (e *Error) Unwrap() error { return e.Err }
 
 // File is an open file of a known format.
 type File struct {
-	name   string
-	format Format
-	close  func() error
-	in     io.Reader // what is inside of gzip
-	pipe   *os.File  // what cannot be read twice; nil: a file
+	name       string
+	format     Format
+	compressed bool
+	close      func() error
+	in         io.Reader // what is inside of gzip
+	pipe       *os.File  // what cannot be read twice; nil: a file
 
 	// Zip and Parquet are read from their end.
 	at   *counted
@@ -157,14 +164,18 @@ func New(name string, r io.ReaderAt, size int64) (*File, error) {
 
 func (f *File) recognize(r io.Reader) error {
 	in, head, err := peek(r)
-	if err == nil && bytes.HasPrefix(head, []byte("\x1f\x8b")) {
-		var unzipped io.Reader
-		if unzipped, err = gzip.NewReader(in); err == nil {
-			in, head, err = peek(unzipped)
+	if unpack := decompressor(head); err == nil && unpack != nil {
+		var unpacked io.Reader
+		if unpacked, err = unpack(in); err == nil {
+			in, head, err = peek(unpacked)
 		}
-		if formatOf(head).fromEnd() {
-			return ErrFormat
+		if f.compressed = true; formatOf(head).fromEnd() {
+			return errCompressed
 		}
+	}
+	if order := spelled.ByteOrder(head); err == nil && order != nil {
+		text := unicode.UTF16(order == binary.LittleEndian, unicode.UseBOM)
+		in, head, err = peek(text.NewDecoder().Reader(in))
 	}
 	if err != nil {
 		return err
@@ -178,6 +189,25 @@ func (f *File) recognize(r io.Reader) error {
 	}
 	return nil
 }
+
+var errCompressed = fmt.Errorf("%w: zip and Parquet are read from their end, so decompress the file first", ErrFormat)
+
+// decompressor returns what unpacks a file that begins like this, or nil.
+func decompressor(head []byte) func(io.Reader) (io.Reader, error) {
+	switch {
+	case bytes.HasPrefix(head, []byte("\x1f\x8b")):
+		return func(r io.Reader) (io.Reader, error) { return gzip.NewReader(r) }
+	case bytes.HasPrefix(head, []byte("\x28\xb5\x2f\xfd")):
+		return func(r io.Reader) (io.Reader, error) {
+			// With one decoder it starts no goroutine, so it needs no Close.
+			return zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(128<<20))
+		}
+	}
+	return nil
+}
+
+// Compressed reports whether the file is compressed as a whole.
+func (f *File) Compressed() bool { return f.compressed }
 
 // peek looks at the first bytes of r. The end of r is no error.
 func peek(r io.Reader) (in *bufio.Reader, head []byte, err error) {
@@ -204,7 +234,12 @@ func formatOf(head []byte) Format {
 			return format
 		}
 	}
-	if bytes.HasPrefix(bytes.TrimLeft(bytes.TrimPrefix(head, []byte(byteOrderMark)), " \t\r\n"), []byte("{")) {
+	const space = " \t\r\n"
+	text := bytes.TrimLeft(bytes.TrimPrefix(head, []byte(byteOrderMark)), space)
+	if items, isArray := bytes.CutPrefix(text, []byte("[")); isArray {
+		text = bytes.TrimLeft(items, space)
+	}
+	if bytes.HasPrefix(text, []byte("{")) {
 		return JSONL
 	}
 	return 0
@@ -228,6 +263,16 @@ type Config struct {
 	// BodyLimit is how many octets of a body to read; the archive may keep less. 0 or negative:
 	// none.
 	BodyLimit int
+	// Series, if set, is shared by captures that are read one after the other into the same archive.
+	Series *Series
+}
+
+// Series carries the TCP streams of one capture over to the next, so that a message on the seam between
+// two files of a rotation is read whole.
+type Series struct {
+	// Continued says that the next file goes on where the one being read ends.
+	Continued bool
+	flows     *flows
 }
 
 // Read puts the file's messages into the archive, in the order of the file, and counts them. It is
@@ -253,9 +298,15 @@ func (f *File) Read(ctx context.Context, cfg Config) (Report, error) {
 		err = readRows(ctx, f.at, f.size, &s)
 		report = s.Report
 	default:
-		flows := newFlows(s)
-		err = readPackets(ctx, f.in, f.format, flows)
-		report = flows.Report
+		series := cmp.Or(cfg.Series, new(Series))
+		flows := cmp.Or(series.flows, newFlows(s))
+		if err = readPackets(ctx, f.in, f.format, flows); err == nil && series.Continued {
+			series.flows = flows
+		} else {
+			flows.finish()
+			series.flows = nil
+		}
+		report, flows.Report = flows.Report, Report{}
 	}
 	if ctx.Err() != nil && errors.Is(err, os.ErrDeadlineExceeded) {
 		return report, ctx.Err()

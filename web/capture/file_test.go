@@ -77,12 +77,12 @@ func reverse16(b []byte) { b[0], b[1], b[2], b[3] = b[2], b[3], b[0], b[1] }
 func TestFilesThatCannotBeOpened(t *testing.T) {
 	dir := t.TempDir()
 	for name, content := range map[string][]byte{
-		"text":             []byte("hello"),
-		"white space":      []byte(strings.Repeat(" ", 2000)),
-		"gzip of text":     gzipped(t, []byte("hello")),
-		"gzip of a zip":    gzipped(t, zipOf(t)),
-		"gzip of gzip":     gzipped(t, gzipped(t, []byte(line(0, "")))),
-		"an array of JSON": []byte("[{}]"),
+		"text":                []byte("hello"),
+		"white space":         []byte(strings.Repeat(" ", 2000)),
+		"gzip of text":        gzipped(t, []byte("hello")),
+		"gzip of a zip":       gzipped(t, zipOf(t)),
+		"gzip of gzip":        gzipped(t, gzipped(t, []byte(line(0, "")))),
+		"an array of numbers": []byte("[1]"),
 	} {
 		path := filepath.Join(dir, name)
 		if err := os.WriteFile(path, content, 0o600); err != nil {

@@ -2,12 +2,15 @@ package capture
 
 import (
 	"archive/zip"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"path"
+	"slices"
+	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
 	"github.com/headerglass/headerglass/fieldtable/wire"
@@ -40,6 +43,33 @@ var (
 // folder is a message in an export.zip.
 type folder struct{ message, header, body *zip.File }
 
+// sortFolders restores the order of an export that was zipped again. The names have each source's sequence
+// numbers with leading zeros. Messages of different sources keep their places among each other.
+func sortFolders(all []*folder) {
+	places := map[string][]int{}
+	for i, d := range all {
+		if d.header != nil {
+			source := strings.TrimRight(path.Dir(entryName(d.header)), "0123456789")
+			places[source] = append(places[source], i)
+		}
+	}
+	for _, at := range places {
+		sorted := make([]*folder, len(at))
+		for i, place := range at {
+			sorted[i] = all[place]
+		}
+		slices.SortStableFunc(sorted, func(a, b *folder) int {
+			return cmp.Or(cmp.Compare(len(a.header.Name), len(b.header.Name)), cmp.Compare(a.header.Name, b.header.Name))
+		})
+		for i, place := range at {
+			all[place] = sorted[i]
+		}
+	}
+}
+
+// entryName has slashes, also if Windows PowerShell wrote the zip.
+func entryName(f *zip.File) string { return strings.ReplaceAll(f.Name, `\`, "/") }
+
 // readFolders reads an export.zip. Only messages that have a content-header.bin count.
 func readFolders(ctx context.Context, r io.ReaderAt, size int64, s *streams) error {
 	limited := &directoryReader{r: r, left: maxDirectory}
@@ -52,14 +82,14 @@ func readFolders(ctx context.Context, r io.ReaderAt, size int64, s *streams) err
 	byName := make(map[string]*folder)
 	var inOrder []*folder
 	for _, f := range z.File {
-		name := path.Dir(f.Name)
+		name := path.Dir(entryName(f))
 		d := byName[name]
 		if d == nil {
 			d = &folder{}
 			byName[name] = d
 			inOrder = append(inOrder, d)
 		}
-		switch path.Base(f.Name) {
+		switch path.Base(entryName(f)) {
 		case MessageJSON:
 			d.message = f
 		case ContentHeaderBin:
@@ -68,6 +98,7 @@ func readFolders(ctx context.Context, r io.ReaderAt, size int64, s *streams) err
 			d.body = f
 		}
 	}
+	sortFolders(inOrder)
 	left := size * maxInflation
 	found := false
 	for _, d := range inOrder {

@@ -34,6 +34,9 @@ func checkReceived(t time.Time) error {
 // readLines reads an export.jsonl.
 func readLines(ctx context.Context, r io.Reader, s *streams) error {
 	in := bufio.NewReaderSize(r, readBuffer)
+	if head, _ := in.Peek(peeked); isLaidOut(head) {
+		return readValues(ctx, in, s)
+	}
 	var line []byte
 	for n := 1; ; n++ {
 		if err := ctx.Err(); err != nil {
@@ -64,7 +67,13 @@ func readLines(ctx context.Context, r io.Reader, s *streams) error {
 
 func (s *streams) line(text []byte) error {
 	var e typedjson.Message
-	if err := json.Unmarshal(text, &e); err != nil {
+	err := json.Unmarshal(text, &e)
+	if e.ContentHeader == nil {
+		if ok, err := s.dump(text); ok {
+			return err
+		}
+	}
+	if err != nil {
 		return err
 	}
 	if e.ContentHeader == nil {

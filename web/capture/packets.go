@@ -30,7 +30,6 @@ type packetSource func() ([]byte, gopacket.CaptureInfo, pcapgo.NgPacketOptions, 
 
 // readPackets reads a pcap or pcapng file into f.
 func readPackets(ctx context.Context, r io.Reader, format Format, f *flows) error {
-	defer f.finish()
 	if format == Pcapng {
 		r = &interfaceLimit{r: r}
 	}

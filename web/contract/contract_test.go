@@ -162,8 +162,8 @@ func TestBadDocuments(t *testing.T) {
 		{"no object", "[1, 2]", "it is not an object"},
 		{"no headers", "asyncapi: 3.0.0\nchannels: {}", "none of its messages has a headers schema"},
 		{"no schema", "asyncapi: 3.0.0\ncomponents: {messages: {a: {headers: {type: 7}}}}", "#/components/messages/a/headers"},
-		{"elsewhere", `{"$ref": "http://example.org/schema.json"}`, "refers to another document"},
-		{"a circle", "asyncapi: 3.0.0\ncomponents: {messages: {a: {$ref: '#/components/messages/a'}}}", "none of its messages"},
+		{"elsewhere", `{"$ref": "http://example.org/schema.json"}`, "never a URL"},
+		{"a circle", "asyncapi: 3.0.0\ncomponents: {messages: {a: {$ref: '#/components/messages/a'}}}", "in a circle"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			_, err := load(t, tt.document)

@@ -165,7 +165,10 @@ func next(columns []*column, there []want) (r Row, err error) {
 		}
 	}
 	if r.BodySize > math.MaxInt64 { // it is not there
-		r.BodySize = uint64(len(r.Body))
+		r.BodySize = 0
+		if h := wire.ViewContentHeader(r.ContentHeader); h.ClassID() == wire.ClassBasic {
+			r.BodySize = min(h.BodySize(), math.MaxInt64)
+		}
 	}
 	r.BodySize = max(r.BodySize, uint64(len(r.Body)))
 	return r, nil

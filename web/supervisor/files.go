@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -22,6 +23,7 @@ type fileReader struct {
 	files   []*capture.File
 	archive *archive.Archive
 	alone   bool
+	series  capture.Series
 	status  atomic.Pointer[source.Status]
 }
 
@@ -71,7 +73,10 @@ func (r *fileReader) readFile(ctx context.Context, f *capture.File) (capture.Rep
 	if r.cfg.Progress != nil {
 		defer r.cfg.Progress(f)()
 	}
-	return f.Read(ctx, capture.Config{Archive: r.archive, BodyLimit: max(r.cfg.BodyLimit, 0)})
+	next, stem := slices.Index(r.files, f)+1, rotationOf(f.Name())
+	r.series.Continued = stem != "" && next < len(r.files) && rotationOf(r.files[next].Name()) == stem &&
+		r.files[next].Name() != f.Name() && r.files[next].Format() == f.Format()
+	return f.Read(ctx, capture.Config{Archive: r.archive, BodyLimit: max(r.cfg.BodyLimit, 0), Series: &r.series})
 }
 
 func logNotes(log *slog.Logger, name string, report capture.Report) {

@@ -120,7 +120,7 @@ func Inputs(paths []string) ([]Spec, error) {
 			continue
 		}
 		if info, err := os.Stat(path); err != nil || !info.IsDir() {
-			files = append(files, Spec{Files: []string{path}})
+			files = addFile(files, path)
 			continue
 		}
 		if history.Is(path) {
@@ -142,9 +142,17 @@ func Inputs(paths []string) ([]Spec, error) {
 				stored = append(stored, Spec{Stored: dir})
 			}
 		}
-		if len(stored) == before {
-			return nil, specErrorf("the directory %s contains no history", path)
+		if len(stored) > before {
+			continue
 		}
+		lake, err := parquetInputs(path)
+		if err != nil {
+			return nil, &SpecError{err}
+		}
+		if len(lake) == 0 {
+			return nil, specErrorf("the directory %s contains no history, journal or Parquet file", path)
+		}
+		files = append(files, lake...)
 	}
 	return append(stored, files...), nil
 }

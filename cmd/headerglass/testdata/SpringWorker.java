@@ -17,7 +17,7 @@ public class SpringWorker {
         var connections = new CachingConnectionFactory(new java.net.URI(args[0]));
         var template = new RabbitTemplate(connections);
         var handled = new CountDownLatch(3);
-        var republish = new RepublishMessageRecoverer(template, "", "invoices.dlq");
+        var republish = new RepublishMessageRecoverer(template, "", "invoices.dlq").includeStackTrace(true);
         var container = new SimpleMessageListenerContainer(connections);
         container.setQueueNames("invoices");
         container.setAdviceChain(RetryInterceptorBuilder.stateless().maxRetries(0).recoverer((message, cause) -> {

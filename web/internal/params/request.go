@@ -187,6 +187,10 @@ func (r *Request) compile() (err error) {
 		}
 		r.FilterErr = invalid.Err
 	}
+	if r.FilterErr == nil && r.Query.Filter.NeedsContract() && r.View.Kept() > 0 && !r.View.Agreed() {
+		at := max(strings.Index(strings.ToLower(r.Q), "violates"), 0)
+		r.Query.Filter, r.FilterErr = nil, &query.Error{Offset: at, Msg: "This needs a contract: start headerglass with --contract FILE"}
+	}
 	for i, column := range r.Query.Columns {
 		if slices.ContainsFunc(r.Query.Columns[:i], func(o *query.Operand) bool { return o.String() == column.String() }) {
 			return Invalid("cols", "A column is named twice.")

@@ -141,5 +141,5 @@ func TableFits(data []byte) bool {
 // whole: of a compressed one little would say how much is in it.
 func IsCapture(data []byte) bool {
 	f, err := capture.New("", bytes.NewReader(data), int64(len(data)))
-	return err == nil && f.Format() != 0 && !bytes.HasPrefix(data, []byte("\x1f\x8b"))
+	return err == nil && f.Format() != 0 && !f.Compressed()
 }

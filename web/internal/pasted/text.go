@@ -1,12 +1,14 @@
 package pasted
 
 import (
+	"bytes"
 	"encoding/base64"
 	"encoding/hex"
 	"regexp"
 	"strconv"
 	"strings"
 
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/web/capture"
 )
 
@@ -70,16 +72,22 @@ func FromBase64(text string) ([]byte, error) {
 	return b, nil
 }
 
-// fromFile takes a file that holds hex or a hexdump as its bytes, and any other as it is.
+// FileBytes returns the bytes that a file stands for.
+func FileBytes(file []byte) []byte {
+	data, _ := fromFile(file)
+	return data
+}
+
+// fromFile takes a file that holds hex, a hexdump or base64 as its bytes, and any other as it is.
 func fromFile(b []byte) (data []byte, how string) {
 	if IsCapture(b) {
 		return b, readExport
 	}
-	if decoded, ok := fromDump(string(b)); ok {
-		return decoded, readDump
-	}
-	if decoded, err := FromHex(string(b)); err == nil {
-		return decoded, Hex
+	// An encoded table begins with a zero byte, so it is never taken for one of these.
+	if text, err := spelled.Text(b); err == nil && len(bytes.TrimSpace(text)) > 0 {
+		if decoded, how, err := fromText(string(text)); err == nil {
+			return decoded, how
+		}
 	}
 	return b, Unspecified
 }

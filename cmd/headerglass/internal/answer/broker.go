@@ -18,7 +18,8 @@ import (
 
 // Reading reads a queue, a stream or an exchange of a broker, and keeps only one batch of messages.
 type Reading struct {
-	Config broker.Config
+	Config   broker.Config
+	Contract archive.Contract // may be nil
 	// Follow goes on with arrivals until the context ends.
 	Follow bool
 	// Visit gets each batch, with whole bodies. Its error ends the reading.
@@ -40,6 +41,7 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	b := &batcher{stop: stop, origin: archive.Origin{Source: sources.Name(cmp.Or(r.Config.Queue, r.Config.Exchange)), Queue: r.Config.Queue}}
+	b.origin.Contract = r.Contract
 	// What has arrived is answered after an interrupt too.
 	b.visit = func(v sources.View) error { return r.Visit(context.WithoutCancel(ctx), v) }
 	cfg := r.Config

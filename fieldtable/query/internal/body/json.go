@@ -76,6 +76,13 @@ func (s *search) check(err error) bool {
 	return !s.done
 }
 
+// skip passes over the next value. ReadValue does that in place and in one loop, where SkipValue reads
+// token by token.
+func (s *search) skip() {
+	_, err := s.d.tokens.ReadValue()
+	s.check(err)
+}
+
 // descend searches the next value. With consume set it reads all of that value, because more follows that
 // is searched too.
 func (s *search) descend(path []Step, consume bool) {
@@ -92,7 +99,7 @@ func (s *search) descend(path []Step, consume bool) {
 	}
 	if kind := tokens.PeekKind(); kind != open {
 		if consume || kind == 0 {
-			s.check(tokens.SkipValue())
+			s.skip()
 		}
 		return
 	}
@@ -106,7 +113,7 @@ func (s *search) descend(path []Step, consume bool) {
 		switch {
 		case s.done:
 		case !wanted:
-			s.check(tokens.SkipValue())
+			s.skip()
 		case step.Index != Each && !consume:
 			s.descend(path[1:], false)
 			return

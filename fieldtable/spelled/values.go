@@ -1,0 +1,46 @@
+package spelled
+
+import (
+	"math"
+	"strings"
+	"time"
+)
+
+// Duration reads what [time.ParseDuration] does, after an optional number of days of 24 hours: 90s, 7d,
+// 1.5d or 1d12h. A number other than 0 needs a unit.
+func Duration(text string) (_ time.Duration, ok bool) {
+	number, rest, hasDays := strings.Cut(text, "d")
+	if !hasDays {
+		d, err := time.ParseDuration(text)
+		return d, err == nil
+	}
+	hours, err := time.ParseDuration(number + "h")
+	if err != nil || strings.Trim(number, "0123456789.") != "" || hours > math.MaxInt64/24 {
+		return 0, false
+	}
+	var more time.Duration
+	if rest != "" {
+		more, err = time.ParseDuration(rest)
+	}
+	if sum := 24*hours + more; err == nil && sum >= 24*hours { // it is neither negative nor an overflow
+		return sum, true
+	}
+	return 0, false
+}
+
+// Time reads RFC 3339, also with a space for the T, and without its seconds, its zone or its time of day.
+func Time(text string, zone *time.Location) (_ time.Time, ok bool) {
+	const date = len(time.DateOnly)
+	if len(text) < date || text[4] != '-' {
+		return time.Time{}, false
+	}
+	if len(text) > date && text[date] == ' ' {
+		text = text[:date] + "T" + text[date+1:]
+	}
+	for _, layout := range [...]string{time.RFC3339Nano, "2006-01-02T15:04:05", "2006-01-02T15:04Z07:00", "2006-01-02T15:04", time.DateOnly} {
+		if t, err := time.ParseInLocation(layout, text, zone); err == nil {
+			return t, true
+		}
+	}
+	return time.Time{}, false
+}

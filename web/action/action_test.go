@@ -1,0 +1,168 @@
+package action
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"iter"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+// fakeBroker has one queue of bodies. It can lose acknowledgements at a chosen moment, which a real broker
+// does only by chance.
+type fakeBroker struct {
+	queue, sent []string
+	redelivered bool
+	losesAcks   bool
+	beforeAck   func()
+	acked       []uint64
+}
+
+func (*fakeBroker) Location() (string, string)                   { return "broker:5672", "/" }
+func (*fakeBroker) User(context.Context) (string, bool)          { return "guest", false }
+func (*fakeBroker) Exists(context.Context, string) (bool, error) { return false, nil }
+func (*fakeBroker) Close()                                       {}
+func (*fakeBroker) Status() source.Status                        { return source.Status{} }
+func (*fakeBroker) Target(context.Context, string) (Target, error) {
+	return Target{Room: math.MaxInt64, RoomBytes: math.MaxInt64, LimitKnown: true}, nil
+}
+
+func delivery(body string) wire.Delivery {
+	size := uint64(len(body))
+	return wire.Delivery{RoutingKey: []byte("key"), Header: wire.AppendContentHeaderPayload(nil, size), BodySize: size}
+}
+
+func (b *fakeBroker) Hold(ctx context.Context, _ string, w Writer, use func(context.Context, Held) error) error {
+	for i, body := range b.queue {
+		d := delivery(body)
+		d.DeliveryTag, d.Redelivered = uint64(i+1), b.redelivered
+		w.Begin(&d, time.Now())
+		w.Body([]byte(body))
+		w.Commit()
+	}
+	err := use(ctx, b)
+	tag := uint64(0)
+	b.queue = slices.DeleteFunc(b.queue, func(string) bool { tag++; return !b.losesAcks && slices.Contains(b.acked, tag) })
+	b.redelivered, b.acked = true, nil
+	return err
+}
+
+func (b *fakeBroker) Ack(tags []uint64) error {
+	if b.beforeAck != nil {
+		b.beforeAck()
+	}
+	b.acked = append(b.acked, tags...)
+	return nil
+}
+
+func (b *fakeBroker) Sync() error {
+	if b.losesAcks {
+		return errors.New("the connection was lost")
+	}
+	return nil
+}
+
+func (b *fakeBroker) Send(_ context.Context, _ Route, messages iter.Seq[Message], tell func(Outcome)) error {
+	i := 0
+	for m := range messages {
+		b.sent = append(b.sent, string(m.Body))
+		tell(Outcome{Index: i, Fate: Confirmed})
+		i++
+	}
+	return nil
+}
+
+func (b *fakeBroker) run(t *testing.T, journal string, r Request) (Report, error) {
+	r.Broker, r.Queue, r.Journal, r.User = b, "dlq", journal, "ann"
+	r.Confirm = func(context.Context, *Plan) error { return nil }
+	return Run(t.Context(), r)
+}
+
+func TestRun_GoesOnWithoutPublishingWhatWasConfirmed(t *testing.T) {
+	b, journal := &fakeBroker{queue: []string{"a", "twin", "twin", "b", "c"}, losesAcks: true}, t.TempDir()
+	move := Request{Verb: Move, To: "target", Limit: 4}
+	if _, err := b.run(t, journal, move); err == nil {
+		t.Fatal("the lost connection is not reported")
+	}
+	b.losesAcks, move.Limit = false, 0
+	report, err := b.run(t, journal, move)
+	if got := strings.Join(b.sent, " "); err != nil || got != "a twin twin b twin twin c" || len(b.queue) != 0 {
+		t.Errorf("sent %s, left %q, %v", got, b.queue, err)
+	}
+	if said := strings.Join(report.Lines, "\n"); !strings.Contains(said, "may have published these too: #2, #3") {
+		t.Error(said)
+	}
+	b.sent = nil
+	if _, err := b.run(t, journal, Request{Verb: Restore, ID: "last"}); err != nil || len(b.sent) != 7 {
+		t.Errorf("restored %q, %v", b.sent, err)
+	}
+}
+
+func TestRun_TheJournalIsAheadOfEveryAck(t *testing.T) {
+	b, journal := &fakeBroker{queue: []string{"a", "b"}}, t.TempDir()
+	b.beforeAck = func() {
+		r, err := Find(journal, "last")
+		if done, _, _ := Counts(journal, r.ID); err != nil || done != 2 {
+			t.Errorf("%d are in the journal, %v", done, err)
+		}
+	}
+	if report, err := b.run(t, journal, Request{Verb: Delete}); err != nil || report.Done != 2 {
+		t.Errorf("%+v, %v", report, err)
+	}
+}
+
+func TestChosen_RefusesWhatATruncatedCopyCannotTellApart(t *testing.T) {
+	shown := inbox{config: archive.Config{BodyLimit: 4}}
+	m, err := shown.put(delivery("same-2"), time.Now(), []byte("same-2"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	chosen := NewChosen(shown.archive)
+	chosen.Add(m)
+	b := &fakeBroker{queue: []string{"same-1", "same-2"}}
+	if report, err := b.run(t, t.TempDir(), Request{Verb: Delete, Chosen: chosen}); err != nil || report.Failed != 1 || len(b.queue) != 2 {
+		t.Errorf("%+v, left %q, %v", report, b.queue, err)
+	}
+}
+
+var writeJournal = flag.String("write-journal", "", "write a journal of the current format to this directory")
+
+// Every later release must restore what this format has stored.
+func TestJournal_Format1IsRestored(t *testing.T) {
+	if *writeJournal != "" {
+		_, _ = (&fakeBroker{queue: []string{"a", "b"}}).run(t, *writeJournal, Request{Verb: Delete})
+	}
+	copied := func(file, old, new string) string {
+		journal := t.TempDir()
+		if err := os.CopyFS(journal, os.DirFS("testdata/journal-1")); err != nil {
+			t.Fatal(err)
+		}
+		names, _ := filepath.Glob(filepath.Join(journal, "*", file))
+		text, err := os.ReadFile(names[0])
+		if err != nil || os.WriteFile(names[0], []byte(strings.Replace(string(text), old, new, 1)), 0o600) != nil { // #nosec G703 -- a temporary file
+			t.Fatal("cannot change", file)
+		}
+		return journal
+	}
+	for want, journal := range map[string]string{
+		"a b":           copied(statesFile, "2 done.\n", "2 done.\n1 rest"),
+		"is damaged":    copied(originalsFile, `"Yg=="`, `"Yw=="`),
+		"newer version": copied(recordFile, `"format": 1`, `"format": 2`),
+	} {
+		b := new(fakeBroker)
+		_, err := b.run(t, journal, Request{Verb: Restore, ID: "last"})
+		if got := strings.Join(b.sent, " "); err == nil && got != want || err != nil && (got != "" || !strings.Contains(err.Error(), want)) {
+			t.Errorf("sent %q, %v, want %s", got, err, want)
+		}
+	}
+}

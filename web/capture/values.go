@@ -1,0 +1,54 @@
+package capture
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+)
+
+// isLaidOut reports whether JSON that begins like this is an array, or has objects of several lines.
+func isLaidOut(head []byte) bool {
+	text := bytes.TrimSpace(bytes.TrimPrefix(head, []byte(byteOrderMark)))
+	first, _, more := bytes.Cut(text, []byte("\n"))
+	return bytes.HasPrefix(text, []byte("[")) || more && string(bytes.TrimSpace(first)) == "{"
+}
+
+// readValues reads messages that follow each other in any layout, or are the items of arrays.
+func readValues(ctx context.Context, in *bufio.Reader, s *streams) error {
+	skipped := 0
+	if head, _ := in.Peek(len(byteOrderMark)); string(head) == byteOrderMark {
+		skipped, _ = in.Discard(len(byteOrderMark))
+	}
+	head, _ := in.Peek(peeked)
+	inArrays := bytes.HasPrefix(bytes.TrimSpace(head), []byte("["))
+	limited := &io.LimitedReader{R: in, N: maxLine}
+	values := json.NewDecoder(limited)
+	for open := false; ctx.Err() == nil; limited.N = maxLine {
+		var err error
+		at := values.InputOffset()
+		if inArrays && (!open || !values.More()) {
+			_, err = values.Token() // a bracket
+			open = open != (err == nil)
+		} else {
+			var text json.RawMessage
+			if err = values.Decode(&text); err == nil {
+				err = s.line(text)
+			}
+		}
+		switch {
+		case err != nil && limited.N == 0:
+			err = errLineLength
+		case errors.Is(err, io.EOF) && !open:
+			return nil
+		case errors.Is(err, io.EOF):
+			err = io.ErrUnexpectedEOF
+		}
+		if err != nil {
+			return &Error{Offset: at + int64(skipped), Err: err}
+		}
+	}
+	return ctx.Err()
+}
