@@ -80,7 +80,7 @@ func TestNodeMoveGoesOnAfterItsBrokerWhenKilled(t *testing.T) {
 
 	a := startActing(t, node)
 	noError(t, a.ch.Confirm(false)) // so that the broker syncs what the test publishes
-	code, said := a.during(node.Kill)
+	code, said := a.during("100", node.Kill)
 	if code != exitFailed {
 		t.Errorf("exit code %d: %s", code, said)
 	}
@@ -90,7 +90,7 @@ func TestNodeMoveGoesOnAfterItsBrokerWhenKilled(t *testing.T) {
 	a.account(400, 100, "target")
 
 	a = startActing(t, node)
-	code, said = a.during(func() { node.Eval(t, "vm_memory_monitor:set_vm_memory_high_watermark(0.0000001).") })
+	code, said = a.during("10", func() { node.Eval(t, "vm_memory_monitor:set_vm_memory_high_watermark(0.0000001).") })
 	if code != exitIncomplete || !strings.Contains(said, "blocked publishing") {
 		t.Errorf("exit code %d: %s", code, said)
 	}

@@ -289,8 +289,8 @@ func unwritableJournal(a *actingOn) {
 	a.expect("q", "0 1 2")
 }
 
-// during runs a slow move of 400 messages from q to target, and calls disturb once it has begun.
-func (a *actingOn) during(disturb func()) (code int, said string) {
+// during moves 400 messages from q to target at a rate, and calls disturb once it has begun.
+func (a *actingOn) during(rate string, disturb func()) (code int, said string) {
 	a.queue("target", nil)
 	noError(a.t, a.ch.QueueBind("q", "", "amq.fanout", false, nil))
 	a.put("amq.fanout", "key", 0, 400)
@@ -299,7 +299,7 @@ func (a *actingOn) during(disturb func()) (code int, said string) {
 	go func() {
 		defer close(done)
 		var errs string
-		code, said, errs = runCLI(a.t, "", a.args("move", "--queue", "q", "--all", "--to", "target", "--rate", "100", "--yes")...)
+		code, said, errs = runCLI(a.t, "", a.args("move", "--queue", "q", "--all", "--to", "target", "--rate", rate, "--yes")...)
 		said += errs
 	}()
 	eventual(a.t, "it has begun", func() bool { return a.waitingIn(a.t, "target") > 10 })
@@ -309,7 +309,7 @@ func (a *actingOn) during(disturb func()) (code int, said string) {
 }
 
 func targetDeletedMidway(a *actingOn) {
-	code, said := a.during(func() {
+	code, said := a.during("100", func() {
 		_, err := a.ch.QueueDelete("target", false, false, false)
 		noError(a.t, err)
 	})
@@ -321,7 +321,7 @@ func targetDeletedMidway(a *actingOn) {
 }
 
 func twoOperators(a *actingOn) {
-	code, said := a.during(func() {
+	code, said := a.during("100", func() {
 		a.put("", "q", 400, 410)
 		a.untilWaiting(a.t, "q", 10)
 		a.act(exitOK, "move", "--queue|q|--all|--to|target", "10 messages moved.")
@@ -335,7 +335,7 @@ func twoOperators(a *actingOn) {
 }
 
 func connectionsAreCut(a *actingOn) {
-	code, said := a.during(func() {
+	code, said := a.during("10", func() {
 		a.node.Eval(a.t, `[rabbit_networking:close_connection(C, "cut") || C <- rabbit_networking:connections(),
 			string:find(io_lib:format("~p", [rabbit_networking:connection_info(C, [client_properties])]), "headerglass move") =/= nomatch].`)
 	})
