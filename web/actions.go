@@ -53,11 +53,12 @@ func (s *Server) serveActions(w http.ResponseWriter, r *http.Request) error {
 		c.Refusal = s.failureOf(refused).Msg
 	}
 	if acting.Peeks(req.View) {
+		c.Queue = c.Broker.Name
 		if err := acting.Describe(r.Context(), &req, &c); err != nil {
 			return err
 		}
 	} else {
-		c.Broker.Queue, c.Elsewhere = "", s.peekingSources()
+		c.Elsewhere = s.peekingSources()
 	}
 	return s.render(w, r, http.StatusOK, actions.ChoiceDocument(c))
 }

@@ -61,7 +61,7 @@ func ChoiceDocument(c Choice) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			if c.Broker.Queue == "" {
+			if c.Queue == "" {
 				templ_7745c5c3_Err = elsewhere(c).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
@@ -84,7 +84,7 @@ func ChoiceDocument(c Choice) templ.Component {
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				templ_7745c5c3_Err = text(c.Broker.Queue).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = text(c.Queue).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

@@ -11,6 +11,8 @@ import (
 // Choice is the page on which messages and an action are chosen.
 type Choice struct {
 	shell.Frame
+	// Queue is empty unless the list is of one source that peeks.
+	Queue string
 	// Filter is that of the list, with its time range. Matches counts its messages, and Rows are the newest.
 	Filter  string
 	Matches uint64
@@ -44,7 +46,7 @@ func (c *Choice) command(verb, more string) string {
 	if c.Filter != "" {
 		which = "--q " + snippet.ShellWord(c.Filter)
 	}
-	return "headerglass " + verb + ` --amqp "$AMQP_URL" --queue ` + snippet.ShellWord(c.Broker.Queue) + " " + which + more
+	return "headerglass " + verb + ` --amqp "$AMQP_URL" --queue ` + snippet.ShellWord(c.Queue) + " " + which + more
 }
 
 func capital(verb string) string { return strings.ToUpper(verb[:1]) + verb[1:] }
