@@ -336,8 +336,10 @@ func twoOperators(a *actingOn) {
 
 func connectionsAreCut(a *actingOn) {
 	code, said := a.during("10", func() {
-		a.node.Eval(a.t, `[rabbit_networking:close_connection(C, "cut") || C <- rabbit_networking:connections(),
-			string:find(io_lib:format("~p", [rabbit_networking:connection_info(C, [client_properties])]), "headerglass move") =/= nomatch].`)
+		// The command closes its second connection when it loses the first, so either call can find it gone.
+		a.node.Eval(a.t, `[catch rabbit_networking:close_connection(C, "cut") || C <- rabbit_networking:connections(),
+			Info <- [catch rabbit_networking:connection_info(C, [client_properties])],
+			string:find(io_lib:format("~p", [Info]), "headerglass move") =/= nomatch].`)
 	})
 	if code != exitFailed {
 		a.t.Errorf("exit code %d: %s", code, said)
