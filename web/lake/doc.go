@@ -22,6 +22,6 @@
 // A file may hold anything. Reading needs five columns: received, exchange, routing_key,
 // content_header and body; redelivered, body_size, method and redacted are read where they are.
 // Without redacted, the column headers tells which headers were redacted. Others are not looked at.
-// The pages are decoded here, since what is claimed in them must not decide how much memory is
-// taken. See https://parquet.apache.org/docs/file-format/ for the format.
+// The library decodes the pages, after their headers have been checked: what they claim must not
+// decide how much memory is taken. See https://parquet.apache.org/docs/file-format/ for the format.
 package lake

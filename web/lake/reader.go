@@ -2,12 +2,20 @@ package lake
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"math"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
+
+	"github.com/parquet-go/parquet-go"
+	"github.com/parquet-go/parquet-go/format"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/wire"
@@ -26,98 +34,65 @@ type Row struct {
 	// Removed is what redaction removed, as [archive.Writer.BeginRedacted] takes it.
 	Removed []archive.Span
 	Method  wire.Method // Deliver where the file does not say
+	// Reconstructed says that the message came from another tool's JSON; see [wire.ReconstructedTag].
+	Reconstructed bool
 
 	marked bool // the row has a value in the column redacted
 }
 
-// want is a column that is read.
-type want struct {
-	name string
-	what string // that its values are
-	may  bool   // be missing
-	fits func(leaf) bool
+// wanted is a column that is read.
+type wanted struct {
+	name     string
+	what     string // its values must be
+	required bool
+	fits     func(parquet.Type) bool
+	take     func(*Row, parquet.Type, parquet.Value) error
+
+	column    *parquet.Column // nil: partition has the value for all rows
+	partition parquet.Value
 }
 
-// wants are the columns that are read, in the order of the fields of Row that take them.
-func wants() []want {
-	octets := func(l leaf) bool { return l.physical == physicalByteArray }
-	return []want{
-		{colReceived, "times", false, func(l leaf) bool {
-			return l.physical == physicalInt64 && l.unit != noUnit || l.physical == physicalInt96
-		}},
-		{colExchange, "text", false, octets},
-		{colRoutingKey, "text", false, octets},
-		{colRedelivered, "true or false", true, func(l leaf) bool { return l.physical == physicalBoolean }},
-		{colBodySize, "64-bit integers", true, func(l leaf) bool { return l.physical == physicalInt64 }},
-		{colContentHeader, "bytes", false, octets},
-		{colBody, "bytes", false, octets},
-		{colRedacted, "text", true, octets},
-		{colMethod, "text", true, octets},
+func wantedColumns() []wanted {
+	kind := func(kinds ...parquet.Kind) func(parquet.Type) bool {
+		return func(t parquet.Type) bool { return slices.Contains(kinds, t.Kind()) }
 	}
-}
-
-// rowsBetween is after how many rows the context is asked.
-const rowsBetween = 1024
-
-// Read calls each for every row of a file, in order. bodyLimit is how long a body may be. The error
-// is that of ctx or of each, or one plain line that says what is wrong with the file.
-func Read(ctx context.Context, r io.ReaderAt, size int64, bodyLimit int, each func(Row) error) error {
-	m, err := readMetadata(r, size)
-	if err != nil {
-		return err
+	octetsOf := func(name, what string, required bool, set func(*Row, []byte)) wanted {
+		return wanted{name: name, what: what, required: required, fits: kind(parquet.ByteArray),
+			take: func(r *Row, _ parquet.Type, v parquet.Value) error {
+				if !v.IsNull() {
+					set(r, append([]byte{}, v.ByteArray()...))
+				} else if name == colContentHeader {
+					return errNoHeader
+				}
+				return nil
+			}}
 	}
-	var leaves []leaf
-	var there []want
-	for _, w := range wants() {
-		l, ok := m.leaf(w.name)
-		added := w.name == colRedacted || w.name == colMethod // older files may use the name otherwise
-		switch {
-		case !ok && w.may, ok && added && (l.children > 0 || l.repetition > 1 || !w.fits(l)):
-			continue
-		case !ok:
-			return fmt.Errorf("the column %s is missing: messages are rebuilt from received, exchange, routing_key, "+
-				"content_header and body", w.name)
-		case l.children > 0 || l.repetition > 1 || !w.fits(l):
-			return fmt.Errorf("the column %s is of another type: its values must be %s", w.name, w.what)
-		}
-		leaves, there = append(leaves, l), append(there, w)
+	return []wanted{
+		{name: colReceived, what: "times", required: true, take: takeReceived,
+			fits: func(t parquet.Type) bool { return t.Kind() == parquet.Int96 || timeUnit(t) != 0 }},
+		octetsOf(colExchange, "text", true, func(r *Row, b []byte) { r.Exchange = octets(string(b)) }),
+		octetsOf(colRoutingKey, "text", true, func(r *Row, b []byte) { r.RoutingKey = octets(string(b)) }),
+		{name: colRedelivered, what: "true or false", fits: kind(parquet.Boolean),
+			take: func(r *Row, _ parquet.Type, v parquet.Value) error {
+				r.Redelivered = v.String() == "true" // text in the name of a partition
+				return nil
+			}},
+		{name: colBodySize, what: "integers", fits: kind(parquet.Int64, parquet.Int32),
+			take: func(r *Row, _ parquet.Type, v parquet.Value) error {
+				if n, err := strconv.ParseUint(v.String(), 10, 64); err == nil {
+					r.BodySize = n
+				}
+				return nil
+			}},
+		octetsOf(colContentHeader, "bytes", true, func(r *Row, b []byte) { r.ContentHeader = b }),
+		octetsOf(colBody, "bytes", true, func(r *Row, b []byte) { r.Body = b }),
+		octetsOf(colRedacted, "text", false, func(r *Row, b []byte) {
+			r.Removed, r.marked = redacted.Marks(b).Spans(r.ContentHeader), true
+		}),
+		octetsOf(colMethod, "text", false, func(r *Row, b []byte) {
+			r.Method, r.Reconstructed = wire.MethodByName(string(b)), string(b) == reconstructedMethod
+		}),
 	}
-	u := &unpacker{most: maxPage + max(bodyLimit, 0)}
-	defer u.close()
-	done, left := int64(0), size*maxInflation
-	for _, g := range m.groups {
-		columns := make([]*column, len(leaves))
-		for i, l := range leaves {
-			if l.at >= len(g.chunks) {
-				return errMetadata
-			}
-			if columns[i], err = newColumn(l, g.chunks[l.at], r, size, u); err != nil {
-				return err
-			}
-		}
-		unmarked := newPlaceholders(&m, g, r, size, u)
-		for i := range g.rows {
-			if done%rowsBetween == 0 && ctx.Err() != nil {
-				return ctx.Err()
-			}
-			done++
-			row, err := next(columns, there)
-			if err != nil {
-				return fmt.Errorf("row %d: %w", done, err)
-			}
-			left -= int64(len(row.ContentHeader) + len(row.Body) + len(row.Exchange) + len(row.RoutingKey) + 1)
-			if left < 0 {
-				return errInflation
-			}
-			if !row.marked {
-				row.Removed = unmarked.spans(i, row.ContentHeader)
-			}
-			if err := each(row); err != nil {
-				return fmt.Errorf("row %d: %w", done, err)
-			}
-		}
-	}
-	return nil
 }
 
 var (
@@ -127,41 +102,141 @@ var (
 	errNoTime   = errors.New("there is no time of receipt")
 )
 
-// next reads a row.
-func next(columns []*column, there []want) (r Row, err error) {
-	r.BodySize = math.MaxUint64
-	for i, c := range columns {
-		v, err := c.next()
-		if err != nil {
-			return r, fmt.Errorf("the column %s %w", c.name, err)
+// Read calls each for every row of a file, in order. bodyLimit is how long a body may be. The error
+// is that of ctx or of each, or one plain line that says what is wrong with the file.
+func Read(ctx context.Context, r io.ReaderAt, size int64, bodyLimit int, each func(Row) error) error {
+	return ReadPartition(ctx, "", r, size, bodyLimit, each)
+}
+
+// ReadPartition is Read for a file whose path may have columns that the file lacks, as directories such as
+// exchange=orders.
+func ReadPartition(ctx context.Context, path string, r io.ReaderAt, size int64, bodyLimit int, each func(Row) error) (err error) {
+	inLibrary := true
+	defer func() {
+		if !inLibrary {
+			return
 		}
-		switch there[i].name {
-		case colReceived:
-			if v == nil {
-				return r, errNoTime
+		if cause := recover(); cause != nil { // the library trusts some of what a file says
+			err = fmt.Errorf("the Parquet file is damaged: %v", cause)
+		}
+	}()
+	f, err := openFile(r, size, bodyLimit)
+	if err != nil {
+		return err
+	}
+	columns, err := f.findColumns(path)
+	if err != nil {
+		return err
+	}
+	done, left := 0, size*maxInflation
+	for group := range f.RowGroups() {
+		for row, err := range f.rows(group, columns) {
+			if done++; ctx.Err() != nil {
+				return ctx.Err()
 			}
-			r.Received = c.time(v)
-		case colExchange:
-			r.Exchange = octets(string(v))
-		case colRoutingKey:
-			r.RoutingKey = octets(string(v))
-		case colRedelivered:
-			r.Redelivered = v != nil && v[0] == 1
-		case colBodySize:
-			if v != nil {
-				r.BodySize = binary.LittleEndian.Uint64(v)
+			if left -= int64(len(row.ContentHeader) + len(row.Body) + len(row.Exchange) + len(row.RoutingKey) + 1); left < 0 {
+				return errInflation
 			}
-		case colContentHeader:
-			if v == nil {
-				return r, errNoHeader
+			if err == nil {
+				inLibrary = false
+				err = each(row)
+				inLibrary = true
 			}
-			r.ContentHeader = v
-		case colBody:
-			r.Body = v
-		case colMethod:
-			r.Method = wire.MethodByName(string(v))
-		case colRedacted:
-			r.Removed, r.marked = redacted.Marks(v).Spans(r.ContentHeader), v != nil
+			if err != nil {
+				return fmt.Errorf("row %d: %w", done, err)
+			}
+		}
+	}
+	return nil
+}
+
+func (f file) findColumns(path string) (found []wanted, err error) {
+	for _, w := range wantedColumns() {
+		w.column = f.column(w.name)
+		var inPath bool
+		if w.name != colReceived && w.what != "bytes" {
+			w.partition, inPath = partitionValue(path, w.name)
+		}
+		switch c := w.column; {
+		case c == nil && inPath, c != nil && c.Leaf() && !c.Repeated() && (w.fits(c.Type()) || onlyNulls(c.Type())):
+			found = append(found, w)
+		case c == nil && w.required:
+			return nil, fmt.Errorf("the column %s is missing: messages are rebuilt from received, exchange, routing_key, "+
+				"content_header and body", w.name)
+		case c != nil && w.name != colRedacted && w.name != colMethod: // older files may use these names otherwise
+			return nil, fmt.Errorf("the column %s is of another type: its values must be %s", w.name, w.what)
+		}
+	}
+	return found, nil
+}
+
+// onlyNulls reports the type that pandas gives a column without any value.
+func onlyNulls(t parquet.Type) bool { return t.String() == "NULL" }
+
+// partitionValue finds a directory NAME=VALUE in path, as Hive, Spark and DuckDB write them.
+func partitionValue(path, name string) (v parquet.Value, ok bool) {
+	for part := range strings.SplitSeq(filepath.ToSlash(filepath.Dir(path)), "/") {
+		key, text, found := strings.Cut(part, "=")
+		if !found || !strings.EqualFold(key, name) {
+			continue
+		}
+		if unescaped, err := url.PathUnescape(text); err == nil {
+			text = unescaped
+		}
+		if v, ok = parquet.ByteArrayValue([]byte(text)), true; text == "__HIVE_DEFAULT_PARTITION__" {
+			v = parquet.NullValue()
+		}
+	}
+	return v, ok
+}
+
+// rows yields the rows of a row group. An error is the last thing that it yields.
+func (f file) rows(group int, columns []wanted) iter.Seq2[Row, error] {
+	return func(yield func(Row, error) bool) {
+		count := f.RowGroups()[group].NumRows()
+		readers, unmarked := make([]*values, len(columns)), placeholders{file: f, group: group}
+		defer func() {
+			unmarked.close()
+			for _, r := range readers {
+				r.close()
+			}
+		}()
+		for i, w := range columns {
+			if count == 0 || w.column == nil {
+				continue
+			}
+			var err error
+			if readers[i], err = f.values(group, w.column); err != nil {
+				yield(Row{}, fmt.Errorf("the column %s %w", w.name, err))
+				return
+			}
+		}
+		for i := range count {
+			row, err := nextRow(columns, readers)
+			if err == nil && !row.marked {
+				row.Removed = unmarked.spans(i, row.ContentHeader)
+			}
+			if !yield(row, err) || err != nil {
+				return
+			}
+		}
+	}
+}
+
+func nextRow(columns []wanted, readers []*values) (r Row, err error) {
+	r.BodySize = math.MaxUint64
+	for i, w := range columns {
+		v, t := w.partition, parquet.ByteArrayType
+		if w.column != nil {
+			if v, err = readers[i].next(); errors.Is(err, io.EOF) {
+				return r, fmt.Errorf("the column %s ends before the rows do", w.name)
+			} else if err != nil {
+				return r, fmt.Errorf("the column %s cannot be read: %w", w.name, err)
+			}
+			t = w.column.Type()
+		}
+		if err := w.take(&r, t, v); err != nil {
+			return r, err
 		}
 	}
 	if r.BodySize > math.MaxInt64 { // it is not there
@@ -174,22 +249,35 @@ func next(columns []*column, there []want) (r Row, err error) {
 	return r, nil
 }
 
-// julian is the day of 1970-01-01 in the count that INT96 begins with.
-const julian = 2440588
+// timeUnit returns what a column of timestamps counts, or 0 for another column.
+func timeUnit(t parquet.Type) time.Duration {
+	if logical := t.LogicalType(); logical != nil {
+		if stamp, ok := logical.Value.(*format.TimestampType); ok {
+			switch stamp.Unit.Value.(type) {
+			case *format.MilliSeconds:
+				return time.Millisecond
+			case *format.MicroSeconds:
+				return time.Microsecond
+			case *format.NanoSeconds:
+				return time.Nanosecond
+			}
+		}
+	}
+	return 0
+}
 
-// time reads a time.
-func (c *column) time(v []byte) time.Time {
-	if c.physical == physicalInt96 { // nanoseconds of the day, and the day
-		n := int64(binary.LittleEndian.Uint64(v))
-		days := int64(binary.LittleEndian.Uint32(v[8:])) - julian
-		return time.Unix(days*86400, 0).Add(time.Duration(n)).UTC()
+func takeReceived(r *Row, t parquet.Type, v parquet.Value) error {
+	const unixEpoch = 2440588 // as a Julian day
+	switch {
+	case v.IsNull():
+		return errNoTime
+	case v.Kind() == parquet.Int96: // Spark's: the nanoseconds of the day, and the day
+		n := v.Int96()
+		r.Received = time.Unix((int64(n[2])-unixEpoch)*86400, int64(n[1])<<32|int64(n[0])).UTC()
+	default:
+		unit := timeUnit(t)
+		perSecond := int64(time.Second / unit)
+		r.Received = time.Unix(v.Int64()/perSecond, v.Int64()%perSecond*int64(unit)).UTC()
 	}
-	n := int64(binary.LittleEndian.Uint64(v))
-	switch c.unit {
-	case millis:
-		return time.UnixMilli(n).UTC()
-	case nanos:
-		return time.Unix(0, n).UTC()
-	}
-	return time.UnixMicro(n).UTC()
+	return nil
 }

@@ -13,6 +13,9 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 	"github.com/parquet-go/parquet-go/compress"
+	"github.com/parquet-go/parquet-go/deprecated"
+	"github.com/parquet-go/parquet-go/encoding/thrift"
+	"github.com/parquet-go/parquet-go/format"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/wire"
@@ -133,7 +136,7 @@ func same(a, b Row) bool {
 func TestReadsWhatOthersWrite(t *testing.T) {
 	rows, want := others(5000)
 	for _, codec := range []compress.Codec{
-		&parquet.Uncompressed, &parquet.Snappy, &parquet.Gzip, &parquet.Zstd, &parquet.Lz4Raw,
+		&parquet.Uncompressed, &parquet.Snappy, &parquet.Gzip, &parquet.Zstd, &parquet.Lz4Raw, &parquet.Brotli,
 	} {
 		for version := 1; version <= 2; version++ {
 			t.Run(fmt.Sprintf("%s/%d", codec, version), func(t *testing.T) {
@@ -162,11 +165,6 @@ func TestReadsDeltas(t *testing.T) {
 			ContentHeader: bytes.Repeat([]byte{1}, i%33), Body: bytes.Repeat([]byte{2}, i%40),
 		})
 	}
-	// Of texts the library writes prefixes, too, which are not read.
-	_, err := readAll(write(t, rows))
-	if err == nil || !strings.Contains(err.Error(), "version 1") {
-		t.Errorf("%v", err)
-	}
 	lengths := parquet.NewSchema("lengths", parquet.Group{
 		"received":       parquet.Encoded(parquet.Timestamp(parquet.Millisecond), &parquet.DeltaBinaryPacked),
 		"exchange":       parquet.Optional(parquet.Encoded(parquet.String(), &parquet.DeltaLengthByteArray)),
@@ -175,18 +173,37 @@ func TestReadsDeltas(t *testing.T) {
 		"content_header": parquet.Encoded(parquet.Leaf(parquet.ByteArrayType), &parquet.DeltaLengthByteArray),
 		"body":           parquet.Encoded(parquet.Leaf(parquet.ByteArrayType), &parquet.DeltaLengthByteArray),
 	})
-	got, err := readAll(write(t, rows, lengths))
-	if err != nil || len(got) != len(rows) {
-		t.Fatalf("%d rows, %v", len(got), err)
+	for _, file := range [][]byte{write(t, rows), write(t, rows, lengths)} { // the first has DELTA_BYTE_ARRAY
+		got, err := readAll(file)
+		if err != nil || len(got) != len(rows) {
+			t.Fatalf("%d rows, %v", len(got), err)
+		}
+		for i, r := range rows {
+			want := Row{
+				Received: time.UnixMilli(r.Received), Exchange: []byte(r.Exchange), RoutingKey: []byte(r.RoutingKey),
+				BodySize: uint64(r.BodySize), ContentHeader: r.ContentHeader, Body: r.Body,
+			}
+			if !same(got[i], want) {
+				t.Fatalf("row %d is %+v, want %+v", i, got[i], want)
+			}
+		}
 	}
-	for i, r := range rows {
-		want := Row{
-			Received: time.UnixMilli(r.Received), Exchange: []byte(r.Exchange), RoutingKey: []byte(r.RoutingKey),
-			BodySize: uint64(r.BodySize), ContentHeader: r.ContentHeader, Body: r.Body,
-		}
-		if !same(got[i], want) {
-			t.Fatalf("row %d is %+v, want %+v", i, got[i], want)
-		}
+}
+
+func TestReadsPartitionsAndUpperCaseNames(t *testing.T) {
+	type upper struct {
+		Received time.Time `parquet:"RECEIVED,timestamp"`
+		Header   []byte    `parquet:"CONTENT_HEADER"`
+		Body     []byte    `parquet:"Body"`
+	}
+	file := write(t, []upper{{received.Truncate(time.Second), []byte("h"), []byte("b")}})
+	want := Row{Received: received.Truncate(time.Second), RoutingKey: []byte("a/b"), Redelivered: true,
+		ContentHeader: []byte("h"), Body: []byte("b"), BodySize: 1}
+	var got []Row
+	err := ReadPartition(t.Context(), "exchange=__HIVE_DEFAULT_PARTITION__/ROUTING_KEY=a%2Fb/redelivered=true/0.parquet",
+		bytes.NewReader(file), int64(len(file)), 10, func(r Row) error { got = append(got, r); return nil })
+	if err != nil || len(got) != 1 || !same(got[0], want) {
+		t.Errorf("%+v, %v", got, err)
 	}
 }
 
@@ -200,10 +217,11 @@ func TestJulianTimes(t *testing.T) {
 		ContentHeader []byte   `parquet:"content_header"`
 		Body          []byte   `parquet:"body"`
 	}
-	c := column{leaf: leaf{element: element{physical: physicalInt96}}}
 	// 43,200,000,000,000 ns are 0x274A48A78000; 2,461,101 days are 0x258DAD.
-	got := c.time([]byte{0x00, 0x80, 0xA7, 0x48, 0x4A, 0x27, 0, 0, 0xAD, 0x8D, 0x25, 0})
-	if want := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC); !got.Equal(want) {
+	var r Row
+	err := takeReceived(&r, parquet.Int96Type, parquet.Int96Value(deprecated.Int96{0x48A78000, 0x274A, 0x258DAD}))
+	got := r.Received
+	if want := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC); err != nil || !got.Equal(want) {
 		t.Errorf("%s, want %s", got, want)
 	}
 	if _, err := readAll(write(t, []row{{}})); err == nil || !strings.Contains(err.Error(), "received is of another type") {
@@ -244,7 +262,6 @@ func TestSaysWhatIsWrong(t *testing.T) {
 		{"a column of another type", write(t, []bad{{}}), "the column received is of another type: its values must be times"},
 		{"no time", write(t, []null{{ContentHeader: []byte{1}}}), "row 1: there is no time of receipt"},
 		{"no content header", write(t, []null{{Received: &received}}), "row 1: there is no content_header"},
-		{"brotli", write(t, []null{{Received: &received, ContentHeader: []byte{1}}}, parquet.Compression(&parquet.Brotli)), "zstd, snappy"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			if _, err := readAll(tt.file); err == nil || !strings.Contains(err.Error(), tt.want) {
@@ -264,24 +281,38 @@ func TestSaysWhatIsWrong(t *testing.T) {
 	}
 }
 
-// A claim of a length allocates nothing: a page of a few bytes that says it has 127 MiB.
-func TestClaimsAllocateNothing(t *testing.T) {
-	u := &unpacker{most: maxPage}
-	defer u.close()
-	snappy := append([]byte{0x80, 0x80, 0x80, 0x3f}, make([]byte, 16)...)
-	zstd := append([]byte{0x28, 0xb5, 0x2f, 0xfd, 0xa0, 0, 0, 0xf0, 0x07}, make([]byte, 16)...)
-	for codec, page := range map[int64][]byte{
-		codecSnappy: snappy, codecZstd: zstd, codecGzip: make([]byte, 20), codecLZ4: make([]byte, 20),
+// A claim allocates nothing: a page of a few bytes that says it has 127 MiB, or billions of values.
+func TestClaimsAreRefused(t *testing.T) {
+	for want, h := range map[error]format.PageHeader{
+		nil:         {UncompressedPageSize: 100},
+		errPage:     {UncompressedPageSize: 127 << 20},
+		errPageSize: {DataPageHeader: thrift.New(format.DataPageHeader{NumValues: 1<<31 - 1})},
 	} {
-		t.Run(fmt.Sprint(codec), func(t *testing.T) {
-			var before, after runtime.MemStats
-			runtime.ReadMemStats(&before)
-			_, err := u.page(codec, page, 0x7f00000)
-			runtime.ReadMemStats(&after)
-			if n := after.TotalAlloc - before.TotalAlloc; err == nil || n > 32<<20 {
-				t.Errorf("%d bytes, %v", n, err)
-			}
-		})
+		h.CompressedPageSize = 20
+		page, err := thrift.Marshal(new(thrift.CompactProtocol), &h)
+		size := int64(len(page) + 20)
+		if err == nil {
+			err = checkPages(bytes.NewReader(append(page, make([]byte, 20)...)), size, &format.ColumnMetaData{TotalCompressedSize: size}, maxPage)
+		}
+		if !errors.Is(err, want) {
+			t.Errorf("%v, want %v", err, want)
+		}
+	}
+}
+
+func TestPagesDecompressNoFurtherThanTheyClaim(t *testing.T) {
+	for _, codec := range boundedCodecs() {
+		bomb, err := codec.Encode(nil, make([]byte, 64<<20))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		_, err = codec.Decode(make([]byte, 100), bomb)
+		runtime.ReadMemStats(&after)
+		if n := after.TotalAlloc - before.TotalAlloc; err == nil || n > 32<<20 {
+			t.Errorf("%s: %d bytes, %v", codec, n, err)
+		}
 	}
 }
 

@@ -40,9 +40,12 @@ func TestRedactedColumn(t *testing.T) {
 	}
 	for a, column := range map[*archive.Archive]bool{first: true, replayed: false} {
 		file := bytes.NewReader(written(t, a))
-		m, err := readMetadata(file, file.Size())
-		if _, ok := m.leaf(colRedacted); err != nil || ok != column || len(m.groups) < 2 {
-			t.Errorf("has the column: %t, want %t; %d row groups, %v", ok, column, len(m.groups), err)
+		f, err := openFile(file, file.Size(), 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if ok := f.column(colRedacted) != nil; ok != column || len(f.RowGroups()) < 2 {
+			t.Errorf("has the column: %t, want %t; %d row groups", ok, column, len(f.RowGroups()))
 		}
 		var got [][]archive.Span
 		err = Read(t.Context(), file, file.Size(), 0, func(r Row) error {

@@ -117,7 +117,7 @@ func (w *Writer) begin(marked bool) {
 
 // Write adds a row. Once a row group is full it goes to the writer below.
 func (w *Writer) Write(m archive.Message) error {
-	w.begin(m.Redacted() || m.Origin().Redacts())
+	w.begin(m.Redacted() || m.Origin().Redacts() || reconstructed(m))
 	w.fill(m)
 	if _, err := w.file.WriteRows(w.row); err != nil {
 		return err
@@ -176,10 +176,16 @@ func (w *Writer) fill(m archive.Message) {
 	r.bytes(m.Header().Payload())
 	if w.marked {
 		r.bytes([]byte(redacted.Of(m)))
-		r.bytes([]byte(m.Method().String()))
+		method := m.Method().String()
+		if reconstructed(m) {
+			method = reconstructedMethod
+		}
+		r.bytes([]byte(method))
 	}
 	w.row[0] = r.row
 }
+
+func reconstructed(m archive.Message) bool { return string(m.ConsumerTag()) == wire.ReconstructedTag }
 
 // clip makes a signed number, which is what all programs have, of one that a peer may have claimed.
 func clip(n uint64) int64 { return int64(min(n, math.MaxInt64)) }
