@@ -26,7 +26,7 @@ type exportCmd struct {
 	Sources []string `arg:"" optional:"" name:"source" help:"Exports, packet captures, Parquet files and history directories, as for replay; - is standard input."`
 
 	Out       string   `required:"" placeholder:"FILE"   help:"File to write, or - for standard output. A file appears only when it is complete."`
-	Format    string   `            placeholder:"FORMAT" help:"Output format: jsonl, zip, csv, pcapng or parquet (by default, the extension of --out, and jsonl for -)." enum:",jsonl,zip,csv,pcapng,parquet" default:""`
+	Format    string   `            placeholder:"FORMAT" help:"Output format: jsonl, zip, csv, excel.csv, pcapng or parquet (by default, the extension of --out, and jsonl for -)." enum:",jsonl,zip,csv,excel.csv,pcapng,parquet" default:""`
 	Q         string   `            placeholder:"FILTER" help:"Export only the messages that match this filter."`
 	Cols      []string `            placeholder:"PATHS"  help:"CSV columns: header paths and $$properties, comma-separated."`
 	Dialect   string   `default:"lenient"               help:"Dialect of the type tags (${enum})." enum:"${dialects}"`
@@ -40,6 +40,8 @@ func (c *exportCmd) format() (export.Format, error) {
 	name := c.Format
 	if name == "" && c.Out == "-" {
 		name = "jsonl"
+	} else if name == "" && strings.HasSuffix(c.Out, ".excel.csv") {
+		name = "excel.csv"
 	} else if name == "" {
 		name = strings.TrimPrefix(filepath.Ext(c.Out), ".")
 	}

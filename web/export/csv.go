@@ -1,7 +1,6 @@
 package export
 
 import (
-	"encoding/csv"
 	"encoding/hex"
 	"fmt"
 	"io"
@@ -20,14 +19,23 @@ import (
 // spreadsheet is a line a message: the facts, then the values at the paths selected. It reads a
 // table only as far as these.
 func spreadsheet() Format {
+	return csvFormat("csv", "CSV", "the columns shown, for a spreadsheet", false)
+}
+
+// excelSheet is a CSV that Excel opens without changing a value.
+func excelSheet() Format {
+	return csvFormat("excel.csv", "CSV for Excel", "the same, with accents, leading zeros and long ids intact", true)
+}
+
+func csvFormat(extension, label, use string, excel bool) Format {
 	return Format{
-		Extension: "csv",
+		Extension: extension,
 		Type:      "text/csv; charset=utf-8",
-		Label:     "CSV",
-		Use:       "the columns shown, for a spreadsheet",
+		Label:     label,
+		Use:       use,
 		Columns:   true,
 		Begin: func(w io.Writer, s Selection) (Writer, error) {
-			c := &csvWriter{w: csv.NewWriter(w), columns: s.Columns, dialect: s.dialect}
+			c := &csvWriter{w: newCSVLines(w, excel), columns: s.Columns, dialect: s.dialect}
 			if c.sourced = s.Sourced; c.sourced {
 				c.cells = append(c.cells, "source")
 			}
@@ -44,7 +52,7 @@ func spreadsheet() Format {
 			for _, path := range s.Paths {
 				c.cells = append(c.cells, TextCell([]byte(path)))
 			}
-			return c, c.w.Write(c.cells)
+			return c, c.w.write(c.cells)
 		},
 	}
 }
@@ -53,7 +61,7 @@ func spreadsheet() Format {
 const maxCell = 128 << 10
 
 type csvWriter struct {
-	w       *csv.Writer
+	w       *csvLines
 	columns []*query.Operand
 	dialect func(archive.Message) *fieldtable.Dialect
 	sourced bool // each line begins with the message's source
@@ -70,8 +78,8 @@ func (c *csvWriter) Write(m archive.Message) error {
 	c.cells = append(c.cells,
 		strconv.FormatUint(m.Seq(), 10),
 		m.Received().UTC().Format(time.RFC3339Nano),
-		TextCell(m.Exchange()),
-		TextCell(m.RoutingKey()),
+		c.w.text(TextCell(m.Exchange())),
+		c.w.text(TextCell(m.RoutingKey())),
 		strconv.FormatBool(m.Redelivered()),
 		strconv.Itoa(m.Marks().HeaderCount),
 		strconv.Itoa(len(encoded)),
@@ -84,23 +92,20 @@ func (c *csvWriter) Write(m archive.Message) error {
 			c.cells = append(c.cells, "")
 		case v.Removed:
 			c.cells = append(c.cells, "(redacted)")
-		case v.Number: // bare, with its sign and exact, although a spreadsheet may round it
-			c.cells = append(c.cells, string(v.Text))
+		case v.Number:
+			c.cells = append(c.cells, c.w.number(string(v.Text)))
 		case v.IsHeader() && len(v.Value.Raw()) > maxCell:
 			c.cells = append(c.cells, fmt.Sprintf("(%d octets, too long for a cell)", len(v.Value.Raw())))
 		case v.IsHeader():
-			c.cells = append(c.cells, valueCell(v.Value))
+			c.cells = append(c.cells, c.w.value(valueCell(v.Value)))
 		default:
-			c.cells = append(c.cells, TextCell(v.Text))
+			c.cells = append(c.cells, c.w.value(TextCell(v.Text)))
 		}
 	}
-	return c.w.Write(c.cells)
+	return c.w.write(c.cells)
 }
 
-func (c *csvWriter) Close() error {
-	c.w.Flush()
-	return c.w.Error()
-}
+func (c *csvWriter) Close() error { return c.w.out.Flush() }
 
 // valueCell is a value that is no number as a cell. Tables and arrays are typed JSON.
 func valueCell(v fieldtable.Value) string {

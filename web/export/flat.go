@@ -55,6 +55,9 @@ func (f *Flat) Append(dst []byte, m archive.Message, d *fieldtable.Dialect) []by
 	if m.Redacted() {
 		dst = append(member(dst, "redacted"), "true"...)
 	}
+	if string(m.ConsumerTag()) == wire.ReconstructedTag {
+		dst = append(member(dst, "reconstructed"), "true"...)
+	}
 	return append(dst, '}')
 }
 

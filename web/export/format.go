@@ -42,6 +42,7 @@ func Formats() []Format {
 		jsonLines(),
 		zipFolders(),
 		spreadsheet(),
+		excelSheet(),
 		wireshark(),
 		parquetRows(),
 	}
