@@ -82,10 +82,10 @@ func (s *Server) servePasteUpload(w http.ResponseWriter, r *http.Request) error 
 			req.Dialect = dialect
 		}
 	}
-	if err == nil && bytes.HasPrefix(p.Data, []byte("\x1f\x8b")) {
-		err = pasted.Error(
-			"This is compressed with gzip: uncompress it first. The command headerglass replay opens compressed captures as they are.",
-		)
+	if err == nil {
+		if p.Data, err = capture.Decompress(p.Data, pasted.MaxBytes); err != nil {
+			err = pasted.Error("This is compressed, and " + err.Error() + ". The command headerglass replay opens large files.")
+		}
 	}
 	if err != nil || len(p.Data) == 0 {
 		if err == nil {

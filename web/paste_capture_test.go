@@ -66,5 +66,5 @@ func TestInspectACaptureOfNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f.upload(string(b)).want(http.StatusBadRequest).wantText("compressed with gzip", "headerglass replay")
+	f.upload(string(b)).want(http.StatusBadRequest).wantText("cannot be decompressed", "headerglass replay")
 }

@@ -194,7 +194,7 @@ func TestUpload(t *testing.T) {
 	f.send([]string{"Accept", "text/html"}).want(http.StatusBadRequest).wantText("choose a file")
 	f.send(nil, "file", "\x1f\x8b\x08\x00").
 		want(http.StatusBadRequest).
-		wantText("compressed with gzip", "headerglass replay")
+		wantText("cannot be decompressed", "headerglass replay")
 	f.send(nil, "bytes", "00000000", "dialect", "nope").want(http.StatusBadRequest)
 
 	// What does not fit into a header of the answer is shown at once, and what fits into no address

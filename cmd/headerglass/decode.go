@@ -16,6 +16,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web"
+	"github.com/headerglass/headerglass/web/capture"
 )
 
 // maxDecodeInput bounds what decode reads into memory, in bytes. A field table lives in one frame,
@@ -110,7 +111,12 @@ func readInput(file string, stdin io.Reader) ([]byte, error) {
 }
 
 // parseInput turns what was given into the bytes of the table.
-func parseInput(raw []byte, form string) ([]byte, error) {
+func parseInput(raw []byte, form string) (_ []byte, err error) {
+	if form == "auto" {
+		if raw, err = capture.Decompress(raw, maxDecodeInput); err != nil {
+			return nil, err
+		}
+	}
 	if text, err := spelled.Text(raw); err == nil && form != "binary" && (form != "auto" || isHex(text)) {
 		if raw = text; form == "auto" {
 			form = "hex"

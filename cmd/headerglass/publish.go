@@ -26,7 +26,7 @@ import (
 )
 
 type publishCmd struct {
-	Files []string `arg:"" name:"file" help:"Exports (jsonl, zip, pcapng, parquet), packet captures, or a content-header.bin followed by its body.bin."`
+	Files []string `arg:"" name:"file" help:"Exports, packet captures and other tools' dumps, as for replay, or a content-header.bin followed by its body.bin."`
 
 	connectionFlags `group:"Broker:"`
 	Exchange        *string  `placeholder:"NAME" help:"Exchange to publish to. An empty name is the default exchange, which routes by queue name."`
@@ -139,13 +139,27 @@ func (c *publishCmd) read(ctx context.Context, std stdio) (parcels []parcel, not
 			parcels = append(parcels, p)
 			continue
 		}
-		more, fileNotes, err := c.readFile(ctx, std, name)
+		end := i + 1
+		for end < len(c.Files) && !isContentHeader(c.Files[end]) {
+			end++
+		}
+		specs, err := supervisor.Inputs(c.Files[i:end])
 		if err != nil {
 			return nil, nil, err
 		}
-		parcels = append(parcels, more...)
-		for _, note := range fileNotes {
-			notes = append(notes, name+": "+note+".")
+		i = end - 1
+		for _, spec := range specs {
+			if len(spec.Files) == 0 {
+				return nil, nil, usageError{spec.Stored + " is a history: choose its messages with export, and publish that file"}
+			}
+			more, fileNotes, err := c.readFiles(ctx, std, spec.Files)
+			if err != nil {
+				return nil, nil, err
+			}
+			parcels = append(parcels, more...)
+			for _, note := range fileNotes {
+				notes = append(notes, spec.Files[0]+": "+note+".")
+			}
 		}
 	}
 	if c.Count > 0 {
@@ -159,9 +173,17 @@ func (c *publishCmd) read(ctx context.Context, std stdio) (parcels []parcel, not
 	return parcels, notes, nil
 }
 
+func isContentHeader(name string) bool {
+	_, ok := readContentHeader(name)
+	return ok
+}
+
 // readContentHeader reads a file that is the payload of one content header of class basic, as the
 // explorer's content-header.bin is.
 func readContentHeader(name string) (payload []byte, ok bool) {
+	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
+		return nil, false
+	}
 	f, err := os.Open(name)
 	if err != nil {
 		return nil, false
@@ -175,13 +197,14 @@ func readContentHeader(name string) (payload []byte, ok bool) {
 	return payload, bytes.HasPrefix(payload, []byte{0, wire.ClassBasic, 0, 0})
 }
 
-// readFile reads an export or a capture. A file that is damaged is not published in part.
-func (c *publishCmd) readFile(ctx context.Context, std stdio, name string) ([]parcel, []string, error) {
+// readFiles reads the files of one source. A file that is damaged is not published in part.
+func (c *publishCmd) readFiles(ctx context.Context, std stdio, files []string) ([]parcel, []string, error) {
+	name := files[0]
 	cfg := supervisorConfig(c.Memory, std, nil)
 	cfg.Unshared, cfg.BodyLimit = true, maxPublishedBody
 	sup := supervisor.New(cfg)
 	defer sup.Close()
-	source, err := sup.Start(supervisor.Spec{Files: []string{name}})
+	source, err := sup.Start(supervisor.Spec{Files: files})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -190,6 +213,9 @@ func (c *publishCmd) readFile(ctx context.Context, std stdio, name string) ([]pa
 		return nil, nil, err
 	}
 	file := loaded[0]
+	for _, next := range loaded[1:] {
+		file.Report.Add(next.Report)
+	}
 	if file.Archive.Stats().Stored == 0 {
 		return nil, nil, usageError{fmt.Sprintf("%s contains no messages", name)}
 	}

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,6 +21,8 @@ import (
 
 	"github.com/gopacket/gopacket/pcapgo"
 	"github.com/klauspost/compress/zstd"
+
+	"github.com/headerglass/headerglass/web/demoserver/traffic"
 )
 
 func asUTF16(text string) string {
@@ -27,12 +30,14 @@ func asUTF16(text string) string {
 	return string(saved)
 }
 
-func zippedBackwards(t *testing.T, zipped string) string {
+// rezipped has the files of a zip in another order, named as Windows PowerShell does.
+func rezipped(t *testing.T, zipped string, r *rand.Rand) string {
 	from, err := zip.NewReader(strings.NewReader(zipped), int64(len(zipped)))
 	noError(t, err)
 	var again bytes.Buffer
 	to := zip.NewWriter(&again)
-	for _, f := range slices.Backward(from.File) {
+	for _, i := range r.Perm(len(from.File)) {
+		f := from.File[i]
 		r, err := f.Open()
 		noError(t, err)
 		w, err := to.Create(`export\` + strings.ReplaceAll(f.Name, "/", `\`))
@@ -44,8 +49,63 @@ func zippedBackwards(t *testing.T, zipped string) string {
 	return again.String()
 }
 
+// demoLines is an export of the demo's messages that arrived every two seconds from the given one on.
+func demoLines(seed uint64, n, second int) (lines string) {
+	demo := traffic.New(seed)
+	for i := range n {
+		m := demo.Next()
+		line, _ := json.Marshal(map[string]any{
+			"received": time.Unix(int64(1_800_000_000+second+2*i), 0), "routing_key": m.RoutingKey, "exchange": m.Exchange,
+			"content_header_base64": m.Header, "body_base64": m.Body, "body_bytes": len(m.Body),
+		})
+		lines += string(line) + "\n"
+	}
+	return lines
+}
+
+func TestAnExportOfSeveralSourcesKeepsItsOrder(t *testing.T) {
+	for seed := range uint64(3) {
+		dir := t.TempDir()
+		zipped := asked(t, "", "export", "--out", "-", "--format", "zip",
+			writeFile(t, filepath.Join(dir, "a.jsonl"), demoLines(seed, 12, 1)), writeFile(t, filepath.Join(dir, "b.jsonl"), demoLines(seed+9, 12, 0)))
+		clean := asked(t, zipped, "export", "-", "--out", "-")
+		shuffled := rezipped(t, zipped, rand.New(rand.NewPCG(seed, 0))) // #nosec G404 -- seeded on purpose
+		if got := asked(t, shuffled, "export", "-", "--out", "-"); got != clean {
+			t.Errorf("seed %d, zipped again:\n%s", seed, got)
+		}
+		files, err := zip.NewReader(strings.NewReader(zipped), int64(len(zipped)))
+		noError(t, err)
+		noError(t, os.CopyFS(filepath.Join(dir, "stdin", "export"), files))
+		if got := asked(t, "", "export", filepath.Join(dir, "stdin"), "--out", "-"); got != clean {
+			t.Errorf("seed %d, unzipped:\n%s", seed, got)
+		}
+	}
+}
+
+func TestCSVKeepsWhatSpreadsheetsLose(t *testing.T) {
+	const dump = `{"routing_key":"k","payload":"","payload_encoding":"string","properties":{"headers":` +
+		`{"empty":"","zip":"00123","id":1234567890123456789,"n":-12,"name":"Zoë","formula":"1\"&A1&\""}}}`
+	for format, want := range map[string][2]string{
+		"csv":       {"seq,", `,"",,00123,1234567890123456789,-12,Zoë,"1""&A1&"""`},
+		"excel.csv": {"\ufeffseq,", `,"=""""",,"=""00123""","=""1234567890123456789""",-12,Zoë,"1""&A1&"""`},
+	} {
+		out := filepath.Join(t.TempDir(), "a."+format)
+		asked(t, dump, "export", "-", "--out", out, "--cols", "empty,absent,zip,id,n,name,formula")
+		if got, err := os.ReadFile(filepath.Clean(out)); err != nil || !bytes.HasPrefix(got, []byte(want[0])) || !bytes.HasSuffix(got, []byte(want[1]+"\n")) {
+			t.Errorf("%s: %s, %v", format, got, err)
+		}
+	}
+}
+
 func TestAResavedExportEqualsTheCleanOne(t *testing.T) {
-	clean := asked(t, exportedLine("a")+exportedLine("b")+exportedLine("c"), "export", "-", "--out", "-")
+	for seed := range uint64(3) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { resave(t, seed) })
+	}
+}
+
+func resave(t *testing.T, seed uint64) {
+	clean := asked(t, demoLines(seed, 30, 0), "export", "-", "--out", "-")
+	r := rand.New(rand.NewPCG(seed, 0)) // #nosec G404 -- seeded on purpose
 	var pretty, array bytes.Buffer
 	for line := range strings.Lines(clean) {
 		noError(t, json.Indent(&pretty, []byte(line), "", "  "))
@@ -55,7 +115,7 @@ func TestAResavedExportEqualsTheCleanOne(t *testing.T) {
 	noError(t, err)
 	for form, saved := range map[string]string{
 		"jq .": pretty.String(), "jq -s": array.String(), "UTF-16": asUTF16(clean), "all three": asUTF16(array.String()),
-		"zstd": string(packer.EncodeAll([]byte(clean), nil)), "zip": zippedBackwards(t, asked(t, clean, "export", "-", "--out", "-", "--format", "zip")),
+		"zstd": string(packer.EncodeAll([]byte(clean), nil)), "zip": rezipped(t, asked(t, clean, "export", "-", "--out", "-", "--format", "zip"), r),
 	} {
 		if got := asked(t, saved, "export", "-", "--out", "-"); got != clean {
 			t.Errorf("%s: %s", form, got)
@@ -76,13 +136,15 @@ func TestDumpsOfOtherToolsAreReconstructed(t *testing.T) {
 		"rabtap": "{\n" + `"Headers":{"tenant":"acme","retries":2},"MessageID":"m","Timestamp":"0001-01-01T00:00:00Z","Exchange":"e",` +
 			`"RoutingKey":"k","Body":"eyJuIjoxfQ=="}`,
 	} {
-		const want = `"exchange":"e","routing_key":"k","properties":{"message_id":"m"},"headers":{"retries":2,"tenant":"acme"},"failure":null,"body":{"n":1}}`
+		const want = `"exchange":"e","routing_key":"k","properties":{"message_id":"m"},"headers":{"retries":2,"tenant":"acme"},"failure":null,"body":{"n":1},"reconstructed":true}`
 		if got := asked(t, dump, "query", "-", "--q", "tenant = acme"); !strings.Contains(got, want) {
 			t.Errorf("%s: %s", tool, got)
 		}
-		exported := writeFile(t, filepath.Join(t.TempDir(), "a.zip"), asked(t, dump, "export", "-", "--out", "-", "--format", "zip"))
-		if plan := asked(t, "", "publish", "--exchange", "e", "--dry-run", exported); !strings.Contains(plan, "reconstructed") {
-			t.Errorf("%s: %s", tool, plan)
+		for _, format := range []string{"jsonl", "zip", "pcapng", "parquet"} {
+			exported := writeFile(t, filepath.Join(t.TempDir(), "a"), asked(t, dump, "export", "-", "--out", "-", "--format", format))
+			if plan := asked(t, "", "publish", "--exchange", "e", "--dry-run", exported); !strings.Contains(plan, "reconstructed") {
+				t.Errorf("%s as %s: %s", tool, format, plan)
+			}
 		}
 	}
 }
@@ -161,5 +223,9 @@ func TestFilesThatBelongTogether(t *testing.T) {
 	slices.Sort(files)
 	if got := asked(t, "", append([]string{"query", "--format", "jsonl"}, files...)...); len(files) < 3 || !strings.Contains(got, `"body_kept":200000`) {
 		t.Errorf("%d files: %.600s", len(files), got)
+	}
+	if plan := asked(t, "", append([]string{"publish", "--exchange", "e", "--dry-run"}, files...)...); !strings.Contains(plan, "1 message") ||
+		strings.Contains(plan, "less of its body") {
+		t.Error(plan)
 	}
 }

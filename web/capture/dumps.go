@@ -5,9 +5,12 @@ import (
 	"cmp"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
+	"io"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -29,40 +32,71 @@ type dump struct {
 	RabtapBody     json.RawMessage `json:"Body"`
 }
 
-// dump takes a message of another tool, and reports whether text is one.
-func (s *streams) dump(text []byte) (ok bool, err error) {
+// dumped is what is known of a message that another tool saved.
+type dumped struct {
+	exchange, routingKey string
+	redelivered          bool
+	properties           map[string]any
+	body                 []byte
+	size                 uint64    // of the body before it was truncated
+	received             time.Time // zero: unknown
+}
+
+// decodeJSON reads one value as an editor may have saved it, and rounds no number.
+func decodeJSON(text []byte, into any) error {
+	text, err := spelled.Text(text)
+	if err != nil {
+		return err
+	}
+	in := json.NewDecoder(bytes.NewReader(text))
+	in.UseNumber()
+	if err := in.Decode(into); errors.Is(err, io.EOF) {
+		return io.ErrUnexpectedEOF
+	} else if err != nil || !in.More() {
+		return err
+	}
+	return errors.New("there is more after the end of the JSON value")
+}
+
+// parseDump reports whether text is a message of another tool.
+func parseDump(text []byte) (m dumped, ok bool, err error) {
 	var d dump
 	var members map[string]any
-	for _, into := range []any{&d, &members} {
-		in := json.NewDecoder(bytes.NewReader(text))
-		if in.UseNumber(); in.Decode(into) != nil {
-			return false, nil
-		}
+	if readable := decodeJSON(text, &d) == nil && decodeJSON(text, &members) == nil; !readable {
+		return m, false, nil
 	}
-	var body []byte
-	properties, _ := d.Properties.(map[string]any)
-	received := cmp.Or(d.RabtapReceived, time.Now())
+	m = dumped{
+		exchange: d.Exchange, routingKey: cmp.Or(append(d.RoutingKeys, d.RoutingKey, d.RabtapKey)...),
+		redelivered: d.Redelivered, size: d.PayloadBytes, received: d.RabtapReceived,
+	}
+	m.properties, _ = d.Properties.(map[string]any)
 	switch _, rabtap := members["RoutingKey"]; {
 	case rabtap && d.RabtapBody != nil:
-		properties, err = members, json.Unmarshal(d.RabtapBody, &body)
+		m.properties, err = members, json.Unmarshal(d.RabtapBody, &m.body)
 	case d.Payload != nil && d.PayloadEncoding == "string":
-		body = []byte(*d.Payload)
+		m.body = []byte(*d.Payload)
 	case d.Payload != nil && (d.PayloadEncoding == "base64" || d.RoutingKeys != nil):
-		body, err = base64.StdEncoding.DecodeString(*d.Payload)
+		m.body, err = base64.StdEncoding.DecodeString(*d.Payload)
 	default:
-		return false, nil
+		return m, false, nil
 	}
-	if err = cmp.Or(err, checkReceived(received)); err != nil {
-		return true, err
+	return m, true, err
+}
+
+// reconstruct encodes the properties of m and records it.
+func (s *streams) reconstruct(m dumped) error {
+	received := cmp.Or(m.received, time.Now())
+	if err := checkReceived(received); err != nil {
+		return err
 	}
-	size := max(d.PayloadBytes, uint64(len(body)))
-	header := wire.AppendContentHeaderPayload(nil, size, encode.Properties(properties)...)
+	size := max(m.size, uint64(len(m.body)))
+	header := wire.AppendContentHeaderPayload(nil, size, encode.Properties(m.properties)...)
 	if len(header) > maxFrame {
-		return true, errHeader
+		return errHeader
 	}
 	s.record(&wire.Delivery{
-		ConsumerTag: []byte(wire.ReconstructedTag), Redelivered: d.Redelivered, Exchange: []byte(d.Exchange),
-		RoutingKey: []byte(cmp.Or(append(d.RoutingKeys, d.RoutingKey, d.RabtapKey)...)), Header: header, BodySize: size,
-	}, received, body, nil)
-	return true, nil
+		ConsumerTag: []byte(wire.ReconstructedTag), Redelivered: m.redelivered, Exchange: []byte(m.exchange),
+		RoutingKey: []byte(m.routingKey), Header: header, BodySize: size,
+	}, received, m.body, nil)
+	return nil
 }

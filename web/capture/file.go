@@ -2,55 +2,21 @@ package capture
 
 import (
 	"bufio"
-	"bytes"
-	"cmp"
-	"compress/gzip"
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"sync/atomic"
 	"time"
 
-	"github.com/klauspost/compress/zstd"
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/spelled"
 )
-
-// Format is the kind of a file.
-type Format uint8
-
-// The formats that can be read. Each but Zip and Parquet may be compressed with gzip or zstd.
-const (
-	JSONL   Format = iota + 1 // the explorer's export: typed JSON, a message a line
-	Zip                       // the explorer's export: a folder for each message
-	Pcap                      // a capture in libpcap's own format
-	Pcapng                    // a capture as Wireshark writes it, or the explorer's export
-	Parquet                   // rows of messages: the explorer's export, or what was made of it
-)
-
-// fromEnd reports whether a file is read from its end.
-func (f Format) fromEnd() bool { return f == Zip || f == Parquet }
-
-func (f Format) String() string {
-	switch f {
-	case JSONL:
-		return "jsonl"
-	case Zip:
-		return "zip"
-	case Pcap:
-		return "pcap"
-	case Pcapng:
-		return "pcapng"
-	case Parquet:
-		return "parquet"
-	}
-	return "unknown"
-}
 
 // Why a file is of none of the kinds that can be read.
 var (
@@ -96,6 +62,8 @@ type File struct {
 	in         io.Reader // what is inside of gzip
 	pipe       *os.File  // what cannot be read twice; nil: a file
 
+	dir fs.FS // nil: not a directory
+
 	// Zip and Parquet are read from their end.
 	at   *counted
 	size int64
@@ -126,7 +94,7 @@ func (f *File) Progress() (read, size int64) {
 // readBuffer is how much is read from a file at once, in bytes.
 const readBuffer = 64 << 10
 
-// Open opens a file, or a pipe, and finds out what it is, by its first bytes and not by its name.
+// Open opens a file, a pipe or a directory, and finds out what it is by its content, not by its name.
 // The error is ErrFormat, ErrEmpty, ErrStream, or why it cannot be read.
 func Open(name string) (*File, error) {
 	f, err := os.Open(name)
@@ -137,11 +105,16 @@ func Open(name string) (*File, error) {
 	info, err := f.Stat()
 	switch {
 	case err != nil:
+	case info.IsDir():
+		file = &File{name: name, dir: os.DirFS(name)}
+		if file.format = formatOfDir(file.dir); file.format == 0 {
+			err = ErrFormat
+		}
 	case info.Mode().IsRegular():
 		file, err = New(name, f, info.Size())
 	default: // its size says nothing
 		file = &File{name: name, pipe: f}
-		if err = file.recognize(f); err == nil && file.format.fromEnd() {
+		if err = file.recognize(f); err == nil && file.format.input().fromEnd {
 			err = ErrStream
 		}
 	}
@@ -164,12 +137,12 @@ func New(name string, r io.ReaderAt, size int64) (*File, error) {
 
 func (f *File) recognize(r io.Reader) error {
 	in, head, err := peek(r)
-	if unpack := decompressor(head); err == nil && unpack != nil {
+	if unpack := decompressor(head, 128<<20); err == nil && unpack != nil {
 		var unpacked io.Reader
 		if unpacked, err = unpack(in); err == nil {
 			in, head, err = peek(unpacked)
 		}
-		if f.compressed = true; formatOf(head).fromEnd() {
+		if f.compressed = true; formatOf(head).input().fromEnd {
 			return errCompressed
 		}
 	}
@@ -190,22 +163,6 @@ func (f *File) recognize(r io.Reader) error {
 	return nil
 }
 
-var errCompressed = fmt.Errorf("%w: zip and Parquet are read from their end, so decompress the file first", ErrFormat)
-
-// decompressor returns what unpacks a file that begins like this, or nil.
-func decompressor(head []byte) func(io.Reader) (io.Reader, error) {
-	switch {
-	case bytes.HasPrefix(head, []byte("\x1f\x8b")):
-		return func(r io.Reader) (io.Reader, error) { return gzip.NewReader(r) }
-	case bytes.HasPrefix(head, []byte("\x28\xb5\x2f\xfd")):
-		return func(r io.Reader) (io.Reader, error) {
-			// With one decoder it starts no goroutine, so it needs no Close.
-			return zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(128<<20))
-		}
-	}
-	return nil
-}
-
 // Compressed reports whether the file is compressed as a whole.
 func (f *File) Compressed() bool { return f.compressed }
 
@@ -221,29 +178,6 @@ func peek(r io.Reader) (in *bufio.Reader, head []byte, err error) {
 // peeked is how many bytes are enough to know a format, white space before an export's first line
 // included.
 const peeked = 512
-
-func formatOf(head []byte) Format {
-	for magic, format := range map[string]Format{
-		"\x0a\x0d\x0d\x0a": Pcapng,
-		"\xa1\xb2\xc3\xd4": Pcap, "\xd4\xc3\xb2\xa1": Pcap, // microseconds
-		"\xa1\xb2\x3c\x4d": Pcap, "\x4d\x3c\xb2\xa1": Pcap, // nanoseconds
-		"PK\x03\x04": Zip, "PK\x05\x06": Zip,
-		"PAR1": Parquet,
-	} {
-		if bytes.HasPrefix(head, []byte(magic)) {
-			return format
-		}
-	}
-	const space = " \t\r\n"
-	text := bytes.TrimLeft(bytes.TrimPrefix(head, []byte(byteOrderMark)), space)
-	if items, isArray := bytes.CutPrefix(text, []byte("[")); isArray {
-		text = bytes.TrimLeft(items, space)
-	}
-	if bytes.HasPrefix(text, []byte("{")) {
-		return JSONL
-	}
-	return 0
-}
 
 // byteOrderMark is what some editors put before UTF-8.
 const byteOrderMark = "\ufeff"
@@ -285,29 +219,8 @@ func (f *File) Read(ctx context.Context, cfg Config) (Report, error) {
 		stop := context.AfterFunc(ctx, func() { _ = f.pipe.SetReadDeadline(time.Now()) })
 		defer stop()
 	}
-	var err error
-	var report Report
-	switch f.format {
-	case JSONL:
-		err = readLines(ctx, f.in, &s)
-		report = s.Report
-	case Zip:
-		err = readFolders(ctx, f.at, f.size, &s)
-		report = s.Report
-	case Parquet:
-		err = readRows(ctx, f.at, f.size, &s)
-		report = s.Report
-	default:
-		series := cmp.Or(cfg.Series, new(Series))
-		flows := cmp.Or(series.flows, newFlows(s))
-		if err = readPackets(ctx, f.in, f.format, flows); err == nil && series.Continued {
-			series.flows = flows
-		} else {
-			flows.finish()
-			series.flows = nil
-		}
-		report, flows.Report = flows.Report, Report{}
-	}
+	err := f.format.input().read(ctx, f, &s, cfg)
+	report := s.Report
 	if ctx.Err() != nil && errors.Is(err, os.ErrDeadlineExceeded) {
 		return report, ctx.Err()
 	}

@@ -1,16 +1,15 @@
 package capture
 
 import (
-	"archive/zip"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
 	"github.com/headerglass/headerglass/fieldtable/wire"
@@ -25,96 +24,100 @@ const (
 	BodyBin    = "body.bin" // as much of the body as was kept
 )
 
-const (
-	// maxDirectory is how much of a zip's directory is read, in bytes.
-	maxDirectory = 16 << 20
-	// maxInflation is how many times larger than the zip its files may be in all. Deflate cannot
-	// reach it, but files that share their octets can.
-	maxInflation = 1032
-)
-
 var (
-	errDirectory = fmt.Errorf("the directory of the zip takes more than %d MiB", maxDirectory>>20)
-	errInflation = errors.New("the files of the zip decompress to an implausible size")
 	errNoFolders = errors.New("there is no content-header.bin in the zip: it is not an export of messages")
 	errHeader    = fmt.Errorf("a content header has more than %d MiB", maxFrame>>20)
 )
 
-// folder is a message in an export.zip.
-type folder struct{ message, header, body *zip.File }
+// entry is a file of a zip or of a directory.
+type entry struct {
+	name     string // with slashes
+	modified time.Time
+	open     func() (io.ReadCloser, error)
+}
 
-// sortFolders restores the order of an export that was zipped again. The names have each source's sequence
-// numbers with leading zeros. Messages of different sources keep their places among each other.
-func sortFolders(all []*folder) {
+// folder is a message in an export.zip.
+type folder struct{ message, header, body *entry }
+
+// source is what a folder's name has before the sequence number.
+func (d *folder) source() string { return strings.TrimRight(path.Dir(d.header.name), "0123456789") }
+
+// sortFolders puts the messages of each source into the order of their numbers. Messages of different
+// sources keep their places among each other. It returns how many sources there are.
+func sortFolders(all []*folder) int {
 	places := map[string][]int{}
 	for i, d := range all {
-		if d.header != nil {
-			source := strings.TrimRight(path.Dir(entryName(d.header)), "0123456789")
-			places[source] = append(places[source], i)
-		}
+		places[d.source()] = append(places[d.source()], i)
 	}
 	for _, at := range places {
 		sorted := make([]*folder, len(at))
 		for i, place := range at {
 			sorted[i] = all[place]
 		}
-		slices.SortStableFunc(sorted, func(a, b *folder) int {
-			return cmp.Or(cmp.Compare(len(a.header.Name), len(b.header.Name)), cmp.Compare(a.header.Name, b.header.Name))
-		})
+		slices.SortStableFunc(sorted, func(a, b *folder) int { return byNumber(a.header.name, b.header.name) })
 		for i, place := range at {
 			all[place] = sorted[i]
 		}
 	}
+	return len(places)
 }
 
-// entryName has slashes, also if Windows PowerShell wrote the zip.
-func entryName(f *zip.File) string { return strings.ReplaceAll(f.Name, `\`, "/") }
-
-// readFolders reads an export.zip. Only messages that have a content-header.bin count.
-func readFolders(ctx context.Context, r io.ReaderAt, size int64, s *streams) error {
-	limited := &directoryReader{r: r, left: maxDirectory}
-	z, err := zip.NewReader(limited, size)
-	if err != nil {
-		return &Error{Offset: -1, Err: err}
+// mergeByArrival orders sorted folders of several sources as an export does. It reads at most left bytes.
+func mergeByArrival(all []*folder, left int64) {
+	arrived, latest := map[*folder]time.Time{}, map[string]time.Time{}
+	for _, d := range all {
+		var about struct{ Received time.Time }
+		if d.message != nil {
+			text, _ := d.message.read(maxLine, errLineLength, &left)
+			_ = decodeJSON(text, &about) // damage is reported when the message is read
+		}
+		if about.Received.After(latest[d.source()]) { // a clock that went back must not reorder a source
+			latest[d.source()] = about.Received
+		}
+		arrived[d] = latest[d.source()]
 	}
-	limited.left = -1
-	s.Missing = cut(z.Comment)
+	slices.SortStableFunc(all, func(a, b *folder) int {
+		return cmp.Or(arrived[a].Compare(arrived[b]), cmp.Compare(a.source(), b.source()))
+	})
+}
+
+// folders reads the files of an export, at most left bytes. Only messages that have a content-header.bin
+// count. ordered says that the entries are in the order in which the export wrote them.
+func (s *streams) folders(ctx context.Context, entries []*entry, ordered bool, left int64) error {
 	byName := make(map[string]*folder)
-	var inOrder []*folder
-	for _, f := range z.File {
-		name := path.Dir(entryName(f))
+	var all []*folder
+	for _, e := range entries {
+		name := path.Dir(e.name)
 		d := byName[name]
 		if d == nil {
 			d = &folder{}
 			byName[name] = d
-			inOrder = append(inOrder, d)
+			all = append(all, d)
 		}
-		switch path.Base(entryName(f)) {
+		switch path.Base(e.name) {
 		case MessageJSON:
-			d.message = f
+			d.message = e
 		case ContentHeaderBin:
-			d.header = f
+			d.header = e
 		case BodyBin:
-			d.body = f
+			d.body = e
 		}
 	}
-	sortFolders(inOrder)
-	left := size * maxInflation
-	found := false
-	for _, d := range inOrder {
+	all = slices.DeleteFunc(all, func(d *folder) bool { return d.header == nil })
+	if len(all) == 0 && len(entries) > 0 {
+		return &Error{Offset: -1, Err: errNoFolders}
+	}
+	named := func(d *folder) bool { return !strings.HasSuffix("/"+d.source(), "/") }
+	if sortFolders(all) > 1 && !ordered && slices.ContainsFunc(all, named) {
+		mergeByArrival(all, left)
+	}
+	for _, d := range all {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if d.header == nil {
-			continue
-		}
-		found = true
 		if err := s.folder(d, &left); err != nil {
 			return err
 		}
-	}
-	if !found && len(z.File) > 0 {
-		return &Error{Offset: -1, Err: errNoFolders}
 	}
 	return nil
 }
@@ -123,17 +126,17 @@ func readFolders(ctx context.Context, r io.ReaderAt, size int64, s *streams) err
 func (s *streams) folder(d *folder, left *int64) error {
 	var e typedjson.Message
 	var err error
-	if e.ContentHeader, err = unpack(d.header, maxFrame, errHeader, left); err != nil {
+	if e.ContentHeader, err = d.header.read(maxFrame, errHeader, left); err != nil {
 		return err
 	}
 	e.BodyBytes = wire.ViewContentHeader(e.ContentHeader).BodySize()
-	e.Received = d.header.Modified
+	e.Received = d.header.modified
 	header := e.ContentHeader
 	if d.message != nil {
-		text, err := unpack(d.message, maxLine, errLineLength, left)
+		text, err := d.message.read(maxLine, errLineLength, left)
 		if err == nil {
-			if err = json.Unmarshal(text, &e); err != nil {
-				err = &Error{Entry: d.message.Name, Err: err}
+			if err = decodeJSON(text, &e); err != nil {
+				err = &Error{Entry: d.message.name, Err: err}
 			}
 		}
 		if err != nil {
@@ -142,27 +145,27 @@ func (s *streams) folder(d *folder, left *int64) error {
 	}
 	e.ContentHeader = header
 	if d.body != nil {
-		if e.Body, err = unpack(d.body, s.bodyLimit, nil, left); err != nil {
+		if e.Body, err = d.body.read(s.bodyLimit, nil, left); err != nil {
 			return err
 		}
 	}
 	if err := checkReceived(e.Received); err != nil {
-		return &Error{Entry: d.header.Name, Err: err}
+		return &Error{Entry: d.header.name, Err: err}
 	}
 	removed, err := e.Removed()
 	if err != nil {
-		return &Error{Entry: d.message.Name, Err: err}
+		return &Error{Entry: d.message.name, Err: err}
 	}
 	delivery := e.Delivery()
 	s.record(&delivery, e.Received, e.Body, removed)
 	return nil
 }
 
-// unpack reads a file of a zip. One that is longer than the limit is an error, or, when tooLong is
+// read reads the file. One that is longer than the limit is an error, or, when tooLong is
 // nil, read up to there.
-func unpack(f *zip.File, limit int, tooLong error, left *int64) ([]byte, error) {
-	fail := func(err error) ([]byte, error) { return nil, &Error{Entry: f.Name, Err: err} }
-	r, err := f.Open()
+func (f *entry) read(limit int, tooLong error, left *int64) ([]byte, error) {
+	fail := func(err error) ([]byte, error) { return nil, &Error{Entry: f.name, Err: err} }
+	r, err := f.open()
 	if err != nil {
 		return fail(err)
 	}
@@ -178,21 +181,4 @@ func unpack(f *zip.File, limit int, tooLong error, left *int64) ([]byte, error) 
 		return fail(tooLong)
 	}
 	return b[:min(len(b), limit)], nil
-}
-
-// directoryReader bounds how much is read while left is not negative.
-type directoryReader struct {
-	r    io.ReaderAt
-	left int64
-}
-
-func (d *directoryReader) ReadAt(p []byte, off int64) (int, error) {
-	if d.left < 0 {
-		return d.r.ReadAt(p, off)
-	}
-	if int64(len(p)) > d.left {
-		return 0, errDirectory
-	}
-	d.left -= int64(len(p))
-	return d.r.ReadAt(p, off)
 }

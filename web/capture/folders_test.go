@@ -105,7 +105,7 @@ func TestFoldersThatCannotBeRead(t *testing.T) {
 		"cut off":           {whole[:len(whole)-30], 0, "not a valid zip file"},
 		"without messages":  {zipOf(t, zipFile{"a.txt", strings.NewReader("x")}), 0, "no content-header.bin in the zip"},
 		"damaged":           {damaged, 1, "2/message.json: "},
-		"facts of no JSON":  {zipOf(t, zipFile{"1/content-header.bin", header(0)}, zipFile{"2/content-header.bin", header(0)}, zipFile{"2/message.json", strings.NewReader("{")}), 1, "2/message.json: unexpected end of JSON input"},
+		"facts of no JSON":  {zipOf(t, zipFile{"1/content-header.bin", header(0)}, zipFile{"2/content-header.bin", header(0)}, zipFile{"2/message.json", strings.NewReader("{")}), 1, "2/message.json: unexpected EOF"},
 		"a time of nothing": {zipOf(t, zipFile{"1/content-header.bin", header(0)}, zipFile{"1/message.json", strings.NewReader(`{"received":"0001-01-01T00:00:00Z"}`)}), 0, "1/content-header.bin: received is missing"},
 	} {
 		got, _, err := read(t, tt.file)
@@ -138,7 +138,7 @@ func TestUnpackIsBounded(t *testing.T) {
 		{100, errHeader, 99, 0, errInflation},
 	} {
 		left := tt.left
-		b, err := unpack(z.File[0], tt.limit, tt.tooLong, &left)
+		b, err := (&entry{name: z.File[0].Name, open: z.File[0].Open}).read(tt.limit, tt.tooLong, &left)
 		if len(b) != tt.octets || !errors.Is(err, tt.err) {
 			t.Errorf("%+v: %d octets, %v", tt, len(b), err)
 		}

@@ -31,9 +31,19 @@ func checkReceived(t time.Time) error {
 	return nil
 }
 
-// readLines reads an export.jsonl.
-func readLines(ctx context.Context, r io.Reader, s *streams) error {
-	in := bufio.NewReaderSize(r, readBuffer)
+// isJSON reports whether a file begins with an object, or with an array of objects or of nothing.
+func isJSON(head []byte) bool {
+	text := bytes.TrimSpace(bytes.TrimPrefix(head, []byte(byteOrderMark)))
+	if items, isArray := bytes.CutPrefix(text, []byte("[")); isArray {
+		text = bytes.TrimSpace(items)
+		return bytes.HasPrefix(text, []byte("{")) || string(text) == "]"
+	}
+	return bytes.HasPrefix(text, []byte("{"))
+}
+
+// readLines reads an export.jsonl, or the JSON of another tool.
+func readLines(ctx context.Context, f *File, s *streams, _ Config) error {
+	in := bufio.NewReaderSize(f.in, readBuffer)
 	if head, _ := in.Peek(peeked); isLaidOut(head) {
 		return readValues(ctx, in, s)
 	}
@@ -69,8 +79,10 @@ func (s *streams) line(text []byte) error {
 	var e typedjson.Message
 	err := json.Unmarshal(text, &e)
 	if e.ContentHeader == nil {
-		if ok, err := s.dump(text); ok {
+		if m, ok, err := parseDump(text); err != nil {
 			return err
+		} else if ok {
+			return s.reconstruct(m)
 		}
 	}
 	if err != nil {

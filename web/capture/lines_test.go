@@ -96,7 +96,7 @@ func (e *endless) Read(p []byte) (int, error) {
 func TestEndlessLine(t *testing.T) {
 	in := &endless{}
 	s := newStreams()
-	err := readLines(t.Context(), in, &s)
+	err := readLines(t.Context(), &File{in: in}, &s, Config{})
 	if !errors.Is(err, errLineLength) {
 		t.Errorf("got %v", err)
 	}

@@ -2,6 +2,7 @@ package capture
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -158,4 +159,17 @@ func addresses(src, dst []byte) flowKey {
 	s, _ := netip.AddrFromSlice(src)
 	d, _ := netip.AddrFromSlice(dst)
 	return flowKey{netip.AddrPortFrom(s.Unmap(), 0), netip.AddrPortFrom(d.Unmap(), 0)}
+}
+
+// readCapture reads a capture, or the next one of a series.
+func readCapture(ctx context.Context, f *File, s *streams, cfg Config) error {
+	series := cmp.Or(cfg.Series, new(Series))
+	flows := cmp.Or(series.flows, newFlows(*s))
+	err := readPackets(ctx, f.in, f.format, flows)
+	if series.flows = flows; err != nil || !series.Continued {
+		flows.finish()
+		series.flows = nil
+	}
+	s.Report, flows.Report = flows.Report, Report{}
+	return err
 }

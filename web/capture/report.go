@@ -24,6 +24,8 @@ type Report struct {
 	// Breaks is how often a stream of AMQP frames could not be followed: packets are missing, or
 	// octets are no frames.
 	Breaks uint64
+	// Skipped bytes came before the first method frame of streams that had begun before the capture.
+	Skipped uint64
 	// Clipped packets are shorter in the capture than they were on the wire.
 	Clipped uint64
 	// Foreign packets have an unsupported link type.
@@ -43,6 +45,7 @@ func (r *Report) Add(o Report) {
 	r.Missing += o.Missing
 	r.Packets += o.Packets
 	r.Breaks += o.Breaks
+	r.Skipped += o.Skipped
 	r.Clipped += o.Clipped
 	r.Foreign += o.Foreign
 	r.Encrypted += o.Encrypted
@@ -90,6 +93,8 @@ func (r Report) Notes() []string {
 		notes = append(notes, "AMQP streams broke off "+plural.Of(r.Breaks, "time")+
 			", because packets are missing or damaged; messages there are lost")
 	}
+	note(r.Skipped, "byte was skipped, because the capture begins in the middle of a message or frame",
+		"bytes were skipped, because the capture begins in the middle of a message or frame")
 	note(r.Clipped, "packet was clipped when it was captured; tcpdump -s 0 keeps it whole",
 		"packets were clipped when they were captured; tcpdump -s 0 keeps them whole")
 	note(r.Foreign, "packet has an unsupported link type",

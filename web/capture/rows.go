@@ -2,22 +2,26 @@ package capture
 
 import (
 	"context"
-	"io"
 
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/lake"
 )
 
 // readRows reads a Parquet file.
-func readRows(ctx context.Context, r io.ReaderAt, size int64, s *streams) error {
-	err := lake.Read(ctx, r, size, s.bodyLimit, func(row lake.Row) error {
+func readRows(ctx context.Context, f *File, s *streams, _ Config) error {
+	err := lake.ReadPartition(ctx, f.name, f.at, f.size, s.bodyLimit, func(row lake.Row) error {
 		if err := checkReceived(row.Received); err != nil {
 			return err
 		}
 		if len(row.ContentHeader) > maxFrame {
 			return errHeader
 		}
+		var tag []byte
+		if row.Reconstructed {
+			tag = []byte(wire.ReconstructedTag)
+		}
 		s.record(&wire.Delivery{
+			ConsumerTag: tag,
 			Method:      row.Method,
 			Exchange:    row.Exchange,
 			RoutingKey:  row.RoutingKey,

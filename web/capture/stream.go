@@ -23,6 +23,7 @@ const (
 	largeBuffer = 1 << 20
 
 	protocolHeader = 8
+	heartbeat      = "\x08\x00\x00\x00\x00\x00\x00\xce"
 )
 
 // streams is what the streams of one file share.
@@ -55,6 +56,7 @@ type stream struct {
 	hunting  bool
 	started  bool // octets have been seen
 	speaks   bool // a frame has been seen
+	skipped  int  // octets before the first frame, but for the protocol header and heartbeats
 	contents map[uint16]*content
 	// marks are for the message that begins in the packet being read.
 	marks redacted.Marks
@@ -100,6 +102,8 @@ func (s *stream) recognize(b []byte) {
 		s.report.Encrypted++
 	case len(b) >= protocolHeader && bytes.Equal(b[:4], []byte("AMQP")) && b[5] == 1 && b[6] == 0 && b[7] == 0:
 		s.report.AMQP10++
+	case bytes.HasPrefix(b, []byte("AMQP")):
+		s.skipped = -protocolHeader
 	}
 }
 
@@ -208,6 +212,9 @@ func (s *stream) parse(b []byte) int {
 	for len(rest) > 0 {
 		if s.hunting {
 			n, found := hunt(rest)
+			if !s.speaks {
+				s.skipped += n - len(heartbeat)*bytes.Count(rest[:n], []byte(heartbeat))
+			}
 			rest = rest[n:]
 			if !found {
 				break
@@ -226,6 +233,9 @@ func (s *stream) parse(b []byte) int {
 		f, after, err := wire.CutFrame(rest)
 		switch {
 		case err == nil:
+			if !s.speaks && s.skipped > 0 {
+				s.report.Skipped += uint64(s.skipped)
+			}
 			s.speaks = true
 			s.frame(f)
 			rest = after

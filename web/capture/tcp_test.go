@@ -85,8 +85,8 @@ func TestMissingStart(t *testing.T) {
 	for from := range 2 * one {
 		got, report := readWhole(t, pcap(t, layers.LinkTypeRaw, inbound(uint32(from), b[from:], 500)...))
 		allSame(t, got, want[(from+one-1)/one:]...)
-		if report.Breaks != 0 {
-			t.Fatalf("from %d: a missing start is no break: %+v", from, report)
+		if report.Breaks != 0 || report.Skipped != uint64((one-from%one)%one) { // #nosec G115 -- not negative
+			t.Fatalf("from %d: a missing start is skipped, and is not a break: %+v", from, report)
 		}
 	}
 }

@@ -103,3 +103,15 @@ func BenchmarkLoad(b *testing.B) {
 		})
 	}
 }
+
+// Any document is read or refused, and the same way each time.
+func FuzzLoad(f *testing.F) {
+	f.Add("asyncapi: 3.0.0\ncomponents:\n  messages:\n    M: {traits: [{$ref: '#/components/messages/M'}], headers: " + needsTenant + "}\n")
+	f.Add(`{"asyncapi":"2.6.0","channels":{"a.{b}":{"publish":{"message":{"oneOf":[{"headers":{"required":["a"]}}]}}}}}`)
+	f.Fuzz(func(t *testing.T, document string) {
+		_, once := loadBeside(t, document)
+		if _, twice := loadBeside(t, document); (once == nil) != (twice == nil) {
+			t.Errorf("%v, and then %v", once, twice)
+		}
+	})
+}

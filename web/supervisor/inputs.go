@@ -3,12 +3,70 @@ package supervisor
 import (
 	"cmp"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/headerglass/headerglass/web/capture"
+	"github.com/headerglass/headerglass/web/history"
 	"github.com/headerglass/headerglass/web/sources"
 )
+
+// Inputs returns a Spec for each history and each file among paths, the histories first. A
+// directory is one history, or has several in it. A spool counts as a history.
+func Inputs(paths []string) ([]Spec, error) {
+	var stored, files []Spec
+	for _, path := range paths {
+		before, spool := len(stored), history.Spool(path)
+		if spool != "" {
+			stored = append(stored, Spec{Stored: spool})
+		}
+		if spool != "" && spool == path {
+			continue
+		}
+		if info, err := os.Stat(path); err != nil || !info.IsDir() {
+			files = addFile(files, path)
+			continue
+		}
+		if history.Is(path) {
+			stored = append(stored, Spec{Stored: path})
+			continue
+		}
+		if actions, err := journalInputs(path); err != nil {
+			return nil, &SpecError{err}
+		} else if len(actions) > 0 {
+			files = append(files, actions...)
+			continue
+		}
+		entries, err := os.ReadDir(path)
+		if err != nil {
+			return nil, &SpecError{err}
+		}
+		for _, e := range entries {
+			if dir := filepath.Join(path, e.Name()); history.Is(dir) {
+				stored = append(stored, Spec{Stored: dir})
+			}
+		}
+		if len(stored) > before {
+			continue
+		}
+		lake, err := parquetInputs(path)
+		if err != nil {
+			return nil, &SpecError{err}
+		}
+		if len(lake) == 0 {
+			dir, err := capture.Open(path)
+			if err != nil {
+				return nil, specErrorf("the directory %s contains no history, journal, Parquet file, unzipped export or dump", path)
+			}
+			_ = dir.Close() // it was only read
+			lake = []Spec{{Files: []string{path}}}
+		}
+		files = append(files, lake...)
+	}
+	return append(stored, files...), nil
+}
 
 // rotationOf returns the name that a capture shares with the others of a tcpdump -C, which appends a
 // number to it. It returns "" for any other file.

@@ -1,0 +1,57 @@
+package capture
+
+import (
+	"archive/zip"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+)
+
+const (
+	// maxDirectory is how much of a zip's directory is read, in bytes.
+	maxDirectory = 16 << 20
+	// maxInflation is how many times larger than the zip its files may be in all. Deflate cannot
+	// reach it, but files that share their octets can.
+	maxInflation = 1032
+)
+
+var (
+	errDirectory = fmt.Errorf("the directory of the zip takes more than %d MiB", maxDirectory>>20)
+	errInflation = errors.New("the files of the zip decompress to an implausible size")
+)
+
+// readZip reads an export.zip, also after it was unpacked and zipped again.
+func readZip(ctx context.Context, f *File, s *streams, _ Config) error {
+	limited := &directoryReader{r: f.at, left: maxDirectory}
+	z, err := zip.NewReader(limited, f.size)
+	if err != nil {
+		return &Error{Offset: -1, Err: err}
+	}
+	limited.left = -1
+	s.Missing = cut(z.Comment)
+	entries := make([]*entry, len(z.File))
+	for i, file := range z.File {
+		// Windows PowerShell writes backslashes.
+		entries[i] = &entry{strings.ReplaceAll(file.Name, `\`, "/"), file.Modified, file.Open}
+	}
+	return s.folders(ctx, entries, strings.Contains(z.Comment, "headerglass: "), f.size*maxInflation)
+}
+
+// directoryReader bounds how much is read while left is not negative.
+type directoryReader struct {
+	r    io.ReaderAt
+	left int64
+}
+
+func (d *directoryReader) ReadAt(p []byte, off int64) (int, error) {
+	if d.left < 0 {
+		return d.r.ReadAt(p, off)
+	}
+	if int64(len(p)) > d.left {
+		return 0, errDirectory
+	}
+	d.left -= int64(len(p))
+	return d.r.ReadAt(p, off)
+}
