@@ -118,6 +118,7 @@ func New(cfg Config) *Archive {
 		columns:  cfg.Pool.columns.cache(),
 		pinned:   new(atomic.Int64),
 	}
+	a.columns.indexes, _ = cfg.Shelf.(IndexedShelf)
 	a.begin()
 	return a
 }

@@ -62,6 +62,7 @@ type columnPool struct {
 // question or a later one: what does not fit then is not kept, and read again.
 type columnCache struct {
 	*columnPool
+	indexes IndexedShelf // nil: the archive has no such shelf
 
 	// guarded by the pool's mu
 	first uint64 // number of the oldest message kept: columns before are let go of

@@ -14,7 +14,8 @@
 // A column is what the messages of one sealed segment have under one name, remembered after the
 // first question that had to read them: see Column. The records stay the only truth; a column can
 // be dropped at any time, and is made again when it is asked for. A Shelf keeps columns beside its
-// segments, so that these need not be fetched for it.
+// segments, so that these need not be fetched for it. An IndexedShelf also keeps an index of each
+// segment, and fetches single messages without the rest of their segment.
 //
 // # Bounds
 //

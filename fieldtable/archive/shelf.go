@@ -111,6 +111,8 @@ type away struct {
 	mu sync.Mutex // held while the segment is fetched, so that it is fetched once
 	// here is the segment with its memory, nil while that is not needed.
 	here atomic.Pointer[segment]
+	// parts are runs of its messages that were fetched by themselves. They are replaced under cache.mu.
+	parts atomic.Pointer[[]*segment]
 }
 
 // renumber is the number that a shape has now, given the one that the shelf has.
@@ -163,17 +165,28 @@ func (s *segment) comeHere() *segment {
 // fetch gets the segment from its shelf. What cannot be read is damaged messages without anything.
 func (s *segment) fetch() *segment {
 	n := s.n.Load()
-	here := &segment{base: s.base, origin: s.origin, counts: s.counts, damaged: s.damaged, fetched: true}
+	here := s.fetchedAs(s.base, n)
+	here.counts, here.damaged = s.counts, s.damaged
+	if here.buf = s.away.shelf.Fetch(s.base); slotsFit(here.buf, n) {
+		s.adopt(here)
+	} else {
+		here.buf = s.lost(n)
+	}
+	return here
+}
+
+// fetchedAs returns a segment for n messages of s from base on, still without memory.
+func (s *segment) fetchedAs(base uint64, n uint32) *segment {
+	here := &segment{base: base, origin: s.origin, fetched: true}
 	here.n.Store(n)
 	here.oldest.Store(s.oldest.Load())
 	here.newest.Store(s.newest.Load())
-	buf := s.away.shelf.Fetch(s.base)
-	if !slotsFit(buf, n) {
-		here.buf = s.lost(n)
-		return here
-	}
-	here.buf = buf
-	for i := range n {
+	return here
+}
+
+// adopt renumbers the shapes of what was fetched of s, and marks the records that could not be read.
+func (s *segment) adopt(here *segment) {
+	for i := range here.n.Load() {
 		binary.LittleEndian.PutUint16(here.slot(i)[slotShape:], s.away.renumber(here.shape(i)))
 		rec := here.record(i)
 		if binary.LittleEndian.Uint64(rec[recReceived:]) == 0 && rec[recFlags] == 0 &&
@@ -181,7 +194,6 @@ func (s *segment) fetch() *segment {
 			here.lose(i)
 		}
 	}
-	return here
 }
 
 // slotsFit reports whether buf has n messages one after the other.
@@ -231,56 +243,6 @@ func (s *segment) lose(i uint32) {
 // is damaged.
 func (m Message) Lost() bool {
 	return m.rec != nil && m.marks == markDamaged && m.uint64(recDeliveryTag) == 0 && len(m.part(partHeader)) == 0
-}
-
-// fetched bounds the memory of segments that were fetched. The least recently fetched go first; who
-// looks at one then keeps it for as long as that takes.
-type fetched struct {
-	mu    sync.Mutex
-	max   int64
-	bytes int64
-	list  []fetchedSegment // the oldest first
-}
-
-type fetchedSegment struct {
-	*segment
-	bytes int64
-}
-
-func (f *fetched) add(s *segment, bytes int64) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.list = append(f.list, fetchedSegment{s, bytes})
-	f.bytes += bytes
-	for f.bytes > f.max && len(f.list) > 1 {
-		f.list[0].away.here.Store(nil)
-		f.bytes -= f.list[0].bytes
-		f.list = append(f.list[:0], f.list[1:]...)
-	}
-}
-
-// size is what the segments of one archive take.
-func (f *fetched) size(of *Origin) (n int64) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for _, s := range f.list {
-		if s.origin == of {
-			n += s.bytes
-		}
-	}
-	return n
-}
-
-func (f *fetched) bound(bytes int64) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.max = bytes
-}
-
-func (f *fetched) limit() int64 {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return f.max
 }
 
 // Shelf is where segments are kept that left memory; nil: nowhere.

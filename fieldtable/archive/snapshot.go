@@ -159,13 +159,16 @@ func (g Segment) Len() int { return int(g.n) }
 func (g Segment) Sealed() bool { return g.sealed }
 
 // At returns message i, 0 ≤ i < Len.
-func (g Segment) At(i int) Message { return g.seg.present().message(g.index(i)) }
+func (g Segment) At(i int) Message {
+	seg, at := g.seg.around(g.index(i))
+	return seg.message(at)
+}
 
 // Keep returns message i for who keeps it. Of a segment that was fetched from a shelf it is a
 // clone: a few results must not keep as many segments in memory, which nobody counts.
 func (g Segment) Keep(i int) Message {
-	seg := g.seg.present()
-	m := seg.message(g.index(i))
+	seg, at := g.seg.around(g.index(i))
+	m := seg.message(at)
 	if seg.fetched {
 		m.cloned = g.n == 1 // a large message has a segment to itself, which is as good as a clone
 		m = m.Clone()
@@ -174,10 +177,16 @@ func (g Segment) Keep(i int) Message {
 }
 
 // Load makes m message i. For a loop over many messages it is faster than At, which copies.
-func (g Segment) Load(i int, m *Message) { g.seg.present().load(g.index(i), m) }
+func (g Segment) Load(i int, m *Message) {
+	seg, at := g.seg.around(g.index(i))
+	seg.load(at, m)
+}
 
 // ShapeAt returns the shape of message i, or Unshaped.
-func (g Segment) ShapeAt(i int) uint16 { return g.seg.present().shape(g.index(i)) }
+func (g Segment) ShapeAt(i int) uint16 {
+	seg, at := g.seg.around(g.index(i))
+	return seg.shape(at)
+}
 
 // Here is the segment with its memory. Who looks at many of its messages asks for it first: what
 // was fetched then stays for as long as the result is used.
