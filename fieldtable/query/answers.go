@@ -33,7 +33,7 @@ func (r *PageRequest) answers(x *Matcher, s archive.Snapshot, columns archive.Co
 	a := &answers{plan: p.plan(x.filter.root)}
 	a.asks = p.readers
 	settled := x.filter.MatchesAll() || x.shaped && x.filter.byShape
-	if n := len(a.asks); n > mostColumns || n == 0 && !settled && !p.damage {
+	if n := len(a.asks); n > mostColumns || n == 0 && !settled && !p.damage && !p.indexed {
 		return nil
 	}
 	return a
@@ -78,7 +78,7 @@ func (a *answers) candidates(t *stretch, all []truths) []int32 {
 // sift is all and candidates for who needs the truths of the candidates only. For a filter of one
 // condition on a dictionary, the most usual, that is one pass instead of two.
 func (a *answers) sift(t *stretch) (all []truths, candidates []int32) {
-	p, ok := a.plan.(*planColumn)
+	p, ok := beneathIndex(a.plan).(*planColumn)
 	if !ok || p.column == nil || p.column.Keyed() {
 		all = a.all(t)
 		return all, a.candidates(t, all)
@@ -113,7 +113,10 @@ func (a *answers) count() (n, damaged uint64, ok bool) {
 	if negation, ok := p.(*planNegation); ok {
 		p, not = negation.of, true
 	}
-	if column, ok := p.(*planColumn); ok {
+	if words, ok := p.(*planWords); ok && words.used {
+		return 0, words.undecided, words.union&isOpen == 0
+	}
+	if column, ok := beneathIndex(p).(*planColumn); ok {
 		return column.count(not)
 	}
 	return 0, 0, false

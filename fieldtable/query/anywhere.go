@@ -33,7 +33,7 @@ func newEverywhere(text string) *everywhere {
 	e := &everywhere{text: text, find: newFinder(text)}
 	e.textual = strings.ContainsFunc(strings.ToLower(text), func(r rune) bool {
 		return !strings.ContainsRune(otherCharacters, r)
-	})
+	}) || strings.Count(text, "-") > len("--") // as in -1e-7, but unlike a UUID
 	return e
 }
 

@@ -76,10 +76,11 @@ const (
 // counted so far.
 func (q *Filter) Causes(ctx context.Context, s archive.Snapshot, r PageRequest, axis Axis) (Causes, error) {
 	var parts []*Causes
-	explain, err := q.scan(ctx, s, r, func(archive.Columns) collector {
+	explain, err := q.scan(ctx, s, r, func(columns archive.Columns) collector {
 		part := &Causes{Groups: map[Cause]*CauseGroup{}}
 		parts = append(parts, part)
-		return r.visitEach(func(s *Scratch) { part.note(s, axis) })
+		summaries := causeSummaries{index: r.index(columns), into: part, axis: axis, known: map[string]*CauseGroup{}}
+		return r.visitEach(func(s *Scratch) { part.note(s, axis) }, summaries.add)
 	})
 	all := Causes{Groups: map[Cause]*CauseGroup{}, Explain: explain}
 	for _, part := range parts {
@@ -95,11 +96,12 @@ func (q *Filter) Causes(ctx context.Context, s archive.Snapshot, r PageRequest, 
 	return all, err
 }
 
-func (c *Causes) note(s *Scratch, axis Axis) {
+// note counts the current message, and returns its group if it is in one.
+func (c *Causes) note(s *Scratch, axis Axis) *CauseGroup {
 	c.Matched++
 	f, p := s.failure()
 	if p != present {
-		return
+		return nil
 	}
 	c.Failed++
 	template := s.template(f)
@@ -107,7 +109,7 @@ func (c *Causes) note(s *Scratch, axis Axis) {
 	if g == nil {
 		if len(c.Groups) == maxCauses {
 			c.Other++
-			return
+			return nil
 		}
 		g = new(CauseGroup)
 		c.Groups[Cause{string(f.Reason), string(f.Queue), string(f.Type), string(template)}] = g
@@ -120,4 +122,5 @@ func (c *Causes) note(s *Scratch, axis Axis) {
 	if name := s.failureReader().Publisher(); name != nil {
 		g.addPublisher(name, 1)
 	}
+	return g
 }

@@ -48,15 +48,21 @@ type planner struct {
 	readers  []*columnReader
 	layouts  archive.LayoutReader // of all plans that it makes
 	damage   bool                 // one of them asks for damage
+	indexed  bool                 // one of them asks the index
+	negated  bool                 // the node being planned is under an odd number of NOTs
 }
 
-func (p *planner) plan(n node) plan {
+func (p *planner) plan(n node) plan { return p.withIndex(n, p.withoutIndex(n)) }
+
+func (p *planner) withoutIndex(n node) plan {
 	switch n := n.(type) {
 	case everything:
 		return planConstant(isYes)
 	case truthValue:
 		return planConstant(truthOf(bool(n)))
 	case negation:
+		p.negated = !p.negated
+		defer func() { p.negated = !p.negated }()
 		return &planNegation{of: p.plan(n.of)}
 	case *junction:
 		j := &planJunction{or: n.or, truths: make([]truths, len(n.ordered))}
@@ -175,7 +181,12 @@ func (p *planColumn) look(t *stretch) truths {
 
 // lookAt is look with the column.
 func (p *planColumn) lookAt(t *stretch) truths {
-	p.without = nil
+	p.without, p.column = nil, nil
+	if t.segment.Away() && p.reader.stored(t.segment) == nil { // building it would fetch the segment
+		if byShape := p.shape.look(t); byShape&isOpen == 0 {
+			return byShape
+		}
+	}
 	if p.column = p.reader.of(t.segment); p.column == nil {
 		return p.shape.look(t)
 	}

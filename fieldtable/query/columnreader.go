@@ -91,6 +91,9 @@ func (r *columnReader) of(g archive.Segment) *archive.Column {
 	return r.columns.Of(g, r.name, &r.builder, func(b *archive.ColumnBuilder) { r.build(g, b) })
 }
 
+// stored returns the column of a segment if it need not be built.
+func (r *columnReader) stored(g archive.Segment) *archive.Column { return r.columns.Stored(g, r.name) }
+
 // lack reports whether no message of a segment has one of some keys, without the column.
 func (r *columnReader) lack(g archive.Segment, keys [][]byte) bool {
 	if !r.columns.Lack(g, r.name, keys) {
@@ -164,14 +167,18 @@ func (r *columnReader) add(d *decision, b *archive.ColumnBuilder) {
 	s := &r.scratch
 	s.start(r.dialect, nil, r.filter.keys)
 	s.shape, s.places = d.shape, d.places
-	switch r.condition.lookup(s, &s.datum) {
+	r.addValue(r.condition.lookup(s, &s.datum), &s.datum, b)
+}
+
+func (r *columnReader) addValue(there presence, d *datum, b *archive.ColumnBuilder) {
+	switch there {
 	case absent:
 		b.None()
 	case unreadable:
 		b.Hidden()
 	default:
 		var ok bool
-		if r.entry, ok = s.datum.appendEntry(r.entry[:0]); ok {
+		if r.entry, ok = d.appendEntry(r.entry[:0]); ok {
 			b.Value(r.entry)
 		} else {
 			b.Unread()

@@ -145,7 +145,11 @@ type kindCounter struct {
 
 	read   KindValue                   // what an operand reader found
 	values [kindProperties][]KindValue // scratch, by code
-	coded  map[codedKind]*Kind         // scratch, of one segment; nil for a kind too many
+	index  indexReader
+	// summarized finds a kind by its shape and its key in a summary, which key holds.
+	summarized map[string]*Kind
+	key        []byte
+	coded      map[codedKind]*Kind // scratch, of one segment; nil for a kind too many
 }
 
 // codedKind is a kind as the columns of a segment tell it.
@@ -159,6 +163,7 @@ func newKindCounter(r *PageRequest, s archive.Snapshot, columns archive.Columns)
 		kinds:   map[kindKey]*Kind{},
 		coded:   map[codedKind]*Kind{},
 		seconds: newSecondsReader(columns),
+		index:   r.index(columns), summarized: map[string]*Kind{},
 	}
 	for i, name := range KindOperands() {
 		o, err := CompileOperand(name)
@@ -183,6 +188,10 @@ func (c *kindCounter) shape(uint16, uint64) bool { return false }
 
 func (c *kindCounter) message(m archive.Message) {
 	c.matched++
+	c.add(c.kind(c.keyOf(m)), m.Seq(), m.Received().Truncate(time.Second), m.Marks().Damaged)
+}
+
+func (c *kindCounter) keyOf(m archive.Message) kindKey {
 	id, ok := m.ShapeID()
 	if !ok {
 		id = archive.Unshaped
@@ -193,7 +202,7 @@ func (c *kindCounter) message(m archive.Message) {
 		c.operands[i].read(m)
 		key.values[i] = c.read
 	}
-	c.add(c.kind(key), m.Seq(), m.Received().Truncate(time.Second), m.Marks().Damaged)
+	return key
 }
 
 // kind is where a kind is counted; nil: there are too many.
@@ -225,6 +234,9 @@ func (c *kindCounter) add(k *Kind, seq uint64, received time.Time, damaged bool)
 
 // segment looks at a value once for all messages that have it.
 func (c *kindCounter) segment(g archive.Segment, matches []int32) {
+	if len(matches) == g.Len() && c.addSummary(g) {
+		return
+	}
 	seconds := c.seconds.of(g)
 	if seconds == nil || seconds.Keyed() {
 		showEach(c, g, matches)

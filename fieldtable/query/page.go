@@ -64,7 +64,6 @@ func (q *Filter) Page(ctx context.Context, s archive.Snapshot, r PageRequest) (P
 	}
 	unchecked, copied := 0, 0
 	keep := func(t *stretch, i int) {
-		t.segment = t.segment.Here()
 		m := t.segment.Keep(i)
 		p.Messages = append(p.Messages, m)
 		copied += m.OwnBytes()
@@ -74,6 +73,11 @@ func (q *Filter) Page(ctx context.Context, s archive.Snapshot, r PageRequest) (P
 			continue
 		}
 		some, answered := answers.look(&t)
+		if answered && some && !r.IncludeDamaged && t.whole() {
+			if n, damaged, ok := answers.count(); ok && n == 0 {
+				p.Damaged, some = p.Damaged+damaged, false
+			}
+		}
 		if answered && !some {
 			answers.answered += t.len()
 			if over() {
@@ -105,7 +109,6 @@ func (q *Filter) Page(ctx context.Context, s archive.Snapshot, r PageRequest) (P
 				truth = all[i]
 				answers.answered++
 			} else {
-				t.segment = t.segment.Here()
 				truth, read = x.at(s, &t, i, &r)
 			}
 			seq := t.segment.First() + uint64(i)

@@ -37,6 +37,9 @@ type PageRequest struct {
 	IncludeDamaged bool
 	// Now is the clock that Budget and Elapsed are measured by. Nil: time.Now.
 	Now func() time.Time
+	// WholeWords looks only where the index has the text of anywhere() as whole words. That is fast, but it
+	// misses matches, so the page must not pass for a complete one. See Filter.WholeWordsFirst.
+	WholeWords bool
 
 	// plain reads messages instead of asking columns: tests compare the two.
 	plain bool
@@ -90,6 +93,9 @@ func (t *stretch) last(ascending bool) uint64 {
 	}
 	return t.segment.First() + uint64(t.lo)
 }
+
+// whole reports whether every message of the segment is asked for.
+func (t *stretch) whole() bool { return !t.timed && t.lo == 0 && t.hi == t.segment.Len() }
 
 func (t *stretch) len() uint64 { return uint64(t.hi - t.lo) }
 

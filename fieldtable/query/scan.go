@@ -23,12 +23,14 @@ type collector interface {
 	segment(g archive.Segment, matches []int32)
 }
 
+// fewMessages of a segment on a shelf are fetched with their neighbours, not with the whole segment.
+const fewMessages = 16
+
 // showEach shows a collector some messages of a segment, one by one.
 func showEach(c collector, g archive.Segment, indexes []int32) {
-	if len(indexes) == 0 {
-		return
+	if len(indexes) > fewMessages {
+		g = g.Here()
 	}
-	g = g.Here()
 	for _, i := range indexes {
 		c.message(g.At(int(i)))
 	}
@@ -63,6 +65,10 @@ func (q *Filter) scan(
 	explain := q.explain(s, r.matcher(q))
 
 	columns := s.Columns()
+	run := 1
+	if columns.Indexed() { // neighbours share an index file, which one worker reads at a time
+		run = min(max(len(work)/(8*workers), 1), 32)
+	}
 	var next atomic.Int64
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -71,12 +77,11 @@ func (q *Filter) scan(
 		wg.Go(func() {
 			w := scanWorker{Matcher: r.matcher(q), collector: c, ctx: ctx, snapshot: s, request: &r}
 			w.answers = r.answers(w.Matcher, s, columns)
-			for ctx.Err() == nil {
-				i := int(next.Add(1)) - 1
-				if i >= len(work) {
-					break
+			for end := run; end-run < len(work) && ctx.Err() == nil; {
+				end = int(next.Add(int64(run)))
+				for i := end - run; i < min(end, len(work)) && ctx.Err() == nil; i++ {
+					w.run(&work[i])
 				}
-				w.run(&work[i])
 			}
 			mu.Lock()
 			defer mu.Unlock()
@@ -152,9 +157,11 @@ func (w *scanWorker) byColumns(t *stretch) bool {
 		w.answers.answered += t.len()
 		return true
 	}
-	if c, ok := w.collector.(*counter); ok && !t.timed && t.len() == uint64(t.segment.Len()) {
+	if c, ok := w.collector.(*counter); ok && t.whole() {
 		if n, damaged, ok := w.answers.count(); ok {
-			c.n += n
+			if c.n += n; w.request.IncludeDamaged {
+				c.n += damaged
+			}
 			w.damaged += damaged
 			w.answers.answered += t.len()
 			return true
@@ -187,7 +194,7 @@ func (w *scanWorker) settle(t *stretch) []int32 {
 			if w.stops() {
 				break
 			}
-			if t.segment.Away() {
+			if warms && t.segment.Away() {
 				t = t.here()
 			}
 			if warms && i >= warmed {

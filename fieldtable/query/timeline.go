@@ -57,10 +57,12 @@ func (t *Timeline) Add(other Timeline) {
 // counted so far.
 func (q *Filter) Timeline(ctx context.Context, s archive.Snapshot, r PageRequest, axis Axis) (Timeline, Explain, error) {
 	var parts []*Timeline
-	explain, err := q.scan(ctx, s, r, func(archive.Columns) collector {
+	explain, err := q.scan(ctx, s, r, func(columns archive.Columns) collector {
 		part := new(Timeline)
 		parts = append(parts, part)
-		return r.visitEach(func(s *Scratch) { part.note(s.eventTime(), axis) })
+		index := r.index(columns)
+		return r.visitEach(func(s *Scratch) { part.note(s.eventTime(), axis) },
+			func(g archive.Segment) bool { return part.addSummary(index.section(g, sectionTime), axis) })
 	})
 	var all Timeline
 	for _, part := range parts {
@@ -74,15 +76,21 @@ type eachMessage struct {
 	request *PageRequest
 	scratch Scratch
 	visit   func(*Scratch)
+	// whole, if set, is offered a segment in which all messages match, and reports whether it has counted them.
+	whole func(archive.Segment) bool
 }
 
-func (r *PageRequest) visitEach(visit func(*Scratch)) collector {
-	return &eachMessage{request: r, visit: visit}
+func (r *PageRequest) visitEach(visit func(*Scratch), whole func(archive.Segment) bool) collector {
+	return &eachMessage{request: r, visit: visit, whole: whole}
 }
 
 func (c *eachMessage) shape(uint16, uint64) bool { return false }
 
-func (c *eachMessage) segment(g archive.Segment, matches []int32) { showEach(c, g, matches) }
+func (c *eachMessage) segment(g archive.Segment, matches []int32) {
+	if c.whole == nil || len(matches) < g.Len() || !c.whole(g) {
+		showEach(c, g, matches)
+	}
+}
 
 func (c *eachMessage) message(m archive.Message) {
 	d := c.request.Dialect

@@ -136,6 +136,7 @@ type topCollector struct {
 	digits  [32]byte
 	others  []operandReader // of the further terms
 	rest    []sortKey       // that they have read last
+	ends    *extremesReader // nil: the index has no extremes of the operand
 	column  *columnReader   // nil: the operand has none
 	keys    []sortKey       // scratch, by code
 	behind  []bool          // likewise: no message of the segment with this code can be among the first
@@ -161,6 +162,7 @@ func newTopCollector(s archive.Snapshot, r *PageRequest, order Order, columns ar
 		}
 		return false
 	})
+	c.ends = r.index(columns).extremes(&by.condition)
 	if columnable(&by.condition) {
 		c.column = r.columnReader(s, columns, &by.condition)
 	}
@@ -187,6 +189,9 @@ func (c *topCollector) segment(g archive.Segment, matches []int32) {
 	newest := g.First() + uint64(matches[len(matches)-1])
 	if c.byTime && c.isBehind(newest, new(c.bestTime(g))) {
 		c.matched += uint64(len(matches))
+		return
+	}
+	if c.byExtremes(g, matches) {
 		return
 	}
 	var column *archive.Column

@@ -78,7 +78,7 @@ func (q *Filter) CountTraits(ctx context.Context, s archive.Snapshot, r PageRequ
 					}
 				}
 			})
-		})
+		}, nil)
 	})
 	for _, part := range parts {
 		for i, c := range part {

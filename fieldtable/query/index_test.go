@@ -1,0 +1,230 @@
+package query
+
+import (
+	"fmt"
+	"math/rand"
+	"reflect"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+// indexedDrawer is a drawer with indexes. It loses the sections for which lost returns true.
+type indexedDrawer struct {
+	*drawer
+	sections map[uint64]map[string][]byte
+	ends     map[uint64][]int
+	lost     func(first uint64, name string) bool
+	parts    atomic.Int64 // that were fetched
+}
+
+func newIndexedDrawer(lost func(uint64, string) bool) *indexedDrawer {
+	return &indexedDrawer{drawer: newDrawer(false), sections: map[uint64]map[string][]byte{}, ends: map[uint64][]int{}, lost: lost}
+}
+
+func (d *indexedDrawer) FetchIndex(first uint64, name string) []byte {
+	if d.lost != nil && d.lost(first, name) {
+		return nil
+	}
+	return d.sections[first][name]
+}
+
+func (d *indexedDrawer) FetchAround(first uint64, i int) (from, n int, records, slots []byte) {
+	d.parts.Add(1)
+	ends, octets := d.ends[first], d.octets[first]
+	from = i / 10 * 10
+	n = min(10, len(ends)-1-from)
+	return from, n, slices.Clone(octets[ends[from]:ends[from+n]]), octets[ends[len(ends)-1]:]
+}
+
+func (d *indexedDrawer) fill(a *archive.Archive) {
+	if a.Unshelved() == 0 {
+		return
+	}
+	s := a.Snapshot()
+	d.drawer.fill(a)
+	for g := range s.SegmentsBackward(0) {
+		if !g.Sealed() || d.sections[g.First()] != nil {
+			continue
+		}
+		x, _ := BuildIndex(s, g, a.Dialect(), true)
+		d.sections[g.First()], d.ends[g.First()] = map[string][]byte{}, []int{0}
+		for _, section := range x.Sections {
+			d.sections[g.First()][section.Name] = section.Data
+		}
+		d.columns[g.First()] = append(x.Columns, d.columns[g.First()]...)
+		r := s.Record(g)
+		for i := range g.Len() {
+			d.ends[g.First()] = append(d.ends[g.First()], r.Ends(i))
+		}
+	}
+}
+
+// idOf is an id of one of the forms that messages have.
+func idOf(i int) string {
+	h := uint64(i+1) * 0x9e3779b97f4a7c15 // #nosec G115 -- not negative
+	return []string{
+		fmt.Sprintf("%08x-%04x-4abc-8abc-%012x", h>>32, h&0xffff, h>>16), fmt.Sprintf("%016x%016X", h, h*h),
+		fmt.Sprint("ORD-", 100000+i), fmt.Sprint(7000000 + i),
+	}[i%4]
+}
+
+func indexedMessage(r *rand.Rand, i int) (m testMessage, body []byte) {
+	m, id := columnMessage(r, i), idOf(i)
+	body = fmt.Appendf(nil, pick(r, `{"id":"%s"}`, `{"id":"\n%s","n":[1]}`, `{"id":"%s",`, `plain %s`, `"%s"`, `{"x":"%s"}`), id)
+	m.bodySize = uint64(len(body) + pick(r, 0, 0, 0, r.Intn(5000))) // #nosec G115 -- not negative
+	if r.Intn(2) == 0 {
+		return m, body
+	}
+	m.table = encode.Table(func(e *encode.Encoder) {
+		if r.Intn(3) == 0 {
+			e.Str("x-exception-message", pick(r, "timeout after ", "declined: ")+id)
+			e.Str("x-exception-stacktrace", "java.io.IOException: broken\n\tat a.B")
+		}
+		if r.Intn(3) == 0 {
+			e.Array("x-death", func(e *encode.Encoder) {
+				e.Nested("", func(e *encode.Encoder) {
+					e.Str("reason", pick(r, "expired", "rejected"))
+					e.Str("queue", "orders")
+					e.Timestamp("time", testTime.Unix()+int64(r.Intn(900)))
+				})
+			})
+		}
+		e.Nested("t", func(e *encode.Encoder) { e.Str("id", pick(r, id, "none")); e.Void("last") })
+		name, number := pick(r, "id", "id", "dotted.id", "b"), 7000000+i
+		pick(r,
+			func() { e.Str(name, id) }, func() { e.Str(name, id) }, func() { e.Str(name, "prefix"+id+"suffix") },
+			func() { e.Bytes(name, []byte(id)) }, func() { e.Int64(name, int64(number)) }, func() { e.Float64(name, float64(number)) },
+			func() { e.Str(name, fmt.Sprint("0", number)) }, func() { e.Timestamp(name, int64(number)) },
+		)()
+	})
+	if r.Intn(12) == 0 {
+		m.table[4+r.Intn(len(m.table)-4)] = '?'
+	}
+	return m, body
+}
+
+func indexedFilter(r *rand.Rand, depth, messages int) string {
+	if depth > 0 && r.Intn(3) == 0 {
+		left, right := indexedFilter(r, depth-1, messages), indexedFilter(r, depth-1, messages)
+		return pick(r, "NOT ("+left+")", "("+left+" AND "+right+")", "("+left+" OR "+right+")")
+	}
+	i := r.Intn(messages + 50)
+	id := idOf(i)
+	part := id[pick(r, 0, r.Intn(len(id)/2)) : len(id)-pick(r, 0, r.Intn(len(id)/2))]
+	name := pick(r, "id", "id", "dotted.id", "t.id", `"t".id`, "b", "$message_id", "JMSMessageID", "$body.id", "$body", "$failure.message")
+	at := testTime.Add(time.Duration(r.Intn(1000)) * time.Second).Format(time.RFC3339)
+	return pick(r,
+		"", Anywhere(id), Anywhere(part), Anywhere(fmt.Sprintf("%x", id)), Anywhere("exception"), columnFilter(r, 0, messages),
+		name+" = '"+id+"'", name+` = "`+id+`"`, fmt.Sprint(name, " = ", 7000000+i), name+" IN ('"+id+"', table, 7000003)",
+		name+" LIKE '%"+part+"%'", name+` LIKE "`+id[:len(id)-2]+`%"`, name+" LIKE '%"+id[2:]+"'", "x-exception-message LIKE '%timeout%'",
+		fmt.Sprint("$size ", pick(r, ">", "<="), " ", pick(r, 20, 60, r.Intn(6000))), "$time "+pick(r, ">=", "<")+" "+at,
+	)
+}
+
+// The index and the summaries answer as reading does, also when parts of them are lost.
+func TestIndexAnswersAsReadingDoes(t *testing.T) {
+	redact, err := archive.ParseRedaction("b,$user_id")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, cfg := range []archive.Config{
+		{Shelf: newIndexedDrawer(nil)},
+		{Shelf: newIndexedDrawer(nil), Redact: redact, MaxShapes: 40},
+		{Shelf: newIndexedDrawer(func(first uint64, name string) bool { return (first+uint64(len(name)))%3 == 0 }), Dialect: fieldtable.QpidJava()},
+	} {
+		t.Run(fmt.Sprint(i), func(t *testing.T) {
+			t.Parallel()
+			r := rand.New(rand.NewSource(int64(i))) // #nosec G404 -- seeded on purpose
+			cfg.MaxBytes, cfg.SegmentBytes = 640<<10, 64<<10
+			a := archive.New(cfg)
+			const messages = 2500
+			for n := range messages {
+				m, body := indexedMessage(r, n)
+				appendWithBody(a.Writer(), &m, body)
+				cfg.Shelf.(*indexedDrawer).fill(a)
+			}
+			for range 120 {
+				filter := indexedFilter(r, 2, messages)
+				q, err := Compile(filter)
+				if err != nil { // the empty filter inside another one
+					continue
+				}
+				req := PageRequest{Limit: pick(r, 5000, 7), Budget: time.Hour, ArchiveDialect: cfg.Dialect, IncludeDamaged: r.Intn(5) == 0}
+				if r.Intn(6) == 0 {
+					req.From = testTime.Add(time.Duration(r.Intn(500)) * time.Second)
+				}
+				sameAnswers(t, a.Snapshot(), q, operand(t, pick(r, "$size", "$time", "$failure.template")), req)
+				sameFailures(t, a.Snapshot(), q, req, Axis{testTime, pick(r, time.Minute, 1500*time.Millisecond), 10})
+			}
+		})
+	}
+}
+
+func appendWithBody(w *archive.Writer, m *testMessage, body []byte) {
+	props := m.props
+	if m.table != nil {
+		props = append(props, wire.Property{Name: "headers", Raw: m.table})
+	}
+	header := wire.AppendContentHeaderPayload(nil, m.bodySize, props...)
+	if m.exchange == "audit" && len(header)%5 == 0 { // the property list is cut off
+		header = header[:max(len(header)-1-len(body)%9, wire.ContentHeaderFixed)]
+	}
+	w.Begin(&wire.Delivery{
+		Exchange: []byte(m.exchange), RoutingKey: []byte(m.key), BodySize: m.bodySize,
+		Header: header,
+	}, m.received)
+	w.Body(body)
+	w.Commit()
+}
+
+func sameFailures(t *testing.T, s archive.Snapshot, q *Filter, r PageRequest, axis Axis) {
+	t.Helper()
+	describe := func(l Timeline) string { return fmt.Sprint(l.Count, l.First.UnixNano(), l.Last.UnixNano(), l.Bars) }
+	answer := func(r PageRequest) map[any]string {
+		all, _, errTimeline := q.Timeline(t.Context(), s, r, axis)
+		causes, errCauses := q.Causes(t.Context(), s, r, axis)
+		r.Limit = 100 // more than the index has of a segment
+		sorted, _, errSorted := q.Sorted(t.Context(), s, r, Order{{operand(t, "$size"), true}, {operand(t, "$routing_key"), false}}, nil, 0)
+		got := map[any]string{"all": fmt.Sprint(describe(all), causes.Matched, causes.Failed, causes.Other,
+			seqs(sorted.Messages), sorted.Matched, errTimeline, errCauses, errSorted)}
+		for cause, g := range causes.Groups {
+			got[cause] = fmt.Sprint(describe(g.Timeline), g.Example, g.Publishers)
+		}
+		return got
+	}
+	got := answer(r)
+	r.plain = true
+	if want := answer(r); !reflect.DeepEqual(got, want) {
+		t.Fatalf("%s: %v, want %v", q, got, want)
+	}
+}
+
+func TestIndexSparesTheSegments(t *testing.T) {
+	d := newIndexedDrawer(nil)
+	a := archive.New(archive.Config{MaxBytes: 2 << 20, SegmentBytes: 64 << 10, Shelf: d})
+	for i := range 20_000 {
+		body := fmt.Appendf(nil, `{"order":"%s"}`, idOf(i+100_000))
+		appendWithBody(a.Writer(), &testMessage{received: testTime, bodySize: uint64(len(body)), table: encode.Table(func(e *encode.Encoder) {
+			e.Nested("deep", func(e *encode.Encoder) { e.Str("id", idOf(i)) })
+		})}, body)
+		d.fill(a)
+	}
+	for filter, wholeWords := range map[string]bool{
+		Anywhere(idOf(400)): false, Anywhere(idOf(401)[3:]): false, Anywhere(idOf(402)): true, `"deep".id = ` + idOf(403): false,
+		`"deep".id LIKE '` + idOf(404)[:9] + "%'": false, "$body.order = '" + idOf(100_500) + "'": false,
+	} {
+		q, segments, parts := compile(t, filter), d.fetched.Load(), d.parts.Load()
+		p, err := q.Page(t.Context(), a.Snapshot(), PageRequest{Budget: time.Hour, WholeWords: q.WholeWordsFirst()})
+		segments, parts = d.fetched.Load()-segments, d.parts.Load()-parts
+		if err != nil || p.Matched != 1 || q.WholeWordsFirst() != wholeWords || segments > 0 || parts > 20 {
+			t.Errorf("%s: %d found in %d segments and %d parts, %v", filter, p.Matched, segments, parts, err)
+		}
+	}
+}

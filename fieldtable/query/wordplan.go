@@ -1,0 +1,177 @@
+package query
+
+import (
+	"math/bits"
+	"strconv"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query/internal/wordset"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+// withIndex puts the index before the plan of n, if it can tell anything.
+func (p *planner) withIndex(n node, without plan) plan {
+	index := p.request.index(p.columns)
+	if _, ok := n.(*everywhere); ok && p.request.WholeWords && !index.columns.Indexed() {
+		p.indexed = true
+		return planConstant(isNo)
+	} else if !index.columns.Indexed() {
+		return without
+	}
+	w := &planWords{planner: p, index: index, without: without, words: sectionWords, odd: sectionDamage}
+	switch n := n.(type) {
+	case *everywhere:
+		w.needle = wordset.Find([]byte(n.text), p.request.WholeWords, p.request.WholeWords)
+		if p.request.WholeWords {
+			w.without = planConstant(isNo)
+		}
+	case *condition:
+		if ends := index.extremes(n); ends != nil && isOrdering(n.test) {
+			p.indexed = true
+			return &planExtremes{ends: ends, test: n.test, without: without}
+		}
+		if w.needle, w.condition = n.needle(), n; n.body != nil {
+			w.words, w.odd = sectionBodyWords, sectionOddBodies
+		} else if n.prop != nil {
+			w.flag = int(wire.FlagOf(n.prop.name))
+		}
+		w.column, _ = without.(*planColumn)
+	}
+	// The index does not tell no from unknown, which matters under NOT.
+	if w.needle.IsZero() || p.negated {
+		return without
+	}
+	p.indexed = true
+	return w
+}
+
+// beneathIndex returns the plan that has answered for the last segment, if that was not the index.
+func beneathIndex(p plan) plan {
+	if w, ok := p.(*planWords); ok && !w.used {
+		return w.without
+	}
+	return p
+}
+
+// planWords leaves open only the zones that have the words of a condition.
+type planWords struct {
+	planner    *planner
+	index      indexReader
+	condition  *condition // nil: anywhere()
+	flag       int        // of the property that it asks for
+	needle     wordset.Needle
+	words, odd string // names of sections
+	names      [wordset.Parts]string
+	without    plan
+	column     *planColumn // without, if it is one
+
+	// Of the last segment. If used is false, without has answered for it.
+	used      bool
+	zones     uint16
+	others    []oddTruth
+	union     truths
+	undecided uint64
+}
+
+// oddTruth is a message that may match although the index does not have its words.
+type oddTruth struct {
+	index int
+	truth truths
+}
+
+func (p *planWords) look(t *stretch) truths {
+	if p.used = p.lookUp(t.segment); !p.used {
+		return p.without.look(t)
+	}
+	return p.union
+}
+
+// lookUp reports whether the index answers better than a column.
+func (p *planWords) lookUp(g archive.Segment) bool {
+	if p.column != nil && p.index.columns.Cached(g, p.column.reader.name) && p.columnDecides(g) {
+		return false
+	}
+	odd := varints(p.index.section(g, p.odd))
+	if odd == nil {
+		return false
+	}
+	p.zones = p.needle.Zones(func(part int) []byte {
+		if p.names[part] == "" {
+			p.names[part] = p.words + strconv.Itoa(part)
+		}
+		return p.index.section(g, p.names[part])
+	})
+	if p.others, p.union, p.undecided = p.others[:0], isNo, 0; p.zones != 0 {
+		p.union = openTruth
+	}
+	for i := odd.count(); len(odd) > 0; i++ {
+		i += odd.count()
+		flags := odd.count()
+		if truth := p.ofOdd(flags, g, odd.shape()); truth != isNo && i < g.Len() {
+			p.others = append(p.others, oddTruth{i, truth})
+			p.union |= truth
+			p.undecided++
+		}
+	}
+	if p.column == nil || p.union&isOpen == 0 {
+		return true
+	}
+	// A frequent value is better served by a column, even by one that has to be built.
+	return !p.columnDecides(g) && (bits.OnesCount16(p.zones) <= wordset.Zones/2 || p.column.reader.stored(g) != nil)
+}
+
+func (p *planWords) columnDecides(g archive.Segment) bool {
+	c := p.column.reader.stored(g)
+	return c != nil && (!c.Keyed() || len(p.column.keys) > 0)
+}
+
+// ofOdd is the condition for an odd message that does not have its words.
+func (p *planWords) ofOdd(flags int, g archive.Segment, shelvedShape uint16) truths {
+	c := p.condition
+	switch {
+	case c == nil && flags&oddAnywhere != 0:
+		return noOrYes
+	case c == nil:
+		return isNo
+	case c.body != nil && flags&oddNotJSON != 0 && len(c.body.steps) == 0:
+		return isNo
+	case c.body != nil && flags&oddNotJSON != 0:
+		return anyTruth
+	case c.body != nil:
+		return openTruth
+	case c.prop != nil && flags&(oddProperty*p.flag) != 0:
+		return anyTruth
+	case c.prop != nil:
+		return isNo
+	case flags&oddTable != 0:
+		return anyTruth
+	}
+	shape := p.planner.snapshot.Shape(g.ShapeOfShelved(shelvedShape))
+	if shape == nil {
+		return openTruth
+	}
+	switch _, found := shape.Tag(c.path.name); {
+	case !found && shape.Damaged:
+		return anyTruth
+	case found && len(c.path.steps) == 0, !found && c.also == nil:
+		return isNo
+	}
+	return openTruth
+}
+
+func (p *planWords) fill(out []truths) {
+	if !p.used {
+		p.without.fill(out)
+		return
+	}
+	fillWith(out, isNo)
+	for _, other := range p.others {
+		out[other.index] = other.truth
+	}
+	start := func(zone int) int { return (zone*len(out) + wordset.Zones - 1) / wordset.Zones }
+	for zone := range wordset.Zones {
+		if p.zones&(1<<zone) != 0 {
+			fillWith(out[start(zone):start(zone+1)], openTruth)
+		}
+	}
+}
