@@ -113,18 +113,14 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 		return err
 	}
 	defer end()
-	most := math.MaxInt - 1
-	if f.Most > 0 {
-		most = f.Most
-	}
 	view, truncated := set.View(), 0
-	over, err := view.Newest(ctx, q.Filter, q.Request(), most)
+	over, err := exportRange(ctx, view, q, f.Most)
 	if err != nil {
 		return err
 	}
 	selected := export.Selection{
 		Filter: q.Filter, Dialect: q.Dialect, Columns: q.Columns, Paths: q.Paths,
-		Sourced: set.Several(), Last: over.Last, Count: over.Count, More: over.More,
+		Sourced: set.Several(), Last: over.Last, Count: over.Count, More: over.More, Bulk: true,
 	}
 	if err := c.write(std, func(w io.Writer) error {
 		bar := newProgress(unscrubbed(std.err), selected.Count, "writing")
@@ -159,6 +155,17 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 			plural.Of(truncated, "message")+plural.Verb(truncated, " has", " have"))
 	}
 	return nil
+}
+
+// exportRange returns the newest most matches, or all for 0. Those are only counted, which an index does
+// without reading them.
+func exportRange(ctx context.Context, view sources.View, q sources.Query, most int) (sources.Range, error) {
+	if most > 0 {
+		return view.Newest(ctx, q.Filter, q.Request(), most)
+	}
+	n, _, err := view.Count(ctx, q, math.MaxInt64)
+	end := view.End()
+	return sources.Range{From: make(sources.Position, len(end)), To: end, Count: int(n.Matched & math.MaxInt)}, cmp.Or(err, ctx.Err())
 }
 
 func (c *exportCmd) wrote(std stdio, what string) {

@@ -84,6 +84,8 @@ type Selection struct {
 	Incomplete string
 	// Alone: it is one message that was asked for by its number, Last.
 	Alone bool
+	// Bulk lets a format use all cores, and more than its Memory.
+	Bulk bool
 }
 
 func (s Selection) dialect(m archive.Message) *fieldtable.Dialect {

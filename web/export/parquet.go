@@ -20,6 +20,10 @@ func parquetRows() Format {
 		Memory:     lake.Memory,
 		Copies:     lake.Copies,
 		Begin: func(w io.Writer, s Selection) (Writer, error) {
+			if s.Bulk {
+				file, err := lake.NewBulkWriter(w, s.String())
+				return bulkWriter{file, s}, err
+			}
 			file, err := lake.NewWriter(w, s.Dialect, s.String())
 			if err != nil {
 				return nil, err
@@ -39,4 +43,13 @@ type parquetWriter struct {
 func (w parquetWriter) Write(m archive.Message) error {
 	w.SetDialect(w.selection.dialect(m))
 	return w.Writer.Write(m)
+}
+
+type bulkWriter struct {
+	*lake.BulkWriter
+	selection Selection
+}
+
+func (w bulkWriter) Write(m archive.Message) error {
+	return w.BulkWriter.Write(m, w.selection.dialect(m))
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"reflect"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -340,4 +341,23 @@ func FuzzRead(f *testing.F) {
 			t.Errorf("read twice: %v and %v", err, again)
 		}
 	})
+}
+
+func TestBulkWriterWritesTheSameRows(t *testing.T) {
+	a := demo(60_000) // more row groups than workers
+	var file bytes.Buffer
+	w, err := NewBulkWriter(&file, "")
+	for m := range a.Snapshot().Forward(0) {
+		if err == nil {
+			err = w.Write(m, nil)
+		}
+	}
+	if err != nil || w.Close() != nil {
+		t.Fatal(err)
+	}
+	got, errGot := readAll(file.Bytes())
+	want, errWant := readAll(written(t, a))
+	if errGot != nil || errWant != nil || !slices.EqualFunc(got, want, same) {
+		t.Errorf("%d rows, want %d: %v, %v", len(got), len(want), errGot, errWant)
+	}
 }

@@ -1,6 +1,7 @@
 package lake
 
 import (
+	"bytes"
 	"encoding/hex"
 	"strings"
 	"unicode/utf8"
@@ -13,7 +14,11 @@ const (
 
 // appendText appends octets as a text, which octets reads back.
 func appendText(dst, b []byte) []byte {
-	if _, looks := unhex(string(b)); !looks && utf8.Valid(b) {
+	looks := bytes.HasPrefix(b, []byte(hexBefore))
+	if looks {
+		_, looks = unhex(string(b))
+	}
+	if !looks && utf8.Valid(b) {
 		return append(dst, b...)
 	}
 	return append(hex.AppendEncode(append(dst, hexBefore...), b), hexAfter...)

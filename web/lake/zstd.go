@@ -7,13 +7,13 @@ import (
 	"github.com/parquet-go/parquet-go/format"
 )
 
-// zstdCodec compresses the pages of one writer with one encoder, whose window is no larger than
+// zstdCodec compresses the pages of one writer with an encoder for each goroutine, whose window is no larger than
 // they are. The library's own takes 8 MiB and more for each encoder.
 type zstdCodec struct{ *zstd.Encoder }
 
-func newZstdCodec() (zstdCodec, error) {
+func newZstdCodec(level zstd.EncoderLevel, pageBytes, goroutines int) (zstdCodec, error) {
 	e, err := zstd.NewWriter(nil,
-		zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest),
+		zstd.WithEncoderConcurrency(goroutines), zstd.WithEncoderLevel(level),
 		zstd.WithWindowSize(pageBytes), zstd.WithLowerEncoderMem(true),
 		zstd.WithEncoderCRC(false), zstd.WithZeroFrames(true))
 	return zstdCodec{e}, err
