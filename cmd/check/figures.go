@@ -67,11 +67,11 @@ func benchStep(soak bool) func(context.Context, io.Writer) error {
 }
 
 // measure runs the benchmarks and tests of figures one at a time, and prints each figure.
-func measure(ctx context.Context, out io.Writer, figures []figure, tags, benchTime string) (missed int, err error) {
+func measure(ctx context.Context, out io.Writer, figures []figure, tags, benchTime string, env ...string) (missed int, err error) {
 	measured := results{}
 	for _, f := range figures {
 		if measured[f.name] == nil {
-			log, err := runFigure(ctx, f, tags, benchTime)
+			log, err := runFigure(ctx, f, tags, benchTime, env)
 			if err != nil {
 				return 0, fmt.Errorf("%w\n%s", err, log)
 			}
@@ -90,7 +90,7 @@ func measure(ctx context.Context, out io.Writer, figures []figure, tags, benchTi
 
 // runFigure returns the output of the figure's benchmark or test. A benchmark runs with its peers,
 // which have the same name up to the second slash.
-func runFigure(ctx context.Context, f figure, tags, benchTime string) (string, error) {
+func runFigure(ctx context.Context, f figure, tags, benchTime string, env []string) (string, error) {
 	names := strings.SplitN(f.name, "/", 3)
 	pattern := "^" + strings.Join(names[:min(len(names), 2)], "$/^") + "$"
 	packages, err := packagesWith(names[0])
@@ -107,7 +107,7 @@ func runFigure(ctx context.Context, f figure, tags, benchTime string) (string, e
 		args = append(args, "-run", "^$", "-bench", pattern, "-benchtime", benchTime, "-benchmem")
 	}
 	var log bytes.Buffer
-	err = run(ctx, &log, []string{requireEnv}, "go", slices.Concat(args, packages)...)
+	err = run(ctx, &log, append(env, requireEnv), "go", slices.Concat(args, packages)...)
 	return log.String(), err
 }
 

@@ -19,7 +19,7 @@ import (
 const golangciLint = "github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0"
 
 // allTags are the build tags that select further tests.
-const allTags = "soak,qpid,siege,clients,lake,workers"
+const allTags = "soak,qpid,siege,clients,lake,workers,peers"
 
 // olderFiles lists the files that predate the linters. It is committed because a shallow clone
 // cannot ask git for it.

@@ -38,6 +38,13 @@ func workersStep() func(context.Context, io.Writer) error {
 func pythonStep(
 	packages []string, installMore func(context.Context, io.Writer, string) error, variable string, args ...string,
 ) func(context.Context, io.Writer) error {
+	return withPython(packages, installMore, func(ctx context.Context, out io.Writer, home string) error {
+		return goTest(ctx, out, []string{requireEnv, variable + "=" + home}, append([]string{"-count", "1"}, args...)...)
+	})
+}
+
+// withPython calls use with such an environment, and removes it afterwards.
+func withPython(packages []string, installMore, use func(context.Context, io.Writer, string) error) func(context.Context, io.Writer) error {
 	return func(ctx context.Context, out io.Writer) error {
 		venv := tool{"python3-venv", []string{"/var/lib/dpkg/info/python3-venv.list"}, "installing Python packages"}
 		if err := installMissing(ctx, out, policyFile, append(testTools(), venv)); err != nil {
@@ -62,6 +69,6 @@ func pythonStep(
 				return err
 			}
 		}
-		return goTest(ctx, out, []string{requireEnv, variable + "=" + home}, append([]string{"-count", "1"}, args...)...)
+		return use(ctx, out, home)
 	}
 }

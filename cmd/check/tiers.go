@@ -66,6 +66,7 @@ func (o options) steps() []step {
 		{"release", tierAll, "archives, packages and the image, as a snapshot", checkRelease},
 		{"clients", tierAll, "what the page says of clients, against their releases", checkClients},
 		{"bench", tierBench, "times and ratios beside their targets; a miss does not fail", benchStep(o.soak)},
+		{"peers", tierBench, "a history beside VictoriaLogs and ClickHouse, and Parquet beside DuckDB", peersStep(o.soak)},
 	}
 }
 
@@ -91,7 +92,7 @@ func (o options) plan() ([]step, error) {
 	}
 	added := map[string]bool{
 		"brokers": o.everyBroker(), "release": o.release, "clients": o.clients, "fuzz": o.fuzzTime > 0,
-		"bench": o.bench, "tools": o.bench,
+		"bench": o.bench, "peers": o.bench, "tools": o.bench,
 	}
 	benchOnly := o.bench && !o.quick && !o.all
 	return slices.DeleteFunc(steps, func(s step) bool {
