@@ -95,7 +95,7 @@ func (s *Server) listPage(ctx context.Context, req params.Request, selected arch
 	if err != nil {
 		return p, err
 	}
-	s.showWindow(&p, &req, &w)
+	s.showWindow(ctx, &p, &req, &w)
 	err = s.showSummary(ctx, &p, req, w.found)
 	return p, err
 }
@@ -112,7 +112,7 @@ func showFilterError(ctx context.Context, p *listing.Page, req params.Request) (
 }
 
 // showWindow fills in the rows, their columns and the links to other pages.
-func (s *Server) showWindow(p *listing.Page, req *params.Request, w *listWindow) {
+func (s *Server) showWindow(ctx context.Context, p *listing.Page, req *params.Request, w *listWindow) {
 	l := &p.List
 	p.Bar.Live = req.Before == "" && !req.Query.Ascending && growing(req.State)
 	l.Rows, l.Cut, l.Incomplete = w.rows, w.cut(), w.incomplete(req)
@@ -128,7 +128,7 @@ func (s *Server) showWindow(p *listing.Page, req *params.Request, w *listWindow)
 	case l.Incomplete && req.Query.Order != nil:
 		l.Search = &listing.Search{Onward: p.Links.Onward("", 0)}
 	case l.Incomplete && l.Older != "" && !l.Cut && !req.Query.Ascending:
-		l.Search = s.search(req, w.found.Next, len(w.shown))
+		l.Search = s.search(ctx, req, w.found.Next, len(w.shown))
 	}
 	if len(w.found.Messages) == 0 {
 		l.Empty, l.NewerIsLatest = emptyReason(req.View, *req), req.Before != ""

@@ -2,6 +2,7 @@ package web
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"net/http"
 	"strconv"
@@ -15,9 +16,14 @@ import (
 
 // search is how far a search has come that found less than a page before its time was over; rows is
 // how many the page has now.
-func (s *Server) search(req *params.Request, next sources.Position, rows int) *listing.Search {
+func (s *Server) search(ctx context.Context, req *params.Request, next sources.Position, rows int) *listing.Search {
 	p := req.View.Progress(req.Query.Request(), next)
+	var ahead []address.Key
+	for _, m := range req.View.WholeWords(ctx, req.Query, next) {
+		ahead = append(ahead, address.Key(req.View.Key(m)))
+	}
 	return &listing.Search{
+		Ahead:  ahead,
 		Looked: p.Looked, All: p.All, Back: p.Back,
 		Onward: s.links(req).Onward(req.CursorBelow(next), rows),
 	}
@@ -74,7 +80,7 @@ func (s *Server) serveOnward(w http.ResponseWriter, r *http.Request) error {
 	case found.Next != nil:
 		p.List.Older = req.CursorBelow(found.Next)
 		if len(shown) < req.Query.Limit {
-			p.List.Search = s.search(&req, found.Next, int(have)+len(shown))
+			p.List.Search = s.search(r.Context(), &req, found.Next, int(have)+len(shown))
 		}
 	default:
 		p.List.Notes = notes(req, req.View)

@@ -138,6 +138,8 @@ type History struct {
 	// included.
 	Damage []string
 	Lost   uint64
+	// Unindexed counts the messages whose segment files have no index yet, so that some queries scan them.
+	Unindexed uint64
 }
 
 // Kept is what can be shown: what is in memory and, with a history, what is on disk.

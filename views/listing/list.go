@@ -61,6 +61,8 @@ type Search struct {
 	Looked, All uint64
 	Back        time.Time // whatever was received after it was looked at
 	Onward      string    // the address that the page's script asks for more
+	// Ahead are matches that an index has found in what is still to be searched.
+	Ahead []address.Key
 }
 
 // Column is an extra column: the value at a path.

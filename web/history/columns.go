@@ -2,6 +2,8 @@ package history
 
 import (
 	"encoding/binary"
+	"iter"
+	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 )
@@ -53,8 +55,25 @@ func findColumn(list []byte, name string) (c sealedColumn, found, ok bool) {
 	return c, false, !r.bad
 }
 
+// eachColumn yields the columns in such a list.
+func eachColumn(list []byte) iter.Seq[sealedColumn] {
+	return func(yield func(sealedColumn) bool) {
+		r := reader{b: list}
+		r.at = int64(min(r.uint(), 1<<62)) // #nosec G115 -- bounded
+		for len(r.b) > 0 && yield(sealedColumn{r.octets(), r.block(), r.block()}) {
+		}
+	}
+}
+
 // FetchColumn implements [archive.Shelf].
 func (s *History) FetchColumn(first uint64, name string, codes bool) []byte {
+	section := outlineSection
+	if codes {
+		section = codesSection
+	}
+	if b := s.FetchIndex(first, section+name); b != nil {
+		return slices.Clone(b)
+	}
 	l := s.sealedWith(first)
 	if l == nil || l.columns.raw == 0 {
 		return nil

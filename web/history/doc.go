@@ -34,6 +34,12 @@
 // With columns most questions are answered without the records. Every 64th file also tells which
 // values are in the columns of the 63 before it, so that one value is looked for in few files.
 //
+// # Indexes
+//
+// With Config.Index, a goroutine gives each sealed file an index of its words and summaries (see
+// query.BuildIndex), and merges those of neighbours, so that a question reads few files. An index file ends
+// in ".idx". It counts toward the bound, and it can be deleted at any time.
+//
 // # Damage
 //
 // What does not match its checksum is never shown. A [Damage] says in which file and block, where,

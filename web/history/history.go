@@ -71,6 +71,10 @@ type Config struct {
 	// Budget shares MaxBytes with other histories, from Load to Close; nil: it is not shared.
 	Budget *Budget
 
+	// Index has the words and summaries of each segment file indexed in the background, and IndexBodies the words
+	// of bodies with them. Indexes that exist are used either way.
+	Index, IndexBodies bool
+
 	fileBytes int64  // how large a file of the log grows; 0: as the bound says
 	keyFiles  int    // how many sealed files have their keys together; 0: 64
 	spool     string // the file that Load copies, for a view of a spool
@@ -119,7 +123,12 @@ type History struct {
 	saving sync.Mutex
 	saved  map[string][]byte // the small files by name; guarded by saving
 
-	keysRead keysRead
+	keysRead     keysRead
+	sectionsRead sectionsRead
+	replacing    sync.RWMutex // held while index files are removed and written, and for reading while one is open
+	indexWake    chan struct{}
+	sealedAt     atomic.Int64 // when the last segment file was written, Unix nanoseconds
+	unindexed    string       // the last error that keepIndexed has logged
 	// bodiesRead is of the file asked last: an export asks for one body after the other.
 	bodiesRead atomic.Pointer[bodiesRead]
 
@@ -138,11 +147,12 @@ type History struct {
 	files []*logFile // oldest first; replaced as a whole, and so are their sizes, under mu
 	// sealed files, oldest first, and what of the log is in none of them. The first is replaced
 	// as a whole; the second is changed in place, so it is read under mu only.
-	sealed []*sealedFile
-	logged []logged
+	sealed  []*sealedFile
+	logged  []logged
+	indexes []*indexFile // by name; changed in place
 	// room is what logged and added may take in sealed files, pending what added has in the log.
 	room, pending int64
-	// sealedBytes and sealedMessages are those of all sealed files.
+	// sealedBytes and sealedMessages are those of all sealed files; the former include their index files.
 	sealedBytes    int64
 	sealedMessages uint64
 	failure        error // of sealing
@@ -198,7 +208,7 @@ func newHistory(d disk, dir string, cfg Config) *History {
 	cfg.keyFiles = cmp.Or(cfg.keyFiles, 64)
 	s := &History{cfg: cfg, dir: dir, disk: d, codec: newCodec(), stats: source.History{MaxBytes: cfg.MaxBytes}}
 	s.sealer.wake, s.sealer.done = make(chan struct{}, 1), make(chan struct{}, 1)
-	s.stop = func() {}
+	s.stop, s.indexWake = func() {}, make(chan struct{}, 1)
 	if cfg.Budget != nil {
 		s.stats.SharedIn = filepath.Dir(s.Dir())
 	}
@@ -287,6 +297,7 @@ func (s *History) open() error {
 	if err := s.readSealed(sealed); err != nil {
 		return err
 	}
+	s.readIndexes(names)
 	return s.readNewest()
 }
 
@@ -606,7 +617,11 @@ func (s *History) closeFiles() {
 func (s *History) Stats() source.History {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.stats
+	stats := s.stats
+	if s.cfg.Index || s.readOnly {
+		stats.Unindexed = s.unindexedLocked()
+	}
+	return stats
 }
 
 // measure updates the figures.

@@ -141,6 +141,7 @@ func (s *History) dropSealed(f *sealedFile, reason string) error {
 	} else if a != nil {
 		a.Forget(f.last() + 1)
 	}
+	_ = s.dropIndexOf(f) // keepIndexed tries again
 	return nil
 }
 

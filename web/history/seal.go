@@ -57,6 +57,7 @@ func signal(c chan<- struct{}) {
 func (s *History) keep() {
 	ctx, stop := context.WithCancel(context.Background())
 	s.stop = stop
+	s.working.Go(func() { s.keepIndexed(ctx) })
 	s.working.Go(func() { s.reclassify(ctx, s.sealer.archive) })
 	s.working.Go(func() {
 		tick := time.NewTicker(s.upkeepPeriod())
@@ -167,7 +168,9 @@ func (s *History) sealEach() error {
 			return err
 		}
 		s.sealer.archive.Shelved(p.first)
+		s.sealedAt.Store(time.Now().UnixNano())
 		signal(s.sealer.done)
+		signal(s.indexWake)
 	}
 	return nil
 }

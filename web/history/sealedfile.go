@@ -28,6 +28,11 @@ type sealedFile struct {
 	keys              block // where the list of the keys of several files is; empty: it has none
 	// missing says that somebody else has deleted it; guarded by History.mu.
 	missing bool
+	// words is its index file, or nil, and place where it is in that. unreadable says that it has lost messages,
+	// and gets no index. These too are guarded by History.mu.
+	words      *indexFile
+	place      int
+	unreadable bool
 	// record is what the index says, until the archive has it.
 	record *archive.SegmentRecord
 }

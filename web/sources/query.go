@@ -59,6 +59,9 @@ func (q *Query) Request() Request {
 // for a free query slot; the error is budget.ErrBusy or that of ctx.
 func (v View) Run(ctx context.Context, q Query) (Page, error) {
 	if len(q.Order) == 0 {
+		if q.Under == nil && q.Budget == 0 && len(v.WholeWords(ctx, q, nil)) > 0 {
+			q.Budget = hurriedBudget // what the index has found need not wait for the scan
+		}
 		return v.Find(ctx, q.Filter, q.Request())
 	}
 	return v.sorted(ctx, q.Filter, q.Request(), q.Order, q.Resume)

@@ -42,7 +42,7 @@ func (s *Supervisor) writableHistory(spec Spec, r registration) (*history.Histor
 	}
 	cfg := history.Config{
 		MaxBytes: spec.History.MaxBytes, MaxAge: history.DefaultMaxAge, DropOldest: spec.History.DropOldest,
-		Source: &src, Logger: s.cfg.Logger,
+		Source: &src, Logger: s.cfg.Logger, Index: true, IndexBodies: spec.History.IndexBodies,
 	}
 	if !src.DefaultAge {
 		cfg.MaxAge = *spec.History.MaxAge

@@ -50,6 +50,8 @@ type History struct {
 	MaxAge *time.Duration
 	// DropOldest deletes the oldest messages at MaxBytes even if they were drained.
 	DropOldest bool
+	// IndexBodies adds the words of bodies to the index.
+	IndexBodies bool
 	// KeepAll protects messages at MaxBytes in every mode as if they were drained.
 	KeepAll bool
 }

@@ -7,6 +7,7 @@ import (
 // listing is a page of messages. Messages streams the first member and marshals the rest.
 type listing struct {
 	Messages []summary `json:"messages"`
+	Ahead    []summary `json:"ahead,omitempty" doc:"matches that an index has found beyond next; later pages list them again"`
 	listingEnd
 }
 

@@ -53,6 +53,12 @@ func (a *API) Messages(w http.ResponseWriter, r *http.Request) error {
 			b = b[:0]
 		}
 	}
+	if covered.Why == sources.ShortOfTime && p.Next != nil {
+		before := `],"ahead":[`
+		for _, m := range req.View.WholeWords(r.Context(), req.Query, p.Next) {
+			b, before = appendSummary(append(b, before...), m, &req, &scratch), ","
+		}
+	}
 	end := listingEnd{
 		Matched: p.Matched, Scanned: p.Scanned + p.Skipped + p.Answered, Damaged: p.Damaged,
 		Next: next{a.Parser.Next(r.Context(), &req, &p), req.Together},

@@ -35,12 +35,13 @@ type gap struct {
 }
 
 type history struct {
-	Messages uint64   `json:"messages"`
-	Dropped  uint64   `json:"dropped"`
-	Bytes    int64    `json:"bytes"`
-	MaxBytes int64    `json:"max_bytes"`
-	Lost     uint64   `json:"lost"`
-	Damage   []string `json:"damage"`
+	Messages  uint64   `json:"messages"`
+	Dropped   uint64   `json:"dropped"`
+	Bytes     int64    `json:"bytes"`
+	MaxBytes  int64    `json:"max_bytes"`
+	Lost      uint64   `json:"lost"`
+	Damage    []string `json:"damage"`
+	Unindexed uint64   `json:"unindexed" doc:"messages that some queries scan, because they have no index yet"`
 }
 
 // Status serves the state and the counts of all sources together.
@@ -55,7 +56,7 @@ func (a *API) Status(w http.ResponseWriter, _ *http.Request) error {
 		Sources: convert(v.Statuses(), newSourceStatus), Coverage: newCoverage(v.Coverage(sources.Request{})),
 	}
 	if h := s.History; h != nil {
-		result.History = &history{h.Messages, h.Dropped, h.Bytes, h.MaxBytes, h.Lost, orEmpty(h.Damage)}
+		result.History = &history{h.Messages, h.Dropped, h.Bytes, h.MaxBytes, h.Lost, orEmpty(h.Damage), h.Unindexed}
 	}
 	return Write(w, &result)
 }
