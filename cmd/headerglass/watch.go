@@ -15,6 +15,7 @@ type watchFlags struct {
 	Views        string   `placeholder:"FILE"        type:"existingfile" help:"TOML file with saved views for all users: [[view]] tables with name, filter, columns, sort, time (an age such as 1h) and source."`
 	Watch        []string `placeholder:"NAME=FILTER" sep:"none" help:"Count matching messages as they arrive, on the page and in /metrics. With a rate, as in 'poison=malformed() above 5/m' (or /s, /h), --notify is called when it is exceeded. Repeatable."`
 	Notify       secret   `placeholder:"URL"                    help:"Webhook URL, or @FILE. It is called when a watch exceeds its rate, a dead-letter queue grows or a new header schema appears: at most once a minute, with retries for an hour."`
+	NotifyFormat string   `default:"standard" enum:"standard,slack,mattermost,teams,discord" help:"Body of webhook calls: ${enum} (${default})."`
 	NotifySecret secret   `placeholder:"SECRET"                 help:"Secret, or @FILE, for signing webhook calls as Standard Webhooks specifies (HMAC-SHA256)."`
 }
 
@@ -30,6 +31,14 @@ func (f *watchFlags) watcher(shown []sources.Source, d *fieldtable.Dialect, log 
 	}
 	if f.Notify.value != "" {
 		hook, err := watch.NewHook(f.Notify.value, f.NotifySecret.value)
+		if err == nil {
+			hook.Reread = func() (address, key string) {
+				address, _ = f.Notify.current() // it keeps its first value if the file cannot be read
+				key, _ = f.NotifySecret.current()
+				return address, key
+			}
+			err = hook.SetFormat(f.NotifyFormat)
+		}
 		if err != nil {
 			return nil, usageError{"--notify: " + err.Error()}
 		}

@@ -33,8 +33,34 @@ const (
 // the base64 of an HMAC-SHA256 of webhook-id, a full stop, webhook-timestamp, a full stop and the
 // body.
 type Hook struct {
-	address *url.URL // may hold a secret, so it is told to nobody
-	key     []byte   // nil: nothing is signed
+	address *url.URL              // may hold a secret, so it is told to nobody
+	key     []byte                // nil: nothing is signed
+	chat    func(text string) any // nil: the standard format
+	// Reread, if set, returns the address and the secret for each call, as they may have been rotated.
+	Reread func() (address, secret string)
+}
+
+// refusal is an answer other than 2xx.
+type refusal struct {
+	host   string
+	status int
+	after  time.Duration // that Retry-After asks for
+}
+
+func (r *refusal) Error() string {
+	return fmt.Sprintf("the webhook at %s refused the call: %d %s", r.host, r.status, http.StatusText(r.status))
+}
+
+// retryAfter reads seconds or a date, up to a day. It returns 0 for anything else.
+func retryAfter(header string) time.Duration {
+	const most = 24 * time.Hour
+	if seconds, err := strconv.ParseUint(header, 10, 32); err == nil {
+		return min(time.Duration(seconds)*time.Second, most)
+	}
+	if at, err := http.ParseTime(header); err == nil {
+		return min(max(time.Until(at), 0), most)
+	}
+	return 0
 }
 
 // NewHook returns the hook at an http or https address. A secret that begins with whsec_ is the
@@ -67,6 +93,12 @@ func sign(key []byte, id, timestamp string, body []byte) string {
 
 // post sends a body once. The error is a plain sentence without a secret.
 func (h *Hook) post(ctx context.Context, transport http.RoundTripper, id string, body []byte) error {
+	if h.Reread != nil {
+		var err error
+		if h, err = NewHook(h.Reread()); err != nil {
+			return err
+		}
+	}
 	ctx, cancel := context.WithTimeout(ctx, hookTimeout)
 	defer cancel()
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, h.address.String(), bytes.NewReader(body))
@@ -94,8 +126,7 @@ func (h *Hook) post(ctx context.Context, transport http.RoundTripper, id string,
 	defer answer.Body.Close()
 	_, _ = io.CopyN(io.Discard, answer.Body, 4<<10)
 	if answer.StatusCode/100 != 2 {
-		return fmt.Errorf("the webhook at %s refused the call: %d %s", h.address.Host, answer.StatusCode,
-			http.StatusText(answer.StatusCode))
+		return &refusal{h.address.Host, answer.StatusCode, retryAfter(answer.Header.Get("Retry-After"))}
 	}
 	return nil
 }
@@ -126,36 +157,48 @@ func (w *Watcher) tell(ctx context.Context) {
 			return
 		}
 		if body := w.event(time.Now()); body != nil {
-			w.deliver(ctx, transport, body)
-			wait(ctx, hookEvery)
+			pause, gone := w.deliver(ctx, transport, body)
+			if gone {
+				return
+			}
+			wait(ctx, max(pause, hookEvery))
 		}
 	}
 }
 
-// deliver sends a body until it is taken, as long as somebody may want to know.
-func (w *Watcher) deliver(ctx context.Context, transport http.RoundTripper, body []byte) {
+// deliver sends a body until it is taken, as long as somebody may want to know. It returns how long the
+// hook still wants to be left alone, and whether it has said that it is gone for good.
+func (w *Watcher) deliver(ctx context.Context, transport http.RoundTripper, body []byte) (pause time.Duration, gone bool) {
 	id, begun := rand.Text(), time.Now()
 	for again := firstRetry; ; again = min(2*again, lastRetry) {
 		err := w.cfg.Hook.post(ctx, transport, id, body)
 		if ctx.Err() != nil {
-			return
+			return 0, false
 		}
 		trouble := ""
-		if err != nil {
+		if pause = 0; err != nil {
 			trouble = err.Error()
+		}
+		if refused, ok := errors.AsType[*refusal](err); ok {
+			if pause, gone = refused.after, refused.status == http.StatusGone; gone {
+				trouble += "; it is not called again until a restart"
+			}
 		}
 		w.mu.Lock()
 		w.trouble = trouble
 		w.mu.Unlock()
 		switch {
 		case err == nil:
-			return
-		case time.Since(begun)+again > retriedFor:
+			return 0, false
+		case gone:
+			w.cfg.Logger.Error(trouble)
+			return 0, true
+		case time.Since(begun)+max(again, pause) > retriedFor:
 			w.cfg.Logger.Error(trouble + "; giving up on this notification")
-			return
+			return pause, false
 		}
-		w.cfg.Logger.Warn(trouble, "again in", again.String())
-		wait(ctx, again)
+		w.cfg.Logger.Warn(trouble, "again in", max(again, pause).String())
+		wait(ctx, max(again, pause))
 	}
 }
 
@@ -203,7 +246,11 @@ func (w *Watcher) event(now time.Time) []byte {
 		return nil
 	}
 	event.Text = strings.TrimSuffix(event.Text, "\n")
-	body, err := json.Marshal(event)
+	var message any = event
+	if w.cfg.Hook != nil && w.cfg.Hook.chat != nil {
+		message = w.cfg.Hook.chat(event.Text)
+	}
+	body, err := json.Marshal(message)
 	if err != nil {
 		return nil // nothing in it can fail
 	}

@@ -113,6 +113,7 @@ type transport struct {
 	ids     []string
 	bodies  []told
 	start   time.Time
+	header  http.Header // of every answer
 }
 
 func (n *transport) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -129,7 +130,7 @@ func (n *transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if answer == 0 {
 		return nil, errors.New("connection refused")
 	}
-	return &http.Response{StatusCode: answer, Body: http.NoBody}, nil
+	return &http.Response{StatusCode: answer, Header: n.header, Body: http.NoBody}, nil
 }
 
 // What is not taken is sent again, later each time. A minute after it was taken, everything that
