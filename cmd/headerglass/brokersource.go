@@ -45,7 +45,7 @@ func (f *accessToBroker) config(ctx context.Context, stderr io.Writer) broker.Co
 		ManagementURL: resolveManagement(ctx, f.Management.value, &f.connectionFlags, log),
 		Remedies:      brokerRemedies(), Logger: log, Version: buildVersion(debug.ReadBuildInfo()),
 	}
-	f.connect(&cfg)
+	f.connect(&cfg, f.Management)
 	return cfg
 }
 

@@ -96,7 +96,7 @@ func (c *publishCmd) Run(ctx context.Context, std stdio) error {
 		return err
 	}
 	cfg := broker.Config{Exchange: *c.Exchange, Version: buildVersion(debug.ReadBuildInfo())}
-	c.connect(&cfg)
+	c.connect(&cfg, secret{})
 	publisher, err := broker.NewPublisher(cfg, c.Rate)
 	if err != nil {
 		return usageError{err.Error()}

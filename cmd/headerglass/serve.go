@@ -198,7 +198,7 @@ func (c *sourceFlags) config() broker.Config {
 		Remedies:              brokerRemedies(),
 	}
 	c.Window.apply(&cfg)
-	c.connect(&cfg)
+	c.connect(&cfg, c.Management)
 	return cfg
 }
 

@@ -44,7 +44,7 @@ func resolveManagement(ctx context.Context, value string, connection *connection
 		return ""
 	case managementAuto:
 		var cfg broker.Config
-		connection.connect(&cfg)
+		connection.connect(&cfg, secret{})
 		found, err := broker.FindManagement(ctx, cfg)
 		if err != nil {
 			log.Warn("continuing without the management API; name it with --management URL", "reason", err.Error())

@@ -4,8 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"reflect"
 	"regexp"
+	"strconv"
 	"strings"
 	"time"
 
@@ -70,7 +72,7 @@ const maxSettingsMiB = 4
 
 // secret is a flag value that must never be shown. Given as @FILE it is read from that file, so
 // that it stands neither in the process list nor in the environment.
-type secret struct{ value string }
+type secret struct{ value, file string }
 
 // String keeps the value out of everything that prints flags.
 func (s secret) String() string {
@@ -85,7 +87,7 @@ func (s secret) String() string {
 func (s *secret) UnmarshalText(text []byte) error {
 	file, isFile := strings.CutPrefix(string(text), "@")
 	if !isFile {
-		s.value = string(text)
+		*s = secret{value: string(text)}
 		return nil
 	}
 	raw, err := spelled.ReadFile(file, maxSettingsMiB)
@@ -96,6 +98,32 @@ func (s *secret) UnmarshalText(text []byte) error {
 		return fmt.Errorf("a value that begins with @ names a file, and this file cannot be read: %w; "+
 			"put a secret that itself begins with @ into a file", err)
 	}
-	s.value = regexp.MustCompile(`\r$|\n\s*$`).ReplaceAllString(string(raw), "")
+	s.value, s.file = regexp.MustCompile(`\r$|\n\s*$`).ReplaceAllString(string(raw), ""), file
+	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() || strings.HasPrefix(file, "/dev/") {
+		s.file = "" // a pipe can be read only once
+	}
+	return nil
+}
+
+// current reads the file again, if there is one: secrets are rotated. If it has been removed since the start, as
+// careful scripts do, the value stays.
+func (s secret) current() (string, error) {
+	if _, err := os.Stat(s.file); s.file == "" || errors.Is(err, fs.ErrNotExist) {
+		return s.value, nil
+	}
+	err := s.UnmarshalText([]byte("@" + s.file))
+	return s.value, err
+}
+
+// fileMode is a flag value such as 0640.
+type fileMode fs.FileMode
+
+// UnmarshalText reads octal permissions that let the owner read and write.
+func (m *fileMode) UnmarshalText(text []byte) error {
+	n, err := strconv.ParseUint(strings.TrimPrefix(string(text), "0o"), 8, 9)
+	if err != nil || n&0o711 != 0o600 {
+		return fmt.Errorf("%q is not a valid mode: use an octal value such as 0640 or 0644, in quotes in a config file", text)
+	}
+	*m = fileMode(n)
 	return nil
 }

@@ -34,7 +34,13 @@ type Config struct {
 	URL string
 	// Username and Password replace those of the URL when not empty.
 	Username, Password string
-	// SASL is a mechanism: "scram-sha-256", "scram-sha-1", "plain", "cram-md5", "anonymous" or
+	// Reread, if set, is called with a copy of the Config before each dial and each request to the management API,
+	// to put rotated credentials into URL, Password and ManagementURL. It must be safe for concurrent use.
+	Reread func(*Config) error
+	// Tokens, if set, gives OAuth 2 tokens that take the place of the password, also at the management API unless
+	// its URL has a login.
+	Tokens *Tokens
+	// SASL is a mechanism: "scram-sha-256", "scram-sha-1", "plain", "amqplain", "cram-md5", "anonymous" or
 	// "external". Empty: external with a client certificate and no user name, else the first of the
 	// others that the broker offers, anonymous without a user name only.
 	SASL string
@@ -43,7 +49,7 @@ type Config struct {
 	// newer.
 	TLS *tls.Config
 	// CAFile, CertFile and KeyFile are PEM files, read at every dial so that renewed certificates
-	// are picked up.
+	// are picked up. An https ManagementURL uses them too.
 	CAFile, CertFile, KeyFile string
 	// ServerName is the name that the broker's certificate must have; empty: the host of the URL.
 	ServerName string

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"net/http"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -60,19 +59,14 @@ func New(cfg Config) (*Consumer, error) {
 		c.offset, err = parseOffset(cfg.Offset)
 	}
 	if err == nil && cfg.ManagementURL != "" {
-		c.management, err = newManagement(
-			cfg.ManagementURL,
-			e.username,
-			e.password,
-			&http.Client{Timeout: e.dialTimeout},
-		)
+		c.management, err = newManagement(cfg.ManagementURL, e, e.managementClient())
 	}
 	if err != nil {
 		return nil, &Error{Kind: KindConfig, Msg: err.Error(), Err: err}
 	}
 	c.secrets = secretForms(e.username, e.password, e.urlPassword)
 	if c.management != nil {
-		c.secrets = append(c.secrets, secretForms(c.management.username, c.management.password)...)
+		c.secrets = append(c.secrets, c.management.secrets()...)
 	}
 	c.delivered = newDelivered(cfg)
 	c.flow, c.scan = &flow{most: cfg.Prefetch}, newScanner(cfg.Scan)

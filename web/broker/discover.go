@@ -31,10 +31,9 @@ func FindManagement(ctx context.Context, cfg Config) (string, error) {
 	if e != nil {
 		return "", e
 	}
-	client := &http.Client{
-		Timeout:       probeTimeout,
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-	}
+	client := c.endpoint.managementClient()
+	client.Timeout = probeTimeout
+	client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	defer client.CloseIdleConnections()
 	candidates := c.endpoint.managementCandidates()
 	for _, base := range candidates {
@@ -95,7 +94,7 @@ func asksForManagementLogin(ctx context.Context, client *http.Client, base strin
 // sameCluster rules out the API of another broker on the same host, whose facts about a queue of the
 // same name would mislead the preflight check.
 func (c *Consumer) sameCluster(ctx context.Context, client *http.Client, base, cluster string) error {
-	m, err := newManagement(base, c.endpoint.username, c.endpoint.password, client)
+	m, err := newManagement(base, c.endpoint, client)
 	if err != nil {
 		return err
 	}

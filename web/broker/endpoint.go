@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -10,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 	"unicode/utf8"
 
@@ -32,6 +34,10 @@ type endpoint struct {
 	heartbeat          time.Duration
 	dialTimeout        time.Duration
 	base               *tls.Config
+	unnamed            bool // server_name_indication=disable: no name is sent, and none is verified
+
+	cfg    Config // for reading the credentials again
+	latest atomic.Pointer[credentials]
 }
 
 // newEndpoint reads the URL and what the configuration adds to it. Its errors never quote the URL,
@@ -73,6 +79,10 @@ func newEndpoint(cfg Config) (*endpoint, error) {
 		heartbeat:   cfg.Heartbeat,
 		dialTimeout: cfg.DialTimeout,
 		base:        cfg.TLS,
+		cfg:         cfg,
+	}
+	if cfg.ServerName == "" && uri.ServerName == "disable" {
+		e.serverName, e.unnamed = "", true
 	}
 	for _, other := range others {
 		n, err := readNode(u.Scheme, other)
@@ -103,22 +113,28 @@ func newEndpoint(cfg Config) (*endpoint, error) {
 	if e.dialTimeout <= 0 {
 		e.dialTimeout = DefaultDialTimeout
 	}
-	mechanism := strings.ToLower(cfg.SASL)
-	if mechanism == "" && len(uri.AuthMechanism) > 0 {
-		mechanism = strings.ToLower(uri.AuthMechanism[0])
+	asked := strings.FieldsFunc(cmp.Or(cfg.SASL, strings.Join(uri.AuthMechanism, ",")), func(c rune) bool { return c == ',' })
+	if cfg.Tokens != nil {
+		if err := cfg.Tokens.check(); err != nil {
+			return nil, err
+		}
+		if e.username, e.password = cmp.Or(cfg.Username, cfg.Tokens.ClientID), ""; len(asked) == 0 {
+			asked = []string{string(saslPlain)}
+		}
 	}
 	named := u.User != nil || cfg.Username != ""
-	if e.mechanisms, err = chooseMechanisms(mechanism, e.secure && e.certFile != "", named); err != nil {
+	if e.mechanisms, err = chooseMechanisms(asked, e.secure && e.certFile != "", named); err != nil {
 		return nil, err
 	}
 	if (e.certFile == "") != (e.keyFile == "") {
 		return nil, errors.New("a client certificate needs both its certificate file and its key file")
 	}
-	if !e.secure && (cfg.TLS != nil || cfg.CAFile != "" || cfg.CertFile != "" || cfg.ServerName != "") {
-		return nil, errors.New("TLS settings are given but the URL is amqp://: use amqps://")
+	encrypts := e.secure || strings.HasPrefix(strings.ToLower(cfg.ManagementURL), "https:")
+	if !encrypts && (cfg.TLS != nil || cfg.CAFile != "" || cfg.CertFile != "" || cfg.ServerName != "") {
+		return nil, errors.New("TLS settings are given but the URL is amqp://: use amqps://, or an https management URL")
 	}
-	if e.secure {
-		if _, err := e.tlsConfig(); err != nil {
+	if encrypts {
+		if _, err := e.tlsFiles(); err != nil {
 			return nil, err
 		}
 	}
@@ -182,15 +198,26 @@ func (e *endpoint) host() string { return e.nodes[e.at].host }
 // certified is the name that the certificate of the node must have.
 func (e *endpoint) certified() string { return first(e.serverName, e.host()) }
 
-// tlsConfig reads the files anew, so that a renewed certificate is used from the next connection
-// on.
+// tlsConfig is that of a connection to the node.
 func (e *endpoint) tlsConfig() (*tls.Config, error) {
+	t, err := e.tlsFiles()
+	switch {
+	case err != nil:
+	case e.unnamed:
+		t.ServerName = ""
+		verifyAs(t, "")
+	case t.ServerName == "" || e.serverName != "":
+		t.ServerName = e.certified()
+	}
+	return t, err
+}
+
+// tlsFiles reads the files anew, so that a renewed certificate is used from the next connection
+// on.
+func (e *endpoint) tlsFiles() (*tls.Config, error) {
 	t := &tls.Config{MinVersion: tls.VersionTLS12}
 	if e.base != nil {
 		t = e.base.Clone()
-	}
-	if t.ServerName == "" || e.serverName != "" {
-		t.ServerName = e.certified()
 	}
 	if e.caFile != "" {
 		pem, err := os.ReadFile(e.caFile)

@@ -293,16 +293,13 @@ func (c *Consumer) replySentence(p phase, e *amqp.Error) (source.ErrorKind, stri
 	case amqp.AccessRefused:
 		switch {
 		case p == phaseHandshake:
-			return KindLogin, fmt.Sprintf(
-				"the broker refused the login of user %q: wrong user name or password (403)",
-				c.endpoint.username,
-			)
+			return KindLogin, c.endpoint.refusedLogin() + " (403)"
 		case strings.Contains(e.Reason, "exclusive use"), strings.Contains(e.Reason, "exclusive consumer"):
 			return KindLocked, fmt.Sprintf("%s has an exclusive consumer, so nobody else may read it (403)", what)
 		}
 		return KindAccess, fmt.Sprintf(
 			"user %q has no permission for this on %s (403): %s",
-			c.endpoint.username,
+			c.endpoint.user(),
 			what,
 			said(e),
 		)
@@ -311,7 +308,7 @@ func (c *Consumer) replySentence(p phase, e *amqp.Error) (source.ErrorKind, stri
 			if strings.Contains(e.Reason, "refused for user") {
 				return KindVHost, fmt.Sprintf(
 					"user %q has no access to vhost %q (530)",
-					c.endpoint.username,
+					c.endpoint.user(),
 					c.endpoint.vhost,
 				)
 			}

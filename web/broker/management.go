@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -13,26 +14,65 @@ import (
 
 // management asks the HTTP API of RabbitMQ's management plugin.
 type management struct {
-	base               *url.URL
-	username, password string
-	client             *http.Client
+	base     *url.URL
+	endpoint *endpoint
+	own      *url.Userinfo // the login in its URL at the start; nil: that of the endpoint is used
+	client   *http.Client
 }
 
-func newManagement(raw, username, password string, client *http.Client) (*management, error) {
+func newManagement(raw string, e *endpoint, client *http.Client) (*management, error) {
 	u, err := url.Parse(raw)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
 		// without quoting it: it may hold a password
 		return nil, errors.New("the management URL must be http://host:port or https://host:port")
 	}
-	m := &management{username: username, password: password, client: client}
-	if u.User != nil {
-		m.username = u.User.Username()
-		m.password, _ = u.User.Password()
-	}
+	m := &management{endpoint: e, own: u.User, client: client}
 	u.User, u.RawQuery, u.Fragment = nil, "", ""
 	u.Path, u.RawPath = withoutAPI(u.Path), withoutAPI(u.RawPath)
 	m.base = u
 	return m, nil
+}
+
+func (m *management) secrets() []string {
+	password, _ := m.own.Password()
+	return secretForms(m.own.Username(), password)
+}
+
+// authorize adds the current login to a request, and returns who that is, in words.
+func (m *management) authorize(r *http.Request) (who string, err error) {
+	as, err := m.endpoint.credentials(r.Context())
+	switch own := cmp.Or(as.management, m.own); {
+	case err != nil:
+		return "", err
+	case m.own != nil:
+		as.username = own.Username()
+		as.password, _ = own.Password()
+	case !as.renew.IsZero():
+		r.Header.Set("Authorization", "Bearer "+as.password)
+		return fmt.Sprintf("the OAuth 2 token of client %q", m.endpoint.cfg.Tokens.ClientID), nil
+	}
+	r.SetBasicAuth(as.username, as.password)
+	return fmt.Sprintf("user %q", as.username), nil
+}
+
+// refusal tells the causes of a 401 apart, which differ only in the reason that RabbitMQ gives.
+func (m *management) refusal(resp *http.Response, who string) error {
+	var answer struct{ Reason string }
+	_ = json.NewDecoder(io.LimitReader(resp.Body, 4<<10)).Decode(&answer) // a proxy gives none
+	why := "wrong user name or password"
+	switch reason := strings.ToLower(answer.Reason); {
+	case strings.Contains(reason, "virtual host"), strings.Contains(reason, "vhost"):
+		why = fmt.Sprintf("vhost %q does not exist, or the user has no access to it", m.endpoint.vhost)
+	case strings.Contains(reason, "localhost"):
+		why = "it may log in only from the broker's own host"
+	case strings.Contains(reason, "management user"), resp.StatusCode == http.StatusForbidden:
+		why = "it needs the tag management"
+	case strings.Contains(reason, "monitor"), strings.Contains(reason, "administrator"):
+		why = "it needs the tag monitoring or administrator for this"
+	case strings.HasPrefix(who, "the OAuth"):
+		why = "check its issuer, audience and expiry"
+	}
+	return fmt.Errorf("the management API at %s refused %s: %s", m.base.Host, who, why)
 }
 
 // withoutAPI removes /api, which is in the URLs that people copy, and which get adds.
@@ -52,7 +92,10 @@ func (m *management) get(ctx context.Context, query url.Values, answer any, miss
 	if err != nil {
 		return errors.New("the management URL cannot be used")
 	}
-	req.SetBasicAuth(m.username, m.password)
+	who, err := m.authorize(req)
+	if err != nil {
+		return err
+	}
 	resp, err := m.client.Do(req)
 	if err != nil {
 		return fmt.Errorf("the management API at %s cannot be reached: %v", m.base.Host, innermost(err))
@@ -61,7 +104,7 @@ func (m *management) get(ctx context.Context, query url.Values, answer any, miss
 	switch resp.StatusCode {
 	case http.StatusOK:
 	case http.StatusUnauthorized, http.StatusForbidden:
-		return fmt.Errorf("the management API at %s refused user %q: it needs the tag management", m.base.Host, m.username)
+		return m.refusal(resp, who)
 	case http.StatusNotFound:
 		return fmt.Errorf("the management API at %s does not know %s", m.base.Host, missing)
 	default:

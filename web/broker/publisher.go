@@ -347,7 +347,7 @@ func readable(m Publication) bool {
 // which RabbitMQ closes the channel (https://www.rabbitmq.com/docs/validated-user-id).
 func (p *Publisher) claimsAnother(m Publication) bool {
 	user, ok := wire.ViewContentHeader(m.Header).Property("user_id")
-	return ok && string(user.Raw) != p.c.endpoint.username
+	return ok && string(user.Raw) != p.c.endpoint.user()
 }
 
 func appendPublish(dst []byte, channel uint16, exchange string, m Publication, frameMax int) []byte {

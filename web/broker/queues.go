@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"net/url"
 	"regexp"
 	"slices"
@@ -37,11 +36,11 @@ func NewLister(cfg Config) (*Lister, error) {
 	if cfg.ManagementURL == "" {
 		return l, nil
 	}
-	m, err := newManagement(cfg.ManagementURL, e.username, e.password, &http.Client{Timeout: e.dialTimeout})
+	m, err := newManagement(cfg.ManagementURL, e, e.managementClient())
 	if err != nil {
 		return nil, &Error{Kind: KindConfig, Msg: err.Error(), Err: err}
 	}
-	l.management, l.secrets = m, append(l.secrets, secretForms(m.username, m.password)...)
+	l.management, l.secrets = m, append(l.secrets, m.secrets()...)
 	return l, nil
 }
 

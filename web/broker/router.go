@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"iter"
 	"math"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -37,7 +36,7 @@ func NewRouter(cfg Config) (*Router, error) {
 	}
 	r, e := &Router{cfg: cfg, dialer: p}, p.c.endpoint
 	if cfg.ManagementURL != "" {
-		if r.management, err = newManagement(cfg.ManagementURL, e.username, e.password, &http.Client{Timeout: e.dialTimeout}); err != nil {
+		if r.management, err = newManagement(cfg.ManagementURL, e, e.managementClient()); err != nil {
 			return nil, &Error{Kind: KindConfig, Msg: err.Error(), Err: err}
 		}
 	}
@@ -145,13 +144,16 @@ func (r *Router) Target(ctx context.Context, queue string) (action.Target, error
 
 // User implements action.Broker.
 func (r *Router) User(ctx context.Context) (name string, impersonates bool) {
-	name = r.dialer.c.endpoint.username
+	name = r.dialer.c.endpoint.user()
 	var who struct {
 		Name string
 		Tags json.RawMessage // a list, or before RabbitMQ 3.9 one string
 	}
 	if r.management == nil || r.management.get(ctx, url.Values{}, &who, "the user", "whoami") != nil {
 		return name, false
+	}
+	if r.cfg.Tokens != nil && r.management.own == nil { // the broker takes the name from the token
+		name = who.Name
 	}
 	tags := strings.FieldsFunc(string(who.Tags), func(c rune) bool { return strings.ContainsRune(`[]", `, c) })
 	return name, who.Name == name && slices.Contains(tags, "impersonator")

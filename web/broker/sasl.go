@@ -16,6 +16,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 	"github.com/xdg-go/scram"
 
+	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -26,6 +27,7 @@ const (
 	saslSCRAM256  mechanism = "SCRAM-SHA-256" // RFC 7677
 	saslSCRAM1    mechanism = "SCRAM-SHA-1"   // RFC 5802
 	saslPlain     mechanism = "PLAIN"         // RFC 4616
+	saslAMQPlain  mechanism = "AMQPLAIN"      // AMQP 0-8
 	saslCRAM      mechanism = "CRAM-MD5"      // RFC 2195
 	saslExternal  mechanism = "EXTERNAL"      // RFC 4422 appendix A
 	saslAnonymous mechanism = "ANONYMOUS"     // RFC 4505
@@ -33,18 +35,26 @@ const (
 
 // mechanisms are all that can be chosen, the ones that show the password to nobody first.
 func mechanisms() []mechanism {
-	return []mechanism{saslSCRAM256, saslSCRAM1, saslPlain, saslCRAM, saslAnonymous, saslExternal}
+	return []mechanism{saslSCRAM256, saslSCRAM1, saslPlain, saslAMQPlain, saslCRAM, saslAnonymous, saslExternal}
 }
 
-// chooseMechanisms returns the ways to log in that may be tried, the best first. name is what the
-// configuration asks for, empty: what fits. named says that it names a user.
-func chooseMechanisms(name string, certificate, named bool) ([]mechanism, error) {
-	m := mechanism(strings.ToUpper(name))
+// chooseMechanisms returns the ways to log in that may be tried, the best first. asked are those that the
+// configuration asks for, in its order; none: what fits. named says that it names a user.
+func chooseMechanisms(asked []string, certificate, named bool) ([]mechanism, error) {
+	var known []mechanism
+	for _, name := range asked {
+		m := mechanism(strings.ToUpper(name))
+		// The library tries only the first that the broker offers, and this one would fail.
+		hopeless := m == saslExternal && !certificate && len(asked) > 1
+		if slices.Contains(mechanisms(), m) && !hopeless {
+			known = append(known, m)
+		}
+	}
 	switch {
-	case name != "" && slices.Contains(mechanisms(), m):
-		return []mechanism{m}, nil
-	case name != "":
-		return nil, fmt.Errorf("SASL mechanism %q is not supported: use one of %s", name,
+	case len(known) > 0:
+		return known, nil
+	case len(asked) > 0:
+		return nil, fmt.Errorf("SASL mechanism %q is not supported: use one of %s", strings.ToLower(list(asked)),
 			strings.ToLower(list(mechanisms())))
 	case certificate && !named:
 		return []mechanism{saslExternal}, nil
@@ -66,16 +76,16 @@ func list[S ~string](names []S) string {
 
 // login is one way to log in, for one connection.
 type login struct {
-	*endpoint
+	credentials
 	mechanism  mechanism
 	properties amqp.Table
 	handshake  *handshake
 }
 
 // logins are those that the library may choose from.
-func (e *endpoint) logins(properties amqp.Table, h *handshake) (all []amqp.Authentication) {
+func (e *endpoint) logins(as credentials, properties amqp.Table, h *handshake) (all []amqp.Authentication) {
 	for _, m := range e.mechanisms {
-		all = append(all, login{e, m, properties, h})
+		all = append(all, login{as, m, properties, h})
 	}
 	return all
 }
@@ -93,6 +103,11 @@ func (l login) Response() string {
 	switch l.mechanism {
 	case saslPlain:
 		return "\x00" + l.username + "\x00" + l.password
+	case saslAMQPlain: // a field table without its length
+		return string(encode.Table(func(e *encode.Encoder) {
+			e.Str("LOGIN", l.username)
+			e.Str("PASSWORD", l.password)
+		})[4:])
 	case saslAnonymous:
 		return "headerglass"
 	case saslCRAM:
@@ -312,8 +327,7 @@ func (h *handshake) refine(c *Consumer, err error, e *Error) *Error {
 		if c.endpoint.nameless() {
 			return said("the broker refused the login (%d)", h.closed.code)
 		}
-		return said("the broker refused the login of user %q: wrong user name or password (%d)",
-			c.endpoint.username, h.closed.code)
+		return said("%s (%d)", c.endpoint.refusedLogin(), h.closed.code)
 	case refusedAt(methodOpen) && h.closed.code == amqp.NotFound:
 		return &Error{
 			Kind: KindVHost, Err: err,

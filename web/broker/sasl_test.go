@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"slices"
+	"strings"
 	"testing"
 	"testing/iotest"
 
@@ -26,10 +27,12 @@ func TestChooseMechanisms(t *testing.T) {
 		{"a certificate and a user", "", true, true, password},
 		{"chosen", "scram-sha-1", true, true, []mechanism{saslSCRAM1}},
 		{"chosen in capitals", "EXTERNAL", false, true, []mechanism{saslExternal}},
+		{"several", "external gssapi amqplain plain", false, true, []mechanism{saslAMQPlain, saslPlain}},
+		{"several with a certificate", "external plain", true, true, []mechanism{saslExternal, saslPlain}},
 		{"unknown", "gssapi", false, true, nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			got, err := chooseMechanisms(tt.sasl, tt.certificate, tt.named)
+			got, err := chooseMechanisms(strings.Fields(tt.sasl), tt.certificate, tt.named)
 			if !slices.Equal(got, tt.want) || (err != nil) != (tt.want == nil) {
 				t.Errorf("%v, %v", got, err)
 			}
@@ -39,7 +42,7 @@ func TestChooseMechanisms(t *testing.T) {
 
 // TestCRAM: the example of RFC 2195.
 func TestCRAM(t *testing.T) {
-	l := login{endpoint: &endpoint{username: "tim", password: "tanstaaftanstaaf"}}
+	l := login{credentials: credentials{username: "tim", password: "tanstaaftanstaaf"}}
 	got, err := l.cram("<1896.697170952@postoffice.reston.mci.net>")
 	if want := "tim b913a602c7eda7a495b4e6e7334d3890"; got != want || err != nil {
 		t.Errorf("%q, %v", got, err)

@@ -188,13 +188,17 @@ func (c *Consumer) dial(ctx context.Context) (*watched, *Error) {
 // open opens the AMQP connection. The library speaks through t, which stands on raw; the caller
 // closes it after an error.
 func (c *Consumer) open(ctx context.Context, t io.ReadWriteCloser, raw *watched) (*amqp.Connection, *Error) {
+	as, err := c.endpoint.credentials(ctx)
+	if err != nil {
+		return nil, &Error{Kind: KindLogin, Msg: c.withoutSecrets(err.Error()), Err: err}
+	}
 	stop := context.AfterFunc(ctx, func() {
 		raw.note(os.ErrDeadlineExceeded) // before the peer answers to the close with its own
 		_ = raw.Conn.Close()
 	})
 	properties := amqp.Table{"product": "headerglass", "version": c.cfg.Version, "connection_name": c.cfg.Name}
 	conn, err := amqp.Open(t, amqp.Config{
-		SASL: c.endpoint.logins(properties, raw.handshake), Vhost: c.endpoint.vhost,
+		SASL: c.endpoint.logins(as, properties, raw.handshake), Vhost: c.endpoint.vhost,
 		Heartbeat: c.endpoint.heartbeat, FrameSize: 131072, Properties: properties, Locale: "en_US",
 	})
 	if err != nil {
@@ -207,6 +211,9 @@ func (c *Consumer) open(ctx context.Context, t io.ReadWriteCloser, raw *watched)
 			Msg:  "the connection attempt was cancelled",
 			Err:  context.Cause(ctx),
 		}
+	}
+	if !as.renew.IsZero() {
+		go c.keepToken(context.WithoutCancel(ctx), conn, as.renew)
 	}
 	return conn, nil
 }
