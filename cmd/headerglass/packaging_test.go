@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"go.yaml.in/yaml/v4"
+
 	"github.com/alecthomas/kong"
 )
 
@@ -83,15 +85,24 @@ func TestPackagedSettingsAreFlags(t *testing.T) {
 			}
 		}
 	}
-	args := regexp.MustCompile(`args: \[(.*)\]`).FindStringSubmatch(packaged(t, "kubernetes.yaml"))
-	if args == nil {
-		t.Fatal("kubernetes.yaml has no args")
-	}
-	for _, arg := range strings.Split(args[1], ", ") {
-		if flag, is := strings.CutPrefix(arg, "--"); is && !slices.Contains(flags, flag) {
+	for _, arg := range manifestArgs(t)[1:] {
+		if flag, _, _ := strings.Cut(strings.TrimPrefix(arg, "--"), "="); !slices.Contains(flags, flag) {
 			t.Errorf("kubernetes.yaml: --%s is no flag", flag)
 		}
 	}
+}
+
+func manifestArgs(t *testing.T) []string {
+	var deployment struct {
+		Spec struct {
+			Template struct {
+				Spec struct{ Containers []struct{ Args []string } }
+			}
+		}
+	}
+	first, _, _ := strings.Cut(packaged(t, "kubernetes.yaml"), "\n---")
+	noError(t, yaml.Unmarshal([]byte(first), &deployment))
+	return deployment.Spec.Template.Spec.Containers[0].Args
 }
 
 // The dashboard asks for metrics that the explorer has.
@@ -103,6 +114,11 @@ func TestDashboardShowsWhatIsMeasured(t *testing.T) {
 	site := demo(t, "--rate", "1")
 	get(t, site+"/healthz", 200) // so that there is a request to count
 	metrics := string(get(t, site+"/metrics", 200))
+	for _, m := range regexp.MustCompile(`"expr": ".*?(headerglass_[a-z_]+).*\s*"legendFormat": "(.*)"`).FindAllStringSubmatch(text, -1) {
+		if regexp.MustCompile(`\n`+m[1]+`\{[^}]*source=`).MatchString(metrics) != strings.Contains(m[2], "{{source}}") {
+			t.Errorf("the legend %q does not fit the labels of %s", m[2], m[1])
+		}
+	}
 	asked := regexp.MustCompile(`headerglass_[a-z_]+`).FindAllString(text, -1)
 	if len(asked) < 10 {
 		t.Errorf("only %q", asked)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"os"
 	"runtime/debug"
@@ -29,6 +30,7 @@ func supervisorConfig(memory byteSize, std stdio, log *slog.Logger) supervisor.C
 func (f *explorerFlags) supervisor(std stdio, log *slog.Logger) (_ *supervisor.Supervisor, err error) {
 	cfg := supervisorConfig(f.Memory, std, log)
 	cfg.BodyLimit, cfg.Redact, cfg.Lake = int(f.BodyLimit), f.Redact.value, f.Lake
+	cfg.LakeMode = fs.FileMode(f.LakeMode)
 	if cfg.BodyLimit == 0 {
 		cfg.BodyLimit = -1 // to the archive, 0 means its default
 	}

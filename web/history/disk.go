@@ -55,6 +55,7 @@ func (d *folder) lock() error {
 	if err := os.MkdirAll(d.path, 0o700); err != nil {
 		return fmt.Errorf("it cannot be created: %w", err)
 	}
+	d.undoGroupAccess()
 	info, err := os.Lstat(d.path)
 	if err != nil {
 		return err
@@ -87,6 +88,25 @@ func (d *folder) lock() error {
 	d.info.Store(info)
 	d.sign()
 	return nil
+}
+
+// undoGroupAccess takes back what Kubernetes does to a volume with fsGroup at each start: it lets the group
+// read and write everything. Any other mode is somebody's decision, and is left for private to refuse.
+func (d *folder) undoGroupAccess() {
+	undo := func(path string, given, own fs.FileMode) {
+		if info, err := os.Lstat(path); err == nil && info.Mode()&^fs.ModeSetgid == given && owned(info, info.IsDir()) == nil {
+			_ = os.Chmod(path, own) // private reports what is left
+		}
+	}
+	info, err := os.Lstat(d.path)
+	if !modes || err != nil || info.Mode()&^fs.ModeSetgid != fs.ModeDir|0o770 {
+		return
+	}
+	names, _ := d.names()
+	for _, name := range names {
+		undo(d.at(name), 0o660, 0o600)
+	}
+	undo(d.path, fs.ModeDir|0o770, 0o700) // last, so that the next start goes on after a crash
 }
 
 // sign writes into the locked file who has locked it. On a full disk nobody learns that.

@@ -60,6 +60,9 @@ type Config struct {
 	// Status returns the status of the source. Its mode and product tell whether a message can be
 	// one that an earlier run wrote, which is then skipped. Nil: every message is written.
 	Status func() source.Status
+	// Mode is that of the Parquet files, whatever the umask is; 0: 0600. Whoever may read them may enter their
+	// directories.
+	Mode fs.FileMode
 }
 
 // File is what is written.
@@ -110,14 +113,14 @@ func New(cfg Config) (*Keeper, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	if cfg.Create == nil {
+	if cfg.Mode = cmp.Or(cfg.Mode, privateMode); cfg.Create == nil {
 		cfg.Create = func(name string) (File, error) {
-			return os.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+			return createWithMode(name, cfg.Mode)
 		}
 	}
 	k := &Keeper{cfg: cfg, done: cfg.Archive.Snapshot().Last()}
 	k.dir = filepath.Join(cfg.Dir, "source="+cfg.Archive.Origin().Source)
-	if err := os.MkdirAll(k.dir, 0o700); err != nil {
+	if err := makeDirs(cfg.Dir, k.dir, cfg.Mode); err != nil {
 		return nil, err
 	}
 	var err error
@@ -309,7 +312,7 @@ func (k *Keeper) one(m archive.Message, status source.Status) error {
 }
 
 func (k *Keeper) begin(m archive.Message, hour string) error {
-	if err := os.MkdirAll(filepath.Join(k.dir, hour), 0o700); err != nil {
+	if err := makeDirs(k.cfg.Dir, filepath.Join(k.dir, hour), k.cfg.Mode); err != nil {
 		return err
 	}
 	u := &unfinished{hour: hour, from: m.Received().UTC(), until: time.Now().Add(k.cfg.MaxAge)}

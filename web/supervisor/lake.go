@@ -19,7 +19,7 @@ func (s *Supervisor) openLake(m *member) (err error) {
 	status := m.Status
 	m.lake, err = lake.New(lake.Config{
 		Dir: s.cfg.Lake, Archive: m.Archive, SourceDialect: m.Dialect, Logger: s.cfg.Logger,
-		HistoryID: m.historyID(), Status: status,
+		HistoryID: m.historyID(), Status: status, Mode: s.cfg.LakeMode,
 	})
 	if err != nil {
 		return specErrorf("%s: %w", s.cfg.Hints.Lake, err)

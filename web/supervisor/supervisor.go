@@ -11,6 +11,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"slices"
 	"sync"
@@ -36,6 +37,8 @@ type Config struct {
 	Dialect *fieldtable.Dialect
 	// Lake is the directory that every message is also written to as Parquet; empty for none.
 	Lake string
+	// LakeMode is the mode of those files; 0 for 0600.
+	LakeMode fs.FileMode
 	// Version is told to brokers.
 	Version string
 	Logger  *slog.Logger // nil: nothing is logged
