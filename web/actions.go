@@ -11,13 +11,11 @@ import (
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/internal/acting"
 	"github.com/headerglass/headerglass/web/internal/api"
+	"github.com/headerglass/headerglass/web/internal/gate"
 	"github.com/headerglass/headerglass/web/internal/params"
 )
 
-var (
-	errNoActions   = errors.New("web: actions are switched off")
-	errNotOperator = errors.New("web: this login may not take actions")
-)
+var errNoActions = errors.New("web: actions are switched off")
 
 // operator returns who is recorded for the actions of a request, or why it may take none.
 func (s *Server) operator(r *http.Request) (user string, err error) {
@@ -27,11 +25,11 @@ func (s *Server) operator(r *http.Request) (user string, err error) {
 	case s.cfg.Guard == nil:
 		return "the page, from " + clientOf(r), nil
 	}
-	id, _ := r.Context().Value(identityKey{}).(access.Identity)
-	if user = s.cfg.Guard.User(id); user == "" || !slices.Contains(s.cfg.Operators, user) {
-		return "", errNotOperator
+	v := gate.Of(r.Context())
+	if v.Role != access.Operator {
+		return "", gate.ErrRole
 	}
-	return user, nil
+	return v.User, nil
 }
 
 // serveActions serves the choice of messages, or with an id the plan, the progress or the result of an action.
@@ -128,7 +126,8 @@ func (s *Server) serveActionStep(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	j, err := acting.Step(r.Context(), s.cfg.Actions, &req, user, r.Form.Get("id"), r.PostForm)
+	audit := acting.Audit{Log: s.cfg.Audit, Entry: gate.Entry(r, access.Entry{Event: access.EventAction})}
+	j, err := acting.Step(r.Context(), s.cfg.Actions, &req, user, r.Form.Get("id"), r.PostForm, audit)
 	if err != nil {
 		return actionError(err)
 	}

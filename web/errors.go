@@ -19,6 +19,7 @@ import (
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/internal/api"
+	"github.com/headerglass/headerglass/web/internal/gate"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/pasted"
 	"github.com/headerglass/headerglass/web/internal/respond"
@@ -124,7 +125,8 @@ func (s *Server) statusTable() []struct {
 			remedied("The queue list needs the broker's management API", s.cfg.Remedies.Queues)},
 		{errNoPick, http.StatusForbidden, remedied("Opening sources from the page is disabled", s.cfg.Remedies.Pick)},
 		{errNoActions, http.StatusForbidden, remedied("Actions are disabled on this page", s.cfg.Remedies.Actions)},
-		{errNotOperator, http.StatusForbidden, "This login may not take actions."},
+		{gate.ErrRole, http.StatusForbidden, "This login may not take actions."},
+		{access.ErrAudit, http.StatusServiceUnavailable, "The audit log cannot be written, so this action was not run."},
 		{errToken, http.StatusForbidden, "This form is from an earlier run of the explorer: load the page again."},
 		{errPick, http.StatusConflict, "This cannot be opened."},
 		{pasted.ErrTooBig, http.StatusRequestEntityTooLarge,
@@ -192,6 +194,16 @@ func (s *Server) failureOf(err error) failure {
 		f.Status, f.Msg = http.StatusBadRequest, string(wrong)
 		return f
 	}
+	if unnamed, ok := errors.AsType[*access.NotNamedError](err); ok {
+		f.Status, f.Msg = http.StatusForbidden, fmt.Sprintf("You are signed in as %q, who is neither a viewer nor an operator here.", unnamed.User)
+		return f
+	}
+	if failed, ok := errors.AsType[*access.SignOnError](err); ok {
+		if f.Status, f.Msg = http.StatusUnauthorized, failed.Sentence; failed.Unavailable {
+			f.Status = http.StatusServiceUnavailable
+		}
+		return f
+	}
 	if limit, ok := errors.AsType[*access.LimitError](err); ok {
 		f.Status, f.Msg = http.StatusTooManyRequests, "Too many logins have failed; try again later."
 		f.RetryAfter = int(math.Ceil(limit.Wait.Seconds()))
@@ -251,7 +263,7 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, err error) {
 		return
 	}
 	level := slog.LevelDebug
-	if f.Status >= 500 {
+	if _, logged := errors.AsType[*access.SignOnError](err); f.Status >= 500 && !logged {
 		level = slog.LevelWarn
 	}
 	s.logger.Log(r.Context(), level, "request failed",
@@ -303,7 +315,7 @@ func (s *Server) errorFormat(r *http.Request, f failure) format {
 	if api.Serves(s.relative(r.URL.Path)) {
 		return formatJSON
 	}
-	if s.beforeLogin(f) || errors.Is(f.Err, budget.ErrFull) {
+	if s.beforeLogin(f) || s.cfg.Guard != nil && gate.Of(r.Context()).Role == 0 || errors.Is(f.Err, budget.ErrFull) {
 		return formatText
 	}
 	accept := r.Header.Get("Accept")

@@ -59,7 +59,7 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 	telling := preview.Compile(r.URL.Query()["telling"])
 	page := s.parts.open(s, req, addr)
 	defer s.parts.close(page)
-	in := s.stillIn(r)
+	in := s.gate.Still(r)
 	stream := live.Stream{
 		Filter:   page.req.Query.Filter,
 		Dialect:  req.Query.Dialect,
@@ -104,7 +104,8 @@ func (s *Server) serveFlatFeed(w http.ResponseWriter, r *http.Request, req param
 	if req.View.Now().Ahead(after) {
 		return params.Invalid("after", "The parameter after names a message that has not arrived.")
 	}
-	addr, in := clientOf(r), s.stillIn(r)
+	_ = s.gate.Record(r, access.Entry{Event: access.EventExport, Outcome: "started", Path: r.URL.Path}) // it may last for days
+	addr, in := clientOf(r), s.gate.Still(r)
 	feed := api.FlatFeed{API: s.api, Request: req, After: after, Share: s.budget.Open(budget.Feed, addr), Allowed: func() error {
 		if !in() {
 			return access.ErrLogin

@@ -11,14 +11,16 @@ import (
 
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/budget"
+	"github.com/headerglass/headerglass/web/internal/gate"
 )
 
 // observe logs and counts every request, and keeps a panic in a handler from
 // ending more than that one response.
 func (s *Server) observe(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		ctx := gate.Begin(r.Context(), s.cfg.Proxies.Sent(r))
 		r.RemoteAddr = s.cfg.Proxies.Client(r)
-		r = r.WithContext(budget.For(r.Context(), access.Network(r.RemoteAddr).String()))
+		r = r.WithContext(budget.For(ctx, access.Network(r.RemoteAddr).String()))
 		ww := middleware.NewWrapResponseWriter(w, r.ProtoMajor)
 		start := s.cfg.Now()
 		defer func() {
@@ -57,6 +59,7 @@ func (s *Server) observe(next http.Handler) http.Handler {
 				status = http.StatusOK
 			}
 			s.metrics.CountRequest(route, status)
+			s.gate.End(r, status, p == nil)
 			s.logger.Debug(
 				"request",
 				"method",

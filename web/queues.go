@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"crypto/subtle"
 	"errors"
@@ -14,6 +15,8 @@ import (
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/queues"
 	"github.com/headerglass/headerglass/views/shell"
+	"github.com/headerglass/headerglass/web/access"
+	"github.com/headerglass/headerglass/web/internal/gate"
 	"github.com/headerglass/headerglass/web/internal/params"
 )
 
@@ -178,6 +181,8 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	}
 	links := address.Links{Base: s.base}
 	name := form.Get("source")
+	audit := &gate.Of(r.Context()).Entry
+	audit.Event, audit.Step, audit.Source = access.EventSource, form.Get("do"), cmp.Or(name, form.Get("queue"), form.Get("exchange"))
 	if steers {
 		return s.steerPeek(w, r, name, action)
 	}

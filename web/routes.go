@@ -8,8 +8,11 @@ import (
 	"github.com/go-chi/chi/v5/middleware"
 
 	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/shell"
+	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/export"
 	"github.com/headerglass/headerglass/web/internal/api"
+	"github.com/headerglass/headerglass/web/internal/gate"
 	"github.com/headerglass/headerglass/web/internal/params"
 )
 
@@ -28,8 +31,11 @@ type route struct {
 	media, schema string
 	// scoped: below /s/{source} it answers for that source.
 	scoped bool
-	// open: it needs no login. Nothing that a publisher or an operator wrote may be in the answer.
-	open bool
+	// role is needed for GET and HEAD, and postRole for POST; without one, nobody is let in. With access.Anyone,
+	// nothing that a publisher or an operator wrote may be in the answer.
+	role, postRole access.Role
+	// audit is the event that the audit log has of a request, if any.
+	audit string
 	// feed: a pass, which pages hand out, is as good as a login.
 	feed bool
 	// work is how many bytes it takes to make an answer that is collected before it is sent; 0: it
@@ -45,6 +51,7 @@ type route struct {
 // follow this table.
 func (s *Server) routes() []route {
 	const octets, text = "application/octet-stream", "text/plain; charset=utf-8"
+	const anyone, viewer, operator = access.Anyone, access.Viewer, access.Operator
 	bytes := &api.Form{
 		Summary: "Decodes pasted or uploaded bytes", Media: "multipart/form-data",
 		Fields: []string{"bytes", "file", "dialect"}, Redirect: "to a URL that contains the bytes",
@@ -66,117 +73,120 @@ func (s *Server) routes() []route {
 		return nil
 	}
 	table := []route{
-		{path: address.PathList, scoped: true,
+		{path: address.PathList, role: viewer, scoped: true,
 			answers: "The list of messages",
 			on:      address.OnList, get: s.serveList, work: 1 << 20},
-		{path: address.PathMessage, scoped: true,
+		{path: address.PathMessage, role: viewer, scoped: true,
 			answers: "One message; 404 before it has arrived, 410 after it was evicted",
 			on:      address.OnMessage, get: s.serveMessage, work: 1 << 20},
-		{path: address.PathMessage + "/headers.bin", scoped: true,
+		{path: address.PathMessage + "/headers.bin", role: viewer, audit: access.EventDownload, scoped: true,
 			answers: "The header table with its 4-byte length; 404 if the property is not set",
 			media:   octets, get: s.serveHeaders},
-		{path: address.PathMessage + "/content-header.bin", scoped: true,
+		{path: address.PathMessage + "/content-header.bin", role: viewer, audit: access.EventDownload, scoped: true,
 			answers: "The payload of the content header frame",
 			media:   octets, get: s.serveContentHeader},
-		{path: address.PathMessage + "/body.bin", scoped: true,
+		{path: address.PathMessage + "/body.bin", role: viewer, audit: access.EventDownload, scoped: true,
 			answers: "The body; 409 if only a prefix was stored",
 			also:    []address.Parameter{prefixOnly}, media: octets, get: s.serveBody},
-		{path: address.PathMessage + "/message.zip", scoped: true,
+		{path: address.PathMessage + "/message.zip", role: viewer, audit: access.EventDownload, scoped: true,
 			answers: "The whole message, as in a zip export",
 			on:      address.OnMessageJSON, media: export.Message().Type, get: s.serveWhole},
-		{path: address.PathCompare,
+		{path: address.PathCompare, role: viewer,
 			answers: "Up to 8 messages side by side",
 			on:      address.OnCompare, get: s.serveCompare, work: 8 << 20},
-		{path: address.PathPaste,
+		{path: address.PathPaste, role: viewer, postRole: viewer,
 			answers: "A pasted or uploaded table, content header, export or capture of up to 1 MiB",
 			on:      address.OnPaste, get: s.servePaste, post: s.servePasteUpload, form: bytes, work: 8 << 20},
-		{path: address.PathKinds, scoped: true,
+		{path: address.PathKinds, role: viewer, scoped: true,
 			answers: "Messages grouped by publisher, exchange, type and header schema",
 			on:      address.OnKinds, get: s.serveKinds, work: 8 << 20, long: true},
-		{path: address.PathFailures, scoped: true,
+		{path: address.PathFailures, role: viewer, scoped: true,
 			answers: "Failed messages grouped by cause",
 			on:      address.OnFailures, get: s.serveFailures, work: 8 << 20, long: true},
-		{path: address.PathQueues,
+		{path: address.PathQueues, role: viewer, postRole: viewer,
 			answers: "Up to 500 of the broker's queues",
 			on:      address.OnQueues, get: s.serveQueues, post: s.servePick, form: pick, work: 2 << 20},
-		{path: address.PathActions, scoped: true,
+		{path: address.PathActions, role: viewer, postRole: operator, scoped: true,
 			answers: "Redriving, moving or deleting the matching messages; with id, the plan, progress or result",
 			on:      address.OnFailures, also: actionID(), get: s.serveActions, post: s.serveActionStep, form: step, work: 2 << 20, long: true},
-		{path: "/api/actions", scoped: true,
+		{path: "/api/actions", role: operator, postRole: operator, scoped: true,
 			answers: "The latest actions, and the token for taking one",
 			on:      address.OnFailures, also: actionID(), schema: "Actions",
 			get: s.serveActionList, post: s.serveActionStep, form: step, work: 2 << 20, long: true},
-		{path: address.PathViews, scoped: true,
+		{path: address.PathViews, role: viewer, scoped: true,
 			answers: "Saved views and watch counts",
 			on:      address.OnViews, get: s.serveViews, work: 1 << 20},
-		{path: address.PathDraft, scoped: true,
+		{path: address.PathDraft, role: viewer, scoped: true,
 			answers: "A draft JSON Schema of the matching messages' headers",
 			on:      address.OnKinds, media: "application/schema+json", get: s.serveDraft, work: 1 << 20, long: true},
-		{path: address.PathHelp,
+		{path: address.PathHelp, role: viewer,
 			answers: "The list of the manual's pages",
 			get:     s.serveHelp, work: 1 << 20},
-		{path: address.PathHelpPage,
+		{path: address.PathHelpPage, role: viewer,
 			answers: "A page of the manual",
 			get:     s.serveHelp, work: 1 << 20},
-		{path: address.PathSummary, scoped: true, get: s.serveSummary, work: 1 << 20, long: true},
-		{path: address.PathOnward, scoped: true, get: s.serveOnward, on: address.OnList, work: 1 << 20, long: true},
-		{path: address.PathFeed, scoped: true,
+		{path: address.PathSummary, role: viewer, scoped: true, get: s.serveSummary, work: 1 << 20, long: true},
+		{path: address.PathOnward, role: viewer, scoped: true, get: s.serveOnward, on: address.OnList, work: 1 << 20, long: true},
+		{path: address.PathFeed, role: viewer, scoped: true,
 			answers: "A websocket that sends new rows as they arrive",
 			on:      address.OnFeed, also: []address.Parameter{feedFormat()}, get: s.serveFeed, feed: true},
-		{path: address.PathStatic + "*", get: s.serveAsset},
-		{path: "/api/messages", scoped: true,
+		{path: address.PathStatic + "*", role: viewer, get: s.serveAsset},
+		{path: "/api/messages", role: viewer, scoped: true,
 			answers: "A page of matching messages as JSON",
 			on:      address.OnListJSON,
 			also:    []address.Parameter{explain}, schema: "Listing", get: s.api.Messages, work: 1 << 20, sorts: true},
-		{path: address.PathMessageJSON, scoped: true,
+		{path: address.PathMessageJSON, role: viewer, scoped: true,
 			answers: "One message as typed JSON",
 			on:      address.OnMessageJSON, schema: "Message", get: s.api.Message},
-		{path: "/api/messages.jsonl", scoped: true,
+		{path: "/api/messages.jsonl", role: viewer, audit: access.EventExport, scoped: true,
 			answers: "A page of matching messages as in a JSON Lines export, with its cursors in Headerglass-Page",
 			on:      address.OnListJSON, media: "application/jsonl", get: s.exporting(s.api.WholeMessages)},
-		{path: "/api/count", scoped: true,
+		{path: "/api/count", role: viewer, scoped: true,
 			answers: "The number of matching messages",
 			on:      address.OnFailures, schema: "Count", get: s.api.Count, work: 64 << 10, long: true},
-		{path: "/api/values", scoped: true,
+		{path: "/api/values", role: viewer, scoped: true,
 			answers: "The most frequent values of a path among the matching messages",
 			on:      address.OnFailures, also: valuesParameters(), schema: "Values", get: s.api.Values, work: 8 << 20, long: true},
-		{path: "/api/histogram", scoped: true,
+		{path: "/api/histogram", role: viewer, scoped: true,
 			answers: "The number of matching messages over time",
 			on:      address.OnFailures, schema: "Histogram", get: s.api.Histogram, work: 1 << 20, long: true},
-		{path: "/api/failures", scoped: true,
+		{path: "/api/failures", role: viewer, scoped: true,
 			answers: "Failed messages grouped by cause, as JSON",
 			on:      address.OnFailures, schema: "FailureGroups", get: s.api.Failures, work: 8 << 20, long: true},
-		{path: "/api/keys", scoped: true,
+		{path: "/api/keys", role: viewer, scoped: true,
 			answers: "Header names with their message counts, in total and by type tag",
 			schema:  "Names", get: s.api.Keys, work: 1 << 20},
-		{path: address.PathComplete, scoped: true, answers: "Names and values that complete a filter",
+		{path: address.PathComplete, role: viewer, scoped: true, answers: "Names and values that complete a filter",
 			also: []address.Parameter{unfinished, cursor}, schema: "Completions", get: s.api.Completions, work: 1 << 20},
-		{path: "/api/sources",
+		{path: "/api/sources", role: viewer,
 			answers: "Each source with its mode, state, counts and preflight result",
 			schema:  "Sources", get: s.api.Sources, work: 64 << 10},
-		{path: address.PathWatches,
+		{path: address.PathWatches, role: viewer,
 			answers: "Each watch's matches since the start, by source, and recently",
 			schema:  "Watches", get: s.api.Watches, work: 64 << 10},
-		{path: "/api/status",
+		{path: "/api/status", role: viewer,
 			answers: "Broker state, counts, notes, gaps, history and sources",
 			schema:  "Status", get: s.api.Status, work: 64 << 10},
-		{path: "/api/openapi.json",
+		{path: "/api/openapi.json", role: viewer,
 			answers: "These routes with their parameters and responses, as OpenAPI 3.1",
 			schema:  "OpenAPI", get: s.serveOpenAPI, work: 64 << 10},
-		{path: "/healthz",
+		{path: gate.PathPassword, role: viewer, get: s.gate.ServePassword},
+		{path: access.CallbackPath, role: anyone, get: s.gate.ServeCallback},
+		{path: shell.PathLogout, role: anyone, postRole: anyone, get: s.gate.ServeLogout, post: s.gate.ServeLogout, work: 64 << 10},
+		{path: "/healthz", role: anyone,
 			answers: "200 while the process serves requests",
-			media:   text, get: s.api.Health, open: true},
-		{path: "/readyz",
+			media:   text, get: s.api.Health},
+		{path: "/readyz", role: anyone,
 			answers: "200 while the sources are connected and consuming, otherwise 503",
-			media:   text, get: s.api.Ready, open: true},
-		{path: "/metrics",
+			media:   text, get: s.api.Ready},
+		{path: "/metrics", role: viewer,
 			answers: "Prometheus metrics",
 			media:   text, get: metrics},
 	}
 	for _, f := range export.Formats() {
 		table = append(table, route{
 			path: address.PathExport + f.Extension, scoped: true, answers: "Matching messages as " + f.Label, on: address.OnExport,
-			media: f.Type, get: s.serveExport(f),
+			role: viewer, audit: access.EventExport, media: f.Type, get: s.serveExport(f),
 		})
 	}
 	return table
@@ -200,11 +210,18 @@ func (s *Server) serveOpenAPI(w http.ResponseWriter, _ *http.Request) error {
 		if r.answers != "" {
 			d.Routes = append(d.Routes, api.Route{
 				Path: r.path, Summary: r.answers, Pages: r.on, Parameters: r.also, Schema: r.schema, Media: r.media,
-				Scoped: r.scoped, Open: r.open, Feed: r.feed, Form: r.form,
+				Scoped: r.scoped, Open: r.role == access.Anyone, Feed: r.feed, Form: r.form,
 			})
 		}
 	}
 	return d.Write(w)
+}
+
+func (r route) roleFor(method string) access.Role {
+	if method == http.MethodPost {
+		return r.postRole
+	}
+	return r.role
 }
 
 // allow lists the methods that r answers to.

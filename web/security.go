@@ -2,17 +2,19 @@ package web
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 
 	"github.com/gorilla/websocket"
 
 	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/budget"
+	"github.com/headerglass/headerglass/web/internal/gate"
 )
 
 const (
@@ -28,6 +30,13 @@ const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 
 // what other sites fetch, and who is not logged in.
 func (s *Server) secure(next http.Handler) http.Handler {
 	next = s.authenticate(next)
+	policy := contentSecurityPolicy
+	if s.cfg.Guard != nil && s.cfg.Guard.SignsOn() {
+		// A form that is sent after its session has ended is redirected to the provider.
+		if u, err := url.Parse(s.cfg.Guard.Issuer()); err == nil {
+			policy = strings.Replace(policy, "form-action 'self'", "form-action 'self' "+u.Scheme+"://"+u.Host, 1)
+		}
+	}
 	crossOrigin := http.NewCrossOriginProtection()
 	for _, origin := range s.hosts.Origins() {
 		if err := crossOrigin.AddTrustedOrigin(origin); err != nil {
@@ -54,7 +63,7 @@ func (s *Server) secure(next http.Handler) http.Handler {
 	}))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()
-		h.Set("Content-Security-Policy", contentSecurityPolicy)
+		h.Set("Content-Security-Policy", policy)
 		h.Set("X-Content-Type-Options", "nosniff")
 		h.Set("Referrer-Policy", "no-referrer")
 		h.Set("Cross-Origin-Opener-Policy", "same-origin")
@@ -101,41 +110,30 @@ func (s *Server) wrongMethod(r *http.Request) error {
 	return errMethod
 }
 
-type identityKey struct{}
-
-// authenticate lets nobody through who is not allowed in, but to what says in a word how the
-// process is: those who ask for that cannot keep a secret.
+// authenticate lets nobody through whose role is not enough for the route.
 func (s *Server) authenticate(next http.Handler) http.Handler {
-	guard := s.cfg.Guard
-	if guard == nil {
-		return next
-	}
 	return s.handle(func(w http.ResponseWriter, r *http.Request) error {
-		found, _ := s.route(r)
-		if found.open {
-			next.ServeHTTP(w, r)
-			return nil
+		found, ok := s.route(r)
+		asked := gate.Route{Role: found.roleFor(r.Method), Path: s.relative(r.URL.Path), Feed: found.feed}
+		if !ok { // that it does not exist is not told to strangers
+			asked.Role = access.Viewer
 		}
-		var id access.Identity
-		err := access.ErrLogin
-		if found.feed {
-			if who, ok := guard.Pass(r, s.base+s.relative(r.URL.Path)); ok {
-				id, err = who, nil
-			}
+		if s.cfg.Guard != nil {
+			asked.PageFeed = s.feedPath(r)
 		}
-		if err != nil {
-			id, err = guard.Login(r)
-		}
-		if err != nil {
-			if errors.Is(err, access.ErrLogin) {
-				guard.Challenge(w.Header())
-			}
+		if admitted, err := s.gate.Admit(w, r, asked); errors.Is(err, gate.ErrRole) && asked.Role == access.Operator && s.cfg.Actions == nil {
+			return errNoActions
+		} else if !admitted {
 			return err
 		}
-		if !found.feed && strings.Contains(r.Header.Get("Accept"), "text/html") {
-			guard.GivePass(w, r, id, s.base+s.feedPath(r))
+		v := gate.Of(r.Context())
+		if r.Method != http.MethodHead && found.audit != "" {
+			v.Entry.Event = found.audit
 		}
-		next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), identityKey{}, id)))
+		if v.By == access.ByProvider {
+			r = r.WithContext(shell.WithAccount(r.Context(), v.User))
+		}
+		next.ServeHTTP(w, r)
 		return nil
 	})
 }
@@ -152,16 +150,6 @@ func (s *Server) feedPath(r *http.Request) string {
 		return address.PathFeed
 	}
 	return address.PathSource + name + address.PathFeed
-}
-
-// stillIn returns what reports whether whoever sent r, which was let through, would be let through
-// now.
-func (s *Server) stillIn(r *http.Request) func() bool {
-	if s.cfg.Guard == nil {
-		return func() bool { return true }
-	}
-	id, ok := r.Context().Value(identityKey{}).(access.Identity)
-	return func() bool { return ok && s.cfg.Guard.Knows(id) }
 }
 
 // clientOf is who the work for a request counts for.

@@ -1,9 +1,9 @@
 // Package web is the HTTP surface of the explorer: pages, partials, the JSON
 // API, downloads, the live feed, health and metrics.
 //
-// It only reads. Every route answers GET and HEAD, /inspect and /queues POST as well. None changes
-// the broker or the archive, but for /queues: there Config.Pick opens and ends sources, and a peek
-// may hold more messages. What a publisher wrote leaves the server either as octets of an
+// Every route answers GET and HEAD, and a few answer POST. Only two change anything at the broker: /queues
+// opens and ends sources and steers a peek, and /actions changes queues if Config.Actions is set.
+// What a publisher wrote leaves the server either as octets of an
 // attachment, as JSON, or through the escaping of templ.
 package web
 
@@ -29,6 +29,7 @@ import (
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/internal/api"
+	"github.com/headerglass/headerglass/web/internal/gate"
 	"github.com/headerglass/headerglass/web/internal/metrics"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/pasted"
@@ -96,9 +97,10 @@ type Config struct {
 	// unchecked.
 	Preflight func(ctx context.Context, l Look) (source.Preflight, error)
 	// Actions runs redrives, moves and deletes. Nil: the page only shows the commands for them. With a Guard,
-	// only the users in Operators may take them.
-	Actions   *action.Desk
-	Operators []string
+	// only its operators may take them.
+	Actions *action.Desk
+	// Audit is told of logins, refusals, opened sources, downloads, exports and actions. Nil: nobody is.
+	Audit *access.Audit
 	// TraceURL is where recognised traces are shown: an http or https address
 	// with {trace} and, if wanted, {span} in it. "": nowhere.
 	TraceURL string
@@ -142,6 +144,7 @@ type Server struct {
 	started time.Time
 	run     string // when it was started, as RFC 3339 has it: tells this run from another
 	hosts   access.Hosts
+	gate    gate.Gate
 	live    *live.Feeds
 	parts   liveParts
 	assets  *static.Assets
@@ -208,6 +211,7 @@ func New(cfg Config) (*Server, error) {
 		run:     started.UTC().Format(time.RFC3339Nano),
 		token:   rand.Text(),
 		hosts:   access.NewHosts(cfg.AllowedHosts),
+		gate:    gate.Gate{Guard: cfg.Guard, Audit: cfg.Audit, Base: base},
 		assets:  assets,
 		budget:  budget.New(cfg.Budget),
 		admitted: budget.NewTurns(budget.Limits{

@@ -19,7 +19,6 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/web"
-	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/supervisor"
 )
@@ -40,16 +39,19 @@ func (f *explorerFlags) AfterApply() error {
 			fmt.Sprintf("--listen %q: the port must be a number from 0 to 65535, as in 127.0.0.1:8080", f.Listen),
 		}
 	}
-	login := f.AuthFile != "" || f.TokenFile != ""
+	if err := f.checkSignOn(); err != nil {
+		return err
+	}
+	login := f.login()
 	switch {
 	case login && f.AllowAnonymous:
 		return usageError{
-			"--allow-anonymous cannot be combined with --auth-file or --token-file",
+			"--allow-anonymous cannot be combined with --auth-file or --token-file, nor with --oidc-issuer or --user-header",
 		}
 	case !isLoopback(host) && !login && !f.AllowAnonymous:
 		return usageError{
 			fmt.Sprintf(
-				"--listen %s would show every message to anyone who can reach that address; require a login with --auth-file or --token-file, listen on 127.0.0.1, or add --allow-anonymous",
+				"--listen %s would show every message to anyone who can reach that address; require a login with --auth-file, --token-file or --oidc-issuer, listen on 127.0.0.1, or add --allow-anonymous",
 				f.Listen,
 			),
 		}
@@ -86,29 +88,6 @@ func (f *explorerFlags) logger(w io.Writer) *slog.Logger {
 	return slog.New(slog.NewTextHandler(w, opts))
 }
 
-// access is who may see the explorer, nil for everyone, and how connections are encrypted, nil for
-// not at all.
-func (f *explorerFlags) access(log *slog.Logger) (guard *access.Guard, tlsConfig *tls.Config, err error) {
-	if f.TLSCert != "" {
-		if tlsConfig, err = access.TLSConfig(f.TLSCert, f.TLSKey, log, nil); err != nil {
-			return nil, nil, fmt.Errorf("--tls-cert and --tls-key: %w", err)
-		}
-	}
-	if f.AuthFile != "" || f.TokenFile != "" {
-		if guard, err = access.New(access.Config{
-			UserFile:  f.AuthFile,
-			TokenFile: f.TokenFile,
-			Logger:    log,
-		}); err != nil {
-			return nil, nil, fmt.Errorf("--auth-file and --token-file: %w", err)
-		}
-	}
-	if host, _, _ := net.SplitHostPort(f.Listen); tlsConfig == nil && !isLoopback(host) {
-		log.Warn("messages and passwords are sent unencrypted; use --tls-cert and --tls-key for HTTPS")
-	}
-	return guard, tlsConfig, nil
-}
-
 // budget is how many bytes work in progress may take beside the messages: pages, exports, live
 // feeds.
 func (f *explorerFlags) budget() int64 { return max(int64(f.Memory)/4, 32<<20) }
@@ -137,8 +116,7 @@ type exploration struct {
 	// single says how the command can serve one source instead of several.
 	single string
 	// journal, if set, allows actions. With a login, only operators may take them.
-	journal   string
-	operators []string
+	journal string
 	// opened, if set, is called when the sources are open.
 	opened func()
 }
@@ -187,8 +165,8 @@ func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) e
 	if cfg.Watches, err = f.watcher(cfg.Sources, cfg.Dialect, log); err != nil {
 		return err
 	}
-	var tlsConfig *tls.Config
-	if cfg.Guard, tlsConfig, err = f.access(log); err != nil {
+	tlsConfig, err := f.protect(ctx, &cfg, log)
+	if err != nil {
 		return usageError{err.Error()}
 	}
 	if cfg.Views, err = readViews(f.Views, cfg.Sources, cfg.Growing); err != nil {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"log/slog"
-	"net/netip"
 	"time"
 )
 
@@ -12,6 +11,7 @@ type explorerFlags struct {
 	pageFlags   `group:"Web server:"`
 	keepFlags   `group:"Storage:"`
 	accessFlags `group:"Access:"`
+	signOnFlags `group:"Single sign-on and roles:"`
 	watchFlags  `group:"Views and watches:"`
 	limitFlags  `group:"Limits:"`
 	logFlags    `group:"Logging:"`
@@ -32,17 +32,7 @@ type keepFlags struct {
 	BodyLimit byteSize  `default:"${body_limit}" placeholder:"SIZE" help:"Bytes of each body to keep in memory (${default}). A history keeps whole bodies, unless --redact has $$body."`
 	Redact    redaction `placeholder:"PATTERNS" help:"Remove the values of these headers (at any depth), $$properties or $$body before storing a message, such as authorization,x-api-*,$$user_id. * and ? are wildcards. Repeats, the environment and the config file add up."`
 	Lake      string    `placeholder:"DIR" help:"Also write every message to Parquet files in DIR/source=NAME/date=DATE/hour=HOUR, for DuckDB, Spark and others. Best effort: only --history makes drained messages durable."`
-}
-
-// accessFlags say who may see the page, and through what.
-type accessFlags struct {
-	AuthFile       string         `placeholder:"FILE" help:"Require a login from this htpasswd file (bcrypt only: htpasswd -B). Reloaded when it changes." type:"existingfile"`
-	TokenFile      string         `placeholder:"FILE" help:"Require a token from this file (one per line), sent as a Bearer token or a Basic password. Reloaded when it changes." type:"existingfile"`
-	AllowAnonymous bool           `help:"Allow a --listen address other than loopback without a login. Anyone who reaches it can read every message."`
-	TLSCert        string         `placeholder:"PEM" help:"Serve HTTPS with this certificate chain. Reloaded when it changes." type:"existingfile" name:"tls-cert"`
-	TLSKey         string         `placeholder:"PEM" help:"Private key of that certificate." type:"existingfile" name:"tls-key"`
-	AllowHost      []string       `placeholder:"HOST" help:"Host name that browsers may use, with its port unless it is the default. localhost and IP addresses always work. Repeatable."`
-	TrustedProxy   []netip.Prefix `placeholder:"CIDR" help:"Network of a reverse proxy, such as 10.0.0.0/8. Limits then apply to the client in its X-Forwarded-For. Repeatable."`
+	LakeMode  fileMode  `placeholder:"MODE" default:"0600" help:"Permissions of the lake's files, such as 0640 for an engine in the same group. Directories follow (${default})."`
 }
 
 // limitFlags say how much may be asked of the explorer.

@@ -9,15 +9,14 @@ import (
 
 // pageActionFlags let the page change queues.
 type pageActionFlags struct {
-	AllowActions bool     `help:"Allow redriving, moving, deleting and restoring messages of peeked queues on the page and in the API."`
-	Operator     []string `placeholder:"USER" help:"User of --auth-file who may take actions. Required unless only this machine reaches the page, without a login. Repeatable."`
+	AllowActions bool `help:"Allow redriving, moving, deleting and restoring messages of peeked queues on the page and in the API."`
 	journalFlag
 }
 
 // private reports whether everybody who can reach the page could also have started the command.
 func (f *explorerFlags) private() bool {
 	host, _, _ := net.SplitHostPort(f.Listen)
-	return isLoopback(host) && f.AuthFile == "" && f.TokenFile == "" && len(f.TrustedProxy)+len(f.AllowHost) == 0
+	return isLoopback(host) && !f.login() && len(f.TrustedProxy)+len(f.AllowHost) == 0
 }
 
 // allow lets the page of x take actions, if the flags ask for that.
@@ -25,13 +24,10 @@ func (f *pageActionFlags) allow(x *exploration, page *explorerFlags) (err error)
 	switch {
 	case !f.AllowActions:
 		return nil
-	case len(f.Operator) > 0 && page.AuthFile == "":
-		return usageError{"--operator names a user of --auth-file, which is missing"}
-	case len(f.Operator) == 0 && !page.private():
-		return usageError{"--allow-actions needs --auth-file and --operator USER beyond loopback, " +
+	case len(page.Operator) == 0 && !page.private():
+		return usageError{"--allow-actions needs a login and --operator NAME beyond loopback, " +
 			"and with a login, --trusted-proxy or --allow-host"}
 	}
-	x.operators = f.Operator
 	x.journal, err = f.journalDir()
 	return err
 }
@@ -41,6 +37,6 @@ func (x exploration) openDesk(sup *supervisor.Supervisor, page *web.Config) (end
 	if x.journal == "" {
 		return func() {}
 	}
-	page.Actions, page.Operators = sup.Desk(x.journal), x.operators
+	page.Actions = sup.Desk(x.journal)
 	return page.Actions.Close
 }

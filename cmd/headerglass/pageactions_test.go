@@ -2,9 +2,11 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"io"
 	"net/http"
 	"net/url"
+	"os"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -84,7 +86,8 @@ func TestNodeActionsNeedAnOperator(t *testing.T) {
 			t.Errorf("%q: exit code %d: %s", flags, code, errs)
 		}
 	}
-	site, end := startPicking(t, append(serve, "--auth-file", users, "--operator", "ann",
+	audit := filepath.Join(t.TempDir(), "audit.jsonl")
+	site, end := startPicking(t, append(serve, "--auth-file", users, "--operator", "ann", "--audit-log", audit,
 		"--token-file", writeFile(t, filepath.Join(t.TempDir(), "tokens"), token))...)
 	end = sync.OnceFunc(end)
 	defer end()
@@ -125,11 +128,20 @@ func TestNodeActionsNeedAnOperator(t *testing.T) {
 	job := "/api/actions?id=" + call(200, "ann:secret", "/api/actions?q=i%3D1", plan).Actions[0].ID
 	eventual(t, "it is planned", func() bool { return call(200, "ann:secret", job, nil).Actions[0].Stage == "planned" })
 	call(400, "ann:secret", job, url.Values{"token": {key}, "do": {"confirm"}, "count": {"3"}})
+	noError(t, errors.Join(os.Rename(audit, audit+".1"), os.Mkdir(audit, 0o700))) // nothing can be written there
+	call(503, "ann:secret", job, url.Values{"token": {key}, "do": {"confirm"}, "count": {"1"}})
+	if stage := call(200, "ann:secret", job, nil).Actions[0].Stage; stage != "planned" {
+		t.Errorf("without its entry the action is %s", stage)
+	}
+	noError(t, errors.Join(os.Remove(audit), os.Rename(audit+".1", audit)))
 	call(200, "ann:secret", job, url.Values{"token": {key}, "do": {"confirm"}, "count": {"1"}})
 	eventual(t, "it has ended", func() bool { return call(200, "ann:secret", job, nil).Actions[0].Stage == "ended" })
 	call(409, "ann:secret", job, url.Values{"token": {key}, "do": {"confirm"}, "count": {"1"}})
 	end()
 	a.expect("q", "0 2")
+	wantAudit(t, audit, []string{"secret", token, "i=1", "i%3D1"},
+		"login bob ok", "login ann ok", "refusal bob refused", "refusal token 1 refused", "action ann requested plan delete",
+		"action ann failed confirm delete", "action ann requested confirm delete", "action ann ok end delete")
 	if detail := asked(t, "", "journal", "last", "--journal", a.journal); !strings.Contains(detail, "by ann ") {
 		t.Error(detail)
 	}

@@ -57,11 +57,12 @@ func questionsAbout(id, rare string) []question {
 // BenchmarkQuestions asks everyday questions of a history through the HTTP API, and of VictoriaLogs and
 // ClickHouse. Every program is started anew for each question, with its files in the operating system's cache.
 func BenchmarkQuestions(b *testing.B) {
-	dir, program := b.TempDir(), builtProgram(b)
-	stored, lines := filepath.Join(dir, "history"), filepath.Join(dir, "rows.jsonl")
-	questions := fillDemoHistory(b, stored, lines, 3_000_000)
-	logs, house := loadVictoriaLogs(b, dir, lines), loadClickHouse(b, dir, lines)
+	program := builtProgram(b)
 	for b.Loop() {
+		dir := b.TempDir()
+		stored, lines := filepath.Join(dir, "history"), filepath.Join(dir, "rows.jsonl")
+		questions := fillDemoHistory(b, stored, lines, 3_000_000)
+		logs, house := loadVictoriaLogs(b, dir, lines), loadClickHouse(b, dir, lines)
 		var idFirst float64
 		for _, q := range questions {
 			first, later := medians(func() (float64, float64) { return askHeaderglass(b, program, stored, q.path) })

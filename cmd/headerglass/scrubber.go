@@ -61,7 +61,9 @@ func newScrubber(out io.Writer, args []string) *scrubber {
 
 // isSecretFlag reports whether a flag of this name has the type secret.
 func isSecretFlag(name string) bool {
-	return slices.Contains([]string{"amqp", "amqp-password", "management", "notify", "notify-secret", "token"}, name)
+	return slices.Contains([]string{
+		"amqp", "amqp-password", "management", "notify", "notify-secret", "oauth-client-secret", "oidc-client-secret", "token",
+	}, name)
 }
 
 // learnArgs learns the secrets in a command line that has not been parsed.

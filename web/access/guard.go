@@ -1,8 +1,9 @@
-// Package access says who may come in: logins and how often they may fail, the pass for the live
-// feed, TLS, and which host names and origins are the explorer's own. It knows no page of it.
+// Package access says who may come in: logins and how often they may fail, single sign-on, roles, the
+// audit log, the pass for the live feed, TLS, and which host names and origins are the explorer's own. It knows no page of it.
 package access
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,12 +28,19 @@ type LimitError struct{ Wait time.Duration }
 
 func (e *LimitError) Error() string { return "access: too many failed logins" }
 
-// Config says who may use the explorer. At least one file is required.
+// Config says who may use the explorer. At least one way to log in is required.
 type Config struct {
 	// UserFile has lines of user:hash with bcrypt hashes, as htpasswd -B
 	// writes them. TokenFile has one token a line. In both, empty lines and
 	// lines that begin with # are skipped. Changes are noticed within a second.
 	UserFile, TokenFile string
+	// OIDC, if set, lets people sign in at a provider.
+	OIDC *OIDC
+	// UserHeader and GroupsHeader are where a trusted proxy names the user and, separated by commas, their groups.
+	UserHeader, GroupsHeader string
+	// Viewers and Operators name users and groups; "user:" or "group:" before a name says which, and "*" is
+	// everybody. Of a provider's or a proxy's users only these come in.
+	Viewers, Operators []string
 	// Logger may be nil.
 	Logger *slog.Logger
 	// Now is the clock. Nil: time.Now.
@@ -43,18 +51,21 @@ type Config struct {
 // Authorization: Bearer, or as the password of HTTP Basic under any user name,
 // so that a browser can use it too.
 type Guard struct {
-	logger  *slog.Logger
-	now     func() time.Time
-	hash    *hasher
-	creds   *reloaded[credentials]
-	limiter *limiter
-	lates   lines // of those who log in beyond the limit
-	tokens  bool  // bearer tokens are offered
+	cfg      Config
+	provider *provider // nil: there is none
+	sessions sessions
+	logger   *slog.Logger
+	now      func() time.Time
+	hash     *hasher
+	creds    *reloaded[credentials]
+	limiter  *limiter
+	lates    lines // of those who log in beyond the limit
+	tokens   bool  // bearer tokens are offered
 }
 
 // New reads the files of cfg.
 func New(cfg Config) (*Guard, error) {
-	if cfg.UserFile == "" && cfg.TokenFile == "" {
+	if cfg.UserFile == "" && cfg.TokenFile == "" && cfg.OIDC == nil && cfg.UserHeader == "" {
 		return nil, errors.New("access: neither users nor tokens to log in with")
 	}
 	if cfg.Logger == nil {
@@ -64,11 +75,18 @@ func New(cfg Config) (*Guard, error) {
 		cfg.Now = time.Now
 	}
 	g := &Guard{
+		cfg:     cfg,
 		logger:  cfg.Logger,
 		now:     cfg.Now,
 		hash:    newHasher(),
 		limiter: newLimiter(cfg.Now),
 		tokens:  cfg.TokenFile != "",
+	}
+	if cfg.OIDC != nil {
+		o := *cfg.OIDC
+		o.UserClaim, o.GroupsClaim = cmp.Or(o.UserClaim, "email"), cmp.Or(o.GroupsClaim, "groups")
+		o.Session = cmp.Or(o.Session, DefaultSession)
+		g.provider = &provider{cfg: o, client: &http.Client{Timeout: providerTimeout}, logger: cfg.Logger}
 	}
 	read := func() (*credentials, error) { return g.hash.readCredentials(cfg.UserFile, cfg.TokenFile) }
 	var err error
@@ -157,6 +175,9 @@ func offered(r *http.Request) (p presented, ok bool) {
 
 // Challenge asks for a login.
 func (g *Guard) Challenge(h http.Header) {
+	if g.cfg.UserFile == "" && !g.tokens {
+		return
+	}
 	h.Add("WWW-Authenticate", `Basic realm="headerglass", charset="UTF-8"`)
 	if g.tokens {
 		h.Add("WWW-Authenticate", `Bearer realm="headerglass"`)

@@ -5,7 +5,6 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"net/http"
-	"strings"
 	"time"
 )
 
@@ -58,7 +57,7 @@ func (g *Guard) GivePass(w http.ResponseWriter, r *http.Request, id Identity, fe
 		Value:    g.newPass(id, feed, g.now().Add(passTime)),
 		Path:     feed,
 		MaxAge:   int(passTime / time.Second),
-		Secure:   r.TLS != nil || strings.EqualFold(r.Header.Get("X-Forwarded-Proto"), "https"),
+		Secure:   isHTTPS(r),
 		HttpOnly: true,
 		SameSite: http.SameSiteStrictMode,
 	})

@@ -33,6 +33,12 @@ func (p Proxies) Client(r *http.Request) string {
 	return remote
 }
 
+// Sent reports whether r came straight from one of the proxies.
+func (p Proxies) Sent(r *http.Request) bool {
+	at, ok := addrOf(r.RemoteAddr)
+	return ok && p.trusts(at)
+}
+
 func (p Proxies) trusts(at netip.Addr) bool {
 	for _, network := range p {
 		if network.Contains(at) {

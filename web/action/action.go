@@ -63,6 +63,8 @@ type Request struct {
 	Confirm func(context.Context, *Plan) error
 	// Progress, if set, is called with the number of messages that are dealt with.
 	Progress func(done int)
+	// Ended, if set, is called by a Desk when the job is over.
+	Ended func(Job)
 }
 
 // Report is what an action has done.

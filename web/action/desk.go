@@ -90,11 +90,15 @@ func (d *Desk) Plan(source string, r Request) (id string, err error) {
 	d.running.Go(func() {
 		defer stop()
 		report, err := d.run(ctx, j, r)
-		d.update(func() {
-			if j.Stage, j.Report = Ended, report; err != nil {
-				j.Error = err.Error()
-			}
-		})
+		var ended Job
+		d.update(func() { ended = j.Job })
+		if ended.Stage, ended.Report = Ended, report; err != nil {
+			ended.Error = err.Error()
+		}
+		if r.Ended != nil {
+			r.Ended(ended)
+		}
+		d.update(func() { j.Job = ended })
 	})
 	return j.ID, nil
 }

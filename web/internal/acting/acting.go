@@ -22,7 +22,14 @@ import (
 const settleTime = 1500 * time.Millisecond
 
 // Step carries out what a form asks for, on the job with this id or on a new one, and returns the job.
-func Step(ctx context.Context, desk *action.Desk, req *params.Request, user, id string, form url.Values) (job action.Job, err error) {
+func Step(
+	ctx context.Context, desk *action.Desk, req *params.Request, user, id string, form url.Values, audit Audit,
+) (job action.Job, err error) {
+	job, _ = desk.Await(ctx, id, 0)
+	if err := audit.begin(req, form, job); err != nil {
+		return job, err
+	}
+	defer func() { audit.refused(err) }()
 	switch do := form.Get("do"); do {
 	case "confirm":
 		count, _ := strconv.Atoi(form.Get("count"))
@@ -31,12 +38,12 @@ func Step(ctx context.Context, desk *action.Desk, req *params.Request, user, id 
 		desk.Stop(id)
 		desk.Await(ctx, id, settleTime, action.Planned)
 	case "restore":
-		if job, _ = desk.Await(ctx, id, 0); job.Report.ID == "" {
+		if job.Report.ID == "" {
 			return job, action.ErrNoJob
 		}
-		id, err = desk.Plan(job.Source, action.Request{Verb: action.Restore, ID: job.Report.ID, User: user})
+		id, err = desk.Plan(job.Source, action.Request{Verb: action.Restore, ID: job.Report.ID, User: user, Ended: audit.ended})
 	default:
-		id, err = plan(ctx, desk, req, action.Request{Verb: action.Verb(do), User: user}, form)
+		id, err = plan(ctx, desk, req, action.Request{Verb: action.Verb(do), User: user, Ended: audit.ended}, form)
 	}
 	if err != nil {
 		return job, err

@@ -1,0 +1,116 @@
+package main
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/netip"
+	"net/url"
+	"time"
+
+	"github.com/headerglass/headerglass/web"
+	"github.com/headerglass/headerglass/web/access"
+)
+
+// accessFlags say who may see the page, and through what.
+type accessFlags struct {
+	AuthFile       string         `placeholder:"FILE" help:"Require a login from this htpasswd file (bcrypt only: htpasswd -B). Reloaded when it changes." type:"existingfile"`
+	TokenFile      string         `placeholder:"FILE" help:"Require a token from this file (one per line), sent as a Bearer token or a Basic password. Reloaded when it changes." type:"existingfile"`
+	AllowAnonymous bool           `help:"Allow a --listen address other than loopback without a login. Anyone who reaches it can read every message."`
+	TLSCert        string         `placeholder:"PEM" help:"Serve HTTPS with this certificate chain. Reloaded when it changes." type:"existingfile" name:"tls-cert"`
+	TLSKey         string         `placeholder:"PEM" help:"Private key of that certificate." type:"existingfile" name:"tls-key"`
+	AllowHost      []string       `placeholder:"HOST" help:"Host name that browsers may use, with its port unless it is the default. localhost and IP addresses always work. Repeatable."`
+	TrustedProxy   []netip.Prefix `placeholder:"CIDR" help:"Network of a reverse proxy, such as 10.0.0.0/8. Limits then apply to the client in its X-Forwarded-For. Repeatable."`
+	AuditLog       string         `placeholder:"FILE" help:"Append logins, refusals, opened sources, downloads, exports and actions to this file as JSON lines. No action runs while it cannot be written."`
+}
+
+// signOnFlags let people in whom a provider or a proxy knows.
+type signOnFlags struct {
+	OIDCIssuer       string        `name:"oidc-issuer" placeholder:"URL" help:"Sign in with this OpenID Connect provider. Register https://HOST/oidc/callback there, with --base-path before /oidc."`
+	OIDCClientID     string        `name:"oidc-client-id" placeholder:"ID" help:"Client id at the provider."`
+	OIDCClientSecret secret        `name:"oidc-client-secret" placeholder:"SECRET" help:"Client secret, or @FILE, which is read at each login. A public client has none."`
+	OIDCUserClaim    string        `name:"oidc-user-claim" placeholder:"CLAIM" default:"email" help:"Claim with the name of a user, beside sub (${default})."`
+	OIDCGroupsClaim  string        `name:"oidc-groups-claim" placeholder:"CLAIM" default:"groups" help:"Claim with the groups of a user, such as realm_access.roles (${default})."`
+	OIDCSession      time.Duration `name:"oidc-session" default:"8h" help:"How long a sign-on lasts (${default})."`
+	UserHeader       string        `placeholder:"HEADER" help:"Take the user's name from this header of a --trusted-proxy, such as X-Forwarded-Email."`
+	GroupsHeader     string        `placeholder:"HEADER" help:"Take the user's groups, separated by commas, from this header of that proxy."`
+	Viewer           []string      `placeholder:"NAME" sep:"none" help:"User or group of the provider or proxy who may read messages; user:NAME and group:NAME tell them apart. Repeatable."`
+	Operator         []string      `placeholder:"NAME" sep:"none" help:"User or group who may also take actions, or a user of --auth-file. Repeatable."`
+}
+
+// login reports whether the page asks who is there.
+func (f *explorerFlags) login() bool {
+	return f.AuthFile != "" || f.TokenFile != "" || f.signsOn()
+}
+
+func (f *signOnFlags) signsOn() bool { return f.OIDCIssuer != "" || f.UserHeader != "" }
+
+func (f *explorerFlags) checkSignOn() error {
+	switch {
+	case f.OIDCIssuer == "" && (f.OIDCClientID != "" || f.OIDCClientSecret.value != ""):
+		return usageError{"--oidc-client-id and --oidc-client-secret need --oidc-issuer"}
+	case f.OIDCIssuer != "" && f.OIDCClientID == "":
+		return usageError{"--oidc-issuer needs --oidc-client-id"}
+	case f.OIDCIssuer != "" && !isConfidential(f.OIDCIssuer):
+		return usageError{"--oidc-issuer must be an https URL, or an http URL on loopback"}
+	case f.OIDCSession < time.Second:
+		return usageError{"--oidc-session must be at least 1s"}
+	case f.UserHeader != "" && len(f.TrustedProxy) == 0:
+		return usageError{"--user-header needs --trusted-proxy: anybody else could send that header"}
+	case f.GroupsHeader != "" && f.UserHeader == "":
+		return usageError{"--groups-header needs --user-header"}
+	case f.signsOn() && len(f.Viewer)+len(f.Operator) == 0:
+		return usageError{"name who may come in with --viewer or --operator: being known to the provider or proxy is not enough"}
+	case len(f.Viewer) > 0 && !f.signsOn():
+		return usageError{"--viewer needs --oidc-issuer or --user-header; everybody in --auth-file and --token-file is a viewer"}
+	case len(f.Operator) > 0 && f.AuthFile == "" && !f.signsOn():
+		return usageError{"--operator needs --auth-file, --oidc-issuer or --user-header"}
+	}
+	return nil
+}
+
+// isConfidential reports whether a secret that is sent to a URL stays one.
+func isConfidential(address string) bool {
+	u, err := url.Parse(address)
+	return err == nil && u.Host != "" && u.User == nil && (u.Scheme == "https" || u.Scheme == "http" && isLoopback(u.Hostname()))
+}
+
+// protect gives the page its logins and its audit log. It returns how connections are encrypted, nil for not at all.
+func (f *explorerFlags) protect(ctx context.Context, page *web.Config, log *slog.Logger) (tlsConfig *tls.Config, err error) {
+	if f.TLSCert != "" {
+		if tlsConfig, err = access.TLSConfig(f.TLSCert, f.TLSKey, log, nil); err != nil {
+			return nil, fmt.Errorf("--tls-cert and --tls-key: %w", err)
+		}
+	}
+	if f.AuditLog != "" {
+		if page.Audit, err = access.OpenAudit(f.AuditLog, log); err != nil {
+			return nil, fmt.Errorf("--audit-log: %w", err)
+		}
+	}
+	if f.login() {
+		if page.Guard, err = access.New(f.guardConfig(log)); err != nil {
+			return nil, fmt.Errorf("--auth-file and --token-file: %w", err)
+		}
+		page.Guard.CheckProvider(ctx)
+	}
+	if host, _, _ := net.SplitHostPort(f.Listen); tlsConfig == nil && !isLoopback(host) {
+		log.Warn("messages and passwords are sent unencrypted; use --tls-cert and --tls-key for HTTPS")
+	}
+	return tlsConfig, nil
+}
+
+func (f *explorerFlags) guardConfig(log *slog.Logger) access.Config {
+	cfg := access.Config{
+		UserFile: f.AuthFile, TokenFile: f.TokenFile, UserHeader: f.UserHeader, GroupsHeader: f.GroupsHeader,
+		Viewers: f.Viewer, Operators: f.Operator, Logger: log,
+	}
+	if f.OIDCIssuer != "" {
+		cfg.OIDC = &access.OIDC{
+			Issuer: f.OIDCIssuer, ClientID: f.OIDCClientID, ClientSecret: f.OIDCClientSecret.current,
+			UserClaim: f.OIDCUserClaim, GroupsClaim: f.OIDCGroupsClaim, Session: f.OIDCSession,
+		}
+	}
+	return cfg
+}

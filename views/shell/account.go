@@ -1,0 +1,18 @@
+package shell
+
+import "context"
+
+// PathLogout ends a single sign-on, below the base path.
+const PathLogout = "/logout"
+
+type accountKey struct{}
+
+// WithAccount makes the pages that are rendered with the result show who has signed in, and offer to sign out.
+func WithAccount(ctx context.Context, user string) context.Context {
+	return context.WithValue(ctx, accountKey{}, user)
+}
+
+func accountOf(ctx context.Context) string {
+	user, _ := ctx.Value(accountKey{}).(string)
+	return user
+}

@@ -1,0 +1,174 @@
+package access
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/coreos/go-oidc/v3/oidc"
+	"golang.org/x/oauth2"
+)
+
+// CallbackPath is where the provider sends a browser back to, below the base path.
+const CallbackPath = "/oidc/callback"
+
+const (
+	// attemptCookie is followed by the state, so that several tabs can sign in at once.
+	attemptCookie = "headerglass_login_"
+	attemptTime   = 10 * time.Minute
+	// longestReturn keeps the cookie within the 4 KiB that browsers store.
+	longestReturn = 2000
+)
+
+// attempt is a login in progress. The browser keeps it, so that strangers cannot fill our memory.
+type attempt struct {
+	Nonce, Verifier, Return string
+	Ends                    int64
+}
+
+// SignsOn reports whether there is a provider.
+func (g *Guard) SignsOn() bool { return g.provider != nil }
+
+// Issuer is the provider's URL; empty without one.
+func (g *Guard) Issuer() string {
+	if g.provider == nil {
+		return ""
+	}
+	return g.provider.cfg.Issuer
+}
+
+// CheckProvider logs what keeps the provider from being used, if anything does.
+func (g *Guard) CheckProvider(ctx context.Context) {
+	if g.provider != nil {
+		_, _ = g.provider.discover(ctx)
+	}
+}
+
+func callbackOf(r *http.Request, base string) string {
+	if isHTTPS(r) {
+		return "https://" + r.Host + base + CallbackPath
+	}
+	return "http://" + r.Host + base + CallbackPath
+}
+
+// SignOn sends a browser to the provider, for an authorization code with PKCE. Afterwards it comes back to
+// path, which is below base. The error is a *SignOnError.
+func (g *Guard) SignOn(w http.ResponseWriter, r *http.Request, base, path string) error {
+	found, err := g.provider.discover(r.Context())
+	if err != nil {
+		return err
+	}
+	if len(path) > longestReturn || !strings.HasPrefix(path, "/") || strings.HasPrefix(path, "//") || strings.Contains(path, `\`) {
+		path = "/"
+	}
+	state, a := rand.Text(), attempt{rand.Text(), oauth2.GenerateVerifier(), path, g.now().Add(attemptTime).Unix()}
+	value, _ := json.Marshal(a) // it has only strings and a number
+	g.setSigned(w, r, attemptCookie+state, base+CallbackPath, value, attemptTime)
+	target := g.provider.oauth(found, callbackOf(r, base)).AuthCodeURL(state, oidc.Nonce(a.Nonce), oauth2.S256ChallengeOption(a.Verifier))
+	http.Redirect(w, r, target, http.StatusFound) // #nosec G710 -- to the configured provider
+	return nil
+}
+
+// Callback finishes what SignOn began: it starts a session, and sends the browser on. The error is a
+// *SignOnError or a *NotNamedError.
+func (g *Guard) Callback(w http.ResponseWriter, r *http.Request, base string) (Login, error) {
+	query := r.URL.Query()
+	var a attempt
+	if c, err := r.Cookie(attemptCookie + query.Get("state")); err == nil {
+		if value, ok := g.signed(c); ok && json.Unmarshal(value, &a) == nil {
+			g.setSigned(w, r, c.Name, base+CallbackPath, nil, -time.Second)
+		}
+	}
+	switch {
+	case g.now().Unix() >= a.Ends:
+		return Login{}, &SignOnError{Sentence: "This login has expired, or was not started in this browser; sign in again."}
+	case query.Has("error"):
+		return Login{}, &SignOnError{Sentence: fmt.Sprintf("The provider refused the login: %.60q.", query.Get("error"))}
+	}
+	claims, err := g.claimsOf(r.Context(), callbackOf(r, base), query.Get("code"), a)
+	if err != nil {
+		return Login{}, err
+	}
+	g.provider.works()
+	names := g.provider.namesIn(claims)
+	login := Login{User: names[0], Role: g.roleOf(names, textsIn(claims, g.provider.cfg.GroupsClaim)), By: ByProvider}
+	if login.Role == 0 {
+		return Login{}, &NotNamedError{login.User}
+	}
+	login = g.beginSession(w, r, login, base)
+	http.Redirect(w, r, base+a.Return, http.StatusSeeOther) // #nosec G710 -- a signed path of this site
+	return login, nil
+}
+
+// claimsOf returns the verified claims of the user who was given a code.
+func (g *Guard) claimsOf(ctx context.Context, callback, code string, a attempt) (claims map[string]any, err error) {
+	p := g.provider
+	found, err := p.discover(ctx)
+	if err != nil {
+		return nil, err
+	}
+	tokens, err := p.exchange(ctx, p.oauth(found, callback), code, a.Verifier)
+	if err != nil {
+		return nil, err
+	}
+	raw, _ := tokens.Extra("id_token").(string)
+	id, err := found.Verifier(&oidc.Config{ClientID: p.cfg.ClientID, Now: g.now}).Verify(p.context(ctx), raw)
+	if err == nil && (id.Nonce != a.Nonce || id.Subject == "") {
+		err = errors.New("it was not issued for this login")
+	}
+	if err == nil {
+		err = id.Claims(&claims)
+	}
+	if party, _ := claims["azp"].(string); err == nil && cmp.Or(party, p.cfg.ClientID) != p.cfg.ClientID {
+		err = errors.New("it was issued to another client")
+	}
+	if err != nil {
+		return nil, &SignOnError{Sentence: fmt.Sprintf("The provider's ID token is not valid: %.200s.", strings.TrimPrefix(err.Error(), "oidc: "))}
+	}
+	if len(textsIn(claims, p.cfg.UserClaim)) > 0 && len(textsIn(claims, p.cfg.GroupsClaim)) > 0 {
+		return claims, nil
+	}
+	// Many providers keep the ID token small, and tell the rest on request.
+	if info, err := found.UserInfo(p.context(ctx), oauth2.StaticTokenSource(tokens)); err == nil && info.Subject == id.Subject {
+		_ = info.Claims(&claims) // it has been parsed once already
+	}
+	return claims, nil
+}
+
+// namesIn returns what a user may be called in the configuration, the most readable first.
+func (p *provider) namesIn(claims map[string]any) []string {
+	names := textsIn(claims, p.cfg.UserClaim)
+	if p.cfg.UserClaim == "email" && fmt.Sprint(claims["email_verified"]) == "false" { // anybody can type an address
+		names = nil
+	}
+	return append(names, textsIn(claims, "sub")...)
+}
+
+// textsIn returns a claim that is a text or a list of texts. Dots in name lead into objects, as in
+// realm_access.roles, unless a claim has that whole name.
+func textsIn(claims map[string]any, name string) (texts []string) {
+	switch v := claims[name].(type) {
+	case string:
+		if v != "" {
+			texts = []string{v}
+		}
+	case []any:
+		for _, item := range v {
+			if text, ok := item.(string); ok {
+				texts = append(texts, text)
+			}
+		}
+	case nil:
+		outer, rest, _ := strings.Cut(name, ".")
+		if inner, ok := claims[outer].(map[string]any); ok {
+			return textsIn(inner, rest)
+		}
+	}
+	return texts
+}

@@ -1,0 +1,66 @@
+package access
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+)
+
+// NotNamedError refuses somebody whom a provider or a proxy knows, but who has no role.
+type NotNamedError struct{ User string }
+
+func (e *NotNamedError) Error() string { return fmt.Sprintf("access: %q has no role", e.User) }
+
+// Who finds out who sent r. proxied says that it came straight from a trusted proxy. Its errors are those of
+// Login, and a *NotNamedError.
+func (g *Guard) Who(r *http.Request, proxied bool) (Login, error) {
+	if users := r.Header.Values(g.cfg.UserHeader); g.cfg.UserHeader != "" && proxied && len(users) > 0 {
+		return g.fromProxy(r, users)
+	}
+	if login, ok := g.session(r); ok {
+		return login, nil
+	}
+	id, err := g.Login(r)
+	if err != nil {
+		return Login{}, err
+	}
+	return g.Of(id), nil
+}
+
+func (g *Guard) fromProxy(r *http.Request, users []string) (Login, error) {
+	// With two, the proxy has added its header to one that the client made up.
+	if len(users) > 1 || users[0] == "" || len(r.Header.Values(g.cfg.GroupsHeader)) > 1 {
+		return Login{}, ErrLogin
+	}
+	groups := strings.Split(r.Header.Get(g.cfg.GroupsHeader), ",")
+	for i := range groups {
+		groups[i] = strings.TrimSpace(groups[i])
+	}
+	login := Login{User: users[0], Role: g.roleOf(users, groups), By: ByProxy}
+	if login.Role == 0 {
+		return Login{}, &NotNamedError{login.User}
+	}
+	return login, nil
+}
+
+// Of returns the login of a password or a token. Whoever has one is a viewer at least.
+func (g *Guard) Of(id Identity) Login {
+	if user := g.User(id); user != "" {
+		return Login{ID: id, User: user, Role: max(g.roleOf([]string{user}, nil), Viewer), By: ByPassword}
+	}
+	// A token has no name, so its place in the file stands for it.
+	return Login{ID: id, User: fmt.Sprint("token ", slices.Index(g.creds.get().tokens, digest(id))+1), Role: Viewer, By: ByToken}
+}
+
+// Still reports whether a login holds now. It is quick. That of a proxy holds for as long as its connection.
+func (g *Guard) Still(login Login) bool {
+	switch login.By {
+	case ByProxy:
+		return true
+	case ByProvider:
+		_, ok := g.sessions.get(login.ID, g.now())
+		return ok
+	}
+	return g.Knows(login.ID)
+}
