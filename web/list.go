@@ -128,7 +128,7 @@ func (s *Server) showWindow(ctx context.Context, p *listing.Page, req *params.Re
 	case l.Incomplete && req.Query.Order != nil:
 		l.Search = &listing.Search{Onward: p.Links.Onward("", 0)}
 	case l.Incomplete && l.Older != "" && !l.Cut && !req.Query.Ascending:
-		l.Search = s.search(ctx, req, w.found.Next, len(w.shown))
+		l.Search, l.Ahead = s.search(ctx, req, w.found.Next, len(w.shown))
 	}
 	if len(w.found.Messages) == 0 {
 		l.Empty, l.NewerIsLatest = emptyReason(req.View, *req), req.Before != ""

@@ -15,18 +15,17 @@ import (
 )
 
 // search is how far a search has come that found less than a page before its time was over; rows is
-// how many the page has now.
-func (s *Server) search(ctx context.Context, req *params.Request, next sources.Position, rows int) *listing.Search {
+// how many the page has now. The keys are of matches that the index knows further back.
+func (s *Server) search(ctx context.Context, req *params.Request, next sources.Position, rows int) (*listing.Search, []address.Key) {
 	p := req.View.Progress(req.Query.Request(), next)
 	var ahead []address.Key
 	for _, m := range req.View.WholeWords(ctx, req.Query, next) {
 		ahead = append(ahead, address.Key(req.View.Key(m)))
 	}
 	return &listing.Search{
-		Ahead:  ahead,
 		Looked: p.Looked, All: p.All, Back: p.Back,
 		Onward: s.links(req).Onward(req.CursorBelow(next), rows),
-	}
+	}, ahead
 }
 
 // onward is what a search has found since the page asked last.
@@ -80,7 +79,7 @@ func (s *Server) serveOnward(w http.ResponseWriter, r *http.Request) error {
 	case found.Next != nil:
 		p.List.Older = req.CursorBelow(found.Next)
 		if len(shown) < req.Query.Limit {
-			p.List.Search = s.search(r.Context(), &req, found.Next, int(have)+len(shown))
+			p.List.Search, p.List.Ahead = s.search(r.Context(), &req, found.Next, int(have)+len(shown))
 		}
 	default:
 		p.List.Notes = notes(req, req.View)

@@ -117,7 +117,7 @@ func TestNodeOAuthTokensAreRenewed(t *testing.T) {
 	public, err := x509.MarshalPKIXPublicKey(&key.PublicKey)
 	noError(t, err)
 	lazy := rabbittest.NewLazy(rabbittest.Options{
-		Plugins: []string{"rabbitmq_auth_backend_oauth2"},
+		Plugins: "rabbitmq_auth_backend_oauth2",
 		Config: "auth_backends.1 = rabbit_auth_backend_oauth2\nauth_backends.2 = internal\nauth_mechanisms.3 = AMQPLAIN\n" +
 			"auth_oauth2.resource_server_id = rabbitmq\nauth_oauth2.default_key = k\nauth_oauth2.signing_keys.k = " +
 			writeFile(t, filepath.Join(t.TempDir(), "key.pem"), string(pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: public}))),

@@ -65,7 +65,7 @@ func Empty(p Page) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			if len(p.List.Search.Ahead) > 0 {
+			if len(p.List.Ahead) > 0 {
 				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 5, "Older ones that have it as a whole word are linked below, while the search goes on.")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err

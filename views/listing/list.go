@@ -33,6 +33,8 @@ type List struct {
 	Incomplete bool        // the time budget ended before the page was full; Older goes on from there
 	Search     *Search     // how far that search has come; nil: it is over, or does not go on by itself
 	Cut        bool        // more rows were asked for than a page has room for; Older goes on from there
+	// Ahead are matches that an index has found in what Search has still to read.
+	Ahead []address.Key
 	// Empty says why there are no rows; ignored while there are some.
 	Empty EmptyReason
 	// Text is what the filter looks for everywhere, and Where is where it was found: nil where that
@@ -61,8 +63,6 @@ type Search struct {
 	Looked, All uint64
 	Back        time.Time // whatever was received after it was looked at
 	Onward      string    // the address that the page's script asks for more
-	// Ahead are matches that an index has found in what is still to be searched.
-	Ahead []address.Key
 }
 
 // Column is an extra column: the value at a path.

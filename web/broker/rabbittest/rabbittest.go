@@ -48,8 +48,8 @@ type Options struct {
 	Config string
 	// Advanced, if not empty, is advanced.config.
 	Advanced string
-	// Plugins are enabled beside the usual ones.
-	Plugins []string
+	// Plugins are enabled beside the usual ones. Spaces separate them.
+	Plugins string
 
 	registry int    // port of the epmd that it registers with; 0: its own
 	cookie   string // that nodes of a cluster share; empty: it makes its own
@@ -165,7 +165,7 @@ log.file.level = info
 	files := map[string]string{
 		"rabbitmq.conf": config,
 		"enabled_plugins": "[rabbitmq_management,rabbitmq_auth_mechanism_ssl,rabbitmq_jms_topic_exchange," +
-			strings.Join(append([]string{"rabbitmq_consistent_hash_exchange"}, o.Plugins...), ",") + "].\n",
+			strings.Join(append([]string{"rabbitmq_consistent_hash_exchange"}, strings.Fields(o.Plugins)...), ",") + "].\n",
 		"env.conf": "",
 	}
 	if o.Advanced != "" {
