@@ -8,7 +8,6 @@ import (
 	"github.com/go-chi/chi/v5/middleware"
 
 	"github.com/headerglass/headerglass/views/address"
-	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/export"
 	"github.com/headerglass/headerglass/web/internal/api"
@@ -172,7 +171,7 @@ func (s *Server) routes() []route {
 			schema:  "OpenAPI", get: s.serveOpenAPI, work: 64 << 10},
 		{path: gate.PathPassword, role: viewer, get: s.gate.ServePassword},
 		{path: access.CallbackPath, role: anyone, get: s.gate.ServeCallback},
-		{path: shell.PathLogout, role: anyone, postRole: anyone, get: s.gate.ServeLogout, post: s.gate.ServeLogout, work: 64 << 10},
+		{path: address.PathLogout, role: anyone, postRole: anyone, get: s.gate.ServeLogout, post: s.gate.ServeLogout, work: 64 << 10},
 		{path: "/healthz", role: anyone,
 			answers: "200 while the process serves requests",
 			media:   text, get: s.api.Health},

@@ -15,6 +15,7 @@ const (
 	PathQueues      = "/queues"
 	PathActions     = "/actions"
 	PathViews       = "/views"
+	PathLogout      = "/logout"
 	PathHelp        = "/help"
 	PathHelpPage    = PathHelp + "/{page}"
 	PathFeed        = "/live"

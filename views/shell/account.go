@@ -2,9 +2,6 @@ package shell
 
 import "context"
 
-// PathLogout ends a single sign-on, below the base path.
-const PathLogout = "/logout"
-
 type accountKey struct{}
 
 // WithAccount makes the pages that are rendered with the result show who has signed in, and offer to sign out.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 
+	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/internal/params"
@@ -51,6 +52,6 @@ func (g *Gate) ServeLogout(w http.ResponseWriter, r *http.Request) error {
 		v := Of(r.Context())
 		v.Login, v.Entry.Event = login, access.EventLogout
 	}
-	http.Redirect(w, r, g.Base+shell.PathLogout, http.StatusSeeOther)
+	http.Redirect(w, r, g.Base+address.PathLogout, http.StatusSeeOther)
 	return nil
 }
