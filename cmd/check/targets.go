@@ -55,6 +55,7 @@ func timings() []figure {
 			"BenchmarkHistory/demo", "disk-share", atMost, 0.25, "size of a history over encoded size",
 			units("msgs/s", "needle-ms", "count-ms"),
 		},
+		{"BenchmarkIndex", "write-share", atLeast, 0.9, "write rate of a history with an index over without", units("headers-B/msg", "bodies-B/msg")},
 		{"BenchmarkPageOfSeveral/newest/64", "sources-x", atMost, 2, "page of 64 sources over one", units("ns/op")},
 		{
 			"BenchmarkSources", "sources-x", atMost, 1.3, "CPU per message of 64 queues over one",

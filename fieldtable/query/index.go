@@ -94,10 +94,11 @@ func (r *columnReader) addIndexed(shared *Scratch, m archive.Message, shape uint
 	}
 }
 
-// failureOperands are the fields of $failure, and the headers of g that are named like an exception's text.
+// failureOperands are the fields of $failure, $publisher, by which the Kinds page splits them, and the headers of g
+// that are named like an exception's text.
 func failureOperands(s archive.Snapshot, g archive.Segment) []string {
 	operands := []string{
-		"$failure.reason", "$failure.queue", "$failure.type", "$failure.message", "$failure.template",
+		"$failure.reason", "$failure.queue", "$failure.type", "$failure.message", "$failure.template", "$publisher",
 	}
 	const most = 16
 	named := regexp.MustCompile(`(?i)(exception|error|fault)[-_.]?(info\.)?(message|type|details)?$`)

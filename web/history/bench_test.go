@@ -45,7 +45,7 @@ func BenchmarkHistory(b *testing.B) {
 	b.Run("demo", func(b *testing.B) {
 		dir, g := fresh(b), traffic.New(1)
 		id, n := "", 0
-		figures := fillHistory(b, dir, benchmarkMessages, func() *wire.Delivery {
+		figures := fillHistory(b, dir, Config{}, benchmarkMessages, func() *wire.Delivery {
 			d := deliveryOf(g.Next())
 			if n++; id == "" && n > benchmarkMessages/3 {
 				p, _ := wire.ViewContentHeader(d.Header).Property("message_id")
@@ -74,7 +74,7 @@ func BenchmarkHistory(b *testing.B) {
 	} {
 		b.Run(of.name, func(b *testing.B) {
 			for b.Loop() {
-				fillHistory(b, fresh(b), benchmarkMessages, func() *wire.Delivery {
+				fillHistory(b, fresh(b), Config{}, benchmarkMessages, func() *wire.Delivery {
 					return &wire.Delivery{
 						Exchange: []byte("amq.topic"), RoutingKey: []byte("acme.orders.created"),
 						Header: wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: of.table()}),
@@ -165,10 +165,10 @@ func askHistory(b *testing.B, dir, id string, f figures) {
 
 // fillHistory writes n messages, a millisecond apart, with one sync for a batch. They are made up
 // while the clock stands, and it runs until they are sealed.
-func fillHistory(b *testing.B, dir string, n int, next func() *wire.Delivery) figures {
+func fillHistory(b *testing.B, dir string, cfg Config, n int, next func() *wire.Delivery) figures {
 	b.Helper()
 	const ahead, batch = 250_000, 1000 // the latter is the default prefetch
-	s, err := Open(dir, Config{})
+	s, err := Open(dir, cfg)
 	if err != nil {
 		b.Fatal(err)
 	}

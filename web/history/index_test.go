@@ -20,7 +20,10 @@ import (
 // demoHistory writes the demo's messages into segment files without an index, as older releases did. It returns
 // the directory, and a message id from the middle.
 func demoHistory(t *testing.T, cfg archive.Config) (dir, id string) {
-	const n = 12_000
+	return demoHistoryOf(t, cfg, 12_000)
+}
+
+func demoHistoryOf(t testing.TB, cfg archive.Config, n int) (dir, id string) {
 	dir = fresh(t)
 	s, demo := open(t, dir, Config{}), traffic.New(1)
 	cfg.Shelf = s
@@ -136,6 +139,21 @@ func TestIndexChangesNoAnswer(t *testing.T) {
 		if got, read := answersOf(t, dir, id); got != want || read > scanned/10 {
 			t.Errorf("after damage %d, %d bytes were read; the same answers: %t", i, read, got == want)
 		}
+	}
+}
+
+func TestIndexIsMergedAroundADeletedFile(t *testing.T) {
+	dir, _ := demoHistory(t, indexable())
+	s := open(t, dir, Config{Index: true})
+	load(t, s, indexable())
+	for range smallGroup {
+		if err := s.buildIndex(s.nextToIndex()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	s.markMissing(s.sealed[len(s.sealed)-1])
+	if err := s.tidyIndexes(); err != nil || len(s.indexes) != 1 || len(s.indexes[0].segments) != smallGroup-1 {
+		t.Errorf("%v, %v", indexFiles(dir), err)
 	}
 }
 

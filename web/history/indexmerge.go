@@ -28,7 +28,7 @@ func (s *History) untidy() []*indexFile {
 	for _, l := range s.sealed {
 		if l.awaitsIndex() {
 			order = append(order, nil)
-		} else if inUse[l.words]++; l.words != nil && inUse[l.words] == 1 {
+		} else if inUse[l.words]++; l.words != nil && !l.words.broken && inUse[l.words] == 1 {
 			order = append(order, l.words)
 		}
 	}

@@ -38,7 +38,8 @@ type convention struct {
 	resets string
 }
 
-// conventions lists the frameworks. The first that matches is used.
+// conventions lists the frameworks. The first that matches is used. Histories store what they find,
+// so a change to any of them needs a new query.IndexVersion.
 func conventions() [9]convention {
 	return [...]convention{
 		{"masstransit", "MT-Reason", readMassTransit, "MT-Fault-* MT-Reason MT-Redelivery-Count"},
