@@ -36,8 +36,8 @@ type signOnFlags struct {
 	OIDCSession      time.Duration `name:"oidc-session" default:"8h" help:"How long a sign-on lasts (${default})."`
 	UserHeader       string        `placeholder:"HEADER" help:"Take the user's name from this header of a --trusted-proxy, such as X-Forwarded-Email."`
 	GroupsHeader     string        `placeholder:"HEADER" help:"Take the user's groups, separated by commas, from this header of that proxy."`
-	Viewer           []string      `placeholder:"NAME" sep:"none" help:"User or group of the provider or proxy who may read messages; user:NAME and group:NAME tell them apart. Repeatable."`
-	Operator         []string      `placeholder:"NAME" sep:"none" help:"User or group who may also take actions, or a user of --auth-file. Repeatable."`
+	Viewer           []string      `placeholder:"NAME" help:"User or group of the provider or proxy who may read messages; user:NAME and group:NAME tell them apart. Repeatable."`
+	Operator         []string      `placeholder:"NAME" help:"User or group who may also take actions, or a user of --auth-file. Repeatable."`
 }
 
 // login reports whether the page asks who is there.

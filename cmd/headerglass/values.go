@@ -99,7 +99,7 @@ func (s *secret) UnmarshalText(text []byte) error {
 			"put a secret that itself begins with @ into a file", err)
 	}
 	s.value, s.file = regexp.MustCompile(`\r$|\n\s*$`).ReplaceAllString(string(raw), ""), file
-	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() || strings.HasPrefix(file, "/dev/") {
+	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() || file == "/dev/stdin" || strings.HasPrefix(file, "/dev/fd/") {
 		s.file = "" // a pipe can be read only once
 	}
 	return nil

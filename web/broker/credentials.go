@@ -145,7 +145,7 @@ func (c *Consumer) keepToken(ctx context.Context, conn *amqp.Connection, renew t
 	closed := conn.NotifyClose(make(chan *amqp.Error, 1))
 	for warned := false; ; {
 		select {
-		case <-closed:
+		case <-closed: //nolint:errcheck // whoever uses the connection reports why
 			return
 		case <-time.After(time.Until(renew)):
 		}
