@@ -217,7 +217,7 @@ func TestAPIStatus(t *testing.T) {
 	})
 	f.get("/api/status").
 		wantText(`"notes":["left out"],"gaps":[{"from":"2026-03-01T12:00:00.000000000Z","to":"2026-03-01T12:00:01.000000000Z"}]`).
-		wantText(`"history":{"messages":3,"dropped":2,"bytes":4,"max_bytes":5,"lost":1,"damage":["here"]},"sources":[`)
+		wantText(`"history":{"messages":3,"dropped":2,"bytes":4,"max_bytes":5,"lost":1,"damage":["here"],"unindexed":0},"sources":[`)
 }
 
 func TestAPIErrors(t *testing.T) {

@@ -151,6 +151,7 @@ func TestAnswersAreAsOpenAPISays(t *testing.T) {
 	if err := json.Unmarshal(f.get("/api/openapi.json").body, &said); err != nil {
 		t.Fatal(err)
 	}
+	seen["ahead"] = true // needs an indexed history: TestWholeWordsComeBeforeTheScanEnds holds it to the document
 	for name := range namedMembers(said.Components.Schemas) {
 		if !seen[name] {
 			t.Errorf("no answer has the member %s", name)

@@ -20,7 +20,7 @@ func TestPlan(t *testing.T) {
 		{options{}, standard},
 		{options{all: true}, "tools format modules generated vet static lint test lake workers race brokers siege figures " +
 			"fuzz build release clients"},
-		{options{bench: true}, "tools bench"},
+		{options{bench: true}, "tools bench peers"},
 		{options{brokers: "all", release: true, clients: true}, standard + " brokers release clients"},
 		{options{fuzzTime: time.Second}, standard + " fuzz"},
 		{options{only: "fuzz,widths,figures"}, "format figures fuzz"},

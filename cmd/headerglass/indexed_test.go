@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/getkin/kin-openapi/openapi3"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
@@ -73,6 +76,14 @@ func TestWholeWordsComeBeforeTheScanEnds(t *testing.T) {
 			if !strings.Contains(got, part) {
 				t.Errorf("%s lacks %s: %.400s", path, part, got)
 			}
+		}
+		if strings.HasPrefix(path, "/api/") {
+			document, err := openapi3.NewLoader().LoadFromData([]byte(get("/api/openapi.json?")))
+			noError(t, err)
+			var answer any
+			noError(t, json.Unmarshal([]byte(got), &answer))
+			schema := document.Paths.Find("/api/messages").Get.Responses.Status(http.StatusOK).Value.Content.Get("application/json").Schema
+			noError(t, schema.Value.VisitJSON(answer))
 		}
 	}
 	if got := get("/api/count?q="); !strings.Contains(got, `"count":1,`) || !strings.Contains(got, `"complete":true`) {
