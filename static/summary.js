@@ -47,7 +47,7 @@ export function summary(counted) {
   if (!brushing && put("#chart", counted.chart)) times($("#chart"));
   names(counted.keys);
   put("#facet", counted.facet);
-  put("#total", counted.total);
+  if (put("#total", counted.total)) put("#kept", $("#total data")?.value);
 }
 
 /** Fetches the counts that took too long for the page. */

@@ -1,6 +1,7 @@
 package views
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -132,6 +133,15 @@ func TestBrush(t *testing.T) {
 
 // The histogram, the values and the total follow the live feed, and an explorer that was started
 // again is noticed.
+func TestLiveTotalIsNeverOfAStaleNumber(t *testing.T) {
+	b := newTab(t, 1440, 900)
+	b.do(chromedp.Navigate(fixtureServer(t, nil, nil).URL + "/filtered"))
+	total := viewtest.Render(t, listing.TotalOf(query.Count{Matched: 20_000, Complete: true}, 30_000, address.Links{}))
+	b.wait(`!!import(new URL("summary.js", document.querySelector("script[type=module]").src))
+		.then((m) => m.summary({ total: ` + strconv.Quote(total) + ` }))`)
+	b.wait(`["#total", "#kept"].map((part) => document.querySelector(part).innerText).join(" ") === "20,000 matches of 30,000"`)
+}
+
 func TestLiveSummary(t *testing.T) {
 	b := newTab(t, 1440, 900)
 	feed := newFeed(t)

@@ -161,7 +161,7 @@ func drawParts(
 	p.Facet = buf.String()
 	buf.Reset()
 	if sum.Total != nil {
-		err = errors.Join(err, listing.TotalLine(*sum.Total, links).Render(ctx, &buf))
+		err = errors.Join(err, listing.TotalOf(*sum.Total, v.Kept(), links).Render(ctx, &buf))
 		p.Total = buf.String()
 	} else {
 		p.Total = kit.Plural(v.Kept(), "message")
