@@ -229,13 +229,10 @@ func (s *Server) pastedCapture(ctx context.Context, links address.Links, data []
 	if err != nil {
 		return nil, pasted.Error(err.Error())
 	}
-	if f.Format() == capture.Parquet { // a page of it may be far larger than what was sent
-		return nil, pasted.Error("This page cannot read Parquet; open the file with headerglass replay.")
-	}
 	a := archive.New(archive.Config{
 		MaxBytes: 8 * pasted.MaxBytes, BodyLimit: -1, Dialect: s.params.DefaultDialect(s.sources.View()),
 	})
-	report, err := f.Read(ctx, capture.Config{Archive: a})
+	report, err := f.Read(ctx, capture.Config{Archive: a, PageMemory: 6 * pasted.MaxBytes})
 	found := &views.Found{Kind: pasted.KindOf(f.Format()), Notes: report.Notes()}
 	if err != nil {
 		if ctx.Err() != nil {

@@ -13,6 +13,7 @@ func TestInspectReadsOwnExports(t *testing.T) {
 	for _, tt := range []struct{ extension, want string }{
 		{"jsonl", "1 message in this export"},
 		{"zip", "1 message in this export"},
+		{"parquet", "1 message in this export"},
 		{"pcapng", "1 message in this capture"},
 	} {
 		t.Run(tt.extension, func(t *testing.T) {

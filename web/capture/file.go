@@ -197,6 +197,8 @@ type Config struct {
 	// BodyLimit is how many octets of a body to read; the archive may keep less. 0 or negative:
 	// none.
 	BodyLimit int
+	// PageMemory bounds the decoded pages of a Parquet file, in bytes; see [lake.ReadOptions].
+	PageMemory int64
 	// Series, if set, is shared by captures that are read one after the other into the same archive.
 	Series *Series
 }

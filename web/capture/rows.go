@@ -8,8 +8,9 @@ import (
 )
 
 // readRows reads a Parquet file.
-func readRows(ctx context.Context, f *File, s *streams, _ Config) error {
-	err := lake.ReadPartition(ctx, f.name, f.at, f.size, s.bodyLimit, func(row lake.Row) error {
+func readRows(ctx context.Context, f *File, s *streams, cfg Config) error {
+	o := lake.ReadOptions{Path: f.name, BodyLimit: s.bodyLimit, Memory: cfg.PageMemory}
+	err := lake.ReadWith(ctx, f.at, f.size, o, func(row lake.Row) error {
 		if err := checkReceived(row.Received); err != nil {
 			return err
 		}

@@ -14,20 +14,25 @@ import (
 // with a thousand row groups takes some 6 MiB.
 const maxFooter = 16 << 20
 
+// footerGrowth is about how many bytes of memory a byte of a footer can become.
+const footerGrowth = 32
+
 var (
 	errCutOff    = errors.New("the file has no Parquet footer: it is truncated, or was never finished")
 	errFooter    = fmt.Errorf("the Parquet footer is larger than %d MiB", maxFooter>>20)
 	errMetadata  = errors.New("the Parquet footer is damaged")
+	errMemory    = errors.New("needs more memory than an upload may take; open the file with headerglass replay")
 	errEncrypted = errors.New("the file is encrypted")
 )
 
 // file is a Parquet file that is being read.
 type file struct {
 	*parquet.File
-	most int64 // bytes of a page
+	most int64  // bytes of a page
+	room *int64 // what the current row group has left of ReadOptions.Memory, in bytes; nil without that limit
 }
 
-func openFile(r io.ReaderAt, size int64, bodyLimit int) (file, error) {
+func openFile(r io.ReaderAt, size int64, o ReadOptions) (file, error) {
 	var end [8]byte
 	if size < int64(len("PAR1")+len(end)) {
 		return file{}, errCutOff
@@ -44,13 +49,15 @@ func openFile(r io.ReaderAt, size int64, bodyLimit int) (file, error) {
 		return file{}, errMetadata
 	case footer > maxFooter:
 		return file{}, errFooter
+	case o.Memory > 0 && footer > o.Memory/footerGrowth:
+		return file{}, fmt.Errorf("the Parquet footer %w", errMemory)
 	}
 	f, err := parquet.OpenFile(r, size, parquet.SkipPageIndex(true), parquet.SkipBloomFilters(true),
 		parquet.FileCompressionCodecs(boundedCodecs()...))
 	if err != nil {
 		return file{}, fmt.Errorf("%w: %w", errMetadata, err)
 	}
-	return file{f, maxPage + int64(max(bodyLimit, 0))}, nil
+	return file{File: f, most: maxPage + int64(max(o.BodyLimit, 0))}, nil
 }
 
 // column returns a top-level column, or nil. SQL engines change the case of names.
@@ -75,8 +82,15 @@ type values struct {
 
 func (f file) values(group int, c *parquet.Column) (*values, error) {
 	chunk := &f.Metadata().RowGroups[group].Columns[c.Index()].MetaData
-	if err := checkPages(f.File, f.Size(), chunk, f.most); err != nil {
+	need, err := checkPages(f.File, f.Size(), chunk, f.most)
+	if err != nil {
 		return nil, err
+	}
+	if f.room != nil {
+		if need > *f.room {
+			return nil, errMemory
+		}
+		*f.room -= need
 	}
 	return &values{reader: parquet.NewColumnChunkValueReader(f.RowGroups()[group].ColumnChunks()[c.Index()])}, nil
 }

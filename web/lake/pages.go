@@ -35,22 +35,24 @@ var (
 )
 
 // checkPages reads the page headers of a column chunk. The library allocates what they claim, so it gets
-// a chunk only after this check. most is the limit for a page, in bytes.
-func checkPages(r io.ReaderAt, size int64, chunk *format.ColumnMetaData, most int64) error {
+// a chunk only after this check. most is the limit for a page, and need the most memory that the
+// dictionary and one page can take, in bytes.
+func checkPages(r io.ReaderAt, size int64, chunk *format.ColumnMetaData, most int64) (need int64, err error) {
 	at := chunk.DataPageOffset
 	if chunk.DictionaryPageOffset != 0 {
 		at = chunk.DictionaryPageOffset
 	}
 	if at < 0 || at > size || chunk.TotalCompressedSize < 0 || chunk.TotalCompressedSize > size-at {
-		return errPage
+		return 0, errPage
 	}
+	var dictionary int64
 	in := bufio.NewReaderSize(nil, 512)
 	for end := at + chunk.TotalCompressedSize; at < end; {
 		section := io.NewSectionReader(r, at, end-at)
 		in.Reset(section)
 		var h format.PageHeader
 		if thrift.NewDecoder(new(thrift.CompactProtocol).NewReader(in)).Decode(&h) != nil {
-			return errPage
+			return 0, errPage
 		}
 		read, _ := section.Seek(0, io.SeekCurrent) // cannot fail
 		packed, unpacked := int64(h.CompressedPageSize), int64(h.UncompressedPageSize)
@@ -58,12 +60,26 @@ func checkPages(r io.ReaderAt, size int64, chunk *format.ColumnMetaData, most in
 		values := max(h.DataPageHeader.V.NumValues, h.DataPageHeaderV2.V.NumValues, h.DictionaryPageHeader.V.NumValues)
 		switch {
 		case packed < 0 || unpacked < 0 || at > end || unpacked > max(smallPage, packed*maxInflation):
-			return errPage
+			return 0, errPage
 		case max(packed, unpacked) > most || values > maxPageValues:
-			return errPageSize
+			return 0, errPageSize
+		case h.Type == format.DictionaryPage:
+			dictionary += decodedSize(&h, int64(values))
+		default:
+			need = max(need, decodedSize(&h, int64(values)))
 		}
 	}
-	return nil
+	return dictionary + need, nil
+}
+
+// decodedSize is an upper bound for the memory that decoding a page takes, in bytes.
+func decodedSize(h *format.PageHeader, values int64) int64 {
+	const perValue = 16 // levels, and an offset or a number
+	size := int64(max(h.UncompressedPageSize, h.CompressedPageSize))
+	if h.DataPageHeader.V.Encoding == format.DeltaByteArray || h.DataPageHeaderV2.V.Encoding == format.DeltaByteArray {
+		size *= max(values, 1) // each value may repeat all of the one before
+	}
+	return size + perValue*max(values, 0)
 }
 
 // boundedCodec decompresses no more than the page header has claimed, which is the length of dst. The

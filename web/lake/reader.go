@@ -105,12 +105,25 @@ var (
 // Read calls each for every row of a file, in order. bodyLimit is how long a body may be. The error
 // is that of ctx or of each, or one plain line that says what is wrong with the file.
 func Read(ctx context.Context, r io.ReaderAt, size int64, bodyLimit int, each func(Row) error) error {
-	return ReadPartition(ctx, "", r, size, bodyLimit, each)
+	return ReadWith(ctx, r, size, ReadOptions{BodyLimit: bodyLimit}, each)
 }
 
-// ReadPartition is Read for a file whose path may have columns that the file lacks, as directories such as
-// exchange=orders.
-func ReadPartition(ctx context.Context, path string, r io.ReaderAt, size int64, bodyLimit int, each func(Row) error) (err error) {
+// uploadRounds is how many times ReadOptions.Memory all rows may have together. It bounds the time.
+const uploadRounds = 16
+
+// ReadOptions say how a file is read.
+type ReadOptions struct {
+	// Path may name columns that the file lacks, as directories such as exchange=orders.
+	Path string
+	// BodyLimit is how long a body may be, in bytes.
+	BodyLimit int
+	// Memory bounds the pages that are decoded at one time, in bytes, for a file that a server was sent.
+	// With 0 only the size of each page is limited.
+	Memory int64
+}
+
+// ReadWith is Read with options.
+func ReadWith(ctx context.Context, r io.ReaderAt, size int64, o ReadOptions, each func(Row) error) (err error) {
 	inLibrary := true
 	defer func() {
 		if !inLibrary {
@@ -120,16 +133,22 @@ func ReadPartition(ctx context.Context, path string, r io.ReaderAt, size int64, 
 			err = fmt.Errorf("the Parquet file is damaged: %v", cause)
 		}
 	}()
-	f, err := openFile(r, size, bodyLimit)
+	f, err := openFile(r, size, o)
 	if err != nil {
 		return err
 	}
-	columns, err := f.findColumns(path)
+	columns, err := f.findColumns(o.Path)
 	if err != nil {
 		return err
 	}
 	done, left := 0, size*maxInflation
+	if o.Memory > 0 {
+		left = min(left, o.Memory*uploadRounds)
+	}
 	for group := range f.RowGroups() {
+		if o.Memory > 0 {
+			f.room = new(o.Memory)
+		}
 		for row, err := range f.rows(group, columns) {
 			if done++; ctx.Err() != nil {
 				return ctx.Err()

@@ -201,8 +201,8 @@ func TestReadsPartitionsAndUpperCaseNames(t *testing.T) {
 	want := Row{Received: received.Truncate(time.Second), RoutingKey: []byte("a/b"), Redelivered: true,
 		ContentHeader: []byte("h"), Body: []byte("b"), BodySize: 1}
 	var got []Row
-	err := ReadPartition(t.Context(), "exchange=__HIVE_DEFAULT_PARTITION__/ROUTING_KEY=a%2Fb/redelivered=true/0.parquet",
-		bytes.NewReader(file), int64(len(file)), 10, func(r Row) error { got = append(got, r); return nil })
+	o := ReadOptions{Path: "exchange=__HIVE_DEFAULT_PARTITION__/ROUTING_KEY=a%2Fb/redelivered=true/0.parquet", BodyLimit: 10}
+	err := ReadWith(t.Context(), bytes.NewReader(file), int64(len(file)), o, func(r Row) error { got = append(got, r); return nil })
 	if err != nil || len(got) != 1 || !same(got[0], want) {
 		t.Errorf("%+v, %v", got, err)
 	}
@@ -293,10 +293,44 @@ func TestClaimsAreRefused(t *testing.T) {
 		page, err := thrift.Marshal(new(thrift.CompactProtocol), &h)
 		size := int64(len(page) + 20)
 		if err == nil {
-			err = checkPages(bytes.NewReader(append(page, make([]byte, 20)...)), size, &format.ColumnMetaData{TotalCompressedSize: size}, maxPage)
+			_, err = checkPages(bytes.NewReader(append(page, make([]byte, 20)...)), size, &format.ColumnMetaData{TotalCompressedSize: size}, maxPage)
 		}
 		if !errors.Is(err, want) {
 			t.Errorf("%v, want %v", err, want)
+		}
+	}
+}
+
+func TestAnUploadStaysWithinItsMemory(t *testing.T) {
+	type plain struct {
+		Received      time.Time `parquet:"received"`
+		Exchange      string    `parquet:"exchange"`
+		RoutingKey    string    `parquet:"routing_key"`
+		ContentHeader []byte    `parquet:"content_header,plain,zstd"`
+		Body          []byte    `parquet:"body,plain,zstd"`
+	}
+	type prefixed struct {
+		Received      time.Time `parquet:"received"`
+		Exchange      string    `parquet:"exchange"`
+		RoutingKey    string    `parquet:"routing_key"`
+		ContentHeader []byte    `parquet:"content_header,plain"`
+		Body          []byte    `parquet:"body,delta"`
+	}
+	row := func(body int) plain { return plain{received, "", "", []byte("h"), make([]byte, body)} }
+	for name, c := range map[string]struct {
+		file []byte
+		want error
+	}{
+		"small":          {write(t, []plain{row(1000)}), nil},
+		"a large page":   {write(t, []plain{row(2 << 20)}), errMemory},
+		"repeated bytes": {write(t, slices.Repeat([]prefixed{prefixed(row(4000))}, 1000), parquet.PageBufferSize(8<<20)), errMemory},
+		"many rows":      {write(t, slices.Repeat([]plain{row(10_000)}, 2000)), errInflation},
+	} {
+		for memory, want := range map[int64]error{0: nil, 1 << 20: c.want} {
+			err := ReadWith(t.Context(), bytes.NewReader(c.file), int64(len(c.file)), ReadOptions{Memory: memory}, func(Row) error { return nil })
+			if !errors.Is(err, want) {
+				t.Errorf("%s within %d: %v, want %v", name, memory, err, want)
+			}
 		}
 	}
 }

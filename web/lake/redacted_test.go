@@ -40,7 +40,7 @@ func TestRedactedColumn(t *testing.T) {
 	}
 	for a, column := range map[*archive.Archive]bool{first: true, replayed: false} {
 		file := bytes.NewReader(written(t, a))
-		f, err := openFile(file, file.Size(), 0)
+		f, err := openFile(file, file.Size(), ReadOptions{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -175,7 +175,7 @@ func IsCSV(data []byte) bool {
 // KindOf names a file of messages in words.
 func KindOf(f capture.Format) string {
 	switch f {
-	case capture.JSONL, capture.Zip:
+	case capture.JSONL, capture.Zip, capture.Parquet:
 		return "export"
 	}
 	return "capture"
