@@ -30,15 +30,28 @@ func (c Columns) Indexed() bool { return c.cache != nil && c.cache.indexes != ni
 
 // Index returns a section of a segment's index, or nil. It shares the memory of the columns.
 func (c Columns) Index(g Segment, name ColumnName) []byte {
+	return c.FromIndex(g, name, func() []byte { return slices.Clone(c.ReadIndex(g, name)) })
+}
+
+// ReadIndex is Index for a section that is not worth keeping. The result must not be kept either.
+func (c Columns) ReadIndex(g Segment, name ColumnName) []byte {
+	if !g.sealed || !c.Indexed() {
+		return nil
+	}
+	return c.cache.indexes.FetchIndex(g.First(), name.shelved())
+}
+
+// FromIndex returns what derive makes of a segment's index, and keeps it under a name unless it is empty.
+func (c Columns) FromIndex(g Segment, name ColumnName, derive func() []byte) []byte {
 	if !g.sealed || !c.Indexed() {
 		return nil
 	}
 	if kept := c.cache.get(g, name, c.question); kept != nil {
 		return kept.values
 	}
-	data := c.cache.indexes.FetchIndex(g.First(), name.shelved())
+	data := derive()
 	if len(data) > 0 {
-		c.cache.add(g, name, &Column{values: slices.Clone(data)}, c.question)
+		c.cache.add(g, name, &Column{values: data}, c.question)
 	}
 	return data
 }

@@ -27,6 +27,21 @@ func (p *planShape) look(t *stretch) truths {
 	return p.union
 }
 
+// rare is look, and reports whether the shapes rule out all but a few messages of t.
+func (p *planShape) rare(t *stretch) bool {
+	const few = 16
+	if p.look(t); !p.shaped {
+		return false
+	}
+	n := uint64(0)
+	for _, c := range t.shapeCounts() {
+		if p.of(c.ID)&isYes != 0 {
+			n += uint64(c.N)
+		}
+	}
+	return n <= t.len()/few
+}
+
 // of is the condition for the messages of a shape.
 func (p *planShape) of(id uint16) truths {
 	if missing := int(id) + 1 - len(p.byID); missing > 0 {

@@ -1,6 +1,8 @@
 package query
 
 import (
+	"encoding/binary"
+	"fmt"
 	"math/bits"
 	"strconv"
 
@@ -41,7 +43,7 @@ func (p *planner) withIndex(n node, without plan) plan {
 	if w.needle.IsZero() || p.negated {
 		return without
 	}
-	p.indexed = true
+	p.indexed, w.found = true, archive.ColumnName{Name: fmt.Sprint(w.words, w.needle), Dialect: index.dialect}
 	return w
 }
 
@@ -60,13 +62,15 @@ type planWords struct {
 	condition  *condition // nil: anywhere()
 	flag       int        // of the property that it asks for
 	needle     wordset.Needle
-	words, odd string // names of sections
-	names      [wordset.Parts]string
+	words, odd string             // names of sections
+	found      archive.ColumnName // under which the needle's zones are kept
 	without    plan
 	column     *planColumn // without, if it is one
 
 	// Of the last segment. If used is false, without has answered for it.
 	used      bool
+	frequent  bool // a column has answered for it, although the index was there
+	fewShapes bool // most of its messages lack the header
 	zones     uint16
 	others    []oddTruth
 	union     truths
@@ -83,24 +87,22 @@ func (p *planWords) look(t *stretch) truths {
 	if p.used = p.lookUp(t.segment); !p.used {
 		return p.without.look(t)
 	}
+	p.fewShapes = p.zones != 0 && p.column != nil && p.column.shape.rare(t)
 	return p.union
 }
 
 // lookUp reports whether the index answers better than a column.
 func (p *planWords) lookUp(g archive.Segment) bool {
-	if p.column != nil && p.index.columns.Cached(g, p.column.reader.name) && p.columnDecides(g) {
+	// What was frequent in one segment is so in the next, and its words need not be looked up.
+	if p.column != nil && (p.frequent || p.index.columns.Cached(g, p.column.reader.name)) && p.columnDecides(g) {
 		return false
 	}
+	p.frequent = false
 	odd := varints(p.index.section(g, p.odd))
 	if odd == nil {
 		return false
 	}
-	p.zones = p.needle.Zones(func(part int) []byte {
-		if p.names[part] == "" {
-			p.names[part] = p.words + strconv.Itoa(part)
-		}
-		return p.index.section(g, p.names[part])
-	})
+	p.zones = p.zonesOf(g)
 	if p.others, p.union, p.undecided = p.others[:0], isNo, 0; p.zones != 0 {
 		p.union = openTruth
 	}
@@ -117,7 +119,21 @@ func (p *planWords) lookUp(g archive.Segment) bool {
 		return true
 	}
 	// A frequent value is better served by a column, even by one that has to be built.
-	return !p.columnDecides(g) && (bits.OnesCount16(p.zones) <= wordset.Zones/2 || p.column.reader.stored(g) != nil)
+	few := bits.OnesCount16(p.zones) <= wordset.Zones/2
+	if p.columnDecides(g) {
+		p.frequent = !few
+		return false
+	}
+	return few || p.column.reader.stored(g) != nil
+}
+
+// zonesOf keeps the result and not the lists: a page asks one filter several times, and the next id is in other lists.
+func (p *planWords) zonesOf(g archive.Segment) uint16 {
+	return binary.LittleEndian.Uint16(p.index.columns.FromIndex(g, p.found, func() []byte {
+		return binary.LittleEndian.AppendUint16(nil, p.needle.Zones(func(part int) []byte {
+			return p.index.columns.ReadIndex(g, archive.ColumnName{Name: p.words + strconv.Itoa(part), Dialect: p.index.dialect})
+		}))
+	}))
 }
 
 func (p *planWords) columnDecides(g archive.Segment) bool {
@@ -164,14 +180,20 @@ func (p *planWords) fill(out []truths) {
 		p.without.fill(out)
 		return
 	}
-	fillWith(out, isNo)
-	for _, other := range p.others {
-		out[other.index] = other.truth
+	if p.fewShapes { // a zone without the header is not read
+		p.column.shape.fill(out)
+	} else {
+		fillWith(out, openTruth)
 	}
 	start := func(zone int) int { return (zone*len(out) + wordset.Zones - 1) / wordset.Zones }
 	for zone := range wordset.Zones {
-		if p.zones&(1<<zone) != 0 {
-			fillWith(out[start(zone):start(zone+1)], openTruth)
+		if p.zones&(1<<zone) == 0 {
+			fillWith(out[start(zone):start(zone+1)], isNo)
+		}
+	}
+	for _, other := range p.others {
+		if p.zones&(1<<(other.index*wordset.Zones/len(out))) == 0 {
+			out[other.index] = other.truth
 		}
 	}
 }

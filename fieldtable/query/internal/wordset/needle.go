@@ -1,5 +1,7 @@
 package wordset
 
+import "bytes"
+
 // Needle is a condition on the keys of a zone. Its zero value holds for every zone.
 type Needle struct {
 	keys []Key      // must all be there
@@ -12,15 +14,19 @@ const mostKeys = 6
 // Find returns the needle for a text. starts and ends say that no letter or digit comes before it and after it.
 func Find(text []byte, starts, ends bool) (n Needle) {
 	var unaligned []byte
+	var plain []Key // of words without a digit: they rule out less, so they are looked up last
 	for start, end := nextWord(text, 0); start < end; start, end = nextWord(text, end) {
-		word := text[start:end]
+		word, keys := text[start:end], &plain
+		if bytes.ContainsAny(word, "0123456789") {
+			keys = &n.keys
+		}
 		switch left, right := starts || start > 0, ends || end < len(text); {
 		case left && right:
-			n.keys = appendKeys(n.keys, text, start, end)
+			*keys = appendKeys(*keys, text, start, end)
 		case left:
-			n.keys = appendChunks(n.keys, word)
+			*keys = appendChunks(*keys, word)
 		case right && len(word) >= chunk:
-			n.keys = append(n.keys, keyOf(word[len(word)-chunk:]))
+			*keys = append(*keys, keyOf(word[len(word)-chunk:]))
 		}
 		if !starts && start == 0 {
 			unaligned = word
@@ -29,7 +35,7 @@ func Find(text []byte, starts, ends bool) (n Needle) {
 	if len(n.keys) > mostKeys { // an id is more often at one end than in the middle
 		n.keys = append(n.keys[:mostKeys/2], n.keys[len(n.keys)-mostKeys/2:]...)
 	}
-	if len(n.keys) > 1 || len(unaligned) < 2*chunk-1 {
+	if n = n.And(Needle{keys: plain}); len(n.keys) > 1 || len(unaligned) < 2*chunk-1 {
 		return n
 	}
 	// The start of the word is unknown, so its keys may begin at any of 8 offsets.
