@@ -154,7 +154,7 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 		_, _ = fmt.Fprintf(std.err, "headerglass: warning: %s only a part of the body: the source has no more, or --body-limit is too low\n",
 			plural.Of(truncated, "message")+plural.Verb(truncated, " has", " have"))
 	}
-	return nil
+	return incomplete(ctx, std.err, storedCoverage(set), nil)
 }
 
 // exportRange returns the newest most matches, or all for 0. Those are only counted, which an index does

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -54,6 +55,21 @@ func indexedOrders(t *testing.T, n int) string {
 }
 
 // A short id may be a part of longer words, so the scan goes on, but what the index finds is shown at once.
+func TestAHistoryThatLostMessagesGivesAnIncompleteAnswer(t *testing.T) {
+	dir := indexedOrders(t, 100_000)
+	files, err := filepath.Glob(filepath.Join(dir, "*.seg"))
+	if err != nil || len(files) < 3 {
+		t.Fatal(files, err)
+	}
+	noError(t, os.Remove(files[1]))
+	for _, args := range [][]string{{"query", dir}, {"export", dir, "--out", "-"}} {
+		code, out, errs := runCLI(t, "", append(args, "--q", "order = 'ORD-000001'")...)
+		if code != exitIncomplete || strings.Count(out, "\n") != 1 || !strings.Contains(errs, "messages were lost") {
+			t.Errorf("%s: exit code %d: %s%s", args[0], code, out, errs)
+		}
+	}
+}
+
 func TestWholeWordsComeBeforeTheScanEnds(t *testing.T) {
 	c := startChild(t, nil, "replay", indexedOrders(t, 100_000), "--listen", "127.0.0.1:0")
 	get := func(path string) string {
