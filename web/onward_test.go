@@ -94,3 +94,15 @@ func TestSearchGoesOn(t *testing.T) {
 	}
 	f.get("/onward?have=x").want(http.StatusBadRequest)
 }
+
+func TestASortThatRunsOutOfTimeSaysSo(t *testing.T) {
+	f := newFixture(t)
+	f.api.WholeScan = time.Nanosecond
+	for i := range 3000 {
+		f.add(message{headers: table("n", strconv.Itoa(i))})
+	}
+	covered, _ := f.get("/api/messages?sort=n&limit=3").want(http.StatusOK).json()["coverage"].(map[string]any)
+	if covered["complete"] != false || covered["why"] != "time" || fmt.Sprint(covered["total"]) != "3000" || covered["searched"] == covered["total"] {
+		t.Error(covered)
+	}
+}

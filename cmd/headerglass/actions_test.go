@@ -131,6 +131,10 @@ func TestNodeActions(t *testing.T) {
 		"a target is deleted midway":      targetDeletedMidway,
 		"so is one with its own exchange": func(a *actingOn) { a.queue("key", nil); targetDeletedMidway(a) },
 		"two operators at once":           twoOperators,
+		"Symfony names no queue":          symfonyNeedsATarget,
+		"a delay is not repeated":         delayIsNotRepeated,
+		"a purge leaves what is held":     purgeLeavesWhatIsHeld,
+		"held messages expire":            heldMessagesExpire,
 		"connections are cut":             connectionsAreCut,
 	} {
 		t.Run(name, func(t *testing.T) { test(startActing(t, sharedNode.Node(t))) })
@@ -280,6 +284,55 @@ func frameworksAreRedriven(a *actingOn) {
 	if d := all[4]; d.Type != "Order" || d.AppId != "" || d.DeliveryMode != amqp.Persistent || d.RoutingKey != "k" {
 		a.t.Errorf("%+v", d)
 	}
+}
+
+func symfonyNeedsATarget(a *actingOn) {
+	const stamp = `X-Message-Stamp-Symfony\Component\Messenger\Stamp\`
+	a.queue("async", nil) // named like the transport, which need not be the transport's queue
+	a.put("", "q", 0, 1, func(m *amqp.Publishing) {
+		m.Headers[stamp+"SentToFailureTransportStamp"] = `[{"originalReceiverName":"async"}]`
+	})
+	a.untilWaiting(a.t, "q", 1)
+	a.act(exitFailed, "redrive", "--queue|q|--all", "a target must be given")
+	a.act(exitOK, "redrive", "--queue|q|--all|--to|async")
+	if d := a.expect("async", "0")[0]; len(d.Headers) != 2 {
+		a.t.Error(d.Headers)
+	}
+}
+
+// A delayed exchange would hold the message again, so it must not pass the exchange that it came through.
+func delayIsNotRepeated(a *actingOn) {
+	a.deadLetters(0, nil)
+	a.put("shop", "order.placed", 0, 1, func(m *amqp.Publishing) { m.Headers["x-delay"] = int32(60_000) })
+	a.take("orders", 1, true)
+	a.untilWaiting(a.t, "dlq", 1)
+	a.act(exitOK, "redrive", "--queue|dlq|--all")
+	if d := a.expect("orders", "0")[0]; d.Exchange != "" || d.Headers["x-delay"] != int32(60_000) {
+		a.t.Errorf("%+v", d)
+	}
+}
+
+func purgeLeavesWhatIsHeld(a *actingOn) {
+	code, said := a.during("200", func() {
+		_, err := a.ch.QueuePurge("q", false)
+		noError(a.t, err)
+	})
+	if code != exitOK {
+		a.t.Errorf("exit code %d: %s", code, said)
+	}
+	a.account(400, 0, "target")
+}
+
+// The chosen messages go although their TTL ends while they are held. The others expire once they are requeued,
+// and so take the queue's own dead-letter route.
+func heldMessagesExpire(a *actingOn) {
+	a.queue("target", nil)
+	a.queue("expiring", amqp.Table{"x-message-ttl": 4000, "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "q"})
+	a.put("", "expiring", 0, 7)
+	a.untilWaiting(a.t, "expiring", 7)
+	a.act(exitOK, "move", "--queue|expiring|--q|i < 6|--to|target|--rate|1", "6 messages moved.")
+	a.expect("target", "0 1 2 3 4 5")
+	a.expect("q", "6")
 }
 
 func unwritableJournal(a *actingOn) {

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"net/http"
 	"strconv"
 	"time"
@@ -10,7 +11,9 @@ import (
 )
 
 // wholeScan is the time limit of an answer that has to see every match.
-func (a *API) wholeScan() time.Duration { return max(a.Parser.Sources.Budget, sortBudget) }
+func (a *API) wholeScan() time.Duration {
+	return cmp.Or(a.WholeScan, max(a.Parser.Sources.Budget, sortBudget))
+}
 
 type matchCount struct {
 	Count     uint64   `json:"count"`

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"sync"
 	"sync/atomic"
+	"time"
 	"unicode"
 	"unicode/utf8"
 
@@ -24,6 +25,8 @@ type API struct {
 	Watcher   *watch.Watcher // may be nil
 	// FullDecodes counts the header tables that were decoded whole.
 	FullDecodes *atomic.Uint64
+	// WholeScan, if set, replaces the time that a sort or a count gets.
+	WholeScan time.Duration
 
 	buffers sync.Pool // of *[]byte
 }

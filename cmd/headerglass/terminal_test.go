@@ -1,0 +1,57 @@
+//go:build unix
+
+package main
+
+import (
+	"io"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"github.com/creack/pty"
+)
+
+// onTerminal runs a command on a terminal of 60 columns, types a line, and returns the exit code and the screen.
+func onTerminal(t *testing.T, typed string, args ...string) (int, string) {
+	t.Helper()
+	cmd := childCommand(t.Context(), args...)
+	cmd.Env = append(cmd.Env, "NO_COLOR=1")
+	terminal, err := pty.StartWithSize(cmd, &pty.Winsize{Rows: 24, Cols: 60})
+	noError(t, err)
+	_, err = terminal.WriteString(typed)
+	noError(t, err)
+	screen, _ := io.ReadAll(terminal) // on Linux it ends with EIO
+	_ = cmd.Wait()
+	noError(t, terminal.Close())
+	return cmd.ProcessState.ExitCode(), string(screen)
+}
+
+func TestNodeActionAsksOnATerminal(t *testing.T) {
+	a := startActing(t, sharedNode.Node(t))
+	a.put("", "q", 0, 3)
+	for _, c := range []struct {
+		typed      string
+		code, left int
+	}{{"\n", exitFailed, 3}, {"no\n", exitFailed, 3}, {"\x04", exitFailed, 3}, {"Y\n", exitOK, 1}} {
+		a.untilWaiting(t, "q", 3)
+		code, screen := onTerminal(t, c.typed, a.args("delete", "--queue", "q", "--q", "i < 2")...)
+		if code != c.code || !strings.Contains(screen, "Delete 2 messages? [y/N]") {
+			t.Errorf("%q: exit code %d: %s", c.typed, code, screen)
+		}
+		a.untilWaiting(t, "q", c.left)
+	}
+	a.expect("q", "2")
+}
+
+func TestQueryFitsATerminal(t *testing.T) {
+	code, screen := onTerminal(t, "", "query", indexedOrders(t, 5000), "--cols", "order,note", "--limit", "3")
+	_, table, _ := strings.Cut(strings.ToLower(screen), "seq")
+	if code != exitOK || strings.Count(table, "ord-") != 3 || strings.Contains(table, "\x1b[1m") {
+		t.Fatalf("exit code %d: %q", code, screen)
+	}
+	for line := range strings.SplitSeq(table, "\r\n") {
+		if utf8.RuneCountInString(line) > 60 {
+			t.Errorf("too wide: %q", line)
+		}
+	}
+}
