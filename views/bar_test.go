@@ -137,7 +137,7 @@ func TestLiveTotalIsNeverOfAStaleNumber(t *testing.T) {
 	b := newTab(t, 1440, 900)
 	b.do(chromedp.Navigate(fixtureServer(t, nil, nil).URL + "/filtered"))
 	total := viewtest.Render(t, listing.TotalOf(query.Count{Matched: 20_000, Complete: true}, 30_000, address.Links{}))
-	b.wait(`!!import(new URL("summary.js", document.querySelector("script[type=module]").src))
+	b.wait(`!!import(performance.getEntriesByType("resource").find((r) => r.name.includes("/summary")).name)
 		.then((m) => m.summary({ total: ` + strconv.Quote(total) + ` }))`)
 	b.wait(`["#total", "#kept"].map((part) => document.querySelector(part).innerText).join(" ") === "20,000 matches of 30,000"`)
 }
