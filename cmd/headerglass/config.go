@@ -204,7 +204,7 @@ func (f configFile) reading(
 		return nil, f.wrong(fmt.Sprintf("%sname requires exactly one source, but %s can match several", where, s.What))
 	}
 	if list[0].Name = name; name != sources.Name(name) {
-		return nil, f.wrong(where + "a name may contain only letters, digits and -._")
+		return nil, f.wrong(where + "a name may contain only letters, digits and -._, all of them ASCII")
 	}
 	return list, nil
 }

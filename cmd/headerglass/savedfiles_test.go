@@ -229,3 +229,20 @@ func TestFilesThatBelongTogether(t *testing.T) {
 		t.Error(plan)
 	}
 }
+
+func TestJSONThatAnotherProgramHasRewritten(t *testing.T) {
+	const line = `{"received":%q,"exchange":"","routing_key":"k","content_header_base64":"ADwAAAAAAAAAAAAAAAA="}`
+	for _, received := range []string{"2026-12-25 14:05:01Z", "2026-12-25T15:05:01+0100", "2026-12-25 15:05:01+01", "2026-12-25 14:05:01.000"} {
+		if got := asked(t, fmt.Sprintf(line, received), "query", "-", "--format", "csv"); !strings.Contains(got, "2026-12-25T14:05:01Z") {
+			t.Errorf("%s: %s", received, got)
+		}
+	}
+	for text, cause := range map[string]string{
+		fmt.Sprintf(line, "25.12.2026"):                                    `received is not a time such as`,
+		`{"payload":"","payload_encoding":"string","payload_bytes":"N/A"}`: "payload_bytes cannot be a string",
+	} {
+		if code, _, errs := runCLI(t, text, "query", "-"); code != exitFailed || !strings.Contains(errs, cause) {
+			t.Errorf("%s: exit code %d: %s", text, code, errs)
+		}
+	}
+}

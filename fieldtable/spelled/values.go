@@ -28,7 +28,8 @@ func Duration(text string) (_ time.Duration, ok bool) {
 	return 0, false
 }
 
-// Time reads RFC 3339, also with a space for the T, and without its seconds, its zone or its time of day.
+// Time reads RFC 3339, also with a space for the T, with a zone such as +0100 or +01, and without its
+// seconds, its zone or its time of day.
 func Time(text string, zone *time.Location) (_ time.Time, ok bool) {
 	const date = len(time.DateOnly)
 	if len(text) < date || text[4] != '-' {
@@ -37,7 +38,10 @@ func Time(text string, zone *time.Location) (_ time.Time, ok bool) {
 	if len(text) > date && text[date] == ' ' {
 		text = text[:date] + "T" + text[date+1:]
 	}
-	for _, layout := range [...]string{time.RFC3339Nano, "2006-01-02T15:04:05", "2006-01-02T15:04Z07:00", "2006-01-02T15:04", time.DateOnly} {
+	const seconds, minutes = "2006-01-02T15:04:05", "2006-01-02T15:04"
+	for _, layout := range [...]string{
+		time.RFC3339Nano, seconds, minutes + "Z07:00", minutes, time.DateOnly, seconds + "Z0700", seconds + "Z07",
+	} {
 		if t, err := time.ParseInLocation(layout, text, zone); err == nil {
 			return t, true
 		}

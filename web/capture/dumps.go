@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"time"
 
@@ -62,8 +63,14 @@ func decodeJSON(text []byte, into any) error {
 func parseDump(text []byte) (m dumped, ok bool, err error) {
 	var d dump
 	var members map[string]any
-	if readable := decodeJSON(text, &d) == nil && decodeJSON(text, &members) == nil; !readable {
+	if readable := decodeJSON(text, &members) == nil; !readable || !hasPayload(members) {
 		return m, false, nil
+	}
+	if err := decodeJSON(text, &d); err != nil {
+		if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+			err = fmt.Errorf("%s cannot be a %s", wrong.Field, wrong.Value)
+		}
+		return m, true, err
 	}
 	m = dumped{
 		exchange: d.Exchange, routingKey: cmp.Or(append(d.RoutingKeys, d.RoutingKey, d.RabtapKey)...),
@@ -81,6 +88,12 @@ func parseDump(text []byte) (m dumped, ok bool, err error) {
 		return m, false, nil
 	}
 	return m, true, err
+}
+
+func hasPayload(members map[string]any) bool {
+	_, payload := members["payload"]
+	_, body := members["Body"]
+	return payload || body
 }
 
 // reconstruct encodes the properties of m and records it.

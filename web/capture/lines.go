@@ -10,6 +10,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
 )
 
@@ -78,6 +79,11 @@ func readLines(ctx context.Context, f *File, s *streams, _ Config) error {
 func (s *streams) line(text []byte) error {
 	var e typedjson.Message
 	err := json.Unmarshal(text, &e)
+	if _, ok := errors.AsType[*time.ParseError](err); ok {
+		if err = unmarshalRespelled(text, &e); err != nil {
+			return err
+		}
+	}
 	if e.ContentHeader == nil {
 		if m, ok, err := parseDump(text); err != nil {
 			return err
@@ -105,6 +111,25 @@ func (s *streams) line(text []byte) error {
 	d := e.Delivery()
 	s.record(&d, e.Received, e.Body, removed)
 	return nil
+}
+
+// unmarshalRespelled reads a line whose time of receipt another program has written in its own way.
+func unmarshalRespelled(text []byte, e *typedjson.Message) error {
+	var members map[string]json.RawMessage
+	var written string
+	if err := json.Unmarshal(text, &members); err != nil {
+		return err
+	}
+	err := json.Unmarshal(members["received"], &written)
+	received, ok := spelled.Time(written, time.UTC)
+	if err != nil || !ok {
+		return fmt.Errorf("received is not a time such as 2026-12-25T14:05:01Z: %.60s", members["received"])
+	}
+	members["received"] = typedjson.AppendTime(nil, received)
+	if text, err = json.Marshal(members); err != nil {
+		return err
+	}
+	return json.Unmarshal(text, e)
 }
 
 // readLine appends the next line to dst, with its end. The error is io.EOF with the last line.
