@@ -92,7 +92,9 @@ func BenchmarkFilteredPage(b *testing.B) {
 		slices.Sort(took)
 		return took[len(took)/2]
 	}
-	for _, of := range []struct{ name, target string }{{"value", "/?q=tenant%3Dacme"}, {"name", "/?q=x-death"}} {
+	for _, of := range []struct{ name, target string }{
+		{"value", "/?q=tenant%3Dacme"}, {"name", "/?q=x-death"}, {"absent", "/api/messages?q=tenant%3D%27x%27"},
+	} {
 		b.Run(of.name, func(b *testing.B) {
 			with, without := math.Inf(1), math.Inf(1)
 			for b.Loop() {
