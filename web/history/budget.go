@@ -84,6 +84,20 @@ func (b *Budget) claim(s *History, bytes int64) bool {
 	return false
 }
 
+// free revokes all grants, and returns the bytes that no member has.
+func (b *Budget) free() int64 {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	free := b.limitLocked()
+	for _, m := range b.members {
+		m.mu.Lock()
+		m.granted = m.footprintLocked()
+		free -= m.granted
+		m.mu.Unlock()
+	}
+	return free
+}
+
 // mayDrop reports whether any member has messages that may be deleted to make room.
 func (b *Budget) mayDrop() bool {
 	members, _ := b.list()
@@ -105,17 +119,14 @@ func (b *Budget) makeRoom(s *History, bytes int64) error {
 	stuck := map[*History]bool{} // failed to delete
 	for waited := 0; !b.claim(s, bytes); {
 		members, limit := b.list()
-		var toDrop, toFlush *History
-		var largest, largestLog, logs int64
+		toDrop := largestToDrop(members, stuck)
+		var toFlush *History
+		var largestLog, logs int64
 		for _, m := range members {
 			m.mu.Lock()
-			size := m.footprintLocked()
-			log := size - m.sealedBytes
+			log := m.footprintLocked() - m.sealedBytes
 			hasLog := slices.ContainsFunc(m.files, func(l *logFile) bool { return l.messages > 0 })
 			m.mu.Unlock()
-			if f := m.oldestSealed(); f != nil && m.mayDrop(f.first) && !stuck[m] && size > largest {
-				toDrop, largest = m, size
-			}
 			if logs += log; hasLog && !done[m] && log > largestLog {
 				toFlush, largestLog = m, log
 			}
@@ -141,6 +152,20 @@ func (b *Budget) makeRoom(s *History, bytes int64) error {
 		}
 	}
 	return nil
+}
+
+// largestToDrop returns the largest member whose oldest segment file may be deleted, or nil.
+func largestToDrop(members []*History, except map[*History]bool) (found *History) {
+	var largest int64
+	for _, m := range members {
+		m.mu.Lock()
+		size := m.footprintLocked()
+		m.mu.Unlock()
+		if f := m.oldestSealed(); f != nil && m.mayDrop(f.first) && !except[m] && size > largest {
+			found, largest = m, size
+		}
+	}
+	return found
 }
 
 // flushFor flushes the log of s on behalf of the appending history, and returns false if s is busy.

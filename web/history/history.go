@@ -128,6 +128,7 @@ type History struct {
 	replacing    sync.RWMutex // held while index files are removed and written, and for reading while one is open
 	indexWake    chan struct{}
 	sealedAt     atomic.Int64 // when the last segment file was written, Unix nanoseconds
+	ownFrom      uint64       // the number of the first message of this run
 	unindexed    string       // the last error that keepIndexed has logged
 	// bodiesRead is of the file asked last: an export asks for one body after the other.
 	bodiesRead atomic.Pointer[bodiesRead]

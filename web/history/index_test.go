@@ -182,6 +182,37 @@ func sectionsIn(t *testing.T, dir string) (all []byte, firsts []uint64) {
 	return all, firsts
 }
 
+// A history spends most of its life at its size limit.
+func TestIndexAtTheSizeLimit(t *testing.T) {
+	for name, c := range map[string]struct{ drop, earlier, shared, indexed bool }{
+		"new messages":               {drop: true, indexed: true},
+		"beside another source":      {drop: true, shared: true, indexed: true},
+		"those of an earlier run":    {drop: true, earlier: true},
+		"where none may be replaced": {},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir, _ := demoHistory(t, indexable())
+			s := open(t, dir, Config{Index: true, DropOldest: c.drop})
+			load(t, s, indexable())
+			if s.cfg.MaxBytes = s.used() + s.sealRoom() + reserve; c.earlier {
+				s.ownFrom = s.next
+			}
+			if c.shared {
+				other := open(t, fresh(t), Config{})
+				s.cfg.MaxBytes += reserve
+				other.cfg.MaxBytes, s.granted, s.cfg.Budget = s.cfg.MaxBytes, s.cfg.MaxBytes, &Budget{members: []*History{s, other}}
+			}
+			err := s.indexAll(t.Context())
+			switch stats := s.Stats(); {
+			case c.indexed && (stats.Unindexed > 500 || stats.Dropped == 0 || stats.Dropped > 3000): // the oldest file may be left
+				t.Errorf("%v: %+v", err, stats)
+			case !c.indexed && (!errors.Is(err, errNoRoom) || stats.Dropped > 0):
+				t.Errorf("%v: %+v", err, stats)
+			}
+		})
+	}
+}
+
 func TestIndexHasNothingRedactedOrExpired(t *testing.T) {
 	dir, _ := demoHistory(t, indexable())
 	reindex(t, dir, Config{Index: true}, indexable())

@@ -130,7 +130,7 @@ func (f *sealedFile) awaitsIndex() bool {
 }
 
 func (s *History) buildIndex(l *sealedFile) error {
-	if !s.hasRoom(l.size / 4) { // a guess, which spares most of the work
+	if !s.roomForIndex(l, l.size/4) { // a guess, which spares most of the work
 		return errNoRoom
 	}
 	a := s.sealer.archive
@@ -164,7 +164,7 @@ func (s *History) buildIndex(l *sealedFile) error {
 		}
 	}
 	x, content := w.finish()
-	if !s.hasRoom(x.size) {
+	if !s.roomForIndex(l, x.size) {
 		return errNoRoom
 	}
 	return s.replaceIndexes(nil, x, content)
@@ -191,20 +191,27 @@ func (s *History) smallOutlines(l *sealedFile) map[string][]byte {
 	return outlines
 }
 
-// hasRoom reports whether an index fits within the size limit. It never makes room: messages come first.
-func (s *History) hasRoom(bytes int64) bool {
-	if s.cfg.Budget != nil {
-		members, free := s.cfg.Budget.list()
-		for _, m := range members {
-			m.mu.Lock()
-			free -= max(m.footprintLocked(), m.granted)
-			m.mu.Unlock()
+// roomForIndex reports whether the index of l fits within the size limit. That of new messages makes room as they
+// did themselves. That of earlier runs makes none, so that an upgrade deletes nothing.
+func (s *History) roomForIndex(l *sealedFile, bytes int64) bool {
+	for {
+		var toDrop *History
+		switch {
+		case s.used()+bytes > s.largestLog()-s.sealRoom():
+			toDrop = s
+		case s.cfg.Budget != nil && s.cfg.Budget.free() < bytes:
+			members, _ := s.cfg.Budget.list()
+			toDrop = largestToDrop(members, nil)
+		default:
+			return true
 		}
-		if free < bytes {
+		if toDrop == nil || l.first < s.ownFrom || toDrop.oldestSealed() == l {
+			return false
+		}
+		if ok, _ := toDrop.dropForBudget(); !ok { // writing meets the same error, and reports it
 			return false
 		}
 	}
-	return s.used()+bytes <= s.largestLog()-s.sealRoom()
 }
 
 // replaceIndexes removes index files, and then writes x, unless it is nil. In that order a merge needs no room.

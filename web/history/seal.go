@@ -56,7 +56,7 @@ func signal(c chan<- struct{}) {
 // into the archive.
 func (s *History) keep() {
 	ctx, stop := context.WithCancel(context.Background())
-	s.stop = stop
+	s.stop, s.ownFrom = stop, s.next
 	s.working.Go(func() { s.keepIndexed(ctx) })
 	s.working.Go(func() { s.reclassify(ctx, s.sealer.archive) })
 	s.working.Go(func() {
