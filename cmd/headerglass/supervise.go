@@ -42,9 +42,9 @@ func (f *explorerFlags) supervisor(std stdio, log *slog.Logger) (_ *supervisor.S
 	}
 	if os.Getenv("GOMEMLIMIT") == "" {
 		// Evicted segments are most of this process's garbage. A limit near its allowance has them
-		// collected early; without one it grows to twice --memory. The program's own 42 MiB of
-		// resident code and data do not count here, and 10 MiB are spare.
-		debug.SetMemoryLimit(int64(f.Memory)*115/100 + 12<<20 + f.budget())
+		// collected early; without one it grows to twice --memory. The program's own 40 MiB of
+		// resident code do not count here, and 20 MiB are left for bursts that outrun the collector.
+		debug.SetMemoryLimit(int64(f.Memory)*115/100 + 4<<20 + f.budget())
 	}
 	return supervisor.New(cfg), nil
 }

@@ -44,8 +44,8 @@ const (
 	shapeShare  = 32       // shapes take at most one part in so many of an archive's share
 	columnShare = 8        // columns likewise of a pool
 	fetchShare  = 16       // segments fetched from a shelf likewise
-	shelveShare = 8        // what is on its way to a shelf likewise,
-	maxShelving = 16 << 20 // and so many bytes at most
+	shelveShare = 4        // what is on its way to a shelf, or being indexed, likewise,
+	maxShelving = 24 << 20 // and so many bytes at most
 )
 
 func (c Config) withDefaults() Config {

@@ -27,8 +27,8 @@
 // BodySize), and a content header larger than the whole bound likewise (HeaderSize). Nothing else
 // is dropped from a message, and no message is refused.
 //
-// With a Shelf, a sixteenth of the bound is for segments that were fetched from it. Another eighth,
-// 16 MiB at most, is left free for the buffers of whoever fills it. A segment that the shelf does
+// With a Shelf, a sixteenth of the bound is for segments that were fetched from it. A quarter,
+// 24 MiB at most, is left free for whoever fills and indexes it. A segment that the shelf does
 // not have yet stays in memory even beyond the bound: see MaxUnshelved.
 //
 // With Go's default settings the collector lets the heap grow to about twice what is in use before
