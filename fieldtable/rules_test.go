@@ -149,7 +149,7 @@ func checkRoom(t *testing.T, p pkg) {
 		"views":             over("views/shell", "views/listing", "views/opened", "views/compare"),
 
 		"web/internal/redacted": {"fieldtable"},
-		"web/internal/gate":     {"views/shell", "web/access", "web/internal/params"},
+		"web/internal/gate":     {"views/address", "views/shell", "web/access", "web/internal/params"},
 	}
 	room := strings.TrimPrefix(p.ImportPath, module+"/")
 	allowed, ok := rooms[room]

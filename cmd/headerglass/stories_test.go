@@ -91,6 +91,8 @@ func TestDemoTellsItsStories(t *testing.T) {
 	p.audit("breakdown")
 
 	p.open("/")
+	// Names are listed by frequency, so after a few seconds of the demo's traffic this one is below the fold.
+	do(t, p.ctx, "look for the name", chromedp.Click("#find"), chromedp.KeyEvent("retr"))
 	p.click("retries")
 	p.sees("retries") // not under the search box
 	p.clickType("longstr")
