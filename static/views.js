@@ -79,7 +79,6 @@ async function count() {
   link.classList.toggle("above", watches.some((one) => one.since));
   const told = news.map(([name, n]) => `${num(n)} ${name}`).join(", ");
   link.title = fresh ? `New since your last visit: ${told}` : "Saved views and watches";
-  link.ariaLabel = link.title;
   $("span", link)?.remove();
   if (!fresh) return;
   const [badge, names] = ["b", "span"].map((kind) => document.createElement(kind));
