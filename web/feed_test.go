@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -58,14 +59,19 @@ func (b *browser) read() map[string]any {
 	return m
 }
 
-// rows reads up to the next rows message.
+// rows reads up to the next rows message and acknowledges it, or the feed would stop after two.
 func (b *browser) rows() map[string]any {
 	b.t.Helper()
-	for {
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); { // a status comes every second
 		if m := b.read(); m["t"] == "rows" {
+			if err := b.ws.WriteJSON(map[string]any{"ack": cmp.Or(m["ack"], m["to"])}); err != nil {
+				b.t.Fatal(err)
+			}
 			return m
 		}
 	}
+	b.t.Fatal("no rows came")
+	return nil
 }
 
 func TestLiveStreamsArrivals(t *testing.T) {
@@ -246,11 +252,7 @@ func TestConcurrentUse(t *testing.T) {
 	})
 	f.fill(10_000)
 	for to := 0.0; to < 10_100; {
-		m := b.rows()
-		to = m["to"].(float64)
-		if err := b.ws.WriteJSON(map[string]float64{"ack": to}); err != nil {
-			t.Fatal(err)
-		}
+		to = b.rows()["to"].(float64)
 	}
 	close(done)
 	wg.Wait()
