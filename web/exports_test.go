@@ -216,8 +216,8 @@ func (l *leaver) WriteString(s string) (int, error) { return l.Write([]byte(s)) 
 // further.
 func TestExportIsCutOff(t *testing.T) {
 	f := newFixture(t)
-	for range 3000 {
-		f.add(message{headers: table("k", strings.Repeat("v", 500))})
+	for range 3000 { // random, so that a compressed export fills more than one buffer too
+		f.add(message{headers: table("k", fmt.Sprintf("%0500x", rand.Uint64()))})
 	}
 	for _, path := range readablePaths() {
 		if path == "/export.csv" {

@@ -130,13 +130,19 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 			return err
 		}
 		n := 0
-		if err := view.Each(ctx, q.Filter, q.Request(), over, nil, func(m archive.Message) error {
+		write := func(m archive.Message) error {
 			if n++; uint64(len(m.Body())) < m.BodySize() && !m.BodyRedacted() {
 				truncated++
 			}
 			bar.add()
 			return file.Write(m)
-		}); err != nil {
+		}
+		if f.Most > 0 {
+			err = view.Each(ctx, q.Filter, q.Request(), over, nil, write)
+		} else { // nothing is evicted here, so each message need be copied only once
+			err = view.EachStored(ctx, q, func(m archive.Message) error { return write(view.Copy(m)) })
+		}
+		if err != nil {
 			return err
 		}
 		if n < selected.Count {

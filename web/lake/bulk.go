@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"io"
 	"runtime"
+	"slices"
 
-	"github.com/klauspost/compress/zstd"
 	"github.com/parquet-go/parquet-go"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -15,6 +15,8 @@ import (
 const (
 	bulkGroupBytes = 16 << 20
 	bulkPageBytes  = 1 << 20
+	// bulkBatch rows are written at once, as each call visits every column.
+	bulkBatch = 16
 	// mostBulkWorkers bounds the memory: reading feeds no more than these.
 	mostBulkWorkers = 4
 )
@@ -43,7 +45,7 @@ type bulkGroup struct {
 // NewBulkWriter begins a file on w. about says what is in it.
 func NewBulkWriter(w io.Writer, about string) (*BulkWriter, error) {
 	workers := min(runtime.GOMAXPROCS(0), mostBulkWorkers)
-	codec, err := newZstdCodec(zstd.SpeedDefault, bulkPageBytes, workers)
+	codec, err := newZstdCodec(bulkPageBytes, workers)
 	if err != nil {
 		return nil, err
 	}
@@ -74,10 +76,13 @@ func (w *BulkWriter) encode() (err error) {
 }
 
 func (g *bulkGroup) encode(rows []bulkRow) error {
-	maker := rowMaker{marked: true}
-	for i, r := range rows {
-		maker.dialect, rows[i] = r.dialect, bulkRow{}
-		if _, err := g.rows.WriteRows(maker.rowOf(r.message)); err != nil {
+	makers, batch := make([]rowMaker, bulkBatch), make([]parquet.Row, 0, bulkBatch)
+	for some := range slices.Chunk(rows, bulkBatch) {
+		for i, r := range some {
+			makers[i].marked, makers[i].dialect, some[i] = true, r.dialect, bulkRow{}
+			batch = append(batch[:i], makers[i].rowOf(r.message)...)
+		}
+		if _, err := g.rows.WriteRows(batch); err != nil {
 			return err
 		}
 	}

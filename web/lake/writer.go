@@ -3,7 +3,6 @@ package lake
 import (
 	"io"
 
-	"github.com/klauspost/compress/zstd"
 	"github.com/parquet-go/parquet-go"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -56,7 +55,7 @@ func NewWriter(w io.Writer, d *fieldtable.Dialect, about string) (*Writer, error
 	if d == nil {
 		d = fieldtable.Lenient()
 	}
-	codec, err := newZstdCodec(zstd.SpeedFastest, pageBytes, 1)
+	codec, err := newZstdCodec(pageBytes, 1)
 	if err != nil {
 		return nil, err
 	}
@@ -74,6 +73,8 @@ func NewWriter(w io.Writer, d *fieldtable.Dialect, about string) (*Writer, error
 
 func writerOptions(codec zstdCodec, pageBytes int, about string) []parquet.WriterOption {
 	return []parquet.WriterOption{
+		// Readers use the bounds in the footer. In each page's header they would be two more of its values.
+		parquet.DataPageStatistics(false),
 		parquet.Compression(codec),
 		parquet.PageBufferSize(pageBytes),
 		parquet.DictionaryMaxBytes(dictBytes),
@@ -83,6 +84,10 @@ func writerOptions(codec zstdCodec, pageBytes int, about string) []parquet.Write
 		parquet.SkipPageBounds(colBody),
 		parquet.SkipPageBounds(colContentHeader),
 		parquet.SkipPageBounds("headers", "key_value", "value"),
+		// Every row group has nearly all names and types.
+		parquet.SkipPageBounds("headers", "key_value", "key"),
+		parquet.SkipPageBounds("header_types", "key_value", "key"),
+		parquet.SkipPageBounds("header_types", "key_value", "value"),
 	}
 }
 

@@ -11,9 +11,10 @@ import (
 // they are. The library's own takes 8 MiB and more for each encoder.
 type zstdCodec struct{ *zstd.Encoder }
 
-func newZstdCodec(level zstd.EncoderLevel, pageBytes, goroutines int) (zstdCodec, error) {
+func newZstdCodec(pageBytes, goroutines int) (zstdCodec, error) {
 	e, err := zstd.NewWriter(nil,
-		zstd.WithEncoderConcurrency(goroutines), zstd.WithEncoderLevel(level),
+		zstd.WithEncoderConcurrency(goroutines), zstd.WithEncoderLevel(zstd.SpeedFastest),
+		zstd.WithAllLitEntropyCompression(true), // random ids repeat nothing, but use few characters
 		zstd.WithWindowSize(pageBytes), zstd.WithLowerEncoderMem(true),
 		zstd.WithEncoderCRC(false), zstd.WithZeroFrames(true))
 	return zstdCodec{e}, err
