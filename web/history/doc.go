@@ -31,8 +31,9 @@
 // index of them that is there twice. There are blocks of the archive's records of some 256 KiB, one
 // of what it knows of each message, one of the messages' prints, those of what bodies have behind
 // the part that the archive keeps, and two of each column: its values, and which message has which.
-// With columns most questions are answered without the records. Every 64th file also tells which
-// values are in the columns of the 63 before it, so that one value is looked for in few files.
+// With columns most questions are answered without the records. Without Config.Index, every 64th
+// file also tells which values are in the columns of the 63 before it, so that one value is looked
+// for in few files.
 //
 // # Indexes
 //

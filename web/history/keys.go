@@ -14,6 +14,9 @@ import (
 
 // others are the files whose keys go into the next one; nil: none do.
 func (s *History) others() []*sealedFile {
+	if s.cfg.Index { // its words tell the same
+		return nil
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	n := 0
