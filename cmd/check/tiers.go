@@ -139,6 +139,13 @@ func (o options) runTests(ctx context.Context, out io.Writer) error {
 
 // checkRaces leaves out the browser tests, whose time goes into Chromium.
 func checkRaces(ctx context.Context, out io.Writer) error {
-	args := slices.Concat([]string{"-race", "-p", "2"}, slowPackages(), []string{"./..."})
-	return goTest(ctx, out, []string{requireEnv, withoutEnv + "=browser"}, args...)
+	args := []string{"-race", "-p", "3"}
+	// These libraries only compute, and instrumenting them would take much of the step's time.
+	for _, library := range []string{
+		"regexp/...", "compress/...", "github.com/klauspost/compress/...", "github.com/alecthomas/kong", "github.com/yuin/goldmark/...",
+	} {
+		args = append(args, "-gcflags="+library+"=-race=false")
+	}
+	env := []string{requireEnv, withoutEnv + "=browser", "GORACE=atexit_sleep_ms=0"}
+	return goTest(ctx, out, env, slices.Concat(args, slowPackages(), []string{"./..."})...)
 }

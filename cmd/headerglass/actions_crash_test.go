@@ -36,7 +36,7 @@ func (a *actingOn) killedMove(flags ...string) {
 }
 
 func TestNodeMoveLosesNothingWhenKilled(t *testing.T) {
-	const rounds, kills, n = 10, 5, 1500 // few kills a round, since each costs a quorum queue's messages a delivery
+	const rounds, kills, n = 10 / raceDivisor, 5, 1500 // few kills a round, since each costs a quorum queue's messages a delivery
 	for kind, args := range deadLetterQueueKinds() {
 		t.Run(kind, func(t *testing.T) {
 			a := startActing(t, sharedNode.Node(t))

@@ -1,0 +1,6 @@
+//go:build race
+
+package main
+
+// raceDivisor cuts the random rounds of the longest tests, which the race detector slows tenfold.
+const raceDivisor = 5
