@@ -168,7 +168,7 @@ func (d *folder) open(name string) (file, error) {
 	return d.openFile(name, os.O_RDWR)
 }
 
-func (d *folder) view(name string) (file, error) { return d.openFile(name, os.O_RDONLY) }
+func (d *folder) view(name string) (file, error) { return d.openFile(name, os.O_RDONLY|nonBlock) }
 
 func (d *folder) openFile(name string, flag int) (file, error) {
 	f, err := os.OpenFile(d.at(name), flag|noFollow, 0o600)

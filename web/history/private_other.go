@@ -7,6 +7,7 @@ import "io/fs"
 const (
 	modes    = false
 	noFollow = 0
+	nonBlock = 0
 )
 
 func owned(fs.FileInfo, bool) error { return nil }

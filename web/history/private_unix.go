@@ -12,6 +12,8 @@ import (
 const (
 	modes    = true // say who may read a file
 	noFollow = syscall.O_NOFOLLOW
+	// nonBlock means nothing for a regular file, but spares package os four calls that set and clear it.
+	nonBlock = syscall.O_NONBLOCK
 )
 
 // owned reports why a file or folder is not this user's alone.

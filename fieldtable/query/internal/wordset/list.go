@@ -11,9 +11,9 @@ import (
 //	a zero and the number of a zone in 4 bits, or a one and a bit for each zone
 const (
 	everyZone = 1<<Zones - 1
-	// spread is how many fingerprints there are for each entry, so an absent key hits one list in 64.
-	spread   = 64
-	riceBits = 5
+	// spread is how many fingerprints there are for each entry, so an absent key hits one list in 128.
+	spread   = 128
+	riceBits = 6
 )
 
 func fingerprint(k Key, entries uint64) uint64 {

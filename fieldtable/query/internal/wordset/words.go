@@ -6,7 +6,7 @@
 // begins or ends inside a long word, as a part of an id does.
 //
 // Keys are hashed into Parts lists, so that a lookup reads little. A list is sorted and Rice-coded, at about
-// 12.5 bits for a key that is in one zone. An absent key is taken for present in one zone of 1,000.
+// 13.5 bits for a key that is in one zone. An absent key is taken for present in one zone of 2,000.
 package wordset
 
 import "encoding/binary"

@@ -63,7 +63,7 @@ func TestAbsentIDsAreRuledOut(t *testing.T) {
 		for _, list := range lists {
 			size += 8 * len(list)
 		}
-		if wrong > 3 || size > 13*keys {
+		if wrong > 3 || size > 14*keys {
 			t.Errorf("%s: %d zones for 16,000 absent ones; %d bits for %d keys", name, wrong, size, keys)
 		}
 	}
