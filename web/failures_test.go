@@ -78,6 +78,28 @@ func TestCoverage(t *testing.T) {
 			}
 		})
 	}
+	for path, want := range map[string]string{
+		"/api/messages": `"complete":false,"searched":2,"total":5`, "/api/failures": `"complete":false,"searched":2,"total":5`,
+		"/failures?time=event": "data-reload",
+	} {
+		t.Run("the scan ends during "+path, func(t *testing.T) {
+			var f *fixture
+			asked := -1000
+			f = newFixture(t, func(c *Config, _ *archive.Config) {
+				c.Sources[0].Status = func() source.Status {
+					if asked++; asked <= 1 {
+						return source.Status{Mode: source.Peek, State: source.Consuming, Held: 2, Depth: 5, Unread: 3}
+					} else if asked == 2 {
+						f.fill(3)
+					}
+					return source.Status{Mode: source.Peek, State: source.Consuming, Held: 5, Depth: 5}
+				}
+			})
+			f.fill(2)
+			asked = 0
+			f.get(path).wantText(want)
+		})
+	}
 	t.Run("evicted", func(t *testing.T) {
 		f := newFixture(t, func(_ *Config, a *archive.Config) { a.MaxBytes = 1 << 20 })
 		f.fill(20_000)

@@ -9,11 +9,31 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
+// Observed is Now for an answer that states its coverage. It notes which sources have more to read, so that
+// the answer does not pass for complete if they finish while it is made.
+func (v View) Observed() View {
+	reading := map[*member]source.Status{}
+	for _, m := range v.members {
+		if status := m.Status(); hasMore(status) {
+			reading[m] = status
+		}
+	}
+	v = v.Now()
+	v.reading = reading
+	return v
+}
+
+func hasMore(s source.Status) bool { return s.Unread > 0 || s.Loading() }
+
 // status is the state of a source together with what is kept of it.
 func (v View) status(i int) source.Status { return v.statusWith(i, v.members[i].Archive.Stats()) }
 
 func (v View) statusWith(i int, stats archive.Stats) source.Status {
-	status := v.members[i].Status()
+	m := v.members[i]
+	status := m.Status()
+	if before, ok := v.reading[m]; ok && !hasMore(status) && m.Archive.Snapshot().Last() > v.snaps[i].Last() {
+		status = before // it has read the rest since, but v does not have that
+	}
 	status.Kept = source.Kept{
 		Messages: uint64(v.snaps[i].Len()),
 		Evicted:  stats.Evicted,

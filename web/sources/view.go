@@ -15,6 +15,7 @@ type View struct {
 	members []*member
 	snaps   []archive.Snapshot // of the members, in their order
 	names   *names
+	reading map[*member]source.Status // see Observed
 }
 
 // View is what all sources hold now.
@@ -34,7 +35,7 @@ func (s *Set) View() View {
 func (s *Set) Of(name string) (View, error) {
 	for _, m := range *s.members.Load() {
 		if m.Name == name {
-			return View{s, []*member{m}, []archive.Snapshot{m.Archive.Snapshot()}, &m.names}, nil
+			return View{s, []*member{m}, []archive.Snapshot{m.Archive.Snapshot()}, &m.names, nil}, nil
 		}
 	}
 	return View{}, ErrNoSource
@@ -51,7 +52,7 @@ func (v View) Now() View {
 
 // At is v with snapshots that were taken before, one of each archive.
 func (v View) At(snaps []archive.Snapshot) View {
-	v.snaps = snaps
+	v.snaps, v.reading = snaps, nil
 	return v
 }
 
@@ -139,7 +140,7 @@ func (v View) Alone(name string) (View, error) {
 }
 
 func (v View) alone(i int) View {
-	return View{v.set, v.members[i : i+1], v.snaps[i : i+1], &v.members[i].names}
+	return View{v.set, v.members[i : i+1], v.snaps[i : i+1], &v.members[i].names, v.reading}
 }
 
 // NameCount is a name and how many fields of a table have it.

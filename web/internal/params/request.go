@@ -96,6 +96,7 @@ func (p *Parser) ParseAnyFilter(r *http.Request) (req Request, err error) {
 	if req.View, req.Source, err = p.View(r, q); err != nil {
 		return Request{}, err
 	}
+	req.View = req.View.Observed()
 	req.State, req.Together = q, p.Sources.Several() && req.Source == ""
 	resume, err := p.resume(&req)
 	if err != nil {
