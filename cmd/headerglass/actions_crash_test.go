@@ -36,13 +36,13 @@ func (a *actingOn) killedMove(flags ...string) {
 }
 
 func TestNodeMoveLosesNothingWhenKilled(t *testing.T) {
-	const rounds, kills, n = 10 / raceDivisor, 5, 1500 // few kills a round, since each costs a quorum queue's messages a delivery
+	const kills, n = 5, 1500 // few kills a round, since each costs a quorum queue's messages a delivery
 	for kind, args := range deadLetterQueueKinds() {
 		t.Run(kind, func(t *testing.T) {
 			a := startActing(t, sharedNode.Node(t))
 			a.queue("dlq", args)
 			a.queue("target", args)
-			for range rounds {
+			for range rounds(10) {
 				a.put("", "dlq", 0, n)
 				a.untilWaiting(t, "dlq", n)
 				for range kills {

@@ -150,7 +150,7 @@ func TestIndexAnswersAsReadingDoes(t *testing.T) {
 				appendWithBody(a.Writer(), &m, body)
 				cfg.Shelf.(*indexedDrawer).fill(a)
 			}
-			for range 120 / raceDivisor {
+			for range rounds(120) {
 				filter := indexedFilter(r, 2, messages)
 				q, err := Compile(filter)
 				if err != nil { // the empty filter inside another one

@@ -1,6 +1,14 @@
-//go:build race
-
 package query
 
-// raceDivisor cuts the random rounds of the longest tests, which the race detector slows tenfold.
-const raceDivisor = 5
+import (
+	"runtime/debug"
+	"slices"
+)
+
+// rounds returns n, or a fifth of it under the race detector, which slows a test tenfold.
+func rounds(n int) int {
+	if info, ok := debug.ReadBuildInfo(); ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+		return n / 5
+	}
+	return n
+}
