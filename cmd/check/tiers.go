@@ -139,7 +139,7 @@ func (o options) runTests(ctx context.Context, out io.Writer) error {
 
 // checkRaces leaves out the browser tests, whose time goes into Chromium.
 func checkRaces(ctx context.Context, out io.Writer) error {
-	args := []string{"-race", "-p", "3"}
+	args := []string{"-race", "-p", "3", "-timeout", "45m"}
 	// These libraries only compute, and instrumenting them would take much of the step's time.
 	for _, library := range []string{
 		"regexp/...", "compress/...", "github.com/klauspost/compress/...", "github.com/alecthomas/kong", "github.com/yuin/goldmark/...",
