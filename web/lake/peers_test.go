@@ -180,6 +180,7 @@ func TestSpark(t *testing.T) {
 
 const timeDuckDB = `
 import duckdb, sys, time
+duckdb.sql("SET enable_progress_bar = false")
 best = 1e9
 for _ in range(7):
     start = time.perf_counter()
