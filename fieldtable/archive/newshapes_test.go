@@ -40,6 +40,9 @@ func TestNewShapes(t *testing.T) {
 			if n, ok := a.Snapshot().NewShapes(since); n != tt.want || ok != tt.ok {
 				t.Errorf("%d, %t, want %d, %t", n, ok, tt.want, tt.ok)
 			}
+			if n, ok := a.Snapshot().NewShapesAfter(uint64(20 * tt.since)); n != tt.want || ok != tt.ok {
+				t.Errorf("by sequence number: %d, %t, want %d, %t", n, ok, tt.want, tt.ok)
+			}
 		})
 	}
 }

@@ -108,7 +108,8 @@ func (d *deadLetters) grown(s source.Status) uint64 {
 
 // newKinds counts header layouts as they appear.
 type newKinds struct {
-	until time.Time // the newest message that was taken into account
+	last  uint64    // the newest message that was taken into account
+	until time.Time // when it was received
 }
 
 // count is how many layouts have appeared since the last count. Nothing is said to be new before
@@ -118,13 +119,13 @@ func (k *newKinds) count(snap archive.Snapshot) uint64 {
 	if err != nil {
 		return 0
 	}
-	since := k.until
-	k.until = newest.Received()
+	after, since := k.last, k.until
+	k.last, k.until = snap.Last(), newest.Received()
 	oldest, _ := snap.Segment(0).Received()
 	if since.IsZero() || since.Sub(oldest) < sources.LayoutsSince {
 		return 0
 	}
-	n, ok := snap.NewShapes(since.Add(1))
+	n, ok := snap.NewShapesAfter(after)
 	if !ok {
 		return 0
 	}

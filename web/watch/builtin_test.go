@@ -74,6 +74,25 @@ func TestBuiltIn(t *testing.T) {
 	})
 }
 
+// A look can fall between two messages that have the same time of receipt.
+func TestNewKindWithTheTimeOfTheLastLook(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var kinds newKinds
+		q := newQueue("q", archive.Config{})
+		q.put("tenant", "acme")
+		time.Sleep(11 * time.Minute)
+		for _, step := range []struct {
+			header string
+			want   uint64
+		}{{"tenant", 0}, {"region", 1}, {"region", 0}} {
+			q.put(step.header, "")
+			if got := kinds.count(q.Archive.Snapshot()); got != step.want {
+				t.Errorf("%s: %d new kinds, want %d", step.header, got, step.want)
+			}
+		}
+	})
+}
+
 // Where messages have died in the queue itself, they wait there to be tried again.
 func TestPassesOn(t *testing.T) {
 	q := newQueue("q", archive.Config{})
