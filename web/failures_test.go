@@ -80,6 +80,7 @@ func TestCoverage(t *testing.T) {
 	}
 	for path, want := range map[string]string{
 		"/api/messages": `"complete":false,"searched":2,"total":5`, "/api/failures": `"complete":false,"searched":2,"total":5`,
+		"/api/keys": `"complete":false,"searched":2,"total":5`, "/api/status": `"complete":false,"searched":2,"total":5`,
 		"/failures?time=event": "data-reload",
 	} {
 		t.Run("the scan ends during "+path, func(t *testing.T) {
@@ -98,6 +99,25 @@ func TestCoverage(t *testing.T) {
 			f.fill(2)
 			asked = 0
 			f.get(path).wantText(want)
+		})
+	}
+	// The status must be read before the snapshot is taken.
+	for _, path := range []string{"/api/messages", "/api/keys", "/api/status"} {
+		t.Run("the scan ends at the start of "+path, func(t *testing.T) {
+			var f *fixture
+			unread := 0
+			f = newFixture(t, func(c *Config, _ *archive.Config) {
+				c.Sources[0].Status = func() source.Status {
+					if unread > 0 {
+						f.fill(unread)
+						unread = 0
+					}
+					return source.Status{Mode: source.Peek, State: source.Consuming, Held: 5, Depth: 5}
+				}
+			})
+			f.fill(2)
+			unread = 3
+			f.get(path).wantText(`"complete":true,"searched":5,"total":5`)
 		})
 	}
 	t.Run("evicted", func(t *testing.T) {

@@ -46,7 +46,7 @@ type history struct {
 
 // Status serves the state and the counts of all sources together.
 func (a *API) Status(w http.ResponseWriter, _ *http.Request) error {
-	v := a.Parser.Sources.View()
+	v := a.Parser.Sources.View().Observed()
 	s := v.Status()
 	result := status{
 		Broker: broker{state(s.State.String()), instant(s.Since), nullIfEmpty(s.Error)},

@@ -96,7 +96,6 @@ func (p *Parser) ParseAnyFilter(r *http.Request) (req Request, err error) {
 	if req.View, req.Source, err = p.View(r, q); err != nil {
 		return Request{}, err
 	}
-	req.View = req.View.Observed()
 	req.State, req.Together = q, p.Sources.Several() && req.Source == ""
 	resume, err := p.resume(&req)
 	if err != nil {
@@ -253,13 +252,13 @@ func (r *Request) DialectOf(m archive.Message) *fieldtable.Dialect {
 func (p *Parser) View(r *http.Request, q address.State) (v sources.View, name string, err error) {
 	name = chi.URLParam(r, "source")
 	if name == "" || q.All {
-		return p.Sources.View(), "", nil
+		return p.Sources.View().Observed(), "", nil
 	}
 	v, err = p.Sources.Of(name)
 	if !p.Sources.Several() {
 		name = ""
 	}
-	return v, name, err
+	return v.Observed(), name, err
 }
 
 // Message returns the message that the path of r names.
