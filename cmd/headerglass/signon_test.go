@@ -76,7 +76,7 @@ func startProvider(t *testing.T) *testProvider {
 
 func (p *testProvider) flags(more ...string) []string {
 	return append([]string{
-		"--oidc-issuer", p.Issuer(), "--oidc-client-id", p.ClientID, "--oidc-client-secret", "@" + p.secretFile,
+		"--oidc-issuer", p.Issuer(), "--oidc-client-id=" + p.ClientID, "--oidc-client-secret", "@" + p.secretFile,
 		"--viewer", "group:developers", "--operator", "Olga@example.com",
 	}, more...)
 }
