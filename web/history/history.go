@@ -595,6 +595,9 @@ func (s *History) Close() error {
 		s.closeFiles()
 		return nil
 	}
+	if s.Holds() == nil { // otherwise the log may be the only copy, or another process's
+		s.trim()
+	}
 	_ = s.removeRetired() // the next start removes what is left
 	err := s.restore()    // what was deleted and is still open is lost after this
 	if err == nil && !s.broken && s.marked {

@@ -179,7 +179,7 @@ func (s *History) logDeletion(file string, first, messages uint64, reason string
 		"file", file, "first", first, "messages", messages, "reason", reason, "drained", drained)
 }
 
-// trim removes the log files of which every message is in a segment file.
+// trim removes the log files of which every message is in a segment file. The caller holds writing.
 func (s *History) trim() {
 	retired := false
 	for files := s.list(); len(files) > 1 && files[1].first <= s.sealedTo.Load()+1; files = files[1:] {

@@ -62,11 +62,34 @@ func TestDownloadOutlastsTheLog(t *testing.T) {
 		take(2, 10)
 		a.Writer().Seal()
 		err := s.pace(0)
-		if s.trim(); err != nil || s.list()[0].first == 1 {
+		s.writing.Lock()
+		s.trim()
+		s.writing.Unlock()
+		if err != nil || s.list()[0].first == 1 {
 			t.Fatalf("the log is still there: %v", err)
 		}
 	}}
 	if err := s.Rest(1, 2, w); err != nil || !bytes.Equal(w.Bytes(), body(1, size)[2:]) {
 		t.Errorf("%d of %d octets: %v", w.Len(), size-2, err)
+	}
+}
+
+func TestCloseRemovesSealedLogs(t *testing.T) {
+	s, a, take := atWork(t, archive.Config{BodyLimit: 2})
+	take(1, 100<<10)
+	take(2, 10)
+	if got := logs(t, s.Dir()); len(got) != 2 {
+		t.Fatalf("the logs are %v, want one for each message", got)
+	}
+	a.Writer().Seal()
+	if err := errors.Join(s.pace(0), s.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if got := logs(t, s.Dir()); len(got) != 1 {
+		t.Errorf("the logs are %v, want only the newest", got)
+	}
+	a, _ = load(t, open(t, s.Dir(), Config{}), archive.Config{BodyLimit: 2})
+	if got := numbers(a); !slices.Equal(got, []int{1, 2}) {
+		t.Errorf("after a restart the messages are %v", got)
 	}
 }
