@@ -3,6 +3,7 @@ package history
 import (
 	"bytes"
 	"errors"
+	"os"
 	"slices"
 	"testing"
 
@@ -87,6 +88,21 @@ func TestCloseRemovesSealedLogs(t *testing.T) {
 	}
 	if got := logs(t, s.Dir()); len(got) != 1 {
 		t.Errorf("the logs are %v, want only the newest", got)
+	}
+	a, _ = load(t, open(t, s.Dir(), Config{}), archive.Config{BodyLimit: 2})
+	if got := numbers(a); !slices.Equal(got, []int{1, 2}) {
+		t.Errorf("after a restart the messages are %v", got)
+	}
+}
+
+// The open logs are all that is left of a deleted folder, so Close must not remove any.
+func TestCloseKeepsSealedLogsOfADeletedFolder(t *testing.T) {
+	s, a, take := atWork(t, archive.Config{BodyLimit: 2})
+	take(1, 100<<10)
+	take(2, 10)
+	a.Writer().Seal()
+	if err := errors.Join(s.pace(0), os.RemoveAll(s.Dir()), s.Close()); err != nil {
+		t.Fatal(err)
 	}
 	a, _ = load(t, open(t, s.Dir(), Config{}), archive.Config{BodyLimit: 2})
 	if got := numbers(a); !slices.Equal(got, []int{1, 2}) {
