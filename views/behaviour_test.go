@@ -38,14 +38,10 @@ type tab struct {
 func newTab(t *testing.T, width, height int64) tab {
 	t.Helper()
 	ctx := browsertest.Start(t)
-	c := new(browsertest.Complaints)
-	if err := c.Listen(ctx); err != nil {
-		t.Fatal(err)
-	}
+	browsertest.Watch(t, ctx)
 	if err := browsertest.Viewport(ctx, width, height, "light"); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { c.Check(t) })
 	return tab{t, ctx}
 }
 

@@ -113,6 +113,7 @@ func TestNodeBacklog(t *testing.T) {
 	user.open("/m/200")
 	user.reads(".exception", "shop.NotFound order 200 <b>not</b> found")
 	user.audit("message")
+	user.leave()
 
 	p.untilWaiting(t, "orders.dlq", backlogSize)
 	whole := coverageAnswer{Complete: true, Searched: backlogSize, Total: backlogSize}

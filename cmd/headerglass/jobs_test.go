@@ -97,6 +97,8 @@ type newcomer struct {
 	ctx   context.Context
 	site  string
 	steps int
+
+	unwatch func() // set by visit
 }
 
 // begin opens the first page.

@@ -65,7 +65,7 @@ func TestNodeActionsOnThePage(t *testing.T) {
 	do(t, user.ctx, "type the count", chromedp.SendKeys(`input[name=count]`, "2"))
 	user.hit("Delete 2 messages")
 	user.reads(".ask", "2 messages deleted.")
-	do(t, user.ctx, "leave", chromedp.Navigate("about:blank"))
+	user.leave()
 	end()
 	if left := a.take("dlq", 41, false); string(left[0].Body) != "77" || string(left[1].Body) != "0" {
 		t.Errorf("%s, %s", left[0].Body, left[1].Body)
@@ -168,5 +168,5 @@ func TestDemoRedrivesAFailureGroup(t *testing.T) {
 	if report := eval[string](t, user.ctx, `document.querySelector("main").innerText`); strings.Contains(report, "failed,") || strings.Contains(report, "Not found") {
 		t.Error(report)
 	}
-	do(t, user.ctx, "leave", chromedp.Navigate("about:blank"))
+	user.leave()
 }

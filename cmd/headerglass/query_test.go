@@ -222,6 +222,7 @@ func TestNodeFirehose(t *testing.T) {
 	user.hit("Body")
 	user.sees("n")
 	user.audit("body-fields")
+	user.leave()
 }
 
 func TestQuery_EachMistakeGetsOneSentence(t *testing.T) {

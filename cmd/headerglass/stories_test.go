@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"testing"
@@ -15,22 +16,36 @@ import (
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
-// visit starts a browser at a site's first page. The test fails if the browser complains.
+// visit starts a browser at a site's first page. The test fails if the browser complains, or if it
+// ends the server before the visitor has left.
 func visit(t *testing.T, site string) *newcomer {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(browsertest.Start(t), 5*time.Minute)
 	t.Cleanup(cancel)
-	var complaints browsertest.Complaints
-	if err := complaints.Listen(ctx); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { complaints.Check(t) })
 	if err := browsertest.Viewport(ctx, 1440, 900, "light"); err != nil {
 		t.Fatal(err)
 	}
-	p := &newcomer{t: t, ctx: ctx, site: site}
+	p := &newcomer{t: t, ctx: ctx, site: site, unwatch: browsertest.Watch(t, ctx)}
+	t.Cleanup(func() {
+		if p.unwatch == nil || t.Failed() {
+			return
+		}
+		resp, err := http.Get(site + "/healthz") // #nosec G107 -- the test's own server
+		if err != nil {
+			t.Fatalf("call leave before ending the server, or a poll of the page may fail the test: %v", err)
+		}
+		_ = resp.Body.Close()
+	})
 	p.open("/")
 	return p
+}
+
+// leave closes the page, so that the server can be ended.
+func (p *newcomer) leave() {
+	p.t.Helper()
+	p.unwatch()
+	p.unwatch = nil
+	do(p.t, p.ctx, "leave", chromedp.Navigate("about:blank"))
 }
 
 func (p *newcomer) open(path string) {
@@ -155,6 +170,7 @@ func (p *publishing) backlogFromURL(t *testing.T, quorum bool) {
 	}](t, site+"/api/status").N; n > 0 {
 		t.Errorf("%d tables were decoded", n)
 	}
+	user.leave()
 	end()
 	p.untilWaiting(t, "orders.dlq", backlogSize)
 }
@@ -196,6 +212,7 @@ func TestNodePageAsksBeforeItCounts(t *testing.T) {
 	user.reads("#rows tr.left", "left")
 	user.reads("#total", "1 match")
 	user.audit("left")
+	user.leave()
 	end()
 	p.untilWaiting(t, "counted", 4)
 }
@@ -208,6 +225,7 @@ func TestNodeQueueIsNamedWithoutTheManagementAPI(t *testing.T) {
 	do(t, user.ctx, "name it", chromedp.SendKeys(`[name="look"]`, "named"+kb.Enter))
 	user.click("Open queue")
 	user.reads("#broker", "3 stored")
+	user.leave()
 	end()
 	p.untilWaiting(t, "named", 3)
 }

@@ -138,6 +138,21 @@ type Download struct{ Name, GUID string }
 type Complaints struct {
 	mu  sync.Mutex
 	all []string
+	// until ends the collecting; nil: nothing does.
+	until context.Context
+}
+
+// Watch fails t for what the page complains of until the test function returns or stop is called.
+// An open page keeps polling, so it would otherwise complain of a server that the test has ended.
+func Watch(t testing.TB, ctx context.Context) (stop func()) {
+	t.Helper()
+	until, stop := context.WithCancel(t.Context())
+	c := &Complaints{until: until}
+	if err := c.Listen(ctx); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { c.Check(t) })
+	return stop
 }
 
 // Listen begins to collect.
@@ -162,7 +177,7 @@ func (c *Complaints) Listen(ctx context.Context) error {
 				}
 			}
 		}
-		if text != "" {
+		if text != "" && (c.until == nil || c.until.Err() == nil) {
 			c.mu.Lock()
 			c.all = append(c.all, text)
 			c.mu.Unlock()
