@@ -51,6 +51,9 @@ const (
 	Wait = time.Second
 	// Patience is how long work may wait for its peer before it gives way to others.
 	Patience = Wait / 2
+	// maxWaitingFeeds is how many new feeds of one address wait for bytes; more are refused at once.
+	// Each holds a compiled filter, which the budget does not count until the feed is admitted.
+	maxWaitingFeeds = 8
 )
 
 // Budget is a number of bytes. It is safe for concurrent use.
@@ -134,7 +137,11 @@ func (s *Share) Grow(ctx context.Context, n int64) error {
 	b.queue = append(b.queue, w)
 	b.makeRoom(w)
 	b.admit()
+	crowded := s.kind == Feed && s.n == 0 && b.waitingFeeds(s.addr) > maxWaitingFeeds
 	b.mu.Unlock()
+	if crowded && b.leave(w, true) {
+		return ErrFull
+	}
 
 	timer := time.NewTimer(Wait)
 	defer timer.Stop()
@@ -160,6 +167,16 @@ func (s *Share) Grow(ctx context.Context, n int64) error {
 		}
 		return nil
 	}
+}
+
+// waitingFeeds counts the feeds of an address in the queue.
+func (b *Budget) waitingFeeds(addr string) (n int) {
+	for _, w := range b.queue {
+		if w.s.kind == Feed && w.s.addr == addr {
+			n++
+		}
+	}
+	return n
 }
 
 // TryGrow takes n bytes more if they are free. Nobody gives way for them.

@@ -53,6 +53,40 @@ func TestTakeAndGiveBack(t *testing.T) {
 	}
 }
 
+func TestFewFeedsOfOneAddressWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := New(400)
+		full, err := b.Take(t.Context(), Feed, "a", 100, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		results := make(chan error, maxWaitingFeeds+2)
+		ask := func(addr string) {
+			go func() {
+				_, err := b.Take(t.Context(), Feed, addr, 1, nil)
+				results <- err
+			}()
+			synctest.Wait()
+		}
+		for range maxWaitingFeeds + 1 {
+			ask("a")
+		}
+		ask("b")
+		if st := b.Stats(); st.Waiting != maxWaitingFeeds+1 || st.Refused[Feed] != 1 {
+			t.Errorf("want one feed of a refused, and the others and that of b waiting: %+v", st)
+		}
+		if err := <-results; !errors.Is(err, ErrFull) {
+			t.Errorf("the feed beyond the limit got %v", err)
+		}
+		full.Release()
+		for range maxWaitingFeeds + 1 {
+			if err := <-results; err != nil {
+				t.Errorf("a feed that waited got %v", err)
+			}
+		}
+	})
+}
+
 func TestRefusedAfterAMoment(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := New(100)
