@@ -32,7 +32,7 @@ func Hints(t Table) []Hint {
 func appendHints(hints []Hint, s *Scanner) []Hint {
 	for len(hints) < maxHints && s.Next() {
 		if inner, ok := s.Into(); ok {
-			hints = appendHints(hints, &inner)
+			hints = appendHints(hints, new(inner)) // &inner would allocate for every field
 			continue
 		}
 		if text := otherReading(s.Value()); text != "" {

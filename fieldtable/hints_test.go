@@ -88,3 +88,14 @@ func TestHintsInsideAndTheirNumber(t *testing.T) {
 		t.Errorf("%d hints, the first %v", len(hints), hints[:2])
 	}
 }
+
+func TestHintsDoNotAllocatePerField(t *testing.T) {
+	table := fieldtable.View(encode.Table(func(e *encode.Encoder) {
+		for range 1000 {
+			e.Str("plain", "text")
+		}
+	}), nil)
+	if n := testing.AllocsPerRun(10, func() { fieldtable.Hints(table) }); n > 1 {
+		t.Errorf("%.0f allocations for a table without hints, want at most 1", n)
+	}
+}

@@ -99,7 +99,7 @@ func (c *comparison) collect(s *Scanner) {
 			Text:   shown(v),
 		})
 		if inner, ok := s.Into(); ok {
-			c.collect(&inner)
+			c.collect(new(inner))
 		}
 	}
 	if s.failed && len(c.readings) < maxReadings {
@@ -183,7 +183,7 @@ func (c *comparison) compare(mine, theirs *Scanner) bool {
 			}
 		}
 		if inner, ok := mine.Into(); ok {
-			if theirInner, ok := theirs.Into(); ok && !c.compare(&inner, &theirInner) {
+			if theirInner, ok := theirs.Into(); ok && !c.compare(new(inner), new(theirInner)) {
 				return false
 			}
 		}

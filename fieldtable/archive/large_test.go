@@ -84,3 +84,23 @@ func TestEndlessTables(t *testing.T) {
 		})
 	}
 }
+
+func TestCloneCopiesOnlyWhatSharesASegment(t *testing.T) {
+	for size, wantCopy := range map[int]bool{100: true, 4 << 20: false} {
+		a := New(Config{MaxBytes: 64 << 20})
+		header := wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: make([]byte, size)})
+		a.Writer().Begin(&wire.Delivery{Header: header}, time.Now())
+		a.Writer().Commit()
+		m, err := a.Snapshot().Get(1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		clone := m.Clone()
+		if copied := &clone.rec[0] != &m.rec[0]; copied != wantCopy || !bytes.Equal(clone.rec, m.rec) {
+			t.Errorf("a header of %d bytes: copied %t, want %t", size, copied, wantCopy)
+		}
+		if clone.OwnBytes() != m.Bytes() {
+			t.Errorf("the clone counts as %d bytes, want %d", clone.OwnBytes(), m.Bytes())
+		}
+	}
+}

@@ -55,6 +55,8 @@ type Message struct {
 	shape uint16
 	// cloned says that rec keeps no other message in memory.
 	cloned bool
+	// alone says that rec has a segment to itself, so Clone need not copy it.
+	alone bool
 	// of the archive; nil for the zero Message
 	origin *Origin
 }
@@ -63,11 +65,12 @@ type Message struct {
 func (m Message) Bytes() int { return len(m.rec) }
 
 // Clone returns the message in memory of its own. One of the archive keeps a whole segment of it,
-// also when that has been evicted.
+// also when that has been evicted. A large message that is alone in its segment is not copied.
 func (m Message) Clone() Message {
-	if !m.cloned {
-		m.rec, m.cloned = bytes.Clone(m.rec), true
+	if !m.cloned && !m.alone {
+		m.rec = bytes.Clone(m.rec)
 	}
+	m.cloned = true
 	return m
 }
 

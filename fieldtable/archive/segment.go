@@ -97,7 +97,7 @@ func (s *segment) load(i uint32, m *Message) {
 	m.seq = s.base + uint64(i)
 	m.marks = packedMarks(binary.LittleEndian.Uint32(slot[slotMarks:]))
 	m.shape = binary.LittleEndian.Uint16(slot[slotShape:])
-	m.origin, m.cloned = s.origin, false
+	m.origin, m.cloned, m.alone = s.origin, false, len(m.rec)+slotBytes == cap(s.buf)
 }
 
 // packedMarks: the number of headers, and two flags above it.

@@ -228,3 +228,20 @@ func TestIndexSparesTheSegments(t *testing.T) {
 		}
 	}
 }
+
+func TestIndexDoesNotAllocatePerField(t *testing.T) {
+	const fields = 20_000
+	a := archive.New(archive.Config{MaxBytes: 64 << 20})
+	appendMessage(a.Writer(), &testMessage{table: encode.Table(func(e *encode.Encoder) {
+		for range fields {
+			e.Int32("n", 1)
+		}
+	})})
+	s, n := a.Snapshot(), 0.0
+	for g := range s.SegmentsBackward(0) {
+		n += testing.AllocsPerRun(3, func() { BuildIndex(s, g, nil, false) })
+	}
+	if n == 0 || n > fields/10 {
+		t.Errorf("%.0f allocations for %d fields", n, fields)
+	}
+}

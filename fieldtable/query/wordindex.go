@@ -41,8 +41,9 @@ type wordIndexer struct {
 	headers, body     wordset.Builder
 	damage, oddBodies oddList
 
-	zone int
-	text []byte
+	zone  int
+	text  []byte
+	value fieldtable.Value // a datum points to it, so a local one would be allocated for every field
 }
 
 // irregular marks the zones in which a header, or any property for "$", has a number that may equal an integer
@@ -108,15 +109,16 @@ func isPlainInteger(text []byte) bool {
 func (x *wordIndexer) addAll(s *Scratch, scan fieldtable.Scanner, header []byte) bool {
 	sound := true
 	for scan.Next() {
-		v, top := scan.Value(), header
+		x.value = scan.Value()
+		v, top := &x.value, header
 		if x.headers.Add(scan.Name(), x.zone); top == nil {
 			top = scan.Name()
 		}
-		if s.message.Redacted() && s.message.ValueRemoved(&v) {
+		if s.message.Redacted() && s.message.ValueRemoved(v) {
 			continue
 		}
 		var d datum
-		switch d.setValue(&v); {
+		switch d.setValue(v); {
 		case d.class == classText:
 			x.addText(top, d.bytes)
 			continue

@@ -55,7 +55,7 @@ func (w *text) elements(s *fieldtable.Scanner, level, end int) {
 		}
 		if inner, ok := s.Into(); ok {
 			w.dst = fmt.Appendf(w.dst, " (%s)\n", plural.Of(len(f.Value.Raw()), "byte"))
-			w.elements(&inner, level+1, f.End)
+			w.elements(new(inner), level+1, f.End)
 			continue
 		}
 		w.dst = append(w.dst, " = "...)

@@ -271,7 +271,7 @@ func (t *Tap) step() bool {
 		}
 	case takingHeader:
 		n := int(min(t.left, uint64(len(b))))
-		t.large = append(t.large, b[:n]...)
+		t.collect(b[:n])
 		t.cur.moved = true
 		t.take(n)
 		t.left -= uint64(n)
@@ -303,6 +303,20 @@ func (t *Tap) step() bool {
 		t.r = t.w
 	}
 	return true
+}
+
+// collect adds to a large content header. The buffer grows fourfold and ends at the declared size,
+// since append's small steps would leave five times the header as garbage, faster than it is
+// collected. It is never more than four times what has arrived, whatever size was declared.
+func (t *Tap) collect(b []byte) {
+	if need := uint64(len(t.large)) + uint64(len(b)); need > uint64(cap(t.large)) {
+		size := uint64(len(t.large)) + t.left
+		for size/4 >= need {
+			size /= 4
+		}
+		t.large = append(make([]byte, 0, size), t.large...)
+	}
+	t.large = append(t.large, b...)
 }
 
 // frame decides about the frame that begins with b.

@@ -382,6 +382,21 @@ func TestTapClaimsTakeNoMemory(t *testing.T) {
 	}
 }
 
+func TestTapLargeHeaderLeavesLittleGarbage(t *testing.T) {
+	header := AppendContentHeaderPayload(nil, 0, Property{Name: "headers", Raw: make([]byte, 8_000_000)})
+	stream := join(deliver(1, 1, "a"), AppendContentHeader(nil, 1, header))
+	tap := NewTap(&script{stream: stream, cuts: []int{16 << 10}}, TapConfig{Sink: discard{}})
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	if _, err := io.Copy(io.Discard, onlyReader{tap}); err != nil {
+		t.Fatal(err)
+	}
+	runtime.ReadMemStats(&after)
+	if got := after.TotalAlloc - before.TotalAlloc; got > uint64(len(header))*3/2 {
+		t.Errorf("%d bytes were allocated for a header of %d", got, len(header))
+	}
+}
+
 func TestTapKeepsLibraryAlive(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		near, far := net.Pipe()
