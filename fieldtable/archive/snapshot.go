@@ -170,7 +170,6 @@ func (g Segment) Keep(i int) Message {
 	seg, at := g.seg.around(g.index(i))
 	m := seg.message(at)
 	if seg.fetched {
-		m.cloned = g.n == 1 // a large message has a segment to itself, which is as good as a clone
 		m = m.Clone()
 	}
 	return m

@@ -109,3 +109,34 @@ func TestCloseKeepsSealedLogsOfADeletedFolder(t *testing.T) {
 		t.Errorf("after a restart the messages are %v", got)
 	}
 }
+
+func TestLargeMessageFromDiskIsNotCopiedAgain(t *testing.T) {
+	const size = 600 << 10
+	cfg := archive.Config{MaxBytes: 1 << 20, BodyLimit: size}
+	s, a, take := atWork(t, cfg)
+	for n := 1; n <= 3; n++ {
+		take(n, size)
+	}
+	a.Writer().Seal()
+	if err := errors.Join(s.pace(0), s.Close()); err != nil {
+		t.Fatal(err)
+	}
+	for _, whole := range []bool{false, true} {
+		s = open(t, s.Dir(), Config{})
+		a, _ = load(t, s, cfg)
+		fetched := 0
+		for g := range a.Snapshot().SegmentsBackward(0) {
+			if whole {
+				g = g.Here()
+			}
+			if read, kept := g.At(0), g.Keep(0); kept.OwnBytes() > 0 {
+				if fetched++; &read.Body()[0] != &kept.Body()[0] {
+					t.Errorf("message %d was copied (whole segment fetched: %t)", kept.Seq(), whole)
+				}
+			}
+		}
+		if err := s.Close(); err != nil || fetched == 0 {
+			t.Fatalf("%d messages came from disk: %v", fetched, err)
+		}
+	}
+}
