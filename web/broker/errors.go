@@ -104,6 +104,10 @@ func (c *Consumer) explain(p phase, err error, seen evidence) *Error {
 	if e, ok := errors.AsType[*Error](err); ok {
 		return e
 	}
+	// In the handshake, what a close means depends on the step: see handshake.refine.
+	if reply, ok := errors.AsType[*amqp.Error](err); seen.closed != nil && p != phaseHandshake && (!ok || !reply.Server) {
+		err = seen.closed
+	}
 	kind, msg := c.sentence(p, err, seen)
 	return &Error{Kind: kind, Msg: msg, Err: err, cause: causeOf(kind, seen.err)}
 }
@@ -124,6 +128,8 @@ func causeOf(kind source.ErrorKind, from error) cause {
 type evidence struct {
 	err   error  // of the first Read or Write that failed
 	begin []byte // the first octets that arrived
+	// closed is the broker's connection.close, if one has arrived.
+	closed *amqp.Error
 	// uncertified says that the broker asked for a client certificate, and there was none.
 	uncertified bool
 }

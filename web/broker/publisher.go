@@ -190,7 +190,7 @@ func (p *Publisher) Publish(ctx context.Context, messages iter.Seq[Publication],
 		return p.c.explain(phaseDeclare, err, raw.seen())
 	}
 	chClosed := ch.NotifyClose(make(chan *amqp.Error, 1))
-	if err := p.checkExchange(conn); err != nil {
+	if err := p.checkExchange(conn, raw); err != nil {
 		_ = conn.Close()
 		return err
 	}
@@ -231,17 +231,17 @@ func (p *Publisher) Publish(ctx context.Context, messages iter.Seq[Publication],
 
 // checkExchange asks on a channel of its own whether the exchange is there: publishing to one that
 // is not closes the channel only after the messages were sent.
-func (p *Publisher) checkExchange(conn *amqp.Connection) error {
+func (p *Publisher) checkExchange(conn *amqp.Connection, raw *watched) error {
 	if p.c.cfg.Exchange == "" {
 		return nil
 	}
 	ch, err := conn.Channel()
 	if err != nil {
-		return p.c.explain(phaseDeclare, err, evidence{})
+		return p.c.explain(phaseDeclare, err, raw.seen())
 	}
 	// The type is not compared in a passive declaration.
 	if err := ch.ExchangeDeclarePassive(p.c.cfg.Exchange, "direct", false, false, false, false, nil); err != nil {
-		return p.c.explain(phaseDeclare, err, evidence{})
+		return p.c.explain(phaseDeclare, err, raw.seen())
 	}
 	return ch.Close()
 }
@@ -289,7 +289,7 @@ func (p *Publisher) sendAll(
 		p.mu.Unlock()
 		frames = appendPublish(frames[:0], t.channel, p.c.cfg.Exchange, m, frameMax)
 		if err := t.send(frames); err != nil {
-			p.end(p.c.explain(phaseRun, err, evidence{err: err}))
+			p.end(p.c.explain(phaseRun, err, t.seen()))
 		}
 		if alone {
 			p.await(0)

@@ -165,9 +165,6 @@ type handshake struct {
 	done  bool   // nothing more is looked at
 }
 
-// methodClose is a connection.close: its code, and the method that caused it.
-type methodClose struct{ code, class, method uint16 }
-
 // Methods of class connection (spec 1.4).
 const (
 	classConnection = 10
@@ -262,12 +259,7 @@ func (h *handshake) look() error {
 		h.done = true
 	case methodClosing:
 		h.done = true
-		if len(args) > 2 && len(args) >= 7+int(args[2]) {
-			ids := args[3+int(args[2]):]
-			h.closed = methodClose{
-				binary.BigEndian.Uint16(args), binary.BigEndian.Uint16(ids), binary.BigEndian.Uint16(ids[2:]),
-			}
-		}
+		h.closed, _, _ = parseClose(args)
 	}
 	return nil
 }

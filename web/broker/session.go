@@ -2,6 +2,7 @@ package broker
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -56,6 +57,8 @@ type session struct {
 	blocked              chan amqp.Blocking
 	gone                 chan *Error   // the observer has found that there is no queue any more
 	yield                chan struct{} // another consumer waits for what peek holds
+	// chReason waits until ch is closed, and returns why; nil: this side closed it.
+	chReason func() *amqp.Error
 }
 
 // session connects and reads until ctx is done, which gives nil, or something fails.
@@ -143,8 +146,14 @@ func text(t amqp.Table, name string) string {
 	return v
 }
 
-// explain adds what the transport saw to an error of the library.
+// explain adds what the transport saw to an error of the library, which refuses a call on a closed
+// channel without saying why it was closed.
 func (s *session) explain(p phase, err error) *Error {
+	if errors.Is(err, amqp.ErrClosed) && s.ch != nil && s.ch.IsClosed() {
+		if reason := s.chReason(); reason != nil && reason.Server {
+			err = reason
+		}
+	}
 	return s.c.explain(p, err, s.transport.raw.seen())
 }
 
@@ -154,6 +163,8 @@ func (s *session) open() *Error {
 		return s.explain(phaseDeclare, err)
 	}
 	s.chClosed = s.ch.NotifyClose(make(chan *amqp.Error, 1))
+	reason := s.ch.NotifyClose(make(chan *amqp.Error, 1))
+	s.chReason = sync.OnceValue(func() *amqp.Error { return <-reason })
 	s.cancelled = s.ch.NotifyCancel(make(chan string, 1))
 	return nil
 }

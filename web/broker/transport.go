@@ -58,6 +58,7 @@ type watched struct {
 	err         error
 	heard       time.Time // when something was read last
 	begin       []byte    // the first octets that arrived, no more than say which protocol it is
+	closing     closeFinder
 }
 
 func (w *watched) note(err error) {
@@ -74,7 +75,7 @@ func (w *watched) note(err error) {
 func (w *watched) seen() evidence {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return evidence{w.err, w.begin, w.uncertified}
+	return evidence{w.err, w.begin, w.closing.reason, w.uncertified}
 }
 
 // beginning keeps the first octets of what arrives.
@@ -104,6 +105,7 @@ func (w *watched) Read(p []byte) (int, error) {
 	if n > 0 {
 		w.mu.Lock()
 		w.heard = time.Now()
+		w.closing.scan(p[:n])
 		w.mu.Unlock()
 	}
 	return n, err
