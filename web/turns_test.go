@@ -2,6 +2,7 @@ package web
 
 import (
 	"bytes"
+	"fmt"
 	"io"
 	"mime/multipart"
 	"net/http"
@@ -113,4 +114,36 @@ func TestUploadsArriveFirst(t *testing.T) {
 	if got := <-status; got != http.StatusSeeOther {
 		t.Errorf("status %d", got)
 	}
+}
+
+// With the budget full, eight new feeds of an address wait for it, and the next is refused at once.
+func TestConcurrentFeedsBeyondEightAreRefusedAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t, func(c *Config, _ *archiveConfig) { c.Budget = 16 << 20 })
+		hog := f.budget.Open(budget.Feed, "hog")
+		for hog.TryGrow(1 << 10) {
+		}
+		feed := func(n int) int { // each has a filter of its own, as feeds with the same one share their bytes
+			r := httptest.NewRequest(http.MethodGet, fmt.Sprintf("http://localhost/live?after=0&q=n%%3D%d", n), nil)
+			r.Header = http.Header{
+				"Origin": {"http://localhost"}, "Connection": {"Upgrade"}, "Upgrade": {"websocket"},
+				"Sec-Websocket-Version": {"13"}, "Sec-Websocket-Key": {"MDEyMzQ1Njc4OWFiY2RlZg=="},
+			}
+			return f.ask(from("192.0.2.66", r))
+		}
+		const waiting = 8
+		waited, begin := make(chan int, waiting), time.Now()
+		for n := range waiting {
+			go func() { waited <- feed(n) }()
+		}
+		synctest.Wait()
+		if status := feed(waiting); status != http.StatusServiceUnavailable || time.Since(begin) != 0 || len(waited) != 0 {
+			t.Errorf("the ninth: status %d after %v, and %d others have ended", status, time.Since(begin), len(waited))
+		}
+		for range waiting {
+			if status := <-waited; status != http.StatusServiceUnavailable || time.Since(begin) != budget.Wait {
+				t.Errorf("one that waited: status %d after %v", status, time.Since(begin))
+			}
+		}
+	})
 }
