@@ -14,7 +14,8 @@ import (
 )
 
 func closeArgs(text string) []byte {
-	return slices.Concat([]byte{0x01, 0x40, byte(len(text))}, []byte(text), []byte{0, 0, 0, 0}) // 320
+	head := []byte{0x01, 0x40, byte(len(text) & 0xff)} // reply code 320
+	return slices.Concat(head, []byte(text), []byte{0, 0, 0, 0})
 }
 
 func TestCloseFinder(t *testing.T) {
