@@ -147,8 +147,24 @@ function reloadSoon() {
 }
 if ("reload" in root.dataset) reloadSoon();
 
-on("click", ".range", () => import("./moment.js"));
+// These listen here, not in their modules, so that input is not lost while a module is loading.
+const moment = () => import("./moment.js");
+on("click", ".range", moment);
+on("click", "#moment", () => {
+  const now = new Date();
+  moment().then((module) => module.mark(now));
+});
+on("submit", "#save", (event, form) => {
+  event.preventDefault();
+  import("./views.js").then((module) => module.save(form));
+});
 const widths = () => import("./widths.js");
+on("keydown", ".rows thead a", (event, link) => {
+  const by = event.shiftKey && { ArrowLeft: -16, ArrowRight: 16 }[event.key];
+  if (!by) return;
+  event.preventDefault();
+  widths().then((module) => module.widen(link.closest("th"), by));
+});
 on("pointerover", ".rows thead", widths);
 if (remembered().widths) widths();
 addEventListener("load", () => import("./drop.js"));

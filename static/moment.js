@@ -1,5 +1,5 @@
 // A moment that was marked: what came since is a click away, on every page of the list. Loaded with the sheet of times.
-import { $, on, remember, remembered, tell } from "./dom.js";
+import { $, remember, remembered, tell } from "./dom.js";
 import { moment } from "./zone.js";
 
 function draw() {
@@ -14,9 +14,11 @@ function draw() {
   button.before(link);
 }
 
-on("click", "#moment", () => {
-  remember({ marked: new Date().toISOString() });
+/** @param {Date} time */
+export function mark(time) {
+  remember({ marked: time.toISOString() });
   draw();
   tell("This moment is marked");
-});
+}
+
 draw();

@@ -24,9 +24,10 @@ export function restorePane() {
   /** @param {string} name */
   const changed = (name) => now.has(name) && now.get(name) !== before?.get(name);
   const linked = document.querySelector(`.panetabs a[href="${CSS.escape(location.hash)}"]`)?.getAttribute("data-pane");
-  if (changed("body")) chosen = "body";
+  // A tab that was clicked while this module was loading has set the fragment.
+  if (linked && !before) chosen = linked;
+  else if (changed("body")) chosen = "body";
   else if (changed("tab") || changed("at")) chosen = "headers";
-  else if (linked && !before) chosen = linked;
   before = now;
   show(chosen);
 }

@@ -42,12 +42,12 @@ function draw() {
   }
 }
 
-function save(event) {
-  event.preventDefault();
-  const field = $("input", event.target);
+/** @param {HTMLFormElement} form */
+export function save(form) {
+  const field = $("input", form);
   const name = field.value.trim();
   if (!name) return;
-  const url = new URL(event.target.getAttribute("action"), location);
+  const url = new URL(form.getAttribute("action"), location);
   if (list.dataset.whole) {
     url.searchParams.delete("filter");
     url.searchParams.set("q", list.dataset.whole);
@@ -87,10 +87,7 @@ async function count() {
   link.append(badge, names);
 }
 
-if (list) {
-  draw();
-  $("#save").addEventListener("submit", save);
-}
+if (list) draw();
 if (link.dataset.watches) {
   count();
   setInterval(count, 10000);

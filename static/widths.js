@@ -1,6 +1,6 @@
 // The widths of the list's columns: pulled at the edge of a head, or with Shift and an arrow key on it, and kept for
 // every list. A double click gives a column its own width back.
-import { $$, on, remember, remembered } from "./dom.js";
+import { $$, remember, remembered } from "./dom.js";
 
 const heads = $$(".rows thead th:not(.marks)");
 const name = (head) => head.querySelector(".ch .mono")?.textContent || head.className.split(" ")[0];
@@ -30,10 +30,10 @@ for (const head of heads) {
   head.append(edge);
 }
 
-on("keydown", ".rows thead a", (event, link) => {
-  const by = event.shiftKey && { ArrowLeft: -16, ArrowRight: 16 }[event.key];
-  if (!by) return;
-  event.preventDefault();
-  const head = link.closest("th");
+/**
+ * @param {HTMLElement} head
+ * @param {number} by pixels; negative narrows the column
+ */
+export function widen(head, by) {
   set(head, head.offsetWidth + by);
-});
+}
