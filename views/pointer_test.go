@@ -376,7 +376,8 @@ func TestFocusFollowsVerbs(t *testing.T) {
 	b.waitAcross(`location.search === "?q=tenant" && document.activeElement.querySelector("bdi")?.textContent === "tenant"`)
 	b.do(chromedp.Navigate(server.URL + "/message"))
 	b.wait(`document.querySelector("#tree tr[tabindex='0']") !== null`)
-	b.do(chromedp.Click(`[data-pane="properties"]`), chromedp.Focus(".props tr[data-path='$content_type'] .verbs a"))
+	b.do(chromedp.Click(`[data-pane="properties"]`), chromedp.WaitVisible(".props"))
+	b.do(chromedp.Focus(".props tr[data-path='$content_type'] .verbs a"))
 	b.keys("f")
 	b.waitAcross(`location.search.startsWith("?q=%24content_type") && document.activeElement.closest("#rows") !== null`)
 }
