@@ -30,6 +30,24 @@ type Broker interface {
 	Close()
 }
 
+// Inspector is the optional part of a Broker with which an action checks its own work. Without it, queues
+// are not counted afterwards, and a restore can compare only addresses.
+type Inspector interface {
+	// Depth asks the queue itself, never statistics. It is cheap enough to be called between messages.
+	Depth(ctx context.Context, queue string) (Depth, error)
+	// Cluster returns the name of the broker's cluster, or "" if the broker tells none.
+	Cluster(ctx context.Context) (string, error)
+}
+
+// Depth is a queue's own count at one moment.
+type Depth struct {
+	// Counted is false if the queue is missing, did not answer, or may not be asked by this user.
+	Counted bool
+	// Gone is set only if the queue is known not to exist.
+	Gone             bool
+	Ready, Consumers int64
+}
+
 // Writer takes deliveries as an *archive.Writer does.
 type Writer interface {
 	Begin(d *wire.Delivery, received time.Time)
@@ -44,7 +62,7 @@ type Held interface {
 	Status() source.Status
 	// Ack removes deliveries from the queue.
 	Ack(tags []uint64) error
-	// Sync returns once the broker has received every acknowledgement so far.
+	// Sync returns once no acknowledgement so far can be undone by a lost connection.
 	Sync() error
 }
 
@@ -53,9 +71,20 @@ type Target struct {
 	// Missing is set only if the queue is known not to exist.
 	Missing bool
 	// Room and RoomBytes are how many messages and body bytes fit below its length limits. They are
-	// math.MaxInt64 without a limit, and if LimitKnown is false.
+	// math.MaxInt64 if no limit is known.
 	Room, RoomBytes int64
-	LimitKnown      bool
+	// LimitKnown is false if the queue may have a limit that could not be seen, such as a policy's.
+	LimitKnown bool
+	// UsageUnknown is set if the queue has a limit and it could not be learned how much of it is used. The
+	// room below that limit is then given as 0.
+	UsageUnknown bool
+	// Overflow is what the queue does at its limit: "drop-head", "reject-publish" or "reject-publish-dlx".
+	// It is empty if that is unknown.
+	Overflow string
+	// Depth is the count that Room and RoomBytes belong to.
+	Depth Depth
+	// These are set where they are known to apply. MessageTTL and QueueTTL stand for message-ttl and expires.
+	MessageTTL, QueueTTL, Exclusive, AutoDelete bool
 }
 
 // Route is how messages reach exactly one queue.
@@ -96,6 +125,8 @@ type Outcome struct {
 	// Fatal says that the broker closed the connection because of one message, so that another Send can
 	// go on with the rest.
 	Fatal bool
+	// ByTarget says that the message was nacked or returned, so that the next one would be, too.
+	ByTarget bool
 }
 
 var (
