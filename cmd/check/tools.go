@@ -74,7 +74,7 @@ func toolsStep(all bool) func(context.Context, io.Writer) error {
 		if err := installMissing(ctx, out, policyFile, testTools()); err != nil || !all {
 			return err
 		}
-		return errors.Join(installTree(ctx, out), installRabbitMQ42(ctx, out), installQpid(ctx, out))
+		return errors.Join(installRabbitMQ4(ctx, out), installNewest(ctx, out), installRabbitMQ42(ctx, out), installQpid(ctx, out))
 	}
 }
 

@@ -3,8 +3,8 @@
 // however that ends.
 //
 // It needs Debian's package rabbitmq-server, whose start script runs as the caller. On a Debian
-// that is older than 13, RabbitMQ 4 runs from a tree, and that needs root or a sudo without a
-// password.
+// that is older than 13, RabbitMQ 4 runs from a tree (a directory of unpacked Debian packages), as
+// the newest RabbitMQ always does. That needs root or a sudo without a password.
 package rabbittest
 
 import (
@@ -247,6 +247,7 @@ func (n *Node) start() error {
 	if err := n.await(deadline, n.Serves); err != nil {
 		return err
 	}
+	// RabbitMQ 4.3 can answer with status 500 just after its start, so every error is retried.
 	return n.await(deadline, func() error {
 		var overview struct {
 			Version string `json:"rabbitmq_version"`
@@ -261,15 +262,7 @@ func (n *Node) start() error {
 func (n *Node) Version() string { return n.version }
 
 // AtLeast reports whether the node's version is major.minor or a later one.
-func (n *Node) AtLeast(major, minor int) bool {
-	parts := strings.SplitN(n.version, ".", 3)
-	first, _ := strconv.Atoi(parts[0])
-	second := 0
-	if len(parts) > 1 {
-		second, _ = strconv.Atoi(parts[1])
-	}
-	return first > major || first == major && second >= minor
-}
+func (n *Node) AtLeast(major, minor int) bool { return atLeast(n.version, major, minor) }
 
 // await asks until ready is content.
 func (n *Node) await(deadline time.Time, ready func() error) error {

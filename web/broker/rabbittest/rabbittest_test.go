@@ -1,7 +1,9 @@
 package rabbittest
 
 import (
+	"cmp"
 	"net"
+	"os"
 	"strconv"
 	"strings"
 	"testing"
@@ -10,9 +12,10 @@ import (
 
 // Nodes of the installed RabbitMQ are started, killed and restarted by the tests of package broker.
 func TestNodeStartsKillsAndRestarts(t *testing.T) {
-	Require(t, Version4)
+	version := cmp.Or(Version(os.Getenv(BrokerEnv)), Version4)
+	Require(t, version)
 	began := time.Now()
-	n, err := Start(Options{Version: Version4})
+	n, err := Start(Options{Version: version})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -27,6 +27,9 @@ const (
 	Version4 Version = "rabbitmq-4"
 	// Version42 is conda-forge's build of CondaRelease, in CondaPrefix.
 	Version42 Version = "rabbitmq-4.2"
+	// VersionNewest is RabbitMQ 4.3 or later from Debian unstable, in NewestTree. Where that cannot
+	// run it is Version42, so a test of newer behavior asks Node.AtLeast.
+	VersionNewest Version = "rabbitmq-newest"
 )
 
 // Tree is the folder below the user's cache that holds a Debian 13 with RabbitMQ 4, on an older
@@ -36,21 +39,43 @@ func Tree() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return filepath.Join(cache, "headerglass", "debian13"), nil
+	return filepath.Join(cache, "headerglass", "rabbitmq-debian13"), nil
 }
 
 // InstalledMajor is the first number of the version of the RabbitMQ below root, a tree or /; 0
 // without one.
 func InstalledMajor(root string) int {
-	major := 0
-	folders, _ := filepath.Glob(filepath.Join(root, scripts, "../lib/rabbitmq_server-*"))
-	for _, folder := range folders {
-		_, version, _ := strings.Cut(filepath.Base(folder), "-")
-		first, _, _ := strings.Cut(version, ".")
-		n, _ := strconv.Atoi(first)
-		major = max(major, n)
-	}
+	major, _ := series(installedRelease(root))
 	return major
+}
+
+// installedRelease returns the version of the latest RabbitMQ below root, or "" if there is none.
+func installedRelease(root string) string {
+	latest := ""
+	dirs, _ := filepath.Glob(filepath.Join(root, scripts, "../lib/rabbitmq_server-*"))
+	for _, dir := range dirs {
+		_, release, _ := strings.Cut(filepath.Base(dir), "-")
+		major, minor := series(latest)
+		if atLeast(release, major, minor) {
+			latest = release
+		}
+	}
+	return latest
+}
+
+// series returns the first two numbers of a version such as 4.3.6. A missing number is 0.
+func series(release string) (major, minor int) {
+	first, rest, _ := strings.Cut(release, ".")
+	second, _, _ := strings.Cut(rest, ".")
+	major, _ = strconv.Atoi(first)
+	minor, _ = strconv.Atoi(second)
+	return major, minor
+}
+
+// atLeast reports whether release belongs to the series major.minor or a later one.
+func atLeast(release string, major, minor int) bool {
+	first, second := series(release)
+	return first > major || first == major && second >= minor
 }
 
 const (
@@ -74,6 +99,8 @@ func find(v Version) (installation, error) {
 	}
 	installed := InstalledMajor("/")
 	switch {
+	case v == VersionNewest:
+		return findNewest()
 	case v == Version42:
 		return findConda()
 	case v == Any && installed > 0:
