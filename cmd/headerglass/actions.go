@@ -99,7 +99,7 @@ func (f *actionFlags) act(ctx context.Context, std stdio, queue string, r action
 	if err := checkRisks(f.Accept); err != nil {
 		return err
 	}
-	if r.Journal, err = f.journalDir(); err != nil {
+	if r.Journal, err = f.journalDir(std.env); err != nil {
 		return err
 	}
 	outliveClosedPipe()

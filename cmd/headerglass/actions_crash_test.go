@@ -36,9 +36,11 @@ func (a *actingOn) killedMove(flags ...string) {
 }
 
 func TestNodeMoveLosesNothingWhenKilled(t *testing.T) {
+	t.Parallel()
 	const kills, n = 5, 1500 // few kills a round, since each costs a quorum queue's messages a delivery
 	for kind, args := range deadLetterQueueKinds() {
 		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
 			a := startActing(t, sharedNode.Node(t))
 			a.queue("dlq", args)
 			a.queue("target", args)
@@ -74,6 +76,7 @@ func (a *actingOn) reconnect(node *rabbittest.Node) {
 }
 
 func TestNodeMoveGoesOnAfterItsBrokerWhenKilled(t *testing.T) {
+	t.Parallel()
 	lazy := rabbittest.NewLazy(rabbittest.Options{})
 	t.Cleanup(lazy.Stop)
 	node := lazy.Node(t)
@@ -104,6 +107,7 @@ func TestNodeMoveGoesOnAfterItsBrokerWhenKilled(t *testing.T) {
 
 // A limit on the size of files fails writes as a full disk does.
 func TestNodeMoveOnAFullDisk(t *testing.T) {
+	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	a.queue("target", nil)
 	a.put("", "q", 0, 1000)

@@ -117,9 +117,14 @@ func (a *actingOn) deadLetters(n int, dlq amqp.Table) {
 }
 
 func TestNodeActions(t *testing.T) {
+	t.Parallel()
+	start := func(t *testing.T) *actingOn {
+		t.Parallel()
+		return startActing(t, sharedNode.Node(t))
+	}
 	for kind, dlq := range deadLetterQueueKinds() {
-		t.Run("redrive from a "+kind+" queue", func(t *testing.T) { redriveAndFailAgain(startActing(t, sharedNode.Node(t)), dlq) })
-		t.Run("delete from a "+kind+" queue", func(t *testing.T) { deleteAndRestore(startActing(t, sharedNode.Node(t)), dlq) })
+		t.Run("redrive from a "+kind+" queue", func(t *testing.T) { redriveAndFailAgain(start(t), dlq) })
+		t.Run("delete from a "+kind+" queue", func(t *testing.T) { deleteAndRestore(start(t), dlq) })
 	}
 	for name, test := range map[string]func(*actingOn){
 		"nothing happens unasked":         nothingHappensUnasked,
@@ -137,7 +142,7 @@ func TestNodeActions(t *testing.T) {
 		"held messages expire":            heldMessagesExpire,
 		"connections are cut":             connectionsAreCut,
 	} {
-		t.Run(name, func(t *testing.T) { test(startActing(t, sharedNode.Node(t))) })
+		t.Run(name, func(t *testing.T) { test(start(t)) })
 	}
 }
 
@@ -190,14 +195,12 @@ func deleteAndRestore(a *actingOn, args amqp.Table) {
 
 func nothingHappensUnasked(a *actingOn) {
 	a.deadLetters(3, nil)
-	for name, value := range map[string]string{"YES": "true", "ALL": "true", "TO": "q", "Q": "i = 1"} {
-		a.t.Setenv("HEADERGLASS_"+name, value)
-	}
+	env := environment{"HEADERGLASS_YES=true", "HEADERGLASS_ALL=true", "HEADERGLASS_TO=q", "HEADERGLASS_Q=i = 1"}
 	for flags, want := range map[string]int{
 		"--all": exitUsage, "--yes": exitUsage, "--yes --q=": exitUsage, "--yes --all --q=i": exitUsage, "--all --yes --dry-run": exitOK,
 		"--all --yes --to=dlq": exitUsage, "--all --yes --set=retries:int8=300": exitUsage, "--all --yes --set=retries=many": exitFailed,
 	} {
-		code, out, errs := runCLI(a.t, "", a.args("redrive", append(strings.Fields(flags), "--queue", "dlq")...)...)
+		code, out, errs := runCLIWith(a.t, env, "", a.args("redrive", append(strings.Fields(flags), "--queue", "dlq")...)...)
 		if code != want || strings.Contains(out, `queue "q"`) {
 			a.t.Errorf("%s: exit code %d: %s%s", flags, code, out, errs)
 		}
@@ -391,7 +394,8 @@ func connectionsAreCut(a *actingOn) {
 	code, said := a.during("10", func() {
 		// The command closes its second connection when it loses the first, so either call can find it gone.
 		a.node.Eval(a.t, `[catch rabbit_networking:close_connection(C, "cut") || C <- rabbit_networking:connections(),
-			Info <- [catch rabbit_networking:connection_info(C, [client_properties])],
+			Info <- [catch rabbit_networking:connection_info(C, [client_properties, vhost])],
+			is_list(Info), lists:member({vhost, <<"`+a.vhost+`">>}, Info),
 			string:find(io_lib:format("~p", [Info]), "headerglass move") =/= nomatch].`)
 	})
 	if code != exitFailed {

@@ -86,7 +86,7 @@ func (q *benchQueues) scan(tb testing.TB, queue string, n int) (first, all time.
 	out, done := &lineWriter{lines: make(chan string, 4)}, make(chan int)
 	args := []string{"--amqp", q.url, "--queue", queue, "--window", "all", "--listen", "127.0.0.1:0"}
 	start := time.Now()
-	go func() { done <- run(ctx, args, stdio{strings.NewReader(""), out, io.Discard}) }()
+	go func() { done <- run(ctx, args, stdio{strings.NewReader(""), out, io.Discard, nil}) }()
 	site := strings.TrimSpace(strings.TrimPrefix(<-out.lines, "headerglass:"))
 	for status := new(struct{ Stored int }); status.Stored < n; time.Sleep(20 * time.Millisecond) {
 		resp, err := http.Get(site + "api/status") // #nosec G107 -- the benchmark's own explorer

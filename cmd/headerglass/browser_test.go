@@ -56,7 +56,7 @@ func demoOfFive(t *testing.T, args ...string) string {
 	var log bytes.Buffer
 	done := make(chan int)
 	go func() {
-		done <- run(ctx, append([]string{"demo", "--listen", "127.0.0.1:0"}, args...), stdio{strings.NewReader(""), out, &log})
+		done <- run(ctx, append([]string{"demo", "--listen", "127.0.0.1:0"}, args...), stdio{strings.NewReader(""), out, &log, testEnv()})
 	}()
 	t.Cleanup(func() {
 		stop()

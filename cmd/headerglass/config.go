@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 
@@ -51,7 +50,7 @@ func (f configFile) wrong(why string) error {
 
 // BeforeResolve gives the flags of the command the values at the top of the file. Flags on the
 // command line and in the environment win, except that redact adds to them.
-func (f configFile) BeforeResolve(ctx *kong.Context, trace *kong.Path) error {
+func (f configFile) BeforeResolve(ctx *kong.Context, trace *kong.Path, env environment) error {
 	f, _ = ctx.FlagValue(trace.Flag).(configFile)
 	c, err := f.read()
 	if err != nil {
@@ -70,10 +69,8 @@ func (f configFile) BeforeResolve(ctx *kong.Context, trace *kong.Path) error {
 		if flag.Name == redactKey {
 			return nil, nil // added below, not overridden
 		}
-		for _, name := range flag.Envs {
-			if os.Getenv(name) != "" {
-				return nil, nil
-			}
+		if _, value := env.ofFlag(flag); value != "" {
+			return nil, nil
 		}
 		value, ok := c.top[flag.Name]
 		if !ok {
@@ -125,7 +122,9 @@ func (f configFile) known(where string, table map[string]any, names []string) er
 
 // readings are the sources of the file. What the top of the file says of sources holds for each,
 // and so do the flags of the command line, which win. complete is called with the flags of each table.
-func (f configFile) readings(kctx *kong.Context, complete func(*sourceFlags)) (list []supervisor.Spec, err error) {
+func (f configFile) readings(
+	kctx *kong.Context, env environment, complete func(*sourceFlags),
+) (list []supervisor.Spec, err error) {
 	c, err := f.read()
 	if err != nil {
 		return nil, err
@@ -136,7 +135,7 @@ func (f configFile) readings(kctx *kong.Context, complete func(*sourceFlags)) (l
 		if name != "" {
 			where = fmt.Sprintf("source %q: ", name)
 		}
-		some, err := f.reading(where, name, table, c.top, kctx, complete)
+		some, err := f.reading(where, name, table, c.top, kctx, env, complete)
 		if err != nil {
 			return nil, err
 		}
@@ -146,10 +145,10 @@ func (f configFile) readings(kctx *kong.Context, complete func(*sourceFlags)) (l
 }
 
 func (f configFile) reading(
-	where, name string, table, top map[string]any, kctx *kong.Context, complete func(*sourceFlags),
+	where, name string, table, top map[string]any, kctx *kong.Context, env environment, complete func(*sourceFlags),
 ) ([]supervisor.Spec, error) {
 	var flags struct{ sourceFlags }
-	parser, err := newParser(&flags, kong.DefaultEnvars(envPrefix))
+	parser, err := newParser(&flags, env)
 	if err != nil {
 		return nil, err
 	}

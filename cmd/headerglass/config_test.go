@@ -8,15 +8,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/alecthomas/kong"
-
 	"github.com/headerglass/headerglass/web/sources"
 	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 // parseServe parses a command line and returns the sources that it names, each in a few words.
-func parseServe(args ...string) (c cli, list []string, err error) {
-	parser, err := newParser(&c, kong.DefaultEnvars(envPrefix))
+func parseServe(env environment, args ...string) (c cli, list []string, err error) {
+	parser, err := newParser(&c, env)
 	if err != nil {
 		return c, nil, err
 	}
@@ -24,7 +22,7 @@ func parseServe(args ...string) (c cli, list []string, err error) {
 	if err != nil {
 		return c, nil, err
 	}
-	all, err := c.Serve.all(kctx, func(*sourceFlags) {})
+	all, err := c.Serve.all(kctx, env, func(*sourceFlags) {})
 	if err == nil {
 		sup := supervisor.New(supervisor.Config{Memory: 1 << 30})
 		defer sup.Close()
@@ -51,6 +49,7 @@ func writeConfig(t *testing.T, text string) string {
 // What stands at the top of the file holds for every source, what stands in its table for that one,
 // and flags win over both.
 func TestConfig(t *testing.T) {
+	t.Parallel()
 	name := writeConfig(t, `
 amqp = "amqp://a"
 window = 50
@@ -84,7 +83,7 @@ binding = ["#"]
 			"audit: copy audit of amqp://a window 50; q: peek q of amqp://a window 50"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			c, list, err := parseServe(append([]string{"--config", name}, tt.args...)...)
+			c, list, err := parseServe(nil, append([]string{"--config", name}, tt.args...)...)
 			if got := strings.Join(list, "; "); err != nil || got != tt.want {
 				t.Errorf("%s, %v, want %s", got, err, tt.want)
 			}
@@ -97,6 +96,7 @@ binding = ["#"]
 
 // What a file says wrongly is told in a sentence.
 func TestWrongConfig(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct{ name, text, want string }{
 		{"an unknown key", "memori = '1MiB'", `unknown key "memori"; did you mean "memory"?`},
 		{"an unknown key of a source", "[[source]]\nqueu = 'q'", `source 1: unknown key "queu"; did you mean "queue"?`},
@@ -111,7 +111,7 @@ func TestWrongConfig(t *testing.T) {
 		{"a source that is not a table", "source = 'q'", "put [[source]]"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			if _, _, err := parseServe("--config", writeConfig(t, tt.text)); err == nil ||
+			if _, _, err := parseServe(nil, "--config", writeConfig(t, tt.text)); err == nil ||
 				!strings.Contains(err.Error(), tt.want) {
 				t.Errorf("%v, want %s", err, tt.want)
 			}

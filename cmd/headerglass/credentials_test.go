@@ -38,6 +38,7 @@ func (a *actingOn) user(name, password, tags string, access bool) string {
 }
 
 func TestNodeRotatedCredentialsAreRead(t *testing.T) {
+	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	a.put("", "q", 0, 1)
 	file := writeFile(t, filepath.Join(t.TempDir(), "amqp"), a.user("-first", "first-password", "management", true))
@@ -53,6 +54,7 @@ func TestNodeRotatedCredentialsAreRead(t *testing.T) {
 }
 
 func TestNodeManagementRefusalsAreToldApart(t *testing.T) {
+	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	right := a.user("-ann", "password", "management", true)
 	for want, address := range map[string]string{
@@ -70,6 +72,7 @@ func TestNodeManagementRefusalsAreToldApart(t *testing.T) {
 }
 
 func TestNodeManagementUsesTheTLSFiles(t *testing.T) {
+	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	dir, ca := t.TempDir(), a.node.CA
 	serverCert, serverKey, err := ca.Issue(dir, "api", "api", "127.0.0.1")
@@ -112,6 +115,7 @@ func TestNodeManagementUsesTheTLSFiles(t *testing.T) {
 
 // RabbitMQ's own plugin checks tokens that expire within seconds.
 func TestNodeOAuthTokensAreRenewed(t *testing.T) {
+	t.Parallel()
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	noError(t, err)
 	public, err := x509.MarshalPKIXPublicKey(&key.PublicKey)

@@ -18,8 +18,14 @@ import (
 // runCLI runs the command line with input as standard input.
 func runCLI(t *testing.T, input string, args ...string) (code int, stdout, stderr string) {
 	t.Helper()
+	return runCLIWith(t, nil, input, args...)
+}
+
+// runCLIWith is runCLI with environment variables.
+func runCLIWith(t *testing.T, env environment, input string, args ...string) (code int, stdout, stderr string) {
+	t.Helper()
 	var out, errs bytes.Buffer
-	code = run(t.Context(), args, stdio{strings.NewReader(input), &out, &errs})
+	code = run(t.Context(), args, stdio{strings.NewReader(input), &out, &errs, testEnv(env...)})
 	return code, out.String(), errs.String()
 }
 
@@ -36,6 +42,7 @@ type vector struct {
 }
 
 func TestDecodeVectors(t *testing.T) {
+	t.Parallel()
 	raw, err := os.ReadFile(filepath.Join("..", "..", "fieldtable", "testdata", "fieldtable.json"))
 	if err != nil {
 		t.Fatal(err)
@@ -54,7 +61,7 @@ func TestDecodeVectors(t *testing.T) {
 			t.Run(v.Name+"/"+dialect, func(t *testing.T) {
 				var stdout, stderr strings.Builder
 				cmd := decodeCmd{Dialect: dialect, Format: "json", Input: "hex", File: "-"}
-				err := cmd.Run(stdio{strings.NewReader(v.Hex), &stdout, &stderr})
+				err := cmd.Run(stdio{strings.NewReader(v.Hex), &stdout, &stderr, testEnv()})
 				out := stdout.String()
 				var got map[string]any
 				dec := json.NewDecoder(strings.NewReader(out))
@@ -186,6 +193,7 @@ func firstError(v any) any {
 const acmeHex = "00000010" + "0674656e616e74" + "53" + "00000004" + "61636d65"
 
 func TestDecodeInput(t *testing.T) {
+	t.Parallel()
 	binary, err := hex.DecodeString(acmeHex)
 	if err != nil {
 		t.Fatal(err)
@@ -232,6 +240,7 @@ func TestDecodeInput(t *testing.T) {
 // The damage is in the output, and what else would read the table is offered on standard error
 // without being used.
 func TestDecodeOffersOtherDialects(t *testing.T) {
+	t.Parallel()
 	const spec = "00000009016b730568656c6c6f" // k = the short string "hello", as the specification writes it
 	code, out, errs := runCLI(t, spec, "decode", "--dialect", "rabbitmq", "--format", "json")
 	if code != exitFailed || !strings.Contains(out, `"reason":"name_truncated"`) {
@@ -249,6 +258,7 @@ func TestDecodeOffersOtherDialects(t *testing.T) {
 // Nothing of a table reaches a terminal as it is that it would obey: the name U+202E, the value
 // U+009B 1m.
 func TestDecodeIsSafeToPrint(t *testing.T) {
+	t.Parallel()
 	const encoded = "0000000d03e280ae5300000004c29b316d"
 	for format, want := range map[string]string{
 		"json": `"key":"\u202e","tag":"S","type":"longstr","value":"\u009b1m"`,
@@ -267,8 +277,9 @@ func (fullDisk) Write([]byte) (int, error) { return 0, syscall.ENOSPC }
 
 // What could not be written is not taken for damage.
 func TestDecodeThatCannotWrite(t *testing.T) {
+	t.Parallel()
 	var errs bytes.Buffer
-	code := run(t.Context(), []string{"decode"}, stdio{strings.NewReader(acmeHex), fullDisk{}, &errs})
+	code := run(t.Context(), []string{"decode"}, stdio{strings.NewReader(acmeHex), fullDisk{}, &errs, testEnv()})
 	if code != exitOutput || !strings.Contains(errs.String(), "could not be written: no space left") {
 		t.Errorf("exit code %d, %s", code, errs.String())
 	}

@@ -17,6 +17,7 @@ import (
 // TestAutoDialectReachesListWatchAndLake: Qpid Broker-J's timestamps are milliseconds. Read as
 // seconds, this one would be in the year 58,000.
 func TestAutoDialectReachesListWatchAndLake(t *testing.T) {
+	t.Parallel()
 	const filter = "sent < '2027-01-01'"
 	broker, err := demoserver.Listen("127.0.0.1:0", demoserver.Config{Product: source.BrokerJ, AnyArgument: true})
 	if err != nil {

@@ -3,7 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
-	"os"
+	"iter"
 	"runtime"
 	"slices"
 	"strings"
@@ -13,9 +13,36 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/nearest"
 )
 
+// environment is a list of NAME=VALUE entries, as from [os.Environ]. Commands read it instead of the
+// process environment, so that tests with different variables can run in parallel. A variable that is
+// empty counts as unset, because container files often leave variables empty.
+type environment []string
+
+// all yields the names and values of the variables that are set.
+func (e environment) all() iter.Seq2[string, string] {
+	return func(yield func(name, value string) bool) {
+		for _, entry := range e {
+			name, value, _ := strings.Cut(entry, "=")
+			if value != "" && !yield(name, value) {
+				return
+			}
+		}
+	}
+}
+
+// get returns the value of a variable, or "" if it is not set. Windows ignores the case of names.
+func (e environment) get(name string) string {
+	for candidate, value := range e.all() {
+		if candidate == name || runtime.GOOS == "windows" && strings.EqualFold(candidate, name) {
+			return value
+		}
+	}
+	return ""
+}
+
 // warnOfMisspeltEnv warns of HEADERGLASS_* variables that set no flag but are close to one that
 // does. Others are left alone: Kubernetes, for one, adds HEADERGLASS_PORT for a service.
-func warnOfMisspeltEnv(w io.Writer, app *kong.Application) {
+func warnOfMisspeltEnv(w io.Writer, app *kong.Application, env environment) {
 	const prefix = envPrefix + "_"
 	var known []string
 	eachFlag(app.Node, func(f *kong.Flag) {
@@ -23,8 +50,7 @@ func warnOfMisspeltEnv(w io.Writer, app *kong.Application) {
 			known = append(known, strings.TrimPrefix(name, prefix))
 		}
 	})
-	for _, e := range os.Environ() {
-		name, _, _ := strings.Cut(e, "=")
+	for name := range env.all() {
 		rest, ours := strings.CutPrefix(strings.ToUpper(name), prefix)
 		exact := name == prefix+rest || runtime.GOOS == "windows" // where case does not matter
 		if !ours || exact && slices.Contains(known, rest) {

@@ -12,12 +12,13 @@ import (
 func exporting(t *testing.T, args ...string) (code int, said string) {
 	t.Helper()
 	var out bytes.Buffer
-	code = run(t.Context(), append([]string{"export"}, args...), stdio{strings.NewReader(""), &out, &out})
+	code = run(t.Context(), append([]string{"export"}, args...), stdio{strings.NewReader(""), &out, &out, testEnv()})
 	return code, out.String()
 }
 
 // Messages go from form to form and are the same in the end.
 func TestExport(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	file := func(name string) string { return filepath.Join(dir, name) }
 	lines := exportedLine("a") + exportedLine("b") + exportedLine("c")
@@ -60,6 +61,7 @@ func TestExport(t *testing.T) {
 }
 
 func TestExportRefuses(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	source, there, broken := filepath.Join(dir, "a.jsonl"), filepath.Join(dir, "there.zip"), filepath.Join(dir, "b.jsonl")
 	for name, text := range map[string]string{source: exportedLine("a"), there: "mine", broken: exportedLine("a") + "{"} {

@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -113,7 +112,7 @@ func help(options kong.HelpOptions, ctx *kong.Context) error {
 }
 
 // configuredByEnv reports whether the environment says what serve should read.
-func configuredByEnv() bool {
+func configuredByEnv(env environment) bool {
 	return slices.ContainsFunc([]string{"QUEUE", "STREAM", "SUPER_STREAM", "EXCHANGE", "CONFIG", "PICK"},
-		func(name string) bool { return os.Getenv(envPrefix+"_"+name) != "" })
+		func(name string) bool { return env.get(envPrefix+"_"+name) != "" })
 }

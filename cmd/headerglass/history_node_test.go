@@ -22,13 +22,14 @@ import (
 // TestNodeHistory starts explorers with different flags on one history directory, and counts the
 // messages in the history and in the queue afterwards.
 func TestNodeHistory(t *testing.T) {
+	t.Parallel()
 	node := sharedNode.Node(t)
-	t.Run("a pattern in two virtual hosts", func(t *testing.T) { patternInTwoVHosts(t, node) })
-	t.Run("names outside ASCII", func(t *testing.T) { namesOutsideASCII(t, node) })
-	t.Run("a directory reused", func(t *testing.T) { directoryReused(t, node) })
-	t.Run("a peek after a drain", func(t *testing.T) { peekAfterDrain(t, node) })
-	t.Run("the age of the tail", func(t *testing.T) { tailExpires(t, node) })
-	t.Run("redaction over an older history", func(t *testing.T) { redactOlderHistory(t, node) })
+	t.Run("a pattern in two virtual hosts", func(t *testing.T) { t.Parallel(); patternInTwoVHosts(t, node) })
+	t.Run("names outside ASCII", func(t *testing.T) { t.Parallel(); namesOutsideASCII(t, node) })
+	t.Run("a directory reused", func(t *testing.T) { t.Parallel(); directoryReused(t, node) })
+	t.Run("a peek after a drain", func(t *testing.T) { t.Parallel(); peekAfterDrain(t, node) })
+	t.Run("the age of the tail", func(t *testing.T) { t.Parallel(); tailExpires(t, node) })
+	t.Run("redaction over an older history", func(t *testing.T) { t.Parallel(); redactOlderHistory(t, node) })
 }
 
 // secondVHost gives a test another name, from which rabbittest names another virtual host.

@@ -19,6 +19,7 @@ import (
 // TestHistory: what a drain has taken is shown again after kill -9, and two explorers do not share
 // a history.
 func TestHistory(t *testing.T) {
+	t.Parallel()
 	broker, err := demoserver.Listen("127.0.0.1:0", demoserver.Config{})
 	if err != nil {
 		t.Fatal(err)
@@ -102,6 +103,7 @@ func TestHistory(t *testing.T) {
 // TestHistoryHasNoSeam: what left memory is listed, linked to, exported and found as before, and a
 // second program replays the folder meanwhile.
 func TestHistoryHasNoSeam(t *testing.T) {
+	t.Parallel()
 	const n = 2000
 	dir := filepath.Join(t.TempDir(), "history")
 	site := demo(t, "--rate", "0", "--messages", fmt.Sprint(n), "--memory", "1MiB", "--history", dir, "--body-limit", "100B")

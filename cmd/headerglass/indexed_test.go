@@ -56,6 +56,7 @@ func indexedOrders(t *testing.T, n int) string {
 
 // A short id may be a part of longer words, so the scan goes on, but what the index finds is shown at once.
 func TestAHistoryThatLostMessagesGivesAnIncompleteAnswer(t *testing.T) {
+	t.Parallel()
 	dir := indexedOrders(t, 100_000)
 	files, err := filepath.Glob(filepath.Join(dir, "*.seg"))
 	if err != nil || len(files) < 3 {
@@ -71,6 +72,7 @@ func TestAHistoryThatLostMessagesGivesAnIncompleteAnswer(t *testing.T) {
 }
 
 func TestWholeWordsComeBeforeTheScanEnds(t *testing.T) {
+	t.Parallel()
 	c := startChild(t, nil, "replay", indexedOrders(t, 100_000), "--listen", "127.0.0.1:0")
 	get := func(path string) string {
 		resp, err := http.Get(c.site + path + url.QueryEscape("anywhere('ORD-000077')"))

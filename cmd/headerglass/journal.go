@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"runtime"
 	"strconv"
@@ -19,29 +18,31 @@ type journalFlag struct {
 	Journal string `placeholder:"DIR" help:"Directory that keeps the originals of all actions (by default headerglass/journal in the user's state directory)."`
 }
 
-func (f journalFlag) journalDir() (string, error) {
+func (f journalFlag) journalDir(env environment) (string, error) {
 	if f.Journal != "" {
 		return f.Journal, nil
 	}
-	state, err := stateDir()
-	if err != nil {
+	state := stateDir(env)
+	if state == "" {
 		return "", usageError{"there is no home directory for the journal: name one with --journal DIR"}
 	}
 	return filepath.Join(state, "headerglass", "journal"), nil
 }
 
-func stateDir() (string, error) {
-	if dir := os.Getenv("XDG_STATE_HOME"); filepath.IsAbs(dir) {
-		return dir, nil
+// stateDir returns the user's state directory, or "" if env names none.
+func stateDir(env environment) string {
+	home := env.get("HOME")
+	switch xdg := env.get("XDG_STATE_HOME"); {
+	case filepath.IsAbs(xdg):
+		return xdg
+	case runtime.GOOS == "windows":
+		return env.get("LocalAppData") // which nothing clears and which does not roam
+	case home == "":
+		return ""
+	case runtime.GOOS == "darwin":
+		return filepath.Join(home, "Library", "Application Support")
 	}
-	switch runtime.GOOS {
-	case "windows":
-		return os.UserCacheDir() // LocalAppData, which nothing clears and which does not roam
-	case "darwin":
-		return os.UserConfigDir()
-	}
-	home, err := os.UserHomeDir()
-	return filepath.Join(home, ".local", "state"), err
+	return filepath.Join(home, ".local", "state")
 }
 
 type journalCmd struct {
@@ -51,7 +52,7 @@ type journalCmd struct {
 
 // Run lists the actions, or describes one.
 func (c *journalCmd) Run(std stdio) error {
-	dir, err := c.journalDir()
+	dir, err := c.journalDir(std.env)
 	if err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 // What an explorer shows is in its lake once it has ended, each source in a folder of its own, and
 // another one reads it from there.
 func TestLake(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	first, second := filepath.Join(dir, "first.jsonl"), filepath.Join(dir, "second.jsonl")
 	for name, text := range map[string]string{first: exportedLine("a") + exportedLine("b"), second: exportedLine("c")} {

@@ -92,10 +92,11 @@ const (
 	aboutEnv = "Every flag can also be set in the environment: " + envPrefix + "_QUEUE is --queue."
 )
 
-// stdio is what a command reads and writes, so that a test can stand in for a terminal.
+// stdio is a command's standard streams and environment, so that a test can supply its own.
 type stdio struct {
 	in       io.Reader
 	out, err io.Writer
+	env      environment
 }
 
 // usageError is a wrong flag or input that is not what it was said to be: exit code 2.
@@ -110,7 +111,7 @@ func (c exitCode) Error() string { return fmt.Sprintf("exit code %d", int(c)) }
 
 func main() {
 	ctx, stop := untilSignal()
-	code := run(ctx, os.Args[1:], stdio{os.Stdin, os.Stdout, os.Stderr})
+	code := run(ctx, os.Args[1:], stdio{os.Stdin, os.Stdout, os.Stderr, os.Environ()})
 	stop()
 	os.Exit(code)
 }
@@ -128,18 +129,16 @@ func untilSignal() (context.Context, context.CancelFunc) {
 
 // run is main without the process: it parses args, runs the command and returns the exit code.
 func run(ctx context.Context, args []string, std stdio) int {
-	dropEmptyEnv()
-	secrets := newScrubber(std.err, args)
+	secrets := newScrubber(std.err, args, std.env)
 	std.err = secrets
-	if err := onlyText(args); err != nil {
+	if err := onlyText(args, std.env); err != nil {
 		fmt.Fprintln(std.err, "headerglass:", seen(err))
 		return exitUsage
 	}
 	var c cli
 	helped := false
-	parser, err := newParser(&c,
+	parser, err := newParser(&c, std.env,
 		kong.Description(about),
-		kong.DefaultEnvars(envPrefix),
 		kong.Writers(std.out, std.err),
 		kong.Exit(func(int) { helped = true }),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
@@ -150,11 +149,11 @@ func run(ctx context.Context, args []string, std stdio) int {
 		fmt.Fprintln(std.err, "headerglass:", seen(err))
 		return exitUsage
 	}
-	if complete(parser) {
+	if complete(parser, std.env) {
 		return exitOK
 	}
-	warnOfMisspeltEnv(std.err, parser.Model)
-	if len(args) == 0 && !configuredByEnv() {
+	warnOfMisspeltEnv(std.err, parser.Model, std.env)
+	if len(args) == 0 && !configuredByEnv(std.env) {
 		_ = printUsage(parser)
 		return exitUsage
 	}
@@ -201,8 +200,9 @@ func seen(err error) string {
 	return b.String()
 }
 
-// newParser returns a parser of the commands and flags of c, a pointer to a struct.
-func newParser(c any, options ...kong.Option) (*kong.Kong, error) {
+// newParser returns a parser of the commands and flags of c, a pointer to a struct. Flags that are not
+// on the command line take their values from env.
+func newParser(c any, env environment, options ...kong.Option) (*kong.Kong, error) {
 	var dialects []string
 	for _, d := range fieldtable.Dialects() {
 		dialects = append(dialects, d.Name())
@@ -224,13 +224,19 @@ func newParser(c any, options ...kong.Option) (*kong.Kong, error) {
 		"history_size":         byteSize(history.DefaultMaxBytes).String(),
 		"history_age":          fmt.Sprint(history.DefaultMaxAge.Hours()/24, "d"),
 	}
-	return kong.New(c, append(options, kong.Name("headerglass"), vars,
+	parser, err := kong.New(c, append(options, kong.Name("headerglass"), vars,
+		kong.DefaultEnvars(envPrefix), kong.Bind(env), kong.WithBeforeResolve(setFlagsFromEnv),
 		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(decodeDuration)))...)
+	if err != nil {
+		return nil, err
+	}
+	ignoreProcessEnv(parser)
+	return parser, nil
 }
 
 // onlyText refuses arguments and variables that are not UTF-8: taken as text they would name
 // something else, such as another queue. It does not quote them.
-func onlyText(args []string) error {
+func onlyText(args []string, env environment) error {
 	for i, arg := range args {
 		if !utf8.ValidString(arg) {
 			name, _, found := strings.Cut(arg, "=")
@@ -240,20 +246,10 @@ func onlyText(args []string) error {
 			return fmt.Errorf("%s is not UTF-8", name)
 		}
 	}
-	for _, e := range os.Environ() {
-		if name, value, _ := strings.Cut(e, "="); strings.HasPrefix(name, envPrefix+"_") && !utf8.ValidString(value) {
+	for name, value := range env.all() {
+		if strings.HasPrefix(name, envPrefix+"_") && !utf8.ValidString(value) {
 			return fmt.Errorf("%s in the environment is not UTF-8", name)
 		}
 	}
 	return nil
-}
-
-// dropEmptyEnv unsets variables that are set but empty, as files for containers leave them: they
-// give no flag a value.
-func dropEmptyEnv() {
-	for _, e := range os.Environ() {
-		if name, value, _ := strings.Cut(e, "="); value == "" && strings.HasPrefix(name, envPrefix+"_") {
-			_ = os.Unsetenv(name)
-		}
-	}
 }

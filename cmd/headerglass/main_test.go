@@ -11,6 +11,7 @@ import (
 )
 
 func TestUsageErrors(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		name string
 		args []string
@@ -95,6 +96,7 @@ func TestUsageErrors(t *testing.T) {
 
 // The port of the demo is often taken already: the message says what to do about it.
 func TestAddressInUse(t *testing.T) {
+	t.Parallel()
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -107,9 +109,9 @@ func TestAddressInUse(t *testing.T) {
 }
 
 func TestHelpNamesFlagsAndHidesSecrets(t *testing.T) {
-	t.Setenv("HEADERGLASS_AMQP", "amqp://u:hunter2@h/")
-	t.Setenv("HEADERGLASS_AMQP_PASSWORD", "hunter2")
-	code, out, errs := runCLI(t, "", "serve", "--help")
+	t.Parallel()
+	env := environment{"HEADERGLASS_AMQP=amqp://u:hunter2@h/", "HEADERGLASS_AMQP_PASSWORD=hunter2"}
+	code, out, errs := runCLIWith(t, env, "", "serve", "--help")
 	if code != exitOK {
 		t.Errorf("exit code %d: %s", code, errs)
 	}
@@ -126,6 +128,7 @@ func TestHelpNamesFlagsAndHidesSecrets(t *testing.T) {
 // The help is wrapped by go/doc, which turns two quotes into a typographic one. A list of values
 // that may be empty begins with a comma.
 func TestHelpIsAsWritten(t *testing.T) {
+	t.Parallel()
 	for _, command := range []string{"serve", "demo", "replay", "relay", "export", "publish", "decode", "version", "completion"} {
 		code, out, errs := runCLI(t, "", command, "--help")
 		if code != exitOK || strings.ContainsAny(out, "\u201c\u201d") || strings.Contains(out, " ,") {
@@ -136,23 +139,26 @@ func TestHelpIsAsWritten(t *testing.T) {
 
 // An empty variable, as container files leave it, is as if it were not set.
 func TestEmptyEnvironment(t *testing.T) {
+	t.Parallel()
+	var env environment
 	for _, name := range []string{"DIALECT", "REDACT", "FORMAT", "INPUT", "MEMORY", "EXPORT_LIMIT", "NO_EXPORTS", "AUTH_FILE", "ALLOW_HOST", "LOG_LEVEL", "QUERY_BUDGET"} {
-		t.Setenv("HEADERGLASS_"+name, "")
+		env = append(env, "HEADERGLASS_"+name+"=")
 	}
-	if code, out, errs := runCLI(t, acmeHex, "decode"); code != exitOK || !strings.HasPrefix(out, "dialect lenient,") {
+	if code, out, errs := runCLIWith(t, env, acmeHex, "decode"); code != exitOK || !strings.HasPrefix(out, "dialect lenient,") {
 		t.Errorf("exit code %d: %s%s", code, out, errs)
 	}
-	if code, _, errs := runCLI(t, "", "demo", "--rate=-1"); code != exitUsage || !strings.Contains(errs, "--rate") {
+	if code, _, errs := runCLIWith(t, env, "", "demo", "--rate=-1"); code != exitUsage || !strings.Contains(errs, "--rate") {
 		t.Errorf("exit code %d: %s", code, errs)
 	}
-	t.Setenv("HEADERGLASS_REDACT", ",") // not empty, and names nothing
-	if code, _, errs := runCLI(t, "", "demo", "--rate=-1"); code != exitUsage ||
+	env = append(env, "HEADERGLASS_REDACT=,") // not empty, and names nothing
+	if code, _, errs := runCLIWith(t, env, "", "demo", "--rate=-1"); code != exitUsage ||
 		!strings.Contains(errs, "HEADERGLASS_REDACT") {
 		t.Errorf("exit code %d: %s", code, errs)
 	}
 }
 
 func TestSecret(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "password")
 	if err := os.WriteFile(file, []byte("p@ss word\r\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -180,6 +186,7 @@ func TestSecret(t *testing.T) {
 }
 
 func TestByteSize(t *testing.T) {
+	t.Parallel()
 	for text, want := range map[string]byteSize{
 		"256MiB":  256 << 20,
 		"64kB":    64_000,
@@ -194,6 +201,7 @@ func TestByteSize(t *testing.T) {
 }
 
 func TestVersion(t *testing.T) {
+	t.Parallel()
 	code, out, _ := runCLI(t, "", "version")
 	if code != exitOK || !strings.HasPrefix(out, "headerglass ") ||
 		!strings.Contains(out, runtime.Version()+" "+runtime.GOOS+"/"+runtime.GOARCH) {

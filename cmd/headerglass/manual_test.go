@@ -53,7 +53,7 @@ func code(s string) string { return "`" + strings.ReplaceAll(s, "|", `\|`) + "`"
 
 // commandTables lists each command with its flags. A flag that serve has too is only named.
 func commandTables(t *testing.T) string {
-	parser, err := newParser(&cli{})
+	parser, err := newParser(&cli{}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,6 +122,7 @@ func TestManual_GeneratedTablesAreCurrent(t *testing.T) {
 }
 
 func TestManual_LinksLeadSomewhere(t *testing.T) {
+	t.Parallel()
 	links := 0
 	for _, path := range documents() {
 		prose := regexp.MustCompile("(?s)```.*?```").ReplaceAllString(read(t, path), "")
@@ -152,6 +153,7 @@ func TestManual_LinksLeadSomewhere(t *testing.T) {
 }
 
 func TestManual_EveryPageAndPackageIsListed(t *testing.T) {
+	t.Parallel()
 	readme, index := read(t, repository+"/README.md"), read(t, manualDir+"/index.md")
 	for _, name := range slices.DeleteFunc(manual.Names(), func(name string) bool { return name == manual.Index }) {
 		if !strings.Contains(index, "("+name+".md)") || !strings.Contains(readme, "(static/manual/"+name+".md)") {
@@ -175,6 +177,7 @@ func TestManual_EveryPageAndPackageIsListed(t *testing.T) {
 }
 
 func TestHelp(t *testing.T) {
+	t.Parallel()
 	for _, tc := range []struct {
 		args []string
 		code int
@@ -192,11 +195,11 @@ func TestHelp(t *testing.T) {
 			t.Errorf("%q: exit code %d: %s%s", tc.args, code, out, errs)
 		}
 	}
-	t.Setenv("HEADERGLASS_QUEUE", "orders.*")
-	if _, out, errs := runCLI(t, ""); out != "" || !strings.Contains(errs, "Queue patterns require") {
+	env := environment{"HEADERGLASS_QUEUE=orders.*"}
+	if _, out, errs := runCLIWith(t, env, ""); out != "" || !strings.Contains(errs, "Queue patterns require") {
 		t.Errorf("with a source in the environment: %s%s", out, errs)
 	}
-	parser, err := newParser(&cli{})
+	parser, err := newParser(&cli{}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -75,6 +75,11 @@ func (s stage) args(line string) (args []string) {
 	return args
 }
 
+// stageEnv is the environment for commands that name no broker or no journal.
+func stageEnv(broker string) environment {
+	return environment{"HEADERGLASS_AMQP=" + broker, "HEADERGLASS_JOURNAL=journal"}
+}
+
 func newStage(t *testing.T) stage {
 	s := stage{publishing: startPublishing(t)}
 	_, address, _ := strings.Cut(s.url, "@")
@@ -111,9 +116,7 @@ func newStage(t *testing.T) stage {
 	}
 	files["var/spool/hg/messages.bolt"] = contentsOf(t, filepath.Join(storedBy(t, "e44430a"), "spool"))["messages.bolt"]
 	t.Chdir(s.dir)
-	t.Setenv("HEADERGLASS_AMQP", s.url) // for a command that names no broker
-	t.Setenv("HEADERGLASS_JOURNAL", "journal")
-	asked(t, "", "delete", "--queue", "test.queue", "--all", "--yes") // so that there is a last action
+	askedWith(t, stageEnv(s.url), "", "delete", "--queue", "test.queue", "--all", "--yes") // so that there is a last action
 	for name, content := range files {
 		if os.MkdirAll(filepath.Dir(name), 0o700) != nil || os.WriteFile(name, []byte(content), 0o600) != nil {
 			t.Fatal("cannot write", name)
@@ -132,6 +135,7 @@ func newStage(t *testing.T) stage {
 
 // TestNodeManualCommandsRun runs every headerglass command in the README and the manual, which
 // include the examples of --help. An explorer must become ready; any other command must succeed.
+// It is not parallel, because it changes the working directory.
 func TestNodeManualCommandsRun(t *testing.T) {
 	commands := documentedCommands(t, documents())
 	if len(commands) < 40 {
@@ -145,12 +149,11 @@ func TestNodeManualCommandsRun(t *testing.T) {
 			switch {
 			case slices.Contains([]string{"redrive", "move", "delete", "restore", "journal", "query", "export", "publish", "decode", "version", "--version", "help", "completion", "man"},
 				args[0]):
-				runToEnd(t, c, args)
+				runToEnd(t, stageEnv(s.url), c, args)
 			case args[0] == "relay":
-				t.Setenv("HEADERGLASS_AMQP", s.relayed)
-				runUntilReady(t, append(args, "--listen-amqp", "127.0.0.1:0"))
+				runUntilReady(t, stageEnv(s.relayed), append(args, "--listen-amqp", "127.0.0.1:0"))
 			default:
-				runUntilReady(t, args)
+				runUntilReady(t, stageEnv(s.url), args)
 			}
 		})
 	}
@@ -158,6 +161,7 @@ func TestNodeManualCommandsRun(t *testing.T) {
 
 // TestManual_CurlCommandsRun runs the manual's curl commands against the demo.
 func TestManual_CurlCommandsRun(t *testing.T) {
+	t.Parallel()
 	var lines []string
 	for _, path := range documents() {
 		lines = append(lines, regexp.MustCompile(`(?m)^curl .*`).FindAllString(read(t, path), -1)...)
@@ -178,21 +182,21 @@ func TestManual_CurlCommandsRun(t *testing.T) {
 	}
 }
 
-func runToEnd(t *testing.T, c documented, args []string) {
+func runToEnd(t *testing.T, env environment, c documented, args []string) {
 	switch args[0] {
 	case "publish", "redrive", "move", "delete", "restore":
 		args = append(args, "--yes") // there is no terminal to confirm on
 	case "export":
 		args = append(args, "--overwrite")
 	}
-	code, out, errs := runCLI(t, c.stdin, args...)
+	code, out, errs := runCLIWith(t, env, c.stdin, args...)
 	if code != exitOK || c.stdin != "" && out != c.prints {
 		t.Errorf("exit code %d: %s%s", code, out, errs)
 	}
 }
 
-func runUntilReady(t *testing.T, args []string) {
-	site, end := startPicking(t, args...)
+func runUntilReady(t *testing.T, env environment, args []string) {
+	site, end := startPickingWith(t, env, args...)
 	defer end()
 	eventual(t, "it is ready", func() bool {
 		resp, err := http.Get(site + "/readyz")

@@ -10,14 +10,12 @@ import (
 	"testing"
 
 	"go.yaml.in/yaml/v4"
-
-	"github.com/alecthomas/kong"
 )
 
 // flagNames returns the names of the flags that a command has, and of all commands for "".
 func flagNames(t *testing.T, command string) (names []string) {
 	t.Helper()
-	parser, err := newParser(&cli{}, kong.DefaultEnvars(envPrefix))
+	parser, err := newParser(&cli{}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,8 +39,9 @@ func packaged(t *testing.T, name string) string {
 }
 
 func TestManualPageNamesEveryFlag(t *testing.T) {
+	t.Parallel()
 	var out bytes.Buffer
-	if code := run(t.Context(), []string{"man"}, stdio{nil, &out, &out}); code != exitOK {
+	if code := run(t.Context(), []string{"man"}, stdio{nil, &out, &out, testEnv()}); code != exitOK {
 		t.Fatalf("exit code %d: %s", code, &out)
 	}
 	for _, name := range flagNames(t, "") {
@@ -53,6 +52,7 @@ func TestManualPageNamesEveryFlag(t *testing.T) {
 }
 
 func TestShellCompletes(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		line string
 		want string // among the answers, a line each
@@ -63,19 +63,18 @@ func TestShellCompletes(t *testing.T) {
 		{"headerglass completion z", "zsh"},
 	} {
 		t.Run(tt.line, func(t *testing.T) {
-			t.Setenv("COMP_LINE", tt.line)
-			var out bytes.Buffer
-			if code := run(t.Context(), nil, stdio{nil, &out, &out}); code != exitOK {
-				t.Fatalf("exit code %d: %s", code, &out)
-			}
-			if !slices.Contains(strings.Split(out.String(), "\n"), tt.want) {
-				t.Errorf("%q", &out)
+			cmd := childCommand(t.Context()) // kongplete reads the process environment
+			cmd.Env = append(cmd.Env, "COMP_LINE="+tt.line)
+			out, err := cmd.CombinedOutput()
+			if err != nil || !slices.Contains(strings.Split(string(out), "\n"), tt.want) {
+				t.Errorf("got %q, %v, want the line %q", out, err, tt.want)
 			}
 		})
 	}
 }
 
 func TestPackagedSettingsAreFlags(t *testing.T) {
+	t.Parallel()
 	flags := flagNames(t, "serve")
 	for _, name := range []string{"headerglass.conf", "kubernetes.yaml"} {
 		for _, m := range regexp.MustCompile(envPrefix+`_([A-Z_]+)`).FindAllStringSubmatch(packaged(t, name), -1) {
@@ -107,6 +106,7 @@ func manifestArgs(t *testing.T) []string {
 
 // The dashboard asks for metrics that the explorer has.
 func TestDashboardShowsWhatIsMeasured(t *testing.T) {
+	t.Parallel()
 	text := packaged(t, "grafana.json")
 	if !json.Valid([]byte(text)) {
 		t.Fatal("grafana.json is no JSON")

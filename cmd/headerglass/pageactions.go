@@ -20,7 +20,7 @@ func (f *explorerFlags) private() bool {
 }
 
 // allow lets the page of x take actions, if the flags ask for that.
-func (f *pageActionFlags) allow(x *exploration, page *explorerFlags) (err error) {
+func (f *pageActionFlags) allow(x *exploration, page *explorerFlags, env environment) (err error) {
 	switch {
 	case !f.AllowActions:
 		return nil
@@ -28,7 +28,7 @@ func (f *pageActionFlags) allow(x *exploration, page *explorerFlags) (err error)
 		return usageError{"--allow-actions needs a login and --operator NAME beyond loopback, " +
 			"and with a login, --trusted-proxy or --allow-host"}
 	}
-	x.journal, err = f.journalDir()
+	x.journal, err = f.journalDir(env)
 	return err
 }
 

@@ -73,6 +73,7 @@ func TestNodeActionsOnThePage(t *testing.T) {
 }
 
 func TestNodeActionsNeedAnOperator(t *testing.T) {
+	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	a.put("", "q", 0, 3)
 	a.untilWaiting(t, "q", 3)

@@ -137,13 +137,19 @@ func pickForAWhile(t *testing.T, p *publishing) {
 // startPicking starts an explorer and returns its address, and what ends it.
 func startPicking(t *testing.T, args ...string) (site string, end func()) {
 	t.Helper()
+	return startPickingWith(t, nil, args...)
+}
+
+// startPickingWith is startPicking with environment variables.
+func startPickingWith(t *testing.T, env environment, args ...string) (site string, end func()) {
+	t.Helper()
 	ctx, stop := context.WithCancel(context.Background())
 	t.Cleanup(stop)
 	var log bytes.Buffer
 	out := &lineWriter{lines: make(chan string, 16)}
 	done := make(chan int, 1)
 	go func() {
-		done <- run(ctx, append(args, "--listen", "127.0.0.1:0"), stdio{strings.NewReader(""), out, &log})
+		done <- run(ctx, append(args, "--listen", "127.0.0.1:0"), stdio{strings.NewReader(""), out, &log, testEnv(env...)})
 	}()
 	for site == "" { // the relay prints a line before its URL
 		select {

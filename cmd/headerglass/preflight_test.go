@@ -55,6 +55,7 @@ func (p *publishing) untilWaiting(t *testing.T, queue string, n int) {
 }
 
 func TestNodePreflight(t *testing.T) {
+	t.Parallel()
 	p := startPublishing(t)
 	for name, test := range map[string]func(*testing.T, *publishing){
 		"each mode does what the README says":    modesDoWhatTheySay,

@@ -69,8 +69,8 @@ const acceptRedacted = "redacted"
 
 // acceptsRedacted reads the environment itself: serve shares the variable, so other risks in it are
 // not an error.
-func (c *publishCmd) acceptsRedacted() bool {
-	inEnv := strings.Fields(strings.ReplaceAll(os.Getenv(envPrefix+"_ACCEPT"), ",", " "))
+func (c *publishCmd) acceptsRedacted(env environment) bool {
+	inEnv := strings.Fields(strings.ReplaceAll(env.get(envPrefix+"_ACCEPT"), ",", " "))
 	return slices.Contains(c.Accept, acceptRedacted) || slices.Contains(inEnv, acceptRedacted)
 }
 
@@ -101,14 +101,14 @@ func (c *publishCmd) Run(ctx context.Context, std stdio) error {
 	if err != nil {
 		return usageError{err.Error()}
 	}
-	for _, line := range c.plan(parcels, notes, publisher) {
+	for _, line := range c.plan(parcels, notes, publisher, std.env) {
 		fmt.Fprintln(std.out, line)
 	}
 	if c.DryRun {
 		fmt.Fprintln(std.out, "Nothing was published: this was a dry run.")
 		return nil
 	}
-	if !c.acceptsRedacted() && slices.ContainsFunc(parcels, func(p parcel) bool { return p.redacted }) {
+	if !c.acceptsRedacted(std.env) && slices.ContainsFunc(parcels, func(p parcel) bool { return p.redacted }) {
 		return usageError{"nothing was published: the messages have redacted values, which consumers would take " +
 			"for real ones; use an export made without --redact, or add --accept " + acceptRedacted}
 	}

@@ -158,6 +158,7 @@ func TestPublish(t *testing.T) {
 
 // TestPublishSaysWhere: there is no exchange that could be meant by itself.
 func TestPublishSaysWhere(t *testing.T) {
+	t.Parallel()
 	code, _, errs := runCLI(t, "", "publish", "main_test.go")
 	if code != exitUsage || !strings.Contains(errs, "--exchange NAME") {
 		t.Errorf("exit code %d: %s", code, errs)

@@ -17,7 +17,7 @@ const (
 )
 
 // plan says what is going to be published, and what may come of it. notes are about the files.
-func (c *publishCmd) plan(parcels []parcel, notes []string, publisher *broker.Publisher) []string {
+func (c *publishCmd) plan(parcels []parcel, notes []string, publisher *broker.Publisher, env environment) []string {
 	files := map[string]bool{}
 	keys := map[string]int{}
 	counts, examples := map[string]int{}, map[string][]string{}
@@ -30,7 +30,7 @@ func (c *publishCmd) plan(parcels []parcel, notes []string, publisher *broker.Pu
 		case p.bodyRedacted:
 			texts = []string{"with a redacted body, which cannot be published"}
 		case p.redacted:
-			texts = append(texts, c.redactedCaveat())
+			texts = append(texts, c.redactedCaveat(env))
 		}
 		if p.reconstructed {
 			texts = append(texts, "reconstructed from another tool's JSON, so the types of their headers are guesses")
@@ -68,9 +68,9 @@ func (c *publishCmd) plan(parcels []parcel, notes []string, publisher *broker.Pu
 	return append(lines, unchecked)
 }
 
-func (c *publishCmd) redactedCaveat() string {
+func (c *publishCmd) redactedCaveat(env environment) string {
 	const text = "with redacted values, in whose place consumers would get zeros and asterisks: "
-	if c.acceptsRedacted() {
+	if c.acceptsRedacted(env) {
 		return text + "accepted"
 	}
 	return text + "nothing is published without --accept " + acceptRedacted

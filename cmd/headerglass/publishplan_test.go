@@ -56,11 +56,17 @@ func wantSaid(t *testing.T, said string, wants ...string) {
 // dryRun needs no broker.
 func dryRun(t *testing.T, args ...string) (code int, said string) {
 	t.Helper()
-	code, out, errs := runCLI(t, "", append([]string{"publish", "--dry-run", "--exchange", ""}, args...)...)
+	return dryRunWith(t, nil, args...)
+}
+
+func dryRunWith(t *testing.T, env environment, args ...string) (code int, said string) {
+	t.Helper()
+	code, out, errs := runCLIWith(t, env, "", append([]string{"publish", "--dry-run", "--exchange", ""}, args...)...)
 	return code, out + errs
 }
 
 func TestPublishPlan_NamesWhatIsKnown(t *testing.T) {
+	t.Parallel()
 	plain := lineWith("body", "")
 	for _, tt := range []struct{ name, file, flags, want string }{
 		{"a truncated body", plain + strings.Replace(plain, "Ym9keQ==", "Ym8=", 1), "",
@@ -92,6 +98,7 @@ func TestPublishPlan_NamesWhatIsKnown(t *testing.T) {
 }
 
 func TestPublishPlan_DirectionsInEveryFormat(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	from := writeFile(t, filepath.Join(dir, "relay.jsonl"), relayedOrder())
 	for _, format := range []string{"jsonl", "zip", "pcapng", "parquet"} {
@@ -105,6 +112,7 @@ func TestPublishPlan_DirectionsInEveryFormat(t *testing.T) {
 }
 
 func TestPublishPlan_ParquetWithoutDirections(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	r := replayFiles(t, "--lake", dir, writeFile(t, filepath.Join(t.TempDir(), "relay.jsonl"), relayedOrder()))
 	r.awaitReplayed(t)
@@ -118,6 +126,7 @@ func TestPublishPlan_ParquetWithoutDirections(t *testing.T) {
 }
 
 func TestPublishPlan_CutOffCapture(t *testing.T) {
+	t.Parallel()
 	a := archive.New(archive.Config{MaxBytes: 1 << 20})
 	messages := a.Writer()
 	messages.Begin(&wire.Delivery{Header: wire.AppendContentHeaderPayload(nil, 0)}, time.Now())
@@ -139,16 +148,17 @@ func TestPublishPlan_CutOffCapture(t *testing.T) {
 }
 
 func TestPublishFlags_UsageErrors(t *testing.T) {
-	t.Setenv("HEADERGLASS_ACCEPT", "loss,auto-delete")
+	t.Parallel()
+	env := environment{"HEADERGLASS_ACCEPT=loss,auto-delete"}
 	file := writeFile(t, filepath.Join(t.TempDir(), "export.jsonl"), lineWith("", ""))
-	if code, said := dryRun(t, file); code != exitOK {
+	if code, said := dryRunWith(t, env, file); code != exitOK {
 		t.Errorf("with the risks of serve in the environment: %s", said)
 	}
 	for flags, want := range map[string]string{
 		"--accept loss":         `"loss" is not a risk of publish; valid: redacted`,
 		"--direction published": "contains no published messages",
 	} {
-		code, said := dryRun(t, append(strings.Fields(flags), file)...)
+		code, said := dryRunWith(t, env, append(strings.Fields(flags), file)...)
 		if wantSaid(t, said, want); code != exitUsage {
 			t.Errorf("%s: exit code %d", flags, code)
 		}
@@ -156,10 +166,10 @@ func TestPublishFlags_UsageErrors(t *testing.T) {
 }
 
 // publishFile publishes an export and returns the bodies that q then holds, which it empties.
-func (p *publishing) publishFile(t *testing.T, file string, flags ...string) (code int, said string, bodies []string) {
+func (p *publishing) publishFile(t *testing.T, env environment, file string, flags ...string) (code int, said string, bodies []string) {
 	t.Helper()
 	args := []string{"publish", "--yes", "--amqp", p.url, "--exchange", "", file}
-	code, out, errs := runCLI(t, "", append(args, flags...)...)
+	code, out, errs := runCLIWith(t, env, "", append(args, flags...)...)
 	for {
 		d, ok, err := p.ch.Get("q", true)
 		if err != nil {
@@ -173,6 +183,7 @@ func (p *publishing) publishFile(t *testing.T, file string, flags ...string) (co
 }
 
 func TestNodePublishAndLake(t *testing.T) {
+	t.Parallel()
 	p := startPublishingWith(t, rabbittest.Options{Config: "max_message_size = 4096\n"})
 	for name, rejected := range map[string]string{
 		"direct reply-to":        lineWith("x", "", textProperty("reply_to", "amq.rabbitmq.reply-to")),
@@ -194,7 +205,7 @@ func TestNodePublishAndLake(t *testing.T) {
 				want = append(want, fmt.Sprintf("%03d", i))
 				export += lineWith(want[i], "", textProperty("delivery_mode", "\x02"))
 			}
-			code, said, bodies := p.publishFile(t, p.file(t, "export.jsonl", []byte(export)))
+			code, said, bodies := p.publishFile(t, nil, p.file(t, "export.jsonl", []byte(export)))
 			wantSaid(t, said, "refused: message 51 of", "refused: message 102 of", "\n150 messages confirmed")
 			if code != exitFailed || !slices.Equal(bodies, want) {
 				t.Errorf("exit code %d, and the queue has %v", code, bodies)
@@ -202,7 +213,7 @@ func TestNodePublishAndLake(t *testing.T) {
 		})
 	}
 	t.Run("a relay's export goes out once", func(t *testing.T) {
-		code, said, bodies := p.publishFile(t, p.file(t, "relay.jsonl", []byte(relayedOrder())))
+		code, said, bodies := p.publishFile(t, nil, p.file(t, "relay.jsonl", []byte(relayedOrder())))
 		if code != exitOK || len(bodies) != 1 {
 			t.Errorf("exit code %d, and the queue has %q: %s", code, bodies, said)
 		}
@@ -238,8 +249,8 @@ func publishRedacted(t *testing.T, p *publishing) {
 			{values, "", "--count 1", exitOK, 1, "1 message confirmed"},
 			{redactedWith("$body"), "", "--accept redacted", exitFailed, 0, "2 messages with a redacted body"},
 		} {
-			t.Setenv("HEADERGLASS_ACCEPT", tt.env)
-			code, said, bodies := p.publishFile(t, tt.file, strings.Fields(tt.flags)...)
+			env := environment{"HEADERGLASS_ACCEPT=" + tt.env}
+			code, said, bodies := p.publishFile(t, env, tt.file, strings.Fields(tt.flags)...)
 			if wantSaid(t, said, tt.said); code != tt.code || len(bodies) != tt.published {
 				t.Errorf("%+v: exit code %d, and the queue has %q", tt, code, bodies)
 			}

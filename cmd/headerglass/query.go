@@ -101,7 +101,7 @@ func (c *queryCmd) question() (q answer.Question, parameters url.Values, err err
 func (c *queryCmd) printer(std stdio, out io.Writer) *answer.Printer {
 	p := &answer.Printer{W: out, Format: cmp.Or(c.Format, answer.Flat)}
 	if f, ok := std.out.(*os.File); ok && isTerminal(f) {
-		p.Format, p.Bold = cmp.Or(c.Format, answer.Table), os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"
+		p.Format, p.Bold = cmp.Or(c.Format, answer.Table), std.env.get("NO_COLOR") == "" && std.env.get("TERM") != "dumb"
 		p.Width, _, _ = term.GetSize(int(f.Fd())) // #nosec G115 -- a file descriptor is small
 	}
 	return p

@@ -50,7 +50,13 @@ func (p *publishing) fillOrders(t *testing.T, queue string, args amqp.Table) {
 // asked runs a command that must succeed, and returns its output.
 func asked(t *testing.T, input string, args ...string) string {
 	t.Helper()
-	code, out, errs := runCLI(t, input, args...)
+	return askedWith(t, nil, input, args...)
+}
+
+// askedWith is asked with environment variables.
+func askedWith(t *testing.T, env environment, input string, args ...string) string {
+	t.Helper()
+	code, out, errs := runCLIWith(t, env, input, args...)
 	if code != exitOK {
 		t.Fatalf("%q: exit code %d: %s", args, code, errs)
 	}
@@ -58,7 +64,7 @@ func asked(t *testing.T, input string, args ...string) string {
 }
 
 // expectAnswers asks the same questions of a source that has what fillOrders published.
-func expectAnswers(t *testing.T, after func(), source ...string) {
+func expectAnswers(t *testing.T, env environment, after func(), source ...string) {
 	t.Helper()
 	for flags, want := range map[string]string{
 		"--count":                                 "12000\n",
@@ -74,12 +80,12 @@ func expectAnswers(t *testing.T, after func(), source ...string) {
 		"--sort|$body.order.cents:desc|--limit|2|--cols|$body.order.cents|--format|table": " 11999\n",
 	} {
 		args := append(append([]string{"query"}, source...), strings.Split(flags, "|")...)
-		if got := asked(t, "", args...); !strings.Contains(got, want) || strings.HasPrefix(flags, "--count") && got != want {
+		if got := askedWith(t, env, "", args...); !strings.Contains(got, want) || strings.HasPrefix(flags, "--count") && got != want {
 			t.Errorf("%s printed %.500s, want %s", flags, got, want)
 		}
 		after()
 	}
-	lines := json.NewDecoder(strings.NewReader(asked(t, "", append([]string{"query"}, source...)...)))
+	lines := json.NewDecoder(strings.NewReader(askedWith(t, env, "", append([]string{"query"}, source...)...)))
 	for i := range queryOrders {
 		var m struct {
 			Seq     int
@@ -99,6 +105,7 @@ func childCommand(ctx context.Context, args ...string) *exec.Cmd {
 }
 
 func TestNodeQuery(t *testing.T) {
+	t.Parallel()
 	p := startPublishing(t)
 	p.fillOrders(t, "orders", nil)
 	queue := []string{"--amqp", p.url, "--queue", "orders"}
@@ -106,23 +113,21 @@ func TestNodeQuery(t *testing.T) {
 		return append(append([]string{command}, queue...), flags...)
 	}
 	whole := func() { p.untilWaiting(t, "orders", queryOrders) }
-	t.Setenv("HEADERGLASS_MODE", "drain")
-	t.Setenv("HEADERGLASS_ACCEPT_LOSS", "true")
+	env := environment{"HEADERGLASS_MODE=drain", "HEADERGLASS_ACCEPT_LOSS=true"} // for serve; query must not drain
 
 	t.Run("a queue, its backup and an explorer give the same answers", func(t *testing.T) {
-		expectAnswers(t, whole, queue...)
+		expectAnswers(t, env, whole, queue...)
 		backup := filepath.Join(t.TempDir(), "backup.jsonl")
-		asked(t, "", with("export", "--out", backup)...)
+		askedWith(t, env, "", with("export", "--out", backup)...)
 		whole()
-		expectAnswers(t, func() {}, backup)
-		t.Setenv("HEADERGLASS_MODE", "peek")
+		expectAnswers(t, env, func() {}, backup)
 		site, end := startPicking(t, "replay", backup)
 		defer end()
 		sourcesWhen(t, site, "it is read", func(s checkedSource) bool { return s.State == "replayed" })
-		expectAnswers(t, func() {}, "--server", site)
+		expectAnswers(t, env, func() {}, "--server", site)
 	})
 	t.Run("a window makes the answer incomplete", func(t *testing.T) {
-		code, out, errs := runCLI(t, "", with("query", "--count", "--window", "500")...)
+		code, out, errs := runCLIWith(t, env, "", with("query", "--count", "--window", "500")...)
 		if code != exitIncomplete || out != "500\n" || !strings.Contains(errs, "searched 500 of 12000") {
 			t.Errorf("exit code %d: %s%s", code, out, errs)
 		}
@@ -134,6 +139,7 @@ func TestNodeQuery(t *testing.T) {
 		}
 		for _, flags := range [][]string{nil, {"--follow"}, {"--follow", "--q", "i = 11999"}} {
 			cmd := childCommand(t.Context(), with("query", flags...)...)
+			cmd.Env = append(cmd.Env, env...)
 			out, err := cmd.StdoutPipe()
 			noError(t, err)
 			noError(t, cmd.Start())
@@ -146,7 +152,7 @@ func TestNodeQuery(t *testing.T) {
 			noError(t, cmd.Wait())
 			whole()
 		}
-		first := asked(t, "", with("query", "--limit", "2", "--cols", "i", "--format", "csv")...)
+		first := askedWith(t, env, "", with("query", "--limit", "2", "--cols", "i", "--format", "csv")...)
 		if rows := strings.Split(first, "\n"); len(rows) != 4 || !strings.HasSuffix(rows[1], ",0") || !strings.HasSuffix(rows[2], ",1") {
 			t.Error(first)
 		}
@@ -155,10 +161,10 @@ func TestNodeQuery(t *testing.T) {
 	t.Run("a quorum queue needs the same consent as a peek", func(t *testing.T) {
 		p.fill(t, "counted", false, amqp.Table{"x-queue-type": "quorum"}, 30)
 		args := []string{"query", "--amqp", p.url, "--queue", "counted", "--management", p.management, "--count"}
-		if code, out, errs := runCLI(t, "", args...); code != exitFailed || out != "" || strings.Count(errs, "--accept-redelivery-count") != 1 {
+		if code, out, errs := runCLIWith(t, env, "", args...); code != exitFailed || out != "" || strings.Count(errs, "--accept-redelivery-count") != 1 {
 			t.Errorf("exit code %d: %s%s", code, out, errs)
 		}
-		if got := asked(t, "", append(args, "--accept-redelivery-count")...); got != "30\n" {
+		if got := askedWith(t, env, "", append(args, "--accept-redelivery-count")...); got != "30\n" {
 			t.Error(got)
 		}
 		p.untilWaiting(t, "counted", 30)
@@ -166,22 +172,22 @@ func TestNodeQuery(t *testing.T) {
 	t.Run("a stream is read to its end, and an empty queue is complete", func(t *testing.T) {
 		p.fill(t, "log", false, amqp.Table{"x-queue-type": "stream"}, 3000)
 		p.untilWaiting(t, "log", 3000)
-		if got := asked(t, "", "query", "--amqp", p.url, "--stream", "log", "--count"); got != "3000\n" {
+		if got := askedWith(t, env, "", "query", "--amqp", p.url, "--stream", "log", "--count"); got != "3000\n" {
 			t.Error(got)
 		}
-		if got := asked(t, "", "query", "--amqp", p.url, "--queue", "q", "--count"); got != "0\n" {
+		if got := askedWith(t, env, "", "query", "--amqp", p.url, "--queue", "q", "--count"); got != "0\n" {
 			t.Error(got)
 		}
 	})
 	t.Run("a backup has whole bodies, and goes through pipes", func(t *testing.T) {
 		p.backlog(t, "large", 3, 20<<20)
-		piped := asked(t, "", "export", "--amqp", p.url, "--queue", "large", "--out", "-")
+		piped := askedWith(t, env, "", "export", "--amqp", p.url, "--queue", "large", "--out", "-")
 		if n := strings.Count(piped, `"body_kept":20971520`); n != 3 {
 			t.Errorf("%d whole bodies", n)
 		}
 		p.untilWaiting(t, "large", 3)
-		zipped := asked(t, exportedLine("a"), "export", "-", "--out", "-", "--format", "zip")
-		if got := asked(t, zipped, "query", "-", "--count"); got != "1\n" {
+		zipped := askedWith(t, env, exportedLine("a"), "export", "-", "--out", "-", "--format", "zip")
+		if got := askedWith(t, env, zipped, "query", "-", "--count"); got != "1\n" {
 			t.Error(got)
 		}
 	})
@@ -226,6 +232,7 @@ func TestNodeFirehose(t *testing.T) {
 }
 
 func TestQuery_EachMistakeGetsOneSentence(t *testing.T) {
+	t.Parallel()
 	file := writeFile(t, filepath.Join(t.TempDir(), "a.jsonl"), exportedLine("a"))
 	for flags, want := range map[string]struct {
 		code int
@@ -248,18 +255,19 @@ func TestQuery_EachMistakeGetsOneSentence(t *testing.T) {
 			t.Errorf("%s: exit code %d: %s%s", flags, code, out, errs)
 		}
 	}
-	t.Setenv("HEADERGLASS_QUEUE", "from-the-environment")
-	if got := asked(t, "", "query", file, "--count"); got != "1\n" {
+	env := environment{"HEADERGLASS_QUEUE=from-the-environment"}
+	if got := askedWith(t, env, "", "query", file, "--count"); got != "1\n" {
 		t.Errorf("a file does not override the environment's queue: %s", got)
 	}
 }
 
 func TestQuery_FollowsAnExplorer(t *testing.T) {
+	t.Parallel()
 	site, end := startPicking(t, "demo", "--single", "--rate", "200")
 	defer end()
 	var out bytes.Buffer
 	args := []string{"query", "--server", site, "--follow", "--limit", "300"}
-	if code := run(t.Context(), args, stdio{nil, &out, io.Discard}); code != exitOK {
+	if code := run(t.Context(), args, stdio{nil, &out, io.Discard, testEnv()}); code != exitOK {
 		t.Fatal("exit code", code)
 	}
 	for i, lines := 1, json.NewDecoder(&out); i <= 300; i++ {

@@ -14,6 +14,7 @@ import (
 // Elsewhere than on a terminal a line says every few seconds how far a file is read; one that is
 // read at once has none.
 func TestReadingSaysHowFarItIs(t *testing.T) {
+	t.Parallel()
 	line := `{"seq":9,"received":"2026-03-01T12:00:00.123456789Z","content_header_base64":"ADwAAAAAAAAAAAAAAAA="}` + "\n"
 	file := strings.Repeat(line, 4000)
 	synctest.Test(t, func(t *testing.T) {

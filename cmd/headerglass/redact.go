@@ -3,7 +3,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
@@ -45,13 +44,6 @@ func (r *redaction) BeforeApply(ctx *kong.Context, trace *kong.Path) error {
 		return nil // not on the command line
 	}
 	given := ctx.Value(trace).Addr().Interface().(*redaction)
-	for _, name := range trace.Flag.Envs { // kong forgives an invalid variable that a flag overrides
-		if list := os.Getenv(name); list != "" {
-			if err := given.UnmarshalText([]byte(list)); err != nil {
-				return fmt.Errorf("%s: %w", name, err)
-			}
-		}
-	}
 	for _, list := range r.lists {
 		if err := given.UnmarshalText([]byte(list)); err != nil {
 			return err

@@ -8,6 +8,7 @@ import (
 )
 
 func TestRedact_AllSourcesAddUp(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		name, env, config string
 		configInEnv       bool
@@ -24,15 +25,13 @@ func TestRedact_AllSourcesAddUp(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			args := append([]string{"--queue", "q"}, tt.args...)
-			if tt.env != "" {
-				t.Setenv("HEADERGLASS_REDACT", tt.env)
-			}
+			env := environment{"HEADERGLASS_REDACT=" + tt.env}
 			if tt.configInEnv {
-				t.Setenv("HEADERGLASS_CONFIG", writeConfig(t, tt.config))
+				env = append(env, "HEADERGLASS_CONFIG="+writeConfig(t, tt.config))
 			} else if tt.config != "" {
 				args = append(args, "--config", writeConfig(t, tt.config))
 			}
-			c, _, err := parseServe(args...)
+			c, _, err := parseServe(env, args...)
 			got := strings.Fields(strings.ReplaceAll(c.Serve.Redact.value.String(), ",", " "))
 			if slices.Sort(got); err != nil || strings.Join(got, " ") != tt.want {
 				t.Errorf("redacts %q, %v, want %s", got, err, tt.want)
@@ -42,6 +41,7 @@ func TestRedact_AllSourcesAddUp(t *testing.T) {
 }
 
 func TestRedact_InvalidSourceIsNeverOverridden(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct{ env, config, want string }{
 		{"a", "redact = true", "true is not a pattern"},
 		{"a", "redact = []", "no pattern"},
@@ -49,8 +49,8 @@ func TestRedact_InvalidSourceIsNeverOverridden(t *testing.T) {
 		{"'a'", `redact = "b"`, "HEADERGLASS_REDACT"},
 		{"a", "[[source]]\nqueue = 'r'\nredact = 'b'", `unknown key "redact"`},
 	} {
-		t.Setenv("HEADERGLASS_REDACT", tt.env)
-		_, _, err := parseServe("--queue", "q", "--redact", "c", "--config", writeConfig(t, tt.config))
+		env := environment{"HEADERGLASS_REDACT=" + tt.env}
+		_, _, err := parseServe(env, "--queue", "q", "--redact", "c", "--config", writeConfig(t, tt.config))
 		if err == nil || !strings.Contains(err.Error(), tt.want) {
 			t.Errorf("%s and %s: %v, want %s", tt.env, tt.config, err, tt.want)
 		}
@@ -58,6 +58,7 @@ func TestRedact_InvalidSourceIsNeverOverridden(t *testing.T) {
 }
 
 func TestRedact_PlaceholdersDoNotMatchAfterReplay(t *testing.T) {
+	t.Parallel()
 	for _, format := range []string{"jsonl", "zip", "pcapng", "parquet"} {
 		file := "../../web/export/testdata/redacted-b182346." + format
 		for filter, want := range map[string]string{
@@ -74,18 +75,19 @@ func TestRedact_PlaceholdersDoNotMatchAfterReplay(t *testing.T) {
 }
 
 func TestEnvironment_WarnsOfMisspeltVariables(t *testing.T) {
+	t.Parallel()
 	for name, meant := range map[string]string{
 		"REDAKT": "REDACT", "REDACTION": "REDACT", "REDCAT": "REDACT", "AMPQ": "AMQP", "AMQP_URL": "AMQP",
 		"AMQP_PASSWD": "AMQP_PASSWORD", "REDACT": "", "PORT": "", "SERVICE_HOST": "", "PORT_8080_TCP": "",
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Setenv("HEADERGLASS_"+name, "s3cr3t")
+			env := environment{"HEADERGLASS_" + name + "=s3cr3t"}
 			want := ""
 			if meant != "" {
 				want = `headerglass: warning: "HEADERGLASS_` + name + `" in the environment is ignored; ` +
 					"did you mean HEADERGLASS_" + meant + "?\n"
 			}
-			if code, _, errs := runCLI(t, "", "version"); code != exitOK || errs != want {
+			if code, _, errs := runCLIWith(t, env, "", "version"); code != exitOK || errs != want {
 				t.Errorf("exit code %d: %q, want %q", code, errs, want)
 			}
 		})

@@ -42,7 +42,7 @@ func relayingTo(t *testing.T, broker *demoserver.Server, flags ...string) (site 
 	go func() {
 		done <- run(ctx, append([]string{
 			"relay", "--listen", "127.0.0.1:0", "--listen-amqp", "127.0.0.1:0", "--amqp", "amqp://" + broker.Addr().String(),
-		}, flags...), stdio{strings.NewReader(""), out, &log})
+		}, flags...), stdio{strings.NewReader(""), out, &log, testEnv()})
 	}()
 	t.Cleanup(func() {
 		stop()
@@ -72,6 +72,7 @@ func relayingTo(t *testing.T, broker *demoserver.Server, flags ...string) (site 
 // A message that a client publishes and fetches through the relay is shown both ways, with who sent
 // it and what came of it.
 func TestRelayShowsBothWays(t *testing.T) {
+	t.Parallel()
 	site, through := relaying(t)
 	conn, err := amqp.DialConfig(through, amqp.Config{Properties: amqp.Table{"product": "shop", "version": "7"}})
 	if err != nil {
@@ -138,6 +139,7 @@ func TestRelayShowsBothWays(t *testing.T) {
 
 // What has passed is shown again after a restart. A body is offered whole only where it is.
 func TestRelayHistory(t *testing.T) {
+	t.Parallel()
 	broker := relayedBroker(t)
 	flags := []string{"--history", filepath.Join(t.TempDir(), "history"), "--history-age", "30d"}
 	body := bytes.Repeat([]byte("0123456789"), 200_000)
@@ -173,6 +175,7 @@ func TestRelayHistory(t *testing.T) {
 
 // What is wrong with the flags is said, and no URL is quoted.
 func TestRelayFlags(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		name, flags, says string
 	}{
@@ -189,7 +192,7 @@ func TestRelayFlags(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			var said bytes.Buffer
 			args := append([]string{"relay", "--listen", "127.0.0.1:0"}, strings.Fields(tt.flags)...)
-			code := run(t.Context(), args, stdio{strings.NewReader(""), &said, &said})
+			code := run(t.Context(), args, stdio{strings.NewReader(""), &said, &said, testEnv()})
 			if code != exitUsage || !strings.Contains(said.String(), tt.says) || strings.Contains(said.String(), "s3cret") {
 				t.Errorf("exit code %d: %s", code, said.String())
 			}

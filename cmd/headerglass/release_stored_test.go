@@ -117,6 +117,7 @@ func exportOf(t *testing.T, path string, flags ...string) []storedMessage {
 
 // Each file has, byte for byte, the messages that its release listed in export.jsonl.
 func TestRelease_StoredFilesOpenWhole(t *testing.T) {
+	t.Parallel()
 	for release, names := range map[string][]string{
 		"e44430a": {"export.jsonl", "export.zip", "export.pcapng", "spool", "spool/messages.bolt"},
 		"b182346": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
@@ -136,6 +137,7 @@ func TestRelease_StoredFilesOpenWhole(t *testing.T) {
 }
 
 func TestRelease_SegmentFilesOpenWhole(t *testing.T) {
+	t.Parallel()
 	dir := filepath.Join(storedBy(t, "b182346"), "sealed")
 	got := exportOf(t, dir)
 	if len(got) != 200 || string(got[99].Body) != strings.Repeat("order 100 ", 500_000) {
@@ -161,6 +163,7 @@ func ordersBroker(t *testing.T, n int) *demoserver.Server {
 }
 
 func TestRelease_ConfigAndViewsOpen(t *testing.T) {
+	t.Parallel()
 	dir := storedBy(t, "b182346")
 	c := startReleased(t, nil, "serve", "--amqp", ordersBroker(t, 3).URL(), "--listen", "127.0.0.1:0",
 		"--config", filepath.Join(dir, "config.toml"), "--views", filepath.Join(dir, "views.toml"))
@@ -173,6 +176,7 @@ func TestRelease_ConfigAndViewsOpen(t *testing.T) {
 }
 
 func TestRelease_ServeMigratesASpoolOnce(t *testing.T) {
+	t.Parallel()
 	dir := storedBy(t, "e44430a")
 	spool, want := filepath.Join(dir, "spool"), readJSONL(t, dir, "export.jsonl")
 	before := contentsOf(t, spool)["messages.bolt"]
@@ -202,6 +206,7 @@ func TestRelease_ServeMigratesASpoolOnce(t *testing.T) {
 }
 
 func TestRelease_ReplayRedactsASpool(t *testing.T) {
+	t.Parallel()
 	dir, temp := storedBy(t, "e44430a"), t.TempDir()
 	for name, flags := range map[string][]string{"spool": {"--redact", "token"}, "spool-redacted": nil} {
 		c := startChild(t, []string{"TMPDIR=" + temp},
@@ -218,6 +223,7 @@ func TestRelease_ReplayRedactsASpool(t *testing.T) {
 }
 
 func TestSpoolFlags(t *testing.T) {
+	t.Parallel()
 	for args, want := range map[string]string{
 		"--spool a":                             "a 4GiB age 0s drop false keep true",
 		"--spool a --history a/":                "a 4GiB age 0s drop false keep true",
@@ -231,7 +237,7 @@ func TestSpoolFlags(t *testing.T) {
 		"--spool a --spool-size 1MiB":           "--spool-size must be at least 64MiB",
 	} {
 		var c cli
-		parser, err := newParser(&c)
+		parser, err := newParser(&c, nil)
 		noError(t, err)
 		_, err = parser.Parse(strings.Fields(args))
 		noError(t, err)
@@ -250,6 +256,7 @@ func TestSpoolFlags(t *testing.T) {
 // A b182346 history has no manifest. Years later, its messages expire by default because they
 // show that they were not drained.
 func TestRelease_UndrainedHistoriesExpire(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		dir  string
 		mode source.Mode

@@ -199,7 +199,8 @@ func servedSurface(t *testing.T) (lines []string) {
 
 // Every line of every release's surface is still true, except those in changed.txt.
 func TestRelease_SurfaceIsKept(t *testing.T) {
-	parser, err := newParser(&cli{}, kong.DefaultEnvars(envPrefix))
+	t.Parallel()
+	parser, err := newParser(&cli{}, nil)
 	noError(t, err)
 	now := servedSurface(t)
 	if *releaseBinary == "" {

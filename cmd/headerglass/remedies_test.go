@@ -8,7 +8,8 @@ import (
 
 // TestRemediesNameFlags: what a sentence of the consumer advises can be done.
 func TestRemediesNameFlags(t *testing.T) {
-	parser, err := newParser(&cli{})
+	t.Parallel()
+	parser, err := newParser(&cli{}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -33,7 +33,7 @@ func replayFiles(t *testing.T, args ...string) *replaying {
 	t.Cleanup(stop)
 	out := &lineWriter{lines: make(chan string, 16)}
 	go func() {
-		r.done <- run(ctx, append([]string{"replay", "--listen", "127.0.0.1:0"}, args...), stdio{strings.NewReader(""), out, &r.log})
+		r.done <- run(ctx, append([]string{"replay", "--listen", "127.0.0.1:0"}, args...), stdio{strings.NewReader(""), out, &r.log, testEnv()})
 	}()
 	select {
 	case line := <-out.lines:
@@ -84,6 +84,7 @@ func (r *replaying) end(t *testing.T) (code int, log string) {
 
 // What one explorer exports another one shows, without a broker, and exports the same again.
 func TestReplayOfExports(t *testing.T) {
+	t.Parallel()
 	site := demo(t, "--rate", "0", "--messages", "200")
 	awaitStored(t, site, 200)
 	want := get(t, site+"/export.jsonl", http.StatusOK)
@@ -131,6 +132,7 @@ func exportedLine(key string) string {
 
 // What comes before damage is shown, and so are the other files; the exit code tells.
 func TestReplayOfDamage(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	damaged, whole := filepath.Join(dir, "damaged.jsonl"), filepath.Join(dir, "whole.jsonl")
 	if err := os.WriteFile(damaged, []byte(exportedLine("a")+exportedLine("b")+`{"received":`), 0o600); err != nil {
@@ -159,6 +161,7 @@ func TestReplayOfDamage(t *testing.T) {
 }
 
 func TestReplayRefusals(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	text, empty, capture := filepath.Join(
 		dir,
@@ -204,6 +207,7 @@ func TestReplayRefusals(t *testing.T) {
 
 // More than fits the memory is read all the same; what is left out is told.
 func TestReplayPastTheMemory(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "many.jsonl")
 	var lines strings.Builder
 	for range 20_000 {

@@ -64,6 +64,7 @@ func demoLines(seed uint64, n, second int) (lines string) {
 }
 
 func TestAnExportOfSeveralSourcesKeepsItsOrder(t *testing.T) {
+	t.Parallel()
 	for seed := range uint64(3) {
 		dir := t.TempDir()
 		zipped := asked(t, "", "export", "--out", "-", "--format", "zip",
@@ -83,6 +84,7 @@ func TestAnExportOfSeveralSourcesKeepsItsOrder(t *testing.T) {
 }
 
 func TestCSVKeepsWhatSpreadsheetsLose(t *testing.T) {
+	t.Parallel()
 	const dump = `{"routing_key":"k","payload":"","payload_encoding":"string","properties":{"headers":` +
 		`{"empty":"","zip":"00123","id":1234567890123456789,"n":-12,"name":"Zoë","formula":"1\"&A1&\""}}}`
 	for format, want := range map[string][2]string{
@@ -98,6 +100,7 @@ func TestCSVKeepsWhatSpreadsheetsLose(t *testing.T) {
 }
 
 func TestAResavedExportEqualsTheCleanOne(t *testing.T) {
+	t.Parallel()
 	for seed := range uint64(3) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { resave(t, seed) })
 	}
@@ -127,6 +130,7 @@ func resave(t *testing.T, seed uint64) {
 }
 
 func TestDumpsOfOtherToolsAreReconstructed(t *testing.T) {
+	t.Parallel()
 	for tool, dump := range map[string]string{
 		"Get messages": `[{"exchange":"e","routing_key":"k","payload_bytes":7,"payload":"{\"n\":1}","payload_encoding":"string",` +
 			`"properties":{"message_id":"m","headers":{"tenant":"acme","retries":2}}},` +
@@ -150,6 +154,7 @@ func TestDumpsOfOtherToolsAreReconstructed(t *testing.T) {
 }
 
 func TestDecodeReadsWhatInspectReads(t *testing.T) {
+	t.Parallel()
 	const digits = "000000100674656e616e74530000000461636d65"
 	table, _ := hex.DecodeString(digits)
 	want := asked(t, string(table), "decode")
@@ -164,9 +169,10 @@ func TestDecodeReadsWhatInspectReads(t *testing.T) {
 }
 
 func TestSettingsAsPeopleWriteThem(t *testing.T) {
+	t.Parallel()
 	parse := func(args ...string) (*serveCmd, error) {
 		var c cli
-		parser, err := newParser(&c)
+		parser, err := newParser(&c, nil)
 		noError(t, err)
 		_, err = parser.Parse(args)
 		return &c.Serve, err
@@ -199,6 +205,7 @@ func TestSettingsAsPeopleWriteThem(t *testing.T) {
 }
 
 func TestFilesThatBelongTogether(t *testing.T) {
+	t.Parallel()
 	dir, lines := t.TempDir(), exportedLine("a")+exportedLine("b")
 	for _, name := range []string{"source=a/date=1/1.parquet", "source=a/date=2/1.parquet", "source=b/1.parquet", "source=b/.2.parquet"} {
 		noError(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700))
@@ -231,6 +238,7 @@ func TestFilesThatBelongTogether(t *testing.T) {
 }
 
 func TestJSONThatAnotherProgramHasRewritten(t *testing.T) {
+	t.Parallel()
 	const line = `{"received":%q,"exchange":"","routing_key":"k","content_header_base64":"ADwAAAAAAAAAAAAAAAA="}`
 	for _, received := range []string{"2026-12-25 14:05:01Z", "2026-12-25T15:05:01+0100", "2026-12-25 15:05:01+01", "2026-12-25 14:05:01.000"} {
 		if got := asked(t, fmt.Sprintf(line, received), "query", "-", "--format", "csv"); !strings.Contains(got, "2026-12-25T14:05:01Z") {

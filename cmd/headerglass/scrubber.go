@@ -42,7 +42,7 @@ type scrubber struct {
 
 // newScrubber returns a scrubber that knows the secrets in args and in the environment. It reads
 // them before they are parsed, because the parser's errors quote them.
-func newScrubber(out io.Writer, args []string) *scrubber {
+func newScrubber(out io.Writer, args []string, env environment) *scrubber {
 	s := &scrubber{
 		out:         out,
 		urlPassword: regexp.MustCompile(`(?i)((?:amqp|http)s?:/+[^\s:/@"]*:)[^\s"]*@`),
@@ -50,8 +50,7 @@ func newScrubber(out io.Writer, args []string) *scrubber {
 		jsonString:  regexp.MustCompile(`"(?:[^"\\]|\\.)*"`),
 	}
 	s.learnArgs(args)
-	for _, e := range os.Environ() {
-		name, value, _ := strings.Cut(e, "=")
+	for name, value := range env.all() {
 		if flag, ok := strings.CutPrefix(name, envPrefix+"_"); ok {
 			s.learn(strings.ReplaceAll(strings.ToLower(flag), "_", "-"), value)
 		}

@@ -12,6 +12,7 @@ import (
 )
 
 func TestScrubber_ErrorsShowNoPassword(t *testing.T) {
+	t.Parallel()
 	const url = "amqp://ann:zq7x@127.0.0.1:1/" // #nosec G101 -- a made-up password
 	config := func(text string) []string { return []string{"--config", writeConfig(t, text)} }
 	for _, tt := range []struct {
@@ -36,8 +37,8 @@ func TestScrubber_ErrorsShowNoPassword(t *testing.T) {
 		{"no quotes in a config", "", config("amqp-password = zqzq"), "line 1: amqp-password"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			t.Setenv("HEADERGLASS_AMQP_PASSWORD", tt.env)
-			code, out, errs := runCLI(t, "", tt.args...)
+			env := environment{"HEADERGLASS_AMQP_PASSWORD=" + tt.env}
+			code, out, errs := runCLIWith(t, env, "", tt.args...)
 			if code != exitUsage || !strings.Contains(errs, tt.want) || strings.Contains(out+errs, "zq") {
 				t.Errorf("exit code %d: %s%s, want %q", code, out, errs, tt.want)
 			}
@@ -46,6 +47,7 @@ func TestScrubber_ErrorsShowNoPassword(t *testing.T) {
 }
 
 func TestScrubber_LogShowsNoSecretFromAFile(t *testing.T) {
+	t.Parallel()
 	const password = `p"ss/wörd<1>` // #nosec G101 -- a made-up password
 	dir := t.TempDir()
 	args := []string{
@@ -55,14 +57,14 @@ func TestScrubber_LogShowsNoSecretFromAFile(t *testing.T) {
 	}
 	var c cli
 	var out bytes.Buffer
-	s := newScrubber(&out, args)
-	parser, err := newParser(&c, kong.Writers(s, s))
+	s := newScrubber(&out, args, nil)
+	parser, err := newParser(&c, nil, kong.Writers(s, s))
 	if err != nil {
 		t.Fatal(err)
 	}
 	ctx, err := parser.Parse(args)
 	if err == nil {
-		_, err = c.Serve.Config.readings(ctx, func(*sourceFlags) {})
+		_, err = c.Serve.Config.readings(ctx, nil, func(*sourceFlags) {})
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -85,7 +87,8 @@ func TestScrubber_LogShowsNoSecretFromAFile(t *testing.T) {
 }
 
 func TestScrubber_KnowsEverySecretFlag(t *testing.T) {
-	parser, err := newParser(&cli{})
+	t.Parallel()
+	parser, err := newParser(&cli{}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -35,7 +35,7 @@ func TestChild(t *testing.T) {
 	}
 	ctx, stop := untilSignal()
 	defer stop()
-	os.Exit(run(ctx, flag.Args(), stdio{os.Stdin, os.Stdout, os.Stderr}))
+	os.Exit(run(ctx, flag.Args(), stdio{os.Stdin, os.Stdout, os.Stderr, os.Environ()}))
 }
 
 // child is a headerglass in a process of its own.
@@ -122,6 +122,7 @@ func writeFile(t *testing.T, name, content string) string {
 // or errors, nor, given as @FILE or in the environment, in the process list. The brokers fail in
 // different ways, one quoting the password.
 func TestSecrets(t *testing.T) {
+	t.Parallel()
 	const (
 		urlPassword  = "q7marked/url+password"
 		password     = "q7marked-amqp-password"

@@ -213,7 +213,7 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 		f.asks, f.Management.value = asks, resolveManagement(ctx, f.Management.value, &f.connectionFlags, log)
 	}
 	complete(&c.sourceFlags)
-	list, err := c.all(kctx, complete)
+	list, err := c.all(kctx, std.env, complete)
 	if err != nil {
 		return err
 	}
@@ -225,7 +225,7 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 		}
 	}
 	x := exploration{specs: list, pick: c.Pick}
-	if err := c.allow(&x, &c.explorerFlags); err != nil {
+	if err := c.allow(&x, &c.explorerFlags, std.env); err != nil {
 		return err
 	}
 	if c.Management.value != "" || c.Pick {
@@ -235,12 +235,14 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 }
 
 // all are the sources that the flags and the file name.
-func (c *serveCmd) all(kctx *kong.Context, complete func(*sourceFlags)) (list []supervisor.Spec, err error) {
+func (c *serveCmd) all(
+	kctx *kong.Context, env environment, complete func(*sourceFlags),
+) (list []supervisor.Spec, err error) {
 	if c.Share.of > 0 && len(c.SuperStream) == 0 && c.Config == "" {
 		return nil, usageError{"--share needs --super-stream"}
 	}
 	if c.Config != "" {
-		if list, err = c.Config.readings(kctx, complete); err != nil {
+		if list, err = c.Config.readings(kctx, env, complete); err != nil {
 			return nil, err
 		}
 	}

@@ -49,7 +49,7 @@ func exploreSeveral(t *testing.T, p *publishing) {
 	var log bytes.Buffer
 	out := &lineWriter{lines: make(chan string, 16)}
 	done := make(chan int, 1)
-	go func() { done <- run(ctx, args, stdio{strings.NewReader(""), out, &log}) }()
+	go func() { done <- run(ctx, args, stdio{strings.NewReader(""), out, &log, testEnv()}) }()
 	var site string
 	select {
 	case line := <-out.lines:

@@ -11,6 +11,8 @@ import (
 // virtual host of its own.
 var sharedNode = rabbittest.NewLazy(rabbittest.Options{})
 
+// Tests that drive a browser or boot a cluster do not call t.Parallel. They therefore run one at a
+// time, before the others, and do not compete with them for CPU.
 func TestMain(m *testing.M) {
 	code := m.Run()
 	sharedNode.Stop()

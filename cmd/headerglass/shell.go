@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"os"
 
 	"github.com/alecthomas/kong"
 	mangokong "github.com/alecthomas/mango-kong"
@@ -30,9 +29,10 @@ func (c *completionCmd) Run(std stdio) error {
 }
 
 // complete answers a shell that asks how a command line may go on, and reports whether one did: it
-// says so with COMP_LINE, as bash's "complete -C" does.
-func complete(parser *kong.Kong) bool {
-	if os.Getenv("COMP_LINE") == "" {
+// says so with COMP_LINE, as bash's "complete -C" does. kongplete reads the line itself, from the
+// process environment.
+func complete(parser *kong.Kong, env environment) bool {
+	if env.get("COMP_LINE") == "" {
 		return false
 	}
 	kongplete.Complete(parser, kongplete.WithExitFunc(func(int) {}))
@@ -44,7 +44,7 @@ type manCmd struct{}
 
 // Run prints it as roff.
 func (manCmd) Run(std stdio) error {
-	parser, err := newParser(&cli{}, kong.Description(about+"\n"+aboutLong), kong.DefaultEnvars(envPrefix))
+	parser, err := newParser(&cli{}, nil, kong.Description(about+"\n"+aboutLong))
 	if err != nil {
 		return err
 	}

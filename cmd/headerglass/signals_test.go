@@ -54,6 +54,7 @@ func queueBecomes(t *testing.T, broker *demoserver.Server, want demoserver.Queue
 
 // TestSignalsGiveBack: each signal that asks for an end gives the messages back, with exit code 0.
 func TestSignalsGiveBack(t *testing.T) {
+	t.Parallel()
 	for _, sig := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP} {
 		t.Run(sig.String(), func(t *testing.T) {
 			// A signal that is caught here is not ignored by the child, even if this test runs
@@ -79,6 +80,7 @@ func TestSignalsGiveBack(t *testing.T) {
 // TestClosedStandardError: log lines that nobody reads end nothing; the messages are given back in
 // the end.
 func TestClosedStandardError(t *testing.T) {
+	t.Parallel()
 	r, w, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)

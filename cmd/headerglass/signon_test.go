@@ -184,6 +184,7 @@ func TestSignOnInBrowser(t *testing.T) {
 }
 
 func TestSignOnLetsInOnlyWhoIsNamed(t *testing.T) {
+	t.Parallel()
 	const get, post, token = http.MethodGet, http.MethodPost, "a-made-up-token-for-tests" // #nosec G101 -- made up
 	p, dir := startProvider(t), t.TempDir()
 	audit := filepath.Join(dir, "audit.jsonl")
@@ -230,6 +231,7 @@ func TestSignOnLetsInOnlyWhoIsNamed(t *testing.T) {
 }
 
 func TestSignOnSaysWhatIsWrong(t *testing.T) {
+	t.Parallel()
 	p := startProvider(t)
 	wrong := startChild(t, nil, append([]string{"demo", "--single", "--listen", "127.0.0.1:0"}, p.flags("--oidc-issuer", p.Issuer()+"/")...)...)
 	b := newBrowsing(t)
@@ -259,6 +261,7 @@ func TestSignOnSaysWhatIsWrong(t *testing.T) {
 }
 
 func TestUserHeaderCountsOnlyFromTheProxy(t *testing.T) {
+	t.Parallel()
 	flags := []string{"--user-header", "X-User", "--groups-header", "X-Groups", "--viewer", "group:dev", "--viewer", "user:ann"}
 	trusting, other := demo(t, append(flags, "--trusted-proxy", "127.0.0.1/32")...), demo(t, append(flags, "--trusted-proxy", "10.0.0.0/8")...)
 	b := newBrowsing(t)
@@ -279,6 +282,7 @@ func TestUserHeaderCountsOnlyFromTheProxy(t *testing.T) {
 
 // The arguments of the Kubernetes manifest run, also after the kubelet has applied fsGroup.
 func TestNodeManifestStartsTwice(t *testing.T) {
+	t.Parallel()
 	a, p, root := startActing(t, sharedNode.Node(t)), startProvider(t), t.TempDir()
 	a.fill(t, "orders.dlq", false, nil, 3)
 	const token = "a-made-up-token-for-tests" // #nosec G101 -- made up

@@ -9,6 +9,7 @@ import (
 )
 
 func TestReplaySingle(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	first, second := filepath.Join(dir, "first.jsonl"), filepath.Join(dir, "second.jsonl")
 	for name, text := range map[string]string{first: exportedLine("a") + exportedLine("b"), second: exportedLine("c")} {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
-	"os"
 	"runtime/debug"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -40,7 +39,7 @@ func (f *explorerFlags) supervisor(std stdio, log *slog.Logger) (_ *supervisor.S
 	if cfg.Contract, err = loadContract(f.Contract, log); err != nil {
 		return nil, err
 	}
-	if os.Getenv("GOMEMLIMIT") == "" {
+	if std.env.get("GOMEMLIMIT") == "" {
 		// Evicted segments are most of this process's garbage. A limit near its allowance has them
 		// collected early; without one it grows to twice --memory. The program's own 40 MiB of
 		// resident code do not count here, and 20 MiB are left for bursts that outrun the collector.

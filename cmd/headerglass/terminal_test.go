@@ -27,6 +27,7 @@ func onTerminal(t *testing.T, typed string, args ...string) (int, string) {
 }
 
 func TestNodeActionAsksOnATerminal(t *testing.T) {
+	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	a.put("", "q", 0, 3)
 	for _, c := range []struct {
@@ -44,6 +45,7 @@ func TestNodeActionAsksOnATerminal(t *testing.T) {
 }
 
 func TestQueryFitsATerminal(t *testing.T) {
+	t.Parallel()
 	code, screen := onTerminal(t, "", "query", indexedOrders(t, 5000), "--cols", "order,note", "--limit", "3")
 	_, table, _ := strings.Cut(strings.ToLower(screen), "seq")
 	if code != exitOK || strings.Count(table, "ord-") != 3 || strings.Contains(table, "\x1b[1m") {

@@ -6,6 +6,7 @@ import (
 )
 
 func TestAge(t *testing.T) {
+	t.Parallel()
 	for text, want := range map[string]time.Duration{
 		"30d": 720 * time.Hour, "1.5d": 36 * time.Hour, "1h30m": 90 * time.Minute, "0s": 0,
 	} {

@@ -14,6 +14,7 @@ import (
 
 // What is wrong with views and watches is said in a sentence, with what was probably meant.
 func TestWrongViewsAndWatches(t *testing.T) {
+	t.Parallel()
 	for text, want := range map[string]string{
 		"[[view]]\nname = 'a'\nfilter = 'tenant = = 3'": `view "a": the filter tenant = = 3 is not valid at character 10: `,
 		"[[view]]\nname = 'a'\nfliter = 'x'":            `unknown key "fliter"; did you mean "filter"?`,
@@ -51,6 +52,7 @@ func TestWrongViewsAndWatches(t *testing.T) {
 // Views of a file lead to their lists, whose columns, order, time and source are as it says; and
 // what a watch has counted is among the metrics.
 func TestViews(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "views.toml")
 	text := "[[view]]\nname = 'Dead & retried'\nfilter = 'x-death'\ncolumns = ['tenant', 'order']\n" +
 		"sort = 'order:desc'\ntime = '1h'\nsource = 'orders.dlq'\n"

@@ -8,6 +8,7 @@ import (
 )
 
 func TestWindow(t *testing.T) {
+	t.Parallel()
 	type reach struct {
 		window   int
 		scan     broker.ScanMode
@@ -22,7 +23,7 @@ func TestWindow(t *testing.T) {
 		"--mode snapshot --window 50": {50, broker.ScanNever, true},
 	} {
 		var c cli
-		parser, err := newParser(&c)
+		parser, err := newParser(&c, nil)
 		if err == nil {
 			_, err = parser.Parse(expanded(strings.Fields("amqp://broker orders " + flags)))
 		}
@@ -42,6 +43,7 @@ func expanded(args []string) []string {
 }
 
 func TestURLFormImpliesPickOnlyOnAPrivatePage(t *testing.T) {
+	t.Parallel()
 	for line, want := range map[string]struct{ pick, asks bool }{
 		"amqp://h":                                   {true, true},
 		"serve --listen localhost:1 amqp://h":        {true, true},
@@ -53,7 +55,7 @@ func TestURLFormImpliesPickOnlyOnAPrivatePage(t *testing.T) {
 		"--amqp amqp://h --queue q --management off": {},
 	} {
 		var c cli
-		parser, err := newParser(&c)
+		parser, err := newParser(&c, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
