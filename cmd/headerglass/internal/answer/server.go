@@ -158,6 +158,8 @@ func (s *Server) page(ctx context.Context, a *Answer, cursor string) (page remot
 	if json.Unmarshal([]byte(resp.Header.Get("Headerglass-Page")), &page) != nil {
 		return page, s.notAnExplorer()
 	}
+	// An empty source has an empty end. A request without a cursor would list the newest message first.
+	page.End = cmp.Or(page.End, "0")
 	if _, err := strconv.ParseUint(page.End, 10, 64); err != nil { // only one source has numbers as cursors
 		s.Sourced()
 	}
