@@ -121,6 +121,7 @@ func TestRelease_StoredFilesOpenWhole(t *testing.T) {
 	for release, names := range map[string][]string{
 		"e44430a": {"export.jsonl", "export.zip", "export.pcapng", "spool", "spool/messages.bolt"},
 		"b182346": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
+		"faf471e": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
 	} {
 		dir := storedBy(t, release)
 		before, want := contentsOf(t, dir), readJSONL(t, dir, "export.jsonl")

@@ -228,7 +228,7 @@ func TestRelease_SurfaceIsKept(t *testing.T) {
 	names, err := fs.Glob(releases, "*.txt")
 	noError(t, err)
 	names = slices.DeleteFunc(names, func(name string) bool { return name == "changed.txt" })
-	if len(names) < 2 {
+	if len(names) < 3 {
 		t.Fatalf("the surfaces of releases are missing: %v", names)
 	}
 	for _, name := range names {

@@ -1,0 +1,60 @@
+package main
+
+import (
+	"fmt"
+	"log/slog"
+	"maps"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/history"
+)
+
+// A stored index that is misread gives wrong answers without an error, so each filter uses another part of it.
+func TestRelease_IndexedHistoryOpensWhole(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(storedBy(t, "faf471e"), "indexed")
+	before, messages := contentsOf(t, dir), exportOf(t, dir)
+	if len(messages) != 200 {
+		t.Fatalf("%d messages, want 200", len(messages))
+	}
+	for i, m := range messages {
+		if word := fmt.Sprint("order ", i+1, " "); string(m.Body) != strings.Repeat(word, 400) {
+			t.Errorf("message %d has the body %.40q, want 400 times %q", i+1, m.Body, word)
+		}
+	}
+	for filter, want := range map[string]int{
+		"anywhere('ORD0000000000077')":                  1,
+		"anywhere('ORD0000000000777')":                  0,
+		"order IN (ORD0000000000001, ORD0000000000199)": 2,
+		"tenant = acme":                                 100,
+		"retries = 3":                                   20,
+		"$body LIKE '%order 42 %'":                      1,
+		"$size < 3600":                                  9,
+		"$failure.reason = exception":                   10,
+	} {
+		if got := asked(t, "", "query", dir, "--q", filter, "--count"); got != fmt.Sprintln(want) {
+			t.Errorf("%s matches %s, want %d", filter, got, want)
+		}
+	}
+	wantSaid(t, asked(t, "", "query", dir, "--failures"), `{"count":10,`, "order # not found")
+	if !maps.Equal(before, contentsOf(t, dir)) {
+		t.Error("reading has changed the files")
+	}
+}
+
+// The answers are also right if the index is discarded, so this checks that it is in use. An index of
+// an older version must be discarded.
+func TestRelease_IndexIsUsedUntilItsVersionChanges(t *testing.T) {
+	t.Parallel()
+	const storedVersion = 2
+	h, err := history.View(filepath.Join(storedBy(t, "faf471e"), "indexed", "orders"), slog.New(slog.DiscardHandler))
+	noError(t, err)
+	defer func() { noError(t, h.Close()) }()
+	if unindexed := h.Stats().Unindexed; (unindexed == 0) != (query.IndexVersion == storedVersion) {
+		t.Errorf("index version %d finds %d unindexed messages in a history with index version %d",
+			query.IndexVersion, unindexed, storedVersion)
+	}
+}
