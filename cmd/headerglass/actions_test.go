@@ -230,7 +230,10 @@ func missingAndFullTargets(a *actingOn) {
 	a.put("", "q", 0, 5)
 	a.untilWaiting(a.t, "q", 5)
 	a.queue("drops", amqp.Table{"x-max-length": 2})
-	a.queue("rejects", amqp.Table{"x-max-length": 1, "x-overflow": "reject-publish"})
+	a.node.Do(a.t, http.MethodPut, "policies/"+a.vhost+"/rejects", map[string]any{ // no declare reveals a policy
+		"pattern": "^rejects$", "definition": map[string]any{"max-length": 1, "overflow": "reject-publish"},
+	})
+	a.queue("rejects", nil)
 	a.put("", "drops", 7, 8)
 	a.put("", "rejects", 8, 9)
 	a.untilWaiting(a.t, "rejects", 1)

@@ -19,6 +19,8 @@ const (
 	RiskMandatory       Risk = "mandatory"          // publishers no longer get basic.return
 	RiskNoMatch         Risk = "no-match"           // the binding key matches nothing
 	RiskBrokerMemory    Risk = "broker-memory"      // a long scan may raise the broker's memory alarm
+	RiskFederated       Risk = "federated"          // reading moves messages here from an upstream queue
+	RiskDelayedRetry    Risk = "delayed-retry"      // requeued messages are hidden for a while
 )
 
 // Risks returns all risks.
@@ -26,7 +28,7 @@ func Risks() []Risk {
 	return []Risk{
 		RiskLoss, RiskRedeliveryCount, RiskUnknownLimit, RiskLowLimit, RiskAutoDelete, RiskDelayQueue, RiskSingleActive,
 		RiskUndeliverable, RiskAlternate, RiskExchangeType, RiskCopyDeadLetters, RiskMandatory, RiskNoMatch,
-		RiskBrokerMemory,
+		RiskBrokerMemory, RiskFederated, RiskDelayedRetry,
 	}
 }
 

@@ -73,6 +73,9 @@ type Target struct {
 	// Room and RoomBytes are how many messages and body bytes fit below its length limits. They are
 	// math.MaxInt64 if no limit is known.
 	Room, RoomBytes int64
+	// HeadersCount is set if a message uses up RoomBytes with its content header as well as its body, as in a
+	// quorum queue from RabbitMQ 4.3 on.
+	HeadersCount bool
 	// LimitKnown is false if the queue may have a limit that could not be seen, such as a policy's.
 	LimitKnown bool
 	// UsageUnknown is set if the queue has a limit and it could not be learned how much of it is used. The

@@ -2,10 +2,11 @@ package broker
 
 import (
 	"errors"
-	"strconv"
 	"strings"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 // AMQP has no way to ask for the properties of a queue or an exchange. But RabbitMQ refuses a
@@ -16,13 +17,18 @@ import (
 // difference is the first property in which a declare differs from what exists.
 type difference struct {
 	name    string
-	current string // empty if there is none, or if the reply was cut off at 255 bytes
+	set     answer // whether the property has a value; unknown if the reply ends before it says so
+	current string // that value; empty if the reply is cut off
+	kind    string // its AMQP type, which the reply names only if the declare lacked the property
+	cutOff  bool   // the reply did not fit into 255 bytes
+	// accepted is set instead of all that if the broker found no difference.
+	accepted bool
 }
 
 // declareToFail runs declare on a channel of its own. It returns the zero difference if the broker
 // refuses for another reason, such as a missing permission.
-func (s *session) declareToFail(declare func(*amqp.Channel) error) (difference, error) {
-	ch, err := s.conn.Channel()
+func declareToFail(conn *amqp.Connection, declare func(*amqp.Channel) error) (difference, error) {
+	ch, err := conn.Channel()
 	if errors.Is(err, amqp.ErrChannelMax) {
 		return difference{}, nil
 	}
@@ -30,65 +36,72 @@ func (s *session) declareToFail(declare func(*amqp.Channel) error) (difference, 
 		return difference{}, err
 	}
 	err = declare(ch)
-	if e, ok := errors.AsType[*amqp.Error](err); ok && e.Server && !s.conn.IsClosed() {
+	if e, ok := errors.AsType[*amqp.Error](err); ok && e.Server && !conn.IsClosed() {
 		return differenceIn(e), nil
 	}
 	if err != nil {
 		return difference{}, err
 	}
-	return difference{}, ch.Close()
+	return difference{accepted: true}, ch.Close()
 }
 
-// differenceIn parses "inequivalent arg 'NAME' for …: received … but current is [the value] 'V'".
+// differenceIn parses "inequivalent arg 'NAME' for …: received … but current is CURRENT", where
+// CURRENT is "none", "'V'" or "the value 'V' of type 'T'".
 func differenceIn(e *amqp.Error) (d difference) {
 	rest, found := strings.CutPrefix(e.Reason, "PRECONDITION_FAILED - inequivalent arg '")
 	if !found {
 		return d
 	}
 	d.name, _, _ = strings.Cut(rest, "'")
-	const marker = " but current is "
-	if at := strings.LastIndex(rest, marker); at >= 0 {
-		// An Erlang atom such as 'x-random' brings quotes of its own.
-		_, quoted, _ := strings.Cut(rest[at+len(marker):], "'")
-		if value, _, closed := strings.Cut(strings.TrimPrefix(quoted, "'"), "'"); closed {
-			d.current = value
-		}
+	const marker, typeMarker = " but current is ", "' of type '"
+	at := strings.LastIndex(rest, marker)
+	if at < 0 {
+		d.cutOff = true
+		return d
+	}
+	current := rest[at+len(marker):]
+	if current == "none" {
+		d.set = no
+		return d
+	}
+	quoted, typed := strings.CutPrefix(current, "the value ")
+	if strings.HasPrefix(quoted, "'") {
+		d.set = yes
+	}
+	if d.set != yes || len(quoted) < 2 || !strings.HasSuffix(quoted, "'") {
+		d.cutOff = true
+		return d
+	}
+	d.current = quoted[1 : len(quoted)-1]
+	if at := strings.LastIndex(d.current, typeMarker); typed && at >= 0 {
+		d.current, d.kind = d.current[:at], d.current[at+len(typeMarker):]
 	}
 	return d
 }
 
 // askQueueByDeclare learns whether the queue is auto-delete, and whether its arguments make it a
-// delay queue. The broker compares durable, then auto_delete, then the arguments.
+// delay queue or delay its retries.
 func (s *session) askQueueByDeclare(q *queueFacts) error {
-	durable, args := true, amqp.Table{"x-max-length": int32(-1)}
-	for {
-		d, err := s.declareToFail(func(ch *amqp.Channel) error {
-			_, err := ch.QueueDeclare(s.queue, durable, false, false, false, args)
-			return err
-		})
-		switch {
-		case err != nil || d.name == "":
-			return err
-		case d.name == "durable" && durable:
-			durable = false
-			continue
-		case d.name == "auto_delete":
-			q.AutoDelete = yes
-			return nil
-		case !strings.HasPrefix(d.name, "x-"):
+	w := newArgumentWalk(s.conn, s.queue, q.Type)
+	if q.Type == "quorum" {
+		if !s.c.status.rabbitMQ(4, 3) || s.c.cfg.Mode != source.Peek {
 			return nil
 		}
-		q.AutoDelete = no
-		if d.name == "x-dead-letter-exchange" && args["x-message-ttl"] != nil {
-			q.Delays = yes
+		err := w.learn("x-delayed-retry-type")
+		if kind, _ := w.values["x-delayed-retry-type"].(string); delaysRequeue(kind) {
+			q.DelaysRequeue = yes
 		}
-		// Repeating these two values lets the next reply name the argument after them.
-		ms, err := strconv.ParseInt(d.current, 10, 64)
-		if err != nil || args[d.name] != nil || d.name != "x-expires" && d.name != "x-message-ttl" {
-			return nil
-		}
-		args[d.name] = ms
+		return err
 	}
+	err := w.learn("x-message-ttl")
+	if err == nil && w.set["x-message-ttl"] == yes {
+		err = w.learn("x-dead-letter-exchange")
+	}
+	q.AutoDelete = w.autoDelete
+	if w.set["x-message-ttl"] == yes && w.set["x-dead-letter-exchange"] == yes {
+		q.Delays = yes
+	}
+	return err
 }
 
 // askExchangeByDeclare learns the type of the exchange, and whether an argument gives it an
@@ -97,7 +110,7 @@ func (s *session) askExchangeByDeclare(x *exchangeFacts) error {
 	kind := amqp.ExchangeTopic
 	flags := map[string]bool{"durable": true, "auto_delete": false, "internal": false}
 	for range len(flags) + 2 {
-		d, err := s.declareToFail(func(ch *amqp.Channel) error {
+		d, err := declareToFail(s.conn, func(ch *amqp.Channel) error {
 			return ch.ExchangeDeclare(s.c.cfg.Exchange, kind, flags["durable"], flags["auto_delete"], flags["internal"],
 				false, amqp.Table{"alternate-exchange": int32(-1)})
 		})
@@ -105,7 +118,8 @@ func (s *session) askExchangeByDeclare(x *exchangeFacts) error {
 			return err
 		}
 		if d.name == "type" {
-			x.Type, kind = d.current, d.current
+			kind = strings.Trim(d.current, "'") // an Erlang atom such as 'x-random' brings quotes of its own
+			x.Type = kind
 			if !standardExchange(kind) { // a plugin may validate a declare in its own way
 				return nil
 			}
@@ -114,7 +128,7 @@ func (s *session) askExchangeByDeclare(x *exchangeFacts) error {
 		x.Type = kind
 		flag, isFlag := flags[d.name]
 		if !isFlag {
-			if d.name == "alternate-exchange" && d.current != "" {
+			if d.name == "alternate-exchange" && d.set == yes && (d.current != "" || d.cutOff) {
 				x.Alternate = yes
 			}
 			return nil

@@ -99,20 +99,37 @@ func (q *listedQueue) setting(key string, p policy.Effective) json.RawMessage {
 	return p.Definition[key]
 }
 
+// word returns a setting that is a string. Where both the argument and the policy set it, a quorum
+// queue obeys the policy and a classic queue the argument.
+func (q *listedQueue) word(key string, p policy.Effective) (word string) {
+	raw := q.setting(key, p)
+	if q.Type == "quorum" && p.Definition[key] != nil {
+		raw = p.Definition[key]
+	}
+	_ = json.Unmarshal(raw, &word) // absent: ""
+	return word
+}
+
+// anyPolicy reports whether something holds under a policy that may apply. If the policies are unknown,
+// only the queue's arguments can tell that it does.
+func anyPolicy(possible []policy.Effective, holds func(policy.Effective) bool) answer {
+	switch {
+	case possible != nil:
+		return answerOf(slices.ContainsFunc(possible, holds))
+	case holds(policy.Effective{}):
+		return yes
+	}
+	return unknown
+}
+
 // delays reports whether messages expire in the queue and are then dead-lettered.
 func (q *listedQueue) delays(possible []policy.Effective) answer {
-	delays := func(p policy.Effective) bool {
-		return q.setting("message-ttl", p) != nil && q.setting("dead-letter-exchange", p) != nil
-	}
-	switch {
-	case q.Type == "stream":
+	if q.Type == "stream" {
 		return no
-	case delays(policy.Effective{}), slices.ContainsFunc(possible, delays):
-		return yes
-	case possible == nil:
-		return unknown
 	}
-	return no
+	return anyPolicy(possible, func(p policy.Effective) bool {
+		return q.setting("message-ttl", p) != nil && q.setting("dead-letter-exchange", p) != nil
+	})
 }
 
 // deliveryLimit returns the lowest limit that may apply to the queue at broker b.
@@ -173,9 +190,14 @@ func (m managed) queueFacts(b source.Broker) queueFacts {
 		f.AutoDelete = answerOf(*q.AutoDelete)
 	}
 	_ = json.Unmarshal(q.Arguments["x-single-active-consumer"], &f.SingleActive) // absent: false
-	hides := func(raw json.RawMessage) bool { return string(raw) == `"all"` || string(raw) == `"returned"` }
-	f.DelaysRequeue = hides(q.Arguments["x-delayed-retry-type"]) ||
-		slices.ContainsFunc(possible, func(p policy.Effective) bool { return hides(p.Definition["delayed-retry-type"]) })
+	f.DelaysRequeue = anyPolicy(possible, func(p policy.Effective) bool {
+		return delaysRequeue(q.word("delayed-retry-type", p))
+	})
+	f.Federated = anyPolicy(possible, func(p policy.Effective) bool {
+		return q.Type != "stream" && slices.ContainsFunc(
+			[]string{"federation-upstream", "federation-upstream-set", "federation-upstream-pattern"},
+			func(key string) bool { return p.Definition[key] != nil })
+	})
 	return f
 }
 

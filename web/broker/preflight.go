@@ -61,6 +61,9 @@ func decide(f *preflightFacts, accepted []source.Risk, remedies Remedies) source
 			continue
 		}
 		finding.Risk, finding.Accepted = rule.risk, slices.Contains(accepted, rule.risk)
+		if rule.risk == source.RiskDelayedRetry { // released command lines accept it as delay-queue
+			finding.Accepted = finding.Accepted || slices.Contains(accepted, source.RiskDelayQueue)
+		}
 		if finding.Accepted && finding.Verdict == source.Refuse {
 			finding.Verdict = source.Warn
 		}

@@ -68,10 +68,11 @@ func TestNodeAutoDeleteQueueIsRefusedAndKeepsItsMessages(t *testing.T) {
 		_, err := c.QueueDeclare(queue, durable, true, false, false, nil)
 		must(t, err)
 		c.publish(t, "", queue, 0, 5)
-		for _, management := range c.managements() {
+		for i, management := range c.managements() {
+			want := []string{"refuse auto-delete, proceed federated?", "refuse auto-delete"}[i]
 			r, _ := checked(t, Config{
 				URL: c.url(), Queue: queue, Mode: source.Drain, AcceptLoss: true, ManagementURL: management,
-			}, "refuse auto-delete")
+			}, want)
 			must(t, r.stop(t))
 			result, err := Preflight(t.Context(), Config{URL: c.url(), Queue: queue, ManagementURL: management})
 			if err != nil || !strings.HasPrefix(outline(result), "refuse auto-delete") {
@@ -110,7 +111,7 @@ func TestNodeReadOnlyUserIsToldWhatCouldNotBeChecked(t *testing.T) {
 	c := dial(t)
 	c.declare(t, "q", nil)
 	c.publish(t, "", "q", 0, 5)
-	r, st := checked(t, Config{URL: c.user(t, "", ""), Queue: "q"}, "warn auto-delete?, proceed delay-queue?")
+	r, st := checked(t, Config{URL: c.user(t, "", ""), Queue: "q"}, "warn auto-delete?, proceed delay-queue?, proceed federated?")
 	if len(st.Notes) != 1 || !strings.Contains(st.Notes[0], "Could not check whether queue \"q\" is auto-delete") {
 		t.Errorf("notes: %q", st.Notes)
 	}
@@ -129,9 +130,9 @@ func TestNodeDelayQueueGetsAWarning(t *testing.T) {
 	c.declare(t, "ttl-only", amqp.Table{"x-message-ttl": int32(600_000)})
 	c.policy(t, "policies", "^by-policy$", "queues", map[string]any{"message-ttl": 600_000, "dead-letter-exchange": "x"})
 	for _, tc := range []struct{ queue, without, with string }{
-		{"by-argument", "warn delay-queue", "warn delay-queue"},
-		{"by-policy", "proceed delay-queue?", "warn delay-queue"},
-		{"ttl-only", "proceed delay-queue?", ""},
+		{"by-argument", "warn delay-queue, proceed federated?", "warn delay-queue"},
+		{"by-policy", "proceed delay-queue?, proceed federated?", "warn delay-queue"},
+		{"ttl-only", "proceed delay-queue?, proceed federated?", ""},
 	} {
 		for i, want := range []string{tc.without, tc.with} {
 			r, _ := checked(t, Config{URL: c.url(), Queue: tc.queue, ManagementURL: c.managements()[i]}, want)
@@ -290,7 +291,7 @@ func TestVersion4RestartedDrainLeavesTheUndeliverableMessage(t *testing.T) {
 			until(t, "the unacked messages are back", func() bool { return c.waiting(t, queue) >= 6 })
 		}
 		c.ready(t, queue, 6)
-		if outline(last.Preflight) != "refuse undeliverable" {
+		if outline(last.Preflight) != "refuse undeliverable, proceed federated?" {
 			t.Errorf("%s: %+v", queue, last)
 		}
 		// Once the message is gone, the same command continues.

@@ -27,7 +27,7 @@ func outline(p source.Preflight) string {
 func TestDecide(t *testing.T) {
 	peek := func(q queueFacts) preflightFacts { return preflightFacts{mode: source.Peek, name: "q", queue: q} }
 	quorum := func(limit int64) queueFacts {
-		return queueFacts{Type: "quorum", DeliveryLimit: limit, AutoDelete: no, Delays: no}
+		return queueFacts{Type: "quorum", DeliveryLimit: limit, AutoDelete: no, Delays: no, Federated: no}
 	}
 	copies := func(kind string, alternate answer, key string, bound ...string) preflightFacts {
 		return preflightFacts{
@@ -36,17 +36,17 @@ func TestDecide(t *testing.T) {
 		}
 	}
 	counted := []source.Risk{source.RiskRedeliveryCount}
-	autoDelete := queueFacts{Type: "classic", DeliveryLimit: noLimit, AutoDelete: yes, Delays: no}
+	autoDelete := queueFacts{Type: "classic", DeliveryLimit: noLimit, AutoDelete: yes, Delays: no, Federated: no}
 	free := quorum(unknownLimit)
-	free.FreeRequeue, free.DelaysRequeue = true, true
+	free.FreeRequeue, free.DelaysRequeue = true, yes
 	for _, tc := range []struct {
 		name     string
 		facts    preflightFacts
 		accepted []source.Risk
 		want     string
 	}{
-		{"classic", peek(queueFacts{Type: "classic", DeliveryLimit: noLimit, AutoDelete: no, Delays: no}), nil, ""},
-		{"nothing known", peek(queueFacts{DeliveryLimit: unknownLimit}), nil, "warn auto-delete?, proceed delay-queue?"},
+		{"classic", peek(queueFacts{Type: "classic", DeliveryLimit: noLimit, AutoDelete: no, Delays: no, Federated: no}), nil, ""},
+		{"nothing known", peek(queueFacts{DeliveryLimit: unknownLimit}), nil, "warn auto-delete?, proceed delay-queue?, proceed federated?"},
 		{"auto-delete", peek(autoDelete), nil, "refuse auto-delete"},
 		{"auto-delete, accepted", peek(autoDelete), []source.Risk{source.RiskAutoDelete}, "warn auto-delete"},
 		{"auto-delete, in use", preflightFacts{mode: source.Drain, queue: autoDelete, consumers: 1}, nil, "warn auto-delete"},
@@ -57,7 +57,8 @@ func TestDecide(t *testing.T) {
 		{"quorum, limit unknown", peek(quorum(unknownLimit)), counted, "warn redelivery-count, refuse unknown-limit?"},
 		{"quorum, limit 9", peek(quorum(9)), counted, "warn redelivery-count, refuse low-limit"},
 		{"quorum, drain", preflightFacts{mode: source.Drain, queue: quorum(2)}, nil, ""},
-		{"4.3 with delayed retry", peek(free), nil, "warn delay-queue"},
+		{"4.3 with delayed retry", peek(free), nil, "warn delayed-retry"},
+		{"federated", peek(queueFacts{DeliveryLimit: noLimit, AutoDelete: no, Delays: no, Federated: yes}), nil, "warn federated"},
 		{"exchange unknown", preflightFacts{mode: source.Copy, bindings: []string{"#"}}, nil,
 			"warn exchange-type?, warn alternate-exchange?, warn copy-dead-letters?, warn mandatory?"},
 		{"topic", copies("topic", no, "#", "a"), nil, "warn mandatory?"},
@@ -149,8 +150,8 @@ func TestReadOnlyUser_ReadsWithoutPassiveDeclare(t *testing.T) {
 		cfg     Config
 		want    string
 	}{
-		{"4.2.6", Config{Window: 1}, "warn auto-delete?, proceed delay-queue?"},
-		{"4.3.0", Config{Mode: source.Drain}, "warn auto-delete?"},
+		{"4.2.6", Config{Window: 1}, "warn auto-delete?, proceed delay-queue?, proceed federated?"},
+		{"4.3.0", Config{Mode: source.Drain}, "warn auto-delete?, proceed federated?"},
 		{"4.3.0", Config{Mode: source.Copy, Exchange: "x"}, "warn exchange-type?, warn alternate-exchange?, warn mandatory?"},
 	} {
 		t.Run(tc.version+" "+string(tc.cfg.Mode), func(t *testing.T) {

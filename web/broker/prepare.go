@@ -71,7 +71,7 @@ func (s *session) askBroker(q *queueFacts) (err error) {
 			return err
 		}
 	}
-	if q.AutoDelete == unknown && q.Type != "quorum" && q.Type != "stream" && s.broker().Product == source.RabbitMQ {
+	if q.AutoDelete == unknown && q.Type != "stream" && s.broker().Product == source.RabbitMQ {
 		if err = s.askQueueByDeclare(q); err != nil {
 			return err
 		}

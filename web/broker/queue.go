@@ -12,10 +12,14 @@ type queueFacts struct {
 	SingleActive  bool // it serves one consumer at a time
 	AutoDelete    answer
 	Delays        answer // it has a message TTL and a dead-letter exchange
-	// FreeRequeue is set if basic.nack does not count toward DeliveryLimit (RabbitMQ 4.3), and
-	// DelaysRequeue if it hides the message for a while.
-	FreeRequeue, DelaysRequeue bool
+	// FreeRequeue is set if basic.nack does not count toward DeliveryLimit (RabbitMQ 4.3).
+	FreeRequeue   bool
+	DelaysRequeue answer // basic.nack hides the message for a while; it applies only with FreeRequeue
+	Federated     answer // it fetches messages from an upstream queue while it has a consumer
 }
+
+// delaysRequeue reports whether this delayed-retry-type applies to basic.nack.
+func delaysRequeue(retryType string) bool { return retryType == "all" || retryType == "returned" }
 
 // Values of DeliveryLimit that are no limit.
 const (
@@ -33,6 +37,9 @@ func (f *queueFacts) complete(b source.Broker) {
 	}
 	if f.Type == "quorum" || f.Type == "stream" { // neither can be declared auto-delete
 		f.AutoDelete = no
+	}
+	if b.Product == source.BrokerJ { // it has no federation
+		f.Federated = no
 	}
 	f.FreeRequeue = f.Type == "quorum" && b.Product == source.RabbitMQ && b.AtLeast(4, 3)
 }

@@ -31,6 +31,8 @@ func riskRules() []riskRule {
 		{source.RiskLowLimit, peek, lowLimitRisk},
 		{source.RiskUndeliverable, consume, undeliverableRisk},
 		{source.RiskDelayQueue, peek, delayQueueRisk},
+		{source.RiskDelayedRetry, peek, delayedRetryRisk},
+		{source.RiskFederated, consume, federatedRisk},
 		{source.RiskSingleActive, consume, singleActiveRisk},
 		{source.RiskExchangeType, copies, exchangeTypeRisk},
 		{source.RiskAlternate, copies, alternateRisk},
@@ -125,14 +127,34 @@ func undeliverableRisk(f *preflightFacts) source.Finding {
 func delayQueueRisk(f *preflightFacts) source.Finding {
 	switch q := f.queue; {
 	case f.browses:
-	case q.FreeRequeue && q.DelaysRequeue:
-		return known(source.Warn, "Queue %q uses delayed retry: "+
-			"messages that peek requeues are hidden from consumers for the retry delay.", f.name)
 	case q.Delays == yes && f.consumers <= 0:
 		return known(source.Warn, "Queue %q looks like a delay queue (message TTL and dead-letter exchange). "+
 			"Unacked messages do not expire, so their retries wait while peek holds them.", f.name)
 	case q.Delays == unknown:
 		return unchecked(source.Proceed, "whether queue %q is a delay queue.", f.name)
+	}
+	return source.Finding{}
+}
+
+func delayedRetryRisk(f *preflightFacts) source.Finding {
+	switch q := f.queue; {
+	case !q.FreeRequeue:
+	case q.DelaysRequeue == yes:
+		return known(source.Warn, "Queue %q uses delayed retry: messages that peek requeues are hidden from consumers "+
+			"for the retry delay, and messages that wait for a retry can be neither read nor counted.", f.name)
+	case q.DelaysRequeue == unknown:
+		return unchecked(source.Proceed, "whether a policy gives queue %q delayed retry.", f.name)
+	}
+	return source.Finding{}
+}
+
+func federatedRisk(f *preflightFacts) source.Finding {
+	switch f.queue.Federated {
+	case yes:
+		return known(source.Warn, "Queue %q is federated: reading it can move the messages of its upstream queues "+
+			"to this broker, and they do not go back.", f.name)
+	case unknown:
+		return unchecked(source.Proceed, "whether queue %q is federated.", f.name)
 	}
 	return source.Finding{}
 }

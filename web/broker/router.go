@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"math"
 	"net/url"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action"
 )
 
@@ -26,6 +26,8 @@ type Router struct {
 	management *management // nil: not asked
 	conn       *amqp.Connection
 	raw        *watched
+	broker     source.Broker // of the latest connection
+	counting   *amqp.Channel // kept open for Depth
 }
 
 // NewRouter checks cfg, of which it takes all but the source and the storage. It dials when it is first asked.
@@ -51,20 +53,31 @@ func (r *Router) Close() {
 	}
 }
 
+// connect opens the connection, unless it is open.
+func (r *Router) connect(ctx context.Context) error {
+	if r.conn != nil && !r.conn.IsClosed() {
+		return nil
+	}
+	dialing, cancel, raw, e := r.dialer.dial(ctx)
+	defer cancel()
+	if e != nil {
+		return e
+	}
+	conn, e := r.dialer.c.open(dialing, raw, raw)
+	if e != nil {
+		_ = raw.Close()
+		return e
+	}
+	r.conn, r.raw, r.counting = conn, raw, nil
+	r.broker = source.Broker{Product: text(conn.Properties, "product"), Version: text(conn.Properties, "version")}
+	return nil
+}
+
 // onChannel runs f on a channel of its own, since a refusal closes the channel. A refusal is returned as
 // its reply code, and is not an error.
 func (r *Router) onChannel(ctx context.Context, f func(*amqp.Channel) error) (refusal int, err error) {
-	if r.conn == nil || r.conn.IsClosed() {
-		dialing, cancel, raw, e := r.dialer.dial(ctx)
-		defer cancel()
-		if e != nil {
-			return 0, e
-		}
-		if r.conn, e = r.dialer.c.open(dialing, raw, raw); e != nil {
-			_ = raw.Close()
-			return 0, e
-		}
-		r.raw = raw
+	if err := r.connect(ctx); err != nil {
+		return 0, err
 	}
 	raw := r.raw
 	defer time.AfterFunc(r.dialer.c.endpoint.dialTimeout, func() { _ = raw.Close() }).Stop()
@@ -86,60 +99,6 @@ func (r *Router) onChannel(ctx context.Context, f func(*amqp.Channel) error) (re
 func (r *Router) Location() (address, vhost string) {
 	nodes, vhost, _ := r.cfg.Location() // NewRouter has checked it
 	return strings.Join(slices.Sorted(slices.Values(nodes)), ","), vhost
-}
-
-// Exists implements action.Broker.
-func (r *Router) Exists(ctx context.Context, queue string) (bool, error) {
-	t, _, err := r.declared(ctx, queue)
-	return !t.Missing, err
-}
-
-func (r *Router) declared(ctx context.Context, queue string) (t action.Target, ready int64, err error) {
-	t = action.Target{Missing: queue == "", Room: math.MaxInt64, RoomBytes: math.MaxInt64}
-	if t.Missing { // to queue.declare, the empty name is the channel's last queue
-		return t, 0, nil
-	}
-	refusal, err := r.onChannel(ctx, func(ch *amqp.Channel) error {
-		q, err := ch.QueueDeclarePassive(queue, false, false, false, false, nil)
-		ready = int64(q.Messages)
-		return err
-	})
-	t.Missing = refusal == amqp.NotFound
-	return t, ready, err
-}
-
-// Target implements action.Broker. Only the management API tells length limits.
-func (r *Router) Target(ctx context.Context, queue string) (action.Target, error) {
-	t, ready, err := r.declared(ctx, queue)
-	if err != nil || t.Missing || r.management == nil {
-		return t, err
-	}
-	var listed struct {
-		listedQueue
-		ReadyBytes int64 `json:"message_bytes_ready"`
-	}
-	vhost := r.dialer.c.endpoint.vhost
-	if r.management.get(ctx, nil, &listed, "the queue", "queues", vhost, queue) != nil {
-		return t, nil //nolint:nilerr // the limit is unknown, which t says
-	}
-	possible := listed.possiblePolicies(r.management.policies(ctx, vhost))
-	t.LimitKnown = possible != nil
-	definitions := []object{}
-	for _, p := range possible {
-		definitions = append(definitions, p.Definition)
-	}
-	room := func(key string, used int64) int64 {
-		least := int64(math.MaxInt64)
-		for _, settings := range append(definitions, object{key: listed.Arguments["x-"+key]}) {
-			var limit int64
-			if json.Unmarshal(settings[key], &limit) == nil && listed.Type != "stream" {
-				least = min(least, max(limit-used, 0))
-			}
-		}
-		return least
-	}
-	t.Room, t.RoomBytes = room("max-length", ready), room("max-length-bytes", listed.ReadyBytes)
-	return t, nil
 }
 
 // User implements action.Broker.

@@ -114,10 +114,10 @@ func (s *session) windowFull() bool {
 
 func (s *session) scansUnasked() bool { return s.c.cfg.Scan == ScanAuto && !s.delaysMessages() }
 
-// delaysMessages reports whether holding messages is known to stop their retries.
+// delaysMessages reports whether holding messages is known to stop or delay their retries.
 func (s *session) delaysMessages() bool {
 	for _, f := range s.c.Status().Preflight.Findings {
-		if f.Risk == source.RiskDelayQueue && f.Known {
+		if (f.Risk == source.RiskDelayQueue || f.Risk == source.RiskDelayedRetry) && f.Known {
 			return true
 		}
 	}

@@ -1,0 +1,107 @@
+package broker
+
+import (
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/action"
+)
+
+// leaderTimeout is how long RabbitMQ waits for the leader of a quorum queue before it answers a
+// passive declare with 0 messages and 0 consumers (stat in rabbit_quorum_queue.erl).
+const leaderTimeout = 250 * time.Millisecond
+
+// Depth implements action.Inspector.
+func (r *Router) Depth(ctx context.Context, queue string) (action.Depth, error) {
+	d, _, err := r.depth(ctx, queue)
+	return d, err
+}
+
+// depth also reports whether the queue is exclusive to another connection.
+func (r *Router) depth(ctx context.Context, queue string) (d action.Depth, exclusive bool, err error) {
+	if queue == "" { // to queue.declare, the empty name is the channel's last queue
+		return action.Depth{Gone: true}, false, nil
+	}
+	var q amqp.Queue
+	var refusal *amqp.Error
+	timedOut, err := r.within(ctx, 3*r.dialer.c.endpoint.dialTimeout, func() (err error) {
+		if r.counting == nil || r.counting.IsClosed() {
+			if r.counting, err = r.conn.Channel(); err != nil {
+				return err
+			}
+		}
+		q, err = awaitCount(r.counting, queue)
+		if reply, ok := errors.AsType[*amqp.Error](err); ok && reply.Server && !r.conn.IsClosed() {
+			refusal = reply
+			return nil
+		}
+		return err
+	})
+	switch {
+	case timedOut, err != nil:
+		return d, false, err
+	case refusal != nil:
+		return action.Depth{Gone: saysNoQueue(refusal)}, refusal.Code == amqp.ResourceLocked, nil
+	}
+	return action.Depth{Counted: true, Ready: int64(q.Messages), Consumers: int64(q.Consumers)}, false, nil
+}
+
+// awaitCount repeats a passive declare until the queue itself answers, or the channel is closed.
+func awaitCount(ch *amqp.Channel, queue string) (amqp.Queue, error) {
+	link := time.Duration(math.MaxInt64) // the shortest round trip
+	for tries := 1; ; tries++ {
+		start := time.Now()
+		q, err := ch.QueueDeclarePassive(queue, false, false, false, false, nil)
+		took := time.Since(start)
+		if err != nil || q.Messages > 0 || q.Consumers > 0 || took < leaderTimeout {
+			return q, err
+		}
+		// On a slow link every answer takes that long. basic.qos does not involve the queue, so it
+		// tells how much of the time was the link's. One slow round trip may be chance.
+		if err := ch.Qos(0, 0, false); err != nil {
+			return q, err
+		}
+		link = min(link, time.Since(start)-took)
+		if tries >= 3 && took-link < leaderTimeout/2 {
+			return q, nil
+		}
+	}
+}
+
+// saysNoQueue reports whether a refusal means that the queue does not exist. RabbitMQ also answers
+// 404 for a queue whose node or process is down, and whose messages are still there.
+func saysNoQueue(reply *amqp.Error) bool {
+	unavailable := []string{"- home node '", "' process is stopped", "' has crashed", "- failed to perform operation"}
+	return reply.Code == amqp.NotFound &&
+		!slices.ContainsFunc(unavailable, func(words string) bool { return strings.Contains(reply.Reason, words) })
+}
+
+// within runs f on the connection, and closes the connection if ctx ends or f takes longer than limit.
+// That timeout is not an error.
+func (r *Router) within(ctx context.Context, limit time.Duration, f func() error) (timedOut bool, err error) {
+	if ctx.Err() != nil {
+		return false, context.Cause(ctx)
+	}
+	if err := r.connect(ctx); err != nil {
+		return false, err
+	}
+	limited, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	raw := r.raw
+	stop := context.AfterFunc(limited, func() { _ = raw.Close() })
+	err = f()
+	if !stop() {
+		r.conn = nil
+		return ctx.Err() == nil, context.Cause(ctx)
+	}
+	if err != nil {
+		return false, r.dialer.c.explain(phaseRun, err, raw.seen())
+	}
+	return false, nil
+}

@@ -1,0 +1,179 @@
+package broker
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"math"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/broker/internal/policy"
+)
+
+const unlimited = math.MaxInt64
+
+// Exists implements action.Broker.
+func (r *Router) Exists(ctx context.Context, queue string) (bool, error) {
+	d, err := r.Depth(ctx, queue)
+	return !d.Gone, err
+}
+
+// Target implements action.Broker. For a queue with a byte limit that is not empty, it may wait for
+// statistics as long as they can lag.
+func (r *Router) Target(ctx context.Context, queue string) (action.Target, error) {
+	depth, exclusive, err := r.depth(ctx, queue)
+	t := action.Target{Missing: depth.Gone, Room: unlimited, RoomBytes: unlimited, Depth: depth, Exclusive: exclusive}
+	if err != nil || t.Missing {
+		return t, err
+	}
+	var listed listedQueue
+	var possible []policy.Effective
+	managed := r.getQueue(ctx, queue, &listed)
+	if managed {
+		possible = listed.possiblePolicies(r.management.policies(ctx, r.dialer.c.endpoint.vhost))
+	} else if listed, err = r.declaredQueue(ctx, queue); err != nil {
+		return t, err
+	}
+	t.LimitKnown = possible != nil
+	t.Exclusive = t.Exclusive || listed.Exclusive
+	t.AutoDelete = listed.AutoDelete != nil && *listed.AutoDelete
+	if listed.Type == "stream" { // its limits are a retention, which every stream is meant to reach
+		return t, nil
+	}
+	t.MessageTTL = listed.lowest("message-ttl", possible) != unlimited
+	t.QueueTTL = listed.lowest("expires", possible) != unlimited
+	t.Overflow = listed.overflow(possible)
+
+	maxLength, maxBytes := listed.lowest("max-length", possible), listed.lowest("max-length-bytes", possible)
+	t.HeadersCount = maxBytes != unlimited && listed.Type == "quorum" && r.broker.AtLeast(4, 3)
+	var usedBytes int64
+	bytesKnown := depth.Counted && depth.Ready == 0
+	// A queue that rejects what does not fit loses nothing, which is not worth the wait.
+	if maxBytes != unlimited && depth.Ready > 0 && managed && t.Overflow != "reject-publish" {
+		usedBytes, bytesKnown, err = awaitReadyBytes(ctx, func() (s *queueStatistics, live action.Depth, err error) {
+			if !r.getQueue(ctx, queue, &s) {
+				s = nil
+			}
+			t.Depth, err = r.Depth(ctx, queue)
+			return s, t.Depth, err
+		})
+	}
+	room := func(limit, used int64, known bool) int64 {
+		switch {
+		case limit == unlimited:
+			return unlimited
+		case !known:
+			t.UsageUnknown = true
+			return 0
+		}
+		return max(limit-used, 0)
+	}
+	t.Missing = t.Depth.Gone
+	t.Room = room(maxLength, t.Depth.Ready, t.Depth.Counted)
+	t.RoomBytes = room(maxBytes, usedBytes, bytesKnown)
+	return t, err
+}
+
+// getQueue reads the queue's entry in the management API, and reports whether it could.
+func (r *Router) getQueue(ctx context.Context, queue string, entry any) bool {
+	return r.management != nil && r.management.get(ctx, nil, entry, "the queue", "queues", r.dialer.c.endpoint.vhost, queue) == nil
+}
+
+// declaredQueue returns as much of the queue's entry in the management API as failing declares tell.
+func (r *Router) declaredQueue(ctx context.Context, queue string) (q listedQueue, err error) {
+	// Another broker might not validate these arguments, and create the queue.
+	if r.broker.Product != source.RabbitMQ || !r.broker.AtLeast(3, 7) {
+		return q, nil
+	}
+	_, err = r.within(ctx, 3*r.dialer.c.endpoint.dialTimeout, func() error {
+		w := newArgumentWalk(r.conn, queue, "")
+		if err := w.learn("x-max-length", "x-max-length-bytes", "x-overflow", "x-message-ttl", "x-expires"); err != nil {
+			return err
+		}
+		q.Type, q.AutoDelete, q.Arguments = text(w.values, queueTypeArgument), new(w.autoDelete == yes), object{}
+		for name, value := range w.values {
+			q.Arguments[name], _ = json.Marshal(value) // a string, an integer or a boolean
+		}
+		return nil
+	})
+	return q, err
+}
+
+// lowest returns the lowest number that the argument x-KEY or a policy may set, or unlimited.
+func (q *listedQueue) lowest(key string, possible []policy.Effective) int64 {
+	settings := []json.RawMessage{q.Arguments["x-"+key]}
+	for _, p := range possible {
+		settings = append(settings, p.Definition[key])
+	}
+	least := int64(unlimited)
+	for _, raw := range settings {
+		var n int64
+		if json.Unmarshal(raw, &n) == nil {
+			least = min(least, n)
+		}
+	}
+	return least
+}
+
+// overflow returns what the queue does at its limit, or "" if that depends on a policy that is unknown.
+func (q *listedQueue) overflow(possible []policy.Effective) string {
+	under := func(p policy.Effective) string {
+		word := q.word("overflow", p)
+		if word == "reject-publish-dlx" && q.Type == "quorum" { // it accepts the setting, and ignores it
+			return "drop-head"
+		}
+		return word
+	}
+	if possible == nil {
+		return under(policy.Effective{})
+	}
+	agreed := cmp.Or(under(possible[0]), "drop-head")
+	for _, p := range possible[1:] {
+		if cmp.Or(under(p), "drop-head") != agreed {
+			return ""
+		}
+	}
+	return agreed
+}
+
+// queueStatistics is the lagging part of a queue's entry. A new queue has none yet, which reads as zeros.
+type queueStatistics struct {
+	Ready      int64 `json:"messages_ready"`
+	ReadyBytes int64 `json:"message_bytes_ready"`
+}
+
+// awaitReadyBytes polls until the statistics of a queue can be believed, and returns the bytes of its ready
+// messages. poll returns nil statistics if the API did not answer.
+//
+// Statistics lag by up to 10 seconds, and do not say how old they are. Just after a move they show the
+// queue as it was before, and a second move would overfill it. An equal count does not prove them fresh,
+// since large messages may have replaced small ones. They are believed once they have changed and cover
+// the live count, or have agreed with the live count for longer than they can lag.
+func awaitReadyBytes(ctx context.Context, poll func() (*queueStatistics, action.Depth, error)) (bytes int64, known bool, err error) {
+	const maxLag, interval = 11 * time.Second, 250 * time.Millisecond
+	var first *queueStatistics
+	agreed := true
+	for start := time.Now(); ; {
+		expired := time.Since(start) >= maxLag
+		s, live, err := poll()
+		if err != nil || !live.Counted || live.Ready == 0 {
+			return 0, live.Counted, err
+		}
+		first = cmp.Or(first, s)
+		agreed = agreed && s != nil && s.Ready == live.Ready
+		if s != nil && (*s != *first && s.Ready >= live.Ready || agreed && expired) {
+			// Messages whose bytes are not told are not known to be empty.
+			return s.ReadyBytes, s.ReadyBytes > 0, nil
+		}
+		if expired {
+			return 0, false, nil
+		}
+		select {
+		case <-ctx.Done():
+			return 0, false, context.Cause(ctx)
+		case <-time.After(interval):
+		}
+	}
+}

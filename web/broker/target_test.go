@@ -1,0 +1,216 @@
+package broker
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/action"
+)
+
+func newRouter(t *testing.T, cfg Config) *Router {
+	t.Helper()
+	r, err := NewRouter(cfg)
+	must(t, err)
+	t.Cleanup(r.Close)
+	return r
+}
+
+func wantTarget(t *testing.T, r *Router, queue string, want action.Target) {
+	t.Helper()
+	if got, err := r.Target(t.Context(), queue); err != nil || got != want {
+		t.Errorf("queue %.20s, management %q:\n got %+v, %v\nwant %+v", queue, r.cfg.ManagementURL, got, err, want)
+	}
+}
+
+// suspend stops the process of a quorum queue for a while, once the Erlang condition holds for Ready, its
+// number of ready messages. It returns at once.
+func (c *client) suspend(t *testing.T, queue, condition string, pause time.Duration) {
+	t.Helper()
+	c.node.Eval(t, fmt.Sprintf(`{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<%q>>, queue, <<%q>>)),
+		{Name, _} = amqqueue:get_pid(Q),
+		spawn(fun Wait() ->
+			{ok, Ready, _} = rabbit_quorum_queue:stat(Q),
+			case %s of
+				true -> erlang:suspend_process(whereis(Name)), timer:sleep(%d);
+				false -> Wait()
+			end
+		end).`, c.vhost, queue, condition, pause.Milliseconds()))
+}
+
+func TestNodeTargetFromArguments(t *testing.T) {
+	t.Parallel()
+	c := dial(t)
+	routers := []*Router{newRouter(t, Config{URL: c.url()}), newRouter(t, Config{URL: c.url(), ManagementURL: c.node.ManagementURL()})}
+	three := action.Depth{Counted: true, Ready: 3}
+	for _, kind := range []string{"classic", "quorum"} {
+		for name, tc := range map[string]struct {
+			args amqp.Table
+			want action.Target
+		}{
+			"plain": {amqp.Table{}, action.Target{Room: unlimited, RoomBytes: unlimited, Depth: three}},
+			"all": {
+				amqp.Table{
+					"x-max-length": int16(10), "x-max-length-bytes": int64(1 << 33), "x-overflow": "reject-publish",
+					"x-message-ttl": int32(600_000), "x-expires": int32(600_000), "x-single-active-consumer": true,
+					"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "7",
+				},
+				action.Target{Room: 7, UsageUnknown: true, Overflow: "reject-publish", MessageTTL: true, QueueTTL: true, Depth: three},
+			},
+			"dlx": {
+				amqp.Table{"x-max-length": int32(3), "x-overflow": "reject-publish-dlx", "x-dead-letter-exchange": "it's"},
+				action.Target{RoomBytes: unlimited, Depth: three, Overflow: map[string]string{"classic": "reject-publish-dlx", "quorum": "drop-head"}[kind]},
+			},
+		} {
+			queue := kind + "-" + name
+			tc.args["x-queue-type"] = kind
+			tc.want.HeadersCount = name == "all" && kind == "quorum" && c.node.AtLeast(4, 3)
+			c.declare(t, queue, tc.args)
+			c.publish(t, "", queue, 0, 3)
+			c.ready(t, queue, 3)
+			wantTarget(t, routers[0], queue, tc.want)
+			tc.want.LimitKnown = true
+			if tc.want.Overflow == "" {
+				tc.want.Overflow = "drop-head"
+			}
+			wantTarget(t, routers[1], queue, tc.want)
+			c.ready(t, queue, 3)
+		}
+	}
+
+	r, empty := routers[0], action.Depth{Counted: true}
+	nothing := action.Target{Room: unlimited, RoomBytes: unlimited, Depth: empty}
+	_, err := c.QueueDeclare("auto-delete", true, true, false, false, amqp.Table{"x-max-length-bytes": int32(100), "x-max-priority": int32(3)})
+	must(t, err)
+	wantTarget(t, r, "auto-delete", action.Target{Room: unlimited, RoomBytes: 100, AutoDelete: true, Depth: empty})
+	_, err = c.QueueDeclare("exclusive", false, false, true, false, amqp.Table{"x-max-length": int32(5)})
+	must(t, err)
+	wantTarget(t, r, "exclusive", action.Target{Room: unlimited, RoomBytes: unlimited, Exclusive: true})
+	wantTarget(t, routers[1], "exclusive",
+		action.Target{RoomBytes: unlimited, Exclusive: true, LimitKnown: true, UsageUnknown: true, Overflow: "drop-head"})
+	wantTarget(t, r, "missing", action.Target{Missing: true, Room: unlimited, RoomBytes: unlimited, Depth: action.Depth{Gone: true}})
+	c.declare(t, "stream", amqp.Table{"x-queue-type": "stream", "x-max-length-bytes": int32(1 << 20)})
+	wantTarget(t, r, "stream", nothing)
+	for length := 80; length < 160; length += 3 { // some of these cut the reply within the number
+		queue := strings.Repeat("q", length)
+		c.declare(t, queue, amqp.Table{"x-max-length": int32(123456789)})
+		if got, err := r.Target(t.Context(), queue); err != nil || got.Room != 123456789 && got != nothing {
+			t.Errorf("a name of %d bytes: %+v, %v", length, got, err)
+		}
+	}
+	got, err := newRouter(t, Config{URL: c.user(t, "", ".*")}).Target(t.Context(), "classic-all")
+	if err != nil || got.Missing || got.Room != unlimited || got.LimitKnown || got.Overflow != "" {
+		t.Errorf("without the configure permission: %+v, %v", got, err)
+	}
+}
+
+func TestNodeArgumentWalkCreatesNothing(t *testing.T) {
+	t.Parallel()
+	c := dial(t)
+	conn, err := amqp.Dial(c.url())
+	must(t, err)
+	defer func() { _ = conn.Close() }()
+	for _, kind := range []string{"classic", "quorum"} {
+		for _, last := range []string{
+			"x-max-length", "x-max-length-bytes", "x-overflow", "x-message-ttl", "x-expires", "x-dead-letter-exchange",
+			"x-delayed-retry-type",
+		} {
+			must(t, newArgumentWalk(conn, "missing", kind).learn(last))
+			if c.node.API(http.MethodGet, "queues/"+c.vhost+"/missing", nil, nil) == nil {
+				t.Fatalf("asking for %s has created a %s queue", last, kind)
+			}
+		}
+	}
+}
+
+func TestNodeTargetOverflowOfArgumentAndPolicy(t *testing.T) {
+	t.Parallel()
+	c := dial(t)
+	c.policy(t, "policies", ".", "queues", map[string]any{"overflow": "drop-head", "max-length": 2, "message-ttl": 600_000})
+	r := newRouter(t, Config{URL: c.url(), ManagementURL: c.node.ManagementURL()})
+	for kind, overflow := range map[string]string{"classic": "reject-publish", "quorum": "drop-head"} {
+		c.declare(t, kind, amqp.Table{"x-queue-type": kind, "x-overflow": "reject-publish", "x-max-length": int32(9)})
+		wantTarget(t, r, kind, action.Target{
+			Room: 2, RoomBytes: unlimited, LimitKnown: true, Overflow: overflow, MessageTTL: true, Depth: action.Depth{Counted: true},
+		})
+		for i := range 5 {
+			confirm, err := c.PublishWithDeferredConfirm("", kind, false, false, amqp.Publishing{Body: fmt.Append(nil, i)})
+			must(t, err)
+			confirm.Wait()
+		}
+		if left := c.drained(t, kind); (left[0] != "0") != (overflow == "drop-head") {
+			t.Errorf("%s: left %v, want what %s leaves", kind, left, overflow)
+		}
+	}
+}
+
+func TestNodeTargetBytesAreNotFromBeforeThePublish(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []string{"classic", "quorum"} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			c := dial(t)
+			c.declare(t, "q", amqp.Table{"x-queue-type": kind, "x-max-length-bytes": int32(10_000)})
+			c.publish(t, "", "q", 100, 80)
+			c.ready(t, "q", 80)
+			want := action.Target{Room: unlimited, UsageUnknown: true, Depth: action.Depth{Counted: true, Ready: 80}}
+			size := int64(3)
+			if kind == "quorum" && c.node.AtLeast(4, 3) {
+				want.HeadersCount, size = true, size+14 // the flags, the header n and the delivery mode
+			}
+			wantTarget(t, newRouter(t, Config{URL: c.url()}), "q", want)
+			want.RoomBytes, want.UsageUnknown, want.LimitKnown, want.Overflow = 10_000-80*size, false, true, "drop-head"
+			wantTarget(t, newRouter(t, Config{URL: c.url(), ManagementURL: c.node.ManagementURL()}), "q", want)
+		})
+	}
+}
+
+func TestAwaitReadyBytes(t *testing.T) {
+	for name, tc := range map[string]struct {
+		before, after *queueStatistics // they change after 5 seconds; the live count is 10
+		want          string
+	}{
+		"catch up":         {&queueStatistics{}, &queueStatistics{10, 900}, "900 true 5s"},
+		"same count":       {&queueStatistics{10, 10}, &queueStatistics{10, 900}, "900 true 5s"},
+		"idle":             {&queueStatistics{10, 900}, &queueStatistics{10, 900}, "900 true 11s"},
+		"stay behind":      {&queueStatistics{1, 90}, &queueStatistics{9, 810}, "0 false 11s"},
+		"stale and higher": {&queueStatistics{20, 20}, &queueStatistics{20, 20}, "0 false 11s"},
+		"API comes back":   {nil, &queueStatistics{10, 10}, "0 false 11s"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			start := time.Now()
+			bytes, known, err := awaitReadyBytes(t.Context(), func() (*queueStatistics, action.Depth, error) {
+				s := tc.after
+				if time.Since(start) < 5*time.Second {
+					s = tc.before
+				}
+				return s, action.Depth{Counted: true, Ready: 10}, nil
+			})
+			if got := fmt.Sprint(bytes, known, time.Since(start)); err != nil || got != tc.want {
+				t.Errorf("%s: got %s, %v, want %s", name, got, err, tc.want)
+			}
+		})
+	}
+}
+
+func TestNodeDepthOfAPausedQuorumQueue(t *testing.T) {
+	t.Parallel()
+	c := dial(t)
+	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum"})
+	c.publish(t, "", "q", 0, 5)
+	c.suspend(t, "q", "Ready > 0", 6*time.Second)
+	c.ready(t, "q", 0) // the answer that must not be believed
+	if got, err := newRouter(t, Config{URL: c.url(), DialTimeout: 500 * time.Millisecond}).Depth(t.Context(), "q"); err != nil ||
+		got.Gone || got.Counted && got.Ready != 5 {
+		t.Errorf("with a short timeout: %+v, %v", got, err)
+	}
+	want := action.Depth{Counted: true, Ready: 5}
+	if got, err := newRouter(t, Config{URL: c.url()}).Depth(t.Context(), "q"); err != nil || got != want {
+		t.Errorf("got %+v, %v, want %+v", got, err, want)
+	}
+}
