@@ -230,6 +230,9 @@ func (n *Node) environment() []string {
 		// The start script then becomes the node instead of its parent, so that the end of one is
 		// the end of the other.
 		"RUNNING_UNDER_SYSTEMD=1",
+		// RabbitMQ binds its first scheduler to the first core, where all nodes on this machine would
+		// then compete while another core is idle.
+		"RABBITMQ_SCHEDULER_BIND_TYPE=u",
 		// Neither the node nor rabbitmqctl starts an epmd, which would outlive them.
 		"RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}",
 		"RABBITMQ_CTL_ERL_ARGS=-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}",
