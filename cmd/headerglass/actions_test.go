@@ -116,7 +116,7 @@ func (a *actingOn) deadLetters(n int, dlq amqp.Table) {
 	a.untilWaiting(a.t, "dlq", n)
 }
 
-func TestNodeActions(t *testing.T) {
+func TestNodeCompatActions(t *testing.T) {
 	t.Parallel()
 	start := func(t *testing.T) *actingOn {
 		t.Parallel()

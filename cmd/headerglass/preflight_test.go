@@ -54,7 +54,7 @@ func (p *publishing) untilWaiting(t *testing.T, queue string, n int) {
 	eventual(t, "the count of "+queue, func() bool { return p.waitingIn(t, queue) == n })
 }
 
-func TestNodePreflight(t *testing.T) {
+func TestNodeCompatPreflight(t *testing.T) {
 	t.Parallel()
 	p := startPublishing(t)
 	for name, test := range map[string]func(*testing.T, *publishing){
@@ -140,6 +140,14 @@ func quorumQueueIsReadAgainOnRequest(t *testing.T, p *publishing) {
 	p.fill(t, "once", false, amqp.Table{"x-queue-type": "quorum"}, 2)
 	site, end := startPicking(t, "--amqp", p.url, "--queue", "once", "--management", p.management,
 		"--accept", "redelivery-count", "--hold", "1s")
+	if p.freeRequeue { // peek reads again without a request
+		sourcesWhen(t, site, "both are read", func(s checkedSource) bool { return s.Stored == 2 })
+		noError(t, p.ch.Publish("", "once", false, false, amqp.Publishing{}))
+		sourcesWhen(t, site, "the new message is read", func(s checkedSource) bool { return s.Stored == 3 })
+		end()
+		p.untilWaiting(t, "once", 3)
+		return
+	}
 	sourcesWhen(t, site, "it is released", func(s checkedSource) bool { return s.State == "paused" })
 	get(t, site+"/readyz", http.StatusOK)
 	p.untilWaiting(t, "once", 2)

@@ -20,6 +20,9 @@ type publishing struct {
 	url, management string
 	dir             string
 	ch              *amqp.Channel
+	// freeRequeue is set from RabbitMQ 4.3 on, where a peek at a quorum queue costs no delivery and
+	// so needs no consent.
+	freeRequeue bool
 }
 
 // startPublishing declares the queue q on a node of RabbitMQ.
@@ -37,7 +40,7 @@ func startPublishingWith(t *testing.T, o rabbittest.Options) *publishing {
 
 func startPublishingOn(t *testing.T, n *rabbittest.Node) *publishing {
 	t.Helper()
-	p := &publishing{url: n.URL(n.VHost(t)), management: n.ManagementURL(), dir: t.TempDir()}
+	p := &publishing{url: n.URL(n.VHost(t)), management: n.ManagementURL(), dir: t.TempDir(), freeRequeue: n.AtLeast(4, 3)}
 	conn, err := amqp.Dial(p.url)
 	if err != nil {
 		t.Fatal(err)

@@ -182,7 +182,7 @@ func (p *publishing) publishFile(t *testing.T, env environment, file string, fla
 	}
 }
 
-func TestNodePublishAndLake(t *testing.T) {
+func TestNodeCompatPublishAndLake(t *testing.T) {
 	t.Parallel()
 	p := startPublishingWith(t, rabbittest.Options{Config: "max_message_size = 4096\n"})
 	for name, rejected := range map[string]string{

@@ -104,7 +104,7 @@ func childCommand(ctx context.Context, args ...string) *exec.Cmd {
 	return cmd
 }
 
-func TestNodeQuery(t *testing.T) {
+func TestNodeCompatQuery(t *testing.T) {
 	t.Parallel()
 	p := startPublishing(t)
 	p.fillOrders(t, "orders", nil)
@@ -161,9 +161,13 @@ func TestNodeQuery(t *testing.T) {
 	t.Run("a quorum queue needs the same consent as a peek", func(t *testing.T) {
 		p.fill(t, "counted", false, amqp.Table{"x-queue-type": "quorum"}, 30)
 		args := []string{"query", "--amqp", p.url, "--queue", "counted", "--management", p.management, "--count"}
-		if code, out, errs := runCLIWith(t, env, "", args...); code != exitFailed || out != "" || strings.Count(errs, "--accept-redelivery-count") != 1 {
+		code, out, errs := runCLIWith(t, env, "", args...)
+		refused := code == exitFailed && out == "" && strings.Count(errs, "--accept-redelivery-count") == 1
+		answered := code == exitOK && out == "30\n"
+		if p.freeRequeue && !answered || !p.freeRequeue && !refused {
 			t.Errorf("exit code %d: %s%s", code, out, errs)
 		}
+		p.untilWaiting(t, "counted", 30)
 		if got := askedWith(t, env, "", append(args, "--accept-redelivery-count")...); got != "30\n" {
 			t.Error(got)
 		}
@@ -193,7 +197,7 @@ func TestNodeQuery(t *testing.T) {
 	})
 }
 
-func TestNodeFirehose(t *testing.T) {
+func TestNodeCompatFirehose(t *testing.T) {
 	p, node := startPublishing(t), sharedNode.Node(t)
 	parsed, err := url.Parse(p.url)
 	noError(t, err)

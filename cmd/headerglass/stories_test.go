@@ -141,7 +141,7 @@ func (p *publishing) backlogFromURL(t *testing.T, quorum bool) {
 	user.reads("tbody tr", "orders.dlq")
 	user.audit("queues")
 	user.click("Open…")
-	if quorum {
+	if quorum && !p.freeRequeue {
 		user.sees("is a quorum queue", "Peek once")
 		user.click("Peek once")
 	} else {
@@ -179,7 +179,7 @@ func deadLetterQueueKinds() map[string]amqp.Table {
 	return map[string]amqp.Table{"classic": nil, "quorum": {"x-queue-type": "quorum"}}
 }
 
-func TestNodeBacklogFromTheBrokersURL(t *testing.T) {
+func TestNodeCompatBacklogFromTheBrokersURL(t *testing.T) {
 	for kind, args := range deadLetterQueueKinds() {
 		t.Run(kind, func(t *testing.T) {
 			p := startPublishing(t)
@@ -189,11 +189,21 @@ func TestNodeBacklogFromTheBrokersURL(t *testing.T) {
 	}
 }
 
-func TestNodePageAsksBeforeItCounts(t *testing.T) {
+func TestNodeCompatPageAsksBeforeItCounts(t *testing.T) {
 	p := startPublishing(t)
 	p.fill(t, "counted", false, amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)}, 5)
 	site, end := startPicking(t, p.url, "counted")
 	user := visit(t, site)
+	if p.freeRequeue { // nothing is counted, so there is nothing to ask
+		user.reads("#broker", "5 stored")
+		user.leave()
+		end()
+		p.untilWaiting(t, "counted", 5)
+		if m, ok, err := p.ch.Get("counted", true); !ok || err != nil || m.Headers["x-delivery-count"] != nil {
+			t.Errorf("got a message: %v, with the headers %v, error %v; want one without x-delivery-count", ok, m.Headers, err)
+		}
+		return
+	}
 	user.reads("#question", "delivery limit of 20")
 	user.audit("question")
 	p.untilWaiting(t, "counted", 5)

@@ -91,8 +91,8 @@ func TestNodeKilledAndRestarted(t *testing.T) {
 	}
 }
 
-// TestNodeErrorsInWords: each failure has words and a kind of its own.
-func TestNodeErrorsInWords(t *testing.T) {
+// TestNodeCompatErrorsInWords: each failure has words and a kind of its own.
+func TestNodeCompatErrorsInWords(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)

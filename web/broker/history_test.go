@@ -414,9 +414,9 @@ func TestNodeHistoryReplacedWhileDraining(t *testing.T) {
 	}
 }
 
-// TestNodeMessageLargerThanTheHistory: it stays in the queue, what is before and behind it is
+// TestNodeCompatMessageLargerThanTheHistory: it stays in the queue, what is before and behind it is
 // taken, and a larger history takes it.
-func TestNodeMessageLargerThanTheHistory(t *testing.T) {
+func TestNodeCompatMessageLargerThanTheHistory(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {

@@ -21,8 +21,8 @@ import (
 // settings or reads its log must not.
 var node = rabbittest.NewLazy(rabbittest.Options{})
 
-// node4 is one of RabbitMQ 4, which counts and encodes otherwise than RabbitMQ 3. Tests that need
-// no other are called TestVersion4…, those whose node may be of any version TestNode….
+// node4 is a node of RabbitMQ 4, for the tests named TestVersion4…, which cannot run on RabbitMQ 3.
+// Tests that run on any version are named TestNode…, or TestNodeCompat… if the version matters.
 var node4 = rabbittest.NewLazy(rabbittest.Options{Version: rabbittest.Version4})
 
 // qpid is a Qpid Broker-J, for the tests with the build tag qpid.

@@ -51,6 +51,10 @@ func (c *client) connect(t *testing.T) {
 	}
 }
 
+// freeRequeue reports whether the node's quorum queues take a message back without counting it
+// toward the delivery limit. Peek then reads them as it reads classic queues.
+func (c *client) freeRequeue() bool { return c.node.AtLeast(4, 3) }
+
 func (c *client) url() string { return c.node.URL(c.vhost) }
 
 // declare creates a durable queue.
@@ -125,7 +129,7 @@ func (c *client) drained(t *testing.T, queue string) (bodies []string) {
 	}
 }
 
-func TestNodePeekRemovesNothingAndKeepsTheOrder(t *testing.T) {
+func TestNodeCompatPeekRemovesNothingAndKeepsTheOrder(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
@@ -208,7 +212,7 @@ func TestLookOnHarmsNobody(t *testing.T) {
 	}
 }
 
-func TestNodePeekLooksAgainAndShowsOnce(t *testing.T) {
+func TestNodeCompatPeekLooksAgainAndShowsOnce(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
@@ -331,22 +335,29 @@ func TestNodeCopyGaps(t *testing.T) {
 	}
 }
 
-func TestNodePeekRefusesQuorumQueueWithoutReadingOneMessage(t *testing.T) {
+func TestNodeCompatPeekRefusesQuorumQueueWithoutReadingOneMessage(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(3)})
 	c.publish(t, "", "q", 0, 10)
 	r := run(t, Config{URL: c.url(), Queue: "q"})
-	st := r.untilState(t, source.Stopped)
-	if st.Kind != KindQueueType || st.QueueType != "quorum" || st.Stored != 0 {
+	state, kind, stored := source.Stopped, KindQueueType, uint64(0)
+	if c.freeRequeue() { // there is no reason to refuse
+		state, kind, stored = source.Consuming, "", 10
+		r.untilStored(t, stored)
+	}
+	st := r.untilState(t, state)
+	if st.Kind != kind || st.QueueType != "quorum" || st.Stored != stored {
 		t.Errorf("%+v", st)
 	}
+	must(t, r.stop(t))
+	c.ready(t, "q", 10)
 	m, ok, err := c.Get("q", false)
 	if err != nil || !ok {
 		t.Fatal(ok, err)
 	}
 	if n := m.Headers["x-delivery-count"]; n != nil && n != int64(0) {
-		t.Errorf("the refusal has cost a delivery: %v", n)
+		t.Errorf("the peek has cost a delivery: %v", n)
 	}
 	t.Log(st.Error)
 }
@@ -362,7 +373,7 @@ func TestNodePeekOfAStreamIsRefused(t *testing.T) {
 	}
 }
 
-func TestNodeStreamModeNeverRemovesFromAQueueThatIsNoStream(t *testing.T) {
+func TestNodeCompatStreamModeNeverRemovesFromAQueueThatIsNoStream(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {
@@ -380,8 +391,8 @@ func TestNodeStreamModeNeverRemovesFromAQueueThatIsNoStream(t *testing.T) {
 	}
 }
 
-// TestNodeTwoExplorersKnowOfEachOther: each sees how many others read the queue, and sees them go.
-func TestNodeTwoExplorersKnowOfEachOther(t *testing.T) {
+// TestNodeCompatTwoExplorersKnowOfEachOther: each sees how many others read the queue, and sees them go.
+func TestNodeCompatTwoExplorersKnowOfEachOther(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {

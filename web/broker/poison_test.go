@@ -188,8 +188,8 @@ func (c *rawClient) publish(queue string, header, body []byte) {
 	c.expect(60, 80)
 }
 
-// TestNodePoison: what RabbitMQ lets through, and what it makes itself.
-func TestNodePoison(t *testing.T) {
+// TestNodeCompatPoison: what RabbitMQ lets through, and what it makes itself.
+func TestNodeCompatPoison(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)
@@ -221,9 +221,9 @@ func TestNodePoison(t *testing.T) {
 	}
 }
 
-// TestNodeHeaderGrownPastFrameMax: dead-lettering adds x-death to a content header that was as
+// TestNodeCompatHeaderGrownPastFrameMax: dead-lettering adds x-death to a content header that was as
 // large as a frame may be.
-func TestNodeHeaderGrownPastFrameMax(t *testing.T) {
+func TestNodeCompatHeaderGrownPastFrameMax(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
 	c.declare(t, "dead", nil)

@@ -79,7 +79,7 @@ func TestNodeCopyOfADirectExchangeOffersItsKeys(t *testing.T) {
 	checked(t, c.copyOf("direct", ""), "warn no-match")
 }
 
-func TestNodeCopyIsNotDeadLetteredByACatchAllPolicy(t *testing.T) {
+func TestNodeCompatCopyIsNotDeadLetteredByACatchAllPolicy(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
 	c.exchange(t, "dlx", "fanout", nil, "dlq", "")

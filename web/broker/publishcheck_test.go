@@ -19,7 +19,7 @@ func copiedTo(header, key string) []byte {
 	})
 }
 
-func TestNodePublish_CopiesDoNotConfirmTheTarget(t *testing.T) {
+func TestNodeCompatPublish_CopiesDoNotConfirmTheTarget(t *testing.T) {
 	t.Parallel()
 	for _, header := range []string{"CC", "BCC"} {
 		t.Run(header, func(t *testing.T) {
@@ -57,7 +57,7 @@ func TestNodePublish_CopiesDoNotConfirmTheTarget(t *testing.T) {
 
 // The messages have one routing key and one body, and their headers are not sorted, so no return
 // has the bytes that were published.
-func TestNodePublish_ReturnsAreToldApartByTheirHeaders(t *testing.T) {
+func TestNodeCompatPublish_ReturnsAreToldApartByTheirHeaders(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum"}) // its confirms come after the returns

@@ -52,7 +52,7 @@ func to(key string, table []byte, body string) Publication {
 }
 
 // RabbitMQ up to 3.12 hands on what it gets, so what a consumer sees tells what was published.
-func TestNodePublishesByteForByte(t *testing.T) {
+func TestNodeCompatPublishesByteForByte(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
 	if c.node.AtLeast(3, 13) {

@@ -12,9 +12,9 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
-// TestNodeQueuesAreListed: what the management API tells of queues of each type, with what their
+// TestNodeCompatQueuesAreListed: what the management API tells of queues of each type, with what their
 // arguments and policies say.
-func TestNodeQueuesAreListed(t *testing.T) {
+func TestNodeCompatQueuesAreListed(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
 	c.declare(t, "orders", amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "orders.dlq"})

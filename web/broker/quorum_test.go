@@ -3,6 +3,7 @@ package broker
 import (
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -11,14 +12,16 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
-func TestNodeQuorumQueueSurvivesFiveRefusedExplorers(t *testing.T) {
+func TestNodeCompatQuorumQueueSurvivesFiveRefusedExplorers(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(3)})
 	c.publish(t, "", "q", 0, 11)
 	for range 5 {
 		r := run(t, Config{URL: c.url(), Queue: "q"})
-		if st := r.untilState(t, source.Stopped); st.Kind != KindQueueType || st.Held != 0 {
+		if c.freeRequeue() { // nothing is refused, and five peeks must still cost nothing
+			r.untilStored(t, 11)
+		} else if st := r.untilState(t, source.Stopped); st.Kind != KindQueueType || st.Held != 0 {
 			t.Fatalf("%+v", st)
 		}
 		if err := r.stop(t); err != nil {
@@ -32,7 +35,7 @@ func TestNodeQuorumQueueSurvivesFiveRefusedExplorers(t *testing.T) {
 	}
 }
 
-func TestNodeManagementTellsTypeAndLimit(t *testing.T) {
+func TestNodeCompatManagementTellsTypeAndLimit(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(9)})
@@ -43,33 +46,45 @@ func TestNodeManagementTellsTypeAndLimit(t *testing.T) {
 	})
 	c.publish(t, "", "q", 0, 3)
 	r := run(t, Config{URL: c.url(), Queue: "q", ManagementURL: c.node.ManagementURL()})
-	st := r.untilState(t, source.Stopped)
-	if st.Kind != KindQueueType || st.QueueType != "quorum" || st.DeliveryLimit != 5 || st.Policy != "limited" {
+	state, kind := source.Stopped, KindQueueType
+	if c.freeRequeue() {
+		state, kind = source.Consuming, ""
+	}
+	st := r.untilState(t, state)
+	if st.Kind != kind || st.QueueType != "quorum" || st.DeliveryLimit != 5 || st.Policy != "limited" {
 		t.Errorf("%+v", st)
 	}
+	must(t, r.stop(t))
 	c.ready(t, "q", 3)
 }
 
-// TestNodeConsumerTimeout: the broker takes back what is held for too long; that has words of its
+// TestNodeCompatConsumerTimeout: the broker takes back what is held for too long; that has words of its
 // own, and nothing is shown twice.
-func TestNodeConsumerTimeout(t *testing.T) {
+func TestNodeCompatConsumerTimeout(t *testing.T) {
 	c := dial(t)
 	c.declare(t, "q", nil)
 	bodies := c.publish(t, "", "q", 0, 20)
-	before := c.node.Eval(t, "[application:get_env(rabbit, K) || K <- [consumer_timeout, channel_tick_interval]].")
-	c.node.Eval(
-		t,
-		"application:set_env(rabbit, consumer_timeout, 500), application:set_env(rabbit, channel_tick_interval, 200).",
-	)
-	r := run(t, Config{URL: c.url(), Queue: "q"})
-	st := r.untilKind(t, KindTimeout)
-	c.node.Eval(
-		t,
-		"application:set_env(rabbit, consumer_timeout, 1800000), application:set_env(rabbit, channel_tick_interval, 60000).",
-	)
+	before := c.node.Eval(t, `Before = [application:get_env(rabbit, K) || K <- [consumer_timeout, channel_tick_interval]],
+		application:set_env(rabbit, consumer_timeout, 500), application:set_env(rabbit, channel_tick_interval, 200), Before.`)
+	// The short timeout would break every later test on this node.
+	restore := sync.OnceFunc(func() {
+		c.node.Eval(t, "application:set_env(rabbit, consumer_timeout, 1800000), application:set_env(rabbit, channel_tick_interval, 60000).")
+	})
+	t.Cleanup(restore)
 	if !strings.Contains(before, "1800000") || !strings.Contains(before, "60000") {
 		t.Errorf("the node's settings were %s", before)
 	}
+	r := run(t, Config{URL: c.url(), Queue: "q"})
+	if c.node.AtLeast(4, 3) { // classic queues no longer have a consumer timeout
+		r.untilStored(t, 20)
+		time.Sleep(2 * time.Second)
+		if st := r.Status(); st.Error != "" || st.Reconnects != 0 || st.Held != 20 {
+			t.Errorf("after four times the timeout: %+v, want 20 held and no reconnect", st)
+		}
+		return
+	}
+	st := r.untilKind(t, KindTimeout)
+	restore()
 	if !strings.Contains(st.Error, "consumer timeout") {
 		t.Error(st.Error)
 	}
@@ -87,9 +102,9 @@ func TestNodeConsumerTimeout(t *testing.T) {
 	}
 }
 
-// TestNodeForgedDeliveryCount: in a classic queue anybody may have written the header that quorum
+// TestNodeCompatForgedDeliveryCount: in a classic queue anybody may have written the header that quorum
 // queues count in.
-func TestNodeForgedDeliveryCount(t *testing.T) {
+func TestNodeCompatForgedDeliveryCount(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", nil)

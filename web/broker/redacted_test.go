@@ -52,7 +52,7 @@ func storedPrints(t *testing.T, dir string) []uint64 {
 	return loaded.Prints
 }
 
-func TestNodeRedactedPeekStoresEachMessageOnce(t *testing.T) {
+func TestNodeCompatRedactedPeekStoresEachMessageOnce(t *testing.T) {
 	t.Parallel()
 	for _, patterns := range []string{"n", "$body", "n,$body"} {
 		t.Run(patterns, func(t *testing.T) {

@@ -48,75 +48,71 @@ func relayed(t *testing.T, raw string) (r *relay.Relay, a *archive.Archive, thro
 
 // What a publisher writes through the relay is shown as it wrote it, and what a consumer gets as it
 // got it, whatever the broker does in between.
-func TestNodeRelayed(t *testing.T) {
+func TestNodeCompatRelayed(t *testing.T) {
 	t.Parallel()
-	for name, lazy := range map[string]*rabbittest.Lazy{"this run's": node, "RabbitMQ 4": node4} {
-		t.Run(name, func(t *testing.T) {
-			c := dialNode(t, lazy)
-			c.declare(t, "q", nil)
-			watch, kept, through := relayed(t, c.url())
-			var sent []Publication
-			for _, s := range specimens.Specimens() {
-				if m := to("q", s.Encoded, s.Name); readable(m) && !strings.Contains(s.Name, "floats") {
-					sent = append(sent, m)
-				}
+	c := dial(t)
+	c.declare(t, "q", nil)
+	watch, kept, through := relayed(t, c.url())
+	var sent []Publication
+	for _, s := range specimens.Specimens() {
+		if m := to("q", s.Encoded, s.Name); readable(m) && !strings.Contains(s.Name, "floats") {
+			sent = append(sent, m)
+		}
+	}
+	told := encode.Table(func(e *encode.Encoder) {
+		e.Str("tenant", "acme")
+		e.Str("tenant", "other")
+		e.Int64L("attempt", 3)
+	})
+	large := strings.Repeat("b", 400_000)
+	sent = append(sent, to("q", told, "told"), to("q", nil, large), to("nowhere", nil, "lost"))
+	outcomes, err := published(t, Config{URL: through}, sent...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	routed := uint64(len(sent) - 1)
+	if o := outcomes[routed]; o.Fate != Returned {
+		t.Errorf("what goes nowhere: %+v", o)
+	}
+	r := run(t, Config{URL: through, Queue: "q", Mode: source.Drain, AcceptLoss: true})
+	r.untilStored(t, routed)
+	until(t, "all is shown", func() bool { return kept.Snapshot().Last() == uint64(len(sent))+1+routed })
+	up, down := 0, uint64(0)
+	for m := range kept.Snapshot().Forward(0) {
+		p := watch.Passage(m.Seq())
+		switch p.Method {
+		case source.Publish:
+			want := sent[up]
+			up++
+			if !bytes.Equal(m.Header().Payload(), want.Header) || m.BodySize() != uint64(len(want.Body)) ||
+				!bytes.HasPrefix(want.Body, m.Body()) {
+				t.Errorf("published %x, shown %x", want.Header, m.Header().Payload())
 			}
-			told := encode.Table(func(e *encode.Encoder) {
-				e.Str("tenant", "acme")
-				e.Str("tenant", "other")
-				e.Int64L("attempt", 3)
-			})
-			large := strings.Repeat("b", 400_000)
-			sent = append(sent, to("q", told, "told"), to("q", nil, large), to("nowhere", nil, "lost"))
-			outcomes, err := published(t, Config{URL: through}, sent...)
-			if err != nil {
-				t.Fatal(err)
+			wanted := source.Confirmed
+			if string(want.RoutingKey) == "nowhere" {
+				wanted = source.Returned
 			}
-			routed := uint64(len(sent) - 1)
-			if o := outcomes[routed]; o.Fate != Returned {
-				t.Errorf("what goes nowhere: %+v", o)
+			if p.Outcome != wanted || p.Connection.User != rabbittest.Username ||
+				p.Connection.VHost != c.vhost {
+				t.Errorf("%q: %+v", m.RoutingKey(), p)
 			}
-			r := run(t, Config{URL: through, Queue: "q", Mode: source.Drain, AcceptLoss: true})
-			r.untilStored(t, routed)
-			until(t, "all is shown", func() bool { return kept.Snapshot().Last() == uint64(len(sent))+1+routed })
-			up, down := 0, uint64(0)
-			for m := range kept.Snapshot().Forward(0) {
-				p := watch.Passage(m.Seq())
-				switch p.Method {
-				case source.Publish:
-					want := sent[up]
-					up++
-					if !bytes.Equal(m.Header().Payload(), want.Header) || m.BodySize() != uint64(len(want.Body)) ||
-						!bytes.HasPrefix(want.Body, m.Body()) {
-						t.Errorf("published %x, shown %x", want.Header, m.Header().Payload())
-					}
-					wanted := source.Confirmed
-					if string(want.RoutingKey) == "nowhere" {
-						wanted = source.Returned
-					}
-					if p.Outcome != wanted || p.Connection.User != rabbittest.Username ||
-						p.Connection.VHost != c.vhost {
-						t.Errorf("%q: %+v", m.RoutingKey(), p)
-					}
-				case source.Deliver:
-					down++
-					got, err := r.archive.Snapshot().Get(down)
-					if err != nil || p.Queue != "q" ||
-						!bytes.Equal(got.Header().Payload(), m.Header().Payload()) {
-						t.Errorf("%q: shown %x from %q, %v", m.Body(), m.Header().Payload(), p.Queue, err)
-					}
-					if string(m.Body()) == "told" {
-						tellsChanges(t, c.node, kept.Snapshot(), p.Published, m)
-					}
-				}
+		case source.Deliver:
+			down++
+			got, err := r.archive.Snapshot().Get(down)
+			if err != nil || p.Queue != "q" ||
+				!bytes.Equal(got.Header().Payload(), m.Header().Payload()) {
+				t.Errorf("%q: shown %x from %q, %v", m.Body(), m.Header().Payload(), p.Queue, err)
 			}
-			if up != len(sent) || down != routed {
-				t.Errorf("%d publishes and %d deliveries are shown", up, down)
+			if string(m.Body()) == "told" {
+				tellsChanges(t, c.node, kept.Snapshot(), p.Published, m)
 			}
-			if s := watch.Status(); s.Product != source.RabbitMQ || s.Version != c.node.Version() || len(s.Notes) != 0 {
-				t.Errorf("%+v", s)
-			}
-		})
+		}
+	}
+	if up != len(sent) || down != routed {
+		t.Errorf("%d publishes and %d deliveries are shown", up, down)
+	}
+	if s := watch.Status(); s.Product != source.RabbitMQ || s.Version != c.node.Version() || len(s.Notes) != 0 {
+		t.Errorf("%+v", s)
 	}
 }
 

@@ -137,7 +137,7 @@ func TestManagementProbeSendsNoLogin(t *testing.T) {
 	}
 }
 
-func TestNodeListMarksDeadLetterQueues(t *testing.T) {
+func TestNodeCompatListMarksDeadLetterQueues(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
 	must(t, c.ExchangeDeclare("graves", "fanout", false, false, false, false, nil))

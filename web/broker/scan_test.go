@@ -34,9 +34,9 @@ func (c *client) sameOrder(t *testing.T, queue string, sent []string) {
 	}
 }
 
-// TestNodeScanReadsTheWholeQueue: unasked up to AutoWindow, the rest on request, and after a release the
+// TestNodeCompatScanReadsTheWholeQueue: unasked up to AutoWindow, the rest on request, and after a release the
 // queue is as it was.
-func TestNodeScanReadsTheWholeQueue(t *testing.T) {
+func TestNodeCompatScanReadsTheWholeQueue(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {
@@ -98,7 +98,7 @@ func TestNodeScanYieldsToAnotherConsumer(t *testing.T) {
 }
 
 // A quorum queue counts the scan's cancelled subscriptions as consumers, which must not hide a real one.
-func TestNodeScanOfAQuorumQueueYields(t *testing.T) {
+func TestNodeCompatScanOfAQuorumQueueYields(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum"})
@@ -112,6 +112,14 @@ func TestNodeScanOfAQuorumQueueYields(t *testing.T) {
 	must(t, c.Qos(1, 0, false))
 	_, err := c.Consume("q", "", false, false, false, false, nil)
 	must(t, err)
+	if c.freeRequeue() {
+		until(t, "peek holds its usual window again", func() bool {
+			s := r.Status()
+			return s.Held == DefaultWindow && s.Consumers == 1
+		})
+		c.ready(t, "q", 2999-DefaultWindow)
+		return
+	}
 	until(t, "the queue is released", func() bool { return r.Status().Released })
 	c.ready(t, "q", 2999)
 }

@@ -18,7 +18,7 @@ func stream(t *testing.T, n int) (*client, []string) {
 	return c, c.publish(t, "", "s", 0, n)
 }
 
-func TestNodeStreamFromEachOffset(t *testing.T) {
+func TestNodeCompatStreamFromEachOffset(t *testing.T) {
 	t.Parallel()
 	c, bodies := stream(t, 300)
 	for _, tc := range []struct {

@@ -117,7 +117,7 @@ func TestNodeStreamNewFilterFillsTheHistory(t *testing.T) {
 	c.readStream(t, dir, Config{Offset: "first"}, strings.Fields("a1 a2 a3 b1 b2 c1 c2 1"))
 }
 
-func TestNodeStreamShowsTheGapOfCompressedEntries(t *testing.T) {
+func TestNodeCompatStreamShowsTheGapOfCompressedEntries(t *testing.T) {
 	t.Parallel()
 	c, _ := stream(t, 1)
 	// This is how the stream protocol's reader writes a sub-entry of five gzipped messages.
