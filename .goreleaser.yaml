@@ -16,7 +16,8 @@ builds:
     env: [CGO_ENABLED=0]
     goos: [linux, darwin, windows]
     goarch: [amd64, arm64]
-    flags: [-trimpath]
+    # The linker drops debug information (-w), so the compiler need not write it.
+    flags: [-trimpath, -gcflags=all=-dwarf=false]
     ldflags: ["-s -w -X main.releaseVersion={{ .Version }}"]
     mod_timestamp: "{{ .CommitTimestamp }}"
 

@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"context"
 	_ "embed"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
@@ -58,41 +60,66 @@ func installQpid(ctx context.Context, out io.Writer) error {
 	return os.Rename(jars, folder)
 }
 
-// The prefixes of the tests that the brokers step runs, in whichever package they are.
+// The prefixes of the tests that need a broker, in whichever package they are.
 const (
-	nodeTest = "TestNode"
-	qpidTest = "TestQpid"
+	nodeTest   = "TestNode"
+	compatTest = "TestNodeCompat" // depends on the version of RabbitMQ
+	qpidTest   = "TestQpid"
 )
 
 // brokersTimeout is for each run of the broker tests. A test that hangs shows its goroutines then.
 const brokersTimeout = "15m"
 
-// checkBrokers runs the tests that read a RabbitMQ of any version again, with RabbitMQ 4.0 and 4.2
-// in place of the installed one, and those against Qpid Broker-J.
+// checkNewest runs every TestNode test against the newest RabbitMQ. The race detector is on, which
+// saves a third run of these tests in the step race. The crash matrices run without it, because
+// it multiplies their time.
+func checkNewest(ctx context.Context, out io.Writer) error {
+	currentStep(ctx).note = newestNote(rabbittest.NewestRelease())
+	fmt.Fprintln(out, currentStep(ctx).note)
+	packages, err := packagesWith(nodeTest)
+	if err != nil {
+		return err
+	}
+	env := []string{requireEnv, raceEnv, rabbittest.BrokerEnv + "=" + string(rabbittest.VersionNewest)}
+	// The test cache cannot see which RabbitMQ is the newest.
+	packages = append([]string{"-count", "1"}, packages...)
+	return errors.Join(
+		goTest(ctx, out, env, slices.Concat(raceFlags(), []string{"-run", "^" + nodeTest, "-skip", nodeCrashTests}, packages)...),
+		goTest(ctx, out, env, slices.Concat([]string{"-timeout", brokersTimeout, "-run", nodeCrashTests}, packages)...),
+	)
+}
+
+// newestNote says which RabbitMQ counts as the newest. Its arguments are the results of
+// rabbittest.NewestRelease.
+func newestNote(release string, unavailable error) string {
+	if unavailable != nil {
+		return fmt.Sprintf("RabbitMQ %s took the place of the newest: %v", rabbittest.CondaRelease, unavailable)
+	}
+	return "RabbitMQ " + release
+}
+
+// checkBrokers runs the tests that depend on the version against the versions between the installed
+// RabbitMQ and the newest, and then the tests of Qpid Broker-J.
 func checkBrokers(ctx context.Context, out io.Writer) error {
 	versions := []rabbittest.Version{rabbittest.Version4, rabbittest.Version42}
 	if rabbittest.InstalledMajor("/") >= 4 {
 		versions = versions[1:]
 	}
-	packages, err := packagesWith(nodeTest)
-	if err != nil {
-		return err
-	}
-	for _, version := range versions {
-		fmt.Fprintln(out, version)
-		env := []string{requireEnv, rabbittest.BrokerEnv + "=" + string(version)}
-		args := append([]string{"-timeout", brokersTimeout, "-run", "^" + nodeTest}, packages...)
-		if err := goTest(ctx, out, env, args...); err != nil {
-			return fmt.Errorf("against %s: %w", version, err)
+	against := func(name, prefix string, env []string, flags ...string) error {
+		fmt.Fprintln(out, name)
+		packages, err := packagesWith(prefix)
+		if err != nil {
+			return err
 		}
+		args := slices.Concat([]string{"-timeout", brokersTimeout, "-run", "^" + prefix}, flags, packages)
+		if err := goTest(ctx, out, append(env, requireEnv), args...); err != nil {
+			return fmt.Errorf("against %s: %w", name, err)
+		}
+		return nil
 	}
-	fmt.Fprintln(out, "Qpid Broker-J")
-	args := []string{"-timeout", brokersTimeout, "-tags", "qpid", "-run", "^" + qpidTest}
-	if packages, err = packagesWith(qpidTest); err != nil {
-		return err
+	var errs []error
+	for _, version := range versions {
+		errs = append(errs, against(string(version), compatTest, []string{rabbittest.BrokerEnv + "=" + string(version)}))
 	}
-	if err := goTest(ctx, out, []string{requireEnv}, append(args, packages...)...); err != nil {
-		return fmt.Errorf("against Qpid Broker-J: %w", err)
-	}
-	return nil
+	return errors.Join(append(errs, against("Qpid Broker-J", qpidTest, nil, "-tags", "qpid"))...)
 }

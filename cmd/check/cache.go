@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -41,15 +43,24 @@ func cached(name string, install func(dir string) error) (_ string, err error) {
 	return dir, nil
 }
 
+// cacheName returns a name for cached that changes with the inputs of an installation.
+func cacheName(kind string, inputs ...string) string {
+	sum := sha256.Sum256([]byte(strings.Join(inputs, "\x00")))
+	return fmt.Sprintf("%s-%x", kind, sum[:6])
+}
+
+// unoptimized are the compiler's flags for code that takes longer to optimize than to run.
+const unoptimized = "-N -l -dwarf=false"
+
 // goProgram builds a command given as package@version once and returns the path of its executable.
 // These commands are not tools in go.mod, where their hundreds of modules would raise the versions
 // that the product links.
-func goProgram(ctx context.Context, out io.Writer, command string) (string, error) {
+func goProgram(ctx context.Context, out io.Writer, command string, flags ...string) (string, error) {
 	pkg, version, _ := strings.Cut(command, "@")
 	name := path.Base(strings.TrimSuffix(pkg, "/v2"))
 	dir, err := cached(name+"-"+version, func(dir string) error {
 		fmt.Fprintln(out, "building", command)
-		return run(ctx, out, []string{"GOBIN=" + dir}, "go", "install", command)
+		return run(ctx, out, []string{"GOBIN=" + dir}, "go", slices.Concat([]string{"install"}, flags, []string{command})...)
 	})
 	if err != nil {
 		return "", err

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestTally(t *testing.T) {
@@ -66,9 +67,24 @@ func TestSummarise(t *testing.T) {
 		{"interrupted before the end", []result{good}, 3, 1, "1 passed, 2 failed\n"},
 	} {
 		var out bytes.Buffer
-		if code := summarise(&out, tt.results, tt.planned); code != tt.code ||
+		if code := summarise(&out, tt.results, tt.planned, time.Minute); code != tt.code ||
 			!strings.HasSuffix(out.String(), tt.last) {
 			t.Errorf("%s: exit code %d, want %d; printed:\n%s", tt.name, code, tt.code, out.String())
 		}
+	}
+}
+
+func TestSummarise_TimesAndNotes(t *testing.T) {
+	var out bytes.Buffer
+	summarise(&out, []result{
+		{step: step{name: "lint"}, took: time.Minute, cpu: 30 * time.Second, overlapped: true},
+		{step: step{name: "newest"}, took: 2 * time.Minute, cpu: time.Minute, note: "RabbitMQ 4.3.6"},
+	}, 2, 2*time.Minute)
+	want := "\n== summary\n" +
+		"ok     lint         60.0 s    30.0 s CPU  in the background\n" +
+		"ok     newest      120.0 s    60.0 s CPU  RabbitMQ 4.3.6\n" +
+		"2.0 minutes in all, 1.5 minutes of CPU time\n2 passed, 0 failed\n"
+	if out.String() != want {
+		t.Errorf("got %q, want %q", out.String(), want)
 	}
 }

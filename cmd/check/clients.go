@@ -24,10 +24,8 @@ var (
 	dotnetClient = []string{"RabbitMQ.Client", "--version", "7.2.2"}
 )
 
-// checkClients feeds tables to the decoders of released clients and compares what they read with
-// what the tab of clients says. Then it runs the code that the explorer writes for them.
-func checkClients(ctx context.Context, out io.Writer) error {
-	tools := []tool{
+func clientTools() []tool {
+	return []tool{
 		{"python3-venv", []string{"/var/lib/dpkg/info/python3-venv.list"}, "installing Python's clients"},
 		{"npm", []string{"npm"}, "installing Node's client"},
 		{"maven", []string{"mvn"}, "installing Java's client"},
@@ -36,10 +34,15 @@ func checkClients(ctx context.Context, out io.Writer) error {
 		{"librabbitmq-dev", []string{"/usr/include/amqp.h"}, "asking rabbitmq-c"},
 		{"ruby-bunny", []string{"/var/lib/dpkg/info/ruby-bunny.list"}, "publishing with Bunny"},
 	}
+}
+
+// checkClients feeds tables to the decoders of released clients and compares what they read with
+// what the tab of clients says. Then it runs the code that the explorer writes for them.
+func checkClients(ctx context.Context, out io.Writer) error {
 	if _, err := exec.LookPath("cargo"); err != nil {
 		return errors.New("lapin needs Rust 1.91 or later, which Debian does not have: install it so that cargo is on the path")
 	}
-	if err := installMissing(ctx, out, policyFile, append(testTools(), tools...)); err != nil {
+	if err := installMissing(ctx, out, policyFile, append(testTools(), clientTools()...)); err != nil {
 		return err
 	}
 	if err := installQpid(ctx, out); err != nil {
@@ -50,12 +53,14 @@ func checkClients(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	defer os.RemoveAll(home)
-	for _, install := range []func(context.Context, io.Writer, string) error{
-		installScripted, installJava, installRust,
-	} {
-		if err := install(ctx, out, home); err != nil {
-			return fmt.Errorf("installing clients: %w", err)
-		}
+	installed, err := installClients(ctx, out)
+	if err != nil {
+		return err
+	}
+	// The tests build programs in the directory, so each run gets a copy. cp keeps the modification
+	// times, by which cargo knows that lapin is compiled.
+	if err := run(ctx, out, nil, "cp", "-a", installed+"/.", home); err != nil {
+		return err
 	}
 	if err := installDotnet(ctx, out, home); err != nil {
 		fmt.Fprintf(out, "RabbitMQ.Client for .NET was not asked, and its code did not run: %v\n", err)
@@ -63,6 +68,28 @@ func checkClients(ctx context.Context, out io.Writer) error {
 	env := []string{requireEnv, "HEADERGLASS_CLIENTS=" + home}
 	args := []string{"-tags", "clients", "-count", "1", "-run", "^TestClients", "-v", "./cmd/check", "./views/snippet"}
 	return goTest(ctx, out, env, args...)
+}
+
+// installClients returns the directory in the user's cache that has all clients but that of .NET,
+// with their readers built.
+func installClients(ctx context.Context, out io.Writer) (string, error) {
+	var inputs strings.Builder
+	fmt.Fprintln(&inputs, pythonClients, nodeClients, javaClients, rustClients)
+	if err := runAll(ctx, &inputs,
+		[]string{systemPython, "--version"},
+		[]string{"cargo", "--version"},
+		[]string{"cat", "cmd/check/clients/decode.c", "cmd/check/clients/decode.rs"},
+	); err != nil {
+		return "", err
+	}
+	return cached(cacheName("clients", inputs.String()), func(dir string) error {
+		for _, install := range []func(context.Context, io.Writer, string) error{installScripted, installJava, installRust} {
+			if err := install(ctx, out, dir); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 }
 
 // runAll runs commands one after the other.
@@ -77,12 +104,11 @@ func runAll(ctx context.Context, out io.Writer, commands ...[]string) error {
 
 // installScripted installs the clients of Python and Node and builds the reader of rabbitmq-c.
 func installScripted(ctx context.Context, out io.Writer, home string) error {
-	python := filepath.Join(home, "python")
-	pip := []string{filepath.Join(python, "bin", "pip"), "install", "--quiet", "--disable-pip-version-check"}
+	if err := installPython(ctx, out, filepath.Join(home, "python"), pythonClients); err != nil {
+		return err
+	}
 	npm := []string{"npm", "install", "--prefix", home, "--no-audit", "--no-fund", "--silent"}
 	return runAll(ctx, out,
-		[]string{"/usr/bin/python3", "-m", "venv", python},
-		append(pip, pythonClients...),
 		append(npm, nodeClients...),
 		[]string{"cc", "-o", filepath.Join(home, "rabbitmq-c"), "cmd/check/clients/decode.c", "-lrabbitmq", "-lm"},
 	)

@@ -8,7 +8,6 @@ import (
 	"io"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -61,7 +60,8 @@ func fuzzStep(d time.Duration) func(context.Context, io.Writer) error {
 func fuzz(ctx context.Context, out io.Writer, tmp, folder, name string, d time.Duration) error {
 	test := func(args ...string) ([]byte, error) {
 		program := filepath.Join(tmp, filepath.Base(folder)+".test")
-		cmd := exec.CommandContext(ctx, program, args...)
+		cmd := newCommand(ctx, program, args...)
+		defer addCPUTime(ctx, cmd)
 		cmd.Dir = folder // an input that fails is written into its testdata
 		return cmd.CombinedOutput()
 	}

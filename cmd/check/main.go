@@ -29,14 +29,17 @@ import (
 type step struct {
 	name  string
 	tier  tier // the lowest that runs the step
+	lane  lane
 	about string
 	run   func(ctx context.Context, out io.Writer) error
 }
 
 type result struct {
 	step
-	took time.Duration
-	err  error
+	took, cpu  time.Duration
+	overlapped bool // it ran beside other steps, at the lowest priority
+	note       string
+	err        error
 }
 
 func main() {
@@ -48,7 +51,7 @@ func main() {
 	list := flag.Bool("list", false, "list the steps")
 	flag.DurationVar(&o.fuzzTime, "fuzztime", 0, "also fuzz, each target for so long (-all fuzzes for 2s)")
 	flag.BoolVar(&o.soak, "soak", false, "also run the long tests")
-	flag.StringVar(&o.brokers, "brokers", "", `"all": also test against RabbitMQ 4 and Qpid Broker-J`)
+	flag.StringVar(&o.brokers, "brokers", "", `"all": also test against RabbitMQ 4.0, 4.2, the newest one and Qpid Broker-J`)
 	flag.BoolVar(&o.release, "release", false, "also build and inspect a snapshot release")
 	flag.BoolVar(&o.clients, "clients", false, "also compare what the page says of clients with their releases")
 	flag.Parse()
@@ -70,42 +73,37 @@ func main() {
 
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	var results []result
-	for _, s := range steps {
-		fmt.Printf("== %s: %s\n", s.name, s.about)
-		start := time.Now()
-		err := s.run(ctx, os.Stdout)
-		results = append(results, result{s, time.Since(start), err})
-		if err != nil {
-			fmt.Printf("-- %s failed: %v\n", s.name, err)
-		}
-		if ctx.Err() != nil {
-			break
-		}
-	}
-	os.Exit(summarise(os.Stdout, results, len(steps)))
+	start := time.Now()
+	results := (&scheduler{out: os.Stdout}).run(ctx, steps)
+	os.Exit(summarise(os.Stdout, results, len(steps), time.Since(start)))
 }
 
 // summarise prints a line a step and the closing count, and returns the exit code. planned is the
 // number of steps that should have run.
-func summarise(out io.Writer, results []result, planned int) int {
+func summarise(out io.Writer, results []result, planned int, wall time.Duration) int {
 	fmt.Fprintln(out, "\n== summary")
 	failed := planned - len(results)
-	var total time.Duration
+	var cpu time.Duration
 	for _, r := range results {
-		total += r.took
+		cpu += r.cpu
 		word := "ok    "
 		if r.err != nil {
 			word = "FAILED"
 			failed++
 		}
-		fmt.Fprintf(out, "%s %-10s %6.1f s", word, r.name, r.took.Seconds())
+		fmt.Fprintf(out, "%s %-10s %6.1f s %7.1f s CPU", word, r.name, r.took.Seconds(), r.cpu.Seconds())
+		if r.overlapped {
+			fmt.Fprint(out, "  in the background")
+		}
+		if r.note != "" {
+			fmt.Fprint(out, "  ", r.note)
+		}
 		if r.err != nil {
 			fmt.Fprintf(out, "  %v", r.err)
 		}
 		fmt.Fprintln(out)
 	}
-	fmt.Fprintf(out, "%.1f minutes in all\n", total.Minutes())
+	fmt.Fprintf(out, "%.1f minutes in all, %.1f minutes of CPU time\n", wall.Minutes(), cpu.Minutes())
 	fmt.Fprintf(out, "%d passed, %d failed\n", planned-failed, failed)
 	if failed > 0 {
 		return 1

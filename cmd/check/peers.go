@@ -10,10 +10,10 @@ import (
 // peersStep compares a history with VictoriaLogs and ClickHouse, and the Parquet export with DuckDB. With soak it
 // also measures how answers grow up to ten million messages.
 func peersStep(soak bool) func(context.Context, io.Writer) error {
-	victoriaLogs := func(ctx context.Context, out io.Writer, home string) error {
-		return run(ctx, out, []string{"GOBIN=" + filepath.Join(home, "bin")},
-			"go", "install", "github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs@v1.52.2")
-	}
+	const program = "github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs@v1.52.2"
+	victoriaLogs := addition{releases: program, install: func(ctx context.Context, out io.Writer, home string) error {
+		return run(ctx, out, []string{"GOBIN=" + filepath.Join(home, "bin")}, "go", "install", program)
+	}}
 	return withPython([]string{"chdb==4.5.1", "duckdb==2.0.1"}, victoriaLogs, func(ctx context.Context, out io.Writer, home string) error {
 		figures := peerTimings(soak)
 		missed, err := measure(ctx, out, figures, "peers", "1x", "HEADERGLASS_PEERS="+home)

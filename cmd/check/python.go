@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
+	"slices"
 )
 
 // lakeStep has DuckDB and pandas read what is written for them, and reads what they have written;
@@ -15,60 +15,66 @@ func lakeStep(soak bool) func(context.Context, io.Writer) error {
 	if soak {
 		packages, tests = append(packages, "pyspark==4.1.1"), "^Test(DuckDB|Pandas|Spark)"
 	}
-	return pythonStep(packages, nil, "HEADERGLASS_LAKE", "-tags", "lake", "-run", tests, "./web/lake")
+	return pythonStep(packages, addition{}, "HEADERGLASS_LAKE", "-tags", "lake", "-run", tests, "./web/lake")
 }
 
 // workersStep has real Celery, Dramatiq and Spring workers fail tasks, and reads their dead-letter queues.
 func workersStep() func(context.Context, io.Writer) error {
-	spring := func(ctx context.Context, out io.Writer, home string) error {
-		tools := []tool{
+	spring := addition{
+		releases: fmt.Sprint(javaClients),
+		tools: []tool{
 			{"maven", []string{"mvn"}, "installing Spring AMQP"}, {"default-jdk-headless", []string{"javac"}, "a Spring listener"},
-		}
-		if err := installMissing(ctx, out, policyFile, tools); err != nil {
-			return err
-		}
-		return installJava(ctx, out, home)
+		},
+		install: installJava,
 	}
 	return pythonStep([]string{"celery==5.7.0", "dramatiq==2.2.1", "pika==1.5.2"}, spring,
 		"HEADERGLASS_VENV", "-tags", "workers", "-run", "^TestWorkers", "./cmd/headerglass")
 }
 
+// addition is something other than a Python package to install in a virtual environment's directory.
+// The zero value adds nothing.
+type addition struct {
+	releases string // what install fetches; a change makes a new environment
+	tools    []tool
+	install  func(ctx context.Context, out io.Writer, dir string) error
+}
+
 // pythonStep installs packages into a virtual environment, and runs go test with its path in a variable.
-// installMore, if set, adds other things to that directory.
-func pythonStep(
-	packages []string, installMore func(context.Context, io.Writer, string) error, variable string, args ...string,
-) func(context.Context, io.Writer) error {
-	return withPython(packages, installMore, func(ctx context.Context, out io.Writer, home string) error {
+func pythonStep(packages []string, more addition, variable string, args ...string) func(context.Context, io.Writer) error {
+	return withPython(packages, more, func(ctx context.Context, out io.Writer, home string) error {
 		return goTest(ctx, out, []string{requireEnv, variable + "=" + home}, append([]string{"-count", "1"}, args...)...)
 	})
 }
 
-// withPython calls use with such an environment, and removes it afterwards.
-func withPython(packages []string, installMore, use func(context.Context, io.Writer, string) error) func(context.Context, io.Writer) error {
+// withPython calls use with such an environment, which is kept in the user's cache. The cache moves
+// the directory after the installation, so only bin/python works in it, and no script of a package.
+func withPython(packages []string, more addition, use func(context.Context, io.Writer, string) error) func(context.Context, io.Writer) error {
 	return func(ctx context.Context, out io.Writer) error {
 		venv := tool{"python3-venv", []string{"/var/lib/dpkg/info/python3-venv.list"}, "installing Python packages"}
-		if err := installMissing(ctx, out, policyFile, append(testTools(), venv)); err != nil {
+		if err := installMissing(ctx, out, policyFile, slices.Concat(testTools(), []tool{venv}, more.tools)); err != nil {
 			return err
 		}
-		home, err := os.MkdirTemp("", "headerglass-venv-")
+		interpreter, err := filepath.EvalSymlinks(systemPython) // its name has the version
 		if err != nil {
 			return err
 		}
-		defer func() { _ = os.RemoveAll(home) }()
-		pip := append([]string{"install", "--quiet", "--disable-pip-version-check"}, packages...)
-		for _, step := range [][]string{
-			{"/usr/bin/python3", "-m", "venv", home},
-			append([]string{filepath.Join(home, "bin", "pip")}, pip...),
-		} {
-			if err := run(ctx, out, nil, step[0], step[1:]...); err != nil {
-				return fmt.Errorf("installing %v: %w", packages, err)
-			}
-		}
-		if installMore != nil {
-			if err := installMore(ctx, out, home); err != nil {
+		home, err := cached(cacheName("python", append([]string{interpreter, more.releases}, packages...)...), func(dir string) error {
+			if err := installPython(ctx, out, dir, packages); err != nil || more.install == nil {
 				return err
 			}
+			return more.install(ctx, out, dir)
+		})
+		if err != nil {
+			return err
 		}
 		return use(ctx, out, home)
 	}
+}
+
+const systemPython = "/usr/bin/python3"
+
+// installPython makes dir a virtual environment with these packages.
+func installPython(ctx context.Context, out io.Writer, dir string, packages []string) error {
+	pip := []string{filepath.Join(dir, "bin", "pip"), "install", "--quiet", "--disable-pip-version-check"}
+	return runAll(ctx, out, []string{systemPython, "-m", "venv", dir}, append(pip, packages...))
 }

@@ -18,9 +18,13 @@ import (
 	"strings"
 )
 
-// releaseCommand is the line that the README gives for building a release. The image is built
+// releaseCommand is the line that the manual gives for building a release. The image is built
 // separately, without a Docker engine.
-const releaseCommand = "go run github.com/goreleaser/goreleaser/v2@v2.15.1 release --snapshot --clean --skip=docker"
+const (
+	goreleaser     = "github.com/goreleaser/goreleaser/v2@v2.15.1"
+	releaseArgs    = "release --snapshot --clean --skip=docker"
+	releaseCommand = "go run " + goreleaser + " " + releaseArgs
+)
 
 // noticesFile holds the licenses of the third-party code in the program.
 const noticesFile = "THIRD-PARTY-NOTICES.txt"
@@ -44,7 +48,14 @@ func checkRelease(ctx context.Context, out io.Writer) error {
 	if err := installMissing(ctx, out, policyFile, releaseTools()); err != nil {
 		return err
 	}
-	if err := runAll(ctx, out, strings.Fields(releaseCommand)); err != nil {
+	// Most of goreleaser is cloud SDKs that a snapshot never calls. Only the standard library and the
+	// compressors need to be fast.
+	program, err := goProgram(ctx, out, goreleaser,
+		"-gcflags=all="+unoptimized, "-gcflags=std=", "-gcflags=github.com/klauspost/...=", "-ldflags=-s -w")
+	if err != nil {
+		return err
+	}
+	if err := run(ctx, out, nil, program, strings.Fields(releaseArgs)...); err != nil {
 		return err
 	}
 	return errors.Join(

@@ -7,7 +7,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -21,7 +20,8 @@ func command(name string, args ...string) func(context.Context, io.Writer) error
 // run starts one program with env added to this process's environment and copies what it prints to
 // out.
 func run(ctx context.Context, out io.Writer, env []string, name string, args ...string) error {
-	cmd := exec.CommandContext(ctx, name, args...)
+	cmd := newCommand(ctx, name, args...)
+	defer addCPUTime(ctx, cmd)
 	cmd.Env = append(os.Environ(), env...)
 	cmd.Stdout, cmd.Stderr = out, out
 	if err := cmd.Run(); err != nil {
@@ -38,6 +38,8 @@ func sourceFiles(endings ...string) ([]string, error) {
 		case err != nil:
 			return err
 		case d.IsDir() && path != "." && strings.HasPrefix(d.Name(), "."):
+			return filepath.SkipDir
+		case d.IsDir() && path == "dist": // the step release may be deleting it
 			return filepath.SkipDir
 		case slices.Contains(endings, filepath.Ext(path)) && !strings.HasSuffix(path, "_templ.go"):
 			files = append(files, path)
@@ -116,20 +118,6 @@ func checkGenerated(ctx context.Context, out io.Writer) error {
 	}
 	if stale > 0 {
 		return fmt.Errorf("run: go tool templ generate")
-	}
-	return nil
-}
-
-// checkBuilds uses the flags of a release, whose builds then come from the build cache.
-func checkBuilds(ctx context.Context, out io.Writer) error {
-	for _, goos := range []string{"linux", "darwin", "windows"} {
-		for _, arch := range []string{"amd64", "arm64"} {
-			fmt.Fprintf(out, "%s/%s\n", goos, arch)
-			env := []string{"GOOS=" + goos, "GOARCH=" + arch, "CGO_ENABLED=0"}
-			if err := run(ctx, out, env, "go", "build", "-trimpath", "./..."); err != nil {
-				return fmt.Errorf("%s/%s: %w", goos, arch, err)
-			}
-		}
 	}
 	return nil
 }

@@ -10,7 +10,6 @@ import (
 	"io"
 	"maps"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"sync"
@@ -147,7 +146,8 @@ func (s *shared) Write(p []byte) (int, error) {
 func goTest(ctx context.Context, out io.Writer, env []string, args ...string) error {
 	args = append([]string{"test", "-json", "-vet=off", "-timeout", "30m", "-parallel", "4"}, args...)
 	out = &shared{to: out}
-	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd := newCommand(ctx, "go", args...)
+	defer addCPUTime(ctx, cmd)
 	// The caller's own environment must not leave anything out.
 	cmd.Env = slices.Concat(os.Environ(), []string{withoutEnv + "="}, env)
 	cmd.Stderr = out

@@ -44,29 +44,31 @@ func (o options) tier() tier {
 // everyBroker reports whether the run uses other brokers than the installed RabbitMQ.
 func (o options) everyBroker() bool { return o.all || o.brokers == allBrokers }
 
-// steps returns every step, in the order in which they run.
+// steps returns every step. Those of one lane run in this order. The foreground steps that wait the
+// most come first, so that the background steps get CPU time early.
 func (o options) steps() []step {
 	return []step{
-		{"tools", tierDefault, "install RabbitMQ, Chromium and what else the tests need", toolsStep(o.everyBroker())},
-		{"format", tierQuick, "gofmt", checkFormat},
-		{"modules", tierDefault, "go.mod is tidy, module sums match", checkModules},
-		{"generated", tierQuick, "templ output is what is committed", checkGenerated},
-		{"vet", tierQuick, "go vet, with all build tags", command("go", "vet", "-tags", allTags, "./...")},
-		{"static", tierDefault, "staticcheck", command("go", "tool", "staticcheck", "./...")},
-		{"lint", tierAll, "golangci-lint, ESLint and tsc on new files", checkLint},
-		{"test", tierQuick, "the tests of this tier", o.runTests},
-		{"lake", tierDefault, "DuckDB and pandas read and write Parquet", lakeStep(o.soak)},
-		{"workers", tierAll, "real Celery, Dramatiq and Spring workers fill dead-letter queues", workersStep()},
-		{"race", tierAll, "every test that needs no browser, under the race detector", checkRaces},
-		{"brokers", tierAll, "the broker tests against RabbitMQ 4.0, 4.2 and Qpid Broker-J", checkBrokers},
-		{"siege", tierAll, "the overload test: bounded memory, and every page is served", checkSiege},
-		{"figures", tierAll, "documented counts: allocations, heap, bytes read, size on disk", checkCounts},
-		{"fuzz", tierAll, "every fuzz target for a short time", fuzzStep(cmp.Or(o.fuzzTime, 2*time.Second))},
-		{"build", tierAll, "Linux, macOS and Windows on amd64 and arm64", checkBuilds},
-		{"release", tierAll, "archives, packages and the image, as a snapshot", checkRelease},
-		{"clients", tierAll, "what the page says of clients, against their releases", checkClients},
-		{"bench", tierBench, "times and ratios beside their targets; a miss does not fail", benchStep(o.soak)},
-		{"peers", tierBench, "a history beside VictoriaLogs and ClickHouse, and Parquet beside DuckDB", peersStep(o.soak)},
+		{"tools", tierDefault, alone, "install RabbitMQ, Chromium and what else the tests need", toolsStep(o.tools(), o.everyBroker())},
+		{"format", tierQuick, background, "gofmt", checkFormat},
+		{"modules", tierDefault, background, "go.mod is tidy, module sums match", checkModules},
+		{"generated", tierQuick, background, "templ output is what is committed", checkGenerated},
+		{"vet", tierQuick, background, "go vet, with all build tags", command("go", "vet", "-tags", allTags, "./...")},
+		{"static", tierDefault, background, "staticcheck", command("go", "tool", "staticcheck", "./...")},
+		{"lint", tierAll, background, "golangci-lint, ESLint and tsc on new files", checkLint},
+		{"build", tierAll, background, "Linux, macOS and Windows on amd64 and arm64", checkBuilds},
+		{"release", tierAll, background, "archives, packages and the image, as a snapshot", checkRelease},
+		{"test", tierQuick, foreground, "the tests of this tier", o.runTests},
+		{"lake", tierDefault, foreground, "DuckDB and pandas read and write Parquet", lakeStep(o.soak)},
+		{"workers", tierAll, foreground, "real Celery, Dramatiq and Spring workers fill dead-letter queues", workersStep()},
+		{"newest", tierAll, foreground, "every TestNode test against the newest RabbitMQ, under the race detector", checkNewest},
+		{"brokers", tierAll, foreground, "the tests that depend on the broker, against RabbitMQ 4.0, 4.2 and Qpid Broker-J", checkBrokers},
+		{"clients", tierAll, foreground, "what the page says of clients, against their releases", checkClients},
+		{"figures", tierAll, foreground, "documented counts: allocations, heap, bytes read, size on disk", checkCounts},
+		{"race", tierAll, foreground, "the tests that need no browser, under the race detector; newest has the TestNode tests", checkRaces},
+		{"fuzz", tierAll, foreground, "every fuzz target for a short time", fuzzStep(cmp.Or(o.fuzzTime, 2*time.Second))},
+		{"siege", tierAll, alone, "the overload test: bounded memory, and every page is served", checkSiege},
+		{"bench", tierBench, alone, "times and ratios beside their targets; a miss does not fail", benchStep(o.soak)},
+		{"peers", tierBench, alone, "a history beside VictoriaLogs and ClickHouse, and Parquet beside DuckDB", peersStep(o.soak)},
 	}
 }
 
@@ -91,8 +93,8 @@ func (o options) plan() ([]step, error) {
 		return slices.DeleteFunc(steps, func(s step) bool { return !slices.Contains(names, s.name) }), nil
 	}
 	added := map[string]bool{
-		"brokers": o.everyBroker(), "release": o.release, "clients": o.clients, "fuzz": o.fuzzTime > 0,
-		"bench": o.bench, "peers": o.bench, "tools": o.bench,
+		"newest": o.everyBroker(), "brokers": o.everyBroker(), "release": o.release, "clients": o.clients,
+		"fuzz": o.fuzzTime > 0, "bench": o.bench, "peers": o.bench, "tools": o.bench,
 	}
 	benchOnly := o.bench && !o.quick && !o.all
 	return slices.DeleteFunc(steps, func(s step) bool {
@@ -100,8 +102,11 @@ func (o options) plan() ([]step, error) {
 	}), nil
 }
 
-// crashTests are the crash matrices, which -all runs.
-const crashTests = `^TestAHundredKills$|^TestNode.*WhenKilled$`
+// crashTests are the crash matrices, which -all runs. nodeCrashTests are those that need a broker.
+const (
+	nodeCrashTests = `^TestNode.*WhenKilled$`
+	crashTests     = `^TestAHundredKills$|` + nodeCrashTests
+)
 
 // slowTests need neither a broker nor a browser, but take too long for -quick.
 const slowTests = `^Test(Slowloris|SlowReaders|ConcurrentScans|ExportsThatAreCutOffSaySo|` +
@@ -135,17 +140,4 @@ func (o options) testCommand() (env, args []string) {
 func (o options) runTests(ctx context.Context, out io.Writer) error {
 	env, args := o.testCommand()
 	return goTest(ctx, out, env, args...)
-}
-
-// checkRaces leaves out the browser tests, whose time goes into Chromium.
-func checkRaces(ctx context.Context, out io.Writer) error {
-	args := []string{"-race", "-p", "3", "-timeout", "45m"}
-	// These libraries only compute, and instrumenting them would take much of the step's time.
-	for _, library := range []string{
-		"regexp/...", "compress/...", "github.com/klauspost/compress/...", "github.com/alecthomas/kong", "github.com/yuin/goldmark/...",
-	} {
-		args = append(args, "-gcflags="+library+"=-race=false")
-	}
-	env := []string{requireEnv, withoutEnv + "=browser", "GORACE=atexit_sleep_ms=0"}
-	return goTest(ctx, out, env, slices.Concat(args, slowPackages(), []string{"./..."})...)
 }

@@ -18,10 +18,10 @@ func TestPlan(t *testing.T) {
 	}{
 		{options{quick: true}, "format generated vet test"},
 		{options{}, standard},
-		{options{all: true}, "tools format modules generated vet static lint test lake workers race brokers siege figures " +
-			"fuzz build release clients"},
+		{options{all: true}, "tools format modules generated vet static lint build release test lake workers newest " +
+			"brokers clients figures race fuzz siege"},
 		{options{bench: true}, "tools bench peers"},
-		{options{brokers: "all", release: true, clients: true}, standard + " brokers release clients"},
+		{options{brokers: "all", release: true, clients: true}, "tools format modules generated vet static release test lake newest brokers clients"},
 		{options{fuzzTime: time.Second}, standard + " fuzz"},
 		{options{only: "fuzz,widths,figures"}, "format figures fuzz"},
 		{options{only: "nothing"}, ""},
@@ -48,7 +48,11 @@ func TestTestCommand_AllLeavesNothingOut(t *testing.T) {
 }
 
 func TestDocumentedCommands(t *testing.T) {
-	want := map[string][]string{".ci/run": {"go run ./cmd/check -all"}, "static/manual/deployment.md": {releaseCommand}}
+	want := map[string][]string{
+		".ci/run":                     {"go run ./cmd/check -all"},
+		".goreleaser.yaml":            {"flags: [" + releaseFlags + "]"},
+		"static/manual/deployment.md": {releaseCommand},
+	}
 	for _, s := range (options{}).steps() {
 		want["static/manual/development.md"] = append(want["static/manual/development.md"], "| `"+s.name+"` |")
 	}

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 )
@@ -45,6 +46,15 @@ func testTools() []tool {
 	}
 }
 
+// tools returns what the step tools installs. With -all that includes the packages which later steps
+// would install for themselves, so that dpkg runs once, and not beside the tests.
+func (o options) tools() []tool {
+	if o.all {
+		return slices.Concat(testTools(), clientTools(), releaseTools())
+	}
+	return testTools()
+}
+
 func (t tool) found() bool {
 	for _, p := range t.paths {
 		if _, err := exec.LookPath(p); err == nil {
@@ -62,16 +72,16 @@ func (t tool) found() bool {
 // not what someone asked for who runs a test command.
 const policyFile = "/usr/sbin/policy-rc.d"
 
-// toolsStep installs the missing tools where apt-get can, and otherwise says what is missing. all
-// adds what the tests against all brokers need.
-func toolsStep(all bool) func(context.Context, io.Writer) error {
+// toolsStep installs the missing tools where apt-get can, and otherwise says what is missing.
+// everyBroker adds the other brokers.
+func toolsStep(tools []tool, everyBroker bool) func(context.Context, io.Writer) error {
 	return func(ctx context.Context, out io.Writer) error {
 		// Installing mostly waits, so the tests are compiled meanwhile. Later steps report what
 		// does not compile.
 		var compiling sync.WaitGroup
 		defer compiling.Wait()
 		compiling.Go(func() { _ = run(ctx, io.Discard, nil, "go", "list", "-export", "-deps", "-test", "./...") })
-		if err := installMissing(ctx, out, policyFile, testTools()); err != nil || !all {
+		if err := installMissing(ctx, out, policyFile, tools); err != nil || !everyBroker {
 			return err
 		}
 		return errors.Join(installRabbitMQ4(ctx, out), installNewest(ctx, out), installRabbitMQ42(ctx, out), installQpid(ctx, out))
@@ -80,6 +90,9 @@ func toolsStep(all bool) func(context.Context, io.Writer) error {
 
 // installMissing installs those of the tools that are missing.
 func installMissing(ctx context.Context, out io.Writer, policyFile string, tools []tool) (err error) {
+	apt := currentStep(ctx).apt
+	apt.Lock()
+	defer apt.Unlock()
 	var missing []string
 	for _, t := range tools {
 		if t.found() {

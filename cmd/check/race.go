@@ -1,0 +1,31 @@
+package main
+
+import (
+	"context"
+	"io"
+	"slices"
+)
+
+// raceEnv removes the second that a program under the race detector sleeps before it exits.
+const raceEnv = "GORACE=atexit_sleep_ms=0"
+
+// raceFlags are the flags of go test for the race detector. The steps race and newest both use
+// them, and so share their compilation.
+func raceFlags() []string {
+	flags := []string{"-race", "-timeout", "45m"}
+	// These libraries only compute, and instrumenting them would take much of the step's time.
+	for _, library := range []string{
+		"regexp/...", "compress/...", "github.com/klauspost/compress/...", "github.com/alecthomas/kong", "github.com/yuin/goldmark/...",
+	} {
+		flags = append(flags, "-gcflags="+library+"=-race=false")
+	}
+	return flags
+}
+
+// checkRaces leaves out the browser tests, whose time goes into Chromium, the crash matrices, and
+// the tests of other RabbitMQ versions. The step newest runs the TestNode tests under the detector.
+func checkRaces(ctx context.Context, out io.Writer) error {
+	env := []string{requireEnv, withoutEnv + "=browser,versions", raceEnv}
+	selection := []string{"-p", "3", "-skip", crashTests + "|^" + nodeTest}
+	return goTest(ctx, out, env, slices.Concat(raceFlags(), selection, slowPackages(), []string{"./..."})...)
+}
