@@ -54,6 +54,9 @@ type TapConfig struct {
 	// Stall is how long a delivery may stand still that has begun, while other frames arrive; 0:
 	// for ever. Where nothing arrives at all, it is for the connection's deadline to say so.
 	Stall time.Duration
+	// Gets makes the Tap take basic.get-ok too. The library is shown basic.get-empty in its place, once the
+	// sink has the whole message.
+	Gets bool
 }
 
 // FrameError is what Read returns when the peer breaks the order or the form of a content that the
@@ -103,9 +106,9 @@ const (
 
 // Tap is a net.Conn around the connection, TLS or not, that is given to a client library. Read
 // takes every basic.deliver with its content header and body frames off the inbound stream and
-// gives them to the sink; all else, replies to basic.get and returned messages included, passes
-// through byte for byte. Write, Close and the deadlines are the connection's own. Read is for one
-// goroutine at a time, as amqp091-go calls it.
+// gives them to the sink; all else passes through byte for byte, also returned messages and, without
+// TapConfig.Gets, replies to basic.get. Write, Close and the deadlines are the connection's own. Read
+// is for one goroutine at a time, as amqp091-go calls it.
 //
 // The result does not depend on how the network cuts the stream. Body octets go on as they arrive
 // and are never collected; a content header is collected up to MaxHeaderBytes, whatever frame_max
@@ -123,6 +126,7 @@ type Tap struct {
 	maxHeader int
 	now       func() time.Time
 	stall     time.Duration
+	gets      bool
 
 	// buf[r:w] has arrived and is not parsed; out, often a part of buf before r, is for the library
 	// and is handed over before anything is parsed or read.
@@ -170,6 +174,7 @@ func NewTap(c net.Conn, cfg TapConfig) *Tap {
 		maxHeader: cmp.Or(cfg.MaxHeaderBytes, DefaultMaxHeaderBytes),
 		now:       cfg.Now,
 		stall:     cfg.Stall,
+		gets:      cfg.Gets,
 		contents:  make(map[uint16]*content),
 		heartbeat: AppendHeartbeat(nil),
 	}
@@ -355,8 +360,8 @@ func (t *Tap) method(b []byte, channel uint16, size uint32) bool {
 		return false
 	}
 	class, method := binary.BigEndian.Uint16(b[FrameHead:]), binary.BigEndian.Uint16(b[FrameHead+2:])
-	if class == ClassBasic && method == MethodBasicDeliver && channel != 0 {
-		return t.deliver(b, channel, size)
+	if class == ClassBasic && channel != 0 && (method == MethodBasicDeliver || method == MethodBasicGetOk && t.gets) {
+		return t.deliver(b, channel, size, method)
 	}
 	ends := class == ClassChannel && (method == MethodChannelClose || method == MethodChannelCloseOk)
 	t.interrupt(channel, !ends)
@@ -370,7 +375,7 @@ func (t *Tap) method(b []byte, channel uint16, size uint32) bool {
 	return true
 }
 
-func (t *Tap) deliver(b []byte, channel uint16, size uint32) bool {
+func (t *Tap) deliver(b []byte, channel uint16, size uint32, method uint16) bool {
 	if size < minDeliver || size > maxDeliver {
 		t.passRest()
 		return true
@@ -386,7 +391,11 @@ func (t *Tap) deliver(b []byte, channel uint16, size uint32) bool {
 		t.contents[channel] = c
 	}
 	c.args = append(c.args[:0], b[FrameHead+4:whole-1]...)
-	d, ok := readDeliver(c.args)
+	read := readDeliver
+	if method == MethodBasicGetOk {
+		read = readGetOk
+	}
+	d, ok := read(c.args)
 	if !ok || b[whole-1] != FrameEnd {
 		t.passRest()
 		return true
@@ -410,6 +419,19 @@ func readDeliver(args []byte) (d Delivery, ok bool) {
 	}
 	d.RoutingKey, args, ok = cutShortStr(args)
 	return d, ok && len(args) == 0
+}
+
+// readGetOk reads the arguments of basic.get-ok, which end in a message count.
+func readGetOk(args []byte) (d Delivery, ok bool) {
+	if len(args) < 9 {
+		return d, false
+	}
+	d.Method, d.DeliveryTag, d.Redelivered = GetOk, binary.BigEndian.Uint64(args), args[8]&1 != 0
+	if d.Exchange, args, ok = cutShortStr(args[9:]); !ok {
+		return d, false
+	}
+	d.RoutingKey, args, ok = cutShortStr(args)
+	return d, ok && len(args) == 4
 }
 
 func cutShortStr(b []byte) (s, rest []byte, ok bool) {
@@ -483,6 +505,9 @@ func (t *Tap) body(c *content, size uint32) {
 func (t *Tap) whole(c *content) {
 	c.state = idle
 	t.sink.End(c.d.Channel)
+	if c.d.Method == GetOk {
+		t.out = AppendMethod(nil, c.d.Channel, ClassBasic, MethodBasicGetEmpty, []byte{0})
+	}
 }
 
 // take steps over n octets that the library will not see.
