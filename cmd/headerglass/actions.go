@@ -52,7 +52,8 @@ type moveCmd struct {
 type deleteCmd struct{ takeFlags }
 
 type restoreCmd struct {
-	ID string `arg:"" name:"id" help:"Action to undo, or last."`
+	ID         string `arg:"" name:"id" help:"Action to undo, or last."`
+	SameBroker bool   `help:"Confirm that this address leads to the broker of the action, where the journal cannot tell." env:"-"`
 	actionFlags
 }
 
@@ -77,7 +78,7 @@ func (c *deleteCmd) Run(ctx context.Context, std stdio) error {
 
 // Run puts the originals of an action back.
 func (c *restoreCmd) Run(ctx context.Context, std stdio) error {
-	return c.act(ctx, std, "", action.Request{Verb: action.Restore, ID: c.ID})
+	return c.act(ctx, std, "", action.Request{Verb: action.Restore, ID: c.ID, SameBroker: c.SameBroker})
 }
 
 func (f *takeFlags) take(ctx context.Context, std stdio, r action.Request) error {
@@ -114,7 +115,7 @@ func (f *actionFlags) act(ctx context.Context, std stdio, queue string, r action
 		if printLines(std.out, p.Lines); p.Count == 0 || f.DryRun {
 			return nil
 		}
-		if !f.Yes {
+		if !f.Yes || p.Question != "" {
 			if err := confirmPlan(ctx, std, p); err != nil {
 				return err
 			}
@@ -131,17 +132,14 @@ func (f *actionFlags) act(ctx context.Context, std stdio, queue string, r action
 	if bar != nil {
 		bar.end()
 	}
-	return f.conclude(std, r.Verb, report, err)
+	return conclude(std, r.Verb, report, err)
 }
 
 // conclude prints the report, and returns what decides the exit code.
-func (f *actionFlags) conclude(std stdio, verb action.Verb, report action.Report, err error) error {
+func conclude(std stdio, verb action.Verb, report action.Report, err error) error {
 	printLines(std.out, report.Lines)
 	if report.ID != "" && verb != action.Restore {
 		printLines(std.out, []string{fmt.Sprintf("Journal id: %s (headerglass restore puts the originals back)", report.ID)})
-	}
-	if f.DryRun && err == nil {
-		printLines(std.out, []string{"Nothing was changed: this was a dry run."})
 	}
 	wrong, isUsage := errors.AsType[action.UsageError](err)
 	switch {
@@ -167,7 +165,10 @@ func printLines(w io.Writer, lines []string) {
 func confirmPlan(ctx context.Context, std stdio, p *action.Plan) error {
 	in, ok := std.in.(*os.File)
 	if !ok || !term.IsTerminal(int(in.Fd())) { // #nosec G115 -- a file descriptor is small
-		return usageError{"nothing was changed: there is no terminal to confirm on; add --yes"}
+		if p.Question != "" {
+			return usageError{"there is no terminal to confirm on; if it is the same broker, add --same-broker and --yes"}
+		}
+		return usageError{"there is no terminal to confirm on; add --yes"}
 	}
 	_, _ = fmt.Fprintf(std.out, "%s%s %s? [y/N] ", strings.ToUpper(string(p.Verb[:1])), p.Verb[1:], plural.Of(p.Count, "message"))
 	typed := make(chan string, 1)
@@ -183,7 +184,6 @@ func confirmPlan(ctx context.Context, std stdio, p *action.Plan) error {
 			return nil
 		}
 	}
-	_, _ = fmt.Fprintln(std.out, "Nothing was changed.")
 	return exitCode(exitFailed)
 }
 

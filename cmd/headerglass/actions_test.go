@@ -93,7 +93,7 @@ func (a *actingOn) expect(queue, bodies string) []amqp.Delivery {
 		got = append(got, string(d.Body))
 	}
 	if strings.Join(got, " ") != bodies {
-		a.t.Errorf("%s has %q, want %s", queue, got, bodies)
+		a.t.Errorf("%s has %.2000s, want %.2000s", queue, strings.Join(got, " "), bodies)
 	}
 	return all
 }
@@ -240,7 +240,8 @@ func missingAndFullTargets(a *actingOn) {
 	a.act(exitFailed, "move", "--queue|q|--all|--to|nowhere", `5 messages cannot go: queue "nowhere" does not exist (#1 "0", #2 "1"`)
 	a.act(exitFailed, "redrive", "--queue|q|--all", "does not name the queue")
 	a.act(exitFailed, "move", "--queue|q|--all|--to|drops", "4 messages cannot go", "length limit", "1 message moved.")
-	a.act(exitFailed, "move", "--queue|q|--all|--to|rejects|--management|off", "Could not check the length limit", "basic.nack", "0 messages moved.")
+	a.act(exitFailed, "move", "--queue|q|--all|--to|rejects|--management|off",
+		"Could not check the length limit", "1 message failed", "basic.nack", "0 messages moved.")
 	a.expect("drops", "7 0")
 	a.expect("q", "1 2 3 4")
 }
@@ -354,14 +355,19 @@ func (a *actingOn) during(rate string, disturb func()) (code int, said string) {
 	noError(a.t, a.ch.QueueBind("q", "", "amq.fanout", false, nil))
 	a.put("amq.fanout", "key", 0, 400)
 	a.untilWaiting(a.t, "q", 400)
+	return a.meanwhile("--queue|q|--all|--to|target|--rate|"+rate, "target", disturb)
+}
+
+// meanwhile runs a move, and calls disturb once some messages are in its target.
+func (a *actingOn) meanwhile(flags, target string, disturb func()) (code int, said string) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		var errs string
-		code, said, errs = runCLI(a.t, "", a.args("move", "--queue", "q", "--all", "--to", "target", "--rate", rate, "--yes")...)
+		code, said, errs = runCLI(a.t, "", a.args("move", strings.Split(flags+"|--yes", "|")...)...)
 		said += errs
 	}()
-	eventual(a.t, "it has begun", func() bool { return a.waitingIn(a.t, "target") > 10 })
+	eventual(a.t, "it has begun", func() bool { return a.waitingIn(a.t, target) > 10 })
 	disturb()
 	<-done
 	return code, said
@@ -383,10 +389,10 @@ func twoOperators(a *actingOn) {
 	code, said := a.during("100", func() {
 		a.put("", "q", 400, 410)
 		a.untilWaiting(a.t, "q", 10)
-		a.act(exitOK, "move", "--queue|q|--all|--to|target", "10 messages moved.")
+		a.act(exitIncomplete, "move", "--queue|q|--all|--to|target", "Another action holds this queue", "10 messages moved.")
 		a.put("", "q", 410, 411) // it arrives after both plans
 	})
-	if code != exitOK || !strings.Contains(said, "400 messages moved.") {
+	if code != exitOK || !strings.Contains(said, "400 messages moved.") || !strings.Contains(said, "1 more than expected. Those have arrived") {
 		a.t.Errorf("exit code %d: %s", code, said)
 	}
 	a.expect("q", "410")

@@ -96,16 +96,15 @@ func TestNodeReleasedJournalsAreRestored(t *testing.T) {
 	}{
 		{actions[0], 2, 5}, // the release has restored the first two
 		{actions[1], 6, 10},
-		{actions[2], 0, 3},  // without the edits of the redrive
-		{actions[4], 0, 30}, // with the messages of the action that it continued
-		{actions[3], 0, 0},  // which are therefore not restored twice
+		{actions[2], 0, 3},   // without the edits of the redrive
+		{actions[4], 10, 30}, // without the messages of the action that it continued
+		{actions[3], 0, 10},
 		{actions[5], 0, 10}, // the other 20 never left the queue
 	} {
 		a.journal = filepath.Join(dir, tt.action.journal)
 		a.queue(tt.action.queue, nil)
-		if tt.to > tt.from {
-			a.act(exitOK, "restore", tt.action.id, fmt.Sprint(tt.to-tt.from, " messages restored."))
-		}
+		a.act(exitUsage, "restore", tt.action.id, "Nothing tells whether that is the same broker.", "--same-broker", "Nothing was changed.")
+		a.act(exitOK, "restore", tt.action.id+"|--same-broker", fmt.Sprint(tt.to-tt.from, " messages restored."))
 		a.act(exitOK, "restore", tt.action.id, "There is nothing to restore.")
 		for _, d := range a.expect(tt.action.queue, numbers(tt.from, tt.to)) {
 			i, isInt32 := d.Headers["i"].(int32)

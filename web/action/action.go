@@ -6,9 +6,11 @@
 //  1. the original is synced to the journal;
 //  2. it is published as mandatory, and confirmed without a return;
 //  3. that is synced to the journal;
-//  4. it is acknowledged.
+//  4. it is acknowledged, and the queue has applied that.
 //
-// A crash at any point therefore leaves a message in its queue, in its target, or in both.
+// A crash at any point therefore leaves a message in its queue, in its target, or in both. An action believes
+// only what it sees itself: it never removes a message because an earlier run has published one like it, and
+// it ends by counting the queue.
 package action
 
 import (
@@ -18,7 +20,7 @@ import (
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/durable"
 )
 
 // Verb is what an action does.
@@ -57,6 +59,8 @@ type Request struct {
 	Limit  int
 	Rate   float64
 	DryRun bool
+	// SameBroker answers Plan.Question in advance.
+	SameBroker bool
 
 	// Confirm is called with the plan, while the messages are held. Its error ends the action with nothing
 	// changed. It must return when its context ends.
@@ -65,6 +69,8 @@ type Request struct {
 	Progress func(done int)
 	// Ended, if set, is called by a Desk when the job is over.
 	Ended func(Job)
+
+	disk durable.FS // nil: the operating system's
 }
 
 // Report is what an action has done.
@@ -107,7 +113,10 @@ func Run(ctx context.Context, r Request) (report Report, err error) {
 	if err := r.check(); err != nil {
 		return report, err
 	}
-	x := &execution{Request: r, report: &report}
+	x := &execution{Request: r, report: &report, journal: onDisk(r.Journal)}
+	if r.disk != nil {
+		x.journal.disk = r.disk
+	}
 	if r.Verb == Restore {
 		err = x.restore(ctx)
 	} else {
@@ -131,50 +140,10 @@ func stopped(err error) bool {
 	return errors.Is(err, context.Canceled) || errors.Is(err, ErrStopped)
 }
 
-// takeFromQueue is a redrive, a move or a delete.
-func (x *execution) takeFromQueue(ctx context.Context) (err error) {
-	x.record = newRecord(&x.Request)
-	if !x.DryRun {
-		if x.entry, err = stage(x.Journal); err != nil {
-			return err
-		}
-		defer x.entry.close()
-	}
-	earlier, err := unfinished(x.Journal, &x.record)
-	if err != nil {
-		return err
-	}
-	defer earlier.close()
-	ctx, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
-	s := newSelector(ctx, x, earlier, stop)
-	return x.Broker.Hold(ctx, x.Queue, s, func(ctx context.Context, held Held) error {
-		plan, err := s.finish(ctx, held.Status())
-		if err == nil {
-			err = x.confirm(ctx, plan)
-		}
-		if err != nil || x.DryRun || plan.Count == 0 {
-			return err
-		}
-		return x.carryOut(ctx, plan, held, earlier)
-	})
-}
-
 func (x *execution) confirm(ctx context.Context, plan *Plan) error {
 	x.report.Failed, x.report.Partial = plan.refused.total, plan.partial
 	if err := x.Confirm(ctx, plan); ctx.Err() == nil {
 		return err
 	}
 	return context.Cause(ctx)
-}
-
-// partialRead says what of a queue was not read, or returns "".
-func partialRead(s source.Status) string {
-	switch {
-	case s.Consumers > 0:
-		return fmt.Sprintf("The queue has other consumers, so only %d of its messages were read.", s.Stored)
-	case s.Unread > 0:
-		return fmt.Sprintf("Only %d of the queue's %d messages were read.", s.Stored, s.Stored+s.Unread)
-	}
-	return ""
 }

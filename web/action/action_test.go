@@ -88,22 +88,22 @@ func (b *fakeBroker) run(t *testing.T, journal string, r Request) (Report, error
 	return Run(t.Context(), r)
 }
 
-func TestRun_GoesOnWithoutPublishingWhatWasConfirmed(t *testing.T) {
+func TestRun_PublishesAgainWhatAnInterruptedRunHasPublished(t *testing.T) {
 	b, journal := &fakeBroker{queue: []string{"a", "twin", "twin", "b", "c"}, losesAcks: true}, t.TempDir()
-	move := Request{Verb: Move, To: "target", Limit: 4}
-	if _, err := b.run(t, journal, move); err == nil {
-		t.Fatal("the lost connection is not reported")
+	move := Request{Verb: Move, To: "target"}
+	if report, err := b.run(t, journal, move); err == nil || report.Done != 0 {
+		t.Fatalf("the lost connection is not reported: %+v", report)
 	}
-	b.losesAcks, move.Limit = false, 0
+	b.losesAcks = false
 	report, err := b.run(t, journal, move)
-	if got := strings.Join(b.sent, " "); err != nil || got != "a twin twin b twin twin c" || len(b.queue) != 0 {
+	if got := strings.Join(b.sent, " "); err != nil || got != "a a twin twin b c" || len(b.queue) != 0 {
 		t.Errorf("sent %s, left %q, %v", got, b.queue, err)
 	}
-	if said := strings.Join(report.Lines, "\n"); !strings.Contains(said, "may have published these too: #2, #3") {
+	if said := strings.Join(report.Lines, "\n"); !strings.HasSuffix(said, "may have published these too: #1") {
 		t.Error(said)
 	}
 	b.sent = nil
-	if _, err := b.run(t, journal, Request{Verb: Restore, ID: "last"}); err != nil || len(b.sent) != 7 {
+	if _, err := b.run(t, journal, Request{Verb: Restore, ID: "last"}); err != nil || len(b.sent) != 5 {
 		t.Errorf("restored %q, %v", b.sent, err)
 	}
 }

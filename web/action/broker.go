@@ -86,6 +86,8 @@ type Target struct {
 	Overflow string
 	// Depth is the count that Room and RoomBytes belong to.
 	Depth Depth
+	// ExactDepth is set if the queue is known to count a message before it confirms it. A stream does not.
+	ExactDepth bool
 	// These are set where they are known to apply. MessageTTL and QueueTTL stand for message-ttl and expires.
 	MessageTTL, QueueTTL, Exclusive, AutoDelete bool
 }

@@ -67,7 +67,7 @@ var (
 	// ErrNoJob is returned for an id that is unknown, or whose job is not at the stage for this step.
 	ErrNoJob = errors.New("this action is not waiting any more; plan it again")
 
-	errNotConfirmed = errors.New("the plan was not confirmed in time, and nothing was changed")
+	errNotConfirmed = errors.New("the plan was not confirmed in time")
 )
 
 // Plan starts to plan a request on a source, and returns the job's id. An earlier plan that still waits for

@@ -98,6 +98,13 @@ func (c *Chosen) Add(m archive.Message) {
 // Len returns the number of selected messages.
 func (c *Chosen) Len() int { return c.count }
 
+// reset forgets the deliveries of an earlier reading.
+func (c *Chosen) reset() {
+	for _, one := range c.byKey {
+		*one = choice{wanted: one.wanted}
+	}
+}
+
 // take reports whether a delivered message is one of those selected.
 func (c *Chosen) take(m archive.Message, whole fingerprint) (key fingerprint, ok bool) {
 	stored, err := c.shadow.put(wire.Delivery{

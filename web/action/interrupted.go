@@ -2,101 +2,115 @@ package action
 
 import (
 	"errors"
-	"slices"
+	"fmt"
+
+	"github.com/headerglass/headerglass/fieldtable/plural"
 )
 
-// interrupted is what the journal knows from the runs of the same action that did not finish.
+// interrupted is what the journal knows from earlier runs with the same effect that did not finish.
 //
-// Such a run may have had a message confirmed, and have died before the broker got the acknowledgement; a
-// broker that crashes can also forget acknowledgements. The message is then still in the queue, and must
-// only be removed. But it is known by its fingerprint alone, so with an identical twin around it is
-// published again.
+// It never decides what is published or removed. A message with the fingerprint of one that such a run has
+// published may be that message, whose acknowledgement was lost. It may as well be its twin, or the published
+// copy that somebody has moved back, and then it is the only one. So it is published again, and only named.
 type interrupted struct {
-	entries []*entry
-	records []Record
-	// confirmed are the messages without a twin that need not be published again.
-	confirmed map[fingerprint]bool
-	// doubtful are those that may have been published.
-	doubtful map[fingerprint]bool
-	// doneWithinLimit counts what runs with the same filter and limit have done.
+	// continued are the ids of the runs that also had the same filter.
+	continued []string
+	// published counts, by fingerprint, the messages that the runs have or may have published.
+	published map[fingerprint]int
+	// doneWithinLimit counts what continued runs with the same limit have done.
 	doneWithinLimit int
 }
 
-func unfinished(journal string, now *Record) (*interrupted, error) {
-	all := &interrupted{confirmed: map[fingerprint]bool{}, doubtful: map[fingerprint]bool{}}
-	records, _ := List(journal) // without an unreadable one, its messages are published again
+// unfinished leaves out a run that cannot be read, or that is still going on.
+func (j journal) unfinished(now *Record) *interrupted {
+	all := &interrupted{published: map[fingerprint]int{}}
+	records, _ := j.list()
 	for _, r := range records {
 		if r.Finished || !r.sameEffect(now) {
 			continue
 		}
-		e, err := openEntry(journal, r.ID)
-		if errors.Is(err, errInUse) { // it is still running, and holds its messages
-			continue
-		}
-		if err == nil {
-			all.entries, all.records = append(all.entries, e), append(all.records, r)
-			err = all.read(e, &r, now)
-		}
-		if err != nil {
-			all.close()
-			return nil, err
+		if e, r, err := j.open(r.ID); err == nil {
+			all.read(e, &r, now)
+			e.close()
 		}
 	}
-	return all, nil
+	return all
 }
 
-func (all *interrupted) read(e *entry, r, now *Record) error {
-	states, err := e.states()
+func (all *interrupted) read(e *entry, r, now *Record) {
+	states, err := e.states(r.ID)
 	if err != nil {
-		return err
+		return
 	}
-	crashed := !slices.ContainsFunc(r.Runs, func(run Result) bool { return run.Verb == r.Verb })
+	if r.Filter == now.Filter {
+		all.continued = append(all.continued, r.ID)
+		if r.Limit > 0 && r.Limit == now.Limit {
+			all.doneWithinLimit += states.count(done) - states.count(restored)
+		}
+	}
+	if r.Verb == Delete {
+		return
+	}
 	inFlight := map[string]int{} // by target, since each is sent in its own order
 	var into inbox
 	x := execution{Request: Request{Verb: r.Verb, To: r.To}, record: *r}
-	return e.eachOriginal(func(o original) error {
+	_ = e.eachOriginal(func(o original) error {
 		switch s := states[o.N]; {
-		case s.has(restored): // what is in the queue now is a new message
-			delete(all.confirmed, o.Print)
-		case s.has(done):
-			all.confirmed[o.Print], all.doubtful[o.Print] = !s.has(twin), s.has(twin)
-			if r.Filter == now.Filter && r.Limit == now.Limit {
-				all.doneWithinLimit++
-			}
-		case s.has(unconfirmed):
-			all.doubtful[o.Print] = true
-		case crashed && r.Verb != Delete && !s.has(failed) && !s.has(doneEarlier) && (r.To == "" || inFlight[r.To] < maxInFlight):
+		case s.has(done), s.has(unconfirmed):
+			all.published[o.Print]++
+		case !s.settled() && r.ownResult() == nil && (r.To == "" || inFlight[r.To] < maxInFlight):
 			m, err := e.readOriginal(&o, &into)
 			if err != nil {
 				return err
 			}
 			out, _ := x.prepare(m, sender{impersonates: true})
 			if inFlight[out.queue]++; inFlight[out.queue] <= maxInFlight {
-				all.doubtful[o.Print] = true
+				all.published[o.Print]++
 			}
 		}
 		return nil
 	})
 }
 
-func (all *interrupted) ids() (ids []string) {
-	for _, r := range all.records {
-		ids = append(ids, r.ID)
+// mayHavePublished reports true for as many messages with this fingerprint as may have been published.
+func (all *interrupted) mayHavePublished(sum fingerprint) bool {
+	if all.published[sum] == 0 {
+		return false
 	}
-	return ids
+	all.published[sum]--
+	return true
 }
 
-// finish records that a later run has completed them.
-func (all *interrupted) finish() (err error) {
-	for i, e := range all.entries {
-		all.records[i].Finished = true
-		err = errors.Join(err, e.save(&all.records[i]))
+func (all *interrupted) notes(p *Plan) (notes []string) {
+	if n := len(all.continued); n > 0 {
+		notes = append(notes, fmt.Sprintf("This goes on with the interrupted action %s.", all.continued[n-1]))
 	}
-	return err
+	if all.doneWithinLimit > 0 {
+		notes = append(notes, fmt.Sprintf("The limit includes the %s that it has %s.", plural.Of(all.doneWithinLimit, "message"), p.Verb.past()))
+	}
+	return append(notes, p.repeats()...)
 }
 
-func (all *interrupted) close() {
-	for _, e := range all.entries {
+// repeats names the planned messages that may then be in their target twice.
+func (p *Plan) repeats() []string {
+	names := p.named(func(it *item) bool { return it.repeat })
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("An interrupted run may have published %s like these, which are published again: %s",
+		plural.Of(len(names), "message"), listed(names))}
+}
+
+// finish records that a later run has completed the continued ones.
+func (all *interrupted) finish(j journal) (err error) {
+	for _, id := range all.continued {
+		e, r, unopened := j.open(id)
+		if unopened != nil { // it is being restored, or was deleted
+			continue
+		}
+		r.Finished = true
+		err = errors.Join(err, e.save(&r))
 		e.close()
 	}
+	return err
 }

@@ -167,6 +167,24 @@ func rebuild(h wire.ContentHeader, fields []byte, withTable bool, drop func(prop
 	return wire.AppendContentHeaderPayload(nil, h.BodySize(), properties...)
 }
 
+// headerBytes returns the most bytes that the content header has when it is published.
+func (out *outgoing) headerBytes() int {
+	return len(out.header) + bccBytes(out.key, out.queue)
+}
+
+// bccBytes is how much publication adds at most: a table's length, the name, an array and its string.
+func bccBytes(key, queue string) int {
+	if key == queue {
+		return 0
+	}
+	return 4 + 1 + len("BCC") + 1 + 4 + 1 + 4 + len(queue)
+}
+
+func expires(header []byte) bool {
+	_, ok := wire.ViewContentHeader(header).Property("expiration")
+	return ok
+}
+
 // publication addresses the message. On the default exchange, BCC makes it reach its queue under its
 // original routing key, which its next dead-lettering may need. The broker removes that header.
 func (out *outgoing) publication(ownExchange bool) Message {

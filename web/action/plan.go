@@ -1,7 +1,6 @@
 package action
 
 import (
-	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -18,33 +17,42 @@ type Plan struct {
 	// Lines describe it. They may quote publishers.
 	Lines []string
 
-	targets map[string]*target // by queue; for Delete there is one, without a name
-	// sentBefore are the messages that an interrupted run has dealt with, except for acknowledging them.
-	sentBefore []*item
-	refused    refusals
-	changes    map[string]int // the number of messages, by what is done to a header
-	notes      []string
-	partial    bool
+	// Question, if not empty, is a doubt that a general consent does not cover. It is the last of Lines too.
+	Question string
+
+	// targets are in the order of their first messages, which is the order of sending. For Delete there is
+	// one, without a name.
+	targets []*target
+	byQueue map[string]*target
+	refused refusals
+	changes map[string]int // the number of messages, by what is done to a header
+	notes   []string
+	partial bool
 }
 
 func newPlan(v Verb) *Plan {
-	return &Plan{Verb: v, targets: map[string]*target{}, changes: map[string]int{}}
+	return &Plan{Verb: v, byQueue: map[string]*target{}, changes: map[string]int{}}
 }
 
 // item is a planned message. Its bytes are in the journal.
 type item struct {
-	entry     *entry
-	original  // without the bytes
-	tag       uint64
-	bodyBytes int
-	name      string // for the user
-	doubtful  bool   // an interrupted run may have published it
-	state     state
+	original // without the bytes
+	tag      uint64
+	size     int // in bytes, as it counts toward the limit of its target
+	// headerBytes is the size of the content header that is published, or for Delete that a restore would publish.
+	headerBytes int
+	name        string // for the user
+	repeat      bool   // an interrupted run has or may have published one like it
+	state       state
 }
 
 // target is a queue with the messages for it, in their order.
 type target struct {
+	queue string
 	items []*item
+	facts Target
+	// expiring is set if one of the messages has an expiration of its own.
+	expiring bool
 	// keys are their routing keys. With too many to look each up, ownExchange is set at once.
 	keys        map[string]bool
 	ownExchange bool
@@ -56,14 +64,17 @@ const (
 	maxChanges  = 100
 	maxReasons  = 100
 	maxExamples = 20
+	maxNames    = 1000
 )
 
 func (p *Plan) add(it *item, out *outgoing) {
-	t := p.targets[out.queue]
+	t := p.byQueue[out.queue]
 	if t == nil {
-		t = &target{keys: map[string]bool{}}
-		p.targets[out.queue] = t
+		t = &target{queue: out.queue, keys: map[string]bool{}}
+		p.byQueue[out.queue], p.targets = t, append(p.targets, t)
 	}
+	it.size, it.headerBytes = len(out.body), out.headerBytes()
+	t.expiring = t.expiring || expires(out.header)
 	if t.items = append(t.items, it); len(t.keys) < maxKeys {
 		t.keys[out.key] = true
 	} else if !t.keys[out.key] {
@@ -75,6 +86,38 @@ func (p *Plan) add(it *item, out *outgoing) {
 		}
 		p.changes[change]++
 	}
+}
+
+// named returns the names of the planned messages for which is reports true.
+func (p *Plan) named(is func(*item) bool) (names []string) {
+	for _, t := range p.targets {
+		for _, it := range t.items {
+			if is(it) {
+				names = append(names, it.name)
+			}
+		}
+	}
+	return names
+}
+
+// refuse takes the messages out for which why returns a reason.
+func (p *Plan) refuse(t *target, why func(*item) string) {
+	t.items = slices.DeleteFunc(t.items, func(it *item) bool {
+		reason := why(it)
+		if reason != "" {
+			p.refused.add(it.name, reason)
+		}
+		return reason != ""
+	})
+}
+
+// listed joins up to maxNames names.
+func listed(names []string) string {
+	text := strings.Join(names[:min(len(names), maxNames)], ", ")
+	if more := len(names) - maxNames; more > 0 {
+		text += fmt.Sprintf(" and %d more", more)
+	}
+	return text
 }
 
 // refusals are the messages that cannot go, by reason.
@@ -112,62 +155,12 @@ func (r *refusals) lines(what string) (lines []string) {
 	return lines
 }
 
-// checkTargets takes out the messages whose target is missing or full, and chooses each target's route.
-func (x *execution) checkTargets(ctx context.Context, p *Plan) error {
-	var unchecked []string
-	for _, queue := range slices.Sorted(maps.Keys(p.targets)) {
-		t := p.targets[queue]
-		facts, err := x.Broker.Target(ctx, queue)
-		if err != nil {
-			return err
-		}
-		reason := fmt.Sprintf("queue %q would exceed its length limit", queue)
-		if facts.Missing {
-			reason = fmt.Sprintf("queue %q does not exist", queue)
-		} else if !facts.LimitKnown {
-			unchecked = append(unchecked, fmt.Sprintf("%q", queue))
-		}
-		t.items = slices.DeleteFunc(t.items, func(it *item) bool {
-			facts.Room, facts.RoomBytes = facts.Room-1, facts.RoomBytes-int64(it.bodyBytes)
-			stays := facts.Missing || facts.Room < 0 || facts.RoomBytes < 0
-			if stays {
-				p.refused.add(it.name, reason)
-			}
-			return stays
-		})
-		if err := x.chooseRoute(ctx, queue, t); err != nil {
-			return err
-		}
-	}
-	if len(unchecked) > 0 {
-		p.notes = append(p.notes, fmt.Sprintf("Could not check the length limit of %s without the management API. "+
-			"A full queue drops its oldest messages by default.", strings.Join(unchecked[:min(len(unchecked), maxExamples)], ", ")))
-	}
-	return nil
-}
-
-// chooseRoute avoids the default exchange if it would also deliver to a queue named like a routing key.
-func (x *execution) chooseRoute(ctx context.Context, queue string, t *target) (err error) {
-	for key := range t.keys {
-		if t.ownExchange || len(t.items) == 0 || err != nil {
-			break
-		}
-		if strings.HasPrefix(key, "amq.rabbitmq.reply-to") {
-			t.ownExchange = true
-		} else if key != queue {
-			t.ownExchange, err = x.Broker.Exists(ctx, key)
-		}
-	}
-	return err
-}
-
 // describe fills in Count and Lines, given the sentence about the source.
 func (p *Plan) describe(heading string) {
 	p.Lines = []string{heading}
-	for _, queue := range slices.Sorted(maps.Keys(p.targets)) {
-		t := p.targets[queue]
+	for _, t := range slices.SortedFunc(slices.Values(p.targets), func(a, b *target) int { return strings.Compare(a.queue, b.queue) }) {
 		p.Count += len(t.items)
-		line := fmt.Sprintf("%s %s to queue %q", p.Verb, plural.Of(len(t.items), "message"), queue)
+		line := fmt.Sprintf("%s %s to queue %q", p.Verb, plural.Of(len(t.items), "message"), t.queue)
 		switch {
 		case len(t.items) == 0:
 			continue
@@ -178,17 +171,18 @@ func (p *Plan) describe(heading string) {
 		}
 		p.Lines = append(p.Lines, line)
 	}
-	if n := len(p.sentBefore); n > 0 {
-		p.Count += n
-		p.Lines = append(p.Lines, fmt.Sprintf("remove %s that an interrupted run has already %s", plural.Of(n, "message"), p.Verb.past()))
-	}
 	for _, change := range slices.Sorted(maps.Keys(p.changes)) {
 		if p.Count > 0 {
 			p.Lines = append(p.Lines, fmt.Sprintf("%s (%s)", change, plural.Of(p.changes[change], "message")))
 		}
 	}
 	p.Lines = slices.Concat(p.Lines, p.refused.lines("cannot go"), p.notes)
-	if p.Count == 0 {
+	switch {
+	case p.Count == 0 && p.partial:
+		p.Lines = append(p.Lines, "No message that could be read will be "+p.Verb.past()+".")
+	case p.Count == 0:
 		p.Lines = append(p.Lines, "There is nothing to "+string(p.Verb)+".")
+	case p.Question != "":
+		p.Lines = append(p.Lines, p.Question)
 	}
 }

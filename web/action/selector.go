@@ -3,7 +3,6 @@ package action
 import (
 	"context"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/unacked"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -32,17 +32,10 @@ type selector struct {
 	plan      *Plan
 	read      int
 	selected  int // toward the limit
+	staying   int // see Staying
 	undecided int
-	// copies counts the held messages by fingerprint, selected or not.
-	copies map[fingerprint]uint8
-	known  []knownItem
-	chosen []chosenItem
-}
-
-// knownItem is a message that an interrupted run has confirmed, unless it turns out to have a twin.
-type knownItem struct {
-	*item
-	out outgoing
+	expiring  bool // a message has an expiration of its own
+	chosen    []chosenItem
 }
 
 type chosenItem struct {
@@ -51,13 +44,24 @@ type chosenItem struct {
 }
 
 func newSelector(ctx context.Context, x *execution, earlier *interrupted, fail context.CancelCauseFunc) *selector {
-	s := &selector{x: x, earlier: earlier, fail: fail, plan: newPlan(x.Verb), copies: map[fingerprint]uint8{}}
+	s := &selector{x: x, earlier: earlier, fail: fail, plan: newPlan(x.Verb), selected: earlier.doneWithinLimit}
 	s.inbox.config.Origin = archive.Origin{Source: sources.Name(x.Queue), Queue: x.Queue}
 	s.sender.name, s.sender.impersonates = x.Broker.User(ctx)
-	if x.Limit > 0 {
-		s.selected = earlier.doneWithinLimit
+	if x.Chosen != nil {
+		x.Chosen.reset()
 	}
 	return s
+}
+
+// Staying tells the broker how many deliveries so far will still be unacked when a later one is acknowledged:
+// all but those for the first target. It spreads the deliveries over channels by that.
+func (s *selector) Staying() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.x.DryRun {
+		return 0
+	}
+	return s.staying
 }
 
 func (s *selector) Begin(d *wire.Delivery, received time.Time) { s.inbox.begin(d, received) }
@@ -80,23 +84,17 @@ func (s *selector) Commit() uint64 {
 
 func (s *selector) decide(m archive.Message) error {
 	s.read++
-	sum := fingerprintOf(m)
-	s.copies[sum] = min(s.copies[sum], 1) + 1
-	known := m.Redelivered() && s.earlier.confirmed[sum]
-	if !known && s.x.Limit > 0 && s.selected >= s.x.Limit {
+	s.expiring = s.expiring || expires(m.Header().Payload())
+	if s.x.Limit > 0 && s.selected >= s.x.Limit {
 		return nil
 	}
-	key, ok := s.matches(m, sum)
+	s.staying++
+	key, ok := s.matches(m)
 	if !ok {
 		return nil
 	}
-	if !known {
-		s.selected++
-	}
-	it := &item{
-		entry: s.x.entry, original: original{Print: sum}, tag: m.DeliveryTag(), bodyBytes: len(m.Body()), name: nameOf(m),
-		doubtful: s.earlier.doubtful[sum],
-	}
+	s.selected++
+	it := &item{original: original{Print: fingerprintOf(m)}, tag: m.DeliveryTag(), name: nameOf(m)}
 	out, reason := s.x.prepare(m, s.sender)
 	if reason != "" {
 		s.plan.refused.add(it.name, reason)
@@ -110,18 +108,21 @@ func (s *selector) decide(m archive.Message) error {
 	if s.x.Chosen != nil {
 		s.chosen = append(s.chosen, chosenItem{it, key})
 	}
-	if out.header, out.body = nil, nil; known {
-		s.known = append(s.known, knownItem{it, out})
-	} else {
-		s.plan.add(it, &out)
+	it.repeat = s.earlier.mayHavePublished(it.Print)
+	s.plan.add(it, &out)
+	if s.x.Verb == Delete {
+		it.headerBytes += bccBytes(string(m.RoutingKey()), s.x.Queue)
+	}
+	if out.queue == s.plan.targets[0].queue {
+		s.staying--
 	}
 	return nil
 }
 
-func (s *selector) matches(m archive.Message, sum fingerprint) (key fingerprint, ok bool) {
+func (s *selector) matches(m archive.Message) (key fingerprint, ok bool) {
 	switch {
 	case s.x.Chosen != nil:
-		return s.x.Chosen.take(m, sum)
+		return s.x.Chosen.take(m, fingerprintOf(m))
 	case s.x.Filter == nil:
 		return key, true
 	}
@@ -149,22 +150,8 @@ func (s *selector) finish(ctx context.Context, read source.Status) (*Plan, error
 		return nil, context.Cause(ctx)
 	}
 	p, x := s.plan, s.x
-	for _, k := range s.known {
-		if s.copies[k.Print] == 1 {
-			p.sentBefore = append(p.sentBefore, k.item)
-		} else { // which of the twins was published is unknown, and a duplicate is better than a loss
-			k.doubtful = true
-			p.add(k.item, &k.out)
-		}
-	}
 	s.refuseAmbiguous()
-	for _, t := range p.targets {
-		for _, it := range t.items {
-			if s.copies[it.Print] > 1 {
-				it.state = twin
-			}
-		}
-	}
+	p.checkFrames(read.FrameMax)
 	if x.Verb != Delete {
 		if err := x.checkTargets(ctx, p); err != nil {
 			return nil, err
@@ -177,17 +164,15 @@ func (s *selector) finish(ctx context.Context, read source.Status) (*Plan, error
 
 // refuseAmbiguous takes out chosen messages that the explorer's copy cannot tell from others.
 func (s *selector) refuseAmbiguous() {
-	ambiguous := map[*item]bool{}
+	ambiguous := map[*item]string{}
 	for _, c := range s.chosen {
 		if s.x.Chosen.ambiguous(c.key) {
-			ambiguous[c.item] = true
-			s.plan.refused.add(c.name, "it differs from a message that was not chosen only in what the explorer has truncated or redacted")
+			ambiguous[c.item] = "it differs from a message that was not chosen only in what the explorer has truncated or redacted"
 		}
 	}
 	for _, t := range s.plan.targets {
-		t.items = slices.DeleteFunc(t.items, func(it *item) bool { return ambiguous[it] })
+		s.plan.refuse(t, func(it *item) string { return ambiguous[it] })
 	}
-	s.plan.sentBefore = slices.DeleteFunc(s.plan.sentBefore, func(it *item) bool { return ambiguous[it] })
 }
 
 func (s *selector) addNotes(read source.Status) {
@@ -197,19 +182,38 @@ func (s *selector) addNotes(read source.Status) {
 		missing = x.Chosen.missing()
 	}
 	enough := x.Limit > 0 && s.selected >= x.Limit || x.Chosen != nil && missing == 0
-	if note := partialRead(read); note != "" && !enough {
+	if note := x.partialRead(read); note != "" && !enough {
 		p.notes, p.partial = append(p.notes, note), true
 	}
 	if missing > 0 {
 		p.notes = append(p.notes, fmt.Sprintf("Not found in the queue: %d of the chosen messages.", missing))
 	}
 	if s.undecided > 0 {
-		p.notes = append(p.notes, fmt.Sprintf("The filter cannot decide %s, with damaged headers or a body that is not JSON. "+
+		p.notes = append(p.notes, fmt.Sprintf("The filter cannot decide %s, with damaged headers or a body that cannot be read. "+
 			"They stay.", plural.Of(s.undecided, "message")))
 	}
-	if ids := s.earlier.ids(); len(ids) > 0 {
-		p.notes = append(p.notes, fmt.Sprintf("This goes on with the interrupted action %s.", ids[len(ids)-1]))
+	if read.QueueType == "quorum" && s.staying >= unacked.QuorumBlock {
+		p.notes = append(p.notes, "The messages that stay keep their order, unless the action is killed or loses its connection: "+
+			"a quorum queue then takes them back in blocks, in any order.")
 	}
+	p.notes = append(p.notes, s.earlier.notes(p)...)
+}
+
+// partialRead says what of a queue was not read, or returns "".
+func (x *execution) partialRead(s source.Status) string {
+	switch {
+	case x.contended:
+		return fmt.Sprintf("Another action holds this queue, so only %d of its messages were read.", s.Stored)
+	case s.Consumers > 0:
+		return fmt.Sprintf("The queue has other consumers, or another action holds it, so only %d of its messages were read.", s.Stored)
+	case found(s, source.RiskDelayedRetry):
+		return fmt.Sprintf("The queue hides messages that wait for a retry, so it may have more than the %d that were read.", s.Stored)
+	case s.Unread > 0 && s.Ready == 0:
+		return fmt.Sprintf("Only %d of the queue's messages were read, and it may have more.", s.Stored)
+	case s.Unread > 0:
+		return fmt.Sprintf("Only %d of the queue's %d messages were read.", s.Stored, s.Stored+s.Unread)
+	}
+	return ""
 }
 
 // inbox turns deliveries into messages that filters can read, and keeps only the last few.

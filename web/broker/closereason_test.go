@@ -132,10 +132,10 @@ func TestCallAfterACloseGivesTheBrokersReason(t *testing.T) {
 				script := &script{product: "other", version: "1"}
 				script.declare = func(c *scriptConn) { c.close(tc.channel, tc.code, tc.text) }
 				s := openSession(t, script, nil)
+				held := (&holder{s: s, lose: func(error) {}}).watch(s.ch, nil)
 				_, _ = s.ch.QueueDeclarePassive("q", false, false, false, false, nil)
 				synctest.Wait()
-				held := &heldQueue{s: s}
-				for _, err := range []error{held.Ack([]uint64{1}), held.Sync()} {
+				for _, err := range []error{held.Ack(1, false), held.Ping()} {
 					if e, ok := errors.AsType[*Error](err); !ok || e.Kind != tc.kind {
 						t.Errorf("want %s, got: %v", tc.kind, err)
 					}

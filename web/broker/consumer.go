@@ -25,9 +25,8 @@ type Consumer struct {
 	now        func() time.Time
 	reach      func(ctx context.Context, network, address string) (net.Conn, error)
 
-	checkOnly bool // a session ends after the preflight check
-	// whileHeld, if set, is called between reading a snapshot and requeueing it.
-	whileHeld func(context.Context, *heldQueue)
+	checkOnly bool          // a session ends after the preflight check
+	holder    *holder       // if set, it takes a session over after the preflight check
 	reread    chan struct{} // a token asks peek to read a released queue again
 
 	running atomic.Bool

@@ -1,120 +1,252 @@
 package broker
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
-	"slices"
+	"sync"
 	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/internal/unacked"
 )
 
-// heldQueue implements action.Held. It is not safe for concurrent use.
-type heldQueue struct {
-	status source.Status
-	s      *session
-	// ackedThrough is the highest tag up to which every delivery is acknowledged.
-	ackedThrough uint64
+// holder keeps the messages of a queue unacked for an action, and implements action.Held. It is not safe
+// for concurrent use.
+type holder struct {
+	use        func(context.Context, action.Held) error
+	into       *heldWriter
+	oneChannel bool
+
+	s    *session
+	kind unacked.Kind
+	set  *unacked.Set
+	ch   *heldChannel // the latest
+	// lose ends the context of reading and of use.
+	lose     context.CancelCauseFunc
+	watching sync.WaitGroup
+	status   source.Status
+
+	began bool  // it got past the preflight check
+	err   error // of reading, or else of use
 }
 
 // Hold implements action.Broker.
 func (r *Router) Hold(ctx context.Context, queue string, w action.Writer, use func(context.Context, action.Held) error) error {
+	h := &holder{use: use, into: newHeldWriter(w), oneChannel: r.oneChannel}
 	cfg := r.cfg
-	cfg.Queue, cfg.Writer = queue, w
+	cfg.Queue, cfg.Writer = queue, h.into
 	cfg.Mode, cfg.Snapshot, cfg.ExitOnError, cfg.Asks = source.Peek, true, true, false
 	cfg.Archive, cfg.History = archive.New(archive.Config{}), nil
 	c, err := New(cfg)
 	if err != nil {
 		return err
 	}
-	used := false
-	c.whileHeld = func(ctx context.Context, h *heldQueue) {
-		used, err = true, use(ctx, h)
-	}
+	c.holder = h
 	defer c.status.stopped(nil)
-	var e *Error
 	for tried := 1; ; tried++ {
-		if _, e = c.session(ctx); used || e == nil || !e.elsewhere() || tried == len(c.endpoint.nodes) {
-			break
+		_, e := c.session(ctx)
+		switch {
+		case h.began:
+			r.oneChannel = r.oneChannel || errors.Is(h.err, unacked.ErrChannelLimit)
+			return h.err
+		case ctx.Err() != nil:
+			return context.Cause(ctx)
+		case !e.elsewhere() || tried == len(c.endpoint.nodes):
+			return e
 		}
 		c.endpoint.turn(e)
 	}
-	switch {
-	case used:
-		return err
-	case ctx.Err() != nil:
-		return context.Cause(ctx)
-	case e != nil:
-		return e
-	}
-	return fmt.Errorf("%s could not be read to its end, because another consumer appeared or the hold time ran out", c.target())
 }
 
-// refuseBrowsing is the error of Hold at a broker where peek takes no messages.
-func (s *session) refuseBrowsing() *Error {
-	return &Error{Kind: KindQueueType, Msg: "messages of this broker can be browsed, but not redriven, moved or deleted"}
-}
+// run reads the queue, calls use, requeues and closes the connection.
+func (h *holder) run(ctx context.Context, s *session) *Error {
+	defer h.watching.Wait()
+	defer s.transport.shut()
+	if s.browses() {
+		s.leave(false)
+		return &Error{Kind: KindQueueType, Msg: "messages of this broker can be browsed, but not redriven, moved or deleted"}
+	}
+	h.s, h.began = s, true
+	switch q := s.facts.queue; {
+	case q.FreeRequeue:
+		h.kind = unacked.QuorumFreeNack
+	case q.Type == "quorum":
+		h.kind = unacked.Quorum
+	}
+	s.sink.batch.Store(0) // no delivery waits for others to be read with
+	ctx, h.lose = context.WithCancelCause(ctx)
+	defer h.lose(nil)
+	limit := s.c.hold()
+	defer time.AfterFunc(limit, func() {
+		h.lose(fmt.Errorf("%w: the messages were held for %s, which is the limit", action.ErrStopped, limit))
+	}).Stop()
+	h.ch = h.watch(s.ch, s.cancelled)
+	h.set = unacked.NewSet(h.kind, h.ch)
 
-// lend runs Consumer.whileHeld, and ends its context if the connection does or due fires.
-func (s *session) lend(ctx context.Context, due <-chan time.Time) *Error {
-	s.unsubscribe(true)
-	lent, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
-	held, done := &heldQueue{status: s.c.Status(), s: s}, make(chan struct{})
-	go func() {
-		defer close(done)
-		s.c.whileHeld(lent, held)
-	}()
-	var e *Error
-	select {
-	case <-done:
-		return nil
-	case <-due:
-		stop(fmt.Errorf("%w: the messages were held for %s, which is the limit", action.ErrStopped, s.c.hold()))
-	case e = <-s.gone:
-	case err := <-s.chClosed:
-		e = s.closed(err)
-	case err := <-s.connClosed:
-		e = s.closed(err)
+	if h.err = h.read(ctx); h.err == nil {
+		h.err = h.use(ctx, h)
 	}
-	if e != nil {
-		stop(e)
-	}
-	<-done
-	return e
-}
-
-func (h *heldQueue) Status() source.Status { return h.status }
-
-func (h *heldQueue) Ack(tags []uint64) error {
-	slices.Sort(tags)
-	before := h.ackedThrough
-	for ; len(tags) > 0 && tags[0] == h.ackedThrough+1; tags = tags[1:] {
-		h.ackedThrough++
-	}
-	var err error
-	if h.ackedThrough > before {
-		err = h.s.ch.Ack(h.ackedThrough, true)
-	}
-	for i := 0; i < len(tags) && err == nil; i++ {
-		err = h.s.ch.Ack(tags[i], false)
-	}
-	if err != nil {
-		return h.s.explain(phaseRun, err)
-	}
+	h.err = cmp.Or(h.err, h.set.Requeue()) // if this fails, closing the connection requeues the messages
+	_ = s.conn.CloseDeadline(time.Now().Add(s.c.cfg.CloseTimeout))
 	return nil
 }
 
-func (h *heldQueue) Sync() error {
-	if e := h.s.within(context.Background(), h.s.c.endpoint.dialTimeout, func() *Error {
-		if err := h.s.ch.Qos(1, 0, false); err != nil {
-			return h.s.explain(phaseRun, err)
+// watch ends the holding when the broker closes ch or cancels a consumer on it, since the messages are then
+// back in the queue, and acknowledging them does nothing.
+func (h *holder) watch(ch *amqp.Channel, cancelled <-chan string) *heldChannel {
+	held := &heldChannel{h: h, ch: ch, ended: make(chan struct{})}
+	closed := ch.NotifyClose(make(chan *amqp.Error, 1))
+	h.watching.Go(func() {
+		defer close(held.ended)
+		for {
+			select {
+			case held.reason = <-closed:
+				if held.reason != nil {
+					h.lose(h.s.c.explain(phaseRun, held.reason, h.s.transport.raw.seen()))
+				}
+				return
+			case _, open := <-cancelled:
+				if !open {
+					cancelled = nil
+					continue
+				}
+				h.lose(&Error{Kind: KindCancelled, Msg: fmt.Sprintf("the broker cancelled the consumer of %s: the queue was deleted, "+
+					"its node is gone, or its consumer timeout expired", h.s.c.target())})
+			}
 		}
+	})
+	return held
+}
+
+// extend opens the next channel, unless the connection has no more.
+func (h *holder) extend() error {
+	var ch *amqp.Channel
+	err := h.ch.call(func() (err error) {
+		ch, err = h.s.conn.Channel()
+		return err
+	})
+	switch {
+	case errors.Is(err, amqp.ErrChannelMax):
 		return nil
-	}); e != nil {
+	case isReply(err, amqp.NotAllowed): // a limit of the user or the node, which closes the connection
+		return fmt.Errorf("%w: %w", unacked.ErrChannelLimit, err)
+	case err != nil:
+		return err
+	}
+	h.ch = h.watch(ch, ch.NotifyCancel(make(chan string, 1)))
+	h.set.Extend(h.ch)
+	h.into.nextChannel()
+	return nil
+}
+
+func (h *holder) Status() source.Status { return h.status }
+
+func (h *holder) Ack(tags []uint64) error { return h.set.Ack(tags) }
+
+func (h *holder) Sync() error {
+	if err := h.set.Sync(); err != nil {
+		return err
+	}
+	// The barrier's consumer has room for a message only if the queue has taken back what it held.
+	if h.into.strays() > 0 {
+		return &Error{Kind: KindTimeout, Msg: fmt.Sprintf(
+			"%s has taken back messages that were held, as it does when its consumer timeout expires", h.s.c.target())}
+	}
+	return nil
+}
+
+// heldChannel implements unacked.Channel. Its errors are in words.
+type heldChannel struct {
+	h  *holder
+	ch *amqp.Channel
+	// reason is why the broker closed the channel. It is set when ended is closed.
+	reason *amqp.Error
+	ended  chan struct{}
+}
+
+// timeout is how long a queue may take to answer. A quorum queue is silent for seconds during an election.
+func (h *holder) timeout() time.Duration { return 3 * h.s.c.endpoint.dialTimeout }
+
+// call closes the connection if f takes too long.
+func (c *heldChannel) call(f func() error) error {
+	s := c.h.s
+	e := s.within(context.Background(), c.h.timeout(), func() *Error {
+		err := f()
+		if err == nil {
+			return nil
+		}
+		if errors.Is(err, amqp.ErrClosed) && c.ch.IsClosed() {
+			<-c.ended
+			if c.reason != nil {
+				err = c.reason
+			}
+		}
+		return s.c.explain(phaseRun, err, s.transport.raw.seen())
+	})
+	if e != nil {
 		return e
 	}
 	return nil
+}
+
+func (c *heldChannel) Ack(tag uint64, multiple bool) error {
+	return c.call(func() error { return c.ch.Ack(tag, multiple) })
+}
+
+func (c *heldChannel) RequeueAll() error {
+	return c.call(func() error { return c.ch.Nack(0, true, true) })
+}
+
+func (c *heldChannel) Ping() error { return c.prefetch(1) }
+
+func (c *heldChannel) prefetch(n int) error {
+	return c.call(func() error { return c.ch.Qos(n, 0, false) })
+}
+
+func (c *heldChannel) Subscribe(tag string) error {
+	return c.call(func() error {
+		deliveries, err := c.ch.Consume(c.h.s.queue, tag, false, false, false, false, c.h.s.peekArguments())
+		if err == nil {
+			go discard(deliveries)
+		}
+		return err
+	})
+}
+
+func (c *heldChannel) Cancel(tag string) error {
+	return c.call(func() error { return c.ch.Cancel(tag, false) })
+}
+
+func (c *heldChannel) Close() error { return c.call(c.ch.Close) }
+
+func (c *heldChannel) Consumers() (int, error) {
+	q, err := c.count(true)
+	return q.Consumers, err
+}
+
+var errNotCounted = errors.New("the queue cannot be counted")
+
+// count declares the queue passively. A quorum queue whose leader is slow or missing answers with zeros,
+// which is told from a true answer by the consumer that the caller knows it to have.
+func (c *heldChannel) count(hasConsumer bool) (q amqp.Queue, err error) {
+	h := c.h
+	if h.s.attempt.waiting == unknownDepth { // the refusal would close the channel
+		return q, errNotCounted
+	}
+	for start := time.Now(); time.Since(start) < h.timeout(); time.Sleep(observeAgain) {
+		err = c.call(func() (err error) {
+			q, err = c.ch.QueueDeclarePassive(h.s.queue, false, false, false, false, nil)
+			return err
+		})
+		if err != nil || q.Consumers > 0 || !hasConsumer || h.kind == unacked.Classic {
+			return q, err
+		}
+	}
+	return q, &Error{Kind: KindLost, Msg: fmt.Sprintf("%s has not answered for %s", h.s.c.target(), h.timeout())}
 }

@@ -14,10 +14,6 @@ import (
 // peek looks at the queue, gives back after Hold, leaves it alone for Pause and looks again.
 func (s *session) peek(ctx context.Context) *Error {
 	c := s.c
-	if s.browses() && c.whileHeld != nil {
-		s.leave(false)
-		return s.refuseBrowsing()
-	}
 	if s.browses() { // nothing is held, so there is nothing to give back
 		e := s.wait(ctx, nil, nil)
 		s.leave(false)
@@ -56,9 +52,6 @@ func (s *session) peek(ctx context.Context) *Error {
 				return e
 			})
 		})
-		if c.whileHeld != nil && s.releasing && e == nil && ctx.Err() == nil {
-			e = s.lend(ctx, hold.C)
-		}
 		hold.Stop()
 		// Where each peek counts, reading again unasked would use up the messages' deliveries.
 		once := s.facts.peekCounts() || c.status.deliveriesCounted() && !s.facts.queue.FreeRequeue

@@ -32,6 +32,7 @@ type preflightFacts struct {
 	mode     source.Mode
 	name     string // of the queue or exchange
 	browses  bool   // peek acquires no message at this broker
+	byGet    bool   // a queue that may be auto-delete is read with basic.get, which makes no consumer
 	queue    queueFacts
 	exchange exchangeFacts
 	bindings []string // the keys that a copy binds

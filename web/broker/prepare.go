@@ -10,7 +10,7 @@ import (
 // neither subscribes nor binds.
 func (s *session) prepare() *Error {
 	c := s.c
-	s.facts = preflightFacts{mode: c.cfg.Mode, name: c.cfg.Queue, browses: s.browses(), consumers: -1}
+	s.facts = preflightFacts{mode: c.cfg.Mode, name: c.cfg.Queue, browses: s.browses(), byGet: c.holder != nil, consumers: -1}
 	gather := s.gatherQueue
 	if c.cfg.Mode == source.Copy {
 		gather = s.gatherExchange

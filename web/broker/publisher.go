@@ -28,6 +28,8 @@ const (
 	publishChannel = 1
 	// underWay is how many messages are sent ahead of the broker's word on them.
 	underWay = 64
+
+	nackReason = "the broker refused it (basic.nack): a target queue is full or unavailable"
 )
 
 // Publication is a message to be published byte for byte.
@@ -284,9 +286,10 @@ func (p *Publisher) sendAll(
 			continue
 		}
 		tag++
-		p.mu.Lock()
-		p.waiting[tag] = &sent{index: index, Publication: m, ifAcked: target}
-		p.mu.Unlock()
+		if !p.expect(tag, &sent{index: index, Publication: m, ifAcked: target}) {
+			p.tell(Outcome{Index: index, Fate: Unsent, Reason: p.why()})
+			continue
+		}
 		frames = appendPublish(frames[:0], t.channel, p.c.cfg.Exchange, m, frameMax)
 		if err := t.send(frames); err != nil {
 			p.end(p.c.explain(phaseRun, err, t.seen()))
@@ -299,12 +302,22 @@ func (p *Publisher) sendAll(
 		}
 	}
 	if !p.await(0) {
-		return p.giveUp()
+		return p.ended
 	}
 	if ctx.Err() != nil {
 		return p.interrupted()
 	}
 	return nil
+}
+
+// expect notes a message that is about to be sent; false: the connection has ended.
+func (p *Publisher) expect(tag uint64, s *sent) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.ended == nil {
+		p.waiting[tag] = s
+	}
+	return p.ended == nil
 }
 
 func (p *Publisher) interrupted() *Error {
@@ -397,12 +410,14 @@ func (p *Publisher) pace(ctx context.Context, due *time.Time) bool {
 	return true
 }
 
-// end notes the first reason for which nothing more comes.
+// end notes the first reason for which nothing more comes. The outcomes are told at once, since the caller
+// may be waiting for them before it hands over the next message.
 func (p *Publisher) end(e *Error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.ended == nil {
 		p.ended = e
+		p.giveUp()
 	}
 	p.settled.Broadcast()
 }
@@ -417,10 +432,8 @@ func (p *Publisher) why() string {
 }
 
 // giveUp tells of what was sent and never settled. A message that was alone under way is the one at
-// which the broker ended the connection.
-func (p *Publisher) giveUp() error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
+// which the broker ended the connection. The caller holds mu.
+func (p *Publisher) giveUp() {
 	reply, ok := errors.AsType[*amqp.Error](p.ended.Err)
 	rejected := ok && reply.Server && blamesMessage(reply)
 	fate := Unknown
@@ -436,7 +449,6 @@ func (p *Publisher) giveUp() error {
 		})
 	}
 	clear(p.waiting)
-	return p.ended
 }
 
 func (p *Publisher) tell(o Outcome) {
@@ -470,10 +482,7 @@ func (p *Publisher) onSettled(tag uint64, multiple, accepted bool) {
 		case accepted:
 			p.outcomes(s.ifAcked)
 		default:
-			p.outcomes(Outcome{
-				Index: s.index, Fate: Refused,
-				Reason: "the broker refused it (basic.nack): a target queue is full or unavailable",
-			})
+			p.outcomes(Outcome{Index: s.index, Fate: Refused, Reason: nackReason})
 		}
 	}
 	p.settled.Broadcast()

@@ -52,6 +52,8 @@ func unchecked(v source.Verdict, format string, args ...any) source.Finding {
 
 func autoDeleteRisk(f *preflightFacts) source.Finding {
 	switch {
+	case f.byGet:
+		return source.Finding{}
 	case f.queue.AutoDelete == unknown:
 		return unchecked(source.Warn, "whether queue %q is auto-delete. If it is, and has no other consumer, "+
 			"the broker deletes it with its messages when reading stops.", f.name)

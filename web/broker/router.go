@@ -28,6 +28,7 @@ type Router struct {
 	raw        *watched
 	broker     source.Broker // of the latest connection
 	counting   *amqp.Channel // kept open for Depth
+	oneChannel bool          // the broker has refused further ones to Hold
 }
 
 // NewRouter checks cfg, of which it takes all but the source and the storage. It dials when it is first asked.
@@ -101,6 +102,14 @@ func (r *Router) Location() (address, vhost string) {
 	return strings.Join(slices.Sorted(slices.Values(nodes)), ","), vhost
 }
 
+// Cluster implements action.Inspector.
+func (r *Router) Cluster(ctx context.Context) (string, error) {
+	if err := r.connect(ctx); err != nil {
+		return "", err
+	}
+	return text(r.conn.Properties, "cluster_name"), nil
+}
+
 // User implements action.Broker.
 func (r *Router) User(ctx context.Context) (name string, impersonates bool) {
 	name = r.dialer.c.endpoint.user()
@@ -144,7 +153,9 @@ func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq
 	return p.Publish(ctx, func(yield func(Publication) bool) {
 		messages(func(m action.Message) bool { return yield(Publication(m)) })
 	}, func(o Outcome) {
-		tell(action.Outcome{Index: o.Index, Fate: fates[o.Fate], Reason: o.Reason, Fatal: o.Fatal})
+		tell(action.Outcome{
+			Index: o.Index, Fate: fates[o.Fate], Reason: o.Reason, Fatal: o.Fatal, ByTarget: o.Fate == Returned || o.Reason == nackReason,
+		})
 	})
 }
 

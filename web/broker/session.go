@@ -108,7 +108,7 @@ func (s *session) run(ctx context.Context) *Error {
 		if e := s.open(); e != nil {
 			return e
 		}
-		if e := s.prepare(); e != nil || c.checkOnly {
+		if e := s.prepare(); e != nil || c.checkOnly || c.holder != nil {
 			return e
 		}
 		if e := s.position(); e != nil {
@@ -119,6 +119,9 @@ func (s *session) run(ctx context.Context) *Error {
 	if e != nil || c.checkOnly {
 		s.leave(false)
 		return e
+	}
+	if c.holder != nil {
+		return c.holder.run(ctx, s)
 	}
 	s.attempt.consumed = c.now()
 	c.status.consuming(s.queue, c.stuck.barren >= patienceBarren)

@@ -36,10 +36,7 @@ func (s *session) consume(width int) *Error {
 	if s.leaving {
 		return nil
 	}
-	args := amqp.Table{}
-	if s.browses() {
-		args = browsing()
-	}
+	args := s.peekArguments()
 	if s.facts.queue.Type == "quorum" || s.c.cfg.Mode == source.Stream {
 		// Two subscriptions of one quorum queue get their messages in no order, and a stream is
 		// read on from what has arrived when this is answered. On other queues the next one comes
@@ -52,9 +49,6 @@ func (s *session) consume(width int) *Error {
 			args["x-stream-offset"] = next
 		}
 		addStreamFilter(args, &s.c.cfg)
-	}
-	if s.c.cfg.Mode == source.Peek && s.facts.queue.SingleActive {
-		args["x-priority"] = int32(-1) // others go first where the queue heeds priorities
 	}
 	if err := s.ch.Qos(width, 0, false); err != nil {
 		return s.explain(phaseDeclare, err)
@@ -78,6 +72,18 @@ func (s *session) consume(width int) *Error {
 	s.sink.batch.Store(uint64(max(width/4, 1)))
 	s.c.status.width(width)
 	return nil
+}
+
+// peekArguments returns the arguments of basic.consume that peek needs, and none in other modes.
+func (s *session) peekArguments() amqp.Table {
+	args := amqp.Table{}
+	if s.browses() {
+		args = browsing()
+	}
+	if s.c.cfg.Mode == source.Peek && s.facts.queue.SingleActive {
+		args["x-priority"] = int32(-1) // others go first where the queue heeds priorities
+	}
+	return args
 }
 
 // resize gives the subscription another width, and reports whether it could.

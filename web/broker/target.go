@@ -42,6 +42,7 @@ func (r *Router) Target(ctx context.Context, queue string) (action.Target, error
 	if listed.Type == "stream" { // its limits are a retention, which every stream is meant to reach
 		return t, nil
 	}
+	t.ExactDepth = listed.Type == "quorum" || listed.Type == "classic"
 	t.MessageTTL = listed.lowest("message-ttl", possible) != unlimited
 	t.QueueTTL = listed.lowest("expires", possible) != unlimited
 	t.Overflow = listed.overflow(possible)
@@ -92,7 +93,16 @@ func (r *Router) declaredQueue(ctx context.Context, queue string) (q listedQueue
 		if err := w.learn("x-max-length", "x-max-length-bytes", "x-overflow", "x-message-ttl", "x-expires"); err != nil {
 			return err
 		}
-		q.Type, q.AutoDelete, q.Arguments = text(w.values, queueTypeArgument), new(w.autoDelete == yes), object{}
+		complete := !w.ended
+		if !r.broker.AtLeast(3, 13) { // these compare the type after all of those, and before the guard
+			if err := w.learn(creationGuard); err != nil {
+				return err
+			}
+		}
+		if complete || w.set[queueTypeArgument] != unknown { // otherwise it is only the walk's first guess
+			q.Type = cmp.Or(text(w.values, queueTypeArgument), "classic")
+		}
+		q.AutoDelete, q.Arguments = new(w.autoDelete == yes), object{}
 		for name, value := range w.values {
 			q.Arguments[name], _ = json.Marshal(value) // a string, an integer or a boolean
 		}

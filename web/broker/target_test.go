@@ -69,6 +69,7 @@ func TestNodeTargetFromArguments(t *testing.T) {
 		} {
 			queue := kind + "-" + name
 			tc.args["x-queue-type"] = kind
+			tc.want.ExactDepth = true
 			tc.want.HeadersCount = name == "all" && kind == "quorum" && c.node.AtLeast(4, 3)
 			c.declare(t, queue, tc.args)
 			c.publish(t, "", queue, 0, 3)
@@ -87,19 +88,19 @@ func TestNodeTargetFromArguments(t *testing.T) {
 	nothing := action.Target{Room: unlimited, RoomBytes: unlimited, Depth: empty}
 	_, err := c.QueueDeclare("auto-delete", true, true, false, false, amqp.Table{"x-max-length-bytes": int32(100), "x-max-priority": int32(3)})
 	must(t, err)
-	wantTarget(t, r, "auto-delete", action.Target{Room: unlimited, RoomBytes: 100, AutoDelete: true, Depth: empty})
+	wantTarget(t, r, "auto-delete", action.Target{Room: unlimited, RoomBytes: 100, AutoDelete: true, ExactDepth: true, Depth: empty})
 	_, err = c.QueueDeclare("exclusive", false, false, true, false, amqp.Table{"x-max-length": int32(5)})
 	must(t, err)
 	wantTarget(t, r, "exclusive", action.Target{Room: unlimited, RoomBytes: unlimited, Exclusive: true})
 	wantTarget(t, routers[1], "exclusive",
-		action.Target{RoomBytes: unlimited, Exclusive: true, LimitKnown: true, UsageUnknown: true, Overflow: "drop-head"})
+		action.Target{RoomBytes: unlimited, Exclusive: true, LimitKnown: true, ExactDepth: true, UsageUnknown: true, Overflow: "drop-head"})
 	wantTarget(t, r, "missing", action.Target{Missing: true, Room: unlimited, RoomBytes: unlimited, Depth: action.Depth{Gone: true}})
 	c.declare(t, "stream", amqp.Table{"x-queue-type": "stream", "x-max-length-bytes": int32(1 << 20)})
 	wantTarget(t, r, "stream", nothing)
 	for length := 80; length < 160; length += 3 { // some of these cut the reply within the number
 		queue := strings.Repeat("q", length)
 		c.declare(t, queue, amqp.Table{"x-max-length": int32(123456789)})
-		if got, err := r.Target(t.Context(), queue); err != nil || got.Room != 123456789 && got != nothing {
+		if got, err := r.Target(t.Context(), queue); err != nil || got.Room != 123456789 && got.Room != unlimited {
 			t.Errorf("a name of %d bytes: %+v, %v", length, got, err)
 		}
 	}
@@ -136,7 +137,7 @@ func TestNodeTargetOverflowOfArgumentAndPolicy(t *testing.T) {
 	for kind, overflow := range map[string]string{"classic": "reject-publish", "quorum": "drop-head"} {
 		c.declare(t, kind, amqp.Table{"x-queue-type": kind, "x-overflow": "reject-publish", "x-max-length": int32(9)})
 		wantTarget(t, r, kind, action.Target{
-			Room: 2, RoomBytes: unlimited, LimitKnown: true, Overflow: overflow, MessageTTL: true, Depth: action.Depth{Counted: true},
+			Room: 2, RoomBytes: unlimited, LimitKnown: true, Overflow: overflow, MessageTTL: true, ExactDepth: true, Depth: action.Depth{Counted: true},
 		})
 		for i := range 5 {
 			confirm, err := c.PublishWithDeferredConfirm("", kind, false, false, amqp.Publishing{Body: fmt.Append(nil, i)})
@@ -158,7 +159,7 @@ func TestNodeTargetBytesAreNotFromBeforeThePublish(t *testing.T) {
 			c.declare(t, "q", amqp.Table{"x-queue-type": kind, "x-max-length-bytes": int32(10_000)})
 			c.publish(t, "", "q", 100, 80)
 			c.ready(t, "q", 80)
-			want := action.Target{Room: unlimited, UsageUnknown: true, Depth: action.Depth{Counted: true, Ready: 80}}
+			want := action.Target{Room: unlimited, UsageUnknown: true, ExactDepth: true, Depth: action.Depth{Counted: true, Ready: 80}}
 			size := int64(3)
 			if kind == "quorum" && c.node.AtLeast(4, 3) {
 				want.HeadersCount, size = true, size+14 // the flags, the header n and the delivery mode

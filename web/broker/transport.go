@@ -142,7 +142,7 @@ func (c *Consumer) connect(ctx context.Context, s *sink) (*amqp.Connection, *tra
 	}
 	raw.patience = 2 * c.endpoint.heartbeat
 	t := &transport{
-		Tap: wire.NewTap(&gathering{watched: raw, sink: s}, wire.TapConfig{Sink: s, Now: c.now, Stall: raw.patience}),
+		Tap: wire.NewTap(&gathering{watched: raw, sink: s}, wire.TapConfig{Sink: s, Now: c.now, Stall: raw.patience, Gets: c.holder != nil}),
 		raw: raw,
 	}
 	conn, e := c.open(ctx, t, raw)

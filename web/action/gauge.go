@@ -1,0 +1,142 @@
+package action
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/plural"
+)
+
+// lookEvery is how long a target's count is believed.
+const lookEvery = 100 * time.Millisecond
+
+// gauge watches a target while messages are sent to it.
+//
+// Others may publish to it too, so the room of the plan is not enough. After each look at a queue with a known
+// limit, only half of its room is used before the next look, and the last messages go one at a time. A limit
+// that could not be seen shows when a queue without consumers does not grow by what it has confirmed.
+type gauge struct {
+	x *execution
+	t *target
+
+	// sent is what has gone out since t.facts were learned, and allowed what may go before the next look.
+	sent, allowed room
+	lookedAt      time.Time
+
+	// confirmed counts the confirms since the queue had the count in base.
+	confirmed int64
+	base      Depth
+	consumed  bool // it had a consumer at some look
+}
+
+func newGauge(x *execution, t *target) *gauge { return &gauge{x: x, t: t} }
+
+func (g *gauge) limited() bool { return roomOf(g.t.facts).limited() }
+
+// due reports whether the queue must be looked at before the message is sent.
+func (g *gauge) due(it *item) bool {
+	if g.lookedAt.IsZero() {
+		return true
+	}
+	after := g.allowed
+	after.take(it)
+	return (g.limited() || !g.t.facts.LimitKnown) && (after.exceeded() || time.Since(g.lookedAt) > lookEvery)
+}
+
+func (g *gauge) sending(it *item) {
+	g.allowed.take(it)
+	g.sent.messages, g.sent.bytes = g.sent.messages+1, g.sent.bytes+int64(it.size)
+}
+
+// look returns why the message must not be sent, or "".
+func (g *gauge) look(ctx context.Context, it *item) (halt string) {
+	now := g.x.depth(ctx, g.t.queue)
+	if g.lookedAt.IsZero() {
+		g.base = now
+	}
+	g.consumed = g.consumed || now.Consumers > 0
+	defer func() { g.lookedAt = time.Now() }()
+	if !g.t.facts.LimitKnown && g.shortfall(now) > 0 && !g.expires() {
+		return fmt.Sprintf("it was not sent, since queue %q drops messages", g.t.queue)
+	}
+	if !g.limited() {
+		// As with the window, a queue that drops from the start is found out after one message.
+		g.allowed = room{min(max(g.confirmed, 1), maxInFlight), math.MaxInt64}
+		return ""
+	}
+	free, known := g.free(now)
+	if !known || !free.fits(it) {
+		facts, err := g.x.Broker.Target(ctx, g.t.queue)
+		if err != nil {
+			return fmt.Sprintf("the room in queue %q could not be checked: %v", g.t.queue, err)
+		}
+		g.t.facts, g.sent, free = facts, room{}, roomOf(facts)
+	}
+	if g.t.facts.Missing || !free.fits(it) {
+		return g.t.noRoom()
+	}
+	g.allowed = room{max(free.messages/2, 1), max(free.bytes/2, int64(it.size))}
+	return ""
+}
+
+func (r room) fits(it *item) bool {
+	r.take(it)
+	return !r.exceeded()
+}
+
+// free returns the room that follows from the queue's count. That does not tell the size of others' messages.
+func (g *gauge) free(now Depth) (free room, known bool) {
+	facts := g.t.facts
+	grown := now.Ready - facts.Depth.Ready
+	if free = roomOf(facts); free.messages != math.MaxInt64 {
+		free.messages -= grown
+	}
+	if free.bytes == math.MaxInt64 {
+		return free, now.Counted && facts.Depth.Counted
+	}
+	free.bytes -= g.sent.bytes
+	return free, now.Counted && facts.Depth.Counted && grown <= g.sent.messages
+}
+
+func (g *gauge) expires() bool { return g.t.facts.MessageTTL || g.t.expiring }
+
+// shortfall returns how many messages the queue lacks although nobody is known to consume from it.
+func (g *gauge) shortfall(now Depth) int64 {
+	if !now.Counted || !g.base.Counted || g.consumed || now.Consumers > 0 || !g.t.facts.ExactDepth {
+		return 0
+	}
+	return g.base.Ready + g.confirmed - now.Ready
+}
+
+var errTargetDrops = errors.New("messages are missing from the target")
+
+// countAfterwards compares the target with what it has confirmed. A consumer makes that meaningless, and a
+// difference is then worth a line only for a restore, where the target is the queue of the action.
+func (g *gauge) countAfterwards(ctx context.Context) error {
+	if g.confirmed == 0 {
+		return nil
+	}
+	now, want, queue := g.x.depth(ctx, g.t.queue), g.base.Ready+g.confirmed, g.t.queue
+	remark := func(format string, args ...any) { g.x.remarks = append(g.x.remarks, fmt.Sprintf(format, args...)) }
+	switch short := g.shortfall(now); {
+	case now.Gone:
+		remark("Queue %q no longer exists. The %s that it has confirmed went with it, unless consumed.", queue, plural.Of(g.confirmed, "message"))
+		return errTargetDrops
+	case short > 0 && g.expires():
+		remark("%s Messages expire in it.", difference(queue, now.Ready, want))
+	case short > 0:
+		remark("%s It has no consumer, so it may have dropped them at a limit or a TTL that could not be seen.", difference(queue, now.Ready, want))
+		return errTargetDrops
+	case g.x.Verb != Restore:
+	case !now.Counted || !g.base.Counted:
+		remark("Queue %q could not be counted afterwards.", queue)
+	case now.Ready < want && (g.consumed || now.Consumers > 0):
+		remark("%s It has consumers.", difference(queue, now.Ready, want))
+	default:
+		remark("%s", difference(queue, now.Ready, want))
+	}
+	return nil
+}

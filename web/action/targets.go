@@ -1,0 +1,131 @@
+package action
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+// checkFrames deals with the messages whose content header no frame can carry to the broker. Dead-lettering can
+// make one that large, and RabbitMQ still delivers it.
+func (p *Plan) checkFrames(frameMax int) {
+	oversized := func(it *item) bool { return frameMax > 0 && it.headerBytes+wire.FrameOverhead > frameMax }
+	if p.Verb == Delete {
+		if names := p.named(oversized); len(names) > 0 {
+			p.notes = append(p.notes, fmt.Sprintf("%s cannot be restored, since the header exceeds the broker's frame_max of %d bytes: %s",
+				plural.Of(len(names), "message"), frameMax, listed(names)))
+		}
+		return
+	}
+	for _, t := range p.targets {
+		p.refuse(t, func(it *item) string {
+			if !oversized(it) {
+				return ""
+			}
+			return fmt.Sprintf("its header exceeds the broker's frame_max of %d bytes", frameMax)
+		})
+	}
+}
+
+// checkTargets takes out the messages whose target is missing or full, names the targets that can drop
+// messages, and chooses each target's route.
+func (x *execution) checkTargets(ctx context.Context, p *Plan) (err error) {
+	var unchecked []string
+	for _, t := range p.targets {
+		if t.facts, err = x.Broker.Target(ctx, t.queue); err != nil {
+			return err
+		}
+		room := roomOf(t.facts)
+		p.refuse(t, func(it *item) string {
+			if t.facts.HeadersCount {
+				it.size += it.headerBytes
+			}
+			room.take(it)
+			if t.facts.Missing || room.exceeded() {
+				return t.noRoom()
+			}
+			return ""
+		})
+		if len(t.items) == 0 {
+			continue
+		}
+		if !t.facts.LimitKnown {
+			unchecked = append(unchecked, fmt.Sprintf("%q", t.queue))
+		}
+		p.notes = append(p.notes, t.risks()...)
+		if err := x.chooseRoute(ctx, t); err != nil {
+			return err
+		}
+	}
+	if len(unchecked) > 0 {
+		p.notes = append(p.notes, fmt.Sprintf("Could not check the length limit or TTL that a policy may set for %s without the management API. "+
+			"A full queue drops its oldest messages by default.", strings.Join(unchecked[:min(len(unchecked), maxExamples)], ", ")))
+	}
+	return nil
+}
+
+// room is what still fits below a queue's length limits.
+type room struct{ messages, bytes int64 }
+
+func roomOf(t Target) room {
+	if t.UsageUnknown && refusesAtLimit(t) { // trying it drops nothing
+		return room{math.MaxInt64, math.MaxInt64}
+	}
+	return room{t.Room, t.RoomBytes}
+}
+
+func refusesAtLimit(t Target) bool { return strings.HasPrefix(t.Overflow, "reject-publish") }
+
+func (r *room) take(it *item) { r.messages, r.bytes = r.messages-1, r.bytes-int64(it.size) }
+
+func (r room) exceeded() bool { return r.messages < 0 || r.bytes < 0 }
+
+func (r room) limited() bool { return r != room{math.MaxInt64, math.MaxInt64} }
+
+// noRoom is the reason for a message that is not sent to the queue.
+func (t *target) noRoom() string {
+	switch {
+	case t.facts.Missing:
+		return fmt.Sprintf("queue %q does not exist", t.queue)
+	case t.facts.UsageUnknown:
+		return fmt.Sprintf("queue %q drops messages at its length limit, and how much of that is used could not be learned; "+
+			"that takes the management API, or an empty queue", t.queue)
+	}
+	return fmt.Sprintf("queue %q would exceed its length limit", t.queue)
+}
+
+// risks names the ways in which the queue can drop what is sent to it.
+func (t *target) risks() (notes []string) {
+	f := t.facts
+	add := func(applies bool, text string) {
+		if applies {
+			notes = append(notes, fmt.Sprintf("Queue %q %s.", t.queue, text))
+		}
+	}
+	unconsumed := f.Depth.Consumers == 0
+	add(roomOf(f).limited() && !refusesAtLimit(f), "has a length limit, at which it drops its oldest messages. Sending stops before that limit")
+	add(f.MessageTTL && unconsumed, "has a message TTL and no consumer: it drops or dead-letters the messages when they expire")
+	add(f.QueueTTL && unconsumed, "expires and has no consumer: it is deleted with its messages if it stays unused")
+	add(f.Exclusive, "is exclusive: it is deleted with its messages when its connection closes")
+	add(f.AutoDelete && !f.Exclusive, "is auto-delete: it is deleted with its messages when its last consumer leaves")
+	return notes
+}
+
+// chooseRoute avoids the default exchange if it would also deliver to a queue named like a routing key.
+func (x *execution) chooseRoute(ctx context.Context, t *target) (err error) {
+	for key := range t.keys {
+		if t.ownExchange || err != nil {
+			break
+		}
+		if strings.HasPrefix(key, "amq.rabbitmq.reply-to") {
+			t.ownExchange = true
+		} else if key != t.queue {
+			t.ownExchange, err = x.Broker.Exists(ctx, key)
+		}
+	}
+	return err
+}

@@ -1,0 +1,212 @@
+package action
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/plural"
+)
+
+// transfer publishes the messages for one queue. Targets are never mixed: a basic.return does not name its
+// message, and two that differ only in their target could be taken for each other.
+//
+// It runs on the goroutine that Broker.Send iterates on. Outcomes wait in a channel until it settles them.
+type transfer struct {
+	x *execution
+	*target
+	gauge *gauge
+
+	outcomes chan Outcome
+	inFlight int
+	// window is how many messages may be in flight. It begins at 1 and grows with each confirm, so that a target
+	// that refuses everything sees one message.
+	window int
+	nacked int
+	// halt is why the remaining messages are not sent to this target. Other targets are not affected.
+	halt string
+	// broken says that the connection has ended, and retry that one message caused that, so that the others can
+	// go over the next connection.
+	broken, retry bool
+	err           error // of the journal or of the held queue
+}
+
+func (x *execution) sendTo(ctx context.Context, to *target) (err error) {
+	t := &transfer{x: x, target: to, outcomes: make(chan Outcome, maxInFlight), window: 1}
+	t.gauge = newGauge(x, to)
+	route := Route{Queue: t.queue, OwnExchange: t.ownExchange, Owner: x.record.ID, InFlight: maxInFlight}
+	if len(x.record.Continues) > 0 {
+		route.Owner = x.record.Continues[0]
+	}
+	for t.retry = true; t.retry && t.halt == "" && len(t.items) > 0; {
+		t.broken, t.retry = false, false
+		err = t.publish(ctx, route)
+		t.items = slices.DeleteFunc(t.items, func(it *item) bool { return it.state != "" })
+		switch {
+		case errors.Is(err, ErrNoRoute):
+			t.halt, err = err.Error(), nil
+		case t.err != nil, ctx.Err() != nil, stopped(err):
+			t.retry = false
+		case t.retry:
+			err = nil
+		}
+	}
+	if t.halt != "" {
+		for _, it := range t.items {
+			x.failures.add(it.name, t.halt)
+		}
+	}
+	t.remarkOnRefusals()
+	miscounted := t.gauge.countAfterwards(context.WithoutCancel(ctx))
+	if miscounted != nil && (err == nil || stopped(err)) {
+		return miscounted
+	}
+	return err
+}
+
+// publish sends messages over one connection.
+func (t *transfer) publish(parent context.Context, route Route) error {
+	ctx, stop := context.WithCancelCause(parent)
+	defer stop(nil)
+	route.Blocked = func(reason string) { // what is held here may be the cause
+		stop(fmt.Errorf("%w: the broker has blocked publishing (%s)", ErrStopped, reason))
+	}
+	err := t.x.Broker.Send(ctx, route, func(yield func(Message) bool) {
+		for _, it := range t.items {
+			if !t.awaitTurn(ctx, it) {
+				return
+			}
+			out, err := t.x.load(it)
+			if err != nil {
+				t.err = err
+				return
+			}
+			t.inFlight++
+			t.gauge.sending(it)
+			if !yield(out.publication(route.OwnExchange)) {
+				return
+			}
+		}
+	}, func(o Outcome) { t.outcomes <- o })
+	t.settle()
+	switch {
+	case t.err != nil:
+		return t.err
+	case ctx.Err() != nil:
+		return context.Cause(ctx)
+	}
+	return err
+}
+
+// awaitTurn returns when the message may be sent, or false if nothing more is to be sent.
+func (t *transfer) awaitTurn(ctx context.Context, it *item) bool {
+	if t.x.pace != nil {
+		for due := time.Now().Add(t.x.pace.Reserve().Delay()); t.goesOn(ctx) && time.Now().Before(due); {
+			t.settleNext(ctx, time.After(time.Until(due)))
+		}
+	}
+	limit := t.window - 1
+	look := t.gauge.due(it)
+	if look && t.gauge.limited() { // the queue's count includes a message only once it is confirmed
+		limit = 0
+	}
+	for t.goesOn(ctx) && t.inFlight > limit {
+		t.settleNext(ctx, nil)
+	}
+	if look && t.goesOn(ctx) {
+		t.halt = t.gauge.look(ctx, it)
+	}
+	return t.goesOn(ctx)
+}
+
+func (t *transfer) goesOn(ctx context.Context) bool {
+	return ctx.Err() == nil && t.err == nil && t.halt == "" && !t.broken
+}
+
+// settleNext waits for an outcome, and settles it with all that have arrived by then.
+func (t *transfer) settleNext(ctx context.Context, until <-chan time.Time) {
+	select {
+	case o := <-t.outcomes:
+		t.settle(o)
+	case <-until:
+	case <-ctx.Done():
+	}
+}
+
+// settle takes one journal sync and one proof for as many outcomes as have arrived.
+func (t *transfer) settle(outcomes ...Outcome) {
+	for len(t.outcomes) > 0 {
+		outcomes = append(outcomes, <-t.outcomes)
+	}
+	var batch []*item
+	for _, o := range outcomes {
+		t.inFlight--
+		t.retry = t.retry || o.Fatal
+		t.broken = t.broken || o.Fatal || o.Fate == Unsent || o.Fate == Unknown
+		if it := t.items[o.Index]; o.Fate != Unsent {
+			t.note(it, o)
+			batch = append(batch, it)
+		}
+	}
+	if err := t.x.settle(batch); t.err == nil {
+		t.err = err
+	}
+}
+
+func (t *transfer) note(it *item, o Outcome) {
+	x := t.x
+	switch o.Fate {
+	case Confirmed:
+		if it.state = done; x.Verb == Restore {
+			it.state = restored
+		}
+		if it.repeat {
+			x.repeated = append(x.repeated, it.name)
+		}
+		t.window = min(t.window+1, maxInFlight)
+		t.gauge.confirmed++
+	case Unknown:
+		it.state, x.unconfirmed = unconfirmed, append(x.unconfirmed, it.name)
+		if o.Fatal {
+			x.failures.add(it.name, o.Reason)
+		}
+	default:
+		it.state = failed
+		x.failures.add(it.name, o.Reason)
+		if o.ByTarget {
+			t.nacked++
+			t.halt = fmt.Sprintf("it was not sent, since queue %q has refused an earlier message", t.queue)
+		}
+	}
+}
+
+// remarkOnRefusals says where else the refused messages are.
+func (t *transfer) remarkOnRefusals() {
+	switch {
+	case t.nacked == 0:
+	case t.facts.Overflow == "reject-publish-dlx":
+		t.x.deadLettered += t.nacked
+		t.x.remarks = append(t.x.remarks, fmt.Sprintf("Queue %q dead-letters what it refuses (reject-publish-dlx), so %s now in the "+
+			"dead-letter queue twice: as the original, and as that copy.", t.queue,
+			plural.Of(t.nacked, "refused message")+plural.Verb(t.nacked, " is", " are")))
+	case t.facts.Overflow == "":
+		t.x.deadLettered += t.nacked
+		t.x.remarks = append(t.x.remarks, fmt.Sprintf("If queue %q is full and its overflow is reject-publish-dlx, "+
+			"what it has refused is now in the dead-letter queue twice.", t.queue))
+	}
+}
+
+// load reads a message back from the journal, so that nothing is published that is not in it.
+func (x *execution) load(it *item) (outgoing, error) {
+	m, err := x.entry.readOriginal(&it.original, &x.inbox)
+	if err != nil {
+		return outgoing{}, err
+	}
+	out, reason := x.prepare(m, sender{impersonates: true}) // the plan has checked the user
+	if reason != "" {
+		return out, fmt.Errorf("message %s of the plan cannot go: %s", it.name, reason)
+	}
+	return out, nil
+}

@@ -1,0 +1,254 @@
+package broker
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"sync"
+	"time"
+
+	"github.com/headerglass/headerglass/web/internal/unacked"
+)
+
+const (
+	// holdPoll is how often the queue is counted while deliveries that were asked for do not arrive.
+	holdPoll = 25 * time.Millisecond
+	// holdQuiet is how long deliveries that the queue has counted are waited for. They may have expired, or
+	// gone to another consumer.
+	holdQuiet = 2 * time.Second
+	// catchUpSteps is how often reading goes on for messages that have arrived since it began.
+	catchUpSteps = 3
+	// pipelinedGets is how many basic.get are in flight.
+	pipelinedGets = 64
+)
+
+// backlog is what reading has seen of the queue.
+type backlog struct {
+	// depth is the most messages that the queue is known to have had, without later arrivals.
+	depth int
+	// ready and others are from the latest count: the messages not held, and the consumers not of this holding.
+	ready, others int
+	counted       bool
+	// window is how many messages may be held.
+	window int
+}
+
+// read receives the queue's messages in steps. Each asks for no more than the queue has just counted, so that
+// it ends with its prefetch count used up: a quorum queue moves a message that is in flight at a cancel out of
+// its place.
+func (h *holder) read(ctx context.Context) error {
+	s := h.s
+	b := backlog{depth: max(s.attempt.waiting, 0), others: max(s.facts.consumers, 0), window: s.c.cfg.Window}
+	layout := unacked.NewLayout(h.kind, b.depth, h.spareChannels())
+	// The first message comes alone, since its delivery count may show that reading on would drop messages.
+	for n, step, late := 1, 1, 0; n > 0; step++ {
+		filled, last, err := h.step(ctx, &b, step, n)
+		if err != nil {
+			return cmp.Or(context.Cause(ctx), err)
+		}
+		held := h.into.held()
+		if b.others > 0 && held > s.c.cfg.Window {
+			return fmt.Errorf("%s could not be read to its end, because another consumer appeared", s.c.target())
+		}
+		if step == 1 {
+			b.depth = max(b.depth, held+b.ready)
+		}
+		if b.counted && held >= b.depth {
+			late++
+		}
+		if !filled || last || late > catchUpSteps {
+			break
+		}
+		var newChannel bool
+		n, newChannel = layout.Next(held, h.into.staying())
+		if n = h.limitStep(ctx, &b, held, n); n > 0 && newChannel {
+			if err := h.extend(); err != nil {
+				return err
+			}
+		}
+	}
+	h.into.close()
+	h.describe(&b)
+	return context.Cause(ctx)
+}
+
+func (h *holder) spareChannels() int {
+	const reserve = 4
+	if h.oneChannel {
+		return 0
+	}
+	return max(int(cmp.Or(h.s.conn.Config.ChannelMax, math.MaxUint16))-reserve, 0)
+}
+
+// limitStep returns how many of n further messages may be asked for, and raises the window as a scan does.
+func (h *holder) limitStep(ctx context.Context, b *backlog, held, n int) int {
+	s, ready := h.s, b.ready
+	switch {
+	case !b.counted:
+		ready = n
+	case ready > 1 && ready <= n:
+		n = ready - 1 // the last message gets a subscription of its own: see step
+	default:
+		n = min(n, ready)
+	}
+	for b.window < held+n && b.others == 0 && s.scannable() {
+		more, halt := s.scanStep(ctx, b.window, ready, true)
+		if more == 0 {
+			if b.window == held && halt != "" {
+				s.c.cfg.Logger.Warn(halt, "queue", s.queue)
+			}
+			break
+		}
+		b.window += more
+	}
+	return min(n, b.window-held)
+}
+
+// step asks for n messages, and counts the queue. filled reports that all have arrived, and last that no more
+// are ready.
+func (h *holder) step(ctx context.Context, b *backlog, step, n int) (filled, last bool, err error) {
+	before := h.into.expect(n)
+	if h.s.facts.queue.AutoDelete != no {
+		err = h.get(ctx, before+n)
+		h.set.Add("", h.into.held()-before, false)
+		err = cmp.Or(err, h.halted(), h.recount(b, 0))
+		return h.into.held() == before+n, b.counted && b.ready == 0, err
+	}
+	// The tags sort in the order of reading, which is how a quorum queue requeues a channel's consumers.
+	tag := fmt.Sprintf("%s action %06d", consumerTag, step)
+	if err := h.subscribe(tag, n); err != nil {
+		return false, false, err
+	}
+	err = h.await(ctx, b, before+n)
+	filled = err == nil && h.into.held() == before+n
+	// A classic queue counts only active consumers. The last one stays, so that others can see that the queue
+	// is held and not empty.
+	active := filled && h.kind == unacked.Classic
+	if !active {
+		err = cmp.Or(err, h.ch.Cancel(tag))
+	}
+	if !filled {
+		h.into.close()
+	}
+	h.set.Add(tag, h.into.held()-before, active)
+	return filled, b.counted && b.ready == 0, cmp.Or(err, h.halted())
+}
+
+func (h *holder) subscribe(tag string, prefetch int) error {
+	if err := h.set.CancelActive(); err != nil { // a queue with a single active consumer would not serve the next
+		return err
+	}
+	if err := h.ch.prefetch(prefetch); err != nil {
+		return err
+	}
+	return h.ch.Subscribe(tag)
+}
+
+// await returns when so many messages are held, or no more are to be expected.
+func (h *holder) await(ctx context.Context, b *backlog, held int) error {
+	tick := time.NewTicker(holdPoll)
+	defer tick.Stop()
+	expected := b.ready > 0 || b.depth > 0
+	seen, since, empty := h.into.held(), time.Now(), 0
+	for {
+		select {
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-h.into.filled:
+		case <-tick.C:
+		}
+		now := h.into.held()
+		if err := h.halted(); err != nil {
+			return err
+		}
+		if now == held {
+			return h.recount(b, 1)
+		}
+		if now != seen {
+			seen, since, empty = now, time.Now(), 0
+			continue
+		}
+		// The count goes over the same channel, so it is answered after the deliveries that the channel has.
+		if err := h.recount(b, 1); err != nil {
+			return err
+		}
+		if b.counted && b.ready == 0 {
+			empty++
+		}
+		quiet := time.Since(since)
+		switch {
+		case h.into.held() != seen:
+		case !expected && empty > 2:
+			return nil
+		case quiet >= holdQuiet && (!b.counted || empty > 2 || b.others > 0), quiet >= h.timeout():
+			return nil
+		}
+	}
+}
+
+// get receives messages with basic.get until so many are held or the queue is empty. That makes no consumer,
+// whose end would delete an auto-delete queue. The library sees every reply as basic.get-empty, so it does not
+// matter which call takes which.
+func (h *holder) get(ctx context.Context, held int) error {
+	for want := h.into.held(); want < held && h.into.held() == want && ctx.Err() == nil; {
+		errs := make([]error, min(held-want, pipelinedGets))
+		var getting sync.WaitGroup
+		for i := range errs {
+			getting.Go(func() {
+				errs[i] = h.ch.call(func() error {
+					_, _, err := h.ch.ch.Get(h.s.queue, false)
+					return err
+				})
+			})
+		}
+		getting.Wait()
+		if err := cmp.Or(errs...); err != nil {
+			return err
+		}
+		want += len(errs)
+	}
+	return context.Cause(ctx)
+}
+
+// halted returns why reading must not go on, such as a message that is close to its delivery limit.
+func (h *holder) halted() error {
+	select {
+	case e := <-h.s.sink.halt:
+		return e
+	default:
+		return h.into.failure()
+	}
+}
+
+// recount updates b. subscribed is 1 while a step has a consumer that the set does not know yet.
+func (h *holder) recount(b *backlog, subscribed int) error {
+	own := h.set.Consumers() + subscribed
+	q, err := h.ch.count(own > 0)
+	if errors.Is(err, errNotCounted) {
+		return nil
+	}
+	if err == nil {
+		b.ready, b.others, b.counted = q.Messages, max(q.Consumers-own, 0), true
+	}
+	return err
+}
+
+// describe sets the status of the moment when reading has ended.
+func (h *holder) describe(b *backlog) {
+	count := func(n int) uint64 { return uint64(max(n, 0)) } // #nosec G115 -- not negative
+	held, st := h.into.held(), h.s.c.Status()
+	st.Stored, st.Held, st.Ready, st.Consumers = count(held), count(held), count(b.ready), count(b.others)
+	st.Depth, st.Unread = st.Held+st.Ready, 0
+	switch {
+	case b.counted:
+		st.ObservedAt = h.s.c.now()
+		if held < b.depth { // otherwise those that are ready have arrived since
+			st.Unread = st.Ready
+		}
+	case held == b.window:
+		st.Unread = 1 // at least, for all that is known
+	}
+	h.status = st
+}

@@ -1,0 +1,41 @@
+package unacked
+
+// How many messages that stay a channel may have before the next channel is begun. A classic queue walks
+// them a second time, so its blocks are smaller. A quorum queue that loses the connection requeues the
+// channels in any order, so its blocks are as large as linear time allows.
+const (
+	classicBlock = 250
+	QuorumBlock  = 1500
+)
+
+// Layout decides how the deliveries of a queue are spread over channels and subscriptions.
+type Layout struct {
+	kind  Kind
+	block int
+	spare int // channels that may still be opened
+	// How many deliveries there were, and how many of them stay, when the latest channel was begun.
+	held, staying int
+}
+
+// NewLayout returns the layout for a queue of this depth, with at most so many further channels.
+func NewLayout(kind Kind, depth, spareChannels int) *Layout {
+	block := classicBlock
+	if kind != Classic {
+		block = QuorumBlock
+	}
+	return &Layout{kind: kind, block: max(block, depth/max(spareChannels, 1)), spare: spareChannels}
+}
+
+// Next returns how many messages to ask for next, and whether on a new channel. Of the held deliveries so far,
+// staying are not acknowledged in queue order: they are not chosen, or go to a later target.
+func (l *Layout) Next(held, staying int) (prefetch int, newChannel bool) {
+	if staying-l.staying >= l.block && l.spare > 0 {
+		l.held, l.staying, l.spare, newChannel = held, staying, l.spare-1, true
+	}
+	if l.kind == Classic {
+		return 2 * classicBlock, newChannel
+	}
+	// A quorum queue keeps the order of only 32 subscriptions of a channel, so each doubles the channel's size.
+	const least, most = 1000, 20_000
+	return min(max(held-l.held, least), most), newChannel
+}

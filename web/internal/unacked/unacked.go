@@ -1,0 +1,278 @@
+// Package unacked settles the deliveries that an action holds: it acknowledges any subset of them in linear
+// time, proves that the queue has applied that, and requeues the rest in their order.
+//
+// The obvious way, one channel and one basic.ack for each message, fails twice. For each acknowledgement
+// RabbitMQ walks the channel's unsettled deliveries before it, so a scattered fifth of 20,000 keeps a
+// classic queue busy for half a minute. The deliveries are therefore spread over channels, none of which
+// has more than a block of messages that stay.
+//
+// And a channel that has 32 commands outstanding at a quorum queue keeps further ones to itself, and drops
+// them when it closes (rabbit_fifo_client.erl). No more than maxCommands are therefore sent before a
+// barrier: a command that the channel itself waits for, and that the queue applies after all earlier ones.
+package unacked
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"sort"
+	"time"
+)
+
+// Channel is an AMQP channel on the queue.
+type Channel interface {
+	Ack(tag uint64, multiple bool) error
+	// RequeueAll sends one basic.nack for everything that is unsettled.
+	RequeueAll() error
+	// Ping returns when the channel has handled all earlier methods, and leaves its prefetch count at 1.
+	Ping() error
+	Subscribe(consumerTag string) error
+	Cancel(consumerTag string) error
+	// Consumers returns how many the queue counts.
+	Consumers() (int, error)
+	Close() error
+}
+
+// Kind is how a queue treats acknowledged and requeued messages.
+type Kind uint8
+
+// The kinds of queue.
+const (
+	// Classic puts a requeued message back in its place.
+	Classic Kind = iota
+	// Quorum lines requeued messages up in the order in which they come back. A nack can send them to the
+	// tail instead, so their channel is closed.
+	Quorum
+	// QuorumFreeNack is a quorum queue from RabbitMQ 4.3 on, where closing counts as a failed delivery and a
+	// nack does not.
+	QuorumFreeNack
+)
+
+// ErrChannelLimit is wrapped by the error of a holding that a limit on channels has ended before anything
+// was settled. The next holding uses one channel.
+var ErrChannelLimit = errors.New("the broker allows no further channel")
+
+// maxCommands leaves room below RabbitMQ's default quorum_commands_soft_limit of 32.
+const maxCommands = 30
+
+// Set is the unacked deliveries of one queue, numbered from 1 across channels. It is not safe for
+// concurrent use.
+type Set struct {
+	kind  Kind
+	lanes []*lane
+	total uint64
+}
+
+// lane is one channel with its deliveries.
+type lane struct {
+	Channel
+	base  uint64 // the number of a delivery is base plus its tag
+	acked []bool // by tag, from 1
+	// ackedThrough is the highest tag up to which every delivery is acknowledged.
+	ackedThrough  int
+	subscriptions []*subscription
+	// unproven counts the commands that were sent since the last barrier.
+	unproven int
+}
+
+// subscription is a run of a lane's deliveries that came with one consumer tag.
+type subscription struct {
+	tag       string
+	lastTag   int
+	unsettled int
+	active    bool // not cancelled; its prefetch count is used up
+}
+
+// NewSet returns a set whose first deliveries arrive on ch.
+func NewSet(kind Kind, ch Channel) *Set {
+	return &Set{kind: kind, lanes: []*lane{{Channel: ch}}}
+}
+
+// Extend says that further deliveries arrive on ch.
+func (s *Set) Extend(ch Channel) { s.lanes = append(s.lanes, &lane{Channel: ch, base: s.total}) }
+
+// Add records n deliveries on the latest channel. The consumer tag is empty for basic.get. An active
+// subscription is cancelled before an acknowledgement would let it receive more.
+func (s *Set) Add(consumerTag string, n int, active bool) {
+	l := s.lanes[len(s.lanes)-1]
+	l.acked = append(l.acked, make([]bool, n)...)
+	l.subscriptions = append(l.subscriptions, &subscription{consumerTag, len(l.acked), n, active})
+	s.total += uint64(n) // #nosec G115 -- a count
+}
+
+// CancelActive cancels the subscriptions that are still active.
+func (s *Set) CancelActive() error {
+	for _, l := range s.lanes {
+		for _, sub := range l.subscriptions {
+			if err := l.cancel(sub); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (l *lane) cancel(sub *subscription) error {
+	if !sub.active {
+		return nil
+	}
+	sub.active = false
+	return l.Cancel(sub.tag)
+}
+
+// Consumers returns how many of the queue's consumers are this set's. A quorum queue counts a cancelled one
+// until its messages are settled.
+func (s *Set) Consumers() (n int) {
+	for _, l := range s.lanes {
+		n += l.consumers(s.kind)
+	}
+	return n
+}
+
+func (l *lane) consumers(kind Kind) (n int) {
+	for _, sub := range l.subscriptions {
+		if sub.active || kind != Classic && sub.unsettled > 0 {
+			n++
+		}
+	}
+	return n
+}
+
+// Ack acknowledges deliveries by their numbers.
+func (s *Set) Ack(numbers []uint64) error {
+	numbers = slices.Sorted(slices.Values(numbers))
+	for len(numbers) > 0 {
+		if n := numbers[0]; n == 0 || n > s.total {
+			return fmt.Errorf("delivery %d is not held", n)
+		}
+		l := s.lanes[sort.Search(len(s.lanes), func(i int) bool { return s.lanes[i].base >= numbers[0] })-1]
+		if s.kind != Classic && l.unproven >= maxCommands {
+			if err := l.prove(s.kind); err != nil {
+				return err
+			}
+		}
+		n, err := l.ackNext(numbers)
+		if err != nil {
+			return err
+		}
+		numbers = numbers[n:]
+	}
+	return nil
+}
+
+// ackNext sends one frame for as many of numbers as it can cover, and returns how many those are. The frame
+// stays within one subscription, so that it is one command to a quorum queue.
+func (l *lane) ackNext(numbers []uint64) (n int, err error) {
+	first := int(numbers[0] - l.base) // #nosec G115 -- within the lane
+	if l.acked[first-1] {
+		return 0, fmt.Errorf("delivery %d was acknowledged before", numbers[0])
+	}
+	sub := l.subscriptions[sort.Search(len(l.subscriptions), func(i int) bool { return l.subscriptions[i].lastTag >= first })]
+	if err := l.cancel(sub); err != nil {
+		return 0, err
+	}
+	n = 1
+	if first == l.ackedThrough+1 {
+		for n < len(numbers) && numbers[n] == numbers[n-1]+1 && first+n <= sub.lastTag {
+			n++
+		}
+	}
+	for i := range n {
+		l.acked[first-1+i] = true
+	}
+	for l.ackedThrough < len(l.acked) && l.acked[l.ackedThrough] {
+		l.ackedThrough++
+	}
+	sub.unsettled -= n
+	l.unproven++
+	return n, l.Ack(numbers[n-1]-l.base, n > 1)
+}
+
+// Sync returns once a lost connection can undo no acknowledgement so far.
+func (s *Set) Sync() error {
+	for _, l := range s.lanes {
+		if l.unproven > 0 {
+			if err := l.prove(s.kind); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// prove is the barrier.
+//
+// A classic queue has an acknowledgement once the channel has handled it. A quorum queue answers
+// basic.consume and basic.cancel only after applying them, in order with the channel's other commands. A new
+// consumer would receive a message, so the barrier revives one that still has a message unsettled, which
+// uses up its prefetch count of 1. A lane without such a consumer has sent its last commands, and those are
+// too few to be kept in the channel.
+func (l *lane) prove(kind Kind) error {
+	if err := l.Ping(); err != nil {
+		return err
+	}
+	i := slices.IndexFunc(l.subscriptions, func(sub *subscription) bool { return sub.unsettled > 0 && sub.tag != "" && !sub.active })
+	if kind != Classic && i >= 0 {
+		if err := l.Subscribe(l.subscriptions[i].tag); err != nil {
+			return err
+		}
+		if err := l.Cancel(l.subscriptions[i].tag); err != nil {
+			return err
+		}
+	}
+	l.unproven = 0
+	return nil
+}
+
+// Requeue returns the remaining deliveries to the queue in their order. The caller then closes the
+// connection, with the channels that are still open.
+func (s *Set) Requeue() error {
+	if err := s.Sync(); err != nil {
+		return err
+	}
+	lanes := slices.DeleteFunc(slices.Clone(s.lanes), func(l *lane) bool { return l.ackedThrough == len(l.acked) })
+	if s.kind == Classic {
+		// A requeued message walks the ready ones before its place, and this way there are none.
+		slices.Reverse(lanes)
+	}
+	for i, l := range lanes {
+		var err error
+		if s.kind == Classic || i == len(lanes)-1 {
+			err = l.release(s.kind)
+		} else {
+			err = l.releaseBefore(lanes[i+1], s.kind)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (l *lane) release(kind Kind) error {
+	if kind != QuorumFreeNack {
+		return l.Close()
+	}
+	if err := l.RequeueAll(); err != nil {
+		return err
+	}
+	return l.Ping()
+}
+
+// releaseBefore releases l, and waits until the queue has its messages back, so that those of next cannot
+// overtake them. The queue shows that by no longer counting the consumers of l.
+func (l *lane) releaseBefore(next *lane, kind Kind) error {
+	// The count does not fall if other consumers join at this moment. The messages are back long before this.
+	const timeout = time.Second
+	before, uncounted := next.Consumers()
+	if err := l.release(kind); err != nil {
+		return err
+	}
+	for start := time.Now(); uncounted == nil && time.Since(start) < timeout; time.Sleep(time.Millisecond) {
+		var now int
+		if now, uncounted = next.Consumers(); now <= before-l.consumers(kind) {
+			break
+		}
+	}
+	return nil
+}

@@ -1,0 +1,104 @@
+package unacked
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+)
+
+// walkingChannel counts what RabbitMQ walks to find the acknowledged deliveries.
+type walkingChannel struct {
+	Channel
+	unsettled     []uint64
+	subscriptions int
+	walked        *int
+}
+
+func (c *walkingChannel) Ack(tag uint64, multiple bool) error {
+	i, _ := slices.BinarySearch(c.unsettled, tag)
+	*c.walked += i + 1
+	if multiple {
+		c.unsettled = c.unsettled[i+1:]
+	} else {
+		c.unsettled = slices.Delete(c.unsettled, i, i+1)
+	}
+	return nil
+}
+
+func (*walkingChannel) Ping() error            { return nil }
+func (*walkingChannel) Subscribe(string) error { return nil }
+func (*walkingChannel) Cancel(string) error    { return nil }
+
+// settle lays out n deliveries and acknowledges the chosen ones.
+func settle(t *testing.T, kind Kind, n, spare int, chosen func(i int) bool) (channels []*walkingChannel, walked int) {
+	t.Helper()
+	ch := &walkingChannel{walked: &walked}
+	set, layout := NewSet(kind, ch), NewLayout(kind, n, spare)
+	channels = append(channels, ch)
+	var numbers []uint64
+	for held := 0; held < n; {
+		prefetch, newChannel := layout.Next(held, held-len(numbers))
+		if newChannel {
+			ch = &walkingChannel{walked: &walked}
+			channels = append(channels, ch)
+			set.Extend(ch)
+		}
+		prefetch = min(prefetch, n-held)
+		for range prefetch {
+			held++
+			ch.unsettled = append(ch.unsettled, uint64(len(ch.unsettled)+1))
+			if chosen(held) {
+				numbers = append(numbers, uint64(held)) // #nosec G115 -- a count
+			}
+		}
+		ch.subscriptions++
+		set.Add("tag", prefetch, false)
+	}
+	if err := set.Ack(numbers); err != nil {
+		t.Fatal(err)
+	}
+	left := 0
+	for _, ch := range channels {
+		left += len(ch.unsettled)
+	}
+	if left != n-len(numbers) {
+		t.Errorf("%d are unsettled, want %d", left, n-len(numbers))
+	}
+	return channels, walked
+}
+
+func TestSettlingIsLinear(t *testing.T) {
+	const n = 100_000
+	random := rand.New(rand.NewPCG(1, 2)) // #nosec G404 -- a selection
+	for name, chosen := range map[string]func(int) bool{
+		"a fifth":  func(int) bool { return random.IntN(5) == 0 },
+		"a half":   func(int) bool { return random.IntN(2) == 0 },
+		"the tail": func(i int) bool { return i > n-3000 },
+	} {
+		for kind, most := range map[Kind]int{Classic: 200, Quorum: 600} {
+			if _, walked := settle(t, kind, n, 2043, chosen); walked > most*n {
+				t.Errorf("%s, kind %d: %d steps for each message, want at most %d", name, kind, walked/n, most)
+			}
+		}
+	}
+}
+
+func TestLayout_KeepsTheBrokersLimits(t *testing.T) {
+	if channels, _ := settle(t, Classic, 100_000, 20, func(i int) bool { return i%100 == 0 }); len(channels) > 21 {
+		t.Errorf("%d channels, where 21 are allowed", len(channels))
+	}
+	channels, _ := settle(t, Quorum, 300_000, 2043, func(int) bool { return true })
+	if len(channels) != 1 || channels[0].subscriptions > 27 { // the first message, the last and late ones take 5 more
+		t.Errorf("%d channels, the first with %d subscriptions", len(channels), channels[0].subscriptions)
+	}
+}
+
+func TestAck_RefusesWhatIsNotHeld(t *testing.T) {
+	set := NewSet(Classic, &walkingChannel{unsettled: []uint64{1, 2}, walked: new(int)})
+	set.Add("tag", 2, false)
+	for _, numbers := range [][]uint64{{0}, {3}, {2, 2}} {
+		if set.Ack(numbers) == nil {
+			t.Errorf("%v was acknowledged", numbers)
+		}
+	}
+}
