@@ -22,7 +22,7 @@ func timings() []figure {
 		columns = "BenchmarkColumns/"
 	)
 	units := func(names ...string) []string { return names }
-	scan, calm := units("ms", "plain-ms"), units("calm-p95-ms")
+	scan, calm, cpu := units("ms", "plain-ms"), units("calm-p95-ms"), units("cpu-s/move", "cpu-s/dry-run")
 	return []figure{
 		{peers, "lookup-x", atLeast, 75, "lookup, speed over amqp091-go", units("ns/lookup", "ns/amqp091-go")},
 		{peers, "valid-x", atLeast, 55, "validation, speed over amqp091-go", units("ns/valid", "ns/amqp091-go")},
@@ -44,6 +44,8 @@ func timings() []figure {
 		{"BenchmarkQueryCount", "peak-MiB", atMost, 64, "its peak RSS for 100,000 messages", nil},
 		{"BenchmarkBodyField", "field-x", atLeast, 10, "count by a body field, speed over jq", units("s/field", "s/jq")},
 		{"BenchmarkMove", "move/shovel", atLeast, 0.5, "move, rate over a shovel's", units("msgs/s-move", "msgs/s-shovel", "peak-MiB")},
+		{"BenchmarkScattered/classic", "move/dry-run", atMost, 3, "broker CPU for a fifth, over a dry run", cpu},
+		{"BenchmarkScattered/quorum", "move/dry-run", atMost, 3, "the same on a quorum queue", cpu},
 		{columns + "count", "columns-x", atLeast, 50, "count by index, speed over a scan", scan},
 		{columns + "needle", "columns-x", atLeast, 500, "message id by index, speed over a scan", scan},
 		{columns + "header-needle", "columns-x", atLeast, 500, "header value by index, speed over a scan", scan},

@@ -1,0 +1,106 @@
+package action_test
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"testing"
+	"testing/synctest"
+
+	"github.com/headerglass/headerglass/web/internal/unacked"
+)
+
+var (
+	firstSeed = flag.Uint64("seed", 1, "the seed of the first simulated history")
+	histories = flag.Uint64("histories", 3000, "how many histories to simulate")
+)
+
+// firstFailure runs histories on the model until one breaks a promise, and returns it at its shortest.
+func firstFailure(t *testing.T, first, n uint64, promise error, change func(*model)) (err error) {
+	// The clock of a bubble makes waiting free, and the same in every run.
+	synctest.Test(t, func(t *testing.T) {
+		simulate := func(h history) error { return runOnModel(t.Context(), h, change) }
+		fails := func(h history) bool {
+			err := simulate(h)
+			return err != nil && (promise == nil || errors.Is(err, promise))
+		}
+		for seed := first; seed < first+n && err == nil; seed++ {
+			if h := newHistory(seed); fails(h) {
+				h = shrink(h, fails)
+				err = fmt.Errorf("%s\n%w", h, simulate(h))
+			}
+		}
+	})
+	return err
+}
+
+func runOnModel(ctx context.Context, h history, change func(*model)) (err error) {
+	defer func() {
+		if complaint := recover(); complaint != nil {
+			err = fmt.Errorf("panic: %v", complaint)
+		}
+	}()
+	m := newModel(h)
+	change(m)
+	return run(ctx, h, m)
+}
+
+// TestSimulation runs random histories of actions, faults and restores over a model of the broker and the disk.
+// Repeat a failure with -seed N -histories 1.
+func TestSimulation(t *testing.T) {
+	t.Parallel()
+	n := *histories
+	if testing.Short() || raceDetector {
+		n = min(n, 300)
+	}
+	if err := firstFailure(t, *firstSeed, n, nil, func(*model) {}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// trusting acknowledges without waiting for the queue: it takes a round trip to the channel for proof, or with
+// blind, nothing at all.
+type trusting struct {
+	channels []*modelChannel
+	blind    bool
+}
+
+func (s trusting) Ack(numbers []uint64) (err error) {
+	for _, n := range numbers {
+		channels := s.channels
+		for ; n > uint64(len(channels[0].deliveries)); channels = channels[1:] {
+			n -= uint64(len(channels[0].deliveries))
+		}
+		clear(channels[0].active)
+		err = errors.Join(err, channels[0].Ack(n, false))
+	}
+	return err
+}
+
+func (s trusting) Sync() error {
+	if s.blind {
+		return nil
+	}
+	return s.Requeue()
+}
+
+func (s trusting) Requeue() (err error) {
+	for _, ch := range s.channels {
+		err = errors.Join(err, ch.Ping())
+	}
+	return err
+}
+
+// A simulation that cannot fail proves nothing.
+func TestSimulation_FindsUnprovenAcknowledgements(t *testing.T) {
+	t.Parallel()
+	for promise, blind := range map[error]bool{errReport: false, errDuplicates: true} {
+		err := firstFailure(t, 1, 3000, promise, func(m *model) {
+			m.newHeld = func(_ *unacked.Set, channels []*modelChannel) settler { return trusting{channels, blind} }
+		})
+		if !errors.Is(err, promise) {
+			t.Errorf("got %v, want %v", err, promise)
+		}
+	}
+}

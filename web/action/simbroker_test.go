@@ -1,0 +1,280 @@
+package action_test
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"iter"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/internal/unacked"
+)
+
+// model is a broker that behaves as RabbitMQ was measured to, at the worst moments.
+type model struct {
+	setup
+	random *rand.Rand
+	ready  map[string][]stored
+	places int
+	// returned is how many messages at the head of a quorum queue were requeued. The next goes after them.
+	returned int
+	channels []*modelChannel
+	// unsynced are the acknowledgements that a crash would undo.
+	unsynced []stored
+	// newHeld is what settles the deliveries.
+	newHeld func(*unacked.Set, []*modelChannel) settler
+}
+
+type settler interface {
+	Ack([]uint64) error
+	Sync() error
+	Requeue() error
+}
+
+type stored struct {
+	message
+	place       int
+	redelivered bool
+}
+
+func newModel(h history) *model {
+	return &model{
+		setup: h.setup, random: seeded(h.seed, 1), ready: map[string][]stored{},
+		newHeld: func(set *unacked.Set, _ []*modelChannel) settler { return set },
+	}
+}
+
+func (b *model) publish(queue string, messages []message) {
+	for _, m := range messages {
+		b.enqueue(queue, m)
+	}
+}
+
+// enqueue reports whether the queue confirms the message.
+func (b *model) enqueue(queue string, m message) bool {
+	if l := b.limit; queue == work && l.messages > 0 && len(b.ready[work]) >= l.messages {
+		switch l.overflow {
+		case "reject-publish-dlx":
+			b.enqueue(dlq, m)
+			return false
+		case "reject-publish":
+			return false
+		}
+		b.ready[work] = b.ready[work][1:]
+	}
+	b.places++
+	b.ready[queue] = append(b.ready[queue], stored{message: m, place: b.places})
+	return true
+}
+
+func (b *model) requeue(messages []stored) {
+	for i := range messages {
+		messages[i].redelivered = true
+	}
+	b.ready[dlq] = slices.Insert(b.ready[dlq], b.returned, messages...)
+	if b.quorum {
+		b.returned += len(messages)
+	} else {
+		slices.SortFunc(b.ready[dlq], func(a, b stored) int { return cmp.Compare(a.place, b.place) })
+	}
+}
+
+func (b *model) take(queue string) []message {
+	messages := b.contents()[queue]
+	b.ready[queue] = nil
+	return messages
+}
+
+func (b *model) contents() queues {
+	for _, ch := range b.channels {
+		ch.end()
+		ch.apply()
+	}
+	b.channels, b.unsynced = nil, nil
+	all := queues{}
+	for name, ready := range b.ready {
+		for _, s := range ready {
+			all[name] = append(all[name], s.message)
+		}
+	}
+	return all
+}
+
+// consumers lets the queue catch up with some of its channels, in any order, and counts their consumers.
+func (b *model) consumers() (n int) {
+	for _, i := range b.random.Perm(len(b.channels)) {
+		if b.random.IntN(2) == 0 {
+			b.channels[i].apply()
+		}
+		n += b.channels[i].consumers()
+	}
+	return n
+}
+
+func (b *model) connect(p *process) connection { return &modelConnection{model: b, p: p} }
+
+var errConnectionLost = errors.New("the connection was lost")
+
+type modelConnection struct {
+	*model
+	p                  *process
+	own                []*modelChannel
+	lost, stalled, cut bool
+	lose               context.CancelCauseFunc
+}
+
+func (c *modelConnection) suffer(f fault) {
+	switch f {
+	case holdStalls:
+		c.stalled = true
+	case publishCut:
+		c.cut = true
+	default:
+		c.lost, c.cut = true, true
+		c.endChannels()
+		if c.lose != nil {
+			c.lose(errConnectionLost)
+		}
+	}
+	if f == brokerCrashes {
+		c.requeue(c.unsynced[max(len(c.unsynced)-forgottenAcks, 0):])
+		c.unsynced = nil
+	}
+}
+
+func (c *modelConnection) endChannels() {
+	for _, i := range c.random.Perm(len(c.own)) {
+		c.own[i].end()
+	}
+}
+
+func (*modelConnection) Location() (string, string)                   { return "model:5672", "/" }
+func (*modelConnection) User(context.Context) (string, bool)          { return "guest", false }
+func (*modelConnection) Cluster(context.Context) (string, error)      { return "model", nil }
+func (*modelConnection) Exists(context.Context, string) (bool, error) { return false, nil }
+func (*modelConnection) Close()                                       {}
+
+func (c *modelConnection) Depth(_ context.Context, queue string) (action.Depth, error) {
+	if c.lost {
+		return action.Depth{}, errConnectionLost
+	}
+	d := action.Depth{Counted: true}
+	if queue == dlq {
+		d.Consumers = int64(c.consumers())
+	}
+	d.Ready = int64(len(c.ready[queue]))
+	return d, nil
+}
+
+func (c *modelConnection) Target(ctx context.Context, queue string) (t action.Target, err error) {
+	t = action.Target{Room: math.MaxInt64, RoomBytes: math.MaxInt64, LimitKnown: !c.limit.hidden, ExactDepth: true}
+	if t.Depth, err = c.Depth(ctx, queue); queue != work || c.limit.messages == 0 || c.limit.hidden {
+		return t, err
+	}
+	free := int64(c.limit.messages) - t.Depth.Ready
+	switch t.Overflow = c.limit.overflow; {
+	case !c.limit.inBytes:
+		t.Room = free
+	case t.Depth.Ready > 0 && c.random.IntN(3) == 0: // the statistics lag
+		t.RoomBytes, t.UsageUnknown = 0, true
+	default:
+		t.RoomBytes = free * bodyBytes
+	}
+	return t, err
+}
+
+func (m message) header() []byte {
+	table := encode.Table(func(e *encode.Encoder) {
+		e.Str("NServiceBus.FailedQ", m.origin())
+		e.Int32("g", int32(m.group())) // #nosec G115 -- below 5
+	})
+	return wire.AppendContentHeaderPayload(nil, bodyBytes, wire.Property{Name: "headers", Raw: table})
+}
+
+func parseMessage(body []byte) message {
+	n, _ := strconv.Atoi(string(body))
+	return message(n)
+}
+
+type modelHeld struct {
+	settler
+	status source.Status
+}
+
+func (h modelHeld) Status() source.Status { return h.status }
+
+// Hold spreads the deliveries over channels and subscriptions of random sizes.
+func (c *modelConnection) Hold(ctx context.Context, _ string, w action.Writer, use func(context.Context, action.Held) error) error {
+	if c.lost {
+		return errConnectionLost
+	}
+	ctx, c.lose = context.WithCancelCause(ctx)
+	defer c.lose(nil)
+	defer c.endChannels()
+	kind := unacked.Classic
+	if c.quorum {
+		kind = oneOf(c.random, unacked.Quorum, unacked.QuorumFreeNack)
+	}
+	status := source.Status{Consumers: uint64(c.consumers()), ObservedAt: time.Now()} // #nosec G115 -- a count
+	ch := c.open()
+	set := unacked.NewSet(kind, ch)
+	all := c.ready[dlq]
+	c.ready[dlq], c.returned = nil, 0
+	for rest, i := all, 0; len(rest) > 0; i++ {
+		if i > 0 && c.random.IntN(2) == 0 {
+			ch = c.open()
+			set.Extend(ch)
+		}
+		n, tag := min(len(rest), 1+c.random.IntN(len(all))), strconv.Itoa(i)
+		ch.deliver(tag, rest[:n], !c.quorum && n == len(rest))
+		set.Add(tag, n, !c.quorum && n == len(rest))
+		rest = rest[n:]
+	}
+	for _, s := range all {
+		status.Stored++
+		w.Begin(&wire.Delivery{
+			DeliveryTag: status.Stored, Redelivered: s.redelivered, RoutingKey: []byte(dlq), Header: s.header(), BodySize: bodyBytes,
+		}, time.Now())
+		w.Body(s.body())
+		w.Commit()
+	}
+	held := modelHeld{c.newHeld(set, c.own), status}
+	err := use(ctx, held)
+	return cmp.Or(err, held.Requeue())
+}
+
+func (c *modelConnection) open() *modelChannel {
+	ch := &modelChannel{conn: c, active: map[string]bool{}}
+	c.own, c.channels = append(c.own, ch), append(c.channels, ch)
+	return ch
+}
+
+func (c *modelConnection) Send(_ context.Context, route action.Route, messages iter.Seq[action.Message], tell func(action.Outcome)) (err error) {
+	if c.lost {
+		return errConnectionLost
+	}
+	o := action.Outcome{Index: -1}
+	for m := range messages {
+		o = action.Outcome{Index: o.Index + 1, Fate: action.Confirmed}
+		switch {
+		case err != nil:
+			o.Fate = action.Unsent
+		case c.cut:
+			if o.Fate, err = action.Unknown, errConnectionLost; !c.lost && c.random.IntN(2) == 0 {
+				c.enqueue(route.Queue, parseMessage(m.Body))
+			}
+		case !c.enqueue(route.Queue, parseMessage(m.Body)):
+			o.Fate, o.Reason, o.ByTarget = action.Refused, "basic.nack", true
+		}
+		tell(o)
+	}
+	return err
+}
