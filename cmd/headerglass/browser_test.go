@@ -71,7 +71,7 @@ func demoOfFive(t *testing.T, args ...string) string {
 			t.Fatalf("demo printed %q", line)
 		}
 		return "http://" + strings.TrimSuffix(address, "/")
-	case <-time.After(20 * time.Second):
+	case <-time.After(hangTimeout):
 		t.Fatal("demo printed no address")
 		return ""
 	}

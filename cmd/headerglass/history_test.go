@@ -49,7 +49,7 @@ func TestHistory(t *testing.T) {
 		"127.0.0.1:0",
 	}
 	first := startChild(t, nil, args...)
-	drained := time.After(20 * time.Second)
+	drained := time.After(hangTimeout)
 	for tick := time.NewTicker(5 * time.Millisecond); ; <-tick.C {
 		if q, _ := broker.Queue("q"); q == (demoserver.QueueInfo{Consumers: 1}) {
 			break

@@ -39,7 +39,7 @@ func replayFiles(t *testing.T, args ...string) *replaying {
 	case line := <-out.lines:
 		_, address, _ := strings.Cut(line, "http://")
 		r.site = "http://" + strings.TrimSuffix(address, "/")
-	case <-time.After(20 * time.Second):
+	case <-time.After(hangTimeout):
 		t.Fatal("replay printed no address")
 	}
 	return r
@@ -76,7 +76,7 @@ func (r *replaying) end(t *testing.T) (code int, log string) {
 	r.stop()
 	select {
 	case code = <-r.done:
-	case <-time.After(20 * time.Second):
+	case <-time.After(hangTimeout):
 		t.Fatal("replay does not stop")
 	}
 	return code, r.log.String()

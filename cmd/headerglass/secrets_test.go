@@ -77,7 +77,7 @@ func startChildWith(t *testing.T, change func(*exec.Cmd), args ...string) *child
 			t.Fatalf("printed %q", line)
 		}
 		c.site = strings.TrimSuffix(site, "/")
-	case <-time.After(20 * time.Second):
+	case <-time.After(hangTimeout):
 		c.end(t)
 		t.Fatalf("no address: %s", c.log.String())
 	}
@@ -256,7 +256,7 @@ func (c *child) awaitFailure(t *testing.T, token string) {
 	t.Helper()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
-	deadline := time.After(30 * time.Second)
+	deadline := time.After(hangTimeout)
 	for {
 		var s struct{ Broker struct{ Error *string } }
 		_, body, _ := strings.Cut(c.fetch(t, "/api/status", "application/json", "Bearer "+token), "\r\n\r\n")

@@ -3,9 +3,13 @@ package main
 import (
 	"os"
 	"testing"
+	"time"
 
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 )
+
+// hangTimeout only detects a hang. It is long because parallel tests share the CPU, also under the race detector.
+const hangTimeout = 2 * time.Minute
 
 // sharedNode is the RabbitMQ node of all tests that need no special settings. Each test works in a
 // virtual host of its own.

@@ -36,7 +36,7 @@ func peeking(t *testing.T, n int, start func(args ...string) *child) (*demoserve
 
 func queueBecomes(t *testing.T, broker *demoserver.Server, want demoserver.QueueInfo) {
 	t.Helper()
-	late := time.After(20 * time.Second)
+	late := time.After(hangTimeout)
 	tick := time.NewTicker(2 * time.Millisecond)
 	defer tick.Stop()
 	for {
