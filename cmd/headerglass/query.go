@@ -185,7 +185,7 @@ func (c *queryCmd) ask(
 // report says on standard error what the answer lacks.
 func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answer, covered sources.Coverage) error {
 	if a.Undecided > 0 {
-		_, _ = fmt.Fprintf(stderr, "headerglass: %s may match too: the headers are damaged, or the body is truncated or not JSON\n",
+		_, _ = fmt.Fprintf(stderr, "headerglass: %s may match too: the headers are damaged, or the body is truncated, in an unknown encoding or not JSON\n",
 			plural.Of(a.Undecided, "other message"))
 	}
 	advice := brokerAdvice()

@@ -19,10 +19,20 @@ type bodyCache struct {
 	decoder     body.Decoder
 	text        []byte
 	read, whole bool
+	opaque      bool // text is in an unknown encoding
 }
 
-// bodyText returns the decoded body. whole is false if that is only its beginning.
+// bodyText returns the decoded body. whole is false if that is only its beginning. Of a body in an unknown
+// encoding not even the beginning is known, which leaves every test of its content undecided.
 func (s *Scratch) bodyText() (text []byte, whole bool) {
+	c := s.decodeBody()
+	if c.opaque {
+		return nil, false
+	}
+	return c.text, c.whole
+}
+
+func (s *Scratch) decodeBody() *bodyCache {
 	if s.body == nil {
 		s.body = new(bodyCache)
 	}
@@ -32,18 +42,19 @@ func (s *Scratch) bodyText() (text []byte, whole bool) {
 			encoded, _, _ := m.Property(wire.FlagOf(name))
 			return encoded[min(len(encoded), 1):]
 		}
-		c.text, c.whole = c.decoder.Text(m.Body(), declared("content_encoding"), declared("content_type"))
+		c.text, c.whole, c.opaque = c.decoder.Text(m.Body(), declared("content_encoding"), declared("content_type"))
 		c.read, c.whole = true, c.whole && uint64(len(m.Body())) == m.BodySize()
 	}
-	return c.text, c.whole
+	return c
 }
 
 // Body returns the body of m decompressed and as UTF-8, valid until s is used again. whole is false if
-// that is only its beginning.
+// that is only its beginning. An unknown content_encoding is not undone.
 func (s *Scratch) Body(m archive.Message) (text []byte, whole bool) {
 	s.message = m
 	s.start(fieldtable.Lenient(), nil, nil)
-	return s.bodyText()
+	c := s.decodeBody()
+	return c.text, c.whole
 }
 
 // wholeBody is the property $body.
@@ -256,6 +267,9 @@ type BodyField struct {
 func BodyFields(m archive.Message, limit int) (fields []BodyField, more bool) {
 	var s Scratch
 	text, whole := s.Body(m)
+	if s.body.opaque { // no filter could select these fields
+		return nil, false
+	}
 	s.body.decoder.Leaves(text, whole, maxSteps, func(path []body.Step, v body.Value) bool {
 		if more = len(fields) == limit; !more {
 			s.datum.setJSON(v)

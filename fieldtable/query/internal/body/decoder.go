@@ -6,6 +6,7 @@ import (
 	"io"
 	"mime"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/klauspost/compress/flate"
@@ -26,12 +27,12 @@ const (
 
 // Decoder reads one body after another, and reuses its buffers. The zero value is ready.
 type Decoder struct {
-	in      bytes.Reader
-	layers  [2]bytes.Buffer // in turn, the input and the output of a decompressor
-	gzip    gzip.Reader
-	zlib    io.ReadCloser
-	zstd    *zstd.Decoder
-	charset charset
+	in       bytes.Reader
+	layers   [2]bytes.Buffer // in turn, the input and the output of a decompressor
+	gzip     gzip.Reader
+	zlib     io.ReadCloser
+	zstd     *zstd.Decoder
+	declared declaration
 
 	source bytes.Buffer
 	tokens jsontext.Decoder
@@ -39,28 +40,40 @@ type Decoder struct {
 }
 
 // Text returns a body decompressed and as UTF-8, valid until the next call. whole is false if it is only
-// the beginning, because the compressed data is truncated, damaged or beyond the limit.
-func (d *Decoder) Text(raw, contentEncoding, contentType []byte) (text []byte, whole bool) {
+// the beginning, because the compressed data is truncated, damaged or beyond the limit. opaque is set if
+// the message declares an encoding that was not undone, so that text says nothing about its content.
+func (d *Decoder) Text(raw, contentEncoding, contentType []byte) (text []byte, whole, opaque bool) {
+	if c := &d.declared; c.contentEncoding != string(contentEncoding) || c.contentType != string(contentType) {
+		name, mediaType := string(contentEncoding), string(contentType)
+		*c = declaration{name, mediaType, declaredCharset(name, mediaType), declaredCodings(name, mediaType)}
+	}
 	text, whole = raw, true
+	layer := 0
 	deflated := len(contentEncoding) >= len("deflate") && bytes.EqualFold(contentEncoding[:len("deflate")], []byte("deflate"))
-	for layer := 0; layer < maxLayers && whole; layer++ {
+	for ; layer < maxLayers && whole; layer++ {
 		r, compressed := d.decompressor(text, deflated && layer == 0)
 		if !compressed {
 			break
 		}
 		if r == nil {
-			return nil, false
+			return nil, false, false
 		}
 		out := &d.layers[layer%2]
 		out.Reset()
 		_, err := out.ReadFrom(io.LimitReader(r, maxUnpacked+1))
 		text, whole = out.Bytes()[:min(out.Len(), maxUnpacked)], err == nil && out.Len() <= maxUnpacked
 	}
-	if from := d.encodingOf(text, contentEncoding, contentType); from != nil {
+	// A layer that was recognized by its first bytes accounts for one name, even an unknown one. A known
+	// compression without a layer is harmless on text: a consumer has decompressed it and kept the property.
+	c := d.declared.codings
+	if layer < c.compressions+c.unknown && len(text) > 0 {
+		opaque = c.unknown > 0 || whole && !utf8.Valid(text)
+	}
+	if from := d.encodingOf(text); from != nil {
 		converted, err := from.NewDecoder().Bytes(text)
 		text, whole = converted, whole && err == nil
 	}
-	return bytes.TrimPrefix(text, []byte("\ufeff")), whole
+	return bytes.TrimPrefix(text, []byte("\ufeff")), whole, opaque
 }
 
 // decompressor recognizes a format by its first bytes, since publishers name it in many ways or not at
@@ -97,28 +110,27 @@ func (d *Decoder) decompressor(b []byte, deflated bool) (r io.Reader, compressed
 	return r, true
 }
 
-// charset caches the encoding that a pair of properties declares.
-type charset struct {
+// declaration caches what a pair of properties declares.
+type declaration struct {
 	contentEncoding, contentType string
-	encoding                     encoding.Encoding
+	charset                      encoding.Encoding
+	codings                      codings
 }
 
 // encodingOf returns the character encoding of text, or nil for UTF-8 and for none that is known.
-func (d *Decoder) encodingOf(text, contentEncoding, contentType []byte) encoding.Encoding {
-	switch c := &d.charset; {
+func (d *Decoder) encodingOf(text []byte) encoding.Encoding {
+	switch {
 	case bytes.HasPrefix(text, []byte("\xff\xfe")), bytes.HasPrefix(text, []byte("\xfe\xff")):
 		return unicode.UTF16(unicode.BigEndian, unicode.ExpectBOM)
 	case bytes.HasPrefix(text, []byte("\ufeff")):
 		return nil
-	case c.contentEncoding != string(contentEncoding) || c.contentType != string(contentType):
-		*c = charset{string(contentEncoding), string(contentType), declared(string(contentEncoding), string(contentType))}
 	}
-	return d.charset.encoding
+	return d.declared.charset
 }
 
-// declared reads the charset parameter of the content type, or else the content encoding, where Spring and
+// declaredCharset reads the charset parameter of the content type, or else the content encoding, where Spring and
 // Celery put it: "ISO-8859-1", "gzip:UTF-8" or "gzip, UTF-8".
-func declared(contentEncoding, contentType string) encoding.Encoding {
+func declaredCharset(contentEncoding, contentType string) encoding.Encoding {
 	name := contentEncoding[strings.LastIndexAny(contentEncoding, ":,")+1:]
 	if _, parameters, err := mime.ParseMediaType(contentType); err == nil && parameters["charset"] != "" {
 		name = parameters["charset"]
