@@ -54,6 +54,8 @@ func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage,
 		return nil
 	case ctx.Err() != nil:
 		why = "it was interrupted"
+	case covered.Why == sources.ShortDelayed:
+		why = "the queue hides messages until their delayed retry is due"
 	case why == "":
 		why = "messages were lost before they could be read"
 	}

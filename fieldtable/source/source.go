@@ -60,7 +60,10 @@ type Status struct {
 	Depth uint64
 	// Unread is how many messages of Depth have not been delivered here.
 	Unread uint64
-	Scan   Scan
+	// DelayedRetry is set if the peeked queue is known to hide messages until their retry is due. Depth
+	// does not include those.
+	DelayedRetry bool
+	Scan         Scan
 	// Left is how many stored messages the last complete peek no longer found in the queue.
 	Left uint64
 	// Behind is set until a stream has been read to its end for the first time.

@@ -35,6 +35,7 @@ type Consumer struct {
 	patience atomic.Int64
 	flow     *flow
 	scan     *scanner
+	recount  *recount
 	stuck    stuck      // belongs to Run
 	seek     streamSeek // belongs to Run, and to the recorder of its connection
 	status   *tracker
@@ -53,7 +54,7 @@ func New(cfg Config) (*Consumer, error) {
 		err = cfg.complete()
 	}
 	c := &Consumer{cfg: cfg, endpoint: e, now: time.Now, reach: new(net.Dialer).DialContext}
-	c.reread = make(chan struct{}, 1)
+	c.reread, c.recount = make(chan struct{}, 1), newRecount()
 	if err == nil && cfg.Mode == source.Stream {
 		c.offset, err = parseOffset(cfg.Offset)
 	}
@@ -179,9 +180,9 @@ func (c *Consumer) Run(ctx context.Context) error {
 		c.status.connecting()
 		began := c.now()
 		a, e := c.session(ctx)
-		if ctx.Err() != nil || a.released {
+		if ctx.Err() != nil || a.released != "" {
 			c.rememberStop(a, verdict{})
-			if !a.released || !c.awaitReread(ctx, a.byRequest) {
+			if a.released == "" || !c.awaitReread(ctx, a.released) {
 				return nil
 			}
 			continue
@@ -214,6 +215,13 @@ func (c *Consumer) Run(ctx context.Context) error {
 			c.status.stopped(e)
 			<-ctx.Done()
 			return nil
+		case a.asked && c.recount.raised.Load():
+			c.cfg.Logger.Warn(e.Msg, "kind", string(e.Kind))
+			if !c.awaitReread(ctx, raisedNote) {
+				return nil
+			}
+			tried = 0
+			continue
 		}
 		tried = 0
 		next := wait.next(began, c.now(), e.refused())

@@ -88,8 +88,8 @@ func (s *session) askQueueByDeclare(q *queueFacts) error {
 			return nil
 		}
 		err := w.learn("x-delayed-retry-type")
-		if kind, _ := w.values["x-delayed-retry-type"].(string); delaysRequeue(kind) {
-			q.DelaysRequeue = yes
+		if kind, _ := w.values["x-delayed-retry-type"].(string); delaysRetries(kind) {
+			q.DelayedRetry, q.DelaysRequeue = yes, delaysRequeue(kind)
 		}
 		return err
 	}

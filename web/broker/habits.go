@@ -3,7 +3,6 @@ package broker
 import (
 	"context"
 	"fmt"
-	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
@@ -51,9 +50,6 @@ func (s *session) missing(err error) {
 func (s *session) cancelledByBroker(ctx context.Context) *Error {
 	c := s.c
 	if s.facts.queue.FreeRequeue && s.sink.held() > 0 && s.queueMayExist(ctx) {
-		if first := s.sink.firstAt.Load(); first != 0 && c.cfg.Mode == source.Peek {
-			c.patience.Store(int64(max(c.now().Sub(time.Unix(0, first)), time.Second)))
-		}
 		return &Error{Kind: KindTimeout, Msg: fmt.Sprintf(
 			"the broker's consumer timeout expired: it cancelled the consumer of %s and requeued its messages", c.target())}
 	}

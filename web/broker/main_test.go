@@ -19,7 +19,7 @@ import (
 // node is one RabbitMQ node for all tests of the package, started by the first that asks. A test
 // that stays in its own virtual host calls t.Parallel. One that kills the node, changes its
 // settings or reads its log must not.
-var node = rabbittest.NewLazy(rabbittest.Options{})
+var node = rabbittest.NewLazy(rabbittest.Options{Plugins: "rabbitmq_federation_management"})
 
 // node4 is a node of RabbitMQ 4, for the tests named TestVersion4…, which cannot run on RabbitMQ 3.
 // Tests that run on any version are named TestNode…, or TestNodeCompat… if the version matters.

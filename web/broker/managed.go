@@ -190,9 +190,10 @@ func (m managed) queueFacts(b source.Broker) queueFacts {
 		f.AutoDelete = answerOf(*q.AutoDelete)
 	}
 	_ = json.Unmarshal(q.Arguments["x-single-active-consumer"], &f.SingleActive) // absent: false
-	f.DelaysRequeue = anyPolicy(possible, func(p policy.Effective) bool {
-		return delaysRequeue(q.word("delayed-retry-type", p))
-	})
+	retries := func(applies func(retryType string) bool) answer {
+		return anyPolicy(possible, func(p policy.Effective) bool { return applies(q.word("delayed-retry-type", p)) })
+	}
+	f.DelayedRetry, f.DelaysRequeue = retries(delaysRetries), retries(delaysRequeue) == yes
 	f.Federated = anyPolicy(possible, func(p policy.Effective) bool {
 		return q.Type != "stream" && slices.ContainsFunc(
 			[]string{"federation-upstream", "federation-upstream-set", "federation-upstream-pattern"},

@@ -40,18 +40,18 @@ func TestManagementFacts(t *testing.T) {
 		words  string
 	}{
 		{200, rabbit4, `{"type":"classic","auto_delete":true,"arguments":{},"effective_policy_definition":{}}`,
-			queueFacts{Type: "classic", DeliveryLimit: noLimit, AutoDelete: yes, Delays: no, DelaysRequeue: no, Federated: no}, ""},
+			queueFacts{Type: "classic", DeliveryLimit: noLimit, AutoDelete: yes, Delays: no, DelayedRetry: no, Federated: no}, ""},
 		{200, rabbit3, `{"type":"quorum","arguments":[],` + noPolicy + `}`,
-			queueFacts{Type: "quorum", DeliveryLimit: noLimit, Delays: no, DelaysRequeue: no, Federated: no}, ""},
+			queueFacts{Type: "quorum", DeliveryLimit: noLimit, Delays: no, DelayedRetry: no, Federated: no}, ""},
 		{200, rabbit4, `{"type":"quorum","arguments":[],` + noPolicy + `}`,
-			queueFacts{Type: "quorum", DeliveryLimit: 20, Delays: no, DelaysRequeue: no, Federated: no}, ""},
+			queueFacts{Type: "quorum", DeliveryLimit: 20, Delays: no, DelayedRetry: no, Federated: no}, ""},
 		{200, rabbit4, `{"type":"quorum","policy":"p","arguments":{"x-delivery-limit":9},` +
 			`"effective_policy_definition":{"delivery-limit":20}}`,
-			queueFacts{Type: "quorum", Policy: "p", DeliveryLimit: 9, Delays: no, DelaysRequeue: no, Federated: no}, ""},
+			queueFacts{Type: "quorum", Policy: "p", DeliveryLimit: 9, Delays: no, DelayedRetry: no, Federated: no}, ""},
 		{200, rabbit3, `{"type":"quorum","arguments":{"x-delivery-limit":"many"},` + noPolicy + `}`,
-			queueFacts{Type: "quorum", DeliveryLimit: noLimit, Delays: no, DelaysRequeue: no, Federated: no}, ""},
+			queueFacts{Type: "quorum", DeliveryLimit: noLimit, Delays: no, DelayedRetry: no, Federated: no}, ""},
 		{200, rabbit4, `{"type":"quorum","arguments":{"x-delivery-limit":-1,"x-single-active-consumer":true},` + noPolicy + `}`,
-			queueFacts{Type: "quorum", DeliveryLimit: noLimit, SingleActive: true, Delays: no, DelaysRequeue: no, Federated: no}, ""},
+			queueFacts{Type: "quorum", DeliveryLimit: noLimit, SingleActive: true, Delays: no, DelayedRetry: no, Federated: no}, ""},
 		// Without the policy field a lower limit may apply, whatever the argument says.
 		{200, rabbit4, `{"type":"quorum","arguments":{"x-delivery-limit":50}}`,
 			queueFacts{Type: "quorum", DeliveryLimit: unknownLimit}, ""},

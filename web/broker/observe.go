@@ -2,14 +2,20 @@ package broker
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 // whileReading is how often the broker is asked while a backlog arrives.
 const whileReading = 200 * time.Millisecond
+
+// stalled is how long an answer takes that shows a stalled queue or connection.
+const stalled = time.Second
 
 // observe asks on a channel of its own how many messages wait and who else reads, until it may not
 // or the connection ends.
@@ -25,15 +31,31 @@ func (s *session) observe(ctx context.Context) {
 	var tail unreadTail
 	var quiet quiet
 	var stream catchUp
+	answeredAt := start
 	for {
-		began := s.changes.Load()
+		began, asked := s.changes.Load(), time.Now()
 		q, err := ch.QueueDeclarePassive(s.queue, false, false, false, false, nil)
 		if err != nil {
 			s.missing(err)
 			return
 		}
 		next := ticker.C
-		if own := s.ownConsumers(); began%2 == 0 && s.changes.Load() == began {
+		own := s.ownConsumers()
+		switch {
+		case s.unanswered(q):
+			quiet.since, next = time.Time{}, time.After(whileReading)
+			if own == 0 { // between peek cycles the queue may well be empty
+				answeredAt, next = time.Now(), ticker.C
+			} else if limit := 3 * s.c.endpoint.dialTimeout; s.c.cfg.Snapshot && time.Since(answeredAt) >= limit {
+				s.c.cfg.Logger.Warn(fmt.Sprintf("The scan stopped because the queue has not answered for %s.", limit), "queue", s.queue)
+				notify(s.c.scan.release)
+				return
+			}
+		case began%2 == 0 && s.changes.Load() == began:
+			answeredAt = time.Now()
+			if answeredAt.Sub(asked) >= stalled { // deliveries were held up too, and may come after this answer
+				quiet.since = time.Time{}
+			}
 			others := max(q.Consumers-own, s.waitingConsumers(ctx))
 			settled := quiet.settled(s, q.Messages, others)
 			s.c.status.observed(q.Messages, others, settled)
@@ -53,7 +75,7 @@ func (s *session) observe(ctx context.Context) {
 			if s.facts.queue.SingleActive && s.c.cfg.Mode == source.Peek && others > 0 && s.sink.held() > 0 {
 				notify(s.yield)
 			}
-		} else {
+		default:
 			next = time.After(observeAgain) // what the broker counts of this explorer is not known
 		}
 		select {
@@ -65,6 +87,12 @@ func (s *session) observe(ctx context.Context) {
 	}
 }
 
+// unanswered reports whether the counts may be those that RabbitMQ makes up when a quorum queue has no
+// leader, or one that does not answer within leaderTimeout. A real answer counts this session's consumer.
+func (s *session) unanswered(q amqp.Queue) bool {
+	return s.facts.queue.Type == "quorum" && q.Messages == 0 && q.Consumers == 0
+}
+
 // quiet tells from consecutive observations whether messages are in flight.
 type quiet struct {
 	arrived uint64
@@ -73,7 +101,7 @@ type quiet struct {
 
 // settled reports whether the ready and the held messages add up to the queue's depth. A quorum queue
 // counts messages as unacked before it has read them from disk, so a depth that shrinks although nobody
-// else consumes is believed only after a while.
+// else consumes is believed only after the queue has answered for a while without delivering.
 func (q *quiet) settled(s *session, ready, others int) bool {
 	const patience = 2 * time.Second
 	if arrived := s.sink.arrived.Load(); q.since.IsZero() || arrived != q.arrived {
@@ -97,7 +125,7 @@ func (s *session) steerPeek(ctx context.Context, ready, others int, settled bool
 	// A queue that keeps receiving never settles, so having caught up with it is enough.
 	done := ready == 0 && status.Unread == 0 || settled && (ready == 0 || s.windowFull())
 	if status.State != source.Paused {
-		if done && ready == 0 && others == 0 && s.sink.unsettled() >= status.Held {
+		if done && ready == 0 && others == 0 && s.sink.unsettled() >= status.Held && !status.DelayedRetry {
 			s.left.observe(s)
 		}
 		if settled || c.cfg.Snapshot && done {

@@ -53,12 +53,17 @@ func (s *session) peek(ctx context.Context) *Error {
 			})
 		})
 		hold.Stop()
-		// Where each peek counts, reading again unasked would use up the messages' deliveries.
-		once := s.facts.peekCounts() || c.status.deliveriesCounted() && !s.facts.queue.FreeRequeue
-		s.attempt.byRequest = !once && (s.releasing || c.cfg.Snapshot)
-		once = once || s.attempt.byRequest
-		s.attempt.released = once && ctx.Err() == nil && (e == nil || e.Kind == KindTimeout)
-		if e != nil || ctx.Err() != nil || once {
+		if e != nil && e.Kind == KindTimeout && s.facts.queue.FreeRequeue {
+			s.measureTimeout()
+		}
+		note := s.releaseNote(e)
+		// RabbitMQ 4.3 can deliver a timed-out message again before it reports the timeout. A reader that
+		// gives one answer would count it twice, so that reader gets the error.
+		unreliable := s.facts.queue.FreeRequeue && c.cfg.readsOnce()
+		if ctx.Err() == nil && (e == nil || e.Kind == KindTimeout && !unreliable) {
+			s.attempt.released = note
+		}
+		if e != nil || ctx.Err() != nil || note != "" {
 			s.leave(true)
 			return e
 		}
@@ -81,8 +86,10 @@ func (s *session) peek(ctx context.Context) *Error {
 		pause := time.NewTimer(c.cfg.Pause)
 		e = s.wait(ctx, pause.C, nil)
 		pause.Stop()
-		if s.releasing {
-			s.attempt.released, s.attempt.byRequest = e == nil && ctx.Err() == nil, true
+		if note := s.releaseNote(nil); note != "" {
+			if e == nil && ctx.Err() == nil {
+				s.attempt.released = note
+			}
 			s.leave(false)
 			return e
 		}
@@ -97,11 +104,41 @@ func (s *session) peek(ctx context.Context) *Error {
 	}
 }
 
+// Why peek reads a queue again only on request.
+const (
+	snapshotNote = "All messages were requeued. This is a snapshot: the queue is read again only on request."
+	countedNote  = "All messages were requeued. Each peek at this queue counts as a delivery, " +
+		"so it is read again only on request."
+	raisedNote = "All messages were requeued. Peeking has raised the delivery count of messages in this queue, " +
+		"so it is read again only on request."
+	timeoutNote = "The broker's consumer timeout has closed the channel, which counts as a delivery of the messages " +
+		"that were held, so the queue is read again only on request. Keep the hold time below that timeout."
+)
+
+// releaseNote says why no peek cycle follows by itself on the one that has ended with e. It returns "" if
+// one may.
+func (s *session) releaseNote(e *Error) string {
+	c, free := s.c, s.facts.queue.FreeRequeue
+	switch {
+	case s.facts.peekCounts(), !free && c.status.deliveriesCounted():
+		return countedNote
+	case free && e != nil && e.Kind == KindTimeout && s.ch.IsClosed():
+		// Waiting for the next cycle to show the higher counts could already drop messages.
+		c.recount.raised.Store(true)
+		return timeoutNote
+	case c.recount.raised.Load():
+		return raisedNote
+	case s.releasing, c.cfg.Snapshot:
+		return snapshotNote
+	}
+	return ""
+}
+
 // awaitReread blocks until LookOn asks for the queue to be read again, and returns false if ctx is
 // done first.
-func (c *Consumer) awaitReread(ctx context.Context, byRequest bool) bool {
+func (c *Consumer) awaitReread(ctx context.Context, note string) bool {
 	c.delivered.seen.end()
-	c.status.released(byRequest)
+	c.status.released(note)
 	for {
 		select {
 		case <-ctx.Done():
@@ -161,6 +198,14 @@ func (c *Consumer) hold() time.Duration {
 		return min(c.cfg.Hold, limit/2)
 	}
 	return c.cfg.Hold
+}
+
+// measureTimeout takes the time for which messages were held as the broker's consumer timeout. RabbitMQ 4.3
+// does not name it: it sends basic.cancel, or for a consumer that is cancelled already, 406 with "-1 ms".
+func (s *session) measureTimeout() {
+	if first := s.sink.firstAt.Load(); first != 0 {
+		s.c.patience.Store(int64(max(s.c.now().Sub(time.Unix(0, first)), time.Second)))
+	}
 }
 
 // impatient learns from the broker's words after how long it takes back what is held.

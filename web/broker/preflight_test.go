@@ -38,7 +38,7 @@ func TestDecide(t *testing.T) {
 	counted := []source.Risk{source.RiskRedeliveryCount}
 	autoDelete := queueFacts{Type: "classic", DeliveryLimit: noLimit, AutoDelete: yes, Delays: no, Federated: no}
 	free := quorum(unknownLimit)
-	free.FreeRequeue, free.DelaysRequeue = true, yes
+	free.FreeRequeue, free.DelayedRetry = true, yes
 	for _, tc := range []struct {
 		name     string
 		facts    preflightFacts

@@ -13,10 +13,16 @@ type queueFacts struct {
 	AutoDelete    answer
 	Delays        answer // it has a message TTL and a dead-letter exchange
 	// FreeRequeue is set if basic.nack does not count toward DeliveryLimit (RabbitMQ 4.3).
-	FreeRequeue   bool
-	DelaysRequeue answer // basic.nack hides the message for a while; it applies only with FreeRequeue
+	FreeRequeue bool
+	// DelayedRetry says that some returned messages are hidden for a while, and DelaysRequeue that those of
+	// basic.nack are. Both apply only with FreeRequeue.
+	DelayedRetry  answer
+	DelaysRequeue bool
 	Federated     answer // it fetches messages from an upstream queue while it has a consumer
 }
+
+// delaysRetries reports whether this delayed-retry-type hides any messages.
+func delaysRetries(retryType string) bool { return retryType == "failed" || delaysRequeue(retryType) }
 
 // delaysRequeue reports whether this delayed-retry-type applies to basic.nack.
 func delaysRequeue(retryType string) bool { return retryType == "all" || retryType == "returned" }

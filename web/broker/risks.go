@@ -141,11 +141,14 @@ func delayQueueRisk(f *preflightFacts) source.Finding {
 func delayedRetryRisk(f *preflightFacts) source.Finding {
 	switch q := f.queue; {
 	case !q.FreeRequeue:
-	case q.DelaysRequeue == yes:
+	case q.DelaysRequeue:
 		return known(source.Warn, "Queue %q uses delayed retry: messages that peek requeues are hidden from consumers "+
 			"for the retry delay, and messages that wait for a retry can be neither read nor counted.", f.name)
-	case q.DelaysRequeue == unknown:
-		return unchecked(source.Proceed, "whether a policy gives queue %q delayed retry.", f.name)
+	case q.DelayedRetry == yes:
+		return known(source.Warn, "Queue %q uses delayed retry: "+
+			"messages that wait for a retry can be neither read nor counted.", f.name)
+	case q.DelayedRetry == unknown:
+		return unchecked(source.Proceed, "whether queue %q uses delayed retry.", f.name)
 	}
 	return source.Finding{}
 }
@@ -153,8 +156,11 @@ func delayedRetryRisk(f *preflightFacts) source.Finding {
 func federatedRisk(f *preflightFacts) source.Finding {
 	switch f.queue.Federated {
 	case yes:
-		return known(source.Warn, "Queue %q is federated: reading it can move the messages of its upstream queues "+
-			"to this broker, and they do not go back.", f.name)
+		if f.mode == source.Peek {
+			return known(source.Warn, "Queue %q is federated: a consumer moves the messages of its upstream queues here "+
+				"for good. Peek leaves them upstream and unread, except on a quorum queue before RabbitMQ 3.12.", f.name)
+		}
+		return known(source.Warn, "Queue %q is federated: draining it also removes the messages of its upstream queues.", f.name)
 	case unknown:
 		return unchecked(source.Proceed, "whether queue %q is federated.", f.name)
 	}

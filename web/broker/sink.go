@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -68,6 +69,8 @@ type sink struct {
 	halt chan *Error
 	// guard judges the x-delivery-count of a message; nil: any will do.
 	guard atomic.Pointer[func(count int64) *Error]
+	// recount sees the deliveries that guard judges; nil: peek does not read again by itself.
+	recount *recount
 	// holds reports what is wrong with the disk that acknowledged messages are on; nil: they are in
 	// memory.
 	holds func() *Error
@@ -95,6 +98,9 @@ func newSink(c *Consumer) *sink {
 		},
 	}
 	s.batch.Store(uint64(max(c.cfg.Prefetch/4, 1)))
+	if c.cfg.Mode == source.Peek && !c.cfg.readsOnce() {
+		s.recount = c.recount
+	}
 	if c.cfg.History != nil {
 		s.store = newRecorder(c, s)
 	} else {
@@ -159,9 +165,13 @@ func (s *sink) Begin(d *wire.Delivery) {
 	}
 	now := s.now()
 	s.open, s.tag, s.redelivered = true, d.DeliveryTag, d.Redelivered
-	if s.firstAt.Load() == 0 {
+	first := s.firstAt.Load() == 0
+	if first {
 		s.firstAt.Store(now.UnixNano())
 		s.begun.Store(true)
+	}
+	if s.recount != nil && s.guard.Load() != nil {
+		s.recount.observe(d, now, first)
 	}
 	s.judge(d)
 	s.store.begin(d, now)

@@ -227,21 +227,18 @@ func (t *tracker) paused(until time.Time) {
 }
 
 // released notes that peek has requeued everything and waits to be asked again.
-func (t *tracker) released(byRequest bool) {
+func (t *tracker) released(note string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.enter(source.Paused)
 	t.s.Released, t.succeeds = true, 0 // reading again is no reconnect
-	if t.releaseNote = releasedNote; byRequest {
-		t.releaseNote = snapshotNote
+	t.releaseNote = note
+	level := slog.LevelInfo
+	if note == raisedNote || note == timeoutNote { // the preflight check has not announced these
+		level = slog.LevelWarn
 	}
-	t.log.Info(t.releaseNote, "queue", t.s.Queue)
+	t.log.Log(context.Background(), level, note, "queue", t.s.Queue)
 }
-
-const snapshotNote = "All messages were requeued. This is a snapshot: the queue is read again only on request."
-
-const releasedNote = "All messages were requeued. Each peek at this queue counts as a delivery, " +
-	"so it is read again only on request."
 
 // asking notes that peek waits for the user to accept what the preflight check has refused.
 func (t *tracker) asking() {
@@ -372,6 +369,7 @@ func (t *tracker) facts(f queueFacts) {
 	defer t.mu.Unlock()
 	t.s.QueueType, t.s.Policy = f.Type, f.Policy
 	t.s.DeliveryLimit = uint64(max(f.DeliveryLimit, 0))
+	t.s.DelayedRetry = t.s.Mode == source.Peek && f.FreeRequeue && f.DelayedRetry == yes
 }
 
 func (t *tracker) managementFailed(sentence string) {

@@ -26,18 +26,17 @@ const unknownDepth = -1
 
 // attempt is what there is to know about a session when it has ended.
 type attempt struct {
-	asked     bool      // it got as far as to subscribe
-	consumed  time.Time // when the broker answered basic.consume; zero: it never did
-	stored    uint64    // messages stored before it
-	acked     uint64    // messages acknowledged before it
-	waiting   int       // messages in the queue when it began, or unknownDepth
-	released  bool      // peek has requeued everything, and reads again only on request
-	byRequest bool      // it was released by the user or as a snapshot, and not because peeks count
-	arrived   bool      // a delivery
-	begun     bool      // a delivery, and be it in part
-	single    bool      // no more than one message could be under way at the end
-	counts    bool      // the queue counts deliveries
-	limit     int64     // how many it allows, see queueFacts
+	asked    bool      // it got as far as to subscribe
+	consumed time.Time // when the broker answered basic.consume; zero: it never did
+	stored   uint64    // messages stored before it
+	acked    uint64    // messages acknowledged before it
+	waiting  int       // messages in the queue when it began, or unknownDepth
+	released string    // why peek reads again only on request, as a note; empty if it goes on by itself
+	arrived  bool      // a delivery
+	begun    bool      // a delivery, and be it in part
+	single   bool      // no more than one message could be under way at the end
+	counts   bool      // the queue counts deliveries
+	limit    int64     // how many it allows, see queueFacts
 }
 
 // stuck notices that the broker fails while it delivers: it answers basic.consume, and then the

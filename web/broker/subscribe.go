@@ -24,7 +24,36 @@ func (s *session) subscribe() *Error {
 			return c.refuseNoStream()
 		}
 	}
+	if e == nil && c.cfg.Mode == source.Peek && q.Type == "quorum" && s.attempt.waiting == 0 && s.tags == 1 {
+		return s.confirmEmpty()
+	}
 	return e
+}
+
+// confirmEmpty counts a quorum queue again that seemed empty. During an election the broker answers 0 at
+// once, while basic.consume waits for the new leader. A snapshot that started from that 0 would end before
+// the messages in flight have arrived.
+func (s *session) confirmEmpty() *Error {
+	q, err := awaitCount(s.ch, s.queue)
+	if err != nil {
+		return s.explain(phaseDeclare, err)
+	}
+	if q.Messages > 0 {
+		s.c.status.depthBeforePeek(q.Messages + s.width)
+	}
+	return nil
+}
+
+// yieldsPriority reports whether to consume with a negative priority. Other consumers then go first on a
+// queue with a single active consumer, and federation fetches no upstream messages for this one
+// (rabbit_federation_queue.erl; a quorum queue of 3.10 gets the sign wrong and fetches anyway). The price is
+// that other consumers get all arrivals that they have room for, so a queue that may not be federated gets
+// it only while it has none.
+func (s *session) yieldsPriority() bool {
+	q := s.facts.queue
+	mayBeFederated := q.Federated == unknown && s.broker().Product == source.RabbitMQ &&
+		s.facts.consumers <= 0 && s.c.Status().Consumers == 0
+	return s.c.cfg.Mode == source.Peek && (q.SingleActive || q.Federated == yes || mayBeFederated)
 }
 
 // consume begins a subscription with up to width messages under way, and ends the one before it.
@@ -80,8 +109,8 @@ func (s *session) peekArguments() amqp.Table {
 	if s.browses() {
 		args = browsing()
 	}
-	if s.c.cfg.Mode == source.Peek && s.facts.queue.SingleActive {
-		args["x-priority"] = int32(-1) // others go first where the queue heeds priorities
+	if s.yieldsPriority() {
+		args["x-priority"] = int32(-1)
 	}
 	return args
 }

@@ -28,22 +28,15 @@ func wantTarget(t *testing.T, r *Router, queue string, want action.Target) {
 	}
 }
 
-// suspend stops the process of a quorum queue for a while, once the Erlang condition holds for Ready, its
-// number of ready messages. It returns at once.
-func (c *client) suspend(t *testing.T, queue, condition string, pause time.Duration) {
+// suspend stops the process of a quorum queue for a while, and returns at once.
+func (c *client) suspend(t *testing.T, queue string, pause time.Duration) {
 	t.Helper()
 	c.node.Eval(t, fmt.Sprintf(`{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<%q>>, queue, <<%q>>)),
 		{Name, _} = amqqueue:get_pid(Q),
-		spawn(fun Wait() ->
-			{ok, Ready, _} = rabbit_quorum_queue:stat(Q),
-			case %s of
-				true -> erlang:suspend_process(whereis(Name)), timer:sleep(%d);
-				false -> Wait()
-			end
-		end).`, c.vhost, queue, condition, pause.Milliseconds()))
+		spawn(fun() -> erlang:suspend_process(whereis(Name)), timer:sleep(%d) end).`, c.vhost, queue, pause.Milliseconds()))
 }
 
-func TestNodeTargetFromArguments(t *testing.T) {
+func TestNodeCompatTargetFromArguments(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
 	routers := []*Router{newRouter(t, Config{URL: c.url()}), newRouter(t, Config{URL: c.url(), ManagementURL: c.node.ManagementURL()})}
@@ -110,7 +103,7 @@ func TestNodeTargetFromArguments(t *testing.T) {
 	}
 }
 
-func TestNodeArgumentWalkCreatesNothing(t *testing.T) {
+func TestNodeCompatArgumentWalkCreatesNothing(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
 	conn, err := amqp.Dial(c.url())
@@ -129,7 +122,7 @@ func TestNodeArgumentWalkCreatesNothing(t *testing.T) {
 	}
 }
 
-func TestNodeTargetOverflowOfArgumentAndPolicy(t *testing.T) {
+func TestNodeCompatTargetOverflowOfArgumentAndPolicy(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
 	c.policy(t, "policies", ".", "queues", map[string]any{"overflow": "drop-head", "max-length": 2, "message-ttl": 600_000})
@@ -150,7 +143,7 @@ func TestNodeTargetOverflowOfArgumentAndPolicy(t *testing.T) {
 	}
 }
 
-func TestNodeTargetBytesAreNotFromBeforeThePublish(t *testing.T) {
+func TestNodeCompatTargetBytesAreNotFromBeforeThePublish(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {
@@ -204,7 +197,7 @@ func TestNodeDepthOfAPausedQuorumQueue(t *testing.T) {
 	c := dial(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum"})
 	c.publish(t, "", "q", 0, 5)
-	c.suspend(t, "q", "Ready > 0", 6*time.Second)
+	c.suspend(t, "q", 6*time.Second)
 	c.ready(t, "q", 0) // the answer that must not be believed
 	if got, err := newRouter(t, Config{URL: c.url(), DialTimeout: 500 * time.Millisecond}).Depth(t.Context(), "q"); err != nil ||
 		got.Gone || got.Counted && got.Ready != 5 {

@@ -13,10 +13,11 @@ type Shortfall string
 
 // If several apply, the first of these is reported.
 const (
-	ShortOfTime Shortfall = "time"    // the query ran out of time
-	ShortWindow Shortfall = "window"  // the queue or file has messages that were not read yet
-	ShortMemory Shortfall = "evicted" // messages were read, and evicted since
-	ShortGap    Shortfall = "gap"     // messages were missed or lost
+	ShortOfTime  Shortfall = "time"    // the query ran out of time
+	ShortWindow  Shortfall = "window"  // the queue or file has messages that were not read yet
+	ShortMemory  Shortfall = "evicted" // messages were read, and evicted since
+	ShortGap     Shortfall = "gap"     // messages were missed or lost
+	ShortDelayed Shortfall = "delayed" // the queue hides messages until their retry is due
 )
 
 // Coverage says how much of its sources an answer is about.
@@ -50,7 +51,7 @@ func (c Coverage) Remark() string {
 // Coverage is that of an answer to r that has read every stored message.
 func (v View) Coverage(r Request) Coverage {
 	c := Coverage{TotalKnown: true}
-	var unread, evicted, gap bool
+	var unread, evicted, gap, delayed bool
 	for i, snap := range v.snaps {
 		s, stored := v.status(i), uint64(snap.Len()) // #nosec G115 -- a length
 		total := stored + s.Unread
@@ -74,7 +75,8 @@ func (v View) Coverage(r Request) Coverage {
 				return g.To.After(r.From) && (r.To.IsZero() || g.From.Before(r.To))
 			})
 		unread, gap = unread || pending || s.Unread > 0, gap || missed
-		c.TotalKnown = c.TotalKnown && !pending && !missed && !overlaps
+		delayed = delayed || s.DelayedRetry
+		c.TotalKnown = c.TotalKnown && !pending && !missed && !overlaps && !delayed
 	}
 	switch {
 	case unread:
@@ -83,6 +85,8 @@ func (v View) Coverage(r Request) Coverage {
 		c.Why = ShortMemory
 	case gap:
 		c.Why = ShortGap
+	case delayed:
+		c.Why = ShortDelayed
 	}
 	return c
 }

@@ -141,6 +141,7 @@ func together(all []Named) source.Status {
 		sum.Held += one.Held
 		sum.Unread += one.Unread
 		sum.Left += one.Left
+		sum.DelayedRetry = sum.DelayedRetry || one.DelayedRetry
 		sum.Behind = sum.Behind || one.Behind
 		sum.Scan.Offered, sum.Scan.Running = sum.Scan.Offered || one.Scan.Offered, sum.Scan.Running || one.Scan.Running
 		sum.Scan.BrokerBytes += one.Scan.BrokerBytes

@@ -22,5 +22,5 @@ type shortfall sources.Shortfall
 func (s shortfall) MarshalJSON() ([]byte, error) { return marshal(nullIfEmpty(string(s))) }
 
 func (shortfall) schema() object {
-	return object{"enum": []any{nil, sources.ShortWindow, sources.ShortOfTime, sources.ShortMemory, sources.ShortGap}}
+	return object{"enum": []any{nil, sources.ShortWindow, sources.ShortOfTime, sources.ShortMemory, sources.ShortGap, sources.ShortDelayed}}
 }

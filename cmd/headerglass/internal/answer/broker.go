@@ -106,7 +106,10 @@ func coverageOf(s source.Status, finished bool) sources.Coverage {
 		c.Why, c.TotalKnown = sources.ShortWindow, c.TotalKnown && s.Unread > 0
 	case s.Undeliverable > 0:
 		c.Why, c.TotalKnown = sources.ShortGap, false
+	case s.DelayedRetry:
+		c.Why = sources.ShortDelayed
 	}
+	c.TotalKnown = c.TotalKnown && !s.DelayedRetry
 	return c
 }
 
