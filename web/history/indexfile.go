@@ -41,7 +41,10 @@ func isIndexName(name string) bool {
 	return ok && numbered && strings.HasSuffix(name, indexSuffix)
 }
 
-var errIndexDamaged = errors.New("it is damaged, or of another version")
+var (
+	errIndexDamaged = errors.New("it is damaged")
+	errIndexVersion = errors.New("it is of another version")
+)
 
 // indexWriter makes an index file in memory.
 type indexWriter struct {
@@ -118,8 +121,11 @@ func (s *History) openIndex(x *indexFile) (_ *indexReader, err error) {
 		}
 	}
 	d := reader{b: make([]byte, x.directory.bytes), at: headerBytes}
-	if readFull(f, d.b, x.directory.at) != nil || checksum(r.seed, d.b) != x.directory.sum || d.uint() != query.IndexVersion {
+	if readFull(f, d.b, x.directory.at) != nil || checksum(r.seed, d.b) != x.directory.sum {
 		return nil, errIndexDamaged
+	}
+	if d.uint() != query.IndexVersion {
+		return nil, errIndexVersion
 	}
 	r.variant = string(d.octets())
 	for range d.count() {

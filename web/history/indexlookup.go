@@ -109,7 +109,9 @@ func (s *History) discardIndex(x *indexFile, why error) {
 	known := x.broken
 	x.broken = true
 	s.mu.Unlock()
-	if !known && (!s.readOnly || !errors.Is(why, fs.ErrNotExist)) { // the process that writes merges its files
+	// An upgrade changes the version, and the process that writes merges its files.
+	expected := errors.Is(why, errIndexVersion) || s.readOnly && errors.Is(why, fs.ErrNotExist)
+	if !known && !expected {
 		s.cfg.Logger.Warn("an index of the history cannot be used; no message is lost", "folder", s.dir, "file", x.name, "error", why)
 	}
 	signal(s.indexWake)
