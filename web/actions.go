@@ -75,7 +75,7 @@ func (s *Server) serveJob(w http.ResponseWriter, r *http.Request, req *params.Re
 	}
 	p := actions.Job{
 		Frame: s.frame(req), ID: id, Verb: string(j.Verb), Stage: string(j.Stage),
-		Plan: j.Plan, Report: j.Report.Lines, Count: j.Count, Done: j.Done,
+		Plan: j.Plan, Report: j.Report.Lines, Count: j.Count, Done: j.Done, Trial: j.Trial,
 	}
 	p.Title, p.Reload, p.Acting = p.Verb, j.Stage == action.Planning || j.Stage == action.Running, true
 	if j.Error != "" {

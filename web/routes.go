@@ -64,7 +64,7 @@ func (s *Server) routes() []route {
 	step := &api.Form{
 		Summary:  "Plans an action on the matching messages, or confirms, stops or restores the one with this id",
 		Media:    "application/x-www-form-urlencoded",
-		Fields:   []string{"token", "do", "to", "m", "set", "unset", "count"},
+		Fields:   []string{"token", "do", "to", "m", "set", "unset", "trial", "trial_wait", "count"},
 		Redirect: "from the page, to the action",
 	}
 	metrics := func(w http.ResponseWriter, r *http.Request) error {

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/user"
 	"strings"
+	"time"
 
 	"golang.org/x/term"
 
@@ -39,9 +40,11 @@ type takeFlags struct {
 
 type redriveCmd struct {
 	takeFlags
-	To    string   `placeholder:"QUEUE" help:"Send all messages to this queue, instead of each to its origin." env:"-"`
-	Set   []string `placeholder:"NAME=VALUE" help:"Set a header. It keeps its type unless one is named, as in retries:int32=0. Repeatable." sep:"none" env:"-"`
-	Unset []string `placeholder:"NAME" help:"Remove a header, or a property such as $$user_id. Repeatable." sep:"none" env:"-"`
+	To        string        `placeholder:"QUEUE" help:"Send all messages to this queue, instead of each to its origin." env:"-"`
+	Set       []string      `placeholder:"NAME=VALUE" help:"Set a header. It keeps its type unless one is named, as in retries:int32=0. Repeatable." sep:"none" env:"-"`
+	Unset     []string      `placeholder:"NAME" help:"Remove a header, or a property such as $$user_id. Repeatable." sep:"none" env:"-"`
+	Trial     int           `placeholder:"N" help:"Send N of the messages first, and the rest only if they are consumed and none comes back." env:"-"`
+	TrialWait time.Duration `default:"${trial_wait}" placeholder:"DURATION" help:"How long a trial watches for its messages." env:"-"`
 }
 
 type moveCmd struct {
@@ -63,7 +66,7 @@ func (c *redriveCmd) Run(ctx context.Context, std stdio) error {
 	if err != nil {
 		return usageError{"--set and --unset: " + err.Error()}
 	}
-	return c.take(ctx, std, action.Request{Verb: action.Redrive, To: c.To, Edits: edits})
+	return c.take(ctx, std, action.Request{Verb: action.Redrive, To: c.To, Edits: edits, Trial: c.Trial, TrialWait: c.TrialWait})
 }
 
 // Run moves messages to another queue.

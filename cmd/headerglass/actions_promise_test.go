@@ -297,7 +297,7 @@ func restoreWithoutPermission(a *actingOn) {
 	a.filled("dlq", nil, 5)
 	a.act(exitOK, "delete", "--queue|dlq|--all")
 	_, readOnly := a.limitedUser(".*", "^$")
-	said := a.act(exitFailed, "restore", "last"+readOnly, "1 message failed", "0 messages restored.") +
+	said := a.act(exitFailed, "restore", "last"+readOnly, "5 messages cannot go", "write permission on the default exchange") +
 		a.act(exitOK, "restore", "last", "5 messages restored.")
 	if strings.Contains(said, "may have") || strings.Contains(said, "twice") {
 		a.t.Error(said)

@@ -215,15 +215,19 @@ func nothingHappensUnasked(a *actingOn) {
 func queueNamedLikeTheKey(a *actingOn) {
 	a.deadLetters(2, nil)
 	a.queue("order.placed", nil)
-	a.act(exitOK, "redrive", "--queue|dlq|--all", "through a temporary exchange")
+	a.act(exitOK, "redrive", "--queue|dlq|--all", "through an exchange of its own")
 	a.take("orders", 2, true)
 	a.expect("order.placed", "")
 	a.expect("dlq", "0 1")
-	var exchanges []struct{ Name string }
-	noError(a.t, a.node.API(http.MethodGet, "exchanges/"+a.vhost, nil, &exchanges))
-	if strings.Contains(fmt.Sprint(exchanges), "headerglass") {
-		a.t.Error(exchanges)
+	exists := func() bool {
+		return a.node.API(http.MethodGet, "exchanges/"+a.vhost+"/headerglass.to.orders", nil, nil) == nil
 	}
+	if !exists() {
+		a.t.Error("the exchange has not stayed")
+	}
+	_, err := a.ch.QueueDelete("orders", false, false, false)
+	noError(a.t, err)
+	eventual(a.t, "the exchange goes with its queue", func() bool { return !exists() })
 }
 
 func missingAndFullTargets(a *actingOn) {
@@ -268,10 +272,10 @@ func frameworksAreRedriven(a *actingOn) {
 	a.queue("billing", nil)
 	for i, headers := range []amqp.Table{
 		{"MT-Reason": "fault", "MT-Fault-Message": "no", "MT-Fault-InputAddress": "rabbitmq://h/billing", "MT-Redelivery-Count": 3},
-		{"NServiceBus.FailedQ": "billing", "NServiceBus.ExceptionInfo.Message": "no", "NServiceBus.Retries": "3"},
+		{"NServiceBus.FailedQ": "billing", "NServiceBus.ExceptionInfo.Message": "no", "NServiceBus.Retries": "3", "NServiceBus.Retries.Timestamp": "t"},
 		{"rbs2-error-details": "no", "rbs2-source-queue": "billing", "rbs2-delivery-count": "6"},
 		{"exception-type": "E", "original-destination": "rabbitmq://queue/billing", "attempts": "3", "x-deduplication-header": "d"},
-		{"x-exception-message": "no", "x-original-exchange": "shop", "x-original-routingKey": "billing"},
+		{"x-exception-message": "no", "x-original-exchange": "shop", "x-original-routingKey": "invoice"},
 	} {
 		a.put("", "q", i, i+1, func(m *amqp.Publishing) { m.Headers = headers })
 	}
@@ -314,7 +318,7 @@ func delayIsNotRepeated(a *actingOn) {
 	a.take("orders", 1, true)
 	a.untilWaiting(a.t, "dlq", 1)
 	a.act(exitOK, "redrive", "--queue|dlq|--all")
-	if d := a.expect("orders", "0")[0]; d.Exchange != "" || d.Headers["x-delay"] != int32(60_000) {
+	if d := a.expect("orders", "0")[0]; d.Exchange == "shop" || d.Headers["x-delay"] != int32(60_000) {
 		a.t.Errorf("%+v", d)
 	}
 }

@@ -39,6 +39,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web"
+	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/history"
 	"github.com/headerglass/headerglass/web/live"
@@ -220,6 +221,7 @@ func newParser(c any, env environment, options ...kong.Option) (*kong.Kong, erro
 		"query_budget":         query.DefaultBudget.String(),
 		"export_limit":         strconv.Itoa(web.DefaultExportLimit),
 		"hold":                 strings.TrimSuffix(broker.DefaultHold.String(), "0s"),
+		"trial_wait":           action.DefaultTrialWait.String(),
 		"prefetch":             strconv.Itoa(broker.DefaultPrefetch),
 		"history_size":         byteSize(history.DefaultMaxBytes).String(),
 		"history_age":          fmt.Sprint(history.DefaultMaxAge.Hours()/24, "d"),

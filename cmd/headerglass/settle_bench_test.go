@@ -54,7 +54,7 @@ func BenchmarkScattered(b *testing.B) {
 					before, start := q.brokerCPU(b), time.Now()
 					args := []string{
 						"move", "--amqp", q.url, "--queue", "from", "--q", "fifth = 0", "--to", "to", flag,
-						"--journal", b.TempDir(), "--accept", "redelivery-count",
+						"--journal", b.TempDir(), "--accept", "redelivery-count", "--management", q.node.ManagementURL(),
 					}
 					if code := run(b.Context(), args, stdio{strings.NewReader(""), &said, &said, nil}); code != exitOK {
 						b.Fatalf("exit code %d: %s", code, &said)

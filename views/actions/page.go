@@ -35,7 +35,9 @@ type Job struct {
 	ID, Verb, Stage string
 	Plan, Report    []string
 	Count, Done     int
-	Error           string
+	// Trial is how many of Count go first.
+	Trial int
+	Error string
 	// Restorable is the id in the journal, if the action has taken messages.
 	Restorable string
 }

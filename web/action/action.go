@@ -18,6 +18,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/internal/durable"
@@ -59,6 +60,11 @@ type Request struct {
 	Limit  int
 	Rate   float64
 	DryRun bool
+	// Trial is how many messages of a redrive go first. The rest follows only if consumers take them and none
+	// comes back within TrialWait, which is DefaultTrialWait if 0. With ConfirmRest, Confirm is called for the rest.
+	Trial       int
+	TrialWait   time.Duration
+	ConfirmRest bool
 	// SameBroker answers Plan.Question in advance.
 	SameBroker bool
 
@@ -94,6 +100,10 @@ func (r *Request) check() error {
 	switch {
 	case r.Limit < 0 || r.Rate < 0:
 		return UsageError("the limit and the rate must not be negative")
+	case r.Trial < 0 || r.Trial > maxNames || r.Trial > 0 && r.Verb != Redrive:
+		return UsageError(fmt.Sprintf("only a redrive can have a trial, of 1 to %d messages", maxNames))
+	case r.TrialWait < 0 || r.TrialWait > maxTrialWait:
+		return UsageError(fmt.Sprintf("a trial waits for up to %s", maxTrialWait))
 	case r.Verb == Move && r.To == "":
 		return UsageError("move needs the name of a target queue")
 	case len(r.To) > 255:
@@ -114,6 +124,7 @@ func Run(ctx context.Context, r Request) (report Report, err error) {
 		return report, err
 	}
 	x := &execution{Request: r, report: &report, journal: onDisk(r.Journal)}
+	x.inspector, _ = r.Broker.(Inspector)
 	if r.disk != nil {
 		x.journal.disk = r.disk
 	}
@@ -138,6 +149,11 @@ func Run(ctx context.Context, r Request) (report Report, err error) {
 // stopped reports whether an action ended early on purpose.
 func stopped(err error) bool {
 	return errors.Is(err, context.Canceled) || errors.Is(err, ErrStopped)
+}
+
+// orderly reports whether an action has ended without anything breaking.
+func orderly(err error) bool {
+	return err == nil || stopped(err) || errors.Is(err, errTrialFailed) || errors.Is(err, errNotConfirmed)
 }
 
 func (x *execution) confirm(ctx context.Context, plan *Plan) error {

@@ -30,13 +30,28 @@ type Broker interface {
 	Close()
 }
 
-// Inspector is the optional part of a Broker with which an action checks its own work. Without it, queues
-// are not counted afterwards, and a restore can compare only addresses.
+// Inspector is the optional part of a Broker with which an action looks at queues and checks its own work.
+// Without it, queues are not counted afterwards, a redrive follows no bindings, and a restore can compare only
+// addresses.
 type Inspector interface {
 	// Depth asks the queue itself, never statistics. It is cheap enough to be called between messages.
 	Depth(ctx context.Context, queue string) (Depth, error)
 	// Cluster returns the name of the broker's cluster, or "" if the broker tells none.
 	Cluster(ctx context.Context) (string, error)
+	// DeadLettering returns what can be learned of a queue's settings.
+	DeadLettering(ctx context.Context, queue string) (DeadLettering, error)
+	// Bound returns the queues that a named exchange routes a key to, or nil if that is unknown.
+	Bound(ctx context.Context, exchange, key string) []string
+	// MissingPermission names a permission that the user is known to lack for a route, or returns "". It
+	// changes nothing.
+	MissingPermission(ctx context.Context, route Route) (string, error)
+}
+
+// DeadLettering is when and where a queue dead-letters. What is not known to be set is zero.
+type DeadLettering struct {
+	HasExchange, HasKey bool
+	Exchange, Key       string
+	TTL                 time.Duration
 }
 
 // Depth is a queue's own count at one moment.
@@ -44,7 +59,9 @@ type Depth struct {
 	// Counted is false if the queue is missing, did not answer, or may not be asked by this user.
 	Counted bool
 	// Gone is set only if the queue is known not to exist.
-	Gone             bool
+	Gone bool
+	// Locked is set if the queue is exclusive to another connection.
+	Locked           bool
 	Ready, Consumers int64
 }
 
@@ -86,6 +103,8 @@ type Target struct {
 	Overflow string
 	// Depth is the count that Room and RoomBytes belong to.
 	Depth Depth
+	// Stream is set if the queue is known to be a stream.
+	Stream bool
 	// ExactDepth is set if the queue is known to count a message before it confirms it. A stream does not.
 	ExactDepth bool
 	// These are set where they are known to apply. MessageTTL and QueueTTL stand for message-ttl and expires.
@@ -95,10 +114,10 @@ type Target struct {
 // Route is how messages reach exactly one queue.
 type Route struct {
 	Queue string
-	// OwnExchange sends them through a temporary fanout exchange. Otherwise they go to the default exchange,
-	// and the routing key or the BCC header of each must name Queue.
+	// OwnExchange sends them through a fanout exchange that stays as long as Queue. Otherwise they go to the
+	// default exchange, and the routing key or the BCC header of each must name Queue.
 	OwnExchange bool
-	// Owner makes that exchange's name unique. A later Send with the same owner removes what a crash has left.
+	// Deprecated: the exchange is named after Queue alone.
 	Owner string
 	// Rate limits the messages a second. 0: no limit.
 	Rate float64

@@ -43,6 +43,8 @@ type Job struct {
 	// Plan and Count are set from Planned on. Done counts the messages that are dealt with.
 	Plan        []string
 	Count, Done int
+	// Trial is how many of Count go first. The job is Planned again for the rest.
+	Trial int
 	// Report and Error are set at the end.
 	Report Report
 	Error  string
@@ -85,7 +87,7 @@ func (d *Desk) Plan(source string, r Request) (id string, err error) {
 		return "", ErrBusy
 	}
 	ctx, stop := context.WithCancel(context.Background())
-	j := &job{Job{ID: rand.Text(), Source: source, Verb: r.Verb, Stage: Planning}, r.User, make(chan struct{}), stop}
+	j := &job{Job{ID: rand.Text(), Source: source, Verb: r.Verb, Stage: Planning}, r.User, make(chan struct{}, 1), stop}
 	d.jobs = append(d.jobs[max(len(d.jobs)-keptJobs, 0):], j)
 	d.running.Go(func() {
 		defer stop()
@@ -122,10 +124,16 @@ func (d *Desk) run(ctx context.Context, j *job, r Request) (Report, error) {
 		return Report{}, err
 	}
 	defer giveBack()
-	r.Broker, r.Queue, r.Journal = b, queue, d.Journal
-	r.Progress = func(done int) { d.update(func() { j.Done = done }) }
+	r.Broker, r.Queue, r.Journal, r.ConfirmRest = b, queue, d.Journal, true
+	progress, before := 0, 0 // what was dealt with in all, and before the current plan
+	r.Progress = func(done int) {
+		progress = done
+		d.update(func() { j.Done = done - before })
+	}
 	r.Confirm = func(ctx context.Context, p *Plan) error {
-		if d.update(func() { j.Plan, j.Count = p.Lines, p.Count }); p.Count == 0 {
+		before = progress
+		d.update(func() { j.Plan, j.Count, j.Done, j.Trial = p.Lines, p.Count, 0, p.Trial })
+		if p.Count == 0 {
 			return nil
 		}
 		d.update(func() { j.Stage = Planned })
@@ -191,7 +199,7 @@ func (d *Desk) Confirm(id, user string, count int) error {
 		return UsageError("to delete the messages, type their number")
 	default:
 		j.Stage = Running
-		close(j.confirmed)
+		j.confirmed <- struct{}{}
 		return nil
 	}
 }

@@ -76,10 +76,13 @@ func (e *entry) close() {
 	}
 }
 
-func (e *entry) addOriginal(m archive.Message, o *original) error {
+func (e *entry) addOriginal(m archive.Message, target string, o *original) error {
 	member := typedjson.AppendMember
 	appendBase64 := func(dst, b []byte) []byte { return append(base64.StdEncoding.AppendEncode(append(dst, '"'), b), '"') }
 	b := fmt.Appendf(e.buf[:0], `{"fingerprint":"%x","seq":%d`, o.Print[:], m.Seq())
+	if target != "" {
+		b = typedjson.AppendOctets(member(b, "target"), []byte(target))
+	}
 	b = typedjson.AppendTime(member(b, "received"), m.Received())
 	b = strconv.AppendBool(member(b, "redelivered"), m.Redelivered())
 	b = typedjson.AppendOctets(member(b, "exchange"), m.Exchange())
@@ -113,6 +116,16 @@ func (e *entry) readOriginal(o *original, into *inbox) (m archive.Message, err e
 		return m, fmt.Errorf("line %d of %s is damaged: %w", o.N, filepath.Join(e.path, originalsFile), err)
 	}
 	return m.As(line.Seq, m.Origin()), nil
+}
+
+// targetOf returns the member that names the queue which a message was to go to. Older journals have none.
+func (e *entry) targetOf(o *original) string {
+	var line struct{ Target json.RawMessage }
+	text := make([]byte, o.size)
+	if _, err := e.originals.ReadAt(text, o.offset); err == nil {
+		_ = json.Unmarshal(text, &line) // damage leaves it unknown
+	}
+	return string(line.Target)
 }
 
 // eachOriginal reads only the fingerprint, with which each line begins.

@@ -18,14 +18,16 @@ const maxInFlight = 100
 // execution is one run of a request.
 type execution struct {
 	Request
-	report    *Report
-	record    Record
-	journal   journal
-	entry     *entry // nil in a dry run of anything but Restore
-	held      Held   // nil for Restore
-	contended bool   // another action with this journal holds the queue
-	inbox     inbox
-	pace      *rate.Limiter // nil: no limit
+	report         *Report
+	inspector      Inspector // nil if the broker is none
+	lookups        lookups
+	record         Record
+	journal        journal
+	entry          *entry // nil in a dry run of anything but Restore
+	held           Held   // nil for Restore
+	contended      bool   // another action with this journal holds the queue
+	inbox, scratch inbox
+	pace           *rate.Limiter // nil: no limit
 
 	failures refusals
 	// unconfirmed are the messages that were sent without an answer, and unremoved those that are done but for
@@ -33,6 +35,7 @@ type execution struct {
 	unconfirmed, unremoved []string
 	repeated               []string // published although an interrupted run may have done so
 	acked                  int
+	heldLater              int // arrivals that a trial has read
 	// deadLettered counts the messages that a target has or may have refused into its dead-letter exchange.
 	deadLettered int
 	remarks      []string // about targets
@@ -77,6 +80,11 @@ func (x *execution) result(err error) Result {
 func (x *execution) sendAll(ctx context.Context, p *Plan) error {
 	if x.Rate > 0 { // a tenth of a second's worth may catch up
 		x.pace = rate.NewLimiter(rate.Limit(x.Rate), int(min(x.Rate/10, maxInFlight-1))+1)
+	}
+	if p.trial != nil {
+		if err := p.trial.run(ctx, p); err != nil {
+			return err
+		}
 	}
 	for _, t := range p.targets {
 		var err error

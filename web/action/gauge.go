@@ -29,7 +29,8 @@ type gauge struct {
 	// confirmed counts the confirms since the queue had the count in base.
 	confirmed int64
 	base      Depth
-	consumed  bool // it had a consumer at some look
+	consumed  bool // somebody was seen to take messages from it
+	dropping  bool
 }
 
 func newGauge(x *execution, t *target) *gauge { return &gauge{x: x, t: t} }
@@ -59,7 +60,7 @@ func (g *gauge) look(ctx context.Context, it *item) (halt string) {
 	}
 	g.consumed = g.consumed || now.Consumers > 0
 	defer func() { g.lookedAt = time.Now() }()
-	if !g.t.facts.LimitKnown && g.shortfall(now) > 0 && !g.expires() {
+	if g.drops(ctx, now) {
 		return fmt.Sprintf("it was not sent, since queue %q drops messages", g.t.queue)
 	}
 	if !g.limited() {
@@ -111,6 +112,24 @@ func (g *gauge) shortfall(now Depth) int64 {
 	return g.base.Ready + g.confirmed - now.Ready
 }
 
+// drops reports whether the queue seems to be at a limit that could not be seen. A client that polls with
+// basic.get, as Symfony does every second, counts as no consumer either, but it goes on taking messages.
+func (g *gauge) drops(ctx context.Context, now Depth) bool {
+	const pollers = 1500 * time.Millisecond
+	if g.dropping || g.t.facts.LimitKnown || g.expires() || now.Ready == 0 || g.shortfall(now) <= 0 {
+		return g.dropping
+	}
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(pollers):
+	}
+	later := g.x.depth(ctx, g.t.queue)
+	g.consumed = later.Consumers > 0 || later.Ready < now.Ready
+	g.dropping = !g.consumed
+	return g.dropping
+}
+
 var errTargetDrops = errors.New("messages are missing from the target")
 
 // countAfterwards compares the target with what it has confirmed. A consumer makes that meaningless, and a
@@ -127,9 +146,11 @@ func (g *gauge) countAfterwards(ctx context.Context) error {
 		return errTargetDrops
 	case short > 0 && g.expires():
 		remark("%s Messages expire in it.", difference(queue, now.Ready, want))
-	case short > 0:
-		remark("%s It has no consumer, so it may have dropped them at a limit or a TTL that could not be seen.", difference(queue, now.Ready, want))
+	case g.drops(ctx, now):
+		remark("%s Nobody consumes from it, so it may have dropped them at a limit that could not be seen.", difference(queue, now.Ready, want))
 		return errTargetDrops
+	case short > 0:
+		remark("%s It has no consumer, but a client may poll it with basic.get.", difference(queue, now.Ready, want))
 	case g.x.Verb != Restore:
 	case !now.Counted || !g.base.Counted:
 		remark("Queue %q could not be counted afterwards.", queue)

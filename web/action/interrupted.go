@@ -1,6 +1,7 @@
 package action
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -52,19 +53,14 @@ func (all *interrupted) read(e *entry, r, now *Record) {
 		return
 	}
 	inFlight := map[string]int{} // by target, since each is sent in its own order
-	var into inbox
-	x := execution{Request: Request{Verb: r.Verb, To: r.To}, record: *r}
 	_ = e.eachOriginal(func(o original) error {
 		switch s := states[o.N]; {
 		case s.has(done), s.has(unconfirmed):
 			all.published[o.Print]++
 		case !s.settled() && r.ownResult() == nil && (r.To == "" || inFlight[r.To] < maxInFlight):
-			m, err := e.readOriginal(&o, &into)
-			if err != nil {
-				return err
-			}
-			out, _ := x.prepare(m, sender{impersonates: true})
-			if inFlight[out.queue]++; inFlight[out.queue] <= maxInFlight {
+			target := cmp.Or(r.To, e.targetOf(&o))
+			inFlight[target]++
+			if inFlight[target] <= maxInFlight {
 				all.published[o.Print]++
 			}
 		}

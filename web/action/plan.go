@@ -14,6 +14,8 @@ type Plan struct {
 	Verb Verb
 	// Count is how many messages will be acted on.
 	Count int
+	// Trial is how many of them go first.
+	Trial int
 	// Lines describe it. They may quote publishers.
 	Lines []string
 
@@ -28,6 +30,7 @@ type Plan struct {
 	changes map[string]int // the number of messages, by what is done to a header
 	notes   []string
 	partial bool
+	trial   *trial // nil: there is none
 }
 
 func newPlan(v Verb) *Plan {
@@ -43,6 +46,9 @@ type item struct {
 	headerBytes int
 	name        string // for the user
 	repeat      bool   // an interrupted run has or may have published one like it
+	route       *routing
+	traits      traits
+	blind       string // in a trial: why its failure could go unnoticed
 	state       state
 }
 
@@ -53,9 +59,10 @@ type target struct {
 	facts Target
 	// expiring is set if one of the messages has an expiration of its own.
 	expiring bool
-	// keys are their routing keys. With too many to look each up, ownExchange is set at once.
-	keys        map[string]bool
-	ownExchange bool
+	// routes are shared by the messages with the same address.
+	routes map[address]*routing
+	// deadLetterKeySeen is set if a message shows that the queue dead-letters with a key of its own.
+	deadLetterKeySeen bool
 }
 
 // Limits on what is counted by name, so that a publisher cannot make a plan of any size.
@@ -65,24 +72,30 @@ const (
 	maxReasons  = 100
 	maxExamples = 20
 	maxNames    = 1000
+
+	furtherChanges = "change further headers"
 )
 
 func (p *Plan) add(it *item, out *outgoing) {
 	t := p.byQueue[out.queue]
 	if t == nil {
-		t = &target{queue: out.queue, keys: map[string]bool{}}
+		t = &target{queue: out.queue, routes: map[address]*routing{}}
 		p.byQueue[out.queue], p.targets = t, append(p.targets, t)
 	}
-	it.size, it.headerBytes = len(out.body), out.headerBytes()
-	t.expiring = t.expiring || expires(out.header)
-	if t.items = append(t.items, it); len(t.keys) < maxKeys {
-		t.keys[out.key] = true
-	} else if !t.keys[out.key] {
-		t.ownExchange = true
+	it.size, it.headerBytes = len(out.body), len(out.header)+routeBytes(out.key, out.queue, out.celery)
+	it.traits, t.expiring = traitsOf(out.header), t.expiring || expires(out.header)
+	t.deadLetterKeySeen = t.deadLetterKeySeen || out.trail != nil && out.trail.rekeyedBy == t.queue
+	a := address{key: out.key, celery: out.celery}
+	if t.routes[a] == nil && len(t.routes) >= maxKeys && out.key != t.queue {
+		a.key, a.manyKeys = "", true
 	}
+	if t.routes[a] == nil {
+		t.routes[a] = new(routing)
+	}
+	it.route, t.items = t.routes[a], append(t.items, it)
 	for _, change := range out.changes {
 		if p.changes[change] == 0 && len(p.changes) >= maxChanges {
-			change = "change further headers"
+			change = furtherChanges
 		}
 		p.changes[change]++
 	}
@@ -160,16 +173,12 @@ func (p *Plan) describe(heading string) {
 	p.Lines = []string{heading}
 	for _, t := range slices.SortedFunc(slices.Values(p.targets), func(a, b *target) int { return strings.Compare(a.queue, b.queue) }) {
 		p.Count += len(t.items)
-		line := fmt.Sprintf("%s %s to queue %q", p.Verb, plural.Of(len(t.items), "message"), t.queue)
-		switch {
-		case len(t.items) == 0:
-			continue
-		case p.Verb == Delete:
-			line = "delete " + plural.Of(len(t.items), "message")
-		case t.ownExchange:
-			line += ", through a temporary exchange"
+		if p.Verb != Delete {
+			lines, warnings := t.routeLines(p.Verb)
+			p.Lines, p.notes = append(p.Lines, lines...), append(p.notes, warnings...)
+		} else if len(t.items) > 0 {
+			p.Lines = append(p.Lines, "delete "+plural.Of(len(t.items), "message"))
 		}
-		p.Lines = append(p.Lines, line)
 	}
 	for _, change := range slices.Sorted(maps.Keys(p.changes)) {
 		if p.Count > 0 {

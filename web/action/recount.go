@@ -35,34 +35,17 @@ func found(read source.Status, risk source.Risk) bool {
 	return slices.ContainsFunc(read.Preflight.Findings, func(f source.Finding) bool { return f.Known && f.Risk == risk })
 }
 
-// depth returns a count that is not Counted if the queue cannot be asked.
-func (x *execution) depth(ctx context.Context, queue string) Depth {
-	if inspector, ok := x.Broker.(Inspector); ok {
-		if d, err := inspector.Depth(ctx, queue); err == nil {
-			return d
-		}
-	}
-	return Depth{}
-}
-
-func (x *execution) cluster(ctx context.Context) (string, error) {
-	if inspector, ok := x.Broker.(Inspector); ok {
-		return inspector.Cluster(ctx)
-	}
-	return "", nil
-}
-
 // countSource compares the queue's depth with what the action expects, and says so in the report.
 func (x *execution) countSource(ctx context.Context, c *recount) error {
-	inspector, ok := x.Broker.(Inspector)
-	if !ok {
+	inspector := x.inspector
+	if inspector == nil {
 		return nil
 	}
 	requeued := int64(c.read.Stored) - int64(x.acked) // #nosec G115 -- a count
 	want := requeued + int64(c.read.Ready)            // #nosec G115 -- a count
 	least := want
 	if c.whileHeld.Counted {
-		least = max(want, requeued+c.whileHeld.Ready)
+		least = max(want, requeued+int64(x.heldLater)+c.whileHeld.Ready)
 	}
 	now, err := inspector.Depth(ctx, x.Queue)
 	// Other consumers take what comes back, so there would be nothing to wait for.

@@ -1,28 +1,76 @@
 package action
 
 import (
+	"bytes"
+	"encoding/json"
+	"slices"
 	"strings"
 
-	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/query"
 )
 
 // counterHeader counts how often a message was redriven. RabbitMQ's own count starts again each time.
 const counterHeader = "x-headerglass-redrives"
 
+// nestedResets are of frameworks that leave the dead-lettering to the broker, and keep their own state in a table.
+func nestedResets() []edit {
+	in := func(table, name string, kind editKind) edit {
+		return edit{kind: kind, name: `"` + table + `".` + name, path: []fieldtable.Step{{Name: table}, {Name: name}}, value: "0"}
+	}
+	return []edit{
+		in("rascal", "recovery", unsetValue), // it has the order to reject the message without running the handler
+		in("rascal", "error", unsetValue),
+		in("laravel", "attempts", resetValue),
+	}
+}
+
 // resetForRetry undoes what the broker and the framework have recorded of a failure, so that the consumer sees the
-// message as it did the first time. f is nil if the message records no failure.
-func (x *execution) resetForRetry(_ archive.Message, f *query.Failure, out *outgoing, edit *splice) (reason string) {
-	if f != nil && f.Convention == "easynetq" {
+// message as it did the first time.
+func (x *execution) resetForRetry(out *outgoing, s *splice) (reason string) {
+	f := out.trail.failure
+	if f != nil {
+		if reason := resetBody(f, out); reason != "" {
+			return reason
+		}
+	}
+	for _, reset := range nestedResets() {
+		if _, has := out.trail.headers.Get(reset.path[0].Name); has && !slices.ContainsFunc(x.Edits.list, reset.samePath) {
+			s.edits = append(s.edits, reset)
+		}
+	}
+	routing := s.drop
+	s.count, s.edits, s.properties = true, append(s.edits, x.Edits.list...), x.Edits.properties
+	s.drop = func(name string) bool {
+		return routing(name) || perDelivery(name) || name == "x-death" || name == "x-deduplication-header" ||
+			strings.HasPrefix(name, "x-first-death-") || strings.HasPrefix(name, "x-last-death-") || f != nil && f.Resets(name)
+	}
+	return ""
+}
+
+// resetBody deals with what a framework keeps in the body. A count there stays, since encoding the JSON anew could
+// change more than the count.
+func resetBody(f *query.Failure, out *outgoing) (reason string) {
+	const stays = " in the body cannot be reset, so a second failure gets fewer retries or none"
+	var counts struct {
+		Headers struct {
+			Redeliveries json.RawMessage `json:"MT-Redelivery-Count"`
+		}
+		Options struct{ Retries int }
+	}
+	switch f.Convention {
+	case "easynetq":
 		if err := unwrapEasyNetQ(out); err != nil {
 			return "its EasyNetQ wrapper cannot be read: " + err.Error()
 		}
-	}
-	routing := edit.drop
-	edit.count, edit.Edits = true, x.Edits
-	edit.drop = func(name string) bool {
-		return routing(name) || perDelivery(name) || name == "x-death" || name == "x-deduplication-header" ||
-			strings.HasPrefix(name, "x-first-death-") || strings.HasPrefix(name, "x-last-death-") || f != nil && f.Resets(name)
+	case "masstransit":
+		if bytes.Contains(out.body, []byte("MT-Redelivery-Count")) && json.Unmarshal(out.body, &counts) == nil && counts.Headers.Redeliveries != nil {
+			out.note("note: MassTransit's redelivery count" + stays)
+		}
+	case "dramatiq":
+		if json.Unmarshal(out.body, &counts) == nil && counts.Options.Retries > 0 {
+			out.note("note: Dramatiq's count of retries" + stays)
+		}
 	}
 	return ""
 }

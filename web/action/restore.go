@@ -97,7 +97,7 @@ func (x *execution) planRestore(ctx context.Context, p *Plan) error {
 			return nil
 		}
 		it := &item{original: o, name: nameOf(m), repeat: s.has(unconfirmed) || crashed && planned < maxInFlight}
-		if out, reason := x.prepare(m, as); reason == "" {
+		if out, reason := x.prepare(ctx, m, x.record.Queue, as); reason == "" {
 			p.add(it, &out)
 			planned++
 		} else {

@@ -3,6 +3,7 @@ package action
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -19,6 +20,7 @@ import (
 // selector is the Writer of an action. It decides on each delivery as it arrives, writes those that
 // it selects to the journal, and keeps only an item of each.
 type selector struct {
+	ctx     context.Context // of the reading: the methods of a Writer have none
 	x       *execution
 	earlier *interrupted
 	fail    context.CancelCauseFunc
@@ -44,7 +46,7 @@ type chosenItem struct {
 }
 
 func newSelector(ctx context.Context, x *execution, earlier *interrupted, fail context.CancelCauseFunc) *selector {
-	s := &selector{x: x, earlier: earlier, fail: fail, plan: newPlan(x.Verb), selected: earlier.doneWithinLimit}
+	s := &selector{ctx: ctx, x: x, earlier: earlier, fail: fail, plan: newPlan(x.Verb), selected: earlier.doneWithinLimit}
 	s.inbox.config.Origin = archive.Origin{Source: sources.Name(x.Queue), Queue: x.Queue}
 	s.sender.name, s.sender.impersonates = x.Broker.User(ctx)
 	if x.Chosen != nil {
@@ -95,13 +97,13 @@ func (s *selector) decide(m archive.Message) error {
 	}
 	s.selected++
 	it := &item{original: original{Print: fingerprintOf(m)}, tag: m.DeliveryTag(), name: nameOf(m)}
-	out, reason := s.x.prepare(m, s.sender)
+	out, reason := s.x.prepare(s.ctx, m, s.x.To, s.sender)
 	if reason != "" {
 		s.plan.refused.add(it.name, reason)
 		return nil
 	}
 	if s.x.entry != nil {
-		if err := s.x.entry.addOriginal(m, &it.original); err != nil {
+		if err := s.x.entry.addOriginal(m, out.queue, &it.original); err != nil {
 			return err
 		}
 	}
@@ -111,7 +113,10 @@ func (s *selector) decide(m archive.Message) error {
 	it.repeat = s.earlier.mayHavePublished(it.Print)
 	s.plan.add(it, &out)
 	if s.x.Verb == Delete {
-		it.headerBytes += bccBytes(string(m.RoutingKey()), s.x.Queue)
+		it.headerBytes += routeBytes(string(m.RoutingKey()), s.x.Queue, false)
+	}
+	if s.x.Trial > 0 {
+		it.blind = s.x.blindness(s.ctx, &out)
 	}
 	if out.queue == s.plan.targets[0].queue {
 		s.staying--
@@ -159,6 +164,9 @@ func (s *selector) finish(ctx context.Context, read source.Status) (*Plan, error
 	}
 	s.addNotes(read)
 	p.describe(fmt.Sprintf("Queue %q in vhost %q at %s: %s read.", x.record.Queue, x.record.VHost, x.record.Broker, plural.Of(s.read, "message")))
+	if x.Trial > 0 && p.Count > 0 {
+		p.trial = x.planTrial(p, read)
+	}
 	return p, nil
 }
 
@@ -196,7 +204,7 @@ func (s *selector) addNotes(read source.Status) {
 		p.notes = append(p.notes, "The messages that stay keep their order, unless the action is killed or loses its connection: "+
 			"a quorum queue then takes them back in blocks, in any order.")
 	}
-	p.notes = append(p.notes, s.earlier.notes(p)...)
+	p.notes = slices.Concat(p.notes, x.Edits.unmatched(p), p.conversions(read.Broker()), s.earlier.notes(p))
 }
 
 // partialRead says what of a queue was not read, or returns "".

@@ -162,6 +162,16 @@ func (*modelConnection) Cluster(context.Context) (string, error)      { return "
 func (*modelConnection) Exists(context.Context, string) (bool, error) { return false, nil }
 func (*modelConnection) Close()                                       {}
 
+func (*modelConnection) Bound(context.Context, string, string) []string { return nil }
+
+func (*modelConnection) DeadLettering(context.Context, string) (action.DeadLettering, error) {
+	return action.DeadLettering{}, nil
+}
+
+func (*modelConnection) MissingPermission(context.Context, action.Route) (string, error) {
+	return "", nil
+}
+
 func (c *modelConnection) Depth(_ context.Context, queue string) (action.Depth, error) {
 	if c.lost {
 		return action.Depth{}, errConnectionLost

@@ -11,57 +11,137 @@ import (
 
 // splice changes some fields of an encoded header table, and copies the bytes of all others.
 type splice struct {
-	Edits
-	drop  func(name string) bool
-	count bool // raise counterHeader
+	// edits are applied in their order. A header that one of them sets is not dropped.
+	edits      []edit
+	properties []string // to remove
+	drop       func(name string) bool
+	count      bool // raise counterHeader
 }
 
 func (s *splice) apply(out *outgoing) (reason string) {
 	h := wire.ViewContentHeader(out.header)
 	table, hasTable := h.HeaderTable()
+	if !hasTable {
+		table = withLength(nil)
+	}
 	view := fieldtable.View(table, fieldtable.RabbitMQ())
-	if h.Valid() != nil || hasTable && view.Valid() != nil {
+	if h.Valid() != nil || view.Valid() != nil {
 		return "its headers are damaged"
 	}
-	sets := s.sets
-	if s.count && !s.touches(counterHeader) {
+	edits := s.edits
+	if s.count && !slices.ContainsFunc(edits, func(e edit) bool { return e.path[0].Name == counterHeader }) {
 		before, _ := view.Get(counterHeader)
 		n, _ := before.Int64()
-		sets = append(slices.Clip(sets), set{counterHeader, "int32", fmt.Sprint(min(max(n, 0), 1<<30) + 1)})
+		edits = append(slices.Clip(edits), edit{name: counterHeader, path: topLevel(counterHeader), typeName: "int32", value: fmt.Sprint(min(max(n, 0), 1<<30) + 1)})
+	}
+	for _, e := range edits {
+		applied := false
+		table, reason = editTable(table, e.path, func(old fieldtable.Value) (value []byte, reason string) {
+			applied = e.kind == setValue || !old.IsZero()
+			return e.apply(old)
+		})
+		if reason != "" {
+			return reason
+		}
+		if applied {
+			out.note(e.describe())
+		}
 	}
 	var fields []byte
-	written := make([]bool, len(sets))
-	for scan := view.Scan(); hasTable && scan.Next(); {
+	for scan := fieldtable.View(table, fieldtable.RabbitMQ()).Scan(); scan.Next(); {
 		f := scan.Field()
 		name := string(f.Name)
-		switch i := slices.IndexFunc(sets, func(one set) bool { return one.name == name }); {
-		case i >= 0 && !written[i]:
-			if fields, reason = sets[i].appendField(fields, f.Value); reason != "" {
-				return reason
-			}
-			written[i] = true
-		case i >= 0: // a repeated header, whose first was replaced
-		case s.drop(name) || slices.Contains(s.unset, name):
+		if s.drop(name) && !slices.ContainsFunc(edits, func(e edit) bool { return e.kind != unsetValue && e.path[0].Name == name }) {
 			out.note("drop header " + name)
-		default:
+		} else {
 			fields = append(fields, table[f.Offset:f.End]...)
 		}
 	}
-	for i, one := range sets {
-		if out.note(one.describe()); !written[i] {
-			if fields, reason = one.appendField(fields, fieldtable.Value{}); reason != "" {
-				return reason
-			}
-		}
-	}
 	out.header = rebuild(h, fields, hasTable || len(fields) > 0, func(property string) bool {
-		dropped := slices.Contains(s.unset, "$"+property)
+		dropped := slices.Contains(s.properties, property)
 		if dropped {
 			out.note("drop property " + property)
 		}
 		return dropped
 	})
 	return ""
+}
+
+// replacement returns the encoded value, with its tag, that takes the place of old. old is the zero Value if there
+// is none, and a nil value leaves none.
+type replacement func(old fieldtable.Value) (value []byte, reason string)
+
+// editTable replaces the value at a path in a valid table. Of repeated names it keeps the first.
+func editTable(table []byte, path []fieldtable.Step, replace replacement) (_ []byte, reason string) {
+	var fields []byte
+	found := false
+	add := func(old fieldtable.Value) {
+		var value []byte
+		if value, reason = editValue(old, path[1:], replace); value != nil {
+			fields = append(appendName(fields, path[0].Name), value...)
+		}
+		found = true
+	}
+	for scan := fieldtable.View(table, fieldtable.RabbitMQ()).Scan(); scan.Next(); {
+		switch f := scan.Field(); {
+		case string(f.Name) != path[0].Name:
+			fields = append(fields, table[f.Offset:f.End]...)
+		case !found:
+			add(f.Value)
+		}
+	}
+	if !found {
+		add(fieldtable.Value{})
+	}
+	return withLength(fields), reason
+}
+
+// editValue follows the rest of a path into a value.
+func editValue(v fieldtable.Value, path []fieldtable.Step, replace replacement) (_ []byte, reason string) {
+	if len(path) == 0 {
+		return replace(v)
+	}
+	array, isArray := v.Array()
+	switch step := path[0]; {
+	case !step.IsIndex && v.Kind() == fieldtable.KindTable:
+		table, reason := editTable(v.Encoded()[1:], path, replace)
+		return append([]byte{'F'}, table...), reason
+	case step.IsIndex && isArray && hasIndex(array, step.Index):
+		var elements []byte
+		for scan, i := array.Scan(), 0; scan.Next(); i++ {
+			element := scan.Value().Encoded()
+			if i == step.Index {
+				element, reason = editValue(scan.Value(), path[1:], replace)
+			}
+			elements = append(elements, element...)
+		}
+		return append([]byte{'A'}, withLength(elements)...), reason
+	}
+	// The path leads nowhere, which matters only to an edit that would put something there.
+	switch value, reason := replace(fieldtable.Value{}); {
+	case value == nil && v.IsZero():
+		return nil, reason
+	case value == nil:
+		return v.Encoded(), reason
+	case v.IsZero() && !path[0].IsIndex:
+		table, reason := editTable(withLength(nil), path, replace)
+		return append([]byte{'F'}, table...), reason
+	}
+	return nil, "a header to be set lies within a value that is no table, or beyond the end of an array"
+}
+
+func hasIndex(a fieldtable.Array, i int) bool {
+	v, _ := a.Index(i)
+	return !v.IsZero()
+}
+
+func appendName(dst []byte, name string) []byte {
+	return append(append(dst, byte(len(name))), name...) // #nosec G115 -- the callers check it
+}
+
+// withLength returns a table, an array or a long string with this content.
+func withLength(content []byte) []byte {
+	return append(binary.BigEndian.AppendUint32(make([]byte, 0, 4+len(content)), uint32(len(content))), content...) // #nosec G115 -- it fits a frame
 }
 
 func (out *outgoing) note(change string) {
@@ -79,8 +159,7 @@ func rebuild(h wire.ContentHeader, fields []byte, withTable bool, drop func(prop
 		}
 	}
 	if withTable {
-		table := binary.BigEndian.AppendUint32(make([]byte, 0, 4+len(fields)), uint32(len(fields))) // #nosec G115 -- it fits a frame
-		properties = append(properties, wire.Property{Name: "headers", Raw: append(table, fields...)})
+		properties = append(properties, wire.Property{Name: "headers", Raw: withLength(fields)})
 	}
 	return wire.AppendContentHeaderPayload(nil, h.BodySize(), properties...)
 }

@@ -53,7 +53,7 @@ func (x *execution) holdAndAct(ctx context.Context) (err error) {
 	if count == nil {
 		return err
 	}
-	count.intact = err == nil || stopped(err) || x.acked == 0
+	count.intact = orderly(err) || x.acked == 0
 	x.summarize()
 	miscounted := x.countSource(context.WithoutCancel(ctx), count)
 	if miscounted != nil && (err == nil || stopped(err)) {
@@ -75,7 +75,7 @@ func (x *execution) carryOut(ctx context.Context, p *Plan) error {
 func (x *execution) conclude(err error, earlier *interrupted) error {
 	var saveErr error
 	// Unless it is certain what was published and removed, the next run has to name what it repeats.
-	certain := len(x.unconfirmed)+len(x.unremoved) == 0 && (err == nil || stopped(err))
+	certain := len(x.unconfirmed)+len(x.unremoved) == 0 && orderly(err)
 	if x.report.ID != "" {
 		x.record.Finished, x.record.Runs = certain, append(x.record.Runs, x.result(err))
 		saveErr = x.entry.save(&x.record)

@@ -4,9 +4,11 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -50,6 +52,11 @@ func (x *execution) checkTargets(ctx context.Context, p *Plan) (err error) {
 			}
 			return ""
 		})
+		if len(t.items) > 0 {
+			if err := x.chooseRoutes(ctx, p, t); err != nil {
+				return err
+			}
+		}
 		if len(t.items) == 0 {
 			continue
 		}
@@ -57,9 +64,6 @@ func (x *execution) checkTargets(ctx context.Context, p *Plan) (err error) {
 			unchecked = append(unchecked, fmt.Sprintf("%q", t.queue))
 		}
 		p.notes = append(p.notes, t.risks()...)
-		if err := x.chooseRoute(ctx, t); err != nil {
-			return err
-		}
 	}
 	if len(unchecked) > 0 {
 		p.notes = append(p.notes, fmt.Sprintf("Could not check the length limit or TTL that a policy may set for %s without the management API. "+
@@ -115,17 +119,29 @@ func (t *target) risks() (notes []string) {
 	return notes
 }
 
-// chooseRoute avoids the default exchange if it would also deliver to a queue named like a routing key.
-func (x *execution) chooseRoute(ctx context.Context, t *target) (err error) {
-	for key := range t.keys {
-		if t.ownExchange || err != nil {
-			break
+// conversions says what the broker will change of the planned messages.
+func (p *Plan) conversions(b source.Broker) (notes []string) {
+	if b.Product != source.RabbitMQ || p.Verb == Delete {
+		return nil
+	}
+	for _, t := range p.targets {
+		lose := 0
+		for _, it := range t.items {
+			if t.facts.Stream && (it.traits.nestedPlain || it.traits.nested && !b.AtLeast(3, 13)) {
+				lose++
+			}
 		}
-		if strings.HasPrefix(key, "amq.rabbitmq.reply-to") {
-			t.ownExchange = true
-		} else if key != t.queue {
-			t.ownExchange, err = x.Broker.Exists(ctx, key)
+		if lose > 0 {
+			notes = append(notes, fmt.Sprintf("Queue %q is a stream, which drops headers that are tables or arrays (%s).", t.queue, plural.Of(lose, "message")))
 		}
 	}
-	return err
+	const loses = "its subject, and what else AMQP 0-9-1 cannot carry"
+	switch converted := p.named(func(it *item) bool { return it.traits.amqp10 }); {
+	case !b.AtLeast(4, 0): // the plugin of earlier releases keeps them in headers
+	case len(converted) > 0:
+		notes = append(notes, fmt.Sprintf("At least %s came from AMQP 1.0. Each loses %s.", plural.Of(len(converted), "message"), loses))
+	case slices.ContainsFunc(p.targets, func(t *target) bool { return len(t.items) > 0 }):
+		notes = append(notes, "A message that was published with AMQP 1.0 loses "+loses+". Nothing shows which ones were.")
+	}
+	return notes
 }

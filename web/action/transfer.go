@@ -18,6 +18,7 @@ type transfer struct {
 	x *execution
 	*target
 	gauge *gauge
+	leg   []*item // those of the current connection
 
 	outcomes chan Outcome
 	inFlight int
@@ -36,21 +37,20 @@ type transfer struct {
 func (x *execution) sendTo(ctx context.Context, to *target) (err error) {
 	t := &transfer{x: x, target: to, outcomes: make(chan Outcome, maxInFlight), window: 1}
 	t.gauge = newGauge(x, to)
-	route := Route{Queue: t.queue, OwnExchange: t.ownExchange, Owner: x.record.ID, InFlight: maxInFlight}
-	if len(x.record.Continues) > 0 {
-		route.Owner = x.record.Continues[0]
-	}
 	for t.retry = true; t.retry && t.halt == "" && len(t.items) > 0; {
+		// One connection publishes to one exchange. Only Celery's tasks can need another than their neighbours.
+		own := t.items[0].route.kind == byExchange
+		t.leg = slices.DeleteFunc(slices.Clone(t.items), func(it *item) bool { return (it.route.kind == byExchange) != own })
 		t.broken, t.retry = false, false
-		err = t.publish(ctx, route)
+		err = t.publish(ctx, Route{Queue: t.queue, OwnExchange: own, InFlight: maxInFlight})
 		t.items = slices.DeleteFunc(t.items, func(it *item) bool { return it.state != "" })
 		switch {
 		case errors.Is(err, ErrNoRoute):
 			t.halt, err = err.Error(), nil
 		case t.err != nil, ctx.Err() != nil, stopped(err):
 			t.retry = false
-		case t.retry:
-			err = nil
+		case t.retry, err == nil && !t.broken:
+			t.retry, err = true, nil
 		}
 	}
 	if t.halt != "" {
@@ -74,18 +74,18 @@ func (t *transfer) publish(parent context.Context, route Route) error {
 		stop(fmt.Errorf("%w: the broker has blocked publishing (%s)", ErrStopped, reason))
 	}
 	err := t.x.Broker.Send(ctx, route, func(yield func(Message) bool) {
-		for _, it := range t.items {
+		for _, it := range t.leg {
 			if !t.awaitTurn(ctx, it) {
 				return
 			}
-			out, err := t.x.load(it)
+			out, err := t.x.load(ctx, it, t.queue)
 			if err != nil {
 				t.err = err
 				return
 			}
 			t.inFlight++
 			t.gauge.sending(it)
-			if !yield(out.publication(route.OwnExchange)) {
+			if !yield(out.publication(it.route.kind)) {
 				return
 			}
 		}
@@ -145,7 +145,7 @@ func (t *transfer) settle(outcomes ...Outcome) {
 		t.inFlight--
 		t.retry = t.retry || o.Fatal
 		t.broken = t.broken || o.Fatal || o.Fate == Unsent || o.Fate == Unknown
-		if it := t.items[o.Index]; o.Fate != Unsent {
+		if it := t.leg[o.Index]; o.Fate != Unsent {
 			t.note(it, o)
 			batch = append(batch, it)
 		}
@@ -199,12 +199,12 @@ func (t *transfer) remarkOnRefusals() {
 }
 
 // load reads a message back from the journal, so that nothing is published that is not in it.
-func (x *execution) load(it *item) (outgoing, error) {
+func (x *execution) load(ctx context.Context, it *item, queue string) (outgoing, error) {
 	m, err := x.entry.readOriginal(&it.original, &x.inbox)
 	if err != nil {
 		return outgoing{}, err
 	}
-	out, reason := x.prepare(m, sender{impersonates: true}) // the plan has checked the user
+	out, reason := x.prepare(ctx, m, queue, sender{impersonates: true}) // the plan has checked the user
 	if reason != "" {
 		return out, fmt.Errorf("message %s of the plan cannot go: %s", it.name, reason)
 	}

@@ -18,15 +18,9 @@ import (
 const leaderTimeout = 250 * time.Millisecond
 
 // Depth implements action.Inspector.
-func (r *Router) Depth(ctx context.Context, queue string) (action.Depth, error) {
-	d, _, err := r.depth(ctx, queue)
-	return d, err
-}
-
-// depth also reports whether the queue is exclusive to another connection.
-func (r *Router) depth(ctx context.Context, queue string) (d action.Depth, exclusive bool, err error) {
+func (r *Router) Depth(ctx context.Context, queue string) (d action.Depth, err error) {
 	if queue == "" { // to queue.declare, the empty name is the channel's last queue
-		return action.Depth{Gone: true}, false, nil
+		return action.Depth{Gone: true}, nil
 	}
 	var q amqp.Queue
 	var refusal *amqp.Error
@@ -45,11 +39,11 @@ func (r *Router) depth(ctx context.Context, queue string) (d action.Depth, exclu
 	})
 	switch {
 	case timedOut, err != nil:
-		return d, false, err
+		return d, err
 	case refusal != nil:
-		return action.Depth{Gone: saysNoQueue(refusal)}, refusal.Code == amqp.ResourceLocked, nil
+		return action.Depth{Gone: saysNoQueue(refusal), Locked: refusal.Code == amqp.ResourceLocked}, nil
 	}
-	return action.Depth{Counted: true, Ready: int64(q.Messages), Consumers: int64(q.Consumers)}, false, nil
+	return action.Depth{Counted: true, Ready: int64(q.Messages), Consumers: int64(q.Consumers)}, nil
 }
 
 // awaitCount repeats a passive declare until the queue itself answers, or the channel is closed.

@@ -23,10 +23,11 @@ type holder struct {
 	into       *heldWriter
 	oneChannel bool
 
-	s    *session
-	kind unacked.Kind
-	set  *unacked.Set
-	ch   *heldChannel // the latest
+	s     *session
+	kind  unacked.Kind
+	set   *unacked.Set
+	ch    *heldChannel // the latest
+	steps int          // of reading
 	// lose ends the context of reading and of use.
 	lose     context.CancelCauseFunc
 	watching sync.WaitGroup

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/internal/unacked"
 )
 
@@ -43,8 +44,8 @@ func (h *holder) read(ctx context.Context) error {
 	b := backlog{depth: max(s.attempt.waiting, 0), others: max(s.facts.consumers, 0), window: s.c.cfg.Window}
 	layout := unacked.NewLayout(h.kind, b.depth, h.spareChannels())
 	// The first message comes alone, since its delivery count may show that reading on would drop messages.
-	for n, step, late := 1, 1, 0; n > 0; step++ {
-		filled, last, err := h.step(ctx, &b, step, n)
+	for n, late := 1, 0; n > 0; {
+		filled, last, err := h.step(ctx, &b, n)
 		if err != nil {
 			return cmp.Or(context.Cause(ctx), err)
 		}
@@ -52,7 +53,7 @@ func (h *holder) read(ctx context.Context) error {
 		if b.others > 0 && held > s.c.cfg.Window {
 			return fmt.Errorf("%s could not be read to its end, because another consumer appeared", s.c.target())
 		}
-		if step == 1 {
+		if h.steps == 1 {
 			b.depth = max(b.depth, held+b.ready)
 		}
 		if b.counted && held >= b.depth {
@@ -72,6 +73,20 @@ func (h *holder) read(ctx context.Context) error {
 	h.into.close()
 	h.describe(&b)
 	return context.Cause(ctx)
+}
+
+// ReadArrivals holds the messages that are ready now too, and shows them to w. all is false if more are left.
+func (h *holder) ReadArrivals(ctx context.Context, w action.Writer) (all bool, err error) {
+	var b backlog
+	if err := h.recount(&b, 0); err != nil || b.ready == 0 {
+		return b.counted, err
+	}
+	h.into.reopen(w)
+	defer h.into.close()
+	n := min(b.ready, scanStepSize)
+	all = n == b.ready
+	_, _, err = h.step(ctx, &b, n)
+	return all, err
 }
 
 func (h *holder) spareChannels() int {
@@ -108,7 +123,8 @@ func (h *holder) limitStep(ctx context.Context, b *backlog, held, n int) int {
 
 // step asks for n messages, and counts the queue. filled reports that all have arrived, and last that no more
 // are ready.
-func (h *holder) step(ctx context.Context, b *backlog, step, n int) (filled, last bool, err error) {
+func (h *holder) step(ctx context.Context, b *backlog, n int) (filled, last bool, err error) {
+	h.steps++
 	before := h.into.expect(n)
 	if h.s.facts.queue.AutoDelete != no {
 		err = h.get(ctx, before+n)
@@ -117,7 +133,7 @@ func (h *holder) step(ctx context.Context, b *backlog, step, n int) (filled, las
 		return h.into.held() == before+n, b.counted && b.ready == 0, err
 	}
 	// The tags sort in the order of reading, which is how a quorum queue requeues a channel's consumers.
-	tag := fmt.Sprintf("%s action %06d", consumerTag, step)
+	tag := fmt.Sprintf("%s action %06d", consumerTag, h.steps)
 	if err := h.subscribe(tag, n); err != nil {
 		return false, false, err
 	}

@@ -109,6 +109,13 @@ func (w *heldWriter) close() {
 	w.closed = true
 }
 
+// reopen passes further deliveries to another writer.
+func (w *heldWriter) reopen(to action.Writer) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.to, w.closed = to, false
+}
+
 func (w *heldWriter) strays() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -28,7 +28,8 @@ type Router struct {
 	raw        *watched
 	broker     source.Broker // of the latest connection
 	counting   *amqp.Channel // kept open for Depth
-	oneChannel bool          // the broker has refused further ones to Hold
+	exchanges  map[string]exchangeRoutes
+	oneChannel bool // the broker has refused further ones to Hold
 }
 
 // NewRouter checks cfg, of which it takes all but the source and the storage. It dials when it is first asked.
@@ -37,7 +38,7 @@ func NewRouter(cfg Config) (*Router, error) {
 	if err != nil {
 		return nil, err
 	}
-	r, e := &Router{cfg: cfg, dialer: p}, p.c.endpoint
+	r, e := &Router{cfg: cfg, dialer: p, exchanges: map[string]exchangeRoutes{}}, p.c.endpoint
 	if cfg.ManagementURL != "" {
 		if r.management, err = newManagement(cfg.ManagementURL, e, e.managementClient()); err != nil {
 			return nil, &Error{Kind: KindConfig, Msg: err.Error(), Err: err}
@@ -84,8 +85,12 @@ func (r *Router) onChannel(ctx context.Context, f func(*amqp.Channel) error) (re
 	defer time.AfterFunc(r.dialer.c.endpoint.dialTimeout, func() { _ = raw.Close() }).Stop()
 	ch, err := r.conn.Channel()
 	if err == nil {
+		closed := ch.NotifyClose(make(chan *amqp.Error, 1))
 		err = f(ch)
 		_ = ch.Close()
+		if reason := <-closed; reason != nil { // a call after the refusal says only that the channel is closed
+			err = reason
+		}
 	}
 	if reply, ok := errors.AsType[*amqp.Error](err); ok && reply.Server && !r.conn.IsClosed() {
 		return reply.Code, nil
@@ -130,14 +135,10 @@ func (r *Router) User(ctx context.Context) (name string, impersonates bool) {
 // Send implements action.Broker.
 func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq[action.Message], tell func(action.Outcome)) error {
 	cfg := r.cfg
-	if cfg.Exchange = ""; route.OwnExchange {
-		cfg.Exchange = fmt.Sprintf("headerglass.to.%.8x", sha256.Sum256([]byte(route.Owner+route.Queue)))
+	if cfg.Exchange = exchangeOf(route); route.OwnExchange {
 		if err := r.bindOwnExchange(ctx, cfg.Exchange, route.Queue); err != nil {
 			return err
 		}
-		defer func() {
-			_, _ = r.onChannel(context.WithoutCancel(ctx), func(ch *amqp.Channel) error { return ch.ExchangeDelete(cfg.Exchange, false, false) })
-		}()
 	}
 	p, err := NewPublisher(cfg, route.Rate)
 	if err != nil {
@@ -159,18 +160,31 @@ func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq
 	})
 }
 
+const ownExchangePrefix = "headerglass.to."
+
+// exchangeOf returns the same name for every action, since consumers may publish their retries to it.
+func exchangeOf(route action.Route) string {
+	const maxName = 255
+	switch {
+	case !route.OwnExchange:
+		return ""
+	case len(ownExchangePrefix+route.Queue) > maxName:
+		return fmt.Sprintf("%s%.16x", ownExchangePrefix, sha256.Sum256([]byte(route.Queue)))
+	}
+	return ownExchangePrefix + route.Queue
+}
+
+// bindOwnExchange declares an auto-delete exchange, which the broker deletes with its only binding.
 func (r *Router) bindOwnExchange(ctx context.Context, exchange, queue string) error {
 	refusal, err := r.onChannel(ctx, func(ch *amqp.Channel) error {
-		// A policy could give it an alternate exchange, but it is never without its binding: it is deleted with it.
-		if err := ch.ExchangeDeclare(exchange, amqp.ExchangeFanout, false, true, false, false, nil); err != nil {
+		if err := ch.ExchangeDeclare(exchange, amqp.ExchangeFanout, true, true, false, false, nil); err != nil {
 			return err
 		}
 		return ch.QueueBind(queue, "", exchange, false, nil)
 	})
 	if refusal != 0 {
 		_, _ = r.onChannel(ctx, func(ch *amqp.Channel) error { return ch.ExchangeDelete(exchange, true, false) })
-		return fmt.Errorf("%w: a queue is named like the routing key and would get a copy, and the exchange %s that avoids "+
-			"this cannot be declared and bound (reply %d)", action.ErrNoRoute, exchange, refusal)
+		return fmt.Errorf("%w: exchange %s cannot be declared and bound (reply %d)", action.ErrNoRoute, exchange, refusal)
 	}
 	return err
 }

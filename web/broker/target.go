@@ -23,8 +23,8 @@ func (r *Router) Exists(ctx context.Context, queue string) (bool, error) {
 // Target implements action.Broker. For a queue with a byte limit that is not empty, it may wait for
 // statistics as long as they can lag.
 func (r *Router) Target(ctx context.Context, queue string) (action.Target, error) {
-	depth, exclusive, err := r.depth(ctx, queue)
-	t := action.Target{Missing: depth.Gone, Room: unlimited, RoomBytes: unlimited, Depth: depth, Exclusive: exclusive}
+	depth, err := r.Depth(ctx, queue)
+	t := action.Target{Missing: depth.Gone, Room: unlimited, RoomBytes: unlimited, Depth: depth, Exclusive: depth.Locked}
 	if err != nil || t.Missing {
 		return t, err
 	}
@@ -33,13 +33,13 @@ func (r *Router) Target(ctx context.Context, queue string) (action.Target, error
 	managed := r.getQueue(ctx, queue, &listed)
 	if managed {
 		possible = listed.possiblePolicies(r.management.policies(ctx, r.dialer.c.endpoint.vhost))
-	} else if listed, err = r.declaredQueue(ctx, queue); err != nil {
+	} else if listed, err = r.declaredQueue(ctx, queue, "x-max-length", "x-max-length-bytes", "x-overflow", "x-message-ttl", "x-expires"); err != nil {
 		return t, err
 	}
 	t.LimitKnown = possible != nil
 	t.Exclusive = t.Exclusive || listed.Exclusive
 	t.AutoDelete = listed.AutoDelete != nil && *listed.AutoDelete
-	if listed.Type == "stream" { // its limits are a retention, which every stream is meant to reach
+	if t.Stream = listed.Type == "stream"; t.Stream { // its limits are a retention, which every stream is meant to reach
 		return t, nil
 	}
 	t.ExactDepth = listed.Type == "quorum" || listed.Type == "classic"
@@ -82,15 +82,20 @@ func (r *Router) getQueue(ctx context.Context, queue string, entry any) bool {
 	return r.management != nil && r.management.get(ctx, nil, entry, "the queue", "queues", r.dialer.c.endpoint.vhost, queue) == nil
 }
 
+// validatesRequests reports whether the broker is known to refuse requests that are wrong on purpose. Another
+// one might carry them out.
+func (r *Router) validatesRequests() bool {
+	return r.broker.Product == source.RabbitMQ && r.broker.AtLeast(3, 7)
+}
+
 // declaredQueue returns as much of the queue's entry in the management API as failing declares tell.
-func (r *Router) declaredQueue(ctx context.Context, queue string) (q listedQueue, err error) {
-	// Another broker might not validate these arguments, and create the queue.
-	if r.broker.Product != source.RabbitMQ || !r.broker.AtLeast(3, 7) {
-		return q, nil
+func (r *Router) declaredQueue(ctx context.Context, queue string, arguments ...string) (q listedQueue, err error) {
+	if err := r.connect(ctx); err != nil || !r.validatesRequests() {
+		return q, err
 	}
 	_, err = r.within(ctx, 3*r.dialer.c.endpoint.dialTimeout, func() error {
 		w := newArgumentWalk(r.conn, queue, "")
-		if err := w.learn("x-max-length", "x-max-length-bytes", "x-overflow", "x-message-ttl", "x-expires"); err != nil {
+		if err := w.learn(arguments...); err != nil {
 			return err
 		}
 		complete := !w.ended

@@ -78,18 +78,17 @@ func TestNodeCompatTargetFromArguments(t *testing.T) {
 	}
 
 	r, empty := routers[0], action.Depth{Counted: true}
-	nothing := action.Target{Room: unlimited, RoomBytes: unlimited, Depth: empty}
 	_, err := c.QueueDeclare("auto-delete", true, true, false, false, amqp.Table{"x-max-length-bytes": int32(100), "x-max-priority": int32(3)})
 	must(t, err)
 	wantTarget(t, r, "auto-delete", action.Target{Room: unlimited, RoomBytes: 100, AutoDelete: true, ExactDepth: true, Depth: empty})
 	_, err = c.QueueDeclare("exclusive", false, false, true, false, amqp.Table{"x-max-length": int32(5)})
 	must(t, err)
-	wantTarget(t, r, "exclusive", action.Target{Room: unlimited, RoomBytes: unlimited, Exclusive: true})
+	wantTarget(t, r, "exclusive", action.Target{Room: unlimited, RoomBytes: unlimited, Exclusive: true, Depth: action.Depth{Locked: true}})
 	wantTarget(t, routers[1], "exclusive",
-		action.Target{RoomBytes: unlimited, Exclusive: true, LimitKnown: true, ExactDepth: true, UsageUnknown: true, Overflow: "drop-head"})
+		action.Target{RoomBytes: unlimited, Exclusive: true, LimitKnown: true, ExactDepth: true, UsageUnknown: true, Overflow: "drop-head", Depth: action.Depth{Locked: true}})
 	wantTarget(t, r, "missing", action.Target{Missing: true, Room: unlimited, RoomBytes: unlimited, Depth: action.Depth{Gone: true}})
 	c.declare(t, "stream", amqp.Table{"x-queue-type": "stream", "x-max-length-bytes": int32(1 << 20)})
-	wantTarget(t, r, "stream", nothing)
+	wantTarget(t, r, "stream", action.Target{Room: unlimited, RoomBytes: unlimited, Depth: empty, Stream: true})
 	for length := 80; length < 160; length += 3 { // some of these cut the reply within the number
 		queue := strings.Repeat("q", length)
 		c.declare(t, queue, amqp.Table{"x-max-length": int32(123456789)})

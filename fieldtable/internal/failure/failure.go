@@ -43,7 +43,7 @@ type convention struct {
 func conventions() [9]convention {
 	return [...]convention{
 		{"masstransit", "MT-Reason", readMassTransit, "MT-Fault-* MT-Reason MT-Redelivery-Count"},
-		{"nservicebus", "NServiceBus.FailedQ", readNServiceBus, "NServiceBus.FailedQ NServiceBus.ExceptionInfo.* NServiceBus.Retries NServiceBus.TimeOfFailure"},
+		{"nservicebus", "NServiceBus.FailedQ", readNServiceBus, "NServiceBus.FailedQ NServiceBus.ExceptionInfo.* NServiceBus.Retries NServiceBus.Retries.Timestamp NServiceBus.TimeOfFailure"},
 		{"rebus", "rbs2-error-details", readRebus, "rbs2-error-details rbs2-source-queue rbs2-delivery-count"},
 		{"wolverine", "exception-type", readWolverine, "attempts exception-* failed-at original-*"},
 		{"symfony", symfonySent, readSymfony, symfonySent + " " + symfonyStamp + "ErrorDetailsStamp"},
@@ -113,12 +113,14 @@ func (r *Reader) Failure() (f *Failure, damaged bool) {
 	if r.readDeaths(values[len(all)]) || r.readFirstDeath(values[len(all)+1]) {
 		name = "rabbitmq"
 	}
+	recorded := r.failure
 	for i, c := range all {
 		if (c.marker == "" || !values[i].IsZero()) && c.read(r) {
 			name = c.name
 			break
 		}
 	}
+	r.failure.preferRejection(&recorded)
 	if name == "" {
 		return nil, damaged
 	}
@@ -145,6 +147,17 @@ func (r *Reader) thrown() *Failure {
 		r.failure = Failure{Reason: r.keep("exception")}
 	}
 	return &r.failure
+}
+
+// preferRejection keeps the queue of a rejection that the broker has recorded, since any publisher can write a
+// framework's headers. Only a failure at a later time can have been in another queue. x-death has whole seconds.
+func (f *Failure) preferRejection(recorded *Failure) {
+	if !isRejection(recorded.Reason) || len(recorded.Queue) == 0 || bytes.Equal(f.Queue, recorded.Queue) {
+		return
+	}
+	if recorded.Time.IsZero() || f.Time.Sub(recorded.Time) <= time.Second {
+		f.Queue, f.Exchange, f.RoutingKey = recorded.Queue, recorded.Exchange, recorded.RoutingKey
+	}
 }
 
 func isRejection(reason []byte) bool {

@@ -2,6 +2,7 @@
 package acting
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/url"
@@ -77,6 +78,12 @@ func plan(ctx context.Context, desk *action.Desk, req *params.Request, r action.
 	if r.Verb == action.Redrive {
 		if r.Edits, err = action.ParseEdits(form["set"], form["unset"]); err != nil {
 			return "", err
+		}
+		if r.Trial, err = strconv.Atoi(cmp.Or(form.Get("trial"), "0")); err != nil {
+			return "", action.UsageError("trial must be a number of messages")
+		}
+		if r.TrialWait, err = time.ParseDuration(cmp.Or(form.Get("trial_wait"), "0")); err != nil {
+			return "", action.UsageError("trial_wait must be a duration, such as 30s")
 		}
 	}
 	r.Chosen = action.NewChosen(req.View.Archives()[0])

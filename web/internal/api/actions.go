@@ -18,6 +18,7 @@ type actionJob struct {
 	Stage   string   `json:"stage" enum:"planning,planned,running,ended"`
 	Plan    []octets `json:"plan"`
 	Count   int      `json:"count" doc:"messages in the plan"`
+	Trial   int      `json:"trial" doc:"those of them that go first; the stage is then planned again for the rest"`
 	Done    int      `json:"done" doc:"messages that were acted on; while it runs, also those that failed"`
 	Failed  int      `json:"failed"`
 	Partial bool     `json:"partial"`
@@ -35,7 +36,7 @@ func WriteActions(w http.ResponseWriter, token string, jobs []action.Job) error 
 		}
 		return actionJob{
 			ID: j.ID, Source: j.Source, Action: string(j.Verb), Stage: string(j.Stage), Plan: convert(j.Plan, text),
-			Count: j.Count, Done: j.Done, Failed: j.Report.Failed, Partial: j.Report.Partial, Report: convert(j.Report.Lines, text),
+			Count: j.Count, Trial: j.Trial, Done: j.Done, Failed: j.Report.Failed, Partial: j.Report.Partial, Report: convert(j.Report.Lines, text),
 			Journal: nullIfEmpty(j.Report.ID), Error: knownText(j.Error),
 		}
 	})})

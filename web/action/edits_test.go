@@ -1,0 +1,154 @@
+package action
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+type fields = func(e *encode.Encoder)
+
+func headerWith(write fields) []byte {
+	return wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: encode.Table(write)})
+}
+
+func edited(t *testing.T, before fields, set, unset string) (header []byte, reason string) {
+	t.Helper()
+	edits, err := ParseEdits(strings.Fields(set), strings.Fields(unset))
+	if err != nil {
+		return nil, err.Error()
+	}
+	out := outgoing{header: headerWith(before)}
+	reason = (&splice{edits: edits.list, drop: func(string) bool { return false }}).apply(&out)
+	return out.header, reason
+}
+
+func TestEdits_Paths(t *testing.T) {
+	nested := func(attempts int16, list ...string) fields {
+		return func(e *encode.Encoder) {
+			e.Nested("laravel", func(e *encode.Encoder) {
+				if attempts >= 0 {
+					e.Int16("attempts", attempts)
+				}
+				e.Array("a=b", func(e *encode.Encoder) {
+					for _, text := range list {
+						e.Str("", text)
+					}
+				})
+			})
+		}
+	}
+	and := func(more fields) fields { return func(e *encode.Encoder) { nested(3, "x", "y")(e); more(e) } }
+	for _, tc := range []struct {
+		set, unset string
+		want       fields
+		reason     string
+	}{
+		{set: `"laravel".attempts=0`, want: nested(0, "x", "y")},
+		{unset: `"laravel".attempts`, want: nested(-1, "x", "y")},
+		{set: `laravel."a=b"[1]=z=`, want: nested(3, "x", "z=")},
+		{unset: `laravel."a=b"[0]`, want: nested(3, "y")},
+		{unset: `"laravel".none "none".attempts "laravel".attempts.deeper laravel."a=b"[7]`, want: nested(3, "x", "y")},
+		{set: `laravel.attempts=0`, want: and(func(e *encode.Encoder) { e.Str("laravel.attempts", "0") })},
+		{set: `"new".n:int8=1`, want: and(func(e *encode.Encoder) { e.Nested("new", func(e *encode.Encoder) { e.Int8("n", 1) }) })},
+		{set: `"laravel".attempts.deeper=1`, reason: "no table"},
+		{set: `laravel."a=b"[2]=1`, reason: "beyond the end"},
+		{set: `"laravel".attempts=many`, reason: "not a valid int16"},
+		{set: `"laravel"attempts=1`, reason: "at byte"},
+		{set: `"a"=1`, unset: "a", reason: "changed twice"},
+		{set: `"BCC"=1`, reason: "cannot be set"},
+		{set: `retries`, reason: "not a valid change"},
+	} {
+		got, reason := edited(t, nested(3, "x", "y"), tc.set, tc.unset)
+		if tc.want != nil && (reason != "" || !bytes.Equal(got, headerWith(tc.want))) || !strings.Contains(reason, tc.reason) {
+			t.Errorf("set %s, unset %s: got %q, %q", tc.set, tc.unset, got, reason)
+		}
+	}
+}
+
+func TestEdits_ConvertOnlyWhatStaysTheSame(t *testing.T) {
+	text := func(s string) fields { return func(e *encode.Encoder) { e.Str("n", s) } }
+	int32Of := func(n int32) fields { return func(e *encode.Encoder) { e.Int32("n", n) } }
+	float := func(f float64) fields { return func(e *encode.Encoder) { e.Float64("n", f) } }
+	other := func(e *encode.Encoder) { e.Str("other", "3") }
+	for i, tc := range []struct {
+		from fields
+		to   string
+		want fields // nil: it is refused
+	}{
+		{text("3"), "int32", int32Of(3)},
+		{text("-3.0"), "int32", int32Of(-3)},
+		{text("3.5"), "int32", nil},
+		{text("007"), "int32", nil},
+		{text(" 3"), "int32", nil},
+		{text(""), "int32", nil},
+		{text("300"), "int8", nil},
+		{text("0.1"), "float64", float(0.1)},
+		{text("9007199254740993"), "float64", nil},
+		{text("1.50"), "decimal", func(e *encode.Encoder) { e.Decimal("n", 1, 15) }},
+		{text("true"), "bool", func(e *encode.Encoder) { e.Bool("n", true) }},
+		{text("T"), "bool", nil},
+		{text("2026-01-01T00:00:00Z"), "timestamp", func(e *encode.Encoder) { e.Timestamp("n", 1767225600) }},
+		{text("2026-01-01T00:00:00.5Z"), "timestamp", nil},
+		{int32Of(3), "longstr", text("3")},
+		{int32Of(3), "int32", int32Of(3)},
+		{int32Of(-1), "uint8", nil},
+		{int32Of(1<<24 + 1), "float32", nil},
+		{int32Of(3), "void", nil},
+		{float(3), "int32", int32Of(3)},
+		{float(0.1), "float32", nil},
+		{float(0.1), "longstr", text("0.1")},
+		{func(e *encode.Encoder) { e.Bytes("n", []byte("3")) }, "longstr", text("3")},
+		{func(e *encode.Encoder) { e.Void("n") }, "int32", nil},
+		{other, "int32", other},
+	} {
+		got, reason := edited(t, tc.from, "n:"+tc.to, "")
+		if tc.want == nil && !strings.Contains(reason, "cannot be converted") || tc.want != nil && !bytes.Equal(got, headerWith(tc.want)) {
+			t.Errorf("case %d, %q to %s: got %q, %q", i, encode.Table(tc.from), tc.to, got, reason)
+		}
+	}
+}
+
+func TestEasyNetQ_HeaderForms(t *testing.T) {
+	want := encode.Table(func(e *encode.Encoder) {
+		e.Timestamp("at", 5)
+		e.Array("list", func(e *encode.Encoder) { e.Bool("", true) })
+		e.Int32("n", 7)
+		e.Nested("table", func(e *encode.Encoder) { e.Void("none") })
+		e.Str("tenant", "acme")
+	})
+	for headers, known := range map[string]bool{
+		`{"at":{"Type":12,"Value":5},"list":{"Type":15,"Value":[{"Type":2,"Value":true}]},"n":{"Type":6,"Value":7},` +
+			`"table":{"Type":16,"Value":{"none":{"Type":1,"Value":null}}},"tenant":{"Type":14,"Value":"YWNtZQ=="}}`: true,
+		`{"$type":"System.Collections.Generic.Dictionary` + "`" + `2","at":{"$type":"RabbitMQ.Client.AmqpTimestamp, RabbitMQ.Client","UnixTime":5},` +
+			`"list":{"$type":"System.Collections.Generic.List","$values":[true]},"n":7,` +
+			`"table":{"$type":"System.Collections.Generic.Dictionary` + "`" + `2","none":null},` +
+			`"tenant":{"$type":"System.Byte[], mscorlib","$value":"YWNtZQ=="}}`: true,
+		`{"n":{"Type":99,"Value":7}}`:                    false,
+		`{"n":{"Type":6,"Value":"seven"}}`:               false,
+		`{"n":{"Type":14,"Value":"not base64"}}`:         false,
+		`{"n":{"$type":"Shop.Money, Shop","Cents":700}}`: false,
+		`{"n":{"Kind":6}}`:                               false,
+	} {
+		out := outgoing{body: []byte(`{"Message":"{}","BasicProperties":{"Headers":` + headers + `}}`)}
+		err := unwrapEasyNetQ(&out)
+		got, _ := wire.ViewContentHeader(out.header).HeaderTable()
+		if (err == nil) != known || known && !bytes.Equal(got, want) {
+			t.Errorf("%s: got %q, %v", headers, got, err)
+		}
+	}
+}
+
+func TestEasyNetQ_BodyForms(t *testing.T) {
+	for text, want := range map[string]string{
+		`{"Id":1}`: `{"Id":1}`, "eyJJZCI6MX0=": `{"Id":1}`, "true": "true", "plain text": "plain text",
+		"AAECAwQFBgcICQoLDA==": "\x00\x01\x02\x03\x04\x05\x06\a\b\t\n\v\f", "ping": "", "\ufffd\x08": "",
+	} {
+		if got, err := easyNetQBody(text); string(got) != want || (err != nil) != (want == "") {
+			t.Errorf("%q: got %q, %v, want %q", text, got, err, want)
+		}
+	}
+}

@@ -1,0 +1,82 @@
+package action
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+const needsTarget = ", so a target must be given"
+
+// origin returns the queue in which the message has failed, or why that is not known.
+func (x *execution) origin(ctx context.Context, t *trail) (queue, reason string) {
+	f := t.failure
+	switch {
+	case f == nil && t.diedHere, f != nil && f.Queue == x.Queue:
+		return "", "its origin is this queue" + needsTarget
+	case f == nil:
+	case t.rejection() != nil && (f.Time.After(time.Now()) || !f.NamesQueue()): // no framework has written a future time
+		return t.rejection().queue, ""
+	case f.Reason == "expired" && len(t.deaths) == 0 && f.Queue != "": // only x-first-death-queue is left
+		return x.originOfExpired(ctx, []death{{queue: f.Queue, reason: f.Reason, key: t.key}})
+	case f.Reason == "expired" && len(t.deaths) > 0:
+		return x.originOfExpired(ctx, t.deaths)
+	case f.NamesQueue():
+		return f.Queue, ""
+	case f.Convention == "spring":
+		return x.springOrigin(ctx, t)
+	}
+	return "", "it does not name the queue that it came from" + needsTarget
+}
+
+// originOfExpired tells work queues from waiting queues, which have a TTL, a dead-letter exchange and no consumer.
+// A message that is sent to a waiting queue goes through its exchange again, to every subscriber.
+func (x *execution) originOfExpired(ctx context.Context, deaths []death) (queue, reason string) {
+	for _, d := range deaths {
+		if d.reason != "expired" || x.depthOnce(ctx, d.queue).Consumers > 0 {
+			return d.queue, ""
+		}
+	}
+	last := deaths[0]
+	ledTo := x.deadLettersTo(ctx, last.queue, last.key)
+	switch {
+	case len(ledTo) == 1 && ledTo[0] != x.Queue:
+		return ledTo[0], ""
+	case len(ledTo) > 1 && !slices.Contains(ledTo, x.Queue):
+		return "", fmt.Sprintf("it last waited in queue %q, which leads to several queues (%s)%s", last.queue, quoted(ledTo), needsTarget)
+	}
+	return "", fmt.Sprintf("it expired in queue %q, which has no consumer and may be a waiting queue%s; if it is a work queue "+
+		"whose consumer is down, that is the one", last.queue, needsTarget)
+}
+
+// springOrigin follows the original exchange and key. Spring Cloud Stream also gives its dead letters the name of
+// their queue as key.
+func (x *execution) springOrigin(ctx context.Context, t *trail) (queue, reason string) {
+	key := t.originalKey(x.Queue)
+	var queues []string
+	if _, recorded := t.headers.Get("x-original-exchange"); recorded {
+		queues = slices.DeleteFunc(x.bound(ctx, t.failure.Exchange, key), func(name string) bool { return name == x.Queue })
+	}
+	// The original key can be the name of an unrelated queue, so there the bindings count.
+	credible := t.key != key || len(queues) == 0 || slices.Contains(queues, t.key)
+	switch {
+	case credible && t.key != x.Queue && x.exists(ctx, t.key) == yes:
+		return t.key, ""
+	case len(queues) == 1:
+		return queues[0], ""
+	case len(queues) > 1:
+		return "", fmt.Sprintf("its original exchange and key lead to several queues (%s)%s", quoted(queues), needsTarget)
+	}
+	return "", "it does not name the queue that it came from, and no binding that could be seen tells" + needsTarget
+}
+
+func quoted(names []string) string {
+	list := make([]string, min(len(names), maxExamples))
+	for i := range list {
+		list[i] = strconv.Quote(names[i])
+	}
+	return strings.Join(list, ", ")
+}

@@ -1,0 +1,203 @@
+package action
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+// routeKind is how a message is addressed so that it reaches its target alone.
+//
+// No way is right for every message. What the queue dead-letters is routed by the keys that it came with, and a
+// key in BCC counts too, although the broker hides it. Celery publishes a retry by the exchange and key that the
+// task came with.
+type routeKind uint8
+
+const (
+	// byName uses the default exchange and the queue's name. The original key is gone.
+	byName routeKind = iota
+	// byExchange uses a fanout exchange of our own and the original key.
+	byExchange
+	// byKeyWithName uses the default exchange and the original key, with the queue's name in BCC.
+	byKeyWithName
+	// byNameWithKey is the other way round.
+	byNameWithKey
+)
+
+func (k routeKind) String() string {
+	return [...]string{
+		byName:        "through the default exchange, with the queue's name as routing key",
+		byExchange:    "through an exchange of its own that stays as long as the queue, with the original routing key",
+		byKeyWithName: "through the default exchange, with the original routing key and the queue's name in BCC",
+		byNameWithKey: "through the default exchange, with the queue's name as routing key and the original one in BCC",
+	}[k]
+}
+
+// keyHeader keeps the original routing key where x-death will record the queue's name instead.
+const keyHeader = "x-headerglass-routing-key"
+
+// address is what the route of a message depends on, besides its target.
+type address struct {
+	key      string
+	manyKeys bool // the target has too many keys to look each up, and key is not set
+	celery   bool
+}
+
+// routing is the route of the messages with one address.
+type routing struct {
+	kind    routeKind
+	refusal string // why there is none
+	warning string
+}
+
+// answer is a fact that may be unknown.
+type answer uint8
+
+const (
+	unknown answer = iota
+	no
+	yes
+)
+
+// routeFacts are asked only as far as the choice needs them.
+type routeFacts struct {
+	address
+	target string
+	// deadLetterKey reports whether the target dead-letters with a key of its own.
+	deadLetterKey func() bool
+	// queueLikeKey is whether the default exchange would give the message to a queue named like its key.
+	queueLikeKey func() answer
+	// missing returns the permission that the user lacks for a route, or "".
+	missing func(ownExchange bool) string
+}
+
+// chooseRoute is the table of routes: the first line that applies.
+func chooseRoute(f routeFacts) routing {
+	const mayCopy = " If a queue is named like a routing key, which could not be checked, it gets a copy."
+	own := func() bool { return f.missing(true) == "" }
+	switch {
+	case f.missing(false) != "" && own():
+		return routing{kind: byExchange}
+	case f.missing(false) != "":
+		return routing{refusal: "the user lacks " + f.missing(false)}
+	case f.key == f.target && !f.manyKeys, f.celery && f.deadLetterKey():
+		return routing{kind: byName}
+	case f.celery && f.queueLikeKey() == no:
+		return routing{kind: byNameWithKey}
+	case f.deadLetterKey() && f.queueLikeKey() == no:
+		return routing{kind: byKeyWithName}
+	case own():
+		return routing{kind: byExchange}
+	case f.queueLikeKey() == yes:
+		return routing{refusal: "a queue is named like its routing key and would get a copy, and the exchange that avoids this needs " + f.missing(true)}
+	}
+	r := routing{kind: byKeyWithName, warning: fmt.Sprintf("The better route to queue %q needs %s.", f.target, f.missing(true))}
+	if f.celery {
+		r.kind = byNameWithKey
+	}
+	if !f.deadLetterKey() {
+		r.warning += " If a message is dead-lettered again, it also reaches the bindings that match the queue's name."
+	}
+	if f.queueLikeKey() == unknown {
+		r.warning += mayCopy
+	}
+	return r
+}
+
+// chooseRoutes sets the route of each message of a target, and takes out those that have none.
+func (x *execution) chooseRoutes(ctx context.Context, p *Plan, t *target) (err error) {
+	permissions := map[bool]string{}
+	facts := routeFacts{
+		target:        t.queue,
+		deadLetterKey: func() bool { return t.deadLetterKeySeen || x.deadLettering(ctx, t.queue).HasKey },
+		missing: func(own bool) string {
+			if own && t.facts.Exclusive {
+				return "a binding, which only the owner of an exclusive queue can make"
+			}
+			if _, asked := permissions[own]; !asked && err == nil && x.inspector != nil {
+				permissions[own], err = x.inspector.MissingPermission(ctx, Route{Queue: t.queue, OwnExchange: own})
+			}
+			return permissions[own]
+		},
+	}
+	for a, r := range t.routes {
+		facts.address, facts.queueLikeKey = a, func() answer { return x.queueLikeKey(ctx, a) }
+		*r = chooseRoute(facts)
+	}
+	p.refuse(t, func(it *item) string { return it.route.refusal })
+	return err
+}
+
+func (x *execution) queueLikeKey(ctx context.Context, a address) answer {
+	switch {
+	case a.manyKeys:
+		return unknown
+	case strings.HasPrefix(a.key, "amq.rabbitmq.reply-to"): // no queue, but the default exchange delivers to it
+		return yes
+	}
+	return x.exists(ctx, a.key)
+}
+
+// routeLines names the routes of a target.
+func (t *target) routeLines(verb Verb) (lines, warnings []string) {
+	counts := map[routeKind]int{}
+	for _, it := range t.items {
+		counts[it.route.kind]++
+		if w := it.route.warning; w != "" && !slices.Contains(warnings, w) {
+			warnings = append(warnings, w)
+		}
+	}
+	for _, kind := range slices.Sorted(maps.Keys(counts)) {
+		lines = append(lines, fmt.Sprintf("%s %s to queue %q, %s", verb, plural.Of(counts[kind], "message"), t.queue, kind))
+	}
+	return lines, warnings
+}
+
+// isCeleryTask recognizes version 2 of Celery's message protocol.
+func isCeleryTask(headers fieldtable.Table) bool {
+	_, task := headers.Get("task")
+	_, id := headers.Get("id")
+	return task && id
+}
+
+// routeBytes is how much publication can add to a content header: a table's length, BCC, and for Celery keyHeader.
+func routeBytes(key, queue string, celery bool) int {
+	const table, bcc, saved = 4, 1 + len("BCC") + 5 + 5, 1 + len(keyHeader) + 5
+	switch {
+	case key == queue:
+		return 0
+	case celery:
+		return table + bcc + saved + 2*len(key)
+	}
+	return table + bcc + len(queue)
+}
+
+// publication addresses the message. The broker removes BCC.
+func (out *outgoing) publication(kind routeKind) Message {
+	m := Message{RoutingKey: []byte(out.key), Header: out.header, Body: out.body}
+	if kind == byName || kind == byNameWithKey {
+		m.RoutingKey = []byte(out.queue)
+	}
+	if kind == byName || kind == byExchange {
+		return m
+	}
+	added := encode.Table(func(e *encode.Encoder) {
+		second := out.queue
+		if kind == byNameWithKey {
+			second = out.key
+			e.Str(keyHeader, out.key)
+		}
+		e.Array("BCC", func(e *encode.Encoder) { e.Str("", second) })
+	})
+	h := wire.ViewContentHeader(out.header)
+	table, _ := h.HeaderTable()
+	m.Header = rebuild(h, slices.Concat(table[min(len(table), 4):], added[4:]), true, func(string) bool { return false })
+	return m
+}

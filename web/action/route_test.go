@@ -1,0 +1,41 @@
+package action
+
+import "testing"
+
+func TestChooseRoute(t *testing.T) {
+	const refused = routeKind(99)
+	for name, tc := range map[string]struct {
+		key                   string
+		celery, deadLetterKey bool
+		likeKey               answer
+		noDeclare, noDefault  bool
+		want                  routeKind
+		warned                bool
+	}{
+		"the key is the name":                   {key: "work", likeKey: yes, want: byName},
+		"Celery, with a dead-letter key":        {celery: true, deadLetterKey: true, likeKey: no, want: byName},
+		"Celery":                                {celery: true, likeKey: no, want: byNameWithKey},
+		"Celery, and a queue like the key":      {celery: true, likeKey: yes, want: byExchange},
+		"Celery, and nothing can be checked":    {celery: true, noDeclare: true, want: byNameWithKey, warned: true},
+		"a dead-letter key":                     {deadLetterKey: true, likeKey: no, want: byKeyWithName},
+		"the same, and a queue like the key":    {deadLetterKey: true, likeKey: yes, want: byExchange},
+		"the same, and that is unknown":         {deadLetterKey: true, want: byExchange},
+		"no dead-letter key":                    {likeKey: no, want: byExchange},
+		"the user may not declare":              {likeKey: no, noDeclare: true, want: byKeyWithName, warned: true},
+		"nor look a queue up":                   {noDeclare: true, want: byKeyWithName, warned: true},
+		"and a queue like the key gets a copy":  {likeKey: yes, noDeclare: true, want: refused},
+		"the user may not use the default":      {key: "work", noDefault: true, want: byExchange},
+		"the user may use no exchange whatever": {noDefault: true, noDeclare: true, want: refused},
+	} {
+		got := chooseRoute(routeFacts{
+			address: address{key: tc.key, celery: tc.celery}, target: "work",
+			deadLetterKey: func() bool { return tc.deadLetterKey }, queueLikeKey: func() answer { return tc.likeKey },
+			missing: func(own bool) string {
+				return map[bool]string{true: "a permission"}[own && tc.noDeclare || !own && tc.noDefault]
+			},
+		})
+		if (got.refusal != "") != (tc.want == refused) || got.refusal == "" && got.kind != tc.want || (got.warning != "") != tc.warned {
+			t.Errorf("%s: got %+v", name, got)
+		}
+	}
+}
