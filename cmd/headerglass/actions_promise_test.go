@@ -20,25 +20,26 @@ func TestNodeCompatActionPromises(t *testing.T) {
 	t.Parallel()
 	quorum := amqp.Table{"x-queue-type": "quorum"}
 	for name, test := range map[string]func(*actingOn){
-		"a killed move is moved back":     killedMoveIsMovedBack,
-		"scattered in a classic queue":    func(a *actingOn) { scatteredFifth(a, nil) },
-		"scattered in a quorum queue":     func(a *actingOn) { scatteredFifth(a, quorum) },
-		"scattered without a limit":       scatteredWithoutDeliveryLimit,
-		"scattered with few channels":     scatteredWithFewChannels,
-		"a single active consumer":        singleActiveConsumer,
-		"a quorum queue pauses":           quorumQueuePauses,
-		"two moves into a byte limit":     twoMovesIntoAByteLimit,
-		"somebody else fills the target":  somebodyElseFillsTheTarget,
-		"targets that drop are named":     targetsThatDropAreNamed,
-		"a target dead-letters refusals":  targetDeadLettersRefusals,
-		"auto-delete is unknown":          autoDeleteIsUnknown,
-		"another action holds the queue":  anotherActionHolds,
-		"messages go missing":             messagesGoMissing,
-		"the consumer timeout expires":    consumerTimeoutExpires,
-		"restore undoes one action":       restoreUndoesOneAction,
-		"restore checks the cluster":      restoreChecksTheCluster,
-		"restore without the permission":  restoreWithoutPermission,
-		"a header has outgrown frame_max": headerHasOutgrownTheFrame,
+		"a killed move is moved back":       killedMoveIsMovedBack,
+		"scattered in a classic queue":      func(a *actingOn) { scatteredFifth(a, nil) },
+		"scattered in a quorum queue":       func(a *actingOn) { scatteredFifth(a, quorum) },
+		"scattered without a limit":         scatteredWithoutDeliveryLimit,
+		"scattered with few channels":       scatteredWithFewChannels,
+		"a single active consumer":          singleActiveConsumer,
+		"a quorum queue pauses":             quorumQueuePauses,
+		"two moves into a byte limit":       twoMovesIntoAByteLimit,
+		"somebody else fills the target":    somebodyElseFillsTheTarget,
+		"targets that drop are named":       targetsThatDropAreNamed,
+		"a target dead-letters refusals":    targetDeadLettersRefusals,
+		"auto-delete is unknown":            autoDeleteIsUnknown,
+		"another action holds the queue":    anotherActionHolds,
+		"messages go missing":               messagesGoMissing,
+		"the consumer timeout expires":      consumerTimeoutExpires,
+		"restore undoes one action":         restoreUndoesOneAction,
+		"restore checks the cluster":        restoreChecksTheCluster,
+		"restore without the permission":    restoreWithoutPermission,
+		"an unknown encoding is not chosen": unknownEncodingStays,
+		"a header has outgrown frame_max":   headerHasOutgrownTheFrame,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -313,4 +314,14 @@ func headerHasOutgrownTheFrame(a *actingOn) {
 	a.untilWaiting(a.t, "dlq", 2)
 	a.act(exitOK, "delete", "--queue|dlq|--all|--dry-run", "1 message cannot be restored", `frame_max of 131072 bytes: #1 "0"`+"\n")
 	a.act(exitFailed, "move", "--queue|dlq|--all|--to|q", "1 message cannot go", "1 message moved.")
+}
+
+func unknownEncodingStays(a *actingOn) {
+	a.filled("dlq", nil, 2, func(m *amqp.Publishing) {
+		if m.MessageId == "0" {
+			m.ContentEncoding = "x-made-up"
+		}
+	})
+	a.act(exitOK, "delete", `--queue|dlq|--q|NOT $body LIKE "%keep%"`, "cannot decide 1 message", "1 message deleted.")
+	a.expect("dlq", "0")
 }

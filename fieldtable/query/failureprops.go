@@ -136,6 +136,15 @@ type Failure struct {
 // Resets reports whether a retry removes a header that the framework has added.
 func (f *Failure) Resets(header string) bool { return failure.Resets(f.Convention, header) }
 
+// ResetBody returns a message's body without what the framework has recorded of the failure there. exact is false,
+// and the body unchanged, if that cannot be removed without changing more.
+func (f *Failure) ResetBody(body []byte) (_ []byte, exact bool) {
+	if f.Convention != "symfony" {
+		return body, true
+	}
+	return failure.WithoutSymfonyStamps(body)
+}
+
 // NamesQueue reports whether Queue is a queue of the broker. Symfony names a transport instead.
 func (f *Failure) NamesQueue() bool { return f.Queue != "" && f.Convention != "symfony" }
 

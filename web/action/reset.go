@@ -2,6 +2,7 @@ package action
 
 import (
 	"bytes"
+	"encoding/binary"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -48,15 +49,24 @@ func (x *execution) resetForRetry(out *outgoing, s *splice) (reason string) {
 	return ""
 }
 
-// resetBody deals with what a framework keeps in the body. A count there stays, since encoding the JSON anew could
+// resetBody deals with what a framework keeps in the body. A count in JSON stays, since encoding that anew could
 // change more than the count.
 func resetBody(f *query.Failure, out *outgoing) (reason string) {
+	const bodySizeAt = 4 // in a content header, after the class and the weight
 	const stays = " in the body cannot be reset, so a second failure gets fewer retries or none"
 	var counts struct {
 		Headers struct {
 			Redeliveries json.RawMessage `json:"MT-Redelivery-Count"`
 		}
 		Options struct{ Retries int }
+	}
+	switch body, exact := f.ResetBody(out.body); {
+	case !exact:
+		out.note("warning: Symfony's stamps cannot be removed from the body exactly, so Symfony discards the message if it fails again")
+	case !bytes.Equal(body, out.body):
+		out.body, out.header = body, bytes.Clone(out.header)
+		binary.BigEndian.PutUint64(out.header[bodySizeAt:], uint64(len(body)))
+		out.note("remove the stamps of the failure from the body")
 	}
 	switch f.Convention {
 	case "easynetq":

@@ -40,7 +40,7 @@ type convention struct {
 
 // conventions lists the frameworks. The first that matches is used. Histories store what they find,
 // so a change to any of them needs a new query.IndexVersion.
-func conventions() [9]convention {
+func conventions() [10]convention {
 	return [...]convention{
 		{"masstransit", "MT-Reason", readMassTransit, "MT-Fault-* MT-Reason MT-Redelivery-Count"},
 		{"nservicebus", "NServiceBus.FailedQ", readNServiceBus, "NServiceBus.FailedQ NServiceBus.ExceptionInfo.* NServiceBus.Retries NServiceBus.Retries.Timestamp NServiceBus.TimeOfFailure"},
@@ -51,6 +51,7 @@ func conventions() [9]convention {
 		{"celery", "task", readCelery, ""},
 		{"dramatiq", "", readDramatiq, ""},
 		{"easynetq", "", readEasyNetQ, ""},
+		{"symfony", "", readSymfonyPHP, ""},
 	}
 }
 
@@ -86,6 +87,7 @@ type Reader struct {
 	failure Failure
 	// text holds what had to be unescaped or copied for the current message.
 	text []byte
+	zone *time.Location // the latest that a message has named
 }
 
 // Begin turns to the next message. Results for the one before become invalid.
