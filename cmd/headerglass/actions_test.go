@@ -10,6 +10,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -432,4 +433,22 @@ func (a *actingOn) account(n, duplicates int, queues ...string) {
 	if a.t.Logf("%d messages, %d duplicates", len(ids), total-len(ids)); len(ids) != n || total-n > duplicates {
 		a.t.Errorf("%d of %d messages, and %d duplicates where %d are allowed", len(ids), n, total-len(ids), duplicates)
 	}
+}
+
+// consumeOrders rejects the messages that still fail, and counts all.
+func (a *actingOn) consumeOrders(fails func(id string) bool) *atomic.Int32 {
+	var handled atomic.Int32
+	deliveries, err := a.ch.Consume("orders", "worker", false, false, false, false, nil)
+	noError(a.t, err)
+	go func() {
+		for d := range deliveries {
+			if fails(d.MessageId) {
+				_ = d.Reject(false)
+			} else {
+				_ = d.Ack(false)
+			}
+			handled.Add(1)
+		}
+	}()
+	return &handled
 }

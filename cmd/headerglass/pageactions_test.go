@@ -72,6 +72,34 @@ func TestNodeActionsOnThePage(t *testing.T) {
 	}
 }
 
+func TestNodeTrialOnThePage(t *testing.T) {
+	a := startActing(t, sharedNode.Node(t))
+	a.deadLetters(40, nil)
+	handled := a.consumeOrders(func(string) bool { return false })
+	site, end := startPicking(t, a.url, "dlq", "--allow-actions", "--journal", a.journal)
+	defer end()
+	sourcesWhen(t, site, "it is read", func(s checkedSource) bool { return s.Stored == 40 })
+	user := visit(t, site)
+	defer user.leave()
+	user.click("Redrive…")
+	do(t, user.ctx, "ask for a trial with a short wait", chromedp.Click(`input[name=trial]`),
+		chromedp.Evaluate[chromedp.Void](`document.querySelector("input[name=trial]").insertAdjacentHTML("afterend", '<input type="hidden" name="trial_wait" value="3s">')`))
+	user.audit("choice-with-trial")
+	user.click("Plan a redrive")
+	user.reads(".ask", "you are asked about the rest")
+	user.audit("trial-plan")
+	user.hit("Try 5 of 40 messages")
+	user.reads(".ask", "The other 35 wait for you.")
+	user.audit("trial-passed")
+	if n := handled.Load(); n != 5 {
+		t.Errorf("%d were sent before the click, want 5", n)
+	}
+	user.hit("Redrive 35 messages")
+	user.reads(".ask", "40 messages redriven.")
+	eventual(t, "all are handled", func() bool { return handled.Load() == 40 })
+	a.expect("dlq", "")
+}
+
 func TestNodeActionsNeedAnOperator(t *testing.T) {
 	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))

@@ -9,7 +9,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -248,24 +247,6 @@ func brokerWillChange(a *actingOn) {
 	if strings.Contains(said, "At least 1 message came from AMQP 1.0. Each loses its subject") != a.node.AtLeast(4, 0) {
 		a.t.Error(said)
 	}
-}
-
-// consumeOrders rejects the messages that still fail, and counts all.
-func (a *actingOn) consumeOrders(fails func(id string) bool) *atomic.Int32 {
-	var handled atomic.Int32
-	deliveries, err := a.ch.Consume("orders", "worker", false, false, false, false, nil)
-	noError(a.t, err)
-	go func() {
-		for d := range deliveries {
-			if fails(d.MessageId) {
-				_ = d.Reject(false)
-			} else {
-				_ = d.Ack(false)
-			}
-			handled.Add(1)
-		}
-	}()
-	return &handled
 }
 
 func trialPasses(a *actingOn) {
