@@ -42,6 +42,8 @@ func (s *session) observe(ctx context.Context) {
 		next := ticker.C
 		own := s.ownConsumers()
 		switch {
+		case s.leaving.Load(): // a quorum queue still counts the closed subscriptions, which would pass for others
+			return
 		case s.unanswered(q):
 			quiet.since, next = time.Time{}, time.After(whileReading)
 			if own == 0 { // between peek cycles the queue may well be empty

@@ -33,11 +33,11 @@ type session struct {
 	// subscribing guards the subscription, which two goroutines change in the modes that
 	// acknowledge.
 	subscribing sync.Mutex
-	leaving     bool   // there shall be none any more
-	reading     string // the consumer tag of the subscription; empty: there is none
-	width       int    // messages that the subscription may have under way
-	tags        int    // consumer tags used
-	readingFrom uint64 // the last delivery tag before the subscription
+	leaving     atomic.Bool // there shall be none any more
+	reading     string      // the consumer tag of the subscription; empty: there is none
+	width       int         // messages that the subscription may have under way
+	tags        int         // consumer tags used
+	readingFrom uint64      // the last delivery tag before the subscription
 	// changes is odd while the subscription changes: the broker may then count none of it, or two.
 	changes atomic.Uint64
 	own     atomic.Int64 // subscriptions
@@ -291,7 +291,9 @@ func (s *session) unsubscribe(final bool) {
 	s.subscribing.Lock()
 	defer s.subscribing.Unlock()
 	defer s.changing()()
-	s.leaving = s.leaving || final
+	if final {
+		s.leaving.Store(true)
+	}
 	s.cancel()
 }
 

@@ -62,7 +62,7 @@ func (s *session) consume(width int) *Error {
 	s.subscribing.Lock()
 	defer s.subscribing.Unlock()
 	defer s.changing()()
-	if s.leaving {
+	if s.leaving.Load() {
 		return nil
 	}
 	args := s.peekArguments()
