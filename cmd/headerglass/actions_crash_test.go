@@ -100,6 +100,7 @@ func TestNodeMoveGoesOnAfterItsBrokerWhenKilled(t *testing.T) {
 	if a.waitingIn(t, "q") == 0 {
 		t.Error("nothing was requeued during the alarm")
 	}
+	a.act(exitOK, "move", "--queue|q|--all|--to|target|--dry-run", "Nothing was changed")
 	node.Eval(t, "vm_memory_monitor:set_vm_memory_high_watermark(0.6).")
 	a.act(exitOK, "move", "--queue|q|--all|--to|target")
 	a.account(400, 100, "target")

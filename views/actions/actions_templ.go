@@ -312,7 +312,7 @@ func form(c Choice) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 22, "\"><div class=\"ask\"><p>Nothing changes until you have seen the plan. The originals are kept, so that they can be restored.</p><p class=\"row\"><label>To queue <input type=\"text\" name=\"to\" class=\"mono\" size=\"20\" placeholder=\"its origin\" autocomplete=\"off\"></label> <button type=\"submit\" class=\"go\" name=\"do\" value=\"redrive\">Plan a redrive</button> <label><input type=\"checkbox\" name=\"trial\" value=\"5\"> Try 5 first</label> <button type=\"submit\" name=\"do\" value=\"move\">Plan a move</button> <button type=\"submit\" name=\"do\" value=\"delete\">Plan a delete</button></p></div>")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 22, "\"><div class=\"ask\"><p>Nothing changes until you have seen the plan. The originals are kept, so that they can be restored.</p><p class=\"row\"><label>To queue <input type=\"text\" name=\"to\" class=\"mono\" size=\"20\" placeholder=\"its origin\" autocomplete=\"off\"></label> <button type=\"submit\" class=\"go\" name=\"do\" value=\"redrive\">Plan a redrive</button> <button type=\"submit\" name=\"do\" value=\"move\">Plan a move</button> <button type=\"submit\" name=\"do\" value=\"delete\">Plan a delete</button></p><p><label><input type=\"checkbox\" name=\"trial\" value=\"5\"> Try 5 first, and ask before redriving the rest</label></p></div>")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
@@ -21,6 +22,8 @@ type transfer struct {
 	leg   []*item // those of the current connection
 
 	outcomes chan Outcome
+	// refused is set as soon as the target refuses a message, so that nothing more is sent until that is settled.
+	refused  atomic.Bool
 	inFlight int
 	// window is how many messages may be in flight. It begins at 1 and grows with each confirm, so that a target
 	// that refuses everything sees one message.
@@ -47,7 +50,7 @@ func (x *execution) sendTo(ctx context.Context, to *target) (err error) {
 		switch {
 		case errors.Is(err, ErrNoRoute):
 			t.halt, err = err.Error(), nil
-		case t.err != nil, ctx.Err() != nil, stopped(err):
+		case t.err != nil, ctx.Err() != nil, stopped(err), len(x.unconfirmed) > 0: // those are still in flight
 			t.retry = false
 		case t.retry, err == nil && !t.broken:
 			t.retry, err = true, nil
@@ -89,7 +92,12 @@ func (t *transfer) publish(parent context.Context, route Route) error {
 				return
 			}
 		}
-	}, func(o Outcome) { t.outcomes <- o })
+	}, func(o Outcome) {
+		if o.ByTarget {
+			t.refused.Store(true)
+		}
+		t.outcomes <- o
+	})
 	t.settle()
 	switch {
 	case t.err != nil:
@@ -122,7 +130,7 @@ func (t *transfer) awaitTurn(ctx context.Context, it *item) bool {
 }
 
 func (t *transfer) goesOn(ctx context.Context) bool {
-	return ctx.Err() == nil && t.err == nil && t.halt == "" && !t.broken
+	return ctx.Err() == nil && t.err == nil && t.halt == "" && !t.broken && !t.refused.Load()
 }
 
 // settleNext waits for an outcome, and settles it with all that have arrived by then.

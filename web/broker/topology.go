@@ -3,7 +3,6 @@ package broker
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -110,39 +109,4 @@ func topicMatches(pattern, key string) bool {
 		matched = next
 	}
 	return matched[len(words)]
-}
-
-// MissingPermission implements action.Inspector.
-//
-// RabbitMQ checks permissions before anything else, so a request that is wrong on purpose gets 403 without the
-// permission and another refusal with it. None of these requests can create or deliver anything.
-func (r *Router) MissingPermission(ctx context.Context, route action.Route) (missing string, err error) {
-	if err := r.connect(ctx); err != nil || !r.validatesRequests() {
-		return "", err
-	}
-	exchange := exchangeOf(route)
-	type probe struct {
-		permission string
-		try        func(*amqp.Channel) error
-	}
-	probes := []probe{{"write permission on the default exchange (amq.default)", func(ch *amqp.Channel) error {
-		if err := ch.Tx(); err != nil { // it is never committed
-			return err
-		}
-		return errors.Join(ch.Publish(exchange, "", false, false, amqp.Publishing{Expiration: "invalid"}), ch.TxRollback())
-	}}}
-	if route.OwnExchange {
-		probes[0].permission = "write permission on exchange " + exchange
-		probes = append(probes, probe{"configure permission on exchange " + exchange, func(ch *amqp.Channel) error {
-			return ch.ExchangeDeclare(exchange, amqp.ExchangeFanout, true, true, false, false, amqp.Table{"alternate-exchange": int32(-1)})
-		}}, probe{"read permission on exchange " + exchange + ", or write permission on its queue", func(ch *amqp.Channel) error {
-			return ch.QueueBind(route.Queue, "", exchange, false, nil) // if the exchange exists, so does this binding
-		}})
-	}
-	for _, p := range probes {
-		if refusal, err := r.onChannel(ctx, p.try); err != nil || refusal == amqp.AccessRefused {
-			return p.permission, err
-		}
-	}
-	return "", nil
 }
