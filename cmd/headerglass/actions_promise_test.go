@@ -169,7 +169,10 @@ func twoMovesIntoAByteLimit(a *actingOn) {
 func somebodyElseFillsTheTarget(a *actingOn) {
 	a.filled("dlq", nil, 100)
 	a.queue("small", amqp.Table{"x-max-length": 100})
-	code, said := a.meanwhile("--queue|dlq|--all|--to|small|--rate|10|--management|off", "small", func() { a.put("", "small", 100, 150) })
+	code, said := a.afterThePlan("--queue|dlq|--all|--to|small|--management|off", func() {
+		a.put("", "small", 100, 150)
+		a.untilWaiting(a.t, "small", 50)
+	})
 	if code != exitFailed || !strings.Contains(said, "50 messages moved.") || !strings.Contains(said, "length limit") {
 		a.t.Errorf("exit code %d: %s", code, said)
 	}
@@ -215,7 +218,7 @@ func autoDeleteIsUnknown(a *actingOn) {
 func anotherActionHolds(a *actingOn) {
 	a.filled("dlq", nil, 100)
 	a.queue("target", nil)
-	code, said := a.meanwhile("--queue|dlq|--all|--to|target|--rate|15", "target", func() {
+	code, said := a.afterThePlan("--queue|dlq|--all|--to|target", func() {
 		here := a.act(exitIncomplete, "delete", "--queue|dlq|--all", "Another action holds this queue")
 		elsewhere := a.act(exitIncomplete, "delete", "--queue|dlq|--all|--journal|"+a.t.TempDir(), "another action holds it")
 		if strings.Contains(here+elsewhere, "nothing to delete") {
@@ -232,7 +235,7 @@ func messagesGoMissing(a *actingOn) {
 	a.filled("dlq", nil, 80)
 	a.queue("target", nil)
 	// Without the management API the action cannot see this policy, by which the requeued messages are dropped.
-	code, said := a.meanwhile("--queue|dlq|--q|i < 60|--to|target|--rate|15|--management|off", "target", func() {
+	code, said := a.afterThePlan("--queue|dlq|--q|i < 60|--to|target|--management|off", func() {
 		a.node.Do(a.t, http.MethodPut, "policies/"+a.vhost+"/short", map[string]any{"pattern": "dlq", "definition": map[string]any{"max-length": 5}})
 	})
 	if code != exitFailed || !strings.Contains(said, `Queue "dlq" has 5 messages ready, 15 fewer than expected.`) {

@@ -354,28 +354,62 @@ func unwritableJournal(a *actingOn) {
 	a.expect("q", "0 1 2")
 }
 
-// during moves 400 messages from q to target at a rate, and calls disturb once it has begun.
-func (a *actingOn) during(rate string, disturb func()) (code int, said string) {
+// waitingToMove puts 400 messages into q, and declares their target.
+func (a *actingOn) waitingToMove() {
 	a.queue("target", nil)
 	noError(a.t, a.ch.QueueBind("q", "", "amq.fanout", false, nil))
 	a.put("amq.fanout", "key", 0, 400)
 	a.untilWaiting(a.t, "q", 400)
-	return a.meanwhile("--queue|q|--all|--to|target|--rate|"+rate, "target", disturb)
 }
 
-// meanwhile runs a move, and calls disturb once some messages are in its target.
-func (a *actingOn) meanwhile(flags, target string, disturb func()) (code int, said string) {
+// during moves 400 messages from q to target at a rate, and calls disturb once it has begun.
+func (a *actingOn) during(rate string, disturb func()) (code int, said string) {
+	a.waitingToMove()
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		var errs string
-		code, said, errs = runCLI(a.t, "", a.args("move", strings.Split(flags+"|--yes", "|")...)...)
+		code, said, errs = runCLI(a.t, "", a.args("move", "--queue", "q", "--all", "--to", "target", "--rate", rate, "--yes")...)
 		said += errs
 	}()
-	eventual(a.t, "it has begun", func() bool { return a.waitingIn(a.t, target) > 10 })
+	eventual(a.t, "it has begun", func() bool { return a.waitingIn(a.t, "target") > 10 })
 	disturb()
 	<-done
 	return code, said
+}
+
+// planGate is an output whose first write waits until it is resumed.
+type planGate struct {
+	text             bytes.Buffer
+	reached, resumed chan struct{}
+}
+
+func (g *planGate) Write(b []byte) (int, error) {
+	if g.text.Len() == 0 {
+		close(g.reached)
+		<-g.resumed
+	}
+	return g.text.Write(b)
+}
+
+// afterThePlan runs a move, and calls disturb while it holds the queue and has not sent anything yet.
+func (a *actingOn) afterThePlan(flags string, disturb func()) (code int, said string) {
+	out, done := &planGate{reached: make(chan struct{}), resumed: make(chan struct{})}, make(chan int, 1)
+	var errs bytes.Buffer
+	go func() {
+		done <- run(a.t.Context(), a.args("move", strings.Split(flags+"|--yes", "|")...), stdio{strings.NewReader(""), out, &errs, testEnv()})
+	}()
+	select {
+	case code = <-done:
+		a.t.Fatalf("exit code %d without a plan: %s", code, &errs)
+	case <-out.reached:
+	}
+	func() {
+		defer close(out.resumed)
+		disturb()
+	}()
+	code = <-done
+	return code, out.text.String() + errs.String()
 }
 
 func targetDeletedMidway(a *actingOn) {
@@ -391,11 +425,13 @@ func targetDeletedMidway(a *actingOn) {
 }
 
 func twoOperators(a *actingOn) {
-	code, said := a.during("100", func() {
+	a.waitingToMove()
+	code, said := a.afterThePlan("--queue|q|--all|--to|target", func() {
 		a.put("", "q", 400, 410)
 		a.untilWaiting(a.t, "q", 10)
 		a.act(exitIncomplete, "move", "--queue|q|--all|--to|target", "Another action holds this queue", "10 messages moved.")
 		a.put("", "q", 410, 411) // it arrives after both plans
+		a.untilWaiting(a.t, "q", 1)
 	})
 	if code != exitOK || !strings.Contains(said, "400 messages moved.") || !strings.Contains(said, "1 more than expected. Those have arrived") {
 		a.t.Errorf("exit code %d: %s", code, said)
@@ -405,13 +441,22 @@ func twoOperators(a *actingOn) {
 }
 
 func connectionsAreCut(a *actingOn) {
-	code, said := a.during("10", func() {
-		// The command closes its second connection when it loses the first, so either call can find it gone.
-		a.node.Eval(a.t, `[catch rabbit_networking:close_connection(C, "cut") || C <- rabbit_networking:connections(),
-			Info <- [catch rabbit_networking:connection_info(C, [client_properties, vhost])],
-			is_list(Info), lists:member({vhost, <<"`+a.vhost+`">>}, Info),
-			string:find(io_lib:format("~p", [Info]), "headerglass move") =/= nomatch].`)
-	})
+	a.waitingToMove()
+	// The node itself waits for the moment, since a call to it can take longer than the move. The command closes its
+	// other connections when it loses one, so each call can find its connection gone.
+	a.node.Eval(a.t, `{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"`+a.vhost+`">>, queue, <<"target">>)),
+		spawn(fun Wait() ->
+			case rabbit_amqqueue:stat(Q) of
+				{ok, Ready, _} when Ready > 10 ->
+					[catch rabbit_networking:close_connection(C, "cut") || C <- rabbit_networking:connections(),
+						Info <- [catch rabbit_networking:connection_info(C, [client_properties, vhost])],
+						is_list(Info), lists:member({vhost, <<"`+a.vhost+`">>}, Info),
+						string:find(io_lib:format("~p", [Info]), "headerglass move") =/= nomatch];
+				_ -> timer:sleep(20), Wait()
+			end
+		end).`)
+	code, out, errs := runCLI(a.t, "", a.args("move", "--queue", "q", "--all", "--to", "target", "--rate", "10", "--yes")...)
+	said := out + errs
 	if code != exitFailed {
 		a.t.Errorf("exit code %d: %s", code, said)
 	}

@@ -69,7 +69,7 @@ const (
 // routeFacts are asked only as far as the choice needs them.
 type routeFacts struct {
 	address
-	target string
+	source, target string
 	// deadLetterKey reports whether the target dead-letters with a key of its own.
 	deadLetterKey func() bool
 	// queueLikeKey is whether the default exchange would give the message to a queue named like its key.
@@ -95,6 +95,8 @@ func chooseRoute(f routeFacts) routing {
 		return routing{kind: byKeyWithName}
 	case own():
 		return routing{kind: byExchange}
+	case f.queueLikeKey() == yes && (f.key == f.source || f.deadLetterKey()): // nothing depends on the key
+		return routing{kind: byName}
 	case f.queueLikeKey() == yes:
 		return routing{refusal: "a queue is named like its routing key and would get a copy, and the exchange that avoids this needs " + f.missing(true)}
 	}
@@ -115,6 +117,7 @@ func chooseRoute(f routeFacts) routing {
 func (x *execution) chooseRoutes(ctx context.Context, p *Plan, t *target) (err error) {
 	permissions := map[bool]string{}
 	facts := routeFacts{
+		source:        x.Queue,
 		target:        t.queue,
 		deadLetterKey: func() bool { return t.deadLetterKeySeen || x.deadLettering(ctx, t.queue).HasKey },
 		missing: func(own bool) string {

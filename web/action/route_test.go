@@ -24,11 +24,12 @@ func TestChooseRoute(t *testing.T) {
 		"the user may not declare":              {likeKey: no, noDeclare: true, want: byKeyWithName, warned: true},
 		"nor look a queue up":                   {noDeclare: true, want: byKeyWithName, warned: true},
 		"and a queue like the key gets a copy":  {likeKey: yes, noDeclare: true, want: refused},
+		"but the key is only the queue's name":  {key: "dlq", likeKey: yes, noDeclare: true, want: byName},
 		"the user may not use the default":      {key: "work", noDefault: true, want: byExchange},
 		"the user may use no exchange whatever": {noDefault: true, noDeclare: true, want: refused},
 	} {
 		got := chooseRoute(routeFacts{
-			address: address{key: tc.key, celery: tc.celery}, target: "work",
+			address: address{key: tc.key, celery: tc.celery}, source: "dlq", target: "work",
 			deadLetterKey: func() bool { return tc.deadLetterKey }, queueLikeKey: func() answer { return tc.likeKey },
 			missing: func(own bool) string {
 				return map[bool]string{true: "a permission"}[own && tc.noDeclare || !own && tc.noDefault]

@@ -197,7 +197,7 @@ func (s *selector) addNotes(read source.Status) {
 		p.notes = append(p.notes, fmt.Sprintf("Not found in the queue: %d of the chosen messages.", missing))
 	}
 	if s.undecided > 0 {
-		p.notes = append(p.notes, fmt.Sprintf("The filter cannot decide %s, with damaged headers or a body that cannot be read. "+
+		p.notes = append(p.notes, fmt.Sprintf("The filter cannot decide %s, with damaged headers, or a body that is not JSON or has an unknown encoding. "+
 			"They stay.", plural.Of(s.undecided, "message")))
 	}
 	if read.QueueType == "quorum" && s.staying >= unacked.QuorumBlock {

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"runtime/debug"
+	"slices"
 	"testing"
 	"testing/synctest"
 
@@ -51,7 +53,8 @@ func runOnModel(ctx context.Context, h history, change func(*model)) (err error)
 func TestSimulation(t *testing.T) {
 	t.Parallel()
 	n := *histories
-	if testing.Short() || raceDetector {
+	// The model runs on one goroutine, so the race detector has little to see.
+	if info, _ := debug.ReadBuildInfo(); testing.Short() || slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
 		n = min(n, 300)
 	}
 	if err := firstFailure(t, *firstSeed, n, nil, func(*model) {}); err != nil {

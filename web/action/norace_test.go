@@ -1,5 +1,0 @@
-//go:build !race
-
-package action_test
-
-const raceDetector = false
