@@ -35,12 +35,13 @@ func (q *benchQueues) brokerCPU(b *testing.B) time.Duration {
 func BenchmarkScattered(b *testing.B) {
 	const n = 100_000
 	q := startBenchQueues(b, rabbittest.Options{})
-	for _, kind := range []string{"classic", "quorum"} {
-		b.Run(kind, func(b *testing.B) {
+	for _, name := range []string{"classic", "quorum", "auto-delete"} { // the last is read with basic.get
+		kind := strings.Replace(name, "auto-delete", "classic", 1)
+		b.Run(name, func(b *testing.B) {
 			var dryRun, moving time.Duration
 			for b.Loop() {
 				q.fill(b, "to", 0, 1024)
-				_, err := q.ch.QueueDeclare("from", true, false, false, false, amqp.Table{"x-queue-type": kind})
+				_, err := q.ch.QueueDeclare("from", true, name != kind, false, false, amqp.Table{"x-queue-type": kind})
 				noError(b, err)
 				for range n {
 					noError(b, q.ch.Publish("", "from", false, false, amqp.Publishing{
