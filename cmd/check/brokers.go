@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -71,8 +72,8 @@ const (
 const brokersTimeout = "15m"
 
 // checkNewest runs every TestNode test against the newest RabbitMQ. The race detector is on, which
-// saves a third run of these tests in the step race. The crash matrices run without it, because
-// it multiplies their time.
+// saves a third run of these tests in the step race. The crash matrices and the tests that need a
+// browser are too slow under it, so a second pass runs them without.
 func checkNewest(ctx context.Context, out io.Writer) error {
 	currentStep(ctx).note = newestNote(rabbittest.NewestRelease())
 	fmt.Fprintln(out, currentStep(ctx).note)
@@ -83,10 +84,19 @@ func checkNewest(ctx context.Context, out io.Writer) error {
 	env := []string{requireEnv, raceEnv, rabbittest.BrokerEnv + "=" + string(rabbittest.VersionNewest)}
 	// The test cache cannot see which RabbitMQ is the newest.
 	packages = append([]string{"-count", "1"}, packages...)
-	return errors.Join(
-		goTest(ctx, out, env, slices.Concat(raceFlags(), []string{"-run", "^" + nodeTest, "-skip", nodeCrashTests}, packages)...),
-		goTest(ctx, out, env, slices.Concat([]string{"-timeout", brokersTimeout, "-run", nodeCrashTests}, packages)...),
-	)
+	var raced tally
+	err = raced.goTest(ctx, out, append(env, withoutEnv+"=browser"),
+		slices.Concat(raceFlags(), []string{"-run", "^" + nodeTest, "-skip", nodeCrashTests}, packages)...)
+	rest := nodeCrashTests
+	for _, name := range raced.leftOutNames {
+		rest += "|" + runPattern(name)
+	}
+	return errors.Join(err, goTest(ctx, out, env, append([]string{"-run", rest}, packages...)...))
+}
+
+// runPattern returns the value of -run that selects exactly this test or subtest.
+func runPattern(name string) string {
+	return "^" + strings.ReplaceAll(regexp.QuoteMeta(name), "/", "$/^") + "$"
 }
 
 // newestNote says which RabbitMQ counts as the newest. Its arguments are the results of

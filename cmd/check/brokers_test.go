@@ -44,3 +44,9 @@ func TestNewestNote(t *testing.T) {
 		t.Errorf("got %q, want RabbitMQ 4.2 and the reason", got)
 	}
 }
+
+func TestRunPattern(t *testing.T) {
+	if got, want := runPattern("TestNodeQuery/a_page_(of_50)"), `^TestNodeQuery$/^a_page_\(of_50\)$`; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -36,6 +36,9 @@ func TestTally(t *testing.T) {
 	if len(got.skipped) != 1 || got.skipped[0] != "p TestB: b_test.go:7: RabbitMQ is not installed" {
 		t.Errorf("skipped: %q", got.skipped)
 	}
+	if len(got.leftOutNames) != 1 || got.leftOutNames[0] != "TestF" {
+		t.Errorf("left out: %q, want TestF", got.leftOutNames)
+	}
 	var slowest bytes.Buffer
 	got.printSlowest(&slowest)
 	if want := "slowest    2.0 s  p TestC\nslowest    0.0 s  p TestA\n"; slowest.String() != want {

@@ -41,6 +41,7 @@ type tally struct {
 	passed, failed int
 	skipped        []string                 // "package Test: reason"
 	leftOut        int                      // tests that a higher tier or another step runs
+	leftOutNames   []string                 // those that withoutEnv left out
 	times          []event                  // the last events of the top-level tests
 	output         map[string]*bytes.Buffer // by package and test, until it passed
 }
@@ -75,6 +76,7 @@ func (t *tally) add(out io.Writer, e event) {
 		case e.Test == "":
 		case t.output[key] != nil && strings.Contains(t.output[key].String(), "left out by "+withoutEnv):
 			t.leftOut++
+			t.leftOutNames = append(t.leftOutNames, e.Test)
 		default:
 			t.skipped = append(t.skipped, key+": "+reason)
 		}
@@ -144,6 +146,11 @@ func (s *shared) Write(p []byte) (int, error) {
 // goTest runs tests with env added to this process's environment. Where env has requireEnv, a test
 // that is skipped is a failure, unless env leaves it out. Vet is a step of its own.
 func goTest(ctx context.Context, out io.Writer, env []string, args ...string) error {
+	return new(tally).goTest(ctx, out, env, args...)
+}
+
+// goTest is the function of that name for a caller that needs the results.
+func (t *tally) goTest(ctx context.Context, out io.Writer, env []string, args ...string) error {
 	args = append([]string{"test", "-json", "-vet=off", "-timeout", "30m", "-parallel", "4"}, args...)
 	out = &shared{to: out}
 	cmd := newCommand(ctx, "go", args...)
@@ -158,7 +165,6 @@ func goTest(ctx context.Context, out io.Writer, env []string, args ...string) er
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	var t tally
 	scan := bufio.NewScanner(lines)
 	scan.Buffer(nil, 16<<20)
 	for scan.Scan() {

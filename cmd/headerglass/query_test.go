@@ -104,7 +104,7 @@ func childCommand(ctx context.Context, args ...string) *exec.Cmd {
 	return cmd
 }
 
-func TestNodeCompatQuery(t *testing.T) {
+func TestNodeQuery(t *testing.T) {
 	t.Parallel()
 	p := startPublishing(t)
 	p.fillOrders(t, "orders", nil)
@@ -158,21 +158,6 @@ func TestNodeCompatQuery(t *testing.T) {
 		}
 		whole()
 	})
-	t.Run("a quorum queue needs the same consent as a peek", func(t *testing.T) {
-		p.fill(t, "counted", false, amqp.Table{"x-queue-type": "quorum"}, 30)
-		args := []string{"query", "--amqp", p.url, "--queue", "counted", "--management", p.management, "--count"}
-		code, out, errs := runCLIWith(t, env, "", args...)
-		refused := code == exitFailed && out == "" && strings.Count(errs, "--accept-redelivery-count") == 1
-		answered := code == exitOK && out == "30\n"
-		if p.freeRequeue && !answered || !p.freeRequeue && !refused {
-			t.Errorf("exit code %d: %s%s", code, out, errs)
-		}
-		p.untilWaiting(t, "counted", 30)
-		if got := askedWith(t, env, "", append(args, "--accept-redelivery-count")...); got != "30\n" {
-			t.Error(got)
-		}
-		p.untilWaiting(t, "counted", 30)
-	})
 	t.Run("a stream is read to its end, and an empty queue is complete", func(t *testing.T) {
 		p.fill(t, "log", false, amqp.Table{"x-queue-type": "stream"}, 3000)
 		p.untilWaiting(t, "log", 3000)
@@ -195,6 +180,25 @@ func TestNodeCompatQuery(t *testing.T) {
 			t.Error(got)
 		}
 	})
+}
+
+func TestNodeCompatQueryNeedsTheSameConsentAsAPeek(t *testing.T) {
+	t.Parallel()
+	p := startPublishing(t)
+	env := environment{"HEADERGLASS_MODE=drain", "HEADERGLASS_ACCEPT_LOSS=true"} // for serve; query must not drain
+	p.fill(t, "counted", false, amqp.Table{"x-queue-type": "quorum"}, 30)
+	args := []string{"query", "--amqp", p.url, "--queue", "counted", "--management", p.management, "--count"}
+	code, out, errs := runCLIWith(t, env, "", args...)
+	refused := code == exitFailed && out == "" && strings.Count(errs, "--accept-redelivery-count") == 1
+	answered := code == exitOK && out == "30\n"
+	if p.freeRequeue && !answered || !p.freeRequeue && !refused {
+		t.Errorf("exit code %d: %s%s", code, out, errs)
+	}
+	p.untilWaiting(t, "counted", 30)
+	if got := askedWith(t, env, "", append(args, "--accept-redelivery-count")...); got != "30\n" {
+		t.Error(got)
+	}
+	p.untilWaiting(t, "counted", 30)
 }
 
 func TestNodeCompatFirehose(t *testing.T) {

@@ -179,7 +179,7 @@ func deadLetterQueueKinds() map[string]amqp.Table {
 	return map[string]amqp.Table{"classic": nil, "quorum": {"x-queue-type": "quorum"}}
 }
 
-func TestNodeCompatBacklogFromTheBrokersURL(t *testing.T) {
+func TestNodeBacklogFromTheBrokersURL(t *testing.T) {
 	for kind, args := range deadLetterQueueKinds() {
 		t.Run(kind, func(t *testing.T) {
 			p := startPublishing(t)

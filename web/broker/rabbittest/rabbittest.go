@@ -36,7 +36,7 @@ const (
 )
 
 const (
-	startTimeout = 2 * time.Minute
+	startTimeout = 5 * time.Minute // only detects a hang: a busy machine needs more than two
 	pollEvery    = 50 * time.Millisecond
 )
 
