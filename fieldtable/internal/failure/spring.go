@@ -6,17 +6,39 @@ import "bytes"
 func readSpring(r *Reader) bool {
 	f := r.thrown()
 	f.Stack = r.header("x-exception-stacktrace")
-	// The listener's exception is the first cause of the container's ListenerExecutionFailedException.
-	line := firstLine(f.Stack)
-	if _, cause, ok := bytes.Cut(f.Stack, []byte("\nCaused by: ")); ok &&
-		bytes.Contains(line, []byte("ListenerExecutionFailedException")) {
-		line = firstLine(cause)
-	}
+	line, wrappers := listenerException(f.Stack)
 	f.setException(line)
-	setText(&f.Message, r.header("x-exception-message"))
+	// The header has the whole message of the first cause, which after two wrappers is not the listener's.
+	if wrappers < 2 {
+		setText(&f.Message, r.header("x-exception-message"))
+	}
 	if exchange := r.header("x-original-exchange"); exchange != nil {
 		f.Exchange = exchange
 	}
 	setText(&f.RoutingKey, r.header("x-original-routingKey"))
 	return true
+}
+
+// listenerException returns the line of the first exception in a stack trace that is not a wrapper, and how many
+// wrappers precede it. Spring AMQP adds one, and Spring Cloud Stream several.
+func listenerException(stack []byte) (line []byte, wrappers int) {
+	for {
+		line = firstLine(stack)
+		_, cause, ok := bytes.Cut(stack, []byte("\nCaused by: "))
+		if !ok || !isSpringWrapper(line) {
+			return line, wrappers
+		}
+		stack = cause
+		wrappers++
+	}
+}
+
+func isSpringWrapper(line []byte) bool {
+	class, _, _ := bytes.Cut(line, []byte(":"))
+	switch string(class) {
+	case "org.springframework.messaging.MessagingException", "org.springframework.messaging.MessageHandlingException",
+		"org.springframework.messaging.MessageDeliveryException", "org.springframework.core.retry.RetryException":
+		return true
+	}
+	return bytes.HasSuffix(class, []byte("ListenerExecutionFailedException")) // its package has changed
 }
