@@ -68,9 +68,21 @@ func (x *execution) springOrigin(ctx context.Context, t *trail) (queue, reason s
 	case len(queues) == 1:
 		return queues[0], ""
 	case len(queues) > 1:
+		if keyed := x.withDeadLetterKey(ctx, queues, t.key); len(keyed) == 1 && t.key != key {
+			return keyed[0], ""
+		}
 		return "", fmt.Sprintf("its original exchange and key lead to several queues (%s)%s", quoted(queues), needsTarget)
 	}
 	return "", "it does not name the queue that it came from, and no binding that could be seen tells" + needsTarget
+}
+
+// withDeadLetterKey returns those of the queues that dead-letter into the queue being read with this key of their own.
+// Spring Cloud Stream republishes a failure by the dead-letter exchange and key that it has declared its queue with.
+func (x *execution) withDeadLetterKey(ctx context.Context, queues []string, key string) []string {
+	return slices.DeleteFunc(slices.Clone(queues), func(queue string) bool {
+		d := x.deadLettering(ctx, queue)
+		return !d.HasKey || d.Key != key || !slices.Contains(x.deadLettersTo(ctx, queue, key), x.Queue)
+	})
 }
 
 func quoted(names []string) string {

@@ -85,7 +85,7 @@ func (p *Plan) add(it *item, out *outgoing) {
 	it.size, it.headerBytes = len(out.body), len(out.header)+routeBytes(out.key, out.queue, out.celery)
 	it.traits, t.expiring = traitsOf(out.header), t.expiring || expires(out.header)
 	t.deadLetterKeySeen = t.deadLetterKeySeen || out.trail != nil && out.trail.rekeyedBy == t.queue
-	a := address{key: out.key, celery: out.celery}
+	a := address{key: out.key, celery: out.celery, spring: out.trail.parkedBySpring()}
 	if t.routes[a] == nil && len(t.routes) >= maxKeys && out.key != t.queue {
 		a.key, a.manyKeys = "", true
 	}

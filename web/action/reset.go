@@ -40,6 +40,10 @@ func (x *execution) resetForRetry(out *outgoing, s *splice) (reason string) {
 			s.edits = append(s.edits, reset)
 		}
 	}
+	retries := edit{kind: resetValue, name: "retries", path: topLevel("retries"), value: "0"}
+	if f != nil && f.Convention == "celery" && !slices.ContainsFunc(x.Edits.list, retries.samePath) {
+		s.edits = append(s.edits, retries)
+	}
 	routing := s.drop
 	s.count, s.edits, s.properties = true, append(s.edits, x.Edits.list...), x.Edits.properties
 	s.drop = func(name string) bool {

@@ -17,7 +17,8 @@ import (
 //
 // No way is right for every message. What the queue dead-letters is routed by the keys that it came with, and a
 // key in BCC counts too, although the broker hides it. Celery publishes a retry by the exchange and key that the
-// task came with.
+// task came with. If that was the default exchange, it routes the retry anew through the application's exchange, where
+// other subscribers get it too.
 type routeKind uint8
 
 const (
@@ -48,6 +49,7 @@ type address struct {
 	key      string
 	manyKeys bool // the target has too many keys to look each up, and key is not set
 	celery   bool
+	spring   bool
 }
 
 // routing is the route of the messages with one address.
@@ -87,10 +89,15 @@ func chooseRoute(f routeFacts) routing {
 		return routing{kind: byExchange}
 	case f.missing(false) != "":
 		return routing{refusal: "the user lacks " + f.missing(false)}
-	case f.key == f.target && !f.manyKeys, f.celery && f.deadLetterKey():
+	case f.key == f.target && !f.manyKeys:
 		return routing{kind: byName}
-	case f.celery && f.queueLikeKey() == no:
-		return routing{kind: byNameWithKey}
+	case f.celery && own():
+		return routing{kind: byExchange, warning: fmt.Sprintf("Celery publishes a retry to the exchange that the task came through, "+
+			"so the workers of queue %q need write permission on the exchange that is declared for it.", f.target)}
+	case f.celery && f.deadLetterKey():
+		return routing{kind: byName}
+	case f.spring && own(): // at the next failure it records only the exchange and key, which must lead to the queue
+		return routing{kind: byExchange}
 	case f.deadLetterKey() && f.queueLikeKey() == no:
 		return routing{kind: byKeyWithName}
 	case own():
@@ -103,6 +110,7 @@ func chooseRoute(f routeFacts) routing {
 	r := routing{kind: byKeyWithName, warning: fmt.Sprintf("The better route to queue %q needs %s.", f.target, f.missing(true))}
 	if f.celery {
 		r.kind = byNameWithKey
+		r.warning += " Celery routes a retry anew, so other subscribers can get it."
 	}
 	if !f.deadLetterKey() {
 		r.warning += " If a message is dead-lettered again, it also reaches the bindings that match the queue's name."

@@ -7,16 +7,22 @@ func TestChooseRoute(t *testing.T) {
 	for name, tc := range map[string]struct {
 		key                   string
 		celery, deadLetterKey bool
+		spring                bool
 		likeKey               answer
 		noDeclare, noDefault  bool
 		want                  routeKind
 		warned                bool
 	}{
 		"the key is the name":                   {key: "work", likeKey: yes, want: byName},
-		"Celery, with a dead-letter key":        {celery: true, deadLetterKey: true, likeKey: no, want: byName},
-		"Celery":                                {celery: true, likeKey: no, want: byNameWithKey},
-		"Celery, and a queue like the key":      {celery: true, likeKey: yes, want: byExchange},
+		"Celery, with a dead-letter key":        {celery: true, deadLetterKey: true, likeKey: no, want: byExchange, warned: true},
+		"Celery, the same, and no declaring":    {celery: true, deadLetterKey: true, noDeclare: true, want: byName},
+		"Celery, and the key is the name":       {celery: true, key: "work", likeKey: yes, want: byName},
+		"Celery":                                {celery: true, likeKey: no, want: byExchange, warned: true},
+		"Celery, and the user may not declare":  {celery: true, likeKey: no, noDeclare: true, want: byNameWithKey, warned: true},
+		"Celery, and a queue like the key":      {celery: true, likeKey: yes, want: byExchange, warned: true},
 		"Celery, and nothing can be checked":    {celery: true, noDeclare: true, want: byNameWithKey, warned: true},
+		"Spring, with a dead-letter key":        {spring: true, deadLetterKey: true, likeKey: no, want: byExchange},
+		"Spring, and the user may not declare":  {spring: true, deadLetterKey: true, likeKey: no, noDeclare: true, want: byKeyWithName},
 		"a dead-letter key":                     {deadLetterKey: true, likeKey: no, want: byKeyWithName},
 		"the same, and a queue like the key":    {deadLetterKey: true, likeKey: yes, want: byExchange},
 		"the same, and that is unknown":         {deadLetterKey: true, want: byExchange},
@@ -29,7 +35,7 @@ func TestChooseRoute(t *testing.T) {
 		"the user may use no exchange whatever": {noDefault: true, noDeclare: true, want: refused},
 	} {
 		got := chooseRoute(routeFacts{
-			address: address{key: tc.key, celery: tc.celery}, source: "dlq", target: "work",
+			address: address{key: tc.key, celery: tc.celery, spring: tc.spring}, source: "dlq", target: "work",
 			deadLetterKey: func() bool { return tc.deadLetterKey }, queueLikeKey: func() answer { return tc.likeKey },
 			missing: func(own bool) string {
 				return map[bool]string{true: "a permission"}[own && tc.noDeclare || !own && tc.noDefault]

@@ -112,6 +112,11 @@ func (t *trail) parkedByFramework() bool {
 	return f != nil && !slices.Contains([]string{"rejected", "delivery_limit", "expired", "maxlen"}, f.Reason)
 }
 
+// parkedBySpring is false for the nil trail of a message that is restored.
+func (t *trail) parkedBySpring() bool {
+	return t != nil && t.parkedByFramework() && t.failure.Convention == "spring"
+}
+
 // rejection returns the newest one, or nil.
 func (t *trail) rejection() *death {
 	if i := slices.IndexFunc(t.deaths, death.rejected); i >= 0 {

@@ -41,7 +41,7 @@ func (x *execution) sendTo(ctx context.Context, to *target) (err error) {
 	t := &transfer{x: x, target: to, outcomes: make(chan Outcome, maxInFlight), window: 1}
 	t.gauge = newGauge(x, to)
 	for t.retry = true; t.retry && t.halt == "" && len(t.items) > 0; {
-		// One connection publishes to one exchange. Only Celery's tasks can need another than their neighbours.
+		// One connection publishes to one exchange. Messages of different frameworks can need different ones.
 		own := t.items[0].route.kind == byExchange
 		t.leg = slices.DeleteFunc(slices.Clone(t.items), func(it *item) bool { return (it.route.kind == byExchange) != own })
 		t.broken, t.retry = false, false
