@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"path/filepath"
 	"slices"
@@ -16,19 +15,6 @@ func lakeStep(soak bool) func(context.Context, io.Writer) error {
 		packages, tests = append(packages, "pyspark==4.1.1"), "^Test(DuckDB|Pandas|Spark)"
 	}
 	return pythonStep(packages, addition{}, "HEADERGLASS_LAKE", "-tags", "lake", "-run", tests, "./web/lake")
-}
-
-// workersStep has real Celery, Dramatiq and Spring workers fail tasks, and reads their dead-letter queues.
-func workersStep() func(context.Context, io.Writer) error {
-	spring := addition{
-		releases: fmt.Sprint(javaClients),
-		tools: []tool{
-			{"maven", []string{"mvn"}, "installing Spring AMQP"}, {"default-jdk-headless", []string{"javac"}, "a Spring listener"},
-		},
-		install: installJava,
-	}
-	return pythonStep([]string{"celery==5.7.0", "dramatiq==2.2.1", "pika==1.5.2"}, spring,
-		"HEADERGLASS_VENV", "-tags", "workers", "-run", "^TestWorkers", "./cmd/headerglass")
 }
 
 // addition is something other than a Python package to install in a virtual environment's directory.

@@ -59,7 +59,7 @@ func (o options) steps() []step {
 		{"release", tierAll, background, "archives, packages and the image, as a snapshot", checkRelease},
 		{"test", tierQuick, foreground, "the tests of this tier", o.runTests},
 		{"lake", tierDefault, foreground, "DuckDB and pandas read and write Parquet", lakeStep(o.soak)},
-		{"workers", tierAll, foreground, "real Celery, Dramatiq and Spring workers fill dead-letter queues", workersStep()},
+		{"workers", tierAll, foreground, "real workers of six frameworks fail messages, and get them redriven", workersStep()},
 		{"newest", tierAll, foreground, "every TestNode test against the newest RabbitMQ, most under the race detector", checkNewest},
 		{"brokers", tierAll, foreground, "the tests that depend on the broker, against RabbitMQ 4.0, 4.2 and Qpid Broker-J", checkBrokers},
 		{"clients", tierAll, foreground, "what the page says of clients, against their releases", checkClients},

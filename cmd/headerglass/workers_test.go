@@ -3,98 +3,208 @@
 package main
 
 import (
-	"os"
-	"os/exec"
-	"path/filepath"
+	"cmp"
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// python runs a script of testdata with the broker's URL, and returns its output. The step "workers" of
-// cmd/check installs the clients.
-func (p *publishing) python(t *testing.T, script string, args ...string) string {
-	t.Helper()
-	return output(t, filepath.Join(os.Getenv("HEADERGLASS_VENV"), "bin", "python"), append([]string{"testdata/" + script, p.url}, args...)...)
+// topology is a way to dead-letter. The worker declares the topic exchange NAME and the queue NAME.work, and publishes
+// with orderKey. Failures go through the exchange NAME.dlx.
+type topology struct {
+	name string
+	kind string // of the dead-letter exchange; "" for the default exchange
+	key  string // the dead-letter routing key, if there is one
 }
 
-func (p *publishing) spring(t *testing.T, mode string) string {
-	t.Helper()
-	return output(t, "java", "-cp", filepath.Join(os.Getenv("HEADERGLASS_VENV"), "spring", "*"), "testdata/SpringWorker.java", p.url, mode)
-}
+const orderKey = "order.created"
 
-func output(t *testing.T, program string, args ...string) string {
-	t.Helper()
-	out, err := exec.CommandContext(t.Context(), program, args...).CombinedOutput() // #nosec G204 G702 -- the check's own
-	if err != nil {
-		t.Fatalf("%v: %s", err, out)
+func everyTopology() (all []topology) {
+	for _, kind := range []string{"direct", "topic", "fanout"} {
+		all = append(all, topology{kind, kind, ""}, topology{kind + "-keyed", kind, "dead"})
 	}
-	return string(out)
+	return all
 }
 
-func TestWorkersBacklogFromTheBrokersURL(t *testing.T) {
-	for kind, args := range deadLetterQueueKinds() {
-		t.Run(kind, func(t *testing.T) {
-			p := startPublishing(t)
-			p.declareBacklog(t, args)
-			p.python(t, "backlog.py")
-			p.backlogFromURL(t, kind == "quorum")
+// task is a handler with its retry policy.
+type task struct {
+	name               string
+	runs, runsRedriven int // until the message is dead, the first time and after a redrive
+}
+
+// shownFailure is what the explorer says of a dead letter.
+type shownFailure struct {
+	Convention, Reason, Queue, Type, Message string
+	Attempts                                 int
+}
+
+// framework is a row of TestWorkers. In its strings, NAME stands for the name of the topology.
+type framework struct {
+	command    []string
+	topologies []topology
+	tasks      []task
+	failures   int    // how often a message fails before its handler is fixed
+	dlq        string // NAME.dlq by default
+	deadKey    string // the key of a dead letter where the topology sets none
+	subscribed string // the binding key of the second subscriber, # by default
+	flags      string // of redrive
+	shown      shownFailure
+	publisher  string // a part of the publisher that the explorer names
+}
+
+func frameworks() map[string]framework {
+	unkeyed := slices.DeleteFunc(everyTopology(), func(top topology) bool { return top.key != "" })
+	return map[string]framework{
+		"Celery": {
+			command: pythonWorker("celery_worker.py"), topologies: everyTopology(), failures: 3, deadKey: orderKey,
+			tasks: []task{{"retry", 3, 3}, {"reject", 1, 1}},
+			shown: shownFailure{"celery", "rejected", "NAME.work", "", "", 3}, publisher: "@",
+		},
+		// Rascal republishes through the default exchange before it rejects.
+		"Rascal": {
+			command: []string{"node", "testdata/workers/rascal.js"}, topologies: everyTopology(), failures: 2, deadKey: "NAME.work",
+			tasks: []task{{"republish", 3, 3}},
+			shown: shownFailure{"rabbitmq", "rejected", "NAME.work", "", "", 1},
+		},
+		// Dramatiq offers no choice of topology, and counts its retries in the body, where they are not reset.
+		"Dramatiq": {
+			command: pythonWorker("dramatiq_worker.py"), topologies: []topology{{name: "billing"}}, failures: 2, dlq: "NAME.work.XQ",
+			tasks: []task{{"retry", 2, 1}},
+			shown: shownFailure{"dramatiq", "rejected", "NAME.work", "LookupError", "order # not found", 2},
+		},
+		// Spring records no queue, so the origin is known only if no other queue is bound by the message's key.
+		"Spring AMQP": {
+			command: javaWorker("SpringAmqp.java"), topologies: everyTopology(), failures: 2, deadKey: "error." + orderKey,
+			tasks: []task{{"retry", 2, 2}}, subscribed: "*.work",
+			shown: shownFailure{"spring", "exception", "", "java.lang.IllegalStateException", "order # not found", 0},
+		},
+		"Spring Cloud Stream": {
+			command: javaWorker("SpringCloudStream.java"), topologies: everyTopology(), failures: 2, deadKey: "NAME.work",
+			tasks: []task{{"retry", 2, 2}},
+			shown: shownFailure{"spring", "exception", "", "java.lang.IllegalStateException", "order # not found", 0},
+		},
+		// Symfony records the name of a transport, not of a queue. It always gives a failure the queue's name as key.
+		"Symfony": {
+			command: []string{"php", "testdata/workers/symfony.php"}, topologies: unkeyed, failures: 2, deadKey: "NAME.work",
+			tasks: []task{{"retry", 3, 3}}, flags: "|--to|NAME.work",
+			shown: shownFailure{"symfony", "exception", "NAME", "RuntimeException", "order # not found", 0},
+		},
+	}
+}
+
+// TestWorkers checks with real workers that a redriven message behaves as it did the first time.
+func TestWorkers(t *testing.T) {
+	for name, f := range frameworks() {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := startActing(t, sharedNode.Node(t))
+			w := startWorker(t, f.command, a.url, f.topologies)
+			for i, top := range f.topologies {
+				s := workerScenario{a, w, f, top}
+				s.declare()
+				if i == 0 {
+					s.run(f.tasks[0], 1)
+				}
+				for _, task := range f.tasks {
+					s.run(task, f.failures)
+				}
+			}
+			w.stop(t)
+			a.expectOnly(nil) // an unacknowledged message would be back now
 		})
 	}
 }
 
-// TestWorkers reads what real Dramatiq, Celery and Spring workers leave in their dead-letter queues, and
-// redrives it to the fixed workers.
-func TestWorkers(t *testing.T) {
-	p := startPublishing(t)
-	for _, queue := range []string{"mail.dlq", "invoices", "invoices.dlq"} {
-		p.fill(t, queue, false, nil, 0)
-	}
-	p.python(t, "workers.py")
-	p.spring(t, "broken")
-	type cause struct {
-		Reason, Queue, Type, Message string
-		Count                        int
-	}
-	for _, tc := range []struct {
-		queue, convention, publisher string
-		attempts                     int
-		cause                        cause
-	}{
-		{"billing.XQ", "dramatiq", "", 2, cause{"rejected", "billing", "LookupError", "order # not found", 3}},
-		{"mail.dlq", "celery", "@", 3, cause{"rejected", "mail", "", "", 3}},
-		{"invoices.dlq", "spring", "", 0, cause{"exception", "", "java.lang.IllegalStateException", "order # not found", 3}},
-	} {
-		p.untilWaiting(t, tc.queue, 3)
-		site, end := startPicking(t, p.url, tc.queue)
-		sourcesWhen(t, site, "3 are stored", func(s checkedSource) bool { return s.Stored == 3 })
-		groups := getJSON[struct{ Groups []cause }](t, site+"/api/failures").Groups
-		if len(groups) != 1 || groups[0] != tc.cause {
-			t.Errorf("%s: %+v in %.3000s", tc.queue, groups, get(t, site+"/api/messages/1", 200))
-		}
-		type named struct{ Publishers []string }
-		for _, g := range getJSON[struct{ Groups []named }](t, site+"/api/failures").Groups {
-			if !strings.Contains(strings.Join(g.Publishers, ""), tc.publisher) {
-				t.Errorf("%s: published by %q", tc.queue, g.Publishers)
-			}
-		}
-		type failure struct {
-			Convention string
-			Attempts   int
-		}
-		if got := getJSON[struct{ Failure failure }](t, site+"/api/messages/1").Failure; got != (failure{tc.convention, tc.attempts}) {
-			t.Errorf("%s: %+v", tc.queue, got)
-		}
-		end()
-		p.untilWaiting(t, tc.queue, 3)
-	}
+// workerScenario is one topology of a framework. All of them share a virtual host, which each leaves empty.
+type workerScenario struct {
+	*actingOn
+	worker    *worker
+	framework framework
+	topology  topology
+}
 
-	redrive := []string{"redrive", "--amqp", p.url, "--journal", t.TempDir(), "--all", "--yes", "--queue"}
-	asked(t, "", append(redrive, "mail.dlq")...)
-	asked(t, "", append(redrive, "invoices.dlq", "--to", "invoices")...)
-	if celery, spring := p.python(t, "fixed.py"), p.spring(t, "fixed"); !strings.Contains(celery, "tasks done: 3") || strings.Count(spring, "471") != 3 {
-		t.Errorf("the fixed workers printed:\n%s\n%s", celery, spring)
+func (s workerScenario) named(text string) string {
+	return strings.ReplaceAll(text, "NAME", s.topology.name)
+}
+
+func (s workerScenario) dlq() string { return s.named(cmp.Or(s.framework.dlq, "NAME.dlq")) }
+
+// declare adds the dead-letter queue, and two queues that a redriven message must not reach: a second subscriber, and
+// a dead-letter queue for the keys that the message did not have at its first failure.
+func (s workerScenario) declare() {
+	if s.topology.kind == "" {
+		return
 	}
-	for _, queue := range []string{"mail", "mail.dlq", "invoices", "invoices.dlq"} {
-		p.untilWaiting(t, queue, 0)
+	subscriber, other, dlx := s.named("NAME.subscriber"), s.named("NAME.other-dlq"), s.named("NAME.dlx")
+	for _, queue := range []string{s.dlq(), subscriber, other} {
+		s.queue(queue, nil)
 	}
+	s.exchange(s.topology.name, "topic", subscriber, cmp.Or(s.framework.subscribed, "#"))
+	deadKey := s.named(cmp.Or(s.topology.key, s.framework.deadKey))
+	s.exchange(dlx, s.topology.kind, s.dlq(), deadKey)
+	for _, key := range []string{orderKey, s.named("NAME.work")} {
+		if key != deadKey && s.topology.kind != "fanout" {
+			s.exchange(dlx, s.topology.kind, other, key)
+		}
+	}
+}
+
+// run lets a message fail this often, with a redrive after each failure. After the last redrive it succeeds.
+func (s workerScenario) run(task task, failures int) {
+	passed := s.t.Run(fmt.Sprintf("%s %s fails %d times", s.topology.name, task.name, failures), func(t *testing.T) {
+		s, acting := s, *s.actingOn
+		acting.t, s.actingOn = t, &acting
+		s.worker.sendFailing(t, s.topology.name, task.name)
+		s.worker.expect(t, s.named("NAME failed"), task.runs)
+		s.untilWaiting(t, s.dlq(), 1)
+		if s.topology.kind != "" { // the subscriber is entitled to what the application has published
+			_, err := s.ch.QueuePurge(s.named("NAME.subscriber"), false)
+			noError(t, err)
+		}
+		s.expectOnly(map[string]int{s.dlq(): 1})
+		if failures == 1 {
+			s.expectShownFailure()
+		}
+		for range failures - 1 {
+			s.redrive()
+			s.worker.expect(t, s.named("NAME failed"), task.runsRedriven)
+			s.expectOnly(map[string]int{s.dlq(): 1})
+		}
+		s.worker.fix(t)
+		s.redrive()
+		s.worker.expect(t, s.named("NAME succeeded"), 1)
+		if got := s.depths(); len(got) > 0 {
+			t.Fatalf("the queues have %v, want nothing", got)
+		}
+	})
+	if !passed {
+		s.t.FailNow() // what it has left in the queues would fail the others
+	}
+}
+
+func (s workerScenario) redrive() {
+	s.t.Helper()
+	s.t.Log(s.act(exitOK, "redrive", "--all|--queue|"+s.dlq()+s.named(s.framework.flags), "1 message redriven."))
+}
+
+func (s workerScenario) expectShownFailure() {
+	site, end := startPicking(s.t, s.url, s.dlq())
+	sourcesWhen(s.t, site, "it is stored", func(source checkedSource) bool { return source.Stored == 1 })
+	type group struct {
+		shownFailure
+		Publishers []string
+	}
+	groups := getJSON[struct{ Groups []group }](s.t, site+"/api/failures").Groups
+	if len(groups) != 1 {
+		s.t.Fatalf("the groups of failures are %+v, want one", groups)
+	}
+	got, want := groups[0], s.framework.shown
+	detail := getJSON[struct{ Failure shownFailure }](s.t, site+"/api/messages/1").Failure
+	got.Convention, got.Attempts, want.Queue = detail.Convention, detail.Attempts, s.named(want.Queue)
+	if got.shownFailure != want || !strings.Contains(strings.Join(got.Publishers, " "), s.framework.publisher) {
+		s.t.Errorf("the failure is %+v, want %+v by %q", got, want, s.framework.publisher)
+	}
+	end()
+	s.untilWaiting(s.t, s.dlq(), 1)
 }

@@ -1,0 +1,48 @@
+"""A Celery worker with topic routes. See the type worker in workers_process_test.go."""
+
+import os
+import sys
+
+import celery
+import kombu
+from celery.contrib.testing.worker import start_worker
+
+url, fixed, *topologies = sys.argv[1:]
+
+
+def report(text):
+    os.write(1, f"report: {text}\n".encode())  # Celery redirects sys.stdout
+
+
+def work_queue(name, _kind, key):
+    arguments = {"x-dead-letter-exchange": f"{name}.dlx"}
+    if key:
+        arguments["x-dead-letter-routing-key"] = key
+    return kombu.Queue(f"{name}.work", kombu.Exchange(name, "topic"), "order.*", queue_arguments=arguments)
+
+
+def route(_task, args, _kwargs, _options, **_):
+    return {"queue": f"{args[0]}.work", "routing_key": "order.created"}
+
+
+queues = [work_queue(*topology.split(":")) for topology in topologies]
+app = celery.Celery(broker=url)
+app.conf.update(task_queues=queues, task_routes=[route], task_acks_late=True, worker_enable_remote_control=False)
+
+
+@app.task(name="shop.order", bind=True)
+def order(task, name, retries):
+    if os.path.exists(fixed):
+        report(f"{name} succeeded")
+        return
+    report(f"{name} failed")
+    if task.request.retries < retries:
+        raise task.retry(countdown=0)
+    raise celery.exceptions.Reject("order 4711 not found", requeue=False)
+
+
+with start_worker(app, pool="solo", perform_ping_check=False, shutdown_timeout=60):
+    report("ready")
+    for line in sys.stdin:
+        name, kind = line.split()
+        order.delay(name, 2 if kind == "retry" else 0)
