@@ -144,7 +144,7 @@ func (ch *modelChannel) setActive(consumer string, active bool) error {
 	if err := ch.roundTrip(); err != nil {
 		return err
 	}
-	ch.apply()
+	ch.apply() // what the channel has kept is applied by the next call, while the consumer is active
 	if ch.active[consumer] = active; active && !ch.holds(consumer) {
 		panic("a subscription has room for a message that nobody asked for")
 	}

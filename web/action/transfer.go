@@ -133,14 +133,21 @@ func (t *transfer) goesOn(ctx context.Context) bool {
 	return ctx.Err() == nil && t.err == nil && t.halt == "" && !t.broken && !t.refused.Load()
 }
 
-// settleNext waits for an outcome, and settles it with all that have arrived by then.
+// settleNext waits for the outcomes of half of the messages in flight, since settling costs nearly the same for few
+// as for many. The broker works on the other half meanwhile.
 func (t *transfer) settleNext(ctx context.Context, until <-chan time.Time) {
-	select {
-	case o := <-t.outcomes:
-		t.settle(o)
-	case <-until:
-	case <-ctx.Done():
+	var outcomes []Outcome
+	for waiting := true; waiting && len(outcomes) <= (t.inFlight-1)/2; {
+		select {
+		case o := <-t.outcomes:
+			outcomes = append(outcomes, o)
+		case <-until:
+			waiting = false
+		case <-ctx.Done():
+			waiting = false
+		}
 	}
+	t.settle(outcomes...)
 }
 
 // settle takes one journal sync and one proof for as many outcomes as have arrived.

@@ -5,7 +5,7 @@ package unacked
 // channels in any order, so its blocks are as large as linear time allows.
 const (
 	classicBlock = 250
-	QuorumBlock  = 1500
+	QuorumBlock  = 750
 )
 
 // Layout decides how the deliveries of a queue are spread over channels and subscriptions.
@@ -36,6 +36,6 @@ func (l *Layout) Next(held, staying int) (prefetch int, newChannel bool) {
 		return 2 * classicBlock, newChannel
 	}
 	// A quorum queue keeps the order of only 32 subscriptions of a channel, so each doubles the channel's size.
-	const least, most = 1000, 20_000
+	const least, most = 500, 20_000
 	return min(max(held-l.held, least), most), newChannel
 }

@@ -7,11 +7,12 @@
 // has more than a block of messages that stay.
 //
 // And a channel that has 32 commands outstanding at a quorum queue keeps further ones to itself, and drops
-// them when it closes (rabbit_fifo_client.erl). No more than maxCommands are therefore sent before a
-// barrier: a command that the channel itself waits for, and that the queue applies after all earlier ones.
+// them when it closes (rabbit_fifo_client.erl). Acknowledgements are therefore followed by a barrier: commands
+// that the channel itself waits for, and that the queue applies after all earlier ones.
 package unacked
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -81,6 +82,7 @@ type subscription struct {
 	lastTag   int
 	unsettled int
 	active    bool // not cancelled; its prefetch count is used up
+	unproven  bool // it has acknowledgements since the last barrier
 }
 
 // NewSet returns a set whose first deliveries arrive on ch.
@@ -96,7 +98,7 @@ func (s *Set) Extend(ch Channel) { s.lanes = append(s.lanes, &lane{Channel: ch, 
 func (s *Set) Add(consumerTag string, n int, active bool) {
 	l := s.lanes[len(s.lanes)-1]
 	l.acked = append(l.acked, make([]bool, n)...)
-	l.subscriptions = append(l.subscriptions, &subscription{consumerTag, len(l.acked), n, active})
+	l.subscriptions = append(l.subscriptions, &subscription{tag: consumerTag, lastTag: len(l.acked), unsettled: n, active: active})
 	s.total += uint64(n) // #nosec G115 -- a count
 }
 
@@ -146,12 +148,7 @@ func (s *Set) Ack(numbers []uint64) error {
 			return fmt.Errorf("delivery %d is not held", n)
 		}
 		l := s.lanes[sort.Search(len(s.lanes), func(i int) bool { return s.lanes[i].base >= numbers[0] })-1]
-		if s.kind != Classic && l.unproven >= maxCommands {
-			if err := l.prove(s.kind); err != nil {
-				return err
-			}
-		}
-		n, err := l.ackNext(numbers)
+		n, err := l.ackNext(s.kind, numbers)
 		if err != nil {
 			return err
 		}
@@ -162,7 +159,7 @@ func (s *Set) Ack(numbers []uint64) error {
 
 // ackNext sends one frame for as many of numbers as it can cover, and returns how many those are. The frame
 // stays within one subscription, so that it is one command to a quorum queue.
-func (l *lane) ackNext(numbers []uint64) (n int, err error) {
+func (l *lane) ackNext(kind Kind, numbers []uint64) (n int, err error) {
 	first := int(numbers[0] - l.base) // #nosec G115 -- within the lane
 	if l.acked[first-1] {
 		return 0, fmt.Errorf("delivery %d was acknowledged before", numbers[0])
@@ -170,6 +167,13 @@ func (l *lane) ackNext(numbers []uint64) (n int, err error) {
 	sub := l.subscriptions[sort.Search(len(l.subscriptions), func(i int) bool { return l.subscriptions[i].lastTag >= first })]
 	if err := l.cancel(sub); err != nil {
 		return 0, err
+	}
+	// Beyond the limit the channel keeps acknowledgements, and sends them in the middle of the next barrier. That
+	// barrier then needs a consumer to which they give no credit.
+	if kind != Classic && l.unproven >= maxCommands && l.revivable(func(other *subscription) bool { return other != sub && !other.unproven }) == nil {
+		if err := l.prove(kind); err != nil {
+			return 0, err
+		}
 	}
 	n = 1
 	if first == l.ackedThrough+1 {
@@ -183,7 +187,7 @@ func (l *lane) ackNext(numbers []uint64) (n int, err error) {
 	for l.ackedThrough < len(l.acked) && l.acked[l.ackedThrough] {
 		l.ackedThrough++
 	}
-	sub.unsettled -= n
+	sub.unsettled, sub.unproven = sub.unsettled-n, true
 	l.unproven++
 	return n, l.Ack(numbers[n-1]-l.base, n > 1)
 }
@@ -202,25 +206,38 @@ func (s *Set) Sync() error {
 
 // prove is the barrier.
 //
-// A classic queue has an acknowledgement once the channel has handled it. A quorum queue answers
-// basic.consume and basic.cancel only after applying them, in order with the channel's other commands. A new
-// consumer would receive a message, so the barrier revives one that still has a message unsettled, which
-// uses up its prefetch count of 1. A lane without such a consumer has sent its last commands, and those are
+// A classic queue has an acknowledgement once the channel has handled it. A quorum queue answers basic.consume
+// only after the channel's outstanding commands. The channel then sends what it has kept, and basic.cancel waits
+// for that. A new consumer would receive a message, so the barrier revives one that still has a message unsettled,
+// which uses up its prefetch count of 1. A lane without such a consumer has sent its last commands, and those are
 // too few to be kept in the channel.
 func (l *lane) prove(kind Kind) error {
 	if err := l.Ping(); err != nil {
 		return err
 	}
-	i := slices.IndexFunc(l.subscriptions, func(sub *subscription) bool { return sub.unsettled > 0 && sub.tag != "" && !sub.active })
-	if kind != Classic && i >= 0 {
-		if err := l.Subscribe(l.subscriptions[i].tag); err != nil {
+	sub := cmp.Or(l.revivable(func(sub *subscription) bool { return !sub.unproven }), l.revivable(func(*subscription) bool { return true }))
+	if kind != Classic && sub != nil {
+		if err := l.Subscribe(sub.tag); err != nil {
 			return err
 		}
-		if err := l.Cancel(l.subscriptions[i].tag); err != nil {
+		if err := l.Cancel(sub.tag); err != nil {
 			return err
 		}
 	}
 	l.unproven = 0
+	for _, sub := range l.subscriptions {
+		sub.unproven = false
+	}
+	return nil
+}
+
+// revivable returns a suitable subscription that would receive nothing if it were made again, or nil.
+func (l *lane) revivable(suitable func(*subscription) bool) *subscription {
+	for _, sub := range l.subscriptions {
+		if sub.unsettled > 0 && sub.tag != "" && !sub.active && suitable(sub) {
+			return sub
+		}
+	}
 	return nil
 }
 
