@@ -72,7 +72,7 @@ func (w *argumentWalk) learn(wanted ...string) error {
 // record takes in a reply, and reports whether another declare can get past that difference.
 func (w *argumentWalk) record(d difference) bool {
 	switch {
-	case d.accepted && w.values[queueTypeArgument] == "classic":
+	case d.accepted && w.values[queueTypeArgument] == "classic" && w.set[queueTypeArgument] == unknown:
 		// With quorum_queue.property_equivalence.relaxed_checks_on_redeclaration, the broker compares
 		// only some arguments of a quorum queue that is declared as classic.
 		w.values[queueTypeArgument] = "quorum"
