@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -289,8 +290,12 @@ func restoreChecksTheCluster(a *actingOn) {
 	text, err := os.ReadFile(records[0])
 	noError(a.t, err)
 	write := func(text []byte) { noError(a.t, os.WriteFile(records[0], text, 0o600)) } // #nosec G703 -- a temporary file
-	write(bytes.Replace(text, []byte(`"cluster": "`), []byte(`"cluster": "another `), 1))
-	a.act(exitUsage, "restore", "last|--same-broker", `was on cluster "another `)
+	name := regexp.MustCompile(`"cluster": "[^"]+"`)
+	write(name.ReplaceAll(text, []byte(`"cluster": "production"`)))
+	a.act(exitUsage, "restore", "last|--same-broker", `was on cluster "production"`)
+	write(name.ReplaceAll(text, []byte(`"cluster": "rabbit@another"`)))
+	a.act(exitUsage, "restore", "last", "two nodes of one cluster")
+	a.act(exitOK, "restore", "last|--same-broker|--dry-run", "restore 2 messages")
 	write(text)
 	a.url = strings.Replace(a.url, "127.0.0.1", "localhost", 1)
 	a.act(exitOK, "restore", "last", "and go to localhost", "2 messages restored.")

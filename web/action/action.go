@@ -65,7 +65,8 @@ type Request struct {
 	Trial       int
 	TrialWait   time.Duration
 	ConfirmRest bool
-	// SameBroker answers Plan.Question in advance.
+	// SameBroker says that a restore is at the broker of its action, where the journal cannot tell. It answers
+	// Plan.Question in advance.
 	SameBroker bool
 
 	// Confirm is called with the plan, while the messages are held. Its error ends the action with nothing

@@ -55,10 +55,16 @@ func (x *execution) checkSameBroker(ctx context.Context, p *Plan) (err error) {
 	if here.Cluster, err = x.cluster(ctx); err != nil {
 		return err
 	}
+	// Each node of a cluster without a cluster_name tells its own name instead, such as rabbit@host.
+	nodeNames := strings.Contains(was.Cluster, "@") && strings.Contains(here.Cluster, "@")
 	switch named := was.Cluster != "" && here.Cluster != ""; {
-	case named && was.Cluster != here.Cluster:
-		return UsageError(fmt.Sprintf("action %s was on cluster %q at %s, and %s is cluster %q; to copy its messages there, "+
-			"use headerglass publish", was.ID, was.Cluster, was.Broker, here.Broker, here.Cluster))
+	case named && was.Cluster != here.Cluster && !(nodeNames && x.SameBroker):
+		text := fmt.Sprintf("action %s was on cluster %q at %s, and %s is cluster %q; to copy its messages there, "+
+			"use headerglass publish", was.ID, was.Cluster, was.Broker, here.Broker, here.Cluster)
+		if nodeNames {
+			text += ", or add --same-broker if these are two nodes of one cluster"
+		}
+		return UsageError(text)
 	case here.Broker == was.Broker:
 	case named || x.SameBroker:
 		p.notes = append(p.notes, fmt.Sprintf("The messages were taken at %s, and go to %s.", was.Broker, here.Broker))
