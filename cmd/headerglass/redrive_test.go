@@ -15,8 +15,8 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 )
 
-// TestNodeCompatRedrive checks that a redriven message behaves as it did the first time.
-func TestNodeCompatRedrive(t *testing.T) {
+// TestNodeRedrive checks that a redriven message behaves as it did the first time.
+func TestNodeRedrive(t *testing.T) {
 	t.Parallel()
 	tests := map[string]func(*actingOn){
 		"narrow permissions":             narrowPermissions,

@@ -161,13 +161,15 @@ func typedValue(tag byte, v any) (value []byte, err error) {
 	case 'A':
 		value, err = easyNetQArray(v)
 	case base64Text, 'x', 'S':
-		if value = []byte(text); !isText {
+		value = []byte(text)
+		if !isText {
 			return nil, errUnknownForm
 		}
 		if tag != 'S' {
 			value, err = base64.StdEncoding.DecodeString(text)
 		}
-		if value = withLength(value); tag == base64Text {
+		value = withLength(value)
+		if tag == base64Text {
 			tag = 'S'
 		}
 	default:

@@ -111,7 +111,8 @@ func cutOutsideQuotes(text string) (name, value string, found bool) {
 func topLevel(name string) []fieldtable.Step { return []fieldtable.Step{{Name: name}} }
 
 func parseName(name string) (path []fieldtable.Step, err error) {
-	if path = topLevel(name); strings.Contains(name, `"`) {
+	path = topLevel(name)
+	if strings.Contains(name, `"`) {
 		if path, err = fieldtable.ParsePath(name); err != nil {
 			return nil, UsageError(err.Error())
 		}

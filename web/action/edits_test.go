@@ -54,7 +54,7 @@ func TestEdits_Paths(t *testing.T) {
 		{unset: `"laravel".none "none".attempts "laravel".attempts.deeper laravel."a=b"[7]`, want: nested(3, "x", "y")},
 		{set: `laravel.attempts=0`, want: and(func(e *encode.Encoder) { e.Str("laravel.attempts", "0") })},
 		{set: `"new".n:int8=1`, want: and(func(e *encode.Encoder) { e.Nested("new", func(e *encode.Encoder) { e.Int8("n", 1) }) })},
-		{set: `"laravel".attempts.deeper=1`, reason: "no table"},
+		{set: `"laravel".attempts.deeper=1`, reason: "not a table"},
 		{set: `laravel."a=b"[2]=1`, reason: "beyond the end"},
 		{set: `"laravel".attempts=many`, reason: "not a valid int16"},
 		{set: `"laravel"attempts=1`, reason: "at byte"},

@@ -154,7 +154,8 @@ func (e *entry) eachOriginal(do func(original) error) error {
 func (e *entry) begin(r *Record) error {
 	r.ID, r.Started = e.id(), time.Now()
 	err := cmp.Or(e.writer.Flush(), e.originals.Sync(), e.originals.Close(), durable.WriteFile(e.disk, filepath.Join(e.path, statesFile), nil))
-	if e.originals = nil; err != nil {
+	e.originals = nil
+	if err != nil {
 		return journalError(err)
 	}
 	if err := e.save(r); err != nil {

@@ -147,7 +147,8 @@ func (x *execution) settle(items []*item) error {
 		}
 		return err
 	}
-	if x.report.Done += len(finished); x.Progress != nil {
+	x.report.Done += len(finished)
+	if x.Progress != nil {
 		x.Progress(x.report.Done + x.failures.total)
 	}
 	return nil

@@ -190,7 +190,8 @@ func (c *modelConnection) Target(ctx context.Context, queue string) (t action.Ta
 		return t, err
 	}
 	free := int64(c.limit.messages) - t.Depth.Ready
-	switch t.Overflow = c.limit.overflow; {
+	t.Overflow = c.limit.overflow
+	switch {
 	case !c.limit.inBytes:
 		t.Room = free
 	case t.Depth.Ready > 0 && c.random.IntN(3) == 0: // the statistics lag

@@ -98,7 +98,8 @@ func (ch *modelChannel) end() {
 		ch.requeue()
 		ch.active = nil
 	}
-	if ch.pending = append(ch.pending, clear); !ch.conn.quorum {
+	ch.pending = append(ch.pending, clear)
+	if !ch.conn.quorum {
 		ch.apply()
 	}
 }

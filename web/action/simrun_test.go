@@ -182,7 +182,8 @@ func (s *simulation) act(ctx context.Context, st step) *outcome {
 	o, p := &outcome{step: st, added: queues{}}, &process{faultAt: st.at}
 	conn := s.world.connect(p)
 	p.strike = func() {
-		switch o.struck = st.fault; st.fault {
+		o.struck = st.fault
+		switch st.fault {
 		case killed, powerLost:
 			p.dead = true
 			conn.suffer(killed)
@@ -217,7 +218,8 @@ func (s *simulation) act(ctx context.Context, st step) *outcome {
 		r.Filter, o.err = query.Compile(fmt.Sprint("g < ", st.groups))
 	}
 	r.Confirm = func(_ context.Context, plan *action.Plan) error {
-		if o.plan = plan.Lines; st.fault == declined && plan.Count > 0 && !st.dryRun {
+		o.plan = plan.Lines
+		if st.fault == declined && plan.Count > 0 && !st.dryRun {
 			o.struck = declined
 			return errors.New("declined")
 		}

@@ -127,7 +127,7 @@ func editValue(v fieldtable.Value, path []fieldtable.Step, replace replacement) 
 		table, reason := editTable(withLength(nil), path, replace)
 		return append([]byte{'F'}, table...), reason
 	}
-	return nil, "a header to be set lies within a value that is no table, or beyond the end of an array"
+	return nil, "a header to be set lies within a value that is not a table, or beyond the end of an array"
 }
 
 func hasIndex(a fieldtable.Array, i int) bool {

@@ -174,7 +174,8 @@ func (t *transfer) note(it *item, o Outcome) {
 	x := t.x
 	switch o.Fate {
 	case Confirmed:
-		if it.state = done; x.Verb == Restore {
+		it.state = done
+		if x.Verb == Restore {
 			it.state = restored
 		}
 		if it.repeat {

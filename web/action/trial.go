@@ -175,7 +175,8 @@ func (t *trial) Abort()                                     { t.inbox.writer.Abo
 func (t *trial) Commit() uint64 {
 	t.arrivals++
 	m, err := t.inbox.commit()
-	if t.err = cmp.Or(t.err, err); err == nil {
+	t.err = cmp.Or(t.err, err)
+	if err == nil {
 		t.recognize(m)
 	}
 	return m.Seq()

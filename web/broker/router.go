@@ -135,7 +135,8 @@ func (r *Router) User(ctx context.Context) (name string, impersonates bool) {
 // Send implements action.Broker.
 func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq[action.Message], tell func(action.Outcome)) error {
 	cfg := r.cfg
-	if cfg.Exchange = exchangeOf(route); route.OwnExchange {
+	cfg.Exchange = exchangeOf(route)
+	if route.OwnExchange {
 		if err := r.bindOwnExchange(ctx, cfg.Exchange, route.Queue); err != nil {
 			return err
 		}
