@@ -164,8 +164,9 @@ type queueStatistics struct {
 //
 // Statistics lag by up to 10 seconds, and do not say how old they are. Just after a move they show the
 // queue as it was before, and a second move would overfill it. An equal count does not prove them fresh,
-// since large messages may have replaced small ones. They are believed once they have changed and cover
-// the live count, or have agreed with the live count for longer than they can lag.
+// since large messages may have replaced small ones. They are believed once the bytes have changed and
+// the count covers the live count, or once the count has agreed with it for longer than they can lag. A changed
+// count alone proves nothing: the broker reports the two separately.
 func awaitReadyBytes(ctx context.Context, poll func() (*queueStatistics, action.Depth, error)) (bytes int64, known bool, err error) {
 	const maxLag, interval = 11 * time.Second, 250 * time.Millisecond
 	var first *queueStatistics
@@ -178,7 +179,7 @@ func awaitReadyBytes(ctx context.Context, poll func() (*queueStatistics, action.
 		}
 		first = cmp.Or(first, s)
 		agreed = agreed && s != nil && s.Ready == live.Ready
-		if s != nil && (*s != *first && s.Ready >= live.Ready || agreed && expired) {
+		if s != nil && (s.ReadyBytes != first.ReadyBytes && s.ReadyBytes > 0 && s.Ready >= live.Ready || agreed && expired) {
 			// Messages whose bytes are not told are not known to be empty.
 			return s.ReadyBytes, s.ReadyBytes > 0, nil
 		}

@@ -172,6 +172,7 @@ func TestAwaitReadyBytes(t *testing.T) {
 		"same count":       {&queueStatistics{10, 10}, &queueStatistics{10, 900}, "900 true 5s"},
 		"idle":             {&queueStatistics{10, 900}, &queueStatistics{10, 900}, "900 true 11s"},
 		"stay behind":      {&queueStatistics{1, 90}, &queueStatistics{9, 810}, "0 false 11s"},
+		"count runs ahead": {&queueStatistics{1, 90}, &queueStatistics{10, 90}, "0 false 11s"},
 		"stale and higher": {&queueStatistics{20, 20}, &queueStatistics{20, 20}, "0 false 11s"},
 		"API comes back":   {nil, &queueStatistics{10, 10}, "0 false 11s"},
 	} {
