@@ -20,7 +20,7 @@ func (r *Router) Exists(ctx context.Context, queue string) (bool, error) {
 	return !d.Gone, err
 }
 
-// Target implements action.Broker. For a queue with a byte limit that is not empty, it may wait for
+// Target implements action.Broker. For a queue with a byte limit that is not empty, it waits for
 // statistics as long as they can lag.
 func (r *Router) Target(ctx context.Context, queue string) (action.Target, error) {
 	depth, err := r.Depth(ctx, queue)
@@ -163,28 +163,32 @@ type queueStatistics struct {
 // messages. poll returns nil statistics if the API did not answer.
 //
 // Statistics lag by up to 10 seconds, and do not say how old they are. Just after a move they show the
-// queue as it was before, and a second move would overfill it. An equal count does not prove them fresh,
-// since large messages may have replaced small ones. They are believed once the bytes have changed and
-// the count covers the live count, or once the count has agreed with it for longer than they can lag. A changed
-// count alone proves nothing: the broker reports the two separately.
+// queue as it was before or during it, and a second move would overfill it. An equal count does not prove them
+// fresh, since large messages may have replaced small ones. Nor does a changed count: the bytes are collected
+// separately, up to one period later. So the whole lag is always waited for, and one period after the count
+// has caught up.
 func awaitReadyBytes(ctx context.Context, poll func() (*queueStatistics, action.Depth, error)) (bytes int64, known bool, err error) {
-	const maxLag, interval = 11 * time.Second, 250 * time.Millisecond
+	const maxLag, period, interval = 11 * time.Second, 6 * time.Second, 250 * time.Millisecond
 	var first *queueStatistics
-	agreed := true
-	for start := time.Now(); ; {
-		expired := time.Since(start) >= maxLag
+	agreed, caughtUp := true, false
+	for deadline := time.Now().Add(maxLag); ; {
+		now := time.Now()
 		s, live, err := poll()
 		if err != nil || !live.Counted || live.Ready == 0 {
 			return 0, live.Counted, err
 		}
 		first = cmp.Or(first, s)
 		agreed = agreed && s != nil && s.Ready == live.Ready
-		if s != nil && (s.ReadyBytes != first.ReadyBytes && s.ReadyBytes > 0 && s.Ready >= live.Ready || agreed && expired) {
+		if !caughtUp && s != nil && *s != *first && s.Ready >= live.Ready {
+			caughtUp = true
+			deadline = now.Add(max(period, deadline.Sub(now)))
+		}
+		if !now.Before(deadline) {
+			if s == nil || !agreed && !caughtUp {
+				return 0, false, nil
+			}
 			// Messages whose bytes are not told are not known to be empty.
 			return s.ReadyBytes, s.ReadyBytes > 0, nil
-		}
-		if expired {
-			return 0, false, nil
 		}
 		select {
 		case <-ctx.Done():

@@ -165,24 +165,23 @@ func TestNodeCompatTargetBytesAreNotFromBeforeThePublish(t *testing.T) {
 
 func TestAwaitReadyBytes(t *testing.T) {
 	for name, tc := range map[string]struct {
-		before, after *queueStatistics // they change after 5 seconds; the live count is 10
-		want          string
+		shown []*queueStatistics // one after the other, 5 seconds each; the live count is 10
+		want  string
 	}{
-		"catch up":         {&queueStatistics{}, &queueStatistics{10, 900}, "900 true 5s"},
-		"same count":       {&queueStatistics{10, 10}, &queueStatistics{10, 900}, "900 true 5s"},
-		"idle":             {&queueStatistics{10, 900}, &queueStatistics{10, 900}, "900 true 11s"},
-		"stay behind":      {&queueStatistics{1, 90}, &queueStatistics{9, 810}, "0 false 11s"},
-		"count runs ahead": {&queueStatistics{1, 90}, &queueStatistics{10, 90}, "0 false 11s"},
-		"stale and higher": {&queueStatistics{20, 20}, &queueStatistics{20, 20}, "0 false 11s"},
-		"API comes back":   {nil, &queueStatistics{10, 10}, "0 false 11s"},
+		"catch up":         {[]*queueStatistics{{}, {10, 900}}, "900 true 11s"},
+		"same count":       {[]*queueStatistics{{10, 10}, {10, 900}}, "900 true 11s"},
+		"idle":             {[]*queueStatistics{{10, 900}}, "900 true 11s"},
+		"stay behind":      {[]*queueStatistics{{1, 90}, {9, 810}}, "0 false 11s"},
+		"count runs ahead": {[]*queueStatistics{{}, {10, 620}, {10, 900}}, "900 true 11s"},
+		"and comes late":   {[]*queueStatistics{{}, {}, {10, 620}, {10, 900}}, "900 true 16s"},
+		"stale and higher": {[]*queueStatistics{{20, 20}}, "0 false 11s"},
+		"API comes back":   {[]*queueStatistics{nil, {10, 10}}, "0 false 11s"},
+		"API goes away":    {[]*queueStatistics{{}, {10, 620}, nil}, "0 false 11s"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			start := time.Now()
 			bytes, known, err := awaitReadyBytes(t.Context(), func() (*queueStatistics, action.Depth, error) {
-				s := tc.after
-				if time.Since(start) < 5*time.Second {
-					s = tc.before
-				}
+				s := tc.shown[min(int(time.Since(start)/(5*time.Second)), len(tc.shown)-1)]
 				return s, action.Depth{Counted: true, Ready: 10}, nil
 			})
 			if got := fmt.Sprint(bytes, known, time.Since(start)); err != nil || got != tc.want {
