@@ -339,10 +339,15 @@ func purgeLeavesWhatIsHeld(a *actingOn) {
 // and so take the queue's own dead-letter route.
 func heldMessagesExpire(a *actingOn) {
 	a.queue("target", nil)
-	a.queue("expiring", amqp.Table{"x-message-ttl": 4000, "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "q"})
+	const ttl = 15 * time.Second // a busy machine must get to the plan within it
+	a.queue("expiring", amqp.Table{"x-message-ttl": ttl.Milliseconds(), "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "q"})
 	a.put("", "expiring", 0, 7)
 	a.untilWaiting(a.t, "expiring", 7)
-	a.act(exitOK, "move", "--queue|expiring|--q|i < 6|--to|target|--rate|1", "6 messages moved.")
+	expired := time.After(ttl)
+	code, said := a.afterThePlan("--queue|expiring|--q|i < 6|--to|target", func() { <-expired })
+	if code != exitOK || !strings.Contains(said, "6 messages moved.") || !strings.Contains(said, "1 fewer than expected. Messages expire in it") {
+		a.t.Errorf("exit code %d: %s", code, said)
+	}
 	a.expect("target", "0 1 2 3 4 5")
 	a.expect("q", "6")
 }

@@ -213,6 +213,7 @@ func TestNodeCompatPoison(t *testing.T) {
 		sent = append(sent, p)
 	}
 	for _, mode := range []source.Mode{source.Peek, source.Drain} {
+		c.ready(t, "q", 2*len(sent)) // neither the publishes nor the peek's requeue are confirmed
 		r := run(t, Config{URL: c.url(), Queue: "q", Mode: mode, AcceptLoss: true})
 		survives(t, r, sent)
 		if err := r.stop(t); err != nil {
