@@ -123,14 +123,14 @@ func checkRoom(t *testing.T, p pkg) {
 	rooms := map[string][]string{
 		"fieldtable/source": {},
 		"web/access":        {"fieldtable/spelled"},
-		"web/action":        {"fieldtable", "web/sources"},
+		"web/action":        {"fieldtable", "web/sources", "web/internal/durable", "web/internal/unacked"},
 		"web/budget":        {},
 		"web/sources":       {"fieldtable", "web/budget"},
 		"web/export":        {"fieldtable", "web/capture", "web/lake"},
 		"web/capture":       {"fieldtable", "web/lake", "web/internal/redacted"},
 		"web/lake":          {"fieldtable", "web/internal/redacted"},
 		"web/history":       {"fieldtable"},
-		"web/broker":        {"fieldtable", "web/history", "web/action", "web/broker/internal"},
+		"web/broker":        {"fieldtable", "web/history", "web/action", "web/broker/internal", "web/internal/unacked"},
 		"web/live":          {"fieldtable", "web/budget"},
 		"web/demoserver":    {"fieldtable"},
 		"web/relay":         {"fieldtable", "web/capture", "web/history"},
@@ -148,6 +148,8 @@ func checkRoom(t *testing.T, p pkg) {
 		"views/compare":     over("views/shell", "views/opened"),
 		"views":             over("views/shell", "views/listing", "views/opened", "views/compare"),
 
+		"web/internal/durable":  {},
+		"web/internal/unacked":  {},
 		"web/internal/redacted": {"fieldtable"},
 		"web/internal/gate":     {"views/address", "views/shell", "web/access", "web/internal/params"},
 	}
