@@ -35,7 +35,7 @@ type session struct {
 	subscribing sync.Mutex
 	leaving     atomic.Bool // there shall be none any more
 	reading     string      // the consumer tag of the subscription; empty: there is none
-	width       int         // messages that the subscription may have under way
+	width       int         // messages that the subscription may have in flight
 	tags        int         // consumer tags used
 	readingFrom uint64      // the last delivery tag before the subscription
 	// changes is odd while the subscription changes: the broker may then count none of it, or two.

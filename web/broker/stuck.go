@@ -34,7 +34,7 @@ type attempt struct {
 	released string    // why peek reads again only on request, as a note; empty if it goes on by itself
 	arrived  bool      // a delivery
 	begun    bool      // a delivery, and be it in part
-	single   bool      // no more than one message could be under way at the end
+	single   bool      // no more than one message could be in flight at the end
 	counts   bool      // the queue counts deliveries
 	limit    int64     // how many it allows, see queueFacts
 }
