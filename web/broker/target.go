@@ -184,7 +184,7 @@ func awaitReadyBytes(ctx context.Context, poll func() (*queueStatistics, action.
 			deadline = now.Add(max(period, deadline.Sub(now)))
 		}
 		if !now.Before(deadline) {
-			if s == nil || !agreed && !caughtUp {
+			if s == nil || s.Ready < live.Ready || !agreed && !caughtUp {
 				return 0, false, nil
 			}
 			// Messages whose bytes are not told are not known to be empty.

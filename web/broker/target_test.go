@@ -174,6 +174,7 @@ func TestAwaitReadyBytes(t *testing.T) {
 		"stay behind":      {[]*queueStatistics{{1, 90}, {9, 810}}, "0 false 11s"},
 		"count runs ahead": {[]*queueStatistics{{}, {10, 620}, {10, 900}}, "900 true 11s"},
 		"and comes late":   {[]*queueStatistics{{}, {}, {10, 620}, {10, 900}}, "900 true 16s"},
+		"behind again":     {[]*queueStatistics{{}, {10, 900}, {9, 810}}, "0 false 11s"},
 		"stale and higher": {[]*queueStatistics{{20, 20}}, "0 false 11s"},
 		"API comes back":   {[]*queueStatistics{nil, {10, 10}}, "0 false 11s"},
 		"API goes away":    {[]*queueStatistics{{}, {10, 620}, nil}, "0 false 11s"},
