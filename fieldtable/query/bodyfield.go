@@ -16,53 +16,64 @@ const bodyProperty = "body"
 
 // bodyCache decodes the body of the current message once for all conditions.
 type bodyCache struct {
-	decoder     body.Decoder
-	text        []byte
-	read, whole bool
-	opaque      bool // text is in an unknown encoding
+	decoder body.Decoder
+	texts   []body.Text
+	read    bool
 }
 
-// bodyText returns the decoded body. whole is false if that is only its beginning. Of a body in an unknown
+// bodyTexts returns the texts of the body, of which the last is its content. Of a body in an unknown
 // encoding not even the beginning is known, which leaves every test of its content undecided.
-func (s *Scratch) bodyText() (text []byte, whole bool) {
-	c := s.decodeBody()
-	if c.opaque {
-		return nil, false
+func (s *Scratch) bodyTexts() []body.Text {
+	c := s.bodyCache()
+	if !c.read {
+		var opaque bool
+		if c.texts, opaque = c.decoder.Texts(storedBody(&s.message)); opaque {
+			c.texts = append(c.texts[:0], body.Text{})
+		}
+		c.read = true
 	}
-	return c.text, c.whole
+	return c.texts
 }
 
-func (s *Scratch) decodeBody() *bodyCache {
+// bodyContent returns what is inside all layers of the body.
+func (s *Scratch) bodyContent() body.Text {
+	texts := s.bodyTexts()
+	return texts[len(texts)-1]
+}
+
+func (s *Scratch) bodyCache() *bodyCache {
 	if s.body == nil {
 		s.body = new(bodyCache)
 	}
-	c, m := s.body, &s.message
-	if !c.read {
-		declared := func(name string) []byte {
-			encoded, _, _ := m.Property(wire.FlagOf(name))
-			return encoded[min(len(encoded), 1):]
-		}
-		c.text, c.whole, c.opaque = c.decoder.Text(m.Body(), declared("content_encoding"), declared("content_type"))
-		c.read, c.whole = true, c.whole && uint64(len(m.Body())) == m.BodySize()
+	return s.body
+}
+
+func storedBody(m *archive.Message) body.Stored {
+	declared := func(name string) []byte {
+		encoded, _, _ := m.Property(wire.FlagOf(name))
+		return encoded[min(len(encoded), 1):]
 	}
-	return c
+	return body.Stored{
+		Text:            body.Text{Bytes: m.Body(), Whole: uint64(len(m.Body())) == m.BodySize()},
+		ContentEncoding: declared("content_encoding"), ContentType: declared("content_type"),
+	}
 }
 
 // Body returns the body of m decompressed and as UTF-8, valid until s is used again. whole is false if
-// that is only its beginning. An unknown content_encoding is not undone.
+// that is only its beginning. Base64 and an unknown content_encoding are not undone.
 func (s *Scratch) Body(m archive.Message) (text []byte, whole bool) {
 	s.message = m
 	s.start(fieldtable.Lenient(), nil, nil)
-	c := s.decodeBody()
-	return c.text, c.whole
+	decompressed := s.bodyCache().decoder.Decompress(storedBody(&s.message))
+	return decompressed.Bytes, decompressed.Whole
 }
 
-// wholeBody is the property $body.
+// wholeBody is the property $body. Where one value is needed, as for an ordering, it is the first of the texts.
 func wholeBody() property {
 	return property{bodyProperty, propertyText, "the body, decompressed; $body.a.b is a field of it", func(s *Scratch, d *datum) presence {
-		text, whole := s.bodyText()
-		d.setText(text)
-		if d.removed = s.message.BodyRedacted(); !d.removed && len(text) == 0 && !whole {
+		text := s.bodyTexts()[0]
+		d.setText(text.Bytes)
+		if d.removed = s.message.BodyRedacted(); !d.removed && len(text.Bytes) == 0 && !text.Whole {
 			return unreadable
 		}
 		return present
@@ -129,12 +140,12 @@ func (b *bodyPath) find(s *Scratch, visit func() (more bool)) presence {
 		visit()
 		return present
 	}
-	text, whole := s.bodyText()
-	if len(text) == 0 && whole {
+	text := s.bodyContent()
+	if len(text.Bytes) == 0 && text.Whole {
 		return absent
 	}
 	found := absent
-	outcome := s.body.decoder.Find(text, whole, b.steps, func(v body.Value) bool {
+	outcome := s.body.decoder.Find(text, b.steps, func(v body.Value) bool {
 		s.datum.setJSON(v)
 		found = present
 		return visit()
@@ -168,7 +179,8 @@ func (b *bodyPath) eval(s *Scratch, c *condition) truths {
 	return result
 }
 
-// evalBodyText tests $body. Of a truncated body, only what its beginning settles is yes or no.
+// evalBodyText tests $body. A pattern or a value matches if it matches any form of the body, and its negation
+// if it matches none.
 func evalBodyText(s *Scratch, c *condition) truths {
 	switch c.test.(type) {
 	case existence, nullCheck: // these ask whether any of the body is stored
@@ -181,17 +193,55 @@ func evalBodyText(s *Scratch, c *condition) truths {
 	if p := c.prop.load(s, &s.datum); p != present {
 		return outcome(p, c.test)
 	}
-	text, whole := s.bodyText()
 	if s.datum.removed {
 		return s.holds(c.test)
 	}
+	texts := s.bodyTexts()
+	var negated bool
 	switch test := c.test.(type) {
+	case *likePattern:
+		negated = test.not
+	case *regularExpression:
+		negated = test.not
+	case *inList:
+		negated = test.not
+	case *comparison:
+		if isOrdering(test) {
+			return testBodyForm(s, test, texts[0])
+		}
+		negated = test.op != "="
+	default:
+		return testBodyForm(s, test, texts[0])
+	}
+	found := isNo
+	try := func(form body.Text) (more bool) {
+		t := testBodyForm(s, c.test, form)
+		if negated {
+			t = t.not()
+		}
+		found = found.or(t)
+		return found != isYes
+	}
+	s.body.decoder.EachForm(texts, try)
+	// A pattern may also be about the bytes as they were sent, such as the magic number of gzip.
+	if _, like := c.test.(*likePattern); like && found != isYes && !sameBytes(s.message.Body(), texts[0].Bytes) {
+		try(storedBody(&s.message).Text)
+	}
+	if negated {
+		return found.not()
+	}
+	return found
+}
+
+// testBodyForm tests one form of the body. Of a truncated one, only what its beginning settles is yes or no.
+func testBodyForm(s *Scratch, p predicate, form body.Text) truths {
+	text, whole := form.Bytes, form.Whole
+	s.datum.setText(text)
+	switch test := p.(type) {
 	case *likePattern:
 		last := test.pieces[len(test.pieces)-1]
 		endsOpen := len(test.pieces) > 1 && last.wild == nil && len(last.text) == 0
-		// A pattern may also be about the bytes as they were sent, such as the magic number of gzip.
-		raw := s.message.Body()
-		found := test.matches(text) || !sameBytes(raw, text) && test.matches(raw)
+		found := test.matches(text)
 		head := test.pieces[0]
 		ruledOut := head.wild == nil && len(text) >= len(head.text) && head.prefix(text) < 0
 		if !whole && (found && !endsOpen || !found && !ruledOut) {
@@ -211,7 +261,7 @@ func evalBodyText(s *Scratch, c *condition) truths {
 			return noOrYes
 		}
 	}
-	return s.holds(c.test)
+	return s.holds(p)
 }
 
 func sameBytes(a, b []byte) bool { return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0]) }
@@ -266,11 +316,9 @@ type BodyField struct {
 // whether there are others.
 func BodyFields(m archive.Message, limit int) (fields []BodyField, more bool) {
 	var s Scratch
-	text, whole := s.Body(m)
-	if s.body.opaque { // no filter could select these fields
-		return nil, false
-	}
-	s.body.decoder.Leaves(text, whole, maxSteps, func(path []body.Step, v body.Value) bool {
+	s.message = m
+	text := s.bodyContent()
+	s.body.decoder.Leaves(text, maxSteps, func(path []body.Step, v body.Value) bool {
 		if more = len(fields) == limit; !more {
 			s.datum.setJSON(v)
 			shown := v.Text[:min(len(v.Text), maxFacetText)]

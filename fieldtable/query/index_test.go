@@ -77,7 +77,11 @@ func idOf(i int) string {
 
 func indexedMessage(r *rand.Rand, i int) (m testMessage, body []byte) {
 	m, id := columnMessage(r, i), idOf(i)
-	body = fmt.Appendf(nil, pick(r, `{"id":"%s"}`, `{"id":"\n%s","n":[1]}`, `{"id":"%s",`, `plain %s`, `"%s"`, `{"x":"%s"}`), id)
+	body = fmt.Appendf(nil, pick(r, `{"id":"%s"}`, `{"id":"\n%s","n":[1]}`, `{"id":"%s",`, `plain %s`, `"%s"`, `{"x":"%s"}`,
+		`{"m":"{\"id\":\"\\n%s\"}"}`), id)
+	if i%5 == 0 {
+		body = []byte(inBase64(string(body)))
+	}
 	m.bodySize = uint64(len(body) + pick(r, 0, 0, 0, r.Intn(5000))) // #nosec G115 -- not negative
 	if r.Intn(2) == 0 {
 		return m, body

@@ -140,11 +140,19 @@ func (x *wordIndexer) addAll(s *Scratch, scan fieldtable.Scanner, header []byte)
 
 // addBody returns the flags of an odd body.
 func (x *wordIndexer) addBody(s *Scratch) int {
-	text, whole := s.bodyText()
+	content := s.bodyContent()
+	text, whole := content.Bytes, content.Whole
+	if whole {
+		s.body.decoder.EachForm(s.bodyTexts(), func(form body.Text) bool {
+			x.body.Add(form.Bytes, x.zone)
+			whole = form.Whole
+			return whole
+		})
+	}
 	if !whole {
 		return oddBody
 	}
-	if x.body.Add(text, x.zone); !sameBytes(text, s.message.Body()) {
+	if !sameBytes(s.bodyTexts()[0].Bytes, s.message.Body()) {
 		x.body.Add(s.message.Body(), x.zone) // LIKE also tries the bytes as they were sent
 	}
 	trimmed := bytes.TrimLeft(text, " \t\r\n")
@@ -155,11 +163,6 @@ func (x *wordIndexer) addBody(s *Scratch) int {
 		return oddBody
 	case !valid:
 		return oddNotJSON
-	case bytes.Contains(text, []byte(`\`)): // an escape hides where a word begins
-		s.body.decoder.Leaves(text, whole, maxSteps, func(_ []body.Step, v body.Value) bool {
-			x.body.Add(v.Text, x.zone)
-			return true
-		})
 	}
 	return 0
 }

@@ -14,6 +14,23 @@ import (
 type codings struct {
 	compressions int // in a format that Decoder reads
 	unknown      int
+	deflate      bool // one of the compressions
+	base64       bool
+}
+
+// without returns what is left to undo after a layer. A compression that was recognized by its first bytes
+// accounts for one name, even an unknown one. Base64 accounts only for its own, as it also carries ciphertext.
+func (c codings) without(format string) codings {
+	switch {
+	case format == formatBase64:
+		c.base64 = false
+	case c.compressions > 0:
+		c.compressions--
+		c.deflate = c.deflate && format != formatDeflate && c.compressions > 0
+	case c.unknown > 0:
+		c.unknown--
+	}
+	return c
 }
 
 // declaredCodings reads content_encoding and the charset of content_type.
@@ -22,23 +39,38 @@ type codings struct {
 // a transfer encoding of MIME ("binary", "7bit") or, by mistake, a media type. None of those hides the text.
 // Any other name may stand for a compression or a cipher.
 func declaredCodings(contentEncoding, contentType string) (c codings) {
-	names := strings.FieldsFunc(contentEncoding, func(r rune) bool { return r == ':' || r == ',' || r == ';' })
-	if _, parameters, err := mime.ParseMediaType(contentType); err == nil {
-		names = append(names, parameters["charset"])
+	for contentEncoding != "" {
+		end := strings.IndexAny(contentEncoding, ":,;")
+		if end < 0 {
+			end = len(contentEncoding)
+		}
+		c.add(contentEncoding[:end])
+		contentEncoding = contentEncoding[min(end+1, len(contentEncoding)):]
 	}
-	for _, name := range names {
-		name = strings.TrimPrefix(strings.ToLower(strings.TrimSpace(name)), "charset=")
-		switch strings.TrimPrefix(strings.TrimPrefix(name, "application/"), "x-") {
-		case "gzip", "deflate", "zlib", "zstd":
-			c.compressions++
-		case "", "identity", "none", "null", "binary", "7bit", "8bit", "raw", "plain", "text", "string", "json", "xml", "octet-stream":
-		default:
-			if !isCharset(name) && !isTextType(name) {
-				c.unknown++
-			}
+	if strings.Contains(contentType, ";") {
+		if _, parameters, err := mime.ParseMediaType(contentType); err == nil {
+			c.add(parameters["charset"])
 		}
 	}
 	return c
+}
+
+func (c *codings) add(name string) {
+	name = strings.TrimPrefix(strings.ToLower(strings.TrimSpace(name)), "charset=")
+	switch strings.TrimPrefix(strings.TrimPrefix(name, "application/"), "x-") {
+	case formatDeflate:
+		c.compressions++
+		c.deflate = true
+	case formatGzip, "zlib", formatZstd:
+		c.compressions++
+	case formatBase64, "base64url":
+		c.base64 = true
+	case "", "identity", "none", "null", "binary", "7bit", "8bit", "raw", "plain", "text", "string", "json", "xml", "octet-stream", "utf-8":
+	default:
+		if !isCharset(name) && !isTextType(name) {
+			c.unknown++
+		}
+	}
 }
 
 func isTextType(name string) bool {

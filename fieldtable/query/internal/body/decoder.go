@@ -1,113 +1,93 @@
-// Package body turns a message's body into UTF-8 text, and finds values in it if it is JSON.
+// Package body unwraps a message's body, turns it into UTF-8 text, and finds values in it if it is JSON.
 package body
 
 import (
 	"bytes"
-	"io"
 	"mime"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/go-json-experiment/json/jsontext"
-	"github.com/klauspost/compress/flate"
-	"github.com/klauspost/compress/gzip"
-	"github.com/klauspost/compress/zlib"
-	"github.com/klauspost/compress/zstd"
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/encoding/unicode"
 )
 
-// The limits are those with which the page shows a body.
-const (
-	maxUnpacked = 256 << 10
-	maxLayers   = 4
-	maxWindow   = 8 << 20
-)
-
 // Decoder reads one body after another, and reuses its buffers. The zero value is ready.
 type Decoder struct {
-	in       bytes.Reader
-	layers   [2]bytes.Buffer // in turn, the input and the output of a decompressor
-	gzip     gzip.Reader
-	zlib     io.ReadCloser
-	zstd     *zstd.Decoder
-	declared declaration
-
-	source bytes.Buffer
-	tokens jsontext.Decoder
-	quoted []byte
+	unwrapper unwrapper
+	declared  declaration
+	texts     [MaxLayers + 1]Text
+	unescaped []byte
+	tokenizer
 }
 
-// Text returns a body decompressed and as UTF-8, valid until the next call. whole is false if it is only
-// the beginning, because the compressed data is truncated, damaged or beyond the limit. opaque is set if
-// the message declares an encoding that was not undone, so that text says nothing about its content.
-func (d *Decoder) Text(raw, contentEncoding, contentType []byte) (text []byte, whole, opaque bool) {
-	if c := &d.declared; c.contentEncoding != string(contentEncoding) || c.contentType != string(contentType) {
-		name, mediaType := string(contentEncoding), string(contentType)
+// tokenizer reads one JSON text.
+type tokenizer struct {
+	source   bytes.Buffer
+	tokens   jsontext.Decoder
+	quoted   []byte
+	embedded *tokenizer // for JSON within a string
+}
+
+// Stored is a body as it is stored, with the properties that describe it.
+type Stored struct {
+	Text
+	ContentEncoding, ContentType []byte
+}
+
+// Text is a body, or what a layer of it holds.
+type Text struct {
+	Bytes []byte
+	// Whole is false if Bytes is only the beginning: the data is truncated, damaged or beyond a limit.
+	Whole bool
+}
+
+// Decompress returns a body decompressed and as UTF-8, valid until d is used again. Base64 stays as it is.
+func (d *Decoder) Decompress(b Stored) Text {
+	texts, _ := d.decode(b, false)
+	return texts[0]
+}
+
+// Texts returns the texts of a body, valid until d is given another. The last is the content of all layers, as
+// UTF-8. Before it comes each text that was decoded as base64, which may be an id or a token that only looks like
+// it. opaque is set if the message declares an encoding that was not undone, so that the texts say nothing about
+// its content.
+func (d *Decoder) Texts(b Stored) (texts []Text, opaque bool) { return d.decode(b, true) }
+
+func (d *Decoder) decode(b Stored, throughBase64 bool) (texts []Text, opaque bool) {
+	if c := &d.declared; c.contentEncoding != string(b.ContentEncoding) || c.contentType != string(b.ContentType) {
+		name, mediaType := string(b.ContentEncoding), string(b.ContentType)
 		*c = declaration{name, mediaType, declaredCharset(name, mediaType), declaredCodings(name, mediaType)}
 	}
-	text, whole = raw, true
-	layer := 0
-	deflated := len(contentEncoding) >= len("deflate") && bytes.EqualFold(contentEncoding[:len("deflate")], []byte("deflate"))
-	for ; layer < maxLayers && whole; layer++ {
-		r, compressed := d.decompressor(text, deflated && layer == 0)
-		if !compressed {
-			break
+	texts = d.texts[:0]
+	text, left := b.Text, d.declared.codings
+	undone := text // what the last layer held that accounts for a declared name
+	layers := d.unwrapper.unwrap(b.Bytes, left, throughBase64)
+	for _, layer := range layers {
+		if layer.Format == formatBase64 {
+			texts = append(texts, text)
 		}
-		if r == nil {
-			return nil, false, false
+		text = Text{layer.Inside, text.Whole && !layer.More && layer.Err == nil}
+		if layer.Format != formatBase64 || left.base64 {
+			undone = text
 		}
-		out := &d.layers[layer%2]
-		out.Reset()
-		_, err := out.ReadFrom(io.LimitReader(r, maxUnpacked+1))
-		text, whole = out.Bytes()[:min(out.Len(), maxUnpacked)], err == nil && out.Len() <= maxUnpacked
+		left = left.without(layer.Format)
 	}
-	// A layer that was recognized by its first bytes accounts for one name, even an unknown one. A known
-	// compression without a layer is harmless on text: a consumer has decompressed it and kept the property.
-	c := d.declared.codings
-	if layer < c.compressions+c.unknown && len(text) > 0 {
-		opaque = c.unknown > 0 || whole && !utf8.Valid(text)
+	if len(layers) == MaxLayers && throughBase64 {
+		_, wrapped := recognize(text.Bytes, left)
+		text.Whole = text.Whole && !wrapped
 	}
-	if from := d.encodingOf(text); from != nil {
-		converted, err := from.NewDecoder().Bytes(text)
-		text, whole = converted, whole && err == nil
+	// A known compression without a layer is harmless on text: a consumer has decompressed it and kept the property.
+	if len(undone.Bytes) > 0 {
+		opaque = left.unknown > 0 || left.base64 || left.compressions > 0 && undone.Whole && !utf8.Valid(undone.Bytes)
 	}
-	return bytes.TrimPrefix(text, []byte("\ufeff")), whole, opaque
-}
-
-// decompressor recognizes a format by its first bytes, since publishers name it in many ways or not at
-// all. Only raw deflate has none, and must be declared. r is nil if the header is damaged.
-func (d *Decoder) decompressor(b []byte, deflated bool) (r io.Reader, compressed bool) {
-	var err error
-	d.in.Reset(b)
-	switch {
-	case bytes.HasPrefix(b, []byte("\x1f\x8b\x08")):
-		r, err = &d.gzip, d.gzip.Reset(&d.in)
-	case bytes.HasPrefix(b, []byte("\x28\xb5\x2f\xfd")):
-		if d.zstd == nil {
-			d.zstd, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true),
-				zstd.WithDecoderMaxWindow(maxWindow), zstd.WithDecoderMaxMemory(maxWindow))
-		}
-		if r = d.zstd; err == nil {
-			err = d.zstd.Reset(&d.in)
-		}
-	case len(b) > 2 && b[0] == 0x78 && (b[1] == 0x01 || b[1] == 0x9c || b[1] == 0xda || deflated && b[1] == 0x5e):
-		if used, ok := d.zlib.(zlib.Resetter); ok {
-			err = used.Reset(&d.in, nil)
-		} else {
-			d.zlib, err = zlib.NewReader(&d.in)
-		}
-		r = d.zlib
-	case deflated && len(b) > 0:
-		r = flate.NewReader(&d.in)
-	default:
-		return nil, false
+	if from := d.encodingOf(text.Bytes); from != nil {
+		converted, err := from.NewDecoder().Bytes(text.Bytes)
+		text = Text{converted, text.Whole && err == nil}
 	}
-	if err != nil {
-		return nil, true
-	}
-	return r, true
+	text.Bytes = bytes.TrimPrefix(text.Bytes, []byte("\ufeff"))
+	return append(texts, text), opaque
 }
 
 // declaration caches what a pair of properties declares.

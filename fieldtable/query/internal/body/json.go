@@ -38,16 +38,16 @@ const (
 )
 
 // Find calls visit for the values at a path until it returns false. It skips all other values, and reads
-// no further than it must. Of several members with one name, the first counts. whole says that text is not
-// truncated. A Value is valid during the call.
-func (d *Decoder) Find(text []byte, whole bool, path []Step, visit func(Value) (more bool)) Outcome {
-	d.begin(text)
-	search := search{d: d, visit: visit, end: int64(len(text))}
-	if whole {
+// no further than it must. Of several members with one name, the first counts. A path that meets a string which
+// holds JSON goes on into it. A Value is valid during the call.
+func (d *Decoder) Find(text Text, path []Step, visit func(Value) (more bool)) Outcome {
+	d.begin(text.Bytes)
+	search := search{d: &d.tokenizer, visit: visit, end: int64(len(text.Bytes))}
+	if text.Whole {
 		search.end = -1
 	}
 	// Plain text such as "404 not found" begins like JSON.
-	if kind := d.tokens.PeekKind(); kind != '{' && kind != '[' && !jsontext.Value(text).IsValid() {
+	if kind := d.tokens.PeekKind(); kind != '{' && kind != '[' && !jsontext.Value(text.Bytes).IsValid() {
 		return Unreadable
 	}
 	if search.descend(path, false); search.failed {
@@ -56,13 +56,13 @@ func (d *Decoder) Find(text []byte, whole bool, path []Step, visit func(Value) (
 	return Finished
 }
 
-func (d *Decoder) begin(text []byte) {
+func (d *tokenizer) begin(text []byte) {
 	d.source = *bytes.NewBuffer(text) // which the tokenizer reads in place
 	d.tokens.Reset(&d.source, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 }
 
 type search struct {
-	d     *Decoder
+	d     *tokenizer
 	visit func(Value) bool
 	end   int64 // where truncated text ends; -1 if it is whole
 	// done is set when there is no reason to read on, and failed if that reason is an error.
@@ -98,7 +98,9 @@ func (s *search) descend(path []Step, consume bool) {
 		open, closing = '{', '}'
 	}
 	if kind := tokens.PeekKind(); kind != open {
-		if consume || kind == 0 {
+		if kind == '"' {
+			s.descendIntoString(path)
+		} else if consume || kind == 0 {
 			s.skip()
 		}
 		return
@@ -127,6 +129,21 @@ func (s *search) descend(path []Step, consume bool) {
 	}
 }
 
+// descendIntoString reads the next value, a string, and searches it if it holds JSON.
+func (s *search) descendIntoString(path []Step) {
+	v, ok := s.value()
+	if !ok || !holdsJSON(v.Text) {
+		return
+	}
+	if s.d.embedded == nil {
+		s.d.embedded = new(tokenizer)
+	}
+	inner := search{d: s.d.embedded, visit: s.visit, end: -1}
+	inner.d.begin(v.Text)
+	inner.descend(path, false)
+	s.done, s.failed = inner.done, inner.failed
+}
+
 func (s *search) value() (Value, bool) {
 	raw, err := s.d.tokens.ReadValue()
 	if !s.check(err) {
@@ -148,10 +165,10 @@ func (s *search) value() (Value, bool) {
 
 // Leaves calls visit for each value that is neither an object nor an array, until it returns false or the
 // text stops being JSON. Its arguments are valid during the call.
-func (d *Decoder) Leaves(text []byte, whole bool, maxDepth int, visit func([]Step, Value) (more bool)) {
-	d.begin(text)
-	s := search{d: d, end: int64(len(text))}
-	if whole {
+func (d *Decoder) Leaves(text Text, maxDepth int, visit func([]Step, Value) (more bool)) {
+	d.begin(text.Bytes)
+	s := search{d: &d.tokenizer, end: int64(len(text.Bytes))}
+	if text.Whole {
 		s.end = -1
 	}
 	var walk func(path []Step)

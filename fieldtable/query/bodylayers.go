@@ -1,0 +1,35 @@
+package query
+
+import "github.com/headerglass/headerglass/fieldtable/query/internal/body"
+
+// The limits within which a body is unwrapped, for filters and for display.
+const (
+	// MaxBodyLayers is how many layers are removed.
+	MaxBodyLayers = body.MaxLayers
+	// MaxBodyLayerBytes is how much is unpacked of one layer.
+	MaxBodyLayerBytes = body.MaxUnpacked
+	// BodyLayersMemory is the most memory that BodyLayers takes: the largest window of zstd, and the layers
+	// as they grow.
+	BodyLayersMemory = body.MaxWindow + 4*MaxBodyLayers*MaxBodyLayerBytes
+)
+
+// BodyLayer is one compression or encoding of a body, and what it held.
+type BodyLayer struct {
+	Name   string // "gzip", "deflate", "zstd" or "base64"
+	Inside []byte
+	More   bool   // Inside ends at MaxBodyLayerBytes
+	Damage string // why Inside ends early, or ""
+}
+
+// BodyLayers unwraps a body as $body does, and returns its layers, the outermost first.
+func BodyLayers(contentEncoding string, raw []byte) (layers []BodyLayer) {
+	for _, l := range body.Unwrap(raw, contentEncoding) {
+		layers = append(layers, BodyLayer{Name: l.Format, Inside: l.Inside, More: l.More, Damage: l.Damage()})
+	}
+	return layers
+}
+
+// OuterBodyLayer returns the name of the first of BodyLayers, or "". It seldom has to unpack anything.
+func OuterBodyLayer(contentEncoding string, raw []byte) string {
+	return body.Outer(raw, contentEncoding)
+}

@@ -1,0 +1,145 @@
+package query
+
+import (
+	"compress/flate"
+	"compress/gzip"
+	"compress/zlib"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+)
+
+func inBase64(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
+
+func rawDeflate(w io.Writer) *flate.Writer {
+	f, _ := flate.NewWriter(w, flate.DefaultCompression)
+	return f
+}
+
+func inJSONString(text string) string {
+	quoted, _ := json.Marshal(text)
+	return string(quoted)
+}
+
+func TestFiltersSearchWhatTheLayersHold(t *testing.T) {
+	const text = `{"order":"ORD-4711","note":"a note that is long enough for two lines of base64 ???>>>"}`
+	type wrapping struct{ body, encoding, layers string }
+	gz, deflated := packed(text, gzip.NewWriter), packed(text, rawDeflate)
+	cases := map[string]wrapping{
+		"base64":             {inBase64(text), "", "base64"},
+		"base64 in lines":    {inBase64(text)[:76] + "\r\n" + inBase64(text)[76:] + "\r\n", "", "base64"},
+		"base64 for URLs":    {base64.RawURLEncoding.EncodeToString([]byte(text + " ")), "BASE64", "base64"},
+		"base64 twice":       {inBase64(inBase64(text)), "", "base64 base64"},
+		"gzip in base64":     {inBase64(gz), "gzip", "base64 gzip"},
+		"base64 in gzip":     {packed(inBase64(text), gzip.NewWriter), "base64, gzip", "gzip base64"},
+		"raw deflate":        {deflated, "deflate:UTF-8", "deflate"},
+		"deflate in base64":  {inBase64(deflated), "deflate, base64", "base64 deflate"},
+		"deflate in gzip":    {packed(deflated, gzip.NewWriter), "deflate, gzip", "gzip deflate"},
+		"gzip named deflate": {gz, "deflate", "gzip"},
+		"already inflated":   {text, "deflate", ""},
+	}
+	for window := range 8 {
+		for level := range 4 {
+			header := (window<<4|8)<<8 | level<<6
+			header += (31 - header%31) % 31
+			body := string([]byte{byte(header >> 8 & 0xff), byte(header & 0xff)}) + packed(text, zlib.NewWriter)[2:]
+			cases[fmt.Sprintf("zlib %04x", header)] = wrapping{body, "", "deflate"}
+		}
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			var names []string
+			shown := tc.body
+			for _, layer := range BodyLayers(tc.encoding, []byte(tc.body)) {
+				names, shown = append(names, layer.Name), string(layer.Inside)
+			}
+			outer, _, _ := strings.Cut(tc.layers, " ")
+			if got := OuterBodyLayer(tc.encoding, []byte(tc.body)); got != outer {
+				t.Errorf("the outer layer is %q, want %q", got, outer)
+			}
+			if got := strings.Join(names, " "); got != tc.layers || strings.TrimSpace(shown) != text {
+				t.Errorf("the layers %q hold %q, want %q", got, shown, tc.layers)
+			}
+			m := bodyMessage(tc.body, 0, encodedAs(tc.encoding))
+			expectVerdicts(t, m, map[string]Verdict{
+				InBody("ORD-4711"): Yes, `$body NOT LIKE '%ORD-4711%'`: No, `$body MATCHES 'ORD-\d+'`: Yes, `$body NOT MATCHES 'ORD-\d+'`: No,
+				`$body.order = 'ORD-4711'`: Yes, InBody("ORD-4712"): No, `$body NOT LIKE '%ORD-4712%'`: Yes,
+			})
+			if fields, _ := BodyFields(m, 10); len(fields) != 2 {
+				t.Errorf("it offers the fields %v, want 2", fields)
+			}
+		})
+	}
+}
+
+func TestTextThatLooksWrappedStillMatches(t *testing.T) {
+	const token = "Order4711AbcdefGhijklmno" // #nosec G101 -- an id
+	for _, text := range []string{token, inBase64(token), inBase64(`{"order":"ORD-4711"}`), "x^2 + y^2", "HKD 100", "(Some text)"} {
+		for _, body := range []string{text, packed(text, gzip.NewWriter)} {
+			m := bodyMessage(body, 0)
+			expectVerdicts(t, m, map[string]Verdict{
+				`$body = ` + Text(text): Yes, `$body <> ` + Text(text): No, `$body NOT IN (` + Text(text) + `)`: No, `$body >= ` + Text(text): Yes,
+				`$body MATCHES ` + Text(`^\Q`+text+`\E$`): Yes, InBody(text): Yes, InBody("absent"): No, `$body <> absent`: Yes,
+			})
+			if got, whole := new(Scratch).Body(m); string(got) != text || !whole {
+				t.Errorf("an export gets %q, %v, want %q", got, whole, text)
+			}
+		}
+	}
+	expectVerdicts(t, bodyMessage(inBase64(token), 0), map[string]Verdict{`$body = ` + token: Yes})
+	const protobuf = "\x08\x99\x01\x12\x04acme" // begins like zlib with a small window
+	if got := OuterBodyLayer("", []byte(protobuf)); got != "" {
+		t.Errorf("Protocol Buffers are taken for %s", got)
+	}
+	expectVerdicts(t, bodyMessage(protobuf, 0), map[string]Verdict{`$body MATCHES 'acme'`: Yes, InBody("absent"): No})
+}
+
+func TestWhatTheLayersHideIsUndecided(t *testing.T) {
+	deep := "acme"
+	for range MaxBodyLayers + 1 {
+		deep = packed(deep, gzip.NewWriter)
+	}
+	for name, m := range map[string]archive.Message{
+		"too many layers": bodyMessage(deep, 0),
+		"ciphertext":      bodyMessage(inBase64("0123456789 not readable here"), 0, encodedAs("aes256")),
+		"beyond a limit":  bodyMessage(packed(inBase64(strings.Repeat("0123456789", MaxBodyLayerBytes/5)), gzip.NewWriter), 0),
+	} {
+		t.Run(name, func(t *testing.T) {
+			expectVerdicts(t, m, map[string]Verdict{InBody("absent"): Damaged, `$body NOT LIKE '%absent%'`: Damaged})
+		})
+	}
+}
+
+func TestJSONEscapesAreMatchedAsTheirCharacters(t *testing.T) {
+	const text = `{"name":"M\u00fcller \ud83d\ude00","url":"http:\/\/a\/b","class":"App\\Job","said":"a \"b\""}`
+	want := map[string]Verdict{InBody("Maller"): No, `$body NOT LIKE '%Maller%'`: Yes}
+	for _, part := range []string{"Müller", "😀", "http://a/b", `App\Job`, `a "b"`, `"name":"Müller`, `M\u00fcller`, `App\\Job`} {
+		pattern, expression := Text("%"+part+"%"), Text(`\Q`+part+`\E`)
+		want[InBody(part)], want["NOT "+InBody(part)] = Yes, No
+		want[`$body LIKE `+pattern], want[`$body NOT LIKE `+pattern] = Yes, No
+		want[`$body MATCHES `+expression], want[`$body NOT MATCHES `+expression] = Yes, No
+	}
+	for _, body := range []string{text, text + "\n" + text, inBase64(text), inJSONString(text), `{"m":` + inJSONString(`[`+inJSONString(text)+`]`) + `}`} {
+		expectVerdicts(t, bodyMessage(body, 0), want)
+	}
+	expectVerdicts(t, bodyMessage(text, len(`{"name":"M\u00fcller \ud8`)), map[string]Verdict{InBody("Müller"): Yes, InBody("😀"): Damaged})
+	expectVerdicts(t, bodyMessage(`[INFO] "M\u00fcller"`, 0), map[string]Verdict{InBody("Müller"): No})
+	// An escaped backslash before a u is no escape of a character.
+	expectVerdicts(t, bodyMessage(`{"a":"M\\u00fcller"}`, 0), map[string]Verdict{InBody("Müller"): No})
+}
+
+func TestPathsGoIntoStringsThatHoldJSON(t *testing.T) {
+	inner := inJSONString(`{"id":7,"name":"M\u00fcller","tags":` + inJSONString(`["a","b"]`) + `}`)
+	text := `{"message":` + inner + `,"log":"[INFO] x","list":["x",` + inJSONString(`{"id":1}`) + `,` + inner + `],"last":1}`
+	expectVerdicts(t, bodyMessage(text, 0), map[string]Verdict{
+		`$body.message.id = 7`: Yes, `$body.message.name = 'Müller'`: Yes, `$body.message.tags[1] = b`: Yes, `$body.message.missing`: No,
+		`$body.list[*].id = 7`: Yes, `$body.list[*].id = 8`: No, `$body.log[0]`: No, `$body.message[0]`: No, `$body.message LIKE '{%'`: Yes,
+	})
+	expectVerdicts(t, bodyMessage(inner, 0), map[string]Verdict{`$body.id = 7`: Yes})
+	expectVerdicts(t, bodyMessage(text, 16), map[string]Verdict{`$body.message.id = 7`: Damaged})
+}
