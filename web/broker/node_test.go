@@ -344,7 +344,7 @@ func TestNodeCompatPeekRefusesQuorumQueueWithoutReadingOneMessage(t *testing.T) 
 	state, kind, stored := source.Stopped, KindQueueType, uint64(0)
 	if c.freeRequeue() { // there is no reason to refuse
 		state, kind, stored = source.Consuming, "", 10
-		r.untilStored(t, stored)
+		until(t, "the status counts all messages", func() bool { return r.Status().Stored >= stored })
 	}
 	st := r.untilState(t, state)
 	if st.Kind != kind || st.QueueType != "quorum" || st.Stored != stored {

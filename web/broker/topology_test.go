@@ -12,7 +12,8 @@ import (
 func TestNodeBoundAgreesWithTheBroker(t *testing.T) {
 	t.Parallel()
 	c := dial(t)
-	for name, kind := range map[string]string{"front": "fanout", "topics": "topic", "keys": "direct"} {
+	must(t, c.ExchangeDeclare("front", "fanout", false, false, false, false, nil))
+	for name, kind := range map[string]string{"topics": "topic", "keys": "direct"} {
 		must(t, c.ExchangeDeclare(name, kind, false, false, false, false, nil))
 		must(t, c.ExchangeBind(name, "#", "front", false, nil))
 	}
