@@ -148,6 +148,8 @@ func checkRoom(t *testing.T, p pkg) {
 		"views/compare":     over("views/shell", "views/opened"),
 		"views":             over("views/shell", "views/listing", "views/opened", "views/compare"),
 
+		"web/broker/internal/dial": {"fieldtable"},
+
 		"web/internal/durable":  {},
 		"web/internal/unacked":  {},
 		"web/internal/redacted": {"fieldtable"},

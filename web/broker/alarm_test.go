@@ -12,7 +12,7 @@ import (
 // nothing, so RabbitMQ neither blocks it nor tells it: it goes on reading, which is what relieves
 // the node.
 func TestNodeMemoryAlarm(t *testing.T) {
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	c.publish(t, "", "q", 0, 200)
 	conn, err := amqp.Dial(c.url())

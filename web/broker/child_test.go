@@ -132,7 +132,7 @@ func (ch *child) kill(t *testing.T) {
 
 func TestNodePeekRemovesNothingWhenKilled(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	bodies := c.publish(t, "", "q", 0, 80)
 	ch := startChild(t, childURL+"="+c.url(), childQueue+"=q")
@@ -152,7 +152,7 @@ func TestNodeHistoryIsWholeWhenKilled(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {
-			c := dial(t)
+			c := newClient(t)
 			c.declare(t, "q", amqp.Table{"x-queue-type": kind})
 			const rounds, perRound = 6, 1500
 			dir := filepath.Join(t.TempDir(), "history")
@@ -236,7 +236,7 @@ func TestVersion4CrashLoopUsesNothingUp(t *testing.T) {
 // everything given back.
 func TestNodeTerminatedUnderLoad(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "peeked", nil)
 	c.declare(t, "drained", nil)
 	want := c.publish(t, "", "peeked", 0, 2000)

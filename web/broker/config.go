@@ -7,6 +7,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/dial"
 	"github.com/headerglass/headerglass/web/history"
 )
 
@@ -17,8 +18,8 @@ const (
 	DefaultHold          = 15 * time.Minute
 	DefaultPause         = 10 * time.Second
 	DefaultPrefetch      = 1000
-	DefaultHeartbeat     = 10 * time.Second
-	DefaultDialTimeout   = 10 * time.Second
+	DefaultHeartbeat     = dial.DefaultHeartbeat
+	DefaultDialTimeout   = dial.DefaultTimeout
 	DefaultCloseTimeout  = 5 * time.Second
 	DefaultCopyMaxLength = 10_000
 	DefaultCopyMaxBytes  = 64 << 20

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -13,17 +12,16 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/dial"
 )
 
 // Consumer reads one queue, exchange or stream into an archive.
 type Consumer struct {
 	cfg        Config
-	endpoint   *endpoint
+	dialer     *dial.Dialer
 	management *management // nil: not asked
 	offset     offset
-	secrets    []string
 	now        func() time.Time
-	reach      func(ctx context.Context, network, address string) (net.Conn, error)
 
 	checkOnly bool          // a session ends after the preflight check
 	holder    *holder       // if set, it takes a session over after the preflight check
@@ -49,24 +47,20 @@ type Consumer struct {
 
 // New checks the configuration and loads the history. It dials nothing.
 func New(cfg Config) (*Consumer, error) {
-	e, err := newEndpoint(cfg)
-	if err == nil {
-		err = cfg.complete()
+	d, err := newDialer(cfg)
+	if err != nil {
+		return nil, err
 	}
-	c := &Consumer{cfg: cfg, endpoint: e, now: time.Now, reach: new(net.Dialer).DialContext}
-	c.reread, c.recount = make(chan struct{}, 1), newRecount()
+	err = cfg.complete()
+	c := &Consumer{cfg: cfg, dialer: d, now: time.Now, reread: make(chan struct{}, 1), recount: newRecount()}
 	if err == nil && cfg.Mode == source.Stream {
 		c.offset, err = parseOffset(cfg.Offset)
 	}
-	if err == nil && cfg.ManagementURL != "" {
-		c.management, err = newManagement(cfg.ManagementURL, e, e.managementClient())
-	}
 	if err != nil {
-		return nil, &Error{Kind: KindConfig, Msg: err.Error(), Err: err}
+		return nil, configError(err)
 	}
-	c.secrets = secretForms(e.username, e.password, e.urlPassword)
-	if c.management != nil {
-		c.secrets = append(c.secrets, c.management.secrets()...)
+	if c.management, err = newManagement(cfg.ManagementURL, d, d.ManagementClient()); err != nil {
+		return nil, err
 	}
 	c.delivered = newDelivered(cfg)
 	c.flow, c.scan = &flow{most: cfg.Prefetch}, newScanner(cfg.Scan)
@@ -82,7 +76,7 @@ func New(cfg Config) (*Consumer, error) {
 		c.delivered.stream.fromFirst = true
 	}
 	if err := c.restore(); err != nil {
-		return nil, &Error{Kind: KindConfig, Msg: err.Error(), Err: err}
+		return nil, configError(err)
 	}
 	c.counts.offset.Store(-1)
 	c.status = newTracker(c)
@@ -113,9 +107,6 @@ func (cfg *Config) complete() error {
 	}
 	if cfg.Mode == "" {
 		cfg.Mode = source.Peek
-	}
-	if cfg.Name == "" {
-		cfg.Name = "headerglass"
 	}
 	if len(cfg.Bindings) == 0 {
 		cfg.Bindings = []string{"#"}
@@ -202,10 +193,9 @@ func (c *Consumer) Run(ctx context.Context) error {
 		if e = v.e; v.progress {
 			wait.reset()
 		}
-		c.endpoint.turn(e)
 		tried++
 		switch {
-		case e.elsewhere() && tried < len(c.endpoint.nodes):
+		case c.dialer.Failover(e.Kind, tried):
 			c.status.failed(e, c.now())
 			continue
 		case c.cfg.ExitOnError:

@@ -41,7 +41,7 @@ func (s *session) gatherExchange() *Error {
 	if s.broker().Product == source.RabbitMQ {
 		if x.Type == "" {
 			if err := s.askExchangeByDeclare(x); err != nil {
-				return s.explain(phaseDeclare, err)
+				return s.explain(err)
 			}
 		}
 		args["x-dead-letter-exchange"] = discardExchange
@@ -52,7 +52,7 @@ func (s *session) gatherExchange() *Error {
 		delete(args, "x-dead-letter-exchange")
 	}
 	if err := declare(); err != nil {
-		return s.explain(phaseDeclare, err)
+		return s.explain(err)
 	}
 	x.CopyDeadLetters = s.managed.policySets("dead-letter-exchange", s.queue, "classic")
 	return nil
@@ -62,7 +62,7 @@ func (s *session) gatherExchange() *Error {
 func (s *session) bindCopy() *Error {
 	for _, key := range s.c.cfg.Bindings {
 		if err := s.ch.QueueBind(s.queue, key, s.c.cfg.Exchange, false, nil); err != nil {
-			return s.explain(phaseDeclare, err)
+			return s.explain(err)
 		}
 	}
 	return nil

@@ -154,7 +154,7 @@ func (s *session) permitted(f func() error) (bool, *Error) {
 		return true, nil
 	}
 	if !isReply(err, amqp.AccessRefused) {
-		return false, s.explain(phaseDeclare, err)
+		return false, s.explain(err)
 	}
 	return false, s.open()
 }

@@ -24,7 +24,7 @@ func (r *Router) Depth(ctx context.Context, queue string) (d action.Depth, err e
 	}
 	var q amqp.Queue
 	var refusal *amqp.Error
-	timedOut, err := r.within(ctx, 3*r.dialer.c.endpoint.dialTimeout, func() (err error) {
+	timedOut, err := r.within(ctx, 3*r.dialer.Timeout(), func() (err error) {
 		if r.counting == nil || r.counting.IsClosed() {
 			if r.counting, err = r.conn.Channel(); err != nil {
 				return err
@@ -95,7 +95,7 @@ func (r *Router) within(ctx context.Context, limit time.Duration, f func() error
 		return ctx.Err() == nil, context.Cause(ctx)
 	}
 	if err != nil {
-		return false, r.dialer.c.explain(phaseRun, err, raw.seen())
+		return false, r.explain(err)
 	}
 	return false, nil
 }

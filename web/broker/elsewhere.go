@@ -24,7 +24,7 @@ func (s *session) listConsumers(ctx context.Context) (n consumerCounts) {
 			Tag string `json:"consumer_tag"`
 		} `json:"consumer_details"`
 	}
-	if c.management == nil || c.management.get(ctx, nil, &listed, c.target(), "queues", c.endpoint.vhost, s.queue) != nil {
+	if c.management == nil || c.management.get(ctx, nil, &listed, c.target(), "queues", c.dialer.VHost(), s.queue) != nil {
 		return n
 	}
 	for _, consumer := range listed.Consumers {

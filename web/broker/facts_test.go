@@ -62,7 +62,7 @@ func TestNodeCompatClassicQueueTables(t *testing.T) {
 	t.Parallel()
 	published := unhex(t, "00000018"+"017a4900000001"+"01614900000002"+"017a530000000374776f") // z=1, a=2, z="two"
 	sorted := unhex(t, "0000000e"+"01614900000002"+"017a4900000001")                           // a=2, z=1
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "classic"})
 	want, words := published, "as they were published, byte for byte"
 	if c.node.AtLeast(3, 13) {
@@ -83,7 +83,7 @@ func TestNodeCompatTagsWrittenAnew(t *testing.T) {
 	published := unhex(t, "0000000f"+"016c4c0000000000000007"+"01747402") // l (tag L) = 7, t = 2
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {
-			c := dial(t)
+			c := newClient(t)
 			c.declare(t, "q", amqp.Table{"x-queue-type": kind})
 			got := c.delivered(t, "q", published)
 			if c.broker().Keeps(kind) {
@@ -105,7 +105,7 @@ func TestNodeCompatTagsWrittenAnew(t *testing.T) {
 // TestNodeCompatQuorumCountsReturns: each return counts, but from 4.3 on not as a delivery.
 func TestNodeCompatQuorumCountsReturns(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum"})
 	c.publish(t, "", "q", 0, 1)
 	counter, fact := "x-delivery-count", "Every requeue of a message counts in x-delivery-count"
@@ -138,7 +138,7 @@ func TestNodeCompatQuorumCountsReturns(t *testing.T) {
 // not begin with x-.
 func TestNodeCompatStreamLosesArraysAndTables(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "stream", amqp.Table{"x-queue-type": "stream"})
 	got := c.delivered(t, "stream", encode.Table(func(e *encode.Encoder) {
 		for _, prefix := range []string{"", "x-"} {

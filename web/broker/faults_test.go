@@ -7,11 +7,9 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -27,7 +25,7 @@ import (
 // TestNodeKilledAndRestarted: every message of a peek and of drains is shown once although the
 // broker dies under them.
 func TestNodeKilledAndRestarted(t *testing.T) {
-	c := dial(t)
+	c := newClient(t)
 	const n = 3000
 	readers := []struct {
 		queue string
@@ -94,7 +92,7 @@ func TestNodeKilledAndRestarted(t *testing.T) {
 // TestNodeCompatErrorsInWords: each failure has words and a kind of its own.
 func TestNodeCompatErrorsInWords(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	n := c.node
 	n.Do(t, http.MethodPut, "users/blind", map[string]string{"password": "s3cr3t/word", "tags": ""})
@@ -210,7 +208,7 @@ func closedPort(t *testing.T) string {
 
 func TestNodeTLS(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	c.publish(t, "", "q", 0, 5)
 	n := c.node
@@ -259,7 +257,7 @@ func TestNodeTLS(t *testing.T) {
 
 func TestNodeQueueDeleted(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	c.publish(t, "", "q", 0, 5)
 	r := run(t, Config{URL: c.url(), Queue: "q"})
@@ -427,34 +425,17 @@ func TestBrokerThatIsSlowToTakeBack(t *testing.T) {
 	})
 }
 
-// TestSystemErrorsInWords: their numbers are the system's.
-func TestSystemErrorsInWords(t *testing.T) {
-	in := func(call string, errno syscall.Errno) error {
-		return &net.OpError{Op: call, Net: "tcp", Err: os.NewSyscallError(call, errno)}
-	}
+// TestDiskErrorsInWords: their numbers are the system's.
+func TestDiskErrorsInWords(t *testing.T) {
 	check := func(wantKind source.ErrorKind, want string, kind source.ErrorKind, sentence string) {
 		t.Helper()
 		if kind != wantKind || !strings.Contains(sentence, want) {
 			t.Errorf("%s: %s", kind, sentence)
 		}
 	}
-	for _, errno := range refusedErrors() {
-		kind, words := dialSentence("h:1", "h", in("connect", errno), time.Second)
-		check(KindUnreachable, "connection refused: nothing listens on h:1", kind, words)
-	}
-	for _, errno := range noRouteErrors() {
-		kind, words := dialSentence("h:1", "h", in("connect", errno), time.Second)
-		check(KindUnreachable, "there is no route to h:1", kind, words)
-	}
 	c, err := New(Config{URL: "amqp://h:1/", Queue: "q", Archive: archive.New(archive.Config{})})
 	if err != nil {
 		t.Fatal(err)
-	}
-	for _, errno := range resetErrors() {
-		kind, words := tlsSentence("h:1", "h", in("read", errno))
-		check(KindTLS, "closed the connection during the TLS handshake", kind, words)
-		kind, words = c.lostSentence(amqp.ErrClosed, in("read", errno))
-		check(KindLost, "was reset", kind, words)
 	}
 	c.cfg.History = openHistory(t, filepath.Join(t.TempDir(), "history"), history.Config{})
 	for _, errno := range diskFullErrors() {

@@ -1,11 +1,15 @@
 package broker
 
-import "time"
+import (
+	"time"
+
+	"github.com/headerglass/headerglass/web/broker/internal/dial"
+)
 
 // gathering is a connection of which several deliveries are read at once. To wake up for one costs
 // more than to store it, and where many sources share a flood, each message comes alone.
 type gathering struct {
-	*watched
+	*dial.Socket
 	sink *sink
 
 	// When Read was called last, how many deliveries had arrived by then, and how many octets that
@@ -32,7 +36,7 @@ func (g *gathering) Read(p []byte) (n int, err error) {
 		time.Sleep(wait)
 	}
 	g.called, g.arrived = now, arrived
-	g.octets, err = g.watched.Read(p)
+	g.octets, err = g.Socket.Read(p)
 	return g.octets, err
 }
 

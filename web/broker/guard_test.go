@@ -29,7 +29,7 @@ func (r *running) untilReleased(t *testing.T, reconnects uint64, reason string) 
 
 func TestNodeCompatConsumerTimeoutEndsAutomaticPeeks(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum", "x-consumer-timeout": int32(1000), "x-delivery-limit": int32(20)})
 	bodies := c.publish(t, "", "q", 0, 8)
 	cfg, reason := Config{URL: c.url(), Queue: "q", Pause: time.Millisecond}, "consumer timeout"
@@ -53,7 +53,7 @@ func TestNodeCompatConsumerTimeoutEndsAutomaticPeeks(t *testing.T) {
 
 func TestNodeCompatRaisedDeliveryCountEndsAutomaticPeeks(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)})
 	c.publish(t, "", "q", 0, 8)
 	p, address := via(t, c.url())
@@ -78,7 +78,7 @@ func TestNodeCompatRaisedDeliveryCountEndsAutomaticPeeks(t *testing.T) {
 
 func TestNodeCompatFreeRequeueKeepsPeekCyclesGoing(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum"})
 	must(t, c.Publish("", "q", false, false, amqp.Publishing{Headers: amqp.Table{deliveryCountKey: int64(19)}}))
 	c.publish(t, "", "q", 0, 3)
@@ -94,7 +94,7 @@ func TestNodeCompatPeekLeavesUpstreamMessagesWhereTheyAre(t *testing.T) {
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			c := dial(t)
+			c := newClient(t)
 			c.declare(t, "upstream", amqp.Table{"x-queue-type": kind})
 			c.publish(t, "", "upstream", 0, 50)
 			c.declare(t, "q", amqp.Table{"x-queue-type": kind})

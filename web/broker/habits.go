@@ -59,13 +59,13 @@ func (s *session) cancelledByBroker(ctx context.Context) *Error {
 
 // queueMayExist reports false if the broker says that the queue does not exist.
 func (s *session) queueMayExist(ctx context.Context) bool {
-	return s.within(ctx, s.c.endpoint.dialTimeout, func() *Error {
+	return s.within(ctx, s.c.dialer.Timeout(), func() *Error {
 		ch, err := s.conn.Channel()
 		if err == nil {
 			_, err = ch.QueueDeclarePassive(s.queue, false, false, false, false, nil)
 		}
 		if isReply(err, amqp.NotFound) {
-			return s.explain(phaseDeclare, err)
+			return s.explain(err)
 		}
 		return nil
 	}) == nil

@@ -354,7 +354,7 @@ func TestNodeHistoryDeletedWhileDraining(t *testing.T) {
 		"folder": os.RemoveAll,
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := dial(t)
+			c := newClient(t)
 			c.declare(t, "q", nil)
 			want := c.publish(t, "", "q", 0, 5)
 			dir := filepath.Join(t.TempDir(), "history")
@@ -394,7 +394,7 @@ func TestNodeHistoryDeletedWhileDraining(t *testing.T) {
 // is acknowledged.
 func TestNodeHistoryReplacedWhileDraining(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	dir := filepath.Join(t.TempDir(), "history")
 	r := run(t, Config{URL: c.url(), Queue: "q", Mode: source.Drain, History: openHistory(t, dir, history.Config{})})
@@ -420,7 +420,7 @@ func TestNodeCompatMessageLargerThanTheHistory(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {
-			c := dial(t)
+			c := newClient(t)
 			c.declare(t, "q", amqp.Table{"x-queue-type": kind})
 			want := c.publish(t, "", "q", 0, 3)
 			large := amqp.Publishing{DeliveryMode: amqp.Persistent, Body: make([]byte, 70<<20)}

@@ -58,10 +58,9 @@ func (r *Router) Hold(ctx context.Context, queue string, w action.Writer, use fu
 			return h.err
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
-		case !e.elsewhere() || tried == len(c.endpoint.nodes):
+		case !c.dialer.Failover(e.Kind, tried):
 			return e
 		}
-		c.endpoint.turn(e)
 	}
 }
 
@@ -109,7 +108,7 @@ func (h *holder) watch(ch *amqp.Channel, cancelled <-chan string) *heldChannel {
 			select {
 			case held.reason = <-closed:
 				if held.reason != nil {
-					h.lose(h.s.c.explain(phaseRun, held.reason, h.s.transport.raw.seen()))
+					h.lose(h.s.explainAsIs(held.reason))
 				}
 				return
 			case _, open := <-cancelled:
@@ -172,7 +171,7 @@ type heldChannel struct {
 }
 
 // timeout is how long a queue may take to answer. A quorum queue is silent for seconds during an election.
-func (h *holder) timeout() time.Duration { return 3 * h.s.c.endpoint.dialTimeout }
+func (h *holder) timeout() time.Duration { return 3 * h.s.c.dialer.Timeout() }
 
 // call closes the connection if f takes too long.
 func (c *heldChannel) call(f func() error) error {
@@ -188,7 +187,7 @@ func (c *heldChannel) call(f func() error) error {
 				err = c.reason
 			}
 		}
-		return s.c.explain(phaseRun, err, s.transport.raw.seen())
+		return s.explainAsIs(err)
 	})
 	if e != nil {
 		return e

@@ -19,7 +19,7 @@ func TestNodeJMSSelectors(t *testing.T) {
 	t.Parallel()
 	const car, on, off, n, missing = `{'ident',<<"car">>}`, `{'ident',<<"on">>}`, `{'ident',<<"off">>}`,
 		`{'ident',<<"n">>}`, `{'ident',<<"missing">>}`
-	c := dial(t)
+	c := newClient(t)
 	table := encode.Table(func(e *encode.Encoder) {
 		e.Str("car", "blue")
 		e.Str("phrase", "100% of it_s")

@@ -35,7 +35,7 @@ func (c *Consumer) ask(ctx context.Context) (m managed) {
 	if c.management == nil {
 		return m
 	}
-	vhost := c.endpoint.vhost
+	vhost := c.dialer.VHost()
 	missing := fmt.Sprintf("%s in vhost %q", c.target(), vhost)
 	var err error
 	if c.cfg.Mode == source.Copy {
@@ -47,7 +47,7 @@ func (c *Consumer) ask(ctx context.Context) (m managed) {
 		err = c.management.get(ctx, nil, &m.queue, missing, "queues", vhost, c.cfg.Queue)
 	}
 	if err != nil {
-		c.status.managementFailed(c.withoutSecrets(err.Error()))
+		c.status.managementFailed(c.dialer.Mask(err.Error()))
 		return managed{}
 	}
 	c.status.managementFailed("")

@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,49 +9,33 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+
+	"github.com/headerglass/headerglass/web/broker/internal/dial"
 )
 
 // management asks the HTTP API of RabbitMQ's management plugin.
 type management struct {
-	base     *url.URL
-	endpoint *endpoint
-	own      *url.Userinfo // the login in its URL at the start; nil: that of the endpoint is used
-	client   *http.Client
+	base   *url.URL
+	dialer *dial.Dialer
+	own    *url.Userinfo // the login in its URL at the start; nil: the AMQP login is used
+	client *http.Client
 }
 
-func newManagement(raw string, e *endpoint, client *http.Client) (*management, error) {
+// newManagement returns nil for an empty URL.
+func newManagement(raw string, d *dial.Dialer, client *http.Client) (*management, error) {
+	if raw == "" {
+		return nil, nil
+	}
 	u, err := url.Parse(raw)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
 		// without quoting it: it may hold a password
-		return nil, errors.New("the management URL must be http://host:port or https://host:port")
+		return nil, configError(errors.New("the management URL must be http://host:port or https://host:port"))
 	}
-	m := &management{endpoint: e, own: u.User, client: client}
+	m := &management{dialer: d, own: u.User, client: client}
 	u.User, u.RawQuery, u.Fragment = nil, "", ""
 	u.Path, u.RawPath = withoutAPI(u.Path), withoutAPI(u.RawPath)
 	m.base = u
 	return m, nil
-}
-
-func (m *management) secrets() []string {
-	password, _ := m.own.Password()
-	return secretForms(m.own.Username(), password)
-}
-
-// authorize adds the current login to a request, and returns who that is, in words.
-func (m *management) authorize(r *http.Request) (who string, err error) {
-	as, err := m.endpoint.credentials(r.Context())
-	switch own := cmp.Or(as.management, m.own); {
-	case err != nil:
-		return "", err
-	case m.own != nil:
-		as.username = own.Username()
-		as.password, _ = own.Password()
-	case !as.renew.IsZero():
-		r.Header.Set("Authorization", "Bearer "+as.password)
-		return fmt.Sprintf("the OAuth 2 token of client %q", m.endpoint.cfg.Tokens.ClientID), nil
-	}
-	r.SetBasicAuth(as.username, as.password)
-	return fmt.Sprintf("user %q", as.username), nil
 }
 
 // refusal tells the causes of a 401 apart, which differ only in the reason that RabbitMQ gives.
@@ -62,7 +45,7 @@ func (m *management) refusal(resp *http.Response, who string) error {
 	why := "wrong user name or password"
 	switch reason := strings.ToLower(answer.Reason); {
 	case strings.Contains(reason, "virtual host"), strings.Contains(reason, "vhost"):
-		why = fmt.Sprintf("vhost %q does not exist, or the user has no access to it", m.endpoint.vhost)
+		why = fmt.Sprintf("vhost %q does not exist, or the user has no access to it", m.dialer.VHost())
 	case strings.Contains(reason, "localhost"):
 		why = "it may log in only from the broker's own host"
 	case strings.Contains(reason, "management user"), resp.StatusCode == http.StatusForbidden:
@@ -92,13 +75,13 @@ func (m *management) get(ctx context.Context, query url.Values, answer any, miss
 	if err != nil {
 		return errors.New("the management URL cannot be used")
 	}
-	who, err := m.authorize(req)
+	who, err := m.dialer.Authorize(req, m.own)
 	if err != nil {
 		return err
 	}
 	resp, err := m.client.Do(req)
 	if err != nil {
-		return fmt.Errorf("the management API at %s cannot be reached: %v", m.base.Host, innermost(err))
+		return fmt.Errorf("the management API at %s cannot be reached: %v", m.base.Host, dial.Innermost(err))
 	}
 	defer resp.Body.Close()
 	switch resp.StatusCode {

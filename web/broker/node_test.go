@@ -22,8 +22,8 @@ type client struct {
 	node  *rabbittest.Node
 }
 
-// dial connects to a virtual host of the test's own.
-func dial(t *testing.T) *client {
+// newClient connects to a virtual host of the test's own.
+func newClient(t *testing.T) *client {
 	t.Helper()
 	return dialNode(t, node)
 }
@@ -131,7 +131,7 @@ func (c *client) drained(t *testing.T, queue string) (bodies []string) {
 
 func TestNodeCompatPeekRemovesNothingAndKeepsTheOrder(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	bodies := c.publish(t, "", "q", 0, 300)
 	r := run(t, Config{URL: c.url(), Queue: "q", Window: 100})
@@ -158,7 +158,7 @@ func TestNodeCompatPeekRemovesNothingAndKeepsTheOrder(t *testing.T) {
 // afterwards.
 func TestNodePeekLooksOn(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	sent := c.publish(t, "", "q", 0, 25)
 	r := run(t, Config{URL: c.url(), Queue: "q", Window: 10})
@@ -214,7 +214,7 @@ func TestLookOnHarmsNobody(t *testing.T) {
 
 func TestNodeCompatPeekLooksAgainAndShowsOnce(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	c.publish(t, "", "q", 0, 20)
 	for range 3 { // the same octets three times are three messages
@@ -241,7 +241,7 @@ func TestNodeCompatPeekLooksAgainAndShowsOnce(t *testing.T) {
 
 func TestNodeDrain(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	bodies := c.publish(t, "", "q", 0, 2000)
 	r := run(t, Config{URL: c.url(), Queue: "q", Mode: source.Drain, AcceptLoss: true})
@@ -257,7 +257,7 @@ func TestNodeDrain(t *testing.T) {
 
 func TestNodeCopyHarmsNobody(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	if err := c.ExchangeDeclare("events", "topic", true, false, false, false, nil); err != nil {
 		t.Fatal(err)
 	}
@@ -306,7 +306,7 @@ func TestNodeCopyHarmsNobody(t *testing.T) {
 
 // TestNodeCopyGaps: the status tells when the copy was not connected, and only that.
 func TestNodeCopyGaps(t *testing.T) {
-	c := dial(t)
+	c := newClient(t)
 	if err := c.ExchangeDeclare("events", "topic", true, false, false, false, nil); err != nil {
 		t.Fatal(err)
 	}
@@ -337,7 +337,7 @@ func TestNodeCopyGaps(t *testing.T) {
 
 func TestNodeCompatPeekRefusesQuorumQueueWithoutReadingOneMessage(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(3)})
 	c.publish(t, "", "q", 0, 10)
 	r := run(t, Config{URL: c.url(), Queue: "q"})
@@ -364,7 +364,7 @@ func TestNodeCompatPeekRefusesQuorumQueueWithoutReadingOneMessage(t *testing.T) 
 
 func TestNodePeekOfAStreamIsRefused(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "s", amqp.Table{"x-queue-type": "stream"})
 	r := run(t, Config{URL: c.url(), Queue: "s"})
 	st := r.untilState(t, source.Stopped)
@@ -377,7 +377,7 @@ func TestNodeCompatStreamModeNeverRemovesFromAQueueThatIsNoStream(t *testing.T) 
 	t.Parallel()
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {
-			c := dial(t)
+			c := newClient(t)
 			c.declare(t, "q", amqp.Table{"x-queue-type": kind})
 			c.publish(t, "", "q", 0, 10)
 			r := run(t, Config{URL: c.url(), Queue: "q", Mode: source.Stream, Offset: "first"})
@@ -397,7 +397,7 @@ func TestNodeCompatTwoExplorersKnowOfEachOther(t *testing.T) {
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			c := dial(t)
+			c := newClient(t)
 			c.declare(t, "q", amqp.Table{"x-queue-type": kind})
 			cfg := Config{
 				URL:                   c.url(),

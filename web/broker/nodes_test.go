@@ -25,7 +25,7 @@ func deadAddress(t *testing.T) string {
 // connection to it is cut. The password is in no line of the log.
 func TestNodeAmongDeadAddresses(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	bodies := c.publish(t, "", "q", 0, 3)
 	p, through := via(t, c.url())
@@ -61,29 +61,10 @@ func TestEveryNodeDown(t *testing.T) {
 	}
 }
 
-// TestTurn: the next node is tried after what another node may do, and not after a refusal that
-// every node repeats.
-func TestTurn(t *testing.T) {
-	for _, tc := range []struct {
-		kind source.ErrorKind
-		at   int
-	}{
-		{KindUnreachable, 1}, {KindDNS, 1}, {KindTLSName, 1}, {KindNoReplica, 1}, {KindLost, 1}, {KindClosed, 1},
-		{KindLogin, 0}, {KindNotFound, 0}, {KindVHost, 0}, {KindQueueType, 0}, {KindUndeliverable, 0},
-	} {
-		t.Run(string(tc.kind), func(t *testing.T) {
-			e := &endpoint{nodes: make([]hostPort, 3)}
-			if e.turn(&Error{Kind: tc.kind}); e.at != tc.at {
-				t.Errorf("node %d", e.at)
-			}
-		})
-	}
-}
-
 // TestNodePublisherAmongDeadAddresses: publishing tries the nodes too.
 func TestNodePublisherAmongDeadAddresses(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	p, through := via(t, c.url())
 	live := p.listener.Addr().String()

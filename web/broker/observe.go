@@ -48,7 +48,7 @@ func (s *session) observe(ctx context.Context) {
 			quiet.since, next = time.Time{}, time.After(whileReading)
 			if own == 0 { // between peek cycles the queue may well be empty
 				answeredAt, next = time.Now(), ticker.C
-			} else if limit := 3 * s.c.endpoint.dialTimeout; s.c.cfg.Snapshot && time.Since(answeredAt) >= limit {
+			} else if limit := 3 * s.c.dialer.Timeout(); s.c.cfg.Snapshot && time.Since(answeredAt) >= limit {
 				s.c.cfg.Logger.Warn(fmt.Sprintf("The scan stopped because the queue has not answered for %s.", limit), "queue", s.queue)
 				notify(s.c.scan.release)
 				return

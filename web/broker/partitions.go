@@ -9,8 +9,6 @@ import (
 	"slices"
 
 	amqp "github.com/rabbitmq/amqp091-go"
-
-	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 // maxPartitions is how many partitions of a super stream are looked for by their names.
@@ -25,38 +23,34 @@ func (l *Lister) Partitions(ctx context.Context, name string) ([]string, error) 
 	if l.management != nil {
 		return l.bound(ctx, name)
 	}
-	p, err := NewPublisher(l.cfg, 0)
+	d, err := newDialer(l.cfg) // of its own, since failover changes it and a Lister is shared
 	if err != nil {
 		return nil, err
 	}
-	p.c.cfg.Mode = source.Stream // errors then speak of the stream
-	dialing, cancel, raw, e := p.dial(ctx)
-	defer cancel()
-	if e != nil {
-		return nil, e
+	conn, raw, failed := d.DialAny(ctx, nil)
+	if failed != nil {
+		return nil, errorOf(failed)
 	}
 	defer raw.Close()
-	conn, e := p.c.open(dialing, raw, raw)
-	if e != nil {
-		return nil, e
-	}
-	defer context.AfterFunc(dialing, func() { _ = raw.Close() })()
+	ctx, cancel := context.WithTimeout(ctx, d.Timeout())
+	defer cancel()
+	defer context.AfterFunc(ctx, func() { _ = raw.Close() })()
 	defer conn.Close()
 	ch, err := conn.Channel()
 	if err != nil {
-		return nil, p.c.explain(phaseDeclare, err, raw.seen())
+		return nil, explain(raw, fmt.Sprintf("super stream %q", name), err)
 	}
 	var list []string
 	for len(list) < maxPartitions {
-		p.c.cfg.Queue = fmt.Sprintf("%s-%d", name, len(list))
-		_, err := ch.QueueDeclarePassive(p.c.cfg.Queue, true, false, false, false, nil)
+		partition := fmt.Sprintf("%s-%d", name, len(list))
+		_, err := ch.QueueDeclarePassive(partition, true, false, false, false, nil)
 		if reply, ok := errors.AsType[*amqp.Error](err); ok && reply.Code == amqp.NotFound && len(list) > 0 {
 			break
 		}
 		if err != nil {
-			return nil, p.c.explain(phaseDeclare, err, raw.seen())
+			return nil, explain(raw, fmt.Sprintf("queue %q", partition), err)
 		}
-		list = append(list, p.c.cfg.Queue)
+		list = append(list, partition)
 	}
 	return list, nil
 }
@@ -66,7 +60,7 @@ func (l *Lister) bound(ctx context.Context, name string) ([]string, error) {
 	missing := fmt.Sprintf("super stream %q in vhost %q", name, l.vhost)
 	bindings, err := l.management.bindings(ctx, l.vhost, name, missing)
 	if err != nil {
-		return nil, errors.New(masked(err.Error(), l.secrets))
+		return nil, errors.New(l.dialer.Mask(err.Error()))
 	}
 	order := make(map[string]int)
 	var list []string

@@ -46,7 +46,7 @@ func (s *session) peek(ctx context.Context) *Error {
 			}
 			// The first message was judged, and the window opens; or somebody wants to see more.
 			// What is held stays with the subscription that it came with.
-			return s.within(ctx, c.endpoint.dialTimeout, func() *Error {
+			return s.within(ctx, c.dialer.Timeout(), func() *Error {
 				e := s.consume(window - s.width)
 				s.width = window
 				return e
@@ -75,7 +75,7 @@ func (s *session) peek(ctx context.Context) *Error {
 				Kind: KindLost,
 				Msg: fmt.Sprintf(
 					"%s did not answer within %s while the messages of %s were requeued; closing the connection requeued them",
-					c.endpoint.address(),
+					c.dialer.Address(),
 					c.cfg.CloseTimeout,
 					c.target(),
 				),
@@ -94,7 +94,7 @@ func (s *session) peek(ctx context.Context) *Error {
 			return e
 		}
 		if e == nil && ctx.Err() == nil {
-			e = s.within(ctx, c.endpoint.dialTimeout, s.subscribe)
+			e = s.within(ctx, c.dialer.Timeout(), s.subscribe)
 		}
 		if e != nil || ctx.Err() != nil {
 			s.leave(true)

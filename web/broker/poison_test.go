@@ -191,7 +191,7 @@ func (c *rawClient) publish(queue string, header, body []byte) {
 // TestNodeCompatPoison: what RabbitMQ lets through, and what it makes itself.
 func TestNodeCompatPoison(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	raw := rawDial(t, c.node.Addr(), c.vhost)
 	var sent []poison
@@ -226,7 +226,7 @@ func TestNodeCompatPoison(t *testing.T) {
 // large as a frame may be.
 func TestNodeCompatHeaderGrownPastFrameMax(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "dead", nil)
 	c.declare(t, "q", amqp.Table{
 		"x-message-ttl":             int32(1),

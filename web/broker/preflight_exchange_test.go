@@ -26,7 +26,7 @@ func (c *client) copyOf(exchange, management string, keys ...string) Config {
 
 func TestNodeCopyLeavesTheAlternateExchangeItsMessages(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	management := c.node.ManagementURL()
 	c.exchange(t, "unrouted", "fanout", nil, "unrouted", "")
 	c.exchange(t, "by-argument", "topic", amqp.Table{"alternate-exchange": "unrouted"}, "work", "orders.*")
@@ -58,7 +58,7 @@ func TestNodeCopyLeavesTheAlternateExchangeItsMessages(t *testing.T) {
 
 func TestNodeCopyTakesNothingFromAHashExchange(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.exchange(t, "hash", "x-consistent-hash", nil, "worker", "1")
 	checked(t, c.copyOf("hash", c.node.ManagementURL(), "1"), "refuse exchange-type, warn mandatory?")
 	checked(t, c.copyOf("hash", "", "1"), "refuse exchange-type, warn alternate-exchange?, warn mandatory?")
@@ -70,7 +70,7 @@ func TestNodeCopyTakesNothingFromAHashExchange(t *testing.T) {
 
 func TestNodeCopyOfADirectExchangeOffersItsKeys(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.exchange(t, "direct", "direct", nil, "work", "created", "paid")
 	_, st := checked(t, c.copyOf("direct", c.node.ManagementURL()), "warn no-match")
 	if len(st.Notes) != 1 || !strings.Contains(st.Notes[0], `in use: "created", "paid".`) {
@@ -81,7 +81,7 @@ func TestNodeCopyOfADirectExchangeOffersItsKeys(t *testing.T) {
 
 func TestNodeCompatCopyIsNotDeadLetteredByACatchAllPolicy(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.exchange(t, "dlx", "fanout", nil, "dlq", "")
 	must(t, c.ExchangeDeclare("events", "topic", true, false, false, false, nil))
 	c.policy(t, "policies", "^(?!dlq)", "queues", map[string]any{"message-ttl": 0, "dead-letter-exchange": "dlx"})

@@ -62,7 +62,7 @@ func checked(t *testing.T, cfg Config, want string) (*running, source.Status) {
 
 func TestNodeCompatAutoDeleteQueueIsRefusedAndKeepsItsMessages(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	for _, durable := range []bool{true, false} {
 		queue := fmt.Sprint("durable-", durable)
 		_, err := c.QueueDeclare(queue, durable, true, false, false, nil)
@@ -87,7 +87,7 @@ func TestNodeCompatAutoDeleteQueueIsRefusedAndKeepsItsMessages(t *testing.T) {
 
 func TestNodeCompatFailingDeclaresCreateNothing(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	conn, err := amqp.Dial(c.url())
 	must(t, err)
 	defer func() { _ = conn.Close() }()
@@ -108,7 +108,7 @@ func TestNodeCompatFailingDeclaresCreateNothing(t *testing.T) {
 
 func TestNodeCompatReadOnlyUserIsToldWhatCouldNotBeChecked(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	c.publish(t, "", "q", 0, 5)
 	r, st := checked(t, Config{URL: c.user(t, "", ""), Queue: "q"}, "warn auto-delete?, proceed delay-queue?, proceed federated?")
@@ -122,7 +122,7 @@ func TestNodeCompatReadOnlyUserIsToldWhatCouldNotBeChecked(t *testing.T) {
 
 func TestNodeCompatDelayQueueGetsAWarning(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "by-argument", amqp.Table{
 		"x-expires": int32(3_600_000), "x-message-ttl": int32(600_000), "x-dead-letter-exchange": "",
 	})
@@ -191,7 +191,7 @@ func (c *client) unlimitedQuorum(t *testing.T, queue string, args amqp.Table) {
 
 func TestNodeCompatQuorumPeekReadsOnceAndKeepsTheOrder(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.unlimitedQuorum(t, "unlimited", amqp.Table{})
 	c.declare(t, "limited", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)})
 	for _, queue := range []string{"unlimited", "limited"} {
@@ -238,7 +238,7 @@ func TestNodeCompatQuorumPeekReadsOnceAndKeepsTheOrder(t *testing.T) {
 
 func TestNodeCompatQuorumPeekIsNotItsOwnOtherConsumer(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.unlimitedQuorum(t, "q", amqp.Table{"x-single-active-consumer": true})
 	c.publish(t, "", "q", 0, 5)
 	r := run(t, Config{URL: c.url(), Queue: "q", ManagementURL: c.node.ManagementURL(), AcceptRedeliveryCount: true})
@@ -254,7 +254,7 @@ func TestNodeCompatQuorumPeekIsNotItsOwnOtherConsumer(t *testing.T) {
 
 func TestNodeCompatQuorumPeekIgnoresACopiedDeliveryCount(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)})
 	for range 3 {
 		must(t, c.Publish("", "q", false, false, amqp.Publishing{Headers: amqp.Table{deliveryCountKey: int64(19)}}))
@@ -272,7 +272,7 @@ func TestNodeCompatQuorumPeekIgnoresACopiedDeliveryCount(t *testing.T) {
 // TestNodeCompatNegativeDeliveryLimit: -1 means "unlimited" only from RabbitMQ 4.0 on.
 func TestNodeCompatNegativeDeliveryLimit(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(-1)})
 	c.publish(t, "", "q", 0, 5)
 	cfg := Config{URL: c.url(), Queue: "q", ManagementURL: c.node.ManagementURL(), AcceptRedeliveryCount: true}

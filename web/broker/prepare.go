@@ -50,7 +50,7 @@ func (s *session) gatherQueue() *Error {
 	}
 	if c.cfg.Mode.Shared() {
 		if err := s.askBroker(q); err != nil {
-			return s.explain(phaseDeclare, err)
+			return s.explain(err)
 		}
 		if c.delivered.print != nil {
 			c.delivered.print.stampedBy(s.broker(), q.Type)

@@ -146,7 +146,7 @@ func (p *Publisher) travelsAlone(m Publication) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	a := &p.accepted
-	newKey := p.c.cfg.Exchange != "" && len(a.keys) < maxAcceptedKeys && !a.keys[string(m.RoutingKey)]
+	newKey := p.exchange != "" && len(a.keys) < maxAcceptedKeys && !a.keys[string(m.RoutingKey)]
 	return !a.any || a.distrust || len(m.Body) > a.largest || newKey
 }
 
@@ -175,11 +175,11 @@ func (p *Publisher) checkTarget(conn *amqp.Connection, m Publication) Outcome {
 	queue := string(m.RoutingKey)
 	const because = "the broker confirmed it, but a key in its CC or BCC header may be all that matched: "
 	switch {
-	case p.c.cfg.Exchange == "" && strings.HasPrefix(queue, directReplyTo+"."):
+	case p.exchange == "" && strings.HasPrefix(queue, directReplyTo+"."):
 		return Outcome{Fate: Unverified, Reason: "the broker confirms a direct reply even if its requester is gone"}
 	case !cc && !bcc:
 		return Outcome{Fate: Confirmed}
-	case p.c.cfg.Exchange != "":
+	case p.exchange != "":
 		return Outcome{Fate: Unverified, Reason: because + "the exchange's bindings cannot be read over AMQP"}
 	}
 	missing := Outcome{Fate: Refused, Reason: fmt.Sprintf(
@@ -199,5 +199,5 @@ func (p *Publisher) checkTarget(conn *amqp.Connection, m Publication) Outcome {
 	case reply != nil && reply.Code == amqp.NotFound:
 		return missing
 	}
-	return Outcome{Fate: Unverified, Reason: because + p.c.withoutSecrets("the queue cannot be checked: "+err.Error())}
+	return Outcome{Fate: Unverified, Reason: because + p.dialer.Mask("the queue cannot be checked: "+err.Error())}
 }

@@ -23,7 +23,7 @@ func TestNodeCompatPublish_CopiesDoNotConfirmTheTarget(t *testing.T) {
 	t.Parallel()
 	for _, header := range []string{"CC", "BCC"} {
 		t.Run(header, func(t *testing.T) {
-			c := dial(t)
+			c := newClient(t)
 			c.declare(t, "q", nil)
 			c.declare(t, "copy", nil)
 			if _, err := c.QueueDeclare("exclusive", false, false, true, false, nil); err != nil {
@@ -59,7 +59,7 @@ func TestNodeCompatPublish_CopiesDoNotConfirmTheTarget(t *testing.T) {
 // has the bytes that were published.
 func TestNodeCompatPublish_ReturnsAreToldApartByTheirHeaders(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum"}) // its confirms come after the returns
 	if err := c.QueueBind("q", "", "amq.headers", false, amqp.Table{"tenant": "acme"}); err != nil {
 		t.Fatal(err)
@@ -82,7 +82,7 @@ func TestNodeCompatPublish_ReturnsAreToldApartByTheirHeaders(t *testing.T) {
 
 func TestNodePublish_Permissions(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	if err := c.QueueBind("q", "#", "amq.topic", false, nil); err != nil {
 		t.Fatal(err)

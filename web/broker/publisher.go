@@ -2,12 +2,13 @@ package broker
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"iter"
 	"maps"
-	"net"
 	"slices"
 	"sync"
 	"time"
@@ -16,8 +17,8 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/plural"
-	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/broker/internal/dial"
 )
 
 const (
@@ -28,6 +29,9 @@ const (
 	publishChannel = 1
 	// underWay is how many messages are sent ahead of the broker's word on them.
 	underWay = 64
+
+	// publisherName is the default name of a connection that does not consume.
+	publisherName = "headerglass publish"
 
 	nackReason = "the broker refused it (basic.nack): a target queue is full or unavailable"
 )
@@ -84,8 +88,10 @@ type Outcome struct {
 
 // Publisher puts messages on one exchange, as they are: no client library encodes a header table.
 type Publisher struct {
-	// c dials, opens and puts errors into words. It never runs.
-	c       *Consumer
+	dialer       *dial.Dialer
+	exchange     string
+	closeTimeout time.Duration
+
 	rate    float64
 	caveats []caveat
 	// inFlight is how many messages may be unconfirmed. routed says that a Router has checked where they go.
@@ -115,25 +121,19 @@ type sent struct {
 // name means the default exchange. It sends at most rate messages a second; 0: as fast as the
 // broker takes them. It dials nothing.
 func NewPublisher(cfg Config, rate float64) (*Publisher, error) {
-	e, err := newEndpoint(cfg)
-	if err == nil && len(cfg.Exchange) > 255 {
-		err = errors.New("an exchange name is limited to 255 bytes")
-	}
+	cfg.Name = cmp.Or(cfg.Name, publisherName)
+	d, err := newDialer(cfg)
 	if err != nil {
-		return nil, &Error{Kind: KindConfig, Msg: err.Error(), Err: err}
+		return nil, err
+	}
+	if len(cfg.Exchange) > 255 {
+		return nil, configError(errors.New("an exchange name is limited to 255 bytes"))
 	}
 	if cfg.CloseTimeout <= 0 {
 		cfg.CloseTimeout = DefaultCloseTimeout
 	}
-	if cfg.Name == "" {
-		cfg.Name = "headerglass publish"
-	}
-	cfg.Mode = source.Copy // errors then speak of the exchange
 	p := &Publisher{
-		c: &Consumer{
-			cfg: cfg, endpoint: e, now: time.Now, reach: new(net.Dialer).DialContext,
-			secrets: secretForms(e.username, e.password, e.urlPassword),
-		},
+		dialer: d, exchange: cfg.Exchange, closeTimeout: cfg.CloseTimeout,
 		rate: rate, inFlight: underWay, waiting: make(map[uint64]*sent),
 		caveats: caveats(), accepted: accepted{keys: map[string]bool{}},
 	}
@@ -144,23 +144,14 @@ func NewPublisher(cfg Config, rate float64) (*Publisher, error) {
 // Target says where messages go, without the password.
 func (p *Publisher) Target() string {
 	exchange := "the default exchange"
-	if p.c.cfg.Exchange != "" {
-		exchange = fmt.Sprintf("exchange %q", p.c.cfg.Exchange)
+	if p.exchange != "" {
+		exchange = fmt.Sprintf("exchange %q", p.exchange)
 	}
-	return fmt.Sprintf("%s of %s", exchange, p.c.endpoint)
+	return fmt.Sprintf("%s of %s", exchange, p.dialer)
 }
 
-// dial connects to the first node that can be reached. The context bounds the handshake too.
-func (p *Publisher) dial(ctx context.Context) (context.Context, context.CancelFunc, *watched, *Error) {
-	for tried := 1; ; tried++ {
-		dialing, cancel := context.WithTimeout(ctx, p.c.endpoint.dialTimeout)
-		raw, e := p.c.dial(dialing)
-		if e == nil || !e.elsewhere() || tried == len(p.c.endpoint.nodes) || ctx.Err() != nil {
-			return dialing, cancel, raw, e
-		}
-		cancel()
-		p.c.endpoint.turn(e)
-	}
+func (p *Publisher) explain(raw *dial.Socket, err error) *Error {
+	return explain(raw, fmt.Sprintf("exchange %q", p.exchange), err)
 }
 
 // Publish sends messages, mandatory and with publisher confirms, and tells the outcome of each, in
@@ -172,24 +163,22 @@ func (p *Publisher) dial(ctx context.Context) (context.Context, context.CancelFu
 // reject travels alone, so that it is the one that is named.
 func (p *Publisher) Publish(ctx context.Context, messages iter.Seq[Publication], tell func(Outcome)) error {
 	p.outcomes, p.ended = tell, nil
-	dialing, cancel, raw, e := p.dial(ctx)
-	defer cancel()
-	if e != nil {
-		return e
-	}
-	t := &publishing{
-		watched: raw, in: bufio.NewReaderSize(raw, 64<<10),
-		channel: publishChannel, settled: p.onSettled, returned: p.onReturn,
+	var t *publishing
+	conn, raw, failed := p.dialer.DialAny(ctx, func(raw *dial.Socket) io.ReadWriteCloser {
+		t = &publishing{
+			Socket: raw, in: bufio.NewReaderSize(raw, 64<<10),
+			channel: publishChannel, settled: p.onSettled, returned: p.onReturn,
+		}
+		return t
+	})
+	if failed != nil {
+		return errorOf(failed)
 	}
 	defer raw.Close()
-	conn, e := p.c.open(dialing, t, raw)
-	if e != nil {
-		return e
-	}
 	closed := conn.NotifyClose(make(chan *amqp.Error, 1))
 	ch, err := conn.Channel()
 	if err != nil {
-		return p.c.explain(phaseDeclare, err, raw.seen())
+		return p.explain(raw, err)
 	}
 	chClosed := ch.NotifyClose(make(chan *amqp.Error, 1))
 	if err := p.checkExchange(conn, raw); err != nil {
@@ -197,7 +186,7 @@ func (p *Publisher) Publish(ctx context.Context, messages iter.Seq[Publication],
 		return err
 	}
 	if err := ch.Confirm(false); err != nil {
-		return p.c.explain(phaseDeclare, err, raw.seen())
+		return p.explain(raw, err)
 	}
 	blocked := conn.NotifyBlocked(make(chan amqp.Blocking, 8))
 	var watching sync.WaitGroup
@@ -213,18 +202,18 @@ func (p *Publisher) Publish(ctx context.Context, messages iter.Seq[Publication],
 				if !ok {
 					blocked = nil
 				} else if p.Blocked != nil {
-					p.Blocked(p.c.withoutSecrets(b.Reason))
+					p.Blocked(p.dialer.Mask(b.Reason))
 				}
 			}
 		}
 		if cause == nil {
-			p.end(p.c.explain(phaseRun, amqp.ErrClosed, raw.seen()))
+			p.end(p.explain(raw, amqp.ErrClosed))
 			return
 		}
-		p.end(p.c.explain(phaseRun, cause, raw.seen()))
+		p.end(p.explain(raw, cause))
 	})
 	failure := p.sendAll(ctx, t, conn, messages)
-	stop := time.AfterFunc(p.c.cfg.CloseTimeout, func() { _ = raw.Close() })
+	stop := time.AfterFunc(p.closeTimeout, func() { _ = raw.Close() })
 	defer stop.Stop()
 	_ = conn.Close()
 	watching.Wait()
@@ -233,17 +222,17 @@ func (p *Publisher) Publish(ctx context.Context, messages iter.Seq[Publication],
 
 // checkExchange asks on a channel of its own whether the exchange is there: publishing to one that
 // is not closes the channel only after the messages were sent.
-func (p *Publisher) checkExchange(conn *amqp.Connection, raw *watched) error {
-	if p.c.cfg.Exchange == "" {
+func (p *Publisher) checkExchange(conn *amqp.Connection, raw *dial.Socket) error {
+	if p.exchange == "" {
 		return nil
 	}
 	ch, err := conn.Channel()
 	if err != nil {
-		return p.c.explain(phaseDeclare, err, raw.seen())
+		return p.explain(raw, err)
 	}
 	// The type is not compared in a passive declaration.
-	if err := ch.ExchangeDeclarePassive(p.c.cfg.Exchange, "direct", false, false, false, false, nil); err != nil {
-		return p.c.explain(phaseDeclare, err, raw.seen())
+	if err := ch.ExchangeDeclarePassive(p.exchange, "direct", false, false, false, false, nil); err != nil {
+		return p.explain(raw, err)
 	}
 	return ch.Close()
 }
@@ -257,7 +246,7 @@ func (p *Publisher) sendAll(
 	}
 	// What is under way when ctx ends is waited for, but not for long.
 	defer context.AfterFunc(ctx, func() {
-		time.AfterFunc(p.c.cfg.CloseTimeout, func() {
+		time.AfterFunc(p.closeTimeout, func() {
 			p.end(p.interrupted())
 			_ = t.Close() // a blocked broker answers no checkTarget
 		})
@@ -290,9 +279,9 @@ func (p *Publisher) sendAll(
 			p.tell(Outcome{Index: index, Fate: Unsent, Reason: p.why()})
 			continue
 		}
-		frames = appendPublish(frames[:0], t.channel, p.c.cfg.Exchange, m, frameMax)
+		frames = appendPublish(frames[:0], t.channel, p.exchange, m, frameMax)
 		if err := t.send(frames); err != nil {
-			p.end(p.c.explain(phaseRun, err, t.seen()))
+			p.end(p.explain(t.Socket, err))
 		}
 		if alone {
 			p.await(0)
@@ -360,7 +349,7 @@ func readable(m Publication) bool {
 // which RabbitMQ closes the channel (https://www.rabbitmq.com/docs/validated-user-id).
 func (p *Publisher) claimsAnother(m Publication) bool {
 	user, ok := wire.ViewContentHeader(m.Header).Property("user_id")
-	return ok && string(user.Raw) != p.c.endpoint.user()
+	return ok && string(user.Raw) != p.dialer.User()
 }
 
 func appendPublish(dst []byte, channel uint16, exchange string, m Publication, frameMax int) []byte {

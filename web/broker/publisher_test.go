@@ -54,7 +54,7 @@ func to(key string, table []byte, body string) Publication {
 // RabbitMQ up to 3.12 hands on what it gets, so what a consumer sees tells what was published.
 func TestNodeCompatPublishesByteForByte(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	if c.node.AtLeast(3, 13) {
 		t.Log("this broker encodes tables anew: only their number is compared")
 	}
@@ -96,7 +96,7 @@ func TestNodeCompatPublishesByteForByte(t *testing.T) {
 
 func TestNodePublishNamesWhatIsReturnedAndRefused(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	c.declare(t, "full", amqp.Table{"x-max-length": int32(1), "x-overflow": "reject-publish"})
 	strange := encode.Table(func(e *encode.Encoder) { e.Value("b", 'Z', []byte("????")) })
@@ -153,7 +153,7 @@ func TestNodePublishNamesWhatIsReturnedAndRefused(t *testing.T) {
 
 func TestNodePublishUnderAnotherUsersName(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	claims := to("q", nil, "")
 	claims.Header = wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "user_id", Raw: []byte("mallory")})
@@ -172,7 +172,7 @@ func TestNodePublishUnderAnotherUsersName(t *testing.T) {
 
 func TestNodePublishToAnExchangeThatIsNotThere(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	p, err := NewPublisher(Config{URL: c.url(), Exchange: "missing"}, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -188,7 +188,7 @@ func TestNodePublishToAnExchangeThatIsNotThere(t *testing.T) {
 // must not take it for dead.
 func TestNodePublishOutlivesTheHeartbeat(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	const n = 70
 	// five seconds of messages
@@ -214,7 +214,7 @@ func TestNodePublishOutlivesTheHeartbeat(t *testing.T) {
 
 func TestNodePublishInterrupted(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	ctx, cancel := context.WithCancel(t.Context())
 	p, err := NewPublisher(Config{URL: c.url()}, 0)
@@ -237,7 +237,7 @@ func TestNodePublishInterrupted(t *testing.T) {
 // of it reaches the library.
 func TestNodePublishPassesOverReturnedBodies(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	big := strings.Repeat("x", 400_000)
 	var messages []Publication

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/broker/internal/dial"
 )
 
 // Methods of class basic and their arguments, as far as a publisher gets them (spec §1.8.3; nack is
@@ -27,7 +28,7 @@ const liveness = time.Second
 // library's frames. Acknowledgements and returned messages are taken off what comes in, so that the
 // library never decodes a header table.
 type publishing struct {
-	*watched
+	*dial.Socket
 	writing sync.Mutex // held while whole frames are written
 
 	// What follows belongs to the library's reader.
@@ -60,7 +61,7 @@ type returned struct {
 func (p *publishing) Write(b []byte) (int, error) {
 	p.writing.Lock()
 	defer p.writing.Unlock()
-	return p.watched.Write(b)
+	return p.Socket.Write(b)
 }
 
 // Read gives the library what is not about published messages.
@@ -184,6 +185,6 @@ func (p *publishing) takeReturn(args []byte) bool {
 func (p *publishing) send(frames []byte) error {
 	p.writing.Lock()
 	defer p.writing.Unlock()
-	_, err := p.watched.Write(frames)
+	_, err := p.Socket.Write(frames)
 	return err
 }

@@ -40,7 +40,7 @@ func (p *Publisher) onReturn(r returned) {
 		}
 	}
 	if found != nil {
-		found.returned = fmt.Sprintf("the broker returned it: %d %s", r.code, p.c.withoutSecrets(string(r.text)))
+		found.returned = fmt.Sprintf("the broker returned it: %d %s", r.code, p.dialer.Mask(string(r.text)))
 	}
 }
 

@@ -13,34 +13,30 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/dial"
 	"github.com/headerglass/headerglass/web/broker/internal/policy"
 )
 
 // Lister asks a broker which queues there are.
 type Lister struct {
 	cfg        Config
+	dialer     *dial.Dialer
 	management *management // nil: only names are known
 	vhost      string
-	secrets    []string
 }
 
 // NewLister returns what asks cfg.ManagementURL about the virtual host of cfg.URL; without that
 // address it knows no more than Partitions. Only what says how to reach the broker is used of cfg.
 // It asks nothing yet.
 func NewLister(cfg Config) (*Lister, error) {
-	e, err := newEndpoint(cfg)
+	d, err := newDialer(cfg)
 	if err != nil {
-		return nil, &Error{Kind: KindConfig, Msg: err.Error(), Err: err}
+		return nil, err
 	}
-	l := &Lister{cfg: cfg, vhost: e.vhost, secrets: secretForms(e.username, e.password, e.urlPassword)}
-	if cfg.ManagementURL == "" {
-		return l, nil
+	l := &Lister{cfg: cfg, dialer: d, vhost: d.VHost()}
+	if l.management, err = newManagement(cfg.ManagementURL, d, d.ManagementClient()); err != nil {
+		return nil, err
 	}
-	m, err := newManagement(cfg.ManagementURL, e, e.managementClient())
-	if err != nil {
-		return nil, &Error{Kind: KindConfig, Msg: err.Error(), Err: err}
-	}
-	l.management, l.secrets = m, append(l.secrets, m.secrets()...)
 	return l, nil
 }
 
@@ -89,7 +85,7 @@ func (l *Lister) list(ctx context.Context, query url.Values) (source.Queues, err
 	var answer queuePage
 	missing := fmt.Sprintf("vhost %q", l.vhost)
 	if err := l.management.get(ctx, query, &answer, missing, "queues", l.vhost); err != nil {
-		return source.Queues{}, errors.New(masked(err.Error(), l.secrets))
+		return source.Queues{}, errors.New(l.dialer.Mask(err.Error()))
 	}
 	if slices.ContainsFunc(answer.Items, func(q listedQueue) bool { return q.Ready == nil }) {
 		var totals queuePage
@@ -139,7 +135,7 @@ func (l *Lister) Queue(ctx context.Context, name string) (source.Queue, error) {
 	missing := fmt.Sprintf("queue %q in vhost %q", name, l.vhost)
 	err := l.management.get(ctx, url.Values{"columns": {queueColumns}}, &answer, missing, "queues", l.vhost, name)
 	if err != nil {
-		return source.Queue{}, errors.New(masked(err.Error(), l.secrets))
+		return source.Queue{}, errors.New(l.dialer.Mask(err.Error()))
 	}
 	return answer.queue(l.management.policies(ctx, l.vhost)), nil
 }

@@ -16,7 +16,7 @@ import (
 // arguments and policies say.
 func TestNodeCompatQueuesAreListed(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "orders", amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "orders.dlq"})
 	c.declare(t, "orders.dlq", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(9)})
 	c.declare(t, "invoices", amqp.Table{"x-queue-type": "stream"})
@@ -83,7 +83,7 @@ func TestNodeCompatQueuesAreListed(t *testing.T) {
 // TestNodeQueuesMatchAPattern: names match as a whole, whatever characters they have.
 func TestNodeQueuesMatchAPattern(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	for _, name := range []string{"orders", "orders.dlq", "orders.€", "Orders.x", "my.orders.dlq", "orders+"} {
 		c.declare(t, name, nil)
 	}
@@ -117,7 +117,7 @@ func TestNodeQueuesMatchAPattern(t *testing.T) {
 // cannot ask for bindings goes by names.
 func TestNodePartitions(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	err := c.ExchangeDeclare("s", "direct", true, false, false, false, amqp.Table{"x-super-stream": true})
 	if err != nil {
 		t.Fatal(err)

@@ -14,7 +14,7 @@ import (
 
 func TestNodeCompatQuorumQueueSurvivesFiveRefusedExplorers(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(3)})
 	c.publish(t, "", "q", 0, 11)
 	for range 5 {
@@ -37,7 +37,7 @@ func TestNodeCompatQuorumQueueSurvivesFiveRefusedExplorers(t *testing.T) {
 
 func TestNodeCompatManagementTellsTypeAndLimit(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(9)})
 	c.node.Do(t, http.MethodPut, "policies/"+c.vhost+"/limited", map[string]any{
 		"pattern":    "^q$",
@@ -61,7 +61,7 @@ func TestNodeCompatManagementTellsTypeAndLimit(t *testing.T) {
 // TestNodeCompatConsumerTimeout: the broker takes back what is held for too long; that has words of its
 // own, and nothing is shown twice.
 func TestNodeCompatConsumerTimeout(t *testing.T) {
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	bodies := c.publish(t, "", "q", 0, 20)
 	before := c.node.Eval(t, `Before = [application:get_env(rabbit, K) || K <- [consumer_timeout, channel_tick_interval]],
@@ -106,7 +106,7 @@ func TestNodeCompatConsumerTimeout(t *testing.T) {
 // queues count in.
 func TestNodeCompatForgedDeliveryCount(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	for range 3 {
 		if err := c.PublishWithContext(t.Context(), "", "q", false, false, amqp.Publishing{
@@ -130,7 +130,7 @@ func TestNodeCompatForgedDeliveryCount(t *testing.T) {
 // TestNodeDrainOfAStream: acknowledging removes nothing from a stream, so drain does not claim it.
 func TestNodeDrainOfAStream(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "s", amqp.Table{"x-queue-type": "stream"})
 	c.publish(t, "", "s", 0, 5)
 	r := run(t, Config{URL: c.url(), Queue: "s", Mode: source.Drain, AcceptLoss: true})

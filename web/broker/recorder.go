@@ -3,8 +3,10 @@ package broker
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/dustin/go-humanize"
@@ -12,6 +14,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/broker/internal/dial"
 	"github.com/headerglass/headerglass/web/history"
 )
 
@@ -339,7 +342,7 @@ func (c *Consumer) historyError(err error) *Error {
 			Kind: KindHistory,
 			Err:  err,
 			Msg: fmt.Sprintf("another process has changed the history in %s: %v: %s; deleted files are written again, "+
-				"but replaced files must be restored", sp.Dir(), innermost(err), after),
+				"but replaced files must be restored", sp.Dir(), dial.Innermost(err), after),
 		}
 	case errors.Is(err, history.ErrReadOnly):
 		return &Error{
@@ -348,7 +351,7 @@ func (c *Consumer) historyError(err error) *Error {
 			Msg: fmt.Sprintf("the history directory %s is read-only: its messages are shown, but nothing is read from the "+
 				"broker; make it writable and restart headerglass", sp.Dir()),
 		}
-	case isAny(err, diskFullErrors()):
+	case slices.ContainsFunc(diskFullErrors(), func(full syscall.Errno) bool { return errors.Is(err, full) }):
 		return &Error{
 			Kind: KindHistory,
 			Err:  err,
@@ -358,7 +361,7 @@ func (c *Consumer) historyError(err error) *Error {
 	return &Error{
 		Kind: KindHistory,
 		Err:  err,
-		Msg:  fmt.Sprintf("the history in %s cannot be written: %v: %s", sp.Dir(), innermost(err), after),
+		Msg:  fmt.Sprintf("the history in %s cannot be written: %v: %s", sp.Dir(), dial.Innermost(err), after),
 	}
 }
 

@@ -56,7 +56,7 @@ func TestNodeCompatRedactedPeekStoresEachMessageOnce(t *testing.T) {
 	t.Parallel()
 	for _, patterns := range []string{"n", "$body", "n,$body"} {
 		t.Run(patterns, func(t *testing.T) {
-			c := dial(t)
+			c := newClient(t)
 			c.declare(t, "q", nil)
 			c.publish(t, "", "q", 100, 50)
 			dir := filepath.Join(t.TempDir(), "history")
@@ -79,7 +79,7 @@ func TestNodeCompatRedactedPeekStoresEachMessageOnce(t *testing.T) {
 
 func TestNodeRedactedStreamResumes(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "stream"})
 	dir := filepath.Join(t.TempDir(), "history")
 	want := c.publish(t, "", "q", 0, 30)
@@ -98,7 +98,7 @@ func TestNodeRedactedStreamResumes(t *testing.T) {
 
 func TestNodeRedactedBodiesStayOutOfTheHistory(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	for i := range 20 {
 		body := fmt.Sprint("s3cr3t-", i)

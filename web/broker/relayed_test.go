@@ -50,7 +50,7 @@ func relayed(t *testing.T, raw string) (r *relay.Relay, a *archive.Archive, thro
 // got it, whatever the broker does in between.
 func TestNodeCompatRelayed(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	watch, kept, through := relayed(t, c.url())
 	var sent []Publication

@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
@@ -35,7 +34,7 @@ func (c *client) take(t *testing.T, queue string, n int) {
 
 func TestNodeRescanMarksWhatHasLeft(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	c.publish(t, "", "q", 0, 2)
 	c.publish(t, "", "q", 1, 3) // 2 is there twice
@@ -58,7 +57,7 @@ func TestNodeRescanMarksWhatHasLeft(t *testing.T) {
 
 func TestNodeRestartMarksWhatHasLeft(t *testing.T) {
 	t.Parallel()
-	c, dir := dial(t), filepath.Join(t.TempDir(), "history")
+	c, dir := newClient(t), filepath.Join(t.TempDir(), "history")
 	c.declare(t, "q", nil)
 	c.publish(t, "", "q", 0, 4)
 	for _, left := range [][]string{nil, {"1"}, {"1", "2"}} {
@@ -78,7 +77,7 @@ func TestNodeRestartMarksWhatHasLeft(t *testing.T) {
 
 func TestNodeSecondExplorerSaysWhoHoldsTheMessages(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	c.publish(t, "", "q", 0, 40)
 	run(t, Config{URL: c.url(), Queue: "q"}).untilStored(t, 40)
@@ -89,7 +88,7 @@ func TestNodeSecondExplorerSaysWhoHoldsTheMessages(t *testing.T) {
 
 func TestNodeStreamIsBehindUntilItsEnd(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "s", amqp.Table{"x-queue-type": "stream"})
 	c.publish(t, "", "s", 0, 20_000)
 	r := run(t, Config{URL: c.url(), Queue: "s", Mode: source.Stream, Offset: "first"})
@@ -101,13 +100,13 @@ func TestNodeStreamIsBehindUntilItsEnd(t *testing.T) {
 
 func TestNodeFindManagement(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	if found, err := FindManagement(t.Context(), Config{URL: c.url()}); err != nil || found != c.node.ManagementURL() {
 		t.Errorf("found %q, %v", found, err)
 	}
-	explorer, err := New(Config{URL: c.url(), Queue: "q", Archive: largeArchive()})
+	d, err := newDialer(Config{URL: c.url()})
 	must(t, err)
-	if err := explorer.sameCluster(t.Context(), http.DefaultClient, c.node.ManagementURL(), "another"); err == nil {
+	if err := sameCluster(t.Context(), d, http.DefaultClient, c.node.ManagementURL(), "another"); err == nil {
 		t.Error("the API of another cluster is accepted")
 	}
 }
@@ -124,22 +123,11 @@ func TestManagementProbeSendsNoLogin(t *testing.T) {
 	if asksForManagementLogin(t.Context(), other.Client(), other.URL) {
 		t.Error("any login prompt is taken for the management API")
 	}
-	for url, want := range map[string]string{
-		"amqp://h":        "[http://h:15672]",
-		"amqp://h:60000":  "[http://h:15672]",
-		"amqps://h:5673/": "[https://h:15673 https://h:15671 https://h:443]",
-	} {
-		e, err := newEndpoint(Config{URL: url})
-		must(t, err)
-		if got := fmt.Sprint(e.managementCandidates()); got != want {
-			t.Errorf("%s: %s", url, got)
-		}
-	}
 }
 
 func TestNodeCompatListMarksDeadLetterQueues(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	must(t, c.ExchangeDeclare("graves", "fanout", false, false, false, false, nil))
 	c.declare(t, "work", amqp.Table{"x-dead-letter-exchange": "graves"})
 	c.declare(t, "wait", amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "work"})

@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -16,16 +17,17 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/broker/internal/dial"
 )
 
 // Router implements action.Broker: it holds queues, looks them up and sends messages to them by name. It is
 // not safe for concurrent use.
 type Router struct {
 	cfg        Config
-	dialer     *Publisher
+	dialer     *dial.Dialer
 	management *management // nil: not asked
 	conn       *amqp.Connection
-	raw        *watched
+	raw        *dial.Socket
 	broker     source.Broker // of the latest connection
 	counting   *amqp.Channel // kept open for Depth
 	exchanges  map[string]exchangeRoutes
@@ -34,15 +36,15 @@ type Router struct {
 
 // NewRouter checks cfg, of which it takes all but the source and the storage. It dials when it is first asked.
 func NewRouter(cfg Config) (*Router, error) {
-	p, err := NewPublisher(cfg, 0)
+	named := cfg
+	named.Name = cmp.Or(cfg.Name, publisherName)
+	d, err := newDialer(named)
 	if err != nil {
 		return nil, err
 	}
-	r, e := &Router{cfg: cfg, dialer: p, exchanges: map[string]exchangeRoutes{}}, p.c.endpoint
-	if cfg.ManagementURL != "" {
-		if r.management, err = newManagement(cfg.ManagementURL, e, e.managementClient()); err != nil {
-			return nil, &Error{Kind: KindConfig, Msg: err.Error(), Err: err}
-		}
+	r := &Router{cfg: cfg, dialer: d, exchanges: map[string]exchangeRoutes{}}
+	if r.management, err = newManagement(cfg.ManagementURL, d, d.ManagementClient()); err != nil {
+		return nil, err
 	}
 	return r, nil
 }
@@ -60,19 +62,17 @@ func (r *Router) connect(ctx context.Context) error {
 	if r.conn != nil && !r.conn.IsClosed() {
 		return nil
 	}
-	dialing, cancel, raw, e := r.dialer.dial(ctx)
-	defer cancel()
-	if e != nil {
-		return e
-	}
-	conn, e := r.dialer.c.open(dialing, raw, raw)
-	if e != nil {
-		_ = raw.Close()
-		return e
+	conn, raw, failed := r.dialer.DialAny(ctx, nil)
+	if failed != nil {
+		return errorOf(failed)
 	}
 	r.conn, r.raw, r.counting = conn, raw, nil
 	r.broker = source.Broker{Product: text(conn.Properties, "product"), Version: text(conn.Properties, "version")}
 	return nil
+}
+
+func (r *Router) explain(err error) *Error {
+	return explain(r.raw, fmt.Sprintf("vhost %q", r.dialer.VHost()), err)
 }
 
 // onChannel runs f on a channel of its own, since a refusal closes the channel. A refusal is returned as
@@ -82,7 +82,7 @@ func (r *Router) onChannel(ctx context.Context, f func(*amqp.Channel) error) (re
 		return 0, err
 	}
 	raw := r.raw
-	defer time.AfterFunc(r.dialer.c.endpoint.dialTimeout, func() { _ = raw.Close() }).Stop()
+	defer time.AfterFunc(r.dialer.Timeout(), func() { _ = raw.Close() }).Stop()
 	ch, err := r.conn.Channel()
 	if err == nil {
 		closed := ch.NotifyClose(make(chan *amqp.Error, 1))
@@ -96,15 +96,14 @@ func (r *Router) onChannel(ctx context.Context, f func(*amqp.Channel) error) (re
 		return reply.Code, nil
 	}
 	if err != nil {
-		return 0, r.dialer.c.explain(phaseRun, err, raw.seen())
+		return 0, r.explain(err)
 	}
 	return 0, nil
 }
 
 // Location implements action.Broker.
 func (r *Router) Location() (address, vhost string) {
-	nodes, vhost, _ := r.cfg.Location() // NewRouter has checked it
-	return strings.Join(slices.Sorted(slices.Values(nodes)), ","), vhost
+	return strings.Join(slices.Sorted(slices.Values(r.dialer.Nodes())), ","), r.dialer.VHost()
 }
 
 // Cluster implements action.Inspector.
@@ -117,7 +116,7 @@ func (r *Router) Cluster(ctx context.Context) (string, error) {
 
 // User implements action.Broker.
 func (r *Router) User(ctx context.Context) (name string, impersonates bool) {
-	name = r.dialer.c.endpoint.user()
+	name = r.dialer.User()
 	var who struct {
 		Name string
 		Tags json.RawMessage // a list, or before RabbitMQ 3.9 one string

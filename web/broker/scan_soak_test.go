@@ -16,7 +16,7 @@ func TestNodeDeepScanKeepsTheOrder(t *testing.T) {
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {
 			const n = 115_000
-			c := dial(t)
+			c := newClient(t)
 			c.declare(t, "q", amqp.Table{"x-queue-type": kind})
 			sent := c.publish(t, "", "q", 0, n)
 			c.ready(t, "q", n)

@@ -42,7 +42,7 @@ func TestNodeCompatScanReadsTheWholeQueue(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			const n = 20_200
-			c := dial(t)
+			c := newClient(t)
 			c.declare(t, "q", amqp.Table{"x-queue-type": kind})
 			sent := c.publish(t, "", "q", 0, n)
 			c.ready(t, "q", n)
@@ -75,7 +75,7 @@ func TestNodeCompatScanReadsTheWholeQueue(t *testing.T) {
 
 func TestNodeScanYieldsToAnotherConsumer(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	sent := c.publish(t, "", "q", 0, 3000)
 	r := run(t, Config{URL: c.url(), Queue: "q", Scan: ScanAuto, Archive: largeArchive()})
@@ -100,7 +100,7 @@ func TestNodeScanYieldsToAnotherConsumer(t *testing.T) {
 // A quorum queue counts the scan's cancelled subscriptions as consumers, which must not hide a real one.
 func TestNodeCompatScanOfAQuorumQueueYields(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum"})
 	c.publish(t, "", "q", 0, 3000)
 	c.ready(t, "q", 3000)
@@ -126,7 +126,7 @@ func TestNodeCompatScanOfAQuorumQueueYields(t *testing.T) {
 
 func TestNodeSnapshot(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	sent := c.publish(t, "", "q", 0, 2500)
 	r := run(t, Config{URL: c.url(), Queue: "q", Scan: ScanWhole, Snapshot: true, Archive: largeArchive()})
@@ -143,7 +143,7 @@ func TestNodeSnapshot(t *testing.T) {
 
 func TestNodeSnapshotOfABusyQueueEnds(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	n := len(c.publish(t, "", "q", 0, 1500))
 	r := run(t, Config{URL: c.url(), Queue: "q", Scan: ScanWhole, Snapshot: true})
@@ -159,7 +159,7 @@ func TestNodeSnapshotOfABusyQueueEnds(t *testing.T) {
 
 func TestNodeScanStopsBeforeItEvicts(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", nil)
 	c.publish(t, "", "q", 0, 9000)
 	small := archive.New(archive.Config{MaxBytes: 1 << 20})

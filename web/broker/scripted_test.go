@@ -59,7 +59,7 @@ type scriptConn struct {
 	channel  uint16 // of the last consumer that is no probe
 }
 
-// dial is Consumer.reach.
+// dial is Dialer.Reach.
 func (s *script) dial(context.Context, string, string) (net.Conn, error) {
 	client, server := net.Pipe()
 	s.dialled.Add(1)
@@ -262,7 +262,7 @@ func (s *script) start(t *testing.T, cfg Config) (c *Consumer, stop func()) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.reach = s.dial
+	c.dialer.Reach = s.dial
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error)
 	go func() { done <- c.Run(ctx) }()

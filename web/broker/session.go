@@ -104,7 +104,7 @@ func (s *session) run(ctx context.Context) *Error {
 	c.status.greeted(text(s.conn.Properties, "product"), text(s.conn.Properties, "version"), s.conn.Config.FrameSize)
 	c.current.Store(s.sink)
 	s.settleIn()
-	e := s.within(ctx, c.endpoint.dialTimeout, func() *Error {
+	e := s.within(ctx, c.dialer.Timeout(), func() *Error {
 		if e := s.open(); e != nil {
 			return e
 		}
@@ -125,7 +125,7 @@ func (s *session) run(ctx context.Context) *Error {
 	}
 	s.attempt.consumed = c.now()
 	c.status.consuming(s.queue, c.stuck.barren >= patienceBarren)
-	defer func() { c.status.lost(s.transport.raw.endedAt(c.now())) }()
+	defer func() { c.status.lost(s.transport.raw.EndedAt(c.now())) }()
 	observing.Go(func() { s.observe(ctx) })
 	if c.cfg.Mode == source.Peek {
 		return s.peek(ctx)
@@ -151,19 +151,29 @@ func text(t amqp.Table, name string) string {
 
 // explain adds what the transport saw to an error of the library, which refuses a call on a closed
 // channel without saying why it was closed.
-func (s *session) explain(p phase, err error) *Error {
+func (s *session) explain(err error) *Error {
 	if errors.Is(err, amqp.ErrClosed) && s.ch != nil && s.ch.IsClosed() {
 		if reason := s.chReason(); reason != nil && reason.Server {
 			err = reason
 		}
 	}
-	return s.c.explain(p, err, s.transport.raw.seen())
+	return s.explainAsIs(err)
+}
+
+// explainAsIs is explain for an error that may be of any channel. It learns the broker's consumer timeout
+// from an error that names it.
+func (s *session) explainAsIs(err error) *Error {
+	e := explain(s.transport.raw, s.c.target(), err)
+	if reply, ok := errors.AsType[*amqp.Error](e.Err); ok && e.Kind == KindTimeout {
+		s.c.impatient(reply.Reason)
+	}
+	return e
 }
 
 func (s *session) open() *Error {
 	var err error
 	if s.ch, err = s.conn.Channel(); err != nil {
-		return s.explain(phaseDeclare, err)
+		return s.explain(err)
 	}
 	s.chClosed = s.ch.NotifyClose(make(chan *amqp.Error, 1))
 	reason := s.ch.NotifyClose(make(chan *amqp.Error, 1))
@@ -187,7 +197,7 @@ func (s *session) within(ctx context.Context, limit time.Duration, f func() *Err
 		return &Error{
 			Kind: KindLost,
 			Err:  e,
-			Msg:  fmt.Sprintf("%s is connected but does not answer about %s", s.c.endpoint.address(), s.c.target()),
+			Msg:  fmt.Sprintf("%s is connected but does not answer about %s", s.c.dialer.Address(), s.c.target()),
 		}
 	}
 	return e
@@ -242,16 +252,16 @@ func (s *session) wait(ctx context.Context, due <-chan time.Time, look func() *E
 				s.blocked = nil
 				continue
 			}
-			s.c.status.blocked(b.Active, s.c.withoutSecrets(b.Reason))
+			s.c.status.blocked(b.Active, s.c.dialer.Mask(b.Reason))
 		}
 	}
 }
 
 func (s *session) closed(err *amqp.Error) *Error {
 	if err == nil {
-		return s.explain(phaseRun, amqp.ErrClosed)
+		return s.explain(amqp.ErrClosed)
 	}
-	return s.explain(phaseRun, err)
+	return s.explain(err)
 }
 
 // acknowledge reads in the modes that acknowledge.

@@ -33,7 +33,7 @@ func TestSoakNodeKilledUnderLoad(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			const n = 20_000
-			c := dial(t)
+			c := newClient(t)
 			c.declare(t, "q", tc.args)
 			want := c.publish(t, "", "q", 0, n)
 			// a queue that is younger than half a second may not survive
@@ -114,7 +114,7 @@ func TestSoakNodeKilledUnderLoad(t *testing.T) {
 // message is shown once, by the source whose queue it was in, and no queue keeps any.
 func TestSoakManyQueues(t *testing.T) {
 	const queues, each = 64, 500
-	c := dial(t)
+	c := newClient(t)
 	pool := archive.NewPool(64 << 20)
 	var sources []*running
 	for i := range queues {

@@ -34,7 +34,7 @@ type tracker struct {
 
 func newTracker(c *Consumer) *tracker {
 	t := &tracker{c: c, log: c.cfg.Logger, s: source.Status{
-		State: source.Idle, Since: c.now(), Mode: c.cfg.Mode, URL: c.endpoint.String(), VHost: c.endpoint.vhost,
+		State: source.Idle, Since: c.now(), Mode: c.cfg.Mode, URL: c.dialer.String(), VHost: c.dialer.VHost(),
 		Name: c.cfg.Queue, Queue: c.cfg.Queue, Window: uint64(c.cfg.Window),
 		StreamFilters: c.cfg.StreamFilters, Behind: c.cfg.Mode == source.Stream && c.offset.word != "next",
 	}}

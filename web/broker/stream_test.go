@@ -13,7 +13,7 @@ import (
 
 func stream(t *testing.T, n int) (*client, []string) {
 	t.Helper()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "s", amqp.Table{"x-queue-type": "stream"})
 	return c, c.publish(t, "", "s", 0, n)
 }

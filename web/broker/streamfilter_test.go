@@ -14,7 +14,7 @@ import (
 // gaps in the offsets are counted.
 func TestNodeCompatStreamFilter(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "s", amqp.Table{"x-queue-type": "stream"})
 	const rounds = 40
 	bodies := map[string][]string{}

@@ -75,25 +75,25 @@ func (s *session) probeStream(from any, prefetch int, done func(highest int64) b
 	s.sink.probe.reset()
 	ch, err := s.conn.Channel()
 	if err != nil {
-		return s.explain(phaseDeclare, err)
+		return s.explain(err)
 	}
 	if err := ch.Qos(prefetch, 0, false); err != nil {
-		return s.explain(phaseDeclare, err)
+		return s.explain(err)
 	}
 	deliveries, err := ch.Consume(s.queue, probeTag, false, false, false, false, amqp.Table{"x-stream-offset": from})
 	if err != nil {
 		if _, found := typeInReply(err); found {
 			return s.c.refuseNoStream()
 		}
-		return s.explain(phaseDeclare, err)
+		return s.explain(err)
 	}
 	go discard(deliveries)
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
-	for deadline := s.c.now().Add(s.c.endpoint.dialTimeout / 6); ; <-tick.C {
+	for deadline := s.c.now().Add(s.c.dialer.Timeout() / 6); ; <-tick.C {
 		// The reply comes after the deliveries of a chunk, so these have all arrived by then.
 		if err := ch.Qos(prefetch, 0, false); err != nil {
-			return s.explain(phaseDeclare, err)
+			return s.explain(err)
 		}
 		if _, highest := s.sink.probe.result(); done(highest) || s.c.now().After(deadline) {
 			break

@@ -101,7 +101,7 @@ func TestNodeStreamEarlierOffsetFillsTheHistory(t *testing.T) {
 
 func TestNodeStreamNewFilterFillsTheHistory(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "s", amqp.Table{"x-queue-type": "stream"})
 	for _, body := range strings.Fields("a1 b1 c1 a2 b2 c2 a3") {
 		confirm, err := c.PublishWithDeferredConfirm("", "s", false, false, amqp.Publishing{

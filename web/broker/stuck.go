@@ -6,6 +6,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/dial"
 )
 
 const (
@@ -75,7 +76,7 @@ func (c *Consumer) ended(a attempt, e *Error) verdict {
 	// A copy's queue is new, so nothing tells what has come into it.
 	something := a.waiting != 0 || a.arrived || e.Kind == KindInternal || c.cfg.Mode == source.Copy
 	// A broker that fails at a message closes before it has sent anything of it.
-	network := !again && (e.cause == byNetwork || e.cause == byEither && a.begun)
+	network := !again && (e.cause == dial.ByNetwork || e.cause == dial.ByEither && a.begun)
 	broken := e.broken() && something && !network
 	// The broker's own fault with one message under way is the fault of the message behind it,
 	// whatever was stored before.
@@ -115,7 +116,7 @@ func (c *Consumer) ended(a attempt, e *Error) verdict {
 	case c.leaveOut(e):
 	default:
 		wait := minWaitBarren
-		if e.cause == byEither {
+		if e.cause == dial.ByEither {
 			wait = firstWaitBarren
 		}
 		v.wait = min(wait<<min(c.stuck.barren-patienceBarren, 8), maxWaitBarren)

@@ -50,11 +50,3 @@ func TestFaultThatIsNotHeardOut(t *testing.T) {
 		})
 	}
 }
-
-func TestResetAfterAFaultIsTheBrokers(t *testing.T) {
-	for _, reset := range resetErrors() {
-		if causeOf(KindInternal, reset) != byBroker || causeOf(KindLost, reset) != byNetwork {
-			t.Error(reset)
-		}
-	}
-}

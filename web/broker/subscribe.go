@@ -36,7 +36,7 @@ func (s *session) subscribe() *Error {
 func (s *session) confirmEmpty() *Error {
 	q, err := awaitCount(s.ch, s.queue)
 	if err != nil {
-		return s.explain(phaseDeclare, err)
+		return s.explain(err)
 	}
 	if q.Messages > 0 {
 		s.c.status.depthBeforePeek(q.Messages + s.width)
@@ -80,7 +80,7 @@ func (s *session) consume(width int) *Error {
 		addStreamFilter(args, &s.c.cfg)
 	}
 	if err := s.ch.Qos(width, 0, false); err != nil {
-		return s.explain(phaseDeclare, err)
+		return s.explain(err)
 	}
 	tag := consumerTag
 	if s.tags++; s.tags > 9 {
@@ -92,7 +92,7 @@ func (s *session) consume(width int) *Error {
 	before := s.sink.arrived.Load()
 	deliveries, err := s.ch.Consume(s.queue, tag, false, false, false, false, args)
 	if err != nil {
-		return s.explain(phaseDeclare, err)
+		return s.explain(err)
 	}
 	go discard(deliveries)
 	s.cancel()
@@ -117,7 +117,7 @@ func (s *session) peekArguments() amqp.Table {
 
 // resize gives the subscription another width, and reports whether it could.
 func (s *session) resize(ctx context.Context, width int) bool {
-	if e := s.within(ctx, s.c.endpoint.dialTimeout, func() *Error { return s.consume(width) }); e != nil {
+	if e := s.within(ctx, s.c.dialer.Timeout(), func() *Error { return s.consume(width) }); e != nil {
 		s.sink.stop(e)
 		return false
 	}

@@ -16,7 +16,7 @@ func TestNodeStreamNextSkipsNothingOverAReconnect(t *testing.T) {
 	t.Parallel()
 	for _, before := range []int{0, 1, 3000} {
 		t.Run(fmt.Sprint(before), func(t *testing.T) {
-			c := dial(t)
+			c := newClient(t)
 			c.declare(t, "s", amqp.Table{"x-queue-type": "stream"})
 			if before > 0 {
 				c.publish(t, "", "s", 0, before)

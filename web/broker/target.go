@@ -32,7 +32,7 @@ func (r *Router) Target(ctx context.Context, queue string) (action.Target, error
 	var possible []policy.Effective
 	managed := r.getQueue(ctx, queue, &listed)
 	if managed {
-		possible = listed.possiblePolicies(r.management.policies(ctx, r.dialer.c.endpoint.vhost))
+		possible = listed.possiblePolicies(r.management.policies(ctx, r.dialer.VHost()))
 	} else if listed, err = r.declaredQueue(ctx, queue, "x-max-length", "x-max-length-bytes", "x-overflow", "x-message-ttl", "x-expires"); err != nil {
 		return t, err
 	}
@@ -79,7 +79,7 @@ func (r *Router) Target(ctx context.Context, queue string) (action.Target, error
 
 // getQueue reads the queue's entry in the management API, and reports whether it could.
 func (r *Router) getQueue(ctx context.Context, queue string, entry any) bool {
-	return r.management != nil && r.management.get(ctx, nil, entry, "the queue", "queues", r.dialer.c.endpoint.vhost, queue) == nil
+	return r.management != nil && r.management.get(ctx, nil, entry, "the queue", "queues", r.dialer.VHost(), queue) == nil
 }
 
 // validatesRequests reports whether the broker is known to refuse requests that are wrong on purpose. Another
@@ -93,7 +93,7 @@ func (r *Router) declaredQueue(ctx context.Context, queue string, arguments ...s
 	if err := r.connect(ctx); err != nil || !r.validatesRequests() {
 		return q, err
 	}
-	_, err = r.within(ctx, 3*r.dialer.c.endpoint.dialTimeout, func() error {
+	_, err = r.within(ctx, 3*r.dialer.Timeout(), func() error {
 		w := newArgumentWalk(r.conn, queue, "")
 		if err := w.learn(arguments...); err != nil {
 			return err

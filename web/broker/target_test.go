@@ -38,7 +38,7 @@ func (c *client) suspend(t *testing.T, queue string, pause time.Duration) {
 
 func TestNodeCompatTargetFromArguments(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	routers := []*Router{newRouter(t, Config{URL: c.url()}), newRouter(t, Config{URL: c.url(), ManagementURL: c.node.ManagementURL()})}
 	three := action.Depth{Counted: true, Ready: 3}
 	for _, kind := range []string{"classic", "quorum"} {
@@ -104,7 +104,7 @@ func TestNodeCompatTargetFromArguments(t *testing.T) {
 
 func TestNodeCompatArgumentWalkCreatesNothing(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	conn, err := amqp.Dial(c.url())
 	must(t, err)
 	defer func() { _ = conn.Close() }()
@@ -123,7 +123,7 @@ func TestNodeCompatArgumentWalkCreatesNothing(t *testing.T) {
 
 func TestNodeCompatTargetOverflowOfArgumentAndPolicy(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.policy(t, "policies", ".", "queues", map[string]any{"overflow": "drop-head", "max-length": 2, "message-ttl": 600_000})
 	r := newRouter(t, Config{URL: c.url(), ManagementURL: c.node.ManagementURL()})
 	for kind, overflow := range map[string]string{"classic": "reject-publish", "quorum": "drop-head"} {
@@ -147,7 +147,7 @@ func TestNodeCompatTargetBytesAreNotFromBeforeThePublish(t *testing.T) {
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			c := dial(t)
+			c := newClient(t)
 			c.declare(t, "q", amqp.Table{"x-queue-type": kind, "x-max-length-bytes": int32(10_000)})
 			c.publish(t, "", "q", 100, 80)
 			c.ready(t, "q", 80)
@@ -194,7 +194,7 @@ func TestAwaitReadyBytes(t *testing.T) {
 
 func TestNodeDepthOfAPausedQuorumQueue(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum"})
 	c.publish(t, "", "q", 0, 5)
 	c.suspend(t, "q", 6*time.Second)

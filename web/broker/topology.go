@@ -18,7 +18,7 @@ func (r *Router) DeadLettering(ctx context.Context, queue string) (d action.Dead
 	var listed listedQueue
 	var possible []policy.Effective
 	if r.getQueue(ctx, queue, &listed) {
-		possible = listed.possiblePolicies(r.management.policies(ctx, r.dialer.c.endpoint.vhost))
+		possible = listed.possiblePolicies(r.management.policies(ctx, r.dialer.VHost()))
 	} else if listed, err = r.declaredQueue(ctx, queue, "x-message-ttl", "x-dead-letter-exchange", "x-dead-letter-routing-key"); err != nil {
 		return d, err
 	}
@@ -73,7 +73,7 @@ func (r *Router) routesOf(ctx context.Context, exchange string) exchangeRoutes {
 		return x
 	}
 	var listed listedExchange
-	vhost := r.dialer.c.endpoint.vhost
+	vhost := r.dialer.VHost()
 	err := r.management.get(ctx, nil, &listed, "the exchange", "exchanges", vhost, exchange)
 	if err == nil {
 		x.bindings, err = r.management.bindings(ctx, vhost, exchange, "the exchange")

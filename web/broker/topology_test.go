@@ -11,7 +11,7 @@ import (
 // The broker itself says where each key leads.
 func TestNodeBoundAgreesWithTheBroker(t *testing.T) {
 	t.Parallel()
-	c := dial(t)
+	c := newClient(t)
 	must(t, c.ExchangeDeclare("front", "fanout", false, false, false, false, nil))
 	for name, kind := range map[string]string{"topics": "topic", "keys": "direct"} {
 		must(t, c.ExchangeDeclare(name, kind, false, false, false, false, nil))

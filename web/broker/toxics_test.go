@@ -96,7 +96,7 @@ func TestNodeOverABadNetwork(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			// Only the cases run beside each other: all of them demand the same of the node's log.
 			t.Parallel()
-			c := dial(t)
+			c := newClient(t)
 			c.declare(t, "q", nil)
 			want := c.publish(t, "", "q", 0, n)
 			x, address := through(t, c.url())

@@ -1,17 +1,23 @@
-package broker
+package dial
 
 import (
 	"net/url"
 	"strings"
 )
 
-// withoutSecrets takes secrets out of text that others have written, such as a broker's reply. What
-// this package writes itself never holds one.
-func (c *Consumer) withoutSecrets(text string) string {
-	if c.endpoint != nil {
-		text = masked(text, c.endpoint.latestSecrets())
+// Mask takes secrets out of text that others have written, such as a broker's reply. What this package
+// writes itself never holds one.
+func (d *Dialer) Mask(text string) string {
+	if c := d.latest.Load(); c != nil {
+		text = masked(masked(text, secretForms(c.username, c.password)), loginSecrets(c.management))
 	}
-	return masked(text, c.secrets)
+	return masked(text, d.secrets)
+}
+
+// loginSecrets lists the forms of the password in a login, which may be nil.
+func loginSecrets(login *url.Userinfo) []string {
+	password, _ := login.Password()
+	return secretForms(login.Username(), password)
 }
 
 func masked(text string, secrets []string) string {

@@ -1,14 +1,13 @@
-package broker
+package dial
 
 import (
 	"cmp"
+	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
-	"fmt"
+	"log/slog"
+	"net"
 	"net/url"
-	"os"
-	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -18,11 +17,38 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 )
 
-// endpoint is where and as whom to connect. It prints without its password.
-type endpoint struct {
+// Defaults of [Config].
+const (
+	DefaultHeartbeat = 10 * time.Second
+	DefaultTimeout   = 10 * time.Second
+)
+
+// Config says where to connect and as whom. The fields mean what those of broker.Config mean.
+type Config struct {
+	URL, Username, Password string
+	ManagementURL           string
+	// Reread, if set, returns the Config with the current credentials.
+	Reread func() (Config, error)
+	Tokens *Tokens // nil: a password is used
+	SASL   string
+
+	TLS                       *tls.Config
+	CAFile, CertFile, KeyFile string
+	ServerName                string
+
+	Name, Version          string
+	Heartbeat, DialTimeout time.Duration
+	Logger                 *slog.Logger // may be nil
+}
+
+// Dialer opens connections to one broker or cluster. It prints without its password.
+type Dialer struct {
+	// Reach opens the TCP connection. Tests replace it.
+	Reach func(ctx context.Context, network, address string) (net.Conn, error)
+
 	secure bool
 	nodes  []hostPort // of one cluster, at least one
-	// at is the node that is connected to, or is tried next. It belongs to who connects.
+	// at is the node that is connected to, or is tried next. It belongs to the goroutine that dials.
 	at                 int
 	vhost              string
 	username, password string
@@ -36,13 +62,14 @@ type endpoint struct {
 	base               *tls.Config
 	unnamed            bool // server_name_indication=disable: no name is sent, and none is verified
 
-	cfg    Config // for reading the credentials again
-	latest atomic.Pointer[credentials]
+	secrets []string // every form of the passwords in cfg
+	cfg     Config   // for reading the credentials again
+	latest  atomic.Pointer[credentials]
 }
 
-// newEndpoint reads the URL and what the configuration adds to it. Its errors never quote the URL,
-// which may hold a password.
-func newEndpoint(cfg Config) (*endpoint, error) {
+// New reads the URL and what the configuration adds to it. Its errors never quote the URL,
+// which may hold a password. It dials nothing.
+func New(cfg Config) (*Dialer, error) {
 	if strings.TrimSpace(cfg.URL) == "" {
 		return nil, errors.New("no AMQP URL is given")
 	}
@@ -65,80 +92,81 @@ func newEndpoint(cfg Config) (*endpoint, error) {
 	if err != nil {
 		return nil, errors.New("the AMQP URL cannot be read: check the port, the vhost and the query parameters")
 	}
-	e := &endpoint{
+	d := &Dialer{
+		Reach:       new(net.Dialer).DialContext,
 		secure:      uri.Scheme == "amqps",
 		nodes:       []hostPort{{uri.Host, uri.Port}},
 		vhost:       uri.Vhost,
 		username:    uri.Username,
 		password:    uri.Password,
 		urlPassword: uri.Password,
-		caFile:      first(cfg.CAFile, uri.CACertFile),
-		certFile:    first(cfg.CertFile, uri.CertFile),
-		keyFile:     first(cfg.KeyFile, uri.KeyFile),
-		serverName:  first(cfg.ServerName, uri.ServerName),
+		caFile:      cmp.Or(cfg.CAFile, uri.CACertFile),
+		certFile:    cmp.Or(cfg.CertFile, uri.CertFile),
+		keyFile:     cmp.Or(cfg.KeyFile, uri.KeyFile),
+		serverName:  cmp.Or(cfg.ServerName, uri.ServerName),
 		heartbeat:   cfg.Heartbeat,
 		dialTimeout: cfg.DialTimeout,
 		base:        cfg.TLS,
 		cfg:         cfg,
 	}
 	if cfg.ServerName == "" && uri.ServerName == "disable" {
-		e.serverName, e.unnamed = "", true
+		d.serverName, d.unnamed = "", true
 	}
 	for _, other := range others {
 		n, err := readNode(u.Scheme, other)
 		if err != nil {
 			return nil, err
 		}
-		e.nodes = append(e.nodes, n)
+		d.nodes = append(d.nodes, n)
 	}
 	if cfg.Username != "" {
-		e.username = cfg.Username
+		d.username = cfg.Username
 		if u.User == nil {
-			e.password = ""
+			d.password = ""
 		}
 	}
 	if cfg.Password != "" {
-		e.password = cfg.Password
+		d.password = cfg.Password
 	}
 	if s := u.Query().Get("heartbeat"); s != "" && cfg.Heartbeat == 0 {
 		seconds, _ := strconv.Atoi(s) // ParseURI has checked it
-		e.heartbeat = time.Duration(seconds) * time.Second
+		d.heartbeat = time.Duration(seconds) * time.Second
 	}
 	if cfg.DialTimeout == 0 && uri.ConnectionTimeout > 0 {
-		e.dialTimeout = time.Duration(uri.ConnectionTimeout) * time.Millisecond
+		d.dialTimeout = time.Duration(uri.ConnectionTimeout) * time.Millisecond
 	}
-	if e.heartbeat == 0 {
-		e.heartbeat = DefaultHeartbeat
+	if d.heartbeat == 0 {
+		d.heartbeat = DefaultHeartbeat
 	}
-	if e.dialTimeout <= 0 {
-		e.dialTimeout = DefaultDialTimeout
+	if d.dialTimeout <= 0 {
+		d.dialTimeout = DefaultTimeout
 	}
 	asked := strings.FieldsFunc(cmp.Or(cfg.SASL, strings.Join(uri.AuthMechanism, ",")), func(c rune) bool { return c == ',' })
 	if cfg.Tokens != nil {
-		if err := cfg.Tokens.check(); err != nil {
-			return nil, err
-		}
-		if e.username, e.password = cmp.Or(cfg.Username, cfg.Tokens.ClientID), ""; len(asked) == 0 {
+		d.username, d.password = cmp.Or(cfg.Username, cfg.Tokens.ClientID), ""
+		if len(asked) == 0 {
 			asked = []string{string(saslPlain)}
 		}
 	}
 	named := u.User != nil || cfg.Username != ""
-	if e.mechanisms, err = chooseMechanisms(asked, e.secure && e.certFile != "", named); err != nil {
+	if d.mechanisms, err = chooseMechanisms(asked, d.secure && d.certFile != "", named); err != nil {
 		return nil, err
 	}
-	if (e.certFile == "") != (e.keyFile == "") {
+	if (d.certFile == "") != (d.keyFile == "") {
 		return nil, errors.New("a client certificate needs both its certificate file and its key file")
 	}
-	encrypts := e.secure || strings.HasPrefix(strings.ToLower(cfg.ManagementURL), "https:")
+	encrypts := d.secure || strings.HasPrefix(strings.ToLower(cfg.ManagementURL), "https:")
 	if !encrypts && (cfg.TLS != nil || cfg.CAFile != "" || cfg.CertFile != "" || cfg.ServerName != "") {
 		return nil, errors.New("TLS settings are given but the URL is amqp://: use amqps://, or an https management URL")
 	}
 	if encrypts {
-		if _, err := e.tlsFiles(); err != nil {
+		if _, err := d.tlsFiles(); err != nil {
 			return nil, err
 		}
 	}
-	return e, nil
+	d.secrets = secretForms(d.username, d.password, d.urlPassword)
+	d.secrets = append(d.secrets, loginSecrets(managementLogin(cfg))...)
+	return d, nil
 }
 
 // oneAddress refuses a URL that holds several URLs, and one whose parts do not begin where its
@@ -159,87 +187,38 @@ func oneAddress(u *url.URL) error {
 	return nil
 }
 
-func first(values ...string) string {
-	i := slices.IndexFunc(values, func(s string) bool { return s != "" })
-	if i < 0 {
-		return ""
-	}
-	return values[i]
-}
-
 // String is the URL without the password, even if the password is also in another part of it.
-func (e *endpoint) String() string {
-	forms := secretForms(e.username, e.password, e.urlPassword)
-	return masked(e.written(), forms)
+func (d *Dialer) String() string {
+	forms := secretForms(d.username, d.password, d.urlPassword)
+	return masked(d.written(), forms)
 }
 
-func (e *endpoint) written() string {
-	hosts := make([]string, len(e.nodes))
-	for i, n := range e.nodes {
-		hosts[i] = n.address()
-	}
-	u := url.URL{Scheme: "amqp", Host: strings.Join(hosts, ","), Path: "/" + e.vhost, RawPath: "/" + url.PathEscape(e.vhost)}
-	if e.secure {
+func (d *Dialer) written() string {
+	u := url.URL{Scheme: "amqp", Host: strings.Join(d.Nodes(), ","), Path: "/" + d.vhost, RawPath: "/" + url.PathEscape(d.vhost)}
+	if d.secure {
 		u.Scheme = "amqps"
 	}
-	if !e.nameless() {
-		u.User = url.User(e.username)
+	if !d.nameless() {
+		u.User = url.User(d.username)
 	}
 	return u.String()
 }
 
 // GoString keeps the password out of %#v too.
-func (e *endpoint) GoString() string { return e.String() }
+func (d *Dialer) GoString() string { return d.String() }
 
-func (e *endpoint) address() string { return e.nodes[e.at].address() }
+// Address is host:port of the node that is connected to, or is tried next.
+func (d *Dialer) Address() string { return d.nodes[d.at].address() }
 
-func (e *endpoint) host() string { return e.nodes[e.at].host }
+// VHost is the virtual host.
+func (d *Dialer) VHost() string { return d.vhost }
 
-// certified is the name that the certificate of the node must have.
-func (e *endpoint) certified() string { return first(e.serverName, e.host()) }
+// Timeout bounds TCP, TLS and the AMQP handshake together. Callers derive their other timeouts from it.
+func (d *Dialer) Timeout() time.Duration { return d.dialTimeout }
 
-// tlsConfig is that of a connection to the node.
-func (e *endpoint) tlsConfig() (*tls.Config, error) {
-	t, err := e.tlsFiles()
-	switch {
-	case err != nil:
-	case e.unnamed:
-		t.ServerName = ""
-		verifyAs(t, "")
-	case t.ServerName == "" || e.serverName != "":
-		t.ServerName = e.certified()
-	}
-	return t, err
-}
-
-// tlsFiles reads the files anew, so that a renewed certificate is used from the next connection
-// on.
-func (e *endpoint) tlsFiles() (*tls.Config, error) {
-	t := &tls.Config{MinVersion: tls.VersionTLS12}
-	if e.base != nil {
-		t = e.base.Clone()
-	}
-	if e.caFile != "" {
-		pem, err := os.ReadFile(e.caFile)
-		if err != nil {
-			return nil, fmt.Errorf("the CA file cannot be read: %w", err)
-		}
-		t.RootCAs = x509.NewCertPool()
-		if !t.RootCAs.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("the CA file %s contains no PEM certificate", e.caFile)
-		}
-	}
-	if e.certFile != "" {
-		pair, err := tls.LoadX509KeyPair(e.certFile, e.keyFile)
-		if err != nil {
-			return nil, fmt.Errorf("the client certificate cannot be used: %w", err)
-		}
-		t.Certificates = []tls.Certificate{pair}
-	}
-	return t, nil
-}
+func (d *Dialer) host() string { return d.nodes[d.at].host }
 
 // nameless reports whether the login names no user.
-func (e *endpoint) nameless() bool {
-	return len(e.mechanisms) == 1 && (e.mechanisms[0] == saslExternal || e.mechanisms[0] == saslAnonymous)
+func (d *Dialer) nameless() bool {
+	return len(d.mechanisms) == 1 && (d.mechanisms[0] == saslExternal || d.mechanisms[0] == saslAnonymous)
 }

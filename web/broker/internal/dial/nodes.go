@@ -1,4 +1,4 @@
-package broker
+package dial
 
 import (
 	"errors"
@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 // hostPort is where a node of a cluster is, or a broker that stands alone.
@@ -43,21 +45,28 @@ func readNode(scheme, text string) (hostPort, error) {
 	return hostPort{uri.Host, uri.Port}, nil
 }
 
-// turn chooses the node to try after an error. What a node says of the queue or the login, the
-// others say too.
-func (e *endpoint) turn(why *Error) {
-	switch {
-	case why.elsewhere(), why.Kind == KindLost, why.Kind == KindClosed, why.Kind == KindInternal:
-		e.at = (e.at + 1) % len(e.nodes)
+// Nodes returns host:port of each node.
+func (d *Dialer) Nodes() []string {
+	addresses := make([]string, len(d.nodes))
+	for i, n := range d.nodes {
+		addresses[i] = n.address()
 	}
+	return addresses
 }
 
-// elsewhere reports whether another node may do at once what this one cannot. A connection that was
-// lost later is no such reason: each attempt may have counted a delivery.
-func (e *Error) elsewhere() bool {
-	switch e.Kind {
+// Failover chooses the node to try after a failure, and reports whether to try it at once. tried counts the
+// attempts since the last wait.
+//
+// What one node says of the queue or the login, the others say too. After a connection that was lost, the next
+// node is tried, but not at once: each attempt may have counted a delivery.
+func (d *Dialer) Failover(why source.ErrorKind, tried int) (atOnce bool) {
+	switch why {
 	case KindUnreachable, KindDNS, KindTLS, KindTLSName, KindNoReplica:
-		return true
+		atOnce = tried < len(d.nodes)
+	case KindLost, KindClosed, KindInternal:
+	default:
+		return false
 	}
-	return false
+	d.at = (d.at + 1) % len(d.nodes)
+	return atOnce
 }

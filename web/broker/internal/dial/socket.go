@@ -1,0 +1,111 @@
+package dial
+
+import (
+	"fmt"
+	"net"
+	"sync"
+	"time"
+)
+
+// Socket is the network connection below the AMQP library. It remembers why reading or writing failed,
+// since the library reports every failure as a frame error.
+type Socket struct {
+	net.Conn
+	dialer *Dialer
+	// patience bounds a Write, during which the library answers to nothing; 0: it may take for
+	// ever, as a broker lets publishers wait.
+	patience  time.Duration
+	handshake *handshake // the same connection
+	// uncertified says that the broker asked for a client certificate, and there was none.
+	uncertified bool
+	mu          sync.Mutex
+	err         error
+	heard       time.Time // when something was read last
+	begin       []byte    // the first octets that arrived, no more than say which protocol it is
+	closing     closeFinder
+}
+
+// LimitWrites makes a Write fail after two heartbeats, and returns that time. It is for a connection that does
+// not publish, and must be called before the first Write.
+func (s *Socket) LimitWrites() time.Duration {
+	s.patience = 2 * s.dialer.heartbeat
+	return s.patience
+}
+
+// Explain puts an error of the library into words, with the help of what the socket saw. subject names what
+// the connection was used for, such as: queue "orders".
+func (s *Socket) Explain(subject string, err error) *Failure {
+	return s.dialer.explain(phaseRun, subject, err, s.seen())
+}
+
+// Note records why the connection failed, if err is the first reason.
+func (s *Socket) Note(err error) {
+	if err == nil {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.err == nil {
+		s.err = err
+	}
+}
+
+func (s *Socket) seen() evidence {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return evidence{s.err, s.begin, s.closing.reason, s.uncertified}
+}
+
+// beginning keeps the first octets of what arrives.
+func (s *Socket) beginning(b []byte) {
+	const enough = 8
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if missing := enough - len(s.begin); missing > 0 {
+		s.begin = append(s.begin, b[:min(len(b), missing)]...)
+	}
+}
+
+// EndedAt is when the connection ended: of one that fell silent, when something was read last.
+func (s *Socket) EndedAt(now time.Time) time.Time {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if isTimeout(s.err) && !s.heard.IsZero() {
+		return s.heard
+	}
+	return now
+}
+
+func (s *Socket) Read(p []byte) (int, error) {
+	n, err := s.Conn.Read(p)
+	s.beginning(p[:n])
+	s.Note(err)
+	if n > 0 {
+		s.mu.Lock()
+		s.heard = time.Now()
+		s.closing.scan(p[:n])
+		s.mu.Unlock()
+	}
+	return n, err
+}
+
+func (s *Socket) Write(p []byte) (int, error) {
+	if s.patience > 0 {
+		_ = s.SetWriteDeadline(time.Now().Add(s.patience))
+	}
+	n, err := s.Conn.Write(p)
+	if s.patience > 0 && isTimeout(err) {
+		err = &notTaken{s.patience, err}
+	}
+	s.Note(err)
+	return n, err
+}
+
+// notTaken is why a Write failed that its peer did not take in time.
+type notTaken struct {
+	patience time.Duration
+	err      error
+}
+
+func (e *notTaken) Error() string { return fmt.Sprintf("nothing could be sent for %s", e.patience) }
+func (e *notTaken) Unwrap() error { return e.err }

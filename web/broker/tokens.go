@@ -1,0 +1,77 @@
+package broker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"sync"
+	"time"
+
+	"golang.org/x/oauth2"
+	"golang.org/x/oauth2/clientcredentials"
+
+	"github.com/headerglass/headerglass/web/broker/internal/dial"
+)
+
+// Tokens gets OAuth 2 access tokens by the client credentials grant. One may serve several connections.
+type Tokens struct {
+	URL, ClientID string
+	// ClientSecret is called for each new token, so that the secret may change.
+	ClientSecret func() (string, error)
+	Scopes       []string
+
+	mu    sync.Mutex
+	token string
+	renew time.Time
+}
+
+// assumedLifetime is that of a token that comes without one.
+const assumedLifetime = 90 * time.Second
+
+func (t *Tokens) check() error {
+	u, err := url.Parse(t.URL)
+	if err != nil || u.Host == "" || u.User != nil || t.ClientID == "" || t.ClientSecret == nil {
+		return errors.New("OAuth 2 needs a token URL without a login in it, a client id and a client secret")
+	}
+	if ip := net.ParseIP(u.Hostname()); u.Scheme != "https" && u.Hostname() != "localhost" && !ip.IsLoopback() {
+		return errors.New("the OAuth 2 token URL must be https, or on loopback")
+	}
+	return nil
+}
+
+func (t *Tokens) get(ctx context.Context) (token string, renew time.Time, err error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if time.Now().Before(t.renew) {
+		return t.token, t.renew, nil
+	}
+	grant := clientcredentials.Config{ClientID: t.ClientID, TokenURL: t.URL, Scopes: t.Scopes}
+	if grant.ClientSecret, err = t.ClientSecret(); err != nil {
+		return "", renew, fmt.Errorf("the OAuth 2 client secret cannot be read again: %w", err)
+	}
+	got, err := grant.Token(context.WithValue(ctx, oauth2.HTTPClient, &http.Client{Timeout: DefaultDialTimeout}))
+	if err != nil {
+		return "", renew, t.explain(err)
+	}
+	lifetime := assumedLifetime
+	if !got.Expiry.IsZero() {
+		lifetime = time.Until(got.Expiry)
+	}
+	t.token, t.renew = got.AccessToken, time.Now().Add(max(lifetime*2/3, time.Second))
+	return t.token, t.renew, nil
+}
+
+// explain leaves out the issuer's own words, as some repeat the secret.
+func (t *Tokens) explain(err error) error {
+	refused, ok := errors.AsType[*oauth2.RetrieveError](err)
+	switch {
+	case !ok:
+		return fmt.Errorf("no OAuth 2 token can be had from %s: %w", t.URL, dial.Innermost(err))
+	case refused.ErrorCode == "invalid_client", refused.Response.StatusCode == http.StatusUnauthorized:
+		return fmt.Errorf("%s refused the secret of OAuth 2 client %q: it is wrong, or has expired", t.URL, t.ClientID)
+	}
+	return fmt.Errorf("%s gave OAuth 2 client %q no token: %d %.40s", t.URL, t.ClientID, refused.Response.StatusCode, refused.ErrorCode)
+}
