@@ -20,6 +20,7 @@ type Broker interface {
 	// Hold reads a queue into w as a snapshot does, with its preflight check and its limits. It then calls
 	// use while the messages stay unacked, and requeues in their order those that use has not acknowledged.
 	// The context of use also ends, with a cause, if the messages cannot be held any longer.
+	// If w has a method Reading(source.Status), Hold should call it before the first delivery.
 	Hold(ctx context.Context, queue string, w Writer, use func(context.Context, Held) error) error
 	// Exists reports whether a queue may exist: it is false only if the broker says that it does not.
 	Exists(ctx context.Context, queue string) (bool, error)

@@ -6,10 +6,12 @@ import (
 	"encoding/hex"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
 // fingerprint is the same for every delivery of a message, and for its identical twins.
@@ -25,12 +27,8 @@ func (f *fingerprint) UnmarshalText(text []byte) error {
 	return err
 }
 
-// perDelivery reports whether the broker changes a header from one delivery to the next.
-func perDelivery(name string) bool {
-	return name == "x-delivery-count" || name == "x-acquired-count" || name == "x-opt-rabbitmq-sent-time"
-}
-
-// fingerprintOf ignores the order of headers, which a broker may change when it adds its own.
+// fingerprintOf ignores the order of headers, which a broker may change when it adds its own, and every
+// header that some broker stamps. Journals store the result, so the function must not change.
 func fingerprintOf(m archive.Message) fingerprint {
 	sum := sha256.New()
 	add := func(parts ...[]byte) {
@@ -52,7 +50,7 @@ func fingerprintOf(m archive.Message) fingerprint {
 	for f, err := range fieldtable.View(table, fieldtable.RabbitMQ()).All() {
 		if err != nil && ok {
 			add(table)
-		} else if err == nil && !perDelivery(string(f.Name)) {
+		} else if err == nil && !stamps.Named(f.Name) {
 			fields = append(fields, table[f.Offset:f.End])
 		}
 	}
@@ -61,78 +59,34 @@ func fingerprintOf(m archive.Message) fingerprint {
 	return fingerprint(sum.Sum(nil))
 }
 
-// Chosen is messages that somebody selected in an explorer. They are found again by what the explorer
-// stored of them, which may be truncated or redacted. Identical twins are handled by count.
-type Chosen struct {
-	// shadow stores a delivery as the explorer would have.
-	shadow inbox
-	byKey  map[fingerprint]*choice
-	count  int
+// identity is a message's fingerprint, and the headers that the fingerprint leaves out. Which of those belong
+// to the message depends on its queue.
+type identity struct {
+	print     fingerprint
+	leftOut   [][]byte // encoded fields, sorted
+	delivered time.Time
 }
 
-type choice struct {
-	wanted, met int
-	first       fingerprint // of the first whole message that was met
-	mixed       bool        // those that were met are not all the same
+func identityOf(m archive.Message, print fingerprint) identity {
+	id := identity{print: print, delivered: m.Received()}
+	table, _ := m.HeaderTable()
+	for f, err := range fieldtable.View(table, fieldtable.RabbitMQ()).All() {
+		if err == nil && stamps.Named(f.Name) {
+			id.leftOut = append(id.leftOut, slices.Clone(table[f.Offset:f.End]))
+		}
+	}
+	slices.SortFunc(id.leftOut, slices.Compare)
+	return id
 }
 
-// NewChosen returns an empty selection of the messages of an archive.
-func NewChosen(of *archive.Archive) *Chosen {
-	c := &Chosen{byKey: map[fingerprint]*choice{}}
-	if c.shadow.config.BodyLimit, c.shadow.config.Redact = of.BodyLimit(), of.Redaction(); of.BodyLimit() == 0 {
-		c.shadow.config.BodyLimit = -1
+// in returns a hash that also covers the headers whose verdict in a queue is at most limit.
+func (id identity) in(queue stamps.Set, limit stamps.Verdict) fingerprint {
+	sum := id.print
+	for _, field := range id.leftOut {
+		if queue.Stamped(field, id.delivered) <= limit {
+			longer := sha256.Sum256(slices.Concat(sum[:], field))
+			sum = fingerprint(longer[:])
+		}
 	}
-	return c
-}
-
-// Add selects a message.
-func (c *Chosen) Add(m archive.Message) {
-	key := fingerprintOf(m)
-	if c.byKey[key] == nil {
-		c.byKey[key] = new(choice)
-	}
-	c.byKey[key].wanted++
-	c.count++
-}
-
-// Len returns the number of selected messages.
-func (c *Chosen) Len() int { return c.count }
-
-// reset forgets the deliveries of an earlier reading.
-func (c *Chosen) reset() {
-	for _, one := range c.byKey {
-		*one = choice{wanted: one.wanted}
-	}
-}
-
-// take reports whether a delivered message is one of those selected.
-func (c *Chosen) take(m archive.Message, whole fingerprint) (key fingerprint, ok bool) {
-	stored, err := c.shadow.put(wire.Delivery{
-		Exchange: m.Exchange(), RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), BodySize: m.BodySize(),
-	}, m.Received(), m.Body())
-	if err != nil {
-		return key, false
-	}
-	key = fingerprintOf(stored)
-	one := c.byKey[key]
-	if one == nil {
-		return key, false
-	}
-	if one.met++; one.met == 1 {
-		one.first = whole
-	}
-	one.mixed = one.mixed || whole != one.first
-	return key, one.met <= one.wanted
-}
-
-func (c *Chosen) ambiguous(key fingerprint) bool {
-	one := c.byKey[key]
-	return one.mixed && one.met > one.wanted
-}
-
-func (c *Chosen) missing() (n int) {
-	for _, one := range c.byKey {
-		n += max(one.wanted-one.met, 0)
-	}
-	return n
+	return sum
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
 // counterHeader counts how often a message was redriven. RabbitMQ's own count starts again each time.
@@ -47,7 +48,7 @@ func (x *execution) resetForRetry(out *outgoing, s *splice) (reason string) {
 	routing := s.drop
 	s.count, s.edits, s.properties = true, append(s.edits, x.Edits.list...), x.Edits.properties
 	s.drop = func(name string) bool {
-		return routing(name) || perDelivery(name) || name == "x-death" || name == "x-deduplication-header" ||
+		return routing(name) || stamps.Named(name) || name == "x-death" || name == "x-deduplication-header" ||
 			strings.HasPrefix(name, "x-first-death-") || strings.HasPrefix(name, "x-last-death-") || f != nil && f.Resets(name)
 	}
 	return ""

@@ -175,7 +175,8 @@ func (s *selector) refuseAmbiguous() {
 	ambiguous := map[*item]string{}
 	for _, c := range s.chosen {
 		if s.x.Chosen.ambiguous(c.key) {
-			ambiguous[c.item] = "it differs from a message that was not chosen only in what the explorer has truncated or redacted"
+			ambiguous[c.item] = "it differs from a message that was not chosen only in what the explorer has truncated or redacted, " +
+				"or in a header that the broker may have stamped"
 		}
 	}
 	for _, t := range s.plan.targets {

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
-	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
 // fingerprint tells whether two deliveries are the same message: it hashes exchange, routing key,
@@ -27,10 +27,8 @@ type fingerprint struct {
 	digits [8]byte // for number, so that it does not allocate
 	// annotations says that no x-opt-* header counts.
 	annotations bool
-	// The headers that the broker stamps when it delivers a message: x-delivery-count and
-	// x-acquired-count, and x-opt-rabbitmq-sent-time.
-	counts, times bool
-	arrived       time.Time // of the message begun last
+	stamps      stamps.Set
+	arrived     time.Time // of the message begun last
 }
 
 type hash64 interface {
@@ -44,13 +42,13 @@ func newFingerprint() *fingerprint {
 	seed := maphash.MakeSeed()
 	h := new(maphash.Hash)
 	h.SetSeed(seed)
-	return &fingerprint{counts: true, hash: h, field: func(b []byte) uint64 { return maphash.Bytes(seed, b) }}
+	return &fingerprint{hash: h, field: func(b []byte) uint64 { return maphash.Bytes(seed, b) }}
 }
 
 // newLastingFingerprint returns one whose sums mean the same in every process that has the key.
 func newLastingFingerprint(key [32]byte) *fingerprint {
 	whole, part := &keyedSHA256{Hash: sha256.New(), key: key}, &keyedSHA256{Hash: sha256.New(), key: key}
-	return &fingerprint{counts: true, hash: whole, field: func(b []byte) uint64 {
+	return &fingerprint{hash: whole, field: func(b []byte) uint64 {
 		part.Reset()
 		_, _ = part.Write(b)
 		return part.Sum64()
@@ -71,12 +69,6 @@ func (k *keyedSHA256) Reset() {
 
 func (k *keyedSHA256) Sum64() uint64 {
 	return binary.BigEndian.Uint64(k.Sum(k.sum[:0]))
-}
-
-// stampedBy notes which headers this broker stamps in a queue of this type; "": an unknown type.
-func (f *fingerprint) stampedBy(b source.Broker, queueType string) {
-	f.counts = b.Product != source.RabbitMQ || queueType != "classic"
-	f.times = b.Product == source.RabbitMQ && b.AtLeast(4, 2)
 }
 
 // begin starts the next message.
@@ -131,30 +123,8 @@ func (f *fingerprint) fields(table []byte) (sum uint64, sound bool) {
 // equal ones. Drain acknowledges what it takes for known, so it leaves out only what this broker
 // stamps.
 func (f *fingerprint) stamped(field []byte) bool {
-	end := 1 + int(field[0])
-	name := field[1:end]
-	switch string(name) {
-	case deliveryCountKey, acquiredCountKey:
-		return f.counts
-	case sentTimeKey:
-		if f.times && f.justNow(field[end:]) {
-			return true
-		}
-	}
-	return f.annotations && bytes.HasPrefix(name, []byte("x-opt-"))
-}
-
-// clockSkew is how far the broker's clock may be from that of this machine.
-const clockSkew = 5 * time.Minute
-
-// justNow reports whether a value, its tag first, is the time of this delivery in milliseconds. Any
-// other time has come with the message.
-func (f *fingerprint) justNow(value []byte) bool {
-	if len(value) != 9 || value[0] != 'l' {
-		return false
-	}
-	at := time.UnixMilli(int64(binary.BigEndian.Uint64(value[1:])))
-	return f.arrived.Sub(at).Abs() <= clockSkew
+	return f.stamps.Stamped(field, f.arrived) >= stamps.Likely ||
+		f.annotations && bytes.HasPrefix(field[1:1+int(field[0])], []byte("x-opt-"))
 }
 
 func (f *fingerprint) body(b []byte) { _, _ = f.hash.Write(b) }

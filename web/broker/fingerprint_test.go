@@ -8,6 +8,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
 func TestFingerprintOfTheSameAndOfOthers(t *testing.T) {
@@ -100,7 +101,7 @@ func TestStampedHeadersAreLeftOut(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			same := func(f *fingerprint) bool {
-				f.stampedBy(tc.broker, tc.queue)
+				f.stamps = stamps.Of(tc.broker, tc.queue)
 				sum := func(v int64) uint64 {
 					table := encode.Table(func(e *encode.Encoder) { e.Str("a", "1"); e.Int64(tc.header, v) })
 					f.begin(&wire.Delivery{Exchange: []byte("e"), Header: content(table, nil)}, arrived)

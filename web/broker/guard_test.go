@@ -12,6 +12,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
 func countingRisks() []source.Risk {
@@ -80,7 +81,7 @@ func TestNodeCompatFreeRequeueKeepsPeekCyclesGoing(t *testing.T) {
 	t.Parallel()
 	c := newClient(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum"})
-	must(t, c.Publish("", "q", false, false, amqp.Publishing{Headers: amqp.Table{deliveryCountKey: int64(19)}}))
+	must(t, c.Publish("", "q", false, false, amqp.Publishing{Headers: amqp.Table{stamps.DeliveryCount: int64(19)}}))
 	c.publish(t, "", "q", 0, 3)
 	r := run(t, Config{URL: c.url(), Queue: "q", Hold: 100 * time.Millisecond, Pause: time.Millisecond, Accept: countingRisks()})
 	until(t, "several cycles", func() bool { st := r.Status(); return st.Released || st.Known >= 12 })
@@ -137,7 +138,7 @@ func TestRisingCountBehindAHigherOneEndsAutomaticPeeks(t *testing.T) {
 			count := []int64{15, subscriptions / 2}[subscriptions%2]
 			c.deliver(tag, true, encode.Table(func(e *encode.Encoder) {
 				e.Int64("n", subscriptions%2)
-				e.Int64(deliveryCountKey, count)
+				e.Int64(stamps.DeliveryCount, count)
 			}))
 			subscriptions++
 		}

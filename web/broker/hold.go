@@ -89,6 +89,7 @@ func (h *holder) run(ctx context.Context, s *session) *Error {
 	h.ch = h.watch(s.ch, s.cancelled)
 	h.set = unacked.NewSet(h.kind, h.ch)
 
+	h.into.announce(s.c.Status())
 	if h.err = h.read(ctx); h.err == nil {
 		h.err = h.use(ctx, h)
 	}

@@ -4,6 +4,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action"
 )
@@ -85,6 +86,13 @@ func (w *heldWriter) held() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.count
+}
+
+// announce tells the action which broker and queue the deliveries will come from, if it wants to know.
+func (w *heldWriter) announce(st source.Status) {
+	if interested, ok := w.to.(interface{ Reading(source.Status) }); ok {
+		interested.Reading(st)
+	}
 }
 
 // staying returns how many of the held messages will not be acknowledged in queue order: all, unless the

@@ -15,6 +15,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 	"github.com/headerglass/headerglass/web/history"
+	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
 func must(t *testing.T, err error) {
@@ -257,7 +258,7 @@ func TestNodeCompatQuorumPeekIgnoresACopiedDeliveryCount(t *testing.T) {
 	c := newClient(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)})
 	for range 3 {
-		must(t, c.Publish("", "q", false, false, amqp.Publishing{Headers: amqp.Table{deliveryCountKey: int64(19)}}))
+		must(t, c.Publish("", "q", false, false, amqp.Publishing{Headers: amqp.Table{stamps.DeliveryCount: int64(19)}}))
 	}
 	c.ready(t, "q", 3)
 	r := run(t, Config{URL: c.url(), Queue: "q", ManagementURL: c.node.ManagementURL(), AcceptRedeliveryCount: true})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
 // outline is a preflight result in short: each risk with its verdict, and "?" if it is unknown.
@@ -102,7 +103,7 @@ func deliverOnce(redelivered bool, table []byte) func(*scriptConn, string, uint1
 func TestRabbitMQ43_PeekNeedsNoFlagAndNacks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &script{product: "RabbitMQ", version: "4.3.0", waiting: 2}
-		s.consume = deliverOnce(true, encode.Table(func(e *encode.Encoder) { e.Int64(deliveryCountKey, 19) }))
+		s.consume = deliverOnce(true, encode.Table(func(e *encode.Encoder) { e.Int64(stamps.DeliveryCount, 19) }))
 		nacks := make(chan uint16, 100)
 		s.settled = func(method uint16, _ uint64) { nacks <- method }
 		c, stop := s.start(t, Config{Hold: time.Minute})
@@ -175,7 +176,7 @@ func TestDeliveryCount_IsBelievedOnlyOnARedelivery(t *testing.T) {
 	for _, redelivered := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			s := &script{product: "other", version: "1", waiting: 1}
-			s.consume = deliverOnce(redelivered, encode.Table(func(e *encode.Encoder) { e.Int64(deliveryCountKey, 19) }))
+			s.consume = deliverOnce(redelivered, encode.Table(func(e *encode.Encoder) { e.Int64(stamps.DeliveryCount, 19) }))
 			c, stop := s.start(t, Config{})
 			defer stop()
 			time.Sleep(time.Second)

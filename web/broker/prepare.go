@@ -4,6 +4,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
 // prepare gathers the facts about the queue or exchange and runs the preflight check on them. It
@@ -53,7 +54,7 @@ func (s *session) gatherQueue() *Error {
 			return s.explain(err)
 		}
 		if c.delivered.print != nil {
-			c.delivered.print.stampedBy(s.broker(), q.Type)
+			c.delivered.print.stamps = stamps.Of(s.broker(), q.Type)
 		}
 		s.facts.stoppedBefore = c.recallStop(s.attempt.waiting)
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
 // recount is peek's last guard: it notices that x-delivery-count rises from one peek cycle to the next.
@@ -40,7 +41,7 @@ func (r *recount) observe(d *wire.Delivery, now time.Time, first bool) {
 	}
 	// A count that a publisher has copied is taken too: RabbitMQ 4.3 leaves it on a redelivery, where it
 	// would otherwise look like a rise from 0.
-	count, _ := headerInt(d, deliveryCountKey)
+	count, _ := headerInt(d, stamps.DeliveryCount)
 	r.headers.begin(d, now)
 	key := r.headers.sum()
 	counts, before := r.current[key], r.previous[key]

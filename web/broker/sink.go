@@ -8,16 +8,11 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
-// Headers that RabbitMQ adds to deliveries.
-const (
-	deliveryCountKey = "x-delivery-count" // quorum queues: how often the message was returned
-	acquiredCountKey = "x-acquired-count" // quorum queues of RabbitMQ 4.3 and later
-	streamOffsetKey  = "x-stream-offset"  // streams
-	// RabbitMQ 4.2 and later, if configured: when the message was delivered
-	sentTimeKey = "x-opt-rabbitmq-sent-time"
-)
+// streamOffsetKey is the header that RabbitMQ adds to deliveries from a stream.
+const streamOffsetKey = "x-stream-offset"
 
 // store keeps the deliveries of one connection. The methods are called as those of wire.Sink are,
 // on the connection's reader goroutine, for one delivery at a time; what is dealt with is told to
@@ -184,8 +179,8 @@ func (s *sink) judge(d *wire.Delivery) {
 	if guard == nil || !d.Redelivered {
 		return
 	}
-	count, counted := headerInt(d, deliveryCountKey)
-	if _, acquired := headerInt(d, acquiredCountKey); counted || acquired {
+	count, counted := headerInt(d, stamps.DeliveryCount)
+	if _, acquired := headerInt(d, stamps.AcquiredCount); counted || acquired {
 		if e := (*guard)(count); e != nil {
 			s.stop(e)
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
 // maxFingerprints is how many messages of a source are recognized in a later run.
@@ -126,9 +127,7 @@ func fingerprint(m archive.Message, withTime bool) uint64 {
 		var fields [][]byte
 		s := fieldtable.View(table, fieldtable.Lenient()).Scan()
 		for at := s.Offset(); s.Skip(); at = s.Offset() {
-			switch field := table[at:s.Offset()]; string(field[1 : 1+int(field[0])]) {
-			case "x-delivery-count", "x-acquired-count", "x-opt-rabbitmq-sent-time":
-			default:
+			if field := table[at:s.Offset()]; !stamps.Named(field[1 : 1+int(field[0])]) {
 				fields = append(fields, field)
 			}
 		}

@@ -1,0 +1,103 @@
+package action
+
+import (
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/stamps"
+)
+
+// Chosen is messages that somebody selected in an explorer. They are found again by what the explorer
+// stored of them, which may be truncated or redacted. Identical twins are handled by count.
+type Chosen struct {
+	// shadow stores a delivery as the explorer would have.
+	shadow inbox
+	added  []identity
+
+	// Of the current reading:
+	queue stamps.Set
+	byKey map[fingerprint]*choice
+}
+
+type choice struct {
+	wanted, met int
+	first       fingerprint // of the first whole message that was met
+	mixed       bool        // those that were met are not all the same
+}
+
+// NewChosen returns an empty selection of the messages of an archive.
+func NewChosen(of *archive.Archive) *Chosen {
+	c := new(Chosen)
+	if c.shadow.config.BodyLimit, c.shadow.config.Redact = of.BodyLimit(), of.Redaction(); of.BodyLimit() == 0 {
+		c.shadow.config.BodyLimit = -1
+	}
+	return c
+}
+
+// Add selects a message.
+func (c *Chosen) Add(m archive.Message) {
+	c.added = append(c.added, identityOf(m, fingerprintOf(m)))
+}
+
+// Len returns the number of selected messages.
+func (c *Chosen) Len() int { return len(c.added) }
+
+// reset prepares for a reading of a queue of which nothing is known yet.
+func (c *Chosen) reset() { c.expect(stamps.Set{}) }
+
+// expect forgets the deliveries so far, and prepares for those of a queue that stamps these headers.
+func (c *Chosen) expect(queue stamps.Set) {
+	c.queue, c.byKey = queue, make(map[fingerprint]*choice, len(c.added))
+	for _, id := range c.added {
+		key := id.in(queue, stamps.No)
+		if c.byKey[key] == nil {
+			c.byKey[key] = new(choice)
+		}
+		c.byKey[key].wanted++
+	}
+}
+
+// Reading is called by the broker before the first delivery, with what it has learned of the queue.
+func (s *selector) Reading(st source.Status) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.x.Chosen != nil {
+		s.x.Chosen.expect(stamps.Of(st.Broker(), st.QueueType))
+	}
+}
+
+// take reports whether a delivered message is one of those selected.
+func (c *Chosen) take(m archive.Message, whole fingerprint) (key fingerprint, ok bool) {
+	stored, err := c.shadow.put(wire.Delivery{
+		Exchange: m.Exchange(), RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), BodySize: m.BodySize(),
+	}, m.Received(), m.Body())
+	if err != nil {
+		return key, false
+	}
+	// The key leaves out what may be a stamp, so that the message is found. The comparison of whole messages
+	// leaves out only what surely is one, so that a doubt makes them ambiguous.
+	key = identityOf(stored, fingerprintOf(stored)).in(c.queue, stamps.No)
+	one := c.byKey[key]
+	if one == nil {
+		return key, false
+	}
+	whole = identityOf(m, whole).in(c.queue, stamps.Likely)
+	one.met++
+	if one.met == 1 {
+		one.first = whole
+	}
+	one.mixed = one.mixed || whole != one.first
+	return key, one.met <= one.wanted
+}
+
+func (c *Chosen) ambiguous(key fingerprint) bool {
+	one := c.byKey[key]
+	return one.mixed && one.met > one.wanted
+}
+
+func (c *Chosen) missing() (n int) {
+	for _, one := range c.byKey {
+		n += max(one.wanted-one.met, 0)
+	}
+	return n
+}
