@@ -34,6 +34,7 @@ func testTools() []tool {
 		},
 		{"jq", []string{"jq"}, "the benchmarks of query and of body fields"},
 		{"curl", []string{"curl"}, "the test that runs the manual's commands"},
+		{"zsh", []string{"zsh"}, "the tests that read offered commands in each shell"},
 		{"tshark", []string{"tshark"}, "the tests that open exports with Wireshark"},
 		{"python3", []string{"python3"}, "the tests that read generated Python back"},
 		{"nodejs", []string{"node"}, "the tests that read generated JavaScript back"},

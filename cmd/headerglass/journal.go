@@ -11,6 +11,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/headerglass/headerglass/views/snippet"
 	"github.com/headerglass/headerglass/web/action"
 )
 
@@ -127,5 +128,5 @@ func describeAction(dir string, r *action.Record) []string {
 			lines = append(lines, "  "+line)
 		}
 	}
-	return append(lines, "Originals: headerglass replay "+filepath.Join(dir, r.ID))
+	return append(lines, "Originals: headerglass replay "+snippet.ShellWord(filepath.Join(dir, r.ID)))
 }

@@ -21,6 +21,7 @@ func (adminWriter) style() style {
 		name: "rabbitmqadmin", label: "rabbitmqadmin", client: "rabbitmqadmin", comment: "# ", indent: "  ",
 		table: [2]string{"{", "}"}, array: [2]string{"[", "]"}, none: [2]string{"{}", "[]"},
 		gathered: true,
+		shell:    true,
 		order:    "the broker reorders the fields",
 	}
 }
@@ -33,7 +34,7 @@ func (adminWriter) key(name []byte) (code, why string) {
 }
 
 func (adminWriter) alone(entry string) string {
-	return "properties=" + shellArg(`{"headers": `+entry+`}`) + "\n"
+	return "properties=" + ShellWord(`{"headers": `+entry+`}`) + "\n"
 }
 
 func jsonText(s []byte) string { return asciiLiteral(string(s), '"', utf16Escapes) }
@@ -95,16 +96,16 @@ func (adminWriter) message(c *coder, m facts.Message, headers string) string {
 			"a command argument cannot contain zero bytes: those of the exchange or routing key are omitted",
 		)
 	}
-	args := []string{shellArg("exchange=" + exchange), shellArg("routing_key=" + string(m.RoutingKey))}
+	args := []string{ShellWord("exchange=" + exchange), ShellWord("routing_key=" + string(m.RoutingKey))}
 	switch {
 	case bodyFromFile(m):
 		args = append(args, `payload="$(base64 -w0 `+bodyFile(m)+`)"`, "payload_encoding=base64")
 	case printable(inlineBody(m)):
-		args = append(args, shellArg("payload="+string(inlineBody(m))))
+		args = append(args, ShellWord("payload="+string(inlineBody(m))))
 	default:
 		args = append(args, "payload="+base64.StdEncoding.EncodeToString(inlineBody(m)), "payload_encoding=base64")
 	}
-	args = append(args, shellArg("properties="+c.block(entries, [2]string{"{", "}"}, "{}", 0)))
+	args = append(args, ShellWord("properties="+c.block(entries, [2]string{"{", "}"}, "{}", 0)))
 	return "rabbitmqadmin publish " + strings.Join(args, " \\\n  ") + "\n"
 }
 

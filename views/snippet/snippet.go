@@ -125,6 +125,7 @@ type style struct {
 	trailing    bool      // a comma may stand behind the last entry
 	// gathered: comments cannot stand inside a table, so they go above the whole.
 	gathered bool
+	shell    bool   // the code is a shell command
 	closes   string // what ends a field of a table
 	// order, empty and absent say what becomes of the order of fields, of a table without any and
 	// of a message without a table; "": nothing.
@@ -194,6 +195,9 @@ func (c *coder) single(f fieldtable.Field) string {
 func (c *coder) withComments(code string) string {
 	var b strings.Builder
 	for _, s := range c.comments {
+		if c.shell {
+			s = shellComment(s)
+		}
 		b.WriteString(c.comment + s + "\n")
 	}
 	return b.String() + code
