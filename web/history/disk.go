@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 
 	"github.com/gofrs/flock"
+
+	"github.com/headerglass/headerglass/web/internal/durable"
 )
 
 // disk is a folder, as far as a history needs one.
@@ -195,15 +197,7 @@ func (d *folder) remove(name string) error { return os.Remove(d.at(name)) }
 
 func (d *folder) rename(from, to string) error { return os.Rename(d.at(from), d.at(to)) }
 
-func (d *folder) sync() error {
-	f, err := os.Open(d.path)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	_ = f.Sync() // where folders can be synced
-	return nil
-}
+func (d *folder) sync() error { return durable.OS{}.SyncDir(d.path) }
 
 type folderFile struct {
 	*os.File

@@ -8,13 +8,14 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/headerglass/headerglass/web/internal/durable"
 )
 
 const (
 	// statePrefix begins the name of a state file. Retention and older releases only touch files
 	// that are named after a message number, so both leave these alone.
 	statePrefix   = "state-"
-	tempSuffix    = ".tmp"
 	maxStateBytes = 1 << 20
 )
 
@@ -92,23 +93,27 @@ func (s *History) restoreSaved() error {
 }
 
 func replaceFile(d disk, name string, data []byte) error {
-	temp := name + tempSuffix
-	f, err := createAnew(d, temp)
-	if err != nil {
-		return err
-	}
-	if _, err = f.WriteAt(data, 0); err == nil {
-		err = f.Sync()
-	}
-	if err = errors.Join(err, f.Close()); err == nil {
-		err = d.rename(temp, name)
-	}
-	if err != nil {
-		_ = d.remove(temp) // the next attempt removes it otherwise
-		return err
-	}
-	return d.sync()
+	return durable.Replace(newFiles{d}, name, data)
 }
+
+// newFiles is a disk as durable.Files. It opens only files that it has just created, so that it never writes
+// through a link or into a file of another owner.
+type newFiles struct{ disk }
+
+func (d newFiles) OpenFile(name string, _ int) (durable.File, error) {
+	f, err := createAnew(d.disk, name)
+	if err != nil {
+		return nil, err
+	}
+	return struct {
+		file
+		io.Writer
+	}{f, io.NewOffsetWriter(f, 0)}, nil
+}
+
+func (d newFiles) Rename(from, to string) error { return d.rename(from, to) }
+func (d newFiles) RemoveAll(name string) error  { return d.remove(name) }
+func (d newFiles) SyncDir(string) error         { return d.sync() }
 
 // createAnew creates a file, and removes one that an earlier attempt has left.
 func createAnew(d disk, name string) (file, error) {

@@ -1,12 +1,15 @@
 package lake
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
+
+	"github.com/headerglass/headerglass/web/internal/durable"
 )
 
 // A data file and the checkpoint that counts it must appear together, or a crash between the two
@@ -84,7 +87,7 @@ func (k *Keeper) commit(last uint64, temporary, final string) error {
 		if err := os.Rename(temporary, final); err != nil {
 			return err
 		}
-		syncDir(filepath.Dir(final))
+		_ = durable.OS{}.SyncDir(filepath.Dir(final)) // the rename has committed, and cannot be taken back
 	}
 	k.dedup.commit()
 	k.done = last
@@ -97,6 +100,7 @@ func (k *Keeper) commit(last uint64, temporary, final string) error {
 }
 
 func (k *Keeper) writeCheckpoint(name string, last uint64, temporary string) (err error) {
+	var disk durable.OS
 	c := checkpoint{Histories: map[string]uint64{}, Fingerprints: k.dedup.encode()}
 	maps.Copy(c.Histories, k.histories)
 	if k.cfg.HistoryID != "" {
@@ -106,15 +110,15 @@ func (k *Keeper) writeCheckpoint(name string, last uint64, temporary string) (er
 		if c.Temporary, err = filepath.Rel(k.dir, temporary); err != nil {
 			return err
 		}
-		syncDir(filepath.Dir(temporary))
+		if err := disk.SyncDir(filepath.Dir(temporary)); err != nil {
+			return err
+		}
 	}
-	f, err := os.OpenFile(name, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600) // #nosec G304 -- as above
-	if err != nil {
-		return err
+	text, err := json.Marshal(c)
+	if err == nil {
+		err = durable.WriteFile(disk, name, append(text, '\n'))
 	}
-	err = errors.Join(json.NewEncoder(f).Encode(c), f.Sync(), f.Close())
-	syncDir(k.dir)
-	return err
+	return cmp.Or(err, disk.SyncDir(k.dir))
 }
 
 // abandon removes a data file that was not committed. A checkpoint that names it goes first, since
@@ -122,13 +126,5 @@ func (k *Keeper) writeCheckpoint(name string, last uint64, temporary string) (er
 func (k *Keeper) abandon(temporary string) {
 	if err := os.Remove(filepath.Join(k.dir, nextCheckpointName)); err == nil || errors.Is(err, fs.ErrNotExist) {
 		_ = os.Remove(temporary)
-	}
-}
-
-// syncDir makes the names in a directory durable, where the file system supports that.
-func syncDir(dir string) {
-	if f, err := os.Open(dir); err == nil { // #nosec G304 -- a directory of the lake
-		_ = f.Sync()
-		_ = f.Close()
 	}
 }

@@ -11,24 +11,30 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"syscall"
 
 	"github.com/gofrs/flock"
 )
 
 // FS is a file system. What it creates is private to the user.
 type FS interface {
-	// OpenFile takes the flags of os.OpenFile.
-	OpenFile(name string, flag int) (File, error)
+	Files
 	// Subdirs returns the names of the directories in dir, sorted.
 	Subdirs(dir string) ([]string, error)
 	// MkdirAll returns when the directory will survive a crash.
 	MkdirAll(dir string) error
+	// TryLock locks a file against other processes until unlock is called or the process ends.
+	TryLock(name string) (unlock func(), err error)
+}
+
+// Files is the part of an FS that writing a file needs.
+type Files interface {
+	// OpenFile takes the flags of os.OpenFile.
+	OpenFile(name string, flag int) (File, error)
 	Rename(from, to string) error
 	RemoveAll(name string) error
 	// SyncDir makes the names in a directory survive a crash.
 	SyncDir(dir string) error
-	// TryLock locks a file against other processes until unlock is called or the process ends.
-	TryLock(name string) (unlock func(), err error)
 }
 
 // File is an open file of an FS.
@@ -52,7 +58,7 @@ func ReadFile(disk FS, name string) ([]byte, error) {
 }
 
 // WriteFile syncs the content, but not the name: the caller syncs the directory.
-func WriteFile(disk FS, name string, content []byte) error {
+func WriteFile(disk Files, name string, content []byte) error {
 	f, err := disk.OpenFile(name, os.O_CREATE|os.O_TRUNC|os.O_WRONLY)
 	if err != nil {
 		return err
@@ -62,11 +68,14 @@ func WriteFile(disk FS, name string, content []byte) error {
 }
 
 // Replace leaves either the old content or the new one, wherever a crash interrupts it.
-func Replace(disk FS, name string, content []byte) error {
-	if err := WriteFile(disk, name+".tmp", content); err != nil {
-		return err
+func Replace(disk Files, name string, content []byte) error {
+	temp := name + ".tmp"
+	err := WriteFile(disk, temp, content)
+	if err == nil {
+		err = disk.Rename(temp, name)
 	}
-	if err := disk.Rename(name+".tmp", name); err != nil {
+	if err != nil {
+		_ = disk.RemoveAll(temp) // the next attempt overwrites it otherwise
 		return err
 	}
 	return disk.SyncDir(filepath.Dir(name))
@@ -125,7 +134,12 @@ func (OS) SyncDir(dir string) error {
 	if err != nil {
 		return err
 	}
-	return cmp.Or(d.Sync(), d.Close())
+	err = d.Sync()
+	// Some network and FUSE file systems cannot sync a directory, and say so in one of these ways.
+	if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EINVAL) || errors.Is(err, syscall.EBADF) {
+		err = nil
+	}
+	return cmp.Or(err, d.Close())
 }
 
 // TryLock implements FS.
