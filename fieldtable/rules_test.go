@@ -150,6 +150,7 @@ func checkRoom(t *testing.T, p pkg) {
 
 		"web/broker/internal/dial": {"fieldtable"},
 
+		"internal/heavy":        {},
 		"web/internal/durable":  {},
 		"web/internal/stamps":   {"fieldtable/source"},
 		"web/internal/unacked":  {},

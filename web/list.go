@@ -362,7 +362,7 @@ func momentOf(o *query.Operand, c *query.Cell, m archive.Message, d *fieldtable.
 		return t
 	case o.String() == "$received":
 		return m.Received()
-	case o.String() == "$time" || o.String() == "$failure.time":
+	case o.String() == "$time" || o.String() == "$sent" || o.String() == "$failure.time":
 		t, _ = time.Parse(time.RFC3339Nano, string(c.Text))
 		return t
 	case o.String() == "$timestamp":

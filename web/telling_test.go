@@ -61,8 +61,12 @@ func TestTimesThatMessagesSay(t *testing.T) {
 	f := newFixture(t)
 	for i, sent := range []string{"2026-01-05T10:00:00Z", "2026-01-05T10:00:30Z", "2026-01-05T12:00:00Z"} {
 		at, _ := time.Parse(time.RFC3339, sent)
+		stamp := at.Unix()
+		if i == 2 { // many clients write milliseconds
+			stamp = at.UnixMilli()
+		}
 		f.add(message{key: fmt.Sprint("k", i), props: []wire.Property{{
-			Name: "timestamp", Raw: binary.BigEndian.AppendUint64(nil, uint64(at.Unix())),
+			Name: "timestamp", Raw: binary.BigEndian.AppendUint64(nil, uint64(stamp)),
 		}}})
 	}
 	f.add(message{key: "without"})

@@ -10,6 +10,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/internal/heavy"
 )
 
 // everywhere is a condition such as
@@ -188,38 +189,39 @@ type Whereabouts struct {
 func (q *Filter) Whereabouts(
 	ctx context.Context, s archive.Snapshot, r PageRequest, text string, limit int,
 ) ([]Whereabouts, error) {
+	return Parts{{q, s, r}}.Whereabouts(ctx, text, limit)
+}
+
+// Whereabouts is [Filter.Whereabouts] in all parts.
+func (p Parts) Whereabouts(ctx context.Context, text string, limit int) (list []Whereabouts, err error) {
 	if text == "" {
 		return nil, nil
 	}
-	filter := &Filter{root: join(false, []node{q.root, newEverywhere(text)}), keys: q.keys}
-	var workers []*whereaboutsCounter
-	_, err := filter.scan(ctx, s, r, func(archive.Columns) collector {
-		c := &whereaboutsCounter{of: newEverywhere(text), counts: map[string]uint64{}}
-		c.scratch.dialect = orLenient(cmp.Or(r.Dialect, r.ArchiveDialect))
-		workers = append(workers, c)
-		return c
-	})
-	total := map[string]uint64{}
-	for _, c := range workers {
-		for operand, n := range c.counts {
-			total[operand] += n
-		}
+	p = slices.Clone(p)
+	for i, part := range p {
+		p[i].Filter = &Filter{root: join(false, []node{part.Filter.root, newEverywhere(text)}), keys: part.Filter.keys}
 	}
-	var found []Whereabouts
-	for operand, n := range total {
-		found = append(found, Whereabouts{operand, n})
+	found, err := tally[struct{}, *whereaboutsCounter]{
+		table: heavy.New[struct{}](maxDistinct, nil),
+		newCollector: func(part int, table *heavy.Table[struct{}], _ archive.Columns) *whereaboutsCounter {
+			c := &whereaboutsCounter{of: newEverywhere(text), table: table}
+			c.scratch.dialect = orLenient(cmp.Or(p[part].Request.Dialect, p[part].Request.ArchiveDialect))
+			return c
+		},
+		done: func(*whereaboutsCounter) {},
+	}.run(ctx, p)
+	for _, e := range found.entries[:min(limit, len(found.entries))] {
+		list = append(list, Whereabouts{e.Key, e.Count})
 	}
-	slices.SortFunc(found, func(a, b Whereabouts) int {
-		return cmp.Or(cmp.Compare(b.Count, a.Count), strings.Compare(a.Operand, b.Operand))
-	})
-	return found[:min(limit, len(found))], err
+	return list, err
 }
 
 // whereaboutsCounter is one worker's share.
 type whereaboutsCounter struct {
 	of      *everywhere
 	scratch Scratch
-	counts  map[string]uint64
+	table   *heavy.Table[struct{}]
+	key     []byte   // scratch
 	seen    []string // in one message
 }
 
@@ -238,8 +240,7 @@ func (c *whereaboutsCounter) message(m archive.Message) {
 			return
 		}
 		c.seen = append(c.seen, operand)
-		if _, known := c.counts[operand]; known || len(c.counts) < maxDistinct {
-			c.counts[operand]++
-		}
+		c.key = append(c.key[:0], operand...)
+		c.table.Add(c.key, 1)
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/internal/heavy"
 )
 
 // Cause is what failed messages have in common: $failure.reason, .queue, .type and .template. An empty
@@ -29,12 +30,14 @@ type CauseGroup struct {
 	Publishers map[string]uint64
 	// Example is the sequence number of the message that failed last.
 	Example uint64
+	// Part is the index of the part that has the example.
+	Part int
 }
 
 // Add adds other messages of the same cause. It reports whether their example replaced g's.
 func (g *CauseGroup) Add(other *CauseGroup) (newer bool) {
 	if newer = g.isLatest(other.Last, other.Example); newer {
-		g.Example = other.Example
+		g.Example, g.Part = other.Example, other.Part
 	}
 	g.Timeline.Add(other.Timeline)
 	for name, n := range other.Publishers {
@@ -60,7 +63,8 @@ func (g *CauseGroup) addPublisher(name []byte, n uint64) {
 type Causes struct {
 	Groups map[Cause]*CauseGroup
 	// Matched counts all messages that match, Failed those of them that record a failure, and Other those
-	// of them that are in no group because there were too many causes.
+	// of them that are in no group because there were too many causes. Frequent causes always have a
+	// group, and the count of every group is exact.
 	Matched, Failed, Other uint64
 	Explain
 }
@@ -75,46 +79,57 @@ const (
 // Causes groups the failed messages that match. If ctx ends first, its error comes with what was
 // counted so far.
 func (q *Filter) Causes(ctx context.Context, s archive.Snapshot, r PageRequest, axis Axis) (Causes, error) {
-	var parts []*Causes
-	explain, err := q.scan(ctx, s, r, func(columns archive.Columns) collector {
-		part := &Causes{Groups: map[Cause]*CauseGroup{}}
-		parts = append(parts, part)
-		summaries := causeSummaries{index: r.index(columns), into: part, axis: axis, known: map[string]*CauseGroup{}}
-		return r.visitEach(func(s *Scratch) { part.note(s, axis) }, summaries.add)
-	})
-	all := Causes{Groups: map[Cause]*CauseGroup{}, Explain: explain}
-	for _, part := range parts {
-		all.Matched, all.Failed, all.Other = all.Matched+part.Matched, all.Failed+part.Failed, all.Other+part.Other
-		for cause, group := range part.Groups {
-			if known := all.Groups[cause]; known != nil {
-				known.Add(group)
-			} else {
-				all.Groups[cause] = group
-			}
-		}
+	return Parts{{q, s, r}}.Causes(ctx, axis, 0)
+}
+
+// Causes groups the failed messages into at most 1,000 groups, or limit if that is more.
+func (p Parts) Causes(ctx context.Context, axis Axis, limit int) (Causes, error) {
+	var all Causes
+	found, err := tally[CauseGroup, *causeCounter]{
+		table: heavy.New(max(maxCauses, limit), func(into, from *CauseGroup) { into.Add(from) }),
+		newCollector: func(part int, table *heavy.Table[CauseGroup], columns archive.Columns) *causeCounter {
+			r := &p[part].Request
+			c := &causeCounter{table: table, part: part, axis: axis, index: r.index(columns)}
+			c.collector = r.visitEach(c.note, c.addSummary)
+			return c
+		},
+		done: func(c *causeCounter) { all.Matched, all.Failed = all.Matched+c.matched, all.Failed+c.failed },
+	}.run(ctx, p)
+	all.Groups = make(map[Cause]*CauseGroup, len(found.entries))
+	for _, e := range found.entries {
+		all.Groups[causeOf(e.Key)] = &e.Payload
 	}
+	all.Other, all.Explain = unlisted(all.Failed, found.entries), found.explain
 	return all, err
 }
 
-// note counts the current message, and returns its group if it is in one.
-func (c *Causes) note(s *Scratch, axis Axis) *CauseGroup {
-	c.Matched++
-	f, p := s.failure()
-	if p != present {
-		return nil
+// causeCounter is one worker's share.
+type causeCounter struct {
+	collector
+	table           *heavy.Table[CauseGroup]
+	part            int
+	axis            Axis
+	index           indexReader
+	key             []byte // scratch
+	matched, failed uint64
+}
+
+// note counts the current message.
+func (c *causeCounter) note(s *Scratch) {
+	c.matched++
+	var failed bool
+	if c.key, failed = s.appendCause(c.key[:0]); !failed {
+		return
 	}
-	c.Failed++
-	template := s.template(f)
-	g := c.Groups[Cause{string(f.Reason), string(f.Queue), string(f.Type), string(template)}]
-	if g == nil {
-		if len(c.Groups) == maxCauses {
-			c.Other++
-			return nil
-		}
-		g = new(CauseGroup)
-		c.Groups[Cause{string(f.Reason), string(f.Queue), string(f.Type), string(template)}] = g
+	c.failed++
+	if e := c.table.Add(c.key, 1); e != nil {
+		e.Payload.Part = c.part
+		e.Payload.note(s, s.eventTime(), c.axis)
 	}
-	at := s.eventTime()
+}
+
+// note adds the current message, whose $time is at.
+func (g *CauseGroup) note(s *Scratch, at time.Time, axis Axis) {
 	if g.isLatest(at, s.message.Seq()) {
 		g.Example = s.message.Seq()
 	}
@@ -122,5 +137,19 @@ func (c *Causes) note(s *Scratch, axis Axis) *CauseGroup {
 	if name := s.failureReader().Publisher(); name != nil {
 		g.addPublisher(name, 1)
 	}
-	return g
+}
+
+// appendCause appends the key of the current message's cause, if it has failed. Summaries store this key.
+func (s *Scratch) appendCause(dst []byte) (_ []byte, failed bool) {
+	f, p := s.failure()
+	if p != present {
+		return dst, false
+	}
+	return appendBytes(appendBytes(appendBytes(appendBytes(dst, f.Reason), f.Queue), f.Type), s.template(f)), true
+}
+
+// causeOf decodes a key.
+func causeOf(key string) Cause {
+	fields := keyFields(key)
+	return Cause{fields.text(), fields.text(), fields.text(), fields.text()}
 }

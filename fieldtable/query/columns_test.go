@@ -136,20 +136,17 @@ func sameAnswers(t *testing.T, s archive.Snapshot, q *Filter, o *Operand, r Page
 	same("the count", count(r), count(plain))
 	facet := func(r PageRequest) []any {
 		f, err := q.Facet(t.Context(), s, r, o, math.MaxInt)
-		return []any{f.Values, f.Matched, f.With, f.Other, f.Tags, f.Bounded, f.Damaged, err}
+		return []any{f.Values, f.Matched, f.With, f.Other, f.Tags, f.Bounded, f.Damaged, f.Unreadable, err}
 	}
 	same("the facet", facet(r), facet(plain))
 	histogram := func(r PageRequest, split *Operand) []any {
 		h, err := q.Histogram(t.Context(), s, r, 100, split, math.MaxInt)
-		if len(h.Series) >= maxSeries { // then it depends on which are seen first
-			h.Series, h.Other = nil, nil
-		}
 		return []any{h.Counts, h.Series, h.Other, h.None, h.Start, h.Width, h.Matched, h.Damaged, err}
 	}
 	top := func(r PageRequest, descending bool) []any {
 		r.Limit = min(r.Limit, 20)
 		p, err := q.Top(t.Context(), s, r, o, descending)
-		return []any{seqs(p.Messages), p.Matched, p.Damaged, p.Complete, err}
+		return []any{seqs(p.Messages), p.Matched, p.Damaged, p.Unreadable, p.Complete, err}
 	}
 	names := func(r PageRequest) []any {
 		n, err := q.Names(t.Context(), s, r)

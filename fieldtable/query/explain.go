@@ -1,6 +1,7 @@
 package query
 
 import (
+	"slices"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -25,11 +26,36 @@ type Explain struct {
 	// Damaged counts messages that may match: their table is damaged before what
 	// the filter asks for.
 	Damaged uint64
+	// Unreadable counts the matches whose value cannot be read, when values are counted or sorted by: the
+	// table is damaged before it, or the body is truncated, too large to decompress or in an unknown encoding.
+	Unreadable uint64
 	// BytesRead counts the bytes of header tables that were looked at.
 	BytesRead int64
 	// Decoded counts header tables decoded, which never happens for a filter.
 	Decoded uint64
 	Elapsed time.Duration
+}
+
+// Add adds what the same question took in other messages.
+func (e *Explain) Add(other Explain) {
+	if e.Filter == "" {
+		e.Filter, e.Keys = other.Filter, other.Keys
+	}
+	e.Shapes += other.Shapes
+	e.ShapesMatched += other.ShapesMatched
+	e.Scanned += other.Scanned
+	e.Skipped += other.Skipped
+	e.Answered += other.Answered
+	for _, c := range other.Columns {
+		if !slices.Contains(e.Columns, c) {
+			e.Columns = append(e.Columns, c)
+		}
+	}
+	e.Damaged += other.Damaged
+	e.Unreadable += other.Unreadable
+	e.BytesRead += other.BytesRead
+	e.Decoded += other.Decoded
+	e.Elapsed += other.Elapsed
 }
 
 // explain starts an explanation, with the part that does not depend on the run.

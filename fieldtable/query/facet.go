@@ -8,6 +8,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/internal/heavy"
 )
 
 // Facet is how the values of an operand are spread over the messages that match.
@@ -23,8 +24,8 @@ type Facet struct {
 	// Tags counts the values by their type on the wire: several are a drift. Those of
 	// properties are not in it.
 	Tags map[byte]uint64
-	// Bounded: there were more distinct values than are told apart, so that a rare
-	// one may be missing from Values.
+	// Bounded: there were too many distinct values, so a rare one may be missing from Values. The counts
+	// of the listed values are exact all the same.
 	Bounded  bool
 	Complete bool
 	Explain
@@ -81,177 +82,98 @@ func (v FacetValue) Without(operand string) string {
 }
 
 const (
-	// maxDistinct bounds the values that one worker tells apart.
+	// maxDistinct is how many values are counted separately, unless more are asked for.
 	maxDistinct = 10_000
 	// maxFacetText bounds what is kept of a value, in bytes.
 	maxFacetText = 256
 )
 
+// AllOrNone is a limit for [Parts.Facet]: list every value, or none if the facet is Bounded. That never takes
+// a second pass.
+const AllOrNone = -1
+
 // Facet counts the values of an operand over all messages that match, and returns
 // the top ones, at most limit. Where ctx ends first its error comes with what was
 // counted so far.
 func (q *Filter) Facet(ctx context.Context, s archive.Snapshot, r PageRequest, o *Operand, limit int) (Facet, error) {
-	var workers []*facetCounter
-	explain, err := q.scan(ctx, s, r, func(columns archive.Columns) collector {
-		c := newFacetCounter(o, &r, s, columns)
-		workers = append(workers, c)
-		return c
-	})
-	f := Facet{Operand: o.text, Tags: map[byte]uint64{}, Complete: err == nil, Explain: explain}
-	unit := orLenient(cmp.Or(r.Dialect, r.ArchiveDialect)).TimestampUnit()
-	total := map[facetKey]uint64{}
-	for _, c := range workers {
-		f.Matched += c.matched
-		f.With += c.with
-		f.Other += c.other
-		f.Bounded = f.Bounded || c.other > 0
-		for tag, n := range c.tags {
-			if n > 0 {
-				f.Tags[byte(tag)] += n
-			}
-		}
-		for k, n := range c.counts {
-			total[k] += *n
-		}
-	}
-	for k, n := range total {
-		f.Values = append(
-			f.Values,
-			FacetValue{Text: k.text, Cut: k.cut, Kind: k.kind, Tag: k.tag, Count: n, unit: unit},
-		)
-	}
-	slices.SortFunc(f.Values, func(a, b FacetValue) int {
-		return cmp.Or(cmp.Compare(b.Count, a.Count), strings.Compare(a.Text, b.Text), cmp.Compare(a.Tag, b.Tag), cmp.Compare(b.Kind, a.Kind))
-	})
-	for _, v := range f.Values[min(limit, len(f.Values)):] {
-		f.Other += v.Count
-	}
-	f.Values = f.Values[:min(limit, len(f.Values))]
-	return f, err
+	return Parts{{q, s, r}}.Facet(ctx, o, limit)
 }
 
-type facetKey struct {
-	text string
-	cut  bool
-	kind fieldtable.Kind
-	tag  byte
+// Facet counts the values of an operand, and returns the most frequent ones, at most limit.
+func (p Parts) Facet(ctx context.Context, o *Operand, limit int) (Facet, error) {
+	f := Facet{Operand: o.text, Tags: map[byte]uint64{}}
+	var values, unreadable uint64
+	found, err := tally[struct{}, *facetCounter]{
+		table: heavy.New[struct{}](max(maxDistinct, limit), nil),
+		once:  limit == AllOrNone,
+		newCollector: func(part int, table *heavy.Table[struct{}], columns archive.Columns) *facetCounter {
+			c := &facetCounter{table: table}
+			c.valueCollector = newValueCollector(&p[part], o, columns, c.count)
+			return c
+		},
+		done: func(c *facetCounter) {
+			f.Matched, f.With = f.Matched+c.matched, f.With+c.with
+			values, unreadable = values+c.values, unreadable+c.unreadable
+			for tag, n := range c.tags {
+				if n > 0 {
+					f.Tags[byte(tag)] += n
+				}
+			}
+		},
+	}.run(ctx, p)
+	f.Bounded, f.Complete, f.Explain = found.bounded, err == nil, found.explain
+	f.Unreadable = unreadable
+	if limit == AllOrNone {
+		limit = len(found.entries)
+	}
+	f.Values = slices.Grow(f.Values, len(found.entries))
+	for _, e := range found.entries {
+		f.Values = append(f.Values, facetValueOf(e))
+	}
+	slices.SortStableFunc(f.Values, func(a, b FacetValue) int {
+		return cmp.Or(cmp.Compare(b.Count, a.Count), strings.Compare(a.Text, b.Text), cmp.Compare(a.Tag, b.Tag), cmp.Compare(b.Kind, a.Kind))
+	})
+	f.Values = f.Values[:min(limit, len(f.Values))]
+	f.Other = unlisted(values, found.entries[:len(f.Values)])
+	return f, err
 }
 
 // facetCounter is one worker's share.
 type facetCounter struct {
-	operandReader
-	column  *columnReader // nil: the operand has none
-	byCode  []uint32      // scratch
-	counts  map[facetKey]*uint64
-	tags    [256]uint64
-	matched uint64
-	with    uint64
-	other   uint64
+	*valueCollector
+	table  *heavy.Table[struct{}]
+	key    []byte // scratch
+	tags   [256]uint64
+	values uint64
 }
 
-func newFacetCounter(o *Operand, r *PageRequest, s archive.Snapshot, columns archive.Columns) *facetCounter {
-	c := &facetCounter{counts: map[facetKey]*uint64{}}
-	if columnable(&o.condition) {
-		c.column = r.columnReader(s, columns, &o.condition)
-	}
-	c.operandReader = newOperandReader(o, r, func(s *Scratch, d *datum) bool {
-		c.add(s, d, 1)
-		return true
-	})
-	return c
-}
-
-func (c *facetCounter) shape(uint16, uint64) bool { return false }
-
-func (c *facetCounter) message(m archive.Message) {
-	c.matched++
-	if c.read(m) > 0 {
-		c.with++
-	}
-}
-
-// segment adds up codes, and looks at a value once for all messages that have it.
-func (c *facetCounter) segment(g archive.Segment, matches []int32) {
-	var column *archive.Column
-	if c.column != nil {
-		column = c.column.of(g)
-	}
-	if column == nil || column.Keyed() {
-		showEach(c, g, matches)
-		return
-	}
-	c.byCode = countCodes(c.byCode, column, matches)
-	if c.byCode[archive.Unread] > 0 {
-		// The codes have the last word: they are all Unread where the shelf has lost them.
-		clear(c.byCode)
-		codes, here := column.Codes(), g.Here()
-		for _, i := range matches {
-			if c.byCode[codes[i]]++; codes[i] == archive.Unread {
-				c.message(here.At(int(i)))
-			}
-		}
-	}
-	c.matched += uint64(c.byCode[archive.NoValue] + c.byCode[archive.Hidden])
-	for code := archive.FirstValue; int(code) < len(c.byCode); code++ {
-		if n := uint64(c.byCode[code]); n > 0 {
-			c.matched += n
-			c.with += n
-			c.add(&c.scratch, c.column.load(column.Value(code)), n)
-		}
-	}
-}
-
-func (c *facetCounter) add(s *Scratch, d *datum, times uint64) {
-	text := s.displayed(d)
-	cut := len(text) > maxFacetText
-	text = text[:min(len(text), maxFacetText)]
+// count counts a value under a key of its text and four bytes: cut, kind, tag and unit.
+func (c *facetCounter) count(s *Scratch, d *datum, times uint64) {
+	var cut, tag byte
 	var kind fieldtable.Kind
-	var tag byte
+	var unit fieldtable.Unit
+	text := s.displayed(d)
+	if len(text) > maxFacetText {
+		text, cut = text[:maxFacetText], 1
+	}
 	if d.value != nil {
 		kind, tag = d.value.Kind(), d.value.Tag()
 		c.tags[tag] += times
 	} else if b := c.condition.body; b != nil && len(b.steps) > 0 {
 		kind = d.jsonKind()
 	}
-	// Written like this, the string is only made for a value that is new.
-	if n, ok := c.counts[facetKey{string(text), cut, kind, tag}]; ok {
-		*n += times
-		return
+	if d.class == classTime { // every other value is the same in sources of different dialects
+		unit = c.dialect.TimestampUnit()
 	}
-	if len(c.counts) == maxDistinct {
-		c.other += times
-		return
-	}
-	c.counts[facetKey{string(text), cut, kind, tag}] = new(times)
+	c.key = append(append(c.key[:0], text...), cut, byte(kind), tag, byte(unit))
+	c.table.Add(c.key, times)
+	c.values += times
 }
 
-// operandReader shows the values of an operand in one message after the other.
-type operandReader struct {
-	condition *condition
-	keys      []string
-	dialect   *fieldtable.Dialect
-	scratch   Scratch
-	n         *int
-}
-
-func newOperandReader(o *Operand, r *PageRequest, visit func(*Scratch, *datum) (more bool)) operandReader {
-	n := new(int)
-	return operandReader{
-		keys:    o.keys,
-		dialect: orLenient(cmp.Or(r.Dialect, r.ArchiveDialect)),
-		n:       n,
-		condition: o.condition.with(visitor{func(s *Scratch, d *datum) bool {
-			*n++
-			return visit(s, d)
-		}}),
+// facetValueOf decodes the key that facetCounter.count has written.
+func facetValueOf(e *heavy.Entry[struct{}]) FacetValue {
+	text, rest := e.Key[:len(e.Key)-4], e.Key[len(e.Key)-4:]
+	return FacetValue{
+		Text: text, Cut: rest[0] == 1, Kind: fieldtable.Kind(rest[1]), Tag: rest[2], unit: fieldtable.Unit(rest[3]), Count: e.Count,
 	}
-}
-
-// read returns how many values m has.
-func (o *operandReader) read(m archive.Message) int {
-	*o.n = 0
-	o.scratch.message = m
-	o.scratch.start(o.dialect, nil, o.keys)
-	o.condition.eval(&o.scratch)
-	return *o.n
 }

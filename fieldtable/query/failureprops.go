@@ -71,10 +71,10 @@ func (s *Scratch) eventTime() time.Time {
 
 // derived reports whether the property is worked out from several headers.
 func (p *property) derived() bool {
-	return p.name == "time" || p.name == "publisher" || strings.HasPrefix(p.name, "failure.")
+	return p.name == "time" || p.name == "sent" || p.name == "publisher" || strings.HasPrefix(p.name, "failure.")
 }
 
-// failureProperties are $time, $publisher and the fields of $failure.
+// failureProperties are $time, $sent, $publisher and the fields of $failure.
 func failureProperties() []property {
 	type fail = *failure.Failure
 	of := func(name string, kind propertyKind, meaning string, load func(*Scratch, fail, *datum) bool) property {
@@ -96,6 +96,16 @@ func failureProperties() []property {
 		{"time", propertyTime, "when it failed, else was published, else arrived", func(s *Scratch, d *datum) presence {
 			d.setInstant(s.eventTime().UnixNano())
 			return present
+		}},
+		{"sent", propertyTime, "when it was published, from seconds or milliseconds", func(s *Scratch, d *datum) presence {
+			if at := s.failureReader().Sent(); !at.IsZero() {
+				d.setInstant(at.UnixNano())
+				return present
+			}
+			if s.message.Marks().Damaged {
+				return unreadable
+			}
+			return absent
 		}},
 		{"publisher", propertyText, "who published it, as far as it says so", func(s *Scratch, d *datum) presence {
 			if d.setText(s.failureReader().Publisher()); d.bytes == nil {

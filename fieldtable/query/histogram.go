@@ -1,13 +1,12 @@
 package query
 
 import (
-	"cmp"
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/internal/heavy"
 )
 
 // Histogram is the messages that match over the time of their receipt.
@@ -36,7 +35,7 @@ type Series struct {
 const (
 	// maxBars bounds Histogram.Counts.
 	maxBars = 2000
-	// maxSeries bounds the values that one worker tells apart.
+	// maxSeries bounds Histogram.Series.
 	maxSeries = 200
 )
 
@@ -53,61 +52,62 @@ func (q *Filter) Histogram(
 	split *Operand,
 	series int,
 ) (Histogram, error) {
-	h := Histogram{}
-	from, to := r.bounds(s)
+	return Parts{{q, s, r}}.Histogram(ctx, bars, split, series)
+}
+
+// Histogram is [Filter.Histogram] over the time that all parts cover.
+func (p Parts) Histogram(ctx context.Context, bars int, split *Operand, series int) (Histogram, error) {
+	var h Histogram
+	var from, to time.Time
+	for i := range p {
+		oldest, newest := p[i].Request.bounds(p[i].Snapshot)
+		if !oldest.IsZero() && (from.IsZero() || oldest.Before(from)) {
+			from = oldest
+		}
+		if newest.After(to) {
+			to = newest
+		}
+	}
 	h.Width = BarWidth(to.Sub(from), max(1, min(bars, maxBars)))
 	h.Start = from.Truncate(h.Width).UTC()
 	n := 0
 	if to.After(from) {
 		n = int((to.Sub(h.Start)-1)/h.Width) + 1
 	}
-	var workers []*histogramCounter
-	explain, err := q.scan(ctx, s, r, func(columns archive.Columns) collector {
-		c := &histogramCounter{start: h.Start, width: h.Width, counts: make([]uint64, n)}
-		c.seconds = newSecondsReader(columns)
-		if split != nil {
-			c.split(split, &r)
-			if columnable(&split.condition) {
-				c.column = r.columnReader(s, columns, &split.condition)
-			}
-		}
-		workers = append(workers, c)
-		return c
-	})
-	h.Explain, h.Complete = explain, err == nil
 	h.Counts = make([]uint64, n)
-	byText := map[string]*Series{}
 	if split != nil {
 		h.Other, h.None = make([]uint64, n), make([]uint64, n)
 	}
-	for _, c := range workers {
-		addAll(h.Counts, c.counts)
-		addAll(h.Other, c.other)
-		addAll(h.None, c.none)
-		for text, s := range c.series {
-			if byText[text] == nil {
-				byText[text] = &Series{Text: text, Counts: make([]uint64, n)}
+	found, err := tally[[]uint64, *histogramCounter]{
+		table: heavy.New(maxSeries, func(into, from *[]uint64) { addAll(*into, *from) }),
+		newCollector: func(part int, table *heavy.Table[[]uint64], columns archive.Columns) *histogramCounter {
+			c := &histogramCounter{start: h.Start, width: h.Width, counts: make([]uint64, n), series: table}
+			c.seconds = newSecondsReader(columns)
+			if split != nil {
+				c.split(split, &p[part], columns)
 			}
-			addAll(byText[text].Counts, s)
-		}
-	}
+			return c
+		},
+		done: func(c *histogramCounter) {
+			addAll(h.Counts, c.counts)
+			addAll(h.None, c.none)
+		},
+	}.run(ctx, p)
+	h.Explain, h.Complete = found.explain, err == nil
 	for _, n := range h.Counts {
 		h.Matched += n
 	}
-	for _, s := range byText {
-		for _, n := range s.Counts {
+	for i := range h.Other {
+		h.Other[i] = h.Counts[i] - h.None[i]
+	}
+	for _, e := range found.entries[:max(0, min(series, len(found.entries)))] {
+		s := Series{Text: e.Key, Counts: e.Payload}
+		for i, n := range s.Counts {
 			s.Total += n
+			h.Other[i] -= min(h.Other[i], n)
 		}
-		h.Series = append(h.Series, *s)
+		h.Series = append(h.Series, s)
 	}
-	slices.SortFunc(h.Series, func(a, b Series) int {
-		return cmp.Or(cmp.Compare(b.Total, a.Total), strings.Compare(a.Text, b.Text))
-	})
-	keep := max(0, min(series, len(h.Series)))
-	for _, s := range h.Series[keep:] {
-		addAll(h.Other, s.Counts)
-	}
-	h.Series = h.Series[:keep]
 	return h, err
 }
 
@@ -155,13 +155,14 @@ func BarWidth(span time.Duration, bars int) time.Duration {
 
 // histogramCounter is one worker's share.
 type histogramCounter struct {
-	start       time.Time
-	width       time.Duration
-	counts      []uint64
-	other, none []uint64
-	series      map[string][]uint64
-	operand     *operandReader
-	bar         int
+	start     time.Time
+	width     time.Duration
+	counts    []uint64
+	none      []uint64
+	discarded []uint64 // takes the values that the table does not keep
+	series    *heavy.Table[[]uint64]
+	operand   *operandReader
+	bar       int
 
 	seconds *secondsReader
 	column  *columnReader // of operand; nil: it has none
@@ -169,31 +170,32 @@ type histogramCounter struct {
 	// message has it.
 	bars   []int
 	values [][]uint64
+	byCode []uint32
 }
 
-func (c *histogramCounter) split(o *Operand, r *PageRequest) {
-	c.other, c.none = make([]uint64, len(c.counts)), make([]uint64, len(c.counts))
-	c.series = map[string][]uint64{}
-	reader := newOperandReader(o, r, func(s *Scratch, d *datum) bool {
-		c.barsOf(s, d)[c.bar]++
+func (c *histogramCounter) split(o *Operand, p *Part, columns archive.Columns) {
+	c.discarded, c.none = make([]uint64, len(c.counts)), make([]uint64, len(c.counts))
+	reader := newOperandReader(o, &p.Request, func(s *Scratch, d *datum) bool {
+		c.barsOf(s, d, 1)[c.bar]++
 		return false
 	})
 	c.operand = &reader
+	if columnable(&o.condition) {
+		c.column = p.Request.columnReader(p.Snapshot, columns, &o.condition)
+	}
 }
 
-// barsOf is where a value is counted.
-func (c *histogramCounter) barsOf(s *Scratch, d *datum) []uint64 {
+// barsOf counts n messages with a value, and returns the bars to add them to.
+func (c *histogramCounter) barsOf(s *Scratch, d *datum, n uint64) []uint64 {
 	text := s.displayed(d)
-	text = text[:min(len(text), maxFacetText)]
-	if bars, ok := c.series[string(text)]; ok {
-		return bars
+	e := c.series.Add(text[:min(len(text), maxFacetText)], n)
+	if e == nil {
+		return c.discarded
 	}
-	if len(c.series) == maxSeries {
-		return c.other
+	if e.Payload == nil {
+		e.Payload = make([]uint64, len(c.counts))
 	}
-	bars := make([]uint64, len(c.counts))
-	c.series[string(text)] = bars
-	return bars
+	return e.Payload
 }
 
 // segment adds up the bars of the seconds in the segment, and looks at a value once.
@@ -218,7 +220,7 @@ func (c *histogramCounter) segment(g archive.Segment, matches []int32) {
 	}
 	var codes []uint16
 	if c.operand != nil {
-		codes = column.Codes()
+		codes, c.byCode = column.Codes(), countCodes(c.byCode, column, matches)
 		c.values = slices.Grow(c.values[:0], len(column.Counts()))[:len(column.Counts())]
 		clear(c.values)
 		c.values[archive.NoValue], c.values[archive.Hidden] = c.none, c.none
@@ -235,7 +237,7 @@ func (c *histogramCounter) segment(g archive.Segment, matches []int32) {
 		default:
 			code := codes[i]
 			if c.values[code] == nil {
-				c.values[code] = c.barsOf(&c.operand.scratch, c.column.load(column.Value(code)))
+				c.values[code] = c.barsOf(&c.operand.scratch, c.column.load(column.Value(code)), uint64(c.byCode[code]))
 			}
 			c.counts[bar]++
 			c.values[code][bar]++
@@ -260,7 +262,10 @@ func (c *histogramCounter) message(m archive.Message) {
 		return
 	}
 	c.counts[c.bar]++
-	if c.operand != nil && c.operand.read(m) == 0 {
+	if c.operand == nil {
+		return
+	}
+	if values, _ := c.operand.read(m); values == 0 {
 		c.none[c.bar]++
 	}
 }

@@ -3,11 +3,13 @@ package query
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/internal/heavy"
 )
 
 // The properties that tell kinds of messages apart, beside the layout of their headers.
@@ -53,19 +55,25 @@ type Kind struct {
 	Newest      uint64
 	// Bars are the messages over the time of receipt, as the request asked for them.
 	Bars []uint32
+	// Part is the index of the part that has the newest message. Second counts those of Count that are of the
+	// second side, see [Parts.Kinds].
+	Part   int
+	Second uint64
 }
 
 // Kinds is the kinds of the messages that match, by falling count.
 type Kinds struct {
 	Kinds   []Kind
 	Matched uint64
-	// Other counts messages of kinds that were too many to be told apart.
+	// Second counts those of Matched that are of the second side.
+	Second uint64
+	// Other counts messages of rare kinds that are not listed because there were too many kinds.
 	Other    uint64
 	Complete bool
 	Explain
 }
 
-// maxKinds bounds the kinds that one worker tells apart.
+// maxKinds is how many kinds are listed.
 const maxKinds = 4096
 
 // Kinds tells the messages that match apart by who published them, where to, as what, and by the
@@ -75,31 +83,35 @@ const maxKinds = 4096
 func (q *Filter) Kinds(
 	ctx context.Context, s archive.Snapshot, r PageRequest, start time.Time, width time.Duration, n int,
 ) (Kinds, error) {
-	var workers []*kindCounter
-	explain, err := q.scan(ctx, s, r, func(columns archive.Columns) collector {
-		c := newKindCounter(&r, s, columns)
-		c.start, c.width, c.bars = start, max(width, time.Second), max(n, 0)
-		workers = append(workers, c)
-		return c
-	})
-	k := Kinds{Complete: err == nil, Explain: explain}
-	all := map[kindKey]*Kind{}
-	for _, c := range workers {
-		k.Matched += c.matched
-		k.Other += c.other
-		for key, kind := range c.kinds {
-			if have := all[key]; have != nil {
-				have.Add(kind)
-				continue
+	return Parts{{q, s, r}}.Kinds(ctx, nil, Axis{start, width, n})
+}
+
+// Kinds groups the messages of two sides by kind. The second side may be empty; its parts are numbered after
+// those of p.
+func (p Parts) Kinds(ctx context.Context, second Parts, axis Axis) (Kinds, error) {
+	var k Kinds
+	both := slices.Concat(p, second)
+	axis.Width, axis.Bars = max(axis.Width, time.Second), max(axis.Bars, 0)
+	found, err := tally[Kind, *kindCounter]{
+		table: heavy.New(maxKinds, (*Kind).Add),
+		newCollector: func(part int, table *heavy.Table[Kind], columns archive.Columns) *kindCounter {
+			c := newKindCounter(&both[part].Request, both[part].Snapshot, columns)
+			c.table, c.axis, c.part, c.second = table, axis, part, part >= len(p)
+			return c
+		},
+		done: func(c *kindCounter) {
+			k.Matched += c.matched
+			if c.second {
+				k.Second += c.matched
 			}
-			kind.Shape = s.Shape(key.shape)
-			all[key] = kind
-		}
+		},
+	}.run(ctx, both)
+	k.Other, k.Complete, k.Explain = unlisted(k.Matched, found.entries), err == nil, found.explain
+	k.Kinds = slices.Grow(k.Kinds, len(found.entries))
+	for _, e := range found.entries {
+		k.Kinds = append(k.Kinds, e.Payload)
 	}
-	for _, kind := range all {
-		k.Kinds = append(k.Kinds, *kind)
-	}
-	slices.SortFunc(k.Kinds, func(a, b Kind) int {
+	slices.SortStableFunc(k.Kinds, func(a, b Kind) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), a.First.Compare(b.First), cmp.Compare(a.Newest, b.Newest))
 	})
 	return k, err
@@ -108,49 +120,56 @@ func (q *Filter) Kinds(
 // Add adds other messages of the kind.
 func (k *Kind) Add(other *Kind) {
 	k.Count += other.Count
+	k.Second += other.Second
+	if k.hasDamagedShape() {
+		k.Shape = other.Shape
+	}
 	k.Damaged += other.Damaged
 	if other.First.Before(k.First) {
 		k.First = other.First
 	}
-	k.seen(other.Last, other.Newest)
+	k.seen(other.Last, other.Newest, other.Part)
 	for i, n := range other.Bars[:min(len(k.Bars), len(other.Bars))] {
 		k.Bars[i] += n
 	}
 }
 
-// seen takes a message for the newest if it is, in whatever order they are shown.
-func (k *Kind) seen(received time.Time, seq uint64) {
-	if received.After(k.Last) || received.Equal(k.Last) && seq > k.Newest {
-		k.Last, k.Newest = received, seq
-	}
-}
+// hasDamagedShape reports whether Shape is that of a message with a damaged property. It has the same layout as
+// that of the intact messages, which is preferred, so that the order of arrival does not matter.
+func (k *Kind) hasDamagedShape() bool { return k.Shape != nil && k.Shape.HeaderDamaged }
 
-type kindKey struct {
-	shape  uint16
-	values [kindProperties]KindValue
+// seen takes a message for the newest if it is, in whatever order they are shown.
+func (k *Kind) seen(received time.Time, seq uint64, part int) {
+	if received.After(k.Last) || received.Equal(k.Last) && seq > k.Newest {
+		k.Last, k.Newest, k.Part = received, seq, part
+	}
 }
 
 // kindCounter is one worker's share.
 type kindCounter struct {
+	snapshot archive.Snapshot
 	operands [kindProperties]operandReader
 	columns  [kindProperties]*columnReader
 	seconds  *secondsReader
 	layouts  archive.LayoutReader
-	start    time.Time
-	width    time.Duration
-	bars     int
+	index    indexReader
+	axis     Axis
+	part     int
+	second   bool
 
-	kinds          map[kindKey]*Kind
-	matched, other uint64
+	// The key of a kind is its name, which is its encoded values, followed by the digest of its layout. The
+	// number of a shape would not do, because it differs between archives.
+	table   *heavy.Table[Kind]
+	digests map[uint16][digestSize]byte // by shape
+	matched uint64
 
-	read   KindValue                   // what an operand reader found
-	values [kindProperties][]KindValue // scratch, by code
-	index  indexReader
-	// summarized finds a kind by its shape and its key in a summary, which key holds.
-	summarized map[string]*Kind
-	key        []byte
-	coded      map[codedKind]*Kind // scratch, of one segment; nil for a kind too many
+	key    []byte                           // scratch
+	values [kindProperties][][]byte         // scratch: the encoded values, by code
+	coded  map[codedKind]*heavy.Entry[Kind] // scratch, of one segment
 }
+
+// digestSize is enough of a SHA-256 that no two layouts share it.
+const digestSize = 16
 
 // codedKind is a kind as the columns of a segment tell it.
 type codedKind struct {
@@ -160,10 +179,8 @@ type codedKind struct {
 
 func newKindCounter(r *PageRequest, s archive.Snapshot, columns archive.Columns) *kindCounter {
 	c := &kindCounter{
-		kinds:   map[kindKey]*Kind{},
-		coded:   map[codedKind]*Kind{},
-		seconds: newSecondsReader(columns),
-		index:   r.index(columns), summarized: map[string]*Kind{},
+		snapshot: s, seconds: newSecondsReader(columns), index: r.index(columns),
+		digests: map[uint16][digestSize]byte{}, coded: map[codedKind]*heavy.Entry[Kind]{},
 	}
 	for i, name := range KindOperands() {
 		o, err := CompileOperand(name)
@@ -172,64 +189,101 @@ func newKindCounter(r *PageRequest, s archive.Snapshot, columns archive.Columns)
 		}
 		c.columns[i] = r.columnReader(s, columns, &o.condition)
 		c.operands[i] = newOperandReader(o, r, func(s *Scratch, d *datum) bool {
-			c.read = kindValue(s, d)
+			c.key = appendKindValue(c.key, s, d)
 			return false
 		})
 	}
 	return c
 }
 
-func kindValue(s *Scratch, d *datum) KindValue {
+// The first field of a value in a kind's name, which its text follows.
+const (
+	valueAbsent = iota
+	valueWhole
+	valueCut
+)
+
+// appendKindValue appends a value to a kind's name; d is nil if there is none. Summaries store this name.
+func appendKindValue(dst []byte, s *Scratch, d *datum) []byte {
+	if d == nil {
+		return appendBytes(appendCount(dst, valueAbsent), "")
+	}
 	text := s.displayed(d)
-	return KindValue{Text: string(text[:min(len(text), maxFacetText)]), Cut: len(text) > maxFacetText, Set: true}
+	if len(text) > maxFacetText {
+		return appendBytes(appendCount(dst, valueCut), text[:maxFacetText])
+	}
+	return appendBytes(appendCount(dst, valueWhole), text)
 }
 
 func (c *kindCounter) shape(uint16, uint64) bool { return false }
 
 func (c *kindCounter) message(m archive.Message) {
 	c.matched++
-	c.add(c.kind(c.keyOf(m)), m.Seq(), m.Received().Truncate(time.Second), m.Marks().Damaged)
-}
-
-func (c *kindCounter) keyOf(m archive.Message) kindKey {
-	id, ok := m.ShapeID()
+	shape, ok := m.ShapeID()
 	if !ok {
-		id = archive.Unshaped
+		shape = archive.Unshaped
 	}
-	key := kindKey{shape: id}
+	c.readName(m)
+	if e := c.count(shape, 1); e != nil {
+		c.add(&e.Payload, m.Seq(), m.Received().Truncate(time.Second), m.Marks().Damaged)
+	}
+}
+
+// readName sets c.key to the name of m's kind.
+func (c *kindCounter) readName(m archive.Message) {
+	c.key = c.key[:0]
 	for i := range c.operands {
-		c.read = KindValue{}
-		c.operands[i].read(m)
-		key.values[i] = c.read
+		if values, _ := c.operands[i].read(m); values == 0 {
+			c.key = appendKindValue(c.key, nil, nil)
+		}
 	}
-	return key
 }
 
-// kind is where a kind is counted; nil: there are too many.
-func (c *kindCounter) kind(key kindKey) *Kind {
-	k := c.kinds[key]
-	if k == nil && len(c.kinds) < maxKinds {
-		k = &Kind{Values: key.values, Bars: make([]uint32, c.bars)}
-		c.kinds[key] = k
+// count counts n messages of a shape whose name is in c.key. It returns nil if their kind is not kept.
+func (c *kindCounter) count(shape uint16, n uint64) *heavy.Entry[Kind] {
+	digest, ok := c.digests[shape]
+	if !ok {
+		if k := (Kind{Shape: c.snapshot.Shape(shape)}); k.Shape != nil {
+			sum := sha256.Sum256([]byte(k.Layout()))
+			digest = [digestSize]byte(sum[:])
+		}
+		c.digests[shape] = digest
 	}
-	return k
+	c.key = append(c.key, digest[:]...)
+	e := c.table.Add(c.key, n)
+	if e != nil && e.Payload.hasDamagedShape() {
+		e.Payload.Shape = c.snapshot.Shape(shape)
+	}
+	if e != nil && e.Payload.Bars == nil {
+		e.Payload = Kind{Shape: c.snapshot.Shape(shape), Bars: make([]uint32, c.axis.Bars)}
+		fields := keyFields(e.Key)
+		for i := range e.Payload.Values {
+			state := fields.count()
+			e.Payload.Values[i] = KindValue{Set: state != valueAbsent, Cut: state == valueCut, Text: fields.text()}
+		}
+	}
+	return e
 }
 
+// add adds one message to its kind.
 func (c *kindCounter) add(k *Kind, seq uint64, received time.Time, damaged bool) {
-	if k == nil {
-		c.other++
-		return
-	}
-	if k.Count++; damaged {
+	if damaged {
 		k.Damaged++
 	}
-	if k.First.IsZero() || received.Before(k.First) {
-		k.First = received
+	c.addInstants(k, seq, &storedInstants{count: 1, first: received, last: received})
+}
+
+// addInstants adds messages that were received at these times.
+func (c *kindCounter) addInstants(k *Kind, newest uint64, received *storedInstants) {
+	if k.Count == 0 || received.first.Before(k.First) {
+		k.First = received.first
 	}
-	k.seen(received, seq)
-	if since := received.Sub(c.start); since >= 0 && since < c.width*time.Duration(c.bars) {
-		k.Bars[since/c.width]++
+	k.Count += received.count
+	if c.second {
+		k.Second += received.count
 	}
+	k.seen(received.last, newest, c.part)
+	addBars(k.Bars, received, c.axis)
 }
 
 // segment looks at a value once for all messages that have it.
@@ -250,9 +304,13 @@ func (c *kindCounter) segment(g archive.Segment, matches []int32) {
 			return
 		}
 		codes[i] = column.Codes()
-		c.values[i] = append(c.values[i][:0], make([]KindValue, len(column.Counts()))...)
-		for code := archive.FirstValue; int(code) < len(c.values[i]); code++ {
-			c.values[i][code] = kindValue(&c.operands[i].scratch, reader.load(column.Value(code)))
+		c.values[i] = slices.Grow(c.values[i][:0], len(column.Counts()))[:len(column.Counts())]
+		for code := range c.values[i] {
+			var d *datum
+			if code >= int(archive.FirstValue) {
+				d = reader.load(column.Value(uint16(code))) // #nosec G115 -- a code
+			}
+			c.values[i][code] = appendKindValue(c.values[i][code][:0], &c.operands[i].scratch, d)
 		}
 	}
 	clear(c.coded)
@@ -272,18 +330,21 @@ func (c *kindCounter) segment(g archive.Segment, matches []int32) {
 			unread = append(unread, i)
 			continue
 		}
-		k, ok := c.coded[coded]
-		if !ok {
-			key := kindKey{shape: coded.shape}
-			for j, code := range coded.codes {
-				key.values[j] = c.values[j][code]
-			}
-			k = c.kind(key)
-			c.coded[coded] = k
-		}
 		c.matched++
-		seq := g.First() + uint64(i)
-		c.add(k, seq, secondOf(seconds.Value(received[i])), layout.Damaged)
+		e := c.coded[coded]
+		if e != nil {
+			e.Count++
+		} else {
+			c.key = c.key[:0]
+			for j, code := range coded.codes {
+				c.key = append(c.key, c.values[j][code]...)
+			}
+			if e = c.count(coded.shape, 1); e == nil {
+				continue
+			}
+			c.coded[coded] = e
+		}
+		c.add(&e.Payload, g.First()+uint64(i), secondOf(seconds.Value(received[i])), layout.Damaged)
 	}
 	showEach(c, g, unread)
 }

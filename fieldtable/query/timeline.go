@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -24,13 +25,7 @@ type Timeline struct {
 }
 
 func (t *Timeline) note(at time.Time, axis Axis) {
-	if t.Bars == nil {
-		t.Bars = make([]uint64, axis.Bars)
-	}
-	t.Add(Timeline{Count: 1, First: at, Last: at})
-	if since := at.Sub(axis.Start); axis.Width > 0 && since >= 0 && int64(since/axis.Width) < int64(axis.Bars) {
-		t.Bars[since/axis.Width]++
-	}
+	t.addInstants(&storedInstants{count: 1, first: at, last: at}, axis)
 }
 
 // Add adds other messages, counted on the same Axis.
@@ -69,6 +64,64 @@ func (q *Filter) Timeline(ctx context.Context, s archive.Snapshot, r PageRequest
 		all.Add(*part)
 	}
 	return all, explain, err
+}
+
+// Timeline counts the matches by the time in an operand, which is a timestamp or an integer in the dialect's
+// unit. It leaves out messages without one; matched counts them too. A nil clock is $time.
+func (p Parts) Timeline(
+	ctx context.Context, clock *Operand, axis Axis,
+) (all Timeline, matched uint64, explain Explain, err error) {
+	for i := 0; i < len(p) && err == nil; i++ {
+		var one Timeline
+		var n uint64
+		var scan Explain
+		if clock == nil || clock.text == "$time" {
+			one, scan, err = p[i].Filter.Timeline(ctx, p[i].Snapshot, p[i].Request, axis)
+			n = one.Count
+		} else {
+			one, n, scan, err = p[i].timeline(ctx, clock, axis)
+		}
+		all.Add(one)
+		explain.Add(scan)
+		matched += n
+	}
+	return all, matched, explain, err
+}
+
+func (p *Part) timeline(
+	ctx context.Context, clock *Operand, axis Axis,
+) (all Timeline, matched uint64, explain Explain, err error) {
+	var workers []*valueCollector
+	var lines []*Timeline
+	explain, err = p.Filter.scan(ctx, p.Snapshot, p.Request, func(columns archive.Columns) collector {
+		line := new(Timeline)
+		c := newValueCollector(p, clock, columns, func(_ *Scratch, d *datum, times uint64) {
+			if at, ok := d.time(cmp.Or(p.Request.Dialect, orLenient(p.Request.ArchiveDialect))); ok {
+				line.addInstants(&storedInstants{count: times, first: at, last: at}, axis)
+			}
+		})
+		workers, lines = append(workers, c), append(lines, line)
+		return c
+	})
+	for i, c := range workers {
+		all.Add(*lines[i])
+		matched += c.matched
+		explain.Unreadable += c.unreadable
+	}
+	return all, matched, explain, err
+}
+
+// time returns d as a time, unless it is none, or one that says that no time was set.
+func (d *datum) time(dialect *fieldtable.Dialect) (_ time.Time, ok bool) {
+	stamp := fieldtable.Timestamp{Value: d.int, Unit: dialect.TimestampUnit()}
+	switch {
+	case d.removed, d.class != classTime && d.class != classInt:
+		return time.Time{}, false
+	case d.class == classTime && d.scale == nanoseconds:
+		return time.Unix(0, d.int), true
+	}
+	at, ok := stamp.Time()
+	return at, ok && !stamp.NeverSet()
 }
 
 // eachMessage is a collector that reads every message that matches.

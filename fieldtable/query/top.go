@@ -29,6 +29,9 @@ func (q *Filter) Top(
 // Sorted is Top for an order of one or more terms, a page at a time. If after is not nil, the page
 // starts with the messages that have the same keys and a sequence number below tie, followed by
 // those that sort after it. more reports whether further matches may follow the page.
+//
+// A message whose key cannot be read sorts like one without a value. Unreadable counts such matches, on
+// whichever page they are. Of the terms after the first, it considers only those in the body.
 func (q *Filter) Sorted(
 	ctx context.Context, s archive.Snapshot, r PageRequest, order Order, after *Rank, tie uint64,
 ) (p Page, more bool, err error) {
@@ -53,6 +56,7 @@ func (q *Filter) Sorted(
 	all := newTopCollector(s, &r, order, archive.Columns{})
 	for _, c := range workers {
 		p.Matched += c.matched
+		p.Unreadable += c.unreadable
 		all.rows = append(all.rows, c.rows...)
 	}
 	if r.IncludeDamaged {
@@ -121,6 +125,9 @@ type topCollector struct {
 	descending bool // of the first term
 	limit      int
 	matched    uint64
+	unreadable uint64
+	// readsAll: a further term is in the body. To count the unreadable ones, no message is skipped.
+	readsAll bool
 
 	// rows are the first of the messages seen, and some that came after them and may be too many.
 	// They refer to no message: each would keep a whole segment in memory.
@@ -148,6 +155,7 @@ func newTopCollector(s archive.Snapshot, r *PageRequest, order Order, columns ar
 	c.rest = make([]sortKey, len(order)-1)
 	for i, term := range order[1:] {
 		var digits [32]byte
+		c.readsAll = c.readsAll || term.By.condition.body != nil
 		c.others = append(c.others, newOperandReader(term.By, r, func(_ *Scratch, d *datum) bool {
 			if !d.removed {
 				c.rest[i] = newSortKey(d, digits[:0])
@@ -174,18 +182,26 @@ func (c *topCollector) shape(uint16, uint64) bool { return false }
 func (c *topCollector) message(m archive.Message) {
 	c.matched++
 	c.key = sortKey{}
-	c.operand.read(m)
-	if len(c.others) > 0 && !c.isBehind(m.Seq(), &c.key) && !c.isListed(&c.key) {
+	_, unreadable := c.operand.read(m)
+	if c.readsAll || len(c.others) > 0 && !c.isBehind(m.Seq(), &c.key) && !c.isListed(&c.key) {
 		clear(c.rest)
 		for i := range c.others {
-			c.others[i].read(m)
+			_, hidden := c.others[i].read(m)
+			unreadable = unreadable || hidden && c.others[i].condition.body != nil
 		}
+	}
+	if unreadable {
+		c.unreadable++
 	}
 	c.add(m.Seq(), &c.key)
 }
 
 // segment makes a key once for each value of a dictionary.
 func (c *topCollector) segment(g archive.Segment, matches []int32) {
+	if c.readsAll {
+		showEach(c, g, matches)
+		return
+	}
 	newest := g.First() + uint64(matches[len(matches)-1])
 	if c.byTime && c.isBehind(newest, new(c.bestTime(g))) {
 		c.matched += uint64(len(matches))
@@ -211,16 +227,23 @@ func (c *topCollector) segment(g archive.Segment, matches []int32) {
 	for code := range c.keys {
 		c.behind = append(c.behind, c.isBehind(newest, &c.keys[code]) || c.isListed(&c.keys[code]))
 	}
-	if !slices.Contains(c.behind, false) && column.Counts()[archive.Unread] == 0 {
+	if !slices.Contains(c.behind, false) && column.Counts()[archive.Unread]+column.Counts()[archive.Hidden] == 0 {
 		c.matched += uint64(len(matches))
 		return
 	}
 	codes := column.Codes()
 	var unread []int32
 	for _, i := range slices.Backward(matches) {
-		if code := codes[i]; code == archive.Unread || len(c.others) > 0 && !c.behind[code] {
+		code := codes[i]
+		if code == archive.Unread || len(c.others) > 0 && !c.behind[code] {
 			unread = append(unread, i)
-		} else if c.matched++; !c.behind[code] {
+			continue
+		}
+		c.matched++
+		if code == archive.Hidden {
+			c.unreadable++
+		}
+		if !c.behind[code] {
 			c.add(g.First()+uint64(i), &c.keys[code])
 		}
 	}

@@ -20,7 +20,7 @@ const (
 
 // The values of a State's Clock, besides none for the time of receipt.
 const (
-	ClockSent = "sent" // the timestamp property
+	ClockSent = "sent" // the timestamp property, in seconds or milliseconds
 	ClockDied = "died" // the last death
 	// ClockEvent is the failure, else the publishing, else the arrival.
 	ClockEvent = "event"
@@ -34,7 +34,7 @@ func clocks() []string { return []string{ClockSent, ClockDied, ClockEvent, Clock
 func (s State) ClockPath() string {
 	switch s.Clock {
 	case ClockSent:
-		return "$timestamp"
+		return "$sent"
 	case ClockDied:
 		return "x-death[0].time"
 	case ClockEvent:

@@ -46,9 +46,6 @@ func (v View) Histogram(ctx context.Context, q Query, limit time.Duration) (quer
 		}
 		return h.Explain, err
 	})
-	if err == nil && !h.Complete && covered.Why != ShortOfTime { // it had too many distinct times
-		covered.TimedOut(h.Scanned + h.Skipped + h.Answered)
-	}
 	return h, covered, err
 }
 

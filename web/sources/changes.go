@@ -91,11 +91,11 @@ func (v View) Changes(ctx context.Context, of, against Side, r Request, limit ti
 		if err != nil {
 			return c, err
 		}
-		one, err := v.facet(ctx, of.Filter, of.request(r), operand, told)
+		one, err := v.facet(ctx, of.Filter, of.request(r), operand, query.AllOrNone)
 		if err != nil {
 			return c.inPart(err)
 		}
-		other, err := v.facet(ctx, against.Filter, against.request(r), operand, told)
+		other, err := v.facet(ctx, against.Filter, against.request(r), operand, query.AllOrNone)
 		if err != nil {
 			return c.inPart(err)
 		}

@@ -46,8 +46,8 @@ func (f *Failures) TimedOut() bool { return f.Coverage.Why == ShortOfTime }
 // causeBars is how many bars show when the messages of a cause failed.
 const causeBars = 30
 
-// Failures groups the failed messages that match q, until ctx is done or limit is over. It waits for a
-// query slot as Find does.
+// Failures groups the failed messages that match q, until ctx is done or limit is over. It lists the
+// 1,000 most frequent causes, or q.Limit if that is more. It waits for a query slot.
 func (v View) Failures(ctx context.Context, q Query, limit time.Duration) (Failures, error) {
 	ctx, end, err := v.ask(ctx, limit)
 	if err != nil {
@@ -58,31 +58,18 @@ func (v View) Failures(ctx context.Context, q Query, limit time.Duration) (Failu
 	// Finding the axis must leave time for the groups. If it is cut short, only the bars are incomplete.
 	spanCtx, cancel := context.WithTimeout(ctx, limit/3)
 	defer cancel()
-	span, _, _ := v.timeline(spanCtx, q.Filter, r, query.Axis{})
-	found := Failures{Axis: axisOver(span, causeBars)}
-	groups, examples := map[query.Cause]*query.CauseGroup{}, map[query.Cause]string{}
-	var searched uint64
-	for i, snap := range v.snaps {
-		var part query.Causes
-		if part, err = q.Filter.Causes(ctx, snap, v.scan(i, r), found.Axis); !timedOutOrNil(err) {
-			return Failures{}, err
-		}
-		found.Matched, found.Failed = found.Matched+part.Matched, found.Failed+part.Failed
-		found.Other += part.Other
-		searched += part.Scanned + part.Skipped + part.Answered
-		for cause, group := range part.Groups {
-			if groups[cause] == nil {
-				groups[cause] = new(query.CauseGroup)
-			}
-			if groups[cause].Add(group) {
-				examples[cause] = v.members[i].Name
-			}
-		}
+	parts := v.parts(q.Filter, r)
+	span, _, _, _ := parts.Timeline(spanCtx, nil, query.Axis{})
+	axis := axisOver(span, causeBars)
+	causes, err := parts.Causes(ctx, axis, q.Limit)
+	if !timedOutOrNil(err) {
+		return Failures{}, err
 	}
-	for cause, g := range groups {
+	found := Failures{Matched: causes.Matched, Failed: causes.Failed, Other: causes.Other, Axis: axis}
+	for cause, g := range causes.Groups {
 		example := Key{Seq: g.Example}
 		if v.set.Several() {
-			example.Source = examples[cause]
+			example.Source = v.members[g.Part].Name
 		}
 		found.Groups = append(found.Groups, FailureGroup{cause, g.Timeline, byCount(g.Publishers), example})
 	}
@@ -91,7 +78,7 @@ func (v View) Failures(ctx context.Context, q Query, limit time.Duration) (Failu
 			strings.Compare(a.Queue, b.Queue), strings.Compare(a.Type, b.Type), strings.Compare(a.Template, b.Template))
 	})
 	if found.Coverage = v.Coverage(r); err != nil {
-		found.Coverage.TimedOut(searched)
+		found.Coverage.TimedOut(causes.Scanned + causes.Skipped + causes.Answered)
 	}
 	return found, nil
 }
@@ -114,23 +101,6 @@ func byCount(counts map[string]uint64) (names []string) {
 	return names
 }
 
-// timeline counts the matches of all sources by $time.
-func (v View) timeline(
-	ctx context.Context, f *query.Filter, r Request, axis query.Axis,
-) (all query.Timeline, explain query.Explain, err error) {
-	for i, snap := range v.snaps {
-		var part query.Timeline
-		var scan query.Explain
-		part, scan, err = f.Timeline(ctx, snap, v.scan(i, r), axis)
-		if all.Add(part); i == 0 {
-			explain = scan
-		} else {
-			addScan(&explain, scan)
-		}
-	}
-	return all, explain, err
-}
-
 // EventSpan returns the earliest and the latest $time, as far as it finds them within limit.
 func (v View) EventSpan(ctx context.Context, r Request, limit time.Duration) (first, last time.Time) {
 	ctx, end, err := v.ask(ctx, limit)
@@ -138,28 +108,6 @@ func (v View) EventSpan(ctx context.Context, r Request, limit time.Duration) (fi
 		return first, last
 	}
 	defer end()
-	span, _, _ := v.timeline(ctx, v.set.all, Side{}.request(r), query.Axis{})
+	span, _, _, _ := v.parts(nil, Side{}.request(r)).Timeline(ctx, nil, query.Axis{})
 	return span.First, span.Last
-}
-
-// axisOver returns up to so many bars of a round width that cover the span.
-func axisOver(span query.Timeline, bars int) query.Axis {
-	if span.Count == 0 {
-		return query.Axis{}
-	}
-	width := query.BarWidth(span.Last.Sub(span.First)+1, bars)
-	start := span.First.Truncate(width)
-	return query.Axis{Start: start, Width: width, Bars: min(max(int(span.Last.Sub(start)/width)+1, causeBars), bars)}
-}
-
-// overEventTime is the histogram of the matches by $time.
-func (v View) overEventTime(ctx context.Context, f *query.Filter, r Request) (query.Histogram, error) {
-	counted, explain, err := v.timeline(ctx, f, r, query.Axis{})
-	h := query.Histogram{Matched: counted.Count, Explain: explain}
-	if axis := axisOver(counted, bars); err == nil && axis.Bars > 0 {
-		counted, _, err = v.timeline(ctx, f, r, axis)
-		h.Start, h.Width, h.Counts = axis.Start, axis.Width, counted.Bars
-	}
-	h.Complete = err == nil
-	return h, err
 }

@@ -56,73 +56,28 @@ func (v View) Kinds(ctx context.Context, of Side, against *Side, r Request, limi
 		return Kinds{}, err
 	}
 	defer end()
-	k := Kinds{Complete: true}
 	axis, _ := v.axis(Request{})
-	k.Start, k.Width = axis.from, axis.to.Sub(axis.from)/kindBars
-	all := map[kindKey]*Kind{}
-	add := func(side *Side, second bool) error {
-		for i, snap := range v.snaps {
-			one, err := side.Filter.Kinds(ctx, snap, v.scan(i, side.request(r)), k.Start, k.Width, kindBars)
-			if err != nil && !errors.Is(err, context.DeadlineExceeded) {
-				return err
-			}
-			k.Complete = k.Complete && err == nil
-			k.Other += one.Other
-			if second {
-				k.Against += one.Matched
-			} else {
-				k.Matched += one.Matched
-			}
-			for _, kind := range one.Kinds {
-				k.add(all, v.members[i].Name, kind, second)
-			}
-		}
-		return nil
+	k := Kinds{Start: axis.from, Width: axis.to.Sub(axis.from) / kindBars}
+	var second query.Parts
+	if against != nil {
+		second = v.parts(against.Filter, against.request(r))
 	}
-	if err := add(&of, false); err != nil {
+	found, err := v.parts(of.Filter, of.request(r)).Kinds(ctx, second, query.Axis{Start: k.Start, Width: k.Width, Bars: kindBars})
+	if !timedOutOrNil(err) {
 		return k, err
 	}
-	if against != nil {
-		if err := add(against, true); err != nil {
-			return k, err
-		}
+	k.Matched, k.Against, k.Other, k.Complete = found.Matched-found.Second, found.Second, found.Other, found.Complete
+	for _, kind := range found.Kinds {
+		example := Key{v.members[kind.Part%len(v.members)].Name, kind.Newest}
+		k.Kinds = append(k.Kinds, Kind{kind, kind.Count - kind.Second, kind.Second, example})
 	}
-	for _, kind := range all {
-		k.Kinds = append(k.Kinds, *kind)
-	}
-	slices.SortFunc(k.Kinds, func(a, b Kind) int {
+	slices.SortStableFunc(k.Kinds, func(a, b Kind) int {
 		return cmp.Or(
 			cmp.Compare(b.Count, a.Count), cmp.Compare(b.Against, a.Against),
 			a.First.Compare(b.First), cmp.Compare(a.Newest, b.Newest),
 		)
 	})
 	return k, nil
-}
-
-// kindKey is what is the same in a kind in all sources.
-type kindKey struct {
-	values [len(query.Kind{}.Values)]query.KindValue
-	layout string
-	shaped bool
-}
-
-func (k *Kinds) add(all map[kindKey]*Kind, source string, one query.Kind, second bool) {
-	key := kindKey{one.Values, one.Layout(), one.Shape != nil}
-	have := all[key]
-	if have == nil {
-		have = &Kind{Kind: one, Example: Key{source, one.Newest}}
-		all[key] = have
-	} else {
-		newest := have.Last
-		if have.Add(&one); have.Last.After(newest) {
-			have.Example = Key{source, one.Newest}
-		}
-	}
-	if second {
-		have.Against += one.Count
-	} else {
-		have.Count += one.Count
-	}
 }
 
 // ask waits for the turn of a question that ends when limit is over.

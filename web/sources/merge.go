@@ -79,6 +79,15 @@ func (v View) scan(i int, r Request) query.PageRequest {
 	return one
 }
 
+// parts returns the matches of f in each source, to be counted together.
+func (v View) parts(f *query.Filter, r Request) query.Parts {
+	parts := make(query.Parts, len(v.snaps))
+	for i, snap := range v.snaps {
+		parts[i] = query.Part{Filter: cmp.Or(f, v.set.all), Snapshot: snap, Request: v.scan(i, r)}
+	}
+	return parts
+}
+
 // flow is the matches of one source, in order, found a few at a time.
 type flow struct {
 	found []archive.Message // the next ones
@@ -284,19 +293,9 @@ func (v View) rest(flows []flow, r Request) Position {
 
 // add adds what one source cost. Its shapes are counted once.
 func add(to *query.Explain, of query.Explain, first bool) {
-	if first {
-		to.Shapes += of.Shapes
-		to.ShapesMatched += of.ShapesMatched
+	if !first {
+		of.Shapes, of.ShapesMatched = 0, 0
 	}
-	to.Scanned += of.Scanned
-	to.Skipped += of.Skipped
-	to.Answered += of.Answered
-	for _, c := range of.Columns {
-		if !slices.Contains(to.Columns, c) {
-			to.Columns = append(to.Columns, c)
-		}
-	}
-	to.Damaged += of.Damaged
-	to.BytesRead += of.BytesRead
-	to.Decoded += of.Decoded
+	of.Elapsed = 0
+	to.Add(of)
 }

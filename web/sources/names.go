@@ -100,7 +100,7 @@ func (v View) matchedNames(ctx context.Context, f *query.Filter, r Request) (sum
 	for i, snap := range v.snaps {
 		one, err := f.Names(ctx, snap, v.scan(i, r))
 		all.addNames(&sum, one)
-		addScan(&sum.Explain, one.Explain)
+		sum.Add(one.Explain)
 		if err != nil {
 			return sum, err
 		}

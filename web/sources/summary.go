@@ -1,12 +1,8 @@
 package sources
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"maps"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
@@ -115,8 +111,7 @@ func (v View) count(ctx context.Context, f *query.Filter, r Request) (sum query.
 		n, err := f.Count(ctx, snap, v.scan(i, r))
 		sum.Matched += n.Matched
 		sum.Complete = sum.Complete && n.Complete
-		sum.Filter, sum.Keys = n.Filter, n.Keys
-		addScan(&sum.Explain, n.Explain)
+		sum.Add(n.Explain)
 		if err != nil {
 			return sum, err
 		}
@@ -124,111 +119,16 @@ func (v View) count(ctx context.Context, f *query.Filter, r Request) (sum query.
 	return sum, nil
 }
 
-func addScan(to *query.Explain, of query.Explain) {
-	add(to, of, true)
-	to.Elapsed += of.Elapsed
-}
-
-// told is how many values of each source are told apart before they are put together.
-const told = 10_000
-
 // facet counts the values of an operand in all sources, and has the most frequent ones.
-func (v View) facet(
-	ctx context.Context, f *query.Filter, r Request, split *query.Operand, most int,
-) (_ query.Facet, ended error) {
-	if len(v.snaps) == 1 {
-		return f.Facet(ctx, v.snaps[0], v.scan(0, r), split, most)
-	}
-	sum := query.Facet{Operand: split.String(), Tags: map[byte]uint64{}, Complete: true}
-	counts := map[query.FacetValue]uint64{} // by the value with no count
-	for i, snap := range v.snaps {
-		one, err := f.Facet(ctx, snap, v.scan(i, r), split, told)
-		sum.Operand = one.Operand
-		sum.Matched += one.Matched
-		sum.With += one.With
-		sum.Other += one.Other
-		sum.Bounded = sum.Bounded || one.Bounded
-		sum.Complete = sum.Complete && one.Complete
-		sum.Filter, sum.Keys = one.Filter, one.Keys
-		addScan(&sum.Explain, one.Explain)
-		for tag, n := range one.Tags {
-			sum.Tags[tag] += n
-		}
-		for _, value := range one.Values {
-			n := value.Count
-			value.Count = 0
-			counts[value] += n
-		}
-		if ended = err; ended != nil {
-			break
-		}
-	}
-	for value, n := range counts {
-		value.Count = n
-		sum.Values = append(sum.Values, value)
-	}
-	slices.SortFunc(sum.Values, func(a, b query.FacetValue) int {
-		return cmp.Or(cmp.Compare(b.Count, a.Count), strings.Compare(a.Text, b.Text), cmp.Compare(a.Tag, b.Tag))
-	})
-	most = min(most, len(sum.Values))
-	for _, value := range sum.Values[most:] {
-		sum.Other += value.Count
-	}
-	sum.Values = sum.Values[:most]
-	return sum, ended
+func (v View) facet(ctx context.Context, f *query.Filter, r Request, split *query.Operand, most int) (query.Facet, error) {
+	return v.parts(f, r).Facet(ctx, split, most)
 }
 
 // histogram is so many bars of all sources over the time of r.
 func (v View) histogram(
 	ctx context.Context, f *query.Filter, r Request, bars int, split *query.Operand,
-) (sum query.Histogram, err error) {
-	if len(v.snaps) == 1 {
-		return f.Histogram(ctx, v.snaps[0], v.scan(0, r), bars+2, split, mostOfTheBars)
-	}
-	sum.Complete = true
-	series := map[string]*query.Series{}
-	for i, snap := range v.snaps {
-		one, err := f.Histogram(ctx, snap, v.scan(i, r), bars+2, split, told)
-		if i == 0 {
-			sum.Start, sum.Width = one.Start, one.Width
-			sum.Counts, sum.Other, sum.None = one.Counts, one.Other, one.None
-		} else {
-			addBars(sum.Counts, one.Counts)
-			addBars(sum.Other, one.Other)
-			addBars(sum.None, one.None)
-		}
-		sum.Matched += one.Matched
-		sum.Complete = sum.Complete && one.Complete
-		sum.Filter, sum.Keys = one.Filter, one.Keys
-		addScan(&sum.Explain, one.Explain)
-		for _, s := range one.Series {
-			if have := series[s.Text]; have != nil {
-				addBars(have.Counts, s.Counts)
-				have.Total += s.Total
-			} else {
-				series[s.Text] = &s
-			}
-		}
-		if err != nil {
-			return sum, err
-		}
-	}
-	for _, s := range slices.SortedFunc(maps.Values(series), func(a, b *query.Series) int {
-		return cmp.Or(cmp.Compare(b.Total, a.Total), strings.Compare(a.Text, b.Text))
-	}) {
-		if len(sum.Series) < mostOfTheBars {
-			sum.Series = append(sum.Series, *s)
-		} else {
-			addBars(sum.Other, s.Counts)
-		}
-	}
-	return sum, nil
-}
-
-func addBars(to, from []uint64) {
-	for i, n := range from[:min(len(from), len(to))] {
-		to[i] += n
-	}
+) (query.Histogram, error) {
+	return v.parts(f, r).Histogram(ctx, bars+2, split, mostOfTheBars)
 }
 
 // Whereabouts counts where what matches has a text, until ctx is done or limit is over; then it is
@@ -246,28 +146,12 @@ func (v View) Whereabouts(
 		return nil, err
 	}
 	defer release()
-	counts := map[string]uint64{}
-	for i, snap := range v.snaps {
-		within := Request{PageRequest: query.PageRequest{Dialect: r.Dialect, From: r.From, To: r.To}}
-		found, err := f.Whereabouts(ctx, snap, v.scan(i, within), text, told)
-		if errors.Is(err, context.DeadlineExceeded) {
-			return nil, nil
-		}
-		if err != nil {
-			return nil, err
-		}
-		for _, w := range found {
-			counts[w.Operand] += w.Count
-		}
+	within := Request{PageRequest: query.PageRequest{Dialect: r.Dialect, From: r.From, To: r.To}}
+	found, err := v.parts(f, within).Whereabouts(ctx, text, mostOfTheBars)
+	if errors.Is(err, context.DeadlineExceeded) {
+		return nil, nil
 	}
-	var all []query.Whereabouts
-	for operand, n := range counts {
-		all = append(all, query.Whereabouts{Operand: operand, Count: n})
-	}
-	slices.SortFunc(all, func(a, b query.Whereabouts) int {
-		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Operand, b.Operand))
-	})
-	return all[:min(len(all), mostOfTheBars)], nil
+	return found, err
 }
 
 // Whole is the summary of a filter without a range whose matches are all on one page, found, which

@@ -60,10 +60,9 @@ func (v View) sorted(
 			}
 			return p, err
 		}
-		p.Filter, p.Keys = found.Filter, found.Keys
 		p.Matched += found.Matched
 		p.Complete = p.Complete && found.Complete
-		addScan(&p.Explain, found.Explain)
+		p.Add(found.Explain)
 		if err != nil {
 			return p, err
 		}
