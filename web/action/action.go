@@ -77,7 +77,8 @@ type Request struct {
 	// Ended, if set, is called by a Desk when the job is over.
 	Ended func(Job)
 
-	disk durable.FS // nil: the operating system's
+	disk   durable.FS // nil: the operating system's
+	censor *censor    // set by a Desk
 }
 
 // Report is what an action has done.

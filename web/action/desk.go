@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
 )
 
 // Desk runs the actions that are asked for on a page, one at a time, each in the background between its
@@ -55,6 +57,7 @@ type job struct {
 	user      string
 	confirmed chan struct{}
 	stop      context.CancelFunc
+	censor    *censor
 }
 
 const (
@@ -87,15 +90,17 @@ func (d *Desk) Plan(source string, r Request) (id string, err error) {
 		return "", ErrBusy
 	}
 	ctx, stop := context.WithCancel(context.Background())
-	j := &job{Job{ID: rand.Text(), Source: source, Verb: r.Verb, Stage: Planning}, r.User, make(chan struct{}, 1), stop}
+	r.censor = newCensor(d.redactionOf(&r))
+	j := &job{Job{ID: rand.Text(), Source: source, Verb: r.Verb, Stage: Planning}, r.User, make(chan struct{}, 1), stop, r.censor}
 	d.jobs = append(d.jobs[max(len(d.jobs)-keptJobs, 0):], j)
 	d.running.Go(func() {
 		defer stop()
 		report, err := d.run(ctx, j, r)
+		report.Lines = r.censor.lines(report.Lines...)
 		var ended Job
 		d.update(func() { ended = j.Job })
 		if ended.Stage, ended.Report = Ended, report; err != nil {
-			ended.Error = err.Error()
+			ended.Error = r.censor.lines(err.Error())[0]
 		}
 		if r.Ended != nil {
 			r.Ended(ended)
@@ -103,6 +108,20 @@ func (d *Desk) Plan(source string, r Request) (id string, err error) {
 		d.update(func() { j.Job = ended })
 	})
 	return j.ID, nil
+}
+
+// redactionOf returns the redaction of the explorer in which the messages were chosen. For a restore, that
+// was done for an earlier job.
+func (d *Desk) redactionOf(r *Request) *archive.Redaction {
+	if r.Chosen != nil {
+		return r.Chosen.shadow.config.Redact
+	}
+	for _, j := range d.jobs {
+		if j.censor != nil && j.Report.ID == r.ID {
+			return j.censor.redaction
+		}
+	}
+	return nil
 }
 
 func (d *Desk) dropPlan() error {
@@ -132,7 +151,7 @@ func (d *Desk) run(ctx context.Context, j *job, r Request) (Report, error) {
 	}
 	r.Confirm = func(ctx context.Context, p *Plan) error {
 		before = progress
-		d.update(func() { j.Plan, j.Count, j.Done, j.Trial = p.Lines, p.Count, 0, p.Trial })
+		d.update(func() { j.Plan, j.Count, j.Done, j.Trial = r.censor.lines(p.Lines...), p.Count, 0, p.Trial })
 		if p.Count == 0 {
 			return nil
 		}

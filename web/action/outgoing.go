@@ -47,6 +47,7 @@ func (x *execution) prepare(ctx context.Context, m archive.Message, queue string
 		out.key, out.celery = out.trail.originalKey(x.Queue), isCeleryTask(out.trail.headers)
 		if out.queue == "" {
 			out.queue, reason = x.origin(ctx, out.trail)
+			reason = x.censorOrigin(m, out.trail, out.queue, reason)
 		}
 		if reason == "" {
 			reason = x.resetForRetry(&out, &edit)

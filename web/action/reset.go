@@ -32,7 +32,7 @@ func nestedResets() []edit {
 func (x *execution) resetForRetry(out *outgoing, s *splice) (reason string) {
 	f := out.trail.failure
 	if f != nil {
-		if reason := resetBody(f, out); reason != "" {
+		if reason := x.resetBody(f, out); reason != "" {
 			return reason
 		}
 	}
@@ -56,7 +56,7 @@ func (x *execution) resetForRetry(out *outgoing, s *splice) (reason string) {
 
 // resetBody deals with what a framework keeps in the body. A count in JSON stays, since encoding that anew could
 // change more than the count.
-func resetBody(f *query.Failure, out *outgoing) (reason string) {
+func (x *execution) resetBody(f *query.Failure, out *outgoing) (reason string) {
 	const bodySizeAt = 4 // in a content header, after the class and the weight
 	const stays = " in the body cannot be reset, so a second failure gets fewer retries or none"
 	var counts struct {
@@ -75,7 +75,9 @@ func resetBody(f *query.Failure, out *outgoing) (reason string) {
 	}
 	switch f.Convention {
 	case "easynetq":
-		if err := unwrapEasyNetQ(out); err != nil {
+		if err := unwrapEasyNetQ(out); err != nil && x.censor != nil {
+			return "its EasyNetQ wrapper cannot be read" // the error may quote the body
+		} else if err != nil {
 			return "its EasyNetQ wrapper cannot be read: " + err.Error()
 		}
 	case "masstransit":

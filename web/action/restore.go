@@ -99,10 +99,10 @@ func (x *execution) planRestore(ctx context.Context, p *Plan) error {
 			return err
 		}
 		if isUnknown {
-			unknown.add(o.N, nameOf(m))
+			unknown.add(o.N, x.censor.nameOf(m))
 			return nil
 		}
-		it := &item{original: o, name: nameOf(m), repeat: s.has(unconfirmed) || crashed && planned < maxInFlight}
+		it := &item{original: o, name: x.censor.nameOf(m), repeat: s.has(unconfirmed) || crashed && planned < maxInFlight}
 		if out, reason := x.prepare(ctx, m, x.record.Queue, as); reason == "" {
 			p.add(it, &out)
 			planned++

@@ -96,7 +96,7 @@ func (s *selector) decide(m archive.Message) error {
 		return nil
 	}
 	s.selected++
-	it := &item{original: original{Print: fingerprintOf(m)}, tag: m.DeliveryTag(), name: nameOf(m)}
+	it := &item{original: original{Print: fingerprintOf(m)}, tag: m.DeliveryTag(), name: s.x.censor.nameOf(m)}
 	out, reason := s.x.prepare(s.ctx, m, s.x.To, s.sender)
 	if reason != "" {
 		s.plan.refused.add(it.name, reason)
@@ -136,14 +136,6 @@ func (s *selector) matches(m archive.Message) (key fingerprint, ok bool) {
 		s.undecided++
 	}
 	return key, verdict == query.Yes
-}
-
-// nameOf names a message by its position in the queue, and by its id if it has one.
-func nameOf(m archive.Message) string {
-	if id, ok := m.Header().Property("message_id"); ok {
-		return fmt.Sprintf("#%d %q", m.Seq(), id.Raw)
-	}
-	return fmt.Sprintf("#%d", m.Seq())
 }
 
 // finish completes the plan once everything is read.

@@ -191,14 +191,17 @@ func (t *trial) recognize(m archive.Message) {
 	}
 	id, body, f := out.identity(), sha256.Sum256(out.body), out.trail.failure
 	cause := "no recorded cause"
-	if f != nil {
-		cause = f.Reason
-		for _, part := range []string{f.Type, f.Message[:min(len(f.Message), 200)]} {
+	if shown := t.x.trailOf(t.x.censor.shown(m)).failure; shown != nil {
+		cause = shown.Reason
+		for _, part := range []string{shown.Type, shown.Message[:min(len(shown.Message), 200)]} {
 			if part != "" {
 				cause += ": " + part
 			}
 		}
+	} else if f != nil {
+		cause = censored
 	}
+	cause = cmp.Or(cause, censored) // an empty one would mean that it has not come back
 	for _, s := range t.samples {
 		if s.cause == "" && (id != "" && s.id == id || (id == "" || s.id == "") && s.body == body) {
 			s.cause = cause

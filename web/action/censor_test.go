@@ -1,0 +1,111 @@
+package action
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+// deadLetters is a queue of messages with an id, each of which died in the queue that its body names.
+type deadLetters struct {
+	fakeBroker
+	refuses bool
+}
+
+func storeDeadLetter(w Writer, tag uint64, origin string) uint64 {
+	headers := encode.Table(func(e *encode.Encoder) {
+		e.Array("x-death", func(e *encode.Encoder) {
+			e.Nested("", func(e *encode.Encoder) {
+				e.Str("queue", origin)
+				e.Str("reason", map[bool]string{true: "expired", false: "rejected"}[strings.HasSuffix(origin, "waiting")])
+			})
+		})
+	})
+	d := delivery(origin)
+	d.DeliveryTag, d.Header = tag, wire.AppendContentHeaderPayload(nil, d.BodySize,
+		wire.Property{Name: "headers", Raw: headers}, wire.Property{Name: "message_id", Raw: fmt.Append(nil, "id-", tag)})
+	w.Begin(&d, time.Now())
+	w.Body([]byte(origin))
+	return w.Commit()
+}
+
+func (b *deadLetters) Hold(ctx context.Context, _ string, w Writer, use func(context.Context, Held) error) error {
+	tag := uint64(0)
+	for _, origin := range b.queue {
+		tag++
+		storeDeadLetter(w, tag, origin)
+	}
+	return use(ctx, b)
+}
+
+func (b *deadLetters) Send(ctx context.Context, r Route, messages iter.Seq[Message], tell func(Outcome)) error {
+	if b.refuses || r.Queue == "secret.refusing" {
+		return fmt.Errorf("%w: exchange headerglass.to.%s is refused for queue '%[2]s'", ErrNoRoute, r.Queue)
+	}
+	return b.fakeBroker.Send(ctx, r, messages, tell)
+}
+
+func TestDeskHidesWhatTheExplorerRedacts(t *testing.T) {
+	names := []string{"id-1", "id-2", "id-3", "secret.orders", "secret.refusing", "secret.waiting"}
+	for patterns, shown := range map[string][]string{
+		"":                    names,
+		"authorization":       names,
+		"$message_id":         names[3:],
+		"x-death":             names[:3],
+		"$message_id,queue":   nil,
+		"$message_id,x-death": nil,
+	} {
+		t.Run(patterns, func(t *testing.T) {
+			redaction, err := archive.ParseRedaction(patterns)
+			if err != nil {
+				t.Fatal(err)
+			}
+			b, explorer := &deadLetters{fakeBroker: fakeBroker{queue: names[3:]}}, archive.New(archive.Config{Redact: redaction})
+			chosen, tag := NewChosen(explorer), uint64(0)
+			for _, origin := range b.queue {
+				tag++
+				seq := storeDeadLetter(explorer.Writer(), tag, origin)
+				m, _ := explorer.Snapshot().Get(seq)
+				chosen.Add(m)
+			}
+			desk := &Desk{Journal: t.TempDir(), Borrow: func(context.Context, string) (Broker, string, func(), error) {
+				return b, "dlq", func() {}, nil
+			}}
+			defer desk.Close()
+			var said []string
+			run := func(r Request) Job {
+				id, err := desk.Plan("dlq", r)
+				if err != nil {
+					t.Fatal(err)
+				}
+				desk.Await(t.Context(), id, time.Minute, Planning)
+				if err := desk.Confirm(id, "", 0); err != nil {
+					t.Fatal(err, desk.Jobs())
+				}
+				job, _ := desk.Await(t.Context(), id, time.Minute, Running)
+				said = slices.Concat(said, job.Plan, job.Report.Lines, []string{job.Error})
+				return job
+			}
+			redrive := run(Request{Verb: Redrive, Chosen: chosen})
+			b.refuses = true // so that the report of the restore names its message
+			run(Request{Verb: Restore, ID: redrive.Report.ID})
+			text := strings.Join(said, "\n")
+			for _, name := range names {
+				if got, want := strings.Contains(text, name), slices.Contains(shown, name); got != want {
+					t.Errorf("%s is shown: %v, want %v in\n%s", name, got, want, text)
+				}
+			}
+			if redrive.Report.Done != 1 || !slices.Equal(b.sent, []string{"secret.orders"}) {
+				t.Errorf("sent %q, want the message of secret.orders", b.sent)
+			}
+		})
+	}
+}
