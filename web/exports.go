@@ -60,7 +60,7 @@ func (s *Server) serveExport(f export.Format) handler {
 			h := w.Header()
 			h.Set("Content-Type", f.Type)
 			h.Set("Content-Disposition", `attachment; filename="`+f.FileName(selected)+`"`)
-			h.Set("Headerglass-Coverage", cmp.Or(incomplete, "complete"))
+			h.Set("Headerglass-Coverage", cmp.Or(selected.Remark(), "complete"))
 			if r.Method == http.MethodHead {
 				return nil
 			}

@@ -130,6 +130,11 @@ func TestExportsHoldWhatTheFilterMatches(t *testing.T) {
 				if got := exportedKeys(t, path, r.body); !slices.Equal(got, tt.want) {
 					t.Errorf("%s%s holds %v, want %v", path, tt.query, got, tt.want)
 				}
+				coverage := "complete"
+				if tt.name != name {
+					coverage = "incomplete (limit): only the newest " + strconv.Itoa(len(tt.want)) + " of the matches"
+				}
+				r.wantHeader("Headerglass-Coverage", coverage)
 				head := f.do(http.MethodHead, path+tt.query).
 					want(http.StatusOK).
 					wantHeader("Content-Disposition", `attachment; filename="`+tt.name+`"`)

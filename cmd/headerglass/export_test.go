@@ -101,3 +101,31 @@ func TestExportRefuses(t *testing.T) {
 		t.Errorf("%v: %q is still there", err, b)
 	}
 }
+
+// An incomplete export stays incomplete from format to format.
+func TestIncompleteExportIsIncomplete(t *testing.T) {
+	t.Parallel()
+	for name, lines := range map[string]string{
+		"cut off": exportedLine("a") + `{"missing":2,"reason":"evicted"}` + "\n",
+		"limited": strings.TrimSuffix(exportedLine("a"), "}\n") + `,"incomplete":"incomplete (limit): only the newest 1 of the matches"}` + "\n",
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			from := filepath.Join(dir, "first.jsonl")
+			if err := os.WriteFile(from, []byte(lines), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			for _, to := range []string{"rows.parquet", "folders.zip", "packets.pcapng", "last.jsonl", "cells.csv"} {
+				code, out, said := runCLI(t, "", "query", "--count", from)
+				if code != exitIncomplete || strings.TrimSpace(out) != "1" || !strings.Contains(said, "incomplete (export)") {
+					t.Errorf("query %s: exit code %d, want %d: %s%s", from, code, exitIncomplete, out, said)
+				}
+				to = filepath.Join(dir, to)
+				if code, said := exporting(t, "--out", to, from); code != exitIncomplete {
+					t.Fatalf("export %s: exit code %d, want %d: %s", from, code, exitIncomplete, said)
+				}
+				from = to
+			}
+		})
+	}
+}

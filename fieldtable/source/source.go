@@ -103,6 +103,8 @@ type Status struct {
 	// FileRead is how many bytes of FileSize were read of a file; FileSize is 0 where it is not
 	// known.
 	FileRead, FileSize int64
+	// PartialExport is set if a file is an export that is marked as incomplete or as cut off.
+	PartialExport bool
 
 	Relay *Relay // what has passed; nil: it is no relay
 

@@ -1,7 +1,11 @@
 package capture
 
 import (
+	"bytes"
+	"encoding/json"
 	"fmt"
+	"regexp"
+	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 )
@@ -24,4 +28,21 @@ func cut(comment string) (missing uint64) {
 		return 0
 	}
 	return missing
+}
+
+// IncompleteMember is the member of the last line of an export.jsonl that says which matches the file lacks.
+const IncompleteMember = "incomplete"
+
+// marksIncomplete reports whether a line of an export.jsonl has IncompleteMember.
+func marksIncomplete(line []byte) bool {
+	var members map[string]json.RawMessage
+	return bytes.Contains(line, []byte(`"`+IncompleteMember+`"`)) && json.Unmarshal(line, &members) == nil &&
+		bytes.HasPrefix(members[IncompleteMember], []byte(`"`))
+}
+
+// saysIncomplete reports whether the comment of an export says that it lacks matches. That is at its end, after
+// a filter whose texts could say anything.
+func saysIncomplete(comment string) bool {
+	return strings.HasPrefix(comment, "headerglass: ") &&
+		regexp.MustCompile(`( \(only the newest \d+\)|; incomplete \(\w+\): [\w ]+)$`).MatchString(comment)
 }

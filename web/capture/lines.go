@@ -108,6 +108,7 @@ func (s *streams) line(text []byte) error {
 	if err != nil {
 		return err
 	}
+	s.Partial = s.Partial || marksIncomplete(text)
 	d := e.Delivery()
 	s.record(&d, e.Received, e.Body, removed)
 	return nil

@@ -46,6 +46,7 @@ func readPackets(ctx context.Context, r io.Reader, format Format, f *flows) erro
 		if err != nil {
 			return fail(truncated(err))
 		}
+		f.Partial = saysIncomplete(ng.SectionInfo().Comment)
 		source = ng.ZeroCopyReadPacketDataWithOptions
 		linkType = func(ci gopacket.CaptureInfo) layers.LinkType {
 			t, _ := ci.AncillaryData[0].(layers.LinkType)
@@ -79,6 +80,7 @@ func readPackets(ctx context.Context, r io.Reader, format Format, f *flows) erro
 		f.Packets++
 		for _, comment := range options.Comments {
 			f.Missing += cut(comment)
+			f.Partial = f.Partial || saysIncomplete(comment)
 		}
 		f.decode(data, ci, linkType(ci), marksIn(options.Comments))
 	}

@@ -19,6 +19,9 @@ type Report struct {
 	Incomplete uint64
 	// Missing messages were evicted before they were written into an export that was cut off.
 	Missing uint64
+	// Partial is set for an export that is marked as lacking matches: a limit has cut it, or not all of
+	// its source was searched.
+	Partial bool
 
 	Packets uint64
 	// Breaks is how often a stream of AMQP frames could not be followed: packets are missing, or
@@ -43,6 +46,7 @@ func (r *Report) Add(o Report) {
 	r.Fetched += o.Fetched
 	r.Incomplete += o.Incomplete
 	r.Missing += o.Missing
+	r.Partial = r.Partial || o.Partial
 	r.Packets += o.Packets
 	r.Breaks += o.Breaks
 	r.Skipped += o.Skipped
@@ -89,6 +93,9 @@ func (r Report) Notes() []string {
 		"messages have less of their body in the capture than was sent")
 	note(r.Missing, "message is missing, because the export was cut off",
 		"messages are missing, because the export was cut off")
+	if r.Partial {
+		notes = append(notes, "the export is marked as incomplete, so its source may have had more matches")
+	}
 	if r.Breaks > 0 {
 		notes = append(notes, "AMQP streams broke off "+plural.Of(r.Breaks, "time")+
 			", because packets are missing or damaged; messages there are lost")

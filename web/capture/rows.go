@@ -10,7 +10,7 @@ import (
 // readRows reads a Parquet file.
 func readRows(ctx context.Context, f *File, s *streams, cfg Config) error {
 	o := lake.ReadOptions{Path: f.name, BodyLimit: s.bodyLimit, Memory: cfg.PageMemory}
-	err := lake.ReadWith(ctx, f.at, f.size, o, func(row lake.Row) error {
+	about, err := lake.ReadExport(ctx, f.at, f.size, o, func(row lake.Row) error {
 		if err := checkReceived(row.Received); err != nil {
 			return err
 		}
@@ -32,6 +32,7 @@ func readRows(ctx context.Context, f *File, s *streams, cfg Config) error {
 		}, row.Received, row.Body[:min(len(row.Body), s.bodyLimit)], row.Removed)
 		return nil
 	})
+	s.Partial = saysIncomplete(about)
 	if err != nil && ctx.Err() == nil {
 		return &Error{Offset: -1, Err: err}
 	}

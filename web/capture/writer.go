@@ -124,8 +124,14 @@ func comment(m archive.Message) string {
 // Close ends the connection and flushes what is left. It does not close the underlying writer.
 func (w *Writer) Close() error { return w.End("") }
 
-// End is Close with a comment on the first of the packets that end the connection, if there is any.
+// End is Close with a comment on the first of the packets that end the connection.
 func (w *Writer) End(comment string) error {
+	if comment != "" && !w.begun { // without a message there would be no packet for it
+		w.begun, w.last = true, time.Now()
+		if err := w.handshake(); err != nil {
+			return err
+		}
+	}
 	if w.begun {
 		for _, side := range [][2]*endpoint{{&w.broker, &w.client}, {&w.client, &w.broker}} {
 			if err := w.emit(side[0], side[1], layers.TCP{FIN: true, ACK: true}, nil, comment); err != nil {

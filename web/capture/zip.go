@@ -30,7 +30,7 @@ func readZip(ctx context.Context, f *File, s *streams, _ Config) error {
 		return &Error{Offset: -1, Err: err}
 	}
 	limited.left = -1
-	s.Missing = cut(z.Comment)
+	s.Missing, s.Partial = cut(z.Comment), saysIncomplete(z.Comment)
 	entries := make([]*entry, len(z.File))
 	for i, file := range z.File {
 		// Windows PowerShell writes backslashes.

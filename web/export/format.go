@@ -8,6 +8,7 @@ package export
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -82,6 +83,8 @@ type Selection struct {
 	More bool
 	// Incomplete says which messages of the source could not be searched; empty: none.
 	Incomplete string
+	// Late, if set, gets Incomplete while the file is written, as when a queue is read. Close looks at it.
+	Late *string
 	// Alone: it is one message that was asked for by its number, Last.
 	Alone bool
 	// Bulk lets a format use all cores, and more than its Memory.
@@ -102,15 +105,42 @@ func (s Selection) String() string {
 	}
 	what := "headerglass: every message that was kept"
 	if !s.Filter.MatchesAll() {
-		what = "headerglass: messages that match " + s.Filter.String()
+		filter := s.Filter.String()
+		if len(filter) > maxFilterText {
+			filter = strings.ToValidUTF8(filter[:maxFilterText], "") + "…"
+		}
+		what = "headerglass: messages that match " + filter
 	}
+	// Package capture recognizes the rest.
 	if s.More {
 		what += fmt.Sprintf(" (only the newest %d)", s.Count)
 	}
-	if s.Incomplete != "" {
-		what += "; " + s.Incomplete
+	if unsearched := s.unsearched(); unsearched != "" {
+		what += "; " + unsearched
 	}
 	return what
+}
+
+// maxFilterText leaves room in the comment of a zip for what follows the filter.
+const maxFilterText = maxZipComment - 320
+
+func (s Selection) unsearched() string {
+	if s.Late != nil {
+		return *s.Late
+	}
+	return s.Incomplete
+}
+
+// Remark says in a few words which matches a file lacks. It is empty if the file has all of them.
+func (s Selection) Remark() string {
+	unsearched := s.unsearched()
+	switch {
+	case !s.More:
+		return unsearched
+	case unsearched == "":
+		return fmt.Sprintf("incomplete (limit): only the newest %d of the matches", s.Count)
+	}
+	return fmt.Sprintf("%s; only the newest %d of the matches", unsearched, s.Count)
 }
 
 // FileName is the name of a file of s. A limit that left something out shows there; nothing that a

@@ -17,18 +17,30 @@ func jsonLines() Format {
 		Label:     "JSON Lines",
 		Use:       "typed and lossless, one message per line; headerglass replay opens it",
 		Decodes:   true,
-		Begin:     func(w io.Writer, s Selection) (Writer, error) { return &jsonlWriter{w: w, s: s}, nil },
+		Begin: func(w io.Writer, s Selection) (Writer, error) {
+			return &jsonlWriter{w: w, s: s, line: openLine{w: w}}, nil
+		},
 	}
 }
 
+// jsonlWriter marks an incomplete file by one more member of its last message, so that every line is still a
+// message. Where that may be needed, it leaves each line open until it knows whether another follows.
 type jsonlWriter struct {
-	w   io.Writer
-	s   Selection
-	buf []byte
+	w    io.Writer
+	s    Selection
+	buf  []byte
+	line openLine
 }
 
 func (e *jsonlWriter) Write(m archive.Message) error {
-	var err error
+	err := e.line.end("")
+	if err != nil {
+		return err
+	}
+	if e.s.More || e.s.Incomplete != "" || e.s.Late != nil {
+		e.buf, err = typedjson.WriteWhole(&e.line, e.buf, m, e.s.dialect(m))
+		return err
+	}
 	if e.buf, err = typedjson.WriteWhole(e.w, e.buf, m, e.s.dialect(m)); err != nil {
 		return err
 	}
@@ -36,10 +48,49 @@ func (e *jsonlWriter) Write(m archive.Message) error {
 	return err
 }
 
-func (e *jsonlWriter) Close() error { return nil }
+func (e *jsonlWriter) Close() error { return e.line.end(e.s.Remark()) }
+
+// openLine writes a JSON object but for its last byte, the closing brace.
+type openLine struct {
+	w    io.Writer
+	held []byte
+}
+
+func (l *openLine) Write(b []byte) (int, error) {
+	if len(b) == 0 {
+		return 0, nil
+	}
+	_, err := l.w.Write(l.held)
+	if err == nil {
+		_, err = l.w.Write(b[:len(b)-1])
+	}
+	if err != nil {
+		return 0, err
+	}
+	l.held = append(l.held[:0], b[len(b)-1])
+	return len(b), nil
+}
+
+// end closes the line if one is open, with a remark unless that is empty.
+func (l *openLine) end(remark string) error {
+	if len(l.held) == 0 {
+		return nil
+	}
+	rest := l.held[:0]
+	if remark != "" {
+		rest = fmt.Appendf(rest, ",%q:%q", capture.IncompleteMember, remark)
+	}
+	rest = append(rest, '}', '\n')
+	l.held = rest[:0]
+	_, err := l.w.Write(rest)
+	return err
+}
 
 // Cut writes a line that is no message, which replay understands.
 func (e *jsonlWriter) Cut(missing int) error {
+	if err := e.Close(); err != nil {
+		return err
+	}
 	_, err := fmt.Fprintf(e.w, "{%q:%d,%q:%q}\n", capture.CutMember, missing, "reason", capture.CutOff(missing))
 	return err
 }

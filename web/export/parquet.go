@@ -20,7 +20,7 @@ func parquetRows() Format {
 		Memory:     lake.Memory,
 		Copies:     lake.Copies,
 		Begin: func(w io.Writer, s Selection) (Writer, error) {
-			if s.Bulk {
+			if s.Bulk && s.Late == nil {
 				file, err := lake.NewBulkWriter(w, s.String())
 				return bulkWriter{file, s}, err
 			}
@@ -43,6 +43,11 @@ type parquetWriter struct {
 func (w parquetWriter) Write(m archive.Message) error {
 	w.SetDialect(w.selection.dialect(m))
 	return w.Writer.Write(m)
+}
+
+func (w parquetWriter) Close() error {
+	w.SetAbout(w.selection.String())
+	return w.Writer.Close()
 }
 
 type bulkWriter struct {

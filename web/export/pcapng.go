@@ -17,12 +17,23 @@ func wireshark() Format {
 		Copies:     1,    // its frames
 		Begin: func(w io.Writer, s Selection) (Writer, error) {
 			c, err := capture.NewWriter(w, s.String())
-			return wiresharkWriter{c}, err
+			return wiresharkWriter{c, s}, err
 		},
 	}
 }
 
-type wiresharkWriter struct{ *capture.Writer }
+type wiresharkWriter struct {
+	*capture.Writer
+	selection Selection
+}
+
+// Close says on the last packets what was not known when the file's comment was written.
+func (w wiresharkWriter) Close() error {
+	if w.selection.Late != nil && w.selection.Remark() != "" {
+		return w.End(w.selection.String())
+	}
+	return w.Writer.Close()
+}
 
 // Cut says in a comment on the last packets what is missing.
 func (w wiresharkWriter) Cut(missing int) error { return w.End(capture.CutOff(missing)) }

@@ -39,8 +39,7 @@ func zipFolders() Format {
 			// Folders sort by number in any program: as many digits as the last one has, and some
 			// for company.
 			digits := max(len(fmt.Sprint(s.Last)), 6)
-			e := &zipWriter{s: s, z: z, digits: digits}
-			return e, e.comment(s.String())
+			return &zipWriter{s: s, z: z, digits: digits}, nil
 		},
 	}
 }
@@ -106,7 +105,12 @@ func (e *zipWriter) comment(text string) error {
 	return e.z.SetComment(text[:min(len(text), maxZipComment)])
 }
 
-func (e *zipWriter) Close() error { return e.z.Close() }
+func (e *zipWriter) Close() error {
+	if err := e.comment(e.s.String()); err != nil {
+		return err
+	}
+	return e.z.Close()
+}
 
 // Cut begins the comment of the file with what is missing.
 func (e *zipWriter) Cut(missing int) error {

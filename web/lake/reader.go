@@ -123,7 +123,13 @@ type ReadOptions struct {
 }
 
 // ReadWith is Read with options.
-func ReadWith(ctx context.Context, r io.ReaderAt, size int64, o ReadOptions, each func(Row) error) (err error) {
+func ReadWith(ctx context.Context, r io.ReaderAt, size int64, o ReadOptions, each func(Row) error) error {
+	_, err := ReadExport(ctx, r, size, o, each)
+	return err
+}
+
+// ReadExport is ReadWith, and also returns what the file says is in it, or "".
+func ReadExport(ctx context.Context, r io.ReaderAt, size int64, o ReadOptions, each func(Row) error) (about string, err error) {
 	inLibrary := true
 	defer func() {
 		if !inLibrary {
@@ -135,11 +141,12 @@ func ReadWith(ctx context.Context, r io.ReaderAt, size int64, o ReadOptions, eac
 	}()
 	f, err := openFile(r, size, o)
 	if err != nil {
-		return err
+		return about, err
 	}
+	about, _ = f.Lookup(aboutKey)
 	columns, err := f.findColumns(o.Path)
 	if err != nil {
-		return err
+		return about, err
 	}
 	done, left := 0, size*maxInflation
 	if o.Memory > 0 {
@@ -151,10 +158,10 @@ func ReadWith(ctx context.Context, r io.ReaderAt, size int64, o ReadOptions, eac
 		}
 		for row, err := range f.rows(group, columns) {
 			if done++; ctx.Err() != nil {
-				return ctx.Err()
+				return about, ctx.Err()
 			}
 			if left -= int64(len(row.ContentHeader) + len(row.Body) + len(row.Exchange) + len(row.RoutingKey) + 1); left < 0 {
-				return errInflation
+				return about, errInflation
 			}
 			if err == nil {
 				inLibrary = false
@@ -162,11 +169,11 @@ func ReadWith(ctx context.Context, r io.ReaderAt, size int64, o ReadOptions, eac
 				inLibrary = true
 			}
 			if err != nil {
-				return fmt.Errorf("row %d: %w", done, err)
+				return about, fmt.Errorf("row %d: %w", done, err)
 			}
 		}
 	}
-	return nil
+	return about, nil
 }
 
 func (f file) findColumns(path string) (found []wanted, err error) {

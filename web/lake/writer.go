@@ -29,6 +29,8 @@ const (
 	maxFields = 16384
 	// maxSpare is for how many headers memory is kept for the next message.
 	maxSpare = 1024
+	// aboutKey names the metadata that says what is in a file.
+	aboutKey = "headerglass"
 )
 
 // Writer writes a file. It keeps a row group in memory; see Memory.
@@ -42,6 +44,7 @@ type Writer struct {
 // rowWriter is a [parquet.GenericWriter] of either schema.
 type rowWriter interface {
 	parquet.RowWriter
+	SetKeyValueMetadata(key, value string)
 	Flush() error
 	Close() error
 }
@@ -79,7 +82,7 @@ func writerOptions(codec zstdCodec, pageBytes int, about string) []parquet.Write
 		parquet.PageBufferSize(pageBytes),
 		parquet.DictionaryMaxBytes(dictBytes),
 		parquet.CreatedBy("headerglass", "", ""),
-		parquet.KeyValueMetadata("headerglass", about),
+		parquet.KeyValueMetadata(aboutKey, about),
 		// These are no values that anybody looks for between two others, and they may be large.
 		parquet.SkipPageBounds(colBody),
 		parquet.SkipPageBounds(colContentHeader),
@@ -102,6 +105,12 @@ func (w *Writer) SetDialect(d *fieldtable.Dialect) {
 // KeepMarks gives the file the column redacted whatever its first message is. It has no effect
 // after the first Write.
 func (w *Writer) KeepMarks() { w.begin(true) }
+
+// SetAbout replaces what the file says is in it.
+func (w *Writer) SetAbout(about string) {
+	w.begin(false)
+	w.file.SetKeyValueMetadata(aboutKey, about)
+}
 
 // begin fixes the schema, unless it is fixed already.
 func (w *Writer) begin(marked bool) {

@@ -142,6 +142,7 @@ func together(all []Named) source.Status {
 		sum.Unread += one.Unread
 		sum.Left += one.Left
 		sum.DelayedRetry = sum.DelayedRetry || one.DelayedRetry
+		sum.PartialExport = sum.PartialExport || one.PartialExport
 		sum.Behind = sum.Behind || one.Behind
 		sum.Scan.Offered, sum.Scan.Running = sum.Scan.Offered || one.Scan.Offered, sum.Scan.Running || one.Scan.Running
 		sum.Scan.BrokerBytes += one.Scan.BrokerBytes

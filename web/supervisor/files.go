@@ -25,6 +25,7 @@ type fileReader struct {
 	alone   bool
 	series  capture.Series
 	status  atomic.Pointer[source.Status]
+	partial atomic.Bool // see source.Status.PartialExport
 }
 
 // openFiles opens the files, so that one of an unknown kind is refused before anything is shown.
@@ -62,6 +63,9 @@ func (r *fileReader) enter(state source.State, trouble error) {
 // snapshot returns the status with how far the files are read.
 func (r *fileReader) snapshot() source.Status {
 	s := *r.status.Load()
+	if s.PartialExport = r.partial.Load(); s.PartialExport {
+		s.Notes = []string{"This export is marked as incomplete, so its source may have had more messages."}
+	}
 	for _, f := range r.files {
 		read, size := f.Progress()
 		s.FileRead, s.FileSize = s.FileRead+read, s.FileSize+size
@@ -76,7 +80,11 @@ func (r *fileReader) readFile(ctx context.Context, f *capture.File) (capture.Rep
 	next, stem := slices.Index(r.files, f)+1, rotationOf(f.Name())
 	r.series.Continued = stem != "" && next < len(r.files) && rotationOf(r.files[next].Name()) == stem &&
 		r.files[next].Name() != f.Name() && r.files[next].Format() == f.Format()
-	return f.Read(ctx, capture.Config{Archive: r.archive, BodyLimit: max(r.cfg.BodyLimit, 0), Series: &r.series})
+	report, err := f.Read(ctx, capture.Config{Archive: r.archive, BodyLimit: max(r.cfg.BodyLimit, 0), Series: &r.series})
+	if report.Partial || report.Missing > 0 {
+		r.partial.Store(true)
+	}
+	return report, err
 }
 
 func logNotes(log *slog.Logger, name string, report capture.Report) {
