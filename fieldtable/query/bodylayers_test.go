@@ -143,3 +143,17 @@ func TestPathsGoIntoStringsThatHoldJSON(t *testing.T) {
 	expectVerdicts(t, bodyMessage(inner, 0), map[string]Verdict{`$body.id = 7`: Yes})
 	expectVerdicts(t, bodyMessage(text, 16), map[string]Verdict{`$body.message.id = 7`: Damaged})
 }
+
+func TestUnwrappingAllocatesNothingPerMessage(t *testing.T) {
+	const text = `{"name":"M\u00fcller","note":"long enough for base64"}`
+	f, err := Compile(`$body CONTAINS absent OR $body.name.first = absent`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, body := range []string{text, inBase64(text), packed(text, gzip.NewWriter)} {
+		m, s := bodyMessage(body, 0), new(Scratch)
+		if n := testing.AllocsPerRun(100, func() { f.Match(m, nil, s) }); n > 0 {
+			t.Errorf("%q: %v allocations, want 0", body, n)
+		}
+	}
+}

@@ -42,7 +42,7 @@ const (
 // holds JSON goes on into it. A Value is valid during the call.
 func (d *Decoder) Find(text Text, path []Step, visit func(Value) (more bool)) Outcome {
 	d.begin(text.Bytes)
-	search := search{d: &d.tokenizer, visit: visit, end: int64(len(text.Bytes))}
+	search := search{d: &d.tokenizer, end: int64(len(text.Bytes))}
 	if text.Whole {
 		search.end = -1
 	}
@@ -50,7 +50,7 @@ func (d *Decoder) Find(text Text, path []Step, visit func(Value) (more bool)) Ou
 	if kind := d.tokens.PeekKind(); kind != '{' && kind != '[' && !jsontext.Value(text.Bytes).IsValid() {
 		return Unreadable
 	}
-	if search.descend(path, false); search.failed {
+	if search.descend(path, false, visit); search.failed {
 		return Unreadable
 	}
 	return Finished
@@ -62,9 +62,8 @@ func (d *tokenizer) begin(text []byte) {
 }
 
 type search struct {
-	d     *tokenizer
-	visit func(Value) bool
-	end   int64 // where truncated text ends; -1 if it is whole
+	d   *tokenizer
+	end int64 // where truncated text ends; -1 if it is whole
 	// done is set when there is no reason to read on, and failed if that reason is an error.
 	done, failed bool
 }
@@ -84,12 +83,12 @@ func (s *search) skip() {
 }
 
 // descend searches the next value. With consume set it reads all of that value, because more follows that
-// is searched too.
-func (s *search) descend(path []Step, consume bool) {
+// is searched too. visit is no field of s, where it would escape to the heap.
+func (s *search) descend(path []Step, consume bool, visit func(Value) bool) {
 	tokens := &s.d.tokens
 	if len(path) == 0 {
 		if v, ok := s.value(); ok {
-			s.done = !s.visit(v)
+			s.done = !visit(v)
 		}
 		return
 	}
@@ -99,7 +98,7 @@ func (s *search) descend(path []Step, consume bool) {
 	}
 	if kind := tokens.PeekKind(); kind != open {
 		if kind == '"' {
-			s.descendIntoString(path)
+			s.descendIntoString(path, visit)
 		} else if consume || kind == 0 {
 			s.skip()
 		}
@@ -117,11 +116,11 @@ func (s *search) descend(path []Step, consume bool) {
 		case !wanted:
 			s.skip()
 		case step.Index != Each && !consume:
-			s.descend(path[1:], false)
+			s.descend(path[1:], false, visit)
 			return
 		default:
 			found = true
-			s.descend(path[1:], true)
+			s.descend(path[1:], true, visit)
 		}
 	}
 	if !s.done {
@@ -130,7 +129,7 @@ func (s *search) descend(path []Step, consume bool) {
 }
 
 // descendIntoString reads the next value, a string, and searches it if it holds JSON.
-func (s *search) descendIntoString(path []Step) {
+func (s *search) descendIntoString(path []Step, visit func(Value) bool) {
 	v, ok := s.value()
 	if !ok || !holdsJSON(v.Text) {
 		return
@@ -138,9 +137,9 @@ func (s *search) descendIntoString(path []Step) {
 	if s.d.embedded == nil {
 		s.d.embedded = new(tokenizer)
 	}
-	inner := search{d: s.d.embedded, visit: s.visit, end: -1}
+	inner := search{d: s.d.embedded, end: -1}
 	inner.d.begin(v.Text)
-	inner.descend(path, false)
+	inner.descend(path, false, visit)
 	s.done, s.failed = inner.done, inner.failed
 }
 
