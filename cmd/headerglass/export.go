@@ -80,10 +80,14 @@ func (c *exportCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) erro
 func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, q sources.Query) error {
 	const largestSeq = 999_999_999 // it is unknown, and decides how wide the numbers in a zip's names are
 	var covered sources.Coverage
+	var unsearched *string // nil for an exchange, which has no end to fall short of
+	if c.Exchange == "" {
+		unsearched = new(string)
+	}
 	written, endless := 0, c.Exchange != ""
 	if err := c.write(std, func(w io.Writer) error {
 		file, err := f.Begin(w, export.Selection{
-			Filter: q.Filter, Dialect: q.Dialect, Columns: q.Columns, Paths: q.Paths, Last: largestSeq,
+			Filter: q.Filter, Dialect: q.Dialect, Columns: q.Columns, Paths: q.Paths, Last: largestSeq, Late: unsearched,
 		})
 		if err != nil {
 			return err
@@ -96,6 +100,9 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 		}}
 		if covered, err = c.read(ctx, std, c.contract, endless, a.Add); err != nil {
 			return err
+		}
+		if unsearched != nil {
+			*unsearched = covered.Remark()
 		}
 		return file.Close()
 	}); err != nil {
@@ -122,6 +129,7 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 		Filter: q.Filter, Dialect: q.Dialect, Columns: q.Columns, Paths: q.Paths,
 		Sourced: set.Several(), Last: over.Last, Count: over.Count, More: over.More, Bulk: true,
 	}
+	selected.Incomplete = storedCoverage(set).Remark()
 	if err := c.write(std, func(w io.Writer) error {
 		bar := newProgress(unscrubbed(std.err), selected.Count, "writing")
 		defer bar.end()

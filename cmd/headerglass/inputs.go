@@ -124,6 +124,9 @@ func storedCoverage(set *sources.Set) sources.Coverage {
 		if h := one.Status().History; h != nil && h.Lost > 0 {
 			c.Total, c.Why = c.Total+h.Lost, sources.ShortGap
 		}
+		if one.Status().PartialExport {
+			c.TotalKnown, c.Why = false, sources.ShortExport
+		}
 	}
 	return c
 }

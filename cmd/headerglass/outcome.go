@@ -54,6 +54,8 @@ func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage,
 		return nil
 	case ctx.Err() != nil:
 		why = "it was interrupted"
+	case covered.Why == sources.ShortExport:
+		why = "the export that was read lacks messages of its source"
 	case covered.Why == sources.ShortDelayed:
 		why = "the queue hides messages until their delayed retry is due"
 	case why == "":

@@ -18,6 +18,7 @@ const (
 	ShortMemory  Shortfall = "evicted" // messages were read, and evicted since
 	ShortGap     Shortfall = "gap"     // messages were missed or lost
 	ShortDelayed Shortfall = "delayed" // the queue hides messages until their retry is due
+	ShortExport  Shortfall = "export"  // the source is an export that is marked as incomplete
 )
 
 // Coverage says how much of its sources an answer is about.
@@ -51,7 +52,7 @@ func (c Coverage) Remark() string {
 // Coverage is that of an answer to r that has read every stored message.
 func (v View) Coverage(r Request) Coverage {
 	c := Coverage{TotalKnown: true}
-	var unread, evicted, gap, delayed bool
+	var unread, evicted, gap, delayed, partial bool
 	for i, snap := range v.snaps {
 		s, stored := v.status(i), uint64(snap.Len()) // #nosec G115 -- a length
 		total := stored + s.Unread
@@ -75,8 +76,8 @@ func (v View) Coverage(r Request) Coverage {
 				return g.To.After(r.From) && (r.To.IsZero() || g.From.Before(r.To))
 			})
 		unread, gap = unread || pending || s.Unread > 0, gap || missed
-		delayed = delayed || s.DelayedRetry
-		c.TotalKnown = c.TotalKnown && !pending && !missed && !overlaps && !delayed
+		delayed, partial = delayed || s.DelayedRetry, partial || s.PartialExport
+		c.TotalKnown = c.TotalKnown && !pending && !missed && !overlaps && !delayed && !partial
 	}
 	switch {
 	case unread:
@@ -87,6 +88,8 @@ func (v View) Coverage(r Request) Coverage {
 		c.Why = ShortGap
 	case delayed:
 		c.Why = ShortDelayed
+	case partial:
+		c.Why = ShortExport
 	}
 	return c
 }

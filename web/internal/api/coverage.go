@@ -22,5 +22,7 @@ type shortfall sources.Shortfall
 func (s shortfall) MarshalJSON() ([]byte, error) { return marshal(nullIfEmpty(string(s))) }
 
 func (shortfall) schema() object {
-	return object{"enum": []any{nil, sources.ShortWindow, sources.ShortOfTime, sources.ShortMemory, sources.ShortGap, sources.ShortDelayed}}
+	return object{"enum": []any{
+		nil, sources.ShortWindow, sources.ShortOfTime, sources.ShortMemory, sources.ShortGap, sources.ShortDelayed, sources.ShortExport,
+	}}
 }
