@@ -116,7 +116,7 @@ func (s *Server) showWindow(ctx context.Context, p *listing.Page, req *params.Re
 	l := &p.List
 	p.Bar.Live = req.Before == "" && !req.Query.Ascending && growing(req.State)
 	l.Rows, l.Cut, l.Incomplete = w.rows, w.cut(), w.incomplete(req)
-	l.Columns = columns(req.Columns, l.Rows)
+	l.Columns, l.Unreadable = columns(req.Columns, l.Rows), w.found.Unreadable
 	for _, o := range req.Preview {
 		p.Bar.Telling = append(p.Bar.Telling, o.String())
 		l.Telling = append(l.Telling, preview.Label(o))

@@ -128,6 +128,7 @@ func (c *queryCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error
 		out.Reset(&spool)
 	}
 	a, p := &answer.Answer{Question: question}, c.printer(std, out)
+	defer a.Close()
 	p.Attach(a)
 	flush := func() error {
 		if !c.Follow {
@@ -188,6 +189,10 @@ func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answe
 		_, _ = fmt.Fprintf(stderr, "headerglass: %s may match too: the headers are damaged, or the body is truncated, in an unknown encoding or not JSON\n",
 			plural.Of(a.Undecided, "other message"))
 	}
+	if a.Unreadable > 0 {
+		_, _ = fmt.Fprintf(stderr, "headerglass: %s undecided: the value to count or sort by cannot be read, because the headers are damaged, "+
+			"or the body is truncated, too large, in an unknown encoding or not JSON\n", plural.Of(a.Unreadable, "matching message"))
+	}
 	advice := brokerAdvice()
 	if c.Server != "" {
 		advice = map[sources.Shortfall]string{
@@ -198,7 +203,7 @@ func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answe
 	}
 	err := incomplete(ctx, stderr, covered, advice)
 	if a.Bounded {
-		_, _ = fmt.Fprintln(stderr, "headerglass: incomplete: there are too many distinct values to count each; narrow it with --q")
+		_, _ = fmt.Fprintln(stderr, "headerglass: incomplete: there are too many distinct values, so rare ones are not listed; narrow it with --q")
 		return exitCode(exitIncomplete)
 	}
 	return err

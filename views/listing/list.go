@@ -33,6 +33,8 @@ type List struct {
 	Incomplete bool        // the time budget ended before the page was full; Older goes on from there
 	Search     *Search     // how far that search has come; nil: it is over, or does not go on by itself
 	Cut        bool        // more rows were asked for than a page has room for; Older goes on from there
+	// Unreadable counts the matches whose sort key cannot be read.
+	Unreadable uint64
 	// Ahead are matches that an index has found in what Search has still to read.
 	Ahead []address.Key
 	// Empty says why there are no rows; ignored while there are some.

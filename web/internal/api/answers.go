@@ -35,13 +35,14 @@ func (a *API) Count(w http.ResponseWriter, r *http.Request) error {
 }
 
 type valueCounts struct {
-	Values    []valueCount `json:"values" doc:"the most frequent first"`
-	Matched   uint64       `json:"matched"`
-	Undecided uint64       `json:"undecided" doc:"further messages that may match"`
-	With      uint64       `json:"with" doc:"matching messages that have a value"`
-	Other     uint64       `json:"other" doc:"occurrences of values that are not listed"`
-	Bounded   bool         `json:"bounded" doc:"there were too many distinct values to count each, so counts may be too low"`
-	Coverage  coverage     `json:"coverage"`
+	Values     []valueCount `json:"values" doc:"the most frequent first"`
+	Matched    uint64       `json:"matched"`
+	Undecided  uint64       `json:"undecided" doc:"further messages that may match, and the unreadable ones"`
+	Unreadable uint64       `json:"unreadable" doc:"matching messages whose value cannot be read"`
+	With       uint64       `json:"with" doc:"matching messages that have a value"`
+	Other      uint64       `json:"other" doc:"occurrences of values that are not listed"`
+	Bounded    bool         `json:"bounded" doc:"there were too many distinct values, so rare ones may be missing; the listed counts are exact"`
+	Coverage   coverage     `json:"coverage"`
 }
 
 type valueCount struct {
@@ -81,7 +82,7 @@ func (a *API) Values(w http.ResponseWriter, r *http.Request) error {
 	values := convert(f.Values, func(v query.FacetValue) valueCount {
 		return valueCount{octets(v.Text), nullIfEmpty(v.Type()), v.Count, v.Cut}
 	})
-	return Write(w, &valueCounts{values, f.Matched, f.Damaged, f.With, f.Other, f.Bounded, newCoverage(covered)})
+	return Write(w, &valueCounts{values, f.Matched, f.Damaged + f.Unreadable, f.Unreadable, f.With, f.Other, f.Bounded, newCoverage(covered)})
 }
 
 type histogram struct {

@@ -17,12 +17,14 @@ type summary struct{}
 func (summary) schema() object { return ref("Summary") }
 
 type listingEnd struct {
-	Matched  uint64       `json:"matched"`
-	Scanned  uint64       `json:"scanned"`
-	Damaged  uint64       `json:"damaged"`
-	Next     next         `json:"next" doc:"pass it as the same parameter for the next page; null: the end"`
-	Coverage coverage     `json:"coverage"`
-	Explain  *explanation `json:"explain,omitempty" doc:"how the listing was reached"`
+	Matched    uint64       `json:"matched"`
+	Scanned    uint64       `json:"scanned"`
+	Damaged    uint64       `json:"damaged"`
+	Undecided  uint64       `json:"undecided,omitempty" doc:"of a sort: damaged plus unreadable"`
+	Unreadable uint64       `json:"unreadable,omitempty" doc:"of a sort: matching messages whose key cannot be read; they sort as if they had none"`
+	Next       next         `json:"next" doc:"pass it as the same parameter for the next page; null: the end"`
+	Coverage   coverage     `json:"coverage"`
+	Explain    *explanation `json:"explain,omitempty" doc:"how the listing was reached"`
 }
 
 type explanation struct {

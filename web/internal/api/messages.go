@@ -63,6 +63,9 @@ func (a *API) Messages(w http.ResponseWriter, r *http.Request) error {
 		Matched: p.Matched, Scanned: p.Scanned + p.Skipped + p.Answered, Damaged: p.Damaged,
 		Next: next{a.Parser.Next(r.Context(), &req, &p), req.Together},
 	}
+	if req.Query.Order != nil {
+		end.Undecided, end.Unreadable = p.Damaged+p.Unreadable, p.Unreadable
+	}
 	end.Coverage = newCoverage(covered)
 	if r.URL.Query().Get("explain") == "1" {
 		end.Explain = newExplanation(p.Explain, req.Query.Filter.Notes(req.View.Names()))

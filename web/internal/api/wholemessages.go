@@ -16,10 +16,11 @@ const pageHeader = "Headerglass-Page"
 
 // pageEnd is what a page of JSON Lines has no place for.
 type pageEnd struct {
-	Next     string   `json:"next"` // the cursor of the next page; "" after the last
-	End      string   `json:"end"`  // as "after", it lists what arrives later
-	Evicted  uint64   `json:"evicted"`
-	Coverage coverage `json:"coverage"`
+	Next       string   `json:"next"` // the cursor of the next page; "" after the last
+	End        string   `json:"end"`  // as "after", it lists what arrives later
+	Evicted    uint64   `json:"evicted"`
+	Unreadable uint64   `json:"unreadable,omitempty"` // as in listingEnd
+	Coverage   coverage `json:"coverage"`
 }
 
 // WholeMessages serves the page that Messages would, with each message as in a JSON Lines export. With
@@ -35,7 +36,7 @@ func (a *API) WholeMessages(w http.ResponseWriter, r *http.Request) error {
 	}
 	end := pageEnd{
 		Next: string(a.Parser.Next(r.Context(), &req, &p)), End: string(req.CursorAbove(req.View.End())),
-		Coverage: newCoverage(covered),
+		Unreadable: p.Unreadable, Coverage: newCoverage(covered),
 	}
 	keys := convert(p.Messages, req.View.Key)
 	if req.Query.Ascending && req.Query.Order == nil {

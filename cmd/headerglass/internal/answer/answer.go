@@ -36,13 +36,14 @@ type Answer struct {
 
 	// Matched is the result of Count. Undecided counts the messages that may match too.
 	Matched, Undecided uint64
-	// Bounded says that there were too many distinct values or causes to count each.
+	// Unreadable counts the matches whose value for Top or Order cannot be read.
+	Unreadable uint64
+	// Bounded says that rare values or causes are not listed, because there were too many.
 	Bounded bool
 
 	listed int
 	sorted []rankedMessage
-	values map[valueKey]uint64
-	groups map[query.Cause]*Group
+	counts *counter // of values or causes; nil until there is one
 }
 
 // ErrEnough ends reading once Rows messages are listed. The answer is complete.
@@ -97,6 +98,9 @@ func (a *Answer) addSorted(ctx context.Context, v sources.View) error {
 		p, err := v.Run(ctx, q)
 		if err != nil {
 			return err
+		}
+		if q.Resume == nil { // every page counts those of all matches
+			a.Unreadable += p.Unreadable
 		}
 		for _, m := range p.Messages {
 			a.sorted = append(a.sorted, rankedMessage{v.Copy(m), q.Order.Rank(m, q.Dialect, &scratch)})

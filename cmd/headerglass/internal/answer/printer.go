@@ -99,7 +99,7 @@ func (p *Printer) Finish(a *Answer) error {
 	}
 	var err error
 	if !a.Lists() {
-		err = p.writeRows(a.tally())
+		err = p.writeTally(a)
 	} else if err = p.beginFile(a); err == nil { // a CSV without rows still has its header line
 		err = a.Finish()
 	}
@@ -109,7 +109,11 @@ func (p *Printer) Finish(a *Answer) error {
 	return p.Flush()
 }
 
-func (p *Printer) writeRows(names []string, rows [][]cell) (err error) {
+func (p *Printer) writeTally(a *Answer) error {
+	names, rows, err := a.tally()
+	if err != nil {
+		return err
+	}
 	switch p.Format {
 	case Table:
 		if names[len(names)-1] == "filter" { // it repeats the other columns, and never fits

@@ -51,6 +51,7 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 	}
 	var got struct {
 		Count, Undecided, Other uint64
+		Unreadable              uint64
 		Bounded                 bool
 		Values                  []remoteValue
 		Groups                  []remoteGroup
@@ -70,15 +71,15 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 	if err := json.NewDecoder(resp.Body).Decode(&got); err != nil || got.Coverage == nil {
 		return sources.Coverage{}, s.notAnExplorer()
 	}
-	a.Matched, a.Undecided = got.Count, got.Undecided
+	a.Matched, a.Undecided, a.Unreadable = got.Count, got.Undecided-got.Unreadable, got.Unreadable
 	a.Bounded = got.Bounded || got.Other > 0 && (a.Failures || a.Rows == 0 || a.Rows > len(got.Values))
 	for _, v := range got.Values {
-		a.addValue(string(v.Text), v.Type, v.Cut, v.Count)
+		err = cmp.Or(err, a.addValue(string(v.Text), v.Type, v.Cut, v.Count))
 	}
 	for _, g := range got.Groups {
-		a.addGroup(g.local())
+		err = cmp.Or(err, a.addGroup(g.local()))
 	}
-	return got.Coverage.local(), nil
+	return got.Coverage.local(), err
 }
 
 type remoteValue struct {
@@ -103,9 +104,10 @@ func (g *remoteGroup) local() Group {
 
 // remotePage is the header Headerglass-Page.
 type remotePage struct {
-	Next, End string
-	Evicted   uint64
-	Coverage  remoteCoverage
+	Next, End  string
+	Evicted    uint64
+	Unreadable uint64
+	Coverage   remoteCoverage
 }
 
 // pollEvery is how often Follow asks for arrivals.
@@ -115,6 +117,7 @@ func (s *Server) list(ctx context.Context, a *Answer) (covered sources.Coverage,
 	sorted := len(a.Order) > 0
 	for cursor := "0"; ; {
 		page, err := s.page(ctx, a, cursor)
+		a.Unreadable = max(a.Unreadable, page.Unreadable)
 		switch {
 		case errors.Is(err, ErrEnough) && !sorted:
 			return sources.Coverage{}, nil // what was not read comes after these

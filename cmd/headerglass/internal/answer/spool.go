@@ -9,7 +9,8 @@ import (
 )
 
 // Spool holds output back while a queue is read, so that a slow reader such as a pager cannot keep
-// messages unacked. Beyond spoolMemory it uses a private temporary file. The zero value is ready.
+// messages unacked. It also holds the counts for a second pass. Beyond spoolMemory it uses a private temporary
+// file. The zero value is ready.
 type Spool struct {
 	head bytes.Buffer
 	file *os.File
@@ -30,23 +31,35 @@ func (s *Spool) Write(b []byte) (n int, err error) {
 		n, err = s.file.Write(b)
 	}
 	if err != nil {
-		return n, fmt.Errorf("buffer the output in the temporary directory: %w", err)
+		return n, fmt.Errorf("write to the temporary directory: %w", err)
 	}
 	return n, nil
 }
 
 // Drain writes everything to w, and removes the file.
 func (s *Spool) Drain(w io.Writer) error {
-	_, err := s.head.WriteTo(w)
+	return s.read(func(r io.Reader) error {
+		_, err := io.Copy(w, r)
+		return err
+	})
+}
+
+// read hands everything to a function, and removes the file.
+func (s *Spool) read(do func(io.Reader) error) error {
 	if s.file == nil {
+		return do(&s.head)
+	}
+	defer s.discard()
+	if _, err := s.file.Seek(0, io.SeekStart); err != nil {
 		return err
 	}
-	defer func() { _ = errors.Join(s.file.Close(), os.Remove(s.file.Name())) }()
-	if err == nil {
-		_, err = s.file.Seek(0, io.SeekStart)
+	return do(io.MultiReader(&s.head, s.file))
+}
+
+// discard removes the file, if there is one.
+func (s *Spool) discard() {
+	if s.file != nil {
+		_ = errors.Join(s.file.Close(), os.Remove(s.file.Name()))
+		s.file = nil
 	}
-	if err == nil {
-		_, err = io.Copy(w, s.file)
-	}
-	return err
 }

@@ -3,42 +3,48 @@ package answer
 import (
 	"cmp"
 	"context"
-	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/internal/heavy"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
-// maxDistinct limits the memory of the values or causes that are told apart.
-const maxDistinct = 100_000
-
-type valueKey struct{ text, typeName string }
+// These limit the memory of the values or causes that are counted separately. A cause can be much longer
+// than a value. A batch has fewer messages than maxCauses, so none of its causes is left out.
+const (
+	maxValues = 100_000
+	maxCauses = 10_000
+)
 
 func (a *Answer) addValues(ctx context.Context, v sources.View) error {
-	f, _, err := v.Values(ctx, a.Query, a.Top, maxDistinct, unlimited)
-	a.Undecided, a.Bounded = a.Undecided+f.Damaged, a.Bounded || f.Bounded || f.Other > 0
-	for _, value := range f.Values {
-		a.addValue(value.Text, value.Type(), value.Cut, value.Count)
+	// A value that is rare in one batch may be frequent in the queue, so a batch lists all of its values: under
+	// [*] they can outnumber its messages. A larger view is the only one of its answer.
+	most := maxValues
+	if v.Kept() <= batchMessages {
+		most = math.MaxInt
+	}
+	f, _, err := v.Values(ctx, a.Query, a.Top, most, unlimited)
+	a.Undecided, a.Unreadable, a.Bounded = a.Undecided+f.Damaged, a.Unreadable+f.Unreadable, a.Bounded || f.Bounded
+	for i := 0; i < len(f.Values) && err == nil; i++ {
+		value := &f.Values[i]
+		err = a.addValue(value.Text, value.Type(), value.Cut, value.Count)
 	}
 	return err
 }
 
-func (a *Answer) addValue(text, typeName string, cut bool, n uint64) {
-	if a.values == nil {
-		a.values = map[valueKey]uint64{}
+func (a *Answer) addValue(text, typeName string, cut bool, n uint64) error {
+	if a.counts == nil {
+		a.counts = newCounter(maxValues)
 	}
 	if cut {
 		text += "…"
 	}
-	if key := (valueKey{text, typeName}); a.values[key] > 0 || len(a.values) < maxDistinct {
-		a.values[key] += n
-	} else {
-		a.Bounded = true
-	}
+	return a.counts.add(query.Timeline{Count: n}, text, typeName)
 }
 
 // Group is the failed messages of one cause.
@@ -48,52 +54,88 @@ type Group struct {
 }
 
 func (a *Answer) addGroups(ctx context.Context, v sources.View) error {
-	found, err := v.Failures(ctx, a.Query, unlimited)
+	q := a.Query
+	q.Limit = maxCauses
+	found, err := v.Failures(ctx, q, unlimited)
 	a.Bounded = a.Bounded || found.Other > 0
-	for _, g := range found.Groups {
-		a.addGroup(Group{g.Cause, query.Timeline{Count: g.Count, First: g.First, Last: g.Last}})
+	for i := 0; i < len(found.Groups) && err == nil; i++ {
+		g := &found.Groups[i]
+		err = a.addGroup(Group{g.Cause, query.Timeline{Count: g.Count, First: g.First, Last: g.Last}})
 	}
 	return err
 }
 
-func (a *Answer) addGroup(g Group) {
-	if a.groups == nil {
-		a.groups = map[query.Cause]*Group{}
+func (a *Answer) addGroup(g Group) error {
+	if a.counts == nil {
+		a.counts = newCounter(maxCauses)
 	}
-	switch known := a.groups[g.Cause]; {
-	case known != nil:
-		known.Add(g.Timeline)
-	case len(a.groups) < maxDistinct/10: // a cause can be much longer than a value
-		a.groups[g.Cause] = &g
-	default:
-		a.Bounded = true
+	return a.counts.add(g.Timeline, g.Reason, g.Queue, g.Type, g.Template)
+}
+
+// Close removes the temporary file of an answer that was not printed.
+func (a *Answer) Close() {
+	if a.counts != nil {
+		a.counts.spool.discard()
 	}
 }
 
 // tally returns the columns and the rows of the values or the groups, the most frequent first.
-func (a *Answer) tally() (names []string, rows [][]cell) {
-	if a.Top != nil {
-		names = []string{"count", "type", "text"}
-		for _, key := range slices.SortedFunc(maps.Keys(a.values), func(x, y valueKey) int {
-			return cmp.Or(cmp.Compare(a.values[y], a.values[x]), strings.Compare(x.text, y.text), strings.Compare(x.typeName, y.typeName))
-		}) {
-			rows = append(rows, []cell{number(a.values[key]), optional(key.typeName), {text: key.text}})
+func (a *Answer) tally() (names []string, rows [][]cell, err error) {
+	var entries []*heavy.Entry[query.Timeline]
+	if a.counts != nil {
+		var bounded bool
+		if entries, bounded, err = a.counts.finish(); err != nil {
+			return nil, nil, err
 		}
-	} else {
-		names = []string{"count", "reason", "queue", "type", "message", "first", "last", "filter"}
-		for _, g := range slices.SortedFunc(maps.Values(a.groups), func(x, y *Group) int {
-			if x.Count != y.Count {
-				return cmp.Compare(y.Count, x.Count)
-			}
-			return strings.Compare(x.Filter(), y.Filter())
-		}) {
-			rows = append(rows, []cell{
-				number(g.Count), optional(g.Reason), optional(g.Queue), optional(g.Type), optional(g.Template),
-				moment(g.First), moment(g.Last), {text: g.Filter()},
-			})
-		}
+		a.Bounded = a.Bounded || bounded
 	}
-	return names, rows[:min(len(rows), cmp.Or(a.Rows, len(rows)))]
+	if a.Top != nil {
+		names, rows = valueRows(entries)
+	} else {
+		names, rows = groupRows(entries)
+	}
+	return names, rows[:min(len(rows), cmp.Or(a.Rows, len(rows)))], nil
+}
+
+func valueRows(entries []*heavy.Entry[query.Timeline]) (names []string, rows [][]cell) {
+	type value struct {
+		fields []string // the text and the type
+		count  uint64
+	}
+	values := make([]value, len(entries))
+	for i, e := range entries {
+		values[i] = value{fieldsOf(e.Key), e.Count}
+	}
+	slices.SortFunc(values, func(x, y value) int {
+		return cmp.Or(cmp.Compare(y.count, x.count), slices.Compare(x.fields, y.fields))
+	})
+	for _, v := range values {
+		rows = append(rows, []cell{number(v.count), optional(v.fields[1]), {text: v.fields[0]}})
+	}
+	return []string{"count", "type", "text"}, rows
+}
+
+func groupRows(entries []*heavy.Entry[query.Timeline]) (names []string, rows [][]cell) {
+	type group struct {
+		Group
+		filter string
+	}
+	groups := make([]group, len(entries))
+	for i, e := range entries {
+		f := fieldsOf(e.Key)
+		cause := query.Cause{Reason: f[0], Queue: f[1], Type: f[2], Template: f[3]}
+		groups[i] = group{Group{cause, e.Payload}, cause.Filter()}
+	}
+	slices.SortFunc(groups, func(x, y group) int {
+		return cmp.Or(cmp.Compare(y.Count, x.Count), strings.Compare(x.filter, y.filter))
+	})
+	for _, g := range groups {
+		rows = append(rows, []cell{
+			number(g.Count), optional(g.Reason), optional(g.Queue), optional(g.Type), optional(g.Template),
+			moment(g.First), moment(g.Last), {text: g.filter},
+		})
+	}
+	return []string{"count", "reason", "queue", "type", "message", "first", "last", "filter"}, rows
 }
 
 // cell is one value of a row.
