@@ -131,6 +131,27 @@ func awaitStored(t *testing.T, site string, n uint64) {
 	}
 }
 
+// completeExport returns the first export that is not marked as incomplete. Having stored every message is not
+// enough for that: a depth that was observed during the reading may be too high, and stays until the next observation.
+func completeExport(t *testing.T, url string) (file []byte) {
+	t.Helper()
+	eventual(t, url+" is complete", func() bool {
+		resp, err := http.Get(url)
+		noError(t, err)
+		defer resp.Body.Close()
+		if resp.StatusCode != http.StatusOK {
+			t.Fatalf("%s: %s", url, resp.Status)
+		}
+		if resp.Header.Get("Headerglass-Coverage") != "complete" {
+			return false
+		}
+		file, err = io.ReadAll(resp.Body)
+		noError(t, err)
+		return true
+	})
+	return file
+}
+
 // eval runs an expression in the page.
 func eval[T any](t *testing.T, ctx context.Context, expression string) T {
 	t.Helper()

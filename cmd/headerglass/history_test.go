@@ -108,7 +108,7 @@ func TestHistoryHasNoSeam(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "history")
 	site := demo(t, "--rate", "0", "--messages", fmt.Sprint(n), "--memory", "1MiB", "--history", dir, "--body-limit", "100B")
 	awaitStored(t, site, n)
-	want := get(t, site+"/export.jsonl", http.StatusOK)
+	want := completeExport(t, site+"/export.jsonl")
 	if lines := bytes.Count(want, []byte("\n")); lines != n {
 		t.Fatalf("%d of %d messages are exported", lines, n)
 	}

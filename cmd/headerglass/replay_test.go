@@ -87,11 +87,11 @@ func TestReplayOfExports(t *testing.T) {
 	t.Parallel()
 	site := demo(t, "--rate", "0", "--messages", "200")
 	awaitStored(t, site, 200)
-	want := get(t, site+"/export.jsonl", http.StatusOK)
+	want := completeExport(t, site+"/export.jsonl")
 	dir := t.TempDir()
 	for _, format := range []string{"jsonl", "zip", "pcapng", "parquet"} {
 		file := filepath.Join(dir, "saved")
-		if err := os.WriteFile(file, get(t, site+"/export."+format, http.StatusOK), 0o600); err != nil {
+		if err := os.WriteFile(file, completeExport(t, site+"/export."+format), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		r := replayFiles(t, file)
