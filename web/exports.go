@@ -38,10 +38,10 @@ func (s *Server) serveExport(f export.Format) handler {
 		if err != nil {
 			return err
 		}
-		incomplete := req.View.Coverage(req.Query.Request()).Remark()
+		incomplete := req.View.CoverageOf(req.Query).Remark()
 		req.View = req.View.At(nil) // what is evicted meanwhile is not kept
 		return s.respond.Stream(w, r, f.Memory, !f.Compressed, func(ctx context.Context, out *respond.Streamed) error {
-			over, err := req.View.Newest(ctx, req.Query.Filter, req.Query.Request(), s.exportLimit(r, f))
+			over, err := req.View.LastMatches(ctx, req.Query, s.exportLimit(r, f))
 			if err != nil {
 				return err
 			}
@@ -61,6 +61,9 @@ func (s *Server) serveExport(f export.Format) handler {
 			h.Set("Content-Type", f.Type)
 			h.Set("Content-Disposition", `attachment; filename="`+f.FileName(selected)+`"`)
 			h.Set("Headerglass-Coverage", cmp.Or(selected.Remark(), "complete"))
+			if hint := req.Query.Hint(); over.Count == 0 && hint != "" {
+				h.Set("Headerglass-Hint", hint)
+			}
 			if r.Method == http.MethodHead {
 				return nil
 			}
@@ -119,7 +122,7 @@ func (s *Server) writeExport(
 		}
 		return file.Write(m)
 	}
-	if err := req.View.Each(ctx, req.Query.Filter, req.Query.Request(), over, out, write); err != nil {
+	if err := req.View.EachIn(ctx, req.Query, over, out, write); err != nil {
 		return err
 	}
 	if n < over.Count {

@@ -140,7 +140,8 @@ func (s *Server) serveDraft(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	names, err := req.View.NamesOf(r.Context(), of, req.Query.Request(), s.kindsLimit(&req))
+	q := sources.Query{Filter: of.Filter, From: of.From, To: of.To, Dialect: req.Query.Dialect}
+	names, err := req.View.HeaderNames(r.Context(), q, s.kindsLimit(&req))
 	if err != nil {
 		return err
 	}

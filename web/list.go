@@ -38,10 +38,8 @@ func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
 		http.Redirect(w, r, first, http.StatusSeeOther)
 		return nil
 	}
-	if word, ok := query.Lone(req.Q, req.View.Names()); ok && req.View.Kept() > 0 && !address.IsLong(req.Q) {
-		// No header has this name: it is looked for everywhere.
+	if filter, ok := req.View.SearchForID(r.Context(), req.Q, req.Query.Dialect); ok && !address.IsLong(req.Q) {
 		links := s.links(&req)
-		filter := filterForID(r.Context(), req, word)
 		to := links.Filter(filter)
 		if story, err := s.isStory(r.Context(), req, filter); err != nil {
 			return err
@@ -104,7 +102,7 @@ func (s *Server) listPage(ctx context.Context, req params.Request, selected arch
 func showFilterError(ctx context.Context, p *listing.Page, req params.Request) (err error) {
 	// What is clicked on replaces a filter that cannot be added to.
 	p.Links.State.Q, p.Links.State.Facet = "", ""
-	p.Chart = chart(sources.Summary{Histogram: req.View.Arrivals(req.Query.Request())}, req)
+	p.Chart = chart(sources.Summary{Histogram: req.View.Traffic(req.Query)}, req)
 	p.Bar.Error, _ = errors.AsType[*query.Error](req.FilterErr)
 	p.List.Empty = listing.EmptyNoMatch
 	p.Keys, err = namesPanel(ctx, sources.Summary{Names: req.View.AllNames()}, req, nil, p.Links)
@@ -145,7 +143,7 @@ func (s *Server) showSummary(ctx context.Context, p *listing.Page, req params.Re
 	switch {
 	case errors.Is(err, budget.ErrBusy):
 		// The page asks again by itself; until then it has what costs nothing.
-		sum = sources.Summary{Names: v.AllNames(), Histogram: v.Arrivals(req.Query.Request())}
+		sum = sources.Summary{Names: v.AllNames(), Histogram: v.Traffic(req.Query)}
 		sum.Names.Complete, sum.Histogram.Complete = false, false
 	case err != nil:
 		return err
@@ -169,7 +167,7 @@ func (s *Server) showSummary(ctx context.Context, p *listing.Page, req params.Re
 // showFilter fills in the conditions of the filter, where its text was found, and what it cost.
 func showFilter(ctx context.Context, p *listing.Page, req params.Request, found sources.Page) (err error) {
 	if p.List.Text, _ = req.Query.Filter.Anywhere(); p.List.Text != "" && len(found.Messages) > 0 {
-		p.List.Where, err = req.View.Whereabouts(ctx, req.Query.Filter, req.Query.Request(), p.List.Text, pageTime)
+		p.List.Where, err = req.View.Locate(ctx, req.Query, p.List.Text, pageTime)
 		if err != nil {
 			return err
 		}

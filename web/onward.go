@@ -17,7 +17,7 @@ import (
 // search is how far a search has come that found less than a page before its time was over; rows is
 // how many the page has now. The keys are of matches that the index knows further back.
 func (s *Server) search(ctx context.Context, req *params.Request, next sources.Position, rows int) (*listing.Search, []address.Key) {
-	p := req.View.Progress(req.Query.Request(), next)
+	p := req.View.Searched(req.Query, next)
 	var ahead []address.Key
 	for _, m := range req.View.WholeWords(ctx, req.Query, next) {
 		ahead = append(ahead, address.Key(req.View.Key(m)))

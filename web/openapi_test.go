@@ -115,6 +115,7 @@ func TestAnswersAreAsOpenAPISays(t *testing.T) {
 	holds("/s/orders/api/complete?q=ten", 200)
 	holds("/api/keys", 200)
 	holds("/api/failures", 200)
+	holds("/api/count?q=ORD-4711", 200)
 	for _, path := range []string{"/api/count?q=tenant", "/api/values?of=tenant", "/api/values?of=$routing_key", "/api/histogram"} {
 		holds(path, 200)
 		holds("/s/orders"+path, 200)

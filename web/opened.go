@@ -197,12 +197,12 @@ func neighbours(
 		}
 	}
 	if older.Seq == 0 {
-		if other := v.Older(ctx, req.Query.Filter, req.Query.Request(), m); !other.IsZero() {
+		if other := v.Adjacent(ctx, req.Query, m, true); !other.IsZero() {
 			older = address.Key(v.Key(other))
 		}
 	}
 	if newer.Seq == 0 {
-		if other := v.Newer(ctx, req.Query.Filter, req.Query.Request(), m); !other.IsZero() {
+		if other := v.Adjacent(ctx, req.Query, m, false); !other.IsZero() {
 			newer = address.Key(v.Key(other))
 		}
 	}

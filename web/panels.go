@@ -36,7 +36,7 @@ func (s *Server) summarise(
 	if req.Facet != "" {
 		split, _ = query.CompileOperand(req.Facet) // facet says what is wrong with it
 	}
-	return v.Summarise(ctx, req.Query.Filter, req.Query.Request(), split, limit)
+	return v.Summary(ctx, req.Query, split, limit)
 }
 
 // summaryOfPage is the summary of a page with what was found. Where these are all that match, they

@@ -44,23 +44,6 @@ func (s *Server) steps(req *params.Request) func([]archive.Message, []listing.Ro
 	}
 }
 
-// filterForID returns the filter that looks for a pasted id: in headers and properties or, if no message
-// has it there and a body may have it, in bodies.
-func filterForID(ctx context.Context, req params.Request, id string) string {
-	mayMatch := func(filter string) bool {
-		f, err := query.Compile(filter)
-		if err != nil {
-			return false
-		}
-		found, err := req.View.Find(ctx, f, sources.Request{PageRequest: query.PageRequest{Dialect: req.Query.Dialect, Limit: 1}})
-		return err != nil || len(found.Messages) > 0 || !found.Complete
-	}
-	if !mayMatch(query.Anywhere(id)) && mayMatch(query.InBody(id)) {
-		return query.InBody(id)
-	}
-	return query.Anywhere(id)
-}
-
 // isStory reports whether what is found in all of several sources is best told as a story: more
 // than one message, and few enough for one page.
 func (s *Server) isStory(ctx context.Context, req params.Request, filter string) (bool, error) {
@@ -71,7 +54,7 @@ func (s *Server) isStory(ctx context.Context, req params.Request, filter string)
 	if err != nil {
 		return false, nil
 	}
-	r := sources.Request{PageRequest: query.PageRequest{Dialect: req.Query.Dialect, Limit: params.MaxSteps + 1}}
-	found, err := req.View.Find(ctx, f, r)
+	q := sources.Query{Filter: f, Dialect: req.Query.Dialect, Limit: params.MaxSteps + 1, Budget: req.View.Budget()}
+	found, err := req.View.Run(ctx, q)
 	return found.Complete && len(found.Messages) > 1 && len(found.Messages) <= params.MaxSteps, err
 }

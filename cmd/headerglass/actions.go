@@ -16,7 +16,6 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker"
-	"github.com/headerglass/headerglass/web/sources"
 )
 
 // actionFlags are those of every command that changes a queue. What decides which messages go where is
@@ -33,8 +32,8 @@ type actionFlags struct {
 // takeFlags select messages of a queue.
 type takeFlags struct {
 	Queue string `required:"" placeholder:"NAME" help:"Queue to take the messages from."`
-	Q     string `placeholder:"FILTER" help:"Act on the messages that match this filter." env:"-"`
-	All   bool   `help:"Act on every message." env:"-"`
+	selectionFlags
+	All bool `group:"Selection:" help:"Act on every message." env:"-"`
 	actionFlags
 }
 
@@ -85,7 +84,7 @@ func (c *restoreCmd) Run(ctx context.Context, std stdio) error {
 }
 
 func (f *takeFlags) take(ctx context.Context, std stdio, r action.Request) error {
-	q, err := compileFlags(sources.QueryText{Filter: f.Q})
+	q, err := compileFlags(f.text(rangeFlags{}))
 	switch {
 	case err != nil:
 		return err
@@ -93,9 +92,13 @@ func (f *takeFlags) take(ctx context.Context, std stdio, r action.Request) error
 		return usageError{"choose the messages with either --q FILTER or --all"}
 	case q.Filter.NeedsContract():
 		return usageError{"--q: violates() needs a contract, which this command does not take"}
+	case q.ReadingProperty() != "":
+		return usageError{"--q: " + q.ReadingProperty() + " describes one reading of the queue and not a message, " +
+			"so it would select other messages now; use headers, $message_id or $failure.time"}
 	case !f.All:
-		r.Filter = q.Filter
+		r.Filter, r.NoMatchHint = q.Filter, q.Hint()
 	}
+	r.Dialect = q.Dialect
 	return f.act(ctx, std, f.Queue, r)
 }
 

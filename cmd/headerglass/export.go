@@ -16,6 +16,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/headerglass/headerglass/cmd/headerglass/internal/answer"
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/web/export"
@@ -27,10 +28,10 @@ type exportCmd struct {
 
 	Out       string   `required:"" placeholder:"FILE"   help:"File to write, or - for standard output. A file appears only when it is complete."`
 	Format    string   `            placeholder:"FORMAT" help:"Output format: jsonl, zip, csv, excel.csv, pcapng or parquet (by default, the extension of --out, and jsonl for -)." enum:",jsonl,zip,csv,excel.csv,pcapng,parquet" default:""`
-	Q         string   `            placeholder:"FILTER" help:"Export only the messages that match this filter."`
 	Cols      []string `            placeholder:"PATHS"  help:"CSV columns: header paths and $$properties, comma-separated."`
-	Dialect   string   `default:"lenient"               help:"Dialect of the type tags (${enum})." enum:"${dialects}"`
 	Overwrite bool     `                                help:"Replace the output file if it exists."`
+	selectionFlags
+	rangeFlags
 	inputFlags
 	brokerSource
 }
@@ -62,7 +63,9 @@ func (c *exportCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) erro
 	if err != nil {
 		return err
 	}
-	q, err := compileFlags(sources.QueryText{Filter: c.Q, Dialect: c.Dialect, Columns: c.Cols})
+	text := c.text(c.rangeFlags)
+	text.Columns = c.Cols
+	q, err := compileFlags(text)
 	if err != nil {
 		return err
 	}
@@ -86,18 +89,20 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 	}
 	written, endless := 0, c.Exchange != ""
 	if err := c.write(std, func(w io.Writer) error {
+		a := answer.Answer{Question: answer.Question{Query: q}}
 		file, err := f.Begin(w, export.Selection{
-			Filter: q.Filter, Dialect: q.Dialect, Columns: q.Columns, Paths: q.Paths, Last: largestSeq, Late: unsearched,
+			Filter: q.Filter, Dialect: q.Dialect, DialectOf: a.DialectOf, Columns: q.Columns, Paths: q.Paths, Last: largestSeq,
+Late: unsearched,
 		})
 		if err != nil {
 			return err
 		}
-		a := answer.Answer{Question: answer.Question{Query: q}, Write: func(m archive.Message) error {
+		a.Write = func(m archive.Message) error {
 			if written++; f.Most > 0 && written > f.Most {
 				return fmt.Errorf("a %s file holds at most %d messages: export to jsonl or parquet", f.Extension, f.Most)
 			}
 			return file.Write(m)
-		}}
+		}
 		if covered, err = c.read(ctx, std, c.contract, endless, a.Add); err != nil {
 			return err
 		}
@@ -108,7 +113,9 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 	}); err != nil {
 		return err
 	}
-	if c.wrote(std, plural.Of(written, "message")); endless {
+	c.wrote(std, plural.Of(written, "message"))
+	hintIfEmpty(std.err, &q, written == 0)
+	if endless {
 		return nil
 	}
 	return incomplete(ctx, std.err, covered, brokerAdvice())
@@ -126,10 +133,11 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 		return err
 	}
 	selected := export.Selection{
-		Filter: q.Filter, Dialect: q.Dialect, Columns: q.Columns, Paths: q.Paths,
-		Sourced: set.Several(), Last: over.Last, Count: over.Count, More: over.More, Bulk: true,
+		Filter: q.Filter, Dialect: cmp.Or(q.Dialect, view.Dialect()), Columns: q.Columns, Paths: q.Paths,
+		DialectOf: func(m archive.Message) *fieldtable.Dialect { return cmp.Or(q.Dialect, view.DialectOf(m)) },
+		Sourced:   set.Several(), Last: over.Last, Count: over.Count, More: over.More, Bulk: true,
 	}
-	selected.Incomplete = storedCoverage(set).Remark()
+	selected.Incomplete = view.CoverageOf(q).Remark()
 	if err := c.write(std, func(w io.Writer) error {
 		bar := newProgress(unscrubbed(std.err), selected.Count, "writing")
 		defer bar.end()
@@ -146,7 +154,7 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 			return file.Write(m)
 		}
 		if f.Most > 0 {
-			err = view.Each(ctx, q.Filter, q.Request(), over, nil, write)
+			err = view.EachIn(ctx, q, over, nil, write)
 		} else { // nothing is evicted here, so each message need be copied only once
 			err = view.EachStored(ctx, q, func(m archive.Message) error { return write(view.Copy(m)) })
 		}
@@ -168,14 +176,15 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 		_, _ = fmt.Fprintf(std.err, "headerglass: warning: %s only a part of the body: the source has no more, or --body-limit is too low\n",
 			plural.Of(truncated, "message")+plural.Verb(truncated, " has", " have"))
 	}
-	return incomplete(ctx, std.err, storedCoverage(set), nil)
+	hintIfEmpty(std.err, &q, selected.Count == 0)
+	return incomplete(ctx, std.err, view.CoverageOf(q), nil)
 }
 
 // exportRange returns the newest most matches, or all for 0. Those are only counted, which an index does
 // without reading them.
 func exportRange(ctx context.Context, view sources.View, q sources.Query, most int) (sources.Range, error) {
 	if most > 0 {
-		return view.Newest(ctx, q.Filter, q.Request(), most)
+		return view.LastMatches(ctx, q, most)
 	}
 	n, _, err := view.Count(ctx, q, math.MaxInt64)
 	end := view.End()

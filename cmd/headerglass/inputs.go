@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/headerglass/headerglass/cmd/headerglass/internal/answer"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/sources"
@@ -53,7 +52,7 @@ func (f *inputFlags) open(ctx context.Context, std stdio, paths []string) (set *
 		remove()
 	}
 	if err = load(ctx, sup, paths, log); err == nil {
-		if set, err = answer.NewSet(sup.Sources(), uint64(max(f.BodyLimit, 0))); err != nil {
+		if set, err = sources.NewPrivate(sup.Sources(), uint64(max(f.BodyLimit, 0))); err != nil {
 			err = usageError{err.Error()}
 		}
 	}
@@ -114,19 +113,4 @@ func withStdinAsFile(paths []string, stdin io.Reader) (replaced []string, remove
 		return nil, nil, fmt.Errorf("copy standard input: %w", err)
 	}
 	return replaced, remove, nil
-}
-
-// storedCoverage is that of an answer about all that files and histories hold.
-func storedCoverage(set *sources.Set) sources.Coverage {
-	kept := set.View().Kept()
-	c := sources.Coverage{Searched: kept, Total: kept, TotalKnown: true}
-	for _, one := range set.All() {
-		if h := one.Status().History; h != nil && h.Lost > 0 {
-			c.Total, c.Why = c.Total+h.Lost, sources.ShortGap
-		}
-		if one.Status().PartialExport {
-			c.TotalKnown, c.Why = false, sources.ShortExport
-		}
-	}
-	return c
 }

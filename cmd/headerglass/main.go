@@ -233,6 +233,7 @@ func newParser(c any, env environment, options ...kong.Option) (*kong.Kong, erro
 		return nil, err
 	}
 	ignoreProcessEnv(parser)
+	keepSelectionOutOfEnv(parser)
 	return parser, nil
 }
 

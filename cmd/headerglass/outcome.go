@@ -58,6 +58,8 @@ func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage,
 		why = "the export that was read lacks messages of its source"
 	case covered.Why == sources.ShortDelayed:
 		why = "the queue hides messages until their delayed retry is due"
+	case why == "" && covered.Why == sources.ShortMemory:
+		why = "the history has dropped its oldest messages"
 	case why == "":
 		why = "messages were lost before they could be read"
 	}

@@ -25,9 +25,8 @@ import (
 type queryCmd struct {
 	Sources []string `arg:"" optional:"" name:"source" help:"Exports, packet captures, Parquet files and history directories; - is standard input."`
 
-	Q     string   `group:"Selection:" placeholder:"FILTER" help:"Only the messages that match this filter, or that contain this id."`
-	From  moment   `group:"Selection:" placeholder:"TIME" help:"Only messages with a $$time at or after this, such as '2026-12-25 14:05' or 15m."`
-	To    moment   `group:"Selection:" placeholder:"TIME" help:"Only messages with a $$time before this." env:"-"`
+	selectionFlags
+	rangeFlags
 	Cols  []string `group:"Selection:" placeholder:"PATHS" help:"Columns: header paths, $$properties and body fields, comma-separated."`
 	Sort  []string `group:"Selection:" placeholder:"PATHS" help:"Sort keys, comma-separated, each with an optional :desc. By default the oldest message comes first." env:"-"`
 	Limit int      `group:"Selection:" placeholder:"N" help:"Print at most N messages, values or groups."`
@@ -37,7 +36,6 @@ type queryCmd struct {
 	Failures bool   `group:"Answer:" xor:"answer" help:"Print the causes of failed messages with their counts."`
 	Follow   bool   `group:"Answer:" xor:"answer" help:"Go on printing messages as they arrive, until an interrupt."`
 	Format   string `group:"Answer:" placeholder:"FORMAT" help:"table (the default on a terminal), flat (the default elsewhere; JSON for jq), jsonl (lossless) or csv."`
-	Dialect  string `group:"Answer:" default:"lenient" help:"Dialect of the type tags (${enum})." enum:"auto,${dialects}"`
 
 	Server string `group:"Explorer:" placeholder:"URL" help:"Ask the explorer at this URL; with /s/NAME, one of its sources."`
 	Token  secret `group:"Explorer:" placeholder:"TOKEN" help:"A token of its --token-file, or @FILE."`
@@ -74,17 +72,15 @@ func (c *queryCmd) check(kctx *kong.Context) error {
 
 // question compiles the flags, and returns them as the parameters of the API too.
 func (c *queryCmd) question() (q answer.Question, parameters url.Values, err error) {
-	text := sources.QueryText{
-		Filter: withPastedID(c.Q), From: c.From.at, To: c.To.at, Columns: c.Cols, Sort: c.Sort,
-		Dialect: strings.Replace(c.Dialect, autoDialect, "lenient", 1),
-	}
+	text := c.text(c.rangeFlags)
+	text.Filter, text.Columns, text.Sort = sources.SearchForID(c.Q), c.Cols, c.Sort
 	parameters = url.Values{"q": {text.Filter}, "sort": {strings.Join(c.Sort, ",")}}
-	if text.Dialect != "lenient" { // otherwise the explorer's own applies
+	if text.Dialect != autoDialect {
 		parameters.Set("dialect", text.Dialect)
 	}
 	for name, at := range map[string]time.Time{"from": text.From, "to": text.To} {
 		if !at.IsZero() {
-			text.Clock, parameters["time"], parameters[name] = "$time", []string{address.ClockEvent}, []string{at.UTC().Format(time.RFC3339Nano)}
+			parameters["time"], parameters[name] = []string{address.ClockEvent}, []string{at.UTC().Format(time.RFC3339Nano)}
 		}
 	}
 	q = answer.Question{Count: c.Count, Failures: c.Failures, Rows: c.Limit}
@@ -180,11 +176,12 @@ func (c *queryCmd) ask(
 	if err = a.Add(ctx, set.View()); errors.Is(err, answer.ErrEnough) {
 		err = nil
 	}
-	return storedCoverage(set), err
+	return set.View().CoverageOf(a.Query), err
 }
 
 // report says on standard error what the answer lacks.
 func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answer, covered sources.Coverage) error {
+	hintIfEmpty(stderr, &a.Query, a.Empty())
 	if a.Undecided > 0 {
 		_, _ = fmt.Fprintf(stderr, "headerglass: %s may match too: the headers are damaged, or the body is truncated, in an unknown encoding or not JSON\n",
 			plural.Of(a.Undecided, "other message"))

@@ -3,13 +3,62 @@ package main
 import (
 	"errors"
 	"fmt"
-	"strings"
+	"io"
+	"slices"
 	"time"
 
-	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/alecthomas/kong"
+
 	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/web/sources"
 )
+
+// selectionFlags select messages in every command that takes a filter.
+type selectionFlags struct {
+	Q       string `group:"Selection:" placeholder:"FILTER" help:"Only the messages that match this filter."`
+	Dialect string `group:"Selection:" default:"auto" enum:"auto,${dialects}" help:"Dialect of the type tags (${enum}). auto is qpid-java for Qpid Broker-J and lenient otherwise."`
+}
+
+// rangeFlags narrow a selection to a time. The actions do not take them, because their --to names a queue.
+type rangeFlags struct {
+	From moment `group:"Selection:" placeholder:"TIME" help:"Only messages with a $$time at or after this, such as '2026-12-25 14:05' or 15m."`
+	To   moment `group:"Selection:" placeholder:"TIME" help:"Only messages with a $$time before this." env:"-"`
+}
+
+// text returns the selection for compileFlags.
+func (f *selectionFlags) text(within rangeFlags) sources.QueryText {
+	text := sources.QueryText{Filter: f.Q, Dialect: f.Dialect, From: within.From.at, To: within.To.at}
+	if !text.From.IsZero() || !text.To.IsZero() {
+		text.Clock = "$time"
+	}
+	return text
+}
+
+// keepSelectionOutOfEnv unbinds the variables of the selection flags in the commands that must not read them. A
+// variable left over from a query must not decide which messages are deleted, nor cut an export short.
+func keepSelectionOutOfEnv(parser *kong.Kong) {
+	for _, command := range parser.Model.Children {
+		var names []string
+		switch command.Name {
+		case "redrive", "move", "delete":
+			names = []string{"q", "dialect"}
+		case "export":
+			names = []string{"from"}
+		}
+		for _, f := range command.Flags {
+			if slices.Contains(names, f.Name) {
+				f.Envs, f.Tag.Envs = nil, nil
+			}
+		}
+	}
+}
+
+// hintIfEmpty tells the user what a filter that has matched nothing may have meant.
+func hintIfEmpty(stderr io.Writer, q *sources.Query, empty bool) {
+	if hint := q.Hint(); empty && hint != "" {
+		_, _ = fmt.Fprintln(stderr, "headerglass: nothing matches:", seen(errors.New(hint)))
+	}
+}
 
 // moment is a flag value such as 2026-12-25T14:05:00Z, "2026-12-25 14:05" in local time, or an age.
 type moment struct{ at time.Time }
@@ -36,6 +85,9 @@ func compileFlags(text sources.QueryText) (sources.Query, error) {
 	case !ok:
 		return q, err
 	case invalid.Field == "filter":
+		if hint := q.Hint(); hint != "" {
+			return q, usageError{"--q: " + invalid.Err.Error() + "; " + hint}
+		}
 		return q, usageError{"--q: " + invalid.Err.Error()}
 	case invalid.Field == "columns":
 		return q, usageError{fmt.Sprintf("--cols %s: %v", invalid.Text, invalid.Err)}
@@ -43,18 +95,4 @@ func compileFlags(text sources.QueryText) (sources.Query, error) {
 		return q, usageError{fmt.Sprintf("--sort %s: %v", invalid.Text, invalid.Err)}
 	}
 	return q, usageError{invalid.Err.Error()}
-}
-
-// withPastedID turns a filter that is only an id into a search of headers, properties and bodies. A
-// command cannot know beforehand which header names exist, so a word counts as an id if it has a digit.
-func withPastedID(filter string) string {
-	word, lone := query.Lone(filter, nil)
-	if !lone || !strings.ContainsAny(word, "0123456789") {
-		return filter
-	}
-	search := query.Anywhere(word) + " OR " + query.InBody(word)
-	if _, err := query.Compile(word); err == nil {
-		return word + " OR " + search
-	}
-	return search
 }

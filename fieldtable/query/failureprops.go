@@ -60,13 +60,18 @@ func (s *Scratch) template(f *failure.Failure) []byte {
 
 // eventTime is the value of $time.
 func (s *Scratch) eventTime() time.Time {
+	if at := s.recordedTime(); !at.IsZero() {
+		return at
+	}
+	return s.message.Received()
+}
+
+// recordedTime returns when the message says that it failed, else that it was sent, else the zero time.
+func (s *Scratch) recordedTime() time.Time {
 	if f, _ := s.failure(); f != nil && !f.Time.IsZero() {
 		return f.Time
 	}
-	if sent := s.failureReader().Sent(); !sent.IsZero() {
-		return sent
-	}
-	return s.message.Received()
+	return s.failureReader().Sent()
 }
 
 // derived reports whether the property is worked out from several headers.
@@ -94,6 +99,9 @@ func failureProperties() []property {
 	}
 	return []property{
 		{"time", propertyTime, "when it failed, else was published, else arrived", func(s *Scratch, d *datum) presence {
+			if s.queued && s.recordedTime().IsZero() {
+				return unreadable
+			}
 			d.setInstant(s.eventTime().UnixNano())
 			return present
 		}},

@@ -55,6 +55,7 @@ type Scratch struct {
 	dialect *fieldtable.Dialect
 	// marked: the marks of the message are of this dialect.
 	marked bool
+	queued bool // see MatchQueued
 	keys   []string
 	memo   *fieldtable.Memo
 	// shape is the message's, nil where it is not known; then places are those of the keys in it.

@@ -19,8 +19,17 @@ type Choice struct {
 	Rows    []Row
 	// Refusal says why this page cannot act; it then shows the commands only.
 	Refusal string
+	Command Selection
 	// Elsewhere are the sources that can be acted on, if the list is not of one of them.
 	Elsewhere []string
+}
+
+// Selection is how a command in a terminal selects the same messages as the page.
+type Selection struct {
+	// Filter is empty for all messages, and Dialect for the broker's own.
+	Filter, Dialect string
+	// Obstacle names what a command cannot take over. No command is offered then.
+	Obstacle string
 }
 
 // Row is a message that can be ticked.
@@ -45,8 +54,11 @@ type Job struct {
 // command returns the command line for the filter's matches.
 func (c *Choice) command(verb, more string) string {
 	which := "--all"
-	if c.Filter != "" {
-		which = "--q " + snippet.ShellWord(c.Filter)
+	if c.Command.Filter != "" {
+		which = "--q " + snippet.ShellWord(c.Command.Filter)
+	}
+	if c.Command.Dialect != "" {
+		which += " --dialect " + c.Command.Dialect
 	}
 	return "headerglass " + verb + ` --amqp "$AMQP_URL" --queue ` + snippet.ShellWord(c.Queue) + " " + which + more
 }

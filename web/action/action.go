@@ -20,6 +20,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/internal/durable"
 )
@@ -51,6 +52,11 @@ type Request struct {
 	// Filter selects the messages; nil selects all. With Chosen it is only recorded.
 	Filter *query.Filter
 	Chosen *Chosen
+	// Dialect reads the field tables for Filter and for a message's origin. Nil is lenient, the dialect of every
+	// broker that allows actions.
+	Dialect *fieldtable.Dialect
+	// NoMatchHint is what the plan says if Filter selects nothing.
+	NoMatchHint string
 	// ID is the action to restore, or "last".
 	ID string
 	// To is the queue that all messages are sent to, instead of their origins.

@@ -122,12 +122,16 @@ func TestRun_TheJournalIsAheadOfEveryAck(t *testing.T) {
 }
 
 func TestChosen_RefusesWhatATruncatedCopyCannotTellApart(t *testing.T) {
-	shown := inbox{config: archive.Config{BodyLimit: 4}}
-	m, err := shown.put(delivery("same-2"), time.Now(), []byte("same-2"))
+	shown := archive.New(archive.Config{BodyLimit: 4})
+	w := shown.Writer()
+	w.Begin(new(delivery("same-2")), time.Now())
+	w.Body([]byte("same-2"))
+	seq := w.Commit()
+	m, err := shown.Snapshot().Get(seq)
 	if err != nil {
 		t.Fatal(err)
 	}
-	chosen := NewChosen(shown.archive)
+	chosen := NewChosen(shown)
 	chosen.Add(m)
 	b := &fakeBroker{queue: []string{"same-1", "same-2"}}
 	if report, err := b.run(t, t.TempDir(), Request{Verb: Delete, Chosen: chosen}); err != nil || report.Failed != 1 || len(b.queue) != 2 {

@@ -5,13 +5,14 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/internal/stamps"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 // Chosen is messages that somebody selected in an explorer. They are found again by what the explorer
 // stored of them, which may be truncated or redacted. Identical twins are handled by count.
 type Chosen struct {
 	// shadow stores a delivery as the explorer would have.
-	shadow inbox
+	shadow sources.Batch
 	added  []identity
 
 	// Of the current reading:
@@ -28,8 +29,8 @@ type choice struct {
 // NewChosen returns an empty selection of the messages of an archive.
 func NewChosen(of *archive.Archive) *Chosen {
 	c := new(Chosen)
-	if c.shadow.config.BodyLimit, c.shadow.config.Redact = of.BodyLimit(), of.Redaction(); of.BodyLimit() == 0 {
-		c.shadow.config.BodyLimit = -1
+	if c.shadow.BodyLimit, c.shadow.Redact = of.BodyLimit(), of.Redaction(); of.BodyLimit() == 0 {
+		c.shadow.BodyLimit = -1
 	}
 	return c
 }
@@ -68,9 +69,9 @@ func (s *selector) Reading(st source.Status) {
 
 // take reports whether a delivered message is one of those selected.
 func (c *Chosen) take(m archive.Message, whole fingerprint) (key fingerprint, ok bool) {
-	stored, err := c.shadow.put(wire.Delivery{
+	stored, err := c.shadow.Put(wire.Delivery{
 		Exchange: m.Exchange(), RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), BodySize: m.BodySize(),
-	}, m.Received(), m.Body())
+	}, m.Received(), m.Body(), nil)
 	if err != nil {
 		return key, false
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
 	"github.com/headerglass/headerglass/web/internal/durable"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 // The files of an action. While it is planned they are in a hidden directory, which is renamed to the
@@ -97,7 +98,7 @@ func (e *entry) addOriginal(m archive.Message, target string, o *original) error
 
 // readOriginal returns a message under the number that it had in its queue. It checks the fingerprint, so
 // that a damaged journal publishes nothing.
-func (e *entry) readOriginal(o *original, into *inbox) (m archive.Message, err error) {
+func (e *entry) readOriginal(o *original, into *sources.Batch) (m archive.Message, err error) {
 	var line struct {
 		typedjson.Message
 		Seq uint64 `json:"seq"`
@@ -107,7 +108,7 @@ func (e *entry) readOriginal(o *original, into *inbox) (m archive.Message, err e
 		err = json.Unmarshal(e.buf, &line)
 	}
 	if err == nil {
-		m, err = into.put(line.Delivery(), line.Received, line.Body)
+		m, err = into.Put(line.Delivery(), line.Received, line.Body, nil)
 	}
 	if err == nil && fingerprintOf(m) != o.Print {
 		err = errors.New("its fingerprint differs")

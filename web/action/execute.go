@@ -9,6 +9,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 // maxInFlight is how many messages may be published, or marked as deleted, while their queue has not applied
@@ -26,7 +27,7 @@ type execution struct {
 	entry          *entry // nil in a dry run of anything but Restore
 	held           Held   // nil for Restore
 	contended      bool   // another action with this journal holds the queue
-	inbox, scratch inbox
+	inbox, scratch sources.Batch
 	pace           *rate.Limiter // nil: no limit
 
 	failures refusals

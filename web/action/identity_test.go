@@ -9,6 +9,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/internal/stamps"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 // Two messages differ in one header, and the second is chosen.
@@ -31,10 +32,10 @@ func TestChosen_TellsStampsFromOwnHeaders(t *testing.T) {
 		"the time of delivery":         {rabbit("4.2.0", "classic"), stamps.SentTime, now.UnixMilli(), "first"},
 		"another time":                 {rabbit("4.2.0", "classic"), stamps.SentTime, 1, "refused"},
 	} {
-		var shown inbox
+		var shown sources.Batch
 		message := func(value int64) archive.Message {
 			table := encode.Table(func(e *encode.Encoder) { e.Int64(tc.header, value) })
-			m, err := shown.put(wire.Delivery{Header: wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: table})}, now, nil)
+			m, err := shown.Put(wire.Delivery{Header: wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: table})}, now, nil, nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -44,7 +45,7 @@ func TestChosen_TellsStampsFromOwnHeaders(t *testing.T) {
 		if fingerprintOf(first) != fingerprintOf(second) {
 			t.Errorf("%s: the journal's fingerprint covers %s", name, tc.header)
 		}
-		chosen := NewChosen(shown.archive)
+		chosen := NewChosen(archive.New(archive.Config{}))
 		chosen.Add(second)
 		chosen.expect(tc.queue)
 		_, tookFirst := chosen.take(first, fingerprintOf(first))

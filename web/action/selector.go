@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/query"
@@ -29,7 +28,7 @@ type selector struct {
 	// mu guards what follows: after the plan is made, a quorum queue may still deliver what it had sent.
 	mu        sync.Mutex
 	finished  bool
-	inbox     inbox
+	inbox     sources.Batch
 	scratch   query.Scratch
 	plan      *Plan
 	read      int
@@ -47,7 +46,7 @@ type chosenItem struct {
 
 func newSelector(ctx context.Context, x *execution, earlier *interrupted, fail context.CancelCauseFunc) *selector {
 	s := &selector{ctx: ctx, x: x, earlier: earlier, fail: fail, plan: newPlan(x.Verb), selected: earlier.doneWithinLimit}
-	s.inbox.config.Origin = archive.Origin{Source: sources.Name(x.Queue), Queue: x.Queue}
+	s.inbox.Origin = archive.Origin{Source: sources.Name(x.Queue), Queue: x.Queue}
 	s.sender.name, s.sender.impersonates = x.Broker.User(ctx)
 	if x.Chosen != nil {
 		x.Chosen.reset()
@@ -66,12 +65,12 @@ func (s *selector) Staying() int {
 	return s.staying
 }
 
-func (s *selector) Begin(d *wire.Delivery, received time.Time) { s.inbox.begin(d, received) }
-func (s *selector) Body(chunk []byte)                          { s.inbox.writer.Body(chunk) }
-func (s *selector) Abort()                                     { s.inbox.writer.Abort() }
+func (s *selector) Begin(d *wire.Delivery, received time.Time) { s.inbox.Begin(d, received) }
+func (s *selector) Body(chunk []byte)                          { s.inbox.Body(chunk) }
+func (s *selector) Abort()                                     { s.inbox.Abort() }
 
 func (s *selector) Commit() uint64 {
-	m, err := s.inbox.commit()
+	m, err := s.inbox.Message(s.inbox.Commit())
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err == nil && !s.finished {
@@ -131,7 +130,7 @@ func (s *selector) matches(m archive.Message) (key fingerprint, ok bool) {
 	case s.x.Filter == nil:
 		return key, true
 	}
-	verdict := s.x.Filter.Match(m, fieldtable.Lenient(), &s.scratch)
+	verdict := s.x.Filter.MatchQueued(m, s.x.Dialect, &s.scratch)
 	if verdict == query.Damaged {
 		s.undecided++
 	}
@@ -190,8 +189,11 @@ func (s *selector) addNotes(read source.Status) {
 		p.notes = append(p.notes, fmt.Sprintf("Not found in the queue: %d of the chosen messages.", missing))
 	}
 	if s.undecided > 0 {
-		p.notes = append(p.notes, fmt.Sprintf("The filter cannot decide %s, with damaged headers, or a body that is not JSON or has an unknown encoding. "+
-			"They stay.", plural.Of(s.undecided, "message")))
+		p.notes = append(p.notes, fmt.Sprintf("The filter cannot decide %s, with damaged headers, a body that is not JSON or has an unknown encoding, "+
+			"or no time of failure or publishing for $time. They stay.", plural.Of(s.undecided, "message")))
+	}
+	if s.selected == 0 && x.NoMatchHint != "" {
+		p.notes = append(p.notes, "Nothing matches: "+x.NoMatchHint+".")
 	}
 	if read.QueueType == "quorum" && s.staying >= unacked.QuorumBlock {
 		p.notes = append(p.notes, "The messages that stay keep their order, unless the action is killed or loses its connection: "+
@@ -202,53 +204,18 @@ func (s *selector) addNotes(read source.Status) {
 
 // partialRead says what of a queue was not read, or returns "".
 func (x *execution) partialRead(s source.Status) string {
-	switch {
+	switch c := sources.CoverageOfReading(s); {
 	case x.contended:
-		return fmt.Sprintf("Another action holds this queue, so only %d of its messages were read.", s.Stored)
-	case s.Consumers > 0:
-		return fmt.Sprintf("The queue has other consumers, or another action holds it, so only %d of its messages were read.", s.Stored)
-	case found(s, source.RiskDelayedRetry):
-		return fmt.Sprintf("The queue hides messages that wait for a retry, so it may have more than the %d that were read.", s.Stored)
-	case s.Unread > 0 && s.Ready == 0:
-		return fmt.Sprintf("Only %d of the queue's messages were read, and it may have more.", s.Stored)
-	case s.Unread > 0:
-		return fmt.Sprintf("Only %d of the queue's %d messages were read.", s.Stored, s.Stored+s.Unread)
+		return fmt.Sprintf("Another action holds this queue, so only %d of its messages were read.", c.Searched)
+	case c.Why == "":
+		return ""
+	case c.Shared:
+		return fmt.Sprintf("The queue has other consumers, or another action holds it, so only %d of its messages were read.", c.Searched)
+	case c.Why == sources.ShortDelayed:
+		return fmt.Sprintf("The queue hides messages that wait for a retry, so it may have more than the %d that were read.", c.Searched)
+	case !c.TotalKnown || s.Ready == 0:
+		return fmt.Sprintf("Only %d of the queue's messages were read, and it may have more.", c.Searched)
+	default:
+		return fmt.Sprintf("Only %d of the queue's %d messages were read.", c.Searched, c.Total)
 	}
-	return ""
-}
-
-// inbox turns deliveries into messages that filters can read, and keeps only the last few.
-type inbox struct {
-	config  archive.Config
-	archive *archive.Archive
-	writer  *archive.Writer
-	last    uint64
-	bytes   uint64
-}
-
-func (b *inbox) begin(d *wire.Delivery, received time.Time) {
-	const renewAfter, largestBody = 2 << 20, 1 << 30
-	if b.archive == nil || b.bytes > renewAfter {
-		cfg := b.config
-		if cfg.MaxBytes, cfg.SegmentBytes = 64<<30, 256<<10; cfg.BodyLimit == 0 {
-			cfg.BodyLimit = largestBody
-		}
-		b.archive, b.bytes = archive.New(cfg), 0
-		b.writer = b.archive.Writer()
-		b.writer.StartAt(b.last + 1)
-	}
-	b.bytes += d.BodySize + uint64(len(d.Header))
-	b.writer.Begin(d, received)
-}
-
-func (b *inbox) commit() (archive.Message, error) {
-	b.last = b.writer.Commit()
-	return b.archive.Snapshot().Get(b.last)
-}
-
-// put stores a whole message.
-func (b *inbox) put(d wire.Delivery, received time.Time, body []byte) (archive.Message, error) {
-	b.begin(&d, received)
-	b.writer.Body(body)
-	return b.commit()
 }

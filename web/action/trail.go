@@ -68,7 +68,7 @@ func (x *execution) trailOf(m archive.Message) *trail {
 		m = x.withDeaths(m, elsewhere)
 	}
 	// A framework that parks a message gives it a key of its own choice.
-	if t.failure = query.FailureOf(m, fieldtable.Lenient()); t.parkedByFramework() {
+	if t.failure = query.FailureOf(m, x.Dialect); t.parkedByFramework() {
 		t.rekeyedBy = ""
 	}
 	return t
@@ -82,7 +82,7 @@ func (x *execution) withDeaths(m archive.Message, entries []byte) archive.Messag
 		return append([]byte{'A'}, withLength(entries)...), ""
 	})
 	header := rebuild(m.Header(), table[4:], true, func(string) bool { return false })
-	other, err := x.scratch.put(wire.Delivery{Exchange: m.Exchange(), RoutingKey: m.RoutingKey(), Header: header, BodySize: m.BodySize()}, m.Received(), m.Body())
+	other, err := x.scratch.Put(wire.Delivery{Exchange: m.Exchange(), RoutingKey: m.RoutingKey(), Header: header, BodySize: m.BodySize()}, m.Received(), m.Body(), nil)
 	if err != nil {
 		return m
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 // DefaultTrialWait is how long a trial watches for its messages, unless Request.TrialWait is set.
@@ -35,7 +36,7 @@ type trial struct {
 	// suspects counts the arrivals that may be samples which their framework has encoded anew.
 	suspects     int
 	suspectCause string
-	inbox        inbox
+	inbox        sources.Batch
 	arrivals     int
 	err          error // of reading them
 }
@@ -168,13 +169,13 @@ func (t *trial) readArrivals(ctx context.Context) error {
 	return cmp.Or(err, t.err)
 }
 
-func (t *trial) Begin(d *wire.Delivery, received time.Time) { t.inbox.begin(d, received) }
-func (t *trial) Body(chunk []byte)                          { t.inbox.writer.Body(chunk) }
-func (t *trial) Abort()                                     { t.inbox.writer.Abort() }
+func (t *trial) Begin(d *wire.Delivery, received time.Time) { t.inbox.Begin(d, received) }
+func (t *trial) Body(chunk []byte)                          { t.inbox.Body(chunk) }
+func (t *trial) Abort()                                     { t.inbox.Abort() }
 
 func (t *trial) Commit() uint64 {
 	t.arrivals++
-	m, err := t.inbox.commit()
+	m, err := t.inbox.Message(t.inbox.Commit())
 	t.err = cmp.Or(t.err, err)
 	if err == nil {
 		t.recognize(m)

@@ -71,7 +71,7 @@ func (v View) cover(
 	}
 	defer end()
 	r := q.whole()
-	covered := v.Coverage(r)
+	covered := v.CoverageOf(q)
 	e, err := scan(ctx, r)
 	if !timedOutOrNil(err) {
 		return Coverage{}, err
@@ -82,12 +82,12 @@ func (v View) cover(
 	return covered, nil
 }
 
-// EachAfter is Each for the matches of q between a position and the end of v. Nil is the beginning.
+// EachAfter is EachIn for the matches of q between a position and the end of v. Nil is the beginning.
 func (v View) EachAfter(ctx context.Context, q Query, after Position, room Room, do func(archive.Message) error) error {
 	if after == nil {
 		after = make(Position, len(v.members))
 	}
-	return v.Each(ctx, q.Filter, q.Request(), Range{From: after, To: v.End(), Count: 1}, room, do)
+	return v.EachIn(ctx, q, Range{From: after, To: v.End(), Count: 1}, room, do)
 }
 
 // EachStored calls do for each match of q, oldest first, without completing its body from a history. The

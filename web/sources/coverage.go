@@ -30,6 +30,8 @@ type Coverage struct {
 	TotalKnown bool
 	// Why is empty if the answer is complete.
 	Why Shortfall
+	// Shared is set if a queue has other consumers, which hold messages that could not be read.
+	Shared bool
 }
 
 // TimedOut records that the query ended after so many messages.
@@ -49,46 +51,66 @@ func (c Coverage) Remark() string {
 	return fmt.Sprintf("incomplete (%s): searched %d of %s messages", c.Why, c.Searched, total)
 }
 
-// Coverage is that of an answer to r that has read every stored message.
-func (v View) Coverage(r Request) Coverage {
-	c := Coverage{TotalKnown: true}
-	var unread, evicted, gap, delayed, partial bool
-	for i, snap := range v.snaps {
-		s, stored := v.status(i), uint64(snap.Len()) // #nosec G115 -- a length
-		total := stored + s.Unread
-		// Evicted messages were received before the oldest stored one.
-		if gone := snap.First() - 1; snap.First() > 1 && (s.Kept.Oldest.IsZero() || !r.From.After(s.Kept.Oldest)) {
-			evicted, total = true, total+gone
+// add makes c the coverage of one more source.
+func (c *Coverage) add(other Coverage) {
+	c.Searched, c.Total, c.TotalKnown = c.Searched+other.Searched, c.Total+other.Total, c.TotalKnown && other.TotalKnown
+	c.Shared = c.Shared || other.Shared
+	for _, why := range []Shortfall{ShortOfTime, ShortWindow, ShortMemory, ShortGap, ShortDelayed, ShortExport} {
+		if c.Why == why || other.Why == why {
+			c.Why = why
+			return
 		}
-		// If more is stored than peek holds, it is unknown how much of that is among the unread messages.
-		overlaps := s.Mode == source.Peek && s.Unread > 0 && total > s.Depth
-		if s.Mode == source.Peek && s.Unread > 0 {
-			total = s.Depth
-		}
-		c.Searched, c.Total = c.Searched+stored, c.Total+total
-		// The depth is unknown while a file or a stream is read, before a queue has answered, and if other
-		// consumers hold a part of it.
-		pending := s.State == source.Replaying || s.Behind ||
-			s.Mode.Shared() && s.ObservedAt.IsZero() && s.State != source.Consuming ||
-			s.Mode == source.Peek && !s.Browsing && s.Consumers > 0 && s.Unread == 0
-		missed := s.History != nil && s.History.Lost > 0 || s.Undeliverable > 0 || s.Relay != nil && s.Relay.Gaps > 0 ||
-			slices.ContainsFunc(s.Gaps, func(g source.Gap) bool {
-				return g.To.After(r.From) && (r.To.IsZero() || g.From.Before(r.To))
-			})
-		unread, gap = unread || pending || s.Unread > 0, gap || missed
-		delayed, partial = delayed || s.DelayedRetry, partial || s.PartialExport
-		c.TotalKnown = c.TotalKnown && !pending && !missed && !overlaps && !delayed && !partial
 	}
+}
+
+// CoverageOf returns the coverage of an answer to q that has read every stored message.
+func (v View) CoverageOf(q Query) Coverage {
+	r, all := q.request(), Coverage{TotalKnown: true}
+	for i, snap := range v.snaps {
+		s := v.status(i)
+		var evicted uint64
+		// Evicted messages were received before the oldest stored one.
+		if snap.First() > 1 && (s.Kept.Oldest.IsZero() || !r.From.After(s.Kept.Oldest)) {
+			evicted = snap.First() - 1
+		}
+		s.Gaps = slices.DeleteFunc(slices.Clone(s.Gaps), func(g source.Gap) bool {
+			return !g.To.After(r.From) || !r.To.IsZero() && !g.From.Before(r.To)
+		})
+		all.add(sourceCoverage(&s, s.Kept.Messages, evicted))
+	}
+	return all
+}
+
+// CoverageOfReading returns the coverage of an answer that has seen each message as it was delivered, where s
+// is the status at the end of the reading.
+func CoverageOfReading(s source.Status) Coverage { return sourceCoverage(&s, s.Stored, 0) }
+
+func sourceCoverage(s *source.Status, searched, evicted uint64) Coverage {
+	c := Coverage{Searched: searched, Total: searched + evicted + s.Unread}
+	peeks := s.Mode == source.Peek
+	// If more is stored than peek holds, it is unknown how much of that is among the unread messages.
+	overlaps := peeks && s.Unread > 0 && c.Total > s.Depth
+	if peeks && s.Unread > 0 {
+		c.Total = s.Depth
+	}
+	c.Shared = peeks && !s.Browsing && s.Consumers > 0
+	// The depth is unknown while a file or a stream is read, before a queue has answered, if other consumers
+	// hold a part of it, and if a browser is not shown all that the queue counts.
+	pending := s.State == source.Replaying || s.Behind ||
+		s.Mode.Shared() && s.ObservedAt.IsZero() && s.State != source.Consuming ||
+		c.Shared && s.Unread == 0 || s.Browsing && s.Stored < s.Ready
+	missed := s.History != nil && s.History.Lost > 0 || s.Undeliverable > 0 || s.Relay != nil && s.Relay.Gaps > 0 || len(s.Gaps) > 0
+	c.TotalKnown = !pending && !missed && !overlaps && !s.DelayedRetry && !s.PartialExport
 	switch {
-	case unread:
+	case pending || s.Unread > 0:
 		c.Why = ShortWindow
-	case evicted:
+	case evicted > 0:
 		c.Why = ShortMemory
-	case gap:
+	case missed:
 		c.Why = ShortGap
-	case delayed:
+	case s.DelayedRetry:
 		c.Why = ShortDelayed
-	case partial:
+	case s.PartialExport:
 		c.Why = ShortExport
 	}
 	return c

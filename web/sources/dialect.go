@@ -6,6 +6,14 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
+// DialectAt returns the dialect that reads the field tables of a broker product unless the user names one.
+func DialectAt(product string) *fieldtable.Dialect {
+	if product == source.BrokerJ {
+		return fieldtable.QpidJava()
+	}
+	return fieldtable.Lenient()
+}
+
 // ownDialect returns the result of Source.Dialect, or nil if the source has none.
 func (m *member) ownDialect() *fieldtable.Dialect {
 	if m.Dialect == nil {
@@ -39,10 +47,8 @@ func (v View) Dialect() *fieldtable.Dialect {
 		return nil
 	case owned:
 		return shared
-	case v.Broker().Product == source.BrokerJ:
-		return fieldtable.QpidJava()
 	}
-	return fieldtable.Lenient()
+	return DialectAt(v.Broker().Product)
 }
 
 // DialectOf returns the dialect of the source that m came from, or lenient if that is not in v.

@@ -77,7 +77,7 @@ func (v View) Failures(ctx context.Context, q Query, limit time.Duration) (Failu
 		return cmp.Or(cmp.Compare(b.Count, a.Count), strings.Compare(a.Reason, b.Reason),
 			strings.Compare(a.Queue, b.Queue), strings.Compare(a.Type, b.Type), strings.Compare(a.Template, b.Template))
 	})
-	if found.Coverage = v.Coverage(r); err != nil {
+	if found.Coverage = v.CoverageOf(q); err != nil {
 		found.Coverage.TimedOut(causes.Scanned + causes.Skipped + causes.Answered)
 	}
 	return found, nil
@@ -85,7 +85,7 @@ func (v View) Failures(ctx context.Context, q Query, limit time.Duration) (Failu
 
 // whole is the request for all matches of q, without cursors or a limit.
 func (q *Query) whole() Request {
-	r := q.Request()
+	r := q.request()
 	return Side{From: r.From, To: r.To}.request(r)
 }
 

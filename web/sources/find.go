@@ -12,10 +12,9 @@ import (
 	"github.com/headerglass/headerglass/web/budget"
 )
 
-// Find returns a page of the messages that match f, newest first also where the request is for the
-// oldest: then they are those next to its place. A nil filter matches all. It waits its turn among
-// other questions; the error is budget.ErrBusy or that of ctx.
-func (v View) Find(ctx context.Context, f *query.Filter, r Request) (Page, error) {
+// find returns a page of the messages that match f, newest first also where the request is for the
+// oldest: then they are those next to its place. A nil filter matches all.
+func (v View) find(ctx context.Context, f *query.Filter, r Request) (Page, error) {
 	p, err := v.look(ctx, f, r)
 	if r.Ascending {
 		slices.Reverse(p.Messages)
@@ -23,7 +22,7 @@ func (v View) Find(ctx context.Context, f *query.Filter, r Request) (Page, error
 	return p, err
 }
 
-// look is Find in the order of the request.
+// look is find in the order of the request.
 func (v View) look(ctx context.Context, f *query.Filter, r Request) (Page, error) {
 	release, err := v.set.Queries.Acquire(ctx)
 	if err != nil {
@@ -36,22 +35,17 @@ func (v View) look(ctx context.Context, f *query.Filter, r Request) (Page, error
 // neighbourBudget is how long each neighbour of a message is looked for.
 const neighbourBudget = 100 * time.Millisecond
 
-// Older and Newer are the messages next to one under a filter; the zero Message where there is
+// Adjacent returns the next older or newer match of q beside m. It returns the zero Message if there is
 // none, or none is found in time.
-func (v View) Older(ctx context.Context, f *query.Filter, r Request, m archive.Message) archive.Message {
-	r.Under, r.Over, r.Ascending = v.Below(m), nil, false
-	return v.next(ctx, f, r)
-}
-
-// Newer is described with Older.
-func (v View) Newer(ctx context.Context, f *query.Filter, r Request, m archive.Message) archive.Message {
-	r.Under, r.Over, r.Ascending = nil, v.Above(m), true
-	return v.next(ctx, f, r)
-}
-
-func (v View) next(ctx context.Context, f *query.Filter, r Request) archive.Message {
-	r.Limit, r.Budget = 1, neighbourBudget
-	p, err := v.look(ctx, f, r)
+func (v View) Adjacent(ctx context.Context, q Query, m archive.Message, older bool) archive.Message {
+	r := q.request()
+	r.Under, r.Over, r.Ascending, r.Limit, r.Budget = nil, nil, !older, 1, neighbourBudget
+	if older {
+		r.Under = v.Below(m)
+	} else {
+		r.Over = v.Above(m)
+	}
+	p, err := v.look(ctx, q.Filter, r)
 	if err != nil || len(p.Messages) == 0 {
 		return archive.Message{}
 	}
@@ -125,8 +119,9 @@ type Range struct {
 // maxLook is how many messages of a range are looked for at a time.
 const maxLook = 1000
 
-// Newest is the range of the newest matches within a request, at most most of them.
-func (v View) Newest(ctx context.Context, f *query.Filter, r Request, most int) (Range, error) {
+// LastMatches returns the range of the newest matches of q, at most most of them.
+func (v View) LastMatches(ctx context.Context, q Query, most int) (Range, error) {
+	f, r := q.Filter, q.request()
 	r.Ascending, r.IncludeDamaged = false, false
 	if r.Under == nil {
 		r.Under = v.Now().End()
@@ -174,14 +169,12 @@ const (
 	eachBytes = 64 << 10
 )
 
-// Each calls do for the messages of a range, oldest first, until it fails. They are made by Copy,
+// EachIn calls do for the matches of q in a range, oldest first, until it fails. They are made by Copy,
 // and nothing of the archives is kept meanwhile: what is evicted before its turn is left out, so
 // that do is called less often than the range counts. Their bytes are taken from room before. It
 // waits its turn for as long as ctx lasts.
-func (v View) Each(
-	ctx context.Context, f *query.Filter, r Request, over Range,
-	room Room, do func(archive.Message) error,
-) error {
+func (v View) EachIn(ctx context.Context, q Query, over Range, room Room, do func(archive.Message) error) error {
+	f, r := q.Filter, q.request()
 	v = v.At(nil) // snapshots keep what is evicted meanwhile
 	some := make([]archive.Message, 0, eachLook)
 	// copies are those of the next few places, as far as they are still there: what was fetched

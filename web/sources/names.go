@@ -109,15 +109,15 @@ func (v View) matchedNames(ctx context.Context, f *query.Filter, r Request) (sum
 	return sum, nil
 }
 
-// NamesOf counts the names of a side, until ctx is done or limit is over. It waits its turn as Find
-// does.
-func (v View) NamesOf(ctx context.Context, of Side, r Request, limit time.Duration) (query.Names, error) {
+// HeaderNames counts the header names of the matches of q, until ctx is done or limit is over. It waits for
+// a query slot.
+func (v View) HeaderNames(ctx context.Context, q Query, limit time.Duration) (query.Names, error) {
 	ctx, end, err := v.ask(ctx, limit)
 	if err != nil {
 		return query.Names{}, err
 	}
 	defer end()
-	names, err := v.matchedNames(ctx, of.Filter, of.request(r))
+	names, err := v.matchedNames(ctx, q.Filter, q.whole())
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = nil
 	}

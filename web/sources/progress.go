@@ -10,8 +10,9 @@ type Progress struct {
 	Back time.Time
 }
 
-// Progress is how far a search has come that goes on at next. Nothing is read for it from disk.
-func (v View) Progress(r Request, next Position) (p Progress) {
+// Searched is how far a search for q has come that goes on at next. Nothing is read for it from disk.
+func (v View) Searched(q Query, next Position) (p Progress) {
+	r := q.request()
 	for i, snap := range v.snaps {
 		for at := range snap.Segments() {
 			g := snap.Segment(at)

@@ -42,10 +42,17 @@ type Query struct {
 	Limit int
 	// Budget is how long to search for one page. 0: [Config.Budget].
 	Budget time.Duration
+
+	written string // the filter as the user wrote it
+	// given replaces every field but Filter. Only the deprecated methods set it.
+	given *Request
 }
 
-// Request returns q in the form that summaries, ranges and neighbours take beside q.Filter.
-func (q *Query) Request() Request {
+// request returns q in the form that a scan takes beside q.Filter.
+func (q *Query) request() Request {
+	if q.given != nil {
+		return *q.given
+	}
 	r := Request{Clock: q.Clock, Under: q.Under, Over: q.Over, PageRequest: query.PageRequest{
 		Ascending: q.Ascending, Dialect: q.Dialect, Limit: q.Limit, Budget: q.Budget, IncludeDamaged: q.IncludeDamaged,
 	}}
@@ -62,9 +69,9 @@ func (v View) Run(ctx context.Context, q Query) (Page, error) {
 		if q.Under == nil && q.Budget == 0 && len(v.WholeWords(ctx, q, nil)) > 0 {
 			q.Budget = hurriedBudget // what the index has found need not wait for the scan
 		}
-		return v.Find(ctx, q.Filter, q.Request())
+		return v.find(ctx, q.Filter, q.request())
 	}
-	return v.sorted(ctx, q.Filter, q.Request(), q.Order, q.Resume)
+	return v.sorted(ctx, q.Filter, q.request(), q.Order, q.Resume)
 }
 
 // QueryText is a [Query] as a user wrote it. Empty fields select the defaults.
@@ -72,7 +79,7 @@ type QueryText struct {
 	Filter   string
 	From, To time.Time
 	Clock    string   // a header path or $property
-	Dialect  string   // a name
+	Dialect  string   // a name, or "auto" for each source's own
 	Columns  []string // header paths and $properties
 	Sort     []string // likewise, each optionally followed by :asc or :desc
 }
@@ -94,8 +101,8 @@ const maxSortTerms = 4
 // Compile returns the query or a *QueryError. If only the filter is invalid, the rest of the query
 // is returned with the error, so that a page can show the error among its columns.
 func (t QueryText) Compile() (q Query, err error) {
-	q = Query{From: t.From, To: t.To, Paths: t.Columns}
-	if t.Dialect != "" {
+	q = Query{From: t.From, To: t.To, Paths: t.Columns, written: t.Filter}
+	if t.Dialect != "" && t.Dialect != "auto" {
 		if q.Dialect, err = fieldtable.DialectByName(t.Dialect); err != nil {
 			return Query{}, &QueryError{"dialect", t.Dialect, err}
 		}

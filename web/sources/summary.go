@@ -31,13 +31,11 @@ type Summary struct {
 	Names query.Names
 }
 
-// Summarise counts what matches f within r, until ctx is done or limit is over: then the parts say
+// Summary counts what matches q, until ctx is done or limit is over: then the parts say
 // that they are not complete. Where split is not nil, its values are counted and split the
-// histogram. Without a filter, a range and a split no message is read. It waits its turn as Find
-// does.
-func (v View) Summarise(
-	ctx context.Context, f *query.Filter, r Request, split *query.Operand, limit time.Duration,
-) (Summary, error) {
+// histogram. Without a filter, a range and a split no message is read. It waits for a query slot.
+func (v View) Summary(ctx context.Context, q Query, split *query.Operand, limit time.Duration) (Summary, error) {
+	f, r := q.Filter, q.request()
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	sum := Summary{Histogram: query.Histogram{Complete: true}, Names: v.AllNames()}
@@ -131,11 +129,10 @@ func (v View) histogram(
 	return v.parts(f, r).Histogram(ctx, bars+2, split, mostOfTheBars)
 }
 
-// Whereabouts counts where what matches has a text, until ctx is done or limit is over; then it is
-// empty. It waits its turn as Find does.
-func (v View) Whereabouts(
-	ctx context.Context, f *query.Filter, r Request, text string, limit time.Duration,
-) ([]query.Whereabouts, error) {
+// Locate counts the headers and properties in which the matches of q have a text. The result is empty if
+// limit is over first. It waits for a query slot.
+func (v View) Locate(ctx context.Context, q Query, text string, limit time.Duration) ([]query.Whereabouts, error) {
+	f, r := q.Filter, q.request()
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	release, err := v.set.Queries.Acquire(ctx)
@@ -171,9 +168,9 @@ func (v View) Whole(found Page) (sum Summary, ok bool) {
 	return Summary{Histogram: h, Filtered: true, Total: total, Names: v.namesOf(found.Messages)}, true
 }
 
-// Arrivals is the histogram of everything within r, which costs next to nothing.
-func (v View) Arrivals(r Request) query.Histogram {
-	axis, ok := v.axis(r)
+// Traffic is the histogram of all arrivals in the time range of q, whatever its filter. It reads no message.
+func (v View) Traffic(q Query) query.Histogram {
+	axis, ok := v.axis(q.request())
 	return v.arrivals(axis, ok)
 }
 

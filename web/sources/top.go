@@ -20,14 +20,6 @@ type SortCursor struct {
 	ties map[string]uint64
 }
 
-// Top returns the messages that come first of all that match f in the order of an operand's values,
-// at most r.Limit; of equal ones, the newest come first. It waits its turn as Find does.
-func (v View) Top(
-	ctx context.Context, f *query.Filter, r Request, by *query.Operand, descending bool,
-) (p Page, err error) {
-	return v.sorted(ctx, f, r, query.Order{{By: by, Descending: descending}}, nil)
-}
-
 // rankedMessage is a message of a sorted page.
 type rankedMessage struct {
 	archive.Message

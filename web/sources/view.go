@@ -1,10 +1,13 @@
 package sources
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
@@ -87,6 +90,9 @@ func (v View) Range() (first, last uint64, ok bool) {
 func (v View) Agreed() bool {
 	return slices.ContainsFunc(v.members, func(m *member) bool { return m.Archive.Origin().Contract != nil })
 }
+
+// Budget is how long one page is searched for.
+func (v View) Budget() time.Duration { return cmp.Or(v.set.Budget, query.DefaultBudget) }
 
 // Kept is how many messages there are.
 func (v View) Kept() (n uint64) {

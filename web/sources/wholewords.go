@@ -25,7 +25,7 @@ func (v View) WholeWords(ctx context.Context, q Query, under Position) []archive
 	if q.Filter == nil || q.Order != nil || q.Ascending || !q.Filter.WholeWordsFirst() || !slices.ContainsFunc(v.snaps, indexed) {
 		return nil
 	}
-	r := q.Request()
+	r := q.request()
 	r.WholeWords, r.Under, r.Limit, r.Budget, r.IncludeDamaged = true, under, mostAhead+1, aheadBudget, false
 	p, err := v.look(ctx, q.Filter, r)
 	if err != nil || len(p.Messages) > mostAhead {

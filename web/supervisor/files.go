@@ -151,6 +151,7 @@ func (s *Supervisor) Load(ctx context.Context, name string) (loaded []Loaded, er
 			}
 			loaded = append(loaded, Loaded{f.Name(), f.Format(), report, m.Archive})
 		}
+		m.files.enter(source.Replayed, nil)
 	}
 	return loaded, nil
 }

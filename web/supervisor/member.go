@@ -132,19 +132,12 @@ func (s *Supervisor) dialectOf(m *member) func() *fieldtable.Dialect {
 		}
 		product := status().Product
 		if product != "" {
-			known.Store(dialectAt(product))
+			known.Store(sources.DialectAt(product))
 		} else if m.history != nil {
 			product = m.history.Product()
 		}
-		return dialectAt(product)
+		return sources.DialectAt(product)
 	}
-}
-
-func dialectAt(product string) *fieldtable.Dialect {
-	if product == source.BrokerJ {
-		return fieldtable.QpidJava()
-	}
-	return fieldtable.Lenient()
 }
 
 // decorated applies Spec.For and Spec.Status to a status.

@@ -86,6 +86,7 @@ func plan(ctx context.Context, desk *action.Desk, req *params.Request, r action.
 			return "", action.UsageError("trial_wait must be a duration, such as 30s")
 		}
 	}
+	r.Dialect = req.Query.Dialect
 	r.Chosen = action.NewChosen(req.View.Archives()[0])
 	add := func(m archive.Message) error {
 		if !m.Left() { // its twin may still be there, and was not chosen
@@ -111,7 +112,7 @@ func plan(ctx context.Context, desk *action.Desk, req *params.Request, r action.
 		}
 	}
 	if r.Chosen.Len() == 0 {
-		return "", action.UsageError("none of these messages is in the queue")
+		return "", action.UsageError(cmp.Or(req.Query.Hint(), "none of these messages is in the queue"))
 	}
 	return desk.Plan(name, r)
 }
@@ -125,6 +126,10 @@ func Describe(ctx context.Context, req *params.Request, c *actions.Choice) error
 	c.Filter = req.Q
 	if !q.From.IsZero() || !q.To.IsZero() {
 		c.Filter = q.FilterWithRange().String()
+	}
+	c.Command.Filter, c.Command.Obstacle = req.View.PortableFilter(q)
+	if d := q.Dialect; d != nil && d != sources.DialectAt(req.View.Broker().Product) {
+		c.Command.Dialect = d.Name()
 	}
 	q.Limit, q.Order = listedRows, nil
 	var err error

@@ -19,6 +19,19 @@ type matchCount struct {
 	Count     uint64   `json:"count"`
 	Undecided uint64   `json:"undecided" doc:"further messages that may match: they are damaged, or their body is truncated or unreadable"`
 	Coverage  coverage `json:"coverage"`
+	hinted
+}
+
+// hinted is a part of the responses that can be empty.
+type hinted struct {
+	Hint string `json:"hint,omitempty" doc:"if nothing matches: what the filter may have meant"`
+}
+
+func hintFor(req *params.Request, matched uint64) hinted {
+	if matched > 0 {
+		return hinted{}
+	}
+	return hinted{req.Query.Hint()}
 }
 
 // Count serves the number of messages that match.
@@ -31,7 +44,7 @@ func (a *API) Count(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return Write(w, &matchCount{n.Matched, n.Damaged, newCoverage(covered)})
+	return Write(w, &matchCount{n.Matched, n.Damaged, newCoverage(covered), hintFor(&req, n.Matched)})
 }
 
 type valueCounts struct {

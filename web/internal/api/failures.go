@@ -13,6 +13,7 @@ type failureGroups struct {
 	Failed   uint64         `json:"failed" doc:"matching messages that record a failure"`
 	Other    uint64         `json:"other" doc:"failed messages in no group, because there are too many causes"`
 	Coverage coverage       `json:"coverage"`
+	hinted
 }
 
 type failureGroup struct {
@@ -55,7 +56,7 @@ func (a *API) Failures(w http.ResponseWriter, r *http.Request) error {
 			Example:    example{g.Example.Source, g.Example.Seq},
 		}
 	})
-	return Write(w, &failureGroups{groups, found.Matched, found.Failed, found.Other, newCoverage(found.Coverage)})
+	return Write(w, &failureGroups{groups, found.Matched, found.Failed, found.Other, newCoverage(found.Coverage), hintFor(&req, found.Matched)})
 }
 
 // messageFailure is the root cause of one message's failure.

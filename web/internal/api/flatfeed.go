@@ -54,7 +54,7 @@ func (f *FlatFeed) Run(ctx context.Context, send func([]byte) error) error {
 // sendUpTo returns at most how many of the messages were evicted before their turn.
 func (f *FlatFeed) sendUpTo(ctx context.Context, end sources.Position, write func(archive.Message) error) (uint64, error) {
 	v, q := f.Request.View, f.Request.Query
-	err := v.Each(ctx, q.Filter, q.Request(), sources.Range{From: f.After, To: end, Count: 1}, f, write)
+	err := v.EachIn(ctx, q, sources.Range{From: f.After, To: end, Count: 1}, f, write)
 	now := v.Now()
 	return now.EvictedAfter(f.After) - now.EvictedAfter(end), err
 }

@@ -25,6 +25,7 @@ type listingEnd struct {
 	Next       next         `json:"next" doc:"pass it as the same parameter for the next page; null: the end"`
 	Coverage   coverage     `json:"coverage"`
 	Explain    *explanation `json:"explain,omitempty" doc:"how the listing was reached"`
+	hinted
 }
 
 type explanation struct {

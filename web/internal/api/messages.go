@@ -66,7 +66,7 @@ func (a *API) Messages(w http.ResponseWriter, r *http.Request) error {
 	if req.Query.Order != nil {
 		end.Undecided, end.Unreadable = p.Damaged+p.Unreadable, p.Unreadable
 	}
-	end.Coverage = newCoverage(covered)
+	end.Coverage, end.hinted = newCoverage(covered), hintFor(&req, p.Matched)
 	if r.URL.Query().Get("explain") == "1" {
 		end.Explain = newExplanation(p.Explain, req.Query.Filter.Notes(req.View.Names()))
 	}
@@ -92,7 +92,7 @@ func (a *API) page(ctx context.Context, req *params.Request) (sources.Page, sour
 	if sorted && !p.Complete { // a cursor would skip the matches that were not seen
 		p.Resume, p.Next = nil, nil
 	}
-	covered := req.View.Coverage(req.Query.Request())
+	covered := req.View.CoverageOf(req.Query)
 	if !p.Complete && (sorted || !p.Cut && len(p.Messages) < req.Query.Limit) {
 		covered.TimedOut(p.Scanned + p.Skipped + p.Answered)
 	}

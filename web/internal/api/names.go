@@ -71,7 +71,7 @@ func (a *API) Keys(w http.ResponseWriter, r *http.Request) error {
 			keys[i].Key, keys[i].KeyHex = nil, hex.EncodeToString([]byte(k.Key))
 		}
 	}
-	return Write(w, &names{keys, newCoverage(v.Coverage(sources.Request{}))})
+	return Write(w, &names{keys, newCoverage(v.CoverageOf(sources.Query{}))})
 }
 
 type completions struct {

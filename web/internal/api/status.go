@@ -53,7 +53,7 @@ func (a *API) Status(w http.ResponseWriter, _ *http.Request) error {
 		Mode:   string(s.Mode), Held: s.Held, Stored: s.Kept.Messages, Evicted: s.Kept.Evicted, Bytes: s.Kept.Bytes,
 		Rate: s.Kept.Rate, FullDecodes: a.FullDecodes.Load(), Notes: orEmpty(s.Notes),
 		Gaps:    convert(s.Gaps, func(g source.Gap) gap { return gap{instant(g.From), instant(g.To)} }),
-		Sources: convert(v.Statuses(), newSourceStatus), Coverage: newCoverage(v.Coverage(sources.Request{})),
+		Sources: convert(v.Statuses(), newSourceStatus), Coverage: newCoverage(v.CoverageOf(sources.Query{})),
 	}
 	if h := s.History; h != nil {
 		result.History = &history{h.Messages, h.Dropped, h.Bytes, h.MaxBytes, h.Lost, orEmpty(h.Damage), h.Unindexed}

@@ -21,6 +21,8 @@ type pageEnd struct {
 	Evicted    uint64   `json:"evicted"`
 	Unreadable uint64   `json:"unreadable,omitempty"` // as in listingEnd
 	Coverage   coverage `json:"coverage"`
+	// Dialects has the dialect that reads each source on the page, by the "source" of its messages.
+	Dialects map[string]string `json:"dialects"`
 }
 
 // WholeMessages serves the page that Messages would, with each message as in a JSON Lines export. With
@@ -36,7 +38,10 @@ func (a *API) WholeMessages(w http.ResponseWriter, r *http.Request) error {
 	}
 	end := pageEnd{
 		Next: string(a.Parser.Next(r.Context(), &req, &p)), End: string(req.CursorAbove(req.View.End())),
-		Unreadable: p.Unreadable, Coverage: newCoverage(covered),
+		Unreadable: p.Unreadable, Coverage: newCoverage(covered), Dialects: map[string]string{},
+	}
+	for _, m := range p.Messages {
+		end.Dialects[m.Origin().Source] = req.DialectOf(m).Name()
 	}
 	keys := convert(p.Messages, req.View.Key)
 	if req.Query.Ascending && req.Query.Order == nil {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/sources"
@@ -41,6 +42,7 @@ type Answer struct {
 	// Bounded says that rare values or causes are not listed, because there were too many.
 	Bounded bool
 
+	dialects map[string]*fieldtable.Dialect // by source
 	listed int
 	sorted []rankedMessage
 	counts *counter // of values or causes; nil until there is one
@@ -54,6 +56,10 @@ const unlimited = time.Duration(math.MaxInt64)
 
 // Add adds the messages of a view. The error may be ErrEnough.
 func (a *Answer) Add(ctx context.Context, v sources.View) (err error) {
+	dialects := v.Dialects()
+	for i, of := range v.Archives() {
+		a.setDialect(of.Origin().Source, dialects[i])
+	}
 	switch {
 	case a.Top != nil:
 		return a.addValues(ctx, v)
@@ -71,6 +77,23 @@ func (a *Answer) Add(ctx context.Context, v sources.View) (err error) {
 	n, _, err := v.Count(ctx, a.Query, unlimited)
 	a.Matched, a.Undecided = a.Matched+n.Matched, a.Undecided+n.Damaged
 	return err
+}
+
+func (a *Answer) setDialect(source string, d *fieldtable.Dialect) {
+	if a.dialects == nil {
+		a.dialects = map[string]*fieldtable.Dialect{}
+	}
+	a.dialects[source] = d
+}
+
+// DialectOf returns the dialect that reads a message of the answer.
+func (a *Answer) DialectOf(m archive.Message) *fieldtable.Dialect {
+	return cmp.Or(a.Dialect, a.dialects[m.Origin().Source], fieldtable.Lenient())
+}
+
+// Empty reports whether no message has matched.
+func (a *Answer) Empty() bool {
+	return a.Matched == 0 && a.listed == 0 && len(a.values)+len(a.groups) == 0
 }
 
 func (a *Answer) list(m archive.Message) error {
@@ -103,7 +126,7 @@ func (a *Answer) addSorted(ctx context.Context, v sources.View) error {
 			a.Unreadable += p.Unreadable
 		}
 		for _, m := range p.Messages {
-			a.sorted = append(a.sorted, rankedMessage{v.Copy(m), q.Order.Rank(m, q.Dialect, &scratch)})
+			a.sorted = append(a.sorted, rankedMessage{v.Copy(m), q.Order.Rank(m, a.DialectOf(m), &scratch)})
 		}
 		if found, q.Resume = found+len(p.Messages), p.Resume; p.Resume == nil {
 			break

@@ -42,14 +42,14 @@ func (p *Printer) Attach(a *Answer) {
 	case Flat:
 		flat, line := export.Flat{Columns: a.Columns, Paths: a.Paths}, []byte(nil)
 		a.Write = func(m archive.Message) error {
-			line = append(flat.Append(line[:0], m, a.Dialect), '\n')
+			line = append(flat.Append(line[:0], m, a.DialectOf(m)), '\n')
 			_, err := p.W.Write(line)
 			return err
 		}
 	case Table:
 		rows := messageRows{q: &a.Question}
 		a.Write = func(m archive.Message) error {
-			names, row := rows.of(m, p.Sourced)
+			names, row := rows.of(m, a.DialectOf(m), p.Sourced)
 			if p.table == nil {
 				p.table = p.newTable(names)
 			}
@@ -69,7 +69,7 @@ func (p *Printer) beginFile(a *Answer) (err error) {
 	for _, f := range export.Formats() {
 		if p.file == nil && f.Extension == p.Format {
 			p.file, err = f.Begin(p.W, export.Selection{
-				Filter: a.Filter, Dialect: a.Dialect, Columns: a.Columns, Paths: a.Paths, Sourced: p.Sourced,
+				Filter: a.Filter, Dialect: a.Dialect, DialectOf: a.DialectOf, Columns: a.Columns, Paths: a.Paths, Sourced: p.Sourced,
 			})
 		}
 	}
@@ -165,7 +165,7 @@ type messageRows struct {
 // maxCellBytes is more than any terminal shows of one value.
 const maxCellBytes = 1000
 
-func (r *messageRows) of(m archive.Message, sourced bool) (names []string, row []cell) {
+func (r *messageRows) of(m archive.Message, d *fieldtable.Dialect, sourced bool) (names []string, row []cell) {
 	add := func(name string, c cell) {
 		if len(c.text) > maxCellBytes {
 			c.text = c.text[:maxCellBytes] + "…"
@@ -176,9 +176,9 @@ func (r *messageRows) of(m archive.Message, sourced bool) (names []string, row [
 		add("source", cell{text: m.Origin().Source})
 	}
 	add("seq", number(m.Seq()))
-	add("time", moment(r.scratch.EventTime(m, r.q.Dialect)))
+	add("time", moment(r.scratch.EventTime(m, d)))
 	for i, o := range r.q.Columns {
-		c := o.Cell(m, r.q.Dialect, &r.scratch)
+		c := o.Cell(m, d, &r.scratch)
 		switch {
 		case c.Damaged:
 			add(r.q.Paths[i], cell{text: "(unreadable)"})
@@ -191,7 +191,7 @@ func (r *messageRows) of(m archive.Message, sourced bool) (names []string, row [
 	if len(r.q.Columns) == 0 {
 		shown := m.Unwrapped()
 		add("routing_key", cell{text: string(shown.RoutingKey())})
-		add("summary", cell{text: summary(shown, r.q.Dialect)})
+		add("summary", cell{text: summary(shown, d)})
 	}
 	return names, row
 }

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
@@ -108,6 +109,7 @@ type remotePage struct {
 	Evicted    uint64
 	Unreadable uint64
 	Coverage   remoteCoverage
+	Dialects map[string]string
 }
 
 // pollEvery is how often Follow asks for arrivals.
@@ -166,10 +168,13 @@ func (s *Server) page(ctx context.Context, a *Answer, cursor string) (page remot
 	if _, err := strconv.ParseUint(page.End, 10, 64); err != nil { // only one source has numbers as cursors
 		s.Sourced()
 	}
-	store := archive.New(archive.Config{MaxBytes: 64 << 30, SegmentBytes: 256 << 10, BodyLimit: largestBody})
-	w := store.Writer()
+	for name, dialect := range page.Dialects {
+		d, _ := fieldtable.DialectByName(dialect) // a later release may know more of them
+		a.setDialect(name, d)
+	}
+	var batch sources.Batch
 	for lines := json.NewDecoder(resp.Body); ; {
-		m, err := nextMessage(lines, store, w)
+		m, err := nextMessage(lines, &batch)
 		if errors.Is(err, io.EOF) {
 			return page, nil
 		} else if err != nil {
@@ -181,7 +186,7 @@ func (s *Server) page(ctx context.Context, a *Answer, cursor string) (page remot
 	}
 }
 
-func nextMessage(lines *json.Decoder, store *archive.Archive, w *archive.Writer) (archive.Message, error) {
+func nextMessage(lines *json.Decoder, batch *sources.Batch) (archive.Message, error) {
 	var line struct {
 		typedjson.Message
 		Seq    uint64 `json:"seq"`
@@ -194,10 +199,7 @@ func nextMessage(lines *json.Decoder, store *archive.Archive, w *archive.Writer)
 	if err != nil {
 		return archive.Message{}, err
 	}
-	w.BeginRedacted(new(line.Delivery()), line.Received, removed)
-	w.Body(line.Body)
-	seq := w.Commit()
-	m, err := store.Snapshot().Get(seq)
+	m, err := batch.Put(line.Delivery(), line.Received, line.Body, removed)
 	return m.As(line.Seq, &archive.Origin{Source: line.Source}), err
 }
 

@@ -1,0 +1,104 @@
+package sources
+
+import (
+	"context"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
+)
+
+// with returns the query that a filter and r stand for.
+func (r Request) with(f *query.Filter) Query {
+	return Query{Filter: f, Dialect: r.Dialect, given: &r}
+}
+
+// query returns the query that s stands for, with the dialect of r.
+func (s Side) query(r Request) Query {
+	return Query{Filter: s.Filter, From: s.From, To: s.To, Dialect: r.Dialect}
+}
+
+// Request returns q in the form that the deprecated methods of View take beside q.Filter.
+//
+// Deprecated: pass the Query itself.
+func (q *Query) Request() Request { return q.request() }
+
+// Find returns a page of the messages that match f, newest first.
+//
+// Deprecated: use [View.Run].
+func (v View) Find(ctx context.Context, f *query.Filter, r Request) (Page, error) {
+	return v.find(ctx, f, r)
+}
+
+// Top returns the first matches of f in the order of an operand's values.
+//
+// Deprecated: use [View.Run] with Query.Order.
+func (v View) Top(ctx context.Context, f *query.Filter, r Request, by *query.Operand, descending bool) (Page, error) {
+	q := r.with(f)
+	q.Order = query.Order{{By: by, Descending: descending}}
+	return v.Run(ctx, q)
+}
+
+// Older returns the next older match beside m.
+//
+// Deprecated: use [View.Adjacent].
+func (v View) Older(ctx context.Context, f *query.Filter, r Request, m archive.Message) archive.Message {
+	return v.Adjacent(ctx, r.with(f), m, true)
+}
+
+// Newer returns the next newer match beside m.
+//
+// Deprecated: use [View.Adjacent].
+func (v View) Newer(ctx context.Context, f *query.Filter, r Request, m archive.Message) archive.Message {
+	return v.Adjacent(ctx, r.with(f), m, false)
+}
+
+// Newest returns the range of the newest matches.
+//
+// Deprecated: use [View.LastMatches].
+func (v View) Newest(ctx context.Context, f *query.Filter, r Request, most int) (Range, error) {
+	return v.LastMatches(ctx, r.with(f), most)
+}
+
+// Each calls do for the matches in a range.
+//
+// Deprecated: use [View.EachIn].
+func (v View) Each(ctx context.Context, f *query.Filter, r Request, over Range, room Room, do func(archive.Message) error) error {
+	return v.EachIn(ctx, r.with(f), over, room, do)
+}
+
+// Summarise counts what matches f within r.
+//
+// Deprecated: use [View.Summary].
+func (v View) Summarise(ctx context.Context, f *query.Filter, r Request, split *query.Operand, limit time.Duration) (Summary, error) {
+	return v.Summary(ctx, r.with(f), split, limit)
+}
+
+// Whereabouts counts where the matches have a text.
+//
+// Deprecated: use [View.Locate].
+func (v View) Whereabouts(ctx context.Context, f *query.Filter, r Request, text string, limit time.Duration) ([]query.Whereabouts, error) {
+	return v.Locate(ctx, r.with(f), text, limit)
+}
+
+// Arrivals is the histogram of everything within r.
+//
+// Deprecated: use [View.Traffic].
+func (v View) Arrivals(r Request) query.Histogram { return v.Traffic(r.with(nil)) }
+
+// Progress is how far a search has come that goes on at next.
+//
+// Deprecated: use [View.Searched].
+func (v View) Progress(r Request, next Position) Progress { return v.Searched(r.with(nil), next) }
+
+// Coverage is that of an answer to r that has read every stored message.
+//
+// Deprecated: use [View.CoverageOf].
+func (v View) Coverage(r Request) Coverage { return v.CoverageOf(r.with(nil)) }
+
+// NamesOf counts the header names of a side.
+//
+// Deprecated: use [View.HeaderNames].
+func (v View) NamesOf(ctx context.Context, of Side, r Request, limit time.Duration) (query.Names, error) {
+	return v.HeaderNames(ctx, of.query(r), limit)
+}
