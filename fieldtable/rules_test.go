@@ -150,7 +150,7 @@ func checkRoom(t *testing.T, p pkg) {
 
 		"web/broker/internal/dial": {"fieldtable"},
 
-		"internal/heavy":        {},
+		"fieldtable/heavy":      {},
 		"web/internal/durable":  {},
 		"web/internal/stamps":   {"fieldtable/source"},
 		"web/internal/unacked":  {},

@@ -32,7 +32,7 @@ func (s *Server) serveKinds(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	found, err := req.View.Kinds(r.Context(), of, against, req.Query.Request(), limit)
+	found, err := req.View.KindsOf(r.Context(), of, against, limit)
 	if err != nil {
 		return err
 	}
@@ -45,17 +45,15 @@ func (s *Server) serveKinds(w http.ResponseWriter, r *http.Request) error {
 	p.Title, p.Section, p.Agreed = "Breakdown", shell.SectionBreakdown, req.View.Agreed()
 	p.Groups, p.More = kinds.Group(kindsOf(found), p.Compared)
 	if against != nil {
-		changes, err := req.View.Changes(r.Context(), of, *against, req.Query.Request(), limit)
+		changes, err := req.View.ChangesOf(r.Context(), of, *against, limit)
 		if err != nil {
 			return err
 		}
 		p.Changes = changesOf(changes)
-	} else if p.Deaths, err = req.View.Deaths(r.Context(), of, req.Query.Request(), limit); err != nil {
+	} else if p.Deaths, err = req.View.DeathsOf(r.Context(), of, limit); err != nil {
 		return err
 	}
-	if p.Oldest, p.Newest, _ = req.View.Span(); req.Clock == address.ClockEvent {
-		p.Oldest, p.Newest = req.View.EventSpan(r.Context(), req.Query.Request(), limit)
-	}
+	p.Oldest, p.Newest = req.View.SpanOn(r.Context(), req.Query, limit)
 	return s.render(w, r, http.StatusOK, kinds.Document(p))
 }
 
@@ -68,8 +66,8 @@ func (s *Server) kindsLimit(req *params.Request) time.Duration {
 }
 
 // sides are the messages that a request asks for, and those that they are compared with; nil: none.
-func sides(req *params.Request) (of sources.Side, against *sources.Side, err error) {
-	var other sources.Side
+func sides(req *params.Request) (of sources.Query, against *sources.Query, err error) {
+	var other sources.Query
 	switch of, _ = side(req, req.Q, req.From, req.To); { // the request has compiled this one
 	case req.Against != "":
 		if other, err = side(req, req.Against, req.From, req.To); err != nil {
@@ -89,13 +87,14 @@ func sides(req *params.Request) (of sources.Side, against *sources.Side, err err
 }
 
 // side is the messages that match a filter in a range on the request's clock.
-func side(req *params.Request, filter string, from, to time.Time) (sources.Side, error) {
-	if req.Query.Clock == nil {
-		f, err := query.Compile(filter)
-		return sources.Side{Filter: f, From: from, To: to}, err
+func side(req *params.Request, filter string, from, to time.Time) (sources.Query, error) {
+	text := sources.QueryText{Filter: filter, From: from, To: to}
+	if req.Query.Clock != nil {
+		text.Clock = req.ClockPath()
 	}
-	q, err := sources.QueryText{Filter: filter, From: from, To: to, Clock: req.ClockPath()}.Compile()
-	return sources.Side{Filter: q.Filter}, err
+	q, err := text.Compile()
+	q.Dialect = req.Query.Dialect
+	return q, err
 }
 
 func changesOf(found sources.Changes) kinds.Changes {
@@ -140,8 +139,7 @@ func (s *Server) serveDraft(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	q := sources.Query{Filter: of.Filter, From: of.From, To: of.To, Dialect: req.Query.Dialect}
-	names, err := req.View.HeaderNames(r.Context(), q, s.kindsLimit(&req))
+	names, err := req.View.HeaderNames(r.Context(), of, s.kindsLimit(&req))
 	if err != nil {
 		return err
 	}

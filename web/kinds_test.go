@@ -1,12 +1,14 @@
 package web
 
 import (
+	"encoding/binary"
 	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/net/html"
 
@@ -159,4 +161,27 @@ func TestKindsSayWhyMessagesDied(t *testing.T) {
 		t.Errorf("it says %s, want %s", got, want)
 	}
 	page.wantText(`q=%24failure.template+%3D+time-out&amp;`)
+}
+
+func TestKindsUseTheClockOfTheURL(t *testing.T) {
+	f := newFixture(t)
+	sent := time.Date(2020, time.March, 4, 5, 6, 7, 0, time.UTC)
+	for day := range 3 {
+		stamp := binary.BigEndian.AppendUint64(nil, uint64(sent.AddDate(0, 0, day).Unix()))
+		f.add(message{exchange: "stamped", props: []wire.Property{{Name: "timestamp", Raw: stamp}}})
+	}
+	f.add(message{exchange: "stamped"})
+	f.add(message{exchange: "plain"})
+	rows := func(path string) string {
+		return strings.Join(tableLines(f.get(path).want(http.StatusOK), "kinds"), "\n")
+	}
+	if got := rows("/kinds?time=sent"); !strings.Contains(got, "Mar 4 05:06:07 Mar 6 05:06:07") || !strings.Contains(got, "no time no time") {
+		t.Errorf("by the time of publishing:\n%s", got)
+	}
+	if got := rows("/kinds?time=event"); !strings.Contains(got, "Mar 4 05:06:07") || strings.Contains(got, "no time") {
+		t.Errorf("by the time of the event:\n%s", got)
+	}
+	if got := rows("/kinds?time=received"); strings.Contains(got, "Mar 4") {
+		t.Errorf("by the time of receipt:\n%s", got)
+	}
 }

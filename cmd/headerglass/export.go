@@ -92,7 +92,7 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 		a := answer.Answer{Question: answer.Question{Query: q}}
 		file, err := f.Begin(w, export.Selection{
 			Filter: q.Filter, Dialect: q.Dialect, DialectOf: a.DialectOf, Columns: q.Columns, Paths: q.Paths, Last: largestSeq,
-Late: unsearched,
+			Late: unsearched,
 		})
 		if err != nil {
 			return err

@@ -10,7 +10,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/internal/heavy"
+	"github.com/headerglass/headerglass/fieldtable/heavy"
 )
 
 // everywhere is a condition such as

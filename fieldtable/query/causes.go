@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/internal/heavy"
+	"github.com/headerglass/headerglass/fieldtable/heavy"
 )
 
 // Cause is what failed messages have in common: $failure.reason, .queue, .type and .template. An empty

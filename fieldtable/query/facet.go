@@ -8,7 +8,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/internal/heavy"
+	"github.com/headerglass/headerglass/fieldtable/heavy"
 )
 
 // Facet is how the values of an operand are spread over the messages that match.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/internal/heavy"
+	"github.com/headerglass/headerglass/fieldtable/heavy"
 )
 
 // Histogram is the messages that match over the time of their receipt.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/internal/heavy"
+	"github.com/headerglass/headerglass/fieldtable/heavy"
 )
 
 // The properties that tell kinds of messages apart, beside the layout of their headers.
@@ -50,7 +50,7 @@ type Kind struct {
 	Shape          *archive.Shape
 	Count, Damaged uint64
 	// First and Last are when the oldest and the newest were received, to the second; Newest is the
-	// sequence number of the newest.
+	// sequence number of the newest. On another clock they are zero if no message has a time on it.
 	First, Last time.Time
 	Newest      uint64
 	// Bars are the messages over the time of receipt, as the request asked for them.
@@ -83,12 +83,12 @@ const maxKinds = 4096
 func (q *Filter) Kinds(
 	ctx context.Context, s archive.Snapshot, r PageRequest, start time.Time, width time.Duration, n int,
 ) (Kinds, error) {
-	return Parts{{q, s, r}}.Kinds(ctx, nil, Axis{start, width, n})
+	return Parts{{q, s, r}}.Kinds(ctx, nil, nil, Axis{start, width, n})
 }
 
 // Kinds groups the messages of two sides by kind. The second side may be empty; its parts are numbered after
-// those of p.
-func (p Parts) Kinds(ctx context.Context, second Parts, axis Axis) (Kinds, error) {
+// those of p. The times of a kind are those in the operand clock, or of receipt if clock is nil.
+func (p Parts) Kinds(ctx context.Context, second Parts, clock *Operand, axis Axis) (Kinds, error) {
 	var k Kinds
 	both := slices.Concat(p, second)
 	axis.Width, axis.Bars = max(axis.Width, time.Second), max(axis.Bars, 0)
@@ -97,6 +97,9 @@ func (p Parts) Kinds(ctx context.Context, second Parts, axis Axis) (Kinds, error
 		newCollector: func(part int, table *heavy.Table[Kind], columns archive.Columns) *kindCounter {
 			c := newKindCounter(&both[part].Request, both[part].Snapshot, columns)
 			c.table, c.axis, c.part, c.second = table, axis, part, part >= len(p)
+			if clock != nil {
+				c.clock = newClockReader(clock, &both[part].Request)
+			}
 			return c
 		},
 		done: func(c *kindCounter) {
@@ -125,7 +128,7 @@ func (k *Kind) Add(other *Kind) {
 		k.Shape = other.Shape
 	}
 	k.Damaged += other.Damaged
-	if other.First.Before(k.First) {
+	if k.First.IsZero() || !other.First.IsZero() && other.First.Before(k.First) {
 		k.First = other.First
 	}
 	k.seen(other.Last, other.Newest, other.Part)
@@ -151,6 +154,7 @@ type kindCounter struct {
 	operands [kindProperties]operandReader
 	columns  [kindProperties]*columnReader
 	seconds  *secondsReader
+	clock    *clockReader // nil: the time of receipt
 	layouts  archive.LayoutReader
 	index    indexReader
 	axis     Axis
@@ -225,7 +229,11 @@ func (c *kindCounter) message(m archive.Message) {
 	}
 	c.readName(m)
 	if e := c.count(shape, 1); e != nil {
-		c.add(&e.Payload, m.Seq(), m.Received().Truncate(time.Second), m.Marks().Damaged)
+		at := m.Received()
+		if c.clock != nil {
+			at = c.clock.read(m)
+		}
+		c.add(&e.Payload, m.Seq(), at.Truncate(time.Second), m.Marks().Damaged)
 	}
 }
 
@@ -275,7 +283,7 @@ func (c *kindCounter) add(k *Kind, seq uint64, received time.Time, damaged bool)
 
 // addInstants adds messages that were received at these times.
 func (c *kindCounter) addInstants(k *Kind, newest uint64, received *storedInstants) {
-	if k.Count == 0 || received.first.Before(k.First) {
+	if k.First.IsZero() || !received.first.IsZero() && received.first.Before(k.First) {
 		k.First = received.first
 	}
 	k.Count += received.count
@@ -288,6 +296,10 @@ func (c *kindCounter) addInstants(k *Kind, newest uint64, received *storedInstan
 
 // segment looks at a value once for all messages that have it.
 func (c *kindCounter) segment(g archive.Segment, matches []int32) {
+	if c.clock != nil { // summaries and columns have the time of receipt only
+		showEach(c, g, matches)
+		return
+	}
 	if len(matches) == g.Len() && c.addSummary(g) {
 		return
 	}

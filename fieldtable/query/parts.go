@@ -5,7 +5,7 @@ import (
 	"encoding/binary"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/internal/heavy"
+	"github.com/headerglass/headerglass/fieldtable/heavy"
 )
 
 // Part is the messages of one snapshot that a filter and a request select.

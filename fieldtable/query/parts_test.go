@@ -101,7 +101,7 @@ func checkFrequentKeys(t *testing.T, parts Parts, total uint64, frequent map[str
 	check("values", got, facet.Other, err)
 
 	clear(got)
-	kinds, err := parts.Kinds(t.Context(), nil, Axis{testTime, time.Hour, 1})
+	kinds, err := parts.Kinds(t.Context(), nil, nil, Axis{testTime, time.Hour, 1})
 	for _, k := range kinds.Kinds {
 		got[k.Values[KindExchange].Text] = k.Count
 	}
@@ -122,7 +122,7 @@ func checkFrequentKeys(t *testing.T, parts Parts, total uint64, frequent map[str
 func TestKindsOfTwoSides(t *testing.T) {
 	s := archived(archive.Config{}, named("a"), named("b"), named("a"))
 	all, some := Parts{{Filter: compile(t, ""), Snapshot: s}}, Parts{{Filter: compile(t, "tenant = a"), Snapshot: s}}
-	k, err := all.Kinds(t.Context(), some, Axis{})
+	k, err := all.Kinds(t.Context(), some, nil, Axis{})
 	if err != nil || k.Matched != 5 || k.Second != 2 || len(k.Kinds) != 2 || k.Kinds[0].Count != 4 || k.Kinds[0].Second != 2 || k.Kinds[1].Second != 0 {
 		t.Errorf("got %+v, %v; want the kinds a (2 + 2) and b (1 + 0)", k, err)
 	}

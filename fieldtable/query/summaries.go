@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/internal/heavy"
+	"github.com/headerglass/headerglass/fieldtable/heavy"
 )
 
 // mostSummarized is how many kinds a summary has; of causes it has maxCauses. A summary is exact or left

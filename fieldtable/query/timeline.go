@@ -111,6 +111,30 @@ func (p *Part) timeline(
 	return all, matched, explain, err
 }
 
+// clockReader reads the time in an operand from one message after the other.
+type clockReader struct {
+	operand operandReader
+	at      time.Time
+}
+
+func newClockReader(clock *Operand, r *PageRequest) *clockReader {
+	c := new(clockReader)
+	c.operand = newOperandReader(clock, r, func(_ *Scratch, d *datum) bool {
+		if at, ok := d.time(c.operand.dialect); ok {
+			c.at = at
+		}
+		return false
+	})
+	return c
+}
+
+// read returns the zero time if m has none.
+func (c *clockReader) read(m archive.Message) time.Time {
+	c.at = time.Time{}
+	c.operand.read(m)
+	return c.at
+}
+
 // time returns d as a time, unless it is none, or one that says that no time was set.
 func (d *datum) time(dialect *fieldtable.Dialect) (_ time.Time, ok bool) {
 	stamp := fieldtable.Timestamp{Value: d.int, Unit: dialect.TimestampUnit()}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 // censor keeps what an explorer redacts out of the plans and reports that the explorer shows. An action reads
@@ -20,7 +21,7 @@ type censor struct {
 	redaction *archive.Redaction
 
 	mu     sync.Mutex
-	copies inbox
+	copies sources.Batch
 	queues map[string]bool // the targets whose names come from redacted values
 }
 
@@ -30,7 +31,7 @@ func newCensor(r *archive.Redaction) *censor {
 	if r == nil {
 		return nil
 	}
-	return &censor{redaction: r, copies: inbox{config: archive.Config{Redact: r}}, queues: map[string]bool{}}
+	return &censor{redaction: r, copies: sources.Batch{Redact: r}, queues: map[string]bool{}}
 }
 
 // shown returns m as the explorer may show it.
@@ -40,9 +41,9 @@ func (c *censor) shown(m archive.Message) archive.Message {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	shown, _ := c.copies.put(wire.Delivery{ // it cannot be evicted before it is returned
+	shown, _ := c.copies.Put(wire.Delivery{ // it cannot be evicted before it is returned
 		Exchange: m.Exchange(), RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), BodySize: m.BodySize(),
-	}, m.Received(), m.Body())
+	}, m.Received(), m.Body(), nil)
 	return shown
 }
 

@@ -114,7 +114,7 @@ func (d *Desk) Plan(source string, r Request) (id string, err error) {
 // was done for an earlier job.
 func (d *Desk) redactionOf(r *Request) *archive.Redaction {
 	if r.Chosen != nil {
-		return r.Chosen.shadow.config.Redact
+		return r.Chosen.shadow.Redact
 	}
 	for _, j := range d.jobs {
 		if j.censor != nil && j.Report.ID == r.ID {

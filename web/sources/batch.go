@@ -28,10 +28,12 @@ type Batch struct {
 	first, last uint64
 }
 
+// BatchMessages is the most messages in a Batch.
+const BatchMessages = 4096
+
 const (
-	batchBytes    = 2 << 20
-	batchMessages = 4096 // fewer than the values that one scan tells apart
-	largestBody   = 1 << 30
+	batchBytes  = 2 << 20
+	largestBody = 1 << 30
 )
 
 // Begin starts a delivery, which Body continues and Commit or Abort ends.
@@ -79,7 +81,7 @@ func (b *Batch) Put(d wire.Delivery, received time.Time, body []byte, removed []
 }
 
 // Full reports whether the next delivery empties the batch.
-func (b *Batch) Full() bool { return b.bytes >= batchBytes || b.last+1-b.first >= batchMessages }
+func (b *Batch) Full() bool { return b.bytes >= batchBytes || b.last+1-b.first >= BatchMessages }
 
 // Take empties the batch, and returns its messages as a view that reads them in a dialect. ok is false if it
 // was empty.

@@ -58,21 +58,21 @@ const (
 	leastErrors = 3
 )
 
-// Changes compares two sides: the names of headers, their types, and the values of properties and
+// ChangesOf compares the matches of two queries: the names of headers, their types, and the values of properties and
 // headers, until ctx is done or limit is over. What differs no more than chance may is left out,
 // and so are values that nearly each message has another of. It waits its turn as Find does.
-func (v View) Changes(ctx context.Context, of, against Side, r Request, limit time.Duration) (Changes, error) {
+func (v View) ChangesOf(ctx context.Context, of, against Query, limit time.Duration) (Changes, error) {
 	ctx, end, err := v.ask(ctx, limit)
 	if err != nil {
 		return Changes{}, err
 	}
 	defer end()
 	var c Changes
-	names, err := v.matchedNames(ctx, of.Filter, of.request(r))
+	names, err := v.matchedNames(ctx, of.Filter, of.whole())
 	if err != nil {
 		return c.inPart(err)
 	}
-	others, err := v.matchedNames(ctx, against.Filter, against.request(r))
+	others, err := v.matchedNames(ctx, against.Filter, against.whole())
 	c.Matched, c.Against = names.Matched, others.Matched
 	if err != nil {
 		return c.inPart(err)
@@ -91,11 +91,11 @@ func (v View) Changes(ctx context.Context, of, against Side, r Request, limit ti
 		if err != nil {
 			return c, err
 		}
-		one, err := v.facet(ctx, of.Filter, of.request(r), operand, query.AllOrNone)
+		one, err := v.facet(ctx, of.Filter, of.whole(), operand, query.AllOrNone)
 		if err != nil {
 			return c.inPart(err)
 		}
-		other, err := v.facet(ctx, against.Filter, against.request(r), operand, query.AllOrNone)
+		other, err := v.facet(ctx, against.Filter, against.whole(), operand, query.AllOrNone)
 		if err != nil {
 			return c.inPart(err)
 		}

@@ -3,6 +3,7 @@ package sources
 import (
 	"context"
 	"math"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 )
@@ -29,4 +30,30 @@ func axisOver(span query.Timeline, bars int) query.Axis {
 	width := query.BarWidth(min(span.Last.Sub(span.First), math.MaxInt64-1)+1, bars)
 	start := span.First.Truncate(width)
 	return query.Axis{Start: start, Width: width, Bars: min(max(int(span.Last.Sub(start)/width)+1, causeBars), bars)}
+}
+
+// span finds the first and the last time of the matches on a clock; nil is $time. It leaves two thirds of
+// limit for the question that needs the span. If it is cut short, only that question's bars are incomplete.
+func (v View) span(ctx context.Context, q Query, clock *query.Operand, limit time.Duration) query.Timeline {
+	ctx, cancel := context.WithTimeout(ctx, limit/3)
+	defer cancel()
+	span, _, _, _ := v.parts(q.Filter, q.whole()).Timeline(ctx, clock, query.Axis{})
+	return span
+}
+
+// SpanOn returns the first and the last time of all messages on the clock of q, as far as it finds them
+// within limit.
+func (v View) SpanOn(ctx context.Context, q Query, limit time.Duration) (first, last time.Time) {
+	if q.Clock == nil {
+		first, last, _ = v.Span()
+		return first, last
+	}
+	ctx, end, err := v.ask(ctx, limit)
+	if err != nil {
+		return first, last
+	}
+	defer end()
+	all := Query{Dialect: q.Dialect}
+	span, _, _, _ := v.parts(nil, all.whole()).Timeline(ctx, q.Clock, query.Axis{})
+	return span.First, span.Last
 }

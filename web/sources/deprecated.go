@@ -13,6 +13,13 @@ func (r Request) with(f *query.Filter) Query {
 	return Query{Filter: f, Dialect: r.Dialect, given: &r}
 }
 
+// Side is some of the messages of a view: those that match, received in [From, To). Zero times are
+// open. Only deprecated methods take it.
+type Side struct {
+	Filter   *query.Filter
+	From, To time.Time
+}
+
 // query returns the query that s stands for, with the dialect of r.
 func (s Side) query(r Request) Query {
 	return Query{Filter: s.Filter, From: s.From, To: s.To, Dialect: r.Dialect}
@@ -101,4 +108,37 @@ func (v View) Coverage(r Request) Coverage { return v.CoverageOf(r.with(nil)) }
 // Deprecated: use [View.HeaderNames].
 func (v View) NamesOf(ctx context.Context, of Side, r Request, limit time.Duration) (query.Names, error) {
 	return v.HeaderNames(ctx, of.query(r), limit)
+}
+
+// Kinds groups the messages of one or two sides by kind.
+//
+// Deprecated: use [View.KindsOf].
+func (v View) Kinds(ctx context.Context, of Side, against *Side, r Request, limit time.Duration) (Kinds, error) {
+	if against == nil {
+		return v.KindsOf(ctx, of.query(r), nil, limit)
+	}
+	other := against.query(r)
+	return v.KindsOf(ctx, of.query(r), &other, limit)
+}
+
+// Changes compares two sides.
+//
+// Deprecated: use [View.ChangesOf].
+func (v View) Changes(ctx context.Context, of, against Side, r Request, limit time.Duration) (Changes, error) {
+	return v.ChangesOf(ctx, of.query(r), against.query(r), limit)
+}
+
+// Deaths is who published the messages of a side and why they failed.
+//
+// Deprecated: use [View.DeathsOf].
+func (v View) Deaths(ctx context.Context, of Side, r Request, limit time.Duration) ([]query.Facet, error) {
+	return v.DeathsOf(ctx, of.query(r), limit)
+}
+
+// EventSpan returns the earliest and the latest $time.
+//
+// Deprecated: use [View.SpanOn].
+func (v View) EventSpan(ctx context.Context, r Request, limit time.Duration) (first, last time.Time) {
+	clock, _ := query.CompileOperand("$time") // a property's own name
+	return v.SpanOn(ctx, Query{Dialect: r.Dialect, Clock: clock}, limit)
 }

@@ -54,14 +54,8 @@ func (v View) Failures(ctx context.Context, q Query, limit time.Duration) (Failu
 		return Failures{}, err
 	}
 	defer end()
-	r := q.whole()
-	// Finding the axis must leave time for the groups. If it is cut short, only the bars are incomplete.
-	spanCtx, cancel := context.WithTimeout(ctx, limit/3)
-	defer cancel()
-	parts := v.parts(q.Filter, r)
-	span, _, _, _ := parts.Timeline(spanCtx, nil, query.Axis{})
-	axis := axisOver(span, causeBars)
-	causes, err := parts.Causes(ctx, axis, q.Limit)
+	axis := axisOver(v.span(ctx, q, nil, limit), causeBars)
+	causes, err := v.parts(q.Filter, q.whole()).Causes(ctx, axis, q.Limit)
 	if !timedOutOrNil(err) {
 		return Failures{}, err
 	}
@@ -86,7 +80,7 @@ func (v View) Failures(ctx context.Context, q Query, limit time.Duration) (Failu
 // whole is the request for all matches of q, without cursors or a limit.
 func (q *Query) whole() Request {
 	r := q.request()
-	return Side{From: r.From, To: r.To}.request(r)
+	return Request{PageRequest: query.PageRequest{Dialect: r.Dialect, From: r.From, To: r.To}}
 }
 
 func timedOutOrNil(err error) bool { return err == nil || errors.Is(err, context.DeadlineExceeded) }
@@ -99,15 +93,4 @@ func byCount(counts map[string]uint64) (names []string) {
 		return cmp.Or(cmp.Compare(counts[b], counts[a]), strings.Compare(a, b))
 	})
 	return names
-}
-
-// EventSpan returns the earliest and the latest $time, as far as it finds them within limit.
-func (v View) EventSpan(ctx context.Context, r Request, limit time.Duration) (first, last time.Time) {
-	ctx, end, err := v.ask(ctx, limit)
-	if err != nil {
-		return first, last
-	}
-	defer end()
-	span, _, _, _ := v.parts(nil, Side{}.request(r)).Timeline(ctx, nil, query.Axis{})
-	return span.First, span.Last
 }

@@ -11,17 +11,6 @@ import (
 	"github.com/headerglass/headerglass/web/budget"
 )
 
-// Side is some of the messages of a view: those that match, received in [From, To). Zero times are
-// open.
-type Side struct {
-	Filter   *query.Filter
-	From, To time.Time
-}
-
-func (s Side) request(r Request) Request {
-	return Request{PageRequest: query.PageRequest{Dialect: r.Dialect, From: s.From, To: s.To}}
-}
-
 // Kinds is the kinds of messages of one side, or of two that are compared, by falling count.
 type Kinds struct {
 	Kinds []Kind
@@ -48,21 +37,25 @@ type Kind struct {
 // kindBars is how many bars show when the messages of a kind arrived.
 const kindBars = 30
 
-// Kinds tells the messages of a side apart by kinds, and counts beside those of another side unless
-// that is nil, until ctx is done or limit is over. It waits its turn as Find does.
-func (v View) Kinds(ctx context.Context, of Side, against *Side, r Request, limit time.Duration) (Kinds, error) {
+// KindsOf groups the matches of a query by kind, and beside them those of another unless that is nil, until
+// ctx is done or limit is over. Times are on the clock of the first. It waits for a query slot.
+func (v View) KindsOf(ctx context.Context, of Query, against *Query, limit time.Duration) (Kinds, error) {
 	ctx, end, err := v.ask(ctx, limit)
 	if err != nil {
 		return Kinds{}, err
 	}
 	defer end()
-	axis, _ := v.axis(Request{})
-	k := Kinds{Start: axis.from, Width: axis.to.Sub(axis.from) / kindBars}
+	received, _ := v.axis(Request{})
+	axis := query.Axis{Start: received.from, Width: received.to.Sub(received.from) / kindBars, Bars: kindBars}
+	if of.Clock != nil {
+		axis = axisOver(v.span(ctx, Query{Dialect: of.Dialect}, of.Clock, limit), kindBars)
+	}
+	k := Kinds{Start: axis.Start, Width: axis.Width}
 	var second query.Parts
 	if against != nil {
-		second = v.parts(against.Filter, against.request(r))
+		second = v.parts(against.Filter, against.whole())
 	}
-	found, err := v.parts(of.Filter, of.request(r)).Kinds(ctx, second, query.Axis{Start: k.Start, Width: k.Width, Bars: kindBars})
+	found, err := v.parts(of.Filter, of.whole()).Kinds(ctx, second, of.Clock, axis)
 	if !timedOutOrNil(err) {
 		return k, err
 	}

@@ -56,6 +56,7 @@ type valueCounts struct {
 	Other      uint64       `json:"other" doc:"occurrences of values that are not listed"`
 	Bounded    bool         `json:"bounded" doc:"there were too many distinct values, so rare ones may be missing; the listed counts are exact"`
 	Coverage   coverage     `json:"coverage"`
+	hinted
 }
 
 type valueCount struct {
@@ -95,7 +96,10 @@ func (a *API) Values(w http.ResponseWriter, r *http.Request) error {
 	values := convert(f.Values, func(v query.FacetValue) valueCount {
 		return valueCount{octets(v.Text), nullIfEmpty(v.Type()), v.Count, v.Cut}
 	})
-	return Write(w, &valueCounts{values, f.Matched, f.Damaged + f.Unreadable, f.Unreadable, f.With, f.Other, f.Bounded, newCoverage(covered)})
+	return Write(w, &valueCounts{
+		values, f.Matched, f.Damaged + f.Unreadable, f.Unreadable, f.With, f.Other, f.Bounded, newCoverage(covered),
+		hintFor(&req, f.Matched),
+	})
 }
 
 type histogram struct {

@@ -43,9 +43,9 @@ type Answer struct {
 	Bounded bool
 
 	dialects map[string]*fieldtable.Dialect // by source
-	listed int
-	sorted []rankedMessage
-	counts *counter // of values or causes; nil until there is one
+	listed   int
+	sorted   []rankedMessage
+	counts   *counter // of values or causes; nil until there is one
 }
 
 // ErrEnough ends reading once Rows messages are listed. The answer is complete.
@@ -93,7 +93,7 @@ func (a *Answer) DialectOf(m archive.Message) *fieldtable.Dialect {
 
 // Empty reports whether no message has matched.
 func (a *Answer) Empty() bool {
-	return a.Matched == 0 && a.listed == 0 && len(a.values)+len(a.groups) == 0
+	return a.Matched == 0 && a.listed == 0 && a.counts == nil && a.Unreadable == 0
 }
 
 func (a *Answer) list(m archive.Message) error {

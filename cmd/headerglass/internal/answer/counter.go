@@ -8,8 +8,8 @@ import (
 	"io"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/heavy"
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/internal/heavy"
 )
 
 // counter adds up the values or causes of one batch after another. A queue is read only once, so the counts

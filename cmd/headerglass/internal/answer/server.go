@@ -109,7 +109,7 @@ type remotePage struct {
 	Evicted    uint64
 	Unreadable uint64
 	Coverage   remoteCoverage
-	Dialects map[string]string
+	Dialects   map[string]string
 }
 
 // pollEvery is how often Follow asks for arrivals.

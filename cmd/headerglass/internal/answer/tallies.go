@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/heavy"
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/internal/heavy"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -25,7 +25,7 @@ func (a *Answer) addValues(ctx context.Context, v sources.View) error {
 	// A value that is rare in one batch may be frequent in the queue, so a batch lists all of its values: under
 	// [*] they can outnumber its messages. A larger view is the only one of its answer.
 	most := maxValues
-	if v.Kept() <= batchMessages {
+	if v.Kept() <= sources.BatchMessages {
 		most = math.MaxInt
 	}
 	f, _, err := v.Values(ctx, a.Query, a.Top, most, unlimited)
