@@ -15,11 +15,11 @@ func TestEndpointFromURL(t *testing.T) {
 	}{
 		{Config{URL: "amqp://"}, "localhost:5672", "/", "guest", "guest", "amqp://guest@localhost:5672/%2F"},
 		{Config{URL: "amqps://mq.example.com"}, "mq.example.com:5671", "/", "guest", "guest", "amqps://guest@mq.example.com:5671/%2F"},
-		{Config{URL: "amqp://u:p%40ss@h:1/a%2Fb"}, "h:1", "a/b", "u", "p@ss", "amqp://u@h:1/a%2Fb"},
+		{Config{URL: "amqp://u:p%40ss@h:1/a%2Fb"}, "h:1", "a/b", "u", "p@ss", "amqp://u@h:1/a%2Fb"}, // #nosec G101 -- made up
 		{Config{URL: "amqp://u:p@[::1]:1/v"}, "[::1]:1", "v", "u", "p", "amqp://u@[::1]:1/v"},
 		{Config{URL: "amqp://u:p@a,b:2,[::1]/v"}, "a:5672", "v", "u", "p", "amqp://u@a:5672,b:2,[::1]:5672/v"},
 		{Config{URL: "amqps://u:p%2Cw@a:1,b?heartbeat=3"}, "a:1", "/", "u", "p,w", "amqps://u@a:1,b:5671/%2F"},
-		{Config{
+		{Config{ // #nosec G101 -- made up
 			URL:      "amqp://u:p@h/v",
 			Username: "other",
 			Password: "word",

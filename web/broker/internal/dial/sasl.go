@@ -127,13 +127,13 @@ func (l login) cram(challenge string) (string, error) {
 func (l login) scram(hash scram.HashGeneratorFcn) string {
 	client, err := hash.NewClient(l.username, l.password, "")
 	if err != nil {
-		l.handshake.fails(err)
+		_ = l.handshake.fails(err) // the handshake reports it
 		return ""
 	}
 	conversation := client.NewConversation()
 	first, err := conversation.Step("")
 	if err != nil {
-		l.handshake.fails(err)
+		_ = l.handshake.fails(err) // the handshake reports it
 		return ""
 	}
 	l.handshake.answers(conversation.Step)

@@ -42,7 +42,7 @@ func TestChooseMechanisms(t *testing.T) {
 
 // TestCRAM: the example of RFC 2195.
 func TestCRAM(t *testing.T) {
-	l := login{credentials: credentials{username: "tim", password: "tanstaaftanstaaf"}}
+	l := login{credentials: credentials{username: "tim", password: "tanstaaftanstaaf"}} // #nosec G101 -- published in the RFC
 	got, err := l.cram("<1896.697170952@postoffice.reston.mci.net>")
 	if want := "tim b913a602c7eda7a495b4e6e7334d3890"; got != want || err != nil {
 		t.Errorf("%q, %v", got, err)
@@ -60,7 +60,7 @@ func (f *fakeConn) Read(p []byte) (int, error)  { return f.Reader.Read(p) }
 func (f *fakeConn) Write(p []byte) (int, error) { return f.wrote.Write(p) }
 
 func longString(s string) []byte {
-	return append(binary.BigEndian.AppendUint32(nil, uint32(len(s))), s...)
+	return append(binary.BigEndian.AppendUint32(nil, uint32(len(s))), s...) // #nosec G115 -- a short text
 }
 
 // TestHandshakeHandsOnEverythingButChallenges: however what arrives is cut.
