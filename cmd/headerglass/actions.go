@@ -158,6 +158,7 @@ func conclude(std stdio, verb action.Verb, report action.Report, err error) erro
 	case report.Partial:
 		return exitCode(exitIncomplete)
 	}
+	noteReadyOnly(std.err, report.ReadyOnly)
 	return nil
 }
 

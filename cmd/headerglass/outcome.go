@@ -51,11 +51,14 @@ func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage,
 	why := advice[covered.Why]
 	switch {
 	case covered.Why == "":
+		noteReadyOnly(stderr, covered.ReadyOnly)
 		return nil
 	case ctx.Err() != nil:
 		why = "it was interrupted"
 	case covered.Why == sources.ShortExport:
 		why = "the export that was read lacks messages of its source"
+	case covered.Why == sources.ShortHeld:
+		why = "another client holds the rest unacked"
 	case covered.Why == sources.ShortDelayed:
 		why = "the queue hides messages until their delayed retry is due"
 	case why == "" && covered.Why == sources.ShortMemory:
@@ -65,6 +68,14 @@ func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage,
 	}
 	_, _ = fmt.Fprintf(stderr, "headerglass: %s: %s\n", covered.Remark(), why)
 	return exitCode(exitIncomplete)
+}
+
+// noteReadyOnly qualifies a result that is complete as far as AMQP can tell.
+func noteReadyOnly(stderr io.Writer, readyOnly bool) {
+	if readyOnly {
+		_, _ = fmt.Fprintln(stderr, "headerglass: only ready messages were read: "+
+			"those that another client holds after basic.get can be counted only with RabbitMQ's management API (--management)")
+	}
 }
 
 func brokerAdvice() map[sources.Shortfall]string {

@@ -60,6 +60,11 @@ type Status struct {
 	Depth uint64
 	// Unread is how many messages of Depth have not been delivered here.
 	Unread uint64
+	// HeldElsewhere is how many messages of a peeked queue without other consumers are held unacked by other
+	// clients, which have taken them with basic.get. Depth does not include those. Unless HeldElsewhereKnown is
+	// set, there may be any number: a classic queue tells only through the management API.
+	HeldElsewhere      uint64
+	HeldElsewhereKnown bool
 	// DelayedRetry is set if the peeked queue is known to hide messages until their retry is due. Depth
 	// does not include those.
 	DelayedRetry bool
@@ -118,6 +123,11 @@ type Status struct {
 
 // ErrorKind classifies a failure.
 type ErrorKind string
+
+// ReadyOnly reports whether a peeked queue may have messages that another client holds, with nothing to show it.
+func (s Status) ReadyOnly() bool {
+	return s.Mode == Peek && !s.Browsing && s.Consumers == 0 && !s.HeldElsewhereKnown
+}
 
 // Gap is a time in which nothing could arrive.
 type Gap struct{ From, To time.Time }

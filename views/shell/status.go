@@ -281,6 +281,9 @@ func CoverageWords(s source.Status) string {
 	switch s = withDepth(s); {
 	case s.Behind && s.Error == "":
 		return "The stream is still being read: its newest messages were not searched."
+	case s.Unread == 0 && s.HeldElsewhere > 0:
+		return kit.Plural(s.HeldElsewhere, "message") + " that another client holds unacked " +
+			plural.Verb(s.HeldElsewhere, "was", "were") + " not searched."
 	case s.Unread == 0 && s.DelayedRetry:
 		return "Messages that wait for a delayed retry were not searched."
 	case s.Unread == 0 || s.Mode != source.Peek && s.Mode != "":

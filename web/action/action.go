@@ -95,6 +95,8 @@ type Report struct {
 	Done, Failed int
 	// Partial says that there may be more to do, because not all was read or the action was stopped.
 	Partial bool
+	// ReadyOnly says that nothing could tell whether another client holds more messages of the queue.
+	ReadyOnly bool
 	// Lines are sentences for the user. They may quote publishers.
 	Lines []string
 }
@@ -165,7 +167,7 @@ func orderly(err error) bool {
 }
 
 func (x *execution) confirm(ctx context.Context, plan *Plan) error {
-	x.report.Failed, x.report.Partial = plan.refused.total, plan.partial
+	x.report.Failed, x.report.Partial, x.report.ReadyOnly = plan.refused.total, plan.partial, plan.readyOnly
 	if err := x.Confirm(ctx, plan); ctx.Err() == nil {
 		return err
 	}

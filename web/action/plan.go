@@ -31,6 +31,8 @@ type Plan struct {
 	notes   []string
 	partial bool
 	trial   *trial // nil: there is none
+
+	readyOnly bool // see Report.ReadyOnly
 }
 
 func newPlan(v Verb) *Plan {

@@ -185,6 +185,7 @@ func (s *selector) addNotes(read source.Status) {
 	if note := x.partialRead(read); note != "" && !enough {
 		p.notes, p.partial = append(p.notes, note), true
 	}
+	p.readyOnly = read.ReadyOnly() && !enough
 	if missing > 0 {
 		p.notes = append(p.notes, fmt.Sprintf("Not found in the queue: %d of the chosen messages.", missing))
 	}
@@ -213,6 +214,9 @@ func (x *execution) partialRead(s source.Status) string {
 		return fmt.Sprintf("The queue has other consumers, or another action holds it, so only %d of its messages were read.", c.Searched)
 	case c.Why == sources.ShortDelayed:
 		return fmt.Sprintf("The queue hides messages that wait for a retry, so it may have more than the %d that were read.", c.Searched)
+	case c.Why == sources.ShortHeld:
+		return fmt.Sprintf("Another client holds %s unacked, so only %d of the queue's %d messages were read.",
+			plural.Of(s.HeldElsewhere, "message"), c.Searched, c.Total)
 	case !c.TotalKnown || s.Ready == 0:
 		return fmt.Sprintf("Only %d of the queue's messages were read, and it may have more.", c.Searched)
 	default:

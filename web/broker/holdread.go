@@ -71,6 +71,10 @@ func (h *holder) read(ctx context.Context) error {
 		}
 	}
 	h.into.close()
+	if b.counted {
+		var unackedElsewhere unackedCount
+		unackedElsewhere.await(ctx, s, b.others, func() uint64 { return uint64(h.into.held()) }) // #nosec G115 -- a count
+	}
 	h.describe(&b)
 	return context.Cause(ctx)
 }

@@ -127,7 +127,11 @@ func (s *session) steerPeek(ctx context.Context, ready, others int, settled bool
 	// A queue that keeps receiving never settles, so having caught up with it is enough.
 	done := ready == 0 && status.Unread == 0 || settled && (ready == 0 || s.windowFull())
 	if status.State != source.Paused {
-		if done && ready == 0 && others == 0 && s.sink.unsettled() >= status.Held && !status.DelayedRetry {
+		if !grew && (done || settled && !c.cfg.Snapshot) {
+			s.unacked.observe(ctx, s, ready, others)
+		}
+		alone := others == 0 && s.unacked.elsewhere == 0 && !s.unacked.pending()
+		if done && ready == 0 && alone && s.sink.unsettled() >= status.Held && !status.DelayedRetry {
 			s.left.observe(s)
 		}
 		if settled || c.cfg.Snapshot && done {
@@ -135,6 +139,8 @@ func (s *session) steerPeek(ctx context.Context, ready, others int, settled bool
 		}
 	}
 	switch {
+	case s.unacked.pending() && status.State != source.Paused:
+		return whileReading
 	case c.cfg.Snapshot && done && !grew && s.sink.unsettled() >= status.Held:
 		notify(c.scan.release)
 	case grew, !settled && (ready > 0 || status.Unread > 0 || c.cfg.Snapshot || others > 0 && status.Held == 0):

@@ -49,6 +49,7 @@ type session struct {
 	releasing bool
 	memory    brokerMemory
 	left      leftMarker
+	unacked   unackedWatch
 	// streamEnd is the offset after a stream's last message when the session began; 0 if it is unknown.
 	streamEnd int64
 

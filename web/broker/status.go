@@ -178,6 +178,13 @@ func (t *tracker) elsewhere(note string) {
 	t.elsewhereNote = note
 }
 
+// heldElsewhere notes how many messages clients hold that are no consumers.
+func (t *tracker) heldElsewhere(n uint64, known bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.s.HeldElsewhere, t.s.HeldElsewhereKnown = n, known
+}
+
 // left notes how many stored messages are no longer in the queue.
 func (t *tracker) left(n uint64) {
 	t.mu.Lock()
@@ -401,6 +408,10 @@ func (t *tracker) snapshot() source.Status {
 	}
 	if t.elsewhereNote != "" {
 		s.Notes = append(s.Notes, t.elsewhereNote)
+	}
+	if s.HeldElsewhere > 0 {
+		s.Notes = append(s.Notes, fmt.Sprintf("Another client holds %s of this queue unacked, which cannot be seen here.",
+			plural.Of(s.HeldElsewhere, "message")))
 	}
 	if t.waits {
 		s.Notes = append(s.Notes, standbyNote)

@@ -15,6 +15,7 @@ type Shortfall string
 const (
 	ShortOfTime  Shortfall = "time"    // the query ran out of time
 	ShortWindow  Shortfall = "window"  // the queue or file has messages that were not read yet
+	ShortHeld    Shortfall = "held"    // a client that is no consumer holds messages of the queue unacked
 	ShortMemory  Shortfall = "evicted" // messages were read, and evicted since
 	ShortGap     Shortfall = "gap"     // messages were missed or lost
 	ShortDelayed Shortfall = "delayed" // the queue hides messages until their retry is due
@@ -32,6 +33,8 @@ type Coverage struct {
 	Why Shortfall
 	// Shared is set if a queue has other consumers, which hold messages that could not be read.
 	Shared bool
+	// ReadyOnly is set if nothing could tell whether another client holds messages of a queue.
+	ReadyOnly bool
 }
 
 // TimedOut records that the query ended after so many messages.
@@ -54,8 +57,8 @@ func (c Coverage) Remark() string {
 // add makes c the coverage of one more source.
 func (c *Coverage) add(other Coverage) {
 	c.Searched, c.Total, c.TotalKnown = c.Searched+other.Searched, c.Total+other.Total, c.TotalKnown && other.TotalKnown
-	c.Shared = c.Shared || other.Shared
-	for _, why := range []Shortfall{ShortOfTime, ShortWindow, ShortMemory, ShortGap, ShortDelayed, ShortExport} {
+	c.Shared, c.ReadyOnly = c.Shared || other.Shared, c.ReadyOnly || other.ReadyOnly
+	for _, why := range []Shortfall{ShortOfTime, ShortWindow, ShortHeld, ShortMemory, ShortGap, ShortDelayed, ShortExport} {
 		if c.Why == why || other.Why == why {
 			c.Why = why
 			return
@@ -93,6 +96,7 @@ func sourceCoverage(s *source.Status, searched, evicted uint64) Coverage {
 	if peeks && s.Unread > 0 {
 		c.Total = s.Depth
 	}
+	c.Total, c.ReadyOnly = c.Total+s.HeldElsewhere, s.ReadyOnly()
 	c.Shared = peeks && !s.Browsing && s.Consumers > 0
 	// The depth is unknown while a file or a stream is read, before a queue has answered, if other consumers
 	// hold a part of it, and if a browser is not shown all that the queue counts.
@@ -104,6 +108,8 @@ func sourceCoverage(s *source.Status, searched, evicted uint64) Coverage {
 	switch {
 	case pending || s.Unread > 0:
 		c.Why = ShortWindow
+	case s.HeldElsewhere > 0:
+		c.Why = ShortHeld
 	case evicted > 0:
 		c.Why = ShortMemory
 	case missed:

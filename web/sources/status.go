@@ -141,6 +141,8 @@ func together(all []Named) source.Status {
 		sum.Held += one.Held
 		sum.Unread += one.Unread
 		sum.Left += one.Left
+		sum.HeldElsewhere += one.HeldElsewhere
+		sum.HeldElsewhereKnown = one.HeldElsewhereKnown && (i == 0 || sum.HeldElsewhereKnown)
 		sum.DelayedRetry = sum.DelayedRetry || one.DelayedRetry
 		sum.PartialExport = sum.PartialExport || one.PartialExport
 		sum.Behind = sum.Behind || one.Behind
