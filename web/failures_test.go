@@ -62,11 +62,12 @@ func TestLiveQueueIsListedByArrival(t *testing.T) {
 func TestCoverage(t *testing.T) {
 	lost := []source.Gap{{From: noon, To: noon.Add(time.Minute)}}
 	for want, status := range map[string]source.Status{
-		`true,"searched":2,"total":2,"why":null`:         {Mode: source.Peek, State: source.Consuming, Held: 2, Depth: 2},
-		`false,"searched":2,"total":9,"why":"window"`:    {Mode: source.Peek, State: source.Consuming, Held: 2, Depth: 9, Unread: 7},
-		`false,"searched":2,"total":null,"why":"window"`: {Mode: source.Peek, State: source.Consuming, Held: 1, Depth: 9, Unread: 8},
-		`false,"searched":2,"total":5,"why":"window"`:    {Mode: source.Drain, State: source.Consuming, Unread: 3},
-		`false,"searched":2,"total":null,"why":"gap"`:    {Mode: source.Copy, State: source.Consuming, Gaps: lost},
+		`true,"searched":2,"total":2,"why":null`:                   {Mode: source.Peek, State: source.Consuming, Held: 2, Depth: 2, HeldElsewhereKnown: true},
+		`true,"searched":2,"total":2,"why":null,"ready_only":true`: {Mode: source.Peek, State: source.Consuming, Held: 2, Depth: 2},
+		`false,"searched":2,"total":9,"why":"window"`:              {Mode: source.Peek, State: source.Consuming, Held: 2, Depth: 9, Unread: 7},
+		`false,"searched":2,"total":null,"why":"window"`:           {Mode: source.Peek, State: source.Consuming, Held: 1, Depth: 9, Unread: 8},
+		`false,"searched":2,"total":5,"why":"window"`:              {Mode: source.Drain, State: source.Consuming, Unread: 3},
+		`false,"searched":2,"total":null,"why":"gap"`:              {Mode: source.Copy, State: source.Consuming, Gaps: lost},
 	} {
 		t.Run(want, func(t *testing.T) {
 			f := newFixture(t, func(c *Config, _ *archive.Config) {

@@ -152,6 +152,8 @@ func TestAnswersAreAsOpenAPISays(t *testing.T) {
 	if err := json.Unmarshal(f.get("/api/openapi.json").body, &said); err != nil {
 		t.Fatal(err)
 	}
+	f = failedBacklog(t, source.Peek) // only a peeked queue has ready_only
+	holds("/api/keys", 200)
 	seen["ahead"] = true // needs an indexed history: TestWholeWordsComeBeforeTheScanEnds holds it to the document
 	for name := range namedMembers(said.Components.Schemas) {
 		if !seen[name] {

@@ -58,6 +58,20 @@ func TestNodeCompatMessagesHeldWithGetMakeAnswersIncomplete(t *testing.T) {
 				expect(plan, "off", 60, want.unmanaged)
 			}
 
+			for management, want := range map[string]outcome{p.management: want.managed, "off": want.unmanaged} {
+				p.untilWaiting(t, "held", 60)
+				site, end := startPicking(t, "serve", "--amqp", p.url, "--queue", "held", "--management", management,
+					"--accept-redelivery-count", "--accept", "unknown-limit")
+				sourcesWhen(t, site, "it is read", func(s checkedSource) bool { return s.Stored == 60 })
+				for _, form := range []string{"--count", "--format=flat"} {
+					eventual(t, "query --server says: "+want.said, func() bool {
+						code, _, errs := runCLI(t, "", "query", "--server", site, form)
+						return code == want.code && strings.Contains(errs, want.said)
+					})
+				}
+				end()
+			}
+
 			// What the run before has requeued does not pass for held.
 			noError(t, p.ch.Nack(0, true, true))
 			expect(count, p.management, 100, outcome{exitOK, "100\n"})

@@ -7,10 +7,13 @@ type coverage struct {
 	Searched uint64    `json:"searched" doc:"messages that the answer covers"`
 	Total    *uint64   `json:"total" doc:"messages that a complete answer would cover; null if unknown"`
 	Why      shortfall `json:"why" doc:"null if it is complete"`
+
+	ReadyOnly bool `json:"ready_only,omitempty" doc:"it is complete for the ready messages, but nothing can tell whether another client holds more"`
 }
 
 func newCoverage(c sources.Coverage) coverage {
 	result := coverage{Complete: c.Why == "", Searched: c.Searched, Why: shortfall(c.Why)}
+	result.ReadyOnly = result.Complete && c.ReadyOnly
 	if c.TotalKnown {
 		result.Total = new(c.Total)
 	}

@@ -39,10 +39,14 @@ type remoteCoverage struct {
 	Searched uint64
 	Total    *uint64
 	Why      sources.Shortfall
+
+	ReadyOnly bool `json:"ready_only"`
 }
 
 func (c remoteCoverage) local() sources.Coverage {
-	return sources.Coverage{Searched: c.Searched, Total: *cmp.Or(c.Total, new(uint64)), TotalKnown: c.Total != nil, Why: c.Why}
+	return sources.Coverage{
+		Searched: c.Searched, Total: *cmp.Or(c.Total, new(uint64)), TotalKnown: c.Total != nil, Why: c.Why, ReadyOnly: c.ReadyOnly,
+	}
 }
 
 // Ask has the explorer answer the question of a.
