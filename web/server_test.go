@@ -48,6 +48,8 @@ func newFixture(t *testing.T, change ...func(*Config, *archive.Config)) *fixture
 				Mode:  source.Peek,
 				Name:  "orders.dlq",
 				Held:  3,
+
+				HeldElsewhereKnown: true,
 			}
 		}}},
 		Now: func() time.Time { return noon.Add(time.Hour) },
