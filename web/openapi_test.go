@@ -115,6 +115,8 @@ func TestAnswersAreAsOpenAPISays(t *testing.T) {
 	holds("/s/orders/api/complete?q=ten", 200)
 	holds("/api/keys", 200)
 	holds("/api/failures", 200)
+	holds("/api/failures?by=lang", 200)
+	holds("/api/failures?by=a+b", 400)
 	holds("/api/count?q=ORD-4711", 200)
 	for _, path := range []string{"/api/count?q=tenant", "/api/values?of=tenant", "/api/values?of=$routing_key", "/api/histogram"} {
 		holds(path, 200)
@@ -266,6 +268,7 @@ func everyShape(t *testing.T) *fixture {
 	}
 	f.add(message{exchange: "shop", key: "a.b", redelivered: true, consumer: "ctag", body: []byte("longer"), props: all})
 	f.add(message{exchange: "e\xff"})
+	f.add(message{headers: table("x-first-death-reason", "rejected", "task", "shop.charge", "lang", "py")})
 	for _, s := range specimens.Specimens() {
 		f.add(message{headers: s.Encoded})
 	}

@@ -34,6 +34,7 @@ type queryCmd struct {
 	Count    bool   `group:"Answer:" xor:"answer" help:"Print the number of matching messages."`
 	Top      string `group:"Answer:" xor:"answer" placeholder:"PATH" help:"Print the values of this path with their counts, the most frequent first."`
 	Failures bool   `group:"Answer:" xor:"answer" help:"Print the causes of failed messages with their counts."`
+	By       string `group:"Answer:" placeholder:"PATH" help:"With --failures, group by the values of this header, property or body field." env:"-"`
 	Follow   bool   `group:"Answer:" xor:"answer" help:"Go on printing messages as they arrive, until an interrupt."`
 	Format   string `group:"Answer:" placeholder:"FORMAT" help:"table (the default on a terminal), flat (the default elsewhere; JSON for jq), jsonl (lossless) or csv."`
 
@@ -57,6 +58,8 @@ func (c *queryCmd) check(kctx *kong.Context) error {
 		return usageError{fmt.Sprintf("--format %q is not a format: use table, flat, jsonl or csv", c.Format)}
 	case named != 1:
 		return usageError{"name one source: --queue, --stream or --exchange with --amqp, or --server URL, or files"}
+	case c.By != "" && !c.Failures:
+		return usageError{"--by groups failed messages, so it needs --failures; --top PATH counts the values of all messages"}
 	case c.Limit < 0:
 		return usageError{"--limit must not be negative"}
 	case c.Follow && len(c.Sources) > 0:
@@ -73,8 +76,11 @@ func (c *queryCmd) check(kctx *kong.Context) error {
 // question compiles the flags, and returns them as the parameters of the API too.
 func (c *queryCmd) question() (q answer.Question, parameters url.Values, err error) {
 	text := c.text(c.rangeFlags)
-	text.Filter, text.Columns, text.Sort = sources.SearchForID(c.Q), c.Cols, c.Sort
+	text.Filter, text.Columns, text.Sort, text.By = sources.SearchForID(c.Q), c.Cols, c.Sort, c.By
 	parameters = url.Values{"q": {text.Filter}, "sort": {strings.Join(c.Sort, ",")}}
+	if c.By != "" {
+		parameters.Set("by", c.By)
+	}
 	if text.Dialect != autoDialect {
 		parameters.Set("dialect", text.Dialect)
 	}

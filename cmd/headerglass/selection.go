@@ -91,8 +91,8 @@ func compileFlags(text sources.QueryText) (sources.Query, error) {
 		return q, usageError{"--q: " + invalid.Err.Error()}
 	case invalid.Field == "columns":
 		return q, usageError{fmt.Sprintf("--cols %s: %v", invalid.Text, invalid.Err)}
-	case invalid.Field == "sort":
-		return q, usageError{fmt.Sprintf("--sort %s: %v", invalid.Text, invalid.Err)}
+	case invalid.Field == "sort", invalid.Field == "by":
+		return q, usageError{fmt.Sprintf("--%s %s: %v", invalid.Field, invalid.Text, invalid.Err)}
 	}
 	return q, usageError{invalid.Err.Error()}
 }

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"time"
@@ -9,18 +10,40 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/heavy"
 )
 
-// Cause is what failed messages have in common: $failure.reason, .queue, .type and .template. An empty
-// field is absent.
-type Cause struct{ Reason, Queue, Type, Template string }
+// Cause names a group of failed messages: those of one defect in one queue, or those with one value. An empty field
+// is absent.
+type Cause struct {
+	// Type and Template are those of the innermost exception; the template is its masked message. If the
+	// messages of an exception have several reasons, Reason is the first in the alphabet.
+	Reason, Queue, Type, Template string
+	// ID and Site are $failure.cause and $failure.site. Task is Celery's, for a failure without an exception.
+	ID, Site, Task string
+	// Condition is set for the group of a value, and selects the failed messages that have it. Value is the value as
+	// displayed, and ValueType its type. HasValue is false for the group of the messages without one.
+	Condition, Value, ValueType string
+	HasValue                    bool
+}
 
-// Filter returns the condition that exactly the messages of this cause match.
+// Filter returns the condition that exactly the messages of this group match.
 func (c Cause) Filter() string {
-	names := [...]string{"$failure.reason", "$failure.queue", "$failure.type", "$failure.template"}
-	var all [len(names)]string
-	for i, text := range [...]string{c.Reason, c.Queue, c.Type, c.Template} {
-		all[i] = KindValue{Text: text, Set: text != ""}.Filter(names[i])
+	is := func(field, text string) string {
+		return KindValue{Text: text, Set: text != ""}.Filter("$failure." + field)
 	}
-	return strings.Join(all[:], " AND ")
+	switch {
+	case c.Condition != "":
+		return c.Condition
+	case c.ID != "":
+		return is("cause", c.ID) + " AND " + is("queue", c.Queue)
+	}
+	// An explorer of an earlier release has grouped by these.
+	return strings.Join([]string{is("reason", c.Reason), is("queue", c.Queue), is("type", c.Type), is("template", c.Template)}, " AND ")
+}
+
+// Compare orders groups of the same size.
+func (c Cause) Compare(other Cause) int {
+	return cmp.Or(strings.Compare(c.Reason, other.Reason), strings.Compare(c.Queue, other.Queue),
+		strings.Compare(c.Type, other.Type), strings.Compare(c.Template, other.Template), strings.Compare(c.Site, other.Site),
+		strings.Compare(c.ID, other.ID), strings.Compare(c.Condition, other.Condition))
 }
 
 // CauseGroup is the messages of one cause.
@@ -32,6 +55,8 @@ type CauseGroup struct {
 	Example uint64
 	// Part is the index of the part that has the example.
 	Part int
+
+	reason string
 }
 
 // Add adds other messages of the same cause. It reports whether their example replaced g's.
@@ -40,6 +65,7 @@ func (g *CauseGroup) Add(other *CauseGroup) (newer bool) {
 		g.Example, g.Part = other.Example, other.Part
 	}
 	g.Timeline.Add(other.Timeline)
+	g.addReason([]byte(other.reason))
 	for name, n := range other.Publishers {
 		g.addPublisher([]byte(name), n)
 	}
@@ -48,6 +74,12 @@ func (g *CauseGroup) Add(other *CauseGroup) (newer bool) {
 
 func (g *CauseGroup) isLatest(at time.Time, seq uint64) bool {
 	return g.Count == 0 || at.After(g.Last) || at.Equal(g.Last) && seq > g.Example
+}
+
+func (g *CauseGroup) addReason(reason []byte) {
+	if len(reason) > 0 && (g.reason == "" || string(reason) < g.reason) {
+		g.reason = string(reason)
+	}
 }
 
 func (g *CauseGroup) addPublisher(name []byte, n uint64) {
@@ -79,25 +111,34 @@ const (
 // Causes groups the failed messages that match. If ctx ends first, its error comes with what was
 // counted so far.
 func (q *Filter) Causes(ctx context.Context, s archive.Snapshot, r PageRequest, axis Axis) (Causes, error) {
-	return Parts{{q, s, r}}.Causes(ctx, axis, 0)
+	return Parts{{q, s, r}}.Causes(ctx, nil, axis, 0)
 }
 
-// Causes groups the failed messages into at most 1,000 groups, or limit if that is more.
-func (p Parts) Causes(ctx context.Context, axis Axis, limit int) (Causes, error) {
+// Causes groups the failed messages into at most 1,000 groups, or limit if that is more. With an operand,
+// it groups them by its values instead; a message whose value is unreadable, long, a table or an array is in none.
+func (p Parts) Causes(ctx context.Context, by *Operand, axis Axis, limit int) (Causes, error) {
 	var all Causes
 	found, err := tally[CauseGroup, *causeCounter]{
 		table: heavy.New(max(maxCauses, limit), func(into, from *CauseGroup) { into.Add(from) }),
 		newCollector: func(part int, table *heavy.Table[CauseGroup], columns archive.Columns) *causeCounter {
 			r := &p[part].Request
 			c := &causeCounter{table: table, part: part, axis: axis, index: r.index(columns)}
+			c.grouper = newGrouper(by, r)
 			c.collector = r.visitEach(c.note, c.addSummary)
+			if by != nil { // summaries know causes only
+				c.collector = r.visitEach(c.note, nil)
+			}
 			return c
 		},
 		done: func(c *causeCounter) { all.Matched, all.Failed = all.Matched+c.matched, all.Failed+c.failed },
 	}.run(ctx, p)
 	all.Groups = make(map[Cause]*CauseGroup, len(found.entries))
 	for _, e := range found.entries {
-		all.Groups[causeOf(e.Key)] = &e.Payload
+		cause := causeOf(e.Key, by)
+		if by == nil {
+			cause.Reason = e.Payload.reason
+		}
+		all.Groups[cause] = &e.Payload
 	}
 	all.Other, all.Explain = unlisted(all.Failed, found.entries), found.explain
 	return all, err
@@ -110,21 +151,22 @@ type causeCounter struct {
 	part            int
 	axis            Axis
 	index           indexReader
-	key             []byte // scratch
+	grouper         *grouper
 	matched, failed uint64
 }
 
 // note counts the current message.
 func (c *causeCounter) note(s *Scratch) {
 	c.matched++
-	var failed bool
-	if c.key, failed = s.appendCause(c.key[:0]); !failed {
+	if _, p := s.failure(); p != present {
 		return
 	}
 	c.failed++
-	if e := c.table.Add(c.key, 1); e != nil {
-		e.Payload.Part = c.part
-		e.Payload.note(s, s.eventTime(), c.axis)
+	for _, key := range c.grouper.keys(s) {
+		if e := c.table.Add(key, 1); e != nil {
+			e.Payload.Part = c.part
+			e.Payload.note(s, s.eventTime(), c.axis)
+		}
 	}
 }
 
@@ -134,22 +176,8 @@ func (g *CauseGroup) note(s *Scratch, at time.Time, axis Axis) {
 		g.Example = s.message.Seq()
 	}
 	g.Timeline.note(at, axis)
+	g.addReason(s.failed.failure.Reason)
 	if name := s.failureReader().Publisher(); name != nil {
 		g.addPublisher(name, 1)
 	}
-}
-
-// appendCause appends the key of the current message's cause, if it has failed. Summaries store this key.
-func (s *Scratch) appendCause(dst []byte) (_ []byte, failed bool) {
-	f, p := s.failure()
-	if p != present {
-		return dst, false
-	}
-	return appendBytes(appendBytes(appendBytes(appendBytes(dst, f.Reason), f.Queue), f.Type), s.template(f)), true
-}
-
-// causeOf decodes a key.
-func causeOf(key string) Cause {
-	fields := keyFields(key)
-	return Cause{fields.text(), fields.text(), fields.text(), fields.text()}
 }

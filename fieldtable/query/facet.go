@@ -128,7 +128,9 @@ func (p Parts) Facet(ctx context.Context, o *Operand, limit int) (Facet, error) 
 	}
 	f.Values = slices.Grow(f.Values, len(found.entries))
 	for _, e := range found.entries {
-		f.Values = append(f.Values, facetValueOf(e))
+		v := facetValueOf(e.Key)
+		v.Count = e.Count
+		f.Values = append(f.Values, v)
 	}
 	slices.SortStableFunc(f.Values, func(a, b FacetValue) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), strings.Compare(a.Text, b.Text), cmp.Compare(a.Tag, b.Tag), cmp.Compare(b.Kind, a.Kind))
@@ -147,8 +149,17 @@ type facetCounter struct {
 	values uint64
 }
 
-// count counts a value under a key of its text and four bytes: cut, kind, tag and unit.
 func (c *facetCounter) count(s *Scratch, d *datum, times uint64) {
+	if d.value != nil {
+		c.tags[d.value.Tag()] += times
+	}
+	c.key = c.appendValueKey(c.key[:0], s, d)
+	c.table.Add(c.key, times)
+	c.values += times
+}
+
+// appendValueKey appends the key of a value: its text and four bytes for cut, kind, tag and unit.
+func (o *operandReader) appendValueKey(dst []byte, s *Scratch, d *datum) []byte {
 	var cut, tag byte
 	var kind fieldtable.Kind
 	var unit fieldtable.Unit
@@ -158,22 +169,21 @@ func (c *facetCounter) count(s *Scratch, d *datum, times uint64) {
 	}
 	if d.value != nil {
 		kind, tag = d.value.Kind(), d.value.Tag()
-		c.tags[tag] += times
-	} else if b := c.condition.body; b != nil && len(b.steps) > 0 {
+	} else if b := o.condition.body; b != nil && len(b.steps) > 0 {
 		kind = d.jsonKind()
 	}
 	if d.class == classTime { // every other value is the same in sources of different dialects
-		unit = c.dialect.TimestampUnit()
+		unit = o.dialect.TimestampUnit()
 	}
-	c.key = append(append(c.key[:0], text...), cut, byte(kind), tag, byte(unit))
-	c.table.Add(c.key, times)
-	c.values += times
+	return append(append(dst, text...), cut, byte(kind), tag, byte(unit))
 }
 
-// facetValueOf decodes the key that facetCounter.count has written.
-func facetValueOf(e *heavy.Entry[struct{}]) FacetValue {
-	text, rest := e.Key[:len(e.Key)-4], e.Key[len(e.Key)-4:]
-	return FacetValue{
-		Text: text, Cut: rest[0] == 1, Kind: fieldtable.Kind(rest[1]), Tag: rest[2], unit: fieldtable.Unit(rest[3]), Count: e.Count,
-	}
+func valueKeyTraits(key []byte) (cut bool, kind fieldtable.Kind) {
+	return key[len(key)-4] == 1, fieldtable.Kind(key[len(key)-3])
+}
+
+// facetValueOf decodes the key that appendValueKey has written.
+func facetValueOf(key string) FacetValue {
+	text, rest := key[:len(key)-4], key[len(key)-4:]
+	return FacetValue{Text: text, Cut: rest[0] == 1, Kind: fieldtable.Kind(rest[1]), Tag: rest[2], unit: fieldtable.Unit(rest[3])}
 }

@@ -14,6 +14,7 @@ type failureCache struct {
 	reader      failure.Reader
 	begun, read bool
 	failure     *failure.Failure
+	cause       *failure.Cause // nil until it is asked for
 	presence    presence
 	template    []byte
 }
@@ -24,7 +25,7 @@ func (s *Scratch) failureReader() *failure.Reader {
 	}
 	c := s.failed
 	if !c.begun {
-		c.begun, c.read = true, false
+		c.begun, c.read, c.cause = true, false, nil
 		c.reader.Begin(&s.message, s.dialect)
 	}
 	return &c.reader
@@ -47,6 +48,14 @@ func (s *Scratch) failure() (*failure.Failure, presence) {
 		}
 	}
 	return c.failure, c.presence
+}
+
+// cause reads the stack of the current message, whose failure is present.
+func (s *Scratch) cause() *failure.Cause {
+	if s.failed.cause == nil {
+		s.failed.cause = s.failed.reader.Cause()
+	}
+	return s.failed.cause
 }
 
 // template returns the exception message with its ids masked, or nil. It is valid until the next call.
@@ -125,6 +134,10 @@ func failureProperties() []property {
 		text("type", "the exception's type", func(_ *Scratch, f fail) []byte { return f.Type }),
 		text("message", "the exception's message", func(_ *Scratch, f fail) []byte { return f.Message }),
 		text("template", "the exception's message with # for ids and numbers", (*Scratch).template),
+		text("root_type", "the innermost exception's type", func(s *Scratch, _ fail) []byte { return s.cause().Type }),
+		text("root_message", "the innermost exception's message", func(s *Scratch, _ fail) []byte { return s.cause().Message }),
+		text("site", "the innermost frame of the application", func(s *Scratch, _ fail) []byte { return s.cause().Site }),
+		text("cause", "the id of the defect", func(s *Scratch, _ fail) []byte { return s.cause().ID }),
 		text("stack", "the exception's stack trace", func(_ *Scratch, f fail) []byte { return f.Stack }),
 		text("queue", "the queue in which it failed", func(_ *Scratch, f fail) []byte { return f.Queue }),
 		text("exchange", "its exchange before it failed", func(_ *Scratch, f fail) []byte { return f.Exchange }),
@@ -149,6 +162,8 @@ type Failure struct {
 	Queue, Exchange, RoutingKey string
 	Time                        time.Time
 	Attempts                    uint64
+	RootType, RootMessage       string
+	Site, Cause                 string
 }
 
 // Resets reports whether a retry removes a header that the framework has added.
@@ -163,11 +178,12 @@ func (f *Failure) ResetBody(body []byte) (_ []byte, exact bool) {
 	return failure.WithoutSymfonyStamps(body)
 }
 
-// NamesQueue reports whether Queue is a queue of the broker. Symfony names a transport instead.
-func (f *Failure) NamesQueue() bool { return f.Queue != "" && f.Convention != "symfony" }
+// NamesQueue reports whether Queue is a queue of the broker. Symfony names a transport, and Watermill a topic.
+func (f *Failure) NamesQueue() bool {
+	return f.Queue != "" && f.Convention != "symfony" && f.Convention != "watermill"
+}
 
-// FailureOf returns the failure that m records, or nil. Message and Stack are cut at 64 KiB. d is nil
-// for Lenient.
+// FailureOf returns the failure that m records, or nil. Texts are cut at 64 KiB. d is nil for Lenient.
 func FailureOf(m archive.Message, d *fieldtable.Dialect) *Failure {
 	var r failure.Reader
 	m = m.Unwrapped()
@@ -177,11 +193,13 @@ func FailureOf(m archive.Message, d *fieldtable.Dialect) *Failure {
 		return nil
 	}
 	text := func(b []byte) string { return string(b[:min(len(b), 64<<10)]) }
+	c := r.Cause()
 	return &Failure{
 		Convention: text(f.Convention), Reason: text(f.Reason),
 		Type: text(f.Type), Message: text(f.Message), Stack: text(f.Stack),
 		Queue: text(f.Queue), Exchange: text(f.Exchange), RoutingKey: text(f.RoutingKey),
 		Time: f.Time, Attempts: f.Attempts,
+		RootType: text(c.Type), RootMessage: text(c.Message), Site: text(c.Site), Cause: text(c.ID),
 	}
 }
 

@@ -260,7 +260,7 @@ func naiveTest(t predicate, v naiveValue) truths {
 	case *typeCheck:
 		result := isNo
 		for _, n := range t.types {
-			if n.kind == v.kind || n.kind == fieldtable.KindInvalid && n.tag == v.tag {
+			if slices.Contains(n.kinds, v.kind) || n.name == "" && n.tag == v.tag {
 				result = isYes
 			}
 		}

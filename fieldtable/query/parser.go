@@ -557,8 +557,21 @@ func (p *parser) duplicate() (node, *Error) {
 		)
 }
 
+// typedOperand reads what has a type of its own: a header, or a field of the body.
+func (p *parser) typedOperand() (*condition, *Error) {
+	first := p.tok
+	if first.kind != tokWord || first.text[0] != '$' || !isBodyOperand(first.text) {
+		return p.argument()
+	}
+	c, err := p.bodyOperand()
+	if err == nil && len(c.body.steps) == 0 {
+		return nil, errorAt(first, "The body has no type; name a field of it, as in type($body.total).")
+	}
+	return c, err
+}
+
 func (p *parser) typeOf() (node, *Error) {
-	c, err := p.argument()
+	c, err := p.typedOperand()
 	if err != nil {
 		return nil, err
 	}
@@ -572,7 +585,7 @@ func (p *parser) typeOf() (node, *Error) {
 		if err := p.advance(); err != nil {
 			return nil, err
 		}
-		return c, p.typeName(t)
+		return c, p.typeName(c, t)
 	}
 	if t.not, err = p.accept("NOT"); err != nil {
 		return nil, err
@@ -583,16 +596,19 @@ func (p *parser) typeOf() (node, *Error) {
 	if !t.many {
 		return nil, p.expected("Expected = <> or IN after type(…), as in type(retries) = int32")
 	}
-	return c, p.inList(func() *Error { return p.typeName(t) })
+	return c, p.inList(func() *Error { return p.typeName(c, t) })
 }
 
-func (p *parser) typeName(t *typeCheck) *Error {
+func (p *parser) typeName(c *condition, t *typeCheck) *Error {
 	if p.tok.kind != tokWord && p.tok.kind != tokName && p.tok.kind != tokText {
 		return p.expected("Expected a tag letter or a type's name")
 	}
 	n, ok := newTypeName(p.tok.text)
 	if !ok {
 		return errorAt(p.tok, "%s is neither a tag letter nor a type: the types are %s.", p.found(), typeNames())
+	}
+	if n.name == "" && c.body != nil {
+		return errorAt(p.tok, "A field of the body has no tag letter; its types are string, number, boolean, null, object and array.")
 	}
 	t.types = append(t.types, n)
 	return p.advance()

@@ -166,7 +166,7 @@ func TestCompileErrors(t *testing.T) {
 		{"a = 1e+", 7, 7, "Expected a value"},
 		{"type(k)", 7, 7, "Expected = <> or IN after type"},
 		{"type(k) > S", 8, 9, "Expected = <> or IN"},
-		{"type(k) = string", 10, 16, "neither a tag letter nor a type"},
+		{"type(k) = strong", 10, 16, "neither a tag letter nor a type"},
 		{"type($size) = S", 5, 10, "Expected a header's name"},
 		{"duplicate(k[0])", 11, 12, "only top-level headers"},
 		{"malformed(k)", 10, 11, "Expected )"},

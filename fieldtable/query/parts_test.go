@@ -84,7 +84,7 @@ func checkFrequentKeys(t *testing.T, parts Parts, total uint64, frequent map[str
 		}
 	}
 	got := map[string]uint64{}
-	causes, err := parts.Causes(t.Context(), Axis{testTime, time.Hour, 1}, 0)
+	causes, err := parts.Causes(t.Context(), nil, Axis{testTime, time.Hour, 1}, 0)
 	for cause, g := range causes.Groups {
 		got[cause.Type] = g.Bars[0]
 		if m, err := parts[g.Part].Snapshot.Get(g.Example); err != nil || string(m.Exchange()) != cause.Type {

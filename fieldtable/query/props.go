@@ -200,7 +200,11 @@ func (p *property) accepts(l *literal, equality bool) (problem string) {
 
 func propertyByName(name string) (*property, bool) {
 	name = strings.ReplaceAll(strings.ToLower(name), "-", "_")
-	for _, p := range properties() {
+	list := properties
+	if strings.HasPrefix(name, "failure.") { // an index compiles many of these for each segment
+		list = failureProperties
+	}
+	for _, p := range list() {
 		if p.name == name {
 			return &p, true
 		}

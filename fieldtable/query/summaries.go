@@ -62,10 +62,10 @@ func (z *summarizer) add(s *Scratch, m archive.Message, shelvedShape uint16) {
 }
 
 func (z *summarizer) addCause(s *Scratch, at time.Time) {
-	var failed bool
-	if z.cause, failed = s.appendCause(z.cause[:0]); !failed {
+	if _, p := s.failure(); p != present {
 		return
 	}
+	z.cause = s.appendCause(z.cause[:0])
 	z.key = appendBytes(z.key[:0], z.cause)
 	if e := z.causes.Add(z.key, 1); e != nil {
 		e.Payload.note(s, at, Axis{})
@@ -96,7 +96,8 @@ func (z *summarizer) finish(section func(name string, data []byte)) {
 	}
 	if !z.causes.Overflowed() {
 		section(sectionCauses, appendEntries(z.causes, func(dst []byte, g *causeSummary) []byte {
-			dst = appendCount(g.times.append(binary.AppendUvarint(dst, g.Example-z.segment.First())), len(g.Publishers))
+			dst = g.times.append(binary.AppendUvarint(dst, g.Example-z.segment.First()))
+			dst = appendCount(appendBytes(dst, g.reason), len(g.Publishers))
 			for _, publisher := range slices.Sorted(maps.Keys(g.Publishers)) {
 				dst = binary.AppendUvarint(appendBytes(dst, publisher), g.Publishers[publisher])
 			}
@@ -145,7 +146,7 @@ func (c *causeCounter) addSummary(g archive.Segment) bool {
 	c.matched += uint64(g.Len()) // #nosec G115 -- a length
 	n := section.count()
 	for names := varints(section.bytes()); n > 0 && len(names) > 0; n-- {
-		example, times := g.First()+section.uint(), readInstants(&section)
+		example, times, reason := g.First()+section.uint(), readInstants(&section), section.bytes()
 		c.failed += times.count
 		e := c.table.Add(names.bytes(), times.count)
 		for left := section.count(); left > 0 && len(section) > 0; left-- {
@@ -159,6 +160,7 @@ func (c *causeCounter) addSummary(g archive.Segment) bool {
 		if e.Payload.isLatest(times.last, example) {
 			e.Payload.Example, e.Payload.Part = example, c.part
 		}
+		e.Payload.addReason(reason)
 		e.Payload.addInstants(&times, c.axis)
 	}
 	return true

@@ -65,14 +65,14 @@ func (q *Filter) CountTraits(ctx context.Context, s archive.Snapshot, r PageRequ
 		parts = append(parts, part)
 		return r.visitEach(func(s *Scratch) {
 			var cause Cause
-			if f, p := s.failure(); p == present {
-				cause = Cause{string(f.Reason), string(f.Queue), string(f.Type), string(s.template(f))}
+			if _, p := s.failure(); p == present {
+				cause = causeOf(string(s.appendCause(nil)), nil)
 			}
 			s.eachShortValue(func(name, text []byte) {
 				for _, i := range index[value{string(name), string(text)}] {
 					if c := &part[i]; c.lastSeq != s.message.Seq() { // a header may be repeated
 						c.lastSeq, c.all = s.message.Seq(), c.all+1
-						if traits[i].Cause == cause {
+						if of := &traits[i].Cause; of.ID == cause.ID && of.Queue == cause.Queue {
 							c.count++
 						}
 					}

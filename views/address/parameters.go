@@ -28,7 +28,10 @@ const (
 	OnKinds                         // the kinds of messages, and what has changed
 	OnQueues                        // the broker's queues
 	OnViews                         // saved views, one of which the list may become
-	OnFailures                      // failed messages by cause
+	OnFailures                      // a selection of messages: their failures, counts and actions
+	onGroups                        // what only the groups of failed messages take
+
+	OnFailureGroups = OnFailures | onGroups // failed messages by cause or by value
 )
 
 const (
@@ -323,6 +326,11 @@ var parameters = [...]Parameter{
 			return ""
 		},
 	},
+	{
+		Name: "by", Meaning: "group failures by the values of this header, property or body field", Pages: onGroups,
+		read:  func(s *State, v string) bool { s.By = v; return len(v) <= maxFacet },
+		write: func(s *State) string { return s.By },
+	},
 	{Name: "slow", Meaning: "1: fewer, larger batches", Pages: OnFeed, Values: []string{"1"}},
 	{Name: "telling", Meaning: "a header whose value rows show, to tell messages apart", Pages: OnFeed, Repeats: true},
 	{Name: "f", Meaning: "the fingerprint of the linked message", Pages: OnMessage},
@@ -353,7 +361,7 @@ const (
 
 // Most is how many bytes the values of a parameter may have together; 0: no bound of its own.
 func Most(name string) int {
-	return map[string]int{"facet": maxFacet, "find": maxFind, "cols": maxColumns, "against": maxAgainst}[name]
+	return map[string]int{"facet": maxFacet, "by": maxFacet, "find": maxFind, "cols": maxColumns, "against": maxAgainst}[name]
 }
 
 func number(n uint64) string {

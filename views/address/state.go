@@ -79,6 +79,7 @@ type State struct {
 	Damaged bool          // damaged=1: messages that the filter cannot decide are listed too
 	Since   time.Time     // since: what is newer is compared with what is older
 	Against string        // against: the filter of the messages to compare with
+	By      string        // by: the path that failures are grouped by; "" = their cause
 	Longer  bool          // longer=1: look for longer than a page may take
 
 	Steps bool // steps=1: oldest first, with what changed from each message to the next
@@ -254,7 +255,7 @@ func (s State) Location() *time.Location {
 func (s State) inList() State {
 	s.At, s.Skip, s.Hex, s.Bytes, s.Body, s.Tab, s.Lang = 0, 0, 0, archive.Span{}, 0, "", ""
 	s.Each, s.Full, s.All = false, false, false
-	s.Since, s.Against, s.Longer = time.Time{}, "", false
+	s.Since, s.Against, s.Longer, s.By = time.Time{}, "", false, ""
 	return s
 }
 

@@ -41,14 +41,19 @@ const maxPublishers = 3
 func (g *Group) list(links address.Links) string {
 	links.State.Columns = []string{"$message_id", "$publisher", "$failure.attempts"}
 	if g.Template != "" {
-		links.State.Columns = append(links.State.Columns, "$failure.message")
+		links.State.Columns = append(links.State.Columns, "$failure.root_message")
 	}
 	return links.And(g.Filter())
 }
 
 // where is the reason and the queue, such as "rejected in orders".
 func (g *Group) where() string {
-	if g.Queue == "" {
+	switch {
+	case g.HasValue:
+		return g.Value
+	case g.Condition != "":
+		return "no value"
+	case g.Queue == "":
 		return g.Reason
 	}
 	return g.Reason + " in " + g.Queue

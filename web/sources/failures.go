@@ -15,7 +15,7 @@ import (
 type Failures struct {
 	Groups []FailureGroup
 	// Matched counts the messages that match, Failed those that record a failure, and Other those that
-	// are in no group because there were too many causes.
+	// are in no group because there were too many causes, or a filter cannot name their value.
 	Matched, Failed, Other uint64
 	// Axis is the time that each group's bars cover.
 	Axis     query.Axis
@@ -55,7 +55,7 @@ func (v View) Failures(ctx context.Context, q Query, limit time.Duration) (Failu
 	}
 	defer end()
 	axis := axisOver(v.span(ctx, q, nil, limit), causeBars)
-	causes, err := v.parts(q.Filter, q.whole()).Causes(ctx, axis, q.Limit)
+	causes, err := v.parts(q.Filter, q.whole()).Causes(ctx, q.By, axis, q.Limit)
 	if !timedOutOrNil(err) {
 		return Failures{}, err
 	}
@@ -68,8 +68,7 @@ func (v View) Failures(ctx context.Context, q Query, limit time.Duration) (Failu
 		found.Groups = append(found.Groups, FailureGroup{cause, g.Timeline, byCount(g.Publishers), example})
 	}
 	slices.SortFunc(found.Groups, func(a, b FailureGroup) int {
-		return cmp.Or(cmp.Compare(b.Count, a.Count), strings.Compare(a.Reason, b.Reason),
-			strings.Compare(a.Queue, b.Queue), strings.Compare(a.Type, b.Type), strings.Compare(a.Template, b.Template))
+		return cmp.Or(cmp.Compare(b.Count, a.Count), a.Compare(b.Cause))
 	})
 	if found.Coverage = v.CoverageOf(q); err != nil {
 		found.Coverage.TimedOut(causes.Scanned + causes.Skipped + causes.Answered)

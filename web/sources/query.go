@@ -31,6 +31,9 @@ type Query struct {
 	// Order sorts all matches. Nil: they are listed in the order of receipt.
 	Order query.Order
 
+	// By groups failures by the values of this operand. Nil: by cause.
+	By *query.Operand
+
 	// Under and Over limit the messages to those below and above a position. Nil is no limit.
 	Under, Over Position
 	// Ascending takes the page next to Over instead of the newest. Order overrides it.
@@ -82,11 +85,12 @@ type QueryText struct {
 	Dialect  string   // a name, or "auto" for each source's own
 	Columns  []string // header paths and $properties
 	Sort     []string // likewise, each optionally followed by :asc or :desc
+	By       string   // a header path or $property
 }
 
 // QueryError says which field of a [QueryText] is invalid.
 type QueryError struct {
-	Field string // "filter", "clock", "dialect", "columns" or "sort"
+	Field string // "filter", "clock", "dialect", "columns", "sort" or "by"
 	Text  string // the invalid value
 	Err   error  // a *query.Error if the value has a syntax error
 }
@@ -113,6 +117,11 @@ func (t QueryText) Compile() (q Query, err error) {
 			return Query{}, &QueryError{"columns", path, err}
 		}
 		q.Columns = append(q.Columns, o)
+	}
+	if t.By != "" {
+		if q.By, err = query.CompileOperand(t.By); err != nil {
+			return Query{}, &QueryError{"by", t.By, err}
+		}
 	}
 	if len(t.Sort) > maxSortTerms {
 		return Query{}, &QueryError{"sort", strings.Join(t.Sort, ","), errors.New("a sort has at most 4 keys")}

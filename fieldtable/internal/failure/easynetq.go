@@ -16,11 +16,7 @@ func readEasyNetQ(r *Reader) bool {
 	}
 	f := r.thrown()
 	f.Stack = exception
-	line := firstLine(exception)
-	if _, inner, ok := bytes.Cut(exception, []byte("---> ")); ok && bytes.Contains(line, []byte("AggregateException")) {
-		line = firstLine(inner)
-	}
-	f.setException(line)
+	f.setException(dotnetException(exception))
 	setText(&f.Queue, r.jsonText(body.Member("Queue")))
 	f.Exchange, f.RoutingKey = r.jsonText(body.Member("Exchange")), r.jsonText(body.Member("RoutingKey"))
 	f.setTime(parseTime(r.jsonText(body.Member("DateTime"))))

@@ -4,11 +4,14 @@ package failure
 
 import (
 	"bytes"
+	"encoding/base32"
 	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/internal/jsonpath"
+	"github.com/headerglass/headerglass/fieldtable/internal/phpvalue"
 )
 
 // Failure is the root cause of a message's failure. A nil or zero field is unknown. The slices refer
@@ -23,6 +26,11 @@ type Failure struct {
 	Queue, Exchange, RoutingKey []byte
 	Time                        time.Time
 	Attempts                    uint64
+
+	// A framework that prints no stack may record one of these instead, for Cause.
+	handler       []byte
+	flattenedJSON jsonpath.Value
+	flattenedPHP  phpvalue.Value
 }
 
 // convention is how one framework records a failure.
@@ -40,7 +48,7 @@ type convention struct {
 
 // conventions lists the frameworks. The first that matches is used. Histories store what they find,
 // so a change to any of them needs a new query.IndexVersion.
-func conventions() [10]convention {
+func conventions() [13]convention {
 	return [...]convention{
 		{"masstransit", "MT-Reason", readMassTransit, "MT-Fault-* MT-Reason MT-Redelivery-Count"},
 		{"nservicebus", "NServiceBus.FailedQ", readNServiceBus, "NServiceBus.FailedQ NServiceBus.ExceptionInfo.* NServiceBus.Retries NServiceBus.Retries.Timestamp NServiceBus.TimeOfFailure"},
@@ -48,6 +56,9 @@ func conventions() [10]convention {
 		{"wolverine", "exception-type", readWolverine, "attempts exception-* failed-at original-*"},
 		{"symfony", symfonySent, readSymfony, symfonySent + " " + symfonyStamp + "ErrorDetailsStamp"},
 		{"spring", "x-exception-message", readSpring, "x-exception-message x-exception-stacktrace x-original-exchange x-original-routingKey retry-count"},
+		{"sneakers", "retry_info", readSneakers, "retry_info"},
+		{"watermill", "reason_poisoned", readWatermill, "reason_poisoned topic_poisoned handler_poisoned subscriber_poisoned"},
+		{"rascal", "rascal", readRascal, ""},
 		{"celery", "task", readCelery, ""},
 		{"dramatiq", "", readDramatiq, ""},
 		{"easynetq", "", readEasyNetQ, ""},
@@ -73,7 +84,7 @@ func Resets(name, header string) bool {
 // Marks reports whether a header is one that only failed messages have.
 func Marks(header string) bool {
 	for _, c := range conventions() {
-		if c.marker == header && header != "" && c.name != "celery" { // every task has Celery's
+		if c.marker == header && header != "" && c.name != "celery" && c.name != "rascal" { // healthy messages have these
 			return true
 		}
 	}
@@ -85,6 +96,8 @@ type Reader struct {
 	message *archive.Message
 	table   fieldtable.Table
 	failure Failure
+	cause   Cause
+	digits  *base32.Encoding // of a cause's id
 	// text holds what had to be unescaped or copied for the current message.
 	text []byte
 	zone *time.Location // the latest that a message has named
@@ -184,11 +197,7 @@ func (f *Failure) setRetries(retries uint64) { f.Attempts = max(f.Attempts, retr
 
 // setException takes the type and the message from a line such as "Shop.PaymentException: Declined".
 func (f *Failure) setException(line []byte) {
-	line = bytes.TrimSpace(line)
-	name, message, _ := bytes.Cut(line, []byte(": "))
-	if bytes.ContainsRune(name, ' ') || string(line) == redacted {
-		name, message = nil, line
-	}
+	name, message := splitException(line)
 	setText(&f.Type, name)
 	setText(&f.Message, message)
 }

@@ -157,6 +157,9 @@ func TestTemplate(t *testing.T) {
 func FuzzConventions(f *testing.F) {
 	f.Add("1 unhandled exceptions: a: B.Exception: c\n  File \"\nx")
 	f.Add(`[{"exceptionClass":"\u00`)
+	for _, stack := range printedStacks(f) {
+		f.Add(stack)
+	}
 	f.Fuzz(func(t *testing.T, text string) {
 		cases := []message{{table: []byte(text)}, {key: "a.XQ", exchange: "ErrorExchange_a", body: text}}
 		for _, c := range conventions() {
@@ -166,9 +169,16 @@ func FuzzConventions(f *testing.F) {
 			}})
 		}
 		for _, m := range cases {
-			if f, _ := m.reader(t).Failure(); f != nil &&
-				(len(f.Type) > maxName || len(AppendTemplate(nil, f.Message)) > maxName) {
+			r := m.reader(t)
+			f, _ := r.Failure()
+			if f == nil {
+				continue
+			}
+			if len(f.Type) > maxName || len(AppendTemplate(nil, f.Message)) > maxName {
 				t.Errorf("a filter cannot spell out %q and %q", f.Type, f.Message)
+			}
+			if c := r.Cause(); max(len(c.Type), len(c.Masked), len(c.Site)) > maxName {
+				t.Errorf("the cause is too long: %s", c.describe())
 			}
 		}
 	})

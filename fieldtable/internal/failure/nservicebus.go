@@ -13,6 +13,9 @@ func readNServiceBus(r *Reader) bool {
 		t, _ := time.Parse(time.DateTime, string(text[:19])+"."+string(text[20:26]))
 		f.setTime(plausible(t))
 	}
-	f.setRetries(r.number("NServiceBus.Retries"))
+	// NServiceBus removes this header before it parks a message, so without it the attempts are unknown.
+	if retries := r.number("NServiceBus.Retries"); retries > 0 {
+		f.setRetries(retries)
+	}
 	return true
 }

@@ -8,6 +8,7 @@ func TestNServiceBus(t *testing.T) {
 		"NServiceBus.ExceptionInfo.Message", "Card was declined", "NServiceBus.FailedQ", "billing",
 		"NServiceBus.TimeOfFailure", "2026-12-01 10:00:01:123456 Z", "NServiceBus.Retries", "3",
 	}}.expect(t, "nservicebus|exception|billing|||"+declined+"|10:00:01.123|4")
+	message{headers: []string{"NServiceBus.FailedQ", "billing"}}.expect(t, "nservicebus|exception|billing||||||0")
 }
 
 func TestRejectionWinsOverAHeader(t *testing.T) {

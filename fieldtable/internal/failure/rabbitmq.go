@@ -52,6 +52,9 @@ func (r *Reader) readFirstDeath(reason fieldtable.Value) bool {
 func (r *Reader) timestampOf(v fieldtable.Value) time.Time {
 	stamp, ok := v.Timestamp()
 	if !ok {
+		if at := dumpedTime(r.textOf(v)); !at.IsZero() {
+			return at
+		}
 		return unixTime(r.numberOf(v))
 	}
 	if stamp.Value < 0 || r.message.Redacted() && r.message.ValueRemoved(&v) {

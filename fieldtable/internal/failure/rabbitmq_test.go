@@ -1,6 +1,10 @@
 package failure
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/encode"
+)
 
 func TestRabbitMQ(t *testing.T) {
 	for want, deaths := range map[string][]death{
@@ -14,5 +18,13 @@ func TestRabbitMQ(t *testing.T) {
 	message{headers: []string{"x-first-death-reason", "expired", "x-first-death-queue", "orders"}}.
 		expect(t, "rabbitmq|expired|orders||||||0")
 	message{headers: []string{"x-death", "text"}}.expect(t, "none")
+	message{table: encode.Table(func(e *encode.Encoder) {
+		e.Array("x-death", func(e *encode.Encoder) {
+			e.Nested("", func(e *encode.Encoder) {
+				e.Str("reason", "rejected")
+				e.Str("time", "2026-12-01T10:00:00+01:00") // as a dump has it
+			})
+		})
+	})}.expect(t, "rabbitmq|rejected||||||09:00:00|0")
 	message{deaths: []death{}}.expect(t, "none")
 }

@@ -17,16 +17,18 @@ func readRebus(r *Reader) bool {
 			f.Attempts = n
 		}
 	}
-	// The consumer's exception follows the times and the AggregateException that wraps it.
-	for rest, ok := line, true; ok; {
-		var part []byte
-		whole := rest
-		part, rest, ok = bytes.Cut(rest, []byte(": "))
-		if ok && bytes.HasSuffix(part, []byte("Exception")) && !bytes.HasSuffix(part, []byte("AggregateException")) {
-			line = whole[bytes.LastIndexAny(part, " (")+1:]
+	if hasPrefix(line, "System.AggregateException") { // before version 8
+		f.setException(dotnetException(f.Stack))
+		return true
+	}
+	// The consumer's exception follows the count and the time.
+	for rest, ok := line, true; ok; _, rest, ok = bytes.Cut(rest, []byte(": ")) {
+		part, _, _ := bytes.Cut(rest, []byte(": "))
+		if kind, _ := splitException(part); len(kind) > 0 && !isDigit(kind[0]) {
+			line = f.Stack[bytes.Index(f.Stack, rest):]
 			break
 		}
 	}
-	f.setException(line)
+	f.setException(dotnetException(line))
 	return true
 }

@@ -12,11 +12,16 @@ func readSymfony(r *Reader) bool {
 	f := r.thrown()
 	details := jsonpath.Value(r.header(symfonyStamp + "ErrorDetailsStamp")).Last()
 	f.Type, f.Message = r.jsonText(details.Member("exceptionClass")), r.jsonText(details.Member("exceptionMessage"))
-	f.Stack = r.jsonText(details.Member("flattenException").Member("trace_as_string"))
+	f.flattenedJSON = details.Member("flattenException")
+	f.Stack = r.jsonText(f.flattenedJSON.Member("trace_as_string"))
 	sent := jsonpath.Value(r.header(symfonySent)).Last()
 	setText(&f.Queue, r.jsonText(sent.Member("originalReceiverName")))
 	// The last of these stamps is added on the way to the failure transport, with the count reset.
-	redelivery := jsonpath.Value(r.header(symfonyStamp + "RedeliveryStamp")).Last()
-	f.setTime(parseTime(r.jsonText(redelivery.Member("redeliveredAt"))))
+	var last jsonpath.Value
+	for last = range jsonpath.Value(r.header(symfonyStamp + "RedeliveryStamp")).Elements() {
+		retries, _ := last.Member("retryCount").Uint()
+		f.setRetries(retries)
+	}
+	f.setTime(parseTime(r.jsonText(last.Member("redeliveredAt"))))
 	return true
 }

@@ -8,5 +8,5 @@ func TestSymfony(t *testing.T) {
 		symfonyStamp + "ErrorDetailsStamp", `[{"exceptionClass":"Old","exceptionMessage":"earlier"},` +
 			`{"exceptionClass":"App\\Declined","exceptionCode":0,"exceptionMessage":"Card was declined"}]`,
 		symfonyStamp + "RedeliveryStamp", `[{"retryCount":0,"redeliveredAt":"2026-12-01T11:00:00+01:00"}]`,
-	}}.expect(t, `symfony|exception|async|||App\Declined|Card was declined|10:00:00|0`)
+	}}.expect(t, `symfony|exception|async|||App\Declined|Card was declined|10:00:00|1`)
 }

@@ -50,11 +50,16 @@ func readSymfonyPHP(r *Reader) bool {
 	}
 	f := r.thrown()
 	f.Type, f.Message = details.Member("exceptionClass").Text(), details.Member("exceptionMessage").Text()
-	f.Stack = details.Member("flattenException").Member("traceAsString").Text()
+	f.flattenedPHP = details.Member("flattenException")
+	f.Stack = f.flattenedPHP.Member("traceAsString").Text()
 	setText(&f.Queue, sent.Member("originalReceiverName").Text())
 	// The last of these stamps is added on the way to the failure transport, with the count reset.
+	var last phpvalue.Value
+	for _, last = range stamps.Member(phpStamp + "RedeliveryStamp").Entries() {
+		f.setRetries(last.Member("retryCount").Uint())
+	}
 	if sent != nil {
-		f.setTime(r.phpTime(stamps.Member(phpStamp + "RedeliveryStamp").Last().Member("redeliveredAt")))
+		f.setTime(r.phpTime(last.Member("redeliveredAt")))
 	}
 	return true
 }

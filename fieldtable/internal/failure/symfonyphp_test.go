@@ -22,7 +22,7 @@ func TestSymfonyPHP(t *testing.T) {
 	delayed := []death{{"expired", "delay_messages__1000_retry", 1}}
 	for _, name := range []string{"text", "binary"} {
 		failed := recorded(t, name+".failed")
-		message{body: string(failed), deaths: delayed}.expect(t, `symfony|exception|async|||App\Declined|Card was declined|10:00:00|0`)
+		message{body: string(failed), deaths: delayed}.expect(t, `symfony|exception|async|||App\Declined|Card was declined|10:00:00|2`)
 		if got, ok := WithoutSymfonyStamps(failed); !ok || !bytes.Equal(got, recorded(t, name+".first")) {
 			t.Errorf("%s: got %s, %v", name, got, ok)
 		}

@@ -20,6 +20,13 @@ func (r *Reader) keep(s string) []byte {
 	return r.text[start:]
 }
 
+// decimal returns a number as text that lives as long as the current failure.
+func (r *Reader) decimal(n uint64) []byte {
+	start := len(r.text)
+	r.text = strconv.AppendUint(r.text, n, 10)
+	return r.text[start:]
+}
+
 // textOf returns a string or a byte array, which .NET clients send for strings. Otherwise it is nil.
 func (r *Reader) textOf(v fieldtable.Value) []byte {
 	text, ok := v.Text()
@@ -113,6 +120,23 @@ func parseTime(text []byte) time.Time {
 		t, _ = time.Parse("2006-01-02T15:04:05", string(text))
 	}
 	return plausible(t)
+}
+
+// dumpedTime reads a timestamp that a tool has written as text: RFC 3339, or as Go, Python, Ruby or Java print a time.
+func dumpedTime(text []byte) time.Time {
+	const shortest, longest = len(time.DateTime), 64
+	if len(text) < shortest || len(text) > longest {
+		return time.Time{}
+	}
+	for _, layout := range [...]string{
+		time.RFC3339, "2006-01-02T15:04:05", time.DateTime, time.DateTime + "Z07:00", time.DateTime + " -0700 MST",
+		time.DateTime + " -0700", time.DateTime + " UTC", "Mon Jan 02 15:04:05 UTC 2006",
+	} {
+		if t, err := time.Parse(layout, string(text)); err == nil {
+			return plausible(t)
+		}
+	}
+	return time.Time{}
 }
 
 // plausible drops times that were never set, and those that do not fit into nanoseconds since 1970.

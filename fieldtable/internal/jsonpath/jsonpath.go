@@ -4,6 +4,7 @@ package jsonpath
 
 import (
 	"bytes"
+	"iter"
 	"strconv"
 	"unicode/utf16"
 	"unicode/utf8"
@@ -30,15 +31,23 @@ func (v Value) Member(name string) Value {
 	return nil
 }
 
+// Elements returns the elements of an array.
+func (v Value) Elements() iter.Seq[Value] {
+	return func(yield func(Value) bool) {
+		rest, ok := bytes.CutPrefix(skipSpace(v), []byte("["))
+		for ok {
+			if rest = skipSpace(rest); len(rest) == 0 || rest[0] == ']' || !yield(rest) {
+				return
+			}
+			rest, ok = bytes.CutPrefix(skipSpace(skipValue(rest)), []byte(","))
+		}
+	}
+}
+
 // Last returns the last element of an array.
 func (v Value) Last() (last Value) {
-	rest, ok := bytes.CutPrefix(skipSpace(v), []byte("["))
-	for ok {
-		if rest = skipSpace(rest); len(rest) == 0 || rest[0] == ']' {
-			break
-		}
-		last = rest
-		rest, ok = bytes.CutPrefix(skipSpace(skipValue(rest)), []byte(","))
+	for element := range v.Elements() {
+		last = element
 	}
 	return last
 }

@@ -100,8 +100,17 @@ func (v Value) skip(depth int, visit func(Value)) (rest Value, ok bool) {
 	return rest, ok
 }
 
-// entries returns the keys and values of an array or an object.
-func (v Value) entries() iter.Seq2[Value, Value] {
+// Uint returns an integer that is not negative, or 0.
+func (v Value) Uint() uint64 {
+	digits, ok := bytes.CutPrefix(v, []byte("i:"))
+	if n, _, whole := number(digits, ';'); ok && whole && n > 0 {
+		return uint64(n)
+	}
+	return 0
+}
+
+// Entries returns the keys and values of an array or an object.
+func (v Value) Entries() iter.Seq2[Value, Value] {
 	return func(yield func(key, value Value) bool) {
 		for n, key, ok := v.open(); ok && n > 0; n-- {
 			value, whole := key.skip(0, nil)
@@ -115,7 +124,7 @@ func (v Value) entries() iter.Seq2[Value, Value] {
 
 // Member returns the value of a key, or of a property whatever its visibility.
 func (v Value) Member(name string) Value {
-	for key, value := range v.entries() {
+	for key, value := range v.Entries() {
 		if text := key.Text(); string(text[bytes.LastIndexByte(text, 0)+1:]) == name {
 			return value
 		}
@@ -125,7 +134,7 @@ func (v Value) Member(name string) Value {
 
 // Last returns the last value of an array.
 func (v Value) Last() (last Value) {
-	for _, value := range v.entries() {
+	for _, value := range v.Entries() {
 		last = value
 	}
 	return last

@@ -11,7 +11,7 @@ import (
 func Without(whole, array Value, drop func(key []byte) bool) (_ []byte, ok bool) {
 	var cuts []replacement
 	kept, first, _ := array.open()
-	for key, value := range array.entries() {
+	for key, value := range array.Entries() {
 		if rest, _ := value.skip(0, nil); drop(key.Text()) {
 			cuts, kept = append(cuts, replacement{from: len(key), to: len(rest)}), kept-1
 		}

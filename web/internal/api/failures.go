@@ -17,10 +17,15 @@ type failureGroups struct {
 }
 
 type failureGroup struct {
+	Cause      *string  `json:"cause" doc:"the id of the defect, the same in every queue; null with the parameter by"`
 	Reason     *octets  `json:"reason"`
 	Queue      *octets  `json:"queue"`
-	Type       *octets  `json:"type"`
-	Message    *octets  `json:"message" doc:"with # for ids and numbers"`
+	Type       *octets  `json:"type" doc:"of the innermost exception"`
+	Message    *octets  `json:"message" doc:"of the innermost exception, with # for values"`
+	Site       *octets  `json:"site" doc:"the innermost frame of the application"`
+	Task       *octets  `json:"task,omitempty" doc:"Celery's, for a failure without an exception"`
+	Value      *octets  `json:"value,omitempty" doc:"with the parameter by: the value as displayed; absent for the messages without one"`
+	ValueType  string   `json:"value_type,omitempty"`
 	Count      uint64   `json:"count"`
 	Filter     string   `json:"filter" doc:"of the matching messages, selects exactly this group's"`
 	First      instant  `json:"first"`
@@ -49,7 +54,12 @@ func (a *API) Failures(w http.ResponseWriter, r *http.Request) error {
 	}
 	found.Keep(maxFailureGroups)
 	groups := convert(found.Groups, func(g sources.FailureGroup) failureGroup {
+		var value *octets
+		if g.HasValue {
+			value = new(octets(g.Value))
+		}
 		return failureGroup{
+			Cause: nullIfEmpty(g.ID), Site: knownText(g.Site), Task: knownText(g.Task), Value: value, ValueType: g.ValueType,
 			Reason: knownText(g.Reason), Queue: knownText(g.Queue), Type: knownText(g.Type), Message: knownText(g.Template),
 			Count: g.Count, Filter: g.Filter(), First: instant(g.First), Last: instant(g.Last),
 			Publishers: convert(g.Publishers, func(name string) octets { return octets(name) }),
@@ -61,16 +71,20 @@ func (a *API) Failures(w http.ResponseWriter, r *http.Request) error {
 
 // messageFailure is the root cause of one message's failure.
 type messageFailure struct {
-	Convention string  `json:"convention"`
-	Reason     *octets `json:"reason"`
-	Type       *octets `json:"type"`
-	Message    *octets `json:"message" doc:"at most 64 KiB"`
-	Stack      *octets `json:"stack" doc:"at most 64 KiB"`
-	Queue      *octets `json:"queue"`
-	Exchange   *octets `json:"exchange" doc:"null for the default exchange too"`
-	RoutingKey *octets `json:"routing_key"`
-	Time       instant `json:"time"`
-	Attempts   *uint64 `json:"attempts"`
+	Convention  string  `json:"convention"`
+	Reason      *octets `json:"reason"`
+	Type        *octets `json:"type"`
+	Message     *octets `json:"message" doc:"at most 64 KiB"`
+	Stack       *octets `json:"stack" doc:"at most 64 KiB"`
+	Queue       *octets `json:"queue"`
+	Exchange    *octets `json:"exchange" doc:"null for the default exchange too"`
+	RoutingKey  *octets `json:"routing_key"`
+	Time        instant `json:"time"`
+	Attempts    *uint64 `json:"attempts"`
+	RootType    *octets `json:"root_type"`
+	RootMessage *octets `json:"root_message" doc:"at most 64 KiB"`
+	Site        *octets `json:"site"`
+	Cause       string  `json:"cause"`
 }
 
 // appendFailureMember appends the member "failure" with its leading comma, unless f is nil.
@@ -82,7 +96,8 @@ func appendFailureMember(dst []byte, f *query.Failure) ([]byte, error) {
 		Convention: f.Convention, Reason: knownText(f.Reason),
 		Type: knownText(f.Type), Message: knownText(f.Message), Stack: knownText(f.Stack),
 		Queue: knownText(f.Queue), Exchange: knownText(f.Exchange), RoutingKey: knownText(f.RoutingKey),
-		Time: instant(f.Time),
+		Time:     instant(f.Time),
+		RootType: knownText(f.RootType), RootMessage: knownText(f.RootMessage), Site: knownText(f.Site), Cause: f.Cause,
 	}
 	if f.Attempts > 0 {
 		member.Attempts = new(f.Attempts)

@@ -175,7 +175,7 @@ func (r *Request) compile() (err error) {
 		return Invalid("cols", "A list has at most "+strconv.Itoa(maxColumns)+" columns.")
 	}
 	text := sources.QueryText{
-		Filter: r.Q, From: r.From, To: r.To, Dialect: r.Dialect, Columns: r.Columns, Sort: r.Sort.Terms(),
+		Filter: r.Q, From: r.From, To: r.To, Dialect: r.Dialect, Columns: r.Columns, Sort: r.Sort.Terms(), By: r.By,
 	}
 	if r.Clock != "" && r.Clock != address.ClockReceived {
 		text.Clock = r.ClockPath()
@@ -201,7 +201,7 @@ func (r *Request) compile() (err error) {
 
 // explain words an invalid part of a query as the error of its parameter.
 func explain(e *sources.QueryError) error {
-	name := "sort"
+	name, what := "sort", "The column "
 	switch e.Field {
 	case "dialect":
 		return unknownDialect(e.Err)
@@ -209,9 +209,11 @@ func explain(e *sources.QueryError) error {
 		return e.Err
 	case "columns":
 		name = "cols"
+	case "by":
+		name, what = "by", "The path "
 	}
 	if syntax, ok := errors.AsType[*query.Error](e.Err); ok {
-		return Invalid(name, "The column "+e.Text+" is not valid: "+syntax.Msg+" at character "+
+		return Invalid(name, what+e.Text+" is not valid: "+syntax.Msg+" at character "+
 			strconv.Itoa(utf8.RuneCountInString(e.Text[:syntax.Offset])+1)+".")
 	}
 	return Invalid(name, "The parameter "+name+" is not valid: "+e.Err.Error()+".")

@@ -15,36 +15,50 @@ import (
 // counter adds up the values or causes of one batch after another. A queue is read only once, so the counts
 // that the table has no room for are spooled, and the second pass reads the spool.
 type counter struct {
-	table   *heavy.Table[query.Timeline]
+	table   *heavy.Table[counted]
 	spool   Spool
 	spilled *bufio.Writer // writes to spool
 	key     []byte        // scratch
 }
 
+// counted is the messages of one key.
+type counted struct {
+	query.Timeline
+	reason string // of failed messages: the first in the alphabet
+}
+
+func (c *counted) add(other counted) {
+	c.Add(other.Timeline)
+	if c.reason == "" || other.reason != "" && other.reason < c.reason {
+		c.reason = other.reason
+	}
+}
+
 func newCounter(capacity int) *counter {
-	c := &counter{table: heavy.New(capacity, func(into, from *query.Timeline) { into.Add(*from) })}
+	c := &counter{table: heavy.New(capacity, func(into, from *counted) { into.add(*from) })}
 	c.spilled = bufio.NewWriterSize(&c.spool, 64<<10)
 	return c
 }
 
-// spilledCount is a record of the spool, which its key follows. Times are printed to the second.
+// spilledCount is a record of the spool, which its key and its reason follow. Times are printed to the second.
 type spilledCount struct {
-	Count       uint64
-	First, Last int64
-	KeyBytes    uint64
+	Count                 uint64
+	First, Last           int64
+	KeyBytes, ReasonBytes uint64
 }
 
 // add counts messages under a key of several fields.
-func (c *counter) add(messages query.Timeline, fields ...string) error {
+func (c *counter) add(messages counted, fields ...string) error {
 	c.key = c.key[:0]
 	for _, field := range fields {
 		c.key = append(binary.AppendUvarint(c.key, uint64(len(field))), field...)
 	}
 	if e := c.table.Add(c.key, messages.Count); e != nil {
-		e.Payload.Add(messages)
+		e.Payload.add(messages)
 		return nil
 	}
-	record := spilledCount{messages.Count, messages.First.Unix(), messages.Last.Unix(), uint64(len(c.key))}
+	record := spilledCount{messages.Count, messages.First.Unix(), messages.Last.Unix(), uint64(len(c.key)), uint64(len(messages.reason))}
+	c.key = append(c.key, messages.reason...)
 	if err := binary.Write(c.spilled, binary.LittleEndian, &record); err != nil {
 		return err
 	}
@@ -62,7 +76,7 @@ func fieldsOf(key string) (fields []string) {
 }
 
 // finish returns the most frequent keys with their exact counts, and whether there were others.
-func (c *counter) finish() (entries []*heavy.Entry[query.Timeline], bounded bool, err error) {
+func (c *counter) finish() (entries []*heavy.Entry[counted], bounded bool, err error) {
 	if !c.table.Overflowed() {
 		return c.table.Entries(), false, nil
 	}
@@ -88,15 +102,17 @@ func (c *counter) recount(spool io.Reader) error {
 		} else if err != nil {
 			return err
 		}
-		if record.KeyBytes > uint64(cap(c.key)) { // add has had every key in c.key
+		size := record.KeyBytes + record.ReasonBytes
+		if size > uint64(cap(c.key)) || size < record.KeyBytes { // add has had every record in c.key
 			return io.ErrUnexpectedEOF
 		}
-		c.key = c.key[:record.KeyBytes]
+		c.key = c.key[:size]
 		if _, err := io.ReadFull(r, c.key); err != nil {
 			return err
 		}
-		if e := c.table.Add(c.key, record.Count); e != nil {
-			e.Payload.Add(query.Timeline{Count: record.Count, First: time.Unix(record.First, 0), Last: time.Unix(record.Last, 0)})
+		if e := c.table.Add(c.key[:record.KeyBytes], record.Count); e != nil {
+			messages := query.Timeline{Count: record.Count, First: time.Unix(record.First, 0), Last: time.Unix(record.Last, 0)}
+			e.Payload.add(counted{messages, string(c.key[record.KeyBytes:])})
 		}
 	}
 }

@@ -21,7 +21,7 @@ func TestCounterRecountsFromItsTemporaryFile(t *testing.T) {
 	}
 	c, pad := newCounter(10), strings.Repeat("x", 1000)
 	add := func(messages query.Timeline, fields ...string) {
-		if err := c.add(messages, fields...); err != nil {
+		if err := c.add(counted{messages, "rejected"}, fields...); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -43,7 +43,7 @@ func TestCounterRecountsFromItsTemporaryFile(t *testing.T) {
 	for _, e := range entries[:2] {
 		got = append(got, fmt.Sprintf("%q %d %d %d", fieldsOf(e.Key), e.Payload.Count, e.Payload.First.Unix(), e.Payload.Last.Unix()))
 	}
-	if want := []string{`["" "late\xff"] 10000 1000 5999`, `["early" ""] 6000 0 5999`}; !slices.Equal(got, want) || entries[2].Count != 1 {
+	if want := []string{`["" "late\xff"] 10000 1000 5999`, `["early" ""] 6000 0 5999`}; !slices.Equal(got, want) || entries[2].Count != 1 || entries[0].Payload.reason != "rejected" {
 		t.Errorf("got %s and then the count %d, want %s and 1", got, entries[2].Count, want)
 	}
 	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {

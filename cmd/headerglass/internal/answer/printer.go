@@ -5,6 +5,7 @@ import (
 	"encoding/csv"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -116,12 +117,15 @@ func (p *Printer) writeTally(a *Answer) error {
 	}
 	switch p.Format {
 	case Table:
-		if names[len(names)-1] == "filter" { // it repeats the other columns, and never fits
-			names = names[:len(names)-1]
+		if at := slices.Index(names, "filter"); at >= 0 { // it repeats the other columns, and never fits
+			names = slices.Delete(names, at, at+1)
+			for i := range rows {
+				rows[i] = slices.Delete(rows[i], at, at+1)
+			}
 		}
 		p.table = p.newTable(names)
 		for i := 0; i < len(rows) && err == nil; i++ {
-			err = p.table.add(rows[i][:len(names)])
+			err = p.table.add(rows[i])
 		}
 	case CSV:
 		records := [][]string{names}
@@ -205,7 +209,7 @@ func summary(m archive.Message, d *fieldtable.Dialect) string {
 		if f.Queue != "" {
 			cause += " in " + f.Queue
 		}
-		if detail := cmp.Or(f.Message, f.Type); detail != "" {
+		if detail := cmp.Or(f.RootMessage, f.RootType); detail != "" {
 			firstLine, _, _ := strings.Cut(detail, "\n")
 			cause += ": " + firstLine
 		}

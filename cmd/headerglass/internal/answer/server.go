@@ -82,7 +82,10 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 		err = cmp.Or(err, a.addValue(string(v.Text), v.Type, v.Cut, v.Count))
 	}
 	for _, g := range got.Groups {
-		err = cmp.Or(err, a.addGroup(g.local()))
+		if a.By != nil && len(g.Reason) > 0 {
+			return sources.Coverage{}, fmt.Errorf("the explorer at %s is too old for --by", s.URL.Redacted())
+		}
+		err = cmp.Or(err, a.addGroup(g.local(a.By != nil)))
 	}
 	return got.Coverage.local(), err
 }
@@ -95,16 +98,27 @@ type remoteValue struct {
 }
 
 type remoteGroup struct {
-	Reason, Queue, Type, Message typedjson.Octets
-	Count                        uint64
-	First, Last                  time.Time
+	Cause                                    string
+	Reason, Queue, Type, Message, Site, Task typedjson.Octets
+	Value                                    *typedjson.Octets
+	ValueType                                string `json:"value_type"`
+	Filter                                   string
+	Count                                    uint64
+	First, Last                              time.Time
 }
 
-func (g *remoteGroup) local() Group {
-	return Group{
-		query.Cause{Reason: string(g.Reason), Queue: string(g.Queue), Type: string(g.Type), Template: string(g.Message)},
-		query.Timeline{Count: g.Count, First: g.First, Last: g.Last},
+func (g *remoteGroup) local(byValue bool) Group {
+	cause := query.Cause{
+		ID: g.Cause, Reason: string(g.Reason), Queue: string(g.Queue), Type: string(g.Type), Template: string(g.Message),
+		Site: string(g.Site), Task: string(g.Task), ValueType: g.ValueType, HasValue: g.Value != nil,
 	}
+	if byValue {
+		cause.Condition = g.Filter
+	}
+	if cause.HasValue {
+		cause.Value = string(*g.Value)
+	}
+	return Group{cause, query.Timeline{Count: g.Count, First: g.First, Last: g.Last}}
 }
 
 // remotePage is the header Headerglass-Page.

@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/heavy"
@@ -44,7 +43,7 @@ func (a *Answer) addValue(text, typeName string, cut bool, n uint64) error {
 	if cut {
 		text += "…"
 	}
-	return a.counts.add(query.Timeline{Count: n}, text, typeName)
+	return a.counts.add(counted{Timeline: query.Timeline{Count: n}}, text, typeName)
 }
 
 // Group is the failed messages of one cause.
@@ -69,7 +68,17 @@ func (a *Answer) addGroup(g Group) error {
 	if a.counts == nil {
 		a.counts = newCounter(maxCauses)
 	}
-	return a.counts.add(g.Timeline, g.Reason, g.Queue, g.Type, g.Template)
+	return a.counts.add(counted{g.Timeline, g.Reason},
+		g.ID, g.Queue, g.Type, g.Template, g.Site, g.Task, g.Condition, g.Value, g.ValueType, strconv.FormatBool(g.HasValue))
+}
+
+// groupOf undoes addGroup.
+func groupOf(e *heavy.Entry[counted]) Group {
+	f := fieldsOf(e.Key)
+	return Group{query.Cause{
+		Reason: e.Payload.reason, ID: f[0], Queue: f[1], Type: f[2], Template: f[3], Site: f[4], Task: f[5],
+		Condition: f[6], Value: f[7], ValueType: f[8], HasValue: f[9] == "true",
+	}, e.Payload.Timeline}
 }
 
 // Close removes the temporary file of an answer that was not printed.
@@ -81,7 +90,7 @@ func (a *Answer) Close() {
 
 // tally returns the columns and the rows of the values or the groups, the most frequent first.
 func (a *Answer) tally() (names []string, rows [][]cell, err error) {
-	var entries []*heavy.Entry[query.Timeline]
+	var entries []*heavy.Entry[counted]
 	if a.counts != nil {
 		var bounded bool
 		if entries, bounded, err = a.counts.finish(); err != nil {
@@ -92,12 +101,12 @@ func (a *Answer) tally() (names []string, rows [][]cell, err error) {
 	if a.Top != nil {
 		names, rows = valueRows(entries)
 	} else {
-		names, rows = groupRows(entries)
+		names, rows = groupRows(entries, a.By != nil)
 	}
 	return names, rows[:min(len(rows), cmp.Or(a.Rows, len(rows)))], nil
 }
 
-func valueRows(entries []*heavy.Entry[query.Timeline]) (names []string, rows [][]cell) {
+func valueRows(entries []*heavy.Entry[counted]) (names []string, rows [][]cell) {
 	type value struct {
 		fields []string // the text and the type
 		count  uint64
@@ -115,27 +124,31 @@ func valueRows(entries []*heavy.Entry[query.Timeline]) (names []string, rows [][
 	return []string{"count", "type", "text"}, rows
 }
 
-func groupRows(entries []*heavy.Entry[query.Timeline]) (names []string, rows [][]cell) {
-	type group struct {
-		Group
-		filter string
-	}
-	groups := make([]group, len(entries))
+func groupRows(entries []*heavy.Entry[counted], byValue bool) (names []string, rows [][]cell) {
+	groups := make([]Group, len(entries))
 	for i, e := range entries {
-		f := fieldsOf(e.Key)
-		cause := query.Cause{Reason: f[0], Queue: f[1], Type: f[2], Template: f[3]}
-		groups[i] = group{Group{cause, e.Payload}, cause.Filter()}
+		groups[i] = groupOf(e)
 	}
-	slices.SortFunc(groups, func(x, y group) int {
-		return cmp.Or(cmp.Compare(y.Count, x.Count), strings.Compare(x.filter, y.filter))
+	slices.SortFunc(groups, func(x, y Group) int {
+		return cmp.Or(cmp.Compare(y.Count, x.Count), x.Compare(y.Cause))
 	})
-	for _, g := range groups {
-		rows = append(rows, []cell{
-			number(g.Count), optional(g.Reason), optional(g.Queue), optional(g.Type), optional(g.Template),
-			moment(g.First), moment(g.Last), {text: g.filter},
-		})
+	names = []string{"count", "reason", "queue", "type", "message", "first", "last", "filter", "cause", "site"}
+	if byValue {
+		names = []string{"count", "value", "value_type", "first", "last", "filter"}
 	}
-	return []string{"count", "reason", "queue", "type", "message", "first", "last", "filter"}, rows
+	for _, g := range groups {
+		row := []cell{
+			number(g.Count), optional(g.Reason), optional(g.Queue), optional(g.Type), optional(g.Template),
+			moment(g.First), moment(g.Last), {text: g.Filter()}, optional(g.ID), optional(g.Site),
+		}
+		if byValue {
+			row = []cell{
+				number(g.Count), {text: g.Value, null: !g.HasValue}, optional(g.ValueType), moment(g.First), moment(g.Last), {text: g.Filter()},
+			}
+		}
+		rows = append(rows, row)
+	}
+	return names, rows
 }
 
 // cell is one value of a row.

@@ -1,0 +1,12 @@
+package failure
+
+// readWatermill reads the metadata of the PoisonQueue middleware. A Go error has neither a type nor a stack, so the
+// handler's name is the site. The queue is the name of a topic.
+func readWatermill(r *Reader) bool {
+	f := r.thrown()
+	f.Message, f.handler = r.header("reason_poisoned"), r.header("handler_poisoned")
+	if len(f.Queue) == 0 {
+		f.Queue = r.header("topic_poisoned")
+	}
+	return true
+}
