@@ -61,11 +61,11 @@ func frameworks() map[string]framework {
 			tasks: []task{{"retry", 3, 3}, {"reject", 1, 1}},
 			shown: shownFailure{"celery", "rejected", "NAME.work", "", "", 3}, publisher: "@",
 		},
-		// Rascal republishes through the default exchange before it rejects.
+		// Rascal republishes through the default exchange before it rejects, and then forgets its count.
 		"Rascal": {
 			command: []string{"node", "testdata/workers/rascal.js"}, topologies: everyTopology(), failures: 2, deadKey: "NAME.work",
 			tasks: []task{{"republish", 3, 3}},
-			shown: shownFailure{"rabbitmq", "rejected", "NAME.work", "", "", 1},
+			shown: shownFailure{"rascal", "rejected", "NAME.work", "", "order # not found", 0},
 		},
 		// Dramatiq offers no choice of topology, and counts its retries in the body, where they are not reset.
 		"Dramatiq": {
@@ -88,7 +88,7 @@ func frameworks() map[string]framework {
 		"Symfony": {
 			command: []string{"php", "testdata/workers/symfony.php"}, topologies: unkeyed, failures: 2, deadKey: "NAME.work",
 			tasks: []task{{"retry", 3, 3}}, flags: "|--to|NAME.work",
-			shown: shownFailure{"symfony", "exception", "NAME", "RuntimeException", "order # not found", 0},
+			shown: shownFailure{"symfony", "exception", "NAME", "RuntimeException", "order # not found", 3},
 		},
 	}
 }

@@ -12,7 +12,7 @@ import (
 // failedMessages has 6,000 failures of six causes, some with text that a filter must escape, and 1,000
 // messages that did not fail. They fill several segments, so that columns answer too.
 func failedMessages() archive.Snapshot {
-	texts := []string{"order %d not found", "it's \"%d\" \\ 100%%", "caf\xe9\x00 \u202e%d", "%d", "true %d", "\n%d"}
+	texts := []string{"order %d not found", "it's \"%d\" \\ 100%%", "caf\xe9\x00 \u202e%d", "%d", "true %d", "\nsecond line %d"}
 	var all []testMessage
 	for i := range 7000 {
 		all = append(all, testMessage{received: time.Unix(1_800_000_000, 0), table: encode.Table(func(e *encode.Encoder) {

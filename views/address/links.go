@@ -346,6 +346,19 @@ func (l Links) Failures() string {
 	return l.urlOn(l.list(PathFailures), l.State.fromStart(), OnFailures)
 }
 
+// FailuresForm is the target of a form that asks for failures.
+func (l Links) FailuresForm() string { return l.Base + l.list(PathFailures) }
+
+// FailuresFields are the hidden fields of that form: the selection and the grouping, without what the form asks for.
+func (l Links) FailuresFields(without ...string) (kept [][2]string) {
+	for _, f := range l.State.fields(OnFailureGroups) {
+		if !slices.Contains(without, f.name) {
+			kept = append(kept, [2]string{f.name, f.value})
+		}
+	}
+	return kept
+}
+
 // Draft is a schema of the headers under the current filter and range, to begin a contract with.
 func (l Links) Draft() string { return l.urlOn(l.list(PathDraft), l.State.fromStart(), OnKinds) }
 

@@ -14,6 +14,10 @@ func readRascal(r *Reader) bool {
 	setText(&f.Queue, r.textOf(field(rascal, "originalQueue")))
 	recoveries, _ := field(rascal, "recovery").Table()
 	recovery, _ := field(recoveries, string(f.Queue)).Table()
+	if !field(recovery, "immediateNack").IsZero() { // which overwrites the counts
+		f.Attempts = 0
+		return true
+	}
 	failures := r.numberOf(field(recovery, "republished")) + r.numberOf(field(recovery, "forwarded"))
 	if rejected {
 		failures++
