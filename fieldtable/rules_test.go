@@ -125,7 +125,7 @@ func checkRoom(t *testing.T, p pkg) {
 		"web/access":        {"fieldtable/spelled"},
 		"web/action":        {"fieldtable", "web/sources", "web/internal/durable", "web/internal/stamps", "web/internal/unacked"},
 		"web/budget":        {},
-		"web/sources":       {"fieldtable", "web/budget"},
+		"web/sources":       {"fieldtable", "web/budget", "web/internal/contrast", "web/internal/explain"},
 		"web/export":        {"fieldtable", "web/capture", "web/lake"},
 		"web/capture":       {"fieldtable", "web/lake", "web/internal/redacted"},
 		"web/lake":          {"fieldtable", "web/internal/durable", "web/internal/redacted", "web/internal/stamps"},
@@ -151,6 +151,8 @@ func checkRoom(t *testing.T, p pkg) {
 		"web/broker/internal/dial": {"fieldtable"},
 
 		"fieldtable/heavy":      {},
+		"web/internal/contrast": {},
+		"web/internal/explain":  {"fieldtable", "web/internal/contrast", "web/internal/stamps"},
 		"web/internal/durable":  {},
 		"web/internal/stamps":   {"fieldtable/source"},
 		"web/internal/unacked":  {},

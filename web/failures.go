@@ -35,11 +35,10 @@ func (s *Server) serveFailures(w http.ResponseWriter, r *http.Request) error {
 	if p.Peeking = s.peekingSources(); !s.sources.Several() && len(p.Peeking) > 0 {
 		p.Peeking = []string{""}
 	}
-	traits := req.View.Traits(r.Context(), req.Query, &found, failuresTime)
 	for _, g := range found.Groups {
 		p.Groups = append(p.Groups, failures.Group{
 			Cause: g.Cause, Timeline: g.Timeline, Publishers: g.Publishers,
-			Example: address.Key(g.Example), Traits: traits[g.Cause],
+			Example: address.Key(g.Example),
 		})
 	}
 	return s.render(w, r, http.StatusOK, failures.Document(p))

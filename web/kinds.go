@@ -53,6 +53,7 @@ func (s *Server) serveKinds(w http.ResponseWriter, r *http.Request) error {
 	} else if p.Deaths, err = req.View.DeathsOf(r.Context(), of, limit); err != nil {
 		return err
 	}
+	p.Rise = req.View.RiseOf(r.Context(), req.Query, limit)
 	p.Oldest, p.Newest = req.View.SpanOn(r.Context(), req.Query, limit)
 	return s.render(w, r, http.StatusOK, kinds.Document(p))
 }

@@ -151,7 +151,7 @@ func (s *Server) routes() []route {
 			on:      address.OnFailures, schema: "Histogram", get: s.api.Histogram, work: 1 << 20, long: true},
 		{path: "/api/failures", role: viewer, scoped: true,
 			answers: "Failed messages grouped by cause, as JSON",
-			on:      address.OnFailureGroups, schema: "FailureGroups", get: s.api.Failures, work: 8 << 20, long: true},
+			on:      address.OnFailureGroups, also: []address.Parameter{explanations()}, schema: "FailureGroups", get: s.api.Failures, work: 8 << 20, long: true},
 		{path: "/api/keys", role: viewer, scoped: true,
 			answers: "Header names with their message counts, in total and by type tag",
 			schema:  "Names", get: s.api.Keys, work: 1 << 20},
@@ -350,6 +350,10 @@ func valuesParameters() []address.Parameter {
 		{Name: "of", Meaning: "the header path, $property or body field"},
 		{Name: "limit", Meaning: "values to return, 20 by default and 10,000 at most", Number: true},
 	}
+}
+
+func explanations() address.Parameter {
+	return address.Parameter{Name: "explanations", Meaning: "0: answer at once, without since and explanations", Values: []string{"0"}}
 }
 
 func feedFormat() address.Parameter {

@@ -169,9 +169,13 @@ func (c *queryCmd) ask(
 		}
 		return server.Ask(ctx, a)
 	case c.named() > 0:
-		return c.read(ctx, std, c.contract, c.Follow, func(ctx context.Context, v sources.View) error {
-			return cmp.Or(a.Add(ctx, v), flush())
+		covered, err := c.read(ctx, std, c.contract, c.Follow, func(ctx context.Context, v sources.View) error {
+			return cmp.Or(a.AddBatch(ctx, v), flush())
 		})
+		if err == nil {
+			err = a.FinishBatches(ctx)
+		}
+		return covered, err
 	}
 	set, end, err := c.open(ctx, std, c.Sources)
 	if err != nil {
@@ -195,6 +199,9 @@ func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answe
 	if a.Unreadable > 0 {
 		_, _ = fmt.Fprintf(stderr, "headerglass: %s undecided: the value to count or sort by cannot be read, because the headers are damaged, "+
 			"or the body is truncated, too large, in an unknown encoding or not JSON\n", plural.Of(a.Unreadable, "matching message"))
+	}
+	if a.Unexplained != nil {
+		_, _ = fmt.Fprintf(stderr, "headerglass: the groups have no start times and no explanations: %v\n", a.Unexplained)
 	}
 	advice := brokerAdvice()
 	if c.Server != "" {

@@ -9,6 +9,8 @@ import (
 )
 
 // Trait is a header value that may be typical of a cause.
+//
+// Deprecated: Use View.Explain of package web/sources.
 type Trait struct {
 	Cause       Cause
 	Name, Value string
@@ -23,6 +25,8 @@ const (
 )
 
 // TraitsOf returns the values of m as traits of a cause, not yet counted. d is nil for Lenient.
+//
+// Deprecated: Use [Inspection.Fields].
 func TraitsOf(m archive.Message, d *fieldtable.Dialect, cause Cause) (traits []Trait) {
 	s := Scratch{message: m}
 	s.start(orLenient(d), nil, nil)
@@ -52,6 +56,8 @@ func (s *Scratch) eachShortValue(visit func(name, value []byte)) {
 
 // CountTraits adds the messages that match to the counts of all traits, in one scan. The error is that of
 // ctx.
+//
+// Deprecated: Use [Parts.Inspect].
 func (q *Filter) CountTraits(ctx context.Context, s archive.Snapshot, r PageRequest, traits []Trait) error {
 	type value struct{ name, text string }
 	type counts struct{ count, all, lastSeq uint64 }

@@ -37,6 +37,8 @@ type Page struct {
 	// of each part of a line of arrivals.
 	Oldest, Newest time.Time
 	Width          time.Duration
+	// Rise is when the messages became more frequent, or zero.
+	Rise time.Time
 }
 
 // Kind is messages with the same publisher, exchange, type and layout.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/internal/contrast"
 )
 
 // Changes is what is different between two sides, the largest difference of shares first.
@@ -50,13 +51,8 @@ func (c *Change) Filter() string {
 	return query.Presence(c.Operand, c.Tags)
 }
 
-const (
-	// comparedNames is how many header names have their values compared, the most frequent first.
-	comparedNames = 60
-	// leastErrors is the least difference of two shares that is told, in standard errors. Chance
-	// alone makes one such in some 400 comparisons.
-	leastErrors = 3
-)
+// comparedNames is how many header names have their values compared, the most frequent first.
+const comparedNames = 60
 
 // ChangesOf compares the matches of two queries: the names of headers, their types, and the values of properties and
 // headers, until ctx is done or limit is over. What differs no more than chance may is left out,
@@ -114,9 +110,13 @@ func (c Changes) inPart(err error) (Changes, error) {
 	return c, err
 }
 
-// sorted has the largest differences first. Of equal ones, what says more comes first: that a
-// header is there before what it has.
+// sorted leaves out what chance may cause among so many comparisons, and puts the largest differences first. Of
+// equal ones, that a header is there comes before what it has. A name or a type that only one side has always counts.
 func (c Changes) sorted() Changes {
+	comparisons := len(c.List)
+	c.List = slices.DeleteFunc(c.List, func(one Change) bool {
+		return (one.Value != nil || one.Count > 0 && one.Against > 0) && !c.shares(&one).Significant(comparisons)
+	})
 	rank := func(of Change) int {
 		switch {
 		case of.Value != nil:
@@ -128,27 +128,35 @@ func (c Changes) sorted() Changes {
 	}
 	slices.SortStableFunc(c.List, func(a, b Change) int {
 		return cmp.Or(
-			cmp.Compare(math.Abs(c.difference(&b)), math.Abs(c.difference(&a))),
+			cmp.Compare(math.Abs(c.shares(&b).Difference()), math.Abs(c.shares(&a).Difference())),
 			cmp.Compare(rank(a), rank(b)), strings.Compare(a.Operand, b.Operand),
 		)
 	})
 	return c
 }
 
-// difference is how much larger the share of the messages that a change is about is than on the
-// other side: -1 … 1.
-func (c *Changes) difference(of *Change) float64 {
-	return float64(of.Count)/float64(c.Matched) - float64(of.Against)/float64(c.Against)
+func (c *Changes) shares(of *Change) contrast.Shares {
+	return contrast.Shares{In: float64(of.Count), InTotal: float64(c.Matched), Out: float64(of.Against), OutTotal: float64(c.Against)}
 }
 
-// tells reports whether a difference is more than chance may make.
-func (c *Changes) tells(of *Change) bool {
-	n, m := float64(c.Matched), float64(c.Against)
-	p := float64(of.Count+of.Against) / (n + m)
-	if p >= 1 { // under [*], a message may count more than once
-		return of.Count != of.Against && math.Abs(c.difference(of)) > leastErrors/math.Sqrt(n+m)
+// RiseOf returns when the matches of q became more frequent on its clock, or the zero time. It leaves the rest of
+// limit to the caller's other questions.
+func (v View) RiseOf(ctx context.Context, q Query, limit time.Duration) time.Time {
+	h, covered, err := v.Histogram(ctx, q, limit/3)
+	if err != nil || covered.Why == ShortOfTime || h.Width < time.Second {
+		return time.Time{}
 	}
-	return math.Abs(c.difference(of)) >= leastErrors*math.Sqrt(p*(1-p)*(1/n+1/m))
+	start, width := h.Start.Unix(), int64(h.Width/time.Second)
+	var points []contrast.Point
+	for i, n := range h.Counts {
+		if n > 0 {
+			points = append(points, contrast.Point{At: start + int64(i)*width, Weight: float64(n)})
+		}
+	}
+	if rise, ok := contrast.FindRise(points, width); ok {
+		return time.Unix(rise.From, 0).UTC()
+	}
+	return time.Time{}
 }
 
 // properties are those whose values are compared. Identifiers and times are none.
@@ -186,12 +194,9 @@ func (c *Changes) names(some, others []archive.KeyCount) (operands []string) {
 		if here.Count == 0 {
 			here.Tags = b.Tags
 		}
+		c.List = append(c.List, here)
 		if here.Count == 0 || here.Against == 0 { // whatever it has came or went with it
-			c.List = append(c.List, here)
 			continue
-		}
-		if c.tells(&here) {
-			c.List = append(c.List, here)
 		}
 		c.types(here.Operand, a, b)
 		if len(operands)-before < comparedNames {
@@ -213,10 +218,7 @@ func (c *Changes) types(operand string, a, b archive.KeyCount) {
 		return
 	}
 	for tag := range tags {
-		one := Change{Operand: operand, Tag: tag, Count: a.Tags[tag], Against: b.Tags[tag]}
-		if one.Count == 0 || one.Against == 0 || c.tells(&one) {
-			c.List = append(c.List, one)
-		}
+		c.List = append(c.List, Change{Operand: operand, Tag: tag, Count: a.Tags[tag], Against: b.Tags[tag]})
 	}
 }
 
@@ -253,9 +255,7 @@ func (c *Changes) values(some, others query.Facet) {
 		return
 	}
 	for _, one := range counts {
-		if c.tells(one) {
-			c.List = append(c.List, *one)
-		}
+		c.List = append(c.List, *one)
 	}
 }
 

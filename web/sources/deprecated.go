@@ -2,6 +2,8 @@ package sources
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -141,4 +143,23 @@ func (v View) Deaths(ctx context.Context, of Side, r Request, limit time.Duratio
 func (v View) EventSpan(ctx context.Context, r Request, limit time.Duration) (first, last time.Time) {
 	clock, _ := query.CompileOperand("$time") // a property's own name
 	return v.SpanOn(ctx, Query{Dialect: r.Dialect, Clock: clock}, limit)
+}
+
+// Traits returns for each cause the header values among its explanations.
+//
+// Deprecated: use [View.Explain].
+func (v View) Traits(ctx context.Context, q Query, found *Failures, limit time.Duration) map[query.Cause][]query.Trait {
+	traits := map[query.Cause][]query.Trait{}
+	if v.Explain(ctx, q, found, limit) != nil {
+		return nil
+	}
+	for _, g := range found.Groups {
+		for _, e := range slices.Concat(g.Explanations, g.InCommon) {
+			name := e.Clauses[0].Path
+			if value, ok := strings.CutPrefix(e.Text, name+" = "); ok && len(e.Clauses) == 1 && name[0] != '$' {
+				traits[g.Cause] = append(traits[g.Cause], query.Trait{Cause: g.Cause, Name: name, Value: value, Count: e.Count, All: e.Count})
+			}
+		}
+	}
+	return traits
 }

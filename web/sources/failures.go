@@ -20,6 +20,8 @@ type Failures struct {
 	// Axis is the time that each group's bars cover.
 	Axis     query.Axis
 	Coverage Coverage
+	// Explained is set once the groups have their insights.
+	Explained bool
 }
 
 // FailureGroup is the messages of one cause in all sources.
@@ -29,6 +31,8 @@ type FailureGroup struct {
 	// Publishers are the values of $publisher, the most frequent first.
 	Publishers []string
 	Example    Key
+	// Insight is zero until [View.Explain] sets it.
+	Insight
 }
 
 // Keep leaves the first n groups, and counts the messages of the rest as Other.
@@ -65,7 +69,7 @@ func (v View) Failures(ctx context.Context, q Query, limit time.Duration) (Failu
 		if v.set.Several() {
 			example.Source = v.members[g.Part].Name
 		}
-		found.Groups = append(found.Groups, FailureGroup{cause, g.Timeline, byCount(g.Publishers), example})
+		found.Groups = append(found.Groups, FailureGroup{Cause: cause, Timeline: g.Timeline, Publishers: byCount(g.Publishers), Example: example})
 	}
 	slices.SortFunc(found.Groups, func(a, b FailureGroup) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), a.Compare(b.Cause))

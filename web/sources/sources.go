@@ -77,6 +77,8 @@ type Set struct {
 	all   *query.Filter // matches every message
 	names names         // of all sources together
 
+	insights insightCache
+
 	// members is replaced as a whole, in the order in which they were added.
 	members atomic.Pointer[[]*member]
 	mu      sync.Mutex
@@ -104,6 +106,7 @@ func New(cfg Config) (*Set, error) {
 	}
 	s := &Set{Config: cfg, all: all, names: names{now: cfg.Now}}
 	s.members.Store(&[]*member{})
+	s.insights.slot = make(chan struct{}, 1)
 	if len(cfg.Sources) == 0 && !cfg.Growing {
 		return nil, errNone
 	}

@@ -149,7 +149,7 @@ func splitException(text []byte) (kind, message []byte) {
 		}
 		kind = name
 	}
-	if string(kind) == redacted {
+	if string(kind) == Redacted {
 		return nil, text
 	}
 	return kind, message

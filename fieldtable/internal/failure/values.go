@@ -10,8 +10,8 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
-// redacted stands for a value that was removed before the message was stored.
-const redacted = "(redacted)"
+// Redacted stands for a value that was removed before the message was stored.
+const Redacted = "(redacted)"
 
 // keep returns s as bytes that live as long as the current failure.
 func (r *Reader) keep(s string) []byte {
@@ -34,7 +34,7 @@ func (r *Reader) textOf(v fieldtable.Value) []byte {
 		text, ok = v.Bytes()
 	}
 	if ok && r.message.Redacted() && r.message.ValueRemoved(&v) {
-		return r.keep(redacted)
+		return r.keep(Redacted)
 	}
 	return text
 }
@@ -67,7 +67,7 @@ func (r *Reader) property(name string) []byte {
 	encoded, _, removed := r.message.Property(wire.FlagOf(name))
 	switch {
 	case removed:
-		return r.keep(redacted)
+		return r.keep(Redacted)
 	case len(encoded) < 2:
 		return nil
 	}

@@ -13,6 +13,8 @@ type failureGroups struct {
 	Failed   uint64         `json:"failed" doc:"matching messages that record a failure"`
 	Other    uint64         `json:"other" doc:"failed messages in no group, because there are too many causes"`
 	Coverage coverage       `json:"coverage"`
+	// Explained is apart from the coverage, since the groups are complete without it.
+	Explained bool `json:"explained" doc:"false if the groups lack since and explanations: time ran out, or explanations=0"`
 	hinted
 }
 
@@ -32,6 +34,23 @@ type failureGroup struct {
 	Last       instant  `json:"last"`
 	Publishers []octets `json:"publishers"`
 	Example    example  `json:"example"`
+
+	Since        instant            `json:"since" doc:"when it began to fail more often than before"`
+	Until        instant            `json:"until" doc:"when that ended"`
+	New          bool               `json:"new" doc:"it began after older failures, so it has no past to rise from"`
+	Explanations []groupExplanation `json:"explanations" doc:"what sets its messages apart; at most five, the best first"`
+	InCommon     []groupExplanation `json:"in_common" doc:"what the messages of a group without a past and without explanations share"`
+}
+
+type groupExplanation struct {
+	Filter       string `json:"filter"`
+	Text         string `json:"text"`
+	Count        uint64 `json:"count" doc:"the messages of the group that the filter selects"`
+	SameMessages bool   `json:"same_messages" doc:"it selects about the same messages as the one before it"`
+}
+
+func newGroupExplanation(e sources.Explanation) groupExplanation {
+	return groupExplanation{e.Filter, e.Text, e.Count, e.Repeats}
 }
 
 type example struct {
@@ -53,6 +72,11 @@ func (a *API) Failures(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	found.Keep(maxFailureGroups)
+	if r.URL.Query().Get("explanations") != "0" {
+		if err := req.View.Explain(r.Context(), req.Query, &found, a.wholeScan()); err != nil {
+			return err
+		}
+	}
 	groups := convert(found.Groups, func(g sources.FailureGroup) failureGroup {
 		var value *octets
 		if g.HasValue {
@@ -64,9 +88,11 @@ func (a *API) Failures(w http.ResponseWriter, r *http.Request) error {
 			Count: g.Count, Filter: g.Filter(), First: instant(g.First), Last: instant(g.Last),
 			Publishers: convert(g.Publishers, func(name string) octets { return octets(name) }),
 			Example:    example{g.Example.Source, g.Example.Seq},
+			Since:      instant(g.Since), Until: instant(g.Until), New: g.New,
+			Explanations: convert(g.Explanations, newGroupExplanation), InCommon: convert(g.InCommon, newGroupExplanation),
 		}
 	})
-	return Write(w, &failureGroups{groups, found.Matched, found.Failed, found.Other, newCoverage(found.Coverage), hintFor(&req, found.Matched)})
+	return Write(w, &failureGroups{groups, found.Matched, found.Failed, found.Other, newCoverage(found.Coverage), found.Explained, hintFor(&req, found.Matched)})
 }
 
 // messageFailure is the root cause of one message's failure.

@@ -41,11 +41,16 @@ type Answer struct {
 	Unreadable uint64
 	// Bounded says that rare values or causes are not listed, because there were too many.
 	Bounded bool
+	// Unexplained says why the groups have no explanations, if they have none for lack of means.
+	Unexplained error
 
 	dialects map[string]*fieldtable.Dialect // by source
 	listed   int
 	sorted   []rankedMessage
-	counts   *counter // of values or causes; nil until there is one
+	counts   *counter // of values, or of the causes in batches; nil until there is one
+	groups   []sources.FailureGroup
+	batched  bool
+	replay   replay
 }
 
 // ErrEnough ends reading once Rows messages are listed. The answer is complete.
@@ -93,7 +98,7 @@ func (a *Answer) DialectOf(m archive.Message) *fieldtable.Dialect {
 
 // Empty reports whether no message has matched.
 func (a *Answer) Empty() bool {
-	return a.Matched == 0 && a.listed == 0 && a.counts == nil && a.Unreadable == 0
+	return a.Matched == 0 && a.listed == 0 && a.counts == nil && len(a.groups) == 0 && a.Unreadable == 0
 }
 
 func (a *Answer) list(m archive.Message) error {

@@ -117,10 +117,13 @@ func (p *Printer) writeTally(a *Answer) error {
 	}
 	switch p.Format {
 	case Table:
-		if at := slices.Index(names, "filter"); at >= 0 { // it repeats the other columns, and never fits
-			names = slices.Delete(names, at, at+1)
-			for i := range rows {
-				rows[i] = slices.Delete(rows[i], at, at+1)
+		// No terminal is wide enough for these.
+		for _, name := range []string{"filter", "until", "new", "in_common"} {
+			if at := slices.Index(names, name); at >= 0 {
+				names = slices.Delete(names, at, at+1)
+				for i := range rows {
+					rows[i] = slices.Delete(rows[i], at, at+1)
+				}
 			}
 		}
 		p.table = p.newTable(names)
@@ -139,25 +142,25 @@ func (p *Printer) writeTally(a *Answer) error {
 		err = csv.NewWriter(p.W).WriteAll(records)
 	default:
 		for i := 0; i < len(rows) && err == nil; i++ {
-			_, err = p.W.Write(jsonLine(names, rows[i]))
+			_, err = p.W.Write(append(appendObject(nil, names, rows[i]), '\n'))
 		}
 	}
 	return err
 }
 
-func jsonLine(names []string, row []cell) []byte {
-	line := []byte{'{'}
+func appendObject(line []byte, names []string, row []cell) []byte {
+	line = append(line, '{')
 	for i, c := range row {
 		switch line = typedjson.AppendMember(line, names[i]); {
 		case c.null:
 			line = append(line, "null"...)
-		case c.number:
-			line = append(line, c.text...)
+		case c.number || c.json != "":
+			line = append(line, cmp.Or(c.json, c.text)...)
 		default:
 			line = typedjson.AppendOctets(line, []byte(c.text))
 		}
 	}
-	return append(line, "}\n"...)
+	return append(line, '}')
 }
 
 // messageRows turns messages into the rows of a table.

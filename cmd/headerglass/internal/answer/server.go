@@ -15,7 +15,6 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -57,7 +56,7 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 	var got struct {
 		Count, Undecided, Other uint64
 		Unreadable              uint64
-		Bounded                 bool
+		Bounded, Explained      bool
 		Values                  []remoteValue
 		Groups                  []remoteGroup
 		Coverage                *remoteCoverage
@@ -85,7 +84,10 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 		if a.By != nil && len(g.Reason) > 0 {
 			return sources.Coverage{}, fmt.Errorf("the explorer at %s is too old for --by", s.URL.Redacted())
 		}
-		err = cmp.Or(err, a.addGroup(g.local(a.By != nil)))
+		a.groups = append(a.groups, g.local(a.By != nil))
+	}
+	if a.Failures && !got.Explained {
+		a.Unexplained = errors.New("the explorer ran out of time, or is too old")
 	}
 	return got.Coverage.local(), err
 }
@@ -95,30 +97,6 @@ type remoteValue struct {
 	Type  string
 	Cut   bool
 	Count uint64
-}
-
-type remoteGroup struct {
-	Cause                                    string
-	Reason, Queue, Type, Message, Site, Task typedjson.Octets
-	Value                                    *typedjson.Octets
-	ValueType                                string `json:"value_type"`
-	Filter                                   string
-	Count                                    uint64
-	First, Last                              time.Time
-}
-
-func (g *remoteGroup) local(byValue bool) Group {
-	cause := query.Cause{
-		ID: g.Cause, Reason: string(g.Reason), Queue: string(g.Queue), Type: string(g.Type), Template: string(g.Message),
-		Site: string(g.Site), Task: string(g.Task), ValueType: g.ValueType, HasValue: g.Value != nil,
-	}
-	if byValue {
-		cause.Condition = g.Filter
-	}
-	if cause.HasValue {
-		cause.Value = string(*g.Value)
-	}
-	return Group{cause, query.Timeline{Count: g.Count, First: g.First, Last: g.Last}}
 }
 
 // remotePage is the header Headerglass-Page.

@@ -9,11 +9,12 @@ import (
 )
 
 // Spool holds output back while a queue is read, so that a slow reader such as a pager cannot keep
-// messages unacked. It also holds the counts for a second pass. Beyond spoolMemory it uses a private temporary
+// messages unacked. It also holds what a second pass needs. Beyond spoolMemory it uses a private temporary
 // file. The zero value is ready.
 type Spool struct {
 	head bytes.Buffer
 	file *os.File
+	size int64 // of the file
 }
 
 const spoolMemory = 4 << 20
@@ -29,6 +30,7 @@ func (s *Spool) Write(b []byte) (n int, err error) {
 	}
 	if err == nil {
 		n, err = s.file.Write(b)
+		s.size += int64(n)
 	}
 	if err != nil {
 		return n, fmt.Errorf("write to the temporary directory: %w", err)
@@ -46,14 +48,17 @@ func (s *Spool) Drain(w io.Writer) error {
 
 // read hands everything to a function, and removes the file.
 func (s *Spool) read(do func(io.Reader) error) error {
-	if s.file == nil {
-		return do(&s.head)
-	}
 	defer s.discard()
-	if _, err := s.file.Seek(0, io.SeekStart); err != nil {
-		return err
+	return do(s.reader())
+}
+
+// reader reads everything that was written so far.
+func (s *Spool) reader() io.Reader {
+	head := bytes.NewReader(s.head.Bytes())
+	if s.file == nil {
+		return head
 	}
-	return do(io.MultiReader(&s.head, s.file))
+	return io.MultiReader(head, io.NewSectionReader(s.file, 0, s.size))
 }
 
 // discard removes the file, if there is one.

@@ -165,6 +165,14 @@ func (s *search) value() (Value, bool) {
 // Leaves calls visit for each value that is neither an object nor an array, until it returns false or the
 // text stops being JSON. Its arguments are valid during the call.
 func (d *Decoder) Leaves(text Text, maxDepth int, visit func([]Step, Value) (more bool)) {
+	d.Walk(text, maxDepth, func(path []Step, v Value) bool {
+		return (v.Kind == '{' || v.Kind == '[') && len(path) < maxDepth || visit(path, v)
+	})
+}
+
+// Walk is Leaves with each object and array before its content. Their Text is only the opening bracket, unless they
+// are at maxDepth. It reports whether it has reached the end of an object or an array.
+func (d *Decoder) Walk(text Text, maxDepth int, visit func([]Step, Value) (more bool)) (whole bool) {
 	d.begin(text.Bytes)
 	s := search{d: &d.tokenizer, end: int64(len(text.Bytes))}
 	if text.Whole {
@@ -179,6 +187,8 @@ func (d *Decoder) Leaves(text Text, maxDepth int, visit func([]Step, Value) (mor
 			return
 		}
 		_, _ = d.tokens.ReadToken()
+		opened := d.tokens.InputOffset()
+		s.done = len(path) > 0 && !visit(path, Value{byte(kind), text.Bytes[opened-1 : opened]})
 		const toClosing = '}' - '{' // as from [ to ]
 		for i := 0; !s.done && d.tokens.PeekKind() != kind+toClosing; i++ {
 			step := Step{Index: i}
@@ -192,5 +202,6 @@ func (d *Decoder) Leaves(text Text, maxDepth int, visit func([]Step, Value) (mor
 		}
 		_, _ = d.tokens.ReadToken()
 	}
-	walk(nil)
+	walk(make([]Step, 0, min(maxDepth, 8)))
+	return !s.done
 }

@@ -1,0 +1,163 @@
+package answer
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/heavy"
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/typedjson"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+// AddBatch is Add for one of the batches in which a queue is read. FinishBatches must follow the last.
+func (a *Answer) AddBatch(ctx context.Context, v sources.View) error {
+	a.batched = true
+	return a.Add(ctx, v)
+}
+
+func (a *Answer) addGroups(ctx context.Context, v sources.View) error {
+	q := a.Query
+	q.Limit = maxCauses
+	found, err := v.Failures(ctx, q, unlimited)
+	if a.Bounded = a.Bounded || found.Other > 0; err != nil || found.Failed == 0 {
+		return err
+	}
+	if !a.batched {
+		err = v.Explain(ctx, q, &found, unlimited)
+		a.groups = found.Groups
+		return err
+	}
+	a.replay.add(ctx, v)
+	if a.counts == nil {
+		a.counts = newCounter(maxCauses)
+	}
+	for i := 0; i < len(found.Groups) && err == nil; i++ {
+		g := &found.Groups[i]
+		err = a.counts.add(counted{query.Timeline{Count: g.Count, First: g.First, Last: g.Last}, g.Reason},
+			g.ID, g.Queue, g.Type, g.Template, g.Site, g.Task, g.Condition, g.Value, g.ValueType, strconv.FormatBool(g.HasValue))
+	}
+	return err
+}
+
+// groupOf undoes the key of addGroups.
+func groupOf(e *heavy.Entry[counted]) sources.FailureGroup {
+	f := fieldsOf(e.Key)
+	return sources.FailureGroup{Timeline: e.Payload.Timeline, Cause: query.Cause{
+		Reason: e.Payload.reason, ID: f[0], Queue: f[1], Type: f[2], Template: f[3], Site: f[4], Task: f[5],
+		Condition: f[6], Value: f[7], ValueType: f[8], HasValue: f[9] == "true",
+	}}
+}
+
+// FinishBatches adds up the groups of all batches, and explains them. The queue is released by then.
+func (a *Answer) FinishBatches(ctx context.Context) error {
+	if !a.Failures {
+		return nil
+	}
+	entries, err := a.counted()
+	for _, e := range entries {
+		a.groups = append(a.groups, groupOf(e))
+	}
+	slices.SortFunc(a.groups, func(x, y sources.FailureGroup) int {
+		return cmp.Or(cmp.Compare(y.Count, x.Count), x.Compare(y.Cause))
+	})
+	if err == nil {
+		a.Unexplained = sources.ExplainBatches(ctx, a.Query, a.groups, a.replay.batches)
+	}
+	return err
+}
+
+func (a *Answer) groupRows() (names []string, rows [][]cell) {
+	names = []string{"count", "reason", "queue", "type", "message", "first", "last", "filter", "cause", "site"}
+	if a.By != nil {
+		names = []string{"count", "value", "value_type", "first", "last", "filter"}
+	}
+	names = append(names, "since", "until", "new", "explanations", "in_common")
+	for _, g := range a.groups {
+		row := []cell{
+			number(g.Count), optional(g.Reason), optional(g.Queue), optional(g.Type), optional(g.Template),
+			moment(g.First), moment(g.Last), {text: g.Filter()}, optional(g.ID), optional(g.Site),
+		}
+		if a.By != nil {
+			row = []cell{
+				number(g.Count), {text: g.Value, null: !g.HasValue}, optional(g.ValueType), moment(g.First), moment(g.Last), {text: g.Filter()},
+			}
+		}
+		isNew := strconv.FormatBool(g.New)
+		rows = append(rows, append(row, optionalMoment(g.Since), optionalMoment(g.Until), cell{text: isNew, json: isNew},
+			explanations(g.Explanations), explanations(g.InCommon)))
+	}
+	return names, rows
+}
+
+func optionalMoment(t time.Time) cell {
+	if t.IsZero() {
+		return cell{null: true}
+	}
+	return moment(t)
+}
+
+// explanations is an array in JSON, and elsewhere the text of each that is not a repetition.
+func explanations(list []sources.Explanation) (c cell) {
+	array := []byte{'['}
+	for i, e := range list {
+		if i > 0 {
+			array = append(array, ',')
+		}
+		array = appendObject(array, []string{"filter", "text", "count", "same_messages"},
+			[]cell{{text: e.Filter}, {text: e.Text}, number(e.Count), {json: strconv.FormatBool(e.Repeats)}})
+		if i > 0 && !e.Repeats {
+			c.text += "; "
+		}
+		if !e.Repeats {
+			c.text += e.Text + " (" + strconv.FormatUint(e.Count, 10) + ")"
+		}
+	}
+	c.json = string(append(array, ']'))
+	return c
+}
+
+type remoteGroup struct {
+	Cause                                    string
+	Reason, Queue, Type, Message, Site, Task typedjson.Octets
+	Value                                    *typedjson.Octets
+	ValueType                                string `json:"value_type"`
+	Filter                                   string
+	Count                                    uint64
+	First, Last, Since, Until                time.Time
+	New                                      bool
+	Explanations                             []remoteExplanation
+	InCommon                                 []remoteExplanation `json:"in_common"`
+}
+
+type remoteExplanation struct {
+	Filter, Text string
+	Count        uint64
+	Repeats      bool `json:"same_messages"`
+}
+
+func (g *remoteGroup) local(byValue bool) sources.FailureGroup {
+	cause := query.Cause{
+		ID: g.Cause, Reason: string(g.Reason), Queue: string(g.Queue), Type: string(g.Type), Template: string(g.Message),
+		Site: string(g.Site), Task: string(g.Task), ValueType: g.ValueType, HasValue: g.Value != nil,
+	}
+	if byValue {
+		cause.Condition = g.Filter
+	}
+	if cause.HasValue {
+		cause.Value = string(*g.Value)
+	}
+	convert := func(remote []remoteExplanation) (list []sources.Explanation) {
+		for _, e := range remote {
+			list = append(list, sources.Explanation{Filter: e.Filter, Text: e.Text, Count: e.Count, Repeats: e.Repeats})
+		}
+		return list
+	}
+	return sources.FailureGroup{
+		Cause: cause, Timeline: query.Timeline{Count: g.Count, First: g.First, Last: g.Last},
+		Insight: sources.Insight{Since: g.Since, Until: g.Until, New: g.New, Explanations: convert(g.Explanations), InCommon: convert(g.InCommon)},
+	}
+}

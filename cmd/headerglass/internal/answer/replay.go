@@ -1,0 +1,99 @@
+package answer
+
+import (
+	"bufio"
+	"context"
+	"encoding/gob"
+	"errors"
+	"io"
+	"time"
+
+	"github.com/klauspost/compress/s2"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+// replay keeps the batches of a queue in a spool, because explaining reads them three times and a queue is read once.
+type replay struct {
+	spool      Spool
+	compressor *s2.Writer
+	encoder    *gob.Encoder
+	origin     archive.Origin
+	dialect    *fieldtable.Dialect
+	// err is the first failure. It costs the explanations, and not the groups.
+	err error
+}
+
+type replayedMessage struct {
+	Delivery wire.Delivery
+	Received int64
+	Body     []byte
+}
+
+const maxReplayBytes = 2 << 30
+
+var errReplayFull = errors.New("the messages take more than 2 GiB in the temporary directory")
+
+func (r *replay) add(ctx context.Context, v sources.View) {
+	if r.encoder == nil {
+		r.compressor = s2.NewWriter(&r.spool, s2.WriterConcurrency(1), s2.WriterBlockSize(256<<10))
+		r.encoder = gob.NewEncoder(r.compressor)
+	}
+	if r.err != nil {
+		return
+	}
+	r.origin, r.dialect = *v.Archives()[0].Origin(), v.Dialects()[0]
+	var next replayedMessage
+	r.err = v.EachStored(ctx, sources.Query{}, func(m archive.Message) error {
+		next = replayedMessage{wire.Delivery{
+			Method: m.Method(), DeliveryTag: m.DeliveryTag(), Redelivered: m.Redelivered(), ConsumerTag: m.ConsumerTag(),
+			Exchange: m.Exchange(), RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), BodySize: m.BodySize(),
+		}, m.ReceivedUnixNano(), m.Body()}
+		return r.encoder.Encode(&next)
+	})
+	if r.spool.size > maxReplayBytes {
+		r.err = errReplayFull
+	}
+	if r.err != nil {
+		r.spool.discard()
+	}
+}
+
+// batches shows the messages again.
+func (r *replay) batches(visit func(sources.View) error) error {
+	if r.err == nil {
+		r.err = r.compressor.Flush()
+	}
+	if r.err != nil {
+		return r.err
+	}
+	batch := sources.Batch{Origin: r.origin}
+	decoder := gob.NewDecoder(bufio.NewReaderSize(s2.NewReader(r.spool.reader(), s2.ReaderMaxBlockSize(256<<10)), 64<<10))
+	var m replayedMessage
+	for {
+		// gob leaves out zero values, and reuses the memory of slices.
+		m = replayedMessage{Delivery: wire.Delivery{Header: m.Delivery.Header[:0]}, Body: m.Body[:0]}
+		err := decoder.Decode(&m)
+		ended := errors.Is(err, io.EOF)
+		if err == nil {
+			_, err = batch.Put(m.Delivery, time.Unix(0, m.Received), m.Body, nil)
+		}
+		if ended || err == nil && batch.Full() {
+			err = visitBatch(&batch, r.dialect, visit)
+		}
+		if ended || err != nil {
+			return err
+		}
+	}
+}
+
+func visitBatch(batch *sources.Batch, d *fieldtable.Dialect, visit func(sources.View) error) error {
+	v, ok, err := batch.Take(d)
+	if !ok {
+		return err
+	}
+	return visit(v)
+}

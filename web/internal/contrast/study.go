@@ -1,0 +1,213 @@
+package contrast
+
+import (
+	"cmp"
+	"context"
+	"slices"
+)
+
+// Study explains the groups of failures of one queue or several. Each group is a control for the others.
+type Study struct {
+	groups []*group
+	curves []curve
+}
+
+// Result is what a Study says of one group.
+type Result struct {
+	// Rise is nil unless the group has a past, and is or was more frequent than in it.
+	Rise *Rise
+	// New is set if the group began after other failures had been recorded for a while, and Ended if it stopped well
+	// before the latest of them.
+	New, Ended bool
+	// Findings explain the group, the best first. Common is for a group without a past or findings.
+	Findings, Common []Finding
+}
+
+type group struct {
+	Result
+	queue string
+	// own is from its first failure to its last, and span goes on to the latest failure of any group.
+	own, span Span
+	series    *series // nil without times
+	hint      *Rise   // it may be too weak to report
+	// alone is set if no other group is older.
+	alone  bool
+	rows   []Row
+	cached []cachedTable
+}
+
+// Times is a sample of the failures of one group.
+type Times struct {
+	Queue  string
+	Points []Point
+}
+
+// NewStudy finds the rises of groups, which are sorted by falling size. observed is from the first failure of any
+// group to the last, also of those that are too rare to be given. Without realTime the points only have an order,
+// which shows what is new but not what rises.
+func NewStudy(groups []Times, observed Span, realTime bool) *Study {
+	s := &Study{curves: dailyCurves()}
+	var all []Point
+	for _, g := range groups {
+		slices.SortFunc(g.Points, comparePoints)
+		all = append(all, g.Points...)
+	}
+	slices.SortFunc(all, comparePoints)
+	observed = withoutOutliers(all, observed)
+	for _, times := range groups {
+		g := &group{queue: times.Queue}
+		s.groups = append(s.groups, g)
+		if len(times.Points) == 0 {
+			continue
+		}
+		g.place(times.Points, observed)
+		if realTime {
+			g.findHint(times.Points, s.curves)
+		}
+	}
+	return s
+}
+
+func comparePoints(a, b Point) int { return cmp.Compare(a.At, b.At) }
+
+// withoutOutliers narrows a span if a few points are far from all others, as those of a publisher with a wrong clock.
+func withoutOutliers(points []Point, span Span) Span {
+	if len(points) < 2*fewestPoints {
+		return span
+	}
+	few := 1 + len(points)/200
+	reach := 3*(points[len(points)-1-few].At-points[few].At) + hour
+	first, last := few, len(points)-1-few
+	for first > 0 && points[first].At-points[first-1].At <= reach {
+		first--
+	}
+	for last < len(points)-1 && points[last+1].At-points[last].At <= reach {
+		last++
+	}
+	if first > 0 {
+		span.From = points[first].At
+	}
+	if last < len(points)-1 || span.To-points[last].At > reach {
+		span.To = points[last].At + 1
+	}
+	return span
+}
+
+// place decides whether the group is new, and whether it has ended: its absence must be longer than any pause
+// within it, and long enough for several failures at its own rate.
+func (g *group) place(points []Point, observed Span) {
+	g.own = withoutOutliers(points, Span{points[0].At, points[len(points)-1].At + 1})
+	g.span = Span{g.own.From, max(g.own.To, observed.To)}
+	var pause int64
+	for i := 1; i < len(points); i++ {
+		if g.own.Contains(points[i-1].At) && g.own.Contains(points[i].At) {
+			pause = max(pause, points[i].At-points[i-1].At)
+		}
+	}
+	absent := func(seconds int64) bool {
+		const expected = 8
+		length := max(g.own.length(), observed.length()/50)
+		return 2*seconds > 3*pause && 20*seconds > length && int64(len(points))*seconds >= expected*length
+	}
+	g.New = absent(g.own.From - observed.From)
+	g.Ended, g.alone = absent(observed.To-g.own.To), g.own.From == observed.From
+}
+
+func (g *group) findHint(points []Point, curves []curve) {
+	g.series = newSeries(points, g.span, curves)
+	search := newSeries(points, g.span, curves)
+	r, ok := search.findRise()
+	// A new cause often starts slowly, as a release reaches one instance after another.
+	if !ok || g.New && (r.From-g.span.From < r.length() || r.Factor < 4 || g.series.firstAt(r.From) < fewestPoints) {
+		return
+	}
+	if g.hint = &r; search.certain(&r) {
+		g.Rise = &r
+	}
+}
+
+// Window returns the time in which a group may have risen, and the share of its failures in that time. Its sample
+// needs rows from within the window and from outside. Without a rise, the window is empty.
+func (s *Study) Window(group int) (w Span, share float64) {
+	if g := s.groups[group]; g.hint != nil {
+		return g.hint.Span, g.series.failuresIn(g.hint.Span) / g.series.failuresIn(g.span)
+	}
+	return w, 0
+}
+
+// NeedsBaseline reports whether a group has no rise to compare with its past, and returns when it failed. Healthy
+// rows of that time are its best baseline.
+func (s *Study) NeedsBaseline(group int) (Span, bool) {
+	g := s.groups[group]
+	return g.own, g.Rise == nil
+}
+
+// Sample is the rows for a Study.
+type Sample struct {
+	// Groups has the rows of each group. Healthy has, for some of them, rows that took the same route and did not fail.
+	Groups  [][]Row
+	Healthy map[int][]Row
+	// Rare has the failures that are in none of the groups, by queue.
+	Rare map[string][]Row
+}
+
+// MaxFindings is how many findings a group has at most.
+const MaxFindings = 5
+
+// Explain returns a result for each group. The error is that of ctx.
+func (s *Study) Explain(ctx context.Context, sample Sample) ([]Result, error) {
+	for i, g := range s.groups {
+		g.rows = sample.Groups[i]
+		slices.SortFunc(g.rows, compareRows)
+	}
+	results := make([]Result, len(s.groups))
+	for i, g := range s.groups {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		if g.hint != nil && len(g.rows) > 0 {
+			s.explainRise(g)
+		}
+		if g.Findings == nil && len(g.rows) > 1 && (g.Rise == nil || g.series.firstAt(g.Rise.From) < fewestPoints) {
+			s.explainWithoutPast(g, sample.Healthy[i], sample.Rare[g.queue])
+		}
+		g.measure(g.Findings)
+		g.measure(g.Common)
+		results[i] = g.Result
+		results[i].New = g.New && g.Rise == nil
+	}
+	return results, nil
+}
+
+// measure sets the shares of findings.
+func (g *group) measure(findings []Finding) {
+	for i, f := range findings {
+		t := &table{rows: g.rows}
+		rows := t.all()
+		for _, cond := range f.Conditions {
+			col := &column{section: cond.Section}
+			if one := g.tableOf(cond.Path); len(one.columns) > 0 {
+				col = one.columns[0]
+			}
+			rows = rows.and(t.selects(col, cond))
+		}
+		findings[i].Share = weightOf(t.points(rows)) / weightOf(t.points(t.all()))
+	}
+}
+
+func weightOf(points []Point) (sum float64) {
+	for _, p := range points {
+		sum += p.Weight
+	}
+	return sum
+}
+
+// merged returns the findings of several causes, at most MaxFindings: each cause is named before any is repeated.
+func merged(causes [][]Finding) (all []Finding) {
+	spare := MaxFindings - len(causes)
+	for _, findings := range causes {
+		repeats := min(len(findings)-1, spare)
+		all, spare = append(all, findings[:1+repeats]...), spare-repeats
+	}
+	return all
+}

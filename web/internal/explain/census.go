@@ -1,0 +1,130 @@
+package explain
+
+import (
+	"context"
+	"math"
+	"sync"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/internal/contrast"
+)
+
+// census is the result of the first pass.
+type census struct {
+	mu sync.Mutex
+	// moments has a sample for each group. first and last are those of all failures.
+	moments     [][]moment
+	first, last moment
+	// routes has, for the queue of each group, how its messages got there.
+	routes                    map[string]*routes
+	failed, recorded, healthy uint64
+	rare                      uint64 // failures in no group
+	realTime                  bool
+}
+
+// moment has both clocks, since it is known only at the end which of them means something.
+type moment struct{ second, position int64 }
+
+func momentOf(i *query.Inspection) moment {
+	return moment{i.Time.Unix(), int64(i.Seq & math.MaxInt64)}
+}
+
+func (c *census) at(m moment) int64 {
+	if c.realTime {
+		return m.second
+	}
+	return m.position
+}
+
+// routes is the routing keys and the exchanges of some messages.
+type routes struct{ keys, exchanges map[string]bool }
+
+const maxRoutes = 64
+
+func (r *routes) add(i *query.Inspection) {
+	if len(r.keys) <= maxRoutes && !r.keys[string(i.RoutingKey)] {
+		r.keys[string(i.RoutingKey)] = true
+	}
+	if len(r.exchanges) <= maxRoutes && !r.exchanges[string(i.Exchange)] {
+		r.exchanges[string(i.Exchange)] = true
+	}
+}
+
+// has reports whether a message probably went to the same queue. Keys that are empty or ids leave it to the exchange.
+func (r *routes) has(i *query.Inspection) bool {
+	if len(r.keys) > maxRoutes || len(i.RoutingKey) == 0 {
+		return len(r.exchanges) <= maxRoutes && r.exchanges[string(i.Exchange)]
+	}
+	return r.keys[string(i.RoutingKey)]
+}
+
+// queueOf returns the queue that a failure is compared within. Groups by a value have none.
+func (in *Input) queueOf(i *query.Inspection) []byte {
+	if in.By != nil {
+		return nil
+	}
+	return i.Queue
+}
+
+func takeCensus(ctx context.Context, in *Input) (*census, error) {
+	const allMoments, momentsOfGroup = 200_000, 20_000
+	each := float64(min(allMoments/len(in.Groups), momentsOfGroup))
+	c := &census{moments: make([][]moment, len(in.Groups)), routes: map[string]*routes{}}
+	for _, g := range in.Groups {
+		c.routes[g.Queue] = &routes{map[string]bool{}, map[string]bool{}}
+	}
+	err := in.inspect(ctx, func() func(*query.Inspection) {
+		return func(i *query.Inspection) {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			if !i.Failed {
+				c.healthy++
+				return
+			}
+			c.add(i, in.queueOf(i))
+			for _, g := range i.Groups {
+				if priority(i)*float64(in.Counts[g]) < each {
+					c.moments[g] = append(c.moments[g], momentOf(i))
+				}
+			}
+		}
+	})
+	const longestScan = 10 * 60 // seconds that a command reads a queue for
+	c.realTime = 2*c.recorded > c.failed || !in.Scanned && c.last.second-c.first.second > longestScan
+	return c, err
+}
+
+func (c *census) add(i *query.Inspection, queue []byte) {
+	m := momentOf(i)
+	if c.failed == 0 {
+		c.first, c.last = m, m
+	}
+	c.first = moment{min(c.first.second, m.second), min(c.first.position, m.position)}
+	c.last = moment{max(c.last.second, m.second), max(c.last.position, m.position)}
+	c.failed++
+	if i.Recorded {
+		c.recorded++
+	}
+	if len(i.Groups) == 0 {
+		c.rare++
+	}
+	if r := c.routes[string(queue)]; r != nil {
+		r.add(i)
+	}
+}
+
+func (c *census) observed() contrast.Span {
+	return contrast.Span{From: c.at(c.first), To: c.at(c.last) + 1}
+}
+
+func (c *census) times(in *Input) []contrast.Times {
+	all := make([]contrast.Times, len(in.Groups))
+	for g, moments := range c.moments {
+		all[g] = contrast.Times{Queue: in.Groups[g].Queue, Points: make([]contrast.Point, len(moments))}
+		for i, m := range moments {
+			all[g].Points[i] = contrast.Point{At: c.at(m), Weight: float64(in.Counts[g]) / float64(len(moments))}
+		}
+	}
+	c.moments = nil
+	return all
+}

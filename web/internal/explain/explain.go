@@ -1,0 +1,98 @@
+// Package explain says since when each group of failed messages is rising, and what sets its messages apart.
+//
+// It reads the messages three times, in bounded memory: for a sample of their times, for a sample of their fields,
+// and to count exactly what each explanation selects. Package contrast does the statistics in between.
+package explain
+
+import (
+	"context"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/internal/contrast"
+)
+
+// MaxGroups is how many groups are explained, the largest first.
+const MaxGroups = 200
+
+// Input is the messages and their groups.
+type Input struct {
+	// Messages shows all messages to visit, in one call or several. It is called once for each pass.
+	Messages func(visit func(query.Parts) error) error
+	// Healthy has further messages, of which those that did not fail are a baseline.
+	Healthy query.Parts
+	By      *query.Operand
+	Groups  []query.Cause
+	// Counts has the size of each group.
+	Counts []uint64
+	// Scanned is set if messages arrived when a queue was scanned, so that their arrival says nothing.
+	Scanned bool
+}
+
+// Insight is what is known about one group beyond its count.
+type Insight struct {
+	// Since is when it began to fail more often, or zero. Until is zero while that lasts.
+	Since, Until time.Time
+	// Factor is how many times as often it failed then, and During counts those messages.
+	Factor float64
+	During uint64
+	// New is set if it has no past although older failures are known. Ended is set if it has stopped.
+	New, Ended bool
+	// Explanations has at most five, the best first. InCommon is for a group without a past and without explanations.
+	Explanations, InCommon []Explanation
+}
+
+// Explanation is a property of many messages of a group.
+type Explanation struct {
+	Filter string
+	// Text is the filter in words, and Clauses has its parts: two for a pair of conditions.
+	Text    string
+	Clauses []Clause
+	// Count is how many messages of the group the filter selects, and During how many of those are in the rise.
+	Count, During uint64
+	// Repeats is set if it selects about the same messages as the explanation before it.
+	Repeats bool
+}
+
+// Clause is one condition, such as "retries" and "is a string, was int32".
+type Clause struct {
+	Path, Says string
+	// Restore is the type that a header had before, if converting it may repair the message.
+	Restore string
+}
+
+// Groups returns an insight for each group, or for the first MaxGroups. The error is that of ctx or of in.Messages.
+func Groups(ctx context.Context, in Input) ([]Insight, error) {
+	in.Groups = in.Groups[:min(len(in.Groups), MaxGroups)]
+	if len(in.Groups) == 0 {
+		return nil, nil
+	}
+	seen, err := takeCensus(ctx, &in)
+	if err != nil {
+		return nil, err
+	}
+	study := contrast.NewStudy(seen.times(&in), seen.observed(), seen.realTime)
+	sample, err := takeSample(ctx, &in, seen, study)
+	if err != nil {
+		return nil, err
+	}
+	results, err := study.Explain(ctx, sample)
+	if err != nil {
+		return nil, err
+	}
+	return countExactly(ctx, &in, results)
+}
+
+// inspect makes one pass over the messages.
+func (in *Input) inspect(ctx context.Context, newVisitor func() func(*query.Inspection)) error {
+	return in.Messages(func(p query.Parts) error { return p.Inspect(ctx, in.By, in.Groups, newVisitor) })
+}
+
+// priority is a number from 0 to 1 that decides whether a message is sampled. It depends on the message's position
+// and not on its bytes, because a queue can hold thousands of equal messages. The mixing is that of SplitMix64.
+func priority(i *query.Inspection) float64 {
+	x := i.Seq * 0x9e3779b97f4a7c15
+	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
+	x = (x ^ x>>27) * 0x94d049bb133111eb
+	return float64((x^x>>31)>>11) / (1 << 53)
+}

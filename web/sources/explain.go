@@ -1,0 +1,157 @@
+package sources
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"math/bits"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/explain"
+)
+
+// Insight says since when a group of failures is rising, and has the explanations of that.
+type Insight = explain.Insight
+
+// Explanation is a filter that sets many messages of a group apart, with its count and in words.
+type Explanation = explain.Explanation
+
+// Explain sets the insights of the largest groups that [View.Failures] has found for q, and then found.Explained.
+// If limit is over first, it sets none. Sources outside v that hold healthy traffic serve as a baseline.
+func (v View) Explain(ctx context.Context, q Query, found *Failures, limit time.Duration) error {
+	if v.Explained(q, found) || found.TimedOut() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	select {
+	case v.set.insights.slot <- struct{}{}:
+		defer func() { <-v.set.insights.slot }()
+	case <-ctx.Done():
+		return unlessTimedOut(ctx.Err())
+	}
+	if v.Explained(q, found) { // by the request that had the slot
+		return nil
+	}
+	ctx, end, err := v.ask(ctx, limit)
+	if err != nil {
+		return err
+	}
+	defer end()
+	in := explainInput(q, found.Groups, func(visit func(View) error) error { return visit(v) })
+	in.Scanned = slices.ContainsFunc(v.members, (*member).peeks)
+	in.Healthy = v.healthyOutside().parts(nil, (&Query{Dialect: q.Dialect}).whole())
+	insights, err := explain.Groups(ctx, in)
+	if err == nil {
+		v.set.insights.put(v.insightKey(q, found), insights)
+		found.setInsights(insights)
+	}
+	return unlessTimedOut(err)
+}
+
+// Explained is Explain if its result is cached, and reports whether it was.
+func (v View) Explained(q Query, found *Failures) bool {
+	if insights, ok := v.set.insights.get(v.insightKey(q, found)); ok || len(found.Groups) == 0 {
+		found.setInsights(insights)
+	}
+	return found.Explained
+}
+
+// ExplainBatches is Explain for a reader that keeps no view of all messages. batches shows them in the same order each
+// time that it is called. groups are sorted by falling count.
+func ExplainBatches(ctx context.Context, q Query, groups []FailureGroup, batches func(visit func(View) error) error) error {
+	insights, err := explain.Groups(ctx, explainInput(q, groups, batches))
+	if err == nil {
+		(&Failures{Groups: groups}).setInsights(insights)
+	}
+	return err
+}
+
+func explainInput(q Query, groups []FailureGroup, views func(visit func(View) error) error) explain.Input {
+	in := explain.Input{By: q.By, Messages: func(visit func(query.Parts) error) error {
+		return views(func(v View) error { return visit(v.parts(q.Filter, q.whole())) })
+	}}
+	for _, g := range groups {
+		in.Groups, in.Counts = append(in.Groups, g.Cause), append(in.Counts, g.Count)
+	}
+	return in
+}
+
+func (f *Failures) setInsights(insights []Insight) {
+	for i := range min(len(insights), len(f.Groups)) {
+		f.Groups[i].Insight = insights[i]
+	}
+	f.Explained = true
+}
+
+func unlessTimedOut(err error) error {
+	if timedOutOrNil(err) {
+		return nil
+	}
+	return err
+}
+
+func (m *member) peeks() bool { return m.Status().Mode == source.Peek }
+
+// healthyOutside returns the other sources that may hold messages which did not fail.
+func (v View) healthyOutside() View {
+	others := View{set: v.set, names: v.names}
+	for _, m := range *v.set.members.Load() {
+		if !slices.Contains(v.members, m) && !m.peeks() {
+			others.members, others.snaps = append(others.members, m), append(others.snaps, m.Archive.Snapshot())
+		}
+	}
+	return others
+}
+
+// insightKey is equal while the same messages have failed. Healthy traffic never stops, so it counts only each time
+// that it doubles.
+func (v View) insightKey(q Query, found *Failures) (key [sha256.Size]byte) {
+	h, r := sha256.New(), q.whole()
+	_, _ = fmt.Fprintf(h, "%q %p %d", cmp.Or(q.Filter, v.set.all), r.Dialect, bits.Len64(found.Matched-found.Failed+v.healthyOutside().Kept()))
+	for _, m := range v.members {
+		_, _ = fmt.Fprintf(h, " %d %p", m.ordinal, m.dialect())
+	}
+	for _, g := range found.Groups[:min(len(found.Groups), explain.MaxGroups)] {
+		_, _ = fmt.Fprintf(h, " %q %d %d %d %d", g.Filter(), g.Count, g.First.UnixNano(), g.Last.UnixNano(), g.Example.Seq)
+	}
+	h.Sum(key[:0])
+	return key
+}
+
+// insightCache has the latest results of Explain.
+type insightCache struct {
+	// slot lets one request explain at a time, since each has a sample in memory.
+	slot chan struct{}
+
+	mu      sync.Mutex
+	entries []cachedInsights // the newest last
+}
+
+type cachedInsights struct {
+	key      [sha256.Size]byte
+	insights []Insight
+}
+
+func (c *insightCache) get(key [sha256.Size]byte) ([]Insight, bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, e := range c.entries {
+		if e.key == key {
+			return e.insights, true
+		}
+	}
+	return nil, false
+}
+
+func (c *insightCache) put(key [sha256.Size]byte, insights []Insight) {
+	const most = 8
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.entries = append(c.entries[max(0, len(c.entries)-most+1):], cachedInsights{key, insights})
+}
