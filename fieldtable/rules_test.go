@@ -146,7 +146,7 @@ func checkRoom(t *testing.T, p pkg) {
 		"views/actions":     over("views/shell", "views/snippet"),
 		"views/queues":      over("views/shell"),
 		"views/compare":     over("views/shell", "views/opened"),
-		"views":             over("views/shell", "views/listing", "views/opened", "views/compare"),
+		"views":             over("views/shell", "views/listing", "views/opened", "views/compare", "views/failures"),
 
 		"web/broker/internal/dial": {"fieldtable"},
 

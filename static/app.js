@@ -105,7 +105,7 @@ document.addEventListener("keydown", (event) => {
   if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
   const typing = target.matches?.("input:not([type=radio]), select, textarea, [contenteditable]");
   if (event.key === "Escape") {
-    const sheet = $(".bar details[open]");
+    const sheet = $("details.range[open]");
     if (sheet) fold(sheet, true);
     else if (typing) target.blur();
     else if (!$(":popover-open")) list.back();
@@ -129,7 +129,7 @@ function fold(sheet, focus) {
   if (focus) $("summary", sheet).focus();
 }
 document.addEventListener("pointerdown", (event) => {
-  for (const sheet of $$(".bar details[open]")) if (!sheet.contains(event.target)) fold(sheet);
+  for (const sheet of $$("details.range[open]")) if (!sheet.contains(event.target)) fold(sheet);
 });
 
 on("click", "#mark", () => import("./marks.js").then((marks) => marks.mark($("#inspector article").dataset.seq)));
@@ -139,11 +139,13 @@ on("click", "#fold", (_, button) => {
   button.ariaExpanded = !root.dataset.bytes;
 });
 
+on("click", "#more [popovertarget]", () => fold($("#more"), true));
+
 on("click", "#details", () => set("sources", root.dataset.sources ? "line" : "table"));
 
 // Counts are renewed while a backlog arrives, unless somebody is typing.
 function reloadSoon() {
-  setTimeout(() => ($("input:focus") ? reloadSoon() : location.reload()), 1000);
+  setTimeout(() => ($("input:focus, details.range[open]") ? reloadSoon() : location.reload()), 1000);
 }
 if ("reload" in root.dataset) reloadSoon();
 

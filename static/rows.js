@@ -83,7 +83,7 @@ export function step(by) {
 
 /** Shows the list alone again. */
 export function back() {
-  const close = $("#close, .alone .turn a");
+  const close = $("#close, .alone .turn a") || $("#messages");
   if (root.dataset.view === "list" || !close) return;
   if (!rows) {
     location.assign(close.href);
@@ -170,7 +170,7 @@ export function start() {
     const form = field.form;
     go(`${form.action}?${new URLSearchParams(new FormData(form))}`);
   });
-  on("submit", ".bar", (_, form) => {
+  on("submit", "#filter, #options", (_, form) => {
     for (const field of form.elements) if (field.name && !field.value) field.disabled = true;
   });
   addEventListener("pageshow", () => $$(".bar :disabled").forEach((field) => (field.disabled = false)));

@@ -80,6 +80,8 @@ async function count() {
   const told = news.map(([name, n]) => `${num(n)} ${name}`).join(", ");
   link.title = fresh ? `New since your last visit: ${told}` : "Saved views and watches";
   $("span", link)?.remove();
+  $("#more summary").dataset.news = fresh ? num(fresh) : ""; // the link is in a menu
+  $("#more summary").classList.toggle("above", link.matches(".above"));
   if (!fresh) return;
   const [badge, names] = ["b", "span"].map((kind) => document.createElement(kind));
   badge.textContent = num(fresh);

@@ -37,7 +37,7 @@ func TestSettingsOfThePointerAreKept(t *testing.T) {
 	}
 	b.wait(width + ` === ` + before)
 
-	b.do(chromedp.Click(".range summary"), chromedp.WaitVisible("#moment"), chromedp.Click("#moment"))
+	b.do(chromedp.Click(".range:not(.menu) summary"), chromedp.WaitVisible("#moment"), chromedp.Click("#moment"))
 	b.do(chromedp.WaitVisible("#since"), chromedp.Click("#since"))
 	b.waitAcross(`new URL(location).searchParams.get("from") === JSON.parse(localStorage.headerglass).marked`)
 

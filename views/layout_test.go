@@ -129,10 +129,10 @@ func TestLayout(t *testing.T) {
 	)
 
 	size(1440, 900)
-	b.do(chromedp.Navigate(server.URL+"/range"), chromedp.WaitReady(".range summary"), chromedp.Click(".range summary"))
+	b.do(chromedp.Navigate(server.URL+"/range"), chromedp.WaitReady(".range:not(.menu) summary"), chromedp.Click(".range:not(.menu) summary"))
 	is(
 		"the sheet of times",
-		`(() => { const e = document.querySelector(".range .sheet"); return e.scrollWidth <= e.clientWidth && getComputedStyle(e.querySelector("button")).justifyContent; })()`,
+		`(() => { const e = document.querySelector(".range:not(.menu) .sheet"); return e.scrollWidth <= e.clientWidth && getComputedStyle(e.querySelector("button")).justifyContent; })()`,
 		"center",
 	)
 	b.do(chromedp.Navigate(server.URL+"/nomatch"), chromedp.WaitReady("#empty"))

@@ -11,6 +11,7 @@
 package views
 
 import (
+	"github.com/headerglass/headerglass/views/failures"
 	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/views/opened"
@@ -25,4 +26,6 @@ type Page struct {
 	// Problem stands where the opened message would: evicted, not there yet. Nil when there is
 	// none.
 	Problem *kit.Problem
+	// Cause is set if the list is of one cause.
+	Cause *failures.CausePage
 }

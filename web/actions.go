@@ -1,10 +1,10 @@
 package web
 
 import (
+	"cmp"
 	"crypto/subtle"
 	"errors"
 	"net/http"
-	"slices"
 
 	"github.com/headerglass/headerglass/views/actions"
 	"github.com/headerglass/headerglass/web/access"
@@ -45,27 +45,17 @@ func (s *Server) serveActions(w http.ResponseWriter, r *http.Request) error {
 		}
 		return s.serveJob(w, r, &req, id)
 	}
-	c := actions.Choice{Frame: s.frame(&req)}
-	c.Title = "Redrive, move or delete"
+	c := actions.Choice{Frame: s.frame(&req), TrialWait: action.DefaultTrialWait}
+	c.Title, c.Back = "Redrive, move or delete", wayBack(r.Context(), &req, &c.Frame)
 	if refused != nil {
 		c.Refusal = s.failureOf(refused).Msg
-	}
-	if acting.Peeks(req.View) {
-		c.Queue = c.Broker.Name
-		if err := acting.Describe(r.Context(), &req, &c); err != nil {
-			return err
-		}
 	} else {
-		c.Elsewhere = s.peekingSources()
+		c.TrialWait = cmp.Or(s.cfg.Actions.TrialWait, c.TrialWait)
+	}
+	if err := acting.Describe(r.Context(), &req, &c); err != nil {
+		return err
 	}
 	return s.render(w, r, http.StatusOK, actions.ChoiceDocument(c))
-}
-
-func (s *Server) peekingSources() []string {
-	return slices.DeleteFunc(s.sources.Names(), func(name string) bool {
-		v, err := s.sources.Of(name)
-		return err != nil || !acting.Peeks(v)
-	})
 }
 
 func (s *Server) serveJob(w http.ResponseWriter, r *http.Request, req *params.Request, id string) error {
@@ -76,7 +66,9 @@ func (s *Server) serveJob(w http.ResponseWriter, r *http.Request, req *params.Re
 	p := actions.Job{
 		Frame: s.frame(req), ID: id, Verb: string(j.Verb), Stage: string(j.Stage),
 		Plan: j.Plan, Report: j.Report.Lines, Count: j.Count, Done: j.Done, Trial: j.Trial,
+		Total: j.Total, Summary: j.Summary, Targets: j.Targets, Tried: j.Tried, CameBack: j.CameBack,
 	}
+	p.Back = wayBack(r.Context(), req, &p.Frame)
 	p.Title, p.Reload, p.Acting = p.Verb, j.Stage == action.Planning || j.Stage == action.Running, true
 	if j.Error != "" {
 		p.Error = sentence(errors.New(j.Error))

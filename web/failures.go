@@ -2,44 +2,82 @@ package web
 
 import (
 	"cmp"
+	"context"
 	"net/http"
+	"slices"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/failures"
 	"github.com/headerglass/headerglass/views/shell"
+	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 const (
 	maxFailureRows = 100
 	// failuresTime is longer than a list's limit, because a part of the causes is of little use.
 	failuresTime = 10 * time.Second
+	// explainedAtOnce is how many messages are explained in less time than a second request would take.
+	explainedAtOnce = 2000
 )
 
-// serveFailures serves the failed messages that match, grouped by cause.
+// serveFailures serves the failed messages that match, by cause. The page asks again for the explanations.
 func (s *Server) serveFailures(w http.ResponseWriter, r *http.Request) error {
 	req, err := s.parsePage(r)
 	if err = cmp.Or(err, req.FilterErr); err != nil {
 		return err
 	}
-	found, err := req.View.Failures(r.Context(), req.Query, failuresTime)
+	found, err := findFailures(r.Context(), &req, req.Query, req.Longer || req.View.Kept() <= explainedAtOnce)
 	if err != nil {
 		return err
 	}
-	found.Keep(maxFailureRows)
 	p := failures.Page{
-		Frame: s.frame(&req), Matched: found.Matched, Failed: found.Failed, Other: found.Other,
-		TimedOut: found.TimedOut(),
+		Frame: s.frame(&req), Matched: found.Matched, Failed: found.Failed, Other: found.Other, Axis: found.Axis,
+		TimedOut: found.TimedOut(), Unexplained: !found.Explained, Complete: found.Coverage.Why == "",
 	}
 	p.Title, p.Section = "Failures", shell.SectionFailures
-	if p.Peeking = s.peekingSources(); !s.sources.Several() && len(p.Peeking) > 0 {
-		p.Peeking = []string{""}
-	}
-	for _, g := range found.Groups {
-		p.Groups = append(p.Groups, failures.Group{
-			Cause: g.Cause, Timeline: g.Timeline, Publishers: g.Publishers,
-			Example: address.Key(g.Example),
-		})
+	for i, c := range found.ByCause() {
+		if i < maxFailureRows {
+			p.Groups = append(p.Groups, groupOf(&c))
+		} else {
+			p.Other += c.Count
+		}
 	}
 	return s.render(w, r, http.StatusOK, failures.Document(p))
+}
+
+// findFailures groups the matches of q that are still in their queue, unless the request asks for others too.
+func findFailures(ctx context.Context, req *params.Request, q sources.Query, explain bool) (sources.Failures, error) {
+	if !req.Left && req.View.Status().Left > 0 && !slices.Contains(q.Filter.Properties(), "$left") {
+		if inQueue, err := query.Compile(query.Conjoin(q.Filter.String(), sources.InQueue)); err == nil {
+			q.Filter = inQueue
+		}
+	}
+	found, err := req.View.Failures(ctx, q, failuresTime)
+	if err == nil && !req.View.Explained(q, &found) && explain {
+		err = req.View.Explain(ctx, q, &found, failuresTime)
+	}
+	return found, err
+}
+
+func groupOf(c *sources.CauseOverview) failures.Group {
+	g := failures.Group{
+		Cause: c.Cause, Timeline: c.Timeline, Publishers: c.Publishers, Example: address.Key(c.Example),
+		Trend:     failures.Trend{Since: c.Since, Until: c.Until, Factor: c.Factor, New: c.New, Ended: c.Ended},
+		Explained: failures.Part{Queues: c.Explained.Queues, Count: c.Explained.Count, During: c.Explained.During},
+		Common:    len(c.Explanations) == 0,
+	}
+	for _, q := range c.Queues {
+		g.Queues = append(g.Queues, failures.QueueCount{Name: q.Queue, Filter: sources.FailedIn(q.Queue), Count: q.Count})
+	}
+	for _, e := range slices.Concat(c.Explanations, c.InCommon) {
+		shown := failures.Explanation{Filter: query.Conjoin(c.Explained.Filter, e.Filter), Count: e.Count, During: e.During, Repeats: e.Repeats}
+		for _, clause := range e.Clauses {
+			shown.Clauses = append(shown.Clauses, failures.Clause(clause))
+		}
+		g.Explanations = append(g.Explanations, shown)
+	}
+	return g
 }

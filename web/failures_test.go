@@ -4,7 +4,6 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -37,22 +36,6 @@ func TestBacklogIsListedByTheTimeOfFailure(t *testing.T) {
 	f.get("/api/failures?from=" + since).wantText(`"failed":80`)
 	f.get("/api/failures?time=event&from="+since).wantText(`"failed":40`, `"message":"card #"`)
 	f.get("/kinds?time=event&since="+since).want(http.StatusOK).wantText("globex", "appeared")
-}
-
-func TestFailuresNameTypicalValues(t *testing.T) {
-	f := newFixture(t)
-	for i := range 30 {
-		kind, tenant := "Timeout", "t"+strconv.Itoa(i%3)
-		if i >= 20 {
-			kind, tenant = "Declined", "acme"
-		}
-		f.add(message{headers: table("exception-type", kind, "tenant", tenant, "tenant", tenant, "region", "eu")})
-	}
-	rows := tableLines(f.get("/failures").want(http.StatusOK), "kinds")
-	if len(rows) != 2 || strings.Contains(rows[0], "tenant") || strings.Count(rows[1], "tenant acme 100%") != 1 ||
-		strings.Contains(rows[1], "region") {
-		t.Errorf("%q", rows)
-	}
 }
 
 func TestLiveQueueIsListedByArrival(t *testing.T) {

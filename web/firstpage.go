@@ -21,7 +21,7 @@ func (s *Server) parsePage(r *http.Request) (params.Request, error) {
 		return req, err
 	}
 	backlog := req.View.Backlog()
-	if !backlog.Failed && !backlog.Old {
+	if !backlog.Failed && !backlog.Old && req.Cause == "" {
 		return req, nil
 	}
 	values.Set("time", address.ClockEvent)
@@ -40,6 +40,9 @@ func (s *Server) firstPage(r *http.Request, req *params.Request) string {
 	case r.URL.RawQuery != "" || !strings.Contains(r.Header.Get("Accept"), "text/html"):
 	case s.cfg.Pick != nil && len(s.sources.Names()) == 0:
 		return links.Queues()
+	case s.cfg.FirstFailures != "" && req.Source == "":
+		links.Source = s.cfg.FirstFailures
+		return links.Failures()
 	case req.View.Backlog().Failed:
 		return links.Failures()
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views"
 	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/failures"
 	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/views/shell"
@@ -50,8 +51,8 @@ func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
 		return nil
 	}
 	page := func() (templ.Component, error) {
-		p, err := s.listPage(r.Context(), req, archive.Message{})
-		return views.Document(views.Page{Page: p}), err
+		p, err := s.pageAround(r, req, archive.Message{})
+		return views.Document(p), err
 	}
 	if req.FilterErr != nil {
 		return &shownError{req.FilterErr, func(failure) (templ.Component, error) { return page() }}
@@ -63,12 +64,23 @@ func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
 	return s.render(w, r, http.StatusOK, p)
 }
 
+// pageAround is listPage with the cause that the list may be of.
+func (s *Server) pageAround(r *http.Request, req params.Request, selected archive.Message) (p views.Page, err error) {
+	if p.Cause, err = s.causePage(r, &req); err != nil {
+		return p, err
+	}
+	if p.Page, err = s.listPage(r.Context(), req, selected); p.Cause != nil {
+		p.Title, p.Section = failures.Title(p.Cause.Cause), shell.SectionFailures
+	}
+	return p, err
+}
+
 // listPage builds the page of the list that req asks for, with selected as
 // the opened message; the zero Message opens none.
 func (s *Server) listPage(ctx context.Context, req params.Request, selected archive.Message) (listing.Page, error) {
 	p := listing.Page{Frame: s.frame(&req), Sources: s.overview()}
 	p.Section = shell.SectionMessages
-	p.Bar = listing.QueryBar{Query: req.Q, Run: s.run, Started: s.started, Acts: acting.Peeks(req.View)}
+	p.Bar = listing.QueryBar{Query: req.Q, Run: s.run, Started: s.started, Acts: len(acting.Sources(req.View)) > 0}
 	if !s.cfg.NoExports {
 		p.Bar.Exports, p.Bar.ExportLimit = exportForms(), s.cfg.ExportLimit
 	}

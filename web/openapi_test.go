@@ -156,6 +156,9 @@ func TestAnswersAreAsOpenAPISays(t *testing.T) {
 	}
 	f = failedBacklog(t, source.Peek) // only a peeked queue has ready_only
 	holds("/api/keys", 200)
+	f = newCause(t)
+	holds("/api/failures", 200)
+	holds("/api/failures?explanations=0", 200)
 	seen["ahead"] = true // needs an indexed history: TestWholeWordsComeBeforeTheScanEnds holds it to the document
 	for name := range namedMembers(said.Components.Schemas) {
 		if !seen[name] {

@@ -43,7 +43,7 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	if partial || req.Full {
 		p.Frame, p.Bar.Query = s.frame(&req), req.Q
 		p.Bar.Error, _ = errors.AsType[*query.Error](req.FilterErr)
-	} else if p.Page, err = s.listPage(r.Context(), req, m); err != nil {
+	} else if p, err = s.pageAround(r, req, m); err != nil {
 		return err
 	}
 	if req.Tab == address.TabLaidOpen { // what the body is wrapped in may take much to unwrap

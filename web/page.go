@@ -19,7 +19,13 @@ import (
 
 // frame is what every page has around its content.
 func (s *Server) frame(req *params.Request) shell.Frame {
+	var names []string
+	if s.sources.Several() {
+		names = s.sources.Names()
+	}
 	return shell.Frame{
+		SourceNames: names,
+
 		Links:  s.links(req),
 		Assets: s.assets,
 		Broker: req.View.Status(),

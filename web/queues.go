@@ -240,7 +240,9 @@ func (s *Server) steerPeek(w http.ResponseWriter, r *http.Request, name string, 
 	case action == source.AcceptCount:
 		s.awaitFirstMessages(r.Context(), name)
 		back = links.OfSource(name)
-	case section == shell.SectionFailures:
+	case section == "actions":
+		back = links.Actions()
+	case section == shell.SectionFailures && req.Cause == "":
 		back = links.Failures()
 	case section == shell.SectionBreakdown:
 		back = links.Kinds()

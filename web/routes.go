@@ -64,7 +64,7 @@ func (s *Server) routes() []route {
 	step := &api.Form{
 		Summary:  "Plans an action on the matching messages, or confirms, stops or restores the one with this id",
 		Media:    "application/x-www-form-urlencoded",
-		Fields:   []string{"token", "do", "to", "m", "set", "unset", "trial", "trial_wait", "count"},
+		Fields:   []string{"token", "do", "to", "m", "set", "unset", "limit", "rate", "trial", "trial_wait", "count"},
 		Redirect: "from the page, to the action",
 	}
 	metrics := func(w http.ResponseWriter, r *http.Request) error {
@@ -101,13 +101,13 @@ func (s *Server) routes() []route {
 			on:      address.OnKinds, get: s.serveKinds, work: 8 << 20, long: true},
 		{path: address.PathFailures, role: viewer, scoped: true,
 			answers: "Failed messages grouped by cause",
-			on:      address.OnFailureGroups, get: s.serveFailures, work: 8 << 20, long: true},
+			on:      address.OnFailureGroups, also: []address.Parameter{explained()}, get: s.serveFailures, work: 8 << 20, long: true},
 		{path: address.PathQueues, role: viewer, postRole: viewer,
 			answers: "Up to 500 of the broker's queues",
 			on:      address.OnQueues, get: s.serveQueues, post: s.servePick, form: pick, work: 2 << 20},
 		{path: address.PathActions, role: viewer, postRole: operator, scoped: true,
 			answers: "Redriving, moving or deleting the matching messages; with id, the plan, progress or result",
-			on:      address.OnFailures, also: actionID(), get: s.serveActions, post: s.serveActionStep, form: step, work: 2 << 20, long: true},
+			on:      address.OnActions, also: actionID(), get: s.serveActions, post: s.serveActionStep, form: step, work: 2 << 20, long: true},
 		{path: "/api/actions", role: operator, postRole: operator, scoped: true,
 			answers: "The latest actions, and the token for taking one",
 			on:      address.OnFailures, also: actionID(), schema: "Actions",
@@ -350,6 +350,10 @@ func valuesParameters() []address.Parameter {
 		{Name: "of", Meaning: "the header path, $property or body field"},
 		{Name: "limit", Meaning: "values to return, 20 by default and 10,000 at most", Number: true},
 	}
+}
+
+func explained() address.Parameter {
+	return address.Parameter{Name: "longer", Meaning: "1: wait for the trends and explanations", Values: []string{"1"}}
 }
 
 func explanations() address.Parameter {

@@ -51,6 +51,8 @@ type Config struct {
 	// Sources are where messages come from. Growing: others may come, see [Server.Sources].
 	Sources []sources.Source
 	Growing bool
+	// FirstFailures names a source whose failures a browser is shown first. Empty: the sources decide.
+	FirstFailures string
 	// Notes are plain sentences about the sources together. Nil: there is nothing to say.
 	Notes func() []string
 	// Dialect reads field tables unless a request asks for another. Nil: each source's own, see

@@ -264,7 +264,7 @@ func TestOverview(t *testing.T) {
 	f.clockAt(noon.Add(14*time.Minute + 10*time.Second))
 	for _, tt := range []struct{ path, name, line string }{
 		{"/", "orders", "peek at queue orders|consuming|0/s|6|–|0|1"},
-		{"/", "payments.dlq", "peek at queue payments.dlq|window full|0/s|4|–|0|0"},
+		{"/", "payments.dlq", "peek at queue payments.dlq|all read|0/s|4|–|0|0"},
 		{"/", "audit", "copy of exchange audit|reconnecting|0/s|0|–|0|–"},
 		{"/s/orders/?view=list", "orders", "peek at queue orders|consuming|0/s|6|–|0|1"},
 	} {
@@ -286,7 +286,7 @@ func TestOverview(t *testing.T) {
 			if got := strings.Join(cells, "|"); got != tt.line {
 				t.Errorf("%s, want %s", got, tt.line)
 			}
-			if _, back := strings.CutPrefix(tt.path, "/s/"); back != strings.Contains(page, ">All sources</a>") {
+			if _, back := strings.CutPrefix(tt.path, "/s/"); back != strings.Contains(table, ">All sources</a>") {
 				t.Error("the way back to all sources is not where it belongs")
 			}
 		})

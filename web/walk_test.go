@@ -143,7 +143,7 @@ func TestEveryLinkWorks(t *testing.T) {
 					continue
 				}
 				v, _, _ = strings.Cut(v, "#")
-				if !seen[v] {
+				if method, _ := attr(n, "method"); !seen[v] && method != "post" {
 					queue = append(queue, v)
 				}
 			}

@@ -26,6 +26,9 @@ type demoCmd struct {
 // demoQueue is the one queue of the built-in endpoint where only one is asked for.
 const demoQueue = "demo"
 
+// demoTrialWait is short, because the demo's consumer answers at once.
+const demoTrialWait = 4 * time.Second
+
 // Run starts the built-in endpoint, feeds it and explores it over loopback, as serve would a
 // broker.
 func (c *demoCmd) Run(ctx context.Context, std stdio) error {
@@ -55,6 +58,9 @@ func (c *demoCmd) Run(ctx context.Context, std stdio) error {
 		go func() { fed <- traffic.FeedEstate(feedCtx, endpoint, cfg) }()
 	}
 	x := exploration{specs: readings, single: "demo --single has one source"}
+	if !c.Single {
+		x.firstFailures, x.trialWait = traffic.Dead, demoTrialWait
+	}
 	if c.private() && !c.Single {
 		x.journal, _ = os.MkdirTemp("", "headerglass-demo-") // without one, the demo has no actions
 		defer func() { _ = os.RemoveAll(x.journal) }()

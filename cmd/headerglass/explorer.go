@@ -117,6 +117,9 @@ type exploration struct {
 	single string
 	// journal, if set, allows actions. With a login, only operators may take them.
 	journal string
+	// trialWait and firstFailures are those of action.Desk and web.Config.
+	trialWait     time.Duration
+	firstFailures string
 	// opened, if set, is called when the sources are open.
 	opened func()
 }
@@ -154,7 +157,7 @@ func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) e
 	}
 	defer sup.Close()
 	cfg := f.pageConfig(log)
-	cfg.Remedies.Single = x.single
+	cfg.Remedies.Single, cfg.FirstFailures = x.single, x.firstFailures
 	if cfg.Dialect, err = f.dialect(); err != nil {
 		return err
 	}

@@ -28,7 +28,7 @@ import (
 	"github.com/headerglass/headerglass/web/sources"
 )
 
-var pictures = flag.String("pictures", "", "directory that TestJobsTakeFewSteps writes the README's picture to")
+var pictures = flag.String("pictures", "", "directory that TestDemoTellsItsIncident writes the README's picture to")
 
 // evening serves the demo's estate as it was from 20:00 to 22:00, with 5,000 messages in the queue
 // of jobs. At 21:00 a release of one of their publishers began to write retries as text, and one
@@ -240,7 +240,6 @@ func TestJobsTakeFewSteps(t *testing.T) {
 		p.click("108") // the number of no header
 		p.sees("x-death", "Clients", "Publisher")
 		p.within(2)
-		p.picture("message")
 	})
 	job("who writes retries as text", func(p *newcomer) {
 		p.click("retries")

@@ -38,5 +38,6 @@ func (x exploration) openDesk(sup *supervisor.Supervisor, page *web.Config) (end
 		return func() {}
 	}
 	page.Actions = sup.Desk(x.journal)
+	page.Actions.TrialWait = x.trialWait
 	return page.Actions.Close
 }

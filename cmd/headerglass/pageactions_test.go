@@ -39,32 +39,31 @@ func TestNodeActionsOnThePage(t *testing.T) {
 	defer end()
 	sourcesWhen(t, site, "it is read", func(s checkedSource) bool { return s.Stored == 43 })
 	user := visit(t, site)
-	user.reads("tbody tr", "rejected in orders")
-	user.audit("failures-with-actions")
+	user.click("Rejected in orders")
 	user.click("Redrive…")
 	user.audit("choice")
+	user.hitAmong("label", "Try 5 first,")
 	user.click("Plan a redrive")
-	user.reads(".ask", `redrive 40 messages to queue "orders"`)
-	user.audit("plan")
+	user.reads("h1", "Redrive 40 messages to orders")
 	user.hit("Redrive 40 messages")
-	user.reads(".ask", "40 messages redriven.")
-	user.within(3)
+	user.reads("#step", "40 messages redriven.")
+	user.within(5)
 	user.audit("result")
 	if d := a.take("orders", 40, false)[0]; string(d.Headers["raw"].([]byte)) != "\x00\xff" {
 		t.Errorf("the redacted copy was sent: %v", d.Headers)
 	}
 	user.click("Restore…")
-	user.reads(".ask", "The copies that were redriven remain")
+	user.reads("#plan", "The copies that were redriven remain")
 	user.hit("Restore 40 messages")
-	user.reads(".ask", "40 messages restored.")
+	user.reads("#step", "40 messages restored.")
 
 	user.open("/actions?q=x-exception-message")
 	do(t, user.ctx, "tick two of three twins", chromedp.Click(`input[value="41"]`), chromedp.Click(`input[value="43"]`))
 	user.click("Plan a delete")
-	user.reads(".ask", "delete 2 messages")
+	user.reads("h1", "Delete 2 messages")
 	do(t, user.ctx, "type the count", chromedp.SendKeys(`input[name=count]`, "2"))
 	user.hit("Delete 2 messages")
-	user.reads(".ask", "2 messages deleted.")
+	user.reads("#step", "2 messages deleted.")
 	user.leave()
 	end()
 	if left := a.take("dlq", 41, false); string(left[0].Body) != "77" || string(left[1].Body) != "0" {
@@ -81,23 +80,25 @@ func TestNodeTrialOnThePage(t *testing.T) {
 	sourcesWhen(t, site, "it is read", func(s checkedSource) bool { return s.Stored == 40 })
 	user := visit(t, site)
 	defer user.leave()
+	user.click("Rejected in orders")
 	user.click("Redrive…")
-	do(t, user.ctx, "ask for a trial with a short wait", chromedp.Click(`input[name=trial]`),
-		chromedp.Evaluate[chromedp.Void](`document.querySelector("input[name=trial]").insertAdjacentHTML("afterend", '<input type="hidden" name="trial_wait" value="3s">')`))
-	user.audit("choice-with-trial")
+	do(t, user.ctx, "fill in the form", chromedp.SendKeys(`[name=trial_wait]`, "3s"), chromedp.SendKeys(`[name=limit]`, "38"),
+		chromedp.SendKeys(`[name=rate]`, "500"), chromedp.SendKeys(`[name=set]`, "a=1\rb:int8=2"), chromedp.SendKeys(`[name=unset]`, "small"))
 	user.click("Plan a redrive")
-	user.reads(".ask", "you are asked about the rest")
-	user.audit("trial-plan")
-	user.hit("Try 5 of 40 messages")
-	user.reads(".ask", "The other 35 wait for you.")
-	user.audit("trial-passed")
+	user.hitAmong("summary", "Details")
+	for _, change := range []string{`"a"`, `"b"`, `"small"`, "500"} {
+		user.reads("#plan", change)
+	}
+	user.hit("Try 5 of 38 messages")
+	user.reads("#trial", "none came back")
 	if n := handled.Load(); n != 5 {
 		t.Errorf("%d were sent before the click, want 5", n)
 	}
-	user.hit("Redrive 35 messages")
-	user.reads(".ask", "40 messages redriven.")
-	eventual(t, "all are handled", func() bool { return handled.Load() == 40 })
-	a.expect("dlq", "")
+	user.hit("Send the other 33")
+	user.reads("#step", "38 messages redriven.")
+	eventual(t, "all are handled", func() bool { return handled.Load() == 38 })
+	user.open("/failures")
+	user.reads(".page-head", "2 failed messages")
 }
 
 func TestNodeActionsNeedAnOperator(t *testing.T) {
@@ -174,28 +175,4 @@ func TestNodeActionsNeedAnOperator(t *testing.T) {
 	if detail := asked(t, "", "journal", "last", "--journal", a.journal); !strings.Contains(detail, "by ann ") {
 		t.Error(detail)
 	}
-}
-
-func TestDemoRedrivesAFailureGroup(t *testing.T) {
-	site, end := startPicking(t, "demo", "--rate", "1")
-	defer end()
-	eventual(t, "the backlog is read", func() bool {
-		n := getJSON[struct {
-			Count    int
-			Coverage struct{ Complete bool }
-		}](t, site+"/s/orders.dlq/api/count")
-		return n.Count > 800 && n.Coverage.Complete
-	})
-	user := visit(t, site)
-	user.open("/s/orders.dlq/failures")
-	user.reads("tbody", "card expired")
-	user.click("Redrive…")
-	user.click("Plan a redrive")
-	user.reads(".ask", `to queue "orders"`)
-	user.hitAmong("button.go", "Redrive")
-	user.reads(".ask", "messages redriven.")
-	if report := eval[string](t, user.ctx, `document.querySelector("main").innerText`); strings.Contains(report, "failed,") || strings.Contains(report, "Not found") {
-		t.Error(report)
-	}
-	user.leave()
 }

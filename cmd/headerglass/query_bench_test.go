@@ -23,7 +23,7 @@ import (
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 )
 
-// timed runs a command that must print the line want. It also returns its peak RSS in MiB, sampled from the running
+// timed runs a command that must print want, as a line or in quotes. It also returns its peak RSS in MiB, sampled from the running
 // process, because the figure that wait returns includes the memory of the process that started it.
 func timed(b *testing.B, cmd *exec.Cmd, want string) (took time.Duration, peak float64) {
 	var out strings.Builder
@@ -34,7 +34,7 @@ func timed(b *testing.B, cmd *exec.Cmd, want string) (took time.Duration, peak f
 	for highWater := regexp.MustCompile(`VmHWM:\s*(\d+)`); ; {
 		select {
 		case err := <-done:
-			if err != nil || !slices.Contains(strings.Split(out.String(), "\n"), want) {
+			if err != nil || !slices.Contains(strings.FieldsFunc(out.String(), func(r rune) bool { return r == '\n' || r == '"' }), want) {
 				b.Fatalf("%s printed %q: %v", cmd.Path, out.String(), err)
 			}
 			return time.Since(start), peak

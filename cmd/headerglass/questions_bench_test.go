@@ -50,7 +50,7 @@ func questionsAbout(id, rare string) []question {
 		{"count", count("tenant = acme"), `tenant:=acme | count()`, "SELECT count() FROM m WHERE tenant = 'acme'"},
 		{"largest", "/api/messages?limit=50&sort=%24size:desc", `* | sort by (size desc) limit 50`, "SELECT * FROM m ORDER BY size DESC LIMIT 50"},
 		{name: "kinds", path: "/kinds"},
-		{name: "failures", path: "/api/failures"},
+		{name: "failures", path: "/api/failures?explanations=0"},
 	}
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/demoserver"
+	"github.com/headerglass/headerglass/web/eventually"
 )
 
 var recordRelease = flag.String("release.record", "", "write the surface to testdata/releases/NAME.txt")
@@ -165,6 +166,9 @@ func servedSurface(t *testing.T) (lines []string) {
 	site := startReleased(t, []string{"HEADERGLASS_SPOOL=" + dir, "HEADERGLASS_HISTORY=" + dir},
 		"serve", "--amqp", broker.URL(), "--queue", "orders", "--mode", "drain", "--listen", "127.0.0.1:0").site
 	awaitStored(t, site, 2)
+	eventually.True(t, hangTimeout, "the queue's depth is known", func() bool {
+		return getJSON[struct{ Sources []struct{ Waiting *int } }](t, site+"/api/status").Sources[0].Waiting != nil
+	})
 	for _, path := range []string{
 		"/", "/m/1", "/m/1/headers.bin", "/m/1/content-header.bin", "/m/1/body.bin", "/diff?m=1&m=2", "/inspect",
 		"/summary", "/healthz", "/readyz", "/export.jsonl", "/export.csv", "/export.zip", "/export.pcapng",

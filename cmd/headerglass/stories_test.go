@@ -61,17 +61,24 @@ func (p *newcomer) reads(selector, text string) {
 		!("reload" in document.documentElement.dataset) && document.querySelector(%q)?.innerText.includes(%q)`, selector, text))
 }
 
-// audit runs axe in both themes, and keeps a screenshot of each.
+// audit runs axe in both themes, checks that a phone shows the page's whole width, and keeps a screenshot of each.
 func (p *newcomer) audit(name string) {
 	p.t.Helper()
-	for _, scheme := range []string{"dark", "light"} {
-		if err := browsertest.Viewport(p.ctx, 1440, 900, scheme); err != nil {
+	for _, screen := range []struct {
+		width  int64
+		scheme string
+	}{{390, "dark"}, {390, "light"}, {1440, "dark"}, {1440, "light"}} {
+		if err := browsertest.Viewport(p.ctx, screen.width, 900, screen.scheme); err != nil {
 			p.t.Fatal(err)
 		}
-		browsertest.Axe(p.t, p.ctx, name)
+		if screen.width > 390 {
+			browsertest.Axe(p.t, p.ctx, name)
+		} else if over := eval[int](p.t, p.ctx, `Math.max(...[...document.querySelectorAll("html, main.page, .cause-head")].map((e) => e.scrollWidth - e.clientWidth))`); over > 0 {
+			p.t.Errorf("%s is %d px wider than a phone", name, over)
+		}
 		picture, err := chromedp.Run(p.ctx, chromedp.CaptureScreenshot())
 		if err == nil {
-			err = os.WriteFile(filepath.Join(p.t.ArtifactDir(), name+"-"+scheme+".png"), picture, 0o600)
+			err = os.WriteFile(filepath.Join(p.t.ArtifactDir(), fmt.Sprintf("%s-%d-%s.png", name, screen.width, screen.scheme)), picture, 0o600)
 		}
 		if err != nil {
 			p.t.Fatal(err)
@@ -97,15 +104,15 @@ func (p *newcomer) firstRowIsInTheTopThird() {
 func TestDemoTellsItsStories(t *testing.T) {
 	began := time.Now().UTC().Truncate(time.Hour).Add(-time.Hour)
 	p := visit(t, demoOfFive(t, "--query-budget", "1m"))
-	p.firstRowIsInTheTopThird()
-	p.click("orders.dlq")
-	p.sees("java.lang.ClassCastException", "2.4.0")
+	p.reads("#cause-list", "was int32")
+	p.sees("ClassCastException")
 	p.click("Breakdown")
 	p.click(began.Format("15:04"))
 	p.sees("retries", "longstr", "appeared")
 	p.audit("breakdown")
 
-	p.open("/")
+	p.open("/?view=list")
+	p.firstRowIsInTheTopThird()
 	// Names are listed by frequency, so after a few seconds of the demo's traffic this one is below the fold.
 	do(t, p.ctx, "look for the name", chromedp.Click("#find"), chromedp.KeyEvent("retr"))
 	p.click("retries")
@@ -114,7 +121,7 @@ func TestDemoTellsItsStories(t *testing.T) {
 	p.click("app_id")
 	p.sees("checkout")
 
-	p.open("/")
+	p.open("/?view=list")
 	p.click("Show the damaged messages")
 	p.reads("#rows", "damaged")
 
@@ -147,9 +154,10 @@ func (p *publishing) backlogFromURL(t *testing.T, quorum bool) {
 	} else {
 		user.click("Open queue")
 	}
-	user.reads("#summary", "20,200 of 20,200 messages failed.")
-	user.reads("tbody tr:nth-child(1)", "expired in mail\t16,800")
-	user.reads("tbody tr:nth-child(2)", "rejected in orders\t3,200")
+	user.reads(".page-head", "20,200 failed messages, all read")
+	for _, text := range []string{"Expired in mail", "16,800", "Rejected in orders", "3,200"} {
+		user.reads("#cause-list", text)
+	}
 	user.within(2)
 	user.audit("failures")
 

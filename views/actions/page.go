@@ -2,8 +2,11 @@
 package actions
 
 import (
+	"slices"
 	"strings"
+	"time"
 
+	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/views/snippet"
 )
@@ -11,8 +14,12 @@ import (
 // Choice is the page on which messages and an action are chosen.
 type Choice struct {
 	shell.Frame
-	// Queue is empty unless the list is of one source that peeks.
-	Queue string
+	Back shell.WayBack
+	// Queue is empty unless a source of the list peeks. Queues are those that have matches.
+	Queue  string
+	Queues []string
+	// TrialWait is how long a trial watches by default.
+	TrialWait time.Duration
 	// Filter is that of the list, with its time range. Matches counts its messages, and Rows are the newest.
 	Filter  string
 	Matches uint64
@@ -20,7 +27,7 @@ type Choice struct {
 	// Refusal says why this page cannot act; it then shows the commands only.
 	Refusal string
 	Command Selection
-	// Elsewhere are the sources that can be acted on, if the list is not of one of them.
+	// Elsewhere are the sources that have matches, if there are several.
 	Elsewhere []string
 }
 
@@ -49,6 +56,66 @@ type Job struct {
 	Error string
 	// Restorable is the id in the journal, if the action has taken messages.
 	Restorable string
+
+	Back shell.WayBack
+	// Total, Summary and Targets are those of the first plan. Count is less once a trial has passed.
+	Total            int
+	Summary, Targets []string
+	// Tried is the size of a trial that has ended, and CameBack says that it has not passed.
+	Tried    int
+	CameBack bool
+}
+
+func (c *Choice) heading() shell.Heading {
+	h := shell.Heading{Title: "Redrive, move or delete", Back: c.Back}
+	switch {
+	case c.Queue == "":
+		return h
+	case len(c.Queues) > 1:
+		h.Title, h.Note = "Redrive", kit.Plural(c.Matches, "message")+" of "+kit.Plural(len(c.Queues), "queue")
+	default:
+		h.Note = kit.Plural(c.Matches, "message") + " of queue " + c.Queue
+	}
+	if c.Filter != "" {
+		h.Note += " with " + c.Filter
+	}
+	return h
+}
+
+func (c *Choice) causesDiffer() bool {
+	return slices.ContainsFunc(c.Rows, func(r Row) bool { return r.Cause != c.Rows[0].Cause })
+}
+
+func (c *Choice) redriveCommand() string {
+	var more string
+	if change := c.Links.State.Convert; change != "" {
+		more = " --set " + snippet.ShellWord(change) + " --trial 5"
+	}
+	return c.command("redrive", more)
+}
+
+func (j *Job) title() string {
+	title := capital(j.Verb)
+	if j.Total > 0 {
+		title += " " + kit.Plural(j.Total, "message")
+	}
+	if len(j.Targets) == 1 {
+		title += " to " + j.Targets[0]
+	} else if len(j.Targets) > 1 {
+		title += " to " + kit.Plural(len(j.Targets), "queue")
+	}
+	return title
+}
+
+// confirmation is the label of the button that carries a plan out.
+func (j *Job) confirmation() string {
+	switch {
+	case j.Trial > 0:
+		return "Try " + kit.Num(j.Trial) + " of " + kit.Plural(j.Count, "message")
+	case j.Tried > 0:
+		return "Send the other " + kit.Num(j.Count)
+	}
+	return capital(j.Verb) + " " + kit.Plural(j.Count, "message")
 }
 
 // command returns the command line for the filter's matches.
@@ -60,7 +127,15 @@ func (c *Choice) command(verb, more string) string {
 	if c.Command.Dialect != "" {
 		which += " --dialect " + c.Command.Dialect
 	}
-	return "headerglass " + verb + ` --amqp "$AMQP_URL" --queue ` + snippet.ShellWord(c.Queue) + " " + which + more
+	line := "headerglass " + verb + ` --amqp "$AMQP_URL"`
+	queues := c.Queues
+	if len(queues) == 0 {
+		queues = []string{c.Queue}
+	}
+	for _, queue := range queues {
+		line += " --queue " + snippet.ShellWord(queue)
+	}
+	return line + " " + which + more
 }
 
 func capital(verb string) string { return strings.ToUpper(verb[:1]) + verb[1:] }

@@ -338,26 +338,15 @@ func (l Links) FilterFields() [][2]string {
 // FindFields are those that the form which looks for a name carries along.
 func (l Links) FindFields() [][2]string { return l.State.inList().HiddenFields("find") }
 
+// Finding is the list with the names in its panel that contain a text.
+func (l Links) Finding(text string) string {
+	s := l.State.inList()
+	s.Find = text
+	return l.url(l.list(PathList), s)
+}
+
 // Kinds is the kinds of messages under the current filter and range.
 func (l Links) Kinds() string { return l.urlOn(l.list(PathKinds), l.State.fromStart(), OnKinds) }
-
-// Failures is the causes of the failed messages under the current filter and range.
-func (l Links) Failures() string {
-	return l.urlOn(l.list(PathFailures), l.State.fromStart(), OnFailures)
-}
-
-// FailuresForm is the target of a form that asks for failures.
-func (l Links) FailuresForm() string { return l.Base + l.list(PathFailures) }
-
-// FailuresFields are the hidden fields of that form: the selection and the grouping, without what the form asks for.
-func (l Links) FailuresFields(without ...string) (kept [][2]string) {
-	for _, f := range l.State.fields(OnFailureGroups) {
-		if !slices.Contains(without, f.name) {
-			kept = append(kept, [2]string{f.name, f.value})
-		}
-	}
-	return kept
-}
 
 // Draft is a schema of the headers under the current filter and range, to begin a contract with.
 func (l Links) Draft() string { return l.urlOn(l.list(PathDraft), l.State.fromStart(), OnKinds) }
@@ -521,11 +510,3 @@ func (l Links) Complete() string { return l.Base + l.list(PathComplete) }
 
 // Static is the address of an asset, given its hashed name.
 func (l Links) Static(hashed string) string { return l.Base + PathStatic + hashed }
-
-// Actions is the page on which the matches of the list are redriven, moved or deleted.
-func (l Links) Actions() string { return l.urlOn(l.list(PathActions), l.State.fromStart(), OnFailures) }
-
-// Job is the page of an action.
-func (l Links) Job(id string) string {
-	return l.Base + l.list(PathActions) + "?id=" + url.QueryEscape(id)
-}

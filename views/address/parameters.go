@@ -30,8 +30,11 @@ const (
 	OnViews                         // saved views, one of which the list may become
 	OnFailures                      // a selection of messages: their failures, counts and actions
 	onGroups                        // what only the groups of failed messages take
+	onActions                       // what only the pages of actions take
+	onLonger                        // pages that can be asked to take longer
 
-	OnFailureGroups = OnFailures | onGroups // failed messages by cause or by value
+	OnFailureGroups = OnFailures | onGroups  // failed messages by cause or by value
+	OnActions       = OnFailures | onActions // the choice of messages for an action
 )
 
 const (
@@ -317,7 +320,7 @@ var parameters = [...]Parameter{
 		write: func(s *State) string { return s.Against },
 	},
 	{
-		Name: "longer", Meaning: "1: use the longer time limit", Pages: OnKinds, Values: []string{"1"},
+		Name: "longer", Meaning: "1: use the longer time limit", Pages: OnKinds | onLonger, Values: []string{"1"},
 		read: func(s *State, v string) bool { s.Longer = v == "1"; return s.Longer },
 		write: func(s *State) string {
 			if s.Longer {
@@ -330,6 +333,28 @@ var parameters = [...]Parameter{
 		Name: "by", Meaning: "group failures by the values of this header, property or body field", Pages: onGroups,
 		read:  func(s *State, v string) bool { s.By = v; return len(v) <= maxFacet },
 		write: func(s *State) string { return s.By },
+	},
+	{
+		Name: "cause", Meaning: "only the messages of this cause that are still in their queue",
+		Pages: onLists | OnFeed | onFiles | OnViews | OnFailures,
+		read:  func(s *State, v string) bool { s.Cause = v; return len(v) <= maxCause },
+		write: func(s *State) string { return s.Cause },
+	},
+	{
+		Name: "left", Meaning: "1: with cause, and on the page of failures, also the messages that have left their queue",
+		Pages: onLists | OnFeed | onFiles | OnViews | OnFailures, Values: []string{"1"},
+		read: func(s *State, v string) bool { s.Left = v == "1"; return s.Left },
+		write: func(s *State) string {
+			if s.Left {
+				return "1"
+			}
+			return ""
+		},
+	},
+	{
+		Name: "convert", Meaning: "a conversion to fill in, such as retries:int32", Pages: onActions,
+		read:  func(s *State, v string) bool { s.Convert = v; return len(v) <= maxFacet },
+		write: func(s *State) string { return s.Convert },
 	},
 	{Name: "slow", Meaning: "1: fewer, larger batches", Pages: OnFeed, Values: []string{"1"}},
 	{Name: "telling", Meaning: "a header whose value rows show, to tell messages apart", Pages: OnFeed, Repeats: true},
@@ -355,6 +380,7 @@ const (
 	// Every link of a page has them, so these bound it, in bytes. A name has 255 at most.
 	maxFacet   = 520
 	maxFind    = 255
+	maxCause   = 64
 	maxAgainst = 1024
 	maxColumns = 1024 // together
 )

@@ -80,6 +80,9 @@ type State struct {
 	Since   time.Time     // since: what is newer is compared with what is older
 	Against string        // against: the filter of the messages to compare with
 	By      string        // by: the path that failures are grouped by; "" = their cause
+	Cause   string        // cause: the id of the cause that the list is of
+	Left    bool          // left=1: causes include the messages that have left their queue
+	Convert string        // convert: a change of a header's type that a redrive is offered with
 	Longer  bool          // longer=1: look for longer than a page may take
 
 	Steps bool // steps=1: oldest first, with what changed from each message to the next
@@ -255,7 +258,7 @@ func (s State) Location() *time.Location {
 func (s State) inList() State {
 	s.At, s.Skip, s.Hex, s.Bytes, s.Body, s.Tab, s.Lang = 0, 0, 0, archive.Span{}, 0, "", ""
 	s.Each, s.Full, s.All = false, false, false
-	s.Since, s.Against, s.Longer, s.By = time.Time{}, "", false, ""
+	s.Since, s.Against, s.Longer, s.By, s.Convert = time.Time{}, "", false, "", ""
 	return s
 }
 

@@ -1,13 +1,14 @@
-// Package failures renders failed messages grouped by their cause.
+// Package failures renders the causes of failed messages, and the top of the page of one cause.
 package failures
 
 import (
-	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/shell"
 )
 
@@ -22,6 +23,10 @@ type Page struct {
 	Matched, Failed, Other uint64
 	// TimedOut says that some stored messages were not searched.
 	TimedOut bool
+	// Axis is the time that the bars of the groups cover.
+	Axis query.Axis
+	// Unexplained is set while the groups lack their trends and explanations, and Complete if every message was read.
+	Unexplained, Complete bool
 }
 
 // Group is the messages of one cause.
@@ -30,57 +35,188 @@ type Group struct {
 	query.Timeline
 	Publishers []string
 	Example    address.Key
-	// Traits are header values that these messages have much more often than the others.
+	// Traits are not shown.
+	//
+	// Deprecated: Use Explanations.
 	Traits []query.Trait
+
+	// Queues has where they failed, the most frequent first.
+	Queues []QueueCount
+	Trend
+	// Explanations are about the messages of Explained. With Common they are only what those have in common.
+	Explanations []Explanation
+	Explained    Part
+	Common       bool
 }
 
-// maxPublishers is how many publishers a row names.
-const maxPublishers = 3
-
-// list is the URL of the group's messages, with columns for what differs within one cause.
-func (g *Group) list(links address.Links) string {
-	links.State.Columns = []string{"$message_id", "$publisher", "$failure.attempts"}
-	if g.Template != "" {
-		links.State.Columns = append(links.State.Columns, "$failure.root_message")
-	}
-	return links.And(g.Filter())
+// QueueCount is the messages of a cause that failed in one queue.
+type QueueCount struct {
+	Name, Filter string
+	Count        uint64
 }
 
-// where is the reason and the queue, such as "rejected in orders".
-func (g *Group) where() string {
+// Trend says when a cause was more frequent than before.
+type Trend struct {
+	// Since is zero without a rise, and Until while it lasts. Factor is the size of the rise, or 0.
+	Since, Until time.Time
+	Factor       float64
+	// New is set if the cause has no past, and Ended if it has stopped.
+	New, Ended bool
+}
+
+// Part is the messages of a cause in some queues, or in all if Queues is empty. During counts those in the rise.
+type Part struct {
+	Queues        []string
+	Count, During uint64
+}
+
+// Explanation is what sets some messages of a cause apart.
+type Explanation struct {
+	Filter        string
+	Clauses       []Clause
+	Count, During uint64
+	// Repeats is set if it selects about the same messages as the one before it.
+	Repeats bool
+}
+
+// Clause is one condition of an explanation in words. Restore is a type to convert the header to, or "".
+type Clause struct{ Path, Says, Restore string }
+
+// Title names a cause: by its exception, else by where it failed.
+func Title(c query.Cause) string {
 	switch {
-	case g.HasValue:
-		return g.Value
-	case g.Condition != "":
-		return "no value"
-	case g.Queue == "":
-		return g.Reason
+	case c.HasValue:
+		return c.Value
+	case c.Condition != "":
+		return "No value"
+	case c.Type != "":
+		return c.Type[strings.LastIndexAny(c.Type[:len(c.Type)-1], `.\:`)+1:]
+	case c.Template != "":
+		return c.Template
 	}
-	return g.Reason + " in " + g.Queue
+	title := strings.ReplaceAll(c.Reason, "_", " ")
+	if title != "" && title[0] >= 'a' && title[0] <= 'z' {
+		title = strings.ToUpper(title[:1]) + title[1:]
+	}
+	if c.Queue != "" {
+		title += " in " + c.Queue
+	}
+	if c.Task != "" {
+		title += ": " + c.Task
+	}
+	return title
 }
 
-// exception is the type and the masked message.
-func (g *Group) exception() string {
-	if g.Type == "" || g.Template == "" {
-		return g.Type + g.Template
+// message is what goes after the title.
+func (g *Group) message() string {
+	if g.Type == "" {
+		return ""
 	}
-	return g.Type + ": " + g.Template
+	return g.Template
 }
 
-// bars is an SVG path with a bar for each interval, 4 units apart and at most 16 high.
-func (g *Group) bars() string {
-	var b strings.Builder
-	top := slices.Max(append(slices.Clip(g.Bars), 1))
-	for i, n := range g.Bars {
-		if n > 0 {
-			fmt.Fprintf(&b, "M%d 16v-%dh3V16z", 4*i, 2+14*n/top)
-		}
+func (g *Group) hasException() bool { return g.Type != "" || g.Template != "" || g.Site != "" }
+
+// place is where an exception was thrown, such as "Orders.save · orders and 2 more queues".
+func (g *Group) place() string {
+	if !g.hasException() {
+		return ""
 	}
-	return b.String()
+	parts := []string{shortSite(g.Site), g.Queue}
+	if len(g.Queues) > 1 {
+		parts[1] = namesOf(g.Queues)
+	}
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), " · ")
 }
 
-// actions leads to the actions on the group's messages in the source of its example.
-func (g *Group) actions(links address.Links) string {
-	links.Source, links.State.And = g.Example.Source, g.Filter()
-	return links.Actions()
+// shortSite leaves out the package of a method.
+func shortSite(site string) string {
+	if names := strings.Split(site, "."); len(names) > 2 && !strings.ContainsAny(site, `/:\`) {
+		return strings.Join(names[len(names)-2:], ".")
+	}
+	return site
+}
+
+func namesOf(queues []QueueCount) string {
+	const most = 3
+	var names []string
+	for _, q := range queues[:min(len(queues), most)] {
+		names = append(names, q.name())
+	}
+	if more := len(queues) - most; more > 0 {
+		return strings.Join(names, ", ") + " and " + kit.Plural(more, "more queue")
+	}
+	return strings.Join(names, ", ")
+}
+
+func (q QueueCount) name() string {
+	if q.Name == "" {
+		return "an unknown queue"
+	}
+	return q.Name
+}
+
+// link is the page of a cause, or the list of the messages with a value.
+func (g *Group) link(links address.Links) string {
+	if g.ID == "" {
+		return links.And(g.Filter())
+	}
+	return links.Cause(g.ID)
+}
+
+// hot returns when the cause is or was news. until is zero while that lasts.
+func (g *Group) hot() (since, until time.Time) {
+	switch {
+	case !g.New:
+		return g.Since, g.Until
+	case g.Ended:
+		return g.First, g.Last
+	}
+	return g.First, time.Time{}
+}
+
+// tag is "new", "rising" or "".
+func (g *Group) tag() string {
+	switch since, until := g.hot(); {
+	case since.IsZero() || !until.IsZero():
+		return ""
+	case g.New:
+		return "new"
+	}
+	return "rising"
+}
+
+func (p *Page) title() string {
+	switch {
+	case len(p.Groups) == 0:
+		return "No failures"
+	case p.Links.State.By != "":
+		return kit.Plural(len(p.Groups), "value") + " of " + p.Links.State.By
+	}
+	return kit.Plural(len(p.Groups), "cause")
+}
+
+// note says what the causes are of.
+func (p *Page) note() string {
+	text := kit.Plural(p.Failed, "failed message")
+	if p.Failed < p.Matched || p.Failed == 0 {
+		text = kit.Num(p.Failed) + " of " + kit.Plural(p.Matched, "message") + " failed"
+	}
+	if p.Links.State.Q != "" {
+		text += " under the filter"
+	}
+	switch {
+	case p.Broker.Loading():
+		return text + " so far. More are being read."
+	case p.Complete:
+		text += ", all read"
+	}
+	var all query.Timeline
+	for i := range p.Groups {
+		all.Add(query.Timeline{Count: 1, First: p.Groups[i].First, Last: p.Groups[i].Last})
+	}
+	if all.Count > 0 {
+		text += ", " + newClock(&p.Frame).days(all.First, all.Last)
+	}
+	return text + "."
 }

@@ -199,9 +199,15 @@ func (l *List) routeClass() string {
 
 // alike reports whether all rows went the same way, and say what tells them apart.
 func (l *List) alike() bool {
-	return len(l.Rows) > 0 && !slices.ContainsFunc(l.Rows, func(r Row) bool {
-		return len(r.Told) == 0 || !bytes.Equal(r.Exchange, l.Rows[0].Exchange) ||
-			!bytes.Equal(r.RoutingKey, l.Rows[0].RoutingKey)
+	return len(l.Rows) > 0 && l.sameRoute() && !slices.ContainsFunc(l.Rows, func(r Row) bool { return len(r.Told) == 0 })
+}
+
+// oneRoute reports whether the column of routes would only repeat itself.
+func (l *List) oneRoute() bool { return len(l.Rows) > 1 && l.sameRoute() }
+
+func (l *List) sameRoute() bool {
+	return !slices.ContainsFunc(l.Rows, func(r Row) bool {
+		return !bytes.Equal(r.Exchange, l.Rows[0].Exchange) || !bytes.Equal(r.RoutingKey, l.Rows[0].RoutingKey)
 	})
 }
 

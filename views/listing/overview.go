@@ -53,7 +53,7 @@ func (s Source) layouts() string {
 	return kit.Num(s.Layouts)
 }
 
-func (s Source) stateClass() string { return shell.StateClass(s.State) }
+func (s Source) stateClass() string { return shell.StatusClass(s.Status) }
 
 // spark is the line of arrivals, 4 units a step and 16 high.
 func (s Source) spark() string {

@@ -11,6 +11,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/facts"
 )
 
 // KeyList is the panel of properties and header names. Nil Keys draws "no header names yet".
@@ -163,4 +164,18 @@ func (k KeyList) Fit(
 	}
 	fits.drawn = drawn.String()
 	return fits, nil
+}
+
+// folds reports whether a name is shown only as a part of the broker's summary of deaths.
+func (k KeyList) folds(name string) bool {
+	return k.Find == "" && facts.IsDeathSummary(name) && !k.Active[name]
+}
+
+func (k KeyList) foldedNames() (n int) {
+	for _, key := range k.Keys {
+		if k.folds(key.Key) {
+			n++
+		}
+	}
+	return n
 }

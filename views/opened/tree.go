@@ -56,6 +56,7 @@ const (
 	NodeMore             // stands for children that are not shown
 	NodeDamage           // stands where the table cannot be read on
 	NodePack             // heads the fields of one pack: Pack, and in Children how many there are
+	nodeFolded           // stands for Hidden fields of the broker's summary of deaths
 )
 
 // Node is one row of a tree.
@@ -144,7 +145,7 @@ func BuildTree(encoded []byte, t fieldtable.Table, hints []fieldtable.Hint, o Tr
 		skip = 0
 	}
 	b.page(&tree, root, "", 1, skip)
-	tree.Nodes = b.nodes
+	tree.Nodes = b.foldDeathSummary()
 	tree.Repeats = slices.ContainsFunc(b.nodes, func(n Node) bool { return n.Repeated > 0 })
 	return tree
 }

@@ -3,6 +3,7 @@ package opened
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -489,6 +490,9 @@ func TestEveryTruncation(t *testing.T) {
 			if !found && tree.NextURL == "" && len(tree.Nodes) < nestedNodes {
 				t.Fatalf("% x (%s) is damaged (%v), and no row says so", encoded, d.Name(), err)
 			}
+		}
+		if slices.ContainsFunc(tree.Nodes, func(n Node) bool { return n.Kind == nodeFolded }) {
+			tree = BuildTree(encoded, view, nil, TreeOptions{Links: address.Links{State: address.State{Each: true}}})
 		}
 		owners := map[int]bool{0: true}
 		for _, n := range tree.Nodes {

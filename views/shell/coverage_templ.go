@@ -114,7 +114,7 @@ func coverage(p Frame, s source.Status) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		}
-		if s.Left > 0 {
+		if s.Left > 0 && p.Section == SectionMessages && p.Links.State.Cause == "" {
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 9, "<p id=\"left\" class=\"remark\">")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

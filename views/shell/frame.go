@@ -23,6 +23,9 @@ type Frame struct {
 	Acting  bool      // an action has borrowed the source's queue, so its state would mislead
 	Watch   bool      // something is watched
 	Now     time.Time // what relative times count from; zero leaves them out
+	// SourceNames has all sources, if there can be several.
+	SourceNames []string
+	Search      Search
 }
 
 // Section is an entry of the navigation.
@@ -39,5 +42,5 @@ const (
 
 // reloads reports whether the page's counts are about to change, and no live feed updates them.
 func (p Frame) reloads() bool {
-	return p.Reload || (p.Section == SectionFailures || p.Section == SectionBreakdown) && p.Broker.Loading()
+	return p.Reload || (p.Section == SectionFailures && p.Links.Open.Seq == 0 || p.Section == SectionBreakdown) && p.Broker.Loading()
 }

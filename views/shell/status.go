@@ -23,6 +23,23 @@ func StateClass(s source.State) string {
 	}
 }
 
+// StatusClass is StateClass, except that a queue that was read whole does not wait for anything.
+func StatusClass(s source.Status) string {
+	if allRead(s) {
+		return "good"
+	}
+	return StateClass(s.State)
+}
+
+func allRead(s source.Status) bool {
+	return (s.State == source.WindowFull || s.Released && s.State == source.Paused) && s.Error == "" && withDepth(s).Unread == 0
+}
+
+// isBacklog reports whether the messages were there already, so that their rate is only that of reading them.
+func isBacklog(s source.Status) bool {
+	return s.State == source.Replayed || s.Mode == source.Peek && !s.Loading()
+}
+
 // conduct is what the page says about a mode.
 type conduct struct {
 	class, icon string // of the safety badge
@@ -37,7 +54,7 @@ func conductOf(s source.Status) conduct {
 	c := conduct{class: "safe", icon: "shield", badge: string(s.Mode), doing: "Nothing is being consumed."}
 	switch s.Mode {
 	case source.Peek:
-		c.badge = "peek: holds " + kit.Num(s.Held) + ", requeues " + plural.Verb(s.Held, "it", "them") + " on exit"
+		c.badge = "peek: holds " + kit.Num(s.Held)
 		c.doing = "Messages are held unacked, which hides them from other consumers, " +
 			"and then requeued."
 		if s.Preflight.Harmless() {
@@ -252,6 +269,9 @@ func sizeOf(used, limit int64) string {
 
 // StateWords are the state, and how far a file is read.
 func StateWords(s source.Status) string {
+	if allRead(s) {
+		return "all read"
+	}
 	if s.State != source.Replaying || s.FileSize == 0 {
 		return s.State.String()
 	}

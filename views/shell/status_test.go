@@ -29,7 +29,7 @@ func TestSafety(t *testing.T) {
 	}
 	html := viewtest.Render(t, BrokerStrip(held, viewtest.Now))
 	for _, part := range []string{
-		"peek: holds 1, requeues it on exit · shared with 2 other consumers", "On exit, 1 unacked message is requeued", "1 of 1,000", "13 min", "Requeued so far", "quorum", "Ready in the queue",
+		"peek: holds 1 · shared with 2 other consumers", "On exit, 1 unacked message is requeued", "1 of 1,000", "13 min", "Requeued so far", "quorum", "Ready in the queue",
 		"Reconnects", "Duplicate redeliveries skipped",
 	} {
 		if !strings.Contains(html, part) {
@@ -253,7 +253,7 @@ func TestCountsRead(t *testing.T) {
 	}{
 		{
 			"held", func(n uint64) string { return conductOf(source.Status{Mode: source.Peek, Held: n}).badge },
-			[3]string{"holds 0, requeues them", "holds 1, requeues it", "holds 2, requeues them"},
+			[3]string{"holds 0", "holds 1", "holds 2"},
 		},
 		{
 			"given back", func(n uint64) string { return conductOf(source.Status{Mode: source.Peek, Held: n}).exit },

@@ -85,6 +85,12 @@ type Request struct {
 
 	disk   durable.FS // nil: the operating system's
 	censor *censor    // set by a Desk
+
+	// These are set by RunAll: the id of its plan, the messages of this queue in it, and how many the queues
+	// after this one have.
+	plan        string
+	only        map[fingerprint]int
+	laterQueues int
 }
 
 // Report is what an action has done.
@@ -99,6 +105,10 @@ type Report struct {
 	ReadyOnly bool
 	// Lines are sentences for the user. They may quote publishers.
 	Lines []string
+	// Entries is set by RunAll and a Desk: the journal's id for each part, or "".
+	Entries []string
+
+	stopped bool
 }
 
 // UsageError is a request that cannot be meant.
@@ -143,17 +153,23 @@ func Run(ctx context.Context, r Request) (report Report, err error) {
 	} else {
 		err = x.takeFromQueue(ctx)
 	}
+	err = report.endedBy(ctx, err)
+	return report, err
+}
+
+// endedBy turns an early end on purpose into a line of the report, and returns any other error.
+func (r *Report) endedBy(ctx context.Context, err error) error {
 	if ctx.Err() != nil && errors.Is(err, context.Cause(ctx)) { // a signal has a cause of its own
 		err = context.Canceled
 	}
-	if stopped(err) {
-		report.Partial = true
-		if !errors.Is(err, ErrStopped) {
-			err = errors.New("stopped on request")
-		}
-		report.Lines, err = append(report.Lines, fmt.Sprintf("The action was %v. Run it again to go on.", err)), nil
+	if !stopped(err) {
+		return err
 	}
-	return report, err
+	if !errors.Is(err, ErrStopped) {
+		err = errors.New("stopped on request")
+	}
+	r.Partial, r.stopped, r.Lines = true, true, append(r.Lines, fmt.Sprintf("The action was %v. Run it again to go on.", err))
+	return nil
 }
 
 // stopped reports whether an action ended early on purpose.
@@ -168,6 +184,7 @@ func orderly(err error) bool {
 
 func (x *execution) confirm(ctx context.Context, plan *Plan) error {
 	x.report.Failed, x.report.Partial, x.report.ReadyOnly = plan.refused.total, plan.partial, plan.readyOnly
+	plan.summarize(&x.Edits)
 	if err := x.Confirm(ctx, plan); ctx.Err() == nil {
 		return err
 	}

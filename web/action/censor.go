@@ -121,3 +121,19 @@ func (c *censor) lines(lines ...string) []string {
 	}
 	return out
 }
+
+// names is lines for the bare names of queues.
+func (c *censor) names(queues []string) []string {
+	if c == nil {
+		return queues
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	shown := slices.Clone(queues)
+	for i, name := range shown {
+		if c.queues[name] {
+			shown[i] = censored
+		}
+	}
+	return shown
+}

@@ -14,6 +14,8 @@ type Chosen struct {
 	// shadow stores a delivery as the explorer would have.
 	shadow sources.Batch
 	added  []identity
+	seqs   []uint64 // of added
+	left   []uint64 // of those that an action has taken
 
 	// Of the current reading:
 	queue stamps.Set
@@ -21,6 +23,7 @@ type Chosen struct {
 }
 
 type choice struct {
+	seqs        []uint64 // of the twins that were chosen
 	wanted, met int
 	first       fingerprint // of the first whole message that was met
 	mixed       bool        // those that were met are not all the same
@@ -37,7 +40,7 @@ func NewChosen(of *archive.Archive) *Chosen {
 
 // Add selects a message.
 func (c *Chosen) Add(m archive.Message) {
-	c.added = append(c.added, identityOf(m, fingerprintOf(m)))
+	c.added, c.seqs = append(c.added, identityOf(m, fingerprintOf(m))), append(c.seqs, m.Seq())
 }
 
 // Len returns the number of selected messages.
@@ -49,12 +52,13 @@ func (c *Chosen) reset() { c.expect(stamps.Set{}) }
 // expect forgets the deliveries so far, and prepares for those of a queue that stamps these headers.
 func (c *Chosen) expect(queue stamps.Set) {
 	c.queue, c.byKey = queue, make(map[fingerprint]*choice, len(c.added))
-	for _, id := range c.added {
+	for i, id := range c.added {
 		key := id.in(queue, stamps.No)
 		if c.byKey[key] == nil {
 			c.byKey[key] = new(choice)
 		}
 		c.byKey[key].wanted++
+		c.byKey[key].seqs = append(c.byKey[key].seqs, c.seqs[i])
 	}
 }
 
@@ -89,6 +93,12 @@ func (c *Chosen) take(m archive.Message, whole fingerprint) (key fingerprint, ok
 	}
 	one.mixed = one.mixed || whole != one.first
 	return key, one.met <= one.wanted
+}
+
+// latest returns the explorer's number of the message that take has just accepted.
+func (c *Chosen) latest(key fingerprint) uint64 {
+	one := c.byKey[key]
+	return one.seqs[one.met-1]
 }
 
 func (c *Chosen) ambiguous(key fingerprint) bool {

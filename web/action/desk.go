@@ -1,6 +1,7 @@
 package action
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -19,6 +20,10 @@ type Desk struct {
 	// Borrow makes the explorer requeue what it holds of a source's queue, and returns that queue.
 	// giveBack is called when the action has ended. Its error is a plain sentence.
 	Borrow func(ctx context.Context, source string) (b Broker, queue string, giveBack func(), err error)
+	// Left, if set, is told which stored messages of a source an action has taken from the queue.
+	Left func(source string, seqs []uint64)
+	// TrialWait replaces DefaultTrialWait, unless it is 0.
+	TrialWait time.Duration
 
 	mu      sync.Mutex
 	jobs    []*job // the latest, oldest first
@@ -50,6 +55,15 @@ type Job struct {
 	// Report and Error are set at the end.
 	Report Report
 	Error  string
+
+	// Sources has all that it acts on; Source is the first.
+	Sources []string
+	// Total, Summary and Targets are those of the first plan.
+	Total            int
+	Summary, Targets []string
+	// Tried is the size of a trial that has ended, and CameBack says that it has not passed.
+	Tried    int
+	CameBack bool
 }
 
 type job struct {
@@ -78,6 +92,12 @@ var (
 // Plan starts to plan a request on a source, and returns the job's id. An earlier plan that still waits for
 // confirmation is dropped. The Desk fills in the broker, the journal and the callbacks.
 func (d *Desk) Plan(source string, r Request) (id string, err error) {
+	return d.PlanAll([]SourcePart{{source, r.Chosen, r.ID}}, r)
+}
+
+// PlanAll is Plan for one source or more.
+func (d *Desk) PlanAll(parts []SourcePart, r Request) (id string, err error) {
+	r.Chosen, r.ID, r.TrialWait = parts[0].Chosen, parts[0].ID, cmp.Or(r.TrialWait, d.TrialWait)
 	if err := r.check(); err != nil {
 		return "", err
 	}
@@ -91,16 +111,22 @@ func (d *Desk) Plan(source string, r Request) (id string, err error) {
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	r.censor = newCensor(d.redactionOf(&r))
-	j := &job{Job{ID: rand.Text(), Source: source, Verb: r.Verb, Stage: Planning}, r.User, make(chan struct{}, 1), stop, r.censor}
+	j := &job{Job{ID: rand.Text(), Source: parts[0].Source, Verb: r.Verb, Stage: Planning}, r.User, make(chan struct{}, 1), stop, r.censor}
+	for _, part := range parts {
+		j.Sources = append(j.Sources, part.Source)
+	}
 	d.jobs = append(d.jobs[max(len(d.jobs)-keptJobs, 0):], j)
 	d.running.Go(func() {
 		defer stop()
-		report, err := d.run(ctx, j, r)
+		report, err := d.run(ctx, j, r, parts)
 		report.Lines = r.censor.lines(report.Lines...)
 		var ended Job
 		d.update(func() { ended = j.Job })
 		if ended.Stage, ended.Report = Ended, report; err != nil {
 			ended.Error = r.censor.lines(err.Error())[0]
+		}
+		if errors.Is(err, errTrialFailed) {
+			ended.Tried, ended.CameBack = ended.Trial, true
 		}
 		if r.Ended != nil {
 			r.Ended(ended)
@@ -117,7 +143,7 @@ func (d *Desk) redactionOf(r *Request) *archive.Redaction {
 		return r.Chosen.shadow.Redact
 	}
 	for _, j := range d.jobs {
-		if j.censor != nil && j.Report.ID == r.ID {
+		if j.censor != nil && slices.Contains(j.Report.Entries, r.ID) {
 			return j.censor.redaction
 		}
 	}
@@ -137,13 +163,8 @@ func (d *Desk) dropPlan() error {
 	return nil
 }
 
-func (d *Desk) run(ctx context.Context, j *job, r Request) (Report, error) {
-	b, queue, giveBack, err := d.Borrow(ctx, j.Source)
-	if err != nil {
-		return Report{}, err
-	}
-	defer giveBack()
-	r.Broker, r.Queue, r.Journal, r.ConfirmRest = b, queue, d.Journal, true
+func (d *Desk) run(ctx context.Context, j *job, r Request, parts []SourcePart) (Report, error) {
+	r.Journal, r.ConfirmRest = d.Journal, true
 	progress, before := 0, 0 // what was dealt with in all, and before the current plan
 	r.Progress = func(done int) {
 		progress = done
@@ -151,7 +172,12 @@ func (d *Desk) run(ctx context.Context, j *job, r Request) (Report, error) {
 	}
 	r.Confirm = func(ctx context.Context, p *Plan) error {
 		before = progress
-		d.update(func() { j.Plan, j.Count, j.Done, j.Trial = r.censor.lines(p.Lines...), p.Count, 0, p.Trial })
+		d.update(func() {
+			if j.Tried = j.Trial; j.Tried == 0 {
+				j.Total, j.Summary, j.Targets = p.Count, r.censor.lines(p.Summary...), r.censor.names(p.Targets)
+			}
+			j.Plan, j.Count, j.Done, j.Trial = r.censor.lines(p.Lines...), p.Count, 0, p.Trial
+		})
 		if p.Count == 0 {
 			return nil
 		}
@@ -165,7 +191,7 @@ func (d *Desk) run(ctx context.Context, j *job, r Request) (Report, error) {
 			return errNotConfirmed
 		}
 	}
-	return Run(ctx, r)
+	return d.carryOut(ctx, r, parts)
 }
 
 func (d *Desk) update(change func()) {

@@ -166,11 +166,11 @@ func (e *Edits) unmatched(p *Plan) (notes []string) {
 func (e edit) describe() string {
 	switch {
 	case e.kind == unsetValue:
-		return "drop header " + e.name
+		return dropHeader + e.name
 	case e.kind == convertValue:
 		return fmt.Sprintf("convert header %s to %s", e.name, e.typeName)
 	case e.name == counterHeader:
-		return "count the redrive in header " + counterHeader
+		return countRedrive + counterHeader
 	}
 	return fmt.Sprintf("set header %s to %s", e.name, strings.TrimSpace(e.typeName+" "+strconv.Quote(e.value)))
 }

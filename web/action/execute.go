@@ -149,6 +149,9 @@ func (x *execution) settle(items []*item) error {
 		return err
 	}
 	x.report.Done += len(finished)
+	for i := 0; i < len(finished) && x.Chosen != nil; i++ {
+		x.Chosen.left = append(x.Chosen.left, finished[i].stored)
+	}
 	if x.Progress != nil {
 		x.Progress(x.report.Done + x.failures.total)
 	}

@@ -18,6 +18,8 @@ type Plan struct {
 	Trial int
 	// Lines describe it. They may quote publishers.
 	Lines []string
+	// Summary has the lines that matter most, and Targets the queues that get messages.
+	Summary, Targets []string
 
 	// Question, if not empty, is a doubt that a general consent does not cover. It is the last of Lines too.
 	Question string
@@ -33,6 +35,7 @@ type Plan struct {
 	trial   *trial // nil: there is none
 
 	readyOnly bool // see Report.ReadyOnly
+	quorum    bool // the queue counts deliveries
 }
 
 func newPlan(v Verb) *Plan {
@@ -52,6 +55,7 @@ type item struct {
 	traits      traits
 	blind       string // in a trial: why its failure could go unnoticed
 	state       state
+	stored      uint64 // its number in the explorer, if it was chosen there
 }
 
 // target is a queue with the messages for it, in their order.
@@ -76,6 +80,8 @@ const (
 	maxNames    = 1000
 
 	furtherChanges = "change further headers"
+	dropHeader     = "drop header "
+	countRedrive   = "count the redrive in header "
 )
 
 func (p *Plan) add(it *item, out *outgoing) {

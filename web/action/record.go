@@ -1,10 +1,12 @@
 package action
 
 import (
+	"crypto/rand"
 	"errors"
 	"io/fs"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -29,6 +31,8 @@ type Record struct {
 	To      string   `json:"to,omitempty"`
 	Edits   []string `json:"edits,omitempty"`
 	Limit   int      `json:"limit,omitempty"`
+	// Plan is the same for the actions that one confirmation took on several queues.
+	Plan string `json:"plan,omitempty"`
 	// Planned counts the messages of the plan, and Refused says which could not go.
 	Planned int      `json:"planned"`
 	Refused []string `json:"refused,omitempty"`
@@ -55,7 +59,7 @@ func newRecord(r *Request) Record {
 	address, vhost := r.Broker.Location()
 	record := Record{
 		Format: journalFormat, Verb: r.Verb, User: r.User, Broker: address,
-		VHost: vhost, Queue: r.Queue, To: r.To, Edits: r.Edits.words(), Limit: r.Limit,
+		VHost: vhost, Queue: r.Queue, To: r.To, Edits: r.Edits.words(), Limit: r.Limit, Plan: r.plan,
 	}
 	if r.Filter != nil {
 		record.Filter = r.Filter.String()
@@ -93,6 +97,18 @@ func List(journal string) (records []Record, err error) { return onDisk(journal)
 
 // Find returns the action with this id, or the latest for "last".
 func Find(journal, id string) (Record, error) { return onDisk(journal).find(id) }
+
+// Together returns the actions of a plan on several queues: that with this id, or the latest action's for "last". It
+// returns none for any other id.
+func Together(journal, id string) []Record {
+	records, _ := List(journal) // restoring by Find names what cannot be read
+	if id == "last" && len(records) > 0 {
+		id = records[len(records)-1].Plan
+	}
+	return slices.DeleteFunc(records, func(r Record) bool { return id == "" || r.Plan != id })
+}
+
+func newPlanID() string { return "plan-" + strings.ToLower(rand.Text()[:8]) }
 
 // Counts returns how many messages of an action were acted on, and how many of those were restored. Unlike
 // its Runs, these are right after a crash too.

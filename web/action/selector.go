@@ -3,6 +3,7 @@ package action
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -37,6 +38,7 @@ type selector struct {
 	undecided int
 	expiring  bool // a message has an expiration of its own
 	chosen    []chosenItem
+	only      map[fingerprint]int // of Request.only, those that were not met yet
 }
 
 type chosenItem struct {
@@ -46,7 +48,7 @@ type chosenItem struct {
 
 func newSelector(ctx context.Context, x *execution, earlier *interrupted, fail context.CancelCauseFunc) *selector {
 	s := &selector{ctx: ctx, x: x, earlier: earlier, fail: fail, plan: newPlan(x.Verb), selected: earlier.doneWithinLimit}
-	s.inbox.Origin = archive.Origin{Source: sources.Name(x.Queue), Queue: x.Queue}
+	s.only, s.inbox.Origin = maps.Clone(x.only), archive.Origin{Source: sources.Name(x.Queue), Queue: x.Queue}
 	s.sender.name, s.sender.impersonates = x.Broker.User(ctx)
 	if x.Chosen != nil {
 		x.Chosen.reset()
@@ -94,8 +96,13 @@ func (s *selector) decide(m archive.Message) error {
 	if !ok {
 		return nil
 	}
-	s.selected++
 	it := &item{original: original{Print: fingerprintOf(m)}, tag: m.DeliveryTag(), name: s.x.censor.nameOf(m)}
+	if s.only != nil {
+		if s.only[it.Print]--; s.only[it.Print] < 0 {
+			return nil
+		}
+	}
+	s.selected++
 	out, reason := s.x.prepare(s.ctx, m, s.x.To, s.sender)
 	if reason != "" {
 		s.plan.refused.add(it.name, reason)
@@ -107,7 +114,7 @@ func (s *selector) decide(m archive.Message) error {
 		}
 	}
 	if s.x.Chosen != nil {
-		s.chosen = append(s.chosen, chosenItem{it, key})
+		s.chosen, it.stored = append(s.chosen, chosenItem{it, key}), s.x.Chosen.latest(key)
 	}
 	it.repeat = s.earlier.mayHavePublished(it.Print)
 	s.plan.add(it, &out)
@@ -185,7 +192,7 @@ func (s *selector) addNotes(read source.Status) {
 	if note := x.partialRead(read); note != "" && !enough {
 		p.notes, p.partial = append(p.notes, note), true
 	}
-	p.readyOnly = read.ReadyOnly() && !enough
+	p.quorum, p.readyOnly = read.QueueType == "quorum", read.ReadyOnly() && !enough
 	if missing > 0 {
 		p.notes = append(p.notes, fmt.Sprintf("Not found in the queue: %d of the chosen messages.", missing))
 	}

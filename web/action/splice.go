@@ -52,7 +52,7 @@ func (s *splice) apply(out *outgoing) (reason string) {
 		f := scan.Field()
 		name := string(f.Name)
 		if s.drop(name) && !slices.ContainsFunc(edits, func(e edit) bool { return e.kind != unsetValue && e.path[0].Name == name }) {
-			out.note("drop header " + name)
+			out.note(dropHeader + name)
 		} else {
 			fields = append(fields, table[f.Offset:f.End]...)
 		}

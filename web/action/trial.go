@@ -74,7 +74,7 @@ func (t *trial) run(ctx context.Context, p *Plan) error {
 	}
 	lines, passed := t.verdict(waiting)
 	x.remarks = append(x.remarks, lines...)
-	switch rest := p.Count - t.size; {
+	switch rest := p.Count - t.size + x.laterQueues; {
 	case !passed:
 		return errTrialFailed
 	case rest == 0:

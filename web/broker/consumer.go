@@ -38,6 +38,7 @@ type Consumer struct {
 	seek     streamSeek // belongs to Run, and to the recorder of its connection
 	status   *tracker
 	counts   counters
+	left     leftMarks
 	// delivered belongs to Run, and to the reader goroutine of the one connection that Run has
 	// open.
 	delivered *delivered

@@ -65,11 +65,10 @@ func (l *leftMarker) observe(s *session) {
 	}
 	l.done, l.cycle, l.duplicates = true, cycle, duplicates
 	first, last := snap.First(), snap.Last()
-	c.cfg.Archive.MarkLeft(func(seq uint64) bool {
-		_, found := slices.BinarySearch(held, seq)
-		return seq <= last && !found
-	})
 	from, _ := slices.BinarySearch(held, first)
 	to, _ := slices.BinarySearch(held, last+1)
-	c.status.left(uint64(max(snap.Len()-(to-from), 0))) // #nosec G115 -- not negative
+	c.markUnseen(func(seq uint64) bool {
+		_, found := slices.BinarySearch(held, seq)
+		return seq <= last && !found
+	}, uint64(max(snap.Len()-(to-from), 0))) // #nosec G115 -- not negative
 }

@@ -393,6 +393,7 @@ func (c *conn) content(kind byte, id uint16, payload []byte) (after func(), ok b
 		for _, name := range names {
 			// Waits while the queue is full: the client feels it as TCP backpressure.
 			_ = c.s.publish(c.cut, func() error { return net.ErrClosed }, name, in.message)
+			c.s.published(name, in.message)
 		}
 		c.s.mu.Lock()
 		defer c.s.mu.Unlock()

@@ -26,6 +26,7 @@ type queue struct {
 	deleted   bool
 	// autoDelete removes the queue with its last consumer.
 	autoDelete bool
+	onPublish  func(Message) // see Server.OnPublish
 }
 
 func (q *queue) waiting() int { return len(q.ready) - q.head }

@@ -161,6 +161,26 @@ func (s *Server) DeclareExchange(name, kind string) {
 	}
 }
 
+// OnPublish has a function called with each message that a client publishes to a queue, before that is confirmed.
+// The queue must exist.
+func (s *Server) OnPublish(queue string, do func(Message)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.queues[queue].onPublish = do
+}
+
+func (s *Server) published(queue string, m Message) {
+	var do func(Message)
+	s.mu.Lock()
+	if q := s.queues[queue]; q != nil {
+		do = q.onPublish
+	}
+	s.mu.Unlock()
+	if do != nil {
+		do(m)
+	}
+}
+
 // Route appends m to the queues that are bound to the exchange for a routing key. Like Publish it
 // waits while one of them is full. m keeps the exchange that it names, as a message does that comes
 // through another exchange.

@@ -29,7 +29,7 @@ func axisOver(span query.Timeline, bars int) query.Axis {
 	// A span of more than 292 years is the longest Duration, to which nothing can be added.
 	width := query.BarWidth(min(span.Last.Sub(span.First), math.MaxInt64-1)+1, bars)
 	start := span.First.Truncate(width)
-	return query.Axis{Start: start, Width: width, Bars: min(max(int(span.Last.Sub(start)/width)+1, causeBars), bars)}
+	return query.Axis{Start: start, Width: width, Bars: min(max(int(span.Last.Sub(start)/width)+1, fewestAxisBars), bars)}
 }
 
 // span finds the first and the last time of the matches on a clock; nil is $time. It leaves two thirds of

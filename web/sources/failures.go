@@ -47,8 +47,8 @@ func (f *Failures) Keep(n int) {
 // TimedOut reports whether some stored messages were not searched.
 func (f *Failures) TimedOut() bool { return f.Coverage.Why == ShortOfTime }
 
-// causeBars is how many bars show when the messages of a cause failed.
-const causeBars = 30
+// An axis has at least fewestAxisBars. That of failures has up to causeBars.
+const fewestAxisBars, causeBars = 30, 75
 
 // Failures groups the failed messages that match q, until ctx is done or limit is over. It lists the
 // 1,000 most frequent causes, or q.Limit if that is more. It waits for a query slot.

@@ -28,7 +28,7 @@ func (q *Query) ReadingProperty() string {
 func (v View) PortableFilter(q Query) (filter, obstacle string) {
 	// What a new reading finds has not left the queue.
 	conditions := slices.DeleteFunc(q.FilterWithRange().Conjuncts(), func(c string) bool {
-		return strings.EqualFold(c, "NOT $left = true") || strings.EqualFold(c, "$left = false")
+		return strings.EqualFold(c, "NOT $left = true") || strings.EqualFold(c, InQueue) || strings.EqualFold(c, "NOT $left")
 	})
 	f, err := query.Compile(strings.Join(conditions, " AND "))
 	if err != nil {

@@ -86,6 +86,9 @@ type QueryText struct {
 	Columns  []string // header paths and $properties
 	Sort     []string // likewise, each optionally followed by :asc or :desc
 	By       string   // a header path or $property
+	// Cause narrows the filter to the messages of a cause that are in their queue, or with WithLeft to all of them.
+	Cause    string
+	WithLeft bool
 }
 
 // QueryError says which field of a [QueryText] is invalid.
@@ -139,6 +142,14 @@ func (t QueryText) Compile() (q Query, err error) {
 	}
 	if q.Filter, err = query.Compile(t.Filter); err != nil {
 		return q, &QueryError{"filter", t.Filter, err}
+	}
+	if t.Cause != "" {
+		if t.Filter = query.Conjoin(OfCause(t.Cause), t.Filter); !t.WithLeft {
+			t.Filter = query.Conjoin(t.Filter, InQueue)
+		}
+		if q.Filter, err = query.Compile(t.Filter); err != nil {
+			return q, &QueryError{"filter", t.Filter, err}
+		}
 	}
 	if t.Clock != "" {
 		if q.Clock, err = query.CompileOperand(t.Clock); err == nil {

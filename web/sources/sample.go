@@ -28,7 +28,7 @@ func (v View) Backlog() (b Backlog) {
 	for i, name := range names {
 		operands[i], _ = query.CompileOperand(name) // they are valid
 	}
-	with := map[string]int{}
+	with, first, varies := map[string]int{}, map[string]string{}, map[string]bool{}
 	var sampled, old int
 	var scratch query.Scratch
 	for i, snap := range v.snaps {
@@ -41,7 +41,10 @@ func (v View) Backlog() (b Backlog) {
 						old++
 					}
 				} else if cell.Set {
-					with[o.String()]++
+					if with[o.String()]++; with[o.String()] == 1 {
+						first[o.String()] = string(cell.Text)
+					}
+					varies[o.String()] = varies[o.String()] || first[o.String()] != string(cell.Text)
 				}
 			}
 		}
@@ -51,7 +54,9 @@ func (v View) Backlog() (b Backlog) {
 		delete(with, "$correlation_id")
 	}
 	if b.Failed {
-		b.Columns = slices.DeleteFunc(names, func(name string) bool { return with[name] == 0 })
+		b.Columns = slices.DeleteFunc(names, func(name string) bool {
+			return with[name] == 0 || sampled > 1 && with[name] == sampled && !varies[name]
+		})
 	}
 	return b
 }

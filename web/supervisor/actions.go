@@ -14,7 +14,15 @@ import (
 
 // Desk returns a desk for actions on the queues that are peeked at.
 func (s *Supervisor) Desk(journal string) *action.Desk {
-	return &action.Desk{Journal: journal, Borrow: s.borrow}
+	return &action.Desk{Journal: journal, Borrow: s.borrow, Left: s.markTaken}
+}
+
+func (s *Supervisor) markTaken(name string, seqs []uint64) {
+	for _, m := range s.all() {
+		if m.Name == name && m.markTaken != nil {
+			m.markTaken(seqs)
+		}
+	}
 }
 
 // borrow has a source requeue what it holds, so that an action can receive it.

@@ -31,6 +31,8 @@ type member struct {
 	files   *fileReader      // nil unless spec has Files
 	closers []func()         // release calls them in reverse
 
+	markTaken func(seqs []uint64) // nil unless spec has a Broker
+
 	expired atomic.Bool // Spec.For has passed
 	cancel  context.CancelFunc
 	done    sync.WaitGroup
@@ -105,6 +107,7 @@ func (s *Supervisor) openBroker(m *member) error {
 		return err
 	}
 	m.read, m.Status, m.LookOn, m.Peek = consumer.Run, consumer.Status, consumer.LookOn, consumer.Peek
+	m.markTaken = consumer.MarkTaken
 	return nil
 }
 

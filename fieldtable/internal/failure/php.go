@@ -48,7 +48,7 @@ func phpSite(file, line, frames []byte) frame {
 		caller, callerLine, _ := bytes.Cut(bytes.TrimSuffix(place, []byte(")")), []byte("("))
 		// A function of PHP itself throws at the place of its call.
 		builtIn := hasPrefix(file, "[internal") || bytes.Equal(file, caller) && bytes.Equal(line, callerLine)
-		own := !builtIn && !containsAny(file, "/vendor/", `\vendor\`, "/var/cache/") && !hasPrefix(file, "vendor/")
+		own := !builtIn && !isPHPVendor(file)
 		switch {
 		case !own || file == nil && isPHPLibrary(function):
 		case string(rest) == "{main}", containsAny(call, "{closure", "@anonymous"):
@@ -77,4 +77,8 @@ func isPHPLibrary(function []byte) bool {
 func isPHPFrame(line []byte) bool {
 	rest := bytes.TrimLeft(bytes.TrimPrefix(line, []byte("#")), "0123456789")
 	return hasPrefix(line, "#") && len(rest) < len(line)-1 && hasPrefix(rest, " ") && containsAny(rest, "): ", "]: ", "{main}")
+}
+
+func isPHPVendor(file []byte) bool {
+	return containsAny(file, "/vendor/", `\vendor\`, "/var/cache/") || hasPrefix(file, "vendor/")
 }

@@ -23,7 +23,7 @@ func (t *trace) readRuby(stack []byte) {
 			sitePlace = nil
 			continue
 		}
-		if file, _ := cutNumber(place, ':'); !hasPrefix(file, "<") && !containsAny(file, "/gems/", "/lib/ruby/", "/vendor/") {
+		if file, _ := cutNumber(place, ':'); !isRubyLibrary(file) {
 			t.site, sited, sitePlace = frame{ruby, file, rubyMethod(function)}, true, place
 		}
 	}
@@ -48,3 +48,7 @@ func rubyFrame(line []byte) (place, function, text []byte) {
 
 // rubyMethod returns "work" for "block (2 levels) in Worker#work". Only newer versions of Ruby name the class.
 func rubyMethod(label []byte) []byte { return label[bytes.LastIndexAny(label, " #.")+1:] }
+
+func isRubyLibrary(file []byte) bool {
+	return hasPrefix(file, "<") || containsAny(file, "/gems/", "/lib/ruby/", "/vendor/")
+}

@@ -18,19 +18,32 @@ func (e *Estate) backlog(now time.Time) (dead []Delivery) {
 		if !usual && at.Before(incident) {
 			continue
 		}
-		d := &draw{Rand: e.g.r, now: at}
-		o := newOrder(d)
-		o.die(death{reason: "rejected", queue: Orders, exchange: shop, key: o.key, time: at})
+		dead = append(dead, e.deadLetter(at, usual))
+	}
+	e.lastIncident = now
+	return dead
+}
+
+// deadLetter returns an order that has failed for a usual reason, or because of the incident.
+func (e *Estate) deadLetter(at time.Time, usual bool) Delivery {
+	d := &draw{Rand: e.g.r, now: at}
+	o := newOrder(d)
+	o.die(death{reason: "rejected", queue: Orders, exchange: shop, key: o.key, time: at})
+	if usual {
 		o.die(death{reason: "expired", queue: Retry, exchange: retryWait, key: o.key, time: at})
 		o.die(death{reason: "rejected", queue: Orders, exchange: shop, key: o.key, time: at})
-		if usual {
-			o.fail(d)
-			o.extra = []header{text("app-version", "2.3.1"), {"retries", func(e *encoder, name string) { e.Int32(name, 2) }}}
-		} else {
-			o.exception, o.failure = "java.lang.ClassCastException", "class java.lang.String cannot be cast to class java.lang.Integer"
-			o.extra = []header{text("app-version", "2.4.0"), text("retries", "2")}
-		}
-		dead = append(dead, Delivery{Dead, o.message("", Dead, nil)})
+		o.fail(d)
+		o.extra = []header{text("app-version", "2.3.1"), {"retries", func(e *encoder, name string) { e.Int32(name, 2) }}}
+	} else {
+		o.failToCast()
+		o.extra, e.lastIncident = []header{text("app-version", "2.4.0"), text("retries", "2")}, at
 	}
-	return dead
+	return Delivery{Dead, o.message("", Dead, nil)}
+}
+
+func (o *order) failToCast() {
+	o.exception, o.failure = "java.lang.ClassCastException", "class java.lang.String cannot be cast to class java.lang.Integer"
+	o.frames = "\tat java.base/jdk.internal.reflect.DirectMethodHandleAccessor.invoke(DirectMethodHandleAccessor.java:103)\n" +
+		"\tat org.springframework.messaging.handler.invocation.InvocableHandlerMethod.invoke(InvocableHandlerMethod.java:119)\n" +
+		"\tat java.base/java.lang.Thread.run(Thread.java:1583)\n"
 }

@@ -47,6 +47,7 @@ func FeedEstate(ctx context.Context, s *demoserver.Server, cfg Config) error {
 	if cfg.Today {
 		e.g.now = time.Now
 		waiting = e.backlog(time.Now())
+		s.OnPublish(Orders, func(m demoserver.Message) { consume(ctx, s, m) })
 	}
 	for _, d := range waiting {
 		if err := s.Publish(ctx, d.Queue, d.Message); err != nil {
@@ -55,6 +56,9 @@ func FeedEstate(ctx context.Context, s *demoserver.Server, cfg Config) error {
 	}
 	return feed(ctx, cfg, func() error {
 		p := e.Next()
+		if cfg.Today && time.Since(e.lastIncident) >= incidentEvery {
+			p.Deliveries = append(p.Deliveries, e.deadLetter(time.Now().UTC(), false))
+		}
 		for _, d := range p.Deliveries {
 			if q, _ := s.Queue(d.Queue); cfg.Today && d.Queue == Dead && q.Ready+q.Unsettled >= MaxDeadLetters {
 				continue
@@ -96,6 +100,8 @@ type Estate struct {
 	orders int
 	offset int64 // of the next message of the stream
 	trips  []trip
+	// lastIncident is when an order of the backlog's incident last failed. It is zero without a backlog.
+	lastIncident time.Time
 }
 
 // trip is what happens to an order at a time of the senders' clock. trips are in this order.
@@ -142,6 +148,9 @@ func (e *Estate) place() Parcel {
 	o := newOrder(d)
 	e.orders++
 	fate := d.IntN(20)
+	if fate < 3 && !e.lastIncident.IsZero() && e.orders%60 > 0 {
+		fate = 3 // as few die as in the backlog, or every cause would be rising
+	}
 	if e.orders == 2 {
 		fate = 0 // whoever looks at the first page sees one that dies
 	}
@@ -202,7 +211,7 @@ type order struct {
 	placed                                    time.Time
 	deaths                                    []death // the last one first
 	first                                     death
-	exception, failure                        string
+	exception, failure, frames                string
 	extra                                     []header
 }
 
@@ -284,14 +293,18 @@ func (o *order) headers(offset *int64) []byte {
 		slices.SortFunc(list, func(a, b header) int { return strings.Compare(a.name, b.name) })
 	}
 	if o.failure != "" {
-		list = append(list, text("x-exception-message", o.failure), text("x-exception-stacktrace",
-			o.exception+": "+o.failure+"\n\tat shop.OrderListener.onOrder(OrderListener.java:42)\n"))
+		list = append(list, o.exceptionHeaders()...)
 	}
 	return encode.Table(func(e *encoder) {
 		for _, h := range list {
 			h.write(e, h.name)
 		}
 	})
+}
+
+func (o *order) exceptionHeaders() []header {
+	return []header{text("x-exception-message", o.failure), text("x-exception-stacktrace",
+		o.exception+": "+o.failure+"\n\tat shop.OrderListener.onOrder(OrderListener.java:42)\n"+o.frames)}
 }
 
 func (o *order) writeDeaths(e *encoder, name string) {

@@ -10,27 +10,29 @@ const (
 	mostBaselineRows   = 600
 )
 
-// explainWithoutPast compares a group with healthy rows, or else with the older failures of its queue.
+// explainWithoutPast compares a group with the older failures of its queue, and then with healthy rows.
 func (s *Study) explainWithoutPast(g *group, healthy, rare []Row) {
-	if len(healthy) >= fewestBaselineRows {
-		g.Findings = s.compareWith(g, healthy, false)
-	}
 	older := s.olderFailures(g, rare)
-	if g.Findings == nil && (g.New || g.Rise != nil) && len(older) >= fewestBaselineRows {
+	if (g.New || g.Rise != nil) && len(older) >= fewestBaselineRows {
 		// Those failed for other reasons, so their values are no baseline. Their types and names are.
-		g.Findings = s.compareWith(g, older, true)
+		g.Findings = s.compareWith(g, older, nil)
+	}
+	if g.Findings == nil && len(healthy) >= fewestBaselineRows {
+		g.Findings = s.compareWith(g, healthy, &table{rows: older})
 	}
 	if g.Findings == nil && g.Rise == nil && (g.New || g.alone && len(s.groups) == 1) {
 		g.Common = inCommon(g, older)
 	}
 }
 
-// olderFailures returns failures of the group's queue from before it began: those of its publishers, if there are
-// enough, since every publisher has headers of its own.
+// olderFailures returns other failures of the group's queue from before it began, or of any time if it has always been
+// there. It prefers those of the group's publishers, since every publisher has headers of its own.
 func (s *Study) olderFailures(g *group, rare []Row) (older []Row) {
-	began := g.own.From
+	began := g.span.To
 	if g.Rise != nil {
 		began = g.Rise.From
+	} else if g.New {
+		began = g.own.From
 	}
 	add := func(rows []Row) {
 		for _, r := range rows {
@@ -90,14 +92,17 @@ func newComparison(g *group, baseline []Row) *comparison {
 	return c
 }
 
-// compareWith returns the conditions that most of a group has, and the baseline has far less often.
-func (s *Study) compareWith(g *group, baseline []Row, structural bool) []Finding {
+// compareWith returns the conditions that most of a group has, and the baseline has far less often. For a healthy
+// baseline, failed has other failures of the queue; it is nil if those are the baseline.
+func (s *Study) compareWith(g *group, baseline []Row, failed *table) []Finding {
 	c := newComparison(g, baseline)
-	c.structural = structural
+	c.structural = failed == nil
 	c.allows = func(k *candidate) bool {
+		if c.structural && (k.shares.outside() > 0.1 || c.isAnotherSchema(k)) || !c.structural && allHave(failed.rows, k) {
+			return false
+		}
 		// A faulty release reaches the other failures of its queue too, so those are no controls.
-		return (!structural || k.shares.outside() <= 0.1 && !c.isAnotherSchema(k)) &&
-			!s.spreadElsewhere(k, g.own, func(other *group) bool { return other.queue != g.queue })
+		return !s.spreadElsewhere(k, g.own, func(other *group) bool { return other.queue != g.queue })
 	}
 	var causes [][]Finding
 	total := c.inside.count()
@@ -114,6 +119,16 @@ func (s *Study) compareWith(g *group, baseline []Row, structural bool) []Finding
 		return nil
 	}
 	return merged(causes)
+}
+
+// allHave reports whether a candidate comes with failing, whatever the cause, as a counter of retries does.
+func allHave(failures []Row, k *candidate) bool {
+	t := newTable(failures, func(path string) bool { return path == k.Path })
+	col := &column{section: k.Section}
+	if len(t.columns) > 0 {
+		col = t.columns[0]
+	}
+	return len(failures) >= fewestBaselineRows && t.selects(col, k.Condition).count() >= 0.9*float64(len(failures))
 }
 
 // isAnotherSchema reports whether a body field is one of many that come or go together, as with another message type.

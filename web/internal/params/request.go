@@ -177,6 +177,7 @@ func (r *Request) compile() (err error) {
 	text := sources.QueryText{
 		Filter: r.Q, From: r.From, To: r.To, Dialect: r.Dialect, Columns: r.Columns, Sort: r.Sort.Terms(), By: r.By,
 	}
+	text.Cause, text.WithLeft = r.Cause, r.Left
 	if r.Clock != "" && r.Clock != address.ClockReceived {
 		text.Clock = r.ClockPath()
 	}
@@ -197,6 +198,13 @@ func (r *Request) compile() (err error) {
 		}
 	}
 	return nil
+}
+
+// SetColumns replaces the columns of the request.
+func (r *Request) SetColumns(paths []string) error {
+	q, err := sources.QueryText{Columns: paths}.Compile()
+	r.Columns, r.Query.Columns, r.Query.Paths = paths, q.Columns, paths
+	return err
 }
 
 // explain words an invalid part of a query as the error of its parameter.

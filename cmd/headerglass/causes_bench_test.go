@@ -1,0 +1,103 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/broker/rabbittest"
+)
+
+const causesBacklog = 100_000
+
+// delivered fills the queue "q", and returns the time that the broker needs to deliver it.
+func (q *benchQueues) delivered(b *testing.B, message func(i int) amqp.Publishing) time.Duration {
+	q.fill(b, "q", 0, 100)
+	for i := range causesBacklog {
+		noError(b, q.ch.Publish("", "q", false, false, message(i)))
+	}
+	q.awaitReady(b, "q", causesBacklog)
+	q.discard(b, "q", causesBacklog) // every later reader gets redeliveries
+	return q.discard(b, "q", causesBacklog)
+}
+
+// answers reads the queue into a new explorer, and times a request twice. Each answer must have the text want.
+func (q *benchQueues) answers(b *testing.B, path, want string) (first, again time.Duration) {
+	ctx, stop := context.WithCancel(b.Context())
+	out, done := &lineWriter{lines: make(chan string, 4)}, make(chan int)
+	args := []string{"--amqp", q.url, "--queue", "q", "--window", "all", "--memory", "1GiB", "--query-budget", "1m", "--listen", "127.0.0.1:0"}
+	go func() { done <- run(ctx, args, stdio{strings.NewReader(""), out, io.Discard, nil}) }()
+	site := strings.TrimSpace(strings.TrimPrefix(<-out.lines, "headerglass:"))
+	has := func(path, text string) bool {
+		resp, err := http.Get(site + path) // #nosec G107 -- the benchmark's own explorer
+		noError(b, err)
+		defer func() { _ = resp.Body.Close() }()
+		body, _ := io.ReadAll(resp.Body)
+		return strings.Contains(string(body), text)
+	}
+	for !has("api/status", fmt.Sprintf(`"stored":%d,`, causesBacklog)) {
+		time.Sleep(100 * time.Millisecond)
+	}
+	for _, took := range []*time.Duration{&first, &again} {
+		start := time.Now()
+		if !has(path, want) {
+			b.Fatalf("%s has no %s", path, want)
+		}
+		*took = time.Since(start)
+	}
+	stop()
+	<-done
+	q.awaitReady(b, "q", causesBacklog)
+	return first, again
+}
+
+// BenchmarkCauses groups messages with 4 KB stacks of 20 defects.
+func BenchmarkCauses(b *testing.B) {
+	q := startBenchQueues(b, rabbittest.Options{})
+	library := strings.Repeat("\tat org.springframework.amqp.rabbit.listener.Container.invoke(Container.java:1725)\n", 24)
+	peer := q.delivered(b, func(i int) amqp.Publishing {
+		stack := fmt.Sprintf("org.springframework.amqp.ListenerExecutionFailedException: Listener threw exception\n%s"+
+			"Caused by: java.lang.IllegalStateException: no order %d for 'user%d@example.com'\n\tat shop.Step%c.run(Step.java:7)\n%[1]s", library, i, i, 'A'+i%20)
+		return amqp.Publishing{Headers: amqp.Table{"x-exception-message": "Listener threw exception", "x-exception-stacktrace": stack}}
+	})
+	var ours time.Duration
+	for b.Loop() {
+		first, _ := q.answers(b, "api/failures?explanations=0", fmt.Sprintf(`"count":%d`, causesBacklog/20))
+		ours += first
+	}
+	b.ReportMetric(ours.Seconds()/float64(b.N), "s/group")
+	b.ReportMetric(peer.Seconds(), "s/deliver")
+	b.ReportMetric(ours.Seconds()/float64(b.N)/peer.Seconds(), "group/deliver")
+}
+
+// BenchmarkExplanations groups and explains messages with 1 KiB JSON bodies, in an explorer and with the built program.
+func BenchmarkExplanations(b *testing.B) {
+	const want = "retries is a string, was int32"
+	program := filepath.Join(b.TempDir(), "headerglass")
+	noError(b, exec.CommandContext(b.Context(), "go", "build", "-o", program, ".").Run()) // #nosec G204 -- a temporary file
+	q := startBenchQueues(b, rabbittest.Options{})
+	backlog := incidentBacklog(time.Now(), causesBacklog, 1150)
+	peer := q.delivered(b, func(i int) amqp.Publishing { return backlog[i] })
+	var first, again time.Duration
+	for b.Loop() {
+		f, a := q.answers(b, "api/failures", want)
+		first, again = first+f, again+a
+	}
+	_, peak := timed(b, exec.CommandContext(b.Context(), program, "query", "--amqp", q.url, "--queue", "q", "--failures"), want) // #nosec G204 -- built above
+	b.ReportMetric(first.Seconds()/float64(b.N), "s/explain")
+	b.ReportMetric(again.Seconds()/float64(b.N), "s/reload")
+	b.ReportMetric(peer.Seconds(), "s/deliver")
+	b.ReportMetric(first.Seconds()/float64(b.N)/peer.Seconds(), "explain/deliver")
+	b.ReportMetric(again.Seconds()/float64(b.N)/peer.Seconds(), "reload/deliver")
+	b.ReportMetric(peak, "peak-MiB")
+}

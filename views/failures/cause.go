@@ -1,0 +1,106 @@
+package failures
+
+import (
+	"math"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/views/kit"
+	"github.com/headerglass/headerglass/views/shell"
+)
+
+// CausePage is what the page of one cause has above its messages.
+type CausePage struct {
+	Group
+	Axis query.Axis
+	// Stack is that of the latest message.
+	Stack []query.StackPart
+	// Actions are those that were taken on its messages, the latest first.
+	Actions []Action
+	// Acts is set if its queues can be acted on, and Plans if this user may do that on the page.
+	Acts, Plans bool
+}
+
+// Action is an entry of the journal.
+type Action struct {
+	ID, Verb, User string
+	Started        time.Time
+	Done           int
+	// Remarks are its changes to headers, and how it has ended if not as planned.
+	Remarks []string
+}
+
+func (p *CausePage) heading(f *shell.Frame) shell.Heading {
+	h := shell.Heading{Title: Title(p.Cause), Back: shell.WayBack{Title: "Failures", URL: f.Links.Unfiltered().Failures(), Shared: true}}
+	if h.Title == "" {
+		h.Title = "Cause " + f.Links.State.Cause
+	}
+	if message := p.message(); message != "" {
+		h.Title += ": " + message
+	}
+	if p.Count == 0 {
+		return h
+	}
+	h.Note = kit.Plural(p.Count, "message")
+	if n := len(p.Publishers); n > 3 {
+		h.Note += " from " + strings.Join(p.Publishers[:3], ", ") + " and others"
+	} else if n > 0 {
+		h.Note += " from " + strings.Join(p.Publishers, ", ")
+	}
+	if p.Site != "" {
+		h.Note += " · " + p.Site
+	}
+	if len(p.Queues) == 1 && p.hasException() && p.Queue != "" {
+		h.Note += " · " + p.Queue
+	}
+	return h
+}
+
+// howOften says a factor as "15 times as often".
+func howOften(factor float64) string {
+	switch {
+	case factor < 1.15:
+		return "more often"
+	case factor < 1.95:
+		return kit.Num(int(math.Round(10*(factor-1)))*10) + "% more often"
+	case factor < 2.5:
+		return "twice as often"
+	case factor < 200:
+		return strconv.Itoa(int(math.Round(factor))) + " times as often"
+	}
+	return "far more often"
+}
+
+// conversion returns the change that gives a header its old type back, as --set takes it, and that type.
+func (e *Explanation) conversion() (change, to string) {
+	if c := e.Clauses[0]; len(e.Clauses) == 1 && c.Restore != "" {
+		return c.Path + ":" + c.Restore, c.Restore
+	}
+	return "", ""
+}
+
+// shares returns the counts of an explanation in the rise and outside it, each with its total.
+func (p *CausePage) shares(e *Explanation) (during, before [2]uint64) {
+	if p.Since.IsZero() {
+		return [2]uint64{e.Count, p.Explained.Count}, before
+	}
+	return [2]uint64{e.During, p.Explained.During}, [2]uint64{e.Count - e.During, p.Explained.Count - p.Explained.During}
+}
+
+// Columns returns the fields that tell the messages of a cause apart, for its list.
+func (p *CausePage) Columns() (paths []string) {
+	const most = 3
+	for _, e := range p.Explanations {
+		for _, c := range e.Clauses {
+			if len(paths) < most && !strings.Contains(strings.Join(paths, "\n")+"\n", c.Path+"\n") {
+				paths = append(paths, c.Path)
+			}
+		}
+	}
+	return paths
+}
+
+// stackLine makes a line of a stack fit for the page.
+func stackLine(line string) []byte { return kit.Clip([]byte(strings.ReplaceAll(line, "\t", "    ")), 300) }

@@ -1,0 +1,84 @@
+package failures
+
+import (
+	"time"
+
+	"github.com/headerglass/headerglass/views/shell"
+)
+
+// clock says times as people do, in the zone of a page.
+type clock struct {
+	now  time.Time
+	zone *time.Location
+}
+
+func newClock(f *shell.Frame) clock {
+	zone := f.Links.State.Location()
+	return clock{f.Now.In(zone), zone}
+}
+
+func sameDay(a, b time.Time) bool { return a.Year() == b.Year() && a.YearDay() == b.YearDay() }
+
+// day returns "today", "yesterday" or a date.
+func (c clock) day(t time.Time) (name string, isDate bool) {
+	switch t = t.In(c.zone); {
+	case sameDay(t, c.now):
+		return "today", false
+	case sameDay(t.AddDate(0, 0, 1), c.now):
+		return "yesterday", false
+	case t.Year() != c.now.Year():
+		return t.Format("Jan 2, 2006"), true
+	}
+	return t.Format("Jan 2"), true
+}
+
+func (c clock) hour(t time.Time) string { return t.In(c.zone).Format("15:04") }
+
+// at returns "03:42 today" or "Dec 25, 16:42".
+func (c clock) at(t time.Time) string {
+	day, isDate := c.day(t)
+	if isDate {
+		return day + ", " + c.hour(t)
+	}
+	return c.hour(t) + " " + day
+}
+
+// between returns "Dec 26, 01:42 to 03:41".
+func (c clock) between(from, to time.Time) string {
+	switch day, isDate := c.day(from); {
+	case c.at(from) == c.at(to):
+		return c.at(from)
+	case !sameDay(from.In(c.zone), to.In(c.zone)):
+		return c.at(from) + " to " + c.at(to)
+	case isDate:
+		return c.at(from) + " to " + c.hour(to)
+	default:
+		return c.hour(from) + " to " + c.hour(to) + " " + day
+	}
+}
+
+// days returns "Dec 24 to today".
+func (c clock) days(from, to time.Time) string {
+	first, _ := c.day(from)
+	if last, _ := c.day(to); last != first {
+		return first + " to " + last
+	}
+	return first
+}
+
+// when says the trend of a cause in a few words.
+func (c clock) when(g *Group, explained bool) string {
+	switch since, until := g.hot(); {
+	case !until.IsZero():
+		return c.between(since, until)
+	case g.New:
+		return "new since " + c.at(since)
+	case !since.IsZero():
+		return "since " + c.at(since)
+	case !explained || g.Ended || g.Count == 1:
+		return "last " + c.at(g.Last)
+	case g.Last.Sub(g.First) < time.Hour:
+		return c.between(g.First, g.Last)
+	}
+	return "steady"
+}

@@ -1,0 +1,115 @@
+package failures
+
+import (
+	"context"
+	"io"
+	"strings"
+
+	"github.com/a-h/templ"
+
+	"github.com/headerglass/headerglass/views/kit"
+)
+
+// sentence is text with a few marked words. It is built in Go because templ puts a space between any two nodes.
+type sentence []phrase
+
+// phrase is text within an element, or within none.
+type phrase struct{ element, text string }
+
+func (s *sentence) say(text ...string) { *s = append(*s, phrase{text: strings.Join(text, "")}) }
+
+func (s *sentence) mark(element, text string) { *s = append(*s, phrase{element, text}) }
+
+func (s *sentence) explain(e *Explanation) {
+	for i, clause := range e.Clauses {
+		if i > 0 {
+			s.say(" and ")
+		}
+		s.mark("code", clause.Path)
+		s.say(" ")
+		s.mark("bdi", clause.Says)
+	}
+}
+
+// Render writes all text as a publisher's.
+func (s sentence) Render(ctx context.Context, w io.Writer) error {
+	var parts []templ.Component
+	for _, p := range s {
+		text := kit.Visible(kit.Clip([]byte(p.text), 200))
+		if p.element == "" {
+			parts = append(parts, text)
+		} else {
+			parts = append(parts, templ.Raw("<"+p.element+">"), text, templ.Raw("</"+p.element+">"))
+		}
+	}
+	return templ.Join(parts...).Render(ctx, w)
+}
+
+func clauses(e *Explanation) (s sentence) {
+	s.explain(e)
+	return s
+}
+
+// brief is the explanations of a cause in one line.
+func brief(g *Group) (s sentence) {
+	const most = 3
+	for i := range min(len(g.Explanations), most) {
+		switch e := &g.Explanations[i]; {
+		case i == 0 && g.Common:
+			s.say("In common: ")
+		case i == 0:
+			s.say(kit.Num(e.Count), " where ")
+		case e.Repeats || g.Common:
+			s.say(", ")
+		default:
+			s.say("; ", kit.Num(e.Count), " where ")
+		}
+		s.explain(&g.Explanations[i])
+	}
+	return s
+}
+
+// lead is what a colleague would write about a cause.
+func lead(p *CausePage, c clock) (s sentence) {
+	say := func(before, when, after string) {
+		s.say(before)
+		s.mark("b", when)
+		s.say(after)
+	}
+	switch since, until := p.hot(); {
+	case p.New && until.IsZero():
+		say("This is new since ", c.at(since), ".")
+	case p.New:
+		say("This failed for a while, and has stopped: ", c.between(since, until), ".")
+	case since.IsZero():
+		say("This has not become more frequent since "+c.at(p.First)+". It last failed at ", c.at(p.Last), ".")
+	case until.IsZero():
+		say("Since ", c.at(since), " this fails "+howOften(p.Factor)+".")
+	default:
+		say("This failed "+howOften(p.Factor)+" for a while: ", c.between(since, until), ".")
+	}
+	if len(p.Explanations) > 0 && !p.Common {
+		s.sayShare(p)
+	} else if !p.Since.IsZero() {
+		s.say(" No field sets those messages apart, as in an outage.")
+	}
+	return s
+}
+
+func (s *sentence) sayShare(p *CausePage) {
+	e := &p.Explanations[0]
+	if during, _ := p.shares(e); during[0] == during[1] {
+		s.say(" In all ", kit.Plural(during[1], "message"))
+	} else {
+		s.say(" In ", kit.Num(during[0]), " of the ", kit.Plural(during[1], "message"))
+	}
+	if len(p.Explained.Queues) > 0 {
+		s.say(" of ", strings.Join(p.Explained.Queues, ", "))
+	}
+	if !p.Since.IsZero() {
+		s.say(" of that time")
+	}
+	s.say(", ")
+	s.explain(e)
+	s.say(".")
+}

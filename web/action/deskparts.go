@@ -1,0 +1,57 @@
+package action
+
+import "context"
+
+// SourcePart is what an action does to one source of the explorer: it takes the chosen messages, or restores the
+// entry of the journal with this id.
+type SourcePart struct {
+	Source string
+	Chosen *Chosen
+	ID     string
+}
+
+// carryOut borrows the queue of each part when it is needed, and gives all back at the end.
+func (d *Desk) carryOut(ctx context.Context, r Request, parts []SourcePart) (report Report, err error) {
+	borrowed := map[string]func(){}
+	defer func() {
+		for _, part := range parts {
+			if part.Chosen != nil && len(part.Chosen.left) > 0 && d.Left != nil {
+				d.Left(part.Source, part.Chosen.left)
+			}
+			if giveBack := borrowed[part.Source]; giveBack != nil {
+				giveBack()
+			}
+		}
+	}()
+	all := make([]Part, len(parts))
+	for i, part := range parts {
+		all[i] = Part{Name: part.Source, Chosen: part.Chosen, ID: part.ID, Open: func(ctx context.Context) (Broker, string, error) {
+			b, queue, giveBack, err := d.Borrow(ctx, part.Source)
+			if borrowed[part.Source] == nil {
+				borrowed[part.Source] = giveBack
+			}
+			return b, queue, err
+		}}
+	}
+	if len(all) > 1 {
+		return RunAll(ctx, r, all)
+	}
+	if r.Broker, r.Queue, err = all[0].Open(ctx); err != nil {
+		err = report.endedBy(ctx, err)
+		return report, err
+	}
+	r.Chosen, r.ID = all[0].Chosen, all[0].ID
+	report, err = Run(ctx, r)
+	report.Entries = []string{report.ID}
+	return report, err
+}
+
+// Undo returns the parts of a restore of the job.
+func (j *Job) Undo() (parts []SourcePart) {
+	for i, id := range j.Report.Entries {
+		if id != "" {
+			parts = append(parts, SourcePart{Source: j.Sources[i], ID: id})
+		}
+	}
+	return parts
+}

@@ -1,0 +1,136 @@
+package web
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/views/failures"
+	"github.com/headerglass/headerglass/views/kit"
+	"github.com/headerglass/headerglass/views/shell"
+	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/internal/acting"
+	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+// causePage returns what a list of one cause has above its messages, or nil for any other list. It is about the
+// whole cause, whatever else the list is filtered by. Unless the URL chooses columns, req gets those of the cause.
+func (s *Server) causePage(r *http.Request, req *params.Request) (*failures.CausePage, error) {
+	if req.Cause == "" {
+		return nil, nil
+	}
+	all, err := sources.QueryText{}.Compile()
+	if err != nil {
+		return nil, err
+	}
+	all.Dialect = req.Query.Dialect
+	found, err := findFailures(r.Context(), req, all, true) // the other causes are its controls
+	if err != nil {
+		return nil, err
+	}
+	_, refused := s.operator(r)
+	p := &failures.CausePage{Axis: found.Axis, Acts: len(acting.Sources(req.View)) > 0, Plans: refused == nil}
+	causes := found.ByCause()
+	if i := slices.IndexFunc(causes, func(c sources.CauseOverview) bool { return c.ID == req.Cause }); i >= 0 {
+		p.Group = groupOf(&causes[i])
+	}
+	if f := latestFailure(r.Context(), req); f != nil {
+		if p.Stack = limitedStack(f); p.Count == 0 {
+			p.Cause = causeOf(f)
+		}
+	}
+	if p.Plans {
+		p.Actions = s.actionsOn(req.Cause)
+	}
+	if !r.URL.Query().Has("cols") {
+		err = req.SetColumns(causeColumns(p, req.Columns))
+	}
+	return p, err
+}
+
+// causeColumns keeps the id among the usual columns of a backlog, since the others say the cause again.
+func causeColumns(p *failures.CausePage, usual []string) []string {
+	columns := slices.DeleteFunc(slices.Clone(usual), func(path string) bool { return strings.HasPrefix(path, "$failure.") })
+	if strings.Contains(p.Template, "#") {
+		columns = append(columns, "$failure.root_message")
+	}
+	if len(p.Queues) > 1 {
+		columns = append(columns, "$failure.queue")
+	}
+	return append(columns, p.Columns()...)
+}
+
+// latestFailure returns that of the newest message of the request's cause, in the queue or not, or nil.
+func latestFailure(ctx context.Context, req *params.Request) *query.Failure {
+	q, err := sources.QueryText{Filter: sources.OfCause(req.Cause)}.Compile()
+	if err != nil {
+		return nil
+	}
+	q.Dialect, q.Limit = req.Query.Dialect, 1
+	page, _ := req.View.Run(ctx, q) // the page is of use without it
+	if len(page.Messages) == 0 {
+		return nil
+	}
+	return query.FailureOf(page.Messages[0], req.DialectOf(page.Messages[0]))
+}
+
+// causeOf has what the title of a cause needs.
+func causeOf(f *query.Failure) query.Cause {
+	c := query.Cause{ID: f.Cause, Reason: f.Reason, Queue: f.Queue, Type: f.RootType}
+	if c.Type == "" {
+		c.Template, _, _ = strings.Cut(f.RootMessage, "\n")
+	}
+	return c
+}
+
+func limitedStack(f *query.Failure) []query.StackPart {
+	left := 300 // lines
+	parts := f.StackParts()
+	for i := range parts {
+		if left -= len(parts[i].Lines); left < 0 {
+			parts[i].Lines = append(parts[i].Lines[:len(parts[i].Lines)+left], "…")
+			return parts[:i+1]
+		}
+	}
+	return parts
+}
+
+// actionsOn returns the latest entries of the journal that selected messages by a cause.
+func (s *Server) actionsOn(cause string) (list []failures.Action) {
+	const most = 10
+	records, _ := action.List(s.cfg.Actions.Journal) // headerglass journal names what cannot be read
+	for _, r := range slices.Backward(records) {
+		if !strings.Contains(r.Filter, sources.OfCause(cause)) || len(list) == most {
+			continue
+		}
+		a := failures.Action{ID: r.ID, Verb: string(r.Verb), User: r.User, Started: r.Started}
+		for _, edit := range r.Edits {
+			name, _, _ := strings.Cut(edit, `"`) // the value may be one that the page redacts
+			a.Remarks = append(a.Remarks, strings.TrimSpace(name))
+		}
+		for _, run := range r.Runs {
+			if run.Verb == action.Restore {
+				a.Remarks = append(a.Remarks, "restored")
+			} else if a.Done = run.Done; run.Error != "" {
+				a.Remarks = append(a.Remarks, "it ended before the other "+kit.Num(r.Planned-run.Done))
+			}
+		}
+		list = append(list, a)
+	}
+	return list
+}
+
+// wayBack leads from an action to where its messages were chosen.
+func wayBack(ctx context.Context, req *params.Request, f *shell.Frame) shell.WayBack {
+	if req.Cause == "" {
+		return f.ToMessages()
+	}
+	back := shell.WayBack{Title: "Cause", URL: f.Links.Unfiltered().Cause(req.Cause)}
+	if failure := latestFailure(ctx, req); failure != nil {
+		back.Title = failures.Title(causeOf(failure))
+	}
+	return back
+}

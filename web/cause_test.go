@@ -1,0 +1,113 @@
+package web
+
+import (
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
+
+const castStack = "java.lang.ClassCastException: no int\n\tat shop.Orders.place(Orders.java:7)\n" +
+	"\tat org.springframework.A.b(A.java:1)\n\tat java.base/java.lang.Thread.run(Thread.java:840)\n"
+
+// newCause has 60 timeouts over ten hours. In the last hour, 30 messages fail because retries is a string.
+func newCause(t *testing.T, change ...func(*Config, *archive.Config)) *fixture {
+	f := newFixture(t, change...)
+	f.addFailures(60, 10*time.Minute, "java.net.SocketTimeoutException: timed out\n\tat shop.Rates.fetch(Rates.java:3)\n", false)
+	f.addFailures(30, 2*time.Minute, castStack, true)
+	return f
+}
+
+// addFailures adds n failures that end at noon.
+func (f *fixture) addFailures(n int, every time.Duration, stack string, text bool) {
+	for i := range n {
+		f.add(message{headers: encode.Table(func(e *encode.Encoder) {
+			e.Str("x-exception-message", strings.Split(strings.Split(stack, "\n")[0], ": ")[1])
+			e.Str("x-exception-stacktrace", stack)
+			e.Int64("timestamp_in_ms", noon.Add(time.Duration(i-n)*every).UnixMilli())
+			if e.Str("order", strconv.Itoa(f.stored)); text {
+				e.Str("retries", "2")
+			} else {
+				e.Int32("retries", 2)
+			}
+		})})
+	}
+}
+
+func (r *response) causes() []string { return tableLines(r, "overview-table causes") }
+
+// link returns the target of the first link with this class.
+func (r *response) link(class string) string {
+	r.t.Helper()
+	href, _ := attr(find(r.html(), "class", class), "href")
+	target, _, _ := strings.Cut(href, "#")
+	return target
+}
+
+func TestFailuresLeadWithWhatIsNew(t *testing.T) {
+	f := newCause(t)
+	want := []string{
+		"ClassCastException no int new 30 where retries is a string, was int32 Orders.place new since 11:00 today 30",
+		"SocketTimeoutException timed out Rates.fetch steady 60",
+	}
+	page := f.get("/failures").want(http.StatusOK).wantText("2 causes", "90 failed messages, all read, today.")
+	if got := page.causes(); !slices.EqualFunc(got, want, sameWords) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	f.get("/api/failures").wantText(`"since":null,"until":null,"new":true,"explanations":[{"filter":"type(retries) = longstr",` +
+		`"text":"retries is a string, was int32","count":30,"same_messages":false}]`)
+	if n := f.FullDecodes(); n != 0 {
+		t.Errorf("%d tables were decoded", n)
+	}
+}
+
+func sameWords(a, b string) bool { return strings.ReplaceAll(a, " ", "") == strings.ReplaceAll(b, " ", "") }
+
+func TestTheListOfCausesDoesNotWaitForExplanations(t *testing.T) {
+	f := newCause(t)
+	f.fill(explainedAtOnce)
+	first := f.get("/failures").wantText(`data-explained="/failures?longer=1"`)
+	if got := first.causes(); len(got) != 2 || strings.Contains(string(first.body), "was int32") {
+		t.Errorf("the first answer has %q", got)
+	}
+	f.get("/failures?longer=1").wantText("was int32")
+	f.get("/failures").wantText("was int32") // from the cache
+}
+
+func TestThePageOfACause(t *testing.T) {
+	f := newCause(t)
+	link := f.get("/failures").link("cause")
+	page := f.get(link).want(http.StatusOK).wantText("This is new since <b>11:00 today</b>. In all 30 messages, <code>retries</code>",
+		"shop.Orders.place(Orders.java:7)", "2 lines of libraries", "Only these 30", "Redrive them as int32…")
+	if rows := len(page.rows()); rows != 30 || len(f.get(page.link("only")).rows()) != 30 {
+		t.Errorf("%d rows, want 30, also under its explanation", rows)
+	}
+	id := strings.TrimPrefix(link, "/?cause=")
+	f.get("/m/61?cause="+id).want(http.StatusOK).wantText("This is new since", `class="seqno">61<`)
+	f.get(page.link("convert")).wantText("--set &#39;retries:int32&#39; --trial 5", "$failure.cause = "+id, "Release the queue and copy the command")
+	if command := text(find(f.get(page.link("convert")).html(), "id", "command")); strings.Contains(command, "$left") {
+		t.Errorf("the command is %s", command)
+	}
+	f.get("/?cause=nothing").want(http.StatusOK).wantText("No stored message has this cause.")
+	f.get("/?cause=" + id + "&q=%28").want(http.StatusBadRequest)
+}
+
+func TestFailuresCountWhatIsStillInTheQueue(t *testing.T) {
+	f := newCause(t, func(c *Config, _ *archive.Config) {
+		c.Sources[0].Status = func() source.Status { return source.Status{Mode: source.Peek, State: source.Consuming, Left: 30} }
+	})
+	link := f.get("/failures").link("cause")
+	f.archive.MarkLeft(func(seq uint64) bool { return seq > 60 })
+	f.get("/failures").wantText("1 cause<", "60 failed messages", "Include 30 messages that left the queue")
+	f.get("/failures?left=1").wantText("2 causes", "90 failed messages")
+	f.get("/api/failures").wantText(`"failed":90`)
+	if page := f.get(link).wantText("ClassCastException", "None of its messages is in the queue any more"); strings.Contains(string(page.body), `id="redrive"`) {
+		t.Error("the page offers to redrive what has left")
+	}
+}

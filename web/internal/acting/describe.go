@@ -1,0 +1,67 @@
+package acting
+
+import (
+	"context"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/views/actions"
+	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+// listedRows is how many messages can be ticked.
+const listedRows = 100
+
+// Describe fills in the messages of the page on which they are chosen: those of all sources that can be acted on.
+func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err error) {
+	q := req.Query
+	if c.Filter = req.Q; !q.From.IsZero() || !q.To.IsZero() {
+		c.Filter = q.FilterWithRange().String()
+	}
+	q.Limit, q.Order = listedRows, nil
+	if q.Filter, err = query.Compile(query.Conjoin(q.Filter.String(), sources.InQueue)); err != nil {
+		return err
+	}
+	var last sources.View // of those with matches
+	for _, v := range Sources(req.View) {
+		n, _, err := v.Count(ctx, q, 10*time.Second)
+		if err != nil {
+			return err
+		}
+		if n.Matched == 0 && c.Queue != "" {
+			continue
+		}
+		if c.Queue, last = v.Status().Name, v; n.Matched > 0 {
+			name, _ := v.Single()
+			c.Matches, c.Queues, c.Elsewhere = c.Matches+n.Matched, append(c.Queues, c.Queue), append(c.Elsewhere, name)
+		}
+	}
+	if len(c.Queues) < 2 {
+		c.Elsewhere = nil
+	}
+	if c.Queue == "" {
+		return nil
+	}
+	c.Command.Filter, c.Command.Obstacle = last.PortableFilter(req.Query)
+	if d := q.Dialect; d != nil && d != sources.DialectAt(last.Broker().Product) {
+		c.Command.Dialect = d.Name()
+	}
+	if len(c.Queues) == 1 {
+		c.Rows, err = newestRows(ctx, req, last, q)
+	}
+	return err
+}
+
+func newestRows(ctx context.Context, req *params.Request, v sources.View, q sources.Query) (rows []actions.Row, err error) {
+	page, err := v.Run(ctx, q)
+	for _, m := range page.Messages {
+		id, _ := m.Header().Property("message_id")
+		row := actions.Row{Seq: m.Seq(), ID: string(id.Raw)}
+		if f := query.FailureOf(m, req.DialectOf(m)); f != nil {
+			row.Cause = f.Reason + " " + f.Type + " " + f.Message[:min(len(f.Message), 120)]
+		}
+		rows = append(rows, row)
+	}
+	return rows, err
+}
