@@ -38,12 +38,14 @@ func (s *Server) firstPage(r *http.Request, req *params.Request) string {
 	links := address.Links{Base: s.base, Source: req.Source}
 	switch {
 	case r.URL.RawQuery != "" || !strings.Contains(r.Header.Get("Accept"), "text/html"):
+	case s.cfg.Pick != nil && len(s.sources.Names()) == 0 && s.cfg.Broker != nil:
+		return links.DeadLetters(false)
 	case s.cfg.Pick != nil && len(s.sources.Names()) == 0:
 		return links.Queues()
 	case s.cfg.FirstFailures != "" && req.Source == "":
 		links.Source = s.cfg.FirstFailures
 		return links.Failures()
-	case req.View.Backlog().Failed:
+	case s.cfg.OfDeadLetters && req.Source == "", req.View.Backlog().Failed:
 		return links.Failures()
 	}
 	return ""

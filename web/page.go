@@ -26,13 +26,15 @@ func (s *Server) frame(req *params.Request) shell.Frame {
 	return shell.Frame{
 		SourceNames: names,
 
-		Links:  s.links(req),
-		Assets: s.assets,
-		Broker: req.View.Status(),
-		Queues: s.cfg.Queues != nil,
-		Token:  s.token,
-		Watch:  s.cfg.Watches != nil,
-		Now:    s.cfg.Now(),
+		Links:     s.links(req),
+		Assets:    s.assets,
+		Broker:    req.View.Status(),
+		Queues:    s.cfg.Queues != nil,
+		Overview:  s.cfg.Broker != nil,
+		NoSources: s.sources.Several() && len(names) == 0,
+		Token:     s.token,
+		Watch:     s.cfg.Watches != nil,
+		Now:       s.cfg.Now(),
 	}
 }
 

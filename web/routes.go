@@ -56,9 +56,9 @@ func (s *Server) routes() []route {
 		Fields: []string{"bytes", "file", "dialect"}, Redirect: "to a URL that contains the bytes",
 	}
 	pick := &api.Form{
-		Summary:  "Opens or closes a source, or scans, releases or rereads a queue",
+		Summary:  "Opens or closes a source, reads all dead-letter queues, or scans, releases or rereads a queue",
 		Media:    "application/x-www-form-urlencoded",
-		Fields:   []string{"token", "do", "queue", "from", "exchange", "key", "source", "accept", "back"},
+		Fields:   []string{"token", "do", "vhost", "queue", "from", "exchange", "key", "source", "accept", "back"},
 		Redirect: "to the source, or back to the queues",
 	}
 	step := &api.Form{
@@ -105,6 +105,10 @@ func (s *Server) routes() []route {
 		{path: address.PathQueues, role: viewer, postRole: viewer,
 			answers: "Up to 500 of the broker's queues",
 			on:      address.OnQueues, get: s.serveQueues, post: s.servePick, form: pick, work: 2 << 20},
+		{path: address.PathDeadLetters, role: viewer,
+			answers: "The broker's dead-letter queues, with what feeds them and their growth",
+			also:    []address.Parameter{{Name: "empty", Meaning: "1: list the empty ones", Values: []string{"1"}}},
+			get:     s.serveDeadLetters, work: 8 << 20, long: true},
 		{path: address.PathActions, role: viewer, postRole: operator, scoped: true,
 			answers: "Redriving, moving or deleting the matching messages; with id, the plan, progress or result",
 			on:      address.OnActions, also: actionID(), get: s.serveActions, post: s.serveActionStep, form: step, work: 2 << 20, long: true},

@@ -92,6 +92,10 @@ type Config struct {
 	Queues func(ctx context.Context, name string) (source.Queues, error)
 	// Queue is one of them by its whole name. It is set with Queues.
 	Queue func(ctx context.Context, name string) (source.Queue, error)
+	// OfDeadLetters makes the failures of all sources the first page, before any message has arrived.
+	OfDeadLetters bool
+	// Broker gives the overview of dead-letter queues. Nil: there is none. It needs Queues.
+	Broker Broker
 	// Pick opens sources from the page of the queues. Nil: nothing can be opened there. Growing
 	// must be set with it.
 	Pick Picker

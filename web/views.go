@@ -53,6 +53,8 @@ func (s *Server) serveViews(w http.ResponseWriter, r *http.Request) error {
 			one.URL = all.Filter(one.Filter)
 		case c.Name == watch.DeadLetters:
 			one.Means, one.URL = "Messages by which dead-letter queues have grown", all.Filter("$failure.reason")
+		case c.Name == watch.NewCauses:
+			one.Means, one.URL = "Messages of a cause that no older message has", all.Failures()
 		case c.Name == watch.NewKinds:
 			one.Means, one.URL = "Header schemas that no older message has", all.Changes(p.Now.Add(-10*time.Minute))
 		}

@@ -43,6 +43,8 @@ func timings() []figure {
 		{"BenchmarkQueryCount", "query-x", atLeast, 4, "query --count, speed over Get messages and jq", units("s/query", "s/get-jq")},
 		{"BenchmarkQueryCount", "peak-MiB", atMost, 64, "its peak RSS for 100,000 messages", nil},
 		{"BenchmarkBodyField", "field-x", atLeast, 10, "count by a body field, speed over jq", units("s/field", "s/jq")},
+		{"BenchmarkReadAll", "read/discard", atMost, 1.3, "30 dead-letter queues, time over a consumer's", units("s/read", "s/discard")},
+		{"BenchmarkOverview", "overview/list", atMost, 1.5, "overview of 5,000 queues, time over the API's list", units("s/overview", "s/list")},
 		{"BenchmarkCauses", "group/deliver", atMost, 0.5, "grouping by cause, time over delivery", units("s/group", "s/deliver")},
 		{"BenchmarkExplanations", "explain/deliver", atMost, 0.5, "explaining, time over delivery", units("s/explain", "s/deliver")},
 		{"BenchmarkExplanations", "reload/deliver", atMost, 0.05, "the same again", units("s/reload")},

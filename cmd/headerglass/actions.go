@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/alecthomas/kong"
 	"golang.org/x/term"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
@@ -31,14 +33,17 @@ type actionFlags struct {
 
 // takeFlags select messages of a queue.
 type takeFlags struct {
-	Queue string `required:"" placeholder:"NAME" help:"Queue to take the messages from."`
+	Queue []string `placeholder:"NAME" help:"Queue to take the messages from. Only redrive takes several." sep:"none"`
 	selectionFlags
 	All bool `group:"Selection:" help:"Act on every message." env:"-"`
 	actionFlags
+
+	everyQueue bool // --dead-letters
 }
 
 type redriveCmd struct {
 	takeFlags
+	deadLettersFlag
 	To        string        `placeholder:"QUEUE" help:"Send all messages to this queue, instead of each to its origin." env:"-"`
 	Set       []string      `placeholder:"NAME=VALUE" help:"Set a header. It keeps its type unless one is named, as in retries:int32=0. Repeatable." sep:"none" env:"-"`
 	Unset     []string      `placeholder:"NAME" help:"Remove a header, or a property such as $$user_id. Repeatable." sep:"none" env:"-"`
@@ -54,13 +59,19 @@ type moveCmd struct {
 type deleteCmd struct{ takeFlags }
 
 type restoreCmd struct {
-	ID         string `arg:"" name:"id" help:"Action to undo, or last."`
+	ID         string `arg:"" name:"id" help:"Action to undo, the plan of a redrive from several queues, or last."`
 	SameBroker bool   `help:"Confirm that this address leads to the broker of the action, where the journal cannot tell." env:"-"`
 	actionFlags
 }
 
 // Run sends messages back to where they failed.
-func (c *redriveCmd) Run(ctx context.Context, std stdio) error {
+func (c *redriveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error {
+	if c.DeadLetters {
+		if typed(kctx, "queue", "to") {
+			return usageError{"--dead-letters sends the messages of every dead-letter queue to their origins, so it excludes --queue and --to"}
+		}
+		c.Queue, c.everyQueue, c.Management.value = nil, true, cmp.Or(c.Management.value, managementAuto)
+	}
 	edits, err := action.ParseEdits(c.Set, c.Unset)
 	if err != nil {
 		return usageError{"--set and --unset: " + err.Error()}
@@ -80,12 +91,27 @@ func (c *deleteCmd) Run(ctx context.Context, std stdio) error {
 
 // Run puts the originals of an action back.
 func (c *restoreCmd) Run(ctx context.Context, std stdio) error {
-	return c.act(ctx, std, "", action.Request{Verb: action.Restore, ID: c.ID, SameBroker: c.SameBroker})
+	r := action.Request{Verb: action.Restore, ID: c.ID, SameBroker: c.SameBroker}
+	return c.act(ctx, std, r, func(cfg broker.Config, r action.Request) (action.Report, error) {
+		var parts []action.Part
+		for _, entry := range action.Together(r.Journal, c.ID) {
+			parts = append(parts, action.Part{Name: entry.Queue, ID: entry.ID, Open: opener(cfg, "")})
+		}
+		if len(parts) > 0 {
+			return action.RunAll(ctx, r, parts)
+		}
+		return runOn(ctx, cfg, "", r)
+	})
 }
 
 func (f *takeFlags) take(ctx context.Context, std stdio, r action.Request) error {
 	q, err := compileFlags(f.text(rangeFlags{}))
+	f.Queue = distinctNames(f.Queue)
 	switch {
+	case len(f.Queue) == 0 && !f.everyQueue:
+		return usageError{"name the queue with --queue NAME"}
+	case len(f.Queue) > 1 && r.Verb != action.Redrive:
+		return usageError{fmt.Sprintf("%s takes one --queue, not %d: run it once for each", r.Verb, len(f.Queue))}
 	case err != nil:
 		return err
 	case f.All && f.Q != "", !f.All && q.Filter.MatchesAll(): // an empty --q is often an unset shell variable
@@ -99,10 +125,43 @@ func (f *takeFlags) take(ctx context.Context, std stdio, r action.Request) error
 		r.Filter, r.NoMatchHint = q.Filter, q.Hint()
 	}
 	r.Dialect = q.Dialect
-	return f.act(ctx, std, f.Queue, r)
+	return f.act(ctx, std, r, func(cfg broker.Config, r action.Request) (action.Report, error) {
+		if len(f.Queue) == 1 {
+			return runOn(ctx, cfg, f.Queue[0], r)
+		}
+		found, err := findQueues(ctx, std.err, cfg, nil, f.everyQueue)
+		if err != nil {
+			return action.Report{}, err
+		}
+		for _, q := range found {
+			f.Queue = append(f.Queue, q.Name)
+		}
+		var parts []action.Part
+		for _, queue := range f.Queue {
+			parts = append(parts, action.Part{Name: queue, Open: opener(cfg, queue)})
+		}
+		return action.RunAll(ctx, r, parts)
+	})
 }
 
-func (f *actionFlags) act(ctx context.Context, std stdio, queue string, r action.Request) (err error) {
+func opener(cfg broker.Config, queue string) func(context.Context) (action.Broker, string, error) {
+	return func(context.Context) (action.Broker, string, error) {
+		router, err := broker.NewRouter(cfg)
+		return router, queue, err
+	}
+}
+
+func runOn(ctx context.Context, cfg broker.Config, queue string, r action.Request) (report action.Report, err error) {
+	if r.Broker, r.Queue, err = opener(cfg, queue)(ctx); err != nil {
+		return report, err
+	}
+	return action.Run(ctx, r)
+}
+
+// act completes a request with the flags and the terminal, and has run carry it out.
+func (f *actionFlags) act(
+	ctx context.Context, std stdio, r action.Request, run func(broker.Config, action.Request) (action.Report, error),
+) (err error) {
 	if err := checkRisks(f.Accept); err != nil {
 		return err
 	}
@@ -112,10 +171,10 @@ func (f *actionFlags) act(ctx context.Context, std stdio, queue string, r action
 	outliveClosedPipe()
 	cfg := f.config(ctx, std.err)
 	cfg.Name = "headerglass " + string(r.Verb)
-	if r.Broker, err = broker.NewRouter(cfg); err != nil {
+	if _, _, err := cfg.Location(); err != nil {
 		return asUsage(err)
 	}
-	r.Queue, r.User, r.Limit, r.Rate, r.DryRun = queue, localUser(), f.Limit, f.Rate, f.DryRun
+	r.User, r.Limit, r.Rate, r.DryRun = localUser(), f.Limit, f.Rate, f.DryRun
 	var bar *progress
 	r.Confirm = func(ctx context.Context, p *action.Plan) error {
 		if printLines(std.out, p.Lines); p.Count == 0 || f.DryRun {
@@ -134,7 +193,7 @@ func (f *actionFlags) act(ctx context.Context, std stdio, queue string, r action
 			bar.add()
 		}
 	}
-	report, err := action.Run(ctx, r)
+	report, err := run(cfg, r)
 	if bar != nil {
 		bar.end()
 	}

@@ -2,12 +2,9 @@ package main
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
-	"strings"
 	"testing"
 	"time"
 
@@ -82,12 +79,8 @@ func (q *benchQueues) discard(tb testing.TB, queue string, n int) time.Duration 
 
 // scan runs an explorer until n messages are searchable.
 func (q *benchQueues) scan(tb testing.TB, queue string, n int) (first, all time.Duration) {
-	ctx, stop := context.WithCancel(tb.Context())
-	out, done := &lineWriter{lines: make(chan string, 4)}, make(chan int)
-	args := []string{"--amqp", q.url, "--queue", queue, "--window", "all", "--listen", "127.0.0.1:0"}
 	start := time.Now()
-	go func() { done <- run(ctx, args, stdio{strings.NewReader(""), out, io.Discard, nil}) }()
-	site := strings.TrimSpace(strings.TrimPrefix(<-out.lines, "headerglass:"))
+	site, end := q.explore(tb, "--queue", queue, "--window", "all")
 	for status := new(struct{ Stored int }); status.Stored < n; time.Sleep(20 * time.Millisecond) {
 		resp, err := http.Get(site + "api/status") // #nosec G107 -- the benchmark's own explorer
 		noError(tb, err)
@@ -97,8 +90,7 @@ func (q *benchQueues) scan(tb testing.TB, queue string, n int) (first, all time.
 			first = all
 		}
 	}
-	stop()
-	<-done
+	end()
 	q.awaitReady(tb, queue, n)
 	return first, all
 }

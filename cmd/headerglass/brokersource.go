@@ -21,12 +21,13 @@ import (
 
 // brokerSource names what query and export read from a broker. It has no --mode: nothing is removed.
 type brokerSource struct {
-	Queue    string   `group:"Broker:" placeholder:"NAME" help:"Queue to read. Its messages are requeued in their order."`
-	Stream   string   `group:"Broker:" placeholder:"NAME" help:"Stream to read, from --offset to its end."`
-	Offset   string   `group:"Broker:" placeholder:"WHERE" help:"Where to start in a stream: first (the default), last, next, an offset, an RFC 3339 time, or an age such as 15m."`
-	Exchange string   `group:"Broker:" placeholder:"NAME" help:"Exchange to copy messages from, until an interrupt."`
-	Binding  []string `group:"Broker:" placeholder:"KEY" help:"Binding key for --exchange (by default #). Repeatable." sep:"none"`
-	Window   window   `group:"Broker:" placeholder:"N" help:"Maximum number of messages to read from a queue: 1 to 65535, or all (the default)."`
+	Queue           []string `group:"Broker:" placeholder:"NAME" help:"Queue to read, or a pattern with * and ?, which needs the management API. Its messages are requeued in their order. Repeatable." sep:"none"`
+	deadLettersFlag `group:"Broker:"`
+	Stream          string   `group:"Broker:" placeholder:"NAME" help:"Stream to read, from --offset to its end."`
+	Offset          string   `group:"Broker:" placeholder:"WHERE" help:"Where to start in a stream: first (the default), last, next, an offset, an RFC 3339 time, or an age such as 15m."`
+	Exchange        string   `group:"Broker:" placeholder:"NAME" help:"Exchange to copy messages from, until an interrupt."`
+	Binding         []string `group:"Broker:" placeholder:"KEY" help:"Binding key for --exchange (by default #). Repeatable." sep:"none"`
+	Window          window   `group:"Broker:" placeholder:"N" help:"Maximum number of messages to read from a queue: 1 to 65535, or all (the default)."`
 	accessToBroker
 }
 
@@ -51,7 +52,16 @@ func (f *accessToBroker) config(ctx context.Context, stderr io.Writer) broker.Co
 
 // named returns how many sources the flags name.
 func (f *brokerSource) named() int {
-	return len(slices.DeleteFunc([]string{f.Queue, f.Stream, f.Exchange}, func(name string) bool { return name == "" }))
+	n := min(len(f.Queue), 1) + min(len(f.Stream), 1) + min(len(f.Exchange), 1)
+	if f.DeadLetters {
+		n++
+	}
+	return n
+}
+
+// several reports whether the flags can name more than one queue.
+func (f *brokerSource) several() bool {
+	return f.DeadLetters || len(f.Queue) > 1 || slices.ContainsFunc(f.Queue, isPattern)
 }
 
 // typed reports whether one of the flags is on the command line, and not just in the environment.
@@ -63,10 +73,14 @@ func typed(kctx *kong.Context, names ...string) bool {
 
 // yield forgets the names that come from the environment if the command line names another source.
 func (f *brokerSource) yield(kctx *kong.Context, otherSource bool) {
-	if !otherSource && !typed(kctx, "queue", "stream", "exchange") {
+	f.Queue = slices.DeleteFunc(f.Queue, func(name string) bool { return name == "" })
+	if !otherSource && !typed(kctx, "queue", "stream", "exchange", "dead-letters") {
 		return
 	}
-	for flag, name := range map[string]*string{"queue": &f.Queue, "stream": &f.Stream, "exchange": &f.Exchange} {
+	if !typed(kctx, "queue") {
+		f.Queue = nil
+	}
+	for flag, name := range map[string]*string{"stream": &f.Stream, "exchange": &f.Exchange} {
 		if !typed(kctx, flag) {
 			*name = ""
 		}
@@ -80,18 +94,38 @@ func (f *brokerSource) read(
 	if err := checkRisks(f.Accept); err != nil {
 		return sources.Coverage{}, err
 	}
-	cfg := f.config(ctx, std.err)
-	if cfg.Queue = f.Queue; f.Window.messages > 0 {
-		cfg.Window, cfg.Scan = f.Window.messages, broker.ScanNever
+	if f.DeadLetters || slices.ContainsFunc(f.Queue, isPattern) {
+		f.Management.value = cmp.Or(f.Management.value, managementAuto)
 	}
-	if f.Exchange != "" {
-		cfg.Mode, cfg.Exchange, cfg.Bindings = source.Copy, f.Exchange, f.Binding
-	} else if f.Stream != "" || f.Offset != "" {
-		cfg.Mode, cfg.Queue, cfg.Offset = source.Stream, cmp.Or(f.Stream, f.Queue), cmp.Or(f.Offset, "first")
+	cfg := f.config(ctx, std.err)
+	if f.Window.messages > 0 {
+		cfg.Window, cfg.Scan = f.Window.messages, broker.ScanNever
 	}
 	meter := readMeter{w: unscrubbed(std.err), terminal: isTerminal(std.err), quiet: follow, said: time.Now()}
 	defer meter.clear()
-	covered, err := answer.Reading{Config: cfg, Contract: contract, Follow: follow, Visit: visit, Progress: meter.show}.Run(ctx)
+	reading := answer.Reading{Config: cfg, Contract: contract, Follow: follow, Visit: visit, Progress: meter.show}
+	queues, err := findQueues(ctx, std.err, cfg, f.Queue, f.DeadLetters)
+	switch one := &reading.Config; {
+	case err != nil:
+		return sources.Coverage{}, asUsage(err)
+	case f.Exchange != "":
+		one.Mode, one.Exchange, one.Bindings = source.Copy, f.Exchange, f.Binding
+	case f.Stream != "":
+		one.Mode, one.Queue, one.Offset = source.Stream, f.Stream, cmp.Or(f.Offset, "first")
+	case len(queues) == 1 && f.Offset != "":
+		one.Mode, one.Queue, one.Offset = source.Stream, queues[0].Name, f.Offset
+	case len(queues) == 1 && !f.DeadLetters && queues[0].Type != "stream":
+		one.Queue = queues[0].Name
+	case follow || f.Offset != "":
+		return sources.Coverage{}, usageError{"--follow and --offset take one queue or stream"}
+	default:
+		covered, err := reading.RunAll(ctx, queues, func(queue string, err error) {
+			meter.clear()
+			printLines(std.err, []string{fmt.Sprintf("headerglass: queue %q was not read: %v", queue, err)})
+		})
+		return covered, asUsage(err)
+	}
+	covered, err := reading.Run(ctx)
 	return covered, asUsage(err)
 }
 

@@ -3,10 +3,7 @@
 package main
 
 import (
-	"context"
 	"fmt"
-	"io"
-	"net/http"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -33,30 +30,18 @@ func (q *benchQueues) delivered(b *testing.B, message func(i int) amqp.Publishin
 
 // answers reads the queue into a new explorer, and times a request twice. Each answer must have the text want.
 func (q *benchQueues) answers(b *testing.B, path, want string) (first, again time.Duration) {
-	ctx, stop := context.WithCancel(b.Context())
-	out, done := &lineWriter{lines: make(chan string, 4)}, make(chan int)
-	args := []string{"--amqp", q.url, "--queue", "q", "--window", "all", "--memory", "1GiB", "--query-budget", "1m", "--listen", "127.0.0.1:0"}
-	go func() { done <- run(ctx, args, stdio{strings.NewReader(""), out, io.Discard, nil}) }()
-	site := strings.TrimSpace(strings.TrimPrefix(<-out.lines, "headerglass:"))
-	has := func(path, text string) bool {
-		resp, err := http.Get(site + path) // #nosec G107 -- the benchmark's own explorer
-		noError(b, err)
-		defer func() { _ = resp.Body.Close() }()
-		body, _ := io.ReadAll(resp.Body)
-		return strings.Contains(string(body), text)
-	}
-	for !has("api/status", fmt.Sprintf(`"stored":%d,`, causesBacklog)) {
+	site, end := q.explore(b, "--queue", "q", "--window", "all", "--memory", "1GiB", "--query-budget", "1m")
+	for !answerHas(b, site+"api/status", fmt.Sprintf(`"stored":%d,`, causesBacklog)) {
 		time.Sleep(100 * time.Millisecond)
 	}
 	for _, took := range []*time.Duration{&first, &again} {
 		start := time.Now()
-		if !has(path, want) {
+		if !answerHas(b, site+path, want) {
 			b.Fatalf("%s has no %s", path, want)
 		}
 		*took = time.Since(start)
 	}
-	stop()
-	<-done
+	end()
 	q.awaitReady(b, "q", causesBacklog)
 	return first, again
 }

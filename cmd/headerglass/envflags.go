@@ -2,6 +2,8 @@ package main
 
 import (
 	"fmt"
+	"io"
+	"reflect"
 	"slices"
 
 	"github.com/alecthomas/kong"
@@ -56,4 +58,16 @@ func setFlagsFromEnv(ctx *kong.Context, trace *kong.Path, env environment) (err 
 	}
 	// kong calls a flag's own hook only if it has set the flag itself.
 	return configFile("").BeforeResolve(ctx, &kong.Path{Flag: config}, env)
+}
+
+// warnOfRepeatedFlags names each flag that takes one value and was given several. The patterns of --redact add up.
+func warnOfRepeatedFlags(stderr io.Writer, kctx *kong.Context) {
+	given := map[*kong.Flag]int{}
+	for _, p := range kctx.Path {
+		if f := p.Flag; f != nil && !p.Resolved && !f.IsCumulative() && !f.IsBool() && f.Target.Type() != reflect.TypeFor[redaction]() {
+			if given[f]++; given[f] == 2 {
+				_, _ = fmt.Fprintf(stderr, "headerglass: warning: --%s is given more than once; the last value is used\n", f.Name)
+			}
+		}
+	}
 }

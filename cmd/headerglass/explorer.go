@@ -113,6 +113,8 @@ type exploration struct {
 	// listed is the broker whose queues the page lists, or nil. With pick, the page may open them.
 	listed *broker.Config
 	pick   bool
+	// everyVHost extends both to the other virtual hosts. deadLetters is web.Config.OfDeadLetters.
+	everyVHost, deadLetters bool
 	// single says how the command can serve one source instead of several.
 	single string
 	// journal, if set, allows actions. With a login, only operators may take them.
@@ -126,11 +128,16 @@ type exploration struct {
 
 // open opens the sources, and tells the page about them.
 func (x exploration) open(sup *supervisor.Supervisor, page *web.Config) error {
-	if x.listed != nil {
-		if err := sup.ListQueues(page, *x.listed, x.pick); err != nil {
-			return err
-		}
+	var err error
+	if x.everyVHost {
+		err = sup.PickAnywhere(page, *x.listed)
+	} else if x.listed != nil {
+		err = sup.ListQueues(page, *x.listed, x.pick)
 	}
+	if err != nil {
+		return err
+	}
+	page.OfDeadLetters = x.deadLetters
 	page.Growing = page.Growing || slices.ContainsFunc(x.specs, isSearch)
 	if len(x.specs) == 1 && !page.Growing {
 		x.specs[0].Alone = true
@@ -184,7 +191,8 @@ func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) e
 		return usageError{err.Error()}
 	}
 	defer site.Close()
-	return f.serve(ctx, std, log, site, tlsConfig, func(ctx context.Context) error {
+	return f.serve(ctx, std, log, site, tlsConfig, func(ctx context.Context, page string) error {
+		cfg.Watches.SetPage(page)
 		defer count(ctx, cfg.Watches, site.Sources())()
 		return sup.Run(ctx, site.Sources())
 	})
@@ -219,10 +227,10 @@ func (f *explorerFlags) pageConfig(log *slog.Logger) web.Config {
 }
 
 // serve listens, and runs the server and read until ctx is done or either ends. It prints the URL
-// once the explorer answers.
+// once the explorer answers. read is told the URL at which users reach the page, or "" if that is unknown.
 func (f *explorerFlags) serve(
 	ctx context.Context, std stdio, log *slog.Logger, site *web.Server, tlsConfig *tls.Config,
-	read func(context.Context) error,
+	read func(ctx context.Context, page string) error,
 ) error {
 	listener, err := net.Listen("tcp", f.Listen)
 	if err != nil {
@@ -236,11 +244,12 @@ func (f *explorerFlags) serve(
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+	listening := fmt.Sprintf("%s://%s%s/", scheme, listener.Addr(), strings.TrimRight(f.BasePath, "/"))
 	var readErr, serveErr error
 	var running sync.WaitGroup
 	running.Go(func() {
 		defer stop()
-		readErr = read(ctx)
+		readErr = read(ctx, f.pageURL(listening))
 	})
 	running.Go(func() {
 		defer stop()
@@ -248,7 +257,7 @@ func (f *explorerFlags) serve(
 			serveErr = err
 		}
 	})
-	fmt.Fprintf(std.out, "headerglass: %s://%s%s/\n", scheme, listener.Addr(), strings.TrimRight(f.BasePath, "/"))
+	fmt.Fprintln(std.out, "headerglass:", listening)
 
 	<-ctx.Done()
 	log.Info("stopping")

@@ -57,7 +57,7 @@ func (c *exportCmd) format() (export.Format, error) {
 // Run writes the messages that match to the file.
 func (c *exportCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error {
 	if c.yield(kctx, len(c.Sources) > 0); c.named()+min(len(c.Sources), 1) != 1 {
-		return usageError{"name one source: files, or --queue, --stream or --exchange with --amqp"}
+		return usageError{"name one source: files, or --queue, --dead-letters, --stream or --exchange with --amqp"}
 	}
 	f, err := c.format()
 	if err != nil {
@@ -92,7 +92,7 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 		a := answer.Answer{Question: answer.Question{Query: q}}
 		file, err := f.Begin(w, export.Selection{
 			Filter: q.Filter, Dialect: q.Dialect, DialectOf: a.DialectOf, Columns: q.Columns, Paths: q.Paths, Last: largestSeq,
-			Late: unsearched,
+			Late: unsearched, Sourced: c.several(),
 		})
 		if err != nil {
 			return err

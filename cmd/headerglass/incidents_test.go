@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -28,8 +27,8 @@ type incident struct {
 
 func incidents() []incident {
 	return []incident{
-		{"invoices", 150, 200, 6 * time.Hour, "tenant = globex", "tenant is globex", func(h amqp.Table, _ map[string]any) { h["tenant"] = "globex" }},
-		{"shipping", 140, 150, 2 * time.Hour, "$body.currency = CHF", "CHF", func(_ amqp.Table, b map[string]any) { b["currency"] = "CHF" }},
+		{"invoices", 150, 200, 6 * time.Hour, "tenant = 'globex'", "globex", func(h amqp.Table, _ map[string]any) { h["tenant"] = "globex" }},
+		{"shipping", 140, 150, 2 * time.Hour, "$body.currency = 'CHF'", "CHF", func(_ amqp.Table, b map[string]any) { b["currency"] = "CHF" }},
 		{"orders", 125, 125, 3 * time.Hour, "type(retries) = longstr", "retries is a string, was int32", func(h amqp.Table, _ map[string]any) {
 			h["retries"] = fmt.Sprint(h["retries"])
 		}},
@@ -109,7 +108,7 @@ func TestNodeExplanationsAreTheSameHoweverAsked(t *testing.T) {
 	}
 	a.untilWaiting(t, "dlq", n)
 	file := filepath.Join(t.TempDir(), "dlq.jsonl")
-	noError(t, os.WriteFile(file, []byte(asked(t, "", "export", "--amqp", a.url, "--queue", "dlq", "--format", "jsonl", "--bodies")), 0o600))
+	asked(t, "", "export", "--amqp", a.url, "--queue", "dlq", "--out", file)
 	a.untilWaiting(t, "dlq", n)
 	site, end := startPicking(t, a.url, "dlq")
 	defer end()
@@ -137,7 +136,7 @@ func TestNodeFromACauseToItsRepair(t *testing.T) {
 			}
 		}
 	}()
-	site, end := startPicking(t, a.url, "dlq", "--allow-actions", "--journal", a.journal)
+	site, end := startPicking(t, a.url, "dlq", "--management", a.management, "--allow-actions", "--journal", a.journal)
 	defer end()
 	user := visit(t, site)
 	defer user.leave()

@@ -273,7 +273,7 @@ func TestJobsTakeFewSteps(t *testing.T) {
 	job("what changed since 21:00", func(p *newcomer) {
 		p.click("Breakdown")
 		p.click("21:00")
-		p.sees("What changed since 21:00", "longstr", "appeared")
+		p.sees("What changed since 21:00", "retries", "appeared")
 		p.within(2)
 	})
 	t.Run("the story of a customer", func(t *testing.T) {

@@ -114,6 +114,9 @@ func describeAction(dir string, r *action.Record) []string {
 	if r.To != "" {
 		lines = append(lines, fmt.Sprintf("Target: %q", r.To))
 	}
+	if r.Plan != "" {
+		lines = append(lines, "Part of: "+r.Plan)
+	}
 	if len(r.Continues) > 0 {
 		lines = append(lines, "Continues: "+strings.Join(r.Continues, ", "))
 	}

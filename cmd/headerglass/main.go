@@ -165,6 +165,7 @@ func run(ctx context.Context, args []string, std stdio) int {
 		return exitOK
 	}
 	if err == nil {
+		warnOfRepeatedFlags(std.err, kctx)
 		kctx.BindTo(ctx, (*context.Context)(nil))
 		err = kctx.Run(std, form)
 	}

@@ -86,7 +86,7 @@ func TestNodeTrialOnThePage(t *testing.T) {
 		chromedp.SendKeys(`[name=rate]`, "500"), chromedp.SendKeys(`[name=set]`, "a=1\rb:int8=2"), chromedp.SendKeys(`[name=unset]`, "small"))
 	user.click("Plan a redrive")
 	user.hitAmong("summary", "Details")
-	for _, change := range []string{`"a"`, `"b"`, `"small"`, "500"} {
+	for _, change := range []string{"header a to", "header b to int8", "header small"} {
 		user.reads("#plan", change)
 	}
 	user.hit("Try 5 of 38 messages")

@@ -48,7 +48,7 @@ type queryCmd struct {
 // check says what is wrong with the flags together.
 func (c *queryCmd) check(kctx *kong.Context) error {
 	c.yield(kctx, len(c.Sources) > 0 || typed(kctx, "server"))
-	if !typed(kctx, "server") && (len(c.Sources) > 0 || typed(kctx, "queue", "stream", "exchange")) {
+	if !typed(kctx, "server") && (len(c.Sources) > 0 || typed(kctx, "queue", "stream", "exchange", "dead-letters")) {
 		c.Server = ""
 	}
 	named := c.named() + min(len(c.Sources), 1) + min(len(c.Server), 1)
@@ -57,7 +57,7 @@ func (c *queryCmd) check(kctx *kong.Context) error {
 	case !strings.Contains(",,table,flat,jsonl,csv,", ","+c.Format+","):
 		return usageError{fmt.Sprintf("--format %q is not a format: use table, flat, jsonl or csv", c.Format)}
 	case named != 1:
-		return usageError{"name one source: --queue, --stream or --exchange with --amqp, or --server URL, or files"}
+		return usageError{"name one source: --queue, --dead-letters, --stream or --exchange with --amqp, or --server URL, or files"}
 	case c.By != "" && !c.Failures:
 		return usageError{"--by groups failed messages, so it needs --failures; --top PATH counts the values of all messages"}
 	case c.Limit < 0:
@@ -169,6 +169,7 @@ func (c *queryCmd) ask(
 		}
 		return server.Ask(ctx, a)
 	case c.named() > 0:
+		p.Sourced = c.several()
 		covered, err := c.read(ctx, std, c.contract, c.Follow, func(ctx context.Context, v sources.View) error {
 			return cmp.Or(a.AddBatch(ctx, v), flush())
 		})

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -30,6 +31,7 @@ type sourceFlags struct {
 // namedFlags name what is read.
 type namedFlags struct {
 	Queue            []string `placeholder:"NAME" help:"Queue to read, or a pattern with * and ? such as orders.*, which needs --management and also finds queues created later. A backslash before * or ? makes it a part of the name. Repeatable." sep:"none"`
+	DeadLetters      bool     `help:"Read every dead-letter queue of the virtual host that holds messages, each whole and one after the other. Needs the management API."`
 	Exchange         []string `placeholder:"NAME" help:"Exchange to copy messages from, through a temporary queue. Repeatable." sep:"none"`
 	Binding          []string `placeholder:"KEY" help:"Binding key for --exchange (by default #, which matches everything on a topic exchange). Repeatable." sep:"none"`
 	Stream           []string `placeholder:"NAME" help:"Stream to read, starting at --offset. Repeatable." sep:"none"`
@@ -89,12 +91,16 @@ func (c *sourceFlags) check() error {
 			"no source given: add --queue NAME, --stream NAME or --exchange NAME, or choose one on the page with " +
 				"headerglass amqp://user:password@host/vhost (elsewhere than on loopback, add --pick); headerglass demo needs no broker",
 		}
+	case c.DeadLetters && c.Management.value == "":
+		return errDeadLettersNeedManagement
+	case c.DeadLetters && (c.Mode == "drain" || c.Offset != ""):
+		return usageError{"--dead-letters only peeks, so it excludes --mode drain and --offset"}
 	case pattern >= 0 && c.Management.value == "":
 		return usageError{fmt.Sprintf("Queue patterns require --management URL. (--queue %s is a pattern.)", c.Queue[pattern])}
 	case pattern >= 0 && c.Mode == "drain":
 		return usageError{fmt.Sprintf(
 			"--mode drain removes messages, so it requires exact queue names, not a pattern such as %s", c.Queue[pattern])}
-	case len(queues) == 0 && len(streams) == 0 && c.Mode != "peek",
+	case len(queues) == 0 && len(streams) == 0 && c.Mode != "peek" && !c.DeadLetters,
 		len(queues)+len(streams) == 0 && c.Offset != "":
 		return usageError{
 			"--mode and --offset do not apply to --exchange, which only copies messages",
@@ -108,7 +114,7 @@ func (c *sourceFlags) check() error {
 	case c.Offset != "" && c.Mode == "drain" && len(queues) == 0:
 		return usageError{"--offset reads a stream, which cannot be drained: remove --mode drain"}
 	}
-	if pattern >= 0 || len(c.SuperStream) > 0 {
+	if pattern >= 0 || len(c.SuperStream) > 0 || c.DeadLetters {
 		if _, err := broker.NewLister(c.config()); err != nil {
 			return usageError{err.Error()}
 		}
@@ -118,7 +124,7 @@ func (c *sourceFlags) check() error {
 
 // named reports whether the flags say what to read.
 func (c *sourceFlags) named() bool {
-	return len(c.Queue)+len(c.Stream)+len(c.SuperStream)+len(c.Exchange) > 0
+	return c.DeadLetters || len(c.Queue)+len(c.Stream)+len(c.SuperStream)+len(c.Exchange) > 0
 }
 
 // split says which names are of queues and which of streams, super streams among them.
@@ -148,6 +154,10 @@ func (c *sourceFlags) readings() (list []supervisor.Spec) {
 		default:
 			list = append(list, c.ofStream(literalName(q)))
 		}
+	}
+	if c.DeadLetters {
+		search := supervisor.DeadLetterSearch(c.config(), func(cfg broker.Config) supervisor.Spec { return c.spec(cfg, "amq.default", cfg.Queue) })
+		list = append(list, supervisor.Spec{Search: search})
 	}
 	for _, e := range c.Exchange {
 		key := "#"
@@ -205,12 +215,13 @@ func (c *sourceFlags) config() broker.Config {
 // Run shows what is read until a signal arrives.
 func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form urlForm) error {
 	c.warnOfIgnoredSpool(std.err)
-	if form {
-		c.applyURLForm()
-	}
+	pickImplied := bool(form) && c.applyURLForm()
 	log, asks := c.logger(std.err), c.asks || c.Pick
 	complete := func(f *sourceFlags) {
-		f.asks, f.Management.value = asks, resolveManagement(ctx, f.Management.value, &f.connectionFlags, log)
+		if f.DeadLetters {
+			f.Management.value = cmp.Or(f.Management.value, managementAuto)
+		}
+		f.asks, f.Management.value = asks || f.DeadLetters && c.private(), resolveManagement(ctx, f.Management.value, &f.connectionFlags, log)
 	}
 	complete(&c.sourceFlags)
 	list, err := c.all(kctx, std.env, complete)
@@ -224,12 +235,13 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 			return usageError{"--exit-on-error works only with named sources, not with " + spec.Search.What}
 		}
 	}
-	x := exploration{specs: list, pick: c.Pick}
+	x := exploration{specs: list, pick: c.Pick, deadLetters: c.DeadLetters}
 	if err := c.allow(&x, &c.explorerFlags, std.env); err != nil {
 		return err
 	}
 	if c.Management.value != "" || c.Pick {
 		x.listed = new(c.config())
+		x.everyVHost = pickImplied && !x.listed.NamesVHost()
 	}
 	return c.explore(ctx, std, x)
 }

@@ -108,7 +108,8 @@ func TestDemoTellsItsStories(t *testing.T) {
 	p.sees("ClassCastException")
 	p.click("Breakdown")
 	p.click(began.Format("15:04"))
-	p.sees("retries", "longstr", "appeared")
+	p.sees("retries", "appeared")
+	p.reads("#changes", "longstr")
 	p.audit("breakdown")
 
 	p.open("/?view=list")
@@ -145,14 +146,13 @@ func TestDemoTellsItsStories(t *testing.T) {
 func (p *publishing) backlogFromURL(t *testing.T, quorum bool) {
 	site, end := startPicking(t, p.url)
 	user := visit(t, site)
-	user.reads("tbody tr", "orders.dlq")
-	user.audit("queues")
-	user.click("Open…")
+	user.reads("#dead-letters tbody tr", "orders.dlq")
+	user.audit("dead-letters")
+	user.click("orders.dlq")
 	if quorum && !p.freeRequeue {
 		user.sees("is a quorum queue", "Peek once")
+		user.audit("queues")
 		user.click("Peek once")
-	} else {
-		user.click("Open queue")
 	}
 	user.reads(".page-head", "20,200 failed messages, all read")
 	for _, text := range []string{"Expired in mail", "16,800", "Rejected in orders", "3,200"} {
@@ -203,7 +203,7 @@ func TestNodeCompatPageAsksBeforeItCounts(t *testing.T) {
 	site, end := startPicking(t, p.url, "counted")
 	user := visit(t, site)
 	if p.freeRequeue { // nothing is counted, so there is nothing to ask
-		user.reads("#broker", "5 stored")
+		user.reads("#broker", "holds 5")
 		user.leave()
 		end()
 		p.untilWaiting(t, "counted", 5)
@@ -242,7 +242,7 @@ func TestNodeQueueIsNamedWithoutTheManagementAPI(t *testing.T) {
 	user := visit(t, site)
 	do(t, user.ctx, "name it", chromedp.SendKeys(`[name="look"]`, "named"+kb.Enter))
 	user.click("Open queue")
-	user.reads("#broker", "3 stored")
+	user.reads("#broker", "holds 3")
 	user.leave()
 	end()
 	p.untilWaiting(t, "named", 3)

@@ -56,9 +56,11 @@ func resolveManagement(ctx context.Context, value string, connection *connection
 	return value
 }
 
-// applyURLForm sets the defaults of that form.
-func (c *serveCmd) applyURLForm() {
+// applyURLForm sets the defaults of that form, and reports whether it has turned --pick on.
+func (c *serveCmd) applyURLForm() (pickImplied bool) {
 	c.Management.value = cmp.Or(c.Management.value, managementAuto)
 	c.asks = c.private()
-	c.Pick = c.Pick || c.private() && !c.named() && c.Config == ""
+	pickImplied = !c.Pick && c.private() && !c.named() && c.Config == ""
+	c.Pick = c.Pick || pickImplied
+	return pickImplied
 }

@@ -3,6 +3,8 @@ package main
 import (
 	"context"
 	"log/slog"
+	"net"
+	"net/url"
 	"sync"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -14,7 +16,7 @@ import (
 type watchFlags struct {
 	Views        string   `placeholder:"FILE"        type:"existingfile" help:"TOML file with saved views for all users: [[view]] tables with name, filter, columns, sort, time (an age such as 1h) and source."`
 	Watch        []string `placeholder:"NAME=FILTER" sep:"none" help:"Count matching messages as they arrive, on the page and in /metrics. With a rate, as in 'poison=malformed() above 5/m' (or /s, /h), --notify is called when it is exceeded. Repeatable."`
-	Notify       secret   `placeholder:"URL"                    help:"Webhook URL, or @FILE. It is called when a watch exceeds its rate, a dead-letter queue grows or a new header schema appears: at most once a minute, with retries for an hour."`
+	Notify       secret   `placeholder:"URL"                    help:"Webhook URL, or @FILE. It is called when a watch exceeds its rate, a dead-letter queue grows, or a new header schema or cause appears: at most once a minute, with retries for an hour."`
 	NotifyFormat string   `default:"standard" enum:"standard,slack,mattermost,teams,discord" help:"Body of webhook calls: ${enum} (${default})."`
 	NotifySecret secret   `placeholder:"SECRET"                 help:"Secret, or @FILE, for signing webhook calls as Standard Webhooks specifies (HMAC-SHA256)."`
 }
@@ -62,4 +64,21 @@ func count(ctx context.Context, w *watch.Watcher, set *sources.Set) (end func())
 		stop()
 		running.Wait()
 	}
+}
+
+// pageURL returns the URL at which users reach a page that listens at this one, or "" if that is unknown.
+func (f *explorerFlags) pageURL(listening string) string {
+	u, err := url.Parse(listening)
+	switch {
+	case err != nil:
+		return ""
+	case len(f.TrustedProxy) > 0: // its scheme and port are not known
+		return ""
+	case len(f.AllowHost) == 1 && !isLoopback(u.Hostname()):
+		u.Host = net.JoinHostPort(f.AllowHost[0], u.Port())
+		return u.String()
+	case len(f.AllowHost) > 0, net.ParseIP(u.Hostname()).IsUnspecified():
+		return ""
+	}
+	return listening
 }

@@ -28,7 +28,9 @@ type Status struct {
 	// Queue is the queue read from; in Copy the name that the broker chose, empty in Replay.
 	Queue string
 	URL   string // of the broker, without the password
-	VHost string
+	// VHostChosen says that VHost was chosen on the page, and is not in the URL that the user gave.
+	VHostChosen bool
+	VHost       string
 	// Product and Version are the broker's own, from connection.start; empty: not known yet.
 	Product, Version string
 	// FrameMax is the largest frame that was agreed upon with the broker, in octets; 0: not known.

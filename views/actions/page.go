@@ -2,6 +2,7 @@
 package actions
 
 import (
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -35,6 +36,8 @@ type Choice struct {
 type Selection struct {
 	// Filter is empty for all messages, and Dialect for the broker's own.
 	Filter, Dialect string
+	// VHosts has the virtual host of each of the page's Queues, or "" where the broker's URL names it.
+	VHosts []string
 	// Obstacle names what a command cannot take over. No command is offered then.
 	Obstacle string
 }
@@ -118,7 +121,7 @@ func (j *Job) confirmation() string {
 	return capital(j.Verb) + " " + kit.Plural(j.Count, "message")
 }
 
-// command returns the command line for the filter's matches.
+// command returns the command line for the filter's matches, with one command for each virtual host.
 func (c *Choice) command(verb, more string) string {
 	which := "--all"
 	if c.Command.Filter != "" {
@@ -127,15 +130,25 @@ func (c *Choice) command(verb, more string) string {
 	if c.Command.Dialect != "" {
 		which += " --dialect " + c.Command.Dialect
 	}
-	line := "headerglass " + verb + ` --amqp "$AMQP_URL"`
-	queues := c.Queues
+	queues, vhosts := c.Queues, c.Command.VHosts
 	if len(queues) == 0 {
 		queues = []string{c.Queue}
 	}
-	for _, queue := range queues {
-		line += " --queue " + snippet.ShellWord(queue)
+	vhosts = append(slices.Clip(vhosts), make([]string, len(queues))...)[:len(queues)]
+	var lines []string
+	for _, vhost := range slices.Compact(slices.Sorted(slices.Values(vhosts))) {
+		line := "headerglass " + verb + ` --amqp "$AMQP_URL"`
+		if vhost != "" && vhost != "/" {
+			line += snippet.ShellWord("/" + url.PathEscape(vhost))
+		}
+		for i, queue := range queues {
+			if vhosts[i] == vhost {
+				line += " --queue " + snippet.ShellWord(queue)
+			}
+		}
+		lines = append(lines, line+" "+which+more)
 	}
-	return line + " " + which + more
+	return strings.Join(lines, "; ")
 }
 
 func capital(verb string) string { return strings.ToUpper(verb[:1]) + verb[1:] }

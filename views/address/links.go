@@ -399,26 +399,11 @@ func (l Links) Watches() string { return l.Base + PathWatches }
 // Paste is the page that reads bytes from elsewhere.
 func (l Links) Paste() string { return l.Base + PathPaste }
 
-// Queues is the page of the broker's queues.
-func (l Links) Queues() string { return l.Base + PathQueues }
-
 // Help is a page of the manual, such as "filters" or "limits#memory". The empty topic is its index.
 func (l Links) Help(topic string) string { return strings.TrimSuffix(l.Base+PathHelp+"/"+topic, "/") }
 
 // LookOn is where the form goes that has more of a queue looked at. It leads back to the list.
 func (l Links) LookOn() string { return l.url(PathQueues, l.State.fromStart()) }
-
-// Look is that page before a queue is looked into; find is what the names listed hold.
-func (l Links) Look(queue, find string) string {
-	v := url.Values{"look": {queue}}
-	if find != "" {
-		v.Set("name", find)
-	}
-	return l.Queues() + "?" + v.Encode()
-}
-
-// CopyOf is that page before an exchange is copied.
-func (l Links) CopyOf() string { return l.Queues() + "?copy=1" }
 
 // Diff compares messages, in this order.
 func (l Links) Diff(keys ...Key) string {

@@ -367,6 +367,7 @@ var parameters = [...]Parameter{
 		Pages: OnCompare, Values: []string{"older", "newer"},
 	},
 	{Name: "name", Meaning: "text that queue names must contain", Pages: OnQueues},
+	{Name: "vhost", Meaning: "the virtual host, where the explorer covers several", Pages: OnQueues},
 	{Name: "look", Meaning: "the queue to open", Pages: OnQueues},
 	{Name: "copy", Meaning: "1: an exchange is about to be copied", Pages: OnQueues, Values: []string{"1"}},
 	{Name: "base64", Meaning: "the bytes, as base64", Pages: OnPaste},

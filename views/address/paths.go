@@ -13,6 +13,7 @@ const (
 	PathKinds       = "/kinds"
 	PathDraft       = "/contract.json"
 	PathQueues      = "/queues"
+	PathDeadLetters = "/dead-letters"
 	PathActions     = "/actions"
 	PathViews       = "/views"
 	PathLogout      = "/logout"

@@ -423,7 +423,7 @@ func moments(p Page) templ.Component {
 					return templ_7745c5c3_Err
 				}
 			}
-			for _, at := range list {
+			for _, at := range slices.DeleteFunc(list, p.Rise.Equal) {
 				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 37, "<a class=\"button\" href=\"")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err

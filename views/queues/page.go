@@ -10,12 +10,15 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/kit"
+	"github.com/headerglass/headerglass/views/shell"
 )
 
 // Page is what the page shows.
 type Page struct {
 	source.Queues
 	Find string // what the names hold
+	// In is the virtual host that was asked for; "" for that of the broker's URL.
+	In string
 	// Sources are the names of the sources that read a queue, by the queue.
 	Sources map[string]string
 	// Pick says what can be done from here; nil: nothing.
@@ -48,6 +51,14 @@ type Pick struct {
 // full reports whether no more can be opened.
 func (p *Pick) full() bool { return len(p.Opened) >= p.Most }
 
+func (p Page) heading(f *shell.Frame) shell.Heading {
+	h := shell.Heading{Title: "Queues of " + p.VHost}
+	if f.Overview {
+		h.Back = shell.WayBack{Title: "Dead letters", URL: f.Links.DeadLetters(false)}
+	}
+	return h
+}
+
 // count says how many queues are listed.
 func (p Page) count() string {
 	of := fmt.Sprintf(" of %s", kit.Plural(p.Total, "queue"))
@@ -66,7 +77,7 @@ func (p Page) deadLettersFirst() []source.Queue {
 		if !q.HoldsDeadLetters {
 			return -1
 		}
-		return q.Ready + q.Unacknowledged
+		return q.Depth()
 	}
 	return slices.SortedStableFunc(slices.Values(p.List), func(a, b source.Queue) int { return cmp.Compare(rank(b), rank(a)) })
 }

@@ -34,7 +34,7 @@ func coverage(p Frame, s source.Status) templ.Component {
 		}
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
-		if words := CoverageWords(s); words != "" {
+		if words := CoverageWords(s); words != "" && !s.Scan.Asking {
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 1, "<div id=\"coverage\" class=\"trouble wait\">")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
@@ -466,7 +466,7 @@ func peekButton(p Frame, name string, action source.PeekAction, label, title str
 }
 
 func scanLabel(s source.Status) string {
-	if s.Depth == 0 { // several sources
+	if s.Depth == 0 {
 		return "Scan all"
 	}
 	return "Scan all " + kit.Num(s.Depth)

@@ -17,12 +17,14 @@ type Frame struct {
 	Links   address.Links  // what every URL on the page is built from
 	Assets  *static.Assets // hashed URLs of the scripts and styles; nil draws the page without them
 	Broker  source.Status
-	Queues  bool      // the broker's queues can be listed
-	Token   string    // goes with forms that change something; "": there is none on the page
-	Reload  bool      // the page is about to change, and loads itself again
-	Acting  bool      // an action has borrowed the source's queue, so its state would mislead
-	Watch   bool      // something is watched
-	Now     time.Time // what relative times count from; zero leaves them out
+	// Overview says that the dead-letter queues can be listed, and NoSources that nothing is opened yet.
+	Overview, NoSources bool
+	Queues              bool      // the broker's queues can be listed
+	Token               string    // goes with forms that change something; "": there is none on the page
+	Reload              bool      // the page is about to change, and loads itself again
+	Acting              bool      // an action has borrowed the source's queue, so its state would mislead
+	Watch               bool      // something is watched
+	Now                 time.Time // what relative times count from; zero leaves them out
 	// SourceNames has all sources, if there can be several.
 	SourceNames []string
 	Search      Search

@@ -21,7 +21,7 @@ func openSession(t *testing.T, script *script, w Writer) *session {
 	c.dialer.Reach = script.dial
 	s := &session{c: c, sink: newSink(c)}
 	var e *Error
-	if s.conn, s.transport, e = c.connect(t.Context(), s.sink); e != nil {
+	if s.connection, e = c.connect(t.Context(), s.sink); e != nil {
 		t.Fatal(e)
 	}
 	t.Cleanup(s.transport.shut)

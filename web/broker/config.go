@@ -33,6 +33,8 @@ type Config struct {
 	// cluster as host:port,host:port: the next one is tried when one fails, or has no running
 	// replica of a stream.
 	URL string
+	// VHost replaces that of the URL when not empty.
+	VHost string
 	// Username and Password replace those of the URL when not empty.
 	Username, Password string
 	// Reread, if set, is called with a copy of the Config before each dial and each request to the management API,
@@ -81,6 +83,8 @@ type Config struct {
 	// Snapshot makes peek requeue everything as soon as it has read all that it may, and read again
 	// only after [Consumer.LookOn].
 	Snapshot bool
+	// Shared, if set, makes a Snapshot wait until no other consumer with the same value reads.
+	Shared *SharedConnection
 	// Hold is how long peek keeps a message before it gives all of them back. It must stay below
 	// the broker's consumer timeout.
 	Hold time.Duration

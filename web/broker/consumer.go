@@ -127,6 +127,8 @@ func (cfg *Config) complete() error {
 		return errors.New("the history is not the archive's backing store")
 	case cfg.Writer != nil && (cfg.History != nil || cfg.Mode == source.Drain):
 		return errors.New("a writer of its own excludes a history and drain")
+	case cfg.Shared != nil && (cfg.Mode != source.Peek || !cfg.Snapshot):
+		return errors.New("only a snapshot of a queue can share a connection")
 	case !cfg.Mode.AtBroker():
 		return errors.New("the mode is unknown")
 	case cfg.Window < 1 || cfg.Window > MaxWindow:

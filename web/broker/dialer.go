@@ -1,6 +1,11 @@
 package broker
 
 import (
+	"context"
+	"strings"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
 )
 
@@ -20,7 +25,7 @@ func newDialer(cfg Config) (*dial.Dialer, error) {
 // connection returns the part of cfg that says where to connect and as whom.
 func (cfg *Config) connection() (dial.Config, error) {
 	c := dial.Config{
-		URL: cfg.URL, Username: cfg.Username, Password: cfg.Password, ManagementURL: cfg.ManagementURL, SASL: cfg.SASL,
+		URL: cfg.URL, VHost: cfg.VHost, Username: cfg.Username, Password: cfg.Password, ManagementURL: cfg.ManagementURL, SASL: cfg.SASL,
 		TLS: cfg.TLS, CAFile: cfg.CAFile, CertFile: cfg.CertFile, KeyFile: cfg.KeyFile, ServerName: cfg.ServerName,
 		Name: cfg.Name, Version: cfg.Version, Heartbeat: cfg.Heartbeat, DialTimeout: cfg.DialTimeout, Logger: cfg.Logger,
 	}
@@ -48,4 +53,30 @@ func (cfg *Config) Location() (nodes []string, vhost string, err error) {
 		return nil, "", err
 	}
 	return d.Nodes(), d.VHost(), nil
+}
+
+// NamesVHost reports whether URL has a path, which may be a single slash.
+func (cfg *Config) NamesVHost() bool {
+	_, address, _ := strings.Cut(cfg.URL, "://")
+	address, _, _ = strings.Cut(address, "?")
+	return strings.Contains(address, "/")
+}
+
+// dialBriefly opens a connection for a few declares, which end closes. It breaks off after the dial timeout. It uses a
+// dialer of its own, since failover changes one.
+func dialBriefly(ctx context.Context, cfg Config) (conn *amqp.Connection, raw *dial.Socket, end func(), err error) {
+	d, err := newDialer(cfg)
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	conn, raw, failed := d.DialAny(ctx, nil)
+	if failed != nil {
+		return nil, nil, nil, errorOf(failed)
+	}
+	ctx, cancel := context.WithTimeout(ctx, d.Timeout())
+	context.AfterFunc(ctx, func() { _ = raw.Close() })
+	return conn, raw, func() {
+		_ = conn.Close()
+		cancel()
+	}, nil
 }

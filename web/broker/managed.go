@@ -24,6 +24,7 @@ type listedExchange struct {
 }
 
 type listedBinding struct {
+	Source      string `json:"source"`
 	Destination string `json:"destination"`
 	Type        string `json:"destination_type"`
 	Key         string `json:"routing_key"`

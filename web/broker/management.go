@@ -93,7 +93,7 @@ func (m *management) get(ctx context.Context, query url.Values, answer any, miss
 	default:
 		return fmt.Errorf("the management API at %s answered %s", m.base.Host, resp.Status)
 	}
-	const enough = 16 << 20 // bytes: a page of queues with long names and arguments
+	const enough = 64 << 20 // bytes: the list of 100,000 queues
 	if err := json.NewDecoder(io.LimitReader(resp.Body, enough)).Decode(answer); err != nil {
 		return fmt.Errorf("the management API at %s did not answer with JSON", m.base.Host)
 	}

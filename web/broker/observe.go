@@ -26,6 +26,9 @@ func (s *session) observe(ctx context.Context) {
 	if err != nil {
 		return
 	}
+	if s.sinks != nil { // the connection outlives the session
+		defer ch.Close()
+	}
 	silent, start := 0, time.Now()
 	var idle idle
 	var tail unreadTail

@@ -23,19 +23,11 @@ func (l *Lister) Partitions(ctx context.Context, name string) ([]string, error) 
 	if l.management != nil {
 		return l.bound(ctx, name)
 	}
-	d, err := newDialer(l.cfg) // of its own, since failover changes it and a Lister is shared
+	conn, raw, end, err := dialBriefly(ctx, l.cfg)
 	if err != nil {
 		return nil, err
 	}
-	conn, raw, failed := d.DialAny(ctx, nil)
-	if failed != nil {
-		return nil, errorOf(failed)
-	}
-	defer raw.Close()
-	ctx, cancel := context.WithTimeout(ctx, d.Timeout())
-	defer cancel()
-	defer context.AfterFunc(ctx, func() { _ = raw.Close() })()
-	defer conn.Close()
+	defer end()
 	ch, err := conn.Channel()
 	if err != nil {
 		return nil, explain(raw, fmt.Sprintf("super stream %q", name), err)

@@ -92,7 +92,7 @@ func TestNodeCompatFailingDeclaresCreateNothing(t *testing.T) {
 	conn, err := amqp.Dial(c.url())
 	must(t, err)
 	defer func() { _ = conn.Close() }()
-	s := &session{c: &Consumer{cfg: Config{Exchange: "missing"}}, conn: conn, queue: "missing"}
+	s := &session{c: &Consumer{cfg: Config{Exchange: "missing"}}, connection: connection{conn: conn}, queue: "missing"}
 	var q queueFacts
 	var x exchangeFacts
 	must(t, s.askQueueByDeclare(&q))

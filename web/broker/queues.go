@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 
+	amqp "github.com/rabbitmq/amqp091-go"
+
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
 	"github.com/headerglass/headerglass/web/broker/internal/policy"
@@ -87,12 +89,7 @@ func (l *Lister) list(ctx context.Context, query url.Values) (source.Queues, err
 	if err := l.management.get(ctx, query, &answer, missing, "queues", l.vhost); err != nil {
 		return source.Queues{}, errors.New(l.dialer.Mask(err.Error()))
 	}
-	if slices.ContainsFunc(answer.Items, func(q listedQueue) bool { return q.Ready == nil }) {
-		var totals queuePage
-		if l.management.get(ctx, withTotals(query), &totals, missing, "queues", l.vhost) == nil {
-			answer.addTotals(totals.Items)
-		}
-	}
+	l.addTotals(ctx, &answer, query, "queues", l.vhost)
 	policies := l.management.policies(ctx, l.vhost)
 	list := source.Queues{VHost: l.vhost, Matching: answer.Filtered, Total: answer.Total}
 	for _, one := range answer.Items {
@@ -116,12 +113,27 @@ func withTotals(query url.Values) url.Values {
 	return query
 }
 
-// addTotals fills in the depths that the page lacks.
-func (p *queuePage) addTotals(totals []listedQueue) {
+// addTotals fills in the depths that the answer to a query lacks.
+func (l *Lister) addTotals(ctx context.Context, p *queuePage, query url.Values, path ...string) {
+	if !slices.ContainsFunc(p.Items, func(q listedQueue) bool { return q.Ready == nil }) {
+		return
+	}
+	var totals queuePage
+	var answer any = &totals
+	if !query.Has("page") {
+		answer = &totals.Items
+	}
+	if l.management.get(ctx, withTotals(query), answer, "the queues", path...) != nil {
+		return
+	}
+	byName := map[[2]string]*listedQueue{}
+	for i, q := range totals.Items {
+		byName[[2]string{q.VHost, q.Name}] = &totals.Items[i]
+	}
 	for i := range p.Items {
 		q := &p.Items[i]
-		if at := slices.IndexFunc(totals, func(t listedQueue) bool { return t.Name == q.Name }); at >= 0 && q.Ready == nil {
-			q.Ready, q.Unacknowledged = totals[at].Ready, totals[at].Unacknowledged
+		if total := byName[[2]string{q.VHost, q.Name}]; total != nil && q.Ready == nil {
+			q.Ready, q.Unacknowledged = total.Ready, total.Unacknowledged
 		}
 	}
 }
@@ -140,6 +152,21 @@ func (l *Lister) Queue(ctx context.Context, name string) (source.Queue, error) {
 	return answer.queue(l.management.policies(ctx, l.vhost)), nil
 }
 
+// Lacks reports whether the broker says over AMQP that it has no queue of this name.
+func (l *Lister) Lacks(ctx context.Context, name string) bool {
+	conn, _, end, err := dialBriefly(ctx, l.cfg)
+	if err != nil {
+		return false
+	}
+	defer end()
+	ch, err := conn.Channel()
+	if err == nil {
+		_, err = ch.QueueDeclarePassive(name, false, false, false, false, nil)
+	}
+	reply, ok := errors.AsType[*amqp.Error](err)
+	return ok && reply.Code == amqp.NotFound
+}
+
 // queueColumns are what is asked for of a queue: all of it would be several times as long.
 const queueColumns = "name,type,state,exclusive,auto_delete,policy,consumers,messages_ready,messages_unacknowledged," +
 	"arguments,effective_policy_definition,message_stats.publish_details.rate,message_stats.deliver_get_details.rate"
@@ -148,6 +175,7 @@ const queueColumns = "name,type,state,exclusive,auto_delete,policy,consumers,mes
 // nil where the broker has no statistics for the queue.
 type listedQueue struct {
 	Name            string `json:"name"`
+	VHost           string `json:"vhost"`
 	Type            string `json:"type"`
 	State           string `json:"state"`
 	Exclusive       bool   `json:"exclusive"`

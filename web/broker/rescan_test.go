@@ -106,7 +106,9 @@ func TestNodeFindManagement(t *testing.T) {
 	}
 	d, err := newDialer(Config{URL: c.url()})
 	must(t, err)
-	if err := sameCluster(t.Context(), d, http.DefaultClient, c.node.ManagementURL(), "another"); err == nil {
+	m, err := newManagement(c.node.ManagementURL(), d, http.DefaultClient)
+	must(t, err)
+	if err := sameCluster(t.Context(), m, "another"); err == nil {
 		t.Error("the API of another cluster is accepted")
 	}
 }

@@ -21,14 +21,13 @@ const (
 
 // session is one connection with one channel to read on.
 type session struct {
-	c         *Consumer
-	sink      *sink
-	conn      *amqp.Connection
-	transport *transport
-	ch        *amqp.Channel
-	queue     string // read from: the configured one, or the copy's
-	managed   managed
-	facts     preflightFacts
+	c    *Consumer
+	sink *sink
+	connection
+	ch      *amqp.Channel
+	queue   string // read from: the configured one, or the copy's
+	managed managed
+	facts   preflightFacts
 
 	// subscribing guards the subscription, which two goroutines change in the modes that
 	// acknowledge.
@@ -47,15 +46,16 @@ type session struct {
 	attempt attempt
 	// releasing says that peek was asked to requeue everything and not to read again.
 	releasing bool
-	memory    brokerMemory
-	left      leftMarker
-	unacked   unackedWatch
+	// passesOn says that the channel is closed, and the connection can serve another consumer.
+	passesOn bool
+	memory   brokerMemory
+	left     leftMarker
+	unacked  unackedWatch
 	// streamEnd is the offset after a stream's last message when the session began; 0 if it is unknown.
 	streamEnd int64
 
 	connClosed, chClosed chan *amqp.Error
 	cancelled            chan string
-	blocked              chan amqp.Blocking
 	gone                 chan *Error   // the observer has found that there is no queue any more
 	yield                chan struct{} // another consumer waits for what peek holds
 	// chReason waits until ch is closed, and returns why; nil: this side closed it.
@@ -66,6 +66,12 @@ type session struct {
 func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 	if e := c.checkHistory(); e != nil {
 		return attempt{}, e
+	}
+	if shared := c.cfg.Shared; shared != nil {
+		if !shared.acquire(ctx) {
+			return attempt{}, nil
+		}
+		defer shared.release()
 	}
 	managed := c.ask(ctx)
 	if c.delivered.seen != nil {
@@ -78,7 +84,7 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 		attempt: attempt{stored: c.counts.stored.Load(), acked: c.counts.acknowledged.Load()},
 	}
 	var e *Error
-	if s.conn, s.transport, e = c.connect(ctx, s.sink); e == nil {
+	if s.connection, e = c.connect(ctx, s.sink); e == nil {
 		e = s.run(ctx)
 	}
 	c.delivered.finish(s.sink)
@@ -88,20 +94,29 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 	return s.attempt, e
 }
 
-// run reads on the connection, and has closed it when it returns.
+// run reads on the connection, and has closed it or passed it on when it returns.
 func (s *session) run(ctx context.Context) *Error {
 	c := s.c
 	var observing sync.WaitGroup
+	outer := ctx
 	ctx, cancel := context.WithCancel(ctx)
 	defer func() {
 		cancel()
-		s.transport.shut()
+		if !s.passesOn {
+			s.transport.shut()
+		} else if stop := s.deadline(); outer.Err() == nil && !s.conn.IsClosed() {
+			observing.Wait()
+			stop()
+			c.cfg.Shared.keep(new(s.connection))
+		} else {
+			s.close()
+			stop()
+		}
 		s.sink.drop()
 		c.current.Store(nil)
 		observing.Wait()
 	}()
 	s.connClosed = s.conn.NotifyClose(make(chan *amqp.Error, 1))
-	s.blocked = s.conn.NotifyBlocked(make(chan amqp.Blocking, 8))
 	c.status.greeted(text(s.conn.Properties, "product"), text(s.conn.Properties, "version"), s.conn.Config.FrameSize)
 	c.current.Store(s.sink)
 	s.settleIn()
@@ -348,7 +363,7 @@ func (s *session) requeue() error {
 	return s.ch.Nack(0, true, true)
 }
 
-// leave closes channel and connection in order.
+// leave closes channel and connection in order. A shared connection stays open.
 func (s *session) leave(giveBack bool) {
 	stop := s.deadline()
 	defer stop()
@@ -356,10 +371,13 @@ func (s *session) leave(giveBack bool) {
 	if giveBack {
 		s.giveBack()
 	}
-	if s.ch != nil && !s.ch.IsClosed() {
-		_ = s.ch.Close() // answered after everything sent before was dealt with
+	closed := s.ch != nil && s.ch.IsClosed()
+	if s.ch != nil && !closed {
+		closed = s.ch.Close() == nil // answered after everything sent before was dealt with
 	}
-	if !s.conn.IsClosed() {
+	// After a failure that may have left a delivery half read, the next consumer gets a new connection.
+	s.passesOn = s.sinks != nil && closed && (s.attempt.released != "" || s.tags == 0)
+	if !s.passesOn && !s.conn.IsClosed() {
 		_ = s.conn.CloseDeadline(time.Now().Add(s.c.cfg.CloseTimeout))
 	}
 }

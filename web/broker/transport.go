@@ -41,19 +41,31 @@ func (t *transport) shut() {
 	t.mu.Unlock()
 }
 
-// connect opens a connection to the current node, whose deliveries go to s.
-func (c *Consumer) connect(ctx context.Context, s *sink) (*amqp.Connection, *transport, *Error) {
+// connect opens a connection to the current node, whose deliveries go to s, or takes over the shared one.
+func (c *Consumer) connect(ctx context.Context, s *sink) (connection, *Error) {
+	var opened connection
+	if shared := c.cfg.Shared; shared != nil {
+		if idle := shared.reuse(c.dialer.String(), s); idle != nil {
+			return *idle, nil
+		}
+		opened.address, opened.sinks = c.dialer.String(), &sinkSwitch{sink: s}
+	}
 	var t *transport
 	conn, _, failed := c.dialer.Dial(ctx, func(raw *dial.Socket) io.ReadWriteCloser {
 		tap := wire.TapConfig{Sink: s, Now: c.now, Stall: raw.LimitWrites(), Gets: c.holder != nil}
-		t = &transport{Tap: wire.NewTap(&gathering{Socket: raw, sink: s}, tap), raw: raw}
+		var socket net.Conn = &gathering{Socket: raw, sink: s}
+		if opened.sinks != nil { // a backlog arrives in bulk anyway
+			socket, tap.Sink = raw, opened.sinks
+		}
+		t = &transport{Tap: wire.NewTap(socket, tap), raw: raw}
 		return t
 	})
 	if failed != nil {
 		if t != nil {
 			t.shut()
 		}
-		return nil, nil, errorOf(failed)
+		return connection{}, errorOf(failed)
 	}
-	return conn, t, nil
+	opened.conn, opened.transport, opened.blocked = conn, t, conn.NotifyBlocked(make(chan amqp.Blocking, 8))
+	return opened, nil
 }

@@ -27,8 +27,8 @@ type ExplainedPart struct {
 	Count, During uint64
 }
 
-// ByCause merges the groups of each cause. Those that are new or rising come first, then those that were, and within
-// each the largest.
+// ByCause merges the groups of each cause. Those that are new or rising come first, led by those that began on the
+// last day. Then come those that were rising, and the others. Within each kind the largest is first.
 func (f *Failures) ByCause() (causes []CauseOverview) {
 	index := map[string]int{}
 	for _, g := range f.Groups {
@@ -50,25 +50,31 @@ func (f *Failures) ByCause() (causes []CauseOverview) {
 			}
 		}
 	}
+	var newest time.Time
 	for i := range causes {
+		if causes[i].Last.After(newest) {
+			newest = causes[i].Last
+		}
 		causes[i].mergeTimes()
 		causes[i].mergeExplanations()
 	}
 	slices.SortStableFunc(causes, func(a, b CauseOverview) int {
-		return cmp.Or(cmp.Compare(b.urgency(), a.urgency()), cmp.Compare(b.Count, a.Count))
+		return cmp.Or(cmp.Compare(b.urgency(newest), a.urgency(newest)), cmp.Compare(b.Count, a.Count))
 	})
 	return causes
 }
 
-func (c *CauseOverview) urgency() int {
+func (c *CauseOverview) urgency(newest time.Time) int {
 	const worthALook = 5 // messages; fewer are not ahead of a large old cause
 	switch {
 	case c.Since.IsZero() && !c.New, c.Count < worthALook:
 		return 0
-	case c.Until.IsZero() && !c.Ended:
+	case !c.Until.IsZero() || c.Ended:
+		return 1
+	case newest.Sub(cmp.Or(c.Since, c.First)) > 24*time.Hour:
 		return 2
 	}
-	return 1
+	return 3
 }
 
 // mergeTimes makes a cause new if it is in all queues, and rising if it is new or rising in a good part of them.
@@ -132,6 +138,8 @@ func (c *CauseOverview) mergeExplanations() {
 	}
 	if len(part.Queues) == len(c.Queues) {
 		part.Queues = nil
+	} else if len(c.Explanations) == 0 { // what only some queues share is not in common
+		c.InCommon, *part = nil, ExplainedPart{}
 	} else {
 		part.Filter = strings.Join(conditions, " OR ")
 	}

@@ -35,6 +35,8 @@ type Coverage struct {
 	Shared bool
 	// ReadyOnly is set if nothing could tell whether another client holds messages of a queue.
 	ReadyOnly bool
+	// Refused is set if a command has left out one of its queues.
+	Refused bool
 }
 
 // TimedOut records that the query ended after so many messages.
@@ -54,10 +56,10 @@ func (c Coverage) Remark() string {
 	return fmt.Sprintf("incomplete (%s): searched %d of %s messages", c.Why, c.Searched, total)
 }
 
-// add makes c the coverage of one more source.
-func (c *Coverage) add(other Coverage) {
+// Add makes c the coverage of one more source.
+func (c *Coverage) Add(other Coverage) {
 	c.Searched, c.Total, c.TotalKnown = c.Searched+other.Searched, c.Total+other.Total, c.TotalKnown && other.TotalKnown
-	c.Shared, c.ReadyOnly = c.Shared || other.Shared, c.ReadyOnly || other.ReadyOnly
+	c.Shared, c.ReadyOnly, c.Refused = c.Shared || other.Shared, c.ReadyOnly || other.ReadyOnly, c.Refused || other.Refused
 	for _, why := range []Shortfall{ShortOfTime, ShortWindow, ShortHeld, ShortMemory, ShortGap, ShortDelayed, ShortExport} {
 		if c.Why == why || other.Why == why {
 			c.Why = why
@@ -79,7 +81,7 @@ func (v View) CoverageOf(q Query) Coverage {
 		s.Gaps = slices.DeleteFunc(slices.Clone(s.Gaps), func(g source.Gap) bool {
 			return !g.To.After(r.From) || !r.To.IsZero() && !g.From.Before(r.To)
 		})
-		all.add(sourceCoverage(&s, s.Kept.Messages, evicted))
+		all.Add(sourceCoverage(&s, s.Kept.Messages, evicted))
 	}
 	return all
 }

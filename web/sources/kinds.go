@@ -76,6 +76,9 @@ func (v View) KindsOf(ctx context.Context, of Query, against *Query, limit time.
 // ask waits for the turn of a question that ends when limit is over.
 func (v View) ask(ctx context.Context, limit time.Duration) (_ context.Context, end func(), err error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
+	if v.set.Queries == nil { // a set that only a watcher reads
+		return ctx, cancel, nil
+	}
 	release, err := v.set.Queries.Acquire(ctx)
 	if err != nil {
 		cancel()

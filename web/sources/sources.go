@@ -40,6 +40,8 @@ type Source struct {
 	// Unlisted says that its queue is in another virtual host or at another broker than the queues
 	// that the page lists, so that a listed queue of the same name is not this source.
 	Unlisted bool
+	// Appeared says that its queue was absent or empty when the explorer started.
+	Appeared bool
 	// Dialect returns the dialect that reads this source's field tables unless a request or the
 	// configuration names one. It is called for every query, from any goroutine, because the result
 	// may change once the broker has said which product it is. Nil: the source has none of its own.
@@ -182,13 +184,19 @@ func (s *Set) Names() []string {
 // LookOn has more looked at of what a source reads; the only one needs no name. Its errors are
 // plain sentences.
 func (s *Set) LookOn(name string) error {
-	all := *s.members.Load()
+	all, err := *s.members.Load(), errors.New("no source of this name can read further")
 	for _, m := range all {
-		if (m.Name == name || name == "" && len(all) == 1) && m.LookOn != nil {
+		switch status := m.Status(); {
+		case m.LookOn == nil:
+		case m.Name == name || name == "" && len(all) == 1:
 			return m.LookOn()
+		case name == "" && status.Released && status.QueueType != "quorum" && status.DeliveryLimit == 0: // the others cost a delivery
+			if m.LookOn() == nil {
+				err = nil
+			}
 		}
 	}
-	return errors.New("no source of this name can read further")
+	return err
 }
 
 // Peek passes a request to a source that peeks, or without a name to all that take it. Its errors are

@@ -2,7 +2,6 @@ package sources
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
@@ -91,16 +90,10 @@ func (v View) Broker() (b source.Broker) {
 
 // together sums up.
 func together(all []Named) source.Status {
-	sum := source.Status{Name: plural.Of(uint64(len(all)), "source"), State: source.Idle}
-	var trouble []string
+	var sum source.Status
+	summarizeState(&sum, all)
 	sharedLimits := map[string]int64{} // by directory; a shared limit counts once
 	for i, one := range all {
-		if i == 0 || attention(one.State) > attention(sum.State) {
-			sum.State, sum.Since, sum.NextAttempt = one.State, one.Since, one.NextAttempt
-		}
-		if one.Error != "" {
-			trouble = append(trouble, one.Name+": "+one.Error)
-		}
 		if i == 0 {
 			sum.Product, sum.Version, sum.Mode = one.Product, one.Version, one.Mode
 		}
@@ -140,6 +133,9 @@ func together(all []Named) source.Status {
 		}
 		sum.Held += one.Held
 		sum.Unread += one.Unread
+		if one.Mode == source.Peek {
+			sum.Depth += one.Depth
+		}
 		sum.Left += one.Left
 		sum.HeldElsewhere += one.HeldElsewhere
 		sum.HeldElsewhereKnown = one.HeldElsewhereKnown && (i == 0 || sum.HeldElsewhereKnown)
@@ -154,7 +150,7 @@ func together(all []Named) source.Status {
 		sum.GivenBack += one.GivenBack
 		sum.Acknowledged += one.Acknowledged
 	}
-	sum.Error, sum.Notes = strings.Join(trouble, " "), knownWarnings(all)
+	sum.Notes = knownWarnings(all)
 	return sum
 }
 

@@ -18,23 +18,20 @@ func (s *Supervisor) Desk(journal string) *action.Desk {
 }
 
 func (s *Supervisor) markTaken(name string, seqs []uint64) {
-	for _, m := range s.all() {
-		if m.Name == name && m.markTaken != nil {
-			m.markTaken(seqs)
-		}
+	if m := s.member(name); m != nil && m.markTaken != nil {
+		m.markTaken(seqs)
 	}
 }
 
 // borrow has a source requeue what it holds, so that an action can receive it.
 func (s *Supervisor) borrow(ctx context.Context, name string) (_ action.Broker, queue string, giveBack func(), err error) {
-	all := s.all()
-	i := slices.IndexFunc(all, func(m *member) bool { return m.Name == name })
-	if i < 0 || all[i].spec.Broker == nil || all[i].spec.Broker.Mode != source.Peek {
+	m := s.member(name)
+	if m == nil || m.spec.Broker == nil || m.spec.Broker.Mode != source.Peek {
 		return nil, "", nil, errors.New("actions need a source that peeks at a queue")
 	}
-	m := all[i]
 	before := m.Status()
 	cfg := *m.spec.Broker
+	cfg.Shared = nil
 	cfg.Logger, cfg.Version, cfg.Name, cfg.Hold, cfg.Scan = m.log, s.cfg.Version, "headerglass action", 0, broker.ScanWhole
 	for _, f := range before.Preflight.Findings { // also what was accepted on the page
 		if f.Accepted {

@@ -32,6 +32,8 @@ type Search struct {
 	List func(ctx context.Context) (source.Queues, error)
 	// Spec returns the source that reads one of them. Its Broker is set.
 	Spec func(q source.Queue) Spec
+
+	deadLetters *deadLetterSearch // if set, it replaces List and Spec
 }
 
 // finder starts the sources that searches find. A source whose queue is deleted stays, reads on if
@@ -39,20 +41,25 @@ type Search struct {
 type finder struct {
 	supervisor *Supervisor
 	searches   []*Search
-	started    []string // names, the oldest first
+	started    []string         // names, the oldest first
+	searched   map[*Search]bool // those that were answered before
 	notes      atomic.Pointer[[]string]
 }
 
 // Notes returns a sentence for each search that finds nothing, or is not read in full.
-func (s *Supervisor) Notes() []string {
+func (s *Supervisor) Notes() (all []string) {
 	if notes := s.finder.notes.Load(); notes != nil {
-		return *notes
+		all = *notes
 	}
-	return nil
+	if notes := s.unread.Load(); notes != nil {
+		all = append(slices.Clip(all), *notes...)
+	}
+	return all
 }
 
 // run searches until ctx is done.
 func (f *finder) run(ctx context.Context) {
+	f.searched = map[*Search]bool{}
 	for ctx.Err() == nil {
 		wait := listEvery
 		if !f.searchAll(ctx) {
@@ -70,17 +77,15 @@ func (f *finder) searchAll(ctx context.Context) (answered bool) {
 	var notes []string
 	answered = true
 	for _, search := range f.searches {
-		list, err := search.List(ctx)
+		found, err := f.search(ctx, search)
 		switch {
 		case ctx.Err() != nil:
 			return true
 		case err != nil:
 			answered = false
 			notes = append(notes, fmt.Sprintf("Could not list the queues for %s: %v.", search.What, err))
-		case list.Matching == 0:
-			notes = append(notes, fmt.Sprintf("No queue matches %s.", search.What))
 		default:
-			notes = append(notes, f.startAll(search, list)...)
+			notes, f.searched[search] = append(notes, found...), true
 		}
 	}
 	for _, note := range notes {
@@ -92,14 +97,29 @@ func (f *finder) searchAll(ctx context.Context) (answered bool) {
 	return answered
 }
 
+func (f *finder) search(ctx context.Context, search *Search) (notes []string, err error) {
+	if search.deadLetters != nil {
+		return search.deadLetters.follow(ctx, f.supervisor, f.searched[search])
+	}
+	list, err := search.List(ctx)
+	switch {
+	case err != nil:
+		return nil, err
+	case list.Matching == 0:
+		return []string{fmt.Sprintf("No queue matches %s.", search.What)}, nil
+	}
+	return f.startAll(search, list), nil
+}
+
 // startAll starts a source for each queue that has none, and returns notes about the rest.
 func (f *finder) startAll(search *Search, list source.Queues) (notes []string) {
 	read, why := 0, fmt.Sprintf("the limit is %d sources", mostFound)
 	var delayQueues []string
 	for _, q := range list.List {
 		spec := search.Spec(q)
+		spec.Appeared = f.searched[search]
 		switch {
-		case f.supervisor.registry.reads(spec):
+		case f.supervisor.registry.reader(spec) != "":
 			read++
 		// A peek would stop their retries, and nobody has chosen that by naming them.
 		case q.Delays && !slices.Contains(spec.Broker.Accept, source.RiskDelayQueue):

@@ -75,7 +75,7 @@ func (s *Supervisor) open(spec Spec) (_ *member, err error) {
 	if err != nil {
 		return nil, &SpecError{err}
 	}
-	m.Dialect = s.dialectOf(m)
+	m.Dialect, m.Appeared = s.dialectOf(m), spec.Appeared
 	m.Status = m.decorated(m.Status)
 	return m, s.openLake(m)
 }
@@ -147,6 +147,9 @@ func (s *Supervisor) dialectOf(m *member) func() *fieldtable.Dialect {
 func (m *member) decorated(status func() source.Status) func() source.Status {
 	return func() source.Status {
 		s := status()
+		if b := m.spec.Broker; b != nil {
+			s.VHostChosen = b.VHost != ""
+		}
 		if m.expired.Load() && s.State == source.Stopped && s.Error == "" {
 			s.State = source.Ended
 		}

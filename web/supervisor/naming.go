@@ -98,12 +98,15 @@ type registration struct {
 	dir    string         // of the history that it writes; empty if none
 }
 
-// reads reports whether a source already reads the same as spec.
-func (g *registry) reads(spec Spec) bool {
+// reader returns the name of the source that already reads the same as spec, or "".
+func (g *registry) reader(spec Spec) string {
 	origin, err := spec.identity()
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return err == nil && slices.ContainsFunc(g.running, func(r registration) bool { return r.origin.Same(origin) })
+	if i := slices.IndexFunc(g.running, func(r registration) bool { return r.origin.Same(origin) }); i >= 0 && err == nil {
+		return g.running[i].name
+	}
+	return ""
 }
 
 // index returns where a name is in running, or -1. The caller holds mu.

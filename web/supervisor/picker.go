@@ -18,6 +18,15 @@ const mostPicked = 4
 // ListQueues makes the page list the queues of the broker and virtual host of base, if that names a
 // management API. With pick set, the page may also open queues as sources. Call it before Start.
 func (s *Supervisor) ListQueues(page *web.Config, base broker.Config, pick bool) error {
+	return s.listQueues(page, base, pick, false)
+}
+
+// PickAnywhere is ListQueues with pick set, for every virtual host that the broker's user may read.
+func (s *Supervisor) PickAnywhere(page *web.Config, base broker.Config) error {
+	return s.listQueues(page, base, true, base.ManagementURL != "")
+}
+
+func (s *Supervisor) listQueues(page *web.Config, base broker.Config, pick, everyVHost bool) error {
 	lister, err := broker.NewLister(base)
 	if err != nil {
 		return &SpecError{err}
@@ -27,20 +36,26 @@ func (s *Supervisor) ListQueues(page *web.Config, base broker.Config, pick bool)
 		return err
 	}
 	s.listed, page.Queues, page.Queue = &listed, lister.List, lister.Queue
+	p := &picker{supervisor: s, base: base, everyVHost: everyVHost, shared: broker.NewSharedConnection()}
+	if base.ManagementURL != "" {
+		page.Broker = p
+	}
 	if pick {
-		p := &picker{supervisor: s, base: base}
 		page.Pick, page.Preflight, page.Growing = p, p.preflight, true
 	}
 	return nil
 }
 
-// picker opens sources from the page. It implements [web.Picker], and never drains.
+// picker opens sources from the page. It implements [web.Picker] and [web.Broker], and never drains.
 type picker struct {
 	supervisor *Supervisor
 	base       broker.Config
+	everyVHost bool
+	shared     *broker.SharedConnection // of Read all
 
 	mu     sync.Mutex
-	opened []string // the oldest first
+	opened []string // one by one, the oldest first
+	read   []string // by Read all, which hold nothing and so count toward no limit
 }
 
 func (p *picker) Rules() web.PickRules {
@@ -55,7 +70,10 @@ func (p *picker) Opened() []string {
 
 // config returns the consumer's configuration for what was picked.
 func (p *picker) config(l web.Look) (broker.Config, error) {
-	cfg := p.base
+	cfg, err := p.in(l.VHost)
+	if err != nil {
+		return cfg, err
+	}
 	cfg.Mode, cfg.Queue, cfg.Asks = source.Peek, l.Queue, false
 	cfg.AcceptRedeliveryCount = cfg.AcceptRedeliveryCount || l.AcceptCount
 	switch {
@@ -99,12 +117,11 @@ func (p *picker) Open(l web.Look) (string, error) {
 
 func (p *picker) End(name string) error {
 	p.mu.Lock()
-	i := slices.Index(p.opened, name)
-	if i >= 0 {
-		p.opened = slices.Delete(p.opened, i, i+1)
-	}
+	known := slices.Contains(p.opened, name) || slices.Contains(p.read, name)
+	same := func(other string) bool { return other == name }
+	p.opened, p.read = slices.DeleteFunc(p.opened, same), slices.DeleteFunc(p.read, same)
 	p.mu.Unlock()
-	if i < 0 {
+	if !known {
 		return errors.New("no source of this name is open from this page")
 	}
 	p.supervisor.Stop(name)

@@ -34,6 +34,8 @@ type Spec struct {
 	Alone bool
 	// Demo marks the built-in broker, whose port changes and whose messages need no protection.
 	Demo bool
+	// Appeared marks a queue that a search has found only after its first round, so that its messages are recent.
+	Appeared bool
 	// For ends reading after this time, and keeps what was read. 0 means no limit.
 	For time.Duration
 	// Status, if set, changes what the source reports about itself.

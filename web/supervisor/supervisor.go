@@ -15,6 +15,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -69,6 +70,7 @@ type Supervisor struct {
 	registry registry
 	budgets  sync.Map // a *history.Budget for each history directory
 	finder   finder
+	unread   atomic.Pointer[[]string] // notes about the queues that Read all has left out
 
 	// starting is held during Start, which may load a history for seconds. It is taken before mu.
 	starting sync.Mutex
@@ -172,6 +174,15 @@ func (s *Supervisor) Sources() (list []sources.Source) {
 		list = append(list, m.Source)
 	}
 	return list
+}
+
+// member returns nil if there is no source of this name.
+func (s *Supervisor) member(name string) *member {
+	all := s.all()
+	if i := slices.IndexFunc(all, func(m *member) bool { return m.Name == name }); i >= 0 {
+		return all[i]
+	}
+	return nil
 }
 
 func (s *Supervisor) all() []*member {

@@ -14,6 +14,7 @@ import (
 const (
 	DeadLetters = "dead-letters" // messages by which dead-letter queues have grown
 	NewKinds    = "new-kinds"    // header layouts that no older message has
+	NewCauses   = "new-causes"   // messages of a cause that no older message has
 )
 
 // builtIn are the watches that nobody asks for. One match in a minute is above their rate.
@@ -21,6 +22,7 @@ func builtIn() []Watch {
 	return []Watch{
 		{Name: DeadLetters, Above: Rate{0, time.Minute}},
 		{Name: NewKinds, Above: Rate{0, time.Minute}},
+		{Name: NewCauses, Above: Rate{0, time.Minute}},
 	}
 }
 

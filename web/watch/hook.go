@@ -219,6 +219,7 @@ func (w *Watcher) event(now time.Time) []byte {
 		Matches uint64            `json:"matches"` // in a minute or an hour, at most
 		Since   time.Time         `json:"since"`
 		Total   map[string]uint64 `json:"total"` // since the start, by source
+		Causes  []causeNotice     `json:"causes,omitempty"`
 	}
 	event := struct {
 		Type      string    `json:"type"`
@@ -239,8 +240,13 @@ func (w *Watcher) event(now time.Time) []byte {
 		if c.Filter != nil {
 			one.Filter = c.Filter.String()
 		}
+		text := c.sentence()
+		if c.ofNewCauses() {
+			one.Causes, w.untoldCauses = w.untoldCauses, nil
+			text = causesText(one.Causes)
+		}
 		event.Data.Watches = append(event.Data.Watches, one)
-		event.Text += c.sentence() + "\n"
+		event.Text += text + "\n"
 	}
 	if len(event.Data.Watches) == 0 {
 		return nil

@@ -5,9 +5,8 @@
 // times a second, and shares what it finds in a message among all filters. Arrivals never wait for
 // it. Where more arrives than it gets through, what was evicted meanwhile is counted as missed.
 //
-// Two watches are there without being asked for: of dead-letter queues that grow, and of header
-// layouts that no older message has. They ask every ten seconds, and read messages only where dead
-// letters have become more: a queue in which they wait to be tried again is none of theirs.
+// Three watches are built in, and are evaluated every ten seconds: dead-letter queues that grow
+// (retry queues do not count), and header schemas and causes that no older message has.
 package watch
 
 import (

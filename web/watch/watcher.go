@@ -45,11 +45,14 @@ type Watcher struct {
 	news    chan struct{} // has something when a watch has gone above its rate
 	// followed is for New and then for Run alone.
 	followed map[*archive.Archive]*follower
+	causes   newCauses // belongs to Run
 
-	mu      sync.Mutex
-	counts  []*count          // guarded by mu; the list does not change
-	missed  map[string]uint64 // guarded by mu; by source
-	trouble string            // guarded by mu; why the webhook was not told; "": it was
+	mu           sync.Mutex
+	counts       []*count          // guarded by mu; the list does not change
+	missed       map[string]uint64 // guarded by mu; by source
+	trouble      string            // guarded by mu; why the webhook was not told; "": it was
+	page         string            // guarded by mu; see SetPage
+	untoldCauses []causeNotice     // guarded by mu
 }
 
 // count is what is known of one watch. Those built in have no filter.
@@ -93,6 +96,9 @@ func New(cfg Config) (*Watcher, error) {
 	}
 	names := make(map[string]bool)
 	for _, one := range append(cfg.Watches[:len(cfg.Watches):len(cfg.Watches)], builtIn()...) {
+		if one.Name == NewCauses && one.Filter == nil && names[NewCauses] {
+			continue // a user's watch of this name is older than the built-in one
+		}
 		if names[one.Name] {
 			return nil, fmt.Errorf("two watches are named %s", one.Name)
 		}
@@ -115,12 +121,11 @@ func (w *Watcher) Run(ctx context.Context, set *sources.Set) {
 	if w.cfg.Hook != nil {
 		told.Go(func() { w.tell(ctx) })
 	}
-	every := lookEvery
-	if len(w.cfg.Watches) == 0 {
-		every = builtInEvery
-	}
 	var asked time.Time
-	timer := time.NewTimer(every)
+	if len(w.cfg.Watches) == 0 {
+		asked = time.Now()
+	}
+	timer := time.NewTimer(lookEvery)
 	defer timer.Stop()
 	for {
 		select {
@@ -140,14 +145,18 @@ func (w *Watcher) Run(ctx context.Context, set *sources.Set) {
 				f = w.follow(one)
 			}
 			now[one.Archive] = f
+			f.backlog.observe(one)
 			f.look(ctx, w)
 			if ask {
 				f.ask(w)
 			}
 		}
 		w.followed = now
+		if ask {
+			w.countNewCauses(ctx, set)
+		}
 		w.compare(time.Now())
-		timer.Reset(max(every, (share-1)*time.Since(began)))
+		timer.Reset(max(lookEvery, (share-1)*time.Since(began)))
 	}
 }
 
@@ -163,8 +172,9 @@ type follower struct {
 	since    int64            // Unix nanoseconds; what was received before is not new
 	matched  []uint64         // in the look under way, by matcher
 
-	dead  deadLetters
-	kinds newKinds
+	dead    deadLetters
+	kinds   newKinds
+	backlog backlog
 }
 
 func (w *Watcher) follow(one sources.Source) *follower {
@@ -269,15 +279,22 @@ func (w *Watcher) compare(now time.Time) {
 		}
 		if c.above.IsZero() {
 			c.above = now
-			if c.untold.IsZero() {
-				c.untold, c.peak = now, 0
-			}
-			select {
-			case w.news <- struct{}{}:
-			default:
+			if !c.ofNewCauses() { // it announces each cause once, whatever its rate
+				w.announce(c, now)
 			}
 		}
 		c.peak = max(c.peak, n)
+	}
+}
+
+// announce makes a watch part of the next call of the webhook. The caller has locked the watcher.
+func (w *Watcher) announce(c *count, now time.Time) {
+	if c.untold.IsZero() {
+		c.untold, c.peak = now, 0
+	}
+	select {
+	case w.news <- struct{}{}:
+	default:
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/actions"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/sources"
@@ -34,6 +35,7 @@ func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err 
 		}
 		if c.Queue, last = v.Status().Name, v; n.Matched > 0 {
 			name, _ := v.Single()
+			c.Command.VHosts = append(c.Command.VHosts, chosenVHost(v.Status()))
 			c.Matches, c.Queues, c.Elsewhere = c.Matches+n.Matched, append(c.Queues, c.Queue), append(c.Elsewhere, name)
 		}
 	}
@@ -51,6 +53,13 @@ func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err 
 		c.Rows, err = newestRows(ctx, req, last, q)
 	}
 	return err
+}
+
+func chosenVHost(s source.Status) string {
+	if s.VHostChosen {
+		return s.VHost
+	}
+	return ""
 }
 
 func newestRows(ctx context.Context, req *params.Request, v sources.View, q sources.Query) (rows []actions.Row, err error) {

@@ -25,6 +25,8 @@ type Reading struct {
 	Visit func(context.Context, sources.View) error
 	// Progress is called several times a second.
 	Progress func(source.Status)
+
+	source string // the name of the messages' source; empty: that of the queue or exchange
 }
 
 // Run returns when everything that was held is requeued. If ctx ends early, the coverage says so and the
@@ -33,7 +35,7 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	b := &batcher{stop: stop}
-	b.batch.Origin = archive.Origin{Source: sources.Name(cmp.Or(r.Config.Queue, r.Config.Exchange)), Queue: r.Config.Queue, Contract: r.Contract}
+	b.batch.Origin = archive.Origin{Source: cmp.Or(r.source, sources.Name(cmp.Or(r.Config.Queue, r.Config.Exchange))), Queue: r.Config.Queue, Contract: r.Contract}
 	// What has arrived is answered after an interrupt too.
 	b.visit = func(v sources.View) error { return r.Visit(context.WithoutCancel(ctx), v) }
 	cfg := r.Config

@@ -21,7 +21,7 @@ type replay struct {
 	spool      Spool
 	compressor *s2.Writer
 	encoder    *gob.Encoder
-	origin     archive.Origin
+	origins    []archive.Origin // of the queues, in the order in which they were read
 	dialect    *fieldtable.Dialect
 	// err is the first failure. It costs the explanations, and not the groups.
 	err error
@@ -31,6 +31,7 @@ type replayedMessage struct {
 	Delivery wire.Delivery
 	Received int64
 	Body     []byte
+	Origin   int // an index into origins
 }
 
 const maxReplayBytes = 2 << 30
@@ -45,13 +46,15 @@ func (r *replay) add(ctx context.Context, v sources.View) {
 	if r.err != nil {
 		return
 	}
-	r.origin, r.dialect = *v.Archives()[0].Origin(), v.Dialects()[0]
+	if origin := v.Archives()[0].Origin(); len(r.origins) == 0 || r.origins[len(r.origins)-1].Source != origin.Source {
+		r.origins, r.dialect = append(r.origins, *origin), v.Dialects()[0]
+	}
 	var next replayedMessage
 	r.err = v.EachStored(ctx, sources.Query{}, func(m archive.Message) error {
 		next = replayedMessage{wire.Delivery{
 			Method: m.Method(), DeliveryTag: m.DeliveryTag(), Redelivered: m.Redelivered(), ConsumerTag: m.ConsumerTag(),
 			Exchange: m.Exchange(), RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), BodySize: m.BodySize(),
-		}, m.ReceivedUnixNano(), m.Body()}
+		}, m.ReceivedUnixNano(), m.Body(), len(r.origins) - 1}
 		return r.encoder.Encode(&next)
 	})
 	if r.spool.size > maxReplayBytes {
@@ -70,7 +73,7 @@ func (r *replay) batches(visit func(sources.View) error) error {
 	if r.err != nil {
 		return r.err
 	}
-	batch := sources.Batch{Origin: r.origin}
+	var batch sources.Batch
 	decoder := gob.NewDecoder(bufio.NewReaderSize(s2.NewReader(r.spool.reader(), s2.ReaderMaxBlockSize(256<<10)), 64<<10))
 	var m replayedMessage
 	for {
@@ -78,6 +81,10 @@ func (r *replay) batches(visit func(sources.View) error) error {
 		m = replayedMessage{Delivery: wire.Delivery{Header: m.Delivery.Header[:0]}, Body: m.Body[:0]}
 		err := decoder.Decode(&m)
 		ended := errors.Is(err, io.EOF)
+		if err == nil && batch.Origin.Source != r.origins[m.Origin].Source {
+			err = visitBatch(&batch, r.dialect, visit)
+			batch = sources.Batch{Origin: r.origins[m.Origin]}
+		}
 		if err == nil {
 			_, err = batch.Put(m.Delivery, time.Unix(0, m.Received), m.Body, nil)
 		}

@@ -25,8 +25,9 @@ const (
 
 // Config says where to connect and as whom. The fields mean what those of broker.Config mean.
 type Config struct {
-	URL, Username, Password string
-	ManagementURL           string
+	URL, VHost         string
+	Username, Password string
+	ManagementURL      string
 	// Reread, if set, returns the Config with the current credentials.
 	Reread func() (Config, error)
 	Tokens *Tokens // nil: a password is used
@@ -96,7 +97,7 @@ func New(cfg Config) (*Dialer, error) {
 		Reach:       new(net.Dialer).DialContext,
 		secure:      uri.Scheme == "amqps",
 		nodes:       []hostPort{{uri.Host, uri.Port}},
-		vhost:       uri.Vhost,
+		vhost:       cmp.Or(cfg.VHost, uri.Vhost),
 		username:    uri.Username,
 		password:    uri.Password,
 		urlPassword: uri.Password,

@@ -1,0 +1,105 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/broker/rabbittest"
+)
+
+// explore starts an explorer of the benchmark's broker. end returns when it has requeued everything.
+func (q *benchQueues) explore(tb testing.TB, flags ...string) (site string, end func()) {
+	ctx, stop := context.WithCancel(tb.Context())
+	out, done := &lineWriter{lines: make(chan string, 4)}, make(chan int)
+	args := append([]string{"--amqp", q.url, "--listen", "127.0.0.1:0"}, flags...)
+	go func() { done <- run(ctx, args, stdio{strings.NewReader(""), out, io.Discard, nil}) }()
+	return strings.TrimSpace(strings.TrimPrefix(<-out.lines, "headerglass:")), func() {
+		stop()
+		<-done
+	}
+}
+
+// answerHas reports whether the answer to a request contains a text.
+func answerHas(tb testing.TB, address, text string) bool {
+	resp, err := http.Get(address) // #nosec G107 -- the benchmark's own servers
+	noError(tb, err)
+	defer func() { _ = resp.Body.Close() }()
+	body, _ := io.ReadAll(resp.Body)
+	return strings.Contains(string(body), text)
+}
+
+// BenchmarkReadAll compares --dead-letters with a consumer that discards one queue after the other, and requeues each.
+func BenchmarkReadAll(b *testing.B) {
+	const queues, each = 30, 3334
+	q := startBenchQueues(b, rabbittest.Options{})
+	discardAll := func() time.Duration {
+		start := time.Now()
+		var last time.Duration
+		for i := range queues {
+			last = time.Since(start) + q.discard(b, fmt.Sprint(i, ".dlq"), each)
+		}
+		return last
+	}
+	for i := range queues {
+		q.fill(b, fmt.Sprint(i, ".dlq"), each, 1024)
+	}
+	discardAll() // both then read redeliveries
+	var ours, peer time.Duration
+	for b.Loop() {
+		peer += discardAll()
+		start := time.Now()
+		site, end := q.explore(b, "--dead-letters", "--management", q.node.ManagementURL())
+		for !answerHas(b, site+"api/status", fmt.Sprintf(`"stored":%d,`, queues*each)) {
+			time.Sleep(50 * time.Millisecond)
+		}
+		ours += time.Since(start)
+		end()
+	}
+	b.ReportMetric(ours.Seconds()/float64(b.N), "s/read")
+	b.ReportMetric(peer.Seconds()/float64(b.N), "s/discard")
+	b.ReportMetric(ours.Seconds()/peer.Seconds(), "read/discard")
+}
+
+// BenchmarkOverview compares the first page with the management API's list of 5,000 queues.
+func BenchmarkOverview(b *testing.B) {
+	const queues, failing = 5000, 30
+	q := startBenchQueues(b, rabbittest.Options{})
+	for i := range failing {
+		noError(b, q.ch.ExchangeDeclare(fmt.Sprint("x", i), "fanout", true, false, false, false, nil))
+		q.fill(b, fmt.Sprint(i, ".dlq"), 10, 100)
+		noError(b, q.ch.QueueBind(fmt.Sprint(i, ".dlq"), "", fmt.Sprint("x", i), false, nil))
+	}
+	for i := range queues - failing {
+		_, err := q.ch.QueueDeclare(fmt.Sprint("q", i), true, false, false, false, amqp.Table{"x-dead-letter-exchange": fmt.Sprint("x", i%failing)})
+		noError(b, err)
+	}
+	time.Sleep(15 * time.Second) // until every queue has statistics
+	login, err := url.Parse(q.url)
+	noError(b, err)
+	api, err := url.Parse(q.node.ManagementURL() + "/api/queues")
+	noError(b, err)
+	api.User = login.User
+	site, end := q.explore(b, "--pick", "--management", q.node.ManagementURL())
+	defer end()
+	var ours, peer time.Duration
+	for b.Loop() {
+		start := time.Now()
+		listed := answerHas(b, api.String(), `"q4000"`)
+		peer, start = peer+time.Since(start), time.Now()
+		if !listed || !answerHas(b, site+"dead-letters", "300 messages in 30 of 30") {
+			b.Fatal("a list is incomplete")
+		}
+		ours += time.Since(start)
+	}
+	b.ReportMetric(ours.Seconds()/float64(b.N), "s/overview")
+	b.ReportMetric(peer.Seconds()/float64(b.N), "s/list")
+	b.ReportMetric(ours.Seconds()/peer.Seconds(), "overview/list")
+}

@@ -1,0 +1,296 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+const outage = "java.net.ConnectException"
+
+// service declares a work queue with a dead-letter exchange of its own, and puts failures into its dead-letter queue:
+// old ones of a cause of its own, and then recent ones of the outage. Their bodies count from 0.
+func (a *actingOn) service(name, dlq string, args amqp.Table, old, recent int) {
+	noError(a.t, a.ch.ExchangeDeclare(name+".x", "fanout", true, false, false, false, nil))
+	a.queue(name, amqp.Table{"x-dead-letter-exchange": name + ".x"})
+	a.queue(dlq, args)
+	noError(a.t, a.ch.QueueBind(dlq, "", name+".x", false, nil))
+	a.put("", dlq, 0, old+recent, func(m *amqp.Publishing) {
+		i, _ := m.Headers["i"].(int32)
+		at, stack := time.Now().Add(-time.Duration(old-int(i))*time.Hour), "java.lang.IllegalStateException: bad\n\tat shop.Step"+string(rune('A'+len(dlq)%3))+".run(Step.java:1)"
+		if int(i) >= old {
+			at, stack = time.Now().Add(-time.Minute), outage+": Connection refused\n\tat shop.Database.open(Database.java:7)"
+		}
+		m.Headers["x-exception-message"], m.Headers["x-exception-stacktrace"] = "secret text", stack
+		m.Headers["x-death"] = []any{amqp.Table{
+			"reason": "rejected", "queue": name, "count": int64(1), "exchange": "", "routing-keys": []any{name}, "time": at,
+		}}
+	})
+	a.untilWaiting(a.t, dlq, old+recent)
+}
+
+func countTo(n int) string {
+	var numbers []string
+	for i := range n {
+		numbers = append(numbers, fmt.Sprint(i))
+	}
+	return strings.Join(numbers, " ")
+}
+
+func (a *actingOn) ask(want int, args ...string) (out, errs string) {
+	a.t.Helper()
+	code, out, errs := runCLI(a.t, "", append(args, "--amqp", a.url, "--management", a.management)...)
+	if code != want {
+		a.t.Fatalf("%q: exit code %d, want %d:\n%s%s", args, code, want, out, errs)
+	}
+	return out, errs
+}
+
+func TestNodeCompatSeveralQueuesInATerminal(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	for i := range 18 { // only its binding says that a queue of this name holds dead letters
+		a.service(fmt.Sprint("s", i), fmt.Sprint("grave", i), nil, 3, i%2)
+	}
+	a.service("big", "big.dlq", nil, 1500, 1)
+	a.service("idle", "idle.dlq", nil, 0, 0)
+	a.service("busy", "busy.dlq", nil, 2, 0)
+	noError(t, a.ch.Qos(1, 0, false))
+	_, err := a.ch.Consume("busy.dlq", "logger", false, false, false, false, nil)
+	noError(t, err)
+	for range 2 { // the second run must not take the first one's consumer for another
+		if out, errs := a.ask(exitOK, "query", "--dead-letters", "--count"); out != "1564\n" || strings.Count(errs, `"busy.dlq" has a consumer`) != 1 {
+			t.Errorf("got %s%s, want 1564 and busy.dlq named once", out, errs)
+		}
+	}
+	for flags, want := range map[string]string{
+		"--queue grave0 --queue grave1 --queue grave0": "7\n", "--queue grave1? --queue grave10": "28\n",
+	} {
+		if out, _ := a.ask(exitOK, append([]string{"query", "--count"}, strings.Fields(flags)...)...); out != want {
+			t.Errorf("%s counts %s, want %s", flags, out, want)
+		}
+	}
+	if out, errs := a.ask(exitIncomplete, "query", "--count", "--queue", "missing", "--queue", "grave1"); out != "4\n" || strings.Count(errs, "was not read") != 2 {
+		t.Errorf("with a missing queue: %s%s", out, errs)
+	}
+	file := filepath.Join(t.TempDir(), "two.zip")
+	a.ask(exitOK, "export", "--queue", "grave0", "--queue", "grave1", "--out", file)
+	if got := asked(t, "", "query", file, "--count"); got != "7\n" {
+		t.Errorf("the export has %s", got)
+	}
+	if _, out, errs := runCLIWith(t, environment{"HEADERGLASS_QUEUE=big.dlq"}, "", "query", "--amqp", a.url, "--queue", "grave0", "--count",
+		"--limit", "1", "--limit", "2"); out != "3\n" || !strings.Contains(errs, "--limit is given more than once") {
+		t.Errorf("with a queue in the environment: %s%s", out, errs)
+	}
+	a.act(exitUsage, "move", "--all|--to|q|--queue|grave0|--queue|grave1", "one --queue")
+	a.act(exitUsage, "delete", "--all|--queue|grave0|--queue|grave1", "one --queue")
+	a.act(exitUsage, "redrive", "--all|--dead-letters|--to|q", "excludes")
+	if code, _, errs := runCLI(t, "", "query", "--amqp", a.url, "--queue", "grave*", "--management", "off"); code != exitUsage || !strings.Contains(errs, "is a pattern") {
+		t.Errorf("a pattern without the API: exit code %d: %s", code, errs)
+	}
+
+	a.act(exitOK, "redrive", "--dead-letters|--q|$failure.root_type = '"+outage+"'", "In all: 10 messages redriven.", "Journal id: plan-")
+	a.expect("s1", "3")
+	if entries := asked(t, "", "journal", "--journal", a.journal); strings.Count(entries, "1 of 1 done") != 10 {
+		t.Errorf("the journal has\n%s", entries)
+	}
+	a.untilWaiting(t, "big.dlq", 1500)
+	a.act(exitOK, "restore", "last", "In all: 10 messages restored.")
+	a.act(exitOK, "redrive", "--queue|grave2|--queue|grave4|--q|i = 1", "In all: 2 messages redriven.")
+	a.expect("big.dlq", countTo(1501))
+	a.expect("grave0", countTo(3))
+	a.expect("grave1", countTo(4))
+	a.expect("grave2", "0 2")
+}
+
+func TestNodeARefusedQueueLeavesTheOthers(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.service("a", "a.dlq", nil, 2, 0)
+	a.service("z", "z.dlq", nil, 3, 0)
+	a.fill(t, "fragile.dlq", true, nil, 4) // auto-delete
+	out, errs := a.ask(exitIncomplete, "query", "--dead-letters", "--count")
+	if out != "5\n" || strings.Count(errs, `queue "fragile.dlq" was not read`) != 1 || !strings.Contains(errs, "searched 5 of") {
+		t.Errorf("got %s%s", out, errs)
+	}
+	site, end := startPicking(t, "--amqp", a.url, "--management", a.management, "--dead-letters")
+	defer end()
+	var page string
+	eventual(t, "two of three are read", func() bool {
+		page = string(get(t, site+"/failures", http.StatusOK))
+		return strings.Contains(page, "2 of 3 sources") && !strings.Contains(page, "More are being read")
+	})
+	if !strings.Contains(page, "5 failed messages") || strings.Contains(page, "all read") || strings.Count(page, "fragile.dlq: ") != 1 {
+		t.Errorf("the page says %s", page)
+	}
+	a.untilWaiting(t, "fragile.dlq", 4)
+}
+
+// estateOfServices has 200 queues in two virtual hosts. Twelve of its 30 dead-letter queues have the outage.
+func estateOfServices(t *testing.T) (hosts [2]*actingOn, address string) {
+	node := sharedNode.Node(t)
+	hosts[0] = startActing(t, node)
+	second := hosts[0].vhost + "-2"
+	all := map[string]string{"configure": ".*", "write": ".*", "read": ".*"}
+	node.Do(t, http.MethodPut, "vhosts/"+second, struct{}{})
+	t.Cleanup(func() { _ = node.API(http.MethodDelete, "vhosts/"+second, nil, nil) })
+	node.Do(t, http.MethodPut, "users/estate", map[string]string{"password": "pw", "tags": "management"})
+	t.Cleanup(func() { _ = node.API(http.MethodDelete, "users/estate", nil, nil) })
+	for _, vhost := range []string{hosts[0].vhost, second} {
+		node.Do(t, http.MethodPut, "permissions/"+vhost+"/estate", all)
+	}
+	address = "amqp://estate:pw@" + node.Addr()
+	conn, err := amqp.Dial(address + "/" + second)
+	noError(t, err)
+	t.Cleanup(func() { _ = conn.Close() })
+	p := *hosts[0].publishing
+	p.url = address + "/" + second
+	p.ch, err = conn.Channel()
+	noError(t, err)
+	hosts[1] = &actingOn{&p, t, node, second, hosts[0].journal}
+	for i := range 30 {
+		var args amqp.Table
+		if i >= 27 {
+			args = amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)}
+		}
+		hosts[i%2].service(fmt.Sprint("s", i), fmt.Sprint("s", i, ".dlq"), args, estateOld(i), estateRecent(i))
+	}
+	for i := range 139 {
+		hosts[i%2].queue(fmt.Sprint("other", i), nil)
+	}
+	return hosts, address
+}
+
+func estateOld(i int) int {
+	switch i {
+	case 0:
+		return 1230
+	case 20, 21:
+		return 0
+	}
+	return 30
+}
+
+func estateRecent(i int) int {
+	if i < 12 {
+		return 10
+	}
+	return 0
+}
+
+func TestNodeAllDeadLetterQueuesOnThePage(t *testing.T) {
+	hosts, address := estateOfServices(t)
+	a := hosts[0]
+	site, end := startPicking(t, address, "--management", a.management, "--allow-actions", "--journal", a.journal)
+	defer end()
+	eventual(t, "the statistics are current", func() bool {
+		return strings.Contains(string(get(t, site+"/dead-letters", http.StatusOK)), "2,160 messages in 28 of 30 dead-letter queues, in 2 virtual hosts.")
+	})
+	user := visit(t, site)
+	defer user.leave()
+	user.reads("#dead-letters tbody tr", "s0.dlq")
+	user.reads(".aside", "2 empty dead-letter queues")
+	user.audit("overview")
+	user.click("Read all 28")
+	if !a.freeRequeue {
+		user.reads("#question", "s29.dlq")
+		user.reads(".picker", "25 of 28 sources")
+		user.audit("question")
+		user.hit("Peek once")
+		user.steps--
+	}
+	user.reads(".page-head", "2,160 failed messages, all read")
+	user.reads("#cause-list tbody tr", "ConnectException")
+	user.audit("causes")
+	user.click("ConnectException")
+	user.within(2)
+	var groups []string
+	for _, host := range hosts {
+		out, _ := host.ask(exitOK, "query", "--dead-letters", "--failures", "--accept", "redelivery-count")
+		for line := range strings.Lines(out) {
+			var g printedGroup
+			noError(t, json.Unmarshal([]byte(line), &g))
+			groups = append(groups, fmt.Sprint(g.Filter, g.Count))
+		}
+	}
+	for _, g := range getJSON[struct{ Groups []printedGroup }](t, site+"/api/failures").Groups {
+		if i := slices.Index(groups, fmt.Sprint(g.Filter, g.Count)); i < 0 {
+			t.Errorf("query lacks %+v", g)
+		} else {
+			groups = slices.Delete(groups, i, i+1)
+		}
+	}
+	if len(groups) > 0 {
+		t.Errorf("the page lacks %q", groups)
+	}
+
+	user.audit("cause")
+	user.click("Redrive…")
+	user.hitAmong("label", "Try 5 first,")
+	user.click("Plan a redrive")
+	user.reads("h1", "Redrive 120 messages to 12 queues")
+	user.audit("plan")
+	user.hit("Redrive 120 messages")
+	user.reads("#step", "In all: 120 messages redriven.")
+	user.within(6)
+	user.audit("result")
+	user.open("/failures")
+	user.reads(".page-head", "2,040 failed messages")
+	for i := range 30 {
+		hosts[i%2].untilWaiting(t, fmt.Sprint("s", i), estateRecent(i))
+		hosts[i%2].expect(fmt.Sprint("s", i, ".dlq"), countTo(estateOld(i)))
+	}
+}
+
+func TestNodeAnExplicitPickStaysInItsVHost(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.service("a", "a.dlq", nil, 2, 0)
+	parsed, err := url.Parse(a.url)
+	noError(t, err)
+	parsed.Path = ""
+	for _, args := range [][]string{{parsed.String(), "--pick"}, {parsed.String() + "/%2F"}} {
+		site, end := startPicking(t, append(args, "--management", a.management)...)
+		if page := string(get(t, site+"/dead-letters", http.StatusOK)); strings.Contains(page, "a.dlq") {
+			t.Errorf("%q shows another virtual host", args[1:])
+		}
+		if page := string(get(t, site+"/queues?vhost="+a.vhost, http.StatusConflict)); strings.Contains(page, "a.dlq") {
+			t.Errorf("%q lists another virtual host", args[1:])
+		}
+		end()
+	}
+}
+
+func TestNodeANewCauseIsAnnouncedOnce(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.service("a", "a.dlq", nil, 2, 0)
+	calls := make(chan string, 8)
+	hook := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		calls <- string(body)
+	}))
+	defer hook.Close()
+	site, end := startPicking(t, "--amqp", a.url, "--queue", "a.dlq", "--notify", hook.URL)
+	defer end()
+	sourcesWhen(t, site, "it is read", func(s checkedSource) bool { return s.Stored == 2 })
+	time.Sleep(time.Second) // the watcher polls for the end of the backlog
+	a.put("", "a.dlq", 0, 3, func(m *amqp.Publishing) {
+		m.Headers["x-exception-message"], m.Headers["x-exception-stacktrace"] = "secret", outage+": secret\n\tat shop.Database.open(Database.java:7)"
+	})
+	call := <-calls
+	want := `"root_type":"` + outage + `","reason":"exception","site":"shop.Database.open","queues":["a.dlq"],"count":3,"url":"` + site + `/?cause=c`
+	if !strings.Contains(call, want) || strings.Contains(call, "secret") || strings.Contains(call, "IllegalState") {
+		t.Errorf("got %s, want %s", call, want)
+	}
+}

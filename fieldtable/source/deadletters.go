@@ -1,0 +1,39 @@
+package source
+
+import "slices"
+
+// DeadLetters is what a broker's management API tells about its dead-letter queues.
+type DeadLetters struct {
+	// Queues are all dead-letter queues, the fullest first.
+	Queues []DeadLetterQueue
+	// Others counts the other queues of each virtual host that has any queue.
+	Others map[string]int
+}
+
+// DeadLetterQueue is a queue with HoldsDeadLetters set.
+type DeadLetterQueue struct {
+	Queue
+	VHost string
+	// FedBy are the queues whose failed messages end up here, as far as bindings and names tell.
+	FedBy []string
+	// Depths are its message counts of up to the last hour, the oldest first. Nil: they are unknown.
+	Depths []int64
+	// ReadCounts says that reading it counts as a delivery of each message.
+	ReadCounts bool
+}
+
+// Depth counts the ready and the unacked messages.
+func (q Queue) Depth() int64 { return q.Ready + q.Unacknowledged }
+
+// Growth is by how many messages the queue has grown since the first of Depths.
+func (q DeadLetterQueue) Growth() int64 {
+	if len(q.Depths) == 0 {
+		return 0
+	}
+	return q.Depth() - q.Depths[0]
+}
+
+// Holding returns the queues that hold messages, or may.
+func (d DeadLetters) Holding() []DeadLetterQueue {
+	return slices.DeleteFunc(slices.Clone(d.Queues), func(q DeadLetterQueue) bool { return q.Depth() == 0 && !q.DepthUnknown })
+}

@@ -1,0 +1,34 @@
+package address
+
+import "net/url"
+
+// DeadLetters is the overview of the dead-letter queues that hold messages, or of the empty ones.
+func (l Links) DeadLetters(empty bool) string {
+	if empty {
+		return l.Base + PathDeadLetters + "?empty=1"
+	}
+	return l.Base + PathDeadLetters
+}
+
+// Queues is the page of the broker's queues.
+func (l Links) Queues() string { return l.Base + PathQueues }
+
+// QueuesIn is that page for a virtual host, with parameters as pairs of a name and a value. Empty values are left out.
+func (l Links) QueuesIn(vhost string, pairs ...string) string {
+	v := url.Values{}
+	for pairs = append(pairs, "vhost", vhost); len(pairs) > 1; pairs = pairs[2:] {
+		if pairs[1] != "" {
+			v.Set(pairs[0], pairs[1])
+		}
+	}
+	if len(v) == 0 {
+		return l.Queues()
+	}
+	return l.Queues() + "?" + v.Encode()
+}
+
+// Look is that page before a queue is opened; find is what the listed names contain.
+func (l Links) Look(queue, find string) string { return l.QueuesIn("", "look", queue, "name", find) }
+
+// CopyOf is that page before an exchange is copied.
+func (l Links) CopyOf() string { return l.QueuesIn("", "copy", "1") }

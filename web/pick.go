@@ -1,0 +1,140 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"crypto/subtle"
+	"errors"
+	"net/http"
+	"slices"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/shell"
+	"github.com/headerglass/headerglass/web/access"
+	"github.com/headerglass/headerglass/web/internal/gate"
+	"github.com/headerglass/headerglass/web/internal/params"
+)
+
+// servePick opens a source or ends one, or has more looked at of one. As secure sees to, the form
+// is a page's of this explorer; its token is of this run.
+func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
+	r.Body = http.MaxBytesReader(w, r.Body, 16<<10)
+	if err := r.ParseForm(); err != nil {
+		return params.Invalid("form", "The form data is not valid.")
+	}
+	form := r.PostForm
+	action := source.PeekAction(form.Get("do"))
+	steers := slices.Contains(
+		[]source.PeekAction{"more", source.ScanAll, source.StopScan, source.Release, source.AcceptCount}, action)
+	if s.cfg.Pick == nil && !steers {
+		return errNoPick
+	}
+	if subtle.ConstantTimeCompare([]byte(form.Get("token")), []byte(s.token)) != 1 {
+		return errToken
+	}
+	links := address.Links{Base: s.base}
+	name := form.Get("source")
+	audit := &gate.Of(r.Context()).Entry
+	audit.Event, audit.Step, audit.Source = access.EventSource, form.Get("do"), cmp.Or(name, form.Get("queue"), form.Get("exchange"))
+	if steers {
+		return s.steerPeek(w, r, name, action)
+	}
+	look := Look{VHost: form.Get("vhost"), Queue: form.Get("queue"), AcceptCount: form.Get("accept") == string(source.RiskRedeliveryCount)}
+	var err error
+	switch do := form.Get("do"); {
+	case do == "end":
+		if err = s.cfg.Pick.End(name); err == nil {
+			http.Redirect(w, r, links.Queues(), http.StatusSeeOther)
+			return nil
+		}
+	case do == "all" && s.cfg.Broker != nil:
+		if err := s.cfg.Broker.ReadAll(r.Context()); err != nil {
+			return s.deadLettersPage(w, r, err)
+		}
+		http.Redirect(w, r, links.Failures(), http.StatusSeeOther)
+		return nil
+	case do == "open":
+		if name = s.openAtOnce(r.Context(), look); name == "" {
+			http.Redirect(w, r, links.QueuesIn(look.VHost, "look", look.Queue, "name", look.Queue), http.StatusSeeOther)
+			return nil
+		}
+	case do == "look":
+		var q source.Queue
+		if q, err = s.queue(r.Context(), look); err == nil {
+			if look.Stream = q.Type == "stream"; look.Stream {
+				look.From = form.Get("from")
+			}
+			name, err = s.openChecked(r.Context(), look)
+		}
+	case do == "copy":
+		look = Look{VHost: look.VHost, Exchange: form.Get("exchange"), Key: form.Get("key")}
+		name, err = s.openChecked(r.Context(), look)
+	default:
+		return params.Invalid("form", "The form data is not valid.")
+	}
+	if err != nil {
+		if !errors.Is(err, errPick) {
+			err = &sentenceError{errPick, sentence(err)}
+		}
+		return s.queuesPage(w, r, look, look.Exchange != "", err)
+	}
+	s.awaitFirstMessages(r.Context(), name)
+	http.Redirect(w, r, links.OfSource(name), http.StatusSeeOther)
+	return nil
+}
+
+// steerPeek changes how far a source peeks, and leads back to the page that asked.
+func (s *Server) steerPeek(w http.ResponseWriter, r *http.Request, name string, action source.PeekAction) error {
+	req, err := s.params.ParseAnyFilter(r)
+	if err != nil {
+		return err
+	}
+	if action == "more" {
+		err = s.sources.LookOn(name)
+	} else {
+		err = s.sources.Peek(name, action)
+	}
+	if err != nil {
+		return &sentenceError{errPick, sentence(err)}
+	}
+	links := s.links(&req)
+	links.Source = name
+	back := links.MessageList()
+	switch section := shell.Section(r.PostForm.Get("back")); {
+	case action == source.AcceptCount && name != "":
+		s.awaitFirstMessages(r.Context(), name)
+		back = links.OfSource(name)
+	case section == "actions":
+		back = links.Actions()
+	case section == shell.SectionFailures && req.Cause == "":
+		back = links.Failures()
+	case section == shell.SectionBreakdown:
+		back = links.Kinds()
+	}
+	http.Redirect(w, r, back, http.StatusSeeOther)
+	return nil
+}
+
+// openAtOnce returns the source of a queue, or "" if there is something to ask or to refuse, which the dialog says.
+func (s *Server) openAtOnce(ctx context.Context, l Look) (name string) {
+	if s.cfg.Broker != nil {
+		name = s.cfg.Broker.SourceOf(l.VHost, l.Queue) // after a double click, or the browser's Back
+	}
+	if q, err := s.queue(ctx, l); name == "" && err == nil && q.Type != "stream" {
+		name, _ = s.openChecked(ctx, l)
+	}
+	return name
+}
+
+// openChecked opens a source unless the preflight check refuses it.
+func (s *Server) openChecked(ctx context.Context, l Look) (name string, err error) {
+	result, err := s.preflight(ctx, l)
+	switch {
+	case err != nil:
+		return "", err
+	case result.Verdict == source.Refuse:
+		return "", &sentenceError{errPick, result.Refusal}
+	}
+	return s.cfg.Pick.Open(l)
+}

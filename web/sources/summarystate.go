@@ -1,0 +1,80 @@
+package sources
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
+
+// summarizeState sets the name, the state and the trouble of several sources. One that was refused or waits for an
+// answer is named, and does not make the others look stopped.
+func summarizeState(sum *source.Status, all []Named) {
+	active := slices.DeleteFunc(slices.Clone(all), func(one Named) bool {
+		return one.Scan.Asking || one.State == source.Stopped && one.Preflight.Verdict == source.Refuse
+	})
+	sum.Name, sum.State = plural.Of(len(all), "source"), source.Idle
+	if len(active) == 0 {
+		active = all
+	} else if len(active) < len(all) {
+		sum.Name = strconv.Itoa(len(active)) + " of " + sum.Name
+	}
+	for i, one := range active {
+		if i == 0 || attention(one.State) > attention(sum.State) {
+			sum.State, sum.Since, sum.NextAttempt = one.State, one.Since, one.NextAttempt
+		}
+		sum.Released = one.Released && (i == 0 || sum.Released)
+	}
+	sum.Error = troubleOf(all)
+	sum.Preflight.Findings = questionOf(all)
+	sum.Scan.Asking = len(sum.Preflight.Findings) > 0
+}
+
+// troubleOf has the error of each source, and of those that were refused for the same risk only the first.
+func troubleOf(all []Named) string {
+	var sentences []string
+	likewise := map[int][]string{} // by the index of the sentence
+	first := map[source.Risk]int{}
+	for _, one := range all {
+		if one.Error == "" {
+			continue
+		}
+		if i := slices.IndexFunc(one.Preflight.Findings, func(f source.Finding) bool { return f.Verdict == source.Refuse }); i >= 0 {
+			risk := one.Preflight.Findings[i].Risk
+			if at, ok := first[risk]; ok {
+				likewise[at] = append(likewise[at], one.Name)
+				continue
+			}
+			first[risk] = len(sentences)
+		}
+		sentences = append(sentences, one.Name+": "+one.Error)
+	}
+	for at, names := range likewise {
+		sentences[at] += " Refused likewise: " + strings.Join(names, ", ") + "."
+	}
+	return strings.Join(sentences, " ")
+}
+
+// questionOf asks once for all sources that wait to be told that a peek may count as a delivery.
+func questionOf(all []Named) []source.Finding {
+	var names []string
+	for _, one := range all {
+		if !one.Scan.Asking {
+			continue
+		}
+		name := one.Name
+		if one.DeliveryLimit > 0 {
+			name += " (limit " + strconv.FormatUint(one.DeliveryLimit, 10) + ")"
+		}
+		names = append(names, name)
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []source.Finding{{
+		Risk: source.RiskRedeliveryCount, Verdict: source.Refuse, Known: true,
+		Text: "Not read yet, because a read uses one delivery of each message: " + strings.Join(names, ", ") + ".",
+	}}
+}

@@ -1,0 +1,81 @@
+package supervisor
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker"
+)
+
+// DeadLetterSearch returns a search for every dead-letter queue that holds messages in the virtual host of base. spec
+// completes the source of one of them.
+func DeadLetterSearch(base broker.Config, spec func(broker.Config) Spec) *Search {
+	return &Search{What: "dead letters", deadLetters: &deadLetterSearch{base: base, spec: spec, shared: broker.NewSharedConnection()}}
+}
+
+// deadLetterSearch reads dead-letter queues one after the other.
+type deadLetterSearch struct {
+	base       broker.Config
+	everyVHost bool
+	shared     *broker.SharedConnection
+	spec       func(broker.Config) Spec
+	// rereadAfter is how long a queue that has changed is left alone after it was read.
+	rereadAfter time.Duration
+	// started is called with the name of each new source. It may be nil.
+	started func(name string)
+}
+
+// follow is one round of a search that goes on.
+func (d *deadLetterSearch) follow(ctx context.Context, s *Supervisor, later bool) (notes []string, err error) {
+	d.rereadAfter = d.base.Hold
+	found, notes, err := d.read(ctx, s, later)
+	if found == 0 && err == nil && !later {
+		notes = append(notes, "No dead-letter queue holds messages.")
+	}
+	return notes, err
+}
+
+// read starts a source for each queue that has none, and returns notes about those that it leaves out.
+func (d *deadLetterSearch) read(ctx context.Context, s *Supervisor, appeared bool) (found int, notes []string, err error) {
+	lister, err := broker.NewLister(d.base)
+	if err != nil {
+		return 0, nil, err
+	}
+	queues, err := lister.DeadLettersToRead(ctx, d.everyVHost)
+	var failed []string
+	var failure error
+	for _, q := range queues {
+		cfg := d.base.ReadingWhole(q.Queue, d.shared)
+		if d.everyVHost {
+			cfg.VHost = q.VHost
+		}
+		spec := d.spec(cfg)
+		spec.Appeared = appeared
+		if name := s.registry.reader(spec); name != "" {
+			d.reread(s.member(name), q.Queue)
+		} else if q.Consumers > 0 {
+			notes = append(notes, broker.SkippedForConsumer(q.Name))
+		} else if name, err := s.Start(endsWhenDeleted(spec)); err != nil {
+			failed, failure = append(failed, q.Name), err
+		} else if d.started != nil {
+			d.started(name)
+		}
+	}
+	if len(failed) > 0 {
+		notes = append(notes, fmt.Sprintf("Not read: %.500q: %v.", failed, failure))
+	}
+	return len(queues), notes, err
+}
+
+// reread reads a queue again whose depth has changed, unless that counts as a delivery.
+func (d *deadLetterSearch) reread(m *member, q source.Queue) {
+	if m == nil || q.Counts() || q.Consumers > 0 {
+		return
+	}
+	// #nosec G115 -- a count is not negative
+	if s := m.Status(); s.Released && s.Depth != uint64(q.Ready) && time.Since(s.Since) >= d.rereadAfter {
+		_ = m.LookOn()
+	}
+}

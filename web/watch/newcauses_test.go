@@ -1,0 +1,106 @@
+package watch
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
+
+// fail stores n messages with an exception that records no time.
+func (q queue) fail(kind string, n int) {
+	for range n {
+		q.put("NServiceBus.FailedQ", kind)
+	}
+}
+
+// announced waits for the built-in watches, and returns the queue and the count of each cause that the webhook would get.
+func announced(t *testing.T, w *Watcher) (causes []string) {
+	t.Helper()
+	time.Sleep(3 * builtInEvery)
+	synctest.Wait()
+	var event struct {
+		Data struct {
+			Watches []struct{ Causes []causeNotice }
+		}
+	}
+	if body := w.event(time.Now()); body != nil {
+		if err := json.Unmarshal(body, &event); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, one := range event.Data.Watches {
+		for _, c := range one.Causes {
+			causes = append(causes, fmt.Sprint(c.Queues, c.Count))
+		}
+	}
+	return causes
+}
+
+func TestNewCauses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var unread atomic.Uint64
+		start := func(ctx context.Context) (queue, *Watcher) {
+			q := newQueue("dlq", archive.Config{})
+			q.Status = func() source.Status {
+				return source.Status{Mode: source.Peek, State: source.WindowFull, Unread: unread.Load(), ObservedAt: time.Now()}
+			}
+			set := newSet(t, q)
+			w, err := New(Config{Sources: set.All()})
+			if err != nil {
+				t.Fatal(err)
+			}
+			go w.Run(ctx, set)
+			return q, w
+		}
+		expect := func(w *Watcher, when string, want ...string) {
+			t.Helper()
+			if got := announced(t, w); !slices.Equal(got, want) {
+				t.Errorf("%s: got %q, want %q", when, got, want)
+			}
+		}
+		first, stop := context.WithCancel(t.Context())
+		q, w := start(first)
+		q.fail("old", 5)
+		expect(w, "the backlog")
+		q.fail("old", 1)
+		q.fail("billing", 3)
+		q.fail("mail", 4)
+		expect(w, "two new causes", "[mail] 4", "[billing] 3")
+		q.fail("billing", 2)
+		q.fail("search", 1)
+		expect(w, "while the watch is above its rate", "[search] 1")
+		time.Sleep(2 * time.Minute)
+		q.fail("billing", 1)
+		expect(w, "after a quiet minute")
+		if got := w.Counts()[2]; got.Name != NewCauses || got.Total() != 11 {
+			t.Errorf("%s counts %d, want 11", got.Name, got.Total())
+		}
+
+		stop()
+		unread.Store(1)
+		q, w = start(t.Context())
+		q.fail("billing", 6)
+		expect(w, "after a restart")
+		q.fail("mail", 4)
+		unread.Store(0)
+		expect(w, "after the rest is scanned")
+		q.fail("mail", 1)
+		q.fail("audit", 2)
+		expect(w, "afterwards", "[audit] 2")
+	})
+}
+
+func TestAUsersWatchMayBeNamedNewCauses(t *testing.T) {
+	w, err := New(Config{Watches: watches(t, "new-causes=a = 1")})
+	if err != nil || len(w.Counts()) != 3 || w.Counts()[0].Filter == nil {
+		t.Errorf("got %v, %v, want the user's watch and the two other built-in ones", w, err)
+	}
+}
