@@ -1,6 +1,7 @@
 package web
 
 import (
+	"io"
 	"math"
 	"math/rand"
 	"net/http"
@@ -79,6 +80,8 @@ func BenchmarkFilteredPage(b *testing.B) {
 			now.Add(time.Duration(i-messages)*time.Millisecond))
 		w.Commit()
 	}
+	site := httptest.NewServer(s)
+	defer site.Close()
 	// median is of so many pages that those which build the columns do not count, in ms.
 	median := func(b *testing.B, target string) float64 {
 		took := make([]float64, 21)
@@ -93,7 +96,8 @@ func BenchmarkFilteredPage(b *testing.B) {
 		return took[len(took)/2]
 	}
 	for _, of := range []struct{ name, target string }{
-		{"value", "/?q=tenant%3Dacme"}, {"name", "/?q=x-death"}, {"absent", "/api/messages?q=tenant%3D%27x%27"},
+		{"value", "/?q=tenant%3Dacme"}, {"name", "/?q=x-death"}, {"facet", "/?facet=tenant"},
+		{"absent", "/api/messages?q=tenant%3D%27x%27"},
 	} {
 		b.Run(of.name, func(b *testing.B) {
 			with, without := math.Inf(1), math.Inf(1)
@@ -102,7 +106,29 @@ func BenchmarkFilteredPage(b *testing.B) {
 			}
 			b.ReportMetric(with, "ms")
 			b.ReportMetric(with/without, "filter-x")
+			page, list := throughHTTP(b, site.URL+of.target), throughHTTP(b, site.URL+"/api/messages")
+			b.ReportMetric(page, "http-ms")
+			b.ReportMetric(list, "json-ms")
+			b.ReportMetric(page/list, "page/json")
 			b.ReportMetric(0, "ns/op")
 		})
 	}
+}
+
+// throughHTTP returns the median time of a request on a new connection, in ms.
+func throughHTTP(b *testing.B, address string) float64 {
+	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true, DisableCompression: true}}
+	took := make([]float64, 41)
+	for i := range took {
+		start := time.Now()
+		resp, err := client.Get(address)
+		if err != nil {
+			b.Fatal(err)
+		}
+		_, _ = io.Copy(io.Discard, resp.Body)
+		_ = resp.Body.Close()
+		took[i] = time.Since(start).Seconds() * 1000
+	}
+	slices.Sort(took)
+	return took[len(took)/2]
 }

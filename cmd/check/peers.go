@@ -36,7 +36,8 @@ func peerTimings(soak bool) []figure {
 		first, growth float64 // targets; first is 0 where no peer is asked
 	}{
 		{"id", "an id in $message_id", 1, 3}, {"anywhere", "an id anywhere", 1, 3}, {"rare", "an id in a rare header", 1, 3},
-		{"like", "a count of exception texts", 2, 10}, {"count", "a count of a tenant", 1, 10}, {"largest", "the 50 largest", 2, 10},
+		{"like", "a count of exception texts", 2, 10}, {"count", "a count of a tenant", 1, 10}, {"largest", "the 50 largest", 1, 10},
+		{"two", "a count by two headers", 1, 10},
 		{"kinds", "the breakdown", 0, 10}, {"failures", "the failures", 0, 10},
 	} {
 		for _, answer := range []struct {
@@ -54,6 +55,12 @@ func peerTimings(soak bool) []figure {
 		if soak {
 			figures = append(figures, figure{name + "Grow", q.name + "-growth", atMost, q.growth, q.about + ", ten million over one", nil})
 		}
+	}
+	for _, q := range [][2]string{{"short", "a short id anywhere"}, {"pattern", "a pattern on unique values"}} {
+		times := []string{q[0] + "-first-ms", "limit-ms", q[0] + "-peer-first-ms"}
+		figures = append(figures,
+			figure{name, q[0] + "-first/limit", atMost, 1.25, q[1] + ", first answer over decompressing everything", times},
+			figure{name, q[0] + "-later/first", atMost, 0.1, q[1] + ", later answers over the first", []string{q[0] + "-later-ms", q[0] + "-peer-later-ms"}})
 	}
 	return figures
 }

@@ -63,6 +63,8 @@ func timings() []figure {
 			"BenchmarkHistory/demo", "disk-share", atMost, 0.25, "size of a history over encoded size",
 			units("msgs/s", "needle-ms", "count-ms"),
 		},
+		{"BenchmarkFilteredPage/value", "page/json", atMost, 12, "filtered page through HTTP over unfiltered JSON", units("http-ms", "json-ms")},
+		{"BenchmarkFilteredPage/facet", "page/json", atMost, 12, "the same with a header's values", units("http-ms", "json-ms")},
 		{"BenchmarkFilteredPage/absent", "ms", atMost, 1, "no match among a million through the API, in ms", nil},
 		{"BenchmarkIndex", "write-share", atLeast, 0.9, "write rate of a history with an index over without", units("headers-B/msg", "bodies-B/msg")},
 		{"BenchmarkPageOfSeveral/newest/64", "sources-x", atMost, 2, "page of 64 sources over one", units("ns/op")},

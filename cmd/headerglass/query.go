@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/url"
 	"os"
+	"runtime/debug"
 	"strings"
 	"time"
 
@@ -124,6 +125,9 @@ func (c *queryCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error
 		}
 	}
 	outliveClosedPipe()
+	if c.Failures && std.env.get("GOGC") == "" { // the samples of the explanations stay in memory, and would count twice
+		defer debug.SetGCPercent(debug.SetGCPercent(50))
+	}
 	var spool answer.Spool
 	out := bufio.NewWriterSize(std.out, 64<<10)
 	if c.named() > 0 && !c.Follow {

@@ -16,8 +16,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -49,6 +52,11 @@ func questionsAbout(id, rare string) []question {
 			"SELECT count() FROM m WHERE `x-exception-message` LIKE '%timeout%'"},
 		{"count", count("tenant = acme"), `tenant:=acme | count()`, "SELECT count() FROM m WHERE tenant = 'acme'"},
 		{"largest", "/api/messages?limit=50&sort=%24size:desc", `* | sort by (size desc) limit 50`, "SELECT * FROM m ORDER BY size DESC LIMIT 50"},
+		{"short", count("anywhere('d9-28')"), `~"(?i)d9-28" | count()`, "SELECT count() FROM m WHERE text ILIKE '%d9-28%'"},
+		{"pattern", count("traceparent MATCHES '^00-[0-9]{6}a'"), `traceparent:~"^00-[0-9]{6}a" | count()`,
+			"SELECT count() FROM m WHERE match(traceparent, '^00-[0-9]{6}a')"},
+		{"two", count("tenant = acme AND retries > 2"), `tenant:=acme retries:>2 | count()`,
+			"SELECT count() FROM m WHERE tenant = 'acme' AND toInt64OrZero(retries) > 2"},
 		{name: "kinds", path: "/kinds"},
 		{name: "failures", path: "/api/failures?explanations=0"},
 	}
@@ -64,6 +72,8 @@ func BenchmarkQuestions(b *testing.B) {
 		questions := fillDemoHistory(b, stored, lines, 3_000_000)
 		logs, house := loadVictoriaLogs(b, dir, lines), loadClickHouse(b, dir, lines)
 		var idFirst float64
+		limit := decompressAll(b, stored)
+		b.ReportMetric(limit, "limit-ms")
 		for _, q := range questions {
 			first, later := medians(func() (float64, float64) { return askHeaderglass(b, program, stored, q.path) })
 			if b.ReportMetric(first, q.name+"-first-ms"); q.name == "id" {
@@ -73,6 +83,8 @@ func BenchmarkQuestions(b *testing.B) {
 				b.ReportMetric(first/idFirst, q.name+"/id")
 				continue
 			}
+			b.ReportMetric(first/limit, q.name+"-first/limit")
+			b.ReportMetric(later/first, q.name+"-later/first")
 			logsFirst, logsLater := medians(func() (float64, float64) { return logs(q.logsQL) })
 			houseFirst, houseLater := medians(func() (float64, float64) { return house(q.sql) })
 			b.ReportMetric(min(logsFirst, houseFirst), q.name+"-peer-first-ms")
@@ -99,6 +111,36 @@ func BenchmarkQuestionsGrow(b *testing.B) {
 			}
 		}
 	}
+}
+
+// decompressAll returns the milliseconds that all cores need to read and decompress every block of a history's records.
+// No scan can be faster.
+func decompressAll(tb testing.TB, stored string) float64 {
+	h, err := history.View(stored, nil)
+	noError(tb, err)
+	defer func() { _ = h.Close() }()
+	a := archive.New(archive.Config{MaxBytes: 256 << 20, Shelf: h})
+	_, err = h.Load(a, 0)
+	noError(tb, err)
+	snap, all := a.Snapshot(), func(int, int) bool { return true }
+	took, _ := medians(func() (float64, float64) {
+		var next atomic.Int64
+		var workers sync.WaitGroup
+		start := time.Now()
+		for range runtime.GOMAXPROCS(0) {
+			workers.Go(func() {
+				var buffers archive.BlockBuffers
+				for i := int(next.Add(1)) - 1; i < snap.Segments(); i = int(next.Add(1)) - 1 {
+					if g := snap.Segment(i); g.Away() && !h.EachBlock(g.First(), &buffers, all, all) {
+						tb.Error("a block cannot be read")
+					}
+				}
+			})
+		}
+		workers.Wait()
+		return time.Since(start).Seconds() * 1000, 0
+	})
+	return took
 }
 
 func builtProgram(tb testing.TB) string {

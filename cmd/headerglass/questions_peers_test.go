@@ -80,7 +80,8 @@ print(took[0], sorted(took[1:])[len(took[1:]) // 2])
 // loadClickHouse gives each header that is asked for a column, and the ids and all text a skipping index.
 func loadClickHouse(tb testing.TB, dir, lines string) askPeer {
 	data := filepath.Join(dir, "clickhouse")
-	const columns = "message_id String, tenant LowCardinality(String), `x-case` String, `x-exception-message` String, size UInt32"
+	const columns = "message_id String, tenant LowCardinality(String), `x-case` String, `x-exception-message` String, size UInt32, " +
+		"traceparent String, retries LowCardinality(String)"
 	runPython(tb, askClickHouse, data,
 		"CREATE TABLE m (at DateTime64(3), "+columns+", text String, INDEX ids message_id TYPE bloom_filter, "+
 			"INDEX cases `x-case` TYPE bloom_filter) ENGINE MergeTree ORDER BY at",

@@ -1,7 +1,6 @@
 package archive
 
 import (
-	"encoding/binary"
 	"slices"
 )
 
@@ -136,22 +135,8 @@ func (s *segment) fetchedWith(i uint32) *segment {
 // fetchPart returns nil for a part that cannot be read: fetching the whole reports the damage.
 func (s *segment) fetchPart(shelf IndexedShelf, i uint32) *segment {
 	from, n, records, slots := shelf.FetchAround(s.base, int(i))
-	total := int(s.n.Load())
-	if from < 0 || from > int(i) || from+n <= int(i) || from+n > total || len(slots) != total*slotBytes {
+	if from > int(i) || from+n <= int(i) {
 		return nil
 	}
-	first, count, start := uint32(from), uint32(n), uint32(0) // #nosec G115 -- within the segment
-	if first > 0 {
-		start = (&segment{buf: slots}).end(first - 1)
-	}
-	part := s.fetchedAs(s.base+uint64(first), count)
-	part.buf = append(records, slots[(total-from-n)*slotBytes:(total-from)*slotBytes]...)
-	for j := range count {
-		binary.LittleEndian.PutUint32(part.slot(j)[slotEnd:], part.end(j)-start)
-	}
-	if !slotsFit(part.buf, count) {
-		return nil
-	}
-	s.adopt(part)
-	return part
+	return s.part(from, n, records, slots)
 }

@@ -17,6 +17,9 @@ type answers struct {
 	some, indexes []int32
 	// answered counts the messages that were not looked at because of a column.
 	answered uint64
+
+	cache  matchCache
+	cached cachedMatches // of the segment that look was called with last; nil: the plan has answered
 }
 
 // mostColumns is how many columns a filter may ask. With more names, one pass over each message
@@ -24,17 +27,20 @@ type answers struct {
 const mostColumns = 16
 
 // answers returns those of x's filter. They are nil where it would ask too many columns, or none
-// and shapes do not settle it.
+// and shapes do not settle it, unless its matches can be cached.
 func (r *PageRequest) answers(x *Matcher, s archive.Snapshot, columns archive.Columns) *answers {
 	if r.plain {
 		return nil
 	}
 	p := planner{matcher: x, request: r, snapshot: s, columns: columns}
-	a := &answers{plan: p.plan(x.filter.root)}
+	a := &answers{plan: p.plan(x.filter.root), cache: r.matchCache(x, columns)}
 	a.asks = p.readers
 	settled := x.filter.MatchesAll() || x.shaped && x.filter.byShape
 	if n := len(a.asks); n > mostColumns || n == 0 && !settled && !p.damage && !p.indexed {
-		return nil
+		if !a.cache.enabled() {
+			return nil
+		}
+		a.plan, a.asks = p.byShape(x.filter.root), nil
 	}
 	return a
 }
@@ -45,7 +51,11 @@ func (a *answers) look(t *stretch) (some, ok bool) {
 	if a == nil || !t.segment.Sealed() {
 		return false, false
 	}
-	a.union = a.plan.look(t)
+	if a.cached = a.cache.get(t.segment); a.cached != nil {
+		a.union = a.cached.union()
+	} else {
+		a.union = a.plan.look(t)
+	}
 	return a.union&isYes != 0, true
 }
 
@@ -54,9 +64,12 @@ func (a *answers) look(t *stretch) (some, ok bool) {
 func (a *answers) all(t *stretch) []truths {
 	n := t.segment.Len()
 	a.truths = slices.Grow(a.truths[:0], n)[:n]
-	if a.union == isYes {
+	switch {
+	case a.cached != nil:
+		a.cached.fill(a.truths)
+	case a.union == isYes:
 		fillWith(a.truths, isYes)
-	} else {
+	default:
 		a.plan.fill(a.truths)
 	}
 	return a.truths
@@ -79,7 +92,7 @@ func (a *answers) candidates(t *stretch, all []truths) []int32 {
 // condition on a dictionary, the most usual, that is one pass instead of two.
 func (a *answers) sift(t *stretch) (all []truths, candidates []int32) {
 	p, ok := beneathIndex(a.plan).(*planColumn)
-	if !ok || p.column == nil || p.column.Keyed() {
+	if !ok || a.cached != nil || p.column == nil || p.column.Keyed() {
 		all = a.all(t)
 		return all, a.candidates(t, all)
 	}
@@ -97,6 +110,19 @@ func (a *answers) sift(t *stretch) (all []truths, candidates []int32) {
 	return all, candidates[:n]
 }
 
+// readsMany reports whether a good part of the messages of t, which look was called with last, has to be read, and
+// the result could be cached.
+func (a *answers) readsMany(t *stretch) bool {
+	if !a.cache.enabled() || a.union&isOpen == 0 {
+		return false
+	}
+	open := 0
+	for _, truth := range a.all(t) {
+		open += int(truth & isOpen / isOpen)
+	}
+	return open > t.segment.Len()/16
+}
+
 // every returns the indexes of all messages of t. They must not be changed.
 func (a *answers) every(t *stretch) []int32 {
 	a.indexes = slices.Grow(a.indexes, max(t.hi-len(a.indexes), 0))
@@ -109,6 +135,10 @@ func (a *answers) every(t *stretch) []int32 {
 // count is how many messages of the segment that look was called with last match, and how many may
 // for damage, where a dictionary tells.
 func (a *answers) count() (n, damaged uint64, ok bool) {
+	if a.cached != nil {
+		n, damaged = a.cached.counts()
+		return n, damaged, true
+	}
 	p, not := a.plan, false
 	if negation, ok := p.(*planNegation); ok {
 		p, not = negation.of, true

@@ -23,19 +23,23 @@ import (
 type everywhere struct {
 	text string
 	find finder
-	// textual: only text can be displayed so. The characters of all else are otherCharacters.
+	// textual: only text can be displayed so.
 	textual bool
 }
 
-// otherCharacters are those of numbers, octets, true, false, NaN and Inf in lower case.
-const otherCharacters = "0123456789abcdef+-.ilnrstu"
-
 func newEverywhere(text string) *everywhere {
-	e := &everywhere{text: text, find: newFinder(text)}
-	e.textual = strings.ContainsFunc(strings.ToLower(text), func(r rune) bool {
-		return !strings.ContainsRune(otherCharacters, r)
-	}) || strings.Count(text, "-") > len("--") // as in -1e-7, but unlike a UUID
-	return e
+	return &everywhere{text: text, find: newFinder(text), textual: !inOtherValues(strings.ToLower(text))}
+}
+
+// inOtherValues reports whether a text in lower case can be part of what is displayed of bytes, a number or a boolean.
+func inOtherValues(text string) bool {
+	const digits = "0123456789"
+	number := strings.TrimLeft(text, digits+"-")
+	number = strings.TrimLeft(strings.TrimPrefix(number, "."), digits)
+	number = strings.TrimLeft(strings.TrimPrefix(number, "e"), digits+"+-")
+	isPart := func(word string) bool { return strings.Contains(word, text) }
+	return number == "" && strings.Count(text, "-") <= len("--") || // as in -1.5e-7
+		strings.Trim(text, digits+"abcdef") == "" || slices.ContainsFunc([]string{"true", "false", "nan", "+inf", "-inf"}, isPart)
 }
 
 // Anywhere writes the filter for the messages that have a text anywhere.

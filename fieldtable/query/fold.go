@@ -1,6 +1,8 @@
 package query
 
 import (
+	"encoding/binary"
+	"math/bits"
 	"unicode"
 	"unicode/utf8"
 )
@@ -71,17 +73,63 @@ func (f *finder) in(b []byte) bool {
 		}
 		return false
 	}
-	last := len(f.low) - 1
-	for at := last; at < len(b); at += int(f.skip[b[at]]) {
-		i, j := last, at
-		for i >= 0 && lowByte(b[j]) == f.low[i] {
-			i, j = i-1, j-1
-		}
-		if i < 0 {
-			return true
+	return f.index(b) >= 0
+}
+
+// index returns where an ASCII text first begins in b, or -1.
+func (f *finder) index(b []byte) int {
+	const long = 16 // from here on, skipping is faster than comparing many places at once
+	last, at := len(f.low)-1, 0
+	if len(f.low) < long {
+		var found bool
+		if at, found = f.indexByWords(b); found {
+			return at
 		}
 	}
-	return false
+	for at += last; at < len(b); at += int(f.skip[b[at]]) {
+		if f.at(b[at-last:]) {
+			return at - last
+		}
+	}
+	return -1
+}
+
+func (f *finder) at(b []byte) bool {
+	for i := len(f.low) - 1; i >= 0; i-- {
+		if lowByte(b[i]) != f.low[i] {
+			return false
+		}
+	}
+	return true
+}
+
+// indexByWords compares the text's first and last byte at 32 places at once, without the bit that makes a letter's
+// case and the highest one. If it finds nothing, it returns where the rest of b begins that is too short for that.
+func (f *finder) indexByWords(b []byte) (at int, found bool) {
+	const ones, compared, highBits, step = 0x0101010101010101, 0x5f5f5f5f5f5f5f5f, 0x8080808080808080, 32
+	le, last := binary.LittleEndian, len(f.low)-1
+	first, end := ones*uint64(f.low[0]), ones*uint64(f.low[last])
+	for ; at+last+step <= len(b); at += step {
+		x, y := (*[step]byte)(b[at:]), (*[step]byte)(b[at+last:])
+		// A byte that is 0 sets its highest bit when 1 is subtracted. Its neighbours may too, which costs only a look.
+		equal := [4]uint64{
+			(le.Uint64(x[0:])^first|(le.Uint64(y[0:])^end))&compared - ones,
+			(le.Uint64(x[8:])^first|(le.Uint64(y[8:])^end))&compared - ones,
+			(le.Uint64(x[16:])^first|(le.Uint64(y[16:])^end))&compared - ones,
+			(le.Uint64(x[24:])^first|(le.Uint64(y[24:])^end))&compared - ones,
+		}
+		if (equal[0]|equal[1]|equal[2]|equal[3])&highBits == 0 {
+			continue
+		}
+		for i, word := range equal {
+			for word &= highBits; word != 0; word &= word - 1 {
+				if start := at + 8*i + bits.TrailingZeros64(word)/8; f.at(b[start:]) {
+					return start, true
+				}
+			}
+		}
+	}
+	return at, false
 }
 
 func size(b []byte) int {

@@ -227,23 +227,41 @@ func (c *histogramCounter) segment(g archive.Segment, matches []int32) {
 	}
 	received := seconds.Codes()
 	var unread []int32
-	for _, i := range matches {
-		switch bar := c.bars[received[i]]; {
-		case received[i] == archive.Unread || codes != nil && codes[i] == archive.Unread:
-			unread = append(unread, i)
+	for len(matches) > 0 { // a run of messages with the same second at a time
+		second, n := received[matches[0]], 1
+		for n < len(matches) && received[matches[n]] == second {
+			n++
+		}
+		switch bar := c.bars[second]; {
+		case second == archive.Unread:
+			unread = append(unread, matches[:n]...)
 		case bar < 0:
 		case codes == nil:
-			c.counts[bar]++
+			c.counts[bar] += uint64(n)
 		default:
-			code := codes[i]
-			if c.values[code] == nil {
-				c.values[code] = c.barsOf(&c.operand.scratch, c.column.load(column.Value(code)), uint64(c.byCode[code]))
-			}
-			c.counts[bar]++
-			c.values[code][bar]++
+			unread = c.addValues(bar, column, codes, matches[:n], unread)
 		}
+		matches = matches[n:]
 	}
 	showEach(c, g, unread)
+}
+
+// addValues adds messages of one bar by their codes, and appends those that have to be read to unread.
+func (c *histogramCounter) addValues(bar int, column *archive.Column, codes []uint16, matches, unread []int32) []int32 {
+	before := len(unread)
+	for _, i := range matches {
+		code := codes[i]
+		if code == archive.Unread {
+			unread = append(unread, i)
+			continue
+		}
+		if c.values[code] == nil {
+			c.values[code] = c.barsOf(&c.operand.scratch, c.column.load(column.Value(code)), uint64(c.byCode[code]))
+		}
+		c.values[code][bar]++
+	}
+	c.counts[bar] += uint64(len(matches) - (len(unread) - before)) // #nosec G115 -- those are among the matches
+	return unread
 }
 
 // barAt is the bar of a moment, -1 where there is none.

@@ -49,11 +49,13 @@ func (q *Filter) Page(ctx context.Context, s archive.Snapshot, r PageRequest) (P
 	p := Page{Explain: q.explain(s, x)}
 	answers := r.answers(x, s, s.Columns())
 	var err error
+	var ahead readAhead
 	finish := func(last uint64) (Page, error) {
 		p.Next = last
 		p.Scanned, p.Skipped = x.scanned, x.skipped
 		p.BytesRead = x.scratch.bytesRead
 		answers.explain(&p.Explain)
+		ahead.addTo(&p.Explain)
 		p.Complete = p.Next == 0
 		p.Elapsed = now().Sub(start)
 		return p, err
@@ -73,6 +75,9 @@ func (q *Filter) Page(ctx context.Context, s archive.Snapshot, r PageRequest) (P
 			continue
 		}
 		some, answered := answers.look(&t)
+		if some && answers.readsMany(&t) && ahead.fill(ctx, x, s, r, &t, &answers.cache, deadline.Sub(now())) {
+			some, answered = answers.look(&t)
+		}
 		if answered && some && !r.IncludeDamaged && t.whole() {
 			if n, damaged, ok := answers.count(); ok && n == 0 {
 				p.Damaged, some = p.Damaged+damaged, false

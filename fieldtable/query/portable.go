@@ -30,6 +30,13 @@ func (q *Filter) Properties() (names []string) {
 	}
 }
 
+// Repeatable reports whether a stored message always gets the same verdict. It does not if the filter reads the clock
+// or $left.
+func (q *Filter) Repeatable() bool {
+	text := strings.ToUpper(q.text)
+	return !strings.Contains(text, "NOW(") && !strings.Contains(text, "UTC(") && !slices.Contains(q.Properties(), "$left")
+}
+
 // MatchQueued is Match for a message that has waited in a queue for an unknown time. Its arrival says nothing
 // about it, so the verdict is Damaged where it depends on a $time that the message does not record.
 func (q *Filter) MatchQueued(m archive.Message, d *fieldtable.Dialect, s *Scratch) Verdict {

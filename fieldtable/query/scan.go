@@ -106,6 +106,7 @@ type scanWorker struct {
 	request   *PageRequest
 	damaged   uint64
 	unchecked int
+	blocks    blockScan
 }
 
 func (w *scanWorker) run(t *stretch) {
@@ -180,32 +181,42 @@ func (w *scanWorker) byColumns(t *stretch) bool {
 // open, and in a range of time all that may match. Where the question is over before, the rest does
 // not match.
 func (w *scanWorker) settle(t *stretch) []int32 {
-	read := isOpen
+	segment, read := t.segment, isOpen
 	if t.timed {
 		read |= isYes
 	}
 	all, candidates := w.answers.sift(t)
-	matches := candidates[:0]
-	warms, warmed := len(candidates) > len(all)/8, 0
-	for _, index := range candidates {
+	if t.segment.Away() && !t.timed && w.answers.union&isOpen != 0 {
+		w.readBlocks(t, all, candidates)
+	}
+	warms, warmed, lost := len(candidates) > len(all)/8, 0, false
+	for at, index := range candidates {
 		i := int(index)
-		truth := all[i]
-		if truth&read != 0 {
-			if w.stops() {
-				break
-			}
-			if warms && t.segment.Away() {
-				t = t.here()
-			}
-			if warms && i >= warmed {
-				w.warm(w.snapshot, t, i, t.hi)
-				warmed = i + archive.WarmMessages
-			}
-			w.answers.answered--
-			truth = w.readOne(t, i, truth)
+		if all[i]&read == 0 {
+			continue
 		}
-		if truth == isYes || truth.verdict() == Damaged && w.undecided() {
-			matches = append(matches, index)
+		if w.stops() {
+			candidates = candidates[:at]
+			break
+		}
+		if warms && t.segment.Away() {
+			t = t.here()
+		}
+		if warms && i >= warmed {
+			w.warm(w.snapshot, t, i, t.hi)
+			warmed = i + archive.WarmMessages
+		}
+		w.answers.answered--
+		all[i] = w.readOne(t, i, all[i])
+		lost = lost || w.scratch.message.Lost() // it may be readable later
+	}
+	if a := w.answers; a.cache.enabled() && a.cached == nil && t.whole() && !lost && w.ctx.Err() == nil {
+		a.cache.put(segment, all, candidates)
+	}
+	matches := candidates[:0]
+	for _, i := range candidates {
+		if all[i] == isYes || all[i].verdict() == Damaged && w.undecided() {
+			matches = append(matches, i)
 		}
 	}
 	return matches

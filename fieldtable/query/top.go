@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"math"
+	"runtime"
 	"slices"
+	"sync"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 )
@@ -101,19 +103,36 @@ func fetchRows(ctx context.Context, s archive.Snapshot, rows []Rank) []archive.M
 	}
 	slices.SortFunc(ranks, func(a, b int) int { return cmp.Compare(rows[a].seq, rows[b].seq) })
 	messages, copied := make([]archive.Message, len(rows)), 0
-	for _, rank := range ranks {
-		if ctx.Err() != nil {
-			return nil
+	var mu sync.Mutex // guards both
+	fetch := func(rank int) {
+		mu.Lock()
+		wanted := rank < len(messages)
+		mu.Unlock()
+		if !wanted || ctx.Err() != nil {
+			return
 		}
+		m, _ := s.Get(rows[rank].seq) // it was found in this snapshot
+		mu.Lock()
+		defer mu.Unlock()
 		if rank >= len(messages) {
-			continue
+			return
 		}
-		messages[rank], _ = s.Get(rows[rank].seq) // it was found in this snapshot
-		copied += messages[rank].OwnBytes()
+		messages[rank], copied = m, copied+m.OwnBytes()
 		for last := len(messages) - 1; copied-messages[last].OwnBytes() > PageBytes; last-- {
 			copied -= messages[last].OwnBytes()
 			messages = slices.Delete(messages, last, last+1)
 		}
+	}
+	var fetching sync.WaitGroup
+	for some := range slices.Chunk(ranks, len(ranks)/runtime.GOMAXPROCS(0)+1) { // each may cost a block of a history
+		fetching.Go(func() {
+			for _, rank := range some {
+				fetch(rank)
+			}
+		})
+	}
+	if fetching.Wait(); ctx.Err() != nil {
+		return nil
 	}
 	return messages
 }

@@ -5,6 +5,8 @@ import (
 	"io/fs"
 	"slices"
 	"sync"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
 )
 
 // The sections in which an index has the two parts of a column.
@@ -115,6 +117,30 @@ func (s *History) discardIndex(x *indexFile, why error) {
 		s.cfg.Logger.Warn("an index of the history cannot be used; no message is lost", "folder", s.dir, "file", x.name, "error", why)
 	}
 	signal(s.indexWake)
+}
+
+// EachBlock implements [archive.BlockShelf]. Fetch reports the damage that it meets.
+func (s *History) EachBlock(first uint64, buffers *archive.BlockBuffers, wanted, visit func(from, n int) bool) bool {
+	_, f, x, err := s.openSealed(first)
+	if err != nil {
+		return false
+	}
+	defer func() { _ = f.Close() }()
+	r := sealedReader{f: f, seed: s.seedOf(first), codec: s.codec, buf: buffers.Compressed}
+	defer func() { buffers.Compressed = r.buf }()
+	buffers.Slots, err = r.block(buffers.Slots[:0], x.slots)
+	for from := 0; len(x.records) > 0 && err == nil; x.records = x.records[1:] {
+		one := x.records[0]
+		if wanted(from, one.messages) {
+			// The decoder is faster with room to spare, and the block's slots are appended to it.
+			room := slices.Grow(buffers.Records[:0], int(one.raw+x.slots.raw))
+			if buffers.Records, err = r.block(room, one); err == nil && !visit(from, one.messages) {
+				break
+			}
+		}
+		from += one.messages
+	}
+	return err == nil
 }
 
 // FetchAround implements [archive.IndexedShelf]. It reads one block of records.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"runtime"
 	"strconv"
 	"strings"
 
@@ -373,6 +374,6 @@ type codec struct {
 func newCodec() codec {
 	enc, _ := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderCRC(false),
 		zstd.WithEncoderConcurrency(2), zstd.WithLowerEncoderMem(true), zstd.WithWindowSize(blockBytes))
-	dec, _ := zstd.NewReader(nil, zstd.WithDecoderConcurrency(2), zstd.WithDecoderMaxMemory(maxRaw))
+	dec, _ := zstd.NewReader(nil, zstd.WithDecoderConcurrency(max(runtime.GOMAXPROCS(0), 2)), zstd.WithDecoderMaxMemory(maxRaw))
 	return codec{enc, dec}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -53,6 +54,41 @@ const fewestAxisBars, causeBars = 30, 75
 // Failures groups the failed messages that match q, until ctx is done or limit is over. It lists the
 // 1,000 most frequent causes, or q.Limit if that is more. It waits for a query slot.
 func (v View) Failures(ctx context.Context, q Query, limit time.Duration) (Failures, error) {
+	key := v.failuresKey(q)
+	if last := v.set.lastFailures.Load(); last != nil && last.key == key && key != "" {
+		found := last.Failures
+		found.Groups, found.Coverage = slices.Clone(found.Groups), v.CoverageOf(q)
+		return found, nil
+	}
+	found, err := v.groupFailures(ctx, q, limit)
+	if err == nil && !found.TimedOut() {
+		last := &keyedFailures{key, found}
+		last.Groups = slices.Clone(found.Groups) // the caller adds insights to its own
+		v.set.lastFailures.Store(last)
+	}
+	return found, err
+}
+
+// keyedFailures is the last result of Failures, which serves a reload.
+type keyedFailures struct {
+	key string
+	Failures
+}
+
+// failuresKey is equal while q has the same answer. It is empty if that cannot be told.
+func (v View) failuresKey(q Query) string {
+	filter, r := cmp.Or(q.Filter, v.set.all), q.whole()
+	if !filter.Repeatable() || q.By != nil && q.By.String() == "$left" {
+		return ""
+	}
+	key := fmt.Sprintf("%q %v %p %v %v %d", filter, q.By, r.Dialect, r.From, r.To, q.Limit)
+	for i, m := range v.members {
+		key += fmt.Sprintf(" %d %p %d %d", m.ordinal, m.dialect(), v.snaps[i].First(), v.snaps[i].Last())
+	}
+	return key
+}
+
+func (v View) groupFailures(ctx context.Context, q Query, limit time.Duration) (Failures, error) {
 	ctx, end, err := v.ask(ctx, limit)
 	if err != nil {
 		return Failures{}, err

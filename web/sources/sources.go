@@ -79,7 +79,8 @@ type Set struct {
 	all   *query.Filter // matches every message
 	names names         // of all sources together
 
-	insights insightCache
+	insights     insightCache
+	lastFailures atomic.Pointer[keyedFailures]
 
 	// members is replaced as a whole, in the order in which they were added.
 	members atomic.Pointer[[]*member]
