@@ -195,7 +195,7 @@ func (s *Server) failureOf(err error) failure {
 		return f
 	}
 	if unnamed, ok := errors.AsType[*access.NotNamedError](err); ok {
-		f.Status, f.Msg = http.StatusForbidden, fmt.Sprintf("You are signed in as %q, who is neither a viewer nor an operator here.", unnamed.User)
+		f.Status, f.Msg = http.StatusForbidden, fmt.Sprintf("You are signed in as %q, who is neither a viewer nor an operator here. %s", unnamed.User, unnamed.Seen)
 		return f
 	}
 	if failed, ok := errors.AsType[*access.SignOnError](err); ok {

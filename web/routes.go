@@ -134,7 +134,7 @@ func (s *Server) routes() []route {
 			answers: "A websocket that sends new rows as they arrive",
 			on:      address.OnFeed, also: []address.Parameter{feedFormat()}, get: s.serveFeed, feed: true},
 		{path: address.PathStatic + "*", role: viewer, get: s.serveAsset},
-		{path: "/api/messages", role: viewer, scoped: true,
+		{path: "/api/messages", role: viewer, audit: access.EventRead, scoped: true,
 			answers: "A page of matching messages as JSON",
 			on:      address.OnListJSON,
 			also:    []address.Parameter{explain}, schema: "Listing", get: s.api.Messages, work: 1 << 20, sorts: true},

@@ -8,6 +8,8 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/web"
@@ -28,16 +30,19 @@ type accessFlags struct {
 
 // signOnFlags let people in whom a provider or a proxy knows.
 type signOnFlags struct {
-	OIDCIssuer       string        `name:"oidc-issuer" placeholder:"URL" help:"Sign in with this OpenID Connect provider. Register https://HOST/oidc/callback there, with --base-path before /oidc."`
-	OIDCClientID     string        `name:"oidc-client-id" placeholder:"ID" help:"Client id at the provider."`
-	OIDCClientSecret secret        `name:"oidc-client-secret" placeholder:"SECRET" help:"Client secret, or @FILE, which is read at each login. A public client has none."`
-	OIDCUserClaim    string        `name:"oidc-user-claim" placeholder:"CLAIM" default:"email" help:"Claim with the name of a user, beside sub (${default})."`
-	OIDCGroupsClaim  string        `name:"oidc-groups-claim" placeholder:"CLAIM" default:"groups" help:"Claim with the groups of a user, such as realm_access.roles (${default})."`
-	OIDCSession      time.Duration `name:"oidc-session" default:"8h" help:"How long a sign-on lasts (${default})."`
-	UserHeader       string        `placeholder:"HEADER" help:"Take the user's name from this header of a --trusted-proxy, such as X-Forwarded-Email."`
-	GroupsHeader     string        `placeholder:"HEADER" help:"Take the user's groups, separated by commas, from this header of that proxy."`
-	Viewer           []string      `placeholder:"NAME" help:"User or group of the provider or proxy who may read messages; user:NAME and group:NAME tell them apart. Repeatable."`
-	Operator         []string      `placeholder:"NAME" help:"User or group who may also take actions, or a user of --auth-file. Repeatable."`
+	OIDCIssuer        string        `name:"oidc-issuer" placeholder:"URL" help:"Sign in with this OpenID Connect provider. Register https://HOST/oidc/callback there, with --base-path before /oidc."`
+	OIDCClientID      string        `name:"oidc-client-id" placeholder:"ID" help:"Client id at the provider."`
+	OIDCClientSecret  secret        `name:"oidc-client-secret" placeholder:"SECRET" help:"Client secret, or @FILE, which is read at each login. A public client has none."`
+	OIDCUserClaim     string        `name:"oidc-user-claim" placeholder:"CLAIM" default:"email" help:"Claim with the name of a user, beside sub (${default})."`
+	OIDCGroupsClaim   string        `name:"oidc-groups-claim" placeholder:"CLAIM" default:"groups" help:"Claim with the groups of a user, such as realm_access.roles (${default})."`
+	OIDCScope         []string      `name:"oidc-scope" placeholder:"SCOPE" help:"Scope to ask for beside openid, in place of email, profile and, where the provider lists it, groups. Repeatable."`
+	OIDCDomain        []string      `name:"oidc-domain" placeholder:"DOMAIN" help:"Let in only accounts of this Google Workspace domain, by the claim hd. Repeatable."`
+	OIDCVerifiedEmail bool          `name:"oidc-verified-email" help:"Let an address name a user only if the provider says that it has verified it, by email_verified or xms_edov."`
+	OIDCSession       time.Duration `name:"oidc-session" default:"8h" help:"How long a sign-on lasts (${default})."`
+	UserHeader        string        `placeholder:"HEADER" help:"Take the user's name from this header of a --trusted-proxy, such as X-Forwarded-Email."`
+	GroupsHeader      string        `placeholder:"HEADER" help:"Take the user's groups, separated by commas, from this header of that proxy."`
+	Viewer            []string      `placeholder:"NAME" help:"User or group of the provider or proxy who may read messages; user:NAME and group:NAME tell them apart. Repeatable."`
+	Operator          []string      `placeholder:"NAME" help:"User or group who may also take actions, or a user of --auth-file. Repeatable."`
 }
 
 // login reports whether the page asks who is there.
@@ -51,6 +56,10 @@ func (f *explorerFlags) checkSignOn() error {
 	switch {
 	case f.OIDCIssuer == "" && (f.OIDCClientID != "" || f.OIDCClientSecret.value != ""):
 		return usageError{"--oidc-client-id and --oidc-client-secret need --oidc-issuer"}
+	case f.OIDCIssuer == "" && (len(f.OIDCScope)+len(f.OIDCDomain) > 0 || f.OIDCVerifiedEmail):
+		return usageError{"--oidc-scope, --oidc-domain and --oidc-verified-email need --oidc-issuer"}
+	case len(f.OIDCDomain) > 0 && strings.TrimSpace(strings.Join(f.OIDCDomain, "")) == "":
+		return usageError{"--oidc-domain must name a domain"}
 	case f.OIDCIssuer != "" && f.OIDCClientID == "":
 		return usageError{"--oidc-issuer needs --oidc-client-id"}
 	case f.OIDCIssuer != "" && !isConfidential(f.OIDCIssuer):
@@ -93,12 +102,27 @@ func (f *explorerFlags) protect(ctx context.Context, page *web.Config, log *slog
 		if page.Guard, err = access.New(f.guardConfig(log)); err != nil {
 			return nil, fmt.Errorf("--auth-file and --token-file: %w", err)
 		}
+		f.warnOfSignOn(log)
 		page.Guard.CheckProvider(ctx)
 	}
 	if host, _, _ := net.SplitHostPort(f.Listen); tlsConfig == nil && !isLoopback(host) {
 		log.Warn("messages and passwords are sent unencrypted; use --tls-cert and --tls-key for HTTPS")
 	}
 	return tlsConfig, nil
+}
+
+// warnOfSignOn names the settings that do not do what they seem to.
+func (f *explorerFlags) warnOfSignOn(log *slog.Logger) {
+	for _, risk := range f.guardConfig(log).Risks() {
+		log.Warn(map[access.Risk]string{
+			access.RiskUnverifiedEmail: "Entra ID does not verify the email claim, so a user may be able to take another's name; " +
+				"use --oidc-user-claim oid, or --oidc-verified-email with the optional claim xms_edov",
+			access.RiskAnyGoogleAccount: "'*' lets in every Google account that the client accepts; add --oidc-domain with your Workspace domain",
+		}[risk])
+	}
+	if f.AuthFile != "" && slices.Contains(f.Operator, "*") {
+		log.Warn("--operator '*' does not include the users of --auth-file; name those that may take actions")
+	}
 }
 
 func (f *explorerFlags) guardConfig(log *slog.Logger) access.Config {
@@ -110,6 +134,7 @@ func (f *explorerFlags) guardConfig(log *slog.Logger) access.Config {
 		cfg.OIDC = &access.OIDC{
 			Issuer: f.OIDCIssuer, ClientID: f.OIDCClientID, ClientSecret: f.OIDCClientSecret.current,
 			UserClaim: f.OIDCUserClaim, GroupsClaim: f.OIDCGroupsClaim, Session: f.OIDCSession,
+			Scopes: strings.Join(f.OIDCScope, " "), Domains: strings.Join(f.OIDCDomain, " "), VerifiedEmail: f.OIDCVerifiedEmail,
 		}
 	}
 	return cfg

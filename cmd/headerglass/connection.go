@@ -21,6 +21,7 @@ type connectionFlags struct {
 	OAuthClientID     string   `name:"oauth-client-id" placeholder:"ID" help:"Client id for that endpoint."`
 	OAuthClientSecret secret   `name:"oauth-client-secret" placeholder:"SECRET" help:"Client secret for that endpoint, or @FILE."`
 	OAuthScope        []string `name:"oauth-scope" placeholder:"SCOPE" sep:"none" help:"Scope to ask for, such as rabbitmq.read:*/*. Repeatable."`
+	OAuthAudience     string   `name:"oauth-audience" placeholder:"NAME" help:"Audience to ask for, which Auth0 requires: the identifier of the broker's API."`
 
 	tokens *broker.Tokens // shared by all connections
 }
@@ -30,6 +31,7 @@ func (f *connectionFlags) connect(cfg *broker.Config, management secret) {
 	if f.tokens == nil && (f.OAuthTokenURL != "" || f.OAuthClientID != "" || f.OAuthClientSecret.value != "") {
 		f.tokens = &broker.Tokens{
 			URL: f.OAuthTokenURL, ClientID: f.OAuthClientID, ClientSecret: f.OAuthClientSecret.current, Scopes: f.OAuthScope,
+			Audience: f.OAuthAudience,
 		}
 	}
 	address, password := f.Amqp, f.AmqpPassword

@@ -146,6 +146,7 @@ func TestSignOnInBrowser(t *testing.T) {
 	until(t, user.ctx, "rows", newest+` > 0`)
 	until(t, user.ctx, "new rows come by themselves", fmt.Sprintf(`%s > %d`, newest, eval[int](t, user.ctx, newest)+5))
 	user.audit("signed-in")
+	user.hitAmong("summary", "More")
 	user.hit("Sign out")
 	user.reads("main", "You are signed out")
 	if p.challenge.Load() != "S256" {

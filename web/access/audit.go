@@ -45,6 +45,7 @@ const (
 	EventDownload = "download"
 	EventExport   = "export"
 	EventAction   = "action"
+	EventRead     = "read" // a page of messages through the API
 )
 
 const (

@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -39,7 +40,7 @@ type Config struct {
 	// UserHeader and GroupsHeader are where a trusted proxy names the user and, separated by commas, their groups.
 	UserHeader, GroupsHeader string
 	// Viewers and Operators name users and groups; "user:" or "group:" before a name says which, and "*" is
-	// everybody. Of a provider's or a proxy's users only these come in.
+	// everybody whom a provider or a proxy knows. Of their users only these come in.
 	Viewers, Operators []string
 	// Logger may be nil.
 	Logger *slog.Logger
@@ -61,6 +62,8 @@ type Guard struct {
 	limiter  *limiter
 	lates    lines // of those who log in beyond the limit
 	tokens   bool  // bearer tokens are offered
+
+	lastRefusal atomic.Pointer[string] // of a user without a role
 }
 
 // New reads the files of cfg.

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -24,6 +25,12 @@ type OIDC struct {
 	UserClaim, GroupsClaim string
 	// Session is how long a login lasts; 0: DefaultSession.
 	Session time.Duration
+	// Scopes, separated by spaces, replace email, profile and groups. openid is always asked for.
+	Scopes string
+	// Domains, separated by spaces, are the values of the claim hd, Google's hosted domain, that may sign in.
+	Domains string
+	// VerifiedEmail lets an address count only if the provider says that it has verified it.
+	VerifiedEmail bool
 }
 
 // SignOnError says in a sentence without secrets why a single sign-on has failed.
@@ -108,6 +115,10 @@ func (p *provider) oauth(found *oidc.Provider, callback string) *oauth2.Config {
 	c := &oauth2.Config{
 		ClientID: p.cfg.ClientID, Endpoint: found.Endpoint(), RedirectURL: callback,
 		Scopes: []string{oidc.ScopeOpenID, "email", "profile"},
+	}
+	if p.cfg.Scopes != "" {
+		c.Scopes = append(c.Scopes[:1], slices.DeleteFunc(strings.Fields(p.cfg.Scopes), func(s string) bool { return s == oidc.ScopeOpenID })...)
+		return c
 	}
 	// Some providers need this scope for the claim, and others refuse it.
 	var offers struct {

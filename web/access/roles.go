@@ -37,15 +37,16 @@ type Login struct {
 	By   string
 }
 
-// roleOf returns the role that the configuration gives somebody with these names and groups; 0 for none.
-func (g *Guard) roleOf(names, groups []string) Role {
+// roleOf returns the role that the configuration gives somebody with these names and groups; 0 for none. "*" stands
+// only for those whom a provider or a proxy vouches for.
+func (g *Guard) roleOf(names, groups []string, vouchedFor bool) Role {
 	matches := func(entry string) bool {
 		if group, ok := strings.CutPrefix(entry, "group:"); ok {
 			return slices.Contains(groups, group)
 		}
 		user, onlyUser := strings.CutPrefix(entry, "user:")
 		sameUser := func(name string) bool { return name != "" && (name == user || sameAddress(name, user)) }
-		return entry == "*" || slices.ContainsFunc(names, sameUser) || !onlyUser && entry != "" && slices.Contains(groups, entry)
+		return entry == "*" && vouchedFor || slices.ContainsFunc(names, sameUser) || !onlyUser && entry != "" && slices.Contains(groups, entry)
 	}
 	switch {
 	case slices.ContainsFunc(g.cfg.Operators, matches):

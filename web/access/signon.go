@@ -89,21 +89,33 @@ func (g *Guard) Callback(w http.ResponseWriter, r *http.Request, base string) (L
 	case g.now().Unix() >= a.Ends:
 		return Login{}, &SignOnError{Sentence: "This login has expired, or was not started in this browser; sign in again."}
 	case query.Has("error"):
-		return Login{}, &SignOnError{Sentence: fmt.Sprintf("The provider refused the login: %.60q.", query.Get("error"))}
+		return Login{}, g.refusedByProvider(query.Get("error"), query.Get("error_description"))
 	}
 	claims, err := g.claimsOf(r.Context(), callbackOf(r, base), query.Get("code"), a)
 	if err != nil {
 		return Login{}, err
 	}
 	g.provider.works()
-	names := g.provider.namesIn(claims)
-	login := Login{User: names[0], Role: g.roleOf(names, textsIn(claims, g.provider.cfg.GroupsClaim)), By: ByProvider}
-	if login.Role == 0 {
-		return Login{}, &NotNamedError{login.User}
+	names, groups := g.provider.namesIn(claims), textsIn(claims, g.provider.cfg.GroupsClaim)
+	login := Login{User: names[0], Role: g.roleOf(names, groups, true), By: ByProvider}
+	if login.Role == 0 || !g.provider.inDomain(claims) {
+		return Login{}, g.notNamed(names, groups, g.provider.remarksOn(claims)...)
 	}
 	login = g.beginSession(w, r, login, base)
 	http.Redirect(w, r, base+a.Return, http.StatusSeeOther) // #nosec G710 -- a signed path of this site
 	return login, nil
+}
+
+func (g *Guard) refusedByProvider(code, description string) error {
+	sentence := fmt.Sprintf("The provider refused the login: %.60q.", code)
+	if description != "" {
+		sentence = fmt.Sprintf("The provider refused the login: %.60q, %.400q.", code, description)
+	}
+	if code == "invalid_scope" {
+		sentence += " Give the client that scope at the provider, or configure other scopes here."
+	}
+	g.logger.Warn(sentence)
+	return &SignOnError{Sentence: sentence}
 }
 
 // claimsOf returns the verified claims of the user who was given a code.
@@ -139,36 +151,4 @@ func (g *Guard) claimsOf(ctx context.Context, callback, code string, a attempt) 
 		_ = info.Claims(&claims) // it has been parsed once already
 	}
 	return claims, nil
-}
-
-// namesIn returns what a user may be called in the configuration, the most readable first.
-func (p *provider) namesIn(claims map[string]any) []string {
-	names := textsIn(claims, p.cfg.UserClaim)
-	if p.cfg.UserClaim == "email" && fmt.Sprint(claims["email_verified"]) == "false" { // anybody can type an address
-		names = nil
-	}
-	return append(names, textsIn(claims, "sub")...)
-}
-
-// textsIn returns a claim that is a text or a list of texts. Dots in name lead into objects, as in
-// realm_access.roles, unless a claim has that whole name.
-func textsIn(claims map[string]any, name string) (texts []string) {
-	switch v := claims[name].(type) {
-	case string:
-		if v != "" {
-			texts = []string{v}
-		}
-	case []any:
-		for _, item := range v {
-			if text, ok := item.(string); ok {
-				texts = append(texts, text)
-			}
-		}
-	case nil:
-		outer, rest, _ := strings.Cut(name, ".")
-		if inner, ok := claims[outer].(map[string]any); ok {
-			return textsIn(inner, rest)
-		}
-	}
-	return texts
 }

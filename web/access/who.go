@@ -8,9 +8,31 @@ import (
 )
 
 // NotNamedError refuses somebody whom a provider or a proxy knows, but who has no role.
-type NotNamedError struct{ User string }
+type NotNamedError struct {
+	User string
+	// Seen says in sentences what the provider or the proxy has told of the user.
+	Seen string
+}
 
 func (e *NotNamedError) Error() string { return fmt.Sprintf("access: %q has no role", e.User) }
+
+// notNamed logs a refusal, unless it is the same as the last: a proxy's user is refused on every request.
+func (g *Guard) notNamed(names, groups []string, remarks ...string) error {
+	const mostGroups = 20
+	seen := fmt.Sprintf("Names seen: %.100q. Groups seen: none.", names)
+	if len(groups) > 0 {
+		seen = fmt.Sprintf("Names seen: %.100q. Groups seen: %.100q", names, groups[:min(len(groups), mostGroups)])
+		if len(groups) > mostGroups {
+			seen += fmt.Sprintf(" and %d more", len(groups)-mostGroups)
+		}
+		seen += "."
+	}
+	seen = strings.Join(append([]string{seen}, remarks...), " ")
+	if last := g.lastRefusal.Swap(&seen); last == nil || *last != seen {
+		g.logger.Warn("a user has no role. " + seen)
+	}
+	return &NotNamedError{names[0], seen}
+}
 
 // Who finds out who sent r. proxied says that it came straight from a trusted proxy. Its errors are those of
 // Login, and a *NotNamedError.
@@ -37,9 +59,9 @@ func (g *Guard) fromProxy(r *http.Request, users []string) (Login, error) {
 	for i := range groups {
 		groups[i] = strings.TrimSpace(groups[i])
 	}
-	login := Login{User: users[0], Role: g.roleOf(users, groups), By: ByProxy}
+	login := Login{User: users[0], Role: g.roleOf(users, groups, true), By: ByProxy}
 	if login.Role == 0 {
-		return Login{}, &NotNamedError{login.User}
+		return Login{}, g.notNamed(users, slices.DeleteFunc(groups, func(name string) bool { return name == "" }))
 	}
 	return login, nil
 }
@@ -47,7 +69,7 @@ func (g *Guard) fromProxy(r *http.Request, users []string) (Login, error) {
 // Of returns the login of a password or a token. Whoever has one is a viewer at least.
 func (g *Guard) Of(id Identity) Login {
 	if user := g.User(id); user != "" {
-		return Login{ID: id, User: user, Role: max(g.roleOf([]string{user}, nil), Viewer), By: ByPassword}
+		return Login{ID: id, User: user, Role: max(g.roleOf([]string{user}, nil, false), Viewer), By: ByPassword}
 	}
 	// A token has no name, so its place in the file stands for it.
 	return Login{ID: id, User: fmt.Sprint("token ", slices.Index(g.creds.get().tokens, digest(id))+1), Role: Viewer, By: ByToken}

@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"strings"
 	"sync"
 	"time"
 
@@ -22,6 +23,8 @@ type Tokens struct {
 	// ClientSecret is called for each new token, so that the secret may change.
 	ClientSecret func() (string, error)
 	Scopes       []string
+	// Audience names the API that the token is for, which Auth0 requires. Empty: none is named.
+	Audience string
 
 	mu    sync.Mutex
 	token string
@@ -49,12 +52,15 @@ func (t *Tokens) get(ctx context.Context) (token string, renew time.Time, err er
 		return t.token, t.renew, nil
 	}
 	grant := clientcredentials.Config{ClientID: t.ClientID, TokenURL: t.URL, Scopes: t.Scopes}
+	if t.Audience != "" {
+		grant.EndpointParams = url.Values{"audience": {t.Audience}}
+	}
 	if grant.ClientSecret, err = t.ClientSecret(); err != nil {
 		return "", renew, fmt.Errorf("the OAuth 2 client secret cannot be read again: %w", err)
 	}
 	got, err := grant.Token(context.WithValue(ctx, oauth2.HTTPClient, &http.Client{Timeout: DefaultDialTimeout}))
 	if err != nil {
-		return "", renew, t.explain(err)
+		return "", renew, t.explain(err, grant.ClientSecret)
 	}
 	lifetime := assumedLifetime
 	if !got.Expiry.IsZero() {
@@ -64,8 +70,8 @@ func (t *Tokens) get(ctx context.Context) (token string, renew time.Time, err er
 	return t.token, t.renew, nil
 }
 
-// explain leaves out the issuer's own words, as some repeat the secret.
-func (t *Tokens) explain(err error) error {
+// explain leaves out the issuer's own words where they may repeat the secret, as some do.
+func (t *Tokens) explain(err error, secret string) error {
 	refused, ok := errors.AsType[*oauth2.RetrieveError](err)
 	switch {
 	case !ok:
@@ -73,5 +79,20 @@ func (t *Tokens) explain(err error) error {
 	case refused.ErrorCode == "invalid_client", refused.Response.StatusCode == http.StatusUnauthorized:
 		return fmt.Errorf("%s refused the secret of OAuth 2 client %q: it is wrong, or has expired", t.URL, t.ClientID)
 	}
-	return fmt.Errorf("%s gave OAuth 2 client %q no token: %d %.40s", t.URL, t.ClientID, refused.Response.StatusCode, refused.ErrorCode)
+	said := refused.ErrorCode
+	if description := refused.ErrorDescription; description != "" && !repeatsPartOf(description, secret) {
+		said += fmt.Sprintf(": %.300q", description)
+	}
+	return fmt.Errorf("%s gave OAuth 2 client %q no token: %d %.350s", t.URL, t.ClientID, refused.Response.StatusCode, said)
+}
+
+// repeatsPartOf also finds a secret that was escaped or shortened.
+func repeatsPartOf(text, secret string) bool {
+	n := min(len(secret), 5)
+	for i := 0; i+n <= len(secret); i++ {
+		if strings.Contains(text, secret[i:i+n]) {
+			return true
+		}
+	}
+	return false
 }
