@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/BurntSushi/toml"
 	"github.com/alecthomas/kong"
@@ -77,8 +78,8 @@ func (f configFile) BeforeResolve(ctx *kong.Context, trace *kong.Path, env envir
 			return nil, nil
 		}
 		switch value.(type) {
-		case int64, float64: // as on the command line, so that it is parsed and refused alike
-			return fmt.Sprint(value), nil
+		case int64, float64, time.Time: // as on the command line, so that it is parsed and refused alike
+			return flagText(value), nil
 		}
 		return value, nil
 	}))
@@ -216,5 +217,12 @@ func asFlags(key string, value any) (args []string) {
 		}
 		return args
 	}
-	return []string{fmt.Sprintf("--%s=%v", key, value)}
+	return []string{"--" + key + "=" + flagText(value)}
+}
+
+func flagText(value any) string {
+	if at, ok := value.(time.Time); ok { // the parser has put one without an offset into the local zone
+		return at.Format(time.RFC3339Nano)
+	}
+	return fmt.Sprint(value)
 }

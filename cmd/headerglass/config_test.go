@@ -94,6 +94,17 @@ binding = ["#"]
 	}
 }
 
+func TestConfigTakesADateTimeAsAnOffset(t *testing.T) {
+	t.Parallel()
+	const at = "2026-12-25T14:05:00+01:00"
+	for _, text := range []string{"stream = 'events'\noffset = " + at, "[[source]]\nstream = 'events'\noffset = " + at} {
+		_, list, err := parseServe(nil, "--amqp", "amqp://127.0.0.1:1", "--config", writeConfig(t, text))
+		if err != nil || len(list) != 1 {
+			t.Errorf("%s: got %q, %v", text, list, err)
+		}
+	}
+}
+
 // What a file says wrongly is told in a sentence.
 func TestWrongConfig(t *testing.T) {
 	t.Parallel()

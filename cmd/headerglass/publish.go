@@ -82,7 +82,7 @@ type parcel struct {
 	method wire.Method
 	// A message whose body was redacted cannot be sent, so redacted is false for it.
 	redacted, bodyRedacted bool
-	reconstructed          bool
+	reconstructed, edited  bool
 }
 
 func (p parcel) String() string {
@@ -225,7 +225,7 @@ func (c *publishCmd) readFiles(ctx context.Context, std stdio, files []string) (
 			Publication: broker.Publication{RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), Body: m.Body()},
 			file:        name, number: len(parcels) + 1, method: m.Method(),
 			redacted: m.Redacted() && !m.BodyRedacted(), bodyRedacted: m.BodyRedacted(),
-			reconstructed: string(m.ConsumerTag()) == wire.ReconstructedTag,
+			reconstructed: string(m.ConsumerTag()) == wire.ReconstructedTag, edited: string(m.ConsumerTag()) == capture.EditedTag,
 		})
 	}
 	notes := file.Report.Notes()

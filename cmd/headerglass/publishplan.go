@@ -35,6 +35,9 @@ func (c *publishCmd) plan(parcels []parcel, notes []string, publisher *broker.Pu
 		if p.reconstructed {
 			texts = append(texts, "reconstructed from another tool's JSON, so the types of their headers are guesses")
 		}
+		if p.edited {
+			texts = append(texts, "edited, and so not as the broker delivered them")
+		}
 		for _, text := range texts {
 			if counts[text]++; counts[text] == 1 {
 				caveats = append(caveats, text)

@@ -269,6 +269,27 @@ func TestQuery_EachMistakeGetsOneSentence(t *testing.T) {
 	}
 }
 
+func TestQuery_ExplainsAnEmptyAnswerOrCell(t *testing.T) {
+	t.Parallel()
+	const dump = `{"payload":"plain text","payload_encoding":"string","properties":{"headers":{"ctx":{"trace":"x"}}}}`
+	for _, tc := range []struct {
+		flags []string
+		want  string
+		hint  bool
+	}{
+		{[]string{"--count", "--q", "ctx.trace = x"}, "0\n", true},
+		{[]string{"--count", "--q", `"ctx.trace" = x`}, "0\n", false},
+		{[]string{"--count", "--q", `"ctx".trace = x`}, "1\n", false},
+		{[]string{"--cols", "$body.id", "--format", "csv"}, "(not JSON)", false},
+		{[]string{"--cols", "$body.id", "--format", "table"}, "(not JSON)", false},
+	} {
+		code, out, errs := runCLI(t, dump, append([]string{"query", "-"}, tc.flags...)...)
+		if code != exitOK || !strings.Contains(out, tc.want) || strings.Contains(errs, `write "ctx".trace`) != tc.hint {
+			t.Errorf("%q: exit code %d, want %q: %s%s", tc.flags, code, tc.want, out, errs)
+		}
+	}
+}
+
 func TestQuery_FollowsAnExplorer(t *testing.T) {
 	t.Parallel()
 	site, end := startPicking(t, "demo", "--single", "--rate", "200")

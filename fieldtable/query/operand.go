@@ -31,6 +31,8 @@ type Cell struct {
 	Set bool
 	// Damaged: there is none to be seen, because the table cannot be read as far.
 	Damaged bool
+	// NoFields is set with Damaged for a field of a body that is whole, but no JSON.
+	NoFields bool
 	// Removed: the archive holds the value without some of its payload.
 	Removed bool
 	// Value is a header's value, the zero Value for a property.
@@ -52,6 +54,7 @@ func (o *Operand) Cell(m archive.Message, d *fieldtable.Dialect, s *Scratch) (c 
 			c.Value = *d.value
 		}
 	})
+	c.NoFields = c.Damaged && o.condition.body != nil && s.bodyContent().Whole
 	return c
 }
 

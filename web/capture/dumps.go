@@ -46,7 +46,7 @@ type dumped struct {
 // decodeJSON reads one value as an editor may have saved it, and rounds no number.
 func decodeJSON(text []byte, into any) error {
 	text, err := spelled.Text(text)
-	if err != nil {
+	if err = cmp.Or(err, checkUTF8(text)); err != nil {
 		return err
 	}
 	in := json.NewDecoder(bytes.NewReader(text))

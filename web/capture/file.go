@@ -157,7 +157,9 @@ func (f *File) recognize(r io.Reader) error {
 		return ErrEmpty
 	}
 	f.in, f.format = in, formatOf(head)
-	if f.format == 0 {
+	if f.format == 0 && isOwnCSV(head) {
+		return outputError("CSV")
+	} else if f.format == 0 {
 		return ErrFormat
 	}
 	return nil

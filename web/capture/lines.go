@@ -9,9 +9,11 @@ import (
 	"fmt"
 	"io"
 	"time"
+	"unicode/utf8"
 
 	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
+	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
 // maxLine is the longest line of an export that is read, in bytes. It is also the most that is read
@@ -77,7 +79,10 @@ func readLines(ctx context.Context, f *File, s *streams, _ Config) error {
 }
 
 func (s *streams) line(text []byte) error {
-	var e typedjson.Message
+	if !utf8.Valid(text) {
+		return errNotUTF8
+	}
+	var e exportLine
 	err := json.Unmarshal(text, &e)
 	if _, ok := errors.AsType[*time.ParseError](err); ok {
 		if err = unmarshalRespelled(text, &e); err != nil {
@@ -99,10 +104,20 @@ func (s *streams) line(text []byte) error {
 		if json.Unmarshal(text, &end) == nil && json.Unmarshal(end[CutMember], &s.Missing) == nil {
 			return nil
 		}
+		if isOwnFlat(end) {
+			return outputError("flat")
+		}
 		return errNoContent
 	}
 	if err := checkReceived(e.Received); err != nil {
 		return err
+	}
+	if edited, err := e.applyEdits(); err != nil {
+		return err
+	} else if edited {
+		if s.Edited++; string(e.ConsumerTag) != wire.ReconstructedTag {
+			e.ConsumerTag = []byte(EditedTag)
+		}
 	}
 	removed, err := e.Removed()
 	if err != nil {
@@ -115,7 +130,7 @@ func (s *streams) line(text []byte) error {
 }
 
 // unmarshalRespelled reads a line whose time of receipt another program has written in its own way.
-func unmarshalRespelled(text []byte, e *typedjson.Message) error {
+func unmarshalRespelled(text []byte, e *exportLine) error {
 	var members map[string]json.RawMessage
 	var written string
 	if err := json.Unmarshal(text, &members); err != nil {

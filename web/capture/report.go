@@ -22,6 +22,8 @@ type Report struct {
 	// Partial is set for an export that is marked as lacking matches: a limit has cut it, or not all of
 	// its source was searched.
 	Partial bool
+	// Edited messages of a JSON Lines export had readable members that disagreed with their bytes.
+	Edited uint64
 
 	Packets uint64
 	// Breaks is how often a stream of AMQP frames could not be followed: packets are missing, or
@@ -46,6 +48,7 @@ func (r *Report) Add(o Report) {
 	r.Fetched += o.Fetched
 	r.Incomplete += o.Incomplete
 	r.Missing += o.Missing
+	r.Edited += o.Edited
 	r.Partial = r.Partial || o.Partial
 	r.Packets += o.Packets
 	r.Breaks += o.Breaks
@@ -93,6 +96,7 @@ func (r Report) Notes() []string {
 		"messages have less of their body in the capture than was sent")
 	note(r.Missing, "message is missing, because the export was cut off",
 		"messages are missing, because the export was cut off")
+	note(r.Edited, "message was edited in the file, and is read as edited", "messages were edited in the file, and are read as edited")
 	if r.Partial {
 		notes = append(notes, "the export is marked as incomplete, so its source may have had more matches")
 	}

@@ -7,6 +7,9 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/transform"
 )
 
 // isLaidOut reports whether JSON that begins like this is an array, or has objects of several lines.
@@ -24,7 +27,8 @@ func readValues(ctx context.Context, in *bufio.Reader, s *streams) error {
 	}
 	head, _ := in.Peek(peeked)
 	inArrays := bytes.HasPrefix(bytes.TrimSpace(head), []byte("["))
-	limited := &io.LimitedReader{R: in, N: maxLine}
+	lines := &lineCounter{Reader: transform.NewReader(in, encoding.UTF8Validator)}
+	limited := &io.LimitedReader{R: lines, N: maxLine}
 	values := json.NewDecoder(limited)
 	for open := false; ctx.Err() == nil; limited.N = maxLine {
 		var err error
@@ -39,6 +43,8 @@ func readValues(ctx context.Context, in *bufio.Reader, s *streams) error {
 			}
 		}
 		switch {
+		case errors.Is(err, encoding.ErrInvalidUTF8):
+			return &Error{Line: lines.ends + 1, Err: errNotUTF8}
 		case err != nil && limited.N == 0:
 			err = errLineLength
 		case errors.Is(err, io.EOF) && !open:

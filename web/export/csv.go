@@ -86,6 +86,8 @@ func (c *csvWriter) Write(m archive.Message) error {
 		strconv.FormatUint(m.BodySize(), 10))
 	for _, o := range c.columns {
 		switch v := o.Cell(m, c.dialect(m), &c.scratch); {
+		case v.NoFields:
+			c.cells = append(c.cells, "(not JSON)")
 		case v.Damaged:
 			c.cells = append(c.cells, "(damaged)")
 		case !v.Set:

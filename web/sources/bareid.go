@@ -2,6 +2,7 @@ package sources
 
 import (
 	"context"
+	"fmt"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -62,7 +63,23 @@ func (v View) SearchForID(ctx context.Context, text string, d *fieldtable.Dialec
 func (q *Query) Hint() string {
 	word, lone := query.Lone(q.written, nil)
 	if !lone {
-		return ""
+		return q.nestedHint()
 	}
 	return "a bare word selects the messages that have a header of that name; to search for it, use " + query.Anywhere(word)
+}
+
+// nestedHint is for a name with a dot, which is a header's whole name unless quotes make it a path.
+// Whoever has quoted the whole name means that header.
+func (q *Query) nestedHint() string {
+	if q.Filter == nil {
+		return ""
+	}
+	for _, key := range q.Filter.Keys() {
+		table, rest, _ := strings.Cut(key, ".")
+		bare := strings.Contains(q.written, key) && !strings.Contains(q.written, key+`"`) && !strings.Contains(q.written, "["+key)
+		if bare && table != "" && rest != "" {
+			return fmt.Sprintf("%s is the name of one header; for a field of the nested table %s, write %q.%s", key, table, table, rest)
+		}
+	}
+	return ""
 }

@@ -187,6 +187,8 @@ func (r *messageRows) of(m archive.Message, d *fieldtable.Dialect, sourced bool)
 	for i, o := range r.q.Columns {
 		c := o.Cell(m, d, &r.scratch)
 		switch {
+		case c.NoFields:
+			add(r.q.Paths[i], cell{text: "(not JSON)"})
 		case c.Damaged:
 			add(r.q.Paths[i], cell{text: "(unreadable)"})
 		case c.Removed:

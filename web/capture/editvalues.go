@@ -1,0 +1,146 @@
+package capture
+
+import (
+	"encoding/binary"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"math/big"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/spelled"
+)
+
+// scalarBytes returns the payload of an edited value. before is the value that it replaces, or nil.
+func scalarBytes(tag byte, v, before any, d *fieldtable.Dialect) ([]byte, error) {
+	switch kind := d.Kind(tag); kind {
+	case fieldtable.KindVoid:
+		if v != nil {
+			return nil, errors.New("the value is not null")
+		}
+		return nil, nil
+	case fieldtable.KindBool:
+		if b, ok := v.(bool); ok {
+			return map[bool][]byte{false: {0}, true: {1}}[b], nil
+		}
+		return nil, errors.New("the value is not true or false")
+	case fieldtable.KindFloat32, fieldtable.KindFloat64:
+		return floatBytes(v, kind == fieldtable.KindFloat32)
+	case fieldtable.KindDecimal:
+		whole, fraction, _ := strings.Cut(numberText(v), ".")
+		unscaled, err := integerBytes(whole+fraction, 4, true)
+		if len(fraction) > math.MaxUint8 {
+			return nil, errors.New("the value has too many digits")
+		}
+		return append([]byte{byte(len(fraction))}, unscaled...), err // #nosec G115 -- checked
+	case fieldtable.KindTimestamp:
+		return timestampBytes(v, before, d)
+	case fieldtable.KindLongStr, fieldtable.KindShortStr, fieldtable.KindBytes, fieldtable.KindChar8:
+		text, err := textBytes(v)
+		n := d.LengthOctets(tag)
+		if err == nil && (kind == fieldtable.KindChar8 && len(text) != 1 || n > 0 && uint64(len(text)) >= 1<<(8*n)) {
+			err = errors.New("the value has too many or too few bytes")
+		}
+		return append(binary.BigEndian.AppendUint64(nil, uint64(len(text)))[8-n:], text...), err
+	default:
+		name, unsigned := strings.CutPrefix(kind.String(), "u")
+		bits, _ := strconv.Atoi(strings.TrimPrefix(name, "int"))
+		return integerBytes(v, bits/8, !unsigned)
+	}
+}
+
+// numberText returns a number, also one that is written as a string, or "".
+func numberText(v any) string {
+	if number, ok := v.(json.Number); ok {
+		return number.String()
+	}
+	text, _ := v.(string)
+	return text
+}
+
+func integerBytes(v any, size int, signed bool) ([]byte, error) {
+	n, ok := new(big.Int).SetString(numberText(v), 10)
+	limit := new(big.Int).Lsh(big.NewInt(1), uint(8*size)) // #nosec G115 -- 1 to 8
+	least := new(big.Int)
+	if signed {
+		least.Neg(least.Rsh(limit, 1))
+	}
+	if !ok || n.Cmp(least) < 0 || new(big.Int).Sub(n, least).Cmp(limit) >= 0 {
+		return nil, fmt.Errorf("the value is not an integer from %d to %d", least, limit.Add(limit, least).Sub(limit, big.NewInt(1)))
+	}
+	return n.Mod(n, limit).FillBytes(make([]byte, size)), nil
+}
+
+func floatBytes(v any, single bool) ([]byte, error) {
+	if f, err := strconv.ParseFloat(numberText(v), 32); single && err == nil {
+		return binary.BigEndian.AppendUint32(nil, math.Float32bits(float32(f))), nil
+	}
+	if f, err := strconv.ParseFloat(numberText(v), 64); !single && err == nil {
+		return binary.BigEndian.AppendUint64(nil, math.Float64bits(f)), nil
+	}
+	return nil, errors.New("the value is not a number in its range")
+}
+
+// textTree is what an export has for bytes: a string, or {"hex": "…"}.
+func textTree(text []byte) any {
+	if utf8.Valid(text) {
+		return string(text)
+	}
+	return map[string]any{"hex": hex.EncodeToString(text)}
+}
+
+func textBytes(v any) ([]byte, error) {
+	if text, ok := v.(string); ok {
+		return []byte(text), nil
+	}
+	members, _ := v.(map[string]any)
+	if digits, ok := members["hex"].(string); ok && len(members) == 1 {
+		if text, err := hex.DecodeString(digits); err == nil {
+			return text, nil
+		}
+	}
+	return nil, errors.New(`the value is neither a string nor {"hex": "…"}`)
+}
+
+func timeOf(v any) (time.Time, bool) {
+	text, _ := v.(string)
+	return spelled.Time(text, time.UTC)
+}
+
+func sameTime(own, written any) bool {
+	a, okA := timeOf(own)
+	b, okB := timeOf(written)
+	return own == written || okA && okB && a.Equal(b)
+}
+
+// timestampBytes takes a number, a time, or an export's object with both, of which the edited one counts.
+func timestampBytes(v, before any, d *fieldtable.Dialect) ([]byte, error) {
+	members, isObject := v.(map[string]any)
+	old, _ := before.(map[string]any)
+	if _, isTime := timeOf(v); !isObject && isTime && strings.ContainsAny(numberText(v), ":-") {
+		members = map[string]any{"time": v}
+	} else if !isObject {
+		members = map[string]any{"value": v}
+	}
+	if unit := members["unit"]; unit != nil && unit != d.TimestampUnit().String() {
+		return nil, fmt.Errorf("its unit must be %s in this dialect", d.TimestampUnit())
+	}
+	if members["time"] == nil || members["value"] != nil && sameTime(old["time"], members["time"]) {
+		return integerBytes(members["value"], 8, true)
+	}
+	at, ok := timeOf(members["time"])
+	number := strconv.FormatInt(at.Unix(), 10)
+	if d.TimestampUnit() == fieldtable.Milliseconds {
+		number = strconv.FormatInt(at.UnixMilli(), 10)
+	}
+	if given := numberText(members["value"]); !ok || given != "" && given != number && given != numberText(old["value"]) {
+		return nil, errors.New(`its "time" is not valid, or disagrees with its "value"`)
+	}
+	return integerBytes(number, 8, true)
+}
