@@ -28,6 +28,8 @@ type Status struct {
 	// Queue is the queue read from; in Copy the name that the broker chose, empty in Replay.
 	Queue string
 	URL   string // of the broker, without the password
+	// Sources is how many sources a summary is of; 0 for a source's own status.
+	Sources int
 	// VHostChosen says that VHost was chosen on the page, and is not in the URL that the user gave.
 	VHostChosen bool
 	VHost       string

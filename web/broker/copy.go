@@ -26,7 +26,7 @@ func (s *session) gatherExchange() *Error {
 	cfg, x := &s.c.cfg, &s.facts.exchange
 	s.facts.name, s.facts.bindings = cfg.Exchange, cfg.Bindings
 	s.facts.queue = queueFacts{Type: "classic", DeliveryLimit: noLimit}
-	*x = s.managed.exchangeFacts(cfg.Exchange)
+	*x = s.managed.exchangeFacts(cfg.Exchange, s.broker())
 	if _, e := s.permitted(func() error {
 		return s.ch.ExchangeDeclarePassive(cfg.Exchange, "", false, false, false, false, nil)
 	}); e != nil {

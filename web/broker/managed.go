@@ -139,8 +139,12 @@ func (q *listedQueue) deliveryLimit(possible []policy.Effective, b source.Broker
 	switch {
 	case q.Type != "quorum" && rabbit, q.Type == "stream":
 		return noLimit
-	case q.Type != "quorum": // LavinMQ has limits on classic queues
-		return lowestLimit(limits(q.Arguments, q.EffectivePolicy))
+	case q.Type != "quorum": // LavinMQ has limits on every queue, and tells its policy
+		limit := lowestLimit(limits(q.Arguments, q.EffectivePolicy))
+		if limit == noLimit && (b.Product != source.LavinMQ || q.EffectivePolicy == nil) {
+			return unknownLimit
+		}
+		return limit
 	case possible == nil:
 		return unknownLimit
 	}
@@ -213,8 +217,8 @@ func (m managed) policySets(key, name, kind string) answer {
 	}))
 }
 
-// exchangeFacts returns what the management API said about the named exchange.
-func (m managed) exchangeFacts(name string) (x exchangeFacts) {
+// exchangeFacts returns what the management API said about the named exchange of broker b.
+func (m managed) exchangeFacts(name string, b source.Broker) (x exchangeFacts) {
 	if m.exchange == nil {
 		return x
 	}
@@ -222,12 +226,15 @@ func (m managed) exchangeFacts(name string) (x exchangeFacts) {
 	if x.Type == "x-delayed-message" { // it routes as the type in this argument
 		_ = json.Unmarshal(m.exchange.Arguments["x-delayed-type"], &x.Type)
 	}
-	if m.exchange.Arguments["alternate-exchange"] != nil {
+	switch args, rabbit := m.exchange.Arguments, b.Product == source.RabbitMQ; {
+	case args["alternate-exchange"] != nil, !rabbit && args["x-alternate-exchange"] != nil: // LavinMQ takes both names
 		x.Alternate = yes
+	case !rabbit && b.Product != source.LavinMQ && x.Alternate == no:
+		x.Alternate = unknown
 	}
-	for _, b := range m.bindings {
-		if b.Type == "queue" { // a bound exchange may still route a message nowhere
-			x.Keys = append(x.Keys, b.Key)
+	for _, binding := range m.bindings {
+		if binding.Type == "queue" { // a bound exchange may still route a message nowhere
+			x.Keys = append(x.Keys, binding.Key)
 		}
 	}
 	slices.Sort(x.Keys)

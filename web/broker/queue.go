@@ -9,9 +9,11 @@ type queueFacts struct {
 	// DeliveryLimit is how often a message may be requeued; once more, and the queue drops or
 	// dead-letters it.
 	DeliveryLimit int64
-	SingleActive  bool // it serves one consumer at a time
-	AutoDelete    answer
-	Delays        answer // it has a message TTL and a dead-letter exchange
+	// MayCount is set if it is unknown whether this broker counts the queue's deliveries at all.
+	MayCount     bool
+	SingleActive bool // it serves one consumer at a time
+	AutoDelete   answer
+	Delays       answer // it has a message TTL and a dead-letter exchange
 	// FreeRequeue is set if basic.nack does not count toward DeliveryLimit (RabbitMQ 4.3).
 	FreeRequeue bool
 	// DelayedRetry says that some returned messages are hidden for a while, and DelaysRequeue that those of
@@ -38,16 +40,19 @@ const defaultLimit = 20
 
 // complete adds what follows from the queue's type and the broker's version.
 func (f *queueFacts) complete(b source.Broker) {
-	if f.Type == "classic" && f.DeliveryLimit == unknownLimit || f.Type == "stream" {
+	// What holds for RabbitMQ's types stays unknown elsewhere: LavinMQ has delivery limits on every queue.
+	rabbit := b.Product == source.RabbitMQ
+	if rabbit && f.Type == "classic" && f.DeliveryLimit == unknownLimit || f.Type == "stream" {
 		f.DeliveryLimit = noLimit
 	}
-	if f.Type == "quorum" || f.Type == "stream" { // neither can be declared auto-delete
+	f.MayCount = !rabbit && f.DeliveryLimit == unknownLimit
+	if rabbit && (f.Type == "quorum" || f.Type == "stream") { // neither can be declared auto-delete
 		f.AutoDelete = no
 	}
 	if b.Product == source.BrokerJ { // it has no federation
 		f.Federated = no
 	}
-	f.FreeRequeue = f.Type == "quorum" && b.Product == source.RabbitMQ && b.AtLeast(4, 3)
+	f.FreeRequeue = f.Type == "quorum" && rabbit && b.AtLeast(4, 3)
 }
 
 // counts reports whether the queue counts deliveries, so that reading without acknowledging uses

@@ -89,6 +89,10 @@ func redeliveryCountRisk(f *preflightFacts) source.Finding {
 }
 
 func unknownLimitRisk(f *preflightFacts) source.Finding {
+	if f.queue.MayCount && !f.queue.counts() && !f.browses {
+		return unchecked(source.Warn, "whether queue %q has a delivery limit at this broker. If it has, each peek counts toward it, "+
+			"and beyond it a message is dropped or dead-lettered.", f.name)
+	}
 	if !f.peekCounts() || f.queue.DeliveryLimit != unknownLimit {
 		return source.Finding{}
 	}

@@ -1,0 +1,97 @@
+package broker
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
+
+// The answers in this file are model-written, from the source of LavinMQ 2.9.
+
+func TestFactsOfOtherBrokersAreNotRabbitMQs(t *testing.T) {
+	for _, c := range []struct {
+		product, queue string
+		want           source.Verdict
+	}{
+		{source.RabbitMQ, `{"type":"classic","auto_delete":false}`, source.Proceed},
+		{source.LavinMQ, `null`, source.Warn},
+		{source.LavinMQ, `{"auto_delete":false,"effective_policy_definition":{}}`, source.Proceed},
+		{source.LavinMQ, `{"auto_delete":false,"effective_policy_definition":{"delivery-limit":20}}`, source.Refuse},
+		{"Another", `{"type":"classic","auto_delete":false,"effective_policy_definition":{}}`, source.Warn},
+	} {
+		var m managed
+		must(t, json.Unmarshal([]byte(c.queue), &m.queue))
+		b := source.Broker{Product: c.product, Version: "4.0.0"}
+		f := preflightFacts{mode: source.Peek, name: "q", queue: m.queueFacts(b)}
+		f.queue.complete(b)
+		got := decide(&f, nil, Remedies{})
+		named := slices.ContainsFunc(got.Findings, func(f source.Finding) bool { return strings.Contains(f.Text, "delivery limit") })
+		if got.Verdict != c.want || named != (c.want != source.Proceed) {
+			t.Errorf("%s, %s: got %+v, want %s", c.product, c.queue, got, c.want)
+		}
+	}
+}
+
+func TestTheOtherNameOfAnAlternateExchange(t *testing.T) {
+	var m managed
+	must(t, json.Unmarshal([]byte(`{"type":"topic","arguments":{"x-alternate-exchange":"rest"}}`), &m.exchange))
+	for product, want := range map[string]bool{source.LavinMQ: true, "Another": true, source.RabbitMQ: false} {
+		if got := m.exchangeFacts("x", source.Broker{Product: product}).Alternate == yes; got != want {
+			t.Errorf("%s: got %t, want %t", product, got, want)
+		}
+	}
+}
+
+func TestLavinMQsManagementAPIIsRecognized(t *testing.T) {
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch _, _, loggedIn := r.BasicAuth(); {
+		case r.URL.Path == "/login":
+			_, _ = fmt.Fprint(w, "<html><head><title>Login | LavinMQ</title>")
+		case !loggedIn:
+			w.WriteHeader(http.StatusUnauthorized)
+		default:
+			_, _ = fmt.Fprint(w, `[{"client_properties":{"connection_name":"headerglass A"}}]`)
+		}
+	}))
+	defer api.Close()
+	if asksForManagementLogin(t.Context(), api.Client(), api.URL) || !showsLavinMQLogin(t.Context(), api.Client(), api.URL) {
+		t.Error("it is taken for RabbitMQ's, or not for LavinMQ's")
+	}
+	d, err := newDialer(Config{URL: "amqp://127.0.0.1"})
+	must(t, err)
+	m, err := newManagement(api.URL, d, api.Client())
+	must(t, err)
+	must(t, listsConnection(t.Context(), m, "headerglass A"))
+	if err := listsConnection(t.Context(), m, "headerglass B"); err == nil {
+		t.Error("the API of another broker is accepted")
+	}
+}
+
+func TestTokensNameTheAudience(t *testing.T) {
+	const secret = "made-up-secret" // #nosec G101 -- made up
+	issuer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		r.Body = http.MaxBytesReader(w, r.Body, 1<<10)
+		description, refused := map[string]string{"": "No audience parameter was provided", "echo": "bad " + secret}[r.FormValue("audience")]
+		if refused {
+			w.WriteHeader(http.StatusForbidden)
+			_, _ = fmt.Fprintf(w, `{"error":"access_denied","error_description":%q}`, description)
+			return
+		}
+		_, _ = fmt.Fprint(w, `{"access_token":"t"}`)
+	}))
+	defer issuer.Close()
+	for audience, want := range map[string]string{"rabbitmq": "t<nil>", "": "No audience parameter", "echo": "403 access_denied"} {
+		tokens := &Tokens{URL: issuer.URL, ClientID: "c", Audience: audience, ClientSecret: func() (string, error) { return secret, nil }}
+		token, _, err := tokens.get(t.Context())
+		if got := token + fmt.Sprint(err); !strings.Contains(got, want) || strings.Contains(got, secret) {
+			t.Errorf("audience %q: got %s, want %s", audience, got, want)
+		}
+	}
+}
