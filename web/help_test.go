@@ -64,7 +64,7 @@ func TestHelp_ErrorsAndWarningsLinkToTheirSection(t *testing.T) {
 		"reading-queues#quorum-queues":          {Released: true, Notes: []string{"n"}},
 		"reading-queues#streams":                {Mode: source.Stream, URL: url, Notes: []string{"n"}},
 		"history#when-messages-are-deleted":     {Error: "e", Kind: "history_full"},
-		"history#files":                         {History: &source.History{Damage: []string{"d"}}},
+		"history-files#damage":                  {History: &source.History{Damage: []string{"d"}}},
 		"brokers#connection-errors":             {Error: "e", Kind: "login"},
 		"parquet":                               {Lake: &source.Lake{}, Notes: []string{"The lake"}},
 		"relay":                                 {Mode: source.Relayed, Notes: []string{"n"}},
@@ -82,26 +82,53 @@ func TestHelp_ErrorsAndWarningsLinkToTheirSection(t *testing.T) {
 	f.get("/m/99", "Accept", "text/html").want(http.StatusNotFound).wantText(`href="/help/http-api#routes"`)
 }
 
+// routeTable lists pages, downloads and the API apart. Parameters that several routes share are named as a set.
 func routeTable(t *testing.T) string {
-	table := "| Route | Response | Parameters |\n|---|---|---|\n"
+	sets := []struct{ name, members string }{
+		{"filter", "q filter and tz from to time dialect"}, {"cause", "cause left"}, {"paging", "before after limit sort damaged"},
+		{"panel", "facet find steps"}, {"message", "order each at skip hex b body tab lang view"},
+	}
+	quoted := func(names []string) string { return "`" + strings.Join(names, "`, `") + "`" }
+	tables := map[string]string{}
 	f := newFixture(t)
 	document, _ := f.saidOpenAPI()
-	for _, r := range f.routes() {
-		if r.answers == "" {
-			continue
+	for _, r := range slices.DeleteFunc(f.routes(), func(r route) bool { return r.answers == "" }) {
+		section := "Pages"
+		switch {
+		case strings.HasPrefix(r.path, "/api/"), slices.Contains([]string{"/live", "/healthz", "/readyz", "/metrics"}, r.path):
+			section = "For programs"
+		case strings.Contains(r.path, "."):
+			section = "Downloads"
 		}
 		operations := document.Paths.Value(r.path).Operations()
 		for _, method := range slices.Sorted(maps.Keys(operations)) {
-			var names []string
+			var names, cells []string
 			for _, p := range operations[method].Parameters {
 				if p.Value.In == "query" {
-					names = append(names, "`"+p.Value.Name+"`")
+					names = append(names, p.Value.Name)
 				}
 			}
-			table += fmt.Sprintf("| `%s %s` | %s | %s |\n", method, r.path, operations[method].Summary, strings.Join(names, ", "))
+			for _, set := range sets {
+				members := strings.Fields(set.members)
+				others := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(members, name) })
+				if len(others) == len(names)-len(members) {
+					names, cells = others, append(cells, "*"+set.name+"*")
+				}
+			}
+			if len(names) > 0 {
+				cells = append(cells, quoted(names))
+			}
+			tables[section] += fmt.Sprintf("| `%s %s` | %s | %s |\n", method, r.path, operations[method].Summary, strings.Join(cells, ", "))
 		}
 	}
-	return table
+	text := "A name in italics stands for a set of parameters:\n\n| Set | Parameters |\n|---|---|\n"
+	for _, set := range sets {
+		text += "| *" + set.name + "* | " + quoted(strings.Fields(set.members)) + " |\n"
+	}
+	for _, section := range []string{"For programs", "Downloads", "Pages"} {
+		text += "\n### " + section + "\n\n| Route | Response | Parameters |\n|---|---|---|\n" + tables[section]
+	}
+	return text
 }
 
 func TestManual_RoutesAndMetricsAreCurrent(t *testing.T) {

@@ -20,8 +20,8 @@ import (
 	"github.com/headerglass/headerglass/web/broker"
 )
 
-// actionFlags are those of every command that changes a queue. What decides which messages go where is
-// never read from the environment.
+// actionFlags are those of every command that changes a queue. A variable that was set for another purpose must not
+// confirm an action or change its extent, so most of them have none.
 type actionFlags struct {
 	journalFlag
 	Limit  int     `placeholder:"N" help:"Act on the first N messages only." env:"-"`

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"regexp"
@@ -40,11 +41,12 @@ func printUsage(parser *kong.Kong, command ...string) error {
 // examples returns the command lines that follow a command's usage line. The empty name stands for
 // the program.
 func examples(command string) []string {
-	const broker = "--amqp amqp://user:password@broker/vhost" // #nosec G101 -- placeholders
+	const url = "amqp://user:password@broker" // #nosec G101 -- placeholders
+	const broker = "--amqp " + url + "/vhost"
 	return map[string][]string{
-		"": {"demo", broker + " --queue orders.dlq", "help getting-started"},
+		"": {"demo", url, url + "/vhost orders.dlq", "help getting-started"},
 		"serve": {
-			broker + " --queue orders.dlq",
+			url + "/vhost orders.dlq",
 			broker + " --queue orders.dlq --mode drain --history ./history",
 			broker + " --exchange orders --binding 'order.#'",
 		},
@@ -103,16 +105,37 @@ func help(options kong.HelpOptions, ctx *kong.Context) error {
 		return err
 	}
 	usage, rest, _ := strings.Cut(text.String(), "\n")
+	if command == "" || command == "serve" {
+		usage += "\n       headerglass URL [QUEUE] [flags]"
+	}
 	usage += "\n\nExamples:\n"
 	for _, line := range examples(command) {
 		usage += "  headerglass " + line + "\n"
 	}
-	_, err = io.WriteString(out, usage+rest+"\n"+aboutEnv+"\n")
+	_, err = io.WriteString(out, usage+rest+aboutEnv(cmp.Or(ctx.Selected(), ctx.Model.Node)))
 	return err
+}
+
+// aboutEnv ends a command's help by saying which of its flags have variables.
+func aboutEnv(command *kong.Node) string {
+	const rule = "\nFlags can also be set in the environment: " + envPrefix + "_QUEUE is --queue.\n"
+	if without := flagsWithoutVariable(command); len(without) > 0 && command.Parent != nil {
+		return rule + "These are never read from it: " + strings.Join(without, ", ") + ".\n"
+	}
+	return rule
+}
+
+func flagsWithoutVariable(command *kong.Node) (names []string) {
+	for _, f := range command.Flags {
+		if len(f.Envs) == 0 || f.Envs[0] == "-" {
+			names = append(names, "--"+f.Name)
+		}
+	}
+	return names
 }
 
 // configuredByEnv reports whether the environment says what serve should read.
 func configuredByEnv(env environment) bool {
-	return slices.ContainsFunc([]string{"QUEUE", "STREAM", "SUPER_STREAM", "EXCHANGE", "CONFIG", "PICK"},
+	return slices.ContainsFunc([]string{"QUEUE", "STREAM", "SUPER_STREAM", "EXCHANGE", "CONFIG", "PICK", "DEAD_LETTERS"},
 		func(name string) bool { return env.get(envPrefix+"_"+name) != "" })
 }

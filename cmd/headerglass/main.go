@@ -59,8 +59,8 @@ const (
 // envPrefix begins the environment variables that stand for flags.
 const envPrefix = "HEADERGLASS"
 
-// cli is the command line. Every flag can also be set as envPrefix, _ and its name in capitals,
-// with _ for -.
+// cli is the command line. A flag can also be set as envPrefix, _ and its name in capitals, with _ for -,
+// unless it has the tag env:"-".
 type cli struct {
 	// Images often set HEADERGLASS_VERSION for their own ends, so this flag has no variable.
 	ShowVersion kong.VersionFlag `name:"version" env:"-" help:"Print the version."`
@@ -89,8 +89,7 @@ type cli struct {
 const (
 	about     = "A web explorer for AMQP 0-9-1 message headers."
 	aboutLong = "It reads a queue, an exchange or a stream and shows each message's header table in a browser, " +
-		"byte for byte as it was delivered. " + aboutEnv
-	aboutEnv = "Every flag can also be set in the environment: " + envPrefix + "_QUEUE is --queue."
+		"byte for byte as it was delivered. headerglass URL lists the dead-letter queues of a broker, and headerglass URL QUEUE opens one."
 )
 
 // stdio is a command's standard streams and environment, so that a test can supply its own.

@@ -92,6 +92,9 @@ func commandTables(t *testing.T) string {
 		if len(shared) > 0 {
 			b.WriteString("As for [serve](#headerglass-serve): " + strings.Join(shared, ", ") + ".\n\n")
 		}
+		if without := flagsWithoutVariable(command); len(without) > 0 {
+			b.WriteString("Never read from the environment: `" + strings.Join(without, "`, `") + "`.\n\n")
+		}
 	}
 	return strings.TrimSuffix(b.String(), "\n")
 }
@@ -183,7 +186,8 @@ func TestHelp(t *testing.T) {
 		code int
 		want string
 	}{
-		{nil, exitUsage, "Usage: headerglass <command> [flags]\n\nExamples:\n  headerglass demo\n"},
+		{nil, exitUsage, "Usage: headerglass <command> [flags]\n       headerglass URL [QUEUE] [flags]\n\nExamples:\n  headerglass demo\n"},
+		{[]string{"delete", "--help"}, exitOK, "These are never read from it: --q, --dialect, --all, --limit, --rate, --yes.\n"},
 		{[]string{"--version"}, exitOK, versionLine() + "\n"},
 		{[]string{"help"}, exitOK, "# The headerglass manual\n"},
 		{[]string{"help", "Filters.md"}, exitOK, "## Forms\n\n| Filter |"},

@@ -113,6 +113,7 @@ func newStage(t *testing.T) stage {
 		"users":                "alice:" + string(hash) + "\n",
 		"headers.bin":          string(table),
 		"acme.jsonl":           exportedLine("a"), "monday.jsonl": exportedLine("b"), "tuesday.jsonl": exportedLine("c"),
+		"mended.jsonl": exportedLine("d"),
 	}
 	files["var/spool/hg/messages.bolt"] = contentsOf(t, filepath.Join(storedBy(t, "e44430a"), "spool"))["messages.bolt"]
 	t.Chdir(s.dir)

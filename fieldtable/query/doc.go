@@ -15,7 +15,7 @@
 //	          | EXISTS "(" operand ")"
 //	          | anywhere "(" value ")"
 //	          | contains "(" operand "," value ")"
-//	          | type "(" path ")" ( ( "=" | "<>" ) value | [ NOT ] IN "(" value … ")" )
+//	          | type "(" ( path | body ) ")" ( ( "=" | "<>" ) value | [ NOT ] IN "(" value … ")" )
 //	          | duplicate "(" [ name ] ")"
 //	          | malformed "(" ")"
 //	          | violates "(" ")"
@@ -28,8 +28,11 @@
 //	product   = signed { ( "*" | "/" | "%" ) signed }
 //	signed    = [ "+" | "-" ] ( number | text | TRUE | FALSE | operand | now "(" ")" | "(" sum ")" )
 //	now       = NOW | UTC
-//	operand   = path | property
-//	path      = name { "." name | "[" index "]" | "[*]" }
+//	operand   = path | body | failure | property
+//	path      = name { step }
+//	step      = "." name | "[" index "]" | "[*]"
+//	body      = "$body" { step }
+//	failure   = "$failure." word
 //	value     = number | word | quoted | text
 //	name      = word | quoted | "[" any characters, ]] for a ] "]"
 //
@@ -48,6 +51,10 @@
 //
 // In a path, the first name is bare or quoted, and a dot in a bare one belongs to
 // it: "stamps".group is a field of the table stamps, stamps.group a header.
+//
+// $body alone is the body's text, decompressed. With steps it is a field of a JSON body, and there
+// every dot is a step. $failure.reason, $failure.cause and the others are read from a failed
+// message by the convention of its framework; [Help] lists them.
 //
 // # Values
 //

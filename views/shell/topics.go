@@ -34,7 +34,7 @@ func noteTopic(s source.Status, note string) string {
 	case slices.Contains(s.Preflight.Warnings(), note):
 		return preflightTopic
 	case s.History != nil && strings.Contains(note, "history"):
-		return "history#files"
+		return "history-files#damage"
 	case s.Lake != nil && strings.Contains(note, "lake"):
 		return "parquet"
 	case strings.HasPrefix(note, "The scan") || strings.Contains(note, "snapshot"):
