@@ -67,7 +67,9 @@ func TestFailuresLeadWithWhatIsNew(t *testing.T) {
 	}
 }
 
-func sameWords(a, b string) bool { return strings.ReplaceAll(a, " ", "") == strings.ReplaceAll(b, " ", "") }
+func sameWords(a, b string) bool {
+	return strings.ReplaceAll(a, " ", "") == strings.ReplaceAll(b, " ", "")
+}
 
 func TestTheListOfCausesDoesNotWaitForExplanations(t *testing.T) {
 	f := newCause(t)

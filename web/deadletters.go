@@ -11,9 +11,9 @@ import (
 	"github.com/headerglass/headerglass/views/shell"
 )
 
-// Broker is what the page knows of a broker with a management API. An empty vhost is that of the broker's URL. Its
+// Overview is what the page knows of a broker with a management API. An empty vhost is that of the broker's URL. Its
 // errors are plain sentences.
-type Broker interface {
+type Overview interface {
 	DeadLetters(ctx context.Context) (source.DeadLetters, error)
 	// Lister refuses a virtual host that this explorer does not cover.
 	Lister(vhost string) (QueueLister, error)
@@ -35,7 +35,7 @@ func (s *Server) serveDeadLetters(w http.ResponseWriter, r *http.Request) error 
 
 // deadLettersPage is the overview. failed is why the last step could not be taken, or nil.
 func (s *Server) deadLettersPage(w http.ResponseWriter, r *http.Request, failed error) error {
-	if s.cfg.Broker == nil {
+	if s.cfg.Overview == nil {
 		return errNoQueues
 	}
 	req, err := s.params.ParseAnyFilter(r)
@@ -43,12 +43,12 @@ func (s *Server) deadLettersPage(w http.ResponseWriter, r *http.Request, failed 
 		return err
 	}
 	o := &queues.Overview{Empty: r.URL.Query().Get("empty") == "1", Picks: s.cfg.Pick != nil, Remedy: s.cfg.Remedies.Pick}
-	if o.DeadLetters, err = s.cfg.Broker.DeadLetters(r.Context()); failed == nil {
+	if o.DeadLetters, err = s.cfg.Overview.DeadLetters(r.Context()); failed == nil {
 		failed = err
 	}
 	for _, q := range o.Queues {
 		if empty := q.Depth() == 0 && !q.DepthUnknown; empty == o.Empty {
-			o.Rows = append(o.Rows, queues.Row{DeadLetterQueue: q, Source: s.cfg.Broker.SourceOf(q.VHost, q.Name)})
+			o.Rows = append(o.Rows, queues.Row{DeadLetterQueue: q, Source: s.cfg.Overview.SourceOf(q.VHost, q.Name)})
 		}
 	}
 	page := s.frame(&req)
@@ -64,10 +64,10 @@ func (s *Server) deadLettersPage(w http.ResponseWriter, r *http.Request, failed 
 
 // listerOf returns what lists the queues of a virtual host.
 func (s *Server) listerOf(vhost string) (QueueLister, error) {
-	if vhost == "" || s.cfg.Broker == nil {
+	if vhost == "" || s.cfg.Overview == nil {
 		return configLister{&s.cfg}, nil
 	}
-	l, err := s.cfg.Broker.Lister(vhost)
+	l, err := s.cfg.Overview.Lister(vhost)
 	if err != nil {
 		return nil, &sentenceError{errPick, sentence(err)}
 	}

@@ -38,7 +38,7 @@ func (s *Server) firstPage(r *http.Request, req *params.Request) string {
 	links := address.Links{Base: s.base, Source: req.Source}
 	switch {
 	case r.URL.RawQuery != "" || !strings.Contains(r.Header.Get("Accept"), "text/html"):
-	case s.cfg.Pick != nil && len(s.sources.Names()) == 0 && s.cfg.Broker != nil:
+	case s.cfg.Pick != nil && len(s.sources.Names()) == 0 && s.cfg.Overview != nil:
 		return links.DeadLetters(false)
 	case s.cfg.Pick != nil && len(s.sources.Names()) == 0:
 		return links.Queues()

@@ -30,7 +30,7 @@ func (s *Server) frame(req *params.Request) shell.Frame {
 		Assets:    s.assets,
 		Broker:    req.View.Status(),
 		Queues:    s.cfg.Queues != nil,
-		Overview:  s.cfg.Broker != nil,
+		Overview:  s.cfg.Overview != nil,
 		NoSources: s.sources.Several() && len(names) == 0,
 		Token:     s.token,
 		Watch:     s.cfg.Watches != nil,

@@ -48,8 +48,8 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 			http.Redirect(w, r, links.Queues(), http.StatusSeeOther)
 			return nil
 		}
-	case do == "all" && s.cfg.Broker != nil:
-		if err := s.cfg.Broker.ReadAll(r.Context()); err != nil {
+	case do == "all" && s.cfg.Overview != nil:
+		if err := s.cfg.Overview.ReadAll(r.Context()); err != nil {
 			return s.deadLettersPage(w, r, err)
 		}
 		http.Redirect(w, r, links.Failures(), http.StatusSeeOther)
@@ -80,7 +80,7 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 		return s.queuesPage(w, r, look, look.Exchange != "", err)
 	}
 	s.awaitFirstMessages(r.Context(), name)
-	http.Redirect(w, r, links.OfSource(name), http.StatusSeeOther)
+	http.Redirect(w, r, links.OfSource(name), http.StatusSeeOther) // #nosec G710 -- a path of this site
 	return nil
 }
 
@@ -112,14 +112,14 @@ func (s *Server) steerPeek(w http.ResponseWriter, r *http.Request, name string, 
 	case section == shell.SectionBreakdown:
 		back = links.Kinds()
 	}
-	http.Redirect(w, r, back, http.StatusSeeOther)
+	http.Redirect(w, r, back, http.StatusSeeOther) // #nosec G710 -- a path of this site
 	return nil
 }
 
 // openAtOnce returns the source of a queue, or "" if there is something to ask or to refuse, which the dialog says.
 func (s *Server) openAtOnce(ctx context.Context, l Look) (name string) {
-	if s.cfg.Broker != nil {
-		name = s.cfg.Broker.SourceOf(l.VHost, l.Queue) // after a double click, or the browser's Back
+	if s.cfg.Overview != nil {
+		name = s.cfg.Overview.SourceOf(l.VHost, l.Queue) // after a double click, or the browser's Back
 	}
 	if q, err := s.queue(ctx, l); name == "" && err == nil && q.Type != "stream" {
 		name, _ = s.openChecked(ctx, l)

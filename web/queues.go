@@ -118,12 +118,12 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 
 // addSourcesOf replaces the sources of the URL's virtual host with those of the page's.
 func (s *Server) addSourcesOf(p *queues.Page) {
-	if p.In == "" || s.cfg.Broker == nil {
+	if p.In == "" || s.cfg.Overview == nil {
 		return
 	}
 	clear(p.Sources)
 	for _, q := range p.List {
-		if name := s.cfg.Broker.SourceOf(p.In, q.Name); name != "" {
+		if name := s.cfg.Overview.SourceOf(p.In, q.Name); name != "" {
 			p.Sources[q.Name] = name
 		}
 	}

@@ -94,8 +94,8 @@ type Config struct {
 	Queue func(ctx context.Context, name string) (source.Queue, error)
 	// OfDeadLetters makes the failures of all sources the first page, before any message has arrived.
 	OfDeadLetters bool
-	// Broker gives the overview of dead-letter queues. Nil: there is none. It needs Queues.
-	Broker Broker
+	// Overview lists the dead-letter queues. Nil: there is none. It needs Queues.
+	Overview Overview
 	// Pick opens sources from the page of the queues. Nil: nothing can be opened there. Growing
 	// must be set with it.
 	Pick Picker

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -188,16 +189,21 @@ func estateRecent(i int) int {
 	return 0
 }
 
-func TestNodeAllDeadLetterQueuesOnThePage(t *testing.T) {
+// untilOverviewSays waits for the management API, which learns the depth of a quorum queue every 5 seconds.
+func untilOverviewSays(t *testing.T, site, text string) {
+	t.Helper()
+	eventual(t, "the overview says "+text, func() bool { return bytes.Contains(get(t, site+"/dead-letters", http.StatusOK), []byte(text)) })
+}
+
+func TestNodeCompatAllDeadLetterQueuesOnThePage(t *testing.T) {
 	hosts, address := estateOfServices(t)
 	a := hosts[0]
 	site, end := startPicking(t, address, "--management", a.management, "--allow-actions", "--journal", a.journal)
 	defer end()
-	eventual(t, "the statistics are current", func() bool {
-		return strings.Contains(string(get(t, site+"/dead-letters", http.StatusOK)), "2,160 messages in 28 of 30 dead-letter queues, in 2 virtual hosts.")
-	})
+	untilOverviewSays(t, site, "2,160 messages")
 	user := visit(t, site)
 	defer user.leave()
+	user.reads("#summary", "2,160 messages in 28 of 30 dead-letter queues, in 2 virtual hosts.")
 	user.reads("#dead-letters tbody tr", "s0.dlq")
 	user.reads(".aside", "2 empty dead-letter queues")
 	user.audit("overview")

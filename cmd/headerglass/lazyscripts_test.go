@@ -49,7 +49,7 @@ func TestInputIsKeptWhileAScriptLoads(t *testing.T) {
 	}{
 		{
 			"moment", "/",
-			steps{chromedp.Click(".range summary"), chromedp.Click("#moment")},
+			steps{chromedp.Click(".range:not(.menu) summary"), chromedp.Click("#moment")},
 			`document.querySelector("#since") !== null`,
 		},
 		{

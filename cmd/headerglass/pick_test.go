@@ -72,7 +72,8 @@ func pickFromPage(t *testing.T, p *publishing) {
 	do(t, ctx, "open the list", chromedp.Navigate(site+"/?view=list"))
 	until(t, ctx, "nothing is read yet", `document.body.textContent.includes("No source is open")`)
 	press(t, ctx, "Queues")
-	press(t, ctx, "4 other queues")
+	until(t, ctx, "the overview", `location.pathname === "/dead-letters" && document.readyState === "complete"`)
+	do(t, ctx, "the other queues", chromedp.Click(`.aside a[href^="/queues?vhost="]`))
 	until(t, ctx, "the queues are listed", `location.pathname === "/queues" && document.readyState === "complete"`)
 	says := map[string]string{
 		"pick.classic": "None is lost.",

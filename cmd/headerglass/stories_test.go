@@ -145,6 +145,7 @@ func TestDemoTellsItsStories(t *testing.T) {
 // backlogFromURL counts the clicks from a broker's URL to the answers about the backlog in orders.dlq.
 func (p *publishing) backlogFromURL(t *testing.T, quorum bool) {
 	site, end := startPicking(t, p.url)
+	untilOverviewSays(t, site, "20,200 messages")
 	user := visit(t, site)
 	user.reads("#dead-letters tbody tr", "orders.dlq")
 	user.audit("dead-letters")

@@ -14,13 +14,14 @@ import (
 // tab's title tells of it until it was looked at, and the list is kept under a name.
 func viewsAndWatches(t *testing.T, ctx context.Context, site string) {
 	t.Helper()
-	do(t, ctx, "open a page that stands still", chromedp.Navigate(site+"/inspect"), chromedp.WaitVisible("#views b"))
+	do(t, ctx, "open a page that stands still", chromedp.Navigate(site+"/inspect"), chromedp.WaitVisible(`#more summary:not([data-news=""])[data-news]`),
+		chromedp.Click("#more summary"), chromedp.WaitVisible("#views b"))
 	browsertest.Axe(t, ctx, "the count of what is new")
 	do(t, ctx, "open", chromedp.Navigate(site+"/?q=tenant+%3D+acme&cols=tenant"), chromedp.WaitReady("#rows a"))
 	until(t, ctx, "the title counts what is new", `/^\([1-9][\d,]*\) demo · headerglass$/.test(document.title) &&
 		document.querySelector("#views b").textContent === document.title.match(/[\d,]+/)[0] &&
-		document.querySelector("#views span").innerText.includes("acme")`)
-	do(t, ctx, "look at the watches", chromedp.Click("#views"), chromedp.WaitVisible("#save input"))
+		document.querySelector("#views span").textContent.includes("acme")`)
+	do(t, ctx, "look at the watches", chromedp.Click("#more summary"), chromedp.Click("#views"), chromedp.WaitVisible("#save input"))
 	until(t, ctx, "its matches, and the title without them", `document.title === "Views · demo · headerglass" &&
 		[...document.querySelectorAll("#main table tbody tr")].some((r) =>
 			r.cells[0].innerText === "acme" && r.cells[1].innerText === "tenant = acme" && parseInt(r.cells[2].innerText) > 0)`)
@@ -30,6 +31,6 @@ func viewsAndWatches(t *testing.T, ctx context.Context, site string) {
 	do(t, ctx, "open the saved one", chromedp.Click("#own .mine a"), chromedp.WaitVisible("#rows a"))
 	until(t, ctx, "it is as it was", `new URL(location).searchParams.get("q") === "tenant = acme" &&
 		document.querySelector("#rows td.col") !== null`)
-	do(t, ctx, "delete it", chromedp.Click("#views"), chromedp.WaitVisible("#own .mine button"), chromedp.Click("#own .mine button"))
+	do(t, ctx, "delete it", chromedp.Click("#more summary"), chromedp.Click("#views"), chromedp.WaitVisible("#own .mine button"), chromedp.Click("#own .mine button"))
 	until(t, ctx, "it is gone", `document.querySelector("#own .mine") === null`)
 }

@@ -259,7 +259,7 @@ func commands(c *Choice) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		}
-		if len(c.Queues) < 2 {
+		if len(c.QueueNames) < 2 {
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 21, "<details><summary>Move or delete</summary><p><code class=\"mono command\">")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
@@ -402,7 +402,7 @@ func form(c *Choice) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		if len(c.Queues) < 2 {
+		if len(c.QueueNames) < 2 {
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 33, "<button type=\"submit\" name=\"do\" value=\"move\">Plan a move</button> <button type=\"submit\" name=\"do\" value=\"delete\">Plan a delete</button> ")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

@@ -16,9 +16,9 @@ import (
 type Choice struct {
 	shell.Frame
 	Back shell.WayBack
-	// Queue is empty unless a source of the list peeks. Queues are those that have matches.
-	Queue  string
-	Queues []string
+	// Queue is empty unless a source of the list peeks. QueueNames are those that have matches.
+	Queue      string
+	QueueNames []string
 	// TrialWait is how long a trial watches by default.
 	TrialWait time.Duration
 	// Filter is that of the list, with its time range. Matches counts its messages, and Rows are the newest.
@@ -36,7 +36,7 @@ type Choice struct {
 type Selection struct {
 	// Filter is empty for all messages, and Dialect for the broker's own.
 	Filter, Dialect string
-	// VHosts has the virtual host of each of the page's Queues, or "" where the broker's URL names it.
+	// VHosts has the virtual host of each of the page's QueueNames, or "" where the broker's URL names it.
 	VHosts []string
 	// Obstacle names what a command cannot take over. No command is offered then.
 	Obstacle string
@@ -74,8 +74,8 @@ func (c *Choice) heading() shell.Heading {
 	switch {
 	case c.Queue == "":
 		return h
-	case len(c.Queues) > 1:
-		h.Title, h.Note = "Redrive", kit.Plural(c.Matches, "message")+" of "+kit.Plural(len(c.Queues), "queue")
+	case len(c.QueueNames) > 1:
+		h.Title, h.Note = "Redrive", kit.Plural(c.Matches, "message")+" of "+kit.Plural(len(c.QueueNames), "queue")
 	default:
 		h.Note = kit.Plural(c.Matches, "message") + " of queue " + c.Queue
 	}
@@ -130,7 +130,7 @@ func (c *Choice) command(verb, more string) string {
 	if c.Command.Dialect != "" {
 		which += " --dialect " + c.Command.Dialect
 	}
-	queues, vhosts := c.Queues, c.Command.VHosts
+	queues, vhosts := c.QueueNames, c.Command.VHosts
 	if len(queues) == 0 {
 		queues = []string{c.Queue}
 	}

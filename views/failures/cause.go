@@ -103,4 +103,6 @@ func (p *CausePage) Columns() (paths []string) {
 }
 
 // stackLine makes a line of a stack fit for the page.
-func stackLine(line string) []byte { return kit.Clip([]byte(strings.ReplaceAll(line, "\t", "    ")), 300) }
+func stackLine(line string) []byte {
+	return kit.Clip([]byte(strings.ReplaceAll(line, "\t", "    ")), 300)
+}

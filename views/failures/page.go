@@ -38,7 +38,7 @@ type Group struct {
 	// Traits are not shown.
 	//
 	// Deprecated: Use Explanations.
-	Traits []query.Trait
+	Traits []query.Trait //lint:ignore SA1019 a released field
 
 	// Queues has where they failed, the most frequent first.
 	Queues []QueueCount

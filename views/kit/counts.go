@@ -18,7 +18,9 @@ func Counts(sentence string) string {
 	return strings.Join(words, " ")
 }
 
-func isCount(word string) bool { return len(word) > 3 && word[0] != '0' && strings.Trim(word, "0123456789") == "" }
+func isCount(word string) bool {
+	return len(word) > 3 && word[0] != '0' && strings.Trim(word, "0123456789") == ""
+}
 
 func isCounted(next string) bool {
 	switch strings.TrimRight(next, ".,:;)") {

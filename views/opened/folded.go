@@ -12,7 +12,9 @@ import (
 // somebody is looking at bytes or sizes, and where one of them is unusual.
 func (b *treeBuilder) foldDeathSummary() []Node {
 	isSummary := func(n Node) bool { return n.Kind == NodeField && n.Level == 1 && facts.IsDeathSummary(n.Path) }
-	unusual := func(n Node) bool { return isSummary(n) && (n.Container || n.Duplicate != "" || n.Repeated > 0 || n.Hint != "") }
+	unusual := func(n Node) bool {
+		return isSummary(n) && (n.Container || n.Duplicate != "" || n.Repeated > 0 || n.Hint != "")
+	}
 	state, first := b.Links.State, slices.IndexFunc(b.nodes, isSummary)
 	if first < 0 || state.Each || state.BySize || state.Packs || state.Bytes != (archive.Span{}) || slices.ContainsFunc(b.nodes, unusual) ||
 		!slices.ContainsFunc(b.nodes, func(n Node) bool { return n.Path == "x-death" }) {

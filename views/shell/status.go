@@ -308,7 +308,7 @@ func CoverageWords(s source.Status) string {
 		return "Messages that wait for a delayed retry were not searched."
 	case s.Unread == 0 || s.Mode != source.Peek && s.Mode != "":
 		return ""
-	case s.Depth <= s.Unread || s.Queue == "" && !s.Scan.Running: // none of its messages has arrived, or several sources
+	case s.Depth <= s.Unread || s.Sources > 1 && !s.Scan.Running: // none of its messages has arrived, or several sources
 		return kit.Plural(s.Unread, "queued message") + " " + plural.Verb(s.Unread, "was", "were") + " not searched."
 	case s.Scan.Running:
 		return "Scanning: " + kit.Num(s.Depth-s.Unread) + " of " + kit.Num(s.Depth) + " messages."

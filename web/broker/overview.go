@@ -37,7 +37,9 @@ func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []vhostQueu
 	if err := l.management.get(ctx, query, &listed.Items, "the queues", path...); err != nil {
 		return nil, errors.New(l.dialer.Mask(err.Error()))
 	}
-	l.addTotals(ctx, &listed, query, path...)
+	// The statistics would show a queue that has just been filled as empty. Asking each queue is quick if they are few.
+	const askedDirectly = 1000
+	l.addTotals(ctx, &listed, len(listed.Items) <= askedDirectly, query, path...)
 	byVHost := map[string][]*listedQueue{}
 	for i, q := range listed.Items {
 		vhost := cmp.Or(q.VHost, l.vhost)
@@ -75,8 +77,8 @@ func (l *Lister) readable(ctx context.Context, vhosts []string) []string {
 	})
 }
 
-// DeadLetters returns an overview of the dead-letter queues from the management API alone, so its counts can be a few
-// seconds old. Its errors are as those of List.
+// DeadLetters returns an overview of the dead-letter queues from the management API alone. On a broker with very
+// many queues its counts can be a few seconds old. Its errors are as those of List.
 func (l *Lister) DeadLetters(ctx context.Context, everyVHost bool) (source.DeadLetters, error) {
 	hosts, err := l.survey(ctx, everyVHost)
 	all := source.DeadLetters{Others: map[string]int{}}

@@ -89,7 +89,7 @@ func (l *Lister) list(ctx context.Context, query url.Values) (source.Queues, err
 	if err := l.management.get(ctx, query, &answer, missing, "queues", l.vhost); err != nil {
 		return source.Queues{}, errors.New(l.dialer.Mask(err.Error()))
 	}
-	l.addTotals(ctx, &answer, query, "queues", l.vhost)
+	l.addTotals(ctx, &answer, false, query, "queues", l.vhost)
 	policies := l.management.policies(ctx, l.vhost)
 	list := source.Queues{VHost: l.vhost, Matching: answer.Filtered, Total: answer.Total}
 	for _, one := range answer.Items {
@@ -113,9 +113,9 @@ func withTotals(query url.Values) url.Values {
 	return query
 }
 
-// addTotals fills in the depths that the answer to a query lacks.
-func (l *Lister) addTotals(ctx context.Context, p *queuePage, query url.Values, path ...string) {
-	if !slices.ContainsFunc(p.Items, func(q listedQueue) bool { return q.Ready == nil }) {
+// addTotals fills in the depths that the answer to a query lacks, or with all replaces every depth.
+func (l *Lister) addTotals(ctx context.Context, p *queuePage, all bool, query url.Values, path ...string) {
+	if !all && !slices.ContainsFunc(p.Items, func(q listedQueue) bool { return q.Ready == nil }) {
 		return
 	}
 	var totals queuePage
@@ -132,7 +132,7 @@ func (l *Lister) addTotals(ctx context.Context, p *queuePage, query url.Values, 
 	}
 	for i := range p.Items {
 		q := &p.Items[i]
-		if total := byName[[2]string{q.VHost, q.Name}]; total != nil && q.Ready == nil {
+		if total := byName[[2]string{q.VHost, q.Name}]; total != nil && total.Ready != nil && (all || q.Ready == nil) {
 			q.Ready, q.Unacknowledged = total.Ready, total.Unacknowledged
 		}
 	}

@@ -15,7 +15,7 @@ func summarizeState(sum *source.Status, all []Named) {
 	active := slices.DeleteFunc(slices.Clone(all), func(one Named) bool {
 		return one.Scan.Asking || one.State == source.Stopped && one.Preflight.Verdict == source.Refuse
 	})
-	sum.Name, sum.State = plural.Of(len(all), "source"), source.Idle
+	sum.Name, sum.State, sum.Sources = plural.Of(len(all), "source"), source.Idle, len(all)
 	if len(active) == 0 {
 		active = all
 	} else if len(active) < len(all) {

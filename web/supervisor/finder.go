@@ -59,7 +59,6 @@ func (s *Supervisor) Notes() (all []string) {
 
 // run searches until ctx is done.
 func (f *finder) run(ctx context.Context) {
-	f.searched = map[*Search]bool{}
 	for ctx.Err() == nil {
 		wait := listEvery
 		if !f.searchAll(ctx) {

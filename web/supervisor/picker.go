@@ -38,7 +38,7 @@ func (s *Supervisor) listQueues(page *web.Config, base broker.Config, pick, ever
 	s.listed, page.Queues, page.Queue = &listed, lister.List, lister.Queue
 	p := &picker{supervisor: s, base: base, everyVHost: everyVHost, shared: broker.NewSharedConnection()}
 	if base.ManagementURL != "" {
-		page.Broker = p
+		page.Overview = p
 	}
 	if pick {
 		page.Pick, page.Preflight, page.Growing = p, p.preflight, true
@@ -46,7 +46,7 @@ func (s *Supervisor) listQueues(page *web.Config, base broker.Config, pick, ever
 	return nil
 }
 
-// picker opens sources from the page. It implements [web.Picker] and [web.Broker], and never drains.
+// picker opens sources from the page. It implements [web.Picker] and [web.Overview], and never drains.
 type picker struct {
 	supervisor *Supervisor
 	base       broker.Config

@@ -95,7 +95,7 @@ func New(cfg Config) *Supervisor {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
 	s := &Supervisor{cfg: cfg}
-	s.finder.supervisor = s
+	s.finder.supervisor, s.finder.searched = s, map[*Search]bool{}
 	if !cfg.Unshared {
 		s.pool = archive.NewPool(cfg.Memory)
 	}

@@ -166,6 +166,7 @@ func TestMask(t *testing.T) {
 		{"HTTP 429 from the gateway", "HTTP 500 from the gateway"},
 		{"Request failed with status code 429", "Request failed with status code 503"},
 		{`violates unique constraint "orders_pkey"`, `violates unique constraint "users_email_key"`},
+		{"unexpected </order>", "unexpected </item>"},
 		{"Read timed out", "Connect timed out"},
 	} {
 		if a := mask(different[0]); a == mask(different[1]) {

@@ -99,7 +99,7 @@ func (m *masker) word(word []byte) {
 		m.mask(urlLength(m.rest))
 	case string(word) == "b" && hasPrefix(rest, "'"): // Python's bytes
 		m.rest = rest
-	case m.isStatus(word, rest):
+	case m.isStatus(word, rest), m.closesTag(word, rest):
 		m.keep(len(word))
 	case looksLikeValue(word, rest), m.followsValue() && isUnit(word), isDateWord(word) && (m.followsValue() || startsWithNumber(rest)),
 		m.standsForValue(word, rest):
@@ -111,6 +111,11 @@ func (m *masker) word(word []byte) {
 			m.keep(len(word))
 		}
 	}
+}
+
+// closesTag tells </order> from a path.
+func (m *masker) closesTag(word, rest []byte) bool {
+	return len(word) > 1 && word[0] == '/' && m.after("<") && hasPrefix(rest, ">") && !looksLikeValue(word[1:], rest)
 }
 
 // tokenLength returns the length of the word, number, path or address that b begins with, without the punctuation

@@ -28,7 +28,10 @@ func consume(ctx context.Context, s *demoserver.Server, m demoserver.Message) {
 		}
 	})
 	var properties []wire.Property
-	for p := range content.All() {
+	for p, err := range content.All() {
+		if err != nil {
+			break
+		}
 		if p.Name == "headers" {
 			p.Raw = failed
 		}

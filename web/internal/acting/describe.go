@@ -36,10 +36,10 @@ func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err 
 		if c.Queue, last = v.Status().Name, v; n.Matched > 0 {
 			name, _ := v.Single()
 			c.Command.VHosts = append(c.Command.VHosts, chosenVHost(v.Status()))
-			c.Matches, c.Queues, c.Elsewhere = c.Matches+n.Matched, append(c.Queues, c.Queue), append(c.Elsewhere, name)
+			c.Matches, c.QueueNames, c.Elsewhere = c.Matches+n.Matched, append(c.QueueNames, c.Queue), append(c.Elsewhere, name)
 		}
 	}
-	if len(c.Queues) < 2 {
+	if len(c.QueueNames) < 2 {
 		c.Elsewhere = nil
 	}
 	if c.Queue == "" {
@@ -49,7 +49,7 @@ func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err 
 	if d := q.Dialect; d != nil && d != sources.DialectAt(last.Broker().Product) {
 		c.Command.Dialect = d.Name()
 	}
-	if len(c.Queues) == 1 {
+	if len(c.QueueNames) == 1 {
 		c.Rows, err = newestRows(ctx, req, last, q)
 	}
 	return err
