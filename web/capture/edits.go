@@ -94,7 +94,16 @@ func (e *exportLine) agreesIn(d *fieldtable.Dialect) bool {
 	h := wire.ViewContentHeader(e.ContentHeader)
 	table, hasTable := h.HeaderTable()
 	written, ok := decodeTree(e.Properties).(map[string]any)
-	return ok && maps.EqualFunc(propertyTrees(h, d), written, sameValue) && sameTable(table, hasTable, e.Headers, d)
+	return ok && maps.EqualFunc(propertyTrees(h, propertyDialect(written, d)), written, sameValue) && sameTable(table, hasTable, e.Headers, d)
+}
+
+// propertyDialect is the dialect that the properties were written in. The first release wrote the timestamp property
+// in seconds, also where the table's dialect has milliseconds.
+func propertyDialect(written map[string]any, d *fieldtable.Dialect) *fieldtable.Dialect {
+	if timestamp, _ := written["timestamp"].(map[string]any); timestamp["unit"] == fieldtable.Seconds.String() {
+		return fieldtable.Lenient()
+	}
+	return d
 }
 
 // propertyTrees returns the properties other than the headers, as an export has them.
@@ -120,6 +129,7 @@ func editProperties(h wire.ContentHeader, member json.RawMessage, d *fieldtable.
 	if !ok {
 		return nil, errors.New(`"properties" must be an object`)
 	}
+	d = propertyDialect(written, d)
 	before := propertyTrees(h, d)
 	for _, name := range slices.Sorted(maps.Keys(written)) {
 		p, _ := h.Property(name)

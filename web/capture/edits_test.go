@@ -69,6 +69,29 @@ func TestAnUntouchedLineKeepsItsBytes(t *testing.T) {
 	}
 }
 
+func TestATimestampInSecondsIsNoEditOfAQpidLine(t *testing.T) {
+	line, want := exportedLine(encode.Table(func(e *encode.Encoder) { e.Str("a", "b") }), fieldtable.Lenient(), archive.Config{})
+	got, report, err := readText(t, strings.Replace(line, `"dialect":"lenient"`, `"dialect":"qpid-java"`, 1))
+	if err != nil || report.Edited > 0 || !bytes.Equal(got.Header().Payload(), want.Header().Payload()) {
+		t.Errorf("%d edited, %v", report.Edited, err)
+	}
+}
+
+func TestDamageThatALaterDialectReadsIsNoEdit(t *testing.T) {
+	line, want := exportedLine(encode.Table(func(e *encode.Encoder) {
+		e.Str("secret", "x")
+		e.Int16("unknown in 0-8", 1)
+	}), fieldtable.Spec08(), archive.Config{})
+	line = strings.Replace(line, `"dialect":"spec-0-8"`, `"dialect":"lenient"`, 1)
+	if got, report, err := readText(t, line); err != nil || report.Edited > 0 || !bytes.Equal(got.Header().Payload(), want.Header().Payload()) {
+		t.Errorf("%d edited, %v", report.Edited, err)
+	}
+	secret := line[strings.Index(line, `{"key":"secret"`):strings.Index(line, `],"error"`)]
+	if _, _, err := readText(t, strings.Replace(line, secret, "", 1)); err == nil || !strings.Contains(err.Error(), "would be lost") {
+		t.Errorf("got %v, want a refusal", err)
+	}
+}
+
 func editable(change func(*encode.Encoder)) []byte {
 	return encode.Table(func(e *encode.Encoder) {
 		e.Value("odd", 't', []byte{2})

@@ -55,6 +55,8 @@ func sameValue(own, written any) bool {
 			case "error":
 			case "time":
 				ok = ok && (!there || sameTime(v, other[name]))
+			case "fields", "items":
+				ok = ok && (sameValue(v, other[name]) || other["error"] != nil && sameValue(beforeDamage(v, other["error"]), other[name]))
 			default:
 				ok = ok && sameValue(v, other[name])
 			}
@@ -62,6 +64,24 @@ func sameValue(own, written any) bool {
 		return ok
 	}
 	return own == written // nil, a bool or a string
+}
+
+// beforeDamage returns the elements that end before the damage that a line names. The release that wrote the line may
+// have stopped at a tag that its dialect has gained since.
+func beforeDamage(elements, damage any) any {
+	list, _ := elements.([]any)
+	at, damaged := numberIn(damage, "offset")
+	return slices.DeleteFunc(slices.Clone(list), func(element any) bool {
+		end, _ := numberIn(element, "end")
+		return damaged && end > at
+	})
+}
+
+func numberIn(object any, name string) (n int64, ok bool) {
+	members, _ := object.(map[string]any)
+	number, _ := members[name].(json.Number)
+	n, err := number.Int64()
+	return n, err == nil
 }
 
 func sameElement(own, written any) bool {
@@ -112,6 +132,9 @@ func (e tableEditor) container(dst []byte, list string, own, written any) (_ []b
 	others := slices.DeleteFunc(slices.Sorted(maps.Keys(members)), func(name string) bool { return name == list || name == "error" })
 	if !ok || len(others) > 0 {
 		return nil, fmt.Errorf(`write {%q: […]} and nothing beside it, with entries such as {"key": "tenant", "type": "longstr", "value": "acme"}`, list)
+	}
+	if members["error"] != nil {
+		return nil, errors.New("the export could not read all of them, so some would be lost")
 	}
 	originals, start := indexElements(own, list), len(dst)
 	dst = append(dst, 0, 0, 0, 0)
@@ -166,10 +189,8 @@ func nameOf(field map[string]any) (name []byte, err error) {
 // value appends a tag and its payload. own is nil for a new element.
 func (e tableEditor) value(dst []byte, own, written map[string]any) ([]byte, error) {
 	if sameTypeAndValue(own, written) {
-		offset, _ := own["offset"].(json.Number)
-		end, _ := own["end"].(json.Number)
-		from, _ := offset.Int64()
-		to, _ := end.Int64()
+		from, _ := numberIn(own, "offset")
+		to, _ := numberIn(own, "end")
 		if _, named := own["key"]; named {
 			from += 1 + int64(e.original[from])
 		}
