@@ -133,6 +133,8 @@ func TestEditsOfALine(t *testing.T) {
 			e.Nested("ctx", func(e *encode.Encoder) { e.Int8("n", -128) })
 			e.Str("secret", "x")
 		}), ""},
+		{`"type":"longstr","value":"x"`, `"type":"Int32 ","value":7`, instead(func(e *encode.Encoder) { e.Int32("secret", 7) }), ""},
+		{`"type":"longstr"`, `"type":"text"`, nil, `has no type "text"`},
 		{`"int8","value":1`, `"int8","value":128`, nil, "ctx: n: its type is int8, but the value is not an integer from -128 to 127"},
 		{`"value":"x"`, `"value":5`, nil, "secret: its type is longstr"},
 		{secret, `{"key":"n","value":5},`, nil, `needs a "type"`},

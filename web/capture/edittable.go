@@ -220,6 +220,7 @@ func (e tableEditor) value(dst []byte, own, written map[string]any) ([]byte, err
 func (e tableEditor) tagOf(own, written map[string]any) (byte, error) {
 	tag, _ := written["tag"].(string)
 	kind, _ := written["type"].(string)
+	kind = strings.ToLower(strings.TrimSpace(kind))
 	ownTag, _ := own["tag"].(string)
 	ownKind, _ := own["type"].(string)
 	switch newTag, newKind := tag != "" && tag != ownTag, kind != "" && kind != ownKind; {
@@ -243,6 +244,9 @@ func (e tableEditor) tagOf(own, written map[string]any) (byte, error) {
 		if known := e.dialect.Kind(byte(r)); r < 256 && len([]rune(tag)) < 2 && known != fieldtable.KindInvalid && (kind == "" || kind == known.String()) { // #nosec G115 -- checked
 			return byte(r), nil // #nosec G115 -- checked
 		}
+	}
+	if tag == "" {
+		return 0, fmt.Errorf("the dialect %s has no type %.20q; use one such as longstr, int32, int64, float64 or bool", e.dialect.Name(), kind)
 	}
 	return 0, fmt.Errorf("the dialect %s has no tag %.10q of type %.20q", e.dialect.Name(), tag, kind)
 }
