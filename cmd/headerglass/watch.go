@@ -75,7 +75,7 @@ func (f *explorerFlags) pageURL(listening string) string {
 	case len(f.TrustedProxy) > 0: // its scheme and port are not known
 		return ""
 	case len(f.AllowHost) == 1 && !isLoopback(u.Hostname()):
-		u.Host = net.JoinHostPort(f.AllowHost[0], u.Port())
+		u.Host = f.AllowHost[0] // it has its port, unless that is the default
 		return u.String()
 	case len(f.AllowHost) > 0, net.ParseIP(u.Hostname()).IsUnspecified():
 		return ""
