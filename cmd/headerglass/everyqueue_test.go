@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -15,6 +16,9 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/broker"
 )
 
 const outage = "java.net.ConnectException"
@@ -112,6 +116,27 @@ func TestNodeCompatSeveralQueuesInATerminal(t *testing.T) {
 	a.expect("grave0", countTo(3))
 	a.expect("grave1", countTo(4))
 	a.expect("grave2", "0 2")
+}
+
+func TestNodeATrialIsNotSkippedWhenItsQueueHasEmptied(t *testing.T) {
+	t.Parallel()
+	a := startActing(t, sharedNode.Node(t))
+	a.service("large", "large.dlq", nil, 9, 0)
+	a.service("small", "small.dlq", nil, 5, 0)
+	cfg := broker.Config{URL: a.url}
+	parts := []action.Part{{Name: "large.dlq", Open: opener(cfg, "large.dlq")}, {Name: "small.dlq", Open: opener(cfg, "small.dlq")}}
+	report, err := action.RunAll(t.Context(), action.Request{
+		Verb: action.Redrive, Journal: a.journal, Trial: 2, TrialWait: time.Second,
+		Confirm: func(context.Context, *action.Plan) error {
+			a.untilWaiting(t, "large.dlq", 9)
+			_, err := a.ch.QueuePurge("large.dlq", false)
+			return err
+		},
+	}, parts)
+	if err == nil || report.Done != 2 { // nobody consumes, so the trial cannot pass
+		t.Errorf("%d were sent, want the 2 of a failed trial: %v: %q", report.Done, err, report.Lines)
+	}
+	a.expect("small.dlq", "0 2 4") // a trial is spread over the selection
 }
 
 func TestNodeARefusedQueueLeavesTheOthers(t *testing.T) {

@@ -142,12 +142,14 @@ func appendNew(list []string, more ...string) []string {
 func (s *several) carryOutAll(ctx context.Context, planned []plannedPart, total int) error {
 	plan := newPlanID()
 	var failures []error
-	for i, part := range planned {
+	for _, part := range planned {
 		if part.plan.Count == 0 {
 			break
 		}
-		r := s.requestFor(part.plan, total-part.plan.Count)
-		if r.plan = plan; i > 0 {
+		total -= part.plan.Count
+		r := s.requestFor(part.plan, total)
+		r.plan = plan
+		if s.report.Done > 0 { // otherwise the messages for the trial have left their queue, and the next queue has it
 			r.Trial = 0
 		}
 		report, err := s.run(ctx, part.Part, r)
@@ -166,7 +168,7 @@ func (s *several) carryOutAll(ctx context.Context, planned []plannedPart, total 
 	return errors.Join(failures...)
 }
 
-// requestFor returns the request that carries out one part's plan. The other parts have so many messages.
+// requestFor returns the request that carries out one part's plan. The parts after it have so many messages.
 func (s *several) requestFor(planned *Plan, others int) Request {
 	r := s.Request
 	r.only, r.laterQueues, r.SameBroker = planned.fingerprints(), others, true // the whole plan has asked
