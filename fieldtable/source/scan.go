@@ -29,6 +29,9 @@ const (
 // Loading reports whether messages that already exist are still being read, so that an answer about
 // them is about to change.
 func (s Status) Loading() bool {
+	if s.Sources > 0 {
+		return s.SourcesLoading > 0
+	}
 	switch s.State {
 	case Idle, Connecting, Replaying:
 		return s.Error == ""

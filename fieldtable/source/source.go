@@ -30,6 +30,8 @@ type Status struct {
 	URL   string // of the broker, without the password
 	// Sources is how many sources a summary is of; 0 for a source's own status.
 	Sources int
+	// SourcesLoading is how many of them are Loading. The summary's State does not say: it is that of one source.
+	SourcesLoading int
 	// VHostChosen says that VHost was chosen on the page, and is not in the URL that the user gave.
 	VHostChosen bool
 	VHost       string

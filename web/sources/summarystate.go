@@ -25,6 +25,9 @@ func summarizeState(sum *source.Status, all []Named) {
 		if i == 0 || attention(one.State) > attention(sum.State) {
 			sum.State, sum.Since, sum.NextAttempt = one.State, one.Since, one.NextAttempt
 		}
+		if one.Loading() {
+			sum.SourcesLoading++
+		}
 		sum.Released = one.Released && (i == 0 || sum.Released)
 	}
 	sum.Error = troubleOf(all)
