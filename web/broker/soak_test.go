@@ -27,7 +27,7 @@ func TestSoakNodeKilledUnderLoad(t *testing.T) {
 		args amqp.Table
 		cfg  Config
 	}{
-		{"peek, classic", nil, Config{Window: 30_000}},
+		{"peek, classic", nil, Config{Mode: source.Peek, Window: 30_000}},
 		{"drain, classic", nil, Config{Mode: source.Drain, Prefetch: 200}},
 		{"drain, quorum", amqp.Table{"x-queue-type": "quorum"}, Config{Mode: source.Drain, Prefetch: 200}},
 	} {
