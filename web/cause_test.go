@@ -31,7 +31,8 @@ func (f *fixture) addFailures(n int, every time.Duration, stack string, text boo
 			e.Str("x-exception-message", strings.Split(strings.Split(stack, "\n")[0], ": ")[1])
 			e.Str("x-exception-stacktrace", stack)
 			e.Int64("timestamp_in_ms", noon.Add(time.Duration(i-n)*every).UnixMilli())
-			if e.Str("order", strconv.Itoa(f.stored)); text {
+			e.Str("order", strconv.Itoa(f.stored))
+			if text {
 				e.Str("retries", "2")
 			} else {
 				e.Int32("retries", 2)

@@ -53,12 +53,14 @@ func (w *scanWorker) readBlock(block *stretch, from int, open []int32, all []tru
 	for _, index := range open {
 		i := int(index) - from
 		if b.required != nil && !b.has[i] {
-			if block.segment.Load(i, m); !m.Marks().Damaged && !m.Redacted() && !m.Traced() {
+			block.segment.Load(i, m)
+			if !m.Marks().Damaged && !m.Redacted() && !m.Traced() {
 				all[index] = isNo
 				continue
 			}
 		}
-		if read++; w.stops() {
+		read++
+		if w.stops() {
 			return false
 		}
 		w.answers.answered--

@@ -131,7 +131,8 @@ func fetchRows(ctx context.Context, s archive.Snapshot, rows []Rank) []archive.M
 			}
 		})
 	}
-	if fetching.Wait(); ctx.Err() != nil {
+	fetching.Wait()
+	if ctx.Err() != nil {
 		return nil
 	}
 	return messages

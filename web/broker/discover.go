@@ -108,7 +108,7 @@ func showsLavinMQLogin(ctx context.Context, client *http.Client, base string) bo
 	return status == http.StatusOK && bytes.Contains(page, []byte("LavinMQ</title>"))
 }
 
-// getWithoutLogin returns the status 0 if there is no answer.
+// getWithoutLogin returns status 0 if the request gets no response.
 func getWithoutLogin(ctx context.Context, client *http.Client, address string) (status int, header http.Header, start []byte) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {

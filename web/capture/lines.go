@@ -115,7 +115,8 @@ func (s *streams) line(text []byte) error {
 	if edited, err := e.applyEdits(); err != nil {
 		return err
 	} else if edited {
-		if s.Edited++; string(e.ConsumerTag) != wire.ReconstructedTag {
+		s.Edited++
+		if string(e.ConsumerTag) != wire.ReconstructedTag {
 			e.ConsumerTag = []byte(EditedTag)
 		}
 	}

@@ -102,7 +102,8 @@ func compareWithEachMessage(t *testing.T, snap archive.Snapshot, q *query.Filter
 			}
 		}
 		n, err := q.Count(t.Context(), snap, query.PageRequest{})
-		if slices.Sort(got); err != nil || !slices.Equal(got, want) || n.Matched != uint64(len(want)) || n.Damaged != undecided {
+		slices.Sort(got)
+		if err != nil || !slices.Equal(got, want) || n.Matched != uint64(len(want)) || n.Damaged != undecided {
 			t.Errorf("%s, round %d: %d listed, %d counted and %d undecided, want %d and %d: %v", q, round, len(got), n.Matched, n.Damaged, len(want), undecided, err)
 		}
 		if newest := uint64(snap.Segment(snap.Segments() - 1).Len()); round > 0 && n.Scanned > newest { // #nosec G115 -- a length

@@ -175,10 +175,12 @@ func (w *Watcher) announceCauses(c *count, counted map[string]uint64, loading bo
 		for name, n := range p.bySource {
 			counted[name] += n
 		}
-		if slices.Sort(p.Queues); w.page != "" {
+		slices.Sort(p.Queues)
+		if w.page != "" {
 			p.URL = w.page + "?cause=" + p.ID
 		}
-		if w.announce(c, now); len(w.untoldCauses) < maxToldCauses {
+		w.announce(c, now)
+		if len(w.untoldCauses) < maxToldCauses {
 			w.untoldCauses = append(w.untoldCauses, p.causeNotice)
 		}
 	}

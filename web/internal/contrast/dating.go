@@ -25,7 +25,8 @@ func redate(t *table, among, with bitset, total *series, rise Rise) Span {
 	}
 	for i := range t.rows {
 		if among.has(i) && total.span.Contains(t.rows[i].At) {
-			if advance(t.rows[i].At); with.has(i) {
+			advance(t.rows[i].At)
+			if with.has(i) {
 				next.with++
 			}
 		}

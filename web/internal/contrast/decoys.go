@@ -37,7 +37,8 @@ func (c *comparison) isDecoy(k *candidate) bool {
 func hasSerialName(path string) bool {
 	digits := 0
 	for _, c := range []byte(path) {
-		if digits++; c < '0' || c > '9' {
+		digits++
+		if c < '0' || c > '9' {
 			digits = 0
 		} else if digits == 4 {
 			return true
@@ -225,7 +226,8 @@ func (c *comparison) followsPublisher(k *candidate) bool {
 	by, named := map[string]Shares{}, 0.0
 	for _, v := range publishers.cells {
 		s := by[v.value]
-		if s.InTotal++; k.rows.has(int(v.row)) {
+		s.InTotal++
+		if k.rows.has(int(v.row)) {
 			s.In, named = s.In+1, named+1
 		}
 		by[v.value] = s

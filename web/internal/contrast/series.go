@@ -138,7 +138,7 @@ func (s *series) failuresIn(w Span) float64 {
 	return max(s.before[s.firstAt(w.To)]-s.before[s.firstAt(w.From)], 0)
 }
 
-// fit returns the most likely model with a rise in w. An empty w is no rise.
+// fit returns the maximum-likelihood model with a higher rate during w. An empty w gives the baseline model.
 func (s *series) fit(w Span) model {
 	slots := make([]slotTotals, s.rhythm.slots)
 	for _, b := range s.bins {

@@ -39,7 +39,8 @@ func (r Reading) RunAll(ctx context.Context, queues []source.Queue, failed func(
 			failed(q.Name, err)
 			covered.Why, covered.Refused = sources.ShortWindow, true
 		}
-		if all.Add(covered); ctx.Err() != nil {
+		all.Add(covered)
+		if ctx.Err() != nil {
 			all.Why, all.TotalKnown = sources.ShortWindow, false
 			break
 		}
