@@ -73,7 +73,12 @@ func TestAHistoryThatLostMessagesGivesAnIncompleteAnswer(t *testing.T) {
 
 func TestWholeWordsComeBeforeTheScanEnds(t *testing.T) {
 	t.Parallel()
-	c := startChild(t, nil, "replay", indexedOrders(t, 100_000), "--listen", "127.0.0.1:0")
+	stored := indexedOrders(t, 100_000)
+	c := startChild(t, nil, "replay", stored, "--listen", "127.0.0.1:0")
+	restart := func() { // a process remembers what it has scanned, so repeated requests would finish the scan
+		c.end(t)
+		c = startChild(t, nil, "replay", stored, "--listen", "127.0.0.1:0")
+	}
 	get := func(path string) string {
 		resp, err := http.Get(c.site + path + url.QueryEscape("anywhere('ORD-000077')"))
 		noError(t, err)
@@ -88,6 +93,7 @@ func TestWholeWordsComeBeforeTheScanEnds(t *testing.T) {
 	} {
 		got := get(path)
 		for try := 0; try < 20 && !strings.Contains(got, want[0]); try++ {
+			restart()
 			got = get(path)
 		}
 		for _, part := range want {
