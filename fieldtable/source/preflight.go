@@ -21,6 +21,8 @@ const (
 	RiskBrokerMemory    Risk = "broker-memory"      // a long scan may raise the broker's memory alarm
 	RiskFederated       Risk = "federated"          // reading moves messages here from an upstream queue
 	RiskDelayedRetry    Risk = "delayed-retry"      // requeued messages are hidden for a while
+	RiskSharedQueue     Risk = "shared-queue"       // peek withholds messages from the queue's consumers
+	RiskAtLeastOnce     Risk = "at-least-once"      // a copy takes dead letters that would wait for a route
 )
 
 // Risks returns all risks.
@@ -28,7 +30,7 @@ func Risks() []Risk {
 	return []Risk{
 		RiskLoss, RiskRedeliveryCount, RiskUnknownLimit, RiskLowLimit, RiskAutoDelete, RiskDelayQueue, RiskSingleActive,
 		RiskUndeliverable, RiskAlternate, RiskExchangeType, RiskCopyDeadLetters, RiskMandatory, RiskNoMatch,
-		RiskBrokerMemory, RiskFederated, RiskDelayedRetry,
+		RiskBrokerMemory, RiskFederated, RiskDelayedRetry, RiskSharedQueue, RiskAtLeastOnce,
 	}
 }
 
@@ -50,6 +52,10 @@ type Preflight struct {
 	// Refusal names every refused risk and all that is needed to continue. It is empty unless
 	// Verdict is Refuse.
 	Refusal string
+	// Consumers counts the other consumers of a queue whose source adapts to them. If there are any, the source
+	// will copy the queue if Copies is set, and otherwise sample it.
+	Consumers int
+	Copies    bool
 }
 
 // Finding is a risk that applies to a source, or that could not be ruled out.

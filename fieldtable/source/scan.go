@@ -8,6 +8,8 @@ type Scan struct {
 	Releasable bool
 	// Asking says that peek reads nothing until AcceptCount.
 	Asking bool
+	// SampleOffered says that TakeSample would read the queue.
+	SampleOffered bool
 	// BrokerBytes estimates the broker's memory for holding the whole queue unacked.
 	BrokerBytes uint64
 }
@@ -24,6 +26,10 @@ const (
 	Yield PeekAction = "yield"
 	// AcceptCount accepts RiskRedeliveryCount.
 	AcceptCount PeekAction = "accept"
+	// AcceptCopy answers Sampling.CopyQuestion with yes.
+	AcceptCopy PeekAction = "copy"
+	// TakeSample samples the queue now.
+	TakeSample PeekAction = "sample"
 )
 
 // Loading reports whether messages that already exist are still being read, so that an answer about

@@ -23,7 +23,13 @@ type Status struct {
 	Blocked     string // why, in the broker's words, while State is Blocked
 
 	Mode Mode
-	// Name is what is read: the queue or stream, the exchange in Copy, the files in Replay.
+	// Adaptive is set if Mode changes between Peek and Copy as the queue's consumers come and go.
+	Adaptive bool
+	// Copying is set in Copy mode, once the private queue is bound.
+	Copying *Copying
+	// Sampling is set while the queue is sampled: instead of holding in Peek mode, or beside a copy.
+	Sampling *Sampling
+	// Name is what is read or copied: the queue, stream or exchange, or the files in Replay.
 	Name string
 	// Queue is the queue read from; in Copy the name that the broker chose, empty in Replay.
 	Queue string

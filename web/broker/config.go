@@ -59,7 +59,10 @@ type Config struct {
 
 	// Mode is Peek, the default, Drain, Copy or Stream.
 	Mode source.Mode
-	// Queue is read in every mode but source.Copy.
+	// Adaptive makes Peek leave a queue's messages to its other consumers: while there are any, the queue is
+	// copied, or else sampled. It has no effect on a Snapshot.
+	Adaptive bool
+	// Queue is what is read. source.Copy without an Exchange copies its bindings, which needs the management API.
 	Queue string
 	// Exchange and Bindings (routing keys) are for source.Copy. No binding: "#", which reaches
 	// everything on a fanout, topic or headers exchange and nothing on a direct one.
@@ -113,6 +116,8 @@ type Config struct {
 	// http://[user:password@]host:15672; empty: not asked. Without a user name, that of the AMQP
 	// login is used.
 	ManagementURL string
+	// SeekManagement lets an Adaptive source without a ManagementURL call [FindManagement] when it needs a copy.
+	SeekManagement bool
 
 	// Remedies fill in the sentences that say what can be done about something.
 	Remedies Remedies
@@ -133,4 +138,9 @@ type Config struct {
 	CloseTimeout time.Duration // for giving back and closing
 	// ExitOnError makes Run return the first error instead of trying again.
 	ExitOnError bool
+}
+
+// copiesQueue reports whether a copy takes its bindings from Queue.
+func (cfg *Config) copiesQueue() bool {
+	return cfg.Mode == source.Copy && cfg.Exchange == "" && cfg.Queue != ""
 }

@@ -23,6 +23,11 @@ type Remedies struct {
 	HistoryFull string
 	HistorySize string // a message is larger than a quarter of the history; a sentence
 
+	Management string // a queue cannot be copied without the management API
+	Shared     string // peek withholds messages from the queue's consumers
+	// Firehose says how to read a queue's deliveries from the firehose. KEY stands for the binding key.
+	Firehose string
+
 	// Accept says how to accept any other risk of the preflight check. RISK stands for its name.
 	Accept string
 }

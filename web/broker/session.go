@@ -3,7 +3,6 @@ package broker
 import (
 	"context"
 	"errors"
-	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -198,27 +197,6 @@ func (s *session) open() *Error {
 	return nil
 }
 
-// within runs f and closes the connection if f has not returned after limit; once ctx is done f
-// gets CloseTimeout more.
-func (s *session) within(ctx context.Context, limit time.Duration, f func() *Error) *Error {
-	var late atomic.Bool
-	timer := time.AfterFunc(limit, func() {
-		late.Store(true)
-		_ = s.transport.raw.Close()
-	})
-	defer timer.Stop()
-	defer context.AfterFunc(ctx, func() { timer.Reset(s.c.cfg.CloseTimeout) })()
-	e := f()
-	if e != nil && late.Load() {
-		return &Error{
-			Kind: KindLost,
-			Err:  e,
-			Msg:  fmt.Sprintf("%s is connected but does not answer about %s", s.c.dialer.Address(), s.c.target()),
-		}
-	}
-	return e
-}
-
 // wait returns nil when ctx is done, due fires, or peek shall make way for others; else what went
 // wrong. look is called for each token of the sink.
 func (s *session) wait(ctx context.Context, due <-chan time.Time, look func() *Error) *Error {
@@ -296,11 +274,6 @@ func (s *session) acknowledge(ctx context.Context) *Error {
 	settling.Wait()
 	s.leave(s.sink.withheld.Load() || len(s.sink.aside.upTo(s.sink.arrived.Load())) > 0)
 	return e
-}
-
-// deadline bounds how long giving back and closing may take.
-func (s *session) deadline() (stop func() bool) {
-	return time.AfterFunc(s.c.cfg.CloseTimeout, func() { _ = s.transport.raw.Close() }).Stop
 }
 
 // cancel ends the subscription and waits for basic.cancel-ok. The caller holds subscribing.

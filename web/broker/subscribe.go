@@ -83,11 +83,14 @@ func (s *session) consume(width int) *Error {
 		return s.explain(err)
 	}
 	tag := consumerTag
+	if s.c.cfg.copiesQueue() {
+		tag = source.CopyConsumerTag
+	}
 	if s.tags++; s.tags > 9 {
 		// Up to RabbitMQ 3.13 a quorum queue requeues subscriptions in the order of their tags.
-		tag = fmt.Sprintf("%s n%06d", consumerTag, s.tags)
+		tag = fmt.Sprintf("%s n%06d", tag, s.tags)
 	} else if s.tags > 1 {
-		tag = fmt.Sprintf("%s %d", consumerTag, s.tags)
+		tag = fmt.Sprintf("%s %d", tag, s.tags)
 	}
 	before := s.sink.arrived.Load()
 	deliveries, err := s.ch.Consume(s.queue, tag, false, false, false, false, args)
