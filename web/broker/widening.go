@@ -1,0 +1,18 @@
+package broker
+
+const (
+	// inFlightBytes is how much is asked of a queue at once. The broker loads all that a prefetch count allows into
+	// memory, however slowly it is read, and RabbitMQ does not implement a prefetch size.
+	inFlightBytes = 16 << 20
+	// widening is how many messages may be asked for at once for each one seen. A few small messages say little
+	// about the rest.
+	widening = 7
+)
+
+// nextStep returns how many messages to ask for at once, at least 1, after so many were seen. size is what
+// a message is expected to have, in bytes.
+func nextStep(seen int, size uint64) int {
+	fitting := int(inFlightBytes / max(size, 1)) // #nosec G115 -- at most inFlightBytes
+
+	return max(min(seen*widening, fitting), 1)
+}
