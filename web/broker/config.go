@@ -138,6 +138,8 @@ type Config struct {
 	CloseTimeout time.Duration // for giving back and closing
 	// ExitOnError makes Run return the first error instead of trying again.
 	ExitOnError bool
+
+	sharesWith *Consumer // of a side copy: the reader of the queue, which has loaded the history
 }
 
 // copiesQueue reports whether a copy takes its bindings from Queue.

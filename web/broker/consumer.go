@@ -44,10 +44,18 @@ type Consumer struct {
 	delivered *delivered
 	// current is the sink of the open connection; nil: there is none.
 	current atomic.Pointer[sink]
+	// reading is the latest session that has subscribed.
+	reading atomic.Pointer[session]
+
+	adapter *adapter // nil unless the method of reading follows the queue's consumers
+	expiry  *expiry
 }
 
 // New checks the configuration and loads the history. It dials nothing.
-func New(cfg Config) (*Consumer, error) {
+func New(cfg Config) (*Consumer, error) { return newAdapted(cfg) }
+
+// newConsumer returns a Consumer that stays in its mode.
+func newConsumer(cfg Config) (*Consumer, error) {
 	d, err := newDialer(cfg)
 	if err != nil {
 		return nil, err
@@ -64,6 +72,7 @@ func New(cfg Config) (*Consumer, error) {
 		return nil, err
 	}
 	c.delivered = newDelivered(cfg)
+	c.expiry = newExpiry()
 	c.flow, c.scan = &flow{most: cfg.Prefetch}, newScanner(cfg.Scan)
 	if cfg.Mode == source.Peek {
 		c.flow.most = cfg.Window
@@ -76,7 +85,10 @@ func New(cfg Config) (*Consumer, error) {
 	} else if c.offset.word == "first" {
 		c.delivered.stream.fromFirst = true
 	}
-	if err := c.restore(); err != nil {
+	if cfg.sharesWith != nil {
+		c.delivered = cfg.sharesWith.delivered.forCopy()
+		c.expiry = cfg.sharesWith.expiry
+	} else if err := c.restore(); err != nil {
 		return nil, configError(err)
 	}
 	c.counts.offset.Store(-1)
@@ -168,12 +180,21 @@ func (c *Consumer) Run(ctx context.Context) error {
 		return errors.New("broker: Run was called before")
 	}
 	defer c.status.stopped(nil)
+	if c.adapter != nil {
+		c.adapter.runContext = ctx
+		if c.adapter.choice == choseCopy {
+			return c.adapter.runCopy(ctx)
+		}
+	}
 	wait := newBackoff()
 	tried := 0 // nodes, without a wait between them
 	for {
 		c.status.connecting()
 		began := c.now()
 		a, e := c.session(ctx)
+		if c.adapter != nil && c.adapter.afterSession(ctx, e) {
+			continue
+		}
 		if ctx.Err() != nil || a.released != "" {
 			c.rememberStop(a, verdict{})
 			if a.released == "" || !c.awaitReread(ctx, a.released) {
@@ -233,4 +254,9 @@ func (c *Consumer) Run(ctx context.Context) error {
 }
 
 // Status is cheap and safe for concurrent use.
-func (c *Consumer) Status() source.Status { return c.status.snapshot() }
+func (c *Consumer) Status() source.Status {
+	if c.adapter != nil {
+		return c.adapter.status()
+	}
+	return c.status.snapshot()
+}

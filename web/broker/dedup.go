@@ -15,6 +15,9 @@ func (d *deduplicator) duplicate(print uint64, cycle uint32, redelivered bool, a
 	if d.before.recent != nil {
 		return d.before.recent.claim(print, redelivered, arrived)
 	}
+	if d.before.seen == nil { // a copy gets each message once
+		return false
+	}
 	for ; d.cycles != cycle; d.cycles++ {
 		d.before.seen.end()
 		d.before.seen.begin()
@@ -29,6 +32,8 @@ func (d *deduplicator) stored(print, tag, seq uint64) {
 		d.before.recent.stored(print, tag)
 	case d.before.seen != nil:
 		d.before.seen.locate(print, seq)
+	case d.before.print != nil:
+		d.before.copied.add(print, seq)
 	}
 }
 

@@ -1,6 +1,10 @@
 package broker
 
-import "github.com/headerglass/headerglass/fieldtable/source"
+import (
+	"sync"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
 
 // delivered is what is remembered from one connection to the next: which messages were stored, and
 // how far a stream was read. It belongs to one reader at a time.
@@ -9,10 +13,14 @@ type delivered struct {
 	seen   *seen        // peek
 	recent *recent      // drain; with a history the recorder's
 	stream *streamPosition
+
+	// storing is held while a message is stored by a queue's reader or its copy, which share print and copied.
+	storing *sync.Mutex
+	copied  *copyLog
 }
 
 func newDelivered(cfg Config) *delivered {
-	m := &delivered{}
+	m := &delivered{storing: new(sync.Mutex), copied: new(copyLog)}
 	switch cfg.Mode {
 	case source.Peek:
 		m.print, m.seen = newFingerprint(), newSeen(4*MaxWindow)

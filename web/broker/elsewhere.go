@@ -13,6 +13,7 @@ type consumerCounts struct {
 	// explorers counts the subscriptions of headerglass, this one's included.
 	explorers, applications int
 	unacked                 uint64
+	ready                   int
 }
 
 // listConsumers returns zeros if the management API cannot be asked.
@@ -20,6 +21,7 @@ func (s *session) listConsumers(ctx context.Context) (n consumerCounts) {
 	c := s.c
 	var listed struct {
 		Unacked   uint64 `json:"messages_unacknowledged"`
+		Ready     int    `json:"messages_ready"`
 		Consumers []struct {
 			Tag string `json:"consumer_tag"`
 		} `json:"consumer_details"`
@@ -35,6 +37,7 @@ func (s *session) listConsumers(ctx context.Context) (n consumerCounts) {
 		}
 	}
 	n.unacked = listed.Unacked
+	n.ready = listed.Ready
 	return n
 }
 
@@ -58,11 +61,15 @@ func (s *session) heldElsewhere(ctx context.Context, ready, others int) string {
 	held, listed := s.sink.held(), s.listConsumers(ctx)
 	switch {
 	case listed.applications == 0 && listed.explorers > 1 && listed.unacked > held:
-		return fmt.Sprintf("Another headerglass holds %s of this queue unacked. Press Release there to see all of it here.",
-			plural.Of(listed.unacked-held, "message"))
+		return otherExplorerNote(listed.unacked - held)
 	case held > 0 || listed.explorers > 0 && listed.unacked == 0:
 		return ""
 	}
 	return fmt.Sprintf("No message is ready, but the queue has %s. Messages that a consumer or another headerglass "+
 		"holds unacked cannot be seen here.", plural.Of(others, "other consumer"))
+}
+
+func otherExplorerNote(held uint64) string {
+	return fmt.Sprintf("Another headerglass holds %s of this queue unacked. Press Release there to see all of it here.",
+		plural.Of(held, "message"))
 }

@@ -64,6 +64,7 @@ func (l *leftMarker) observe(s *session) {
 		return
 	}
 	l.done, l.cycle, l.duplicates = true, cycle, duplicates
+	c.delivered.seen.dropConsumed()
 	first, last := snap.First(), snap.Last()
 	from, _ := slices.BinarySearch(held, first)
 	to, _ := slices.BinarySearch(held, last+1)

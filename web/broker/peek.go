@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -139,6 +138,15 @@ func (s *session) releaseNote(e *Error) string {
 func (c *Consumer) awaitReread(ctx context.Context, note string) bool {
 	c.delivered.seen.end()
 	c.status.released(note)
+	var consumerCame <-chan struct{}
+	if c.adapter != nil {
+		c.adapter.onRequest = ""
+	}
+	if note != snapshotNote { // which the user has asked for
+		var stop func()
+		consumerCame, stop = c.adapter.awaitConsumer(ctx)
+		defer stop()
+	}
 	for {
 		select {
 		case <-ctx.Done():
@@ -146,6 +154,12 @@ func (c *Consumer) awaitReread(ctx context.Context, note string) bool {
 		case <-c.scan.release: // it came too late, and must not end the next cycle
 		case <-c.reread:
 			return true
+		case <-consumerCame:
+			consumerCame = nil
+			if c.status.takeRelease() {
+				c.adapter.onRequest = note
+				return true
+			}
 		}
 	}
 }
@@ -154,12 +168,21 @@ func (c *Consumer) awaitReread(ctx context.Context, note string) bool {
 // done first.
 func (c *Consumer) awaitConsent(ctx context.Context) bool {
 	c.status.asking()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-c.reread:
-		c.cfg.Accept = append(slices.Clip(c.cfg.Accept), source.RiskRedeliveryCount)
-		return true
+	consumerCame, stop := c.adapter.awaitConsumer(ctx)
+	defer stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-c.reread:
+			c.accept(source.RiskRedeliveryCount)
+			return true
+		case <-consumerCame:
+			consumerCame = nil
+			if c.status.takeQuestion() {
+				return true
+			}
+		}
 	}
 }
 

@@ -42,6 +42,9 @@ type preflightFacts struct {
 	deliveryCount int64
 	// stoppedBefore is set if the history says that the first message cannot be delivered.
 	stoppedBefore bool
+	// holdsShared is set if peek goes on holding messages beside other consumers. sharedRemedy says how not to.
+	holdsShared  bool
+	sharedRemedy string
 }
 
 // peekCounts reports whether a requeue uses up one of a message's deliveries.
@@ -109,13 +112,19 @@ func (c *Consumer) check(f *preflightFacts) *Error {
 // check could not run. cfg.Archive and cfg.History are ignored.
 func Preflight(ctx context.Context, cfg Config) (source.Preflight, error) {
 	cfg.Archive, cfg.History, cfg.Logger = archive.New(archive.Config{}), nil, nil
-	c, err := New(cfg)
+	c, err := newConsumer(cfg)
 	if err != nil {
 		return source.Preflight{}, err
 	}
 	c.checkOnly = true
-	_, e := c.session(ctx)
+	ended, e := c.session(ctx)
 	result := c.Status().Preflight
+	adapts := cfg.Adaptive && c.cfg.Mode == source.Peek && !cfg.Snapshot
+	if adapts && e != nil && e.Kind == KindLocked { // exclusive to its consumer
+		result = adaptPreflight(ctx, cfg, result, 1)
+	} else if adapts {
+		result = adaptPreflight(ctx, cfg, result, ended.consumers)
+	}
 	switch {
 	case result.Verdict != "":
 		return result, nil

@@ -1,6 +1,8 @@
 package broker
 
 import (
+	"context"
+
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -18,6 +20,12 @@ func (s *session) prepare() *Error {
 	}
 	if e := gather(); e != nil {
 		return e
+	}
+	s.checked = true
+	s.facts.holdsShared = !c.cfg.Adaptive && !c.cfg.Snapshot && (c.adapter == nil || c.adapter.choice == chosePeek)
+	s.facts.sharedRemedy = c.cfg.Remedies.Shared
+	if !s.browses() {
+		s.attempt.consumers = s.facts.consumers
 	}
 	if e := c.check(&s.facts); e != nil {
 		return e
@@ -48,13 +56,17 @@ func (s *session) gatherQueue() *Error {
 		if c.cfg.Mode == source.Peek {
 			c.status.depthBeforePeek(declared.Messages)
 		}
+	} else if listed := s.listConsumers(context.Background()); listed.applications > 0 {
+		s.facts.consumers = listed.applications
 	}
 	if c.cfg.Mode.Shared() {
 		if err := s.askBroker(q); err != nil {
 			return s.explain(err)
 		}
 		if c.delivered.print != nil {
+			c.delivered.storing.Lock()
 			c.delivered.print.stamps = stamps.Of(s.broker(), q.Type)
+			c.delivered.storing.Unlock()
 		}
 		s.facts.stoppedBefore = c.recallStop(s.attempt.waiting)
 	}

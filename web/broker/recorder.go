@@ -202,6 +202,8 @@ type fresh struct {
 
 // write stores what is new and reports whether all of it could be.
 func (sp *recorder) write(batch []recorded) bool {
+	sp.c.delivered.storing.Lock()
+	defer sp.c.delivered.storing.Unlock()
 	news, err := sp.unknown(batch)
 	if err == nil && len(news) > 0 && sp.c.cfg.Mode == source.Stream {
 		err = sp.c.openRange(batch[news[0].index].offset)

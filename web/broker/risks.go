@@ -34,6 +34,7 @@ func riskRules() []riskRule {
 		{source.RiskDelayedRetry, peek, delayedRetryRisk},
 		{source.RiskFederated, consume, federatedRisk},
 		{source.RiskSingleActive, consume, singleActiveRisk},
+		{source.RiskSharedQueue, peek, sharedQueueRisk},
 		{source.RiskExchangeType, copies, exchangeTypeRisk},
 		{source.RiskAlternate, copies, alternateRisk},
 		{source.RiskCopyDeadLetters, copies, copyDeadLettersRisk},

@@ -127,6 +127,9 @@ func (s *session) delaysMessages() bool {
 // Peek starts or stops a scan, or releases the queue, as far as Status.Scan offers that. Its error is a
 // plain sentence.
 func (c *Consumer) Peek(action source.PeekAction) error {
+	if taken, err := c.adapter.request(action); taken {
+		return err
+	}
 	offer, sc := c.Status().Scan, c.scan
 	sc.mu.Lock()
 	defer sc.mu.Unlock()

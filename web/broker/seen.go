@@ -16,6 +16,7 @@ type seen struct {
 	ended   uint32     // looks that ran their course
 	entries map[uint64]seenEntry
 	twins   map[uint64][]uint64 // the sequence numbers of the copies after the first
+	adopted int                 // messages taken over from a copy since dropConsumed
 }
 
 type seenEntry struct {

@@ -52,6 +52,8 @@ type session struct {
 	unacked  unackedWatch
 	// streamEnd is the offset after a stream's last message when the session began; 0 if it is unknown.
 	streamEnd int64
+	// checked says that the preflight check has run, and ttlLearned that learnTTL has.
+	checked, ttlLearned bool
 
 	connClosed, chClosed chan *amqp.Error
 	cancelled            chan string
@@ -119,18 +121,24 @@ func (s *session) run(ctx context.Context) *Error {
 	c.status.greeted(text(s.conn.Properties, "product"), text(s.conn.Properties, "version"), s.conn.Config.FrameSize)
 	c.current.Store(s.sink)
 	s.settleIn()
+	beside := false
 	e := s.within(ctx, c.dialer.Timeout(), func() *Error {
 		if e := s.open(); e != nil {
 			return e
 		}
-		if e := s.prepare(); e != nil || c.checkOnly || c.holder != nil {
-			return e
+		refusal := s.prepare()
+		beside = s.runsBeside()
+		if refusal != nil || beside || c.checkOnly || c.holder != nil {
+			return refusal
 		}
 		if e := s.position(); e != nil {
 			return e
 		}
 		return s.subscribe()
 	})
+	if beside {
+		return s.runBeside(ctx, e)
+	}
 	if e != nil || c.checkOnly {
 		s.leave(false)
 		return e
@@ -139,9 +147,13 @@ func (s *session) run(ctx context.Context) *Error {
 		return c.holder.run(ctx, s)
 	}
 	s.attempt.consumed = c.now()
+	c.reading.Store(s)
 	c.status.consuming(s.queue, c.stuck.barren >= patienceBarren)
 	defer func() { c.status.lost(s.transport.raw.EndedAt(c.now())) }()
 	observing.Go(func() { s.observe(ctx) })
+	if c.adapter != nil && !s.browses() {
+		return s.peekUntilShared(ctx, &observing)
+	}
 	if c.cfg.Mode == source.Peek {
 		return s.peek(ctx)
 	}

@@ -78,6 +78,11 @@ type sink struct {
 	// brokenOff is what to say when the broker ends a message early.
 	brokenOff *Error
 	probe     streamProbe
+
+	// sample, if set, gets the deliveries instead of store. sampled is its value when the current one began.
+	sample  atomic.Pointer[sampleBuffer]
+	sampled *sampleBuffer
+	expiry  *expiry // nil: nothing depends on it
 }
 
 func newSink(c *Consumer) *sink {
@@ -100,6 +105,12 @@ func newSink(c *Consumer) *sink {
 		s.store = newRecorder(c, s)
 	} else {
 		s.store = newMemoryStore(c, s)
+	}
+	if c.adapter != nil || c.cfg.sharesWith != nil {
+		s.expiry = c.expiry
+		if c.cfg.History == nil { // the recorder locks for each batch
+			s.store = &lockedStore{store: s.store, mu: c.delivered.storing}
+		}
 	}
 	return s
 }
@@ -159,6 +170,13 @@ func (s *sink) Begin(d *wire.Delivery) {
 		return
 	}
 	now := s.now()
+	if s.expiry != nil {
+		s.expiry.noteDelivery(d)
+	}
+	if s.sampled = s.sample.Load(); s.sampled != nil {
+		s.sampled.begin(d, now)
+		return
+	}
 	s.open, s.tag, s.redelivered = true, d.DeliveryTag, d.Redelivered
 	first := s.firstAt.Load() == 0
 	if first {
@@ -193,6 +211,10 @@ func (s *sink) Body(_ uint16, chunk []byte) {
 		s.probe.body(chunk)
 		return
 	}
+	if s.sampled != nil {
+		s.sampled.body(chunk)
+		return
+	}
 	s.store.body(chunk)
 }
 
@@ -200,6 +222,10 @@ func (s *sink) Body(_ uint16, chunk []byte) {
 func (s *sink) End(uint16) {
 	if s.probed {
 		s.probe.end()
+		return
+	}
+	if s.sampled != nil {
+		s.sampled.end()
 		return
 	}
 	defer s.arrived.Store(s.tag)

@@ -38,6 +38,8 @@ type attempt struct {
 	single   bool      // no more than one message could be in flight at the end
 	counts   bool      // the queue counts deliveries
 	limit    int64     // how many it allows, see queueFacts
+
+	consumers int // others that reading would take messages from, when it began
 }
 
 // stuck notices that the broker fails while it delivers: it answers basic.consume, and then the

@@ -53,7 +53,9 @@ func (s *session) yieldsPriority() bool {
 	q := s.facts.queue
 	mayBeFederated := q.Federated == unknown && s.broker().Product == source.RabbitMQ &&
 		s.facts.consumers <= 0 && s.c.Status().Consumers == 0
-	return s.c.cfg.Mode == source.Peek && (q.SingleActive || q.Federated == yes || mayBeFederated)
+	// A consumer that comes then gets the arrivals until the changeover.
+	adapts := s.c.adapter.adaptive() && s.broker().Product == source.RabbitMQ
+	return s.c.cfg.Mode == source.Peek && (adapts || q.SingleActive || q.Federated == yes || mayBeFederated)
 }
 
 // consume begins a subscription with up to width messages under way, and ends the one before it.

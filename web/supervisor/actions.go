@@ -39,6 +39,7 @@ func (s *Supervisor) borrow(ctx context.Context, name string) (_ action.Broker, 
 		}
 	}
 	giveBack = func() {
+		m.suspend(false)
 		// Reading again marks what has left the queue, but would cost a quorum queue's messages a delivery.
 		if before.QueueType != "quorum" && m.Status().Released {
 			_ = m.LookOn()
@@ -48,6 +49,7 @@ func (s *Supervisor) borrow(ctx context.Context, name string) (_ action.Broker, 
 	if err != nil {
 		return nil, "", nil, err
 	}
+	m.suspend(true)
 	return router, cfg.Queue, giveBack, awaitRelease(ctx, m)
 }
 
@@ -55,7 +57,8 @@ func awaitRelease(ctx context.Context, m *member) error {
 	timeout := time.After(time.Minute)
 	for {
 		status := m.Status()
-		if status.Released || status.Scan.Asking || status.State == source.Stopped || status.State == source.Ended {
+		holdsNothing := status.Mode == source.Copy || status.Sampling != nil
+		if holdsNothing || status.Released || status.Scan.Asking || status.State == source.Stopped || status.State == source.Ended {
 			return nil
 		}
 		_ = m.Peek(source.Yield)

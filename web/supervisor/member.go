@@ -32,6 +32,7 @@ type member struct {
 	closers []func()         // release calls them in reverse
 
 	markTaken func(seqs []uint64) // nil unless spec has a Broker
+	suspend   func(on bool)       // likewise
 
 	expired atomic.Bool // Spec.For has passed
 	cancel  context.CancelFunc
@@ -108,6 +109,7 @@ func (s *Supervisor) openBroker(m *member) error {
 	}
 	m.read, m.Status, m.LookOn, m.Peek = consumer.Run, consumer.Status, consumer.LookOn, consumer.Peek
 	m.markTaken = consumer.MarkTaken
+	m.suspend = consumer.Suspend
 	return nil
 }
 
