@@ -286,7 +286,7 @@ func (b *besideSession) read(ctx context.Context, t *sample) (int, *Error) {
 	}
 
 	t.s = b.session
-	buffer, failure := t.take(ctx, a.schedule.largest)
+	buffer, failure := t.take(ctx, a.schedule.previous)
 	b.sink.sample.Store(nil)
 	b.lostInSample = failure != nil && b.conn.IsClosed()
 	b.noteSample(buffer.sum())
@@ -316,7 +316,7 @@ func (b *besideSession) noteSample(taken sampleTally) {
 
 	b.c.counts.givenBack.Add(uint64(max(taken.deliveries, 0)))
 	a.schedule.took(b.c.now(), &b.c.cfg, taken.deliveries)
-	a.schedule.largest = taken.largest
+	a.schedule.previous = taken
 	if b.noRepeat() != "" {
 		a.schedule.endCycle()
 	}

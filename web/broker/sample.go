@@ -18,8 +18,6 @@ const (
 	backlogHold = 3 * time.Second
 	// backlogLull is the silence after which the queue is asked whether its consumers have taken the rest.
 	backlogLull = 50 * time.Millisecond
-	// sampleGrowth limits a step by the messages whose sizes were seen.
-	sampleGrowth = 16
 )
 
 // sample takes messages on a channel of its own, and requeues them.
@@ -38,8 +36,8 @@ type sample struct {
 	roundTrip time.Duration
 }
 
-// take returns the deliveries, all of them requeued. largest is the size of recent messages, or 0.
-func (t *sample) take(ctx context.Context, largest int64) (*sampleBuffer, *Error) {
+// take returns the deliveries, all of them requeued. previous is the sample before, which tells the sizes to expect.
+func (t *sample) take(ctx context.Context, previous sampleTally) (*sampleBuffer, *Error) {
 	s := t.s
 	t.buffer = newSampleBuffer()
 	s.sink.sample.Store(t.buffer)
@@ -48,8 +46,8 @@ func (t *sample) take(ctx context.Context, largest int64) (*sampleBuffer, *Error
 		return t.buffer, e
 	}
 	first := 1
-	if largest > 0 && !s.facts.peekCounts() { // where it counts, one message is judged before the others
-		first = t.step(sampleTally{deliveries: sampleGrowth, largest: largest})
+	if !s.facts.peekCounts() { // where it counts, one message is judged before the others
+		first = t.step(previous)
 	}
 	e := t.subscribe(ctx, first)
 	if e == nil {
@@ -73,8 +71,7 @@ func (t *sample) call(ctx context.Context, f func() error) *Error {
 
 // step returns how many more messages may be asked for.
 func (t *sample) step(seen sampleTally) int {
-	fit := int((sampleBytes - seen.bytes) / seen.largest)
-	return min(t.most-t.credit, seen.deliveries*sampleGrowth, max(fit, 1))
+	return min(t.most-t.credit, nextStep(seen.deliveries, seen.largest))
 }
 
 // subscribe adds a consumer, because RabbitMQ applies a prefetch count only to later ones.

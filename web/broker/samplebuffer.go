@@ -10,7 +10,7 @@ import (
 )
 
 // sampleBytes is where a sample ends. Its last message may take it beyond that.
-const sampleBytes = 16 << 20
+const sampleBytes = inFlightBytes
 
 // sampleBuffer keeps the deliveries of one sample until they are requeued, so that no disk or pipe delays that.
 // The connection's reader calls begin, body and end.
@@ -27,7 +27,7 @@ type sampleBuffer struct {
 type sampleTally struct {
 	first          time.Time
 	deliveries     int
-	bytes, largest int64
+	bytes, largest uint64
 	counted        bool  // a redelivery had a delivery count
 	deliveryCount  int64 // the highest
 }
@@ -63,7 +63,7 @@ func (t *sampleTally) add(d *wire.Delivery, now time.Time) {
 	}
 	t.deliveries++
 
-	size := int64(min(d.BodySize, sampleBytes)) + int64(len(d.Header)) // #nosec G115 -- limited
+	size := min(d.BodySize, sampleBytes) + uint64(len(d.Header))
 	t.bytes += size
 	t.largest = max(t.largest, size)
 

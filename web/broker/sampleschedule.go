@@ -8,11 +8,11 @@ import "time"
 // A cycle's first sample reads the head of the queue. If it leaves some of the window, later ones follow a Pause
 // apart, but only while no message is ready, so that they get new arrivals.
 type sampleSchedule struct {
-	cycleEnds time.Time // zero before the first cycle
-	left      int       // deliveries that this cycle may still take
-	fresh     bool      // this cycle has had no sample yet
-	last      time.Time // when the latest sample was requeued
-	largest   int64     // bytes of the largest message in the latest sample
+	cycleEnds time.Time   // zero before the first cycle
+	left      int         // deliveries that this cycle may still take
+	fresh     bool        // this cycle has had no sample yet
+	last      time.Time   // when the latest sample was requeued
+	previous  sampleTally // of that sample
 }
 
 func (s *sampleSchedule) beginCycle(now time.Time, cfg *Config) {

@@ -1,0 +1,294 @@
+package broker
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/history"
+)
+
+// subscribed declares the queue "q" on amq.fanout, and returns the default way to read it.
+func (c *client) subscribed(t *testing.T, arguments amqp.Table) Config {
+	t.Helper()
+	c.declare(t, "q", arguments)
+	must(t, c.QueueBind("q", "", "amq.fanout", false, nil))
+	c.managed(t, "q")
+	return Config{URL: c.url(), Queue: "q", Adaptive: true, Scan: ScanAuto, ManagementURL: c.node.ManagementURL()}
+}
+
+func (r *running) untilStatus(t *testing.T, what string, ok func(source.Status) bool) (s source.Status) {
+	t.Helper()
+	defer func() {
+		if t.Failed() {
+			t.Logf("status: %+v", s)
+		}
+	}()
+	until(t, what, func() bool {
+		s = r.Status()
+		return ok(s)
+	})
+	return s
+}
+
+func (r *running) untilHolding(t *testing.T, n uint64) {
+	t.Helper()
+	r.untilStatus(t, "it holds the queue", func(s source.Status) bool {
+		return s.Mode == source.Peek && s.Sampling == nil && s.Held == n
+	})
+}
+
+func TestNodeCompatDefaultChangesOverAndStoresOnce(t *testing.T) {
+	t.Parallel()
+	for _, storage := range []string{"memory", "history"} {
+		t.Run(storage, func(t *testing.T) {
+			t.Parallel()
+			c := newClient(t)
+			cfg := c.subscribed(t, nil)
+			if storage == "history" {
+				cfg.History = openHistory(t, t.TempDir(), history.Config{})
+			}
+			sent := c.publish(t, "amq.fanout", "", 0, 20)
+			r := run(t, cfg)
+			r.untilHolding(t, 20)
+
+			stalled := c.stalledWorker(t, "q", 5)
+			until(t, "it copies", r.copies)
+			sent = append(sent, c.publish(t, "amq.fanout", "", 20, 30)...)
+			c.ready(t, "q", 45)
+
+			stalled.leave()
+			r.untilHolding(t, 50)
+			sent = append(sent, c.publish(t, "amq.fanout", "", 50, 10)...)
+			r.untilStored(t, 60)
+
+			second := c.worker(t, "q", 5)
+			until(t, "it copies again", r.copies)
+			sent = append(sent, c.publish(t, "amq.fanout", "", 60, 3000)...)
+			handled, _ := second.handled(t, len(sent))
+			r.untilStored(t, 3060)
+			must(t, r.stop(t))
+
+			sameMessages(t, "handled", handled, sent)
+			sameMessages(t, "shown", r.bodies(), sent)
+			if s := r.Status(); s.Stored != 3060 || s.Reconnects != 0 || len(s.Gaps) != 2 {
+				t.Errorf("want 3060 stored, no reconnect, and a gap for each consumer that came: %+v", s)
+			}
+		})
+	}
+}
+
+func TestNodeDefaultCountsIdenticalMessages(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	cfg := c.subscribed(t, nil)
+	twins := func(n int) {
+		for range n {
+			c.publish(t, "amq.fanout", "", 0, 1)
+		}
+	}
+	w := c.stalledWorker(t, "q", 1)
+	twins(11)
+	r := run(t, cfg)
+	until(t, "it copies", r.copies)
+	twins(15)
+	r.untilStored(t, 25)
+
+	w.resume()
+	w.handled(t, 26)
+	w.leave()
+	r.untilStatus(t, "all have left", func(s source.Status) bool { return s.Left == 25 })
+	twins(3)
+	r.untilHolding(t, 3)
+	if got := r.Status().Stored; got != 28 {
+		t.Errorf("stored %d, want 10 from the backlog, 15 copied and 3 held", got)
+	}
+}
+
+func TestNodeCompatQuorumQueueIsCopiedWithoutAQuestion(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	cfg := c.subscribed(t, amqp.Table{"x-queue-type": "quorum"})
+	cfg.Asks = true
+	sent := c.publish(t, "amq.fanout", "", 0, 20)
+	r := run(t, cfg)
+	if c.freeRequeue() {
+		r.untilHolding(t, 20)
+	} else {
+		r.untilStatus(t, "it asks", func(s source.Status) bool { return s.Scan.Asking })
+	}
+
+	w := c.stalledWorker(t, "q", 1)
+	until(t, "it copies", r.copies)
+	sent = append(sent, c.publish(t, "amq.fanout", "", 20, 5)...)
+	want := sent
+	if !c.freeRequeue() {
+		s := r.untilStatus(t, "the arrivals are shown", func(s source.Status) bool { return s.Stored == 5 })
+		if !s.Scan.Asking || s.GivenBack != 0 || s.Unread != 19 {
+			t.Errorf("want the question about 19 unread messages, and none read: %+v", s)
+		}
+		must(t, r.Peek(source.AcceptCount))
+		want = sent[1:]
+	}
+	r.untilStored(t, uint64(len(want)))
+
+	w.resume()
+	handled, _ := w.handled(t, 25)
+	sameMessages(t, "handled", handled, sent)
+	sameMessages(t, "shown", r.bodies(), want)
+}
+
+func TestNodeDefaultAsksBeforeItCopiesBesideAnAlternateExchange(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	w := c.newWorld(t, "q", wiring{Exchange: "direct", Queue: "classic", Alternate: true, Prefetch: 1})
+	r := run(t, Config{URL: c.url(), Queue: "q", Adaptive: true, ManagementURL: c.node.ManagementURL()})
+	until(t, "it samples", r.samples)
+	if question := r.Status().Sampling.CopyQuestion; !strings.Contains(question, "alternate exchange") {
+		t.Errorf("question: %q", question)
+	}
+
+	must(t, r.Peek(source.AcceptCopy))
+	until(t, "it copies", r.copies)
+	w.send(t, 2)
+	r.untilStored(t, 16)
+	if x := w.end(t); len(x.Redelivered) != 0 || len(x.Diverted) != 4 {
+		t.Errorf("want no redelivery and 4 diverted messages: %+v", x)
+	}
+}
+
+func TestNodeCopySamplesTheDefaultExchangeOnRequest(t *testing.T) {
+	t.Parallel()
+	for _, mode := range []source.Mode{source.Peek, source.Copy} {
+		c := newClient(t)
+		cfg := c.subscribed(t, nil)
+		cfg.Mode = mode
+		cfg.Adaptive = mode == source.Peek
+		c.stalledWorker(t, "q", 1)
+		r := run(t, cfg)
+		until(t, "it copies", r.copies)
+		sent := slices.Concat(c.publish(t, "amq.fanout", "", 0, 1), c.publish(t, "", "q", 1, 1), c.publish(t, "amq.fanout", "", 2, 5))
+
+		must(t, r.Peek(source.TakeSample))
+		r.untilStored(t, 7)
+		c.ready(t, "q", 6)
+		must(t, r.stop(t))
+		sameMessages(t, "shown in mode "+string(mode), r.bodies(), sent)
+	}
+}
+
+func TestNodeDefaultCopiesWhatIsExclusive(t *testing.T) {
+	t.Parallel()
+	for _, exclusive := range []string{"queue", "consumer"} {
+		c := newClient(t)
+		_, err := c.QueueDeclare("q", exclusive != "queue", false, exclusive == "queue", false, nil)
+		must(t, err)
+		must(t, c.QueueBind("q", "", "amq.fanout", false, nil))
+		must(t, c.Qos(1, 0, false))
+		_, err = c.Consume("q", "", false, exclusive == "consumer", false, false, nil)
+		must(t, err)
+		c.publish(t, "amq.fanout", "", 0, 3)
+		c.managed(t, "q")
+
+		r := run(t, Config{URL: c.url(), Queue: "q", Adaptive: true, ManagementURL: c.node.ManagementURL()})
+		until(t, "it copies beside an exclusive "+exclusive, r.copies)
+		sent := c.publish(t, "amq.fanout", "", 3, 5)
+		r.untilStored(t, 5)
+		sameMessages(t, "shown", r.bodies(), sent)
+	}
+}
+
+func TestNodeCompatSamplesRepeatOnlyWhereThatIsFree(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	for queue, repeats := range map[string]bool{"classic": true, "quorum": c.freeRequeue()} {
+		c.declare(t, queue, amqp.Table{"x-queue-type": queue})
+		w := c.stalledWorker(t, queue, 1)
+		c.publish(t, "", queue, 0, 30)
+		r := run(t, Config{
+			URL: c.url(), Queue: queue, Adaptive: true, Window: 10, Hold: time.Millisecond, Pause: time.Millisecond,
+			Accept: []source.Risk{source.RiskRedeliveryCount, source.RiskUnknownLimit},
+		})
+		s := r.untilStatus(t, "a sample", func(s source.Status) bool { return s.Sampling != nil && !s.Sampling.Last.IsZero() })
+		if s.Sampling.Repeats != repeats || !strings.Contains(strings.Join(s.Notes, " "), "marked redelivered") {
+			t.Errorf("%s: %+v with notes %q, want repeats %v", queue, s.Sampling, s.Notes, repeats)
+		}
+		if !repeats {
+			must(t, r.Peek(source.TakeSample))
+		}
+		r.untilStatus(t, "another sample", func(next source.Status) bool { return next.Sampling.Last.After(s.Sampling.Last) })
+		must(t, r.stop(t))
+
+		c.ready(t, queue, 29)
+		first, _, err := c.Get(queue, true)
+		must(t, err)
+		if count, _ := first.Headers["x-delivery-count"].(int64); (repeats && count != 0) || (!repeats && count != 2) {
+			t.Errorf("%s: the delivery count is %d after two samples", queue, count)
+		}
+		w.resume()
+		w.handled(t, 29)
+	}
+}
+
+func TestNodeShortLivedMessagesAreNotSampledAgain(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	c.declare(t, "ttl", amqp.Table{"x-message-ttl": int32(1900)})
+	c.declare(t, "expiration", nil)
+	for queue, expiration := range map[string]string{"ttl": "", "expiration": "1900"} {
+		c.worker(t, queue, 1)
+		r := run(t, Config{URL: c.url(), Queue: queue, Adaptive: true})
+		s := r.untilStatus(t, "a sample", func(s source.Status) bool {
+			must(t, c.Publish("", queue, false, false, amqp.Publishing{Expiration: expiration}))
+			return s.Sampling != nil && !s.Sampling.Last.IsZero()
+		})
+		if s.Sampling.Repeats || !s.Scan.SampleOffered {
+			t.Errorf("%s: %+v, %+v; want the next sample on request only", queue, s.Sampling, s.Scan)
+		}
+	}
+}
+
+func TestNodePreflightSaysHowABusyQueueIsRead(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	cfg := c.subscribed(t, nil)
+	c.worker(t, "q", 1)
+	for _, management := range c.managements() {
+		cfg.ManagementURL = management
+		got, err := Preflight(t.Context(), cfg)
+		if err != nil || got.Consumers != 1 || got.Copies != (management != "") || got.Verdict != source.Proceed {
+			t.Errorf("management %q: %+v, %v", management, got, err)
+		}
+	}
+
+	cfg.Adaptive = false
+	r, _ := checked(t, cfg, "warn shared-queue")
+	r.untilStatus(t, "an explicit peek holds arrivals", func(s source.Status) bool {
+		c.publish(t, "", "q", 0, 1)
+		return s.Held >= 5
+	})
+}
+
+func TestSamplesStayWithinOneWindowInACycle(t *testing.T) {
+	cfg := &Config{Window: 5000, Hold: DefaultHold, Pause: DefaultPause}
+	for ready, want := range map[int][]int{0: {0, 10, 20, 30}, 1: {0}} {
+		var schedule sampleSchedule
+		start := time.Unix(1, 0)
+		schedule.beginCycle(start, cfg)
+
+		var seconds []int
+		for now := start; now.Before(schedule.cycleEnds); now = now.Add(time.Second) {
+			if schedule.due(now, cfg, ready) {
+				schedule.took(now, cfg, 250)
+				seconds = append(seconds, int(now.Sub(start).Seconds()))
+			}
+		}
+		if !slices.Equal(seconds, want) {
+			t.Errorf("with %d ready: samples at seconds %v, want %v", ready, seconds, want)
+		}
+	}
+}
