@@ -71,7 +71,7 @@ function draw() {
   if ($("#news").textContent !== news) $("#news").textContent = news;
   $("#news").hidden = !news;
   button.setAttribute("aria-pressed", String(!still));
-  $(".word", button).textContent = dead ? "Reconnecting" : still ? "Paused" : polls ? "Every 5 s" : "Live";
+  $(".word", button).textContent = dead ? "Reconnecting" : still ? "Paused" : polls ? "Every 5 s" : $("#broker")?.dataset.feed ?? "Live";
   pill.hidden = !(still && fresh > 0);
   $("button", pill).textContent = `Paused · ${num(fresh)} new (u)`;
   if (!still && waiting.length) flush();
@@ -193,6 +193,7 @@ function status(message) {
   if (message.html && broker && !broker.contains(document.activeElement) && !$("#safety")?.matches(":popover-open")) {
     broker.outerHTML = message.html;
     times($("#broker"));
+    draw();
   }
   put("#sources", message.sources);
   summary(message);

@@ -32,7 +32,7 @@ func (s *Server) causePage(r *http.Request, req *params.Request) (*failures.Caus
 		return nil, err
 	}
 	_, refused := s.operator(r)
-	p := &failures.CausePage{Axis: found.Axis, Acts: len(acting.Sources(req.View)) > 0, Plans: refused == nil}
+	p := &failures.CausePage{Axis: found.Axis, Acts: acting.Offered(req.View), Plans: refused == nil}
 	causes := found.ByCause()
 	if i := slices.IndexFunc(causes, func(c sources.CauseOverview) bool { return c.ID == req.Cause }); i >= 0 {
 		p.Group = groupOf(&causes[i])

@@ -19,7 +19,7 @@ import (
 	"github.com/headerglass/headerglass/web/sources"
 )
 
-// brokerSource names what query and export read from a broker. It has no --mode: nothing is removed.
+// brokerSource names what query and export read from a broker. Nothing is removed.
 type brokerSource struct {
 	Queue           []string `group:"Broker:" placeholder:"NAME" help:"Queue to read, or a pattern with * and ?, which needs the management API. Its messages are requeued in their order. Repeatable." sep:"none"`
 	deadLettersFlag `group:"Broker:"`
@@ -29,6 +29,8 @@ type brokerSource struct {
 	Binding         []string `group:"Broker:" placeholder:"KEY" help:"Binding key for --exchange (by default #). Repeatable." sep:"none"`
 	Window          window   `group:"Broker:" placeholder:"N" help:"Maximum number of messages to read from a queue: 1 to 65535, or all (the default)."`
 	accessToBroker
+
+	followMode source.Mode // Peek or Copy; empty: whichever leaves the queue's consumers alone
 }
 
 // accessToBroker is how a command that ends by itself reaches a broker, and which risks it may take.
@@ -94,10 +96,13 @@ func (f *brokerSource) read(
 	if err := checkRisks(f.Accept); err != nil {
 		return sources.Coverage{}, err
 	}
-	if f.DeadLetters || slices.ContainsFunc(f.Queue, isPattern) {
+	if f.DeadLetters || f.followMode == source.Copy || slices.ContainsFunc(f.Queue, isPattern) {
 		f.Management.value = cmp.Or(f.Management.value, managementAuto)
 	}
 	cfg := f.config(ctx, std.err)
+	if f.followMode == source.Copy && cfg.ManagementURL == "" {
+		return sources.Coverage{}, errCopyNeedsManagement
+	}
 	if f.Window.messages > 0 {
 		cfg.Window, cfg.Scan = f.Window.messages, broker.ScanNever
 	}
@@ -116,6 +121,9 @@ func (f *brokerSource) read(
 		one.Mode, one.Queue, one.Offset = source.Stream, queues[0].Name, f.Offset
 	case len(queues) == 1 && !f.DeadLetters && queues[0].Type != "stream":
 		one.Queue = queues[0].Name
+		one.Mode = cmp.Or(f.followMode, source.Peek)
+		one.Adaptive = follow && f.followMode == ""
+		one.SeekManagement = f.Management.value == ""
 	case follow || f.Offset != "":
 		return sources.Coverage{}, usageError{"--follow and --offset take one queue or stream"}
 	default:

@@ -189,6 +189,7 @@ func (f configFile) reading(
 			}
 		}
 	}
+	_, flags.modeGiven = table["mode"]
 	complete(&flags.sourceFlags)
 	if err := flags.check(); err != nil {
 		return nil, f.wrong(where + err.Error())

@@ -25,6 +25,16 @@ func (e environment) ofFlag(f *kong.Flag) (name, value string) {
 	return "", ""
 }
 
+// flagGiven reports whether the command line, the top of the config file or the environment sets a flag.
+func flagGiven(kctx *kong.Context, env environment, name string) bool {
+	inPath := slices.ContainsFunc(kctx.Path, func(p *kong.Path) bool { return p.Flag != nil && p.Flag.Name == name })
+
+	return inPath || slices.ContainsFunc(kctx.Flags(), func(f *kong.Flag) bool {
+		_, value := env.ofFlag(f)
+		return f.Name == name && value != ""
+	})
+}
+
 // setFlagsFromEnv is a kong hook that replaces the defaults of flags with the values of their
 // variables, as kong does with the process environment. The config file and the command line are
 // applied after it.

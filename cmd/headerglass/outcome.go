@@ -59,6 +59,8 @@ func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage,
 		why = "a queue that is named above was not read"
 	case covered.Why == sources.ShortExport:
 		why = "the export that was read lacks messages of its source"
+	case covered.Why == sources.ShortSample:
+		why = "the queue has a consumer, and was only sampled"
 	case covered.Why == sources.ShortHeld:
 		why = "another client holds the rest unacked"
 	case covered.Why == sources.ShortDelayed:
@@ -66,7 +68,7 @@ func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage,
 	case why == "" && covered.Why == sources.ShortMemory:
 		why = "the history has dropped its oldest messages"
 	case why == "":
-		why = "messages were lost before they could be read"
+		why = "messages were lost before they could be read, or were not copied"
 	}
 	_, _ = fmt.Fprintf(stderr, "headerglass: %s: %s\n", covered.Remark(), why)
 	return exitCode(exitIncomplete)

@@ -19,6 +19,7 @@ import (
 	"github.com/headerglass/headerglass/cmd/headerglass/internal/answer"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -43,6 +44,8 @@ type queryCmd struct {
 	Token  secret `group:"Explorer:" placeholder:"TOKEN" help:"A token of its --token-file, or @FILE."`
 
 	brokerSource
+	Mode source.Mode `group:"Broker:" placeholder:"MODE" help:"How --follow reads a queue: peek holds its messages, and copy shows arrivals through a copy of its bindings. Without this flag, a queue that has a consumer is copied or sampled."`
+
 	inputFlags `group:"Files:"`
 }
 
@@ -71,7 +74,25 @@ func (c *queryCmd) check(kctx *kong.Context) error {
 		return usageError{"--follow prints messages as they arrive, so it excludes --sort"}
 	}
 	c.Follow = c.Follow || c.Exchange != ""
-	return nil
+	return c.checkMode(kctx)
+}
+
+// checkMode applies --mode. HEADERGLASS_MODE is often set for an explorer, so it is ignored where it does not fit.
+func (c *queryCmd) checkMode(kctx *kong.Context) error {
+	known := c.Mode == source.Peek || c.Mode == source.Copy
+	followsQueue := c.Follow && len(c.Queue) > 0 && c.Offset == ""
+
+	switch {
+	case known && followsQueue:
+		c.followMode = c.Mode
+		return nil
+	case !typed(kctx, "mode"):
+		return nil
+	case !known:
+		return usageError{fmt.Sprintf("--mode %q is not a mode of query, which removes nothing: use peek or copy", c.Mode)}
+	}
+
+	return usageError{"--mode says how a queue is followed, so it needs --follow and --queue, and excludes --offset"}
 }
 
 // question compiles the flags, and returns them as the parameters of the API too.

@@ -21,11 +21,13 @@ type sourceFlags struct {
 	namedFlags      `group:"Sources:"`
 	modeFlags       `group:"Reading:"`
 	connectionFlags `group:"Broker:"`
-	Management      secret `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672, or @FILE; auto looks for it on the broker's host, and off does not. Enables the queue list, patterns and a fuller preflight check."`
+	Management      secret `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672, or @FILE; auto looks for it on the broker's host, and off does not. Enables the queue list, patterns, copies of queues and a fuller preflight check."`
 	historyFlags    `group:"Storage:"`
 	spoolFlags
 
-	asks bool // the page may accept that a peek counts as a delivery
+	asks           bool // the page may accept that a peek counts as a delivery
+	modeGiven      bool // Mode is the user's choice, and not the default
+	seekManagement bool // the management API was neither named, nor turned off, nor looked for
 }
 
 // namedFlags name what is read.
@@ -44,7 +46,7 @@ type namedFlags struct {
 
 // modeFlags say how it is read.
 type modeFlags struct {
-	Mode                  string        `help:"peek holds messages and requeues them; snapshot reads the whole queue and requeues it at once; drain removes each message once it is stored (${default})." default:"peek" enum:"peek,snapshot,drain"`
+	Mode                  string        `help:"peek holds messages and requeues them; snapshot reads the whole queue and requeues it at once; copy shows arrivals through a copy of the queue's bindings; drain removes each message once it is stored (${default}). Without this flag, a queue that has a consumer is copied or sampled." default:"peek" enum:"peek,snapshot,copy,drain"`
 	Window                window        `placeholder:"N" help:"Maximum number of messages that peek holds unacked: 1 to 65535, all, or auto (the default), which is 1000 with other consumers and at least 10000 without."`
 	Hold                  time.Duration `default:"${hold}" help:"How long peek holds messages before it requeues them; keep it below the broker's consumer timeout (${default})."`
 	Prefetch              int           `default:"${prefetch}" help:"Maximum number of messages in flight for drain, copies and streams, 1 to 65535 (${default})."`
@@ -56,11 +58,16 @@ type modeFlags struct {
 type serveCmd struct {
 	sourceFlags
 	Config          configFile `group:"Sources:" placeholder:"FILE" help:"TOML file with flags as top-level keys and sources as [[source]] tables. The command line and the environment override it."`
-	Pick            bool       `group:"Sources:" help:"Allow users of the page to open queues (peek only), streams and exchange copies, each for at most --hold."`
+	Pick            bool       `group:"Sources:" help:"Allow users of the page to open queues (never to drain), streams and exchange copies, each for at most --hold."`
 	ExitOnError     bool       `group:"Broker:" help:"Exit with code 1 at the first error instead of retrying."`
 	pageActionFlags `group:"Actions:"`
 	explorerFlags
 }
+
+var (
+	errCopyNeedsManagement = usageError{"--mode copy needs the management API to list the queue's bindings: name it with --management URL"}
+	errStreamCopy          = usageError{"reading a stream takes nothing from its consumers, so it needs no copy: remove --mode copy"}
+)
 
 // bounds says which bound is out of bounds.
 func (c *sourceFlags) bounds() error {
@@ -95,12 +102,18 @@ func (c *sourceFlags) check() error {
 		return errDeadLettersNeedManagement
 	case c.DeadLetters && (c.Mode == "drain" || c.Offset != ""):
 		return usageError{"--dead-letters only peeks, so it excludes --mode drain and --offset"}
+	case c.DeadLetters && c.Mode == "copy":
+		return usageError{"--dead-letters only peeks, so it excludes --mode copy"}
+	case c.Mode == "copy" && len(queues) == 0 && len(streams) > 0:
+		return errStreamCopy
+	case c.copiesQueues() && c.Management.value == "":
+		return errCopyNeedsManagement
 	case pattern >= 0 && c.Management.value == "":
 		return usageError{fmt.Sprintf("Queue patterns require --management URL. (--queue %s is a pattern.)", c.Queue[pattern])}
 	case pattern >= 0 && c.Mode == "drain":
 		return usageError{fmt.Sprintf(
 			"--mode drain removes messages, so it requires exact queue names, not a pattern such as %s", c.Queue[pattern])}
-	case len(queues) == 0 && len(streams) == 0 && c.Mode != "peek" && !c.DeadLetters,
+	case len(queues) == 0 && len(streams) == 0 && c.Mode != "peek" && c.Mode != "copy" && !c.DeadLetters,
 		len(queues)+len(streams) == 0 && c.Offset != "":
 		return usageError{
 			"--mode and --offset do not apply to --exchange, which only copies messages",
@@ -125,6 +138,12 @@ func (c *sourceFlags) check() error {
 // named reports whether the flags say what to read.
 func (c *sourceFlags) named() bool {
 	return c.DeadLetters || len(c.Queue)+len(c.Stream)+len(c.SuperStream)+len(c.Exchange) > 0
+}
+
+// copiesQueues reports whether the flags ask for the copy of a queue.
+func (c *sourceFlags) copiesQueues() bool {
+	queues, _ := c.split()
+	return c.Mode == "copy" && len(queues) > 0
 }
 
 // split says which names are of queues and which of streams, super streams among them.
@@ -175,8 +194,13 @@ func (c *sourceFlags) readings() (list []supervisor.Spec) {
 func (c *sourceFlags) ofQueue(q string) supervisor.Spec {
 	cfg := c.config()
 	cfg.Mode, cfg.Queue = source.Peek, q
-	if c.Mode == "drain" {
+	switch c.Mode {
+	case "drain":
 		cfg.Mode = source.Drain
+	case "copy":
+		cfg.Mode = source.Copy
+	case "peek":
+		cfg.Adaptive = !c.modeGiven
 	}
 	return c.spec(cfg, "amq.default", q)
 }
@@ -205,6 +229,7 @@ func (c *sourceFlags) config() broker.Config {
 		AcceptRedeliveryCount: c.AcceptRedeliveryCount,
 		Accept:                c.Accept,
 		ManagementURL:         c.Management.value,
+		SeekManagement:        c.seekManagement,
 		Remedies:              brokerRemedies(),
 	}
 	c.Window.apply(&cfg)
@@ -218,9 +243,11 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 	pickImplied := bool(form) && c.applyURLForm()
 	log, asks := c.logger(std.err), c.asks || c.Pick
 	complete := func(f *sourceFlags) {
-		if f.DeadLetters {
+		if f.DeadLetters || f.copiesQueues() {
 			f.Management.value = cmp.Or(f.Management.value, managementAuto)
 		}
+		f.seekManagement = f.Management.value == ""
+		f.modeGiven = f.modeGiven || flagGiven(kctx, std.env, "mode")
 		f.asks, f.Management.value = asks || f.DeadLetters && c.private(), resolveManagement(ctx, f.Management.value, &f.connectionFlags, log)
 	}
 	complete(&c.sourceFlags)
@@ -279,7 +306,9 @@ func (c *sourceFlags) publishing(exchange, key string) func(source.Status) sourc
 		snippet.ShellWord(key),
 	)
 	return func(s source.Status) source.Status {
-		s.PublishCommand = command
+		if !s.CopiesQueue() { // a copy does not see the default exchange
+			s.PublishCommand = command
+		}
 		return s
 	}
 }
@@ -290,8 +319,11 @@ func brokerRemedies() broker.Remedies {
 		Loss:        "add --history DIR to store them on disk, or --accept-loss",
 		Counted:     "add --accept-redelivery-count",
 		Limit:       "add --management URL to look up the limit (or --accept unknown-limit)",
-		Few:         "add --accept low-limit (--exchange reads copies instead, and counts nothing)",
+		Few:         "add --accept low-limit (--mode copy shows arrivals instead, and counts nothing)",
 		Accept:      "add --accept RISK",
+		Management:  "add --management URL",
+		Shared:      "leave out --mode, or use --mode copy",
+		Firehose:    "read the firehose with --exchange amq.rabbitmq.trace --binding KEY",
 		Stream:      "read it with --stream, or with --offset and without --mode",
 		NoStream:    "read it with --queue and without --offset",
 		Offset:      "restart with a higher --offset",

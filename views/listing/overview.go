@@ -30,6 +30,14 @@ func (s Source) reads() string {
 		source.Replay: "file ",
 		source.Demo:   "queue ",
 	}
+	switch {
+	case s.CopiesQueue():
+		words[source.Copy] = "copy of queue "
+	case s.OnlySamples():
+		words[source.Peek] = "sample of queue "
+	case s.Copying == nil && !s.State.Ready(): // its status does not tell a queue from an exchange yet
+		words[source.Copy] = "copy of "
+	}
 	name := s.Status.Name
 	if name == "" {
 		name = s.Name

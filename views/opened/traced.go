@@ -23,13 +23,22 @@ func (w *Wrapper) facts() (list [][2]string) {
 		list = append(list, [2]string{"From queue", string(queue)})
 	}
 	for _, fact := range [...][2]string{
-		{"User", "user"}, {"Routed to", "routed_queues"}, {"Connection", "connection"}, {"Channel", "channel"}, {"Node", "node"},
+		{"User", "user"}, {w.routeLabel(), "routed_queues"}, {"Connection", "connection"}, {"Channel", "channel"}, {"Node", "node"},
 	} {
 		if v, ok := table.Get(fact[1]); ok {
 			list = append(list, [2]string{fact[0], factText(v)})
 		}
 	}
 	return list
+}
+
+// routeLabel names routed_queues. For the default exchange, RabbitMQ lists the routing key without looking for the queue.
+func (w *Wrapper) routeLabel() string {
+	if string(w.RoutingKey) == "publish." {
+		return "Addressed to (may not exist)"
+	}
+
+	return "Routed to"
 }
 
 func factText(v fieldtable.Value) string {

@@ -126,6 +126,9 @@ func (p *Pick) does(q source.Queue, checked source.Preflight) []string {
 			"Reading ends after " + hold(p.Hold) + ", or when you close the source.",
 		}
 	}
+	if checked.Consumers > 0 {
+		return p.besideConsumers(checked)
+	}
 	list := []string{
 		fmt.Sprintf("Up to %s are held unacked. Other consumers cannot receive them meanwhile.",
 			kit.Plural(p.Window, "message")),
@@ -149,6 +152,30 @@ func (p *Pick) does(q source.Queue, checked source.Preflight) []string {
 		"This queue counts deliveries. Each requeue counts toward "+after+
 			"; beyond that, the queue drops or dead-letters the message. Peek stops at half the limit.",
 	)
+}
+
+// besideConsumers says what opening does to a queue that is in use.
+func (p *Pick) besideConsumers(checked source.Preflight) []string {
+	const requeued = "requeued at once. They are then marked as redelivered, and may be reordered."
+
+	inUse := "This queue has " + kit.Plural(checked.Consumers, "consumer")
+	ends := "While the queue has no consumer, its messages are held unacked. Reading ends after " + hold(p.Hold) +
+		", or when you close the source."
+
+	if !checked.Copies {
+		return []string{
+			inUse + ", so you will see a sample of its traffic. The next page says what would show all of it.",
+			"Sampled messages are " + requeued,
+			ends,
+		}
+	}
+
+	return []string{
+		inUse + ", so arrivals are copied to a temporary queue with the same bindings. " +
+			"Those sent through the default exchange cannot be copied.",
+		"Where a peek is allowed, the oldest messages that are already waiting are read and " + requeued,
+		ends,
+	}
 }
 
 // refused says why a queue cannot be looked into; "": it can.

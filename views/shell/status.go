@@ -28,10 +28,16 @@ func StatusClass(s source.Status) string {
 	if allRead(s) {
 		return "good"
 	}
+	if s.State == source.Consuming && showsPart(s) {
+		return "wait"
+	}
 	return StateClass(s.State)
 }
 
 func allRead(s source.Status) bool {
+	if showsPart(s) {
+		return false
+	}
 	return (s.State == source.WindowFull || s.Released && s.State == source.Paused) && s.Error == "" && withDepth(s).Unread == 0
 }
 
@@ -126,6 +132,7 @@ func conductOf(s source.Status) conduct {
 		c.doing = "This process generates the messages and reads them from a built-in AMQP endpoint. " +
 			"No broker is connected and no queue is touched."
 	}
+	c = c.besideConsumers(s)
 	if s.Preflight.Verdict == source.Refuse && !s.Scan.Asking {
 		c.badge, c.doing, c.exit = string(s.Mode)+": refused", "The preflight check refused to read this source.", ""
 	}
@@ -200,6 +207,17 @@ func safetyFacts(s source.Status, now time.Time) []fact {
 	if name := conductOf(s).acked; name != "" && (s.Acknowledged > 0 || s.Mode == source.Drain) {
 		add(name, kit.Num(s.Acknowledged))
 	}
+	if c := s.Copying; c != nil {
+		add("Bindings", kit.Num(c.Bindings))
+		if c.Skipped > 0 {
+			add("Bindings not copied", kit.Num(c.Skipped))
+		}
+		counted("Messages not copied, at least", c.Missed)
+		counted("Read from the queue and requeued", s.GivenBack)
+	}
+	if s.Sampling != nil {
+		add("Last sample", when(s.Sampling.Last))
+	}
 	counted("Duplicate redeliveries skipped", s.Known)
 	if s.Mode == source.Stream && s.StreamOffset >= 0 {
 		add("Offset of the last message", kit.Num(s.StreamOffset))
@@ -272,6 +290,12 @@ func StateWords(s source.Status) string {
 	if allRead(s) {
 		return "all read"
 	}
+	if s.State == source.Consuming && s.OnlySamples() && !s.Scan.Asking {
+		return "sampling"
+	}
+	if s.State == source.Consuming && s.CopiesQueue() {
+		return "copying"
+	}
 	if s.State != source.Replaying || s.FileSize == 0 {
 		return s.State.String()
 	}
@@ -301,6 +325,8 @@ func CoverageWords(s source.Status) string {
 	switch s = withDepth(s); {
 	case s.Behind && s.Error == "":
 		return "The stream is still being read: its newest messages were not searched."
+	case s.Unread > 0 && (s.Mode == source.Copy || s.OnlySamples()):
+		return kit.Plural(s.Unread, "queued message") + " " + plural.Verb(s.Unread, "was", "were") + " not searched."
 	case s.Unread == 0 && s.HeldElsewhere > 0:
 		return kit.Plural(s.HeldElsewhere, "message") + " that another client holds unacked " +
 			plural.Verb(s.HeldElsewhere, "was", "were") + " not searched."

@@ -52,6 +52,8 @@ func (c *conn) onChannel(m method, id uint16, a *wire.Arguments) {
 		c.declareQueue(ch, a)
 	case queueBind:
 		c.bind(ch, a)
+	case queueUnbind:
+		c.unbind(ch, a)
 	case queueDelete:
 		a.Uint16()
 		q := s.queues[string(a.ShortStr())]
@@ -200,10 +202,18 @@ func (c *conn) bind(ch *channel, a *wire.Arguments) {
 		c.failChannel(ch, notFound("exchange", exchange, c.s.cfg.VHost), queueBind)
 		return
 	}
-	c.s.bindings = append(c.s.bindings, binding{exchange: exchange, key: key, queue: name})
+	c.s.bind(binding{exchange: exchange, key: key, queue: name})
 	if !noWait {
 		c.out.method(ch.id, queueBindOk, nil)
 	}
+}
+
+func (c *conn) unbind(ch *channel, a *wire.Arguments) {
+	a.Uint16()
+	removed := binding{queue: string(a.ShortStr()), exchange: string(a.ShortStr()), key: string(a.ShortStr())}
+
+	c.s.bindings = slices.DeleteFunc(c.s.bindings, func(b binding) bool { return b == removed })
+	c.out.method(ch.id, queueUnbindOk, nil)
 }
 
 func (c *conn) consume(ch *channel, a *wire.Arguments) {

@@ -38,6 +38,8 @@ const (
 	queueBindOk         method = 50<<16 | 21
 	queueDelete         method = 50<<16 | 40
 	queueDeleteOk       method = 50<<16 | 41
+	queueUnbind         method = 50<<16 | 50
+	queueUnbindOk       method = 50<<16 | 51
 	basicQos            method = 60<<16 | 10
 	basicQosOk          method = 60<<16 | 11
 	basicConsume        method = 60<<16 | 20

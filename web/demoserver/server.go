@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"slices"
 	"sync"
 	"time"
 )
@@ -158,6 +159,20 @@ func (s *Server) DeclareExchange(name, kind string) {
 	defer s.mu.Unlock()
 	if s.kinds[name] == "" {
 		s.kinds[name] = kind
+	}
+}
+
+// Bind binds a queue to an exchange. Both must exist.
+func (s *Server) Bind(queue, exchange, key string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.bind(binding{exchange: exchange, key: key, queue: queue})
+}
+
+// bind adds a binding unless it exists. The caller holds mu.
+func (s *Server) bind(b binding) {
+	if !slices.Contains(s.bindings, b) {
+		s.bindings = append(s.bindings, b)
 	}
 }
 

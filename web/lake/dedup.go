@@ -45,15 +45,16 @@ func newDedup(encoded []byte) dedup {
 // isDuplicate records m and reports whether the lake has it from an earlier run.
 func (k *Keeper) isDuplicate(m archive.Message, status source.Status) bool {
 	d := &k.dedup
-	stays := status.Mode == source.Peek || status.Mode == source.Stream || status.Mode == source.Replay
-	if !stays && (status.Mode != source.Drain || len(d.earlier) == 0) {
+	mode := modeOf(m, status)
+	stays := mode == source.Peek || mode == source.Stream || mode == source.Replay
+	if !stays && (mode != source.Drain || len(d.earlier) == 0) {
 		return false
 	}
 	// RabbitMQ marks every message that a peek has requeued. Qpid Broker-J browses, and marks none.
-	isNew := status.Mode.Shared() && status.Product == source.RabbitMQ && !m.Redelivered()
+	isNew := mode.Shared() && status.Product == source.RabbitMQ && !m.Redelivered()
 	// A history drops what it has already. What it lets through is new, even if it has a twin.
 	isNew = isNew || k.resumed && stays
-	s := sighting{fingerprint: fingerprint(m, status.Mode == source.Replay), stays: stays}
+	s := sighting{fingerprint: fingerprint(m, mode == source.Replay), stays: stays}
 	if s.matched = !isNew && d.unmatched[s.fingerprint] > 0; s.matched {
 		d.unmatched[s.fingerprint]--
 	}
@@ -61,6 +62,18 @@ func (k *Keeper) isDuplicate(m archive.Message, status source.Status) bool {
 		d.pending = append(d.pending, s)
 	}
 	return s.matched
+}
+
+// modeOf returns how m was read. A source may have changed over since, and it peeks at a backlog beside its copy.
+func modeOf(m archive.Message, status source.Status) source.Mode {
+	switch {
+	case !status.Adaptive && !status.CopiesQueue():
+		return status.Mode
+	case source.Copied(m.ConsumerTag()):
+		return source.Copy
+	}
+
+	return source.Peek
 }
 
 // commit keeps the pending sightings.

@@ -14,6 +14,7 @@ type Shortfall string
 // If several apply, the first of these is reported.
 const (
 	ShortOfTime  Shortfall = "time"    // the query ran out of time
+	ShortSample  Shortfall = "sample"  // the queue has a consumer, and is only sampled
 	ShortWindow  Shortfall = "window"  // the queue or file has messages that were not read yet
 	ShortHeld    Shortfall = "held"    // a client that is no consumer holds messages of the queue unacked
 	ShortMemory  Shortfall = "evicted" // messages were read, and evicted since
@@ -60,7 +61,7 @@ func (c Coverage) Remark() string {
 func (c *Coverage) Add(other Coverage) {
 	c.Searched, c.Total, c.TotalKnown = c.Searched+other.Searched, c.Total+other.Total, c.TotalKnown && other.TotalKnown
 	c.Shared, c.ReadyOnly, c.Refused = c.Shared || other.Shared, c.ReadyOnly || other.ReadyOnly, c.Refused || other.Refused
-	for _, why := range []Shortfall{ShortOfTime, ShortWindow, ShortHeld, ShortMemory, ShortGap, ShortDelayed, ShortExport} {
+	for _, why := range []Shortfall{ShortOfTime, ShortSample, ShortWindow, ShortHeld, ShortMemory, ShortGap, ShortDelayed, ShortExport} {
 		if c.Why == why || other.Why == why {
 			c.Why = why
 			return
@@ -106,8 +107,11 @@ func sourceCoverage(s *source.Status, searched, evicted uint64) Coverage {
 		s.Mode.Shared() && s.ObservedAt.IsZero() && s.State != source.Consuming ||
 		c.Shared && s.Unread == 0 || s.Browsing && s.Stored < s.Ready
 	missed := s.History != nil && s.History.Lost > 0 || s.Undeliverable > 0 || s.Relay != nil && s.Relay.Gaps > 0 || len(s.Gaps) > 0
+	missed = missed || s.PartialCopy() || s.OnlySamples()
 	c.TotalKnown = !pending && !missed && !overlaps && !s.DelayedRetry && !s.PartialExport
 	switch {
+	case s.OnlySamples():
+		c.Why = ShortSample
 	case pending || s.Unread > 0:
 		c.Why = ShortWindow
 	case s.HeldElsewhere > 0:

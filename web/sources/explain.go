@@ -44,7 +44,7 @@ func (v View) Explain(ctx context.Context, q Query, found *Failures, limit time.
 	}
 	defer end()
 	in := explainInput(q, found.Groups, func(visit func(View) error) error { return visit(v) })
-	in.Scanned = slices.ContainsFunc(v.members, (*member).peeks)
+	in.Scanned = slices.ContainsFunc(v.members, (*member).readsBacklog)
 	in.Healthy = v.healthyOutside().parts(nil, (&Query{Dialect: q.Dialect}).whole())
 	insights, err := explain.Groups(ctx, in)
 	if err == nil {
@@ -97,6 +97,12 @@ func unlessTimedOut(err error) error {
 }
 
 func (m *member) peeks() bool { return m.Status().Mode == source.Peek }
+
+// readsBacklog reports whether some messages had been waiting, so that their time of receipt says nothing.
+func (m *member) readsBacklog() bool {
+	s := m.Status()
+	return s.Mode == source.Peek || (s.CopiesQueue() && s.GivenBack > 0)
+}
 
 // healthyOutside returns the other sources that may hold messages which did not fail.
 func (v View) healthyOutside() View {

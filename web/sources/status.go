@@ -151,6 +151,7 @@ func together(all []Named) source.Status {
 		sum.Acknowledged += one.Acknowledged
 	}
 	sum.Notes = knownWarnings(all)
+	summarizeTraffic(&sum, all)
 	return sum
 }
 

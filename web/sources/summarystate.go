@@ -13,7 +13,7 @@ import (
 // answer is named, and does not make the others look stopped.
 func summarizeState(sum *source.Status, all []Named) {
 	active := slices.DeleteFunc(slices.Clone(all), func(one Named) bool {
-		return one.Scan.Asking || one.State == source.Stopped && one.Preflight.Verdict == source.Refuse
+		return one.AwaitsConsent() || one.State == source.Stopped && one.Preflight.Verdict == source.Refuse
 	})
 	sum.Name, sum.State, sum.Sources = plural.Of(len(all), "source"), source.Idle, len(all)
 	if len(active) == 0 {
@@ -80,4 +80,36 @@ func questionOf(all []Named) []source.Finding {
 		Risk: source.RiskRedeliveryCount, Verdict: source.Refuse, Known: true,
 		Text: "Not read yet, because a read uses one delivery of each message: " + strings.Join(names, ", ") + ".",
 	}}
+}
+
+// summarizeTraffic keeps a summary from looking complete or harmless while one of its sources is not.
+func summarizeTraffic(sum *source.Status, all []Named) {
+	var sampled, partial []string
+	var copies source.Copying
+
+	for _, one := range all {
+		if one.Mode == source.Peek && !one.Browsing {
+			sum.Consumers += one.Consumers
+		}
+		if one.OnlySamples() {
+			sampled = append(sampled, one.Name)
+		}
+		if one.PartialCopy() {
+			partial = append(partial, one.Name)
+			copies.Skipped += one.Copying.Skipped
+			copies.Missed += one.Copying.Missed
+			copies.Overflowed = copies.Overflowed || one.Copying.Overflowed
+		}
+	}
+
+	if len(sampled) > 0 {
+		sum.Notes = append(sum.Notes, "Only a sample is shown of: "+strings.Join(sampled, ", ")+".")
+		if len(sampled) == len(all) {
+			sum.Sampling = &source.Sampling{}
+		}
+	}
+	if len(partial) > 0 {
+		sum.Copying = &copies
+		sum.Notes = append(sum.Notes, "Only a part of the traffic is copied of: "+strings.Join(partial, ", ")+".")
+	}
 }

@@ -20,11 +20,14 @@ func originOf(cfg *broker.Config) (history.Origin, error) {
 	if err != nil {
 		return history.Origin{}, &SpecError{err}
 	}
-	if cfg.Mode == source.Copy {
+	if copiesExchange(cfg) {
 		return history.Origin{Nodes: nodes, VHost: vhost, Exchange: cfg.Exchange}, nil
 	}
 	return history.Origin{Nodes: nodes, VHost: vhost, Queue: cfg.Queue}, nil
 }
+
+// copiesExchange is false for the copy of a queue, which has that queue's name and history.
+func copiesExchange(cfg *broker.Config) bool { return cfg.Mode == source.Copy && cfg.Exchange != "" }
 
 // live reports whether the source is at a broker, and so has an origin.
 func (s Spec) live() bool { return s.Broker != nil || s.Relay != nil }
@@ -44,7 +47,7 @@ func (s Spec) identity() (history.Origin, error) {
 // derivedName returns the name that follows from what the source reads.
 func (s Spec) derivedName() string {
 	switch {
-	case s.Broker != nil && s.Broker.Mode == source.Copy:
+	case s.Broker != nil && copiesExchange(s.Broker):
 		return sources.Name(s.Broker.Exchange)
 	case s.Broker != nil:
 		return sources.Name(s.Broker.Queue)
@@ -64,7 +67,7 @@ func (s Spec) hasOwnName() bool { return s.wantedName() != s.derivedName() }
 // distinct refuses two broker sources of one name, unless a suffix tells them apart.
 func distinct(specs []Spec) error {
 	what := func(s Spec) string {
-		if s.Broker.Mode == source.Copy {
+		if copiesExchange(s.Broker) {
 			return fmt.Sprintf("exchange %q", s.Broker.Exchange)
 		}
 		return fmt.Sprintf("queue %q", s.Broker.Queue)

@@ -83,6 +83,8 @@ func (p *picker) config(l web.Look) (broker.Config, error) {
 		cfg.Mode, cfg.Exchange, cfg.Bindings = source.Copy, l.Exchange, []string{l.Key}
 	case l.Stream:
 		cfg.Mode, cfg.Offset = source.Stream, l.From
+	default:
+		cfg.Adaptive = true
 	}
 	return cfg, nil
 }
@@ -106,6 +108,8 @@ func (p *picker) Open(l web.Look) (string, error) {
 	if len(p.opened) >= mostPicked {
 		return "", fmt.Errorf("%d sources are open from this page, which is the limit; close one first", mostPicked)
 	}
+	// The dialog does not ask about the backlog of a queue that is copied, so the source's own page does.
+	cfg.Asks = cfg.Adaptive
 	name, err := p.supervisor.Start(Spec{Broker: &cfg, For: cfg.Hold})
 	if err != nil {
 		return "", err

@@ -34,7 +34,11 @@ func (f *follower) ask(w *Watcher) {
 	}
 	snap := f.memos.Snapshot().Snapshot
 	grown, kinds := f.dead.grown(status), f.kinds.count(snap)
-	if grown > 0 && (!ofDeadLetters(snap) || passesOn(snap, status.Queue)) {
+	queue := status.Queue
+	if status.CopiesQueue() {
+		queue = status.Name
+	}
+	if grown > 0 && (!ofDeadLetters(snap) || passesOn(snap, queue)) {
 		grown = 0
 	}
 	w.mu.Lock()

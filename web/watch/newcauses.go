@@ -62,7 +62,8 @@ func (b *backlog) observe(one sources.Source) {
 	}
 	b.end = one.Archive.Snapshot().Last()
 	waiting := s.Unread > 0 || s.Mode == source.Drain && s.Ready > 0 || s.Mode.Shared() && s.ObservedAt.IsZero()
-	b.read = !b.loading && !waiting && s.Mode != source.Replay
+	inUse := s.CopiesQueue() || s.OnlySamples() // the rest of its backlog goes to its consumer
+	b.read = !b.loading && (!waiting || inUse) && s.Mode != source.Replay
 }
 
 // newCauses is what is known of the causes of all sources.

@@ -14,6 +14,9 @@ import (
 // listedRows is how many messages can be ticked.
 const listedRows = 100
 
+// actionable selects the messages that were read from the queue itself, and have not left it.
+const actionable = sources.InQueue + " AND (NOT $consumer_tag OR $consumer_tag NOT LIKE '" + source.CopyConsumerTag + "%')"
+
 // Describe fills in the messages of the page on which they are chosen: those of all sources that can be acted on.
 func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err error) {
 	q := req.Query
@@ -21,7 +24,7 @@ func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err 
 		c.Filter = q.FilterWithRange().String()
 	}
 	q.Limit, q.Order = listedRows, nil
-	if q.Filter, err = query.Compile(query.Conjoin(q.Filter.String(), sources.InQueue)); err != nil {
+	if q.Filter, err = query.Compile(query.Conjoin(q.Filter.String(), actionable)); err != nil {
 		return err
 	}
 	var last sources.View // of those with matches

@@ -21,11 +21,20 @@ import (
 // Sources returns each source of a view on whose queue actions can be taken.
 func Sources(v sources.View) (list []sources.View) {
 	for _, s := range v.Statuses() {
-		if one, err := v.Alone(s.Name); err == nil && s.Mode == source.Peek && !s.Browsing {
+		if one, err := v.Alone(s.Name); err == nil && readsQueue(s.Status) {
 			list = append(list, one)
 		}
 	}
 	return list
+}
+
+func readsQueue(s source.Status) bool { return (s.Mode == source.Peek || s.Adaptive) && !s.Browsing }
+
+// Offered reports whether a view may have messages to act on, which it does not if it has only copies.
+func Offered(v sources.View) bool {
+	return slices.ContainsFunc(v.Statuses(), func(s sources.Named) bool {
+		return readsQueue(s.Status) && (!s.CopiesQueue() || s.GivenBack > 0)
+	})
 }
 
 // plan chooses what the explorer shows: the ticked messages, or else all that match.
@@ -68,7 +77,7 @@ func plan(ctx context.Context, desk *action.Desk, req *params.Request, r action.
 
 func adder(c *action.Chosen) func(archive.Message) error {
 	return func(m archive.Message) error {
-		if !m.Left() { // its twin may still be there, and was not chosen
+		if !m.Left() && !source.Copied(m.ConsumerTag()) { // a twin of these may be in the queue, and was not chosen
 			c.Add(m)
 		}
 		return nil

@@ -27,6 +27,6 @@ func (s shortfall) MarshalJSON() ([]byte, error) { return marshal(nullIfEmpty(st
 func (shortfall) schema() object {
 	return object{"enum": []any{
 		nil, sources.ShortWindow, sources.ShortOfTime, sources.ShortMemory, sources.ShortGap, sources.ShortDelayed, sources.ShortExport,
-		sources.ShortHeld,
+		sources.ShortHeld, sources.ShortSample,
 	}}
 }

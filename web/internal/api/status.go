@@ -81,6 +81,25 @@ type sourceStatus struct {
 	Rate      float64    `json:"rate" doc:"messages a second"`
 	Notes     []string   `json:"notes"`
 	Preflight *preflight `json:"preflight" doc:"the result of the check before the source subscribed or bound"`
+	Adaptive  bool       `json:"adaptive" doc:"the mode changes between peek and copy as the queue's consumers come and go"`
+	Consumers *uint64    `json:"consumers" doc:"other consumers of the queue; null if unknown"`
+	Copying   *copying   `json:"copying" doc:"null unless a copy is bound"`
+	Sampling  *sampling  `json:"sampling" doc:"null unless the queue is sampled"`
+}
+
+type copying struct {
+	Queue      *string `json:"queue" doc:"whose bindings are copied; null for the copy of an exchange"`
+	Bindings   int     `json:"bindings"`
+	Skipped    int     `json:"skipped" doc:"bindings that could not be copied"`
+	Overflowed bool    `json:"overflowed" doc:"the temporary queue has reached its length limit, where it drops messages"`
+	Missed     uint64  `json:"missed" doc:"at least so many messages reached the queue, and not the copy"`
+	Tracing    bool    `json:"tracing" doc:"the firehose is known to be on"`
+}
+
+type sampling struct {
+	Last         instant `json:"last"`
+	Repeats      bool    `json:"repeats" doc:"false if the next sample waits for a request"`
+	CopyQuestion *string `json:"copy_question" doc:"the risk of a copy, while the source waits for consent"`
 }
 
 type preflight struct {
@@ -106,10 +125,17 @@ func newSourceStatus(s sources.Named) sourceStatus {
 		Name: s.Name, Reads: s.Status.Name, Mode: string(s.Mode), State: state(s.State.String()),
 		Since: instant(s.Since), Error: nullIfEmpty(s.Error), Held: s.Held, Stored: s.Kept.Messages,
 		Evicted: s.Kept.Evicted, Bytes: s.Kept.Bytes, MaxBytes: s.Kept.MaxBytes, Rate: s.Kept.Rate,
-		Notes: orEmpty(s.Notes),
+		Notes: orEmpty(s.Notes), Adaptive: s.Adaptive,
 	}
 	if !s.ObservedAt.IsZero() {
 		result.Waiting = new(s.Ready)
+		result.Consumers = new(s.Consumers)
+	}
+	if c := s.Copying; c != nil {
+		result.Copying = &copying{nullIfEmpty(c.Queue), c.Bindings, c.Skipped, c.Overflowed, c.Missed, c.Tracing}
+	}
+	if sample := s.Sampling; sample != nil {
+		result.Sampling = &sampling{instant(sample.Last), sample.Repeats, nullIfEmpty(sample.CopyQuestion)}
 	}
 	if p := s.Preflight; p.Verdict != "" {
 		result.Preflight = &preflight{string(p.Verdict), convert(p.Findings, func(f source.Finding) finding {

@@ -1,0 +1,18 @@
+package source
+
+// CopiesQueue reports whether arrivals come from a copy of the bindings of the queue Name.
+func (s Status) CopiesQueue() bool {
+	return s.Mode == Copy && (s.Adaptive || (s.Copying != nil && s.Copying.Queue != ""))
+}
+
+// OnlySamples reports whether the queue is sampled, with no copy that would show the rest of its traffic.
+func (s Status) OnlySamples() bool { return s.Mode == Peek && s.Sampling != nil }
+
+// PartialCopy reports whether a copy is known to leave out messages or bindings.
+func (s Status) PartialCopy() bool {
+	c := s.Copying
+	return c != nil && (c.Overflowed || c.Missed > 0 || c.Skipped > 0)
+}
+
+// AwaitsConsent reports whether nothing is read before AcceptCount. A copy runs while its backlog waits for that.
+func (s Status) AwaitsConsent() bool { return s.Scan.Asking && s.Mode != Copy }
