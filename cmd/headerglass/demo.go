@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -45,7 +46,10 @@ func (c *demoCmd) Run(ctx context.Context, std stdio) error {
 		return err
 	}
 	defer endpoint.Close()
+	var running sync.WaitGroup
+	defer running.Wait()
 	feedCtx, stopFeed := context.WithCancel(ctx)
+	defer stopFeed()
 	fed := make(chan error, 1)
 	cfg := traffic.Config{Seed: c.Seed, Rate: c.Rate, Count: c.Messages, Today: !c.Single}
 	readings := c.estate(endpoint)
@@ -55,6 +59,11 @@ func (c *demoCmd) Run(ctx context.Context, std stdio) error {
 		go func() { fed <- traffic.Feed(feedCtx, endpoint, demoQueue, cfg) }()
 	} else {
 		traffic.DeclareEstate(endpoint)
+		shipping, err := c.startShipping(feedCtx, &running, endpoint)
+		if err != nil {
+			return err
+		}
+		readings = append(readings, shipping)
 		go func() { fed <- traffic.FeedEstate(feedCtx, endpoint, cfg) }()
 	}
 	x := exploration{specs: readings, single: "demo --single has one source"}

@@ -81,7 +81,7 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 		(r) => [...r.cells].slice(0, 3).map((c) => c.innerText.trim()).join(", ")).join("; ") ===
 		"orders, queue orders, consuming; orders.retry, queue orders.retry, consuming; " +
 		"orders.dlq, peek at queue orders.dlq, consuming; events, stream events, consuming; " +
-		"audit, copy of exchange audit, consuming"`)
+		"audit, copy of exchange audit, consuming; shipping, copy of queue shipping, copying"`)
 	until(t, ctx, "rate, sparkline, kept, waiting, damaged, new layouts", lines+`.every((r) =>
 		/^[\d.,]+\/s$/.test(r.cells[3].innerText) && r.cells[4].offsetWidth > 50 &&
 		r.querySelector(".spark path").getAttribute("d").split("L").length > 10 &&

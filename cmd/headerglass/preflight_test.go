@@ -12,6 +12,9 @@ import (
 // checkedSource is what /api/sources says about a source and its preflight check.
 type checkedSource struct {
 	Name, State, Error string
+	Mode               string
+	Adaptive           bool
+	Copying            *struct{ Bindings, Missed int }
 	Stored             int
 	Notes              []string
 	Preflight          *struct {

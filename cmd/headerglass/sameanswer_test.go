@@ -10,6 +10,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"path/filepath"
 	"regexp"
@@ -46,6 +47,9 @@ func TestEveryFrontEndGivesTheSameAnswer(t *testing.T) {
 			r := rand.New(rand.NewPCG(44, uint64(seed))) // #nosec G404 G115 -- a seeded test
 			s := newSameAnswer(t, r, c.product, c.dialect)
 			s.compare(s.explorerFrontEnds()...)
+			if c.product != source.BrokerJ {
+				s.compare(s.copyFrontEnds()...)
+			}
 			file := filepath.Join(t.TempDir(), "all.jsonl")
 			s.run("export", "--amqp", s.broker.URL(), "--queue", "q", "--out", file)
 			s.stopExplorer()
@@ -74,6 +78,7 @@ type sameAnswer struct {
 	dialect      string
 	filters      []string
 	want         map[string][]int // what the first front end has listed
+	messages     []demoserver.Message
 	site         string
 	history      string
 	stopExplorer func()
@@ -88,22 +93,54 @@ func newSameAnswer(t *testing.T, r *rand.Rand, product, dialect string) *sameAns
 	broker.Declare("q")
 	broker.Declare("drained")
 	s := &sameAnswer{t: t, broker: broker, dialect: dialect, filters: seededFilters(r), want: map[string][]int{}, history: t.TempDir()}
-	args := []string{"--amqp", broker.URL(), "--queue", "drained", "--mode", "drain", "--history", s.history, "--dialect", dialect}
-	for i, filter := range s.filters {
-		args = append(args, "--watch", fmt.Sprintf("w%d=%s", i, filter))
-	}
-	s.site, s.stopExplorer = startPicking(t, args...)
-	sourcesWhen(t, s.site, "it reads", func(s checkedSource) bool { return s.State == "consuming" })
+	args := []string{"--amqp", broker.URL(), "--queue", "drained", "--mode", "drain", "--history", s.history}
+	s.startExplorer(args...)
 	for i := range sameAnswerMessages {
 		m := seededMessage(t, r, i)
+		s.messages = append(s.messages, m)
 		noError(t, broker.Publish(t.Context(), "q", m))
 		noError(t, broker.Publish(t.Context(), "drained", m))
 	}
-	eventual(t, "the watches have seen every message, and the queue is known to be empty", func() bool {
-		counted := getJSON[struct{ Coverage struct{ Complete bool } }](t, s.site+"/api/count")
+	s.awaitAll()
+	return s
+}
+
+func (s *sameAnswer) startExplorer(args ...string) {
+	for i, filter := range s.filters {
+		args = append(args, "--watch", fmt.Sprintf("w%d=%s", i, filter))
+	}
+	s.site, s.stopExplorer = startPicking(s.t, append(args, "--dialect", s.dialect)...)
+	sourcesWhen(s.t, s.site, "it reads", func(s checkedSource) bool { return s.State == "consuming" })
+}
+
+func (s *sameAnswer) awaitAll() {
+	eventual(s.t, "the watches have seen every message, and the queue is known to be empty", func() bool {
+		counted := getJSON[struct{ Coverage struct{ Complete bool } }](s.t, s.site+"/api/count")
 		return s.watched(s.filters[0]) == sameAnswerMessages && counted.Coverage.Complete
 	})
-	return s
+}
+
+// copyFrontEnds routes the same messages to a third queue, which another explorer copies.
+func (s *sameAnswer) copyFrontEnds() []frontEnd {
+	management := httptest.NewServer(s.broker.Management())
+	s.t.Cleanup(management.Close)
+	s.broker.Declare("copied")
+	s.broker.DeclareExchange("shop", "topic")
+	s.broker.Bind("copied", "shop", "order.*")
+
+	copied := *s
+	copied.startExplorer("--amqp", s.broker.URL(), "--queue", "copied", "--mode", "copy", "--management", management.URL)
+	s.t.Cleanup(copied.stopExplorer)
+	for _, m := range s.messages {
+		noError(s.t, s.broker.Route(s.t.Context(), "shop", m.RoutingKey, m))
+	}
+	copied.awaitAll()
+
+	all := copied.explorerFrontEnds()
+	for i := range all {
+		all[i].name += " of a copy"
+	}
+	return all
 }
 
 func seededFilters(r *rand.Rand) []string {

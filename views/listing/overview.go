@@ -13,6 +13,8 @@ import (
 type Source struct {
 	Name string // as addresses have it
 	source.Status
+	// OfQueue is false for an exchange. The status of a copy tells that only while it is bound.
+	OfQueue bool
 	// Arrivals are the messages received in equal parts of the last minutes, the oldest first.
 	Arrivals []uint64
 	Damaged  uint64
@@ -31,12 +33,10 @@ func (s Source) reads() string {
 		source.Demo:   "queue ",
 	}
 	switch {
-	case s.CopiesQueue():
+	case s.Mode == source.Copy && s.OfQueue:
 		words[source.Copy] = "copy of queue "
 	case s.OnlySamples():
 		words[source.Peek] = "sample of queue "
-	case s.Copying == nil && !s.State.Ready(): // its status does not tell a queue from an exchange yet
-		words[source.Copy] = "copy of "
 	}
 	name := s.Status.Name
 	if name == "" {

@@ -18,6 +18,8 @@ const (
 type Line struct {
 	Name string
 	source.Status
+	// OfQueue is false for an exchange. The status of a copy tells that only while it is bound.
+	OfQueue bool
 	// Arrivals are the messages received in equal parts of the last minutes, the oldest first.
 	Arrivals []uint64
 	// Damaged is how many of the messages kept are.
@@ -37,6 +39,9 @@ func (s *Set) Overview() []Line {
 		snap := v.snaps[i]
 		_, damaged := v.alone(i).counted()
 		l := Line{Name: m.Name, Status: v.status(i), Damaged: damaged, Layouts: -1}
+		if origin := m.Archive.Origin(); origin != nil {
+			l.OfQueue = origin.Queue != ""
+		}
 		l.Arrivals = make([]uint64, sparkBars)
 		const width = sparkTime / sparkBars
 		from := now.Add(-sparkTime).Truncate(width)

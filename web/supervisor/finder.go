@@ -121,7 +121,7 @@ func (f *finder) startAll(search *Search, list source.Queues) (notes []string) {
 		case f.supervisor.registry.reader(spec) != "":
 			read++
 		// A peek would stop their retries, and nobody has chosen that by naming them.
-		case q.Delays && !slices.Contains(spec.Broker.Accept, source.RiskDelayQueue):
+		case q.Delays && spec.Broker.Mode != source.Copy && !slices.Contains(spec.Broker.Accept, source.RiskDelayQueue):
 			delayQueues = append(delayQueues, strconv.Quote(q.Name))
 		case len(f.started) < mostFound || f.stopDeleted():
 			name, err := f.supervisor.Start(endsWhenDeleted(spec))

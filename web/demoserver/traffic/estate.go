@@ -19,11 +19,14 @@ const (
 	Dead   = "orders.dlq"
 	Events = "events"
 	Audit  = "audit"
+	// Shipping gets the orders that are paid at the first attempt, once DeclareShipping has created it.
+	Shipping = "shipping"
 )
 
 const (
 	shop      = "shop"       // the exchange that orders are published to
 	retryWait = "shop.retry" // the dead-letter exchange of the queue of orders
+	paidKey   = "order.paid"
 	waits     = 3 * time.Second
 )
 
@@ -37,6 +40,13 @@ func DeclareEstate(s *demoserver.Server) {
 		s.Declare(queue)
 	}
 	s.DeclareExchange(Audit, "topic")
+}
+
+// DeclareShipping creates and binds the queue Shipping. It needs a consumer: a full queue stops the feed.
+func DeclareShipping(s *demoserver.Server) {
+	s.Declare(Shipping)
+	s.DeclareExchange(shop, "topic")
+	s.Bind(Shipping, shop, paidKey)
 }
 
 // FeedEstate is Feed for an estate. cfg.Count counts deliveries' causes: publishes and deaths.
@@ -67,21 +77,31 @@ func FeedEstate(ctx context.Context, s *demoserver.Server, cfg Config) error {
 				return err
 			}
 		}
-		if p.Audited == nil {
-			return nil
+		if err := route(ctx, s, shop, p.Paid); err != nil {
+			return err
 		}
-		err := s.Route(ctx, Audit, p.Audited.RoutingKey, *p.Audited)
-		if errors.Is(err, demoserver.ErrNoQueue) {
-			return nil // whoever listened has left
-		}
-		return err
+		return route(ctx, s, Audit, p.Audited)
 	})
+}
+
+// route sends m through an exchange, unless it is nil.
+func route(ctx context.Context, s *demoserver.Server, exchange string, m *demoserver.Message) error {
+	if m == nil {
+		return nil
+	}
+
+	err := s.Route(ctx, exchange, m.RoutingKey, *m)
+	if errors.Is(err, demoserver.ErrNoQueue) {
+		return nil // whoever listened has left
+	}
+	return err
 }
 
 // Parcel is one event of an estate: a message on its way.
 type Parcel struct {
 	Deliveries []Delivery
 	Audited    *demoserver.Message // what was published; nil: the broker moved it by itself
+	Paid       *demoserver.Message // what is routed to Shipping; nil: nothing
 }
 
 // Delivery is a message in a queue.
@@ -167,10 +187,14 @@ func (e *Estate) place() Parcel {
 	m := o.message(shop, o.key, nil)
 	offset := e.offset
 	e.offset++
-	return Parcel{
+	p := Parcel{
 		Deliveries: []Delivery{{Orders, m}, {Events, o.message(shop, o.key, &offset)}},
 		Audited:    &m,
 	}
+	if rejects == 0 {
+		p.Paid = new(o.message(shop, paidKey, nil))
+	}
+	return p
 }
 
 // work is how long the worker takes until it fails.

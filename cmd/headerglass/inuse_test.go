@@ -1,0 +1,239 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/browsertest"
+	"github.com/headerglass/headerglass/web/history"
+)
+
+// busyQueue is the queue "orders", bound to the exchange "shop", and its application.
+type busyQueue struct {
+	*publishing
+	t                     *testing.T
+	sent                  int64
+	received, redelivered atomic.Int64
+}
+
+func startBusyQueue(t *testing.T, queueArgs, exchangeArgs amqp.Table) *busyQueue {
+	t.Helper()
+	q := &busyQueue{publishing: startPublishing(t), t: t}
+	q.fill(t, "orders", false, queueArgs, 0)
+	noError(t, q.ch.ExchangeDeclare("shop", "topic", true, false, false, false, exchangeArgs))
+	noError(t, q.ch.QueueBind("orders", "order.*", "shop", false, nil))
+
+	deliveries, err := q.ch.Consume("orders", "application", true, false, false, false, nil)
+	noError(t, err)
+	go func() {
+		for d := range deliveries {
+			if d.Redelivered {
+				q.redelivered.Add(1)
+			}
+			q.received.Add(1)
+		}
+	}()
+
+	return q
+}
+
+func (q *busyQueue) send(n int) { q.sendThrough("shop", "order.placed", n) }
+
+func (q *busyQueue) sendThrough(exchange, key string, n int) {
+	for range n {
+		q.sent++
+		noError(q.t, q.ch.Publish(exchange, key, false, false, amqp.Publishing{Headers: amqp.Table{"tenant": "acme", "order": q.sent}}))
+	}
+}
+
+func (q *busyQueue) awaitConsumed() {
+	q.t.Helper()
+	eventual(q.t, "the application has every message", func() bool { return q.received.Load() == q.sent })
+	q.untilWaiting(q.t, "orders", 0)
+}
+
+func (q *busyQueue) expectUndisturbed() {
+	q.t.Helper()
+	q.awaitConsumed()
+	if n := q.redelivered.Load(); n != 0 {
+		q.t.Errorf("the application got %d redeliveries, want none", n)
+	}
+}
+
+// explore opens the page of "headerglass URL ARGS".
+func (q *busyQueue) explore(args ...string) *newcomer {
+	q.t.Helper()
+	site, end := startPicking(q.t, append([]string{q.url}, args...)...)
+	q.t.Cleanup(end)
+	p := visit(q.t, site)
+	q.t.Cleanup(p.leave)
+
+	return p
+}
+
+func awaitCopy(t *testing.T, site string) checkedSource {
+	t.Helper()
+	return sourcesWhen(t, site, "the copy is bound", func(s checkedSource) bool { return s.Copying != nil && s.State == "consuming" })
+}
+
+func (p *newcomer) awaitRows(n int) {
+	p.t.Helper()
+	until(p.t, p.ctx, fmt.Sprint(n, " rows"), fmt.Sprintf(`document.querySelectorAll("#rows tr[data-seq]").length === %d`, n))
+}
+
+// fitsPhoneAndDesktop checks that the page does not scroll sideways.
+func (p *newcomer) fitsPhoneAndDesktop(name string) {
+	p.t.Helper()
+	for _, width := range []int64{390, 1440} {
+		noError(p.t, browsertest.Viewport(p.ctx, width, 900, "light"))
+		until(p.t, p.ctx, name+" fits", `document.documentElement.scrollWidth <= innerWidth`)
+		p.picture(fmt.Sprint(name, "-", width))
+	}
+}
+
+func expectShortfall(t *testing.T, site, want string) {
+	t.Helper()
+	got := getJSON[struct{ Coverage struct{ Why string } }](t, site+"/api/count").Coverage.Why
+	if got != want {
+		t.Errorf("coverage.why is %q, want %q", got, want)
+	}
+}
+
+func TestNodeBusyQueueInBrowser(t *testing.T) {
+	t.Run("a copy shows every arrival", copyShowsEveryArrival)
+	t.Run("a sample says that it is one", sampleSaysSo)
+	t.Run("a risky copy waits for consent", riskyCopyWaitsForConsent)
+	t.Run("a quorum queue opens without a question", busyQuorumQueueOpens)
+}
+
+func copyShowsEveryArrival(t *testing.T) {
+	q := startBusyQueue(t, nil, nil)
+	p := q.explore("orders", "--allow-actions", "--journal", t.TempDir())
+	awaitCopy(t, p.site)
+
+	q.send(20)
+	p.awaitRows(20)
+	p.sees("copy: takes nothing", "Live")
+	p.within(0)
+	until(t, p.ctx, "there is no warning", `document.querySelector("#broker .trouble") === null`)
+	p.fitsPhoneAndDesktop("copy")
+
+	p.hitAmong("#rows tr[data-seq]", "20")
+	until(t, p.ctx, "the headers", `document.querySelector("#inspector .tree")?.innerText.includes("tenant")`)
+	p.within(1)
+	p.hitAmong("#inspector a", "Raw")
+	until(t, p.ctx, "the bytes of acme", `document.querySelector("#h-bytes").closest("section").checkVisibility() &&
+		/61\s*63\s*6d/i.test(document.querySelector("#inspector").innerText)`)
+	p.within(2)
+	p.picture("copy-bytes")
+
+	q.expectUndisturbed()
+	expectShortfall(t, p.site, "")
+	p.open("/actions")
+	p.sees("A copy offers no action")
+}
+
+func sampleSaysSo(t *testing.T) {
+	q := startBusyQueue(t, nil, nil)
+	p := q.explore("orders", "--management", "off")
+
+	p.sees("sample: requeues at once", "Sample")
+	q.send(20)
+	q.awaitConsumed()
+
+	until(t, p.ctx, "no green shield, and what would show more", `document.querySelector(".badge.safe") === null &&
+		document.querySelector("#broker").innerText.includes("--management URL")`)
+	expectShortfall(t, p.site, "sample")
+	p.fitsPhoneAndDesktop("sample")
+}
+
+func riskyCopyWaitsForConsent(t *testing.T) {
+	q := startBusyQueue(t, nil, amqp.Table{"alternate-exchange": "amq.fanout"})
+	p := q.explore("orders", "--management", q.management)
+
+	p.sees("Copy anyway")
+	p.fitsPhoneAndDesktop("question")
+	browsertest.Axe(t, p.ctx, "the question")
+	p.hit("Copy anyway")
+	awaitCopy(t, p.site)
+
+	q.send(5)
+	p.awaitRows(5)
+	q.expectUndisturbed()
+}
+
+func busyQuorumQueueOpens(t *testing.T) {
+	q := startBusyQueue(t, amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)}, nil)
+	p := q.explore("--management", q.management)
+
+	p.open("/queues?look=orders")
+	dialog := awaited[string](t, p.ctx, "the dialog", `document.querySelector(".ask")?.innerText`)
+	if !strings.Contains(dialog, "arrivals are copied") || strings.Contains(dialog, "None is lost") || strings.Contains(dialog, "Peek once") {
+		t.Fatalf("the dialog does not describe a copy: %s", dialog)
+	}
+	p.click("Open queue")
+	awaitCopy(t, p.site)
+
+	q.send(5)
+	p.awaitRows(5)
+	q.expectUndisturbed()
+}
+
+func TestNodeCopyOfAPatternSaysWhatItMissed(t *testing.T) {
+	t.Parallel()
+	q := startBusyQueue(t, nil, nil)
+	dir := t.TempDir()
+	site, end := startPicking(t, "--amqp", q.url, "--queue", "ord*", "--mode", "copy", "--history", dir)
+	defer end()
+
+	name := awaitCopy(t, site).Name
+	q.send(5)
+	awaitStored(t, site, 5)
+	if name != "orders" || !history.Is(filepath.Join(dir, "orders")) {
+		t.Errorf("the source is %q, want orders with a history of that name", name)
+	}
+
+	sourcesWhen(t, site, "the default exchange is noticed", func(s checkedSource) bool {
+		q.sendThrough("", "orders", 2)
+		return s.Copying != nil && s.Copying.Missed > 0
+	})
+	expectShortfall(t, site, "gap")
+	bar, _, _ := strings.Cut(string(get(t, site+"/s/orders/", http.StatusOK)), `id="safety"`)
+	if !strings.Contains(bar, "Take a sample") || !strings.Contains(bar, `data-feed="Partial"`) {
+		t.Errorf("want a partial feed and the offer of a sample: %s", bar)
+	}
+	q.expectUndisturbed()
+}
+
+func TestNodeQueryFollowsABusyQueue(t *testing.T) {
+	t.Parallel()
+	for name, flags := range map[string][]string{"default": nil, "copy": {"--mode", "copy"}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			q := startBusyQueue(t, nil, nil)
+			printed := make(chan string, 1)
+			go func() {
+				args := []string{"query", "--amqp", q.url, "--queue", "orders", "--follow", "--limit", "5"}
+				_, out, errs := runCLI(t, "", append(args, flags...)...)
+				printed <- out + errs
+			}()
+
+			eventual(t, "query has ended", func() bool {
+				q.send(1)
+				return len(printed) > 0
+			})
+
+			out := <-printed
+			if got := strings.Count(out, `"acme"`); got != 5 {
+				t.Errorf("got %d messages, want 5: %s", got, out)
+			}
+			q.expectUndisturbed()
+		})
+	}
+}

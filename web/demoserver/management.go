@@ -1,0 +1,113 @@
+package demoserver
+
+import (
+	"encoding/json"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+)
+
+type jsonObject = map[string]any
+
+// Management serves the read-only part of RabbitMQ's management API that the copy of a queue needs. It asks for no
+// login, so it belongs on loopback. The server keeps no arguments and has no policies, so those are empty.
+func (s *Server) Management() http.Handler {
+	routes := map[string]func(name string) (response any, found bool){
+		"vhosts":              func(string) (any, bool) { return []jsonObject{{"name": s.cfg.VHost, "tracing": false}}, true },
+		"policies/*":          func(string) (any, bool) { return []jsonObject{}, true },
+		"operator-policies/*": func(string) (any, bool) { return []jsonObject{}, true },
+		"queues/*":            func(string) (any, bool) { return describeAll(s.queues, s.describeQueue), true },
+		"queues/*/*":          s.describeQueue,
+		"exchanges/*":         func(string) (any, bool) { return describeAll(s.kinds, s.describeExchange), true },
+		"exchanges/*/*":       s.describeExchange,
+		"bindings/*":          func(string) (any, bool) { return s.describeBindings(func(binding) bool { return true }), true },
+		"queues/*/*/bindings": func(name string) (any, bool) {
+			return s.describeBindings(func(b binding) bool { return b.queue == name }), s.queues[name] != nil
+		},
+		"exchanges/*/*/bindings/source": func(name string) (any, bool) {
+			return s.describeBindings(func(b binding) bool { return b.exchange == name }), s.kinds[name] != ""
+		},
+	}
+
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		route, name := s.managementRoute(r.URL)
+		describe := routes[route]
+		if describe == nil || r.Method != http.MethodGet {
+			http.NotFound(w, r)
+			return
+		}
+
+		s.mu.Lock()
+		response, found := describe(name)
+		s.mu.Unlock()
+		if !found {
+			http.NotFound(w, r)
+			return
+		}
+
+		w.Header().Set("Content-Type", "application/json")
+		_ = json.NewEncoder(w).Encode(response) // it fails only if the client has gone
+	})
+}
+
+// managementRoute replaces the virtual host and the name in a path with *. http.ServeMux would take the virtual host
+// "%2F" for a trailing slash.
+func (s *Server) managementRoute(u *url.URL) (route, name string) {
+	const vhostAt, nameAt = 1, 2
+
+	parts := strings.Split(strings.TrimPrefix(u.EscapedPath(), "/api/"), "/")
+	if len(parts) > vhostAt && parts[vhostAt] == url.PathEscape(s.cfg.VHost) {
+		parts[vhostAt] = "*"
+	}
+	if len(parts) > nameAt {
+		name, _ = url.PathUnescape(parts[nameAt]) // EscapedPath is valid
+		parts[nameAt] = "*"
+	}
+
+	return strings.Join(parts, "/"), name
+}
+
+func describeAll[T any](byName map[string]T, describe func(string) (any, bool)) []any {
+	list := []any{}
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		one, _ := describe(name)
+		list = append(list, one)
+	}
+
+	return list
+}
+
+func (s *Server) describeQueue(name string) (any, bool) {
+	q := s.queues[name]
+	if q == nil {
+		return nil, false
+	}
+
+	return jsonObject{
+		"name": name, "vhost": s.cfg.VHost, "type": "classic", "state": "running", "arguments": jsonObject{},
+		"auto_delete": q.autoDelete, "exclusive": q.owner != nil, "consumers": len(q.consumers),
+		"messages": q.size(), "messages_ready": q.waiting(), "messages_unacknowledged": q.unsettled,
+		"message_stats": jsonObject{"publish": q.place},
+	}, true
+}
+
+func (s *Server) describeExchange(name string) (any, bool) {
+	kind := s.kinds[name]
+	return jsonObject{"name": name, "vhost": s.cfg.VHost, "type": kind, "auto_delete": false, "arguments": jsonObject{}}, kind != ""
+}
+
+func (s *Server) describeBindings(wanted func(binding) bool) []jsonObject {
+	list := []jsonObject{}
+	for _, b := range s.bindings {
+		if wanted(b) {
+			list = append(list, jsonObject{
+				"source": b.exchange, "destination": b.queue, "destination_type": "queue", "vhost": s.cfg.VHost,
+				"routing_key": b.key, "properties_key": url.QueryEscape(b.key), "arguments": jsonObject{},
+			})
+		}
+	}
+
+	return list
+}
