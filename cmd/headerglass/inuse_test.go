@@ -10,6 +10,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/browsertest"
 	"github.com/headerglass/headerglass/web/history"
 )
@@ -236,4 +237,40 @@ func TestNodeQueryFollowsABusyQueue(t *testing.T) {
 			q.expectUndisturbed()
 		})
 	}
+}
+
+func TestNodeActionBesideACopyTakesOnlyTheBacklog(t *testing.T) {
+	const backlog, copied = 3, 2
+	q := &busyQueue{publishing: startPublishing(t), t: t}
+	q.fill(t, "orders", false, nil, 1+backlog)
+	noError(t, q.ch.QueueBind("orders", "k", "amq.direct", false, nil))
+	noError(t, q.ch.Qos(1, 0, false))
+	stuck, err := q.ch.Consume("orders", "stuck", false, false, false, false, nil)
+	noError(t, err)
+	<-stuck
+
+	p := q.explore("orders", "--allow-actions", "--journal", t.TempDir())
+	awaitCopy(t, p.site)
+	awaitStored(t, p.site, backlog)
+	q.untilWaiting(t, "orders", backlog)
+	q.sendThrough("amq.direct", "k", copied)
+	awaitStored(t, p.site, backlog+copied)
+
+	p.open("/")
+	p.picture("backlog")
+	p.click("Redrive…")
+	if got := eval[int](t, p.ctx, `document.querySelectorAll("input[name=m]").length`); got != backlog {
+		t.Errorf("%d messages can be ticked, want %d", got, backlog)
+	}
+	p.click("Plan a delete")
+	p.hitAmong("button", "Delete 3")
+	eventual(t, "the action has ended", func() bool {
+		jobs := getJSON[struct{ Actions []struct{ Stage string } }](t, p.site+"/api/actions").Actions
+		return jobs[0].Stage == string(action.Ended)
+	})
+	q.untilWaiting(t, "orders", copied)
+
+	awaitCopy(t, p.site)
+	q.sendThrough("amq.direct", "k", 1)
+	awaitStored(t, p.site, backlog+copied+1)
 }

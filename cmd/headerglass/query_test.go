@@ -228,7 +228,7 @@ func TestNodeCompatFirehose(t *testing.T) {
 	}
 	user := visit(t, site)
 	user.open("/m/1")
-	user.sees("Traced when it was published", "Routed to", parsed.User.Username(), "acme")
+	user.sees("Traced when it was published", "Addressed to (may not exist)", parsed.User.Username(), "acme")
 	user.audit("traced")
 	if wrapper := get(t, site+"/m/1/headers.bin", 200); !bytes.Contains(wrapper, []byte("routed_queues")) {
 		t.Errorf("the download is not the wrapper: %q", wrapper)

@@ -38,10 +38,7 @@ func (s *Set) Overview() []Line {
 	for i, m := range v.members {
 		snap := v.snaps[i]
 		_, damaged := v.alone(i).counted()
-		l := Line{Name: m.Name, Status: v.status(i), Damaged: damaged, Layouts: -1}
-		if origin := m.Archive.Origin(); origin != nil {
-			l.OfQueue = origin.Queue != ""
-		}
+		l := Line{Name: m.Name, Status: v.status(i), OfQueue: m.OfQueue, Damaged: damaged, Layouts: -1}
 		l.Arrivals = make([]uint64, sparkBars)
 		const width = sparkTime / sparkBars
 		from := now.Add(-sparkTime).Truncate(width)

@@ -40,6 +40,8 @@ type Source struct {
 	// Unlisted says that its queue is in another virtual host or at another broker than the queues
 	// that the page lists, so that a listed queue of the same name is not this source.
 	Unlisted bool
+	// OfQueue is set if a queue or stream of a broker is read or copied.
+	OfQueue bool
 	// Appeared says that its queue was absent or empty when the explorer started.
 	Appeared bool
 	// Dialect returns the dialect that reads this source's field tables unless a request or the

@@ -91,6 +91,7 @@ func (s *Supervisor) openArchive(m *member) {
 	}
 	if b := m.spec.Broker; b != nil {
 		cfg.Origin.Queue = b.Queue
+		m.OfQueue = b.Queue != ""
 	}
 	if m.history != nil {
 		// The indexes on disk must mean the same in every process, whatever its dialect.
