@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -50,7 +51,7 @@ func TestNodeCompatDefaultChangesOverAndStoresOnce(t *testing.T) {
 			c := newClient(t)
 			cfg := c.subscribed(t, nil)
 			if storage == "history" {
-				cfg.History = openHistory(t, t.TempDir(), history.Config{})
+				cfg.History = openHistory(t, filepath.Join(t.TempDir(), "history"), history.Config{})
 			}
 			sent := c.publish(t, "amq.fanout", "", 0, 20)
 			r := run(t, cfg)

@@ -19,6 +19,11 @@
 //     an exchange.
 //   - Stream consumes from an offset and acknowledges for credit only.
 //
+// # Queues that are in use
+//
+// With Config.Adaptive, peek holds messages only while the queue has no other consumer. readmethod.go
+// has the rule, and adaptive.go names the files that carry it out.
+//
 // # The preflight check
 //
 // Before it subscribes or binds, a session gathers facts about the queue or exchange, each yes, no
