@@ -9,7 +9,7 @@ const (
 	RiskRedeliveryCount Risk = "redelivery-count"   // each peek counts toward a delivery limit
 	RiskUnknownLimit    Risk = "unknown-limit"      // that limit could not be determined
 	RiskLowLimit        Risk = "low-limit"          // a message is close to that limit
-	RiskAutoDelete      Risk = "auto-delete"        // the queue is deleted with its last consumer
+	RiskAutoDelete      Risk = "auto-delete"        // a queue ends with its last consumer, an exchange with its last binding
 	RiskDelayQueue      Risk = "delay-queue"        // held messages do not expire, so retries stop
 	RiskSingleActive    Risk = "single-active"      // other consumers wait for this one
 	RiskUndeliverable   Risk = "undeliverable"      // the broker fails on the first message

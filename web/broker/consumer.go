@@ -39,6 +39,8 @@ type Consumer struct {
 	status   *tracker
 	counts   counters
 	left     leftMarks
+	// copyHistory belongs to the copier of the open connection.
+	copyHistory copyHistory
 	// delivered belongs to Run, and to the reader goroutine of the one connection that Run has
 	// open.
 	delivered *delivered
@@ -151,7 +153,7 @@ func (cfg *Config) complete() error {
 		return errors.New("no queue is given")
 	case len(cfg.Queue) > maxName || len(cfg.Exchange) > maxName:
 		return fmt.Errorf("a queue or exchange name is limited to %d bytes", maxName)
-	case cfg.Mode == source.Copy && cfg.Exchange == "":
+	case cfg.Mode == source.Copy && cfg.Exchange == "" && cfg.Queue == "":
 		return errors.New("no exchange is given to copy from: the default exchange cannot be bound to")
 	case cfg.Mode == source.Drain && !cfg.AcceptLoss && cfg.History == nil:
 		return errors.New(remedied(

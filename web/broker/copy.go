@@ -1,6 +1,11 @@
 package broker
 
 import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -13,6 +18,36 @@ type exchangeFacts struct {
 	Keys      []string // that queues are known to be bound with, sorted
 	// CopyDeadLetters is whether the copy's queue dead-letters what it drops.
 	CopyDeadLetters answer
+
+	AutoDelete  answer
+	Bound       answer      // it has a binding that is not a copy's
+	AtLeastOnce involvement // a queue dead-letters to it at least once
+	// AlternateOf names the exchange that Alternate is about, for the copy of a queue.
+	AlternateOf string
+}
+
+// copier keeps the private queue of one session bound: with the configured keys, or as another queue is. It belongs to
+// the session's goroutine, except between watch and end.
+type copier struct {
+	s    *session
+	cfg  *Config
+	side *amqp.Channel
+	// stopWatching is nil until the copy starts to bind.
+	stopWatching func()
+
+	managed managed
+	facts   preflightFacts
+	plan    copyPlan
+	bound   map[bindingID]*copyBinding
+
+	checkedAt   time.Time // when the last check that passed began
+	suspendedAt time.Time // since when a failed check has the copy unbound; zero otherwise
+	trouble     string    // a note on why the last check failed
+
+	tracing   answer
+	shortfall shortfall
+	history   *copyHistory
+	earlier   copyHistory // as the session found it
 }
 
 // discardExchange is the dead-letter exchange of the copy's queue. The argument overrides any
@@ -20,30 +55,116 @@ type exchangeFacts struct {
 // who may bind an amq.gen-… queue usually has the write permission that naming it needs.
 const discardExchange = "amq.gen-headerglass-discard"
 
-// gatherExchange learns the facts about the exchange, and declares the copy's queue, which is
-// bounded and ends with this connection. The queue gets no message until bindCopy.
-func (s *session) gatherExchange() *Error {
-	cfg, x := &s.c.cfg, &s.facts.exchange
-	s.facts.name, s.facts.bindings = cfg.Exchange, cfg.Bindings
-	s.facts.queue = queueFacts{Type: "classic", DeliveryLimit: noLimit}
-	*x = s.managed.exchangeFacts(cfg.Exchange, s.broker())
+// gatherCopy learns the facts, declares the copy's queue and plans its bindings. The queue gets no message until start.
+func (s *session) gatherCopy() *Error {
+	c := s.c
+	k := &copier{
+		s: s, cfg: &c.cfg, facts: s.facts, bound: map[bindingID]*copyBinding{},
+		checkedAt: c.now(), history: &c.copyHistory, earlier: c.copyHistory,
+	}
+	k.facts.queue = queueFacts{Type: "classic", DeliveryLimit: noLimit}
+	k.learn(s.managed)
+
+	gather := k.gatherExchange
+	if c.cfg.copiesQueue() {
+		gather = k.gatherQueue
+	}
+	e := gather()
+
+	s.copier = k
+	s.facts = k.facts
+	return e
+}
+
+// learn derives the facts and the plan from what the management API has said.
+func (k *copier) learn(m managed) {
+	k.managed = m
+	b := k.s.broker()
+	x := &k.facts.exchange
+
+	if !k.cfg.copiesQueue() {
+		deadLetters := x.CopyDeadLetters
+		*x = m.exchangeFacts(k.cfg.Exchange, k.s.queue, b)
+		x.CopyDeadLetters = deadLetters
+		k.plan = exchangePlan(k.cfg, x.Type)
+		return
+	}
+
+	k.plan = queuePlan(k.cfg, m, k.plan)
+	alternate := involvement{answer: no}
+	x.AtLeastOnce = involvement{answer: no}
+	for _, exchange := range k.plan.usable().exchanges() {
+		alternate.include(m.alternateUpstream(exchange, b))
+		x.AtLeastOnce.include(m.atLeastOnce(exchange, b))
+	}
+	x.Alternate, x.AlternateOf = alternate.answer, alternate.name
+}
+
+func (k *copier) gatherQueue() *Error {
+	k.facts.copiesQueue = true
+	k.facts.copiesUnasked = k.cfg.Adaptive
+	if k.managed.err != nil {
+		return k.unlisted(k.managed.err)
+	}
+	if e := k.requireBinding(); e != nil {
+		return e
+	}
+
+	if e := k.declareQueue(); e != nil {
+		if e.Kind == KindAccess {
+			return k.cannotCopy(KindAccess, "this user has no permission to declare a private queue (amq.gen-…)")
+		}
+		return e
+	}
+
+	if e := k.probeRights(); e != nil {
+		return e
+	}
+	return k.requireBinding()
+}
+
+func (k *copier) cannotCopy(kind source.ErrorKind, reason string) *Error {
+	return &Error{Kind: kind, Msg: fmt.Sprintf("%s cannot be copied: %s", k.s.c.target(), reason)}
+}
+
+// unlisted explains why the bindings of the queue are unknown.
+func (k *copier) unlisted(err error) *Error {
+	reason := k.s.c.dialer.Mask(err.Error())
+	if _, missing := errors.AsType[notListedError](err); missing {
+		return k.cannotCopy(KindNotFound, reason)
+	}
+	return k.cannotCopy(KindConfig, remedied(reason, k.cfg.Remedies.Management))
+}
+
+func (k *copier) gatherExchange() *Error {
+	s := k.s
+	k.facts.name, k.facts.bindings = k.cfg.Exchange, k.cfg.Bindings
 	if _, e := s.permitted(func() error {
-		return s.ch.ExchangeDeclarePassive(cfg.Exchange, "", false, false, false, false, nil)
+		return s.ch.ExchangeDeclarePassive(k.cfg.Exchange, "", false, false, false, false, nil)
 	}); e != nil {
 		return e
 	}
-	args := boundedQueue(s.broker(), cfg)
+
+	if x := &k.facts.exchange; x.Type == "" && s.broker().Product == source.RabbitMQ {
+		if err := s.askExchangeByDeclare(x); err != nil {
+			return s.explain(err)
+		}
+		k.plan = exchangePlan(k.cfg, x.Type)
+	}
+	return k.declareQueue()
+}
+
+// declareQueue declares the copy's queue, which is bounded and ends with this connection.
+func (k *copier) declareQueue() *Error {
+	s := k.s
+	x := &k.facts.exchange
+	args := boundedQueue(s.broker(), k.cfg)
 	declare := func() error {
 		q, err := s.ch.QueueDeclare("", false, true, true, false, args)
 		s.queue = q.Name
 		return err
 	}
 	if s.broker().Product == source.RabbitMQ {
-		if x.Type == "" {
-			if err := s.askExchangeByDeclare(x); err != nil {
-				return s.explain(err)
-			}
-		}
 		args["x-dead-letter-exchange"] = discardExchange
 		if discards, e := s.permitted(declare); discards || e != nil {
 			x.CopyDeadLetters = no
@@ -58,13 +179,15 @@ func (s *session) gatherExchange() *Error {
 	return nil
 }
 
-// bindCopy binds the copy's queue to the exchange.
-func (s *session) bindCopy() *Error {
-	for _, key := range s.c.cfg.Bindings {
-		if err := s.ch.QueueBind(s.queue, key, s.c.cfg.Exchange, false, nil); err != nil {
-			return s.explain(err)
-		}
+// start binds the copy's queue.
+func (k *copier) start(ctx context.Context) *Error {
+	k.stopWatching = func() {}
+	k.startCounting(ctx)
+	if e := k.bindPlan(ctx); e != nil {
+		return e
 	}
+
+	k.report()
 	return nil
 }
 

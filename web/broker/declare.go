@@ -104,7 +104,7 @@ func (s *session) askQueueByDeclare(q *queueFacts) error {
 	return err
 }
 
-// askExchangeByDeclare learns the type of the exchange, and whether an argument gives it an
+// askExchangeByDeclare learns the type of the exchange, its auto-delete flag, and whether an argument gives it an
 // alternate exchange. The broker compares the type, three flags, and then that argument.
 func (s *session) askExchangeByDeclare(x *exchangeFacts) error {
 	kind := amqp.ExchangeTopic
@@ -128,6 +128,7 @@ func (s *session) askExchangeByDeclare(x *exchangeFacts) error {
 		x.Type = kind
 		flag, isFlag := flags[d.name]
 		if !isFlag {
+			x.AutoDelete = answerOf(flags["auto_delete"])
 			if d.name == "alternate-exchange" && d.set == yes && (d.current != "" || d.cutOff) {
 				x.Alternate = yes
 			}

@@ -85,7 +85,7 @@ func explain(socket *dial.Socket, subject string, err error) *Error {
 
 // target names what is read.
 func (c *Consumer) target() string {
-	if c.cfg.Mode == source.Copy {
+	if c.cfg.Mode == source.Copy && !c.cfg.copiesQueue() {
 		return fmt.Sprintf("exchange %q", c.cfg.Exchange)
 	}
 	return fmt.Sprintf("queue %q", c.cfg.Queue)

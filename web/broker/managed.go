@@ -16,11 +16,16 @@ type managed struct {
 	exchange *listedExchange
 	bindings []listedBinding
 	policies *policy.Set
+	topology vhostTopology
+	stats    listedStats // of a copied queue
+	err      error       // why nothing was told
 }
 
 type listedExchange struct {
-	Type      string `json:"type"`
-	Arguments object `json:"arguments"`
+	Name       string `json:"name"`
+	AutoDelete bool   `json:"auto_delete"`
+	Type       string `json:"type"`
+	Arguments  object `json:"arguments"`
 }
 
 type listedBinding struct {
@@ -29,30 +34,30 @@ type listedBinding struct {
 	Type        string `json:"destination_type"`
 	Key         string `json:"routing_key"`
 	Arguments   object `json:"arguments"`
+	// PropertiesKey is the key and a hash of the typed arguments.
+	PropertiesKey string `json:"properties_key"`
 }
 
 // ask queries the management API, if there is one, about the queue or exchange.
 func (c *Consumer) ask(ctx context.Context) (m managed) {
+	err := c.seekManagement(ctx)
 	if c.management == nil {
-		return m
+		return managed{err: err}
 	}
+
 	vhost := c.dialer.VHost()
 	missing := fmt.Sprintf("%s in vhost %q", c.target(), vhost)
-	var err error
 	if c.cfg.Mode == source.Copy {
-		if err = c.management.get(ctx, nil, &m.exchange, missing, "exchanges", vhost, c.cfg.Exchange); err == nil {
-			// Without the bindings, every key counts as one that changes routing.
-			m.bindings, _ = c.management.bindings(ctx, vhost, c.cfg.Exchange, missing)
-		}
-	} else {
-		err = c.management.get(ctx, nil, &m.queue, missing, "queues", vhost, c.cfg.Queue)
+		m, err = c.askAboutCopy(ctx, managed{})
+	} else if err = c.management.get(ctx, nil, &m.queue, missing, "queues", vhost, c.cfg.Queue); err == nil {
+		m.policies = c.management.policies(ctx, vhost)
 	}
 	if err != nil {
 		c.status.managementFailed(c.dialer.Mask(err.Error()))
-		return managed{}
+		return managed{err: err}
 	}
+
 	c.status.managementFailed("")
-	m.policies = c.management.policies(ctx, vhost)
 	return m
 }
 
@@ -215,29 +220,4 @@ func (m managed) policySets(key, name, kind string) answer {
 	return answerOf(slices.ContainsFunc(m.policies.Resolve(name, kind), func(p policy.Effective) bool {
 		return p.Definition[key] != nil
 	}))
-}
-
-// exchangeFacts returns what the management API said about the named exchange of broker b.
-func (m managed) exchangeFacts(name string, b source.Broker) (x exchangeFacts) {
-	if m.exchange == nil {
-		return x
-	}
-	x.Type, x.Alternate = m.exchange.Type, m.policySets("alternate-exchange", name, policy.Exchange)
-	if x.Type == "x-delayed-message" { // it routes as the type in this argument
-		_ = json.Unmarshal(m.exchange.Arguments["x-delayed-type"], &x.Type)
-	}
-	switch args, rabbit := m.exchange.Arguments, b.Product == source.RabbitMQ; {
-	case args["alternate-exchange"] != nil, !rabbit && args["x-alternate-exchange"] != nil: // LavinMQ takes both names
-		x.Alternate = yes
-	case !rabbit && b.Product != source.LavinMQ && x.Alternate == no:
-		x.Alternate = unknown
-	}
-	for _, binding := range m.bindings {
-		if binding.Type == "queue" { // a bound exchange may still route a message nowhere
-			x.Keys = append(x.Keys, binding.Key)
-		}
-	}
-	slices.Sort(x.Keys)
-	x.Keys = slices.Compact(x.Keys)
-	return x
 }

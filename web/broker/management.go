@@ -89,7 +89,7 @@ func (m *management) get(ctx context.Context, query url.Values, answer any, miss
 	case http.StatusUnauthorized, http.StatusForbidden:
 		return m.refusal(resp, who)
 	case http.StatusNotFound:
-		return fmt.Errorf("the management API at %s does not know %s", m.base.Host, missing)
+		return notListedError(fmt.Sprintf("the management API at %s does not know %s", m.base.Host, missing))
 	default:
 		return fmt.Errorf("the management API at %s answered %s", m.base.Host, resp.Status)
 	}
@@ -99,6 +99,11 @@ func (m *management) get(ctx context.Context, query url.Values, answer any, miss
 	}
 	return nil
 }
+
+// notListedError is the answer 404.
+type notListedError string
+
+func (e notListedError) Error() string { return string(e) }
 
 // object is a JSON object; RabbitMQ writes some empty ones as [].
 type object map[string]json.RawMessage

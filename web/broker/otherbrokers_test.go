@@ -42,7 +42,7 @@ func TestTheOtherNameOfAnAlternateExchange(t *testing.T) {
 	var m managed
 	must(t, json.Unmarshal([]byte(`{"type":"topic","arguments":{"x-alternate-exchange":"rest"}}`), &m.exchange))
 	for product, want := range map[string]bool{source.LavinMQ: true, "Another": true, source.RabbitMQ: false} {
-		if got := m.exchangeFacts("x", source.Broker{Product: product}).Alternate == yes; got != want {
+		if got := m.exchangeFacts("x", "", source.Broker{Product: product}).Alternate == yes; got != want {
 			t.Errorf("%s: got %t, want %t", product, got, want)
 		}
 	}

@@ -36,6 +36,8 @@ type preflightFacts struct {
 	queue    queueFacts
 	exchange exchangeFacts
 	bindings []string // the keys that a copy binds
+	// copiesQueue is set if a copy takes its bindings from the queue, and copiesUnasked if the user has not chosen that.
+	copiesQueue, copiesUnasked bool
 	// consumers is the number of other consumers, or -1 if the broker would not tell.
 	consumers int
 	// deliveryCount is how often the message that has just arrived was requeued before.
@@ -56,7 +58,7 @@ func (f *preflightFacts) peekCounts() bool {
 func decide(f *preflightFacts, accepted []source.Risk, remedies Remedies) source.Preflight {
 	result := source.Preflight{Verdict: source.Proceed}
 	var reasons, steps []string
-	for _, rule := range riskRules() {
+	for _, rule := range slices.Concat(riskRules(), copyRiskRules(f.copiesQueue)) {
 		if !slices.Contains(rule.modes, f.mode) {
 			continue
 		}

@@ -35,7 +35,11 @@ func TestNodeCopyLeavesTheAlternateExchangeItsMessages(t *testing.T) {
 	for i, cfg := range []Config{
 		c.copyOf("by-argument", ""), c.copyOf("by-argument", management), c.copyOf("by-policy", management),
 	} {
-		_, st := checked(t, cfg, "refuse alternate-exchange")
+		want := "refuse alternate-exchange"
+		if cfg.ManagementURL == "" {
+			want += ", warn at-least-once?"
+		}
+		_, st := checked(t, cfg, want)
 		if cfg.ManagementURL != "" && !strings.Contains(st.Error, `in use: "orders.*"`) {
 			t.Error(st.Error)
 		}
@@ -43,15 +47,15 @@ func TestNodeCopyLeavesTheAlternateExchangeItsMessages(t *testing.T) {
 		c.ready(t, "unrouted", 100*(i+1))
 	}
 
-	r, _ := checked(t, c.copyOf("by-policy", management, "orders.*"), "")
+	r, _ := checked(t, c.copyOf("by-policy", management, "orders.*"), "warn alternate-exchange")
 	c.publish(t, "by-policy", "unknown", 0, 100)
 	c.publish(t, "by-policy", "orders.new", 0, 10)
 	r.untilStored(t, 10)
 	c.ready(t, "unrouted", 400)
 	c.ready(t, "work", 10)
 
-	_, st := checked(t, c.copyOf("by-policy", ""), "warn alternate-exchange?, warn mandatory?")
-	if len(st.Notes) != 2 || !strings.Contains(st.Notes[0], "Could not check whether exchange") {
+	_, st := checked(t, c.copyOf("by-policy", ""), "warn alternate-exchange?, warn at-least-once?, warn mandatory?")
+	if len(st.Notes) != 3 || !strings.Contains(st.Notes[0], "Could not check whether exchange") {
 		t.Errorf("notes: %q", st.Notes)
 	}
 }
@@ -61,7 +65,8 @@ func TestNodeCopyTakesNothingFromAHashExchange(t *testing.T) {
 	c := newClient(t)
 	c.exchange(t, "hash", "x-consistent-hash", nil, "worker", "1")
 	checked(t, c.copyOf("hash", c.node.ManagementURL(), "1"), "refuse exchange-type, warn mandatory?")
-	checked(t, c.copyOf("hash", "", "1"), "refuse exchange-type, warn alternate-exchange?, warn mandatory?")
+	checked(t, c.copyOf("hash", "", "1"),
+		"refuse exchange-type, warn alternate-exchange?, warn at-least-once?, warn auto-delete?, warn mandatory?")
 	for i := range 100 {
 		c.publish(t, "hash", strings.Repeat("k", i), i, 1)
 	}
@@ -88,7 +93,7 @@ func TestNodeCompatCopyIsNotDeadLetteredByACatchAllPolicy(t *testing.T) {
 	// With a TTL of 0 and a prefetch of 1, most copies expire.
 	cfg := c.copyOf("events", "")
 	cfg.Prefetch = 1
-	r, _ := checked(t, cfg, "warn alternate-exchange?, warn mandatory?")
+	r, _ := checked(t, cfg, "warn alternate-exchange?, warn at-least-once?, warn mandatory?")
 	c.publish(t, "events", "k", 0, 500)
 	r.untilStored(t, 1)
 	must(t, r.stop(t))

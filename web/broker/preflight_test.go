@@ -33,7 +33,9 @@ func TestDecide(t *testing.T) {
 	copies := func(kind string, alternate answer, key string, bound ...string) preflightFacts {
 		return preflightFacts{
 			mode: source.Copy, name: "x", bindings: []string{key},
-			exchange: exchangeFacts{Type: kind, Alternate: alternate, Keys: bound, CopyDeadLetters: no},
+			exchange: exchangeFacts{
+				Type: kind, Alternate: alternate, Keys: bound, CopyDeadLetters: no, AutoDelete: no, AtLeastOnce: involvement{answer: no},
+			},
 		}
 	}
 	counted := []source.Risk{source.RiskRedeliveryCount}
@@ -61,11 +63,11 @@ func TestDecide(t *testing.T) {
 		{"4.3 with delayed retry", peek(free), nil, "warn delayed-retry"},
 		{"federated", peek(queueFacts{DeliveryLimit: noLimit, AutoDelete: no, Delays: no, Federated: yes}), nil, "warn federated"},
 		{"exchange unknown", preflightFacts{mode: source.Copy, bindings: []string{"#"}}, nil,
-			"warn exchange-type?, warn alternate-exchange?, warn copy-dead-letters?, warn mandatory?"},
+			"warn exchange-type?, warn alternate-exchange?, warn at-least-once?, warn auto-delete?, warn copy-dead-letters?, warn mandatory?"},
 		{"topic", copies("topic", no, "#", "a"), nil, "warn mandatory?"},
 		{"alternate", copies("topic", yes, "#", "a"), nil, "refuse alternate-exchange"},
-		{"alternate, key in use", copies("topic", yes, "a", "a"), nil, ""},
-		{"alternate, bound fanout", copies("fanout", yes, "#", ""), nil, ""},
+		{"alternate, key in use", copies("topic", yes, "a", "a"), nil, "warn alternate-exchange"},
+		{"alternate, bound fanout", copies("fanout", yes, "#", ""), nil, "warn alternate-exchange"},
 		{"alternate, unbound fanout", copies("fanout", yes, "#"), nil, "refuse alternate-exchange"},
 		{"alternate, headers", copies("headers", yes, "", ""), nil, "refuse alternate-exchange"},
 		{"wildcard on direct", copies("direct", yes, "#", "a"), nil, "warn no-match"},
@@ -153,7 +155,8 @@ func TestReadOnlyUser_ReadsWithoutPassiveDeclare(t *testing.T) {
 	}{
 		{"4.2.6", Config{Window: 1}, "warn auto-delete?, proceed delay-queue?, proceed federated?"},
 		{"4.3.0", Config{Mode: source.Drain}, "warn auto-delete?, proceed federated?"},
-		{"4.3.0", Config{Mode: source.Copy, Exchange: "x"}, "warn exchange-type?, warn alternate-exchange?, warn mandatory?"},
+		{"4.3.0", Config{Mode: source.Copy, Exchange: "x"},
+			"warn exchange-type?, warn alternate-exchange?, warn at-least-once?, warn auto-delete?, warn mandatory?"},
 	} {
 		t.Run(tc.version+" "+string(tc.cfg.Mode), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

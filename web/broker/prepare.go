@@ -16,7 +16,7 @@ func (s *session) prepare() *Error {
 	s.facts = preflightFacts{mode: c.cfg.Mode, name: c.cfg.Queue, browses: s.browses(), byGet: c.holder != nil, consumers: -1}
 	gather := s.gatherQueue
 	if c.cfg.Mode == source.Copy {
-		gather = s.gatherExchange
+		gather = s.gatherCopy
 	}
 	if e := gather(); e != nil {
 		return e

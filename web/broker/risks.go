@@ -2,9 +2,6 @@ package broker
 
 import (
 	"fmt"
-	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -22,7 +19,6 @@ func riskRules() []riskRule {
 	var (
 		peek    = []source.Mode{source.Peek}
 		consume = []source.Mode{source.Peek, source.Drain}
-		copies  = []source.Mode{source.Copy}
 	)
 	return []riskRule{
 		{source.RiskAutoDelete, consume, autoDeleteRisk},
@@ -35,11 +31,6 @@ func riskRules() []riskRule {
 		{source.RiskFederated, consume, federatedRisk},
 		{source.RiskSingleActive, consume, singleActiveRisk},
 		{source.RiskSharedQueue, peek, sharedQueueRisk},
-		{source.RiskExchangeType, copies, exchangeTypeRisk},
-		{source.RiskAlternate, copies, alternateRisk},
-		{source.RiskCopyDeadLetters, copies, copyDeadLettersRisk},
-		{source.RiskNoMatch, copies, noMatchRisk},
-		{source.RiskMandatory, copies, mandatoryRisk},
 	}
 }
 
@@ -178,93 +169,4 @@ func singleActiveRisk(f *preflightFacts) source.Finding {
 	}
 	return known(source.Warn, "Queue %q serves one consumer at a time (x-single-active-consumer). "+
 		"Other consumers wait while headerglass is active, and it receives nothing while another one is.", f.name)
-}
-
-func exchangeTypeRisk(f *preflightFacts) source.Finding {
-	switch kind := f.exchange.Type; kind {
-	case "direct", "fanout", "topic", "headers", "x-jms-topic", "x-recent-history", "x-lvc", "x-message-deduplication":
-		return source.Finding{}
-	case "x-consistent-hash", "x-random", "x-local-random", "x-modulus-hash":
-		return known(source.Refuse, "Exchange %q (%s) routes each message to only one of its queues, "+
-			"so a copy would take messages away from their consumers.", f.name, kind)
-	case "":
-		return unchecked(source.Warn, "the type of exchange %q. If it routes each message to only one queue, "+
-			"as a consistent-hash exchange does, the copy takes messages away from their consumers.", f.name)
-	}
-	return unchecked(source.Warn, "whether exchange type %q routes each message to only one queue. "+
-		"If it does, the copy takes messages away from their consumers.", f.exchange.Type)
-}
-
-func alternateRisk(f *preflightFacts) source.Finding {
-	switch {
-	case f.exchange.Alternate == no, !f.widensRouting():
-		return source.Finding{}
-	case f.exchange.Alternate == unknown:
-		return unchecked(source.Warn, "whether exchange %q has an alternate exchange. "+
-			"If it has, messages that match only the copy's binding no longer reach the alternate exchange.", f.name)
-	}
-	return known(source.Refuse, "Exchange %q has an alternate exchange. Messages that match only the copy's binding "+
-		"would no longer reach it, and would be lost.%s", f.name, f.exchange.offerKeys())
-}
-
-func copyDeadLettersRisk(f *preflightFacts) source.Finding {
-	switch f.exchange.CopyDeadLetters {
-	case no:
-		return source.Finding{}
-	case unknown:
-		return unchecked(source.Warn, "whether a policy gives the queue that copies %q a dead-letter exchange. "+
-			"If one does, copies that expire or overflow are dead-lettered there.", f.name)
-	}
-	return known(source.Refuse, "A policy gives the queue that copies %q a dead-letter exchange, and this user may not "+
-		"override it. Copies that expire or overflow would be dead-lettered there.", f.name)
-}
-
-func noMatchRisk(f *preflightFacts) source.Finding {
-	if f.exchange.Type != "direct" || !slices.ContainsFunc(f.bindings, isWildcard) {
-		return source.Finding{}
-	}
-	return known(source.Warn, "Exchange %q is a direct exchange, which has no wildcards: the binding key %q matches "+
-		"only that exact routing key.%s", f.name, f.bindings[slices.IndexFunc(f.bindings, isWildcard)],
-		f.exchange.offerKeys())
-}
-
-func isWildcard(key string) bool { return strings.ContainsAny(key, "#*") }
-
-func mandatoryRisk(f *preflightFacts) source.Finding {
-	// An alternate exchange gets unroutable messages first, and has its own finding.
-	if !f.widensRouting() || f.exchange.Alternate == yes {
-		return source.Finding{}
-	}
-	return unchecked(source.Warn, "whether publishers to exchange %q use the mandatory flag. While the copy is bound, "+
-		"a message that matches only its binding is confirmed instead of returned.", f.name)
-}
-
-// widensRouting reports whether the copy's bindings may match a message that no queue receives now.
-func (f *preflightFacts) widensRouting() bool {
-	x := f.exchange
-	if x.Type == "fanout" && len(x.Keys) > 0 || x.Type == "topic" && slices.Contains(x.Keys, "#") {
-		return false
-	}
-	if x.Type != "direct" && x.Type != "topic" {
-		return true
-	}
-	return slices.ContainsFunc(f.bindings, func(key string) bool {
-		return !slices.Contains(x.Keys, key) && (x.Type != "direct" || !isWildcard(key))
-	})
-}
-
-// offerKeys lists the keys that can be bound without changing what is routable.
-func (x exchangeFacts) offerKeys() string {
-	const most = 10
-	if len(x.Keys) == 0 || x.Type != "direct" && x.Type != "topic" {
-		return ""
-	}
-	var quoted []string
-	for _, key := range x.Keys[:min(len(x.Keys), most)] {
-		quoted = append(quoted, strconv.Quote(key))
-	}
-	if more := len(x.Keys) - most; more > 0 {
-		quoted = append(quoted, fmt.Sprintf("and %d more", more))
-	}
-	return " Binding keys already in use: " + strings.Join(quoted, ", ") + "."
 }

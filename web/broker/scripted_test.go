@@ -190,6 +190,10 @@ func (s *script) serve(c *scriptConn) {
 			c.method(channel, 40, 11, nil)
 		case 50<<16 | 20:
 			c.method(channel, 50, 21, nil)
+		case 50<<16 | 50: // queue.unbind
+			c.method(channel, 50, 51, nil)
+		case 50<<16 | 40: // queue.delete
+			c.method(channel, 50, 41, []byte{0, 0, 0, 0})
 		case 50<<16 | 10: // queue.declare
 			name, rest := short(args[2:])
 			if s.readOnly && name != "" {

@@ -27,6 +27,7 @@ type session struct {
 	queue   string // read from: the configured one, or the copy's
 	managed managed
 	facts   preflightFacts
+	copier  *copier // nil in other modes than Copy
 
 	// subscribing guards the subscription, which two goroutines change in the modes that
 	// acknowledge.
@@ -131,7 +132,7 @@ func (s *session) run(ctx context.Context) *Error {
 		if refusal != nil || beside || c.checkOnly || c.holder != nil {
 			return refusal
 		}
-		if e := s.position(); e != nil {
+		if e := s.position(ctx); e != nil {
 			return e
 		}
 		return s.subscribe()
@@ -140,6 +141,7 @@ func (s *session) run(ctx context.Context) *Error {
 		return s.runBeside(ctx, e)
 	}
 	if e != nil || c.checkOnly {
+		s.copier.end(false)
 		s.leave(false)
 		return e
 	}
@@ -161,10 +163,10 @@ func (s *session) run(ctx context.Context) *Error {
 }
 
 // position binds a copy, or finds the offset at which to read a stream.
-func (s *session) position() *Error {
+func (s *session) position(ctx context.Context) *Error {
 	switch s.c.cfg.Mode {
 	case source.Copy:
-		return s.bindCopy()
+		return s.copier.start(ctx)
 	case source.Stream:
 		return s.seekStream()
 	}
@@ -277,7 +279,9 @@ func (s *session) acknowledge(ctx context.Context) *Error {
 	settling.Go(func() {
 		settle(s.sink, s.ch, quit, func(width int) bool { return s.resize(ctx, width) })
 	})
+	s.copier.watch(ctx)
 	e := s.wait(ctx, nil, nil)
+	s.copier.end(true)
 	stop := s.deadline()
 	defer stop()
 	s.unsubscribe(true)

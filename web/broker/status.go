@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -28,6 +29,9 @@ type tracker struct {
 	notes    []string
 	waits    bool // see standby
 
+	copy     *copyReport // nil until a copy is bound
+	copyFull bool        // its queue was seen at its length limit
+
 	releaseNote, elsewhereNote string
 	reached                    uint64 // how many messages peek held when it last requeued
 }
@@ -39,7 +43,8 @@ func newTracker(c *Consumer) *tracker {
 		StreamFilters: c.cfg.StreamFilters, Behind: c.cfg.Mode == source.Stream && c.offset.word != "next",
 	}}
 	if c.cfg.Mode == source.Copy {
-		t.s.Name, t.s.Queue = c.cfg.Exchange, ""
+		t.s.Name = cmp.Or(c.cfg.Exchange, c.cfg.Queue)
+		t.s.Queue = ""
 	}
 	return t
 }
@@ -106,10 +111,8 @@ func (t *tracker) consuming(queue string, troubled bool) {
 			t.s.Reconnects++
 		}
 		t.succeeds++
-		if now := t.c.now(); t.s.Mode == source.Copy && !t.lostAt.IsZero() {
-			const most = 1000
-			gaps := append(slices.Clip(t.s.Gaps), source.Gap{From: t.lostAt, To: now})
-			t.s.Gaps = gaps[max(0, len(gaps)-most):]
+		if t.s.Mode == source.Copy && !t.lostAt.IsZero() {
+			t.addGap(t.lostAt)
 		}
 	}
 	t.enter(source.Consuming)
@@ -118,6 +121,45 @@ func (t *tracker) consuming(queue string, troubled bool) {
 		t.s.Error, t.s.Kind, t.s.Attempts = "", "", 0
 	}
 	t.stored = t.c.counts.stored.Load()
+}
+
+// addGap records a gap that ends now; the caller holds mu.
+func (t *tracker) addGap(from time.Time) {
+	const most = 1000
+	gaps := append(slices.Clip(t.s.Gaps), source.Gap{From: from, To: t.c.now()})
+	t.s.Gaps = gaps[max(0, len(gaps)-most):]
+}
+
+// gapSince records that a copy was connected but unbound until now.
+func (t *tracker) gapSince(from time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.addGap(from)
+}
+
+// copying publishes a copy's report, and logs what is new in it.
+func (t *tracker) copying(r *copyReport) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	before := cmp.Or(t.copy, &copyReport{})
+	t.copy = r
+
+	// Counts keep rising, so each is logged only when it first appears.
+	news := copyReport{Copying: r.Copying, notes: r.notes}
+	if before.Missed > 0 {
+		news.Missed = 0
+	}
+	if before.dropped == 0 {
+		news.dropped = r.dropped
+	}
+
+	var s source.Status
+	news.describe(&s, t.c, false)
+	for _, note := range s.Notes {
+		if !slices.Contains(before.notes, note) {
+			t.log.Warn(note)
+		}
+	}
 }
 
 // lost notes since when a session that came to read does not any more.
@@ -343,6 +385,9 @@ func (t *tracker) observed(ready, others int, settled bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.s.Ready, t.s.Consumers, t.s.ObservedAt = uint64(max(ready, 0)), uint64(others), t.c.now()
+	if t.s.Mode == source.Copy && int64(ready) >= t.c.cfg.CopyMaxLength {
+		t.copyFull = true
+	}
 	held, acknowledged, _ := t.c.counts.deliveries(t.c.current.Load())
 	if t.s.Mode == source.Peek && !settled {
 		t.s.Depth = max(t.s.Depth, held)
@@ -403,6 +448,9 @@ func (t *tracker) snapshot() source.Status {
 		s.Notes = s.Preflight.Warnings()
 	}
 	s.Notes = append(s.Notes, t.notes...)
+	if t.copy != nil {
+		t.copy.describe(&s, t.c, t.copyFull)
+	}
 	if s.Released {
 		s.Notes = append(s.Notes, t.releaseNote)
 	}

@@ -197,6 +197,9 @@ func (c *Consumer) undeliverable(cause *Error, final bool) *Error {
 	if c.cfg.Mode == source.Copy {
 		where, past = "a message copied from "+c.target(), c.cfg.Remedies.Binding
 	}
+	if c.cfg.copiesQueue() { // its bindings are not the user's to choose
+		past = ""
+	}
 	then := ""
 	if final {
 		then = "; each attempt uses up a delivery, so reading has stopped"

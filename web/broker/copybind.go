@@ -1,0 +1,204 @@
+package broker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
+
+// onSideChannel runs f on a channel that a refusal may close without ending the subscription.
+func (k *copier) onSideChannel(f func(*amqp.Channel) error) error {
+	if k.side == nil || k.side.IsClosed() {
+		ch, err := k.s.conn.Channel()
+		if errors.Is(err, amqp.ErrChannelMax) {
+			return k.onMainChannel(f)
+		}
+		if err != nil {
+			return err
+		}
+		k.side = ch
+	}
+	return f(k.side)
+}
+
+// onMainChannel runs f on the subscription's channel, which takes one request at a time.
+func (k *copier) onMainChannel(f func(*amqp.Channel) error) error {
+	k.s.subscribing.Lock()
+	defer k.s.subscribing.Unlock()
+	return f(k.s.ch)
+}
+
+func (k *copier) unbind(b *copyBinding) error {
+	delete(k.bound, b.bindingID)
+	err := k.onSideChannel(func(ch *amqp.Channel) error { return ch.QueueUnbind(k.s.queue, b.key, b.exchange, b.args) })
+	if isReply(err, amqp.NotFound) {
+		return nil
+	}
+	return err
+}
+
+// probeRights looks for one binding that the user may make. Removing a binding that does not exist needs the same
+// permissions at RabbitMQ, and changes nothing.
+func (k *copier) probeRights() *Error {
+	if k.s.broker().Product != source.RabbitMQ {
+		return nil
+	}
+
+	for _, b := range k.plan.usable() {
+		switch err := k.unbind(b); {
+		case err == nil:
+			return nil
+		case !isReply(err, amqp.AccessRefused):
+			return k.s.explain(err)
+		}
+		b.deny()
+	}
+	return nil
+}
+
+// bindPlan adds the bindings that the copy's queue lacks.
+func (k *copier) bindPlan(ctx context.Context) *Error {
+	for _, b := range k.plan.usable() {
+		if k.bound[b.bindingID] != nil || ctx.Err() != nil {
+			continue
+		}
+
+		err := k.onSideChannel(func(ch *amqp.Channel) error { return ch.QueueBind(k.s.queue, b.key, b.exchange, false, b.args) })
+		switch {
+		case err == nil:
+			k.bound[b.bindingID] = b
+		case !k.cfg.copiesQueue(), k.s.conn.IsClosed():
+			return k.bindFailed(err)
+		case isReply(err, amqp.AccessRefused):
+			b.deny()
+		case !isReply(err, amqp.NotFound): // a deleted exchange leaves the plan at the next check
+			b.skip = fmt.Sprintf("the broker refused to bind to exchange %q with key %q", b.exchange, b.key)
+		}
+	}
+	return k.requireBinding()
+}
+
+func (k *copier) bindFailed(err error) *Error {
+	e := k.s.explain(err)
+	if e.Kind == KindInternal && !k.cfg.copiesQueue() && k.facts.exchange.Type == "" {
+		e.stops = true
+		e.Msg = remedied(e.Msg+"; an x-jms-topic exchange can be copied only if its type is known", k.cfg.Remedies.Management)
+	}
+	return e
+}
+
+// requireBinding fails an adaptive copy that would see nothing, so that the queue is sampled instead.
+func (k *copier) requireBinding() *Error {
+	if !k.cfg.Adaptive || len(k.plan.usable()) > 0 {
+		return nil
+	}
+
+	kind := KindConfig
+	if slices.ContainsFunc(k.plan, func(b *copyBinding) bool { return b.denied }) {
+		kind = KindAccess
+	}
+	return k.cannotCopy(kind, k.plan.blindSpots())
+}
+
+// unbindExcept removes every binding but those to keep, and returns how many it has removed.
+func (k *copier) unbindExcept(ctx context.Context, keep copyPlan) (removed int, e *Error) {
+	stale := maps.Clone(k.bound)
+	for _, b := range keep {
+		delete(stale, b.bindingID)
+	}
+
+	for _, b := range stale {
+		if ctx.Err() != nil {
+			break
+		}
+		if err := k.unbind(b); err != nil {
+			return removed, k.s.explain(err)
+		}
+		removed++
+	}
+	return removed, nil
+}
+
+// forgetLostBindings notices bindings that the broker has removed, as when an exchange is deleted and declared again.
+func (k *copier) forgetLostBindings(ctx context.Context) {
+	var listed []listedBinding
+	if k.get(ctx, nil, &listed, "queues", k.s.queue, "bindings") != nil {
+		return
+	}
+
+	present := map[[2]string]bool{}
+	for _, b := range listed {
+		present[[2]string{b.Source, b.Key}] = true
+	}
+	maps.DeleteFunc(k.bound, func(id bindingID, _ *copyBinding) bool { return !present[[2]string{id.exchange, id.key}] })
+}
+
+// backlog counts the ready messages of the copy's queue. All others have arrived, or were dropped, when it returns.
+func (k *copier) backlog() (ready uint64, err error) {
+	err = k.onMainChannel(func(ch *amqp.Channel) error {
+		q, err := ch.QueueDeclarePassive(k.s.queue, false, false, false, false, nil)
+		if err != nil {
+			return err
+		}
+		ready = uint64(max(q.Messages, 0))
+
+		// The first reply can overtake deliveries that the queue has handed to the channel. The second cannot.
+		_, err = ch.QueueDeclarePassive(k.s.queue, false, false, false, false, nil)
+		return err
+	})
+	return ready, err
+}
+
+// end unbinds the copy's queue, lets its backlog arrive if drain is set, and deletes it. It does nothing for nil.
+//
+// From RabbitMQ 4.2 on, a queue that ends with its consumer or connection stays bound for a moment after its process
+// has gone. Publishers then get nacks for messages that their own queues did receive.
+func (k *copier) end(drain bool) {
+	if k == nil || k.stopWatching == nil {
+		return
+	}
+	stop := k.s.deadline()
+	defer stop()
+	k.stopWatching()
+
+	// Deleting the queue also removes whatever bindings are left after a failure or this timeout.
+	ctx, cancel := context.WithTimeout(context.Background(), k.cfg.CloseTimeout/2)
+	defer cancel()
+	if _, e := k.unbindExcept(ctx, nil); e == nil && drain {
+		k.awaitBacklog(ctx)
+	}
+
+	if k.s.broker().Product == source.RabbitMQ { // others may refuse the acknowledgements that follow
+		_ = k.onMainChannel(func(ch *amqp.Channel) error {
+			k.s.leaving.Store(true)
+			_, err := ch.QueueDelete(k.s.queue, false, false, false)
+			return err
+		})
+	}
+	clear(k.bound)
+	k.report()
+}
+
+func (k *copier) awaitBacklog(ctx context.Context) {
+	const pollEvery = 20 * time.Millisecond
+	for !k.s.sink.withheld.Load() {
+		ready, err := k.backlog()
+		if err != nil || ready == 0 {
+			return
+		}
+
+		select {
+		case <-ctx.Done():
+			k.history.dropped += ready
+			return
+		case <-time.After(pollEvery):
+		}
+	}
+}
