@@ -171,7 +171,8 @@ func (h *holder) await(ctx context.Context, b *backlog, held int) error {
 	tick := time.NewTicker(holdPoll)
 	defer tick.Stop()
 	expected := b.ready > 0 || b.depth > 0
-	seen, since, empty := h.into.held(), time.Now(), 0
+	received := &h.s.sink.received
+	seen, since, empty := received.Load(), time.Now(), 0
 	for {
 		select {
 		case <-ctx.Done():
@@ -179,14 +180,14 @@ func (h *holder) await(ctx context.Context, b *backlog, held int) error {
 		case <-h.into.filled:
 		case <-tick.C:
 		}
-		now := h.into.held()
+		filled := h.into.held() == held
 		if err := h.halted(); err != nil {
 			return err
 		}
-		if now == held {
+		if filled {
 			return h.recount(b, 1)
 		}
-		if now != seen {
+		if now := received.Load(); now != seen {
 			seen, since, empty = now, time.Now(), 0
 			continue
 		}
@@ -199,7 +200,7 @@ func (h *holder) await(ctx context.Context, b *backlog, held int) error {
 		}
 		quiet := time.Since(since)
 		switch {
-		case h.into.held() != seen:
+		case received.Load() != seen:
 		case !expected && empty > 2:
 			return nil
 		case quiet >= holdQuiet && (!b.counted || empty > 2 || b.others > 0), quiet >= h.timeout():

@@ -100,8 +100,8 @@ func (s *session) unanswered(q amqp.Queue) bool {
 
 // quiet tells from consecutive observations whether messages are in flight.
 type quiet struct {
-	arrived uint64
-	since   time.Time // when arrived was first seen; zero before the first observation
+	received uint64
+	since    time.Time // when received was first seen; zero before the first observation
 }
 
 // settled reports whether the ready and the held messages add up to the queue's depth. A quorum queue
@@ -109,8 +109,9 @@ type quiet struct {
 // else consumes is believed only after the queue has answered for a while without delivering.
 func (q *quiet) settled(s *session, ready, others int) bool {
 	const patience = 2 * time.Second
-	if arrived := s.sink.arrived.Load(); q.since.IsZero() || arrived != q.arrived {
-		q.arrived, q.since = arrived, time.Now()
+	if received := s.sink.received.Load(); q.since.IsZero() || received != q.received {
+		q.received = received
+		q.since = time.Now()
 		return false
 	}
 	held := s.sink.held()
@@ -157,8 +158,9 @@ func (s *session) steerPeek(ctx context.Context, ready, others int, settled bool
 // catchUp notices when a stream has been read to its end for the first time. The broker's count of a
 // stream's messages lags and says nothing of offsets, so a pause in the deliveries has to confirm it.
 type catchUp struct {
-	arrived uint64
-	lulls   int // observations in a row with hardly any delivery
+	arrived  uint64
+	received uint64
+	lulls    int // observations in a row with hardly any delivery
 }
 
 // observe reports whether the stream is still being caught up with.
@@ -173,6 +175,11 @@ func (u *catchUp) observe(s *session, depth int) bool {
 	}
 	u.arrived = arrived
 	next, _ := s.c.delivered.stream.resumeAt()
+	received := s.sink.received.Load()
+	if received != u.received && next < max(s.streamEnd, int64(depth)) { // a slow link is no pause
+		u.lulls = 0
+	}
+	u.received = received
 	reached := u.lulls >= patientLulls || u.lulls >= enoughLulls && next >= int64(depth)
 	if s.streamEnd > 0 && arrived > 0 { // the last offsets never arrive if the broker cannot convert them
 		reached = next >= s.streamEnd || u.lulls >= 5*patientLulls

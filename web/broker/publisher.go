@@ -11,6 +11,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -100,6 +101,8 @@ type Publisher struct {
 	// Blocked, if set, is called when the broker stops reading, with its reason, and with "" when
 	// it reads on.
 	Blocked func(reason string)
+
+	answers atomic.Uint64 // confirms and nacks
 
 	mu       sync.Mutex
 	waiting  map[uint64]*sent // by publishing sequence number: sent, and not settled
@@ -244,9 +247,9 @@ func (p *Publisher) sendAll(
 	if frameMax <= 0 {
 		frameMax = publishFrame
 	}
-	// What is under way when ctx ends is waited for, but not for long.
+	// What is under way when ctx ends is waited for, as long as the broker goes on confirming.
 	defer context.AfterFunc(ctx, func() {
-		time.AfterFunc(p.closeTimeout, func() {
+		afterStall(p.closeTimeout, p.answers.Load, func() {
 			p.end(p.interrupted())
 			_ = t.Close() // a blocked broker answers no checkTarget
 		})
@@ -261,7 +264,7 @@ func (p *Publisher) sendAll(
 			continue
 		}
 		alone := p.travelsAlone(m)
-		room := p.inFlight - 1
+		room := min(p.inFlight, fitting(uint64(len(m.Body)))) - 1
 		if alone {
 			room = 0
 		}
@@ -447,6 +450,7 @@ func (p *Publisher) tell(o Outcome) {
 }
 
 func (p *Publisher) onSettled(tag uint64, multiple, accepted bool) {
+	p.answers.Add(1)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	tags := []uint64{tag}

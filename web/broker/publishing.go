@@ -59,7 +59,14 @@ type returned struct {
 // Write is called by the library with whole frames: it flushes after each, and none that it writes
 // after connection.open-ok is larger than its buffer.
 func (p *publishing) Write(b []byte) (int, error) {
-	p.writing.Lock()
+	if !p.writing.TryLock() {
+		// The goroutine that sends heartbeats also renews the read deadline, so it must not wait for a large
+		// message on a slow link. The broker takes that message's bytes for a heartbeat.
+		if len(b) == wire.FrameOverhead && b[0] == wire.FrameHeartbeat {
+			return len(b), nil
+		}
+		p.writing.Lock()
+	}
 	defer p.writing.Unlock()
 	return p.Socket.Write(b)
 }

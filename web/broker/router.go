@@ -81,8 +81,7 @@ func (r *Router) onChannel(ctx context.Context, f func(*amqp.Channel) error) (re
 	if err := r.connect(ctx); err != nil {
 		return 0, err
 	}
-	raw := r.raw
-	defer time.AfterFunc(r.dialer.Timeout(), func() { _ = raw.Close() }).Stop()
+	defer time.AfterFunc(r.dialer.Timeout(), r.raw.Abandon).Stop()
 	ch, err := r.conn.Channel()
 	if err == nil {
 		closed := ch.NotifyClose(make(chan *amqp.Error, 1))

@@ -43,6 +43,8 @@ type sink struct {
 	redelivered bool
 	tag         uint64
 
+	// received counts the bytes of content headers and bodies as they arrive. Timeouts take it for progress.
+	received atomic.Uint64
 	// begun says that a part of a delivery has arrived.
 	begun atomic.Bool
 	// arrived is the tag of the last delivery that arrived whole.
@@ -165,6 +167,7 @@ func (s *sink) rouse() {
 
 // Begin implements wire.Sink.
 func (s *sink) Begin(d *wire.Delivery) {
+	s.received.Add(uint64(len(d.Header)))
 	if s.probed = string(d.ConsumerTag) == probeTag; s.probed {
 		s.probe.begin(d)
 		return
@@ -207,6 +210,7 @@ func (s *sink) judge(d *wire.Delivery) {
 
 // Body implements wire.Sink.
 func (s *sink) Body(_ uint16, chunk []byte) {
+	s.received.Add(uint64(len(chunk)))
 	if s.probed {
 		s.probe.body(chunk)
 		return

@@ -3,22 +3,76 @@ package broker
 import (
 	"context"
 	"fmt"
-	"sync/atomic"
+	"sync"
 	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
-// within runs f and closes the connection if f has not returned after limit; once ctx is done f
-// gets CloseTimeout more.
-func (s *session) within(ctx context.Context, limit time.Duration, f func() *Error) *Error {
-	var late atomic.Bool
-	timer := time.AfterFunc(limit, func() {
-		late.Store(true)
-		_ = s.transport.raw.Close()
+// afterStall calls expire once progress has returned the same for limit. As with time.AfterFunc, stop reports
+// whether it has prevented that.
+func afterStall(limit time.Duration, progress func() uint64, expire func()) (stop func() bool) {
+	const checks = 10
+
+	var (
+		mu     sync.Mutex
+		timer  *time.Timer
+		ended  bool
+		stalls int
+	)
+	last := progress()
+	expired := func() bool {
+		mu.Lock()
+		defer mu.Unlock()
+		if ended {
+			return false
+		}
+
+		stalls++
+		if now := progress(); now != last {
+			last = now
+			stalls = 0
+		}
+
+		ended = stalls == checks
+		if !ended {
+			timer.Reset(limit / checks)
+		}
+		return ended
+	}
+
+	mu.Lock()
+	defer mu.Unlock()
+	timer = time.AfterFunc(limit/checks, func() {
+		if expired() {
+			expire()
+		}
 	})
-	defer timer.Stop()
-	defer context.AfterFunc(ctx, func() { timer.Reset(s.c.cfg.CloseTimeout) })()
+
+	return func() bool {
+		mu.Lock()
+		defer mu.Unlock()
+		timer.Stop()
+		ended = true
+		return stalls < checks
+	}
+}
+
+// within runs f, and closes the connection if neither f returns nor a part of a message arrives for limit: a reply
+// waits behind the deliveries that were sent before it. Once ctx is done, the limit of deadline applies too.
+func (s *session) within(ctx context.Context, limit time.Duration, f func() *Error) *Error {
+	stop := afterStall(limit, s.sink.received.Load, s.transport.raw.Abandon)
+	closing := make(chan func() bool, 1)
+	unwatch := context.AfterFunc(ctx, func() { closing <- s.deadline() })
+
 	e := f()
-	if e != nil && late.Load() {
+
+	inTime := stop()
+	if !unwatch() {
+		stopClosing := <-closing
+		inTime = stopClosing() && inTime
+	}
+	if e != nil && !inTime {
 		return &Error{
 			Kind: KindLost,
 			Err:  e,
@@ -28,7 +82,11 @@ func (s *session) within(ctx context.Context, limit time.Duration, f func() *Err
 	return e
 }
 
-// deadline bounds how long requeueing and closing may take.
+// deadline bounds how long requeueing and closing may take. Peek waits for as long as its last step is arriving,
+// since a closed connection can count as a failed delivery. The other modes may have any number of bytes in flight.
 func (s *session) deadline() (stop func() bool) {
-	return time.AfterFunc(s.c.cfg.CloseTimeout, func() { _ = s.transport.raw.Close() }).Stop
+	if s.c.cfg.Mode == source.Peek && !s.browses() {
+		return afterStall(s.c.cfg.CloseTimeout, s.sink.received.Load, s.transport.raw.Abandon)
+	}
+	return time.AfterFunc(s.c.cfg.CloseTimeout, s.transport.raw.Abandon).Stop
 }

@@ -12,7 +12,10 @@ const (
 // nextStep returns how many messages to ask for at once, at least 1, after so many were seen. size is what
 // a message is expected to have, in bytes.
 func nextStep(seen int, size uint64) int {
-	fitting := int(inFlightBytes / max(size, 1)) // #nosec G115 -- at most inFlightBytes
+	return min(max(seen*widening, 1), fitting(size))
+}
 
-	return max(min(seen*widening, fitting), 1)
+// fitting returns how many messages of this size may be in flight, at least 1.
+func fitting(size uint64) int {
+	return max(int(inFlightBytes/max(size, 1)), 1) // #nosec G115 -- at most inFlightBytes
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -63,8 +64,8 @@ func (r Reading) await(consumer *broker.Consumer, b *batcher, ended <-chan error
 	const ticksPerUpdate = 20
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
-	var stored uint64
-	storedAt := time.Now()
+	var progress uint64
+	progressAt := time.Now()
 	for n := 1; ; n++ {
 		select {
 		case err := <-ended:
@@ -72,10 +73,11 @@ func (r Reading) await(consumer *broker.Consumer, b *batcher, ended <-chan error
 		case <-tick.C:
 		}
 		s := consumer.Status()
-		if s.Stored != stored || !s.State.Ready() {
-			stored, storedAt = s.Stored, time.Now()
+		if now := s.Stored + b.chunks.Load(); now != progress || !s.State.Ready() {
+			progress = now
+			progressAt = time.Now()
 		}
-		if s.Released || !r.Follow && atEnd(s, time.Since(storedAt)) {
+		if s.Released || !r.Follow && atEnd(s, time.Since(progressAt)) {
 			finished = true
 			b.stop()
 		}
@@ -101,6 +103,7 @@ type batcher struct {
 	dialect func() *fieldtable.Dialect
 	visit   func(sources.View) error
 	stop    func()
+	chunks  atomic.Uint64 // of bodies, which show progress within a large message
 
 	// mu is held from Begin to Commit or Abort, so that flush sees whole messages only.
 	mu    sync.Mutex
@@ -113,7 +116,10 @@ func (b *batcher) Begin(d *wire.Delivery, received time.Time) {
 	b.batch.Begin(d, received)
 }
 
-func (b *batcher) Body(chunk []byte) { b.batch.Body(chunk) }
+func (b *batcher) Body(chunk []byte) {
+	b.chunks.Add(1)
+	b.batch.Body(chunk)
+}
 
 func (b *batcher) Abort() {
 	defer b.mu.Unlock()

@@ -306,6 +306,8 @@ func (d *Dialer) lostSentence(subject string, err, from error) (source.ErrorKind
 		return KindLost, fmt.Sprintf("the connection to %s is dead: %v", address, e)
 	}
 	switch {
+	case errors.Is(from, errAbandoned):
+		return KindLost, fmt.Sprintf("%s is connected but does not answer about %s", address, subject)
 	case isTimeout(from):
 		return KindLost, fmt.Sprintf(
 			"the connection to %s is dead: nothing arrived in time, not even a heartbeat",

@@ -1,6 +1,7 @@
 package dial
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"sync"
@@ -48,6 +49,14 @@ func (s *Socket) Note(err error) {
 	if s.err == nil {
 		s.err = err
 	}
+}
+
+var errAbandoned = errors.New("no answer in time")
+
+// Abandon closes a connection on which the broker has not answered in time.
+func (s *Socket) Abandon() {
+	s.Note(errAbandoned)
+	_ = s.Close()
 }
 
 func (s *Socket) seen() evidence {
