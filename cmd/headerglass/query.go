@@ -154,6 +154,15 @@ func (c *queryCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error
 	if c.named() > 0 && !c.Follow {
 		out.Reset(&spool)
 	}
+	drain := func() error { return spool.Drain(std.out) }
+	if c.Follow && len(c.Queue) > 0 && c.Offset == "" {
+		var stop context.CancelFunc
+		ctx, stop = context.WithCancel(ctx)
+		defer stop()
+		outbox := answer.NewOutbox(std.out, stop)
+		out.Reset(outbox)
+		drain = outbox.Close
+	}
 	a, p := &answer.Answer{Question: question}, c.printer(std, out)
 	defer a.Close()
 	p.Attach(a)
@@ -170,7 +179,7 @@ func (c *queryCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error
 	if err == nil {
 		err = p.Finish(a)
 	}
-	if err = cmp.Or(err, out.Flush(), spool.Drain(std.out)); err != nil {
+	if err = cmp.Or(err, out.Flush(), drain()); err != nil {
 		return unlessClosedPipe(err)
 	}
 	if c.Follow && ctx.Err() != nil {

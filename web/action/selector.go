@@ -193,6 +193,10 @@ func (s *selector) addNotes(read source.Status) {
 		p.notes, p.partial = append(p.notes, note), true
 	}
 	p.quorum, p.readyOnly = read.QueueType == "quorum", read.ReadyOnly() && !enough
+	if read.Consumers > 0 && s.read > 0 && !x.DryRun {
+		p.notes = append(p.notes, "The queue's consumers get new arrivals, but none of the messages that were read until this action ends. "+
+			"A TTL of those runs on meanwhile.")
+	}
 	if missing > 0 {
 		p.notes = append(p.notes, fmt.Sprintf("Not found in the queue: %d of the chosen messages.", missing))
 	}

@@ -163,7 +163,7 @@ func (t *trial) readArrivals(ctx context.Context) error {
 	}
 	all, err := reader.ReadArrivals(ctx, t)
 	if !all {
-		t.blind = cmp.Or(t.blind, "too many other messages have arrived to read them all")
+		t.blind = cmp.Or(t.blind, "not all arrivals were read: there were too many, or they were left to another consumer")
 	}
 	t.x.heldLater = t.arrivals
 	return cmp.Or(err, t.err)

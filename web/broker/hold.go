@@ -23,11 +23,13 @@ type holder struct {
 	into       *heldWriter
 	oneChannel bool
 
-	s     *session
-	kind  unacked.Kind
-	set   *unacked.Set
-	ch    *heldChannel // the latest
-	steps int          // of reading
+	s       *session
+	kind    unacked.Kind
+	set     *unacked.Set
+	ch      *heldChannel // the latest
+	stepper *stepper
+	layout  *unacked.Layout
+	steps   int // of reading
 	// lose ends the context of reading and of use.
 	lose     context.CancelCauseFunc
 	watching sync.WaitGroup

@@ -21,6 +21,9 @@ const (
 	holdQuiet = 2 * time.Second
 	// catchUpSteps is how often reading goes on for messages that have arrived since it began.
 	catchUpSteps = 3
+	// sharedEmptyCounts is how often a queue with other consumers is found empty before a step ends. They have
+	// taken the rest of the backlog then, and the step would fill up with their arrivals.
+	sharedEmptyCounts = 4
 	// pipelinedGets is how many basic.get are in flight.
 	pipelinedGets = 64
 )
@@ -42,9 +45,19 @@ type backlog struct {
 func (h *holder) read(ctx context.Context) error {
 	s := h.s
 	b := backlog{depth: max(s.attempt.waiting, 0), others: max(s.facts.consumers, 0), window: s.c.cfg.Window}
-	layout := unacked.NewLayout(h.kind, b.depth, h.spareChannels())
+	h.layout = unacked.NewLayout(h.kind, b.depth, h.spareChannels())
+	h.stepper = newStepper(s, b.depth)
 	// The first message comes alone, since its delivery count may show that reading on would drop messages.
-	for n, late := 1, 0; n > 0; {
+	n := 1
+	if s.attempt.waiting == 0 && b.others > 0 { // whatever came now would be an arrival, taken from a consumer
+		if err := h.recount(&b, 0); err != nil {
+			return err
+		}
+		if b.others > 0 {
+			n = 0
+		}
+	}
+	for late := 0; n > 0; {
 		filled, last, err := h.step(ctx, &b, n)
 		if err != nil {
 			return cmp.Or(context.Cause(ctx), err)
@@ -53,7 +66,7 @@ func (h *holder) read(ctx context.Context) error {
 		if b.others > 0 && held > s.c.cfg.Window {
 			return fmt.Errorf("%s could not be read to its end, because another consumer appeared", s.c.target())
 		}
-		if h.steps == 1 {
+		if h.steps == 1 && b.others == 0 {
 			b.depth = max(b.depth, held+b.ready)
 		}
 		if b.counted && held >= b.depth {
@@ -62,9 +75,18 @@ func (h *holder) read(ctx context.Context) error {
 		if !filled || last || late > catchUpSteps {
 			break
 		}
+		if b.others > 0 && held >= b.depth {
+			break
+		}
+		affordable, halt := h.stepper.next(ctx, held, b.ready, h.layout.StepsLeft())
+		if affordable == 0 {
+			s.c.cfg.Logger.Warn(halt, "queue", s.queue)
+			b.window = held
+			break
+		}
 		var newChannel bool
-		n, newChannel = layout.Next(held, h.into.staying())
-		if n = h.limitStep(ctx, &b, held, n); n > 0 && newChannel {
+		n, newChannel = h.layout.Next(held, h.into.staying())
+		if n = h.limitStep(ctx, &b, held, min(n, affordable)); n > 0 && newChannel {
 			if err := h.extend(); err != nil {
 				return err
 			}
@@ -79,18 +101,34 @@ func (h *holder) read(ctx context.Context) error {
 	return context.Cause(ctx)
 }
 
-// ReadArrivals holds the messages that are ready now too, and shows them to w. all is false if more are left.
+// ReadArrivals holds the messages that are ready now too, and shows them to w. all is false if more are left,
+// as they are for a queue's other consumers.
 func (h *holder) ReadArrivals(ctx context.Context, w action.Writer) (all bool, err error) {
 	var b backlog
 	if err := h.recount(&b, 0); err != nil || b.ready == 0 {
 		return b.counted, err
 	}
+	if b.others > 0 {
+		return false, nil
+	}
 	h.into.reopen(w)
 	defer h.into.close()
-	n := min(b.ready, scanStepSize)
-	all = n == b.ready
-	_, _, err = h.step(ctx, &b, n)
-	return all, err
+
+	all = b.ready <= scanStepSize
+	for left := min(b.ready, scanStepSize); left > 0; {
+		n, _ := h.stepper.next(ctx, h.into.held(), left, h.layout.StepsLeftOnChannel())
+		if n == 0 {
+			return false, nil
+		}
+		h.layout.Subscribed()
+
+		n = min(n, left)
+		if filled, _, err := h.step(ctx, &b, n); err != nil || !filled {
+			return all, err
+		}
+		left -= n
+	}
+	return all, nil
 }
 
 func (h *holder) spareChannels() int {
@@ -104,6 +142,9 @@ func (h *holder) spareChannels() int {
 // limitStep returns how many of n further messages may be asked for, and raises the window as a scan does.
 func (h *holder) limitStep(ctx context.Context, b *backlog, held, n int) int {
 	s, ready := h.s, b.ready
+	if b.others > 0 { // later arrivals are theirs
+		ready = min(ready, b.depth-held)
+	}
 	switch {
 	case !b.counted:
 		ready = n
@@ -144,8 +185,8 @@ func (h *holder) step(ctx context.Context, b *backlog, n int) (filled, last bool
 	err = h.await(ctx, b, before+n)
 	filled = err == nil && h.into.held() == before+n
 	// A classic queue counts only active consumers. The last one stays, so that others can see that the queue
-	// is held and not empty.
-	active := filled && h.kind == unacked.Classic
+	// is held and not empty. As the single active consumer it would keep arrivals from them.
+	active := filled && h.kind == unacked.Classic && !h.s.facts.queue.SingleActive
 	if !active {
 		err = cmp.Or(err, h.ch.Cancel(tag))
 	}
@@ -188,8 +229,12 @@ func (h *holder) await(ctx context.Context, b *backlog, held int) error {
 			return h.recount(b, 1)
 		}
 		if now := received.Load(); now != seen {
-			seen, since, empty = now, time.Now(), 0
-			continue
+			seen = now
+			since = time.Now()
+			if b.others == 0 {
+				empty = 0
+				continue
+			}
 		}
 		// The count goes over the same channel, so it is answered after the deliveries that the channel has.
 		if err := h.recount(b, 1); err != nil {
@@ -200,6 +245,8 @@ func (h *holder) await(ctx context.Context, b *backlog, held int) error {
 		}
 		quiet := time.Since(since)
 		switch {
+		case b.others > 0 && empty >= sharedEmptyCounts:
+			return nil
 		case received.Load() != seen:
 		case !expected && empty > 2:
 			return nil

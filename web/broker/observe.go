@@ -102,6 +102,7 @@ func (s *session) unanswered(q amqp.Queue) bool {
 type quiet struct {
 	received uint64
 	since    time.Time // when received was first seen; zero before the first observation
+	emptyAt  time.Time // when a snapshot first saw its shared queue without ready messages
 }
 
 // settled reports whether the ready and the held messages add up to the queue's depth. A quorum queue
@@ -109,6 +110,14 @@ type quiet struct {
 // else consumes is believed only after the queue has answered for a while without delivering.
 func (q *quiet) settled(s *session, ready, others int) bool {
 	const patience = 2 * time.Second
+	// The other consumers have taken a part of the backlog, and what still comes are their arrivals.
+	if s.c.cfg.Snapshot && others > 0 && ready == 0 {
+		if q.emptyAt.IsZero() {
+			q.emptyAt = time.Now()
+		} else if time.Since(q.emptyAt) >= whileReading {
+			return true
+		}
+	}
 	if received := s.sink.received.Load(); q.since.IsZero() || received != q.received {
 		q.received = received
 		q.since = time.Now()
@@ -127,6 +136,9 @@ func (q *quiet) settled(s *session, ready, others int) bool {
 func (s *session) steerPeek(ctx context.Context, ready, others int, settled bool) time.Duration {
 	const whileScanned = time.Second
 	c := s.c
+	if wasShared := s.steps.shared.Swap(others > 0); wasShared && others == 0 {
+		s.sink.rouse()
+	}
 	grew, status := s.scan(ctx, ready, others), c.Status()
 	// A queue that keeps receiving never settles, so having caught up with it is enough.
 	done := ready == 0 && status.Unread == 0 || settled && (ready == 0 || s.windowFull())

@@ -35,21 +35,11 @@ func (s *session) peek(ctx context.Context) *Error {
 				depth = 0
 				notify(c.scan.wake)
 			}
-			window := c.flow.window()
-			if s.width >= window {
-				if s.windowFull() && told != window {
-					told = window
-					notify(c.scan.wake)
-				}
-				return nil
+			if limit := s.peekLimit(); s.windowFull() && told != limit {
+				told = limit
+				notify(c.scan.wake)
 			}
-			// The first message was judged, and the window opens; or somebody wants to see more.
-			// What is held stays with the subscription that it came with.
-			return s.within(ctx, c.dialer.Timeout(), func() *Error {
-				e := s.consume(window - s.width)
-				s.width = window
-				return e
-			})
+			return s.stepOn(ctx)
 		})
 		hold.Stop()
 		if e != nil && e.Kind == KindTimeout && s.facts.queue.FreeRequeue {

@@ -184,6 +184,7 @@ type listedQueue struct {
 	Consumers       *int   `json:"consumers"`
 	Ready           *int64 `json:"messages_ready"`
 	Unacknowledged  int64  `json:"messages_unacknowledged"`
+	BodyBytes       *int64 `json:"message_bytes"`
 	Arguments       object `json:"arguments"`
 	EffectivePolicy object `json:"effective_policy_definition"`
 	Stats           struct {

@@ -59,6 +59,14 @@ func (sc *scanner) reset(f *flow, possible, unasked bool) bool {
 	return grown > 0
 }
 
+// haltWith says why reading has stopped short of the window.
+func (sc *scanner) haltWith(halt string) {
+	sc.mu.Lock()
+	defer sc.mu.Unlock()
+	sc.halt = halt
+	notify(sc.wake)
+}
+
 func (sc *scanner) hasGrown() bool {
 	sc.mu.Lock()
 	defer sc.mu.Unlock()
@@ -89,7 +97,7 @@ func (s *session) scan(ctx context.Context, ready, others int) bool {
 	wanted := sc.possible && !sc.stopped && (asked || unasked)
 	sc.mu.Unlock()
 	window := c.flow.window()
-	if !wanted || ready == 0 || !s.windowFull() {
+	if !wanted || ready == 0 || !s.windowFull() || s.steps.halted.Load() {
 		return false
 	}
 	step, halt := s.scanStep(ctx, window, ready, asked)
@@ -105,11 +113,6 @@ func (s *session) scan(ctx context.Context, ready, others int) bool {
 	c.flow.widen(step)
 	s.sink.rouse()
 	return true
-}
-
-// windowFull reports whether the whole window has arrived and is stored.
-func (s *session) windowFull() bool {
-	return s.sink.unsettled() >= uint64(s.c.flow.window()) // #nosec G115 -- the window is positive
 }
 
 func (s *session) scansUnasked() bool { return s.c.cfg.Scan == ScanAuto && !s.delaysMessages() }

@@ -49,6 +49,7 @@ type session struct {
 	// passesOn says that the channel is closed, and the connection can serve another consumer.
 	passesOn bool
 	memory   brokerMemory
+	steps    peekSteps
 	left     leftMarker
 	unacked  unackedWatch
 	// streamEnd is the offset after a stream's last message when the session began; 0 if it is unknown.

@@ -45,6 +45,8 @@ type sink struct {
 
 	// received counts the bytes of content headers and bodies as they arrive. Timeouts take it for progress.
 	received atomic.Uint64
+	// lastSize is the body size of the latest delivery.
+	lastSize atomic.Uint64
 	// begun says that a part of a delivery has arrived.
 	begun atomic.Bool
 	// arrived is the tag of the last delivery that arrived whole.
@@ -172,6 +174,7 @@ func (s *sink) Begin(d *wire.Delivery) {
 		s.probe.begin(d)
 		return
 	}
+	s.lastSize.Store(d.BodySize)
 	now := s.now()
 	if s.expiry != nil {
 		s.expiry.noteDelivery(d)

@@ -13,9 +13,10 @@ import (
 func (s *session) subscribe() *Error {
 	c, q := s.c, s.facts.queue
 	careful := c.cfg.Mode != source.Stream && !s.browses() &&
-		(q.counts() || q.Type == "" || c.cfg.History != nil && c.cfg.Mode != source.Peek)
+		(q.counts() || q.Type == "" || c.cfg.History != nil || c.cfg.Mode == source.Peek)
 	s.attempt.asked = true
 	c.scan.reset(c.flow, s.scannable(), s.scansUnasked())
+	s.beginSteps()
 	e := s.consume(c.flow.begin(careful))
 	if c.cfg.Mode == source.Stream {
 		if e == nil {
@@ -48,14 +49,15 @@ func (s *session) confirmEmpty() *Error {
 // queue with a single active consumer, and federation fetches no upstream messages for this one
 // (rabbit_federation_queue.erl; a quorum queue of 3.10 gets the sign wrong and fetches anyway). The price is
 // that other consumers get all arrivals that they have room for, so a queue that may not be federated gets
-// it only while it has none.
+// it only while it has none. A snapshot does not want those arrivals.
 func (s *session) yieldsPriority() bool {
 	q := s.facts.queue
 	mayBeFederated := q.Federated == unknown && s.broker().Product == source.RabbitMQ &&
 		s.facts.consumers <= 0 && s.c.Status().Consumers == 0
 	// A consumer that comes then gets the arrivals until the changeover.
 	adapts := s.c.adapter.adaptive() && s.broker().Product == source.RabbitMQ
-	return s.c.cfg.Mode == source.Peek && (adapts || q.SingleActive || q.Federated == yes || mayBeFederated)
+	sharedSnapshot := s.c.cfg.Snapshot && s.facts.consumers > 0 && s.broker().Product == source.RabbitMQ
+	return s.c.cfg.Mode == source.Peek && (adapts || sharedSnapshot || q.SingleActive || q.Federated == yes || mayBeFederated)
 }
 
 // consume begins a subscription with up to width messages under way, and ends the one before it.
