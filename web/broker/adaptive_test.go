@@ -165,41 +165,45 @@ func TestNodeDefaultAsksBeforeItCopiesBesideAnAlternateExchange(t *testing.T) {
 func TestNodeCopySamplesTheDefaultExchangeOnRequest(t *testing.T) {
 	t.Parallel()
 	for _, mode := range []source.Mode{source.Peek, source.Copy} {
-		c := newClient(t)
-		cfg := c.subscribed(t, nil)
-		cfg.Mode = mode
-		cfg.Adaptive = mode == source.Peek
-		c.stalledWorker(t, "q", 1)
-		r := run(t, cfg)
-		until(t, "it copies", r.copies)
-		sent := slices.Concat(c.publish(t, "amq.fanout", "", 0, 1), c.publish(t, "", "q", 1, 1), c.publish(t, "amq.fanout", "", 2, 5))
+		t.Run(string(mode), func(t *testing.T) {
+			c := newClient(t)
+			cfg := c.subscribed(t, nil)
+			cfg.Mode = mode
+			cfg.Adaptive = mode == source.Peek
+			c.stalledWorker(t, "q", 1)
+			r := run(t, cfg)
+			until(t, "it copies", r.copies)
+			sent := slices.Concat(c.publish(t, "amq.fanout", "", 0, 1), c.publish(t, "", "q", 1, 1), c.publish(t, "amq.fanout", "", 2, 5))
 
-		must(t, r.Peek(source.TakeSample))
-		r.untilStored(t, 7)
-		c.ready(t, "q", 6)
-		must(t, r.stop(t))
-		sameMessages(t, "shown in mode "+string(mode), r.bodies(), sent)
+			must(t, r.Peek(source.TakeSample))
+			r.untilStored(t, 7)
+			c.ready(t, "q", 6)
+			must(t, r.stop(t))
+			sameMessages(t, "shown", r.bodies(), sent)
+		})
 	}
 }
 
 func TestNodeDefaultCopiesWhatIsExclusive(t *testing.T) {
 	t.Parallel()
 	for _, exclusive := range []string{"queue", "consumer"} {
-		c := newClient(t)
-		_, err := c.QueueDeclare("q", exclusive != "queue", false, exclusive == "queue", false, nil)
-		must(t, err)
-		must(t, c.QueueBind("q", "", "amq.fanout", false, nil))
-		must(t, c.Qos(1, 0, false))
-		_, err = c.Consume("q", "", false, exclusive == "consumer", false, false, nil)
-		must(t, err)
-		c.publish(t, "amq.fanout", "", 0, 3)
-		c.managed(t, "q")
+		t.Run(exclusive, func(t *testing.T) {
+			c := newClient(t)
+			_, err := c.QueueDeclare("q", exclusive != "queue", false, exclusive == "queue", false, nil)
+			must(t, err)
+			must(t, c.QueueBind("q", "", "amq.fanout", false, nil))
+			must(t, c.Qos(1, 0, false))
+			_, err = c.Consume("q", "", false, exclusive == "consumer", false, false, nil)
+			must(t, err)
+			c.publish(t, "amq.fanout", "", 0, 3)
+			c.managed(t, "q")
 
-		r := run(t, Config{URL: c.url(), Queue: "q", Adaptive: true, ManagementURL: c.node.ManagementURL()})
-		until(t, "it copies beside an exclusive "+exclusive, r.copies)
-		sent := c.publish(t, "amq.fanout", "", 3, 5)
-		r.untilStored(t, 5)
-		sameMessages(t, "shown", r.bodies(), sent)
+			r := run(t, Config{URL: c.url(), Queue: "q", Adaptive: true, ManagementURL: c.node.ManagementURL()})
+			until(t, "it copies beside an exclusive "+exclusive, r.copies)
+			sent := c.publish(t, "amq.fanout", "", 3, 5)
+			r.untilStored(t, 5)
+			sameMessages(t, "shown", r.bodies(), sent)
+		})
 	}
 }
 

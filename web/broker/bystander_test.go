@@ -51,6 +51,14 @@ func waysOfReading() []wayOfReading {
 			cfg.URL = w.user(t, "", "")
 			sampleTwice(t, w, cfg)
 		}},
+		{name: "snapshot", seeds: 2, requeues: true, read: func(t *testing.T, w *world, cfg Config) {
+			w.send(t, 40)
+			cfg.Snapshot = true
+			r := run(t, cfg)
+			r.untilStored(t, 1)
+			w.sendUntil(t, "it has requeued", func() bool { return r.Status().Released })
+			r.stopAmid(t, w)
+		}},
 		{name: "peek at expiring messages", seeds: 4, requeues: true, read: sampleTwice,
 			fit: func(w *wiring) { w.TTL = cmp.Or(w.TTL, "expiration") }},
 	}

@@ -128,33 +128,18 @@ func (l *lockedStore) unlock() {
 // message may be stored twice.
 func (c *Consumer) awaitCopied(ctx context.Context) {
 	s := c.reading.Load()
-	if s == nil {
+	if s == nil || s.leaving.Load() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.cfg.CloseTimeout)
 	defer cancel()
 
-	ready, ok := s.flushDeliveries()
+	ready, err := s.copier.backlog()
 	due := s.sink.arrived.Load() + ready
-	for ok && s.sink.stored.Load() < due && pause(ctx, 10*time.Millisecond) {
+	for err == nil && s.sink.stored.Load() < due && pause(ctx, 10*time.Millisecond) {
 		if ready > 0 { // some of them may have been counted again as arrived, or been dropped
-			ready, ok = s.flushDeliveries()
+			ready, err = s.copier.backlog()
 			due = min(due, s.sink.arrived.Load()+ready)
 		}
 	}
-}
-
-// flushDeliveries counts the ready messages, and returns after all that were in flight at that moment have arrived.
-func (s *session) flushDeliveries() (ready uint64, ok bool) {
-	s.subscribing.Lock()
-	defer s.subscribing.Unlock()
-	if s.leaving.Load() {
-		return 0, false
-	}
-
-	q, err := s.ch.QueueDeclarePassive(s.queue, false, false, false, false, nil)
-	if err == nil { // the first reply can overtake deliveries that wait in the broker's channel process
-		_, err = s.ch.QueueDeclarePassive(s.queue, false, false, false, false, nil)
-	}
-	return uint64(max(q.Messages, 0)), err == nil
 }
