@@ -44,7 +44,7 @@ func TestNodeCompatQueueCopyHasTheSameTypedBindings(t *testing.T) {
 		time.Unix(1_700_000_000, 0), float32(0.1), 0.1, 1.0, 1e30, amqp.Decimal{Scale: 2, Value: 150}, amqp.Decimal{Scale: 1, Value: -5},
 		[]any{}, []any{int16(1), "a", nil}, amqp.Table{}, amqp.Table{"inner": int8(1)},
 	} {
-		must(t, c.QueueBind("q", "a~b", "amq.headers", false, amqp.Table{"x-match": "all", "v": value, "w": int32(7)}))
+		must(t, c.QueueBind("q", "a b", "amq.headers", false, amqp.Table{"x-match": "all", "v": value, "w": int32(7)}))
 	}
 
 	r, st := checked(t, c.queueCopy("q"), "")
@@ -63,4 +63,130 @@ func TestNodeCompatQueueCopyHasTheSameTypedBindings(t *testing.T) {
 		t.Errorf("copied %v, want %v", got, bodies)
 	}
 	c.ready(t, "q", 100)
+}
+
+func (r *running) untilBindings(t *testing.T, n int) {
+	t.Helper()
+	r.untilStatus(t, fmt.Sprintf("%d bindings", n), func(s source.Status) bool { return s.Copying != nil && s.Copying.Bindings == n })
+}
+
+func TestNodeCompatQueueCopyFollowsChanges(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	c.exchange(t, "events", "direct", nil, "q", "kept")
+	must(t, c.QueueBind("q", "removed", "amq.direct", false, nil))
+	r, st := checked(t, c.queueCopy("q"), "")
+
+	must(t, c.QueueUnbind("q", "removed", "amq.direct", nil))
+	must(t, c.ExchangeDelete("events", false, false))
+	c.exchange(t, "events", "direct", nil, "q", "kept", "added")
+	want := c.namedBindings(t, "q")
+	until(t, "the bindings are equal", func() bool { return slices.Equal(c.namedBindings(t, st.Queue), want) })
+
+	_, err := c.QueueDelete("q", false, false, false)
+	must(t, err)
+	r.untilNote(t, `no longer lists queue "q"`)
+	if got := c.namedBindings(t, st.Queue); len(got) > 0 {
+		t.Errorf("still bound: %q", got)
+	}
+
+	c.exchange(t, "events", "direct", nil, "q", "again")
+	r.untilBindings(t, 1)
+	c.publish(t, "events", "again", 0, 3)
+	r.untilStored(t, 3)
+}
+
+func TestNodeCompatQueueCopySaysWhatItCannotSee(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	c.exchange(t, "hash", "x-consistent-hash", nil, "q", "1")
+	must(t, c.QueueBind("q", "", "amq.headers", false, amqp.Table{"v": amqp.Table{"a": "1", "b": "2"}}))
+	must(t, c.QueueBind("q", "", "amq.fanout", false, nil))
+	c.node.Do(t, http.MethodPut, "vhosts/"+c.vhost, map[string]any{"tracing": true})
+
+	cfg := c.queueCopy("q")
+	cfg.Remedies.Firehose = "bind KEY"
+	r, st := checked(t, cfg, "")
+	if want := (source.Copying{Queue: "q", Bindings: 1, Skipped: 2, Tracing: true}); *st.Copying != want {
+		t.Fatalf("got %+v, want %+v", st.Copying, want)
+	}
+	for _, words := range []string{`"hash" (x-consistent-hash)`, `"amq.headers" cannot be rebuilt`, "bind deliver.q"} {
+		r.untilNote(t, words)
+	}
+
+	c.publish(t, "amq.fanout", "", 0, 20)
+	c.publish(t, "", "q", 20, 30)
+	r.untilNote(t, "missed at least 30 messages")
+	c.ready(t, "q", 50)
+}
+
+func TestShortfallIgnoresLaggingStatistics(t *testing.T) {
+	start := time.Now()
+	s := shortfall{first: publishCounts{at: start, queue: 1000}}
+	for i, tc := range []struct{ queue, copied, want uint64 }{
+		{1900, 400, 0}, {2300, 800, 0}, {2700, 1200, 0}, {3100, 1600, 0}, {5000, 2000, 300}, {10, 2010, 0},
+	} {
+		at := start.Add(time.Duration(i+1) * recheckEvery)
+		if got := s.observe(publishCounts{at: at, queue: tc.queue, copied: tc.copied, defaultExchange: 9000}); got != tc.want {
+			t.Errorf("%+v: got %d", tc, got)
+		}
+	}
+}
+
+func TestNodeCompatCopyCountsWhatItsLimitDropped(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	c.exchange(t, "events", "fanout", nil, "q", "")
+	cfg := c.queueCopy("q")
+	cfg.CopyMaxLength = 10
+	cfg.Prefetch = 1
+	var link *proxy
+	link, cfg.URL = via(t, cfg.URL)
+	r, _ := checked(t, cfg, "")
+
+	link.freeze()
+	c.publish(t, "events", "", 0, 100)
+	link.thaw()
+
+	st := r.untilStatus(t, "every message is stored or counted as dropped", func(s source.Status) bool {
+		return strings.Contains(strings.Join(s.Notes, " "), fmt.Sprintf("dropped at least %d messages", 100-s.Stored))
+	})
+	if !st.Copying.Overflowed || st.Copying.Missed > 0 {
+		t.Errorf("%+v", st.Copying)
+	}
+	c.ready(t, "q", 100)
+}
+
+// unaskedCopy runs the preflight check of the copy that the default would make.
+func unaskedCopy(t *testing.T, cfg Config) string {
+	t.Helper()
+	cfg.Adaptive = true
+	result, err := Preflight(t.Context(), cfg)
+	if err != nil {
+		return err.Error()
+	}
+	return outline(result)
+}
+
+func TestNodeCompatUnaskedCopySaysWhyItCannotCopy(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	c.exchange(t, "events", "fanout", nil, "q", "")
+	c.declare(t, "unbound", nil)
+	noAPI := c.queueCopy("q")
+	noAPI.ManagementURL = ""
+	noRights := c.queueCopy("q")
+	noRights.URL = c.user(t, ".*", "^$")
+
+	for want, cfg := range map[string]Config{
+		"only the management API": noAPI, "no permission to bind": noRights,
+		"only to the default exchange": c.queueCopy("unbound"), "does not know queue": c.queueCopy("missing"),
+	} {
+		if got := unaskedCopy(t, cfg); !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+
+	r, _ := checked(t, c.queueCopy("unbound"), "")
+	r.untilNote(t, "only to the default exchange")
 }

@@ -24,7 +24,7 @@ type vhostTopology struct {
 
 // Listing a large virtual host at every check would cost the broker more than the copy does.
 const (
-	largeTopology      = 3000 // exchanges, bindings and queues
+	largeTopology      = 1000 // exchanges, bindings and queues
 	largeTopologyEvery = time.Minute
 )
 

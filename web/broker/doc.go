@@ -16,7 +16,9 @@
 //     synced. If a message cannot be stored, drain gives back this one and all that came after it,
 //     and acknowledges nothing until there is room again.
 //   - Copy declares a server-named, exclusive, auto-delete queue of bounded length and binds it to
-//     an exchange.
+//     an exchange, or as another queue is bound. copyfacts.go asks the management API, copyplan.go
+//     chooses the bindings, copybind.go makes and removes them, copywatch.go checks again, and
+//     copymissed.go reports what the copy cannot see.
 //   - Stream consumes from an offset and acknowledges for credit only.
 //
 // # Queues that are in use
