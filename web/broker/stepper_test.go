@@ -54,6 +54,27 @@ func TestAfterStall(t *testing.T) {
 	})
 }
 
+func TestStepperExpectsLargeMessagesFromTheStatistics(t *testing.T) {
+	for name, tc := range map[string]struct {
+		listed, bytes int64
+		want          int
+	}{
+		"all are small":      {180, 18_000, 448},
+		"large ones follow":  {180, 800 << 20, 8},
+		"the statistics lag": {100, 10_000, 8},
+	} {
+		s := &session{c: &Consumer{}, sink: &sink{}}
+		s.managed.queue = &listedQueue{Ready: &tc.listed, BodyBytes: &tc.bytes}
+		p := newStepper(s, 180)
+		p.headroomKnown = true
+		s.sink.received.Add(6400)
+
+		if got, _ := p.next(t.Context(), 64, 116, anySteps); got != tc.want {
+			t.Errorf("%s: got %d, want %d", name, got, tc.want)
+		}
+	}
+}
+
 // stepWriter adds up the bytes of each subscription.
 type stepWriter struct {
 	bytes    map[string]uint64
@@ -113,11 +134,22 @@ func (c *client) publishSized(t *testing.T, n, size int) (bodies []string) {
 	return bodies
 }
 
+// onEachQueueType runs a test with a classic queue q, and with a quorum queue.
+func onEachQueueType(t *testing.T, test func(t *testing.T, c *client, kind string)) {
+	t.Helper()
+	for _, kind := range []string{"classic", "quorum"} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			c := newClient(t)
+			c.declare(t, "q", amqp.Table{"x-queue-type": kind})
+			test(t, c, kind)
+		})
+	}
+}
+
 func TestNodeCompatReadingIsBoundedInBytes(t *testing.T) {
 	t.Parallel()
-	for _, kind := range []string{"classic", "quorum"} {
-		c := newClient(t)
-		c.declare(t, "q", amqp.Table{"x-queue-type": kind})
+	onEachQueueType(t, func(t *testing.T, c *client, kind string) {
 		sent := c.publishSized(t, 10, 3<<20)
 
 		for _, way := range []string{"snapshot", "action"} {
@@ -137,7 +169,7 @@ func TestNodeCompatReadingIsBoundedInBytes(t *testing.T) {
 		if !slices.Equal(c.drained(t, "q"), sent) {
 			t.Errorf("%s: the queue has changed", kind)
 		}
-	}
+	})
 }
 
 // One message takes longer than any of the timeouts.
@@ -163,9 +195,7 @@ func TestNodeReadingOverASlowLink(t *testing.T) {
 
 func TestNodeCompatReadingOnceLeavesArrivalsToTheConsumer(t *testing.T) {
 	t.Parallel()
-	for _, kind := range []string{"classic", "quorum"} {
-		c := newClient(t)
-		c.declare(t, "q", amqp.Table{"x-queue-type": kind})
+	onEachQueueType(t, func(t *testing.T, c *client, kind string) {
 		worker := &client{vhost: c.vhost, node: c.node}
 		worker.connect(t)
 		deliveries, err := worker.Consume("q", "", true, false, false, false, nil)
@@ -199,5 +229,5 @@ func TestNodeCompatReadingOnceLeavesArrivalsToTheConsumer(t *testing.T) {
 		}
 		flows()
 		must(t, worker.Close())
-	}
+	})
 }
