@@ -230,7 +230,9 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 	st.Sources = buf.String()
 	partial := !req.Query.Filter.MatchesAll() || !req.From.IsZero()
 	if !partial && (page.keys.IsZero() || now.Sub(page.keys) >= keysEvery) {
-		page.keys = now
+		if v.Kept() > 0 { // a copy starts empty, and its first names should come with its first rows
+			page.keys = now
+		}
 		keys, err := drawNames(ctx, sources.Summary{Names: v.AllNames()}, req, links)
 		if err != nil {
 			return st, err

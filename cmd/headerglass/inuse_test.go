@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/chromedp/chromedp"
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/web/action"
@@ -144,7 +145,7 @@ func sampleSaysSo(t *testing.T) {
 	q := startBusyQueue(t, nil, nil)
 	p := q.explore("orders", "--management", "off")
 
-	p.sees("sample: requeues at once", "Sample")
+	p.sees("sample: requeues at once", "Sampled")
 	q.send(20)
 	q.awaitConsumed()
 
@@ -159,6 +160,7 @@ func riskyCopyWaitsForConsent(t *testing.T) {
 	p := q.explore("orders", "--management", q.management)
 
 	p.sees("Copy anyway")
+	until(t, p.ctx, "the risk is named once", `document.querySelector("#broker").innerText.split("has an alternate exchange").length === 2`)
 	p.fitsPhoneAndDesktop("question")
 	browsertest.Axe(t, p.ctx, "the question")
 	p.hit("Copy anyway")
@@ -263,6 +265,7 @@ func TestNodeActionBesideACopyTakesOnlyTheBacklog(t *testing.T) {
 		t.Errorf("%d messages can be ticked, want %d", got, backlog)
 	}
 	p.click("Plan a delete")
+	do(t, p.ctx, "type the number", chromedp.SendKeys("input[name=count]", fmt.Sprint(backlog)))
 	p.hitAmong("button", "Delete 3")
 	eventual(t, "the action has ended", func() bool {
 		jobs := getJSON[struct{ Actions []struct{ Stage string } }](t, p.site+"/api/actions").Actions

@@ -1,6 +1,11 @@
 package shell
 
-import "github.com/headerglass/headerglass/fieldtable/source"
+import (
+	"slices"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
 
 // competes reports whether messages are held that another consumer would have received.
 func competes(s source.Status) bool {
@@ -14,7 +19,7 @@ func showsPart(s source.Status) bool { return s.OnlySamples() || s.PartialCopy()
 func FeedWord(s source.Status) string {
 	switch {
 	case s.OnlySamples():
-		return "Sample"
+		return "Sampled"
 	case showsPart(s):
 		return "Partial"
 	}
@@ -54,3 +59,12 @@ func (c conduct) besideConsumers(s source.Status) conduct {
 
 // urgesSample reports whether a sample is the way to see more. Beside a healthy copy it would only disturb.
 func urgesSample(s source.Status) bool { return s.Sampling != nil || s.PartialCopy() }
+
+// withoutCopyQuestion leaves out the note that repeats the question for the log and the API.
+func withoutCopyQuestion(s source.Status) []string {
+	if s.Sampling == nil || s.Sampling.CopyQuestion == "" {
+		return s.Notes
+	}
+
+	return slices.DeleteFunc(slices.Clone(s.Notes), func(note string) bool { return strings.Contains(note, s.Sampling.CopyQuestion) })
+}

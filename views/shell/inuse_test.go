@@ -24,7 +24,7 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 		},
 		"sample": {
 			source.Status{Mode: source.Peek, State: source.Consuming, Consumers: 1, Sampling: &source.Sampling{}},
-			[]string{"sampling", `data-feed="Sample"`}, []string{"holds", "shield", "state good"},
+			[]string{"sampling", `data-feed="Sampled"`}, []string{"holds", "shield", "state good"},
 		},
 		"healthy copy": {
 			copyOf(source.Copying{}, source.Scan{SampleOffered: true}),

@@ -136,7 +136,7 @@ func conductOf(s source.Status) conduct {
 	if s.Preflight.Verdict == source.Refuse && !s.Scan.Asking {
 		c.badge, c.doing, c.exit = string(s.Mode)+": refused", "The preflight check refused to read this source.", ""
 	}
-	if s.Consumers > 0 && s.Mode.Shared() {
+	if s.Consumers > 0 && s.Mode.Shared() && !s.OnlySamples() {
 		c.badge += " · shared with " + kit.Plural(s.Consumers, "other consumer")
 	}
 	return c
@@ -388,6 +388,7 @@ func keptTitle(s source.Status) string {
 
 // notes are what the status has to say beside an error.
 func notes(s source.Status) []string {
+	s.Notes = withoutCopyQuestion(s)
 	if s.History == nil || len(s.History.Damage) == 0 {
 		return s.Notes
 	}

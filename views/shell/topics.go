@@ -53,6 +53,8 @@ func modeTopic(s source.Status) string {
 		return "relay"
 	case s.URL == "": // a summary of several sources
 		return "sources"
+	case s.CopiesQueue() || s.OnlySamples():
+		return "reading-queues#a-queue-that-is-in-use"
 	case s.Mode == source.Stream:
 		return "reading-queues#streams"
 	}
