@@ -122,6 +122,7 @@ func copyShowsEveryArrival(t *testing.T) {
 	q.send(20)
 	p.awaitRows(20)
 	p.sees("copy: takes nothing", "Live")
+	p.sees("peak") // the histogram moves the rows down when it appears
 	p.within(0)
 	until(t, p.ctx, "there is no warning", `document.querySelector("#broker .trouble") === null`)
 	p.fitsPhoneAndDesktop("copy")
@@ -130,8 +131,8 @@ func copyShowsEveryArrival(t *testing.T) {
 	until(t, p.ctx, "the headers", `document.querySelector("#inspector .tree")?.innerText.includes("tenant")`)
 	p.within(1)
 	p.hitAmong("#inspector a", "Raw")
-	until(t, p.ctx, "the bytes of acme", `document.querySelector("#h-bytes").closest("section").checkVisibility() &&
-		/61\s*63\s*6d/i.test(document.querySelector("#inspector").innerText)`)
+	until(t, p.ctx, "the bytes of the name tenant", `document.querySelector("#h-bytes").closest("section").checkVisibility() &&
+		/74\s*65\s*6e\s*61\s*6e\s*74/.test(document.querySelector("#inspector").innerText)`)
 	p.within(2)
 	p.picture("copy-bytes")
 
