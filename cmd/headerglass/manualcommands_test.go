@@ -96,6 +96,8 @@ func newStage(t *testing.T) stage {
 			t.Fatal(err)
 		}
 	}
+	s.fill(t, "orders", false, nil, 0)
+	noError(t, s.ch.QueueBind("orders", "order.#", "orders", false, nil))
 	block := func(page, language string) string {
 		_, text, _ := strings.Cut(read(t, filepath.Join(manualDir, page)), "```"+language+"\n")
 		text, _, _ = strings.Cut(text, "```")
