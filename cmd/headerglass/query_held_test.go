@@ -60,6 +60,9 @@ func TestNodeCompatMessagesHeldWithGetMakeAnswersIncomplete(t *testing.T) {
 
 			for management, want := range map[string]outcome{p.management: want.managed, "off": want.unmanaged} {
 				p.untilWaiting(t, "held", 60)
+				if kind == "quorum" { // an explorer does not hold messages beside consumers
+					want.said = "incomplete (sample): searched 60 of"
+				}
 				site, end := startPicking(t, "serve", "--amqp", p.url, "--queue", "held", "--management", management,
 					"--accept-redelivery-count", "--accept", "unknown-limit")
 				sourcesWhen(t, site, "it is read", func(s checkedSource) bool { return s.Stored == 60 })
