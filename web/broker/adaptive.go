@@ -87,6 +87,7 @@ func (s *session) runsBeside() bool {
 
 	a.blindSince = time.Time{}
 	a.unpeeked = nil
+	a.forgetGaps()
 	s.c.delivered.adoptCopied()
 	return false
 }

@@ -76,8 +76,8 @@ func TestNodeCompatDefaultChangesOverAndStoresOnce(t *testing.T) {
 
 			sameMessages(t, "handled", handled, sent)
 			sameMessages(t, "shown", r.bodies(), sent)
-			if s := r.Status(); s.Stored != 3060 || s.Reconnects != 0 || len(s.Gaps) != 2 {
-				t.Errorf("want 3060 stored, no reconnect, and a gap for each consumer that came: %+v", s)
+			if s := r.Status(); s.Stored != 3060 || s.Reconnects != 0 || len(s.Gaps) != 1 {
+				t.Errorf("want 3060 stored, no reconnect, and a gap before the latest copy: %+v", s)
 			}
 		})
 	}

@@ -92,3 +92,19 @@ func (t *tracker) changingOver(why string) {
 	t.waits = false
 	t.log.Info(why, "queue", t.s.Queue)
 }
+
+// beside is consuming for a session that holds nothing. The log already says whether it copies or samples.
+func (t *tracker) beside() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.succeeds > 0 {
+		t.s.Reconnects++
+	}
+	t.succeeds++
+
+	t.enter(source.Consuming)
+	t.s.Blocked = ""
+	t.s.Error = ""
+	t.s.Kind = ""
+	t.s.Attempts = 0
+}

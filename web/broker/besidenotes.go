@@ -40,7 +40,7 @@ func (b *besideSession) report(ctx context.Context) {
 	a.showCopy()
 	if b.attempt.consumed.IsZero() {
 		b.attempt.consumed = b.c.now()
-		b.c.status.consuming(b.queue, false)
+		b.c.status.beside()
 	}
 }
 

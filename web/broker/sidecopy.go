@@ -118,6 +118,13 @@ func (a *adapter) closeGap() {
 	a.blindSince = time.Time{}
 }
 
+// forgetGaps is called when peek begins, whose answers are about the queue and not about past arrivals.
+func (a *adapter) forgetGaps() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.gaps = nil
+}
+
 // stopCopy unbinds the copy, if there is one, and waits until its messages are stored.
 func (a *adapter) stopCopy() {
 	running := a.copy
