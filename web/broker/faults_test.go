@@ -189,7 +189,11 @@ func TestNodeCompatErrorsInWords(t *testing.T) {
 			if err := r.stop(t); err != nil {
 				t.Fatal(err)
 			}
-			if text := log.String(); strings.Contains(text, "s3cr3t") || strings.Count(text, "level=WARN") != 1 {
+			warnings := 1
+			if tc.cfg.Queue == "solo" {
+				warnings++ // the preflight check's, about the other consumer
+			}
+			if text := log.String(); strings.Contains(text, "s3cr3t") || strings.Count(text, "level=WARN") != warnings {
 				t.Errorf("logged: %s", text)
 			}
 		})
@@ -281,6 +285,8 @@ func TestHalfOpenConnectionIsNoticedWithinTwoHeartbeats(t *testing.T) {
 		s := &script{product: "other", version: "1", heartbeat: 2} // it never sends one
 		c, stop := s.start(t, Config{Heartbeat: 2 * time.Second})
 		defer stop()
+		synctest.Wait()
+		s.silent.Store(true)
 		time.Sleep(2 * time.Second)
 		synctest.Wait()
 		if st := c.Status(); st.State != source.Consuming {

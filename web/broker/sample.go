@@ -8,6 +8,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/unacked"
 )
 
 const (
@@ -122,6 +123,9 @@ func (t *sample) receive(ctx context.Context) *Error {
 			wait = min(wait, left)
 		}
 		if seen.deliveries >= t.credit {
+			if len(t.tags) == unacked.OrderedSubscriptions {
+				return nil
+			}
 			if e := t.subscribe(ctx, t.step(seen)); e != nil {
 				return e
 			}

@@ -48,6 +48,8 @@ type script struct {
 	// readOnly refuses every passive declare with 403, as RabbitMQ 4.2.6 does to such a user.
 	readOnly bool
 	dialled  atomic.Int32
+	// silent stops all answers, as on a half-open connection.
+	silent atomic.Bool
 }
 
 type scriptConn struct {
@@ -164,6 +166,9 @@ func (s *script) serve(c *scriptConn) {
 		}
 		if h[0] != 1 {
 			continue // a heartbeat
+		}
+		if s.silent.Load() {
+			continue
 		}
 		class, method, args := binary.BigEndian.Uint16(b), binary.BigEndian.Uint16(b[2:]), b[4:size]
 		switch uint32(class)<<16 | uint32(method) {
