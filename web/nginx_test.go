@@ -13,18 +13,28 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/gorilla/websocket"
 
+	"github.com/headerglass/headerglass/internal/programs"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/eventually"
 	"github.com/headerglass/headerglass/web/selfsigned"
 )
 
 const proxied = "explorer.example.com" // as the block in deployment.md has it
+
+// visitorAddress differs from the proxy's, except on macOS, whose loopback interface has only one.
+func visitorAddress() string {
+	if runtime.GOOS == "darwin" {
+		return "127.0.0.1"
+	}
+	return "127.0.0.9"
+}
 
 // nginxBlock is the block of deployment.md.
 func nginxBlock(t *testing.T) string {
@@ -45,15 +55,7 @@ func nginxBlock(t *testing.T) string {
 // replaced: the port, the certificate and the folders. It returns nginx's address.
 func startNginx(t *testing.T, upstream string) string {
 	t.Helper()
-	program, err := exec.LookPath("nginx")
-	if err != nil {
-		if program = "/usr/sbin/nginx"; exec.Command(program, "-v").Run() != nil {
-			if os.Getenv("HEADERGLASS_REQUIRE") == "1" {
-				t.Fatal("nginx is not installed")
-			}
-			t.Skip("nginx is not installed; go run ./cmd/check -only tools installs it")
-		}
-	}
+	program := programs.Need(t, "nginx")
 	dir := t.TempDir()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -129,7 +131,7 @@ func TestBehindNginx(t *testing.T) {
 	})
 	address := startNginx(t, srv.URL)
 	// The client comes from an address of its own, and takes the name for nginx's address.
-	dialer := &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP("127.0.0.9")}}
+	dialer := &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(visitorAddress())}}
 	toNginx := func(ctx context.Context, network, _ string) (net.Conn, error) {
 		return dialer.DialContext(ctx, network, address)
 	}
@@ -170,7 +172,7 @@ func TestBehindNginx(t *testing.T) {
 	if resp, _ := do(http.MethodGet, "/", "wrong", nil); resp.StatusCode != http.StatusUnauthorized {
 		t.Errorf("a wrong password: %s", resp.Status)
 	}
-	if !strings.Contains(f.log.String()+g.log.String(), "remote=127.0.0.9") {
+	if !strings.Contains(f.log.String()+g.log.String(), "remote="+visitorAddress()) {
 		t.Error("the refused login does not count for the browser's address")
 	}
 	resp, page := do(http.MethodGet, "/", testPassword, nil)

@@ -26,7 +26,7 @@ var (
 
 func clientTools() []tool {
 	return []tool{
-		{"python3-venv", []string{"/var/lib/dpkg/info/python3-venv.list"}, "installing Python's clients"},
+		venvTool(),
 		{"npm", []string{"npm"}, "installing Node's client"},
 		{"maven", []string{"mvn"}, "installing Java's client"},
 		{"gcc", []string{"cc"}, "asking rabbitmq-c"},
@@ -73,10 +73,14 @@ func checkClients(ctx context.Context, out io.Writer) error {
 // installClients returns the directory in the user's cache that has all clients but that of .NET,
 // with their readers built.
 func installClients(ctx context.Context, out io.Writer) (string, error) {
+	python, err := findPython()
+	if err != nil {
+		return "", err
+	}
 	var inputs strings.Builder
 	fmt.Fprintln(&inputs, pythonClients, nodeClients, javaClients, rustClients)
 	if err := runAll(ctx, &inputs,
-		[]string{systemPython, "--version"},
+		[]string{python, "--version"},
 		[]string{"cargo", "--version"},
 		[]string{"cat", "cmd/check/clients/decode.c", "cmd/check/clients/decode.rs"},
 	); err != nil {

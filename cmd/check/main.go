@@ -1,6 +1,7 @@
 // Command check is the project's one test command: it installs what the tests need, runs every
 // check and every test, and says at the end what passed, what failed and what could not run. It
-// exits 1 unless everything ran and passed.
+// exits 1 if anything failed. A program that cannot be installed fails -all; the default tier
+// leaves out its tests.
 //
 //	go run ./cmd/check -quick      static checks and fast tests, without a broker or a browser
 //	go run ./cmd/check             every functional test, with RabbitMQ and Chromium
@@ -39,6 +40,7 @@ type result struct {
 	took, cpu  time.Duration
 	overlapped bool // it ran beside other steps, at the lowest priority
 	note       string
+	missing    []tool
 	err        error
 }
 
@@ -103,6 +105,7 @@ func summarise(out io.Writer, results []result, planned int, wall time.Duration)
 		}
 		fmt.Fprintln(out)
 	}
+	printLeftOut(out, results)
 	fmt.Fprintf(out, "%.1f minutes in all, %.1f minutes of CPU time\n", wall.Minutes(), cpu.Minutes())
 	fmt.Fprintf(out, "%d passed, %d failed\n", planned-failed, failed)
 	if failed > 0 {

@@ -4,17 +4,23 @@ import (
 	"context"
 	"io"
 	"path/filepath"
-	"slices"
+
+	"github.com/headerglass/headerglass/internal/programs"
 )
 
-// lakeStep has DuckDB and pandas read what is written for them, and reads what they have written;
+// checkLake has DuckDB and pandas read what is written for them, and reads what they have written;
 // with soak Spark, too.
-func lakeStep(soak bool) func(context.Context, io.Writer) error {
+func (o options) checkLake(ctx context.Context, out io.Writer) error {
+	if !o.strict() && len(leaveOut(ctx, venvTool())) > 0 {
+		currentStep(ctx).note = "left out"
+		return nil
+	}
+
 	packages, tests := []string{"duckdb==2.0.1", "pandas==3.1.2", "pyarrow==27.0.0"}, "^Test(DuckDB|Pandas)"
-	if soak {
+	if o.soak {
 		packages, tests = append(packages, "pyspark==4.1.1"), "^Test(DuckDB|Pandas|Spark)"
 	}
-	return pythonStep(packages, addition{}, "HEADERGLASS_LAKE", "-tags", "lake", "-run", tests, "./web/lake")
+	return pythonStep(packages, addition{}, "HEADERGLASS_LAKE", "-tags", "lake", "-run", tests, "./web/lake")(ctx, out)
 }
 
 // addition is something other than a Python package to install in a virtual environment's directory.
@@ -36,11 +42,14 @@ func pythonStep(packages []string, more addition, variable string, args ...strin
 // the directory after the installation, so only bin/python works in it, and no script of a package.
 func withPython(packages []string, more addition, use func(context.Context, io.Writer, string) error) func(context.Context, io.Writer) error {
 	return func(ctx context.Context, out io.Writer) error {
-		venv := tool{"python3-venv", []string{"/var/lib/dpkg/info/python3-venv.list"}, "installing Python packages"}
-		if err := installMissing(ctx, out, policyFile, slices.Concat(testTools(), []tool{venv}, more.tools)); err != nil {
+		if err := installMissing(ctx, out, policyFile, append([]tool{venvTool()}, more.tools...)); err != nil {
 			return err
 		}
-		interpreter, err := filepath.EvalSymlinks(systemPython) // its name has the version
+		python, err := findPython()
+		if err != nil {
+			return err
+		}
+		interpreter, err := filepath.EvalSymlinks(python) // its name has the version
 		if err != nil {
 			return err
 		}
@@ -57,10 +66,20 @@ func withPython(packages []string, more addition, use func(context.Context, io.W
 	}
 }
 
-const systemPython = "/usr/bin/python3"
+func venvTool() tool {
+	return tool{"python3-venv", []string{"python3-venv"}, "the tests with Python packages, such as DuckDB and pandas"}
+}
+
+// findPython returns a Python that can make virtual environments.
+func findPython() (string, error) { return programs.Find("python3-venv") }
 
 // installPython makes dir a virtual environment with these packages.
 func installPython(ctx context.Context, out io.Writer, dir string, packages []string) error {
+	python, err := findPython()
+	if err != nil {
+		return err
+	}
+
 	pip := []string{filepath.Join(dir, "bin", "pip"), "install", "--quiet", "--disable-pip-version-check"}
-	return runAll(ctx, out, []string{systemPython, "-m", "venv", dir}, append(pip, packages...))
+	return runAll(ctx, out, []string{python, "-m", "venv", dir}, append(pip, packages...))
 }

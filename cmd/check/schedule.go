@@ -107,5 +107,6 @@ func runStep(ctx context.Context, out io.Writer, st step, sc *stepContext) resul
 	}
 	return result{
 		step: st, took: time.Since(start), cpu: time.Duration(sc.cpu.Load()), overlapped: sc.lowPriority, note: sc.note, err: err,
+		missing: sc.missing,
 	}
 }

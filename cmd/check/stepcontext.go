@@ -14,6 +14,7 @@ type stepContext struct {
 	apt         *sync.Mutex  // the same for all steps: dpkg refuses a second installation
 	cpu         atomic.Int64 // nanoseconds, of the programs that have ended
 	note        string       // for the step's line in the summary
+	missing     []tool       // whose tests the step left out
 }
 
 type stepContextKey struct{}

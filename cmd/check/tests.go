@@ -22,7 +22,7 @@ const module = "github.com/headerglass/headerglass"
 const requireEnv = "HEADERGLASS_REQUIRE=1"
 
 // withoutEnv lists what rabbittest and browsertest leave out: "broker", "versions" (of RabbitMQ
-// other than the installed one) and "browser".
+// other than the installed one), "browser", and the names of missing programs.
 const withoutEnv = "HEADERGLASS_WITHOUT"
 
 // event is one line of `go test -json` (see go doc test2json).
@@ -183,7 +183,7 @@ func (t *tally) goTest(ctx context.Context, out io.Writer, env []string, args ..
 		fmt.Fprintf(out, "SKIP %s\n", s)
 	}
 	t.printSlowest(out)
-	fmt.Fprintf(out, "tests: %d passed, %d failed, %d skipped, %d left to other steps or tiers\n",
+	fmt.Fprintf(out, "tests: %d passed, %d failed, %d skipped, %d left out\n",
 		t.passed, t.failed, len(t.skipped), t.leftOut)
 	switch {
 	case runErr != nil:

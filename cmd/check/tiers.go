@@ -48,7 +48,7 @@ func (o options) everyBroker() bool { return o.all || o.brokers == allBrokers }
 // most come first, so that the background steps get CPU time early.
 func (o options) steps() []step {
 	return []step{
-		{"tools", tierDefault, alone, "install RabbitMQ, Chromium and what else the tests need", toolsStep(o.tools(), o.everyBroker())},
+		{"tools", tierDefault, alone, "install RabbitMQ, Chromium and what else the tests need", o.toolsStep(o.tools())},
 		{"format", tierQuick, background, "gofmt", checkFormat},
 		{"modules", tierDefault, background, "go.mod is tidy, module sums match", checkModules},
 		{"generated", tierQuick, background, "templ output is what is committed", checkGenerated},
@@ -58,7 +58,7 @@ func (o options) steps() []step {
 		{"build", tierAll, background, "Linux, macOS and Windows on amd64 and arm64", checkBuilds},
 		{"release", tierAll, background, "archives, packages and the image, as a snapshot", checkRelease},
 		{"test", tierQuick, foreground, "the tests of this tier", o.runTests},
-		{"lake", tierDefault, foreground, "DuckDB and pandas read and write Parquet", lakeStep(o.soak)},
+		{"lake", tierDefault, foreground, "DuckDB and pandas read and write Parquet", o.checkLake},
 		{"workers", tierAll, foreground, "real workers of six frameworks fail messages, and get them redriven", workersStep()},
 		{"newest", tierAll, foreground, "every TestNode test against the newest RabbitMQ, most under the race detector", checkNewest},
 		{"brokers", tierAll, foreground, "the tests that depend on the broker, against RabbitMQ 4.0, 4.2 and Qpid Broker-J", checkBrokers},
@@ -127,11 +127,7 @@ func (o options) testCommand() (env, args []string) {
 		args = []string{"-p", "4", "-short", "-skip", crashTests + "|" + slowTests}
 	case o.soak:
 		args = []string{"-p", "1", "-tags", "soak", "-timeout", "3h"}
-		if !o.everyBroker() {
-			env = append(env, withoutEnv+"=versions")
-		}
 	case !o.everyBroker():
-		env = append(env, withoutEnv+"=versions")
 		args = append(args, "-skip", crashTests)
 	}
 	return env, slices.Concat(args, slowPackages(), []string{"./..."})
@@ -139,5 +135,11 @@ func (o options) testCommand() (env, args []string) {
 
 func (o options) runTests(ctx context.Context, out io.Writer) error {
 	env, args := o.testCommand()
+	if !o.quick && !o.everyBroker() {
+		// Only what is missing now is excused, so any other skip still fails. The list is also part of
+		// the test cache's key, so the tests run once their program is installed.
+		without := append(leaveOut(ctx, testTools()...), "versions")
+		env = append(env, withoutEnv+"="+strings.Join(without, ","))
+	}
 	return goTest(ctx, out, env, args...)
 }

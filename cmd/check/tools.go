@@ -11,38 +11,34 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/headerglass/headerglass/internal/programs"
 )
 
 // tool is a program that the tests start.
 type tool struct {
 	pkg   string   // Debian's package
-	paths []string // any of these files, or of these names in PATH, will do
+	paths []string // any of these files, or of these names for programs.Find, will do
 	need  string   // what cannot be tested without it
 }
 
 func testTools() []tool {
 	return []tool{
-		{
-			"rabbitmq-server",
-			[]string{"/usr/lib/rabbitmq/bin/rabbitmq-server", "rabbitmq-server"},
-			"the tests against a real RabbitMQ node",
-		},
-		{
-			"chromium",
-			[]string{"/usr/bin/chromium", "chromium", "chromium-browser", "google-chrome"},
-			"the browser tests",
-		},
-		{"jq", []string{"jq"}, "the benchmarks of query and of body fields"},
+		{"rabbitmq-server", []string{"rabbitmq-server"}, "the tests against a real RabbitMQ node"},
+		{"chromium", []string{"chromium"}, "the browser tests"},
+		{"jq", []string{"jq"}, "the test that edits an export, and the benchmarks of query"},
+		{"bash", []string{"bash"}, "the tests that read offered commands in bash"},
+		{"dash", []string{"dash"}, "the tests that read offered commands in dash"},
 		{"curl", []string{"curl"}, "the test that runs the manual's commands"},
-		{"zsh", []string{"zsh"}, "the tests that read offered commands in each shell"},
+		{"zsh", []string{"zsh"}, "the tests that read offered commands in zsh"},
 		{"tshark", []string{"tshark"}, "the tests that open exports with Wireshark"},
 		{"python3", []string{"python3"}, "the tests that read generated Python back"},
 		{"nodejs", []string{"node"}, "the tests that read generated JavaScript back"},
-		{"nginx", []string{"/usr/sbin/nginx", "nginx"}, "the test that runs the proxy of the deployment page"},
+		{"nginx", []string{"nginx"}, "the test that runs the proxy of the deployment page"},
 		{"ruby", []string{"ruby"}, "the tests that read generated Ruby back"},
-		{"ruby-amq-protocol", []string{"/var/lib/dpkg/info/ruby-amq-protocol.list"}, "the tests that encode as Bunny does"},
+		{"ruby-amq-protocol", []string{"ruby-amq-protocol"}, "the tests that encode as Bunny does"},
 		{"php-cli", []string{"php"}, "the tests that read generated PHP back"},
-		{"php-amqplib", []string{"/usr/share/php/PhpAmqpLib/autoload.php"}, "the tests that encode as php-amqplib does"},
+		{"php-amqplib", []string{"php-amqplib"}, "the tests that encode as php-amqplib does"},
 		{"default-jdk-headless", []string{"java"}, "the tests that read generated Java back"},
 	}
 }
@@ -53,12 +49,12 @@ func (o options) tools() []tool {
 	if o.all {
 		return slices.Concat(testTools(), clientTools(), workerTools(), releaseTools())
 	}
-	return testTools()
+	return append(testTools(), venvTool())
 }
 
 func (t tool) found() bool {
 	for _, p := range t.paths {
-		if _, err := exec.LookPath(p); err == nil {
+		if _, err := programs.Find(p); err == nil {
 			return true
 		}
 		if _, err := os.Stat(p); err == nil && filepath.IsAbs(p) { // a library
@@ -74,15 +70,21 @@ func (t tool) found() bool {
 const policyFile = "/usr/sbin/policy-rc.d"
 
 // toolsStep installs the missing tools where apt-get can, and otherwise says what is missing.
-// everyBroker adds the other brokers.
-func toolsStep(tools []tool, everyBroker bool) func(context.Context, io.Writer) error {
+// A run against every broker adds the other brokers.
+func (o options) toolsStep(tools []tool) func(context.Context, io.Writer) error {
 	return func(ctx context.Context, out io.Writer) error {
 		// Installing mostly waits, so the tests are compiled meanwhile. Later steps report what
 		// does not compile.
 		var compiling sync.WaitGroup
 		defer compiling.Wait()
 		compiling.Go(func() { _ = run(ctx, io.Discard, nil, "go", "list", "-export", "-deps", "-test", "./...") })
-		if err := installMissing(ctx, out, policyFile, tools); err != nil || !everyBroker {
+		err := installMissing(ctx, out, policyFile, tools)
+		if err != nil && !o.strict() && ctx.Err() == nil {
+			fmt.Fprintln(out, err)
+			currentStep(ctx).note = fmt.Sprintf("%d missing", len(leaveOut(ctx, tools...)))
+			return nil
+		}
+		if err != nil || !o.everyBroker() {
 			return err
 		}
 		return errors.Join(installRabbitMQ4(ctx, out), installNewest(ctx, out), installRabbitMQ42(ctx, out), installQpid(ctx, out))
@@ -90,7 +92,7 @@ func toolsStep(tools []tool, everyBroker bool) func(context.Context, io.Writer) 
 }
 
 // installMissing installs those of the tools that are missing.
-func installMissing(ctx context.Context, out io.Writer, policyFile string, tools []tool) (err error) {
+func installMissing(ctx context.Context, out io.Writer, policyFile string, tools []tool) error {
 	apt := currentStep(ctx).apt
 	apt.Lock()
 	defer apt.Unlock()
@@ -101,43 +103,19 @@ func installMissing(ctx context.Context, out io.Writer, policyFile string, tools
 			continue
 		}
 		fmt.Fprintf(out, "%s: missing (%s)\n", t.pkg, t.need)
-		missing = append(missing, t.pkg)
+		if !slices.Contains(missing, t.pkg) {
+			missing = append(missing, t.pkg)
+		}
 	}
 	if len(missing) == 0 {
 		return nil
 	}
-	list := strings.Join(missing, " ")
-	if _, err := exec.LookPath("apt-get"); err != nil {
-		return fmt.Errorf("there is no apt-get here: install %s by hand", list)
-	}
-	asRoot, err := rootPrefix()
-	if err != nil {
-		return fmt.Errorf("%w: install %s by hand", err, list)
-	}
-	root := func(ctx context.Context, args ...string) error {
-		args = append(asRoot, args...)
-		return run(ctx, out, nil, args[0], args[1:]...)
-	}
-	if err := root(ctx, "apt-get", "update"); err != nil {
-		return err
-	}
-	if _, err := os.Stat(policyFile); errors.Is(err, os.ErrNotExist) {
-		// The file must not stay after Ctrl-C either: it keeps every package from starting its
-		// service.
-		defer func() { err = errors.Join(err, root(context.WithoutCancel(ctx), "rm", "-f", policyFile)) }()
-		if err := root(ctx, "sh", "-c", "printf '#!/bin/sh\\nexit 101\\n' > "+policyFile+" && chmod 755 "+policyFile); err != nil {
-			return err
-		}
-	}
-	install := append(
-		[]string{"env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "install", "-y", "--no-install-recommends"},
-		missing...)
-	if err := root(ctx, install...); err != nil {
-		return err
+	if err := aptInstall(ctx, out, policyFile, missing); err != nil {
+		return fmt.Errorf("cannot install %s: %w", strings.Join(missing, " "), err)
 	}
 	for _, t := range tools {
 		if !t.found() {
-			return fmt.Errorf("%s was installed and is still not found", t.pkg)
+			return fmt.Errorf("apt has no usable %s", t.pkg)
 		}
 	}
 	return nil

@@ -49,7 +49,7 @@ func workerTools() []tool {
 
 // workersStep has real workers fail messages, reads their dead-letter queues and redrives them.
 func workersStep() func(context.Context, io.Writer) error {
-	others := addition{releases: fmt.Sprint(nodeWorkers, springProject), tools: workerTools(), install: installWorkers}
+	others := addition{releases: fmt.Sprint(nodeWorkers, springProject), tools: append(testTools(), workerTools()...), install: installWorkers}
 	return pythonStep(pythonWorkers, others, "HEADERGLASS_VENV", "-tags", "workers", "-run", "^TestWorkers", "./cmd/headerglass")
 }
 

@@ -14,6 +14,8 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 	"golang.org/x/crypto/bcrypt"
+
+	"github.com/headerglass/headerglass/internal/programs"
 )
 
 // documented is a headerglass command line from a code block.
@@ -174,7 +176,7 @@ func TestManual_CurlCommandsRun(t *testing.T) {
 	sourcesWhen(t, site, "the messages are there", func(s checkedSource) bool { return s.Stored == 20 })
 	for _, line := range lines {
 		args := stage{}.args(strings.ReplaceAll(line, "http://127.0.0.1:8080", site))
-		curl := exec.CommandContext(t.Context(), "curl", append(args[1:], "--fail", "--noproxy", "*")...) // #nosec G204 -- the manual's
+		curl := exec.CommandContext(t.Context(), programs.Need(t, "curl"), append(args[1:], "--fail", "--noproxy", "*")...) // #nosec G204 -- the manual's
 		curl.Dir = t.TempDir()
 		if out, err := curl.CombinedOutput(); err != nil {
 			t.Errorf("%s: %v: %s", line, err, out)

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/internal/programs"
 )
 
 func TestNodePublishSendsWhatJqHasMended(t *testing.T) {
@@ -22,7 +24,7 @@ func TestNodePublishSendsWhatJqHasMended(t *testing.T) {
 
 	const edit = `del(.headers.fields[] | select(.key == "authorization")) | .properties.app_id = "mender" | .body = {id: 7} |
 		(.headers.fields[] | select(.key == "retries")) += {type: "int32", value: 3}`
-	mended, err := exec.CommandContext(t.Context(), "jq", edit, exported).Output() // #nosec G204 -- the test's own file
+	mended, err := exec.CommandContext(t.Context(), programs.Need(t, "jq"), edit, exported).Output() // #nosec G204 -- the test's own file
 	noError(t, err)
 	code, out, errs := runCLI(t, "", "publish", "--amqp", p.url, "--exchange", "", "--routing-key", "q", "--yes", p.file(t, "mended.json", mended))
 	if code != exitOK {

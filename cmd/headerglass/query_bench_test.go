@@ -20,6 +20,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/internal/programs"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 )
 
@@ -60,7 +61,7 @@ func (q *benchQueues) getMessagesToJQ(b *testing.B, queue string, n int, want st
 		strings.NewReader(fmt.Sprintf(`{"count":%d,"ackmode":"ack_requeue_true","encoding":"auto"}`, n)))
 	noError(b, err)
 	defer func() { _ = resp.Body.Close() }()
-	jq := exec.CommandContext(b.Context(), "jq", `map(select(.properties.headers.tenant == "t1")) | length`)
+	jq := exec.CommandContext(b.Context(), programs.Need(b, "jq"), `map(select(.properties.headers.tenant == "t1")) | length`)
 	jq.Stdin = resp.Body
 	timed(b, jq, want)
 	return time.Since(start)
@@ -129,7 +130,7 @@ func BenchmarkBodyField(b *testing.B) {
 		}
 		ours += time.Since(start)
 		program := fmt.Sprintf(`[inputs | select(.order.f%d == "A-471") | 1] | length`, round%fields)
-		took, _ := timed(b, exec.CommandContext(b.Context(), "jq", "-n", program, path), fmt.Sprint(n/1000)) // #nosec G204 -- constants
+		took, _ := timed(b, exec.CommandContext(b.Context(), programs.Need(b, "jq"), "-n", program, path), fmt.Sprint(n/1000)) // #nosec G204 -- constants
 		peer += took
 	}
 	b.ReportMetric(ours.Seconds()/float64(b.N), "s/field")

@@ -5,13 +5,13 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"math"
-	"os"
 	"os/exec"
 	"strings"
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/internal/programs"
 	"github.com/headerglass/headerglass/views/facts"
 	"github.com/headerglass/headerglass/views/viewtest"
 )
@@ -22,10 +22,9 @@ func TestCodeEncodes(t *testing.T) {
 	for _, client := range []struct {
 		writer
 		program, reader string
-		missing         string // what it says where the library is not there
 	}{
-		{rubyWriter{}, "ruby", rubyEncoder, "cannot load such file -- amq/protocol"},
-		{phpWriter{}, "php", phpEncoder, "PhpAmqpLib/autoload.php): Failed to open"},
+		{rubyWriter{}, "ruby-amq-protocol", rubyEncoder},
+		{phpWriter{}, "php-amqplib", phpEncoder},
 	} {
 		l := newCoder(client.writer)
 		for name, table := range map[string][]byte{
@@ -40,15 +39,12 @@ func TestCodeEncodes(t *testing.T) {
 					HasHeaders: true, Headers: table,
 				}
 				code := codeOf(t, l.name, m, 0)
-				cmd := exec.CommandContext(t.Context(), program(t, client.program))
+				cmd := exec.CommandContext(t.Context(), programs.Need(t, client.program))
 				cmd.Stdin = strings.NewReader(strings.Replace(client.reader, "/*code*/", code, 1))
 				var problems bytes.Buffer
 				cmd.Stderr = &problems
 				out, err := cmd.Output()
 				all := problems.String() + string(out)
-				if err != nil && strings.Contains(all, client.missing) && os.Getenv("HEADERGLASS_REQUIRE") != "1" {
-					t.Skip("the client's library is not on this machine; the goldens cover the writing")
-				}
 				if err != nil {
 					t.Fatalf("%v: %s\n%s", err, all, code)
 				}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/internal/programs"
 	"github.com/headerglass/headerglass/views/facts"
 )
 
@@ -40,7 +41,7 @@ func inShells(t *testing.T, script string, check func(t *testing.T, arguments []
 		for _, locale := range []string{"C", "C.UTF-8"} {
 			t.Run(shell+"/"+locale, func(t *testing.T) {
 				dir, words := t.TempDir(), strings.Fields(shell)
-				cmd := exec.CommandContext(t.Context(), program(t, words[0]), words[1:]...) // #nosec G204 -- from the list above
+				cmd := exec.CommandContext(t.Context(), programs.Need(t, words[0]), words[1:]...) // #nosec G204 -- from the list above
 				cmd.Dir, cmd.Stdin = dir, strings.NewReader(record+script+"\nexit 0\n")
 				cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + dir, "LC_ALL=" + locale}
 				withoutTerminal(cmd)

@@ -20,6 +20,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/internal/programs"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/facts"
 	"github.com/headerglass/headerglass/views/viewtest"
@@ -194,26 +195,11 @@ func hostileTable() []byte {
 	})
 }
 
-// program is where a program is. Where it is not, the test is skipped, or fails if
-// HEADERGLASS_REQUIRE is 1.
-func program(t *testing.T, name string) string {
-	t.Helper()
-	path, err := exec.LookPath(name)
-	switch {
-	case err == nil:
-	case os.Getenv("HEADERGLASS_REQUIRE") == "1":
-		t.Fatal(err)
-	default:
-		t.Skip(name + " is not on this machine; the goldens cover the writing")
-	}
-	return path
-}
-
 // Code, evaluated by the language itself, gives back what can be written of the table: whatever a
 // publisher chose stayed data.
 func TestCodeReadsBack(t *testing.T) {
 	run := func(t *testing.T, stdin string, name string, args ...string) string {
-		cmd := exec.CommandContext(t.Context(), program(t, name), args...)
+		cmd := exec.CommandContext(t.Context(), programs.Need(t, name), args...)
 		cmd.Stdin = strings.NewReader(stdin)
 		var out, problems bytes.Buffer
 		cmd.Stdout, cmd.Stderr = &out, &problems
@@ -241,10 +227,10 @@ func TestCodeReadsBack(t *testing.T) {
 			return run(t, codeOf(t, "node", m, 0), "node", "-e", nodeReader)
 		},
 		"rabbitmqadmin": func(t *testing.T, m facts.Message) string {
-			program(t, "python3")
+			python := programs.Need(t, "python3")
 			return run(
 				t,
-				"rabbitmqadmin() { python3 -c '"+adminReader+"' \"$@\"; }\n"+codeOf(t, "rabbitmqadmin", m, 0),
+				"rabbitmqadmin() { '"+python+"' -c '"+adminReader+"' \"$@\"; }\n"+codeOf(t, "rabbitmqadmin", m, 0),
 				"bash",
 			)
 		},

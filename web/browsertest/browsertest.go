@@ -14,6 +14,8 @@ import (
 	"github.com/chromedp/cdproto/log"
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
+
+	"github.com/headerglass/headerglass/internal/programs"
 )
 
 // Start starts a Chromium with an empty profile and returns the context of its first tab. It ends
@@ -28,20 +30,7 @@ func Start(t testing.TB) context.Context {
 	if testing.Short() {
 		t.Skip("drives a browser, which -short leaves out")
 	}
-	path := ""
-	for _, p := range []string{os.Getenv("HEADERGLASS_CHROMIUM"), "/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"} {
-		if _, err := os.Stat(p); p != "" &&
-			err == nil {
-			path = p
-			break
-		}
-	}
-	if path == "" {
-		if os.Getenv("HEADERGLASS_REQUIRE") == "1" {
-			t.Fatal("no Chromium found")
-		}
-		t.Skip("no Chromium found")
-	}
+	path := programs.Need(t, "chromium")
 	// Not t.TempDir: the browser may still write into its profile while it goes away.
 	profile, err := os.MkdirTemp("", "headerglass-chromium-")
 	if err != nil {

@@ -15,19 +15,14 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/specimens"
+	"github.com/headerglass/headerglass/internal/programs"
 )
 
 // tshark runs Wireshark's command line on a capture. Where there is none the test is skipped,
 // unless HEADERGLASS_REQUIRE is 1.
 func tshark(t *testing.T, file []byte, args ...string) []byte {
 	t.Helper()
-	program, err := exec.LookPath("tshark")
-	if err != nil {
-		if os.Getenv("HEADERGLASS_REQUIRE") == "1" {
-			t.Fatal("tshark is required and not here")
-		}
-		t.Skip("there is no tshark here to open captures with")
-	}
+	program := programs.Need(t, "tshark")
 	name := filepath.Join(t.TempDir(), "test.pcapng")
 	if err := os.WriteFile(name, file, 0o600); err != nil {
 		t.Fatal(err)

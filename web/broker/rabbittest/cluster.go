@@ -63,7 +63,7 @@ func (c *Cluster) startRegistry() (port int, err error) {
 	if port, _, _, _, _, err = freePorts(); err != nil {
 		return 0, err
 	}
-	c.epmd = exec.Command("epmd", "-port", strconv.Itoa(port), "-address", "127.0.0.1")
+	c.epmd = exec.Command(epmdPath(), "-port", strconv.Itoa(port), "-address", "127.0.0.1")
 	c.epmd.SysProcAttr = lead()
 	if err := c.epmd.Start(); err != nil {
 		return 0, err

@@ -31,7 +31,7 @@ func launch(n *Node) (*processes, error) {
 	p := &processes{
 		ended: make(chan struct{}), gone: make(chan struct{}), inside: insideFile(n.dir, startScript),
 	}
-	p.epmd = exec.Command("epmd", "-port", strconv.Itoa(n.epmdPort), "-address", "127.0.0.1")
+	p.epmd = exec.Command(epmdPath(), "-port", strconv.Itoa(n.epmdPort), "-address", "127.0.0.1")
 	p.epmd.Env, p.epmd.Dir = env, n.dir
 	p.epmd.SysProcAttr = lead()
 	if err := p.epmd.Start(); err != nil {

@@ -2,7 +2,7 @@
 // in a temporary folder, listens on the loopback interface only, and ends with the test process,
 // however that ends.
 //
-// It needs Debian's package rabbitmq-server, whose start script runs as the caller. On a Debian
+// It needs an installed RabbitMQ, whose start script runs as the caller. On a Debian
 // that is older than 13, RabbitMQ 4 runs from a tree (a directory of unpacked Debian packages), as
 // the newest RabbitMQ always does. That needs root or a sudo without a password.
 package rabbittest
@@ -220,7 +220,8 @@ func listenBelow() (l net.Listener, err error) {
 func (n *Node) environment() []string {
 	file := func(name string) string { return filepath.Join(n.dir, name) }
 	return []string{
-		"PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "HOME=" + n.dir,
+		"PATH=" + os.Getenv("PATH") + string(os.PathListSeparator) + filepath.Dir(epmdPath()),
+		"LANG=C.UTF-8", "HOME=" + n.dir,
 		"ERL_EPMD_PORT=" + strconv.Itoa(n.registry), "ERL_EPMD_ADDRESS=127.0.0.1",
 		"RABBITMQ_NODENAME=" + n.name(), "RABBITMQ_DIST_PORT=" + strconv.Itoa(n.distPort),
 		"RABBITMQ_CONF_ENV_FILE=" + file("env.conf"), "RABBITMQ_CONFIG_FILE=" + file("rabbitmq.conf"),

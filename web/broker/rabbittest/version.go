@@ -1,6 +1,7 @@
 package rabbittest
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
@@ -9,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/headerglass/headerglass/internal/programs"
 )
 
 // RequireEnv is set to 1 where a test that cannot run must fail instead of being skipped.
@@ -87,6 +90,7 @@ const (
 type installation struct {
 	root  string // of the tree; "" for this machine's own
 	conda string // prefix of a conda environment; "" for a Debian package
+	sbin  string // directory of the scripts; "" for that of a Debian package
 }
 
 // find looks for the RabbitMQ of a version.
@@ -94,7 +98,7 @@ func find(v Version) (installation, error) {
 	if v == Any {
 		v = Version(os.Getenv(BrokerEnv))
 	}
-	if _, err := exec.LookPath("epmd"); err != nil {
+	if _, err := programs.Find("epmd"); err != nil {
 		return installation{}, fmt.Errorf("RabbitMQ is not installed: %w", err)
 	}
 	installed := InstalledMajor("/")
@@ -103,10 +107,8 @@ func find(v Version) (installation, error) {
 		return findNewest()
 	case v == Version42:
 		return findConda()
-	case v == Any && installed > 0:
-		return installation{}, nil
 	case v == Any:
-		return installation{}, fmt.Errorf("RabbitMQ is not installed")
+		return findInstalled()
 	case v != Version4:
 		return installation{}, fmt.Errorf("there is no broker %q", v)
 	case installed >= 4:
@@ -122,6 +124,22 @@ func find(v Version) (installation, error) {
 	return installation{root: tree}, nil
 }
 
+// findInstalled looks for this machine's RabbitMQ, whoever packaged it.
+func findInstalled() (installation, error) {
+	script, err := programs.Find(startScript)
+	if err != nil || filepath.Dir(script) == scripts {
+		return installation{}, err
+	}
+	script, err = filepath.EvalSymlinks(script)
+	return installation{sbin: filepath.Dir(script)}, err
+}
+
+// epmdPath returns the path of epmd, which has erl beside it.
+func epmdPath() string {
+	path, _ := programs.Find("epmd") // find reports a missing one
+	return cmp.Or(path, "epmd")
+}
+
 // Require skips the test where the RabbitMQ of that version is missing, or fails it where
 // RequireEnv is 1. It also skips the test if HEADERGLASS_WITHOUT lists "broker", or lists
 // "versions" and the test asks for a particular one. The lower tiers of cmd/check set that.
@@ -130,6 +148,9 @@ func Require(tb testing.TB, v Version) {
 	without := strings.Split(os.Getenv("HEADERGLASS_WITHOUT"), ",")
 	if slices.Contains(without, "broker") || v != Any && slices.Contains(without, "versions") {
 		tb.Skip("left out by HEADERGLASS_WITHOUT")
+	}
+	if v == Any && os.Getenv(BrokerEnv) == "" {
+		programs.Need(tb, startScript)
 	}
 	_, err := find(v)
 	switch {
@@ -156,7 +177,7 @@ exec chroot --userspec="$user" "$tree" /usr/bin/env -i "$@"`
 
 // command returns one that runs a program of RabbitMQ in dir, which is below os.TempDir.
 func (i installation) command(dir string, env []string, program string, args ...string) *exec.Cmd {
-	path := filepath.Join(scripts, program)
+	path := filepath.Join(cmp.Or(i.sbin, scripts), program)
 	if i.conda != "" {
 		// The start script finds erl through PATH, and this RabbitMQ needs the one beside it.
 		path = filepath.Join(i.conda, condaScripts, program)
