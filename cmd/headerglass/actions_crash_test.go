@@ -50,12 +50,7 @@ func TestNodeMoveLosesNothingWhenKilled(t *testing.T) {
 				for range kills {
 					a.killedMove()
 				}
-				eventual(t, "the queue is empty", func() bool {
-					time.Sleep(200 * time.Millisecond)
-					code, out, _ := runCLI(t, "", a.args("move", "--queue", "dlq", "--all", "--to", "target", "--yes")...)
-					return code == exitOK && strings.Contains(out, "nothing to move")
-				})
-				a.account(n, kills*100, "target")
+				a.finishMove(n, kills*100)
 				a.journal = a.t.TempDir() // the next round has the same messages
 			}
 		})
@@ -97,9 +92,7 @@ func TestNodeMoveGoesOnAfterItsBrokerWhenKilled(t *testing.T) {
 	if code != exitIncomplete || !strings.Contains(said, "blocked publishing") {
 		t.Errorf("exit code %d: %s", code, said)
 	}
-	if a.waitingIn(t, "q") == 0 {
-		t.Error("nothing was requeued during the alarm")
-	}
+	eventual(t, "messages are requeued during the alarm", func() bool { return a.waitingIn(t, "q") > 0 })
 	a.act(exitOK, "move", "--queue|q|--all|--to|target|--dry-run", "Nothing was changed")
 	node.Eval(t, "vm_memory_monitor:set_vm_memory_high_watermark(0.6).")
 	a.act(exitOK, "move", "--queue|q|--all|--to|target")
@@ -148,10 +141,5 @@ func TestVersion4ClusterMove(t *testing.T) {
 	eventual(t, "it has begun", func() bool { return a.waitingIn(t, "target") > 50 })
 	cluster.Nodes[0].Kill()
 	t.Log(<-said)
-	eventual(t, "the queue is empty", func() bool {
-		time.Sleep(time.Second)
-		code, out, _ := runCLI(t, "", move...)
-		return code == exitOK && strings.Contains(out, "nothing to move")
-	})
-	a.account(n, 100, "target")
+	a.finishMove(n, 100)
 }

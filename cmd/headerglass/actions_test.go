@@ -470,21 +470,6 @@ func connectionsAreCut(a *actingOn) {
 	a.account(400, 100, "target")
 }
 
-// account empties the queues, and checks that they have each of n messages, and few of them twice.
-func (a *actingOn) account(n, duplicates int, queues ...string) {
-	a.t.Helper()
-	time.Sleep(200 * time.Millisecond) // a closed channel requeues a moment later
-	ids, total := map[string]bool{}, 0
-	for _, queue := range queues {
-		for _, d := range a.take(queue, a.waitingIn(a.t, queue), false) {
-			ids[d.MessageId], total = true, total+1
-		}
-	}
-	if a.t.Logf("%d messages, %d duplicates", len(ids), total-len(ids)); len(ids) != n || total-n > duplicates {
-		a.t.Errorf("%d of %d messages, and %d duplicates where %d are allowed", len(ids), n, total-len(ids), duplicates)
-	}
-}
-
 // consumeOrders rejects the messages that still fail, and counts all.
 func (a *actingOn) consumeOrders(fails func(id string) bool) *atomic.Int32 {
 	var handled atomic.Int32

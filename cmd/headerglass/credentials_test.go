@@ -155,11 +155,12 @@ func TestNodeOAuthTokensAreRenewed(t *testing.T) {
 	site, end := startPicking(t, flags...)
 	defer end()
 	sourcesWhen(t, site, "it reads", func(s checkedSource) bool { return s.State == "consuming" })
-	time.Sleep((lifetime + 3) * time.Second)
+	time.Sleep((lifetime + 3) * time.Second) // the first token must expire on the broker's clock
+	eventual(t, "the broker has a new token", func() bool { return strings.Contains(a.node.Log(), "updated secret") })
 	a.put("", "q", 0, 1)
 	sourcesWhen(t, site, "it still reads", func(s checkedSource) bool { return s.Stored == 1 })
 	if page := string(get(t, site+"/queues", http.StatusOK)); issued.Load() < 2 || strings.Contains(page, "refused") ||
-		!strings.Contains(a.node.Log(), "updated secret") || strings.Contains(a.node.Log(), "credential expired") {
+		strings.Contains(a.node.Log(), "credential expired") {
 		t.Errorf("%d tokens: %s", issued.Load(), a.node.Log())
 	}
 	if code, _, errs := runCLI(t, "", append(append([]string{"query"}, flags...), "--oauth-client-secret", "expired-secret")...); code != exitFailed ||

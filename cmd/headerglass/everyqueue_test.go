@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -312,15 +314,20 @@ func TestNodeANewCauseIsAnnouncedOnce(t *testing.T) {
 		calls <- string(body)
 	}))
 	defer hook.Close()
-	site, end := startPicking(t, "--amqp", a.url, "--queue", "a.dlq", "--notify", hook.URL)
-	defer end()
-	sourcesWhen(t, site, "it is read", func(s checkedSource) bool { return s.Stored == 2 })
-	time.Sleep(time.Second) // the watcher polls for the end of the backlog
-	a.put("", "a.dlq", 0, 3, func(m *amqp.Publishing) {
+
+	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
+	noError(t, err)
+	t.Cleanup(func() { noError(t, log.Close()) })
+	site := startChildWith(t, func(cmd *exec.Cmd) { cmd.Stderr = log },
+		"--amqp", a.url, "--queue", "a.dlq", "--notify", hook.URL, "--log-level", "debug", "--listen", "127.0.0.1:0").site
+	eventual(t, "the backlog is read", func() bool { return strings.Contains(read(t, log.Name()), "watching for new causes") })
+
+	// Of several messages, the watcher could announce the first before the others arrive.
+	a.put("", "a.dlq", 0, 1, func(m *amqp.Publishing) {
 		m.Headers["x-exception-message"], m.Headers["x-exception-stacktrace"] = "secret", outage+": secret\n\tat shop.Database.open(Database.java:7)"
 	})
 	call := <-calls
-	want := `"root_type":"` + outage + `","reason":"exception","site":"shop.Database.open","queues":["a.dlq"],"count":3,"url":"` + site + `/?cause=c`
+	want := `"root_type":"` + outage + `","reason":"exception","site":"shop.Database.open","queues":["a.dlq"],"count":1,"url":"` + site + `/?cause=c`
 	if !strings.Contains(call, want) || strings.Contains(call, "secret") || strings.Contains(call, "IllegalState") {
 		t.Errorf("got %s, want %s", call, want)
 	}

@@ -4,12 +4,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -17,8 +18,12 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web"
+	"github.com/headerglass/headerglass/web/eventually"
 	"github.com/headerglass/headerglass/web/history"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 // indexedOrders writes a history in which message n has the order ORD-n, and waits for its index.
@@ -45,16 +50,11 @@ func indexedOrders(t *testing.T, n int) string {
 			batch = nil
 		}
 	}
-	for end := time.Now().Add(2 * time.Minute); a.Unshelved() > 0 || h.Stats().Unindexed > 0; time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("%+v", h.Stats())
-		}
-	}
+	eventually.True(t, 2*time.Minute, "all is indexed", func() bool { return a.Unshelved() == 0 && h.Stats().Unindexed == 0 })
 	noError(t, h.Close())
 	return dir
 }
 
-// A short id may be a part of longer words, so the scan goes on, but what the index finds is shown at once.
 func TestAHistoryThatLostMessagesGivesAnIncompleteAnswer(t *testing.T) {
 	t.Parallel()
 	dir := indexedOrders(t, 100_000)
@@ -71,31 +71,49 @@ func TestAHistoryThatLostMessagesGivesAnIncompleteAnswer(t *testing.T) {
 	}
 }
 
+// serveOnSteppingClock serves a history with a clock that advances only when it is read. A scan reads it at least once
+// for each segment, so a time budget becomes an amount of work, whatever the machine's speed.
+func serveOnSteppingClock(t *testing.T, dir string, step time.Duration) (site string) {
+	h, err := history.Open(dir, history.Config{Index: true})
+	noError(t, err)
+	t.Cleanup(func() { noError(t, h.Close()) })
+	a := archive.New(archive.Config{MaxBytes: 64 << 20, Shelf: h})
+	_, err = h.Load(a, 0)
+	noError(t, err)
+
+	start := time.Now()
+	var elapsed atomic.Int64
+	s, err := web.New(web.Config{
+		Sources: []sources.Source{{
+			Archive: a,
+			Status:  func() source.Status { return source.Status{Mode: source.Replay, State: source.Replayed} },
+		}},
+		QueryBudget: time.Hour, // so only a match in the index can end a scan early
+		Now:         func() time.Time { return start.Add(time.Duration(elapsed.Add(int64(step)))) },
+	})
+	noError(t, err)
+	t.Cleanup(s.Close)
+
+	server := httptest.NewServer(s)
+	t.Cleanup(server.Close)
+	return server.URL
+}
+
+// A short id may be a part of longer words, so the scan goes on, but what the index finds is shown at once.
 func TestWholeWordsComeBeforeTheScanEnds(t *testing.T) {
 	t.Parallel()
-	stored := indexedOrders(t, 100_000)
-	c := startChild(t, nil, "replay", stored, "--listen", "127.0.0.1:0")
-	restart := func() { // a process remembers what it has scanned, so repeated requests would finish the scan
-		c.end(t)
-		c = startChild(t, nil, "replay", stored, "--listen", "127.0.0.1:0")
-	}
+	// The lookup's 100 ms are enough for every segment, and the 2 ms of the scan after it are not.
+	const step = 250 * time.Microsecond
+	site := serveOnSteppingClock(t, indexedOrders(t, 100_000), step)
 	get := func(path string) string {
-		resp, err := http.Get(c.site + path + url.QueryEscape("anywhere('ORD-000077')"))
-		noError(t, err)
-		body, err := io.ReadAll(resp.Body)
-		noError(t, errors.Join(err, resp.Body.Close()))
-		return string(body)
+		return string(get(t, site+path+url.QueryEscape("anywhere('ORD-000077')"), http.StatusOK))
 	}
-	// The lookup has a time limit of its own, which a busy machine may pass before its caches are warm.
+
 	for path, want := range map[string][]string{
 		"/api/messages?q=": {`"messages":[],"ahead":[{"seq":77,`, `"why":"time"`},
 		"/?q=":             {"Found further back", "/m/77?", "data-onward"},
 	} {
 		got := get(path)
-		for try := 0; try < 20 && !strings.Contains(got, want[0]); try++ {
-			restart()
-			got = get(path)
-		}
 		for _, part := range want {
 			if !strings.Contains(got, part) {
 				t.Errorf("%s lacks %s: %.400s", path, part, got)

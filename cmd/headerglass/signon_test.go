@@ -239,12 +239,14 @@ func TestSignOnSaysWhatIsWrong(t *testing.T) {
 	b.want(503, "but the provider calls itself", http.MethodGet, wrong.site+"/")
 
 	p.down.Store(true)
-	c := startChild(t, nil, append([]string{"demo", "--single", "--listen", "127.0.0.1:0"}, p.flags("--oidc-session", "2s")...)...)
+	c := startChild(t, nil, append([]string{"demo", "--single", "--listen", "127.0.0.1:0"}, p.flags()...)...)
 	for range 3 {
 		b.want(503, "or the provider is down", http.MethodGet, c.site+"/")
 	}
 	p.down.Store(false)
-	time.Sleep(2100 * time.Millisecond) // then it asks again
+	eventual(t, "it asks the provider again", func() bool {
+		return statusWithoutRedirect(t, c.site+"/", http.Header{"Accept": {"text/html"}}) != http.StatusServiceUnavailable
+	})
 	writeFile(t, p.secretFile, "an-expired-secret")
 	for range 2 {
 		p.next("olga")
@@ -253,11 +255,53 @@ func TestSignOnSaysWhatIsWrong(t *testing.T) {
 	writeFile(t, p.secretFile, p.ClientSecret)
 	p.next("olga")
 	b.want(200, "Sign out", http.MethodGet, c.site+"/")
-	time.Sleep(2100 * time.Millisecond)
-	b.want(401, "", http.MethodGet, c.site+"/api/status", "Accept", "*/*")
 	c.end(t)
 	if log := c.log.String(); strings.Count(log, "sign-on is not available") != 2 || strings.Contains(log, "an-expired-secret") {
 		t.Error(log)
+	}
+}
+
+// statusWithoutRedirect returns the status of the first response to a GET.
+func statusWithoutRedirect(t *testing.T, address string, header http.Header) int {
+	t.Helper()
+	req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, address, nil)
+	noError(t, err)
+	req.Header = header
+
+	resp, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(req)
+	noError(t, err)
+	noError(t, resp.Body.Close())
+	return resp.StatusCode
+}
+
+func TestSignOnSessionExpires(t *testing.T) {
+	t.Parallel()
+	p := startProvider(t)
+	// signIn stops at the callback, since a short session may be over before the next page. It sends the cookies
+	// itself: a jar would drop them when they expire, whether or not the server still accepts them.
+	signIn := func(lifetime string) (status func() int) {
+		site := demo(t, p.flags("--oidc-session", lifetime)...)
+		b := newBrowsing(t)
+		b.CheckRedirect = func(_ *http.Request, via []*http.Request) error {
+			if via[len(via)-1].URL.Path == "/oidc/callback" {
+				return http.ErrUseLastResponse
+			}
+			return nil
+		}
+
+		p.next("olga")
+		header := http.Header{}
+		for _, cookie := range b.want(http.StatusSeeOther, "", http.MethodGet, site+"/").Cookies() {
+			header.Add("Cookie", cookie.Name+"="+cookie.Value)
+		}
+		return func() int { return statusWithoutRedirect(t, site+"/api/status", header) }
+	}
+
+	long := signIn("1h")
+	short := signIn("1s")
+	eventual(t, "the short session expires", func() bool { return short() == http.StatusUnauthorized })
+	if got := long(); got != http.StatusOK {
+		t.Errorf("the long session gets status %d, want 200", got)
 	}
 }
 

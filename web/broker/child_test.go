@@ -268,7 +268,6 @@ func TestNodeTerminatedUnderLoad(t *testing.T) {
 		t.Errorf("%d messages of 2000 given back, or another order", len(got))
 	}
 	// What the drain has acknowledged is in the history, and nothing else is.
-	if n := openHistory(t, dir, history.Config{}).Stats().Messages + uint64(c.waiting(t, "drained")); n != 5000 {
-		t.Errorf("%d messages of 5000 are in the history or in the queue", n)
-	}
+	stored := openHistory(t, dir, history.Config{}).Stats().Messages
+	c.ready(t, "drained", 5000-int(stored))
 }

@@ -97,6 +97,7 @@ func TestVersion4MessageThatTheBrokerCannotDeliver(t *testing.T) {
 					cfg.ManagementURL = c.node.ManagementURL()
 					c.managed(t, queue)
 				}
+				began := time.Now()
 				r := run(t, cfg)
 				if tc.state == source.Consuming {
 					want = append(want, behind...)
@@ -107,8 +108,8 @@ func TestVersion4MessageThatTheBrokerCannotDeliver(t *testing.T) {
 					if st.State != tc.state || !strings.Contains(st.Error, "its log says why") {
 						t.Errorf("%s: %s", st.State, st.Error)
 					}
-					if st.State == source.Reconnecting && time.Until(st.NextAttempt) < time.Minute {
-						t.Errorf("next attempt in %s", time.Until(st.NextAttempt))
+					if st.State == source.Reconnecting && st.NextAttempt.Sub(began) < time.Minute {
+						t.Errorf("next attempt in %s", st.NextAttempt.Sub(began))
 					}
 				}
 				if got := r.bodies(); !slices.Equal(got, want) {

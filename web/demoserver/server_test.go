@@ -505,8 +505,8 @@ func TestContentIsSentAsItIs(t *testing.T) {
 
 func TestHeartbeatsBothWays(t *testing.T) {
 	s := listen(t, Config{})
-	c := rawClient(t, s, 131072, 1)
 	began := time.Now()
+	c := rawClient(t, s, 131072, 1)
 	beats := 0
 	for {
 		kind, _, _, _, err := readFrame(c, nil, 4096)

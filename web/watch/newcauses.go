@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 	"strings"
@@ -55,7 +56,7 @@ type backlog struct {
 	grouped uint64 // the last message whose cause is known
 }
 
-func (b *backlog) observe(one sources.Source) {
+func (b *backlog) observe(one sources.Source, log *slog.Logger) {
 	s := one.Status()
 	if b.loading = s.Loading(); b.read || one.Appeared {
 		return
@@ -64,6 +65,9 @@ func (b *backlog) observe(one sources.Source) {
 	waiting := s.Unread > 0 || s.Mode == source.Drain && s.Ready > 0 || s.Mode.Shared() && s.ObservedAt.IsZero()
 	inUse := s.CopiesQueue() || s.OnlySamples() // the rest of its backlog goes to its consumer
 	b.read = !b.loading && (!waiting || inUse) && s.Mode != source.Replay
+	if b.read {
+		log.Debug("backlog is read: watching for new causes", "source", one.Name, "last", b.end)
+	}
 }
 
 // newCauses is what is known of the causes of all sources.

@@ -145,7 +145,7 @@ func (w *Watcher) Run(ctx context.Context, set *sources.Set) {
 				f = w.follow(one)
 			}
 			now[one.Archive] = f
-			f.backlog.observe(one)
+			f.backlog.observe(one, w.cfg.Logger)
 			f.look(ctx, w)
 			if ask {
 				f.ask(w)
