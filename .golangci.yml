@@ -8,13 +8,16 @@ run:
 
 linters:
   default: none
-  enable: [errcheck, gosec, ineffassign]
+  enable: [errcheck, gocritic, gosec, ineffassign]
   exclusions:
     generated: strict
   settings:
     errcheck:
       # A failed print to a terminal or a log has nowhere to be reported.
       exclude-functions: [fmt.Fprint, fmt.Fprintf, fmt.Fprintln]
+    gocritic:
+      disable-all: true
+      enabled-checks: [initClause]
     gosec:
       # G104 repeats errcheck.
       excludes: [G104]

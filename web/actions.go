@@ -69,7 +69,9 @@ func (s *Server) serveJob(w http.ResponseWriter, r *http.Request, req *params.Re
 		Total: j.Total, Summary: j.Summary, Targets: j.Targets, Tried: j.Tried, CameBack: j.CameBack,
 	}
 	p.Back = wayBack(r.Context(), req, &p.Frame)
-	p.Title, p.Reload, p.Acting = p.Verb, j.Stage == action.Planning || j.Stage == action.Running, true
+	p.Title = p.Verb
+	p.Reload = j.Stage == action.Planning || j.Stage == action.Running
+	p.Acting = true
 	if j.Error != "" {
 		p.Error = sentence(errors.New(j.Error))
 	}

@@ -38,7 +38,8 @@ func (s *Server) causePage(r *http.Request, req *params.Request) (*failures.Caus
 		p.Group = groupOf(&causes[i])
 	}
 	if f := latestFailure(r.Context(), req); f != nil {
-		if p.Stack = limitedStack(f); p.Count == 0 {
+		p.Stack = limitedStack(f)
+		if p.Count == 0 {
 			p.Cause = causeOf(f)
 		}
 	}
@@ -114,8 +115,11 @@ func (s *Server) actionsOn(cause string) (list []failures.Action) {
 		for _, run := range r.Runs {
 			if run.Verb == action.Restore {
 				a.Remarks = append(a.Remarks, "restored")
-			} else if a.Done = run.Done; run.Error != "" {
-				a.Remarks = append(a.Remarks, "it ended before the other "+kit.Num(r.Planned-run.Done))
+			} else {
+				a.Done = run.Done
+				if run.Error != "" {
+					a.Remarks = append(a.Remarks, "it ended before the other "+kit.Num(r.Planned-run.Done))
+				}
 			}
 		}
 		list = append(list, a)

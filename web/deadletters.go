@@ -43,7 +43,8 @@ func (s *Server) deadLettersPage(w http.ResponseWriter, r *http.Request, failed 
 		return err
 	}
 	o := &queues.Overview{Empty: r.URL.Query().Get("empty") == "1", Picks: s.cfg.Pick != nil, Remedy: s.cfg.Remedies.Pick}
-	if o.DeadLetters, err = s.cfg.Overview.DeadLetters(r.Context()); failed == nil {
+	o.DeadLetters, err = s.cfg.Overview.DeadLetters(r.Context())
+	if failed == nil {
 		failed = err
 	}
 	for _, q := range o.Queues {

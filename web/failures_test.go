@@ -72,7 +72,8 @@ func TestCoverage(t *testing.T) {
 			asked := -1000
 			f = newFixture(t, func(c *Config, _ *archive.Config) {
 				c.Sources[0].Status = func() source.Status {
-					if asked++; asked <= 1 {
+					asked++
+					if asked <= 1 {
 						return source.Status{Mode: source.Peek, State: source.Consuming, Held: 2, Depth: 5, Unread: 3}
 					} else if asked == 2 {
 						f.fill(3)

@@ -17,7 +17,7 @@ func (s *Server) parsePage(r *http.Request) (params.Request, error) {
 	req, err := s.params.ParseAnyFilter(r)
 	values := r.URL.Query()
 	_, isAge := spelled.Duration(values.Get("from"))
-	if err != nil || req.Clock != "" || !req.From.IsZero() && !isAge || !req.To.IsZero() || req.Steps {
+	if err != nil || req.Clock != "" || (!req.From.IsZero() && !isAge) || !req.To.IsZero() || req.Steps {
 		return req, err
 	}
 	backlog := req.View.Backlog()

@@ -45,7 +45,8 @@ func TestHelp_ServesEveryPage(t *testing.T) {
 			t.Errorf("%s has a link to a file, or a style attribute", name)
 		}
 		ids := regexp.MustCompile(` id="[^"]*"`).FindAllString(string(page), -1)
-		if slices.Sort(ids); len(slices.Compact(slices.Clone(ids))) != len(ids) {
+		slices.Sort(ids)
+		if len(slices.Compact(slices.Clone(ids))) != len(ids) {
 			t.Errorf("%s has a heading with an id that the page uses: %v", name, ids)
 		}
 	}

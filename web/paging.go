@@ -59,7 +59,7 @@ func (w *listWindow) cut() bool { return len(w.shown) < len(w.found.Messages) ||
 
 // incomplete reports whether the search ran out of time before the page was full.
 func (w *listWindow) incomplete(req *params.Request) bool {
-	return !w.found.Complete && (req.Query.Order != nil || len(w.found.Messages) < req.Query.Limit && !w.found.Cut)
+	return !w.found.Complete && (req.Query.Order != nil || (len(w.found.Messages) < req.Query.Limit && !w.found.Cut))
 }
 
 // setCursors gives l the cursors of the pages before and after the window.

@@ -38,7 +38,9 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	links := address.Links{Base: s.base}
 	name := form.Get("source")
 	audit := &gate.Of(r.Context()).Entry
-	audit.Event, audit.Step, audit.Source = access.EventSource, form.Get("do"), cmp.Or(name, form.Get("queue"), form.Get("exchange"))
+	audit.Event = access.EventSource
+	audit.Step = form.Get("do")
+	audit.Source = cmp.Or(name, form.Get("queue"), form.Get("exchange"))
 	if steers {
 		return s.steerPeek(w, r, name, action)
 	}

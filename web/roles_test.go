@@ -47,7 +47,7 @@ func TestEveryRouteHasItsRole(t *testing.T) {
 			} {
 				got := f.do(method, path, "Authorization", login)
 				refused := got.StatusCode == http.StatusUnauthorized ||
-					got.StatusCode == http.StatusForbidden && (method == http.MethodHead || strings.Contains(string(got.body), "may not take actions"))
+					(got.StatusCode == http.StatusForbidden && (method == http.MethodHead || strings.Contains(string(got.body), "may not take actions")))
 				if refused == role.Allows(needed) {
 					t.Errorf("%s %s as %s: %d %.80s", method, path, role, got.StatusCode, got.body)
 				}

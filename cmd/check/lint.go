@@ -58,7 +58,7 @@ func checkGoLint(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	for _, linter := range []string{"errcheck", "gosec"} {
+	for _, linter := range []string{"errcheck", "gosec", "gocritic", ruleParallel, ruleFolded, ruleBrackets} {
 		if !slices.ContainsFunc(sample, func(f finding) bool { return f.FromLinter == linter }) {
 			return fmt.Errorf("%s accepts the faulty sample", linter)
 		}
@@ -93,7 +93,11 @@ type finding struct {
 // lintGo returns the findings in files. The linter sees only what build constraints select, so it
 // runs again with other constraints until every file was included once.
 func lintGo(ctx context.Context, program string, files []string) ([]finding, error) {
-	var all []finding
+	all, err := lintReadability(files)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, target := range []struct{ goos, tags string }{
 		{"linux", allTags}, {"linux", ""}, {"windows", ""}, {"darwin", ""},
 	} {
@@ -111,7 +115,8 @@ func lintGo(ctx context.Context, program string, files []string) ([]finding, err
 				rest = append(rest, file)
 			}
 		}
-		if files = rest; len(included) == 0 {
+		files = rest
+		if len(included) == 0 {
 			continue
 		}
 		found, err := runGolangci(ctx, program, target.goos, target.tags, included)

@@ -44,7 +44,8 @@ func peerTimings(soak bool) []figure {
 			which  string
 			target float64
 		}{{"first", q.first}, {"later", 0.5}} {
-			if ours := q.name + "-" + answer.which; q.first > 0 {
+			ours := q.name + "-" + answer.which
+			if q.first > 0 {
 				figures = append(figures, figure{name, ours + "/peer", atMost, answer.target,
 					q.about + ", " + answer.which + " answer over the best peer's", []string{ours + "-ms", q.name + "-peer-" + answer.which + "-ms"}})
 			}

@@ -22,7 +22,9 @@ func timings() []figure {
 		columns = "BenchmarkColumns/"
 	)
 	units := func(names ...string) []string { return names }
-	scan, calm, cpu := units("ms", "plain-ms"), units("calm-p95-ms"), units("cpu-s/move", "cpu-s/dry-run")
+	scan := units("ms", "plain-ms")
+	calm := units("calm-p95-ms")
+	cpu := units("cpu-s/move", "cpu-s/dry-run")
 	return []figure{
 		{peers, "lookup-x", atLeast, 75, "lookup, speed over amqp091-go", units("ns/lookup", "ns/amqp091-go")},
 		{peers, "valid-x", atLeast, 55, "validation, speed over amqp091-go", units("ns/valid", "ns/amqp091-go")},

@@ -83,7 +83,7 @@ func (f *explorerFlags) checkSignOn() error {
 // isConfidential reports whether a secret that is sent to a URL stays one.
 func isConfidential(address string) bool {
 	u, err := url.Parse(address)
-	return err == nil && u.Host != "" && u.User == nil && (u.Scheme == "https" || u.Scheme == "http" && isLoopback(u.Hostname()))
+	return err == nil && u.Host != "" && u.User == nil && (u.Scheme == "https" || (u.Scheme == "http" && isLoopback(u.Hostname())))
 }
 
 // protect gives the page its logins and its audit log. It returns how connections are encrypted, nil for not at all.

@@ -70,7 +70,9 @@ func (c *redriveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) err
 		if typed(kctx, "queue", "to") {
 			return usageError{"--dead-letters sends the messages of every dead-letter queue to their origins, so it excludes --queue and --to"}
 		}
-		c.Queue, c.everyQueue, c.Management.value = nil, true, cmp.Or(c.Management.value, managementAuto)
+		c.Queue = nil
+		c.everyQueue = true
+		c.Management.value = cmp.Or(c.Management.value, managementAuto)
 	}
 	edits, err := action.ParseEdits(c.Set, c.Unset)
 	if err != nil {
@@ -174,10 +176,14 @@ func (f *actionFlags) act(
 	if _, _, err := cfg.Location(); err != nil {
 		return asUsage(err)
 	}
-	r.User, r.Limit, r.Rate, r.DryRun = localUser(), f.Limit, f.Rate, f.DryRun
+	r.User = localUser()
+	r.Limit = f.Limit
+	r.Rate = f.Rate
+	r.DryRun = f.DryRun
 	var bar *progress
 	r.Confirm = func(ctx context.Context, p *action.Plan) error {
-		if printLines(std.out, p.Lines); p.Count == 0 || f.DryRun {
+		printLines(std.out, p.Lines)
+		if p.Count == 0 || f.DryRun {
 			return nil
 		}
 		if !f.Yes || p.Question != "" {

@@ -75,7 +75,8 @@ func (a *actingOn) take(queue string, n int, reject bool) (all []amqp.Delivery) 
 	noError(a.t, err)
 	for range n {
 		d := <-deliveries
-		if all = append(all, d); reject {
+		all = append(all, d)
+		if reject {
 			noError(a.t, d.Reject(false))
 		} else {
 			noError(a.t, d.Ack(false))
@@ -110,7 +111,9 @@ func (a *actingOn) deadLetters(n int, dlq amqp.Table) {
 		noError(a.t, a.ch.QueueBind(b[0], b[1], b[2], false, nil))
 	}
 	a.put("shop", "order.placed", 0, n, func(m *amqp.Publishing) {
-		m.Headers["small"], m.Headers["raw"], m.Headers["retries"] = int16(-2), []byte{0, 0xff}, int8(5)
+		m.Headers["small"] = int16(-2)
+		m.Headers["raw"] = []byte{0, 0xff}
+		m.Headers["retries"] = int8(5)
 	})
 	a.take("audit", n, false)
 	a.take("orders", n, true)
@@ -422,7 +425,7 @@ func targetDeletedMidway(a *actingOn) {
 		_, err := a.ch.QueueDelete("target", false, false, false)
 		noError(a.t, err)
 	})
-	if code != exitFailed || !strings.Contains(said, "312 NO_ROUTE") && !strings.Contains(said, "does not exist") {
+	if code != exitFailed || (!strings.Contains(said, "312 NO_ROUTE") && !strings.Contains(said, "does not exist")) {
 		a.t.Errorf("exit code %d: %s", code, said)
 	}
 	a.act(exitOK, "restore", "last")

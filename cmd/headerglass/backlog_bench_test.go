@@ -86,7 +86,8 @@ func (q *benchQueues) scan(tb testing.TB, queue string, n int) (first, all time.
 		noError(tb, err)
 		noError(tb, json.NewDecoder(resp.Body).Decode(status))
 		_ = resp.Body.Close()
-		if all = time.Since(start); first == 0 && status.Stored >= 50 {
+		all = time.Since(start)
+		if first == 0 && status.Stored >= 50 {
 			first = all
 		}
 	}

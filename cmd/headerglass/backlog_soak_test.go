@@ -28,7 +28,8 @@ func TestSoakScanOfAMillion(t *testing.T) {
 	var peakKiB int
 	_, err = fmt.Sscan(line, &peakKiB)
 	noError(t, err)
-	if t.Logf("peak RSS: %d MiB", peakKiB>>10); peakKiB>>10 > memoryMiB*115/100+64+memoryMiB/4 {
+	t.Logf("peak RSS: %d MiB", peakKiB>>10)
+	if peakKiB>>10 > memoryMiB*115/100+64+memoryMiB/4 {
 		t.Error("that is above the bound")
 	}
 }

@@ -14,8 +14,10 @@ import (
 // The backlog: the oldest are as Spring republished them an hour ago, the broker expires the next, and a
 // consumer rejects the newest.
 const (
-	backlogExpired, backlogRejected, backlogThrown = 16_800, 3_200, 200
-	backlogSize                                    = backlogExpired + backlogRejected + backlogThrown
+	backlogExpired  = 16_800
+	backlogRejected = 3_200
+	backlogThrown   = 200
+	backlogSize     = backlogExpired + backlogRejected + backlogThrown
 )
 
 func (p *publishing) declareBacklog(t *testing.T, args amqp.Table) {

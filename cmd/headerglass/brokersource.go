@@ -114,11 +114,17 @@ func (f *brokerSource) read(
 	case err != nil:
 		return sources.Coverage{}, asUsage(err)
 	case f.Exchange != "":
-		one.Mode, one.Exchange, one.Bindings = source.Copy, f.Exchange, f.Binding
+		one.Mode = source.Copy
+		one.Exchange = f.Exchange
+		one.Bindings = f.Binding
 	case f.Stream != "":
-		one.Mode, one.Queue, one.Offset = source.Stream, f.Stream, cmp.Or(f.Offset, "first")
+		one.Mode = source.Stream
+		one.Queue = f.Stream
+		one.Offset = cmp.Or(f.Offset, "first")
 	case len(queues) == 1 && f.Offset != "":
-		one.Mode, one.Queue, one.Offset = source.Stream, queues[0].Name, f.Offset
+		one.Mode = source.Stream
+		one.Queue = queues[0].Name
+		one.Offset = f.Offset
 	case len(queues) == 1 && !f.DeadLetters && queues[0].Type != "stream":
 		one.Queue = queues[0].Name
 		one.Mode = cmp.Or(f.followMode, source.Peek)

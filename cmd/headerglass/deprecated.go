@@ -35,7 +35,7 @@ func (c *sourceFlags) warnOfIgnoredSpool(w io.Writer) {
 // storage returns the history flags with the spool flags applied to them.
 func (c *sourceFlags) storage() (f historyFlags, spooled bool) {
 	f = c.historyFlags
-	if c.spoolIgnored() || c.Spool == "" && c.History == "" {
+	if c.spoolIgnored() || (c.Spool == "" && c.History == "") {
 		return f, false
 	}
 	if c.Spool != "" {
@@ -65,7 +65,8 @@ func (c *sourceFlags) checkStorage() error {
 func (c *sourceFlags) history() supervisor.History {
 	f, spooled := c.storage()
 	h := f.history()
-	if h.KeepAll = spooled; spooled && h.MaxAge == nil {
+	h.KeepAll = spooled
+	if spooled && h.MaxAge == nil {
 		h.MaxAge = new(time.Duration(0))
 	}
 	return h

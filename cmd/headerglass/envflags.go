@@ -75,7 +75,8 @@ func warnOfRepeatedFlags(stderr io.Writer, kctx *kong.Context) {
 	given := map[*kong.Flag]int{}
 	for _, p := range kctx.Path {
 		if f := p.Flag; f != nil && !p.Resolved && !f.IsCumulative() && !f.IsBool() && f.Target.Type() != reflect.TypeFor[redaction]() {
-			if given[f]++; given[f] == 2 {
+			given[f]++
+			if given[f] == 2 {
 				_, _ = fmt.Fprintf(stderr, "headerglass: warning: --%s is given more than once; the last value is used\n", f.Name)
 			}
 		}

@@ -33,7 +33,7 @@ func (e environment) all() iter.Seq2[string, string] {
 // get returns the value of a variable, or "" if it is not set. Windows ignores the case of names.
 func (e environment) get(name string) string {
 	for candidate, value := range e.all() {
-		if candidate == name || runtime.GOOS == "windows" && strings.EqualFold(candidate, name) {
+		if candidate == name || (runtime.GOOS == "windows" && strings.EqualFold(candidate, name)) {
 			return value
 		}
 	}
@@ -53,7 +53,7 @@ func warnOfMisspeltEnv(w io.Writer, app *kong.Application, env environment) {
 	for name := range env.all() {
 		rest, ours := strings.CutPrefix(strings.ToUpper(name), prefix)
 		exact := name == prefix+rest || runtime.GOOS == "windows" // where case does not matter
-		if !ours || exact && slices.Contains(known, rest) {
+		if !ours || (exact && slices.Contains(known, rest)) {
 			continue
 		}
 		alike := slices.DeleteFunc(slices.Clone(known), func(k string) bool { return !resembles(rest, k) })

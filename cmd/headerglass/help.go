@@ -101,7 +101,8 @@ func help(options kong.HelpOptions, ctx *kong.Context) error {
 	var text strings.Builder
 	ctx.Stdout = &text
 	err := kong.DefaultHelpPrinter(options, ctx)
-	if ctx.Stdout = out; err != nil {
+	ctx.Stdout = out
+	if err != nil {
 		return err
 	}
 	usage, rest, _ := strings.Cut(text.String(), "\n")

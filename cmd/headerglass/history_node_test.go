@@ -135,7 +135,11 @@ func patternInTwoVHosts(t *testing.T, node *rabbittest.Node) {
 }
 
 func namesOutsideASCII(t *testing.T, node *rabbittest.Node) {
-	const orders, payments, name = "заказы.dlq", "оплаты.dlq", "------.dlq"
+	const (
+		orders   = "заказы.dlq"
+		payments = "оплаты.dlq"
+		name     = "------.dlq"
+	)
 	p := newVHost(t, node).backlog(t, orders, 3, 10).backlog(t, payments, 5, 10)
 	for _, flags := range [][]string{
 		{"--queue", "*.dlq", "--management", p.management},

@@ -53,7 +53,8 @@ func incidentBacklog(now time.Time, n, size int) (all []amqp.Publishing) {
 		for range size / 64 {
 			items = append(items, map[string]any{"sku": fmt.Sprintf("SKU-%06d", r.IntN(1e6)), "unit": pick("piece", "crate"), "n": r.IntN(9), "price": r.IntN(9000) + 1000})
 		}
-		if body["items"] = items; change != nil {
+		body["items"] = items
+		if change != nil {
 			change(headers, body)
 		}
 		encoded, _ := json.Marshal(body)

@@ -45,7 +45,9 @@ func (f *inputFlags) open(ctx context.Context, std stdio, paths []string) (set *
 	}
 	log := slog.New(slog.NewTextHandler(std.err, nil))
 	cfg := supervisorConfig(f.Memory, std, log)
-	cfg.Unshared, cfg.BodyLimit, cfg.Contract = true, int(f.BodyLimit), f.contract
+	cfg.Unshared = true
+	cfg.BodyLimit = int(f.BodyLimit)
+	cfg.Contract = f.contract
 	sup := supervisor.New(cfg)
 	end = func() {
 		sup.Close()

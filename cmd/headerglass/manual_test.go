@@ -108,7 +108,9 @@ func TestManual_GeneratedTablesAreCurrent(t *testing.T) {
 		dialects += fmt.Sprintf("| %s | %s |\n", code(d.Name()), cell(d.Description()))
 	}
 	for name, want := range map[string]string{"commands": commandTables(t), "filters": filters, "dialects": dialects} {
-		path, begin, end := filepath.Join(manualDir, name+".md"), "<!-- generated: "+name+" -->\n", "<!-- end -->\n"
+		path := filepath.Join(manualDir, name+".md")
+		begin := "<!-- generated: " + name + " -->\n"
+		end := "<!-- end -->\n"
 		before, rest, _ := strings.Cut(read(t, path), begin)
 		got, after, found := strings.Cut(rest, end)
 		switch {
@@ -130,7 +132,8 @@ func TestManual_LinksLeadSomewhere(t *testing.T) {
 	for _, path := range documents() {
 		prose := regexp.MustCompile("(?s)```.*?```").ReplaceAllString(read(t, path), "")
 		for _, m := range regexp.MustCompile(`\]\(([^)]*)\)`).FindAllStringSubmatch(prose, -1) {
-			if links++; strings.HasPrefix(m[1], "https://") {
+			links++
+			if strings.HasPrefix(m[1], "https://") {
 				continue
 			}
 			file, anchor, _ := strings.Cut(m[1], "#")

@@ -195,7 +195,7 @@ func runToEnd(t *testing.T, env environment, c documented, args []string) {
 		args = append(args, "--overwrite")
 	}
 	code, out, errs := runCLIWith(t, env, c.stdin, args...)
-	if code != exitOK || c.stdin != "" && out != c.prints {
+	if code != exitOK || (c.stdin != "" && out != c.prints) {
 		t.Errorf("exit code %d: %s%s", code, out, errs)
 	}
 }

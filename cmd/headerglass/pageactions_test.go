@@ -143,7 +143,8 @@ func TestNodeActionsNeedAnOperator(t *testing.T) {
 		resp, err := http.DefaultClient.Do(req) // #nosec G704 -- the test's own explorer
 		noError(t, err)
 		body, _ := io.ReadAll(resp.Body)
-		if _ = resp.Body.Close(); resp.StatusCode != want || json.Unmarshal(body, &got) != nil {
+		_ = resp.Body.Close()
+		if resp.StatusCode != want || json.Unmarshal(body, &got) != nil {
 			t.Fatalf("%s %s as %s: %d %s", method, path, name, resp.StatusCode, body)
 		}
 		return got

@@ -26,7 +26,7 @@ func oneDirection(all []parcel, direction string) (kept []parcel, notes []string
 		n := len(ways[way])
 		switch {
 		case n == 0:
-		case way == direction || direction == "auto" && kept == nil:
+		case way == direction || (direction == "auto" && kept == nil):
 			kept = ways[way]
 		case way == "returned":
 			notes = append(notes, plural.Of(n, "returned message")+" skipped: a return repeats a published message")

@@ -39,7 +39,8 @@ func (c *publishCmd) plan(parcels []parcel, notes []string, publisher *broker.Pu
 			texts = append(texts, "edited, and so not as the broker delivered them")
 		}
 		for _, text := range texts {
-			if counts[text]++; counts[text] == 1 {
+			counts[text]++
+			if counts[text] == 1 {
 				caveats = append(caveats, text)
 			}
 			if counts[text] <= plannedExamples {

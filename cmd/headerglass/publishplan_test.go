@@ -159,7 +159,8 @@ func TestPublishFlags_UsageErrors(t *testing.T) {
 		"--direction published": "contains no published messages",
 	} {
 		code, said := dryRunWith(t, env, append(strings.Fields(flags), file)...)
-		if wantSaid(t, said, want); code != exitUsage {
+		wantSaid(t, said, want)
+		if code != exitUsage {
 			t.Errorf("%s: exit code %d", flags, code)
 		}
 	}
@@ -251,7 +252,8 @@ func publishRedacted(t *testing.T, p *publishing) {
 		} {
 			env := environment{"HEADERGLASS_ACCEPT=" + tt.env}
 			code, said, bodies := p.publishFile(t, env, tt.file, strings.Fields(tt.flags)...)
-			if wantSaid(t, said, tt.said); code != tt.code || len(bodies) != tt.published {
+			wantSaid(t, said, tt.said)
+			if code != tt.code || len(bodies) != tt.published {
 				t.Errorf("%+v: exit code %d, and the queue has %q", tt, code, bodies)
 			}
 		}

@@ -98,7 +98,10 @@ func (c *queryCmd) checkMode(kctx *kong.Context) error {
 // question compiles the flags, and returns them as the parameters of the API too.
 func (c *queryCmd) question() (q answer.Question, parameters url.Values, err error) {
 	text := c.text(c.rangeFlags)
-	text.Filter, text.Columns, text.Sort, text.By = sources.SearchForID(c.Q), c.Cols, c.Sort, c.By
+	text.Filter = sources.SearchForID(c.Q)
+	text.Columns = c.Cols
+	text.Sort = c.Sort
+	text.By = c.By
 	parameters = url.Values{"q": {text.Filter}, "sort": {strings.Join(c.Sort, ",")}}
 	if c.By != "" {
 		parameters.Set("by", c.By)
@@ -195,7 +198,7 @@ func (c *queryCmd) ask(
 	switch {
 	case c.Server != "":
 		u, err := url.Parse(c.Server)
-		if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+		if err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https") {
 			return sources.Coverage{}, usageError{"--server is not a valid URL: use one such as http://127.0.0.1:8080"}
 		}
 		server := answer.Server{

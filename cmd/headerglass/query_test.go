@@ -80,7 +80,7 @@ func expectAnswers(t *testing.T, env environment, after func(), source ...string
 		"--sort|$body.order.cents:desc|--limit|2|--cols|$body.order.cents|--format|table": " 11999\n",
 	} {
 		args := append(append([]string{"query"}, source...), strings.Split(flags, "|")...)
-		if got := askedWith(t, env, "", args...); !strings.Contains(got, want) || strings.HasPrefix(flags, "--count") && got != want {
+		if got := askedWith(t, env, "", args...); !strings.Contains(got, want) || (strings.HasPrefix(flags, "--count") && got != want) {
 			t.Errorf("%s printed %.500s, want %s", flags, got, want)
 		}
 		after()
@@ -144,7 +144,8 @@ func TestNodeQuery(t *testing.T) {
 			noError(t, err)
 			noError(t, cmd.Start())
 			_, err = bufio.NewReader(out).ReadString('\n')
-			if noError(t, err); len(flags) > 1 {
+			noError(t, err)
+			if len(flags) > 1 {
 				noError(t, cmd.Process.Signal(os.Interrupt))
 			} else {
 				noError(t, out.Close())
@@ -191,7 +192,7 @@ func TestNodeCompatQueryNeedsTheSameConsentAsAPeek(t *testing.T) {
 	code, out, errs := runCLIWith(t, env, "", args...)
 	refused := code == exitFailed && out == "" && strings.Count(errs, "--accept-redelivery-count") == 1
 	answered := code == exitOK && out == "30\n"
-	if p.freeRequeue && !answered || !p.freeRequeue && !refused {
+	if (p.freeRequeue && !answered) || (!p.freeRequeue && !refused) {
 		t.Errorf("exit code %d: %s%s", code, out, errs)
 	}
 	p.untilWaiting(t, "counted", 30)

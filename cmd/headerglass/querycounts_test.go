@@ -11,7 +11,12 @@ import (
 // A frequent cause comes after more rare ones than a table holds, and some bodies cannot be read.
 func TestNodeQueryCountsFrequentCausesAndUnreadableValues(t *testing.T) {
 	t.Parallel()
-	const queue, once, often, unreadable = "counts.dlq", 10_500, 1500, 3
+	const (
+		queue      = "counts.dlq"
+		once       = 10_500
+		often      = 1500
+		unreadable = 3
+	)
 	p := startPublishing(t)
 	_, err := p.ch.QueueDeclare(queue, true, false, false, false, nil)
 	noError(t, err)

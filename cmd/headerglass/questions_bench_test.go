@@ -76,10 +76,12 @@ func BenchmarkQuestions(b *testing.B) {
 		b.ReportMetric(limit, "limit-ms")
 		for _, q := range questions {
 			first, later := medians(func() (float64, float64) { return askHeaderglass(b, program, stored, q.path) })
-			if b.ReportMetric(first, q.name+"-first-ms"); q.name == "id" {
+			b.ReportMetric(first, q.name+"-first-ms")
+			if q.name == "id" {
 				idFirst = first
 			}
-			if b.ReportMetric(later, q.name+"-later-ms"); q.sql == "" {
+			b.ReportMetric(later, q.name+"-later-ms")
+			if q.sql == "" {
 				b.ReportMetric(first/idFirst, q.name+"/id")
 				continue
 			}
@@ -166,7 +168,8 @@ func timeAnswers(tb testing.TB, address string) (first, later float64) {
 	for i := range took {
 		start := time.Now()
 		answer, err := getWhole(address)
-		if took[i] = time.Since(start).Seconds() * 1000; err != nil || answer == "" ||
+		took[i] = time.Since(start).Seconds() * 1000
+		if err != nil || answer == "" ||
 			strings.Contains(answer, `"complete":false`) || strings.HasPrefix(answer, `{"messages":[]`) {
 			tb.Fatalf("%s: %.300s, %v", address, answer, err)
 		}
@@ -221,7 +224,9 @@ func fillDemoHistory(b *testing.B, dir, lines string, n int) []question {
 	noError(b, err)
 	file, err := os.Create(filepath.Clean(cmp.Or(lines, os.DevNull)))
 	noError(b, err)
-	text, demo, begin := bufio.NewWriter(file), traffic.New(1), time.Now().Add(-time.Duration(n)*time.Millisecond)
+	text := bufio.NewWriter(file)
+	demo := traffic.New(1)
+	begin := time.Now().Add(-time.Duration(n) * time.Millisecond)
 	var id, rare string
 	seed := maphash.MakeSeed()
 	var batch []*history.Record
@@ -269,7 +274,7 @@ func withHeader(payload []byte, name, value string) []byte {
 	h := wire.ViewContentHeader(payload)
 	var properties []wire.Property
 	for p, err := range h.All() {
-		if err != nil || p.Name == "headers" && fieldtable.View(p.Raw, fieldtable.Lenient()).Valid() != nil {
+		if err != nil || (p.Name == "headers" && fieldtable.View(p.Raw, fieldtable.Lenient()).Valid() != nil) {
 			return payload
 		} else if p.Name == "headers" {
 			fields := slices.Concat(p.Raw[4:], encode.Table(func(e *encode.Encoder) { e.Str(name, value) })[4:])
@@ -292,7 +297,8 @@ func asText(m demoserver.Message, received time.Time) map[string]any {
 	}
 	table, _ := h.HeaderTable()
 	for f, err := range fieldtable.View(table, fieldtable.Lenient()).All() {
-		if text := string(f.Value.AppendText(nil)); err == nil {
+		text := string(f.Value.AppendText(nil))
+		if err == nil {
 			row[string(f.Name)], all = text, append(all, text)
 		}
 	}

@@ -33,7 +33,8 @@ func TestRedact_AllSourcesAddUp(t *testing.T) {
 			}
 			c, _, err := parseServe(env, args...)
 			got := strings.Fields(strings.ReplaceAll(c.Serve.Redact.value.String(), ",", " "))
-			if slices.Sort(got); err != nil || strings.Join(got, " ") != tt.want {
+			slices.Sort(got)
+			if err != nil || strings.Join(got, " ") != tt.want {
 				t.Errorf("redacts %q, %v, want %s", got, err, tt.want)
 			}
 		})

@@ -35,7 +35,11 @@ func echoing(t *testing.T) string {
 
 // All connections send messages of 200 KiB at once, in both directions.
 func TestRelayMemory_2000Connections(t *testing.T) {
-	const connections, rounds, bodyBytes = 2000, 3, 200 << 10
+	const (
+		connections = 2000
+		rounds      = 3
+		bodyBytes   = 200 << 10
+	)
 	const limitKiB = (16*115/100 + 64 + 32) << 10 // --memory plus 15 %, 64 MiB and the budget
 	relay := startChild(t, nil, "relay", "--memory", "16MiB", "--listen", "127.0.0.1:0",
 		"--listen-amqp", "127.0.0.1:0", "--amqp", "amqp://"+echoing(t))
@@ -75,7 +79,8 @@ func TestRelayMemory_2000Connections(t *testing.T) {
 	if _, err := fmt.Sscan(after, &peakKiB); err != nil {
 		t.Fatal(err)
 	}
-	if t.Logf("peak RSS: %d MiB", peakKiB>>10); peakKiB > limitKiB {
+	t.Logf("peak RSS: %d MiB", peakKiB>>10)
+	if peakKiB > limitKiB {
 		t.Errorf("want at most %d MiB", limitKiB>>10)
 	}
 }

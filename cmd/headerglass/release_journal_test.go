@@ -89,7 +89,9 @@ func TestRelease_JournalsOpenWhole(t *testing.T) {
 // The broker has another address than the one in the journals.
 func TestNodeReleasedJournalsAreRestored(t *testing.T) {
 	t.Parallel()
-	a, dir, actions := inReleaseVHost(t), storedBy(t, "faf471e"), storedActions()
+	a := inReleaseVHost(t)
+	dir := storedBy(t, "faf471e")
+	actions := storedActions()
 	for _, tt := range []struct {
 		action   storedAction
 		from, to int

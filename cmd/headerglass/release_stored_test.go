@@ -33,7 +33,8 @@ var releaseBinary = flag.String("release.binary", "", "start this binary, to rec
 func startReleased(t *testing.T, env []string, args ...string) *child {
 	t.Helper()
 	return startChildWith(t, func(cmd *exec.Cmd) {
-		if cmd.Env = append(cmd.Env, env...); *releaseBinary != "" {
+		cmd.Env = append(cmd.Env, env...)
+		if *releaseBinary != "" {
 			cmd.Path, cmd.Args = *releaseBinary, append([]string{*releaseBinary}, args...)
 		}
 	}, args...)

@@ -112,7 +112,8 @@ func openAPISurface(doc any) (lines []string) {
 			if operation == nil {
 				continue
 			}
-			if lines = append(lines, "route "+route); strings.HasPrefix(path, "/s/") {
+			lines = append(lines, "route "+route)
+			if strings.HasPrefix(path, "/s/") {
 				continue // it has the parameters and fields of the route without a source
 			}
 			parameters, _ := jsonAt(operation, "parameters").([]any)
@@ -138,7 +139,8 @@ func metricSurface(text string) (lines []string) {
 			lines = append(lines, "metric headerglass_"+strings.TrimSpace(typed))
 		} else if name, labels, ok := strings.Cut(line, "{"); ok && strings.HasPrefix(name, "headerglass_") {
 			for _, l := range label.FindAllStringSubmatch(labels, -1) {
-				if lines = append(lines, "label "+name+" "+l[1]); l[1] == "state" {
+				lines = append(lines, "label "+name+" "+l[1])
+				if l[1] == "state" {
 					lines = append(lines, "label "+name+" "+l[0])
 				}
 			}
@@ -211,7 +213,8 @@ func TestRelease_SurfaceIsKept(t *testing.T) {
 		now = append(now, flagSurface(parser.Model.Node)...)
 	}
 	slices.Sort(now)
-	if now = slices.Compact(now); *recordRelease != "" {
+	now = slices.Compact(now)
+	if *recordRelease != "" {
 		name := filepath.Join("testdata", "releases", *recordRelease+".txt")
 		noError(t, os.WriteFile(name, []byte(strings.Join(now, "\n")+"\n"), 0o600))
 		return
@@ -238,7 +241,8 @@ func TestRelease_SurfaceIsKept(t *testing.T) {
 	for _, name := range names {
 		for _, line := range read(name) {
 			if _, kept := slices.BinarySearch(now, line); !kept {
-				if delete(unused, line); !changed[line] {
+				delete(unused, line)
+				if !changed[line] {
 					t.Errorf("%s has, and this version lacks: %s", name, line)
 				}
 			}

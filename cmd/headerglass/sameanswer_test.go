@@ -170,7 +170,8 @@ func seededMessage(t *testing.T, r *rand.Rand, i int) demoserver.Message {
 		if tenant := []string{"acme", "globex", ""}[r.IntN(3)]; tenant != "" {
 			e.Str("tenant", tenant)
 		}
-		if n := r.Int32N(4); r.IntN(4) == 0 {
+		n := r.Int32N(4)
+		if r.IntN(4) == 0 {
 			e.Str("retries", fmt.Sprint(n))
 		} else {
 			e.Int32("retries", n)
@@ -227,7 +228,7 @@ func (s *sameAnswer) compare(all ...frontEnd) {
 			if filter == "ORD-4711" && !f.searchesIDs {
 				want = nil
 			}
-			if count != len(want) || seqs != nil && !slices.Equal(seqs, want) {
+			if count != len(want) || (seqs != nil && !slices.Equal(seqs, want)) {
 				s.t.Errorf("%s: %s finds %d %v, want %d %v", filter, f.name, count, seqs, len(want), want)
 			}
 		}
@@ -365,7 +366,7 @@ func TestThePageOffersOnlyCommandsThatSelectTheSame(t *testing.T) {
 		"q=tenant+%3D+%27$redelivered%27": "headerglass delete",
 	} {
 		page := string(get(t, site+"/actions?"+parameters, http.StatusOK))
-		if !strings.Contains(page, want) || want == "No command" && strings.Contains(page, "headerglass delete") {
+		if !strings.Contains(page, want) || (want == "No command" && strings.Contains(page, "headerglass delete")) {
 			t.Errorf("%s: want %q in %s", parameters, want, page[strings.Index(page, "<main"):])
 		}
 	}

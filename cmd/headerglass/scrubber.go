@@ -181,7 +181,7 @@ func (s *scrubber) scrub(text string) string {
 // hideWord hides word wherever no letter or digit touches it.
 func hideWord(text, word string) string {
 	alphanumeric := func(i int) bool {
-		return i >= 0 && i < len(text) && (text[i]|' ' >= 'a' && text[i]|' ' <= 'z' || text[i] >= '0' && text[i] <= '9')
+		return i >= 0 && i < len(text) && ((text[i]|' ' >= 'a' && text[i]|' ' <= 'z') || (text[i] >= '0' && text[i] <= '9'))
 	}
 	for from := 0; ; {
 		i := strings.Index(text[from:], word)

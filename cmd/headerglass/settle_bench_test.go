@@ -24,7 +24,11 @@ func (q *benchQueues) brokerCPU(b *testing.B) time.Duration {
 	noError(b, err)
 	stat, err := os.ReadFile(filepath.Join("/proc", string(bytes.TrimSpace(pid)), "stat")) // #nosec G304 G703 -- the test's own node
 	noError(b, err)
-	const utime, stime, tick = 13, 14, 10 * time.Millisecond // see proc_pid_stat(5)
+	const (
+		utime = 13
+		stime = 14
+		tick  = 10 * time.Millisecond // see proc_pid_stat(5)
+	)
 	fields := strings.Fields(string(stat))
 	user, _ := strconv.Atoi(fields[utime])
 	system, _ := strconv.Atoi(fields[stime])

@@ -55,7 +55,9 @@ func startProvider(t *testing.T) *testProvider {
 				next.ServeHTTP(w, r)
 				return
 			}
-			real, answer, claims := httptest.NewRecorder(), map[string]any{}, jwt.MapClaims{}
+			real := httptest.NewRecorder()
+			answer := map[string]any{}
+			claims := jwt.MapClaims{}
 			next.ServeHTTP(real, r)
 			_ = json.Unmarshal(real.Body.Bytes(), &answer)
 			if raw, ok := answer["id_token"].(string); ok {
@@ -105,14 +107,16 @@ func (b browsing) want(status int, says, method, address string, header ...strin
 	noError(b.t, err)
 	req.Header.Set("Accept", "text/html")
 	for pair := range slices.Chunk(header, 2) {
-		if req.Header.Set(pair[0], pair[1]); pair[0] == "Host" {
+		req.Header.Set(pair[0], pair[1])
+		if pair[0] == "Host" {
 			req.Host = pair[1]
 		}
 	}
 	resp, err := b.Do(req) // #nosec G704 -- the test's own servers
 	noError(b.t, err)
 	body, err := io.ReadAll(resp.Body)
-	if noError(b.t, errors.Join(err, resp.Body.Close())); resp.StatusCode != status || !strings.Contains(string(body), says) {
+	noError(b.t, errors.Join(err, resp.Body.Close()))
+	if resp.StatusCode != status || !strings.Contains(string(body), says) {
 		b.t.Errorf("%s %s: %d %.300s; want %d %s", method, address, resp.StatusCode, body, status, says)
 	}
 	return resp
@@ -124,7 +128,8 @@ func wantAudit(t *testing.T, path string, secrets []string, want ...string) {
 	text := read(t, path)
 	for line := range strings.Lines(text) {
 		var e struct{ Time, Event, User, Address, Outcome, Step, Verb string }
-		if noError(t, json.Unmarshal([]byte(line), &e)); e.Time == "" || e.Address == "" {
+		noError(t, json.Unmarshal([]byte(line), &e))
+		if e.Time == "" || e.Address == "" {
 			t.Error(line)
 		}
 		if got := strings.Fields(fmt.Sprintln(e.Event, e.User, e.Outcome, e.Step, e.Verb)); len(want) > 0 && strings.Join(got, " ") == want[0] {
@@ -186,7 +191,11 @@ func TestSignOnInBrowser(t *testing.T) {
 
 func TestSignOnLetsInOnlyWhoIsNamed(t *testing.T) {
 	t.Parallel()
-	const get, post, token = http.MethodGet, http.MethodPost, "a-made-up-token-for-tests" // #nosec G101 -- made up
+	const (
+		get   = http.MethodGet
+		post  = http.MethodPost
+		token = "a-made-up-token-for-tests" // #nosec G101 -- made up
+	)
 	p, dir := startProvider(t), t.TempDir()
 	audit := filepath.Join(dir, "audit.jsonl")
 	site := demo(t, p.flags("--audit-log", audit, "--token-file", writeFile(t, filepath.Join(dir, "tokens"), token))...)
@@ -328,7 +337,9 @@ func TestUserHeaderCountsOnlyFromTheProxy(t *testing.T) {
 // The arguments of the Kubernetes manifest run, also after the kubelet has applied fsGroup.
 func TestNodeManifestStartsTwice(t *testing.T) {
 	t.Parallel()
-	a, p, root := startActing(t, sharedNode.Node(t)), startProvider(t), t.TempDir()
+	a := startActing(t, sharedNode.Node(t))
+	p := startProvider(t)
+	root := t.TempDir()
 	a.fill(t, "orders.dlq", false, nil, 3)
 	const token = "a-made-up-token-for-tests" // #nosec G101 -- made up
 	for name, content := range map[string]string{"amqp": a.url, "oidc": p.ClientSecret, "tokens": token} {

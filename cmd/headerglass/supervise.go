@@ -28,7 +28,9 @@ func supervisorConfig(memory byteSize, std stdio, log *slog.Logger) supervisor.C
 // supervisor returns the supervisor of an explorer's sources.
 func (f *explorerFlags) supervisor(std stdio, log *slog.Logger) (_ *supervisor.Supervisor, err error) {
 	cfg := supervisorConfig(f.Memory, std, log)
-	cfg.BodyLimit, cfg.Redact, cfg.Lake = int(f.BodyLimit), f.Redact.value, f.Lake
+	cfg.BodyLimit = int(f.BodyLimit)
+	cfg.Redact = f.Redact.value
+	cfg.Lake = f.Lake
 	cfg.LakeMode = fs.FileMode(f.LakeMode)
 	if cfg.BodyLimit == 0 {
 		cfg.BodyLimit = -1 // to the archive, 0 means its default

@@ -18,7 +18,7 @@ type urlForm bool
 func expandURL(args []string) ([]string, urlForm) {
 	isURL := func(arg string) bool { return strings.HasPrefix(arg, "amqp://") || strings.HasPrefix(arg, "amqps://") }
 	at := slices.IndexFunc(args, isURL)
-	if at < 0 || at > 0 && args[0] != "serve" && !strings.HasPrefix(args[0], "-") {
+	if at < 0 || (at > 0 && args[0] != "serve" && !strings.HasPrefix(args[0], "-")) {
 		return args, false
 	}
 	if before := args[max(at-1, 0)]; strings.HasPrefix(before, "-") && !strings.Contains(before, "=") {

@@ -136,7 +136,9 @@ func (s workerScenario) declare() {
 	if s.topology.kind == "" {
 		return
 	}
-	subscriber, other, dlx := s.named("NAME.subscriber"), s.named("NAME.other-dlq"), s.named("NAME.dlx")
+	subscriber := s.named("NAME.subscriber")
+	other := s.named("NAME.other-dlq")
+	dlx := s.named("NAME.dlx")
 	for _, queue := range []string{s.dlq(), subscriber, other} {
 		s.queue(queue, nil)
 	}
@@ -201,7 +203,9 @@ func (s workerScenario) expectShownFailure() {
 	}
 	got, want := groups[0], s.framework.shown
 	detail := getJSON[struct{ Failure shownFailure }](s.t, site+"/api/messages/1").Failure
-	got.Convention, got.Attempts, want.Queue = detail.Convention, detail.Attempts, s.named(want.Queue)
+	got.Convention = detail.Convention
+	got.Attempts = detail.Attempts
+	want.Queue = s.named(want.Queue)
 	if got.shownFailure != want || !strings.Contains(strings.Join(got.Publishers, " "), s.framework.publisher) {
 		s.t.Errorf("the failure is %+v, want %+v by %q", got, want, s.framework.publisher)
 	}

@@ -43,7 +43,8 @@ func (s *segment) part(from, n int, records, slots []byte) *segment {
 	if from < 0 || n <= 0 || from+n > total || len(slots) != total*slotBytes {
 		return nil
 	}
-	first, count, start := uint32(from), uint32(n), uint32(0) // #nosec G115 -- within the segment
+	first, count := uint32(from), uint32(n) // #nosec G115 -- within the segment
+	start := uint32(0)
 	if first > 0 {
 		start = (&segment{buf: slots}).end(first - 1)
 	}
@@ -73,7 +74,8 @@ func (g Segment) Containing(index func([]byte) int) iter.Seq[int] {
 			for int(s.end(i)) <= from+at {
 				i++
 			}
-			if from = int(s.end(i)); !yield(int(i)) {
+			from = int(s.end(i))
+			if !yield(int(i)) {
 				return
 			}
 		}

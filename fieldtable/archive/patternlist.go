@@ -56,7 +56,7 @@ func withoutComment(line string, only bool) (string, error) {
 				return line[:i], nil
 			}
 		}
-		previous, itemStart = r, r == ',' || itemStart && r == ' '
+		previous, itemStart = r, r == ',' || (itemStart && r == ' ')
 	}
 	return line, nil
 }
@@ -122,8 +122,8 @@ func strayCharacter(pattern string) error {
 	for i, r := range unescaped(pattern) {
 		first, last := i == 0, i+utf8.RuneLen(r) == len(pattern)
 		if unicode.IsControl(r) || unicode.Is(unicode.Cf, r) ||
-			(first || last) && strings.ContainsRune("'`‘’“”„", r) ||
-			first && strings.ContainsRune("[{(^=", r) || last && r == ':' {
+			((first || last) && strings.ContainsRune("'`‘’“”„", r)) ||
+			(first && strings.ContainsRune("[{(^=", r)) || (last && r == ':') {
 			return fmt.Errorf(`%q is not a valid pattern: remove %q, or write \ before it if it is part of the name`,
 				pattern, r)
 		}

@@ -88,8 +88,12 @@ func (u *Unwrapper) rebuild(wrapper []byte, removed []Span, withWrapper bool) (o
 	if !ok || lookup(outer, "exchange_name").IsZero() || outer.Valid() != nil {
 		return outer, false
 	}
-	u.wrapper, u.table, u.removed = wrapper, h.HeaderTableOffset(), removed
-	u.payload, u.mapped, u.fields = append(u.payload[:0], wrapper[:wire.ContentHeaderFixed]...), u.mapped[:0], 0
+	u.wrapper = wrapper
+	u.table = h.HeaderTableOffset()
+	u.removed = removed
+	u.payload = append(u.payload[:0], wrapper[:wire.ContentHeaderFixed]...)
+	u.mapped = u.mapped[:0]
+	u.fields = 0
 	var flags uint16
 	for _, name := range wire.PropertyNames() {
 		v := lookup(properties, name)

@@ -64,7 +64,7 @@ func TestTableKeepsFrequentKeysWithExactCounts(t *testing.T) {
 					t.Fatalf("%d %s on %d forks: %d entries in %d passes", once, name, forks, len(entries), passes)
 				}
 				for i, e := range entries {
-					if e.Count != counts[e.Key] || e.Payload != sums[e.Key] || i < 30 && e.Key != "often "+strconv.Itoa(30-i) {
+					if e.Count != counts[e.Key] || e.Payload != sums[e.Key] || (i < 30 && e.Key != "often "+strconv.Itoa(30-i)) {
 						t.Fatalf("%d %s on %d forks: entry %d is %+v, want count %d and sum %d",
 							once, name, forks, i, *e, counts[e.Key], sums[e.Key])
 					}
@@ -131,7 +131,9 @@ func TestSalvageKeepsTheHigherCounts(t *testing.T) {
 }
 
 func TestKeysWithoutAnEntryDoNotAllocate(t *testing.T) {
-	table, key, n := New[int](10, nil), make([]byte, 0, 20), int64(0)
+	table := New[int](10, nil)
+	key := make([]byte, 0, 20)
+	n := int64(0)
 	allocations := testing.AllocsPerRun(3, func() {
 		for range 100_000 {
 			n++

@@ -43,7 +43,9 @@ func (w *scanWorker) readBlocks(t *stretch, all []truths, candidates []int32) {
 // readBlock decides the open messages of a block, which begins at the index from of its segment. It returns false if
 // the query is over.
 func (w *scanWorker) readBlock(block *stretch, from int, open []int32, all []truths) bool {
-	b, m, read := &w.blocks, &w.scratch.message, 0
+	b := &w.blocks
+	m := &w.scratch.message
+	read := 0
 	if b.required != nil {
 		b.has = append(b.has[:0], make([]bool, block.hi)...)
 		for i := range block.segment.Containing(b.required.index) {

@@ -90,7 +90,8 @@ func (p *parser) bodyOperand() (*condition, *Error) {
 	// The lexer takes "$body.a.b" for one word. Split off, its rest reads like the steps after a quoted name.
 	const n = len("$" + bodyProperty)
 	word := p.tok
-	if p.last = (token{kind: tokName, off: word.off, end: word.off + n}); len(word.text) > n {
+	p.last = (token{kind: tokName, off: word.off, end: word.off + n})
+	if len(word.text) > n {
 		p.tok = token{kind: tokWord, off: word.off + n, end: word.end, text: word.text[n:]}
 	} else if err := p.advance(); err != nil {
 		return nil, err
@@ -244,7 +245,7 @@ func testBodyForm(s *Scratch, p predicate, form body.Text) truths {
 		found := test.matches(text)
 		head := test.pieces[0]
 		ruledOut := head.wild == nil && len(text) >= len(head.text) && head.prefix(text) < 0
-		if !whole && (found && !endsOpen || !found && !ruledOut) {
+		if !whole && ((found && !endsOpen) || (!found && !ruledOut)) {
 			return noOrYes
 		}
 		return truthOf(found != test.not)

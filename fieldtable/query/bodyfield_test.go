@@ -147,7 +147,8 @@ func TestBodyFieldsAreCountedAndSorted(t *testing.T) {
 func TestFiltersWithoutBodyReadNone(t *testing.T) {
 	var s Scratch
 	f, _ := Compile("tenant = acme OR anywhere('x') OR $size > 1000")
-	if f.Match(bodyMessage(orderBody, 0), nil, &s); s.body != nil {
+	f.Match(bodyMessage(orderBody, 0), nil, &s)
+	if s.body != nil {
 		t.Error("the body was decoded")
 	}
 }

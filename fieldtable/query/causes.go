@@ -73,7 +73,7 @@ func (g *CauseGroup) Add(other *CauseGroup) (newer bool) {
 }
 
 func (g *CauseGroup) isLatest(at time.Time, seq uint64) bool {
-	return g.Count == 0 || at.After(g.Last) || at.Equal(g.Last) && seq > g.Example
+	return g.Count == 0 || at.After(g.Last) || (at.Equal(g.Last) && seq > g.Example)
 }
 
 func (g *CauseGroup) addReason(reason []byte) {

@@ -45,7 +45,7 @@ type extremesReader struct {
 
 // extremes returns nil for an operand that has none.
 func (x indexReader) extremes(c *condition) *extremesReader {
-	if !x.columns.Indexed() || c.prop == nil || c.prop.name != "size" && c.prop.name != "time" {
+	if !x.columns.Indexed() || c.prop == nil || (c.prop.name != "size" && c.prop.name != "time") {
 		return nil
 	}
 	return &extremesReader{index: x, section: sectionExtremes + c.operand(), isTime: c.prop.name == "time"}
@@ -68,7 +68,8 @@ func (r *extremesReader) of(g archive.Segment, largest bool, most int) []extreme
 
 // load returns e as its property has it, valid until the next call.
 func (r *extremesReader) load(e extreme) *datum {
-	if r.datum = (datum{class: classInt, int: e.value}); r.isTime {
+	r.datum = (datum{class: classInt, int: e.value})
+	if r.isTime {
 		r.datum.setInstant(e.value)
 	}
 	return &r.datum
@@ -139,7 +140,8 @@ func (c *topCollector) byExtremes(g archive.Segment, matches []int32) bool {
 		if _, matched := slices.BinarySearch(matches, e.index); !matched {
 			continue
 		}
-		if taken = append(taken, e.index); len(c.others) > 0 {
+		taken = append(taken, e.index)
+		if len(c.others) > 0 {
 			c.message(g.At(int(e.index)))
 		} else {
 			c.matched++

@@ -25,7 +25,9 @@ func (s *Scratch) failureReader() *failure.Reader {
 	}
 	c := s.failed
 	if !c.begun {
-		c.begun, c.read, c.cause = true, false, nil
+		c.begun = true
+		c.read = false
+		c.cause = nil
 		c.reader.Begin(&s.message, s.dialect)
 	}
 	return &c.reader
@@ -125,7 +127,8 @@ func failureProperties() []property {
 			return absent
 		}},
 		{"publisher", propertyText, "who published it, as far as it says so", func(s *Scratch, d *datum) presence {
-			if d.setText(s.failureReader().Publisher()); d.bytes == nil {
+			d.setText(s.failureReader().Publisher())
+			if d.bytes == nil {
 				return absent
 			}
 			return present

@@ -42,7 +42,9 @@ func newGrouper(by *Operand, r *PageRequest) *grouper {
 // keys returns those of the current message, which has failed. They are valid until the next call. The messages
 // without a value have the empty key.
 func (g *grouper) keys(s *Scratch) [][]byte {
-	g.found, g.buffer, g.present = g.found[:0], g.buffer[:0], false
+	g.found = g.found[:0]
+	g.buffer = g.buffer[:0]
+	g.present = false
 	if g.by == nil {
 		g.buffer = s.appendCause(g.buffer)
 		g.found = append(g.found, g.buffer)

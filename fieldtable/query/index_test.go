@@ -224,7 +224,9 @@ func TestIndexSparesTheSegments(t *testing.T) {
 		Anywhere(idOf(400)): false, Anywhere(idOf(401)[3:]): false, Anywhere(idOf(402)): true, `"deep".id = ` + idOf(403): false,
 		`"deep".id LIKE '` + idOf(404)[:9] + "%'": false, "$body.order = '" + idOf(100_500) + "'": false,
 	} {
-		q, segments, parts := compile(t, filter), d.fetched.Load(), d.parts.Load()
+		q := compile(t, filter)
+		segments := d.fetched.Load()
+		parts := d.parts.Load()
 		p, err := q.Page(t.Context(), a.Snapshot(), PageRequest{Budget: time.Hour, WholeWords: q.WholeWordsFirst()})
 		segments, parts = d.fetched.Load()-segments, d.parts.Load()-parts
 		if err != nil || p.Matched != 1 || q.WholeWordsFirst() != wholeWords || segments > 0 || parts > 20 {

@@ -71,14 +71,21 @@ func (w *inspector) inspect(s *Scratch) {
 	if found == unreadable {
 		return
 	}
-	i.scratch, i.Seq, i.Failed, i.Groups = s, i.message.Seq(), f != nil, i.Groups[:0]
-	i.Queue, i.Exchange, i.RoutingKey = nil, s.message.Exchange(), s.message.RoutingKey()
+	i.scratch = s
+	i.Seq = i.message.Seq()
+	i.Failed = f != nil
+	i.Groups = i.Groups[:0]
+	i.Queue = nil
+	i.Exchange = s.message.Exchange()
+	i.RoutingKey = s.message.RoutingKey()
 	i.Time = s.recordedTime()
 	if i.Recorded = !i.Time.IsZero(); !i.Recorded {
 		i.Time = s.message.Received()
 	}
 	if f != nil {
-		i.Queue, i.Exchange, i.RoutingKey = f.Queue, f.Exchange, f.RoutingKey
+		i.Queue = f.Queue
+		i.Exchange = f.Exchange
+		i.RoutingKey = f.RoutingKey
 		for _, key := range w.grouper.keys(s) {
 			if index := w.indexOf(key); index >= 0 {
 				i.Groups = append(i.Groups, index)

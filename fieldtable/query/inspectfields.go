@@ -142,7 +142,7 @@ func (w *fieldWalker) showInside(v *fieldtable.Value, depth int) (more bool) {
 	table, isTable := v.Table()
 	array, isArray := v.Array()
 	switch {
-	case depth == inspectedDepth || !isTable && !isArray:
+	case depth == inspectedDepth || (!isTable && !isArray):
 		return true
 	case isTable:
 		scan = table.Scan()

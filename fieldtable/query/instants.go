@@ -28,7 +28,9 @@ func (t *instants) append(dst []byte) []byte {
 	for before, rest := first.Unix(), t.seconds; len(rest) > 0 && first.Unix() != last.Unix(); {
 		n, _ := slices.BinarySearch(rest, rest[0]+1)
 		n = max(n, 1)
-		runs, before, rest = appendCount(binary.AppendVarint(runs, rest[0]-before), n), rest[0], rest[n:]
+		runs = appendCount(binary.AppendVarint(runs, rest[0]-before), n)
+		before = rest[0]
+		rest = rest[n:]
 	}
 	return appendBytes(dst, runs)
 }

@@ -37,13 +37,20 @@ func (c *matchCache) get(g archive.Segment) cachedMatches {
 // put takes the final truths of all messages of the segment that may match.
 func (c *matchCache) put(g archive.Segment, all []truths, candidates []int32) {
 	c.columns.FromIndex(g, c.name, func() []byte {
-		list, yes, undecided, next := make([]byte, 0, len(candidates)), 0, 0, 0
+		list := make([]byte, 0, len(candidates))
+		yes := 0
+		undecided := 0
+		next := 0
 		for _, i := range candidates {
 			switch distance := 2 * (int(i) - next); all[i].verdict() {
 			case Yes:
-				list, yes, next = appendCount(list, distance), yes+1, int(i)
+				list = appendCount(list, distance)
+				yes = yes + 1
+				next = int(i)
 			case Damaged:
-				list, undecided, next = appendCount(list, distance+1), undecided+1, int(i)
+				list = appendCount(list, distance+1)
+				undecided = undecided + 1
+				next = int(i)
 			}
 		}
 		return slices.Concat(appendCount(appendCount(nil, yes), undecided), list)
@@ -72,7 +79,8 @@ func (m cachedMatches) fill(out []truths) {
 	v.uint()
 	for i := 0; len(v) > 0; {
 		n := v.count()
-		if i += n / 2; n%2 == 0 {
+		i += n / 2
+		if n%2 == 0 {
 			out[i] = isYes
 		} else {
 			out[i] = noOrYes
@@ -100,7 +108,8 @@ func (a *readAhead) fill(ctx context.Context, x *Matcher, s archive.Snapshot, r 
 	a.segments = min(2*a.segments, 64*runtime.GOMAXPROCS(0))
 	first, span := t.segment.First(), uint64(a.segments)*t.len() // #nosec G115 -- positive
 	if r.Ascending = r.ascending(); r.Ascending {
-		if r.After = first - 1; r.Before == 0 || r.Before > first+span {
+		r.After = first - 1
+		if r.Before == 0 || r.Before > first+span {
 			r.Before = first + span
 		}
 	} else {
@@ -122,5 +131,7 @@ func (a *readAhead) addTo(e *Explain) {
 		from = &e.Skipped
 	}
 	read := min(a.explain.Scanned, *from)
-	*from, e.Scanned, e.BytesRead = *from-read, e.Scanned+read, e.BytesRead+a.explain.BytesRead
+	*from = *from - read
+	e.Scanned = e.Scanned + read
+	e.BytesRead = e.BytesRead + a.explain.BytesRead
 }

@@ -11,7 +11,7 @@ const mostListed = 16
 // needle returns what the index must have in a zone where c can be yes. It is zero if that is nothing.
 func (c *condition) needle() wordset.Needle {
 	for of := c; of != nil; of = of.also {
-		if of.negate || of.prop != nil && of.body == nil && !of.prop.hasWords() || of != c && of.body != nil {
+		if of.negate || (of.prop != nil && of.body == nil && !of.prop.hasWords()) || (of != c && of.body != nil) {
 			return wordset.Needle{}
 		}
 	}
@@ -39,7 +39,7 @@ func (c *condition) needle() wordset.Needle {
 }
 
 func (p *property) hasWords() bool {
-	return p.name == "exchange" || p.name == "routing_key" || p.kind == propertyText && wire.FlagOf(p.name) != 0
+	return p.name == "exchange" || p.name == "routing_key" || (p.kind == propertyText && wire.FlagOf(p.name) != 0)
 }
 
 // needleOf is for a value that equals l.

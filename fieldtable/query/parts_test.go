@@ -70,7 +70,8 @@ func checkFrequentKeys(t *testing.T, parts Parts, total uint64, frequent map[str
 	check := func(what string, got map[string]uint64, other uint64, err error) {
 		t.Helper()
 		for name, n := range got {
-			if other += n; n != max(frequent[name], 1) {
+			other += n
+			if n != max(frequent[name], 1) {
 				t.Errorf("%s: %s has the count %d, want %d", what, name, n, max(frequent[name], 1))
 			}
 		}
@@ -140,7 +141,9 @@ func TestUnreadableValuesAreCounted(t *testing.T) {
 		m := named(word(i % 4))
 		switch m.body = fmt.Appendf(nil, `{"n":%d}`, i%7); i % 10 {
 		case 0:
-			m.body, m.props, m.bodySize = packed.Bytes()[:20], gzipped, uint64(packed.Len()) // #nosec G115 -- a length
+			m.body = packed.Bytes()[:20]
+			m.props = gzipped
+			m.bodySize = uint64(packed.Len()) // #nosec G115 -- a length
 		case 1:
 			m.body = []byte(`{}`) // it is known to have no value
 		}
@@ -148,7 +151,9 @@ func TestUnreadableValuesAreCounted(t *testing.T) {
 		messages = append(messages, m)
 	}
 	s := archived(archive.Config{MaxBytes: 64 << 20, SegmentBytes: 32 << 10}, messages...)
-	all, n, tenant := compile(t, ""), operand(t, "$body.n"), operand(t, "tenant")
+	all := compile(t, "")
+	n := operand(t, "$body.n")
+	tenant := operand(t, "tenant")
 	for _, r := range []PageRequest{{plain: true, Limit: 5, Budget: time.Hour}, {Limit: 5, Budget: time.Hour}} {
 		f, err := all.Facet(t.Context(), s, r, n, 10)
 		if err != nil || f.Unreadable != 300 || f.With != 2400 || f.Damaged != 0 {

@@ -34,7 +34,7 @@ func requiredText(n node) (text string) {
 // literals returns texts that a value must contain for c to hold, if that value is stored as it is compared.
 func (c *condition) literals() (texts []string) {
 	for of := c; of != nil; of = of.also {
-		if of.negate || of.body != nil || of.prop != nil && !of.prop.hasWords() {
+		if of.negate || of.body != nil || (of.prop != nil && !of.prop.hasWords()) {
 			return nil
 		}
 	}

@@ -86,7 +86,8 @@ func (z *summarizer) addKind(m archive.Message, shelvedShape uint16) {
 // finish writes the sections. Entries are sorted, so that neighbouring segments compress well together.
 func (z *summarizer) finish(section func(name string, data []byte)) {
 	section(sectionTime, z.times.append(nil))
-	if section(sectionExtremes+"$time", appendExtremes(nil, z.stamp)); !z.hugeSize {
+	section(sectionExtremes+"$time", appendExtremes(nil, z.stamp))
+	if !z.hugeSize {
 		section(sectionExtremes+"$size", appendExtremes(nil, z.sizes))
 	}
 	if !z.kinds.Overflowed() {
@@ -127,7 +128,9 @@ func (c *kindCounter) addSummary(g archive.Segment) bool {
 	n := section.count()
 	for names := varints(section.bytes()); n > 0 && len(names) > 0; n-- {
 		c.key = append(c.key[:0], names.bytes()...)
-		damaged, newest, received := section.uint(), g.First()+section.uint(), readInstants(&section)
+		damaged := section.uint()
+		newest := g.First() + section.uint()
+		received := readInstants(&section)
 		c.matched += received.count
 		if e := c.count(g.ShapeOfShelved(names.shape()), received.count); e != nil {
 			e.Payload.Damaged += damaged
@@ -146,11 +149,14 @@ func (c *causeCounter) addSummary(g archive.Segment) bool {
 	c.matched += uint64(g.Len()) // #nosec G115 -- a length
 	n := section.count()
 	for names := varints(section.bytes()); n > 0 && len(names) > 0; n-- {
-		example, times, reason := g.First()+section.uint(), readInstants(&section), section.bytes()
+		example := g.First() + section.uint()
+		times := readInstants(&section)
+		reason := section.bytes()
 		c.failed += times.count
 		e := c.table.Add(names.bytes(), times.count)
 		for left := section.count(); left > 0 && len(section) > 0; left-- {
-			if publisher, count := section.bytes(), section.uint(); e != nil {
+			publisher, count := section.bytes(), section.uint()
+			if e != nil {
 				e.Payload.addPublisher(publisher, count)
 			}
 		}

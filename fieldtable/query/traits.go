@@ -46,7 +46,7 @@ func (s *Scratch) eachShortValue(visit func(name, value []byte)) {
 	for i := 0; i < maxTraitHeaders && scan.Next(); i++ {
 		f := scan.Field()
 		if kind := f.Value.Kind(); kind == fieldtable.KindTable || kind == fieldtable.KindArray ||
-			len(f.Value.Raw()) > maxTraitValue || s.message.Redacted() && s.message.ValueRemoved(&f.Value) {
+			len(f.Value.Raw()) > maxTraitValue || (s.message.Redacted() && s.message.ValueRemoved(&f.Value)) {
 			continue
 		}
 		s.text = f.Value.AppendText(s.text[:0])

@@ -61,7 +61,8 @@ func (c *valueCollector) segment(g archive.Segment, matches []int32) {
 		clear(c.byCode)
 		codes, here := column.Codes(), g.Here()
 		for _, i := range matches {
-			if c.byCode[codes[i]]++; codes[i] == archive.Unread {
+			c.byCode[codes[i]]++
+			if codes[i] == archive.Unread {
 				c.message(here.At(int(i)))
 			}
 		}

@@ -111,14 +111,16 @@ func (x *wordIndexer) addAll(s *Scratch, scan fieldtable.Scanner, header []byte)
 	for scan.Next() {
 		x.value = scan.Value()
 		v, top := &x.value, header
-		if x.headers.Add(scan.Name(), x.zone); top == nil {
+		x.headers.Add(scan.Name(), x.zone)
+		if top == nil {
 			top = scan.Name()
 		}
 		if s.message.Redacted() && s.message.ValueRemoved(v) {
 			continue
 		}
 		var d datum
-		switch d.setValue(v); {
+		d.setValue(v)
+		switch {
 		case d.class == classText:
 			x.addText(top, d.bytes)
 			continue
@@ -177,7 +179,8 @@ func (x *wordIndexer) finish(section func(name string, data []byte)) {
 			section(oddName, append([]byte{0}, odd.data...))
 		}
 	}
-	if write(&x.headers, sectionWords, sectionDamage, x.damage); x.bodies {
+	write(&x.headers, sectionWords, sectionDamage, x.damage)
+	if x.bodies {
 		write(&x.body, sectionBodyWords, sectionOddBodies, x.oddBodies)
 	}
 }

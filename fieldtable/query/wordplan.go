@@ -32,7 +32,8 @@ func (p *planner) withIndex(n node, without plan) plan {
 			p.indexed = true
 			return &planExtremes{ends: ends, test: n.test, without: without}
 		}
-		if w.needle, w.condition = n.needle(), n; n.body != nil {
+		w.needle, w.condition = n.needle(), n
+		if n.body != nil {
 			w.words, w.odd = sectionBodyWords, sectionOddBodies
 		} else if n.prop != nil {
 			w.flag = int(wire.FlagOf(n.prop.name))
@@ -103,7 +104,10 @@ func (p *planWords) lookUp(g archive.Segment) bool {
 		return false
 	}
 	p.zones = p.zonesOf(g)
-	if p.others, p.union, p.undecided = p.others[:0], isNo, 0; p.zones != 0 {
+	p.others = p.others[:0]
+	p.union = isNo
+	p.undecided = 0
+	if p.zones != 0 {
 		p.union = openTruth
 	}
 	for i := odd.count(); len(odd) > 0; i++ {

@@ -43,7 +43,7 @@ func (s Status) Loading() bool {
 		return s.Error == ""
 	case Consuming, WindowFull:
 		filling := s.State == Consuming && s.Unread > 0 && s.Consumers == 0
-		return s.Behind || s.Scan.Running || s.Mode == Peek && filling
+		return s.Behind || s.Scan.Running || (s.Mode == Peek && filling)
 	}
 	return false
 }

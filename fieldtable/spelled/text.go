@@ -17,7 +17,7 @@ import (
 // ByteOrder returns the order of a text that begins like this if it is UTF-16, and nil otherwise. Without
 // a byte order mark, the first two characters must be ASCII.
 func ByteOrder(head []byte) binary.ByteOrder {
-	ascii := func(b byte) bool { return b >= ' ' && b < 0x7f || b == '\t' || b == '\r' || b == '\n' }
+	ascii := func(b byte) bool { return (b >= ' ' && b < 0x7f) || b == '\t' || b == '\r' || b == '\n' }
 	switch {
 	case bytes.HasPrefix(head, []byte("\xff\xfe")), len(head) >= 4 && ascii(head[0]) && head[1] == 0 && ascii(head[2]) && head[3] == 0:
 		return binary.LittleEndian

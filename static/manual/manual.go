@@ -49,7 +49,8 @@ func HTML(source []byte, pageURL func(name string) string) (title, html string, 
 		if link, ok := node.(*ast.Link); ok && entering {
 			file, anchor, found := strings.Cut(string(link.Destination), "#")
 			if name, isPage := strings.CutSuffix(file, ".md"); isPage && !strings.Contains(name, "/") {
-				if link.Destination = []byte(pageURL(name)); found {
+				link.Destination = []byte(pageURL(name))
+				if found {
 					link.Destination = append(link.Destination, "#"+anchor...)
 				}
 			}

@@ -79,14 +79,18 @@ func (l Links) Job(id string) string {
 // WithoutCause returns the links of the same page for all causes.
 func (l Links) WithoutCause() Links {
 	if l.State.Cause != "" {
-		l.State.Cause, l.State.Columns, l.State.Left = "", nil, false
+		l.State.Cause = ""
+		l.State.Columns = nil
+		l.State.Left = false
 	}
 	return l
 }
 
 // Unfiltered returns the links of the same page without its filter.
 func (l Links) Unfiltered() Links {
-	l.State.Q, l.State.Key, l.State.Damaged = "", "", false
+	l.State.Q = ""
+	l.State.Key = ""
+	l.State.Damaged = false
 	return l
 }
 

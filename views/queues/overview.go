@@ -88,7 +88,11 @@ func (r *Row) remark() string {
 }
 
 // The chart has a bar for each minute of an hour, and one for now.
-const chartBars, barStep, barHeight = 62, 4, 100
+const (
+	chartBars = 62
+	barStep   = 4
+	barHeight = 100
+)
 
 // bars draws the depths at the right end of the chart, since a new queue has less than an hour of them.
 func (r *Row) bars() string {

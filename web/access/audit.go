@@ -136,7 +136,8 @@ func (a *Audit) wants(e *Entry, now time.Time) bool {
 		if now.Sub(a.minute) >= time.Minute {
 			a.minute, a.refusals = now, 0
 		}
-		if a.refusals++; a.refusals > strangersRefusals {
+		a.refusals++
+		if a.refusals > strangersRefusals {
 			a.omitted++
 			return false
 		}

@@ -73,7 +73,8 @@ func (p *provider) discover(ctx context.Context) (*oidc.Provider, error) {
 	}
 	// The result serves others too, so it must not depend on whether this request is cancelled.
 	p.found, p.err = oidc.NewProvider(p.context(context.WithoutCancel(ctx)), p.cfg.Issuer)
-	if p.until = time.Now().Add(rediscover); p.err == nil {
+	p.until = time.Now().Add(rediscover)
+	if p.err == nil {
 		return p.found, nil
 	}
 	p.until = time.Now().Add(retryDiscovery)

@@ -46,7 +46,7 @@ func (g *Guard) roleOf(names, groups []string, vouchedFor bool) Role {
 		}
 		user, onlyUser := strings.CutPrefix(entry, "user:")
 		sameUser := func(name string) bool { return name != "" && (name == user || sameAddress(name, user)) }
-		return entry == "*" && vouchedFor || slices.ContainsFunc(names, sameUser) || !onlyUser && entry != "" && slices.Contains(groups, entry)
+		return (entry == "*" && vouchedFor) || slices.ContainsFunc(names, sameUser) || (!onlyUser && entry != "" && slices.Contains(groups, entry))
 	}
 	switch {
 	case slices.ContainsFunc(g.cfg.Operators, matches):

@@ -46,7 +46,8 @@ func (s *sessions) add(added session, now time.Time) {
 		if other.User != added.User {
 			continue
 		}
-		if n++; !other.ends.After(oldest.ends) {
+		n++
+		if !other.ends.After(oldest.ends) {
 			oldest = other
 		}
 	}

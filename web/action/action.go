@@ -120,7 +120,7 @@ func (r *Request) check() error {
 	switch {
 	case r.Limit < 0 || r.Rate < 0:
 		return UsageError("the limit and the rate must not be negative")
-	case r.Trial < 0 || r.Trial > maxNames || r.Trial > 0 && r.Verb != Redrive:
+	case r.Trial < 0 || r.Trial > maxNames || (r.Trial > 0 && r.Verb != Redrive):
 		return UsageError(fmt.Sprintf("only a redrive can have a trial, of 1 to %d messages", maxNames))
 	case r.TrialWait < 0 || r.TrialWait > maxTrialWait:
 		return UsageError(fmt.Sprintf("a trial waits for up to %s", maxTrialWait))
@@ -168,7 +168,9 @@ func (r *Report) endedBy(ctx context.Context, err error) error {
 	if !errors.Is(err, ErrStopped) {
 		err = errors.New("stopped on request")
 	}
-	r.Partial, r.stopped, r.Lines = true, true, append(r.Lines, fmt.Sprintf("The action was %v. Run it again to go on.", err))
+	r.Partial = true
+	r.stopped = true
+	r.Lines = append(r.Lines, fmt.Sprintf("The action was %v. Run it again to go on.", err))
 	return nil
 }
 
@@ -183,9 +185,12 @@ func orderly(err error) bool {
 }
 
 func (x *execution) confirm(ctx context.Context, plan *Plan) error {
-	x.report.Failed, x.report.Partial, x.report.ReadyOnly = plan.refused.total, plan.partial, plan.readyOnly
+	x.report.Failed = plan.refused.total
+	x.report.Partial = plan.partial
+	x.report.ReadyOnly = plan.readyOnly
 	plan.summarize(&x.Edits)
-	if err := x.Confirm(ctx, plan); ctx.Err() == nil {
+	err := x.Confirm(ctx, plan)
+	if ctx.Err() == nil {
 		return err
 	}
 	return context.Cause(ctx)

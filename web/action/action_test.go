@@ -83,7 +83,10 @@ func (b *fakeBroker) Send(_ context.Context, _ Route, messages iter.Seq[Message]
 }
 
 func (b *fakeBroker) run(t *testing.T, journal string, r Request) (Report, error) {
-	r.Broker, r.Queue, r.Journal, r.User = b, "dlq", journal, "ann"
+	r.Broker = b
+	r.Queue = "dlq"
+	r.Journal = journal
+	r.User = "ann"
 	r.Confirm = func(context.Context, *Plan) error { return nil }
 	return Run(t.Context(), r)
 }
@@ -165,7 +168,7 @@ func TestJournal_Format1IsRestored(t *testing.T) {
 	} {
 		b := new(fakeBroker)
 		_, err := b.run(t, journal, Request{Verb: Restore, ID: "last"})
-		if got := strings.Join(b.sent, " "); err == nil && got != want || err != nil && (got != "" || !strings.Contains(err.Error(), want)) {
+		if got := strings.Join(b.sent, " "); (err == nil && got != want) || (err != nil && (got != "" || !strings.Contains(err.Error(), want))) {
 			t.Errorf("sent %q, %v, want %s", got, err, want)
 		}
 	}

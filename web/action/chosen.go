@@ -32,7 +32,8 @@ type choice struct {
 // NewChosen returns an empty selection of the messages of an archive.
 func NewChosen(of *archive.Archive) *Chosen {
 	c := new(Chosen)
-	if c.shadow.BodyLimit, c.shadow.Redact = of.BodyLimit(), of.Redaction(); of.BodyLimit() == 0 {
+	c.shadow.BodyLimit, c.shadow.Redact = of.BodyLimit(), of.Redaction()
+	if of.BodyLimit() == 0 {
 		c.shadow.BodyLimit = -1
 	}
 	return c

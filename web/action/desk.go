@@ -97,7 +97,9 @@ func (d *Desk) Plan(source string, r Request) (id string, err error) {
 
 // PlanAll is Plan for one source or more.
 func (d *Desk) PlanAll(parts []SourcePart, r Request) (id string, err error) {
-	r.Chosen, r.ID, r.TrialWait = parts[0].Chosen, parts[0].ID, cmp.Or(r.TrialWait, d.TrialWait)
+	r.Chosen = parts[0].Chosen
+	r.ID = parts[0].ID
+	r.TrialWait = cmp.Or(r.TrialWait, d.TrialWait)
 	if err := r.check(); err != nil {
 		return "", err
 	}
@@ -106,7 +108,7 @@ func (d *Desk) PlanAll(parts []SourcePart, r Request) (id string, err error) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.closed || len(d.jobs) > 0 && d.jobs[len(d.jobs)-1].Stage != Ended {
+	if d.closed || (len(d.jobs) > 0 && d.jobs[len(d.jobs)-1].Stage != Ended) {
 		return "", ErrBusy
 	}
 	ctx, stop := context.WithCancel(context.Background())
@@ -122,7 +124,8 @@ func (d *Desk) PlanAll(parts []SourcePart, r Request) (id string, err error) {
 		report.Lines = r.censor.lines(report.Lines...)
 		var ended Job
 		d.update(func() { ended = j.Job })
-		if ended.Stage, ended.Report = Ended, report; err != nil {
+		ended.Stage, ended.Report = Ended, report
+		if err != nil {
 			ended.Error = r.censor.lines(err.Error())[0]
 		}
 		if errors.Is(err, errTrialFailed) {
@@ -174,9 +177,14 @@ func (d *Desk) run(ctx context.Context, j *job, r Request, parts []SourcePart) (
 		before = progress
 		d.update(func() {
 			if j.Tried = j.Trial; j.Tried == 0 {
-				j.Total, j.Summary, j.Targets = p.Count, r.censor.lines(p.Summary...), r.censor.names(p.Targets)
+				j.Total = p.Count
+				j.Summary = r.censor.lines(p.Summary...)
+				j.Targets = r.censor.names(p.Targets)
 			}
-			j.Plan, j.Count, j.Done, j.Trial = r.censor.lines(p.Lines...), p.Count, 0, p.Trial
+			j.Plan = r.censor.lines(p.Lines...)
+			j.Count = p.Count
+			j.Done = 0
+			j.Trial = p.Trial
 		})
 		if p.Count == 0 {
 			return nil

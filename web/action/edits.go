@@ -78,7 +78,7 @@ func parseSet(text string) (e edit, err error) {
 	if !hasValue {
 		e.kind = convertValue
 	}
-	if e.name == "" || !hasValue && e.typeName == "" {
+	if e.name == "" || (!hasValue && e.typeName == "") {
 		return e, UsageError(fmt.Sprintf("%q is not a valid change: write NAME=VALUE, NAME:TYPE=VALUE or NAME:TYPE", text))
 	}
 	if e.path, err = parseName(e.name); err != nil {

@@ -63,7 +63,7 @@ func TestEdits_Paths(t *testing.T) {
 		{set: `retries`, reason: "not a valid change"},
 	} {
 		got, reason := edited(t, nested(3, "x", "y"), tc.set, tc.unset)
-		if tc.want != nil && (reason != "" || !bytes.Equal(got, headerWith(tc.want))) || !strings.Contains(reason, tc.reason) {
+		if (tc.want != nil && (reason != "" || !bytes.Equal(got, headerWith(tc.want)))) || !strings.Contains(reason, tc.reason) {
 			t.Errorf("set %s, unset %s: got %q, %q", tc.set, tc.unset, got, reason)
 		}
 	}
@@ -106,7 +106,7 @@ func TestEdits_ConvertOnlyWhatStaysTheSame(t *testing.T) {
 		{other, "int32", other},
 	} {
 		got, reason := edited(t, tc.from, "n:"+tc.to, "")
-		if tc.want == nil && !strings.Contains(reason, "cannot be converted") || tc.want != nil && !bytes.Equal(got, headerWith(tc.want)) {
+		if (tc.want == nil && !strings.Contains(reason, "cannot be converted")) || (tc.want != nil && !bytes.Equal(got, headerWith(tc.want))) {
 			t.Errorf("case %d, %q to %s: got %q, %q", i, encode.Table(tc.from), tc.to, got, reason)
 		}
 	}
@@ -136,7 +136,7 @@ func TestEasyNetQ_HeaderForms(t *testing.T) {
 		out := outgoing{body: []byte(`{"Message":"{}","BasicProperties":{"Headers":` + headers + `}}`)}
 		err := unwrapEasyNetQ(&out)
 		got, _ := wire.ViewContentHeader(out.header).HeaderTable()
-		if (err == nil) != known || known && !bytes.Equal(got, want) {
+		if (err == nil) != known || (known && !bytes.Equal(got, want)) {
 			t.Errorf("%s: got %q, %v", headers, got, err)
 		}
 	}

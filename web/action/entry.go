@@ -90,7 +90,9 @@ func (e *entry) addOriginal(m archive.Message, target string, o *original) error
 	b = typedjson.AppendOctets(member(b, "routing_key"), m.RoutingKey())
 	b = appendBase64(member(b, "content_header_base64"), m.Header().Payload())
 	e.buf = append(appendBase64(member(b, "body_base64"), m.Body()), "}\n"...)
-	o.N, o.offset, o.size = e.last.N+1, e.last.offset+e.last.size, int64(len(e.buf))
+	o.N = e.last.N + 1
+	o.offset = e.last.offset + e.last.size
+	o.size = int64(len(e.buf))
 	e.last = *o
 	_, err := e.writer.Write(e.buf)
 	return journalError(err)

@@ -74,7 +74,9 @@ func (g *gauge) look(ctx context.Context, it *item) (halt string) {
 		if err != nil {
 			return fmt.Sprintf("the room in queue %q could not be checked: %v", g.t.queue, err)
 		}
-		g.t.facts, g.sent, free = facts, room{}, roomOf(facts)
+		g.t.facts = facts
+		g.sent = room{}
+		free = roomOf(facts)
 	}
 	if g.t.facts.Missing || !free.fits(it) {
 		return g.t.noRoom()
@@ -138,7 +140,9 @@ func (g *gauge) countAfterwards(ctx context.Context) error {
 	if g.confirmed == 0 {
 		return nil
 	}
-	now, want, queue := g.x.depth(ctx, g.t.queue), g.base.Ready+g.confirmed, g.t.queue
+	now := g.x.depth(ctx, g.t.queue)
+	want := g.base.Ready + g.confirmed
+	queue := g.t.queue
 	remark := func(format string, args ...any) { g.x.remarks = append(g.x.remarks, fmt.Sprintf(format, args...)) }
 	switch short := g.shortfall(now); {
 	case now.Gone:

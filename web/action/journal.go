@@ -143,7 +143,7 @@ func (j journal) list() (records []Record, err error) {
 func (j journal) find(id string) (Record, error) {
 	records, err := j.list()
 	for _, r := range slices.Backward(records) {
-		if r.ID == id || id == "last" && err == nil {
+		if r.ID == id || (id == "last" && err == nil) {
 			return r, nil
 		}
 	}

@@ -31,7 +31,9 @@ func (x *execution) prepare(ctx context.Context, m archive.Message, queue string
 	}
 	out = outgoing{queue: queue, key: string(m.RoutingKey()), header: m.Header().Payload(), body: m.Body()}
 	// A copy would go to the queues that these name, and would hide that the target is missing.
-	edit := splice{drop: func(name string) bool { return name == "CC" || name == "BCC" || name == keyHeader && x.Verb != Restore }}
+	edit := splice{drop: func(name string) bool {
+		return name == "CC" || name == "BCC" || (name == keyHeader && x.Verb != Restore)
+	}}
 	switch x.Verb {
 	case Delete:
 		out.queue, out.key = "", ""
@@ -92,7 +94,7 @@ func traitsOf(header []byte) (t traits) {
 		if kind := f.Value.Kind(); kind == fieldtable.KindTable || kind == fieldtable.KindArray {
 			t.nested, t.nestedPlain = true, t.nestedPlain || !strings.HasPrefix(string(f.Name), "x-")
 		}
-		t.amqp10 = t.amqp10 || strings.HasPrefix(string(f.Name), "x-opt-") && !strings.HasPrefix(string(f.Name), "x-opt-rabbitmq-")
+		t.amqp10 = t.amqp10 || (strings.HasPrefix(string(f.Name), "x-opt-") && !strings.HasPrefix(string(f.Name), "x-opt-rabbitmq-"))
 	}
 	return t
 }

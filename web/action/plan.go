@@ -92,7 +92,7 @@ func (p *Plan) add(it *item, out *outgoing) {
 	}
 	it.size, it.headerBytes = len(out.body), len(out.header)+routeBytes(out.key, out.queue, out.celery)
 	it.traits, t.expiring = traitsOf(out.header), t.expiring || expires(out.header)
-	t.deadLetterKeySeen = t.deadLetterKeySeen || out.trail != nil && out.trail.rekeyedBy == t.queue
+	t.deadLetterKeySeen = t.deadLetterKeySeen || (out.trail != nil && out.trail.rekeyedBy == t.queue)
 	a := address{key: out.key, celery: out.celery, spring: out.trail.parkedBySpring()}
 	if t.routes[a] == nil && len(t.routes) >= maxKeys && out.key != t.queue {
 		a.key, a.manyKeys = "", true
@@ -160,7 +160,8 @@ func (r *refusals) add(name, reason string) {
 		r.reasons = append(r.reasons, reason)
 	}
 	r.total++
-	if r.counts[reason]++; r.counts[reason] <= maxExamples {
+	r.counts[reason]++
+	if r.counts[reason] <= maxExamples {
 		r.names[reason] = append(r.names[reason], name)
 	}
 }

@@ -123,7 +123,9 @@ func Originals(dir string) (files map[string]string, err error) {
 	records, err := List(dir)
 	parent := filepath.Dir(filepath.Clean(dir))
 	if own, notOne := onDisk(parent).record(filepath.Base(dir)); !errors.Is(notOne, fs.ErrNotExist) {
-		records, dir, err = []Record{own}, parent, notOne
+		records = []Record{own}
+		dir = parent
+		err = notOne
 	}
 	files = map[string]string{}
 	for _, r := range records {

@@ -46,10 +46,12 @@ func (x *execution) resetForRetry(out *outgoing, s *splice) (reason string) {
 		s.edits = append(s.edits, retries)
 	}
 	routing := s.drop
-	s.count, s.edits, s.properties = true, append(s.edits, x.Edits.list...), x.Edits.properties
+	s.count = true
+	s.edits = append(s.edits, x.Edits.list...)
+	s.properties = x.Edits.properties
 	s.drop = func(name string) bool {
 		return routing(name) || stamps.Named(name) || name == "x-death" || name == "x-deduplication-header" ||
-			strings.HasPrefix(name, "x-first-death-") || strings.HasPrefix(name, "x-last-death-") || f != nil && f.Resets(name)
+			strings.HasPrefix(name, "x-first-death-") || strings.HasPrefix(name, "x-last-death-") || (f != nil && f.Resets(name))
 	}
 	return ""
 }

@@ -91,7 +91,7 @@ func (x *execution) planRestore(ctx context.Context, p *Plan) error {
 	err = x.entry.eachOriginal(func(o original) error {
 		s := states[o.N]
 		isUnknown := !s.settled() && (cut || result == nil)
-		if !isUnknown && (!s.has(done) || s.has(restored) || x.Limit > 0 && planned >= x.Limit) {
+		if !isUnknown && (!s.has(done) || s.has(restored) || (x.Limit > 0 && planned >= x.Limit)) {
 			return nil
 		}
 		m, err := x.entry.readOriginal(&o, &x.inbox)
@@ -102,7 +102,7 @@ func (x *execution) planRestore(ctx context.Context, p *Plan) error {
 			unknown.add(o.N, x.censor.nameOf(m))
 			return nil
 		}
-		it := &item{original: o, name: x.censor.nameOf(m), repeat: s.has(unconfirmed) || crashed && planned < maxInFlight}
+		it := &item{original: o, name: x.censor.nameOf(m), repeat: s.has(unconfirmed) || (crashed && planned < maxInFlight)}
 		if out, reason := x.prepare(ctx, m, x.record.Queue, as); reason == "" {
 			p.add(it, &out)
 			planned++

@@ -180,7 +180,11 @@ func isCeleryTask(headers fieldtable.Table) bool {
 
 // routeBytes is how much publication can add to a content header: a table's length, BCC, and for Celery keyHeader.
 func routeBytes(key, queue string, celery bool) int {
-	const table, bcc, saved = 4, 1 + len("BCC") + 5 + 5, 1 + len(keyHeader) + 5
+	const (
+		table = 4
+		bcc   = 1 + len("BCC") + 5 + 5
+		saved = 1 + len(keyHeader) + 5
+	)
 	switch {
 	case key == queue:
 		return 0

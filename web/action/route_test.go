@@ -38,10 +38,10 @@ func TestChooseRoute(t *testing.T) {
 			address: address{key: tc.key, celery: tc.celery, spring: tc.spring}, source: "dlq", target: "work",
 			deadLetterKey: func() bool { return tc.deadLetterKey }, queueLikeKey: func() answer { return tc.likeKey },
 			missing: func(own bool) string {
-				return map[bool]string{true: "a permission"}[own && tc.noDeclare || !own && tc.noDefault]
+				return map[bool]string{true: "a permission"}[(own && tc.noDeclare) || (!own && tc.noDefault)]
 			},
 		})
-		if (got.refusal != "") != (tc.want == refused) || got.refusal == "" && got.kind != tc.want || (got.warning != "") != tc.warned {
+		if (got.refusal != "") != (tc.want == refused) || (got.refusal == "" && got.kind != tc.want) || (got.warning != "") != tc.warned {
 			t.Errorf("%s: got %+v", name, got)
 		}
 	}

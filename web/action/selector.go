@@ -98,7 +98,8 @@ func (s *selector) decide(m archive.Message) error {
 	}
 	it := &item{original: original{Print: fingerprintOf(m)}, tag: m.DeliveryTag(), name: s.x.censor.nameOf(m)}
 	if s.only != nil {
-		if s.only[it.Print]--; s.only[it.Print] < 0 {
+		s.only[it.Print]--
+		if s.only[it.Print] < 0 {
 			return nil
 		}
 	}
@@ -188,7 +189,7 @@ func (s *selector) addNotes(read source.Status) {
 	if x.Chosen != nil {
 		missing = x.Chosen.missing()
 	}
-	enough := x.Limit > 0 && s.selected >= x.Limit || x.Chosen != nil && missing == 0
+	enough := (x.Limit > 0 && s.selected >= x.Limit) || (x.Chosen != nil && missing == 0)
 	if note := x.partialRead(read); note != "" && !enough {
 		p.notes, p.partial = append(p.notes, note), true
 	}

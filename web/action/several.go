@@ -73,7 +73,10 @@ func (s *several) run(ctx context.Context, part Part, r Request) (report Report,
 
 func (s *several) planAll(ctx context.Context, parts []Part) (planned []plannedPart, err error) {
 	dry := s.Request
-	dry.DryRun, dry.Trial, dry.Progress, dry.NoMatchHint = true, 0, nil, ""
+	dry.DryRun = true
+	dry.Trial = 0
+	dry.Progress = nil
+	dry.NoMatchHint = ""
 	for i, part := range parts {
 		var plan *Plan
 		dry.Confirm = func(_ context.Context, p *Plan) error {
@@ -90,7 +93,8 @@ func (s *several) planAll(ctx context.Context, parts []Part) (planned []plannedP
 		}
 		s.report.Failed, s.report.Partial = s.report.Failed+report.Failed, s.report.Partial || report.Partial
 		s.report.ReadyOnly = s.report.ReadyOnly || report.ReadyOnly
-		if planned = append(planned, plannedPart{part, i, plan}); s.Limit > 0 {
+		planned = append(planned, plannedPart{part, i, plan})
+		if s.Limit > 0 {
 			if dry.Limit -= plan.Count; dry.Limit <= 0 {
 				break
 			}
@@ -110,7 +114,9 @@ func (s *several) combine(planned []plannedPart) *Plan {
 		if p.Count == 0 && p.refused.total == 0 && !p.partial {
 			continue
 		}
-		whole.Count, whole.Lines, whole.Question = whole.Count+p.Count, append(whole.Lines, p.Lines...), cmp.Or(whole.Question, p.Question)
+		whole.Count = whole.Count + p.Count
+		whole.Lines = append(whole.Lines, p.Lines...)
+		whole.Question = cmp.Or(whole.Question, p.Question)
 		whole.Targets, queues = appendNew(whole.Targets, p.Targets...), queues+min(p.Count, 1)
 		whole.Summary = appendNew(whole.Summary, p.Summary...)
 		if p.quorum && p.Count > 0 {
@@ -156,7 +162,7 @@ func (s *several) carryOutAll(ctx context.Context, planned []plannedPart, total 
 		s.handled += report.Done
 		s.add(part, &report, plan)
 		// What ends the trial's queue early ends the whole, since the trial may not have passed.
-		if err != nil && r.Trial > 0 || ctx.Err() != nil || report.stopped {
+		if (err != nil && r.Trial > 0) || ctx.Err() != nil || report.stopped {
 			failures = append(failures, err)
 			break
 		} else if err != nil {
@@ -171,7 +177,9 @@ func (s *several) carryOutAll(ctx context.Context, planned []plannedPart, total 
 // requestFor returns the request that carries out one part's plan. The parts after it have so many messages.
 func (s *several) requestFor(planned *Plan, others int) Request {
 	r := s.Request
-	r.only, r.laterQueues, r.SameBroker = planned.fingerprints(), others, true // the whole plan has asked
+	r.only = planned.fingerprints()
+	r.laterQueues = others
+	r.SameBroker = true // the whole plan has asked
 	if r.Limit > 0 {
 		r.Limit = planned.Count
 	}

@@ -186,7 +186,8 @@ func (c *modelConnection) Depth(_ context.Context, queue string) (action.Depth, 
 
 func (c *modelConnection) Target(ctx context.Context, queue string) (t action.Target, err error) {
 	t = action.Target{Room: math.MaxInt64, RoomBytes: math.MaxInt64, LimitKnown: !c.limit.hidden, ExactDepth: true}
-	if t.Depth, err = c.Depth(ctx, queue); queue != work || c.limit.messages == 0 || c.limit.hidden {
+	t.Depth, err = c.Depth(ctx, queue)
+	if queue != work || c.limit.messages == 0 || c.limit.hidden {
 		return t, err
 	}
 	free := int64(c.limit.messages) - t.Depth.Ready
@@ -279,11 +280,14 @@ func (c *modelConnection) Send(_ context.Context, route action.Route, messages i
 		case err != nil:
 			o.Fate = action.Unsent
 		case c.cut:
-			if o.Fate, err = action.Unknown, errConnectionLost; !c.lost && c.random.IntN(2) == 0 {
+			o.Fate, err = action.Unknown, errConnectionLost
+			if !c.lost && c.random.IntN(2) == 0 {
 				c.enqueue(route.Queue, parseMessage(m.Body))
 			}
 		case !c.enqueue(route.Queue, parseMessage(m.Body)):
-			o.Fate, o.Reason, o.ByTarget = action.Refused, "basic.nack", true
+			o.Fate = action.Refused
+			o.Reason = "basic.nack"
+			o.ByTarget = true
 		}
 		tell(o)
 	}

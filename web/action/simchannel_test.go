@@ -37,7 +37,7 @@ func (ch *modelChannel) holds(consumer string) bool {
 
 func (ch *modelChannel) consumers() (n int) {
 	for consumer, active := range ch.active {
-		if active || ch.conn.quorum && ch.holds(consumer) {
+		if active || (ch.conn.quorum && ch.holds(consumer)) {
 			n++
 		}
 	}
@@ -65,7 +65,9 @@ func (ch *modelChannel) receive() {
 	if ch.conn.quorum {
 		n = min(n, max(softLimit-len(ch.pending), 0))
 	}
-	ch.pending, ch.kept, ch.socket = append(ch.pending, ch.socket[:n]...), append(ch.kept, ch.socket[n:]...), nil
+	ch.pending = append(ch.pending, ch.socket[:n]...)
+	ch.kept = append(ch.kept, ch.socket[n:]...)
+	ch.socket = nil
 	if !ch.conn.quorum {
 		ch.apply()
 	}
@@ -93,7 +95,9 @@ func (ch *modelChannel) end() {
 	if ch.ended {
 		return
 	}
-	ch.ended, ch.socket, ch.kept = true, nil, nil
+	ch.ended = true
+	ch.socket = nil
+	ch.kept = nil
 	clear := func() {
 		ch.requeue()
 		ch.active = nil
@@ -146,7 +150,8 @@ func (ch *modelChannel) setActive(consumer string, active bool) error {
 		return err
 	}
 	ch.apply() // what the channel has kept is applied by the next call, while the consumer is active
-	if ch.active[consumer] = active; active && !ch.holds(consumer) {
+	ch.active[consumer] = active
+	if active && !ch.holds(consumer) {
 		panic("a subscription has room for a message that nobody asked for")
 	}
 	return nil

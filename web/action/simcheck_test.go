@@ -115,7 +115,7 @@ func (s *simulation) checkDuplicates(o *outcome) error {
 	if !o.undisturbed() || copied {
 		allowed = o.allowedDuplicates()
 	}
-	if o.struck == colleague && o.verb == action.Delete || !o.undisturbed() && o.verb == action.Delete {
+	if (o.struck == colleague && o.verb == action.Delete) || (!o.undisturbed() && o.verb == action.Delete) {
 		allowed = 0
 	}
 	grown := o.growth(queueNames()...).sum()
@@ -132,7 +132,9 @@ func (s *simulation) checkReport(o *outcome) error {
 	if !o.reportSeen() || o.struck == colleague || s.overflowed(o, "drop-head") {
 		return nil
 	}
-	left, arrived, done := -o.growth(dlq).sum(), o.growth(work, other).sum(), o.report.Done
+	left := -o.growth(dlq).sum()
+	arrived := o.growth(work, other).sum()
+	done := o.report.Done
 	if o.verb == action.Delete {
 		arrived = left
 	}
@@ -158,7 +160,7 @@ func (s *simulation) checkReport(o *outcome) error {
 }
 
 func (s *simulation) checkOrder(o *outcome) error {
-	if !o.undisturbed() && s.setup.quorum || o.struck == colleague {
+	if (!o.undisturbed() && s.setup.quorum) || o.struck == colleague {
 		return nil
 	}
 	before := slices.DeleteFunc(slices.Concat(o.before[dlq], o.added[dlq]), o.selects)
@@ -170,7 +172,7 @@ func (s *simulation) checkOrder(o *outcome) error {
 
 func checkUnchanged(o *outcome) error {
 	claimed := o.reportSeen() && strings.Contains(o.said(), "Nothing was changed")
-	if o.struck == colleague || !claimed && !o.dryRun && o.struck != declined {
+	if o.struck == colleague || (!claimed && !o.dryRun && o.struck != declined) {
 		return nil
 	}
 	for _, name := range queueNames() {

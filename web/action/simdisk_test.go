@@ -50,7 +50,7 @@ func (d disk) find(name string) *inode {
 
 func (d disk) OpenFile(name string, flag int) (durable.File, error) {
 	dir, n := d.find(filepath.Dir(name)), d.find(name)
-	if dir == nil || n == nil && flag&os.O_CREATE == 0 {
+	if dir == nil || (n == nil && flag&os.O_CREATE == 0) {
 		return nil, fs.ErrNotExist
 	}
 	if flag&os.O_CREATE != 0 {
@@ -105,7 +105,8 @@ func (d disk) RemoveAll(name string) error {
 
 func (d disk) SyncDir(dir string) error {
 	err := d.p.write()
-	if n := d.find(dir); err == nil {
+	n := d.find(dir)
+	if err == nil {
 		n.durable = maps.Clone(n.names)
 	}
 	return err

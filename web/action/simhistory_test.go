@@ -156,7 +156,9 @@ func newHistory(seed uint64) history {
 			s.first, s.n = random.IntN(2*size), 1+random.IntN(size/3) // some are twins
 		case act:
 			s.verb = oneOf(random, action.Move, action.Move, action.Redrive, action.Redrive, action.Delete, action.Restore)
-			s.first, s.groups, s.dryRun = oneOf(random, 0, 0, 1, 2), random.IntN(5), random.IntN(8) == 0
+			s.first = oneOf(random, 0, 0, 1, 2)
+			s.groups = random.IntN(5)
+			s.dryRun = random.IntN(8) == 0
 			if random.IntN(6) == 0 && s.verb != action.Restore {
 				s.limit = 1 + random.IntN(size)
 			}

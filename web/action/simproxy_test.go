@@ -95,7 +95,7 @@ func (l *link) forwardRequests(upstream net.Conn) {
 func (l *link) forwardReplies(upstream net.Conn) {
 	eachFrame(upstream, func(frame []byte, class, method uint16) bool {
 		_, _ = l.client.Write(frame)
-		return class != wire.ClassConnection || method != wire.MethodConnectionCloseOk && method != wire.MethodConnectionClose
+		return class != wire.ClassConnection || (method != wire.MethodConnectionCloseOk && method != wire.MethodConnectionClose)
 	})
 	_, _ = upstream.Close(), l.client.Close()
 }

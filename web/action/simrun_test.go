@@ -65,7 +65,8 @@ type process struct {
 
 // operate is called before each operation of the process that has an effect.
 func (p *process) operate() {
-	if p.operations++; p.operations == p.faultAt {
+	p.operations++
+	if p.operations == p.faultAt {
 		p.strike()
 	}
 }
@@ -159,10 +160,12 @@ func (s *simulation) do(ctx context.Context, next step) error {
 			s.owed[m] = max(s.owed[m]-1, 0)
 		}
 	case again:
-		s.last.fault, s.last.at, s.last.dryRun = next.fault, next.at, next.dryRun
+		s.last.fault = next.fault
+		s.last.at = next.at
+		s.last.dryRun = next.dryRun
 		next = s.last
 	}
-	if next.kind != act || next.verb == action.Restore && len(s.actions) <= next.first {
+	if next.kind != act || (next.verb == action.Restore && len(s.actions) <= next.first) {
 		s.now = s.world.contents()
 		return nil
 	}

@@ -127,7 +127,7 @@ func (p *Plan) conversions(b source.Broker) (notes []string) {
 	for _, t := range p.targets {
 		lose := 0
 		for _, it := range t.items {
-			if t.facts.Stream && (it.traits.nestedPlain || it.traits.nested && !b.AtLeast(3, 13)) {
+			if t.facts.Stream && (it.traits.nestedPlain || (it.traits.nested && !b.AtLeast(3, 13))) {
 				lose++
 			}
 		}

@@ -68,7 +68,8 @@ func (x *execution) trailOf(m archive.Message) *trail {
 		m = x.withDeaths(m, elsewhere)
 	}
 	// A framework that parks a message gives it a key of its own choice.
-	if t.failure = query.FailureOf(m, x.Dialect); t.parkedByFramework() {
+	t.failure = query.FailureOf(m, x.Dialect)
+	if t.parkedByFramework() {
 		t.rekeyedBy = ""
 	}
 	return t
@@ -144,7 +145,7 @@ func (t *trail) originalKey(reading string) string {
 // behindQueueName undoes the route byNameWithKey.
 func (t *trail) behindQueueName(key, reading string) string {
 	saved, ok := textIn(t.headers, keyHeader)
-	if ok && (key == reading || t.failure != nil && key == t.failure.Queue) {
+	if ok && (key == reading || (t.failure != nil && key == t.failure.Queue)) {
 		return saved
 	}
 	return key

@@ -160,12 +160,14 @@ func (t *transfer) settle(outcomes ...Outcome) {
 		t.inFlight--
 		t.retry = t.retry || o.Fatal
 		t.broken = t.broken || o.Fatal || o.Fate == Unsent || o.Fate == Unknown
-		if it := t.leg[o.Index]; o.Fate != Unsent {
+		it := t.leg[o.Index]
+		if o.Fate != Unsent {
 			t.note(it, o)
 			batch = append(batch, it)
 		}
 	}
-	if err := t.x.settle(batch); t.err == nil {
+	err := t.x.settle(batch)
+	if t.err == nil {
 		t.err = err
 	}
 }

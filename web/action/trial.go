@@ -150,7 +150,7 @@ func (t *trial) watch(ctx context.Context) (waiting []*target, err error) {
 // consumer, so it takes one only where the messages can also have expired.
 func (t *trial) taken(ctx context.Context, to *target) bool {
 	d := t.x.depth(ctx, to.queue)
-	return d.Counted && d.Ready == 0 && (d.Consumers > 0 || !to.facts.MessageTTL && !to.expiring)
+	return d.Counted && d.Ready == 0 && (d.Consumers > 0 || (!to.facts.MessageTTL && !to.expiring))
 }
 
 func (t *trial) readArrivals(ctx context.Context) error {
@@ -190,7 +190,9 @@ func (t *trial) recognize(m archive.Message) {
 	if out.trail == nil {
 		return
 	}
-	id, body, f := out.identity(), sha256.Sum256(out.body), out.trail.failure
+	id := out.identity()
+	body := sha256.Sum256(out.body)
+	f := out.trail.failure
 	cause := "no recorded cause"
 	if shown := t.x.trailOf(t.x.censor.shown(m)).failure; shown != nil {
 		cause = shown.Reason
@@ -204,14 +206,14 @@ func (t *trial) recognize(m archive.Message) {
 	}
 	cause = cmp.Or(cause, censored) // an empty one would mean that it has not come back
 	for _, s := range t.samples {
-		if s.cause == "" && (id != "" && s.id == id || (id == "" || s.id == "") && s.body == body) {
+		if s.cause == "" && ((id != "" && s.id == id) || ((id == "" || s.id == "") && s.body == body)) {
 			s.cause = cause
 			return
 		}
 	}
 	_, redriven := out.trail.headers.Get(counterHeader)
 	rewritten := f != nil && (f.Convention == "symfony" || f.Convention == "dramatiq")
-	if id == "" && (redriven || rewritten && slices.ContainsFunc(t.samples, func(s *sample) bool { return s.convention == f.Convention })) {
+	if id == "" && (redriven || (rewritten && slices.ContainsFunc(t.samples, func(s *sample) bool { return s.convention == f.Convention }))) {
 		t.suspects++
 		t.suspectCause = cause
 	}

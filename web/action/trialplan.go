@@ -83,7 +83,7 @@ func (x *execution) retryTime(ctx context.Context, t *trail, target string) (tot
 		parsed, _ := strconv.ParseUint(text, 10, 16)
 		return min(max(n, parsed), 1<<10)
 	}
-	if number("MT-Redelivery-Count") > 0 || isCeleryTask(t.headers) && number("retries") > 0 {
+	if number("MT-Redelivery-Count") > 0 || (isCeleryTask(t.headers) && number("retries") > 0) {
 		return 0, false
 	}
 	// By default NServiceBus waits 10 seconds longer before each delayed retry.

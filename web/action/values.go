@@ -97,7 +97,7 @@ func convert(v fieldtable.Value, tag byte) (value []byte, ok bool) {
 		converted, _ := fieldtable.View(withLength(append([]byte{0}, value...)), fieldtable.RabbitMQ()).Get("")
 		shortest, exact, _ := spell(converted)
 		// No float is exactly 0.1, but the nearest one is what the text "0.1" has always meant.
-		return value, err == nil && exact != nil && (exact.Cmp(number) == 0 || isText && decimalNumber(shortest).Cmp(number) == 0)
+		return value, err == nil && exact != nil && (exact.Cmp(number) == 0 || (isText && decimalNumber(shortest).Cmp(number) == 0))
 	}
 	value, err := appendValue([]byte{tag}, kind, text)
 	return value, ok && err == nil

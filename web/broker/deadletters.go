@@ -45,7 +45,7 @@ type deadLetterRoutes struct {
 
 func (r *deadLetterRoutes) holdsDeadLetters(q source.Queue) bool {
 	// A target that passes its messages on, or has a consumer, is a part of a retry loop.
-	return r.named.MatchString(q.Name) || r.targets[q.Name] && !q.Dead && q.Consumers == 0
+	return r.named.MatchString(q.Name) || (r.targets[q.Name] && !q.Dead && q.Consumers == 0)
 }
 
 // deadLetterRoutes follows the dead-letter exchanges of the queues. After an error the result still knows names and keys.
@@ -95,7 +95,7 @@ func (r *deadLetterRoutes) feeders(queues []source.Queue, kinds map[string]strin
 		bound, key := r.bindings[q.DeadLetterExchange], cmp.Or(q.DeadLetterKey, q.Name)
 		reached := slices.DeleteFunc(slices.Clone(bound), func(b listedBinding) bool {
 			kind := kinds[q.DeadLetterExchange]
-			return kind == amqp.ExchangeDirect && b.Key != key || kind == amqp.ExchangeTopic && !topicMatches(b.Key, key)
+			return (kind == amqp.ExchangeDirect && b.Key != key) || (kind == amqp.ExchangeTopic && !topicMatches(b.Key, key))
 		})
 		if len(reached) == 0 && q.DeadLetterKey == "" { // each message keeps its own key
 			reached = bound

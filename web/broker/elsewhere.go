@@ -62,7 +62,7 @@ func (s *session) heldElsewhere(ctx context.Context, ready, others int) string {
 	switch {
 	case listed.applications == 0 && listed.explorers > 1 && listed.unacked > held:
 		return otherExplorerNote(listed.unacked - held)
-	case held > 0 || listed.explorers > 0 && listed.unacked == 0:
+	case held > 0 || (listed.explorers > 0 && listed.unacked == 0):
 		return ""
 	}
 	return fmt.Sprintf("No message is ready, but the queue has %s. Messages that a consumer or another headerglass "+

@@ -35,7 +35,9 @@ func TestNodeCompatConsumerTimeoutEndsAutomaticPeeks(t *testing.T) {
 	bodies := c.publish(t, "", "q", 0, 8)
 	cfg, reason := Config{URL: c.url(), Queue: "q", Pause: time.Millisecond}, "consumer timeout"
 	if !c.node.AtLeast(4, 3) { // these check timeouts only once a minute, and every peek counts
-		cfg.Hold, cfg.Accept, reason = 300*time.Millisecond, countingRisks(), "Each peek at this queue counts"
+		cfg.Hold = 300 * time.Millisecond
+		cfg.Accept = countingRisks()
+		reason = "Each peek at this queue counts"
 	}
 	r := run(t, cfg)
 	r.untilReleased(t, 0, reason)

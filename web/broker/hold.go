@@ -44,7 +44,10 @@ func (r *Router) Hold(ctx context.Context, queue string, w action.Writer, use fu
 	h := &holder{use: use, into: newHeldWriter(w), oneChannel: r.oneChannel}
 	cfg := r.cfg
 	cfg.Queue, cfg.Writer = queue, h.into
-	cfg.Mode, cfg.Snapshot, cfg.ExitOnError, cfg.Asks = source.Peek, true, true, false
+	cfg.Mode = source.Peek
+	cfg.Snapshot = true
+	cfg.ExitOnError = true
+	cfg.Asks = false
 	cfg.Archive, cfg.History = archive.New(archive.Config{}), nil
 	c, err := New(cfg)
 	if err != nil {

@@ -213,7 +213,9 @@ func (h *holder) await(ctx context.Context, b *backlog, held int) error {
 	defer tick.Stop()
 	expected := b.ready > 0 || b.depth > 0
 	received := &h.s.sink.received
-	seen, since, empty := received.Load(), time.Now(), 0
+	seen := received.Load()
+	since := time.Now()
+	empty := 0
 	for {
 		select {
 		case <-ctx.Done():
@@ -298,7 +300,9 @@ func (h *holder) recount(b *backlog, subscribed int) error {
 		return nil
 	}
 	if err == nil {
-		b.ready, b.others, b.counted = q.Messages, max(q.Consumers-own, 0), true
+		b.ready = q.Messages
+		b.others = max(q.Consumers-own, 0)
+		b.counted = true
 	}
 	return err
 }
@@ -307,7 +311,10 @@ func (h *holder) recount(b *backlog, subscribed int) error {
 func (h *holder) describe(b *backlog) {
 	count := func(n int) uint64 { return uint64(max(n, 0)) } // #nosec G115 -- not negative
 	held, st := h.into.held(), h.s.c.Status()
-	st.Stored, st.Held, st.Ready, st.Consumers = count(held), count(held), count(b.ready), count(b.others)
+	st.Stored = count(held)
+	st.Held = count(held)
+	st.Ready = count(b.ready)
+	st.Consumers = count(b.others)
 	st.Depth, st.Unread = st.Held+st.Ready, 0
 	switch {
 	case b.counted:

@@ -68,7 +68,8 @@ func (w *heldWriter) Commit() (seq uint64) {
 		w.Abort()
 		return 0
 	}
-	if w.count++; w.count == w.expected {
+	w.count++
+	if w.count == w.expected {
 		notify(w.filled)
 	}
 	return w.to.Commit()

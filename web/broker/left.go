@@ -50,7 +50,7 @@ func (l *leftMarker) observe(s *session) {
 	c := s.c
 	cycle, duplicates := s.sink.looks.Load(), c.counts.known.Load()
 	nothingEarlier := cycle == 0 && l.storedAtStart == 0
-	if nothingEarlier || l.done && l.cycle == cycle && l.duplicates == duplicates {
+	if nothingEarlier || (l.done && l.cycle == cycle && l.duplicates == duplicates) {
 		return
 	}
 	snap := c.cfg.Archive.Snapshot()
@@ -63,7 +63,9 @@ func (l *leftMarker) observe(s *session) {
 	} else if c.Status().Depth > 0 { // the first message is still in flight
 		return
 	}
-	l.done, l.cycle, l.duplicates = true, cycle, duplicates
+	l.done = true
+	l.cycle = cycle
+	l.duplicates = duplicates
 	c.delivered.seen.dropConsumed()
 	first, last := snap.First(), snap.Last()
 	from, _ := slices.BinarySearch(held, first)

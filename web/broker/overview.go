@@ -133,7 +133,9 @@ func (l *Lister) addDepths(ctx context.Context, queues []source.DeadLetterQueue)
 			list = append(list, &request{queues: map[string]*source.DeadLetterQueue{}})
 		}
 		last := list[len(list)-1]
-		last.pattern, last.queues[q.Name], requests[q.VHost] = last.pattern+"|"+regexp.QuoteMeta(q.Name), q, list
+		last.pattern = last.pattern + "|" + regexp.QuoteMeta(q.Name)
+		last.queues[q.Name] = q
+		requests[q.VHost] = list
 	}
 	var asking sync.WaitGroup
 	for vhost, list := range requests {
@@ -187,7 +189,8 @@ func (l *Lister) addReadCosts(ctx context.Context, queues []source.DeadLetterQue
 		}
 		facts := queueFacts{Type: q.Type}
 		facts.complete(version())
-		if q.ReadCounts = !facts.FreeRequeue; !q.Limited && !q.PolicyUnknown && version().AtLeast(4, 0) {
+		q.ReadCounts = !facts.FreeRequeue
+		if !q.Limited && !q.PolicyUnknown && version().AtLeast(4, 0) {
 			q.Limited, q.DeliveryLimit = true, defaultLimit
 		}
 	}
@@ -233,7 +236,10 @@ func (l *Lister) recount(ctx context.Context, vhost string, queues []source.Queu
 		} else if declared, refused := ch.QueueDeclarePassive(q.Name, false, false, false, false, nil); refused != nil {
 			ch, err = conn.Channel()
 		} else {
-			q.Ready, q.Consumers, q.DepthUnknown, q.ConsumersUnknown = int64(declared.Messages), declared.Consumers, false, false
+			q.Ready = int64(declared.Messages)
+			q.Consumers = declared.Consumers
+			q.DepthUnknown = false
+			q.ConsumersUnknown = false
 		}
 	}
 }

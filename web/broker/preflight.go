@@ -113,7 +113,9 @@ func (c *Consumer) check(f *preflightFacts) *Error {
 // would run, without subscribing or binding. A refusal is a result; the error reports that the
 // check could not run. cfg.Archive and cfg.History are ignored.
 func Preflight(ctx context.Context, cfg Config) (source.Preflight, error) {
-	cfg.Archive, cfg.History, cfg.Logger = archive.New(archive.Config{}), nil, nil
+	cfg.Archive = archive.New(archive.Config{})
+	cfg.History = nil
+	cfg.Logger = nil
 	c, err := newConsumer(cfg)
 	if err != nil {
 		return source.Preflight{}, err

@@ -184,7 +184,8 @@ func TestNodeCompatPolicyWithoutStatistics(t *testing.T) {
 // unlimitedQuorum declares a quorum queue without a delivery limit.
 func (c *client) unlimitedQuorum(t *testing.T, queue string, args amqp.Table) {
 	t.Helper()
-	if args["x-queue-type"] = "quorum"; c.node.AtLeast(4, 0) {
+	args["x-queue-type"] = "quorum"
+	if c.node.AtLeast(4, 0) {
 		args["x-delivery-limit"] = int32(-1)
 	}
 	c.declare(t, queue, args)

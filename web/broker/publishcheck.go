@@ -62,7 +62,7 @@ func caveats() []caveat {
 			func(_ *Publisher, m Publication) bool {
 				cc, hasCC := headerOf(m, "CC")
 				bcc, hasBCC := headerOf(m, "BCC")
-				return hasCC && cc.Kind() != fieldtable.KindArray || hasBCC && bcc.Kind() != fieldtable.KindArray
+				return (hasCC && cc.Kind() != fieldtable.KindArray) || (hasBCC && bcc.Kind() != fieldtable.KindArray)
 			},
 		},
 		{

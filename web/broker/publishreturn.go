@@ -34,7 +34,8 @@ func (p *Publisher) onReturn(r returned) {
 			n += math.MaxInt / 2 // a last resort: a return that matched nothing would count as confirmed
 		}
 		if n < least {
-			if found, least = s, n; n == 0 {
+			found, least = s, n
+			if n == 0 {
 				break
 			}
 		}

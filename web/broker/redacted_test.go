@@ -87,7 +87,8 @@ func TestNodeRedactedStreamResumes(t *testing.T) {
 	want = append(want, c.publish(t, "", "q", 30, 10)...)
 	var got []string
 	for m := range c.readRedacted(t, source.Stream, dir, "*", 10).Forward(0) {
-		if got = append(got, string(m.Body())); len(m.Removed()) != 1 {
+		got = append(got, string(m.Body()))
+		if len(m.Removed()) != 1 {
 			t.Errorf("message %d: redacted %v, want the header n alone", m.Seq(), m.Removed())
 		}
 	}

@@ -29,7 +29,9 @@ func (c *Consumer) markUnseen(unseen func(seq uint64) bool, count uint64) {
 	m := &c.left
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.unseen, m.counted, m.taken = unseen, count, nil
+	m.unseen = unseen
+	m.counted = count
+	m.taken = nil
 	c.publishLeft()
 }
 
@@ -38,7 +40,7 @@ func (c *Consumer) publishLeft() {
 	unseen, taken := c.left.unseen, c.left.taken
 	c.cfg.Archive.MarkLeft(func(seq uint64) bool {
 		_, found := slices.BinarySearch(taken, seq)
-		return found || unseen != nil && unseen(seq)
+		return found || (unseen != nil && unseen(seq))
 	})
 	c.status.left(c.left.counted + uint64(len(taken)))
 }

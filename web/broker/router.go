@@ -66,7 +66,9 @@ func (r *Router) connect(ctx context.Context) error {
 	if failed != nil {
 		return errorOf(failed)
 	}
-	r.conn, r.raw, r.counting = conn, raw, nil
+	r.conn = conn
+	r.raw = raw
+	r.counting = nil
 	r.broker = source.Broker{Product: text(conn.Properties, "product"), Version: text(conn.Properties, "version")}
 	return nil
 }

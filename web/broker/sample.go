@@ -55,7 +55,8 @@ func (t *sample) take(ctx context.Context, previous sampleTally) (*sampleBuffer,
 		e = t.receive(ctx)
 	}
 
-	if failed := t.call(ctx, t.requeue); e == nil {
+	failed := t.call(ctx, t.requeue)
+	if e == nil {
 		e = failed
 	}
 	return t.buffer, e

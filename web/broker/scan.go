@@ -55,7 +55,10 @@ func (sc *scanner) reset(f *flow, possible, unasked bool) bool {
 	defer sc.mu.Unlock()
 	grown := sc.grown
 	f.widen(-grown)
-	sc.possible, sc.unasked, sc.grown, sc.halt = possible, unasked, 0, ""
+	sc.possible = possible
+	sc.unasked = unasked
+	sc.grown = 0
+	sc.halt = ""
 	return grown > 0
 }
 
@@ -78,7 +81,7 @@ func (sc *scanner) hasGrown() bool {
 func (s *session) scannable() bool {
 	q := s.facts.queue
 	return s.c.cfg.Mode == source.Peek && s.c.cfg.Scan != ScanNever && !s.browses() &&
-		(q.Type == "quorum" || q.Type == "classic" && q.DeliveryLimit <= 0)
+		(q.Type == "quorum" || (q.Type == "classic" && q.DeliveryLimit <= 0))
 }
 
 // scan takes the next step, given the broker's counts. It reports whether the window grew.
@@ -106,7 +109,8 @@ func (s *session) scan(ctx context.Context, ready, others int) bool {
 	if halt != "" && halt != sc.halt {
 		c.cfg.Logger.Warn(halt, "queue", s.queue)
 	}
-	if sc.halt, sc.unasked = halt, unasked && step > 0; step == 0 || sc.stopped || c.flow.window() != window {
+	sc.halt, sc.unasked = halt, unasked && step > 0
+	if step == 0 || sc.stopped || c.flow.window() != window {
 		return false
 	}
 	sc.grown += step
@@ -173,6 +177,8 @@ func (sc *scanner) describe(s *source.Status) {
 		s.Notes = append(s.Notes[:len(s.Notes):len(s.Notes)], sc.halt)
 		return
 	}
-	running := sc.asked || sc.unasked && !sc.stopped
-	s.Scan.Running, s.Scan.Offered, s.Scan.BrokerBytes = running, !running, s.Depth*heldMessageBytes
+	running := sc.asked || (sc.unasked && !sc.stopped)
+	s.Scan.Running = running
+	s.Scan.Offered = !running
+	s.Scan.BrokerBytes = s.Depth * heldMessageBytes
 }

@@ -59,10 +59,14 @@ func (s *session) scanStep(ctx context.Context, window, ready int, asked bool) (
 // canStore reports whether so many messages like those stored fit, with a tenth to spare.
 func (c *Consumer) canStore(messages int) bool {
 	stats := c.cfg.Archive.Stats()
-	used, limit, stored := stats.Bytes, stats.MaxBytes, float64(c.cfg.Archive.Snapshot().Len())
+	used := stats.Bytes
+	limit := stats.MaxBytes
+	stored := float64(c.cfg.Archive.Snapshot().Len())
 	if c.cfg.History != nil {
 		h := c.cfg.History.Stats()
-		used, limit, stored = h.Bytes, h.MaxBytes, float64(h.Messages)
+		used = h.Bytes
+		limit = h.MaxBytes
+		stored = float64(h.Messages)
 	}
 	return limit <= 0 || stored == 0 || float64(used)/stored*float64(messages) <= 0.9*float64(limit)
 }

@@ -126,11 +126,15 @@ func (w *sinkSwitch) Abort(channel uint16, goesOn bool) {
 // A stream is read from its start, on a connection of its own.
 func (cfg *Config) ReadingWhole(q source.Queue, shared *SharedConnection) Config {
 	one := *cfg
-	if one.Queue = q.Name; q.Type == "stream" {
+	one.Queue = q.Name
+	if q.Type == "stream" {
 		one.Mode, one.Offset = source.Stream, "first"
 		return one
 	}
-	if one.Mode, one.Snapshot, one.Shared = source.Peek, true, shared; one.Scan != ScanNever {
+	one.Mode = source.Peek
+	one.Snapshot = true
+	one.Shared = shared
+	if one.Scan != ScanNever {
 		one.Scan = ScanWhole
 	}
 	return one

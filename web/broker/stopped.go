@@ -35,7 +35,7 @@ func (c *Consumer) recallStop(depth int) bool {
 		return true
 	}
 	saved := c.stuck.saved
-	if !saved.Faulted || depth == 0 || depth > 0 && depth < saved.Depth {
+	if !saved.Faulted || depth == 0 || (depth > 0 && depth < saved.Depth) {
 		return false
 	}
 	c.flow.caution(c.flow.most + 1) // one at a time, so that its neighbors are not counted with it

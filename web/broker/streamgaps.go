@@ -73,7 +73,9 @@ func (g *offsetGaps) setTrailing(from, to int64) {
 func (g *offsetGaps) reset() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.leading, g.inner, g.trailing = gapList{}, gapList{}, ""
+	g.leading = gapList{}
+	g.inner = gapList{}
+	g.trailing = ""
 }
 
 func (g *offsetGaps) notes() (notes []string) {

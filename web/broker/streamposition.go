@@ -72,7 +72,10 @@ func (p *streamPosition) passed(at place, counts *counters) {
 	if (p.resumes || p.fromFirst) && p.filter == nil && at.offset > p.next && !p.readEarlier(p.next, at.offset-1) {
 		p.gaps.add(p.next, at.offset-1, p.subscribed)
 	}
-	p.next, p.resumes, p.fromFirst, p.subscribed = at.offset+1, true, false, false
+	p.next = at.offset + 1
+	p.resumes = true
+	p.fromFirst = false
+	p.subscribed = false
 }
 
 // readEarlier reports whether one earlier run covers the offsets. The caller holds mu.
@@ -91,14 +94,19 @@ func (p *streamPosition) resumeAt() (int64, bool) {
 func (p *streamPosition) moveTo(offset int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.next, p.floor, p.resumes = offset, offset, true
+	p.next = offset
+	p.floor = offset
+	p.resumes = true
 }
 
 // restart forgets everything that was read, so that the stream is read from its first message.
 func (p *streamPosition) restart() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.next, p.floor, p.resumes, p.earlier = 0, 0, true, nil
+	p.next = 0
+	p.floor = 0
+	p.resumes = true
+	p.earlier = nil
 	p.gaps.reset()
 }
 

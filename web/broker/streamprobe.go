@@ -66,7 +66,9 @@ func (p *streamProbe) result() (*probed, int64) {
 func (p *streamProbe) reset() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.first, p.complete, p.highest = nil, false, 0
+	p.first = nil
+	p.complete = false
+	p.highest = 0
 }
 
 // probeStream consumes from an offset on a channel of its own until done is true or a time limit
@@ -118,7 +120,7 @@ func (s *session) messageAt(offset int64) (m *probed, exists bool, e *Error) {
 func (s *session) findEnd(sure bool) (end int64, found bool, e *Error) {
 	empty, before := s.attempt.waiting == 0, int64(-2)
 	e = s.probeStream("last", MaxWindow, func(highest int64) bool {
-		settled := highest == before && (highest >= 0 || empty && !sure)
+		settled := highest == before && (highest >= 0 || (empty && !sure))
 		before = highest
 		return settled
 	})

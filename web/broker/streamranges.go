@@ -88,7 +88,9 @@ func (c *Consumer) resume() error {
 	if err != nil {
 		return err
 	}
-	record, snap, own := &c.seek.record, c.cfg.Archive.Snapshot(), c.ownRange()
+	record := &c.seek.record
+	snap := c.cfg.Archive.Snapshot()
+	own := c.ownRange()
 	last, stored := offsetOf(snap, snap.Last())
 	if data == nil {
 		record.Open = inferredRange(snap, last, own)
@@ -134,7 +136,8 @@ func (c *Consumer) openRange(offset int64) error {
 		return nil
 	}
 	own := c.ownRange()
-	if own.From = offset; c.seek.startKnown {
+	own.From = offset
+	if c.seek.startKnown {
 		own.From = c.seek.start
 	}
 	record.Open, record.OpenSeq = &own, c.cfg.Archive.Snapshot().Last()+1

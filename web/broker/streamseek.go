@@ -42,7 +42,9 @@ func (k *streamSeek) ended(a attempt, e *Error) {
 
 // seekStream decides at which offset the stream is read.
 func (s *session) seekStream() *Error {
-	c, k, p := s.c, &s.c.seek, s.c.delivered.stream
+	c := s.c
+	k := &s.c.seek
+	p := s.c.delivered.stream
 	if !k.probeFailed {
 		if e := s.checkRecreated(); e != nil {
 			return e
@@ -51,7 +53,8 @@ func (s *session) seekStream() *Error {
 			return e
 		}
 	}
-	if next, resumes := p.resumeAt(); !k.startKnown && c.counts.stored.Load() == 0 {
+	next, resumes := p.resumeAt()
+	if !k.startKnown && c.counts.stored.Load() == 0 {
 		k.start, k.startKnown = next, resumes || c.offset.word == "first"
 	}
 	if c.cfg.readsOnce() {
@@ -68,7 +71,9 @@ func (s *session) seekStream() *Error {
 // skips nothing. It also moves a configured offset that is past the end of the stream back to the
 // end: the broker would otherwise drop everything that arrives until that offset is reached.
 func (s *session) checkStart() *Error {
-	c, k, p := s.c, &s.c.seek, s.c.delivered.stream
+	c := s.c
+	k := &s.c.seek
+	p := s.c.delivered.stream
 	next, resumes := p.resumeAt()
 	switch {
 	case c.offset.word == "next" && !resumes:
@@ -104,7 +109,10 @@ func (s *session) checkRecreated() *Error {
 	if err := c.saveRanges(streamRecord{SinceSeq: c.cfg.Archive.Snapshot().Last() + 1}); err != nil {
 		return c.historyError(err)
 	}
-	k.deleted, k.checked, k.start, k.startKnown = false, true, 0, true
+	k.deleted = false
+	k.checked = true
+	k.start = 0
+	k.startKnown = true
 	c.delivered.stream.restart()
 	c.status.streamNote("The stream was deleted and declared again. The new stream is read from its first message.")
 	return nil

@@ -33,7 +33,10 @@ func (c *client) recreateStream(t *testing.T) {
 // readStream runs one start on the history in dir, and checks what the history has afterwards.
 func (c *client) readStream(t *testing.T, dir string, cfg Config, want []string) {
 	t.Helper()
-	cfg.URL, cfg.Queue, cfg.Mode, cfg.History = c.url(), "s", source.Stream, openHistory(t, dir, history.Config{})
+	cfg.URL = c.url()
+	cfg.Queue = "s"
+	cfg.Mode = source.Stream
+	cfg.History = openHistory(t, dir, history.Config{})
 	r := run(t, cfg)
 	r.untilKept(t, len(want))
 	must(t, r.stop(t))

@@ -168,7 +168,11 @@ type queueStatistics struct {
 // separately, up to one period later. So the whole lag is always waited for, and one period after the count
 // has caught up.
 func awaitReadyBytes(ctx context.Context, poll func() (*queueStatistics, action.Depth, error)) (bytes int64, known bool, err error) {
-	const maxLag, period, interval = 11 * time.Second, 6 * time.Second, 250 * time.Millisecond
+	const (
+		maxLag   = 11 * time.Second
+		period   = 6 * time.Second
+		interval = 250 * time.Millisecond
+	)
 	var first *queueStatistics
 	agreed, caughtUp := true, false
 	for deadline := time.Now().Add(maxLag); ; {
@@ -184,7 +188,7 @@ func awaitReadyBytes(ctx context.Context, poll func() (*queueStatistics, action.
 			deadline = now.Add(max(period, deadline.Sub(now)))
 		}
 		if !now.Before(deadline) {
-			if s == nil || s.Ready < live.Ready || !agreed && !caughtUp {
+			if s == nil || s.Ready < live.Ready || (!agreed && !caughtUp) {
 				return 0, false, nil
 			}
 			// Messages whose bytes are not told are not known to be empty.

@@ -92,7 +92,7 @@ func TestNodeCompatTargetFromArguments(t *testing.T) {
 	for length := 80; length < 160; length += 3 { // some of these cut the reply within the number
 		queue := strings.Repeat("q", length)
 		c.declare(t, queue, amqp.Table{"x-max-length": int32(123456789)})
-		if got, err := r.Target(t.Context(), queue); err != nil || got.Room != 123456789 && got.Room != unlimited {
+		if got, err := r.Target(t.Context(), queue); err != nil || (got.Room != 123456789 && got.Room != unlimited) {
 			t.Errorf("a name of %d bytes: %+v, %v", length, got, err)
 		}
 	}
@@ -157,7 +157,10 @@ func TestNodeCompatTargetBytesAreNotFromBeforeThePublish(t *testing.T) {
 				want.HeadersCount, size = true, size+14 // the flags, the header n and the delivery mode
 			}
 			wantTarget(t, newRouter(t, Config{URL: c.url()}), "q", want)
-			want.RoomBytes, want.UsageUnknown, want.LimitKnown, want.Overflow = 10_000-80*size, false, true, "drop-head"
+			want.RoomBytes = 10_000 - 80*size
+			want.UsageUnknown = false
+			want.LimitKnown = true
+			want.Overflow = "drop-head"
 			wantTarget(t, newRouter(t, Config{URL: c.url(), ManagementURL: c.node.ManagementURL()}), "q", want)
 		})
 	}
@@ -200,7 +203,7 @@ func TestNodeDepthOfAPausedQuorumQueue(t *testing.T) {
 	c.suspend(t, "q", 6*time.Second)
 	c.ready(t, "q", 0) // the answer that must not be believed
 	if got, err := newRouter(t, Config{URL: c.url(), DialTimeout: 500 * time.Millisecond}).Depth(t.Context(), "q"); err != nil ||
-		got.Gone || got.Counted && got.Ready != 5 {
+		got.Gone || (got.Counted && got.Ready != 5) {
 		t.Errorf("with a short timeout: %+v, %v", got, err)
 	}
 	want := action.Depth{Counted: true, Ready: 5}

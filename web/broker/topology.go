@@ -101,7 +101,7 @@ func topicMatches(pattern, key string) bool {
 		for n := range next {
 			switch {
 			case part == "#":
-				next[n] = matched[n] || n > 0 && next[n-1]
+				next[n] = matched[n] || (n > 0 && next[n-1])
 			case n > 0:
 				next[n] = matched[n-1] && (part == "*" || part == words[n-1])
 			}

@@ -124,8 +124,10 @@ type unackedWatch struct {
 func (w *unackedWatch) observe(ctx context.Context, s *session, ready, others int) {
 	held := s.sink.held()
 	unchanged := w.known && w.elsewhere == 0 && ready == w.ready && held == w.held
-	if w.pending() || !unchanged && (s.c.cfg.Snapshot || time.Since(w.countedAt) >= observeEvery-time.Second) {
-		w.countedAt, w.ready, w.held = time.Now(), ready, held
+	if w.pending() || (!unchanged && (s.c.cfg.Snapshot || time.Since(w.countedAt) >= observeEvery-time.Second)) {
+		w.countedAt = time.Now()
+		w.ready = ready
+		w.held = held
 		w.count(ctx, s, others, s.sink.held)
 	}
 }

@@ -25,7 +25,7 @@ func TestUnackedCount(t *testing.T) {
 	} {
 		var u unackedCount
 		var waited time.Duration
-		for i := 0; i == 0 || u.pending() && i < 100; i++ {
+		for i := 0; i == 0 || (u.pending() && i < 100); i++ {
 			waited = time.Duration(i) * 200 * time.Millisecond
 			unacked := &tc.unacked[min(i, len(tc.unacked)-1)]
 			if *unacked == noAnswer {
@@ -65,7 +65,7 @@ func TestNodeCompatMessagesHeldWithGetAreCounted(t *testing.T) {
 					st := r.Status()
 					return fmt.Sprint(st.Stored, st.Consumers > 0, st.HeldElsewhere, st.HeldElsewhereKnown)
 				}
-				until(t, "it has read the queue: "+want, func() bool { return r.Status().Released || !snapshot && got() == want })
+				until(t, "it has read the queue: "+want, func() bool { return r.Status().Released || (!snapshot && got() == want) })
 				if snapshot && got() != want {
 					t.Errorf("management %q: got %s, want %s", management, got(), want)
 				}

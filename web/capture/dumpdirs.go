@@ -57,7 +57,8 @@ func (s *streams) readDumps(ctx context.Context, dir fs.FS, names []string, file
 			return err
 		}
 		m, err := describe(about.data)
-		if m.received = cmp.Or(m.received, body.modified, about.modified); body.data != nil {
+		m.received = cmp.Or(m.received, body.modified, about.modified)
+		if body.data != nil {
 			m.body, m.size = body.data, body.size
 		}
 		if err == nil {

@@ -165,7 +165,7 @@ func (e *exportLine) editBody() (edited bool, err error) {
 		said = *e.BodyKept
 	}
 	truncated := said < e.BodyBytes && kept != e.BodyBytes
-	changed := e.Body != nil && e.BodyKept != nil && !truncated && (kept != said || kept != size && len(e.ContentHeader) >= wire.ContentHeaderFixed)
+	changed := e.Body != nil && e.BodyKept != nil && !truncated && (kept != said || (kept != size && len(e.ContentHeader) >= wire.ContentHeaderFixed))
 	if e.NewBody != nil && string(e.NewBody) != "null" {
 		body, err := e.addedBody()
 		switch {

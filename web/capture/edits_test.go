@@ -210,7 +210,7 @@ func TestTextThatCannotBeReadSaysWhy(t *testing.T) {
 	} {
 		_, _, err := readText(t, text)
 		if isOutput := strings.HasSuffix(want, "output"); err == nil || !strings.Contains(err.Error(), want) ||
-			isOutput && (!errors.Is(err, ErrFormat) || !strings.Contains(err.Error(), "--format jsonl")) {
+			(isOutput && (!errors.Is(err, ErrFormat) || !strings.Contains(err.Error(), "--format jsonl"))) {
 			t.Errorf("%q: got %v, want %s", text, err, want)
 		}
 	}

@@ -57,7 +57,7 @@ func sameValue(own, written any) bool {
 			case "time":
 				ok = ok && (!there || sameTime(v, other[name]))
 			case "fields", "items":
-				ok = ok && (sameValue(v, other[name]) || other["error"] != nil && sameValue(beforeDamage(v, other["error"]), other[name]))
+				ok = ok && (sameValue(v, other[name]) || (other["error"] != nil && sameValue(beforeDamage(v, other["error"]), other[name])))
 			default:
 				ok = ok && sameValue(v, other[name])
 			}

@@ -44,7 +44,7 @@ func scalarBytes(tag byte, v, before any, d *fieldtable.Dialect) ([]byte, error)
 	case fieldtable.KindLongStr, fieldtable.KindShortStr, fieldtable.KindBytes, fieldtable.KindChar8:
 		text, err := textBytes(v)
 		n := d.LengthOctets(tag)
-		if err == nil && (kind == fieldtable.KindChar8 && len(text) != 1 || n > 0 && uint64(len(text)) >= 1<<(8*n)) {
+		if err == nil && ((kind == fieldtable.KindChar8 && len(text) != 1) || (n > 0 && uint64(len(text)) >= 1<<(8*n))) {
 			err = errors.New("the value has too many or too few bytes")
 		}
 		return append(binary.BigEndian.AppendUint64(nil, uint64(len(text)))[8-n:], text...), err
@@ -116,7 +116,7 @@ func timeOf(v any) (time.Time, bool) {
 func sameTime(own, written any) bool {
 	a, okA := timeOf(own)
 	b, okB := timeOf(written)
-	return own == written || okA && okB && a.Equal(b)
+	return own == written || (okA && okB && a.Equal(b))
 }
 
 // timestampBytes takes a number, a time, or an export's object with both, of which the edited one counts.
@@ -131,7 +131,7 @@ func timestampBytes(v, before any, d *fieldtable.Dialect) ([]byte, error) {
 	if unit := members["unit"]; unit != nil && unit != d.TimestampUnit().String() {
 		return nil, fmt.Errorf("its unit must be %s in this dialect", d.TimestampUnit())
 	}
-	if members["time"] == nil || members["value"] != nil && sameTime(old["time"], members["time"]) {
+	if members["time"] == nil || (members["value"] != nil && sameTime(old["time"], members["time"])) {
 		return integerBytes(members["value"], 8, true)
 	}
 	at, ok := timeOf(members["time"])
@@ -139,7 +139,7 @@ func timestampBytes(v, before any, d *fieldtable.Dialect) ([]byte, error) {
 	if d.TimestampUnit() == fieldtable.Milliseconds {
 		number = strconv.FormatInt(at.UnixMilli(), 10)
 	}
-	if given := numberText(members["value"]); !ok || given != "" && given != number && given != numberText(old["value"]) {
+	if given := numberText(members["value"]); !ok || (given != "" && given != number && given != numberText(old["value"])) {
 		return nil, errors.New(`its "time" is not valid, or disagrees with its "value"`)
 	}
 	return integerBytes(number, 8, true)

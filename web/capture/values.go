@@ -16,7 +16,7 @@ import (
 func isLaidOut(head []byte) bool {
 	text := bytes.TrimSpace(bytes.TrimPrefix(head, []byte(byteOrderMark)))
 	first, _, more := bytes.Cut(text, []byte("\n"))
-	return bytes.HasPrefix(text, []byte("[")) || more && string(bytes.TrimSpace(first)) == "{"
+	return bytes.HasPrefix(text, []byte("[")) || (more && string(bytes.TrimSpace(first)) == "{")
 }
 
 // readValues reads messages that follow each other in any layout, or are the items of arrays.

@@ -215,7 +215,8 @@ func (d *documents) schema(n node) (_ any, err error) {
 	if n, err = d.resolve(n); err != nil {
 		return nil, err
 	}
-	if format := n.text("schemaFormat"); n.child("schema").value != nil {
+	format := n.text("schemaFormat")
+	if n.child("schema").value != nil {
 		if format != "" && !strings.HasPrefix(format, "application/schema+") && !strings.HasPrefix(format, "application/vnd.aai.asyncapi") {
 			return nil, fmt.Errorf("its schemaFormat is %s: %w", format, errFormat)
 		}

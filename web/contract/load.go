@@ -94,7 +94,8 @@ func (c *Contract) declare(compiler *jsonschema.Compiler, address string, m *dec
 		c.byName[name] = append(c.byName[name], schema)
 	}
 	for _, address := range m.addresses {
-		if c.byAddress[address] = append(c.byAddress[address], schema); strings.Contains(address, "{") {
+		c.byAddress[address] = append(c.byAddress[address], schema)
+		if strings.Contains(address, "{") {
 			c.patterns = append(c.patterns, patterned{addressPattern(address), schema})
 		}
 	}

@@ -162,7 +162,8 @@ func appendFailure(dst []byte, f *query.Failure) []byte {
 		{"exchange", f.Exchange},
 		{"routing_key", f.RoutingKey},
 	} {
-		if dst = typedjson.AppendMember(dst, field[0]); field[1] == "" {
+		dst = typedjson.AppendMember(dst, field[0])
+		if field[1] == "" {
 			dst = append(dst, "null"...)
 		} else {
 			dst = typedjson.AppendOctets(dst, []byte(field[1]))
@@ -183,7 +184,7 @@ func (f *Flat) appendBody(dst []byte, m archive.Message) []byte {
 	switch {
 	case m.BodyRedacted():
 		return append(dst, "null"...)
-	case !utf8.Valid(text) || len(text) == 0 && !whole:
+	case !utf8.Valid(text) || (len(text) == 0 && !whole):
 		dst = append(typedjson.AppendMember(append(dst, "null"...), "body_base64"), '"')
 		dst = append(base64.StdEncoding.AppendEncode(dst, m.Body()), '"')
 		whole = uint64(len(m.Body())) == m.BodySize()

@@ -95,7 +95,8 @@ func compareWithEachMessage(t *testing.T, snap archive.Snapshot, q *query.Filter
 			for _, m := range p.Messages {
 				got = append(got, m.Seq())
 			}
-			if more = p.Next != 0; ascending {
+			more = p.Next != 0
+			if ascending {
 				r.After = p.Next
 			} else {
 				r.Before = p.Next

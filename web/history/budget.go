@@ -127,7 +127,8 @@ func (b *Budget) makeRoom(s *History, bytes int64) error {
 			log := m.footprintLocked() - m.sealedBytes
 			hasLog := slices.ContainsFunc(m.files, func(l *logFile) bool { return l.messages > 0 })
 			m.mu.Unlock()
-			if logs += log; hasLog && !done[m] && log > largestLog {
+			logs += log
+			if hasLog && !done[m] && log > largestLog {
 				toFlush, largestLog = m, log
 			}
 		}

@@ -81,7 +81,9 @@ func answersOf(t *testing.T, dir, id string) (answers string, read int64) {
 	}
 	defer s.closeFiles()
 	a, _ := load(t, s, indexable())
-	ctx, snap, r := t.Context(), a.Snapshot(), query.PageRequest{Limit: 10, Budget: time.Hour}
+	ctx := t.Context()
+	snap := a.Snapshot()
+	r := query.PageRequest{Limit: 10, Budget: time.Hour}
 	size, _ := query.CompileOperand("$size")
 	for i, filter := range []string{query.Anywhere(id), "", "tenant = acme", "$failure.message LIKE '%timeout%'", "$message_id = '" + id + "'"} {
 		q, _ := query.Compile(filter)
@@ -194,13 +196,16 @@ func TestIndexAtTheSizeLimit(t *testing.T) {
 			dir, _ := demoHistory(t, indexable())
 			s := open(t, dir, Config{Index: true, DropOldest: c.drop})
 			load(t, s, indexable())
-			if s.cfg.MaxBytes = s.used() + s.sealRoom() + reserve; c.earlier {
+			s.cfg.MaxBytes = s.used() + s.sealRoom() + reserve
+			if c.earlier {
 				s.ownFrom = s.next
 			}
 			if c.shared {
 				other := open(t, fresh(t), Config{})
 				s.cfg.MaxBytes += reserve
-				other.cfg.MaxBytes, s.granted, s.cfg.Budget = s.cfg.MaxBytes, s.cfg.MaxBytes, &Budget{members: []*History{s, other}}
+				other.cfg.MaxBytes = s.cfg.MaxBytes
+				s.granted = s.cfg.MaxBytes
+				s.cfg.Budget = &Budget{members: []*History{s, other}}
 			}
 			err := s.indexAll(t.Context())
 			switch stats := s.Stats(); {

@@ -134,7 +134,9 @@ func (s *History) buildIndex(l *sealedFile) error {
 		return errNoRoom
 	}
 	a := s.sealer.archive
-	snap, built, ok := a.Snapshot(), query.SegmentIndex{}, false
+	snap := a.Snapshot()
+	built := query.SegmentIndex{}
+	ok := false
 	for g := range snap.SegmentsForward(l.first - 1) {
 		if g.First() == l.first {
 			built, ok = query.BuildIndex(snap, g, a.Dialect(), s.cfg.IndexBodies)
@@ -224,7 +226,9 @@ func (s *History) replaceIndexes(old []*indexFile, x *indexFile, content []byte)
 		}
 		s.mu.Lock()
 		if i := slices.Index(s.indexes, gone); i >= 0 {
-			s.indexes, s.sealedBytes, gone.broken = slices.Delete(s.indexes, i, i+1), s.sealedBytes-gone.size, true
+			s.indexes = slices.Delete(s.indexes, i, i+1)
+			s.sealedBytes = s.sealedBytes - gone.size
+			gone.broken = true
 		}
 		s.mu.Unlock()
 	}

@@ -41,11 +41,12 @@ func (c *sectionsRead) get(in *indexFile, name string) *sectionRead {
 	defer c.mu.Unlock()
 	var size int64
 	for _, r := range slices.Backward(c.list) {
-		if size += r.size; r.in == in && r.name == name {
+		size += r.size
+		if r.in == in && r.name == name {
 			return r
 		}
 	}
-	for len(c.list) >= mostSectionsRead || len(c.list) >= leastSectionsRead && size > mostSectionBytes {
+	for len(c.list) >= mostSectionsRead || (len(c.list) >= leastSectionsRead && size > mostSectionBytes) {
 		size -= c.list[0].size
 		c.list = slices.Delete(c.list, 0, 1)
 	}
@@ -112,7 +113,7 @@ func (s *History) discardIndex(x *indexFile, why error) {
 	x.broken = true
 	s.mu.Unlock()
 	// An upgrade changes the version, and the process that writes merges its files.
-	expected := errors.Is(why, errIndexVersion) || s.readOnly && errors.Is(why, fs.ErrNotExist)
+	expected := errors.Is(why, errIndexVersion) || (s.readOnly && errors.Is(why, fs.ErrNotExist))
 	if !known && !expected {
 		s.cfg.Logger.Warn("an index of the history cannot be used; no message is lost", "folder", s.dir, "file", x.name, "error", why)
 	}

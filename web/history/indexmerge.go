@@ -28,12 +28,15 @@ func (s *History) untidy() []*indexFile {
 	for _, l := range s.sealed {
 		if l.awaitsIndex() {
 			order = append(order, nil)
-		} else if inUse[l.words]++; l.words != nil && !l.words.broken && inUse[l.words] == 1 {
-			order = append(order, l.words)
+		} else {
+			inUse[l.words]++
+			if l.words != nil && !l.words.broken && inUse[l.words] == 1 {
+				order = append(order, l.words)
+			}
 		}
 	}
 	for _, x := range s.indexes {
-		if x.broken = x.broken || s.cfg.Index && x.variant != variant; x.broken || inUse[x] < len(x.segments) {
+		if x.broken = x.broken || (s.cfg.Index && x.variant != variant); x.broken || inUse[x] < len(x.segments) {
 			return []*indexFile{x}
 		}
 	}
@@ -41,13 +44,18 @@ func (s *History) untidy() []*indexFile {
 	var segments int
 	var size int64
 	for _, x := range order {
-		if x == nil || len(run) > 0 && (groupOf(x) != groupOf(run[0]) || x.variant != run[0].variant || size+x.size > mostMerged) {
-			run, segments, size = nil, 0, 0
+		if x == nil || (len(run) > 0 && (groupOf(x) != groupOf(run[0]) || x.variant != run[0].variant || size+x.size > mostMerged)) {
+			run = nil
+			segments = 0
+			size = 0
 		}
 		if x == nil || groupOf(x) == 0 {
 			continue
 		}
-		if run, segments, size = append(run, x), segments+len(x.segments), size+x.size; segments >= groupOf(x) {
+		run = append(run, x)
+		segments = segments + len(x.segments)
+		size = size + x.size
+		if segments >= groupOf(x) {
 			return run
 		}
 	}

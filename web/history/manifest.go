@@ -134,7 +134,9 @@ func (s *History) beginRun(redaction *string) {
 		for i := range runs {
 			r := &runs[i]
 			if !r.Drained {
-				r.Drained, r.MaxAge, r.DrainedAt = true, now.MaxAge, s.cfg.Now().UTC()
+				r.Drained = true
+				r.MaxAge = now.MaxAge
+				r.DrainedAt = s.cfg.Now().UTC()
 			} else if !src.DefaultAge {
 				r.MaxAge = now.MaxAge
 			}
@@ -151,7 +153,9 @@ func (s *History) beginRun(redaction *string) {
 		added := slices.DeleteFunc(slices.Clone(origin.Nodes), m.Origin.hasNode)
 		origin.Nodes = slices.Concat(m.Origin.Nodes, added)
 	}
-	m.Origin, m.Dialect, m.Runs = &origin, src.Dialect, runs
+	m.Origin = &origin
+	m.Dialect = src.Dialect
+	m.Runs = runs
 	s.begun, s.unsaved = true, true
 }
 

@@ -158,7 +158,7 @@ func TestLoad_RefusesValuesThatItCannotHide(t *testing.T) {
 			}
 			for s, want := range map[*History]string{view: tc.reader, open(t, dir, as(source.Peek, 0)): tc.writer} {
 				a, err := load(t, s, tc.patterns)
-				if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+				if (err == nil) != (want == "") || (err != nil && !strings.Contains(err.Error(), want)) {
 					t.Errorf("read-only %t: %v, want %q", s.readOnly, err, want)
 				}
 				for m := range a.Snapshot().Forward(0) {

@@ -137,7 +137,7 @@ func (s *History) spoolPath() string {
 // adoptSpoolKey gives a new history the key of the spool that it will take in. The spool's
 // fingerprints then stay valid, and a message that was spooled but not acknowledged is stored once.
 func (s *History) adoptSpoolKey() {
-	if path := s.spoolPath(); path == "" || s.cfg.spool == "" && Spool(filepath.Dir(path)) == "" {
+	if path := s.spoolPath(); path == "" || (s.cfg.spool == "" && Spool(filepath.Dir(path)) == "") {
 		return
 	} else if p, err := openSpool(path); err == nil { // Load reports the error
 		s.key = p.key
@@ -230,7 +230,9 @@ func (s *History) copySpool(p *spool, m migration, a *archive.Archive, l *Loaded
 			return err
 		}
 		l.Prints = l.Prints[max(0, len(l.Prints)-prints):]
-		m.Next, m.Batch, copied = next, 0, nil
+		m.Next = next
+		m.Batch = 0
+		copied = nil
 	}
 	return s.saveMigration(m)
 }
@@ -265,7 +267,7 @@ func (s *History) readBatch(
 ) (records []*Record, next uint64, err error) {
 	next, size := p.last+1, 0
 	err = p.each(from, func(number uint64, record []byte) bool {
-		if size >= BatchBytes || size > 0 && number-from >= migrationBatch {
+		if size >= BatchBytes || (size > 0 && number-from >= migrationBatch) {
 			next = number
 			return false
 		}
@@ -310,7 +312,8 @@ func (s *History) storeBatch(records []*Record, a *archive.Archive) error {
 // beginSpoolRun records that the next messages are drained and have no age limit, as in the spool.
 // Earlier messages then count as drained too, because they may share a file with these.
 func (s *History) beginSpoolRun(redaction string) {
-	if s.beginRun(&redaction); !s.begun {
+	s.beginRun(&redaction)
+	if !s.begun {
 		return
 	}
 	s.mu.Lock()

@@ -134,7 +134,8 @@ func TestMigrate_AddsToAHistoryBeyondItsSizeLimit(t *testing.T) {
 func TestSpool_NewerOrDamagedIsRefused(t *testing.T) {
 	for format, want := range map[string]string{"2": "written by a newer version", "1": "read spool"} {
 		root := t.TempDir()
-		if addToSpool(t, root, format, 1, 1000, 100); format == "1" {
+		addToSpool(t, root, format, 1, 1000, 100)
+		if format == "1" {
 			succeeds(t, os.Truncate(filepath.Join(root, spoolFile), 20_000))
 		}
 		if _, err := View(Spool(root), nil); err == nil || !strings.Contains(err.Error(), want) {
@@ -213,8 +214,11 @@ func TestReclassify_NeedsEveryMessageToBeUndrained(t *testing.T) {
 		s := start(t, dir, cfg)
 		if tt.drops {
 			eventually.True(t, time.Minute, "the oldest may be dropped", s.mayDropOldest)
-		} else if s.reclassify(t.Context(), s.archive); s.mayDropOldest() {
-			t.Errorf("case %d: messages that may have been drained can be dropped", i)
+		} else {
+			s.reclassify(t.Context(), s.archive)
+			if s.mayDropOldest() {
+				t.Errorf("case %d: messages that may have been drained can be dropped", i)
+			}
 		}
 		s.end(t)
 		if m, err := readManifest(&folder{path: dir}); err != nil || m.Runs[0].Drained == tt.drops {

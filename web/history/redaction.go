@@ -62,7 +62,7 @@ type redactionCheck struct {
 }
 
 func (c *redactionCheck) trusts(r run) bool {
-	return r.Verified == c.patterns || r.Redaction != nil && *r.Redaction == c.patterns
+	return r.Verified == c.patterns || (r.Redaction != nil && *r.Redaction == c.patterns)
 }
 
 func (c *redactionCheck) trustsAll(first, last uint64) bool {
@@ -110,7 +110,7 @@ func (c *redactionCheck) sealedFiles() (uint64, error) {
 			if m.Lost() {
 				return 0, fmt.Errorf("message %d in %s cannot be read", m.Seq(), f.name)
 			}
-			if c.bodies && len(m.Body()) > 0 || c.changes(m.Header().Payload(), m.Removed()) {
+			if (c.bodies && len(m.Body()) > 0) || c.changes(m.Header().Payload(), m.Removed()) {
 				return m.Seq(), nil
 			}
 		}
@@ -132,7 +132,7 @@ func (c *redactionCheck) logFiles() (seq uint64, err error) {
 				return
 			}
 			h := readHead(w, at, f)
-			if h != nil && (c.bodies && bodySize(w, at, f) > 0 || !c.readOnly && c.changes(h.header(), h.removed())) {
+			if h != nil && ((c.bodies && bodySize(w, at, f) > 0) || (!c.readOnly && c.changes(h.header(), h.removed()))) {
 				seq = f.number
 			}
 		})

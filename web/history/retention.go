@@ -76,7 +76,7 @@ func (s *History) oldestLocked() (uint64, bool) {
 // mayDrop reports whether a message may be deleted to make room.
 func (s *History) mayDrop(seq uint64) bool {
 	src := s.cfg.Source
-	return s.cfg.DropOldest || src != nil && src.Mode != source.Drain && !src.KeepAll && !s.runsOf(seq, seq)[0].Drained
+	return s.cfg.DropOldest || (src != nil && src.Mode != source.Drain && !src.KeepAll && !s.runsOf(seq, seq)[0].Drained)
 }
 
 // mayDropOldest reports whether there is a message that may be deleted to make room. Only the
@@ -104,7 +104,8 @@ func (s *History) expire() error {
 	for f := s.oldestSealed(); f != nil; f = s.oldestSealed() {
 		reason := reasonAge
 		if !s.expired(f.first, f.last(), time.Unix(0, f.newest)) {
-			if reason = reasonSize; !s.mayDrop(f.first) || s.used() <= s.largestLog()-s.sealRoom() {
+			reason = reasonSize
+			if !s.mayDrop(f.first) || s.used() <= s.largestLog()-s.sealRoom() {
 				return nil
 			}
 		}

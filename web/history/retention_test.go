@@ -149,7 +149,8 @@ func TestRetention_AgeAcrossStarts(t *testing.T) {
 			if n := loggedDeletions(log.String()); n != 10-tc.want {
 				t.Errorf("%d deletions are logged:\n%s", n, &log)
 			}
-			if s.mustStore(t, 1, 100); s.archive.Snapshot().Last() != 11 {
+			s.mustStore(t, 1, 100)
+			if s.archive.Snapshot().Last() != 11 {
 				t.Errorf("the next message has the number %d", s.archive.Snapshot().Last())
 			}
 		})
@@ -181,7 +182,9 @@ func TestRetention_SmallerSizeKeepsDrained(t *testing.T) {
 			}
 			var log bytes.Buffer
 			cfg := as(source.Peek, 0)
-			cfg.MaxBytes, cfg.DropOldest, cfg.Logger = MinMaxBytes, true, slog.New(slog.NewTextHandler(&log, nil))
+			cfg.MaxBytes = MinMaxBytes
+			cfg.DropOldest = true
+			cfg.Logger = slog.New(slog.NewTextHandler(&log, nil))
 			left := start(t, dir, cfg).mustStore(t, 1, 100).end(t)
 			if gone := loggedDeletions(log.String()); gone == 0 || left+gone != n+1 {
 				t.Errorf("%d are left, and the log says:\n%s", left, &log)
@@ -248,7 +251,8 @@ func TestBudget_IsSharedByNeed(t *testing.T) {
 	const size = 128 << 10
 	drain, quiet := join(source.Drain).mustStore(t, 20, size), join(source.Peek).mustStore(t, 5, size)
 	busy := []*started{join(source.Peek), join(source.Stream), join(source.Copy)}
-	if busy[0].mustStore(t, 300, size); busy[0].Stats().Dropped > 0 {
+	busy[0].mustStore(t, 300, size)
+	if busy[0].Stats().Dropped > 0 {
 		t.Errorf("one of five cannot use more than half of the limit: %+v", busy[0].Stats())
 	}
 	var storing sync.WaitGroup
@@ -256,7 +260,8 @@ func TestBudget_IsSharedByNeed(t *testing.T) {
 		storing.Go(func() {
 			for left := 250; left > 0; {
 				kept, err := s.store(left, size)
-				if left -= kept; err != nil && !errors.Is(err, ErrFull) { // full while the others are busy
+				left -= kept
+				if err != nil && !errors.Is(err, ErrFull) { // full while the others are busy
 					t.Error(err)
 					return
 				}
@@ -271,7 +276,8 @@ func TestBudget_IsSharedByNeed(t *testing.T) {
 	if !errors.Is(err, ErrFull) || kept < 400 || drain.Stats().Dropped > 0 || total() == 0 {
 		t.Errorf("drain kept %d: %v, %+v", kept, err, drain.Stats())
 	}
-	if _, err := busy[0].store(50, size); drain.Stats().Dropped > 0 {
+	_, err = busy[0].store(50, size)
+	if drain.Stats().Dropped > 0 {
 		t.Errorf("a peek took room from the drain: %v, %+v", err, drain.Stats())
 	}
 }

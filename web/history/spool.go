@@ -112,7 +112,8 @@ func (p *spool) each(from uint64, visit func(number uint64, record []byte) bool)
 				if number < from {
 					return fmt.Errorf("the file is damaged: message %d is out of order", number)
 				}
-				if from = number + 1; !visit(number, v) {
+				from = number + 1
+				if !visit(number, v) {
 					break
 				}
 			}

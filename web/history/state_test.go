@@ -50,7 +50,7 @@ func TestSaveState_IsAtomic(t *testing.T) {
 				t.Fatal(err)
 			}
 			got, err := s.State("offset")
-			if err != nil || string(got) != "the new one" && (failure == nil || string(got) != "old") {
+			if err != nil || (string(got) != "the new one" && (failure == nil || string(got) != "old")) {
 				t.Fatalf("operation %d (%v): %q, %v", left, failure, got, err)
 			}
 		}

@@ -56,7 +56,9 @@ func (s *History) reclassify(ctx context.Context, a *archive.Archive) {
 	s.mu.Lock()
 	runs = slices.Clone(s.manifest.Runs)
 	for i := range runs[:end] {
-		runs[i].Mode, runs[i].Drained, runs[i].MaxAge = src.Mode, false, 0
+		runs[i].Mode = src.Mode
+		runs[i].Drained = false
+		runs[i].MaxAge = 0
 	}
 	s.manifest.Runs = runs
 	s.mu.Unlock()

@@ -70,7 +70,9 @@ func (w *BulkWriter) encode() (err error) {
 		return err
 	}
 	rows := w.filling
-	w.filling, w.held, w.busy = make([]bulkRow, 0, len(rows)), 0, append(w.busy, g)
+	w.filling = make([]bulkRow, 0, len(rows))
+	w.held = 0
+	w.busy = append(w.busy, g)
 	go func() { g.done <- g.encode(rows) }()
 	return nil
 }
@@ -79,7 +81,9 @@ func (g *bulkGroup) encode(rows []bulkRow) error {
 	makers, batch := make([]rowMaker, bulkBatch), make([]parquet.Row, 0, bulkBatch)
 	for some := range slices.Chunk(rows, bulkBatch) {
 		for i, r := range some {
-			makers[i].marked, makers[i].dialect, some[i] = true, r.dialect, bulkRow{}
+			makers[i].marked = true
+			makers[i].dialect = r.dialect
+			some[i] = bulkRow{}
 			batch = append(batch[:i], makers[i].rowOf(r.message)...)
 		}
 		if _, err := g.rows.WriteRows(batch); err != nil {

@@ -53,7 +53,7 @@ func (k *Keeper) isDuplicate(m archive.Message, status source.Status) bool {
 	// RabbitMQ marks every message that a peek has requeued. Qpid Broker-J browses, and marks none.
 	isNew := mode.Shared() && status.Product == source.RabbitMQ && !m.Redelivered()
 	// A history drops what it has already. What it lets through is new, even if it has a twin.
-	isNew = isNew || k.resumed && stays
+	isNew = isNew || (k.resumed && stays)
 	s := sighting{fingerprint: fingerprint(m, mode == source.Replay), stays: stays}
 	if s.matched = !isNew && d.unmatched[s.fingerprint] > 0; s.matched {
 		d.unmatched[s.fingerprint]--

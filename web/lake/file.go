@@ -99,7 +99,8 @@ func (f file) values(group int, c *parquet.Column) (*values, error) {
 func (v *values) peek() (parquet.Value, error) {
 	for len(v.ready) == 0 {
 		n, err := v.reader.ReadValues(v.buf[:])
-		if v.ready = v.buf[:n]; n == 0 && err != nil {
+		v.ready = v.buf[:n]
+		if n == 0 && err != nil {
 			return parquet.Value{}, err
 		}
 	}
@@ -118,7 +119,7 @@ func (v *values) next() (parquet.Value, error) {
 func (v *values) nextRow() (row []string, err error) {
 	for len(row) <= maxFields {
 		value, err := v.peek()
-		if len(row) > 0 && (errors.Is(err, io.EOF) || err == nil && value.RepetitionLevel() == 0) {
+		if len(row) > 0 && (errors.Is(err, io.EOF) || (err == nil && value.RepetitionLevel() == 0)) {
 			return row, nil
 		} else if err != nil {
 			return nil, err

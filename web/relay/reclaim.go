@@ -32,7 +32,9 @@ func (r *Relay) reclaim(h *half, ended bool) {
 	// An outcome is of no use once the message's line has left the ledger. Pruning after every
 	// quarter of the ledger limits the entries of all channels together to 1.25 times its lines.
 	r.mu.Lock()
-	first, next, most := r.ledger.first, r.ledger.next(), r.ledger.most
+	first := r.ledger.first
+	next := r.ledger.next()
+	most := r.ledger.most
 	r.mu.Unlock()
 	if next-rc.prunedAt >= uint64(most)*pageLines/4 { // #nosec G115 -- positive
 		rc.prunedAt = next

@@ -51,7 +51,7 @@ func (v View) Histogram(ctx context.Context, q Query, limit time.Duration) (quer
 
 // FilterWithRange returns the filter with the time range as a part of it.
 func (q *Query) FilterWithRange() *query.Filter {
-	if q.Clock != nil || q.From.IsZero() && q.To.IsZero() {
+	if q.Clock != nil || (q.From.IsZero() && q.To.IsZero()) {
 		return q.Filter
 	}
 	f, err := query.Compile(QueryText{Filter: q.Filter.String(), From: q.From, To: q.To, Clock: "$received"}.filterWithRange())
@@ -94,13 +94,16 @@ func (v View) EachAfter(ctx context.Context, q Query, after Position, room Room,
 // message is valid during the call.
 func (v View) EachStored(ctx context.Context, q Query, do func(archive.Message) error) error {
 	r := q.whole()
-	r.Ascending, r.Limit, r.Over = true, maxLook, make(Position, len(v.members))
+	r.Ascending = true
+	r.Limit = maxLook
+	r.Over = make(Position, len(v.members))
 	for r.Over != nil {
 		p, err := v.look(ctx, q.Filter, r)
 		for i := 0; i < len(p.Messages) && err == nil; i++ {
 			err = do(p.Messages[i])
 		}
-		if r.Over = p.Next; err != nil {
+		r.Over = p.Next
+		if err != nil {
 			return err
 		}
 	}

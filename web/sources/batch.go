@@ -48,7 +48,9 @@ func (b *Batch) makeRoom(d *wire.Delivery) {
 			MaxBytes: 64 << 30, SegmentBytes: 256 << 10, // nothing is evicted
 			BodyLimit: cmp.Or(b.BodyLimit, largestBody), Redact: b.Redact, Origin: b.Origin,
 		})
-		b.writer, b.bytes, b.first = b.archive.Writer(), 0, b.last+1
+		b.writer = b.archive.Writer()
+		b.bytes = 0
+		b.first = b.last + 1
 		b.writer.StartAt(b.first)
 	}
 	b.bytes += len(d.Header)

@@ -85,16 +85,20 @@ func (c *CauseOverview) mergeTimes() {
 	c.New, c.Ended = true, true
 	for _, g := range c.Queues {
 		c.New, c.Ended = c.New && g.New, c.Ended && g.Ended
-		from, to, n := g.Since, g.Until, g.During
+		from := g.Since
+		to := g.Until
+		n := g.During
 		if g.New {
-			if from, n = g.First, g.Count; g.Ended {
+			from, n = g.First, g.Count
+			if g.Ended {
 				to = g.Last
 			}
 		}
 		if from.IsZero() {
 			continue
 		}
-		if changed, open = changed+n, open || to.IsZero(); since.IsZero() || from.Before(since) {
+		changed, open = changed+n, open || to.IsZero()
+		if since.IsZero() || from.Before(since) {
 			since = from
 		}
 		if to.After(until) {
@@ -109,7 +113,8 @@ func (c *CauseOverview) mergeTimes() {
 	if c.New {
 		return
 	}
-	if c.Since, c.During = since, changed; !open {
+	c.Since, c.During = since, changed
+	if !open {
 		c.Until = until
 	}
 }
@@ -133,7 +138,9 @@ func (c *CauseOverview) mergeExplanations() {
 		default:
 			*merged = addExplanations(*merged, own)
 		}
-		part.Queues, part.Count, part.During = append(part.Queues, g.Queue), part.Count+g.Count, part.During+g.During
+		part.Queues = append(part.Queues, g.Queue)
+		part.Count = part.Count + g.Count
+		part.During = part.During + g.During
 		conditions = append(conditions, FailedIn(g.Queue))
 	}
 	if len(part.Queues) == len(c.Queues) {

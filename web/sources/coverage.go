@@ -59,8 +59,12 @@ func (c Coverage) Remark() string {
 
 // Add makes c the coverage of one more source.
 func (c *Coverage) Add(other Coverage) {
-	c.Searched, c.Total, c.TotalKnown = c.Searched+other.Searched, c.Total+other.Total, c.TotalKnown && other.TotalKnown
-	c.Shared, c.ReadyOnly, c.Refused = c.Shared || other.Shared, c.ReadyOnly || other.ReadyOnly, c.Refused || other.Refused
+	c.Searched = c.Searched + other.Searched
+	c.Total = c.Total + other.Total
+	c.TotalKnown = c.TotalKnown && other.TotalKnown
+	c.Shared = c.Shared || other.Shared
+	c.ReadyOnly = c.ReadyOnly || other.ReadyOnly
+	c.Refused = c.Refused || other.Refused
 	for _, why := range []Shortfall{ShortOfTime, ShortSample, ShortWindow, ShortHeld, ShortMemory, ShortGap, ShortDelayed, ShortExport} {
 		if c.Why == why || other.Why == why {
 			c.Why = why
@@ -80,7 +84,7 @@ func (v View) CoverageOf(q Query) Coverage {
 			evicted = snap.First() - 1
 		}
 		s.Gaps = slices.DeleteFunc(slices.Clone(s.Gaps), func(g source.Gap) bool {
-			return !g.To.After(r.From) || !r.To.IsZero() && !g.From.Before(r.To)
+			return !g.To.After(r.From) || (!r.To.IsZero() && !g.From.Before(r.To))
 		})
 		all.Add(sourceCoverage(&s, s.Kept.Messages, evicted))
 	}
@@ -104,9 +108,9 @@ func sourceCoverage(s *source.Status, searched, evicted uint64) Coverage {
 	// The depth is unknown while a file or a stream is read, before a queue has answered, if other consumers
 	// hold a part of it, and if a browser is not shown all that the queue counts.
 	pending := s.State == source.Replaying || s.Behind ||
-		s.Mode.Shared() && s.ObservedAt.IsZero() && s.State != source.Consuming ||
-		c.Shared && s.Unread == 0 || s.Browsing && s.Stored < s.Ready
-	missed := s.History != nil && s.History.Lost > 0 || s.Undeliverable > 0 || s.Relay != nil && s.Relay.Gaps > 0 || len(s.Gaps) > 0
+		(s.Mode.Shared() && s.ObservedAt.IsZero() && s.State != source.Consuming) ||
+		(c.Shared && s.Unread == 0) || (s.Browsing && s.Stored < s.Ready)
+	missed := (s.History != nil && s.History.Lost > 0) || s.Undeliverable > 0 || (s.Relay != nil && s.Relay.Gaps > 0) || len(s.Gaps) > 0
 	missed = missed || s.PartialCopy() || s.OnlySamples()
 	c.TotalKnown = !pending && !missed && !overlaps && !s.DelayedRetry && !s.PartialExport
 	switch {

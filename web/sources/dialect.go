@@ -40,7 +40,9 @@ func (v View) Dialect() *fieldtable.Dialect {
 	owned, differ := false, false
 	for i, m := range v.members {
 		d := m.dialect()
-		owned, differ, shared = owned || m.Dialect != nil, differ || i > 0 && d != shared, d
+		owned = owned || m.Dialect != nil
+		differ = differ || (i > 0 && d != shared)
+		shared = d
 	}
 	switch {
 	case owned && differ:

@@ -70,7 +70,7 @@ func (e *estate) add(queue string, n int, from, to float64, change ...func(*lett
 			c(&l)
 		}
 		e.letters = append(e.letters, l)
-		for i := 0; e.IntN(25) == 0 || i > 0 && i < 4; i++ {
+		for i := 0; e.IntN(25) == 0 || (i > 0 && i < 4); i++ {
 			l.at = l.at.Add(e.span / 4000)
 			e.letters = append(e.letters, l)
 		}
@@ -89,7 +89,8 @@ func (e *estate) each(from float64, change func(*letter)) {
 func header(name string, value any) func(*letter) {
 	return func(l *letter) {
 		l.headers = maps.Clone(l.headers)
-		if l.headers[name] = value; value == nil {
+		l.headers[name] = value
+		if value == nil {
 			delete(l.headers, name)
 		}
 	}
@@ -202,7 +203,7 @@ func leadFilters(list []Explanation) (filters []string) {
 // expect checks the start of a rise, which is negative for none, and the explanations.
 func (e *estate) expect(t *testing.T, g FailureGroup, since float64, filters ...string) {
 	t.Helper()
-	if g.Count == 0 || since < 0 != g.Since.IsZero() || since >= 0 && g.Since.Sub(e.at(since)).Abs() > e.span*3/100 {
+	if g.Count == 0 || since < 0 != g.Since.IsZero() || (since >= 0 && g.Since.Sub(e.at(since)).Abs() > e.span*3/100) {
 		t.Errorf("%d in %s rise since %v, want %v", g.Count, g.Queue, g.Since, since)
 	}
 	if got := leadFilters(g.Explanations); !slices.Equal(got, filters) {

@@ -78,7 +78,7 @@ type keyedFailures struct {
 // failuresKey is equal while q has the same answer. It is empty if that cannot be told.
 func (v View) failuresKey(q Query) string {
 	filter, r := cmp.Or(q.Filter, v.set.all), q.whole()
-	if !filter.Repeatable() || q.By != nil && q.By.String() == "$left" {
+	if !filter.Repeatable() || (q.By != nil && q.By.String() == "$left") {
 		return ""
 	}
 	key := fmt.Sprintf("%q %v %p %v %v %d", filter, q.By, r.Dialect, r.From, r.To, q.Limit)
@@ -110,7 +110,8 @@ func (v View) groupFailures(ctx context.Context, q Query, limit time.Duration) (
 	slices.SortFunc(found.Groups, func(a, b FailureGroup) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), a.Compare(b.Cause))
 	})
-	if found.Coverage = v.CoverageOf(q); err != nil {
+	found.Coverage = v.CoverageOf(q)
+	if err != nil {
 		found.Coverage.TimedOut(causes.Scanned + causes.Skipped + causes.Answered)
 	}
 	return found, nil

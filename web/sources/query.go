@@ -144,7 +144,8 @@ func (t QueryText) Compile() (q Query, err error) {
 		return q, &QueryError{"filter", t.Filter, err}
 	}
 	if t.Cause != "" {
-		if t.Filter = query.Conjoin(OfCause(t.Cause), t.Filter); !t.WithLeft {
+		t.Filter = query.Conjoin(OfCause(t.Cause), t.Filter)
+		if !t.WithLeft {
 			t.Filter = query.Conjoin(t.Filter, InQueue)
 		}
 		if q.Filter, err = query.Compile(t.Filter); err != nil {

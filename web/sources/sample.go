@@ -28,7 +28,9 @@ func (v View) Backlog() (b Backlog) {
 	for i, name := range names {
 		operands[i], _ = query.CompileOperand(name) // they are valid
 	}
-	with, first, varies := map[string]int{}, map[string]string{}, map[string]bool{}
+	with := map[string]int{}
+	first := map[string]string{}
+	varies := map[string]bool{}
 	var sampled, old int
 	var scratch query.Scratch
 	for i, snap := range v.snaps {
@@ -41,7 +43,8 @@ func (v View) Backlog() (b Backlog) {
 						old++
 					}
 				} else if cell.Set {
-					if with[o.String()]++; with[o.String()] == 1 {
+					with[o.String()]++
+					if with[o.String()] == 1 {
 						first[o.String()] = string(cell.Text)
 					}
 					varies[o.String()] = varies[o.String()] || first[o.String()] != string(cell.Text)
@@ -55,7 +58,7 @@ func (v View) Backlog() (b Backlog) {
 	}
 	if b.Failed {
 		b.Columns = slices.DeleteFunc(names, func(name string) bool {
-			return with[name] == 0 || sampled > 1 && with[name] == sampled && !varies[name]
+			return with[name] == 0 || (sampled > 1 && with[name] == sampled && !varies[name])
 		})
 	}
 	return b
@@ -83,7 +86,8 @@ func SampleWith(snap archive.Snapshot, operand string) (with, sampled int) {
 	var scratch query.Scratch
 	for seq := snap.Last(); seq >= snap.First() && seq > 0 && sampled < sample; seq-- {
 		m, err := snap.Get(seq)
-		if sampled++; err == nil && o.Cell(m, nil, &scratch).Set {
+		sampled++
+		if err == nil && o.Cell(m, nil, &scratch).Set {
 			with++
 		}
 	}

@@ -13,9 +13,11 @@ import (
 // answer is named, and does not make the others look stopped.
 func summarizeState(sum *source.Status, all []Named) {
 	active := slices.DeleteFunc(slices.Clone(all), func(one Named) bool {
-		return one.AwaitsConsent() || one.State == source.Stopped && one.Preflight.Verdict == source.Refuse
+		return one.AwaitsConsent() || (one.State == source.Stopped && one.Preflight.Verdict == source.Refuse)
 	})
-	sum.Name, sum.State, sum.Sources = plural.Of(len(all), "source"), source.Idle, len(all)
+	sum.Name = plural.Of(len(all), "source")
+	sum.State = source.Idle
+	sum.Sources = len(all)
 	if len(active) == 0 {
 		active = all
 	} else if len(active) < len(all) {
@@ -23,7 +25,9 @@ func summarizeState(sum *source.Status, all []Named) {
 	}
 	for i, one := range active {
 		if i == 0 || attention(one.State) > attention(sum.State) {
-			sum.State, sum.Since, sum.NextAttempt = one.State, one.Since, one.NextAttempt
+			sum.State = one.State
+			sum.Since = one.Since
+			sum.NextAttempt = one.NextAttempt
 		}
 		if one.Loading() {
 			sum.SourcesLoading++

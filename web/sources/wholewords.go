@@ -26,7 +26,11 @@ func (v View) WholeWords(ctx context.Context, q Query, under Position) []archive
 		return nil
 	}
 	r := q.request()
-	r.WholeWords, r.Under, r.Limit, r.Budget, r.IncludeDamaged = true, under, mostAhead+1, aheadBudget, false
+	r.WholeWords = true
+	r.Under = under
+	r.Limit = mostAhead + 1
+	r.Budget = aheadBudget
+	r.IncludeDamaged = false
 	p, err := v.look(ctx, q.Filter, r)
 	if err != nil || len(p.Messages) > mostAhead {
 		return nil

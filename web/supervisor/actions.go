@@ -32,7 +32,11 @@ func (s *Supervisor) borrow(ctx context.Context, name string) (_ action.Broker, 
 	before := m.Status()
 	cfg := *m.spec.Broker
 	cfg.Shared = nil
-	cfg.Logger, cfg.Version, cfg.Name, cfg.Hold, cfg.Scan = m.log, s.cfg.Version, "headerglass action", 0, broker.ScanWhole
+	cfg.Logger = m.log
+	cfg.Version = s.cfg.Version
+	cfg.Name = "headerglass action"
+	cfg.Hold = 0
+	cfg.Scan = broker.ScanWhole
 	for _, f := range before.Preflight.Findings { // also what was accepted on the page
 		if f.Accepted {
 			cfg.Accept = append(slices.Clip(cfg.Accept), f.Risk)

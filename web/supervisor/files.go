@@ -40,7 +40,9 @@ func (s *Supervisor) openFiles(m *member) error {
 		m.closers = append(m.closers, func() { _ = f.Close() }) // it was only read
 	}
 	r.enter(source.Replaying, nil)
-	m.files, m.read, m.Status = r, r.replay, r.snapshot
+	m.files = r
+	m.read = r.replay
+	m.Status = r.snapshot
 	return nil
 }
 

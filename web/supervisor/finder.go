@@ -173,7 +173,10 @@ func endsWhenDeleted(spec Spec) Spec {
 			s = inner(s)
 		}
 		if s.Kind == broker.KindNotFound || s.Kind == broker.KindCancelled {
-			s.State, s.Error, s.Kind, s.NextAttempt = source.Ended, "", "", time.Time{}
+			s.State = source.Ended
+			s.Error = ""
+			s.Kind = ""
+			s.NextAttempt = time.Time{}
 			s.Notes = append(slices.Clip(s.Notes), "The queue was deleted. Reading resumes if it is declared again.")
 		}
 		return s

@@ -37,7 +37,8 @@ func (l *listing) search() *Search {
 			return Spec{
 				Broker: &broker.Config{URL: "amqp://127.0.0.1:1/", Queue: q.Name},
 				Status: func(s source.Status) source.Status {
-					if s.Kind = ""; l.deleted[q.Name] {
+					s.Kind = ""
+					if l.deleted[q.Name] {
 						s.Kind = broker.KindNotFound
 					}
 					return s
@@ -101,7 +102,9 @@ func TestFinder(t *testing.T) {
 		},
 	} {
 		t.Run(step.name, func(t *testing.T) {
-			l.queues, l.more, l.fails = step.queues, step.more, step.fails
+			l.queues = step.queues
+			l.more = step.more
+			l.fails = step.fails
 			for _, name := range step.deleted {
 				l.deleted[name] = true
 			}

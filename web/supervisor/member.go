@@ -55,7 +55,8 @@ func (s *Supervisor) open(spec Spec) (_ *member, err error) {
 			m.release()
 		}
 	}()
-	if m.Name = r.name; !spec.Alone {
+	m.Name = r.name
+	if !spec.Alone {
 		m.log = m.log.With("source", r.name)
 	}
 	if err := s.openHistory(m, r); err != nil {
@@ -95,7 +96,9 @@ func (s *Supervisor) openArchive(m *member) {
 	}
 	if m.history != nil {
 		// The indexes on disk must mean the same in every process, whatever its dialect.
-		cfg.Shelf, cfg.Dialect, m.Bodies = m.history, nil, m.history
+		cfg.Shelf = m.history
+		cfg.Dialect = nil
+		m.Bodies = m.history
 	}
 	m.Archive = archive.New(cfg)
 	m.closers = append(m.closers, m.Archive.Leave)
@@ -103,12 +106,18 @@ func (s *Supervisor) openArchive(m *member) {
 
 func (s *Supervisor) openBroker(m *member) error {
 	cfg := *m.spec.Broker
-	cfg.Archive, cfg.History, cfg.Logger, cfg.Version = m.Archive, m.history, m.log, s.cfg.Version
+	cfg.Archive = m.Archive
+	cfg.History = m.history
+	cfg.Logger = m.log
+	cfg.Version = s.cfg.Version
 	consumer, err := broker.New(cfg)
 	if err != nil {
 		return err
 	}
-	m.read, m.Status, m.LookOn, m.Peek = consumer.Run, consumer.Status, consumer.LookOn, consumer.Peek
+	m.read = consumer.Run
+	m.Status = consumer.Status
+	m.LookOn = consumer.LookOn
+	m.Peek = consumer.Peek
 	m.markTaken = consumer.MarkTaken
 	m.suspend = consumer.Suspend
 	return nil
@@ -116,7 +125,9 @@ func (s *Supervisor) openBroker(m *member) error {
 
 func (m *member) openRelay() error {
 	cfg := *m.spec.Relay
-	cfg.Archive, cfg.History, cfg.Logger = m.Archive, m.history, m.log
+	cfg.Archive = m.Archive
+	cfg.History = m.history
+	cfg.Logger = m.log
 	r, err := relay.New(cfg)
 	if err != nil {
 		return err
@@ -177,7 +188,7 @@ func (m *member) launch(r *run) {
 		m.err = m.read(ctx)
 		switch b := m.spec.Broker; {
 		case m.err == nil:
-		case m.spec.Alone || b != nil && b.ExitOnError:
+		case m.spec.Alone || (b != nil && b.ExitOnError):
 			r.fail()
 		case ctx.Err() == nil: // the other sources go on, and this one shows its state
 			m.log.Error("a source has stopped", "error", m.err)

@@ -79,7 +79,7 @@ func distinct(specs []Spec) error {
 			}
 			originA, errA := a.identity()
 			originB, errB := b.identity()
-			if a.hasOwnName() || b.hasOwnName() || errA == nil && errB == nil && originA.Same(originB) {
+			if a.hasOwnName() || b.hasOwnName() || (errA == nil && errB == nil && originA.Same(originB)) {
 				return specErrorf("two sources are named %s: %s and %s", a.wantedName(), what(b), what(a))
 			}
 		}

@@ -35,13 +35,17 @@ func (s *Supervisor) listQueues(page *web.Config, base broker.Config, pick, ever
 	if err != nil {
 		return err
 	}
-	s.listed, page.Queues, page.Queue = &listed, lister.List, lister.Queue
+	s.listed = &listed
+	page.Queues = lister.List
+	page.Queue = lister.Queue
 	p := &picker{supervisor: s, base: base, everyVHost: everyVHost, shared: broker.NewSharedConnection()}
 	if base.ManagementURL != "" {
 		page.Overview = p
 	}
 	if pick {
-		page.Pick, page.Preflight, page.Growing = p, p.preflight, true
+		page.Pick = p
+		page.Preflight = p.preflight
+		page.Growing = true
 	}
 	return nil
 }
@@ -74,13 +78,17 @@ func (p *picker) config(l web.Look) (broker.Config, error) {
 	if err != nil {
 		return cfg, err
 	}
-	cfg.Mode, cfg.Queue, cfg.Asks = source.Peek, l.Queue, false
+	cfg.Mode = source.Peek
+	cfg.Queue = l.Queue
+	cfg.Asks = false
 	cfg.AcceptRedeliveryCount = cfg.AcceptRedeliveryCount || l.AcceptCount
 	switch {
 	case l.Queue == "" && l.Exchange == "":
 		return cfg, errors.New("enter the name of an exchange")
 	case l.Queue == "":
-		cfg.Mode, cfg.Exchange, cfg.Bindings = source.Copy, l.Exchange, []string{l.Key}
+		cfg.Mode = source.Copy
+		cfg.Exchange = l.Exchange
+		cfg.Bindings = []string{l.Key}
 	case l.Stream:
 		cfg.Mode, cfg.Offset = source.Stream, l.From
 	default:

@@ -58,11 +58,12 @@ type backlog struct {
 
 func (b *backlog) observe(one sources.Source, log *slog.Logger) {
 	s := one.Status()
-	if b.loading = s.Loading(); b.read || one.Appeared {
+	b.loading = s.Loading()
+	if b.read || one.Appeared {
 		return
 	}
 	b.end = one.Archive.Snapshot().Last()
-	waiting := s.Unread > 0 || s.Mode == source.Drain && s.Ready > 0 || s.Mode.Shared() && s.ObservedAt.IsZero()
+	waiting := s.Unread > 0 || (s.Mode == source.Drain && s.Ready > 0) || (s.Mode.Shared() && s.ObservedAt.IsZero())
 	inUse := s.CopiesQueue() || s.OnlySamples() // the rest of its backlog goes to its consumer
 	b.read = !b.loading && (!waiting || inUse) && s.Mode != source.Replay
 	if b.read {
@@ -89,7 +90,9 @@ func (w *Watcher) countNewCauses(ctx context.Context, set *sources.Set) {
 	if i < 0 {
 		return
 	}
-	n, now, loading := &w.causes, time.Now(), false
+	n := &w.causes
+	now := time.Now()
+	loading := false
 	if n.known == nil {
 		n.known, n.pending = map[string]time.Time{}, map[string]*pendingCause{}
 	}
@@ -100,7 +103,8 @@ func (w *Watcher) countNewCauses(ctx context.Context, set *sources.Set) {
 		for _, g := range groups {
 			n.learn(g.ID, time.Time{})
 		}
-		if loading = loading || b.loading || !ok; !ok || !b.read && !f.source.Appeared {
+		loading = loading || b.loading || !ok
+		if !ok || (!b.read && !f.source.Appeared) {
 			continue
 		}
 		last := f.source.Archive.Snapshot().Last()

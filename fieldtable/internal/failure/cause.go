@@ -33,7 +33,7 @@ func (r *Reader) Cause() *Cause {
 	}
 	// Without an inner exception the framework's own fields are better: they are not cut with the stack.
 	// PHP's first line goes on with the file, which only its reader leaves out.
-	if t.exceptions == 0 || t.exceptions == 1 && len(f.Type) > 0 && !namesFile(f.Message, t.message) {
+	if t.exceptions == 0 || (t.exceptions == 1 && len(f.Type) > 0 && !namesFile(f.Message, t.message)) {
 		t.kind, t.message = f.Type, f.Message
 	}
 	*c = Cause{Type: shortName(t.kind), Site: shortName(f.handler)}

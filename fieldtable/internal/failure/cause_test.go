@@ -100,7 +100,7 @@ func TestCause_OfCutStacks(t *testing.T) {
 			c := causeOfStack(t, stack[:n])
 			// Python's last line may be a bare type, so a type that is cut looks whole.
 			kind, python := string(c.Type), strings.HasPrefix(name, "python/")
-			if !strings.Contains(stack, kind) || !python && !regexp.MustCompile(regexp.QuoteMeta(kind)+`[: )]`).MatchString(stack) {
+			if !strings.Contains(stack, kind) || (!python && !regexp.MustCompile(regexp.QuoteMeta(kind)+`[: )]`).MatchString(stack)) {
 				t.Fatalf("%s, cut after %d bytes, has the type %q", name, n, kind)
 			}
 		}

@@ -17,7 +17,7 @@ func (t *trace) readDotnet(stack []byte) {
 	var withoutSource []byte
 	for l := (lines{text: stack}); l.scan() && !t.site.found(); {
 		method := dotnetFrame(l.line)
-		if isFrame := method != nil || l.unfinished() && hasPrefix(l.line, "   "); isFrame || hasPrefix(l.line, "   --- ") {
+		if isFrame := method != nil || (l.unfinished() && hasPrefix(l.line, "   ")); isFrame || hasPrefix(l.line, "   --- ") {
 			header = header[:min(len(header), l.start)]
 		}
 		// An application is deployed with its symbols, and most libraries are not, or with paths below /_/.
@@ -37,7 +37,7 @@ func (t *trace) readDotnet(stack []byte) {
 		var text []byte
 		text, rest, more = bytes.Cut(rest, []byte(dotnetInner))
 		// A message can have an arrow too, and the text can be cut within a type.
-		if kind, message := splitException(text); len(kind) > 0 && len(message) > 0 || t.exceptions == 0 && len(text) > 0 {
+		if kind, message := splitException(text); (len(kind) > 0 && len(message) > 0) || (t.exceptions == 0 && len(text) > 0) {
 			t.inner(text)
 		}
 	}

@@ -30,7 +30,7 @@ func hasWord(name string, words ...string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return strings.EqualFold(name[start:end], word) })
 	}
 	for i, r := range name {
-		if unicode.IsLetter(previous) && (!unicode.IsLetter(r) || unicode.IsUpper(r) && unicode.IsLower(previous)) {
+		if unicode.IsLetter(previous) && (!unicode.IsLetter(r) || (unicode.IsUpper(r) && unicode.IsLower(previous))) {
 			if isOne(i) {
 				return true
 			}

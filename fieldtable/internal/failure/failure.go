@@ -73,7 +73,7 @@ func Resets(name, header string) bool {
 			continue
 		}
 		for pattern := range strings.FieldsSeq(c.resets) {
-			if prefix, open := strings.CutSuffix(pattern, "*"); header == pattern || open && strings.HasPrefix(header, prefix) {
+			if prefix, open := strings.CutSuffix(pattern, "*"); header == pattern || (open && strings.HasPrefix(header, prefix)) {
 				return true
 			}
 		}
@@ -106,7 +106,9 @@ type Reader struct {
 // Begin turns to the next message. Results for the one before become invalid.
 func (r *Reader) Begin(m *archive.Message, d *fieldtable.Dialect) {
 	encoded, _ := m.HeaderTable()
-	r.message, r.table, r.text = m, fieldtable.View(encoded, d), r.text[:0]
+	r.message = m
+	r.table = fieldtable.View(encoded, d)
+	r.text = r.text[:0]
 }
 
 // Failure returns the message's failure, or nil if it records none. damaged says that the header table
@@ -141,7 +143,9 @@ func (r *Reader) Failure() (f *Failure, damaged bool) {
 	}
 	f = &r.failure
 	f.Convention = r.keep(name)
-	f.Reason, f.Queue, f.Type = shortName(f.Reason), shortName(f.Queue), shortName(f.Type)
+	f.Reason = shortName(f.Reason)
+	f.Queue = shortName(f.Queue)
+	f.Type = shortName(f.Type)
 	return f, damaged
 }
 
@@ -171,7 +175,9 @@ func (f *Failure) preferRejection(recorded *Failure) {
 		return
 	}
 	if recorded.Time.IsZero() || f.Time.Sub(recorded.Time) <= time.Second {
-		f.Queue, f.Exchange, f.RoutingKey = recorded.Queue, recorded.Exchange, recorded.RoutingKey
+		f.Queue = recorded.Queue
+		f.Exchange = recorded.Exchange
+		f.RoutingKey = recorded.RoutingKey
 	}
 }
 

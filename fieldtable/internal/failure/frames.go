@@ -5,7 +5,9 @@ import "bytes"
 // EachLine calls visit for each line of a stack. library is set for a frame that is not the application's, and for
 // the source that Python prints below one.
 func EachLine(stack []byte, visit func(line []byte, library bool)) {
-	r, application, library := runtimeOf(stack), javaApplication(stack), false
+	r := runtimeOf(stack)
+	application := javaApplication(stack)
+	library := false
 	for l := (lines{text: stack}); l.scan(); {
 		if r != python || !hasPrefix(withoutGroupMargin(l.line), "    ") {
 			library = isLibraryFrame(r, l.line, application)
@@ -18,10 +20,10 @@ func isLibraryFrame(r runtime, line, javaApplication []byte) bool {
 	switch r {
 	case java:
 		method := javaFrame(line)
-		return method != nil && !isJavaApplication(method, javaApplication) || hasPrefix(line, "\t...")
+		return (method != nil && !isJavaApplication(method, javaApplication)) || hasPrefix(line, "\t...")
 	case dotnet:
 		method := dotnetFrame(line)
-		return method != nil && isDotnetLibrary(method) || hasPrefix(bytes.TrimLeft(line, " "), "--- ")
+		return (method != nil && isDotnetLibrary(method)) || hasPrefix(bytes.TrimLeft(line, " "), "--- ")
 	case python:
 		file, _ := pythonFrame(withoutGroupMargin(line))
 		if name := pythonPackage(file); name != nil {

@@ -14,7 +14,9 @@ const javaCause = "Caused by: "
 //		... 7 more
 func (t *trace) readJava(stack []byte) {
 	application := javaApplication(stack)
-	header, sited, suppressed := 0, false, false // header is where an exception's text began, or -1 among frames
+	header := 0 // where an exception's text began, or -1 among frames
+	sited := false
+	suppressed := false
 	endHeader := func(end int) {
 		if header >= 0 && end > header {
 			t.inner(stack[header:end])
@@ -33,7 +35,9 @@ func (t *trace) readJava(stack []byte) {
 			if l.unfinished() && !bytes.Contains(l.line[len(javaCause):], []byte(": ")) {
 				return // cut within the type
 			}
-			header, sited, suppressed = l.start+len(javaCause), false, false
+			header = l.start + len(javaCause)
+			sited = false
+			suppressed = false
 		case hasPrefix(l.line, "\t..."), l.unfinished() && hasPrefix(l.line, "\t"):
 			endHeader(l.start)
 		case hasPrefix(bytes.TrimLeft(l.line, " \t"), "Suppressed: "):

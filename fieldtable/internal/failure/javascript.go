@@ -15,7 +15,8 @@ func (t *trace) readJavaScript(stack []byte) {
 			if header >= 0 && l.start > header {
 				t.inner(stack[header:l.start])
 			}
-			if header = -1; !sited && isJavaScriptApplication(file) {
+			header = -1
+			if !sited && isJavaScriptApplication(file) {
 				t.site, sited = frame{javascript, file, function}, true
 			}
 			continue

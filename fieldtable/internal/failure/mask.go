@@ -50,7 +50,9 @@ func (m *masker) step() {
 		m.rest = m.rest[1:]
 	default:
 		_, n = utf8.DecodeRune(m.rest)
-		m.out, m.rest, m.between = append(m.out, m.rest[:n]...), m.rest[n:], m.between+n
+		m.out = append(m.out, m.rest[:n]...)
+		m.rest = m.rest[n:]
+		m.between = m.between + n
 	}
 }
 
@@ -74,7 +76,10 @@ func (m *masker) keep(n int) {
 		fits--
 	}
 	m.out = append(m.out, m.rest[:fits]...)
-	m.earlier, m.previous, m.rest, m.between = m.previous, m.rest[:n], m.rest[n:], 0
+	m.earlier = m.previous
+	m.previous = m.rest[:n]
+	m.rest = m.rest[n:]
+	m.between = 0
 }
 
 // mask replaces n bytes. Values in a row share one #, since their number varies too.
@@ -85,7 +90,10 @@ func (m *masker) mask(n int) {
 		m.out = append(m.out, '#')
 	}
 	m.maskEnd = len(m.out)
-	m.earlier, m.previous, m.rest, m.between = m.previous, nil, m.rest[n:], 0
+	m.earlier = m.previous
+	m.previous = nil
+	m.rest = m.rest[n:]
+	m.between = 0
 }
 
 func (m *masker) followsValue() bool {
@@ -161,7 +169,8 @@ func groupLength(b []byte) int {
 		case c == '{' || c == '[' || c == '(':
 			depth++
 		case c == '}' || c == ']' || c == ')':
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				return i + 1
 			}
 		}
@@ -174,9 +183,13 @@ func (m *masker) expectsGroup() bool { return m.after("value is ", "=") }
 
 // assigned masks the value after =, unless it is a status or has brackets or quotes of its own.
 func (m *masker) assigned() {
-	m.out, m.rest, m.between = append(m.out, '='), m.rest[1:], m.between+1
+	m.out = append(m.out, '=')
+	m.rest = m.rest[1:]
+	m.between = m.between + 1
 	if m.after(" =") && hasPrefix(m.rest, " ") {
-		m.out, m.rest, m.between = append(m.out, ' '), m.rest[1:], m.between+1
+		m.out = append(m.out, ' ')
+		m.rest = m.rest[1:]
+		m.between = m.between + 1
 	}
 	n := bytes.IndexAny(m.rest, " \t,;)]}>")
 	if n < 0 {
@@ -244,7 +257,7 @@ func (m *masker) quoted() {
 	}
 	const statusLength = 3
 	text := inside[:end]
-	if m.namesCode(text, inside[end+size:]) || len(text) > statusLength && hasReasonPhrase(text[:statusLength], text[statusLength:]) {
+	if m.namesCode(text, inside[end+size:]) || (len(text) > statusLength && hasReasonPhrase(text[:statusLength], text[statusLength:])) {
 		m.keep(open + end + size)
 		return
 	}

@@ -25,7 +25,7 @@ func looksLikeValue(word, rest []byte) bool {
 	}
 	// The name of a class has a capital letter, and that of a host has none.
 	return isDomainOrExtension(word[dot+1:]) || bytes.IndexByte(word, '/') >= 0 ||
-		bytes.IndexByte(word, '.') < dot && !bytes.ContainsFunc(word, unicode.IsUpper)
+		(bytes.IndexByte(word, '.') < dot && !bytes.ContainsFunc(word, unicode.IsUpper))
 }
 
 func isDomainOrExtension(b []byte) bool {
@@ -75,7 +75,8 @@ func (buf *wordBuffer) lower(word []byte) []byte {
 		return nil
 	}
 	for i, c := range word {
-		if buf[i] = c; 'A' <= c && c <= 'Z' {
+		buf[i] = c
+		if 'A' <= c && c <= 'Z' {
 			buf[i] = c + 'a' - 'A'
 		}
 	}
@@ -95,7 +96,7 @@ func (m *masker) namesCode(text, rest []byte) bool {
 		return false
 	}
 	return isSchemaWord(m.previous) || isOneOf(m.previous, "attribute", "method", "reading") || hasPrefix(rest, " object ") ||
-		m.after("'#' for key ") || isOneOf(m.previous, "type", "class") && bytes.Count(text, []byte(".")) > 1
+		m.after("'#' for key ") || (isOneOf(m.previous, "type", "class") && bytes.Count(text, []byte(".")) > 1)
 }
 
 func isSchemaWord(word []byte) bool {
@@ -118,7 +119,7 @@ func (m *masker) isStatus(word, rest []byte) bool {
 	next := bytes.TrimPrefix(rest, []byte(" "))
 	next = next[:tokenLength(next)]
 	answered := isOneOf(m.previous, "returned", "responded", "answered", "replied", "response") ||
-		isOneOf(m.previous, "with") && isOneOf(m.earlier, "responded", "answered", "replied", "failed")
+		(isOneOf(m.previous, "with") && isOneOf(m.earlier, "responded", "answered", "replied", "failed"))
 	return answered && (len(next) == 0 || isFunctionWord(next)) // not "returned 404 rows"
 }
 
@@ -132,7 +133,7 @@ func hasReasonPhrase(status, rest []byte) bool {
 	}
 	phrase := reasonPhrase(code)
 	return hasPrefix(rest, "Client Error") || hasPrefix(rest, "Server Error") ||
-		phrase != "" && len(rest) >= len(phrase) && bytes.EqualFold(rest[:len(phrase)], []byte(phrase))
+		(phrase != "" && len(rest) >= len(phrase) && bytes.EqualFold(rest[:len(phrase)], []byte(phrase)))
 }
 
 // reasonPhrase returns the first word of a status's phrase. Package net/http has them, but would add a network
@@ -203,20 +204,20 @@ func (m *masker) standsForValue(word, rest []byte) bool {
 	if string(separator) == ": " && last && len(m.previous) > 0 {
 		return !isErrorWord(m.previous) && !isErrorWord(word) && !isErrorCode(word)
 	}
-	if string(separator) != " " && string(separator) != ": " || !isEntity(m.previous) || isEntity(word) ||
+	if (string(separator) != " " && string(separator) != ": ") || !isEntity(m.previous) || isEntity(word) ||
 		isFunctionWord(word) || isErrorWord(word) || isAttribute(word) || isSchemaWord(word) ||
 		hasSuffix(word, "ed") || hasSuffix(word, "ing") {
 		return false
 	}
 	next := bytes.TrimPrefix(rest, []byte(" "))
 	next = next[:tokenLength(next)]
-	return len(next) == 0 || isFunctionWord(next) || hasSuffix(next, "ed") && !isErrorWord(next)
+	return len(next) == 0 || isFunctionWord(next) || (hasSuffix(next, "ed") && !isErrorWord(next))
 }
 
 // isErrorCode recognizes the names of errno, such as ECONNRESET, and constants such as DEADLINE_EXCEEDED.
 func isErrorCode(word []byte) bool {
 	const shortest = len("EPIPE")
-	return !bytes.ContainsFunc(word, unicode.IsLower) && (word[0] == 'E' && len(word) >= shortest || bytes.IndexByte(word, '_') > 0)
+	return !bytes.ContainsFunc(word, unicode.IsLower) && ((word[0] == 'E' && len(word) >= shortest) || bytes.IndexByte(word, '_') > 0)
 }
 
 func isEntity(word []byte) bool {
@@ -266,7 +267,7 @@ func (m *masker) nameLength() (n int) {
 		}
 	}
 	after, _ := utf8.DecodeRune(bytes.TrimPrefix(m.rest[n:], []byte(" ")))
-	if words < 2 || !unicode.IsLower(after) && isCapitalized(m.previous) && !isEntity(m.previous) {
+	if words < 2 || (!unicode.IsLower(after) && isCapitalized(m.previous) && !isEntity(m.previous)) {
 		return 0
 	}
 	return n

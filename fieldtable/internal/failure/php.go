@@ -47,10 +47,10 @@ func phpSite(file, line, frames []byte) frame {
 		function, _, whole := bytes.Cut(call, []byte("("))
 		caller, callerLine, _ := bytes.Cut(bytes.TrimSuffix(place, []byte(")")), []byte("("))
 		// A function of PHP itself throws at the place of its call.
-		builtIn := hasPrefix(file, "[internal") || bytes.Equal(file, caller) && bytes.Equal(line, callerLine)
+		builtIn := hasPrefix(file, "[internal") || (bytes.Equal(file, caller) && bytes.Equal(line, callerLine))
 		own := !builtIn && !isPHPVendor(file)
 		switch {
-		case !own || file == nil && isPHPLibrary(function):
+		case !own || (file == nil && isPHPLibrary(function)):
 		case string(rest) == "{main}", containsAny(call, "{closure", "@anonymous"):
 			if file != nil {
 				return frame{runtime: php, file: file}

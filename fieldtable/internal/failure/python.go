@@ -14,7 +14,8 @@ func isPythonStart(line []byte) bool { return hasSuffix(line, "Traceback (most r
 //	The above exception was the direct cause of the following exception:
 //	…
 func (t *trace) readPython(stack []byte) {
-	if t.readTraceback(stack, nil); t.site.found() {
+	t.readTraceback(stack, nil)
+	if t.site.found() {
 		return
 	}
 	// The application is itself installed as a package: the first one that is not the worker's framework.
@@ -44,7 +45,9 @@ func (t *trace) readTraceback(stack, application []byte) {
 			if t.site.found() {
 				ofGroup = t.site
 			}
-			*t, framed, message = trace{}, true, -1
+			*t = trace{}
+			framed = true
+			message = -1
 		case hasPrefix(bytes.TrimLeft(l.line, " "), "+--") && t.exceptions > 0: // the second one
 			t.exceptions++
 			l.next = len(stack)
@@ -56,13 +59,17 @@ func (t *trace) readTraceback(stack, application []byte) {
 				message = -1
 			}
 		case framed && len(line) > 0 && line[0] != ' ':
-			if framed = false; !t.site.found() {
+			framed = false
+			if !t.site.found() {
 				t.site = own
 			}
 			if t.exceptions > 0 {
 				t.exceptions++
-			} else if t.inner(line); len(line) == len(l.line) {
-				message = l.start
+			} else {
+				t.inner(line)
+				if len(line) == len(l.line) {
+					message = l.start
+				}
 			}
 		}
 	}

@@ -57,7 +57,7 @@ func (r *Reader) timestampOf(v fieldtable.Value) time.Time {
 		}
 		return unixTime(r.numberOf(v))
 	}
-	if stamp.Value < 0 || r.message.Redacted() && r.message.ValueRemoved(&v) {
+	if stamp.Value < 0 || (r.message.Redacted() && r.message.ValueRemoved(&v)) {
 		return time.Time{}
 	}
 	return unixTime(uint64(stamp.Value))

@@ -16,15 +16,20 @@ func (t *trace) readRuby(stack []byte) {
 		place, function, text := rubyFrame(l.line)
 		if open := bytes.LastIndex(text, []byte(" (")); open >= 0 && hasSuffix(text, ")") {
 			t.exceptions++
-			t.kind, t.message, sited, sitePlace = text[open+len(" ("):len(text)-1], text[:open], false, nil
+			t.kind = text[open+len(" (") : len(text)-1]
+			t.message = text[:open]
+			sited = false
+			sitePlace = nil
 		}
 		// A method that is written in C has the place of its caller, which is the next frame.
-		if place == nil || sited && !bytes.Equal(place, sitePlace) {
+		if place == nil || (sited && !bytes.Equal(place, sitePlace)) {
 			sitePlace = nil
 			continue
 		}
 		if file, _ := cutNumber(place, ':'); !isRubyLibrary(file) {
-			t.site, sited, sitePlace = frame{ruby, file, rubyMethod(function)}, true, place
+			t.site = frame{ruby, file, rubyMethod(function)}
+			sited = true
+			sitePlace = place
 		}
 	}
 }

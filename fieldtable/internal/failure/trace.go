@@ -66,7 +66,7 @@ func appendSourceFile(dst, path []byte) []byte {
 			end = len(name)
 		}
 		const shortestHash = 6
-		if part := name[:end]; part[0] != '.' && part[0] != '-' || len(part) <= shortestHash || !hasDigit(part) {
+		if part := name[:end]; (part[0] != '.' && part[0] != '-') || len(part) <= shortestHash || !hasDigit(part) {
 			dst = append(dst, part...)
 		}
 		name = name[end:]
@@ -144,7 +144,7 @@ func splitException(text []byte) (kind, message []byte) {
 	message = bytes.TrimSpace(text[min(len(kind)+1, len(text)):])
 	kind = bytes.TrimSuffix(kind, []byte(":"))
 	if name, code, ok := bytes.Cut(kind, []byte(" ")); ok {
-		if len(code) < 3 || bytes.IndexByte(code, ' ') >= 0 || code[0] != '(' && code[0] != '[' {
+		if len(code) < 3 || bytes.IndexByte(code, ' ') >= 0 || (code[0] != '(' && code[0] != '[') {
 			return nil, text
 		}
 		kind = name
@@ -210,7 +210,8 @@ func segments(name []byte, n int) []byte {
 		if c != '.' {
 			continue
 		}
-		if n--; n == 0 {
+		n--
+		if n == 0 {
 			return name[:i]
 		}
 	}

@@ -41,7 +41,7 @@ func (r *Reader) textOf(v fieldtable.Value) []byte {
 
 // numberOf returns a non-negative integer, also one that is written as text. Otherwise it is 0.
 func (r *Reader) numberOf(v fieldtable.Value) uint64 {
-	if v.IsZero() || r.message.Redacted() && r.message.ValueRemoved(&v) {
+	if v.IsZero() || (r.message.Redacted() && r.message.ValueRemoved(&v)) {
 		return 0
 	}
 	if n, ok := v.Uint64(); ok {
@@ -78,7 +78,8 @@ func (r *Reader) property(name string) []byte {
 func (r *Reader) jsonText(v jsonpath.Value) []byte {
 	start := len(r.text)
 	text, ok := v.AppendText(r.text)
-	if r.text = text; !ok {
+	r.text = text
+	if !ok {
 		return nil
 	}
 	return text[start:len(text):len(text)]

@@ -124,7 +124,8 @@ func skipValue(b []byte) []byte {
 		case '{', '[':
 			depth++
 		case '}', ']':
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				return b[i+1:]
 			} else if depth < 0 {
 				return b[i:]

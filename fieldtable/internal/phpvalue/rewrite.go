@@ -12,7 +12,8 @@ func Without(whole, array Value, drop func(key []byte) bool) (_ []byte, ok bool)
 	var cuts []replacement
 	kept, first, _ := array.open()
 	for key, value := range array.Entries() {
-		if rest, _ := value.skip(0, nil); drop(key.Text()) {
+		rest, _ := value.skip(0, nil)
+		if drop(key.Text()) {
 			cuts, kept = append(cuts, replacement{from: len(key), to: len(rest)}), kept-1
 		}
 	}
@@ -41,7 +42,9 @@ type replacement struct {
 // occurs again as r:NUMBER, so removing values changes the references to later ones.
 func renumber(whole Value, cuts []replacement) (changes []replacement, ok bool) {
 	numbers := []int{0} // the new one by the old one; 0: it is removed
-	last, exact, opaque := 0, true, false
+	last := 0
+	exact := true
+	opaque := false
 	rest, ok := whole.skip(0, func(v Value) {
 		stays := !slices.ContainsFunc(cuts, func(c replacement) bool { return c.from >= len(v) && len(v) > c.to })
 		switch kind := v.kind(); {

@@ -19,20 +19,30 @@ type Audit struct {
 // begin is called before a step on a job, which is zero for a new one. An error means that it must not be taken.
 func (a *Audit) begin(req *params.Request, form url.Values, job action.Job) error {
 	e, do := &a.Entry, form.Get("do")
-	if e.Outcome = "requested"; slices.Contains([]string{"confirm", "stop", "restore"}, do) {
-		e.Step, e.Verb, e.Source, e.Job, e.Count = do, string(job.Verb), job.Source, job.ID, job.Count
-	} else if e.Step, e.To = "plan", form.Get("to"); slices.Contains([]action.Verb{action.Redrive, action.Move, action.Delete}, action.Verb(do)) {
-		e.Verb = do
-		e.Source, _ = req.View.Single()
+	e.Outcome = "requested"
+	if slices.Contains([]string{"confirm", "stop", "restore"}, do) {
+		e.Step = do
+		e.Verb = string(job.Verb)
+		e.Source = job.Source
+		e.Job = job.ID
+		e.Count = job.Count
+	} else {
+		e.Step, e.To = "plan", form.Get("to")
+		if slices.Contains([]action.Verb{action.Redrive, action.Move, action.Delete}, action.Verb(do)) {
+			e.Verb = do
+			e.Source, _ = req.View.Single()
+		}
 	}
-	if err := a.Log.Write(*e); do != "stop" { // what runs can always be stopped
+	err := a.Log.Write(*e)
+	if do != "stop" { // what runs can always be stopped
 		return err
 	}
 	return nil
 }
 
 func (a *Audit) refused(err error) {
-	if e := a.Entry; err != nil {
+	e := a.Entry
+	if err != nil {
 		e.Outcome = "failed"
 		_ = a.Log.Write(e) // it is logged
 	}
@@ -40,7 +50,12 @@ func (a *Audit) refused(err error) {
 
 func (a *Audit) ended(job action.Job) {
 	e := a.Entry
-	e.Step, e.Verb, e.Job, e.Journal, e.Count, e.Outcome = "end", string(job.Verb), job.ID, job.Report.ID, job.Report.Done, "ok"
+	e.Step = "end"
+	e.Verb = string(job.Verb)
+	e.Job = job.ID
+	e.Journal = job.Report.ID
+	e.Count = job.Report.Done
+	e.Outcome = "ok"
 	if job.Error != "" {
 		e.Outcome = "failed"
 	}

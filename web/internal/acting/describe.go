@@ -20,7 +20,8 @@ const actionable = sources.InQueue + " AND (NOT $consumer_tag OR $consumer_tag N
 // Describe fills in the messages of the page on which they are chosen: those of all sources that can be acted on.
 func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err error) {
 	q := req.Query
-	if c.Filter = req.Q; !q.From.IsZero() || !q.To.IsZero() {
+	c.Filter = req.Q
+	if !q.From.IsZero() || !q.To.IsZero() {
 		c.Filter = q.FilterWithRange().String()
 	}
 	q.Limit, q.Order = listedRows, nil
@@ -36,10 +37,13 @@ func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err 
 		if n.Matched == 0 && c.Queue != "" {
 			continue
 		}
-		if c.Queue, last = v.Status().Name, v; n.Matched > 0 {
+		c.Queue, last = v.Status().Name, v
+		if n.Matched > 0 {
 			name, _ := v.Single()
 			c.Command.VHosts = append(c.Command.VHosts, chosenVHost(v.Status()))
-			c.Matches, c.QueueNames, c.Elsewhere = c.Matches+n.Matched, append(c.QueueNames, c.Queue), append(c.Elsewhere, name)
+			c.Matches = c.Matches + n.Matched
+			c.QueueNames = append(c.QueueNames, c.Queue)
+			c.Elsewhere = append(c.Elsewhere, name)
 		}
 	}
 	if len(c.QueueNames) < 2 {

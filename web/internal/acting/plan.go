@@ -46,7 +46,8 @@ func plan(ctx context.Context, desk *action.Desk, req *params.Request, r action.
 	if err := readOptions(&r, form); err != nil {
 		return "", err
 	}
-	if r.Dialect = req.Query.Dialect; !form.Has("m") && !req.Query.Filter.MatchesAll() {
+	r.Dialect = req.Query.Dialect
+	if !form.Has("m") && !req.Query.Filter.MatchesAll() {
 		r.Filter = req.Query.Filter
 	}
 	var parts []action.SourcePart
@@ -101,7 +102,8 @@ func ticked(v sources.View, seqs []string) (*action.Chosen, error) {
 // readOptions reads what the flags of the command say. A field that was left empty is its default.
 func readOptions(r *action.Request, form url.Values) (err error) {
 	field := func(name string) string { return cmp.Or(strings.TrimSpace(form.Get(name)), "0") }
-	if r.To = form.Get("to"); r.Verb == action.Delete {
+	r.To = form.Get("to")
+	if r.Verb == action.Delete {
 		r.To = ""
 	}
 	if r.Limit, err = strconv.Atoi(field("limit")); err != nil {

@@ -66,7 +66,8 @@ func (f *FlatFeed) awaitArrivals(ctx context.Context) error {
 		}
 		second, cancel := context.WithTimeout(ctx, time.Second)
 		err := archive.WaitAny(second, f.Request.View.Archives(), f.After)
-		if cancel(); err == nil {
+		cancel()
+		if err == nil {
 			return nil
 		}
 	}

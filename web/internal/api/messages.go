@@ -93,7 +93,7 @@ func (a *API) page(ctx context.Context, req *params.Request) (sources.Page, sour
 		p.Resume, p.Next = nil, nil
 	}
 	covered := req.View.CoverageOf(req.Query)
-	if !p.Complete && (sorted || !p.Cut && len(p.Messages) < req.Query.Limit) {
+	if !p.Complete && (sorted || (!p.Cut && len(p.Messages) < req.Query.Limit)) {
 		covered.TimedOut(p.Scanned + p.Skipped + p.Answered)
 	}
 	return p, covered, err

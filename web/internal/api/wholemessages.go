@@ -66,7 +66,8 @@ func (a *API) WholeMessages(w http.ResponseWriter, r *http.Request) error {
 			if buf, err = typedjson.WriteWhole(out, buf[:0], m, req.DialectOf(m)); err == nil {
 				_, err = out.Write([]byte{'\n'})
 			}
-			if out.Give(size); err != nil {
+			out.Give(size)
+			if err != nil {
 				return err
 			}
 		}

@@ -171,5 +171,5 @@ func compareConditions(a, b Condition) int {
 // isBelow reports whether a path is another, or goes on from it. A first name is quoted if a step follows it.
 func isBelow(path, parent string) bool {
 	rest, ok := strings.CutPrefix(path, parent)
-	return ok && (rest == "" || rest[0] == '.' || rest[0] == '[') || strings.HasPrefix(path, `"`+parent+`".`)
+	return (ok && (rest == "" || rest[0] == '.' || rest[0] == '[')) || strings.HasPrefix(path, `"`+parent+`".`)
 }

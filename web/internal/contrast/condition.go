@@ -45,7 +45,7 @@ func (t *table) selects(c *column, cond Condition) bitset {
 			passes = v.form != Opaque && v.value == cond.Value
 		case Above, Below:
 			n, ok := v.number()
-			passes = ok && (cond.Test == Above && n > limit || cond.Test == Below && n < limit)
+			passes = ok && ((cond.Test == Above && n > limit) || (cond.Test == Below && n < limit))
 		case Missing, Present:
 		}
 		if passes {
@@ -65,7 +65,9 @@ func conditionsOn(c *column, inside, outside bitset, support int) (found []Condi
 		rows     int
 		typeCode uint8
 	}
-	types, usualTypes, values := map[uint8]int{}, map[uint8]int{}, map[string]tally{}
+	types := map[uint8]int{}
+	usualTypes := map[uint8]int{}
+	values := map[string]tally{}
 	for _, v := range c.cells {
 		switch {
 		case outside.has(int(v.row)):
@@ -106,7 +108,7 @@ func conditionsOn(c *column, inside, outside bitset, support int) (found []Condi
 func usualType(counts map[uint8]int, but uint8) (usual uint8) {
 	most := 0
 	for code, n := range counts {
-		if code != but && (n > most || n == most && code < usual) {
+		if code != but && (n > most || (n == most && code < usual)) {
 			usual, most = code, n
 		}
 	}

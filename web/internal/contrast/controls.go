@@ -21,7 +21,10 @@ func (s *Study) spreadElsewhere(k *candidate, w Span, isControl func(*group) boo
 			continue
 		}
 		rows, inside := t.selects(t.columns[0], k.Condition), t.during(w)
-		in, inTotal, with, total := rows.countIn(inside), inside.count(), rows.count(), float64(len(t.rows))
+		in := rows.countIn(inside)
+		inTotal := inside.count()
+		with := rows.count()
+		total := float64(len(t.rows))
 		if inTotal == 0 || inTotal == total || g.roseDuring(w) {
 			continue
 		}
@@ -54,7 +57,7 @@ type cachedTable struct {
 }
 
 func (g *group) roseDuring(w Span) bool {
-	if g.New && g.span.From >= w.From-w.length()/4 || g.series == nil {
+	if (g.New && g.span.From >= w.From-w.length()/4) || g.series == nil {
 		return true
 	}
 	r := g.series.test(w)

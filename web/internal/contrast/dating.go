@@ -20,7 +20,9 @@ func redate(t *table, among, with bitset, total *series, rise Rise) Span {
 	next := boundary{at: total.span.From}
 	advance := func(to int64) {
 		step := Span{next.at, to}
-		next.at, next.observed, next.expected = to, next.observed+total.failuresIn(step), next.expected+total.expectedIn(&m, step)
+		next.at = to
+		next.observed = next.observed + total.failuresIn(step)
+		next.expected = next.expected + total.expectedIn(&m, step)
 		bounds = append(bounds, next)
 	}
 	for i := range t.rows {
@@ -37,7 +39,9 @@ func redate(t *table, among, with bitset, total *series, rise Rise) Span {
 		return rise.Span
 	}
 	evidence := func(from, to int) float64 {
-		a, b, all := bounds[from], bounds[to], bounds[n]
+		a := bounds[from]
+		b := bounds[to]
+		all := bounds[n]
 		in, rows := b.with-a.with, float64(to-from)
 		return Shares{in, rows, all.with - in, float64(n) - rows}.evidence() +
 			2*gain(b.observed-a.observed, b.expected-a.expected, all.observed, all.expected)/rise.dispersion

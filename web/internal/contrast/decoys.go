@@ -85,7 +85,7 @@ func (c *comparison) isClock(col *column) bool {
 	if !known {
 		in, out := col.valuesIn(c.inside), col.valuesIn(c.outside)
 		clock = c.tellsTime(in) || c.tellsTime(out) || trends(out, 0.3) || trends(in, 0.7) ||
-			(keepsToStretches(out) || len(countValues(out)) <= 2 && keepsToStretches(in)) && c.ticks(col)
+			((keepsToStretches(out) || (len(countValues(out)) <= 2 && keepsToStretches(in))) && c.ticks(col))
 		c.clocks[col] = clock
 	}
 	return clock
@@ -139,7 +139,7 @@ func trends(cells []cell, least float64) bool {
 		product, squares = product+rank*(float64(i)-(n-1)/2), squares+rank*rank
 	}
 	correlation := math.Abs(product) / math.Sqrt(squares*n*(n*n-1)/12)
-	return correlation > least && correlation*math.Sqrt(n) > 3 || correlation > 0.9 && n >= 6
+	return (correlation > least && correlation*math.Sqrt(n) > 3) || (correlation > 0.9 && n >= 6)
 }
 
 // keepsToStretches reports whether neighbours in time have the same value far more often than chance allows.
@@ -192,7 +192,8 @@ func (c *comparison) wanders(k *candidate) bool {
 	} {
 		var parts [stretches]Shares
 		for i := range rows {
-			if p := &parts[stretchOf(rows[i].At)]; c.outside.has(i) && k.rows.has(i) {
+			p := &parts[stretchOf(rows[i].At)]
+			if c.outside.has(i) && k.rows.has(i) {
 				p.In, p.InTotal = p.In+1, p.InTotal+1
 			} else if c.outside.has(i) {
 				p.InTotal++

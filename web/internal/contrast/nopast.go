@@ -20,7 +20,7 @@ func (s *Study) explainWithoutPast(g *group, healthy, rare []Row) {
 	if g.Findings == nil && len(healthy) >= fewestBaselineRows {
 		g.Findings = s.compareWith(g, healthy, &table{rows: older})
 	}
-	if g.Findings == nil && g.Rise == nil && (g.New || g.alone && len(s.groups) == 1) {
+	if g.Findings == nil && g.Rise == nil && (g.New || (g.alone && len(s.groups) == 1)) {
 		g.Common = inCommon(g, older)
 	}
 }
@@ -98,7 +98,7 @@ func (s *Study) compareWith(g *group, baseline []Row, failed *table) []Finding {
 	c := newComparison(g, baseline)
 	c.structural = failed == nil
 	c.allows = func(k *candidate) bool {
-		if c.structural && (k.shares.outside() > 0.1 || c.isAnotherSchema(k)) || !c.structural && allHave(failed.rows, k) {
+		if (c.structural && (k.shares.outside() > 0.1 || c.isAnotherSchema(k))) || (!c.structural && allHave(failed.rows, k)) {
 			return false
 		}
 		// A faulty release reaches the other failures of its queue too, so those are no controls.
@@ -154,7 +154,7 @@ func inCommon(g *group, baseline []Row) (found []Finding) {
 	c := newComparison(g, baseline)
 	c.list()
 	shared := slices.DeleteFunc(c.candidates, func(k *candidate) bool {
-		return k.Test != Equal || k.shares.inside() < 0.9 || k.shares.outside() > 0.8 || k.Section == Property && !isTelling(k.Path) ||
+		return k.Test != Equal || k.shares.inside() < 0.9 || k.shares.outside() > 0.8 || (k.Section == Property && !isTelling(k.Path)) ||
 			c.isUnique(k.column) || c.isClock(k.column)
 	})
 	slices.SortStableFunc(shared, func(a, b *candidate) int {

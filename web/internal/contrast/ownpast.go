@@ -19,7 +19,9 @@ type cause struct {
 // another, until what is left has no rise.
 func (s *Study) explainRise(g *group) {
 	t := newTable(g.rows, nil)
-	left, rise, certain := t.all(), *g.hint, g.Rise != nil
+	left := t.all()
+	rise := *g.hint
+	certain := g.Rise != nil
 	var causes []cause
 	explained := false
 	for len(causes) < maxCauses && !explained {
@@ -89,7 +91,9 @@ func (s *Study) findCause(g *group, t *table, left bitset, rise Rise, certain bo
 		}
 		if own := redate(t, left, best.rows, total, rise); own != w {
 			if sharper, again, ok := compare(own); ok {
-				c, best, w = sharper, again, own
+				c = sharper
+				best = again
+				w = own
 			}
 		}
 		found := cause{choice: best, rise: total.test(w)}

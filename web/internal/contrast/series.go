@@ -143,7 +143,9 @@ func (s *series) fit(w Span) model {
 	slots := make([]slotTotals, s.rhythm.slots)
 	for _, b := range s.bins {
 		inside, t := b.within(w).length(), &slots[b.slot]
-		t.failures, t.inside, t.outside = t.failures+b.failures, t.inside+float64(inside), t.outside+float64(b.length()-inside)
+		t.failures = t.failures + b.failures
+		t.inside = t.inside + float64(inside)
+		t.outside = t.outside + float64(b.length()-inside)
 	}
 	m := s.rhythm.fit(slots, s.failuresIn(w))
 	m.window = w
@@ -175,7 +177,9 @@ func (s *series) dispersion(m *model) float64 {
 		for block := range slices.Chunk(s.bins, (len(s.bins)+blocks-1)/blocks) {
 			if observed, expected, fitted := s.compare(m, block, slotSeconds); expected > 0 {
 				deviance += 2 * (xLogRatio(observed, expected) - observed + expected)
-				freedom, total, used = freedom+1-fitted, total+expected, used+1
+				freedom = freedom + 1 - fitted
+				total = total + expected
+				used = used + 1
 			}
 		}
 		if freedom >= 5 && total >= used*s.grain {
@@ -192,7 +196,7 @@ func (s *series) compare(m *model, block []bin, slotSeconds []float64) (observed
 	slots, last := 0.0, -1
 	for _, b := range block {
 		inside := b.within(m.window).length()
-		if b.length() == 0 || inside > 0 && 4*m.window.length() < 3*s.span.length() {
+		if b.length() == 0 || (inside > 0 && 4*m.window.length() < 3*s.span.length()) {
 			continue
 		}
 		seconds := float64(b.length()) + (m.factor-1)*float64(inside)

@@ -118,10 +118,11 @@ func (g *group) findHint(points []Point, curves []curve) {
 	search := newSeries(points, g.span, curves)
 	r, ok := search.findRise()
 	// A new cause often starts slowly, as a release reaches one instance after another.
-	if !ok || g.New && (r.From-g.span.From < r.length() || r.Factor < 4 || g.series.firstAt(r.From) < fewestPoints) {
+	if !ok || (g.New && (r.From-g.span.From < r.length() || r.Factor < 4 || g.series.firstAt(r.From) < fewestPoints)) {
 		return
 	}
-	if g.hint = &r; search.certain(&r) {
+	g.hint = &r
+	if search.certain(&r) {
 		g.Rise = &r
 	}
 }

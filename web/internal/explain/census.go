@@ -90,7 +90,7 @@ func takeCensus(ctx context.Context, in *Input) (*census, error) {
 		}
 	})
 	const longestScan = 10 * 60 // seconds that a command reads a queue for
-	c.realTime = 2*c.recorded > c.failed || !in.Scanned && c.last.second-c.first.second > longestScan
+	c.realTime = 2*c.recorded > c.failed || (!in.Scanned && c.last.second-c.first.second > longestScan)
 	return c, err
 }
 

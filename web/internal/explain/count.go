@@ -86,7 +86,7 @@ func confirmed(tallies []tally, messages uint64) (list []Explanation) {
 			e.Clauses, e.Text = wordsOf(t.Conditions)
 			list = append(list, e)
 		}
-		leadKept = kept || t.Repeats && leadKept
+		leadKept = kept || (t.Repeats && leadKept)
 	}
 	return list
 }

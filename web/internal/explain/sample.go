@@ -102,7 +102,8 @@ func takeSample(ctx context.Context, in *Input, seen *census, study *contrast.St
 	}
 	for _, h := range s.healthy {
 		const enough = 50
-		if sample.Healthy[h.group] = h.during.weighted(); len(h.during.rows) < enough {
+		sample.Healthy[h.group] = h.during.weighted()
+		if len(h.during.rows) < enough {
 			sample.Healthy[h.group] = h.always.weighted()
 		}
 	}
@@ -150,7 +151,8 @@ func (w *sampleWorker) strataOf(i *query.Inspection, at int64) []*stratum {
 	}
 	for j := 0; j < len(w.healthy) && !i.Failed; j++ {
 		if h := &w.healthy[j]; h.routes.has(i) {
-			if w.strata = append(w.strata, h.always); w.realTime && h.window.Contains(at) {
+			w.strata = append(w.strata, h.always)
+			if w.realTime && h.window.Contains(at) {
 				w.strata = append(w.strata, h.during)
 			}
 		}
@@ -178,5 +180,7 @@ func (w *sampleWorker) read(i *query.Inspection, row *contrast.Row) {
 		// Headers leave a part of the row to the body.
 		return len(w.fields) < rowBytes*int(section+2)/4
 	})
-	row.Fields, row.Partial[contrast.Header], row.Partial[contrast.Body] = string(w.fields), !allHeaders, !wholeBody
+	row.Fields = string(w.fields)
+	row.Partial[contrast.Header] = !allHeaders
+	row.Partial[contrast.Body] = !wholeBody
 }

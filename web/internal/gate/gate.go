@@ -121,7 +121,10 @@ func (g *Gate) Still(r *http.Request) func() bool {
 // Entry returns e with who has sent r, and from where.
 func Entry(r *http.Request, e access.Entry) access.Entry {
 	v := Of(r.Context())
-	if e.User, e.By, e.Address = v.User, v.By, r.RemoteAddr; v.By != "" {
+	e.User = v.User
+	e.By = v.By
+	e.Address = r.RemoteAddr
+	if v.By != "" {
 		e.Role = v.Role.String()
 	}
 	if host, _, err := net.SplitHostPort(r.RemoteAddr); err == nil {
@@ -137,7 +140,10 @@ func (g *Gate) Record(r *http.Request, e access.Entry) error { return g.Audit.Wr
 func (g *Gate) End(r *http.Request, status int, whole bool) {
 	e := Of(r.Context()).Entry
 	// Not the query: a filter holds the values of headers.
-	switch e.Path, e.Status, e.Outcome = r.URL.Path, status, "ok"; {
+	e.Path = r.URL.Path
+	e.Status = status
+	e.Outcome = "ok"
+	switch {
 	case status == http.StatusUnauthorized, status == http.StatusForbidden, status == http.StatusTooManyRequests:
 		e.Event, e.Outcome = access.EventRefusal, "refused"
 	case status >= http.StatusBadRequest || !whole:

@@ -32,7 +32,8 @@ func (g *Gate) ServeCallback(w http.ResponseWriter, r *http.Request) (err error)
 	if unnamed, ok := errors.AsType[*access.NotNamedError](err); ok {
 		v.User = unnamed.User
 	}
-	if v.Entry.Event = access.EventLogin; err != nil {
+	v.Entry.Event = access.EventLogin
+	if err != nil {
 		v.Entry.Event = access.EventRefusal
 	}
 	return err

@@ -46,13 +46,18 @@ func (r *Request) CursorAbove(p sources.Position) address.Cursor {
 
 // DropAfter removes the lower cursor, so that the request lists the newest messages first.
 func (r *Request) DropAfter() {
-	r.After, r.Oldest, r.Query.Over, r.Query.Ascending = "", false, nil, false
+	r.After = ""
+	r.Oldest = false
+	r.Query.Over = nil
+	r.Query.Ascending = false
 }
 
 // DropCursors makes the request one for the first page.
 func (r *Request) DropCursors() {
 	r.DropAfter()
-	r.Before, r.Query.Under, r.Query.Resume = "", nil, nil
+	r.Before = ""
+	r.Query.Under = nil
+	r.Query.Resume = nil
 }
 
 // sortedCursor is what the token of a sorted list stands for.
@@ -123,6 +128,8 @@ func (p *Parser) resume(req *Request) (*sources.SortCursor, error) {
 	case c.sort != req.Sort || c.source != req.Source:
 		return nil, Invalid(name, "The parameter "+name+" belongs to a list with another sort or source.")
 	}
-	req.Before, req.After, req.Oldest = c.before, c.after, c.oldest
+	req.Before = c.before
+	req.After = c.after
+	req.Oldest = c.oldest
 	return c.resume, nil
 }

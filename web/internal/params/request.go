@@ -115,7 +115,9 @@ func (p *Parser) ParseAnyFilter(r *http.Request) (req Request, err error) {
 	if err := req.compile(); err != nil {
 		return Request{}, err
 	}
-	req.Query.Under, req.Query.Over, req.Query.Resume = under, over, resume
+	req.Query.Under = under
+	req.Query.Over = over
+	req.Query.Resume = resume
 	req.Query.Ascending = req.Before == "" && over != nil
 	req.Query.Limit, req.Query.IncludeDamaged = min(cmp.Or(q.Limit, defaultLimit), maxLimit), q.Damaged
 	if req.Query.Dialect == nil {
@@ -163,7 +165,9 @@ func (p *Parser) state(r *http.Request) (address.State, error) {
 		p.filters.put(address.FilterKey(q.Q), q.Q, len(q.Q), budget.Addr(r.Context()))
 	}
 	if q.Steps {
-		q.Before, q.Sort, q.Limit = "", address.Sort{}, MaxSteps
+		q.Before = ""
+		q.Sort = address.Sort{}
+		q.Limit = MaxSteps
 		q.Oldest = q.After == ""
 	}
 	return q.Keyed(), nil
@@ -203,7 +207,9 @@ func (r *Request) compile() (err error) {
 // SetColumns replaces the columns of the request.
 func (r *Request) SetColumns(paths []string) error {
 	q, err := sources.QueryText{Columns: paths}.Compile()
-	r.Columns, r.Query.Columns, r.Query.Paths = paths, q.Columns, paths
+	r.Columns = paths
+	r.Query.Columns = q.Columns
+	r.Query.Paths = paths
 	return err
 }
 

@@ -116,7 +116,9 @@ func fromDump(text string) (data []byte, ok bool) {
 			return nil, false
 		}
 		if rest := line[m[4]:m[5]]; rest != "" || len(offsets) > 0 { // hexdump -C ends with an offset alone
-			offsets, rests, at = append(offsets, int(offset)), append(rests, rest), append(at, m[4])
+			offsets = append(offsets, int(offset))
+			rests = append(rests, rest)
+			at = append(at, m[4])
 		}
 	}
 	const most = 32
@@ -158,7 +160,7 @@ func dumpBytes(rest string, n int, unknown bool) (b []byte, used int) {
 		group, _, _ := strings.Cut(rest[used+gap:], " ")
 		one, err := hex.DecodeString(group)
 		// Between halves of a line there are two spaces; xxd has two before the characters.
-		if err != nil || len(one) == 0 || len(b)+len(one) > n || unknown && gap > 1 && len(b) > 0 && len(b) != n/2 {
+		if err != nil || len(one) == 0 || len(b)+len(one) > n || (unknown && gap > 1 && len(b) > 0 && len(b) != n/2) {
 			break
 		}
 		b = append(b, one...)

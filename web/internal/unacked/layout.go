@@ -60,7 +60,10 @@ func (l *Layout) Next(held, staying int) (prefetch int, newChannel bool) {
 	l.subscriptions++
 	if (crowded || staying-l.staying >= l.block) && l.spare > 0 {
 		l.subscriptions = 1
-		l.held, l.staying, l.spare, newChannel = held, staying, l.spare-1, true
+		l.held = held
+		l.staying = staying
+		l.spare = l.spare - 1
+		newChannel = true
 	}
 	if l.kind == Classic {
 		return 2 * classicBlock, newChannel

@@ -133,7 +133,7 @@ func (s *Set) Consumers() (n int) {
 
 func (l *lane) consumers(kind Kind) (n int) {
 	for _, sub := range l.subscriptions {
-		if sub.active || kind != Classic && sub.unsettled > 0 {
+		if sub.active || (kind != Classic && sub.unsettled > 0) {
 			n++
 		}
 	}

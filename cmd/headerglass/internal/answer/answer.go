@@ -105,7 +105,8 @@ func (a *Answer) list(m archive.Message) error {
 	if err := a.Write(m); err != nil {
 		return err
 	}
-	if a.listed++; a.listed == a.Rows {
+	a.listed++
+	if a.listed == a.Rows {
 		return ErrEnough
 	}
 	return nil
@@ -133,7 +134,8 @@ func (a *Answer) addSorted(ctx context.Context, v sources.View) error {
 		for _, m := range p.Messages {
 			a.sorted = append(a.sorted, rankedMessage{v.Copy(m), q.Order.Rank(m, a.DialectOf(m), &scratch)})
 		}
-		if found, q.Resume = found+len(p.Messages), p.Resume; p.Resume == nil {
+		found, q.Resume = found+len(p.Messages), p.Resume
+		if p.Resume == nil {
 			break
 		}
 	}

@@ -40,7 +40,10 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 	// What has arrived is answered after an interrupt too.
 	b.visit = func(v sources.View) error { return r.Visit(context.WithoutCancel(ctx), v) }
 	cfg := r.Config
-	cfg.Archive, cfg.Writer, cfg.ExitOnError, cfg.Snapshot = archive.New(archive.Config{}), b, true, !r.Follow
+	cfg.Archive = archive.New(archive.Config{})
+	cfg.Writer = b
+	cfg.ExitOnError = true
+	cfg.Snapshot = !r.Follow
 	consumer, err := broker.New(cfg)
 	if err != nil {
 		return sources.Coverage{}, err
@@ -77,12 +80,13 @@ func (r Reading) await(consumer *broker.Consumer, b *batcher, ended <-chan error
 			progress = now
 			progressAt = time.Now()
 		}
-		if s.Released || !r.Follow && atEnd(s, time.Since(progressAt)) {
+		if s.Released || (!r.Follow && atEnd(s, time.Since(progressAt))) {
 			finished = true
 			b.stop()
 		}
 		if n%ticksPerUpdate == 0 {
-			if r.Progress(s); r.Follow {
+			r.Progress(s)
+			if r.Follow {
 				b.flushIfIdle()
 			}
 		}

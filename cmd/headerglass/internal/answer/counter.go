@@ -29,7 +29,7 @@ type counted struct {
 
 func (c *counted) add(other counted) {
 	c.Add(other.Timeline)
-	if c.reason == "" || other.reason != "" && other.reason < c.reason {
+	if c.reason == "" || (other.reason != "" && other.reason < c.reason) {
 		c.reason = other.reason
 	}
 }

@@ -23,7 +23,8 @@ func (a *Answer) addGroups(ctx context.Context, v sources.View) error {
 	q := a.Query
 	q.Limit = maxCauses
 	found, err := v.Failures(ctx, q, unlimited)
-	if a.Bounded = a.Bounded || found.Other > 0; err != nil || found.Failed == 0 {
+	a.Bounded = a.Bounded || found.Other > 0
+	if err != nil || found.Failed == 0 {
 		return err
 	}
 	if !a.batched {

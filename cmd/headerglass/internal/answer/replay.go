@@ -88,7 +88,7 @@ func (r *replay) batches(visit func(sources.View) error) error {
 		if err == nil {
 			_, err = batch.Put(m.Delivery, time.Unix(0, m.Received), m.Body, nil)
 		}
-		if ended || err == nil && batch.Full() {
+		if ended || (err == nil && batch.Full()) {
 			err = visitBatch(&batch, r.dialect, visit)
 		}
 		if ended || err != nil {

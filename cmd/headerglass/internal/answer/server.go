@@ -75,8 +75,10 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 	if err := json.NewDecoder(resp.Body).Decode(&got); err != nil || got.Coverage == nil {
 		return sources.Coverage{}, s.notAnExplorer()
 	}
-	a.Matched, a.Undecided, a.Unreadable = got.Count, got.Undecided-got.Unreadable, got.Unreadable
-	a.Bounded = got.Bounded || got.Other > 0 && (a.Failures || a.Rows == 0 || a.Rows > len(got.Values))
+	a.Matched = got.Count
+	a.Undecided = got.Undecided - got.Unreadable
+	a.Unreadable = got.Unreadable
+	a.Bounded = got.Bounded || (got.Other > 0 && (a.Failures || a.Rows == 0 || a.Rows > len(got.Values)))
 	for _, v := range got.Values {
 		err = cmp.Or(err, a.addValue(string(v.Text), v.Type, v.Cut, v.Count))
 	}
@@ -131,10 +133,11 @@ func (s *Server) list(ctx context.Context, a *Answer) (covered sources.Coverage,
 		if cursor != "0" && page.Evicted > 0 {
 			return covered, fmt.Errorf("the explorer evicted %d messages before they were read", page.Evicted)
 		}
-		if err := s.Flush(); err != nil || page.Next == "" && !s.Follow {
+		if err := s.Flush(); err != nil || (page.Next == "" && !s.Follow) {
 			return covered, err
 		}
-		if cursor = cmp.Or(page.Next, page.End); page.Next == "" {
+		cursor = cmp.Or(page.Next, page.End)
+		if page.Next == "" {
 			select {
 			case <-ctx.Done():
 				return covered, ctx.Err()

@@ -52,7 +52,8 @@ func (t *table) flush() error {
 			head[i] = cell{text: printable(name), number: t.waiting[0][i].number}
 		}
 		t.measure(append([][]cell{head}, t.waiting...))
-		if line := t.line(head); t.bold {
+		line := t.line(head)
+		if t.bold {
 			out.WriteString("\x1b[1m" + line + "\x1b[0m\n")
 		} else {
 			out.WriteString(line + "\n")
@@ -96,7 +97,8 @@ func (t *table) line(row []cell) string {
 			text = truncate(text, t.widths[i])
 		}
 		padding := strings.Repeat(" ", max(t.widths[i]-uniseg.StringWidth(text), 0))
-		if texts[i] = text + padding; c.number {
+		texts[i] = text + padding
+		if c.number {
 			texts[i] = padding + text
 		}
 	}

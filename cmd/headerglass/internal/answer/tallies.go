@@ -28,7 +28,9 @@ func (a *Answer) addValues(ctx context.Context, v sources.View) error {
 		most = math.MaxInt
 	}
 	f, _, err := v.Values(ctx, a.Query, a.Top, most, unlimited)
-	a.Undecided, a.Unreadable, a.Bounded = a.Undecided+f.Damaged, a.Unreadable+f.Unreadable, a.Bounded || f.Bounded
+	a.Undecided = a.Undecided + f.Damaged
+	a.Unreadable = a.Unreadable + f.Unreadable
+	a.Bounded = a.Bounded || f.Bounded
 	for i := 0; i < len(f.Values) && err == nil; i++ {
 		value := &f.Values[i]
 		err = a.addValue(value.Text, value.Type(), value.Cut, value.Count)

@@ -80,7 +80,7 @@ func (d *Decoder) decode(b Stored, throughBase64 bool) (texts []Text, opaque boo
 	}
 	// A known compression without a layer is harmless on text: a consumer has decompressed it and kept the property.
 	if len(undone.Bytes) > 0 {
-		opaque = left.unknown > 0 || left.base64 || left.compressions > 0 && undone.Whole && !utf8.Valid(undone.Bytes)
+		opaque = left.unknown > 0 || left.base64 || (left.compressions > 0 && undone.Whole && !utf8.Valid(undone.Bytes))
 	}
 	if from := d.encodingOf(text.Bytes); from != nil {
 		converted, err := from.NewDecoder().Bytes(text.Bytes)

@@ -50,7 +50,8 @@ func (d *Decoder) Find(text Text, path []Step, visit func(Value) (more bool)) Ou
 	if kind := d.tokens.PeekKind(); kind != '{' && kind != '[' && !jsontext.Value(text.Bytes).IsValid() {
 		return Unreadable
 	}
-	if search.descend(path, false, visit); search.failed {
+	search.descend(path, false, visit)
+	if search.failed {
 		return Unreadable
 	}
 	return Finished
@@ -92,7 +93,9 @@ func (s *search) descend(path []Step, consume bool, visit func(Value) bool) {
 		}
 		return
 	}
-	step, open, closing := path[0], jsontext.Kind('['), jsontext.Kind(']')
+	step := path[0]
+	open := jsontext.Kind('[')
+	closing := jsontext.Kind(']')
 	if step.Index == ByName {
 		open, closing = '{', '}'
 	}
@@ -166,7 +169,7 @@ func (s *search) value() (Value, bool) {
 // text stops being JSON. Its arguments are valid during the call.
 func (d *Decoder) Leaves(text Text, maxDepth int, visit func([]Step, Value) (more bool)) {
 	d.Walk(text, maxDepth, func(path []Step, v Value) bool {
-		return (v.Kind == '{' || v.Kind == '[') && len(path) < maxDepth || visit(path, v)
+		return ((v.Kind == '{' || v.Kind == '[') && len(path) < maxDepth) || visit(path, v)
 	})
 }
 
@@ -181,7 +184,7 @@ func (d *Decoder) Walk(text Text, maxDepth int, visit func([]Step, Value) (more 
 	var walk func(path []Step)
 	walk = func(path []Step) {
 		kind := d.tokens.PeekKind()
-		if kind != '{' && kind != '[' || len(path) == maxDepth {
+		if (kind != '{' && kind != '[') || len(path) == maxDepth {
 			v, ok := s.value()
 			s.done = !ok || len(path) == 0 || !visit(path, v)
 			return

@@ -73,14 +73,16 @@ func (u *unwrapper) unwrap(b []byte, c codings, throughBase64 bool) []Layer {
 	layers := u.layers[:0]
 	for len(layers) < MaxLayers {
 		format, certain := recognize(b, c)
-		if format == "" || format == formatBase64 && !throughBase64 {
+		if format == "" || (format == formatBase64 && !throughBase64) {
 			break
 		}
 		layer := u.unpack(format, b, &u.buffers[len(layers)])
 		if !certain && !u.confirms(layer, b) {
 			break
 		}
-		layers, b, c = append(layers, layer), layer.Inside, c.without(format)
+		layers = append(layers, layer)
+		b = layer.Inside
+		c = c.without(format)
 		if layer.Err != nil {
 			break
 		}
@@ -144,7 +146,7 @@ func isBase64(b []byte, declared bool) bool {
 			return false
 		}
 	}
-	return declared && n >= 2 || n >= shortest && n%4 == 0 && upper && lower && digit
+	return (declared && n >= 2) || (n >= shortest && n%4 == 0 && upper && lower && digit)
 }
 
 func (u *unwrapper) unpack(format string, b []byte, out *bytes.Buffer) Layer {

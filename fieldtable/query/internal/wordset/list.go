@@ -27,7 +27,9 @@ func lookUp(list []byte, k Key) (zones uint16) {
 		return everyZone
 	}
 	list = list[size:]
-	want, have, at := fingerprint(k, entries), uint64(0), uint(0)
+	want := fingerprint(k, entries)
+	have := uint64(0)
+	at := uint(0)
 	for range entries {
 		w := bitsAt(list, at)
 		for ; uint32(w) == 0; w = bitsAt(list, at) { // #nosec G115 -- the low half is meant

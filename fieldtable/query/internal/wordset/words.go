@@ -79,7 +79,8 @@ func appendKeys(keys []Key, text []byte, start, end int) []Key {
 	case n < chunk:
 		keys = append(keys, keyOf(text[start:end]))
 	default:
-		if keys = appendChunks(keys, text[start:end]); n%chunk != 0 {
+		keys = appendChunks(keys, text[start:end])
+		if n%chunk != 0 {
 			keys = append(keys, keyOf(text[end-chunk:end]))
 		}
 	}

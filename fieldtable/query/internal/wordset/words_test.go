@@ -53,7 +53,10 @@ func TestAbsentIDsAreRuledOut(t *testing.T) {
 			ids = append(ids, id())
 			b.Add(ids[i], i%Zones)
 		}
-		keys, lists, size, wrong := b.n, b.Lists(), 0, 0
+		keys := b.n
+		lists := b.Lists()
+		size := 0
+		wrong := 0
 		for i, present := range ids {
 			if zonesOf(Find(present, false, false), lists)&(1<<(i%Zones)) == 0 {
 				t.Fatalf("%s is not found", present)

@@ -46,7 +46,7 @@ func TestCloseFinder(t *testing.T) {
 					f.scan(chunk)
 				}
 				r := f.reason
-				if (r == nil) != (tc.want == "") || r != nil && (r.Reason != tc.want || r.Code != 320 || !r.Server) {
+				if (r == nil) != (tc.want == "") || (r != nil && (r.Reason != tc.want || r.Code != 320 || !r.Server)) {
 					t.Fatalf("in chunks of %d bytes: %v", size, r)
 				}
 			}

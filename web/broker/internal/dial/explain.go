@@ -102,7 +102,7 @@ func (d *Dialer) handshakeSentence(address string, err error, seen evidence) (so
 			"%s asks for a client certificate, and closed the connection when none was given", address)
 	case begin == "" && d.secure:
 		return KindProtocol, fmt.Sprintf("%s closed the connection without an answer to the AMQP header", address)
-	case begin == "" || begin[0] == tlsAlert && !d.secure:
+	case begin == "" || (begin[0] == tlsAlert && !d.secure):
 		return KindProtocol, fmt.Sprintf(
 			"%s closed the connection without an answer in AMQP: does it expect TLS? A TLS port needs amqps://", address)
 	case errors.Is(err, amqp.ErrCredentials):

@@ -42,7 +42,8 @@ func (m managementTransport) RoundTrip(r *http.Request) (*http.Response, error) 
 	}
 	host := r.URL.Hostname()
 	onBroker := slices.ContainsFunc(m.nodes, func(n hostPort) bool { return n.host == host })
-	if t.ServerName = host; m.serverName != "" && (onBroker || !m.secure) {
+	t.ServerName = host
+	if m.serverName != "" && (onBroker || !m.secure) {
 		verifyAs(t, host, m.serverName)
 	}
 	transport.TLSClientConfig = t

@@ -148,7 +148,7 @@ func supported(definition map[string]json.RawMessage, kind string) bool {
 				return false
 			}
 		default:
-			if kind != "classic" || key != "queue-mode" && !strings.HasPrefix(key, "ha-") {
+			if kind != "classic" || (key != "queue-mode" && !strings.HasPrefix(key, "ha-")) {
 				return false
 			}
 		}
@@ -166,7 +166,7 @@ func merge(user, operator map[string]json.RawMessage) map[string]json.RawMessage
 	for key, value := range user {
 		var ours, theirs int64
 		numbers := json.Unmarshal(value, &ours) == nil && json.Unmarshal(operator[key], &theirs) == nil
-		if operator[key] == nil || numbers && ours >= 0 && (ours < theirs || theirs < 0) {
+		if operator[key] == nil || (numbers && ours >= 0 && (ours < theirs || theirs < 0)) {
 			merged[key] = value
 		}
 	}
