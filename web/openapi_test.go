@@ -55,6 +55,11 @@ func TestOpenAPIIsValid(t *testing.T) {
 			if err := document.Validate(t.Context()); err != nil {
 				t.Error(err)
 			}
+
+			// kin-openapi takes a null only where the type allows it, even if an enum lists it.
+			if err := document.Components.Schemas["Coverage"].Value.Properties["why"].Value.VisitJSON(nil); err != nil {
+				t.Errorf(`"why": null: %v`, err)
+			}
 		})
 	}
 }

@@ -25,7 +25,7 @@ type shortfall sources.Shortfall
 func (s shortfall) MarshalJSON() ([]byte, error) { return marshal(nullIfEmpty(string(s))) }
 
 func (shortfall) schema() object {
-	return object{"enum": []any{
+	return object{"type": []string{"string", "null"}, "enum": []any{
 		nil, sources.ShortWindow, sources.ShortOfTime, sources.ShortMemory, sources.ShortGap, sources.ShortDelayed, sources.ShortExport,
 		sources.ShortHeld, sources.ShortSample,
 	}}
