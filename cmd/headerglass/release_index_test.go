@@ -15,7 +15,14 @@ import (
 // A stored index that is misread gives wrong answers without an error, so each filter uses another part of it.
 func TestRelease_IndexedHistoryOpensWhole(t *testing.T) {
 	t.Parallel()
-	dir := filepath.Join(storedBy(t, "faf471e"), "indexed")
+	for release := range storedIndexVersions() {
+		t.Run(release, func(t *testing.T) { indexedHistoryOpensWhole(t, filepath.Join(storedBy(t, release), "indexed")) })
+	}
+}
+
+func storedIndexVersions() map[string]int { return map[string]int{"faf471e": 2, "2abac08": 4} }
+
+func indexedHistoryOpensWhole(t *testing.T, dir string) {
 	before, messages := contentsOf(t, dir), exportOf(t, dir)
 	if len(messages) != 200 {
 		t.Fatalf("%d messages, want 200", len(messages))
@@ -33,6 +40,7 @@ func TestRelease_IndexedHistoryOpensWhole(t *testing.T) {
 		"retries = 3":                                   20,
 		"$body LIKE '%order 42 %'":                      1,
 		"$size < 3600":                                  9,
+		"$failure.cause = cd1r8kmh5q5":                  10,
 		"$failure.reason = exception":                   10,
 	} {
 		if got := asked(t, "", "query", dir, "--q", filter, "--count"); got != fmt.Sprintln(want) {
@@ -49,12 +57,13 @@ func TestRelease_IndexedHistoryOpensWhole(t *testing.T) {
 // an older version must be discarded.
 func TestRelease_IndexIsUsedUntilItsVersionChanges(t *testing.T) {
 	t.Parallel()
-	const storedVersion = 2
-	h, err := history.View(filepath.Join(storedBy(t, "faf471e"), "indexed", "orders"), slog.New(slog.DiscardHandler))
-	noError(t, err)
-	defer func() { noError(t, h.Close()) }()
-	if unindexed := h.Stats().Unindexed; (unindexed == 0) != (query.IndexVersion == storedVersion) {
-		t.Errorf("index version %d finds %d unindexed messages in a history with index version %d",
-			query.IndexVersion, unindexed, storedVersion)
+	for release, storedVersion := range storedIndexVersions() {
+		h, err := history.View(filepath.Join(storedBy(t, release), "indexed", "orders"), slog.New(slog.DiscardHandler))
+		noError(t, err)
+		if unindexed := h.Stats().Unindexed; (unindexed == 0) != (query.IndexVersion == storedVersion) {
+			t.Errorf("index version %d finds %d unindexed messages in a history with index version %d",
+				query.IndexVersion, unindexed, storedVersion)
+		}
+		noError(t, h.Close())
 	}
 }

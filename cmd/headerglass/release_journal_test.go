@@ -89,7 +89,7 @@ func TestRelease_JournalsOpenWhole(t *testing.T) {
 // The broker has another address than the one in the journals.
 func TestNodeReleasedJournalsAreRestored(t *testing.T) {
 	t.Parallel()
-	a := inReleaseVHost(t)
+	a := inReleaseVHost(t, "release-faf471e")
 	dir := storedBy(t, "faf471e")
 	actions := storedActions()
 	for _, tt := range []struct {
@@ -119,9 +119,8 @@ func TestNodeReleasedJournalsAreRestored(t *testing.T) {
 }
 
 // inReleaseVHost creates the virtual host that the stored journals name, because restore refuses any other.
-func inReleaseVHost(t *testing.T) *actingOn {
+func inReleaseVHost(t *testing.T, vhost string) *actingOn {
 	t.Helper()
-	const vhost = "release-faf471e"
 	node := sharedNode.Node(t)
 	node.Do(t, http.MethodPut, "vhosts/"+vhost, struct{}{})
 	t.Cleanup(func() { node.Do(t, http.MethodDelete, "vhosts/"+vhost, nil) })

@@ -123,6 +123,7 @@ func TestRelease_StoredFilesOpenWhole(t *testing.T) {
 		"e44430a": {"export.jsonl", "export.zip", "export.pcapng", "spool", "spool/messages.bolt"},
 		"b182346": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
 		"faf471e": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
+		"2abac08": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
 	} {
 		dir := storedBy(t, release)
 		before, want := contentsOf(t, dir), readJSONL(t, dir, "export.jsonl")

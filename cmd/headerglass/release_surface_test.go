@@ -212,14 +212,19 @@ func TestRelease_SurfaceIsKept(t *testing.T) {
 	if *releaseBinary == "" {
 		now = append(now, flagSurface(parser.Model.Node)...)
 	}
-	slices.Sort(now)
-	now = slices.Compact(now)
+	wantSurfacesKept(t, "testdata/releases", 4, now)
+}
+
+// wantSurfacesKept compares the lines with those of the releases in dir, or records them there.
+func wantSurfacesKept(t *testing.T, dir string, minReleases int, now []string) {
+	t.Helper()
+	now = slices.Compact(slices.Sorted(slices.Values(now)))
 	if *recordRelease != "" {
-		name := filepath.Join("testdata", "releases", *recordRelease+".txt")
+		name := filepath.Join(dir, *recordRelease+".txt")
 		noError(t, os.WriteFile(name, []byte(strings.Join(now, "\n")+"\n"), 0o600))
 		return
 	}
-	releases := os.DirFS("testdata/releases")
+	releases := os.DirFS(dir)
 	read := func(name string) []string {
 		data, err := fs.ReadFile(releases, name)
 		noError(t, err)
@@ -235,7 +240,7 @@ func TestRelease_SurfaceIsKept(t *testing.T) {
 	names, err := fs.Glob(releases, "*.txt")
 	noError(t, err)
 	names = slices.DeleteFunc(names, func(name string) bool { return name == "changed.txt" })
-	if len(names) < 3 {
+	if len(names) < minReleases {
 		t.Fatalf("the surfaces of releases are missing: %v", names)
 	}
 	for _, name := range names {
