@@ -50,7 +50,8 @@ func queuePlan(cfg *Config, m managed, previous copyPlan) (plan copyPlan) {
 
 	for _, listed := range m.bindings {
 		id := bindingID{listed.Source, listed.Key, listed.PropertiesKey}
-		kind := m.topology.exchanges[id.exchange].routingType()
+		exchange, _ := m.topology.routes().Exchange(id.exchange)
+		kind := exchange.Type
 
 		b := planned[id]
 		if b == nil || b.kind != kind {

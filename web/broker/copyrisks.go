@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 // copyRiskRules is the table of risks for the copy of a queue, which never widens routing, or of an exchange.
@@ -180,14 +181,8 @@ func mandatoryRisk(f *preflightFacts) source.Finding {
 // widensRouting reports whether the copy's bindings may match a message that no queue receives now.
 func (f *preflightFacts) widensRouting() bool {
 	x := f.exchange
-	if (x.Type == "fanout" && len(x.Keys) > 0) || (x.Type == "topic" && slices.Contains(x.Keys, "#")) {
-		return false
-	}
-	if x.Type != "direct" && x.Type != "topic" {
-		return true
-	}
 	return slices.ContainsFunc(f.bindings, func(key string) bool {
-		return !slices.Contains(x.Keys, key) && (x.Type != "direct" || !isWildcard(key))
+		return !routing.Covers(x.Type, x.Keys, key) && (x.Type != "direct" || !isWildcard(key))
 	})
 }
 

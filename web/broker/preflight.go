@@ -8,24 +8,20 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 // answer is a fact that may not be known. The zero value is unknown, so that a fact nobody has
 // gathered never reads as "no".
-type answer uint8
+type answer = routing.Answer
 
 const (
-	unknown answer = iota
-	no
-	yes
+	unknown = routing.Unknown
+	no      = routing.No
+	yes     = routing.Yes
 )
 
-func answerOf(b bool) answer {
-	if b {
-		return yes
-	}
-	return no
-}
+func answerOf(b bool) answer { return routing.AnswerOf(b) }
 
 // preflightFacts is everything that the preflight check decides on.
 type preflightFacts struct {

@@ -13,6 +13,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -51,6 +52,16 @@ const matchTimeout = 100 * time.Millisecond
 
 // NewSet compiles the user and operator policies of a virtual host.
 func NewSet(user, operator []Policy) *Set { return &Set{compile(user), compile(operator)} }
+
+// Equal reports whether two sets, of which either may be nil, have the same policies.
+func (s *Set) Equal(other *Set) bool {
+	if s == nil || other == nil {
+		return s == other
+	}
+
+	same := func(a, b compiled) bool { return reflect.DeepEqual(a.Policy, b.Policy) }
+	return slices.EqualFunc(s.user, other.user, same) && slices.EqualFunc(s.operator, other.operator, same)
+}
 
 func compile(policies []Policy) []compiled {
 	list := make([]compiled, len(policies))
