@@ -11,11 +11,15 @@ import (
 
 type jsonObject = map[string]any
 
+// routesLike is the RabbitMQ release whose routing rules the server follows.
+const routesLike = "4.2.0"
+
 // Management serves the read-only part of RabbitMQ's management API that the copy of a queue needs. It asks for no
 // login, so it belongs on loopback. The server keeps no arguments and has no policies, so those are empty.
 func (s *Server) Management() http.Handler {
 	routes := map[string]func(name string) (response any, found bool){
 		"vhosts":              func(string) (any, bool) { return []jsonObject{{"name": s.cfg.VHost, "tracing": false}}, true },
+		"overview":            func(string) (any, bool) { return jsonObject{"rabbitmq_version": routesLike}, true },
 		"policies/*":          func(string) (any, bool) { return []jsonObject{}, true },
 		"operator-policies/*": func(string) (any, bool) { return []jsonObject{}, true },
 		"queues/*":            func(string) (any, bool) { return describeAll(s.queues, s.describeQueue), true },
