@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/internal/durable"
 )
@@ -52,6 +53,9 @@ type Request struct {
 	// Filter selects the messages; nil selects all. With Chosen it is only recorded.
 	Filter *query.Filter
 	Chosen *Chosen
+	// Leave, if set, returns why a selected message is to stay in the queue, or "". That is no failure. It also says
+	// that the queue was not named alone, so a redrive skips copies as RunAll does.
+	Leave func(archive.Message) (why string)
 	// Dialect reads the field tables for Filter and for a message's origin. Nil is lenient, the dialect of every
 	// broker that allows actions.
 	Dialect *fieldtable.Dialect
@@ -91,6 +95,15 @@ type Request struct {
 	plan        string
 	only        map[fingerprint]int
 	laterQueues int
+	copies      *copyLedger // nil: copies are sent too
+	skipped     []string    // for the journal: what the whole plan leaves in its queues
+}
+
+func (r *Request) openJournal() journal {
+	if r.disk != nil {
+		return journal{r.disk, r.Journal}
+	}
+	return onDisk(r.Journal)
 }
 
 // Report is what an action has done.
@@ -143,10 +156,10 @@ func Run(ctx context.Context, r Request) (report Report, err error) {
 	if err := r.check(); err != nil {
 		return report, err
 	}
-	x := &execution{Request: r, report: &report, journal: onDisk(r.Journal)}
+	x := &execution{Request: r, report: &report, journal: r.openJournal()}
 	x.inspector, _ = r.Broker.(Inspector)
-	if r.disk != nil {
-		x.journal.disk = r.disk
+	if r.Verb == Redrive && r.Leave != nil && r.copies == nil && r.only == nil {
+		x.copies = newCopyLedger(x.journal)
 	}
 	if r.Verb == Restore {
 		err = x.restore(ctx)

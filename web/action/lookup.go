@@ -1,6 +1,10 @@
 package action
 
-import "context"
+import (
+	"context"
+
+	"github.com/headerglass/headerglass/web/internal/routing"
+)
 
 // maxLookups limits how many queues the headers of messages can make one plan ask the broker about.
 const maxLookups = 1000
@@ -61,27 +65,52 @@ func (x *execution) deadLettering(ctx context.Context, queue string) DeadLetteri
 	})
 }
 
-// bound returns the queues that an exchange routes a key to, or nil if that is unknown.
-func (x *execution) bound(ctx context.Context, exchange, key string) (queues []string) {
-	switch {
-	case exchange == "" && x.exists(ctx, key) == yes:
-		return []string{key}
-	case exchange != "" && x.inspector != nil:
-		queues = x.inspector.Bound(ctx, exchange, key)
+// model returns one that knows nothing if the broker has no management API.
+func (x *execution) model(ctx context.Context) *routing.Model {
+	if b, ok := x.Broker.(interface {
+		Routing(context.Context) *routing.Model
+	}); ok {
+		return b.Routing(ctx)
 	}
-	return queues
+	return routing.New(routing.Facts{})
 }
 
-// deadLettersTo returns the queues that a queue dead-letters a message with this key to, or nil if that is unknown.
-func (x *execution) deadLettersTo(ctx context.Context, queue, key string) []string {
+// bound returns the queues that a message is routed to, or nil if there is none or that is unknown.
+func (x *execution) bound(ctx context.Context, m routing.Message) []string {
+	if m.Exchange == "" && x.exists(ctx, m.Key) == yes {
+		return []string{m.Key}
+	}
+	if queues, complete := x.model(ctx).Route(m).Certain(); complete {
+		return queues
+	}
+	if m.Exchange == "" || x.inspector == nil {
+		return nil
+	}
+	return x.inspector.Bound(ctx, m.Exchange, m.Key)
+}
+
+// deadLettersTo is bound for a message that a queue rejects.
+func (x *execution) deadLettersTo(ctx context.Context, queue string, m routing.Message) []string {
+	if queues, complete := x.model(ctx).DeadLetter(queue, routing.Rejected, m).Certain(); complete {
+		return queues
+	}
+
+	// AMQP alone tells a queue's arguments, and where the default exchange leads.
 	d := x.deadLettering(ctx, queue)
 	if !d.HasExchange {
 		return nil
 	}
+	m.Exchange = d.Exchange
+	m.Hidden = routing.AnyHeaders
 	if d.HasKey {
-		key = d.Key
+		m.Key = d.Key
 	}
-	return x.bound(ctx, d.Exchange, key)
+	return x.bound(ctx, m)
+}
+
+// published returns the message as it would be routed with this exchange and key.
+func (t *trail) published(exchange, key string) routing.Message {
+	return routing.Message{Exchange: exchange, Key: key, Headers: t.headers.Encoded()}
 }
 
 func (x *execution) cluster(ctx context.Context) (string, error) {

@@ -21,9 +21,9 @@ func (x *execution) origin(ctx context.Context, t *trail) (queue, reason string)
 	case t.rejection() != nil && (f.Time.After(time.Now()) || !f.NamesQueue()): // no framework has written a future time
 		return t.rejection().queue, ""
 	case f.Reason == "expired" && len(t.deaths) == 0 && f.Queue != "": // only x-first-death-queue is left
-		return x.originOfExpired(ctx, []death{{queue: f.Queue, reason: f.Reason, key: t.key}})
+		return x.originOfExpired(ctx, t, []death{{queue: f.Queue, reason: f.Reason, key: t.key}})
 	case f.Reason == "expired" && len(t.deaths) > 0:
-		return x.originOfExpired(ctx, t.deaths)
+		return x.originOfExpired(ctx, t, t.deaths)
 	case f.NamesQueue():
 		return f.Queue, ""
 	case f.Convention == "spring":
@@ -34,14 +34,14 @@ func (x *execution) origin(ctx context.Context, t *trail) (queue, reason string)
 
 // originOfExpired tells work queues from waiting queues, which have a TTL, a dead-letter exchange and no consumer.
 // A message that is sent to a waiting queue goes through its exchange again, to every subscriber.
-func (x *execution) originOfExpired(ctx context.Context, deaths []death) (queue, reason string) {
+func (x *execution) originOfExpired(ctx context.Context, t *trail, deaths []death) (queue, reason string) {
 	for _, d := range deaths {
 		if d.reason != "expired" || x.depthOnce(ctx, d.queue).Consumers > 0 {
 			return d.queue, ""
 		}
 	}
 	last := deaths[0]
-	ledTo := x.deadLettersTo(ctx, last.queue, last.key)
+	ledTo := x.deadLettersTo(ctx, last.queue, t.published("", last.key))
 	switch {
 	case len(ledTo) == 1 && ledTo[0] != x.Queue:
 		return ledTo[0], ""
@@ -58,7 +58,7 @@ func (x *execution) springOrigin(ctx context.Context, t *trail) (queue, reason s
 	key := t.originalKey(x.Queue)
 	var queues []string
 	if _, recorded := t.headers.Get("x-original-exchange"); recorded {
-		queues = slices.DeleteFunc(x.bound(ctx, t.failure.Exchange, key), func(name string) bool { return name == x.Queue })
+		queues = slices.DeleteFunc(x.bound(ctx, t.published(t.failure.Exchange, key)), func(name string) bool { return name == x.Queue })
 	}
 	// The original key can be the name of an unrelated queue, so there the bindings count.
 	credible := t.key != key || len(queues) == 0 || slices.Contains(queues, t.key)
@@ -68,7 +68,7 @@ func (x *execution) springOrigin(ctx context.Context, t *trail) (queue, reason s
 	case len(queues) == 1:
 		return queues[0], ""
 	case len(queues) > 1:
-		if keyed := x.withDeadLetterKey(ctx, queues, t.key); len(keyed) == 1 && t.key != key {
+		if keyed := x.withDeadLetterKey(ctx, queues, t); len(keyed) == 1 && t.key != key {
 			return keyed[0], ""
 		}
 		return "", fmt.Sprintf("its original exchange and key lead to several queues (%s)%s", quoted(queues), needsTarget)
@@ -78,10 +78,10 @@ func (x *execution) springOrigin(ctx context.Context, t *trail) (queue, reason s
 
 // withDeadLetterKey returns those of the queues that dead-letter into the queue being read with this key of their own.
 // Spring Cloud Stream republishes a failure by the dead-letter exchange and key that it has declared its queue with.
-func (x *execution) withDeadLetterKey(ctx context.Context, queues []string, key string) []string {
+func (x *execution) withDeadLetterKey(ctx context.Context, queues []string, t *trail) []string {
 	return slices.DeleteFunc(slices.Clone(queues), func(queue string) bool {
 		d := x.deadLettering(ctx, queue)
-		return !d.HasKey || d.Key != key || !slices.Contains(x.deadLettersTo(ctx, queue, key), x.Queue)
+		return !d.HasKey || d.Key != t.key || !slices.Contains(x.deadLettersTo(ctx, queue, t.published("", t.key)), x.Queue)
 	})
 }
 

@@ -29,6 +29,7 @@ type Plan struct {
 	targets []*target
 	byQueue map[string]*target
 	refused refusals
+	skipped refusals       // they stay on purpose
 	changes map[string]int // the number of messages, by what is done to a header
 	notes   []string
 	partial bool
@@ -51,7 +52,7 @@ type item struct {
 	headerBytes int
 	name        string // for the user
 	repeat      bool   // an interrupted run has or may have published one like it
-	route       *routing
+	route       *chosenRoute
 	traits      traits
 	blind       string // in a trial: why its failure could go unnoticed
 	state       state
@@ -66,7 +67,7 @@ type target struct {
 	// expiring is set if one of the messages has an expiration of its own.
 	expiring bool
 	// routes are shared by the messages with the same address.
-	routes map[address]*routing
+	routes map[address]*chosenRoute
 	// deadLetterKeySeen is set if a message shows that the queue dead-letters with a key of its own.
 	deadLetterKeySeen bool
 }
@@ -87,7 +88,7 @@ const (
 func (p *Plan) add(it *item, out *outgoing) {
 	t := p.byQueue[out.queue]
 	if t == nil {
-		t = &target{queue: out.queue, routes: map[address]*routing{}}
+		t = &target{queue: out.queue, routes: map[address]*chosenRoute{}}
 		p.byQueue[out.queue], p.targets = t, append(p.targets, t)
 	}
 	it.size, it.headerBytes = len(out.body), len(out.header)+routeBytes(out.key, out.queue, out.celery)
@@ -98,7 +99,7 @@ func (p *Plan) add(it *item, out *outgoing) {
 		a.key, a.manyKeys = "", true
 	}
 	if t.routes[a] == nil {
-		t.routes[a] = new(routing)
+		t.routes[a] = new(chosenRoute)
 	}
 	it.route, t.items = t.routes[a], append(t.items, it)
 	for _, change := range out.changes {
@@ -194,7 +195,7 @@ func (p *Plan) describe(heading string) {
 			p.Lines = append(p.Lines, fmt.Sprintf("%s (%s)", change, plural.Of(p.changes[change], "message")))
 		}
 	}
-	p.Lines = slices.Concat(p.Lines, p.refused.lines("cannot go"), p.notes)
+	p.Lines = slices.Concat(p.Lines, p.refused.lines("cannot go"), p.skipped.lines("skipped"), p.notes)
 	switch {
 	case p.Count == 0 && p.partial:
 		p.Lines = append(p.Lines, "No message that could be read will be "+p.Verb.past()+".")

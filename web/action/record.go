@@ -36,6 +36,8 @@ type Record struct {
 	// Planned counts the messages of the plan, and Refused says which could not go.
 	Planned int      `json:"planned"`
 	Refused []string `json:"refused,omitempty"`
+	// Skipped says which messages its plan has left in their queues on purpose, such as copies.
+	Skipped []string `json:"skipped,omitempty"`
 	// Continues names the interrupted actions that this one went on with.
 	Continues []string `json:"continues,omitempty"`
 	// Finished is set once it, or an action that went on with it, has ended in good order.

@@ -11,6 +11,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 // routeKind is how a message is addressed so that it reaches its target alone.
@@ -52,20 +53,20 @@ type address struct {
 	spring   bool
 }
 
-// routing is the route of the messages with one address.
-type routing struct {
+// chosenRoute is the route of the messages with one address.
+type chosenRoute struct {
 	kind    routeKind
 	refusal string // why there is none
 	warning string
 }
 
 // answer is a fact that may be unknown.
-type answer uint8
+type answer = routing.Answer
 
 const (
-	unknown answer = iota
-	no
-	yes
+	unknown = routing.Unknown
+	no      = routing.No
+	yes     = routing.Yes
 )
 
 // routeFacts are asked only as far as the choice needs them.
@@ -81,33 +82,33 @@ type routeFacts struct {
 }
 
 // chooseRoute is the table of routes: the first line that applies.
-func chooseRoute(f routeFacts) routing {
+func chooseRoute(f routeFacts) chosenRoute {
 	const mayCopy = " If a queue is named like a routing key, which could not be checked, it gets a copy."
 	own := func() bool { return f.missing(true) == "" }
 	switch {
 	case f.missing(false) != "" && own():
-		return routing{kind: byExchange}
+		return chosenRoute{kind: byExchange}
 	case f.missing(false) != "":
-		return routing{refusal: "the user lacks " + f.missing(false)}
+		return chosenRoute{refusal: "the user lacks " + f.missing(false)}
 	case f.key == f.target && !f.manyKeys:
-		return routing{kind: byName}
+		return chosenRoute{kind: byName}
 	case f.celery && own():
-		return routing{kind: byExchange, warning: fmt.Sprintf("Celery publishes a retry to the exchange that the task came through, "+
+		return chosenRoute{kind: byExchange, warning: fmt.Sprintf("Celery publishes a retry to the exchange that the task came through, "+
 			"so the workers of queue %q need write permission on the exchange that is declared for it.", f.target)}
 	case f.celery && f.deadLetterKey():
-		return routing{kind: byName}
+		return chosenRoute{kind: byName}
 	case f.spring && own(): // at the next failure it records only the exchange and key, which must lead to the queue
-		return routing{kind: byExchange}
+		return chosenRoute{kind: byExchange}
 	case f.deadLetterKey() && f.queueLikeKey() == no:
-		return routing{kind: byKeyWithName}
+		return chosenRoute{kind: byKeyWithName}
 	case own():
-		return routing{kind: byExchange}
+		return chosenRoute{kind: byExchange}
 	case f.queueLikeKey() == yes && (f.key == f.source || f.deadLetterKey()): // nothing depends on the key
-		return routing{kind: byName}
+		return chosenRoute{kind: byName}
 	case f.queueLikeKey() == yes:
-		return routing{refusal: "a queue is named like its routing key and would get a copy, and the exchange that avoids this needs " + f.missing(true)}
+		return chosenRoute{refusal: "a queue is named like its routing key and would get a copy, and the exchange that avoids this needs " + f.missing(true)}
 	}
-	r := routing{kind: byKeyWithName, warning: fmt.Sprintf("The better route to queue %q needs %s.", f.target, f.missing(true))}
+	r := chosenRoute{kind: byKeyWithName, warning: fmt.Sprintf("The better route to queue %q needs %s.", f.target, f.missing(true))}
 	if f.celery {
 		r.kind = byNameWithKey
 		r.warning += " Celery routes a retry anew, so other subscribers can get it."

@@ -38,6 +38,7 @@ type selector struct {
 	undecided int
 	expiring  bool // a message has an expiration of its own
 	chosen    []chosenItem
+	copies    *copyCheck
 	only      map[fingerprint]int // of Request.only, those that were not met yet
 }
 
@@ -49,6 +50,7 @@ type chosenItem struct {
 func newSelector(ctx context.Context, x *execution, earlier *interrupted, fail context.CancelCauseFunc) *selector {
 	s := &selector{ctx: ctx, x: x, earlier: earlier, fail: fail, plan: newPlan(x.Verb), selected: earlier.doneWithinLimit}
 	s.only, s.inbox.Origin = maps.Clone(x.only), archive.Origin{Source: sources.Name(x.Queue), Queue: x.Queue}
+	s.copies = x.copies.check(&x.record)
 	s.sender.name, s.sender.impersonates = x.Broker.User(ctx)
 	if x.Chosen != nil {
 		x.Chosen.reset()
@@ -97,6 +99,10 @@ func (s *selector) decide(m archive.Message) error {
 		return nil
 	}
 	it := &item{original: original{Print: fingerprintOf(m)}, tag: m.DeliveryTag(), name: s.x.censor.nameOf(m)}
+	if why := s.whySkipped(m, it.Print); why != "" {
+		s.plan.skipped.add(it.name, why)
+		return nil
+	}
 	if s.only != nil {
 		s.only[it.Print]--
 		if s.only[it.Print] < 0 {
@@ -131,6 +137,20 @@ func (s *selector) decide(m archive.Message) error {
 	return nil
 }
 
+func (s *selector) whySkipped(m archive.Message, sum fingerprint) (why string) {
+	if s.x.Leave != nil {
+		why = s.x.Leave(m)
+	}
+	if why != "" || s.copies == nil {
+		return why
+	}
+
+	if f := query.FailureOf(m, s.x.Dialect); f != nil {
+		return s.copies.skip(sum, f.Time)
+	}
+	return ""
+}
+
 func (s *selector) matches(m archive.Message) (key fingerprint, ok bool) {
 	switch {
 	case s.x.Chosen != nil:
@@ -161,6 +181,7 @@ func (s *selector) finish(ctx context.Context, read source.Status) (*Plan, error
 			return nil, err
 		}
 	}
+	s.copies.commit()
 	s.addNotes(read)
 	p.describe(fmt.Sprintf("Queue %q in vhost %q at %s: %s read.", x.record.Queue, x.record.VHost, x.record.Broker, plural.Of(s.read, "message")))
 	if x.Trial > 0 && p.Count > 0 {
@@ -205,7 +226,7 @@ func (s *selector) addNotes(read source.Status) {
 		p.notes = append(p.notes, fmt.Sprintf("The filter cannot decide %s, with damaged headers, a body that is not JSON or has an unknown encoding, "+
 			"or no time of failure or publishing for $time. They stay.", plural.Of(s.undecided, "message")))
 	}
-	if s.selected == 0 && x.NoMatchHint != "" {
+	if s.selected+p.skipped.total == 0 && x.NoMatchHint != "" {
 		p.notes = append(p.notes, "Nothing matches: "+x.NoMatchHint+".")
 	}
 	if read.QueueType == "quorum" && s.staying >= unacked.QuorumBlock {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 )
 
@@ -16,9 +17,10 @@ type Part struct {
 	Name string
 	// Open connects to its broker. It is called for the plan, and again to carry that out.
 	Open func(context.Context) (b Broker, queue string, err error)
-	// Chosen and ID replace those of the request.
+	// Chosen and ID replace those of the request, and so does Leave if it is set.
 	Chosen *Chosen
 	ID     string
+	Leave  func(archive.Message) (why string)
 }
 
 // plannedPart is a part with the result of its dry run.
@@ -30,7 +32,8 @@ type plannedPart struct {
 
 // RunAll is Run for a redrive from several queues, or for restoring one, with a single confirmation. It holds one
 // queue at a time: each is read for the plan and requeued, and read again after the confirmation. Only planned
-// messages are sent. A queue that cannot be read is named, and the others go on.
+// messages are sent. A queue that cannot be read is named, and the others go on. Equal dead letters in several
+// queues are sent once, also over repeated runs with one journal.
 //
 // Each queue gets its own entry in the journal. The report's ID is that of their common plan, and Entries has the
 // id of each part's entry. r.Broker and r.Queue are not used.
@@ -58,7 +61,7 @@ func RunAll(ctx context.Context, r Request, parts []Part) (Report, error) {
 type several struct {
 	Request
 	report  Report
-	skipped []string // sentences
+	leftOut []string // sentences
 	handled int      // by the parts that have ended
 }
 
@@ -67,6 +70,9 @@ func (s *several) run(ctx context.Context, part Part, r Request) (report Report,
 		return report, err
 	}
 	r.Chosen, r.ID = part.Chosen, part.ID
+	if part.Leave != nil {
+		r.Leave = part.Leave
+	}
 	report, err = Run(ctx, r)
 	return report, cmp.Or(err, ctx.Err())
 }
@@ -77,6 +83,7 @@ func (s *several) planAll(ctx context.Context, parts []Part) (planned []plannedP
 	dry.Trial = 0
 	dry.Progress = nil
 	dry.NoMatchHint = ""
+	dry.copies = newCopyLedger(s.openJournal())
 	for i, part := range parts {
 		var plan *Plan
 		dry.Confirm = func(_ context.Context, p *Plan) error {
@@ -88,11 +95,12 @@ func (s *several) planAll(ctx context.Context, parts []Part) (planned []plannedP
 			return nil, ctx.Err()
 		}
 		if err != nil || plan == nil {
-			s.skipped, s.report.Partial = append(s.skipped, fmt.Sprintf("Queue %q is left out: %v", part.Name, err)), true
+			s.leftOut, s.report.Partial = append(s.leftOut, fmt.Sprintf("Queue %q is left out: %v", part.Name, err)), true
 			continue
 		}
 		s.report.Failed, s.report.Partial = s.report.Failed+report.Failed, s.report.Partial || report.Partial
 		s.report.ReadyOnly = s.report.ReadyOnly || report.ReadyOnly
+		s.skipped = append(s.skipped, plan.skipped.lines(fmt.Sprintf("of queue %q skipped", part.Name))...)
 		planned = append(planned, plannedPart{part, i, plan})
 		if s.Limit > 0 {
 			if dry.Limit -= plan.Count; dry.Limit <= 0 {
@@ -111,7 +119,7 @@ func (s *several) combine(planned []plannedPart) *Plan {
 	queues := 0
 	for _, part := range planned {
 		p := part.plan
-		if p.Count == 0 && p.refused.total == 0 && !p.partial {
+		if p.Count == 0 && p.refused.total+p.skipped.total == 0 && !p.partial {
 			continue
 		}
 		whole.Count = whole.Count + p.Count
@@ -123,7 +131,7 @@ func (s *several) combine(planned []plannedPart) *Plan {
 			whole.say(fmt.Sprintf("%q is a quorum queue, and is read twice: before RabbitMQ 4.3, each message that stays in it uses 2 of its deliveries.", part.Name))
 		}
 	}
-	whole.say(s.skipped...)
+	whole.say(s.leftOut...)
 	if whole.Count == 0 {
 		whole.say("There is nothing to " + string(s.Verb) + ".")
 		return whole
@@ -170,7 +178,7 @@ func (s *several) carryOutAll(ctx context.Context, planned []plannedPart, total 
 		}
 	}
 	s.report.Lines = append(s.report.Lines, fmt.Sprintf("In all: %s %s.", plural.Of(s.report.Done, "message"), s.Verb.past()))
-	s.report.Lines = append(s.report.Lines, s.skipped...)
+	s.report.Lines = slices.Concat(s.report.Lines, s.skipped, s.leftOut)
 	return errors.Join(failures...)
 }
 

@@ -81,3 +81,22 @@ func (e *entry) logStates(items []*item) (err error) {
 	}
 	return journalError(e.log.Sync())
 }
+
+// donePrints returns the fingerprints of the messages that an action has acted on, as far as they can be read. It
+// takes no lock, because the originals never change and the log only grows.
+func (j journal) donePrints(id string) (prints []fingerprint) {
+	e := &entry{journal: j, path: filepath.Join(j.dir, id), unlock: func() {}}
+	states, err := j.states(id)
+	if err != nil || e.openOriginals() != nil {
+		return nil
+	}
+	defer e.close()
+
+	_ = e.eachOriginal(func(o original) error {
+		if states[o.N].has(done) {
+			prints = append(prints, o.Print)
+		}
+		return nil
+	})
+	return prints
+}

@@ -64,6 +64,11 @@ func (x *execution) holdAndAct(ctx context.Context) (err error) {
 
 func (x *execution) carryOut(ctx context.Context, p *Plan) error {
 	x.record.Planned, x.record.Refused = p.Count, p.refused.lines("could not go")
+	x.record.Skipped = x.skipped
+	if x.only == nil {
+		x.record.Skipped = p.skipped.lines("skipped")
+		x.remarks = append(x.remarks, x.record.Skipped...)
+	}
 	if err := x.entry.begin(&x.record); err != nil {
 		return err
 	}

@@ -61,7 +61,7 @@ func (x *execution) blindness(ctx context.Context, out *outgoing) string {
 	t := out.trail
 	rejectedThere := slices.ContainsFunc(t.deaths, func(d death) bool { return d.rejected() && d.queue == out.queue })
 	parked := t.parkedByFramework() && (!t.failure.NamesQueue() || t.failure.Queue == out.queue)
-	if !rejectedThere && !parked && !slices.Contains(x.deadLettersTo(ctx, out.queue, out.key), x.Queue) {
+	if !rejectedThere && !parked && !slices.Contains(x.deadLettersTo(ctx, out.queue, t.published("", out.key)), x.Queue) {
 		return fmt.Sprintf("neither a dead-letter exchange of queue %q nor a framework is known to bring failures here", out.queue)
 	}
 	retries, known := x.retryTime(ctx, t, out.queue)

@@ -18,6 +18,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
+	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 // Router implements action.Broker: it holds queues, looks them up and sends messages to them by name. It is
@@ -28,10 +29,10 @@ type Router struct {
 	management *management // nil: not asked
 	conn       *amqp.Connection
 	raw        *dial.Socket
-	broker     source.Broker // of the latest connection
-	counting   *amqp.Channel // kept open for Depth
-	exchanges  map[string]exchangeRoutes
-	oneChannel bool // the broker has refused further ones to Hold
+	broker     source.Broker  // of the latest connection
+	counting   *amqp.Channel  // kept open for Depth
+	routes     *routing.Model // nil until it is asked for
+	oneChannel bool           // the broker has refused further ones to Hold
 }
 
 // NewRouter checks cfg, of which it takes all but the source and the storage. It dials when it is first asked.
@@ -42,7 +43,7 @@ func NewRouter(cfg Config) (*Router, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Router{cfg: cfg, dialer: d, exchanges: map[string]exchangeRoutes{}}
+	r := &Router{cfg: cfg, dialer: d}
 	if r.management, err = newManagement(cfg.ManagementURL, d, d.ManagementClient()); err != nil {
 		return nil, err
 	}

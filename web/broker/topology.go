@@ -3,14 +3,12 @@ package broker
 import (
 	"context"
 	"encoding/json"
-	"slices"
 	"strings"
 	"time"
 
-	amqp "github.com/rabbitmq/amqp091-go"
-
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker/internal/policy"
+	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 // DeadLettering implements action.Inspector.
@@ -34,55 +32,30 @@ func (r *Router) DeadLettering(ctx context.Context, queue string) (d action.Dead
 	return d, nil
 }
 
-// exchangeRoutes is an exchange with its bindings. kind is empty if it could not be listed.
-type exchangeRoutes struct {
-	kind     string
-	bindings []listedBinding
+// Routing returns the model of the virtual host as it was at the first call. Without the management API it answers
+// every question with unknown.
+func (r *Router) Routing(ctx context.Context) *routing.Model {
+	switch {
+	case r.routes != nil:
+	case r.management == nil:
+		r.routes = routing.New(routing.Facts{})
+	default:
+		r.routes, _ = r.management.routingModel(ctx, r.dialer.VHost(), vhostListing{broker: r.broker}) // the rest is unknown
+	}
+	return r.routes
 }
 
-// maxExchanges limits how many exchanges the headers of messages can make a Router look up.
-const maxExchanges = 200
-
 // Bound implements action.Inspector. Only the management API tells bindings.
-func (r *Router) Bound(ctx context.Context, exchange, key string) (queues []string) {
+func (r *Router) Bound(ctx context.Context, exchange, key string) []string {
 	if queue, ours := strings.CutPrefix(exchange, ownExchangePrefix); ours && r.management == nil {
 		return []string{queue}
 	}
-	for next, i := []string{exchange}, 0; i < len(next); i++ {
-		x := r.routesOf(ctx, next[i])
-		if x.kind != amqp.ExchangeDirect && x.kind != amqp.ExchangeTopic && x.kind != amqp.ExchangeFanout {
-			return nil
-		}
-		for _, b := range x.bindings {
-			switch {
-			case x.kind == amqp.ExchangeDirect && b.Key != key, x.kind == amqp.ExchangeTopic && !topicMatches(b.Key, key):
-			case b.Type == "queue":
-				queues = append(queues, b.Destination)
-			case !slices.Contains(next, b.Destination):
-				next = append(next, b.Destination)
-			}
-		}
-	}
-	slices.Sort(queues)
-	return slices.Compact(queues)
-}
 
-func (r *Router) routesOf(ctx context.Context, exchange string) exchangeRoutes {
-	x, asked := r.exchanges[exchange]
-	if asked || r.management == nil || len(r.exchanges) >= maxExchanges {
-		return x
+	queues, complete := r.Routing(ctx).Route(routing.Message{Exchange: exchange, Key: key, Hidden: routing.AnyHeaders}).Certain()
+	if !complete {
+		return nil
 	}
-	var listed listedExchange
-	vhost := r.dialer.VHost()
-	err := r.management.get(ctx, nil, &listed, "the exchange", "exchanges", vhost, exchange)
-	if err == nil {
-		x.bindings, err = r.management.bindings(ctx, vhost, exchange, "the exchange")
-	}
-	if err == nil {
-		x.kind = listed.Type
-	}
-	r.exchanges[exchange] = x
-	return x
+	return queues
 }
 
 // topicMatches takes time in proportion to the product of the word counts, whatever the pattern is.
