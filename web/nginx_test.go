@@ -20,9 +20,9 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"github.com/headerglass/headerglass/internal/programs"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/eventually"
+	"github.com/headerglass/headerglass/web/programs"
 	"github.com/headerglass/headerglass/web/selfsigned"
 )
 

@@ -7,7 +7,7 @@ import (
 	"runtime"
 	"slices"
 
-	"github.com/headerglass/headerglass/internal/programs"
+	"github.com/headerglass/headerglass/web/programs"
 )
 
 // strict reports whether a missing program fails the run. Otherwise its tests are left out.

@@ -5,7 +5,7 @@ import (
 	"io"
 	"path/filepath"
 
-	"github.com/headerglass/headerglass/internal/programs"
+	"github.com/headerglass/headerglass/web/programs"
 )
 
 // checkLake has DuckDB and pandas read what is written for them, and reads what they have written;

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/headerglass/headerglass/internal/programs"
+	"github.com/headerglass/headerglass/web/programs"
 )
 
 // tool is a program that the tests start.

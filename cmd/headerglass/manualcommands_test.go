@@ -15,7 +15,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 	"golang.org/x/crypto/bcrypt"
 
-	"github.com/headerglass/headerglass/internal/programs"
+	"github.com/headerglass/headerglass/web/programs"
 )
 
 // documented is a headerglass command line from a code block.

@@ -20,8 +20,8 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/wire"
-	"github.com/headerglass/headerglass/internal/programs"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
+	"github.com/headerglass/headerglass/web/programs"
 )
 
 // timed runs a command that must print want, as a line or in quotes. It also returns its peak RSS in MiB, sampled from the running

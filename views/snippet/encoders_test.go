@@ -11,9 +11,9 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/encode"
-	"github.com/headerglass/headerglass/internal/programs"
 	"github.com/headerglass/headerglass/views/facts"
 	"github.com/headerglass/headerglass/views/viewtest"
+	"github.com/headerglass/headerglass/web/programs"
 )
 
 // The client's own encoder makes of the code the octets that its comments announce: each field with

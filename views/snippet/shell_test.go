@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
-	"github.com/headerglass/headerglass/internal/programs"
 	"github.com/headerglass/headerglass/views/facts"
+	"github.com/headerglass/headerglass/web/programs"
 )
 
 func TestShellWord(t *testing.T) {

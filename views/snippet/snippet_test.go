@@ -20,10 +20,10 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/wire"
-	"github.com/headerglass/headerglass/internal/programs"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/facts"
 	"github.com/headerglass/headerglass/views/viewtest"
+	"github.com/headerglass/headerglass/web/programs"
 )
 
 func codeOf(t testing.TB, lang string, m facts.Message, at int) string {

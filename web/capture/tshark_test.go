@@ -15,7 +15,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/specimens"
-	"github.com/headerglass/headerglass/internal/programs"
+	"github.com/headerglass/headerglass/web/programs"
 )
 
 // tshark runs Wireshark's command line on a capture. Where there is none the test is skipped,

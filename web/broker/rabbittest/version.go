@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/headerglass/headerglass/internal/programs"
+	"github.com/headerglass/headerglass/web/programs"
 )
 
 // RequireEnv is set to 1 where a test that cannot run must fail instead of being skipped.
