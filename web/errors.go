@@ -123,6 +123,8 @@ func (s *Server) statusTable() []struct {
 		{errMethod, http.StatusMethodNotAllowed, "The explorer only reads: use GET or HEAD."},
 		{errNoQueues, http.StatusNotFound,
 			remedied("The queue list needs the broker's management API", s.cfg.Remedies.Queues)},
+		{api.ErrNoRouting, http.StatusNotFound,
+			remedied("The route of a message needs the broker's management API", s.cfg.Remedies.Queues)},
 		{errNoPick, http.StatusForbidden, remedied("Opening sources from the page is disabled", s.cfg.Remedies.Pick)},
 		{errNoActions, http.StatusForbidden, remedied("Actions are disabled on this page", s.cfg.Remedies.Actions)},
 		{gate.ErrRole, http.StatusForbidden, "This login may not take actions."},

@@ -149,6 +149,7 @@ func TestAnswersAreAsOpenAPISays(t *testing.T) {
 	for seq := 1; seq <= f.stored; seq++ {
 		holds(fmt.Sprintf("/s/orders/api/messages/%d?dialect=lenient", seq), 200)
 		holds(fmt.Sprintf("/s/orders/api/messages/%d?dialect=qpid-java", seq), 200)
+		holds(fmt.Sprintf("/s/orders/api/messages/%d/route", seq), 200)
 	}
 	for path := range document.Paths.Map() {
 		if api.Serves(path) && !asked[path] && !asked["/s/{source}"+path] {
@@ -229,6 +230,7 @@ func everyShape(t *testing.T) *fixture {
 		a.Redact, a.BodyLimit = redact, 4
 		a.Origin = archive.Origin{Source: "orders", Queue: "orders.dlq"}
 		c.Sources[0].Name = "orders"
+		c.Sources[0].Routing = routingOf(new(int), nil)
 		c.Sources[0].Passage = func(seq uint64) *source.Passage {
 			if seq != 2 {
 				return nil

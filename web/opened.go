@@ -76,6 +76,14 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 
 		Counterpart: s.counterpart(req.View, shown),
 	})
+
+	loadRouting := req.View.Routing(m)
+	o.HasRoute = loadRouting != nil
+	if o.HasRoute && req.Tab == address.TabRoute {
+		model, incomplete := loadRouting(r.Context())
+		o.Route = model.Explain(m, incomplete)
+	}
+
 	p.Opened = &o
 	if partial {
 		return s.render(w, r, http.StatusOK, views.InspectorPane(p.Links, p.Opened, nil))

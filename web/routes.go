@@ -42,8 +42,8 @@ type route struct {
 	work int64
 	// long: to make it may take longer than a page, so that pages do not wait for it.
 	long bool
-	// sorts: it is long if the request has a sort, which must read every match.
-	sorts bool
+	// longIf reports whether one request is long, where that depends on its parameters.
+	longIf func(*http.Request) bool
 }
 
 // routes is the whole surface: the router, what is checked before it, errors and the documentation
@@ -77,7 +77,7 @@ func (s *Server) routes() []route {
 			on:      address.OnList, get: s.serveList, work: 1 << 20},
 		{path: address.PathMessage, role: viewer, scoped: true,
 			answers: "One message; 404 before it has arrived, 410 after it was evicted",
-			on:      address.OnMessage, get: s.serveMessage, work: 1 << 20},
+			on:      address.OnMessage, get: s.serveMessage, work: 1 << 20, longIf: opensRouteTab},
 		{path: address.PathMessage + "/headers.bin", role: viewer, audit: access.EventDownload, scoped: true,
 			answers: "The header table with its 4-byte length; 404 if the property is not set",
 			media:   octets, get: s.serveHeaders},
@@ -137,10 +137,13 @@ func (s *Server) routes() []route {
 		{path: "/api/messages", role: viewer, audit: access.EventRead, scoped: true,
 			answers: "A page of matching messages as JSON",
 			on:      address.OnListJSON,
-			also:    []address.Parameter{explain}, schema: "Listing", get: s.api.Messages, work: 1 << 20, sorts: true},
+			also:    []address.Parameter{explain}, schema: "Listing", get: s.api.Messages, work: 1 << 20, longIf: hasSort},
 		{path: address.PathMessageJSON, role: viewer, scoped: true,
 			answers: "One message as typed JSON",
 			on:      address.OnMessageJSON, schema: "Message", get: s.api.Message},
+		{path: address.PathMessageJSON + "/route", role: viewer, scoped: true,
+			answers: "The queues that a message reaches, and why each binding matches or not",
+			schema:  "MessageRoute", get: s.api.MessageRoute, work: 8 << 20, long: true},
 		{path: "/api/messages.jsonl", role: viewer, audit: access.EventExport, scoped: true,
 			answers: "A page of matching messages as in a JSON Lines export, with its cursors in Headerglass-Page",
 			on:      address.OnListJSON, media: "application/jsonl", get: s.exporting(s.api.WholeMessages)},
@@ -259,8 +262,8 @@ func (s *Server) newRouter() http.Handler {
 		if one.long {
 			turns = s.long
 		}
-		if one.sorts {
-			one.get = bySort(s.respond.Buffer(one.work, s.long, one.get), s.respond.Buffer(one.work, turns, one.get))
+		if one.longIf != nil {
+			one.get = either(one.longIf, s.respond.Buffer(one.work, s.long, one.get), s.respond.Buffer(one.work, turns, one.get))
 		} else if one.work > 0 {
 			one.get = s.respond.Buffer(one.work, turns, one.get)
 		}
@@ -272,15 +275,23 @@ func (s *Server) newRouter() http.Handler {
 	return r
 }
 
-// bySort chooses a handler by whether the request has a sort.
-func bySort(sorted, unsorted handler) handler {
+// either chooses a handler for each request.
+func either(isLong func(*http.Request) bool, long, short handler) handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		if strings.Contains(r.URL.RawQuery, "sort=") && r.URL.Query().Get("sort") != "" {
-			return sorted(w, r)
+		if isLong(r) {
+			return long(w, r)
 		}
-		return unsorted(w, r)
+		return short(w, r)
 	}
 }
+
+// hasSort reports whether a request must read every match.
+func hasSort(r *http.Request) bool {
+	return strings.Contains(r.URL.RawQuery, "sort=") && r.URL.Query().Get("sort") != ""
+}
+
+// opensRouteTab reports whether a request may wait for the management API.
+func opensRouteTab(r *http.Request) bool { return r.URL.Query().Get("tab") == address.TabRoute }
 
 // route finds the line of a request; its zero value where there is none.
 func (s *Server) route(r *http.Request) (route, bool) {

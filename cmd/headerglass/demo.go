@@ -63,6 +63,12 @@ func (c *demoCmd) Run(ctx context.Context, std stdio) error {
 		if err != nil {
 			return err
 		}
+		for _, spec := range readings {
+			// The endpoint only imitates the stream and what the audit exchange gets, so its API cannot describe those.
+			if b := spec.Broker; b.Mode != source.Stream && b.Mode != source.Copy {
+				b.ManagementURL = shipping.Broker.ManagementURL
+			}
+		}
 		readings = append(readings, shipping)
 		go func() { fed <- traffic.FeedEstate(feedCtx, endpoint, cfg) }()
 	}

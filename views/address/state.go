@@ -15,6 +15,7 @@ const (
 	TabReadings = "readings" // how clients read the table
 	TabDeaths   = "x-death"
 	TabCode     = "code"
+	TabRoute    = "route"
 	TabLaidOpen = "open" // what another protocol's encoding says
 )
 
@@ -68,7 +69,7 @@ type State struct {
 	Hex     int           // hex: a byte in the first row of the hex page; 0 = where the tree begins
 	Bytes   archive.Span  // b: marked bytes of the table
 	Body    int           // body: offset of the first byte of the body preview
-	Tab     string        // tab: "" = the fields; "readings", "x-death", "open", "code"
+	Tab     string        // tab: "" = the fields; "readings", "x-death", "open", "route", "code"
 	Lang    string        // lang: which client the code is for
 	Full    bool          // view=full: the message without the list
 	All     bool          // all=1: the message beside the list of all sources

@@ -8,6 +8,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/internal/routereport"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/facts"
 	"github.com/headerglass/headerglass/views/snippet"
@@ -93,6 +94,9 @@ type Opened struct {
 	Violations []Violation
 	// Passage is how it passed through a relay; nil = it did not.
 	Passage *Passage
+	// HasRoute offers the tab Route, and Route is its content while it is open. The caller of Build sets both.
+	HasRoute bool
+	Route    *routereport.Report
 }
 
 // damaged reports whether some of the content header cannot be read.

@@ -20,6 +20,7 @@ type Consumer struct {
 	cfg        Config
 	dialer     *dial.Dialer
 	management *management // nil: not asked
+	routes     routingCache
 	offset     offset
 	now        func() time.Time
 
@@ -70,7 +71,7 @@ func newConsumer(cfg Config) (*Consumer, error) {
 	if err != nil {
 		return nil, configError(err)
 	}
-	if c.management, err = newManagement(cfg.ManagementURL, d, d.ManagementClient()); err != nil {
+	if err := c.useManagement(cfg.ManagementURL); err != nil {
 		return nil, err
 	}
 	c.delivered = newDelivered(cfg)

@@ -100,7 +100,7 @@ func (c *Consumer) seekManagement(ctx context.Context) error {
 
 	found, err := FindManagement(ctx, c.cfg)
 	if err == nil {
-		c.management, err = newManagement(found, c.dialer, c.dialer.ManagementClient())
+		err = c.useManagement(found)
 	}
 	return err
 }

@@ -174,7 +174,7 @@ func (a *adapter) seekManagement(ctx context.Context) bool {
 
 	found, err := FindManagement(ctx, c.cfg)
 	if err == nil {
-		c.management, err = newManagement(found, c.dialer, c.dialer.ManagementClient())
+		err = c.useManagement(found)
 	}
 	if err != nil {
 		c.cfg.Logger.Info("continuing without the management API", "reason", err.Error())

@@ -376,7 +376,7 @@ func (c *conn) content(kind byte, id uint16, payload []byte) (after func(), ok b
 	ch.incoming = nil
 	var names []string
 	for _, key := range append(in.message.takeBCC(), in.message.RoutingKey) {
-		names = append(names, c.s.route(in.message.Exchange, key)...)
+		names = append(names, c.s.route(in.message.Exchange, key, in.message)...)
 	}
 	slices.Sort(names)
 	if names = slices.Compact(names); len(names) == 0 && in.mandatory {

@@ -14,8 +14,8 @@ type jsonObject = map[string]any
 // routesLike is the RabbitMQ release whose routing rules the server follows.
 const routesLike = "4.2.0"
 
-// Management serves the read-only part of RabbitMQ's management API that the copy of a queue needs. It asks for no
-// login, so it belongs on loopback. The server keeps no arguments and has no policies, so those are empty.
+// Management serves the read-only part of RabbitMQ's management API that copies and routes need. It asks for no
+// login, so it belongs on loopback. The server keeps no arguments from clients and has no policies, so those are empty.
 func (s *Server) Management() http.Handler {
 	routes := map[string]func(name string) (response any, found bool){
 		"vhosts":              func(string) (any, bool) { return []jsonObject{{"name": s.cfg.VHost, "tracing": false}}, true },
@@ -106,12 +106,25 @@ func (s *Server) describeBindings(wanted func(binding) bool) []jsonObject {
 	list := []jsonObject{}
 	for _, b := range s.bindings {
 		if wanted(b) {
-			list = append(list, jsonObject{
-				"source": b.exchange, "destination": b.queue, "destination_type": "queue", "vhost": s.cfg.VHost,
-				"routing_key": b.key, "properties_key": url.QueryEscape(b.key), "arguments": jsonObject{},
-			})
+			list = append(list, s.describeBinding(b))
 		}
 	}
 
 	return list
+}
+
+func (s *Server) describeBinding(b binding) jsonObject {
+	described := jsonObject{
+		"source": b.exchange, "destination": b.queue, "destination_type": "queue", "vhost": s.cfg.VHost,
+		"routing_key": b.key, "properties_key": url.QueryEscape(b.key), "arguments": jsonObject{},
+	}
+	if b.toExchange != "" {
+		described["destination"] = b.toExchange
+		described["destination_type"] = "exchange"
+	}
+	if b.header != "" {
+		described["arguments"] = jsonObject{b.header: b.text}
+	}
+
+	return described
 }

@@ -68,8 +68,12 @@ func (q *queue) requeue(entries []entry) {
 	slices.SortStableFunc(q.ready, func(a, b entry) int { return cmp.Compare(a.place, b.place) })
 }
 
-// binding routes from an exchange to a queue.
-type binding struct{ exchange, key, queue string }
+// binding routes from an exchange to a queue, or to another exchange.
+type binding struct {
+	exchange, key, queue string
+	toExchange           string // in place of queue
+	header, text         string // the condition at a headers exchange, if any
+}
 
 // matches reports whether a routing key fits the binding: exactly, or by a topic exchange's * (one
 // word) and # (any number of words).

@@ -201,7 +201,7 @@ func (s *Server) published(queue string, m Message) {
 // through another exchange.
 func (s *Server) Route(ctx context.Context, exchange, key string, m Message) error {
 	s.mu.Lock()
-	names := s.route(exchange, key)
+	names := s.route(exchange, key, m)
 	s.mu.Unlock()
 	for _, name := range names {
 		if err := s.Publish(ctx, name, m); err != nil {
@@ -275,25 +275,6 @@ func (s *Server) Connections() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return len(s.conns)
-}
-
-// route returns the queues that a message goes to. The caller holds mu.
-func (s *Server) route(exchange, key string) []string {
-	if exchange == "" {
-		if s.queues[key] != nil {
-			return []string{key}
-		}
-		return nil
-	}
-	seen := map[string]bool{}
-	var names []string
-	for _, b := range s.bindings {
-		if b.exchange == exchange && !seen[b.queue] && b.matches(s.kinds[exchange], key) {
-			seen[b.queue] = true
-			names = append(names, b.queue)
-		}
-	}
-	return names
 }
 
 // deleteQueue cancels the queue's consumers and forgets its messages. The caller holds mu.

@@ -18,6 +18,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/budget"
+	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 // Source is one place that messages come from: a queue, an exchange, a stream, files.
@@ -35,6 +36,8 @@ type Source struct {
 	LookOn func() error
 	// Peek carries out what source.Status.Scan offers. Nil: nothing is offered.
 	Peek func(source.PeekAction) error
+	// Routing is broker.Consumer.Routing. Nil: it is no broker.
+	Routing func() routing.Loader
 	// Bodies has more of bodies than the archive. Nil: nobody has.
 	Bodies Bodies
 	// Unlisted says that its queue is in another virtual host or at another broker than the queues

@@ -118,6 +118,7 @@ func (s *Supervisor) openBroker(m *member) error {
 	m.Status = consumer.Status
 	m.LookOn = consumer.LookOn
 	m.Peek = consumer.Peek
+	m.Routing = consumer.Routing
 	m.markTaken = consumer.MarkTaken
 	m.suspend = consumer.Suspend
 	return nil

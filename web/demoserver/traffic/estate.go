@@ -34,12 +34,27 @@ const (
 // and a full one would stop the feed.
 const MaxDeadLetters = 9000
 
-// DeclareEstate creates the queues and the exchange that an estate's messages go to.
+// DeclareEstate creates the queues and the exchanges that an estate's messages go to.
 func DeclareEstate(s *demoserver.Server) {
 	for _, queue := range []string{Orders, Retry, Dead, Events} {
 		s.Declare(queue)
 	}
 	s.DeclareExchange(Audit, "topic")
+
+	s.DeclareExchange(shop, "topic")
+	for _, key := range []string{"order.placed", "order.changed"} {
+		s.Bind(Orders, shop, key)
+		s.Bind(Events, shop, key)
+	}
+	s.DeclareExchange(retryWait, "fanout")
+	s.Bind(Retry, retryWait, "")
+
+	// Billing gets no order: it was bound with a string, and the shop sends an integer.
+	const billing, versions = "billing", "shop.versions"
+	s.Declare(billing)
+	s.DeclareExchange(versions, "headers")
+	s.BindExchange(versions, shop, "order.*")
+	s.BindHeader(billing, versions, "event-version", "2")
 }
 
 // DeclareShipping creates and binds the queue Shipping. It needs a consumer: a full queue stops the feed.

@@ -40,6 +40,7 @@ func newComponents() components {
 		reflect.TypeFor[coverage]():       "Coverage",
 		reflect.TypeFor[failureGroups]():  "FailureGroups",
 		reflect.TypeFor[messageFailure](): "MessageFailure",
+		reflect.TypeFor[messageRoute]():   "MessageRoute",
 		reflect.TypeFor[failure]():        "Failure",
 	}
 }
