@@ -111,7 +111,7 @@ func Start(o Options) (*Node, error) {
 	}
 	n := &Node{
 		installation: found, dir: dir,
-		client: &http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}},
+		client: &http.Client{Timeout: time.Minute, Transport: &http.Transport{DisableKeepAlives: true}},
 	}
 	if err = n.prepare(o); err == nil {
 		err = n.start()
@@ -394,7 +394,7 @@ func (n *Node) ManagementURL() string { return fmt.Sprintf("http://127.0.0.1:%d"
 // API calls the HTTP API as the administrator: path is below /api/, request and answer are JSON and
 // may be nil.
 func (n *Node) API(method, path string, request, answer any) error {
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	var body io.Reader
 	if request != nil {
