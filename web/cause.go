@@ -27,6 +27,11 @@ func (s *Server) causePage(r *http.Request, req *params.Request) (*failures.Caus
 		return nil, err
 	}
 	all.Dialect = req.Query.Dialect
+	if req.Source == "" {
+		if all.Filter, err = req.View.CountingOnce(all.Filter); err != nil {
+			return nil, err
+		}
+	}
 	found, err := findFailures(r.Context(), req, all, true) // the other causes are its controls
 	if err != nil {
 		return nil, err

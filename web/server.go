@@ -55,6 +55,8 @@ type Config struct {
 	FirstFailures string
 	// Notes are plain sentences about the sources together. Nil: there is nothing to say.
 	Notes func() []string
+	// Incomplete reports whether sources may be missing, because a search for them has failed. It may be nil.
+	Incomplete func() bool
 	// Dialect reads field tables unless a request asks for another. Nil: each source's own, see
 	// [sources.View.Dialect].
 	Dialect *fieldtable.Dialect
@@ -230,6 +232,7 @@ func New(cfg Config) (*Server, error) {
 		Sources:     cfg.Sources,
 		Growing:     cfg.Growing,
 		Notes:       cfg.Notes,
+		Incomplete:  cfg.Incomplete,
 		Queries:     budget.NewLimiter(cfg.MaxQueries, queryWait),
 		WholeBodies: wholeBodies,
 		Budget:      cfg.QueryBudget,

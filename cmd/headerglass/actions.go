@@ -135,14 +135,18 @@ func (f *takeFlags) take(ctx context.Context, std stdio, r action.Request) error
 		if err != nil {
 			return action.Report{}, err
 		}
-		for _, q := range found {
-			f.Queue = append(f.Queue, q.Name)
-		}
+
 		var parts []action.Part
+		for _, q := range found.list {
+			parts = append(parts, action.Part{Name: q.Name, Open: opener(cfg, q.Name), Leave: found.rules[q.Name].Leave})
+		}
 		for _, queue := range f.Queue {
 			parts = append(parts, action.Part{Name: queue, Open: opener(cfg, queue)})
 		}
-		return action.RunAll(ctx, r, parts)
+
+		report, err := action.RunAll(ctx, r, parts)
+		report.Partial = report.Partial || found.incomplete
+		return report, err
 	})
 }
 

@@ -109,7 +109,14 @@ func (f *brokerSource) read(
 	meter := readMeter{w: unscrubbed(std.err), terminal: isTerminal(std.err), quiet: follow, said: time.Now()}
 	defer meter.clear()
 	reading := answer.Reading{Config: cfg, Contract: contract, Follow: follow, Visit: visit, Progress: meter.show}
-	queues, err := findQueues(ctx, std.err, cfg, f.Queue, f.DeadLetters)
+	found, err := findQueues(ctx, std.err, cfg, f.Queue, f.DeadLetters)
+	queues := found.list
+	reading.Rules = found.rules
+	reading.Skipped = func(notes []string) {
+		meter.clear()
+		printNotes(std.err, notes)
+	}
+
 	switch one := &reading.Config; {
 	case err != nil:
 		return sources.Coverage{}, asUsage(err)
@@ -137,6 +144,9 @@ func (f *brokerSource) read(
 			meter.clear()
 			printLines(std.err, []string{fmt.Sprintf("headerglass: queue %q was not read: %v", queue, err)})
 		})
+		if found.incomplete {
+			covered.Add(sources.Coverage{Why: sources.ShortWindow, Unlisted: true})
+		}
 		return covered, asUsage(err)
 	}
 	covered, err := reading.Run(ctx)

@@ -68,9 +68,10 @@ func BenchmarkReadAll(b *testing.B) {
 	b.ReportMetric(ours.Seconds()/peer.Seconds(), "read/discard")
 }
 
-// BenchmarkOverview compares the first page with the management API's list of 5,000 queues.
+// BenchmarkOverview compares the first page with the management API's lists of 5,000 queues and 50,000 bindings.
 func BenchmarkOverview(b *testing.B) {
 	const queues, failing = 5000, 30
+	const bindings, exchanges = 50_000, 500
 	q := startBenchQueues(b, rabbittest.Options{})
 	for i := range failing {
 		noError(b, q.ch.ExchangeDeclare(fmt.Sprint("x", i), "fanout", true, false, false, false, nil))
@@ -81,10 +82,17 @@ func BenchmarkOverview(b *testing.B) {
 		_, err := q.ch.QueueDeclare(fmt.Sprint("q", i), true, false, false, false, amqp.Table{"x-dead-letter-exchange": fmt.Sprint("x", i%failing)})
 		noError(b, err)
 	}
+	for i := range bindings {
+		exchange := fmt.Sprint("events", i%exchanges)
+		if i < exchanges {
+			noError(b, q.ch.ExchangeDeclare(exchange, "topic", false, false, false, false, nil))
+		}
+		noError(b, q.ch.QueueBind(fmt.Sprint("q", i%(queues-failing)), fmt.Sprint("key", i), exchange, false, nil))
+	}
 	time.Sleep(15 * time.Second) // until every queue has statistics
 	login, err := url.Parse(q.url)
 	noError(b, err)
-	api, err := url.Parse(q.node.ManagementURL() + "/api/queues")
+	api, err := url.Parse(q.node.ManagementURL() + "/api/")
 	noError(b, err)
 	api.User = login.User
 	site, end := q.explore(b, "--pick", "--management", q.node.ManagementURL())
@@ -92,7 +100,9 @@ func BenchmarkOverview(b *testing.B) {
 	var ours, peer time.Duration
 	for b.Loop() {
 		start := time.Now()
-		listed := answerHas(b, api.String(), `"q4000"`)
+		listed := answerHas(b, api.String()+"queues", `"q4000"`) &&
+			answerHas(b, api.String()+"bindings", `"key49999"`) &&
+			answerHas(b, api.String()+"exchanges", `"events0"`)
 		peer, start = peer+time.Since(start), time.Now()
 		if !listed || !answerHas(b, site+"dead-letters", "300 messages in 30 of 30") {
 			b.Fatal("a list is incomplete")

@@ -146,6 +146,7 @@ func (x exploration) open(sup *supervisor.Supervisor, page *web.Config) error {
 		return err
 	}
 	page.Sources, page.Notes = sup.Sources(), sup.Notes
+	page.Incomplete = sup.Incomplete
 	if x.opened != nil {
 		x.opened()
 	}

@@ -17,9 +17,16 @@ type deadLettersFlag struct {
 
 var errDeadLettersNeedManagement = usageError{"--dead-letters needs the management API to find the queues: name it with --management URL"}
 
+// foundQueues is the queues that a command reads.
+type foundQueues struct {
+	list       []source.Queue
+	rules      map[string]*broker.DeadLetterRule // by queue, with --dead-letters
+	incomplete bool                              // some may be missing, which has been said
+}
+
 // findQueues returns the queues that names and patterns stand for, or all dead-letter queues. Only those that the
 // broker has listed have more than a name.
-func findQueues(ctx context.Context, stderr io.Writer, cfg broker.Config, names []string, deadLetters bool) (queues []source.Queue, err error) {
+func findQueues(ctx context.Context, stderr io.Writer, cfg broker.Config, names []string, deadLetters bool) (queues foundQueues, err error) {
 	if deadLetters {
 		return findDeadLetterQueues(ctx, stderr, cfg)
 	}
@@ -27,35 +34,51 @@ func findQueues(ctx context.Context, stderr io.Writer, cfg broker.Config, names 
 		found := []source.Queue{{Name: literalName(name)}}
 		if isPattern(name) {
 			if found, err = matchQueues(ctx, stderr, cfg, name); err != nil {
-				return nil, err
+				return queues, err
 			}
 		}
 		for _, q := range found {
-			if !slices.ContainsFunc(queues, func(other source.Queue) bool { return other.Name == q.Name }) {
-				queues = append(queues, q)
+			if !slices.ContainsFunc(queues.list, func(other source.Queue) bool { return other.Name == q.Name }) {
+				queues.list = append(queues.list, q)
 			}
 		}
 	}
 	return queues, nil
 }
 
-func findDeadLetterQueues(ctx context.Context, stderr io.Writer, cfg broker.Config) (queues []source.Queue, err error) {
+func findDeadLetterQueues(ctx context.Context, stderr io.Writer, cfg broker.Config) (queues foundQueues, err error) {
 	if cfg.ManagementURL == "" {
-		return nil, errDeadLettersNeedManagement
+		return queues, errDeadLettersNeedManagement
 	}
 	lister, err := broker.NewLister(cfg)
 	if err != nil {
-		return nil, err
+		return queues, err
 	}
-	found, err := lister.DeadLettersToRead(ctx, false)
-	for _, q := range found {
+
+	found, err := lister.FindDeadLetters(ctx, false)
+	notes := found.Notes
+	queues.rules = map[string]*broker.DeadLetterRule{}
+	for _, q := range found.Queues {
 		if q.Consumers > 0 {
-			printLines(stderr, []string{"headerglass: " + broker.SkippedForConsumer(q.Name)})
-		} else {
-			queues = append(queues, q.Queue)
+			notes = append(notes, broker.SkippedForConsumer(q.Name))
+			continue
 		}
+		queues.list = append(queues.list, q.Queue)
+		queues.rules[q.Name] = q.Rule
 	}
+
+	if found.Incomplete != nil {
+		queues.incomplete = true
+		notes = append(notes, "incomplete: "+found.Incomplete.Error())
+	}
+	printNotes(stderr, notes)
 	return queues, err
+}
+
+func printNotes(stderr io.Writer, notes []string) {
+	for _, note := range notes {
+		printLines(stderr, []string{"headerglass: " + note})
+	}
 }
 
 // matchQueues lets a queue that is named exactly like the pattern win, as in the releases without patterns here.

@@ -55,6 +55,8 @@ func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage,
 		return nil
 	case ctx.Err() != nil:
 		why = "it was interrupted"
+	case covered.Unlisted:
+		why = "the management API has failed, so queues may be missing"
 	case covered.Refused:
 		why = "a queue that is named above was not read"
 	case covered.Why == sources.ShortExport:

@@ -30,11 +30,12 @@ func (q *Filter) Properties() (names []string) {
 	}
 }
 
-// Repeatable reports whether a stored message always gets the same verdict. It does not if the filter reads the clock
-// or $left.
+// Repeatable reports whether a stored message always gets the same verdict. It does not if the filter reads the clock,
+// $left or $skipped.
 func (q *Filter) Repeatable() bool {
 	text := strings.ToUpper(q.text)
-	return !strings.Contains(text, "NOW(") && !strings.Contains(text, "UTC(") && !slices.Contains(q.Properties(), "$left")
+	changes := func(name string) bool { return name == "$left" || name == "$skipped" }
+	return !strings.Contains(text, "NOW(") && !strings.Contains(text, "UTC(") && !slices.ContainsFunc(q.Properties(), changes)
 }
 
 // MatchQueued is Match for a message that has waited in a queue for an unknown time. Its arrival says nothing

@@ -68,6 +68,9 @@ func properties() []property {
 		fact("left", propertyBool, "a later peek no longer found it in its queue", func(m *archive.Message, d *datum) {
 			*d = datum{class: classBool, bool: m.Left()}
 		}),
+		fact("skipped", propertyBool, "not counted among all dead letters, such as a copy", func(m *archive.Message, d *datum) {
+			*d = datum{class: classBool, bool: m.Skipped() != ""}
+		}),
 		fact(
 			"received",
 			propertyTime,

@@ -8,6 +8,16 @@ type DeadLetters struct {
 	Queues []DeadLetterQueue
 	// Others counts the other queues of each virtual host that has any queue.
 	Others map[string]int
+	// Unattended are those of the others that hold messages and have no consumer.
+	Unattended []QueueInVHost
+	// Dropping are the queues that have a dead-letter exchange, but whose dead letters reach no queue.
+	Dropping []QueueInVHost
+}
+
+// QueueInVHost is a queue with its virtual host.
+type QueueInVHost struct {
+	Queue
+	VHost string
 }
 
 // DeadLetterQueue is a queue with HoldsDeadLetters set.
@@ -16,6 +26,10 @@ type DeadLetterQueue struct {
 	VHost string
 	// FedBy are the queues whose failed messages end up here, as far as bindings and names tell.
 	FedBy []string
+	// CopiesOf are the queues that are the home of dead letters which this one receives too.
+	CopiesOf []string
+	// Ambiguous says that it may be a work queue, so that only its messages that record a failure count.
+	Ambiguous bool
 	// Depths are its message counts of up to the last hour, the oldest first. Nil: they are unknown.
 	Depths []int64
 	// ReadCounts says that reading it counts as a delivery of each message.

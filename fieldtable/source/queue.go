@@ -24,7 +24,7 @@ type Queue struct {
 	// Delays is set for a delay queue: one with a message TTL, a dead-letter exchange and no known
 	// consumer.
 	Delays bool
-	// HoldsDeadLetters is set if it is named like a dead-letter queue, or is where dead letters end up.
+	// HoldsDeadLetters is set if its name or its wiring says that failures come to rest in it.
 	HoldsDeadLetters bool
 	// These are set where the broker did not report Ready and Unacknowledged, Consumers, the rates,
 	// or the policy with all that follows from it. The zero values then mean nothing.

@@ -46,6 +46,9 @@ func (o *Overview) note() string {
 	if len(o.Others) > 1 {
 		text += ", in " + kit.Plural(len(o.Others), "virtual host")
 	}
+	if slices.ContainsFunc(holding, func(q source.DeadLetterQueue) bool { return len(q.CopiesOf) > 0 }) {
+		text += ", including copies"
+	}
 	if len(holding) > 0 && !o.Empty && !slices.ContainsFunc(o.Rows, func(r Row) bool { return r.Source != "" }) {
 		text += ". Nothing has been read yet"
 	}
@@ -66,12 +69,62 @@ func (o *Overview) hasDepths() bool {
 	return slices.ContainsFunc(o.Rows, func(r Row) bool { return len(r.Depths) > 0 })
 }
 
-func (r *Row) feeders() string {
-	const named = 2
-	if len(r.FedBy) <= named {
-		return strings.Join(r.FedBy, ", ")
+// warnings names each queue that loses its dead letters, in one sentence for each dead-letter exchange.
+func (o *Overview) warnings() (sentences []string) {
+	byExchange := map[string][]string{}
+	for _, q := range o.Dropping {
+		byExchange[q.DeadLetterExchange] = append(byExchange[q.DeadLetterExchange], o.qualified(q))
 	}
-	return r.FedBy[0] + " and " + kit.Num(len(r.FedBy)-1) + " more"
+
+	for _, exchange := range slices.Sorted(maps.Keys(byExchange)) {
+		why := "the exchange " + exchange + " does not exist, or has no binding for them"
+		if exchange == "" {
+			why = "they go to the default exchange, and no queue is named like their routing key"
+		}
+		sentences = append(sentences, "The dead letters of "+strings.Join(byExchange[exchange], ", ")+" reach no queue: "+why+".")
+	}
+	return sentences
+}
+
+func (o *Overview) qualified(q source.QueueInVHost) string {
+	if len(o.Others) > 1 {
+		return q.Name + " in " + q.VHost
+	}
+	return q.Name
+}
+
+func (o *Overview) unattended() string {
+	const most = 20
+
+	var names []string
+	for _, q := range o.Unattended[:min(len(o.Unattended), most)] {
+		names = append(names, o.qualified(q))
+	}
+
+	text := strings.Join(names, ", ")
+	if more := len(o.Unattended) - most; more > 0 {
+		text += " and " + kit.Num(more) + " more"
+	}
+	return text
+}
+
+func fewNames(names []string) string {
+	const named = 2
+	if len(names) <= named {
+		return strings.Join(names, ", ")
+	}
+	return names[0] + " and " + kit.Num(len(names)-1) + " more"
+}
+
+// content says why not all of its messages may count as failures.
+func (r *Row) content() string {
+	switch {
+	case len(r.CopiesOf) > 0:
+		return "(receives copies of " + fewNames(r.CopiesOf) + ")"
+	case r.Ambiguous:
+		return "(only recorded failures count)"
+	}
+	return ""
 }
 
 // remark says what to know before reading it.

@@ -3,31 +3,32 @@ package broker
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net/url"
-	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
-	amqp "github.com/rabbitmq/amqp091-go"
-
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/routing"
 )
-
-// deadLetterNames matches what people and frameworks call a queue of failed messages.
-const deadLetterNames = `(^|[^a-z])(dlq|dlx|dl|xq|dead|deadletters?|errors?|failed|failures?|poison|parking|parkinglot|skipped)($|[^a-z])`
 
 // addDeadLetterQueues marks the dead-letter queues of a list. If the list is only the first page, it adds
 // those of the later pages that are named like one.
 func (l *Lister) addDeadLetterQueues(ctx context.Context, list *source.Queues, filtered bool) {
+	if len(list.List) == 0 {
+		return
+	}
 	if !filtered && len(list.List) < list.Matching {
-		more, _ := l.list(ctx, url.Values{"name": {deadLetterNames}, "use_regex": {"true"}}) // the list is useful without
+		more, _ := l.list(ctx, url.Values{"name": {routing.FailureNamePattern}, "use_regex": {"true"}}) // the list is useful without
 		list.List = append(list.List, more.List...)
 		slices.SortStableFunc(list.List, func(a, b source.Queue) int { return cmp.Compare(a.Name, b.Name) })
 		list.List = slices.CompactFunc(list.List, func(a, b source.Queue) bool { return a.Name == b.Name })
 	}
-	routes, _ := l.deadLetterRoutes(ctx, l.vhost, list.List) // likewise
+
+	wired := l.wiring(ctx, l.vhost, vhostListing{})
 	for i := range list.List {
-		list.List[i].HoldsDeadLetters = routes.holdsDeadLetters(list.List[i])
+		list.List[i].HoldsDeadLetters = wired.holdsDeadLetters(list.List[i])
 	}
 	for i := len(list.List) - 1; len(list.List) > MostQueues; i-- {
 		if !list.List[i].HoldsDeadLetters || i < len(list.List)-MostQueues {
@@ -36,84 +37,110 @@ func (l *Lister) addDeadLetterQueues(ctx context.Context, list *source.Queues, f
 	}
 }
 
-// deadLetterRoutes is where the queues of one virtual host send their dead letters.
-type deadLetterRoutes struct {
-	named    *regexp.Regexp
-	bindings map[string][]listedBinding // to queues, by dead-letter exchange
-	targets  map[string]bool
+// vhostWiring is how the queues of a virtual host are connected.
+type vhostWiring struct {
+	model      *routing.Model
+	roles      *routing.Roles
+	incomplete error // why a part is unknown
 }
 
-func (r *deadLetterRoutes) holdsDeadLetters(q source.Queue) bool {
-	// A target that passes its messages on, or has a consumer, is a part of a retry loop.
-	return r.named.MatchString(q.Name) || (r.targets[q.Name] && !q.Dead && q.Consumers == 0)
+func (l *Lister) wiring(ctx context.Context, vhost string, known vhostListing) vhostWiring {
+	model, err := l.management.routingModel(ctx, vhost, known)
+	if err != nil {
+		err = fmt.Errorf("dead-letter queues may be missing, because the routing of vhost %q is unknown: %w", vhost, err)
+	}
+	return vhostWiring{model, model.Roles(), err}
 }
 
-// deadLetterRoutes follows the dead-letter exchanges of the queues. After an error the result still knows names and keys.
-func (l *Lister) deadLetterRoutes(ctx context.Context, vhost string, queues []source.Queue) (*deadLetterRoutes, error) {
-	r := &deadLetterRoutes{regexp.MustCompile("(?i)" + deadLetterNames), map[string][]listedBinding{}, map[string]bool{}}
-	for _, q := range queues {
-		if q.Dead && q.DeadLetterExchange == "" {
-			r.targets[q.DeadLetterKey] = true
-		} else if q.Dead {
-			r.bindings[q.DeadLetterExchange] = nil
-		}
-	}
-	// A list of all bindings has an entry for each queue, so it is cheaper only than many requests.
-	const askedOneByOne = 16
-	var all []listedBinding
-	var err error
-	if len(r.bindings) > askedOneByOne {
-		err = l.management.get(ctx, url.Values{"columns": {"source,destination,destination_type,routing_key"}}, &all, "bindings", "bindings", vhost)
-	} else {
-		for exchange := range r.bindings {
-			bindings, _ := l.management.bindings(ctx, vhost, exchange, "the exchange") // it may not exist
-			for _, b := range bindings {
-				b.Source = exchange
-				all = append(all, b)
-			}
-		}
-	}
-	for _, b := range all {
-		if bound, used := r.bindings[b.Source]; used && b.Type == "queue" {
-			r.bindings[b.Source], r.targets[b.Destination] = append(bound, b), true
-		}
-	}
-	return r, err
+func (w vhostWiring) holdsDeadLetters(q source.Queue) bool {
+	return w.roles.Of(q.Name) != routing.WorkQueue && (q.Consumers == 0 || routing.NamedForFailures(q.Name))
 }
 
-// feeders returns, for each queue, those whose dead letters may reach it. kinds has the types of the exchanges.
-func (r *deadLetterRoutes) feeders(queues []source.Queue, kinds map[string]string) map[string][]string {
-	fed := map[string][]string{}
-	for _, q := range queues {
-		if !q.Dead {
-			continue
-		}
-		if q.DeadLetterExchange == "" {
-			fed[q.DeadLetterKey] = append(fed[q.DeadLetterKey], q.Name)
-			continue
-		}
-		bound, key := r.bindings[q.DeadLetterExchange], cmp.Or(q.DeadLetterKey, q.Name)
-		reached := slices.DeleteFunc(slices.Clone(bound), func(b listedBinding) bool {
-			kind := kinds[q.DeadLetterExchange]
-			return (kind == amqp.ExchangeDirect && b.Key != key) || (kind == amqp.ExchangeTopic && !topicMatches(b.Key, key))
+// FoundDeadLetters is what to read in order to see each failure once.
+type FoundDeadLetters struct {
+	// Queues hold messages now. Their Ready and Consumers come from the queues themselves where the user may ask: the
+	// statistics can miss the latest messages, and still show a consumer that has left.
+	Queues []FoundQueue
+	// Notes are sentences about the queues with messages that are not among them.
+	Notes []string
+	// Incomplete says why queues may be missing, or is nil.
+	Incomplete error
+}
+
+// FoundQueue is a dead-letter queue, with the rule for its messages.
+type FoundQueue struct {
+	source.DeadLetterQueue
+	Rule *DeadLetterRule
+}
+
+// FindDeadLetters returns the dead-letter queues that hold messages. Its errors are as those of List.
+func (l *Lister) FindDeadLetters(ctx context.Context, everyVHost bool) (found FoundDeadLetters, err error) {
+	hosts, err := l.survey(ctx, everyVHost)
+	var others []string
+	for _, host := range hosts {
+		found.Incomplete = cmp.Or(found.Incomplete, host.incomplete)
+		asked := slices.DeleteFunc(host.queues, func(q source.Queue) bool {
+			return q.Exclusive || (host.roles.Of(q.Name) == routing.WorkQueue && !unattended(q))
 		})
-		if len(reached) == 0 && q.DeadLetterKey == "" { // each message keeps its own key
-			reached = bound
-		}
-		for _, b := range reached {
-			if known := fed[b.Destination]; len(known) == 0 || known[len(known)-1] != q.Name {
-				fed[b.Destination] = append(known, q.Name)
+		l.recount(ctx, host.name, asked)
+
+		for _, q := range asked {
+			q.HoldsDeadLetters = host.holdsDeadLetters(q)
+			if q.HoldsDeadLetters && (q.Depth() > 0 || q.DepthUnknown) {
+				found.add(&host, q)
+			} else if unattended(q) {
+				others = append(others, q.Name)
 			}
 		}
 	}
-	return fed
+
+	if len(others) > 0 {
+		found.Notes = append(found.Notes, "Other queues that hold messages and have no consumer: "+quoteFirst(others)+".")
+	}
+	return found, err
 }
 
-// namesake returns the queue that a framework's error queue is named after, such as billing for billing_error.
-func namesake(name string, sorted []source.Queue) []string {
-	stem := name[:max(strings.LastIndexAny(name, "._-"), 0)]
-	if _, found := slices.BinarySearchFunc(sorted, stem, func(q source.Queue, name string) int { return cmp.Compare(q.Name, name) }); found {
-		return []string{stem}
+func unattended(q source.Queue) bool {
+	return q.Depth() > 0 && q.Consumers == 0 && q.Type != "stream" && !q.Exclusive
+}
+
+func (f *FoundDeadLetters) add(host *vhostQueues, q source.Queue) {
+	// Copies stay for good, so reading them in every run would use up their deliveries.
+	copies := host.roles.CopiesIn(q.Name)
+	if len(copies.Homes) > 0 && !copies.Own && (q.Counts() || q.Type == "stream" || q.AutoDelete) {
+		note := fmt.Sprintf("Queue %q receives only copies of the dead letters in %s, so it is skipped", q.Name, quoteFirst(copies.Homes))
+		if q.Type != "stream" {
+			note += "; " + sendingCopies(q.Name, "")
+		}
+		f.Notes = append(f.Notes, note)
+		return
 	}
-	return nil
+
+	rule := host.rule(q.Name)
+	rule.failuresOnly = host.roles.Of(q.Name) == routing.Ambiguous
+	f.Queues = append(f.Queues, FoundQueue{source.DeadLetterQueue{Queue: q, VHost: host.name}, rule})
+}
+
+func quoteFirst(names []string) string {
+	const most = 20
+
+	var quoted []string
+	for _, name := range names[:min(len(names), most)] {
+		quoted = append(quoted, strconv.Quote(name))
+	}
+
+	text := strings.Join(quoted, ", ")
+	if len(names) > most {
+		text += fmt.Sprintf(" and %d more", len(names)-most)
+	}
+	return text
+}
+
+// DeadLettersToRead returns only the queues of FindDeadLetters, and an error beside them if some may be missing.
+func (l *Lister) DeadLettersToRead(ctx context.Context, everyVHost bool) (list []source.DeadLetterQueue, err error) {
+	found, err := l.FindDeadLetters(ctx, everyVHost)
+	for _, q := range found.Queues {
+		list = append(list, q.DeadLetterQueue)
+	}
+	return list, cmp.Or(err, found.Incomplete)
 }

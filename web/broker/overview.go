@@ -10,8 +10,10 @@ import (
 	"regexp"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 var errNoManagement = errors.New("the broker's management API is needed to find its dead-letter queues")
@@ -20,7 +22,7 @@ var errNoManagement = errors.New("the broker's management API is needed to find 
 type vhostQueues struct {
 	name   string
 	queues []source.Queue
-	routes *deadLetterRoutes
+	vhostWiring
 }
 
 // survey lists all queues of the Lister's virtual host, or of every one that the user may read.
@@ -40,10 +42,10 @@ func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []vhostQueu
 	// The statistics would show a queue that has just been filled as empty. Asking each queue is quick if they are few.
 	const askedDirectly = 1000
 	l.addTotals(ctx, &listed, len(listed.Items) <= askedDirectly, query, path...)
-	byVHost := map[string][]*listedQueue{}
-	for i, q := range listed.Items {
+	byVHost := map[string][]listedQueue{}
+	for _, q := range listed.Items {
 		vhost := cmp.Or(q.VHost, l.vhost)
-		byVHost[vhost] = append(byVHost[vhost], &listed.Items[i])
+		byVHost[vhost] = append(byVHost[vhost], q)
 	}
 	names := slices.Sorted(maps.Keys(byVHost))
 	if everyVHost {
@@ -55,9 +57,7 @@ func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []vhostQueu
 			host.queues = append(host.queues, q.queue(policies))
 		}
 		slices.SortFunc(host.queues, func(a, b source.Queue) int { return cmp.Compare(a.Name, b.Name) })
-		if host.routes, err = l.deadLetterRoutes(ctx, name, host.queues); err != nil {
-			return nil, errors.New(l.dialer.Mask(err.Error()))
-		}
+		host.vhostWiring = l.wiring(ctx, name, vhostListing{queues: byVHost[name], policies: policies})
 		hosts = append(hosts, host)
 	}
 	return hosts, nil
@@ -78,23 +78,14 @@ func (l *Lister) readable(ctx context.Context, vhosts []string) []string {
 }
 
 // DeadLetters returns an overview of the dead-letter queues from the management API alone. On a broker with very
-// many queues its counts can be a few seconds old. Its errors are as those of List.
+// many queues its counts can be a few seconds old. Its errors are as those of List. Where only the routing is
+// unknown, the queues that names tell of are returned with the error.
 func (l *Lister) DeadLetters(ctx context.Context, everyVHost bool) (source.DeadLetters, error) {
 	hosts, err := l.survey(ctx, everyVHost)
 	all := source.DeadLetters{Others: map[string]int{}}
 	for _, host := range hosts {
-		fed, marked := host.routes.feeders(host.queues, l.exchangeKinds(ctx, &host)), 0
-		for _, q := range host.queues {
-			if q.HoldsDeadLetters = host.routes.holdsDeadLetters(q); !q.HoldsDeadLetters {
-				continue
-			}
-			one := source.DeadLetterQueue{Queue: q, VHost: host.name, FedBy: fed[q.Name]}
-			if one.FedBy == nil {
-				one.FedBy = namesake(q.Name, host.queues)
-			}
-			all.Queues, marked = append(all.Queues, one), marked+1
-		}
-		all.Others[host.name] = len(host.queues) - marked
+		host.addTo(&all)
+		err = cmp.Or(err, host.incomplete)
 	}
 	slices.SortStableFunc(all.Queues, func(a, b source.DeadLetterQueue) int { return cmp.Compare(b.Depth(), a.Depth()) })
 	l.addDepths(ctx, all.Queues)
@@ -102,16 +93,31 @@ func (l *Lister) DeadLetters(ctx context.Context, everyVHost bool) (source.DeadL
 	return all, err
 }
 
-func (l *Lister) exchangeKinds(ctx context.Context, host *vhostQueues) map[string]string {
-	var listed []struct{ Name, Type string }
-	if len(host.routes.bindings) > 0 { // without the types, every binding counts
-		_ = l.management.get(ctx, url.Values{"columns": {"name,type"}, "disable_stats": {"true"}}, &listed, "exchanges", "exchanges", host.name)
+func (host *vhostQueues) addTo(all *source.DeadLetters) {
+	others := 0
+	for _, q := range host.queues {
+		q.HoldsDeadLetters = host.holdsDeadLetters(q)
+		if host.model.DropsDeadLetters(q.Name) == routing.Yes {
+			all.Dropping = append(all.Dropping, source.QueueInVHost{Queue: q, VHost: host.name})
+		}
+
+		if q.HoldsDeadLetters {
+			all.Queues = append(all.Queues, source.DeadLetterQueue{
+				Queue:     q,
+				VHost:     host.name,
+				FedBy:     host.roles.FedBy(q.Name),
+				CopiesOf:  host.roles.CopiesIn(q.Name).Homes,
+				Ambiguous: host.roles.Of(q.Name) == routing.Ambiguous,
+			})
+			continue
+		}
+
+		others++
+		if unattended(q) {
+			all.Unattended = append(all.Unattended, source.QueueInVHost{Queue: q, VHost: host.name})
+		}
 	}
-	kinds := map[string]string{}
-	for _, x := range listed {
-		kinds[x.Name] = x.Type
-	}
-	return kinds
+	all.Others[host.name] = others
 }
 
 // addDepths asks for the last hour of the fullest queues. A list with samples costs the broker much more than one
@@ -145,7 +151,41 @@ func (l *Lister) addDepths(ctx context.Context, queues []source.DeadLetterQueue)
 			}
 		})
 	}
+	uptime := l.shortestUptime(ctx)
 	asking.Wait()
+
+	for i := range queues {
+		queues[i].Depths = withoutPadding(queues[i].Depths, uptime)
+	}
+}
+
+// shortestUptime returns 0 if it is unknown, as it is to a user without the tag monitoring.
+func (l *Lister) shortestUptime(ctx context.Context) (shortest time.Duration) {
+	var nodes []struct{ Uptime int64 }
+	_ = l.management.get(ctx, url.Values{"columns": {"uptime"}}, &nodes, "its nodes", "nodes")
+
+	for i, node := range nodes {
+		if uptime := time.Duration(node.Uptime) * time.Millisecond; i == 0 || uptime < shortest {
+			shortest = uptime
+		}
+	}
+	return shortest
+}
+
+// withoutPadding removes the zeros that the API makes up for the minutes before a node started. Leading zeros are
+// real only if the last of them was measured well after that.
+func withoutPadding(depths []int64, uptime time.Duration) []int64 {
+	const startup = time.Minute // until a recovered queue has statistics
+
+	first := slices.IndexFunc(depths, func(n int64) bool { return n != 0 })
+	lastZeroAge := time.Duration(len(depths)-first) * time.Minute
+	switch {
+	case first <= 0, lastZeroAge+startup <= uptime:
+		return depths
+	case first == len(depths)-1:
+		return nil
+	}
+	return depths[first:]
 }
 
 func (l *Lister) askDepths(ctx context.Context, vhost, pattern string, queues map[string]*source.DeadLetterQueue) {
@@ -194,26 +234,6 @@ func (l *Lister) addReadCosts(ctx context.Context, queues []source.DeadLetterQue
 			q.Limited, q.DeliveryLimit = true, defaultLimit
 		}
 	}
-}
-
-// DeadLettersToRead returns the dead-letter queues that hold messages now. Their Ready and Consumers come from the
-// queues themselves where the user may ask: the statistics can miss the latest messages, and still show a consumer
-// that has left. Its errors are as those of List.
-func (l *Lister) DeadLettersToRead(ctx context.Context, everyVHost bool) (list []source.DeadLetterQueue, err error) {
-	hosts, err := l.survey(ctx, everyVHost)
-	for _, host := range hosts {
-		candidates := slices.DeleteFunc(host.queues, func(q source.Queue) bool {
-			q.Consumers = 0
-			return q.Exclusive || !host.routes.holdsDeadLetters(q)
-		})
-		l.recount(ctx, host.name, candidates)
-		for _, q := range candidates {
-			if q.HoldsDeadLetters = host.routes.holdsDeadLetters(q); q.HoldsDeadLetters && (q.Depth() > 0 || q.DepthUnknown) {
-				list = append(list, source.DeadLetterQueue{Queue: q, VHost: host.name})
-			}
-		}
-	}
-	return list, err
 }
 
 // recount declares each queue passively. Where that fails the statistics stand, and reading the queue names the cause.

@@ -38,7 +38,9 @@ func (m *management) completeListing(ctx context.Context, vhost string, l *vhost
 	var exchanges, bindings, queues error
 	asking.Go(func() { exchanges = fillList(ctx, m, &l.exchanges, "exchanges", vhost, "name,type,arguments") })
 	asking.Go(func() { bindings = fillList(ctx, m, &l.bindings, "bindings", vhost, "") })
-	asking.Go(func() { queues = fillList(ctx, m, &l.queues, "queues", vhost, "name,type,arguments") })
+	asking.Go(func() {
+		queues = fillList(ctx, m, &l.queues, "queues", vhost, "name,type,arguments,exclusive,auto_delete")
+	})
 	if l.broker.Product == "" {
 		asking.Go(func() { l.broker = m.version(ctx) })
 	}
@@ -172,6 +174,8 @@ func (l *vhostListing) queue(q *listedQueue) routing.Queue {
 		Name: q.Name,
 		Type: q.Type,
 		Copy: nameIn(q.Arguments["x-dead-letter-exchange"]).Value == discardExchange,
+
+		Temporary: q.Exclusive || (q.AutoDelete != nil && *q.AutoDelete),
 	}
 	for _, p := range q.possiblePolicies(l.policies) {
 		queue.DeadLettering = appendNew(queue.DeadLettering, q.deadLettering(p))

@@ -57,29 +57,3 @@ func (r *Router) Bound(ctx context.Context, exchange, key string) []string {
 	}
 	return queues
 }
-
-// topicMatches takes time in proportion to the product of the word counts, whatever the pattern is.
-func topicMatches(pattern, key string) bool {
-	split := func(s string) []string {
-		if s == "" {
-			return nil
-		}
-		return strings.Split(s, ".")
-	}
-	words := split(key)
-	matched := make([]bool, len(words)+1) // by how many words the pattern so far can take
-	matched[0] = true
-	for _, part := range split(pattern) {
-		next := make([]bool, len(matched))
-		for n := range next {
-			switch {
-			case part == "#":
-				next[n] = matched[n] || (n > 0 && next[n-1])
-			case n > 0:
-				next[n] = matched[n-1] && (part == "*" || part == words[n-1])
-			}
-		}
-		matched = next
-	}
-	return matched[len(words)]
-}

@@ -38,6 +38,8 @@ type Coverage struct {
 	ReadyOnly bool
 	// Refused is set if a command has left out one of its queues.
 	Refused bool
+	// Unlisted is set if queues may be missing, because the management API has failed.
+	Unlisted bool
 }
 
 // TimedOut records that the query ended after so many messages.
@@ -65,6 +67,7 @@ func (c *Coverage) Add(other Coverage) {
 	c.Shared = c.Shared || other.Shared
 	c.ReadyOnly = c.ReadyOnly || other.ReadyOnly
 	c.Refused = c.Refused || other.Refused
+	c.Unlisted = c.Unlisted || other.Unlisted
 	for _, why := range []Shortfall{ShortOfTime, ShortSample, ShortWindow, ShortHeld, ShortMemory, ShortGap, ShortDelayed, ShortExport} {
 		if c.Why == why || other.Why == why {
 			c.Why = why
@@ -87,6 +90,9 @@ func (v View) CoverageOf(q Query) Coverage {
 			return !g.To.After(r.From) || (!r.To.IsZero() && !g.From.Before(r.To))
 		})
 		all.Add(sourceCoverage(&s, s.Kept.Messages, evicted))
+	}
+	if v.set.Incomplete != nil && v.set.Incomplete() && len(v.members) == len(*v.set.members.Load()) {
+		all.Add(Coverage{Why: ShortWindow, Unlisted: true})
 	}
 	return all
 }

@@ -78,7 +78,7 @@ type keyedFailures struct {
 // failuresKey is equal while q has the same answer. It is empty if that cannot be told.
 func (v View) failuresKey(q Query) string {
 	filter, r := cmp.Or(q.Filter, v.set.all), q.whole()
-	if !filter.Repeatable() || (q.By != nil && q.By.String() == "$left") {
+	if !filter.Repeatable() || (q.By != nil && (q.By.String() == "$left" || q.By.String() == skippedProperty)) {
 		return ""
 	}
 	key := fmt.Sprintf("%q %v %p %v %v %d", filter, q.By, r.Dialect, r.From, r.To, q.Limit)

@@ -16,7 +16,7 @@ func (q *Query) ReadingProperty() string {
 	}
 	for _, name := range q.FilterWithRange().Properties() {
 		switch name {
-		case "$received", "$redelivered", "$seq", "$left", "$delivery_tag", "$consumer_tag":
+		case "$received", "$redelivered", "$seq", "$left", skippedProperty, "$delivery_tag", "$consumer_tag":
 			return name
 		}
 	}
@@ -28,6 +28,9 @@ func (q *Query) ReadingProperty() string {
 func (v View) PortableFilter(q Query) (filter, obstacle string) {
 	// What a new reading finds has not left the queue.
 	conditions := slices.DeleteFunc(q.FilterWithRange().Conjuncts(), func(c string) bool {
+		if strings.EqualFold(c, notSkipped) {
+			return !v.Skips()
+		}
 		return strings.EqualFold(c, "NOT $left = true") || strings.EqualFold(c, InQueue) || strings.EqualFold(c, "NOT $left")
 	})
 	f, err := query.Compile(strings.Join(conditions, " AND "))

@@ -47,6 +47,8 @@ type Source struct {
 	OfQueue bool
 	// Appeared says that its queue was absent or empty when the explorer started.
 	Appeared bool
+	// Skipper may be nil, and then every message counts.
+	Skipper Skipper
 	// Dialect returns the dialect that reads this source's field tables unless a request or the
 	// configuration names one. It is called for every query, from any goroutine, because the result
 	// may change once the broker has said which product it is. Nil: the source has none of its own.
@@ -68,6 +70,8 @@ type Config struct {
 	Growing bool
 	// Notes are plain sentences about the sources together. Nil: there is nothing to say.
 	Notes func() []string
+	// Incomplete reports whether sources may be missing, because a search for them has failed. It may be nil.
+	Incomplete func() bool
 	// Queries bounds how many questions are answered at once.
 	Queries *budget.Limiter
 	// Budget is how long one page is looked for. 0: that of query.PageRequest.

@@ -70,6 +70,7 @@ func (v View) Status() (s source.Status) {
 	} else {
 		s = together(v.Statuses())
 	}
+	s.Notes = append(slices.Clip(s.Notes), v.skipNotes()...)
 	if v.set.Notes != nil && len(v.members) == len(*v.set.members.Load()) {
 		s.Notes = append(slices.Clip(s.Notes), v.set.Notes()...)
 	}

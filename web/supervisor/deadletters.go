@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -27,6 +28,9 @@ type deadLetterSearch struct {
 	started func(name string)
 }
 
+// Incomplete reports whether dead-letter queues may be missing among the sources. Notes says why.
+func (s *Supervisor) Incomplete() bool { return s.incomplete.Load() }
+
 // follow is one round of a search that goes on.
 func (d *deadLetterSearch) follow(ctx context.Context, s *Supervisor, later bool) (notes []string, err error) {
 	d.rereadAfter = d.base.Hold
@@ -43,18 +47,27 @@ func (d *deadLetterSearch) read(ctx context.Context, s *Supervisor, appeared boo
 	if err != nil {
 		return 0, nil, err
 	}
-	queues, err := lister.DeadLettersToRead(ctx, d.everyVHost)
+	result, err := lister.FindDeadLetters(ctx, d.everyVHost)
+	err = cmp.Or(err, result.Incomplete)
+	s.incomplete.Store(err != nil)
+	notes = result.Notes
+
 	var failed []string
 	var failure error
-	for _, q := range queues {
+	for _, q := range result.Queues {
 		cfg := d.base.ReadingWhole(q.Queue, d.shared)
 		if d.everyVHost {
 			cfg.VHost = q.VHost
 		}
 		spec := d.spec(cfg)
 		spec.Appeared = appeared
+		spec.rule = q.Rule
 		if name := s.registry.reader(spec); name != "" {
-			d.reread(s.member(name), q.Queue)
+			m := s.member(name)
+			if m != nil && result.Incomplete == nil {
+				m.skipper.use(q.Rule)
+			}
+			d.reread(m, q.Queue)
 		} else if q.Consumers > 0 {
 			notes = append(notes, broker.SkippedForConsumer(q.Name))
 		} else if name, err := s.Start(endsWhenDeleted(spec)); err != nil {
@@ -66,7 +79,7 @@ func (d *deadLetterSearch) read(ctx context.Context, s *Supervisor, appeared boo
 	if len(failed) > 0 {
 		notes = append(notes, fmt.Sprintf("Not read: %.500q: %v.", failed, failure))
 	}
-	return len(queues), notes, err
+	return len(result.Queues), notes, err
 }
 
 // reread reads a queue again whose depth has changed, unless that counts as a delivery.

@@ -34,6 +34,8 @@ type member struct {
 	markTaken func(seqs []uint64) // nil unless spec has a Broker
 	suspend   func(on bool)       // likewise
 
+	skipper skipper
+
 	expired atomic.Bool // Spec.For has passed
 	cancel  context.CancelFunc
 	done    sync.WaitGroup
@@ -79,6 +81,9 @@ func (s *Supervisor) open(spec Spec) (_ *member, err error) {
 	}
 	m.Dialect, m.Appeared = s.dialectOf(m), spec.Appeared
 	m.Status = m.decorated(m.Status)
+	m.skipper.of = m
+	m.skipper.use(spec.rule)
+	m.Skipper = &m.skipper
 	return m, s.openLake(m)
 }
 

@@ -54,7 +54,9 @@ func (p *picker) ReadAll(ctx context.Context) error {
 		started: func(name string) { p.read = append(p.read, name) },
 	}
 	found, notes, err := search.read(ctx, p.supervisor, false)
-	if err == nil && found == 0 {
+	if err != nil {
+		notes = append(notes, "Read all is incomplete: "+err.Error()+".")
+	} else if found == 0 {
 		err = errors.New("no dead-letter queue holds messages")
 	}
 	p.supervisor.unread.Store(&notes)

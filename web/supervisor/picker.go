@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web"
@@ -111,6 +112,8 @@ func (p *picker) Open(l web.Look) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	rule := copyRule(cfg)
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.opened) >= mostPicked {
@@ -118,13 +121,27 @@ func (p *picker) Open(l web.Look) (string, error) {
 	}
 	// The dialog does not ask about the backlog of a queue that is copied, so the source's own page does.
 	cfg.Asks = cfg.Adaptive
-	name, err := p.supervisor.Start(Spec{Broker: &cfg, For: cfg.Hold})
+	name, err := p.supervisor.Start(Spec{Broker: &cfg, For: cfg.Hold, rule: rule})
 	if err != nil {
 		return "", err
 	}
 	p.opened = append(p.opened, name)
 	p.supervisor.cfg.Logger.Info("a source was opened from the page", "source", name, "mode", cfg.Mode)
 	return name, nil
+}
+
+// copyRule keeps dead-letter queues that are opened one by one from counting a failure twice.
+func copyRule(cfg broker.Config) *broker.DeadLetterRule {
+	const timeout = 15 * time.Second
+
+	lister, err := broker.NewLister(cfg)
+	if err != nil || cfg.Queue == "" {
+		return nil
+	}
+
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	return lister.CopyRule(ctx, cfg.Queue)
 }
 
 func (p *picker) End(name string) error {

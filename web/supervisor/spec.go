@@ -40,6 +40,8 @@ type Spec struct {
 	For time.Duration
 	// Status, if set, changes what the source reports about itself.
 	Status func(source.Status) source.Status
+
+	rule *broker.DeadLetterRule // nil: every message counts
 }
 
 // History says where and how long messages are stored. The zero value stores nothing.

@@ -71,6 +71,8 @@ type Supervisor struct {
 	budgets  sync.Map // a *history.Budget for each history directory
 	finder   finder
 	unread   atomic.Pointer[[]string] // notes about the queues that Read all has left out
+	// incomplete is set if the latest search for dead-letter queues met an error of the API.
+	incomplete atomic.Bool
 
 	// starting is held during Start, which may load a history for seconds. It is taken before mu.
 	starting sync.Mutex

@@ -37,7 +37,10 @@ func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err 
 		if n.Matched == 0 && c.Queue != "" {
 			continue
 		}
-		c.Queue, last = v.Status().Name, v
+		c.Queue = v.Status().Name
+		if c.Matches == 0 || !last.Skips() { // a command that names such a queue would send its copies too
+			last = v
+		}
 		if n.Matched > 0 {
 			name, _ := v.Single()
 			c.Command.VHosts = append(c.Command.VHosts, chosenVHost(v.Status()))

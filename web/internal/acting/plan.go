@@ -73,6 +73,9 @@ func plan(ctx context.Context, desk *action.Desk, req *params.Request, r action.
 	if len(parts) == 0 || parts[0].Chosen.Len() == 0 {
 		return "", action.UsageError(cmp.Or(req.Query.Hint(), "none of these messages is in the queue"))
 	}
+	if r.Verb == action.Redrive && (req.Together || req.View.Skips()) {
+		r.Leave = req.View.Leaving()
+	}
 	return desk.PlanAll(parts, r)
 }
 

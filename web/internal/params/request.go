@@ -196,6 +196,9 @@ func (r *Request) compile() (err error) {
 		at := max(strings.Index(strings.ToLower(r.Q), "violates"), 0)
 		r.Query.Filter, r.FilterErr = nil, &query.Error{Offset: at, Msg: "This needs a contract: start headerglass with --contract FILE"}
 	}
+	if r.FilterErr == nil && r.Source == "" {
+		r.Query.Filter, r.FilterErr = r.View.CountingOnce(r.Query.Filter)
+	}
 	for i, column := range r.Query.Columns {
 		if slices.ContainsFunc(r.Query.Columns[:i], func(o *query.Operand) bool { return o.String() == column.String() }) {
 			return Invalid("cols", "A column is named twice.")

@@ -60,6 +60,8 @@ type Queue struct {
 	DeadLettering []DeadLettering
 	// Copy marks the temporary queue of a headerglass copy.
 	Copy bool
+	// Temporary marks an exclusive or auto-delete queue.
+	Temporary bool
 }
 
 // DeadLettering is when and where a queue dead-letters.

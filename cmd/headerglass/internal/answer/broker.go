@@ -26,6 +26,9 @@ type Reading struct {
 	Visit func(context.Context, sources.View) error
 	// Progress is called several times a second.
 	Progress func(source.Status)
+	// Rules has the rule of each queue whose messages do not all count. Skipped gets sentences about those.
+	Rules   map[string]*broker.DeadLetterRule
+	Skipped func(notes []string)
 
 	source string // the name of the messages' source; empty: that of the queue or exchange
 }
@@ -42,6 +45,11 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 	cfg := r.Config
 	cfg.Archive = archive.New(archive.Config{})
 	cfg.Writer = b
+	if rule := r.Rules[cfg.Queue]; rule != nil {
+		skipped := sources.SkipCounts{}
+		cfg.Writer = &skippingWriter{next: b, rule: rule, skipped: skipped}
+		defer func() { r.Skipped(skipped.Notes(cfg.Queue)) }()
+	}
 	cfg.ExitOnError = true
 	cfg.Snapshot = !r.Follow
 	consumer, err := broker.New(cfg)

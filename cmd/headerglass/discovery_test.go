@@ -1,0 +1,221 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"strings"
+	"testing"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+func TestNodeCompatDiscovery(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]func(*actingOn){
+		"a catch-all":             catchAllHoldsCopies,
+		"a catch-all on the page": catchAllOnThePage,
+		"nine on one fanout":      nineQueuesOnOneFanout,
+		"indirect wiring":         indirectWiringIsFollowed,
+		"work queues":             workQueuesAreLeftAlone,
+		"no bindings":             unlistedBindingsAreIncomplete,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(startActing(t, sharedNode.Node(t)))
+		})
+	}
+}
+
+func (a *actingOn) boundQueue(queue, kind, exchange, key string, args amqp.Table) {
+	noError(a.t, a.ch.ExchangeDeclare(exchange, kind, true, false, false, false, nil))
+	a.queue(queue, args)
+	noError(a.t, a.ch.QueueBind(queue, key, exchange, false, nil))
+}
+
+func (a *actingOn) rejectNew(queue string, n int) {
+	a.put("", queue, 0, n)
+	a.take(queue, n, true)
+}
+
+func (a *actingOn) countsDeadLetters(code, want int, says string) {
+	a.t.Helper()
+	if out, errs := a.ask(code, "query", "--dead-letters", "--count"); out != fmt.Sprintln(want) || !strings.Contains(errs, says) {
+		a.t.Errorf("got %s%s, want %d and %q", out, errs, want, says)
+	}
+}
+
+// withCatchAll has 2 failures of pay in pay.dlq and all.dlq, and 3 of ship in all.dlq alone.
+func (a *actingOn) withCatchAll() {
+	a.boundQueue("pay.dlq", "topic", "dlx", "pay", nil)
+	a.boundQueue("all.dlq", "topic", "dlx", "#", nil)
+	for queue, n := range map[string]int{"pay": 2, "ship": 3} {
+		a.queue(queue, amqp.Table{"x-dead-letter-exchange": "dlx"})
+		a.rejectNew(queue, n)
+	}
+	a.untilWaiting(a.t, "pay.dlq", 2)
+	a.untilWaiting(a.t, "all.dlq", 5)
+}
+
+func catchAllHoldsCopies(a *actingOn) {
+	const command = `headerglass redrive --queue all.dlq --q "x-death[0].queue = 'pay'"`
+	a.withCatchAll()
+	a.countsDeadLetters(exitOK, 5, command)
+
+	for range 2 {
+		a.act(exitOK, "redrive", "--dead-letters|--all", command)
+		a.untilWaiting(a.t, "all.dlq", 2)
+	}
+	a.countsDeadLetters(exitOK, 0, command)
+	a.expect("pay", "0 1")
+	a.expect("ship", "0 1 2")
+
+	a.act(exitOK, "redrive", "--queue|all.dlq|--q|x-death[0].queue = 'pay'")
+	a.expect("pay", "0 1")
+}
+
+// redriveAllAt plans a redrive of everything at an explorer's URL, which must find so many, and carries it out.
+func redriveAllAt(t *testing.T, site string, want int) {
+	t.Helper()
+	var state struct {
+		Token   string
+		Actions []struct {
+			ID, Stage string
+			Count     int
+		}
+	}
+	post := func(form url.Values) {
+		form.Set("token", state.Token)
+		resp, err := http.PostForm(site+"/api/actions", form)
+		noError(t, err)
+		noError(t, json.NewDecoder(resp.Body).Decode(&state))
+		noError(t, resp.Body.Close())
+		if resp.StatusCode != http.StatusOK {
+			t.Fatalf("%v: %s", form, resp.Status)
+		}
+
+		eventual(t, "the step ends", func() bool {
+			noError(t, json.Unmarshal(get(t, site+"/api/actions?id="+state.Actions[0].ID, http.StatusOK), &state))
+			return state.Actions[0].Stage != "planning" && state.Actions[0].Stage != "running"
+		})
+	}
+
+	noError(t, json.Unmarshal(get(t, site+"/api/actions", http.StatusOK), &state))
+	post(url.Values{"do": {"redrive"}})
+	if state.Actions[0].Count != want {
+		t.Fatalf("got %+v, want %d planned", state.Actions[0], want)
+	}
+	if want > 0 {
+		post(url.Values{"do": {"confirm"}, "id": {state.Actions[0].ID}, "count": {fmt.Sprint(want)}})
+	}
+}
+
+func catchAllOnThePage(a *actingOn) {
+	a.withCatchAll()
+	a.queue("lost", amqp.Table{"x-dead-letter-exchange": "missing"})
+	site, end := startPicking(a.t, "--amqp", a.url, "--management", a.management, "--dead-letters", "--allow-actions", "--journal", a.journal)
+	defer end()
+
+	untilOverviewSays(a.t, site, "The dead letters of lost reach no queue")
+	untilOverviewSays(a.t, site, "receives copies of pay.dlq")
+	eventual(a.t, "five failures are counted, and two copies named", func() bool {
+		page := string(get(a.t, site+"/failures", http.StatusOK))
+		return strings.Contains(page, "5 failed messages") && strings.Contains(page, "dead letters, 2 messages of queue")
+	})
+
+	redriveAllAt(a.t, site, 5)
+	redriveAllAt(a.t, site+"/s/all.dlq", 0)
+	a.expect("pay", "0 1")
+	a.expect("ship", "0 1 2")
+	a.untilWaiting(a.t, "all.dlq", 2)
+}
+
+func nineQueuesOnOneFanout(a *actingOn) {
+	for i := range 9 {
+		a.queue(fmt.Sprint("s", i), amqp.Table{"x-dead-letter-exchange": "dlx"})
+		a.boundQueue(fmt.Sprint("s", i, "DLQ"), "fanout", "dlx", "", nil)
+	}
+	a.boundQueue("audit", "fanout", "dlx", "", amqp.Table{"x-queue-type": "quorum"})
+	a.rejectNew("s3", 4)
+	a.untilWaiting(a.t, "s3DLQ", 4)
+	a.untilWaiting(a.t, "audit", 4)
+
+	a.countsDeadLetters(exitOK, 4, `"audit" receives only copies`)
+	for range 2 {
+		a.act(exitOK, "redrive", "--dead-letters|--all")
+	}
+	a.expect("s3", "0 1 2 3")
+	a.expect("s3DLQ", "")
+	a.expect("s0DLQ", "0 1 2 3")
+}
+
+func indirectWiringIsFollowed(a *actingOn) {
+	a.node.Do(a.t, http.MethodPut, "policies/"+a.vhost+"/all", map[string]any{
+		"pattern": ".*", "apply-to": "queues", "definition": map[string]any{"dead-letter-exchange": "dlx"},
+	})
+	noError(a.t, a.ch.ExchangeDeclare("dlx", "direct", true, false, false, false, amqp.Table{"alternate-exchange": "other"}))
+	a.boundQueue("diverted", "fanout", "other", "", nil)
+	a.boundQueue("chained", "fanout", "inner", "", nil)
+	noError(a.t, a.ch.ExchangeBind("inner", "pay", "dlx", false, nil))
+	for queue, n := range map[string]int{"pay": 3, "ship": 4} {
+		a.queue(queue, nil)
+		a.rejectNew(queue, n)
+	}
+	a.untilWaiting(a.t, "chained", 3)
+	a.untilWaiting(a.t, "diverted", 4)
+
+	a.countsDeadLetters(exitOK, 7, "")
+}
+
+func workQueuesAreLeftAlone(a *actingOn) {
+	a.boundQueue("bill", "topic", "events", "order", amqp.Table{"x-dead-letter-exchange": "again"})
+	a.boundQueue("audit", "topic", "events", "#", nil)
+	a.boundQueue("later", "fanout", "again", "", amqp.Table{"x-dead-letter-exchange": "events", "x-message-ttl": int32(1)})
+	a.put("events", "order", 0, 1)
+	a.untilWaiting(a.t, "bill", 1)
+	d, _, err := a.ch.Get("bill", false)
+	noError(a.t, err)
+	noError(a.t, d.Reject(false))
+	a.untilWaiting(a.t, "audit", 2)
+
+	a.queue("payment.failed", nil)
+	a.put("", "payment.failed", 0, 2)
+	a.put("", "payment.failed", 2, 3, func(m *amqp.Publishing) {
+		m.Headers["x-death"] = []any{amqp.Table{"reason": "rejected", "queue": "bill", "count": int64(1), "exchange": "", "routing-keys": []any{"bill"}}}
+	})
+	a.untilWaiting(a.t, "payment.failed", 3)
+
+	a.countsDeadLetters(exitOK, 1, `no consumer: "audit"`)
+	a.act(exitOK, "redrive", "--dead-letters|--all", "no failure is recorded")
+	a.expect("audit", "0 0")
+	a.expect("bill", "0 2")
+	a.expect("payment.failed", "0 1")
+}
+
+func unlistedBindingsAreIncomplete(a *actingOn) {
+	a.withCatchAll()
+	a.act(exitOK, "redrive", "--dead-letters|--all")
+	a.untilWaiting(a.t, "all.dlq", 2)
+
+	api, err := url.Parse(a.management)
+	noError(a.t, err)
+	forward := httputil.NewSingleHostReverseProxy(api)
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, "/api/bindings") {
+			w.WriteHeader(http.StatusServiceUnavailable)
+			return
+		}
+		forward.ServeHTTP(w, r)
+	}))
+	defer proxy.Close()
+	a.management = proxy.URL
+	a.journal = a.t.TempDir()
+
+	a.countsDeadLetters(exitIncomplete, 2, "503")
+	a.act(exitIncomplete, "redrive", "--dead-letters|--all", "503")
+	a.expect("pay", "0 1")
+	a.expect("all.dlq", "0 1")
+}

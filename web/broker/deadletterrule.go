@@ -1,0 +1,175 @@
+package broker
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/internal/routing"
+)
+
+// DeadLetterRule tells which messages of one queue to leave out, so that each failure is counted once and sent once.
+// It is safe for concurrent use.
+type DeadLetterRule struct {
+	wiring       vhostWiring
+	queue        string
+	failuresOnly bool
+	homeUnknown  bool
+
+	mu      sync.Mutex
+	reasons map[deathAddress]string
+}
+
+// mostCachedReasons bounds the cache of a rule, since routing keys may all differ.
+const mostCachedReasons = 1024
+
+// deathAddress is how a dead letter was delivered, and the queue and key of its latest x-death entry.
+type deathAddress struct{ exchange, key, origin, originKey string }
+
+func (w vhostWiring) rule(queue string) *DeadLetterRule {
+	return &DeadLetterRule{
+		wiring:      w,
+		queue:       queue,
+		homeUnknown: w.incomplete != nil && w.roles.MayHaveRival(queue),
+		reasons:     map[deathAddress]string{},
+	}
+}
+
+// CopyRule returns a rule that leaves out only copies, or nil if the queue is not known to be a dead-letter queue.
+func (l *Lister) CopyRule(ctx context.Context, queue string) *DeadLetterRule {
+	if l.management == nil {
+		return nil
+	}
+
+	wired := l.wiring(ctx, l.vhost, vhostListing{})
+	if wired.incomplete != nil || wired.roles.Of(queue) == routing.WorkQueue {
+		return nil
+	}
+	return wired.rule(queue)
+}
+
+// Skip returns why a message does not count, or "".
+func (r *DeadLetterRule) Skip(m archive.Message) (why string) {
+	if r.failuresOnly {
+		switch failure := query.FailureOf(m, nil); {
+		case failure == nil:
+			return "no failure is recorded, and the queue may be a work queue"
+		case failure.Queue == r.queue:
+			return "waiting for another attempt in the queue of the failure"
+		}
+	}
+
+	encoded, _ := m.HeaderTable()
+	headers := fieldtable.View(encoded, fieldtable.Lenient())
+	address := deathAddress{exchange: string(m.Exchange()), key: string(m.RoutingKey())}
+	address.origin, address.originKey = latestDeath(headers)
+	_, hasCC := headers.Get("CC")
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if why, cached := r.reasons[address]; cached && !hasCC {
+		return why
+	}
+
+	route := r.route(address, routing.Message{Headers: encoded, Hidden: func(name string) bool {
+		value, present := headers.Get(name)
+		return present && m.Redacted() && m.ValueRemoved(&value)
+	}})
+	why = r.explainCopy(address.origin, route)
+	if !hasCC && len(r.reasons) < mostCachedReasons && !slices.ContainsFunc(route.Exchanges, r.readsHeaders) {
+		r.reasons[address] = why
+	}
+	return why
+}
+
+// Leave returns why a message must not be sent, or "". Beyond Skip, it leaves what may be a copy: one run during an
+// outage of the management API would otherwise send every copy that has piled up.
+func (r *DeadLetterRule) Leave(m archive.Message) (why string) {
+	why = r.Skip(m)
+	if why == "" && r.homeUnknown && len(m.Exchange()) > 0 {
+		return "the routing is unknown, so another queue may hold the same failure; try again, or name the queue with --queue"
+	}
+	return why
+}
+
+// route prefers the delivery's own exchange and key, which also cover what a framework has republished. A message
+// that was restored has lost them, and only x-death tells how it first came.
+func (r *DeadLetterRule) route(address deathAddress, message routing.Message) routing.Route {
+	if address.origin != "" && (address.exchange == "" || strings.HasPrefix(address.exchange, ownExchangePrefix)) {
+		message.Key = address.originKey
+		return r.wiring.model.DeadLetter(address.origin, routing.Rejected, message)
+	}
+
+	message.Exchange = address.exchange
+	message.Key = address.key
+	return r.wiring.model.Route(message)
+}
+
+func (r *DeadLetterRule) readsHeaders(exchange routing.Reached) bool {
+	x, _ := r.wiring.model.Exchange(exchange.Name)
+	return x.Type == routing.Headers
+}
+
+func (r *DeadLetterRule) explainCopy(origin string, route routing.Route) string {
+	home := r.wiring.roles.Home(r.queue, origin, route)
+	if home == r.queue {
+		return ""
+	}
+
+	if _, exists := r.wiring.model.Queue(origin); exists != routing.Yes { // a publisher can write anything there
+		origin = ""
+	}
+	return fmt.Sprintf("copies of the dead letters in %q; %s", home, sendingCopies(r.queue, origin))
+}
+
+func sendingCopies(queue, origin string) string {
+	selection := "--all"
+	if origin != "" {
+		selection = "--q " + shellWord("x-death[0].queue = '"+strings.ReplaceAll(origin, "'", "''")+"'")
+	}
+	return "if those are lost, send these with: headerglass redrive --queue " + shellWord(queue) + " " + selection
+}
+
+func shellWord(text string) string {
+	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
+
+	switch {
+	case strings.Trim(text, plain) == "":
+		return text
+	case !strings.ContainsAny(text, "\"$`\\!"):
+		return `"` + text + `"`
+	}
+	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+}
+
+func latestDeath(headers fieldtable.Table) (queue, key string) {
+	const longestName = 255
+
+	latest := firstElement(headers, "x-death")
+	death, ok := latest.Table()
+	if !ok {
+		return "", ""
+	}
+
+	name, _ := death.Get("queue")
+	first := firstElement(death, "routing-keys")
+	if len(name.Raw()) > longestName || len(first.Raw()) > longestName {
+		return "", ""
+	}
+	return string(name.Raw()), string(first.Raw())
+}
+
+func firstElement(table fieldtable.Table, name string) fieldtable.Value {
+	value, _ := table.Get(name)
+	if list, ok := value.Array(); ok {
+		for element := range list.All() {
+			return element
+		}
+	}
+	return fieldtable.Value{}
+}
