@@ -80,5 +80,7 @@ func TestDemoShowsAMissByType(t *testing.T) {
 	p.reads(".route-misses li", `event-version is the integer 2; the binding wants the string "2".`)
 	p.reads(".route-path", "dead-lettered: rejected")
 	p.reads(".routing", "read here")
+	p.reads(".routing h3", "Sent with the key order.")
+	eval[bool](t, p.ctx, `document.querySelector(".route-misses").scrollIntoView(), true`)
 	p.audit("route")
 }

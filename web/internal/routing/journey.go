@@ -51,9 +51,27 @@ func (m *Model) journeyOf(stored archive.Message) *journey {
 	}
 
 	j.addDeaths()
+	if m.wasReaddressed(j.legs, last) {
+		last.keys = last.keys[:1]
+	}
+
 	j.addRepublish(m, query.FailureOf(stored, fieldtable.RabbitMQ()))
 	j.legs = append(j.legs, last)
 	return j
+}
+
+// wasReaddressed reports whether the broker has dead-lettered the message with a queue's own key. That key replaces
+// those of CC, although newer releases still deliver the header.
+func (m *Model) wasReaddressed(deaths []leg, last leg) bool {
+	var byBroker, ownKey bool
+	for _, death := range deaths {
+		q, _ := m.Queue(death.queue)
+		for _, d := range q.DeadLettering {
+			byBroker = byBroker || d.Exchange == Name{true, last.exchange}
+			ownKey = ownKey || d.Key == Name{true, last.keys[0].text}
+		}
+	}
+	return byBroker && ownKey
 }
 
 func (j *journey) isRemoved(name string) bool { return j.removed[name] }
@@ -73,7 +91,7 @@ func removedHeaders(m archive.Message) map[string]bool {
 	return removed
 }
 
-// readTrace takes the keys from a firehose wrapper, which also has those of BCC. It reports whether they are known.
+// readTrace takes the keys and the queue from a firehose wrapper. It reports whether exchange and keys are known.
 func (l *leg) readTrace(wrapper archive.Message) bool {
 	encoded, _ := wrapper.HeaderTable()
 	l.keys = keysIn(fieldtable.View(encoded, fieldtable.RabbitMQ()), "routing_keys")
