@@ -11,6 +11,9 @@
 // A crash at any point therefore leaves a message in its queue, in its target, or in both. An action believes
 // only what it sees itself: it never removes a message because an earlier run has published one like it, and
 // it ends by counting the queue.
+//
+// A run has a queueRun for each queue. Its selector turns deliveries into a queuePlan, with a preparer for each message
+// and a lookup for the broker's facts; its courier carries that plan out while a holding keeps the messages unacked.
 package action
 
 import (
@@ -23,6 +26,8 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/action/internal/journal"
+	"github.com/headerglass/headerglass/web/internal/actionplan"
 	"github.com/headerglass/headerglass/web/internal/durable"
 )
 
@@ -37,9 +42,7 @@ const (
 	Restore Verb = "restore"
 )
 
-func (v Verb) past() string {
-	return map[Verb]string{Redrive: "redriven", Move: "moved", Delete: "deleted", Restore: "restored"}[v]
-}
+func (v Verb) past() string { return actionplan.Past(string(v)) }
 
 // Request is an action that somebody asks for.
 type Request struct {
@@ -89,39 +92,26 @@ type Request struct {
 
 	disk   durable.FS // nil: the operating system's
 	censor *censor    // set by a Desk
-
-	// These are set by RunAll: the id of its plan, the messages of this queue in it, and how many the queues
-	// after this one have.
-	plan        string
-	only        map[fingerprint]int
-	laterQueues int
-	copies      *copyLedger // nil: copies are sent too
-	skipped     []string    // for the journal: what the whole plan leaves in its queues
 }
 
-func (r *Request) openJournal() journal {
+func (r *Request) openJournal() journal.Journal {
 	if r.disk != nil {
-		return journal{r.disk, r.Journal}
+		return journal.At(r.disk, r.Journal)
 	}
 	return onDisk(r.Journal)
 }
 
-// Report is what an action has done.
-type Report struct {
-	// ID names it in the journal. It is empty if nothing was begun.
-	ID string
-	// Done counts the messages that were acted on, Failed those that stay where they were for a reason.
-	Done, Failed int
-	// Partial says that there may be more to do, because not all was read or the action was stopped.
-	Partial bool
-	// ReadyOnly says that nothing could tell whether another client holds more messages of the queue.
-	ReadyOnly bool
-	// Lines are sentences for the user. They may quote publishers.
-	Lines []string
-	// Entries is set by RunAll and a Desk: the journal's id for each part, or "".
-	Entries []string
-
-	stopped bool
+// Part is one queue of an action on several.
+type Part struct {
+	// Name is what the report calls it if it cannot be opened.
+	Name string
+	// Open connects to its broker. It is called for the plan, and again whenever the queue is needed after that
+	// broker was closed.
+	Open func(context.Context) (b Broker, queue string, err error)
+	// Chosen and ID replace those of the request, and so does Leave if it is set.
+	Chosen *Chosen
+	ID     string
+	Leave  func(archive.Message) (why string)
 }
 
 // UsageError is a request that cannot be meant.
@@ -133,8 +123,8 @@ func (r *Request) check() error {
 	switch {
 	case r.Limit < 0 || r.Rate < 0:
 		return UsageError("the limit and the rate must not be negative")
-	case r.Trial < 0 || r.Trial > maxNames || (r.Trial > 0 && r.Verb != Redrive):
-		return UsageError(fmt.Sprintf("only a redrive can have a trial, of 1 to %d messages", maxNames))
+	case r.Trial < 0 || r.Trial > actionplan.MaxNames || (r.Trial > 0 && r.Verb != Redrive):
+		return UsageError(fmt.Sprintf("only a redrive can have a trial, of 1 to %d messages", actionplan.MaxNames))
 	case r.TrialWait < 0 || r.TrialWait > maxTrialWait:
 		return UsageError(fmt.Sprintf("a trial waits for up to %s", maxTrialWait))
 	case r.Verb == Move && r.To == "":
@@ -152,39 +142,30 @@ func (r *Request) check() error {
 // Run plans an action, asks for confirmation, and carries it out. The report is valid with an error too.
 // When ctx ends, what is in flight is finished, and the rest is requeued.
 func Run(ctx context.Context, r Request) (report Report, err error) {
-	defer r.Broker.Close()
 	if err := r.check(); err != nil {
+		r.Broker.Close()
 		return report, err
 	}
-	x := &execution{Request: r, report: &report, journal: r.openJournal()}
-	x.inspector, _ = r.Broker.(Inspector)
-	if r.Verb == Redrive && r.Leave != nil && r.copies == nil && r.only == nil {
-		x.copies = newCopyLedger(x.journal)
-	}
-	if r.Verb == Restore {
-		err = x.restore(ctx)
-	} else {
-		err = x.takeFromQueue(ctx)
-	}
-	err = report.endedBy(ctx, err)
-	return report, err
+
+	open := func(context.Context) (Broker, string, error) { return r.Broker, r.Queue, nil }
+	return newRun(r, []Part{{Name: r.Queue, Open: open, Chosen: r.Chosen, ID: r.ID}}, "").do(ctx)
 }
 
-// endedBy turns an early end on purpose into a line of the report, and returns any other error.
-func (r *Report) endedBy(ctx context.Context, err error) error {
-	if ctx.Err() != nil && errors.Is(err, context.Cause(ctx)) { // a signal has a cause of its own
-		err = context.Canceled
+// RunAll is Run for a redrive from several queues, or for restoring one, with a single confirmation. Each queue is read
+// for the plan and requeued, and read again after the confirmation; only one whose messages are on their last
+// delivery stays held. Only planned messages are sent. A queue that cannot be read is named, and the others go on.
+// Equal dead letters in several queues are sent once, also over repeated runs with one journal.
+//
+// Each queue gets its own entry in the journal. The report's ID is that of their common plan, and Entries has the
+// id of each part's entry. r.Broker and r.Queue are not used.
+func RunAll(ctx context.Context, r Request, parts []Part) (Report, error) {
+	if err := r.check(); err != nil {
+		return Report{}, err
 	}
-	if !stopped(err) {
-		return err
+	if r.Verb != Redrive && r.Verb != Restore {
+		return Report{}, UsageError(string(r.Verb) + " takes one queue at a time")
 	}
-	if !errors.Is(err, ErrStopped) {
-		err = errors.New("stopped on request")
-	}
-	r.Partial = true
-	r.stopped = true
-	r.Lines = append(r.Lines, fmt.Sprintf("The action was %v. Run it again to go on.", err))
-	return nil
+	return newRun(r, parts, newPlanID()).do(ctx)
 }
 
 // stopped reports whether an action ended early on purpose.
@@ -195,16 +176,4 @@ func stopped(err error) bool {
 // orderly reports whether an action has ended without anything breaking.
 func orderly(err error) bool {
 	return err == nil || stopped(err) || errors.Is(err, errTrialFailed) || errors.Is(err, errNotConfirmed)
-}
-
-func (x *execution) confirm(ctx context.Context, plan *Plan) error {
-	x.report.Failed = plan.refused.total
-	x.report.Partial = plan.partial
-	x.report.ReadyOnly = plan.readyOnly
-	plan.summarize(&x.Edits)
-	err := x.Confirm(ctx, plan)
-	if ctx.Err() == nil {
-		return err
-	}
-	return context.Cause(ctx)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/action/internal/journal"
 )
 
 // fakeBroker has one queue of bodies. It can lose acknowledgements at a chosen moment, which a real broker
@@ -162,9 +163,9 @@ func TestJournal_Format1IsRestored(t *testing.T) {
 		return journal
 	}
 	for want, journal := range map[string]string{
-		"a b":           copied(statesFile, "2 done.\n", "2 done.\n1 rest"),
-		"is damaged":    copied(originalsFile, `"Yg=="`, `"Yw=="`),
-		"newer version": copied(recordFile, `"format": 1`, `"format": 2`),
+		"a b":           copied(journal.StatesFile, "2 done.\n", "2 done.\n1 rest"),
+		"is damaged":    copied(journal.OriginalsFile, `"Yg=="`, `"Yw=="`),
+		"newer version": copied(journal.RecordFile, `"format": 1`, `"format": 2`),
 	} {
 		b := new(fakeBroker)
 		_, err := b.run(t, journal, Request{Verb: Restore, ID: "last"})

@@ -57,14 +57,14 @@ func (c *censor) nameOf(m archive.Message) string {
 
 // censorOrigin takes the origin that was found by the trail of m, or the reason why there is none. If that
 // depends on a redacted value, the origin's name is hidden from now on, and the reason is returned without names.
-func (x *execution) censorOrigin(m archive.Message, whole *trail, origin, reason string) string {
-	c := x.censor
+func (p *preparer) censorOrigin(m archive.Message, whole *trail, origin, reason string) string {
+	c := p.censor
 	if c == nil {
 		return reason
 	}
-	shown := x.trailOf(c.shown(m))
+	shown := p.trailOf(c.shown(m))
 	switch {
-	case slices.Equal(shown.places(x.Queue), whole.places(x.Queue)):
+	case slices.Equal(shown.places(p.Queue), whole.places(p.Queue)):
 	case reason != "":
 		return regexp.MustCompile(`"(?:[^"\\]|\\.)*"`).ReplaceAllString(reason, censored)
 	case !slices.Contains(shown.queues(), origin):

@@ -2,8 +2,8 @@ package action
 
 import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/action/internal/journal"
 	"github.com/headerglass/headerglass/web/internal/stamps"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -19,14 +19,14 @@ type Chosen struct {
 
 	// Of the current reading:
 	queue stamps.Set
-	byKey map[fingerprint]*choice
+	byKey map[journal.Fingerprint]*choice
 }
 
 type choice struct {
 	seqs        []uint64 // of the twins that were chosen
 	wanted, met int
-	first       fingerprint // of the first whole message that was met
-	mixed       bool        // those that were met are not all the same
+	first       journal.Fingerprint // of the first whole message that was met
+	mixed       bool                // those that were met are not all the same
 }
 
 // NewChosen returns an empty selection of the messages of an archive.
@@ -41,7 +41,7 @@ func NewChosen(of *archive.Archive) *Chosen {
 
 // Add selects a message.
 func (c *Chosen) Add(m archive.Message) {
-	c.added, c.seqs = append(c.added, identityOf(m, fingerprintOf(m))), append(c.seqs, m.Seq())
+	c.added, c.seqs = append(c.added, identityOf(m, journal.FingerprintOf(m))), append(c.seqs, m.Seq())
 }
 
 // Len returns the number of selected messages.
@@ -52,7 +52,7 @@ func (c *Chosen) reset() { c.expect(stamps.Set{}) }
 
 // expect forgets the deliveries so far, and prepares for those of a queue that stamps these headers.
 func (c *Chosen) expect(queue stamps.Set) {
-	c.queue, c.byKey = queue, make(map[fingerprint]*choice, len(c.added))
+	c.queue, c.byKey = queue, make(map[journal.Fingerprint]*choice, len(c.added))
 	for i, id := range c.added {
 		key := id.in(queue, stamps.No)
 		if c.byKey[key] == nil {
@@ -63,17 +63,8 @@ func (c *Chosen) expect(queue stamps.Set) {
 	}
 }
 
-// Reading is called by the broker before the first delivery, with what it has learned of the queue.
-func (s *selector) Reading(st source.Status) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.x.Chosen != nil {
-		s.x.Chosen.expect(stamps.Of(st.Broker(), st.QueueType))
-	}
-}
-
 // take reports whether a delivered message is one of those selected.
-func (c *Chosen) take(m archive.Message, whole fingerprint) (key fingerprint, ok bool) {
+func (c *Chosen) take(m archive.Message, whole journal.Fingerprint) (key journal.Fingerprint, ok bool) {
 	stored, err := c.shadow.Put(wire.Delivery{
 		Exchange: m.Exchange(), RoutingKey: m.RoutingKey(), Header: m.Header().Payload(), BodySize: m.BodySize(),
 	}, m.Received(), m.Body(), nil)
@@ -82,7 +73,7 @@ func (c *Chosen) take(m archive.Message, whole fingerprint) (key fingerprint, ok
 	}
 	// The key leaves out what may be a stamp, so that the message is found. The comparison of whole messages
 	// leaves out only what surely is one, so that a doubt makes them ambiguous.
-	key = identityOf(stored, fingerprintOf(stored)).in(c.queue, stamps.No)
+	key = identityOf(stored, journal.FingerprintOf(stored)).in(c.queue, stamps.No)
 	one := c.byKey[key]
 	if one == nil {
 		return key, false
@@ -97,12 +88,12 @@ func (c *Chosen) take(m archive.Message, whole fingerprint) (key fingerprint, ok
 }
 
 // latest returns the explorer's number of the message that take has just accepted.
-func (c *Chosen) latest(key fingerprint) uint64 {
+func (c *Chosen) latest(key journal.Fingerprint) uint64 {
 	one := c.byKey[key]
 	return one.seqs[one.met-1]
 }
 
-func (c *Chosen) ambiguous(key fingerprint) bool {
+func (c *Chosen) ambiguous(key journal.Fingerprint) bool {
 	one := c.byKey[key]
 	return one.mixed && one.met > one.wanted
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/headerglass/headerglass/web/action/internal/journal"
 )
 
 // copyLedger keeps a dead letter that the broker has routed to several queues from being sent from each of them.
@@ -11,18 +13,18 @@ import (
 // Equal dead letters within one queue are separate failures. So a queue skips as many of them as the other queues
 // have sent, in this plan or according to the journal, and sends the rest.
 type copyLedger struct {
-	journal journal
+	journal journal.Journal
 	unread  []Record // redrives, the oldest first
-	sent    map[fingerprint][]*Record
+	sent    map[journal.Fingerprint][]*Record
 }
 
 // clockSlack is how far the clock that has dated a failure may be ahead of ours.
 const clockSlack = 24 * time.Hour
 
-func newCopyLedger(j journal) *copyLedger {
-	records, _ := j.list() // what cannot be read may be sent twice, which is better than never
+func newCopyLedger(j journal.Journal) *copyLedger {
+	records, _ := listRecords(j) // what cannot be read may be sent twice, which is better than never
 	records = slices.DeleteFunc(records, func(r Record) bool { return r.Verb != Redrive })
-	return &copyLedger{journal: j, unread: records, sent: map[fingerprint][]*Record{}}
+	return &copyLedger{journal: j, unread: records, sent: map[journal.Fingerprint][]*Record{}}
 }
 
 // readBackTo reads only the actions that can have seen a failure of that time, since a journal grows without end.
@@ -34,7 +36,7 @@ func (l *copyLedger) readBackTo(failed time.Time) {
 		}
 
 		l.unread = l.unread[:len(l.unread)-1]
-		for _, sum := range l.journal.donePrints(newest.ID) {
+		for _, sum := range l.journal.DonePrints(newest.ID) {
 			l.sent[sum] = append(l.sent[sum], newest)
 		}
 	}
@@ -44,19 +46,19 @@ func (l *copyLedger) readBackTo(failed time.Time) {
 type copyCheck struct {
 	ledger *copyLedger
 	here   *Record
-	passed map[fingerprint]int // entries of ledger.sent that this reading has dealt with
-	own    []fingerprint
+	passed map[journal.Fingerprint]int // entries of ledger.sent that this reading has dealt with
+	own    []journal.Fingerprint
 }
 
 func (l *copyLedger) check(here *Record) *copyCheck {
 	if l == nil {
 		return nil
 	}
-	return &copyCheck{ledger: l, here: here, passed: map[fingerprint]int{}}
+	return &copyCheck{ledger: l, here: here, passed: map[journal.Fingerprint]int{}}
 }
 
 // skip returns why a dead letter stays, or "" if this queue is to send it.
-func (c *copyCheck) skip(sum fingerprint, failed time.Time) string {
+func (c *copyCheck) skip(sum journal.Fingerprint, failed time.Time) string {
 	c.ledger.readBackTo(failed)
 	for _, from := range c.ledger.sent[sum][c.passed[sum]:] {
 		c.passed[sum]++

@@ -36,14 +36,7 @@ func (d *Desk) carryOut(ctx context.Context, r Request, parts []SourcePart) (rep
 	if len(all) > 1 {
 		return RunAll(ctx, r, all)
 	}
-	if r.Broker, r.Queue, err = all[0].Open(ctx); err != nil {
-		err = report.endedBy(ctx, err)
-		return report, err
-	}
-	r.Chosen, r.ID = all[0].Chosen, all[0].ID
-	report, err = Run(ctx, r)
-	report.Entries = []string{report.ID}
-	return report, err
+	return newRun(r, all, "").do(ctx)
 }
 
 // Undo returns the parts of a restore of the job.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/actionplan"
 )
 
 // Edits are changes to the headers of redriven messages. The zero value changes nothing.
@@ -23,6 +24,7 @@ type edit struct {
 	path []fieldtable.Step
 	// Without a type, a value keeps the header's own, and a new header is a longstr.
 	typeName, value string
+	shown           actionplan.ChangeKind
 }
 
 type editKind uint8
@@ -141,12 +143,12 @@ func (e *Edits) words() (list []string) {
 }
 
 // unmatched names the edits that apply to no message of the plan, which is most often a misspelling.
-func (e *Edits) unmatched(p *Plan) (notes []string) {
-	if p.changes[furtherChanges] > 0 || len(p.targets) == 0 { // not every change is counted
+func (e *Edits) unmatched(p *queuePlan) (notes []string) {
+	if p.Changes[actionplan.Change{Text: furtherChanges}] > 0 || len(p.targets) == 0 { // not every change is counted
 		return nil
 	}
 	for _, one := range e.list {
-		if p.changes[one.describe()] > 0 {
+		if p.Changes[one.change()] > 0 {
 			continue
 		}
 		note := fmt.Sprintf("No message has the header %s, so that edit matches nothing.", one.name)
@@ -156,21 +158,28 @@ func (e *Edits) unmatched(p *Plan) (notes []string) {
 		notes = append(notes, note)
 	}
 	for _, property := range e.properties {
-		if p.changes["drop property "+property] == 0 {
+		if p.Changes[actionplan.Change{Text: "drop property " + property}] == 0 {
 			notes = append(notes, fmt.Sprintf("No message has the property %s, so that edit matches nothing.", property))
 		}
 	}
 	return notes
 }
 
+func (e edit) change() actionplan.Change {
+	if e.shown == actionplan.DropFailureHeader {
+		return actionplan.Change{Kind: e.shown, Text: e.name}
+	}
+	return actionplan.Change{Kind: e.shown, Text: e.describe()}
+}
+
 func (e edit) describe() string {
 	switch {
 	case e.kind == unsetValue:
-		return dropHeader + e.name
+		return "drop header " + e.name
 	case e.kind == convertValue:
 		return fmt.Sprintf("convert header %s to %s", e.name, e.typeName)
 	case e.name == counterHeader:
-		return countRedrive + counterHeader
+		return "count the redrive in header " + counterHeader
 	}
 	return fmt.Sprintf("set header %s to %s", e.name, strings.TrimSpace(e.typeName+" "+strconv.Quote(e.value)))
 }

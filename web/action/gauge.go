@@ -19,7 +19,7 @@ const lookEvery = 100 * time.Millisecond
 // limit, only half of its room is used before the next look, and the last messages go one at a time. A limit
 // that could not be seen shows when a queue without consumers does not grow by what it has confirmed.
 type gauge struct {
-	x *execution
+	c *courier
 	t *target
 
 	// sent is what has gone out since t.facts were learned, and allowed what may go before the next look.
@@ -33,7 +33,7 @@ type gauge struct {
 	dropping  bool
 }
 
-func newGauge(x *execution, t *target) *gauge { return &gauge{x: x, t: t} }
+func newGauge(c *courier, t *target) *gauge { return &gauge{c: c, t: t} }
 
 func (g *gauge) limited() bool { return roomOf(g.t.facts).limited() }
 
@@ -54,7 +54,7 @@ func (g *gauge) sending(it *item) {
 
 // look returns why the message must not be sent, or "".
 func (g *gauge) look(ctx context.Context, it *item) (halt string) {
-	now := g.x.depth(ctx, g.t.queue)
+	now := g.c.depth(ctx, g.t.queue)
 	if g.lookedAt.IsZero() {
 		g.base = now
 	}
@@ -70,7 +70,7 @@ func (g *gauge) look(ctx context.Context, it *item) (halt string) {
 	}
 	free, known := g.free(now)
 	if !known || !free.fits(it) {
-		facts, err := g.x.Broker.Target(ctx, g.t.queue)
+		facts, err := g.c.broker.Target(ctx, g.t.queue)
 		if err != nil {
 			return fmt.Sprintf("the room in queue %q could not be checked: %v", g.t.queue, err)
 		}
@@ -126,7 +126,7 @@ func (g *gauge) drops(ctx context.Context, now Depth) bool {
 		return false
 	case <-time.After(pollers):
 	}
-	later := g.x.depth(ctx, g.t.queue)
+	later := g.c.depth(ctx, g.t.queue)
 	g.consumed = later.Consumers > 0 || later.Ready < now.Ready
 	g.dropping = !g.consumed
 	return g.dropping
@@ -140,10 +140,12 @@ func (g *gauge) countAfterwards(ctx context.Context) error {
 	if g.confirmed == 0 {
 		return nil
 	}
-	now := g.x.depth(ctx, g.t.queue)
+	now := g.c.depth(ctx, g.t.queue)
 	want := g.base.Ready + g.confirmed
 	queue := g.t.queue
-	remark := func(format string, args ...any) { g.x.remarks = append(g.x.remarks, fmt.Sprintf(format, args...)) }
+	remark := func(format string, args ...any) {
+		g.c.outcome.Remarks = append(g.c.outcome.Remarks, fmt.Sprintf(format, args...))
+	}
 	switch short := g.shortfall(now); {
 	case now.Gone:
 		remark("Queue %q no longer exists. The %s that it has confirmed went with it, unless consumed.", queue, plural.Of(g.confirmed, "message"))
@@ -155,7 +157,7 @@ func (g *gauge) countAfterwards(ctx context.Context) error {
 		return errTargetDrops
 	case short > 0:
 		remark("%s It has no consumer, but a client may poll it with basic.get.", difference(queue, now.Ready, want))
-	case g.x.Verb != Restore:
+	case g.c.Verb != Restore:
 	case !now.Counted || !g.base.Counted:
 		remark("Queue %q could not be counted afterwards.", queue)
 	case now.Ready < want && (g.consumed || now.Consumers > 0):

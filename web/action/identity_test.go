@@ -8,6 +8,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/action/internal/journal"
 	"github.com/headerglass/headerglass/web/internal/stamps"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -42,14 +43,14 @@ func TestChosen_TellsStampsFromOwnHeaders(t *testing.T) {
 			return m
 		}
 		first, second := message(tc.value), message(tc.value+1)
-		if fingerprintOf(first) != fingerprintOf(second) {
+		if journal.FingerprintOf(first) != journal.FingerprintOf(second) {
 			t.Errorf("%s: the journal's fingerprint covers %s", name, tc.header)
 		}
 		chosen := NewChosen(archive.New(archive.Config{}))
 		chosen.Add(second)
 		chosen.expect(tc.queue)
-		_, tookFirst := chosen.take(first, fingerprintOf(first))
-		key, tookSecond := chosen.take(second, fingerprintOf(second))
+		_, tookFirst := chosen.take(first, journal.FingerprintOf(first))
+		key, tookSecond := chosen.take(second, journal.FingerprintOf(second))
 		got := map[[2]bool]string{{true, false}: "first", {false, true}: "second"}[[2]bool{tookFirst, tookSecond}]
 		if chosen.ambiguous(key) {
 			got = "refused"

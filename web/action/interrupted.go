@@ -2,10 +2,11 @@ package action
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/web/action/internal/journal"
+	"github.com/headerglass/headerglass/web/internal/actionplan"
 )
 
 // interrupted is what the journal knows from earlier runs with the same effect that did not finish.
@@ -17,48 +18,43 @@ type interrupted struct {
 	// continued are the ids of the runs that also had the same filter.
 	continued []string
 	// published counts, by fingerprint, the messages that the runs have or may have published.
-	published map[fingerprint]int
-	// doneWithinLimit counts what continued runs with the same limit have done.
-	doneWithinLimit int
+	published map[journal.Fingerprint]int
 }
 
 // unfinished leaves out a run that cannot be read, or that is still going on.
-func (j journal) unfinished(now *Record) *interrupted {
-	all := &interrupted{published: map[fingerprint]int{}}
-	records, _ := j.list()
+func unfinished(j journal.Journal, now *Record) *interrupted {
+	all := &interrupted{published: map[journal.Fingerprint]int{}}
+	records, _ := listRecords(j)
 	for _, r := range records {
 		if r.Finished || !r.sameEffect(now) {
 			continue
 		}
-		if e, r, err := j.open(r.ID); err == nil {
+		if e, r, err := openRecord(j, r.ID); err == nil {
 			all.read(e, &r, now)
-			e.close()
+			e.Close()
 		}
 	}
 	return all
 }
 
-func (all *interrupted) read(e *entry, r, now *Record) {
-	states, err := e.states(r.ID)
+func (all *interrupted) read(e *journal.Entry, r, now *Record) {
+	states, err := e.States(r.ID)
 	if err != nil {
 		return
 	}
 	if r.Filter == now.Filter {
 		all.continued = append(all.continued, r.ID)
-		if r.Limit > 0 && r.Limit == now.Limit {
-			all.doneWithinLimit += states.count(done) - states.count(restored)
-		}
 	}
 	if r.Verb == Delete {
 		return
 	}
 	inFlight := map[string]int{} // by target, since each is sent in its own order
-	_ = e.eachOriginal(func(o original) error {
+	_ = e.EachOriginal(func(o journal.Original) error {
 		switch s := states[o.N]; {
-		case s.has(done), s.has(unconfirmed):
+		case s.Has(journal.Done), s.Has(journal.Unconfirmed):
 			all.published[o.Print]++
-		case !s.settled() && r.ownResult() == nil && (r.To == "" || inFlight[r.To] < maxInFlight):
-			target := cmp.Or(r.To, e.targetOf(&o))
+		case !s.Settled() && r.ownResult() == nil && (r.To == "" || inFlight[r.To] < maxInFlight):
+			target := cmp.Or(r.To, e.TargetOf(&o))
 			inFlight[target]++
 			if inFlight[target] <= maxInFlight {
 				all.published[o.Print]++
@@ -69,7 +65,7 @@ func (all *interrupted) read(e *entry, r, now *Record) {
 }
 
 // mayHavePublished reports true for as many messages with this fingerprint as may have been published.
-func (all *interrupted) mayHavePublished(sum fingerprint) bool {
+func (all *interrupted) mayHavePublished(sum journal.Fingerprint) bool {
 	if all.published[sum] == 0 {
 		return false
 	}
@@ -77,36 +73,19 @@ func (all *interrupted) mayHavePublished(sum fingerprint) bool {
 	return true
 }
 
-func (all *interrupted) notes(p *Plan) (notes []string) {
+func (all *interrupted) notes(p *queuePlan) (notes []string) {
 	if n := len(all.continued); n > 0 {
 		notes = append(notes, fmt.Sprintf("This goes on with the interrupted action %s.", all.continued[n-1]))
-	}
-	if all.doneWithinLimit > 0 {
-		notes = append(notes, fmt.Sprintf("The limit includes the %s that it has %s.", plural.Of(all.doneWithinLimit, "message"), p.Verb.past()))
 	}
 	return append(notes, p.repeats()...)
 }
 
 // repeats names the planned messages that may then be in their target twice.
-func (p *Plan) repeats() []string {
+func (p *queuePlan) repeats() []string {
 	names := p.named(func(it *item) bool { return it.repeat })
 	if len(names) == 0 {
 		return nil
 	}
 	return []string{fmt.Sprintf("An interrupted run may have published %s like these, which are published again: %s",
-		plural.Of(len(names), "message"), listed(names))}
-}
-
-// finish records that a later run has completed the continued ones.
-func (all *interrupted) finish(j journal) (err error) {
-	for _, id := range all.continued {
-		e, r, unopened := j.open(id)
-		if unopened != nil { // it is being restored, or was deleted
-			continue
-		}
-		r.Finished = true
-		err = errors.Join(err, e.save(&r))
-		e.close()
-	}
-	return err
+		plural.Of(len(names), "message"), actionplan.Listed(names))}
 }

@@ -9,10 +9,25 @@ import (
 // maxLookups limits how many queues the headers of messages can make one plan ask the broker about.
 const maxLookups = 1000
 
-// lookups caches what a plan has asked the broker. What could not be asked stays unknown.
-type lookups struct {
-	depths        map[string]Depth
-	deadLettering map[string]DeadLettering
+// lookup asks the broker, and caches the answers for one plan. What could not be asked stays unknown.
+type lookup struct {
+	broker    Broker    // nil while it is closed
+	inspector Inspector // nil if the broker is none
+
+	depths   map[string]Depth
+	settings map[string]DeadLettering
+}
+
+func (l *lookup) use(b Broker) {
+	l.broker = b
+	l.inspector, _ = b.(Inspector)
+}
+
+func (l *lookup) closeBroker() {
+	if l.broker != nil {
+		l.broker.Close()
+		l.use(nil)
+	}
 }
 
 func cached[T any](cache *map[string]T, name string, ask func() T) T {
@@ -28,26 +43,26 @@ func cached[T any](cache *map[string]T, name string, ask func() T) T {
 }
 
 // depth returns a count that is not Counted if the queue cannot be asked.
-func (x *execution) depth(ctx context.Context, queue string) (d Depth) {
-	if x.inspector != nil {
-		d, _ = x.inspector.Depth(ctx, queue)
+func (l *lookup) depth(ctx context.Context, queue string) (d Depth) {
+	if l.inspector != nil {
+		d, _ = l.inspector.Depth(ctx, queue)
 	}
 	return d
 }
 
 // depthOnce is depth as it was when the plan first asked.
-func (x *execution) depthOnce(ctx context.Context, queue string) Depth {
-	return cached(&x.lookups.depths, queue, func() Depth {
-		if x.inspector != nil {
-			return x.depth(ctx, queue)
+func (l *lookup) depthOnce(ctx context.Context, queue string) Depth {
+	return cached(&l.depths, queue, func() Depth {
+		if l.inspector != nil {
+			return l.depth(ctx, queue)
 		}
-		exists, err := x.Broker.Exists(ctx, queue)
+		exists, err := l.broker.Exists(ctx, queue)
 		return Depth{Gone: !exists && err == nil}
 	})
 }
 
-func (x *execution) exists(ctx context.Context, queue string) answer {
-	switch d := x.depthOnce(ctx, queue); {
+func (l *lookup) exists(ctx context.Context, queue string) answer {
+	switch d := l.depthOnce(ctx, queue); {
 	case d.Gone:
 		return no
 	case d.Counted, d.Locked:
@@ -56,18 +71,18 @@ func (x *execution) exists(ctx context.Context, queue string) answer {
 	return unknown
 }
 
-func (x *execution) deadLettering(ctx context.Context, queue string) DeadLettering {
-	return cached(&x.lookups.deadLettering, queue, func() (d DeadLettering) {
-		if x.inspector != nil && x.exists(ctx, queue) != no {
-			d, _ = x.inspector.DeadLettering(ctx, queue)
+func (l *lookup) deadLettering(ctx context.Context, queue string) DeadLettering {
+	return cached(&l.settings, queue, func() (d DeadLettering) {
+		if l.inspector != nil && l.exists(ctx, queue) != no {
+			d, _ = l.inspector.DeadLettering(ctx, queue)
 		}
 		return d
 	})
 }
 
 // model returns one that knows nothing if the broker has no management API.
-func (x *execution) model(ctx context.Context) *routing.Model {
-	if b, ok := x.Broker.(interface {
+func (l *lookup) model(ctx context.Context) *routing.Model {
+	if b, ok := l.broker.(interface {
 		Routing(context.Context) *routing.Model
 	}); ok {
 		return b.Routing(ctx)
@@ -76,27 +91,27 @@ func (x *execution) model(ctx context.Context) *routing.Model {
 }
 
 // bound returns the queues that a message is routed to, or nil if there is none or that is unknown.
-func (x *execution) bound(ctx context.Context, m routing.Message) []string {
-	if m.Exchange == "" && x.exists(ctx, m.Key) == yes {
+func (l *lookup) bound(ctx context.Context, m routing.Message) []string {
+	if m.Exchange == "" && l.exists(ctx, m.Key) == yes {
 		return []string{m.Key}
 	}
-	if queues, complete := x.model(ctx).Route(m).Certain(); complete {
+	if queues, complete := l.model(ctx).Route(m).Certain(); complete {
 		return queues
 	}
-	if m.Exchange == "" || x.inspector == nil {
+	if m.Exchange == "" || l.inspector == nil {
 		return nil
 	}
-	return x.inspector.Bound(ctx, m.Exchange, m.Key)
+	return l.inspector.Bound(ctx, m.Exchange, m.Key)
 }
 
 // deadLettersTo is bound for a message that a queue rejects.
-func (x *execution) deadLettersTo(ctx context.Context, queue string, m routing.Message) []string {
-	if queues, complete := x.model(ctx).DeadLetter(queue, routing.Rejected, m).Certain(); complete {
+func (l *lookup) deadLettersTo(ctx context.Context, queue string, m routing.Message) []string {
+	if queues, complete := l.model(ctx).DeadLetter(queue, routing.Rejected, m).Certain(); complete {
 		return queues
 	}
 
 	// AMQP alone tells a queue's arguments, and where the default exchange leads.
-	d := x.deadLettering(ctx, queue)
+	d := l.deadLettering(ctx, queue)
 	if !d.HasExchange {
 		return nil
 	}
@@ -105,7 +120,7 @@ func (x *execution) deadLettersTo(ctx context.Context, queue string, m routing.M
 	if d.HasKey {
 		m.Key = d.Key
 	}
-	return x.bound(ctx, m)
+	return l.bound(ctx, m)
 }
 
 // published returns the message as it would be routed with this exchange and key.
@@ -113,9 +128,9 @@ func (t *trail) published(exchange, key string) routing.Message {
 	return routing.Message{Exchange: exchange, Key: key, Headers: t.headers.Encoded()}
 }
 
-func (x *execution) cluster(ctx context.Context) (string, error) {
-	if x.inspector == nil {
+func (l *lookup) cluster(ctx context.Context) (string, error) {
+	if l.inspector == nil {
 		return "", nil
 	}
-	return x.inspector.Cluster(ctx)
+	return l.inspector.Cluster(ctx)
 }

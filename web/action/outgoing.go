@@ -7,15 +7,24 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/actionplan"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 // outgoing is a message as it is to be published.
 type outgoing struct {
 	queue, key   string
 	header, body []byte
-	changes      []string // for the plan
-	celery       bool     // it needs a route by which Celery can retry it
-	trail        *trail   // nil for Delete and Restore
+	changes      []actionplan.Change // for the plan
+	celery       bool                // it needs a route by which Celery can retry it
+	trail        *trail              // nil for Delete and Restore
+}
+
+// preparer turns the messages of one queue into what is published for them.
+type preparer struct {
+	*Request
+	*lookup
+	scratch sources.Batch
 }
 
 // sender is the user that publishes.
@@ -25,34 +34,34 @@ type sender struct {
 }
 
 // prepare returns what is to be published for m, or why it cannot go. Without a queue, a redrive looks for its origin.
-func (x *execution) prepare(ctx context.Context, m archive.Message, queue string, as sender) (out outgoing, reason string) {
+func (p *preparer) prepare(ctx context.Context, m archive.Message, queue string, as sender) (out outgoing, reason string) {
 	if uint64(len(m.Body())) != m.BodySize() || len(m.Header().Payload()) != m.HeaderSize() {
 		return out, "it is too large to be journaled"
 	}
 	out = outgoing{queue: queue, key: string(m.RoutingKey()), header: m.Header().Payload(), body: m.Body()}
 	// A copy would go to the queues that these name, and would hide that the target is missing.
 	edit := splice{drop: func(name string) bool {
-		return name == "CC" || name == "BCC" || (name == keyHeader && x.Verb != Restore)
+		return name == "CC" || name == "BCC" || (name == keyHeader && p.Verb != Restore)
 	}}
-	switch x.Verb {
+	switch p.Verb {
 	case Delete:
 		out.queue, out.key = "", ""
 		if as.mayNotSend(out.header) {
-			out.changes = []string{"note: only their own user or an impersonator can restore those with the user_id of another user"}
+			out.note("note: only their own user or an impersonator can restore those with the user_id of another user")
 		}
 		return out, ""
 	case Move:
-		out.trail = x.trailOf(m)
-		out.key, out.celery = out.trail.behindQueueName(out.key, x.Queue), isCeleryTask(out.trail.headers)
+		out.trail = p.trailOf(m)
+		out.key, out.celery = out.trail.behindQueueName(out.key, p.Queue), isCeleryTask(out.trail.headers)
 	case Redrive:
-		out.trail = x.trailOf(m)
-		out.key, out.celery = out.trail.originalKey(x.Queue), isCeleryTask(out.trail.headers)
+		out.trail = p.trailOf(m)
+		out.key, out.celery = out.trail.originalKey(p.Queue), isCeleryTask(out.trail.headers)
 		if out.queue == "" {
-			out.queue, reason = x.origin(ctx, out.trail)
-			reason = x.censorOrigin(m, out.trail, out.queue, reason)
+			out.queue, reason = p.origin(ctx, out.trail)
+			reason = p.censorOrigin(m, out.trail, out.queue, reason)
 		}
 		if reason == "" {
-			reason = x.resetForRetry(&out, &edit)
+			reason = p.resetForRetry(&out, &edit)
 		}
 	}
 	switch {

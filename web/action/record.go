@@ -1,17 +1,11 @@
 package action
 
 import (
-	"crypto/rand"
-	"errors"
-	"io/fs"
-	"path/filepath"
 	"slices"
-	"strings"
 	"time"
-)
 
-// journalFormat is the version of the files of an action.
-const journalFormat = 1
+	"github.com/headerglass/headerglass/web/action/internal/journal"
+)
 
 // Record is what the journal says of an action: its file action.json.
 type Record struct {
@@ -33,6 +27,8 @@ type Record struct {
 	Limit   int      `json:"limit,omitempty"`
 	// Plan is the same for the actions that one confirmation took on several queues.
 	Plan string `json:"plan,omitempty"`
+	// Queues names all queues of that plan.
+	Queues []string `json:"queues,omitempty"`
 	// Planned counts the messages of the plan, and Refused says which could not go.
 	Planned int      `json:"planned"`
 	Refused []string `json:"refused,omitempty"`
@@ -57,11 +53,11 @@ type Result struct {
 	Error  string    `json:"error,omitempty"`
 }
 
-func newRecord(r *Request) Record {
-	address, vhost := r.Broker.Location()
+func newRecord(r *Request, b Broker) Record {
+	address, vhost := b.Location()
 	record := Record{
-		Format: journalFormat, Verb: r.Verb, User: r.User, Broker: address,
-		VHost: vhost, Queue: r.Queue, To: r.To, Edits: r.Edits.words(), Limit: r.Limit, Plan: r.plan,
+		Format: journal.Format, Verb: r.Verb, User: r.User, Broker: address,
+		VHost: vhost, Queue: r.Queue, To: r.To, Edits: r.Edits.words(), Limit: r.Limit,
 	}
 	if r.Filter != nil {
 		record.Filter = r.Filter.String()
@@ -82,8 +78,12 @@ func (r *Record) sameBroker(other *Record) bool {
 
 // sameEffect reports whether both do the same to a message of the same queue.
 func (r *Record) sameEffect(other *Record) bool {
-	return r.Verb == other.Verb && r.sameBroker(other) && r.VHost == other.VHost && r.Queue == other.Queue &&
-		r.To == other.To && slices.Equal(r.Edits, other.Edits)
+	return r.sameCommand(other) && r.VHost == other.VHost && r.Queue == other.Queue
+}
+
+// sameCommand reports whether both do the same to a message, whichever queue it is in.
+func (r *Record) sameCommand(other *Record) bool {
+	return r.Verb == other.Verb && r.sameBroker(other) && r.To == other.To && slices.Equal(r.Edits, other.Edits)
 }
 
 // ownResult returns the result of the action itself, or nil if it crashed.
@@ -92,46 +92,4 @@ func (r *Record) ownResult() *Result {
 		return &r.Runs[i]
 	}
 	return nil
-}
-
-// List returns the actions of a journal, the oldest first. Those that cannot be read are in the error.
-func List(journal string) (records []Record, err error) { return onDisk(journal).list() }
-
-// Find returns the action with this id, or the latest for "last".
-func Find(journal, id string) (Record, error) { return onDisk(journal).find(id) }
-
-// Together returns the actions of a plan on several queues: that with this id, or the latest action's for "last". It
-// returns none for any other id.
-func Together(journal, id string) []Record {
-	records, _ := List(journal) // restoring by Find names what cannot be read
-	if id == "last" && len(records) > 0 {
-		id = records[len(records)-1].Plan
-	}
-	return slices.DeleteFunc(records, func(r Record) bool { return id == "" || r.Plan != id })
-}
-
-func newPlanID() string { return "plan-" + strings.ToLower(rand.Text()[:8]) }
-
-// Counts returns how many messages of an action were acted on, and how many of those were restored. Unlike
-// its Runs, these are right after a crash too.
-func Counts(journal, id string) (acted, putBack int, err error) {
-	states, err := onDisk(journal).states(id)
-	return states.count(done), states.count(restored), err
-}
-
-// Originals returns the files with the messages of a journal, or of one action in it, by the actions' ids.
-// It is empty if dir is neither.
-func Originals(dir string) (files map[string]string, err error) {
-	records, err := List(dir)
-	parent := filepath.Dir(filepath.Clean(dir))
-	if own, notOne := onDisk(parent).record(filepath.Base(dir)); !errors.Is(notOne, fs.ErrNotExist) {
-		records = []Record{own}
-		dir = parent
-		err = notOne
-	}
-	files = map[string]string{}
-	for _, r := range records {
-		files[r.ID] = filepath.Join(dir, r.ID, originalsFile)
-	}
-	return files, err
 }

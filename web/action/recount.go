@@ -19,15 +19,21 @@ var (
 	errBack    = errors.New("acknowledged messages may be back in the queue")
 )
 
-// recount is what an action has seen of its queue before it requeues the rest.
+// recount compares a queue's depth with what an action expects after it has requeued the rest.
 type recount struct {
-	read     source.Status
-	expiring bool // a message has an expiration of its own
+	*lookup
+	*holding
+	queue string
 	// whileHeld is the count just before requeueing. With it, arrivals cannot hide a loss.
 	whileHeld Depth
 	// intact is false if something has failed after messages were acknowledged. It may have been the broker, which
 	// can forget acknowledgements that it has applied.
-	intact bool
+	intact       bool
+	deadLettered int // see courier
+
+	lines []string
+	// accounted says that the queue was counted, and has every message that was requeued.
+	accounted bool
 }
 
 // found reports whether the preflight check knew a risk to apply.
@@ -35,58 +41,55 @@ func found(read source.Status, risk source.Risk) bool {
 	return slices.ContainsFunc(read.Preflight.Findings, func(f source.Finding) bool { return f.Known && f.Risk == risk })
 }
 
-// countSource compares the queue's depth with what the action expects, and says so in the report.
-func (x *execution) countSource(ctx context.Context, c *recount) error {
-	inspector := x.inspector
+func (c *recount) run(ctx context.Context) error {
+	inspector := c.inspector
 	if inspector == nil {
 		return nil
 	}
-	requeued := int64(c.read.Stored) - int64(x.acked) // #nosec G115 -- a count
+	requeued := int64(c.read.Stored) - int64(c.acked) // #nosec G115 -- a count
 	want := requeued + int64(c.read.Ready)            // #nosec G115 -- a count
 	least := want
 	if c.whileHeld.Counted {
-		least = max(want, requeued+int64(x.heldLater)+c.whileHeld.Ready)
+		least = max(want, requeued+int64(c.heldLater)+c.whileHeld.Ready)
 	}
-	now, err := inspector.Depth(ctx, x.Queue)
+	now, err := inspector.Depth(ctx, c.queue)
 	// Other consumers take what comes back, so there would be nothing to wait for.
 	for start := time.Now(); now.Counted && now.Ready < least && c.read.Consumers == 0 && time.Since(start) < requeueTimeout; {
 		time.Sleep(20 * time.Millisecond)
-		now, err = inspector.Depth(ctx, x.Queue)
+		now, err = inspector.Depth(ctx, c.queue)
 	}
 	say := func(format string, args ...any) {
-		x.report.Lines = append(x.report.Lines, fmt.Sprintf(format, args...))
+		c.lines = append(c.lines, fmt.Sprintf(format, args...))
 	}
 	switch {
 	case err != nil:
-		return fmt.Errorf("queue %q could not be counted afterwards: %w", x.Queue, err)
+		return fmt.Errorf("queue %q could not be counted afterwards: %w", c.queue, err)
 	case now.Gone:
-		say("Queue %q no longer exists. It was expected to have %s.", x.Queue, plural.Of(want, "message"))
+		say("Queue %q no longer exists. It was expected to have %s.", c.queue, plural.Of(want, "message"))
 		return errMissing
 	case !now.Counted || c.read.ObservedAt.IsZero():
-		say("Queue %q could not be counted afterwards.", x.Queue)
+		say("Queue %q could not be counted afterwards.", c.queue)
 		return nil
 	case now.Ready < least:
-		why, explained := x.explainShortfall(ctx, c, now)
-		say("%s %s", difference(x.Queue, now.Ready, least), why)
+		why, explained := c.explainShortfall(ctx, now)
+		say("%s %s", difference(c.queue, now.Ready, least), why)
 		if !explained {
 			return errMissing
 		}
 		return nil
 	case now.Ready > want && !c.intact:
-		say("%s Acknowledged messages may be back in it.", difference(x.Queue, now.Ready, want))
+		say("%s Acknowledged messages may be back in it.", difference(c.queue, now.Ready, want))
 		return errBack
-	case now.Ready > want && x.deadLettered > 0:
-		say("%s Those are copies of refused messages, or have arrived meanwhile.", difference(x.Queue, now.Ready, want))
+	case now.Ready > want && c.deadLettered > 0:
+		say("%s Those are copies of refused messages, or have arrived meanwhile.", difference(c.queue, now.Ready, want))
 	case now.Ready > want && c.read.Consumers > 0:
-		say("%s Those have arrived meanwhile, or another consumer has requeued them.", difference(x.Queue, now.Ready, want))
+		say("%s Those have arrived meanwhile, or another consumer has requeued them.", difference(c.queue, now.Ready, want))
 	case now.Ready > want:
-		say("%s Those have arrived meanwhile.", difference(x.Queue, now.Ready, want))
+		say("%s Those have arrived meanwhile.", difference(c.queue, now.Ready, want))
 	default:
-		say("%s", difference(x.Queue, now.Ready, want))
+		say("%s", difference(c.queue, now.Ready, want))
 	}
-	if x.report.ID == "" {
-		say("%s", x.unchanged(c.read.Stored > 0 && found(c.read, source.RiskRedeliveryCount)))
-	}
+	c.accounted = true
 	return nil
 }
 
@@ -102,16 +105,16 @@ func difference(queue string, found, want int64) string {
 }
 
 // explainShortfall names what is known to take messages out of the queue. What is merely possible explains nothing.
-func (x *execution) explainShortfall(ctx context.Context, c *recount, now Depth) (why string, explained bool) {
+func (c *recount) explainShortfall(ctx context.Context, now Depth) (why string, explained bool) {
 	switch {
-	case c.read.Consumers > 0 || now.Consumers > 0 || x.contended:
+	case c.read.Consumers > 0 || now.Consumers > 0 || c.contended:
 		return "It has another consumer.", true
 	case found(c.read, source.RiskDelayedRetry):
 		return "It hides requeued messages for its retry delay.", true
-	case found(c.read, source.RiskLowLimit) && c.read.DeliveryCount >= c.read.DeliveryLimit:
+	case c.lastDeliveries.atRisk() > 0:
 		return "It drops or dead-letters messages at its delivery limit.", true
 	}
-	facts, err := x.Broker.Target(ctx, x.Queue)
+	facts, err := c.broker.Target(ctx, c.queue)
 	switch {
 	case c.expiring || facts.MessageTTL:
 		return "Messages expire in it, also while they are held.", true
@@ -121,16 +124,4 @@ func (x *execution) explainShortfall(ctx context.Context, c *recount, now Depth)
 		return "No TTL, limit or consumer that would explain this was seen, but policies cannot be seen without the management API.", false
 	}
 	return "No TTL, limit or consumer explains this.", false
-}
-
-// unchanged is the last line of a run that has not begun to act, and has found all messages in the queue.
-func (x *execution) unchanged(deliveryCounted bool) string {
-	text := "Nothing was changed"
-	if deliveryCounted {
-		text += " but the delivery counts, which reading has raised by one"
-	}
-	if x.DryRun {
-		return text + ": this was a dry run."
-	}
-	return text + "."
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/internal/actionplan"
 	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
@@ -29,26 +30,29 @@ func nestedResets() []edit {
 
 // resetForRetry undoes what the broker and the framework have recorded of a failure, so that the consumer sees the
 // message as it did the first time.
-func (x *execution) resetForRetry(out *outgoing, s *splice) (reason string) {
+func (p *preparer) resetForRetry(out *outgoing, s *splice) (reason string) {
 	f := out.trail.failure
 	if f != nil {
-		if reason := x.resetBody(f, out); reason != "" {
+		if reason := p.resetBody(f, out); reason != "" {
 			return reason
 		}
 	}
 	for _, reset := range nestedResets() {
-		if _, has := out.trail.headers.Get(reset.path[0].Name); has && !slices.ContainsFunc(x.Edits.list, reset.samePath) {
+		if _, has := out.trail.headers.Get(reset.path[0].Name); has && !slices.ContainsFunc(p.Edits.list, reset.samePath) {
+			if reset.kind == unsetValue {
+				reset.shown = actionplan.DropFailureHeader
+			}
 			s.edits = append(s.edits, reset)
 		}
 	}
 	retries := edit{kind: resetValue, name: "retries", path: topLevel("retries"), value: "0"}
-	if f != nil && f.Convention == "celery" && !slices.ContainsFunc(x.Edits.list, retries.samePath) {
+	if f != nil && f.Convention == "celery" && !slices.ContainsFunc(p.Edits.list, retries.samePath) {
 		s.edits = append(s.edits, retries)
 	}
 	routing := s.drop
 	s.count = true
-	s.edits = append(s.edits, x.Edits.list...)
-	s.properties = x.Edits.properties
+	s.edits = append(s.edits, p.Edits.list...)
+	s.properties = p.Edits.properties
 	s.drop = func(name string) bool {
 		return routing(name) || stamps.Named(name) || name == "x-death" || name == "x-deduplication-header" ||
 			strings.HasPrefix(name, "x-first-death-") || strings.HasPrefix(name, "x-last-death-") || (f != nil && f.Resets(name))
@@ -58,7 +62,7 @@ func (x *execution) resetForRetry(out *outgoing, s *splice) (reason string) {
 
 // resetBody deals with what a framework keeps in the body. A count in JSON stays, since encoding that anew could
 // change more than the count.
-func (x *execution) resetBody(f *query.Failure, out *outgoing) (reason string) {
+func (p *preparer) resetBody(f *query.Failure, out *outgoing) (reason string) {
 	const bodySizeAt = 4 // in a content header, after the class and the weight
 	const stays = " in the body cannot be reset, so a second failure gets fewer retries or none"
 	var counts struct {
@@ -77,7 +81,7 @@ func (x *execution) resetBody(f *query.Failure, out *outgoing) (reason string) {
 	}
 	switch f.Convention {
 	case "easynetq":
-		if err := unwrapEasyNetQ(out); err != nil && x.censor != nil {
+		if err := unwrapEasyNetQ(out); err != nil && p.censor != nil {
 			return "its EasyNetQ wrapper cannot be read" // the error may quote the body
 		} else if err != nil {
 			return "its EasyNetQ wrapper cannot be read: " + err.Error()

@@ -3,13 +3,11 @@ package action
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/encode"
-	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
@@ -123,53 +121,38 @@ func chooseRoute(f routeFacts) chosenRoute {
 }
 
 // chooseRoutes sets the route of each message of a target, and takes out those that have none.
-func (x *execution) chooseRoutes(ctx context.Context, p *Plan, t *target) (err error) {
+func (l *lookup) chooseRoutes(ctx context.Context, p *queuePlan, t *target) (err error) {
 	permissions := map[bool]string{}
 	facts := routeFacts{
-		source:        x.Queue,
+		source:        p.source(),
 		target:        t.queue,
-		deadLetterKey: func() bool { return t.deadLetterKeySeen || x.deadLettering(ctx, t.queue).HasKey },
+		deadLetterKey: func() bool { return t.deadLetterKeySeen || l.deadLettering(ctx, t.queue).HasKey },
 		missing: func(own bool) string {
 			if own && t.facts.Exclusive {
 				return "a binding, which only the owner of an exclusive queue can make"
 			}
-			if _, asked := permissions[own]; !asked && err == nil && x.inspector != nil {
-				permissions[own], err = x.inspector.MissingPermission(ctx, Route{Queue: t.queue, OwnExchange: own})
+			if _, asked := permissions[own]; !asked && err == nil && l.inspector != nil {
+				permissions[own], err = l.inspector.MissingPermission(ctx, Route{Queue: t.queue, OwnExchange: own})
 			}
 			return permissions[own]
 		},
 	}
 	for a, r := range t.routes {
-		facts.address, facts.queueLikeKey = a, func() answer { return x.queueLikeKey(ctx, a) }
+		facts.address, facts.queueLikeKey = a, func() answer { return l.queueLikeKey(ctx, a) }
 		*r = chooseRoute(facts)
 	}
 	p.refuse(t, func(it *item) string { return it.route.refusal })
 	return err
 }
 
-func (x *execution) queueLikeKey(ctx context.Context, a address) answer {
+func (l *lookup) queueLikeKey(ctx context.Context, a address) answer {
 	switch {
 	case a.manyKeys:
 		return unknown
 	case strings.HasPrefix(a.key, "amq.rabbitmq.reply-to"): // no queue, but the default exchange delivers to it
 		return yes
 	}
-	return x.exists(ctx, a.key)
-}
-
-// routeLines names the routes of a target.
-func (t *target) routeLines(verb Verb) (lines, warnings []string) {
-	counts := map[routeKind]int{}
-	for _, it := range t.items {
-		counts[it.route.kind]++
-		if w := it.route.warning; w != "" && !slices.Contains(warnings, w) {
-			warnings = append(warnings, w)
-		}
-	}
-	for _, kind := range slices.Sorted(maps.Keys(counts)) {
-		lines = append(lines, fmt.Sprintf("%s %s to queue %q, %s", verb, plural.Of(counts[kind], "message"), t.queue, kind))
-	}
-	return lines, warnings
+	return l.exists(ctx, a.key)
 }
 
 // isCeleryTask recognizes version 2 of Celery's message protocol.

@@ -3,94 +3,57 @@ package action
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
-	"sync"
-	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/action/internal/journal"
 	"github.com/headerglass/headerglass/web/internal/unacked"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
-// selector is the Writer of an action. It decides on each delivery as it arrives, writes those that
-// it selects to the journal, and keeps only an item of each.
+// selector is the reader that makes a plan. It decides on each delivery as it arrives, writes those that it selects
+// to the journal, and keeps only an item of each.
 type selector struct {
-	ctx     context.Context // of the reading: the methods of a Writer have none
-	x       *execution
-	earlier *interrupted
-	fail    context.CancelCauseFunc
-	sender  sender
+	q      *queueRun
+	sender sender
 
-	// mu guards what follows: after the plan is made, a quorum queue may still deliver what it had sent.
-	mu        sync.Mutex
-	finished  bool
-	inbox     sources.Batch
 	scratch   query.Scratch
-	plan      *Plan
-	read      int
+	plan      *queuePlan
 	selected  int // toward the limit
-	staying   int // see Staying
+	staying   int
 	undecided int
-	expiring  bool // a message has an expiration of its own
 	chosen    []chosenItem
 	copies    *copyCheck
-	only      map[fingerprint]int // of Request.only, those that were not met yet
 }
 
 type chosenItem struct {
 	*item
-	key fingerprint
+	key journal.Fingerprint
 }
 
-func newSelector(ctx context.Context, x *execution, earlier *interrupted, fail context.CancelCauseFunc) *selector {
-	s := &selector{ctx: ctx, x: x, earlier: earlier, fail: fail, plan: newPlan(x.Verb), selected: earlier.doneWithinLimit}
-	s.only, s.inbox.Origin = maps.Clone(x.only), archive.Origin{Source: sources.Name(x.Queue), Queue: x.Queue}
-	s.copies = x.copies.check(&x.record)
-	s.sender.name, s.sender.impersonates = x.Broker.User(ctx)
-	if x.Chosen != nil {
-		x.Chosen.reset()
+func newSelector(ctx context.Context, q *queueRun) *selector {
+	s := &selector{q: q, plan: newPlan(q.Verb, &q.record)}
+	s.copies = q.copies.check(&q.record)
+	s.sender.name, s.sender.impersonates = q.broker.User(ctx)
+	if q.Chosen != nil {
+		q.Chosen.reset()
 	}
 	return s
 }
 
-// Staying tells the broker how many deliveries so far will still be unacked when a later one is acknowledged:
-// all but those for the first target. It spreads the deliveries over channels by that.
-func (s *selector) Staying() int {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.x.DryRun {
+func (s *selector) unackedLater() int {
+	if s.q.DryRun {
 		return 0
 	}
 	return s.staying
 }
 
-func (s *selector) Begin(d *wire.Delivery, received time.Time) { s.inbox.Begin(d, received) }
-func (s *selector) Body(chunk []byte)                          { s.inbox.Body(chunk) }
-func (s *selector) Abort()                                     { s.inbox.Abort() }
-
-func (s *selector) Commit() uint64 {
-	m, err := s.inbox.Message(s.inbox.Commit())
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if err == nil && !s.finished {
-		err = s.decide(m)
-	}
-	if err != nil {
-		s.finished = true
-		s.fail(err)
-	}
-	return m.Seq()
-}
-
-func (s *selector) decide(m archive.Message) error {
-	s.read++
-	s.expiring = s.expiring || expires(m.Header().Payload())
-	if s.x.Limit > 0 && s.selected >= s.x.Limit {
+func (s *selector) take(ctx context.Context, m archive.Message) error {
+	s.plan.Read++
+	if s.q.budget.reached(s.selected) {
 		return nil
 	}
 	s.staying++
@@ -98,38 +61,32 @@ func (s *selector) decide(m archive.Message) error {
 	if !ok {
 		return nil
 	}
-	it := &item{original: original{Print: fingerprintOf(m)}, tag: m.DeliveryTag(), name: s.x.censor.nameOf(m)}
+	it := &item{Original: journal.Original{Print: journal.FingerprintOf(m)}, tag: m.DeliveryTag(), name: s.q.censor.nameOf(m)}
 	if why := s.whySkipped(m, it.Print); why != "" {
-		s.plan.skipped.add(it.name, why)
+		s.plan.Skipped.Add(it.name, why)
 		return nil
-	}
-	if s.only != nil {
-		s.only[it.Print]--
-		if s.only[it.Print] < 0 {
-			return nil
-		}
 	}
 	s.selected++
-	out, reason := s.x.prepare(s.ctx, m, s.x.To, s.sender)
+	out, reason := s.q.prepare(ctx, m, s.q.To, s.sender)
 	if reason != "" {
-		s.plan.refused.add(it.name, reason)
+		s.plan.Refused.Add(it.name, reason)
 		return nil
 	}
-	if s.x.entry != nil {
-		if err := s.x.entry.addOriginal(m, out.queue, &it.original); err != nil {
+	if s.q.entry != nil {
+		if err := s.q.entry.AddOriginal(m, out.queue, &it.Original); err != nil {
 			return err
 		}
 	}
-	if s.x.Chosen != nil {
-		s.chosen, it.stored = append(s.chosen, chosenItem{it, key}), s.x.Chosen.latest(key)
+	if s.q.Chosen != nil {
+		s.chosen, it.stored = append(s.chosen, chosenItem{it, key}), s.q.Chosen.latest(key)
 	}
-	it.repeat = s.earlier.mayHavePublished(it.Print)
+	it.repeat = s.q.earlier.mayHavePublished(it.Print)
 	s.plan.add(it, &out)
-	if s.x.Verb == Delete {
-		it.headerBytes += routeBytes(string(m.RoutingKey()), s.x.Queue, false)
+	if s.q.Verb == Delete {
+		it.headerBytes += routeBytes(string(m.RoutingKey()), s.q.Queue, false)
 	}
-	if s.x.Trial > 0 {
-		it.blind = s.x.blindness(s.ctx, &out)
+	if s.q.Trial > 0 {
+		it.blind = s.q.blindness(ctx, &out)
 	}
 	if out.queue == s.plan.targets[0].queue {
 		s.staying--
@@ -137,28 +94,28 @@ func (s *selector) decide(m archive.Message) error {
 	return nil
 }
 
-func (s *selector) whySkipped(m archive.Message, sum fingerprint) (why string) {
-	if s.x.Leave != nil {
-		why = s.x.Leave(m)
+func (s *selector) whySkipped(m archive.Message, sum journal.Fingerprint) (why string) {
+	if s.q.Leave != nil {
+		why = s.q.Leave(m)
 	}
 	if why != "" || s.copies == nil {
 		return why
 	}
 
-	if f := query.FailureOf(m, s.x.Dialect); f != nil {
+	if f := query.FailureOf(m, s.q.Dialect); f != nil {
 		return s.copies.skip(sum, f.Time)
 	}
 	return ""
 }
 
-func (s *selector) matches(m archive.Message) (key fingerprint, ok bool) {
+func (s *selector) matches(m archive.Message) (key journal.Fingerprint, ok bool) {
 	switch {
-	case s.x.Chosen != nil:
-		return s.x.Chosen.take(m, fingerprintOf(m))
-	case s.x.Filter == nil:
+	case s.q.Chosen != nil:
+		return s.q.Chosen.take(m, journal.FingerprintOf(m))
+	case s.q.Filter == nil:
 		return key, true
 	}
-	verdict := s.x.Filter.MatchQueued(m, s.x.Dialect, &s.scratch)
+	verdict := s.q.Filter.MatchQueued(m, s.q.Dialect, &s.scratch)
 	if verdict == query.Damaged {
 		s.undecided++
 	}
@@ -166,27 +123,21 @@ func (s *selector) matches(m archive.Message) (key fingerprint, ok bool) {
 }
 
 // finish completes the plan once everything is read.
-func (s *selector) finish(ctx context.Context, read source.Status) (*Plan, error) {
-	s.mu.Lock()
-	s.finished = true
-	s.mu.Unlock()
+func (s *selector) finish(ctx context.Context, read source.Status) (*queuePlan, error) {
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
-	p, x := s.plan, s.x
+	p, q := s.plan, s.q
 	s.refuseAmbiguous()
 	p.checkFrames(read.FrameMax)
-	if x.Verb != Delete {
-		if err := x.checkTargets(ctx, p); err != nil {
+	if q.Verb != Delete {
+		if err := q.checkTargets(ctx, p, q.promised); err != nil {
 			return nil, err
 		}
 	}
 	s.copies.commit()
 	s.addNotes(read)
-	p.describe(fmt.Sprintf("Queue %q in vhost %q at %s: %s read.", x.record.Queue, x.record.VHost, x.record.Broker, plural.Of(s.read, "message")))
-	if x.Trial > 0 && p.Count > 0 {
-		p.trial = x.planTrial(p, read)
-	}
+	p.complete()
 	return p, nil
 }
 
@@ -194,7 +145,7 @@ func (s *selector) finish(ctx context.Context, read source.Status) (*Plan, error
 func (s *selector) refuseAmbiguous() {
 	ambiguous := map[*item]string{}
 	for _, c := range s.chosen {
-		if s.x.Chosen.ambiguous(c.key) {
+		if s.q.Chosen.ambiguous(c.key) {
 			ambiguous[c.item] = "it differs from a message that was not chosen only in what the explorer has truncated or redacted, " +
 				"or in a header that the broker may have stamped"
 		}
@@ -205,41 +156,41 @@ func (s *selector) refuseAmbiguous() {
 }
 
 func (s *selector) addNotes(read source.Status) {
-	p, x := s.plan, s.x
+	p, q := s.plan, s.q
 	missing := 0
-	if x.Chosen != nil {
-		missing = x.Chosen.missing()
+	if q.Chosen != nil {
+		missing = q.Chosen.missing()
 	}
-	enough := (x.Limit > 0 && s.selected >= x.Limit) || (x.Chosen != nil && missing == 0)
-	if note := x.partialRead(read); note != "" && !enough {
-		p.notes, p.partial = append(p.notes, note), true
+	enough := q.budget.reached(s.selected) || (q.Chosen != nil && missing == 0)
+	if note := q.partialRead(read); note != "" && !enough {
+		p.Warnings, p.Partial = append(p.Warnings, note), true
 	}
-	p.quorum, p.readyOnly = read.QueueType == "quorum", read.ReadyOnly() && !enough
-	if read.Consumers > 0 && s.read > 0 && !x.DryRun {
-		p.notes = append(p.notes, "The queue's consumers get new arrivals, but none of the messages that were read until this action ends. "+
+	p.readyOnly = read.ReadyOnly() && !enough
+	if read.Consumers > 0 && p.Read > 0 && !q.DryRun {
+		p.Warnings = append(p.Warnings, "The queue's consumers get new arrivals, but none of the messages that were read until this action ends. "+
 			"A TTL of those runs on meanwhile.")
 	}
-	if missing > 0 {
-		p.notes = append(p.notes, fmt.Sprintf("Not found in the queue: %d of the chosen messages.", missing))
+	if missing > 0 && !enough {
+		p.Warnings = append(p.Warnings, fmt.Sprintf("Not found in the queue: %d of the chosen messages.", missing))
 	}
 	if s.undecided > 0 {
-		p.notes = append(p.notes, fmt.Sprintf("The filter cannot decide %s, with damaged headers, a body that is not JSON or has an unknown encoding, "+
+		p.Warnings = append(p.Warnings, fmt.Sprintf("The filter cannot decide %s, with damaged headers, a body that is not JSON or has an unknown encoding, "+
 			"or no time of failure or publishing for $time. They stay.", plural.Of(s.undecided, "message")))
 	}
-	if s.selected+p.skipped.total == 0 && x.NoMatchHint != "" {
-		p.notes = append(p.notes, "Nothing matches: "+x.NoMatchHint+".")
+	if s.selected+p.Skipped.Total == 0 && q.NoMatchHint != "" {
+		p.Warnings = append(p.Warnings, "Nothing matches: "+q.NoMatchHint+".")
 	}
 	if read.QueueType == "quorum" && s.staying >= unacked.QuorumBlock {
-		p.notes = append(p.notes, "The messages that stay keep their order, unless the action is killed or loses its connection: "+
+		p.Warnings = append(p.Warnings, "The messages that stay keep their order, unless the action is killed or loses its connection: "+
 			"a quorum queue then takes them back in blocks, in any order.")
 	}
-	p.notes = slices.Concat(p.notes, x.Edits.unmatched(p), p.conversions(read.Broker()), s.earlier.notes(p))
+	p.Warnings = slices.Concat(p.Warnings, q.Edits.unmatched(p), p.conversions(read.Broker()), q.holding.lastDeliveries.warnings(), s.q.earlier.notes(p))
 }
 
 // partialRead says what of a queue was not read, or returns "".
-func (x *execution) partialRead(s source.Status) string {
+func (q *queueRun) partialRead(s source.Status) string {
 	switch c := sources.CoverageOfReading(s); {
-	case x.contended:
+	case q.holding.contended:
 		return fmt.Sprintf("Another action holds this queue, so only %d of its messages were read.", c.Searched)
 	case c.Why == "":
 		return ""

@@ -7,6 +7,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/actionplan"
 )
 
 // splice changes some fields of an encoded header table, and copies the bytes of all others.
@@ -32,7 +33,7 @@ func (s *splice) apply(out *outgoing) (reason string) {
 	if s.count && !slices.ContainsFunc(edits, func(e edit) bool { return e.path[0].Name == counterHeader }) {
 		before, _ := view.Get(counterHeader)
 		n, _ := before.Int64()
-		edits = append(slices.Clip(edits), edit{name: counterHeader, path: topLevel(counterHeader), typeName: "int32", value: fmt.Sprint(min(max(n, 0), 1<<30) + 1)})
+		edits = append(slices.Clip(edits), edit{shown: actionplan.Routine, name: counterHeader, path: topLevel(counterHeader), typeName: "int32", value: fmt.Sprint(min(max(n, 0), 1<<30) + 1)})
 	}
 	for _, e := range edits {
 		applied := false
@@ -44,7 +45,7 @@ func (s *splice) apply(out *outgoing) (reason string) {
 			return reason
 		}
 		if applied {
-			out.note(e.describe())
+			out.record(e.change())
 		}
 	}
 	var fields []byte
@@ -52,7 +53,7 @@ func (s *splice) apply(out *outgoing) (reason string) {
 		f := scan.Field()
 		name := string(f.Name)
 		if s.drop(name) && !slices.ContainsFunc(edits, func(e edit) bool { return e.kind != unsetValue && e.path[0].Name == name }) {
-			out.note(dropHeader + name)
+			out.record(dropOf(name))
 		} else {
 			fields = append(fields, table[f.Offset:f.End]...)
 		}
@@ -144,7 +145,16 @@ func withLength(content []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(make([]byte, 0, 4+len(content)), uint32(len(content))), content...) // #nosec G115 -- it fits a frame
 }
 
-func (out *outgoing) note(change string) {
+func dropOf(header string) actionplan.Change {
+	if header == "CC" || header == "BCC" || header == keyHeader {
+		return actionplan.Change{Text: "drop header " + header}
+	}
+	return actionplan.Change{Kind: actionplan.DropFailureHeader, Text: header}
+}
+
+func (out *outgoing) note(text string) { out.record(actionplan.Change{Text: text}) }
+
+func (out *outgoing) record(change actionplan.Change) {
 	if !slices.Contains(out.changes, change) {
 		out.changes = append(out.changes, change)
 	}

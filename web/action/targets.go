@@ -10,16 +10,17 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/actionplan"
 )
 
 // checkFrames deals with the messages whose content header no frame can carry to the broker. Dead-lettering can
 // make one that large, and RabbitMQ still delivers it.
-func (p *Plan) checkFrames(frameMax int) {
+func (p *queuePlan) checkFrames(frameMax int) {
 	oversized := func(it *item) bool { return frameMax > 0 && it.headerBytes+wire.FrameOverhead > frameMax }
 	if p.Verb == Delete {
 		if names := p.named(oversized); len(names) > 0 {
-			p.notes = append(p.notes, fmt.Sprintf("%s cannot be restored, since the header exceeds the broker's frame_max of %d bytes: %s",
-				plural.Of(len(names), "message"), frameMax, listed(names)))
+			p.Warnings = append(p.Warnings, fmt.Sprintf("%s cannot be restored, since the header exceeds the broker's frame_max of %d bytes: %s",
+				plural.Of(len(names), "message"), frameMax, actionplan.Listed(names)))
 		}
 		return
 	}
@@ -35,13 +36,13 @@ func (p *Plan) checkFrames(frameMax int) {
 
 // checkTargets takes out the messages whose target is missing or full, names the targets that can drop
 // messages, and chooses each target's route.
-func (x *execution) checkTargets(ctx context.Context, p *Plan) (err error) {
+func (l *lookup) checkTargets(ctx context.Context, p *queuePlan, promised promisedRoom) (err error) {
 	var unchecked []string
 	for _, t := range p.targets {
-		if t.facts, err = x.Broker.Target(ctx, t.queue); err != nil {
+		if t.facts, err = l.broker.Target(ctx, t.queue); err != nil {
 			return err
 		}
-		room := roomOf(t.facts)
+		room := promised.left(p.VHost, t)
 		p.refuse(t, func(it *item) string {
 			if t.facts.HeadersCount {
 				it.size += it.headerBytes
@@ -53,21 +54,22 @@ func (x *execution) checkTargets(ctx context.Context, p *Plan) (err error) {
 			return ""
 		})
 		if len(t.items) > 0 {
-			if err := x.chooseRoutes(ctx, p, t); err != nil {
+			if err := l.chooseRoutes(ctx, p, t); err != nil {
 				return err
 			}
 		}
 		if len(t.items) == 0 {
 			continue
 		}
+		promised.add(p.VHost, t)
 		if !t.facts.LimitKnown {
 			unchecked = append(unchecked, fmt.Sprintf("%q", t.queue))
 		}
-		p.notes = append(p.notes, t.risks()...)
+		p.Warnings = append(p.Warnings, t.risks()...)
 	}
 	if len(unchecked) > 0 {
-		p.notes = append(p.notes, fmt.Sprintf("Could not check the length limit or TTL that a policy may set for %s without the management API. "+
-			"A full queue drops its oldest messages by default.", strings.Join(unchecked[:min(len(unchecked), maxExamples)], ", ")))
+		p.Warnings = append(p.Warnings, fmt.Sprintf("Could not check the length limit or TTL that a policy may set for %s without the management API. "+
+			"A full queue drops its oldest messages by default.", strings.Join(unchecked[:min(len(unchecked), actionplan.MaxExamples)], ", ")))
 	}
 	return nil
 }
@@ -80,6 +82,25 @@ func roomOf(t Target) room {
 		return room{math.MaxInt64, math.MaxInt64}
 	}
 	return room{t.Room, t.RoomBytes}
+}
+
+// promisedRoom is what the queues that were planned earlier will send to each target.
+type promisedRoom map[targetName]room
+
+type targetName struct{ vhost, queue string }
+
+func (p promisedRoom) left(vhost string, t *target) room {
+	free, taken := roomOf(t.facts), p[targetName{vhost, t.queue}]
+	return room{free.messages - taken.messages, free.bytes - taken.bytes}
+}
+
+func (p promisedRoom) add(vhost string, t *target) {
+	taken := p[targetName{vhost, t.queue}]
+	for _, it := range t.items {
+		taken.messages++
+		taken.bytes += int64(it.size)
+	}
+	p[targetName{vhost, t.queue}] = taken
 }
 
 func refusesAtLimit(t Target) bool { return strings.HasPrefix(t.Overflow, "reject-publish") }
@@ -120,7 +141,7 @@ func (t *target) risks() (notes []string) {
 }
 
 // conversions says what the broker will change of the planned messages.
-func (p *Plan) conversions(b source.Broker) (notes []string) {
+func (p *queuePlan) conversions(b source.Broker) (notes []string) {
 	if b.Product != source.RabbitMQ || p.Verb == Delete {
 		return nil
 	}

@@ -47,7 +47,7 @@ func headersOf(m archive.Message) fieldtable.Table {
 	return fieldtable.View(table, fieldtable.Lenient())
 }
 
-func (x *execution) trailOf(m archive.Message) *trail {
+func (p *preparer) trailOf(m archive.Message) *trail {
 	t := &trail{headers: headersOf(m), key: string(m.RoutingKey())}
 	v, _ := t.headers.Get("x-death")
 	entries, ok := v.Array()
@@ -58,17 +58,17 @@ func (x *execution) trailOf(m archive.Message) *trail {
 		if i == 0 && d.hasKey && d.key != t.key {
 			t.rekeyedBy = d.queue
 		}
-		if d.queue == x.Queue {
+		if d.queue == p.Queue {
 			t.diedHere = true
 		} else if d.queue != "" {
 			t.deaths, elsewhere = append(t.deaths, d), append(elsewhere, scan.Value().Encoded()...)
 		}
 	}
 	if t.diedHere {
-		m = x.withDeaths(m, elsewhere)
+		m = p.withDeaths(m, elsewhere)
 	}
 	// A framework that parks a message gives it a key of its own choice.
-	t.failure = query.FailureOf(m, x.Dialect)
+	t.failure = query.FailureOf(m, p.Dialect)
 	if t.parkedByFramework() {
 		t.rekeyedBy = ""
 	}
@@ -76,14 +76,14 @@ func (x *execution) trailOf(m archive.Message) *trail {
 }
 
 // withDeaths returns m with only these entries in x-death, and without the headers that repeat its first entry.
-func (x *execution) withDeaths(m archive.Message, entries []byte) archive.Message {
+func (p *preparer) withDeaths(m archive.Message, entries []byte) archive.Message {
 	table, _ := m.HeaderTable()
 	table, _ = editTable(table, topLevel("x-first-death-reason"), edit{kind: unsetValue}.apply)
 	table, _ = editTable(table, topLevel("x-death"), func(fieldtable.Value) ([]byte, string) {
 		return append([]byte{'A'}, withLength(entries)...), ""
 	})
 	header := rebuild(m.Header(), table[4:], true, func(string) bool { return false })
-	other, err := x.scratch.Put(wire.Delivery{Exchange: m.Exchange(), RoutingKey: m.RoutingKey(), Header: header, BodySize: m.BodySize()}, m.Received(), m.Body(), nil)
+	other, err := p.scratch.Put(wire.Delivery{Exchange: m.Exchange(), RoutingKey: m.RoutingKey(), Header: header, BodySize: m.BodySize()}, m.Received(), m.Body(), nil)
 	if err != nil {
 		return m
 	}

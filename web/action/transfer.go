@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/web/action/internal/journal"
 )
 
 // transfer publishes the messages for one queue. Targets are never mixed: a basic.return does not name its
@@ -16,7 +17,7 @@ import (
 //
 // It runs on the goroutine that Broker.Send iterates on. Outcomes wait in a channel until it settles them.
 type transfer struct {
-	x *execution
+	c *courier
 	*target
 	gauge *gauge
 	leg   []*item // those of the current connection
@@ -37,9 +38,9 @@ type transfer struct {
 	err           error // of the journal or of the held queue
 }
 
-func (x *execution) sendTo(ctx context.Context, to *target) (err error) {
-	t := &transfer{x: x, target: to, outcomes: make(chan Outcome, maxInFlight), window: 1}
-	t.gauge = newGauge(x, to)
+func (c *courier) sendTo(ctx context.Context, to *target) (err error) {
+	t := &transfer{c: c, target: to, outcomes: make(chan Outcome, maxInFlight), window: 1}
+	t.gauge = newGauge(c, to)
 	for t.retry = true; t.retry && t.halt == "" && len(t.items) > 0; {
 		// One connection publishes to one exchange. Messages of different frameworks can need different ones.
 		own := t.items[0].route.kind == byExchange
@@ -50,7 +51,7 @@ func (x *execution) sendTo(ctx context.Context, to *target) (err error) {
 		switch {
 		case errors.Is(err, ErrNoRoute):
 			t.halt, err = err.Error(), nil
-		case t.err != nil, ctx.Err() != nil, stopped(err), len(x.unconfirmed) > 0: // those are still in flight
+		case t.err != nil, ctx.Err() != nil, stopped(err), len(c.outcome.Unconfirmed) > 0: // those are still in flight
 			t.retry = false
 		case t.retry, err == nil && !t.broken:
 			t.retry, err = true, nil
@@ -58,7 +59,7 @@ func (x *execution) sendTo(ctx context.Context, to *target) (err error) {
 	}
 	if t.halt != "" {
 		for _, it := range t.items {
-			x.failures.add(it.name, t.halt)
+			c.outcome.Failed.Add(it.name, t.halt)
 		}
 	}
 	t.remarkOnRefusals()
@@ -76,12 +77,12 @@ func (t *transfer) publish(parent context.Context, route Route) error {
 	route.Blocked = func(reason string) { // what is held here may be the cause
 		stop(fmt.Errorf("%w: the broker has blocked publishing (%s)", ErrStopped, reason))
 	}
-	err := t.x.Broker.Send(ctx, route, func(yield func(Message) bool) {
+	err := t.c.broker.Send(ctx, route, func(yield func(Message) bool) {
 		for _, it := range t.leg {
 			if !t.awaitTurn(ctx, it) {
 				return
 			}
-			out, err := t.x.load(ctx, it, t.queue)
+			out, err := t.c.load(ctx, it, t.queue)
 			if err != nil {
 				t.err = err
 				return
@@ -110,8 +111,8 @@ func (t *transfer) publish(parent context.Context, route Route) error {
 
 // awaitTurn returns when the message may be sent, or false if nothing more is to be sent.
 func (t *transfer) awaitTurn(ctx context.Context, it *item) bool {
-	if t.x.pace != nil {
-		for due := time.Now().Add(t.x.pace.Reserve().Delay()); t.goesOn(ctx) && time.Now().Before(due); {
+	if t.c.pace != nil {
+		for due := time.Now().Add(t.c.pace.Reserve().Delay()); t.goesOn(ctx) && time.Now().Before(due); {
 			t.settleNext(ctx, time.After(time.Until(due)))
 		}
 	}
@@ -166,33 +167,33 @@ func (t *transfer) settle(outcomes ...Outcome) {
 			batch = append(batch, it)
 		}
 	}
-	err := t.x.settle(batch)
+	err := t.c.settle(batch)
 	if t.err == nil {
 		t.err = err
 	}
 }
 
 func (t *transfer) note(it *item, o Outcome) {
-	x := t.x
+	c := t.c
 	switch o.Fate {
 	case Confirmed:
-		it.state = done
-		if x.Verb == Restore {
-			it.state = restored
+		it.state = journal.Done
+		if c.Verb == Restore {
+			it.state = journal.Restored
 		}
 		if it.repeat {
-			x.repeated = append(x.repeated, it.name)
+			c.outcome.Repeated = append(c.outcome.Repeated, it.name)
 		}
 		t.window = min(t.window+1, maxInFlight)
 		t.gauge.confirmed++
 	case Unknown:
-		it.state, x.unconfirmed = unconfirmed, append(x.unconfirmed, it.name)
+		it.state, c.outcome.Unconfirmed = journal.Unconfirmed, append(c.outcome.Unconfirmed, it.name)
 		if o.Fatal {
-			x.failures.add(it.name, o.Reason)
+			c.outcome.Failed.Add(it.name, o.Reason)
 		}
 	default:
-		it.state = failed
-		x.failures.add(it.name, o.Reason)
+		it.state = journal.Failed
+		c.outcome.Failed.Add(it.name, o.Reason)
 		if o.ByTarget {
 			t.nacked++
 			t.halt = fmt.Sprintf("it was not sent, since queue %q has refused an earlier message", t.queue)
@@ -205,24 +206,24 @@ func (t *transfer) remarkOnRefusals() {
 	switch {
 	case t.nacked == 0:
 	case t.facts.Overflow == "reject-publish-dlx":
-		t.x.deadLettered += t.nacked
-		t.x.remarks = append(t.x.remarks, fmt.Sprintf("Queue %q dead-letters what it refuses (reject-publish-dlx), so %s now in the "+
+		t.c.deadLettered += t.nacked
+		t.c.outcome.Remarks = append(t.c.outcome.Remarks, fmt.Sprintf("Queue %q dead-letters what it refuses (reject-publish-dlx), so %s now in the "+
 			"dead-letter queue twice: as the original, and as that copy.", t.queue,
 			plural.Of(t.nacked, "refused message")+plural.Verb(t.nacked, " is", " are")))
 	case t.facts.Overflow == "":
-		t.x.deadLettered += t.nacked
-		t.x.remarks = append(t.x.remarks, fmt.Sprintf("If queue %q is full and its overflow is reject-publish-dlx, "+
+		t.c.deadLettered += t.nacked
+		t.c.outcome.Remarks = append(t.c.outcome.Remarks, fmt.Sprintf("If queue %q is full and its overflow is reject-publish-dlx, "+
 			"what it has refused is now in the dead-letter queue twice.", t.queue))
 	}
 }
 
 // load reads a message back from the journal, so that nothing is published that is not in it.
-func (x *execution) load(ctx context.Context, it *item, queue string) (outgoing, error) {
-	m, err := x.entry.readOriginal(&it.original, &x.inbox)
+func (c *courier) load(ctx context.Context, it *item, queue string) (outgoing, error) {
+	m, err := c.entry.ReadOriginal(&it.Original, &c.inbox)
 	if err != nil {
 		return outgoing{}, err
 	}
-	out, reason := x.prepare(ctx, m, queue, sender{impersonates: true}) // the plan has checked the user
+	out, reason := c.prepare(ctx, m, queue, sender{impersonates: true}) // the plan has checked the user
 	if reason != "" {
 		return out, fmt.Errorf("message %s of the plan cannot go: %s", it.name, reason)
 	}

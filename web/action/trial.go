@@ -12,6 +12,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/actionplan"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -26,9 +27,10 @@ var errTrialFailed = errors.New("the trial has not passed, so the rest was not s
 // trial is a few messages of a redrive that go first. It can see that they were taken and that they came back, but
 // never that a consumer has handled them.
 type trial struct {
-	x       *execution
-	targets []*target // with only the messages of the trial
-	size    int
+	x          *run
+	targets    []*trialTarget // with only the messages of the trial
+	size, rest int
+	reading    *queueRun // whose arrivals are being read
 	// blind is why a failure could not come back within the wait, or "".
 	blind string
 
@@ -41,6 +43,12 @@ type trial struct {
 	err          error // of reading them
 }
 
+// trialTarget is the trial's messages from one queue to another.
+type trialTarget struct {
+	target
+	from *queueRun
+}
+
 // sample is a message of a trial that was sent.
 type sample struct {
 	name       string
@@ -50,46 +58,47 @@ type sample struct {
 	cause      string // with which it came back; "": it has not
 }
 
-func (x *execution) trialWait() time.Duration { return cmp.Or(x.TrialWait, DefaultTrialWait) }
+func (x *Request) trialWait() time.Duration { return cmp.Or(x.TrialWait, DefaultTrialWait) }
 
 // run sends the trial's messages and watches them. It returns nil if the rest is to be sent.
-func (t *trial) run(ctx context.Context, p *Plan) error {
+func (t *trial) run(ctx context.Context) error {
 	x := t.x
-	var tried []*item
 	for _, to := range t.targets {
-		tried = append(tried, to.items...)
 		if err := t.send(ctx, to); err != nil {
 			return err
 		}
+		if to.from.outcome.Failed.Total > 0 || to.from.vanished > 0 {
+			return errTrialFailed
+		}
 	}
-	for _, to := range p.targets {
-		to.items = slices.DeleteFunc(to.items, func(it *item) bool { return slices.Contains(tried, it) })
-	}
-	if x.failures.total > 0 {
-		return errTrialFailed
-	}
-	waiting, err := t.watch(ctx)
+
+	watching, stop := x.whileHeld(ctx)
+	defer stop()
+	waiting, err := t.watch(watching)
 	if err != nil {
 		return err
 	}
 	lines, passed := t.verdict(waiting)
-	x.remarks = append(x.remarks, lines...)
-	switch rest := p.Count - t.size + x.laterQueues; {
+	first := &t.targets[0].from.outcome
+	first.Remarks = append(first.Remarks, lines...)
+	switch rest := t.rest; {
 	case !passed:
 		return errTrialFailed
 	case rest == 0:
 	case x.ConfirmRest:
-		err := x.Confirm(ctx, &Plan{Verb: x.Verb, Count: rest, Lines: append(lines, fmt.Sprintf("The other %d wait for you.", rest))})
-		return cmp.Or(context.Cause(ctx), err)
+		return x.confirm(ctx, &Plan{Verb: x.Verb, Count: rest, Lines: append(lines, fmt.Sprintf("The other %d wait for you.", rest))})
 	case t.blind != "":
 		return fmt.Errorf("%w after its trial", ErrStopped)
 	}
 	return nil
 }
 
-func (t *trial) send(ctx context.Context, to *target) error {
+func (t *trial) send(ctx context.Context, to *trialTarget) error {
+	if err := to.from.begin(ctx); err != nil {
+		return err
+	}
 	for _, it := range to.items {
-		out, err := t.x.load(ctx, it, to.queue)
+		out, err := to.from.load(ctx, it, to.queue)
 		if err != nil {
 			return err
 		}
@@ -99,7 +108,7 @@ func (t *trial) send(ctx context.Context, to *target) error {
 		}
 		t.samples = append(t.samples, s)
 	}
-	return t.x.sendTo(ctx, to)
+	return to.from.send(ctx, []*target{&to.target})
 }
 
 // identity returns the id that a message keeps through retries, or "".
@@ -113,7 +122,7 @@ func (out *outgoing) identity() string {
 
 // watch returns the targets that still have ready messages. The wait begins anew when the last target is emptied,
 // since a message cannot fail before it is taken.
-func (t *trial) watch(ctx context.Context) (waiting []*target, err error) {
+func (t *trial) watch(ctx context.Context) (waiting []*trialTarget, err error) {
 	const reads = 8 // each costs a subscription
 	wait := t.x.trialWait()
 	waiting = slices.Clone(t.targets)
@@ -126,7 +135,7 @@ func (t *trial) watch(ctx context.Context) (waiting []*target, err error) {
 		case <-tick.C:
 		}
 		if len(waiting) > 0 {
-			if waiting = slices.DeleteFunc(waiting, func(to *target) bool { return t.taken(ctx, to) }); len(waiting) == 0 {
+			if waiting = slices.DeleteFunc(waiting, func(to *trialTarget) bool { return t.taken(ctx, to) }); len(waiting) == 0 {
 				end = time.Now().Add(wait)
 			}
 		}
@@ -148,13 +157,23 @@ func (t *trial) watch(ctx context.Context) (waiting []*target, err error) {
 
 // taken reports whether the target has no ready message left. A client that polls with basic.get counts as no
 // consumer, so it takes one only where the messages can also have expired.
-func (t *trial) taken(ctx context.Context, to *target) bool {
-	d := t.x.depth(ctx, to.queue)
+func (t *trial) taken(ctx context.Context, to *trialTarget) bool {
+	d := to.from.depth(ctx, to.queue)
 	return d.Counted && d.Ready == 0 && (d.Consumers > 0 || (!to.facts.MessageTTL && !to.expiring))
 }
 
 func (t *trial) readArrivals(ctx context.Context) error {
-	reader, ok := t.x.held.(interface {
+	for _, q := range t.x.held() {
+		t.reading = q
+		if err := t.readArrivalsOf(ctx, q.holding); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t *trial) readArrivalsOf(ctx context.Context, h *holding) error {
+	reader, ok := h.held.(interface {
 		ReadArrivals(context.Context, Writer) (all bool, err error)
 	})
 	if !ok {
@@ -165,7 +184,6 @@ func (t *trial) readArrivals(ctx context.Context) error {
 	if !all {
 		t.blind = cmp.Or(t.blind, "not all arrivals were read: there were too many, or they were left to another consumer")
 	}
-	t.x.heldLater = t.arrivals
 	return cmp.Or(err, t.err)
 }
 
@@ -175,6 +193,7 @@ func (t *trial) Abort()                                     { t.inbox.Abort() }
 
 func (t *trial) Commit() uint64 {
 	t.arrivals++
+	t.reading.holding.heldLater++
 	m, err := t.inbox.Message(t.inbox.Commit())
 	t.err = cmp.Or(t.err, err)
 	if err == nil {
@@ -186,7 +205,7 @@ func (t *trial) Commit() uint64 {
 // recognize looks for an arrival among the samples, by its id or else by its body.
 func (t *trial) recognize(m archive.Message) {
 	// Preparing it unwraps it, if its framework parks failures in a wrapper.
-	out, _ := t.x.prepare(context.Background(), m, t.x.Queue, sender{impersonates: true})
+	out, _ := t.reading.prepare(context.Background(), m, t.reading.Queue, sender{impersonates: true})
 	if out.trail == nil {
 		return
 	}
@@ -194,7 +213,7 @@ func (t *trial) recognize(m archive.Message) {
 	body := sha256.Sum256(out.body)
 	f := out.trail.failure
 	cause := "no recorded cause"
-	if shown := t.x.trailOf(t.x.censor.shown(m)).failure; shown != nil {
+	if shown := t.reading.trailOf(t.x.censor.shown(m)).failure; shown != nil {
 		cause = shown.Reason
 		for _, part := range []string{shown.Type, shown.Message[:min(len(shown.Message), 200)]} {
 			if part != "" {
@@ -219,19 +238,19 @@ func (t *trial) recognize(m archive.Message) {
 	}
 }
 
-func (t *trial) verdict(waiting []*target) (lines []string, passed bool) {
-	var back refusals
+func (t *trial) verdict(waiting []*trialTarget) (lines []string, passed bool) {
+	var back actionplan.Groups
 	for _, s := range t.samples {
 		if s.cause != "" {
-			back.add(s.name, s.cause)
+			back.Add(s.name, s.cause)
 		}
 	}
-	lines = back.lines("of the trial came back")
+	lines = back.Lines("of the trial came back")
 	if t.suspects > 0 {
 		lines = append(lines, fmt.Sprintf("%s arrived that may be of the trial, the last with: %s", plural.Of(t.suspects, "dead letter"), t.suspectCause))
 	}
 	for _, to := range waiting {
-		if back.total < t.size {
+		if back.Total < t.size {
 			lines = append(lines, fmt.Sprintf("Nobody was seen to consume the trial's messages from queue %q within %s.", to.queue, t.x.trialWait()))
 		}
 	}

@@ -10,14 +10,23 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
-	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 // planTrial chooses the messages of the trial. Each target gets one as far as they last, and
 // the others are spread evenly.
-func (x *execution) planTrial(p *Plan, read source.Status) *trial {
-	t := &trial{x: x, size: min(x.Trial, p.Count)}
-	targets := slices.DeleteFunc(slices.Clone(p.targets), func(t *target) bool { return len(t.items) == 0 })
+func planTrial(x *run, count int) *trial {
+	t := &trial{x: x, size: min(x.Trial, count)}
+	t.rest = count - t.size
+
+	var targets []*trialTarget
+	for _, q := range x.sending() {
+		for _, to := range q.plan.targets {
+			if len(to.items) > 0 {
+				targets = append(targets, &trialTarget{*to, q})
+			}
+		}
+	}
+
 	shares := make([]int, len(targets))
 	for range t.size {
 		neediest := 0
@@ -41,9 +50,15 @@ func (x *execution) planTrial(p *Plan, read source.Status) *trial {
 		}
 		t.targets = append(t.targets, &first)
 	}
-	if x.partialRead(read) != "" {
+	if slices.ContainsFunc(t.targets, func(to *trialTarget) bool { return !to.from.readWhole }) {
 		t.blind = "the queue was not read whole or has other consumers, so what comes back may not be seen"
 	}
+	return t
+}
+
+// describe returns the trial's line in the plan.
+func (t *trial) describe() string {
+	x := t.x
 	line := fmt.Sprintf("Trial: %s first, spread over the selection. ", plural.Of(t.size, "message"))
 	if t.blind != "" {
 		line += fmt.Sprintf("A failure could go unnoticed within %s, since %s. The trial therefore stops before the rest.", x.trialWait(), t.blind)
@@ -52,12 +67,11 @@ func (x *execution) planTrial(p *Plan, read source.Status) *trial {
 	} else {
 		line += fmt.Sprintf("If consumers take them and none comes back within %s, the rest follows.", x.trialWait())
 	}
-	p.Lines, p.Trial = append(p.Lines, line), t.size
-	return t
+	return line
 }
 
 // blindness returns why a second failure of the message might not be back in the queue within the wait, or "".
-func (x *execution) blindness(ctx context.Context, out *outgoing) string {
+func (x *preparer) blindness(ctx context.Context, out *outgoing) string {
 	t := out.trail
 	rejectedThere := slices.ContainsFunc(t.deaths, func(d death) bool { return d.rejected() && d.queue == out.queue })
 	parked := t.parkedByFramework() && (!t.failure.NamesQueue() || t.failure.Queue == out.queue)
@@ -75,7 +89,7 @@ func (x *execution) blindness(ctx context.Context, out *outgoing) string {
 }
 
 // retryTime returns how long the message has waited between its attempts the first time.
-func (x *execution) retryTime(ctx context.Context, t *trail, target string) (total time.Duration, known bool) {
+func (x *preparer) retryTime(ctx context.Context, t *trail, target string) (total time.Duration, known bool) {
 	number := func(header string) uint64 {
 		v, _ := t.headers.Get(header)
 		n, _ := v.Uint64()

@@ -95,7 +95,8 @@ func (h *holder) run(ctx context.Context, s *session) *Error {
 	h.set = unacked.NewSet(h.kind, h.ch)
 
 	h.into.announce(s.c.Status())
-	if h.err = h.read(ctx); h.err == nil {
+	h.err = h.read(ctx)
+	if h.err = cmp.Or(h.err, h.into.readingEnded()); h.err == nil {
 		h.err = h.use(ctx, h)
 	}
 	h.err = cmp.Or(h.err, h.set.Requeue()) // if this fails, closing the connection requeues the messages

@@ -96,6 +96,14 @@ func (w *heldWriter) announce(st source.Status) {
 	}
 }
 
+// readingEnded lets the action save what a requeue would lose.
+func (w *heldWriter) readingEnded() error {
+	if interested, ok := w.to.(interface{ ReadingEnded() error }); ok {
+		return interested.ReadingEnded()
+	}
+	return nil
+}
+
 // staying returns how many of the held messages will not be acknowledged in queue order: all, unless the
 // action can tell.
 func (w *heldWriter) staying() int {

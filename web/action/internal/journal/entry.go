@@ -1,4 +1,4 @@
-package action
+package journal
 
 import (
 	"bufio"
@@ -13,7 +13,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
@@ -22,47 +21,48 @@ import (
 )
 
 // The files of an action. While it is planned they are in a hidden directory, which is renamed to the
-// action's id once the originals are synced. From then on originalsFile never changes.
+// action's id once the originals are synced. From then on OriginalsFile never changes.
 const (
-	recordFile    = "action.json"
-	originalsFile = "originals.jsonl" // a JSON Lines export
-	statesFile    = "states.log"      // lines of "N STATE", only appended to
+	RecordFile    = "action.json"
+	OriginalsFile = "originals.jsonl" // a JSON Lines export
+	StatesFile    = "states.log"      // lines of "N STATE", only appended to
 	stagingPrefix = ".plan-"
 	locksDir      = ".locks" // apart from the actions, because Windows cannot rename a directory with open files
 )
 
-// original is where a message is in originalsFile.
-type original struct {
+// Original is where a message is in OriginalsFile.
+type Original struct {
 	N            int // its line, from 1
-	Print        fingerprint
+	Print        Fingerprint
 	offset, size int64
 }
 
-// entry is the directory of one action, locked against other processes.
-type entry struct {
-	journal
+// Entry is the directory of one action, locked against other processes.
+type Entry struct {
+	Journal
 	path   string
 	unlock func()
 	staged bool
 
 	originals durable.File
 	writer    *bufio.Writer // of originals, while staged
-	last      original
+	last      Original
 	buf       []byte
 	log       durable.File // nil until a state is logged
 }
 
-func (e *entry) id() string { return strings.TrimPrefix(filepath.Base(e.path), stagingPrefix) }
+// ID is the name of the action.
+func (e *Entry) ID() string { return strings.TrimPrefix(filepath.Base(e.path), stagingPrefix) }
 
-func (e *entry) openOriginals() (err error) {
-	if e.originals, err = e.disk.OpenFile(filepath.Join(e.path, originalsFile), os.O_RDONLY); err != nil {
+func (e *Entry) openOriginals() (err error) {
+	if e.originals, err = e.disk.OpenFile(filepath.Join(e.path, OriginalsFile), os.O_RDONLY); err != nil {
 		return fmt.Errorf("read the journal: %w", err)
 	}
 	return nil
 }
 
-// close unlocks the entry, and removes it if it is only a plan.
-func (e *entry) close() {
+// Close unlocks the entry, and removes it if it is only a plan.
+func (e *Entry) Close() {
 	for _, f := range []durable.File{e.originals, e.log} {
 		if f != nil {
 			_ = f.Close()
@@ -73,11 +73,18 @@ func (e *entry) close() {
 	}
 	e.unlock()
 	if e.staged {
-		_ = e.disk.RemoveAll(e.lockFile(e.id()))
+		_ = e.disk.RemoveAll(e.lockFile(e.ID()))
 	}
 }
 
-func (e *entry) addOriginal(m archive.Message, target string, o *original) error {
+// Discard is Close for an entry that has turned out to record nothing.
+func (e *Entry) Discard() {
+	e.staged = true
+	e.Close()
+}
+
+// AddOriginal appends a message to a staged entry, and sets its position in o.
+func (e *Entry) AddOriginal(m archive.Message, target string, o *Original) error {
 	member := typedjson.AppendMember
 	appendBase64 := func(dst, b []byte) []byte { return append(base64.StdEncoding.AppendEncode(append(dst, '"'), b), '"') }
 	b := fmt.Appendf(e.buf[:0], `{"fingerprint":"%x","seq":%d`, o.Print[:], m.Seq())
@@ -98,9 +105,9 @@ func (e *entry) addOriginal(m archive.Message, target string, o *original) error
 	return journalError(err)
 }
 
-// readOriginal returns a message under the number that it had in its queue. It checks the fingerprint, so
+// ReadOriginal returns a message under the number that it had in its queue. It checks the fingerprint, so
 // that a damaged journal publishes nothing.
-func (e *entry) readOriginal(o *original, into *sources.Batch) (m archive.Message, err error) {
+func (e *Entry) ReadOriginal(o *Original, into *sources.Batch) (m archive.Message, err error) {
 	var line struct {
 		typedjson.Message
 		Seq uint64 `json:"seq"`
@@ -112,17 +119,17 @@ func (e *entry) readOriginal(o *original, into *sources.Batch) (m archive.Messag
 	if err == nil {
 		m, err = into.Put(line.Delivery(), line.Received, line.Body, nil)
 	}
-	if err == nil && fingerprintOf(m) != o.Print {
+	if err == nil && FingerprintOf(m) != o.Print {
 		err = errors.New("its fingerprint differs")
 	}
 	if err != nil {
-		return m, fmt.Errorf("line %d of %s is damaged: %w", o.N, filepath.Join(e.path, originalsFile), err)
+		return m, fmt.Errorf("line %d of %s is damaged: %w", o.N, filepath.Join(e.path, OriginalsFile), err)
 	}
 	return m.As(line.Seq, m.Origin()), nil
 }
 
-// targetOf returns the member that names the queue which a message was to go to. Older journals have none.
-func (e *entry) targetOf(o *original) string {
+// TargetOf returns the member that names the queue which a message was to go to. Older journals have none.
+func (e *Entry) TargetOf(o *Original) string {
 	var line struct{ Target json.RawMessage }
 	text := make([]byte, o.size)
 	if _, err := e.originals.ReadAt(text, o.offset); err == nil {
@@ -131,11 +138,11 @@ func (e *entry) targetOf(o *original) string {
 	return string(line.Target)
 }
 
-// eachOriginal reads only the fingerprint, with which each line begins.
-func (e *entry) eachOriginal(do func(original) error) error {
-	const from, to = len(`{"fingerprint":"`), len(`{"fingerprint":"`) + 2*len(fingerprint{})
+// EachOriginal reads only the fingerprint, with which each line begins.
+func (e *Entry) EachOriginal(do func(Original) error) error {
+	const from, to = len(`{"fingerprint":"`), len(`{"fingerprint":"`) + 2*len(Fingerprint{})
 	in := bufio.NewReaderSize(io.NewSectionReader(e.originals, 0, 1<<62), 256<<10)
-	for o := (original{N: 1}); ; o.N, o.offset = o.N+1, o.offset+o.size {
+	for o := (Original{N: 1}); ; o.N, o.offset = o.N+1, o.offset+o.size {
 		line, err := in.ReadSlice('\n')
 		if len(line) == 0 && errors.Is(err, io.EOF) {
 			return nil
@@ -145,7 +152,7 @@ func (e *entry) eachOriginal(do func(original) error) error {
 			line, err = in.ReadSlice('\n')
 		}
 		if err != nil || !valid {
-			return fmt.Errorf("line %d of %s is damaged", o.N, filepath.Join(e.path, originalsFile))
+			return fmt.Errorf("line %d of %s is damaged", o.N, filepath.Join(e.path, OriginalsFile))
 		}
 		if err := do(o); err != nil {
 			return err
@@ -153,18 +160,17 @@ func (e *entry) eachOriginal(do func(original) error) error {
 	}
 }
 
-// begin makes a plan an action: it returns when the originals and the record are on disk.
-func (e *entry) begin(r *Record) error {
-	r.ID, r.Started = e.id(), time.Now()
-	err := cmp.Or(e.writer.Flush(), e.originals.Sync(), e.originals.Close(), durable.WriteFile(e.disk, filepath.Join(e.path, statesFile), nil))
+// Begin makes a plan an action: it returns when the originals and the record are on disk.
+func (e *Entry) Begin(record any) error {
+	err := cmp.Or(e.writer.Flush(), e.originals.Sync(), e.originals.Close(), durable.WriteFile(e.disk, filepath.Join(e.path, StatesFile), nil))
 	e.originals = nil
 	if err != nil {
 		return journalError(err)
 	}
-	if err := e.save(r); err != nil {
+	if err := e.Save(record); err != nil {
 		return err
 	}
-	final := filepath.Join(e.dir, r.ID)
+	final := filepath.Join(e.dir, e.ID())
 	if err := e.disk.Rename(e.path, final); err != nil {
 		return journalError(err)
 	}
@@ -172,10 +178,11 @@ func (e *entry) begin(r *Record) error {
 	return cmp.Or(journalError(e.disk.SyncDir(e.dir)), e.openOriginals())
 }
 
-func (e *entry) save(r *Record) error {
-	text, err := json.MarshalIndent(r, "", "  ")
+// Save replaces the record.
+func (e *Entry) Save(record any) error {
+	text, err := json.MarshalIndent(record, "", "  ")
 	if err == nil {
-		err = durable.Replace(e.disk, filepath.Join(e.path, recordFile), append(text, '\n'))
+		err = durable.Replace(e.disk, filepath.Join(e.path, RecordFile), append(text, '\n'))
 	}
 	return journalError(err)
 }

@@ -1,0 +1,124 @@
+package action
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"iter"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/unacked"
+)
+
+// holding is one reading of a queue, whose messages stay unacked until release. Broker.Hold is a callback, and runs
+// here as a coroutine, so that a run can keep several queues held.
+type holding struct {
+	*intake
+	// ctx ends, with a cause, when the messages cannot be held any longer.
+	ctx       context.Context
+	held      Held
+	read      source.Status
+	contended bool // another action with this journal holds the queue
+	acked     int  // acknowledgements that were sent, proven or not
+	heldLater int  // arrivals that a trial has read
+
+	// end lets Hold return, and gives its error.
+	end func(result error) error
+}
+
+// hold reads the queue. It starts again with a new reader if the broker has refused a further channel.
+func (q *queueRun) hold(ctx context.Context, newReader func() (reader, error)) error {
+	for retried := false; ; retried = true {
+		r, err := newReader()
+		if err == nil {
+			err = q.holdOnce(ctx, r)
+		}
+		if retried || !errors.Is(err, unacked.ErrChannelLimit) {
+			return err
+		}
+	}
+}
+
+func (q *queueRun) holdOnce(ctx context.Context, r reader) error {
+	reading, fail := context.WithCancelCause(ctx)
+	unmark, contended := q.journal.MarkQueue(cmp.Or(q.record.Cluster, q.record.Broker), q.record.VHost, q.Queue)
+	h := &holding{intake: newIntake(reading, fail, q, r), contended: contended}
+
+	var result error
+	start, resume := iter.Pull(func(yield func(Held) bool) {
+		defer unmark()
+		defer fail(nil)
+		result = q.broker.Hold(reading, q.Queue, h.intake, func(ctx context.Context, held Held) error {
+			h.ctx = ctx
+			yield(held)
+			return result
+		})
+	})
+	h.end = func(err error) error {
+		result = err
+		resume()
+		return result
+	}
+
+	h.held, _ = start()
+	saved := h.ReadingEnded()
+	if h.held == nil {
+		q.noteDrops(h, false)
+		return cmp.Or(result, saved, errors.New("the queue was not read"))
+	}
+
+	h.read = h.held.Status()
+	q.holding = h
+	q.deliveryCounted = q.deliveryCounted || h.countsDeliveries()
+	return saved
+}
+
+func (h *holding) countsDeliveries() bool {
+	return h.read.Stored > 0 && found(h.read, source.RiskRedeliveryCount)
+}
+
+// ack returns when the queue has applied the acknowledgements.
+func (h *holding) ack(tags []uint64) error {
+	h.acked += len(tags)
+	if err := h.held.Ack(tags); err != nil {
+		return err
+	}
+	if err := h.held.Sync(); err != nil {
+		return err
+	}
+	return h.lastDeliveries.taken(tags)
+}
+
+// release requeues what is held, and counts the queue. It returns err, unless the count shows something worse.
+func (q *queueRun) release(ctx context.Context, err error) error {
+	h := q.holding
+	if h == nil {
+		return err
+	}
+	q.holding = nil
+
+	ctx = context.WithoutCancel(ctx)
+	count := recount{lookup: q.lookup, holding: h, queue: q.Queue, deadLettered: q.deadLettered}
+	if h.ctx.Err() == nil || stopped(context.Cause(h.ctx)) { // otherwise the messages may be back already
+		count.whileHeld = q.depth(ctx, q.Queue)
+	}
+
+	err = h.end(err)
+	count.intact = orderly(err) || h.acked == 0
+	miscounted := count.run(ctx)
+	q.outcome.Recounts = append(q.outcome.Recounts, count.lines...)
+	q.unaccounted = q.unaccounted || !count.accounted
+	q.noteDrops(h, count.accounted)
+
+	if miscounted != nil && (err == nil || stopped(err)) {
+		return miscounted
+	}
+	return err
+}
+
+func (q *queueRun) noteDrops(h *holding, accounted bool) {
+	if line := h.lastDeliveries.conclude(accounted); line != "" {
+		q.outcome.Recounts = append(q.outcome.Recounts, line)
+		q.unaccounted = true
+	}
+}

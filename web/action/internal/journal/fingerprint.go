@@ -1,0 +1,59 @@
+package journal
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/hex"
+	"errors"
+	"slices"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/stamps"
+)
+
+// Fingerprint is the same for every delivery of a message, and for its identical twins.
+type Fingerprint [16]byte
+
+func (f Fingerprint) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, f[:]), nil }
+
+func (f *Fingerprint) UnmarshalText(text []byte) error {
+	if len(text) != 2*len(f) {
+		return errors.New("a fingerprint has 32 digits")
+	}
+	_, err := hex.Decode(f[:], text)
+	return err
+}
+
+// FingerprintOf ignores the order of headers, which a broker may change when it adds its own, and every
+// header that some broker stamps. Journals store the result, so the function must not change.
+func FingerprintOf(m archive.Message) Fingerprint {
+	sum := sha256.New()
+	add := func(parts ...[]byte) {
+		for _, part := range parts {
+			sum.Write(binary.AppendUvarint(nil, uint64(len(part))))
+			sum.Write(part)
+		}
+	}
+	add(m.Exchange(), m.RoutingKey(), binary.AppendUvarint(nil, m.BodySize()), m.Body())
+	for p, err := range m.Header().All() {
+		if err != nil {
+			add(m.Header().Payload())
+		} else if p.Form() != wire.FormTable {
+			add([]byte(p.Name), p.Raw)
+		}
+	}
+	table, ok := m.HeaderTable()
+	var fields [][]byte
+	for f, err := range fieldtable.View(table, fieldtable.RabbitMQ()).All() {
+		if err != nil && ok {
+			add(table)
+		} else if err == nil && !stamps.Named(f.Name) {
+			fields = append(fields, table[f.Offset:f.End])
+		}
+	}
+	slices.SortFunc(fields, slices.Compare)
+	add(fields...)
+	return Fingerprint(sum.Sum(nil))
+}

@@ -1,0 +1,195 @@
+package action
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/headerglass/headerglass/web/action/internal/journal"
+)
+
+// run is one request on a list of queues: it plans each, asks once, and sends from each in turn.
+type run struct {
+	Request
+	*common
+	queues []*queueRun // as they were given
+	trial  *trial      // nil: there is none
+}
+
+// common is what the queues of a run share.
+type common struct {
+	journal journal.Journal
+	// planID is empty for a queue that was named alone, whose error is the run's.
+	planID   string
+	budget   limitBudget
+	promised promisedRoom
+	copies   *copyLedger // nil: copies are sent too
+}
+
+func newRun(request Request, parts []Part, planID string) *run {
+	r := &run{Request: request, common: &common{
+		journal:  request.openJournal(),
+		planID:   planID,
+		budget:   limitBudget{limit: request.Limit},
+		promised: promisedRoom{},
+	}}
+
+	pace := newPace(r.Rate)
+	for _, part := range parts {
+		q := newQueueRun(request, part, r.common)
+		q.pace = pace
+		q.progressed = r.progress
+		r.queues = append(r.queues, q)
+		r.budget.queues = append(r.budget.queues, part.Name)
+	}
+
+	if r.Verb == Redrive && (planID != "" || r.queues[0].Leave != nil) {
+		r.copies = newCopyLedger(r.journal)
+	}
+	return r
+}
+
+func (r *run) do(ctx context.Context) (Report, error) {
+	err := r.planAll(ctx)
+	if err == nil {
+		err = r.confirm(ctx, r.describe())
+	}
+	if err == nil && !r.DryRun {
+		err = r.sendAll(ctx)
+	}
+
+	for _, q := range r.queues {
+		q.finish(ctx, err)
+	}
+	report := r.report()
+	err = r.failures(err)
+	if !r.DryRun {
+		err = cmp.Or(err, r.finishRecords(err, report.Partial))
+	}
+
+	err = report.endedBy(ctx, err)
+	return report, err
+}
+
+func (r *run) planAll(ctx context.Context) error {
+	for i, q := range r.queues {
+		if i > 0 && r.budget.reached(0) {
+			break
+		}
+
+		err := q.makePlan(ctx)
+		if err == nil && len(r.queues) > 1 {
+			err = q.setAside(ctx)
+		}
+
+		switch {
+		case err == nil:
+			r.budget.used += q.plan.Count
+		case r.planID == "" || ctx.Err() != nil:
+			return err
+		default:
+			q.leaveOut(ctx, err)
+		}
+	}
+
+	if r.Trial > 0 && r.count() > 0 {
+		r.trial = planTrial(r, r.count())
+	}
+	return nil
+}
+
+func (r *run) count() (messages int) {
+	for _, q := range r.sending() {
+		messages += q.plan.Count
+	}
+	return messages
+}
+
+// sending returns the queues with planned messages, the one with the most first.
+func (r *run) sending() []*queueRun {
+	queues := slices.DeleteFunc(slices.Clone(r.queues), func(q *queueRun) bool { return q.plan == nil || q.plan.Count == 0 })
+	slices.SortStableFunc(queues, func(a, b *queueRun) int { return cmp.Compare(b.plan.Count, a.plan.Count) })
+	return queues
+}
+
+func (r *run) held() []*queueRun {
+	return slices.DeleteFunc(r.sending(), func(q *queueRun) bool { return q.holding == nil })
+}
+
+// whileHeld returns a context that also ends when a queue cannot be held any longer.
+func (r *run) whileHeld(ctx context.Context) (_ context.Context, stop func()) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	for _, q := range r.held() {
+		holding := q.holding.ctx
+		context.AfterFunc(holding, func() { cancel(context.Cause(holding)) })
+	}
+	return ctx, func() { cancel(nil) }
+}
+
+func (r *run) confirm(ctx context.Context, plan *Plan) error {
+	waiting, stop := r.whileHeld(ctx)
+	defer stop()
+
+	err := r.Confirm(waiting, plan)
+	for _, q := range r.held() {
+		err = cmp.Or(context.Cause(q.holding.ctx), err)
+	}
+	return cmp.Or(context.Cause(ctx), err)
+}
+
+// sendAll returns what ends the whole run. A queue keeps an error that concerns it alone.
+func (r *run) sendAll(ctx context.Context) error {
+	r.linkRecords()
+	if r.trial != nil {
+		if err := r.trial.run(ctx); err != nil {
+			return err
+		}
+	}
+
+	// The time for which a queue may be held is running, so those go first.
+	for _, q := range append(r.held(), r.sending()...) {
+		if q.finished {
+			continue
+		}
+
+		err := q.send(ctx, q.plan.targets)
+		if stopped(err) || (err != nil && ctx.Err() != nil) {
+			return err
+		}
+		q.finish(ctx, err)
+	}
+	return nil
+}
+
+func (r *run) progress() {
+	handled := 0
+	for _, q := range r.queues {
+		handled += q.outcome.Done + q.outcome.Failed.Total
+	}
+	if r.Progress != nil {
+		r.Progress(handled)
+	}
+}
+
+// failures returns the queues' own errors, which outweigh a stop on purpose, or else that of the whole run.
+func (r *run) failures(whole error) error {
+	if r.planID == "" {
+		return r.queues[0].err
+	}
+
+	var own []error
+	for _, q := range r.queues {
+		if q.err != nil && !errors.Is(q.err, whole) {
+			own = append(own, fmt.Errorf("queue %q: %w", q.part.Name, q.err))
+		}
+	}
+	switch {
+	case own == nil:
+		return whole
+	case stopped(whole):
+		return errors.Join(own...)
+	}
+	return errors.Join(append(own, whole)...)
+}

@@ -1,0 +1,119 @@
+package actionplan
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/headerglass/headerglass/fieldtable/plural"
+)
+
+// Past returns the participle of an action's verb.
+func Past(verb string) string {
+	if verb == "redrive" {
+		return "redriven"
+	}
+	return verb + "d"
+}
+
+func (c Change) String() string {
+	if c.Kind == DropFailureHeader {
+		return "drop header " + c.Text
+	}
+	return c.Text
+}
+
+// Lines describes the plan in full.
+func (q *Queue) Lines(verb string) []string {
+	if q.LeftOut != "" {
+		return []string{fmt.Sprintf("Queue %q is left out: %s", q.Label, q.LeftOut)}
+	}
+
+	heading := fmt.Sprintf("Queue %q in vhost %q at %s: %s read.", q.Name, q.VHost, q.Broker, plural.Of(q.Read, "message"))
+	if q.RestoredID != "" {
+		heading = fmt.Sprintf("Action %s: %s of queue %q in vhost %q.", q.RestoredID, q.RestoredVerb, q.Name, q.VHost)
+	}
+	return slices.Concat([]string{heading}, q.sendLines(verb), q.changeLines(Notable, DropFailureHeader, Routine), q.exceptions())
+}
+
+// Summary has the lines that matter beside the count and the targets.
+func (q *Queue) Summary(verb string) (lines []string) {
+	if q.LeftOut != "" {
+		return q.Lines(verb)
+	}
+
+	if len(q.Targets()) != 1 {
+		lines = q.sendLines(verb)
+	}
+	lines = slices.Concat(lines, q.changeLines(Notable), q.exceptions())
+	if len(q.changeLines(DropFailureHeader)) > 0 {
+		lines = append(lines, "The headers that record the failure are removed.")
+	}
+	return lines
+}
+
+// Targets returns the queues that get messages.
+func (q *Queue) Targets() (names []string) {
+	for _, send := range q.Sends {
+		if send.Target != "" {
+			names = append(names, send.Target)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func (q *Queue) sendLines(verb string) (lines []string) {
+	for _, send := range q.Sends {
+		line := verb + " " + plural.Of(send.Count, "message")
+		if send.Target != "" {
+			line += fmt.Sprintf(" to queue %q, %s", send.Target, send.Route)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+func (q *Queue) changeLines(kinds ...ChangeKind) (lines []string) {
+	if q.Count == 0 {
+		return nil
+	}
+
+	byText := func(a, b Change) int { return cmp.Compare(a.String(), b.String()) }
+	for _, change := range slices.SortedFunc(maps.Keys(q.Changes), byText) {
+		if slices.Contains(kinds, change.Kind) {
+			lines = append(lines, fmt.Sprintf("%s (%s)", change, plural.Of(q.Changes[change], "message")))
+		}
+	}
+	return lines
+}
+
+func (q *Queue) exceptions() []string {
+	return slices.Concat(q.Refused.Lines("cannot go"), q.Skipped.Lines("skipped"), q.Warnings)
+}
+
+// Lines describes the outcome. The plan has named the refused and skipped messages.
+func (o *Outcome) Lines(verb string) (lines []string) {
+	if o.JournalID != "" {
+		lines = o.Failed.Lines("failed, and nothing was removed")
+		lines = append(lines, fmt.Sprintf("%s %s.", plural.Of(o.Done, "message"), Past(verb)))
+	}
+
+	name := func(names []string, text string) {
+		if len(names) > 0 {
+			lines = append(lines, text+Listed(names))
+		}
+	}
+	name(o.Repeated, "The interrupted run may have published these too: ")
+	name(o.Unconfirmed, "These were sent but not confirmed, so running it again may publish them twice: ")
+	switch verb {
+	case "delete":
+		name(o.Unremoved, "The queue has not confirmed that these are deleted: ")
+	case "restore":
+		name(o.Unremoved, "These were published, but the journal does not say so, so running it again publishes them twice: ")
+	default:
+		name(o.Unremoved, "These were published, but may still be in the queue, so running it again may publish them twice: ")
+	}
+	return slices.Concat(lines, o.Remarks, o.Recounts)
+}
