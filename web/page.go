@@ -112,7 +112,11 @@ func (s *Server) problem(v sources.View, f failure) *kit.Problem {
 		p.Title = "Busy"
 	case http.StatusConflict:
 		p.Title = "Incomplete"
-		p.Hint = s.cfg.Remedies.Body
+		if errors.Is(f.Err, errPick) {
+			p.Title = "Not possible now"
+		} else if errors.Is(f.Err, errBodyPrefix) {
+			p.Hint = s.cfg.Remedies.Body
+		}
 	case http.StatusInternalServerError:
 		p.Title = "Failed"
 	}

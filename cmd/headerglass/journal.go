@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"text/tabwriter"
@@ -56,6 +57,12 @@ func (c *journalCmd) Run(std stdio) error {
 	dir, err := c.journalDir(std.env)
 	if err != nil {
 		return err
+	}
+	if plan := action.Together(dir, c.ID); len(plan) > 0 {
+		for _, r := range plan {
+			printLines(std.out, append(describeAction(dir, &r), ""))
+		}
+		return nil
 	}
 	if c.ID != "" {
 		r, err := action.Find(dir, c.ID)
@@ -120,7 +127,7 @@ func describeAction(dir string, r *action.Record) []string {
 	if len(r.Continues) > 0 {
 		lines = append(lines, "Continues: "+strings.Join(r.Continues, ", "))
 	}
-	lines = append(append(append(lines, r.Edits...), r.Refused...), "Outcome: "+outcomeOf(dir, r))
+	lines = append(slices.Concat(lines, r.Edits, r.Refused, r.Skipped), "Outcome: "+outcomeOf(dir, r))
 	for _, run := range r.Runs {
 		head := fmt.Sprintf("%s by %s", run.Verb, run.User)
 		if !run.Ended.IsZero() {

@@ -34,6 +34,16 @@ type Entry struct {
 	Count   int    `json:"count,omitempty"`
 	// Omitted counts the refusals before this one that were too many to be written.
 	Omitted int `json:"omitted,omitempty"`
+	// Queues has every queue of an action. It is a pointer so that entries can be compared.
+	Queues *[]QueueEntry `json:"queues,omitempty"`
+}
+
+// QueueEntry is one queue of an action.
+type QueueEntry struct {
+	Source  string `json:"source"`
+	Planned int    `json:"planned"`
+	Done    int    `json:"done"`
+	Journal string `json:"journal,omitempty"`
 }
 
 // The events.

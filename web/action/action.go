@@ -52,6 +52,8 @@ type Request struct {
 	Queue  string
 	// Journal is the journal's directory, and User who is recorded in it.
 	Journal, User string
+	// Anonymous tells a Desk that User is no login, so that everyone counts as the same person.
+	Anonymous bool
 
 	// Filter selects the messages; nil selects all. With Chosen it is only recorded.
 	Filter *query.Filter

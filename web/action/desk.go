@@ -3,8 +3,8 @@ package action
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -12,7 +12,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 )
 
-// Desk runs the actions that are asked for on a page, one at a time, each in the background between its
+// Desk runs the actions that are asked for on a page, one at a time on each queue, each in the background between its
 // requests. It is safe for concurrent use.
 type Desk struct {
 	// Journal is the journal's directory.
@@ -31,49 +31,6 @@ type Desk struct {
 	running sync.WaitGroup
 }
 
-// Stage is how far a Job is.
-type Stage string
-
-// The stages of a Job.
-const (
-	Planning Stage = "planning"
-	Planned  Stage = "planned" // it waits for confirmation
-	Running  Stage = "running"
-	Ended    Stage = "ended"
-)
-
-// Job is an action of a Desk at one moment.
-type Job struct {
-	ID, Source string
-	Verb       Verb
-	Stage      Stage
-	// Plan and Count are set from Planned on. Done counts the messages that are dealt with.
-	Plan        []string
-	Count, Done int
-	// Trial is how many of Count go first. The job is Planned again for the rest.
-	Trial int
-	// Report and Error are set at the end.
-	Report Report
-	Error  string
-
-	// Sources has all that it acts on; Source is the first.
-	Sources []string
-	// Total, Summary and Targets are those of the first plan.
-	Total            int
-	Summary, Targets []string
-	// Tried is the size of a trial that has ended, and CameBack says that it has not passed.
-	Tried    int
-	CameBack bool
-}
-
-type job struct {
-	Job
-	user      string
-	confirmed chan struct{}
-	stop      context.CancelFunc
-	censor    *censor
-}
-
 const (
 	keptJobs = 20
 	// confirmTime is how long a plan keeps its queue's messages from everybody else.
@@ -81,7 +38,7 @@ const (
 )
 
 var (
-	// ErrBusy refuses an action while another is running.
+	// ErrBusy refuses an action while another has its queue.
 	ErrBusy = errors.New("another action is running; wait for it, or stop it")
 	// ErrNoJob is returned for an id that is unknown, or whose job is not at the stage for this step.
 	ErrNoJob = errors.New("this action is not waiting any more; plan it again")
@@ -89,8 +46,8 @@ var (
 	errNotConfirmed = errors.New("the plan was not confirmed in time")
 )
 
-// Plan starts to plan a request on a source, and returns the job's id. An earlier plan that still waits for
-// confirmation is dropped. The Desk fills in the broker, the journal and the callbacks.
+// Plan starts to plan a request on a source, and returns the job's id. The user's own plan that still waits on
+// that source is replaced. The Desk fills in the broker, the journal and the callbacks.
 func (d *Desk) Plan(source string, r Request) (id string, err error) {
 	return d.PlanAll([]SourcePart{{source, r.Chosen, r.ID}}, r)
 }
@@ -103,34 +60,31 @@ func (d *Desk) PlanAll(parts []SourcePart, r Request) (id string, err error) {
 	if err := r.check(); err != nil {
 		return "", err
 	}
-	if err := d.dropPlan(); err != nil {
+
+	replaced, err := d.replaceOwnPlans(parts, r.User)
+	if err != nil {
 		return "", err
 	}
+	for _, id := range replaced {
+		d.Await(context.Background(), id, replaceTimeout, Planned)
+	}
+
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.closed || (len(d.jobs) > 0 && d.jobs[len(d.jobs)-1].Stage != Ended) {
-		return "", ErrBusy
-	}
-	ctx, stop := context.WithCancel(context.Background())
 	r.censor = newCensor(d.redactionOf(&r))
-	j := &job{Job{ID: rand.Text(), Source: parts[0].Source, Verb: r.Verb, Stage: Planning}, r.User, make(chan struct{}, 1), stop, r.censor}
-	for _, part := range parts {
-		j.Sources = append(j.Sources, part.Source)
+	if err := d.makeRoom(parts); err != nil {
+		return "", err
 	}
-	d.jobs = append(d.jobs[max(len(d.jobs)-keptJobs, 0):], j)
+
+	ctx, stop := context.WithCancel(context.Background())
+	j := newJob(&r, parts, stop)
+	d.jobs = append(d.jobs, j)
 	d.running.Go(func() {
 		defer stop()
 		report, err := d.run(ctx, j, r, parts)
-		report.Lines = r.censor.lines(report.Lines...)
+
 		var ended Job
-		d.update(func() { ended = j.Job })
-		ended.Stage, ended.Report = Ended, report
-		if err != nil {
-			ended.Error = r.censor.lines(err.Error())[0]
-		}
-		if errors.Is(err, errTrialFailed) {
-			ended.Tried, ended.CameBack = ended.Trial, true
-		}
+		d.update(func() { ended = j.ended(report, err) })
 		if r.Ended != nil {
 			r.Ended(ended)
 		}
@@ -153,19 +107,6 @@ func (d *Desk) redactionOf(r *Request) *archive.Redaction {
 	return nil
 }
 
-func (d *Desk) dropPlan() error {
-	jobs := d.Jobs()
-	if len(jobs) == 0 || jobs[0].Stage == Ended {
-		return nil
-	}
-	if jobs[0].Stage != Planned {
-		return ErrBusy
-	}
-	d.Stop(jobs[0].ID)
-	d.Await(context.Background(), jobs[0].ID, 10*time.Second, Planned)
-	return nil
-}
-
 func (d *Desk) run(ctx context.Context, j *job, r Request, parts []SourcePart) (Report, error) {
 	r.Journal, r.ConfirmRest = d.Journal, true
 	progress, before := 0, 0 // what was dealt with in all, and before the current plan
@@ -175,17 +116,7 @@ func (d *Desk) run(ctx context.Context, j *job, r Request, parts []SourcePart) (
 	}
 	r.Confirm = func(ctx context.Context, p *Plan) error {
 		before = progress
-		d.update(func() {
-			if j.Tried = j.Trial; j.Tried == 0 {
-				j.Total = p.Count
-				j.Summary = r.censor.lines(p.Summary...)
-				j.Targets = r.censor.names(p.Targets)
-			}
-			j.Plan = r.censor.lines(p.Lines...)
-			j.Count = p.Count
-			j.Done = 0
-			j.Trial = p.Trial
-		})
+		d.update(func() { j.show(p) })
 		if p.Count == 0 {
 			return nil
 		}
@@ -244,9 +175,11 @@ func (d *Desk) Confirm(id, user string, count int) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	switch j := d.find(id); {
+	case j != nil && j.replaced:
+		return fmt.Errorf("it was replaced by your newer plan, so %w", ErrNoJob)
 	case j == nil || j.Stage != Planned:
 		return ErrNoJob
-	case user != j.user:
+	case !j.belongsTo(user):
 		return UsageError("a plan can be confirmed only by the user who made it")
 	case j.Verb == Delete && count != j.Count:
 		return UsageError("to delete the messages, type their number")

@@ -121,17 +121,39 @@ func (q *queueRun) leaveOut(ctx context.Context, why error) {
 	q.plan = &queuePlan{Queue: actionplan.Queue{Label: q.part.Name, LeftOut: why.Error(), Partial: true}}
 }
 
-// begin holds the queue again if it was set aside, and has the originals on disk.
-func (q *queueRun) begin(ctx context.Context) error {
-	if err := cmp.Or(context.Cause(ctx), q.connect(ctx)); err != nil {
+// resume holds the queue again if it was set aside, and takes the messages that are gone out of its plan.
+func (q *queueRun) resume(ctx context.Context) error {
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	if err := q.connect(ctx); err != nil || q.holding != nil || q.Verb == Restore {
 		return err
 	}
-	if q.holding == nil && q.Verb != Restore {
-		if err := q.hold(ctx, func() (reader, error) { return newFinder(q.plan), nil }); err != nil {
-			return err
-		}
+	if err := q.hold(ctx, func() (reader, error) { return newFinder(q.plan), nil }); err != nil {
+		return err
 	}
-	if q.outcome.JournalID != "" {
+
+	var gone actionplan.Groups
+	for _, t := range q.plan.targets {
+		t.items = slices.DeleteFunc(t.items, func(it *item) bool {
+			if it.state == "" && it.tag == 0 {
+				gone.Add(it.name, "it has left the queue since the plan was made, or another client holds it")
+			}
+			return it.tag == 0
+		})
+	}
+	q.vanished += gone.Total
+	q.plan.Count -= gone.Total
+	q.outcome.Remarks = append(q.outcome.Remarks, gone.Lines("not sent")...)
+	return nil
+}
+
+// begin returns when the queue is held, and the originals are on disk.
+func (q *queueRun) begin(ctx context.Context) error {
+	if err := q.resume(ctx); err != nil {
+		return err
+	}
+	if q.outcome.JournalID != "" || q.plan.Count == 0 {
 		return nil
 	}
 
@@ -160,18 +182,9 @@ func (q *queueRun) send(ctx context.Context, targets []*target) error {
 		return q.sendAll(ctx, targets)
 	}
 
-	var gone actionplan.Groups
 	for _, t := range targets {
-		t.items = slices.DeleteFunc(t.items, func(it *item) bool {
-			if it.state == "" && it.tag == 0 {
-				gone.Add(it.name, "it has left the queue since the plan was made, or another client holds it")
-			}
-			return it.state != "" || it.tag == 0
-		})
+		t.items = slices.DeleteFunc(t.items, func(it *item) bool { return it.state != "" || it.tag == 0 })
 	}
-	q.vanished += gone.Total
-	q.outcome.Remarks = append(q.outcome.Remarks, gone.Lines("not sent")...)
-
 	return q.sendAll(q.holding.ctx, targets)
 }
 

@@ -64,10 +64,22 @@ func (x *Request) trialWait() time.Duration { return cmp.Or(x.TrialWait, Default
 func (t *trial) run(ctx context.Context) error {
 	x := t.x
 	for _, to := range t.targets {
+		if err := to.from.resume(ctx); err != nil {
+			return err
+		}
+	}
+	switch count := x.count(); {
+	case count == 0:
+		return nil
+	case count < t.size+t.rest: // messages have left their queue since the plan
+		return planTrial(x, count).run(ctx)
+	}
+
+	for _, to := range t.targets {
 		if err := t.send(ctx, to); err != nil {
 			return err
 		}
-		if to.from.outcome.Failed.Total > 0 || to.from.vanished > 0 {
+		if to.from.outcome.Failed.Total > 0 {
 			return errTrialFailed
 		}
 	}

@@ -14,19 +14,28 @@ import (
 // settleTime is how long a response waits for a job, so that a short step needs no second request.
 const settleTime = 1500 * time.Millisecond
 
+// Operator is who takes a step.
+type Operator struct {
+	Name string
+	// Anonymous says that the server has no login.
+	Anonymous bool
+}
+
 // Step carries out what a form asks for, on the job with this id or on a new one, and returns the job.
 func Step(
-	ctx context.Context, desk *action.Desk, req *params.Request, user, id string, form url.Values, audit Audit,
+	ctx context.Context, desk *action.Desk, req *params.Request, user Operator, id string, form url.Values, audit Audit,
 ) (job action.Job, err error) {
 	job, _ = desk.Await(ctx, id, 0)
 	if err := audit.begin(req, form, job); err != nil {
 		return job, err
 	}
 	defer func() { audit.refused(err) }()
-	switch do := form.Get("do"); do {
+
+	r := action.Request{Verb: action.Verb(form.Get("do")), User: user.Name, Anonymous: user.Anonymous, Ended: audit.ended}
+	switch form.Get("do") {
 	case "confirm":
 		count, _ := strconv.Atoi(form.Get("count"))
-		err = desk.Confirm(id, user, count)
+		err = desk.Confirm(id, user.Name, count)
 	case "stop":
 		desk.Stop(id)
 		desk.Await(ctx, id, settleTime, action.Planned)
@@ -34,9 +43,9 @@ func Step(
 		if job.Report.ID == "" {
 			return job, action.ErrNoJob
 		}
-		id, err = desk.PlanAll(job.Undo(), action.Request{Verb: action.Restore, User: user, Ended: audit.ended})
+		id, err = desk.PlanAll(job.Undo(), r)
 	default:
-		id, err = plan(ctx, desk, req, action.Request{Verb: action.Verb(do), User: user, Ended: audit.ended}, form)
+		id, err = plan(ctx, desk, req, r, form)
 	}
 	if err != nil {
 		return job, err

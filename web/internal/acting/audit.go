@@ -26,6 +26,7 @@ func (a *Audit) begin(req *params.Request, form url.Values, job action.Job) erro
 		e.Source = job.Source
 		e.Job = job.ID
 		e.Count = job.Count
+		e.Queues = auditedQueues(job)
 	} else {
 		e.Step, e.To = "plan", form.Get("to")
 		if slices.Contains([]action.Verb{action.Redrive, action.Move, action.Delete}, action.Verb(do)) {
@@ -55,9 +56,22 @@ func (a *Audit) ended(job action.Job) {
 	e.Job = job.ID
 	e.Journal = job.Report.ID
 	e.Count = job.Report.Done
+	e.Queues = auditedQueues(job)
 	e.Outcome = "ok"
 	if job.Error != "" {
 		e.Outcome = "failed"
 	}
 	_ = a.Log.Write(e) // it is logged, and the journal has the action
+}
+
+func auditedQueues(job action.Job) *[]access.QueueEntry {
+	if len(job.Queues) == 0 {
+		return nil
+	}
+
+	var queues []access.QueueEntry
+	for _, q := range job.Queues {
+		queues = append(queues, access.QueueEntry{Source: q.Label, Planned: q.Planned, Done: q.Done, Journal: q.JournalID})
+	}
+	return &queues
 }

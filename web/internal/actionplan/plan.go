@@ -60,3 +60,10 @@ type Outcome struct {
 	// Remarks are about targets, and Recounts about the queue after each reading.
 	Remarks, Recounts []string
 }
+
+// Tally is a queue's plan and outcome without anything that quotes a message, for the API and the audit log.
+type Tally struct {
+	Label, JournalID               string
+	Targets                        []string
+	Planned, Skipped, Done, Failed int
+}

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/internal/actionplan"
 )
 
 type actionList struct {
@@ -12,24 +13,42 @@ type actionList struct {
 }
 
 type actionJob struct {
-	ID      string   `json:"id"`
+	ID      string        `json:"id"`
+	Source  string        `json:"source"`
+	Action  string        `json:"action" enum:"redrive,move,delete,restore"`
+	Stage   string        `json:"stage" enum:"planning,planned,running,ended"`
+	Plan    []octets      `json:"plan"`
+	Count   int           `json:"count" doc:"messages in the plan"`
+	Trial   int           `json:"trial" doc:"those of them that go first; the stage is then planned again for the rest"`
+	Done    int           `json:"done" doc:"messages that were acted on; while it runs, also those that failed"`
+	Failed  int           `json:"failed"`
+	Partial bool          `json:"partial"`
+	Report  []octets      `json:"report"`
+	Journal *string       `json:"journal" doc:"its id in the journal"`
+	Error   *octets       `json:"error"`
+	Queues  []actionQueue `json:"queues" doc:"every queue that it acts on; source is the first"`
+}
+
+type actionQueue struct {
 	Source  string   `json:"source"`
-	Action  string   `json:"action" enum:"redrive,move,delete,restore"`
-	Stage   string   `json:"stage" enum:"planning,planned,running,ended"`
-	Plan    []octets `json:"plan"`
-	Count   int      `json:"count" doc:"messages in the plan"`
-	Trial   int      `json:"trial" doc:"those of them that go first; the stage is then planned again for the rest"`
-	Done    int      `json:"done" doc:"messages that were acted on; while it runs, also those that failed"`
+	Targets []octets `json:"targets"`
+	Planned int      `json:"planned"`
+	Skipped int      `json:"skipped" doc:"messages that stay on purpose, such as copies"`
+	Done    int      `json:"done" doc:"set at the end, like failed and journal"`
 	Failed  int      `json:"failed"`
-	Partial bool     `json:"partial"`
-	Report  []octets `json:"report"`
-	Journal *string  `json:"journal" doc:"its id in the journal"`
-	Error   *octets  `json:"error"`
+	Journal *string  `json:"journal"`
 }
 
 // WriteActions sends jobs, and the token that changes them.
 func WriteActions(w http.ResponseWriter, token string, jobs []action.Job) error {
 	text := func(line string) octets { return octets(line) }
+	queue := func(q actionplan.Tally) actionQueue {
+		return actionQueue{
+			Source: q.Label, Targets: convert(q.Targets, text), Journal: nullIfEmpty(q.JournalID),
+			Planned: q.Planned, Skipped: q.Skipped, Done: q.Done, Failed: q.Failed,
+		}
+	}
+
 	return Write(w, &actionList{token, convert(jobs, func(j action.Job) actionJob {
 		if j.Stage == action.Ended {
 			j.Done = j.Report.Done
@@ -37,7 +56,7 @@ func WriteActions(w http.ResponseWriter, token string, jobs []action.Job) error 
 		return actionJob{
 			ID: j.ID, Source: j.Source, Action: string(j.Verb), Stage: string(j.Stage), Plan: convert(j.Plan, text),
 			Count: j.Count, Trial: j.Trial, Done: j.Done, Failed: j.Report.Failed, Partial: j.Report.Partial, Report: convert(j.Report.Lines, text),
-			Journal: nullIfEmpty(j.Report.ID), Error: knownText(j.Error),
+			Journal: nullIfEmpty(j.Report.ID), Error: knownText(j.Error), Queues: convert(j.Queues, queue),
 		}
 	})})
 }

@@ -1,0 +1,119 @@
+package action
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"slices"
+
+	"github.com/headerglass/headerglass/web/internal/actionplan"
+)
+
+// Stage is how far a Job is.
+type Stage string
+
+// The stages of a Job.
+const (
+	Planning Stage = "planning"
+	Planned  Stage = "planned" // it waits for confirmation
+	Running  Stage = "running"
+	Ended    Stage = "ended"
+)
+
+// Job is an action of a Desk at one moment.
+type Job struct {
+	ID, Source string
+	Verb       Verb
+	Stage      Stage
+	// Plan and Count are set from Planned on. Done counts the messages that are dealt with.
+	Plan        []string
+	Count, Done int
+	// Trial is how many of Count go first. The job is Planned again for the rest.
+	Trial int
+	// Report and Error are set at the end.
+	Report Report
+	Error  string
+
+	// Sources has all that it acts on; Source is the first.
+	Sources []string
+	// Total, Summary and Targets are those of the first plan.
+	Total            int
+	Summary, Targets []string
+	// Tried is the size of a trial that has ended, and CameBack says that it has not passed.
+	Tried    int
+	CameBack bool
+	// Queues has an entry for each of Sources.
+	Queues []actionplan.Tally
+}
+
+type job struct {
+	Job
+	user      string
+	anonymous bool
+	replaced  bool
+	confirmed chan struct{}
+	stop      context.CancelFunc
+	censor    *censor
+}
+
+func newJob(r *Request, parts []SourcePart, stop context.CancelFunc) *job {
+	j := &job{user: r.User, anonymous: r.Anonymous, confirmed: make(chan struct{}, 1), stop: stop, censor: r.censor}
+	j.Job = Job{ID: rand.Text(), Source: parts[0].Source, Verb: r.Verb, Stage: Planning}
+	for _, part := range parts {
+		j.Sources = append(j.Sources, part.Source)
+		j.Queues = append(j.Queues, actionplan.Tally{Label: part.Source})
+	}
+	return j
+}
+
+func (j *job) belongsTo(user string) bool { return j.anonymous || j.user == user }
+
+// show takes the first plan, or the question about the rest after a trial.
+func (j *job) show(p *Plan) {
+	j.Tried = j.Trial
+	j.Plan = j.censor.lines(p.Lines...)
+	j.Count = p.Count
+	j.Done = 0
+	j.Trial = p.Trial
+	if j.Tried > 0 {
+		return
+	}
+
+	j.Total = p.Count
+	j.Summary = j.censor.lines(p.Summary...)
+	j.Targets = j.censor.names(p.Targets)
+	j.Queues = slices.Clone(j.Queues) // earlier copies of the Job share it
+	for _, q := range p.Queues {
+		tally := &j.Queues[slices.Index(j.Sources, q.Label)]
+		tally.Planned = q.Count
+		tally.Skipped = q.Skipped.Total
+		tally.Targets = j.censor.names(q.Targets())
+	}
+}
+
+// ended returns the job as it is after this result.
+func (j *job) ended(report Report, err error) Job {
+	ended := j.Job
+	ended.Stage = Ended
+	ended.Queues = slices.Clone(j.Queues)
+	for i, o := range report.Queues {
+		ended.Queues[i].Done = o.Done
+		ended.Queues[i].Failed = o.Refused.Total + o.Failed.Total
+		ended.Queues[i].JournalID = o.JournalID
+	}
+
+	ended.Report = report
+	ended.Report.Queues = nil // its texts are not redacted
+	ended.Report.Lines = j.censor.lines(report.Lines...)
+	if j.replaced {
+		ended.Report.Lines = append(ended.Report.Lines, "This plan was replaced by your newer one for the same queue.")
+	}
+
+	if err != nil {
+		ended.Error = j.censor.lines(err.Error())[0]
+	}
+	if errors.Is(err, errTrialFailed) {
+		ended.Tried, ended.CameBack = ended.Trial, true
+	}
+	return ended
+}
