@@ -95,8 +95,8 @@ func earlierDeaths(message Message) (queues []string) {
 		return nil
 	}
 
-	for death := range deaths.All() {
-		if table, ok := death.Table(); ok {
+	for scan := deaths.Scan(); scan.Next(); {
+		if table, ok := scan.Value().Table(); ok {
 			queue, _ := table.Get("queue")
 			queues = append(queues, string(queue.Raw()))
 		}

@@ -36,8 +36,8 @@ func envelopeOf(message Message) *envelope {
 		}
 
 		if list, ok := header.Array(); ok {
-			for element := range list.All() {
-				if text, ok := element.Text(); ok {
+			for scan := list.Scan(); scan.Next(); {
+				if text, ok := scan.Value().Text(); ok {
 					e.keys = append(e.keys, key{text: string(text)})
 				}
 			}
