@@ -123,7 +123,7 @@ func checkRoom(t *testing.T, p pkg) {
 	rooms := map[string][]string{
 		"fieldtable/source": {},
 		"web/access":        {"fieldtable/spelled"},
-		"web/action":        {"fieldtable", "web/sources", "web/internal/durable", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
+		"web/action":        {"fieldtable", "web/sources", "web/action/internal", "web/internal/actionplan", "web/internal/durable", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
 		"web/budget":        {},
 		"web/sources":       {"fieldtable", "web/budget", "web/internal/contrast", "web/internal/explain", "web/internal/routing"},
 		"web/export":        {"fieldtable", "web/capture", "web/lake"},
