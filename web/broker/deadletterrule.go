@@ -167,8 +167,10 @@ func latestDeath(headers fieldtable.Table) (queue, key string) {
 func firstElement(table fieldtable.Table, name string) fieldtable.Value {
 	value, _ := table.Get(name)
 	if list, ok := value.Array(); ok {
-		for element := range list.All() {
-			return element
+		for element, err := range list.All() {
+			if err == nil {
+				return element
+			}
 		}
 	}
 	return fieldtable.Value{}
