@@ -252,7 +252,7 @@ func brokerWillChange(a *actingOn) {
 func trialPasses(a *actingOn) {
 	a.deadLetters(50, amqp.Table{"x-queue-type": "quorum"})
 	handled := a.consumeOrders(func(string) bool { return false })
-	a.act(exitOK, "redrive", "--queue|dlq|--q|i >= 3|--trial|5|--trial-wait|2s", "Trial: 5 messages first", "does not prove success", "47 messages redriven.")
+	a.act(exitOK, "redrive", "--queue|dlq|--q|i >= 3|--trial|5|--trial-wait|2s|--management|off", "Trial: 5 messages first", "does not prove success", "47 messages redriven.")
 	eventual(a.t, "all are handled", func() bool { return handled.Load() == 47 })
 	a.expect("dlq", "0 1 2")
 }
@@ -282,7 +282,7 @@ func trialIsBlind(a *actingOn) {
 	a.queue("orders", nil)
 	a.consumeOrders(func(string) bool { return true })
 	a.filled("dlq", nil, 10)
-	a.act(exitIncomplete, "redrive", "--queue|dlq|--all|--to|orders|--trial|2|--trial-wait|2s",
+	a.act(exitIncomplete, "redrive", "--queue|dlq|--all|--to|orders|--trial|2|--trial-wait|2s|--management|off",
 		"is known to bring failures here. The trial therefore stops before the rest.", "2 messages redriven.")
 	a.expectOnly(map[string]int{"dlq": 8})
 

@@ -49,7 +49,7 @@ type item struct {
 	repeat      bool   // an interrupted run has or may have published one like it
 	route       *chosenRoute
 	traits      traits
-	blind       string // in a trial: why its failure could go unnoticed
+	second      *secondFailure // nil unless it is redriven
 	state       journal.State
 	stored      uint64 // its number in the explorer, if it was chosen there
 }

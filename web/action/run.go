@@ -95,7 +95,7 @@ func (r *run) planAll(ctx context.Context) error {
 	}
 
 	if r.Trial > 0 && r.count() > 0 {
-		r.trial = planTrial(r, r.count())
+		r.trial = planTrial(r)
 	}
 	return nil
 }
@@ -143,7 +143,7 @@ func (r *run) confirm(ctx context.Context, plan *Plan) error {
 func (r *run) sendAll(ctx context.Context) error {
 	r.linkRecords()
 	if r.trial != nil {
-		if err := r.trial.run(ctx); err != nil {
+		if err := r.trial.carryOut(ctx); err != nil {
 			return err
 		}
 	}

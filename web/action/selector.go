@@ -17,8 +17,9 @@ import (
 // selector is the reader that makes a plan. It decides on each delivery as it arrives, writes those that it selects
 // to the journal, and keeps only an item of each.
 type selector struct {
-	q      *queueRun
-	sender sender
+	q        *queueRun
+	sender   sender
+	forecast forecast
 
 	scratch   query.Scratch
 	plan      *queuePlan
@@ -35,7 +36,7 @@ type chosenItem struct {
 }
 
 func newSelector(ctx context.Context, q *queueRun) *selector {
-	s := &selector{q: q, plan: newPlan(q.Verb, &q.record)}
+	s := &selector{q: q, forecast: forecast{q: q}, plan: newPlan(q.Verb, &q.record)}
 	s.copies = q.copies.check(&q.record)
 	s.sender.name, s.sender.impersonates = q.broker.User(ctx)
 	if q.Chosen != nil {
@@ -85,8 +86,8 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 	if s.q.Verb == Delete {
 		it.headerBytes += routeBytes(string(m.RoutingKey()), s.q.Queue, false)
 	}
-	if s.q.Trial > 0 {
-		it.blind = s.q.blindness(ctx, &out)
+	if s.q.Verb == Redrive {
+		it.second = s.forecast.of(ctx, &out)
 	}
 	if out.queue == s.plan.targets[0].queue {
 		s.staying--
@@ -184,7 +185,8 @@ func (s *selector) addNotes(read source.Status) {
 		p.Warnings = append(p.Warnings, "The messages that stay keep their order, unless the action is killed or loses its connection: "+
 			"a quorum queue then takes them back in blocks, in any order.")
 	}
-	p.Warnings = slices.Concat(p.Warnings, q.Edits.unmatched(p), p.conversions(read.Broker()), q.holding.lastDeliveries.warnings(), s.q.earlier.notes(p))
+	p.Warnings = slices.Concat(p.Warnings, q.Edits.unmatched(p), p.conversions(read.Broker()), p.dropWarnings(),
+		q.holding.lastDeliveries.warnings(), s.q.earlier.notes(p))
 }
 
 // partialRead says what of a queue was not read, or returns "".

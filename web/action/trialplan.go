@@ -2,127 +2,116 @@ package action
 
 import (
 	"cmp"
-	"context"
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
-	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 )
 
-// planTrial chooses the messages of the trial. Each target gets one as far as they last, and
-// the others are spread evenly.
-func planTrial(x *run, count int) *trial {
-	t := &trial{x: x, size: min(x.Trial, count)}
-	t.rest = count - t.size
+// trialShare is the part of a trial that goes from one queue to one target.
+type trialShare struct {
+	from *queueRun
+	to   *target
+	size int
+}
 
-	var targets []*trialTarget
-	for _, q := range x.sending() {
-		for _, to := range q.plan.targets {
-			if len(to.items) > 0 {
-				targets = append(targets, &trialTarget{*to, q})
-			}
-		}
-	}
+func (s *trialShare) name() targetName { return targetName{s.from.plan.VHost, s.to.queue} }
 
-	shares := make([]int, len(targets))
-	for range t.size {
-		neediest := 0
-		for i, to := range targets {
-			if len(to.items)*shares[neediest] > len(targets[neediest].items)*shares[i] {
-				neediest = i
-			}
-		}
-		shares[neediest]++
+// items are spread evenly over the messages that are still planned.
+func (s *trialShare) items() (items []*item) {
+	all := s.to.items
+	size := min(s.size, len(all))
+	for n := range size {
+		items = append(items, all[(2*n+1)*len(all)/(2*size)])
 	}
-	for i, to := range targets {
-		first := *to
-		first.items = nil
-		for n := range shares[i] {
-			it := to.items[(2*n+1)*len(to.items)/(2*shares[i])]
-			first.items, t.blind = append(first.items, it), cmp.Or(t.blind, it.blind)
-		}
-		if shares[i] == 0 {
-			t.blind = cmp.Or(t.blind, fmt.Sprintf("the trial is too small to include queue %q", to.queue))
-			continue
-		}
-		t.targets = append(t.targets, &first)
+	return items
+}
+
+// planTrial gives each target one message, even if that takes more than were asked for.
+func planTrial(r *run) *trial {
+	t := &trial{run: r}
+	t.allot(r.Trial)
+
+	for _, share := range t.shares {
+		t.size += share.size
 	}
-	if slices.ContainsFunc(t.targets, func(to *trialTarget) bool { return !to.from.readWhole }) {
-		t.blind = "the queue was not read whole or has other consumers, so what comes back may not be seen"
+	for _, q := range r.sending() {
+		t.blind = cmp.Or(t.blind, blindSpot(q))
 	}
 	return t
 }
 
-// describe returns the trial's line in the plan.
-func (t *trial) describe() string {
-	x := t.x
-	line := fmt.Sprintf("Trial: %s first, spread over the selection. ", plural.Of(t.size, "message"))
-	if t.blind != "" {
-		line += fmt.Sprintf("A failure could go unnoticed within %s, since %s. The trial therefore stops before the rest.", x.trialWait(), t.blind)
-	} else if x.ConfirmRest {
-		line += fmt.Sprintf("If consumers take them and none comes back within %s, you are asked about the rest.", x.trialWait())
-	} else {
-		line += fmt.Sprintf("If consumers take them and none comes back within %s, the rest follows.", x.trialWait())
-	}
-	return line
-}
-
-// blindness returns why a second failure of the message might not be back in the queue within the wait, or "".
-func (x *preparer) blindness(ctx context.Context, out *outgoing) string {
-	t := out.trail
-	rejectedThere := slices.ContainsFunc(t.deaths, func(d death) bool { return d.rejected() && d.queue == out.queue })
-	parked := t.parkedByFramework() && (!t.failure.NamesQueue() || t.failure.Queue == out.queue)
-	if !rejectedThere && !parked && !slices.Contains(x.deadLettersTo(ctx, out.queue, t.published("", out.key)), x.Queue) {
-		return fmt.Sprintf("neither a dead-letter exchange of queue %q nor a framework is known to bring failures here", out.queue)
-	}
-	retries, known := x.retryTime(ctx, t, out.queue)
-	switch {
-	case !known:
-		return "its retries wait for a time that is not known"
-	case retries >= x.trialWait():
-		return fmt.Sprintf("its retries took %s", retries)
+// blindSpot looks at every planned message for a drop, since the trial's own may have other routing keys.
+func blindSpot(q *queueRun) string {
+	for _, to := range q.plan.targets {
+		for _, it := range to.items {
+			if it.second.dropped {
+				return it.second.blind
+			}
+		}
 	}
 	return ""
 }
 
-// retryTime returns how long the message has waited between its attempts the first time.
-func (x *preparer) retryTime(ctx context.Context, t *trail, target string) (total time.Duration, known bool) {
-	number := func(header string) uint64 {
-		v, _ := t.headers.Get(header)
-		n, _ := v.Uint64()
-		text, _ := textIn(t.headers, header)
-		parsed, _ := strconv.ParseUint(text, 10, 16)
-		return min(max(n, parsed), 1<<10)
-	}
-	if number("MT-Redelivery-Count") > 0 || (isCeleryTask(t.headers) && number("retries") > 0) {
-		return 0, false
-	}
-	// By default NServiceBus waits 10 seconds longer before each delayed retry.
-	n := time.Duration(number("NServiceBus.Retries")) // #nosec G115 -- small
-	total = 5 * n * (n + 1) * time.Second
-	for _, d := range t.deaths {
-		if d.reason != "expired" || d.queue == target {
-			continue
+// allot replaces the shares by so many messages of the queues that the trial has not sent from yet.
+func (t *trial) allot(size int) {
+	t.shares = nil
+	var candidates []*trialShare
+	for _, q := range t.sending() {
+		for _, to := range q.plan.targets {
+			if len(to.items) > 0 && q.outcome.JournalID == "" {
+				candidates = append(candidates, &trialShare{from: q, to: to})
+			}
 		}
-		wait := cmp.Or(d.expiration, x.deadLettering(ctx, d.queue).TTL, symfonyDelay(d.queue))
-		if wait == 0 {
-			return 0, false
-		}
-		total += min(wait, time.Hour) * time.Duration(min(max(d.count, 1), 1<<10)) // #nosec G115 -- small
 	}
-	return total, true
+
+	tried := map[targetName]bool{}
+	for _, target := range t.targets {
+		tried[target.name] = true
+	}
+	for _, share := range candidates {
+		if !tried[share.name()] {
+			tried[share.name()] = true
+			share.size = 1
+			size--
+		}
+	}
+
+	for ; size > 0 && len(candidates) > 0; size-- {
+		neediest := slices.MinFunc(candidates, func(a, b *trialShare) int {
+			return cmp.Compare(a.size*len(b.to.items), b.size*len(a.to.items))
+		})
+		neediest.size = min(neediest.size+1, len(neediest.to.items))
+	}
+
+	t.shares = slices.DeleteFunc(candidates, func(share *trialShare) bool { return share.size == 0 })
+	for _, share := range t.shares {
+		t.noteBlindSpots(share)
+	}
 }
 
-// symfonyDelay reads the name of a delay queue, which is gone soon after its use. A message records only its last
-// delay, and by default each is twice as long as the one before.
-func symfonyDelay(queue string) time.Duration {
-	found := regexp.MustCompile(`^delay_.*_(\d{1,9})_retry$`).FindStringSubmatch(queue)
-	if found == nil {
-		return 0
+func (t *trial) noteBlindSpots(share *trialShare) {
+	for _, it := range share.items() {
+		t.blind = cmp.Or(t.blind, it.second.blind)
+		if !share.from.readWhole && slices.Contains(it.second.rests, share.from.Queue) {
+			t.blind = "the queue was not read whole or has other consumers, so what comes back may not be seen"
+		}
 	}
-	ms, _ := strconv.Atoi(found[1])
-	return 2 * time.Duration(ms) * time.Millisecond
+}
+
+// describe returns the trial's line in the plan.
+func (t *trial) describe() string {
+	line := fmt.Sprintf("Trial: %s first, spread over the selection. ", plural.Of(t.size, "message"))
+	if t.size > t.Trial {
+		line = fmt.Sprintf("Trial: %s first, one for each target. ", plural.Of(t.size, "message"))
+	}
+
+	switch wait := t.trialWait(); {
+	case t.blind != "":
+		return line + fmt.Sprintf("A failure could go unnoticed within %s, since %s. The trial therefore stops before the rest.", wait, t.blind)
+	case t.ConfirmRest:
+		return line + fmt.Sprintf("If consumers take them and none comes back within %s, you are asked about the rest.", wait)
+	default:
+		return line + fmt.Sprintf("If consumers take them and none comes back within %s, the rest follows.", wait)
+	}
 }

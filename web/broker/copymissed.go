@@ -9,12 +9,12 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/ackproof"
 )
 
 const (
 	traceExchange = "amq.rabbitmq.trace"
-	// statsLag is how late RabbitMQ's statistics count a message by default: it emits and samples them every 5 seconds.
-	statsLag = 11 * time.Second
+	statsLag      = ackproof.Lag
 )
 
 // listedStats is the message statistics of a queue or an exchange.

@@ -1,0 +1,131 @@
+package main
+
+import (
+	"context"
+	"net/http"
+	"sync"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+const tryFive = "--all|--trial|5|--trial-wait|2s"
+
+// Each case waits for the broker's statistics and does little else, so all run at once.
+func TestNodeCompatTrials(t *testing.T) {
+	t.Parallel()
+	var cases sync.WaitGroup
+	for name, test := range map[string]func(*actingOn){
+		"from a parking queue":  trialFromParking,
+		"in a prefetch buffer":  trialInAPrefetchBuffer,
+		"after a lost policy":   trialAfterALostPolicy,
+		"never empty":           trialOnABusyQueue,
+		"every target":          trialOfEveryTarget,
+		"an equal body arrives": trialBesideAnEqualBody,
+	} {
+		cases.Go(func() { t.Run(name, func(t *testing.T) { test(startActing(t, sharedNode.Node(t))) }) })
+	}
+	cases.Wait()
+}
+
+// work consumes a queue on a connection of its own until the test ends.
+func (a *actingOn) work(queue string, prefetch int, handle func(*amqp.Channel, amqp.Delivery)) {
+	conn, err := amqp.Dial(a.url)
+	noError(a.t, err)
+	ch, err := conn.Channel()
+	noError(a.t, err)
+	noError(a.t, ch.Qos(prefetch, 0, false))
+	deliveries, err := ch.Consume(queue, "", false, false, false, false, nil)
+	noError(a.t, err)
+
+	context.AfterFunc(a.t.Context(), func() { _ = conn.Close() })
+	go func() {
+		for d := range deliveries {
+			handle(ch, d)
+		}
+	}()
+}
+
+func acknowledging(_ *amqp.Channel, d amqp.Delivery) { _ = d.Ack(false) }
+func rejecting(_ *amqp.Channel, d amqp.Delivery)     { _ = d.Reject(false) }
+
+func trialFromParking(a *actingOn) {
+	a.deadLetters(20, nil)
+	a.queue("parking", nil)
+	a.act(exitOK, "move", "--queue|dlq|--all|--to|parking")
+	a.work("orders", 1, rejecting)
+
+	a.act(exitFailed, "redrive", "--queue|parking|"+tryFive, "5 messages of the trial came back")
+	a.expectOnly(map[string]int{"parking": 15, "dlq": 5})
+}
+
+func trialInAPrefetchBuffer(a *actingOn) {
+	a.deadLetters(20, nil)
+	a.put("", "orders", 100, 150)
+	a.work("orders", 250, func(ch *amqp.Channel, d amqp.Delivery) {
+		if d.DeliveryTag <= 10 {
+			acknowledging(ch, d)
+		}
+	})
+
+	a.act(exitFailed, "redrive", "--queue|dlq|"+tryFive, "was not seen to acknowledge")
+	a.expectOnly(map[string]int{"dlq": 15})
+}
+
+func trialAfterALostPolicy(a *actingOn) {
+	policy := func(name string, priority int, definition map[string]any) {
+		a.node.Do(a.t, http.MethodPut, "policies/"+a.vhost+"/"+name, map[string]any{"pattern": "^work$", "priority": priority, "definition": definition})
+	}
+	policy("dlx", 0, map[string]any{"dead-letter-exchange": "", "dead-letter-routing-key": "dlq"})
+	a.queue("dlq", nil)
+	a.filled("work", nil, 20)
+	a.take("work", 20, true)
+	a.untilWaiting(a.t, "dlq", 20)
+	policy("newer", 1, map[string]any{"max-length": 1000})
+	a.work("work", 1, acknowledging)
+
+	a.act(exitOK, "redrive", "--queue|dlq|--all|--dry-run", "A second failure would be dropped (20 messages)")
+	a.act(exitIncomplete, "redrive", "--queue|dlq|"+tryFive, "stops before the rest")
+	a.expectOnly(map[string]int{"dlq": 15})
+}
+
+func trialOnABusyQueue(a *actingOn) {
+	a.deadLetters(20, nil)
+	a.put("", "orders", 100, 120)
+	pace := time.Tick(40 * time.Millisecond)
+	a.work("orders", 1, func(ch *amqp.Channel, d amqp.Delivery) {
+		<-pace
+		_ = ch.Publish("", "orders", false, false, amqp.Publishing{})
+		acknowledging(ch, d)
+	})
+
+	a.act(exitOK, "redrive", "--queue|dlq|"+tryFive, "were acknowledged", "20 messages redriven.")
+	a.untilWaiting(a.t, "dlq", 0)
+}
+
+func trialOfEveryTarget(a *actingOn) {
+	a.service("a", "a.dlq", nil, 50, 0)
+	a.service("b", "b.dlq", nil, 3, 0)
+	a.work("a", 1, acknowledging)
+	a.work("b", 1, rejecting)
+
+	a.act(exitFailed, "redrive", bothQueues+"|--all|--trial|1|--trial-wait|2s", "one for each target", "1 message of the trial came back")
+	a.expectOnly(map[string]int{"a.dlq": 49, "b.dlq": 3})
+}
+
+func trialBesideAnEqualBody(a *actingOn) {
+	a.service("a", "a.dlq", nil, 0, 0)
+	a.put("", "a", 0, 10, func(m *amqp.Publishing) { m.MessageId = "" })
+	a.take("a", 10, true)
+	a.untilWaiting(a.t, "a.dlq", 10)
+	a.work("a", 1, func(ch *amqp.Channel, d amqp.Delivery) {
+		if d.DeliveryTag == 1 {
+			_ = ch.Publish("a.x", "a", false, false, amqp.Publishing{Body: d.Body})
+		}
+		acknowledging(ch, d)
+	})
+
+	a.act(exitOK, "redrive", "--queue|a.dlq|"+tryFive, "10 messages redriven.")
+	a.expectOnly(map[string]int{"a.dlq": 1})
+}

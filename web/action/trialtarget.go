@@ -1,0 +1,122 @@
+package action
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/web/internal/ackproof"
+)
+
+const (
+	statisticsPoll = time.Second
+	// backlogWait is how long beyond its wait a trial lets consumers work through the messages ahead of its own.
+	backlogWait = 2 * time.Minute
+)
+
+// targetWatch follows whether one target consumes the messages of a trial.
+type targetWatch struct {
+	name     targetName
+	observer *lookup
+	expires  bool // its messages can also leave by a TTL
+	hasAPI   bool
+
+	proof   ackproof.Proof
+	askedAt time.Time
+	takenAt time.Time // when it first had no ready message
+	active  bool      // it was seen to have a consumer, or to shrink
+}
+
+// watchTarget is called before the share is sent.
+func (t *trial) watchTarget(ctx context.Context, share *trialShare) *targetWatch {
+	at := slices.IndexFunc(t.targets, func(w *targetWatch) bool { return w.name == share.name() })
+	if at < 0 {
+		w := &targetWatch{name: share.name(), observer: t.observerFor(share.from).lookup}
+		w.proof.Before, w.hasAPI = w.statistics(ctx)
+		at = len(t.targets)
+		t.targets = append(t.targets, w)
+	}
+
+	w := t.targets[at]
+	w.expires = w.expires || share.to.facts.MessageTTL || share.to.expiring
+	return w
+}
+
+func (w *targetWatch) statistics(ctx context.Context) (_ ackproof.Statistics, available bool) {
+	api, ok := w.observer.broker.(interface {
+		AckStatistics(context.Context, string) (ackproof.Statistics, bool)
+	})
+	if !ok {
+		return ackproof.Statistics{}, false
+	}
+	return api.AckStatistics(ctx, w.name.queue)
+}
+
+func (w *targetWatch) sent(ctx context.Context, messages int) {
+	d := w.observer.depth(ctx, w.name.queue)
+	w.proof.Sent += int64(messages)
+	w.proof.SentAt = time.Now()
+	w.proof.Ready = d.Ready
+	if !d.Counted { // no number of acknowledgements is known to be enough
+		w.proof.Ready = math.MaxInt32
+	}
+}
+
+// poll reports whether there is nothing more to wait for. The wait begins anew when the messages are consumed, since
+// they cannot fail before that.
+func (w *targetWatch) poll(ctx context.Context, wait time.Duration) (over bool) {
+	if w.consumedAt().IsZero() {
+		w.ask(ctx)
+	}
+
+	since := time.Since(w.proof.SentAt)
+	switch consumed := w.consumedAt(); {
+	case !consumed.IsZero():
+		return time.Since(consumed) > wait
+	case !w.hasAPI, !w.active:
+		return since > wait
+	}
+	return !w.proof.Pending(time.Now(), wait) || since > wait+backlogWait
+}
+
+func (w *targetWatch) ask(ctx context.Context) {
+	// A client that polls with basic.get counts as no consumer, so one is needed only where messages can have expired.
+	d := w.observer.depth(ctx, w.name.queue)
+	empty := d.Counted && d.Ready == 0
+	if w.takenAt.IsZero() && empty && (d.Consumers > 0 || !w.expires) {
+		w.takenAt = time.Now()
+	}
+	w.active = w.active || d.Consumers > 0 || empty || (d.Counted && d.Ready < w.proof.Ready)
+
+	var s ackproof.Statistics
+	now := time.Now()
+	if w.hasAPI && now.Sub(w.askedAt) >= statisticsPoll {
+		w.askedAt = now
+		s, _ = w.statistics(ctx)
+	}
+	w.proof.Observe(now, s, empty)
+}
+
+func (w *targetWatch) consumedAt() time.Time {
+	if w.hasAPI {
+		return w.proof.SettledAt()
+	}
+	return w.takenAt
+}
+
+// lines says why the target has not passed.
+func (w *targetWatch) lines(wait time.Duration) []string {
+	switch {
+	case !w.consumedAt().IsZero():
+	case w.active && w.proof.Collected():
+		return []string{fmt.Sprintf("Queue %q was not seen to acknowledge the trial's %s. Since they were sent, its consumers have "+
+			"acknowledged %s, and they hold %d unacked.",
+			w.name.queue, plural.Of(w.proof.Sent, "message"), plural.Of(w.proof.Acked(), "message"), w.proof.Unacked())}
+	case w.takenAt.IsZero():
+		return []string{fmt.Sprintf("Nobody was seen to consume the trial's messages from queue %q within %s.", w.name.queue, wait)}
+	}
+	return nil
+}

@@ -1,0 +1,116 @@
+// Package ackproof decides from a queue's statistics whether some messages that were sent to it have been acknowledged.
+//
+// RabbitMQ counts acknowledgements only for a queue as a whole, some seconds late, and does not say how old a count is.
+// An empty queue proves nothing either, since the messages may wait in a consumer's prefetch buffer. There are two proofs:
+//
+//   - The queue has drained. Nothing is unacked in statistics that are newer than that, and they count enough
+//     acknowledgements.
+//   - The queue is never empty. Since a count that is newer than the sending, its consumers have acknowledged as many
+//     messages as it held, and a queue delivers in order.
+//
+// Neither tells a rejection among other traffic, so the caller also watches where failures go.
+package ackproof
+
+import "time"
+
+// Lag is how late RabbitMQ's statistics are at most by default: it emits and samples them every 5 seconds.
+const Lag = 11 * time.Second
+
+// Statistics is one reading of a queue from the management API.
+type Statistics struct {
+	// Collected is false if the request failed, or the broker has no statistics of the queue.
+	Collected bool
+	// Acked includes deliveries that need no acknowledgement. It is a total, as is Redelivered.
+	Acked, Redelivered int64
+	Unacked            int64
+	// Prioritized says that later messages can overtake earlier ones.
+	Prioritized bool
+}
+
+// Proof follows one queue.
+type Proof struct {
+	// Before was read before the first message was sent, and Ready was counted after the last, at SentAt.
+	Before      Statistics
+	Sent, Ready int64
+	SentAt      time.Time
+
+	latest      Statistics
+	fresh       *Statistics // the first that is surely newer than SentAt
+	mostUnacked int64       // up to fresh
+	emptyAt     time.Time
+	drainedAt   time.Time // since when the statistics have looked drained
+	settledAt   time.Time
+	progressAt  time.Time
+}
+
+// Observe takes a reading, and whether the queue itself has just said that nothing is ready.
+func (p *Proof) Observe(now time.Time, s Statistics, empty bool) {
+	if empty && p.emptyAt.IsZero() {
+		p.emptyAt = now
+	}
+	if !s.Collected || !p.settledAt.IsZero() {
+		return
+	}
+
+	if s.Acked > max(p.latest.Acked, p.Before.Acked) {
+		p.progressAt = now
+	}
+	p.latest = s
+	if p.fresh == nil {
+		p.mostUnacked = max(p.mostUnacked, p.Before.Unacked, s.Unacked)
+		if now.Sub(p.SentAt) >= Lag {
+			p.fresh = &s
+		}
+	}
+
+	if !p.looksDrained() {
+		p.drainedAt = time.Time{}
+	} else if p.drainedAt.IsZero() {
+		p.drainedAt = now
+	}
+
+	switch {
+	case !p.drainedAt.IsZero() && now.Sub(p.emptyAt) >= Lag:
+		p.settledAt = p.drainedAt
+	case p.workedThrough(empty):
+		p.settledAt = now
+	}
+}
+
+func (p *Proof) looksDrained() bool {
+	return !p.emptyAt.IsZero() && p.Acked() >= p.Sent && p.latest.Unacked == 0
+}
+
+func (p *Proof) workedThrough(empty bool) bool {
+	if p.fresh == nil || p.latest.Prioritized {
+		return false
+	}
+
+	// A consumer can hold or requeue our messages forever, while it handles all others.
+	held := empty && p.Before.Acked > 0 && p.latest.Unacked >= p.Before.Unacked+p.Sent
+	requeued := p.latest.Redelivered-p.fresh.Redelivered >= p.Sent
+	return !held && !requeued && p.latest.Acked-p.fresh.Acked >= p.Ready+p.mostUnacked+p.Sent
+}
+
+// SettledAt returns when the messages were seen to be acknowledged, or the zero time.
+func (p *Proof) SettledAt() time.Time { return p.settledAt }
+
+// Collected reports whether there were statistics at all.
+func (p *Proof) Collected() bool { return p.latest.Collected }
+
+// Acked returns the acknowledgements since Before, of any message.
+func (p *Proof) Acked() int64 { return max(p.latest.Acked-p.Before.Acked, 0) }
+
+// Unacked returns how many messages the consumers held at the latest reading.
+func (p *Proof) Unacked() int64 { return p.latest.Unacked }
+
+// Pending reports whether waiting may still bring the proof: the statistics are not fresh yet, or the consumers are
+// making progress. wait is how long they may take for a message.
+func (p *Proof) Pending(now time.Time, wait time.Duration) bool {
+	for _, event := range []time.Time{p.SentAt, p.emptyAt, p.progressAt} {
+		if now.Sub(event) < wait+Lag {
+			return true
+		}
+	}
+	return false
+}

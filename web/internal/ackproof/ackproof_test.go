@@ -1,0 +1,42 @@
+package ackproof
+
+import (
+	"testing"
+	"time"
+)
+
+// Five messages are sent at second 0. Each case tells the truth at a second, and the proof sees it late.
+func TestNeverBeforeTheAcknowledgement(t *testing.T) {
+	const never = -1
+	type truth struct{ acked, unacked, ready, redelivered int64 }
+	ours := func(second int64) int64 { return 5 * min(max(second+1, 0), 1) }
+
+	for name, tc := range map[string]struct {
+		at      func(second int64) truth
+		ackedAt int64
+	}{
+		"idle":          {func(s int64) truth { return truth{acked: ours(s)} }, 0},
+		"rejected":      {func(int64) truth { return truth{} }, never},
+		"acks of older": {func(s int64) truth { return truth{acked: ours(s + 3), unacked: ours(s)} }, never},
+		"never empty":   {func(s int64) truth { return truth{acked: 1000 + 10*s, unacked: 10, ready: 290} }, 30},
+		"prefetched":    {func(s int64) truth { return truth{acked: 100 + 5*min(s, 50), unacked: 250 - 5*min(s, 50)} }, 50},
+		"held forever":  {func(s int64) truth { return truth{acked: 100 + s, unacked: ours(s)} }, never},
+		"requeued":      {func(s int64) truth { return truth{acked: 100 + s, unacked: 1, ready: 4, redelivered: 9 * max(s, 0)} }, never},
+	} {
+		for lag := range int64(11) {
+			seen := func(second int64) Statistics {
+				then := tc.at(second - lag)
+				return Statistics{Collected: true, Acked: then.acked, Unacked: then.unacked, Redelivered: then.redelivered}
+			}
+			p := Proof{Before: seen(-1), Sent: 5, Ready: tc.at(0).ready, SentAt: time.Unix(0, 0)}
+			for second := range int64(100) {
+				p.Observe(time.Unix(second, 0), seen(second), tc.at(second).ready == 0)
+			}
+
+			got := p.SettledAt()
+			if got.IsZero() != (tc.ackedAt == never) || (!got.IsZero() && got.Unix() < tc.ackedAt) {
+				t.Errorf("%s, %d s late: settled at %d, want %d or later", name, lag, got.Unix(), tc.ackedAt)
+			}
+		}
+	}
+}
