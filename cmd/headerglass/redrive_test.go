@@ -252,7 +252,7 @@ func brokerWillChange(a *actingOn) {
 func trialPasses(a *actingOn) {
 	a.deadLetters(50, amqp.Table{"x-queue-type": "quorum"})
 	handled := a.consumeOrders(func(string) bool { return false })
-	a.act(exitOK, "redrive", "--queue|dlq|--q|i >= 3|--trial|5|--trial-wait|2s|--management|off", "Trial: 5 messages first", "does not prove success", "47 messages redriven.")
+	a.act(exitOK, "redrive", "--queue|dlq|--q|i >= 3|--trial|5|--trial-wait|2s|--management|off|--accept|unknown-limit", "Trial: 5 messages first", "does not prove success", "47 messages redriven.")
 	eventual(a.t, "all are handled", func() bool { return handled.Load() == 47 })
 	a.expect("dlq", "0 1 2")
 }

@@ -48,16 +48,20 @@ func runOnModel(ctx context.Context, h history, change func(*model)) (err error)
 	return run(ctx, h, m)
 }
 
-// TestSimulation runs random histories of actions, faults and restores over a model of the broker and the disk.
-// Repeat a failure with -seed N -histories 1.
-func TestSimulation(t *testing.T) {
-	t.Parallel()
+func historyCount() uint64 {
 	n := *histories
 	// The model runs on one goroutine, so the race detector has little to see.
 	if info, _ := debug.ReadBuildInfo(); testing.Short() || slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
 		n = min(n, 300)
 	}
-	if err := firstFailure(t, *firstSeed, n, nil, func(*model) {}); err != nil {
+	return n
+}
+
+// TestSimulation runs random histories of actions, faults and restores over a model of the broker and the disk.
+// Repeat a failure with -seed N -histories 1.
+func TestSimulation(t *testing.T) {
+	t.Parallel()
+	if err := firstFailure(t, *firstSeed, historyCount(), nil, func(*model) {}); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -48,7 +48,7 @@ func (s *simulation) check(o *outcome) error {
 	if o.verb == action.Restore {
 		err = s.checkRestore(o)
 	} else {
-		err = cmp.Or(s.checkDuplicates(o), s.checkReport(o), s.checkOrder(o))
+		err = cmp.Or(s.checkDuplicates(o), s.checkReport(o), s.checkOrder(o), checkTargets(o))
 		s.remember(o)
 	}
 	return cmp.Or(s.checkLosses(o), err, checkUnchanged(o))
@@ -166,6 +166,28 @@ func (s *simulation) checkOrder(o *outcome) error {
 	before := slices.DeleteFunc(slices.Concat(o.before[dlq], o.added[dlq]), o.selects)
 	if after := slices.DeleteFunc(slices.Clone(o.after[dlq]), o.selects); !slices.Equal(before, after) {
 		return fmt.Errorf("%w: the others were %v, and are %v", errOrder, before, after)
+	}
+	return nil
+}
+
+func checkTargets(o *outcome) error {
+	if o.struck == colleague {
+		return nil
+	}
+	if taken := -o.growth(dlq).sum(); o.limit > 0 && taken > o.limit {
+		return fmt.Errorf("%w: %d were taken", errLimit, taken)
+	}
+
+	for _, queue := range []string{work, other} {
+		for m, n := range o.growth(queue) {
+			want := work
+			if o.verb == action.Redrive {
+				want = m.origin()
+			}
+			if n > 0 && (queue != want || !o.selects(m)) {
+				return fmt.Errorf("%w: message %d is in %s", errTarget, m, queue)
+			}
+		}
 	}
 	return nil
 }

@@ -83,14 +83,26 @@ func describeAll[T any](byName map[string]T, describe func(string) (any, bool)) 
 	return list
 }
 
+// ListDeadLetterQueue has the management API say that a declared queue dead-letters to another. The caller plays that part.
+func (s *Server) ListDeadLetterQueue(queue, deadLetterQueue string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.queues[queue].deadLetterQueue = deadLetterQueue
+}
+
 func (s *Server) describeQueue(name string) (any, bool) {
 	q := s.queues[name]
 	if q == nil {
 		return nil, false
 	}
 
+	arguments := jsonObject{}
+	if q.deadLetterQueue != "" {
+		arguments = jsonObject{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": q.deadLetterQueue}
+	}
+
 	return jsonObject{
-		"name": name, "vhost": s.cfg.VHost, "type": "classic", "state": "running", "arguments": jsonObject{},
+		"name": name, "vhost": s.cfg.VHost, "type": "classic", "state": "running", "arguments": arguments,
 		"auto_delete": q.autoDelete, "exclusive": q.owner != nil, "consumers": len(q.consumers),
 		"messages": q.size(), "messages_ready": q.waiting(), "messages_unacknowledged": q.unsettled,
 		"message_stats": jsonObject{"publish": q.place},

@@ -27,6 +27,8 @@ type queue struct {
 	// autoDelete removes the queue with its last consumer.
 	autoDelete bool
 	onPublish  func(Message) // see Server.OnPublish
+	// deadLetterQueue is only listed: see Server.ListDeadLetterQueue.
+	deadLetterQueue string
 }
 
 func (q *queue) waiting() int { return len(q.ready) - q.head }

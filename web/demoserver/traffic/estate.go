@@ -39,6 +39,7 @@ func DeclareEstate(s *demoserver.Server) {
 	for _, queue := range []string{Orders, Retry, Dead, Events} {
 		s.Declare(queue)
 	}
+	s.ListDeadLetterQueue(Orders, Dead)
 	s.DeclareExchange(Audit, "topic")
 
 	s.DeclareExchange(shop, "topic")
