@@ -35,7 +35,8 @@ type actionFlags struct {
 type takeFlags struct {
 	Queue []string `placeholder:"NAME" help:"Queue to take the messages from. Only redrive takes several." sep:"none"`
 	selectionFlags
-	All bool `group:"Selection:" help:"Act on every message." env:"-"`
+	All      bool   `group:"Selection:" help:"Act on every message." env:"-"`
+	Channels uint16 `placeholder:"N" help:"Channels that the action may use; it needs 4. More are faster on a deep queue. Default: up to 8." env:"-"`
 	actionFlags
 
 	everyQueue bool // --dead-letters
@@ -128,6 +129,7 @@ func (f *takeFlags) take(ctx context.Context, std stdio, r action.Request) error
 	}
 	r.Dialect = q.Dialect
 	return f.act(ctx, std, r, func(cfg broker.Config, r action.Request) (action.Report, error) {
+		cfg.Channels = int(f.Channels)
 		if len(f.Queue) == 1 {
 			return runOn(ctx, cfg, f.Queue[0], r)
 		}

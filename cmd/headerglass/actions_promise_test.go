@@ -25,7 +25,9 @@ func TestNodeCompatActionPromises(t *testing.T) {
 		"scattered in a classic queue":      func(a *actingOn) { scatteredFifth(a, nil) },
 		"scattered in a quorum queue":       func(a *actingOn) { scatteredFifth(a, quorum) },
 		"scattered without a limit":         scatteredWithoutDeliveryLimit,
-		"scattered with few channels":       scatteredWithFewChannels,
+		"5 channels":                        func(a *actingOn) { scatteredWithFewChannels(a, 5, "off") },
+		"5 channels and the API":            func(a *actingOn) { scatteredWithFewChannels(a, 5, a.management) },
+		"10 channels, asked for":            func(a *actingOn) { scatteredWithFewChannels(a, 10, "off|--channels|10") },
 		"a single active consumer":          singleActiveConsumer,
 		"a quorum queue pauses":             quorumQueuePauses,
 		"two moves into a byte limit":       twoMovesIntoAByteLimit,
@@ -98,12 +100,13 @@ func (s *scatter) mark(m *amqp.Publishing) {
 	}
 }
 
-func (s *scatter) move(a *actingOn, flags string) {
+func (s *scatter) move(a *actingOn, flags string) string {
 	a.queue("target", nil)
-	a.act(exitOK, "move", "--queue|dlq|--q|chosen|--to|target"+flags,
+	out := a.act(exitOK, "move", "--queue|dlq|--q|chosen|--to|target"+flags,
 		fmt.Sprint(len(s.chosen), " messages moved."), fmt.Sprint(len(s.others), " messages ready, as expected."))
 	a.expect("target", strings.Join(s.chosen, " "))
 	a.expect("dlq", strings.Join(s.others, " "))
+	return out
 }
 
 func scatteredFifth(a *actingOn, args amqp.Table) {
@@ -123,23 +126,30 @@ func scatteredWithoutDeliveryLimit(a *actingOn) {
 	s.move(a, "")
 }
 
-func scatteredWithFewChannels(a *actingOn) {
+func scatteredWithFewChannels(a *actingOn, limit int, management string) {
 	var s scatter
-	a.filled("dlq", nil, 4000, s.mark)
+	a.filled("dlq", amqp.Table{"x-queue-type": "quorum"}, 6000, s.mark)
 	name, flags := a.limitedUser(".*", ".*")
-	a.node.Do(a.t, http.MethodPut, "user-limits/"+name+"/max-channels", map[string]any{"value": 6})
-	s.move(a, flags)
+	a.node.Do(a.t, http.MethodPut, "users/"+name, map[string]any{"password": "made-up", "tags": "management"})
+	a.node.Do(a.t, http.MethodPut, "user-limits/"+name+"/max-channels", map[string]any{"value": limit})
+
+	out := s.move(a, flags+"|--accept|unknown-limit|--management|"+management)
+	if warned := strings.Contains(out, "held on 1 channel, because"); warned != (limit == 5) {
+		a.t.Errorf("with a limit of %d, the plan names the cost: %t\n%s", limit, warned, out)
+	}
 }
 
 func singleActiveConsumer(a *actingOn) {
 	for kind, args := range map[string]amqp.Table{"classic": {}, "quorum": {"x-queue-type": "quorum"}} {
 		a.t.Log(kind)
 		args["x-single-active-consumer"] = true
-		var s scatter
-		a.filled("dlq", args, 3500, s.mark)
-		s.move(a, "")
-		_, err := a.ch.QueueDelete("dlq", false, false, false)
-		noError(a.t, err)
+		for flags, depth := range map[string]int{"": 3500, "|--management|off|--accept|unknown-limit": 100} {
+			var s scatter
+			a.filled("dlq", args, depth, s.mark)
+			s.move(a, flags)
+			_, err := a.ch.QueueDelete("dlq", false, false, false)
+			noError(a.t, err)
+		}
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"iter"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/web/internal/unacked"
 )
 
 // holding is one reading of a queue, whose messages stay unacked until release. Broker.Hold is a callback, and runs
@@ -26,17 +25,13 @@ type holding struct {
 	end func(result error) error
 }
 
-// hold reads the queue. It starts again with a new reader if the broker has refused a further channel.
+// hold reads the queue.
 func (q *queueRun) hold(ctx context.Context, newReader func() (reader, error)) error {
-	for retried := false; ; retried = true {
-		r, err := newReader()
-		if err == nil {
-			err = q.holdOnce(ctx, r)
-		}
-		if retried || !errors.Is(err, unacked.ErrChannelLimit) {
-			return err
-		}
+	r, err := newReader()
+	if err != nil {
+		return err
 	}
+	return q.holdOnce(ctx, r)
 }
 
 func (q *queueRun) holdOnce(ctx context.Context, r reader) error {
@@ -46,6 +41,8 @@ func (q *queueRun) holdOnce(ctx context.Context, r reader) error {
 
 	var result error
 	start, resume := iter.Pull(func(yield func(Held) bool) {
+		q.heldQueues++
+		defer func() { q.heldQueues-- }()
 		defer unmark()
 		defer fail(nil)
 		result = q.broker.Hold(reading, q.Queue, h.intake, func(ctx context.Context, held Held) error {
@@ -71,6 +68,14 @@ func (q *queueRun) holdOnce(ctx context.Context, r reader) error {
 	q.holding = h
 	q.deliveryCounted = q.deliveryCounted || h.countsDeliveries()
 	return saved
+}
+
+// warnings returns what the plan says about holding and requeueing.
+func (h *holding) warnings() (lines []string) {
+	if held, ok := h.held.(interface{ Warnings() []string }); ok {
+		lines = held.Warnings()
+	}
+	return append(lines, h.lastDeliveries.warnings()...)
 }
 
 func (h *holding) countsDeliveries() bool {

@@ -22,10 +22,11 @@ type reader interface {
 
 // intake is the Writer of an action. It assembles deliveries, and passes each to a reader.
 type intake struct {
-	reading context.Context // the methods of a Writer have none
-	fail    context.CancelCauseFunc
-	chosen  *Chosen
-	inbox   sources.Batch
+	reading       context.Context // the methods of a Writer have none
+	fail          context.CancelCauseFunc
+	chosen        *Chosen
+	inbox         sources.Batch
+	besideAnother bool
 
 	// mu guards what follows: after reading has ended, a quorum queue may still deliver what it had sent.
 	mu             sync.Mutex
@@ -38,6 +39,7 @@ type intake struct {
 func newIntake(ctx context.Context, fail context.CancelCauseFunc, q *queueRun, r reader) *intake {
 	in := &intake{reading: ctx, fail: fail, chosen: q.Chosen, reader: r, lastDeliveries: newLastDeliveries(q.journal, &q.record)}
 	in.inbox.Origin = archive.Origin{Source: sources.Name(q.Queue), Queue: q.Queue}
+	in.besideAnother = q.heldQueues > 0
 	return in
 }
 
@@ -60,6 +62,9 @@ func (in *intake) ReadingEnded() error {
 	in.ended = true
 	return in.lastDeliveries.save()
 }
+
+// BesideAnother tells the broker that the action holds another queue, which may have its spare channels.
+func (in *intake) BesideAnother() bool { return in.besideAnother }
 
 // Staying is what the broker spreads the deliveries over channels by.
 func (in *intake) Staying() int {

@@ -22,10 +22,11 @@ type run struct {
 type common struct {
 	journal journal.Journal
 	// planID is empty for a queue that was named alone, whose error is the run's.
-	planID   string
-	budget   limitBudget
-	promised promisedRoom
-	copies   *copyLedger // nil: copies are sent too
+	planID     string
+	budget     limitBudget
+	promised   promisedRoom
+	copies     *copyLedger // nil: copies are sent too
+	heldQueues int
 }
 
 func newRun(request Request, parts []Part, planID string) *run {

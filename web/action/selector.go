@@ -10,7 +10,6 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action/internal/journal"
-	"github.com/headerglass/headerglass/web/internal/unacked"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -181,12 +180,8 @@ func (s *selector) addNotes(read source.Status) {
 	if s.selected+p.Skipped.Total == 0 && q.NoMatchHint != "" {
 		p.Warnings = append(p.Warnings, "Nothing matches: "+q.NoMatchHint+".")
 	}
-	if read.QueueType == "quorum" && s.staying >= unacked.QuorumBlock {
-		p.Warnings = append(p.Warnings, "The messages that stay keep their order, unless the action is killed or loses its connection: "+
-			"a quorum queue then takes them back in blocks, in any order.")
-	}
 	p.Warnings = slices.Concat(p.Warnings, q.Edits.unmatched(p), p.conversions(read.Broker()), p.dropWarnings(),
-		q.holding.lastDeliveries.warnings(), s.q.earlier.notes(p))
+		q.holding.warnings(), s.q.earlier.notes(p))
 }
 
 // partialRead says what of a queue was not read, or returns "".

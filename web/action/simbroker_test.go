@@ -258,6 +258,11 @@ func (c *modelConnection) Hold(ctx context.Context, _ string, w action.Writer, u
 		w.Body(s.body())
 		w.Commit()
 	}
+	if kind == unacked.Quorum {
+		if err := set.KeepSubscribed(); err != nil {
+			return err
+		}
+	}
 	held := modelHeld{c.newHeld(set, c.own), status}
 	err := use(ctx, held)
 	return cmp.Or(err, held.Requeue())

@@ -144,6 +144,16 @@ func (ch *modelChannel) Subscribe(consumer string) error { return ch.setActive(c
 
 func (ch *modelChannel) Cancel(consumer string) error { return ch.setActive(consumer, false) }
 
+// CancelNoWait is no barrier: the next method reaches the channel before it can send what it has kept.
+func (ch *modelChannel) CancelNoWait(consumer string) error {
+	ch.conn.p.operate()
+	if ch.ended {
+		return errConnectionLost
+	}
+	ch.active[consumer] = false
+	return nil
+}
+
 // setActive waits for the queue, as basic.consume and basic.cancel do.
 func (ch *modelChannel) setActive(consumer string, active bool) error {
 	if err := ch.roundTrip(); err != nil {

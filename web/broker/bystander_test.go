@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/action"
 )
 
 var bystanderSeed = flag.Uint64("bystander", 0, "the first seed of TestNodeCompatBystander")
@@ -61,6 +62,9 @@ func waysOfReading() []wayOfReading {
 		}},
 		{name: "peek at expiring messages", seeds: 4, requeues: true, read: sampleTwice,
 			fit: func(w *wiring) { w.TTL = cmp.Or(w.TTL, "expiration") }},
+		{name: "move", seeds: 2, requeues: true, read: takeFromBacklog(action.Request{Verb: action.Move, To: "parking"}, true)},
+		{name: "delete without the API", seeds: 2, requeues: true, read: takeFromBacklog(action.Request{Verb: action.Delete}, false)},
+		{name: "redrive to a neighbor", seeds: 4, read: redriveToNeighbor},
 	}
 }
 

@@ -88,6 +88,9 @@ type Config struct {
 	Snapshot bool
 	// Shared, if set, makes a Snapshot wait until no other consumer with the same value reads.
 	Shared *SharedConnection
+	// Channels is how many channels an action may have open, of which it needs 4. With 0 it uses up to 8, and
+	// fewer where the user may have a limit.
+	Channels int
 	// Hold is how long peek keeps a message before it gives all of them back. It must stay below
 	// the broker's consumer timeout.
 	Hold time.Duration

@@ -19,17 +19,18 @@ import (
 // holder keeps the messages of a queue unacked for an action, and implements action.Held. It is not safe
 // for concurrent use.
 type holder struct {
-	use        func(context.Context, action.Held) error
-	into       *heldWriter
-	oneChannel bool
+	use  func(context.Context, action.Held) error
+	into *heldWriter
 
-	s       *session
-	kind    unacked.Kind
-	set     *unacked.Set
-	ch      *heldChannel // the latest
-	stepper *stepper
-	layout  *unacked.Layout
-	steps   int // of reading
+	s            *session
+	kind         unacked.Kind
+	set          *unacked.Set
+	ch           *heldChannel // the latest
+	stepper      *stepper
+	layout       *unacked.Layout
+	steps        int // of reading
+	channels     []*heldChannel
+	channelLimit string // why there are no more
 	// lose ends the context of reading and of use.
 	lose     context.CancelCauseFunc
 	watching sync.WaitGroup
@@ -41,7 +42,7 @@ type holder struct {
 
 // Hold implements action.Broker.
 func (r *Router) Hold(ctx context.Context, queue string, w action.Writer, use func(context.Context, action.Held) error) error {
-	h := &holder{use: use, into: newHeldWriter(w), oneChannel: r.oneChannel}
+	h := &holder{use: use, into: newHeldWriter(w)}
 	cfg := r.cfg
 	cfg.Queue, cfg.Writer = queue, h.into
 	cfg.Mode = source.Peek
@@ -59,7 +60,6 @@ func (r *Router) Hold(ctx context.Context, queue string, w action.Writer, use fu
 		_, e := c.session(ctx)
 		switch {
 		case h.began:
-			r.oneChannel = r.oneChannel || errors.Is(h.err, unacked.ErrChannelLimit)
 			return h.err
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
@@ -69,10 +69,14 @@ func (r *Router) Hold(ctx context.Context, queue string, w action.Writer, use fu
 	}
 }
 
-// run reads the queue, calls use, requeues and closes the connection.
+// run reads the queue, calls use, requeues, and closes the connection unless it is shared.
 func (h *holder) run(ctx context.Context, s *session) *Error {
 	defer h.watching.Wait()
-	defer s.transport.shut()
+	defer func() {
+		if !s.passesOn {
+			s.transport.shut()
+		}
+	}()
 	if s.browses() {
 		s.leave(false)
 		return &Error{Kind: KindQueueType, Msg: "messages of this broker can be browsed, but not redriven, moved or deleted"}
@@ -100,14 +104,30 @@ func (h *holder) run(ctx context.Context, s *session) *Error {
 		h.err = h.use(ctx, h)
 	}
 	h.err = cmp.Or(h.err, h.set.Requeue()) // if this fails, closing the connection requeues the messages
-	_ = s.conn.CloseDeadline(time.Now().Add(s.c.cfg.CloseTimeout))
+
+	s.passesOn = s.sinks != nil && h.err == nil && h.closeChannels()
+	if !s.passesOn {
+		_ = s.conn.CloseDeadline(time.Now().Add(s.c.cfg.CloseTimeout))
+	}
 	return nil
+}
+
+// closeChannels reports whether all were closed in good order.
+func (h *holder) closeChannels() bool {
+	errs := make([]error, len(h.channels))
+	var closing sync.WaitGroup
+	for i, ch := range h.channels {
+		closing.Go(func() { errs[i] = ch.Close() })
+	}
+	closing.Wait()
+	return cmp.Or(errs...) == nil
 }
 
 // watch ends the holding when the broker closes ch or cancels a consumer on it, since the messages are then
 // back in the queue, and acknowledging them does nothing.
 func (h *holder) watch(ch *amqp.Channel, cancelled <-chan string) *heldChannel {
 	held := &heldChannel{h: h, ch: ch, ended: make(chan struct{})}
+	h.channels = append(h.channels, held)
 	closed := ch.NotifyClose(make(chan *amqp.Error, 1))
 	h.watching.Go(func() {
 		defer close(held.ended)
@@ -133,16 +153,28 @@ func (h *holder) watch(ch *amqp.Channel, cancelled <-chan string) *heldChannel {
 
 // extend opens the next channel, unless the connection has no more.
 func (h *holder) extend() error {
+	if !h.s.keepsFullSteps() {
+		if err := h.set.CancelActive(); err != nil {
+			return err
+		}
+	}
+
+	// The ping waits for this channel's cancels. A count on the next channel could otherwise overtake them, and
+	// take their consumers for another client's.
+	pinged := make(chan error, 1)
+	go func() { pinged <- h.ch.Ping() }()
+
 	var ch *amqp.Channel
 	err := h.ch.call(func() (err error) {
 		ch, err = h.s.conn.Channel()
 		return err
 	})
+	err = cmp.Or(err, <-pinged)
 	switch {
 	case errors.Is(err, amqp.ErrChannelMax):
 		return nil
 	case isReply(err, amqp.NotAllowed): // a limit of the user or the node, which closes the connection
-		return fmt.Errorf("%w: %w", unacked.ErrChannelLimit, err)
+		return h.channelRefused(err)
 	case err != nil:
 		return err
 	}
@@ -170,8 +202,9 @@ func (h *holder) Sync() error {
 
 // heldChannel implements unacked.Channel. Its errors are in words.
 type heldChannel struct {
-	h  *holder
-	ch *amqp.Channel
+	h        *holder
+	ch       *amqp.Channel
+	prefetch int // of the next consumer
 	// reason is why the broker closed the channel. It is set when ended is closed.
 	reason *amqp.Error
 	ended  chan struct{}
@@ -210,20 +243,38 @@ func (c *heldChannel) RequeueAll() error {
 	return c.call(func() error { return c.ch.Nack(0, true, true) })
 }
 
-func (c *heldChannel) Ping() error { return c.prefetch(1) }
-
-func (c *heldChannel) prefetch(n int) error {
-	return c.call(func() error { return c.ch.Qos(n, 0, false) })
+func (c *heldChannel) Ping() error {
+	c.prefetch = 1
+	return c.call(func() error { return c.ch.Qos(1, 0, false) })
 }
 
 func (c *heldChannel) Subscribe(tag string) error {
-	return c.call(func() error {
-		deliveries, err := c.ch.Consume(c.h.s.queue, tag, false, false, false, false, c.h.s.peekArguments())
-		if err == nil {
-			go discard(deliveries)
+	if c.prefetch != 1 {
+		if err := c.Ping(); err != nil {
+			return err
 		}
-		return err
+	}
+	return c.call(func() error { return c.consume(tag, false) })
+}
+
+// request subscribes for n messages, which begin to arrive after one round trip. A refusal closes the channel.
+func (c *heldChannel) request(tag string, n int) error {
+	c.prefetch = n
+	return c.call(func() error {
+		return c.h.s.transport.afterQos(c.ch, n, func() error { return c.consume(tag, true) })
 	})
+}
+
+func (c *heldChannel) consume(tag string, noWait bool) error {
+	deliveries, err := c.ch.Consume(c.h.s.queue, tag, false, false, false, noWait, c.h.s.peekArguments())
+	if err == nil {
+		go discard(deliveries)
+	}
+	return err
+}
+
+func (c *heldChannel) CancelNoWait(tag string) error {
+	return c.call(func() error { return c.ch.Cancel(tag, true) })
 }
 
 func (c *heldChannel) Cancel(tag string) error {

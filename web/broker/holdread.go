@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"sync"
 	"time"
 
@@ -26,6 +25,8 @@ const (
 	sharedEmptyCounts = 4
 	// pipelinedGets is how many basic.get are in flight.
 	pipelinedGets = 64
+	// uncountedMessages is how many messages are read without counting the queue again, which costs a round trip.
+	uncountedMessages = 500
 )
 
 // backlog is what reading has seen of the queue.
@@ -35,20 +36,31 @@ type backlog struct {
 	// ready and others are from the latest count: the messages not held, and the consumers not of this holding.
 	ready, others int
 	counted       bool
+	// countedAt is how many messages were held at that count. Those read since are subtracted from ready.
+	countedAt int
 	// window is how many messages may be held.
 	window int
 }
 
-// read receives the queue's messages in steps. Each asks for no more than the queue has just counted, so that
+// read receives the queue's messages in steps. Each asks for no more than the queue is known to have, so that
 // it ends with its prefetch count used up: a quorum queue moves a message that is in flight at a cancel out of
 // its place.
 func (h *holder) read(ctx context.Context) error {
 	s := h.s
 	b := backlog{depth: max(s.attempt.waiting, 0), others: max(s.facts.consumers, 0), window: s.c.cfg.Window}
-	h.layout = unacked.NewLayout(h.kind, b.depth, h.spareChannels())
+	b.ready = b.depth
+	b.counted = b.depth > 0
+
+	var spare int
+	spare, h.channelLimit = h.spareChannels(ctx, b.depth)
+	h.layout = unacked.NewLayout(h.kind, b.depth, spare)
 	h.stepper = newStepper(s, b.depth)
 	// The first message comes alone, since its delivery count may show that reading on would drop messages.
 	n := 1
+	small := b.depth <= uncountedMessages && h.stepper.harmlessAtOnce()
+	if small && s.sink.guard.Load() == nil && b.others == 0 {
+		n = max(h.limitStep(ctx, &b, 0, b.depth), 1)
+	}
 	if s.attempt.waiting == 0 && b.others > 0 { // whatever came now would be an arrival, taken from a consumer
 		if err := h.recount(&b, 0); err != nil {
 			return err
@@ -84,6 +96,9 @@ func (h *holder) read(ctx context.Context) error {
 			b.window = held
 			break
 		}
+		if small {
+			affordable = max(affordable, b.depth-held)
+		}
 		var newChannel bool
 		n, newChannel = h.layout.Next(held, h.into.staying())
 		if n = h.limitStep(ctx, &b, held, min(n, affordable)); n > 0 && newChannel {
@@ -93,6 +108,9 @@ func (h *holder) read(ctx context.Context) error {
 		}
 	}
 	h.into.close()
+	if err := h.endSteps(&b); err != nil {
+		return cmp.Or(context.Cause(ctx), err)
+	}
 	if b.counted {
 		var unackedElsewhere unackedCount
 		unackedElsewhere.await(ctx, s, b.others, func() uint64 { return uint64(h.into.held()) }) // #nosec G115 -- a count
@@ -112,7 +130,10 @@ func (h *holder) ReadArrivals(ctx context.Context, w action.Writer) (all bool, e
 		return false, nil
 	}
 	h.into.reopen(w)
-	defer h.into.close()
+	defer func() {
+		h.into.close()
+		err = cmp.Or(err, h.endSteps(&b))
+	}()
 
 	all = b.ready <= scanStepSize
 	for left := min(b.ready, scanStepSize); left > 0; {
@@ -131,12 +152,23 @@ func (h *holder) ReadArrivals(ctx context.Context, w action.Writer) (all bool, e
 	return all, nil
 }
 
-func (h *holder) spareChannels() int {
-	const reserve = 4
-	if h.oneChannel {
-		return 0
+// endSteps brings the count up to date, and leaves the subscriptions as they stay while the messages are held.
+func (h *holder) endSteps(b *backlog) error {
+	if b.countedAt != h.into.held() {
+		if err := h.recount(b, 0); err != nil {
+			return err
+		}
 	}
-	return max(int(cmp.Or(h.s.conn.Config.ChannelMax, math.MaxUint16))-reserve, 0)
+
+	switch {
+	case !h.s.keepsFullSteps():
+		return nil
+	case h.s.consumersCompete():
+		return h.set.KeepSubscribed()
+	case h.steps > 1: // it seems to have a single active consumer
+		return h.set.CancelActive()
+	}
+	return nil
 }
 
 // limitStep returns how many of n further messages may be asked for, and raises the window as a scan does.
@@ -166,7 +198,7 @@ func (h *holder) limitStep(ctx context.Context, b *backlog, held, n int) int {
 	return min(n, b.window-held)
 }
 
-// step asks for n messages, and counts the queue. filled reports that all have arrived, and last that no more
+// step asks for n messages, and updates b. filled reports that all have arrived, and last that no more
 // are ready.
 func (h *holder) step(ctx context.Context, b *backlog, n int) (filled, last bool, err error) {
 	h.steps++
@@ -182,29 +214,44 @@ func (h *holder) step(ctx context.Context, b *backlog, n int) (filled, last bool
 	if err := h.subscribe(tag, n); err != nil {
 		return false, false, err
 	}
+	// The last step is always counted.
+	predictable := b.counted && b.others == 0 && b.ready > n && before+n-b.countedAt <= uncountedMessages
+	left := b.ready - n
 	err = h.await(ctx, b, before+n)
 	filled = err == nil && h.into.held() == before+n
+	if filled && predictable {
+		b.ready = left
+	} else if filled {
+		err = h.recount(b, 1)
+	}
+
 	// A classic queue counts only active consumers. The last one stays, so that others can see that the queue
 	// is held and not empty. As the single active consumer it would keep arrivals from them.
-	active := filled && h.kind == unacked.Classic && !h.s.facts.queue.SingleActive
-	if !active {
-		err = cmp.Or(err, h.ch.Cancel(tag))
-	}
+	active := filled && ((h.kind == unacked.Classic && !h.s.facts.queue.SingleActive) || h.s.keepsFullSteps())
 	if !filled {
+		err = cmp.Or(err, h.ch.Cancel(tag))
 		h.into.close()
+	} else if !active {
+		err = cmp.Or(err, h.ch.CancelNoWait(tag))
 	}
 	h.set.Add(tag, h.into.held()-before, active)
 	return filled, b.counted && b.ready == 0, cmp.Or(err, h.halted())
 }
 
+// subscribe begins a step. It cancels the earlier ones where a single active consumer may be in its way.
 func (h *holder) subscribe(tag string, prefetch int) error {
-	if err := h.set.CancelActive(); err != nil { // a queue with a single active consumer would not serve the next
+	if !h.s.keepsFullSteps() {
+		return cmp.Or(h.set.CancelActive(), h.ch.request(tag, prefetch))
+	}
+
+	received := h.s.sink.received.Load()
+	if err := h.ch.request(tag, prefetch); err != nil {
 		return err
 	}
-	if err := h.ch.prefetch(prefetch); err != nil {
-		return err
+	if h.steps > 1 && !h.s.awaitCompeting(received) {
+		return h.set.CancelActive()
 	}
-	return h.ch.Subscribe(tag)
+	return nil
 }
 
 // await returns when so many messages are held, or no more are to be expected.
@@ -216,6 +263,7 @@ func (h *holder) await(ctx context.Context, b *backlog, held int) error {
 	seen := received.Load()
 	since := time.Now()
 	empty := 0
+	subscribed := false
 	for {
 		select {
 		case <-ctx.Done():
@@ -228,7 +276,7 @@ func (h *holder) await(ctx context.Context, b *backlog, held int) error {
 			return err
 		}
 		if filled {
-			return h.recount(b, 1)
+			return nil
 		}
 		if now := received.Load(); now != seen {
 			seen = now
@@ -241,6 +289,10 @@ func (h *holder) await(ctx context.Context, b *backlog, held int) error {
 		// The count goes over the same channel, so it is answered after the deliveries that the channel has.
 		if err := h.recount(b, 1); err != nil {
 			return err
+		}
+		if !subscribed { // this answer has waited for basic.consume, which takes seconds during an election
+			subscribed = true
+			since = time.Now()
 		}
 		if b.counted && b.ready == 0 {
 			empty++
@@ -303,6 +355,7 @@ func (h *holder) recount(b *backlog, subscribed int) error {
 		b.ready = q.Messages
 		b.others = max(q.Consumers-own, 0)
 		b.counted = true
+		b.countedAt = h.into.held()
 	}
 	return err
 }

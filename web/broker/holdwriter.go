@@ -113,6 +113,12 @@ func (w *heldWriter) staying() int {
 	return w.held()
 }
 
+// besideAnother reports whether the action holds another queue too.
+func (w *heldWriter) besideAnother() bool {
+	several, ok := w.to.(interface{ BesideAnother() bool })
+	return ok && several.BesideAnother()
+}
+
 func (w *heldWriter) nextChannel() {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -12,6 +12,8 @@ import (
 type peekSteps struct {
 	stepper *stepper
 	taken   int
+	// competing says that a step was served while the one before it was subscribed.
+	competing bool
 	// The observer reads or writes these too.
 	halted atomic.Bool // no step follows, although the window has room
 	shared atomic.Bool // the queue has another consumer

@@ -32,7 +32,6 @@ type Router struct {
 	broker     source.Broker  // of the latest connection
 	counting   *amqp.Channel  // kept open for Depth
 	routes     *routing.Model // nil until it is asked for
-	oneChannel bool           // the broker has refused further ones to Hold
 }
 
 // NewRouter checks cfg, of which it takes all but the source and the storage. It dials when it is first asked.

@@ -109,6 +109,12 @@ func (p *stepper) next(ctx context.Context, held, remaining, stepsLeft int) (n i
 	}.step(), ""
 }
 
+// harmlessAtOnce reports whether the statistics cover the whole queue, and show it to be small.
+func (p *stepper) harmlessAtOnce() bool {
+	q := p.s.managed.queue
+	return q != nil && q.Ready != nil && q.BodyBytes != nil && int(*q.Ready) == p.depth && *q.BodyBytes <= harmlessBytes
+}
+
 // measure updates the expected size. It rises at once, also where a run of large messages has only begun with the
 // last one, and falls over several steps.
 func (p *stepper) measure(held int) {

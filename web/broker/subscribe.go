@@ -70,6 +70,13 @@ func (s *session) consume(width int) *Error {
 		return nil
 	}
 	args := s.peekArguments()
+	keepsPrevious := s.c.cfg.Mode == source.Peek && s.reading != "" && s.keepsFullSteps()
+	previous := s.reading
+	received := s.sink.received.Load()
+	if keepsPrevious {
+		s.retire()
+		s.reading = ""
+	}
 	if s.facts.queue.Type == "quorum" || s.c.cfg.Mode == source.Stream {
 		// Two subscriptions of one quorum queue get their messages in no order, and a stream is
 		// read on from what has arrived when this is answered. On other queues the next one comes
@@ -102,6 +109,9 @@ func (s *session) consume(width int) *Error {
 		return s.explain(err)
 	}
 	go discard(deliveries)
+	if keepsPrevious && !s.awaitCompeting(received) {
+		_ = s.ch.Cancel(previous, false) // the session learns of a closed channel anyway
+	}
 	s.cancel()
 	s.readingFrom = before
 	s.reading, s.width = tag, width

@@ -16,7 +16,8 @@ import (
 // sink's calls for good.
 type transport struct {
 	*wire.Tap
-	raw *dial.Socket
+	raw        *dial.Socket
+	qosWritten qosSignal
 
 	mu     sync.Mutex // held during a Read, and so during every call of the sink
 	closed bool

@@ -2,43 +2,57 @@ package unacked
 
 import "math"
 
-// How many messages that stay a channel may have before the next channel is begun. A classic queue walks
+// How many messages that stay a channel has at least before the next channel is begun. A classic queue walks
 // them a second time, so its blocks are smaller. A quorum queue that loses the connection requeues the
 // channels in any order, so its blocks are as large as linear time allows.
 const (
 	classicBlock = 250
-	QuorumBlock  = 750
+	quorumBlock  = 750
+)
+
+// The range of a subscription's prefetch count.
+const (
+	leastPrefetch = 500
+	mostPrefetch  = 20_000
 )
 
 // OrderedSubscriptions is how many subscriptions of one channel a quorum queue requeues in their order.
 const OrderedSubscriptions = 32
 
+// crowdedChannel is the number of subscriptions that leaves some for reading arrivals later.
+const crowdedChannel = OrderedSubscriptions - 10
+
 // Layout decides how the deliveries of a queue are spread over channels and subscriptions.
 type Layout struct {
 	kind  Kind
 	block int
+	share int // of the queue's messages, for each channel
 	spare int // channels that may still be opened
-	// How many deliveries there were, and how many of them stay, when the latest channel was begun.
-	held, staying int
-	subscriptions int // of the latest channel
+
+	channelStart, stepStart progress
+	subscriptions           int // of the latest channel
+	walked                  int64
 }
+
+// progress is how many deliveries there were at some moment, and how many of them stay.
+type progress struct{ held, staying int }
 
 // NewLayout returns the layout for a queue of this depth, with at most so many further channels.
 func NewLayout(kind Kind, depth, spareChannels int) *Layout {
 	block := classicBlock
 	if kind != Classic {
-		block = QuorumBlock
+		block = quorumBlock
 	}
-	return &Layout{kind: kind, block: max(block, depth/max(spareChannels, 1)), spare: spareChannels, subscriptions: 1}
+	return &Layout{kind: kind, block: block, share: depth/(spareChannels+1) + 1, spare: spareChannels, subscriptions: 1}
 }
 
 // StepsLeft returns how often Next may still be called without harm to the order. It is math.MaxInt if there is
 // no limit.
 func (l *Layout) StepsLeft() int {
-	if l.spare > 0 {
+	if l.kind == Classic {
 		return math.MaxInt
 	}
-	return l.StepsLeftOnChannel()
+	return l.StepsLeftOnChannel() + l.spare*crowdedChannel
 }
 
 // StepsLeftOnChannel is StepsLeft without further channels.
@@ -55,20 +69,36 @@ func (l *Layout) Subscribed() { l.subscriptions++ }
 // Next returns how many messages to ask for next, and whether on a new channel. Of the held deliveries so far,
 // staying are not acknowledged in queue order: they are not chosen, or go to a later target.
 func (l *Layout) Next(held, staying int) (prefetch int, newChannel bool) {
-	const reserve = 10 // for reading arrivals later
-	crowded := l.kind != Classic && l.subscriptions >= OrderedSubscriptions-reserve
+	l.walked = l.Walked(held, staying)
+	l.stepStart = progress{held, staying}
+
+	crowded := l.kind != Classic && l.subscriptions >= crowdedChannel
+	full := held-l.channelStart.held >= l.share && staying-l.channelStart.staying >= l.block
+	newChannel = (crowded || full) && l.spare > 0
+	if newChannel {
+		l.channelStart = l.stepStart
+		l.subscriptions = 0
+		l.spare--
+	}
 	l.subscriptions++
-	if (crowded || staying-l.staying >= l.block) && l.spare > 0 {
-		l.subscriptions = 1
-		l.held = held
-		l.staying = staying
-		l.spare = l.spare - 1
-		newChannel = true
+
+	switch onChannel := held - l.channelStart.held; {
+	case l.spare == 0:
+		prefetch = mostPrefetch
+	case onChannel < l.share:
+		prefetch = l.share - onChannel
+	case l.kind == Classic:
+		prefetch = l.share
+	default: // a quorum queue keeps the order of few subscriptions, so each doubles the channel's size
+		prefetch = onChannel
 	}
-	if l.kind == Classic {
-		return 2 * classicBlock, newChannel
-	}
-	// A quorum queue keeps the order of only 32 subscriptions of a channel, so each doubles the channel's size.
-	const least, most = 500, 20_000
-	return min(max(held-l.held, least), most), newChannel
+	return min(max(prefetch, leastPrefetch), mostPrefetch), newChannel
+}
+
+// Walked estimates how many unsettled deliveries the broker passes over to find those that do not stay.
+func (l *Layout) Walked(held, staying int) int64 {
+	stayingInStep := staying - l.stepStart.staying
+	chosenInStep := held - l.stepStart.held - stayingInStep
+	ahead := l.stepStart.staying - l.channelStart.staying + stayingInStep/2
+	return l.walked + int64(chosenInStep)*int64(ahead)
 }

@@ -1,10 +1,10 @@
-// Package unacked settles the deliveries that an action holds: it acknowledges any subset of them in linear
-// time, proves that the queue has applied that, and requeues the rest in their order.
+// Package unacked settles the deliveries that an action holds: it acknowledges any subset of them,
+// proves that the queue has applied that, and requeues the rest in their order.
 //
 // The obvious way, one channel and one basic.ack for each message, fails twice. For each acknowledgement
 // RabbitMQ walks the channel's unsettled deliveries before it, so a scattered fifth of 20,000 keeps a
-// classic queue busy for half a minute. The deliveries are therefore spread over channels, none of which
-// has more than a block of messages that stay.
+// classic queue busy for half a minute. The deliveries are therefore spread over the channels that
+// may be used. With enough of them the work is linear.
 //
 // And a channel that has 32 commands outstanding at a quorum queue keeps further ones to itself, and drops
 // them when it closes (rabbit_fifo_client.erl). Acknowledgements are therefore followed by a barrier: commands
@@ -12,8 +12,6 @@
 package unacked
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"sort"
@@ -25,10 +23,13 @@ type Channel interface {
 	Ack(tag uint64, multiple bool) error
 	// RequeueAll sends one basic.nack for everything that is unsettled.
 	RequeueAll() error
-	// Ping returns when the channel has handled all earlier methods, and leaves its prefetch count at 1.
+	// Ping returns when the channel has handled all earlier methods.
 	Ping() error
+	// Subscribe consumes with a prefetch count of 1.
 	Subscribe(consumerTag string) error
 	Cancel(consumerTag string) error
+	// CancelNoWait takes effect before any later method of the channel.
+	CancelNoWait(consumerTag string) error
 	// Consumers returns how many the queue counts.
 	Consumers() (int, error)
 	Close() error
@@ -48,10 +49,6 @@ const (
 	// nack does not.
 	QuorumFreeNack
 )
-
-// ErrChannelLimit is wrapped by the error of a holding that a limit on channels has ended before anything
-// was settled. The next holding uses one channel.
-var ErrChannelLimit = errors.New("the broker allows no further channel")
 
 // maxCommands leaves room below RabbitMQ's default quorum_commands_soft_limit of 32.
 const maxCommands = 30
@@ -74,6 +71,8 @@ type lane struct {
 	subscriptions []*subscription
 	// unproven counts the commands that were sent since the last barrier.
 	unproven int
+	// keepSubscribed says that a subscription is cancelled only from an acknowledgement to its barrier.
+	keepSubscribed bool
 }
 
 // subscription is a run of a lane's deliveries that came with one consumer tag.
@@ -119,7 +118,37 @@ func (l *lane) cancel(sub *subscription) error {
 		return nil
 	}
 	sub.active = false
-	return l.Cancel(sub.tag)
+	return l.CancelNoWait(sub.tag)
+}
+
+// KeepSubscribed makes every subscription with unsettled messages active, now and after each barrier. Before
+// RabbitMQ 4.3, a quorum queue does not requeue a cancelled consumer's messages when that consumer's node dies.
+func (s *Set) KeepSubscribed() error {
+	if err := s.Sync(); err != nil {
+		return err
+	}
+
+	for _, l := range s.lanes {
+		l.keepSubscribed = true
+		if _, err := l.resubscribe(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// resubscribe revives the subscriptions that are to be kept, and reports whether there were any.
+func (l *lane) resubscribe() (revived bool, err error) {
+	for _, sub := range l.subscriptions {
+		if l.keepSubscribed && !sub.active && sub.revivable() {
+			if err := l.Subscribe(sub.tag); err != nil {
+				return false, err
+			}
+			sub.active = true
+			revived = true
+		}
+	}
+	return revived, nil
 }
 
 // Consumers returns how many of the queue's consumers are this set's. A quorum queue counts a cancelled one
@@ -165,16 +194,17 @@ func (l *lane) ackNext(kind Kind, numbers []uint64) (n int, err error) {
 		return 0, fmt.Errorf("delivery %d was acknowledged before", numbers[0])
 	}
 	sub := l.subscriptions[sort.Search(len(l.subscriptions), func(i int) bool { return l.subscriptions[i].lastTag >= first })]
-	if err := l.cancel(sub); err != nil {
-		return 0, err
-	}
 	// Beyond the limit the channel keeps acknowledgements, and sends them in the middle of the next barrier. That
 	// barrier then needs a consumer to which they give no credit.
-	if kind != Classic && l.unproven >= maxCommands && l.revivable(func(other *subscription) bool { return other != sub && !other.unproven }) == nil {
+	if kind != Classic && l.unproven >= maxCommands && l.smallest(func(other *subscription) bool { return other != sub && !other.unproven }) == nil {
 		if err := l.prove(kind); err != nil {
 			return 0, err
 		}
 	}
+	if err := l.cancel(sub); err != nil {
+		return 0, err
+	}
+
 	n = 1
 	if first == l.ackedThrough+1 {
 		for n < len(numbers) && numbers[n] == numbers[n-1]+1 && first+n <= sub.lastTag {
@@ -207,42 +237,73 @@ func (s *Set) Sync() error {
 // prove is the barrier.
 //
 // A classic queue has an acknowledgement once the channel has handled it. A quorum queue answers basic.consume
-// only after the channel's outstanding commands. The channel then sends what it has kept, and basic.cancel waits
-// for that. A new consumer would receive a message, so the barrier revives one that still has a message unsettled,
-// which uses up its prefetch count of 1. A lane without such a consumer has sent its last commands, and those are
-// too few to be kept in the channel.
-func (l *lane) prove(kind Kind) error {
-	if err := l.Ping(); err != nil {
+// and basic.cancel only after the channel's outstanding commands. The channel then sends what it has kept, and a
+// second such method waits for that. A new consumer would receive a message, so the barrier uses one that still has
+// a message unsettled. A lane without such a consumer has sent its last commands, and those are too few to be kept
+// in the channel.
+func (l *lane) prove(kind Kind) (err error) {
+	sub := l.smallest(func(sub *subscription) bool { return !sub.unproven })
+	if sub == nil {
+		sub = l.smallest(func(*subscription) bool { return true })
+	}
+
+	if kind == Classic || sub == nil {
+		err = l.Ping()
+	} else {
+		err = l.awaitQueueTwice(sub)
+	}
+	if err != nil {
 		return err
 	}
-	sub := cmp.Or(l.revivable(func(sub *subscription) bool { return !sub.unproven }), l.revivable(func(*subscription) bool { return true }))
-	if kind != Classic && sub != nil {
-		if err := l.Subscribe(sub.tag); err != nil {
-			return err
-		}
-		if err := l.Cancel(sub.tag); err != nil {
-			return err
-		}
-	}
+
 	l.unproven = 0
 	for _, sub := range l.subscriptions {
 		sub.unproven = false
 	}
-	return nil
+	_, err = l.resubscribe()
+	return err
 }
 
-// revivable returns a suitable subscription that would receive nothing if it were made again, or nil.
-func (l *lane) revivable(suitable func(*subscription) bool) *subscription {
-	for _, sub := range l.subscriptions {
-		if sub.unsettled > 0 && sub.tag != "" && !sub.active && suitable(sub) {
-			return sub
+// awaitQueueTwice subscribes and cancels sub, or the reverse if it is active.
+func (l *lane) awaitQueueTwice(sub *subscription) (err error) {
+	awaitedOnce := false
+	if l.unproven <= maxCommands { // the channel has kept no acknowledgement, which would give credit later
+		if awaitedOnce, err = l.resubscribe(); err != nil {
+			return err
+		}
+	}
+
+	methods := []func(string) error{l.Cancel, l.Subscribe}
+	switch {
+	case !sub.active:
+		slices.Reverse(methods)
+	case awaitedOnce:
+		methods[0] = l.CancelNoWait
+	}
+	for _, send := range methods {
+		if err := send(sub.tag); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
+// revivable reports whether the subscription would receive nothing if it were made again, because an unsettled
+// message uses up its prefetch count of 1.
+func (sub *subscription) revivable() bool { return sub.unsettled > 0 && sub.tag != "" }
+
+// smallest returns the revivable and suitable subscription with the fewest messages, or nil.
+func (l *lane) smallest(suitable func(*subscription) bool) (found *subscription) {
+	for _, sub := range l.subscriptions {
+		if sub.revivable() && suitable(sub) && (found == nil || sub.unsettled < found.unsettled) {
+			found = sub
+		}
+	}
+	return found
+}
+
 // Requeue returns the remaining deliveries to the queue in their order. The caller then closes the
-// connection, with the channels that are still open.
+// channels that are still open.
 func (s *Set) Requeue() error {
 	if err := s.Sync(); err != nil {
 		return err

@@ -25,9 +25,10 @@ func (c *walkingChannel) Ack(tag uint64, multiple bool) error {
 	return nil
 }
 
-func (*walkingChannel) Ping() error            { return nil }
-func (*walkingChannel) Subscribe(string) error { return nil }
-func (*walkingChannel) Cancel(string) error    { return nil }
+func (*walkingChannel) CancelNoWait(string) error { return nil }
+func (*walkingChannel) Ping() error               { return nil }
+func (*walkingChannel) Subscribe(string) error    { return nil }
+func (*walkingChannel) Cancel(string) error       { return nil }
 
 // settle lays out n deliveries and acknowledges the chosen ones.
 func settle(t *testing.T, kind Kind, n, spare int, chosen func(i int) bool) (channels []*walkingChannel, walked int) {

@@ -1,0 +1,105 @@
+package broker
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+
+	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/web/internal/unacked"
+)
+
+// A node's and a user's channels are shared with applications, and RabbitMQ closes the connection of whoever asks
+// for one too many. The management API tells a user's limit, but not a node's, so only Config.Channels can
+// allow more than defaultChannels.
+const (
+	defaultChannels = 8
+	// essentialChannels are one to hold messages on, and those for counting, look-ups and publishing.
+	essentialChannels = 4
+	// messagesPerChannel is the least that is worth another channel unasked.
+	messagesPerChannel = 2500
+	// linearPerChannel is the number of messages on a channel up to which acknowledging them is cheap.
+	linearPerChannel = 500
+	// noticeableWalk costs a classic queue about a second: see unacked.Layout.Walked.
+	noticeableWalk = 2_000_000
+)
+
+// spareChannels returns how many channels the holding may open besides its first, and why no more.
+func (h *holder) spareChannels(ctx context.Context, depth int) (spare int, why string) {
+	asked := h.s.c.cfg.Channels
+	negotiated := int(cmp.Or(h.s.conn.Config.ChannelMax, math.MaxUint16))
+	allowed := min(cmp.Or(asked, defaultChannels), negotiated)
+	spare = max(allowed-essentialChannels, 0)
+	why = fmt.Sprintf("the action uses at most %d", spare+essentialChannels)
+
+	if h.into.besideAnother() {
+		return 0, "the action holds another queue too"
+	}
+	if asked > 0 {
+		return spare, why
+	}
+
+	spare = min(spare, depth/messagesPerChannel)
+	if spare == 0 {
+		return 0, why
+	}
+	// What is left of a user's limit is unknown, because the statistics lag.
+	switch h.s.c.management.limitsChannels(ctx) {
+	case yes:
+		return 0, "the user's channels are limited"
+	case no:
+		return spare, why
+	}
+	return 0, "a limit on the user's channels cannot be seen without the management API"
+}
+
+// limitsChannels reports whether the AMQP user has the limit max-channels.
+func (m *management) limitsChannels(ctx context.Context) answer {
+	if m == nil || m.dialer.User() == "" {
+		return unknown
+	}
+
+	var limits []struct{ Value map[string]int64 }
+	err := m.get(ctx, nil, &limits, "the user", "user-limits", m.dialer.User())
+	if _, external := errors.AsType[notListedError](err); err != nil && !external { // only internal users have limits
+		return unknown
+	}
+
+	for _, limit := range limits {
+		if most, set := limit.Value["max-channels"]; set && most >= 0 {
+			return yes
+		}
+	}
+	return no
+}
+
+// Warnings returns what the plan says about the way in which the messages are held.
+func (h *holder) Warnings() (warnings []string) {
+	held := h.into.held()
+	if h.kind != unacked.Classic && len(h.channels) > 1 {
+		warnings = append(warnings, "The messages that stay keep their order, unless the action is killed or loses its connection: "+
+			"a quorum queue then takes them back in blocks, in any order.")
+	}
+
+	walked := h.layout.Walked(held, h.into.staying())
+	enough := held/linearPerChannel + essentialChannels
+	if walked >= noticeableWalk && h.s.c.cfg.Channels < enough {
+		const million = 1_000_000
+		warnings = append(warnings, fmt.Sprintf("The messages are held on %s, because %s. To remove the chosen ones, the broker passes over "+
+			"the others about %d million times, at up to a second of CPU time for each million. "+
+			"If the node and the user have that many channels to spare, the command is faster with --channels %d.",
+			plural.Of(len(h.channels), "channel"), h.channelLimit, walked/million, enough))
+	}
+	return warnings
+}
+
+// channelRefused explains a limit that could not be seen. The broker has closed the connection.
+func (h *holder) channelRefused(err error) error {
+	order := ""
+	if h.kind != unacked.Classic && len(h.channels) > 1 {
+		order = ", perhaps in another order"
+	}
+	return fmt.Errorf("%w; the messages were requeued%s; run the command with --channels %d", err, order, essentialChannels)
+}

@@ -1,0 +1,122 @@
+package broker
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/broker/rabbittest"
+)
+
+type discardingWriter struct{}
+
+func (discardingWriter) Begin(*wire.Delivery, time.Time) {}
+func (discardingWriter) Body([]byte)                     {}
+func (discardingWriter) Commit() uint64                  { return 0 }
+func (discardingWriter) Abort()                          {}
+
+// holdQueue returns once cfg.Queue is held, which it is until the test ends or the connection is lost.
+func holdQueue(t *testing.T, cfg Config) action.Held {
+	t.Helper()
+	router, err := NewRouter(cfg)
+	must(t, err)
+
+	holding := make(chan action.Held)
+	go func() {
+		defer close(holding)
+		defer router.Close()
+		err = router.Hold(t.Context(), cfg.Queue, discardingWriter{}, func(ctx context.Context, held action.Held) error {
+			holding <- held
+			<-ctx.Done()
+			return nil
+		})
+	}()
+	t.Cleanup(func() { <-holding })
+
+	held, ok := <-holding
+	if !ok {
+		t.Fatal(err)
+	}
+	return held
+}
+
+func TestVersion4ClusterHolding(t *testing.T) {
+	rabbittest.Require(t, rabbittest.Version42)
+	cluster, err := rabbittest.StartCluster(3, rabbittest.Options{Version: rabbittest.Version42, Config: "channel_max_per_node = 20\n"})
+	must(t, err)
+	defer cluster.Stop()
+
+	c := &client{vhost: "/", node: cluster.Nodes[0]}
+	c.connect(t)
+	t.Run("the node has few channels left", func(t *testing.T) { fewChannelsLeft(t, c) })
+	t.Run("its own node is killed", func(t *testing.T) { ownNodeIsKilled(t, c, cluster.Nodes[1]) })
+}
+
+// fewChannelsLeft has an application open all but 8 of the node's 20 channels while a deep queue is held.
+func fewChannelsLeft(t *testing.T, c *client) {
+	const depth = 15_000
+	c.declare(t, "deep", nil)
+	c.declare(t, "parking", nil)
+	for range depth {
+		must(t, c.Publish("", "deep", false, false, amqp.Publishing{}))
+	}
+	c.ready(t, "deep", depth)
+
+	application, err := amqp.Dial(c.url())
+	must(t, err)
+	open := 1 // that of c
+	cfg := Config{URL: c.url(), Queue: "deep", ManagementURL: c.node.ManagementURL(), Scan: ScanWhole}
+	act(t, cfg, action.Request{Verb: action.Move, To: "parking", Limit: 1}, func() {
+		for ; open < 20-defaultChannels; open++ {
+			_, err := application.Channel()
+			must(t, err)
+		}
+	})
+
+	must(t, application.Close())
+	c.ready(t, "deep", depth-1)
+	c.ready(t, "parking", 1)
+}
+
+func ownNodeIsKilled(t *testing.T, c *client, own *rabbittest.Node) {
+	const depth = 300
+	want := map[string][]string{}
+	fill := func(queue, management string) Config {
+		c.declare(t, queue, amqp.Table{"x-queue-type": "quorum"})
+		want[queue] = c.publish(t, "", queue, 0, depth)
+		c.managed(t, queue)
+		return Config{
+			URL: own.URL(c.vhost), Queue: queue, ManagementURL: management,
+			Accept: []source.Risk{source.RiskRedeliveryCount, source.RiskUnknownLimit},
+		}
+	}
+
+	for name, management := range map[string]string{"with the API": c.node.ManagementURL(), "without": ""} {
+		run(t, fill("peeked "+name, management)).untilStored(t, depth)
+		holdQueue(t, fill("planned "+name, management))
+
+		queue := "half done " + name
+		held := holdQueue(t, fill(queue, management))
+		var beyondSoftLimit []uint64
+		for tag := uint64(100); tag < 200; tag++ {
+			beyondSoftLimit = append(beyondSoftLimit, tag)
+		}
+		for _, tags := range [][]uint64{{1, 2, 3}, beyondSoftLimit} {
+			must(t, held.Ack(tags))
+			must(t, held.Sync())
+		}
+		want[queue] = slices.Concat(want[queue][3:99], want[queue][199:])
+	}
+
+	own.Kill()
+	for queue, bodies := range want {
+		c.ready(t, queue, len(bodies))
+		sameMessages(t, queue, c.drained(t, queue), bodies)
+	}
+}
