@@ -324,6 +324,8 @@ func brokerRemedies() broker.Remedies {
 		Management:  "add --management URL",
 		Shared:      "leave out --mode, or use --mode copy",
 		Firehose:    "read the firehose with --exchange amq.rabbitmq.trace --binding KEY",
+		SomeCopies:  "if those are lost, send these with: headerglass redrive --queue QUEUE --q FILTER",
+		AllCopies:   "if those are lost, send these with: headerglass redrive --queue QUEUE --all",
 		Stream:      "read it with --stream, or with --offset and without --mode",
 		NoStream:    "read it with --queue and without --offset",
 		Offset:      "restart with a higher --offset",

@@ -18,6 +18,7 @@ import (
 type DeadLetterRule struct {
 	wiring       vhostWiring
 	queue        string
+	remedies     Remedies
 	failuresOnly bool
 	homeUnknown  bool
 
@@ -31,10 +32,11 @@ const mostCachedReasons = 1024
 // deathAddress is how a dead letter was delivered, and the queue and key of its latest x-death entry.
 type deathAddress struct{ exchange, key, origin, originKey string }
 
-func (w vhostWiring) rule(queue string) *DeadLetterRule {
+func (w vhostWiring) rule(queue string, remedies Remedies) *DeadLetterRule {
 	return &DeadLetterRule{
 		wiring:      w,
 		queue:       queue,
+		remedies:    remedies,
 		homeUnknown: w.incomplete != nil && w.roles.MayHaveRival(queue),
 		reasons:     map[deathAddress]string{},
 	}
@@ -50,7 +52,7 @@ func (l *Lister) CopyRule(ctx context.Context, queue string) *DeadLetterRule {
 	if wired.incomplete != nil || wired.roles.Of(queue) == routing.WorkQueue {
 		return nil
 	}
-	return wired.rule(queue)
+	return wired.rule(queue, l.cfg.Remedies)
 }
 
 // Skip returns why a message does not count, or "".
@@ -92,7 +94,7 @@ func (r *DeadLetterRule) Skip(m archive.Message) (why string) {
 func (r *DeadLetterRule) Leave(m archive.Message) (why string) {
 	why = r.Skip(m)
 	if why == "" && r.homeUnknown && len(m.Exchange()) > 0 {
-		return "the routing is unknown, so another queue may hold the same failure; try again, or name the queue with --queue"
+		return "the routing is unknown, so another queue may hold the same failure; try again, or name the queue alone"
 	}
 	return why
 }
@@ -124,15 +126,17 @@ func (r *DeadLetterRule) explainCopy(origin string, route routing.Route) string 
 	if _, exists := r.wiring.model.Queue(origin); exists != routing.Yes { // a publisher can write anything there
 		origin = ""
 	}
-	return fmt.Sprintf("copies of the dead letters in %q; %s", home, sendingCopies(r.queue, origin))
+	return remedied(fmt.Sprintf("copies of the dead letters in %q", home), r.remedies.forCopies(r.queue, origin))
 }
 
-func sendingCopies(queue, origin string) string {
-	selection := "--all"
-	if origin != "" {
-		selection = "--q " + shellWord("x-death[0].queue = '"+strings.ReplaceAll(origin, "'", "''")+"'")
+func (r Remedies) forCopies(queue, origin string) string {
+	remedy := r.SomeCopies
+	if origin == "" {
+		remedy = r.AllCopies
 	}
-	return "if those are lost, send these with: headerglass redrive --queue " + shellWord(queue) + " " + selection
+
+	filter := "x-death[0].queue = '" + strings.ReplaceAll(origin, "'", "''") + "'"
+	return strings.NewReplacer("QUEUE", shellWord(queue), "FILTER", shellWord(filter)).Replace(remedy)
 }
 
 func shellWord(text string) string {

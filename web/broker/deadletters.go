@@ -87,7 +87,7 @@ func (l *Lister) FindDeadLetters(ctx context.Context, everyVHost bool) (found Fo
 		for _, q := range asked {
 			q.HoldsDeadLetters = host.holdsDeadLetters(q)
 			if q.HoldsDeadLetters && (q.Depth() > 0 || q.DepthUnknown) {
-				found.add(&host, q)
+				found.add(&host, q, l.cfg.Remedies)
 			} else if unattended(q) {
 				others = append(others, q.Name)
 			}
@@ -104,19 +104,19 @@ func unattended(q source.Queue) bool {
 	return q.Depth() > 0 && q.Consumers == 0 && q.Type != "stream" && !q.Exclusive
 }
 
-func (f *FoundDeadLetters) add(host *vhostQueues, q source.Queue) {
+func (f *FoundDeadLetters) add(host *vhostQueues, q source.Queue, remedies Remedies) {
 	// Copies stay for good, so reading them in every run would use up their deliveries.
 	copies := host.roles.CopiesIn(q.Name)
 	if len(copies.Homes) > 0 && !copies.Own && (q.Counts() || q.Type == "stream" || q.AutoDelete) {
 		note := fmt.Sprintf("Queue %q receives only copies of the dead letters in %s, so it is skipped", q.Name, quoteFirst(copies.Homes))
 		if q.Type != "stream" {
-			note += "; " + sendingCopies(q.Name, "")
+			note = remedied(note, remedies.forCopies(q.Name, ""))
 		}
 		f.Notes = append(f.Notes, note)
 		return
 	}
 
-	rule := host.rule(q.Name)
+	rule := host.rule(q.Name, remedies)
 	rule.failuresOnly = host.roles.Of(q.Name) == routing.Ambiguous
 	f.Queues = append(f.Queues, FoundQueue{source.DeadLetterQueue{Queue: q, VHost: host.name}, rule})
 }

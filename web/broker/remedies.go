@@ -27,6 +27,8 @@ type Remedies struct {
 	Shared     string // peek withholds messages from the queue's consumers
 	// Firehose says how to read a queue's deliveries from the firehose. KEY stands for the binding key.
 	Firehose string
+	// SomeCopies and AllCopies say how to send the copies of dead letters. QUEUE and FILTER stand for shell words.
+	SomeCopies, AllCopies string
 
 	// Accept says how to accept any other risk of the preflight check. RISK stands for its name.
 	Accept string
