@@ -52,7 +52,7 @@ func TestVersion4ClusterHolding(t *testing.T) {
 	must(t, err)
 	defer cluster.Stop()
 
-	c := &client{vhost: "/", node: cluster.Nodes[0]}
+	c := &client{vhost: cluster.Nodes[0].VHost(t), node: cluster.Nodes[0]}
 	c.connect(t)
 	t.Run("the node has few channels left", func(t *testing.T) { fewChannelsLeft(t, c) })
 	t.Run("its own node is killed", func(t *testing.T) { ownNodeIsKilled(t, c, cluster.Nodes[1]) })
@@ -97,11 +97,11 @@ func ownNodeIsKilled(t *testing.T, c *client, own *rabbittest.Node) {
 		}
 	}
 
-	for name, management := range map[string]string{"with the API": c.node.ManagementURL(), "without": ""} {
-		run(t, fill("peeked "+name, management)).untilStored(t, depth)
-		holdQueue(t, fill("planned "+name, management))
+	for name, management := range map[string]string{"managed": c.node.ManagementURL(), "unmanaged": ""} {
+		run(t, fill("peeked-"+name, management)).untilStored(t, depth)
+		holdQueue(t, fill("planned-"+name, management))
 
-		queue := "half done " + name
+		queue := "half-done-" + name
 		held := holdQueue(t, fill(queue, management))
 		var beyondSoftLimit []uint64
 		for tag := uint64(100); tag < 200; tag++ {
