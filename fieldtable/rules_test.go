@@ -141,7 +141,7 @@ func checkRoom(t *testing.T, p pkg) {
 		"views/layers":      {"fieldtable"},
 		"views/shell":       over("static"),
 		"views/listing":     over("views/shell"),
-		"views/opened":      over("views/snippet", "views/layers", "internal/routereport"),
+		"views/opened":      over("views/snippet", "views/layers"),
 		"views/help":        over("views/shell"),
 		"views/actions":     over("views/shell", "views/snippet"),
 		"views/queues":      over("views/shell"),

@@ -147,7 +147,9 @@ func TestRouteListsOnlyTheNearestMisses(t *testing.T) {
 
 func TestRouteTabLoadsWhenOpened(t *testing.T) {
 	var loads int
-	f := newFixture(t, func(c *Config, _ *archiveConfig) { c.Sources[0].Routing = routingOf(&loads, errors.New("it answered 503")) })
+	f := newFixture(t, func(c *Config, _ *archiveConfig) {
+		c.Sources[0].Routing = routingOf(&loads, errors.New("it answered 503"))
+	})
 	f.fill(1)
 
 	if offered := strings.Contains(string(f.get("/m/1").body), "tab=route"); !offered || loads != 0 {

@@ -14,7 +14,7 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
-	"github.com/headerglass/headerglass/internal/routereport"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/views/kit"
 )
 

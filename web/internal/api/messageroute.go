@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/headerglass/headerglass/internal/routereport"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/web/internal/params"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/internal/routereport"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 )
 
 // Loader returns the current model of a virtual host. Beside an error it returns a model of what is known.
