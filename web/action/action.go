@@ -52,13 +52,13 @@ type Request struct {
 	Queue  string
 	// Journal is the journal's directory, and User who is recorded in it.
 	Journal, User string
-	// Anonymous tells a Desk that User is no login, so that everyone counts as the same person.
+	// Anonymous tells a Desk that User has not logged in, so that everyone counts as the same person.
 	Anonymous bool
 
 	// Filter selects the messages; nil selects all. With Chosen it is only recorded.
 	Filter *query.Filter
 	Chosen *Chosen
-	// Leave, if set, returns why a selected message is to stay in the queue, or "". That is no failure. It also says
+	// Leave, if set, returns why a selected message is to stay in the queue, or "". That does not count as a failure. It also says
 	// that the queue was not named alone, so a redrive skips copies as RunAll does.
 	Leave func(archive.Message) (why string)
 	// Dialect reads the field tables for Filter and for a message's origin. Nil is lenient, the dialect of every

@@ -26,7 +26,7 @@ func describe(name string) program {
 	case "tshark":
 		return program{candidates: []string{name, "/Applications/Wireshark.app/Contents/MacOS/tshark"}}
 	case "java": // macOS has a stub of this name, and a JRE cannot run a source file
-		return program{withKegs(name, "openjdk*"), probe("is no JDK", "--describe-module", "jdk.compiler")}
+		return program{withKegs(name, "openjdk*"), probe("is not a JDK", "--describe-module", "jdk.compiler")}
 	case "python3-venv":
 		const script = "import ensurepip, sys, venv; sys.exit(sys.version_info < (3, 11))"
 		return program{[]string{"/usr/bin/python3", "python3"}, probe("lacks venv or is older than 3.11", "-c", script)}

@@ -36,7 +36,7 @@ type Source struct {
 	LookOn func() error
 	// Peek carries out what source.Status.Scan offers. Nil: nothing is offered.
 	Peek func(source.PeekAction) error
-	// Routing is broker.Consumer.Routing. Nil: it is no broker.
+	// Routing is broker.Consumer.Routing. It is nil if the source is not a broker.
 	Routing func() routing.Loader
 	// Bodies has more of bodies than the archive. Nil: nobody has.
 	Bodies Bodies

@@ -18,7 +18,7 @@ type Queue struct {
 	Sends   []Send
 	// Changes counts the messages by what is done to them.
 	Changes map[Change]int
-	// Refused messages cannot go. Skipped ones stay on purpose, which is no failure.
+	// Refused messages cannot go. Skipped ones stay on purpose, and do not count as failures.
 	Refused, Skipped Groups
 	Warnings         []string
 }
