@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"reflect"
 	"regexp"
 	"testing"
@@ -15,12 +16,11 @@ func TestRemediesNameFlags(t *testing.T) {
 	}
 	flags := map[string]bool{}
 	for _, command := range parser.Model.Children {
-		if command.Name == "serve" {
-			for _, flag := range command.Flags {
-				flags["--"+flag.Name] = true
-			}
+		for _, flag := range command.Flags {
+			flags[command.Name+" --"+flag.Name] = true
 		}
 	}
+	commands := map[string]string{"SomeCopies": "redrive", "AllCopies": "redrive", "Channels": "redrive"}
 	remedies := reflect.ValueOf(brokerRemedies())
 	for i := range remedies.NumField() {
 		name, remedy := remedies.Type().Field(i).Name, remedies.Field(i).String()
@@ -28,9 +28,10 @@ func TestRemediesNameFlags(t *testing.T) {
 		if len(named) == 0 {
 			t.Errorf("%s names no flag: %q", name, remedy)
 		}
+		command := cmp.Or(commands[name], "serve")
 		for _, flag := range named {
-			if !flags[flag] {
-				t.Errorf("%s: serve has no flag %s", name, flag)
+			if !flags[command+" "+flag] {
+				t.Errorf("%s: %s has no flag %s", name, command, flag)
 			}
 		}
 	}

@@ -326,6 +326,7 @@ func brokerRemedies() broker.Remedies {
 		Firehose:    "read the firehose with --exchange amq.rabbitmq.trace --binding KEY",
 		SomeCopies:  "if those are lost, send these with: headerglass redrive --queue QUEUE --q FILTER",
 		AllCopies:   "if those are lost, send these with: headerglass redrive --queue QUEUE --all",
+		Channels:    "run the command with --channels COUNT",
 		Stream:      "read it with --stream, or with --offset and without --mode",
 		NoStream:    "read it with --queue and without --offset",
 		Offset:      "restart with a higher --offset",

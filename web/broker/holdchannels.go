@@ -89,8 +89,8 @@ func (h *holder) Warnings() (warnings []string) {
 		const million = 1_000_000
 		warnings = append(warnings, fmt.Sprintf("The messages are held on %s, because %s. To remove the chosen ones, the broker passes over "+
 			"the others about %d million times, at up to a second of CPU time for each million. "+
-			"If the node and the user have that many channels to spare, the command is faster with --channels %d.",
-			plural.Of(len(h.channels), "channel"), h.channelLimit, walked/million, enough))
+			"More channels are faster: if the node and the user have them to spare, %s.",
+			plural.Of(len(h.channels), "channel"), h.channelLimit, walked/million, h.s.c.cfg.Remedies.forChannels(enough)))
 	}
 	return warnings
 }
@@ -101,5 +101,5 @@ func (h *holder) channelRefused(err error) error {
 	if h.kind != unacked.Classic && len(h.channels) > 1 {
 		order = ", perhaps in another order"
 	}
-	return fmt.Errorf("%w; the messages were requeued%s; run the command with --channels %d", err, order, essentialChannels)
+	return fmt.Errorf("%w; the messages were requeued%s; %s", err, order, h.s.c.cfg.Remedies.forChannels(essentialChannels))
 }

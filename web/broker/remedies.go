@@ -2,6 +2,7 @@ package broker
 
 import (
 	"cmp"
+	"strconv"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -29,6 +30,8 @@ type Remedies struct {
 	Firehose string
 	// SomeCopies and AllCopies say how to send the copies of dead letters. QUEUE and FILTER stand for shell words.
 	SomeCopies, AllCopies string
+	// Channels says how to choose the number of channels of an action. COUNT stands for it.
+	Channels string
 
 	// Accept says how to accept any other risk of the preflight check. RISK stands for its name.
 	Accept string
@@ -40,6 +43,11 @@ func (r Remedies) forRisk(risk source.Risk) string {
 		source.RiskRedeliveryCount: r.Counted, source.RiskUnknownLimit: r.Limit, source.RiskLowLimit: r.Few,
 	}
 	return cmp.Or(own[risk], strings.ReplaceAll(r.Accept, "RISK", string(risk)))
+}
+
+// forChannels returns how to run an action with n channels.
+func (r Remedies) forChannels(n int) string {
+	return strings.ReplaceAll(cmp.Or(r.Channels, "allow the action COUNT channels"), "COUNT", strconv.Itoa(n))
 }
 
 // remedied adds what can be done to what is wrong.
