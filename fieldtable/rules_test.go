@@ -123,11 +123,11 @@ func checkRoom(t *testing.T, p pkg) {
 	rooms := map[string][]string{
 		"fieldtable/source": {},
 		"web/access":        {"fieldtable/spelled"},
-		"web/action":        {"fieldtable", "web/sources", "web/action/internal", "web/internal/ackproof", "web/internal/actionplan", "web/internal/durable", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
+		"web/action":        {"fieldtable", "web/sources", "web/action/internal", "web/internal/headeredit", "web/internal/ackproof", "web/internal/actionplan", "web/internal/durable", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
 		"web/budget":        {},
 		"web/sources":       {"fieldtable", "web/budget", "web/internal/contrast", "web/internal/explain", "web/internal/routing"},
 		"web/export":        {"fieldtable", "web/capture", "web/lake"},
-		"web/capture":       {"fieldtable", "web/lake", "web/internal/redacted"},
+		"web/capture":       {"fieldtable", "web/lake", "web/internal/headeredit", "web/internal/redacted"},
 		"web/lake":          {"fieldtable", "web/internal/durable", "web/internal/redacted", "web/internal/stamps"},
 		"web/history":       {"fieldtable", "web/internal/durable"},
 		"web/broker":        {"fieldtable", "web/history", "web/action", "web/broker/internal", "web/internal/ackproof", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
@@ -150,14 +150,15 @@ func checkRoom(t *testing.T, p pkg) {
 
 		"web/broker/internal/dial": {"fieldtable"},
 
-		"fieldtable/heavy":      {},
-		"web/internal/contrast": {},
-		"web/internal/explain":  {"fieldtable", "web/internal/contrast", "web/internal/stamps"},
-		"web/internal/durable":  {},
-		"web/internal/stamps":   {"fieldtable/source"},
-		"web/internal/unacked":  {},
-		"web/internal/redacted": {"fieldtable"},
-		"web/internal/gate":     {"views/address", "views/shell", "web/access", "web/internal/params"},
+		"fieldtable/heavy":        {},
+		"web/internal/contrast":   {},
+		"web/internal/explain":    {"fieldtable", "web/internal/contrast", "web/internal/stamps"},
+		"web/internal/durable":    {},
+		"web/internal/headeredit": {"fieldtable"},
+		"web/internal/stamps":     {"fieldtable/source"},
+		"web/internal/unacked":    {},
+		"web/internal/redacted":   {"fieldtable"},
+		"web/internal/gate":       {"views/address", "views/shell", "web/access", "web/internal/params"},
 	}
 	room := strings.TrimPrefix(p.ImportPath, module+"/")
 	allowed, ok := rooms[room]

@@ -61,7 +61,7 @@ func (q *benchQueues) getMessagesToJQ(b *testing.B, queue string, n int, want st
 		strings.NewReader(fmt.Sprintf(`{"count":%d,"ackmode":"ack_requeue_true","encoding":"auto"}`, n)))
 	noError(b, err)
 	defer func() { _ = resp.Body.Close() }()
-	jq := exec.CommandContext(b.Context(), programs.Need(b, "jq"), `map(select(.properties.headers.tenant == "t1")) | length`)
+	jq := exec.CommandContext(b.Context(), programs.Need(b, "jq"), `map(select(.properties.headers.tenant == "t1")) | length`) // #nosec G204 -- the installed jq
 	jq.Stdin = resp.Body
 	timed(b, jq, want)
 	return time.Since(start)

@@ -19,6 +19,9 @@ import (
 func TestNodeRedrive(t *testing.T) {
 	t.Parallel()
 	tests := map[string]func(*actingOn){
+		"parked after a retry queue":     parkedAfterRetryQueue,
+		"rejected into parking":          rejectedIntoParking,
+		"cron gives up on wrappers":      cronGivesUpOnWrappers,
 		"narrow permissions":             narrowPermissions,
 		"waiting queues are no origin":   waitingQueuesAreNoOrigin,
 		"the broker's rejection wins":    rejectionWins,

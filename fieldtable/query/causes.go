@@ -6,8 +6,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/heavy"
+	"github.com/headerglass/headerglass/fieldtable/internal/failure"
 )
 
 // Cause names a group of failed messages: those of one defect in one queue, or those with one value. An empty field
@@ -181,3 +183,6 @@ func (g *CauseGroup) note(s *Scratch, at time.Time, axis Axis) {
 		g.addPublisher(name, 1)
 	}
 }
+
+// IsCeleryTask reports whether these are the headers of a Celery task, failed or not.
+func IsCeleryTask(headers fieldtable.Table) bool { return failure.IsCeleryTask(headers) }

@@ -22,7 +22,7 @@ func edited(t *testing.T, before fields, set, unset string) (header []byte, reas
 		return nil, err.Error()
 	}
 	out := outgoing{header: headerWith(before)}
-	reason = (&splice{edits: edits.list, drop: func(string) bool { return false }}).apply(&out)
+	reason = (&splice{edits: edits.after(nil), drop: func(string) bool { return false }}).apply(&out)
 	return out.header, reason
 }
 
@@ -60,6 +60,12 @@ func TestEdits_Paths(t *testing.T) {
 		{set: `"laravel"attempts=1`, reason: "at byte"},
 		{set: `"a"=1`, unset: "a", reason: "changed twice"},
 		{set: `"BCC"=1`, reason: "cannot be set"},
+		{set: `d:decimal=-1.50`, want: and(func(e *encode.Encoder) { e.Decimal("d", 2, -150) })},
+		{set: `f:float64=NaN`, reason: "not a valid float64"},
+		{set: `laravel:int=0`, want: func(e *encode.Encoder) { e.Int32("laravel", 0) }},
+		{set: `laravel:long=0`, want: func(e *encode.Encoder) { e.Int64("laravel", 0) }},
+		{set: `laravel:string=0`, want: func(e *encode.Encoder) { e.Str("laravel", "0") }},
+		{set: `v:int=0`, want: and(func(e *encode.Encoder) { e.Str("v:int", "0") })},
 		{set: `retries`, reason: "not a valid change"},
 	} {
 		got, reason := edited(t, nested(3, "x", "y"), tc.set, tc.unset)
@@ -108,47 +114,6 @@ func TestEdits_ConvertOnlyWhatStaysTheSame(t *testing.T) {
 		got, reason := edited(t, tc.from, "n:"+tc.to, "")
 		if (tc.want == nil && !strings.Contains(reason, "cannot be converted")) || (tc.want != nil && !bytes.Equal(got, headerWith(tc.want))) {
 			t.Errorf("case %d, %q to %s: got %q, %q", i, encode.Table(tc.from), tc.to, got, reason)
-		}
-	}
-}
-
-func TestEasyNetQ_HeaderForms(t *testing.T) {
-	want := encode.Table(func(e *encode.Encoder) {
-		e.Timestamp("at", 5)
-		e.Array("list", func(e *encode.Encoder) { e.Bool("", true) })
-		e.Int32("n", 7)
-		e.Nested("table", func(e *encode.Encoder) { e.Void("none") })
-		e.Str("tenant", "acme")
-	})
-	for headers, known := range map[string]bool{
-		`{"at":{"Type":12,"Value":5},"list":{"Type":15,"Value":[{"Type":2,"Value":true}]},"n":{"Type":6,"Value":7},` +
-			`"table":{"Type":16,"Value":{"none":{"Type":1,"Value":null}}},"tenant":{"Type":14,"Value":"YWNtZQ=="}}`: true,
-		`{"$type":"System.Collections.Generic.Dictionary` + "`" + `2","at":{"$type":"RabbitMQ.Client.AmqpTimestamp, RabbitMQ.Client","UnixTime":5},` +
-			`"list":{"$type":"System.Collections.Generic.List","$values":[true]},"n":7,` +
-			`"table":{"$type":"System.Collections.Generic.Dictionary` + "`" + `2","none":null},` +
-			`"tenant":{"$type":"System.Byte[], mscorlib","$value":"YWNtZQ=="}}`: true,
-		`{"n":{"Type":99,"Value":7}}`:                    false,
-		`{"n":{"Type":6,"Value":"seven"}}`:               false,
-		`{"n":{"Type":14,"Value":"not base64"}}`:         false,
-		`{"n":{"$type":"Shop.Money, Shop","Cents":700}}`: false,
-		`{"n":{"Kind":6}}`:                               false,
-	} {
-		out := outgoing{body: []byte(`{"Message":"{}","BasicProperties":{"Headers":` + headers + `}}`)}
-		err := unwrapEasyNetQ(&out)
-		got, _ := wire.ViewContentHeader(out.header).HeaderTable()
-		if (err == nil) != known || (known && !bytes.Equal(got, want)) {
-			t.Errorf("%s: got %q, %v", headers, got, err)
-		}
-	}
-}
-
-func TestEasyNetQ_BodyForms(t *testing.T) {
-	for text, want := range map[string]string{
-		`{"Id":1}`: `{"Id":1}`, "eyJJZCI6MX0=": `{"Id":1}`, "true": "true", "plain text": "plain text",
-		"AAECAwQFBgcICQoLDA==": "\x00\x01\x02\x03\x04\x05\x06\a\b\t\n\v\f", "ping": "", "\ufffd\x08": "",
-	} {
-		if got, err := easyNetQBody(text); string(got) != want || (err != nil) != (want == "") {
-			t.Errorf("%q: got %q, %v, want %q", text, got, err, want)
 		}
 	}
 }

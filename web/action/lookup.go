@@ -3,6 +3,7 @@ package action
 import (
 	"context"
 
+	"github.com/headerglass/headerglass/web/internal/headeredit"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
@@ -125,7 +126,12 @@ func (l *lookup) deadLettersTo(ctx context.Context, queue string, m routing.Mess
 
 // published returns the message as it would be routed with this exchange and key.
 func (t *trail) published(exchange, key string) routing.Message {
-	return routing.Message{Exchange: exchange, Key: key, Headers: t.headers.Encoded()}
+	headers := t.headers.Encoded()
+	// After a dead-letter routing key, RabbitMQ 4.3 still delivers CC but no longer routes by it.
+	if _, has := t.headers.Get("CC"); has && len(t.deaths) > 0 && !t.deaths[0].copied {
+		headers = headeredit.Without(headers, "CC")
+	}
+	return routing.Message{Exchange: exchange, Key: key, Headers: headers}
 }
 
 func (l *lookup) cluster(ctx context.Context) (string, error) {

@@ -28,8 +28,8 @@ func (p *preparer) origin(ctx context.Context, t *trail) (queue, reason string) 
 		return p.originOfExpired(ctx, t, t.deaths)
 	case f.NamesQueue():
 		return f.Queue, ""
-	case f.Convention == "spring":
-		return p.springOrigin(ctx, t)
+	case t.message().Framework().Origins != nil:
+		return p.frameworkOrigin(ctx, t)
 	}
 	return "", "it does not name the queue that it came from" + needsTarget
 }
@@ -54,37 +54,61 @@ func (p *preparer) originOfExpired(ctx context.Context, t *trail, deaths []death
 		"whose consumer is down, that is the one", last.queue, needsTarget)
 }
 
-// springOrigin follows the original exchange and key. Spring Cloud Stream also gives its dead letters the name of
-// their queue as key.
-func (p *preparer) springOrigin(ctx context.Context, t *trail) (queue, reason string) {
-	key := t.originalKey(p.Queue)
-	var queues []string
-	if _, recorded := t.headers.Get("x-original-exchange"); recorded {
-		queues = slices.DeleteFunc(p.bound(ctx, t.published(t.failure.Exchange, key)), func(name string) bool { return name == p.Queue })
-	}
-	// The original key can be the name of an unrelated queue, so there the bindings count.
-	credible := t.key != key || len(queues) == 0 || slices.Contains(queues, t.key)
-	switch {
-	case credible && t.key != p.Queue && p.exists(ctx, t.key) == yes:
-		return t.key, ""
+func (p *preparer) frameworkOrigin(ctx context.Context, t *trail) (queue, reason string) {
+	m := t.message()
+	switch queues := m.Framework().Origins(m, t.originalKey(p.Queue), p.Queue, trailTopology{ctx, p, t}); {
 	case len(queues) == 1:
 		return queues[0], ""
 	case len(queues) > 1:
-		if keyed := p.withDeadLetterKey(ctx, queues, t); len(keyed) == 1 && t.key != key {
-			return keyed[0], ""
-		}
 		return "", fmt.Sprintf("its original exchange and key lead to several queues (%s)%s", quoted(queues), needsTarget)
 	}
 	return "", "it does not name the queue that it came from, and no binding that could be seen tells" + needsTarget
 }
 
-// withDeadLetterKey returns those of the queues that dead-letter into the queue being read with this key of their own.
-// Spring Cloud Stream republishes a failure by the dead-letter exchange and key that it has declared its queue with.
-func (p *preparer) withDeadLetterKey(ctx context.Context, queues []string, t *trail) []string {
-	return slices.DeleteFunc(slices.Clone(queues), func(queue string) bool {
-		d := p.deadLettering(ctx, queue)
-		return !d.HasKey || d.Key != t.key || !slices.Contains(p.deadLettersTo(ctx, queue, t.published("", t.key)), p.Queue)
-	})
+// trailTopology answers a framework's questions about one message.
+type trailTopology struct {
+	ctx   context.Context
+	p     *preparer
+	trail *trail
+}
+
+func (t trailTopology) Exists(queue string) bool { return t.p.exists(t.ctx, queue) == yes }
+
+func (t trailTopology) Bound(exchange, key string) []string {
+	return t.p.bound(t.ctx, t.trail.published(exchange, key))
+}
+
+func (t trailTopology) DeadLettersHere(queue, key string) bool {
+	d := t.p.deadLettering(t.ctx, queue)
+	return d.HasKey && d.Key == key && slices.Contains(t.p.deadLettersTo(t.ctx, queue, t.trail.published("", key)), t.p.Queue)
+}
+
+// keyAt returns the routing key that the consumer saw. x-death has the key with which a message entered a waiting
+// queue, and not the one with which it left.
+func (p *preparer) keyAt(ctx context.Context, t *trail, target string) string {
+	key := t.originalKey(p.Queue)
+	if t.failure == nil || t.failure.Reason != "expired" || t.failure.Queue == target {
+		return key
+	}
+	if i := t.deathIn(target); i >= 0 && t.deaths[i].hasKey {
+		return t.deaths[i].key
+	}
+
+	last := death{queue: t.failure.Queue, key: key}
+	if len(t.deaths) > 0 {
+		last = t.deaths[0]
+	}
+	left := last.key
+	if d := p.deadLettering(ctx, last.queue); d.HasKey {
+		left = d.Key
+	}
+
+	ledTo := p.deadLettersTo(ctx, last.queue, t.published("", last.key))
+	republished := t.key != left && !slices.Contains(ledTo, p.Queue)
+	if slices.Contains(ledTo, target) || (republished && left != last.key) {
+		return left
+	}
+	return key
 }
 
 func quoted(names []string) string {

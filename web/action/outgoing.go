@@ -7,6 +7,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/action/internal/framework"
 	"github.com/headerglass/headerglass/web/internal/actionplan"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -16,8 +17,8 @@ type outgoing struct {
 	queue, key   string
 	header, body []byte
 	changes      []actionplan.Change // for the plan
-	celery       bool                // it needs a route by which Celery can retry it
-	trail        *trail              // nil for Delete and Restore
+	needs        framework.Route
+	trail        *trail // nil for Delete and Restore
 }
 
 // preparer turns the messages of one queue into what is published for them.
@@ -52,16 +53,18 @@ func (p *preparer) prepare(ctx context.Context, m archive.Message, queue string,
 		return out, ""
 	case Move:
 		out.trail = p.trailOf(m)
-		out.key, out.celery = out.trail.behindQueueName(out.key, p.Queue), isCeleryTask(out.trail.headers)
+		out.key = out.trail.behindQueueName(out.key, p.Queue)
+		out.needs = out.trail.message().Route()
 	case Redrive:
 		out.trail = p.trailOf(m)
-		out.key, out.celery = out.trail.originalKey(p.Queue), isCeleryTask(out.trail.headers)
+		out.needs = out.trail.message().Route()
 		if out.queue == "" {
 			out.queue, reason = p.origin(ctx, out.trail)
 			reason = p.censorOrigin(m, out.trail, out.queue, reason)
 		}
 		if reason == "" {
-			reason = p.resetForRetry(&out, &edit)
+			out.key = p.keyAt(ctx, out.trail, out.queue)
+			reason = p.resetForRetry(ctx, m, &out, &edit)
 		}
 	}
 	switch {

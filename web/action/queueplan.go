@@ -81,10 +81,10 @@ func (p *queuePlan) add(it *item, out *outgoing) {
 		t = &target{queue: out.queue, routes: map[address]*chosenRoute{}}
 		p.byQueue[out.queue], p.targets = t, append(p.targets, t)
 	}
-	it.size, it.headerBytes = len(out.body), len(out.header)+routeBytes(out.key, out.queue, out.celery)
+	it.size, it.headerBytes = len(out.body), len(out.header)+routeBytes(out.key, out.queue, out.needs)
 	it.traits, t.expiring = traitsOf(out.header), t.expiring || expires(out.header)
 	t.deadLetterKeySeen = t.deadLetterKeySeen || (out.trail != nil && out.trail.rekeyedBy == t.queue)
-	a := address{key: out.key, celery: out.celery, spring: out.trail.parkedBySpring()}
+	a := address{key: out.key, needs: out.needs}
 	if t.routes[a] == nil && len(t.routes) >= maxKeys && out.key != t.queue {
 		a.key, a.manyKeys = "", true
 	}

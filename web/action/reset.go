@@ -2,98 +2,103 @@ package action
 
 import (
 	"bytes"
-	"encoding/binary"
-	"encoding/json"
-	"slices"
+	"context"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/web/internal/actionplan"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/action/internal/framework"
+	"github.com/headerglass/headerglass/web/internal/headeredit"
 	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
 // counterHeader counts how often a message was redriven. RabbitMQ's own count starts again each time.
 const counterHeader = "x-headerglass-redrives"
 
-// nestedResets are of frameworks that leave the dead-lettering to the broker, and keep their own state in a table.
-func nestedResets() []edit {
-	in := func(table, name string, kind editKind) edit {
-		return edit{kind: kind, name: `"` + table + `".` + name, path: []fieldtable.Step{{Name: table}, {Name: name}}, value: "0"}
-	}
-	return []edit{
-		in("rascal", "recovery", unsetValue), // it has the order to reject the message without running the handler
-		in("rascal", "error", unsetValue),
-		in("laravel", "attempts", resetValue),
-	}
-}
-
 // resetForRetry undoes what the broker and the framework have recorded of a failure, so that the consumer sees the
 // message as it did the first time.
-func (p *preparer) resetForRetry(out *outgoing, s *splice) (reason string) {
+func (p *preparer) resetForRetry(ctx context.Context, m archive.Message, out *outgoing, s *splice) (reason string) {
 	f := out.trail.failure
+	if p.wasParkedInTarget(ctx, m, out) {
+		f = nil
+	}
 	if f != nil {
 		if reason := p.resetBody(f, out); reason != "" {
 			return reason
 		}
 	}
-	for _, reset := range nestedResets() {
-		if _, has := out.trail.headers.Get(reset.path[0].Name); has && !slices.ContainsFunc(p.Edits.list, reset.samePath) {
-			if reset.kind == unsetValue {
-				reset.shown = actionplan.DropFailureHeader
-			}
-			s.edits = append(s.edits, reset)
-		}
+	if earlier := out.trail.failuresBefore(out.queue); len(earlier) > 0 {
+		s.deaths = encodeDeaths(earlier)
+		out.note("keep the earlier failure in x-death and " + deathsHeader)
 	}
-	retries := edit{kind: resetValue, name: "retries", path: topLevel("retries"), value: "0"}
-	if f != nil && f.Convention == "celery" && !slices.ContainsFunc(p.Edits.list, retries.samePath) {
-		s.edits = append(s.edits, retries)
-	}
+
 	routing := s.drop
 	s.count = true
-	s.edits = append(s.edits, p.Edits.list...)
+	s.edits = p.Edits.after(out.trail.message().Resets())
 	s.properties = p.Edits.properties
 	s.drop = func(name string) bool {
-		return routing(name) || stamps.Named(name) || name == "x-death" || name == "x-deduplication-header" ||
+		if name == "x-death" || name == deathsHeader {
+			return s.deaths == nil
+		}
+		return routing(name) || stamps.Named(name) || name == "x-deduplication-header" ||
 			strings.HasPrefix(name, "x-first-death-") || strings.HasPrefix(name, "x-last-death-") || (f != nil && f.Resets(name))
 	}
 	return ""
 }
 
-// resetBody deals with what a framework keeps in the body. A count in JSON stays, since encoding that anew could
-// change more than the count.
+// wasParkedInTarget reports whether the target is the error queue of another. The framework's record must then stay.
+func (p *preparer) wasParkedInTarget(ctx context.Context, m archive.Message, out *outgoing) bool {
+	if f := out.trail.failure; f == nil || f.Convention == "rabbitmq" || out.trail.deathIn(out.queue) < 0 {
+		return false
+	}
+
+	f := query.FailureOf(p.withDeaths(m, nil), p.Dialect)
+	return f != nil && f.NamesQueue() && f.Queue != out.queue && p.exists(ctx, f.Queue) == yes
+}
+
+// resetBody deals with what a framework keeps in the body.
 func (p *preparer) resetBody(f *query.Failure, out *outgoing) (reason string) {
-	const bodySizeAt = 4 // in a content header, after the class and the weight
-	const stays = " in the body cannot be reset, so a second failure gets fewer retries or none"
-	var counts struct {
-		Headers struct {
-			Redeliveries json.RawMessage `json:"MT-Redelivery-Count"`
-		}
-		Options struct{ Retries int }
-	}
-	switch body, exact := f.ResetBody(out.body); {
-	case !exact:
-		out.note("warning: Symfony's stamps cannot be removed from the body exactly, so Symfony discards the message if it fails again")
-	case !bytes.Equal(body, out.body):
-		out.body, out.header = body, bytes.Clone(out.header)
-		binary.BigEndian.PutUint64(out.header[bodySizeAt:], uint64(len(body)))
-		out.note("remove the stamps of the failure from the body")
-	}
-	switch f.Convention {
-	case "easynetq":
-		if err := unwrapEasyNetQ(out); err != nil && p.censor != nil {
-			return "its EasyNetQ wrapper cannot be read" // the error may quote the body
+	its := framework.Named(f.Convention)
+	content := framework.Content{Header: out.header, Body: out.body}
+	if its.Unwrap != nil {
+		if err := its.Unwrap(&content); err != nil && p.censor != nil {
+			return "its " + its.Wrapper + " cannot be read" // the error may quote the body
 		} else if err != nil {
-			return "its EasyNetQ wrapper cannot be read: " + err.Error()
+			return "its " + its.Wrapper + " cannot be read: " + err.Error()
 		}
-	case "masstransit":
-		if bytes.Contains(out.body, []byte("MT-Redelivery-Count")) && json.Unmarshal(out.body, &counts) == nil && counts.Headers.Redeliveries != nil {
-			out.note("note: MassTransit's redelivery count" + stays)
-		}
-	case "dramatiq":
-		if json.Unmarshal(out.body, &counts) == nil && counts.Options.Retries > 0 {
-			out.note("note: Dramatiq's count of retries" + stays)
-		}
+	}
+	if its.ResetBody != nil {
+		its.ResetBody(f, &content)
+	}
+
+	out.header = content.Header
+	out.body = content.Body
+	for _, note := range content.Notes {
+		out.note(note)
 	}
 	return ""
+}
+
+// filtered returns m as the filter sees it: a wrapper has the redrive count of the message in it.
+func (p *preparer) filtered(m archive.Message) archive.Message {
+	if !strings.Contains(p.Filter.String(), counterHeader) || !bytes.Contains(m.Body(), []byte(counterHeader)) {
+		return m
+	}
+
+	unwrap := p.trailOf(m).message().Framework().Unwrap
+	content := framework.Content{Body: m.Body()}
+	if unwrap == nil || unwrap(&content) != nil {
+		return m
+	}
+
+	inner, _ := wire.ViewContentHeader(content.Header).HeaderTable()
+	count, ok := fieldtable.View(inner, fieldtable.RabbitMQ()).Get(counterHeader)
+	if !ok {
+		return m
+	}
+
+	table, _ := m.HeaderTable()
+	return p.withTable(m, headeredit.With(table, counterHeader, count.Encoded()))
 }

@@ -6,16 +6,17 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/action/internal/framework"
+	"github.com/headerglass/headerglass/web/internal/headeredit"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 // routeKind is how a message is addressed so that it reaches its target alone.
 //
 // No way is right for every message. What the queue dead-letters is routed by the keys that it came with, and a
-// key in BCC counts too, although the broker hides it. Celery publishes a retry by the exchange and key that the
+// key in BCC counts too, although the broker hides it. A framework may publish a retry by the exchange and key that the
 // task came with. If that was the default exchange, it routes the retry anew through the application's exchange, where
 // other subscribers get it too.
 type routeKind uint8
@@ -47,8 +48,7 @@ const keyHeader = "x-headerglass-routing-key"
 type address struct {
 	key      string
 	manyKeys bool // the target has too many keys to look each up, and key is not set
-	celery   bool
-	spring   bool
+	needs    framework.Route
 }
 
 // chosenRoute is the route of the messages with one address.
@@ -82,6 +82,7 @@ type routeFacts struct {
 // chooseRoute is the table of routes: the first line that applies.
 func chooseRoute(f routeFacts) chosenRoute {
 	const mayCopy = " If a queue is named like a routing key, which could not be checked, it gets a copy."
+	retries := f.needs.RetriedBy != ""
 	own := func() bool { return f.missing(true) == "" }
 	switch {
 	case f.missing(false) != "" && own():
@@ -90,12 +91,12 @@ func chooseRoute(f routeFacts) chosenRoute {
 		return chosenRoute{refusal: "the user lacks " + f.missing(false)}
 	case f.key == f.target && !f.manyKeys:
 		return chosenRoute{kind: byName}
-	case f.celery && own():
-		return chosenRoute{kind: byExchange, warning: fmt.Sprintf("Celery publishes a retry to the exchange that the task came through, "+
-			"so the workers of queue %q need write permission on the exchange that is declared for it.", f.target)}
-	case f.celery && f.deadLetterKey():
+	case retries && own():
+		return chosenRoute{kind: byExchange, warning: fmt.Sprintf("%s publishes a retry to the exchange that the task came through, "+
+			"so the workers of queue %q need write permission on the exchange that is declared for it.", f.needs.RetriedBy, f.target)}
+	case retries && f.deadLetterKey():
 		return chosenRoute{kind: byName}
-	case f.spring && own(): // at the next failure it records only the exchange and key, which must lead to the queue
+	case f.needs.Recorded && own():
 		return chosenRoute{kind: byExchange}
 	case f.deadLetterKey() && f.queueLikeKey() == no:
 		return chosenRoute{kind: byKeyWithName}
@@ -107,9 +108,9 @@ func chooseRoute(f routeFacts) chosenRoute {
 		return chosenRoute{refusal: "a queue is named like its routing key and would get a copy, and the exchange that avoids this needs " + f.missing(true)}
 	}
 	r := chosenRoute{kind: byKeyWithName, warning: fmt.Sprintf("The better route to queue %q needs %s.", f.target, f.missing(true))}
-	if f.celery {
+	if retries {
 		r.kind = byNameWithKey
-		r.warning += " Celery routes a retry anew, so other subscribers can get it."
+		r.warning += " " + f.needs.RetriedBy + " routes a retry anew, so other subscribers can get it."
 	}
 	if !f.deadLetterKey() {
 		r.warning += " If a message is dead-lettered again, it also reaches the bindings that match the queue's name."
@@ -155,15 +156,8 @@ func (l *lookup) queueLikeKey(ctx context.Context, a address) answer {
 	return l.exists(ctx, a.key)
 }
 
-// isCeleryTask recognizes version 2 of Celery's message protocol.
-func isCeleryTask(headers fieldtable.Table) bool {
-	_, task := headers.Get("task")
-	_, id := headers.Get("id")
-	return task && id
-}
-
-// routeBytes is how much publication can add to a content header: a table's length, BCC, and for Celery keyHeader.
-func routeBytes(key, queue string, celery bool) int {
+// routeBytes is how much publication can add to a content header: a table's length, BCC, and keyHeader.
+func routeBytes(key, queue string, needs framework.Route) int {
 	const (
 		table = 4
 		bcc   = 1 + len("BCC") + 5 + 5
@@ -172,7 +166,7 @@ func routeBytes(key, queue string, celery bool) int {
 	switch {
 	case key == queue:
 		return 0
-	case celery:
+	case needs.RetriedBy != "":
 		return table + bcc + saved + 2*len(key)
 	}
 	return table + bcc + len(queue)
@@ -197,6 +191,6 @@ func (out *outgoing) publication(kind routeKind) Message {
 	})
 	h := wire.ViewContentHeader(out.header)
 	table, _ := h.HeaderTable()
-	m.Header = rebuild(h, slices.Concat(table[min(len(table), 4):], added[4:]), true, func(string) bool { return false })
+	m.Header = headeredit.Rebuild(h, slices.Concat(table[min(len(table), 4):], added[4:]), true, func(string) bool { return false })
 	return m
 }

@@ -1,6 +1,10 @@
 package action
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/headerglass/headerglass/web/action/internal/framework"
+)
 
 func TestChooseRoute(t *testing.T) {
 	const refused = routeKind(99)
@@ -34,8 +38,13 @@ func TestChooseRoute(t *testing.T) {
 		"the user may not use the default":      {key: "work", noDefault: true, want: byExchange},
 		"the user may use no exchange whatever": {noDefault: true, noDeclare: true, want: refused},
 	} {
+		needs := framework.Route{Recorded: tc.spring}
+		if tc.celery {
+			needs.RetriedBy = "Celery"
+		}
+
 		got := chooseRoute(routeFacts{
-			address: address{key: tc.key, celery: tc.celery, spring: tc.spring}, source: "dlq", target: "work",
+			address: address{key: tc.key, needs: needs}, source: "dlq", target: "work",
 			deadLetterKey: func() bool { return tc.deadLetterKey }, queueLikeKey: func() answer { return tc.likeKey },
 			missing: func(own bool) string {
 				return map[bool]string{true: "a permission"}[(own && tc.noDeclare) || (!own && tc.noDefault)]

@@ -30,7 +30,7 @@ type forecast struct {
 
 func (f *forecast) of(ctx context.Context, out *outgoing) *secondFailure {
 	t := out.trail
-	parked := t.parkedByFramework() && (!t.failure.NamesQueue() || t.failure.Queue == out.queue)
+	parked := t.message().Parked() && (!t.failure.NamesQueue() || t.failure.Queue == out.queue)
 	if parked && f.q.Trial == 0 {
 		return nil
 	}

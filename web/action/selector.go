@@ -9,6 +9,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/action/internal/framework"
 	"github.com/headerglass/headerglass/web/action/internal/journal"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -83,7 +84,7 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 	it.repeat = s.q.earlier.mayHavePublished(it.Print)
 	s.plan.add(it, &out)
 	if s.q.Verb == Delete {
-		it.headerBytes += routeBytes(string(m.RoutingKey()), s.q.Queue, false)
+		it.headerBytes += routeBytes(string(m.RoutingKey()), s.q.Queue, framework.Route{})
 	}
 	if s.q.Verb == Redrive {
 		it.second = s.forecast.of(ctx, &out)
@@ -115,7 +116,7 @@ func (s *selector) matches(m archive.Message) (key journal.Fingerprint, ok bool)
 	case s.q.Filter == nil:
 		return key, true
 	}
-	verdict := s.q.Filter.MatchQueued(m, s.q.Dialect, &s.scratch)
+	verdict := s.q.Filter.MatchQueued(s.q.filtered(m), s.q.Dialect, &s.scratch)
 	if verdict == query.Damaged {
 		s.undecided++
 	}

@@ -9,6 +9,8 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/action/internal/framework"
+	"github.com/headerglass/headerglass/web/internal/headeredit"
 )
 
 // death is an entry of x-death.
@@ -17,6 +19,8 @@ type death struct {
 	hasKey             bool
 	count              uint64
 	expiration         time.Duration // the message's own, if it had one
+	copied             bool          // it was also routed by the keys in CC
+	encoded            []byte
 }
 
 func (d death) rejected() bool { return d.reason == "rejected" || d.reason == "delivery_limit" }
@@ -33,15 +37,6 @@ type trail struct {
 	rekeyedBy string
 }
 
-func textIn(t fieldtable.Table, name string) (string, bool) {
-	v, _ := t.Get(name)
-	text, ok := v.Text()
-	if !ok { // .NET clients send bytes for strings
-		text, ok = v.Bytes()
-	}
-	return string(text), ok
-}
-
 func headersOf(m archive.Message) fieldtable.Table {
 	table, _ := m.HeaderTable()
 	return fieldtable.View(table, fieldtable.Lenient())
@@ -49,40 +44,40 @@ func headersOf(m archive.Message) fieldtable.Table {
 
 func (p *preparer) trailOf(m archive.Message) *trail {
 	t := &trail{headers: headersOf(m), key: string(m.RoutingKey())}
-	v, _ := t.headers.Get("x-death")
-	entries, ok := v.Array()
-	var elsewhere []byte
-	for scan, i := entries.Scan(), 0; ok && scan.Next(); i++ {
-		entry, _ := scan.Value().Table()
-		d := readDeath(entry)
+	recorded := readDeaths(t.headers, "x-death")
+	saved := slices.DeleteFunc(readDeaths(t.headers, deathsHeader), func(d death) bool {
+		return slices.ContainsFunc(recorded, func(other death) bool { return other.queue == d.queue })
+	})
+	for i, d := range append(recorded, saved...) {
 		if i == 0 && d.hasKey && d.key != t.key {
 			t.rekeyedBy = d.queue
 		}
 		if d.queue == p.Queue {
 			t.diedHere = true
 		} else if d.queue != "" {
-			t.deaths, elsewhere = append(t.deaths, d), append(elsewhere, scan.Value().Encoded()...)
+			t.deaths = append(t.deaths, d)
 		}
 	}
-	if t.diedHere {
-		m = p.withDeaths(m, elsewhere)
+	if t.diedHere || len(saved) > 0 {
+		m = p.withDeaths(m, t.deaths)
 	}
 	// A framework that parks a message gives it a key of its own choice.
 	t.failure = query.FailureOf(m, p.Dialect)
-	if t.parkedByFramework() {
+	if t.message().Parked() {
 		t.rekeyedBy = ""
 	}
 	return t
 }
 
 // withDeaths returns m with only these entries in x-death, and without the headers that repeat its first entry.
-func (p *preparer) withDeaths(m archive.Message, entries []byte) archive.Message {
+func (p *preparer) withDeaths(m archive.Message, deaths []death) archive.Message {
 	table, _ := m.HeaderTable()
-	table, _ = editTable(table, topLevel("x-first-death-reason"), edit{kind: unsetValue}.apply)
-	table, _ = editTable(table, topLevel("x-death"), func(fieldtable.Value) ([]byte, string) {
-		return append([]byte{'A'}, withLength(entries)...), ""
-	})
-	header := rebuild(m.Header(), table[4:], true, func(string) bool { return false })
+	table = headeredit.Without(table, "x-first-death-reason")
+	return p.withTable(m, headeredit.With(table, "x-death", encodeDeaths(deaths)))
+}
+
+func (p *preparer) withTable(m archive.Message, table []byte) archive.Message {
+	header := headeredit.Rebuild(m.Header(), table[4:], true, func(string) bool { return false })
 	other, err := p.scratch.Put(wire.Delivery{Exchange: m.Exchange(), RoutingKey: m.RoutingKey(), Header: header, BodySize: m.BodySize()}, m.Received(), m.Body(), nil)
 	if err != nil {
 		return m
@@ -90,32 +85,64 @@ func (p *preparer) withDeaths(m archive.Message, entries []byte) archive.Message
 	return other
 }
 
+// deathsHeader repeats the entries that a redrive leaves in x-death, which RabbitMQ 4 overwrites at the next rejection.
+const deathsHeader = "x-headerglass-deaths"
+
+func readDeaths(headers fieldtable.Table, name string) (deaths []death) {
+	v, _ := headers.Get(name)
+	entries, ok := v.Array()
+	for scan := entries.Scan(); ok && scan.Next(); {
+		entry, _ := scan.Value().Table()
+		d := readDeath(entry)
+		d.encoded = scan.Value().Encoded()
+		deaths = append(deaths, d)
+	}
+	return deaths
+}
+
+func encodeDeaths(deaths []death) []byte {
+	var entries []byte
+	for _, d := range deaths {
+		entries = append(entries, d.encoded...)
+	}
+	return append([]byte{'A'}, headeredit.WithLength(entries)...)
+}
+
 func readDeath(entry fieldtable.Table) (d death) {
-	d.queue, _ = textIn(entry, "queue")
-	d.reason, _ = textIn(entry, "reason")
+	d.queue, _ = framework.Text(entry, "queue")
+	d.reason, _ = framework.Text(entry, "reason")
 	count, _ := entry.Get("count")
 	d.count, _ = count.Uint64()
 	keys, _ := entry.Get("routing-keys")
 	if list, ok := keys.Array(); ok {
 		first, _ := list.Index(0)
+		second, _ := list.Index(1)
+		d.copied = !second.IsZero()
 		key, isText := first.Text()
 		d.key, d.hasKey = string(key), isText
 	}
-	expiration, _ := textIn(entry, "original-expiration")
+	expiration, _ := framework.Text(entry, "original-expiration")
 	ms, _ := strconv.ParseUint(expiration, 10, 40)
 	d.expiration = time.Duration(ms) * time.Millisecond // #nosec G115 -- 40 bits
 	return d
 }
 
-// parkedByFramework reports whether the consumer's framework has published the message to this queue.
-func (t *trail) parkedByFramework() bool {
-	f := t.failure
-	return f != nil && !slices.Contains([]string{"rejected", "delivery_limit", "expired", "maxlen"}, f.Reason)
+func (t *trail) message() framework.Message {
+	return framework.Message{Headers: t.headers, Key: t.key, Failure: t.failure}
 }
 
-// parkedBySpring is false for the nil trail of a message that is restored.
-func (t *trail) parkedBySpring() bool {
-	return t != nil && t.parkedByFramework() && t.failure.Convention == "spring"
+// deathIn returns the index of the newest death in a queue, or -1.
+func (t *trail) deathIn(queue string) int {
+	return slices.IndexFunc(t.deaths, func(d death) bool { return d.queue == queue })
+}
+
+// failuresBefore returns the rejections and overflows with which the message arrived in a queue that it died in.
+func (t *trail) failuresBefore(queue string) []death {
+	i := t.deathIn(queue)
+	if i < 0 {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(t.deaths[i:]), func(d death) bool { return d.queue == queue || d.reason == "expired" })
 }
 
 // rejection returns the newest one, or nil.
@@ -130,13 +157,14 @@ func (t *trail) rejection() *death {
 // key that it has now: with an empty one, a direct dead-letter exchange would lose it at its next failure.
 func (t *trail) originalKey(reading string) string {
 	key, f := t.key, t.failure
-	switch spring, isSpring := textIn(t.headers, "x-original-routingKey"); {
+	header := t.message().Framework().KeyHeader
+	switch recorded, isRecorded := framework.Text(t.headers, header); {
 	case f == nil:
 	case f.RoutingKey != "":
 		key = f.RoutingKey
-	case isSpring && f.Convention == "spring":
-		key = spring
-	case !t.parkedByFramework() && slices.ContainsFunc(t.deaths, func(d death) bool { return d.hasKey && d.queue == f.Queue }):
+	case isRecorded && header != "":
+		key = recorded
+	case !t.message().Parked() && slices.ContainsFunc(t.deaths, func(d death) bool { return d.hasKey && d.queue == f.Queue }):
 		key = "" // the broker has recorded that it had none
 	}
 	return t.behindQueueName(key, reading)
@@ -144,7 +172,7 @@ func (t *trail) originalKey(reading string) string {
 
 // behindQueueName undoes the route byNameWithKey.
 func (t *trail) behindQueueName(key, reading string) string {
-	saved, ok := textIn(t.headers, keyHeader)
+	saved, ok := framework.Text(t.headers, keyHeader)
 	if ok && (key == reading || (t.failure != nil && key == t.failure.Queue)) {
 		return saved
 	}

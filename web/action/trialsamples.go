@@ -10,6 +10,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/action/internal/framework"
 	"github.com/headerglass/headerglass/web/internal/actionplan"
 )
 
@@ -60,7 +61,7 @@ func (t *trialSamples) recognize(ctx context.Context, in *preparer, m archive.Me
 
 	suspect := false
 	for _, s := range t.sent {
-		plausible := s.redrives == redrives || s.redrives == 0 || (reencodes(s.convention) && s.convention == arrival.convention)
+		plausible := s.redrives == redrives || s.redrives == 0 || (framework.Named(s.convention).Reencodes && s.convention == arrival.convention)
 		sameID := s.id != "" && s.id == arrival.id
 		sameBody := (s.id == "" || arrival.id == "") && s.body == arrival.body
 		if s.cause == "" && (sameID || (sameBody && plausible)) {

@@ -13,6 +13,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/headeredit"
 )
 
 // EditedTag is the consumer tag of a message whose line in an export was edited. As a consumer tag, the mark survives
@@ -141,7 +142,7 @@ func editProperties(h wire.ContentHeader, member json.RawMessage, d *fieldtable.
 			continue
 		case sameValue(before[name], v):
 		case wire.FormOf(name) == wire.FormOctet:
-			p.Raw, err = integerBytes(v, 1, false)
+			p.Raw, err = headeredit.Number(fieldtable.KindUint8, numberText(v))
 		case wire.FormOf(name) == wire.FormTimestamp:
 			p.Raw, err = timestampBytes(v, before[name], d)
 		default:

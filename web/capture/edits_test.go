@@ -136,6 +136,7 @@ func TestEditsOfALine(t *testing.T) {
 		{`"type":"longstr","value":"x"`, `"type":"Int32 ","value":7`, instead(func(e *encode.Encoder) { e.Int32("secret", 7) }), ""},
 		{`"type":"longstr"`, `"type":"text"`, nil, `has no type "text"`},
 		{`"int8","value":1`, `"int8","value":128`, nil, "ctx: n: its type is int8, but the value is not an integer from -128 to 127"},
+		{`"type":"longstr","value":"x"`, `"type":"float64","value":"NaN"`, nil, "not a finite number"},
 		{`"value":"x"`, `"value":5`, nil, "secret: its type is longstr"},
 		{secret, `{"key":"n","value":5},`, nil, `needs a "type"`},
 		{`"tag":"S","type":"longstr"`, `"tag":"I","type":"int64"`, nil, "has no tag"},

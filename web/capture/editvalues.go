@@ -6,8 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math"
-	"math/big"
 	"strconv"
 	"strings"
 	"time"
@@ -15,6 +13,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/spelled"
+	"github.com/headerglass/headerglass/web/internal/headeredit"
 )
 
 // scalarBytes returns the payload of an edited value. before is the value that it replaces, or nil.
@@ -30,15 +29,6 @@ func scalarBytes(tag byte, v, before any, d *fieldtable.Dialect) ([]byte, error)
 			return map[bool][]byte{false: {0}, true: {1}}[b], nil
 		}
 		return nil, errors.New("the value is not true or false")
-	case fieldtable.KindFloat32, fieldtable.KindFloat64:
-		return floatBytes(v, kind == fieldtable.KindFloat32)
-	case fieldtable.KindDecimal:
-		whole, fraction, _ := strings.Cut(numberText(v), ".")
-		unscaled, err := integerBytes(whole+fraction, 4, true)
-		if len(fraction) > math.MaxUint8 {
-			return nil, errors.New("the value has too many digits")
-		}
-		return append([]byte{byte(len(fraction))}, unscaled...), err // #nosec G115 -- checked
 	case fieldtable.KindTimestamp:
 		return timestampBytes(v, before, d)
 	case fieldtable.KindLongStr, fieldtable.KindShortStr, fieldtable.KindBytes, fieldtable.KindChar8:
@@ -49,9 +39,7 @@ func scalarBytes(tag byte, v, before any, d *fieldtable.Dialect) ([]byte, error)
 		}
 		return append(binary.BigEndian.AppendUint64(nil, uint64(len(text)))[8-n:], text...), err
 	default:
-		name, unsigned := strings.CutPrefix(kind.String(), "u")
-		bits, _ := strconv.Atoi(strings.TrimPrefix(name, "int"))
-		return integerBytes(v, bits/8, !unsigned)
+		return headeredit.Number(kind, numberText(v))
 	}
 }
 
@@ -62,29 +50,6 @@ func numberText(v any) string {
 	}
 	text, _ := v.(string)
 	return text
-}
-
-func integerBytes(v any, size int, signed bool) ([]byte, error) {
-	n, ok := new(big.Int).SetString(numberText(v), 10)
-	limit := new(big.Int).Lsh(big.NewInt(1), uint(8*size)) // #nosec G115 -- 1 to 8
-	least := new(big.Int)
-	if signed {
-		least.Neg(least.Rsh(limit, 1))
-	}
-	if !ok || n.Cmp(least) < 0 || new(big.Int).Sub(n, least).Cmp(limit) >= 0 {
-		return nil, fmt.Errorf("the value is not an integer from %d to %d", least, limit.Add(limit, least).Sub(limit, big.NewInt(1)))
-	}
-	return n.Mod(n, limit).FillBytes(make([]byte, size)), nil
-}
-
-func floatBytes(v any, single bool) ([]byte, error) {
-	if f, err := strconv.ParseFloat(numberText(v), 32); single && err == nil {
-		return binary.BigEndian.AppendUint32(nil, math.Float32bits(float32(f))), nil
-	}
-	if f, err := strconv.ParseFloat(numberText(v), 64); !single && err == nil {
-		return binary.BigEndian.AppendUint64(nil, math.Float64bits(f)), nil
-	}
-	return nil, errors.New("the value is not a number in its range")
 }
 
 // textTree is what an export has for bytes: a string, or {"hex": "…"}.
@@ -132,7 +97,7 @@ func timestampBytes(v, before any, d *fieldtable.Dialect) ([]byte, error) {
 		return nil, fmt.Errorf("its unit must be %s in this dialect", d.TimestampUnit())
 	}
 	if members["time"] == nil || (members["value"] != nil && sameTime(old["time"], members["time"])) {
-		return integerBytes(members["value"], 8, true)
+		return headeredit.Number(fieldtable.KindInt64, numberText(members["value"]))
 	}
 	at, ok := timeOf(members["time"])
 	number := strconv.FormatInt(at.Unix(), 10)
@@ -142,5 +107,5 @@ func timestampBytes(v, before any, d *fieldtable.Dialect) ([]byte, error) {
 	if given := numberText(members["value"]); !ok || (given != "" && given != number && given != numberText(old["value"])) {
 		return nil, errors.New(`its "time" is not valid, or disagrees with its "value"`)
 	}
-	return integerBytes(number, 8, true)
+	return headeredit.Number(fieldtable.KindInt64, number)
 }

@@ -1,4 +1,4 @@
-package action
+package framework
 
 import (
 	"bytes"
@@ -14,16 +14,19 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/headeredit"
 )
+
+func easyNetQ() Framework { return Framework{Wrapper: "EasyNetQ wrapper", Unwrap: unwrapEasyNetQ} }
 
 // unwrapEasyNetQ replaces EasyNetQ's error message with the message in it. Like a dead-lettering, it does not
 // bring the expiration back.
-func unwrapEasyNetQ(out *outgoing) error {
+func unwrapEasyNetQ(out *Content) error {
 	var wrapper struct {
 		Message         *string
 		BasicProperties map[string]any
 	}
-	in := json.NewDecoder(bytes.NewReader(bytes.TrimPrefix(out.body, []byte("\ufeff"))))
+	in := json.NewDecoder(bytes.NewReader(bytes.TrimPrefix(out.Body, []byte("\ufeff"))))
 	in.UseNumber()
 	if in.Decode(&wrapper) != nil || wrapper.Message == nil {
 		return errors.New("it is not JSON with a Message")
@@ -38,7 +41,7 @@ func unwrapEasyNetQ(out *outgoing) error {
 			return err
 		}
 	}
-	out.body, out.header = body, wire.AppendContentHeaderPayload(nil, uint64(len(body)), properties...)
+	out.Body, out.Header = body, wire.AppendContentHeaderPayload(nil, uint64(len(body)), properties...)
 	out.note("unwrap the message from EasyNetQ's error message")
 	return nil
 }
@@ -81,9 +84,9 @@ func easyNetQTable(v any) (table []byte, err error) {
 		if err != nil || len(name) > 255 {
 			return nil, fmt.Errorf("header %.255s: %w", name, errUnknownForm)
 		}
-		table = append(appendName(table, name), value...)
+		table = append(headeredit.AppendName(table, name), value...)
 	}
-	return withLength(table), nil
+	return headeredit.WithLength(table), nil
 }
 
 func easyNetQArray(v any) (array []byte, err error) {
@@ -98,7 +101,7 @@ func easyNetQArray(v any) (array []byte, err error) {
 		}
 		array = append(array, value...)
 	}
-	return withLength(array), nil
+	return headeredit.WithLength(array), nil
 }
 
 var errUnknownForm = errors.New("its form is not known")
@@ -168,12 +171,12 @@ func typedValue(tag byte, v any) (value []byte, err error) {
 		if tag != 'S' {
 			value, err = base64.StdEncoding.DecodeString(text)
 		}
-		value = withLength(value)
+		value = headeredit.WithLength(value)
 		if tag == base64Text {
 			tag = 'S'
 		}
 	default:
-		value, err = appendValue(nil, fieldtable.RabbitMQ().Kind(tag), fmt.Sprint(v))
+		value, err = headeredit.AppendValue(nil, fieldtable.RabbitMQ().Kind(tag), fmt.Sprint(v))
 	}
 	return append([]byte{tag}, value...), err
 }

@@ -1,0 +1,122 @@
+// Package framework has what each messaging framework needs for a redrive, in a file for each.
+// Recognizing a framework, and listing its failure headers, is left to fieldtable/internal/failure.
+package framework
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/internal/headeredit"
+)
+
+// Message is a message as it was found in a queue.
+type Message struct {
+	Headers fieldtable.Table
+	Key     string
+	Failure *query.Failure // nil if it records none
+}
+
+// Content is what is published for a message, with notes for the plan.
+type Content struct {
+	Header, Body []byte
+	Notes        []string
+}
+
+func (c *Content) note(text string) { c.Notes = append(c.Notes, text) }
+
+// A count in JSON stays, since encoding that anew could change more than the count.
+const countStays = " in the body cannot be reset, so a second failure gets fewer retries or none"
+
+// Route is what a framework asks of a message's route.
+type Route struct {
+	// RetriedBy names the framework if it publishes a retry by the exchange and key that the message came with.
+	RetriedBy string
+	// Recorded says that a failure records only the exchange and key, which must therefore lead to the queue.
+	Recorded bool
+}
+
+// Topology is the broker as one message sees it.
+type Topology interface {
+	Exists(queue string) bool
+	// Bound returns the queues that an exchange and key lead to, if that is known.
+	Bound(exchange, key string) []string
+	// DeadLettersHere reports whether a queue dead-letters into the one being read, with this key of its own.
+	DeadLettersHere(queue, key string) bool
+}
+
+// Framework is how one framework differs from a plain consumer. Any function may be nil.
+type Framework struct {
+	// Reencodes says that a failure is parked as a new message, without the headers that it came with.
+	Reencodes bool
+	// Unwrap replaces a wrapper with the message in it. An error's cause may quote the body.
+	Unwrap func(*Content) error
+	// Wrapper names that wrapper.
+	Wrapper   string
+	ResetBody func(*query.Failure, *Content)
+	// Origins returns the candidates where a failure names no queue. key is the original routing key.
+	Origins func(m Message, key, reading string, broker Topology) []string
+	// KeyHeader has the original routing key, even an empty one.
+	KeyHeader string
+
+	parkedRoute Route
+}
+
+// Named returns the framework of a failure's convention.
+func Named(convention string) Framework {
+	switch convention {
+	case "dramatiq":
+		return dramatiq()
+	case "easynetq":
+		return easyNetQ()
+	case "masstransit":
+		return massTransit()
+	case "spring":
+		return spring()
+	case "symfony":
+		return symfony()
+	}
+	return Framework{}
+}
+
+// Framework returns the one that has recorded the failure.
+func (m Message) Framework() Framework {
+	if m.Failure == nil {
+		return Framework{}
+	}
+	return Named(m.Failure.Convention)
+}
+
+// Parked reports whether the consumer's framework has published the message to its queue.
+func (m Message) Parked() bool {
+	return m.Failure != nil && !slices.Contains([]string{"rejected", "delivery_limit", "expired", "maxlen"}, m.Failure.Reason)
+}
+
+// Route returns what the message needs of its route.
+func (m Message) Route() (r Route) {
+	if m.Parked() {
+		r = m.Framework().parkedRoute
+	}
+	return cmp.Or(celeryRoute(m), r)
+}
+
+// ID returns the id that the message keeps through retries, if that is not its message_id.
+func (m Message) ID() (string, bool) { return celeryID(m) }
+
+// Resets returns the edits that give the message its retries back.
+func (m Message) Resets() []headeredit.Edit {
+	return slices.Concat(rascalResets(m), laravelResets(m), celeryResets(m))
+}
+
+// RetryTime returns how long a framework has delayed the retries by its own means.
+func (m Message) RetryTime() (_ time.Duration, known bool) {
+	if massTransitDelayed(m) || celeryDelayed(m) {
+		return 0, false
+	}
+	return nServiceBusDelay(m), true
+}
+
+// QueueDelay returns the wait that the name of a framework's delay queue implies, or 0.
+func QueueDelay(queue string) time.Duration { return symfonyDelay(queue) }

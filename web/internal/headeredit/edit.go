@@ -1,0 +1,168 @@
+// Package headeredit changes values in encoded header tables, and turns text into typed values.
+package headeredit
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable"
+)
+
+// Edit changes the value at one path.
+type Edit struct {
+	Kind Kind
+	Name string // as it was written
+	Path []fieldtable.Step
+	// Without a type, a value keeps the header's own, and a new header is a longstr.
+	TypeName, Value string
+}
+
+// Kind is what an Edit does.
+type Kind uint8
+
+// The kinds of edit.
+const (
+	Set     Kind = iota
+	Reset        // as Set, if there is one
+	Convert      // to TypeName
+	Unset
+)
+
+// ParseSet reads NAME=VALUE, NAME:TYPE=VALUE or NAME:TYPE.
+func ParseSet(text string) (e Edit, err error) {
+	name, value, hasValue := cutOutsideQuotes(text)
+	e = Edit{Name: name, Value: value}
+	// A colon may also be a part of the name, as in cloudEvents:id.
+	if at := strings.LastIndexByte(name, ':'); at >= 0 && tagOf(name[at+1:]) != 0 {
+		e.Name, e.TypeName = name[:at], name[at+1:]
+	}
+	if !hasValue {
+		e.Kind = Convert
+	}
+	if _, err := ParseName(e.Name); err != nil || !hasValue { // the suffix cannot be part of a name
+		e, _ = e.Aliased()
+	}
+	if e.Name == "" || (!hasValue && e.TypeName == "") {
+		return e, fmt.Errorf("%q is not a valid change: write NAME=VALUE, NAME:TYPE=VALUE or NAME:TYPE", text)
+	}
+	if e.Path, err = ParseName(e.Name); err != nil {
+		return e, err
+	}
+	switch _, reason := e.replace(fieldtable.Value{}); {
+	case routes(e.Path) || strings.HasPrefix(e.Name, "$"):
+		return e, errors.New("CC, BCC and properties cannot be set")
+	case reason != "":
+		return e, errors.New(reason)
+	}
+	return e, nil
+}
+
+// cutOutsideQuotes cuts at the first = that is not a part of a quoted name.
+func cutOutsideQuotes(text string) (name, value string, found bool) {
+	for i, inQuotes := 0, false; i < len(text); i++ {
+		switch {
+		case text[i] == '"':
+			inQuotes = !inQuotes
+		case text[i] == '\\' && inQuotes:
+			i++
+		case text[i] == '=' && !inQuotes:
+			return text[:i], text[i+1:], true
+		}
+	}
+	return text, "", false
+}
+
+// TopLevel returns the path of a header that is not nested.
+func TopLevel(name string) []fieldtable.Step { return []fieldtable.Step{{Name: name}} }
+
+// ParseName reads a name, which is a path if it has double quotes.
+func ParseName(name string) (path []fieldtable.Step, err error) {
+	path = TopLevel(name)
+	if strings.Contains(name, `"`) {
+		if path, err = fieldtable.ParsePath(name); err != nil {
+			return nil, err
+		}
+	}
+	if slices.ContainsFunc(path, func(s fieldtable.Step) bool { return len(s.Name) > 255 }) {
+		return nil, errors.New("a header name is limited to 255 bytes")
+	}
+	return path, nil
+}
+
+// SamePath reports whether both change the same value.
+func (e Edit) SamePath(other Edit) bool { return slices.Equal(e.Path, other.Path) }
+
+// replace is a replacement.
+func (e Edit) replace(old fieldtable.Value) (value []byte, reason string) {
+	tag := tagOf(e.TypeName)
+	switch {
+	case e.Kind == Unset, e.Kind != Set && old.IsZero():
+		return nil, ""
+	case e.Kind == Convert:
+		if value, ok := convert(old, tag); ok {
+			return value, ""
+		}
+		return nil, fmt.Sprintf("the %s in header %s cannot be converted to %s exactly", old.Kind(), e.Name, e.TypeName)
+	case tag != 0:
+	case old.IsZero() || old.Kind() == fieldtable.KindVoid:
+		tag = 'S'
+	default:
+		tag = old.Tag()
+	}
+	kind := fieldtable.RabbitMQ().Kind(tag)
+	value, err := AppendValue([]byte{tag}, kind, e.Value)
+	if err != nil {
+		return nil, fmt.Sprintf("%q is not a valid %s for header %s; another type can be named, as in %s:longstr=VALUE", e.Value, kind, e.Name, e.Name)
+	}
+	return value, ""
+}
+
+// Aliased reads a final :int, :long or :string of the name as a type. ok is false if there is none.
+func (e Edit) Aliased() (_ Edit, ok bool) {
+	at := strings.LastIndexByte(e.Name, ':')
+	if at <= 0 || e.TypeName != "" || e.Kind == Unset {
+		return e, false
+	}
+
+	typeName := map[string]string{"int": "int32", "long": "int64", "string": "longstr"}[e.Name[at+1:]]
+	path, err := ParseName(e.Name[:at])
+	if typeName == "" || err != nil || routes(path) {
+		return e, false
+	}
+	return Edit{Kind: e.Kind, Name: e.Name[:at], Path: path, TypeName: typeName, Value: e.Value}, true
+}
+
+func routes(path []fieldtable.Step) bool { return path[0].Name == "CC" || path[0].Name == "BCC" }
+
+// For returns what the edit means in a table. v:int is a valid header name, so it has a type only where v exists.
+func (e Edit) For(table []byte) Edit {
+	if typed, ok := e.Aliased(); ok {
+		if _, exists, _ := (Edit{Kind: Unset, Path: typed.Path}).Apply(table); exists {
+			return typed
+		}
+	}
+	return e
+}
+
+// Apply returns a valid table with the edit made, and whether the edit matched, or why it cannot be made.
+func (e Edit) Apply(table []byte) (_ []byte, matched bool, reason string) {
+	table, reason = Replace(table, e.Path, func(old fieldtable.Value) ([]byte, string) {
+		matched = e.Kind == Set || !old.IsZero()
+		return e.replace(old)
+	})
+	return table, matched, reason
+}
+
+// Without returns a table without a top-level header.
+func Without(table []byte, name string) []byte {
+	table, _, _ = Edit{Kind: Unset, Path: TopLevel(name)}.Apply(table)
+	return table
+}
+
+// With returns a table in which a top-level header has this value, which begins with its tag.
+func With(table []byte, name string, value []byte) []byte {
+	table, _ = Replace(table, TopLevel(name), func(fieldtable.Value) ([]byte, string) { return value, "" })
+	return table
+}
