@@ -312,7 +312,12 @@ func (s *Set) Requeue() error {
 	if s.kind == Classic {
 		// A requeued message walks the ready ones before its place, and this way there are none.
 		slices.Reverse(lanes)
+	} else if len(lanes) > 1 {
+		// A lane that is wholly acknowledged has no barrier, so the queue may still count its consumers. Their
+		// end would pass for that of the first lane's.
+		lanes[0].awaitConsumers(s.Consumers())
 	}
+
 	for i, l := range lanes {
 		var err error
 		if s.kind == Classic || i == len(lanes)-1 {
@@ -340,17 +345,24 @@ func (l *lane) release(kind Kind) error {
 // releaseBefore releases l, and waits until the queue has its messages back, so that those of next cannot
 // overtake them. The queue shows that by no longer counting the consumers of l.
 func (l *lane) releaseBefore(next *lane, kind Kind) error {
-	// The count does not fall if other consumers join at this moment. The messages are back long before this.
-	const timeout = time.Second
 	before, uncounted := next.Consumers()
 	if err := l.release(kind); err != nil {
 		return err
 	}
-	for start := time.Now(); uncounted == nil && time.Since(start) < timeout; time.Sleep(time.Millisecond) {
-		var now int
-		if now, uncounted = next.Consumers(); now <= before-l.consumers(kind) {
-			break
-		}
+
+	if uncounted == nil {
+		next.awaitConsumers(before - l.consumers(kind))
 	}
 	return nil
+}
+
+// awaitConsumers waits until the queue counts at most so many, or cannot be counted.
+func (l *lane) awaitConsumers(most int) {
+	// Other clients' consumers can keep the count up. The queue has caught up long before this.
+	const timeout = time.Second
+	for start := time.Now(); time.Since(start) < timeout; time.Sleep(time.Millisecond) {
+		if n, err := l.Consumers(); err != nil || n <= most {
+			return
+		}
+	}
 }
