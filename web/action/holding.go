@@ -26,15 +26,7 @@ type holding struct {
 }
 
 // hold reads the queue.
-func (q *queueRun) hold(ctx context.Context, newReader func() (reader, error)) error {
-	r, err := newReader()
-	if err != nil {
-		return err
-	}
-	return q.holdOnce(ctx, r)
-}
-
-func (q *queueRun) holdOnce(ctx context.Context, r reader) error {
+func (q *queueRun) hold(ctx context.Context, r reader) error {
 	reading, fail := context.WithCancelCause(ctx)
 	unmark, contended := q.journal.MarkQueue(cmp.Or(q.record.Cluster, q.record.Broker), q.record.VHost, q.Queue)
 	h := &holding{intake: newIntake(reading, fail, q, r), contended: contended}

@@ -80,17 +80,16 @@ func (q *queueRun) planFromQueue(ctx context.Context) error {
 	q.record.Cluster, _ = q.cluster(ctx)
 	q.budget.inherit(q.journal, &q.record)
 
-	var s *selector
-	err := q.hold(ctx, func() (_ reader, err error) {
-		q.closeEntry()
-		if !q.DryRun {
-			q.entry, err = q.journal.Stage()
+	var err error
+	if !q.DryRun {
+		if q.entry, err = q.journal.Stage(); err != nil {
+			return err
 		}
-		q.earlier = unfinished(q.journal, &q.record)
-		s = newSelector(ctx, q)
-		return s, err
-	})
-	if err != nil {
+	}
+
+	q.earlier = unfinished(q.journal, &q.record)
+	s := newSelector(ctx, q)
+	if err := q.hold(ctx, s); err != nil {
 		return err
 	}
 
@@ -129,7 +128,7 @@ func (q *queueRun) resume(ctx context.Context) error {
 	if err := q.connect(ctx); err != nil || q.holding != nil || q.Verb == Restore {
 		return err
 	}
-	if err := q.hold(ctx, func() (reader, error) { return newFinder(q.plan), nil }); err != nil {
+	if err := q.hold(ctx, newFinder(q.plan)); err != nil {
 		return err
 	}
 

@@ -145,7 +145,7 @@ func (w *failureWatch) readWhole(ctx context.Context, older int64) bool {
 	q.Queue, q.record.Queue = w.queue, w.queue
 
 	reader := &sampleReader{samples: &w.trial.samples, in: q.preparer, skip: older}
-	err := q.release(ctx, q.holdOnce(ctx, reader))
+	err := q.release(ctx, q.hold(ctx, reader))
 	if q.unaccounted {
 		w.observer.outcome.Remarks = append(w.observer.outcome.Remarks, q.outcome.Recounts...)
 	}
