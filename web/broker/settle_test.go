@@ -119,6 +119,18 @@ func TestStatusCountsEachDeliveryOnce(t *testing.T) {
 	}
 }
 
+func TestStepIsOwnConsumerAsSoonAsItIsStored(t *testing.T) {
+	var s session
+	s.sink = testSink(t, 100)
+	s.facts.queue.Type = "quorum"
+
+	s.sink.dealt(1) // wakes peek while sink.End still runs
+	s.retire()
+	if own := s.ownConsumers(); own != 1 {
+		t.Errorf("%d consumers are the session's own, want 1", own)
+	}
+}
+
 func TestAcknowledgedBeforeItsArrivalIsNoted(t *testing.T) {
 	s, quit := testSink(t, 100), make(chan struct{})
 	close(quit)

@@ -128,9 +128,8 @@ func (s *sink) endLook() {
 
 // held is how many deliveries the broker waits for.
 func (s *sink) held() uint64 {
-	// A delivery may be acknowledged a moment before End notes that it has arrived.
 	settled := s.settled.Load()
-	return max(s.arrived.Load(), settled) - settled + uint64(len(s.aside.upTo(settled)))
+	return s.arrived.Load() - settled + uint64(len(s.aside.upTo(settled)))
 }
 
 // unsettled is how many deliveries are dealt with and not yet acknowledged.
@@ -154,6 +153,12 @@ func (s *sink) refuse(e *Error) {
 
 // dealt says that everything up to this delivery tag is stored, or known to be.
 func (s *sink) dealt(tag uint64) {
+	// End may not have returned yet, and whoever sees a delivery as stored must also see it as arrived. Peek would
+	// otherwise take its first step's consumer for another client's. If the swap fails, End has got there first.
+	if arrived := s.arrived.Load(); arrived < tag {
+		s.arrived.CompareAndSwap(arrived, tag)
+	}
+
 	s.stored.Store(tag)
 	if n := s.unsettled(); n == 1 || n >= s.batch.Load() {
 		s.rouse()
