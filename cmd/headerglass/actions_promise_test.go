@@ -27,6 +27,8 @@ func TestNodeCompatActionPromises(t *testing.T) {
 		"scattered without a limit":         scatteredWithoutDeliveryLimit,
 		"5 channels":                        func(a *actingOn) { scatteredWithFewChannels(a, 5, "off") },
 		"5 channels and the API":            func(a *actingOn) { scatteredWithFewChannels(a, 5, a.management) },
+		"4 channels for a trial":            trialWithEssentialChannels,
+		"10 channels":                       func(a *actingOn) { scatteredWithFewChannels(a, 10, a.management) },
 		"10 channels, asked for":            func(a *actingOn) { scatteredWithFewChannels(a, 10, "off|--channels|10") },
 		"a single active consumer":          singleActiveConsumer,
 		"a quorum queue pauses":             quorumQueuePauses,
@@ -126,15 +128,30 @@ func scatteredWithoutDeliveryLimit(a *actingOn) {
 	s.move(a, "")
 }
 
-func scatteredWithFewChannels(a *actingOn, limit int, management string) {
-	var s scatter
-	a.filled("dlq", amqp.Table{"x-queue-type": "quorum"}, 6000, s.mark)
+// userWithChannels returns the flags that log in as a user with this max-channels.
+func (a *actingOn) userWithChannels(limit int) string {
 	name, flags := a.limitedUser(".*", ".*")
 	a.node.Do(a.t, http.MethodPut, "users/"+name, map[string]any{"password": "made-up", "tags": "management"})
 	a.node.Do(a.t, http.MethodPut, "user-limits/"+name+"/max-channels", map[string]any{"value": limit})
+	return flags
+}
 
-	out := s.move(a, flags+"|--accept|unknown-limit|--management|"+management)
-	if warned := strings.Contains(out, "held on 1 channel, because"); warned != (limit == 5) {
+// A trial has the most channels open at a time: it holds, publishes, counts and looks up.
+func trialWithEssentialChannels(a *actingOn) {
+	a.deadLetters(20, amqp.Table{"x-queue-type": "quorum"})
+	handled := a.consumeOrders(func(string) bool { return false })
+
+	a.act(exitOK, "redrive", "--queue|dlq|--q|i >= 3|--trial|5|--trial-wait|2s|--accept|unknown-limit"+a.userWithChannels(4), "17 messages redriven.")
+	eventual(a.t, "all are handled", func() bool { return handled.Load() == 17 })
+	a.expect("dlq", "0 1 2")
+}
+
+func scatteredWithFewChannels(a *actingOn, limit int, management string) {
+	var s scatter
+	a.filled("dlq", amqp.Table{"x-queue-type": "quorum"}, 6000, s.mark)
+
+	out := s.move(a, a.userWithChannels(limit)+"|--accept|unknown-limit|--management|"+management)
+	if warned := strings.Contains(out, "held on 1 channel, because"); warned == strings.Contains(management, "--channels") {
 		a.t.Errorf("with a limit of %d, the plan names the cost: %t\n%s", limit, warned, out)
 	}
 }
