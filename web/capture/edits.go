@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -46,13 +45,13 @@ func (e *exportLine) editHeader() (edited bool, err error) {
 		return false, nil
 	}
 	h := wire.ViewContentHeader(e.ContentHeader)
-	table, hasTable := h.HeaderTable()
+	_, hasTable := h.HeaderTable()
 	switch {
 	case e.Headers == nil && hasTable:
 		return false, errors.New(`"headers" is missing: set it to null to remove all headers, or remove "properties" too to keep the message as it was`)
 	case e.Headers == nil:
 		e.Headers = json.RawMessage("null")
-	case e.Properties == nil && len(propertyTrees(h, fieldtable.Lenient())) > 0:
+	case e.Properties == nil && headeredit.HasProperties(h):
 		return false, errors.New(`"properties" is missing: set it to {} to remove them, or remove "headers" too to keep the message as it was`)
 	case e.Properties == nil:
 		e.Properties = json.RawMessage("{}")
@@ -75,87 +74,23 @@ func (e *exportLine) editHeader() (edited bool, err error) {
 	case h.Valid() != nil:
 		return false, errors.New("its headers or properties were edited, but its content header is damaged")
 	}
-	properties, err := editProperties(h, e.Properties, d)
-	if err == nil && !sameTable(table, hasTable, e.Headers, d) {
-		table, err = editTable(table, e.Headers, d)
-	}
+
+	e.ContentHeader, err = e.written().Apply(h, d)
 	if err != nil {
 		return false, err
 	}
-	if table != nil {
-		properties = append(properties, wire.Property{Name: "headers", Raw: table})
-	}
-	if e.ContentHeader = wire.AppendContentHeaderPayload(nil, h.BodySize(), properties...); len(e.ContentHeader) > maxFrame {
+	if len(e.ContentHeader) > maxFrame {
 		return false, errHeader
 	}
 	return true, nil
 }
 
+func (e *exportLine) written() headeredit.JSONHeader {
+	return headeredit.JSONHeader{Properties: e.Properties, Headers: e.Headers}
+}
+
 func (e *exportLine) agreesIn(d *fieldtable.Dialect) bool {
-	h := wire.ViewContentHeader(e.ContentHeader)
-	table, hasTable := h.HeaderTable()
-	written, ok := decodeTree(e.Properties).(map[string]any)
-	return ok && maps.EqualFunc(propertyTrees(h, propertyDialect(written, d)), written, sameValue) && sameTable(table, hasTable, e.Headers, d)
-}
-
-// propertyDialect is the dialect that the properties were written in. The first release wrote the timestamp property
-// in seconds, also where the table's dialect has milliseconds.
-func propertyDialect(written map[string]any, d *fieldtable.Dialect) *fieldtable.Dialect {
-	if timestamp, _ := written["timestamp"].(map[string]any); timestamp["unit"] == fieldtable.Seconds.String() {
-		return fieldtable.Lenient()
-	}
-	return d
-}
-
-// propertyTrees returns the properties other than the headers, as an export has them.
-func propertyTrees(h wire.ContentHeader, d *fieldtable.Dialect) map[string]any {
-	trees := map[string]any{}
-	for p, err := range h.All() {
-		if err != nil {
-			break
-		}
-		if text, ok := p.Text(); ok {
-			trees[p.Name] = textTree(text)
-		} else if n, ok := p.Uint8(); ok {
-			trees[p.Name] = json.Number(fmt.Sprint(n))
-		} else if at, ok := p.Timestamp(); ok {
-			trees[p.Name] = decodeTree(typedjson.AppendTimestamp(nil, fieldtable.Timestamp{Value: at, Unit: d.TimestampUnit()}))
-		}
-	}
-	return trees
-}
-
-func editProperties(h wire.ContentHeader, member json.RawMessage, d *fieldtable.Dialect) (properties []wire.Property, err error) {
-	written, ok := decodeTree(member).(map[string]any)
-	if !ok {
-		return nil, errors.New(`"properties" must be an object`)
-	}
-	d = propertyDialect(written, d)
-	before := propertyTrees(h, d)
-	for _, name := range slices.Sorted(maps.Keys(written)) {
-		p, _ := h.Property(name)
-		switch v := written[name]; {
-		case wire.FlagOf(name) == 0 || name == "headers":
-			return nil, fmt.Errorf("%.60q is not a property; use one of %s", name, strings.Join(slices.DeleteFunc(wire.PropertyNames(),
-				func(name string) bool { return name == "headers" }), ", "))
-		case v == nil:
-			continue
-		case sameValue(before[name], v):
-		case wire.FormOf(name) == wire.FormOctet:
-			p.Raw, err = headeredit.Number(fieldtable.KindUint8, numberText(v))
-		case wire.FormOf(name) == wire.FormTimestamp:
-			p.Raw, err = timestampBytes(v, before[name], d)
-		default:
-			if p.Raw, err = textBytes(v); len(p.Raw) > 255 {
-				err = errors.New("it is limited to 255 bytes")
-			}
-		}
-		if err != nil {
-			return nil, fmt.Errorf("the property %s: %w", name, err)
-		}
-		properties = append(properties, wire.Property{Name: name, Raw: p.Raw})
-	}
-	return properties, nil
+	return e.written().Describes(wire.ViewContentHeader(e.ContentHeader), d)
 }
 
 // editBody takes an added "body", or a body_base64 of another length than the line says.
@@ -195,7 +130,8 @@ func (e *exportLine) addedBody() ([]byte, error) {
 	if !slices.Contains([]string{"", "identity", "utf-8", "utf8"}, strings.ToLower(string(encoding.Raw))) {
 		return nil, fmt.Errorf(`"body" was added, but content_encoding is %.40q: remove that property, or put the encoded bytes into body_base64`, encoding.Raw)
 	}
-	if text, ok := decodeTree(e.NewBody).(string); ok {
+	var text string
+	if json.Unmarshal(e.NewBody, &text) == nil {
 		return []byte(text), nil
 	}
 	var compact bytes.Buffer

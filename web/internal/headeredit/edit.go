@@ -1,4 +1,5 @@
 // Package headeredit changes values in encoded header tables, and turns text into typed values.
+// An Edit is a change that an action asks for, and a JSONHeader is one that was made in an export.
 package headeredit
 
 import (

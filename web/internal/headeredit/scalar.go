@@ -22,7 +22,7 @@ func AppendValue(dst []byte, kind fieldtable.Kind, text string) ([]byte, error) 
 		return dst, nil
 	case kind == fieldtable.KindBool:
 		yes, err := strconv.ParseBool(text)
-		return append(dst, map[bool]byte{true: 1}[yes]), err
+		return appendBool(dst, yes), err
 	case kind == fieldtable.KindTimestamp:
 		if at, err := time.Parse(time.RFC3339, text); err == nil {
 			text = fmt.Sprint(at.Unix())
@@ -31,12 +31,19 @@ func AppendValue(dst []byte, kind fieldtable.Kind, text string) ([]byte, error) 
 		return binary.BigEndian.AppendUint64(dst, n), err
 	}
 
-	payload, err := Number(kind, text)
+	payload, err := numberBytes(kind, text)
 	return append(dst, payload...), err
 }
 
-// Number returns the payload of an integer, a float or a decimal, which is the same in every dialect.
-func Number(kind fieldtable.Kind, text string) ([]byte, error) {
+func appendBool(dst []byte, yes bool) []byte {
+	if yes {
+		return append(dst, 1)
+	}
+	return append(dst, 0)
+}
+
+// numberBytes returns the payload of an integer, a float or a decimal, which is the same in every dialect.
+func numberBytes(kind fieldtable.Kind, text string) ([]byte, error) {
 	switch kind {
 	case fieldtable.KindFloat32:
 		f, err := finite(text, 32)

@@ -1,4 +1,4 @@
-package capture
+package headeredit
 
 import (
 	"bytes"
@@ -149,7 +149,7 @@ func (e tableEditor) container(dst []byte, list string, own, written any) (_ []b
 			if name, err = nameOf(element); err != nil {
 				return nil, fmt.Errorf("%s[%d]: %w", list, i, err)
 			}
-			dst = append(append(dst, byte(len(name))), name...) // #nosec G115 -- at most 255
+			dst = AppendName(dst, string(name))
 		}
 		// The offset also finds the original of a renamed header, and tells duplicates apart.
 		original := originals[fmt.Sprint("at ", element["offset"])]

@@ -1,4 +1,4 @@
-package capture
+package headeredit
 
 import (
 	"encoding/binary"
@@ -13,7 +13,6 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/spelled"
-	"github.com/headerglass/headerglass/web/internal/headeredit"
 )
 
 // scalarBytes returns the payload of an edited value. before is the value that it replaces, or nil.
@@ -26,7 +25,7 @@ func scalarBytes(tag byte, v, before any, d *fieldtable.Dialect) ([]byte, error)
 		return nil, nil
 	case fieldtable.KindBool:
 		if b, ok := v.(bool); ok {
-			return map[bool][]byte{false: {0}, true: {1}}[b], nil
+			return appendBool(nil, b), nil
 		}
 		return nil, errors.New("the value is not true or false")
 	case fieldtable.KindTimestamp:
@@ -39,7 +38,7 @@ func scalarBytes(tag byte, v, before any, d *fieldtable.Dialect) ([]byte, error)
 		}
 		return append(binary.BigEndian.AppendUint64(nil, uint64(len(text)))[8-n:], text...), err
 	default:
-		return headeredit.Number(kind, numberText(v))
+		return numberBytes(kind, numberText(v))
 	}
 }
 
@@ -97,7 +96,7 @@ func timestampBytes(v, before any, d *fieldtable.Dialect) ([]byte, error) {
 		return nil, fmt.Errorf("its unit must be %s in this dialect", d.TimestampUnit())
 	}
 	if members["time"] == nil || (members["value"] != nil && sameTime(old["time"], members["time"])) {
-		return headeredit.Number(fieldtable.KindInt64, numberText(members["value"]))
+		return numberBytes(fieldtable.KindInt64, numberText(members["value"]))
 	}
 	at, ok := timeOf(members["time"])
 	number := strconv.FormatInt(at.Unix(), 10)
@@ -107,5 +106,5 @@ func timestampBytes(v, before any, d *fieldtable.Dialect) ([]byte, error) {
 	if given := numberText(members["value"]); !ok || (given != "" && given != number && given != numberText(old["value"])) {
 		return nil, errors.New(`its "time" is not valid, or disagrees with its "value"`)
 	}
-	return headeredit.Number(fieldtable.KindInt64, number)
+	return numberBytes(fieldtable.KindInt64, number)
 }
