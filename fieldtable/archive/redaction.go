@@ -124,7 +124,8 @@ func (r *Redaction) header(name []byte) bool {
 			return true
 		}
 	}
-	return false
+	// A redrive repeats entries of x-death under this name.
+	return string(name) == "x-headerglass-deaths" && r.header([]byte("x-death"))
 }
 
 // propertiesLike returns the names of the properties that g matches. The headers property is none
