@@ -21,6 +21,7 @@ func TestNodeRedrive(t *testing.T) {
 	tests := map[string]func(*actingOn){
 		"parked after a retry queue":     parkedAfterRetryQueue,
 		"rejected into parking":          rejectedIntoParking,
+		"expired and then parked":        expiredAndThenParked,
 		"cron gives up on wrappers":      cronGivesUpOnWrappers,
 		"narrow permissions":             narrowPermissions,
 		"waiting queues are no origin":   waitingQueuesAreNoOrigin,

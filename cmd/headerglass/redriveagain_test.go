@@ -50,6 +50,20 @@ func rejectedIntoParking(a *actingOn) {
 	a.expectOnly(map[string]int{"w.dlq": 2})
 }
 
+func expiredAndThenParked(a *actingOn) {
+	a.queue("w", amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "w.dlq"})
+	a.queue("w.dlq", amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "parking"})
+	a.queue("parking", nil)
+	a.put("", "w", 0, 1, func(m *amqp.Publishing) { m.Expiration = "1" })
+	a.take("w.dlq", 1, true)
+	a.untilWaiting(a.t, "parking", 1)
+	a.work("w", 1, acknowledging)
+
+	a.act(exitOK, "redrive", "--queue|parking|--all")
+	a.act(exitOK, "redrive", "--queue|w.dlq|--all", `"w"`, "1 message redriven.")
+	a.expectOnly(map[string]int{})
+}
+
 func cronGivesUpOnWrappers(a *actingOn) {
 	const flags = "--queue|q|--q|x-headerglass-redrives IS NULL OR x-headerglass-redrives < 3"
 	fail := func(headers string) {

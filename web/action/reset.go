@@ -3,6 +3,7 @@ package action
 import (
 	"bytes"
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -29,7 +30,7 @@ func (p *preparer) resetForRetry(ctx context.Context, m archive.Message, out *ou
 			return reason
 		}
 	}
-	if earlier := out.trail.failuresBefore(out.queue); len(earlier) > 0 {
+	if earlier := p.earlierFailures(ctx, out); len(earlier) > 0 {
 		s.deaths = encodeDeaths(earlier)
 		out.note("keep the earlier failure in x-death and " + deathsHeader)
 	}
@@ -46,6 +47,14 @@ func (p *preparer) resetForRetry(ctx context.Context, m archive.Message, out *ou
 			strings.HasPrefix(name, "x-first-death-") || strings.HasPrefix(name, "x-last-death-") || (f != nil && f.Resets(name))
 	}
 	return ""
+}
+
+// earlierFailures returns the deaths that have brought the message to its target. An expiry in a queue without a
+// consumer is a delay and not a failure, as in originOfExpired.
+func (p *preparer) earlierFailures(ctx context.Context, out *outgoing) []death {
+	return slices.DeleteFunc(out.trail.deathsBefore(out.queue), func(d death) bool {
+		return d.reason == "expired" && p.depthOnce(ctx, d.queue).Consumers == 0
+	})
 }
 
 // wasParkedInTarget reports whether the target is the error queue of another. The framework's record must then stay.

@@ -136,13 +136,13 @@ func (t *trail) deathIn(queue string) int {
 	return slices.IndexFunc(t.deaths, func(d death) bool { return d.queue == queue })
 }
 
-// failuresBefore returns the rejections and overflows with which the message arrived in a queue that it died in.
-func (t *trail) failuresBefore(queue string) []death {
+// deathsBefore returns the deaths with which the message arrived in a queue that it died in.
+func (t *trail) deathsBefore(queue string) []death {
 	i := t.deathIn(queue)
 	if i < 0 {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(t.deaths[i:]), func(d death) bool { return d.queue == queue || d.reason == "expired" })
+	return slices.DeleteFunc(slices.Clone(t.deaths[i:]), func(d death) bool { return d.queue == queue })
 }
 
 // rejection returns the newest one, or nil.
