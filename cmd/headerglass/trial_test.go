@@ -3,7 +3,13 @@ package main
 import (
 	"context"
 	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"path/filepath"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -17,12 +23,14 @@ func TestNodeCompatTrials(t *testing.T) {
 	t.Parallel()
 	var cases sync.WaitGroup
 	for name, test := range map[string]func(*actingOn){
-		"from a parking queue":  trialFromParking,
-		"in a prefetch buffer":  trialInAPrefetchBuffer,
-		"after a lost policy":   trialAfterALostPolicy,
-		"never empty":           trialOnABusyQueue,
-		"every target":          trialOfEveryTarget,
-		"an equal body arrives": trialBesideAnEqualBody,
+		"from a parking queue":   trialFromParking,
+		"in a prefetch buffer":   trialInAPrefetchBuffer,
+		"after a lost policy":    trialAfterALostPolicy,
+		"never empty":            trialOnABusyQueue,
+		"the API fails once":     trialAfterAFailedRequest,
+		"the API fails at first": trialWithoutABaseline,
+		"every target":           trialOfEveryTarget,
+		"an equal body arrives":  trialBesideAnEqualBody,
 	} {
 		cases.Go(func() { t.Run(name, func(t *testing.T) { test(startActing(t, sharedNode.Node(t))) }) })
 	}
@@ -102,6 +110,46 @@ func trialOnABusyQueue(a *actingOn) {
 
 	a.act(exitOK, "redrive", "--queue|dlq|"+tryFive, "were acknowledged", "20 messages redriven.")
 	a.untilWaiting(a.t, "dlq", 0)
+}
+
+// failStatistics answers 503 about the queue "orders" when fails says so, once the action has begun its journal.
+func (a *actingOn) failStatistics(fails func() bool) {
+	api, err := url.Parse(a.management)
+	noError(a.t, err)
+	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: api.Scheme, Host: api.Host})
+
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		begun, _ := filepath.Glob(filepath.Join(a.journal, "[0-9]*", "*"))
+		if len(begun) > 0 && strings.HasSuffix(r.URL.Path, "/orders") && fails() {
+			w.WriteHeader(http.StatusServiceUnavailable)
+			return
+		}
+		forward.ServeHTTP(w, r)
+	}))
+	a.t.Cleanup(proxy.Close)
+
+	api.Host = proxy.Listener.Addr().String()
+	a.management = api.String()
+}
+
+func trialAfterAFailedRequest(a *actingOn) {
+	a.deadLetters(20, nil)
+	a.work("orders", 1, acknowledging)
+	var requests atomic.Int64
+	a.failStatistics(func() bool { return requests.Add(1) == 1 })
+
+	a.act(exitOK, "redrive", "--queue|dlq|"+tryFive, "were acknowledged", "20 messages redriven.")
+	a.expectOnly(map[string]int{})
+}
+
+func trialWithoutABaseline(a *actingOn) {
+	a.deadLetters(20, nil)
+	var delivered atomic.Bool
+	a.work("orders", 250, func(*amqp.Channel, amqp.Delivery) { delivered.Store(true) })
+	a.failStatistics(func() bool { return !delivered.Load() })
+
+	a.act(exitIncomplete, "redrive", "--queue|dlq|"+tryFive, "gave no statistics")
+	a.expectOnly(map[string]int{"dlq": 15})
 }
 
 func trialOfEveryTarget(a *actingOn) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
@@ -175,7 +176,7 @@ func (t *trial) verdict() (lines []string, passed bool) {
 		lines = append(lines, target.lines(t.trialWait())...)
 		proven = proven && target.hasAPI && target.proof.Collected()
 		if target.hasAPI && !target.proof.Collected() {
-			t.blind = cmp.Or(t.blind, fmt.Sprintf("the management API has no statistics of queue %q", target.name.queue))
+			t.blind = cmp.Or(t.blind, fmt.Sprintf("the management API gave no statistics of queue %q", target.name.queue))
 		}
 	}
 	if len(lines) > 0 {
@@ -186,8 +187,11 @@ func (t *trial) verdict() (lines []string, passed bool) {
 	subject := fmt.Sprintf("The %s of the trial %s", plural.Of(size, "message"), plural.Verb(size, "was", "were"))
 	text := fmt.Sprintf("%s acknowledged, by the broker's statistics, and none came back within %s.", subject, t.trialWait())
 	if !proven {
-		text = fmt.Sprintf("%s taken, and none came back within %s. That does not prove success: without RabbitMQ's management API, "+
-			"acknowledgements and today's route of a failure could not be seen.", subject, t.trialWait())
+		unseen := "acknowledgements"
+		if slices.ContainsFunc(t.targets, func(w *targetWatch) bool { return !w.hasAPI }) {
+			unseen = "without RabbitMQ's management API, acknowledgements and today's route of a failure"
+		}
+		text = fmt.Sprintf("%s taken, and none came back within %s. That does not prove success: %s could not be seen.", subject, t.trialWait(), unseen)
 	}
 	if t.blind != "" {
 		text += " A failure could have gone unnoticed, since " + t.blind + "."

@@ -1,6 +1,7 @@
 package action
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -9,10 +10,12 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/web/internal/ackproof"
+	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 const (
-	statisticsPoll = time.Second
+	statisticsPoll  = time.Second
+	baselineRetries = 3
 	// backlogWait is how long beyond its wait a trial lets consumers work through the messages ahead of its own.
 	backlogWait = 2 * time.Minute
 )
@@ -35,7 +38,11 @@ func (t *trial) watchTarget(ctx context.Context, share *trialShare) *targetWatch
 	at := slices.IndexFunc(t.targets, func(w *targetWatch) bool { return w.name == share.name() })
 	if at < 0 {
 		w := &targetWatch{name: share.name(), observer: t.observerFor(share.from).lookup}
-		w.proof.Before, w.hasAPI = w.statistics(ctx)
+		w.readBaseline(ctx)
+		if _, listed := share.from.model(ctx).Queue(w.name.queue); w.hasAPI && listed != routing.Yes {
+			t.blind = cmp.Or(t.blind, fmt.Sprintf("the management API has not shown where queue %q sends its failures", w.name.queue))
+		}
+
 		at = len(t.targets)
 		t.targets = append(t.targets, w)
 	}
@@ -43,6 +50,22 @@ func (t *trial) watchTarget(ctx context.Context, share *trialShare) *targetWatch
 	w := t.targets[at]
 	w.expires = w.expires || share.to.facts.MessageTTL || share.to.expiring
 	return w
+}
+
+// readBaseline repeats a failed request, because no reading after the first message can replace it.
+func (w *targetWatch) readBaseline(ctx context.Context) {
+	for retries := baselineRetries; ; retries-- {
+		w.proof.Before, w.hasAPI = w.statistics(ctx)
+		if !w.proof.Before.Failed || retries == 0 {
+			return
+		}
+
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(statisticsPoll):
+		}
+	}
 }
 
 func (w *targetWatch) statistics(ctx context.Context) (_ ackproof.Statistics, available bool) {
@@ -76,7 +99,7 @@ func (w *targetWatch) poll(ctx context.Context, wait time.Duration) (over bool) 
 	switch consumed := w.consumedAt(); {
 	case !consumed.IsZero():
 		return time.Since(consumed) > wait
-	case !w.hasAPI, !w.active:
+	case !w.hasAPI, w.proof.Before.Failed, !w.active:
 		return since > wait
 	}
 	return !w.proof.Pending(time.Now(), wait) || since > wait+backlogWait

@@ -8,6 +8,7 @@ import (
 )
 
 // AckStatistics returns what a trial judges a queue by. available is false without RabbitMQ's management API.
+// An API that fails stays available, since a trial must not fall back to the weaker rule.
 func (r *Router) AckStatistics(ctx context.Context, queue string) (_ ackproof.Statistics, available bool) {
 	if r.management == nil || r.broker.Product != source.RabbitMQ {
 		return ackproof.Statistics{}, false
@@ -27,10 +28,11 @@ func (r *Router) AckStatistics(ctx context.Context, queue string) (_ ackproof.St
 	err := r.management.get(ctx, nil, &listed, "the queue", "queues", r.dialer.VHost(), queue)
 
 	return ackproof.Statistics{
+		Failed:      err != nil,
 		Collected:   err == nil && listed.Consumers != nil,
 		Acked:       listed.Totals.Ack + listed.Totals.DeliverNoAck + listed.Totals.GetNoAck,
 		Redelivered: listed.Totals.Redeliver,
 		Unacked:     listed.Unacked,
 		Prioritized: listed.Arguments["x-max-priority"] != nil,
-	}, err == nil
+	}, true
 }

@@ -18,6 +18,8 @@ const Lag = 11 * time.Second
 
 // Statistics is one reading of a queue from the management API.
 type Statistics struct {
+	// Failed says that the request failed, so the totals are unknown and not zero.
+	Failed bool
 	// Collected is false if the request failed, or the broker has no statistics of the queue.
 	Collected bool
 	// Acked includes deliveries that need no acknowledgement. It is a total, as is Redelivered.
@@ -48,7 +50,8 @@ func (p *Proof) Observe(now time.Time, s Statistics, empty bool) {
 	if empty && p.emptyAt.IsZero() {
 		p.emptyAt = now
 	}
-	if !s.Collected || !p.settledAt.IsZero() {
+	// Without the totals from before, every acknowledgement in the queue's life would count as one of ours.
+	if p.Before.Failed || !s.Collected || !p.settledAt.IsZero() {
 		return
 	}
 
@@ -95,7 +98,7 @@ func (p *Proof) workedThrough(empty bool) bool {
 // SettledAt returns when the messages were seen to be acknowledged, or the zero time.
 func (p *Proof) SettledAt() time.Time { return p.settledAt }
 
-// Collected reports whether there were statistics at all.
+// Collected reports whether there were statistics to judge by.
 func (p *Proof) Collected() bool { return p.latest.Collected }
 
 // Acked returns the acknowledgements since Before, of any message.

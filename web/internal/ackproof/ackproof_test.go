@@ -40,3 +40,14 @@ func TestNeverBeforeTheAcknowledgement(t *testing.T) {
 		}
 	}
 }
+
+func TestOldAcknowledgementsProveNothing(t *testing.T) {
+	p := Proof{Before: Statistics{Failed: true}, Sent: 5, SentAt: time.Unix(0, 0)}
+	for second := range int64(100) {
+		p.Observe(time.Unix(second, 0), Statistics{Collected: true, Acked: 1000}, true)
+	}
+
+	if got := p.SettledAt(); !got.IsZero() {
+		t.Errorf("settled at %d, want never", got.Unix())
+	}
+}
