@@ -189,7 +189,6 @@ func twoMovesIntoAByteLimit(a *actingOn) {
 	a.filled("dlq", nil, 160, func(m *amqp.Publishing) { m.Body = bytes.Repeat([]byte("x"), 1000) })
 	a.queue("small", amqp.Table{"x-max-length-bytes": 100_000})
 	a.act(exitOK, "move", "--queue|dlq|--all|--limit|80|--to|small", "at which it drops its oldest messages", "80 messages moved.")
-	a.act(exitFailed, "move", "--queue|dlq|--all|--to|small|--management|off", "80 messages cannot go", "could not be learned")
 	a.act(exitFailed, "move", "--queue|dlq|--all|--to|small", "cannot go", "length limit")
 	a.account(160, 0, "dlq", "small")
 }

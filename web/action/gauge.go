@@ -37,9 +37,17 @@ func newGauge(c *courier, t *target) *gauge { return &gauge{c: c, t: t} }
 
 func (g *gauge) limited() bool { return roomOf(g.t.facts).limited() }
 
+// singly reports whether the queue is counted after each message, so that sending stops at its first drop.
+func (g *gauge) singly() bool { return unmeasured(g.t.facts) && !g.consumed }
+
+// boundless reports whether the queue is known to have no length limit.
+func (g *gauge) boundless() bool {
+	return g.t.facts.LimitKnown && !g.t.facts.UsageUnknown && !g.limited()
+}
+
 // due reports whether the queue must be looked at before the message is sent.
 func (g *gauge) due(it *item) bool {
-	if g.lookedAt.IsZero() {
+	if g.lookedAt.IsZero() || g.singly() {
 		return true
 	}
 	after := g.allowed
@@ -74,6 +82,10 @@ func (g *gauge) look(ctx context.Context, it *item) (halt string) {
 		if err != nil {
 			return fmt.Sprintf("the room in queue %q could not be checked: %v", g.t.queue, err)
 		}
+		if known && free.bytes < int64(it.size) && unmeasured(facts) { // our own messages have filled it
+			return g.t.noRoom()
+		}
+
 		g.t.facts = facts
 		g.sent = room{}
 		free = roomOf(facts)
@@ -118,7 +130,7 @@ func (g *gauge) shortfall(now Depth) int64 {
 // basic.get, as Symfony does every second, counts as no consumer either, but it goes on taking messages.
 func (g *gauge) drops(ctx context.Context, now Depth) bool {
 	const pollers = 1500 * time.Millisecond
-	if g.dropping || g.t.facts.LimitKnown || g.expires() || now.Ready == 0 || g.shortfall(now) <= 0 {
+	if g.dropping || g.t.facts.LimitKnown || (g.expires() && !g.singly()) || (now.Ready == 0 && !g.singly()) || g.shortfall(now) <= 0 {
 		return g.dropping
 	}
 	select {
@@ -150,7 +162,7 @@ func (g *gauge) countAfterwards(ctx context.Context) error {
 	case now.Gone:
 		remark("Queue %q no longer exists. The %s that it has confirmed went with it, unless consumed.", queue, plural.Of(g.confirmed, "message"))
 		return errTargetDrops
-	case short > 0 && g.expires():
+	case short > 0 && g.expires() && !g.dropping:
 		remark("%s Messages expire in it.", difference(queue, now.Ready, want))
 	case g.drops(ctx, now):
 		remark("%s Nobody consumes from it, so it may have dropped them at a limit that could not be seen.", difference(queue, now.Ready, want))

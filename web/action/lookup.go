@@ -2,6 +2,7 @@ package action
 
 import (
 	"context"
+	"io"
 
 	"github.com/headerglass/headerglass/web/internal/headeredit"
 	"github.com/headerglass/headerglass/web/internal/routing"
@@ -28,6 +29,18 @@ func (l *lookup) closeBroker() {
 	if l.broker != nil {
 		l.broker.Close()
 		l.use(nil)
+	}
+}
+
+func (c *common) shareConnections(b Broker) {
+	if sharing, ok := b.(interface{ ShareConnections(map[any]io.Closer) }); ok {
+		sharing.ShareConnections(c.connections)
+	}
+}
+
+func (c *common) closeConnections() {
+	for _, connection := range c.connections {
+		_ = connection.Close() // nothing is held or in flight any more
 	}
 }
 
@@ -63,6 +76,12 @@ func (l *lookup) depthOnce(ctx context.Context, queue string) Depth {
 }
 
 func (l *lookup) exists(ctx context.Context, queue string) answer {
+	if _, counted := l.depths[queue]; !counted {
+		if _, listed := l.model(ctx).Queue(queue); listed != unknown {
+			return listed
+		}
+	}
+
 	switch d := l.depthOnce(ctx, queue); {
 	case d.Gone:
 		return no

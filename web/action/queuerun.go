@@ -50,6 +50,7 @@ func (q *queueRun) connect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	q.shareConnections(b)
 	q.use(b)
 	q.Queue = queue
 	return q.check()

@@ -138,8 +138,18 @@ func (l *lookup) chooseRoutes(ctx context.Context, p *queuePlan, t *target) (err
 			return permissions[own]
 		},
 	}
+	// Without the management API, each key costs two round trips. Our exchange depends on none of them.
+	const fewKeys = 8
+	skipKeys := func() bool { return len(t.routes) > fewKeys && !l.model(ctx).Complete() && facts.missing(true) == "" }
+
 	for a, r := range t.routes {
-		facts.address, facts.queueLikeKey = a, func() answer { return l.queueLikeKey(ctx, a) }
+		facts.address = a
+		facts.queueLikeKey = func() answer {
+			if skipKeys() {
+				return unknown
+			}
+			return l.queueLikeKey(ctx, a)
+		}
 		*r = chooseRoute(facts)
 	}
 	p.refuse(t, func(it *item) string { return it.route.refusal })

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 
 	"github.com/headerglass/headerglass/web/action/internal/journal"
@@ -27,6 +28,8 @@ type common struct {
 	promised   promisedRoom
 	copies     *copyLedger // nil: copies are sent too
 	heldQueues int
+	// connections has what the brokers of the queues keep open until the run ends.
+	connections map[any]io.Closer
 }
 
 func newRun(request Request, parts []Part, planID string) *run {
@@ -35,6 +38,8 @@ func newRun(request Request, parts []Part, planID string) *run {
 		planID:   planID,
 		budget:   limitBudget{limit: request.Limit},
 		promised: promisedRoom{},
+
+		connections: map[any]io.Closer{},
 	}}
 
 	pace := newPace(r.Rate)
@@ -53,6 +58,8 @@ func newRun(request Request, parts []Part, planID string) *run {
 }
 
 func (r *run) do(ctx context.Context) (Report, error) {
+	defer r.closeConnections()
+
 	err := r.planAll(ctx)
 	if err == nil {
 		err = r.confirm(ctx, r.describe())

@@ -42,6 +42,8 @@ func (l *lookup) checkTargets(ctx context.Context, p *queuePlan, promised promis
 		if t.facts, err = l.broker.Target(ctx, t.queue); err != nil {
 			return err
 		}
+		cached(&l.depths, t.queue, func() Depth { return t.facts.Depth })
+
 		room := promised.left(p.VHost, t)
 		p.refuse(t, func(it *item) string {
 			if t.facts.HeadersCount {
@@ -81,7 +83,16 @@ func roomOf(t Target) room {
 	if t.UsageUnknown && refusesAtLimit(t) { // trying it drops nothing
 		return room{math.MaxInt64, math.MaxInt64}
 	}
+	if unmeasured(t) {
+		return room{t.Room, math.MaxInt64}
+	}
 	return room{t.Room, t.RoomBytes}
+}
+
+// unmeasured reports whether the queue drops messages at a byte limit, and there is no management API to tell how
+// near that is. Reading the queue would tell, but would mark its messages as redelivered.
+func unmeasured(t Target) bool {
+	return t.UsageUnknown && !t.LimitKnown && t.Depth.Counted && !refusesAtLimit(t)
 }
 
 // promisedRoom is what the queues that were planned earlier will send to each target.
@@ -118,7 +129,7 @@ func (t *target) noRoom() string {
 		return fmt.Sprintf("queue %q does not exist", t.queue)
 	case t.facts.UsageUnknown:
 		return fmt.Sprintf("queue %q drops messages at its length limit, and how much of that is used could not be learned; "+
-			"that takes the management API, or an empty queue", t.queue)
+			"that takes the management API's statistics, or an empty queue", t.queue)
 	}
 	return fmt.Sprintf("queue %q would exceed its length limit", t.queue)
 }
@@ -132,7 +143,9 @@ func (t *target) risks() (notes []string) {
 		}
 	}
 	unconsumed := f.Depth.Consumers == 0
-	add(roomOf(f).limited() && !refusesAtLimit(f), "has a length limit, at which it drops its oldest messages. Sending stops before that limit")
+	add(unmeasured(f), "has a byte limit, and only the management API tells how much of it is used. If it is full, it drops its oldest "+
+		"messages, which are not in the journal. Sending stops at the first drop, but consumers can hide one")
+	add(roomOf(f).limited() && !unmeasured(f) && !refusesAtLimit(f), "has a length limit, at which it drops its oldest messages. Sending stops before that limit")
 	add(f.MessageTTL && unconsumed, "has a message TTL and no consumer: it drops or dead-letters the messages when they expire")
 	add(f.QueueTTL && unconsumed, "expires and has no consumer: it is deleted with its messages if it stays unused")
 	add(f.Exclusive, "is exclusive: it is deleted with its messages when its connection closes")

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -27,7 +28,7 @@ type transfer struct {
 	refused  atomic.Bool
 	inFlight int
 	// window is how many messages may be in flight. It begins at 1 and grows with each confirm, so that a target
-	// that refuses everything sees one message.
+	// that refuses everything sees one message. For a target without a limit, one confirm opens it fully.
 	window int
 	nacked int
 	// halt is why the remaining messages are not sent to this target. Other targets are not affected.
@@ -41,6 +42,7 @@ type transfer struct {
 func (c *courier) sendTo(ctx context.Context, to *target) (err error) {
 	t := &transfer{c: c, target: to, outcomes: make(chan Outcome, maxInFlight), window: 1}
 	t.gauge = newGauge(c, to)
+	t.leaveUnroutable()
 	for t.retry = true; t.retry && t.halt == "" && len(t.items) > 0; {
 		// One connection publishes to one exchange. Messages of different frameworks can need different ones.
 		own := t.items[0].route.kind == byExchange
@@ -49,6 +51,9 @@ func (c *courier) sendTo(ctx context.Context, to *target) (err error) {
 		err = t.publish(ctx, Route{Queue: t.queue, OwnExchange: own, InFlight: maxInFlight})
 		t.items = slices.DeleteFunc(t.items, func(it *item) bool { return it.state != "" })
 		switch {
+		case errors.Is(err, ErrNoRoute) && own && t.reroute(ctx, err):
+			t.retry = true
+			err = nil
 		case errors.Is(err, ErrNoRoute):
 			t.halt, err = err.Error(), nil
 		case t.err != nil, ctx.Err() != nil, stopped(err), len(c.outcome.Unconfirmed) > 0: // those are still in flight
@@ -68,6 +73,45 @@ func (c *courier) sendTo(ctx context.Context, to *target) (err error) {
 		return miscounted
 	}
 	return err
+}
+
+// reroute chooses the routes again after the broker has refused our exchange, as it does at a limit on exchanges,
+// which no plan can see. It reports whether the messages have another route.
+func (t *transfer) reroute(ctx context.Context, refusal error) bool {
+	withoutItems := *t.target
+	withoutItems.items = nil
+	plan := &queuePlan{}
+	plan.Verb = t.c.Verb
+	plan.Name = t.c.Queue
+
+	err := t.c.chooseRoutes(ctx, plan, &withoutItems)
+	if err != nil || slices.ContainsFunc(t.items, func(it *item) bool { return it.route.kind == byExchange }) {
+		return false
+	}
+
+	reason := strings.TrimPrefix(refusal.Error(), ErrNoRoute.Error()+": ")
+	for _, it := range t.leg {
+		remark := fmt.Sprintf("The %s.", reason)
+		if it.route.refusal == "" {
+			remark = strings.TrimSpace(fmt.Sprintf("%s Messages for queue %q go %s instead. %s", remark, t.queue, it.route.kind, it.route.warning))
+		}
+		if !slices.Contains(t.c.outcome.Remarks, remark) {
+			t.c.outcome.Remarks = append(t.c.outcome.Remarks, remark)
+		}
+	}
+	t.leaveUnroutable()
+	return true
+}
+
+// leaveUnroutable takes out the messages for which reroute has found no route, here or during the trial.
+func (t *transfer) leaveUnroutable() {
+	t.items = slices.DeleteFunc(t.items, func(it *item) bool {
+		if it.route.refusal != "" {
+			it.state = journal.Failed
+			t.c.outcome.Failed.Add(it.name, it.route.refusal)
+		}
+		return it.route.refusal != ""
+	})
 }
 
 // publish sends messages over one connection.
@@ -118,7 +162,7 @@ func (t *transfer) awaitTurn(ctx context.Context, it *item) bool {
 	}
 	limit := t.window - 1
 	look := t.gauge.due(it)
-	if look && t.gauge.limited() { // the queue's count includes a message only once it is confirmed
+	if look && (t.gauge.limited() || t.gauge.singly()) { // the queue's count includes a message only once it is confirmed
 		limit = 0
 	}
 	for t.goesOn(ctx) && t.inFlight > limit {
@@ -185,6 +229,9 @@ func (t *transfer) note(it *item, o Outcome) {
 			c.outcome.Repeated = append(c.outcome.Repeated, it.name)
 		}
 		t.window = min(t.window+1, maxInFlight)
+		if t.gauge.boundless() {
+			t.window = maxInFlight
+		}
 		t.gauge.confirmed++
 	case Unknown:
 		it.state, c.outcome.Unconfirmed = journal.Unconfirmed, append(c.outcome.Unconfirmed, it.name)

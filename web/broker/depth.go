@@ -2,7 +2,6 @@ package broker
 
 import (
 	"context"
-	"errors"
 	"math"
 	"slices"
 	"strings"
@@ -23,18 +22,8 @@ func (r *Router) Depth(ctx context.Context, queue string) (d action.Depth, err e
 		return action.Depth{Gone: true}, nil
 	}
 	var q amqp.Queue
-	var refusal *amqp.Error
-	timedOut, err := r.within(ctx, 3*r.dialer.Timeout(), func() (err error) {
-		if r.counting == nil || r.counting.IsClosed() {
-			if r.counting, err = r.conn.Channel(); err != nil {
-				return err
-			}
-		}
-		q, err = awaitCount(r.counting, queue)
-		if reply, ok := errors.AsType[*amqp.Error](err); ok && reply.Server && !r.conn.IsClosed() {
-			refusal = reply
-			return nil
-		}
+	refusal, timedOut, err := r.onChannel(ctx, func(ch *amqp.Channel) (err error) {
+		q, err = awaitCount(ch, queue)
 		return err
 	})
 	switch {

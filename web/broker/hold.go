@@ -49,6 +49,7 @@ func (r *Router) Hold(ctx context.Context, queue string, w action.Writer, use fu
 	cfg.Snapshot = true
 	cfg.ExitOnError = true
 	cfg.Asks = false
+	cfg.Shared = r.freeHoldingConnection()
 	cfg.Archive, cfg.History = archive.New(archive.Config{}), nil
 	c, err := New(cfg)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/policy"
@@ -49,8 +50,8 @@ func (c *Consumer) ask(ctx context.Context) (m managed) {
 	missing := fmt.Sprintf("%s in vhost %q", c.target(), vhost)
 	if c.cfg.Mode == source.Copy {
 		m, err = c.askAboutCopy(ctx, managed{})
-	} else if err = c.management.get(ctx, nil, &m.queue, missing, "queues", vhost, c.cfg.Queue); err == nil {
-		m.policies = c.management.policies(ctx, vhost)
+	} else {
+		m.policies, err = c.management.queueWithPolicies(ctx, c.cfg.Queue, &m.queue, missing)
 	}
 	if err != nil {
 		c.status.managementFailed(c.dialer.Mask(err.Error()))
@@ -59,6 +60,15 @@ func (c *Consumer) ask(ctx context.Context) (m managed) {
 
 	c.status.managementFailed("")
 	return m
+}
+
+// queueWithPolicies reads a queue's entry and lists the policies, side by side.
+func (m *management) queueWithPolicies(ctx context.Context, queue string, entry any, missing string) (set *policy.Set, err error) {
+	var asking sync.WaitGroup
+	asking.Go(func() { set = m.policies(ctx, m.dialer.VHost()) })
+	err = m.get(ctx, nil, entry, missing, "queues", m.dialer.VHost(), queue)
+	asking.Wait()
+	return set, err
 }
 
 // bindings returns the bindings whose source is the exchange.
@@ -70,8 +80,13 @@ func (m *management) bindings(ctx context.Context, vhost, exchange, missing stri
 // policies returns the policies of a virtual host, or nil if they cannot be listed.
 func (m *management) policies(ctx context.Context, vhost string) *policy.Set {
 	var user, operator []policy.Policy
-	if m.get(ctx, nil, &user, "policies", "policies", vhost) != nil ||
-		m.get(ctx, nil, &operator, "operator policies", "operator-policies", vhost) != nil {
+	var asking sync.WaitGroup
+	var userErr error
+	asking.Go(func() { userErr = m.get(ctx, nil, &user, "policies", "policies", vhost) })
+	operatorErr := m.get(ctx, nil, &operator, "operator policies", "operator-policies", vhost)
+	asking.Wait()
+
+	if userErr != nil || operatorErr != nil {
 		return nil
 	}
 	return policy.NewSet(user, operator)

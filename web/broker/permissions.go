@@ -3,7 +3,8 @@ package broker
 import (
 	"context"
 	"errors"
-	"sync/atomic"
+	"fmt"
+	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
@@ -42,30 +43,56 @@ func permissionProbes(route action.Route) []permissionProbe {
 // MissingPermission implements action.Inspector.
 //
 // During a resource alarm RabbitMQ stops reading from every connection that has ever published. The probes
-// therefore have a connection of their own, so that the queues can still be counted then.
+// therefore use the publishing connection, so that the queues can still be counted then.
 func (r *Router) MissingPermission(ctx context.Context, route action.Route) (missing string, err error) {
-	probing := &Router{cfg: r.cfg, dialer: r.dialer}
-	defer probing.Close()
-	if err := probing.connect(ctx); err != nil || !probing.validatesRequests() {
+	exchange := exchangeOf(route)
+	if missing, asked := r.missing[exchange]; asked {
+		return missing, nil
+	}
+	if err := r.connect(ctx); err != nil || !r.validatesRequests() {
 		return "", err
 	}
-	var blocked atomic.Bool
-	raw, alarms := probing.raw, probing.conn.NotifyBlocked(make(chan amqp.Blocking, 1))
-	go func() {
-		for range alarms {
-			blocked.Store(true)
-			_ = raw.Close()
-		}
-	}()
+	if err := r.connectPublishing(ctx); err != nil {
+		return "", err
+	}
+
+	c := r.publishing
 	for _, p := range permissionProbes(route) {
-		switch refusal, err := probing.onChannel(ctx, p.try); {
-		case blocked.Load():
+		switch denied, err := p.run(c, r.dialer.Timeout()); {
+		case c.blocked.Load():
 			return "", nil
 		case err != nil:
-			return "", err
-		case refusal == amqp.AccessRefused:
+			return "", explain(c.Socket, fmt.Sprintf("vhost %q", r.dialer.VHost()), err)
+		case denied:
+			r.missing[exchange] = p.permission
 			return p.permission, nil
 		}
 	}
+
+	r.missing[exchange] = ""
 	return "", nil
+}
+
+// run uses a channel of its own, since a refusal closes the channel.
+func (p permissionProbe) run(c *publishConnection, timeout time.Duration) (denied bool, err error) {
+	defer time.AfterFunc(timeout, c.Abandon).Stop()
+	ch, err := c.conn.Channel()
+	if errors.Is(err, amqp.ErrChannelMax) { // it stays unknown
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+
+	closed := ch.NotifyClose(make(chan *amqp.Error, 1))
+	err = p.try(ch)
+	_ = ch.Close()
+	if reason := <-closed; reason != nil { // a call after the refusal says only that the channel is closed
+		err = reason
+	}
+
+	if reply, ok := errors.AsType[*amqp.Error](err); ok && reply.Server && !c.conn.IsClosed() {
+		return reply.Code == amqp.AccessRefused, nil
+	}
+	return false, err
 }

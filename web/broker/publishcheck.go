@@ -146,7 +146,8 @@ func (p *Publisher) travelsAlone(m Publication) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	a := &p.accepted
-	newKey := p.exchange != "" && len(a.keys) < maxAcceptedKeys && !a.keys[string(m.RoutingKey)]
+	mayBeTopic := p.exchange != "" && !p.routed // a Router's exchanges are fanouts
+	newKey := mayBeTopic && len(a.keys) < maxAcceptedKeys && !a.keys[string(m.RoutingKey)]
 	return !a.any || a.distrust || len(m.Body) > a.largest || newKey
 }
 

@@ -1,12 +1,10 @@
 package broker
 
 import (
-	"bufio"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"iter"
 	"maps"
 	"slices"
@@ -165,62 +163,29 @@ func (p *Publisher) explain(raw *dial.Socket, err error) *Error {
 // RabbitMQ closes the channel or the connection at a message that it rejects. A message that it may
 // reject travels alone, so that it is the one that is named.
 func (p *Publisher) Publish(ctx context.Context, messages iter.Seq[Publication], tell func(Outcome)) error {
-	p.outcomes, p.ended = tell, nil
-	var t *publishing
-	conn, raw, failed := p.dialer.DialAny(ctx, func(raw *dial.Socket) io.ReadWriteCloser {
-		t = &publishing{
-			Socket: raw, in: bufio.NewReaderSize(raw, 64<<10),
-			channel: publishChannel, settled: p.onSettled, returned: p.onReturn,
-		}
-		return t
-	})
-	if failed != nil {
-		return errorOf(failed)
-	}
-	defer raw.Close()
-	closed := conn.NotifyClose(make(chan *amqp.Error, 1))
-	ch, err := conn.Channel()
+	c, err := dialPublishing(ctx, p.dialer, fmt.Sprintf("exchange %q", p.exchange))
 	if err != nil {
-		return p.explain(raw, err)
-	}
-	chClosed := ch.NotifyClose(make(chan *amqp.Error, 1))
-	if err := p.checkExchange(conn, raw); err != nil {
-		_ = conn.Close()
 		return err
 	}
-	if err := ch.Confirm(false); err != nil {
-		return p.explain(raw, err)
+	defer c.close(p.closeTimeout)
+
+	if err := p.checkExchange(c.conn, c.Socket); err != nil {
+		return err
 	}
-	blocked := conn.NotifyBlocked(make(chan amqp.Blocking, 8))
-	var watching sync.WaitGroup
-	watching.Go(func() {
-		var cause *amqp.Error
-		for open := true; open; {
-			select {
-			case cause = <-chClosed:
-				open = false
-			case cause = <-closed:
-				open = false
-			case b, ok := <-blocked:
-				if !ok {
-					blocked = nil
-				} else if p.Blocked != nil {
-					p.Blocked(p.dialer.Mask(b.Reason))
-				}
-			}
-		}
-		if cause == nil {
-			p.end(p.explain(raw, amqp.ErrClosed))
-			return
-		}
-		p.end(p.explain(raw, cause))
-	})
-	failure := p.sendAll(ctx, t, conn, messages)
-	stop := time.AfterFunc(p.closeTimeout, func() { _ = raw.Close() })
-	defer stop.Stop()
-	_ = conn.Close()
-	watching.Wait()
-	return failure
+	return p.publishOn(ctx, c, messages, tell)
+}
+
+// publishOn is Publish on an open connection, which must not be used again after an error.
+func (p *Publisher) publishOn(ctx context.Context, c *publishConnection, messages iter.Seq[Publication], tell func(Outcome)) error {
+	p.outcomes = tell
+	p.ended = nil
+
+	c.publisher.Store(p)
+	defer c.publisher.Store(nil)
+	if c.ch.IsClosed() { // while there was nobody to tell
+		p.end(p.explain(c.Socket, amqp.ErrClosed))
+	}
+	return p.sendAll(ctx, c, messages)
 }
 
 // checkExchange asks on a channel of its own whether the exchange is there: publishing to one that
@@ -240,10 +205,8 @@ func (p *Publisher) checkExchange(conn *amqp.Connection, raw *dial.Socket) error
 	return ch.Close()
 }
 
-func (p *Publisher) sendAll(
-	ctx context.Context, t *publishing, conn *amqp.Connection, messages iter.Seq[Publication],
-) error {
-	frameMax := conn.Config.FrameSize
+func (p *Publisher) sendAll(ctx context.Context, t *publishConnection, messages iter.Seq[Publication]) error {
+	frameMax := t.conn.Config.FrameSize
 	if frameMax <= 0 {
 		frameMax = publishFrame
 	}
@@ -256,7 +219,7 @@ func (p *Publisher) sendAll(
 	})()
 	var frames []byte
 	var due time.Time
-	index, tag := -1, uint64(0)
+	index := -1
 	for m := range messages {
 		index++
 		if why := unsendable(m, frameMax); why != "" {
@@ -272,13 +235,13 @@ func (p *Publisher) sendAll(
 			p.tell(Outcome{Index: index, Fate: Unsent, Reason: p.why()})
 			continue
 		}
-		target := p.checkTarget(conn, m)
+		target := p.checkTarget(t.conn, m)
 		if target.Index = index; target.Fate == Refused {
 			p.tell(target)
 			continue
 		}
-		tag++
-		if !p.expect(tag, &sent{index: index, Publication: m, ifAcked: target}) {
+		t.lastTag++
+		if !p.expect(t.lastTag, &sent{index: index, Publication: m, ifAcked: target}) {
 			p.tell(Outcome{Index: index, Fate: Unsent, Reason: p.why()})
 			continue
 		}

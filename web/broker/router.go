@@ -11,14 +11,12 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
-	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 // Router implements action.Broker: it holds queues, looks them up and sends messages to them by name. It is
@@ -27,11 +25,8 @@ type Router struct {
 	cfg        Config
 	dialer     *dial.Dialer
 	management *management // nil: not asked
-	conn       *amqp.Connection
-	raw        *dial.Socket
-	broker     source.Broker  // of the latest connection
-	counting   *amqp.Channel  // kept open for Depth
-	routes     *routing.Model // nil until it is asked for
+	*routerLink
+	pooled bool // others use the link too
 }
 
 // NewRouter checks cfg, of which it takes all but the source and the storage. It dials when it is first asked.
@@ -42,18 +37,17 @@ func NewRouter(cfg Config) (*Router, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Router{cfg: cfg, dialer: d}
+	r := &Router{cfg: cfg, dialer: d, routerLink: newRouterLink()}
 	if r.management, err = newManagement(cfg.ManagementURL, d, d.ManagementClient()); err != nil {
 		return nil, err
 	}
 	return r, nil
 }
 
-// Close closes the connection, if there is one.
+// Close closes the connections, unless they are shared.
 func (r *Router) Close() {
-	if r.conn != nil {
-		_ = r.conn.CloseDeadline(time.Now().Add(DefaultCloseTimeout))
-		_ = r.raw.Close()
+	if !r.pooled {
+		_ = r.routerLink.Close()
 	}
 }
 
@@ -77,29 +71,36 @@ func (r *Router) explain(err error) *Error {
 	return explain(r.raw, fmt.Sprintf("vhost %q", r.dialer.VHost()), err)
 }
 
-// onChannel runs f on a channel of its own, since a refusal closes the channel. A refusal is returned as
-// its reply code, and is not an error.
-func (r *Router) onChannel(ctx context.Context, f func(*amqp.Channel) error) (refusal int, err error) {
-	if err := r.connect(ctx); err != nil {
-		return 0, err
-	}
-	defer time.AfterFunc(r.dialer.Timeout(), r.raw.Abandon).Stop()
-	ch, err := r.conn.Channel()
-	if err == nil {
-		closed := ch.NotifyClose(make(chan *amqp.Error, 1))
-		err = f(ch)
-		_ = ch.Close()
-		if reason := <-closed; reason != nil { // a call after the refusal says only that the channel is closed
-			err = reason
+// onChannel runs f on the channel that stays open. A refusal closes that, and is not returned as an error.
+func (r *Router) onChannel(ctx context.Context, f func(*amqp.Channel) error) (refusal *amqp.Error, timedOut bool, err error) {
+	timedOut, err = r.within(ctx, 3*r.dialer.Timeout(), func() (err error) {
+		if r.counting == nil || r.counting.IsClosed() {
+			if r.counting, err = r.conn.Channel(); err != nil {
+				return err
+			}
 		}
+
+		err = f(r.counting)
+		if reply, ok := errors.AsType[*amqp.Error](err); ok && reply.Server && !r.conn.IsClosed() {
+			refusal = reply
+			return nil
+		}
+		return err
+	})
+	return refusal, timedOut, err
+}
+
+// connectPublishing opens the publishing connection, unless it is open and in order.
+func (r *Router) connectPublishing(ctx context.Context) (err error) {
+	if r.publishing != nil {
+		if r.publishing.usable() {
+			return nil
+		}
+		r.publishing.close(DefaultCloseTimeout)
 	}
-	if reply, ok := errors.AsType[*amqp.Error](err); ok && reply.Server && !r.conn.IsClosed() {
-		return reply.Code, nil
-	}
-	if err != nil {
-		return 0, r.explain(err)
-	}
-	return 0, nil
+
+	r.publishing, err = dialPublishing(ctx, r.dialer, fmt.Sprintf("vhost %q", r.dialer.VHost()))
+	return err
 }
 
 // Location implements action.Broker.
@@ -115,14 +116,20 @@ func (r *Router) Cluster(ctx context.Context) (string, error) {
 	return text(r.conn.Properties, "cluster_name"), nil
 }
 
+type listedUser struct {
+	Name string
+	Tags json.RawMessage // a list, or before RabbitMQ 3.9 one string
+}
+
 // User implements action.Broker.
 func (r *Router) User(ctx context.Context) (name string, impersonates bool) {
 	name = r.dialer.User()
-	var who struct {
-		Name string
-		Tags json.RawMessage // a list, or before RabbitMQ 3.9 one string
+	if r.whoami == nil && r.management != nil {
+		_ = r.management.get(ctx, url.Values{}, &r.whoami, "the user", "whoami") // it stays unknown
 	}
-	if r.management == nil || r.management.get(ctx, url.Values{}, &who, "the user", "whoami") != nil {
+
+	who := r.whoami
+	if who == nil {
 		return name, false
 	}
 	if r.cfg.Tokens != nil && r.management.own == nil { // the broker takes the name from the token
@@ -152,13 +159,22 @@ func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq
 		}
 	}
 	fates := map[Fate]action.Fate{Confirmed: action.Confirmed, Returned: action.Refused, Refused: action.Refused, Unsent: action.Unsent}
-	return p.Publish(ctx, func(yield func(Publication) bool) {
+	if err := r.connectPublishing(ctx); err != nil {
+		return err
+	}
+
+	err = p.publishOn(ctx, r.publishing, func(yield func(Publication) bool) {
 		messages(func(m action.Message) bool { return yield(Publication(m)) })
 	}, func(o Outcome) {
 		tell(action.Outcome{
 			Index: o.Index, Fate: fates[o.Fate], Reason: o.Reason, Fatal: o.Fatal, ByTarget: o.Fate == Returned || o.Reason == nackReason,
 		})
 	})
+	if err != nil || ctx.Err() != nil {
+		r.publishing.close(p.closeTimeout)
+		r.publishing = nil
+	}
+	return err
 }
 
 const ownExchangePrefix = "headerglass.to."
@@ -177,15 +193,25 @@ func exchangeOf(route action.Route) string {
 
 // bindOwnExchange declares an auto-delete exchange, which the broker deletes with its only binding.
 func (r *Router) bindOwnExchange(ctx context.Context, exchange, queue string) error {
-	refusal, err := r.onChannel(ctx, func(ch *amqp.Channel) error {
+	declared := false
+	refusal, timedOut, err := r.onChannel(ctx, func(ch *amqp.Channel) error {
 		if err := ch.ExchangeDeclare(exchange, amqp.ExchangeFanout, true, true, false, false, nil); err != nil {
 			return err
 		}
+		declared = true
 		return ch.QueueBind(queue, "", exchange, false, nil)
 	})
-	if refusal != 0 {
-		_, _ = r.onChannel(ctx, func(ch *amqp.Channel) error { return ch.ExchangeDelete(exchange, true, false) })
-		return fmt.Errorf("%w: exchange %s cannot be declared and bound (reply %d)", action.ErrNoRoute, exchange, refusal)
+	switch {
+	case timedOut:
+		return &Error{Kind: KindLost, Msg: fmt.Sprintf("%s does not answer about exchange %s", r.dialer.Address(), exchange)}
+	case refusal == nil:
+		return err
+	case declared:
+		_, _, _ = r.onChannel(ctx, func(ch *amqp.Channel) error { return ch.ExchangeDelete(exchange, true, false) })
 	}
-	return err
+
+	if refusal.Code != amqp.NotFound { // no other route leads to a queue that is gone
+		r.missing[exchange] = fmt.Sprintf("exchange %s, which the broker has refused", exchange)
+	}
+	return fmt.Errorf("%w: exchange %s cannot be declared and bound: %s", action.ErrNoRoute, exchange, r.dialer.Mask(refusal.Reason))
 }

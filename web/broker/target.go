@@ -28,12 +28,11 @@ func (r *Router) Target(ctx context.Context, queue string) (action.Target, error
 	if err != nil || t.Missing {
 		return t, err
 	}
-	var listed listedQueue
-	var possible []policy.Effective
-	managed := r.getQueue(ctx, queue, &listed)
-	if managed {
-		possible = listed.possiblePolicies(r.management.policies(ctx, r.dialer.VHost()))
-	} else if listed, err = r.declaredQueue(ctx, queue, "x-max-length", "x-max-length-bytes", "x-overflow", "x-message-ttl", "x-expires"); err != nil {
+	listed, possible, managed := r.listedQueue(ctx, queue)
+	if !managed {
+		listed, err = r.declaredQueue(ctx, queue, "x-max-length", "x-max-length-bytes", "x-overflow", "x-message-ttl", "x-expires")
+	}
+	if err != nil {
 		return t, err
 	}
 	t.LimitKnown = possible != nil
@@ -75,6 +74,19 @@ func (r *Router) Target(ctx context.Context, queue string) (action.Target, error
 	t.Room = room(maxLength, t.Depth.Ready, t.Depth.Counted)
 	t.RoomBytes = room(maxBytes, usedBytes, bytesKnown)
 	return t, err
+}
+
+// listedQueue returns the queue's entry in the management API, and the policies that may apply to it.
+func (r *Router) listedQueue(ctx context.Context, queue string) (listed listedQueue, possible []policy.Effective, told bool) {
+	if r.management == nil {
+		return listed, nil, false
+	}
+
+	policies, err := r.management.queueWithPolicies(ctx, queue, &listed, "the queue")
+	if err != nil {
+		return listed, nil, false
+	}
+	return listed, listed.possiblePolicies(policies), true
 }
 
 // getQueue reads the queue's entry in the management API, and reports whether it could.

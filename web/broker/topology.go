@@ -13,13 +13,23 @@ import (
 
 // DeadLettering implements action.Inspector.
 func (r *Router) DeadLettering(ctx context.Context, queue string) (d action.DeadLettering, err error) {
-	var listed listedQueue
-	var possible []policy.Effective
-	if r.getQueue(ctx, queue, &listed) {
-		possible = listed.possiblePolicies(r.management.policies(ctx, r.dialer.VHost()))
-	} else if listed, err = r.declaredQueue(ctx, queue, "x-message-ttl", "x-dead-letter-exchange", "x-dead-letter-routing-key"); err != nil {
+	if r.routes != nil {
+		if q, _ := r.routes.Queue(queue); len(q.DeadLettering) == 1 {
+			known := q.DeadLettering[0]
+			return action.DeadLettering{
+				HasExchange: known.Exchange.Set, Exchange: known.Exchange.Value, HasKey: known.Key.Set, Key: known.Key.Value, TTL: known.TTL,
+			}, nil
+		}
+	}
+
+	listed, possible, managed := r.listedQueue(ctx, queue)
+	if !managed {
+		listed, err = r.declaredQueue(ctx, queue, "x-message-ttl", "x-dead-letter-exchange", "x-dead-letter-routing-key")
+	}
+	if err != nil {
 		return d, err
 	}
+
 	var applied policy.Effective // with several that may apply, only the arguments are certain
 	if len(possible) == 1 {
 		applied = possible[0]

@@ -237,7 +237,8 @@ func (d *Dialer) replySentence(p phase, what string, e *amqp.Error) (source.Erro
 		)
 	case amqp.NotAllowed:
 		if p == phaseHandshake {
-			if strings.Contains(e.Reason, "refused for user") {
+			// At a connection limit, RabbitMQ begins with the same words as for a missing permission.
+			if strings.Contains(e.Reason, "refused for user") && !strings.Contains(e.Reason, "connection limit") {
 				return KindVHost, fmt.Sprintf(
 					"user %q has no access to vhost %q (530)",
 					d.User(),
