@@ -2,6 +2,9 @@ package main
 
 import (
 	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -32,6 +35,14 @@ func TestNodeCompatActionsAtLimits(t *testing.T) {
 			a.untilWaiting(a.t, "target", 30)
 			a.untilWaiting(a.t, "dlq", 39)
 		},
+		"an API without statistics": func(a *actingOn) {
+			a.filled("dlq", nil, 60, kilobyte)
+			a.filled("target", amqp.Table{"x-max-length-bytes": 30_000}, 10, kilobyte)
+			flags := "--queue|dlq|--all|--to|target|--management|" + a.apiWithoutStatistics()
+			a.act(exitFailed, "move", flags, "consumers can hide", "21 messages moved", "1 fewer than expected")
+			a.untilWaiting(a.t, "target", 30)
+			a.untilWaiting(a.t, "dlq", 39)
+		},
 		"a connection limit": func(a *actingOn) {
 			a.deadLetters(3, nil)
 			a.node.Do(a.t, http.MethodPut, "vhost-limits/"+a.vhost+"/max-connections", map[string]any{"value": 0})
@@ -53,4 +64,15 @@ func TestNodeCompatActionsAtLimits(t *testing.T) {
 			test(startActing(t, sharedNode.Node(t)))
 		})
 	}
+}
+
+// apiWithoutStatistics returns the URL of a proxy that answers as a node does whose metrics collector is off.
+func (a *actingOn) apiWithoutStatistics() string {
+	api, err := url.Parse(a.management)
+	noError(a.t, err)
+	api.RawQuery = "disable_stats=true"
+
+	proxy := httptest.NewServer(httputil.NewSingleHostReverseProxy(api))
+	a.t.Cleanup(proxy.Close)
+	return proxy.URL
 }

@@ -99,6 +99,8 @@ type Target struct {
 	// UsageUnknown is set if the queue has a limit and it could not be learned how much of it is used. The
 	// room below that limit is then given as 0.
 	UsageUnknown bool
+	// NoStatistics is set if the management API was asked how many bytes the queue holds, and never told any.
+	NoStatistics bool
 	// Overflow is what the queue does at its limit: "drop-head", "reject-publish" or "reject-publish-dlx".
 	// It is empty if that is unknown.
 	Overflow string

@@ -82,8 +82,11 @@ func (g *gauge) look(ctx context.Context, it *item) (halt string) {
 		if err != nil {
 			return fmt.Sprintf("the room in queue %q could not be checked: %v", g.t.queue, err)
 		}
-		if known && free.bytes < int64(it.size) && unmeasured(facts) { // our own messages have filled it
-			return g.t.noRoom()
+		if unmeasured(facts) && !unmeasured(g.t.facts) {
+			if free.bytes < int64(it.size) { // our own messages have filled it
+				return g.t.noRoom()
+			}
+			g.c.outcome.Remarks = append(g.c.outcome.Remarks, fmt.Sprintf("Queue %q %s.", g.t.queue, unmeasuredRisk))
 		}
 
 		g.t.facts = facts
@@ -130,7 +133,8 @@ func (g *gauge) shortfall(now Depth) int64 {
 // basic.get, as Symfony does every second, counts as no consumer either, but it goes on taking messages.
 func (g *gauge) drops(ctx context.Context, now Depth) bool {
 	const pollers = 1500 * time.Millisecond
-	if g.dropping || g.t.facts.LimitKnown || (g.expires() && !g.singly()) || (now.Ready == 0 && !g.singly()) || g.shortfall(now) <= 0 {
+	explained := g.t.facts.LimitKnown || g.expires() || now.Ready == 0
+	if g.dropping || (explained && !g.singly()) || g.shortfall(now) <= 0 {
 		return g.dropping
 	}
 	select {

@@ -89,11 +89,14 @@ func roomOf(t Target) room {
 	return room{t.Room, t.RoomBytes}
 }
 
-// unmeasured reports whether the queue drops messages at a byte limit, and there is no management API to tell how
+// unmeasured reports whether the queue drops messages at a byte limit, and there are no statistics to tell how
 // near that is. Reading the queue would tell, but would mark its messages as redelivered.
 func unmeasured(t Target) bool {
-	return t.UsageUnknown && !t.LimitKnown && t.Depth.Counted && !refusesAtLimit(t)
+	return t.UsageUnknown && (!t.LimitKnown || t.NoStatistics) && t.Depth.Counted && !refusesAtLimit(t)
 }
+
+const unmeasuredRisk = "has a byte limit, and only the management API's statistics tell how much of it is used. If it is full, " +
+	"it drops its oldest messages, which are not in the journal. Sending stops at the first drop, but consumers can hide one"
 
 // promisedRoom is what the queues that were planned earlier will send to each target.
 type promisedRoom map[targetName]room
@@ -143,8 +146,7 @@ func (t *target) risks() (notes []string) {
 		}
 	}
 	unconsumed := f.Depth.Consumers == 0
-	add(unmeasured(f), "has a byte limit, and only the management API tells how much of it is used. If it is full, it drops its oldest "+
-		"messages, which are not in the journal. Sending stops at the first drop, but consumers can hide one")
+	add(unmeasured(f), unmeasuredRisk)
 	add(roomOf(f).limited() && !unmeasured(f) && !refusesAtLimit(f), "has a length limit, at which it drops its oldest messages. Sending stops before that limit")
 	add(f.MessageTTL && unconsumed, "has a message TTL and no consumer: it drops or dead-letters the messages when they expire")
 	add(f.QueueTTL && unconsumed, "expires and has no consumer: it is deleted with its messages if it stays unused")

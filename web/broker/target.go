@@ -52,13 +52,16 @@ func (r *Router) Target(ctx context.Context, queue string) (action.Target, error
 	bytesKnown := depth.Counted && depth.Ready == 0
 	// A queue that rejects what does not fit loses nothing, which is not worth the wait.
 	if maxBytes != unlimited && depth.Ready > 0 && managed && t.Overflow != "reject-publish" {
+		bytesTold := false
 		usedBytes, bytesKnown, err = awaitReadyBytes(ctx, func() (s *queueStatistics, live action.Depth, err error) {
 			if !r.getQueue(ctx, queue, &s) {
 				s = nil
 			}
+			bytesTold = bytesTold || (s != nil && s.ReadyBytes > 0)
 			t.Depth, err = r.Depth(ctx, queue)
 			return s, t.Depth, err
 		})
+		t.NoStatistics = !bytesKnown && !bytesTold
 	}
 	room := func(limit, used int64, known bool) int64 {
 		switch {
