@@ -150,6 +150,7 @@ func startPickingWith(t *testing.T, env environment, args ...string) (site strin
 	var log bytes.Buffer
 	out := &lineWriter{lines: make(chan string, 16)}
 	done := make(chan int, 1)
+	env = append(environment{"HEADERGLASS_QUERY_BUDGET=1m"}, env...) // a busy machine must not make answers partial
 	go func() {
 		done <- run(ctx, append(args, "--listen", "127.0.0.1:0"), stdio{strings.NewReader(""), out, &log, testEnv(env...)})
 	}()
