@@ -39,13 +39,24 @@ func (q *benchQueues) brokerCPU(b *testing.B) time.Duration {
 func BenchmarkScattered(b *testing.B) {
 	const n = 100_000
 	q := startBenchQueues(b, rabbittest.Options{})
-	for _, name := range []string{"classic", "quorum", "auto-delete"} { // the last is read with basic.get
-		kind := strings.Replace(name, "auto-delete", "classic", 1)
-		b.Run(name, func(b *testing.B) {
+	advised := []string{"--channels", "204"} // by the plan
+	for _, tt := range []struct {
+		name       string
+		kind       string
+		autoDelete bool // read with basic.get
+		flags      []string
+	}{
+		{"classic", "classic", false, nil},
+		{"quorum", "quorum", false, nil},
+		{"classic-channels", "classic", false, advised},
+		{"quorum-channels", "quorum", false, advised},
+		{"auto-delete-channels", "classic", true, advised},
+	} {
+		b.Run(tt.name, func(b *testing.B) {
 			var dryRun, moving time.Duration
 			for b.Loop() {
 				q.fill(b, "to", 0, 1024)
-				_, err := q.ch.QueueDeclare("from", true, name != kind, false, false, amqp.Table{"x-queue-type": kind})
+				_, err := q.ch.QueueDeclare("from", true, tt.autoDelete, false, false, amqp.Table{"x-queue-type": tt.kind})
 				noError(b, err)
 				for range n {
 					noError(b, q.ch.Publish("", "from", false, false, amqp.Publishing{
@@ -61,7 +72,7 @@ func BenchmarkScattered(b *testing.B) {
 						"move", "--amqp", q.url, "--queue", "from", "--q", "fifth = 0", "--to", "to", flag,
 						"--journal", b.TempDir(), "--accept", "redelivery-count", "--management", q.node.ManagementURL(),
 					}
-					if code := run(b.Context(), args, stdio{strings.NewReader(""), &said, &said, nil}); code != exitOK {
+					if code := run(b.Context(), append(args, tt.flags...), stdio{strings.NewReader(""), &said, &said, nil}); code != exitOK {
 						b.Fatalf("exit code %d: %s", code, &said)
 					}
 					b.ReportMetric(time.Since(start).Seconds(), fmt.Sprint("s", flag))
