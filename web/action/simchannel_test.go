@@ -140,6 +140,8 @@ func (ch *modelChannel) RequeueAll() error { return ch.send(ch.requeue) }
 
 func (ch *modelChannel) Ping() error { return ch.roundTrip() }
 
+func (ch *modelChannel) AwaitAcks(int) error { return ch.roundTrip() }
+
 func (ch *modelChannel) Subscribe(consumer string) error { return ch.setActive(consumer, true) }
 
 func (ch *modelChannel) Cancel(consumer string) error { return ch.setActive(consumer, false) }

@@ -289,6 +289,22 @@ func (c *heldChannel) Consumers() (int, error) {
 	return q.Consumers, err
 }
 
+// AwaitAcks counts the queue n times, in one round trip. A count overtakes waiting acknowledgements, so a single one
+// proves nothing. But the channel asks for one after the other, and the queue takes an acknowledgement in between.
+func (c *heldChannel) AwaitAcks(n int) error {
+	errs := make([]error, n)
+	var counting sync.WaitGroup
+	for i := range errs {
+		counting.Go(func() { _, errs[i] = c.count(false) })
+	}
+	counting.Wait()
+
+	if err := cmp.Or(errs...); !errors.Is(err, errNotCounted) {
+		return err
+	}
+	return nil
+}
+
 var errNotCounted = errors.New("the queue cannot be counted")
 
 // count declares the queue passively. A quorum queue whose leader is slow or missing answers with zeros,

@@ -32,6 +32,8 @@ type Channel interface {
 	CancelNoWait(consumerTag string) error
 	// Consumers returns how many the queue counts.
 	Consumers() (int, error)
+	// AwaitAcks returns when a classic queue has worked off n of the acknowledgements that wait for it.
+	AwaitAcks(n int) error
 	Close() error
 }
 
@@ -53,6 +55,15 @@ const (
 // maxCommands leaves room below RabbitMQ's default quorum_commands_soft_limit of 32.
 const maxCommands = 30
 
+// A channel passes acknowledgements to a classic queue much faster than the queue can find their messages. Unchecked,
+// minutes of work pile up there, and publishers, cancels and the requeue wait behind it.
+const (
+	// slowAckDepth is how far after the first unsettled delivery an acknowledgement takes about a millisecond.
+	slowAckDepth = 1000
+	// maxSlowAcks is how many of those a channel sends before it waits for the queue.
+	maxSlowAcks = 64
+)
+
 // Set is the unacked deliveries of one queue, numbered from 1 across channels. It is not safe for
 // concurrent use.
 type Set struct {
@@ -71,6 +82,8 @@ type lane struct {
 	subscriptions []*subscription
 	// unproven counts the commands that were sent since the last barrier.
 	unproven int
+	// slowAcks counts those that a classic queue may not have worked off.
+	slowAcks int
 	// keepSubscribed says that a subscription is cancelled only from an acknowledgement to its barrier.
 	keepSubscribed bool
 }
@@ -204,6 +217,11 @@ func (l *lane) ackNext(kind Kind, numbers []uint64) (n int, err error) {
 	if err := l.cancel(sub); err != nil {
 		return 0, err
 	}
+	if kind == Classic && first-l.ackedThrough > slowAckDepth {
+		if err := l.admitSlowAck(); err != nil {
+			return 0, err
+		}
+	}
 
 	n = 1
 	if first == l.ackedThrough+1 {
@@ -220,6 +238,16 @@ func (l *lane) ackNext(kind Kind, numbers []uint64) (n int, err error) {
 	sub.unsettled, sub.unproven = sub.unsettled-n, true
 	l.unproven++
 	return n, l.Ack(numbers[n-1]-l.base, n > 1)
+}
+
+func (l *lane) admitSlowAck() error {
+	if l.slowAcks < maxSlowAcks {
+		l.slowAcks++
+		return nil
+	}
+
+	l.slowAcks = 1
+	return l.AwaitAcks(maxSlowAcks)
 }
 
 // Sync returns once a lost connection can undo no acknowledgement so far.

@@ -12,6 +12,7 @@ type walkingChannel struct {
 	unsettled     []uint64
 	subscriptions int
 	walked        *int
+	awaited       int
 }
 
 func (c *walkingChannel) Ack(tag uint64, multiple bool) error {
@@ -22,6 +23,11 @@ func (c *walkingChannel) Ack(tag uint64, multiple bool) error {
 	} else {
 		c.unsettled = slices.Delete(c.unsettled, i, i+1)
 	}
+	return nil
+}
+
+func (c *walkingChannel) AwaitAcks(n int) error {
+	c.awaited += n
 	return nil
 }
 
@@ -81,6 +87,19 @@ func TestSettlingIsLinear(t *testing.T) {
 				t.Errorf("%s, kind %d: %d steps for each message, want at most %d", name, kind, walked/n, most)
 			}
 		}
+	}
+}
+
+func TestAck_WaitsForAClassicQueueOnlyWhereItIsSlow(t *testing.T) {
+	const tail = 1000
+	channels, _ := settle(t, Classic, 5000, 0, func(i int) bool { return i > 5000-tail })
+	if waiting := tail - channels[0].awaited; waiting > maxSlowAcks {
+		t.Errorf("%d acknowledgements pile up, want at most %d", waiting, maxSlowAcks)
+	}
+
+	channels, _ = settle(t, Classic, 5000, 0, func(int) bool { return true })
+	if awaited := channels[0].awaited; awaited != 0 {
+		t.Errorf("%d acknowledgements in queue order were waited for, want none", awaited)
 	}
 }
 
