@@ -60,6 +60,7 @@ func timings() []figure {
 		{"BenchmarkRoundTrips/query-12", "trips", atMost, 80, "round trips to query them", nil},
 		{"BenchmarkRoundTrips/move-one", "trips", atMost, 70, "round trips to move one of 10,000", nil},
 		{"BenchmarkRoundTrips/distinct-keys", "trips", atMost, 80, "round trips to redrive 500 with distinct keys", nil},
+		{"BenchmarkRoundTrips/keys-without-api", "trips", atMost, 80, "the same without the management API", nil},
 		{"BenchmarkScattered/classic", "move/dry-run", atMost, 3, "broker CPU for a fifth, over a dry run", cpu},
 		{"BenchmarkScattered/quorum", "move/dry-run", atMost, 3, "the same on a quorum queue", cpu},
 		{"BenchmarkScattered/classic-channels", "move/dry-run", atMost, 3, "a classic queue with --channels 204", cpu},

@@ -24,6 +24,8 @@ type courier struct {
 	inbox   sources.Batch
 	// progressed is called when the outcome has changed.
 	progressed func()
+	// anyDone reports whether a message of any queue of the run has gone all the way.
+	anyDone func() bool
 
 	outcome actionplan.Outcome
 	// deadLettered counts the messages that a target has or may have refused into its dead-letter exchange.

@@ -31,6 +31,8 @@ type gauge struct {
 	base      Depth
 	consumed  bool // somebody was seen to take messages from it
 	dropping  bool
+	// early is a count that was taken after the latest confirm, and with nothing sent since. It may be the zero Depth.
+	early Depth
 }
 
 func newGauge(c *courier, t *target) *gauge { return &gauge{c: c, t: t} }
@@ -56,13 +58,24 @@ func (g *gauge) due(it *item) bool {
 }
 
 func (g *gauge) sending(it *item) {
+	g.early = Depth{}
 	g.allowed.take(it)
 	g.sent.messages, g.sent.bytes = g.sent.messages+1, g.sent.bytes+int64(it.size)
 }
 
+// count uses up the early count, or asks the queue.
+func (g *gauge) count(ctx context.Context) Depth {
+	early := g.early
+	g.early = Depth{}
+	if early.Counted {
+		return early
+	}
+	return g.c.depth(ctx, g.t.queue)
+}
+
 // look returns why the message must not be sent, or "".
 func (g *gauge) look(ctx context.Context, it *item) (halt string) {
-	now := g.c.depth(ctx, g.t.queue)
+	now := g.count(ctx)
 	if g.lookedAt.IsZero() {
 		g.base = now
 	}
@@ -156,7 +169,7 @@ func (g *gauge) countAfterwards(ctx context.Context) error {
 	if g.confirmed == 0 {
 		return nil
 	}
-	now := g.c.depth(ctx, g.t.queue)
+	now := g.count(ctx)
 	want := g.base.Ready + g.confirmed
 	queue := g.t.queue
 	remark := func(format string, args ...any) {

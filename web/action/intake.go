@@ -27,6 +27,7 @@ type intake struct {
 	chosen        *Chosen
 	inbox         sources.Batch
 	besideAnother bool
+	onlyPlans     bool
 
 	// mu guards what follows: after reading has ended, a quorum queue may still deliver what it had sent.
 	mu             sync.Mutex
@@ -40,6 +41,7 @@ func newIntake(ctx context.Context, fail context.CancelCauseFunc, q *queueRun, r
 	in := &intake{reading: ctx, fail: fail, chosen: q.Chosen, reader: r, lastDeliveries: newLastDeliveries(q.journal, &q.record)}
 	in.inbox.Origin = archive.Origin{Source: sources.Name(q.Queue), Queue: q.Queue}
 	in.besideAnother = q.heldQueues > 0
+	in.onlyPlans = q.plan == nil && q.readsTwice
 	return in
 }
 
@@ -65,6 +67,9 @@ func (in *intake) ReadingEnded() error {
 
 // BesideAnother tells the broker that the action holds another queue, which may have its spare channels.
 func (in *intake) BesideAnother() bool { return in.besideAnother }
+
+// OnlyPlans tells the broker that the queue will be set aside after this reading.
+func (in *intake) OnlyPlans() bool { return in.onlyPlans }
 
 // Staying is what the broker spreads the deliveries over channels by.
 func (in *intake) Staying() int {

@@ -64,6 +64,31 @@ func (l *lookup) depth(ctx context.Context, queue string) (d Depth) {
 	return d
 }
 
+// depthDuring does work, and counts the queue in the same round trip where the broker can.
+func (l *lookup) depthDuring(ctx context.Context, queue string, work func()) Depth {
+	if b, ok := l.broker.(interface {
+		DepthDuring(context.Context, string, func()) (Depth, error)
+	}); ok {
+		d, _ := b.DepthDuring(ctx, queue, work)
+		return d
+	}
+
+	work()
+	return Depth{}
+}
+
+func (l *lookup) prepareToHold(ctx context.Context, queue string) {
+	if b, ok := l.broker.(interface{ PrepareToHold(context.Context, string) }); ok {
+		b.PrepareToHold(ctx, queue)
+	}
+}
+
+func (l *lookup) prepareToSend(ctx context.Context) {
+	if b, ok := l.broker.(interface{ PrepareToSend(context.Context) }); ok {
+		b.PrepareToSend(ctx)
+	}
+}
+
 // depthOnce is depth as it was when the plan first asked.
 func (l *lookup) depthOnce(ctx context.Context, queue string) Depth {
 	return cached(&l.depths, queue, func() Depth {

@@ -77,6 +77,7 @@ func (q *queueRun) makePlan(ctx context.Context) error {
 
 func (q *queueRun) planFromQueue(ctx context.Context) error {
 	q.record = newRecord(q.Request, q.broker)
+	q.prepareToHold(ctx, q.Queue)
 	// An error here is that of the connection, which Hold puts into better words.
 	q.record.Cluster, _ = q.cluster(ctx)
 	q.budget.inherit(q.journal, &q.record)

@@ -28,6 +28,7 @@ type common struct {
 	promised   promisedRoom
 	copies     *copyLedger // nil: copies are sent too
 	heldQueues int
+	readsTwice bool // each queue is set aside between planning and sending
 	// connections has what the brokers of the queues keep open until the run ends.
 	connections map[any]io.Closer
 }
@@ -39,6 +40,7 @@ func newRun(request Request, parts []Part, planID string) *run {
 		budget:   limitBudget{limit: request.Limit},
 		promised: promisedRoom{},
 
+		readsTwice:  len(parts) > 1,
 		connections: map[any]io.Closer{},
 	}}
 
@@ -47,6 +49,7 @@ func newRun(request Request, parts []Part, planID string) *run {
 		q := newQueueRun(request, part, r.common)
 		q.pace = pace
 		q.progressed = r.progress
+		q.anyDone = r.anyDone
 		r.queues = append(r.queues, q)
 		r.budget.queues = append(r.budget.queues, part.Name)
 	}
@@ -88,7 +91,7 @@ func (r *run) planAll(ctx context.Context) error {
 		}
 
 		err := q.makePlan(ctx)
-		if err == nil && len(r.queues) > 1 {
+		if err == nil && r.readsTwice {
 			err = q.setAside(ctx)
 		}
 
@@ -169,6 +172,10 @@ func (r *run) sendAll(ctx context.Context) error {
 		q.finish(ctx, err)
 	}
 	return nil
+}
+
+func (r *run) anyDone() bool {
+	return slices.ContainsFunc(r.queues, func(q *queueRun) bool { return q.outcome.Done > 0 })
 }
 
 func (r *run) progress() {

@@ -85,6 +85,8 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 	s.plan.add(it, &out)
 	if s.q.Verb == Delete {
 		it.headerBytes += routeBytes(string(m.RoutingKey()), s.q.Queue, framework.Route{})
+	} else if len(s.plan.targets[0].items) == 1 {
+		s.q.prepareToSend(ctx)
 	}
 	if s.q.Verb == Redrive {
 		it.second = s.forecast.of(ctx, &out)

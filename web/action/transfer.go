@@ -31,6 +31,8 @@ type transfer struct {
 	// that refuses everything sees one message. For a target without a limit, one confirm opens it fully.
 	window int
 	nacked int
+	// unsettled has the messages whose outcome is known, and not yet in the journal.
+	unsettled []*item
 	// halt is why the remaining messages are not sent to this target. Other targets are not affected.
 	halt string
 	// broken says that the connection has ended, and retry that one message caused that, so that the others can
@@ -143,7 +145,14 @@ func (t *transfer) publish(parent context.Context, route Route) error {
 		}
 		t.outcomes <- o
 	})
-	t.settle()
+
+	t.collect()
+	if err == nil && ctx.Err() == nil && !t.broken && len(t.leg) == len(t.items) {
+		t.settleAndCount(ctx)
+	} else {
+		t.settle()
+	}
+
 	switch {
 	case t.err != nil:
 		return t.err
@@ -157,7 +166,8 @@ func (t *transfer) publish(parent context.Context, route Route) error {
 func (t *transfer) awaitTurn(ctx context.Context, it *item) bool {
 	if t.c.pace != nil {
 		for due := time.Now().Add(t.c.pace.Reserve().Delay()); t.goesOn(ctx) && time.Now().Before(due); {
-			t.settleNext(ctx, time.After(time.Until(due)))
+			t.collectNext(ctx, time.After(time.Until(due)))
+			t.settle()
 		}
 	}
 	limit := t.window - 1
@@ -166,7 +176,15 @@ func (t *transfer) awaitTurn(ctx context.Context, it *item) bool {
 		limit = 0
 	}
 	for t.goesOn(ctx) && t.inFlight > limit {
-		t.settleNext(ctx, nil)
+		t.collectNext(ctx, nil)
+		switch {
+		case t.fitsOneBatch():
+		case !t.gauge.limited() && !t.gauge.boundless() && t.inFlight <= limit:
+			t.settleAndCount(ctx)
+			look = look || t.gauge.early.Counted
+		default:
+			t.settle()
+		}
 	}
 	if look && t.goesOn(ctx) {
 		t.halt = t.gauge.look(ctx, it)
@@ -178,9 +196,15 @@ func (t *transfer) goesOn(ctx context.Context) bool {
 	return ctx.Err() == nil && t.err == nil && t.halt == "" && !t.broken && !t.refused.Load()
 }
 
-// settleNext waits for the outcomes of half of the messages in flight, since settling costs nearly the same for few
+// fitsOneBatch reports whether all messages can be settled together at the end, within maxInFlight. A run's first
+// message is settled alone, so that a journal or an acknowledgement that fails costs one duplicate.
+func (t *transfer) fitsOneBatch() bool {
+	return t.c.pace == nil && t.gauge.boundless() && len(t.leg) <= maxInFlight && t.c.anyDone()
+}
+
+// collectNext waits for the outcomes of half of the messages in flight, since settling costs nearly the same for few
 // as for many. The broker works on the other half meanwhile.
-func (t *transfer) settleNext(ctx context.Context, until <-chan time.Time) {
+func (t *transfer) collectNext(ctx context.Context, until <-chan time.Time) {
 	var outcomes []Outcome
 	for waiting := true; waiting && len(outcomes) <= (t.inFlight-1)/2; {
 		select {
@@ -192,15 +216,15 @@ func (t *transfer) settleNext(ctx context.Context, until <-chan time.Time) {
 			waiting = false
 		}
 	}
-	t.settle(outcomes...)
+	t.collect(outcomes...)
 }
 
-// settle takes one journal sync and one proof for as many outcomes as have arrived.
-func (t *transfer) settle(outcomes ...Outcome) {
+// collect notes these outcomes, and all others that have arrived.
+func (t *transfer) collect(outcomes ...Outcome) {
+	t.gauge.early = Depth{}
 	for len(t.outcomes) > 0 {
 		outcomes = append(outcomes, <-t.outcomes)
 	}
-	var batch []*item
 	for _, o := range outcomes {
 		t.inFlight--
 		t.retry = t.retry || o.Fatal
@@ -208,10 +232,20 @@ func (t *transfer) settle(outcomes ...Outcome) {
 		it := t.leg[o.Index]
 		if o.Fate != Unsent {
 			t.note(it, o)
-			batch = append(batch, it)
+			t.unsettled = append(t.unsettled, it)
 		}
 	}
-	err := t.c.settle(batch)
+}
+
+// settleAndCount counts the target while the acknowledgements are being proven.
+func (t *transfer) settleAndCount(ctx context.Context) {
+	t.gauge.early = t.c.depthDuring(ctx, t.queue, t.settle)
+}
+
+// settle takes one journal sync and one proof for all that was collected.
+func (t *transfer) settle() {
+	err := t.c.settle(t.unsettled)
+	t.unsettled = nil
 	if t.err == nil {
 		t.err = err
 	}

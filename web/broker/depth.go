@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -33,6 +34,15 @@ func (r *Router) Depth(ctx context.Context, queue string) (d action.Depth, err e
 		return action.Depth{Gone: saysNoQueue(refusal), Locked: refusal.Code == amqp.ResourceLocked}, nil
 	}
 	return action.Depth{Counted: true, Ready: int64(q.Messages), Consumers: int64(q.Consumers)}, nil
+}
+
+// DepthDuring is Depth in the same round trip as work, which may settle held messages but not call the Router.
+func (r *Router) DepthDuring(ctx context.Context, queue string, work func()) (d action.Depth, err error) {
+	var counting sync.WaitGroup
+	counting.Go(func() { d, err = r.Depth(ctx, queue) })
+	work()
+	counting.Wait()
+	return d, err
 }
 
 // awaitCount repeats a passive declare until the queue itself answers, or the channel is closed.

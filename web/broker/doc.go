@@ -33,6 +33,11 @@
 // refuse. Only copy creates anything on the broker. The other declares are passive, or carry an
 // invalid argument so that the broker's refusal reveals what exists.
 //
+// # Round trips
+//
+// link.go and shared.go pass connections from one queue to the next. overlap.go sends independent
+// requests side by side, and pipeline.go several methods on one channel.
+//
 // # Queues that count deliveries
 //
 // A quorum queue drops or dead-letters a message that it has taken back more often than its

@@ -40,9 +40,8 @@ type holder struct {
 	err   error // of reading, or else of use
 }
 
-// Hold implements action.Broker.
-func (r *Router) Hold(ctx context.Context, queue string, w action.Writer, use func(context.Context, action.Held) error) error {
-	h := &holder{use: use, into: newHeldWriter(w)}
+// consumerFor returns a consumer whose sessions hand over to h.
+func (r *Router) consumerFor(h *holder, queue string) (*Consumer, error) {
 	cfg := r.cfg
 	cfg.Queue, cfg.Writer = queue, h.into
 	cfg.Mode = source.Peek
@@ -53,9 +52,38 @@ func (r *Router) Hold(ctx context.Context, queue string, w action.Writer, use fu
 	cfg.Archive, cfg.History = archive.New(archive.Config{}), nil
 	c, err := New(cfg)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	c.holder = h
+	return c, nil
+}
+
+// PrepareToHold begins to open the holding connection, so that its handshake overlaps that of the look-ups.
+func (r *Router) PrepareToHold(ctx context.Context, queue string) {
+	if r.conn != nil {
+		return
+	}
+
+	r.dialingHolding.Wait()
+	c, err := r.consumerFor(&holder{into: newHeldWriter(nil)}, queue)
+	if err != nil || c.cfg.Shared == nil {
+		return
+	}
+	r.dialingHolding.Go(func() {
+		if opened, e := c.connect(ctx, nil); e == nil { // otherwise Hold tries again, and reports
+			c.cfg.Shared.keep(&opened)
+		}
+	})
+}
+
+// Hold implements action.Broker.
+func (r *Router) Hold(ctx context.Context, queue string, w action.Writer, use func(context.Context, action.Held) error) error {
+	r.dialingHolding.Wait()
+	h := &holder{use: use, into: newHeldWriter(w)}
+	c, err := r.consumerFor(h, queue)
+	if err != nil {
+		return err
+	}
 	defer c.status.stopped(nil)
 	for tried := 1; ; tried++ {
 		_, e := c.session(ctx)
@@ -103,6 +131,17 @@ func (h *holder) run(ctx context.Context, s *session) *Error {
 	h.err = h.read(ctx)
 	if h.err = cmp.Or(h.err, h.into.readingEnded()); h.err == nil {
 		h.err = h.use(ctx, h)
+	}
+
+	// The next queue's channel is opened while this one closes. A refusal would close the connection, which only a
+	// classic queue takes like any requeue.
+	s.servesSeveral = s.servesSeveral || h.into.onlyPlans()
+	if s.servesSeveral && h.err == nil && h.kind == unacked.Classic && len(h.channels) == 1 {
+		opened := openInBackground(s.conn)
+		defer func() {
+			defer s.deadline()()
+			s.spare = opened()
+		}()
 	}
 	h.err = cmp.Or(h.err, h.set.Requeue()) // if this fails, closing the connection requeues the messages
 

@@ -180,7 +180,7 @@ func (h *holder) limitStep(ctx context.Context, b *backlog, held, n int) int {
 	switch {
 	case !b.counted:
 		ready = n
-	case ready > 1 && ready <= n:
+	case ready > 1 && ready <= n && (h.kind != unacked.Classic || !h.into.onlyPlans()):
 		n = ready - 1 // the last message gets a subscription of its own: see step
 	default:
 		n = min(n, ready)
@@ -202,6 +202,7 @@ func (h *holder) limitStep(ctx context.Context, b *backlog, held, n int) int {
 // are ready.
 func (h *holder) step(ctx context.Context, b *backlog, n int) (filled, last bool, err error) {
 	h.steps++
+	h.s.earlyUnacked = nil
 	before := h.into.expect(n)
 	if h.s.facts.queue.AutoDelete != no {
 		err = h.get(ctx, before+n)
@@ -222,6 +223,9 @@ func (h *holder) step(ctx context.Context, b *backlog, n int) (filled, last bool
 	if filled && predictable {
 		b.ready = left
 	} else if filled {
+		if before+n == b.depth && b.others == 0 {
+			h.s.askUnackedEarly(ctx)
+		}
 		err = h.recount(b, 1)
 	}
 

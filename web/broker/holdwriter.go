@@ -119,6 +119,12 @@ func (w *heldWriter) besideAnother() bool {
 	return ok && several.BesideAnother()
 }
 
+// onlyPlans reports whether the action expects to acknowledge nothing of this reading.
+func (w *heldWriter) onlyPlans() bool {
+	planning, ok := w.to.(interface{ OnlyPlans() bool })
+	return ok && planning.OnlyPlans()
+}
+
 func (w *heldWriter) nextChannel() {
 	w.mu.Lock()
 	defer w.mu.Unlock()

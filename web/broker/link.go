@@ -22,8 +22,11 @@ type routerLink struct {
 	broker   source.Broker // of the latest conn
 	counting *amqp.Channel // kept open on conn
 
-	holding    *SharedConnection
-	publishing *publishConnection // nil until it is needed
+	holding        *SharedConnection
+	dialingHolding sync.WaitGroup
+
+	publishing *publishConnection        // nil until it is needed
+	dialing    func() *publishConnection // nil unless it is being opened in the background
 
 	routes *routing.Model // nil until it is asked for
 	whoami *listedUser    // nil until the API has told
@@ -32,13 +35,24 @@ type routerLink struct {
 }
 
 func newRouterLink() *routerLink {
-	return &routerLink{holding: NewSharedConnection(), missing: map[string]string{}}
+	holding := NewSharedConnection()
+	holding.idleTime = time.Minute // a person reads the plan between two readings
+	return &routerLink{holding: holding, missing: map[string]string{}}
+}
+
+func (l *routerLink) awaitDialing() {
+	if l.dialing != nil {
+		l.publishing = l.dialing()
+		l.dialing = nil
+	}
 }
 
 // Close closes the connections side by side, and never fails.
 func (l *routerLink) Close() error {
 	var closing sync.WaitGroup
+	l.dialingHolding.Wait()
 	closing.Go(l.holding.Close)
+	l.awaitDialing()
 	if l.publishing != nil {
 		closing.Go(func() { l.publishing.close(DefaultCloseTimeout) })
 	}

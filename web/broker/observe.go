@@ -27,7 +27,7 @@ func (s *session) observe(ctx context.Context) {
 		return
 	}
 	if s.sinks != nil { // the connection outlives the session
-		defer ch.Close()
+		defer func() { s.spare = ch }()
 	}
 	silent, start := 0, time.Now()
 	var idle idle
@@ -35,7 +35,14 @@ func (s *session) observe(ctx context.Context) {
 	var quiet quiet
 	var stream catchUp
 	answeredAt := start
+	hadBacklog := false
 	for {
+		s.earlyUnacked = nil
+		if !hadBacklog && s.holdsBacklog() {
+			hadBacklog = true
+			s.askUnackedEarly(ctx)
+		}
+
 		began, asked := s.changes.Load(), time.Now()
 		q, err := ch.QueueDeclarePassive(s.queue, false, false, false, false, nil)
 		if err != nil {
@@ -81,6 +88,7 @@ func (s *session) observe(ctx context.Context) {
 				notify(s.yield)
 			}
 		default:
+			hadBacklog = false
 			next = time.After(observeAgain) // what the broker counts of this explorer is not known
 		}
 		select {
@@ -90,6 +98,11 @@ func (s *session) observe(ctx context.Context) {
 			return
 		}
 	}
+}
+
+// holdsBacklog reports whether a snapshot has all the messages that its queue is known to have.
+func (s *session) holdsBacklog() bool {
+	return s.c.cfg.Snapshot && !s.steps.shared.Load() && s.sink.unsettled() >= s.c.Status().Depth
 }
 
 // unanswered reports whether the counts may be those that RabbitMQ makes up when a quorum queue has no

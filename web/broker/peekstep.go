@@ -71,6 +71,10 @@ func (s *session) stepOn(ctx context.Context) *Error {
 		return nil
 	}
 
+	if stepper := s.steps.stepper; s.pipelines() && !s.steps.shared.Load() && stepper.harmlessAtOnce() {
+		n = max(n, min(stepper.depth-held+1, MaxWindow)) // a full step would be followed by another
+	}
+
 	n = min(n, room)
 	s.steps.taken++
 	return s.within(ctx, s.c.dialer.Timeout(), func() *Error {

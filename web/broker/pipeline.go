@@ -6,6 +6,8 @@ import (
 	"sync/atomic"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 // qosSignal is closed when the next basic.qos has been written.
@@ -34,7 +36,8 @@ func isQos(frame []byte) bool {
 // afterQos sets the prefetch count and calls send, in one round trip.
 //
 // basic.qos has no no-wait flag, and the library does not match replies to calls. So send runs as soon as the frame
-// is on the wire, and must not wait for a reply itself. Nobody else may send basic.qos on the connection meanwhile.
+// is on the wire, and may wait for no reply but another basic.qos-ok. Nobody else may send basic.qos on the connection
+// meanwhile.
 func (t *transport) afterQos(ch *amqp.Channel, prefetch int, send func() error) error {
 	written := make(chan struct{})
 	t.qosWritten.Store(&written)
@@ -53,4 +56,45 @@ func (t *transport) afterQos(ch *amqp.Channel, prefetch int, send func() error) 
 		}
 		return send()
 	}
+}
+
+// pipelines reports whether a snapshot sends several methods before it waits. RabbitMQ's channel has carried out each
+// method at a classic queue before it takes the next. Nothing is assumed of other queues and brokers.
+func (s *session) pipelines() bool {
+	cfg := &s.c.cfg
+	return cfg.Snapshot && cfg.Mode == source.Peek && s.facts.queue.Type == "classic" && s.broker().Product == source.RabbitMQ
+}
+
+// cancelsWithClose reports whether the reply to channel.close stands for that to the last basic.cancel.
+func (s *session) cancelsWithClose() bool {
+	return s.pipelines() && s.leaving.Load() && s.releasing
+}
+
+// startConsumer returns when the broker has accepted a subscription. Where methods are pipelined, the subscription
+// before it has ended in the same round trip. The caller holds subscribing.
+func (s *session) startConsumer(tag string, prefetch int, args amqp.Table) error {
+	consume := func() error {
+		deliveries, err := s.ch.Consume(s.queue, tag, false, false, false, s.pipelines(), args)
+		if err == nil {
+			go discard(deliveries)
+		}
+		return err
+	}
+
+	if !s.pipelines() {
+		if err := s.ch.Qos(prefetch, 0, false); err != nil {
+			return err
+		}
+		return consume()
+	}
+
+	return s.transport.afterQos(s.ch, prefetch, func() error {
+		err := consume()
+		if err == nil && s.reading != "" {
+			err = s.ch.Cancel(s.reading, true)
+			s.reading = ""
+		}
+		// This is answered after those two, so the observer counts neither too early, and a refusal shows here.
+		return cmp.Or(err, s.ch.Qos(prefetch, 0, false))
+	})
 }

@@ -17,44 +17,57 @@ import (
 type publishConnection struct {
 	*publishing
 	conn    *amqp.Connection
-	ch      *amqp.Channel
-	lastTag uint64 // the publishing sequence number
+	ch      *amqp.Channel // nil until openChannel
+	lastTag uint64        // the publishing sequence number
+	// largestBody is the largest that the broker has accepted.
+	largestBody int
 
 	publisher atomic.Pointer[Publisher] // nil between two of them
 	blocked   atomic.Bool               // at any time so far
 	watching  sync.WaitGroup
 }
 
-func dialPublishing(ctx context.Context, d *dial.Dialer, subject string) (*publishConnection, error) {
+func dialPublishing(ctx context.Context, d *dial.Dialer) (*publishConnection, error) {
 	c := &publishConnection{}
-	conn, raw, failed := d.DialAny(ctx, func(raw *dial.Socket) io.ReadWriteCloser {
+	conn, _, failed := d.DialAny(ctx, func(raw *dial.Socket) io.ReadWriteCloser {
 		c.publishing = &publishing{
 			Socket: raw, in: bufio.NewReaderSize(raw, 64<<10),
-			channel: publishChannel, settled: c.onSettled, returned: c.onReturn,
+			settled: c.onSettled, returned: c.onReturn,
 		}
 		return c.publishing
 	})
 	if failed != nil {
 		return nil, errorOf(failed)
 	}
-	defer time.AfterFunc(d.Timeout(), raw.Abandon).Stop()
 
-	ch, err := conn.Channel()
+	c.conn = conn
+	alarms := conn.NotifyBlocked(make(chan amqp.Blocking, 8))
+	c.watching.Go(func() { c.watchAlarms(alarms) })
+	return c, nil
+}
+
+// openChannel opens the channel in confirm mode, unless it is open.
+//
+// An action does that only when it sends. Its plan makes requests that close their channel, and RabbitMQ counts each
+// toward the user's limit until after the next has opened. One more channel would then exceed essentialChannels.
+func (c *publishConnection) openChannel(timeout time.Duration) error {
+	if c.ch != nil {
+		return nil
+	}
+	defer time.AfterFunc(timeout, c.Abandon).Stop()
+
+	ch, err := c.conn.Channel()
 	if err == nil {
 		err = ch.Confirm(false)
 	}
 	if err != nil {
-		defer func() { _ = raw.Close() }()
-		return nil, explain(raw, subject, err)
+		return err
 	}
 
-	c.conn = conn
 	c.ch = ch
 	closed := ch.NotifyClose(make(chan *amqp.Error, 1)) // also when the connection ends
-	alarms := conn.NotifyBlocked(make(chan amqp.Blocking, 8))
 	c.watching.Go(func() { c.watchClose(closed) })
-	c.watching.Go(func() { c.watchAlarms(alarms) })
-	return c, nil
+	return nil
 }
 
 func (c *publishConnection) watchClose(closed <-chan *amqp.Error) {
@@ -92,7 +105,7 @@ func (c *publishConnection) onReturn(r returned) {
 }
 
 func (c *publishConnection) usable() bool {
-	return !c.conn.IsClosed() && !c.ch.IsClosed() && !c.blocked.Load()
+	return !c.conn.IsClosed() && (c.ch == nil || !c.ch.IsClosed()) && !c.blocked.Load()
 }
 
 func (c *publishConnection) close(timeout time.Duration) {

@@ -24,8 +24,6 @@ const (
 	// publishFrame is the largest frame where the broker sets no bound, in octets, overhead
 	// included.
 	publishFrame = 131072
-	// publishChannel is the number of a connection's first channel.
-	publishChannel = 1
 	// underWay is how many messages are sent ahead of the broker's word on them.
 	underWay = 64
 
@@ -163,12 +161,15 @@ func (p *Publisher) explain(raw *dial.Socket, err error) *Error {
 // RabbitMQ closes the channel or the connection at a message that it rejects. A message that it may
 // reject travels alone, so that it is the one that is named.
 func (p *Publisher) Publish(ctx context.Context, messages iter.Seq[Publication], tell func(Outcome)) error {
-	c, err := dialPublishing(ctx, p.dialer, fmt.Sprintf("exchange %q", p.exchange))
+	c, err := dialPublishing(ctx, p.dialer)
 	if err != nil {
 		return err
 	}
 	defer c.close(p.closeTimeout)
 
+	if err := c.openChannel(p.dialer.Timeout()); err != nil {
+		return p.explain(c.Socket, err)
+	}
 	if err := p.checkExchange(c.conn, c.Socket); err != nil {
 		return err
 	}
@@ -245,7 +246,7 @@ func (p *Publisher) sendAll(ctx context.Context, t *publishConnection, messages 
 			p.tell(Outcome{Index: index, Fate: Unsent, Reason: p.why()})
 			continue
 		}
-		frames = appendPublish(frames[:0], t.channel, p.exchange, m, frameMax)
+		frames = appendPublish(frames[:0], t.confirmChannel(), p.exchange, m, frameMax)
 		if err := t.send(frames); err != nil {
 			p.end(p.explain(t.Socket, err))
 		}

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"hash/crc32"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/wire"
@@ -19,6 +20,8 @@ const (
 	methodBasicNack = 120
 )
 
+const classConfirm = 85
+
 // liveness is how often the library is shown a frame while others are taken from it: it gives a
 // connection up on which it sees none for a while.
 const liveness = time.Second
@@ -30,6 +33,8 @@ const liveness = time.Second
 type publishing struct {
 	*dial.Socket
 	writing sync.Mutex // held while whole frames are written
+	// channel is the number of the channel in confirm mode, which the library does not tell.
+	channel atomic.Uint32
 
 	// What follows belongs to the library's reader.
 	in          *bufio.Reader
@@ -40,7 +45,6 @@ type publishing struct {
 	skip        uint64 // octets of the returned body that are still to come
 	skipHeader  bool   // a returned message's content header comes next
 
-	channel uint16
 	// settled is called by the library's reader for basic.ack and basic.nack, returned for
 	// basic.return once its body has passed.
 	settled  func(tag uint64, multiple, accepted bool)
@@ -68,8 +72,16 @@ func (p *publishing) Write(b []byte) (int, error) {
 		p.writing.Lock()
 	}
 	defer p.writing.Unlock()
+
+	if f, _, err := wire.CutFrame(b); err == nil && f.Type == wire.FrameMethod {
+		if class, _, _, ok := f.Method(); ok && class == classConfirm {
+			p.channel.Store(uint32(f.Channel))
+		}
+	}
 	return p.Socket.Write(b)
 }
+
+func (p *publishing) confirmChannel() uint16 { return uint16(p.channel.Load()) } // #nosec G115 -- stored from a uint16
 
 // Read gives the library what is not about published messages.
 func (p *publishing) Read(b []byte) (int, error) {
@@ -125,7 +137,7 @@ func (p *publishing) next() error {
 
 // take deals with a frame about a published message, and reports whether it was one.
 func (p *publishing) take(f wire.Frame) bool {
-	if f.Channel != p.channel {
+	if f.Channel != p.confirmChannel() {
 		return false
 	}
 	switch f.Type {

@@ -31,9 +31,7 @@ type Router struct {
 
 // NewRouter checks cfg, of which it takes all but the source and the storage. It dials when it is first asked.
 func NewRouter(cfg Config) (*Router, error) {
-	named := cfg
-	named.Name = cmp.Or(cfg.Name, publisherName)
-	d, err := newDialer(named)
+	d, err := newRouterDialer(cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -42,6 +40,11 @@ func NewRouter(cfg Config) (*Router, error) {
 		return nil, err
 	}
 	return r, nil
+}
+
+func newRouterDialer(cfg Config) (*dial.Dialer, error) {
+	cfg.Name = cmp.Or(cfg.Name, publisherName)
+	return newDialer(cfg)
 }
 
 // Close closes the connections, unless they are shared.
@@ -74,10 +77,8 @@ func (r *Router) explain(err error) *Error {
 // onChannel runs f on the channel that stays open. A refusal closes that, and is not returned as an error.
 func (r *Router) onChannel(ctx context.Context, f func(*amqp.Channel) error) (refusal *amqp.Error, timedOut bool, err error) {
 	timedOut, err = r.within(ctx, 3*r.dialer.Timeout(), func() (err error) {
-		if r.counting == nil || r.counting.IsClosed() {
-			if r.counting, err = r.conn.Channel(); err != nil {
-				return err
-			}
+		if r.counting, err = reuseOrOpen(r.conn, r.counting); err != nil {
+			return err
 		}
 
 		err = f(r.counting)
@@ -90,8 +91,25 @@ func (r *Router) onChannel(ctx context.Context, f func(*amqp.Channel) error) (re
 	return refusal, timedOut, err
 }
 
+// PrepareToSend begins to open the publishing connection, so that its handshake overlaps the reading of a queue.
+func (r *Router) PrepareToSend(ctx context.Context) {
+	if r.publishing != nil || r.dialing != nil {
+		return
+	}
+
+	d, err := newRouterDialer(r.cfg)                     // a dialer belongs to one goroutine
+	if err != nil || d.Address() != r.dialer.Address() { // another node may not know our exchange in time
+		return
+	}
+	r.dialing = inBackground(func() *publishConnection {
+		c, _ := dialPublishing(ctx, d) // connectPublishing tries again, and reports
+		return c
+	})
+}
+
 // connectPublishing opens the publishing connection, unless it is open and in order.
 func (r *Router) connectPublishing(ctx context.Context) (err error) {
+	r.awaitDialing()
 	if r.publishing != nil {
 		if r.publishing.usable() {
 			return nil
@@ -99,7 +117,7 @@ func (r *Router) connectPublishing(ctx context.Context) (err error) {
 		r.publishing.close(DefaultCloseTimeout)
 	}
 
-	r.publishing, err = dialPublishing(ctx, r.dialer, fmt.Sprintf("vhost %q", r.dialer.VHost()))
+	r.publishing, err = dialPublishing(ctx, r.dialer)
 	return err
 }
 
@@ -143,11 +161,6 @@ func (r *Router) User(ctx context.Context) (name string, impersonates bool) {
 func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq[action.Message], tell func(action.Outcome)) error {
 	cfg := r.cfg
 	cfg.Exchange = exchangeOf(route)
-	if route.OwnExchange {
-		if err := r.bindOwnExchange(ctx, cfg.Exchange, route.Queue); err != nil {
-			return err
-		}
-	}
 	p, err := NewPublisher(cfg, route.Rate)
 	if err != nil {
 		return err
@@ -159,10 +172,11 @@ func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq
 		}
 	}
 	fates := map[Fate]action.Fate{Confirmed: action.Confirmed, Returned: action.Refused, Refused: action.Refused, Unsent: action.Unsent}
-	if err := r.connectPublishing(ctx); err != nil {
+	if err := r.openRoute(ctx, route); err != nil {
 		return err
 	}
 
+	p.accepted.largest = r.publishing.largestBody
 	err = p.publishOn(ctx, r.publishing, func(yield func(Publication) bool) {
 		messages(func(m action.Message) bool { return yield(Publication(m)) })
 	}, func(o Outcome) {
@@ -173,6 +187,27 @@ func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq
 	if err != nil || ctx.Err() != nil {
 		r.publishing.close(p.closeTimeout)
 		r.publishing = nil
+		return err
+	}
+
+	r.publishing.largestBody = p.accepted.largest
+	return nil
+}
+
+// openRoute opens the publishing channel, and meanwhile binds the route's exchange.
+func (r *Router) openRoute(ctx context.Context, route action.Route) (err error) {
+	if err := r.connectPublishing(ctx); err != nil {
+		return err
+	}
+
+	c := r.publishing
+	opened := inBackground(func() error { return c.openChannel(r.dialer.Timeout()) })
+	if route.OwnExchange {
+		err = r.bindOwnExchange(ctx, exchangeOf(route), route.Queue)
+	}
+
+	if err := opened(); err != nil {
+		return explain(c.Socket, fmt.Sprintf("vhost %q", r.dialer.VHost()), err)
 	}
 	return err
 }

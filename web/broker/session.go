@@ -56,6 +56,9 @@ type session struct {
 	streamEnd int64
 	// checked says that the preflight check has run, and ttlLearned that learnTTL has.
 	checked, ttlLearned bool
+	// These are answers that were asked for ahead of their use, or nil.
+	earlyCount   *earlyCount
+	earlyUnacked func() *uint64
 
 	connClosed, chClosed chan *amqp.Error
 	cancelled            chan string
@@ -76,19 +79,25 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 		}
 		defer shared.release()
 	}
-	managed := c.ask(ctx)
+
+	asked := inBackground(func() managed { return c.ask(ctx) })
+	defer asked()
+	if !c.countsEarly() {
+		asked()
+	}
+
 	if c.delivered.seen != nil {
 		c.delivered.seen.begin()
 	}
 	s := &session{
-		c: c, queue: c.cfg.Queue, sink: newSink(c), managed: managed,
+		c: c, queue: c.cfg.Queue, sink: newSink(c),
 		left: leftMarker{storedAtStart: c.cfg.Archive.Snapshot().Last()},
 		gone: make(chan *Error, 1), yield: make(chan struct{}, 1),
 		attempt: attempt{stored: c.counts.stored.Load(), acked: c.counts.acknowledged.Load()},
 	}
 	var e *Error
 	if s.connection, e = c.connect(ctx, s.sink); e == nil {
-		e = s.run(ctx)
+		e = s.run(ctx, asked)
 	}
 	c.delivered.finish(s.sink)
 	s.attempt.arrived, s.attempt.begun = s.sink.arrived.Load() > 0, s.sink.begun.Load()
@@ -98,7 +107,7 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 }
 
 // run reads on the connection, and has closed it or passed it on when it returns.
-func (s *session) run(ctx context.Context) *Error {
+func (s *session) run(ctx context.Context, asked func() managed) *Error {
 	c := s.c
 	var observing sync.WaitGroup
 	outer := ctx
@@ -123,11 +132,13 @@ func (s *session) run(ctx context.Context) *Error {
 	c.status.greeted(text(s.conn.Properties, "product"), text(s.conn.Properties, "version"), s.conn.Config.FrameSize)
 	c.current.Store(s.sink)
 	s.settleIn()
+	if e := s.begin(ctx, asked); e != nil {
+		s.leave(false)
+		return e
+	}
+
 	beside := false
 	e := s.within(ctx, c.dialer.Timeout(), func() *Error {
-		if e := s.open(); e != nil {
-			return e
-		}
 		refusal := s.prepare()
 		beside = s.runsBeside()
 		if refusal != nil || beside || c.checkOnly || c.holder != nil {
@@ -202,7 +213,9 @@ func (s *session) explainAsIs(err error) *Error {
 
 func (s *session) open() *Error {
 	var err error
-	if s.ch, err = s.conn.Channel(); err != nil {
+	s.ch, err = reuseOrOpen(s.conn, s.spare)
+	s.spare = nil
+	if err != nil {
 		return s.explain(err)
 	}
 	s.chClosed = s.ch.NotifyClose(make(chan *amqp.Error, 1))
@@ -293,10 +306,10 @@ func (s *session) acknowledge(ctx context.Context) *Error {
 	return e
 }
 
-// cancel ends the subscription and waits for basic.cancel-ok. The caller holds subscribing.
+// cancel ends the subscription and waits for basic.cancel-ok, unless cancelsWithClose. The caller holds subscribing.
 func (s *session) cancel() {
 	if s.reading != "" && !s.ch.IsClosed() {
-		_ = s.ch.Cancel(s.reading, false)
+		_ = s.ch.Cancel(s.reading, s.cancelsWithClose())
 		s.retire()
 	}
 	s.reading = ""
@@ -333,11 +346,15 @@ func (s *session) giveBack() {
 	arrived, held := s.sink.arrived.Load(), s.sink.held()
 	s.c.status.requeueing(held)
 	if s.requeue() == nil {
-		s.c.counts.settling.Lock()
-		defer s.c.counts.settling.Unlock()
-		s.sink.settled.Store(arrived)
-		s.c.counts.givenBack.Add(held)
+		s.countRequeued(arrived, held)
 	}
+}
+
+func (s *session) countRequeued(lastTag, messages uint64) {
+	s.c.counts.settling.Lock()
+	defer s.c.counts.settling.Unlock()
+	s.sink.settled.Store(lastTag)
+	s.c.counts.givenBack.Add(messages)
 }
 
 // requeue returns everything delivered on the channel, also what is still in flight.
@@ -364,6 +381,9 @@ func (s *session) leave(giveBack bool) {
 	closed := s.ch != nil && s.ch.IsClosed()
 	if s.ch != nil && !closed {
 		closed = s.ch.Close() == nil // answered after everything sent before was dealt with
+	}
+	if closed && s.cancelsWithClose() { // an arrival may have been in flight
+		s.countRequeued(s.sink.arrived.Load(), s.sink.held())
 	}
 	// After a failure that may have left a delivery half read, the next consumer gets a new connection.
 	s.passesOn = s.sinks != nil && closed && (s.attempt.released != "" || s.tags == 0)

@@ -20,13 +20,17 @@ type SharedConnection struct {
 	mu    sync.Mutex
 	idle  *connection // nil: none is open, or a consumer has it
 	timer *time.Timer // closes idle
+
+	idleTime time.Duration
 }
 
 // sharedIdleTime is how long a connection waits for its next consumer.
 const sharedIdleTime = 2 * time.Second
 
 // NewSharedConnection dials nothing yet.
-func NewSharedConnection() *SharedConnection { return &SharedConnection{slot: make(chan struct{}, 1)} }
+func NewSharedConnection() *SharedConnection {
+	return &SharedConnection{slot: make(chan struct{}, 1), idleTime: sharedIdleTime}
+}
 
 // Close closes the connection now, unless a consumer is using it. Later consumers open another.
 func (sc *SharedConnection) Close() { sc.take().close() }
@@ -69,7 +73,7 @@ func (sc *SharedConnection) keep(c *connection) {
 	c.sinks.set(nil)
 	sc.mu.Lock()
 	defer sc.mu.Unlock()
-	sc.idle, sc.timer = c, time.AfterFunc(sharedIdleTime, sc.Close)
+	sc.idle, sc.timer = c, time.AfterFunc(sc.idleTime, sc.Close)
 }
 
 // connection is an open connection with the Tap under it.
@@ -81,6 +85,11 @@ type connection struct {
 	// address and sinks are set if the connection is shared.
 	address string
 	sinks   *sinkSwitch
+
+	// The rest is what one session leaves to the next.
+	servesSeveral bool          // queues of an action
+	spare         *amqp.Channel // has had no delivery, so its tags begin at 1; may be nil
+	nodes         recentNodes
 }
 
 // close does nothing for nil.

@@ -151,19 +151,31 @@ func (p *stepper) ahead() (unexplained, uncounted uint64) {
 	return unexplained, uncounted
 }
 
+// recentNodes is the latest response about the memory of the broker's nodes.
+type recentNodes struct {
+	memory  []nodeMemory
+	askedAt time.Time
+}
+
 // askHeadroom learns the least free memory of the broker's nodes, no more often than their statistics change.
 func (p *stepper) askHeadroom(ctx context.Context) {
 	if !p.askedAt.IsZero() && (!p.headroomKnown || time.Since(p.askedAt) < observeEvery) {
 		return
 	}
 
-	for i, node := range p.s.c.management.nodeMemory(ctx) {
+	nodes := &p.s.nodes
+	if time.Since(nodes.askedAt) >= observeEvery {
+		nodes.memory = p.s.c.management.nodeMemory(ctx)
+		nodes.askedAt = time.Now()
+	}
+
+	for i, node := range nodes.memory {
 		if free := uint64(max(node.Limit-node.Used, 0)); i == 0 || free < p.headroom {
 			p.headroom = free
 		}
 		p.headroomKnown = true
 	}
-	p.askedAt = time.Now()
+	p.askedAt = nodes.askedAt
 }
 
 // unsigned converts a count for arithmetic with sizes. A negative one becomes 0.

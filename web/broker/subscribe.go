@@ -90,9 +90,6 @@ func (s *session) consume(width int) *Error {
 		}
 		addStreamFilter(args, &s.c.cfg)
 	}
-	if err := s.ch.Qos(width, 0, false); err != nil {
-		return s.explain(err)
-	}
 	tag := consumerTag
 	if s.c.cfg.copiesQueue() {
 		tag = source.CopyConsumerTag
@@ -104,11 +101,9 @@ func (s *session) consume(width int) *Error {
 		tag = fmt.Sprintf("%s %d", tag, s.tags)
 	}
 	before := s.sink.arrived.Load()
-	deliveries, err := s.ch.Consume(s.queue, tag, false, false, false, false, args)
-	if err != nil {
+	if err := s.startConsumer(tag, width, args); err != nil {
 		return s.explain(err)
 	}
-	go discard(deliveries)
 	if keepsPrevious && !s.awaitCompeting(received) {
 		_ = s.ch.Cancel(previous, false) // the session learns of a closed channel anyway
 	}

@@ -23,12 +23,15 @@ func (r *Router) Exists(ctx context.Context, queue string) (bool, error) {
 // Target implements action.Broker. For a queue with a byte limit that is not empty, it waits for
 // statistics as long as they can lag.
 func (r *Router) Target(ctx context.Context, queue string) (action.Target, error) {
-	depth, err := r.Depth(ctx, queue)
+	var listed listedQueue
+	var possible []policy.Effective
+	var managed bool
+	depth, err := r.DepthDuring(ctx, queue, func() { listed, possible, managed = r.listedQueue(ctx, queue) })
+
 	t := action.Target{Missing: depth.Gone, Room: unlimited, RoomBytes: unlimited, Depth: depth, Exclusive: depth.Locked}
 	if err != nil || t.Missing {
 		return t, err
 	}
-	listed, possible, managed := r.listedQueue(ctx, queue)
 	if !managed {
 		listed, err = r.declaredQueue(ctx, queue, "x-max-length", "x-max-length-bytes", "x-overflow", "x-message-ttl", "x-expires")
 	}

@@ -45,6 +45,18 @@ func (s *session) unackedNow(ctx context.Context) *uint64 {
 	return q.Unacked
 }
 
+func (s *session) tellsUnacked() bool {
+	b := s.broker()
+	return s.facts.queue.Type == "classic" && b.Product == source.RabbitMQ && b.AtLeast(3, 8)
+}
+
+// askUnackedEarly lets the request travel beside the passive declare that follows. The whole backlog must be held.
+func (s *session) askUnackedEarly(ctx context.Context) {
+	if s.tellsUnacked() && s.attempt.waiting != unknownDepth {
+		s.earlyUnacked = inBackground(func() *uint64 { return s.unackedNow(ctx) })
+	}
+}
+
 // deliveryLag is how long a message that the queue counts as unacked may take to arrive here.
 const deliveryLag = time.Second
 
@@ -87,13 +99,18 @@ func (u *unackedCount) add(unacked *uint64, held uint64, now time.Time) {
 
 // count asks the API at most once, and publishes the result. held returns how many messages this session holds.
 func (u *unackedCount) count(ctx context.Context, s *session, others int, held func() uint64) {
-	b, kind := s.broker(), s.facts.queue.Type
+	early := s.earlyUnacked
+	s.earlyUnacked = nil
+
 	switch {
 	case others > 0: // the reading is known to be partial
 		*u = unackedCount{}
-	case kind == "quorum": // it would have counted such a client among the others
+	case s.facts.queue.Type == "quorum": // it would have counted such a client among the others
 		*u = unackedCount{known: true}
-	case kind == "classic" && b.Product == source.RabbitMQ && b.AtLeast(3, 8):
+	case early != nil:
+		unacked := early()
+		u.add(unacked, held(), time.Now())
+	case s.tellsUnacked():
 		unacked := s.unackedNow(ctx)
 		u.add(unacked, held(), time.Now())
 	}
