@@ -16,7 +16,9 @@ func TestManagementFacts(t *testing.T) {
 	var status int
 	var got *http.Request
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		got = r
+		if !strings.Contains(r.URL.Path, "policies") { // those are asked for at the same time
+			got = r
+		}
 		w.WriteHeader(status)
 		_, _ = w.Write([]byte(answer))
 	}))
