@@ -71,7 +71,7 @@ function draw() {
   if ($("#news").textContent !== news) $("#news").textContent = news;
   $("#news").hidden = !news;
   button.setAttribute("aria-pressed", String(!still));
-  $(".word", button).textContent = dead ? "Reconnecting" : still ? "Paused" : polls ? "Every 5 s" : $("#broker")?.dataset.feed ?? "Live";
+  $(".word", button).textContent = dead ? "Reconnecting" : still ? "Paused" : polls ? "Every 5 s" : "Following";
   pill.hidden = !(still && fresh > 0);
   $("button", pill).textContent = `Paused · ${num(fresh)} new (u)`;
   if (!still && waiting.length) flush();

@@ -272,7 +272,7 @@ func TestLiveFeed(t *testing.T) {
 		"keys": viewtest.Render(t, listing.KeyPanel(listing.KeyList{}, nil, listing.Histogram{}, address.Links{})),
 	})
 	b.wait(
-		`document.querySelector("#broker .state").textContent.trim() === "blocked" && document.querySelector("#broker .queue").textContent.trim() === "q<1>"`,
+		`document.querySelector("#status b").textContent === "Blocked" && document.querySelector("#broker .queue").textContent.trim() === "q<1>"`,
 	)
 	b.wait(`document.querySelectorAll("#keys li").length === 0`)
 

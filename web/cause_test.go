@@ -57,7 +57,7 @@ func TestFailuresLeadWithWhatIsNew(t *testing.T) {
 		"ClassCastException no int new 30 where retries is a string, was int32 Orders.place new since 11:00 today 30",
 		"SocketTimeoutException timed out Rates.fetch steady 60",
 	}
-	page := f.get("/failures").want(http.StatusOK).wantText("2 causes", "90 failed messages, all read, today.")
+	page := f.get("/failures").want(http.StatusOK).wantText("2 causes", "90 failed messages, today.")
 	if got := page.causes(); !slices.EqualFunc(got, want, sameWords) {
 		t.Errorf("got %q, want %q", got, want)
 	}

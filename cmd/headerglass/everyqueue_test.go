@@ -158,7 +158,7 @@ func TestNodeARefusedQueueLeavesTheOthers(t *testing.T) {
 		page = string(get(t, site+"/failures", http.StatusOK))
 		return strings.Contains(page, "2 of 3 sources") && !strings.Contains(page, "More are being read")
 	})
-	if !strings.Contains(page, "5 failed messages") || strings.Contains(page, "all read") || strings.Count(page, "fragile.dlq: ") != 1 {
+	if !strings.Contains(page, "5 failed messages in what was read") || strings.Count(page, "fragile.dlq: ") != 1 {
 		t.Errorf("the page says %s", page)
 	}
 	a.untilWaiting(t, "fragile.dlq", 4)
@@ -242,7 +242,7 @@ func TestNodeCompatAllDeadLetterQueuesOnThePage(t *testing.T) {
 		user.hit("Peek once")
 		user.steps--
 	}
-	user.reads(".page-head", "2,160 failed messages, all read")
+	user.reads(".page-head", "2,160 failed messages, ")
 	user.reads("#cause-list tbody tr", "ConnectException")
 	user.audit("causes")
 	user.click("ConnectException")

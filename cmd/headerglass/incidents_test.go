@@ -141,7 +141,7 @@ func TestNodeFromACauseToItsRepair(t *testing.T) {
 	defer end()
 	user := visit(t, site)
 	defer user.leave()
-	user.reads(".page-head", "20,000 failed messages, all read")
+	user.reads(".page-head", "20,000 failed messages, ")
 	for row, i := range incidents()[:3] {
 		line := fmt.Sprintf("#cause-list tbody tr:nth-child(%d)", row+1)
 		user.reads(line, "ejected in "+i.queue)

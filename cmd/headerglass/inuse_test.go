@@ -121,7 +121,7 @@ func copyShowsEveryArrival(t *testing.T) {
 
 	q.send(20)
 	p.awaitRows(20)
-	p.sees("copy: takes nothing", "Live")
+	p.sees("Live · copy of orders")
 	p.sees("peak") // the histogram moves the rows down when it appears
 	p.within(0)
 	until(t, p.ctx, "there is no warning", `document.querySelector("#broker .trouble") === null`)
@@ -146,11 +146,11 @@ func sampleSaysSo(t *testing.T) {
 	q := startBusyQueue(t, nil, nil)
 	p := q.explore("orders", "--management", "off")
 
-	p.sees("sample: requeues at once", "Sampled")
+	p.sees("Sampled · requeues at once")
 	q.send(20)
 	q.awaitConsumed()
 
-	until(t, p.ctx, "no green shield, and what would show more", `document.querySelector(".badge.safe") === null &&
+	until(t, p.ctx, "no green status, and what would show more", `document.querySelector("#status.good") === null &&
 		document.querySelector("#broker").innerText.includes("--management URL")`)
 	expectShortfall(t, p.site, "sample")
 	p.fitsPhoneAndDesktop("sample")
@@ -209,7 +209,7 @@ func TestNodeCopyOfAPatternSaysWhatItMissed(t *testing.T) {
 	})
 	expectShortfall(t, site, "gap")
 	bar, _, _ := strings.Cut(string(get(t, site+"/s/orders/", http.StatusOK)), `id="safety"`)
-	if !strings.Contains(bar, "Take a sample") || !strings.Contains(bar, `data-feed="Partial"`) {
+	if !strings.Contains(bar, "Take a sample") || !strings.Contains(bar, ">Partial<") {
 		t.Errorf("want a partial feed and the offer of a sample: %s", bar)
 	}
 	q.expectUndisturbed()

@@ -162,7 +162,7 @@ func quorumQueueIsReadAgainOnRequest(t *testing.T, p *publishing) {
 	_, token, _ := strings.Cut(page, `name="token" value="`)
 	token, _, _ = strings.Cut(token, `"`)
 	resp, err := http.PostForm(site+"/queues", map[string][]string{"token": {token}, "do": {"more"}})
-	if err != nil || resp.Body.Close() != nil || !strings.Contains(page, ">Rescan</button>") {
+	if err != nil || resp.Body.Close() != nil || !strings.Contains(page, ">Refresh") {
 		t.Fatal(err, page)
 	}
 	sourcesWhen(t, site, "the new message is read", func(s checkedSource) bool { return s.Stored == 3 })

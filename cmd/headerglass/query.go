@@ -245,6 +245,7 @@ func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answe
 	if c.Server != "" {
 		advice = map[sources.Shortfall]string{
 			sources.ShortWindow: "the explorer has not read the rest; use Scan all on its page",
+			sources.ShortStale:  "a queue may have changed since the explorer read it; use Refresh on its page",
 			sources.ShortOfTime: "the explorer ran out of time; narrow it with --from and --to",
 			sources.ShortMemory: "the explorer has evicted the rest",
 		}

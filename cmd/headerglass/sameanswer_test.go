@@ -47,6 +47,7 @@ func TestEveryFrontEndGivesTheSameAnswer(t *testing.T) {
 			r := rand.New(rand.NewPCG(44, uint64(seed))) // #nosec G404 G115 -- a seeded test
 			s := newSameAnswer(t, r, c.product, c.dialect)
 			s.compare(s.explorerFrontEnds()...)
+			expectCoverage(t, s.site, "")
 			if c.product != source.BrokerJ {
 				s.compare(s.copyFrontEnds()...)
 			}

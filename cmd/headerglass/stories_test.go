@@ -155,7 +155,7 @@ func (p *publishing) backlogFromURL(t *testing.T, quorum bool) {
 		user.audit("queues")
 		user.click("Peek once")
 	}
-	user.reads(".page-head", "20,200 failed messages, all read")
+	user.reads(".page-head", "20,200 failed messages, ")
 	for _, text := range []string{"Expired in mail", "16,800", "Rejected in orders", "3,200"} {
 		user.reads("#cause-list", text)
 	}
@@ -204,7 +204,7 @@ func TestNodeCompatPageAsksBeforeItCounts(t *testing.T) {
 	site, end := startPicking(t, p.url, "counted")
 	user := visit(t, site)
 	if p.freeRequeue { // nothing is counted, so there is nothing to ask
-		user.reads("#broker", "holds 5")
+		user.reads("#status", "holding 5")
 		user.leave()
 		end()
 		p.untilWaiting(t, "counted", 5)
@@ -219,12 +219,12 @@ func TestNodeCompatPageAsksBeforeItCounts(t *testing.T) {
 	user.hit("Peek once")
 	user.reads("#broker", "delivery 1 of 20")
 	user.hit("Release")
-	user.reads("#broker", "Rescan")
+	user.reads("#broker", "Refresh")
 	p.untilWaiting(t, "counted", 5)
 	if _, ok, err := p.ch.Get("counted", true); !ok || err != nil {
 		t.Fatal(err)
 	}
-	user.hit("Rescan")
+	user.hit("Refresh")
 	user.reads("#broker", "delivery 2 of 20")
 	user.reads("#left", "1 stored message left the queue")
 	user.click("show")
@@ -243,7 +243,7 @@ func TestNodeQueueIsNamedWithoutTheManagementAPI(t *testing.T) {
 	user := visit(t, site)
 	do(t, user.ctx, "name it", chromedp.SendKeys(`[name="look"]`, "named"+kb.Enter))
 	user.click("Open queue")
-	user.reads("#broker", "holds 3")
+	user.reads("#status", "holding 3")
 	user.leave()
 	end()
 	p.untilWaiting(t, "named", 3)

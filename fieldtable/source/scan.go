@@ -28,6 +28,8 @@ const (
 	AcceptCount PeekAction = "accept"
 	// AcceptCopy answers Sampling.CopyQuestion with yes.
 	AcceptCopy PeekAction = "copy"
+	// Refresh reads again what is Refreshable, also where that counts as a delivery.
+	Refresh PeekAction = "refresh"
 	// TakeSample samples the queue now.
 	TakeSample PeekAction = "sample"
 )

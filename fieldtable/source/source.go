@@ -60,6 +60,17 @@ type Status struct {
 	Preflight Preflight
 	// Released is set while Peek, in State Paused, waits for a request to read the queue again.
 	Released bool
+	// Resumable is set if the source has Ended, and reads again on request. In a summary, some source would.
+	Resumable bool
+	// ReadAt is when the source stopped reading; zero while it reads, and before. A summary has the earliest.
+	ReadAt time.Time
+	Change Change // since ReadAt
+	// Deleted is set if the queue was deleted after it was read. Its stored messages are marked as having left.
+	Deleted bool
+	// RefreshCounts is set if reading again counts as a delivery of each message.
+	RefreshCounts bool
+	// UnseenOfAll is what the sources of a summary lack together; see [Status.Unseen].
+	UnseenOfAll *Unseen
 	// Management is what went wrong when the management API was asked; empty when nothing did.
 	Management string
 

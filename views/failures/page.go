@@ -208,8 +208,8 @@ func (p *Page) note() string {
 	switch {
 	case p.Broker.Loading():
 		return text + " so far. More are being read."
-	case p.Complete:
-		text += ", all read"
+	case !p.Complete:
+		text += " in what was read"
 	}
 	var all query.Timeline
 	for i := range p.Groups {

@@ -7,26 +7,6 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
-// competes reports whether messages are held that another consumer would have received.
-func competes(s source.Status) bool {
-	return s.Mode == source.Peek && !s.Browsing && s.Consumers > 0
-}
-
-// showsPart reports whether messages pass through the queue without being shown.
-func showsPart(s source.Status) bool { return s.OnlySamples() || s.PartialCopy() || competes(s) }
-
-// FeedWord labels a running feed. It is "Live" unless arrivals are known to be left out.
-func FeedWord(s source.Status) string {
-	switch {
-	case s.OnlySamples():
-		return "Sampled"
-	case showsPart(s):
-		return "Partial"
-	}
-
-	return "Live"
-}
-
 // besideConsumers corrects the words of a mode for a queue that is in use.
 func (c conduct) besideConsumers(s source.Status) conduct {
 	const requeued = " They are marked as redelivered, and may reach their consumer in another order."
@@ -35,7 +15,7 @@ func (c conduct) besideConsumers(s source.Status) conduct {
 	case s.AwaitsConsent():
 		return c
 	case s.OnlySamples():
-		c.badge = "sample: requeues at once"
+		c.badge = "requeues at once"
 		c.doing = "Some of the queue's messages are read and requeued at once." + requeued
 	case s.CopiesQueue():
 		c.doing = "A temporary queue with the same bindings receives a copy of each arrival. " +
@@ -45,13 +25,12 @@ func (c conduct) besideConsumers(s source.Status) conduct {
 			c.doing += " Some messages were also read from the queue itself, and requeued." + requeued
 		}
 		if s.Sampling != nil {
-			c.badge = "copy and sample"
+			c.badge += ", and samples"
 		}
 	}
 
-	if s.Sampling != nil || (competes(s) && !s.Released) {
+	if s.Sampling != nil || (s.Unseen().Shared && !s.Released) {
 		c.class = "caution"
-		c.icon = "warn"
 	}
 
 	return c

@@ -20,21 +20,21 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 	}{
 		"shared peek": {
 			source.Status{Mode: source.Peek, State: source.WindowFull, Consumers: 1, Held: 1000},
-			[]string{"badge caution", `data-feed="Partial"`}, []string{"all read", "shield"},
+			[]string{"caution", "Partial", "other consumers hold"}, []string{"Live"},
 		},
 		"sample": {
 			source.Status{Mode: source.Peek, State: source.Consuming, Consumers: 1, Sampling: &source.Sampling{}},
-			[]string{"sampling", `data-feed="Sampled"`}, []string{"holds", "shield", "state good"},
+			[]string{"Sampled"}, []string{"holding", "Live", "good"},
 		},
 		"healthy copy": {
 			copyOf(source.Copying{}, source.Scan{SampleOffered: true}),
-			[]string{"copying", "state good", "default exchange"}, []string{"trouble", "Take a sample", "data-feed"},
+			[]string{"Live", "copy of", "good", "default exchange"}, []string{"trouble", "Take a sample", "Partial"},
 		},
-		"overflowed copy": {copyOf(source.Copying{Overflowed: true}, source.Scan{}), []string{"Partial"}, []string{"state good"}},
-		"skipped binding": {copyOf(source.Copying{Skipped: 1}, source.Scan{}), []string{"Partial"}, []string{"state good"}},
+		"overflowed copy": {copyOf(source.Copying{Overflowed: true}, source.Scan{}), []string{"Partial"}, []string{"good"}},
+		"skipped binding": {copyOf(source.Copying{Skipped: 1}, source.Scan{}), []string{"Partial"}, []string{"good"}},
 		"copy beside a question": {
 			copyOf(source.Copying{}, source.Scan{Asking: true}),
-			[]string{"copying", "already in the queue", "Peek once"}, []string{"not started"},
+			[]string{"Live", "copy of", "already in the queue", "Peek once"}, []string{"Not read yet"},
 		},
 	} {
 		var html strings.Builder

@@ -23,24 +23,6 @@ func StateClass(s source.State) string {
 	}
 }
 
-// StatusClass is StateClass, except that a queue that was read whole does not wait for anything.
-func StatusClass(s source.Status) string {
-	if allRead(s) {
-		return "good"
-	}
-	if s.State == source.Consuming && showsPart(s) {
-		return "wait"
-	}
-	return StateClass(s.State)
-}
-
-func allRead(s source.Status) bool {
-	if showsPart(s) {
-		return false
-	}
-	return (s.State == source.WindowFull || s.Released && s.State == source.Paused) && s.Error == "" && withDepth(s).Unread == 0
-}
-
 // isBacklog reports whether the messages were there already, so that their rate is only that of reading them.
 func isBacklog(s source.Status) bool {
 	return s.State == source.Replayed || s.Mode == source.Peek && !s.Loading()
@@ -48,19 +30,22 @@ func isBacklog(s source.Status) bool {
 
 // conduct is what the page says about a mode.
 type conduct struct {
-	class, icon string // of the safety badge
-	badge       string // its words
-	doing       string // what reading does to what is read, in sentences
-	exit        string // what happens to it when the explorer ends; "" = nothing
-	acked       string // what acknowledging has done, as the name of a count; "" = the count says nothing
+	class string // of the status
+	badge string // its words
+	doing string // what reading does to what is read, in sentences
+	exit  string // what happens to it when the explorer ends; "" = nothing
+	acked string // what acknowledging has done, as the name of a count; "" = the count says nothing
 }
 
 // conductOf words what the source does.
 func conductOf(s source.Status) conduct {
-	c := conduct{class: "safe", icon: "shield", badge: string(s.Mode), doing: "Nothing is being consumed."}
+	c := conduct{class: "safe", doing: "Nothing is being consumed."}
+	if s.Sources > 1 {
+		c.doing = "The sources are read in different ways. Choose one to see how."
+	}
 	switch s.Mode {
 	case source.Peek:
-		c.badge = "peek: holds " + kit.Num(s.Held)
+		c.badge = onlyIf(s.Held > 0, "holding "+kit.Num(s.Held))
 		c.doing = "Messages are held unacked, which hides them from other consumers, " +
 			"and then requeued."
 		if s.Preflight.Harmless() {
@@ -72,23 +57,14 @@ func conductOf(s source.Status) conduct {
 		if s.Held == 0 {
 			c.exit = "There is currently nothing to requeue on exit."
 		}
-		if s.Released {
-			c.badge = "peek: released, holds nothing"
-		}
-		if s.Scan.Asking {
-			c.badge = "peek: not started"
-		}
-		if s.DeliveryLimit > 0 && s.Stored+s.Known > 0 {
-			c.badge += " · delivery " + kit.Num(s.DeliveryCount+1) + " of " + kit.Num(s.DeliveryLimit)
-		}
 		if s.Browsing {
-			c.badge = "peek: takes nothing"
+			c.badge = "browsing"
 			c.doing = "The broker supports browsing: no message is removed or counted as delivered, and other " +
 				"consumers receive them as usual."
 			c.exit = "There is nothing to requeue on exit."
 		}
 	case source.Drain:
-		c.class, c.icon, c.badge, c.acked = "takes", "drain", "drain: removes messages", "Acked and removed"
+		c.class, c.badge, c.acked = "takes", "removing messages", "Acked and removed"
 		c.doing = "Each message is acknowledged with basic.ack once it is stored here, which permanently removes it from the queue."
 		c.exit = "On exit, stored messages have been acked and messages in flight are requeued. " +
 			"Messages stored only in memory are lost."
@@ -97,20 +73,19 @@ func conductOf(s source.Status) conduct {
 				"messages in flight are requeued."
 		}
 		if s.Undrained {
-			c.class, c.icon = "safe", "shield"
-			c.badge, c.acked = "drain: this queue keeps its messages", "Acked, not removed"
+			c.class = "safe"
+			c.badge, c.acked = "this queue keeps its messages", "Acked, not removed"
 			c.doing = "Acked messages stay in this queue: its consumers are non-destructive."
 		}
 	case source.Copy:
-		c.badge, c.acked = "copy: own queue", "Acked in the temporary queue"
+		c.badge, c.acked = "copy of "+kit.VisibleText([]byte(s.Name)), "Acked in the temporary queue"
 		c.doing = "headerglass binds its own temporary queue alongside the existing ones."
 		if s.Preflight.Harmless() {
-			c.badge = "copy: takes nothing"
 			c.doing += " Other consumers are not affected."
 		}
 		c.exit = "On exit, the temporary queue is deleted with any remaining messages."
 	case source.Stream:
-		c.badge, c.acked = "stream: reads only", "Acked for credit, not removed"
+		c.badge, c.acked = "stream", "Acked for credit, not removed"
 		c.doing = "A stream is read at an offset. Reading removes nothing and other readers are not affected."
 		if len(s.StreamFilters) > 0 {
 			c.doing += " Only messages that match the stream filter are shown, so offsets have gaps."
@@ -120,24 +95,21 @@ func conductOf(s source.Status) conduct {
 		}
 		c.exit = "On exit, the consumer is cancelled; the stream is unchanged."
 	case source.Replay:
-		c.badge = "replay: files, no broker"
+		c.badge = "from files"
 		c.doing = "The messages come from files. No broker is connected, and the files are not modified."
 	case source.Relayed:
-		c.badge = "relay: forwards everything"
+		c.badge = "relay"
 		c.doing = "Clients connect here instead of to the broker. Every byte is forwarded unchanged in both directions " +
 			"and decoded on the side; nothing is added, and decoding never blocks traffic."
 		c.exit = "On exit, relayed connections are closed, as if the broker had stopped."
 	case source.Demo:
-		c.badge = "demo: sample messages, built-in broker"
+		c.badge = "demo, built-in broker"
 		c.doing = "This process generates the messages and reads them from a built-in AMQP endpoint. " +
 			"No broker is connected and no queue is touched."
 	}
 	c = c.besideConsumers(s)
 	if s.Preflight.Verdict == source.Refuse && !s.Scan.Asking {
-		c.badge, c.doing, c.exit = string(s.Mode)+": refused", "The preflight check refused to read this source.", ""
-	}
-	if s.Consumers > 0 && s.Mode.Shared() && !s.OnlySamples() {
-		c.badge += " · shared with " + kit.Plural(s.Consumers, "other consumer")
+		c.badge, c.doing, c.exit = "", "The preflight check refused to read this source.", ""
 	}
 	return c
 }
@@ -218,6 +190,7 @@ func safetyFacts(s source.Status, now time.Time) []fact {
 	if s.Sampling != nil {
 		add("Last sample", when(s.Sampling.Last))
 	}
+	add("Last read", when(s.ReadAt))
 	counted("Duplicate redeliveries skipped", s.Known)
 	if s.Mode == source.Stream && s.StreamOffset >= 0 {
 		add("Offset of the last message", kit.Num(s.StreamOffset))
@@ -283,64 +256,6 @@ func sizeOf(used, limit int64) string {
 		return kit.Size(used)
 	}
 	return kit.Size(used) + " of " + kit.Size(limit)
-}
-
-// StateWords are the state, and how far a file is read.
-func StateWords(s source.Status) string {
-	if allRead(s) {
-		return "all read"
-	}
-	if s.State == source.Consuming && s.OnlySamples() && !s.Scan.Asking {
-		return "sampling"
-	}
-	if s.State == source.Consuming && s.CopiesQueue() {
-		return "copying"
-	}
-	if s.State != source.Replaying || s.FileSize == 0 {
-		return s.State.String()
-	}
-	read, size := uint64(max(s.FileRead, 0)), uint64(max(s.FileSize, 0))
-	return s.State.String() + ": " + kit.Percent(read, size) + " of " + kit.Size(s.FileSize)
-}
-
-// LookedAt says how much of a queue is held to be looked at, "" where that is all of it or the
-// broker was not asked.
-func LookedAt(s source.Status) string {
-	if s = withDepth(s); s.Mode != source.Peek || s.Browsing || s.Held == 0 || s.Unread == 0 {
-		return ""
-	}
-	return kit.Num(s.Held) + " of " + kit.Num(s.Depth) + " peeked"
-}
-
-// withDepth completes the status of a source that reports only its held and ready messages.
-func withDepth(s source.Status) source.Status {
-	if s.Mode == source.Peek && !s.Browsing && s.Depth == 0 && s.Held > 0 && !s.ObservedAt.IsZero() {
-		s.Depth, s.Unread = s.Held+s.Ready, s.Ready
-	}
-	return s
-}
-
-// CoverageWords say which part of a queue was not read. They are empty if there is none.
-func CoverageWords(s source.Status) string {
-	switch s = withDepth(s); {
-	case s.Behind && s.Error == "":
-		return "The stream is still being read: its newest messages were not searched."
-	case s.Unread > 0 && (s.Mode == source.Copy || s.OnlySamples()):
-		return kit.Plural(s.Unread, "queued message") + " " + plural.Verb(s.Unread, "was", "were") + " not searched."
-	case s.Unread == 0 && s.HeldElsewhere > 0:
-		return kit.Plural(s.HeldElsewhere, "message") + " that another client holds unacked " +
-			plural.Verb(s.HeldElsewhere, "was", "were") + " not searched."
-	case s.Unread == 0 && s.DelayedRetry:
-		return "Messages that wait for a delayed retry were not searched."
-	case s.Unread == 0 || s.Mode != source.Peek && s.Mode != "":
-		return ""
-	case s.Depth <= s.Unread || s.Sources > 1 && !s.Scan.Running: // none of its messages has arrived, or several sources
-		return kit.Plural(s.Unread, "queued message") + " " + plural.Verb(s.Unread, "was", "were") + " not searched."
-	case s.Scan.Running:
-		return "Scanning: " + kit.Num(s.Depth-s.Unread) + " of " + kit.Num(s.Depth) + " messages."
-	}
-	return "Only the oldest " + kit.Num(s.Depth-s.Unread) + " of " + kit.Num(s.Depth) + " messages " +
-		plural.Verb(s.Depth-s.Unread, "was", "were") + " searched."
 }
 
 // keptWords say how much is kept, and with a history since when.

@@ -29,7 +29,7 @@ func TestSafety(t *testing.T) {
 	}
 	html := viewtest.Render(t, BrokerStrip(held, viewtest.Now))
 	for _, part := range []string{
-		"peek: holds 1 · shared with 2 other consumers", "On exit, 1 unacked message is requeued", "1 of 1,000", "13 min", "Requeued so far", "quorum", "Ready in the queue",
+		"holding 1 · shared with 2 other consumers", "On exit, 1 unacked message is requeued", "1 of 1,000", "13 min", "Requeued so far", "quorum", "Ready in the queue",
 		"Reconnects", "Duplicate redeliveries skipped",
 	} {
 		if !strings.Contains(html, part) {
@@ -74,7 +74,7 @@ func TestSafety(t *testing.T) {
 	if html = viewtest.Render(t, BrokerStrip(source.Status{
 		Mode:  "drain",
 		State: source.Paused,
-	}, viewtest.Now)); !strings.Contains(html, `class="badge takes"`) || !strings.Contains(html, "paused") {
+	}, viewtest.Now)); !strings.Contains(html, ` takes"`) || !strings.Contains(html, "Paused") {
 		t.Error("drain does not say so loudly")
 	}
 }
@@ -155,8 +155,8 @@ func TestEveryModeIsWorded(t *testing.T) {
 	none := conductOf(source.Status{})
 	for _, m := range source.Modes() {
 		t.Run(string(m), func(t *testing.T) {
-			c := conductOf(source.Status{Mode: m})
-			if c.doing == none.doing || c.badge == string(m) {
+			c := conductOf(source.Status{Mode: m, Held: 1})
+			if c.doing == none.doing || c.badge == "" {
 				t.Errorf("%+v", c)
 			}
 			if removes := c.class == "takes"; removes != (m == source.Drain) {
@@ -220,12 +220,12 @@ func TestBrowsingAndUndrained(t *testing.T) {
 		has, not []string
 	}{
 		{"browsing", source.Status{Mode: source.Peek, Browsing: true, Window: 10},
-			[]string{"peek: takes nothing", "or counted as delivered"}, []string{"basic.nack", "Held unacked", "requeues"}},
+			[]string{"· browsing", "or counted as delivered"}, []string{"basic.nack", "Held unacked", "requeues"}},
 		{
 			"undrained",
 			source.Status{Mode: source.Drain, Undrained: true, Acknowledged: 7},
 			[]string{"this queue keeps its messages", "Acked, not removed"},
-			[]string{"and removed", "permanently", "badge takes"},
+			[]string{"and removed", "permanently", ` takes"`},
 		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -253,15 +253,17 @@ func TestCountsRead(t *testing.T) {
 	}{
 		{
 			"held", func(n uint64) string { return conductOf(source.Status{Mode: source.Peek, Held: n}).badge },
-			[3]string{"holds 0", "holds 1", "holds 2"},
+			[3]string{"", "holding 1", "holding 2"},
 		},
 		{
 			"given back", func(n uint64) string { return conductOf(source.Status{Mode: source.Peek, Held: n}).exit },
 			[3]string{"nothing to requeue", "1 unacked message is", "2 unacked messages are"},
 		},
 		{
-			"shared", func(n uint64) string { return conductOf(source.Status{Mode: source.Drain, Consumers: n}).badge },
-			[3]string{"drain: removes messages", "shared with 1 other consumer", "shared with 2 other consumers"},
+			"shared", func(n uint64) string {
+				return strings.Join(statusDetails(source.Status{Mode: source.Drain, Consumers: n}), " ")
+			},
+			[3]string{"removing messages", "shared with 1 other consumer", "shared with 2 other consumers"},
 		},
 		{
 			"evicted", func(n uint64) string { return keptTitle(source.Status{Kept: source.Kept{Evicted: n}}) },
@@ -285,7 +287,7 @@ func TestGapsInAStreamAreExplained(t *testing.T) {
 		s        source.Status
 		has, not string
 	}{
-		{"none", source.Status{Mode: source.Stream}, "reads only", "offsets have gaps"},
+		{"none", source.Status{Mode: source.Stream}, "· stream", "offsets have gaps"},
 		{"a filter", source.Status{
 			Mode:          source.Stream,
 			StreamFilters: []string{"eu"},

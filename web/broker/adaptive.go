@@ -194,6 +194,7 @@ func (a *adapter) request(action source.PeekAction) (taken bool, err error) {
 // Suspend, while on, keeps a source from sampling its queue and from changing between peek and copy. An action
 // needs that: its own consumers would pass for an application's. It returns when no sample is held.
 func (c *Consumer) Suspend(on bool) {
+	c.status.lend(on)
 	a := c.adapter
 	if a == nil {
 		return

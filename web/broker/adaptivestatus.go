@@ -2,6 +2,7 @@ package broker
 
 import (
 	"slices"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
@@ -103,6 +104,7 @@ func (t *tracker) beside() {
 	t.succeeds++
 
 	t.enter(source.Consuming)
+	t.read.at = time.Time{}
 	t.s.Blocked = ""
 	t.s.Error = ""
 	t.s.Kind = ""

@@ -52,6 +52,10 @@ type Consumer struct {
 
 	adapter *adapter // nil unless the method of reading follows the queue's consumers
 	expiry  *expiry
+
+	// These are for ChangeWatch: cfg before Run has changed it, and the queue's arguments where there is no API.
+	initial  Config
+	declared *listedQueue
 }
 
 // New checks the configuration and loads the history. It dials nothing.
@@ -74,6 +78,8 @@ func newConsumer(cfg Config) (*Consumer, error) {
 	if err := c.useManagement(cfg.ManagementURL); err != nil {
 		return nil, err
 	}
+	c.initial = cfg
+	c.initial.Name = "headerglass counts"
 	c.delivered = newDelivered(cfg)
 	c.expiry = newExpiry()
 	c.flow, c.scan = &flow{most: cfg.Prefetch}, newScanner(cfg.Scan)
@@ -254,6 +260,15 @@ func (c *Consumer) Run(ctx context.Context) error {
 		case <-timer.C:
 		}
 	}
+}
+
+// Reset lets Run be called again after it has returned. Stored messages are not stored again.
+func (c *Consumer) Reset() {
+	c.status.restarting()
+	if c.adapter != nil {
+		c.adapter.onRequest = ""
+	}
+	c.running.Store(false)
 }
 
 // Status is cheap and safe for concurrent use.

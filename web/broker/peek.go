@@ -143,6 +143,10 @@ func (c *Consumer) awaitReread(ctx context.Context, note string) bool {
 			return false
 		case <-c.scan.release: // it came too late, and must not end the next cycle
 		case <-c.reread:
+			select {
+			case <-c.scan.release:
+			default:
+			}
 			return true
 		case <-consumerCame:
 			consumerCame = nil

@@ -20,8 +20,10 @@ func (c *Consumer) MarkTaken(seqs []uint64) {
 	m := &c.left
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	before := len(m.taken)
 	taken := slices.Compact(slices.Sorted(slices.Values(slices.Concat(m.taken, seqs))))
 	m.taken = slices.DeleteFunc(taken, func(seq uint64) bool { return m.unseen != nil && m.unseen(seq) })
+	c.status.taken(unsigned(len(m.taken) - before))
 	c.publishLeft()
 }
 

@@ -1,6 +1,9 @@
 package broker
 
-import "sync"
+import (
+	"sync"
+	"sync/atomic"
+)
 
 // seen tells the messages of a look that an earlier look has shown from those that are new. It
 // counts: of k messages with the same bytes, k are shown.
@@ -10,6 +13,8 @@ import "sync"
 // would be shown again. The number of entries is bounded.
 type seen struct {
 	limit int
+	// partial is set if the latest read has missed a part of the queue, so that end must forget nothing.
+	partial atomic.Bool
 
 	mu      sync.Mutex // the observer reads what the store writes
 	look    uint32     // number of the current look
@@ -40,6 +45,9 @@ func (s *seen) begin() {
 
 // end ends a look that ran its course and forgets what was not met for long.
 func (s *seen) end() {
+	if s.partial.Load() {
+		return
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.ended++

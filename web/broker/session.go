@@ -88,6 +88,7 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 
 	if c.delivered.seen != nil {
 		c.delivered.seen.begin()
+		c.delivered.seen.partial.Store(true)
 	}
 	s := &session{
 		c: c, queue: c.cfg.Queue, sink: newSink(c),
@@ -344,7 +345,10 @@ func (s *session) giveBack() {
 		return
 	}
 	arrived, held := s.sink.arrived.Load(), s.sink.held()
-	s.c.status.requeueing(held)
+	whole := s.c.status.requeueing(held)
+	if seen := s.c.delivered.seen; seen != nil {
+		seen.partial.Store(!whole || (held == 0 && s.facts.consumers > 0))
+	}
 	if s.requeue() == nil {
 		s.countRequeued(arrived, held)
 	}

@@ -34,6 +34,10 @@ type tracker struct {
 
 	releaseNote, elsewhereNote string
 	reached                    uint64 // how many messages peek held when it last requeued
+
+	read       lastRead
+	readCounts bool // another read would count as a delivery
+	lent       bool // to an action
 }
 
 func newTracker(c *Consumer) *tracker {
@@ -116,6 +120,7 @@ func (t *tracker) consuming(queue string, troubled bool) {
 		}
 	}
 	t.enter(source.Consuming)
+	t.read.at = time.Time{}
 	t.s.Queue, t.s.Blocked, t.troubled = queue, "", troubled
 	if !troubled {
 		t.s.Error, t.s.Kind, t.s.Attempts = "", "", 0
@@ -167,6 +172,7 @@ func (t *tracker) lost(at time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.lostAt = at
+	t.endRead(at)
 }
 
 // preflight publishes the result of the preflight check, and logs the findings that are new.
@@ -271,6 +277,7 @@ func (t *tracker) paused(until time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.enter(source.Paused)
+	t.endRead(t.c.now())
 	t.s.NextAttempt = until
 	t.log.Info("requeued all messages until the next peek cycle", "queue", t.s.Queue, "at", until.Format(time.RFC3339))
 }
@@ -282,6 +289,7 @@ func (t *tracker) released(note string) {
 	t.enter(source.Paused)
 	t.s.Released, t.succeeds = true, 0 // reading again is no reconnect
 	t.releaseNote = note
+	t.readCounts = note != snapshotNote
 	level := slog.LevelInfo
 	if note == raisedNote || note == timeoutNote { // the preflight check has not announced these
 		level = slog.LevelWarn
@@ -403,11 +411,12 @@ func (t *tracker) depthBeforePeek(ready int) {
 	t.s.Depth, t.reached = uint64(max(ready, 0)), 0
 }
 
-// requeueing notes how far into the queue peek has come.
-func (t *tracker) requeueing(held uint64) {
+// requeueing notes how far into the queue peek has come, and reports whether it has seen all of it.
+func (t *tracker) requeueing(held uint64) (whole bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.reached = held
+	return held >= t.s.Depth && t.s.Consumers == 0 && t.s.HeldElsewhere == 0
 }
 
 func (t *tracker) queueType(name string) {
@@ -421,6 +430,7 @@ func (t *tracker) facts(f queueFacts) {
 	defer t.mu.Unlock()
 	t.s.QueueType, t.s.Policy = f.Type, f.Policy
 	t.s.DeliveryLimit = uint64(max(f.DeliveryLimit, 0))
+	t.readCounts = f.counts() && !f.FreeRequeue
 	t.s.DelayedRetry = t.s.Mode == source.Peek && f.FreeRequeue && f.DelayedRetry == yes
 }
 
@@ -451,6 +461,7 @@ func (t *tracker) snapshot() source.Status {
 	if t.copy != nil {
 		t.copy.describe(&s, t.c, t.copyFull)
 	}
+	t.describeRead(&s)
 	if s.Released {
 		s.Notes = append(s.Notes, t.releaseNote)
 	}

@@ -1,9 +1,11 @@
 package sources
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
@@ -21,6 +23,7 @@ const (
 	ShortGap     Shortfall = "gap"     // messages were missed or lost
 	ShortDelayed Shortfall = "delayed" // the queue hides messages until their retry is due
 	ShortExport  Shortfall = "export"  // the source is an export that is marked as incomplete
+	ShortStale   Shortfall = "stale"   // the queue has changed since it was read, or may have
 )
 
 // Coverage says how much of its sources an answer is about.
@@ -32,6 +35,8 @@ type Coverage struct {
 	TotalKnown bool
 	// Why is empty if the answer is complete.
 	Why Shortfall
+	// ReadAt is the earliest time at which a source stopped reading. It is zero while all of them read.
+	ReadAt time.Time
 	// Shared is set if a queue has other consumers, which hold messages that could not be read.
 	Shared bool
 	// ReadyOnly is set if nothing could tell whether another client holds messages of a queue.
@@ -64,11 +69,12 @@ func (c *Coverage) Add(other Coverage) {
 	c.Searched = c.Searched + other.Searched
 	c.Total = c.Total + other.Total
 	c.TotalKnown = c.TotalKnown && other.TotalKnown
+	c.ReadAt = earliest(c.ReadAt, other.ReadAt)
 	c.Shared = c.Shared || other.Shared
 	c.ReadyOnly = c.ReadyOnly || other.ReadyOnly
 	c.Refused = c.Refused || other.Refused
 	c.Unlisted = c.Unlisted || other.Unlisted
-	for _, why := range []Shortfall{ShortOfTime, ShortSample, ShortWindow, ShortHeld, ShortMemory, ShortGap, ShortDelayed, ShortExport} {
+	for _, why := range []Shortfall{ShortOfTime, ShortSample, ShortWindow, ShortHeld, ShortMemory, ShortGap, ShortDelayed, ShortExport, ShortStale} {
 		if c.Why == why || other.Why == why {
 			c.Why = why
 			return
@@ -91,7 +97,7 @@ func (v View) CoverageOf(q Query) Coverage {
 		})
 		all.Add(sourceCoverage(&s, s.Kept.Messages, evicted))
 	}
-	if v.set.Incomplete != nil && v.set.Incomplete() && len(v.members) == len(*v.set.members.Load()) {
+	if v.lacksQueues() {
 		all.Add(Coverage{Why: ShortWindow, Unlisted: true})
 	}
 	return all
@@ -102,38 +108,48 @@ func (v View) CoverageOf(q Query) Coverage {
 func CoverageOfReading(s source.Status) Coverage { return sourceCoverage(&s, s.Stored, 0) }
 
 func sourceCoverage(s *source.Status, searched, evicted uint64) Coverage {
-	c := Coverage{Searched: searched, Total: searched + evicted + s.Unread}
-	peeks := s.Mode == source.Peek
+	u := s.Unseen()
+	c := Coverage{Searched: searched, Total: searched + evicted + u.Queued, ReadAt: s.ReadAt, Shared: u.Shared, ReadyOnly: s.ReadyOnly()}
+
 	// If more is stored than peek holds, it is unknown how much of that is among the unread messages.
-	overlaps := peeks && s.Unread > 0 && c.Total > s.Depth
-	if peeks && s.Unread > 0 {
-		c.Total = s.Depth
-	}
-	c.Total, c.ReadyOnly = c.Total+s.HeldElsewhere, s.ReadyOnly()
-	c.Shared = peeks && !s.Browsing && s.Consumers > 0
-	// The depth is unknown while a file or a stream is read, before a queue has answered, if other consumers
-	// hold a part of it, and if a browser is not shown all that the queue counts.
-	pending := s.State == source.Replaying || s.Behind ||
-		(s.Mode.Shared() && s.ObservedAt.IsZero() && s.State != source.Consuming) ||
-		(c.Shared && s.Unread == 0) || (s.Browsing && s.Stored < s.Ready)
-	missed := (s.History != nil && s.History.Lost > 0) || s.Undeliverable > 0 || (s.Relay != nil && s.Relay.Gaps > 0) || len(s.Gaps) > 0
-	missed = missed || s.PartialCopy() || s.OnlySamples()
-	c.TotalKnown = !pending && !missed && !overlaps && !s.DelayedRetry && !s.PartialExport
+	overlaps := u.Depth > 0 && c.Total > u.Depth
+	c.Total = cmp.Or(u.Depth, c.Total) + u.HeldElsewhere + u.Change.Added
+
+	pending := u.File || u.Stream || u.Uncounted || (u.Shared && u.Queued == 0)
+	missed := u.Missed || u.Undecoded || u.Disconnections > 0 || u.Sampled
+	onlyGrown := u.Change == source.Change{Added: u.Change.Added}
+	c.TotalKnown = !pending && !missed && !overlaps && !u.Delayed && !u.Export && onlyGrown
+
 	switch {
-	case s.OnlySamples():
+	case u.Sampled:
 		c.Why = ShortSample
-	case pending || s.Unread > 0:
+	case pending || u.Queued > 0:
 		c.Why = ShortWindow
-	case s.HeldElsewhere > 0:
+	case u.HeldElsewhere > 0:
 		c.Why = ShortHeld
 	case evicted > 0:
 		c.Why = ShortMemory
 	case missed:
 		c.Why = ShortGap
-	case s.DelayedRetry:
+	case u.Delayed:
 		c.Why = ShortDelayed
-	case s.PartialExport:
+	case u.Export:
 		c.Why = ShortExport
+	case u.Change.Any():
+		c.Why = ShortStale
 	}
 	return c
+}
+
+// lacksQueues reports whether v is of all sources, and dead-letter queues may be missing among them.
+func (v View) lacksQueues() bool {
+	return v.set.Incomplete != nil && v.set.Incomplete() && len(v.members) == len(*v.set.members.Load())
+}
+
+// earliest ignores a zero time.
+func earliest(a, b time.Time) time.Time {
+	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
+		return b
+	}
+	return a
 }

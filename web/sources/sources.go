@@ -200,7 +200,7 @@ func (s *Set) LookOn(name string) error {
 		case m.LookOn == nil:
 		case m.Name == name || name == "" && len(all) == 1:
 			return m.LookOn()
-		case name == "" && status.Released && status.QueueType != "quorum" && status.DeliveryLimit == 0: // the others cost a delivery
+		case name == "" && status.Refreshable() && !status.RefreshCounts:
 			if m.LookOn() == nil {
 				err = nil
 			}
@@ -212,6 +212,9 @@ func (s *Set) LookOn(name string) error {
 // Peek passes a request to a source that peeks, or without a name to all that take it. Its errors are
 // plain sentences.
 func (s *Set) Peek(name string, action source.PeekAction) error {
+	if action == source.Refresh {
+		return s.refresh(name)
+	}
 	err := errors.New("no source of this name peeks")
 	for _, m := range *s.members.Load() {
 		if (m.Name == name || name == "") && m.Peek != nil {

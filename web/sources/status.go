@@ -70,6 +70,10 @@ func (v View) Status() (s source.Status) {
 	} else {
 		s = together(v.Statuses())
 	}
+	if v.lacksQueues() {
+		s.UnseenOfAll = new(s.Unseen())
+		s.UnseenOfAll.Unlisted = true
+	}
 	s.Notes = append(slices.Clip(s.Notes), v.skipNotes()...)
 	if v.set.Notes != nil && len(v.members) == len(*v.set.members.Load()) {
 		s.Notes = append(slices.Clip(s.Notes), v.set.Notes()...)
@@ -153,6 +157,7 @@ func together(all []Named) source.Status {
 	}
 	sum.Notes = knownWarnings(all)
 	summarizeTraffic(&sum, all)
+	summarizeCoverage(&sum, all)
 	return sum
 }
 

@@ -18,8 +18,8 @@ func (s *Supervisor) Desk(journal string) *action.Desk {
 }
 
 func (s *Supervisor) markTaken(name string, seqs []uint64) {
-	if m := s.member(name); m != nil && m.markTaken != nil {
-		m.markTaken(seqs)
+	if m := s.member(name); m != nil && m.consumer != nil {
+		m.consumer.MarkTaken(seqs)
 	}
 }
 
@@ -43,17 +43,18 @@ func (s *Supervisor) borrow(ctx context.Context, name string) (_ action.Broker, 
 		}
 	}
 	giveBack = func() {
-		m.suspend(false)
-		// Reading again marks what has left the queue, but would cost a quorum queue's messages a delivery.
-		if before.QueueType != "quorum" && m.Status().Released {
-			_ = m.LookOn()
+		m.consumer.Suspend(false)
+		// Reading again marks what has left the queue.
+		if after := m.Status(); after.Released && !after.Deleted && !after.RefreshCounts {
+			_ = m.lookOn()
 		}
 	}
 	router, err := broker.NewRouter(cfg)
 	if err != nil {
 		return nil, "", nil, err
 	}
-	m.suspend(true)
+	m.consumer.Suspend(true)
+	s.changes.Close() // the user may have few connections
 	return router, cfg.Queue, giveBack, awaitRelease(ctx, m)
 }
 

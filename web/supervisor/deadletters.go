@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"time"
 
-	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker"
 )
 
@@ -22,8 +20,8 @@ type deadLetterSearch struct {
 	everyVHost bool
 	shared     *broker.SharedConnection
 	spec       func(broker.Config) Spec
-	// rereadAfter is how long a queue that has changed is left alone after it was read.
-	rereadAfter time.Duration
+	// wanted, if set, reports whether a queue without a source shall get one.
+	wanted func(vhost, queue string) bool
 	// started is called with the name of each new source. It may be nil.
 	started func(name string)
 }
@@ -33,7 +31,6 @@ func (s *Supervisor) Incomplete() bool { return s.incomplete.Load() }
 
 // follow is one round of a search that goes on.
 func (d *deadLetterSearch) follow(ctx context.Context, s *Supervisor, later bool) (notes []string, err error) {
-	d.rereadAfter = d.base.Hold
 	found, notes, err := d.read(ctx, s, later)
 	if found == 0 && err == nil && !later {
 		notes = append(notes, "No dead-letter queue holds messages.")
@@ -49,11 +46,11 @@ func (d *deadLetterSearch) read(ctx context.Context, s *Supervisor, appeared boo
 	}
 	result, err := lister.FindDeadLetters(ctx, d.everyVHost)
 	err = cmp.Or(err, result.Incomplete)
-	s.incomplete.Store(err != nil)
 	notes = result.Notes
 
 	var failed []string
 	var failure error
+	skipped := false
 	for _, q := range result.Queues {
 		cfg := d.base.ReadingWhole(q.Queue, d.shared)
 		if d.everyVHost {
@@ -62,13 +59,16 @@ func (d *deadLetterSearch) read(ctx context.Context, s *Supervisor, appeared boo
 		spec := d.spec(cfg)
 		spec.Appeared = appeared
 		spec.rule = q.Rule
+		spec.rereads = true
 		if name := s.registry.reader(spec); name != "" {
 			m := s.member(name)
 			if m != nil && result.Incomplete == nil {
 				m.skipper.use(q.Rule)
 			}
-			d.reread(m, q.Queue)
+		} else if d.wanted != nil && !d.wanted(q.VHost, q.Name) {
+			continue
 		} else if q.Consumers > 0 {
+			skipped = true
 			notes = append(notes, broker.SkippedForConsumer(q.Name))
 		} else if name, err := s.Start(endsWhenDeleted(spec)); err != nil {
 			failed, failure = append(failed, q.Name), err
@@ -76,19 +76,9 @@ func (d *deadLetterSearch) read(ctx context.Context, s *Supervisor, appeared boo
 			d.started(name)
 		}
 	}
+	s.incomplete.Store(err != nil || skipped || len(failed) > 0)
 	if len(failed) > 0 {
 		notes = append(notes, fmt.Sprintf("Not read: %.500q: %v.", failed, failure))
 	}
 	return len(result.Queues), notes, err
-}
-
-// reread reads a queue again whose depth has changed, unless that counts as a delivery.
-func (d *deadLetterSearch) reread(m *member, q source.Queue) {
-	if m == nil || q.Counts() || q.Consumers > 0 {
-		return
-	}
-	// #nosec G115 -- a count is not negative
-	if s := m.Status(); s.Released && s.Depth != uint64(q.Ready) && time.Since(s.Since) >= d.rereadAfter {
-		_ = m.LookOn()
-	}
 }

@@ -43,6 +43,7 @@ type finder struct {
 	searches   []*Search
 	started    []string         // names, the oldest first
 	searched   map[*Search]bool // those that were answered before
+	wake       chan struct{}    // asks for a search now
 	notes      atomic.Pointer[[]string]
 }
 
@@ -64,10 +65,22 @@ func (f *finder) run(ctx context.Context) {
 		if !f.searchAll(ctx) {
 			wait = retryAfter
 		}
+		if p := f.supervisor.readAll.Load(); p != nil {
+			p.follow(ctx)
+		}
 		select {
 		case <-ctx.Done():
+		case <-f.wake:
 		case <-time.After(wait):
 		}
+	}
+}
+
+// searchNow lets Refresh find new queues too.
+func (f *finder) searchNow() {
+	select {
+	case f.wake <- struct{}{}:
+	default:
 	}
 }
 

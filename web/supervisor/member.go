@@ -6,7 +6,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -31,12 +30,12 @@ type member struct {
 	files   *fileReader      // nil unless spec has Files
 	closers []func()         // release calls them in reverse
 
-	markTaken func(seqs []uint64) // nil unless spec has a Broker
-	suspend   func(on bool)       // likewise
+	consumer *broker.Consumer // nil unless spec has a Broker
 
 	skipper skipper
 
-	expired atomic.Bool // Spec.For has passed
+	expired atomic.Bool        // Spec.For has passed
+	resume  chan chan struct{} // takes a channel to close once the source has resumed
 	cancel  context.CancelFunc
 	done    sync.WaitGroup
 	err     error // valid after done
@@ -121,11 +120,16 @@ func (s *Supervisor) openBroker(m *member) error {
 	}
 	m.read = consumer.Run
 	m.Status = consumer.Status
-	m.LookOn = consumer.LookOn
+	m.LookOn = func() error {
+		if m.spec.rereads {
+			s.finder.searchNow()
+		}
+		return m.lookOn()
+	}
 	m.Peek = consumer.Peek
 	m.Routing = consumer.Routing
-	m.markTaken = consumer.MarkTaken
-	m.suspend = consumer.Suspend
+	m.consumer = consumer
+	m.resume = make(chan chan struct{})
 	return nil
 }
 
@@ -172,6 +176,12 @@ func (m *member) decorated(status func() source.Status) func() source.Status {
 		}
 		if m.expired.Load() && s.State == source.Stopped && s.Error == "" {
 			s.State = source.Ended
+			s.Resumable = m.consumer != nil
+		}
+		deleted := s.Kind == broker.KindNotFound || s.Kind == broker.KindCancelled
+		if s.ReadAt.IsZero() && (s.Resumable || (s.State == source.Reconnecting && !deleted)) { // no depth to compare
+			s.ReadAt = s.Since
+			s.Change.Unknown = true
 		}
 		if m.spec.Status != nil {
 			s = m.spec.Status(s)
@@ -188,10 +198,7 @@ func (m *member) launch(r *run) {
 		defer cancel()
 		defer m.writeLake()()
 		defer m.recordProduct()()
-		if m.spec.For > 0 {
-			defer time.AfterFunc(m.spec.For, func() { m.expired.Store(true); cancel() }).Stop()
-		}
-		m.err = m.read(ctx)
+		m.err = m.readUntilDone(ctx)
 		switch b := m.spec.Broker; {
 		case m.err == nil:
 		case m.spec.Alone || (b != nil && b.ExitOnError):

@@ -3,6 +3,7 @@ package supervisor
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web"
@@ -48,12 +49,34 @@ func (p *picker) SourceOf(vhost, queue string) string {
 func (p *picker) ReadAll(ctx context.Context) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.closed = nil
+	p.supervisor.readAll.Store(p)
+	for _, m := range p.supervisor.all() {
+		if s := m.Status(); m.spec.rereads && s.Refreshable() && !s.RefreshCounts {
+			_ = m.lookOn() // somebody else was first
+		}
+	}
+	return p.openDeadLetters(ctx, false)
+}
+
+// follow opens the dead-letter queues that have received messages since Read all, while one of its sources is open.
+func (p *picker) follow(ctx context.Context) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(p.read) > 0 {
+		_ = p.openDeadLetters(ctx, true) // the notes have it
+	}
+}
+
+// openDeadLetters needs p.mu.
+func (p *picker) openDeadLetters(ctx context.Context, later bool) error {
 	search := deadLetterSearch{
 		base: p.base, everyVHost: p.everyVHost, shared: p.shared,
 		spec:    func(cfg broker.Config) Spec { return Spec{Broker: &cfg} },
+		wanted:  func(vhost, queue string) bool { return !slices.Contains(p.closed, [2]string{vhost, queue}) },
 		started: func(name string) { p.read = append(p.read, name) },
 	}
-	found, notes, err := search.read(ctx, p.supervisor, false)
+	found, notes, err := search.read(ctx, p.supervisor, later)
 	if err != nil {
 		notes = append(notes, "Read all is incomplete: "+err.Error()+".")
 	} else if found == 0 {

@@ -59,8 +59,9 @@ type picker struct {
 	shared     *broker.SharedConnection // of Read all
 
 	mu     sync.Mutex
-	opened []string // one by one, the oldest first
-	read   []string // by Read all, which hold nothing and so count toward no limit
+	opened []string    // one by one, the oldest first
+	read   []string    // by Read all, which hold nothing and so count toward no limit
+	closed [][2]string // virtual hosts and queues that were closed since Read all
 }
 
 func (p *picker) Rules() web.PickRules {
@@ -147,6 +148,9 @@ func copyRule(cfg broker.Config) *broker.DeadLetterRule {
 func (p *picker) End(name string) error {
 	p.mu.Lock()
 	known := slices.Contains(p.opened, name) || slices.Contains(p.read, name)
+	if m := p.supervisor.member(name); known && m != nil && len(p.read) > 0 {
+		p.closed = append(p.closed, [2]string{m.Status().VHost, m.spec.Broker.Queue})
+	}
 	same := func(other string) bool { return other == name }
 	p.opened, p.read = slices.DeleteFunc(p.opened, same), slices.DeleteFunc(p.read, same)
 	p.mu.Unlock()

@@ -42,6 +42,8 @@ type Spec struct {
 	Status func(source.Status) source.Status
 
 	rule *broker.DeadLetterRule // nil: every message counts
+	// rereads is set for a queue that a search for dead letters has found.
+	rereads bool
 }
 
 // History says where and how long messages are stored. The zero value stores nothing.

@@ -19,6 +19,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/capture"
 	"github.com/headerglass/headerglass/web/history"
 	"github.com/headerglass/headerglass/web/sources"
@@ -70,8 +71,10 @@ type Supervisor struct {
 	registry registry
 	budgets  sync.Map // a *history.Budget for each history directory
 	finder   finder
+	changes  broker.ChangeWatch
+	readAll  atomic.Pointer[picker]   // set once Read all was pressed
 	unread   atomic.Pointer[[]string] // notes about the queues that Read all has left out
-	// incomplete is set if the latest search for dead-letter queues met an error of the API.
+	// incomplete is set if the latest search for dead-letter queues has left one out, or met an error of the API.
 	incomplete atomic.Bool
 
 	// starting is held during Start, which may load a history for seconds. It is taken before mu.
@@ -98,6 +101,7 @@ func New(cfg Config) *Supervisor {
 	}
 	s := &Supervisor{cfg: cfg}
 	s.finder.supervisor, s.finder.searched = s, map[*Search]bool{}
+	s.finder.wake = make(chan struct{}, 1)
 	if !cfg.Unshared {
 		s.pool = archive.NewPool(cfg.Memory)
 	}
@@ -205,6 +209,9 @@ func (s *Supervisor) Run(ctx context.Context, set *sources.Set) (err error) {
 		m.launch(s.running)
 	}
 	s.mu.Unlock()
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	watching.Go(func() { s.watchChanges(ctx) })
 	s.finder.run(ctx)
 	for _, m := range s.all() {
 		err = errors.Join(err, m.halt())

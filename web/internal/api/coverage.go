@@ -8,12 +8,16 @@ type coverage struct {
 	Total    *uint64   `json:"total" doc:"messages that a complete answer would cover; null if unknown"`
 	Why      shortfall `json:"why" doc:"null if it is complete"`
 
-	ReadyOnly bool `json:"ready_only,omitempty" doc:"it is complete for the ready messages, but nothing can tell whether another client holds more"`
+	ReadAt    *instant `json:"read_at,omitempty" doc:"when the first of its sources stopped reading; absent while all of them read"`
+	ReadyOnly bool     `json:"ready_only,omitempty" doc:"it is complete for the ready messages, but nothing can tell whether another client holds more"`
 }
 
 func newCoverage(c sources.Coverage) coverage {
 	result := coverage{Complete: c.Why == "", Searched: c.Searched, Why: shortfall(c.Why)}
 	result.ReadyOnly = result.Complete && c.ReadyOnly
+	if !c.ReadAt.IsZero() {
+		result.ReadAt = new(instant(c.ReadAt))
+	}
 	if c.TotalKnown {
 		result.Total = new(c.Total)
 	}
@@ -27,6 +31,6 @@ func (s shortfall) MarshalJSON() ([]byte, error) { return marshal(nullIfEmpty(st
 func (shortfall) schema() object {
 	return object{"type": []string{"string", "null"}, "enum": []any{
 		nil, sources.ShortWindow, sources.ShortOfTime, sources.ShortMemory, sources.ShortGap, sources.ShortDelayed, sources.ShortExport,
-		sources.ShortHeld, sources.ShortSample,
+		sources.ShortHeld, sources.ShortSample, sources.ShortStale,
 	}}
 }

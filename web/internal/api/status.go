@@ -85,6 +85,16 @@ type sourceStatus struct {
 	Consumers *uint64    `json:"consumers" doc:"other consumers of the queue; null if unknown"`
 	Copying   *copying   `json:"copying" doc:"null unless a copy is bound"`
 	Sampling  *sampling  `json:"sampling" doc:"null unless the queue is sampled"`
+	ReadAt    instant    `json:"read_at" doc:"when it stopped reading; null while it reads"`
+	Change    *change    `json:"change" doc:"null unless the queue has changed since read_at, or may have"`
+}
+
+type change struct {
+	Added    uint64 `json:"added" doc:"by how much the depth has risen"`
+	Removed  uint64 `json:"removed" doc:"by how much it has fallen"`
+	Replaced bool   `json:"replaced" doc:"messages have come and gone"`
+	AtLimit  bool   `json:"at_limit" doc:"the queue drops its oldest message for each new one, which no count shows"`
+	Unknown  bool   `json:"unknown" doc:"the broker could not be asked"`
 }
 
 type copying struct {
@@ -125,7 +135,10 @@ func newSourceStatus(s sources.Named) sourceStatus {
 		Name: s.Name, Reads: s.Status.Name, Mode: string(s.Mode), State: state(s.State.String()),
 		Since: instant(s.Since), Error: nullIfEmpty(s.Error), Held: s.Held, Stored: s.Kept.Messages,
 		Evicted: s.Kept.Evicted, Bytes: s.Kept.Bytes, MaxBytes: s.Kept.MaxBytes, Rate: s.Kept.Rate,
-		Notes: orEmpty(s.Notes), Adaptive: s.Adaptive,
+		Notes: orEmpty(s.Notes), Adaptive: s.Adaptive, ReadAt: instant(s.ReadAt),
+	}
+	if s.Change.Any() {
+		result.Change = new(change(s.Change))
 	}
 	if !s.ObservedAt.IsZero() {
 		result.Waiting = new(s.Ready)

@@ -1,0 +1,87 @@
+package source
+
+// Unseen is what the stored messages of a source lack. The coverage of every answer and page is derived from it. The
+// zero value says that they lack nothing.
+type Unseen struct {
+	// Queued counts the messages in the queue that were not read. Depth is set if peek has left them unread.
+	Queued, Depth uint64
+	// HeldElsewhere counts the messages that a client holds after basic.get.
+	HeldElsewhere uint64
+	Evicted       uint64
+	// Disconnections counts the times in which a copy could not receive.
+	Disconnections int
+	Change         Change
+
+	Scanning  bool // Queued is being read
+	Uncounted bool // the queue has not answered yet, or has not shown a browser all that it counts
+	File      bool // a file is still being read
+	Stream    bool // a stream is still being read
+	Shared    bool // other consumers hold an unknown number of messages
+	Sampled   bool
+	Missed    bool // messages were not copied, were damaged on disk, or could not be delivered
+	Undecoded bool // a relay has forwarded bytes without decoding them
+	Delayed   bool // messages are hidden until their retry is due
+	Export    bool // a file is an incomplete export
+	Unlisted  bool // queues are missing among the sources, or may be
+}
+
+// Unseen returns what the stored messages lack.
+func (s Status) Unseen() Unseen {
+	if s.UnseenOfAll != nil {
+		return *s.UnseenOfAll
+	}
+
+	holds := s.Mode == Peek && !s.Browsing
+	if holds && s.Depth == 0 && s.Held > 0 && !s.ObservedAt.IsZero() { // it reports only its held and ready messages
+		s.Depth = s.Held + s.Ready
+		s.Unread = s.Ready
+	}
+
+	unanswered := s.Mode.Shared() && s.ObservedAt.IsZero() && s.State != Consuming
+	u := Unseen{
+		Queued:         s.Unread,
+		HeldElsewhere:  s.HeldElsewhere,
+		Evicted:        s.Kept.Evicted,
+		Disconnections: len(s.Gaps),
+		Change:         s.Change,
+		Scanning:       s.Scan.Running && s.Unread > 0,
+		Uncounted:      unanswered || (s.Browsing && s.Stored < s.Ready),
+		File:           s.State == Replaying,
+		Stream:         s.Behind,
+		Shared:         holds && s.Consumers > 0,
+		Sampled:        s.OnlySamples(),
+		Missed:         (s.History != nil && s.History.Lost > 0) || s.Undeliverable > 0 || s.PartialCopy(),
+		Undecoded:      s.Relay != nil && s.Relay.Gaps > 0,
+		Delayed:        s.DelayedRetry,
+		Export:         s.PartialExport,
+	}
+	if s.Mode == Peek && s.Unread > 0 {
+		u.Depth = s.Depth
+	}
+	return u
+}
+
+// Any reports whether anything is lacking, or may be.
+func (u Unseen) Any() bool { return u != Unseen{} }
+
+// Add makes u what one more source lacks.
+func (u *Unseen) Add(other Unseen) {
+	u.Queued += other.Queued
+	u.Depth += other.Depth
+	u.HeldElsewhere += other.HeldElsewhere
+	u.Evicted += other.Evicted
+	u.Disconnections += other.Disconnections
+	u.Change.Add(other.Change)
+
+	u.Scanning = u.Scanning || other.Scanning
+	u.Uncounted = u.Uncounted || other.Uncounted
+	u.File = u.File || other.File
+	u.Stream = u.Stream || other.Stream
+	u.Shared = u.Shared || other.Shared
+	u.Sampled = u.Sampled || other.Sampled
+	u.Missed = u.Missed || other.Missed
+	u.Undecoded = u.Undecoded || other.Undecoded
+	u.Delayed = u.Delayed || other.Delayed
+	u.Export = u.Export || other.Export
+	u.Unlisted = u.Unlisted || other.Unlisted
+}

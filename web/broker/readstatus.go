@@ -1,0 +1,87 @@
+package broker
+
+import (
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
+
+// requeueLag is how long a quorum queue may take to count requeued messages as ready again.
+const requeueLag = 2 * time.Second
+
+// restingSince returns when this explorer last touched the queue, or zero if it is too early to count it.
+func (t *tracker) restingSince() time.Time {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.read.at.IsZero() || t.lent || t.c.now().Sub(t.read.quietFrom) < requeueLag {
+		return time.Time{}
+	}
+	return t.read.quietFrom
+}
+
+// checked takes in a check, and reports false if a read or an action has overtaken it.
+func (t *tracker) checked(since time.Time, found queueCheck) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.read.at.IsZero() || t.lent || !t.read.quietFrom.Equal(since) {
+		return false
+	}
+
+	now := t.c.now()
+	if found.gone {
+		t.read = lastRead{at: now, quietFrom: since, gone: true}
+		t.s.Depth = 0
+		t.s.HeldElsewhere = 0
+		t.s.Consumers = 0
+	} else {
+		t.read.compare(found, now)
+	}
+	if found.counted || found.gone {
+		t.s.Ready = found.ready
+		t.s.ObservedAt = now
+	}
+	return true
+}
+
+// endRead starts the comparison, unless it runs; the caller holds mu.
+func (t *tracker) endRead(at time.Time) {
+	if t.s.Mode == source.Peek && t.read.at.IsZero() {
+		t.read = lastRead{at: at, depth: t.s.Depth, quietFrom: at, actedAt: t.read.actedAt}
+	}
+}
+
+// lend suspends the comparison while an action has the queue.
+func (t *tracker) lend(on bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.lent = on
+	t.read.quietFrom = t.c.now()
+}
+
+// taken notes that an action of this explorer has removed stored messages from the queue.
+func (t *tracker) taken(n uint64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.read.acted(n, t.c.now())
+}
+
+// describeRead fills in what s says about the last read; the caller holds mu.
+func (t *tracker) describeRead(s *source.Status) {
+	if t.read.at.IsZero() {
+		return
+	}
+
+	s.ReadAt = t.read.at
+	s.Deleted = t.read.gone
+	s.Change = t.read.change
+	s.RefreshCounts = t.readCounts && !t.read.empty
+}
+
+// restarting notes that Run is about to be called again, which is no reconnect.
+func (t *tracker) restarting() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.enter(source.Connecting)
+	t.s.Scan.Asking = false
+	t.succeeds = 0
+}
