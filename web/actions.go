@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"github.com/headerglass/headerglass/views/actions"
+	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/internal/acting"
@@ -69,6 +70,17 @@ func (s *Server) serveJob(w http.ResponseWriter, r *http.Request, req *params.Re
 		Total: j.Total, Summary: j.Summary, Targets: j.Targets, Tried: j.Tried, CameBack: j.CameBack,
 	}
 	p.Back = wayBack(r.Context(), req, &p.Frame)
+	p.Asked, p.Sent = j.Asked, j.Report.Done
+	p.TrialWait = cmp.Or(s.cfg.Actions.TrialWait, action.DefaultTrialWait)
+
+	// The filter selects what has just been sent, so every page under it would be empty.
+	p.Selection = new(p.Links)
+	p.Links = p.Links.WithoutCause().Unfiltered().Anytime()
+	p.Onward = shell.WayBack{Title: "Failures", URL: p.Links.Failures()}
+	if p.NoFailures {
+		p.Onward = p.ToMessages()
+	}
+
 	p.Title = p.Verb
 	p.Reload = j.Stage == action.Planning || j.Stage == action.Running
 	p.Acting = true
@@ -79,6 +91,22 @@ func (s *Server) serveJob(w http.ResponseWriter, r *http.Request, req *params.Re
 		p.Restorable = j.Report.ID
 	}
 	return s.render(w, r, http.StatusOK, actions.JobDocument(p))
+}
+
+// serveActivity serves the actions of the journal.
+func (s *Server) serveActivity(w http.ResponseWriter, r *http.Request) error {
+	if _, err := s.operator(r); err != nil {
+		return err
+	}
+	req, err := s.params.Parse(r)
+	if err != nil {
+		return err
+	}
+
+	p := actions.Activity{Frame: s.frame(&req)}
+	p.Title = "Activity"
+	acting.DescribeActivity(s.cfg.Actions.Journal, req.View, &p)
+	return s.render(w, r, http.StatusOK, actions.ActivityDocument(p))
 }
 
 // serveActionList serves the latest actions as JSON.
@@ -139,7 +167,7 @@ func actionError(err error) error {
 		return params.Invalid("form", sentence(wrong))
 	}
 	if errors.Is(err, action.ErrBusy) || errors.Is(err, action.ErrNoJob) {
-		return &sentenceError{errPick, sentence(err)}
+		return &sentenceError{errors.Join(errPick, err), sentence(err)}
 	}
 	return err
 }

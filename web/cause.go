@@ -32,15 +32,10 @@ func (s *Server) causePage(r *http.Request, req *params.Request) (*failures.Caus
 			return nil, err
 		}
 	}
-	found, err := findFailures(r.Context(), req, all, true) // the other causes are its controls
-	if err != nil {
-		return nil, err
-	}
 	_, refused := s.operator(r)
-	p := &failures.CausePage{Axis: found.Axis, Acts: acting.Offered(req.View), Plans: refused == nil}
-	causes := found.ByCause()
-	if i := slices.IndexFunc(causes, func(c sources.CauseOverview) bool { return c.ID == req.Cause }); i >= 0 {
-		p.Group = groupOf(&causes[i])
+	p := &failures.CausePage{Acts: acting.Offered(req.View), Plans: refused == nil}
+	if err := findCause(r.Context(), *req, all, p); err != nil {
+		return nil, err
 	}
 	if f := latestFailure(r.Context(), req); f != nil {
 		p.Stack = limitedStack(f)
@@ -55,6 +50,26 @@ func (s *Server) causePage(r *http.Request, req *params.Request) (*failures.Caus
 		err = req.SetColumns(causeColumns(p, req.Columns))
 	}
 	return p, err
+}
+
+// findCause describes the cause by its messages in the queue. After a redrive there are none, and those that have left
+// still tell when and why it happened.
+func findCause(ctx context.Context, req params.Request, all sources.Query, p *failures.CausePage) error {
+	found, err := findFailures(ctx, &req, all, true) // the other causes are its controls
+	if err != nil {
+		return err
+	}
+
+	p.Axis = found.Axis
+	causes := found.ByCause()
+	if i := slices.IndexFunc(causes, func(c sources.CauseOverview) bool { return c.ID == req.Cause }); i >= 0 {
+		p.Group = groupOf(&causes[i])
+	} else if !req.Left && req.View.Status().Left > 0 {
+		req.Left = true
+		err = findCause(ctx, req, all, p)
+		p.Gone, p.Acts = p.Count > 0, false
+	}
+	return err
 }
 
 // causeColumns keeps the id among the usual columns of a backlog, since the others say the cause again.

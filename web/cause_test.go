@@ -110,7 +110,7 @@ func TestFailuresCountWhatIsStillInTheQueue(t *testing.T) {
 	f.get("/failures").wantText("1 cause<", "60 failed messages", "Include 30 messages that left the queue")
 	f.get("/failures?left=1").wantText("2 causes", "90 failed messages")
 	f.get("/api/failures").wantText(`"failed":90`)
-	if page := f.get(link).wantText("ClassCastException", "None of its messages is in the queue any more"); strings.Contains(string(page.body), `id="redrive"`) {
+	if page := f.get(link).wantText("ClassCastException", "None of its messages is in the queue any more", "This is new since"); strings.Contains(string(page.body), `id="redrive"`) {
 		t.Error("the page offers to redrive what has left")
 	}
 }

@@ -29,7 +29,9 @@ func (s *Server) serveHelp(w http.ResponseWriter, r *http.Request) error {
 // topicOf returns the section of the manual that explains a failed request, or "" if its sentence
 // says all there is.
 func topicOf(f failure) string {
-	switch {
+	switch topic := wordingOf(f.Err).topic; {
+	case topic != "":
+		return topic
 	case f.Offset >= 0:
 		return "filters"
 	case f.Status == http.StatusBadRequest, f.Status == http.StatusNotFound, f.Status == http.StatusMethodNotAllowed:

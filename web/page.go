@@ -13,6 +13,7 @@ import (
 	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/views/shell"
+	"github.com/headerglass/headerglass/web/internal/acting"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -24,7 +25,8 @@ func (s *Server) frame(req *params.Request) shell.Frame {
 		names = s.sources.Names()
 	}
 	return shell.Frame{
-		SourceNames: names,
+		SourceNames:        names,
+		PlanCountsDelivery: s.cfg.Actions != nil && acting.PlanCountsDelivery(req.View),
 
 		Links:     s.links(req),
 		Assets:    s.assets,
@@ -88,7 +90,7 @@ func (s *Server) problem(v sources.View, f failure) *kit.Problem {
 			break
 		}
 		p.Title = "Evicted"
-		if some {
+		if some && !errors.Is(f.Err, params.ErrCursorExpired) {
 			p.Hint = "The oldest stored message is " + kit.Num(first)
 			if oldest := v.Status().Kept.Oldest; !oldest.IsZero() {
 				p.Hint += ", received " + kit.Stamp(oldest.Truncate(time.Millisecond))
@@ -97,7 +99,7 @@ func (s *Server) problem(v sources.View, f failure) *kit.Problem {
 		}
 	case http.StatusNotFound:
 		p.Title = "Not found"
-		if errors.Is(f.Err, params.ErrNoPage) || errors.Is(f.Err, sources.ErrNoSource) {
+		if errors.Is(f.Err, params.ErrNoPage) || errors.Is(f.Err, sources.ErrNoSource) || wordingOf(f.Err).title != "" {
 			break
 		}
 		if some {
@@ -112,13 +114,14 @@ func (s *Server) problem(v sources.View, f failure) *kit.Problem {
 		p.Title = "Busy"
 	case http.StatusConflict:
 		p.Title = "Incomplete"
-		if errors.Is(f.Err, errPick) {
-			p.Title = "Not possible now"
-		} else if errors.Is(f.Err, errBodyPrefix) {
+		if errors.Is(f.Err, errBodyPrefix) {
 			p.Hint = s.cfg.Remedies.Body
 		}
 	case http.StatusInternalServerError:
 		p.Title = "Failed"
+	}
+	if title := wordingOf(f.Err).title; title != "" {
+		p.Title, p.Status = title, 0
 	}
 	return p
 }
@@ -131,6 +134,9 @@ func wantsPart(r *http.Request) bool {
 // render writes a component as a page, or as part of one. An answer that is collected can still
 // become an error page when it fails.
 func (s *Server) render(w http.ResponseWriter, r *http.Request, status int, c templ.Component) error {
+	if _, refused := s.operator(r); refused == nil {
+		r = r.WithContext(shell.WithOperator(r.Context()))
+	}
 	h := w.Header()
 	h.Set("Content-Type", "text/html; charset=utf-8")
 	h.Add("Vary", "HX-Request")

@@ -29,7 +29,7 @@ func TestEveryRouteHasItsRole(t *testing.T) {
 	f := newFixture(t, func(c *Config, _ *archiveConfig) { c.Guard, c.Actions = guard, desk })
 	f.fill(1)
 	open := []string{"GET /healthz", "GET /readyz", "GET /oidc/callback", "GET /logout", "POST /logout"}
-	forOperators := []string{"POST /actions", "GET /api/actions", "POST /api/actions"}
+	forOperators := []string{"POST /actions", "GET /activity", "GET /api/actions", "POST /api/actions"}
 	for _, r := range withSources(f.routes()) {
 		for _, method := range []string{http.MethodGet, http.MethodHead, http.MethodPost} {
 			if !r.takes(method) {

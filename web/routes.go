@@ -64,7 +64,7 @@ func (s *Server) routes() []route {
 	step := &api.Form{
 		Summary:  "Plans an action on the matching messages, or confirms, stops or restores the one with this id",
 		Media:    "application/x-www-form-urlencoded",
-		Fields:   []string{"token", "do", "to", "m", "set", "unset", "limit", "rate", "trial", "trial_wait", "count"},
+		Fields:   []string{"token", "do", "to", "m", "set", "unset", "limit", "rate", "trial", "trial_wait", "count", "journal"},
 		Redirect: "from the page, to the action",
 	}
 	metrics := func(w http.ResponseWriter, r *http.Request) error {
@@ -112,6 +112,9 @@ func (s *Server) routes() []route {
 		{path: address.PathActions, role: viewer, postRole: operator, scoped: true,
 			answers: "Redriving, moving or deleting the matching messages; with id, the plan, progress or result",
 			on:      address.OnActions, also: actionID(), get: s.serveActions, post: s.serveActionStep, form: step, work: 2 << 20, long: true},
+		{path: address.PathActivity, role: operator,
+			answers: "The actions in the journal, each with a form that restores it",
+			get:     s.serveActivity, work: 2 << 20},
 		{path: "/api/actions", role: operator, postRole: operator, scoped: true,
 			answers: "The latest actions, and the token for taking one",
 			on:      address.OnFailures, also: actionID(), schema: "Actions",

@@ -200,7 +200,6 @@ func TestDemoTellsItsIncident(t *testing.T) {
 	user.reads("#stack", "shop.OrderListener.onOrder")
 	user.picture("cause")
 	user.click("Redrive…")
-	user.click("Plan a redrive")
 	user.hitAmong("button.go", "Try 5")
 	user.reads("#trial", "not passed")
 	user.audit("came-back")

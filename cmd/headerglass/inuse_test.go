@@ -261,7 +261,7 @@ func TestNodeActionBesideACopyTakesOnlyTheBacklog(t *testing.T) {
 
 	p.open("/")
 	p.picture("backlog")
-	p.click("Redrive…")
+	p.click("Move or delete…")
 	if got := eval[int](t, p.ctx, `document.querySelectorAll("input[name=m]").length`); got != backlog {
 		t.Errorf("%d messages can be ticked, want %d", got, backlog)
 	}

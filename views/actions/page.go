@@ -2,11 +2,13 @@
 package actions
 
 import (
+	"cmp"
 	"net/url"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/views/snippet"
@@ -67,6 +69,43 @@ type Job struct {
 	// Tried is the size of a trial that has ended, and CameBack says that it has not passed.
 	Tried    int
 	CameBack bool
+
+	// Selection has the links with the filter that chose the messages. Those of the frame are without it.
+	Selection *address.Links
+	// Asked is the form that made the plan, and TrialWait the default of its field.
+	Asked     url.Values
+	TrialWait time.Duration
+	// Sent counts the messages that an ended action has acted on, and Onward is where to go then.
+	Sent   int
+	Onward shell.WayBack
+}
+
+func (c *Choice) defaults() url.Values {
+	asked := url.Values{"set": {c.Links.State.Convert}}
+	if c.Links.State.Cause != "" && c.Matches > 5 {
+		asked.Set("trial", "5")
+	}
+	return asked
+}
+
+func (j *Job) selection() *address.Links { return cmp.Or(j.Selection, &j.Links) }
+
+func (j *Job) succeeded() bool { return j.Stage == "ended" && j.Sent > 0 && !j.CameBack }
+
+// changeable is also true for a plan without messages, which may only lack a target.
+func (j *Job) changeable() bool {
+	return j.Verb != "restore" && ((j.Stage == "planned" && j.Tried == 0) || (j.Stage == "ended" && !j.succeeded()))
+}
+
+func (j *Job) result() string {
+	count := kit.Num(j.Sent)
+	if j.Sent < j.Total {
+		count += " of " + kit.Num(j.Total)
+	}
+	if j.Verb == "redrive" {
+		return count + " sent"
+	}
+	return count + " " + j.Verb + "d"
 }
 
 func (c *Choice) heading() shell.Heading {
@@ -101,6 +140,9 @@ func (j *Job) title() string {
 	title := capital(j.Verb)
 	if j.Total > 0 {
 		title += " " + kit.Plural(j.Total, "message")
+	}
+	if j.succeeded() {
+		title = j.result()
 	}
 	if len(j.Targets) == 1 {
 		title += " to " + j.Targets[0]

@@ -64,6 +64,9 @@ func (l Links) Actions() string {
 	return l.urlOn(l.list(PathActions), s, OnActions)
 }
 
+// Activity is the page of the journal.
+func (l Links) Activity() string { return l.Base + PathActivity }
+
 // Releasing is the target of the form that releases the queue, and leads back to the page of actions.
 func (l Links) Releasing() string { return l.urlOn(PathQueues, l.State, OnActions) }
 

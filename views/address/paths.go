@@ -15,6 +15,7 @@ const (
 	PathQueues      = "/queues"
 	PathDeadLetters = "/dead-letters"
 	PathActions     = "/actions"
+	PathActivity    = "/activity"
 	PathViews       = "/views"
 	PathLogout      = "/logout"
 	PathHelp        = "/help"

@@ -2,6 +2,7 @@ package failures
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -21,6 +22,8 @@ type CausePage struct {
 	Actions []Action
 	// Acts is set if its queues can be acted on, and Plans if this user may do that on the page.
 	Acts, Plans bool
+	// Gone says that all its messages have left the queue, and that Group describes those.
+	Gone bool
 }
 
 // Action is an entry of the journal.
@@ -44,6 +47,9 @@ func (p *CausePage) heading(f *shell.Frame) shell.Heading {
 		return h
 	}
 	h.Note = kit.Plural(p.Count, "message")
+	if p.Gone {
+		h.Note = "Had " + h.Note
+	}
 	if n := len(p.Publishers); n > 3 {
 		h.Note += " from " + strings.Join(p.Publishers[:3], ", ") + " and others"
 	} else if n > 0 {
@@ -73,12 +79,37 @@ func howOften(factor float64) string {
 	return "far more often"
 }
 
-// conversion returns the change that gives a header its old type back, as --set takes it, and that type.
-func (e *Explanation) conversion() (change, to string) {
-	if c := e.Clauses[0]; len(e.Clauses) == 1 && c.Restore != "" {
-		return c.Path + ":" + c.Restore, c.Restore
+// repair returns the redrive that gives a header its old type back.
+func (e *Explanation) repair(f *shell.Frame) (_ shell.Redrive, ok bool) {
+	c := e.Clauses[0]
+	change := c.Path + ":" + c.Restore
+	return shell.Redrive{
+		Label: "Redrive them as " + c.Restore + "…", Class: "convert",
+		URL: f.Links.Converting(e.Filter, change), Set: change, Trial: true,
+	}, len(e.Clauses) == 1 && c.Restore != ""
+}
+
+// firstRepair returns the index of the first explanation that has one, or -1.
+func (p *CausePage) firstRepair(f *shell.Frame) int {
+	return slices.IndexFunc(p.Explanations, func(e Explanation) bool {
+		_, ok := e.repair(f)
+		return ok
+	})
+}
+
+// redrives returns the buttons beside the title. A repair is the main one: without it the messages would fail again.
+func (p *CausePage) redrives(f *shell.Frame) []shell.Redrive {
+	const trialSize = 5
+	buttons := []shell.Redrive{
+		{ID: "redrive", Label: "Redrive…", URL: f.Links.Unfiltered().Anytime().Actions(), Trial: p.Count > trialSize},
 	}
-	return "", ""
+	if at := p.firstRepair(f); at >= 0 {
+		repair, _ := p.Explanations[at].repair(f)
+		buttons = slices.Insert(buttons, 0, repair)
+	}
+
+	buttons[0].Class += " go"
+	return buttons
 }
 
 // shares returns the counts of an explanation in the rise and outside it, each with its total.

@@ -25,6 +25,10 @@ type Frame struct {
 	Acting              bool      // an action has borrowed the source's queue, so its state would mislead
 	Watch               bool      // something is watched
 	Now                 time.Time // what relative times count from; zero leaves them out
+	// PlanCountsDelivery says that planning an action costs messages a delivery, so that the user is asked first.
+	PlanCountsDelivery bool
+	// NoFailures says that no stored message records a failure.
+	NoFailures bool
 	// SourceNames has all sources, if there can be several.
 	SourceNames []string
 	Search      Search

@@ -54,6 +54,8 @@ type Request struct {
 	Journal, User string
 	// Anonymous tells a Desk that User has not logged in, so that everyone counts as the same person.
 	Anonymous bool
+	// Asked is the form that a page has made the request from. A Desk only hands it back in the Job.
+	Asked map[string][]string
 
 	// Filter selects the messages; nil selects all. With Chosen it is only recorded.
 	Filter *query.Filter

@@ -123,6 +123,7 @@ func (d *Desk) run(ctx context.Context, j *job, r Request, parts []SourcePart) (
 		d.update(func() { j.Stage = Planned })
 		select {
 		case <-j.confirmed:
+			d.update(func() { p.trialWaived = j.Trial == 0 })
 			return nil
 		case <-ctx.Done():
 			return ctx.Err()
@@ -171,7 +172,12 @@ func (d *Desk) Await(ctx context.Context, id string, timeout time.Duration, whil
 }
 
 // Confirm carries out a plan. For a delete, count must be its number of messages.
-func (d *Desk) Confirm(id, user string, count int) error {
+func (d *Desk) Confirm(id, user string, count int) error { return d.confirm(id, user, count, true) }
+
+// ConfirmWithoutTrial carries out the plan of a redrive at once.
+func (d *Desk) ConfirmWithoutTrial(id, user string) error { return d.confirm(id, user, 0, false) }
+
+func (d *Desk) confirm(id, user string, count int, withTrial bool) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	switch j := d.find(id); {
@@ -184,6 +190,9 @@ func (d *Desk) Confirm(id, user string, count int) error {
 	case j.Verb == Delete && count != j.Count:
 		return UsageError("to delete the messages, type their number")
 	default:
+		if !withTrial {
+			j.Trial = 0
+		}
 		j.Stage = Running
 		j.confirmed <- struct{}{}
 		return nil

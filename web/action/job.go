@@ -42,6 +42,8 @@ type Job struct {
 	// Tried is the size of a trial that has ended, and CameBack says that it has not passed.
 	Tried    int
 	CameBack bool
+	// Asked is that of the request.
+	Asked map[string][]string
 	// Queues has an entry for each of Sources.
 	Queues []actionplan.Tally
 }
@@ -58,7 +60,7 @@ type job struct {
 
 func newJob(r *Request, parts []SourcePart, stop context.CancelFunc) *job {
 	j := &job{user: r.User, anonymous: r.Anonymous, confirmed: make(chan struct{}, 1), stop: stop, censor: r.censor}
-	j.Job = Job{ID: rand.Text(), Source: parts[0].Source, Verb: r.Verb, Stage: Planning}
+	j.Job = Job{ID: rand.Text(), Source: parts[0].Source, Verb: r.Verb, Stage: Planning, Asked: r.Asked}
 	for _, part := range parts {
 		j.Sources = append(j.Sources, part.Source)
 		j.Queues = append(j.Queues, actionplan.Tally{Label: part.Source})

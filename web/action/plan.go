@@ -24,6 +24,8 @@ type Plan struct {
 
 	// Question, if not empty, is a doubt that a general consent does not cover. It is the last of Lines too.
 	Question string
+
+	trialWaived bool // by whoever has confirmed it
 }
 
 func (r *run) describe() *Plan {

@@ -30,6 +30,9 @@ type queueRun struct {
 
 func newQueueRun(r Request, part Part, shared *common) *queueRun {
 	r.Chosen, r.ID = part.Chosen, part.ID
+	if r.Verb == Restore { // it takes no message of the explorer
+		r.Chosen = nil
+	}
 	if part.Leave != nil {
 		r.Leave = part.Leave
 	}

@@ -65,7 +65,11 @@ func (r *run) do(ctx context.Context) (Report, error) {
 
 	err := r.planAll(ctx)
 	if err == nil {
-		err = r.confirm(ctx, r.describe())
+		plan := r.describe()
+		err = r.confirm(ctx, plan)
+		if plan.trialWaived {
+			r.trial = nil
+		}
 	}
 	if err == nil && !r.DryRun {
 		err = r.sendAll(ctx)

@@ -36,15 +36,22 @@ func Step(
 	case "confirm":
 		count, _ := strconv.Atoi(form.Get("count"))
 		err = desk.Confirm(id, user.Name, count)
+	case "confirm-all":
+		err = desk.ConfirmWithoutTrial(id, user.Name)
 	case "stop":
 		desk.Stop(id)
 		desk.Await(ctx, id, settleTime, action.Planned)
 	case "restore":
+		if form.Has("journal") {
+			id, err = planRestore(desk, req.View, r, form.Get("journal"))
+			break
+		}
 		if job.Report.ID == "" {
 			return job, action.ErrNoJob
 		}
 		id, err = desk.PlanAll(job.Undo(), r)
 	default:
+		r.Asked = form
 		id, err = plan(ctx, desk, req, r, form)
 	}
 	if err != nil {

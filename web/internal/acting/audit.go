@@ -3,6 +3,7 @@ package acting
 import (
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/action"
@@ -20,8 +21,8 @@ type Audit struct {
 func (a *Audit) begin(req *params.Request, form url.Values, job action.Job) error {
 	e, do := &a.Entry, form.Get("do")
 	e.Outcome = "requested"
-	if slices.Contains([]string{"confirm", "stop", "restore"}, do) {
-		e.Step = do
+	if slices.Contains([]string{"confirm", "confirm-all", "stop", "restore"}, do) {
+		e.Step = strings.TrimSuffix(do, "-all")
 		e.Verb = string(job.Verb)
 		e.Source = job.Source
 		e.Job = job.ID

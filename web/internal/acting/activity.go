@@ -1,0 +1,100 @@
+package acting
+
+import (
+	"slices"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/views/actions"
+	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+const listedEntries = 100
+
+// DescribeActivity fills in the latest actions of a journal.
+func DescribeActivity(journal string, v sources.View, page *actions.Activity) {
+	records, err := action.List(journal)
+	if err != nil {
+		page.Damage = "Some actions cannot be read; headerglass journal names them."
+	}
+	page.Total = len(records)
+
+	// A filter or an edit can quote any value. With no source open, nothing tells what is redacted.
+	redacts := len(v.Archives()) == 0 || slices.ContainsFunc(v.Archives(), func(a *archive.Archive) bool { return a.Redaction() != nil })
+	open := Sources(v)
+
+	for _, r := range slices.Backward(records[max(len(records)-listedEntries, 0):]) {
+		entry := actions.Entry{
+			ID: r.ID, Verb: string(r.Verb), User: r.User, Queue: r.Queue,
+			Started: r.Started, Planned: r.Planned, Details: details(&r, redacts),
+		}
+		entry.Done, entry.Restored, _ = action.Counts(journal, r.ID) // without its log it has nothing to restore
+		_, entry.Reachable = sourceFor(open, &r)
+		page.Entries = append(page.Entries, entry)
+	}
+}
+
+func details(r *action.Record, redacts bool) (list []string) {
+	if r.To != "" {
+		list = append(list, "to "+r.To)
+	}
+
+	switch {
+	case r.Filter != "" && redacts:
+		list = append(list, "by a filter")
+	case r.Filter != "":
+		list = append(list, r.Filter)
+	}
+
+	if redacts && len(r.Edits) > 0 {
+		list = append(list, plural.Of(len(r.Edits), "edit"))
+	} else {
+		list = append(list, r.Edits...)
+	}
+
+	if !r.Finished {
+		list = append(list, "not finished")
+	}
+	return list
+}
+
+// sourceFor returns the source of an action's queue, or else another in its virtual host. The restore itself checks
+// that the broker is the same.
+func sourceFor(open []sources.View, r *action.Record) (found sources.View, ok bool) {
+	for _, v := range open {
+		if s := v.Status(); s.VHost == r.VHost && (!ok || s.Queue == r.Queue) {
+			found, ok = v, true
+		}
+	}
+	return found, ok
+}
+
+// planRestore plans to undo an action of the journal, which may be of an earlier run or of a command.
+func planRestore(desk *action.Desk, v sources.View, r action.Request, id string) (string, error) {
+	record, err := action.Find(desk.Journal, id)
+	if err != nil {
+		return "", action.UsageError("the journal has no readable action with this id")
+	}
+
+	from, ok := sourceFor(Sources(v), &record)
+	if !ok {
+		return "", action.UsageError("open the action's queue first")
+	}
+
+	name, _ := from.Single()
+	r.ID = record.ID
+	r.Chosen = action.NewChosen(from.Archives()[0]) // for its redaction
+	return desk.Plan(name, r)
+}
+
+// PlanCountsDelivery reports whether planning an action may cost the messages of a view a delivery.
+func PlanCountsDelivery(v sources.View) bool {
+	counts := func(f source.Finding) bool {
+		return f.Risk == source.RiskRedeliveryCount || f.Risk == source.RiskUnknownLimit
+	}
+	return slices.ContainsFunc(v.Statuses(), func(s sources.Named) bool {
+		return readsQueue(s.Status) && s.Status.Stored > 0 && slices.ContainsFunc(s.Status.Preflight.Findings, counts)
+	})
+}
