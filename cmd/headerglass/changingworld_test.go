@@ -143,12 +143,12 @@ func (w *changingWorld) planAndCancel() {
 	type jobs struct{ Actions []struct{ ID, Stage string } }
 	var job jobs
 	for range 4 {
-		w.post("/api/actions?source=classic.dlq", url.Values{"do": {"delete"}}, &job)
+		w.post("/s/classic.dlq/api/actions", url.Values{"do": {"delete"}}, &job)
 		eventual(w.t, "the plan waits", func() bool {
 			return getJSON[jobs](w.t, w.site+"/api/actions?id="+job.Actions[0].ID).Actions[0].Stage == "planned"
 		})
 	}
-	w.post("/api/actions?id="+job.Actions[0].ID, url.Values{"do": {"cancel"}}, &job)
+	w.post("/api/actions?id="+job.Actions[0].ID, url.Values{"do": {"stop"}}, &job)
 
 	w.awaitEqual("plans")
 	if after := stored(); after != before {
