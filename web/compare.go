@@ -51,7 +51,7 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 	var gone []address.Key
 	var first error
 	for _, k := range keys {
-		m, err := v.Get(sources.Key(k))
+		m, err := v.Get(sources.Key{Source: cmp.Or(k.Source, s.primaryName()), Seq: k.Seq})
 		switch part, ok := kept[k]; {
 		case errors.Is(err, archive.ErrEvicted) && ok:
 			notes = append(notes, "Message "+words(k)+" was evicted. Only the headers and properties that this browser saved "+
@@ -176,7 +176,7 @@ func (s *Server) compareNeighbour(
 	}
 	none := "No " + with + " stored message has the exchange and routing key of message " + words(keys[0]) + "."
 	return &shownError{&sentenceError{errNotAlike, none}, func(failure) (templ.Component, error) {
-		p := s.frame(&params.Request{View: v})
+		p := s.frame(&params.Request{View: v, Scope: req.Scope})
 		p.Title = "Compare"
 		d := compare.Build([]facts.Message{s.factsOf(v, m)}, cmp.Or(s.params.DefaultDialect(v), v.DialectOf(m)), p.Links)
 		d.Notes = append(d.Notes, none)

@@ -4,11 +4,7 @@ import (
 	"context"
 	"net/http"
 
-	"github.com/a-h/templ"
-
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/views/queues"
-	"github.com/headerglass/headerglass/views/shell"
 )
 
 // Overview is what the page knows of a broker with a management API. An empty vhost is that of the broker's URL. Its
@@ -30,37 +26,10 @@ type QueueLister interface {
 }
 
 func (s *Server) serveDeadLetters(w http.ResponseWriter, r *http.Request) error {
-	return s.deadLettersPage(w, r, nil)
-}
-
-// deadLettersPage is the overview. failed is why the last step could not be taken, or nil.
-func (s *Server) deadLettersPage(w http.ResponseWriter, r *http.Request, failed error) error {
 	if s.cfg.Overview == nil {
 		return errNoQueues
 	}
-	req, err := s.params.ParseAnyFilter(r)
-	if err != nil {
-		return err
-	}
-	o := &queues.Overview{Empty: r.URL.Query().Get("empty") == "1", Picks: s.cfg.Pick != nil, Remedy: s.cfg.Remedies.Pick}
-	o.DeadLetters, err = s.cfg.Overview.DeadLetters(r.Context())
-	if failed == nil {
-		failed = err
-	}
-	for _, q := range o.Queues {
-		if empty := q.Depth() == 0 && !q.DepthUnknown; empty == o.Empty {
-			o.Rows = append(o.Rows, queues.Row{DeadLetterQueue: q, Source: s.cfg.Overview.SourceOf(q.VHost, q.Name)})
-		}
-	}
-	page := s.frame(&req)
-	page.Title, page.Section = "Dead letters", shell.SectionQueues
-	if failed != nil {
-		return &shownError{&sentenceError{errPick, sentence(failed)}, func(f failure) (templ.Component, error) {
-			o.Error = f.Msg
-			return queues.OverviewDocument(page, o), nil
-		}}
-	}
-	return s.render(w, r, http.StatusOK, queues.OverviewDocument(page, o))
+	return s.serveQueues(w, r)
 }
 
 // listerOf returns what lists the queues of a virtual host.

@@ -9,7 +9,6 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/web/export"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/respond"
@@ -45,7 +44,7 @@ func (s *Server) serveContentHeader(w http.ResponseWriter, r *http.Request) erro
 
 // serveBody serves a body that was kept whole, in memory or in the history.
 func (s *Server) serveBody(w http.ResponseWriter, r *http.Request) error {
-	v, _, err := s.params.View(r, address.State{})
+	v, err := s.params.View(r)
 	if err != nil {
 		return err
 	}
@@ -103,7 +102,7 @@ func (s *Server) serveWhole(w http.ResponseWriter, r *http.Request) error {
 	dialect := req.DialectOf(m)
 	m, req = archive.Message{}, params.Request{} // to wait for room may take a while
 	return s.respond.Stream(w, r, f.Memory+n, false, func(_ context.Context, out *respond.Streamed) error {
-		v, _, err := s.params.View(r, address.State{})
+		v, err := s.params.View(r)
 		if err != nil {
 			return err
 		}
@@ -143,7 +142,7 @@ func (s *Server) download(
 	octets func(archive.Message) ([]byte, error),
 ) error {
 	find := func() ([]byte, error) {
-		v, _, err := s.params.View(r, address.State{})
+		v, err := s.params.View(r)
 		if err != nil {
 			return nil, err
 		}

@@ -51,7 +51,7 @@ func (s *Server) serveExport(f export.Format) handler {
 				DialectOf:  req.DialectOf,
 				Columns:    req.Query.Columns,
 				Paths:      req.Columns,
-				Sourced:    s.sources.Several(),
+				Sourced:    req.Together || req.Source != "",
 				Last:       over.Last,
 				Count:      over.Count,
 				More:       over.More,

@@ -35,7 +35,7 @@ func (s *Server) parsePage(r *http.Request) (params.Request, error) {
 
 // firstPage returns where a browser that asks for the bare list is better off, or "".
 func (s *Server) firstPage(r *http.Request, req *params.Request) string {
-	links := address.Links{Base: s.base, Source: req.Source}
+	links := address.Links{Base: s.base, Source: req.Source, Scope: req.Scope}
 	switch {
 	case r.URL.RawQuery != "" || !strings.Contains(r.Header.Get("Accept"), "text/html"):
 	case s.cfg.Pick != nil && len(s.sources.Names()) == 0 && s.cfg.Overview != nil:

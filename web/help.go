@@ -17,7 +17,7 @@ func (s *Server) serveHelp(w http.ResponseWriter, r *http.Request) error {
 	if !ok {
 		return params.ErrNoPage
 	}
-	frame := s.frame(&params.Request{View: s.sources.View()})
+	frame := s.frame(&params.Request{View: s.params.Sources.View()})
 	title, html, err := manual.HTML(source, frame.Links.Help)
 	if err != nil {
 		return err

@@ -27,6 +27,7 @@ func (s *Server) frame(req *params.Request) shell.Frame {
 	return shell.Frame{
 		SourceNames:        names,
 		PlanCountsDelivery: s.cfg.Actions != nil && acting.PlanCountsDelivery(req.View),
+		NoFailures:         s.failed.None(req.View),
 
 		Links:     s.links(req),
 		Assets:    s.assets,
@@ -50,9 +51,9 @@ func (s *Server) errorPage(w http.ResponseWriter, r *http.Request, f failure) {
 	if len(bad) > 0 {
 		q = address.State{}
 	}
-	req := params.Request{State: q, View: s.sources.View()}
-	if v, name, err := s.params.View(r, q); err == nil {
-		req.View, req.Source = v, name
+	req := params.Request{State: q, View: s.params.Sources.View()}
+	if selected, err := s.params.Select(r, q); err == nil {
+		req = selected
 	}
 	frame, problem := s.frame(&req), s.problem(req.View, f)
 	frame.Title = problem.Title
@@ -148,7 +149,7 @@ func noStore(h http.Header) { h.Set("Cache-Control", "no-store") }
 
 // overview is a line for each of several sources; none where there is only one.
 func (s *Server) overview() []listing.Source {
-	if !s.sources.Several() {
+	if !s.params.Sources.Several() {
 		return nil
 	}
 	var list []listing.Source
@@ -160,5 +161,5 @@ func (s *Server) overview() []listing.Source {
 
 // links are those of a page that shows what req asks for.
 func (s *Server) links(req *params.Request) address.Links {
-	return address.Links{Base: s.base, Source: req.Source, State: req.State}
+	return address.Links{Base: s.base, Source: req.Source, State: req.State, Scope: req.Scope}
 }

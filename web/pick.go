@@ -10,6 +10,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/queues"
 	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/internal/gate"
@@ -54,13 +55,16 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 		}
 	case do == "all" && s.cfg.Overview != nil:
 		if err := s.cfg.Overview.ReadAll(r.Context()); err != nil {
-			return s.deadLettersPage(w, r, err)
+			return s.queuesPage(w, r, Look{}, false, &sentenceError{errPick, sentence(err)})
+		}
+		if s.primaryName() != "" {
+			links.Scope = address.BesidePrimary
 		}
 		http.Redirect(w, r, links.Failures(), http.StatusSeeOther)
 		return nil
-	case do == "open":
-		if name = s.openAtOnce(r.Context(), look); name == "" {
-			http.Redirect(w, r, links.QueuesIn(look.VHost, "look", look.Queue, "name", look.Queue), http.StatusSeeOther)
+	case do == "open", do == queues.OpenIfFree:
+		if name = s.openAtOnce(r.Context(), look, do == queues.OpenIfFree); name == "" {
+			http.Redirect(w, r, links.QueuesIn(look.VHost, "look", look.Queue), http.StatusSeeOther)
 			return nil
 		}
 	case do == "look":
@@ -94,10 +98,14 @@ func (s *Server) steerPeek(w http.ResponseWriter, r *http.Request, name string, 
 	if err != nil {
 		return err
 	}
+	steered := s.sources
+	if name == "" && !req.Together {
+		steered = s.RootSources()
+	}
 	if action == "more" {
-		err = s.sources.LookOn(name)
+		err = steered.LookOn(name)
 	} else {
-		err = s.sources.Peek(name, action)
+		err = steered.Peek(name, action)
 	}
 	if err != nil {
 		return &sentenceError{errPick, sentence(err)}
@@ -109,6 +117,8 @@ func (s *Server) steerPeek(w http.ResponseWriter, r *http.Request, name string, 
 	case action == source.AcceptCount && name != "":
 		s.awaitFirstMessages(r.Context(), name)
 		back = links.OfSource(name)
+	case section == shell.SectionQueues:
+		back = links.Queues()
 	case section == "actions":
 		back = links.Actions()
 	case section == shell.SectionFailures && req.Cause == "":
@@ -121,14 +131,41 @@ func (s *Server) steerPeek(w http.ResponseWriter, r *http.Request, name string, 
 }
 
 // openAtOnce returns the source of a queue, or "" if there is something to ask or to refuse, which the dialog says.
-func (s *Server) openAtOnce(ctx context.Context, l Look) (name string) {
+func (s *Server) openAtOnce(ctx context.Context, l Look, onlyIfFree bool) (name string) {
 	if s.cfg.Overview != nil {
-		name = s.cfg.Overview.SourceOf(l.VHost, l.Queue) // after a double click, or the browser's Back
+		name = s.cfg.Overview.SourceOf(l.VHost, l.Queue)
+	} else {
+		name = s.sources.Queues()[l.Queue]
 	}
-	if q, err := s.queue(ctx, l); name == "" && err == nil && q.Type != "stream" {
-		name, _ = s.openChecked(ctx, l)
+	if name != "" { // after a double click, or the browser's Back
+		return name
 	}
+
+	q, err := s.queue(ctx, l)
+	if err != nil {
+		return ""
+	}
+	if q.Type == "stream" {
+		l.Stream = true
+		l.From = "first"
+	}
+
+	checked, err := s.preflight(ctx, l)
+	if err != nil || checked.Verdict == source.Refuse || (onlyIfFree && disturbs(checked)) {
+		return ""
+	}
+	name, _ = s.cfg.Pick.Open(l) // the dialog's attempt shows the error
 	return name
+}
+
+// disturbs reports whether an application is known to notice the read. A sample reorders its messages.
+func disturbs(checked source.Preflight) bool {
+	if checked.Consumers > 0 {
+		return !checked.Copies
+	}
+	return slices.ContainsFunc(checked.Findings, func(f source.Finding) bool {
+		return f.Verdict == source.Warn && f.Known && !f.Accepted
+	})
 }
 
 // openChecked opens a source unless the preflight check refuses it.

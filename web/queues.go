@@ -45,6 +45,8 @@ type PickRules struct {
 	Scans  bool          // more than Window if the queue has no other consumer
 	Hold   time.Duration // after which a source ends by itself
 	Most   int           // sources open at once
+	// Replaces names the source that Open closes to stay within Most. Empty: none.
+	Replaces string
 	// Counted: queues that count deliveries may be looked into. Remedy ends the sentence that says
 	// so where they may not.
 	Counted bool
@@ -71,7 +73,10 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 	if err != nil {
 		return err
 	}
-	p := queues.Page{Find: r.URL.Query().Get("name"), Sources: s.sources.Queues(), In: asked.VHost}
+	p := queues.Page{
+		Find: r.URL.Query().Get("name"), In: asked.VHost, Empty: r.URL.Query().Get("empty") == "1",
+		Sources: s.sources.Queues(), Broker: s.cfg.Broker, Remedy: s.cfg.Remedies.Pick,
+	}
 	if len(p.Find) > maxQueueName || len(look) > maxQueueName {
 		return params.Invalid("name", "A queue name is limited to 255 bytes.")
 	}
@@ -79,18 +84,11 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 	if err != nil {
 		return err
 	}
-	listed, err := lister.List(r.Context(), p.Find)
-	if err == nil {
-		p.Queues = listed
-		s.addSourcesOf(&p)
-	} else if failed == nil {
-		failed = &sentenceError{errPick, sentence(err)}
-	}
 	if s.cfg.Pick != nil {
 		rules := s.cfg.Pick.Rules()
 		p.Pick = &queues.Pick{
 			Token: s.token, Window: rules.Window, Scans: rules.Scans, Hold: rules.Hold, Most: rules.Most, Counted: rules.Counted,
-			Remedy: rules.Remedy, Opened: s.cfg.Pick.Opened(),
+			Remedy: rules.Remedy, Replaces: rules.Replaces, Opened: s.cfg.Pick.Opened(),
 		}
 		p.Copy, p.Exchange, p.Key = copies, asked.Exchange, asked.Key
 		if look != "" {
@@ -105,8 +103,15 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 			}
 		}
 	}
+	if p.Look == nil && !p.Copy {
+		if err := s.listQueues(r, lister, &p); err != nil && failed == nil {
+			failed = &sentenceError{errPick, sentence(err)}
+		}
+	}
 	page := s.frame(&req)
-	page.Title, page.Section = "Queues", shell.SectionQueues
+	page.Search = shell.Search{OfQueues: !p.Unlisted, Text: p.Find}
+	page.Title = p.Title()
+	page.Section = shell.SectionQueues
 	if failed != nil {
 		return &shownError{failed, func(f failure) (templ.Component, error) {
 			p.Error = f.Msg
@@ -114,19 +119,6 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 		}}
 	}
 	return s.render(w, r, http.StatusOK, queues.Document(page, p))
-}
-
-// addSourcesOf replaces the sources of the URL's virtual host with those of the page's.
-func (s *Server) addSourcesOf(p *queues.Page) {
-	if p.In == "" || s.cfg.Overview == nil {
-		return
-	}
-	clear(p.Sources)
-	for _, q := range p.List {
-		if name := s.cfg.Overview.SourceOf(p.In, q.Name); name != "" {
-			p.Sources[q.Name] = name
-		}
-	}
 }
 
 // queue is one queue as the broker tells of it now. Its error is a sentence.

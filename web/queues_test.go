@@ -106,7 +106,7 @@ func TestQueuesAreListed(t *testing.T) {
 	f := picking(t, nil)
 	f.get("/").wantText(`href="/queues"`)
 	r := f.get("/queues").want(http.StatusOK).wantText(
-		"719", "limited", "(default) → parked", "dlx", "&lt;b&gt;", "3 queues", `<a href="/s/orders/">Show</a>`)
+		"719", "limited", "(default) → parked", "dlx", "&lt;b&gt;", "3 queues", `href="/s/orders/"`)
 	for _, none := range []string{"Open…", "token", "<form class=\"ask\"", "<b>"} {
 		if strings.Contains(string(r.body), none) {
 			t.Errorf("%q is on the page", none)

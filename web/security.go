@@ -142,11 +142,16 @@ func (s *Server) authenticate(next http.Handler) http.Handler {
 // the one whose page it is.
 func (s *Server) feedPath(r *http.Request) string {
 	rest, ok := strings.CutPrefix(s.relative(r.URL.Path), address.PathSource)
-	if !ok || r.URL.Query().Get("all") == "1" {
+	if !ok {
 		return address.PathFeed
 	}
 	name, _, _ := strings.Cut(rest, "/")
-	if _, err := s.sources.Of(name); err != nil || !s.sources.Several() {
+	if r.URL.Query().Get("all") == "1" {
+		name = address.AllSources
+	}
+
+	req, err := s.params.SelectSource(name, address.State{})
+	if err != nil || (req.Source == "" && req.Scope != address.BesidePrimary) {
 		return address.PathFeed
 	}
 	return address.PathSource + name + address.PathFeed

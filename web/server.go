@@ -51,6 +51,11 @@ type Config struct {
 	// Sources are where messages come from. Growing: others may come, see [Server.Sources].
 	Sources []sources.Source
 	Growing bool
+	// Primary, with Growing and one source, serves that source as if it were the only one. Those that come later
+	// are only below /s/; see address.Scope.
+	Primary bool
+	// Broker is the host and port of the broker whose queues are listed.
+	Broker string
 	// FirstFailures names a source whose failures a browser is shown first. Empty: the sources decide.
 	FirstFailures string
 	// Notes are plain sentences about the sources together. Nil: there is nothing to say.
@@ -155,6 +160,8 @@ type Server struct {
 	gate    gate.Gate
 	live    *live.Feeds
 	parts   liveParts
+	listing sharedListing
+	failed  sources.FailureCheck
 	assets  *static.Assets
 	budget  *budget.Budget
 	params  *params.Parser
@@ -249,6 +256,9 @@ func New(cfg Config) (*Server, error) {
 		Logger:          cfg.Logger,
 	})
 	s.params = &params.Parser{Sources: s.sources, Dialect: cfg.Dialect, Now: cfg.Now}
+	if err := s.setPrimaryApart(); err != nil {
+		return nil, err
+	}
 	s.respond = &respond.Responder{
 		Budget: s.budget, Pages: s.pages, Long: s.long, Logger: s.logger,
 		Stall: 30 * time.Second, MaxUpload: pasted.MaxUpload, Fail: s.answer,

@@ -234,6 +234,13 @@ func TestNodeCompatAllDeadLetterQueuesOnThePage(t *testing.T) {
 	user.reads("#dead-letters tbody tr", "s0.dlq")
 	user.reads(".aside", "2 empty dead-letter queues")
 	user.audit("overview")
+	user.find("S2")
+	user.reads("#counted", "Show all")
+	for _, queue := range []string{"s20", "s21"} { // one in each virtual host
+		user.reads("#dead-letters", queue+".dlq")
+		user.reads("#other-queues", queue)
+	}
+	user.open("/")
 	user.click("Read all 28")
 	if !a.freeRequeue {
 		user.reads("#question", "s29.dlq")

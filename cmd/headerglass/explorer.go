@@ -113,6 +113,8 @@ type exploration struct {
 	// listed is the broker whose queues the page lists, or nil. With pick, the page may open them.
 	listed *broker.Config
 	pick   bool
+	// primary is web.Config.Primary.
+	primary bool
 	// everyVHost extends both to the other virtual hosts. deadLetters is web.Config.OfDeadLetters.
 	everyVHost, deadLetters bool
 	// single says how the command can serve one source instead of several.
@@ -139,7 +141,8 @@ func (x exploration) open(sup *supervisor.Supervisor, page *web.Config) error {
 	}
 	page.OfDeadLetters = x.deadLetters
 	page.Growing = page.Growing || slices.ContainsFunc(x.specs, isSearch)
-	if len(x.specs) == 1 && !page.Growing {
+	page.Primary = x.primary
+	if x.primary || (len(x.specs) == 1 && !page.Growing) {
 		x.specs[0].Alone = true
 	}
 	if err := sup.StartAll(x.specs); err != nil {
@@ -180,7 +183,7 @@ func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) e
 	if err != nil {
 		return usageError{err.Error()}
 	}
-	if cfg.Views, err = readViews(f.Views, cfg.Sources, cfg.Growing); err != nil {
+	if cfg.Views, err = readViews(f.Views, cfg.Sources, cfg.Growing && !cfg.Primary); err != nil {
 		return err
 	}
 	site, err := web.New(cfg)
@@ -194,7 +197,7 @@ func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) e
 	defer site.Close()
 	return f.serve(ctx, std, log, site, tlsConfig, func(ctx context.Context, page string) error {
 		cfg.Watches.SetPage(page)
-		defer count(ctx, cfg.Watches, site.Sources())()
+		defer count(ctx, cfg.Watches, site.RootSources())()
 		return sup.Run(ctx, site.Sources())
 	})
 }

@@ -72,8 +72,6 @@ func pickFromPage(t *testing.T, p *publishing) {
 	do(t, ctx, "open the list", chromedp.Navigate(site+"/?view=list"))
 	until(t, ctx, "nothing is read yet", `document.body.textContent.includes("No source is open")`)
 	press(t, ctx, "Queues")
-	until(t, ctx, "the overview", `location.pathname === "/dead-letters" && document.readyState === "complete"`)
-	do(t, ctx, "the other queues", chromedp.Click(`.aside a[href^="/queues?vhost="]`))
 	until(t, ctx, "the queues are listed", `location.pathname === "/queues" && document.readyState === "complete"`)
 	says := map[string]string{
 		"pick.classic": "None is lost.",
@@ -81,8 +79,7 @@ func pickFromPage(t *testing.T, p *publishing) {
 		"pick.stream":  "Reading a stream removes nothing",
 	}
 	for _, q := range queues {
-		do(t, ctx, "open the queues", chromedp.Navigate(site+"/queues?name="+q.name))
-		press(t, ctx, "Open…")
+		do(t, ctx, "open the queues", chromedp.Navigate(site+"/queues?look="+q.name))
 		until(t, ctx, "it says what it does", fmt.Sprintf(`document.querySelector(".ask")?.textContent.includes(%q)`, says[q.name]))
 		browsertest.Axe(t, ctx, q.name)
 		press(t, ctx, "Open queue")

@@ -270,6 +270,13 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 		x.listed = new(c.config())
 		x.everyVHost = pickImplied && !x.listed.NamesVHost()
 	}
+	if pickImplied && c.named() {
+		x.primary = len(list) == 1 && !isSearch(list[0])
+
+		// A risk that was accepted for the named queue is not accepted for every queue that gets a click.
+		x.listed.Accept = nil
+		x.listed.AcceptRedeliveryCount = false
+	}
 	return c.explore(ctx, std, x)
 }
 

@@ -60,7 +60,7 @@ func resolveManagement(ctx context.Context, value string, connection *connection
 func (c *serveCmd) applyURLForm() (pickImplied bool) {
 	c.Management.value = cmp.Or(c.Management.value, managementAuto)
 	c.asks = c.private()
-	pickImplied = !c.Pick && c.private() && !c.named() && c.Config == ""
+	pickImplied = !c.Pick && c.private() && c.Config == ""
 	c.Pick = c.Pick || pickImplied
 	return pickImplied
 }

@@ -47,7 +47,7 @@ func TestURLFormImpliesPickOnlyOnAPrivatePage(t *testing.T) {
 	for line, want := range map[string]struct{ pick, asks bool }{
 		"amqp://h":                                   {true, true},
 		"serve --listen localhost:1 amqp://h":        {true, true},
-		"amqp://h q":                                 {false, true},
+		"amqp://h q":                                 {true, true},
 		"amqp://h --allow-host hg.example":           {},
 		"amqp://h --trusted-proxy 10.0.0.0/8":        {},
 		"amqp://h --token-file main.go":              {},

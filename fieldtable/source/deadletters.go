@@ -8,6 +8,10 @@ type DeadLetters struct {
 	Queues []DeadLetterQueue
 	// Others counts the other queues of each virtual host that has any queue.
 	Others map[string]int
+	// Rest are those queues, by virtual host and name.
+	Rest []QueueInVHost
+	// Cluster is the name that the broker gives itself; empty if unknown.
+	Cluster string
 	// Unattended are those of the others that hold messages and have no consumer.
 	Unattended []QueueInVHost
 	// Dropping are the queues that have a dead-letter exchange, but whose dead letters reach no queue.

@@ -68,7 +68,7 @@ func (l Links) Actions() string {
 func (l Links) Activity() string { return l.Base + PathActivity }
 
 // Releasing is the target of the form that releases the queue, and leads back to the page of actions.
-func (l Links) Releasing() string { return l.urlOn(PathQueues, l.State, OnActions) }
+func (l Links) Releasing() string { return l.queueForm(l.State, OnActions) }
 
 // Job is the page of an action. It keeps the selection, for the way back.
 func (l Links) Job(id string) string {

@@ -26,10 +26,9 @@ type Links struct {
 	// Open is the opened message, which stays open when the list beside it gets other columns; the
 	// zero Key: none.
 	Open Key
+	// Scope says what an empty Source stands for.
+	Scope Scope
 }
-
-// list is the path of one of the pages of the list that is shown.
-func (l Links) list(path string) string { return sourcePath(l.Source) + path }
 
 // sourcePath is what the paths of a source's own pages begin with.
 func sourcePath(name string) string {
@@ -403,7 +402,7 @@ func (l Links) Paste() string { return l.Base + PathPaste }
 func (l Links) Help(topic string) string { return strings.TrimSuffix(l.Base+PathHelp+"/"+topic, "/") }
 
 // LookOn is where the form goes that has more of a queue looked at. It leads back to the list.
-func (l Links) LookOn() string { return l.url(PathQueues, l.State.fromStart()) }
+func (l Links) LookOn() string { return l.queueForm(l.State.fromStart(), ^Pages(0)) }
 
 // Diff compares messages, in this order.
 func (l Links) Diff(keys ...Key) string {

@@ -2,22 +2,31 @@
 package queues
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/kit"
-	"github.com/headerglass/headerglass/views/shell"
 )
 
 // Page is what the page shows.
 type Page struct {
+	// All has every queue that the explorer covers, and SourceOf names the source that reads one. If they are
+	// nil, Queues and Sources take their place.
+	All      *source.DeadLetters
+	SourceOf func(vhost, queue string) string
+	// Broker is its host and port, and Taken is when it was asked.
+	Broker string
+	Taken  time.Time
+	// Empty gives the rows of the first table to the empty dead-letter queues.
+	Empty bool
+	// Remedy says how to allow opening queues, if Pick is nil.
+	Remedy string
+
 	source.Queues
 	Find string // what the names hold
-	// In is the virtual host that was asked for; "" for that of the broker's URL.
+	// In is the virtual host that was asked for; "" lists all, and opens in that of the broker's URL.
 	In string
 	// Sources are the names of the sources that read a queue, by the queue.
 	Sources map[string]string
@@ -44,42 +53,21 @@ type Pick struct {
 	Counted bool
 	Most    int      // that may be open
 	Opened  []string // sources that are
+	// Replaces is the source that is closed when another is opened; "": none.
+	Replaces string
 	// Remedy ends the sentence on queues that count deliveries where they may not.
 	Remedy string
 }
 
 // full reports whether no more can be opened.
-func (p *Pick) full() bool { return len(p.Opened) >= p.Most }
+func (p *Pick) full() bool { return len(p.Opened) >= p.Most && p.Replaces == "" }
 
-func (p Page) heading(f *shell.Frame) shell.Heading {
-	h := shell.Heading{Title: "Queues of " + p.VHost}
-	if f.Overview {
-		h.Back = shell.WayBack{Title: "Dead letters", URL: f.Links.DeadLetters(false)}
+// Title names the broker, so that the tabs of production and staging differ.
+func (p Page) Title() string {
+	if p.Broker == "" {
+		return "Queues"
 	}
-	return h
-}
-
-// count says how many queues are listed.
-func (p Page) count() string {
-	of := fmt.Sprintf(" of %s", kit.Plural(p.Total, "queue"))
-	switch shown := len(p.List); {
-	case shown < p.Matching:
-		return fmt.Sprintf("%s of %s matching queues; narrow the search to see the others", kit.Num(shown), kit.Num(p.Matching))
-	case p.Find != "":
-		return kit.Num(shown) + of
-	}
-	return kit.Plural(p.Total, "queue")
-}
-
-// deadLettersFirst returns the dead-letter queues, the fullest first, and then the others by name.
-func (p Page) deadLettersFirst() []source.Queue {
-	rank := func(q source.Queue) int64 {
-		if !q.HoldsDeadLetters {
-			return -1
-		}
-		return q.Depth()
-	}
-	return slices.SortedStableFunc(slices.Values(p.List), func(a, b source.Queue) int { return cmp.Compare(rank(b), rank(a)) })
+	return "Queues on " + p.Broker
 }
 
 // told returns text, or "unknown" for a value that the broker did not report.

@@ -90,7 +90,17 @@ func (l *Lister) DeadLetters(ctx context.Context, everyVHost bool) (source.DeadL
 	slices.SortStableFunc(all.Queues, func(a, b source.DeadLetterQueue) int { return cmp.Compare(b.Depth(), a.Depth()) })
 	l.addDepths(ctx, all.Queues)
 	l.addReadCosts(ctx, all.Queues)
+	if len(hosts) > 0 {
+		all.Cluster = l.clusterName(ctx)
+	}
 	return all, err
+}
+
+// clusterName tells brokers apart that are reached through tunnels on the same host.
+func (l *Lister) clusterName(ctx context.Context) string {
+	var cluster struct{ Name string }
+	_ = l.management.get(ctx, nil, &cluster, "its name", "cluster-name") // the host names the broker too
+	return cluster.Name
 }
 
 func (host *vhostQueues) addTo(all *source.DeadLetters) {
@@ -113,6 +123,7 @@ func (host *vhostQueues) addTo(all *source.DeadLetters) {
 		}
 
 		others++
+		all.Rest = append(all.Rest, source.QueueInVHost{Queue: q, VHost: host.name})
 		if unattended(q) {
 			all.Unattended = append(all.Unattended, source.QueueInVHost{Queue: q, VHost: host.name})
 		}

@@ -43,6 +43,7 @@ func (s *Supervisor) borrow(ctx context.Context, name string) (_ action.Broker, 
 		}
 	}
 	giveBack = func() {
+		s.borrowed.Delete(name)
 		m.consumer.Suspend(false)
 		// Reading again marks what has left the queue.
 		if after := m.Status(); after.Released && !after.Deleted && !after.RefreshCounts {
@@ -53,6 +54,7 @@ func (s *Supervisor) borrow(ctx context.Context, name string) (_ action.Broker, 
 	if err != nil {
 		return nil, "", nil, err
 	}
+	s.borrowed.Store(name, true)
 	m.consumer.Suspend(true)
 	s.changes.Close() // the user may have few connections
 	return router, cfg.Queue, giveBack, awaitRelease(ctx, m)

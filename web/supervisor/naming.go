@@ -104,9 +104,16 @@ type registration struct {
 // reader returns the name of the source that already reads the same as spec, or "".
 func (g *registry) reader(spec Spec) string {
 	origin, err := spec.identity()
+	if err != nil {
+		return ""
+	}
+	return g.readerOf(origin)
+}
+
+func (g *registry) readerOf(origin history.Origin) string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if i := slices.IndexFunc(g.running, func(r registration) bool { return r.origin.Same(origin) }); i >= 0 && err == nil {
+	if i := slices.IndexFunc(g.running, func(r registration) bool { return r.origin.Same(origin) }); i >= 0 {
 		return g.running[i].name
 	}
 	return ""

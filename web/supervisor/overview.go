@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -39,11 +40,10 @@ func (p *picker) DeadLetters(ctx context.Context) (source.DeadLetters, error) {
 }
 
 func (p *picker) SourceOf(vhost, queue string) string {
-	cfg, err := p.config(web.Look{VHost: vhost, Queue: queue})
-	if err != nil {
-		return ""
-	}
-	return p.supervisor.registry.reader(Spec{Broker: &cfg})
+	origin := *p.supervisor.listed
+	origin.VHost = cmp.Or(vhost, origin.VHost)
+	origin.Queue = queue
+	return p.supervisor.registry.readerOf(origin)
 }
 
 func (p *picker) ReadAll(ctx context.Context) error {

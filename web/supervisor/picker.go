@@ -1,10 +1,12 @@
 package supervisor
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -37,6 +39,7 @@ func (s *Supervisor) listQueues(page *web.Config, base broker.Config, pick, ever
 		return err
 	}
 	s.listed = &listed
+	page.Broker = strings.Join(listed.Nodes, ", ")
 	page.Queues = lister.List
 	page.Queue = lister.Queue
 	p := &picker{supervisor: s, base: base, everyVHost: everyVHost, shared: broker.NewSharedConnection()}
@@ -65,7 +68,32 @@ type picker struct {
 }
 
 func (p *picker) Rules() web.PickRules {
-	return web.PickRules{Window: p.base.Window, Scans: p.base.Scan >= broker.ScanAuto, Hold: p.base.Hold, Most: mostPicked}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return web.PickRules{
+		Window: p.base.Window, Scans: p.base.Scan >= broker.ScanAuto, Hold: p.base.Hold,
+		Most: mostPicked, Replaces: p.toReplace(),
+	}
+}
+
+// toReplace returns the source that is closed to stay within the limit: the oldest that is free to read again, or
+// else the oldest. It is never one with an action. The caller holds p.mu.
+func (p *picker) toReplace() (oldest string) {
+	if len(p.opened) < mostPicked {
+		return ""
+	}
+
+	for _, name := range p.opened {
+		m := p.supervisor.member(name)
+		if _, acting := p.supervisor.borrowed.Load(name); acting || m == nil {
+			continue
+		}
+		if s := m.Status(); s.Mode != source.Copy && s.Sampling == nil && !s.RefreshCounts {
+			return name
+		}
+		oldest = cmp.Or(oldest, name)
+	}
+	return oldest
 }
 
 func (p *picker) Opened() []string {
@@ -117,7 +145,8 @@ func (p *picker) Open(l web.Look) (string, error) {
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if len(p.opened) >= mostPicked {
+	replaced := p.toReplace()
+	if len(p.opened) >= mostPicked && replaced == "" {
 		return "", fmt.Errorf("%d sources are open from this page, which is the limit; close one first", mostPicked)
 	}
 	// The dialog does not ask about the backlog of a queue that is copied, so the source's own page does.
@@ -125,6 +154,11 @@ func (p *picker) Open(l web.Look) (string, error) {
 	name, err := p.supervisor.Start(Spec{Broker: &cfg, For: cfg.Hold, rule: rule})
 	if err != nil {
 		return "", err
+	}
+	if replaced != "" {
+		p.opened = slices.DeleteFunc(p.opened, func(other string) bool { return other == replaced })
+		p.supervisor.Stop(replaced)
+		p.supervisor.cfg.Logger.Info("a source was closed to open another", "source", replaced)
 	}
 	p.opened = append(p.opened, name)
 	p.supervisor.cfg.Logger.Info("a source was opened from the page", "source", name, "mode", cfg.Mode)

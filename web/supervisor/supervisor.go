@@ -70,6 +70,7 @@ type Supervisor struct {
 	pool     *archive.Pool // nil if Config.Unshared
 	registry registry
 	budgets  sync.Map // a *history.Budget for each history directory
+	borrowed sync.Map // has the name of each source whose queue an action holds
 	finder   finder
 	changes  broker.ChangeWatch
 	readAll  atomic.Pointer[picker]   // set once Read all was pressed

@@ -10,7 +10,6 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
-	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -53,7 +52,7 @@ func appendTagCounts(b []byte, counts map[byte]uint64) []byte {
 
 // Keys serves the header names with the number of messages that carry each.
 func (a *API) Keys(w http.ResponseWriter, r *http.Request) error {
-	v, _, err := a.Parser.View(r, address.State{})
+	v, err := a.Parser.View(r)
 	if err != nil {
 		return err
 	}
@@ -103,7 +102,7 @@ func (a *API) Completions(w http.ResponseWriter, r *http.Request) error {
 			return params.Invalid("at", "The parameter at is not an offset within the filter.")
 		}
 	}
-	v, _, err := a.Parser.View(r, address.State{})
+	v, err := a.Parser.View(r)
 	if err != nil {
 		return err
 	}

@@ -127,7 +127,7 @@ type finding struct {
 
 // Sources serves what each source reads, what it is doing and what is kept of it.
 func (a *API) Sources(w http.ResponseWriter, _ *http.Request) error {
-	return Write(w, &sourceList{convert(a.Parser.Sources.View().Statuses(), newSourceStatus)})
+	return Write(w, &sourceList{convert(a.Parser.AllSources().View().Statuses(), newSourceStatus)})
 }
 
 func newSourceStatus(s sources.Named) sourceStatus {

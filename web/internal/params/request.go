@@ -53,7 +53,10 @@ func Invalid(name, sentence string) error { return &Error{name, sentence} }
 
 // Parser reads requests. It is safe for concurrent use.
 type Parser struct {
+	// Sources are those of a URL that names none.
 	Sources *sources.Set
+	// WithOpened is set if Sources has only the primary source. It has that and the others; see [address.Scope].
+	WithOpened *sources.Set
 	// Dialect is used unless a request names one. Nil: each source's own.
 	Dialect *fieldtable.Dialect
 	Now     func() time.Time
@@ -76,6 +79,7 @@ type Request struct {
 	Source string
 	// Together is set if View merges several sources, whose cursors are texts and not numbers.
 	Together bool
+	Scope    address.Scope
 	// Preview has the fields that rows show. Nil: they are chosen from the rows.
 	Preview []*query.Operand
 }
@@ -93,10 +97,9 @@ func (p *Parser) ParseAnyFilter(r *http.Request) (req Request, err error) {
 	if err != nil {
 		return Request{}, err
 	}
-	if req.View, req.Source, err = p.View(r, q); err != nil {
+	if req, err = p.Select(r, q); err != nil {
 		return Request{}, err
 	}
-	req.State, req.Together = q, p.Sources.Several() && req.Source == ""
 	resume, err := p.resume(&req)
 	if err != nil {
 		return Request{}, err
@@ -264,20 +267,6 @@ func (r *Request) DialectOf(m archive.Message) *fieldtable.Dialect {
 		return r.Query.Dialect
 	}
 	return r.View.DialectOf(m)
-}
-
-// View returns the sources that a request is about, and the name of the source that its links lead
-// to, which is empty for all. A message opened beside the list of all sources is about all.
-func (p *Parser) View(r *http.Request, q address.State) (v sources.View, name string, err error) {
-	name = chi.URLParam(r, "source")
-	if name == "" || q.All {
-		return p.Sources.View().Observed(), "", nil
-	}
-	v, err = p.Sources.Of(name)
-	if !p.Sources.Several() {
-		name = ""
-	}
-	return v.Observed(), name, err
 }
 
 // Message returns the message that the path of r names.

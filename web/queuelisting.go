@@ -1,0 +1,82 @@
+package web
+
+import (
+	"context"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/views/queues"
+)
+
+const (
+	// Open pages share a listing for listingAge, or for listingRest times as long as the broker took over it.
+	listingAge  = 3 * time.Second
+	listingRest = 10
+)
+
+// queueListing is one answer of the management API. It is not changed once it is shared.
+type queueListing struct {
+	source.DeadLetters
+	err            error
+	taken, expires time.Time
+}
+
+// sharedListing keeps pages that refresh themselves from each asking the broker.
+type sharedListing struct {
+	refreshing sync.Mutex
+	latest     atomic.Pointer[queueListing]
+}
+
+// listQueues adds the queues to p. With an error, it adds what is known.
+func (s *Server) listQueues(r *http.Request, lister QueueLister, p *queues.Page) (err error) {
+	if s.cfg.Overview == nil {
+		p.Taken = s.cfg.Now()
+		p.Queues, err = lister.List(r.Context(), p.Find)
+		return err
+	}
+
+	list := s.freshListing
+	if r.Header.Get("Headerglass-Refresh") == "1" {
+		list = s.recentListing
+	}
+	found := list(r.Context())
+
+	p.All = &found.DeadLetters
+	p.Taken = found.taken
+	p.SourceOf = s.cfg.Overview.SourceOf
+	if _, listed := found.Others[p.In]; p.In != "" && !listed && found.err == nil {
+		_, err = lister.List(r.Context(), p.Find) // tells an unknown virtual host from an empty one
+		return err
+	}
+	return found.err
+}
+
+func (s *Server) recentListing(ctx context.Context) *queueListing {
+	s.listing.refreshing.Lock()
+	defer s.listing.refreshing.Unlock()
+
+	if latest := s.listing.latest.Load(); latest != nil && s.cfg.Now().Before(latest.expires) {
+		return latest
+	}
+	return s.freshListing(ctx)
+}
+
+func (s *Server) freshListing(ctx context.Context) *queueListing {
+	found := &queueListing{taken: s.cfg.Now()}
+	found.DeadLetters, found.err = s.cfg.Overview.DeadLetters(ctx)
+
+	now := s.cfg.Now()
+	rest := listingAge
+	if found.err == nil {
+		rest = max(rest, listingRest*now.Sub(found.taken))
+	}
+	found.expires = now.Add(rest)
+
+	if ctx.Err() == nil {
+		s.listing.latest.Store(found)
+	}
+	return found
+}
