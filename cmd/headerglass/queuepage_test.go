@@ -72,7 +72,7 @@ func TestNodeCompatOneClickOpensAnyQueueBesideTheNamedOne(t *testing.T) {
 		t.Errorf("with other queues open, got %s, want %s", got, alone)
 	}
 
-	user.hit("Release")
+	user.click("Release")
 	a.untilWaiting(t, "named", 3)
 	if n := a.waitingIn(t, "work3"); n != 0 {
 		t.Errorf("releasing the named queue has requeued %d messages of another", n)
