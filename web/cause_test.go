@@ -75,7 +75,7 @@ func sameWords(a, b string) bool {
 func TestTheListOfCausesDoesNotWaitForExplanations(t *testing.T) {
 	f := newCause(t)
 	f.fill(explainedAtOnce)
-	first := f.get("/failures").wantText(`data-explained="/failures?longer=1"`)
+	first := f.get("/failures").wantText(`data-url="/failures?longer=1" data-every="0" data-completes`)
 	if got := first.causes(); len(got) != 2 || strings.Contains(string(first.body), "was int32") {
 		t.Errorf("the first answer has %q", got)
 	}

@@ -29,6 +29,7 @@ func (s *Server) serveFailures(w http.ResponseWriter, r *http.Request) error {
 	if err = cmp.Or(err, req.FilterErr); err != nil {
 		return err
 	}
+	current := s.keepCurrent(&req, "") // first, so that a change during the search is not missed
 	found, err := findFailures(r.Context(), &req, req.Query, req.Longer || req.View.Kept() <= explainedAtOnce)
 	if err != nil {
 		return err
@@ -38,6 +39,11 @@ func (s *Server) serveFailures(w http.ResponseWriter, r *http.Request) error {
 		TimedOut: found.TimedOut(), Unexplained: !found.Explained, Complete: found.Coverage.Why == "",
 	}
 	p.Title, p.Section = "Failures", shell.SectionFailures
+	p.Current = current
+	if !p.Broker.Loading() && req.View.Kept() > explainedAtOnce {
+		p.Current.URL = p.Links.Explained()
+		p.Current.Completes = p.Unexplained && !req.Longer
+	}
 	for i, c := range found.ByCause() {
 		if i < maxFailureRows {
 			p.Groups = append(p.Groups, groupOf(&c))

@@ -52,8 +52,10 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 	req.View = req.View.At(nil) // or it would keep what is evicted while the feed lasts
 	if format := r.URL.Query().Get("format"); format == "flat" {
 		return s.serveFlatFeed(w, r, req, after)
+	} else if format == "version" {
+		return s.serveVersionFeed(w, r)
 	} else if format != "" {
-		return params.Invalid("format", "The parameter format must be flat, or be left out.")
+		return params.Invalid("format", "The parameter format must be flat or version, or be left out.")
 	}
 	view, together := req.View, req.Together
 	telling := preview.Compile(r.URL.Query()["telling"])

@@ -71,6 +71,7 @@ func (s *Server) pageAround(r *http.Request, req params.Request, selected archiv
 	}
 	if p.Page, err = s.listPage(r.Context(), req, selected); p.Cause != nil {
 		p.Title, p.Section = failures.Title(p.Cause.Cause), shell.SectionFailures
+		p.Current = s.keepCurrent(&req, p.Links.Latest())
 	}
 	return p, err
 }

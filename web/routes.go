@@ -379,7 +379,7 @@ func explanations() address.Parameter {
 }
 
 func feedFormat() address.Parameter {
-	return address.Parameter{Name: "format", Meaning: "flat: one JSON object for each message", Values: []string{"flat"}}
+	return address.Parameter{Name: "format", Meaning: "flat: one JSON object for each message; version: a value that changes with the counts", Values: []string{"flat", "version"}}
 }
 
 func actionID() []address.Parameter {

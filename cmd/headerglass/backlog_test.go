@@ -110,7 +110,7 @@ func TestNodeBacklog(t *testing.T) {
 	user.reads("body", "200 matches")
 	user.reads("#rows", "order 200 <b>not</b> found")
 	user.hit("Release")
-	user.reads("#broker", "This is a snapshot")
+	user.reads("#status", "Read ")
 	user.open("/m/200")
 	user.reads(".exception", "shop.NotFound order 200 <b>not</b> found")
 	user.audit("message")

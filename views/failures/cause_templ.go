@@ -36,7 +36,7 @@ func CauseHead(f shell.Frame, p *CausePage) templ.Component {
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
 		c := newClock(&f)
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 1, "<section id=\"cause\" class=\"narrow cause-head\" aria-label=\"Cause\" tabindex=\"-1\">")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 1, "<section id=\"cause\" class=\"narrow cause-head\" aria-label=\"Cause\" tabindex=\"-1\" data-current>")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

@@ -32,6 +32,7 @@ type Frame struct {
 	// SourceNames has all sources, if there can be several.
 	SourceNames []string
 	Search      Search
+	Current     Current
 }
 
 // Section is an entry of the navigation.

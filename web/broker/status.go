@@ -462,7 +462,7 @@ func (t *tracker) snapshot() source.Status {
 		t.copy.describe(&s, t.c, t.copyFull)
 	}
 	t.describeRead(&s)
-	if s.Released {
+	if s.Released && t.releaseNote != snapshotNote { // which ReadAt says
 		s.Notes = append(s.Notes, t.releaseNote)
 	}
 	if t.elsewhereNote != "" {

@@ -1,0 +1,54 @@
+// @ts-check
+// Updates a part of the page in place, so that the focus, a selection and open details survive.
+
+/**
+ * Makes a node look like another one.
+ * @param {ChildNode} shown
+ * @param {Node} wanted
+ */
+export function morph(shown, wanted) {
+  if (shown.isEqualNode(wanted)) return;
+  if (!(shown instanceof Element && wanted instanceof Element) || shown.tagName !== wanted.tagName) {
+    shown.replaceWith(wanted.cloneNode(true));
+    return;
+  }
+
+  for (const name of new Set([...shown.getAttributeNames(), ...wanted.getAttributeNames()])) {
+    const value = wanted.getAttribute(name);
+    if (name === "open" || value === shown.getAttribute(name)) continue;
+    if (value === null) shown.removeAttribute(name);
+    else shown.setAttribute(name, value);
+  }
+
+  const children = [...shown.childNodes];
+  wanted.childNodes.forEach((child, i) => (children[i] ? morph(children[i], child) : shown.append(child.cloneNode(true))));
+  for (const extra of children.slice(wanted.childNodes.length)) extra.remove();
+}
+
+export const controls = "a, button, summary";
+
+/**
+ * Says what a control does, without the counts in its label.
+ * @param {Element | null | undefined} control
+ */
+export function purpose(control) {
+  if (!control) return "";
+  const form = control instanceof HTMLButtonElement && control.form;
+  const sent = form ? `${form.getAttribute("action")} ${[...new FormData(form)]} ${control.value}` : "";
+  return control.id || control.getAttribute("href") || sent + control.textContent?.replace(/[\d,]/g, "");
+}
+
+/**
+ * Sorts the rows of a part as they are shown, with new rows last.
+ * @param {Element} wanted
+ * @param {Element} shown
+ */
+export function keepOrder(wanted, shown) {
+  /** @param {Element} row */
+  const key = (row) => purpose(row.querySelector(controls));
+  const places = new Map([...shown.querySelectorAll("tbody tr")].map((row, i) => [key(row), i]));
+  /** @param {Element} row */
+  const place = (row) => places.get(key(row)) ?? Number.MAX_SAFE_INTEGER;
+
+  for (const body of wanted.querySelectorAll("tbody")) body.append(...[...body.rows].sort((a, b) => place(a) - place(b)));
+}

@@ -1,0 +1,58 @@
+package web
+
+import (
+	"context"
+	"fmt"
+	"hash/fnv"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/shell"
+	"github.com/headerglass/headerglass/web/access"
+	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+// versionEvery is how often an open page is told the version of its sources.
+const versionEvery = time.Second
+
+// keepCurrent describes a page that fetches url again, or else its own, when its sources change.
+func (s *Server) keepCurrent(req *params.Request, url string) shell.Current {
+	links := s.links(req)
+	links.State = address.State{}
+	return shell.Current{Feed: links.Live() + "?format=version", URL: url, Version: s.versionOf(req.View)}
+}
+
+// versionOf changes whenever a count or the status of v may have, and with the hour, since pages say "today".
+func (s *Server) versionOf(v sources.View) string {
+	status := v.Status()
+	sum := fnv.New64a()
+	_, _ = fmt.Fprintln(sum, s.run, s.cfg.Now().Truncate(time.Hour).Unix(), v.End(), status.Left, status.Unseen(), status.Loading(),
+		status.State, status.Mode, status.Held, status.ReadAt.Unix(), status.Scan, status.RefreshCounts, status.Error, status.Notes)
+	return strconv.FormatUint(sum.Sum64(), 36)
+}
+
+// serveVersionFeed tells an open page when to fetch itself again.
+func (s *Server) serveVersionFeed(w http.ResponseWriter, r *http.Request) error {
+	signedIn := s.gate.Still(r)
+	return feedError(s.live.ServeFrames(w, r, clientOf(r), func(ctx context.Context, send func([]byte) error) error {
+		for signedIn() {
+			req, err := s.params.Parse(r) // sources come and go
+			if err != nil {
+				return err
+			}
+			if err := send(fmt.Appendf(nil, `{"version":%q}`, s.versionOf(req.View))); err != nil {
+				return err
+			}
+
+			select {
+			case <-ctx.Done():
+				return nil
+			case <-time.After(versionEvery):
+			}
+		}
+		return access.ErrLogin
+	}))
+}
