@@ -193,6 +193,7 @@ function status(message) {
   if (message.html && broker && !broker.contains(document.activeElement) && !$("#safety")?.matches(":popover-open")) {
     broker.outerHTML = message.html;
     times($("#broker"));
+    if (!$("[data-healthy]")) $("#causes")?.removeAttribute("hidden");
     draw();
   }
   put("#sources", message.sources);

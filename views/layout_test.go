@@ -154,7 +154,7 @@ func TestLayout(t *testing.T) {
 	is(
 		"columns in a narrow list",
 		`[...document.querySelectorAll("thead th")].filter(e => e.offsetWidth > 1).map(e => e.classList[0]).join()`,
-		"seq,route,col,marks",
+		"seq,route,col,col",
 	)
 	long("8,888,888")
 }

@@ -18,6 +18,9 @@ import (
 // versionEvery is how often an open page is told the version of its sources.
 const versionEvery = time.Second
 
+// queuesEvery is how often an open queue list asks for the broker's counts, which no source announces.
+const queuesEvery = 10 * time.Second
+
 // keepCurrent describes a page that fetches url again, or else its own, when its sources change.
 func (s *Server) keepCurrent(req *params.Request, url string) shell.Current {
 	links := s.links(req)

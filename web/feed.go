@@ -221,7 +221,8 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 	st := page.status
 	var buf bytes.Buffer
 	v := req.View.Now()
-	if err := shell.StatusStrip(shell.Frame{Section: shell.SectionMessages, Links: links, Broker: v.Status(), Token: s.token, Now: now}).Render(ctx, &buf); err != nil {
+	frame := shell.Frame{Section: shell.SectionMessages, Links: links, Broker: v.Status(), Token: s.token, Now: now, NoFailures: s.failed.None(v)}
+	if err := shell.StatusStrip(frame).Render(ctx, &buf); err != nil {
 		return st, err
 	}
 	st.HTML = buf.String()

@@ -112,6 +112,10 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 	page.Search = shell.Search{OfQueues: !p.Unlisted, Text: p.Find}
 	page.Title = p.Title()
 	page.Section = shell.SectionQueues
+	if p.Look == nil && !p.Copy && r.Method == http.MethodGet {
+		page.Current = s.keepCurrent(&req, "")
+		page.Current.Every = queuesEvery
+	}
 	if failed != nil {
 		return &shownError{failed, func(f failure) (templ.Component, error) {
 			p.Error = f.Msg

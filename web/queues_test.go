@@ -216,7 +216,7 @@ func TestLookOn(t *testing.T) {
 	})
 	f.add(message{headers: table("tenant", "acme")})
 	page := f.get("/?q=tenant+%3D+nobody").want(http.StatusOK).wantText(
-		"Nothing matches", "Only the oldest 1,000 of 5,200 messages were searched.", "Peek at "+kit.Num(1000)+" more", `action="/queues?q=tenant`)
+		"No match in the part", "Only the oldest 1,000 of 5,200 messages were searched.", "Peek at "+kit.Num(1000)+" more", `action="/queues?q=tenant`)
 	token := string(regexp.MustCompile(`name="token" value="([^"]+)"`).FindSubmatch(page.body)[1])
 	f.pick(nil, "do", "more", "source", "orders").want(http.StatusForbidden)
 	f.pick([]string{"Origin", "https://evil.example"}, "do", "more", "source", "orders", "token", token).

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
@@ -171,13 +170,10 @@ func (p *queuePlan) conversions(b source.Broker) (notes []string) {
 			notes = append(notes, fmt.Sprintf("Queue %q is a stream, which drops headers that are tables or arrays (%s).", t.queue, plural.Of(lose, "message")))
 		}
 	}
-	const loses = "its subject, and what else AMQP 0-9-1 cannot carry"
-	switch converted := p.named(func(it *item) bool { return it.traits.amqp10 }); {
-	case !b.AtLeast(4, 0): // the plugin of earlier releases keeps them in headers
-	case len(converted) > 0:
-		notes = append(notes, fmt.Sprintf("At least %s came from AMQP 1.0. Each loses %s.", plural.Of(len(converted), "message"), loses))
-	case slices.ContainsFunc(p.targets, func(t *target) bool { return len(t.items) > 0 }):
-		notes = append(notes, "A message that was published with AMQP 1.0 loses "+loses+". Nothing shows which ones were.")
+	// Before 4.0 the plugin keeps these in headers.
+	if converted := p.named(func(it *item) bool { return it.traits.amqp10 }); len(converted) > 0 && b.AtLeast(4, 0) {
+		notes = append(notes, fmt.Sprintf("At least %s came from AMQP 1.0. Each loses its subject, and what else AMQP 0-9-1 cannot carry.",
+			plural.Of(len(converted), "message")))
 	}
 	return notes
 }
