@@ -93,8 +93,8 @@ func TestThePageOfACause(t *testing.T) {
 	}
 	id := strings.TrimPrefix(link, "/?cause=")
 	f.get("/m/61?cause="+id).want(http.StatusOK).wantText("This is new since", `class="seqno">61<`)
-	f.get(page.link("convert")).wantText("--set &#39;retries:int32&#39; --trial 5", "$failure.cause = "+id, "Release the queue and copy the command")
-	if command := text(find(f.get(page.link("convert")).html(), "id", "command")); strings.Contains(command, "$left") {
+	f.get(page.link("button convert go")).wantText("--set &#39;retries:int32&#39; --trial 5", "$failure.cause = "+id, "Release the queue and copy the command")
+	if command := text(find(f.get(page.link("button convert go")).html(), "id", "command")); strings.Contains(command, "$left") {
 		t.Errorf("the command is %s", command)
 	}
 	f.get("/?cause=nothing").want(http.StatusOK).wantText("No stored message has this cause.")
