@@ -75,7 +75,7 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 	}
 	p := queues.Page{
 		Find: r.URL.Query().Get("name"), In: asked.VHost, Empty: r.URL.Query().Get("empty") == "1",
-		Sources: s.sources.Queues(), Broker: s.cfg.Broker, Remedy: s.cfg.Remedies.Pick,
+		Sources: s.sources.Queues(), Broker: s.cfg.BrokerHost, Remedy: s.cfg.Remedies.Pick,
 	}
 	if len(p.Find) > maxQueueName || len(look) > maxQueueName {
 		return params.Invalid("name", "A queue name is limited to 255 bytes.")

@@ -54,8 +54,8 @@ type Config struct {
 	// Primary, with Growing and one source, serves that source as if it were the only one. Those that come later
 	// are only below /s/; see address.Scope.
 	Primary bool
-	// Broker is the host and port of the broker whose queues are listed.
-	Broker string
+	// BrokerHost is the host and port of the broker whose queues are listed.
+	BrokerHost string
 	// FirstFailures names a source whose failures a browser is shown first. Empty: the sources decide.
 	FirstFailures string
 	// Notes are plain sentences about the sources together. Nil: there is nothing to say.

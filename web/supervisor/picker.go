@@ -39,7 +39,7 @@ func (s *Supervisor) listQueues(page *web.Config, base broker.Config, pick, ever
 		return err
 	}
 	s.listed = &listed
-	page.Broker = strings.Join(listed.Nodes, ", ")
+	page.BrokerHost = strings.Join(listed.Nodes, ", ")
 	page.Queues = lister.List
 	page.Queue = lister.Queue
 	p := &picker{supervisor: s, base: base, everyVHost: everyVHost, shared: broker.NewSharedConnection()}
