@@ -276,6 +276,10 @@ func TestNodeCompatAllDeadLetterQueuesOnThePage(t *testing.T) {
 
 	user.audit("cause")
 	user.click("Redrive…")
+	if !a.freeRequeue { // planning may read a quorum queue
+		user.click("Plan a redrive")
+		user.steps--
+	}
 	user.reads("h1", "Redrive 120 messages to 12 queues")
 	user.audit("plan")
 	user.hit("Send all 120 without a trial")

@@ -121,7 +121,7 @@ func copyShowsEveryArrival(t *testing.T) {
 
 	q.send(20)
 	p.awaitRows(20)
-	p.sees("Live · copy of orders")
+	p.reads("#status", "Live · copy of orders")
 	p.sees("peak") // the histogram moves the rows down when it appears
 	p.within(0)
 	until(t, p.ctx, "there is no warning", `document.querySelector("#broker .trouble") === null`)
@@ -146,7 +146,7 @@ func sampleSaysSo(t *testing.T) {
 	q := startBusyQueue(t, nil, nil)
 	p := q.explore("orders", "--management", "off")
 
-	p.sees("Sampled · requeues at once")
+	p.reads("#status", "Sampled · requeues at once")
 	q.send(20)
 	q.awaitConsumed()
 
