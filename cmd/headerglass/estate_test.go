@@ -79,9 +79,9 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 	const lines = `[...document.querySelectorAll("table.sources tbody tr")]`
 	until(t, ctx, "a line for each source: name, what is read, state", lines+`.map(
 		(r) => [...r.cells].slice(0, 3).map((c) => c.innerText.trim()).join(", ")).join("; ") ===
-		"orders, queue orders, consuming; orders.retry, queue orders.retry, consuming; " +
-		"orders.dlq, peek at queue orders.dlq, consuming; events, stream events, consuming; " +
-		"audit, copy of exchange audit, consuming; shipping, copy of queue shipping, copying"`)
+		"orders, queue orders, Live; orders.retry, queue orders.retry, Live; " +
+		"orders.dlq, peek at queue orders.dlq, Live; events, stream events, Live; " +
+		"audit, copy of exchange audit, Live; shipping, copy of queue shipping, Live"`)
 	until(t, ctx, "rate, sparkline, kept, waiting, damaged, new layouts", lines+`.every((r) =>
 		/^[\d.,]+\/s$/.test(r.cells[3].innerText) && r.cells[4].offsetWidth > 50 &&
 		r.querySelector(".spark path").getAttribute("d").split("L").length > 10 &&
