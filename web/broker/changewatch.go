@@ -89,6 +89,7 @@ func checkQueues(ctx context.Context, router *Router, consumers []*Consumer) {
 func (c *Consumer) checkQueue(ctx context.Context, router *Router) (queueCheck, error) {
 	depth, err := router.Depth(ctx, c.cfg.Queue)
 	found := queueCheck{counted: depth.Counted, gone: depth.Gone, ready: unsigned(int(depth.Ready)), consumers: depth.Consumers}
+	found.refused = err == nil && !depth.Counted
 	if err != nil || depth.Gone {
 		return found, err
 	}

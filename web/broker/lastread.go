@@ -20,6 +20,8 @@ type lastRead struct {
 	// quietFrom is when this explorer last touched the queue, and actedAt when one of its actions did.
 	quietFrom, actedAt time.Time
 
+	refusedAt time.Time // of the latest check that the broker has refused
+
 	baseline      *queueCounters
 	baselineFinal bool
 	fell, rose    bool // the depth has done so at some time
@@ -32,6 +34,7 @@ type queueCounters struct{ published, consumed int64 }
 type queueCheck struct {
 	counted   bool
 	gone      bool
+	refused   bool // the passive declare has failed
 	ready     uint64
 	consumers int64
 	atLimit   bool

@@ -9,11 +9,15 @@ import (
 // requeueLag is how long a quorum queue may take to count requeued messages as ready again.
 const requeueLag = 2 * time.Second
 
+// refusalPause spaces the checks of a queue that cannot be declared, since each is an error in the broker's log.
+const refusalPause = 30 * time.Second
+
 // restingSince returns when this explorer last touched the queue, or zero if it is too early to count it.
 func (t *tracker) restingSince() time.Time {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.read.at.IsZero() || t.lent || t.c.now().Sub(t.read.quietFrom) < requeueLag {
+	now := t.c.now()
+	if t.read.at.IsZero() || t.lent || now.Sub(t.read.quietFrom) < requeueLag || now.Sub(t.read.refusedAt) < refusalPause {
 		return time.Time{}
 	}
 	return t.read.quietFrom
@@ -35,6 +39,9 @@ func (t *tracker) checked(since time.Time, found queueCheck) bool {
 		t.s.Consumers = 0
 	} else {
 		t.read.compare(found, now)
+	}
+	if found.refused {
+		t.read.refusedAt = now
 	}
 	if found.counted || found.gone {
 		t.s.Ready = found.ready
