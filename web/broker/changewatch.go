@@ -21,7 +21,7 @@ func (w *ChangeWatch) Check(ctx context.Context, consumers []*Consumer) (checked
 	byHost := map[string][]*Consumer{}
 	for _, c := range consumers {
 		if !c.status.restingSince().IsZero() {
-			host := c.dialer.String() + " " + c.dialer.User() + " " + c.dialer.VHost()
+			host := c.initial.URL + " " + c.initial.Username + " " + c.initial.VHost
 			byHost[host] = append(byHost[host], c)
 			checked++
 		}
