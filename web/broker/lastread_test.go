@@ -55,3 +55,15 @@ func TestInterruptedReadsForgetNothing(t *testing.T) {
 		t.Error("the message would be stored twice")
 	}
 }
+
+func TestArrivalsThatWereReadAreNotNew(t *testing.T) {
+	t.Parallel()
+	status := tracker{s: source.Status{Mode: source.Peek, Depth: 8}}
+	status.requeueing(12)
+	status.lost(time.Now())
+
+	status.read.compare(queueCheck{counted: true, ready: 12}, time.Now())
+	if status.read.change.Any() {
+		t.Errorf("got %+v, want no change", status.read.change)
+	}
+}

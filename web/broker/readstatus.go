@@ -53,7 +53,8 @@ func (t *tracker) checked(since time.Time, found queueCheck) bool {
 // endRead starts the comparison, unless it runs; the caller holds mu.
 func (t *tracker) endRead(at time.Time) {
 	if t.s.Mode == source.Peek && t.read.at.IsZero() {
-		t.read = lastRead{at: at, depth: t.s.Depth, quietFrom: at, actedAt: t.read.actedAt}
+		depth := max(t.s.Depth, t.reached) // messages may have arrived after the last count
+		t.read = lastRead{at: at, depth: depth, quietFrom: at, actedAt: t.read.actedAt}
 	}
 }
 
