@@ -64,7 +64,7 @@ func TestNodeCompatThePageStaysTrue(t *testing.T) {
 	}
 	for _, i := range w.random.Perm(len(steps)) {
 		steps[i].take()
-		w.expectHonest(steps[i].name)
+		w.awaitEqual(steps[i].name)
 	}
 }
 
@@ -116,7 +116,7 @@ func (w *changingWorld) overflow() {
 	w.awaitEqual("a new queue")
 
 	w.fail("bounded.dlq", 1+w.random.IntN(10))
-	w.expectHonest("an overflow")
+	w.awaitEqual("an overflow")
 	w.remove("bounded.dlq")
 }
 
@@ -136,7 +136,7 @@ func (w *changingWorld) restart() {
 // planAndCancel replaces each plan at once, which interrupts the read that follows it.
 func (w *changingWorld) planAndCancel() {
 	w.fail("classic.dlq", 600)
-	w.expectHonest("a backlog")
+	w.awaitEqual("a backlog")
 	stored := func() int { return getJSON[struct{ Stored int }](w.t, w.site+"/api/status").Stored }
 	before := stored()
 
@@ -186,20 +186,19 @@ func (w *changingWorld) refresh() {
 	w.post("/queues", url.Values{"do": {string(button[1])}}, nil)
 }
 
-// expectHonest waits until the page is right or says that it is old, and then until Refresh has made it right.
-func (w *changingWorld) expectHonest(step string) {
-	eventual(w.t, "the page is right or says that it is old after "+step, func() bool { return w.equal() || w.saysOld() })
-	if !w.equal() {
-		w.refresh()
-	}
-	w.awaitEqual(step)
-}
-
+// awaitEqual presses Refresh only while the page says that it is old. A page that is wrong and silent never passes.
 func (w *changingWorld) awaitEqual(step string) {
 	_, atLimit := w.holds["bounded.dlq"]
 	eventual(w.t, "the page equals the broker after "+step, func() bool {
-		status := statusOnPage(w.t, w.site+"/failures")
-		return strings.HasPrefix(status, "Read ") && w.equal() && (atLimit || w.coverage().Complete)
+		rests := strings.HasPrefix(statusOnPage(w.t, w.site+"/failures"), "Read ") &&
+			getJSON[struct{ Held int }](w.t, w.site+"/api/status").Held == 0
+		if rests && w.equal() && (atLimit || w.coverage().Complete) {
+			return true
+		}
+		if rests && w.saysOld() {
+			w.refresh()
+		}
+		return false
 	})
 	w.awaitBroker()
 }
@@ -227,7 +226,7 @@ func (w *changingWorld) equal() bool {
 	}
 	slices.Sort(want)
 
-	_, got := numbered(`"message_id":"(\d+)"`, string(get(w.t, w.site+"/export.jsonl?q=NOT+$left", http.StatusOK)))
+	_, got := numbered(`"text":"(\d+)"`, string(get(w.t, w.site+"/api/values?of=$message_id&limit=1000&q=NOT+$left", http.StatusOK)))
 	page := string(get(w.t, w.site+"/failures", http.StatusOK))
 	return slices.Equal(got, want) && strings.Contains(page, fmt.Sprintf(">%d failed messages", len(want)))
 }

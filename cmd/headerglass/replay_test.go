@@ -110,7 +110,7 @@ func TestReplayOfExports(t *testing.T) {
 			t.Errorf("%s: readyz says %q", format, ready)
 		}
 		if page := string(get(t, r.site+"/", http.StatusOK)); !strings.Contains(page, "saved") ||
-			!strings.Contains(page, "replay: files, no broker") {
+			!strings.Contains(page, "from files") {
 			t.Errorf("%s: the page does not say where the messages are from", format)
 		}
 		if code, log := r.end(t); code != exitOK || !strings.Contains(log, "200 messages") {

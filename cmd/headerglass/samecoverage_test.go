@@ -95,11 +95,12 @@ func TestNodeCompatQueuesAreReadAgainWhereThatIsHarmless(t *testing.T) {
 	site, end := startPicking(t, "--amqp", a.url, "--management", a.management, "--dead-letters", "--accept", "redelivery-count", "--hold", "8s")
 	defer end()
 	awaitStored(t, site, 3)
-	awaitStatus(t, site, "Read ")
+	for _, queue := range []string{"classic.dlq", "quorum.dlq", "purged.dlq"} {
+		a.untilWaiting(t, queue, 1) // a reader that still holds its queue would get the arrivals
+	}
 
 	a.put("", "quorum.dlq", 1, 11)
 	a.put("", "classic.dlq", 1, 101)
-	a.untilWaiting(t, "purged.dlq", 1)
 	_, err := a.ch.QueuePurge("purged.dlq", false)
 	noError(t, err)
 
