@@ -36,6 +36,7 @@ func (s *Server) serveFailures(w http.ResponseWriter, r *http.Request) error {
 	}
 	p := failures.Page{
 		Frame: s.frame(&req), Matched: found.Matched, Failed: found.Failed, Other: found.Other, Axis: found.Axis,
+		Truncated: found.Truncated, Unrecorded: found.Unrecorded,
 		TimedOut: found.TimedOut(), Unexplained: !found.Explained, Complete: found.Coverage.Why == "",
 	}
 	p.Title, p.Section = "Failures", shell.SectionFailures
@@ -44,11 +45,16 @@ func (s *Server) serveFailures(w http.ResponseWriter, r *http.Request) error {
 		p.Current.URL = p.Links.Explained()
 		p.Current.Completes = p.Unexplained && !req.Longer
 	}
-	for i, c := range found.ByCause() {
+
+	var groups []failures.Group
+	for _, c := range found.ByCause() {
+		groups = append(groups, groupOf(&c))
+	}
+	for i, g := range failures.Fold(groups) {
 		if i < maxFailureRows {
-			p.Groups = append(p.Groups, groupOf(&c))
+			p.Groups = append(p.Groups, g)
 		} else {
-			p.Other += c.Count
+			p.Other += g.Count
 		}
 	}
 	return s.render(w, r, http.StatusOK, failures.Document(p))
@@ -70,7 +76,7 @@ func findFailures(ctx context.Context, req *params.Request, q sources.Query, exp
 
 func groupOf(c *sources.CauseOverview) failures.Group {
 	g := failures.Group{
-		Cause: c.Cause, Timeline: c.Timeline, Publishers: c.Publishers, Example: address.Key(c.Example),
+		Cause: c.Cause, Text: c.Text, Timeline: c.Timeline, Publishers: c.Publishers, Example: address.Key(c.Example),
 		Trend:     failures.Trend{Since: c.Since, Until: c.Until, Factor: c.Factor, New: c.New, Ended: c.Ended},
 		Explained: failures.Part{Queues: c.Explained.Queues, Count: c.Explained.Count, During: c.Explained.During},
 		Common:    len(c.Explanations) == 0,

@@ -17,7 +17,6 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views"
 	"github.com/headerglass/headerglass/views/address"
-	"github.com/headerglass/headerglass/views/failures"
 	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/views/shell"
@@ -70,7 +69,7 @@ func (s *Server) pageAround(r *http.Request, req params.Request, selected archiv
 		return p, err
 	}
 	if p.Page, err = s.listPage(r.Context(), req, selected); p.Cause != nil {
-		p.Title, p.Section = failures.Title(p.Cause.Cause), shell.SectionFailures
+		p.Title, p.Section = p.Cause.Name(), shell.SectionFailures
 		p.Current = s.keepCurrent(&req, p.Links.Latest())
 	}
 	return p, err

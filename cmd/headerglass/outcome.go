@@ -63,6 +63,8 @@ func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage,
 		why = "the export that was read lacks messages of its source"
 	case covered.Why == sources.ShortSample:
 		why = "the queue has a consumer, and was only sampled"
+	case covered.Why == sources.ShortBody:
+		why = "the bodies of the rest are truncated, so their causes are unknown; raise --body-limit"
 	case covered.Why == sources.ShortHeld:
 		why = "another client holds the rest unacked"
 	case covered.Why == sources.ShortDelayed:

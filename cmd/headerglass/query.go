@@ -238,6 +238,9 @@ func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answe
 		_, _ = fmt.Fprintf(stderr, "headerglass: %s undecided: the value to count or sort by cannot be read, because the headers are damaged, "+
 			"or the body is truncated, too large, in an unknown encoding or not JSON\n", plural.Of(a.Unreadable, "matching message"))
 	}
+	if a.Unrecorded > 0 {
+		_, _ = fmt.Fprintf(stderr, "headerglass: %s without a recorded failure\n", plural.Of(a.Unrecorded, "message"))
+	}
 	if a.Unexplained != nil {
 		_, _ = fmt.Fprintf(stderr, "headerglass: the groups have no start times and no explanations: %v\n", a.Unexplained)
 	}
@@ -250,7 +253,7 @@ func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answe
 			sources.ShortMemory: "the explorer has evicted the rest",
 		}
 	}
-	err := incomplete(ctx, stderr, covered, advice)
+	err := incomplete(ctx, stderr, covered.WithTruncated(a.Truncated), advice)
 	if a.Bounded {
 		_, _ = fmt.Fprintln(stderr, "headerglass: incomplete: there are too many distinct values, so rare ones are not listed; narrow it with --q")
 		return exitCode(exitIncomplete)

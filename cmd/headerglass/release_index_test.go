@@ -7,8 +7,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/eventually"
 	"github.com/headerglass/headerglass/web/history"
 )
 
@@ -65,5 +68,30 @@ func TestRelease_IndexIsUsedUntilItsVersionChanges(t *testing.T) {
 				query.IndexVersion, unindexed, storedVersion)
 		}
 		noError(t, h.Close())
+	}
+}
+
+func TestRelease_AnOlderIndexIsBuiltAgain(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(storedBy(t, "2abac08"), "indexed")
+	scanned := asked(t, "", "query", dir, "--failures")
+
+	h, err := history.Open(filepath.Join(dir, "orders"), history.Config{Index: true})
+	noError(t, err)
+	_, err = h.Load(archive.New(archive.Config{MaxBytes: 16 << 20, Shelf: h}), 0)
+	noError(t, err)
+	eventually.True(t, time.Minute, "all is indexed", func() bool { return h.Stats().Unindexed == 0 })
+	noError(t, h.Close())
+
+	reopened, err := history.View(filepath.Join(dir, "orders"), slog.New(slog.DiscardHandler))
+	noError(t, err)
+	if n := reopened.Stats().Unindexed; n > 0 {
+		t.Errorf("%d messages have no stored index", n)
+	}
+	noError(t, reopened.Close())
+
+	indexedHistoryOpensWhole(t, dir)
+	if indexed := asked(t, "", "query", dir, "--failures"); indexed != scanned {
+		t.Errorf("the new index gives %s, want %s", indexed, scanned)
 	}
 }

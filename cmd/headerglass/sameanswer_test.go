@@ -62,6 +62,7 @@ func TestEveryFrontEndGivesTheSameAnswer(t *testing.T) {
 			for filter, want := range map[string]int{
 				"sent < '2027-01-01'": inMilliseconds, "$body CONTAINS 'Müller'": sameAnswerMessages / 2,
 				"$body.order = 'ORD-4711'": 1, "ORD-4711": 2, "NOT tenant OR tenant": sameAnswerMessages,
+				"$failure.convention = custom": sameAnswerMessages / 10, "$failure.message = 'no rate'": sameAnswerMessages / 5,
 			} {
 				if got := len(s.want[filter]); got != want {
 					t.Errorf("%s: every front end finds %d, want %d", filter, got, want)
@@ -149,6 +150,7 @@ func seededFilters(r *rand.Rand) []string {
 		"tenant = acme", "tenant", "retries > 1", "type(retries) = longstr", "sent < '2027-01-01'", "$failure.reason = rejected",
 		"$time >= '2026-05-28T21:00:00Z' AND $failure.time", "$body CONTAINS 'Müller'", "$body LIKE '%paid%'", "$body.total > 40",
 		"$body.inner.n = 1", "anywhere('glob')", "$routing_key = 'order.1'", "$size > 100",
+		"$failure.convention = custom", "$failure.message = 'no rate'",
 	}
 	filters := slices.Concat([]string{"NOT tenant OR tenant", "ORD-4711", "$body.order = 'ORD-4711'"}, conditions)
 	pick := func() string {
@@ -166,7 +168,13 @@ func seededMessage(t *testing.T, r *rand.Rand, i int) demoserver.Message {
 	const died = 1_780_000_000 // seconds since 1970
 	body := fmt.Appendf(nil, `{"order":"ORD-%d","name":"%s","status":"%s","total":%d,"inner":"{\"n\":%d}"}`,
 		4707+i, []string{`Müller`, `Meier`, `M\u00fcller`, `Schulz`}[i%4], []string{"paid", "open"}[r.IntN(2)], r.IntN(100), r.IntN(3))
-	body, encoding := seededWrapping(t, r, body)
+	encoding := ""
+	if i%10 == 9 {
+		body = append([]byte(`{"error":"no rate","original_message":{},`), body[1:]...)
+	} else {
+		body, encoding = seededWrapping(t, r, body)
+	}
+
 	properties := []wire.Property{{Name: "headers", Raw: encode.Table(func(e *encode.Encoder) {
 		if tenant := []string{"acme", "globex", ""}[r.IntN(3)]; tenant != "" {
 			e.Str("tenant", tenant)
@@ -176,6 +184,9 @@ func seededMessage(t *testing.T, r *rand.Rand, i int) demoserver.Message {
 			e.Str("retries", fmt.Sprint(n))
 		} else {
 			e.Int32("retries", n)
+		}
+		if i%10 == 8 {
+			e.Str("x-last-error", "no rate")
 		}
 		if i == 3 {
 			e.Str("order", "ORD-4711")

@@ -41,6 +41,9 @@ func (c Cause) Filter() string {
 	return strings.Join([]string{is("reason", c.Reason), is("queue", c.Queue), is("type", c.Type), is("template", c.Template)}, " AND ")
 }
 
+// SharedText returns the Text of two groups of this cause together.
+func (c Cause) SharedText(a, b string) string { return failure.SharedText(c.Template, a, []byte(b)) }
+
 // Compare orders groups of the same size.
 func (c Cause) Compare(other Cause) int {
 	return cmp.Or(strings.Compare(c.Reason, other.Reason), strings.Compare(c.Queue, other.Queue),
@@ -57,8 +60,10 @@ type CauseGroup struct {
 	Example uint64
 	// Part is the index of the part that has the example.
 	Part int
+	// Text is the cause's template with the values that all of these messages share.
+	Text string
 
-	reason string
+	reason, template string
 }
 
 // Add adds other messages of the same cause. It reports whether their example replaced g's.
@@ -68,6 +73,8 @@ func (g *CauseGroup) Add(other *CauseGroup) (newer bool) {
 	}
 	g.Timeline.Add(other.Timeline)
 	g.addReason([]byte(other.reason))
+	g.template = cmp.Or(g.template, other.template)
+	g.Text = failure.SharedText(g.template, g.Text, []byte(other.Text))
 	for name, n := range other.Publishers {
 		g.addPublisher([]byte(name), n)
 	}
@@ -76,6 +83,13 @@ func (g *CauseGroup) Add(other *CauseGroup) (newer bool) {
 
 func (g *CauseGroup) isLatest(at time.Time, seq uint64) bool {
 	return g.Count == 0 || at.After(g.Last) || (at.Equal(g.Last) && seq > g.Example)
+}
+
+func (g *CauseGroup) addText(template, text []byte) {
+	if g.template == "" {
+		g.template = string(template)
+	}
+	g.Text = failure.SharedText(g.template, g.Text, text)
 }
 
 func (g *CauseGroup) addReason(reason []byte) {
@@ -100,6 +114,9 @@ type Causes struct {
 	// of them that are in no group because there were too many causes. Frequent causes always have a
 	// group, and the count of every group is exact.
 	Matched, Failed, Other uint64
+	// Truncated counts the matches that are in no group because too little of the body is stored to tell the cause, or
+	// whether they have failed. Unrecorded counts those that record no failure.
+	Truncated, Unrecorded uint64
 	Explain
 }
 
@@ -120,6 +137,7 @@ func (q *Filter) Causes(ctx context.Context, s archive.Snapshot, r PageRequest, 
 // it groups them by its values instead; a message whose value is unreadable, long, a table or an array is in none.
 func (p Parts) Causes(ctx context.Context, by *Operand, axis Axis, limit int) (Causes, error) {
 	var all Causes
+	var causeless, undecided uint64
 	found, err := tally[CauseGroup, *causeCounter]{
 		table: heavy.New(max(maxCauses, limit), func(into, from *CauseGroup) { into.Add(from) }),
 		newCollector: func(part int, table *heavy.Table[CauseGroup], columns archive.Columns) *causeCounter {
@@ -132,7 +150,12 @@ func (p Parts) Causes(ctx context.Context, by *Operand, axis Axis, limit int) (C
 			}
 			return c
 		},
-		done: func(c *causeCounter) { all.Matched, all.Failed = all.Matched+c.matched, all.Failed+c.failed },
+		done: func(c *causeCounter) {
+			all.Matched += c.matched
+			all.Failed += c.failed
+			causeless += c.causeless
+			undecided += c.undecided
+		},
 	}.run(ctx, p)
 	all.Groups = make(map[Cause]*CauseGroup, len(found.entries))
 	for _, e := range found.entries {
@@ -142,7 +165,10 @@ func (p Parts) Causes(ctx context.Context, by *Operand, axis Axis, limit int) (C
 		}
 		all.Groups[cause] = &e.Payload
 	}
-	all.Other, all.Explain = unlisted(all.Failed, found.entries), found.explain
+	all.Other = unlisted(all.Failed-causeless, found.entries)
+	all.Truncated = causeless + undecided
+	all.Unrecorded = all.Matched - all.Failed - undecided
+	all.Explain = found.explain
 	return all, err
 }
 
@@ -155,19 +181,32 @@ type causeCounter struct {
 	index           indexReader
 	grouper         *grouper
 	matched, failed uint64
+	// Of the messages with a truncated record, the causeless have failed, and the undecided may have.
+	causeless, undecided uint64
 }
 
 // note counts the current message.
 func (c *causeCounter) note(s *Scratch) {
 	c.matched++
 	if _, p := s.failure(); p != present {
+		if s.failed.reader.Truncated() {
+			c.undecided++
+		}
 		return
 	}
+
 	c.failed++
+	byCause := c.grouper.by == nil
+	if byCause && s.failed.reader.Truncated() {
+		c.causeless++
+	}
 	for _, key := range c.grouper.keys(s) {
 		if e := c.table.Add(key, 1); e != nil {
 			e.Payload.Part = c.part
 			e.Payload.note(s, s.eventTime(), c.axis)
+			if byCause {
+				e.Payload.addText(s.cause().Masked, s.cause().Text)
+			}
 		}
 	}
 }

@@ -43,7 +43,7 @@ func (s *Scratch) failure() (*failure.Failure, presence) {
 		switch c.read = true; {
 		case c.failure != nil:
 			c.presence = present
-		case damaged || s.tableState() == unreadable:
+		case damaged || reader.Truncated() || s.tableState() == unreadable:
 			c.presence = unreadable
 		default:
 			c.presence = absent
@@ -96,10 +96,13 @@ func failureProperties() []property {
 	of := func(name string, kind propertyKind, meaning string, load func(*Scratch, fail, *datum) bool) property {
 		return property{"failure." + name, kind, meaning, func(s *Scratch, d *datum) presence {
 			f, p := s.failure()
-			if p == present && !load(s, f, d) {
-				return absent
+			if p != present || load(s, f, d) {
+				return p
 			}
-			return p
+			if s.failed.reader.Truncated() {
+				return unreadable
+			}
+			return absent
 		}}
 	}
 	text := func(name, meaning string, get func(*Scratch, fail) []byte) property {
@@ -167,10 +170,21 @@ type Failure struct {
 	Attempts                    uint64
 	RootType, RootMessage       string
 	Site, Cause                 string
+	// Truncated says that the failure is recorded in a body of which too little is stored to tell its cause.
+	Truncated bool
+
+	messageHeader string
 }
 
 // Resets reports whether a retry removes a header that the framework has added.
-func (f *Failure) Resets(header string) bool { return failure.Resets(f.Convention, header) }
+func (f *Failure) Resets(header string) bool {
+	return failure.Resets(f.Convention, header) || (header != "" && header == f.messageHeader)
+}
+
+// KeepsCount reports whether a header is the application's own count of attempts, which a retry does not reset.
+func (f *Failure) KeepsCount(header string) bool {
+	return f.Convention == failure.Custom && failure.CountsRetries(header)
+}
 
 // ResetBody returns a message's body without what the framework has recorded of the failure there. exact is false,
 // and the body unchanged, if that cannot be removed without changing more.
@@ -203,6 +217,7 @@ func FailureOf(m archive.Message, d *fieldtable.Dialect) *Failure {
 		Queue: text(f.Queue), Exchange: text(f.Exchange), RoutingKey: text(f.RoutingKey),
 		Time: f.Time, Attempts: f.Attempts,
 		RootType: text(c.Type), RootMessage: text(c.Message), Site: text(c.Site), Cause: text(c.ID),
+		Truncated: r.Truncated(), messageHeader: string(f.MessageHeader),
 	}
 }
 

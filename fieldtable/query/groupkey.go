@@ -45,6 +45,9 @@ func (g *grouper) keys(s *Scratch) [][]byte {
 	g.found = g.found[:0]
 	g.buffer = g.buffer[:0]
 	g.present = false
+	if g.by == nil && s.failed.reader.Truncated() {
+		return nil
+	}
 	if g.by == nil {
 		g.buffer = s.appendCause(g.buffer)
 		g.found = append(g.found, g.buffer)

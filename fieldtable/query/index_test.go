@@ -199,7 +199,7 @@ func sameFailures(t *testing.T, s archive.Snapshot, q *Filter, r PageRequest, ax
 		got := map[any]string{"all": fmt.Sprint(describe(all), causes.Matched, causes.Failed, causes.Other,
 			seqs(sorted.Messages), sorted.Matched, errTimeline, errCauses, errSorted)}
 		for cause, g := range causes.Groups {
-			got[cause] = fmt.Sprint(describe(g.Timeline), g.Example, g.Publishers)
+			got[cause] = fmt.Sprint(describe(g.Timeline), g.Example, g.Publishers, g.Text)
 		}
 		return got
 	}

@@ -27,6 +27,7 @@ type summarizer struct {
 	times        instants
 	sizes, stamp []extreme
 	hugeSize     bool
+	truncated    bool // the cause of a message is unknown
 }
 
 type kindSummary struct {
@@ -62,13 +63,16 @@ func (z *summarizer) add(s *Scratch, m archive.Message, shelvedShape uint16) {
 }
 
 func (z *summarizer) addCause(s *Scratch, at time.Time) {
-	if _, p := s.failure(); p != present {
+	_, p := s.failure()
+	z.truncated = z.truncated || s.failed.reader.Truncated()
+	if p != present {
 		return
 	}
 	z.cause = s.appendCause(z.cause[:0])
 	z.key = appendBytes(z.key[:0], z.cause)
 	if e := z.causes.Add(z.key, 1); e != nil {
 		e.Payload.note(s, at, Axis{})
+		e.Payload.addText(s.cause().Masked, s.cause().Text)
 		e.Payload.times.add(at)
 	}
 }
@@ -95,9 +99,10 @@ func (z *summarizer) finish(section func(name string, data []byte)) {
 			return k.received.append(binary.AppendUvarint(binary.AppendUvarint(dst, k.Damaged), k.Newest-z.segment.First()))
 		}))
 	}
-	if !z.causes.Overflowed() {
+	if !z.causes.Overflowed() && !z.truncated {
 		section(sectionCauses, appendEntries(z.causes, func(dst []byte, g *causeSummary) []byte {
 			dst = g.times.append(binary.AppendUvarint(dst, g.Example-z.segment.First()))
+			dst = appendBytes(dst, g.Text)
 			dst = appendCount(appendBytes(dst, g.reason), len(g.Publishers))
 			for _, publisher := range slices.Sorted(maps.Keys(g.Publishers)) {
 				dst = binary.AppendUvarint(appendBytes(dst, publisher), g.Publishers[publisher])
@@ -151,6 +156,7 @@ func (c *causeCounter) addSummary(g archive.Segment) bool {
 	for names := varints(section.bytes()); n > 0 && len(names) > 0; n-- {
 		example := g.First() + section.uint()
 		times := readInstants(&section)
+		text := section.bytes()
 		reason := section.bytes()
 		c.failed += times.count
 		e := c.table.Add(names.bytes(), times.count)
@@ -167,6 +173,10 @@ func (c *causeCounter) addSummary(g archive.Segment) bool {
 			e.Payload.Example, e.Payload.Part = example, c.part
 		}
 		e.Payload.addReason(reason)
+		if e.Payload.Count == 0 {
+			e.Payload.template = causeOf(e.Key, nil).Template
+		}
+		e.Payload.addText(nil, text)
 		e.Payload.addInstants(&times, c.axis)
 	}
 	return true

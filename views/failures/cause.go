@@ -36,7 +36,7 @@ type Action struct {
 }
 
 func (p *CausePage) heading(f *shell.Frame) shell.Heading {
-	h := shell.Heading{Title: Title(p.Cause), Back: shell.WayBack{Title: "Failures", URL: f.Links.Unfiltered().Failures(), Shared: true}}
+	h := shell.Heading{Title: p.Name(), Back: shell.WayBack{Title: "Failures", URL: f.Links.Unfiltered().Failures(), Shared: true}}
 	if h.Title == "" {
 		h.Title = "Cause " + f.Links.State.Cause
 	}

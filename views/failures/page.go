@@ -2,6 +2,7 @@
 package failures
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -21,6 +22,8 @@ type Page struct {
 	// Matched counts the messages that match, Failed those that record a failure, and Other those whose
 	// cause is not shown.
 	Matched, Failed, Other uint64
+	// Truncated and Unrecorded are those of [query.Causes].
+	Truncated, Unrecorded uint64
 	// TimedOut says that some stored messages were not searched.
 	TimedOut bool
 	// Axis is the time that the bars of the groups cover.
@@ -35,6 +38,10 @@ type Group struct {
 	query.Timeline
 	Publishers []string
 	Example    address.Key
+	// Text is the template with the values that all of its messages share.
+	Text string
+	// folded has the causes of a row that stands for several.
+	folded []Group
 	// Traits are not shown.
 	//
 	// Deprecated: Use Explanations.
@@ -107,12 +114,21 @@ func Title(c query.Cause) string {
 	return title
 }
 
+// Name is the title of the cause, with the values that all of its messages share.
+func (g *Group) Name() string {
+	c := g.Cause
+	c.Template = g.text()
+	return Title(c)
+}
+
+func (g *Group) text() string { return cmp.Or(g.Text, g.Template) }
+
 // message is what goes after the title.
 func (g *Group) message() string {
 	if g.Type == "" {
 		return ""
 	}
-	return g.Template
+	return g.text()
 }
 
 func (g *Group) hasException() bool { return g.Type != "" || g.Template != "" || g.Site != "" }
@@ -188,12 +204,25 @@ func (g *Group) tag() string {
 
 func (p *Page) title() string {
 	switch {
+	case len(p.Groups) == 0 && p.Failed+p.Truncated > 0:
+		return "No known cause"
+	case len(p.Groups) == 0 && p.Unrecorded > 0:
+		return p.unrecorded()
 	case len(p.Groups) == 0:
 		return "No failures"
 	case p.Links.State.By != "":
 		return kit.Plural(len(p.Groups), "value") + " of " + p.Links.State.By
 	}
-	return kit.Plural(len(p.Groups), "cause")
+
+	causes := 0
+	for i := range p.Groups {
+		causes += max(len(p.Groups[i].folded), 1)
+	}
+	return kit.Plural(causes, "cause")
+}
+
+func (p *Page) unrecorded() string {
+	return kit.Plural(p.Unrecorded, "message") + " without a recorded failure"
 }
 
 // note says what the causes are of.
@@ -201,6 +230,9 @@ func (p *Page) note() string {
 	text := kit.Plural(p.Failed, "failed message")
 	if p.Failed < p.Matched || p.Failed == 0 {
 		text = kit.Num(p.Failed) + " of " + kit.Plural(p.Matched, "message") + " failed"
+	}
+	if p.Failed == 0 && p.Matched > 0 {
+		text = "No failure was recognized in a header or a body"
 	}
 	if p.Links.State.Q != "" {
 		text += " under the filter"

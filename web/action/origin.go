@@ -16,7 +16,11 @@ const needsTarget = ", so a target must be given"
 // origin returns the queue in which the message has failed, or why that is not known.
 func (p *preparer) origin(ctx context.Context, t *trail) (queue, reason string) {
 	f := t.failure
-	switch {
+	switch its := t.message().Framework(); {
+	case its.NoOrigin != "":
+		return "", its.NoOrigin + needsTarget
+	case t.parkedAfterWaiting() && f.Queue == "":
+		return p.originOfExpired(ctx, t, t.deaths)
 	case f == nil && t.diedHere, f != nil && f.Queue == p.Queue:
 		return "", "its origin is this queue" + needsTarget
 	case f == nil:
@@ -28,7 +32,7 @@ func (p *preparer) origin(ctx context.Context, t *trail) (queue, reason string) 
 		return p.originOfExpired(ctx, t, t.deaths)
 	case f.NamesQueue():
 		return f.Queue, ""
-	case t.message().Framework().Origins != nil:
+	case its.Origins != nil:
 		return p.frameworkOrigin(ctx, t)
 	}
 	return "", "it does not name the queue that it came from" + needsTarget
@@ -87,7 +91,13 @@ func (t trailTopology) DeadLettersHere(queue, key string) bool {
 // queue, and not the one with which it left.
 func (p *preparer) keyAt(ctx context.Context, t *trail, target string) string {
 	key := t.originalKey(p.Queue)
-	if t.failure == nil || t.failure.Reason != "expired" || t.failure.Queue == target {
+	lacksKey := t.message().Framework().HomeMade && t.message().Parked() && t.failure.RoutingKey == ""
+	switch {
+	case lacksKey && t.parkedAfterWaiting():
+		key = t.deaths[len(t.deaths)-1].key
+	case lacksKey && key == p.Queue: // a consumer that retries by this key would park the message at once
+		return target
+	case t.failure == nil || t.failure.Reason != "expired" || t.failure.Queue == target:
 		return key
 	}
 	if i := t.deathIn(target); i >= 0 && t.deaths[i].hasKey {

@@ -35,6 +35,8 @@ func (p *preparer) resetForRetry(ctx context.Context, m archive.Message, out *ou
 		out.note("keep the earlier failure in x-death and " + deathsHeader)
 	}
 
+	p.noteCounters(out)
+
 	routing := s.drop
 	s.count = true
 	s.edits = p.Edits.after(out.trail.message().Resets())
@@ -47,6 +49,15 @@ func (p *preparer) resetForRetry(ctx context.Context, m archive.Message, out *ou
 			strings.HasPrefix(name, "x-first-death-") || strings.HasPrefix(name, "x-last-death-") || (f != nil && f.Resets(name))
 	}
 	return ""
+}
+
+// noteCounters names the application's counts of attempts. Only its authors know where one starts, so it stays.
+func (p *preparer) noteCounters(out *outgoing) {
+	for _, name := range out.trail.message().Counters() {
+		if !slices.ContainsFunc(p.Edits.list, headeredit.Edit{Path: headeredit.TopLevel(name)}.SamePath) {
+			out.note("note: the retry counter " + name + " stays, so a second failure may get no retries; --set " + name + "=0 resets it")
+		}
+	}
 }
 
 // earlierFailures returns the deaths that have brought the message to its target. An expiry in a queue without a

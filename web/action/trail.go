@@ -131,6 +131,12 @@ func (t *trail) message() framework.Message {
 	return framework.Message{Headers: t.headers, Key: t.key, Failure: t.failure}
 }
 
+// parkedAfterWaiting reports whether an application has parked the message, and x-death has its way through retries.
+func (t *trail) parkedAfterWaiting() bool {
+	m := t.message()
+	return m.Framework().HomeMade && m.Parked() && len(t.deaths) > 0
+}
+
 // deathIn returns the index of the newest death in a queue, or -1.
 func (t *trail) deathIn(queue string) int {
 	return slices.IndexFunc(t.deaths, func(d death) bool { return d.queue == queue })

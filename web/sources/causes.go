@@ -43,6 +43,7 @@ func (f *Failures) ByCause() (causes []CauseOverview) {
 			c.Example = g.Example
 		}
 		c.Add(g.Timeline)
+		c.Text = c.SharedText(c.Text, g.Text)
 		c.Queues = append(c.Queues, g)
 		for _, name := range g.Publishers {
 			if !slices.Contains(c.Publishers, name) {

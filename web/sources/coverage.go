@@ -24,6 +24,9 @@ const (
 	ShortDelayed Shortfall = "delayed" // the queue hides messages until their retry is due
 	ShortExport  Shortfall = "export"  // the source is an export that is marked as incomplete
 	ShortStale   Shortfall = "stale"   // the queue has changed since it was read, or may have
+
+	// ShortBody is for causes only: failures are recorded beyond the stored part of their bodies.
+	ShortBody Shortfall = "truncated"
 )
 
 // Coverage says how much of its sources an answer is about.
@@ -52,6 +55,15 @@ func (c *Coverage) TimedOut(searched uint64) {
 	c.Searched, c.Why = min(c.Searched, searched), ShortOfTime
 }
 
+// WithTruncated returns the coverage of causes that leave out so many messages with truncated bodies.
+func (c Coverage) WithTruncated(messages uint64) Coverage {
+	if messages > 0 && c.Why == "" {
+		c.Why = ShortBody
+		c.Searched -= min(c.Searched, messages)
+	}
+	return c
+}
+
 // Remark says in a few words what the answer lacks. It is empty if the answer is complete.
 func (c Coverage) Remark() string {
 	if c.Why == "" {
@@ -74,7 +86,7 @@ func (c *Coverage) Add(other Coverage) {
 	c.ReadyOnly = c.ReadyOnly || other.ReadyOnly
 	c.Refused = c.Refused || other.Refused
 	c.Unlisted = c.Unlisted || other.Unlisted
-	for _, why := range []Shortfall{ShortOfTime, ShortSample, ShortWindow, ShortHeld, ShortMemory, ShortGap, ShortDelayed, ShortExport, ShortStale} {
+	for _, why := range []Shortfall{ShortOfTime, ShortSample, ShortWindow, ShortHeld, ShortMemory, ShortGap, ShortDelayed, ShortExport, ShortStale, ShortBody} {
 		if c.Why == why || other.Why == why {
 			c.Why = why
 			return

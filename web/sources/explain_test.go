@@ -121,7 +121,7 @@ func TestExplain_Silence(t *testing.T) {
 	}{
 		"an outage, with no other group": {func(e *estate) { e.add("q", 1500, 0.93, 1) }, 0.93},
 		"a redacted value":               {func(e *estate) { e.add("q", 600, 0.8, 1, header("tenant", "a much longer name")) }, 0.8},
-		"an echo of the failure":         {func(e *estate) { e.add("q", 600, 0.8, 1, header("x-lastError", "timeout")) }, 0.8},
+		"an echo of the failure":         {func(e *estate) { e.add("q", 600, 0.8, 1, header("x-errorHost", "worker-a")) }, 0.8},
 		"a roll-out without a rise":      {func(e *estate) { e.each(0.5, header("version", "2")) }, noRise},
 		"a rate that fell":               {func(e *estate) { e.add("q", 900, 0, 0.3) }, noRise},
 		"a wrong clock":                  {func(e *estate) { e.add("q", 1, -2000, -1999); e.add("q", 1, 900, 901) }, noRise},

@@ -18,6 +18,8 @@ type Failures struct {
 	// Matched counts the messages that match, Failed those that record a failure, and Other those that
 	// are in no group because there were too many causes, or a filter cannot name their value.
 	Matched, Failed, Other uint64
+	// Truncated and Unrecorded are those of [query.Causes].
+	Truncated, Unrecorded uint64
 	// Axis is the time that each group's bars cover.
 	Axis     query.Axis
 	Coverage Coverage
@@ -32,6 +34,8 @@ type FailureGroup struct {
 	// Publishers are the values of $publisher, the most frequent first.
 	Publishers []string
 	Example    Key
+	// Text is the template with the values that all of its messages share.
+	Text string
 	// Insight is zero until [View.Explain] sets it.
 	Insight
 }
@@ -57,7 +61,8 @@ func (v View) Failures(ctx context.Context, q Query, limit time.Duration) (Failu
 	key := v.failuresKey(q)
 	if last := v.set.lastFailures.Load(); last != nil && last.key == key && key != "" {
 		found := last.Failures
-		found.Groups, found.Coverage = slices.Clone(found.Groups), v.CoverageOf(q)
+		found.Groups = slices.Clone(found.Groups)
+		found.Coverage = v.CoverageOf(q).WithTruncated(found.Truncated)
 		return found, nil
 	}
 	found, err := v.groupFailures(ctx, q, limit)
@@ -99,18 +104,23 @@ func (v View) groupFailures(ctx context.Context, q Query, limit time.Duration) (
 	if !timedOutOrNil(err) {
 		return Failures{}, err
 	}
-	found := Failures{Matched: causes.Matched, Failed: causes.Failed, Other: causes.Other, Axis: axis}
+	found := Failures{
+		Matched: causes.Matched, Failed: causes.Failed, Other: causes.Other,
+		Truncated: causes.Truncated, Unrecorded: causes.Unrecorded, Axis: axis,
+	}
 	for cause, g := range causes.Groups {
 		example := Key{Seq: g.Example}
 		if v.set.Several() {
 			example.Source = v.members[g.Part].Name
 		}
-		found.Groups = append(found.Groups, FailureGroup{Cause: cause, Timeline: g.Timeline, Publishers: byCount(g.Publishers), Example: example})
+		found.Groups = append(found.Groups, FailureGroup{
+			Cause: cause, Timeline: g.Timeline, Publishers: byCount(g.Publishers), Example: example, Text: g.Text,
+		})
 	}
 	slices.SortFunc(found.Groups, func(a, b FailureGroup) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), a.Compare(b.Cause))
 	})
-	found.Coverage = v.CoverageOf(q)
+	found.Coverage = v.CoverageOf(q).WithTruncated(found.Truncated)
 	if err != nil {
 		found.Coverage.TimedOut(causes.Scanned + causes.Skipped + causes.Answered)
 	}

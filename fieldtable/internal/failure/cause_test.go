@@ -53,9 +53,9 @@ func TestCause_OfRealStacks(t *testing.T) {
 		"dotnet/wrapped":     `System.Net.Sockets.SocketException|Acme.Shop.Orders.Connect|Connection refused`,
 		"dotnet/async":       `System.FormatException|Acme.Shop.Orders.Price|The input string '#' was not in a correct format.`,
 		"dotnet/code":        `System.ComponentModel.Win32Exception|Acme.Shop.Orders.Open|No such file or directory`,
-		"python/plain":       `KeyError|shop/stacks.py:find|'#'`,
+		"python/plain":       `KeyError|shop/stacks.py:find|'customer'`,
 		"python/wrapped":     `json.decoder.JSONDecodeError|shop/stacks.py:parse|Expecting value: line # column # (char #)`,
-		"python/context":     `KeyError|shop/stacks.py:find|'#'`,
+		"python/context":     `KeyError|shop/stacks.py:find|'customer'`,
 		"php/plain":          `OutOfBoundsException|App\Shop\Orders->find|Order # not found`,
 		"php/wrapped":        `JsonException|App\Shop\Orders->parse|Syntax error`,
 		"php/closure":        `DivisionByZeroError|shop/stacks.php|Division by zero`,
@@ -142,7 +142,10 @@ func TestCause_ID(t *testing.T) {
 }
 
 func TestMask(t *testing.T) {
-	mask := func(text string) string { return string(appendMasked(nil, []byte(text))) }
+	mask := func(text string) string {
+		masked, _ := appendMasked(nil, []byte(text), maxTemplate)
+		return string(masked)
+	}
 	for _, same := range [][2]string{
 		{"cannot mail ann@example.org", "cannot mail b.c+d@mail.example.com"},
 		{"GET https://api.example.org/users/ann?x=y failed", "GET http://other.example.com/ failed"},
@@ -155,6 +158,8 @@ func TestMask(t *testing.T) {
 		{"expired on Mon Dec 1 09:00:00 UTC 2026", "expired on Fri Jan 15 23:59:59 UTC 2027"},
 		{"order 4711 not found", "order ORD-9 not found"},
 		{"no saga deadbeef-face-4bba-9eed-decafbadcafe", "no saga 0b9d6c2e-7a51-4f0e-9c1d-3e8f5a6b7c90"},
+		{`currency "XAU" is not allowed`, `currency "gold" is not allowed`},
+		{`Cannot read field "id" because "<local4>" is null`, `Cannot read field "id" because "<local5>" is null`},
 		{"404", "4711"}, // the key of a KeyError
 		{"waited 429 ms", "waited 500 ms"},
 	} {

@@ -11,6 +11,7 @@ func readDramatiq(r *Reader) bool {
 	f := r.thrown()
 	setText(&f.Queue, r.jsonText(r.body().Member("queue_name")))
 	options := r.body().Member("options")
+	r.noteTruncated(options.Raw() == nil)
 	retries, _ := options.Member("retries").Uint()
 	f.setRetries(retries)
 	f.Stack = r.jsonText(options.Member("traceback"))

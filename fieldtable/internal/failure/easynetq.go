@@ -10,6 +10,7 @@ func readEasyNetQ(r *Reader) bool {
 		!bytes.HasPrefix(r.property("type"), []byte("EasyNetQ.SystemMessages.Error")) {
 		return false
 	}
+	r.noteTruncated(body.Member("Exception").Raw() == nil)
 	exception := r.jsonText(body.Member("Exception"))
 	if len(exception) == 0 {
 		return false

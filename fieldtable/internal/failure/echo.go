@@ -15,7 +15,14 @@ func Echoes(header string) bool {
 		}
 	}
 	return header == "rascal" || strings.HasPrefix(header, "x-headerglass-") || strings.HasPrefix(header, "original-") ||
-		hasWord(header, "death", "error", "errors", "failure", "failed", "fault", "poisoned", "dlq", "dlx") || NamesException(header)
+		hasWord(header, "death", "error", "errors", "failure", "failed", "fault", "poisoned", "dlq", "dlx") || NamesException(header) ||
+		describesFailure(header)
+}
+
+// EchoesInEnvelope reports whether a member of an envelope is about the failure, and not the original message.
+func EchoesInEnvelope(member string) bool {
+	role := labelOf([]byte(member), 0).role
+	return role != noRole && role != roleOriginal
 }
 
 // NamesException reports whether the name of a header or a body field says that it holds an exception.

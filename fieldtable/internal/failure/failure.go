@@ -4,6 +4,7 @@ package failure
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base32"
 	"strings"
 	"time"
@@ -26,6 +27,8 @@ type Failure struct {
 	Queue, Exchange, RoutingKey []byte
 	Time                        time.Time
 	Attempts                    uint64
+	// MessageHeader is the header that a custom failure has its message in.
+	MessageHeader []byte
 
 	// A framework that prints no stack may record one of these instead, for Cause.
 	handler       []byte
@@ -46,8 +49,8 @@ type convention struct {
 	resets string
 }
 
-// conventions lists the frameworks. The first that matches is used. Histories store what they find,
-// so a change to any of them needs a new query.IndexVersion.
+// conventions lists the frameworks. The first that matches is used, and readCustom if none does.
+// Histories store what they find, so a change to any of them needs a new query.IndexVersion.
 func conventions() [13]convention {
 	return [...]convention{
 		{"masstransit", "MT-Reason", readMassTransit, "MT-Fault-* MT-Reason MT-Redelivery-Count"},
@@ -68,6 +71,9 @@ func conventions() [13]convention {
 
 // Resets reports whether a retry of a message of this convention removes a header.
 func Resets(name, header string) bool {
+	if name == Custom {
+		return describesFailure(header)
+	}
 	for _, c := range conventions() {
 		if c.name != name {
 			continue
@@ -88,6 +94,9 @@ func Marks(header string) bool {
 			return true
 		}
 	}
+	if l := labelOf([]byte(header), 0); l.role == roleMessage && l.clarity >= telling {
+		return true
+	}
 	return header == "x-death" || header == "x-first-death-reason"
 }
 
@@ -101,6 +110,20 @@ type Reader struct {
 	// text holds what had to be unescaped or copied for the current message.
 	text []byte
 	zone *time.Location // the latest that a message has named
+
+	search    wordSearch
+	truncated bool
+}
+
+// Truncated reports whether the message that Failure has just read may record its failure, or a part of it, beyond
+// the stored part of the body. Its cause is then unknown.
+func (r *Reader) Truncated() bool { return r.truncated }
+
+// noteTruncated is for conventions that read the body. unfinished says that the record may go on after what was read.
+func (r *Reader) noteTruncated(unfinished bool) {
+	if unfinished && !r.message.BodyRedacted() && uint64(len(r.message.Body())) < r.message.BodySize() {
+		r.truncated = true
+	}
 }
 
 // Begin turns to the next message. Results for the one before become invalid.
@@ -115,6 +138,7 @@ func (r *Reader) Begin(m *archive.Message, d *fieldtable.Dialect) {
 // ends in damage, which may hide one.
 func (r *Reader) Failure() (f *Failure, damaged bool) {
 	r.failure = Failure{}
+	r.truncated = false
 	all := conventions()
 	var markers [len(all) + 2]string
 	var values [len(markers)]fieldtable.Value
@@ -136,6 +160,9 @@ func (r *Reader) Failure() (f *Failure, damaged bool) {
 			name = c.name
 			break
 		}
+	}
+	if name == "" || name == "rabbitmq" {
+		name = cmp.Or(r.readCustom(), name)
 	}
 	r.failure.preferRejection(&recorded)
 	if name == "" {

@@ -20,6 +20,7 @@ type message struct {
 	exchange, key, body string
 	props               []wire.Property
 	redact              string
+	bodyLimit           int
 }
 
 type death struct {
@@ -55,7 +56,7 @@ func (m message) encode(e *encode.Encoder) {
 
 func (m message) reader(t testing.TB) *Reader {
 	t.Helper()
-	cfg := archive.Config{MaxBytes: 1 << 20}
+	cfg := archive.Config{MaxBytes: 1 << 20, BodyLimit: m.bodyLimit}
 	if m.redact != "" {
 		var err error
 		if cfg.Redact, err = archive.ParseRedaction(m.redact); err != nil {
@@ -160,8 +161,13 @@ func FuzzConventions(f *testing.F) {
 	for _, stack := range printedStacks(f) {
 		f.Add(stack)
 	}
+	f.Add(`{"error":{"message":"a","stack":["b"]},"original":{},"dlq":{"at":1}}`)
+	for _, stacks := range printedDefects(f) {
+		f.Add(stacks[0])
+	}
 	f.Fuzz(func(t *testing.T, text string) {
 		cases := []message{{table: []byte(text)}, {key: "a.XQ", exchange: "ErrorExchange_a", body: text}}
+		cases = append(cases, message{body: text}, message{headers: []string{"x-error", text}})
 		for _, c := range conventions() {
 			cases = append(cases, message{headers: []string{
 				c.marker, text, "NServiceBus.TimeOfFailure", text, "x-exception-stacktrace", text,

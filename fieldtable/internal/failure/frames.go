@@ -9,7 +9,10 @@ func EachLine(stack []byte, visit func(line []byte, library bool)) {
 	application := javaApplication(stack)
 	library := false
 	for l := (lines{text: stack}); l.scan(); {
-		if r != python || !hasPrefix(withoutGroupMargin(l.line), "    ") {
+		if r == golang && !isGoPlace(l.line) {
+			next := l
+			library = next.scan() && isGoPlace(next.line) && isGoLibrary(l.line, next.line)
+		} else if r != golang && (r != python || !hasPrefix(withoutGroupMargin(l.line), "    ")) {
 			library = isLibraryFrame(r, l.line, application)
 		}
 		visit(l.line, library)
@@ -38,7 +41,7 @@ func isLibraryFrame(r runtime, line, javaApplication []byte) bool {
 	case javascript:
 		file, _ := javaScriptFrame(line)
 		return file != nil && !isJavaScriptApplication(file)
-	case unknownRuntime:
+	case unknownRuntime, golang:
 	}
 	return false
 }

@@ -11,18 +11,22 @@ import (
 // arrival, and no filter could select such a group.
 //
 // Values are quoted texts, JSON, whatever follows =, URLs, addresses, paths, hosts, dates, words with a digit, names
-// of people, and a word where a sentence has a value ("unknown tenant acme"). HTTP statuses stay.
-func appendMasked(dst, message []byte) []byte {
-	m := masker{out: dst, start: len(dst), maskEnd: -1, rest: firstLine(bytes.TrimSpace(message))}
-	for len(m.rest) > 0 && len(m.out)-m.start < maxTemplate {
+// of people, and a word where a sentence has a value ("unknown tenant acme"). HTTP statuses and names of fields stay.
+//
+// It ends after about limit bytes. read is the part of the line that they stand for.
+func appendMasked(dst, message []byte, limit int) (_, read []byte) {
+	line := firstLine(bytes.TrimSpace(message))
+	m := masker{out: dst, start: len(dst), limit: limit, maskEnd: -1, rest: line}
+	for len(m.rest) > 0 && len(m.out)-m.start < limit {
 		m.step()
 	}
-	return m.out
+	return m.out, line[:len(line)-len(m.rest)]
 }
 
 type masker struct {
 	out   []byte
 	start int // of the result in out
+	limit int
 	// maskEnd is the length of out after the latest #.
 	maskEnd int
 	rest    []byte
@@ -71,7 +75,7 @@ func (m *masker) separator() []byte { return m.out[len(m.out)-m.between:] }
 
 // keep copies a word of n bytes, as far as it fits.
 func (m *masker) keep(n int) {
-	fits := min(n, maxTemplate+utf8.UTFMax-(len(m.out)-m.start))
+	fits := min(n, m.limit+utf8.UTFMax-(len(m.out)-m.start))
 	for fits > 0 && fits < n && !utf8.RuneStart(m.rest[fits]) {
 		fits--
 	}
@@ -80,6 +84,20 @@ func (m *masker) keep(n int) {
 	m.previous = m.rest[:n]
 	m.rest = m.rest[n:]
 	m.between = 0
+}
+
+// keepField copies the name of a field between quotes of the given lengths, without the positions in it.
+func (m *masker) keepField(open, n, closing int) {
+	whole := open + n + closing
+	if len(m.out)-m.start+whole > m.limit {
+		m.keep(whole)
+		return
+	}
+
+	m.keep(open)
+	m.out = appendFieldName(m.out, m.rest[:n])
+	m.rest = m.rest[n:]
+	m.keep(closing)
 }
 
 // mask replaces n bytes. Values in a row share one #, since their number varies too.
@@ -109,6 +127,8 @@ func (m *masker) word(word []byte) {
 		m.rest = rest
 	case m.isStatus(word, rest), m.closesTag(word, rest):
 		m.keep(len(word))
+	case namesPath(word, rest):
+		m.keepField(0, len(word), 0)
 	case looksLikeValue(word, rest), m.followsValue() && isUnit(word), isDateWord(word) && (m.followsValue() || startsWithNumber(rest)),
 		m.standsForValue(word, rest):
 		m.mask(len(word))
@@ -259,6 +279,10 @@ func (m *masker) quoted() {
 	text := inside[:end]
 	if m.namesCode(text, inside[end+size:]) || (len(text) > statusLength && hasReasonPhrase(text[:statusLength], text[statusLength:])) {
 		m.keep(open + end + size)
+		return
+	}
+	if m.namesField(text, inside[end+size:]) {
+		m.keepField(open, end, size)
 		return
 	}
 	if m.followsValue() {

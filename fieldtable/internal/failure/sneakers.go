@@ -25,12 +25,7 @@ func readSneakers(r *Reader) bool {
 	if f.Type == nil { // the worker has returned :reject
 		setText(&f.Reason, r.jsonText(info.Member("error")))
 	}
-	start := len(r.text)
-	for line := range info.Member("backtrace").Elements() {
-		r.text, _ = line.AppendText(r.text)
-		r.text = append(r.text, '\n')
-	}
-	setText(&f.Stack, r.text[start:])
+	setText(&f.Stack, r.jsonLines(info.Member("backtrace")))
 	if queue, ok := bytes.CutSuffix(r.message.Exchange(), []byte("-error")); ok {
 		setText(&f.Queue, queue)
 	}

@@ -4,8 +4,13 @@ import "bytes"
 
 // readSpring reads what RepublishMessageRecoverer adds. It names no queue.
 func readSpring(r *Reader) bool {
+	stack := r.header("x-exception-stacktrace")
+	if r.header("x-original-routingKey") == nil && r.imitatesSpring(stack) {
+		return false
+	}
+
 	f := r.thrown()
-	f.Stack = r.header("x-exception-stacktrace")
+	f.Stack = stack
 	line, wrappers := listenerException(f.Stack)
 	f.setException(line)
 	// The header has the whole message of the first cause, which after two wrappers is not the listener's.
@@ -17,6 +22,13 @@ func readSpring(r *Reader) bool {
 	}
 	setText(&f.RoutingKey, r.header("x-original-routingKey"))
 	return true
+}
+
+// imitatesSpring reports whether an application uses Spring's name for the message, beside headers of its own.
+func (r *Reader) imitatesSpring(stack []byte) bool {
+	var headers record
+	r.collectTable(&headers, r.table, scope{})
+	return headers.hasError() && (headers.has(roleQueue, telling) || (stack == nil && headers.has(roleType, telling)))
 }
 
 // listenerException returns the line of the first exception in a stack trace that is not a wrapper, and how many

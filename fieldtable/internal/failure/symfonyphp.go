@@ -43,7 +43,13 @@ func appendEnvelope(dst, body []byte) []byte {
 func readSymfonyPHP(r *Reader) bool {
 	start := len(r.text)
 	r.text = appendEnvelope(r.text, r.body())
-	stamps := phpvalue.Value(r.text[start:]).Member("stamps")
+	envelope := phpvalue.Value(r.text[start:])
+	if len(envelope) == 0 {
+		return false
+	}
+
+	stamps := envelope.Member("stamps")
+	r.noteTruncated(stamps == nil || envelope.Member("message") == nil) // the message follows the stamps
 	details, sent := stamps.Member(phpStamp+"ErrorDetailsStamp").Last(), stamps.Member(phpStamp+"SentToFailureTransportStamp").Last()
 	if details == nil && sent == nil {
 		return false

@@ -16,6 +16,7 @@ const (
 	php
 	ruby
 	javascript
+	golang
 )
 
 // trace is what is kept of a chain of exceptions. Its readers go through the text a fixed number of times and
@@ -89,6 +90,8 @@ func (t *trace) read(stack []byte) {
 		t.readRuby(stack)
 	case javascript:
 		t.readJavaScript(stack)
+	case golang:
+		t.readGo(stack)
 	case unknownRuntime:
 	}
 }
@@ -125,6 +128,8 @@ func runtimeOfLine(line []byte) runtime {
 		return php
 	case isRubyFrame(line):
 		return ruby
+	case isGoPlace(line):
+		return golang
 	}
 	return unknownRuntime
 }

@@ -85,6 +85,16 @@ func (r *Reader) jsonText(v jsonpath.Value) []byte {
 	return text[start:len(text):len(text)]
 }
 
+// jsonLines joins an array of strings.
+func (r *Reader) jsonLines(v jsonpath.Value) []byte {
+	start := len(r.text)
+	for line := range v.Elements() {
+		r.text, _ = line.AppendText(r.text)
+		r.text = append(r.text, '\n')
+	}
+	return r.text[start:]
+}
+
 // body returns the stored part of the body.
 func (r *Reader) body() jsonpath.Value {
 	if r.message.BodyRedacted() {

@@ -5,6 +5,9 @@ package failure
 func readWatermill(r *Reader) bool {
 	f := r.thrown()
 	f.Message, f.handler = r.header("reason_poisoned"), r.header("handler_poisoned")
+	if containsAny(f.Message, "\ngoroutine ") { // the Recoverer middleware has caught a panic
+		f.Stack = f.Message
+	}
 	if len(f.Queue) == 0 {
 		f.Queue = r.header("topic_poisoned")
 	}

@@ -16,6 +16,20 @@ type Value []byte
 // Member returns the first member of an object with this name. Names are compared as written, so one
 // with escapes does not match.
 func (v Value) Member(name string) Value {
+	for key, value := range v.Members() {
+		if string(key) == name {
+			return value
+		}
+	}
+	return nil
+}
+
+// Members returns the members of an object, with their names as written.
+func (v Value) Members() iter.Seq2[[]byte, Value] {
+	return func(yield func([]byte, Value) bool) { v.eachMember(yield) }
+}
+
+func (v Value) eachMember(yield func([]byte, Value) bool) {
 	rest, ok := bytes.CutPrefix(skipSpace(v), []byte("{"))
 	for ok {
 		key := skipSpace(rest)
@@ -23,10 +37,26 @@ func (v Value) Member(name string) Value {
 		if rest, ok = bytes.CutPrefix(skipSpace(after), []byte(":")); !ok {
 			break
 		}
-		if n := len(key) - len(after); n >= 2 && key[0] == '"' && string(key[1:n-1]) == name {
-			return skipSpace(rest)
+		if n := len(key) - len(after); n >= 2 && key[0] == '"' && !yield(key[1:n-1], skipSpace(rest)) {
+			return
 		}
 		rest, ok = bytes.CutPrefix(skipSpace(skipValue(skipSpace(rest))), []byte(","))
+	}
+}
+
+// Raw returns the value without what follows it, or nil if the text ends inside it.
+func (v Value) Raw() []byte {
+	rest := skipValue(v)
+	if rest == nil {
+		return nil
+	}
+	return v[:len(v)-len(rest)]
+}
+
+// First returns the first element of an array.
+func (v Value) First() Value {
+	for element := range v.Elements() {
+		return element
 	}
 	return nil
 }

@@ -8,11 +8,13 @@ import (
 )
 
 type failureGroups struct {
-	Groups   []failureGroup `json:"groups" doc:"the most frequent cause first"`
-	Matched  uint64         `json:"matched"`
-	Failed   uint64         `json:"failed" doc:"matching messages that record a failure"`
-	Other    uint64         `json:"other" doc:"failed messages in no group, because there are too many causes"`
-	Coverage coverage       `json:"coverage"`
+	Groups     []failureGroup `json:"groups" doc:"the most frequent cause first"`
+	Matched    uint64         `json:"matched"`
+	Failed     uint64         `json:"failed" doc:"matching messages that record a failure"`
+	Other      uint64         `json:"other" doc:"failed messages in no group, because there are too many causes"`
+	Truncated  uint64         `json:"truncated" doc:"matching messages in no group, because too little of the body is stored to tell the cause"`
+	Unrecorded uint64         `json:"unrecorded" doc:"matching messages that record no failure"`
+	Coverage   coverage       `json:"coverage"`
 	// Explained is apart from the coverage, since the groups are complete without it.
 	Explained bool `json:"explained" doc:"false if the groups lack since and explanations: time ran out, or explanations=0"`
 	hinted
@@ -24,6 +26,7 @@ type failureGroup struct {
 	Queue      *octets  `json:"queue"`
 	Type       *octets  `json:"type" doc:"of the innermost exception"`
 	Message    *octets  `json:"message" doc:"of the innermost exception, with # for values"`
+	Text       *octets  `json:"text" doc:"message with the values that the whole group shares"`
 	Site       *octets  `json:"site" doc:"the innermost frame of the application"`
 	Task       *octets  `json:"task,omitempty" doc:"Celery's, for a failure without an exception"`
 	Value      *octets  `json:"value,omitempty" doc:"with the parameter by: the value as displayed; absent for the messages without one"`
@@ -85,14 +88,17 @@ func (a *API) Failures(w http.ResponseWriter, r *http.Request) error {
 		return failureGroup{
 			Cause: nullIfEmpty(g.ID), Site: knownText(g.Site), Task: knownText(g.Task), Value: value, ValueType: g.ValueType,
 			Reason: knownText(g.Reason), Queue: knownText(g.Queue), Type: knownText(g.Type), Message: knownText(g.Template),
-			Count: g.Count, Filter: g.Filter(), First: instant(g.First), Last: instant(g.Last),
+			Text: knownText(g.Text), Count: g.Count, Filter: g.Filter(), First: instant(g.First), Last: instant(g.Last),
 			Publishers: convert(g.Publishers, func(name string) octets { return octets(name) }),
 			Example:    example{g.Example.Source, g.Example.Seq},
 			Since:      instant(g.Since), Until: instant(g.Until), New: g.New,
 			Explanations: convert(g.Explanations, newGroupExplanation), InCommon: convert(g.InCommon, newGroupExplanation),
 		}
 	})
-	return Write(w, &failureGroups{groups, found.Matched, found.Failed, found.Other, newCoverage(found.Coverage), found.Explained, hintFor(&req, found.Matched)})
+	return Write(w, &failureGroups{
+		groups, found.Matched, found.Failed, found.Other, found.Truncated, found.Unrecorded,
+		newCoverage(found.Coverage), found.Explained, hintFor(&req, found.Matched),
+	})
 }
 
 // messageFailure is the root cause of one message's failure.
@@ -110,7 +116,7 @@ type messageFailure struct {
 	RootType    *octets `json:"root_type"`
 	RootMessage *octets `json:"root_message" doc:"at most 64 KiB"`
 	Site        *octets `json:"site"`
-	Cause       string  `json:"cause"`
+	Cause       string  `json:"cause" doc:"empty if too little of the body is stored to tell it"`
 }
 
 // appendFailureMember appends the member "failure" with its leading comma, unless f is nil.

@@ -39,6 +39,8 @@ type Answer struct {
 	Matched, Undecided uint64
 	// Unreadable counts the matches whose value for Top or Order cannot be read.
 	Unreadable uint64
+	// Truncated and Unrecorded are those of [sources.Failures].
+	Truncated, Unrecorded uint64
 	// Bounded says that rare values or causes are not listed, because there were too many.
 	Bounded bool
 	// Unexplained says why the groups have no explanations, if they have none for lack of means.

@@ -24,6 +24,8 @@ func (a *Answer) addGroups(ctx context.Context, v sources.View) error {
 	q.Limit = maxCauses
 	found, err := v.Failures(ctx, q, unlimited)
 	a.Bounded = a.Bounded || found.Other > 0
+	a.Truncated += found.Truncated
+	a.Unrecorded += found.Unrecorded
 	if err != nil || found.Failed == 0 {
 		return err
 	}

@@ -56,6 +56,7 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 	var got struct {
 		Count, Undecided, Other uint64
 		Unreadable              uint64
+		Truncated, Unrecorded   uint64
 		Bounded, Explained      bool
 		Values                  []remoteValue
 		Groups                  []remoteGroup
@@ -78,6 +79,8 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 	a.Matched = got.Count
 	a.Undecided = got.Undecided - got.Unreadable
 	a.Unreadable = got.Unreadable
+	a.Truncated = got.Truncated
+	a.Unrecorded = got.Unrecorded
 	a.Bounded = got.Bounded || (got.Other > 0 && (a.Failures || a.Rows == 0 || a.Rows > len(got.Values)))
 	for _, v := range got.Values {
 		err = cmp.Or(err, a.addValue(string(v.Text), v.Type, v.Cut, v.Count))

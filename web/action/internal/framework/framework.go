@@ -60,6 +60,10 @@ type Framework struct {
 	Origins func(m Message, key, reading string, broker Topology) []string
 	// KeyHeader has the original routing key, even an empty one.
 	KeyHeader string
+	// HomeMade says that the record may lack the queue or the key, which x-death may then tell.
+	HomeMade bool
+	// NoOrigin says why the message must not return to its queue unasked, or is empty.
+	NoOrigin string
 
 	parkedRoute Route
 }
@@ -67,6 +71,10 @@ type Framework struct {
 // Named returns the framework of a failure's convention.
 func Named(convention string) Framework {
 	switch convention {
+	case "custom":
+		return custom()
+	case "envelope":
+		return envelope()
 	case "dramatiq":
 		return dramatiq()
 	case "easynetq":
