@@ -123,3 +123,18 @@ func TestWhatAlwaysChangesIsNoNews(t *testing.T) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
+
+func TestChangesNameABodyFieldAndNoDate(t *testing.T) {
+	f := newFixture(t)
+	for i := range 200 {
+		f.add(message{
+			exchange: "orders", body: fmt.Appendf(nil, `{"currency":%q}`, []string{"EUR", "CHF"}[i/100]),
+			headers: encode.Table(func(e *encode.Encoder) { e.Str("booked", fmt.Sprint("2026-03-0", 1+i/100)) }),
+		})
+	}
+
+	got := tableLines(f.get("/kinds?since=2026-03-01T12:01:40Z").want(http.StatusOK), "changes")
+	if want := []string{"$body.currency = CHF appeared +100 100% 100 0% 0"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

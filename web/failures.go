@@ -80,6 +80,7 @@ func groupOf(c *sources.CauseOverview) failures.Group {
 		Trend:     failures.Trend{Since: c.Since, Until: c.Until, Factor: c.Factor, New: c.New, Ended: c.Ended},
 		Explained: failures.Part{Queues: c.Explained.Queues, Count: c.Explained.Count, During: c.Explained.During},
 		Common:    len(c.Explanations) == 0,
+		Baseline:  c.Baseline,
 	}
 	for _, q := range c.Queues {
 		g.Queues = append(g.Queues, failures.QueueCount{Name: q.Queue, Filter: sources.FailedIn(q.Queue), Count: q.Count})

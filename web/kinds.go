@@ -105,7 +105,7 @@ func changesOf(found sources.Changes) kinds.Changes {
 	}
 	for _, one := range shown {
 		c.List = append(c.List, kinds.Change{
-			Operand: one.Operand, Tag: one.Tag, Value: one.Value, Filter: one.Filter(),
+			Operand: one.Operand, Tag: one.Tag, Value: one.Value, Says: one.Says, Filter: one.Filter(),
 			Count: one.Count, Against: one.Against,
 		})
 	}

@@ -17,7 +17,8 @@
 //	          | contains "(" operand "," value ")"
 //	          | type "(" ( path | body ) ")" ( ( "=" | "<>" ) value | [ NOT ] IN "(" value … ")" )
 //	          | duplicate "(" [ name ] ")"
-//	          | malformed "(" ")"
+//	          | malformed "(" [ "$body" ] ")"
+//	          | length "(" ( path | body ) ")" comparison number
 //	          | violates "(" ")"
 //	          | TRUE | FALSE
 //	tests     = [ NOT ] LIKE value [ ESCAPE text ] | [ NOT ] CONTAINS value | [ NOT ] MATCHES text

@@ -27,7 +27,7 @@ func unknownFunction(name token) *Error {
 	default:
 		return errorAt(
 			name,
-			"There is no function %s: there are anywhere, exists, type, duplicate, malformed, violates and NOW.",
+			"There is no function %s: there are anywhere, exists, type, length, duplicate, malformed, violates and NOW.",
 			name.text,
 		)
 	}

@@ -75,6 +75,8 @@ func Help() []HelpEntry {
 		{`duplicate(tenant)`, `the header occurs more than once; comparisons use the first`},
 		{`duplicate()`, `any header does`},
 		{`malformed()`, `the header table, or another property, is damaged`},
+		{`malformed($body)`, `the body is not the JSON or XML that its content type declares`},
+		{`length(tenant) > 60`, `the characters of a text, in a header or a body field`},
 		{`violates()`, `the headers violate the contract (--contract)`},
 		{`$failure.reason = rejected`, `the root cause of a failed message, by the convention of its framework`},
 		{`$routing_key LIKE 'acme.%'`, `properties and delivery facts begin with $: ` + propertyNames()},

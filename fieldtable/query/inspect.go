@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/internal/failure"
 )
 
 // Inspection is the current message of [Parts.Inspect]. It and its slices are valid during the call.
@@ -107,6 +108,12 @@ func (w *inspector) indexOf(key []byte) int {
 		w.known[string(key)] = index
 	}
 	return index
+}
+
+// Wrapped reports whether the body is a report of the failure, with the original message somewhere inside.
+func (i *Inspection) Wrapped() bool {
+	f, _ := i.scratch.failure()
+	return f != nil && (string(f.Convention) == failure.Envelope || string(f.Convention) == "easynetq")
 }
 
 // Matches reports whether the message matches a filter.

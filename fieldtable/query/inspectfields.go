@@ -2,7 +2,6 @@ package query
 
 import (
 	"bytes"
-	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/internal/failure"
@@ -11,7 +10,9 @@ import (
 
 // InspectedField is a property, a header or a field of a JSON body. Its slices are valid during the call.
 type InspectedField struct {
-	// Path is its operand, with [*] for the elements of arrays.
+	// Path is its operand, with [*] for the elements of arrays. An array in a body that does not begin with an
+	// object may be a tuple, such as the arguments of a call: its elements have their positions, and its plain values
+	// are shown with [*] as well.
 	Path []byte
 	// Kind is KindInvalid for a property. Every number in a body is a KindDecimal.
 	Kind fieldtable.Kind
@@ -22,8 +23,9 @@ type InspectedField struct {
 
 // These keep a large table or body from crowding out the rest.
 const (
-	inspectedDepth    = 6
-	inspectedElements = 4
+	inspectedDepth        = 6
+	inspectedElements     = 4
+	inspectedBodyElements = 32
 )
 
 // fieldWalker is the working memory of Inspection.Fields.
@@ -46,7 +48,7 @@ func (i *Inspection) Fields(visit func(InspectedField) (more bool)) (allHeaders,
 	w.path = append(w.path[:0], "$failure.routing_key"...)
 	w.showText(i.RoutingKey)
 	w.showProperties()
-	return w.showHeaders(), w.showBody()
+	return w.showHeaders(), w.showBody(i.Wrapped())
 }
 
 func (w *fieldWalker) showText(text []byte) {
@@ -163,7 +165,7 @@ func (w *fieldWalker) showInside(v *fieldtable.Value, depth int) (more bool) {
 	return true
 }
 
-func (w *fieldWalker) showBody() (whole bool) {
+func (w *fieldWalker) showBody(wrapped bool) (whole bool) {
 	if w.message.BodyRedacted() {
 		return false
 	}
@@ -171,26 +173,50 @@ func (w *fieldWalker) showBody() (whole bool) {
 	if len(text.Bytes) == 0 {
 		return text.Whole
 	}
-	skipped := func(s body.Step) bool { return s.Index >= inspectedElements || failure.NamesException(s.Name) }
+
+	var isTuple [inspectedDepth]bool // by depth, for the arrays around the current value
+	var ends [inspectedDepth + 1]int // by depth, where the path of the parent ends; 0 if that is skipped
+	w.path = append(w.path[:0], "$"+bodyProperty...)
+	ends[0] = len(w.path)
+
 	return w.body.decoder.Walk(text, inspectedDepth, func(path []body.Step, v body.Value) bool {
-		if slices.ContainsFunc(path, skipped) {
+		depth := len(path) - 1
+		last := path[depth]
+		echoes := failure.NamesException(last.Name) || (wrapped && depth == 0 && failure.EchoesInEnvelope(last.Name))
+		if ends[depth] == 0 || last.Index >= inspectedBodyElements || echoes {
+			ends[depth+1] = 0
 			return true
 		}
-		w.path = append(w.path[:0], "$"+bodyProperty...)
-		for _, s := range path {
-			if s.Index != byName {
-				s.Index = each
-			}
-			w.path = steps{{s.Name, s.Index}}.append(w.path)
+
+		show := func(index int) bool {
+			w.path = steps{{last.Name, index}}.append(w.path[:ends[depth]])
+			ends[depth+1] = len(w.path)
+			return w.showJSON(v)
 		}
-		w.datum.setJSON(v)
-		f := InspectedField{Path: w.path, Kind: w.datum.jsonKind(), Number: v.Kind == '0'}
-		if f.Number {
-			f.Kind = fieldtable.KindDecimal
+		if last.Index == 0 {
+			isTuple[depth] = v.Kind != '{'
 		}
-		if w.datum.class != classOther && w.datum.class != classVoid {
-			f.Text = v.Text
+
+		switch {
+		case last.Index == byName:
+			return show(byName)
+		case !isTuple[depth]:
+			return show(each)
+		case v.Kind == '{' || v.Kind == '[':
+			return show(last.Index)
 		}
-		return w.visit(f)
+		return show(each) && show(last.Index)
 	})
+}
+
+func (w *fieldWalker) showJSON(v body.Value) (more bool) {
+	w.datum.setJSON(v)
+	f := InspectedField{Path: w.path, Kind: w.datum.jsonKind(), Number: v.Kind == '0'}
+	if f.Number {
+		f.Kind = fieldtable.KindDecimal
+	}
+	if w.datum.class != classOther && w.datum.class != classVoid {
+		f.Text = v.Text
+	}
+	return w.visit(f)
 }

@@ -461,7 +461,9 @@ func (p *parser) function(name token) (node, *Error) {
 	}
 	switch strings.ToLower(name.text) {
 	case "malformed":
-		return damageCheck{}, p.expect(")", "after malformed(")
+		return p.malformed()
+	case "length":
+		return p.length()
 	case "violates":
 		return contractCheck{}, p.expect(")", "after violates(")
 	case "duplicate":

@@ -66,6 +66,12 @@ func (c clock) days(from, to time.Time) string {
 	return first
 }
 
+// Less than this may be a fresh flood, or too little to show a trend.
+const (
+	shortestSteady = 3 * time.Hour
+	fewestSteady   = 30
+)
+
 // when says the trend of a cause in a few words.
 func (c clock) when(g *Group, explained bool) string {
 	switch since, until := g.hot(); {
@@ -77,7 +83,7 @@ func (c clock) when(g *Group, explained bool) string {
 		return "since " + c.at(since)
 	case !explained || g.Ended || g.Count == 1:
 		return "last " + c.at(g.Last)
-	case g.Last.Sub(g.First) < time.Hour:
+	case g.Last.Sub(g.First) < shortestSteady || g.Count < fewestSteady:
 		return c.between(g.First, g.Last)
 	}
 	return "steady"

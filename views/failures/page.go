@@ -54,6 +54,8 @@ type Group struct {
 	Explanations []Explanation
 	Explained    Part
 	Common       bool
+	// Baseline is how many messages that had not failed they were compared with.
+	Baseline int
 }
 
 // QueueCount is the messages of a cause that failed in one queue.

@@ -81,17 +81,23 @@ func lead(p *CausePage, c clock) (s sentence) {
 		say("This is new since ", c.at(since), ".")
 	case p.New:
 		say("This failed for a while, and has stopped: ", c.between(since, until), ".")
+	case since.IsZero() && c.at(p.First) == c.at(p.Last):
+		say("This failed at ", c.at(p.Last), ".")
 	case since.IsZero():
-		say("This has not become more frequent since "+c.at(p.First)+". It last failed at ", c.at(p.Last), ".")
+		say("The first of these failed at "+c.at(p.First)+", and the last at ", c.at(p.Last), ".")
 	case until.IsZero():
 		say("Since ", c.at(since), " this fails "+howOften(p.Factor)+".")
 	default:
 		say("This failed "+howOften(p.Factor)+" for a while: ", c.between(since, until), ".")
 	}
-	if len(p.Explanations) > 0 && !p.Common {
+
+	switch {
+	case len(p.Explanations) > 0 && !p.Common:
 		s.sayShare(p)
-	} else if !p.Since.IsZero() {
-		s.say(" No field sets those messages apart, as in an outage.")
+	case p.Baseline > 0:
+		s.say(" No field was found that sets them apart from ", kit.Plural(p.Baseline, "other message"), " to the same queue.")
+	case !p.Since.IsZero():
+		s.say(" No field was found that sets those messages apart from the failures at other times.")
 	}
 	return s
 }

@@ -23,6 +23,7 @@ type Change struct {
 	Operand        string // as a filter names it
 	Tag            byte   // the type; 0: it is about no type
 	Value          *query.FacetValue
+	Says           string // an explanation in words, instead of Tag and Value
 	Filter         string // the condition for its messages; "": it cannot be written
 	Count, Against uint64
 }

@@ -130,6 +130,7 @@ func (c *CauseOverview) mergeExplanations() {
 	var conditions []string
 	for i := range c.Queues {
 		g := &c.Queues[i]
+		c.Baseline = max(c.Baseline, g.Baseline)
 		own := *list(g)
 		switch {
 		case len(own) == 0, len(*merged) > 0 && own[0].Filter != (*merged)[0].Filter:

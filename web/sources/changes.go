@@ -12,6 +12,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/internal/contrast"
+	"github.com/headerglass/headerglass/web/internal/explain"
 )
 
 // Changes is what is different between two sides, the largest difference of shares first.
@@ -25,7 +26,7 @@ type Changes struct {
 }
 
 // Change is a header that is there more often or less often, or one of its types, or a value of a
-// header or property.
+// header or property, or an explanation such as those of failures.
 type Change struct {
 	// Operand is the header or property as a filter names it.
 	Operand string
@@ -34,6 +35,9 @@ type Change struct {
 	Tag   byte
 	Value *query.FacetValue
 	Tags  map[byte]uint64
+	// Says is what an explanation says of Operand, such as "is null, was a number". It is empty for other changes.
+	Says   string
+	filter string
 	// Count and Against are the messages of either side.
 	Count, Against uint64
 }
@@ -42,6 +46,8 @@ type Change struct {
 // long to be written out.
 func (c *Change) Filter() string {
 	switch {
+	case c.Says != "":
+		return c.filter
 	case c.Value != nil:
 		return c.Value.Filter(c.Operand)
 	case c.Tag != 0:
@@ -55,7 +61,8 @@ func (c *Change) Filter() string {
 const comparedNames = 60
 
 // ChangesOf compares the matches of two queries: the names of headers, their types, and the values of properties and
-// headers, until ctx is done or limit is over. What differs no more than chance may is left out,
+// headers, until ctx is done or limit is over. The explainer of failures adds what it finds in other fields, those of
+// the body too, and rules out the headers that follow the clock. What differs no more than chance may is left out,
 // and so are values that nearly each message has another of. It waits its turn as Find does.
 func (v View) ChangesOf(ctx context.Context, of, against Query, limit time.Duration) (Changes, error) {
 	ctx, end, err := v.ask(ctx, limit)
@@ -82,6 +89,17 @@ func (v View) ChangesOf(ctx context.Context, of, against Query, limit time.Durat
 		operands = append([]string{"$source"}, operands...)
 	}
 	c.Names = len(operands)
+
+	sampled, err := explain.Compare(ctx, [2]explain.Side{
+		{Parts: v.parts(of.Filter, of.whole()), Count: c.Matched},
+		{Parts: v.parts(against.Filter, against.whole()), Count: c.Against},
+	})
+	if err != nil {
+		return c.inPart(err)
+	}
+
+	operands = slices.DeleteFunc(operands, func(name string) bool { return slices.Contains(sampled.Clocks, name) })
+	c.Looked = c.Names - len(operands)
 	for _, name := range operands {
 		operand, err := query.CompileOperand(name)
 		if err != nil {
@@ -98,8 +116,24 @@ func (v View) ChangesOf(ctx context.Context, of, against Query, limit time.Durat
 		c.Looked++
 		c.values(one, other)
 	}
+
+	c = c.sorted()
+	explained, err := sampled.Count(ctx, c.lists)
+	for _, d := range explained {
+		c.List = append(c.List, Change{Operand: d.Path, Says: d.Says, filter: d.Filter, Count: d.Counts[0], Against: d.Counts[1]})
+	}
+	if err != nil {
+		return c.inPart(err)
+	}
+
 	c.Complete = true
 	return c.sorted(), nil
+}
+
+// lists reports whether a change is about a field, under this name or another.
+func (c *Changes) lists(path string) bool {
+	other := strings.NewReplacer("$failure.", "$", contrast.PublisherPath, "$app_id").Replace(path)
+	return slices.ContainsFunc(c.List, func(one Change) bool { return one.Operand == path || one.Operand == other })
 }
 
 // inPart is what was found before the time was over.
@@ -119,7 +153,7 @@ func (c Changes) sorted() Changes {
 	})
 	rank := func(of Change) int {
 		switch {
-		case of.Value != nil:
+		case of.Value != nil || of.Says != "":
 			return 2
 		case of.Tag != 0:
 			return 1

@@ -45,7 +45,7 @@ func (v View) Explain(ctx context.Context, q Query, found *Failures, limit time.
 	defer end()
 	in := explainInput(q, found.Groups, func(visit func(View) error) error { return visit(v) })
 	in.Scanned = slices.ContainsFunc(v.members, (*member).readsBacklog)
-	in.Healthy = v.healthyOutside().parts(nil, (&Query{Dialect: q.Dialect}).whole())
+	in.Healthy = v.healthyOutside().baselines(q)
 	insights, err := explain.Groups(ctx, in)
 	if err == nil {
 		v.set.insights.put(v.insightKey(q, found), insights)
@@ -65,7 +65,15 @@ func (v View) Explained(q Query, found *Failures) bool {
 // ExplainBatches is Explain for a reader that keeps no view of all messages. batches shows them in the same order each
 // time that it is called. groups are sorted by falling count.
 func ExplainBatches(ctx context.Context, q Query, groups []FailureGroup, batches func(visit func(View) error) error) error {
-	insights, err := explain.Groups(ctx, explainInput(q, groups, batches))
+	return ExplainBatchesBeside(ctx, q, groups, batches, View{})
+}
+
+// ExplainBatchesBeside is ExplainBatches with the sources of healthy as a baseline.
+func ExplainBatchesBeside(ctx context.Context, q Query, groups []FailureGroup, batches func(visit func(View) error) error, healthy View) error {
+	in := explainInput(q, groups, batches)
+	in.Healthy = healthy.baselines(q)
+
+	insights, err := explain.Groups(ctx, in)
 	if err == nil {
 		(&Failures{Groups: groups}).setInsights(insights)
 	}
@@ -76,10 +84,47 @@ func explainInput(q Query, groups []FailureGroup, views func(visit func(View) er
 	in := explain.Input{By: q.By, Messages: func(visit func(query.Parts) error) error {
 		return views(func(v View) error { return visit(v.parts(q.Filter, q.whole())) })
 	}}
+	in.Unfiltered = func(visit func(query.Parts) error) error {
+		return views(func(v View) error { return visit(v.unfiltered(q)) })
+	}
+
 	for _, g := range groups {
 		in.Groups, in.Counts = append(in.Groups, g.Cause), append(in.Counts, g.Count)
 	}
 	return in
+}
+
+// unfiltered returns all messages, in the dialect of q.
+func (v View) unfiltered(q Query) query.Parts {
+	return v.parts(nil, (&Query{Dialect: q.Dialect}).whole())
+}
+
+func (v View) baselines(q Query) (list []explain.Baseline) {
+	for i, part := range v.unfiltered(q) {
+		b := explain.Baseline{Part: part}
+		if m := v.members[i]; m.Status().Mode == source.Copy {
+			b.Copies = m.Archive.Origin().Queue
+		}
+		list = append(list, b)
+	}
+	return list
+}
+
+// eachHealthy shows visit the baseline of a group, one message at a time and in no order.
+func (v View) eachHealthy(ctx context.Context, q Query, group FailureGroup, visit func(*member, *query.Inspection)) error {
+	all := v.healthyOutside()
+	all.members = append(all.members, v.members...)
+	all.snaps = append(all.snaps, v.snaps...)
+
+	in := explainInput(q, []FailureGroup{group}, func(visit func(View) error) error { return visit(v) })
+	in.Healthy = all.baselines(q)
+
+	var mu sync.Mutex
+	return explain.EachHealthy(ctx, in, func(source int, i *query.Inspection) {
+		mu.Lock()
+		defer mu.Unlock()
+		visit(all.members[source], i)
+	})
 }
 
 func (f *Failures) setInsights(insights []Insight) {

@@ -21,6 +21,7 @@ import (
 type letter struct {
 	at                          time.Time
 	queue, publisher, exception string
+	id, contentType, raw        string // raw replaces body
 	healthy, gzipped            bool
 	headers, body               map[string]any
 }
@@ -118,6 +119,9 @@ func (l *letter) store(t *testing.T, w *archive.Writer) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if l.raw != "" {
+		body = []byte(l.raw)
+	}
 	if l.gzipped {
 		var packed bytes.Buffer
 		z, _ := gzip.NewWriterLevel(&packed, gzip.HuffmanOnly)
@@ -141,7 +145,9 @@ func (l *letter) store(t *testing.T, w *archive.Writer) {
 		}
 	})
 	size := uint64(len(body))
-	payload := wire.AppendContentHeaderPayload(nil, size, wire.Property{Name: "headers", Raw: table}, wire.Property{Name: "app_id", Raw: []byte(l.publisher)})
+	payload := wire.AppendContentHeaderPayload(nil, size,
+		wire.Property{Name: "content_type", Raw: []byte(l.contentType)}, wire.Property{Name: "headers", Raw: table},
+		wire.Property{Name: "message_id", Raw: []byte(l.id)}, wire.Property{Name: "app_id", Raw: []byte(l.publisher)})
 	w.Begin(&wire.Delivery{Exchange: []byte("shop"), RoutingKey: []byte(l.queue), Header: payload, BodySize: size}, l.at)
 	w.Body(body)
 	w.Commit()

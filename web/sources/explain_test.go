@@ -51,7 +51,7 @@ func TestExplain_KindsOfCauses(t *testing.T) {
 		gzipped bool
 		want    []string
 	}{
-		"nested header": {changes: []func(*letter){header("ctx", map[string]any{"plan": "trial", "id": "x"})}, want: []string{`"ctx".plan = 'trial'`}},
+		"nested header": {changes: []func(*letter){func(l *letter) { l.headers["ctx"].(map[string]any)["plan"] = "trial" }}, want: []string{`"ctx".plan = 'trial'`}},
 		"new header":    {changes: []func(*letter){header("x-zip", "1")}, want: []string{"EXISTS(x-zip)"}},
 		"publisher":     {changes: []func(*letter){func(l *letter) { l.publisher, l.headers["client"] = "importer", "pika" }}, want: []string{"$publisher = importer"}},
 		"compressed":    {changes: []func(*letter){inBody("total", "12")}, gzipped: true, want: []string{"type($body.total) = string"}},

@@ -42,7 +42,7 @@ type failureGroup struct {
 	Until        instant            `json:"until" doc:"when that ended"`
 	New          bool               `json:"new" doc:"it began after older failures, so it has no past to rise from"`
 	Explanations []groupExplanation `json:"explanations" doc:"what sets its messages apart; at most five, the best first"`
-	InCommon     []groupExplanation `json:"in_common" doc:"what the messages of a group without a past and without explanations share"`
+	InCommon     []groupExplanation `json:"in_common" doc:"for a group without explanations: the fields that are null or empty in all its messages, and notable values that they share"`
 }
 
 type groupExplanation struct {

@@ -1,11 +1,9 @@
 package contrast
 
 import (
-	"cmp"
-	"maps"
-	"math"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // Test is what a Condition asks of a field. Of conditions that select the same rows, the first here says most.
@@ -19,163 +17,96 @@ const (
 	Equal
 	Above
 	Below
+	Fraction
+	OneOf
+	Unequal
+	Contains
+	Lacks
+	Longer
+	Shorter
 )
+
+// isStructural reports whether a test is about the names and types of a message rather than its values.
+func (t Test) isStructural() bool { return t <= Present }
 
 // Condition is a test of the fields with one path. It holds if any of them passes.
 type Condition struct {
 	Path    string
 	Section Section
 	Test    Test
-	// Type is that of HasType and Equal. For HasType, Was is the usual type in the baseline, or 0.
+	// Type is that of HasType, or of the values. For HasType, Was is the usual type in the baseline, or 0.
 	Type, Was uint8
-	// Value is that of Equal, or the limit of Above and Below, which is excluded.
-	Value string
+	// Value is a value, a character or a class of them, or a limit, which is excluded. Values is for OneOf.
+	Value  string
+	Values []string
 }
+
+// matcher returns the test of one field. For Missing it is that of Present.
+func (c *Condition) matcher() func(*cell) bool {
+	beyond := func(measure func(*cell) (float64, bool), sign float64) func(*cell) bool {
+		limit, _ := strconv.ParseFloat(c.Value, 64)
+		return func(v *cell) bool {
+			n, ok := measure(v)
+			return ok && sign*n > sign*limit
+		}
+	}
+
+	switch c.Test {
+	case HasType:
+		return func(v *cell) bool { return v.typeCode == c.Type }
+	case Equal:
+		return func(v *cell) bool { return v.hasValue() && v.value == c.Value }
+	case Unequal:
+		return func(v *cell) bool { return v.form == Prose || (v.hasValue() && v.value != c.Value) }
+	case OneOf:
+		return func(v *cell) bool { return v.hasValue() && slices.Contains(c.Values, v.value) }
+	case Above:
+		return beyond((*cell).number, 1)
+	case Below:
+		return beyond((*cell).number, -1)
+	case Longer:
+		return beyond((*cell).length, 1)
+	case Shorter:
+		return beyond((*cell).length, -1)
+	case Fraction:
+		return (*cell).isFraction
+	case Contains, Lacks:
+		character := characterNamed(c.Value)
+		return func(v *cell) bool { return v.isText() && (v.characters()&character != 0) == (c.Test == Contains) }
+	default:
+		return func(*cell) bool { return true }
+	}
+}
+
+func (c *cell) isFraction() bool { return c.form == Number && strings.Contains(c.value, ".") }
 
 // selects returns the rows that meet a condition on the column c.
 func (t *table) selects(c *column, cond Condition) bitset {
 	set := newBitset(len(t.rows))
-	limit, _ := strconv.ParseFloat(cond.Value, 64)
+	passes := cond.matcher()
 	for i := range c.cells {
-		v, passes := &c.cells[i], true
-		switch cond.Test {
-		case HasType:
-			passes = v.typeCode == cond.Type
-		case Equal:
-			passes = v.form != Opaque && v.value == cond.Value
-		case Above, Below:
-			n, ok := v.number()
-			passes = ok && ((cond.Test == Above && n > limit) || (cond.Test == Below && n < limit))
-		case Missing, Present:
-		}
-		if passes {
-			set.add(int(v.row))
+		if passes(&c.cells[i]) {
+			set.add(int(c.cells[i].row))
 		}
 	}
+
 	if cond.Test == Missing {
 		return t.where(func(row int) bool { return !set.has(row) && !t.rows[row].Partial[c.section] })
 	}
 	return set
 }
 
-// conditionsOn returns the conditions that at least so many rows of inside may meet, and how many tests that took.
-func conditionsOn(c *column, inside, outside bitset, support int) (found []Condition, tests int) {
-	of := func(test Test) Condition { return Condition{Path: c.path, Section: c.section, Test: test} }
-	type tally struct {
-		rows     int
-		typeCode uint8
-	}
-	types := map[uint8]int{}
-	usualTypes := map[uint8]int{}
-	values := map[string]tally{}
-	for _, v := range c.cells {
-		switch {
-		case outside.has(int(v.row)):
-			usualTypes[v.typeCode]++
-		case inside.has(int(v.row)):
-			types[v.typeCode]++
-			if v.form != Opaque {
-				values[v.value] = tally{values[v.value].rows + 1, v.typeCode}
-			}
-		}
-	}
-	found = append(found, of(Missing), of(Present))
-	for _, code := range slices.Sorted(maps.Keys(types)) {
-		typed := of(HasType)
-		if typed.Type, typed.Was = code, usualType(usualTypes, code); types[code] >= support && code != 0 && typed.Was != 0 {
-			found = append(found, typed)
-		}
-	}
-	tests = len(found) + min(len(values), 20)
-	maps.DeleteFunc(values, func(_ string, t tally) bool { return t.rows < support })
-	for _, value := range slices.Sorted(maps.Keys(values)) {
-		equal := of(Equal)
-		equal.Value, equal.Type = value, values[value].typeCode
-		found = append(found, equal)
-	}
-	for test, limit := range bestLimits(c, inside, outside) {
-		if limit != "" {
-			beyond := of([]Test{Above, Below}[test])
-			beyond.Value = limit
-			const testsOfALimit = 10 // neighbouring limits select almost the same rows
-			found, tests = append(found, beyond), tests+testsOfALimit
-		}
-	}
-	return found, tests
+// known returns the rows that have a column or are known to lack it. The others were cut short, and count for nothing.
+func (t *table) known(c *column) bitset {
+	has := t.selects(c, Condition{Test: Present})
+	return t.where(func(row int) bool { return has.has(row) || !t.rows[row].Partial[c.section] })
 }
 
-// usualType returns the most frequent type but one, or 0.
-func usualType(counts map[uint8]int, but uint8) (usual uint8) {
-	most := 0
-	for code, n := range counts {
-		if code != but && (n > most || (n == most && code < usual)) {
-			usual, most = code, n
-		}
+// meeting returns which of some rows meet a condition.
+func meeting(rows []Row, cond Condition) bitset {
+	t := newTable(rows, func(path string) bool { return path == cond.Path })
+	if len(t.columns) == 0 {
+		return t.selects(&column{section: cond.Section}, cond)
 	}
-	return usual
-}
-
-// bestLimits returns the limits above and below which inside stands out most, or "".
-func bestLimits(c *column, inside, outside bitset) (limits [2]string) {
-	type sample struct {
-		n      float64
-		inside bool
-	}
-	var samples []sample
-	var all Shares
-	for i := range c.cells {
-		v := &c.cells[i]
-		if n, ok := v.number(); ok && inside.has(int(v.row)) {
-			samples, all.InTotal = append(samples, sample{n, true}), all.InTotal+1
-		} else if ok && outside.has(int(v.row)) {
-			samples, all.OutTotal = append(samples, sample{n, false}), all.OutTotal+1
-		}
-	}
-	slices.SortFunc(samples, func(a, b sample) int { return cmp.Compare(a.n, b.n) })
-	var most [2]float64
-	var at [2]int
-	below := all
-	for i := 0; i+1 < len(samples); i++ {
-		if samples[i].inside {
-			below.In++
-		} else {
-			below.Out++
-		}
-		if samples[i].n == samples[i+1].n {
-			continue
-		}
-		g := below.evidence()
-		for side, g := range []float64{-g, g} {
-			if g > most[side] {
-				most[side], at[side] = g, i
-			}
-		}
-	}
-	if most[0] > 0 {
-		limits[0] = roundBetween(samples[at[0]].n, samples[at[0]+1].n, 1)
-	}
-	if most[1] > 0 {
-		limits[1] = roundBetween(-samples[at[1]+1].n, -samples[at[1]].n, -1)
-	}
-	return limits
-}
-
-// roundBetween returns sign times the roundest number that is at least low and less than high.
-func roundBetween(low, high, sign float64) string {
-	n := low
-	for exponent := 18; exponent >= -9; exponent-- {
-		unit := math.Pow10(exponent)
-		round := math.Ceil(low/unit) * unit
-		if exponent < 0 { // 3/10 is closer to 0.3 than 3×0.1 is
-			round = math.Ceil(low*math.Pow10(-exponent)) / math.Pow10(-exponent)
-		}
-		if round >= low && round < high {
-			n = round
-			break
-		}
-	}
-	if n == 0 {
-		return "0"
-	}
-	return strconv.FormatFloat(sign*n, 'f', -1, 64)
+	return t.selects(t.columns[0], cond)
 }

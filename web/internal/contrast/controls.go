@@ -8,8 +8,13 @@ const maxControls = 32
 // spreadElsewhere reports whether a candidate became about as much more frequent in the groups that did not rise during
 // the window. It is then a roll-out or the time of day, and no cause.
 func (s *Study) spreadElsewhere(k *candidate, w Span, isControl func(*group) bool) bool {
-	const ofOneGroup, ofAll = 20, 12 // evidence
-	comparable := 0.4 * k.shares.Difference()
+	const (
+		ofOneGroup  = 20 // evidence
+		ofAll       = 12
+		aboutAsMuch = 0.4 // of the candidate's difference
+	)
+
+	comparable := aboutAsMuch * k.shares.Difference()
 	// These add up to the Cochran-Mantel-Haenszel test, which compares within each group.
 	var excess, variance, weight float64
 	for _, g := range s.groups[:min(len(s.groups), maxControls)] {
@@ -57,9 +62,14 @@ type cachedTable struct {
 }
 
 func (g *group) roseDuring(w Span) bool {
-	if (g.New && g.span.From >= w.From-w.length()/4) || g.series == nil {
+	const (
+		slackParts  = 4 // a new group may begin this part of the window earlier
+		likelyScore = 2 * hintScore
+	)
+
+	if (g.New && g.span.From >= w.From-w.length()/slackParts) || g.series == nil {
 		return true
 	}
 	r := g.series.test(w)
-	return r.Factor >= 1.25 && r.score >= 2*hintScore
+	return r.Factor >= plainFactor && r.score >= likelyScore
 }

@@ -6,41 +6,87 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 )
 
 // This file recognizes the conditions that set any window apart, and so explain nothing. It looks at how values
 // behave, never at what a field is called.
 
-// PublisherPath is the path of the field that names a row's publisher.
-const PublisherPath = "$publisher"
+// The rank correlations with time that make a number a clock.
+const (
+	trendInBaseline = 0.3
+	trendInWindow   = 0.7
+	trendOfCounter  = 0.9
+)
 
-// isDecoy reports whether a candidate follows the clock, is an id, or only says who the publisher is.
-func (c *comparison) isDecoy(k *candidate) bool {
-	switch k.Test {
-	case HasType:
+// mostReleases is how many values a field may take one after another without being a clock.
+const mostReleases = 8
+
+// isArbitrary reports whether a candidate is about an id, a date or a counter, or only says who the publisher is.
+func (c *comparison) isArbitrary(k *candidate) bool {
+	switch {
+	case k.Test == HasType || k.Path == MalformedPath:
 		return false
-	case Missing:
-		return hasSerialName(k.Path)
-	case Present:
-		return hasSerialName(k.Path) || c.followsPublisher(k)
-	case Equal:
-		if k.Value != "" && c.isUnique(k.column) {
-			return true
-		}
-	case Above, Below:
+	case k.Test.isStructural():
+		return hasSerialName(k.Path) || (k.Test == Present && c.followsPublisher(k))
+	case k.Test == Equal && (k.Value == "" || k.Value == "0"): // a blank is no id and no date
+		return c.followsPublisher(k)
+	case (k.Test == Equal || k.Test == OneOf) && c.isUnique(k.column):
+		return true
+	case k.Test >= Contains && c.tellsTime(k.column.valuesIn(c.outside)): // a date in another format
+		return false
 	}
-	return c.isClock(k.column) || c.followsPublisher(k) || c.wanders(k)
+
+	out := k.column.valuesIn(c.outside)
+	return c.tellsTime(out) || c.isPartOfDate(k.column) || trends(out, trendOfCounter) || c.followsPublisher(k)
+}
+
+// isDecoy is isArbitrary for two sides that are stretches of time, which anything that changes by itself sets apart.
+func (c *comparison) isDecoy(k *candidate) bool {
+	return c.isArbitrary(k) || (!k.Test.isStructural() && (c.isClock(k.column) || c.wanders(k)))
+}
+
+// isPartOfDate reports whether a column is the year, the month or the day of its rows, in some time zone.
+func (c *comparison) isPartOfDate(col *column) bool {
+	const westmost, eastmost = -12 * hour, 14 * hour
+
+	in, out := col.valuesIn(c.inside), col.valuesIn(c.outside)
+	month := func(t time.Time) int { return int(t.Month()) }
+	for _, part := range []func(time.Time) int{time.Time.Year, month, time.Time.Day} {
+		for zone := int64(westmost); zone <= eastmost; zone += hour {
+			if c.spells(in, part, zone) && c.spells(out, part, zone) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// spells reports whether nearly all cells are a part of the date of their row.
+func (c *comparison) spells(cells []cell, part func(time.Time) int, zone int64) bool {
+	misses := 0.0
+	for _, v := range cells {
+		if strings.TrimPrefix(v.value, "0") != strconv.Itoa(part(time.Unix(c.table.rows[v.row].At+zone, 0).UTC())) {
+			misses++
+		}
+		if misses > (1-nearlyAll)*float64(len(cells)) {
+			return false
+		}
+	}
+	return len(cells) > 0
 }
 
 // hasSerialName reports whether a path goes through an object whose keys are ids or dates.
 func hasSerialName(path string) bool {
+	const serialDigits = 4
+
 	digits := 0
 	for _, c := range []byte(path) {
 		digits++
 		if c < '0' || c > '9' {
 			digits = 0
-		} else if digits == 4 {
+		} else if digits == serialDigits {
 			return true
 		}
 	}
@@ -50,7 +96,7 @@ func hasSerialName(path string) bool {
 // valuesIn returns the first value of each of these rows that has one.
 func (c *column) valuesIn(rows bitset) (cells []cell) {
 	for _, v := range c.cells {
-		if v.form != Opaque && rows.has(int(v.row)) && (cells == nil || cells[len(cells)-1].row != v.row) {
+		if v.hasValue() && rows.has(int(v.row)) && (cells == nil || cells[len(cells)-1].row != v.row) {
 			cells = append(cells, v)
 		}
 	}
@@ -67,8 +113,14 @@ func countValues(cells []cell) map[string]int {
 
 // isUnique reports whether hardly any value of the baseline comes again, except in retries that follow at once.
 func (c *comparison) isUnique(col *column) bool {
+	const (
+		retryParts   = 200 // a retry follows within this part of the span
+		fewestIDs    = 15
+		idsPerRepeat = 20
+	)
+
 	cells, rows := col.valuesIn(c.outside), c.table.rows
-	soon := (rows[len(rows)-1].At - rows[0].At) / 200
+	soon := (rows[len(rows)-1].At - rows[0].At) / retryParts
 	first, again := map[string]int64{}, 0
 	for _, v := range cells {
 		if at, seen := first[v.value]; !seen {
@@ -77,15 +129,17 @@ func (c *comparison) isUnique(col *column) bool {
 			again++
 		}
 	}
-	return len(first) >= 15 && 20*again < len(first)
+	return len(first) >= fewestIDs && idsPerRepeat*again < len(first)
 }
 
 func (c *comparison) isClock(col *column) bool {
+	const tooFewToTell = 2 // values
+
 	clock, known := c.clocks[col]
 	if !known {
 		in, out := col.valuesIn(c.inside), col.valuesIn(c.outside)
-		clock = c.tellsTime(in) || c.tellsTime(out) || trends(out, 0.3) || trends(in, 0.7) ||
-			((keepsToStretches(out) || (len(countValues(out)) <= 2 && keepsToStretches(in))) && c.ticks(col))
+		clock = c.tellsTime(in) || c.tellsTime(out) || c.isPartOfDate(col) || trends(out, trendInBaseline) || trends(in, trendInWindow) ||
+			((keepsToStretches(out) || (len(countValues(out)) <= tooFewToTell && keepsToStretches(in))) && c.ticks(col))
 		c.clocks[col] = clock
 	}
 	return clock
@@ -94,8 +148,10 @@ func (c *comparison) isClock(col *column) bool {
 // tellsTime reports whether most values are a date or an epoch time near that of their row. A date may change only
 // once in a span, and then behaves like a release.
 func (c *comparison) tellsTime(cells []cell) bool {
+	const probes = 32
+
 	near, tried := 0, 0
-	for i := 0; i < len(cells); i += 1 + len(cells)/32 {
+	for i := 0; i < len(cells); i += 1 + len(cells)/probes {
 		tried++
 		if isNear(cells[i].value, c.table.rows[cells[i].row].At) {
 			near++
@@ -105,14 +161,18 @@ func (c *comparison) tellsTime(cells []cell) bool {
 }
 
 func isNear(value string, at int64) bool {
-	const reach = 40 * day
+	const (
+		reach    = 40 * day
+		earliest = 10 * reach // a smaller time is a position
+	)
+
 	for _, layout := range []string{time.DateOnly, "20060102", "2006/01/02", "02.01.2006", "01/02/2006", "02/01/2006", "2006-01"} {
 		if t, err := time.Parse(layout, value[:min(len(value), len(layout))]); err == nil && max(t.Unix()-at, at-t.Unix()) < reach {
 			return true
 		}
 	}
 	n, err := strconv.ParseFloat(value, 64)
-	return err == nil && at > 10*reach && slices.ContainsFunc([]float64{1, 1e3, 1e6, 1e9}, func(unit float64) bool {
+	return err == nil && at > earliest && slices.ContainsFunc([]float64{1, 1e3, 1e6, 1e9}, func(unit float64) bool {
 		return math.Abs(n/unit-float64(at)) < reach
 	})
 }
@@ -120,30 +180,38 @@ func isNear(value string, at int64) bool {
 // trends reports whether numbers grow or shrink with time, by their rank correlation. Two or three values in a row are
 // releases rather than a counter.
 func trends(cells []cell, least float64) bool {
-	var numbers []float64
-	for i := range cells {
-		if n, ok := cells[i].number(); ok {
-			numbers = append(numbers, n)
-		}
-	}
-	sorted := slices.Sorted(slices.Values(numbers))
-	if len(slices.Compact(slices.Clone(sorted))) <= 3 {
+	const (
+		fewestSteps     = 4
+		deviations      = 3 // by which the correlation must differ from none
+		fewestOfCounter = 6
+	)
+
+	ranks := ranksOf(numbersOf(cells))
+	if len(slices.Compact(slices.Sorted(slices.Values(ranks)))) < fewestSteps {
 		return false
 	}
-	n := float64(len(numbers))
-	var product, squares float64
-	for i, x := range numbers {
-		first, _ := slices.BinarySearch(sorted, x)
-		end, _ := slices.BinarySearch(sorted, math.Nextafter(x, math.Inf(1)))
-		rank := float64(first+end-1)/2 - (n-1)/2
-		product, squares = product+rank*(float64(i)-(n-1)/2), squares+rank*rank
+
+	n := float64(len(ranks))
+	mean := (n - 1) / 2
+	var product, ofRanks, ofPositions float64
+	for i, rank := range ranks {
+		position := float64(i) - mean
+		product += (rank - mean) * position
+		ofRanks += (rank - mean) * (rank - mean)
+		ofPositions += position * position
 	}
-	correlation := math.Abs(product) / math.Sqrt(squares*n*(n*n-1)/12)
-	return (correlation > least && correlation*math.Sqrt(n) > 3) || (correlation > 0.9 && n >= 6)
+
+	correlation := math.Abs(product) / math.Sqrt(ofRanks*ofPositions)
+	return (correlation > least && correlation*math.Sqrt(n) > deviations) || (correlation > trendOfCounter && n >= fewestOfCounter)
 }
 
 // keepsToStretches reports whether neighbours in time have the same value far more often than chance allows.
 func keepsToStretches(cells []cell) bool {
+	const (
+		constant       = 0.99 // the chance of equal neighbours in a column with about one value
+		leastAgreement = 0.6  // Cohen's kappa
+	)
+
 	var chance, same float64
 	for _, n := range slices.Sorted(maps.Values(countValues(cells))) {
 		chance += float64(n) * float64(n-1) / float64(len(cells)*max(len(cells)-1, 1))
@@ -153,19 +221,24 @@ func keepsToStretches(cells []cell) bool {
 			same++
 		}
 	}
-	return len(cells) >= 10 && chance < 0.99 && same/float64(len(cells)-1)-chance > 0.6*(1-chance)
+	return len(cells) >= FewestBaselineRows && chance < constant && same/float64(len(cells)-1)-chance > leastAgreement*(1-chance)
 }
 
 // ticks tells the stretches of a clock from those of releases, which are few and of irregular length.
 func (c *comparison) ticks(col *column) bool {
-	const mostReleases = 8
+	const (
+		fewestTicks = 3
+		tolerance   = 0.1 // of an hour, a day or a week
+		regular     = 1.5 // the longest stretch over the shortest
+	)
+
 	first := map[string]int64{}
 	for _, v := range col.valuesIn(c.table.all()) {
 		if _, seen := first[v.value]; !seen {
 			first[v.value] = c.table.rows[v.row].At
 		}
 	}
-	if len(first) < 3 || len(first) > mostReleases {
+	if len(first) < fewestTicks || len(first) > mostReleases {
 		return len(first) > mostReleases
 	}
 	starts := slices.Sorted(maps.Values(first))[1:] // the first stretch began before the span
@@ -174,9 +247,9 @@ func (c *comparison) ticks(col *column) bool {
 		lengths = append(lengths, float64(starts[i]-starts[i-1]))
 	}
 	if len(lengths) == 1 {
-		return slices.ContainsFunc([]float64{hour, day, week}, func(unit float64) bool { return math.Abs(lengths[0]/unit-1) < 0.1 })
+		return slices.ContainsFunc([]float64{hour, day, week}, func(unit float64) bool { return math.Abs(lengths[0]/unit-1) < tolerance })
 	}
-	return slices.Max(lengths) <= 1.5*slices.Min(lengths)
+	return slices.Max(lengths) <= regular*slices.Min(lengths)
 }
 
 // wanders reports whether the candidate's share varies by itself, as a mix of regions does over a day, and the
@@ -207,18 +280,25 @@ func (c *comparison) wanders(k *candidate) bool {
 }
 
 func withinOwnRange(parts []Shares, of Shares) bool {
-	if len(parts) < 6 {
+	const (
+		trimmedParts = 6 // this part of the stretches is left out at each end
+		beyondChance = 1.7
+	)
+
+	if len(parts) < trimmedParts {
 		return false
 	}
 	slices.SortFunc(parts, func(a, b Shares) int { return cmp.Compare(a.inside(), b.inside()) })
-	low, high := parts[len(parts)/6].inside(), parts[len(parts)-1-len(parts)/6].inside()
+	low, high := parts[len(parts)/trimmedParts].inside(), parts[len(parts)-1-len(parts)/trimmedParts].inside()
 	p := of.outside()
 	byChance := 2 * math.Sqrt(p*(1-p)*float64(len(parts))/of.OutTotal)
-	return high-low > 1.7*byChance && of.inside() < min(high+(high-low)/2, (1+high)/2)
+	return high-low > beyondChance*byChance && of.inside() < min(high+(high-low)/2, (1+high)/2)
 }
 
 // followsPublisher reports whether each of a few publishers has the candidate always or never.
 func (c *comparison) followsPublisher(k *candidate) bool {
+	const always = 0.98
+
 	const mostPublishers = 12 // more are instances, whose names change with a release
 	publishers := c.table.column(PublisherPath)
 	if publishers == nil || publishers == k.column {
@@ -234,9 +314,9 @@ func (c *comparison) followsPublisher(k *candidate) bool {
 		by[v.value] = s
 	}
 	for _, s := range by {
-		if share := s.inside(); share > 0.02 && share < 0.98 {
+		if share := s.inside(); share > 1-always && share < always {
 			return false
 		}
 	}
-	return len(by) > 1 && len(by) <= mostPublishers && named >= 0.98*k.rows.count()
+	return len(by) > 1 && len(by) <= mostPublishers && named >= always*k.rows.count()
 }

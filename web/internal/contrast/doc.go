@@ -9,5 +9,9 @@
 //     reported only if it accounts for the excess, does not follow the clock, and has not spread likewise in the
 //     groups that did not rise.
 //
+// Healthy rows are a better baseline than a group's past. They, a small rise and the older failures of a queue are
+// compared by an exact test (separation.go), which counts drifting values by episode (drift.go). What nothing explains
+// is searched for oddities. [Differences] applies the same conditions and decoys to any two sets of rows.
+//
 // Nothing is random, and the order in which rows are given does not matter.
 package contrast

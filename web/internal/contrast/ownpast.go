@@ -18,6 +18,12 @@ type cause struct {
 // explainRise compares the window of the hint with the rest of the group. It takes out the rows of one cause after
 // another, until what is left has no rise.
 func (s *Study) explainRise(g *group) {
+	const (
+		farOutOdds       = 10
+		farOutDifference = 0.3
+		remainingScore   = certainScore / 2
+	)
+
 	t := newTable(g.rows, nil)
 	left := t.all()
 	rise := *g.hint
@@ -36,7 +42,7 @@ func (s *Study) explainRise(g *group) {
 		switch {
 		case hinted && rest.certain(&next):
 			rise, certain = next, true
-		case still.Factor >= max(2, math.Sqrt(found.rise.Factor)) && still.score >= certainScore/2:
+		case still.Factor >= max(steepRise, math.Sqrt(found.rise.Factor)) && still.score >= remainingScore:
 			rise, certain = still, true
 		default:
 			explained = true
@@ -45,7 +51,7 @@ func (s *Study) explainRise(g *group) {
 	if !explained {
 		// In an outage everything rises, and some values more than others. Only what stands far out is named then.
 		causes = slices.DeleteFunc(causes, func(c cause) bool {
-			return c.shares.oddsRatio() < 10 || c.shares.Difference() < 0.3
+			return c.shares.oddsRatio() < farOutOdds || c.shares.Difference() < farOutDifference
 		})
 	}
 	if len(causes) > 0 {
@@ -65,6 +71,8 @@ func (g *group) adopt(causes []cause) {
 
 // findCause explains the rise of the rows that are left. Unless that rise is certain, the cause has to confirm it.
 func (s *Study) findCause(g *group, t *table, left bitset, rise Rise, certain bool) (cause, bool) {
+	const mostDispersion = 2
+
 	const attempts = 3
 	total := g.series // it has more points than the table has rows
 	if int(left.count()) < len(t.rows) {
@@ -75,12 +83,14 @@ func (s *Study) findCause(g *group, t *table, left bitset, rise Rise, certain bo
 		inside := t.during(w)
 		c := &comparison{
 			table: t, inside: inside.and(left), outside: left.without(inside),
-			dispersion: min(max(rise.dispersion/g.series.grain, 1), 2),
-			allows: func(k *candidate) bool {
-				return !slices.Contains(refused, k.column) && !s.spreadElsewhere(k, w, func(other *group) bool { return other != g })
-			},
+			dispersion: min(max(rise.dispersion/g.series.grain, 1), mostDispersion),
 		}
-		best, ok := c.best()
+		c.allows = func(k *candidate) bool {
+			return !slices.Contains(refused, k.column) && !c.onlyDrifts(k) && !s.spreadElsewhere(k, w, func(other *group) bool { return other != g })
+		}
+
+		c.list(leastSupport)
+		best, ok := c.choose()
 		return c, best, ok
 	}
 	for range attempts {
@@ -112,14 +122,24 @@ func (s *Study) findCause(g *group, t *table, left bitset, rise Rise, certain bo
 // accountsFor reports whether a cause has added failures. rest is the change of the failures without it, and hinted
 // the rise that led to it.
 func accountsFor(c *cause, rest, hinted Rise, certain bool) bool {
-	if c.shares.oddsRatio() < 2 || c.shares.Difference() < 0.08 || c.rise.Factor < 1.15 {
+	const (
+		leastOdds       = 2
+		leastDifference = 0.08
+		leastFactor     = 1.15
+		replacedBelow   = 0.7 // the factor of the other failures
+		confirmedScore  = 1.5 * hintScore
+		plainScore      = 0.75 * certainScore
+		ofHinted        = 0.6 // of its evidence
+	)
+
+	if c.shares.oddsRatio() < leastOdds || c.shares.Difference() < leastDifference || c.rise.Factor < leastFactor {
 		return false
 	}
-	if rest.Factor >= 0.7 || rest.score < hintScore {
-		return c.rise.score >= 1.5*hintScore || certain
+	if rest.Factor >= replacedBelow || rest.score < hintScore {
+		return c.rise.score >= confirmedScore || certain
 	}
 	// The condition has replaced other failures, as a roll-out does whether or not it is faulty. Then the rise
 	// itself has to be plain, and to begin with the roll-out.
-	return c.rise.Factor >= 1.25 && c.rise.score >= 0.75*certainScore &&
-		c.rise.score*c.rise.dispersion >= 0.6*hinted.score*hinted.dispersion
+	return c.rise.Factor >= plainFactor && c.rise.score >= plainScore &&
+		c.rise.score*c.rise.dispersion >= ofHinted*hinted.score*hinted.dispersion
 }

@@ -24,10 +24,16 @@ type rhythm struct {
 type curve struct{ level, log [48]float64 }
 
 func rhythmFor(span Span, curves []curve) rhythm {
+	const (
+		showsWeekdays = 3 * week
+		showsWeekends = 9 * day
+		showsHours    = 2*day - hour
+	)
+
 	switch length := span.length(); {
-	case length >= 3*week:
+	case length >= showsWeekdays:
 		return rhythm{slots: 7 * 24, slotOf: func(at int64) int { return modulo(at, week) / hour }}
-	case length >= 9*day:
+	case length >= showsWeekends:
 		return rhythm{slots: 2 * 24, slotOf: func(at int64) int {
 			const saturday = 2 // 1970 began on a Thursday
 			if weekday := modulo(at, week) / day; weekday == saturday || weekday == saturday+1 {
@@ -35,7 +41,7 @@ func rhythmFor(span Span, curves []curve) rhythm {
 			}
 			return modulo(at, day) / hour
 		}}
-	case length >= 2*day-hour:
+	case length >= showsHours:
 		return rhythm{slots: 24, slotOf: func(at int64) int { return modulo(at, day) / hour }}
 	case length < hour:
 		return rhythm{slots: 1, slotOf: func(int64) int { return 0 }}

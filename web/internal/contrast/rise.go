@@ -27,6 +27,10 @@ const (
 	certainFactor = 1.35
 	certainExcess = 18 // failures; a few clients that retry make fewer
 	burstPenalty  = 8
+	// plainFactor is enough in a window that was chosen by other means.
+	plainFactor = 1.25
+	// The end of a burst is tried in steps of this part of its length.
+	endSteps = 16
 
 	// A shorter span is the time that a script needs to fill a queue.
 	shortestSpan = 30
@@ -75,6 +79,8 @@ func (s *series) findRise() (Rise, bool) {
 
 // bestWindow returns the best step, or the best burst if that is clearly better.
 func (s *series) bestWindow() (model, Rise) {
+	const aboutAsLikely = 6 // the score that the smooth rhythm may lose
+
 	steady := s.fit(Span{})
 	step, burst := s.search(&steady, true), s.search(&steady, false)
 	if goesOn := s.fit(Span{burst.window.From, s.span.To}); goesOn.factor > 1 && goesOn.logLikelihood > step.logLikelihood {
@@ -86,10 +92,10 @@ func (s *series) bestWindow() (model, Rise) {
 		best = step
 	}
 	// Free levels can make up for a start that is hours off. Where they allow it, a smooth rhythm decides.
-	if s.rhythm.slots == 24 && best.window.length() > 0 {
+	if s.rhythm.slots == day/hour && best.window.length() > 0 {
 		smooth := s.withRhythm(rhythmFor(Span{0, day}, s.curves))
 		flat := smooth.fit(Span{})
-		if m := s.fit(smooth.search(&flat, open).window); 2*(best.logLikelihood-m.logLikelihood) < 6*dispersion {
+		if m := s.fit(smooth.search(&flat, open).window); 2*(best.logLikelihood-m.logLikelihood) < aboutAsLikely*dispersion {
 			best = m
 		}
 	}
@@ -157,7 +163,7 @@ func (s *series) scan(m *model, open bool) (best Span) {
 			try(from, n)
 			continue
 		}
-		for to := from + 1; to < n; to += 1 + (to-from)/16 {
+		for to := from + 1; to < n; to += 1 + (to-from)/endSteps {
 			try(from, to)
 		}
 	}
@@ -166,6 +172,8 @@ func (s *series) scan(m *model, open bool) (best Span) {
 
 // sharpen moves the ends of a window from the edges of bins to failures.
 func (s *series) sharpen(m *model, w Span, open bool) Span {
+	const mostTried = 256
+
 	if w.length() == 0 {
 		return w
 	}
@@ -175,7 +183,7 @@ func (s *series) sharpen(m *model, w Span, open bool) Span {
 		near := s.points[s.firstAt(end-reach):s.firstAt(end+reach)]
 		most, around := 0.0, Span{end - reach, end + reach}
 		farExpected, best := s.expectedIn(m, w)-s.expectedIn(m, w.within(around)), w
-		for i := 0; i < len(near); i += 1 + len(near)/256 {
+		for i := 0; i < len(near); i += 1 + len(near)/mostTried {
 			moved := to(near[i].At)
 			if g := gain(s.failuresIn(moved), farExpected+s.expectedIn(m, moved.within(around)), allObserved, allExpected); g > most {
 				most, best = g, moved
@@ -185,7 +193,7 @@ func (s *series) sharpen(m *model, w Span, open bool) Span {
 	}
 	move(w.From, 2*s.width, func(at int64) Span { return Span{at, w.To} })
 	if !open {
-		move(w.To, 2*s.width+w.length()/16, func(at int64) Span { return Span{w.From, at + s.pointWidth()} })
+		move(w.To, 2*s.width+w.length()/endSteps, func(at int64) Span { return Span{w.From, at + s.pointWidth()} })
 	}
 	return w
 }
@@ -193,9 +201,16 @@ func (s *series) sharpen(m *model, w Span, open bool) Span {
 // recurrences returns the same hours of all days if most other days have a like excess then, as with a nightly
 // batch whose start varies. Otherwise it returns nil.
 func (s *series) recurrences(m *model) []Span {
-	const slack = 45 * minute
+	const (
+		slack        = 45 * minute
+		longestBatch = 8 * hour
+		mostDays     = 1000
+		likeExcess   = 0.25
+		likeScore    = 4
+	)
+
 	w := m.window
-	if w.length() > 8*hour {
+	if w.length() > longestBatch {
 		return nil
 	}
 	total := s.failuresIn(s.span)
@@ -203,13 +218,13 @@ func (s *series) recurrences(m *model) []Span {
 	ours := excess(Span{w.From - slack, w.To + slack}.within(s.span))
 	var days []Span
 	var seen, alike int
-	for shift := (s.span.From - w.To - slack) / day * day; w.From+shift-slack < s.span.To && len(days) < 1000; shift += day {
+	for shift := (s.span.From - w.To - slack) / day * day; w.From+shift-slack < s.span.To && len(days) < mostDays; shift += day {
 		same := Span{w.From + shift, w.To + shift}
 		wide := Span{same.From - slack, same.To + slack}.within(s.span)
 		days = append(days, wide)
 		if shift != 0 && 2*same.within(s.span).length() >= w.length() {
 			seen++
-			if e := excess(wide); e > 0.25*ours && e*e > 4*(s.failuresIn(wide)-e) {
+			if e := excess(wide); e > likeExcess*ours && e*e > likeScore*(s.failuresIn(wide)-e) {
 				alike++
 			}
 		}
@@ -222,13 +237,19 @@ func (s *series) recurrences(m *model) []Span {
 
 // aboveItsPast tells a rise from the high part of a series that has fallen since.
 func (s *series) aboveItsPast(m *model, dispersion float64) bool {
+	const (
+		pastParts            = 10 // a past of less than this part of the span needs factorAfterShortPast
+		factorAfterShortPast = 3
+		burstScore           = 3 * hintScore
+	)
+
 	past := Span{s.span.From, m.window.From}
 	observed, expected := s.failuresIn(m.window), s.expectedIn(m, m.window)
 	pastObserved, pastExpected := s.failuresIn(past), s.expectedIn(m, past)
 	if m.window.To >= s.span.To {
 		// The first hour of a day can be quiet by chance.
-		return pastObserved > 0 && (10*past.length() > s.span.length() || m.factor >= 3)
+		return pastObserved > 0 && (pastParts*past.length() > s.span.length() || m.factor >= factorAfterShortPast)
 	}
-	return 2*gain(observed, expected, observed+pastObserved, expected+pastExpected) >= 3*hintScore*dispersion &&
+	return 2*gain(observed, expected, observed+pastObserved, expected+pastExpected) >= burstScore*dispersion &&
 		observed*pastExpected >= math.Sqrt(certainFactor)*pastObserved*expected
 }

@@ -166,6 +166,11 @@ func (s *series) expectedIn(m *model, w Span) (n float64) {
 // dispersion returns how much more the failures outside the window of m fluctuate than independent ones would.
 // Retries clump within minutes and traffic varies from hour to hour, so it takes the worst of several scales.
 func (s *series) dispersion(m *model) float64 {
+	const (
+		leastFreedom = 5
+		discount     = 0.5 // standard errors
+	)
+
 	const least = 1.3 // a short baseline can look calmer than it is
 	slotSeconds := make([]float64, s.rhythm.slots)
 	for _, b := range s.bins {
@@ -182,9 +187,9 @@ func (s *series) dispersion(m *model) float64 {
 				used = used + 1
 			}
 		}
-		if freedom >= 5 && total >= used*s.grain {
+		if freedom >= leastFreedom && total >= used*s.grain {
 			// The largest of several estimates is too high, the more so the fewer blocks they have.
-			worst = max(worst, deviance/freedom/(1+0.5*math.Sqrt(2/freedom)))
+			worst = max(worst, deviance/freedom/(1+discount*math.Sqrt(2/freedom)))
 		}
 	}
 	return worst
@@ -193,10 +198,15 @@ func (s *series) dispersion(m *model) float64 {
 // compare adds up the bins of a block. It leaves out those in the window, whose shape is unknown, unless too few would
 // remain. fitted is the part of the block's freedom that the levels of its slots have used up.
 func (s *series) compare(m *model, block []bin, slotSeconds []float64) (observed, expected, fitted float64) {
+	const (
+		mostLeftOut     = 0.75 // of the span
+		curveParameters = 3
+	)
+
 	slots, last := 0.0, -1
 	for _, b := range block {
 		inside := b.within(m.window).length()
-		if b.length() == 0 || (inside > 0 && 4*m.window.length() < 3*s.span.length()) {
+		if b.length() == 0 || (inside > 0 && float64(m.window.length()) < mostLeftOut*float64(s.span.length())) {
 			continue
 		}
 		seconds := float64(b.length()) + (m.factor-1)*float64(inside)
@@ -206,8 +216,8 @@ func (s *series) compare(m *model, block []bin, slotSeconds []float64) (observed
 			slots, last = slots+1, b.slot
 		}
 	}
-	if s.rhythm.curves != nil { // a curve has three parameters
-		return observed, expected, min(3*float64(len(block))/float64(len(s.bins)), 1)
+	if s.rhythm.curves != nil {
+		return observed, expected, min(curveParameters*float64(len(block))/float64(len(s.bins)), 1)
 	}
 	return observed, expected, fitted / max(slots, 1)
 }

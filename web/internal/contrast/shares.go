@@ -10,7 +10,9 @@ func (s Shares) Difference() float64 { return s.inside() - s.outside() }
 
 // Significant reports whether chance is unlikely to cause such a difference in any of so many comparisons.
 func (s Shares) Significant(comparisons int) bool {
-	return math.Abs(s.evidence()) >= requiredEvidence(comparisons, 0.05)
+	const chance = 0.05
+
+	return math.Abs(s.evidence()) >= requiredEvidence(comparisons, chance)
 }
 
 func (s Shares) inside() float64 { return s.In / max(s.InTotal, 1) }
@@ -22,6 +24,20 @@ func (s Shares) evidence() float64 {
 	with, total := s.In+s.Out, s.InTotal+s.OutTotal
 	g := 2 * (logLikelihood(s.In, s.InTotal) + logLikelihood(s.Out, s.OutTotal) - logLikelihood(with, total))
 	return math.Copysign(max(g, 0), s.Difference())
+}
+
+// surprise is minus the logarithm of the hypergeometric probability of the shares. Unlike evidence, it is exact for a
+// few rows.
+func (s Shares) surprise() float64 {
+	return logChoose(s.InTotal+s.OutTotal, s.In+s.Out) - logChoose(s.InTotal, s.In) - logChoose(s.OutTotal, s.Out)
+}
+
+func logChoose(n, k float64) float64 {
+	logFactorial := func(x float64) float64 {
+		y, _ := math.Lgamma(x + 1)
+		return y
+	}
+	return logFactorial(n) - logFactorial(k) - logFactorial(n-k)
 }
 
 func logLikelihood(with, total float64) float64 {

@@ -19,8 +19,10 @@ type Result struct {
 	// New is set if the group began after other failures had been recorded for a while, and Ended if it stopped well
 	// before the latest of them.
 	New, Ended bool
-	// Findings explain the group, the best first. Common is for a group without a past or findings.
+	// Findings explain the group, the best first. Common is for a group without findings.
 	Findings, Common []Finding
+	// Healthy is how many healthy rows the group was compared with.
+	Healthy int
 }
 
 type group struct {
@@ -72,11 +74,16 @@ func comparePoints(a, b Point) int { return cmp.Compare(a.At, b.At) }
 
 // withoutOutliers narrows a span if a few points are far from all others, as those of a publisher with a wrong clock.
 func withoutOutliers(points []Point, span Span) Span {
+	const (
+		pointsPerOutlier = 200
+		farSpans         = 3 // times the span of the other points
+	)
+
 	if len(points) < 2*fewestPoints {
 		return span
 	}
-	few := 1 + len(points)/200
-	reach := 3*(points[len(points)-1-few].At-points[few].At) + hour
+	few := 1 + len(points)/pointsPerOutlier
+	reach := farSpans*(points[len(points)-1-few].At-points[few].At) + hour
 	first, last := few, len(points)-1-few
 	for first > 0 && points[first].At-points[first-1].At <= reach {
 		first--
@@ -96,6 +103,13 @@ func withoutOutliers(points []Point, span Span) Span {
 // place decides whether the group is new, and whether it has ended: its absence must be longer than any pause
 // within it, and long enough for several failures at its own rate.
 func (g *group) place(points []Point, observed Span) {
+	const (
+		expected        = 8 // failures
+		longerThanPause = 1.5
+		observedParts   = 50 // a group counts as lasting at least this part of the observed time
+		ownParts        = 20 // and an absence must be more than this part of that
+	)
+
 	g.own = withoutOutliers(points, Span{points[0].At, points[len(points)-1].At + 1})
 	g.span = Span{g.own.From, max(g.own.To, observed.To)}
 	var pause int64
@@ -105,20 +119,21 @@ func (g *group) place(points []Point, observed Span) {
 		}
 	}
 	absent := func(seconds int64) bool {
-		const expected = 8
-		length := max(g.own.length(), observed.length()/50)
-		return 2*seconds > 3*pause && 20*seconds > length && int64(len(points))*seconds >= expected*length
+		length := max(g.own.length(), observed.length()/observedParts)
+		return float64(seconds) > longerThanPause*float64(pause) && ownParts*seconds > length && int64(len(points))*seconds >= expected*length
 	}
 	g.New = absent(g.own.From - observed.From)
 	g.Ended, g.alone = absent(observed.To-g.own.To), g.own.From == observed.From
 }
 
 func (g *group) findHint(points []Point, curves []curve) {
+	const factorOfNew = 4
+
 	g.series = newSeries(points, g.span, curves)
 	search := newSeries(points, g.span, curves)
 	r, ok := search.findRise()
 	// A new cause often starts slowly, as a release reaches one instance after another.
-	if !ok || (g.New && (r.From-g.span.From < r.length() || r.Factor < 4 || g.series.firstAt(r.From) < fewestPoints)) {
+	if !ok || (g.New && (r.From-g.span.From < r.length() || r.Factor < factorOfNew || g.series.firstAt(r.From) < fewestPoints)) {
 		return
 	}
 	g.hint = &r
@@ -136,11 +151,13 @@ func (s *Study) Window(group int) (w Span, share float64) {
 	return w, 0
 }
 
-// NeedsBaseline reports whether a group has no rise to compare with its past, and returns when it failed. Healthy
-// rows of that time are its best baseline.
-func (s *Study) NeedsBaseline(group int) (Span, bool) {
+// Failing returns when a group rose, or else when it failed. Healthy rows of that time are its best baseline.
+func (s *Study) Failing(group int) Span {
 	g := s.groups[group]
-	return g.own, g.Rise == nil
+	if g.Rise != nil {
+		return g.Rise.Span
+	}
+	return g.own
 }
 
 // Sample is the rows for a Study.
@@ -166,11 +183,8 @@ func (s *Study) Explain(ctx context.Context, sample Sample) ([]Result, error) {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		if g.hint != nil && len(g.rows) > 0 {
-			s.explainRise(g)
-		}
-		if g.Findings == nil && len(g.rows) > 1 && (g.Rise == nil || g.series.firstAt(g.Rise.From) < fewestPoints) {
-			s.explainWithoutPast(g, sample.Healthy[i], sample.Rare[g.queue])
+		if len(g.rows) > 0 {
+			s.explain(g, sample.Healthy[i], sample.Rare[g.queue])
 		}
 		g.measure(g.Findings)
 		g.measure(g.Common)
@@ -180,17 +194,56 @@ func (s *Study) Explain(ctx context.Context, sample Sample) ([]Result, error) {
 	return results, nil
 }
 
+// explain tries one baseline after another.
+func (s *Study) explain(g *group, healthy, rare []Row) {
+	if len(healthy) < FewestBaselineRows || g.rows[0].Wrapped {
+		healthy = nil
+	}
+	g.Healthy = len(healthy)
+
+	if g.hint != nil {
+		s.explainRise(g) // first, because it dates the rise
+	}
+	if found := malformedBodies(g.current(), healthy); found != nil {
+		g.Findings = found
+		return
+	}
+	if healthy != nil {
+		if found := s.compareWithHealthy(g, healthy, rare); found != nil {
+			g.Findings = found
+		}
+	}
+	if g.Findings == nil && g.series != nil {
+		s.explainSmallRise(g)
+	}
+	if g.Findings != nil {
+		return
+	}
+
+	older := s.olderFailures(g, rare)
+	hasNoPast := g.New
+	if g.Rise != nil {
+		hasNoPast = g.series.firstAt(g.Rise.From) < fewestPoints
+	}
+	if hasNoPast && len(older) >= FewestBaselineRows {
+		g.Findings = s.compareWithOlder(g, older)
+	}
+
+	if g.Findings == nil {
+		if healthy != nil {
+			older = healthy
+		}
+		g.Common = inCommon(g.rows, older, g.Rise == nil && (g.New || (g.alone && len(s.groups) == 1)))
+	}
+}
+
 // measure sets the shares of findings.
 func (g *group) measure(findings []Finding) {
 	for i, f := range findings {
 		t := &table{rows: g.rows}
 		rows := t.all()
 		for _, cond := range f.Conditions {
-			col := &column{section: cond.Section}
-			if one := g.tableOf(cond.Path); len(one.columns) > 0 {
-				col = one.columns[0]
-			}
-			rows = rows.and(t.selects(col, cond))
+			rows = rows.and(meeting(g.rows, cond))
 		}
 		findings[i].Share = weightOf(t.points(rows)) / weightOf(t.points(t.all()))
 	}

@@ -28,6 +28,22 @@ const (
 	Opaque Form = iota // only by its presence and type
 	Text
 	Number
+	Symbol // only by equality, as a boolean
+	Prose  // a long text, of which the value is made by AppendSummary
+	Null
+	List // an array, whose elements are fields of their own
+)
+
+// These paths mean more than others.
+const (
+	// PublisherPath names a row's publisher.
+	PublisherPath = "$publisher"
+	// MalformedPath is a property of the rows whose body does not parse.
+	MalformedPath = "$malformed"
+
+	sizePath      = "$size"
+	failurePrefix = "$failure."
+	anyElement    = "[*]"
 )
 
 // Field is one value of a row. A row may have several with one path.
@@ -52,10 +68,14 @@ func AppendField(dst, path []byte, section Section, typeCode uint8, form Form, v
 // Row is a sampled message.
 type Row struct {
 	Point
+	// Seq orders the rows of one second.
+	Seq uint64
 	// Fields is made by AppendField.
 	Fields string
 	// Partial marks the sections of which it has not all fields, so that none of theirs is known to be missing.
 	Partial [Body + 1]bool
+	// Wrapped marks a report of a failure, which differs from healthy messages in everything.
+	Wrapped bool
 }
 
 func (r *Row) fields() iter.Seq[Field] {
@@ -72,7 +92,7 @@ func (r *Row) fields() iter.Seq[Field] {
 }
 
 func compareRows(a, b Row) int {
-	return cmp.Or(cmp.Compare(a.At, b.At), strings.Compare(a.Fields, b.Fields))
+	return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Seq, b.Seq), strings.Compare(a.Fields, b.Fields))
 }
 
 // table has rows by column.
@@ -93,6 +113,8 @@ type cell struct {
 	form     Form
 	value    string
 }
+
+func (c *cell) hasValue() bool { return c.form == Text || c.form == Number || c.form == Symbol }
 
 func (c *cell) number() (float64, bool) {
 	if c.form != Number {

@@ -47,7 +47,7 @@ func countExactly(ctx context.Context, in *Input, results []contrast.Result) (in
 		})
 	}
 	for g, r := range results {
-		insight := Insight{New: r.New, Ended: r.Ended, During: groups[g].during.Load()}
+		insight := Insight{New: r.New, Ended: r.Ended, Baseline: r.Healthy, During: groups[g].during.Load()}
 		if r.Rise != nil {
 			insight.Since, insight.Factor = time.Unix(r.Rise.From, 0).UTC(), r.Rise.Factor
 			if !r.Rise.Open {

@@ -1,7 +1,8 @@
 // Package explain says since when each group of failed messages is rising, and what sets its messages apart.
 //
 // It reads the messages three times, in bounded memory: for a sample of their times, for a sample of their fields,
-// and to count exactly what each explanation selects. Package contrast does the statistics in between.
+// and to count exactly what each explanation selects. Package contrast does the statistics in between. Beside healthy
+// traffic, one more pass finds the originals of the dead letters.
 package explain
 
 import (
@@ -19,8 +20,10 @@ const MaxGroups = 200
 type Input struct {
 	// Messages shows all messages to visit, in one call or several. It is called once for each pass.
 	Messages func(visit func(query.Parts) error) error
+	// Unfiltered is Messages with those that the filter leaves out, whose originals are no baseline either.
+	Unfiltered func(visit func(query.Parts) error) error
 	// Healthy has further messages, of which those that did not fail are a baseline.
-	Healthy query.Parts
+	Healthy []Baseline
 	By      *query.Operand
 	Groups  []query.Cause
 	// Counts has the size of each group.
@@ -38,8 +41,10 @@ type Insight struct {
 	During uint64
 	// New is set if it has no past although older failures are known. Ended is set if it has stopped.
 	New, Ended bool
-	// Explanations has at most five, the best first. InCommon is for a group without a past and without explanations.
+	// Explanations has at most five, the best first. InCommon is for a group without explanations.
 	Explanations, InCommon []Explanation
+	// Baseline is how many healthy messages it was compared with.
+	Baseline int
 }
 
 // Explanation is a property of many messages of a group.

@@ -1,12 +1,11 @@
 package explain
 
 import (
-	"bytes"
 	"context"
+	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/internal/contrast"
-	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
 // The size of a sample.
@@ -15,10 +14,12 @@ const (
 	healthyBytes  = 3 << 20
 	stratumRows   = 2000
 	healthyRows   = 800
-	healthyGroups = 16 // the largest that have no rise
-	rowBytes      = 6 << 10
-	valueBytes    = 80 // a longer value is prose
-	pathBytes     = 120
+	healthyGroups = 16 // the largest
+
+	// A row is cut where it takes the bytes of rowsCrowdedOut others, within these limits.
+	shortestRow    = 6 << 10
+	longestRow     = 48 << 10
+	rowsCrowdedOut = 4
 )
 
 // sampler is the second pass. A group's rise and its past are sampled apart, so that neither crowds out the other.
@@ -28,6 +29,9 @@ type sampler struct {
 	groups  []groupStrata
 	rare    *stratum
 	healthy []healthyStrata
+
+	originals *originals
+	rowBytes  int
 }
 
 type groupStrata struct {
@@ -38,7 +42,7 @@ type groupStrata struct {
 // healthyStrata sample the messages that took a group's route and did not fail: while it failed, and at any time.
 type healthyStrata struct {
 	group          int
-	routes         *routes
+	queue          string
 	window         contrast.Span
 	during, always *stratum
 }
@@ -56,17 +60,20 @@ func newSampler(in *Input, seen *census, study *contrast.Study) *sampler {
 	for _, size := range sizes {
 		wanted += rowsFor(size)
 	}
+	s.rowBytes = min(max(rowsCrowdedOut*failedBytes/wanted, shortestRow), longestRow)
+
 	next := func() *stratum {
 		size := sizes[0]
 		sizes = sizes[1:]
-		return newStratum(rowsFor(size), rowsFor(size)*min(failedBytes/wanted, rowBytes), size)
+		return newStratum(rowsFor(size), rowsFor(size)*min(failedBytes/wanted, s.rowBytes), size)
 	}
 	s.rare = next()
 	for g := range s.groups {
 		s.groups[g].inside, s.groups[g].outside = next(), next()
 	}
 	if seen.healthy > 0 || len(in.Healthy) > 0 {
-		s.addHealthy(study)
+		unused := max(failedBytes-wanted*s.rowBytes, 0)
+		s.addHealthy(study, healthyBytes+unused/2) // half for each of the two strata
 	}
 	return s
 }
@@ -74,25 +81,44 @@ func newSampler(in *Input, seen *census, study *contrast.Study) *sampler {
 // rowsFor leaves room for an estimate that is too low.
 func rowsFor(messages float64) int { return min(int(1.1*messages)+8, stratumRows) }
 
-func (s *sampler) addHealthy(study *contrast.Study) {
-	for g, cause := range s.input.Groups {
-		if window, ok := study.NeedsBaseline(g); ok && len(s.healthy) < healthyGroups {
-			s.healthy = append(s.healthy, healthyStrata{group: g, routes: s.routes[cause.Queue], window: window})
+// addHealthy divides some bytes among the baselines of the largest groups.
+func (s *sampler) addHealthy(study *contrast.Study, bytes int) {
+	groups := s.input.Groups[:min(len(s.input.Groups), healthyGroups)]
+	for g, cause := range groups {
+		// The same messages have a low priority in every stratum, and share their memory.
+		budget := bytes / len(groups)
+		s.healthy = append(s.healthy, healthyStrata{
+			group: g, queue: cause.Queue, window: study.Failing(g),
+			during: newStratum(healthyRows, budget, 0), always: newStratum(healthyRows, budget, 0),
+		})
+	}
+}
+
+func (s *sampler) fill(ctx context.Context) (err error) {
+	workers := func(from *Baseline) func() func(*query.Inspection) {
+		return func() func(*query.Inspection) {
+			return (&sampleWorker{sampler: s, baseline: from, reader: newRowReader(s.rowBytes)}).visit
 		}
 	}
-	for i := range s.healthy {
-		// The same messages have a low priority in every stratum, and share their memory.
-		budget := min(healthyBytes/len(s.healthy), healthyRows*rowBytes)
-		s.healthy[i].during, s.healthy[i].always = newStratum(healthyRows, budget, 0), newStratum(healthyRows, budget, 0)
+
+	if len(s.healthy) > 0 {
+		if s.originals, err = findOriginals(ctx, s.input); err != nil {
+			return err
+		}
 	}
+
+	for _, b := range s.input.Healthy {
+		if err := b.inspect(ctx, workers(&b)); err != nil {
+			return err
+		}
+	}
+	return s.input.inspect(ctx, workers(nil))
 }
 
 func takeSample(ctx context.Context, in *Input, seen *census, study *contrast.Study) (contrast.Sample, error) {
 	s := newSampler(in, seen, study)
-	err := in.inspect(ctx, func() func(*query.Inspection) { return (&sampleWorker{sampler: s, failures: true}).visit })
-	if err == nil && len(s.healthy) > 0 {
-		err = in.Healthy.Inspect(ctx, nil, nil, func() func(*query.Inspection) { return (&sampleWorker{sampler: s}).visit })
-	}
+	err := s.fill(ctx)
+
 	sample := contrast.Sample{Healthy: map[int][]contrast.Row{}, Rare: map[string][]contrast.Row{}}
 	for _, g := range s.groups {
 		sample.Groups = append(sample.Groups, append(g.inside.weighted(), g.outside.weighted()...))
@@ -101,34 +127,53 @@ func takeSample(ctx context.Context, in *Input, seen *census, study *contrast.St
 		sample.Rare[r.queue] = append(sample.Rare[r.queue], r.Row)
 	}
 	for _, h := range s.healthy {
-		const enough = 50
-		sample.Healthy[h.group] = h.during.weighted()
-		if len(h.during.rows) < enough {
-			sample.Healthy[h.group] = h.always.weighted()
-		}
+		sample.Healthy[h.group] = h.rows()
 	}
 	return sample, err
 }
 
+// rows returns those from the time of the failures, and others too unless they are enough.
+func (h *healthyStrata) rows() []contrast.Row {
+	const enough = 200
+
+	during := h.during.weighted()
+	if len(during) >= enough {
+		return during
+	}
+
+	others := h.always.weighted()
+	if len(during) > 0 {
+		others = slices.DeleteFunc(others, func(r contrast.Row) bool { return h.window.Contains(r.At) })
+	}
+	return append(during, others...)
+}
+
 type sampleWorker struct {
 	*sampler
-	failures bool // it takes failed messages too
+	baseline *Baseline // nil while it reads the failed messages
 	strata   []*stratum
-	fields   []byte
+	reader   *rowReader
 }
 
 func (w *sampleWorker) visit(i *query.Inspection) {
-	if i.Failed && !w.failures {
+	if i.Failed && w.baseline != nil {
 		return
 	}
 	row := sampledRow{priority: priority(i)}
 	row.At = w.at(momentOf(i))
+	if !w.realTime && w.baseline != nil { // positions in two sources say nothing about each other
+		row.At += w.last.position
+	}
+
 	for _, s := range w.strataOf(i, row.At) {
 		if !s.offer(row.priority) {
 			continue
 		}
 		if row.Fields == "" {
-			w.read(i, &row.Row)
+			if !i.Failed && w.originals.has(i) {
+				return
+			}
+			w.reader.read(i, &row.Row)
 		}
 		if s == w.rare {
 			row.queue = string(w.input.queueOf(i))
@@ -149,8 +194,13 @@ func (w *sampleWorker) strataOf(i *query.Inspection, at int64) []*stratum {
 	if i.Failed && len(i.Groups) == 0 && w.routes[string(w.input.queueOf(i))] != nil {
 		w.strata = append(w.strata, w.rare)
 	}
+
+	copies := ""
+	if w.baseline != nil {
+		copies = w.baseline.Copies
+	}
 	for j := 0; j < len(w.healthy) && !i.Failed; j++ {
-		if h := &w.healthy[j]; h.routes.has(i) {
+		if h := &w.healthy[j]; w.wentTo(h.queue, copies, i) {
 			w.strata = append(w.strata, h.always)
 			if w.realTime && h.window.Contains(at) {
 				w.strata = append(w.strata, h.during)
@@ -158,29 +208,4 @@ func (w *sampleWorker) strataOf(i *query.Inspection, at int64) []*stratum {
 		}
 	}
 	return w.strata
-}
-
-func (w *sampleWorker) read(i *query.Inspection, row *contrast.Row) {
-	w.fields = w.fields[:0]
-	allHeaders, wholeBody := i.Fields(func(f query.InspectedField) bool {
-		section, form := contrast.Header, contrast.Text
-		if bytes.HasPrefix(f.Path, []byte("$body")) {
-			section = contrast.Body
-		} else if bytes.HasPrefix(f.Path, []byte("$")) {
-			section = contrast.Property
-		}
-		if f.Text == nil || len(f.Text) > valueBytes {
-			form, f.Text = contrast.Opaque, nil
-		} else if f.Number {
-			form = contrast.Number
-		}
-		if len(f.Path) <= pathBytes && !stamps.Named(f.Path) && string(f.Path) != "x-stream-offset" {
-			w.fields = contrast.AppendField(w.fields, f.Path, section, uint8(f.Kind), form, f.Text)
-		}
-		// Headers leave a part of the row to the body.
-		return len(w.fields) < rowBytes*int(section+2)/4
-	})
-	row.Fields = string(w.fields)
-	row.Partial[contrast.Header] = !allHeaders
-	row.Partial[contrast.Body] = !wholeBody
 }

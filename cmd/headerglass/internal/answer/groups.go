@@ -96,6 +96,16 @@ func (a *Answer) groupRows() (names []string, rows [][]cell) {
 	return names, rows
 }
 
+// showInCommon fills the empty explanations of a table, which has no room for a column of what is in common.
+func showInCommon(names []string, rows [][]cell) {
+	from, to := slices.Index(names, "in_common"), slices.Index(names, "explanations")
+	for _, row := range rows {
+		if from >= 0 && to >= 0 && row[from].text != "" {
+			row[to].text = "in common: " + row[from].text
+		}
+	}
+}
+
 func optionalMoment(t time.Time) cell {
 	if t.IsZero() {
 		return cell{null: true}

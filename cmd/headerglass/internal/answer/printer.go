@@ -117,6 +117,8 @@ func (p *Printer) writeTally(a *Answer) error {
 	}
 	switch p.Format {
 	case Table:
+		showInCommon(names, rows)
+
 		// No terminal is wide enough for these.
 		for _, name := range []string{"filter", "until", "new", "in_common"} {
 			if at := slices.Index(names, name); at >= 0 {

@@ -168,16 +168,38 @@ func (s *search) value() (Value, bool) {
 // Leaves calls visit for each value that is neither an object nor an array, until it returns false or the
 // text stops being JSON. Its arguments are valid during the call.
 func (d *Decoder) Leaves(text Text, maxDepth int, visit func([]Step, Value) (more bool)) {
-	d.Walk(text, maxDepth, func(path []Step, v Value) bool {
+	d.walk(text, nil, maxDepth, func(path []Step, v Value) bool {
 		return ((v.Kind == '{' || v.Kind == '[') && len(path) < maxDepth) || visit(path, v)
 	})
 }
 
 // Walk is Leaves with each object and array before its content. Their Text is only the opening bracket, unless they
 // are at maxDepth. It reports whether it has reached the end of an object or an array.
+// Like Find, it goes on into a string that holds JSON.
 func (d *Decoder) Walk(text Text, maxDepth int, visit func([]Step, Value) (more bool)) (whole bool) {
+	return d.walkThroughStrings(text, nil, maxDepth, visit)
+}
+
+func (d *tokenizer) walkThroughStrings(text Text, root []Step, maxDepth int, visit func([]Step, Value) bool) bool {
+	return d.walk(text, root, maxDepth, func(path []Step, v Value) bool {
+		if !visit(path, v) {
+			return false
+		}
+		if v.Kind != '"' || len(path) == maxDepth || !holdsJSON(v.Text) {
+			return true
+		}
+
+		if d.embedded == nil {
+			d.embedded = new(tokenizer)
+		}
+		return d.embedded.walkThroughStrings(Text{v.Text, true}, path, maxDepth, visit)
+	})
+}
+
+// walk visits what is inside a text, whose own path is root.
+func (d *tokenizer) walk(text Text, root []Step, maxDepth int, visit func([]Step, Value) bool) (whole bool) {
 	d.begin(text.Bytes)
-	s := search{d: &d.tokenizer, end: int64(len(text.Bytes))}
+	s := search{d: d, end: int64(len(text.Bytes))}
 	if text.Whole {
 		s.end = -1
 	}
@@ -191,7 +213,7 @@ func (d *Decoder) Walk(text Text, maxDepth int, visit func([]Step, Value) (more 
 		}
 		_, _ = d.tokens.ReadToken()
 		opened := d.tokens.InputOffset()
-		s.done = len(path) > 0 && !visit(path, Value{byte(kind), text.Bytes[opened-1 : opened]})
+		s.done = len(path) > len(root) && !visit(path, Value{byte(kind), text.Bytes[opened-1 : opened]})
 		const toClosing = '}' - '{' // as from [ to ]
 		for i := 0; !s.done && d.tokens.PeekKind() != kind+toClosing; i++ {
 			step := Step{Index: i}
@@ -205,6 +227,6 @@ func (d *Decoder) Walk(text Text, maxDepth int, visit func([]Step, Value) (more 
 		}
 		_, _ = d.tokens.ReadToken()
 	}
-	walk(make([]Step, 0, min(maxDepth, 8)))
+	walk(append(make([]Step, 0, min(maxDepth, 8)), root...))
 	return !s.done
 }

@@ -1,0 +1,54 @@
+package body
+
+import (
+	"bytes"
+	"encoding/xml"
+	"errors"
+	"io"
+
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// ParserFor returns the test of whether a decoded body has the syntax of a content type. It is nil unless that is
+// JSON or XML.
+func ParserFor(contentType []byte) func(text []byte) bool {
+	mediaType, _, _ := bytes.Cut(contentType, []byte(";"))
+	syntax := bytes.TrimSpace(mediaType[bytes.LastIndexAny(mediaType, "/+")+1:])
+
+	switch {
+	case bytes.EqualFold(syntax, []byte("json")):
+		return parsesAsJSON
+	case bytes.EqualFold(syntax, []byte("xml")):
+		return parsesAsXML
+	}
+	return nil
+}
+
+func parsesAsJSON(text []byte) bool {
+	return jsontext.Value(text).IsValid(jsontext.AllowDuplicateNames(true))
+}
+
+func parsesAsXML(text []byte) bool {
+	tokens := xml.NewDecoder(bytes.NewReader(text))
+	// Markup is ASCII in the charsets that a prolog names, so other characters need no conversion.
+	tokens.CharsetReader = func(string, io.Reader) (io.Reader, error) {
+		rest := text[min(tokens.InputOffset(), int64(len(text))):]
+		tokens.CharsetReader = nil // a second prolog is an error
+		return bytes.NewReader(bytes.ToValidUTF8(rest, []byte("x"))), nil
+	}
+
+	hasRoot := false
+	for {
+		token, err := tokens.Token()
+		if err != nil {
+			return hasRoot && errors.Is(err, io.EOF)
+		}
+
+		switch token.(type) {
+		case xml.StartElement:
+			hasRoot = true
+		case xml.Directive: // it may define entities, which the decoder does not read
+			tokens.Strict = false
+		}
+	}
+}

@@ -1,0 +1,33 @@
+package query
+
+import (
+	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+func TestLength(t *testing.T) {
+	headers := wire.Property{Name: "headers", Raw: encode.Table(func(e *encode.Encoder) { e.Str("length", "acme") })}
+	expectVerdicts(t, bodyMessage(orderBody, 0, headers), map[string]Verdict{
+		`length($body.same) = 4`: Yes, `length($body.same) > 4`: No, `length($body.same) <= 4`: Yes,
+		`length($body.order.n) > 0`: Unknown, `length(absent) < 9`: Unknown,
+		`length(length) <> 3`: Yes, `length(length) < 5`: Yes, `length = acme`: Yes,
+	})
+
+	for _, src := range []string{`length(a)`, `length(a) > x`, `length(a) >`, `length($body) > 1`, `length() > 1`, `malformed($body.a)`} {
+		if _, err := Compile(src); err == nil {
+			t.Errorf("%s compiles, want an error", src)
+		}
+	}
+}
+
+func TestOnlyAWholeBodyIsMalformed(t *testing.T) {
+	const filter = `malformed($body)`
+
+	json := wire.Property{Name: "content_type", Raw: []byte("application/json")}
+	expectVerdicts(t, bodyMessage(orderBody, 0, json), map[string]Verdict{filter: No})
+	expectVerdicts(t, bodyMessage(orderBody, 20, json), map[string]Verdict{filter: Damaged})
+	expectVerdicts(t, bodyMessage(orderBody[:20], 0, json), map[string]Verdict{filter: Yes, `malformed()`: No})
+	expectVerdicts(t, bodyMessage(orderBody[:20], 0), map[string]Verdict{filter: No})
+}
