@@ -2,7 +2,6 @@ package web
 
 import (
 	"cmp"
-	"crypto/subtle"
 	"errors"
 	"net/http"
 
@@ -138,7 +137,7 @@ func (s *Server) serveActionStep(w http.ResponseWriter, r *http.Request) error {
 	if err := r.ParseForm(); err != nil {
 		return params.Invalid("form", "The form data is not valid.")
 	}
-	if subtle.ConstantTimeCompare([]byte(r.PostForm.Get("token")), []byte(s.token)) != 1 {
+	if !s.isToken(r.PostForm.Get("token")) {
 		return errToken
 	}
 	if r.PostForm.Has("q") { // ignoring it would choose every message

@@ -22,20 +22,14 @@ func (s *Server) causePage(r *http.Request, req *params.Request) (*failures.Caus
 	if req.Cause == "" {
 		return nil, nil
 	}
-	all, err := sources.QueryText{}.Compile()
+	_, refused := s.operator(r)
+	p := &failures.CausePage{Acts: acting.Offered(req.View), Plans: refused == nil}
+	largest, err := findCause(r.Context(), *req, p)
 	if err != nil {
 		return nil, err
 	}
-	all.Dialect = req.Query.Dialect
-	if req.Source == "" {
-		if all.Filter, err = req.View.CountingOnce(all.Filter); err != nil {
-			return nil, err
-		}
-	}
-	_, refused := s.operator(r)
-	p := &failures.CausePage{Acts: acting.Offered(req.View), Plans: refused == nil}
-	if err := findCause(r.Context(), *req, all, p); err != nil {
-		return nil, err
+	if largest != nil {
+		p.Live = s.liveComparison(req.View, largest)
 	}
 	if f := latestFailure(r.Context(), req); f != nil {
 		p.Stack = limitedStack(f)
@@ -53,23 +47,35 @@ func (s *Server) causePage(r *http.Request, req *params.Request) (*failures.Caus
 }
 
 // findCause describes the cause by its messages in the queue. After a redrive there are none, and those that have left
-// still tell when and why it happened.
-func findCause(ctx context.Context, req params.Request, all sources.Query, p *failures.CausePage) error {
+// still tell when and why it happened. It returns the cause's largest group, or nil.
+func findCause(ctx context.Context, req params.Request, p *failures.CausePage) (largest *sources.FailureGroup, err error) {
+	all, err := sources.QueryText{}.Compile()
+	if err != nil {
+		return nil, err
+	}
+	all.Dialect = req.Query.Dialect
+	if req.Source == "" {
+		if all.Filter, err = req.View.CountingOnce(all.Filter); err != nil {
+			return nil, err
+		}
+	}
+
 	found, err := findFailures(ctx, &req, all, true) // the other causes are its controls
 	if err != nil {
-		return err
+		return nil, err
 	}
 
 	p.Axis = found.Axis
 	causes := found.ByCause()
 	if i := slices.IndexFunc(causes, func(c sources.CauseOverview) bool { return c.ID == req.Cause }); i >= 0 {
 		p.Group = groupOf(&causes[i])
+		largest = &causes[i].Queues[0]
 	} else if !req.Left && req.View.Status().Left > 0 {
 		req.Left = true
-		err = findCause(ctx, req, all, p)
+		largest, err = findCause(ctx, req, p)
 		p.Gone, p.Acts = p.Count > 0, false
 	}
-	return err
+	return largest, err
 }
 
 // causeColumns keeps the id among the usual columns of a backlog, since the others say the cause again.

@@ -65,12 +65,16 @@ func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
 
 // pageAround is listPage with the cause that the list may be of.
 func (s *Server) pageAround(r *http.Request, req params.Request, selected archive.Message) (p views.Page, err error) {
+	var current shell.Current
+	if req.Cause != "" {
+		current = s.keepCurrent(&req, s.links(&req).Latest())
+	}
 	if p.Cause, err = s.causePage(r, &req); err != nil {
 		return p, err
 	}
 	if p.Page, err = s.listPage(r.Context(), req, selected); p.Cause != nil {
 		p.Title, p.Section = p.Cause.Name(), shell.SectionFailures
-		p.Current = s.keepCurrent(&req, p.Links.Latest())
+		p.Current = current
 	}
 	return p, err
 }

@@ -33,7 +33,7 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	if s.cfg.Pick == nil && !steers {
 		return errNoPick
 	}
-	if subtle.ConstantTimeCompare([]byte(form.Get("token")), []byte(s.token)) != 1 {
+	if !s.isToken(form.Get("token")) {
 		return errToken
 	}
 	links := address.Links{Base: s.base}
@@ -90,6 +90,11 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	s.awaitFirstMessages(r.Context(), name)
 	http.Redirect(w, r, links.OfSource(name), http.StatusSeeOther) // #nosec G710 -- a path of this site
 	return nil
+}
+
+// isToken reports whether a form comes from a page of this run.
+func (s *Server) isToken(given string) bool {
+	return subtle.ConstantTimeCompare([]byte(given), []byte(s.token)) == 1
 }
 
 // steerPeek changes how far a source peeks, and leads back to the page that asked.

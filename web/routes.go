@@ -61,6 +61,12 @@ func (s *Server) routes() []route {
 		Fields:   []string{"token", "do", "vhost", "queue", "from", "exchange", "key", "source", "accept", "back"},
 		Redirect: "to the source, or back to the queues",
 	}
+	compareLive := &api.Form{
+		Summary:  "Copies the arrivals of the queue in which the messages of a cause failed; needs --pick",
+		Media:    "application/x-www-form-urlencoded",
+		Fields:   []string{"token"},
+		Redirect: "to the cause",
+	}
 	step := &api.Form{
 		Summary:  "Plans an action on the matching messages, or confirms, stops or restores the one with this id",
 		Media:    "application/x-www-form-urlencoded",
@@ -109,6 +115,9 @@ func (s *Server) routes() []route {
 			answers: "The same page as /queues",
 			also:    []address.Parameter{{Name: "empty", Meaning: "1: list the empty ones", Values: []string{"1"}}},
 			get:     s.serveDeadLetters, work: 8 << 20, long: true},
+		{path: address.PathHealthy, role: viewer, postRole: viewer, scoped: true,
+			answers: "The latest message of a cause beside the most similar healthy one",
+			on:      address.OnActions, get: s.serveSimilar, post: s.serveLiveComparison, form: compareLive, work: 8 << 20, long: true},
 		{path: address.PathActions, role: viewer, postRole: operator, scoped: true,
 			answers: "Redriving, moving or deleting the matching messages; with id, the plan, progress or result",
 			on:      address.OnActions, also: actionID(), get: s.serveActions, post: s.serveActionStep, form: step, work: 2 << 20, long: true},

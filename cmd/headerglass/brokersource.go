@@ -165,6 +165,10 @@ func (m *readMeter) show(s source.Status) {
 	if s.Unread > 0 {
 		text = fmt.Sprintf("%d of %d messages read", s.Stored, s.Depth)
 	}
+	m.say(text)
+}
+
+func (m *readMeter) say(text string) {
 	switch {
 	case m.quiet:
 	case m.terminal:

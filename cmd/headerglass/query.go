@@ -40,6 +40,8 @@ type queryCmd struct {
 	Follow   bool   `group:"Answer:" xor:"answer" help:"Go on printing messages as they arrive, until an interrupt."`
 	Format   string `group:"Answer:" placeholder:"FORMAT" help:"table (the default on a terminal), flat (the default elsewhere; JSON for jq), jsonl (lossless) or csv."`
 
+	CompareLive bool `group:"Answer:" help:"With --failures, explain them beside a copy of the arrivals of the queues in which they failed: 500 messages or 30 seconds." env:"-"`
+
 	Server string `group:"Explorer:" placeholder:"URL" help:"Ask the explorer at this URL; with /s/NAME, one of its sources."`
 	Token  secret `group:"Explorer:" placeholder:"TOKEN" help:"A token of its --token-file, or @FILE."`
 
@@ -64,6 +66,8 @@ func (c *queryCmd) check(kctx *kong.Context) error {
 		return usageError{"name one source: --queue, --dead-letters, --stream or --exchange with --amqp, or --server URL, or files"}
 	case c.By != "" && !c.Failures:
 		return usageError{"--by groups failed messages, so it needs --failures; --top PATH counts the values of all messages"}
+	case c.CompareLive && (!c.Failures || c.By != "" || c.named() == 0):
+		return usageError{"--compare-live copies traffic from a broker to explain causes, so it needs --failures and --amqp, and excludes --by"}
 	case c.Limit < 0:
 		return usageError{"--limit must not be negative"}
 	case c.Follow && len(c.Sources) > 0:
@@ -210,7 +214,9 @@ func (c *queryCmd) ask(
 		covered, err := c.read(ctx, std, c.contract, c.Follow, func(ctx context.Context, v sources.View) error {
 			return cmp.Or(a.AddBatch(ctx, v), flush())
 		})
-		if err == nil {
+		if err == nil && c.CompareLive {
+			err = c.finishBesideLive(ctx, std.err, a)
+		} else if err == nil {
 			err = a.FinishBatches(ctx)
 		}
 		return covered, err

@@ -108,3 +108,8 @@ func (l Links) WithLeft(left bool) Links {
 	l.State.Left = left
 	return l
 }
+
+// Healthy shows a message of the cause beside a healthy one, and takes the form that copies live traffic.
+func (l Links) Healthy() string {
+	return l.urlOn(l.list(PathHealthy), State{Cause: l.State.Cause, Dialect: l.State.Dialect, Left: l.State.Left}, OnActions)
+}

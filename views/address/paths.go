@@ -15,6 +15,7 @@ const (
 	PathQueues      = "/queues"
 	PathDeadLetters = "/dead-letters"
 	PathActions     = "/actions"
+	PathHealthy     = "/healthy"
 	PathActivity    = "/activity"
 	PathViews       = "/views"
 	PathLogout      = "/logout"

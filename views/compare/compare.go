@@ -75,6 +75,8 @@ type Message struct {
 	// URL opens it; Without is the comparison without it, "" when there would be nothing left to
 	// compare.
 	URL, Without string
+
+	label string // replaces the link
 }
 
 // Group is rows of one verdict, in the order of the first message that has each.

@@ -24,6 +24,7 @@ type CausePage struct {
 	Acts, Plans bool
 	// Gone says that all its messages have left the queue, and that Group describes those.
 	Gone bool
+	Live LiveComparison
 }
 
 // Action is an entry of the journal.

@@ -65,6 +65,7 @@ func waysOfReading() []wayOfReading {
 		{name: "move", seeds: 2, requeues: true, read: takeFromBacklog(action.Request{Verb: action.Move, To: "parking"}, true)},
 		{name: "delete without the API", seeds: 2, requeues: true, read: takeFromBacklog(action.Request{Verb: action.Delete}, false)},
 		{name: "redrive to a neighbor", seeds: 4, read: redriveToNeighbor},
+		{name: "live comparison", seeds: 1, fit: func(w *wiring) { w.Exchange = "topic" }, read: copyBaselineAmid},
 	}
 }
 

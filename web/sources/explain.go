@@ -152,7 +152,7 @@ func (m *member) readsBacklog() bool {
 // healthyOutside returns the other sources that may hold messages which did not fail.
 func (v View) healthyOutside() View {
 	others := View{set: v.set, names: v.names}
-	for _, m := range *v.set.members.Load() {
+	for _, m := range append(v.baselineMembers(), *v.set.members.Load()...) {
 		if !slices.Contains(v.members, m) && !m.peeks() {
 			others.members, others.snaps = append(others.members, m), append(others.snaps, m.Archive.Snapshot())
 		}
@@ -167,6 +167,9 @@ func (v View) insightKey(q Query, found *Failures) (key [sha256.Size]byte) {
 	_, _ = fmt.Fprintf(h, "%q %p %d", cmp.Or(q.Filter, v.set.all), r.Dialect, bits.Len64(found.Matched-found.Failed+v.healthyOutside().Kept()))
 	for _, m := range v.members {
 		_, _ = fmt.Fprintf(h, " %d %p", m.ordinal, m.dialect())
+	}
+	for _, m := range v.baselineMembers() {
+		_, _ = fmt.Fprintf(h, " %d", m.Archive.Stats().Oldest.UnixNano())
 	}
 	for _, g := range found.Groups[:min(len(found.Groups), explain.MaxGroups)] {
 		_, _ = fmt.Fprintf(h, " %q %d %d %d %d", g.Filter(), g.Count, g.First.UnixNano(), g.Last.UnixNano(), g.Example.Seq)

@@ -47,6 +47,8 @@ type Source struct {
 	OfQueue bool
 	// Appeared says that its queue was absent or empty when the explorer started.
 	Appeared bool
+	// Baselines is nil if the source is not a broker.
+	Baselines Baselines
 	// Skipper may be nil, and then every message counts.
 	Skipper Skipper
 	// Dialect returns the dialect that reads this source's field tables unless a request or the

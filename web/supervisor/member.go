@@ -128,6 +128,7 @@ func (s *Supervisor) openBroker(m *member) error {
 	}
 	m.Peek = consumer.Peek
 	m.Routing = consumer.Routing
+	m.Baselines = memberBaselines{s, m}
 	m.consumer = consumer
 	m.resume = make(chan chan struct{})
 	return nil

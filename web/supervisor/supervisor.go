@@ -66,15 +66,16 @@ func specErrorf(format string, args ...any) error { return &SpecError{fmt.Errorf
 
 // Supervisor runs sources. It is safe for concurrent use.
 type Supervisor struct {
-	cfg      Config
-	pool     *archive.Pool // nil if Config.Unshared
-	registry registry
-	budgets  sync.Map // a *history.Budget for each history directory
-	borrowed sync.Map // has the name of each source whose queue an action holds
-	finder   finder
-	changes  broker.ChangeWatch
-	readAll  atomic.Pointer[picker]   // set once Read all was pressed
-	unread   atomic.Pointer[[]string] // notes about the queues that Read all has left out
+	cfg       Config
+	pool      *archive.Pool // nil if Config.Unshared
+	registry  registry
+	budgets   sync.Map // a *history.Budget for each history directory
+	borrowed  sync.Map // has the name of each source whose queue an action holds
+	finder    finder
+	baselines baselines
+	changes   broker.ChangeWatch
+	readAll   atomic.Pointer[picker]   // set once Read all was pressed
+	unread    atomic.Pointer[[]string] // notes about the queues that Read all has left out
 	// incomplete is set if the latest search for dead-letter queues has left one out, or met an error of the API.
 	incomplete atomic.Bool
 
@@ -217,6 +218,7 @@ func (s *Supervisor) Run(ctx context.Context, set *sources.Set) (err error) {
 	for _, m := range s.all() {
 		err = errors.Join(err, m.halt())
 	}
+	s.baselines.copying.Wait()
 	return err
 }
 

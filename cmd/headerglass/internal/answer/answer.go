@@ -34,6 +34,8 @@ type Answer struct {
 	Question
 	// Write gets each listed message: at once, or from Finish if they are sorted.
 	Write func(archive.Message) error
+	// Live, if set, makes FinishBatches compare the failures with live traffic.
+	Live *LiveComparison
 
 	// Matched is the result of Count. Undecided counts the messages that may match too.
 	Matched, Undecided uint64

@@ -67,7 +67,9 @@ func (a *Answer) FinishBatches(ctx context.Context) error {
 	slices.SortFunc(a.groups, func(x, y sources.FailureGroup) int {
 		return cmp.Or(cmp.Compare(y.Count, x.Count), x.Compare(y.Cause))
 	})
-	if err == nil {
+	if err == nil && a.Live != nil {
+		a.Unexplained = a.Live.explain(ctx, a)
+	} else if err == nil {
 		a.Unexplained = sources.ExplainBatches(ctx, a.Query, a.groups, a.replay.batches)
 	}
 	return err

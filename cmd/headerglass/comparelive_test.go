@@ -1,0 +1,129 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+// rejectedIn puts dead letters with nothing but x-death into orders.dlq. They are in a currency that live traffic lacks.
+func (q *busyQueue) rejectedIn(queue string, n int) {
+	q.fill(q.t, "orders.dlq", false, nil, 0)
+	for i := range n {
+		m := orderIn("CHF", int64(i))
+		m.Headers["x-death"] = []any{amqp.Table{
+			"reason": "rejected", "queue": queue, "count": int64(1), "exchange": "shop", "routing-keys": []any{"order.placed"}, "time": time.Now(),
+		}}
+		noError(q.t, q.ch.Publish("", "orders.dlq", false, false, m))
+	}
+	q.untilWaiting(q.t, "orders.dlq", n)
+}
+
+func orderIn(currency string, i int64) amqp.Publishing {
+	return amqp.Publishing{
+		ContentType: "application/json", Headers: amqp.Table{"tenant": fmt.Sprint("t", i%7)},
+		Body: fmt.Appendf(nil, `{"currency":%q,"shop":"main","items":%d}`, currency, i%5),
+	}
+}
+
+// keepOrdering publishes healthy orders until its result is called.
+func (q *busyQueue) keepOrdering() (stop func()) {
+	ctx, cancel := context.WithCancel(q.t.Context())
+	var ordering sync.WaitGroup
+	ordering.Go(func() {
+		for range time.Tick(3 * time.Millisecond) {
+			if ctx.Err() != nil || q.ch.Publish("shop", "order.placed", false, false, orderIn("EUR", q.sent)) != nil {
+				return
+			}
+			q.sent++
+		}
+	})
+	return func() {
+		cancel()
+		ordering.Wait()
+	}
+}
+
+func (q *busyQueue) compareLive(management string) (out, errs string) {
+	code, out, errs := runCLI(q.t, "", "query", "--amqp", q.url, "--management", management, "--queue", "orders.dlq", "--failures", "--compare-live")
+	if code != exitOK {
+		q.t.Fatalf("exit code %d: %s%s", code, out, errs)
+	}
+	return out, errs
+}
+
+func TestNodeCompatCompareWithLiveTraffic(t *testing.T) {
+	q := startBusyQueue(t, nil, nil)
+	q.rejectedIn("orders", 20)
+	stop := q.keepOrdering()
+
+	out, errs := q.compareLive(q.management)
+	_, explanations, _ := strings.Cut(out, `"explanations"`)
+	explanations, _, _ = strings.Cut(explanations, `"in_common"`)
+	if !strings.Contains(explanations, "$body.currency") || !strings.Contains(errs, `healthy messages of "orders"`) {
+		t.Errorf("the currency is not the explanation: %s%s", out, errs)
+	}
+
+	user := q.explore("orders.dlq", "--management", q.management)
+	awaitStored(t, user.site, 20)
+	user.open("/")
+	user.click("Rejected in orders")
+	user.hit("Compare with live traffic")
+	user.pointAt(2, 2)
+	user.reads("#live-comparison", "healthy messages of")
+	stop()
+	user.reads("#explanations", "currency")
+	user.audit("compared")
+
+	user.click("Beside a healthy message")
+	user.reads(".diff .v0", "EUR")
+	if changed := eval[string](t, user.ctx, `document.querySelector(".diff .v0").innerText`); strings.Contains(changed, "tenant") || strings.Contains(changed, "items") {
+		t.Errorf("a more similar message was copied: %s", changed)
+	}
+	user.audit("similar")
+
+	user.open("/")
+	user.reads("#summary", "20 failed messages, ")
+	q.expectUndisturbed()
+}
+
+func TestNodeCompareLiveSaysWhyNot(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ queue, management, want string }{
+		"no API":          {"orders", "off", "without the management API"},
+		"a deleted queue": {"gone", "", `"gone" cannot be copied`},
+		"no binding":      {"q", "", "default exchange"},
+		"no traffic":      {"orders", "", "Nothing arrived"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			q := startBusyQueue(t, nil, nil)
+			q.rejectedIn(c.queue, 3)
+			if out, errs := q.compareLive(cmp.Or(c.management, q.management)); !strings.Contains(out, `"count":3`) || !strings.Contains(errs, c.want) {
+				t.Errorf("want the cause and %q: %s%s", c.want, out, errs)
+			}
+			q.untilWaiting(t, "orders.dlq", 3)
+		})
+	}
+}
+
+func TestCompareLiveNeedsTheRightToOpenASource(t *testing.T) {
+	t.Parallel()
+	site, end := startPicking(t, "--amqp", ordersBroker(t, 1).URL(), "--queue", "orders")
+	defer end()
+
+	resp, err := http.PostForm(site+"/healthy?cause=any", nil)
+	noError(t, err)
+	defer func() { _ = resp.Body.Close() }()
+	if page, _ := io.ReadAll(resp.Body); resp.StatusCode < http.StatusBadRequest || !strings.Contains(string(page), "--pick") {
+		t.Errorf("%s: %s", resp.Status, page)
+	}
+}

@@ -1,0 +1,92 @@
+package sources
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
+)
+
+// ErrNoHealthy says that there is no message to compare a failed one with.
+var ErrNoHealthy = errors.New("no healthy message of that queue is stored")
+
+// MostSimilarHealthy returns the message of the group's baseline that differs from its example in the fewest fields
+// and values. If limit is over first, it is the best so far.
+func (v View) MostSimilarHealthy(ctx context.Context, q Query, g *FailureGroup, limit time.Duration) (archive.Message, error) {
+	ctx, end, err := v.ask(ctx, limit)
+	if err != nil {
+		return archive.Message{}, err
+	}
+	defer end()
+
+	failed, err := v.featuresAt(ctx, q, g.Example)
+	if err != nil {
+		return archive.Message{}, err
+	}
+
+	var best struct {
+		member   *member
+		seq      uint64
+		distance int
+	}
+	err = v.eachHealthy(ctx, q, *g, func(m *member, i *query.Inspection) {
+		distance := failed.distance(featuresOf(i))
+		if best.member == nil || distance < best.distance || (distance == best.distance && i.Seq > best.seq) {
+			best.member = m
+			best.seq = i.Seq
+			best.distance = distance
+		}
+	})
+
+	switch {
+	case best.member != nil:
+		return best.member.Archive.Snapshot().Get(best.seq)
+	case err != nil:
+		return archive.Message{}, err
+	}
+	return archive.Message{}, ErrNoHealthy
+}
+
+// features has each field of a message twice: by its path alone, and with its value.
+type features map[string]bool
+
+func featuresOf(i *query.Inspection) features {
+	const most, longestValue = 1000, 100
+
+	all := features{}
+	i.Fields(func(f query.InspectedField) bool {
+		all[string(f.Path)] = true
+		all[string(f.Path)+"\x00"+string(f.Text[:min(len(f.Text), longestValue)])] = true
+		return len(all) < most
+	})
+	return all
+}
+
+func (f features) distance(other features) int {
+	shared := 0
+	for feature := range other {
+		if f[feature] {
+			shared++
+		}
+	}
+	return len(f) + len(other) - 2*shared
+}
+
+func (v View) featuresAt(ctx context.Context, q Query, key Key) (found features, err error) {
+	of, err := v.Alone(key.Source)
+	if err != nil {
+		return nil, err
+	}
+	only, err := query.Compile(fmt.Sprint("$seq = ", key.Seq))
+	if err != nil {
+		return nil, err
+	}
+
+	err = of.parts(only, q.whole()).Inspect(ctx, nil, nil, func() func(*query.Inspection) {
+		return func(i *query.Inspection) { found = featuresOf(i) }
+	})
+	return found, err
+}
