@@ -109,6 +109,10 @@ func (c *comparison) propose(col *column, support float64) []*candidate {
 	}
 
 	p.proposeStructure()
+	if p.out.fields == 0 && c.outside.count() > 0 && col.section != Property { // there is no value to compare with
+		return p.proposed
+	}
+
 	p.proposeValues()
 	p.proposeSets()
 	p.proposeNumbers()

@@ -156,14 +156,17 @@ func (c *comparison) independentShares(k *candidate) Shares {
 }
 
 // onlyDrifts reports whether a candidate owes its evidence to counting episodes many times. A column with few values
-// is exempt, since a release is one episode too. So is a rare extreme of a column that does not drift as a whole.
+// is exempt, since a release is one episode too. So is a column that does not drift as a whole, if the rows span
+// enough days for wanders to tell the condition from the time of day.
 func (c *comparison) onlyDrifts(k *candidate) bool {
+	const showsEveryHour = 2 * day
+
 	if k.Test.isStructural() || len(countValues(k.column.valuesIn(c.table.all()))) <= mostReleases || c.memory(k) == 0 {
 		return false
 	}
 
 	drifts := c.memoryOfValues(k.column, c.outside) > 0 || c.memoryOfValues(k.column, c.inside) > 0
-	if !drifts && k.shares.inside() >= liftOfPlain*k.shares.outside() {
+	if !drifts && slices.Max(c.times()) >= showsEveryHour && k.shares.inside() >= liftOfPlain*k.shares.outside() {
 		return false
 	}
 	return c.independentShares(k).evidence() < requiredEvidence(c.tests, chanceOfFinding)

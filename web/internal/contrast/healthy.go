@@ -46,8 +46,6 @@ func (g *group) current() []Row {
 // comesWithFailing reports whether a header or property differs because the messages failed, or because they are
 // older than the healthy ones. others has the rows of the other causes in the queue.
 func comesWithFailing(k *candidate, others [][]Row) bool {
-	const aboutAsOften = 0.8
-
 	switch {
 	case k.Section == Body || k.Test == HasType:
 		return false
@@ -57,17 +55,24 @@ func comesWithFailing(k *candidate, others [][]Row) bool {
 		return true
 	}
 
-	votes := 0
+	var alike, unlike int
 	for _, rows := range others {
 		switch {
 		case len(rows) < FewestBaselineRows:
-		case meeting(rows, k.Condition).count() >= aboutAsOften*k.shares.inside()*float64(len(rows)):
-			votes++
+		case k.isUsualIn(rows):
+			alike++
 		default:
-			votes--
+			unlike++
 		}
 	}
-	return votes > 0
+	return alike > 0 && alike >= unlike
+}
+
+// isUsualIn reports whether some rows meet the candidate about as often as the failures do.
+func (k *candidate) isUsualIn(rows []Row) bool {
+	const aboutAsOften = 0.8
+
+	return len(rows) > 0 && meeting(rows, k.Condition).count() >= aboutAsOften*k.shares.inside()*float64(len(rows))
 }
 
 // CountsRetries reports whether a header's name says that a consumer changes it with each attempt.

@@ -6,12 +6,16 @@ const mostOlderRows = 600
 
 // compareWithOlder compares a group with the older failures of its queue. Those failed for other reasons, so their
 // values are no baseline. Their types and names are.
-func (s *Study) compareWithOlder(g *group, older []Row) []Finding {
+func (s *Study) compareWithOlder(g *group, older, healthy []Row) []Finding {
 	c := newComparison(g.rows, older)
 	c.allows = func(k *candidate) bool {
 		if !k.Test.isStructural() || k.Section == Property || k.shares.outside() > 1-nearlyAll || c.isAnotherSchema(k) {
 			return false
 		}
+		if k.Test != HasType && k.isUsualIn(healthy) {
+			return false
+		}
+
 		// A faulty release reaches the other failures of its queue too, so those are no controls.
 		return !s.spreadElsewhere(k, g.own, func(other *group) bool { return other.queue != g.queue })
 	}

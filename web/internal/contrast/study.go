@@ -208,25 +208,19 @@ func (s *Study) explain(g *group, healthy, rare []Row) {
 		g.Findings = found
 		return
 	}
-	if healthy != nil {
-		if found := s.compareWithHealthy(g, healthy, rare); found != nil {
-			g.Findings = found
-		}
-	}
 	if g.Findings == nil && g.series != nil {
 		s.explainSmallRise(g)
 	}
-	if g.Findings != nil {
-		return
-	}
 
 	older := s.olderFailures(g, rare)
-	hasNoPast := g.New
-	if g.Rise != nil {
-		hasNoPast = g.series.firstAt(g.Rise.From) < fewestPoints
+	if g.Findings == nil && g.hasNoPast() && len(older) >= FewestBaselineRows {
+		g.Findings = s.compareWithOlder(g, older, healthy)
 	}
-	if hasNoPast && len(older) >= FewestBaselineRows {
-		g.Findings = s.compareWithOlder(g, older)
+
+	if healthy != nil && !namesWireType(g.Findings) {
+		if found := s.compareWithHealthy(g, healthy, rare); found != nil {
+			g.Findings = found
+		}
 	}
 
 	if g.Findings == nil {
@@ -235,6 +229,18 @@ func (s *Study) explain(g *group, healthy, rare []Row) {
 		}
 		g.Common = inCommon(g.rows, older, g.Rise == nil && (g.New || (g.alone && len(s.groups) == 1)))
 	}
+}
+
+func (g *group) hasNoPast() bool {
+	if g.Rise != nil {
+		return g.series.firstAt(g.Rise.From) < fewestPoints
+	}
+	return g.New
+}
+
+// namesWireType reports whether findings lead with a header's changed type. No other finding can be repaired.
+func namesWireType(findings []Finding) bool {
+	return findings != nil && findings[0].Conditions[0].Test == HasType && findings[0].Conditions[0].Section == Header
 }
 
 // measure sets the shares of findings.
