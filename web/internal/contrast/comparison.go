@@ -188,9 +188,7 @@ func (c *comparison) pair(first, second *candidate, required float64) (choice, b
 		}
 		return Shares{both.shares.In, to.shares.In, both.shares.Out, to.shares.Out}.evidence()/c.dispersion >= needed
 	}
-	// A value that keeps to its own time narrows any other down to the window.
-	timed := func(k *candidate) bool { return k.Test == Equal && keepsToStretches(k.column.valuesIn(c.outside)) }
-	return both, adds(second, first) && adds(first, second) && c.admits(second) && !timed(first) && !timed(second)
+	return both, adds(second, first) && adds(first, second) && c.admits(second)
 }
 
 // findings returns a choice, and the candidates that select about the same rows. Of those that select the very same

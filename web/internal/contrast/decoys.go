@@ -44,7 +44,18 @@ func (c *comparison) isArbitrary(k *candidate) bool {
 
 // isDecoy is isArbitrary for two sides that are stretches of time, which anything that changes by itself sets apart.
 func (c *comparison) isDecoy(k *candidate) bool {
-	return c.isArbitrary(k) || (!k.Test.isStructural() && (c.isClock(k.column) || c.wanders(k)))
+	return c.isArbitrary(k) || (!k.Test.isStructural() && (c.isClock(k.column) || c.wanders(k) || c.isClump(k)))
+}
+
+// isClump reports whether a set of values was seen only briefly, as when a few clients retry at the same time.
+func (c *comparison) isClump(k *candidate) bool {
+	const brief = 0.02 // of the time of all rows
+
+	if k.Test != OneOf {
+		return false
+	}
+	points := c.table.points(k.rows.and(c.inside))
+	return float64(points[len(points)-1].At-points[0].At) < brief*slices.Max(c.times())
 }
 
 // isPartOfDate reports whether a column is the year, the month or the day of its rows, in some time zone.

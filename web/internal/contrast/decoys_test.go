@@ -41,3 +41,13 @@ func TestDecoys(t *testing.T) {
 		}
 	}
 }
+
+func TestClientsThatRetryTogetherAreNoSet(t *testing.T) {
+	past := rowsAt(0, 60, 500, func(i int) fields { return fields{"a": fmt.Sprint("u", scatter(i, 9))} })
+	for step, wantSet := range map[int64]bool{1: false, 60: true} {
+		rows := rowsAt(30_000, step, 60, func(i int) fields { return fields{"a": fmt.Sprint("v", scatter(i, 3))} })
+		if got, _ := Differences(rows, past, 1); len(got) != 1 || (got[0].Test == OneOf) != wantSet {
+			t.Errorf("%d seconds apart: got %+v, want a set: %t", step, got, wantSet)
+		}
+	}
+}

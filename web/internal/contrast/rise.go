@@ -79,8 +79,6 @@ func (s *series) findRise() (Rise, bool) {
 
 // bestWindow returns the best step, or the best burst if that is clearly better.
 func (s *series) bestWindow() (model, Rise) {
-	const aboutAsLikely = 6 // the score that the smooth rhythm may lose
-
 	steady := s.fit(Span{})
 	step, burst := s.search(&steady, true), s.search(&steady, false)
 	if goesOn := s.fit(Span{burst.window.From, s.span.To}); goesOn.factor > 1 && goesOn.logLikelihood > step.logLikelihood {
@@ -90,14 +88,6 @@ func (s *series) bestWindow() (model, Rise) {
 	best, open := burst, 2*(burst.logLikelihood-step.logLikelihood) <= burstPenalty*dispersion
 	if open {
 		best = step
-	}
-	// Free levels can make up for a start that is hours off. Where they allow it, a smooth rhythm decides.
-	if s.rhythm.slots == day/hour && best.window.length() > 0 {
-		smooth := s.withRhythm(rhythmFor(Span{0, day}, s.curves))
-		flat := smooth.fit(Span{})
-		if m := s.fit(smooth.search(&flat, open).window); 2*(best.logLikelihood-m.logLikelihood) < aboutAsLikely*dispersion {
-			best = m
-		}
 	}
 	r := s.riseOf(&best, &steady)
 	if !open {

@@ -26,7 +26,6 @@ type Point struct {
 type series struct {
 	span   Span
 	rhythm rhythm
-	curves []curve
 	width  int64
 	bins   []bin
 	// points are sorted. before has the weight of the points before each, and then that of all.
@@ -66,22 +65,12 @@ func newSeries(points []Point, span Span, curves []curve) *series {
 }
 
 func newBinnedSeries(points []Point, span Span, width int64, curves []curve) *series {
-	s := &series{span: span, rhythm: rhythmFor(span, curves), curves: curves, width: width}
+	s := &series{span: span, rhythm: rhythmFor(span, curves), width: width}
 	for from := span.From - int64(modulo(span.From, s.width)); from < span.To; from += s.width {
 		s.bins = append(s.bins, bin{Span: Span{from, from + s.width}.within(span), slot: s.rhythm.slotOf(from)})
 	}
 	s.count(points)
 	return s
-}
-
-// withRhythm returns the same failures with another rhythm.
-func (s *series) withRhythm(r rhythm) *series {
-	other := *s
-	other.rhythm, other.bins = r, slices.Clone(s.bins)
-	for i := range other.bins {
-		other.bins[i].slot = r.slotOf(other.bins[i].From)
-	}
-	return &other
 }
 
 // binAt takes a second of the span.
