@@ -24,6 +24,10 @@ func malformedBodies(rows, baseline []Row) []Finding {
 func inCommon(rows, baseline []Row, withValues bool) []Finding {
 	const usualInBaseline = 0.8
 
+	if !withValues && slices.ContainsFunc(rows, hasNoBlank) { // this spares most groups a table
+		return nil
+	}
+
 	c := newComparison(rows, baseline)
 	var odd, shared []*candidate
 	for _, col := range c.table.columns {
@@ -56,6 +60,17 @@ func inCommon(rows, baseline []Row, withValues bool) []Finding {
 		found[i].Repeats = false
 	}
 	return found
+}
+
+func hasNoBlank(r Row) bool {
+	var previous Field
+	for f := range r.fields() {
+		if f.Form == Null || (f.Form == Text && f.Value == "") || (previous.Form == List && (f.Path == previous.Path || !isBelow(f.Path, previous.Path))) {
+			return false
+		}
+		previous = f
+	}
+	return previous.Form != List
 }
 
 // blanksOf returns the conditions that a column is null, an empty text or an empty array, as far as they may hold.
