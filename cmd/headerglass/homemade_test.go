@@ -27,10 +27,10 @@ func TestNodeHomeMadeFailuresAreRedriven(t *testing.T) {
 	a.put("", "work.retry", 0, 1, func(m *amqp.Publishing) { m.Headers = amqp.Table{"x-last-error": "late", "x-retry-count": 3} })
 	a.untilWaiting(t, "work", 1)
 	park(0, a.expect("work", "0")[0].Headers)
-	park(1, amqp.Table{"x-error": "no", "x-original-queue": "work", "x-retry-count": 3, "x-failed-at": "2026-12-01T09:00:00Z"})
-	park(2, amqp.Table{"x-reason": "no", "SourceQueue": "work", "x-retry-count": 3, "OriginalRoutingKey": "placed"})
+	park(1, amqp.Table{"x-error": "late", "x-original-queue": "work", "x-retry-count": 3, "x-failed-at": "2026-12-01T09:00:00Z"})
+	park(2, amqp.Table{"x-reason": "late", "SourceQueue": "work", "x-retry-count": 3, "OriginalRoutingKey": "placed"})
 
-	const envelope = `{"error":"no","original_queue":"work","original_message":"3"}`
+	const envelope = `{"error":"late","original_queue":"work","original_message":"3"}`
 	a.put("", "parked", 3, 4, func(m *amqp.Publishing) { m.Body = []byte(envelope) })
 	a.untilWaiting(t, "parked", 4)
 

@@ -101,7 +101,8 @@ func withRow(groups []Group, row Group) []Group {
 	isFolded := func(g Group) bool { return ids[g.ID] }
 
 	at := slices.IndexFunc(groups, func(g Group) bool {
-		return isFolded(g) || (g.Count < row.Count && g.Since.IsZero() && (row.New || !g.New))
+		urgent := g.Count >= smallCount && (!g.Since.IsZero() || (g.New && !row.New))
+		return isFolded(g) || (g.Count < row.Count && !urgent)
 	})
 	return slices.Insert(slices.DeleteFunc(groups, isFolded), at, row)
 }
