@@ -72,7 +72,7 @@ func BesideHealthy(f shell.Frame, d Comparison, back shell.WayBack) templ.Compon
 					return templ_7745c5c3_Err
 				}
 			}
-			templ_7745c5c3_Err = diffTable(labelled(d)).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = diffTable(besideHealthy(d)).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -90,9 +90,19 @@ func BesideHealthy(f shell.Frame, d Comparison, back shell.WayBack) templ.Compon
 	})
 }
 
-func labelled(d Comparison) Comparison {
+// besideHealthy leaves out how the two were delivered, in which a dead letter always differs.
+func besideHealthy(d Comparison) Comparison {
 	d.Messages = slices.Clone(d.Messages)
 	d.Messages[len(d.Messages)-1].label = "Healthy"
+
+	groups := d.Groups
+	d.Groups = nil
+	for _, g := range groups {
+		g.Rows = slices.DeleteFunc(slices.Clone(g.Rows), func(r Row) bool { return r.Kind == "delivery" })
+		if len(g.Rows) > 0 {
+			d.Groups = append(d.Groups, g)
+		}
+	}
 	return d
 }
 
