@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync/atomic"
@@ -55,8 +56,7 @@ func copyArrivals(ctx context.Context, cfg Config, progress func(copied uint64))
 		s := consumer.Status()
 		if s.State == source.Consuming && s.Copying != nil && s.Copying.Bindings == 0 {
 			stop()
-			<-ended
-			return errors.New("it has no binding that can be copied, and a copy cannot see the default exchange")
+			return cmp.Or(<-ended, errors.New("it has no binding that can be copied, and a copy cannot see the default exchange"))
 		}
 		if s.State.Ready() && time.Since(s.Since) >= source.BaselineTime {
 			stop()
