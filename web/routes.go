@@ -110,7 +110,7 @@ func (s *Server) routes() []route {
 			on:      address.OnFailureGroups, also: []address.Parameter{explained()}, get: s.serveFailures, work: 8 << 20, long: true},
 		{path: address.PathQueues, role: viewer, postRole: viewer,
 			answers: "The broker's queues, with the dead-letter queues first",
-			on:      address.OnQueues, get: s.serveQueues, post: s.servePick, form: pick, work: 8 << 20, long: true},
+			on:      address.OnQueues, get: s.serveQueues, post: s.servePick, form: pick, work: 8 << 20},
 		{path: address.PathDeadLetters, role: viewer,
 			answers: "The same page as /queues",
 			also:    []address.Parameter{{Name: "empty", Meaning: "1: list the empty ones", Values: []string{"1"}}},

@@ -75,6 +75,7 @@ func (t *tracker) taken(n uint64) {
 
 // describeRead fills in what s says about the last read; the caller holds mu.
 func (t *tracker) describeRead(s *source.Status) {
+	s.RefreshCounts = t.readCounts
 	if t.read.at.IsZero() {
 		return
 	}

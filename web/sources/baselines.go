@@ -37,7 +37,7 @@ func (v View) baselinesFor(g *FailureGroup) Baselines {
 }
 
 // BaselineOf returns the state of the copy for a group, which is zero if none was made. possible is false if its
-// messages are not from a broker.
+// source has no Baselines.
 func (v View) BaselineOf(g *FailureGroup) (_ source.Baseline, possible bool) {
 	baselines := v.baselinesFor(g)
 	if baselines == nil {
@@ -60,7 +60,7 @@ func (v View) CopyBaseline(g *FailureGroup) error {
 	baselines := v.baselinesFor(g)
 	switch {
 	case baselines == nil:
-		return errors.New("the messages were not read from a broker")
+		return errors.New("the messages are not from a virtual host whose queues this page may open")
 	case g.Queue == "":
 		return ErrNoOrigin
 	}

@@ -47,7 +47,7 @@ type Source struct {
 	OfQueue bool
 	// Appeared says that its queue was absent or empty when the explorer started.
 	Appeared bool
-	// Baselines is nil if the source is not a broker.
+	// Baselines is nil unless the source is in a virtual host whose queues may be opened.
 	Baselines Baselines
 	// Skipper may be nil, and then every message counts.
 	Skipper Skipper

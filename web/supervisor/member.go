@@ -128,7 +128,9 @@ func (s *Supervisor) openBroker(m *member) error {
 	}
 	m.Peek = consumer.Peek
 	m.Routing = consumer.Routing
-	m.Baselines = memberBaselines{s, m}
+	if !m.Unlisted || cfg.VHost != "" { // a message names the queue to copy, so the page must be free to open any there
+		m.Baselines = memberBaselines{s, m}
+	}
 	m.consumer = consumer
 	m.resume = make(chan chan struct{})
 	return nil
