@@ -77,7 +77,7 @@ func noise(s *History, random *rand.ChaCha8, n, names, size int) *Record {
 	_, _ = random.Read(b)
 	binary.BigEndian.PutUint64(b, uint64(n))
 	r := s.NewRecord(&wire.Delivery{
-		DeliveryTag: uint64(n), BodySize: uint64(size),
+		DeliveryTag: uint64(n), BodySize: uint64(size), ConsumerTag: []byte(drainTag),
 		Header: wire.AppendContentHeaderPayload(nil, uint64(size), wire.Property{Name: "headers", Raw: table}),
 	}, noon)
 	r.Write(b)

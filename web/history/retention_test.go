@@ -173,6 +173,7 @@ func TestRetention_SmallerSizeKeepsDrained(t *testing.T) {
 				cfg := as(mode, 0)
 				cfg.MaxBytes = MinMaxBytes
 				s := start(t, dir, cfg)
+				s.reclassify(t.Context(), s.archive) // which otherwise races with what follows
 				if _, err := s.store(1, 100); !errors.Is(err, ErrFull) || !errors.Is(s.Check(), ErrFull) {
 					t.Errorf("%s stores: %v", mode, err)
 				}
