@@ -139,6 +139,7 @@ func trialAfterAFailedRequest(a *actingOn) {
 	a.failStatistics(func() bool { return requests.Add(1) == 1 })
 
 	a.act(exitOK, "redrive", "--queue|dlq|"+tryFive, "were acknowledged", "20 messages redriven.")
+	a.untilWaiting(a.t, "orders", 0)
 	a.expectOnly(map[string]int{})
 }
 
@@ -175,5 +176,6 @@ func trialBesideAnEqualBody(a *actingOn) {
 	})
 
 	a.act(exitOK, "redrive", "--queue|a.dlq|"+tryFive, "10 messages redriven.")
+	a.untilWaiting(a.t, "a", 0)
 	a.expectOnly(map[string]int{"a.dlq": 1})
 }
