@@ -86,7 +86,7 @@ func (t *tracker) describeRead(s *source.Status) {
 	s.RefreshCounts = t.readCounts && !t.read.empty
 }
 
-// restarting notes that Run is about to be called again, which is no reconnect.
+// restarting notes that Run is about to be called again. That does not count as a reconnect.
 func (t *tracker) restarting() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
