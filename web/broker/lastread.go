@@ -62,7 +62,7 @@ func (r *lastRead) compare(found queueCheck, now time.Time) {
 		Added:    found.ready - min(found.ready, r.depth),
 		Removed:  r.depth - min(r.depth, found.ready),
 		Replaced: replaced || r.unexplained(found),
-		AtLimit:  found.atLimit,
+		AtLimit:  found.atLimit || r.change.AtLimit, // a failed request for the limit does not undo what was dropped
 	}
 }
 

@@ -27,6 +27,7 @@ func TestChangeSinceTheLastRead(t *testing.T) {
 		"dead-lettered and consumed":   {[]queueCheck{same, same, same, count(10, 10, 3)}, replaced},
 		"statistics from before":       {[]queueCheck{count(10, 0, 0), same, same, same}, source.Change{}},
 		"another reader came and went": {[]queueCheck{{counted: true, consumers: 1}, same}, source.Change{}},
+		"full, and then the API fails": {[]queueCheck{{counted: true, ready: 10, atLimit: true}, {counted: true, ready: 10}}, source.Change{AtLimit: true}},
 		"the broker is down":           {[]queueCheck{same, {}}, source.Change{Unknown: true}},
 		"the broker has restarted":     {[]queueCheck{same, same, same, {}, count(10, 0, 0)}, source.Change{}},
 	} {
