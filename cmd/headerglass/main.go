@@ -130,6 +130,7 @@ func untilSignal() (context.Context, context.CancelFunc) {
 
 // run is main without the process: it parses args, runs the command and returns the exit code.
 func run(ctx context.Context, args []string, std stdio) int {
+	args = decodeArgs(args)
 	secrets := newScrubber(std.err, args, std.env)
 	std.err = secrets
 	if err := onlyText(args, std.env); err != nil {
