@@ -12,6 +12,10 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker"
 )
 
 // rejectedIn puts dead letters with nothing but x-death into orders.dlq. They are in a currency that live traffic lacks.
@@ -125,5 +129,21 @@ func TestCompareLiveNeedsTheRightToOpenASource(t *testing.T) {
 	defer func() { _ = resp.Body.Close() }()
 	if page, _ := io.ReadAll(resp.Body); resp.StatusCode < http.StatusBadRequest || !strings.Contains(string(page), "--pick") {
 		t.Errorf("%s: %s", resp.Status, page)
+	}
+}
+
+// On a slow link the copy is seen between removing its bindings and closing its connection.
+func TestNodeCompareLiveEndsWithoutErrorOnASlowLink(t *testing.T) {
+	t.Parallel()
+	q := startBusyQueue(t, nil, nil)
+	defer q.keepOrdering()()
+	link := distantLink{oneWay: 120 * time.Millisecond}
+	distant, _ := link.proxy(t, q.url)
+
+	var result source.Baseline
+	cfg := broker.Config{URL: distant, ManagementURL: q.management, Queue: "orders", Archive: archive.New(archive.Config{})}
+	broker.CopyBaseline(t.Context(), cfg, func(b source.Baseline) { result = b })
+	if result.Error != "" || result.Copied == 0 {
+		t.Errorf("got %+v", result)
 	}
 }

@@ -54,7 +54,8 @@ func copyArrivals(ctx context.Context, cfg Config, progress func(copied uint64))
 		}
 
 		s := consumer.Status()
-		if s.State == source.Consuming && s.Copying != nil && s.Copying.Bindings == 0 {
+		unbound := s.State == source.Consuming && s.Copying != nil && s.Copying.Bindings == 0
+		if unbound && ctx.Err() == nil { // a copy that is ending has removed its bindings
 			stop()
 			return cmp.Or(<-ended, errors.New("it has no binding that can be copied, and a copy cannot see the default exchange"))
 		}
