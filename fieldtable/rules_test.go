@@ -143,7 +143,7 @@ func checkRoom(t *testing.T, p pkg) {
 		"views/listing":     over("views/shell"),
 		"views/opened":      over("views/snippet", "views/layers"),
 		"views/help":        over("views/shell"),
-		"views/actions":     over("views/shell", "views/snippet"),
+		"views/actions":     over("views/shell"),
 		"views/queues":      over("views/shell"),
 		"views/compare":     over("views/shell", "views/opened"),
 		"views":             over("views/shell", "views/listing", "views/opened", "views/compare", "views/failures"),

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
+	"github.com/headerglass/headerglass/web/programs"
 )
 
 // installRabbitMQ42 installs conda-forge's RabbitMQ below the user's cache. Only the run against
@@ -24,13 +25,35 @@ func installRabbitMQ42(ctx context.Context, out io.Writer) error {
 		fmt.Fprintln(out, name+": here")
 		return nil
 	}
+	return installFromConda(ctx, out, name, prefix, "rabbitmq-server="+rabbittest.CondaRelease)
+}
+
+// installPowerShell installs PowerShell likewise, unless the system has it. Debian has no package of it.
+func installPowerShell(ctx context.Context, out io.Writer) error {
+	if powerShellTool().found() {
+		_, _ = fmt.Fprintln(out, "PowerShell: here")
+		return nil
+	}
+
+	prefix, err := programs.PowerShellPrefix()
+	if err != nil {
+		return err
+	}
+	return installFromConda(ctx, out, "PowerShell", prefix, "powershell="+programs.PowerShellRelease)
+}
+
+func powerShellTool() tool {
+	return tool{"powershell", []string{"pwsh"}, "the test that reads offered commands in PowerShell"}
+}
+
+func installFromConda(ctx context.Context, out io.Writer, name, prefix, spec string) error {
 	fmt.Fprintln(out, name+": missing; installing it in", prefix)
 	if _, err := exec.LookPath("micromamba"); err != nil {
 		return fmt.Errorf("%s comes from conda-forge: install micromamba first", name)
 	}
 	var log bytes.Buffer
-	err = run(ctx, &log, nil, "micromamba", "create", "--yes", "--quiet", "--prefix", prefix,
-		"--override-channels", "--channel", "conda-forge", "rabbitmq-server="+rabbittest.CondaRelease)
+	err := run(ctx, &log, nil, "micromamba", "create", "--yes", "--quiet", "--prefix", prefix,
+		"--override-channels", "--channel", "conda-forge", spec)
 	if err != nil {
 		_, _ = out.Write(log.Bytes())
 		// A conda environment cannot be renamed into place, so a partial one is removed instead.

@@ -48,6 +48,9 @@ func printLeftOut(out io.Writer, results []result) {
 }
 
 func (t tool) howToGet(goos string) string {
+	if t.pkg == powerShellTool().pkg {
+		return "PowerShell 7.3 or later on PATH; -all installs it from conda-forge"
+	}
 	if goos != "darwin" {
 		advice := "the package " + t.pkg + " of Debian, or your system's equivalent"
 		if t.pkg == "chromium" {

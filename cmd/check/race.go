@@ -23,9 +23,9 @@ func raceFlags() []string {
 }
 
 // checkRaces leaves out the browser tests, whose time goes into Chromium, the crash matrices, and
-// the tests of other RabbitMQ versions. The step newest runs the TestNode tests under the detector.
+// the tests of other RabbitMQ versions and of PowerShell. The step newest runs the TestNode tests under the detector.
 func checkRaces(ctx context.Context, out io.Writer) error {
-	env := []string{requireEnv, withoutEnv + "=browser,versions", raceEnv}
+	env := []string{requireEnv, withoutEnv + "=browser,versions,pwsh", raceEnv}
 	selection := []string{"-p", "3", "-skip", crashTests + "|^" + nodeTest}
 	return goTest(ctx, out, env, slices.Concat(raceFlags(), selection, slowPackages(), []string{"./..."})...)
 }

@@ -138,7 +138,7 @@ func (o options) runTests(ctx context.Context, out io.Writer) error {
 	if !o.quick && !o.everyBroker() {
 		// Only what is missing now is excused, so any other skip still fails. The list is also part of
 		// the test cache's key, so the tests run once their program is installed.
-		without := append(leaveOut(ctx, testTools()...), "versions")
+		without := append(leaveOut(ctx, append(testTools(), powerShellTool())...), "versions")
 		env = append(env, withoutEnv+"="+strings.Join(without, ","))
 	}
 	return goTest(ctx, out, env, args...)

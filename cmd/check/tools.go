@@ -87,7 +87,8 @@ func (o options) toolsStep(tools []tool) func(context.Context, io.Writer) error 
 		if err != nil || !o.everyBroker() {
 			return err
 		}
-		return errors.Join(installRabbitMQ4(ctx, out), installNewest(ctx, out), installRabbitMQ42(ctx, out), installQpid(ctx, out))
+		return errors.Join(installRabbitMQ4(ctx, out), installNewest(ctx, out), installRabbitMQ42(ctx, out), installQpid(ctx, out),
+			installPowerShell(ctx, out))
 	}
 }
 

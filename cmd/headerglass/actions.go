@@ -28,6 +28,7 @@ type actionFlags struct {
 	Rate   float64 `placeholder:"N" help:"Maximum messages per second." env:"-"`
 	DryRun bool    `help:"Print the plan, and change nothing."`
 	Yes    bool    `help:"Do not ask for confirmation. Required without a terminal." env:"-"`
+	Vhost  string  `group:"Broker:" placeholder:"NAME" help:"Virtual host; overrides the one in the URL." env:"-"`
 	accessToBroker
 }
 
@@ -177,6 +178,7 @@ func (f *actionFlags) act(
 		return err
 	}
 	outliveClosedPipe()
+	f.vhost = f.Vhost
 	cfg := f.config(ctx, std.err)
 	cfg.Name = "headerglass " + string(r.Verb)
 	if _, _, err := cfg.Location(); err != nil {

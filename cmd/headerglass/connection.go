@@ -24,6 +24,7 @@ type connectionFlags struct {
 	OAuthAudience     string   `name:"oauth-audience" placeholder:"NAME" help:"Audience to ask for, which Auth0 requires: the identifier of the broker's API."`
 
 	tokens *broker.Tokens // shared by all connections
+	vhost  string         // of an action's --vhost
 }
 
 // connect puts the flags into cfg. The files of its secrets, and that of management, are read at each dial.
@@ -47,6 +48,7 @@ func (f *connectionFlags) connect(cfg *broker.Config, management secret) {
 		}
 	}
 	cfg.URL = f.Amqp.value
+	cfg.VHost = cmp.Or(f.vhost, cfg.VHost)
 	cfg.Username, cfg.Password = f.AmqpUser, f.AmqpPassword.value
 	cfg.CAFile, cfg.CertFile, cfg.KeyFile = f.CaFile, f.CertFile, f.KeyFile
 	cfg.ServerName = f.ServerName

@@ -12,7 +12,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/headerglass/headerglass/views/snippet"
+	"github.com/headerglass/headerglass/fieldtable/shellword"
 	"github.com/headerglass/headerglass/web/action"
 )
 
@@ -138,5 +138,5 @@ func describeAction(dir string, r *action.Record) []string {
 			lines = append(lines, "  "+line)
 		}
 	}
-	return append(lines, "Originals: headerglass replay "+snippet.ShellWord(filepath.Join(dir, r.ID)))
+	return append(lines, "Originals: headerglass replay "+shellword.Arg(filepath.Join(dir, r.ID)))
 }

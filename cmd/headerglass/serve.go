@@ -9,8 +9,8 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/headerglass/headerglass/fieldtable/shellword"
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/views/snippet"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/supervisor"
 )
@@ -309,8 +309,8 @@ func (c *serveCmd) all(
 func (c *sourceFlags) publishing(exchange, key string) func(source.Status) source.Status {
 	command := fmt.Sprintf(
 		`rabbitmqadmin publish exchange=%s routing_key=%s payload='hello' properties='{"headers":{"tenant":"acme"}}'`,
-		snippet.ShellWord(exchange),
-		snippet.ShellWord(key),
+		shellword.Literal(exchange),
+		shellword.Literal(key),
 	)
 	return func(s source.Status) source.Status {
 		if !s.CopiesQueue() { // a copy does not see the default exchange

@@ -11,7 +11,6 @@ import (
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/shell"
-	"github.com/headerglass/headerglass/views/snippet"
 )
 
 // Choice is the page on which messages and an action are chosen.
@@ -42,6 +41,8 @@ type Selection struct {
 	VHosts []string
 	// Obstacle names what a command cannot take over. No command is offered then.
 	Obstacle string
+	// Withheld says that the filter reads what the explorer has not stored. No command is offered then either.
+	Withheld bool
 }
 
 // Row is a message that can be ticked.
@@ -128,14 +129,6 @@ func (c *Choice) causesDiffer() bool {
 	return slices.ContainsFunc(c.Rows, func(r Row) bool { return r.Cause != c.Rows[0].Cause })
 }
 
-func (c *Choice) redriveCommand() string {
-	var more string
-	if change := c.Links.State.Convert; change != "" {
-		more = " --set " + snippet.ShellWord(change) + " --trial 5"
-	}
-	return c.command("redrive", more)
-}
-
 func (j *Job) title() string {
 	title := capital(j.Verb)
 	if j.Total > 0 {
@@ -161,36 +154,6 @@ func (j *Job) confirmation() string {
 		return "Send the other " + kit.Num(j.Count)
 	}
 	return capital(j.Verb) + " " + kit.Plural(j.Count, "message")
-}
-
-// command returns the command line for the filter's matches, with one command for each virtual host.
-func (c *Choice) command(verb, more string) string {
-	which := "--all"
-	if c.Command.Filter != "" {
-		which = "--q " + snippet.ShellWord(c.Command.Filter)
-	}
-	if c.Command.Dialect != "" {
-		which += " --dialect " + c.Command.Dialect
-	}
-	queues, vhosts := c.QueueNames, c.Command.VHosts
-	if len(queues) == 0 {
-		queues = []string{c.Queue}
-	}
-	vhosts = append(slices.Clip(vhosts), make([]string, len(queues))...)[:len(queues)]
-	var lines []string
-	for _, vhost := range slices.Compact(slices.Sorted(slices.Values(vhosts))) {
-		line := "headerglass " + verb + ` --amqp "$AMQP_URL"`
-		if vhost != "" && vhost != "/" {
-			line += snippet.ShellWord("/" + url.PathEscape(vhost))
-		}
-		for i, queue := range queues {
-			if vhosts[i] == vhost {
-				line += " --queue " + snippet.ShellWord(queue)
-			}
-		}
-		lines = append(lines, line+" "+which+more)
-	}
-	return strings.Join(lines, "; ")
 }
 
 func capital(verb string) string { return strings.ToUpper(verb[:1]) + verb[1:] }

@@ -96,17 +96,17 @@ func (adminWriter) message(c *coder, m facts.Message, headers string) string {
 			"a command argument cannot contain zero bytes: those of the exchange or routing key are omitted",
 		)
 	}
-	args := []string{ShellWord("exchange=" + exchange), ShellWord("routing_key=" + string(m.RoutingKey))}
+	args := []string{"exchange=" + ShellWord(exchange), "routing_key=" + ShellWord(string(m.RoutingKey))}
 	switch {
 	case bodyFromFile(m):
 		args = append(args, `payload="$(base64 -w0 `+bodyFile(m)+`)"`, "payload_encoding=base64")
 	case printable(inlineBody(m)):
-		args = append(args, ShellWord("payload="+string(inlineBody(m))))
+		args = append(args, "payload="+ShellWord(string(inlineBody(m))))
 	default:
 		args = append(args, "payload="+base64.StdEncoding.EncodeToString(inlineBody(m)), "payload_encoding=base64")
 	}
-	args = append(args, ShellWord("properties="+c.block(entries, [2]string{"{", "}"}, "{}", 0)))
-	return "rabbitmqadmin publish " + strings.Join(args, " \\\n  ") + "\n"
+	args = append(args, "properties="+ShellWord(c.block(entries, [2]string{"{", "}"}, "{}", 0)))
+	return "rabbitmqadmin publish " + strings.Join(args, " ") + "\n" // sh and PowerShell continue a line differently
 }
 
 func printable(s []byte) bool {

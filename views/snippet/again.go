@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/headerglass/headerglass/fieldtable/shellword"
 	"github.com/headerglass/headerglass/views/facts"
 	"github.com/headerglass/headerglass/views/kit"
 )
@@ -13,13 +14,9 @@ const again = "headerglass"
 
 // publishAgain is how headerglass publishes a message again.
 func publishAgain(m facts.Message) string {
-	const zeros = "# a command argument cannot contain zero bytes: those of the exchange or routing key are omitted\n"
 	var b strings.Builder
 	b.WriteString("# Publishes byte for byte, without re-encoding. It first prints what it will send, and where.\n")
 	b.WriteString("# Download message.zip from this page first.\n")
-	if strings.Contains(string(m.Exchange)+string(m.RoutingKey), "\x00") {
-		b.WriteString(zeros)
-	}
 	if len(m.Removed) > 0 {
 		b.WriteString("# Redacted values are sent as their placeholder bytes.\n")
 	}
@@ -27,8 +24,13 @@ func publishAgain(m facts.Message) string {
 	if m.Source != "" {
 		name = m.Source + "-"
 	}
-	b.WriteString(kit.PublishCommand("--exchange", ShellWord(string(m.Exchange)),
-		"--routing-key", ShellWord(string(m.RoutingKey)),
-		ShellWord(fmt.Sprintf("headerglass-%s%d-message.zip", name, m.Seq))))
+
+	args := []string{"--exchange", shellword.Arg(string(m.Exchange))}
+	if key := string(m.RoutingKey); !shellword.Encodes(key) { // otherwise publish takes it from the file
+		args = append(args, "--routing-key", shellword.Arg(key))
+	}
+	args = append(args, shellword.Arg(fmt.Sprintf("headerglass-%s%d-message.zip", name, m.Seq)))
+
+	b.WriteString(kit.PublishCommand(args...))
 	return b.String() + "\n"
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/shellword"
 	"github.com/headerglass/headerglass/views/facts"
 	"github.com/headerglass/headerglass/web/programs"
 )
@@ -20,7 +21,7 @@ func TestShellWord(t *testing.T) {
 		"":           "''",
 		"\x00":       "''",
 		"a b":        "'a b'",
-		"it's":       `'it'\''s'`,
+		"it's":       `"it's"`,
 		"$(reboot)":  "'$(reboot)'",
 		"caf\xe9":    `'caf'"$(printf '\351')"`,
 	} {
@@ -96,10 +97,10 @@ func TestShellsReadTheSnippetsAlike(t *testing.T) {
 		e.Str("note", "$(touch ran)")
 		e.Value("damaged", '\'', nil) // the comment about it names the tag
 	})
-	m := facts.Message{Seq: 7, RoutingKey: []byte(key), HasHeaders: true, Headers: headers}
+	m := facts.Message{Seq: 7, Exchange: []byte(key), RoutingKey: []byte(key), HasHeaders: true, Headers: headers}
 	script := `rabbitmqadmin() { record "$@"; }; headerglass() { record "$@"; }` + "\n" + codeOf(t, "rabbitmqadmin", m, 0) + codeOf(t, again, m, 0)
 	inShells(t, script, func(t *testing.T, got []string) {
-		if !slices.Contains(got, "routing_key="+key) || !slices.Contains(got, key) {
+		if !slices.Contains(got, "routing_key="+key) || !slices.Contains(got, strings.Trim(shellword.Arg(key), "'")) {
 			t.Errorf("the arguments are %q, want the key %q in both commands", got, key)
 		}
 	})

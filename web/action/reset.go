@@ -9,6 +9,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/shellword"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action/internal/framework"
 	"github.com/headerglass/headerglass/web/internal/headeredit"
@@ -55,7 +56,7 @@ func (p *preparer) resetForRetry(ctx context.Context, m archive.Message, out *ou
 func (p *preparer) noteCounters(out *outgoing) {
 	for _, name := range out.trail.message().Counters() {
 		if !slices.ContainsFunc(p.Edits.list, headeredit.Edit{Path: headeredit.TopLevel(name)}.SamePath) {
-			out.note("note: the retry counter " + name + " stays, so a second failure may get no retries; --set " + name + "=0 resets it")
+			out.note("note: the retry counter " + name + " stays, so a second failure may get no retries; --set " + shellword.Arg(name+"=0") + " resets it")
 		}
 	}
 }

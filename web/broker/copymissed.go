@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/shellword"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/internal/ackproof"
 )
@@ -169,7 +170,7 @@ func (k *copier) report() {
 	}
 
 	vhost := k.s.c.dialer.VHost()
-	switchOn := fmt.Sprintf("The firehose is silent until an administrator runs: rabbitmqctl trace_on -p %q", vhost)
+	switchOn := "The firehose is silent until an administrator runs: rabbitmqctl trace_on -p " + shellword.Literal(vhost)
 	switch {
 	case k.cfg.copiesQueue():
 		r.Queue = k.cfg.Queue
@@ -190,7 +191,7 @@ func (r *copyReport) offer(cfg *Config) string {
 	if !r.Tracing {
 		return "A sample of the queue itself can show some of them."
 	}
-	how := strings.ReplaceAll(cfg.Remedies.Firehose, "KEY", "deliver."+r.Queue)
+	how := strings.ReplaceAll(cfg.Remedies.Firehose, "KEY", shellword.Arg("deliver."+r.Queue))
 	return remedied("Tracing is on, so the firehose shows every delivery", how) + "."
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/shellword"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
@@ -136,19 +137,11 @@ func (r Remedies) forCopies(queue, origin string) string {
 	}
 
 	filter := "x-death[0].queue = '" + strings.ReplaceAll(origin, "'", "''") + "'"
-	return strings.NewReplacer("QUEUE", shellWord(queue), "FILTER", shellWord(filter)).Replace(remedy)
-}
-
-func shellWord(text string) string {
-	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
-
-	switch {
-	case strings.Trim(text, plain) == "":
-		return text
-	case !strings.ContainsAny(text, "\"$`\\!"):
-		return `"` + text + `"`
+	command := strings.NewReplacer("QUEUE", shellword.Arg(queue), "FILTER", shellword.Arg(filter)).Replace(remedy)
+	if remedy != "" && shellword.Encodes(filter) { // before the command, so that it is not copied with it
+		return fmt.Sprintf("their filter is %q; %s", filter, command)
 	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+	return command
 }
 
 func latestDeath(headers fieldtable.Table) (queue, key string) {

@@ -19,6 +19,8 @@ func describe(name string) program {
 	case "rabbitmq-server":
 		conda := filepath.Join(os.Getenv("CONDA_PREFIX"), "/lib/rabbitmq/sbin", name)
 		return program{[]string{"/usr/lib/rabbitmq/bin/" + name, name, conda}, checkRabbitMQ}
+	case "pwsh":
+		return program{candidates: powerShells()}
 	case "epmd":
 		return program{candidates: withKegs(name, "erlang*")}
 	case "chromium":

@@ -1,6 +1,7 @@
 package sources
 
 import (
+	"context"
 	"slices"
 	"strings"
 
@@ -47,4 +48,37 @@ func (v View) PortableFilter(q Query) (filter, obstacle string) {
 		return "", "$source"
 	}
 	return f.String(), ""
+}
+
+// ReadsWithheld reports whether q reads something that the only source of v has not stored of a queued message: a
+// redacted value, or the rest of a body. Another process may then select other messages. undecided says that q
+// has left some messages undecided.
+func (v View) ReadsWithheld(ctx context.Context, q Query, undecided bool) (bool, error) {
+	stored := v.members[0].Archive
+	filter := q.FilterWithRange()
+	if filter.ByShape() || (stored.Redaction() == nil && !undecided) {
+		return false, nil
+	}
+
+	inQueue, err := query.Compile(InQueue)
+	if err != nil {
+		return false, err
+	}
+
+	var scratch query.Scratch
+	readsRedacted := filter.ReadsRedacted(q.Dialect)
+	for m := range stored.Snapshot().Forward(0) {
+		if ctx.Err() != nil {
+			break
+		}
+		if inQueue.Match(m, q.Dialect, &scratch) != query.Yes {
+			continue
+		}
+
+		truncated := uint64(len(m.Body())) < m.BodySize()
+		if readsRedacted(m) || (truncated && filter.Match(m, q.Dialect, &scratch) == query.Damaged) {
+			return true, nil
+		}
+	}
+	return false, ctx.Err()
 }

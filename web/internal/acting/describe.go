@@ -37,6 +37,12 @@ func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err 
 		if n.Matched == 0 && c.Queue != "" {
 			continue
 		}
+		if c.Refusal != "" && (c.Matches == 0 || !c.Command.Withheld) {
+			if c.Command.Withheld, err = v.ReadsWithheld(ctx, req.Query, n.Damaged > 0); err != nil {
+				return err
+			}
+		}
+
 		c.Queue = v.Status().Name
 		if c.Matches == 0 || !last.Skips() { // a command that names such a queue would send its copies too
 			last = v
@@ -54,6 +60,9 @@ func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err 
 	}
 	if c.Queue == "" {
 		return nil
+	}
+	if c.Matches == 0 {
+		c.Command.VHosts = []string{chosenVHost(last.Status())}
 	}
 	c.Command.Filter, c.Command.Obstacle = last.PortableFilter(req.Query)
 	if d := q.Dialect; d != nil && d != sources.DialectAt(last.Broker().Product) {
