@@ -228,7 +228,7 @@ func (c *publishCmd) readFiles(ctx context.Context, std stdio, files []string) (
 			reconstructed: string(m.ConsumerTag()) == wire.ReconstructedTag, edited: string(m.ConsumerTag()) == capture.EditedTag,
 		})
 	}
-	notes := file.Report.Notes()
+	notes := append(file.Report.Notes(), file.Report.Changes()...)
 	if file.Format == capture.Parquet {
 		notes = append(notes, repeatsWithoutDirection(parcels)...)
 	}

@@ -13,7 +13,8 @@ import (
 
 // Properties guesses message properties from a JSON object that was decoded with UseNumber. A name may be
 // written like message_id or MessageId, and MessageIdPresent may say that it is not set. Empty texts and
-// zeros count as not set. Headers become longstr, int64, float64, bool, void, arrays and tables.
+// zeros count as not set. Headers become longstr, int64, float64, bool, void, arrays and tables,
+// and a []byte becomes bytes.
 func Properties(members map[string]any) (properties []wire.Property) {
 	plain := func(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
 	values := map[string]any{}
@@ -63,6 +64,8 @@ func encodeJSON(e *Encoder, name string, v any) {
 	switch v := v.(type) {
 	case string:
 		e.Str(name, v)
+	case []byte:
+		e.Bytes(name, v)
 	case bool:
 		e.Bool(name, v)
 	case json.Number:

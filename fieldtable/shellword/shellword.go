@@ -78,10 +78,15 @@ func Literal(text string) string {
 		return word
 	}
 
+	doubleQuoted := "'"
+	if strings.ContainsFunc(text, func(r rune) bool { return r > '~' || (r < ' ' && r != '\n') }) {
+		doubleQuoted += "{}" // in a word with $(…), PowerShell reads a single-quoted {0} as a format
+	}
+
 	var word strings.Builder
 	open := ""
 	for i := 0; i < len(text); {
-		quote, part, next := literalPart(text, i)
+		quote, part, next := literalPart(text, doubleQuoted, i)
 		if quote != open {
 			word.WriteString(open + quote)
 			open = quote
@@ -94,9 +99,9 @@ func Literal(text string) string {
 }
 
 // literalPart spells text[i:next], and says which quotes it needs.
-func literalPart(text string, i int) (quote, part string, next int) {
+func literalPart(text, doubleQuoted string, i int) (quote, part string, next int) {
 	// An interactive bash rewrites a line that begins with ^, even within quotes.
-	if text[i] == '\'' || strings.HasSuffix(text[:i+1], "\n^") {
+	if strings.Contains(doubleQuoted, text[i:i+1]) || strings.HasSuffix(text[:i+1], "\n^") {
 		return `"`, text[i : i+1], i + 1
 	}
 	if isTypable(text[i]) {

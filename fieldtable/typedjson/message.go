@@ -26,13 +26,15 @@ func AppendMessage(dst []byte, m archive.Message, d *fieldtable.Dialect) []byte 
 }
 
 // AppendWhole is AppendMessage with the octets that a message can be made again from, in
-// "content_header_base64" and "body_base64". A Message reads it.
+// "content_header_base64" and "body_base64", and a Checksum of each. A Message reads it.
 func AppendWhole(dst []byte, m archive.Message, d *fieldtable.Dialect) []byte {
 	return (*stream)(nil).whole(dst, m, d)
 }
 
 func (out *stream) whole(dst []byte, m archive.Message, d *fieldtable.Dialect) []byte {
 	dst = out.message(dst, m, d)
+	dst = appendChecksum(AppendMember(dst, "content_header_checksum"), HeaderChecksum(m.Header().Payload()))
+	dst = appendChecksum(AppendMember(dst, "body_checksum"), BodyChecksum(m.Body()))
 	dst = out.base64(AppendMember(dst, "content_header_base64"), m.Header().Payload())
 	return append(out.base64(AppendMember(dst, "body_base64"), m.Body()), '}')
 }

@@ -6,13 +6,14 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/internal/headeredit"
 )
 
 // dump is a message as another tool saved it in JSON: the management API's Get messages, rabbitmqadmin, the
@@ -44,7 +45,7 @@ type dumped struct {
 }
 
 // decodeJSON reads one value as an editor may have saved it, and rounds no number.
-func decodeJSON(text []byte, into any) error {
+func decodeJSON[T any](text []byte, into *T) error {
 	text, err := spelled.Text(text)
 	if err = cmp.Or(err, checkUTF8(text)); err != nil {
 		return err
@@ -53,8 +54,10 @@ func decodeJSON(text []byte, into any) error {
 	in.UseNumber()
 	if err := in.Decode(into); errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
-	} else if err != nil || !in.More() {
-		return err
+	} else if err != nil {
+		return explainJSON[T](text, err)
+	} else if !in.More() {
+		return nil
 	}
 	return errors.New("there is more after the end of the JSON value")
 }
@@ -67,9 +70,6 @@ func parseDump(text []byte) (m dumped, ok bool, err error) {
 		return m, false, nil
 	}
 	if err := decodeJSON(text, &d); err != nil {
-		if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-			err = fmt.Errorf("%s cannot be a %s", wrong.Field, wrong.Value)
-		}
 		return m, true, err
 	}
 	m = dumped{
@@ -77,6 +77,8 @@ func parseDump(text []byte) (m dumped, ok bool, err error) {
 		redelivered: d.Redelivered, size: d.PayloadBytes, received: d.RabtapReceived,
 	}
 	m.properties, _ = d.Properties.(map[string]any)
+	restoreValues(m.properties["headers"])
+
 	switch _, rabtap := members["RoutingKey"]; {
 	case rabtap && d.RabtapBody != nil:
 		m.properties, err = members, json.Unmarshal(d.RabtapBody, &m.body)
@@ -87,7 +89,34 @@ func parseDump(text []byte) (m dumped, ok bool, err error) {
 	default:
 		return m, false, nil
 	}
-	return m, true, err
+	if err != nil {
+		return m, true, errors.New("its payload or Body must be a string in base64")
+	}
+	return m, true, nil
+}
+
+// restoreValues undoes how the management API spells the header values that JSON lacks. Tables and arrays are changed in place.
+func restoreValues(value any) any {
+	switch v := value.(type) {
+	case map[string]any:
+		for name := range v {
+			v[name] = restoreValues(v[name])
+		}
+	case []any:
+		for i := range v {
+			v[i] = restoreValues(v[i])
+		}
+	case string:
+		if v == "undefined" {
+			return nil
+		}
+		if digits, ok := strings.CutPrefix(v, "Not UTF-8, base64 is: "); ok {
+			if raw, err := base64.StdEncoding.DecodeString(digits); err == nil {
+				return raw
+			}
+		}
+	}
+	return value
 }
 
 func hasPayload(members map[string]any) bool {
@@ -102,6 +131,15 @@ func (s *streams) reconstruct(m dumped) error {
 	if err := checkReceived(received); err != nil {
 		return err
 	}
+
+	switch kept := uint64(len(m.body)); {
+	case kept < m.size:
+		s.logEdits(nil, "payload is shorter than payload_bytes, so the body counts as truncated; "+
+			"if you shortened it, remove payload_bytes, and otherwise get the messages again without truncate")
+	case kept > m.size && m.size > 0:
+		s.logEdits([]headeredit.Change{overwrittenBody(m.size, m.body)})
+	}
+
 	size := max(m.size, uint64(len(m.body)))
 	header := wire.AppendContentHeaderPayload(nil, size, encode.Properties(m.properties)...)
 	if len(header) > maxFrame {

@@ -2,6 +2,7 @@ package capture
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -10,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/internal/headeredit"
@@ -19,8 +21,8 @@ import (
 // another export.
 const EditedTag = "headerglass: edited"
 
-// exportLine is a line of a JSON Lines export. It has each message twice, as bytes and readable, and people edit the
-// readable members. A member that is not there is nil.
+// exportLine is a line of a JSON Lines export. It has each message twice, as bytes and readable, and people edit
+// either side. A member that is not there is nil.
 type exportLine struct {
 	typedjson.Message
 	Dialect    json.RawMessage `json:"dialect"`
@@ -28,9 +30,16 @@ type exportLine struct {
 	Headers    json.RawMessage `json:"headers"`
 	NewBody    json.RawMessage `json:"body"`
 	BodyKept   *uint64         `json:"body_kept"`
+
+	HeaderChecksum typedjson.Checksum `json:"content_header_checksum"`
+	BodyChecksum   typedjson.Checksum `json:"body_checksum"`
+
+	// What applyEdits has found.
+	changes  []headeredit.Change
+	warnings []string
 }
 
-// applyEdits makes the bytes agree with the readable members, and reports whether that has changed the message.
+// applyEdits leaves the edited message in the bytes, and reports whether there was an edit.
 func (e *exportLine) applyEdits() (edited bool, err error) {
 	header, err := e.editHeader()
 	if err != nil {
@@ -42,7 +51,7 @@ func (e *exportLine) applyEdits() (edited bool, err error) {
 
 func (e *exportLine) editHeader() (edited bool, err error) {
 	if e.Headers == nil && e.Properties == nil { // a journal, or a line that was reduced to its bytes
-		return false, nil
+		return e.keepBytes(), nil
 	}
 	h := wire.ViewContentHeader(e.ContentHeader)
 	_, hasTable := h.HeaderTable()
@@ -61,28 +70,85 @@ func (e *exportLine) editHeader() (edited bool, err error) {
 	d, err := fieldtable.DialectByName(name)
 	if err != nil || name == "" {
 		if slices.ContainsFunc(fieldtable.Dialects(), e.agreesIn) {
-			return false, nil
+			return e.keepBytes(), nil
 		}
 		return false, errors.New(`"headers" or "properties" disagree with content_header_base64, and without a known "dialect" an edit cannot be applied`)
 	}
 	if e.agreesIn(d) {
-		return false, nil
+		return e.keepBytes(), nil
 	}
 	switch removed, _ := e.Removed(); {
 	case len(removed) > 0:
 		return false, errors.New("its headers or properties were edited, but it is redacted: edit an export that was made without --redact")
+	case e.bytesEdited():
+		return true, e.takeEditedBytes(h, d)
 	case h.Valid() != nil:
 		return false, errors.New("its headers or properties were edited, but its content header is damaged")
 	}
 
-	e.ContentHeader, err = e.written().Apply(h, d)
+	return true, e.takeReadable(h, d)
+}
+
+const useBytes = `run jq -c 'del(.headers, .properties)' on this file`
+
+func (e *exportLine) bytesEdited() bool {
+	return !e.HeaderChecksum.IsZero() && e.HeaderChecksum != typedjson.HeaderChecksum(e.ContentHeader)
+}
+
+// keepBytes is for bytes that nothing in the line contradicts. It reports whether they were edited.
+func (e *exportLine) keepBytes() bool {
+	if !e.bytesEdited() {
+		return false
+	}
+
+	e.changes = []headeredit.Change{{Field: "the content header", Before: "(overwritten)", After: plural.Of(len(e.ContentHeader), "byte")}}
+	return true
+}
+
+// takeEditedBytes makes sure that no edit of the readable members is lost: untouched, they still encode to the checksum.
+func (e *exportLine) takeEditedBytes(h wire.ContentHeader, d *fieldtable.Dialect) error {
+	const remedy = "to use the bytes, " + useBytes + "; to use the readable members, remove content_header_checksum"
+	if len(e.ContentHeader) > maxFrame {
+		return errHeader
+	}
+
+	original, err := e.written().Restore(h, d)
 	if err != nil {
-		return false, err
+		return errors.New(`content_header_base64 was edited, and "headers" or "properties" are damaged or were edited too: ` + remedy)
+	}
+
+	e.changes = headeredit.Diff(wire.ViewContentHeader(original), h, d)
+	if typedjson.HeaderChecksum(original) != e.HeaderChecksum {
+		return fmt.Errorf("both content_header_base64 and the readable members were edited, and they disagree on %s: %s", e.changedFields(), remedy)
+	}
+	return nil
+}
+
+func (e *exportLine) takeReadable(h wire.ContentHeader, d *fieldtable.Dialect) (err error) {
+	if e.ContentHeader, err = e.written().Apply(h, d); err != nil {
+		return err
 	}
 	if len(e.ContentHeader) > maxFrame {
-		return false, errHeader
+		return errHeader
 	}
-	return true, nil
+
+	e.changes = headeredit.Diff(h, wire.ViewContentHeader(e.ContentHeader), d)
+	if e.HeaderChecksum.IsZero() {
+		e.warnings = append(e.warnings, "content_header_base64 and the readable members disagree on "+e.changedFields()+
+			", and no checksum tells which was edited, so the readable members win; to use the bytes instead, "+useBytes)
+	}
+	return nil
+}
+
+func (e *exportLine) changedFields() string {
+	var fields []string
+	for _, change := range e.changes[:min(len(e.changes), maxEditKinds)] {
+		fields = append(fields, change.Field)
+	}
+	if more := len(e.changes) - len(fields); more > 0 {
+		fields = append(fields, fmt.Sprintf("and %d more", more))
+	}
+	return cmp.Or(strings.Join(slices.Compact(fields), ", "), "the layout of the headers")
 }
 
 func (e *exportLine) written() headeredit.JSONHeader {
@@ -93,7 +159,7 @@ func (e *exportLine) agreesIn(d *fieldtable.Dialect) bool {
 	return e.written().Describes(wire.ViewContentHeader(e.ContentHeader), d)
 }
 
-// editBody takes an added "body", or a body_base64 of another length than the line says.
+// editBody takes an added "body", or a body_base64 of another length or checksum than the line says.
 func (e *exportLine) editBody() (edited bool, err error) {
 	kept, size := uint64(len(e.Body)), wire.ViewContentHeader(e.ContentHeader).BodySize()
 	said := e.BodyBytes // how long body_base64 was
@@ -102,6 +168,13 @@ func (e *exportLine) editBody() (edited bool, err error) {
 	}
 	truncated := said < e.BodyBytes && kept != e.BodyBytes
 	changed := e.Body != nil && e.BodyKept != nil && !truncated && (kept != said || (kept != size && len(e.ContentHeader) >= wire.ContentHeaderFixed))
+	if e.Body != nil && kept == e.BodyBytes && said == kept && !e.BodyChecksum.IsZero() {
+		changed = changed || e.BodyChecksum != typedjson.BodyChecksum(e.Body)
+	}
+	if changed {
+		e.changes = append(e.changes, overwrittenBody(said, e.Body))
+	}
+
 	if e.NewBody != nil && string(e.NewBody) != "null" {
 		body, err := e.addedBody()
 		switch {
@@ -109,8 +182,12 @@ func (e *exportLine) editBody() (edited bool, err error) {
 			return false, err
 		case changed && !bytes.Equal(body, e.Body):
 			return false, errors.New(`both "body" and "body_base64" were edited: keep one`)
+		case truncated || !bytes.Equal(body, e.Body):
+			changed = true
+			e.changes = append(e.changes, bodyChange(e.Body, body))
+			e.warnOfLostMembers(truncated)
 		}
-		changed, e.Body = changed || truncated || !bytes.Equal(body, e.Body), body
+		e.Body = body
 	}
 	if !changed {
 		return false, nil

@@ -97,7 +97,7 @@ func (s *streams) line(text []byte) error {
 		}
 	}
 	if err != nil {
-		return err
+		return explainJSON[exportLine](text, err)
 	}
 	if e.ContentHeader == nil {
 		var end map[string]json.RawMessage
@@ -116,6 +116,7 @@ func (s *streams) line(text []byte) error {
 		return err
 	} else if edited {
 		s.Edited++
+		s.logEdits(e.changes, e.warnings...)
 		if string(e.ConsumerTag) != wire.ReconstructedTag {
 			e.ConsumerTag = []byte(EditedTag)
 		}
@@ -146,7 +147,10 @@ func unmarshalRespelled(text []byte, e *exportLine) error {
 	if text, err = json.Marshal(members); err != nil {
 		return err
 	}
-	return json.Unmarshal(text, e)
+	if err := json.Unmarshal(text, e); err != nil {
+		return explainJSON[exportLine](text, err)
+	}
+	return nil
 }
 
 // readLine appends the next line to dst, with its end. The error is io.EOF with the last line.

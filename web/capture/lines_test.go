@@ -65,9 +65,9 @@ func TestLinesThatCannotBeRead(t *testing.T) {
 		"no JSON":           {"hello", "line 3: invalid character 'h'"},
 		"another object":    {`{"messages":[]}`, "line 3: content_header_base64 is missing"},
 		"a time of nothing": {strings.Replace(line(0, ""), "2026-03-01", "0001-01-01", 1), "line 3: received is missing, or out of range"},
-		"no base64":         {line(0, `,"body_base64":"*"`), "line 3: illegal base64 data"},
-		"no hex":            {line(0, `,"exchange":{"hex":"zz"}`), "line 3: encoding/hex"},
-		"a wrong type":      {line(0, `,"redelivered":"yes"`), "line 3: json: cannot unmarshal string"},
+		"no base64":         {line(0, `,"body_base64":"*"`), "line 3: body_base64 must be a string in base64"},
+		"no hex":            {line(0, `,"exchange":{"hex":"zz"}`), "line 3: exchange must be a string or"},
+		"a wrong type":      {line(0, `,"redelivered":"yes"`), "line 3: redelivered must be true or false"},
 	} {
 		got, _, err := read(t, []byte(line(0, "")+"\n\n"+tt.line+"\n"+line(0, "")))
 		if len(got) != 1 {

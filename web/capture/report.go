@@ -22,8 +22,9 @@ type Report struct {
 	// Partial is set for an export that is marked as lacking matches: a limit has cut it, or not all of
 	// its source was searched.
 	Partial bool
-	// Edited messages of a JSON Lines export had readable members that disagreed with their bytes.
+	// Edited messages of a JSON Lines export were changed in the file.
 	Edited uint64
+	edits  *editLog // a pointer keeps Report comparable
 
 	Packets uint64
 	// Breaks is how often a stream of AMQP frames could not be followed: packets are missing, or
@@ -49,6 +50,7 @@ func (r *Report) Add(o Report) {
 	r.Incomplete += o.Incomplete
 	r.Missing += o.Missing
 	r.Edited += o.Edited
+	r.edits = mergedLogs(r.edits, o.edits)
 	r.Partial = r.Partial || o.Partial
 	r.Packets += o.Packets
 	r.Breaks += o.Breaks
@@ -97,6 +99,9 @@ func (r Report) Notes() []string {
 	note(r.Missing, "message is missing, because the export was cut off",
 		"messages are missing, because the export was cut off")
 	note(r.Edited, "message was edited in the file, and is read as edited", "messages were edited in the file, and are read as edited")
+	if r.edits != nil {
+		notes = append(notes, r.edits.warnings.lines("warning")...)
+	}
 	if r.Partial {
 		notes = append(notes, "the export is marked as incomplete, so its source may have had more matches")
 	}

@@ -29,6 +29,17 @@ func (j JSONHeader) Describes(h wire.ContentHeader, d *fieldtable.Dialect) bool 
 
 // Apply returns the content header that j describes. Values that were not edited keep their bytes from h.
 func (j JSONHeader) Apply(h wire.ContentHeader, d *fieldtable.Dialect) ([]byte, error) {
+	return j.encode(h, tableEditor{dialect: d})
+}
+
+// Restore returns the content header that j describes, where h is the side that was edited. It needs h only for values
+// that JSON does not spell exactly, such as a NaN.
+func (j JSONHeader) Restore(h wire.ContentHeader, d *fieldtable.Dialect) ([]byte, error) {
+	return j.encode(h, tableEditor{dialect: d, bytesEdited: true})
+}
+
+func (j JSONHeader) encode(h wire.ContentHeader, editor tableEditor) ([]byte, error) {
+	d := editor.dialect
 	properties, err := editProperties(h, j.Properties, d)
 	if err != nil {
 		return nil, err
@@ -36,7 +47,7 @@ func (j JSONHeader) Apply(h wire.ContentHeader, d *fieldtable.Dialect) ([]byte, 
 
 	table, hasTable := h.HeaderTable()
 	if !sameTable(table, hasTable, j.Headers, d) {
-		if table, err = editTable(table, j.Headers, d); err != nil {
+		if table, err = editor.edit(table, j.Headers); err != nil {
 			return nil, err
 		}
 	}

@@ -101,22 +101,27 @@ func sameTypeAndValue(own, written map[string]any) bool {
 type tableEditor struct {
 	original []byte
 	dialect  *fieldtable.Dialect
+	// bytesEdited says that the original is newer than the JSON, whose offsets therefore do not apply.
+	bytesEdited bool
 }
 
-// editTable returns nil for a table that was set to null.
-func editTable(table []byte, member json.RawMessage, d *fieldtable.Dialect) ([]byte, error) {
+// edit returns nil for a table that was set to null.
+func (e tableEditor) edit(table []byte, member json.RawMessage) ([]byte, error) {
+	d := e.dialect
+	e.original = table
+
 	written := decodeTree(member)
 	if written == nil {
 		return nil, nil
 	}
 	var own any
 	if table != nil {
-		if err := fieldtable.View(table, d).Valid(); err != nil {
+		if err := fieldtable.View(table, d).Valid(); err != nil && !e.bytesEdited {
 			return nil, fmt.Errorf("its headers were edited, but the table is damaged, so some of it would be lost: %w", err)
 		}
 		own = decodeTree(typedjson.AppendTable(nil, fieldtable.View(table, d)))
 	}
-	edited, err := tableEditor{table, d}.container(nil, "fields", own, written)
+	edited, err := e.container(nil, "fields", own, written)
 	if err == nil {
 		err = fieldtable.View(edited, d).Valid()
 	}
@@ -153,8 +158,10 @@ func (e tableEditor) container(dst []byte, list string, own, written any) (_ []b
 		}
 		// The offset also finds the original of a renamed header, and tells duplicates apart.
 		original := originals[fmt.Sprint("at ", element["offset"])]
-		if element["offset"] == nil && list == "fields" {
+		if (element["offset"] == nil || e.bytesEdited) && list == "fields" {
 			original = originals["named "+string(name)]
+		} else if e.bytesEdited {
+			original = originals[fmt.Sprint("item ", i)]
 		}
 		if dst, err = e.value(dst, original, element); err != nil {
 			return nil, fmt.Errorf("%.80s: %w", cmp.Or(string(name), fmt.Sprintf("[%d]", i)), err)
@@ -168,10 +175,11 @@ func indexElements(container any, list string) map[string]map[string]any {
 	members, _ := container.(map[string]any)
 	elements, _ := members[list].([]any)
 	index := map[string]map[string]any{}
-	for _, one := range slices.Backward(elements) {
+	for i, one := range slices.Backward(elements) {
 		element, _ := one.(map[string]any)
 		name, _ := nameOf(element)
 		index[fmt.Sprint("at ", element["offset"])], index["named "+string(name)] = element, element
+		index[fmt.Sprint("item ", i)] = element
 	}
 	return index
 }
