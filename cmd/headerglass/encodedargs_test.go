@@ -11,6 +11,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/shellword"
+	"github.com/headerglass/headerglass/web/demoserver"
 )
 
 func TestEncodedArguments(t *testing.T) {
@@ -47,24 +48,49 @@ func TestAnEncodedFilterSelectsItsMessages(t *testing.T) {
 	}
 }
 
-func TestOfferedCommandsOfARedactingPage(t *testing.T) {
+func TestOfferedCommandsSelectWhatThePageShows(t *testing.T) {
 	t.Parallel()
-	site, end := startPicking(t, "--amqp", ordersBroker(t, 3).URL(), "--queue", "orders", "--redact", "tenant,$body")
-	defer end()
-	awaitStored(t, site, 3)
+	const none = "No command"
+	const body = `{"first":1,"price":2}`
 
-	for filter, want := range map[string]string{
-		"tenant = acme OR $size >= 0": "No command",
-		"anywhere('acme')":            "No command",
-		"$body LIKE '%a%'":            "No command",
-		"tenant":                      "headerglass move --queue orders --to QUEUE --q tenant<",
-		"$size >= 0":                  "headerglass delete --queue orders --q '$size >= 0'<",
-		"note = 'a; b'":               "headerglass delete --queue orders --q 'base64(bm90ZSA9ICdhOyBiJw)'<",
-		"note = 'ä b'":                "<bdi>note = 'ä b'</bdi>",
+	for flag, wants := range map[string]map[string]string{
+		"--redact=tenant": {
+			"tenant = acme OR $size >= 0": none,
+			"anywhere('acme')":            none,
+			"tenant":                      "headerglass move --queue orders --to QUEUE --q tenant<",
+			"$failure.reason = rejected":  "headerglass delete --queue orders --q '$failure.reason = rejected'<",
+			"note = 'a; b'":               "headerglass delete --queue orders --q 'base64(bm90ZSA9ICdhOyBiJw)'<",
+			"note = 'ä b'":                "<bdi>note = 'ä b'</bdi>",
+		},
+		"--redact=x-first-*": {"$failure.reason = rejected": none, "tenant = acme": "--q 'tenant = acme'"},
+		"--redact=$body":     {"$body.price = 2": none, "tenant = acme": "--q 'tenant = acme'"},
+		"--body-limit=12":    {"$body.price = 2": none, "tenant = acme": "--q 'tenant = acme'"},
 	} {
-		page := html.UnescapeString(string(get(t, site+"/actions?q="+url.QueryEscape(filter), http.StatusOK)))
-		if !strings.Contains(page, want) || (want == "No command" && strings.Contains(page, "headerglass delete")) {
-			t.Errorf("%s: want %q in %s", filter, want, page[strings.Index(page, "<main"):])
-		}
+		t.Run(flag, func(t *testing.T) {
+			t.Parallel()
+			broker := ordersBroker(t, 0)
+			noError(t, broker.Publish(t.Context(), "orders", demoserver.Message{Body: []byte(body), Header: header(body, func(e *encode.Encoder) {
+				e.Str("tenant", "acme")
+				e.Str("x-first-death-reason", "rejected")
+			})}))
+
+			site, end := startPicking(t, "--amqp", broker.URL(), "--queue", "orders", flag)
+			defer end()
+			awaitStored(t, site, 1)
+
+			for filter, want := range wants {
+				page := html.UnescapeString(string(get(t, site+"/actions?q="+url.QueryEscape(filter), http.StatusOK)))
+				if !strings.Contains(page, want) || (want == none && strings.Contains(page, "headerglass delete")) {
+					t.Errorf("%s: want %q in %s", filter, want, page[strings.Index(page, "<main"):])
+				}
+			}
+		})
 	}
+}
+
+func TestAnActionTakesAnotherVirtualHost(t *testing.T) {
+	t.Parallel()
+	_, stdout, stderr := runCLI(t, "", "delete", "--amqp", ordersBroker(t, 1).URL(), "--vhost", "billing", "--queue", "missing",
+		"--all", "--dry-run", "--management", "off", "--journal", t.TempDir())
+	wantSaid(t, stdout+stderr, `"billing"`)
 }

@@ -247,7 +247,7 @@ func TestJSONThatAnotherProgramHasRewritten(t *testing.T) {
 	}
 	for text, cause := range map[string]string{
 		fmt.Sprintf(line, "25.12.2026"):                                    `received is not a time such as`,
-		`{"payload":"","payload_encoding":"string","payload_bytes":"N/A"}`: "payload_bytes cannot be a string",
+		`{"payload":"","payload_encoding":"string","payload_bytes":"N/A"}`: "payload_bytes must be a whole number",
 	} {
 		if code, _, errs := runCLI(t, text, "query", "-"); code != exitFailed || !strings.Contains(errs, cause) {
 			t.Errorf("%s: exit code %d: %s", text, code, errs)
