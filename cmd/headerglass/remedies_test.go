@@ -20,7 +20,7 @@ func TestRemediesNameFlags(t *testing.T) {
 			flags[command.Name+" --"+flag.Name] = true
 		}
 	}
-	commands := map[string]string{"SomeCopies": "redrive", "AllCopies": "redrive", "Channels": "redrive"}
+	commands := map[string]string{"SomeCopies": "redrive", "AllCopies": "redrive", "OtherVHost": "redrive", "Channels": "redrive"}
 	remedies := reflect.ValueOf(brokerRemedies())
 	for i := range remedies.NumField() {
 		name, remedy := remedies.Type().Field(i).Name, remedies.Field(i).String()

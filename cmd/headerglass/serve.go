@@ -332,6 +332,7 @@ func brokerRemedies() broker.Remedies {
 		Shared:      "leave out --mode, or use --mode copy",
 		Firehose:    "read the firehose with --exchange amq.rabbitmq.trace --binding KEY",
 		SomeCopies:  "if those are lost, send these with: headerglass redrive --queue QUEUE --q FILTER",
+		OtherVHost:  "--vhost NAME",
 		AllCopies:   "if those are lost, send these with: headerglass redrive --queue QUEUE --all",
 		Channels:    "run the command with --channels COUNT",
 		Stream:      "read it with --stream, or with --offset and without --mode",

@@ -127,17 +127,22 @@ func (r *DeadLetterRule) explainCopy(origin string, route routing.Route) string 
 	if _, exists := r.wiring.model.Queue(origin); exists != routing.Yes { // a publisher can write anything there
 		origin = ""
 	}
-	return remedied(fmt.Sprintf("copies of the dead letters in %q", home), r.remedies.forCopies(r.queue, origin))
+	return remedied(fmt.Sprintf("copies of the dead letters in %q", home), r.remedies.forCopies(r.wiring.otherVHost, r.queue, origin))
 }
 
-func (r Remedies) forCopies(queue, origin string) string {
+func (r Remedies) forCopies(vhost, queue, origin string) string {
 	remedy := r.SomeCopies
 	if origin == "" {
 		remedy = r.AllCopies
 	}
 
+	place := shellword.Arg(queue)
+	if vhost != "" && r.OtherVHost != "" {
+		place += " " + strings.ReplaceAll(r.OtherVHost, "NAME", shellword.Arg(vhost))
+	}
+
 	filter := "x-death[0].queue = '" + strings.ReplaceAll(origin, "'", "''") + "'"
-	command := strings.NewReplacer("QUEUE", shellword.Arg(queue), "FILTER", shellword.Arg(filter)).Replace(remedy)
+	command := strings.NewReplacer("QUEUE", place, "FILTER", shellword.Arg(filter)).Replace(remedy)
 	if remedy != "" && shellword.Encodes(filter) { // before the command, so that it is not copied with it
 		return fmt.Sprintf("their filter is %q; %s", filter, command)
 	}

@@ -41,7 +41,8 @@ func (l *Lister) addDeadLetterQueues(ctx context.Context, list *source.Queues, f
 type vhostWiring struct {
 	model      *routing.Model
 	roles      *routing.Roles
-	incomplete error // why a part is unknown
+	incomplete error  // why a part is unknown
+	otherVHost string // its name, unless the URL has it
 }
 
 func (l *Lister) wiring(ctx context.Context, vhost string, known vhostListing) vhostWiring {
@@ -49,7 +50,12 @@ func (l *Lister) wiring(ctx context.Context, vhost string, known vhostListing) v
 	if err != nil {
 		err = fmt.Errorf("dead-letter queues may be missing, because the routing of vhost %q is unknown: %w", vhost, err)
 	}
-	return vhostWiring{model, model.Roles(), err}
+
+	wired := vhostWiring{model: model, roles: model.Roles(), incomplete: err}
+	if vhost != l.vhost || l.cfg.VHost != "" {
+		wired.otherVHost = vhost
+	}
+	return wired
 }
 
 func (w vhostWiring) holdsDeadLetters(q source.Queue) bool {
@@ -110,7 +116,7 @@ func (f *FoundDeadLetters) add(host *vhostQueues, q source.Queue, remedies Remed
 	if len(copies.Homes) > 0 && !copies.Own && (q.Counts() || q.Type == "stream" || q.AutoDelete) {
 		note := fmt.Sprintf("Queue %q receives only copies of the dead letters in %s, so it is skipped", q.Name, quoteFirst(copies.Homes))
 		if q.Type != "stream" {
-			note = remedied(note, remedies.forCopies(q.Name, ""))
+			note = remedied(note, remedies.forCopies(host.otherVHost, q.Name, ""))
 		}
 		f.Notes = append(f.Notes, note)
 		return

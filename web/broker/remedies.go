@@ -30,6 +30,8 @@ type Remedies struct {
 	Firehose string
 	// SomeCopies and AllCopies say how to send the copies of dead letters. QUEUE and FILTER stand for shell words.
 	SomeCopies, AllCopies string
+	// OtherVHost follows their QUEUE if the URL names another virtual host. NAME stands for a shell word.
+	OtherVHost string
 	// Channels says how to choose the number of channels of an action. COUNT stands for it.
 	Channels string
 
