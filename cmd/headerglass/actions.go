@@ -112,6 +112,9 @@ func (f *takeFlags) take(ctx context.Context, std stdio, r action.Request) error
 	q, err := compileFlags(f.text(rangeFlags{}))
 	f.Queue = distinctNames(f.Queue)
 	switch {
+	case len(f.Queue) == 0 && !f.everyQueue && f.urlForm:
+		f.vhost = f.Vhost
+		return f.askForQueue(ctx, std.err, r.Verb == action.Redrive)
 	case len(f.Queue) == 0 && !f.everyQueue:
 		return usageError{"name the queue with --queue NAME"}
 	case len(f.Queue) > 1 && r.Verb != action.Redrive:
@@ -179,7 +182,10 @@ func (f *actionFlags) act(
 	}
 	outliveClosedPipe()
 	f.vhost = f.Vhost
-	cfg := f.config(ctx, std.err)
+	cfg, err := f.firstConfig(ctx, std.err)
+	if err != nil {
+		return err
+	}
 	cfg.Name = "headerglass " + string(r.Verb)
 	if _, _, err := cfg.Location(); err != nil {
 		return asUsage(err)
@@ -210,6 +216,11 @@ func (f *actionFlags) act(
 	report, err := run(cfg, r)
 	if bar != nil {
 		bar.end()
+	}
+	if r.To != "" && report.Failed > 0 && report.ID == "" {
+		if name := broker.NearestQueue(ctx, cfg, r.To); name != "" {
+			report.Lines = append(report.Lines, fmt.Sprintf("There is no queue %q; did you mean %q?", r.To, name))
+		}
 	}
 	return conclude(std, r.Verb, report, err)
 }

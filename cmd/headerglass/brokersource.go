@@ -39,17 +39,28 @@ type accessToBroker struct {
 	Management            secret        `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, or @FILE; auto looks for it on the broker's host. It tells a queue's delivery limit and the broker's memory."`
 	AcceptRedeliveryCount bool          `group:"Broker:" help:"Allow reading a quorum queue, where each read counts toward the delivery limit."`
 	Accept                []source.Risk `group:"Broker:" placeholder:"RISK" help:"Continue in spite of a risk that the preflight check names. Repeatable."`
+
+	urlForm bool
 }
 
+// config is firstConfig for a later connection, which reports its own failure.
 func (f *accessToBroker) config(ctx context.Context, stderr io.Writer) broker.Config {
+	cfg, _ := f.firstConfig(ctx, stderr)
+	return cfg
+}
+
+// firstConfig returns an error beside the configuration if the search for the management API could not connect.
+func (f *accessToBroker) firstConfig(ctx context.Context, stderr io.Writer) (broker.Config, error) {
 	log := slog.New(warnings{stderr})
+	management, err := resolveManagement(ctx, f.Management.value, &f.connectionFlags, log)
+
 	cfg := broker.Config{
 		Mode: source.Peek, Scan: broker.ScanWhole, AcceptRedeliveryCount: f.AcceptRedeliveryCount, Accept: f.Accept,
-		ManagementURL: resolveManagement(ctx, f.Management.value, &f.connectionFlags, log),
-		Remedies:      brokerRemedies(), Logger: log, Version: buildVersion(debug.ReadBuildInfo()),
+		ManagementURL: management, SeekManagement: f.Management.value == "",
+		Remedies: brokerRemedies(), Logger: log, Version: buildVersion(debug.ReadBuildInfo()),
 	}
 	f.connect(&cfg, f.Management)
-	return cfg
+	return cfg, err
 }
 
 // named returns how many sources the flags name.
@@ -99,7 +110,10 @@ func (f *brokerSource) read(
 	if f.DeadLetters || f.followMode == source.Copy || slices.ContainsFunc(f.Queue, isPattern) {
 		f.Management.value = cmp.Or(f.Management.value, managementAuto)
 	}
-	cfg := f.config(ctx, std.err)
+	cfg, err := f.firstConfig(ctx, std.err)
+	if err != nil {
+		return sources.Coverage{}, err
+	}
 	if f.followMode == source.Copy && cfg.ManagementURL == "" {
 		return sources.Coverage{}, errCopyNeedsManagement
 	}
@@ -136,7 +150,6 @@ func (f *brokerSource) read(
 		one.Queue = queues[0].Name
 		one.Mode = cmp.Or(f.followMode, source.Peek)
 		one.Adaptive = follow && f.followMode == ""
-		one.SeekManagement = f.Management.value == ""
 	case follow || f.Offset != "":
 		return sources.Coverage{}, usageError{"--follow and --offset take one queue or stream"}
 	default:

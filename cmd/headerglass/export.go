@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 
 	"github.com/alecthomas/kong"
 
@@ -56,8 +57,11 @@ func (c *exportCmd) format() (export.Format, error) {
 
 // Run writes the messages that match to the file.
 func (c *exportCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error {
+	if c.urlForm && c.named() == 0 {
+		return c.askForQueue(ctx, std.err, true)
+	}
 	if c.yield(kctx, len(c.Sources) > 0); c.named()+min(len(c.Sources), 1) != 1 {
-		return usageError{"name one source: files, or --queue, --dead-letters, --stream or --exchange with --amqp"}
+		return usageError{"name one source: URL QUEUE, files, or --queue, --dead-letters, --stream or --exchange with --amqp"}
 	}
 	f, err := c.format()
 	if err != nil {
@@ -126,6 +130,7 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 	if err != nil {
 		return err
 	}
+	end = sync.OnceFunc(end)
 	defer end()
 	view, truncated := set.View(), 0
 	over, err := exportRange(ctx, view, q, f.Most)
@@ -138,7 +143,9 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 		Sourced:   set.Several(), Last: over.Last, Count: over.Count, More: over.More, Bulk: true,
 	}
 	selected.Incomplete = view.CoverageOf(q).Remark()
+	var covered sources.Coverage
 	if err := c.write(std, func(w io.Writer) error {
+		defer end() // the output may be one of the inputs, and Windows does not replace an open file
 		bar := newProgress(unscrubbed(std.err), selected.Count, "writing")
 		defer bar.end()
 		file, err := f.Begin(w, selected)
@@ -164,6 +171,7 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 		if n < selected.Count {
 			return fmt.Errorf("%s could not be read", plural.Of(selected.Count-n, "message"))
 		}
+		covered = view.CoverageOf(q)
 		return file.Close()
 	}); err != nil {
 		return err
@@ -177,7 +185,7 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 			plural.Of(truncated, "message")+plural.Verb(truncated, " has", " have"))
 	}
 	hintIfEmpty(std.err, &q, selected.Count == 0)
-	return incomplete(ctx, std.err, view.CoverageOf(q), nil)
+	return incomplete(ctx, std.err, covered, nil)
 }
 
 // exportRange returns the newest most matches, or all for 0. Those are only counted, which an index does

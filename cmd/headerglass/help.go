@@ -38,17 +38,20 @@ func printUsage(parser *kong.Kong, command ...string) error {
 	return nil
 }
 
+const (
+	exampleBroker = "amqp://user:password@broker" // #nosec G101 -- placeholders
+	exampleURL    = exampleBroker + "/vhost"
+)
+
 // examples returns the command lines that follow a command's usage line. The empty name stands for
 // the program.
 func examples(command string) []string {
-	const url = "amqp://user:password@broker" // #nosec G101 -- placeholders
-	const broker = "--amqp " + url + "/vhost"
 	return map[string][]string{
-		"": {"demo", url, url + "/vhost orders.dlq", "help getting-started"},
+		"": {"demo", exampleBroker, exampleURL + " orders.dlq", "help getting-started"},
 		"serve": {
-			url + "/vhost orders.dlq",
-			broker + " --queue orders.dlq --mode drain --history ./history",
-			broker + " --exchange orders --binding 'order.#'",
+			exampleURL + " orders.dlq",
+			"--amqp " + exampleURL + " --queue orders.dlq --mode drain --history ./history",
+			exampleURL + " --exchange orders --binding 'order.#'",
 		},
 		"demo":   {"demo", "demo --single --rate 1000"},
 		"replay": {"replay export.zip", "replay ./history", "replay --single monday.jsonl tuesday.jsonl"},
@@ -57,33 +60,33 @@ func examples(command string) []string {
 			"relay --amqp amqp://broker:5672 --listen-amqp 127.0.0.1:5673 --history ./history",
 		},
 		"query": {
-			"query " + broker + " --queue orders.dlq --failures",
-			"query " + broker + " --queue orders.dlq --q 'tenant = acme' --count",
+			"query " + exampleURL + " orders.dlq --failures",
+			"query " + exampleURL + " orders.dlq --q 'tenant = acme' --count",
 			"query export.zip --top tenant",
 		},
 		"export": {
-			"export " + broker + " --queue orders.dlq --out backup.jsonl",
+			"export " + exampleURL + " orders.dlq --out backup.jsonl",
 			"export ./history --out all.parquet",
 			"export export.zip --q 'retries > 2' --cols tenant,retries --out retried.csv",
 		},
 		"publish": {
-			"publish " + broker + " --exchange orders --dry-run export.zip",
-			"publish " + broker + " --exchange '' --routing-key test.queue export.zip",
+			"publish " + exampleURL + " --exchange orders --dry-run export.zip",
+			"publish " + exampleURL + " --exchange '' --routing-key test.queue export.zip",
 		},
 		"redrive": {
-			"redrive " + broker + " --queue orders.dlq --q '$failure.reason = rejected' --dry-run",
-			"redrive " + broker + " --queue orders.dlq --q 'tenant = acme' --set retries=0",
+			"redrive " + exampleURL + " orders.dlq --q '$failure.reason = rejected' --dry-run",
+			"redrive " + exampleURL + " orders.dlq --q 'tenant = acme' --set retries=0",
 		},
 		"move": {
-			"move " + broker + " --queue orders.dlq --q 'tenant = acme' --to test.queue",
-			"move " + broker + " --queue orders.dlq --all --limit 1 --to test.queue",
+			"move " + exampleURL + " orders.dlq --q 'tenant = acme' --to test.queue",
+			"move " + exampleURL + " orders.dlq --all --limit 1 --to test.queue",
 		},
 		"delete": {
-			"delete " + broker + " --queue orders.dlq --q '$failure.reason = expired'",
-			"delete " + broker + " --queue orders.dlq --all --dry-run",
+			"delete " + exampleURL + " orders.dlq --q '$failure.reason = expired'",
+			"delete " + exampleURL + " orders.dlq --all --dry-run",
 		},
 		"journal":    {"journal", "journal last"},
-		"restore":    {"restore " + broker + " last --dry-run", "restore " + broker + " last"},
+		"restore":    {"restore " + exampleURL + " last --dry-run", "restore " + exampleURL + " last"},
 		"decode":     {"decode headers.bin", "decode --dialect qpid-java --format json headers.bin"},
 		"version":    {"version", "--version"},
 		"help":       {"help", "help filters"},
@@ -106,15 +109,28 @@ func help(options kong.HelpOptions, ctx *kong.Context) error {
 		return err
 	}
 	usage, rest, _ := strings.Cut(text.String(), "\n")
-	if command == "" || command == "serve" {
-		usage += "\n       headerglass URL [QUEUE] [flags]"
-	}
-	usage += "\n\nExamples:\n"
-	for _, line := range examples(command) {
-		usage += "  headerglass " + line + "\n"
-	}
+	usage += urlUsage(ctx.Selected()) + "\n" + exampleSection(command)
 	_, err = io.WriteString(out, usage+rest+aboutEnv(cmp.Or(ctx.Selected(), ctx.Model.Node)))
 	return err
+}
+
+// urlUsage returns the second usage line of a command that takes a URL. nil stands for the program.
+func urlUsage(command *kong.Node) string {
+	const program = "\n       headerglass "
+	switch {
+	case command == nil || command.Name == "serve":
+		return program + "URL [QUEUE] [flags]"
+	case findFlag(command, "--queue") != nil:
+		return program + command.Name + " URL [QUEUE] [flags]"
+	case findFlag(command, "--amqp") != nil:
+		return program + command.Name + " URL" + strings.TrimPrefix(command.Summary(), command.Name)
+	}
+	return ""
+}
+
+func exampleSection(command string) string {
+	const program = "\n  headerglass "
+	return "\nExamples:" + program + strings.Join(examples(command), program) + "\n"
 }
 
 // aboutEnv ends a command's help by saying which of its flags have variables.

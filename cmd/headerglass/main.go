@@ -25,6 +25,7 @@ import (
 	"os"
 	"os/signal"
 	"reflect"
+	"runtime"
 	"strconv"
 	"strings"
 	"syscall"
@@ -65,12 +66,12 @@ type cli struct {
 	// Images often set HEADERGLASS_VERSION for their own ends, so this flag has no variable.
 	ShowVersion kong.VersionFlag `name:"version" env:"-" help:"Print the version."`
 
-	Serve   serveCmd   `cmd:"" default:"withargs" help:"Browse queues, exchanges and streams of a broker (the default command)."`
+	Serve   serveCmd   `cmd:"" default:"withargs" help:"Browse queues, exchanges and streams (the default command)."`
 	Demo    demoCmd    `cmd:""                    help:"Browse sample traffic from a built-in broker."`
 	Replay  replayCmd  `cmd:""                    help:"Browse exports, packet captures and histories, without a broker."`
 	Relay   relayCmd   `cmd:""                    help:"Proxy client connections to a broker, and browse their messages."`
-	Query   queryCmd   `cmd:""                    help:"Count or print matching messages of a broker, files or a running explorer."`
-	Export  exportCmd  `cmd:""                    help:"Write the messages of a queue, exports, packet captures or histories to a file."`
+	Query   queryCmd   `cmd:""                    help:"Count or print messages of a broker, files or a running explorer."`
+	Export  exportCmd  `cmd:""                    help:"Write the messages of a queue, files or histories to a file."`
 	Publish publishCmd `cmd:""                    help:"Publish exported messages to an exchange, byte for byte."`
 	Redrive redriveCmd `cmd:"" help:"Send chosen dead letters back to the queues where they failed."`
 	Move    moveCmd    `cmd:"" help:"Move chosen messages to another queue."`
@@ -138,6 +139,7 @@ func run(ctx context.Context, args []string, std stdio) int {
 		return exitUsage
 	}
 	var c cli
+	var line commandLine
 	helped := false
 	parser, err := newParser(&c, std.env,
 		kong.Description(about),
@@ -145,7 +147,12 @@ func run(ctx context.Context, args []string, std stdio) int {
 		kong.Exit(func(int) { helped = true }),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
 		kong.ValueFormatter(func(v *kong.Value) string { return v.Help }),
-		kong.Help(help),
+		kong.Help(func(options kong.HelpOptions, kctx *kong.Context) error {
+			if line.has("-h") && !line.has("--help") {
+				return shortHelp(options, kctx)
+			}
+			return help(options, kctx)
+		}),
 	)
 	if err != nil {
 		fmt.Fprintln(std.err, "headerglass:", seen(err))
@@ -159,7 +166,12 @@ func run(ctx context.Context, args []string, std stdio) int {
 		_ = printUsage(parser)
 		return exitUsage
 	}
-	expanded, form := expandURL(args)
+	line = splitCommandLine(parser.Model, args)
+	if err := line.refuseManagementURL(); err != nil {
+		_, _ = fmt.Fprintln(std.err, "headerglass:", seen(err))
+		return exitUsage
+	}
+	expanded, form := line.expandURL()
 	kctx, err := parser.Parse(expanded)
 	secrets.learnFlags(parser.Model.Node)
 	if helped {
@@ -168,11 +180,13 @@ func run(ctx context.Context, args []string, std stdio) int {
 	if err == nil {
 		warnOfRepeatedFlags(std.err, kctx)
 		kctx.BindTo(ctx, (*context.Context)(nil))
-		err = kctx.Run(std, form)
+		err = runCommand(ctx, kctx, std, line, form)
 	}
 	var code exitCode
 	switch {
 	case err == nil:
+		return exitOK
+	case platform(runtime.GOOS) == windows && windows.isClosedPipe(err): // elsewhere SIGPIPE ends the process silently
 		return exitOK
 	case errors.As(err, &code):
 		return int(code)
@@ -187,6 +201,29 @@ func run(ctx context.Context, args []string, std stdio) int {
 		return exitUsage
 	}
 	return exitFailed
+}
+
+// runCommand completes the arguments of the parsed command, and runs it.
+func runCommand(ctx context.Context, kctx *kong.Context, std stdio, line commandLine, form urlForm) error {
+	if err := platform(runtime.GOOS).expandFiles(line.command); err != nil {
+		return err
+	}
+
+	command := line.command.Target.Addr().Interface()
+	if c, ok := command.(interface{ useURLForm() }); ok && bool(form) {
+		c.useURLForm()
+	}
+
+	run := func() error { return kctx.Run(std, form) }
+	if c, ok := command.(brokerClient); ok {
+		return c.runConnected(ctx, line, run)
+	}
+	return run()
+}
+
+// brokerClient is a command that has connectionFlags.
+type brokerClient interface {
+	runConnected(ctx context.Context, line commandLine, run func() error) error
 }
 
 // seen is what err says, with what a terminal would obey or not show written as escapes: it may

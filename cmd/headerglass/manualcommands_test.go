@@ -59,7 +59,7 @@ func (s stage) args(line string) (args []string) {
 		switch {
 		case previous == "--amqp" && args[0] == "relay":
 			word = s.relayed
-		case previous == "--amqp" && !strings.HasPrefix(word, "@"), previous == "" && strings.HasPrefix(word, "amqp"):
+		case previous == "--amqp" && !strings.HasPrefix(word, "@"), len(args) <= 1 && strings.HasPrefix(word, "amqp"):
 			word = s.url
 		case previous == "--management":
 			word = s.management

@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"os/signal"
+	"runtime"
 	"syscall"
 
 	"github.com/headerglass/headerglass/web/broker"
@@ -39,7 +40,7 @@ func outliveClosedPipe() { signal.Ignore(syscall.SIGPIPE) }
 
 // unlessClosedPipe returns nil if the reader of the output has had enough, as head does.
 func unlessClosedPipe(err error) error {
-	if errors.Is(err, syscall.EPIPE) {
+	if platform(runtime.GOOS).isClosedPipe(err) {
 		return nil
 	}
 	return err

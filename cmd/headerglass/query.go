@@ -63,7 +63,7 @@ func (c *queryCmd) check(kctx *kong.Context) error {
 	case !strings.Contains(",,table,flat,jsonl,csv,", ","+c.Format+","):
 		return usageError{fmt.Sprintf("--format %q is not a format: use table, flat, jsonl or csv", c.Format)}
 	case named != 1:
-		return usageError{"name one source: --queue, --dead-letters, --stream or --exchange with --amqp, or --server URL, or files"}
+		return usageError{"name one source: URL QUEUE, or --queue, --dead-letters, --stream or --exchange with --amqp, or --server URL, or files"}
 	case c.By != "" && !c.Failures:
 		return usageError{"--by groups failed messages, so it needs --failures; --top PATH counts the values of all messages"}
 	case c.CompareLive && (!c.Failures || c.By != "" || c.named() == 0):
@@ -140,6 +140,9 @@ func (c *queryCmd) printer(std stdio, out io.Writer) *answer.Printer {
 
 // Run prints the answer.
 func (c *queryCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error {
+	if c.urlForm && c.named() == 0 {
+		return c.askForQueue(ctx, std.err, true)
+	}
 	if err := c.check(kctx); err != nil {
 		return err
 	}

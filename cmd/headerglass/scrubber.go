@@ -96,6 +96,10 @@ func (s *scrubber) learn(flag, value string) {
 	if isSecretFlag(flag) && flag != "amqp" && flag != "management" && value != "guest" {
 		s.add(value)
 	}
+	// The management UI logs in through #/login/USER/PASSWORD.
+	if _, login, found := strings.Cut(value, "#/login/"); found {
+		s.add(login)
+	}
 	// This does not use url.Parse: the URLs that end up in errors are the malformed ones.
 	_, rest, isURL := strings.Cut(value, "://")
 	if !isURL {
@@ -174,7 +178,13 @@ func (s *scrubber) scrub(text string) string {
 			text = strings.ReplaceAll(text, secret, hiddenSecret)
 		}
 	}
-	text = s.urlPassword.ReplaceAllString(text, "${1}"+hiddenSecret+"@")
+	text = s.urlPassword.ReplaceAllStringFunc(text, func(login string) string {
+		user := s.urlPassword.FindStringSubmatch(login)[1]
+		if login == user+passwordPlaceholder+"@" {
+			return login
+		}
+		return user + hiddenSecret + "@"
+	})
 	return s.envValue.ReplaceAllString(text, "${1}"+hiddenSecret)
 }
 

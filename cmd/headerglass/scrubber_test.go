@@ -32,7 +32,7 @@ func TestScrubber_ErrorsShowNoPassword(t *testing.T) {
 		{"URL as a file", "", []string{"replay", url}, "ann:***@"},
 		{"URL as a path", "", []string{"--ca-file", url}, "ann:***@"},
 		{"URL as a number", "", []string{"--window=" + url}, "ann:***@"},
-		{"URL after a bare flag", "", []string{"--pick", url}, "ann:***@"},
+		{"URL after a bare flag", "", []string{"demo", "--single", url}, "ann:***@"},
 		{"URL as another key", "", config("window = '" + url + "'"), "ann:***@"},
 		{"no quotes in a config", "", config("amqp-password = zqzq"), "line 1: amqp-password"},
 	} {

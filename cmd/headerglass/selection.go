@@ -15,7 +15,7 @@ import (
 
 // selectionFlags select messages in every command that takes a filter.
 type selectionFlags struct {
-	Q       string `group:"Selection:" placeholder:"FILTER" help:"Only the messages that match this filter."`
+	Q       string `group:"Selection:" short:"q" aliases:"filter" placeholder:"FILTER" help:"Only the messages that match this filter. Also spelled -q and --filter."`
 	Dialect string `group:"Selection:" default:"auto" enum:"auto,${dialects}" help:"Dialect of the type tags (${enum}). auto is qpid-java for Qpid Broker-J and lenient otherwise."`
 }
 

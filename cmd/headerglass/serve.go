@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -242,15 +243,27 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 	c.warnOfIgnoredSpool(std.err)
 	pickImplied := bool(form) && c.applyURLForm()
 	log, asks := c.logger(std.err), c.asks || c.Pick
+	var unconnected error
+	contacted := false
 	complete := func(f *sourceFlags) {
 		if f.DeadLetters || f.copiesQueues() {
 			f.Management.value = cmp.Or(f.Management.value, managementAuto)
 		}
 		f.seekManagement = f.Management.value == ""
 		f.modeGiven = f.modeGiven || flagGiven(kctx, std.env, "mode")
-		f.asks, f.Management.value = asks || f.DeadLetters && c.private(), resolveManagement(ctx, f.Management.value, &f.connectionFlags, log)
+		f.asks = asks || (f.DeadLetters && c.private())
+
+		contacted = contacted || f.Management.value == managementAuto
+		f.Management.value, unconnected = resolveManagement(ctx, f.Management.value, &f.connectionFlags, log)
+		if unconnected != nil {
+			unconnected = f.checkPort(ctx, unconnected)
+			c.reportUnconnected(std.err, unconnected)
+		}
 	}
 	complete(&c.sourceFlags)
+	if errors.Is(unconnected, errManagementPort) {
+		return unconnected
+	}
 	list, err := c.all(kctx, std.env, complete)
 	if err != nil {
 		return err
@@ -276,6 +289,9 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 		// A risk that was accepted for the named queue is not accepted for every queue that gets a click.
 		x.listed.Accept = nil
 		x.listed.AcceptRedeliveryCount = false
+	}
+	if len(list) == 0 && !contacted {
+		defer c.checkLogin(ctx, std.err, x)()
 	}
 	return c.explore(ctx, std, x)
 }

@@ -3,57 +3,128 @@ package main
 import (
 	"cmp"
 	"context"
-	"log/slog"
+	"fmt"
+	"io"
 	"slices"
 	"strings"
 
 	"github.com/headerglass/headerglass/web/broker"
 )
 
-// urlForm says that the command line was "headerglass URL [QUEUE]", which has more helpful defaults than
+// urlForm says that the command line was "headerglass [COMMAND] URL [QUEUE]", which has more helpful defaults than
 // the flags that it stands for.
 type urlForm bool
 
 // expandURL turns that form into flags.
-func expandURL(args []string) ([]string, urlForm) {
-	isURL := func(arg string) bool { return strings.HasPrefix(arg, "amqp://") || strings.HasPrefix(arg, "amqps://") }
-	at := slices.IndexFunc(args, isURL)
-	if at < 0 || (at > 0 && args[0] != "serve" && !strings.HasPrefix(args[0], "-")) {
-		return args, false
+func (l commandLine) expandURL() ([]string, urlForm) {
+	at := l.urlIndex()
+	if at < 0 {
+		return l.args(), false
 	}
-	if before := args[max(at-1, 0)]; strings.HasPrefix(before, "-") && !strings.Contains(before, "=") {
-		return args, false // it may be that flag's value
+
+	flags := []argument{flagArgument("amqp", l.items[at].value)}
+	rest := slices.Clone(l.items)
+	if queue := l.queueIndex(); queue >= 0 {
+		flags = append(flags, flagArgument("queue", l.items[queue].value))
+		rest = slices.Delete(rest, queue, queue+1)
 	}
-	flags, rest := []string{"--amqp", args[at]}, args[at+1:]
-	if len(rest) > 0 && !strings.HasPrefix(rest[0], "-") {
-		flags, rest = append(flags, "--queue", rest[0]), rest[1:]
+	rest = slices.Delete(rest, at, at+1)
+
+	if end := slices.IndexFunc(rest, func(a argument) bool { return a.flag == "--" }); end >= 0 {
+		at = min(at, end)
 	}
-	return slices.Concat(args[:at], flags, rest), true
+	l.items = slices.Insert(rest, at, flags...)
+	return l.args(), true
 }
 
-// Values of --management that are not URLs.
-const (
-	managementAuto = "auto"
-	managementOff  = "off"
-)
-
-// resolveManagement replaces auto and off with a URL, or with "" for none.
-func resolveManagement(ctx context.Context, value string, connection *connectionFlags, log *slog.Logger) string {
-	switch value {
-	case managementOff:
-		return ""
-	case managementAuto:
-		var cfg broker.Config
-		connection.connect(&cfg, secret{})
-		found, err := broker.FindManagement(ctx, cfg)
-		if err != nil {
-			log.Warn("continuing without the management API; name it with --management URL", "reason", err.Error())
-			return ""
-		}
-		log.Info("found the management API", "url", found)
-		return found
+// urlIndex returns the item that is the URL of that form, or -1.
+func (l commandLine) urlIndex() int {
+	if !l.takes("amqp") {
+		return -1
 	}
-	return value
+
+	for i, item := range l.items {
+		text := strings.ToLower(item.value)
+		switch {
+		case item.flag != "":
+		case i > 0 && strings.HasPrefix(l.items[i-1].flag, "--") && l.items[i-1].flag != "--":
+			return -1 // it may be the value of a mistyped flag
+		case strings.HasPrefix(text, "amqp://") || strings.HasPrefix(text, "amqps://") || isWebURL(text):
+			return i
+		case !l.named:
+			return -1 // a mistyped command
+		}
+	}
+	return -1
+}
+
+// queueIndex returns the item that is the QUEUE of that form, or -1. Flags may come between the URL and the queue.
+func (l commandLine) queueIndex() int {
+	at := l.urlIndex()
+	if at < 0 || !l.takes("queue") {
+		return -1
+	}
+
+	between := slices.IndexFunc(l.items[at+1:], func(a argument) bool { return a.flag == "" })
+	queue := at + 1 + between
+	if between < 0 || (between > 0 && (l.namesSource() || l.mayContinueSecret(queue))) {
+		return -1
+	}
+	return queue
+}
+
+// mayContinueSecret reports whether an item may be the rest of a password that the shell has split at a space.
+func (l commandLine) mayContinueSecret(i int) bool {
+	if i == 0 || l.items[i].flag != "" || i == l.urlIndex() {
+		return false
+	}
+
+	before := l.items[i-1].flag
+	return (isSecretFlag(before) && before != "management") || l.mayContinueSecret(i-1)
+}
+
+func (l commandLine) namesSource() bool {
+	return l.has("queue", "stream", "super-stream", "exchange", "dead-letters")
+}
+
+// useURLForm sets the defaults of that form for a command that ends by itself.
+func (f *accessToBroker) useURLForm() {
+	f.urlForm = true
+	f.Management.value = cmp.Or(f.Management.value, managementAuto)
+}
+
+// askForQueue answers a URL without a queue as the page does: it lists the dead-letter queues, and reads none.
+func (f *accessToBroker) askForQueue(ctx context.Context, stderr io.Writer, takesAll bool) error {
+	const mostListed = 10
+
+	cfg, err := f.firstConfig(ctx, stderr)
+	if err != nil {
+		return err
+	}
+	lister, err := broker.NewLister(cfg)
+	if err != nil {
+		return asUsage(err)
+	}
+
+	lines := []string{"name a queue after the URL"}
+	if takesAll {
+		lines[0] += ", or add --dead-letters for every dead-letter queue"
+	}
+	if cfg.ManagementURL == "" {
+		return usageError{lines[0]}
+	}
+
+	found, _ := lister.DeadLetters(ctx, false) // the list is only a help
+	if len(found.Queues) > 0 {
+		lines = append(lines, "Dead-letter queues, the fullest first:")
+	}
+	for _, q := range found.Queues[:min(len(found.Queues), mostListed)] {
+		lines = append(lines, fmt.Sprintf("  %q", q.Name))
+	}
+	if more := len(found.Queues) - mostListed; more > 0 {
+		lines = append(lines, fmt.Sprintf("  and %d more", more))
+	}
+	return usageError{strings.Join(lines, "\n")}
 }
 
 // applyURLForm sets the defaults of that form, and reports whether it has turned --pick on.

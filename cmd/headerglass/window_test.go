@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/alecthomas/kong"
+
 	"github.com/headerglass/headerglass/web/broker"
 )
 
@@ -25,7 +27,7 @@ func TestWindow(t *testing.T) {
 		var c cli
 		parser, err := newParser(&c, nil)
 		if err == nil {
-			_, err = parser.Parse(expanded(strings.Fields("amqp://broker orders " + flags)))
+			_, err = parser.Parse(expanded(parser, strings.Fields("amqp://broker orders "+flags)))
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -37,8 +39,8 @@ func TestWindow(t *testing.T) {
 	}
 }
 
-func expanded(args []string) []string {
-	flags, _ := expandURL(args)
+func expanded(parser *kong.Kong, args []string) []string {
+	flags, _ := splitCommandLine(parser.Model, args).expandURL()
 	return flags
 }
 
@@ -59,7 +61,7 @@ func TestURLFormImpliesPickOnlyOnAPrivatePage(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		args, form := expandURL(strings.Fields(line))
+		args, form := splitCommandLine(parser.Model, strings.Fields(line)).expandURL()
 		if _, err := parser.Parse(args); err != nil {
 			t.Fatalf("%s: %v", line, err)
 		}

@@ -119,7 +119,7 @@ type Config struct {
 	// http://[user:password@]host:15672; empty: not asked. Without a user name, that of the AMQP
 	// login is used.
 	ManagementURL string
-	// SeekManagement lets a source without a ManagementURL call [FindManagement] when it needs to copy a queue.
+	// SeekManagement lets a source without a ManagementURL call [FindManagement] to copy a queue or suggest a name.
 	SeekManagement bool
 
 	// Remedies fill in the sentences that say what can be done about something.

@@ -196,11 +196,13 @@ func (c *Consumer) Run(ctx context.Context) error {
 		}
 	}
 	wait := newBackoff()
+	var suggester queueSuggester
 	tried := 0 // nodes, without a wait between them
 	for {
 		c.status.connecting()
 		began := c.now()
 		a, e := c.session(ctx)
+		e = suggester.explain(ctx, &c.cfg, e)
 		if c.adapter != nil && c.adapter.afterSession(ctx, e) {
 			continue
 		}

@@ -39,9 +39,7 @@ func FindManagement(ctx context.Context, cfg Config) (string, error) {
 	if failed != nil && !elsewhere {
 		return "", failed
 	}
-	client := d.ManagementClient()
-	client.Timeout = probeTimeout
-	client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	client := probingClient(d)
 	defer client.CloseIdleConnections()
 	candidates := d.ManagementCandidates()
 	for _, base := range candidates {
@@ -62,6 +60,39 @@ func FindManagement(ctx context.Context, cfg Config) (string, error) {
 		return base, sameCluster(ctx, m, cluster)
 	}
 	return "", fmt.Errorf("no management API answers at %s", strings.Join(candidates, " or "))
+}
+
+func probingClient(d *dial.Dialer) *http.Client {
+	client := d.ManagementClient()
+	client.Timeout = probeTimeout
+	client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	return client
+}
+
+// IsManagementPort reports whether a management API answers at the host and port of cfg.URL. It sends no login.
+func IsManagementPort(ctx context.Context, cfg Config) bool {
+	d, err := newDialer(cfg)
+	if err != nil {
+		return false
+	}
+	client := probingClient(d)
+	defer client.CloseIdleConnections()
+
+	for _, base := range []string{"http://" + d.Address(), "https://" + d.Address()} {
+		if asksForManagementLogin(ctx, client, base) || showsLavinMQLogin(ctx, client, base) {
+			return true
+		}
+	}
+	return false
+}
+
+// CheckLogin connects to the broker, opens the virtual host, and disconnects. Its error is an [*Error].
+func CheckLogin(ctx context.Context, cfg Config) error {
+	_, _, end, err := dialBriefly(ctx, cfg)
+	if err == nil {
+		end()
+	}
+	return err
 }
 
 // greet returns what the broker says of itself. The connection stays open until end is called.

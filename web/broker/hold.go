@@ -93,7 +93,7 @@ func (r *Router) Hold(ctx context.Context, queue string, w action.Writer, use fu
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
 		case !c.dialer.Failover(e.Kind, tried):
-			return e
+			return new(queueSuggester).explain(ctx, &c.cfg, e)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 )
@@ -74,11 +75,18 @@ func (o Origin) Qualify(name string) string {
 // Locate returns the directory below root that holds the history of a source, or is to hold it.
 // That is name, unless the history there records another origin, which is then returned as owner.
 // A history that records no origin belongs to the first source that opens it.
+// On Windows, a new directory that would have the name of a device, such as aux, begins with _.
 func Locate(root, name string, o Origin) (dir string, owner *Origin) {
-	recorded := func(dir string) *Origin {
-		m, _ := readManifest(&folder{path: filepath.Join(root, dir)}) // Open reports the error
-		return m.Origin
-	}
+	return locateOn(runtime.GOOS, root, name, o)
+}
+
+func recordedOrigin(path string) *Origin {
+	m, _ := readManifest(&folder{path: path}) // Open reports the error
+	return m.Origin
+}
+
+func locate(root, name string, o Origin) (dir string, owner *Origin) {
+	recorded := func(dir string) *Origin { return recordedOrigin(filepath.Join(root, dir)) }
 	if owner = recorded(name); owner != nil && owner.Same(o) {
 		return name, nil
 	}

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -152,18 +153,22 @@ func (g *registry) nameLive(spec Spec, log *slog.Logger) (r registration, err er
 	qualified := r.origin.Qualify(r.name)
 	if root := spec.History.Dir; root != "" {
 		dir, owner := history.Locate(root, r.name, r.origin)
+		escape := "" // what Locate puts before a name that Windows reserves
+		if strings.HasPrefix(dir, "_") && !strings.HasPrefix(r.name, "_") {
+			escape = "_"
+		}
 		// A history that cannot be written records no origin.
 		if slices.ContainsFunc(g.running, func(o registration) bool {
 			return o.dir == filepath.Join(root, dir) && !o.origin.Same(r.origin)
 		}) {
-			dir = qualified
+			dir = r.origin.Qualify(escape + r.name)
 		}
 		if r.dir = filepath.Join(root, dir); owner != nil && !history.Is(r.dir) {
 			log.Warn("the history of this name belongs to another source, so a new one is started",
 				"folder", r.dir, "other", owner.String())
 		}
 		if !spec.hasOwnName() && spec.Relay == nil {
-			r.name = dir // so that a link means the same message in every start
+			r.name = strings.TrimPrefix(dir, escape) // so that a link means the same message in every start
 		}
 	}
 	for i := g.index(r.name); i >= 0; i = g.index(r.name) {
