@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"slices"
 	"strconv"
+	"strings"
+	"unicode"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/views/listing"
@@ -61,7 +64,7 @@ func (s *Server) serveExport(f export.Format) handler {
 			h.Set("Content-Type", f.Type)
 			h.Set("Content-Disposition", `attachment; filename="`+f.FileName(selected)+`"`)
 			h.Set("Headerglass-Coverage", cmp.Or(selected.Remark(), "complete"))
-			if hint := req.Query.Hint(); over.Count == 0 && hint != "" {
+			if hint := exportHint(ctx, &req, over.Count > 0); hint != "" {
 				h.Set("Headerglass-Hint", hint)
 			}
 			if r.Method == http.MethodHead {
@@ -70,6 +73,17 @@ func (s *Server) serveExport(f export.Format) handler {
 			return s.writeExport(ctx, r, out, f, req, over, selected)
 		})
 	})
+}
+
+// exportHint returns the hints that are fit for a response header, which repeats no quoted name and no control character.
+func exportHint(ctx context.Context, req *params.Request, matched bool) string {
+	if strings.Contains(req.Q, `"`) {
+		return ""
+	}
+
+	lines := req.View.Now().Hints(ctx, req.Query, sources.Outcome{Matched: matched}).Lines()
+	lines = slices.DeleteFunc(lines, func(line string) bool { return strings.ContainsFunc(line, unicode.IsControl) })
+	return strings.Join(lines, "  ")
 }
 
 // exporting refuses a route that hands out many whole messages if exports are disabled.

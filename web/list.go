@@ -146,9 +146,9 @@ func (s *Server) showWindow(ctx context.Context, p *listing.Page, req *params.Re
 	}
 	if len(w.found.Messages) == 0 {
 		l.Empty, l.NewerIsLatest = emptyReason(req.View, *req), req.Before != ""
-		if l.Empty == listing.EmptyNoMatch {
-			l.Notes = notes(*req, req.View)
-		}
+	}
+	if matched := len(w.found.Messages) > 0; matched || (l.Empty == listing.EmptyNoMatch && l.Search == nil) {
+		l.Notes = hints(ctx, req, sources.Outcome{Matched: matched, Decided: w.found.Damaged == 0})
 	}
 }
 
@@ -199,27 +199,12 @@ func showFilter(ctx context.Context, p *listing.Page, req params.Request, found 
 	return nil
 }
 
-// notes say why nothing matches. What they propose stands in links whole, so that a long filter has
-// none.
-func notes(req params.Request, v sources.View) []query.Note {
+// hints leaves out those of a long filter, because each suggestion is a link that holds all of it.
+func hints(ctx context.Context, req *params.Request, found sources.Outcome) sources.Hints {
 	if address.IsLong(req.Q) {
 		return nil
 	}
-	filter := req.Query.Filter
-	if text, ok := filter.Anywhere(); ok {
-		// It may have been meant as a name.
-		named, err := query.Compile(text)
-		if err != nil {
-			return nil
-		}
-		filter = named
-	}
-	var notes []query.Note
-	for _, n := range filter.Notes(v.Names()) {
-		n.Readings = slices.DeleteFunc(n.Readings, func(reading string) bool { return reading == req.Query.Filter.String() })
-		notes = append(notes, n)
-	}
-	return notes
+	return req.View.Hints(ctx, req.Query, found)
 }
 
 // growing reports whether new messages can be put above a page of q.

@@ -81,8 +81,8 @@ func (s *Server) serveOnward(w http.ResponseWriter, r *http.Request) error {
 		if len(shown) < req.Query.Limit {
 			p.List.Search, p.List.Ahead = s.search(r.Context(), &req, found.Next, int(have)+len(shown))
 		}
-	default:
-		p.List.Notes = notes(req, req.View)
+	case have == 0 && len(shown) == 0:
+		p.List.Notes = hints(r.Context(), &req, sources.Outcome{})
 	}
 	answer := onward{Anew: req.Query.Order != nil}
 	var buf bytes.Buffer

@@ -129,7 +129,7 @@ func (f *takeFlags) take(ctx context.Context, std stdio, r action.Request) error
 		return usageError{"--q: " + q.ReadingProperty() + " describes one reading of the queue and not a message, " +
 			"so it would select other messages now; use headers, $message_id or $failure.time"}
 	case !f.All:
-		r.Filter, r.NoMatchHint = q.Filter, q.Hint()
+		r.Filter = q.Filter
 	}
 	r.Dialect = q.Dialect
 	return f.act(ctx, std, r, func(cfg broker.Config, r action.Request) (action.Report, error) {

@@ -92,8 +92,8 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 		unsearched = new(string)
 	}
 	written, endless := 0, c.Exchange != ""
+	a := answer.Answer{Question: answer.Question{Query: q}}
 	if err := c.write(std, func(w io.Writer) error {
-		a := answer.Answer{Question: answer.Question{Query: q}}
 		file, err := f.Begin(w, export.Selection{
 			Filter: q.Filter, Dialect: q.Dialect, DialectOf: a.DialectOf, Columns: q.Columns, Paths: q.Paths, Last: largestSeq,
 			Late: unsearched, Sourced: c.several(),
@@ -118,7 +118,7 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 		return err
 	}
 	c.wrote(std, plural.Of(written, "message"))
-	hintIfEmpty(std.err, &q, written == 0)
+	printHints(std.err, a.Hints(), written == 0)
 	if endless {
 		return nil
 	}
@@ -142,6 +142,7 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 		DialectOf: func(m archive.Message) *fieldtable.Dialect { return cmp.Or(q.Dialect, view.DialectOf(m)) },
 		Sourced:   set.Several(), Last: over.Last, Count: over.Count, More: over.More, Bulk: true,
 	}
+	hints := view.Hints(ctx, q, sources.Outcome{Matched: over.Count > 0})
 	selected.Incomplete = view.CoverageOf(q).Remark()
 	var covered sources.Coverage
 	if err := c.write(std, func(w io.Writer) error {
@@ -184,7 +185,7 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 		_, _ = fmt.Fprintf(std.err, "headerglass: warning: %s only a part of the body: the source has no more, or --body-limit is too low\n",
 			plural.Of(truncated, "message")+plural.Verb(truncated, " has", " have"))
 	}
-	hintIfEmpty(std.err, &q, selected.Count == 0)
+	printHints(std.err, hints.Lines(), selected.Count == 0)
 	return incomplete(ctx, std.err, covered, nil)
 }
 

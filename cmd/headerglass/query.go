@@ -238,7 +238,7 @@ func (c *queryCmd) ask(
 
 // report says on standard error what the answer lacks.
 func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answer, covered sources.Coverage) error {
-	hintIfEmpty(stderr, &a.Query, a.Empty())
+	printHints(stderr, a.Hints(), a.Empty())
 	if a.Undecided > 0 {
 		_, _ = fmt.Fprintf(stderr, "headerglass: %s may match too: the headers are damaged, or the body is truncated, in an unknown encoding or not JSON\n",
 			plural.Of(a.Undecided, "other message"))

@@ -7,7 +7,9 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"html"
 	"io"
+	"maps"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
@@ -36,6 +38,28 @@ type frontEnd struct {
 	ask func(filter string) (count int, seqs []int)
 }
 
+// nearMisses has what every front end must suggest for a filter. A watch has nobody to tell.
+func nearMisses() map[string]string {
+	return map[string]string{
+		"routing_key = 'order.1'":      "$routing_key = 'order.1'",
+		"correlation_id IS NULL":       "$correlation_id IS NULL",
+		"body.total > 40":              "$body.total > 40",
+		"status = paid":                "$body.status = paid",
+		"TENANT = acme":                "tenant = acme",
+		"x-death.reason = expired":     "x-death[*].reason = expired",
+		"anywhere('schulz')":           "anywhere('schulz') OR $body MATCHES '(?i)schulz'",
+		"eta > '2026-12-01T09:00:00Z'": "instant(eta) > '2026-12-01T09:00:00Z'",
+	}
+}
+
+func (s *sameAnswer) expectHint(frontEnd, filter, said string) {
+	said = strings.ReplaceAll(html.UnescapeString(said), `\u003e`, ">")
+	_, suggested, _ := strings.Cut(said, "Did you mean")
+	if want := nearMisses()[filter]; !strings.Contains(suggested, want) {
+		s.t.Errorf("%s: %s does not suggest %s: %.300s", filter, frontEnd, want, suggested)
+	}
+}
+
 func TestEveryFrontEndGivesTheSameAnswer(t *testing.T) {
 	t.Parallel()
 	for seed, c := range []struct{ product, dialect, means string }{
@@ -62,9 +86,11 @@ func TestEveryFrontEndGivesTheSameAnswer(t *testing.T) {
 			for filter, want := range map[string]int{
 				"sent < '2027-01-01'": inMilliseconds, "$body CONTAINS 'Müller'": sameAnswerMessages / 2,
 				"$body.order = 'ORD-4711'": 1, "ORD-4711": 2, "NOT tenant OR tenant": sameAnswerMessages,
+				"ord-4711": 2, "correlation_id IS NULL": sameAnswerMessages, "routing_key = 'order.1'": 0,
+				"eta > '2026-12-01T09:00:00Z'": sameAnswerMessages, "instant(eta) > '2026-12-01T09:00:00Z'": sameAnswerMessages / 2,
 				"$failure.convention = custom": sameAnswerMessages / 10, "$failure.message = 'no rate'": sameAnswerMessages / 5,
 			} {
-				if got := len(s.want[filter]); got != want {
+				if got := len(s.want[filter]); got != want && slices.Contains(s.filters, filter) {
 					t.Errorf("%s: every front end finds %d, want %d", filter, got, want)
 				}
 			}
@@ -95,6 +121,9 @@ func newSameAnswer(t *testing.T, r *rand.Rand, product, dialect string) *sameAns
 	broker.Declare("q")
 	broker.Declare("drained")
 	s := &sameAnswer{t: t, broker: broker, dialect: dialect, filters: seededFilters(r), want: map[string][]int{}, history: t.TempDir()}
+	if product == "" && dialect == "auto" { // hints depend on neither
+		s.filters = append(s.filters, slices.Sorted(maps.Keys(nearMisses()))...)
+	}
 	args := []string{"--amqp", broker.URL(), "--queue", "drained", "--mode", "drain", "--history", s.history}
 	s.startExplorer(args...)
 	for i := range sameAnswerMessages {
@@ -150,9 +179,9 @@ func seededFilters(r *rand.Rand) []string {
 		"tenant = acme", "tenant", "retries > 1", "type(retries) = longstr", "sent < '2027-01-01'", "$failure.reason = rejected",
 		"$time >= '2026-05-28T21:00:00Z' AND $failure.time", "$body CONTAINS 'Müller'", "$body LIKE '%paid%'", "$body.total > 40",
 		"$body.inner.n = 1", "anywhere('glob')", "$routing_key = 'order.1'", "$size > 100",
-		"$failure.convention = custom", "$failure.message = 'no rate'",
+		"$failure.convention = custom", "$failure.message = 'no rate'", "instant(eta) > '2026-12-01T09:00:00Z'",
 	}
-	filters := slices.Concat([]string{"NOT tenant OR tenant", "ORD-4711", "$body.order = 'ORD-4711'"}, conditions)
+	filters := slices.Concat([]string{"NOT tenant OR tenant", "ORD-4711", "ord-4711", "$body.order = 'ORD-4711'"}, conditions)
 	pick := func() string {
 		return []string{"", "NOT "}[r.IntN(2)] + "(" + conditions[r.IntN(len(conditions))] + ")"
 	}
@@ -191,6 +220,7 @@ func seededMessage(t *testing.T, r *rand.Rand, i int) demoserver.Message {
 		if i == 3 {
 			e.Str("order", "ORD-4711")
 		}
+		e.Str("eta", []string{"2026-12-01T10:00:00+02:00", "2026-12-01T10:00:00Z"}[i%2])
 		e.Timestamp("sent", died*1000)
 		if r.IntN(3) > 0 {
 			e.Array("x-death", func(e *encode.Encoder) {
@@ -237,7 +267,7 @@ func (s *sameAnswer) compare(all ...frontEnd) {
 			if !known {
 				want, s.want[filter] = seqs, seqs
 			}
-			if filter == "ORD-4711" && !f.searchesIDs {
+			if strings.EqualFold(filter, "ORD-4711") && !f.searchesIDs {
 				want = nil
 			}
 			if count != len(want) || (seqs != nil && !slices.Equal(seqs, want)) {
@@ -262,7 +292,19 @@ const seqMember = `"seq":(\d+)`
 
 func (s *sameAnswer) explorerFrontEnds() []frontEnd {
 	fetch := func(path, filter string) string {
-		return string(get(s.t, s.site+path+"?limit=1000&q="+url.QueryEscape(filter), http.StatusOK))
+		req, err := http.NewRequestWithContext(s.t.Context(), http.MethodGet, s.site+path+"?limit=1000&q="+url.QueryEscape(filter), nil)
+		noError(s.t, err)
+		resp, err := http.DefaultClient.Do(req)
+		noError(s.t, err)
+		body, err := io.ReadAll(resp.Body)
+		noError(s.t, err)
+		noError(s.t, resp.Body.Close())
+		if resp.StatusCode != http.StatusOK {
+			s.t.Fatalf("%s: status %d: %s", req.URL, resp.StatusCode, body)
+		}
+
+		s.expectHint(path, filter, string(body)+resp.Header.Get("Headerglass-Hint"))
+		return string(body)
 	}
 	listing := func(path, pattern string) func(string) (int, []int) {
 		return func(filter string) (int, []int) { return numbered(pattern, fetch(path, filter)) }
@@ -329,6 +371,9 @@ func (s *sameAnswer) run(args ...string) string {
 	}
 	if args[0] != "query" && slices.Contains(args, "ORD-4711") && !strings.Contains(stdout+stderr, "anywhere('ORD-4711')") {
 		s.t.Errorf("%q does not say how to search for the id: %s%s", args, stdout, stderr)
+	}
+	if at := slices.Index(args, "--q"); at >= 0 {
+		s.expectHint(strings.Join(args, " "), args[at+1], stdout+stderr)
 	}
 	return stdout
 }

@@ -53,10 +53,15 @@ func keepSelectionOutOfEnv(parser *kong.Kong) {
 	}
 }
 
-// hintIfEmpty tells the user what a filter that has matched nothing may have meant.
-func hintIfEmpty(stderr io.Writer, q *sources.Query, empty bool) {
-	if hint := q.Hint(); empty && hint != "" {
-		_, _ = fmt.Fprintln(stderr, "headerglass: nothing matches:", seen(errors.New(hint)))
+// printHints tells the user what a filter may have meant.
+func printHints(stderr io.Writer, hints []string, empty bool) {
+	prefix := "headerglass: warning:"
+	if empty {
+		prefix = "headerglass: nothing matches:"
+	}
+
+	for _, hint := range hints {
+		_, _ = fmt.Fprintln(stderr, prefix, seen(errors.New(hint)))
 	}
 }
 
@@ -86,7 +91,7 @@ func compileFlags(text sources.QueryText) (sources.Query, error) {
 		return q, err
 	case invalid.Field == "filter":
 		if hint := q.Hint(); hint != "" {
-			return q, usageError{"--q: " + invalid.Err.Error() + "; " + hint}
+			return q, usageError{"--q: " + invalid.Err.Error() + "\n" + hint}
 		}
 		return q, usageError{"--q: " + invalid.Err.Error()}
 	case invalid.Field == "columns":

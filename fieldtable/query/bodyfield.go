@@ -252,7 +252,7 @@ func testBodyForm(s *Scratch, p predicate, form body.Text) truths {
 		}
 		return truthOf(found != test.not)
 	case *regularExpression:
-		if !whole && (!test.re.Match(text) || bytes.ContainsAny(test.pattern.text, "$z")) {
+		if !whole && (!test.foundIn(text) || test.mayTestEnd()) {
 			return noOrYes
 		}
 	case *comparison:

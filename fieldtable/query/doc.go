@@ -18,6 +18,7 @@
 //	          | type "(" ( path | body ) ")" ( ( "=" | "<>" ) value | [ NOT ] IN "(" value … ")" )
 //	          | duplicate "(" [ name ] ")"
 //	          | malformed "(" [ "$body" ] ")"
+//	          | instant "(" ( path | property | body ) ")" a comparison, BETWEEN or IN with times
 //	          | length "(" ( path | body ) ")" comparison number
 //	          | violates "(" ")"
 //	          | TRUE | FALSE

@@ -74,6 +74,8 @@ type Scratch struct {
 	datum datum
 	inner fieldtable.Value
 	text  []byte
+	// instant is datum read as a time.
+	instant datum
 	// origin is the property of the archive that is looked at.
 	origin []byte
 	names  map[string]struct{}
@@ -245,7 +247,7 @@ func (s *Scratch) load(v *fieldtable.Value) {
 func (s *Scratch) holds(t predicate) truths {
 	if s.datum.removed {
 		switch t.(type) {
-		case *comparison, *betweenBounds, *inList, *likePattern, *regularExpression, *lengthCheck:
+		case *comparison, *betweenBounds, *inList, *likePattern, *regularExpression, *lengthCheck, *instantCheck:
 			if v := s.datum.value; v != nil {
 				if of := t.tag(v.Tag(), s.dialect); of&(of-1) == 0 {
 					return of

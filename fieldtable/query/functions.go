@@ -18,6 +18,8 @@ func unknownFunction(name token) *Error {
 		instead = "write NOW(), in seconds since 1970"
 	case "COALESCE", "NVL", "IFNULL", "ISNULL":
 		instead = "write (a = 1 OR a IS NULL AND b = 1)"
+	case "TIME", "TIMESTAMP", "DATE", "DATETIME", "TO_TIMESTAMP":
+		instead = "write instant(eta) > '2026-01-31T18:00:00Z'"
 	case "MOD":
 		instead = "write n % 2"
 	case "ABS":
@@ -27,7 +29,7 @@ func unknownFunction(name token) *Error {
 	default:
 		return errorAt(
 			name,
-			"There is no function %s: there are anywhere, exists, type, length, duplicate, malformed, violates and NOW.",
+			"There is no function %s: there are anywhere, exists, type, length, instant, duplicate, malformed, violates and NOW.",
 			name.text,
 		)
 	}

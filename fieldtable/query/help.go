@@ -76,6 +76,7 @@ func Help() []HelpEntry {
 		{`duplicate()`, `any header does`},
 		{`malformed()`, `the header table, or another property, is damaged`},
 		{`malformed($body)`, `the body is not the JSON or XML that its content type declares`},
+		{`instant(sent) > '2026-01-31T18:00:00Z'`, `reads a text as a time, so that its zone counts; also with BETWEEN and IN`},
 		{`length(tenant) > 60`, `the characters of a text, in a header or a body field`},
 		{`violates()`, `the headers violate the contract (--contract)`},
 		{`$failure.reason = rejected`, `the root cause of a failed message, by the convention of its framework`},

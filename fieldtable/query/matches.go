@@ -1,6 +1,7 @@
 package query
 
 import (
+	"bytes"
 	"errors"
 	"regexp"
 	"regexp/syntax"
@@ -29,6 +30,7 @@ type regularExpression struct {
 	not     bool
 	pattern literal
 	re      *regexp.Regexp
+	anyCase *finder // nil unless it can stand in for re
 }
 
 func (r *regularExpression) holds(s *Scratch, d *datum) truths {
@@ -37,7 +39,7 @@ func (r *regularExpression) holds(s *Scratch, d *datum) truths {
 	case d.class == classVoid:
 		return isUnknown
 	case d.class == classText:
-		t = truthOf(r.re.Match(d.bytes))
+		t = truthOf(r.foundIn(d.bytes))
 	case r.pattern.kind == literalText:
 		t = isNo
 	default:
@@ -47,6 +49,11 @@ func (r *regularExpression) holds(s *Scratch, d *datum) truths {
 		t = t.not()
 	}
 	return t
+}
+
+// mayTestEnd reports whether a match may depend on where the text ends.
+func (r *regularExpression) mayTestEnd() bool {
+	return bytes.ContainsRune(r.pattern.text, '$') || bytes.Contains(r.pattern.text, []byte(`\z`))
 }
 
 func (*regularExpression) absent() truths { return isUnknown }
@@ -98,7 +105,7 @@ func (p *parser) matches(c *condition, not bool) (node, *Error) {
 	if err != nil {
 		return nil, errorAt(at, "Go's regexp does not compile this regular expression.")
 	}
-	c.test = &regularExpression{not: not, pattern: newLiteral(at), re: re}
+	c.test = &regularExpression{not: not, pattern: newLiteral(at), re: re, anyCase: anyCaseFinder(parsed)}
 	return c.finish(), p.advance()
 }
 

@@ -28,6 +28,10 @@ func (c *condition) needle() wordset.Needle {
 			}
 			return wordset.AnyOf(each...)
 		}
+	case *regularExpression:
+		if c.body != nil && len(c.body.steps) == 0 {
+			return test.needle()
+		}
 	case *likePattern:
 		var all wordset.Needle
 		for i := 0; i < len(test.pieces) && !test.not; i++ {

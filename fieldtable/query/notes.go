@@ -28,31 +28,39 @@ const (
 // and which words that are compared as text are also a header's name. The filter itself may match
 // all the same.
 func (q *Filter) Notes(seen []archive.KeyCount) []Note {
-	names := make(map[string]bool, len(seen))
-	for _, k := range seen {
+	notes := append(q.nameNotes(Evidence{Names: seen, EveryName: true}), q.numberNotes()...)
+	return notes[:min(len(notes), maxNotes)]
+}
+
+func (q *Filter) nameNotes(e Evidence) (notes []Note) {
+	names := make(map[string]bool, len(e.Names))
+	for _, k := range e.Names {
 		names[k.Key] = true
 	}
-	var notes []Note
+
 	noted := map[string]bool{}
 	visit(q.root, func(c *condition) {
-		if c.prop == nil && !noted["name "+c.path.name] && !names[c.path.name] {
+		if c.prop == nil && !noted["name "+c.path.name] && !names[c.path.name] && len(notes) < maxNotes {
 			noted["name "+c.path.name] = true
-			if note, ok := q.missing(c, names, seen); ok {
+			if note, ok := q.missing(c, names, e); ok {
 				notes = append(notes, note)
 			}
 		}
 		for _, word := range words(c.test) {
-			if !noted["word "+word] && names[word] {
+			if !noted["word "+word] && names[word] && !e.Matched {
 				noted["word "+word] = true
 				notes = append(notes, q.alsoName(word))
 			}
 		}
 	})
+	return notes
+}
+
+func (q *Filter) numberNotes() (notes []Note) {
 	for _, text := range q.textsInArithmetic() {
 		notes = append(notes, Note{Text: text + " is not a number, so arithmetic with it gives unknown."})
 	}
-	notes = append(notes, q.leadingZeros()...)
-	return notes[:min(len(notes), maxNotes)]
+	return append(notes, q.leadingZeros()...)
 }
 
 // leadingZeros returns a note for each number that a JMS selector would read as octal.
@@ -145,20 +153,9 @@ func visit(n node, show func(*condition)) {
 
 // words are the bare words that a value is compared with.
 func words(p predicate) (found []string) {
-	add := func(l *literal) {
+	for _, l := range comparedLiterals(p) {
 		if l.bare && l.kind == literalWord && !l.isBool {
 			found = append(found, string(l.text))
-		}
-	}
-	switch p := p.(type) {
-	case *comparison:
-		add(&p.to)
-	case *betweenBounds:
-		add(&p.low)
-		add(&p.high)
-	case *inList:
-		for i := range p.values {
-			add(&p.values[i])
 		}
 	}
 	return found
@@ -174,12 +171,28 @@ func (q *Filter) alsoName(word string) Note {
 
 // missing is for a name that no message has at top level. ok is false where it means something else
 // that may be there.
-func (q *Filter) missing(c *condition, names map[string]bool, seen []archive.KeyCount) (n Note, ok bool) {
+func (q *Filter) missing(c *condition, names map[string]bool, e Evidence) (n Note, ok bool) {
 	if c.also != nil && (c.also.prop != nil || names[c.also.path.name]) {
 		return Note{}, false
 	}
 	name := c.path.name
-	n.Text = "No stored message has a header " + string(appendName(nil, name)) + "."
+	if len(e.Names) >= archive.MaxKeys || q.isSearchFor(name) { // a full list may lack the name
+		return Note{}, false
+	}
+
+	subject := "No stored message"
+	if e.Streamed {
+		subject = "Of those read, no message"
+	}
+	n.Text = subject + " has a header " + string(appendName(nil, name)) + "."
+
+	operand, sentence := meantOperand(c, e)
+	if sentence != "" {
+		n.Text += " " + sentence
+	}
+	if operand != "" {
+		n.Readings = q.withOperand(name, operand)
+	}
 	if filter, ok := q.apart(name, names); ok {
 		n.Text += " Names may contain - and /: arithmetic needs spaces around them."
 		n.Readings = append(n.Readings, filter)
@@ -187,11 +200,15 @@ func (q *Filter) missing(c *condition, names map[string]bool, seen []archive.Key
 	if filter, ok := q.withColon(name, names); ok {
 		n.Readings = append(n.Readings, filter)
 	}
-	n.Readings = append(n.Readings, q.nearest(name, seen)...)
-	if word, ok := q.Word(); ok {
-		n.Readings = append(n.Readings, Anywhere(word))
+	for _, filter := range q.nearest(name, e.Names) {
+		if !slices.Contains(n.Readings, filter) {
+			n.Readings = append(n.Readings, filter)
+		}
 	}
-	return n, true
+	if word, ok := q.Word(); ok && !e.Matched {
+		n.Readings = append(n.Readings, Search(word))
+	}
+	return n, e.EveryName || sentence != "" || len(n.Readings) > 0
 }
 
 // Word is the filter where that is a header's name alone, which may as well be a word that is
@@ -264,7 +281,10 @@ func (q *Filter) nearest(missing string, seen []archive.KeyCount) []string {
 		distance int
 	}
 	var found []near
-	for _, k := range seen[:min(len(seen), maxCompare)] {
+	for i, k := range seen {
+		if i >= maxCompare && !strings.EqualFold(missing, k.Key) {
+			continue
+		}
 		if d := nearest.Distance(fold(missing), fold(k.Key)); d <= max(len(missing)/3, 1) {
 			rename := func(name string) string {
 				if name == missing {

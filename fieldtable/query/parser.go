@@ -464,6 +464,8 @@ func (p *parser) function(name token) (node, *Error) {
 		return p.malformed()
 	case "length":
 		return p.length()
+	case "instant":
+		return p.instant()
 	case "violates":
 		return contractCheck{}, p.expect(")", "after violates(")
 	case "duplicate":

@@ -41,7 +41,7 @@ func (p *CausePage) heading(f *shell.Frame) shell.Heading {
 	if h.Title == "" {
 		h.Title = "Cause " + f.Links.State.Cause
 	}
-	if message := p.message(); message != "" {
+	if message := p.Message(); message != "" {
 		h.Title += ": " + message
 	}
 	if p.Count == 0 {

@@ -125,8 +125,8 @@ func (g *Group) Name() string {
 
 func (g *Group) text() string { return cmp.Or(g.Text, g.Template) }
 
-// message is what goes after the title.
-func (g *Group) message() string {
+// Message is what goes after the title.
+func (g *Group) Message() string {
 	if g.Type == "" {
 		return ""
 	}
@@ -135,8 +135,8 @@ func (g *Group) message() string {
 
 func (g *Group) hasException() bool { return g.Type != "" || g.Template != "" || g.Site != "" }
 
-// place is where an exception was thrown, such as "Orders.save · orders and 2 more queues".
-func (g *Group) place() string {
+// Place is where an exception was thrown, such as "Orders.save · orders and 2 more queues".
+func (g *Group) Place() string {
 	if !g.hasException() {
 		return ""
 	}

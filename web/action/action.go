@@ -66,7 +66,7 @@ type Request struct {
 	// Dialect reads the field tables for Filter and for a message's origin. Nil is lenient, the dialect of every
 	// broker that allows actions.
 	Dialect *fieldtable.Dialect
-	// NoMatchHint is what the plan says if Filter selects nothing.
+	// NoMatchHint replaces the plan's own hints if Filter selects nothing.
 	NoMatchHint string
 	// ID is the action to restore, or "last".
 	ID string

@@ -28,6 +28,7 @@ type selector struct {
 	undecided int
 	chosen    []chosenItem
 	copies    *copyCheck
+	hinter    *sources.Hinter
 }
 
 type chosenItem struct {
@@ -38,6 +39,7 @@ type chosenItem struct {
 func newSelector(ctx context.Context, q *queueRun) *selector {
 	s := &selector{q: q, forecast: forecast{q: q}, plan: newPlan(q.Verb, &q.record)}
 	s.copies = q.copies.check(&q.record)
+	s.hinter = sources.NewHinter(sources.Query{Filter: q.Filter, Dialect: q.Dialect})
 	s.sender.name, s.sender.impersonates = q.broker.User(ctx)
 	if q.Chosen != nil {
 		q.Chosen.reset()
@@ -54,6 +56,9 @@ func (s *selector) unackedLater() int {
 
 func (s *selector) take(ctx context.Context, m archive.Message) error {
 	s.plan.Read++
+	if s.q.Filter != nil {
+		s.hinter.AddMessage(s.q.censor.shown(s.q.filtered(m)))
+	}
 	if s.q.budget.reached(s.selected) {
 		return nil
 	}
@@ -180,11 +185,16 @@ func (s *selector) addNotes(read source.Status) {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("The filter cannot decide %s, with damaged headers, a body that is not JSON or has an unknown encoding, "+
 			"or no time of failure or publishing for $time. They stay.", plural.Of(s.undecided, "message")))
 	}
-	if s.selected+p.Skipped.Total == 0 && q.NoMatchHint != "" {
-		p.Warnings = append(p.Warnings, "Nothing matches: "+q.NoMatchHint+".")
-	}
-	p.Warnings = slices.Concat(p.Warnings, q.Edits.unmatched(p), p.conversions(read.Broker()), p.dropWarnings(),
+	p.Warnings = slices.Concat(p.Warnings, s.hints(), q.Edits.unmatched(p), p.conversions(read.Broker()), p.dropWarnings(),
 		q.holding.warnings(), s.q.earlier.notes(p))
+}
+
+func (s *selector) hints() []string {
+	matched := s.selected+s.plan.Skipped.Total > 0
+	if !matched && s.q.NoMatchHint != "" {
+		return []string{"Nothing matches: " + s.q.NoMatchHint + "."}
+	}
+	return s.hinter.PlanHints(matched).Lines()
 }
 
 // partialRead says what of a queue was not read, or returns "".

@@ -2,7 +2,6 @@ package sources
 
 import (
 	"context"
-	"fmt"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -20,7 +19,7 @@ func SearchForID(text string) string {
 	if !lone || !strings.ContainsAny(word, "0123456789") {
 		return text
 	}
-	search := query.Anywhere(word) + " OR " + query.InBody(word)
+	search := query.Search(word)
 	if _, err := query.Compile(word); err == nil { // it may be the name of a header all the same
 		return word + " OR " + search
 	}
@@ -41,45 +40,42 @@ func (v View) SearchForID(ctx context.Context, text string, d *fieldtable.Dialec
 	if !lone {
 		return "", false
 	}
-	mayMatch := func(filter string) bool {
+
+	probe := func(filter string) (mayMatch, undecided bool) {
 		f, err := query.Compile(filter)
 		if err != nil {
-			return false
+			return false, false
 		}
 		found, err := v.Run(ctx, Query{Filter: f, Dialect: d, Limit: 1, Budget: v.Budget()})
-		return err != nil || len(found.Messages) > 0 || !found.Complete
+		return err != nil || len(found.Messages) > 0 || !found.Complete, found.Damaged > 0
 	}
-	headers, body := query.Anywhere(word), query.InBody(word)
-	switch inHeaders := mayMatch(headers); {
-	case !inHeaders && mayMatch(body):
-		return body, true
-	case inHeaders && v.Kept() <= maxBodyProbe && mayMatch(body+" AND NOT "+headers):
-		return headers + " OR " + body, true
-	}
-	return headers, true
-}
 
-// Hint returns what to tell a user whose query has matched nothing, or "".
-func (q *Query) Hint() string {
-	word, lone := query.Lone(q.written, nil)
-	if !lone {
-		return q.nestedHint()
+	headers := query.Anywhere(word)
+	inHeaders, _ := probe(headers)
+	if inHeaders && v.Kept() > maxBodyProbe {
+		return headers, true
 	}
-	return "a bare word selects the messages that have a header of that name; to search for it, use " + query.Anywhere(word)
-}
 
-// nestedHint is for a name with a dot, which is a header's whole name unless quotes make it a path.
-// Whoever has quoted the whole name means that header.
-func (q *Query) nestedHint() string {
-	if q.Filter == nil {
-		return ""
+	body := query.InBodyAnyCase(word)
+	onlyBody := body
+	if inHeaders {
+		onlyBody += " AND NOT " + headers
 	}
-	for _, key := range q.Filter.Keys() {
-		table, rest, _ := strings.Cut(key, ".")
-		bare := strings.Contains(q.written, key) && !strings.Contains(q.written, key+`"`) && !strings.Contains(q.written, "["+key)
-		if bare && table != "" && rest != "" {
-			return fmt.Sprintf("%s is the name of one header; for a field of the nested table %s, write %q.%s", key, table, table, rest)
+	inBodies, undecided := probe(onlyBody)
+	switch {
+	case !inBodies && !inHeaders && undecided: // the page must say that some bodies could not be searched
+		return query.Search(word), true
+	case !inBodies:
+		return headers, true
+	}
+
+	if exact := query.InBody(word); exact != body && v.Kept() <= maxBodyProbe { // it is easier to read and to edit
+		if inOtherCase, _ := probe(body + " AND NOT " + exact); !inOtherCase {
+			body = exact
 		}
 	}
-	return ""
+	if inHeaders {
+		return headers + " OR " + body, true
+	}
+	return body, true
 }

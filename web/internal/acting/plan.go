@@ -71,7 +71,8 @@ func plan(ctx context.Context, desk *action.Desk, req *params.Request, r action.
 		}
 	}
 	if len(parts) == 0 || parts[0].Chosen.Len() == 0 {
-		return "", action.UsageError(cmp.Or(req.Query.Hint(), "none of these messages is in the queue"))
+		hints := req.View.Hints(ctx, req.Query, sources.Outcome{})
+		return "", action.UsageError(strings.Join(append([]string{"none of these messages is in the queue"}, hints.Lines()...), ". "))
 	}
 	if r.Verb == action.Redrive && (req.Together || req.View.Skips()) {
 		r.Leave = req.View.Leaving()

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 )
@@ -34,7 +35,7 @@ func (q *Queue) Lines(verb string) []string {
 	if q.RestoredID != "" {
 		heading = fmt.Sprintf("Action %s: %s of queue %q in vhost %q.", q.RestoredID, q.RestoredVerb, q.Name, q.VHost)
 	}
-	return slices.Concat([]string{heading}, q.sendLines(verb), q.changeLines(Notable, DropFailureHeader, Routine), q.exceptions())
+	return slices.Concat([]string{heading}, q.sendLines(verb), q.dropLines(), q.changeLines(Notable, Routine), q.exceptions())
 }
 
 // Summary has the lines that matter beside the count and the targets.
@@ -47,7 +48,7 @@ func (q *Queue) Summary(verb string) (lines []string) {
 		lines = q.sendLines(verb)
 	}
 	lines = slices.Concat(lines, q.changeLines(Notable), q.exceptions())
-	if len(q.changeLines(DropFailureHeader)) > 0 {
+	if len(q.dropLines()) > 0 {
 		lines = append(lines, "The headers that record the failure are removed.")
 	}
 	return lines
@@ -87,6 +88,40 @@ func (q *Queue) changeLines(kinds ...ChangeKind) (lines []string) {
 		}
 	}
 	return lines
+}
+
+// dropLines has one line for all the headers that record the failure, or none. It names as many as fit.
+func (q *Queue) dropLines() []string {
+	const lineWidth = 80
+
+	var names []string
+	var counts []int
+	for change, count := range q.Changes {
+		if change.Kind == DropFailureHeader {
+			names = append(names, change.Text)
+			counts = append(counts, count)
+		}
+	}
+	if len(names) <= 1 || q.Count == 0 {
+		return q.changeLines(DropFailureHeader)
+	}
+
+	// Messages of different frameworks have different headers, so the counts do not tell how many have any.
+	messages := plural.Of(slices.Max(counts), "message")
+	if slices.Max(counts) < q.Count {
+		messages = "at least " + messages
+	}
+
+	slices.Sort(names)
+	for shown := len(names); ; shown-- {
+		list := strings.Join(names[:shown], ", ")
+		if shown < len(names) {
+			list += fmt.Sprintf(" and %d more", len(names)-shown)
+		}
+		if line := fmt.Sprintf("drop failure headers %s (%s)", list, messages); len(line) <= lineWidth || shown == 1 {
+			return []string{line}
+		}
+	}
 }
 
 func (q *Queue) exceptions() []string {

@@ -19,6 +19,31 @@ func TestSummaryGoesByTheKindOfAChange(t *testing.T) {
 	}
 }
 
+func TestFailureHeadersAreOneLine(t *testing.T) {
+	const deaths = "x-death x-first-death-exchange x-first-death-queue x-first-death-reason " +
+		"x-last-death-exchange x-last-death-queue x-last-death-reason"
+
+	for _, c := range []struct {
+		headers string
+		count   int
+		want    string
+	}{
+		{"x-death", 5, "drop header x-death (5 messages)"},
+		{"a b", 5, "drop failure headers a, b (at least 5 messages)"},
+		{deaths, 849, "drop failure headers x-death, x-first-death-exchange and 5 more (849 messages)"},
+	} {
+		q := Queue{Count: 849, Changes: map[Change]int{{Notable, "drop header CC"}: 1}}
+		for name := range strings.FieldsSeq(c.headers) {
+			q.Changes[Change{DropFailureHeader, name}] = c.count
+		}
+
+		want := c.want + "\ndrop header CC (1 message)"
+		if got := strings.Join(q.Lines("redrive")[1:], "\n"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestGroupsAreBounded(t *testing.T) {
 	var g Groups
 	for i := range 1000 {

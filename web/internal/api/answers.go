@@ -8,6 +8,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 // wholeScan is the time limit of an answer that has to see every match.
@@ -22,16 +23,14 @@ type matchCount struct {
 	hinted
 }
 
-// hinted is a part of the responses that can be empty.
+// hinted is a part of the responses to a filter.
 type hinted struct {
-	Hint string `json:"hint,omitempty" doc:"if nothing matches: what the filter may have meant"`
+	Hint string `json:"hint,omitempty" doc:"what the filter may have meant, a line for each hint"`
 }
 
-func hintFor(req *params.Request, matched uint64) hinted {
-	if matched > 0 {
-		return hinted{}
-	}
-	return hinted{req.Query.Hint()}
+func hintFor(r *http.Request, req *params.Request, matched, undecided uint64) hinted {
+	found := sources.Outcome{Matched: matched > 0, Decided: undecided == 0}
+	return hinted{req.View.Hints(r.Context(), req.Query, found).String()}
 }
 
 // Count serves the number of messages that match.
@@ -44,7 +43,7 @@ func (a *API) Count(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return Write(w, &matchCount{n.Matched, n.Damaged, newCoverage(covered), hintFor(&req, n.Matched)})
+	return Write(w, &matchCount{n.Matched, n.Damaged, newCoverage(covered), hintFor(r, &req, n.Matched, n.Damaged)})
 }
 
 type valueCounts struct {
@@ -98,7 +97,7 @@ func (a *API) Values(w http.ResponseWriter, r *http.Request) error {
 	})
 	return Write(w, &valueCounts{
 		values, f.Matched, f.Damaged + f.Unreadable, f.Unreadable, f.With, f.Other, f.Bounded, newCoverage(covered),
-		hintFor(&req, f.Matched),
+		hintFor(r, &req, f.Matched, f.Damaged),
 	})
 }
 

@@ -95,9 +95,10 @@ func (a *API) Failures(w http.ResponseWriter, r *http.Request) error {
 			Explanations: convert(g.Explanations, newGroupExplanation), InCommon: convert(g.InCommon, newGroupExplanation),
 		}
 	})
+	hints := req.View.Hints(r.Context(), req.Query, sources.Outcome{Matched: found.Matched > 0})
 	return Write(w, &failureGroups{
 		groups, found.Matched, found.Failed, found.Other, found.Truncated, found.Unrecorded,
-		newCoverage(found.Coverage), found.Explained, hintFor(&req, found.Matched),
+		newCoverage(found.Coverage), found.Explained, hinted{hints.String()},
 	})
 }
 

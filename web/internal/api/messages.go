@@ -66,7 +66,8 @@ func (a *API) Messages(w http.ResponseWriter, r *http.Request) error {
 	if req.Query.Order != nil {
 		end.Undecided, end.Unreadable = p.Damaged+p.Unreadable, p.Unreadable
 	}
-	end.Coverage, end.hinted = newCoverage(covered), hintFor(&req, p.Matched)
+	end.Coverage = newCoverage(covered)
+	end.hinted = hintFor(r, &req, p.Matched, p.Damaged)
 	if r.URL.Query().Get("explain") == "1" {
 		end.Explain = newExplanation(p.Explain, req.Query.Filter.Notes(req.View.Names()))
 	}

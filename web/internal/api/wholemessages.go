@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
@@ -23,6 +24,7 @@ type pageEnd struct {
 	Coverage   coverage `json:"coverage"`
 	// Dialects has the dialect that reads each source on the page, by the "source" of its messages.
 	Dialects map[string]string `json:"dialects"`
+	hinted
 }
 
 // WholeMessages serves the page that Messages would, with each message as in a JSON Lines export. With
@@ -39,6 +41,7 @@ func (a *API) WholeMessages(w http.ResponseWriter, r *http.Request) error {
 	end := pageEnd{
 		Next: string(a.Parser.Next(r.Context(), &req, &p)), End: string(req.CursorAbove(req.View.End())),
 		Unreadable: p.Unreadable, Coverage: newCoverage(covered), Dialects: map[string]string{},
+		hinted: hintFor(r, &req, p.Matched, p.Damaged),
 	}
 	for _, m := range p.Messages {
 		end.Dialects[m.Origin().Source] = req.DialectOf(m).Name()
@@ -55,7 +58,7 @@ func (a *API) WholeMessages(w http.ResponseWriter, r *http.Request) error {
 	req.View = req.View.At(nil) // a slow reader must not keep evicted messages in memory
 	return a.Responder.Stream(w, r, flushBytes, true, func(_ context.Context, out *respond.Streamed) error {
 		w.Header().Set("Content-Type", "application/jsonl")
-		w.Header().Set(pageHeader, string(header))
+		w.Header().Set(pageHeader, strings.ReplaceAll(string(header), "\x7f", `\u007f`)) // JSON allows DEL, and HTTP does not
 		var buf []byte
 		for _, key := range keys {
 			m, size, err := copyOf(req.View, key, out)

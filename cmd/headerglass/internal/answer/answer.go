@@ -8,6 +8,7 @@ import (
 	"errors"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -55,6 +56,9 @@ type Answer struct {
 	groups   []sources.FailureGroup
 	batched  bool
 	replay   replay
+
+	hinter     *sources.Hinter // nil until a view is added
+	remoteHint string          // an explorer's
 }
 
 // ErrEnough ends reading once Rows messages are listed. The answer is complete.
@@ -64,7 +68,29 @@ var ErrEnough = errors.New("enough messages are listed")
 const unlimited = time.Duration(math.MaxInt64)
 
 // Add adds the messages of a view. The error may be ErrEnough.
-func (a *Answer) Add(ctx context.Context, v sources.View) (err error) {
+func (a *Answer) Add(ctx context.Context, v sources.View) error {
+	undecided := a.Undecided
+	err := a.addMatches(ctx, v)
+	if err != nil && !errors.Is(err, ErrEnough) {
+		return err
+	}
+
+	if a.hinter == nil {
+		a.hinter = sources.NewHinter(a.Query)
+	}
+	a.hinter.AddView(ctx, v, sources.Outcome{Matched: !a.Empty(), Decided: a.Undecided == undecided})
+	return err
+}
+
+// Hints returns what the filter may have meant, a line for each hint.
+func (a *Answer) Hints() []string {
+	if a.hinter != nil {
+		return a.hinter.Hints().Lines()
+	}
+	return strings.FieldsFunc(a.remoteHint, func(r rune) bool { return r == '\n' })
+}
+
+func (a *Answer) addMatches(ctx context.Context, v sources.View) (err error) {
 	dialects := v.Dialects()
 	for i, of := range v.Archives() {
 		a.setDialect(of.Origin().Source, dialects[i])

@@ -25,9 +25,34 @@ type counter struct {
 type counted struct {
 	query.Timeline
 	reason string // of failed messages: the first in the alphabet
+	// text is nil for a value, and for a cause of which some counts were spooled. Its template is shown then.
+	text *sharedText
+}
+
+// sharedText is the template of a cause, and the same with the values that all of its messages share.
+type sharedText struct{ template, filled string }
+
+func (t *sharedText) with(other *sharedText) *sharedText {
+	if t == nil || other == nil {
+		return nil
+	}
+	return &sharedText{t.template, query.Cause{Template: t.template}.SharedText(t.filled, other.filled)}
+}
+
+func (t *sharedText) String() string {
+	if t == nil {
+		return ""
+	}
+	return t.filled
 }
 
 func (c *counted) add(other counted) {
+	if c.Count == 0 {
+		c.text = other.text
+	} else {
+		c.text = c.text.with(other.text)
+	}
+
 	c.Add(other.Timeline)
 	if c.reason == "" || (other.reason != "" && other.reason < c.reason) {
 		c.reason = other.reason
@@ -112,7 +137,7 @@ func (c *counter) recount(spool io.Reader) error {
 		}
 		if e := c.table.Add(c.key[:record.KeyBytes], record.Count); e != nil {
 			messages := query.Timeline{Count: record.Count, First: time.Unix(record.First, 0), Last: time.Unix(record.Last, 0)}
-			e.Payload.add(counted{messages, string(c.key[record.KeyBytes:])})
+			e.Payload.add(counted{Timeline: messages, reason: string(c.key[record.KeyBytes:])})
 		}
 	}
 }

@@ -21,7 +21,7 @@ func TestCounterRecountsFromItsTemporaryFile(t *testing.T) {
 	}
 	c, pad := newCounter(10), strings.Repeat("x", 1000)
 	add := func(messages query.Timeline, fields ...string) {
-		if err := c.add(counted{messages, "rejected"}, fields...); err != nil {
+		if err := c.add(counted{Timeline: messages, reason: "rejected"}, fields...); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -40,7 +40,8 @@ func (a *Answer) addGroups(ctx context.Context, v sources.View) error {
 	}
 	for i := 0; i < len(found.Groups) && err == nil; i++ {
 		g := &found.Groups[i]
-		err = a.counts.add(counted{query.Timeline{Count: g.Count, First: g.First, Last: g.Last}, g.Reason},
+		messages := query.Timeline{Count: g.Count, First: g.First, Last: g.Last}
+		err = a.counts.add(counted{Timeline: messages, reason: g.Reason, text: &sharedText{g.Template, g.Text}},
 			g.ID, g.Queue, g.Type, g.Template, g.Site, g.Task, g.Condition, g.Value, g.ValueType, strconv.FormatBool(g.HasValue))
 	}
 	return err
@@ -49,7 +50,7 @@ func (a *Answer) addGroups(ctx context.Context, v sources.View) error {
 // groupOf undoes the key of addGroups.
 func groupOf(e *heavy.Entry[counted]) sources.FailureGroup {
 	f := fieldsOf(e.Key)
-	return sources.FailureGroup{Timeline: e.Payload.Timeline, Cause: query.Cause{
+	return sources.FailureGroup{Timeline: e.Payload.Timeline, Text: e.Payload.text.String(), Cause: query.Cause{
 		Reason: e.Payload.reason, ID: f[0], Queue: f[1], Type: f[2], Template: f[3], Site: f[4], Task: f[5],
 		Condition: f[6], Value: f[7], ValueType: f[8], HasValue: f[9] == "true",
 	}}
@@ -98,16 +99,6 @@ func (a *Answer) groupRows() (names []string, rows [][]cell) {
 	return names, rows
 }
 
-// showInCommon fills the empty explanations of a table, which has no room for a column of what is in common.
-func showInCommon(names []string, rows [][]cell) {
-	from, to := slices.Index(names, "in_common"), slices.Index(names, "explanations")
-	for _, row := range rows {
-		if from >= 0 && to >= 0 && row[from].text != "" {
-			row[to].text = "in common: " + row[from].text
-		}
-	}
-}
-
 func optionalMoment(t time.Time) cell {
 	if t.IsZero() {
 		return cell{null: true}
@@ -138,6 +129,7 @@ func explanations(list []sources.Explanation) (c cell) {
 type remoteGroup struct {
 	Cause                                    string
 	Reason, Queue, Type, Message, Site, Task typedjson.Octets
+	Text                                     typedjson.Octets
 	Value                                    *typedjson.Octets
 	ValueType                                string `json:"value_type"`
 	Filter                                   string
@@ -172,7 +164,7 @@ func (g *remoteGroup) local(byValue bool) sources.FailureGroup {
 		return list
 	}
 	return sources.FailureGroup{
-		Cause: cause, Timeline: query.Timeline{Count: g.Count, First: g.First, Last: g.Last},
+		Cause: cause, Text: string(g.Text), Timeline: query.Timeline{Count: g.Count, First: g.First, Last: g.Last},
 		Insight: sources.Insight{Since: g.Since, Until: g.Until, New: g.New, Explanations: convert(g.Explanations), InCommon: convert(g.InCommon)},
 	}
 }

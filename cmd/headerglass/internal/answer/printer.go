@@ -5,7 +5,6 @@ import (
 	"encoding/csv"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -111,23 +110,16 @@ func (p *Printer) Finish(a *Answer) error {
 }
 
 func (p *Printer) writeTally(a *Answer) error {
+	if a.Failures && p.Format == Table {
+		return p.writeCauses(a)
+	}
+
 	names, rows, err := a.tally()
 	if err != nil {
 		return err
 	}
 	switch p.Format {
 	case Table:
-		showInCommon(names, rows)
-
-		// No terminal is wide enough for these.
-		for _, name := range []string{"filter", "until", "new", "in_common"} {
-			if at := slices.Index(names, name); at >= 0 {
-				names = slices.Delete(names, at, at+1)
-				for i := range rows {
-					rows[i] = slices.Delete(rows[i], at, at+1)
-				}
-			}
-		}
 		p.table = p.newTable(names)
 		for i := 0; i < len(rows) && err == nil; i++ {
 			err = p.table.add(rows[i])

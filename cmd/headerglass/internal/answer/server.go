@@ -55,7 +55,8 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 	}
 	var got struct {
 		Count, Undecided, Other uint64
-		Unreadable              uint64
+		Matched, Unreadable     uint64
+		Hint                    string
 		Truncated, Unrecorded   uint64
 		Bounded, Explained      bool
 		Values                  []remoteValue
@@ -76,7 +77,8 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 	if err := json.NewDecoder(resp.Body).Decode(&got); err != nil || got.Coverage == nil {
 		return sources.Coverage{}, s.notAnExplorer()
 	}
-	a.Matched = got.Count
+	a.Matched = cmp.Or(got.Count, got.Matched)
+	a.remoteHint = got.Hint
 	a.Undecided = got.Undecided - got.Unreadable
 	a.Unreadable = got.Unreadable
 	a.Truncated = got.Truncated
@@ -107,6 +109,7 @@ type remoteValue struct {
 // remotePage is the header Headerglass-Page.
 type remotePage struct {
 	Next, End  string
+	Hint       string
 	Evicted    uint64
 	Unreadable uint64
 	Coverage   remoteCoverage
@@ -164,6 +167,9 @@ func (s *Server) page(ctx context.Context, a *Answer, cursor string) (page remot
 	defer func() { _ = resp.Body.Close() }()
 	if json.Unmarshal([]byte(resp.Header.Get("Headerglass-Page")), &page) != nil {
 		return page, s.notAnExplorer()
+	}
+	if a.listed == 0 { // a later page without matches would explain an empty answer
+		a.remoteHint = page.Hint
 	}
 	// An empty source has an empty end. A request without a cursor would list the newest message first.
 	page.End = cmp.Or(page.End, "0")

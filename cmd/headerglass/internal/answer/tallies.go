@@ -28,6 +28,7 @@ func (a *Answer) addValues(ctx context.Context, v sources.View) error {
 		most = math.MaxInt
 	}
 	f, _, err := v.Values(ctx, a.Query, a.Top, most, unlimited)
+	a.Matched += f.Matched
 	a.Undecided = a.Undecided + f.Damaged
 	a.Unreadable = a.Unreadable + f.Unreadable
 	a.Bounded = a.Bounded || f.Bounded

@@ -1,0 +1,123 @@
+package query
+
+import (
+	"slices"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable"
+)
+
+// instantCheck reads a text as a time before it is compared, such as
+//
+//	instant(eta) > '2026-12-01T09:00:00Z'
+//
+// A timestamp is compared as it is. Any other value is unknown.
+type instantCheck struct{ test predicate }
+
+func (c *instantCheck) holds(s *Scratch, d *datum) truths {
+	const nanosecondScale = 9
+
+	if d.class == classTime {
+		return c.test.holds(s, d)
+	}
+	if d.class != classText {
+		return isUnknown
+	}
+	at, ok := parseTime(string(d.bytes))
+	if !ok {
+		return isUnknown
+	}
+
+	s.instant = datum{class: classTime, int: at.UnixNano(), scale: nanosecondScale}
+	if !time.Unix(0, at.UnixNano()).Equal(at) { // the years 1 and 9999 are common, and overflow
+		s.instant = datum{class: classTime, int: at.Unix()}
+	}
+	return c.test.holds(s, &s.instant)
+}
+
+func (*instantCheck) absent() truths { return isUnknown }
+
+func (*instantCheck) tag(byte, *fieldtable.Dialect) truths { return anyTruth }
+
+func (c *instantCheck) append(dst []byte, left string) []byte {
+	return c.test.append(dst, "instant("+left+")")
+}
+
+func (p *parser) instant() (node, *Error) {
+	first := p.tok
+	c, err := p.operand()
+	if err != nil {
+		return nil, err
+	}
+	if c.body != nil && len(c.body.steps) == 0 {
+		return nil, errorAt(first, "The body is not a time; name a field of it, as in instant($body.eta).")
+	}
+	if err := p.expect(")", "after the name"); err != nil {
+		return nil, err
+	}
+
+	operator := p.tok
+	parsed, err := p.condition(c)
+	if err != nil {
+		return nil, err
+	}
+	if parsed != node(c) || !comparesTimes(c.test) {
+		return nil, errorAt(operator, "Expected a comparison with a time, as in instant(eta) > '2026-01-31T18:00:00Z'.")
+	}
+
+	c.test = &instantCheck{c.test}
+	return c.finish(), nil
+}
+
+// comparedLiterals returns what a comparison, BETWEEN or IN compares with.
+func comparedLiterals(p predicate) []literal {
+	switch p := p.(type) {
+	case *comparison:
+		return []literal{p.to}
+	case *betweenBounds:
+		return []literal{p.low, p.high}
+	case *inList:
+		return p.values
+	}
+	return nil
+}
+
+func comparesTimes(p predicate) bool {
+	literals := comparedLiterals(p)
+	return len(literals) > 0 && !slices.ContainsFunc(literals, func(l literal) bool { return !l.isTime })
+}
+
+// mayCompareTimeAsText reports whether c compares a time with a value that can be text.
+func (c *condition) mayCompareTimeAsText() bool {
+	wholeBody := c.body != nil && len(c.body.steps) == 0
+	return comparesTimes(c.test) && !wholeBody && (c.prop == nil || c.prop.kind == propertyText)
+}
+
+// TimesAsText returns a filter for each condition that compares a time with what may be text. It matches the messages
+// for which that misleads: instant() decides otherwise, or texts of different time zones are ordered.
+func (q *Filter) TimesAsText() (probes []*Filter) {
+	const withOffset = `'^\d{4}-.*:.*[+-]\d\d:\d\d$'`
+
+	visit(q.root, func(c *condition) {
+		if !c.mayCompareTimeAsText() {
+			return
+		}
+
+		operand := c.operand()
+		asText := string(c.append(nil))
+		asInstant := string(c.with(&instantCheck{c.test}).append(nil))
+		probe := asText + " AND NOT " + asInstant + " OR " + asInstant + " AND NOT " + asText
+		if _, between := c.test.(*betweenBounds); between || isOrdering(c.test) {
+			offset := comparedLiterals(c.test)[0].time.Format("-07:00")
+			probe += " OR " + operand + " MATCHES " + withOffset + " AND " + operand + " NOT LIKE " + Text("%"+offset)
+		}
+		if c.prop == nil && c.also == nil { // the header schemas then rule out timestamps without a scan
+			probe = "type(" + operand + ") = string AND (" + probe + ")"
+		}
+
+		if f, err := Compile(probe); err == nil {
+			probes = append(probes, f)
+		}
+	})
+	return probes
+}

@@ -1,0 +1,259 @@
+package query
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/nearest"
+)
+
+// Evidence is what is known about the messages that a filter was applied to.
+type Evidence struct {
+	// Names are the header names of all of them, and BodyPaths the body fields of some.
+	Names     []archive.KeyCount
+	BodyPaths []string
+	// Written is the filter as it was typed, if that is known.
+	Written string
+	// Streamed says that they were read once and are not stored.
+	Streamed bool
+	// Matched says that the filter has matched, so only likely mistakes are worth a note.
+	Matched bool
+	// EveryName asks for a note on a missing header even if there is nothing to suggest instead.
+	EveryName bool
+	// TimesAsText says that a filter of [Filter.TimesAsText] has matched.
+	TimesAsText bool
+}
+
+// NearMisses returns what the filter may have meant, given the evidence.
+func (q *Filter) NearMisses(e Evidence) []Note {
+	notes := q.nameNotes(e)
+	if e.TimesAsText {
+		notes = slices.Insert(notes, 0, q.instantNote())
+	}
+	if !e.Matched {
+		notes = slices.Concat(notes, q.bodyPathNotes(e), q.searchNotes(e), q.bodyCaseNotes(), q.numberNotes())
+	}
+	return notes[:min(len(notes), maxNotes)]
+}
+
+// NamesBody reports whether the filter names $body or a field of it.
+func (q *Filter) NamesBody() (named bool) {
+	visit(q.root, func(c *condition) { named = named || c.body != nil })
+	return named
+}
+
+// rewritten returns the filter with its conditions edited, as a list that is empty unless the result is valid.
+func (q *Filter) rewritten(edit func(*condition)) []string {
+	root, _, invalid := parse(q.text)
+	if invalid != nil {
+		return nil
+	}
+
+	visit(root, edit)
+	edited, err := Compile(string(root.append(nil)))
+	if err != nil || edited.text == q.text {
+		return nil
+	}
+	return []string{edited.text}
+}
+
+// withOperand returns the filter with another operand in place of a header, whose steps are kept.
+func (q *Filter) withOperand(header, operand string) []string {
+	return q.rewritten(func(c *condition) {
+		if c.prop != nil || c.path.name != header {
+			return
+		}
+		if other, _, err := parseOperand(string(c.path.steps.append([]byte(operand)))); err == nil {
+			other.test = c.test
+			*c = *other
+		}
+	})
+}
+
+// meantOperand returns what a name that is no header's stands for, with a sentence that says so, or "".
+func meantOperand(c *condition, e Evidence) (operand, sentence string) {
+	name := c.path.name
+	first, rest, dotted := strings.Cut(name, ".")
+	section := strings.ToLower(first)
+	header := func(name string) int {
+		return slices.IndexFunc(e.Names, func(k archive.KeyCount) bool { return strings.EqualFold(k.Key, name) })
+	}
+
+	if header(name) >= 0 {
+		return "", "Header names are case-sensitive."
+	}
+	if dotted && (strings.Contains(e.Written, `"`+name+`"`) || strings.Contains(e.Written, "["+name+"]")) {
+		return "", "" // whoever quotes the whole name means one header
+	}
+	if i := header(first); dotted && i >= 0 && e.Names[i].Tags['A']+e.Names[i].Tags['F'] > 0 {
+		return nestedOperand(e.Names[i], rest)
+	}
+	if section == "body" || section == "payload" {
+		return "$body" + name[len(first):], "The body is $body."
+	}
+	if i := header(rest); dotted && i >= 0 && (section == "headers" || section == "header") {
+		return Name([]byte(e.Names[i].Key)), "A header needs no prefix."
+	}
+	if property := nearestProperty(name); property != "" {
+		return property, "The property is " + property + "."
+	}
+	if field := bodyFieldNamed(name, e.BodyPaths); field != "" {
+		return field, "The body has a field " + field + "."
+	}
+	if dotted && first != "" && len(e.Names) == 0 {
+		return nestedOperand(archive.KeyCount{Key: first}, rest)
+	}
+	return "", ""
+}
+
+func nestedOperand(header archive.KeyCount, field string) (operand, sentence string) {
+	operand = string(appendQuoted(nil, header.Key))
+	if header.Tags['A'] > header.Tags['F'] {
+		operand += "[*]"
+	}
+	operand += "." + field
+	return operand, "For a field of a nested table, write " + operand + "."
+}
+
+// nearestProperty accepts the spellings of client libraries, such as CorrelationId and properties.appId.
+func nearestProperty(name string) string {
+	const lettersPerTypo = 8
+
+	section, rest, _ := strings.Cut(name, ".")
+	if slices.Contains([]string{"p", "props", "properties", "basicproperties", "fields", "envelope"}, fold(section)) {
+		name = rest
+	}
+
+	name = fold(name)
+	for _, p := range properties() {
+		if nearest.Distance(name, fold(p.name)) <= len(name)/lettersPerTypo {
+			return "$" + p.name
+		}
+	}
+	return ""
+}
+
+// bodyFieldNamed returns the path that is a name but for case and punctuation, or else one that ends in it.
+func bodyFieldNamed(name string, paths []string) (found string) {
+	anyElement := strings.NewReplacer("[0]", "[*]")
+	noElement := strings.NewReplacer("[0]", "", "[*]", "")
+
+	name = fold(noElement.Replace(name))
+	for _, path := range paths {
+		plain := noElement.Replace(strings.TrimPrefix(path, "$body"))
+		if fold(plain) == name {
+			return anyElement.Replace(path)
+		}
+		if found == "" && fold(plain[strings.LastIndexByte(plain, '.')+1:]) == name {
+			found = anyElement.Replace(path)
+		}
+	}
+	return found
+}
+
+func (q *Filter) bodyPathNotes(e Evidence) (notes []Note) {
+	noted := map[string]bool{}
+	visit(q.root, func(c *condition) {
+		written := c.operand()
+		if c.body == nil || len(c.body.steps) == 0 || noted[written] || slices.Contains(e.BodyPaths, written) {
+			return
+		}
+		noted[written] = true
+
+		field := bodyFieldNamed(strings.TrimPrefix(written, "$body"), e.BodyPaths)
+		if field == "" || field == written {
+			return
+		}
+		notes = append(notes, Note{Text: "The body has a field " + field + ".", Readings: q.rewritten(func(other *condition) {
+			if other.operand() == written {
+				other.prop = &property{name: field[len("$"):]}
+			}
+		})})
+	})
+	return notes
+}
+
+// bodyCaseNotes are for $body CONTAINS, which unlike anywhere() is case-sensitive.
+func (q *Filter) bodyCaseNotes() []Note {
+	const containsPieces = 3 // before, between and after two %
+
+	readings := q.rewritten(func(c *condition) {
+		like, ok := c.test.(*likePattern)
+		if !ok || like.not || c.body == nil || len(like.pieces) != containsPieces {
+			return
+		}
+
+		text := string(like.pieces[1].text)
+		contains, _ := containingPattern([]byte(text))
+		if string(contains) != string(like.pattern.text) || InBodyAnyCase(text) == InBody(text) {
+			return
+		}
+		if anyCase, _, err := parse(InBodyAnyCase(text)); err == nil {
+			visit(anyCase, func(other *condition) { c.test = other.test })
+		}
+	})
+	if readings == nil {
+		return nil
+	}
+	return []Note{{Text: "CONTAINS and LIKE are case-sensitive.", Readings: readings}}
+}
+
+func (q *Filter) instantNote() Note {
+	return Note{
+		Text: "Texts are compared character by character, even if they hold times. instant() compares instants, across time zones.",
+		Readings: q.rewritten(func(c *condition) {
+			if c.mayCompareTimeAsText() {
+				c.test = &instantCheck{c.test}
+			}
+		}),
+	}
+}
+
+// searchedTexts returns the texts of the anywhere() conditions that are not negated.
+func searchedTexts(n node) (texts []string) {
+	switch n := n.(type) {
+	case *everywhere:
+		return []string{n.text}
+	case *junction:
+		for _, of := range n.written {
+			texts = append(texts, searchedTexts(of)...)
+		}
+	}
+	return texts
+}
+
+// searchNotes are for a filter with anywhere(), whose text may be a mistyped name, or in a body.
+func (q *Filter) searchNotes(e Evidence) (notes []Note) {
+	texts := searchedTexts(q.root)
+	if len(texts) == 0 {
+		return nil
+	}
+
+	if named, err := Compile(texts[0]); err == nil && (q.text == Anywhere(texts[0]) || q.isSearchFor(texts[0])) {
+		for _, n := range named.nameNotes(Evidence{Names: e.Names, Streamed: e.Streamed, Matched: true}) {
+			if len(n.Readings) > 0 {
+				notes = append(notes, n)
+			}
+		}
+	}
+	if q.NamesBody() {
+		return notes
+	}
+
+	var pairs []string
+	for _, text := range texts {
+		pairs = append(pairs, Anywhere(text), "("+Search(text)+")")
+	}
+	note := Note{Text: "Bodies were not searched: anywhere() reads headers and properties."}
+	if wider, err := Compile(strings.NewReplacer(pairs...).Replace(q.text)); err == nil {
+		note.Readings = []string{wider.text}
+	}
+	return append(notes, note)
+}
+
+// isSearchFor reports whether the filter has a search for text as one of its alternatives, as that for a pasted id has.
+func (q *Filter) isSearchFor(text string) bool {
+	either, ok := q.root.(*junction)
+	return ok && either.or && slices.Contains(searchedTexts(either), text)
+}

@@ -1,0 +1,243 @@
+package sources
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/query"
+)
+
+// Hints say what a filter may have meant. The page, the API, commands and plans all get them from a [Hinter].
+// A hint never changes what a filter selects.
+type Hints []query.Note
+
+// Lines returns each hint as one line of text.
+func (hints Hints) Lines() (lines []string) {
+	for _, hint := range hints {
+		line := hint.Text
+		for i, filter := range hint.Readings {
+			if i == 0 {
+				line += " Did you mean: " + filter
+			} else {
+				line += "  Or: " + filter
+			}
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+func (hints Hints) String() string { return strings.Join(hints.Lines(), "\n") }
+
+// Outcome is what a query has found.
+type Outcome struct {
+	Matched bool
+	// Decided says that no message is undecided, which spares the search for truncated bodies.
+	Decided bool
+}
+
+const (
+	sampledBodies     = 20
+	sampledBodyFields = 200
+	// longestSuggestion keeps hints small enough for a response header.
+	longestSuggestion = 1000
+)
+
+// Hinter collects the evidence for hints from messages that are read in parts. One goroutine uses it at a time.
+type Hinter struct {
+	query  Query
+	filter *query.Filter // as it was written; nil if there is nothing to hint at
+	keys   []string
+	probes []*query.Filter
+
+	evidence query.Evidence
+	names    nameTotals
+	messages uint64
+	sampled  int
+	scratch  query.Scratch
+
+	truncated     uint64
+	moreTruncated bool // counting them has timed out
+}
+
+// NewHinter returns a Hinter for the filter of q.
+func NewHinter(q Query) *Hinter {
+	h := &Hinter{query: q, evidence: query.Evidence{Written: q.written, Streamed: true}}
+
+	filter := q.Filter
+	if q.written != "" || q.Clock != nil { // a suggestion must not repeat the cause or the time range
+		filter, _ = query.Compile(q.written)
+	}
+	if filter != nil && !filter.MatchesAll() {
+		h.filter = filter
+		h.keys = filter.Keys()
+		h.probes = filter.TimesAsText()
+	}
+	return h
+}
+
+// Hints returns the hints for a query that has run on v.
+func (v View) Hints(ctx context.Context, q Query, found Outcome) Hints {
+	h := NewHinter(q)
+	h.evidence.Streamed = false
+	h.AddView(ctx, v, found)
+	return h.Hints()
+}
+
+// Hint returns what can be said of a query without matches from its text alone, or "". [View.Hints] knows more.
+func (q *Query) Hint() string { return NewHinter(*q).Hints().String() }
+
+// AddView adds messages on which the query has run. It takes at most the time of one page.
+func (h *Hinter) AddView(ctx context.Context, v View, found Outcome) {
+	h.evidence.Matched = h.evidence.Matched || found.Matched
+	if h.filter == nil {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, v.Budget())
+	defer cancel()
+
+	h.messages += v.Kept()
+	if len(h.keys) > 0 || !h.evidence.Matched {
+		h.names.add(v.Names())
+	}
+	if h.wantsBody() {
+		sample, _ := v.look(ctx, v.set.all, Request{PageRequest: query.PageRequest{Limit: sampledBodies}}) // hints can do without
+		for _, m := range sample.Messages {
+			h.addBody(m)
+		}
+	}
+
+	r := h.query.request()
+	r.IncludeDamaged = false
+	r.Limit = 1
+	r.Budget = v.Budget()
+	h.probeTimes(func(probe *query.Filter) bool {
+		p, err := v.look(ctx, probe, r)
+		return err != nil || len(p.Messages) > 0 || !p.Complete // the warning is true even if no example was found in time
+	})
+
+	if !h.evidence.Matched && !found.Decided && h.filter.NamesBody() {
+		h.countTruncated(ctx, v)
+	}
+}
+
+// AddMessage adds one message with its whole body.
+func (h *Hinter) AddMessage(m archive.Message) {
+	if h.filter == nil {
+		return
+	}
+
+	h.messages++
+	encoded, _ := m.Unwrapped().HeaderTable()
+	dialect := h.query.Dialect
+	if dialect == nil {
+		dialect = fieldtable.Lenient()
+	}
+	for fields := fieldtable.View(encoded, dialect).Scan(); fields.Next(); {
+		if _, known := h.names.at[string(fields.Name())]; !known {
+			value := fields.Value()
+			h.names.add([]archive.KeyCount{{Key: string(fields.Name()), Count: 1, Tags: map[byte]uint64{value.Tag(): 1}}})
+		}
+	}
+
+	if h.wantsBody() {
+		h.addBody(m)
+	}
+	h.probeTimes(func(probe *query.Filter) bool { return probe.Match(m, dialect, &h.scratch) == query.Yes })
+}
+
+func (h *Hinter) probeTimes(matches func(*query.Filter) bool) {
+	h.evidence.TimesAsText = h.evidence.TimesAsText || slices.ContainsFunc(h.probes, matches)
+}
+
+// wantsBody reports whether the fields of another body could explain a name in the filter.
+func (h *Hinter) wantsBody() bool {
+	if h.sampled >= sampledBodies {
+		return false
+	}
+
+	missing := func(key string) bool {
+		_, known := h.names.at[key]
+		return !known
+	}
+	return slices.ContainsFunc(h.keys, missing) || (!h.evidence.Matched && h.filter.NamesBody())
+}
+
+func (h *Hinter) addBody(m archive.Message) {
+	h.sampled++
+	fields, _ := query.BodyFields(m.Unwrapped(), sampledBodyFields)
+	for _, field := range fields {
+		h.evidence.BodyPaths = append(h.evidence.BodyPaths, field.Path)
+	}
+}
+
+// countTruncated counts the undecided messages of which only a part of the body is stored.
+func (h *Hinter) countTruncated(ctx context.Context, v View) {
+	r := h.query.whole()
+	r.IncludeDamaged = true
+	r.Ascending = true
+	r.Limit = maxLook
+	r.Budget = v.Budget()
+	r.Over = make(Position, len(v.members))
+
+	for r.Over != nil {
+		p, err := v.look(ctx, h.query.Filter, r)
+		if err != nil {
+			h.moreTruncated = true
+			return
+		}
+
+		for _, m := range p.Messages {
+			if uint64(len(m.Body())) < m.BodySize() {
+				h.truncated++
+			}
+		}
+		r.Over = p.Next
+	}
+}
+
+// Hints returns the hints for the views that were added. Beside matches, it has only likely mistakes.
+func (h *Hinter) Hints() Hints { return h.hints(!h.evidence.Matched) }
+
+// PlanHints is Hints for an action. It names every header that no message has, because a test for the absence of
+// one selects the whole queue.
+func (h *Hinter) PlanHints(matched bool) Hints {
+	h.evidence.Matched = matched
+	return h.hints(true)
+}
+
+func (h *Hinter) hints(everyName bool) Hints {
+	if h.filter == nil {
+		if word, lone := query.Lone(h.query.written, nil); lone { // such as 4711, which is not even a valid name
+			return Hints{{Text: "A bare word is not searched for here.", Readings: []string{query.Search(word)}}}
+		}
+		return nil
+	}
+
+	e := h.evidence
+	e.Names = h.names.all
+	e.EveryName = everyName && h.messages > 0
+	hints := h.filter.NearMisses(e)
+	for i := range hints {
+		hints[i].Readings = slices.DeleteFunc(hints[i].Readings, func(filter string) bool { return len(filter) > longestSuggestion })
+	}
+
+	if h.truncated > 0 && !e.Matched {
+		hints = append(hints, h.truncatedHint())
+	}
+	return hints
+}
+
+func (h *Hinter) truncatedHint() query.Note {
+	text := plural.Of(h.truncated, "message") + plural.Verb(h.truncated, " has", " have") +
+		" a truncated body, and may match in the part that is not stored. Read the queue again with a higher body limit."
+	if h.moreTruncated {
+		text = "At least " + text
+	}
+	return query.Note{Text: text}
+}
