@@ -21,7 +21,7 @@ func TestURLFormBecomesFlags(t *testing.T) {
 	parser, err := newParser(&cli{}, nil)
 	noError(t, err)
 
-	for typed, want := range map[string]string{
+	for typed, want := range map[string]string{ // #nosec G101 -- made-up passwords
 		"amqp://h q":                            "--amqp amqp://h --queue q",
 		"--pick amqp://h query":                 "--pick --amqp amqp://h --queue query",
 		"query amqps://h q -q=a=1":              "query --amqp amqps://h --queue q --q=a=1",
@@ -47,7 +47,7 @@ func TestURLFormBecomesFlags(t *testing.T) {
 func TestManagementURLGetsTheCommandThatWasMeant(t *testing.T) {
 	t.Parallel()
 	const page = "http://h:15672/#/queues/%2F/orders"
-	const meant = "'amqp://USER:PASSWORD@h:5672/%2F'"
+	const meant = "'amqp://USER:PASSWORD@h:5672/%2F'" // #nosec G101 -- placeholders
 
 	for _, tc := range [][2]string{
 		{page, meant + " orders"},
