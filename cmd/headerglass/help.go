@@ -22,7 +22,7 @@ type helpCmd struct {
 func (c *helpCmd) Run(kctx *kong.Context, std stdio) error {
 	name := strings.ReplaceAll(strings.ToLower(strings.TrimSuffix(c.Page, ".md")), " ", "-")
 	if page, ok := manual.Markdown(name); ok {
-		_, err := std.out.Write(regexp.MustCompile(`(?m)^<!--.*-->\n`).ReplaceAll(page, nil))
+		_, err := std.out.Write(forTerminal(page))
 		return err
 	}
 	if slices.ContainsFunc(kctx.Model.Children, func(n *kong.Node) bool { return n.Name == name }) {
@@ -30,6 +30,16 @@ func (c *helpCmd) Run(kctx *kong.Context, std stdio) error {
 	}
 	return usageError{fmt.Sprintf("the manual has no page %q; did you mean %q? headerglass help lists the pages",
 		c.Page, nearest.To(name, manual.Names()))}
+}
+
+// forTerminal removes the lines of a page that are only a comment or a picture.
+func forTerminal(page []byte) []byte {
+	const (
+		comment = `<!--.*-->\n`
+		picture = `!\[[^\]]*\]\([^)]*\)\n\n?`
+	)
+
+	return regexp.MustCompile(`(?m)^(`+comment+`|`+picture+`)`).ReplaceAll(page, nil)
 }
 
 // printUsage prints the usage of a command, or of the program if there is none.
@@ -50,7 +60,7 @@ func examples(command string) []string {
 		"": {"demo", exampleBroker, exampleURL + " orders.dlq", "help getting-started"},
 		"serve": {
 			exampleURL + " orders.dlq",
-			"--amqp " + exampleURL + " --queue orders.dlq --mode drain --history ./history",
+			exampleURL + " orders.dlq --mode drain --history ./history",
 			exampleURL + " --exchange orders --binding 'order.#'",
 		},
 		"demo":   {"demo", "demo --single --rate 1000"},
@@ -144,6 +154,11 @@ func aboutEnv(command *kong.Node) string {
 
 func flagsWithoutVariable(command *kong.Node) (names []string) {
 	for _, f := range command.Flags {
+		// publish reads this variable itself, because it may also hold the risks of serve.
+		if command.Name == "publish" && f.Name == "accept" {
+			continue
+		}
+
 		if len(f.Envs) == 0 || f.Envs[0] == "-" {
 			names = append(names, "--"+f.Name)
 		}

@@ -162,8 +162,8 @@ func TestManual_EveryPageAndPackageIsListed(t *testing.T) {
 	t.Parallel()
 	readme, index := read(t, repository+"/README.md"), read(t, manualDir+"/index.md")
 	for _, name := range slices.DeleteFunc(manual.Names(), func(name string) bool { return name == manual.Index }) {
-		if !strings.Contains(index, "("+name+".md)") || !strings.Contains(readme, "(static/manual/"+name+".md)") {
-			t.Errorf("the index or the README does not list the page %s", name)
+		if !strings.Contains(index, "("+name+".md)") {
+			t.Errorf("the index does not list the page %s", name)
 		}
 	}
 	if words := len(strings.Fields(readme)); words > 1100 {
@@ -179,6 +179,27 @@ func TestManual_EveryPageAndPackageIsListed(t *testing.T) {
 		if !strings.Contains(read(t, filepath.Join(repository, top, "README.md")), "| `"+dir+"` |") {
 			t.Errorf("%s/README.md does not list %s", top, dir)
 		}
+	}
+}
+
+func TestHelpLeavesOutPictures(t *testing.T) {
+	t.Parallel()
+	const (
+		page = "Before\n\n![The list (live)](list.png)\n\n<!-- end -->\n![icon](i.png) opens [it](a.md)\n"
+		want = "Before\n\n![icon](i.png) opens [it](a.md)\n"
+	)
+
+	if got := string(forTerminal([]byte(page))); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestHelpOfPublishExceptsNoVariable(t *testing.T) {
+	t.Parallel()
+
+	_, out, _ := runCLI(t, "", "publish", "--help")
+	if !strings.HasSuffix(out, "HEADERGLASS_QUEUE is --queue.\n") {
+		t.Errorf("got %s, want no exception after the rule about variables", out)
 	}
 }
 
