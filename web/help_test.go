@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"flag"
 	"fmt"
-	"maps"
 	"net/http"
 	"os"
 	"regexp"
@@ -83,63 +82,43 @@ func TestHelp_ErrorsAndWarningsLinkToTheirSection(t *testing.T) {
 	f.get("/m/99", "Accept", "text/html").want(http.StatusNotFound).wantText(`href="/help/http-api#routes"`)
 }
 
-// routeTable lists pages, downloads and the API apart. Parameters that several routes share are named as a set.
+// routeTable lists the routes. Their parameters are in the OpenAPI document.
 func routeTable(t *testing.T) string {
-	sets := []struct{ name, members string }{
-		{"filter", "q filter and tz from to time dialect"}, {"cause", "cause left"}, {"paging", "before after limit sort damaged"},
-		{"panel", "facet find steps"}, {"message", "order each at skip hex b body tab lang view"},
-	}
-	quoted := func(names []string) string { return "`" + strings.Join(names, "`, `") + "`" }
-	tables := map[string]string{}
-	f := newFixture(t)
-	document, _ := f.saidOpenAPI()
-	for _, r := range slices.DeleteFunc(f.routes(), func(r route) bool { return r.answers == "" }) {
-		section := "Pages"
+	var table strings.Builder
+	var exports, pages []string
+
+	for _, r := range newFixture(t).routes() {
+		path := "`" + r.path + "`"
+		forPrograms := strings.HasPrefix(r.path, "/api/") || slices.Contains([]string{"/live", "/healthz", "/readyz", "/metrics"}, r.path)
+
 		switch {
-		case strings.HasPrefix(r.path, "/api/"), slices.Contains([]string{"/live", "/healthz", "/readyz", "/metrics"}, r.path):
-			section = "For programs"
-		case strings.Contains(r.path, "."):
-			section = "Downloads"
-		}
-		operations := document.Paths.Value(r.path).Operations()
-		for _, method := range slices.Sorted(maps.Keys(operations)) {
-			var names, cells []string
-			for _, p := range operations[method].Parameters {
-				if p.Value.In == "query" {
-					names = append(names, p.Value.Name)
-				}
-			}
-			for _, set := range sets {
-				members := strings.Fields(set.members)
-				others := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(members, name) })
-				if len(others) == len(names)-len(members) {
-					names, cells = others, append(cells, "*"+set.name+"*")
-				}
-			}
-			if len(names) > 0 {
-				cells = append(cells, quoted(names))
-			}
-			tables[section] += fmt.Sprintf("| `%s %s` | %s | %s |\n", method, r.path, operations[method].Summary, strings.Join(cells, ", "))
+		case r.answers == "":
+		case strings.HasPrefix(r.path, "/export."):
+			exports = append(exports, path)
+		case forPrograms || strings.Contains(r.path, "."):
+			fmt.Fprintf(&table, "| %s | %s |\n", path, r.answers)
+		default:
+			pages = append(pages, path)
 		}
 	}
-	text := "A name in italics stands for a set of parameters:\n\n| Set | Parameters |\n|---|---|\n"
-	for _, set := range sets {
-		text += "| *" + set.name + "* | " + quoted(strings.Fields(set.members)) + " |\n"
-	}
-	for _, section := range []string{"For programs", "Downloads", "Pages"} {
-		text += "\n### " + section + "\n\n| Route | Response | Parameters |\n|---|---|---|\n" + tables[section]
-	}
-	return text
+
+	return "| Route | Response |\n|---|---|\n" + table.String() +
+		"| " + strings.Join(exports, ", ") + " | An export of the matching messages |\n" +
+		"| " + strings.Join(pages, ", ") + " | Pages for browsers |\n"
 }
 
 func TestManual_RoutesAndMetricsAreCurrent(t *testing.T) {
 	const path = "../static/manual/http-api.md"
-	metricTable := "| Metric | Labels | Meaning |\n|---|---|---|\n"
+	metricTable := "| Metric | Meaning |\n|---|---|\n"
 	for _, m := range metrics.Descriptions() {
-		metricTable += fmt.Sprintf("| `%s` | %s | %s |\n", m.Name, strings.Join(m.Labels, ", "), m.Help)
+		series := m.Name
+		if len(m.Labels) > 0 {
+			series += "{" + strings.Join(m.Labels, ",") + "}"
+		}
+		metricTable += fmt.Sprintf("| `%s` | %s |\n", series, m.Help)
 	}
 	for _, name := range regexp.MustCompile(`(?m)^# HELP (headerglass_\w+)`).FindAllSubmatch(newFixture(t).get("/metrics").body, -1) {
-		if !strings.Contains(metricTable, "`"+string(name[1])+"`") {
+		if !regexp.MustCompile("`" + string(name[1]) + "[`{]").MatchString(metricTable) {
 			t.Errorf("%s has no description", name[1])
 		}
 	}

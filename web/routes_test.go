@@ -6,26 +6,19 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 	"testing"
 )
 
-// The generated table of routes names each parameter; the rest of the page must explain it.
-func TestManualExplainsEveryParameter(t *testing.T) {
-	page, err := os.ReadFile("../static/manual/http-api.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, prose, _ := strings.Cut(string(page), "<!-- end -->")
+// The manual refers to the OpenAPI document for the meaning of parameters.
+func TestOpenAPIExplainsEveryParameter(t *testing.T) {
 	document, _ := newFixture(t).saidOpenAPI()
 	for path, item := range document.Paths.Map() {
 		for _, operation := range item.Operations() {
 			for _, p := range operation.Parameters {
-				named := regexp.MustCompile("[`?&]" + regexp.QuoteMeta(p.Value.Name) + "[`=]")
-				if p.Value.In == "query" && !named.MatchString(prose) {
-					t.Errorf("the manual does not explain the parameter %s of %s", p.Value.Name, path)
+				if p.Value.Description == "" {
+					t.Errorf("the document does not explain the parameter %s of %s", p.Value.Name, path)
 				}
 			}
 		}

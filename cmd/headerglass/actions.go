@@ -25,7 +25,7 @@ import (
 type actionFlags struct {
 	journalFlag
 	Limit  int     `placeholder:"N" help:"Act on the first N messages only." env:"-"`
-	Rate   float64 `placeholder:"N" help:"Maximum messages per second." env:"-"`
+	Rate   float64 `placeholder:"N" help:"Maximum messages per second; 0 for no limit." env:"-"`
 	DryRun bool    `help:"Print the plan, and change nothing."`
 	Yes    bool    `help:"Do not ask for confirmation. Required without a terminal." env:"-"`
 	Vhost  string  `group:"Broker:" placeholder:"NAME" help:"Virtual host; overrides the one in the URL." env:"-"`
@@ -50,7 +50,7 @@ type redriveCmd struct {
 	Set       []string      `placeholder:"NAME=VALUE" help:"Set a header. It keeps its type unless one is named, as in retries:int32=0. Repeatable." sep:"none" env:"-"`
 	Unset     []string      `placeholder:"NAME" help:"Remove a header, or a property such as $$user_id. Repeatable." sep:"none" env:"-"`
 	Trial     int           `placeholder:"N" help:"Send N of the messages first, and the rest only if they are consumed and none comes back." env:"-"`
-	TrialWait time.Duration `default:"${trial_wait}" placeholder:"DURATION" help:"How long a trial watches for its messages." env:"-"`
+	TrialWait time.Duration `default:"${trial_wait}" placeholder:"DURATION" help:"How long a trial watches for its messages (${default})." env:"-"`
 }
 
 type moveCmd struct {

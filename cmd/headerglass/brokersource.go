@@ -26,7 +26,7 @@ type brokerSource struct {
 	Stream          string   `group:"Broker:" placeholder:"NAME" help:"Stream to read, from --offset to its end."`
 	Offset          string   `group:"Broker:" placeholder:"WHERE" help:"Where to start in a stream: first (the default), last, next, an offset, an RFC 3339 time, or an age such as 15m."`
 	Exchange        string   `group:"Broker:" placeholder:"NAME" help:"Exchange to copy messages from, until an interrupt."`
-	Binding         []string `group:"Broker:" placeholder:"KEY" help:"Binding key for --exchange (by default #). Repeatable." sep:"none"`
+	Binding         []string `group:"Broker:" placeholder:"KEY" help:"Binding key for --exchange (by default #, which matches everything on a topic exchange). Repeatable." sep:"none"`
 	Window          window   `group:"Broker:" placeholder:"N" help:"Maximum number of messages to read from a queue: 1 to 65535, or all (the default)."`
 	accessToBroker
 
@@ -36,9 +36,9 @@ type brokerSource struct {
 // accessToBroker is how a command that ends by itself reaches a broker, and which risks it may take.
 type accessToBroker struct {
 	connectionFlags       `group:"Broker:"`
-	Management            secret        `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, or @FILE; auto looks for it on the broker's host. It tells a queue's delivery limit and the broker's memory."`
-	AcceptRedeliveryCount bool          `group:"Broker:" help:"Allow reading a quorum queue, where each read counts toward the delivery limit."`
-	Accept                []source.Risk `group:"Broker:" placeholder:"RISK" help:"Continue in spite of a risk that the preflight check names. Repeatable."`
+	Management            secret        `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672, or @FILE; auto looks for it on the broker's host, and off does not. Enables the queue list, patterns, copies of queues and a fuller preflight check."`
+	AcceptRedeliveryCount bool          `group:"Broker:" help:"Allow reading a quorum queue, where each read counts toward the delivery limit. Peek needs --management to look up the limit."`
+	Accept                []source.Risk `group:"Broker:" placeholder:"RISK" help:"Continue in spite of a risk that the preflight check names, such as auto-delete. Repeatable."`
 
 	urlForm bool
 }

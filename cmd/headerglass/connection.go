@@ -14,7 +14,7 @@ type connectionFlags struct {
 	AmqpPassword secret `                                             placeholder:"PASSWORD" help:"Password, or @FILE; overrides the one in the URL."`
 	CaFile       string `                                             placeholder:"PEM"      help:"CA certificates for amqps, instead of the system's, and for an https --management, beside them."                                                                         type:"existingfile"`
 	CertFile     string `                                             placeholder:"PEM"      help:"Client certificate for amqps and an https --management."                                                                                                      type:"existingfile"`
-	KeyFile      string `                                             placeholder:"PEM"      help:"Private key of that certificate."                                                                                                                   type:"existingfile"`
+	KeyFile      string `                                             placeholder:"PEM"      help:"Private key of --cert-file."                                                                                                                   type:"existingfile"`
 	ServerName   string `                                             placeholder:"NAME"     help:"Name to verify the broker's certificate against, instead of the URL's host."`
 
 	OAuthTokenURL     string   `name:"oauth-token-url" placeholder:"URL" help:"Log in to the broker and its management API with OAuth 2 tokens from this endpoint, and renew them."`

@@ -21,7 +21,7 @@ type explorerFlags struct {
 type pageFlags struct {
 	Listen   string   `default:"127.0.0.1:8080" placeholder:"HOST:PORT" help:"Address to listen on (${default})."`
 	BasePath string   `placeholder:"/PATH" help:"URL path under which a reverse proxy serves headerglass."`
-	Dialect  string   `default:"${dialect}" help:"Default dialect of the type tags (${enum}). auto is qpid-java for Qpid Broker-J and lenient otherwise." enum:"auto,${dialects}"`
+	Dialect  string   `default:"${dialect}" help:"Dialect of the type tags (${enum}). auto is qpid-java for Qpid Broker-J and lenient otherwise." enum:"auto,${dialects}"`
 	Contract []string `placeholder:"FILE" help:"Validate headers against an AsyncAPI document or JSON Schema. The filter violates() finds the failures. Repeatable." type:"existingfile"`
 	TraceUrl string   `placeholder:"URL" help:"Link template for trace ids, with {trace} and optionally {span}, such as https://traces.example/trace/{trace}."`
 }

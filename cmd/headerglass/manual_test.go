@@ -12,8 +12,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/alecthomas/kong"
-
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/static/manual"
@@ -50,54 +48,6 @@ func cell(s string) string {
 }
 
 func code(s string) string { return "`" + strings.ReplaceAll(s, "|", `\|`) + "`" }
-
-// commandTables lists each command with its flags. A flag that serve has too is only named.
-func commandTables(t *testing.T) string {
-	parser, err := newParser(&cli{}, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var b strings.Builder
-	ofServe := map[string]string{}
-	for _, command := range parser.Model.Children {
-		fmt.Fprintf(&b, "## headerglass %s\n\n%s\n\n```\n", command.Name, cell(command.Help))
-		for _, example := range examples(command.Name) {
-			fmt.Fprintln(&b, "headerglass", example)
-		}
-		b.WriteString("```\n\n")
-		var rows, shared []string
-		for _, argument := range command.Positional {
-			rows = append(rows, fmt.Sprintf("| %s | %s |\n", code(strings.ToUpper(argument.Name)), cell(argument.Help)))
-		}
-		for _, f := range slices.DeleteFunc(slices.Clone(command.Flags), func(f *kong.Flag) bool { return f.Hidden }) {
-			if f.Help == "" {
-				t.Errorf("%s --%s has no help", command.Name, f.Name)
-			}
-			if ofServe[f.Name] == f.Help {
-				shared = append(shared, code("--"+f.Name))
-				continue
-			}
-			if command.Name == "serve" {
-				ofServe[f.Name] = f.Help
-			}
-			usage := "--" + f.Name
-			if !f.IsBool() {
-				usage += " " + cmp.Or(f.PlaceHolder, "VALUE")
-			}
-			rows = append(rows, fmt.Sprintf("| %s | %s |\n", code(usage), cell(f.Help)))
-		}
-		if len(rows) > 0 {
-			b.WriteString("| Argument or flag | Meaning |\n|---|---|\n" + strings.Join(rows, "") + "\n")
-		}
-		if len(shared) > 0 {
-			b.WriteString("As for [serve](#headerglass-serve): " + strings.Join(shared, ", ") + ".\n\n")
-		}
-		if without := flagsWithoutVariable(command); len(without) > 0 {
-			b.WriteString("Never read from the environment: `" + strings.Join(without, "`, `") + "`.\n\n")
-		}
-	}
-	return strings.TrimSuffix(b.String(), "\n")
-}
 
 func TestManual_GeneratedTablesAreCurrent(t *testing.T) {
 	filters, dialects := "| Filter | Meaning |\n|---|---|\n", "| Dialect | Reads tags as |\n|---|---|\n"

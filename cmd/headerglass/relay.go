@@ -23,7 +23,7 @@ type relayCmd struct {
 	Amqp       string `default:"amqp://localhost:5672" placeholder:"URL"       help:"Broker URL, amqp[s]://host:port (${default}). Clients use their own credentials."`
 	CaFile     string `                                 placeholder:"PEM"       help:"CA certificates for amqps, instead of the system's." type:"existingfile"`
 	CertFile   string `                                 placeholder:"PEM"       help:"Client certificate for amqps." type:"existingfile"`
-	KeyFile    string `                                 placeholder:"PEM"       help:"Private key of that certificate." type:"existingfile"`
+	KeyFile    string `                                 placeholder:"PEM"       help:"Private key of --cert-file." type:"existingfile"`
 	ServerName string `                                 placeholder:"NAME"      help:"Name to verify the broker's certificate against, instead of the URL's host."`
 
 	historyFlags `group:"Storage:"`

@@ -34,7 +34,7 @@ type sourceFlags struct {
 // namedFlags name what is read.
 type namedFlags struct {
 	Queue            []string `placeholder:"NAME" help:"Queue to read, or a pattern with * and ? such as orders.*, which needs --management and also finds queues created later. A backslash before * or ? makes it a part of the name. Repeatable." sep:"none"`
-	DeadLetters      bool     `help:"Read every dead-letter queue of the virtual host that holds messages, each whole and one after the other. Needs the management API."`
+	DeadLetters      bool     `help:"Read every dead-letter queue of the virtual host that holds messages, one after the other. Needs the management API."`
 	Exchange         []string `placeholder:"NAME" help:"Exchange to copy messages from, through a temporary queue. Repeatable." sep:"none"`
 	Binding          []string `placeholder:"KEY" help:"Binding key for --exchange (by default #, which matches everything on a topic exchange). Repeatable." sep:"none"`
 	Stream           []string `placeholder:"NAME" help:"Stream to read, starting at --offset. Repeatable." sep:"none"`
@@ -52,7 +52,7 @@ type modeFlags struct {
 	Hold                  time.Duration `default:"${hold}" help:"How long peek holds messages before it requeues them; keep it below the broker's consumer timeout (${default})."`
 	Prefetch              int           `default:"${prefetch}" help:"Maximum number of messages in flight for drain, copies and streams, 1 to 65535 (${default})."`
 	AcceptLoss            bool          `help:"Allow drain without --history. Removed messages then exist only in memory."`
-	AcceptRedeliveryCount bool          `help:"Allow peek on a quorum queue, where each peek counts toward the delivery limit. Needs --management to look up the limit."`
+	AcceptRedeliveryCount bool          `help:"Allow reading a quorum queue, where each read counts toward the delivery limit. Peek needs --management to look up the limit."`
 	Accept                []source.Risk `placeholder:"RISK" help:"Continue in spite of a risk that the preflight check names, such as auto-delete. Repeatable."`
 }
 
