@@ -6,8 +6,9 @@ import (
 	"slices"
 )
 
-// raceEnv removes the second that a program under the race detector sleeps before it exits.
-const raceEnv = "GORACE=atexit_sleep_ms=0"
+// raceEnv removes the second that a program under the race detector sleeps before it exits. It also has the detector
+// clear up to 64 MiB of shadow memory in place: mapping it anew costs a page fault for each page of a large buffer.
+const raceEnv = "GORACE=atexit_sleep_ms=0 clear_shadow_mmap_threshold=67108864"
 
 // raceFlags are the flags of go test for the race detector. The steps race and newest both use
 // them, and so share their compilation.
@@ -16,6 +17,7 @@ func raceFlags() []string {
 	// These libraries only compute, and instrumenting them would take much of the step's time.
 	for _, library := range []string{
 		"regexp/...", "compress/...", "github.com/klauspost/compress/...", "github.com/alecthomas/kong", "github.com/yuin/goldmark/...",
+		"github.com/tdewolff/...", "golang.org/x/net/html/...",
 	} {
 		flags = append(flags, "-gcflags="+library+"=-race=false")
 	}
