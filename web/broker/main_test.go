@@ -88,7 +88,12 @@ func run(t *testing.T, cfg Config) *running {
 	ctx, cancel := context.WithCancel(context.Background())
 	r := &running{Consumer: c, archive: cfg.Archive, cancel: cancel, done: make(chan error, 1)}
 	go func() { r.done <- c.Run(ctx) }()
-	t.Cleanup(func() { r.stop(t) })
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Logf("status: %+v", r.Status())
+		}
+		r.stop(t)
+	})
 	return r
 }
 
@@ -114,11 +119,6 @@ func until(t *testing.T, what string, ok func() bool) {
 
 func (r *running) untilState(t *testing.T, s source.State) source.Status {
 	t.Helper()
-	t.Cleanup(func() {
-		if t.Failed() {
-			t.Logf("status: %+v", r.Status())
-		}
-	})
 	until(t, fmt.Sprintf("state %q", s), func() bool { return r.Status().State == s })
 	return r.Status()
 }

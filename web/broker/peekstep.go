@@ -77,7 +77,7 @@ func (s *session) stepOn(ctx context.Context) *Error {
 
 	n = min(n, room)
 	s.steps.taken++
-	return s.within(ctx, s.c.dialer.Timeout(), func() *Error {
+	return s.within(ctx, s.stepTimeout(), func() *Error {
 		e := s.consume(n)
 		s.width = held + n
 		s.c.status.width(s.width)

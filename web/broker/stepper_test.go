@@ -5,15 +5,18 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/demoserver"
 )
 
 func TestOutlookStep(t *testing.T) {
@@ -230,4 +233,35 @@ func TestNodeCompatReadingOnceLeavesArrivalsToTheConsumer(t *testing.T) {
 		flows()
 		must(t, worker.Close())
 	})
+}
+
+// notifyingWriter calls onCommit before it stores a message.
+type notifyingWriter struct {
+	Writer
+	onCommit func()
+}
+
+func (w notifyingWriter) Commit() uint64 {
+	w.onCommit()
+	return w.Writer.Commit()
+}
+
+func TestPeekOutwaitsASilenceBetweenSteps(t *testing.T) {
+	t.Parallel()
+	const dialTimeout = 3 * time.Second
+	server := listen(t, demoserver.Config{})
+	publish(t, server, "q", 20)
+	link, url := via(t, server.URL())
+
+	cfg := Config{URL: url, Queue: "q", DialTimeout: dialTimeout, Archive: archive.New(archive.Config{})}
+	cfg.Writer = notifyingWriter{cfg.Archive.Writer(), sync.OnceFunc(func() {
+		link.freeze()
+		time.AfterFunc(dialTimeout+time.Second, link.thaw)
+	})}
+	r := run(t, cfg)
+
+	r.untilStored(t, 20)
+	if n := r.Status().Reconnects; n != 0 {
+		t.Errorf("got %d reconnects, want none", n)
+	}
 }

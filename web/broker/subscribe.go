@@ -129,7 +129,7 @@ func (s *session) peekArguments() amqp.Table {
 
 // resize gives the subscription another width, and reports whether it could.
 func (s *session) resize(ctx context.Context, width int) bool {
-	if e := s.within(ctx, s.c.dialer.Timeout(), func() *Error { return s.consume(width) }); e != nil {
+	if e := s.within(ctx, s.stepTimeout(), func() *Error { return s.consume(width) }); e != nil {
 		s.sink.stop(e)
 		return false
 	}

@@ -82,6 +82,13 @@ func (s *session) within(ctx context.Context, limit time.Duration, f func() *Err
 	return e
 }
 
+// stepTimeout is the limit for replacing a subscription while messages are being delivered. RabbitMQ can take many
+// seconds to encode one deeply nested table, and sends nothing meanwhile. A new connection would meet that message again.
+func (s *session) stepTimeout() time.Duration {
+	const dialTimeouts = 6
+	return dialTimeouts * s.c.dialer.Timeout()
+}
+
 // deadline bounds how long requeueing and closing may take. Peek waits for as long as its last step is arriving,
 // since a closed connection can count as a failed delivery. The other modes may have any number of bytes in flight.
 func (s *session) deadline() (stop func() bool) {
