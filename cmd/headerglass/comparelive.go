@@ -16,7 +16,6 @@ func (c *queryCmd) finishBesideLive(ctx context.Context, stderr io.Writer, a *an
 	a.Live = &answer.LiveComparison{Config: c.config(ctx, stderr), Progress: func(copied, wanted uint64) {
 		meter.say(fmt.Sprintf("%d of %d copied, for at most %s", copied, wanted, source.BaselineTime))
 	}}
-	a.Live.Config.SeekManagement = c.Management.value == ""
 
 	err := a.FinishBatches(ctx)
 	meter.clear()

@@ -142,6 +142,7 @@ func run(ctx context.Context, args []string, std stdio) int {
 	var line commandLine
 	helped := false
 	parser, err := newParser(&c, std.env,
+		withoutOtherCommands(args, std.env),
 		kong.Description(about),
 		kong.Writers(std.out, std.err),
 		kong.Exit(func(int) { helped = true }),

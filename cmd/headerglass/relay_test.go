@@ -181,7 +181,7 @@ func TestRelayFlags(t *testing.T) {
 	}{
 		{"a login", "--amqp amqp://app:s3cret@localhost", "clients send their own credentials"},
 		{"a vhost", "--amqp amqp://localhost/shop", "clients send their own credentials"},
-		{"a scheme", "--amqp http://localhost", "the scheme must be amqp or amqps"},
+		{"a scheme", "--amqp ftp://localhost", "the scheme must be amqp or amqps"},
 		{"no host", "--amqp amqp://:5672", "the host is missing"},
 		{"no URL", "--amqp amqp://app:s3cret@%zz", "not a valid URL"},
 		{"a small history", "--history h --history-size 1MiB", "at least 64MiB"},
