@@ -29,6 +29,9 @@ func documentedCommands(t *testing.T, paths []string) (all []documented) {
 	command := regexp.MustCompile(`(?m)^(?:\$ )?(?:printf (\w+) \| )?(?:headerglass|go run \./cmd/headerglass) (.*)\n`)
 	for _, path := range paths {
 		for _, block := range regexp.MustCompile("(?s)```.*?\n(.*?)```").FindAllStringSubmatch(read(t, path), -1) {
+			if strings.HasPrefix(block[0], "```console") && strings.Contains(path, guidePrefix) {
+				continue // TestNodeGuides runs these
+			}
 			text := strings.ReplaceAll(block[1], "\\\n", "")
 			for _, m := range command.FindAllStringSubmatch(text, -1) {
 				_, prints, _ := strings.Cut(text, m[0])

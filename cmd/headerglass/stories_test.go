@@ -100,7 +100,7 @@ func (p *newcomer) firstRowIsInTheTopThird() {
 	}
 }
 
-// TestDemoTellsItsStories follows the common tasks of the getting-started page.
+// TestDemoTellsItsStories follows common tasks on the demo.
 func TestDemoTellsItsStories(t *testing.T) {
 	began := time.Now().UTC().Truncate(time.Hour).Add(-time.Hour)
 	p := visit(t, demoOfFive(t, "--query-budget", "1m"))

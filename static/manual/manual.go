@@ -5,6 +5,7 @@ package manual
 import (
 	"bytes"
 	"embed"
+	"encoding/base64"
 	"io/fs"
 	"strings"
 
@@ -15,7 +16,7 @@ import (
 	"github.com/yuin/goldmark/text"
 )
 
-//go:embed *.md
+//go:embed *.md *.png
 var files embed.FS
 
 // Index is the name of the page that lists the others.
@@ -55,6 +56,9 @@ func HTML(source []byte, pageURL func(name string) string) (title, html string, 
 				}
 			}
 		}
+		if picture, ok := node.(*ast.Image); ok && entering {
+			inline(picture)
+		}
 		return ast.WalkContinue, nil
 	})
 	var out bytes.Buffer
@@ -65,4 +69,11 @@ func HTML(source []byte, pageURL func(name string) string) (title, html string, 
 	// Code blocks and tables scroll sideways in a narrow window, so the keyboard must reach them.
 	html = strings.NewReplacer("<pre>", `<pre tabindex="0">`, "<table>", `<table tabindex="0">`).Replace(out.String())
 	return strings.TrimSpace(strings.TrimPrefix(string(first), "#")), html, err
+}
+
+// inline puts a picture of the manual into its page, so that pictures need no route.
+func inline(picture *ast.Image) {
+	if png, err := files.ReadFile(string(picture.Destination)); err == nil {
+		picture.Destination = base64.StdEncoding.AppendEncode([]byte("data:image/png;base64,"), png)
+	}
 }

@@ -1,0 +1,53 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/headerglass/headerglass/web/browsertest"
+)
+
+// takeGuidePicture follows a guide's steps on the page, and saves what they lead to.
+func takeGuidePicture(t *testing.T, name, site string) {
+	user := &newcomer{t: t, ctx: browsertest.Start(t), site: site, unwatch: func() {}}
+	noError(t, browsertest.Viewport(user.ctx, 1440, 720, "light"))
+	do(t, user.ctx, "log in", chromedp.Navigate(strings.Replace(site, "//", "//alice:secret@", 1)))
+	user.open("/")
+	defer user.leave()
+
+	switch strings.TrimPrefix(name, guidePrefix) {
+	case "browse":
+		user.hitAmong("#rows a", "38")
+		user.reads("#inspector", "event-version")
+	case "find":
+		user.reads("#cause-list", "was int32")
+		user.find("ORD-1042")
+		user.hitAmong("#rows a", "43")
+		user.hit("Body")
+		user.reads("#inspector", "ORD-1042")
+	case "route":
+		user.hitAmong("#rows a", "38")
+		user.hit("Route")
+		user.reads("#inspector", "billing")
+	case "failures":
+		user.reads("#cause-list", "was int32")
+		user.click("ClassCastException")
+		user.reads("#explanations", "retries")
+	case "redrive":
+		user.reads("#cause-list", "was int32")
+		user.click("ClassCastException")
+		user.click("Redrive them as int32…")
+		user.reads("main", "Try 5")
+	case "team":
+		user.reads("#dead-letters", "180")
+	}
+
+	user.pointAt(2, 2)
+	picture, err := chromedp.Run(user.ctx, chromedp.CaptureScreenshot())
+	noError(t, err)
+	noError(t, os.WriteFile(filepath.Join(manualDir, name+".png"), picture, 0o600))
+}
