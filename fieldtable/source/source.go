@@ -83,6 +83,9 @@ type Status struct {
 	Depth uint64
 	// Unread is how many messages of Depth have not been delivered here.
 	Unread uint64
+	// FirstArrival is a sequence number from which on all messages came to the queue after the source was
+	// opened. It is 0 if none is known.
+	FirstArrival uint64
 	// HeldElsewhere is how many messages of a peeked queue without other consumers are held unacked by other
 	// clients, which have taken them with basic.get. Depth does not include those. Unless HeldElsewhereKnown is
 	// set, there may be any number: a classic queue tells only through the management API.

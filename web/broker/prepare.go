@@ -53,6 +53,9 @@ func (s *session) gatherQueue() *Error {
 	s.attempt.waiting = unknownDepth
 	if told {
 		s.attempt.waiting, s.facts.consumers = declared.Messages, declared.Consumers
+		if c.cfg.Mode.Shared() {
+			c.status.noteBacklog(declared.Messages)
+		}
 		if c.cfg.Mode == source.Peek {
 			c.status.depthBeforePeek(declared.Messages)
 		}

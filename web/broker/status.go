@@ -34,6 +34,8 @@ type tracker struct {
 
 	releaseNote, elsewhereNote string
 	reached                    uint64 // how many messages peek held when it last requeued
+	afterBacklog               uint64 // see noteBacklog
+	hasRead                    bool   // a session has come to read; unlike succeeds, it is never reset
 
 	read       lastRead
 	readCounts bool // another read would count as a delivery
@@ -115,6 +117,7 @@ func (t *tracker) consuming(queue string, troubled bool) {
 			t.s.Reconnects++
 		}
 		t.succeeds++
+		t.hasRead = true
 		if t.s.Mode == source.Copy && !t.lostAt.IsZero() {
 			t.addGap(t.lostAt)
 		}
@@ -483,6 +486,9 @@ func (t *tracker) snapshot() source.Status {
 	if t.troubled && s.State == source.Consuming && t.c.counts.stored.Load() > t.stored {
 		s.Error, s.Kind, s.Attempts = "", "", 0
 	}
+	if t.hasRead { // until then the count may be corrected
+		s.FirstArrival = t.afterBacklog
+	}
 	reached := t.reached
 	t.mu.Unlock()
 	c := t.c
@@ -497,6 +503,7 @@ func (t *tracker) snapshot() source.Status {
 	}
 	// After those, so that no more seem to be acknowledged than are stored.
 	s.Stored, s.Known = c.counts.stored.Load(), c.counts.known.Load()
+	s.FirstArrival = firstArrival(&s)
 	s.StreamOffset = c.counts.offset.Load()
 	s.OffsetGaps, s.LeftOut = c.counts.gaps.Load(), c.counts.leftOut.Load()
 	if p := c.delivered.stream; p != nil {

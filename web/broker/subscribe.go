@@ -41,6 +41,7 @@ func (s *session) confirmEmpty() *Error {
 	}
 	if q.Messages > 0 {
 		s.c.status.depthBeforePeek(q.Messages + s.width)
+		s.c.status.noteBacklog(q.Messages + s.width)
 	}
 	return nil
 }

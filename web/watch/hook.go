@@ -36,6 +36,7 @@ type Hook struct {
 	address *url.URL              // may hold a secret, so it is told to nobody
 	key     []byte                // nil: nothing is signed
 	chat    func(text string) any // nil: the standard format
+	cuts    bool                  // see chat
 	// Reread, if set, returns the address and the secret for each call, as they may have been rotated.
 	Reread func() (address, secret string)
 }
@@ -220,6 +221,7 @@ func (w *Watcher) event(now time.Time) []byte {
 		Since   time.Time         `json:"since"`
 		Total   map[string]uint64 `json:"total"` // since the start, by source
 		Causes  []causeNotice     `json:"causes,omitempty"`
+		More    int               `json:"more_causes,omitempty"`
 	}
 	event := struct {
 		Type      string    `json:"type"`
@@ -240,13 +242,14 @@ func (w *Watcher) event(now time.Time) []byte {
 		if c.Filter != nil {
 			one.Filter = c.Filter.String()
 		}
-		text := c.sentence()
 		if c.ofNewCauses() {
 			one.Causes, w.untoldCauses = w.untoldCauses, nil
-			text = causesText(one.Causes)
+			one.More, w.moreCauses = w.moreCauses, 0
+			event.Text = w.withCauses(event.Text, one.Causes, one.More)
+		} else {
+			event.Text += c.sentence() + "\n"
 		}
 		event.Data.Watches = append(event.Data.Watches, one)
-		event.Text += text + "\n"
 	}
 	if len(event.Data.Watches) == 0 {
 		return nil

@@ -4,16 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"log/slog"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/web/sources"
 )
 
 // The watch keeps nothing on disk, and still announces a cause only once: what a source already had when it was opened
@@ -22,8 +20,11 @@ const (
 	// countedFor is how long the messages of a new cause are counted.
 	countedFor = 10 * time.Minute
 	// backlogWait is how long an announcement waits for backlogs, which may have older messages of its cause.
-	backlogWait    = 2 * time.Minute
-	groupingTime   = 5 * time.Second
+	backlogWait = 2 * time.Minute
+	// groupingTime is how long one source is grouped before the others have their turn.
+	groupingTime = time.Second
+	// groupingBatch is how many messages are grouped at once. Each may have its own group, so no cause is too rare.
+	groupingBatch  = 10_000
 	maxKnownCauses = 100_000
 	maxToldCauses  = 20 // in one call
 )
@@ -48,34 +49,13 @@ func (w *Watcher) SetPage(url string) {
 
 func (c *count) ofNewCauses() bool { return c.Name == NewCauses && c.Filter == nil }
 
-// backlog tells the messages that a source already had from those that have arrived since.
-type backlog struct {
-	end     uint64 // its last message
-	read    bool   // end is final
-	loading bool
-	grouped uint64 // the last message whose cause is known
-}
-
-func (b *backlog) observe(one sources.Source, log *slog.Logger) {
-	s := one.Status()
-	b.loading = s.Loading()
-	if b.read || one.Appeared {
-		return
-	}
-	b.end = one.Archive.Snapshot().Last()
-	waiting := s.Unread > 0 || (s.Mode == source.Drain && s.Ready > 0) || (s.Mode.Shared() && s.ObservedAt.IsZero())
-	inUse := s.CopiesQueue() || s.OnlySamples() // the rest of its backlog goes to its consumer
-	b.read = !b.loading && (!waiting || inUse) && s.Mode != source.Replay
-	if b.read {
-		log.Debug("backlog is read: watching for new causes", "source", one.Name, "last", b.end)
-	}
-}
-
 // newCauses is what is known of the causes of all sources.
 type newCauses struct {
 	// known has the time at which a cause was announced, which is zero for an old one.
 	known   map[string]time.Time
 	pending map[string]*pendingCause
+	// counted has the messages of announced causes that the watch has not counted yet, by source.
+	counted map[string]uint64
 }
 
 type pendingCause struct {
@@ -84,65 +64,86 @@ type pendingCause struct {
 	bySource map[string]uint64
 }
 
-// countNewCauses groups the messages that have arrived since it was last called.
-func (w *Watcher) countNewCauses(ctx context.Context, set *sources.Set) {
+// countNewCauses groups the messages that have arrived since it was last called, before a flood can evict them.
+// Only when due does it announce causes, or begin with a backlog that nothing has arrived behind.
+func (w *Watcher) countNewCauses(ctx context.Context, due bool) {
 	i := slices.IndexFunc(w.counts, (*count).ofNewCauses)
 	if i < 0 {
 		return
 	}
-	n := &w.causes
-	now := time.Now()
+	if w.causes.known == nil {
+		w.causes = newCauses{map[string]time.Time{}, map[string]*pendingCause{}, map[string]uint64{}}
+	}
+
 	loading := false
-	if n.known == nil {
-		n.known, n.pending = map[string]time.Time{}, map[string]*pendingCause{}
-	}
-	counted := map[string]uint64{}
 	for _, f := range w.followed {
-		b := &f.backlog
-		groups, ok := w.causesOf(ctx, set, f, b.end)
-		for _, g := range groups {
-			n.learn(g.ID, time.Time{})
+		last := f.backlog.end
+		if f.backlog.read || f.source.Appeared {
+			last = f.source.Archive.Snapshot().Last()
 		}
-		loading = loading || b.loading || !ok
-		if !ok || (!b.read && !f.source.Appeared) {
-			continue
+		if due || last > f.backlog.end {
+			w.groupUpTo(ctx, f, last)
 		}
-		last := f.source.Archive.Snapshot().Last()
-		groups, _ = w.causesOf(ctx, set, f, last)
-		b.grouped = last // also after a timeout, or it would never catch up with a flood
-		for _, g := range groups {
-			if f.source.Appeared && g.First.Before(w.started.Truncate(time.Second)) {
-				n.learn(g.ID, time.Time{})
-			}
-			counted[f.name] += n.add(&g, f.name, now)
-		}
+		loading = loading || f.backlog.loading || f.grouped < f.backlog.end
 	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.announceCauses(w.counts[i], counted, loading)
+
+	if due {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.announceCauses(w.counts[i], loading)
+	}
 }
 
-// causesOf groups the messages of a source that are not grouped yet, up to last.
-func (w *Watcher) causesOf(ctx context.Context, set *sources.Set, f *follower, last uint64) (_ []sources.FailureGroup, ok bool) {
-	after, snap := f.backlog.grouped, f.source.Archive.Snapshot()
-	v, err := set.View().Alone(f.name)
-	if last <= after || last < snap.First() || err != nil {
-		return nil, true
+// groupUpTo groups a source's messages, the oldest first. What it has no time for is left to the next call.
+func (w *Watcher) groupUpTo(ctx context.Context, f *follower, last uint64) {
+	n := &w.causes
+	for began := time.Now(); f.grouped < last && time.Since(began) < groupingTime && ctx.Err() == nil; {
+		snap := f.source.Archive.Snapshot()
+		if snap.First() > f.grouped+1 {
+			w.countMissed(f, max(f.grouped, f.backlog.end), snap.First())
+			f.grouped = snap.First() - 1
+			continue
+		}
+
+		end := batchEnd(snap, f.grouped, last)
+		old := f.grouped < f.backlog.end
+		if old {
+			end = min(end, f.backlog.end)
+		}
+
+		for cause, g := range w.causesOf(ctx, f, snap, end) {
+			if old || (f.source.Appeared && g.First.Before(w.started.Truncate(time.Second))) {
+				n.learn(cause.ID, time.Time{})
+			} else {
+				n.counted[f.name] += n.add(cause, g.Count, f.name, began)
+			}
+		}
+		f.grouped = end
 	}
-	q := sources.Query{Dialect: w.cfg.Dialect, Limit: maxKnownCauses / 10}
-	// A time range skips whole segments, and an index can answer it. Only the numbers are exact at its start.
-	if newest, err := snap.Get(last); err == nil {
-		q.To = newest.Received().Add(1)
+}
+
+// batchEnd stays within one segment, because a history's index can answer for a whole segment.
+func batchEnd(snap archive.Snapshot, after, last uint64) uint64 {
+	end := min(last, after+groupingBatch)
+	for segment := range snap.SegmentsForward(after) {
+		return min(end, segment.First()+uint64(max(segment.Len(), 1))-1)
 	}
-	if oldest, err := snap.Get(after + 1); err == nil && after > 0 {
-		q.From = oldest.Received()
-		q.Filter, _ = query.Compile(fmt.Sprintf("$seq > %d AND $seq <= %d", after, last))
+	return end
+}
+
+// causesOf groups the messages after f.grouped, up to last. It takes no query slot, so that users cannot hold it up.
+func (w *Watcher) causesOf(ctx context.Context, f *follower, snap archive.Snapshot, last uint64) map[query.Cause]*query.CauseGroup {
+	f.compile(w)
+	everything, _ := query.Compile("")
+	request := query.PageRequest{
+		After: f.grouped, Before: last + 1, Dialect: f.dialect, ArchiveDialect: f.source.Archive.Dialect(),
 	}
-	found, err := v.Failures(ctx, q, groupingTime)
-	if ok = err == nil && !found.TimedOut(); ok {
-		f.backlog.grouped = last
+
+	found, err := query.Parts{{Filter: everything, Snapshot: snap, Request: request}}.Causes(ctx, nil, query.Axis{}, groupingBatch)
+	if err != nil && ctx.Err() == nil {
+		w.cfg.Logger.Warn("some messages cannot be checked for new causes", "source", f.name, "error", err)
 	}
-	return found.Groups, ok
+	return found.Groups
 }
 
 func (n *newCauses) learn(id string, announced time.Time) {
@@ -153,9 +154,9 @@ func (n *newCauses) learn(id string, announced time.Time) {
 }
 
 // add takes a group of recent messages, and returns how many of them count at once.
-func (n *newCauses) add(g *sources.FailureGroup, from string, now time.Time) uint64 {
+func (n *newCauses) add(g query.Cause, messages uint64, from string, now time.Time) uint64 {
 	if announced, ok := n.known[g.ID]; ok && now.Sub(announced) < countedFor {
-		return g.Count
+		return messages
 	} else if ok || len(n.known)+len(n.pending) >= maxKnownCauses {
 		return 0
 	}
@@ -167,13 +168,13 @@ func (n *newCauses) add(g *sources.FailureGroup, from string, now time.Time) uin
 	if queue := cmp.Or(g.Queue, from); !slices.Contains(p.Queues, queue) {
 		p.Queues = append(p.Queues, queue)
 	}
-	p.Count += g.Count
-	p.bySource[from] += g.Count
+	p.Count += messages
+	p.bySource[from] += messages
 	return 0
 }
 
 // announceCauses counts the pending causes and passes them to the webhook. The caller has locked the watcher.
-func (w *Watcher) announceCauses(c *count, counted map[string]uint64, loading bool) {
+func (w *Watcher) announceCauses(c *count, loading bool) {
 	now := time.Now()
 	largestFirst := func(a, b *pendingCause) int { return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.ID, b.ID)) }
 	for _, p := range slices.SortedFunc(maps.Values(w.causes.pending), largestFirst) {
@@ -182,7 +183,7 @@ func (w *Watcher) announceCauses(c *count, counted map[string]uint64, loading bo
 		}
 		w.causes.learn(p.ID, now)
 		for name, n := range p.bySource {
-			counted[name] += n
+			w.causes.counted[name] += n
 		}
 		slices.Sort(p.Queues)
 		if w.page != "" {
@@ -191,12 +192,31 @@ func (w *Watcher) announceCauses(c *count, counted map[string]uint64, loading bo
 		w.announce(c, now)
 		if len(w.untoldCauses) < maxToldCauses {
 			w.untoldCauses = append(w.untoldCauses, p.causeNotice)
+		} else {
+			w.moreCauses++
 		}
 	}
-	for name, n := range counted {
+	for name, n := range w.causes.counted {
 		c.add(name, n)
 	}
+	clear(w.causes.counted)
 	c.peak = max(c.peak, c.recent.sum(now))
+}
+
+// withCauses adds as many causes to a call's text as its format has space for, and the number of the rest.
+func (w *Watcher) withCauses(text string, causes []causeNotice, more int) string {
+	for named := len(causes); named > 0; named-- {
+		whole := text + causesText(causes[:named])
+		if rest := more + len(causes) - named; rest > 0 {
+			whole += "\nand " + plural.Of(rest, "more new cause")
+		}
+		if w.cfg.Hook.fits(whole) {
+			return whole + "\n"
+		}
+	}
+
+	// The end of the text may be cut, so the number comes first.
+	return plural.Of(more+len(causes), "new cause") + "\n" + text
 }
 
 // causesText has a line for each cause.

@@ -53,6 +53,7 @@ type Watcher struct {
 	trouble      string            // guarded by mu; why the webhook was not told; "": it was
 	page         string            // guarded by mu; see SetPage
 	untoldCauses []causeNotice     // guarded by mu
+	moreCauses   int               // guarded by mu; those that untoldCauses has no space for
 }
 
 // count is what is known of one watch. Those built in have no filter.
@@ -145,18 +146,17 @@ func (w *Watcher) Run(ctx context.Context, set *sources.Set) {
 				f = w.follow(one)
 			}
 			now[one.Archive] = f
-			f.backlog.observe(one, w.cfg.Logger)
+			f.observeBacklog(w.cfg.Logger)
 			f.look(ctx, w)
 			if ask {
 				f.ask(w)
 			}
 		}
 		w.followed = now
-		if ask {
-			w.countNewCauses(ctx, set)
-		}
+		pause := max(lookEvery, (share-1)*time.Since(began))
+		w.countNewCauses(ctx, ask) // outside the share: a pause would let a flood evict a new cause
 		w.compare(time.Now())
-		timer.Reset(max(lookEvery, (share-1)*time.Since(began)))
+		timer.Reset(pause)
 	}
 }
 
@@ -175,6 +175,8 @@ type follower struct {
 	dead    deadLetters
 	kinds   newKinds
 	backlog backlog
+	grouped uint64 // the last message whose cause is known
+	missed  uint64 // the last message that was counted as missed
 }
 
 func (w *Watcher) follow(one sources.Source) *follower {
@@ -188,6 +190,7 @@ func (w *Watcher) follow(one sources.Source) *follower {
 	f.compile(w)
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.missed[f.name] += 0
 	for _, c := range w.counts {
 		c.total[f.name] += 0 // so that it is there before the first match
 	}
@@ -227,9 +230,8 @@ func (f *follower) look(ctx context.Context, w *Watcher) {
 		f.after = g.First() + uint64(g.Len()) - 1 // a history has been loaded: nothing of it is read
 	}
 	clear(f.matched)
-	missed := uint64(0)
-	if first := snap.First(); f.after > 0 && first > f.after+1 {
-		missed = first - f.after - 1
+	if f.after > 0 {
+		w.countMissed(f, f.after, snap.First())
 	}
 	for m := range snap.Forward(f.after) {
 		if ctx.Err() != nil {
@@ -250,10 +252,22 @@ func (f *follower) look(ctx context.Context, w *Watcher) {
 	f.after = snap.Last()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.missed[f.name] += missed
 	for i, n := range f.matched {
 		w.counts[i].add(f.name, n)
 	}
+}
+
+// countMissed counts the messages between after and first, once however many watches have missed them.
+func (w *Watcher) countMissed(f *follower, after, first uint64) {
+	after = max(after, f.missed)
+	if first <= after+1 {
+		return
+	}
+	f.missed = first - 1
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.missed[f.name] += f.missed - after
 }
 
 // add counts matches. The caller has locked the watcher.
