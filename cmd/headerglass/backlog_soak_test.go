@@ -3,9 +3,6 @@
 package main
 
 import (
-	"fmt"
-	"os"
-	"strings"
 	"testing"
 	"time"
 
@@ -22,14 +19,11 @@ func TestSoakScanOfAMillion(t *testing.T) {
 	for getJSON[struct{ Stored int }](t, c.site+"/api/status").Stored < n {
 		time.Sleep(time.Second)
 	}
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", c.cmd.Process.Pid))
-	noError(t, err)
-	_, line, _ := strings.Cut(string(status), "VmHWM:")
-	var peakKiB int
-	_, err = fmt.Sscan(line, &peakKiB)
-	noError(t, err)
-	t.Logf("peak RSS: %d MiB", peakKiB>>10)
-	if peakKiB>>10 > memoryMiB*115/100+64+memoryMiB/4 {
+
+	peak := peakRSS(t, c)
+	bound := memoryBound(t, memoryMiB<<20, 0)
+	t.Logf("peak RSS: %d MiB of %d MiB", peak>>20, bound>>20)
+	if peak > bound {
 		t.Error("that is above the bound")
 	}
 }

@@ -26,7 +26,7 @@ import (
 )
 
 // TestSoakMemoryIsBounded runs headerglass at full rate while eight scans and four downloads go on
-// without end: the archive stays within --memory, the process within that, 15 % and 64 MiB, and
+// without end: the archive stays within --memory, the process within the bound of limits.md, and
 // less than 5 % of the time goes into garbage collection. It takes an hour, or HEADERGLASS_SOAK.
 func TestSoakMemoryIsBounded(t *testing.T) {
 	long := time.Hour
@@ -135,11 +135,10 @@ func TestSoakMemoryIsBounded(t *testing.T) {
 		}
 	})
 
-	var most, late uint64
+	var late uint64
 	began := time.Now()
 	for tick := time.NewTicker(time.Second); ctx.Err() == nil; <-tick.C {
 		rss := residentBytes(t, c.cmd.Process.Pid)
-		most = max(most, rss)
 		if time.Since(began) > long/2 {
 			late = max(late, rss)
 		}
@@ -149,9 +148,10 @@ func TestSoakMemoryIsBounded(t *testing.T) {
 	}
 	s := status()
 	load.Wait()
+	most := peakRSS(t, c)
 	c.end(t)
 	share := collecting(c.log.String())
-	const bound = memory + memory*15/100 + 64<<20
+	bound := memoryBound(t, memory, 0)
 	t.Logf(
 		"%s: %d messages, %.0f a second, %d of them evicted; %d answers; resident at most %d MiB of %d MiB, %d MiB in the second half; %d %% of the time in garbage collection",
 		long,

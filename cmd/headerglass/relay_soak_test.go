@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -33,14 +32,18 @@ func echoing(t *testing.T) string {
 	return l.Addr().String()
 }
 
-// All connections send messages of 200 KiB at once, in both directions.
-func TestRelayMemory_2000Connections(t *testing.T) {
+func TestRelayMemory(t *testing.T) {
+	for _, connections := range []int64{200, 2000, 6000} {
+		t.Run(fmt.Sprint(connections), func(t *testing.T) { floodRelay(t, connections) })
+	}
+}
+
+// floodRelay has all connections send messages of 200 KiB at once, in both directions.
+func floodRelay(t *testing.T, connections int64) {
 	const (
-		connections = 2000
-		rounds      = 3
-		bodyBytes   = 200 << 10
+		rounds    = 3
+		bodyBytes = 200 << 10
 	)
-	const limitKiB = (16*115/100 + 64 + 32) << 10 // --memory plus 15 %, 64 MiB and the budget
 	relay := startChild(t, nil, "relay", "--memory", "16MiB", "--listen", "127.0.0.1:0",
 		"--listen-amqp", "127.0.0.1:0", "--amqp", "amqp://"+echoing(t))
 	address, _, _ := strings.Cut(relay.site, " ")
@@ -70,17 +73,11 @@ func TestRelayMemory_2000Connections(t *testing.T) {
 		}
 		sending.Wait()
 	}
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", relay.cmd.Process.Pid)) // #nosec G304 -- the child
-	if err != nil {
-		t.Fatal(err)
-	}
-	var peakKiB int
-	_, after, _ := strings.Cut(string(status), "VmHWM:")
-	if _, err := fmt.Sscan(after, &peakKiB); err != nil {
-		t.Fatal(err)
-	}
-	t.Logf("peak RSS: %d MiB", peakKiB>>10)
-	if peakKiB > limitKiB {
-		t.Errorf("want at most %d MiB", limitKiB>>10)
+
+	peak := peakRSS(t, relay)
+	bound := memoryBound(t, 16<<20, connections)
+	t.Logf("peak RSS: %d MiB of %d MiB", peak>>20, bound>>20)
+	if peak > bound {
+		t.Error("that is above the bound")
 	}
 }
