@@ -17,6 +17,19 @@
 // Every offset in this package counts octets from the first octet of the outermost table's length,
 // so that an offset in an error, a field or a value names one octet of the message.
 //
+// # Getting encoded bytes
+//
+// A client library such as amqp091-go decodes headers into a map and drops their bytes. Encoding
+// that map again does not restore their order, duplicates or tags. There are three ways to get
+// bytes for [View]:
+//
+//   - From a broker: wrap the connection in a [github.com/headerglass/headerglass/fieldtable/wire.Tap]
+//     and pass that to the library, as in amqp.Open(tap, config). Deliveries then go to the Tap's
+//     sink instead of the library's channel; acknowledge them by their delivery tag. The example
+//     shows a sink.
+//   - From headerglass: download a message's header table, at /m/NUMBER/headers.bin.
+//   - For a test: build a table with the package encode, or take one from the package specimens.
+//
 // # Use
 //
 // [View] looks at octets as one table, [Cut] at the table with which octets begin. Neither reads
