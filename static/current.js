@@ -77,7 +77,8 @@ function update() {
 }
 
 function tick() {
-  if (document.hidden && !completes) {
+  if ((document.hidden && !completes) || document.documentElement.dataset.ended) {
+    note.hidden = true;
     socket?.close();
     return;
   }

@@ -71,7 +71,7 @@ function draw() {
   if ($("#news").textContent !== news) $("#news").textContent = news;
   $("#news").hidden = !news;
   button.setAttribute("aria-pressed", String(!still));
-  $(".word", button).textContent = dead ? "Reconnecting" : still ? "Paused" : polls ? "Every 5 s" : "Following";
+  $(".word", button).textContent = dead ? root.dataset.ended || "Reconnecting" : still ? "Paused" : polls ? "Every 5 s" : "Following";
   pill.hidden = !(still && fresh > 0);
   $("button", pill).textContent = `Paused · ${num(fresh)} new (u)`;
   if (!still && waiting.length) flush();
@@ -202,7 +202,7 @@ function status(message) {
 
 // Where something between the browser and the explorer does not pass websockets, the newest page is asked for instead.
 async function poll() {
-  if (attempts < 2 || document.hidden) return;
+  if (attempts < 2 || document.hidden || root.dataset.ended) return;
   try {
     const answer = await fetch(button.dataset.page, { signal: AbortSignal.timeout(10000) });
     if (!answer.ok) throw answer;
@@ -229,7 +229,7 @@ async function poll() {
 
 function connect() {
   clearTimeout(timer);
-  if (socket || document.hidden) return;
+  if (socket || document.hidden || root.dataset.ended) return;
   const url = new URL(button.dataset.url, location);
   url.protocol = location.protocol === "https:" ? "wss:" : "ws:";
   const from = after;
@@ -318,6 +318,7 @@ export function start() {
   for (const type of ["pointerup", "pointercancel"]) addEventListener(type, release);
   for (const part of [rows, pill]) part.addEventListener("pointermove", aim, { passive: true });
   document.addEventListener("visibilitychange", () => (document.hidden ? disconnect() : connect()));
+  addEventListener("session", connect);
   addEventListener("pagehide", disconnect);
   addEventListener("pageshow", (event) => event.persisted && connect());
   addEventListener("offline", () => {

@@ -1,6 +1,6 @@
 // Views of one's own, which this browser keeps, and how many matches the watches have counted since they were last
 // looked at. Loaded where there are watches, and by the page of the views.
-import { $, $$, num, tell } from "./dom.js";
+import { $, $$, num, root, tell } from "./dom.js";
 
 const link = $("#views");
 const list = $("#own"); // on the page of the views
@@ -60,6 +60,7 @@ export function save(form) {
 
 /** Says in the tab's title and in the top bar how many matches are new. A hidden tab asks too. */
 async function count() {
+  if (root.dataset.ended) return;
   let watches;
   try {
     const answer = await fetch(link.dataset.watches);

@@ -148,7 +148,7 @@ func (s *Server) serveActionStep(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	audit := acting.Audit{Log: s.cfg.Audit, Entry: gate.Entry(r, access.Entry{Event: access.EventAction})}
-	operator := acting.Operator{Name: user, Anonymous: s.cfg.Guard == nil}
+	operator := acting.Operator{Name: user, ReadableName: gate.Of(r.Context()).UserName, Anonymous: s.cfg.Guard == nil}
 	j, err := acting.Step(r.Context(), s.cfg.Actions, &req, operator, r.Form.Get("id"), r.PostForm, audit)
 	if err != nil {
 		return actionError(err)

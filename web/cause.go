@@ -133,7 +133,7 @@ func (s *Server) actionsOn(cause string) (list []failures.Action) {
 		if !strings.Contains(r.Filter, sources.OfCause(cause)) || len(list) == most {
 			continue
 		}
-		a := failures.Action{ID: r.ID, Verb: string(r.Verb), User: r.User, Started: r.Started}
+		a := failures.Action{ID: r.ID, Verb: string(r.Verb), User: r.UserLabel(), Started: r.Started}
 		for _, edit := range r.Edits {
 			name, _, _ := strings.Cut(edit, `"`) // the value may be one that the page redacts
 			a.Remarks = append(a.Remarks, strings.TrimSpace(name))

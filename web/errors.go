@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -197,7 +198,9 @@ func (s *Server) failureOf(err error) failure {
 		return f
 	}
 	if unnamed, ok := errors.AsType[*access.NotNamedError](err); ok {
-		f.Status, f.Msg = http.StatusForbidden, fmt.Sprintf("You are signed in as %q, who is neither a viewer nor an operator here. %s", unnamed.User, unnamed.Seen)
+		f.Status = http.StatusForbidden
+		f.Msg = fmt.Sprintf("You are signed in as %q, who is neither a viewer nor an operator here. %s",
+			cmp.Or(unnamed.UserName, unnamed.User), unnamed.Seen)
 		return f
 	}
 	if failed, ok := errors.AsType[*access.SignOnError](err); ok {
@@ -289,6 +292,13 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, err error) {
 	case formatHTML:
 		s.errorPage(w, r, f)
 	default:
+		if page := s.gate.RefusalPage(r, s.relative(r.URL.Path), err, f.Msg); page != nil {
+			h.Set("Content-Type", "text/html; charset=utf-8")
+			w.WriteHeader(f.Status)
+			_ = page.Render(r.Context(), w) // it fails only if the client has gone
+			return
+		}
+
 		h.Set("Content-Type", "text/plain; charset=utf-8")
 		w.WriteHeader(f.Status)
 		fmt.Fprintln(w, f.text())

@@ -28,7 +28,10 @@ func TestEveryRouteHasItsRole(t *testing.T) {
 	}}
 	f := newFixture(t, func(c *Config, _ *archiveConfig) { c.Guard, c.Actions = guard, desk })
 	f.fill(1)
-	open := []string{"GET /healthz", "GET /readyz", "GET /oidc/callback", "GET /logout", "POST /logout"}
+	open := []string{
+		"GET /healthz", "GET /readyz", "GET /logout", "POST /logout",
+		"GET /oidc/callback", "GET /oidc/session", "GET /oidc/change-account",
+	}
 	forOperators := []string{"POST /actions", "GET /activity", "GET /api/actions", "POST /api/actions"}
 	for _, r := range withSources(f.routes()) {
 		for _, method := range []string{http.MethodGet, http.MethodHead, http.MethodPost} {

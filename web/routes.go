@@ -190,6 +190,8 @@ func (s *Server) routes() []route {
 			schema:  "OpenAPI", get: s.serveOpenAPI, work: 64 << 10},
 		{path: gate.PathPassword, role: viewer, get: s.gate.ServePassword},
 		{path: access.CallbackPath, role: anyone, get: s.gate.ServeCallback},
+		{path: address.PathSession, role: anyone, get: s.gate.ServeSession},
+		{path: address.PathChangeAccount, role: anyone, get: s.gate.ServeChangeAccount},
 		{path: address.PathLogout, role: anyone, postRole: anyone, get: s.gate.ServeLogout, post: s.gate.ServeLogout, work: 64 << 10},
 		{path: "/healthz", role: anyone,
 			answers: "200 while the process serves requests",

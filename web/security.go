@@ -131,7 +131,7 @@ func (s *Server) authenticate(next http.Handler) http.Handler {
 			v.Entry.Event = found.audit
 		}
 		if v.By == access.ByProvider {
-			r = r.WithContext(shell.WithAccount(r.Context(), v.User))
+			r = r.WithContext(shell.WithAccountName(shell.WithAccount(r.Context(), v.User), v.UserName))
 		}
 		next.ServeHTTP(w, r)
 		return nil

@@ -34,7 +34,7 @@ type signOnFlags struct {
 	OIDCClientID      string        `name:"oidc-client-id" placeholder:"ID" help:"Client id at the provider."`
 	OIDCClientSecret  secret        `name:"oidc-client-secret" placeholder:"SECRET" help:"Client secret, or @FILE, which is read at each login. A public client has none."`
 	OIDCUserClaim     string        `name:"oidc-user-claim" placeholder:"CLAIM" default:"email" help:"Claim with the name of a user, beside sub (${default})."`
-	OIDCGroupsClaim   string        `name:"oidc-groups-claim" placeholder:"CLAIM" default:"groups" help:"Claim with the groups of a user, such as realm_access.roles (${default})."`
+	OIDCGroupsClaim   string        `name:"oidc-groups-claim" placeholder:"CLAIM" default:"groups" help:"Claim of the ID token or UserInfo with the groups of a user (${default}). Keycloak needs a mapper to send it."`
 	OIDCScope         []string      `name:"oidc-scope" placeholder:"SCOPE" help:"Scope to ask for beside openid, in place of email, profile and, where the provider lists it, groups. Repeatable."`
 	OIDCDomain        []string      `name:"oidc-domain" placeholder:"DOMAIN" help:"Let in only accounts of this Google Workspace domain, by the claim hd. Repeatable."`
 	OIDCVerifiedEmail bool          `name:"oidc-verified-email" help:"Let an address name a user only if the provider says that it has verified it, by email_verified or xms_edov."`

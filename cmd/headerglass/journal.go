@@ -24,7 +24,14 @@ func (f journalFlag) journalDir(env environment) (string, error) {
 	if f.Journal != "" {
 		return f.Journal, nil
 	}
+
+	// systemd and the image name a state directory. A dynamic user has no home, and a container's home is the root.
 	state := stateDir(env)
+	homeless := state == "" || (env.get("HOME") == "/" && state != env.get("XDG_STATE_HOME"))
+	if service := filepath.SplitList(env.get("STATE_DIRECTORY")); homeless && len(service) > 0 {
+		return filepath.Join(service[0], "journal"), nil
+	}
+
 	if state == "" {
 		return "", usageError{"there is no home directory for the journal: name one with --journal DIR"}
 	}
@@ -81,7 +88,7 @@ func (c *journalCmd) Run(std stdio) error {
 	table := tabwriter.NewWriter(std.out, 0, 0, 2, ' ', 0)
 	_, _ = fmt.Fprintln(table, "id\taction\tqueue\tuser\toutcome\tmessages")
 	for _, r := range records {
-		cells := []string{r.ID, string(r.Verb), r.Queue, r.User, outcomeOf(dir, &r), selectionOf(&r)}
+		cells := []string{r.ID, string(r.Verb), r.Queue, r.UserLabel(), outcomeOf(dir, &r), selectionOf(&r)}
 		for i, text := range cells {
 			cells[i] = strings.ReplaceAll(seen(errors.New(text)), "\n", `\n`)
 		}
@@ -114,7 +121,7 @@ func selectionOf(r *action.Record) string {
 
 func describeAction(dir string, r *action.Record) []string {
 	lines := []string{
-		fmt.Sprintf("Action %s: %s, by %s at %s", r.ID, r.Verb, r.User, r.Started.Format(time.RFC3339)),
+		fmt.Sprintf("Action %s: %s, by %s at %s", r.ID, r.Verb, r.UserLabel(), r.Started.Format(time.RFC3339)),
 		fmt.Sprintf("Queue: %q in vhost %q at %s", r.Queue, r.VHost, r.Broker),
 		"Messages: " + selectionOf(r),
 	}
@@ -129,7 +136,7 @@ func describeAction(dir string, r *action.Record) []string {
 	}
 	lines = append(slices.Concat(lines, r.Edits, r.Refused, r.Skipped), "Outcome: "+outcomeOf(dir, r))
 	for _, run := range r.Runs {
-		head := fmt.Sprintf("%s by %s", run.Verb, run.User)
+		head := fmt.Sprintf("%s by %s", run.Verb, run.UserLabel())
 		if !run.Ended.IsZero() {
 			head += ", ended at " + run.Ended.Format(time.RFC3339)
 		}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"html"
 	"io"
 	"io/fs"
 	"net"
@@ -116,7 +117,7 @@ func (b browsing) want(status int, says, method, address string, header ...strin
 	noError(b.t, err)
 	body, err := io.ReadAll(resp.Body)
 	noError(b.t, errors.Join(err, resp.Body.Close()))
-	if resp.StatusCode != status || !strings.Contains(string(body), says) {
+	if resp.StatusCode != status || !strings.Contains(html.UnescapeString(string(body)), says) {
 		b.t.Errorf("%s %s: %d %.300s; want %d %s", method, address, resp.StatusCode, body, status, says)
 	}
 	return resp
@@ -159,6 +160,12 @@ func TestSignOnInBrowser(t *testing.T) {
 	}
 
 	tab := browsertest.Start(t) // one that may complain of status 401
+	p.next("dana", "developers")
+	do(t, tab, "sign in", chromedp.Navigate(site+"/"))
+	eval[bool](t, tab, `Boolean(fetch(document.forms.logout.action, {method: "POST"}))`)
+	until(t, tab, "the open list says that its session has ended",
+		`!document.querySelector("#session").hidden && document.querySelector("#live .word").textContent === "Signed out"`)
+
 	foreign, err := mockoidc.RandomKeypair(2048)
 	noError(t, err)
 	changed := func(claim string, value any) func(jwt.MapClaims) (string, error) {

@@ -41,3 +41,9 @@ const (
 func messagePath(k Key) string {
 	return sourcePath(k.Source) + messages + strconv.FormatUint(k.Seq, 10)
 }
+
+// The paths of single sign-on that pages refer to, beside PathLogout.
+const (
+	PathSession       = "/oidc/session"
+	PathChangeAccount = "/oidc/change-account"
+)

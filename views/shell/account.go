@@ -13,3 +13,15 @@ func accountOf(ctx context.Context) string {
 	user, _ := ctx.Value(accountKey{}).(string)
 	return user
 }
+
+type accountNameKey struct{}
+
+// WithAccountName adds a readable name to an account whose user is an opaque id.
+func WithAccountName(ctx context.Context, name string) context.Context {
+	return context.WithValue(ctx, accountNameKey{}, name)
+}
+
+func accountNameOf(ctx context.Context) string {
+	name, _ := ctx.Value(accountNameKey{}).(string)
+	return name
+}

@@ -21,6 +21,9 @@ type Entry struct {
 	Address string    `json:"address"`
 	Outcome string    `json:"outcome"`
 
+	// UserName is that of the Login.
+	UserName string `json:"user_name,omitempty"`
+
 	By      string `json:"by,omitempty"`
 	Role    string `json:"role,omitempty"`
 	Path    string `json:"path,omitempty"`

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // namesIn returns what a user may be called in the configuration, the most readable first.
@@ -14,6 +15,26 @@ func (p *provider) namesIn(claims map[string]any) []string {
 		names = nil
 	}
 	return append(names, textsIn(claims, "sub")...)
+}
+
+// needsReadableName reports whether a user goes by an opaque id, such as the UUID that Keycloak has in sub.
+func (p *provider) needsReadableName(claims map[string]any) bool {
+	user := p.namesIn(claims)[0]
+	return !strings.Contains(user, "@") && user != readableName(claims)
+}
+
+// readableName returns a short printable name for a user, or "" if the claims have none.
+func readableName(claims map[string]any) string {
+	const maxRunes = 64
+
+	for _, claim := range []string{"preferred_username", "name", "email"} {
+		text, _ := claims[claim].(string)
+		words := strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) })
+		if len(words) > 0 {
+			return fmt.Sprintf("%.*s", maxRunes, strings.Join(words, " "))
+		}
+	}
+	return ""
 }
 
 // textsIn returns a claim that is a text or a list of texts. Dots in name lead into objects, as in
@@ -69,6 +90,9 @@ func (p *provider) remarksOn(claims map[string]any) (remarks []string) {
 			"Have it send only the groups that are assigned to the application, or use app roles.")
 	} else if len(groups) == 0 {
 		remarks = append(remarks, fmt.Sprintf("The provider has sent no claim %q.", p.cfg.GroupsClaim))
+		if outer, _, _ := strings.Cut(p.cfg.GroupsClaim, "."); outer == "realm_access" || outer == "resource_access" {
+			remarks = append(remarks, `Keycloak sends roles only if their mapper in the client scope "roles" has "Add to ID token" on.`)
+		}
 	} else if regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`).MatchString(groups[0]) {
 		remarks = append(remarks, "These groups are object ids, so they must be configured by id and not by name.")
 	}

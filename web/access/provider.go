@@ -131,6 +131,19 @@ func (p *provider) oauth(found *oidc.Provider, callback string) *oauth2.Config {
 	return c
 }
 
+// accountPrompt returns the prompt with which the provider lets a user choose an account. Keycloak ignores
+// select_account. Google documents no login, and does not list its prompts.
+func (p *provider) accountPrompt(found *oidc.Provider) string {
+	var offers struct {
+		Prompts []string `json:"prompt_values_supported"`
+	}
+	listed := found.Claims(&offers) == nil && slices.Contains(offers.Prompts, "select_account")
+	if listed || p.cfg.Issuer == "https://accounts.google.com" {
+		return "select_account"
+	}
+	return "login"
+}
+
 // exchange trades a code for tokens.
 func (p *provider) exchange(ctx context.Context, c *oauth2.Config, code, verifier string) (_ *oauth2.Token, err error) {
 	if p.cfg.ClientSecret != nil {

@@ -35,6 +35,8 @@ type Login struct {
 	User string
 	Role Role
 	By   string
+	// UserName is a readable name, if User is an opaque id. Users may be able to choose it, so it decides nothing.
+	UserName string
 }
 
 // roleOf returns the role that the configuration gives somebody with these names and groups; 0 for none. "*" stands

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"strings"
 	"time"
@@ -60,6 +61,15 @@ func callbackOf(r *http.Request, base string) string {
 // SignOn sends a browser to the provider, for an authorization code with PKCE. Afterwards it comes back to
 // path, which is below base. The error is a *SignOnError.
 func (g *Guard) SignOn(w http.ResponseWriter, r *http.Request, base, path string) error {
+	return g.signOn(w, r, base, path, false)
+}
+
+// ChangeAccount is SignOn for a browser that the provider would sign in as the same user again without asking.
+func (g *Guard) ChangeAccount(w http.ResponseWriter, r *http.Request, base string) error {
+	return g.signOn(w, r, base, "/", true)
+}
+
+func (g *Guard) signOn(w http.ResponseWriter, r *http.Request, base, path string, changeAccount bool) error {
 	found, err := g.provider.discover(r.Context())
 	if err != nil {
 		return err
@@ -70,7 +80,13 @@ func (g *Guard) SignOn(w http.ResponseWriter, r *http.Request, base, path string
 	state, a := rand.Text(), attempt{rand.Text(), oauth2.GenerateVerifier(), path, g.now().Add(attemptTime).Unix()}
 	value, _ := json.Marshal(a) // it has only strings and a number
 	g.setSigned(w, r, attemptCookie+state, base+CallbackPath, value, attemptTime)
-	target := g.provider.oauth(found, callbackOf(r, base)).AuthCodeURL(state, oidc.Nonce(a.Nonce), oauth2.S256ChallengeOption(a.Verifier))
+
+	options := []oauth2.AuthCodeOption{oidc.Nonce(a.Nonce), oauth2.S256ChallengeOption(a.Verifier)}
+	if changeAccount {
+		options = append(options, oauth2.SetAuthURLParam("prompt", g.provider.accountPrompt(found)))
+	}
+
+	target := g.provider.oauth(found, callbackOf(r, base)).AuthCodeURL(state, options...)
 	http.Redirect(w, r, target, http.StatusFound) // #nosec G710 -- to the configured provider
 	return nil
 }
@@ -98,8 +114,14 @@ func (g *Guard) Callback(w http.ResponseWriter, r *http.Request, base string) (L
 	g.provider.works()
 	names, groups := g.provider.namesIn(claims), textsIn(claims, g.provider.cfg.GroupsClaim)
 	login := Login{User: names[0], Role: g.roleOf(names, groups, true), By: ByProvider}
+	if g.provider.needsReadableName(claims) {
+		login.UserName = readableName(claims)
+	}
+
 	if login.Role == 0 || !g.provider.inDomain(claims) {
-		return Login{}, g.notNamed(names, groups, g.provider.remarksOn(claims)...)
+		refusal := g.notNamed(names, groups, g.provider.remarksOn(claims)...)
+		refusal.UserName = login.UserName
+		return Login{}, refusal
 	}
 	login = g.beginSession(w, r, login, base)
 	http.Redirect(w, r, base+a.Return, http.StatusSeeOther) // #nosec G710 -- a signed path of this site
@@ -143,12 +165,20 @@ func (g *Guard) claimsOf(ctx context.Context, callback, code string, a attempt) 
 	if err != nil {
 		return nil, &SignOnError{Sentence: fmt.Sprintf("The provider's ID token is not valid: %.200s.", strings.TrimPrefix(err.Error(), "oidc: "))}
 	}
-	if len(textsIn(claims, p.cfg.UserClaim)) > 0 && len(textsIn(claims, p.cfg.GroupsClaim)) > 0 {
+
+	decidesRole := len(textsIn(claims, p.cfg.UserClaim)) > 0 && len(textsIn(claims, p.cfg.GroupsClaim)) > 0
+	if decidesRole && readableName(claims) != "" {
 		return claims, nil
 	}
+
 	// Many providers keep the ID token small, and tell the rest on request.
 	if info, err := found.UserInfo(p.context(ctx), oauth2.StaticTokenSource(tokens)); err == nil && info.Subject == id.Subject {
+		ofToken := maps.Clone(claims)
 		_ = info.Claims(&claims) // it has been parsed once already
+		if decidesRole {         // only a name was missing
+			ofToken["name"] = readableName(claims)
+			return ofToken, nil
+		}
 	}
 	return claims, nil
 }

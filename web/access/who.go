@@ -12,12 +12,14 @@ type NotNamedError struct {
 	User string
 	// Seen says in sentences what the provider or the proxy has told of the user.
 	Seen string
+	// UserName is a readable name, if User is an opaque id.
+	UserName string
 }
 
 func (e *NotNamedError) Error() string { return fmt.Sprintf("access: %q has no role", e.User) }
 
 // notNamed logs a refusal, unless it is the same as the last: a proxy's user is refused on every request.
-func (g *Guard) notNamed(names, groups []string, remarks ...string) error {
+func (g *Guard) notNamed(names, groups []string, remarks ...string) *NotNamedError {
 	const mostGroups = 20
 	seen := fmt.Sprintf("Names seen: %.100q. Groups seen: none.", names)
 	if len(groups) > 0 {
@@ -31,7 +33,7 @@ func (g *Guard) notNamed(names, groups []string, remarks ...string) error {
 	if last := g.lastRefusal.Swap(&seen); last == nil || *last != seen {
 		g.logger.Warn("a user has no role. " + seen)
 	}
-	return &NotNamedError{names[0], seen}
+	return &NotNamedError{User: names[0], Seen: seen}
 }
 
 // Who finds out who sent r. proxied says that it came straight from a trusted proxy. Its errors are those of

@@ -52,6 +52,8 @@ type Request struct {
 	Queue  string
 	// Journal is the journal's directory, and User who is recorded in it.
 	Journal, User string
+	// UserName is recorded beside a User that is an opaque id. It decides nothing.
+	UserName string
 	// Anonymous tells a Desk that User has not logged in, so that everyone counts as the same person.
 	Anonymous bool
 	// Asked is the form that a page has made the request from. A Desk only hands it back in the Job.

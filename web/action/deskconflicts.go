@@ -30,7 +30,7 @@ func (j *job) conflict(parts []SourcePart) error {
 	if j.Stage == Planned {
 		doing = "waits for confirmation"
 	}
-	return busyError(fmt.Sprintf("a %s of %s by %s %s; try again when it has ended", j.Verb, parts[at].Source, j.user, doing))
+	return busyError(fmt.Sprintf("a %s of %s by %s %s; try again when it has ended", j.Verb, parts[at].Source, userLabel(j.user, j.userName), doing))
 }
 
 // replaceOwnPlans stops the user's waiting plans on these sources, unless something else is in the way as well.

@@ -51,6 +51,7 @@ type Job struct {
 type job struct {
 	Job
 	user      string
+	userName  string
 	anonymous bool
 	replaced  bool
 	confirmed chan struct{}
@@ -59,7 +60,7 @@ type job struct {
 }
 
 func newJob(r *Request, parts []SourcePart, stop context.CancelFunc) *job {
-	j := &job{user: r.User, anonymous: r.Anonymous, confirmed: make(chan struct{}, 1), stop: stop, censor: r.censor}
+	j := &job{user: r.User, userName: r.UserName, anonymous: r.Anonymous, confirmed: make(chan struct{}, 1), stop: stop, censor: r.censor}
 	j.Job = Job{ID: rand.Text(), Source: parts[0].Source, Verb: r.Verb, Stage: Planning, Asked: r.Asked}
 	for _, part := range parts {
 		j.Sources = append(j.Sources, part.Source)

@@ -39,7 +39,7 @@ const (
 
 func newLastDeliveries(j journal.Journal, of *Record) lastDeliveries {
 	return lastDeliveries{journal: j, limit: noLimit, lines: map[uint64]int{}, record: Record{
-		Format: journal.Format, Verb: Delete, User: of.User, Finished: true,
+		Format: journal.Format, Verb: Delete, User: of.User, UserName: of.UserName, Finished: true,
 		Broker: of.Broker, Cluster: of.Cluster, VHost: of.VHost, Queue: of.Queue,
 	}}
 }
@@ -150,7 +150,10 @@ func (l *lastDeliveries) conclude(accounted bool) string {
 	}
 
 	line += fmt.Sprintf(". To put the originals back: headerglass restore %s", l.record.ID)
-	l.record.Runs = []Result{{Verb: Delete, User: l.record.User, Ended: time.Now(), Done: len(l.lines), Lines: []string{line}}}
+	l.record.Runs = []Result{{
+		Verb: Delete, User: l.record.User, UserName: l.record.UserName,
+		Ended: time.Now(), Done: len(l.lines), Lines: []string{line},
+	}}
 	_ = l.entry.Save(&l.record) // the log is enough for a restore
 	return line
 }

@@ -163,7 +163,7 @@ func (q *queueRun) begin(ctx context.Context) error {
 
 	var err error
 	if q.Verb == Restore {
-		q.record.Runs = append(q.record.Runs, Result{Verb: Restore, User: q.User, Error: interruptedRun})
+		q.record.Runs = append(q.record.Runs, Result{Verb: Restore, User: q.User, UserName: q.UserName, Error: interruptedRun})
 		err = q.entry.Save(&q.record)
 	} else {
 		q.record.Planned = q.plan.Count
@@ -225,7 +225,7 @@ func (q *queueRun) closeEntry() {
 func (q *queueRun) result() Result {
 	o := &q.outcome
 	result := Result{
-		Verb: q.Verb, User: q.User, Ended: time.Now(),
+		Verb: q.Verb, User: q.User, UserName: q.UserName, Ended: time.Now(),
 		Done: o.Done, Failed: o.Refused.Total + o.Failed.Total, Lines: o.Lines(string(q.Verb)),
 	}
 	if q.err != nil {

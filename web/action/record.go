@@ -14,6 +14,8 @@ type Record struct {
 	Verb    Verb      `json:"verb"`
 	User    string    `json:"user"`
 	Started time.Time `json:"started"`
+	// UserName is a readable name, if User is an opaque id.
+	UserName string `json:"user_name,omitempty"`
 	// Broker is the address without the login.
 	Broker string `json:"broker"`
 	// Cluster is the broker's name for its cluster. It is empty if the broker told none, and in older journals.
@@ -51,12 +53,28 @@ type Result struct {
 	Failed int       `json:"failed"`
 	Lines  []string  `json:"lines,omitempty"`
 	Error  string    `json:"error,omitempty"`
+	// UserName is a readable name, if User is an opaque id.
+	UserName string `json:"user_name,omitempty"`
+}
+
+// UserLabel says who took the action, for people to read.
+func (r *Record) UserLabel() string { return userLabel(r.User, r.UserName) }
+
+// UserLabel says who started the run, for people to read.
+func (r *Result) UserLabel() string { return userLabel(r.User, r.UserName) }
+
+// userLabel never leaves out the id, because users may be able to choose their names.
+func userLabel(id, name string) string {
+	if name == "" {
+		return id
+	}
+	return name + " (" + id + ")"
 }
 
 func newRecord(r *Request, b Broker) Record {
 	address, vhost := b.Location()
 	record := Record{
-		Format: journal.Format, Verb: r.Verb, User: r.User, Broker: address,
+		Format: journal.Format, Verb: r.Verb, User: r.User, UserName: r.UserName, Broker: address,
 		VHost: vhost, Queue: r.Queue, To: r.To, Edits: r.Edits.words(), Limit: r.Limit,
 	}
 	if r.Filter != nil {

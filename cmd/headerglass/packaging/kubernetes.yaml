@@ -55,10 +55,14 @@ spec:
           livenessProbe: {httpGet: {path: /healthz, port: http}, periodSeconds: 20}
           readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 5}
           securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
-          volumeMounts: [{name: secrets, mountPath: /secrets, readOnly: true}, {name: data, mountPath: /data}]
+          volumeMounts:
+            - {name: secrets, mountPath: /secrets, readOnly: true}
+            - {name: data, mountPath: /data}
+            - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: secrets, secret: {secretName: headerglass, defaultMode: 0440}}
         - {name: data, persistentVolumeClaim: {claimName: headerglass}}
+        - {name: tmp, emptyDir: {}}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim

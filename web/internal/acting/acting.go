@@ -17,6 +17,8 @@ const settleTime = 1500 * time.Millisecond
 // Operator is who takes a step.
 type Operator struct {
 	Name string
+	// ReadableName is set if Name is an opaque id.
+	ReadableName string
 	// Anonymous says that the server has no login.
 	Anonymous bool
 }
@@ -31,7 +33,10 @@ func Step(
 	}
 	defer func() { audit.refused(err) }()
 
-	r := action.Request{Verb: action.Verb(form.Get("do")), User: user.Name, Anonymous: user.Anonymous, Ended: audit.ended}
+	r := action.Request{
+		Verb: action.Verb(form.Get("do")), Ended: audit.ended,
+		User: user.Name, UserName: user.ReadableName, Anonymous: user.Anonymous,
+	}
 	switch form.Get("do") {
 	case "confirm":
 		count, _ := strconv.Atoi(form.Get("count"))

@@ -27,7 +27,7 @@ func DescribeActivity(journal string, v sources.View, page *actions.Activity) {
 
 	for _, r := range slices.Backward(records[max(len(records)-listedEntries, 0):]) {
 		entry := actions.Entry{
-			ID: r.ID, Verb: string(r.Verb), User: r.User, Queue: r.Queue,
+			ID: r.ID, Verb: string(r.Verb), User: r.UserLabel(), Queue: r.Queue,
 			Started: r.Started, Planned: r.Planned, Details: details(&r, redacts),
 		}
 		entry.Done, entry.Restored, _ = action.Counts(journal, r.ID) // without its log it has nothing to restore

@@ -122,6 +122,7 @@ func (g *Gate) Still(r *http.Request) func() bool {
 func Entry(r *http.Request, e access.Entry) access.Entry {
 	v := Of(r.Context())
 	e.User = v.User
+	e.UserName = v.UserName
 	e.By = v.By
 	e.Address = r.RemoteAddr
 	if v.By != "" {
