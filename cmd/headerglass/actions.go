@@ -30,6 +30,9 @@ type actionFlags struct {
 	Yes    bool    `help:"Do not ask for confirmation. Required without a terminal." env:"-"`
 	Vhost  string  `group:"Broker:" placeholder:"NAME" help:"Virtual host; overrides the one in the URL." env:"-"`
 	accessToBroker
+
+	everyQueue    bool // --dead-letters
+	severalQueues bool // --queue is repeated
 }
 
 // takeFlags select messages of a queue.
@@ -39,8 +42,6 @@ type takeFlags struct {
 	All      bool   `group:"Selection:" help:"Act on every message." env:"-"`
 	Channels uint16 `placeholder:"N" help:"Channels that the action may use; it needs 4. More are faster on a deep queue. Default: up to 8." env:"-"`
 	actionFlags
-
-	everyQueue bool // --dead-letters
 }
 
 type redriveCmd struct {
@@ -111,13 +112,14 @@ func (c *restoreCmd) Run(ctx context.Context, std stdio) error {
 func (f *takeFlags) take(ctx context.Context, std stdio, r action.Request) error {
 	q, err := compileFlags(f.text(rangeFlags{}))
 	f.Queue = distinctNames(f.Queue)
+	f.severalQueues = len(f.Queue) > 1
 	switch {
 	case len(f.Queue) == 0 && !f.everyQueue && f.urlForm:
 		f.vhost = f.Vhost
 		return f.askForQueue(ctx, std.err, r.Verb == action.Redrive)
 	case len(f.Queue) == 0 && !f.everyQueue:
 		return usageError{"name the queue with --queue NAME"}
-	case len(f.Queue) > 1 && r.Verb != action.Redrive:
+	case f.severalQueues && r.Verb != action.Redrive:
 		return usageError{fmt.Sprintf("%s takes one --queue, not %d: run it once for each", r.Verb, len(f.Queue))}
 	case err != nil:
 		return err
@@ -183,7 +185,10 @@ func (f *actionFlags) act(
 	outliveClosedPipe()
 	f.vhost = f.Vhost
 	cfg, err := f.firstConfig(ctx, std.err)
-	if err != nil {
+	if err != nil && f.everyQueue {
+		return cannotFindDeadLetters(err)
+	}
+	if err != nil && !f.severalQueues { // a plan over several queues reports each that it cannot read
 		return err
 	}
 	cfg.Name = "headerglass " + string(r.Verb)

@@ -111,6 +111,9 @@ func (f *brokerSource) read(
 		f.Management.value = cmp.Or(f.Management.value, managementAuto)
 	}
 	cfg, err := f.firstConfig(ctx, std.err)
+	if err != nil && f.DeadLetters {
+		return sources.Coverage{}, cannotFindDeadLetters(err)
+	}
 	if err != nil {
 		return sources.Coverage{}, err
 	}

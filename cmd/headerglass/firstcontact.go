@@ -48,6 +48,9 @@ func resolveManagement(ctx context.Context, value string, connection *connection
 
 const withoutManagement = "continuing without the management API; name it with --management URL"
 
+// cannotFindDeadLetters keeps the exit code that scripts know from --dead-letters without the management API.
+func cannotFindDeadLetters(unconnected error) error { return usageError{unconnected.Error()} }
+
 func hasKind(err error, kinds ...source.ErrorKind) bool {
 	e, ok := errors.AsType[*broker.Error](err)
 	return ok && slices.Contains(kinds, e.Kind)
