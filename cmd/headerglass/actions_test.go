@@ -153,7 +153,7 @@ func TestNodeCompatActions(t *testing.T) {
 func redriveAndFailAgain(a *actingOn, dlq amqp.Table) {
 	a.deadLetters(6, dlq)
 	a.act(exitOK, "redrive", "--queue|dlq|--q|i IN (1, 4)|--set|retries=0|--set|cloudEvents:id=x|--unset|small",
-		`redrive 2 messages to queue "orders"`, "drop failure headers x-death, ", "2 messages redriven.")
+		`redrive 2 messages to queue "orders"`, "drop failure headers ", " x-death", "2 messages redriven.")
 	d := a.take("orders", 2, true)[0]
 	want := amqp.Table{"i": int32(1), "raw": []byte{0, 0xff}, "retries": int8(0), "cloudEvents:id": "x", "x-headerglass-redrives": int32(1)}
 	if d.RoutingKey != "order.placed" || d.MessageId != "1" || d.DeliveryMode != amqp.Persistent || !reflect.DeepEqual(d.Headers, want) {
