@@ -76,8 +76,7 @@ func (j Journal) Stage() (*Entry, error) {
 			}
 		}
 	}
-	id := time.Now().UTC().Format("20060102-150405-") + strings.ToLower(rand.Text()[:4])
-	unlock, err := j.lock(id)
+	id, unlock, err := j.lockNewID(names)
 	if err != nil {
 		return nil, err
 	}
@@ -91,6 +90,23 @@ func (j Journal) Stage() (*Entry, error) {
 	}
 	e.writer = bufio.NewWriterSize(e.originals, 64<<10)
 	return e, nil
+}
+
+// lockNewID draws until it has an id that is neither taken nor locked. An id is short enough to type, so two of the
+// many that a plan over several queues draws within a second can be equal.
+func (j Journal) lockNewID(taken []string) (id string, unlock func(), err error) {
+	const mostDraws = 10 // ends the loop on a file system that refuses every lock
+
+	for range mostDraws {
+		id = time.Now().UTC().Format("20060102-150405-") + strings.ToLower(rand.Text()[:4])
+		if slices.Contains(taken, id) {
+			continue
+		}
+		if unlock, err = j.lock(id); !errors.Is(err, durable.ErrLocked) {
+			return id, unlock, err
+		}
+	}
+	return "", nil, journalError(errors.New("no new action could be locked"))
 }
 
 // Open locks an action. Its record cannot change until the entry is closed.
