@@ -10,8 +10,8 @@ import (
 
 const checksumPrefix = "crc32:"
 
-// Checksum is a member that tells whether the bytes of an exported message were edited. It is no signature. The zero
-// value stands for a line that has none.
+// Checksum is a member that tells whether the bytes of an exported message were edited. Anyone can recompute it, so it
+// does not prove authenticity. The zero value stands for a line that has none.
 type Checksum struct {
 	sum   uint32
 	known bool
