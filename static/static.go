@@ -1,5 +1,5 @@
 // Package static holds the explorer's scripts and styles: embedded, named after their content so
-// that they can be cached for good, and minified and compressed once, when the program starts.
+// that they can be cached for good, minified when the program starts, and compressed on first use.
 //
 // Folder vendor holds what others wrote; its SOURCES file says where each file is from, under which
 // licence, and what it hashes to.
@@ -16,6 +16,7 @@ import (
 	"path"
 	"regexp"
 	"strings"
+	"sync"
 
 	"github.com/tdewolff/minify/v2"
 	"github.com/tdewolff/minify/v2/css"
@@ -35,15 +36,15 @@ type File struct {
 
 // Assets are all files, by the name they are served under. They do not change after [New].
 type Assets struct {
-	hashed map[string]string // name in the folder → name it is served under
-	files  map[string]File   // name it is served under → file
+	hashed map[string]string      // name in the folder → name it is served under
+	files  map[string]func() File // name it is served under → file
 }
 
-// New hashes and compresses the embedded files.
+// New minifies and hashes the embedded files.
 func New() (*Assets, error) { return load(embedded) }
 
 func load(fsys fs.FS) (*Assets, error) {
-	a := &Assets{hashed: map[string]string{}, files: map[string]File{}}
+	a := &Assets{hashed: map[string]string{}, files: map[string]func() File{}}
 	err := fs.WalkDir(fsys, ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
@@ -70,7 +71,10 @@ func (a *Assets) URL(name string) string {
 // immutable.
 func (a *Assets) Lookup(hashed string) (File, bool) {
 	f, ok := a.files[hashed]
-	return f, ok
+	if !ok {
+		return File{}, false
+	}
+	return f(), true
 }
 
 // importSpecifier matches the import of a module in the same folder, also one that is loaded only
@@ -113,11 +117,10 @@ func (a *Assets) add(fsys fs.FS, name string, importers []string) (string, error
 	sum := sha256.Sum256(body)
 	base := path.Base(name)
 	hashed := strings.TrimSuffix(base, ext) + "." + hex.EncodeToString(sum[:5]) + ext
-	f := File{Name: hashed, Type: contentType(ext), Body: body}
-	if f.Gzip, err = compress(body); err != nil {
-		return "", err
-	}
-	a.hashed[name], a.files[hashed] = hashed, f
+	a.hashed[name] = hashed
+	a.files[hashed] = sync.OnceValue(func() File {
+		return File{Name: hashed, Type: contentType(ext), Body: body, Gzip: compress(body)}
+	})
 	return hashed, nil
 }
 
@@ -153,20 +156,15 @@ func contentType(ext string) string {
 	}
 }
 
-func compress(body []byte) ([]byte, error) {
+// compress returns nil if body does not get shorter.
+func compress(body []byte) []byte {
+	// Nothing here can fail: the level is valid, and a buffer takes every write.
 	var b bytes.Buffer
-	w, err := gzip.NewWriterLevel(&b, gzip.BestCompression)
-	if err != nil {
-		return nil, err
-	}
-	if _, err := w.Write(body); err != nil {
-		return nil, err
-	}
-	if err := w.Close(); err != nil {
-		return nil, err
-	}
+	w, _ := gzip.NewWriterLevel(&b, gzip.BestCompression)
+	_, _ = w.Write(body)
+	_ = w.Close()
 	if b.Len() >= len(body) {
-		return nil, nil
+		return nil
 	}
-	return b.Bytes(), nil
+	return b.Bytes()
 }

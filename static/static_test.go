@@ -103,7 +103,7 @@ func TestScriptsAreSmall(t *testing.T) {
 	}
 	for name, hashed := range a.hashed {
 		if path.Ext(name) == ".js" && path.Dir(name) == "." && !slices.Contains(later, name) {
-			sum += len(a.files[hashed].Gzip)
+			sum += len(a.files[hashed]().Gzip)
 		}
 	}
 	t.Logf("compressed: %d bytes", sum)
