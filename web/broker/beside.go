@@ -186,7 +186,7 @@ func (b *besideSession) count(ctx context.Context, own int) *Error {
 	}
 	// The copy has the newest of the ready messages.
 	b.unread = min(b.unread, max(b.counts.ready-copied, 0))
-	b.c.status.observed(b.counts.ready, b.counts.others, true)
+	b.c.status.observed(observation{ready: b.counts.ready, others: b.counts.others, settled: true})
 	b.c.delivered.queueHolds(b.counts.ready)
 	return nil
 }

@@ -44,6 +44,7 @@ func (s *session) observe(ctx context.Context) {
 		}
 
 		began, asked := s.changes.Load(), time.Now()
+		held, acknowledged, _ := s.c.counts.deliveries(s.sink)
 		q, err := ch.QueueDeclarePassive(s.queue, false, false, false, false, nil)
 		if err != nil {
 			s.missing(err)
@@ -70,7 +71,7 @@ func (s *session) observe(ctx context.Context) {
 			}
 			others := max(q.Consumers-own, s.waitingConsumers(ctx))
 			settled := quiet.settled(s, q.Messages, others)
-			s.c.status.observed(q.Messages, others, settled)
+			s.c.status.observed(observation{ready: q.Messages, others: others, deliveredBefore: held + acknowledged, settled: settled})
 			if s.c.cfg.Mode == source.Peek && !s.browses() {
 				if soon := s.steerPeek(ctx, q.Messages, others, settled); soon > 0 {
 					next = time.After(soon)

@@ -39,6 +39,8 @@ type script struct {
 	unanswered func() bool
 	// cancel reports whether a basic.cancel is answered; nil: each is.
 	cancel func(tag string) bool
+	// counted is called for each queue.declare, before its answer is sent. It may be nil.
+	counted func(c *scriptConn)
 	// declare is called for each queue.declare, after its answer is sent; nil: nothing follows.
 	declare func(c *scriptConn)
 	// settled is called for basic.ack and basic.nack.
@@ -210,6 +212,9 @@ func (s *script) serve(c *scriptConn) {
 				continue
 			}
 			ok := binary.BigEndian.AppendUint32(append([]byte{byte(len(name))}, name...), s.waiting)
+			if s.counted != nil {
+				s.counted(c)
+			}
 			c.method(channel, 50, 11, binary.BigEndian.AppendUint32(ok, s.others+c.own))
 			if s.declare != nil {
 				s.declare(c)
@@ -260,7 +265,7 @@ func (s *script) serve(c *scriptConn) {
 func (s *script) start(t *testing.T, cfg Config) (c *Consumer, stop func()) {
 	t.Helper()
 	cfg.URL, cfg.Archive = "amqp://broker.example/", archive.New(archive.Config{})
-	if cfg.Queue == "" {
+	if cfg.Queue == "" && cfg.Exchange == "" {
 		cfg.Queue = "q"
 	}
 	cfg.AcceptLoss = true

@@ -390,23 +390,6 @@ func (t *tracker) stopped(e *Error) {
 	}
 }
 
-// observed notes the broker's counts. Unless they are settled, messages are in flight that the ready
-// count or the held count may have or lack, so their sum is not a peeked queue's depth.
-func (t *tracker) observed(ready, others int, settled bool) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.s.Ready, t.s.Consumers, t.s.ObservedAt = uint64(max(ready, 0)), uint64(others), t.c.now()
-	if t.s.Mode == source.Copy && int64(ready) >= t.c.cfg.CopyMaxLength {
-		t.copyFull = true
-	}
-	held, acknowledged, _ := t.c.counts.deliveries(t.c.current.Load())
-	if t.s.Mode == source.Peek && !settled {
-		t.s.Depth = max(t.s.Depth, held)
-		return
-	}
-	t.s.Depth = t.s.Ready + held + acknowledged
-}
-
 // depthBeforePeek notes the queue's depth while nothing is held.
 func (t *tracker) depthBeforePeek(ready int) {
 	t.mu.Lock()
