@@ -52,6 +52,8 @@ func Start(t testing.TB) context.Context {
 			true,
 		),
 		chromedp.Flag("disable-quic", true),
+		// Chromium preloads the popups of its address bar even when headless, which is most of the CPU time of a start.
+		chromedp.Flag("disable-features", "WebUIOmniboxPopup,WebUIOmniboxAimPopup"),
 		// Without a screen there would be no mouse, so that nothing could be pointed at.
 		chromedp.Flag(
 			"blink-settings",
