@@ -15,6 +15,10 @@ import (
 	"time"
 )
 
+// fuzzBuildFlag adds the coverage counters of go test -fuzz, but only to the module's own code: everything else is
+// compiled already.
+const fuzzBuildFlag = "-gcflags=" + module + "/...=-d=libfuzzer"
+
 // fuzzStep runs every fuzz target in the module for a while, starting from the seeds in the code
 // and in testdata.
 func fuzzStep(d time.Duration) func(context.Context, io.Writer) error {
@@ -32,11 +36,7 @@ func fuzzStep(d time.Duration) func(context.Context, io.Writer) error {
 		}
 		defer os.RemoveAll(tmp)
 		folders := slices.Sorted(maps.Keys(targets))
-		// As go test -fuzz does it, but only the module's own code reports what it reaches:
-		// everything else is compiled already.
-		build := []string{
-			"test", "-c", "-vet=off", "-gcflags", module + "/...=-d=libfuzzer", "-ldflags", "-s -w", "-o", tmp + "/",
-		}
+		build := []string{"test", "-c", "-vet=off", fuzzBuildFlag, "-ldflags", "-s -w", "-o", tmp + "/"}
 		if err := run(ctx, out, nil, "go", append(build, folders...)...); err != nil {
 			return err
 		}

@@ -12,8 +12,10 @@ const raceEnv = "GORACE=atexit_sleep_ms=0 clear_shadow_mmap_threshold=67108864"
 
 // raceFlags are the flags of go test for the race detector. The steps race and newest both use
 // them, and so share their compilation.
-func raceFlags() []string {
-	flags := []string{"-race", "-timeout", "45m"}
+func raceFlags() []string { return append(raceBuildFlags(), "-timeout", "45m") }
+
+func raceBuildFlags() []string {
+	flags := []string{"-race"}
 	// These libraries only compute, and instrumenting them would take much of the step's time.
 	for _, library := range []string{
 		"regexp/...", "compress/...", "github.com/klauspost/compress/...", "github.com/alecthomas/kong", "github.com/yuin/goldmark/...",

@@ -55,6 +55,7 @@ func (o options) steps() []step {
 		{"vet", tierQuick, background, "go vet, with all build tags", command("go", "vet", "-tags", allTags, "./...")},
 		{"static", tierDefault, background, "staticcheck", command("go", "tool", "staticcheck", "./...")},
 		{"lint", tierAll, background, "golangci-lint, ESLint and tsc on new files", checkLint},
+		{"compile", tierAll, background, "the tests, for the race detector and for fuzzing", precompile},
 		{"build", tierAll, background, "Linux, macOS and Windows on amd64 and arm64", checkBuilds},
 		{"release", tierAll, background, "archives, packages and the image, as a snapshot", checkRelease},
 		{"test", tierQuick, foreground, "the tests of this tier", o.runTests},

@@ -18,7 +18,7 @@ func TestPlan(t *testing.T) {
 	}{
 		{options{quick: true}, "format generated vet test"},
 		{options{}, standard},
-		{options{all: true}, "tools format modules generated vet static lint build release test lake workers newest " +
+		{options{all: true}, "tools format modules generated vet static lint compile build release test lake workers newest " +
 			"brokers clients figures race fuzz siege"},
 		{options{bench: true}, "tools bench peers"},
 		{options{brokers: "all", release: true, clients: true}, "tools format modules generated vet static release test lake newest brokers clients"},

@@ -77,7 +77,7 @@ func (o options) toolsStep(tools []tool) func(context.Context, io.Writer) error 
 		// does not compile.
 		var compiling sync.WaitGroup
 		defer compiling.Wait()
-		compiling.Go(func() { _ = run(ctx, io.Discard, nil, "go", "list", "-export", "-deps", "-test", "./...") })
+		compiling.Go(func() { _ = compileTests(ctx, io.Discard, nil, "./...") })
 		err := installMissing(ctx, out, policyFile, tools)
 		if err != nil && !o.strict() && ctx.Err() == nil {
 			fmt.Fprintln(out, err)
