@@ -11,6 +11,7 @@ import (
 )
 
 func TestNodeCompatActionsAtLimits(t *testing.T) {
+	t.Parallel()
 	kilobyte := func(m *amqp.Publishing) { m.Body = make([]byte, 1000) }
 	const moveUnmanaged = "--queue|dlq|--all|--to|target|--management|off"
 

@@ -122,6 +122,7 @@ func TestNodeExplanationsAreTheSameHoweverAsked(t *testing.T) {
 }
 
 func TestNodeFromACauseToItsRepair(t *testing.T) {
+	t.Parallel()
 	const n, mended = 20_000, 2500
 	a, now := startActing(t, sharedNode.Node(t)), time.Now()
 	a.plantIncidents(now, n)

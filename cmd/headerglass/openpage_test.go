@@ -16,6 +16,7 @@ func (p *newcomer) pointAt(x, y float64) {
 }
 
 func TestNodeAnOpenPageKeepsItselfCurrent(t *testing.T) {
+	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	a.queue("orders.dlq", nil)
 	sent := 0
