@@ -63,12 +63,12 @@ func TestNodeFirstArrivalFollowsTheBacklog(t *testing.T) {
 			dir := filepath.Join(t.TempDir(), "history")
 
 			// A second peek reads the messages of the first again, which the history has already.
-			for _, earlier := range []int{0, backlog + arrivals} {
-				c.publish(t, "", "q", earlier, backlog)
+			for _, earlier := range []uint16{0, backlog + arrivals} {
+				c.publish(t, "", "q", int(earlier), backlog)
 				stored := openHistory(t, dir, history.Config{})
 				r := run(t, Config{URL: c.url(), Queue: "q", Mode: mode, History: stored})
 				r.untilStored(t, uint64(earlier+backlog))
-				c.publish(t, "", "q", earlier+backlog, arrivals)
+				c.publish(t, "", "q", int(earlier+backlog), arrivals)
 				r.untilStored(t, uint64(earlier+backlog+arrivals))
 				r.untilState(t, source.Consuming)
 
@@ -80,7 +80,7 @@ func TestNodeFirstArrivalFollowsTheBacklog(t *testing.T) {
 				must(t, stored.Close())
 				left := 0
 				if mode == source.Peek {
-					left = earlier + backlog + arrivals
+					left = int(earlier + backlog + arrivals)
 				}
 				c.ready(t, "q", left)
 			}
