@@ -1,6 +1,8 @@
 // Package nearest finds what was probably meant by a word that nothing is called.
 package nearest
 
+import "slices"
+
 // To is the one of words that needs the fewest changes to become word; of equal ones the first.
 // "" where there are none.
 func To(word string, words []string) (best string) {
@@ -15,6 +17,16 @@ func To(word string, words []string) (best string) {
 
 // Distance is the number of bytes to insert, delete or replace to get from a to b (Levenshtein).
 func Distance(a, b string) int {
+	distance, _ := Within(a, b, max(len(a), len(b)))
+	return distance
+}
+
+// Within returns the [Distance] from a to b if it is at most limit. It stops as soon as the limit is out of reach.
+func Within(a, b string, limit int) (distance int, ok bool) {
+	if max(len(a)-len(b), len(b)-len(a)) > limit {
+		return 0, false
+	}
+
 	row := make([]int, len(b)+1)
 	for j := range row {
 		row[j] = j
@@ -29,6 +41,9 @@ func Distance(a, b string) int {
 			}
 			diagonal, row[j+1] = row[j+1], cost
 		}
+		if slices.Min(row) > limit {
+			return 0, false
+		}
 	}
-	return row[len(b)]
+	return row[len(b)], row[len(b)] <= limit
 }

@@ -26,6 +26,24 @@ func TestDistance(t *testing.T) {
 	}
 }
 
+func TestWithinAgreesWithDistance(t *testing.T) {
+	words := []string{""}
+	for i := 0; len(words[i]) < 4; i++ {
+		words = append(words, words[i]+"a", words[i]+"b", words[i]+"c")
+	}
+	for _, a := range words {
+		for _, b := range words {
+			want := Distance(a, b)
+			if got, ok := Within(a, b, want); !ok || got != want {
+				t.Errorf("%q to %q within %d: %d, %t", a, b, want, got, ok)
+			}
+			if _, ok := Within(a, b, want-1); ok {
+				t.Errorf("%q to %q is within %d", a, b, want-1)
+			}
+		}
+	}
+}
+
 func TestTo(t *testing.T) {
 	words := []string{"mode", "memory", "queue"}
 	for word, want := range map[string]string{"memori": "memory", "queu": "queue", "mod": "mode"} {

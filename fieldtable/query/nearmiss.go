@@ -127,7 +127,7 @@ func nearestProperty(name string) string {
 
 	name = fold(name)
 	for _, p := range properties() {
-		if nearest.Distance(name, fold(p.name)) <= len(name)/lettersPerTypo {
+		if _, ok := nearest.Within(name, fold(p.name), len(name)/lettersPerTypo); ok {
 			return "$" + p.name
 		}
 	}

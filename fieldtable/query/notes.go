@@ -285,7 +285,7 @@ func (q *Filter) nearest(missing string, seen []archive.KeyCount) []string {
 		if i >= maxCompare && !strings.EqualFold(missing, k.Key) {
 			continue
 		}
-		if d := nearest.Distance(fold(missing), fold(k.Key)); d <= max(len(missing)/3, 1) {
+		if d, ok := nearest.Within(fold(missing), fold(k.Key), max(len(missing)/3, 1)); ok {
 			rename := func(name string) string {
 				if name == missing {
 					return k.Key
