@@ -28,6 +28,8 @@ func (c *client) recreateStream(t *testing.T) {
 	_, err := c.QueueDelete("s", false, false, false)
 	must(t, err)
 	c.declare(t, "s", amqp.Table{"x-queue-type": "stream"})
+	// A channel that published to the old stream may hear of its deletion late, and then confirms messages that it dropped.
+	c.connect(t)
 }
 
 // readStream runs one start on the history in dir, and checks what the history has afterwards.
