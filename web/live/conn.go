@@ -106,13 +106,12 @@ func (c *conn) run(ctx context.Context, cancel context.CancelFunc) {
 	defer stop()
 	err := c.write(ctx)
 	c.closeFilters()
-	if err == nil {
-		switch {
-		case c.feeds.ctx.Err() != nil:
-			c.refuse(websocket.CloseGoingAway, "the explorer is shutting down")
-		case errors.Is(context.Cause(ctx), budget.ErrFull):
-			c.refuse(websocket.CloseTryAgainLater, "the explorer is overloaded")
-		}
+	// Also after an error, because cancelling ctx fails a render that is under way.
+	switch {
+	case c.feeds.ctx.Err() != nil:
+		c.refuse(websocket.CloseGoingAway, "the explorer is shutting down")
+	case errors.Is(context.Cause(ctx), budget.ErrFull):
+		c.refuse(websocket.CloseTryAgainLater, "the explorer is overloaded")
 	}
 	_ = c.ws.Close()
 	<-done
