@@ -106,7 +106,7 @@ func (c *conn) run(ctx context.Context, cancel context.CancelFunc) {
 	defer stop()
 	err := c.write(ctx)
 	c.closeFilters()
-	// Also after an error, because cancelling ctx fails a render that is under way.
+	// Send the close frame even after an error: cancelling ctx makes a render in progress fail.
 	switch {
 	case c.feeds.ctx.Err() != nil:
 		c.refuse(websocket.CloseGoingAway, "the explorer is shutting down")
