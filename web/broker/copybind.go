@@ -16,7 +16,7 @@ import (
 // onSideChannel runs f on a channel that a refusal may close without ending the subscription.
 func (k *copier) onSideChannel(f func(*amqp.Channel) error) error {
 	if k.side == nil || k.side.IsClosed() {
-		ch, err := k.s.conn.Channel()
+		ch, err := openRegistered(k.s.conn)
 		if errors.Is(err, amqp.ErrChannelMax) {
 			return k.onMainChannel(f)
 		}

@@ -28,7 +28,7 @@ type difference struct {
 // declareToFail runs declare on a channel of its own. It returns the zero difference if the broker
 // refuses for another reason, such as a missing permission.
 func declareToFail(conn *amqp.Connection, declare func(*amqp.Channel) error) (difference, error) {
-	ch, err := conn.Channel()
+	ch, err := openRegistered(conn)
 	if errors.Is(err, amqp.ErrChannelMax) {
 		return difference{}, nil
 	}

@@ -76,8 +76,16 @@ func saysNoQueue(reply *amqp.Error) bool {
 }
 
 // within runs f on the connection, and closes the connection if ctx ends or f takes longer than limit.
-// That timeout is not an error.
+// That timeout is not an error. f runs again, on a new connection, if it is refused a channel.
 func (r *Router) within(ctx context.Context, limit time.Duration, f func() error) (timedOut bool, err error) {
+	err = retryAtChannelLimit(ctx, func() (err error) {
+		timedOut, err = r.onceWithin(ctx, limit, f)
+		return err
+	})
+	return timedOut, err
+}
+
+func (r *Router) onceWithin(ctx context.Context, limit time.Duration, f func() error) (timedOut bool, err error) {
 	if ctx.Err() != nil {
 		return false, context.Cause(ctx)
 	}

@@ -60,7 +60,7 @@ func (s *session) cancelledByBroker(ctx context.Context) *Error {
 // queueMayExist reports false if the broker says that the queue does not exist.
 func (s *session) queueMayExist(ctx context.Context) bool {
 	return s.within(ctx, s.c.dialer.Timeout(), func() *Error {
-		ch, err := s.conn.Channel()
+		ch, err := openRegistered(s.conn)
 		if err == nil {
 			_, err = ch.QueueDeclarePassive(s.queue, false, false, false, false, nil)
 		}

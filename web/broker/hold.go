@@ -85,11 +85,20 @@ func (r *Router) Hold(ctx context.Context, queue string, w action.Writer, use fu
 		return err
 	}
 	defer c.status.stopped(nil)
+
+	if err := retryAtChannelLimit(ctx, func() error { return h.runOnAnyNode(ctx, c) }); err != nil {
+		return err
+	}
+	return h.err
+}
+
+// runOnAnyNode returns only what kept the holding from beginning. A later error is h.err.
+func (h *holder) runOnAnyNode(ctx context.Context, c *Consumer) error {
 	for tried := 1; ; tried++ {
 		_, e := c.session(ctx)
 		switch {
 		case h.began:
-			return h.err
+			return nil
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
 		case !c.dialer.Failover(e.Kind, tried):

@@ -63,10 +63,3 @@ func openInBackground(conn *amqp.Connection) func() *amqp.Channel {
 		return ch
 	})
 }
-
-func reuseOrOpen(conn *amqp.Connection, ch *amqp.Channel) (*amqp.Channel, error) {
-	if ch != nil && !ch.IsClosed() {
-		return ch, nil
-	}
-	return conn.Channel()
-}

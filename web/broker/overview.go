@@ -259,13 +259,13 @@ func (l *Lister) recount(ctx context.Context, vhost string, queues []source.Queu
 		return
 	}
 	defer end()
-	ch, err := conn.Channel()
+	ch, err := openRegistered(conn)
 	for i := 0; i < len(queues) && err == nil; i++ {
 		q := &queues[i]
 		if q.Type == "stream" { // its readers take nothing away
 			q.Consumers = 0
 		} else if declared, refused := ch.QueueDeclarePassive(q.Name, false, false, false, false, nil); refused != nil {
-			ch, err = conn.Channel()
+			ch, err = openRegistered(conn)
 		} else {
 			q.Ready = int64(declared.Messages)
 			q.Consumers = declared.Consumers

@@ -28,7 +28,7 @@ func (l *Lister) Partitions(ctx context.Context, name string) ([]string, error) 
 		return nil, err
 	}
 	defer end()
-	ch, err := conn.Channel()
+	ch, err := openRegistered(conn)
 	if err != nil {
 		return nil, explain(raw, fmt.Sprintf("super stream %q", name), err)
 	}

@@ -45,17 +45,26 @@ func permissionProbes(route action.Route) []permissionProbe {
 // During a resource alarm RabbitMQ stops reading from every connection that has ever published. The probes
 // therefore use the publishing connection, so that the queues can still be counted then.
 func (r *Router) MissingPermission(ctx context.Context, route action.Route) (missing string, err error) {
-	exchange := exchangeOf(route)
-	if missing, asked := r.missing[exchange]; asked {
+	if missing, asked := r.missing[exchangeOf(route)]; asked {
 		return missing, nil
 	}
 	if err := r.connect(ctx); err != nil || !r.validatesRequests() {
 		return "", err
 	}
+
+	err = retryAtChannelLimit(ctx, func() (err error) {
+		missing, err = r.probePermissions(ctx, route)
+		return err
+	})
+	return missing, err
+}
+
+func (r *Router) probePermissions(ctx context.Context, route action.Route) (missing string, err error) {
 	if err := r.connectPublishing(ctx); err != nil {
 		return "", err
 	}
 
+	exchange := exchangeOf(route)
 	c := r.publishing
 	for _, p := range permissionProbes(route) {
 		switch denied, err := p.run(c, r.dialer.Timeout()); {
@@ -76,7 +85,7 @@ func (r *Router) MissingPermission(ctx context.Context, route action.Route) (mis
 // run uses a channel of its own, since a refusal closes the channel.
 func (p permissionProbe) run(c *publishConnection, timeout time.Duration) (denied bool, err error) {
 	defer time.AfterFunc(timeout, c.Abandon).Stop()
-	ch, err := c.conn.Channel()
+	ch, err := openRegistered(c.conn)
 	if errors.Is(err, amqp.ErrChannelMax) { // it stays unknown
 		return false, nil
 	}

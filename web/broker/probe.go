@@ -15,7 +15,7 @@ const probeTag = consumerTag + " probe"
 // quorum queue refuses a prefetch for a whole channel, which later versions quietly turn into one
 // for a consumer.
 func (s *session) probe() (kind string, err error) {
-	ch, err := s.conn.Channel()
+	ch, err := openRegistered(s.conn)
 	if errors.Is(err, amqp.ErrChannelMax) {
 		return "", nil
 	}

@@ -167,7 +167,7 @@ func blamesMessage(reply *amqp.Error) bool {
 // checkTarget returns the outcome that a confirm of m will stand for, or a Refused one if m must
 // not be sent. A message counts as routed if a key in CC or BCC finds a queue, so the broker
 // confirms it although its own routing key finds none.
-func (p *Publisher) checkTarget(conn *amqp.Connection, m Publication) Outcome {
+func (p *Publisher) checkTarget(c *publishConnection, m Publication) Outcome {
 	if p.routed {
 		return Outcome{Fate: Confirmed}
 	}
@@ -188,10 +188,9 @@ func (p *Publisher) checkTarget(conn *amqp.Connection, m Publication) Outcome {
 	if queue == "" { // to queue.declare that is the channel's last queue
 		return missing
 	}
-	ch, err := conn.Channel()
-	if err == nil {
-		_, err = ch.QueueDeclarePassive(queue, false, false, false, false, nil)
-		_ = ch.Close()
+	var err error
+	if c.lookups, err = reuseOrOpen(c.conn, c.lookups); err == nil {
+		_, err = c.lookups.QueueDeclarePassive(queue, false, false, false, false, nil)
 	}
 	reply, _ := errors.AsType[*amqp.Error](err)
 	switch {

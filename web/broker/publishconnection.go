@@ -18,6 +18,7 @@ type publishConnection struct {
 	*publishing
 	conn    *amqp.Connection
 	ch      *amqp.Channel // nil until openChannel
+	lookups *amqp.Channel // nil until checkTarget needs it
 	lastTag uint64        // the publishing sequence number
 	// largestBody is the largest that the broker has accepted.
 	largestBody int
@@ -56,7 +57,7 @@ func (c *publishConnection) openChannel(timeout time.Duration) error {
 	}
 	defer time.AfterFunc(timeout, c.Abandon).Stop()
 
-	ch, err := c.conn.Channel()
+	ch, err := openRegistered(c.conn)
 	if err == nil {
 		err = ch.Confirm(false)
 	}

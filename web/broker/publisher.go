@@ -195,7 +195,7 @@ func (p *Publisher) checkExchange(conn *amqp.Connection, raw *dial.Socket) error
 	if p.exchange == "" {
 		return nil
 	}
-	ch, err := conn.Channel()
+	ch, err := openRegistered(conn)
 	if err != nil {
 		return p.explain(raw, err)
 	}
@@ -236,7 +236,7 @@ func (p *Publisher) sendAll(ctx context.Context, t *publishConnection, messages 
 			p.tell(Outcome{Index: index, Fate: Unsent, Reason: p.why()})
 			continue
 		}
-		target := p.checkTarget(t.conn, m)
+		target := p.checkTarget(t, m)
 		if target.Index = index; target.Fate == Refused {
 			p.tell(target)
 			continue

@@ -159,7 +159,7 @@ func (l *Lister) Lacks(ctx context.Context, name string) bool {
 		return false
 	}
 	defer end()
-	ch, err := conn.Channel()
+	ch, err := openRegistered(conn)
 	if err == nil {
 		_, err = ch.QueueDeclarePassive(name, false, false, false, false, nil)
 	}

@@ -172,7 +172,7 @@ func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq
 		}
 	}
 	fates := map[Fate]action.Fate{Confirmed: action.Confirmed, Returned: action.Refused, Refused: action.Refused, Unsent: action.Unsent}
-	if err := r.openRoute(ctx, route); err != nil {
+	if err := retryAtChannelLimit(ctx, func() error { return r.openRoute(ctx, route) }); err != nil {
 		return err
 	}
 

@@ -43,7 +43,7 @@ func (t *sample) take(ctx context.Context, previous sampleTally) (*sampleBuffer,
 	t.buffer = newSampleBuffer()
 	s.sink.sample.Store(t.buffer)
 
-	if e := t.call(ctx, func() (err error) { t.ch, err = s.conn.Channel(); return err }); e != nil {
+	if e := t.call(ctx, func() (err error) { t.ch, err = openRegistered(s.conn); return err }); e != nil {
 		return t.buffer, e
 	}
 	first := 1

@@ -75,7 +75,7 @@ func (p *streamProbe) reset() {
 // passes. The broker never says that it has nothing to deliver, so silence is the only "no".
 func (s *session) probeStream(from any, prefetch int, done func(highest int64) bool) *Error {
 	s.sink.probe.reset()
-	ch, err := s.conn.Channel()
+	ch, err := openRegistered(s.conn)
 	if err != nil {
 		return s.explain(err)
 	}
