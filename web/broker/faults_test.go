@@ -285,6 +285,7 @@ func TestHalfOpenConnectionIsNoticedWithinTwoHeartbeats(t *testing.T) {
 		s := &script{product: "other", version: "1", heartbeat: 2} // it never sends one
 		c, stop := s.start(t, Config{Heartbeat: 2 * time.Second})
 		defer stop()
+		until(t, "it consumes", func() bool { return c.Status().State == source.Consuming })
 		synctest.Wait()
 		s.silent.Store(true)
 		time.Sleep(2 * time.Second)

@@ -132,9 +132,11 @@ func TestRabbitMQ43_ConsumerTimeoutIsNotADeletedQueue(t *testing.T) {
 		}
 		c, stop := s.start(t, Config{Window: 1})
 		defer stop()
-		time.Sleep(4 * time.Minute)
+		until(t, "it holds the message", func() bool { return c.Status().Held == 1 })
+		time.Sleep(time.Until(c.Status().HeldSince.Add(4*time.Minute - registrationTime)))
 		synctest.Wait()
 		timeOut()
+		time.Sleep(registrationTime) // it asks on a new channel whether the queue exists
 		synctest.Wait()
 		if st := c.Status(); st.Kind != KindTimeout || strings.Contains(st.Error, "deleted") {
 			t.Errorf("%s: %s", st.Kind, st.Error)
