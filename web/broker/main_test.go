@@ -132,6 +132,8 @@ func (r *running) untilKind(t *testing.T, k source.ErrorKind) source.Status {
 func (r *running) untilStored(t *testing.T, n uint64) {
 	t.Helper()
 	until(t, fmt.Sprintf("%d messages stored", n), func() bool { return r.archive.Snapshot().Last() >= n })
+	// Deliveries can be stored before the session has seen basic.consume-ok.
+	until(t, "it has subscribed", func() bool { return r.Status().State != source.Connecting })
 }
 
 // bodies are those of the messages in the archive, oldest first.
