@@ -181,42 +181,6 @@ func (s *session) steerPeek(ctx context.Context, ready, others int, settled bool
 	return 0
 }
 
-// catchUp notices when a stream has been read to its end for the first time. The broker's count of a
-// stream's messages lags and says nothing of offsets, so a pause in the deliveries has to confirm it.
-type catchUp struct {
-	arrived  uint64
-	received uint64
-	lulls    int // observations in a row with hardly any delivery
-}
-
-// observe reports whether the stream is still being caught up with.
-func (u *catchUp) observe(s *session, depth int) bool {
-	const fewDeliveries, enoughLulls, patientLulls = 200, 2, 10
-	if s.c.cfg.Mode != source.Stream || !s.c.Status().Behind {
-		return false
-	}
-	arrived := s.sink.arrived.Load()
-	if u.lulls++; arrived-u.arrived > min(fewDeliveries, s.sink.batch.Load()) {
-		u.lulls = 0
-	}
-	u.arrived = arrived
-	next, _ := s.c.delivered.stream.resumeAt()
-	received := s.sink.received.Load()
-	if received != u.received && next < max(s.streamEnd, int64(depth)) { // a slow link is no pause
-		u.lulls = 0
-	}
-	u.received = received
-	reached := u.lulls >= patientLulls || u.lulls >= enoughLulls && next >= int64(depth)
-	if s.streamEnd > 0 && arrived > 0 { // the last offsets never arrive if the broker cannot convert them
-		reached = next >= s.streamEnd || u.lulls >= 5*patientLulls
-	}
-	if reached {
-		s.c.status.caughtUp()
-		return false
-	}
-	return true
-}
-
 // retire records the subscription that was just cancelled. The caller holds subscribing.
 func (s *session) retire() {
 	last := s.sink.arrived.Load()

@@ -47,6 +47,8 @@ type script struct {
 	settled func(method uint16, tag uint64)
 	// queueType is what the type probe is told; empty: quorum.
 	queueType string
+	// probed may deliver to a stream's probe. It may be nil.
+	probed func(c *scriptConn)
 	// readOnly refuses every passive declare with 403, as RabbitMQ 4.2.6 does to such a user.
 	readOnly bool
 	dialled  atomic.Int32
@@ -225,8 +227,11 @@ func (s *script) serve(c *scriptConn) {
 		case 60<<16 | 20:
 			_, rest := short(args[2:])
 			tag, rest := short(rest)
-			if tag == probeTag && s.queueType == "stream" { // which has no message for a probe
+			if tag == probeTag && s.queueType == "stream" {
 				c.method(channel, 60, 21, append([]byte{byte(len(tag))}, tag...))
+				if s.probed != nil {
+					s.probed(&scriptConn{out: c.out, channel: channel, next: 1})
+				}
 				continue
 			}
 			if tag == probeTag {
