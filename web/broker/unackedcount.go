@@ -143,8 +143,16 @@ func (w *unackedWatch) observe(ctx context.Context, s *session, ready, others in
 	unchanged := w.known && w.elsewhere == 0 && ready == w.ready && held == w.held
 	if w.pending() || (!unchanged && (s.c.cfg.Snapshot || time.Since(w.countedAt) >= observeEvery-time.Second)) {
 		w.countedAt = time.Now()
-		w.ready = ready
-		w.held = held
+		w.advance(ready, held)
 		w.count(ctx, s, others, s.sink.held)
 	}
+}
+
+// advance drops a count from the middle of the backlog: later deliveries would seem to explain its surplus.
+func (w *unackedWatch) advance(ready int, held uint64) {
+	if ready < w.ready && held > w.held {
+		w.suspected = 0
+	}
+	w.ready = ready
+	w.held = held
 }

@@ -39,6 +39,22 @@ func TestUnackedCount(t *testing.T) {
 	}
 }
 
+func TestUnackedWatch_LaterDeliveriesDoNotHideAnotherClient(t *testing.T) {
+	const backlog, elsewhere = 60, 40
+	for _, heldAtFirst := range []uint8{1, 30, backlog} {
+		var w unackedWatch
+		now := time.Unix(0, 0)
+		for held := heldAtFirst; !w.known; held = backlog {
+			w.advance(backlog-int(held), uint64(held))
+			w.add(new(uint64(held+elsewhere)), uint64(held), now)
+			now = now.Add(whileReading)
+		}
+		if w.elsewhere != elsewhere {
+			t.Errorf("first counted with %d held: %d held elsewhere, want %d", heldAtFirst, w.elsewhere, elsewhere)
+		}
+	}
+}
+
 func TestNodeCompatMessagesHeldWithGetAreCounted(t *testing.T) {
 	t.Parallel()
 	// Each is: stored, whether there are other consumers, held elsewhere, and whether that is known.
