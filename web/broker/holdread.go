@@ -51,13 +51,10 @@ func (h *holder) read(ctx context.Context) error {
 	b.ready = b.depth
 	b.counted = b.depth > 0
 
-	var spare int
-	spare, h.channelLimit = h.spareChannels(ctx, b.depth)
-	h.layout = unacked.NewLayout(h.kind, b.depth, spare)
 	h.stepper = newStepper(s, b.depth)
+	small := h.sizeFor(ctx, b.depth)
 	// The first message comes alone, since its delivery count may show that reading on would drop messages.
 	n := 1
-	small := b.depth <= uncountedMessages && h.stepper.harmlessAtOnce()
 	if small && s.sink.guard.Load() == nil && b.others == 0 {
 		n = max(h.limitStep(ctx, &b, 0, b.depth), 1)
 	}
@@ -78,8 +75,10 @@ func (h *holder) read(ctx context.Context) error {
 		if b.others > 0 && held > s.c.cfg.Window {
 			return fmt.Errorf("%s could not be read to its end, because another consumer appeared", s.c.target())
 		}
-		if h.steps == 1 && b.others == 0 {
-			b.depth = max(b.depth, held+b.ready)
+		// The first count may have overtaken a requeue, such as that of the page's own peek.
+		if h.steps == 1 && b.others == 0 && held+b.ready > b.depth {
+			b.depth = held + b.ready
+			small = h.sizeFor(ctx, b.depth)
 		}
 		if b.counted && held >= b.depth {
 			late++
@@ -117,6 +116,15 @@ func (h *holder) read(ctx context.Context) error {
 	}
 	h.describe(&b)
 	return context.Cause(ctx)
+}
+
+// sizeFor fits channels and steps to the queue's depth, before the second step. A small queue can be read at once.
+func (h *holder) sizeFor(ctx context.Context, depth int) (small bool) {
+	var spare int
+	spare, h.channelLimit = h.spareChannels(ctx, depth)
+	h.layout = unacked.NewLayout(h.kind, depth, spare)
+	h.stepper.depth = depth
+	return depth <= uncountedMessages && h.stepper.harmlessAtOnce()
 }
 
 // ReadArrivals holds the messages that are ready now too, and shows them to w. all is false if more are left,

@@ -1,0 +1,39 @@
+package broker
+
+import (
+	"context"
+	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/action"
+)
+
+// afterFirstCount runs a function between the preflight check and the first subscription.
+type afterFirstCount struct {
+	discardingWriter
+	do func()
+}
+
+func (w afterFirstCount) Reading(source.Status) { w.do() }
+
+func TestNodeCompatHoldingIsSizedForALateBacklog(t *testing.T) {
+	t.Parallel()
+	const depth = 2 * messagesPerChannel
+	c := newClient(t)
+	c.declare(t, "q", nil)
+	router, err := NewRouter(Config{URL: c.url(), ManagementURL: c.node.ManagementURL(), Scan: ScanWhole})
+	must(t, err)
+	defer router.Close()
+
+	fill := afterFirstCount{do: func() {
+		c.publish(t, "", "q", 0, depth)
+		c.ready(t, "q", depth)
+	}}
+	must(t, router.Hold(t.Context(), "q", fill, func(_ context.Context, held action.Held) error {
+		if h, _ := held.(*holder); h.status.Held != depth || len(h.channels) != 3 {
+			t.Errorf("%d messages are held on %d channels, want %d on 3", h.status.Held, len(h.channels), depth)
+		}
+		return nil
+	}))
+	c.ready(t, "q", depth)
+}
