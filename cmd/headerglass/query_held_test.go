@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -60,14 +61,17 @@ func TestNodeCompatMessagesHeldWithGetMakeAnswersIncomplete(t *testing.T) {
 
 			for management, want := range map[string]outcome{p.management: want.managed, "off": want.unmanaged} {
 				p.untilWaiting(t, "held", 60)
-				if kind == "quorum" { // an explorer does not hold messages beside consumers
-					want.said = "incomplete (sample): searched 60 of"
-				}
 				site, end := startPicking(t, "serve", "--amqp", p.url, "--queue", "held", "--management", management,
 					"--accept-redelivery-count", "--accept", "unknown-limit")
-				sourcesWhen(t, site, "it is read", func(s checkedSource) bool { return s.Stored == 60 })
+				// Beside consumers an explorer takes a sample, which ends on time however many messages it has.
+				sampled := kind == "quorum"
+				isRead := func(s checkedSource) bool { return s.Stored == 60 || (sampled && s.Stored > 0 && s.Stored < 60) }
 				for _, form := range []string{"--count", "--format=flat"} {
-					eventual(t, "query --server says: "+want.said, func() bool {
+					eventual(t, "query --server says what it has searched", func() bool {
+						read := sourcesWhen(t, site, "it is read", isRead)
+						if sampled {
+							want.said = fmt.Sprintf("incomplete (sample): searched %d of", read.Stored)
+						}
 						code, _, errs := runCLI(t, "", "query", "--server", site, form)
 						return code == want.code && strings.Contains(errs, want.said)
 					})
