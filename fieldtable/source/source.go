@@ -23,9 +23,13 @@ type Status struct {
 	Blocked     string // why, in the broker's words, while State is Blocked
 
 	Mode Mode
-	// Adaptive is set if Mode changes between Peek and Copy as the queue's consumers come and go.
+	// Adaptive is set if Mode is Peek while the queue is unused or only sampled, and Copy while it is in use.
 	Adaptive bool
-	// Copying is set in Copy mode, once the private queue is bound.
+	// Following is set while a queue is followed without holding its messages.
+	Following *Following
+	// Pass is the result of the latest pass of a snapshot, or of a source that is Following.
+	Pass Pass
+	// Copying is set once the source has a private queue.
 	Copying *Copying
 	// Sampling is set while the queue is sampled: instead of holding in Peek mode, or beside a copy.
 	Sampling *Sampling

@@ -59,9 +59,11 @@ type Config struct {
 
 	// Mode is Peek, the default, Drain, Copy or Stream.
 	Mode source.Mode
-	// Adaptive makes Peek leave a queue's messages to its other consumers: while there are any, the queue is
-	// copied, or else sampled. It has no effect on a Snapshot.
+	// Adaptive makes Peek follow a queue without holding its messages: arrivals are copied or traced, and the
+	// backlog is read in passes that requeue at once. It has no effect on a Snapshot.
 	Adaptive bool
+	// HoldsAlone makes an Adaptive source hold messages, as Peek does, while the queue has no other consumer.
+	HoldsAlone bool
 	// Queue is what is read. source.Copy without an Exchange copies its bindings, which needs the management API.
 	Queue string
 	// Exchange and Bindings (routing keys) are for source.Copy. No binding: "#", which reaches
@@ -86,6 +88,8 @@ type Config struct {
 	// Snapshot makes peek requeue everything as soon as it has read all that it may, and read again
 	// only after [Consumer.LookOn].
 	Snapshot bool
+	// OnPass, if set, is called when a Snapshot has requeued and stored its messages. It must not block.
+	OnPass func(source.Pass)
 	// Shared, if set, makes a Snapshot wait until no other consumer with the same value reads.
 	Shared *SharedConnection
 	// Channels is how many channels an action may have open, of which it needs 4. With 0 it uses up to 8, and
@@ -109,7 +113,8 @@ type Config struct {
 	AcceptLoss bool
 	// AcceptRedeliveryCount lets peek read queues that count deliveries: quorum queues.
 	AcceptRedeliveryCount bool
-	// Asks makes peek wait for source.AcceptCount where only AcceptRedeliveryCount is missing.
+	// Asks makes peek wait for source.AcceptCount where only AcceptRedeliveryCount is missing. An Adaptive
+	// source also waits for a request before it reads or samples a queue that is in use.
 	Asks bool
 	// Accept lists the risks that the preflight check lets pass. AcceptLoss and
 	// AcceptRedeliveryCount are the same as source.RiskLoss and source.RiskRedeliveryCount here.

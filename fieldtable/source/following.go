@@ -1,0 +1,73 @@
+package source
+
+import (
+	"bytes"
+	"time"
+)
+
+// PassEnd says why a pass has ended.
+type PassEnd string
+
+// The ends of a pass.
+const (
+	PassWhole    PassEnd = "whole"    // every message that was counted has arrived
+	PassWindow   PassEnd = "window"   // it has reached a limit of messages, bytes or time
+	PassSilence  PassEnd = "silence"  // counted messages did not arrive
+	PassConsumer PassEnd = "consumer" // another consumer has subscribed
+	PassStopped  PassEnd = "stopped"  // on request
+	PassFailed   PassEnd = "failed"   // the broker has refused, or the connection was lost
+)
+
+// Pass is the result of reading a queue's ready messages once and requeueing them. End is empty before the first.
+type Pass struct {
+	// Read includes messages that were stored before. Unread were counted, but did not arrive.
+	Read, Unread uint64
+	// HeldElsewhere is how many messages other clients are known to have held unacked.
+	HeldElsewhere uint64
+	End           PassEnd
+	At            time.Time // of the requeue
+}
+
+// Following describes a source that follows a queue without holding its messages: arrivals come through a private
+// queue, and the backlog is read in passes.
+type Following struct {
+	// InUse is the sign that an application uses the queue, as a clause. It is empty for an unused queue.
+	InUse string
+	// Reading is set while a pass runs, or is about to. Waiting is set while Status.Unread messages must first stay
+	// in the queue for a few seconds, to show that no worker polls it.
+	Reading, Waiting bool
+	// ReadOffered says that ReadBacklog would read the queue. ReadCost says in whole sentences what that does to it.
+	ReadOffered bool
+	ReadCost    string
+	// Unverified says in a sentence why messages may have passed unseen. It is empty if the broker's counts show that
+	// none has.
+	Unverified string
+	// Bypass is set while traffic passes unseen, or would if there were any.
+	Bypass *Bypass
+	// CopyQuestion names the risk of a copy, in whole sentences, while the source waits for AcceptCopy.
+	CopyQuestion string
+}
+
+// Bypass is traffic that reaches a queue's workers without being copied or traced.
+type Bypass struct {
+	Rate   float64 // messages a second; 0 if unknown
+	Reason string  // why they are not copied, in whole sentences
+	// TraceOn has the rabbitmqctl commands that would show them, one for each node with a worker. TraceOff undoes
+	// those. Both are empty if tracing would not help, and NoTrace then says why in a sentence.
+	TraceOn, TraceOff []string
+	NoTrace           string
+}
+
+// The requests to a source that is Following.
+const (
+	ReadBacklog  PeekAction = "read"          // one pass, also of a queue that is in use
+	MarkUnused   PeekAction = "unused"        // forget the signs of use so far
+	StopSampling PeekAction = "stop-sampling" // until the next TakeSample
+)
+
+// TraceConsumerTag is the consumer tag of a message that was unwrapped from RabbitMQ's firehose. Its timestamp
+// property has only the low 32 bits. As a consumer tag, the mark survives an export.
+const TraceConsumerTag = "headerglass trace"
+
+// Traced reports whether a message with this consumer tag was unwrapped from the firehose.
+func Traced(consumerTag []byte) bool { return bytes.Equal(consumerTag, []byte(TraceConsumerTag)) }
