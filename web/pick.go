@@ -26,8 +26,10 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	}
 	form := r.PostForm
 	action := source.PeekAction(form.Get("do"))
-	steers := slices.Contains(
-		[]source.PeekAction{"more", source.Refresh, source.ScanAll, source.StopScan, source.Release, source.AcceptCount, source.TakeSample}, action)
+	steers := slices.Contains([]source.PeekAction{
+		"more", source.Refresh, source.ScanAll, source.StopScan, source.Release, source.AcceptCount,
+		source.TakeSample, source.StopSampling, source.ReadBacklog, source.MarkUnused,
+	}, action)
 	// Without a source, "copy" opens the copy of an exchange.
 	steers = steers || (action == source.AcceptCopy && form.Has("source"))
 	if s.cfg.Pick == nil && !steers {

@@ -1,6 +1,6 @@
 package source
 
-// Change is what has happened to a queue since Status.ReadAt, as far as the broker's counts show. The zero value
+// Change is what has happened to a queue since its last read, as far as the broker's counts show. The zero value
 // says that nothing has.
 type Change struct {
 	// Added and Removed are by how much the depth has risen or fallen. A sum over queues can have both.
@@ -25,5 +25,10 @@ func (c *Change) Add(other Change) {
 	c.Unknown = c.Unknown || other.Unknown
 }
 
-// Refreshable reports whether the source reads again only on request.
-func (s Status) Refreshable() bool { return (s.Released || s.Resumable) && !s.Deleted }
+// Refreshable reports whether the source reads again only on request. So does a followed queue from which messages
+// have left, because a worker may have taken them.
+func (s Status) Refreshable() bool {
+	f := s.Following
+	changed := f != nil && f.InUse == "" && !f.Reading && !s.Scan.Asking && s.Change.Any()
+	return (s.Released || s.Resumable || changed) && !s.Deleted
+}

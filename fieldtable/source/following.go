@@ -28,6 +28,15 @@ type Pass struct {
 	At            time.Time // of the requeue
 }
 
+// cutShort reports whether the pass may have left messages out, whatever a later count says.
+func (p Pass) cutShort() bool {
+	switch p.End {
+	case PassSilence, PassConsumer, PassStopped, PassFailed:
+		return true
+	}
+	return p.Unread > 0
+}
+
 // Following describes a source that follows a queue without holding its messages: arrivals come through a private
 // queue, and the backlog is read in passes.
 type Following struct {
@@ -56,6 +65,14 @@ type Bypass struct {
 	// those. Both are empty if tracing would not help, and NoTrace then says why in a sentence.
 	TraceOn, TraceOff []string
 	NoTrace           string
+}
+
+// Bypass returns the traffic that passes a followed queue unseen, or nil.
+func (s Status) Bypass() *Bypass {
+	if s.Following == nil {
+		return nil
+	}
+	return s.Following.Bypass
 }
 
 // The requests to a source that is Following.

@@ -20,13 +20,13 @@ type PeekAction string
 // The requests that a Scan offers.
 const (
 	ScanAll  PeekAction = "scan"    // read the whole queue
-	StopScan PeekAction = "stop"    // read no further, and keep holding what was read
+	StopScan PeekAction = "stop"    // read no further
 	Release  PeekAction = "release" // requeue everything, and read again only on request
 	// Yield is Release, also if nothing is held at the moment.
 	Yield PeekAction = "yield"
 	// AcceptCount accepts RiskRedeliveryCount.
 	AcceptCount PeekAction = "accept"
-	// AcceptCopy answers Sampling.CopyQuestion with yes.
+	// AcceptCopy answers the CopyQuestion of Following or Sampling with yes.
 	AcceptCopy PeekAction = "copy"
 	// Refresh reads again what is Refreshable, also where that counts as a delivery.
 	Refresh PeekAction = "refresh"
@@ -44,6 +44,9 @@ func (s Status) Loading() bool {
 	case Idle, Connecting, Replaying:
 		return s.Error == ""
 	case Consuming, WindowFull:
+		if s.Following != nil {
+			return s.Following.Reading || s.Scan.Running
+		}
 		filling := s.State == Consuming && s.Unread > 0 && s.Consumers == 0
 		return s.Behind || s.Scan.Running || (s.Mode == Peek && filling)
 	}

@@ -68,7 +68,7 @@ type Status struct {
 	Resumable bool
 	// ReadAt is when the source stopped reading; zero while it reads, and before. A summary has the earliest.
 	ReadAt time.Time
-	Change Change // since ReadAt
+	Change Change // since ReadAt, or since the Pass of a source that is Following
 	// Deleted is set if the queue was deleted after it was read. Its stored messages are marked as having left.
 	Deleted bool
 	// RefreshCounts is set if reading again counts as a delivery of each message.
@@ -90,8 +90,8 @@ type Status struct {
 	// FirstArrival is a sequence number from which on all messages came to the queue after the source was
 	// opened. It is 0 if none is known.
 	FirstArrival uint64
-	// HeldElsewhere is how many messages of a peeked queue without other consumers are held unacked by other
-	// clients, which have taken them with basic.get. Depth does not include those. Unless HeldElsewhereKnown is
+	// HeldElsewhere is how many messages of a peeked or followed queue are not stored because other
+	// clients hold them unacked. Depth does not include those. Unless HeldElsewhereKnown is
 	// set, there may be any number: a classic queue tells only through the management API.
 	HeldElsewhere      uint64
 	HeldElsewhereKnown bool
@@ -156,6 +156,9 @@ type ErrorKind string
 
 // ReadyOnly reports whether a peeked queue may have messages that another client holds, with nothing to show it.
 func (s Status) ReadyOnly() bool {
+	if s.Following != nil {
+		return s.Adaptive && !s.HeldElsewhereKnown
+	}
 	return s.Mode == Peek && !s.Browsing && s.Consumers == 0 && !s.HeldElsewhereKnown
 }
 

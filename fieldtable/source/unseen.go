@@ -5,7 +5,7 @@ package source
 type Unseen struct {
 	// Queued counts the messages in the queue that were not read. Depth is set if peek has left them unread.
 	Queued, Depth uint64
-	// HeldElsewhere counts the messages that a client holds after basic.get.
+	// HeldElsewhere counts the messages that other clients hold unacked, and that are not stored.
 	HeldElsewhere uint64
 	Evicted       uint64
 	// Disconnections counts the times in which a copy could not receive.
@@ -13,7 +13,7 @@ type Unseen struct {
 	Change         Change
 
 	Scanning  bool // Queued is being read
-	Uncounted bool // the queue has not answered yet, or has not shown a browser all that it counts
+	Uncounted bool // the queue has not answered yet, or was not read to its end
 	File      bool // a file is still being read
 	Stream    bool // a stream is still being read
 	Shared    bool // other consumers hold an unknown number of messages
@@ -23,6 +23,9 @@ type Unseen struct {
 	Delayed   bool // messages are hidden until their retry is due
 	Export    bool // a file is an incomplete export
 	Unlisted  bool // queues are missing among the sources, or may be
+
+	Bypassed   bool // messages reach the queue's consumers unseen
+	Unverified bool // nothing proves that none has
 }
 
 // Unseen returns what the stored messages lack.
@@ -31,7 +34,7 @@ func (s Status) Unseen() Unseen {
 		return *s.UnseenOfAll
 	}
 
-	holds := s.Mode == Peek && !s.Browsing
+	holds := s.Mode == Peek && !s.Browsing && s.Following == nil
 	if holds && s.Depth == 0 && s.Held > 0 && !s.ObservedAt.IsZero() { // it reports only its held and ready messages
 		s.Depth = s.Held + s.Ready
 		s.Unread = s.Ready
@@ -54,8 +57,22 @@ func (s Status) Unseen() Unseen {
 		Undecoded:      s.Relay != nil && s.Relay.Gaps > 0,
 		Delayed:        s.DelayedRetry,
 		Export:         s.PartialExport,
+		Bypassed:       s.Browsing && s.Consumers > 0,
 	}
-	if s.Mode == Peek && s.Unread > 0 {
+
+	if f := s.Following; f != nil {
+		visited := s.Mode == Peek && s.Consumers > 0 // too briefly to count as in use, but it may take messages
+		u.Bypassed = f.Bypass != nil
+		u.Unverified = f.Unverified != "" || visited
+		u.Uncounted = u.Uncounted || (f.Reading && s.Unread == 0)
+	} else if !s.Adaptive && !s.Deleted {
+		u.Uncounted = u.Uncounted || (s.Pass.cutShort() && s.Unread == 0)
+		u.HeldElsewhere = max(u.HeldElsewhere, s.Pass.HeldElsewhere)
+	}
+
+	// The stored messages of a followed queue are its oldest only if a pass has stopped at the window.
+	readFromHead := s.Following == nil || s.State == WindowFull || s.Scan.Running
+	if s.Mode == Peek && s.Unread > 0 && readFromHead {
 		u.Depth = s.Depth
 	}
 	return u
@@ -84,4 +101,6 @@ func (u *Unseen) Add(other Unseen) {
 	u.Delayed = u.Delayed || other.Delayed
 	u.Export = u.Export || other.Export
 	u.Unlisted = u.Unlisted || other.Unlisted
+	u.Bypassed = u.Bypassed || other.Bypassed
+	u.Unverified = u.Unverified || other.Unverified
 }

@@ -19,6 +19,8 @@ func CoverageSentences(s source.Status) []string {
 		onlyIf(u.Uncounted, "The queue was not read to its end."),
 		onlyIf(u.Sampled, "Only a sample was searched."),
 		onlyIf(u.Missed, "Some messages were not copied, or could not be read."),
+		onlyIf(u.Bypassed, "Messages reach the queue's consumers unseen."),
+		onlyIf(u.Unverified && !u.Bypassed, "Messages may have passed unseen."),
 		onlyIf(u.Export, "The export lacks messages of its source."),
 		lostWords(u),
 		changeSentence(u.Change),

@@ -18,9 +18,9 @@ const (
 	ShortOfTime  Shortfall = "time"    // the query ran out of time
 	ShortSample  Shortfall = "sample"  // the queue has a consumer, and is only sampled
 	ShortWindow  Shortfall = "window"  // the queue or file has messages that were not read yet
-	ShortHeld    Shortfall = "held"    // a client that is no consumer holds messages of the queue unacked
+	ShortHeld    Shortfall = "held"    // another client holds messages of the queue unacked
 	ShortMemory  Shortfall = "evicted" // messages were read, and evicted since
-	ShortGap     Shortfall = "gap"     // messages were missed or lost
+	ShortGap     Shortfall = "gap"     // messages were missed or lost, or may have been
 	ShortDelayed Shortfall = "delayed" // the queue hides messages until their retry is due
 	ShortExport  Shortfall = "export"  // the source is an export that is marked as incomplete
 	ShortStale   Shortfall = "stale"   // the queue has changed since it was read, or may have
@@ -128,7 +128,7 @@ func sourceCoverage(s *source.Status, searched, evicted uint64) Coverage {
 	c.Total = cmp.Or(u.Depth, c.Total) + u.HeldElsewhere + u.Change.Added
 
 	pending := u.File || u.Stream || u.Uncounted || (u.Shared && u.Queued == 0)
-	missed := u.Missed || u.Undecoded || u.Disconnections > 0 || u.Sampled
+	missed := u.Missed || u.Undecoded || u.Disconnections > 0 || u.Sampled || u.Bypassed || u.Unverified
 	onlyGrown := u.Change == source.Change{Added: u.Change.Added}
 	c.TotalKnown = !pending && !missed && !overlaps && !u.Delayed && !u.Export && onlyGrown
 

@@ -19,6 +19,18 @@ func TestCoverageOfAQueueInUse(t *testing.T) {
 		"outrun":          {source.Status{Mode: source.Copy, Copying: &source.Copying{Missed: 1}}, sources.ShortGap},
 		"skipped binding": {source.Status{Mode: source.Copy, Copying: &source.Copying{Skipped: 1}}, sources.ShortGap},
 		"sample":          {source.Status{Mode: source.Peek, Sampling: &source.Sampling{}}, sources.ShortSample},
+
+		"followed":        {source.Status{Mode: source.Copy, Consumers: 1, Following: &source.Following{}}, ""},
+		"unverified":      {source.Status{Following: &source.Following{Unverified: "No statistics."}}, sources.ShortGap},
+		"bypassed":        {source.Status{Following: &source.Following{Bypass: &source.Bypass{}}}, sources.ShortGap},
+		"pass due":        {source.Status{Following: &source.Following{Reading: true}}, sources.ShortWindow},
+		"stuck worker":    {source.Status{Consumers: 1, HeldElsewhere: 60, Following: &source.Following{}}, sources.ShortHeld},
+		"short visit":     {source.Status{Mode: source.Peek, Consumers: 1, Following: &source.Following{}}, sources.ShortGap},
+		"shared browsing": {source.Status{Mode: source.Peek, Browsing: true, Consumers: 1}, sources.ShortGap},
+		"whole pass":      {source.Status{Pass: source.Pass{End: source.PassWhole}}, ""},
+		"silence":         {source.Status{Pass: source.Pass{End: source.PassSilence}}, sources.ShortWindow},
+		"consumer":        {source.Status{Pass: source.Pass{End: source.PassConsumer}}, sources.ShortWindow},
+		"stopped":         {source.Status{Pass: source.Pass{End: source.PassStopped}}, sources.ShortWindow},
 	} {
 		c.status.State = source.Consuming
 		if got := sources.CoverageOfReading(c.status).Why; got != c.want {

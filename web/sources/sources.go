@@ -217,6 +217,10 @@ func (s *Set) Peek(name string, action source.PeekAction) error {
 	if action == source.Refresh {
 		return s.refresh(name)
 	}
+	// These can mark a worker's messages, and the page names that cost for one queue at a time.
+	if (action == source.ReadBacklog || action == source.MarkUnused) && name == "" && len(s.Names()) > 1 {
+		return errors.New("choose one source")
+	}
 	err := errors.New("no source of this name peeks")
 	for _, m := range *s.members.Load() {
 		if (m.Name == name || name == "") && m.Peek != nil {

@@ -88,15 +88,17 @@ func questionOf(all []Named) []source.Finding {
 
 // summarizeTraffic keeps a summary from looking complete or harmless while one of its sources is not.
 func summarizeTraffic(sum *source.Status, all []Named) {
-	var sampled, partial []string
+	var sampled, partial, bypassed []string
 	var copies source.Copying
 
 	for _, one := range all {
-		if one.Mode == source.Peek && !one.Browsing {
+		if one.Mode == source.Peek && !one.Browsing && one.Following == nil {
 			sum.Consumers += one.Consumers
 		}
 		if one.OnlySamples() {
 			sampled = append(sampled, one.Name)
+		} else if one.Unseen().Bypassed && !one.PartialCopy() {
+			bypassed = append(bypassed, one.Name)
 		}
 		if one.PartialCopy() {
 			partial = append(partial, one.Name)
@@ -111,6 +113,9 @@ func summarizeTraffic(sum *source.Status, all []Named) {
 		if len(sampled) == len(all) {
 			sum.Sampling = &source.Sampling{}
 		}
+	}
+	if len(bypassed) > 0 {
+		sum.Notes = append(sum.Notes, "Messages pass unseen in: "+strings.Join(bypassed, ", ")+". Choose a source to see what would show them.")
 	}
 	if len(partial) > 0 {
 		sum.Copying = &copies

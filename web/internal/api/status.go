@@ -81,12 +81,15 @@ type sourceStatus struct {
 	Rate      float64    `json:"rate" doc:"messages a second"`
 	Notes     []string   `json:"notes"`
 	Preflight *preflight `json:"preflight" doc:"the result of the check before the source subscribed or bound"`
-	Adaptive  bool       `json:"adaptive" doc:"the mode changes between peek and copy as the queue's consumers come and go"`
+	Adaptive  bool       `json:"adaptive" doc:"the mode is peek while the queue is unused or only sampled, and copy while it is in use"`
 	Consumers *uint64    `json:"consumers" doc:"other consumers of the queue; null if unknown"`
-	Copying   *copying   `json:"copying" doc:"null unless a copy is bound"`
+	Copying   *copying   `json:"copying" doc:"null unless the source has a temporary queue"`
 	Sampling  *sampling  `json:"sampling" doc:"null unless the queue is sampled"`
 	ReadAt    instant    `json:"read_at" doc:"when it stopped reading; null while it reads"`
-	Change    *change    `json:"change" doc:"null unless the queue has changed since read_at, or may have"`
+	Change    *change    `json:"change" doc:"null unless the queue has changed since it was read, or may have"`
+
+	Following *following `json:"following" doc:"null unless the queue is followed without holding its messages"`
+	Pass      *pass      `json:"pass" doc:"the latest read that requeued at once; null before the first"`
 }
 
 type change struct {
@@ -136,6 +139,7 @@ func newSourceStatus(s sources.Named) sourceStatus {
 		Since: instant(s.Since), Error: nullIfEmpty(s.Error), Held: s.Held, Stored: s.Kept.Messages,
 		Evicted: s.Kept.Evicted, Bytes: s.Kept.Bytes, MaxBytes: s.Kept.MaxBytes, Rate: s.Kept.Rate,
 		Notes: orEmpty(s.Notes), Adaptive: s.Adaptive, ReadAt: instant(s.ReadAt),
+		Following: newFollowing(s.Status), Pass: newPass(s.Pass),
 	}
 	if s.Change.Any() {
 		result.Change = new(change(s.Change))
