@@ -113,17 +113,22 @@ func TestKeeper_SecondKeeperIsRefused(t *testing.T) {
 }
 
 // deliver adds messages with these routing keys. A key that ends in ' is a redelivery, with the
-// header that a quorum queue adds.
+// header that a quorum queue adds. The prefixes copy: and trace: set the consumer tag.
 func deliver(w *archive.Writer, keys string, at time.Time) {
 	for key := range strings.FieldsSeq(keys) {
 		key, again := strings.CutSuffix(key, "'")
+		var tag string
+		if way, rest, ok := strings.Cut(key, ":"); ok {
+			tag = map[string]string{"copy": source.CopyConsumerTag, "trace": source.TraceConsumerTag}[way]
+			key = rest
+		}
 		var properties []wire.Property
 		if again {
 			table := encode.Table(func(e *encode.Encoder) { e.Int32("x-delivery-count", 1) })
 			properties = append(properties, wire.Property{Name: "headers", Raw: table})
 		}
 		header := wire.AppendContentHeaderPayload(nil, 0, properties...)
-		w.Begin(&wire.Delivery{RoutingKey: []byte(key), Redelivered: again, Header: header}, at)
+		w.Begin(&wire.Delivery{ConsumerTag: []byte(tag), RoutingKey: []byte(key), Redelivered: again, Header: header}, at)
 		w.Commit()
 	}
 }
@@ -167,6 +172,36 @@ func TestKeeper_SkipsWhatAnEarlierRunWrote(t *testing.T) {
 				t.Errorf("the lake has %q, want %q", got, tt.want)
 			}
 		})
+	}
+}
+
+func TestKeeper_SkipsWhatAnEarlierRunCopied(t *testing.T) {
+	for name, c := range map[string]struct {
+		consumers, ready uint64
+		runs, want       string
+	}{
+		"read later":              {runs: "copy:a copy:b | a b' c | a' b' c'", want: "a b c"},
+		"twins are counted":       {runs: "a copy:a | a' a a", want: "a a a"},
+		"unmarked only once":      {runs: "copy:a | a | a", want: "a a"},
+		"a copy is always new":    {runs: "a copy:a | copy:a", want: "a a a"},
+		"the worker keeps up":     {consumers: 1, runs: "copy:a trace:b | a b'", want: "a a b b"},
+		"the worker has backlog":  {consumers: 1, ready: 2, runs: "copy:a copy:b | trace:a b", want: "a b"},
+		"a worker gets a requeue": {consumers: 1, runs: "a | trace:a' trace:a", want: "a a"},
+	} {
+		status := source.Status{Mode: source.Peek, Adaptive: true, Product: source.RabbitMQ, Consumers: c.consumers, Ready: c.ready}
+		dir := t.TempDir()
+		for keys := range strings.SplitSeq(c.runs, "|") {
+			a := orders()
+			k := openKeeper(t, Config{Dir: dir, Archive: a, Status: func() source.Status { return status }})
+			deliver(a.Writer(), keys, received)
+			must(t, k.write(t.Context()))
+			k.fail(errors.New("the disk is full"))
+			running(k)()
+		}
+
+		if got := rowKeys(t, dir); got != c.want {
+			t.Errorf("%s: the lake has %q, want %q", name, got, c.want)
+		}
 	}
 }
 

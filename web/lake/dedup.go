@@ -25,11 +25,16 @@ type dedup struct {
 	pending   []sighting       // since the last commit
 }
 
+// undelivered is XORed into the fingerprint of a copied message. Its original has not been delivered, so a later
+// run may get it without the redelivered flag. Checkpoints store the result, so the value must not change.
+const undelivered = 0x9e3779b97f4a7c15
+
 // sighting is a message that was read.
 type sighting struct {
 	fingerprint uint64
-	matched     bool // one of dedup.earlier
-	stays       bool // a later run can read it again
+	matched     bool   // one of dedup.earlier
+	matchedAs   uint64 // which one
+	stays       bool   // a later run can read it again
 }
 
 func newDedup(encoded []byte) dedup {
@@ -47,24 +52,45 @@ func (k *Keeper) isDuplicate(m archive.Message, status source.Status) bool {
 	d := &k.dedup
 	mode := modeOf(m, status)
 	stays := mode == source.Peek || mode == source.Stream || mode == source.Replay
-	if !stays && (mode != source.Drain || len(d.earlier) == 0) {
+	if mode == source.Copy || (mode == source.Peek && source.Traced(m.ConsumerTag())) {
+		// If workers keep up, it is gone, and its fingerprint could only hide a later twin.
+		stays = status.Adaptive && (status.Consumers == 0 || status.Ready > 0)
+	}
+	if !stays && (!mode.Shared() || len(d.earlier) == 0) {
 		return false
 	}
-	// RabbitMQ marks every message that a peek has requeued. Qpid Broker-J browses, and marks none.
-	isNew := mode.Shared() && status.Product == source.RabbitMQ && !m.Redelivered()
-	// A history drops what it has already. What it lets through is new, even if it has a twin.
-	isNew = isNew || (k.resumed && stays)
+
 	s := sighting{fingerprint: fingerprint(m, mode == source.Replay), stays: stays}
-	if s.matched = !isNew && d.unmatched[s.fingerprint] > 0; s.matched {
-		d.unmatched[s.fingerprint]--
+	switch {
+	case mode == source.Copy:
+		s.fingerprint ^= undelivered
+	case k.resumed && mode != source.Drain:
+		// A history drops what it has already. What it lets through is new, even if it has a twin.
+	case mode.Shared() && status.Product == source.RabbitMQ && !m.Redelivered():
+		// RabbitMQ marks every message that a peek has requeued. Qpid Broker-J browses, and marks none.
+		s.matchedAs, s.matched = d.match(s.fingerprint ^ undelivered)
+	default:
+		s.matchedAs, s.matched = d.match(s.fingerprint, s.fingerprint^undelivered)
 	}
+
 	if s.matched || s.stays {
 		d.pending = append(d.pending, s)
 	}
 	return s.matched
 }
 
-// modeOf returns how m was read. A source may have changed over since, and it peeks at a backlog beside its copy.
+// match uses up the first of these fingerprints that is left from an earlier run.
+func (d *dedup) match(fingerprints ...uint64) (uint64, bool) {
+	for _, f := range fingerprints {
+		if d.unmatched[f] > 0 {
+			d.unmatched[f]--
+			return f, true
+		}
+	}
+	return 0, false
+}
+
+// modeOf returns how m was read. A source that follows a queue has both copies and deliveries of the queue itself.
 func modeOf(m archive.Message, status source.Status) source.Mode {
 	switch {
 	case !status.Adaptive && !status.CopiesQueue():
@@ -83,7 +109,7 @@ func (d *dedup) commit() { d.current, d.pending = d.withPending(), nil }
 func (d *dedup) rollback() {
 	for _, s := range d.pending {
 		if s.matched {
-			d.unmatched[s.fingerprint]++
+			d.unmatched[s.matchedAs]++
 		}
 	}
 	d.pending = nil
