@@ -14,9 +14,6 @@ import (
 // listedRows is how many messages can be ticked.
 const listedRows = 100
 
-// actionable selects the messages that were read from the queue itself, and have not left it.
-const actionable = sources.InQueue + " AND (NOT $consumer_tag OR $consumer_tag NOT LIKE '" + source.CopyConsumerTag + "%')"
-
 // Describe fills in the messages of the page on which they are chosen: those of all sources that can be acted on.
 func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err error) {
 	q := req.Query
@@ -25,11 +22,13 @@ func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err 
 		c.Filter = q.FilterWithRange().String()
 	}
 	q.Limit, q.Order = listedRows, nil
-	if q.Filter, err = query.Compile(query.Conjoin(q.Filter.String(), actionable)); err != nil {
-		return err
-	}
 	var last sources.View // of those with matches
+	var lastQuery sources.Query
 	for _, v := range Sources(req.View) {
+		if q.Filter, err = query.Compile(query.Conjoin(req.Query.Filter.String(), actionable(v.Status()))); err != nil {
+			return err
+		}
+
 		n, _, err := v.Count(ctx, q, 10*time.Second)
 		if err != nil {
 			return err
@@ -46,6 +45,7 @@ func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err 
 		c.Queue = v.Status().Name
 		if c.Matches == 0 || !last.Skips() { // a command that names such a queue would send its copies too
 			last = v
+			lastQuery = q
 		}
 		if n.Matched > 0 {
 			name, _ := v.Single()
@@ -69,7 +69,7 @@ func Describe(ctx context.Context, req *params.Request, c *actions.Choice) (err 
 		c.Command.Dialect = d.Name()
 	}
 	if len(c.QueueNames) == 1 {
-		c.Rows, err = newestRows(ctx, req, last, q)
+		c.Rows, err = newestRows(ctx, req, last, lastQuery)
 	}
 	return err
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/internal/params"
@@ -30,7 +31,7 @@ func Sources(v sources.View) (list []sources.View) {
 
 func readsQueue(s source.Status) bool { return (s.Mode == source.Peek || s.Adaptive) && !s.Browsing }
 
-// Offered reports whether a view may have messages to act on, which it does not if it has only copies.
+// Offered reports whether a view may have messages to act on, which it does not if it has only copies of a queue in use.
 func Offered(v sources.View) bool {
 	return slices.ContainsFunc(v.Statuses(), func(s sources.Named) bool {
 		return readsQueue(s.Status) && (!s.CopiesQueue() || s.GivenBack > 0)
@@ -55,7 +56,7 @@ func plan(ctx context.Context, desk *action.Desk, req *params.Request, r action.
 	for _, v := range views {
 		part := action.SourcePart{Chosen: action.NewChosen(v.Archives()[0])}
 		part.Source, _ = v.Single()
-		if err := v.EachStored(ctx, req.Query, adder(part.Chosen)); err != nil {
+		if err := v.EachStored(ctx, req.Query, adder(v, part.Chosen)); err != nil {
 			return "", err
 		}
 		if part.Chosen.Len() > 0 || len(views) == 1 {
@@ -80,9 +81,16 @@ func plan(ctx context.Context, desk *action.Desk, req *params.Request, r action.
 	return desk.PlanAll(parts, r)
 }
 
-func adder(c *action.Chosen) func(archive.Message) error {
+// adder returns a function that chooses a message of v, if it is actionable.
+func adder(v sources.View, c *action.Chosen) func(archive.Message) error {
+	filter, err := query.Compile(actionable(v.Status()))
+	if err != nil {
+		return func(archive.Message) error { return err }
+	}
+
+	var scratch query.Scratch
 	return func(m archive.Message) error {
-		if !m.Left() && !source.Copied(m.ConsumerTag()) { // a twin of these may be in the queue, and was not chosen
+		if filter.Match(m, nil, &scratch) == query.Yes {
 			c.Add(m)
 		}
 		return nil
@@ -91,6 +99,7 @@ func adder(c *action.Chosen) func(archive.Message) error {
 
 func ticked(v sources.View, seqs []string) (*action.Chosen, error) {
 	chosen := action.NewChosen(v.Archives()[0])
+	add := adder(v, chosen)
 	name, _ := v.Single()
 	for _, text := range slices.Compact(slices.Sorted(slices.Values(seqs))) {
 		seq, _ := strconv.ParseUint(text, 10, 64)
@@ -98,7 +107,9 @@ func ticked(v sources.View, seqs []string) (*action.Chosen, error) {
 		if err != nil {
 			return nil, errors.Join(action.UsageError("a ticked message is no longer stored"), err)
 		}
-		_ = adder(chosen)(m)
+		if err := add(m); err != nil {
+			return nil, err
+		}
 	}
 	return chosen, nil
 }

@@ -1,0 +1,40 @@
+package acting
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+// actionable returns a filter for the stored messages of a source that were last seen in its queue.
+//
+// An action finds a message by its content. If a worker has consumed the message, the action could take an identical
+// one that nobody chose. That is the usual fate of a traced message, and of a copied one in a queue that is in use.
+// These therefore count only after a whole pass, which marks those that have left.
+func actionable(s source.Status) string {
+	delivered := "$consumer_tag = " + query.Text(source.TraceConsumerTag)
+	switch {
+	case inUse(s):
+		delivered += " OR $consumer_tag LIKE " + query.Text(source.CopyConsumerTag+"%")
+	case s.Following == nil: // holding the queue marks them too
+		return sources.InQueue
+	}
+
+	seen := fmt.Sprintf("NOT $consumer_tag OR NOT (%s)", delivered)
+	if s.Pass.End == source.PassWhole {
+		seen += " OR $received < " + query.Text(s.Pass.At.UTC().Format(time.RFC3339Nano))
+	}
+
+	return fmt.Sprintf("%s AND (%s)", sources.InQueue, seen)
+}
+
+func inUse(s source.Status) bool {
+	if s.Following != nil {
+		return s.Following.InUse != ""
+	}
+
+	return s.Consumers > 0
+}
