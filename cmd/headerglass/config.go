@@ -190,6 +190,7 @@ func (f configFile) reading(
 		}
 	}
 	_, flags.modeGiven = table["mode"]
+	_, flags.holdGiven = table["hold"]
 	complete(&flags.sourceFlags)
 	if err := flags.check(); err != nil {
 		return nil, f.wrong(where + err.Error())

@@ -46,7 +46,7 @@ type queryCmd struct {
 	Token  secret `group:"Explorer:" placeholder:"TOKEN" help:"A token of its --token-file, or @FILE."`
 
 	brokerSource
-	Mode source.Mode `group:"Broker:" placeholder:"MODE" help:"How --follow reads a queue: peek holds its messages, and copy shows arrivals through a copy of its bindings. Without this flag, a queue that has a consumer is copied or sampled."`
+	Mode source.Mode `group:"Broker:" placeholder:"MODE" help:"How --follow reads a queue: peek holds its messages, and copy shows arrivals through a copy of its bindings. Without this flag, arrivals are copied, traced or sampled, and the backlog is read and requeued at once."`
 
 	inputFlags `group:"Files:"`
 }

@@ -26,8 +26,9 @@ type sourceFlags struct {
 	historyFlags    `group:"Storage:"`
 	spoolFlags
 
-	asks           bool // the page may accept that a peek counts as a delivery
+	asks           bool // the page may consent to a read that counts as a delivery, or of a queue in use
 	modeGiven      bool // Mode is the user's choice, and not the default
+	holdGiven      bool // the same for Hold
 	seekManagement bool // the management API was neither named, nor turned off, nor looked for
 }
 
@@ -47,9 +48,9 @@ type namedFlags struct {
 
 // modeFlags say how it is read.
 type modeFlags struct {
-	Mode                  string        `help:"peek holds messages and requeues them; snapshot reads the whole queue and requeues it at once; copy shows arrivals through a copy of the queue's bindings; drain removes each message once it is stored (${default}). Without this flag, a queue that has a consumer is copied or sampled." default:"peek" enum:"peek,snapshot,copy,drain"`
-	Window                window        `placeholder:"N" help:"Maximum number of messages that peek holds unacked: 1 to 65535, all, or auto (the default), which is 1000 with other consumers and at least 10000 without."`
-	Hold                  time.Duration `default:"${hold}" help:"How long peek holds messages before it requeues them; keep it below the broker's consumer timeout (${default})."`
+	Mode                  string        `help:"peek holds messages and requeues them; snapshot reads the whole queue and requeues it at once; copy shows arrivals through a copy of the queue's bindings; drain removes each message once it is stored. Without this flag or --hold, arrivals are copied or traced, and the backlog is read and requeued at once." default:"peek" enum:"peek,snapshot,copy,drain"`
+	Window                window        `placeholder:"N" help:"Maximum number of messages that are read from a queue before they are requeued: 1 to 65535, all, or auto (the default), which is 1000 with other consumers and at least 10000 without."`
+	Hold                  time.Duration `default:"${hold}" help:"How long peek holds messages before it requeues them; keep it below the broker's consumer timeout (${default}). With this flag and no --mode, a queue is held while it has no other consumer."`
 	Prefetch              int           `default:"${prefetch}" help:"Maximum number of messages in flight for drain, copies and streams, 1 to 65535 (${default})."`
 	AcceptLoss            bool          `help:"Allow drain without --history. Removed messages then exist only in memory."`
 	AcceptRedeliveryCount bool          `help:"Allow reading a quorum queue, where each read counts toward the delivery limit. Peek needs --management to look up the limit."`
@@ -225,6 +226,7 @@ func (c *sourceFlags) config() broker.Config {
 		Snapshot:              c.Mode == "snapshot",
 		Asks:                  c.asks,
 		Hold:                  c.Hold,
+		HoldsAlone:            c.holdGiven || (c.modeGiven && c.Mode == "peek"), // a queue opened on the page is always Adaptive
 		Prefetch:              c.Prefetch,
 		AcceptLoss:            c.AcceptLoss,
 		AcceptRedeliveryCount: c.AcceptRedeliveryCount,
@@ -251,6 +253,7 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 		}
 		f.seekManagement = f.Management.value == ""
 		f.modeGiven = f.modeGiven || flagGiven(kctx, std.env, "mode")
+		f.holdGiven = f.holdGiven || flagGiven(kctx, std.env, "hold")
 		f.asks = asks || (f.DeadLetters && c.private())
 
 		contacted = contacted || f.Management.value == managementAuto
