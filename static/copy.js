@@ -65,3 +65,19 @@ export async function copyValue(row, digits) {
   if (longText) copy(new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes.slice(4)), "Value");
   else copy(Array.from(bytes, (b) => b.toString(16).padStart(2, "0")).join(" "), `${count(bytes.length, "byte")} as hex`);
 }
+
+/**
+ * Copies bytes of the hex dump.
+ * @param {string} hex
+ * @param {"hex" | "ascii" | "base64"} as
+ */
+export function copyBytes(hex, as) {
+  const digits = hex.match(/../g) ?? [];
+  const bytes = digits.map((d) => parseInt(d, 16));
+  const text = {
+    hex: () => digits.join(" "),
+    ascii: () => bytes.map((b) => (b >= 32 && b < 127 ? String.fromCharCode(b) : ".")).join(""),
+    base64: () => btoa(String.fromCharCode(...bytes)),
+  }[as]();
+  copy(text, `${count(bytes.length, "byte")} as ${as === "ascii" ? "ASCII" : as}`);
+}

@@ -120,14 +120,7 @@ function chosenBytes() {
 
 function copyBytes(as) {
   const [a, z] = chosenBytes();
-  const digits = bytesOf(a, z).match(/../g) || [];
-  const bytes = digits.map((d) => parseInt(d, 16));
-  const text = {
-    hex: () => digits.join(" "),
-    ascii: () => bytes.map((b) => (b >= 32 && b < 127 ? String.fromCharCode(b) : ".")).join(""),
-    base64: () => btoa(String.fromCharCode(...bytes)),
-  }[as]();
-  copy(text, `${count(bytes.length, "byte")} as ${as === "ascii" ? "ASCII" : as}`);
+  import("./copy.js").then((module) => module.copyBytes(bytesOf(a, z), as));
 }
 
 // Draws the selection, where the browser can draw a range that is no element.

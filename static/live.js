@@ -190,11 +190,14 @@ function receive(event) {
 
 function status(message) {
   const broker = $("#broker");
-  if (message.html && broker && !broker.contains(document.activeElement) && !$("#safety")?.matches(":popover-open")) {
-    broker.outerHTML = message.html;
-    times($("#broker"));
+  if (message.html && broker && !$("#safety:popover-open")) {
+    if (broker.contains(document.activeElement) || $("#bypass")) {
+      import("./morph.js").then((module) => module.status(message.html));
+    } else {
+      broker.outerHTML = message.html;
+      times($("#broker"));
+    }
     if (!$("[data-healthy]")) $("#causes")?.removeAttribute("hidden");
-    draw();
   }
   put("#sources", message.sources);
   summary(message);

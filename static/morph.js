@@ -1,5 +1,6 @@
 // @ts-check
 // Updates a part of the page in place, so that the focus, a selection and open details survive.
+import { times } from "./zone.js";
 
 /**
  * Makes a node look like another one.
@@ -23,6 +24,21 @@ export function morph(shown, wanted) {
   const children = [...shown.childNodes];
   wanted.childNodes.forEach((child, i) => (children[i] ? morph(children[i], child) : shown.append(child.cloneNode(true))));
   for (const extra of children.slice(wanted.childNodes.length)) extra.remove();
+}
+
+/**
+ * Renews the status without taking the focus from it, or the selection from one of its commands.
+ * @param {string} html
+ */
+export function status(html) {
+  if (document.activeElement?.closest("#broker form")) return; // Enter would press what has taken this button's place
+
+  const page = new DOMParser().parseFromString(html, "text/html");
+  times(page);
+
+  const shown = document.getElementById("broker");
+  const wanted = page.getElementById("broker");
+  if (shown && wanted) morph(shown, wanted);
 }
 
 export const controls = "a, button, summary";

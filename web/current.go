@@ -34,6 +34,9 @@ func (s *Server) versionOf(v sources.View) string {
 	sum := fnv.New64a()
 	_, _ = fmt.Fprintln(sum, s.run, s.cfg.Now().Truncate(time.Hour).Unix(), v.End(), status.Left, status.Unseen(), status.Loading(),
 		status.State, status.Mode, status.Held, status.ReadAt.Unix(), status.Scan, status.RefreshCounts, status.Error, status.Notes)
+	if f := status.Following; f != nil {
+		_, _ = fmt.Fprintln(sum, f.InUse, f.Waiting, f.ReadOffered, f.CopyQuestion, status.Sampling != nil)
+	}
 	for _, b := range v.Baselines() {
 		_, _ = fmt.Fprintln(sum, b.Baseline)
 	}

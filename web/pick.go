@@ -165,12 +165,9 @@ func (s *Server) openAtOnce(ctx context.Context, l Look, onlyIfFree bool) (name 
 	return name
 }
 
-// disturbs reports whether an application is known to notice the read. A sample reorders its messages.
+// disturbs reports whether an application is known to notice the read. A queue with consumers is not read unasked.
 func disturbs(checked source.Preflight) bool {
-	if checked.Consumers > 0 {
-		return !checked.Copies
-	}
-	return slices.ContainsFunc(checked.Findings, func(f source.Finding) bool {
+	return checked.Consumers == 0 && slices.ContainsFunc(checked.Findings, func(f source.Finding) bool {
 		return f.Verdict == source.Warn && f.Known && !f.Accepted
 	})
 }

@@ -87,7 +87,7 @@ func TestAClickAsksOnlyWhereReadingHasACost(t *testing.T) {
 	}{
 		"idle":         {source.Preflight{}, opens},
 		"copied":       {source.Preflight{Consumers: 1, Copies: true}, opens},
-		"sampled":      {source.Preflight{Consumers: 1}, asks},
+		"not copied":   {source.Preflight{Consumers: 1}, opens},
 		"a known risk": {source.Preflight{Findings: []source.Finding{{Verdict: source.Warn, Known: true}}}, asks},
 		"refused":      {source.Preflight{Verdict: source.Refuse}, asks},
 	} {

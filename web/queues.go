@@ -45,6 +45,8 @@ type PickRules struct {
 	Scans  bool          // more than Window if the queue has no other consumer
 	Hold   time.Duration // after which a source ends by itself
 	Most   int           // sources open at once
+	// Follows is set if messages are requeued at once instead of held.
+	Follows bool
 	// Replaces names the source that Open closes to stay within Most. Empty: none.
 	Replaces string
 	// Counted: queues that count deliveries may be looked into. Remedy ends the sentence that says
@@ -88,7 +90,7 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 		rules := s.cfg.Pick.Rules()
 		p.Pick = &queues.Pick{
 			Token: s.token, Window: rules.Window, Scans: rules.Scans, Hold: rules.Hold, Most: rules.Most, Counted: rules.Counted,
-			Remedy: rules.Remedy, Replaces: rules.Replaces, Opened: s.cfg.Pick.Opened(),
+			Remedy: rules.Remedy, Replaces: rules.Replaces, Opened: s.cfg.Pick.Opened(), Follows: rules.Follows,
 		}
 		p.Copy, p.Exchange, p.Key = copies, asked.Exchange, asked.Key
 		if look != "" {

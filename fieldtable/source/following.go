@@ -75,6 +75,13 @@ func (s Status) Bypass() *Bypass {
 	return s.Following.Bypass
 }
 
+// Rereading reports whether a followed queue is Loading only because an arrival was not copied. That can happen
+// several times a second, so a page does not announce it.
+func (s Status) Rereading() bool {
+	f := s.Following
+	return f != nil && f.Reading && f.InUse == "" && s.Pass.End == PassWhole && !s.Scan.Running
+}
+
 // The requests to a source that is Following.
 const (
 	ReadBacklog  PeekAction = "read"          // one pass, also of a queue that is in use

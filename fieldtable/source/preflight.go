@@ -53,7 +53,7 @@ type Preflight struct {
 	// Verdict is Refuse.
 	Refusal string
 	// Consumers counts the other consumers of a queue whose source adapts to them. If there are any, the source
-	// will copy the queue if Copies is set, and otherwise sample it.
+	// will copy the queue if Copies is set, and otherwise needs tracing or a sample.
 	Consumers int
 	Copies    bool
 }

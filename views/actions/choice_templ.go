@@ -59,7 +59,7 @@ func ChoiceDocument(c Choice) templ.Component {
 					return templ_7745c5c3_Err
 				}
 			case c.Matches == 0 && c.Broker.CopiesQueue():
-				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 3, "<p>None of these messages is known to be in the queue. A copy offers no action: its original goes to the queue's consumer.</p>")
+				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 3, "<p>None of these messages is known to be in the queue. A copy offers no action until a read of the queue has found its original.</p>")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

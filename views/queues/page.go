@@ -49,6 +49,8 @@ type Pick struct {
 	Scans  bool   // more than Window is held if the queue has no other consumer
 	Window int    // messages that a look holds at most
 	Hold   time.Duration
+	// Follows is set if messages are requeued at once instead of held.
+	Follows bool
 	// Counted: queues that count deliveries may be looked into.
 	Counted bool
 	Most    int      // that may be open
@@ -111,7 +113,7 @@ func (p *Pick) does(q source.Queue, checked source.Preflight) []string {
 	if q.Type == "stream" {
 		return []string{
 			"Reading a stream removes nothing and does not affect other consumers.",
-			"Reading ends after " + hold(p.Hold) + ", or when you close the source.",
+			p.ends(),
 		}
 	}
 	if checked.Consumers > 0 {
@@ -125,6 +127,12 @@ func (p *Pick) does(q source.Queue, checked source.Preflight) []string {
 	}
 	if p.Scans {
 		list[0] += " Without other consumers, up to the whole queue is held."
+	}
+	if p.Follows {
+		list = []string{"Waiting messages are read and requeued at once, which marks them as redelivered.", p.ends()}
+		if checked.Confirmable() || (q.Counts() && !checked.Harmless()) {
+			list[0] += " Where that counts as a delivery and arrivals cannot be copied, they are held unacked instead."
+		}
 	}
 	switch {
 	case checked.Harmless():
@@ -144,26 +152,21 @@ func (p *Pick) does(q source.Queue, checked source.Preflight) []string {
 
 // besideConsumers says what opening does to a queue that is in use.
 func (p *Pick) besideConsumers(checked source.Preflight) []string {
-	const requeued = "requeued at once. They are then marked as redelivered, and may be reordered."
-
-	inUse := "This queue has " + kit.Plural(checked.Consumers, "consumer")
-	ends := "While the queue has no consumer, its messages are held unacked. Reading ends after " + hold(p.Hold) +
-		", or when you close the source."
-
-	if !checked.Copies {
-		return []string{
-			inUse + ", so you will see a sample of its traffic. The next page says what would show all of it.",
-			"Sampled messages are " + requeued,
-			ends,
-		}
+	arrivals := ", and its arrivals cannot be copied. The next page says what would show them."
+	if checked.Copies {
+		arrivals = ", so arrivals are copied to a temporary queue with the same bindings. " +
+			"Those sent through the default exchange appear only while tracing is on."
 	}
 
-	return []string{
-		inUse + ", so arrivals are copied to a temporary queue with the same bindings. " +
-			"Those sent through the default exchange cannot be copied.",
-		"Where a peek is allowed, the oldest messages that are already waiting are read and " + requeued,
-		ends,
+	backlog := "Messages that are already waiting are read only if you ask for them."
+	if !p.Follows {
+		backlog += " While the queue has no consumer, its messages are held unacked."
 	}
+	return []string{"This queue has " + kit.Plural(checked.Consumers, "consumer") + arrivals, backlog, p.ends()}
+}
+
+func (p *Pick) ends() string {
+	return "Reading ends after " + hold(p.Hold) + ", or when you close the source."
 }
 
 // refused says why a queue cannot be looked into; "": it can.

@@ -49,5 +49,6 @@ const (
 
 // reloads reports whether the page's counts are about to change, and no live feed updates them.
 func (p Frame) reloads() bool {
-	return p.Reload || (p.Section == SectionFailures && p.Links.Open.Seq == 0 || p.Section == SectionBreakdown) && p.Broker.Loading()
+	loading := p.Broker.Loading() && !p.Broker.Rereading()
+	return p.Reload || (p.Section == SectionFailures && p.Links.Open.Seq == 0 || p.Section == SectionBreakdown) && loading
 }

@@ -16,9 +16,10 @@ const (
 	wordReading = "Reading"
 	wordRead    = "Read"
 	wordNotRead = "Not read yet"
+	wordBlind   = "Not seeing arrivals"
 )
 
-// StatusWord says how current the stored messages are. It is "Live" only if every arrival is shown.
+// StatusWord says how current the stored messages are. It is "Live" only if no arrival is known to be missing.
 func StatusWord(s source.Status) string {
 	u := s.Unseen()
 	reads := s.State == source.Consuming || s.State == source.WindowFull
@@ -29,7 +30,7 @@ func StatusWord(s source.Status) string {
 		return wordNotRead
 	case s.State == source.Stopped && s.Preflight.Verdict == source.Refuse:
 		return "Refused"
-	case s.State == source.Replaying, s.Loading() && (reads || s.Stored > 0):
+	case s.State == source.Replaying, s.Loading() && !s.Rereading() && (reads || s.Stored > 0):
 		return wordReading
 	case s.State == source.Replayed, (rests || reads) && !s.ReadAt.IsZero():
 		return wordRead
@@ -38,7 +39,10 @@ func StatusWord(s source.Status) string {
 		return strings.ToUpper(state[:1]) + state[1:]
 	case s.OnlySamples():
 		return wordSampled
-	case u.Shared, u.Sampled, u.Unlisted, s.PartialCopy(), u.HeldElsewhere > 0, u.Queued > 0 && s.Mode == source.Peek:
+	case seesNoArrivals(s):
+		return wordBlind
+	case u.Shared, u.Sampled, u.Bypassed, u.Unlisted, s.PartialCopy(), u.HeldElsewhere > 0,
+		u.Queued > 0 && s.Mode == source.Peek && !s.Rereading():
 		return wordPartial
 	}
 	return wordLive
@@ -54,7 +58,7 @@ func StatusClass(s source.Status) string {
 			return "good"
 		}
 		return "wait"
-	case wordPartial, wordSampled, wordReading, wordNotRead:
+	case wordPartial, wordSampled, wordReading, wordNotRead, wordBlind:
 		return "wait"
 	}
 	if allRead(s) {
@@ -77,7 +81,8 @@ func statusDetails(s source.Status) []string {
 		onlyIf(s.Deleted, "queue deleted"),
 		onlyIf(StatusWord(s) == wordRead && u.Any(), "partial"),
 		onlyIf(counted, "delivery "+kit.Num(s.DeliveryCount+1)+" of "+kit.Num(s.DeliveryLimit)),
-		onlyIf(s.Consumers > 0 && s.Mode.Shared() && !s.OnlySamples(), "shared with "+kit.Plural(s.Consumers, "other consumer")),
+		onlyIf(s.Consumers > 0 && s.Mode.Shared() && !s.OnlySamples() && s.Following == nil,
+			"shared with "+kit.Plural(s.Consumers, "other consumer")),
 	)
 }
 

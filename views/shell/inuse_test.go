@@ -14,6 +14,13 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 		return source.Status{Mode: source.Copy, State: source.Consuming, Consumers: 1, Copying: &c, Scan: scan}
 	}
 
+	followed := func(f source.Following, unread uint64) source.Status {
+		s := copyOf(source.Copying{}, source.Scan{SampleOffered: true})
+		s.Following = &f
+		s.Unread = unread
+		return s
+	}
+
 	for name, c := range map[string]struct {
 		status        source.Status
 		want, wantNot []string
@@ -24,11 +31,31 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 		},
 		"sample": {
 			source.Status{Mode: source.Peek, State: source.Consuming, Consumers: 1, Sampling: &source.Sampling{}},
-			[]string{"Sampled"}, []string{"holding", "Live", "good"},
+			[]string{"Sampled", "Stop sampling"}, []string{"holding", "Live", "good"},
 		},
 		"healthy copy": {
 			copyOf(source.Copying{}, source.Scan{SampleOffered: true}),
-			[]string{"Live", "copy of", "good", "default exchange"}, []string{"trouble", "Take a sample", "Partial"},
+			[]string{"Live", "copy of", "good"}, []string{"trouble", "Take a sample", "Partial"},
+		},
+		"unverified": {followed(source.Following{Unverified: "No statistics."}, 0), []string{"Live"}, []string{"trouble", "statistics"}},
+		"bypass": {
+			followed(source.Following{Bypass: &source.Bypass{Rate: 39.6, TraceOn: []string{"on <i>"}, TraceOff: []string{"undo"}}}, 0),
+			[]string{"Not seeing arrivals", "About 40 messages", "on &lt;i&gt;", "undo", "Take a sample"}, []string{"<i>", "copy of"},
+		},
+		"bypass without tracing": {
+			followed(source.Following{Bypass: &source.Bypass{NoTrace: "No read permission."}}, 0),
+			[]string{"No read permission.", "Take a sample"}, []string{"Copy the command"},
+		},
+		"backlog": {
+			followed(source.Following{InUse: "it has a consumer", ReadOffered: true, ReadCost: "It reorders."}, 600),
+			[]string{"600 queued", "it has a consumer", "It reorders.", "Read and mark"}, []string{"Treat as unused"},
+		},
+		"reread": {
+			source.Status{
+				Mode: source.Peek, State: source.Consuming, Held: 9, Unread: 1,
+				Following: &source.Following{Reading: true}, Pass: source.Pass{End: source.PassWhole},
+			},
+			[]string{"Live"}, []string{"trouble", "holding"},
 		},
 		"overflowed copy": {copyOf(source.Copying{Overflowed: true}, source.Scan{}), []string{"Partial"}, []string{"good"}},
 		"skipped binding": {copyOf(source.Copying{Skipped: 1}, source.Scan{}), []string{"Partial"}, []string{"good"}},

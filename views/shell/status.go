@@ -1,6 +1,7 @@
 package shell
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -25,7 +26,7 @@ func StateClass(s source.State) string {
 
 // isBacklog reports whether the messages were there already, so that their rate is only that of reading them.
 func isBacklog(s source.Status) bool {
-	return s.State == source.Replayed || s.Mode == source.Peek && !s.Loading()
+	return s.State == source.Replayed || s.Mode == source.Peek && (!s.Loading() || s.Rereading())
 }
 
 // conduct is what the page says about a mode.
@@ -107,7 +108,7 @@ func conductOf(s source.Status) conduct {
 		c.doing = "This process generates the messages and reads them from a built-in AMQP endpoint. " +
 			"No broker is connected and no queue is touched."
 	}
-	c = c.besideConsumers(s)
+	c = c.withoutHolding(s)
 	if s.Preflight.Verdict == source.Refuse && !s.Scan.Asking {
 		c.badge, c.doing, c.exit = "", "The preflight check refused to read this source.", ""
 	}
@@ -166,7 +167,9 @@ func safetyFacts(s source.Status, now time.Time) []fact {
 			add(name, kit.Num(n))
 		}
 	}
-	if s.Mode == source.Peek && !s.Browsing {
+	if s.Following != nil {
+		counted("Read from the queue and requeued", s.GivenBack)
+	} else if s.Mode == source.Peek && !s.Browsing {
 		held := kit.Num(s.Held)
 		if s.Window > 0 {
 			held += " of " + kit.Num(s.Window)
@@ -185,12 +188,11 @@ func safetyFacts(s source.Status, now time.Time) []fact {
 			add("Bindings not copied", kit.Num(c.Skipped))
 		}
 		counted("Messages not copied, at least", c.Missed)
-		counted("Read from the queue and requeued", s.GivenBack)
 	}
 	if s.Sampling != nil {
 		add("Last sample", when(s.Sampling.Last))
 	}
-	add("Last read", when(s.ReadAt))
+	add("Last read", when(cmp.Or(s.ReadAt, s.Pass.At)))
 	counted("Duplicate redeliveries skipped", s.Known)
 	if s.Mode == source.Stream && s.StreamOffset >= 0 {
 		add("Offset of the last message", kit.Num(s.StreamOffset))
@@ -303,7 +305,7 @@ func keptTitle(s source.Status) string {
 
 // notes are what the status has to say beside an error.
 func notes(s source.Status) []string {
-	s.Notes = withoutCopyQuestion(s)
+	s.Notes = withoutOffers(s)
 	if s.History == nil || len(s.History.Damage) == 0 {
 		return s.Notes
 	}

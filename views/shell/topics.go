@@ -7,7 +7,10 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
-const preflightTopic = "reading-queues#the-preflight-check"
+const (
+	preflightTopic = "reading-queues#the-preflight-check"
+	inUseTopic     = "reading-queues#a-queue-that-is-in-use"
+)
 
 // errorTopic returns the section of the manual that explains a source's error.
 func errorTopic(s source.Status) string {
@@ -45,6 +48,17 @@ func noteTopic(s source.Status, note string) string {
 	return modeTopic(s)
 }
 
+// coverageTopic returns the section of the manual that explains why messages were not read.
+func coverageTopic(s source.Status) string {
+	switch {
+	case offersBacklog(s):
+		return inUseTopic
+	case s.Unread == 0 && s.HeldElsewhere > 0:
+		return "reading-queues#messages-that-other-clients-hold"
+	}
+	return "reading-queues#the-whole-queue"
+}
+
 func modeTopic(s source.Status) string {
 	switch {
 	case s.Mode == source.Replay:
@@ -54,7 +68,7 @@ func modeTopic(s source.Status) string {
 	case s.URL == "": // a summary of several sources
 		return "sources"
 	case s.CopiesQueue() || s.OnlySamples():
-		return "reading-queues#a-queue-that-is-in-use"
+		return inUseTopic
 	case s.Mode == source.Stream:
 		return "reading-queues#streams"
 	}

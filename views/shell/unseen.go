@@ -40,6 +40,14 @@ func CoverageWords(s source.Status) string {
 	), " ")
 }
 
+// lastingCoverageWords leave out the messages that a reread is fetching, so that the rows do not jump at each arrival.
+func lastingCoverageWords(s source.Status) string {
+	if s.Rereading() {
+		s.Unread = 0
+	}
+	return CoverageWords(s)
+}
+
 func queuedSentence(u source.Unseen) string {
 	if u.Depth <= u.Queued || u.Sampled {
 		return kit.Plural(u.Queued, "queued message") + notSearched(u.Queued)

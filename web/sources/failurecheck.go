@@ -54,11 +54,14 @@ func (c *FailureCheck) None(v View) bool {
 	return len(v.snaps) > 0
 }
 
-// hasUnreadBacklog reports whether failures may wait among messages that were not read. A copy or a sample is
-// about arrivals, and never has the whole queue.
+// hasUnreadBacklog reports whether failures may wait among messages that were not read. Of a queue in use, only
+// those count that the user can still have read.
 func hasUnreadBacklog(s source.Status) bool {
-	if s.Mode == source.Copy || s.Sampling != nil {
+	switch {
+	case s.Rereading():
 		return false
+	case s.Mode == source.Copy, s.Sampling != nil:
+		return s.Following != nil && s.Following.ReadOffered && s.Unread > 0
 	}
 
 	u := s.Unseen()

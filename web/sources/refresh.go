@@ -14,7 +14,7 @@ func summarizeCoverage(sum *source.Status, all []Named) {
 		unseen.Add(one.Unseen())
 		sum.ReadAt = earliest(sum.ReadAt, one.ReadAt)
 		sum.Resumable = sum.Resumable || (one.Refreshable() && !sum.Released)
-		sum.Scan.Releasable = sum.Scan.Releasable || (one.Scan.Releasable && !sum.Loading())
+		sum.Scan.Releasable = sum.Scan.Releasable || (one.Scan.Releasable && one.Following == nil && !sum.Loading())
 	}
 
 	// Several queues have no oldest messages in common, so their depth only shows a scan's progress.

@@ -72,7 +72,7 @@ func (p *picker) Rules() web.PickRules {
 	defer p.mu.Unlock()
 	return web.PickRules{
 		Window: p.base.Window, Scans: p.base.Scan >= broker.ScanAuto, Hold: p.base.Hold,
-		Most: mostPicked, Replaces: p.toReplace(),
+		Most: mostPicked, Replaces: p.toReplace(), Follows: !p.base.HoldsAlone,
 	}
 }
 
