@@ -46,11 +46,7 @@ func (u *Unwrapper) unwrap(m *Message, withWrapper bool) Message {
 	if !ok {
 		return *m
 	}
-	exchange, _ := lookup(outer, "exchange_name").Text()
-	keys, _ := lookup(outer, "routing_keys").Array()
-	first, _ := keys.Index(0)
-	key, _ := first.Text()
-	exchange, key = short(exchange), short(key)
+	exchange, key := tracedAddress(outer)
 
 	le := binary.LittleEndian
 	rec := append(u.rec[:0], m.rec[:recFixed]...)
@@ -71,6 +67,30 @@ func (u *Unwrapper) unwrap(m *Message, withWrapper bool) Message {
 		rec: rec, seq: m.seq, origin: m.origin, shape: m.shape, cloned: true,
 		marks: packMarks(u.fields, marks.Damaged, marks.Duplicates),
 	}
+}
+
+// Delivery returns the delivery that a wrapper of the firehose describes, and false for any other message. The
+// result is valid as long as d is, and until the next call.
+func (u *Unwrapper) Delivery(d *wire.Delivery) (wire.Delivery, bool) {
+	outer, ok := u.rebuild(d.Header, nil, false)
+	if !ok {
+		return *d, false
+	}
+
+	original := *d
+	original.Header = u.payload
+	original.Exchange, original.RoutingKey = tracedAddress(outer)
+	redelivered, _ := lookup(outer, "redelivered").Int64()
+	original.Redelivered = redelivered != 0
+	return original, true
+}
+
+func tracedAddress(outer fieldtable.Table) (exchange, key []byte) {
+	exchange, _ = lookup(outer, "exchange_name").Text()
+	keys, _ := lookup(outer, "routing_keys").Array()
+	first, _ := keys.Index(0)
+	key, _ = first.Text()
+	return short(exchange), short(key)
 }
 
 func lookup(t fieldtable.Table, name string) fieldtable.Value {
@@ -112,6 +132,9 @@ func (u *Unwrapper) rebuild(wrapper []byte, removed []Span, withWrapper bool) (o
 func (u *Unwrapper) appendProperty(form wire.Form, v fieldtable.Value) bool {
 	text, isText := v.Text()
 	n, isNumber := v.Uint64()
+	if signed, ok := v.Int64(); ok && signed < 0 { // the firehose cuts a timestamp to a signed 32-bit integer
+		n, isNumber = uint64(uint32(signed)), true // #nosec G115 -- the same 32 bits
+	}
 	if stamp, ok := v.Timestamp(); ok {
 		n, isNumber = uint64(stamp.Value), true // #nosec G115 -- the same 64 bits
 	}

@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 	"github.com/headerglass/headerglass/web/history"
 )
 
@@ -26,7 +28,12 @@ func (r *running) untilStatus(t *testing.T, what string, ok func(source.Status) 
 	t.Helper()
 	defer func() {
 		if t.Failed() {
-			t.Logf("status: %+v", s)
+			t.Logf("following %+v, unseen %+v", s.Following, s.Unseen())
+			if f := r.follower; f != nil {
+				f.mu.Lock()
+				defer f.mu.Unlock()
+				t.Logf("machine: %+v", *f.machine)
+			}
 		}
 	}()
 	until(t, what, func() bool {
@@ -36,14 +43,20 @@ func (r *running) untilStatus(t *testing.T, what string, ok func(source.Status) 
 	return s
 }
 
-func (r *running) untilHolding(t *testing.T, n uint64) {
+// untilComplete waits until n messages are stored, none is held, and none is said to be missing.
+func (r *running) untilComplete(t *testing.T, n uint64) source.Status {
 	t.Helper()
-	r.untilStatus(t, "it holds the queue", func(s source.Status) bool {
-		return s.Mode == source.Peek && s.Sampling == nil && s.Held == n
+	return r.untilStatus(t, fmt.Sprint("complete with ", n), func(s source.Status) bool {
+		return s.Stored == n && s.Held == 0 && s.State == source.Consuming && !s.Loading() && !s.Unseen().Any()
 	})
 }
 
-func TestNodeCompatDefaultChangesOverAndStoresOnce(t *testing.T) {
+func (r *running) untilInUse(t *testing.T) source.Status {
+	t.Helper()
+	return r.untilStatus(t, "in use", func(s source.Status) bool { return s.Following != nil && s.Following.InUse != "" })
+}
+
+func TestNodeCompatDefaultStoresOnceWhileWorkersComeAndGo(t *testing.T) {
 	t.Parallel()
 	for _, storage := range []string{"memory", "history"} {
 		t.Run(storage, func(t *testing.T) {
@@ -55,29 +68,26 @@ func TestNodeCompatDefaultChangesOverAndStoresOnce(t *testing.T) {
 			}
 			sent := c.publish(t, "amq.fanout", "", 0, 20)
 			r := run(t, cfg)
-			r.untilHolding(t, 20)
+			r.untilComplete(t, 20)
 
 			stalled := c.stalledWorker(t, "q", 5)
-			until(t, "it copies", r.copies)
+			r.untilInUse(t)
 			sent = append(sent, c.publish(t, "amq.fanout", "", 20, 30)...)
-			c.ready(t, "q", 45)
-
 			stalled.leave()
-			r.untilHolding(t, 50)
 			sent = append(sent, c.publish(t, "amq.fanout", "", 50, 10)...)
-			r.untilStored(t, 60)
+			c.ready(t, "q", 60)
 
 			second := c.worker(t, "q", 5)
-			until(t, "it copies again", r.copies)
 			sent = append(sent, c.publish(t, "amq.fanout", "", 60, 3000)...)
-			handled, _ := second.handled(t, len(sent))
-			r.untilStored(t, 3060)
+			handled, marked := second.handled(t, len(sent))
+			s := r.untilComplete(t, 3060)
 			must(t, r.stop(t))
 
 			sameMessages(t, "handled", handled, sent)
+			sameMessages(t, "marked", marked, sent[:20])
 			sameMessages(t, "shown", r.bodies(), sent)
-			if s := r.Status(); s.Stored != 3060 || s.Reconnects != 0 || len(s.Gaps) != 1 {
-				t.Errorf("want 3060 stored, no reconnect, and a gap before the latest copy: %+v", s)
+			if s.Reconnects != 0 || s.GivenBack != 20 {
+				t.Errorf("want no reconnect, and one pass over 20: %+v", s)
 			}
 		})
 	}
@@ -87,26 +97,25 @@ func TestNodeDefaultCountsIdenticalMessages(t *testing.T) {
 	t.Parallel()
 	c := newClient(t)
 	cfg := c.subscribed(t, nil)
-	twins := func(n int) {
+	twins := func(exchange string, n int) {
 		for range n {
-			c.publish(t, "amq.fanout", "", 0, 1)
+			c.publish(t, exchange, "q", 0, 1)
 		}
 	}
-	w := c.stalledWorker(t, "q", 1)
-	twins(11)
+	twins("amq.fanout", 10)
 	r := run(t, cfg)
-	until(t, "it copies", r.copies)
-	twins(15)
-	r.untilStored(t, 25)
+	r.untilComplete(t, 10)
+	twins("amq.fanout", 15)
+	r.untilComplete(t, 25)
+	twins("", 3)
+	r.untilComplete(t, 28)
 
-	w.resume()
-	w.handled(t, 26)
-	w.leave()
-	r.untilStatus(t, "all have left", func(s source.Status) bool { return s.Left == 25 })
-	twins(3)
-	r.untilHolding(t, 3)
-	if got := r.Status().Stored; got != 28 {
-		t.Errorf("stored %d, want 10 from the backlog, 15 copied and 3 held", got)
+	_, err := c.QueuePurge("q", false)
+	must(t, err)
+	r.untilStatus(t, "the purge shows", func(s source.Status) bool { return s.Change.Removed == 28 })
+	twins("", 2)
+	if s := r.untilComplete(t, 30); s.Left != 28 {
+		t.Errorf("%d have left, want 28", s.Left)
 	}
 }
 
@@ -116,31 +125,27 @@ func TestNodeCompatQuorumQueueIsCopiedWithoutAQuestion(t *testing.T) {
 	cfg := c.subscribed(t, amqp.Table{"x-queue-type": "quorum"})
 	cfg.Asks = true
 	sent := c.publish(t, "amq.fanout", "", 0, 20)
-	r := run(t, cfg)
-	if c.freeRequeue() {
-		r.untilHolding(t, 20)
-	} else {
-		r.untilStatus(t, "it asks", func(s source.Status) bool { return s.Scan.Asking })
-	}
-
 	w := c.stalledWorker(t, "q", 1)
-	until(t, "it copies", r.copies)
+	c.ready(t, "q", 19)
+	r := run(t, cfg)
+	r.untilInUse(t)
+
 	sent = append(sent, c.publish(t, "amq.fanout", "", 20, 5)...)
-	want := sent
-	if !c.freeRequeue() {
-		s := r.untilStatus(t, "the arrivals are shown", func(s source.Status) bool { return s.Stored == 5 })
-		if !s.Scan.Asking || s.GivenBack != 0 || s.Unread != 19 {
-			t.Errorf("want the question about 19 unread messages, and none read: %+v", s)
-		}
-		must(t, r.Peek(source.AcceptCount))
-		want = sent[1:]
+	s := r.untilStatus(t, "the arrivals are shown", func(s source.Status) bool { return s.Stored == 5 && s.Unread == 19 })
+	if s.Scan.Asking == c.freeRequeue() || s.GivenBack != 0 {
+		t.Errorf("want none read, and the question where a read counts: %+v", s)
 	}
-	r.untilStored(t, uint64(len(want)))
+	if s.Scan.Asking {
+		must(t, r.Peek(source.AcceptCount))
+	} else {
+		must(t, r.Peek(source.ReadBacklog))
+	}
+	r.untilStored(t, 24)
 
 	w.resume()
 	handled, _ := w.handled(t, 25)
 	sameMessages(t, "handled", handled, sent)
-	sameMessages(t, "shown", r.bodies(), want)
+	sameMessages(t, "shown", r.bodies(), sent[1:])
 }
 
 func TestNodeDefaultAsksBeforeItCopiesBesideAnAlternateExchange(t *testing.T) {
@@ -154,7 +159,8 @@ func TestNodeDefaultAsksBeforeItCopiesBesideAnAlternateExchange(t *testing.T) {
 	}
 
 	must(t, r.Peek(source.AcceptCopy))
-	until(t, "it copies", r.copies)
+	r.untilBindings(t, 1)
+	until(t, "the sample has ended", func() bool { return r.follower.view().Doing == reading.Wait })
 	w.send(t, 2)
 	r.untilStored(t, 16)
 	if x := w.end(t); len(x.Redelivered) != 0 || len(x.Diverted) != 4 {
@@ -276,24 +282,4 @@ func TestNodePreflightSaysHowABusyQueueIsRead(t *testing.T) {
 		c.publish(t, "", "q", 0, 1)
 		return s.Held >= 5
 	})
-}
-
-func TestSamplesStayWithinOneWindowInACycle(t *testing.T) {
-	cfg := &Config{Window: 5000, Hold: DefaultHold, Pause: DefaultPause}
-	for ready, want := range map[int][]int{0: {0, 10, 20, 30}, 1: {0}} {
-		var schedule sampleSchedule
-		start := time.Unix(1, 0)
-		schedule.beginCycle(start, cfg)
-
-		var seconds []int
-		for now := start; now.Before(schedule.cycleEnds); now = now.Add(time.Second) {
-			if schedule.due(now, cfg, ready) {
-				schedule.took(now, cfg, 250)
-				seconds = append(seconds, int(now.Sub(start).Seconds()))
-			}
-		}
-		if !slices.Equal(seconds, want) {
-			t.Errorf("with %d ready: samples at seconds %v, want %v", ready, seconds, want)
-		}
-	}
 }

@@ -2,6 +2,7 @@ package broker
 
 import (
 	"cmp"
+	"encoding/json"
 	"maps"
 	"strconv"
 	"strings"
@@ -67,6 +68,15 @@ func (w *argumentWalk) learn(wanted ...string) error {
 		w.ended = !w.record(d)
 	}
 	return nil
+}
+
+// arguments returns what was learned, as the management API would list it.
+func (w *argumentWalk) arguments() object {
+	listed := object{}
+	for name, value := range w.values {
+		listed[name], _ = json.Marshal(value) // a string, an integer or a boolean
+	}
+	return listed
 }
 
 // record takes in a reply, and reports whether another declare can get past that difference.

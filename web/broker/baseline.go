@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"sync/atomic"
@@ -10,7 +9,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
-// CopyBaseline copies the arrivals of cfg.Queue into cfg.Archive, until it has source.BaselineMessages or
+// CopyBaseline copies or traces the arrivals of cfg.Queue into cfg.Archive, until it has source.BaselineMessages or
 // source.BaselineTime is over. It never reads the queue itself. Of cfg it takes only these two and the access to the
 // broker. progress is called several times a second, and last with the result.
 func CopyBaseline(ctx context.Context, cfg Config, progress func(source.Baseline)) {
@@ -28,36 +27,35 @@ func CopyBaseline(ctx context.Context, cfg Config, progress func(source.Baseline
 }
 
 func copyArrivals(ctx context.Context, cfg Config, progress func(copied uint64)) (err error) {
-	if cfg.ManagementURL == "" && cfg.SeekManagement {
-		cfg.ManagementURL, _ = FindManagement(ctx, cfg) // the copy says what it lacks
-	}
-	if cfg.ManagementURL == "" {
-		return errors.New(remedied("its bindings are unknown without the management API", cfg.Remedies.Management))
-	}
-
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	writer := &limitedWriter{Writer: cfg.Archive.Writer(), full: stop}
-	consumer, err := newConsumer(baselineConfig(cfg, writer))
+	consumer, err := New(baselineConfig(cfg, writer))
 	if err != nil {
 		return err
 	}
 
+	var bypass *source.Bypass
 	ended := make(chan error, 1)
 	go func() { ended <- consumer.Run(ctx) }()
 	for {
 		select {
 		case err := <-ended:
 			progress(writer.stored.Load())
+			if err == nil && bypass != nil && writer.stored.Load() == 0 {
+				return errors.New(bypassNote(bypass))
+			}
 			return err
 		case <-time.After(whileReading):
 		}
 
 		s := consumer.Status()
-		unbound := s.State == source.Consuming && s.Copying != nil && s.Copying.Bindings == 0
-		if unbound && ctx.Err() == nil { // a copy that is ending has removed its bindings
+		if s.Following != nil && ctx.Err() == nil { // a copy that is ending has removed its bindings
+			bypass = s.Following.Bypass
+		}
+		// Without the management API, only waiting can show whether tracing is on.
+		if bypass != nil && s.Copying != nil && s.Copying.Bindings == 0 && (bypass.NoTrace != "" || consumer.Routing() != nil) {
 			stop()
-			return cmp.Or(<-ended, errors.New("it has no binding that can be copied, and a copy cannot see the default exchange"))
 		}
 		if s.State.Ready() && time.Since(s.Since) >= source.BaselineTime {
 			stop()
@@ -70,6 +68,7 @@ func baselineConfig(cfg Config, writer Writer) Config {
 	cfg.Mode = source.Copy
 	cfg.Writer = writer
 	cfg.ExitOnError = true
+	cfg.traceSuffices = true
 
 	cfg.Exchange = ""
 	cfg.Bindings = nil

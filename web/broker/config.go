@@ -147,7 +147,9 @@ type Config struct {
 	// ExitOnError makes Run return the first error instead of trying again.
 	ExitOnError bool
 
-	sharesWith *Consumer // of a side copy: the reader of the queue, which has loaded the history
+	sharesWith *Consumer // of a private queue: the reader of the queue, which has loaded the history
+	// traceSuffices lets the copy of a queue run although none of its bindings can be copied.
+	traceSuffices bool
 }
 
 // copiesQueue reports whether a copy takes its bindings from Queue.

@@ -13,6 +13,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
 // Consumer reads one queue, exchange or stream into an archive.
@@ -50,8 +51,10 @@ type Consumer struct {
 	// reading is the latest session that has subscribed.
 	reading atomic.Pointer[session]
 
-	adapter *adapter // nil unless the method of reading follows the queue's consumers
-	expiry  *expiry
+	follower *follower // nil unless it reads one queue for long
+	// tracePaused is set on a queue's reader, and copyAccepted on the Consumer of its private queue.
+	tracePaused, copyAccepted atomic.Bool
+	expiry                    *expiry
 
 	// These are for ChangeWatch: cfg before Run has changed it, and the queue's arguments where there is no API.
 	initial  Config
@@ -59,7 +62,7 @@ type Consumer struct {
 }
 
 // New checks the configuration and loads the history. It dials nothing.
-func New(cfg Config) (*Consumer, error) { return newAdapted(cfg) }
+func New(cfg Config) (*Consumer, error) { return newFollowing(cfg) }
 
 // newConsumer returns a Consumer that stays in its mode.
 func newConsumer(cfg Config) (*Consumer, error) {
@@ -95,7 +98,7 @@ func newConsumer(cfg Config) (*Consumer, error) {
 		c.delivered.stream.fromFirst = true
 	}
 	if cfg.sharesWith != nil {
-		c.delivered = cfg.sharesWith.delivered.forCopy()
+		c.delivered = cfg.sharesWith.delivered
 		c.expiry = cfg.sharesWith.expiry
 	} else if err := c.restore(); err != nil {
 		return nil, configError(err)
@@ -189,11 +192,10 @@ func (c *Consumer) Run(ctx context.Context) error {
 		return errors.New("broker: Run was called before")
 	}
 	defer c.status.stopped(nil)
-	if c.adapter != nil {
-		c.adapter.runContext = ctx
-		if c.adapter.choice == choseCopy {
-			return c.adapter.runCopy(ctx)
-		}
+	endFollowing := c.follower.begin(ctx)
+	defer endFollowing()
+	if c.follower != nil && c.follower.style == reading.CopyOnly {
+		return c.follower.runCopy(ctx)
 	}
 	wait := newBackoff()
 	var suggester queueSuggester
@@ -203,7 +205,7 @@ func (c *Consumer) Run(ctx context.Context) error {
 		began := c.now()
 		a, e := c.session(ctx)
 		e = suggester.explain(ctx, &c.cfg, e)
-		if c.adapter != nil && c.adapter.afterSession(ctx, e) {
+		if c.follower.afterSession(ctx, a, e) {
 			continue
 		}
 		if ctx.Err() != nil || a.released != "" {
@@ -216,7 +218,7 @@ func (c *Consumer) Run(ctx context.Context) error {
 		if e == nil {
 			e = &Error{Kind: KindLost, Msg: "the connection ended"}
 		}
-		if c.cfg.Asks && !c.cfg.ExitOnError && e.final() && c.Status().Preflight.Confirmable() {
+		if e.final() && !c.follower.adaptive() && c.mayAsk() {
 			if !c.awaitConsent(ctx) {
 				return nil
 			}
@@ -237,10 +239,11 @@ func (c *Consumer) Run(ctx context.Context) error {
 			c.status.stopped(e)
 			return e
 		case e.final():
+			endFollowing()
 			c.status.stopped(e)
 			<-ctx.Done()
 			return nil
-		case a.asked && c.recount.raised.Load():
+		case a.asked && c.recount.raised.Load() && !c.follower.adaptive():
 			c.cfg.Logger.Warn(e.Msg, "kind", string(e.Kind))
 			if !c.awaitReread(ctx, raisedNote) {
 				return nil
@@ -250,7 +253,7 @@ func (c *Consumer) Run(ctx context.Context) error {
 		}
 		tried = 0
 		next := wait.next(began, c.now(), e.refused())
-		if v.wait > 0 {
+		if v.wait > 0 && !c.cfg.traceSuffices { // a new private queue does not have the message
 			next = c.now().Add(v.wait)
 		}
 		c.status.failed(e, next)
@@ -267,16 +270,16 @@ func (c *Consumer) Run(ctx context.Context) error {
 // Reset lets Run be called again after it has returned. Stored messages are not stored again.
 func (c *Consumer) Reset() {
 	c.status.restarting()
-	if c.adapter != nil {
-		c.adapter.onRequest = ""
+	if c.follower != nil {
+		c.follower.step(reading.Request(source.Refresh))
 	}
 	c.running.Store(false)
 }
 
 // Status is cheap and safe for concurrent use.
 func (c *Consumer) Status() source.Status {
-	if c.adapter != nil {
-		return c.adapter.status()
+	if c.follower != nil {
+		return c.follower.status()
 	}
 	return c.status.snapshot()
 }

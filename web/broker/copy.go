@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -44,10 +47,14 @@ type copier struct {
 	suspendedAt time.Time // since when a failed check has the copy unbound; zero otherwise
 	trouble     string    // a note on why the last check failed
 
-	tracing   answer
-	shortfall shortfall
-	history   *copyHistory
-	earlier   copyHistory // as the session found it
+	tracing    answer
+	noTrace    string // why it is not bound to the firehose, as a sentence
+	traceBound bool   // guarded by session.subscribing
+	ending     atomic.Bool
+	question   string        // the risks for which the plan is withheld
+	wake       chan struct{} // asks for a check now
+	history    *copyHistory
+	earlier    copyHistory // as the session found it
 }
 
 // discardExchange is the dead-letter exchange of the copy's queue. The argument overrides any
@@ -60,7 +67,7 @@ func (s *session) gatherCopy() *Error {
 	c := s.c
 	k := &copier{
 		s: s, cfg: &c.cfg, facts: s.facts, bound: map[bindingID]*copyBinding{},
-		checkedAt: c.now(), history: &c.copyHistory, earlier: c.copyHistory,
+		checkedAt: c.now(), history: &c.copyHistory, earlier: c.copyHistory, wake: make(chan struct{}, 1),
 	}
 	k.facts.queue = queueFacts{Type: "classic", DeliveryLimit: noLimit}
 	k.learn(s.managed)
@@ -103,7 +110,7 @@ func (k *copier) learn(m managed) {
 func (k *copier) gatherQueue() *Error {
 	k.facts.copiesQueue = true
 	k.facts.copiesUnasked = k.cfg.Adaptive
-	if k.managed.err != nil {
+	if k.managed.err != nil && (!k.cfg.traceSuffices || whyNoTrace(k.s.broker(), k.cfg.Queue) != "") {
 		return k.unlisted(k.managed.err)
 	}
 	if e := k.requireBinding(); e != nil {
@@ -179,10 +186,43 @@ func (k *copier) declareQueue() *Error {
 	return nil
 }
 
+// check runs the preflight check. If the user may accept what it refuses, a follower's copy goes on without the
+// queue's bindings.
+func (k *copier) check() *Error {
+	c := k.s.c
+	askable := []source.Risk{source.RiskAlternate, source.RiskAtLeastOnce}
+	if c.copyAccepted.Swap(false) {
+		c.accept(askable...)
+	}
+
+	facts := k.facts
+	var texts []string
+	for _, finding := range decide(&facts, k.cfg.Accept, k.cfg.Remedies).Findings {
+		if k.cfg.traceSuffices && finding.Verdict == source.Refuse && slices.Contains(askable, finding.Risk) {
+			texts = append(texts, finding.Text)
+			facts.exchange.Alternate = no
+			facts.exchange.AtLeastOnce.answer = no
+		}
+	}
+	k.question = strings.Join(texts, " ")
+	return c.check(&facts)
+}
+
+// wanted returns the bindings to have now.
+func (k *copier) wanted() copyPlan {
+	if k.question != "" {
+		return nil
+	}
+	return k.plan.usable()
+}
+
 // start binds the copy's queue.
 func (k *copier) start(ctx context.Context) *Error {
 	k.stopWatching = func() {}
-	k.startCounting(ctx)
+	k.askTracing(ctx)
+	if e := k.startTrace(); e != nil {
+		return e
+	}
 	if e := k.bindPlan(ctx); e != nil {
 		return e
 	}

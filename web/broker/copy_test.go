@@ -26,7 +26,7 @@ func (c *client) namedBindings(t *testing.T, queue string) (names []string) {
 	must(t, c.node.API(http.MethodGet, "queues/"+c.vhost+"/"+url.PathEscape(queue)+"/bindings", nil, &listed))
 
 	for _, b := range listed {
-		if b.Source != "" {
+		if b.Source != "" && b.Source != traceExchange {
 			names = append(names, fmt.Sprintf("%s %s %s", b.Source, b.PropertiesKey, b.Arguments))
 		}
 	}
@@ -102,15 +102,14 @@ func TestNodeCompatQueueCopySaysWhatItCannotSee(t *testing.T) {
 	c.exchange(t, "hash", "x-consistent-hash", nil, "q", "1")
 	must(t, c.QueueBind("q", "", "amq.headers", false, amqp.Table{"v": amqp.Table{"a": "1", "b": "2"}}))
 	must(t, c.QueueBind("q", "", "amq.fanout", false, nil))
-	c.node.Do(t, http.MethodPut, "vhosts/"+c.vhost, map[string]any{"tracing": true})
+	c.traceOn(t)
 
 	cfg := c.queueCopy("q")
-	cfg.Remedies.Firehose = "bind KEY"
 	r, st := checked(t, cfg, "")
 	if want := (source.Copying{Queue: "q", Bindings: 1, Skipped: 2, Tracing: true}); *st.Copying != want {
 		t.Fatalf("got %+v, want %+v", st.Copying, want)
 	}
-	for _, words := range []string{`"hash" (x-consistent-hash)`, `"amq.headers" cannot be rebuilt`, "bind deliver.q"} {
+	for _, words := range []string{`"hash" (x-consistent-hash)`, `"amq.headers" cannot be rebuilt`} {
 		r.untilNote(t, words)
 	}
 
@@ -118,19 +117,6 @@ func TestNodeCompatQueueCopySaysWhatItCannotSee(t *testing.T) {
 	c.publish(t, "", "q", 20, 30)
 	r.untilNote(t, "missed at least 30 messages")
 	c.ready(t, "q", 50)
-}
-
-func TestShortfallIgnoresLaggingStatistics(t *testing.T) {
-	start := time.Now()
-	s := shortfall{first: publishCounts{at: start, queue: 1000}}
-	for i, tc := range []struct{ queue, copied, want uint64 }{
-		{1900, 400, 0}, {2300, 800, 0}, {2700, 1200, 0}, {3100, 1600, 0}, {5000, 2000, 300}, {10, 2010, 0},
-	} {
-		at := start.Add(time.Duration(i+1) * recheckEvery)
-		if got := s.observe(publishCounts{at: at, queue: tc.queue, copied: tc.copied, defaultExchange: 9000}); got != tc.want {
-			t.Errorf("%+v: got %d", tc, got)
-		}
-	}
 }
 
 func TestNodeCompatCopyCountsWhatItsLimitDropped(t *testing.T) {

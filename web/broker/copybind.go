@@ -65,7 +65,7 @@ func (k *copier) probeRights() *Error {
 
 // bindPlan adds the bindings that the copy's queue lacks.
 func (k *copier) bindPlan(ctx context.Context) *Error {
-	for _, b := range k.plan.usable() {
+	for _, b := range k.wanted() {
 		if k.bound[b.bindingID] != nil || ctx.Err() != nil {
 			continue
 		}
@@ -94,9 +94,9 @@ func (k *copier) bindFailed(err error) *Error {
 	return e
 }
 
-// requireBinding fails an adaptive copy that would see nothing, so that the queue is sampled instead.
+// requireBinding fails the check of an adaptive copy that would have no binding.
 func (k *copier) requireBinding() *Error {
-	if !k.cfg.Adaptive || len(k.plan.usable()) > 0 {
+	if !k.cfg.Adaptive || k.cfg.traceSuffices || len(k.plan.usable()) > 0 {
 		return nil
 	}
 
@@ -129,7 +129,7 @@ func (k *copier) unbindExcept(ctx context.Context, keep copyPlan) (removed int, 
 // forgetLostBindings notices bindings that the broker has removed, as when an exchange is deleted and declared again.
 func (k *copier) forgetLostBindings(ctx context.Context) {
 	var listed []listedBinding
-	if k.get(ctx, nil, &listed, "queues", k.s.queue, "bindings") != nil {
+	if c := k.s.c; len(k.bound) == 0 || c.management.get(ctx, nil, &listed, "its queue", "queues", c.dialer.VHost(), k.s.queue, "bindings") != nil {
 		return
 	}
 
@@ -171,6 +171,8 @@ func (k *copier) end(drain bool) {
 	// Deleting the queue also removes whatever bindings are left after a failure or this timeout.
 	ctx, cancel := context.WithTimeout(context.Background(), k.cfg.CloseTimeout/2)
 	defer cancel()
+	k.ending.Store(true)
+	k.syncTrace()
 	if _, e := k.unbindExcept(ctx, nil); e == nil && drain {
 		k.awaitBacklog(ctx)
 	}

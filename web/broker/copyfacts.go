@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -65,8 +66,9 @@ func (c *Consumer) askAboutCopy(ctx context.Context, previous managed) (m manage
 	missing := fmt.Sprintf("%s in vhost %q", c.target(), vhost)
 
 	if c.cfg.copiesQueue() {
-		if err = api.get(ctx, statsColumns(), &m.stats, missing, "queues", vhost, c.cfg.Queue); err == nil {
-			err = api.get(ctx, nil, &m.bindings, missing, "queues", vhost, c.cfg.Queue, "bindings")
+		if err = api.get(ctx, nil, &m.bindings, missing, "queues", vhost, c.cfg.Queue, "bindings"); err == nil && len(m.bindings) <= 1 {
+			// Some releases list the default binding of a queue that does not exist.
+			err = api.get(ctx, url.Values{"columns": {"name"}}, &struct{}{}, missing, "queues", vhost, c.cfg.Queue)
 		}
 		m.bindings = slices.DeleteFunc(m.bindings, func(b listedBinding) bool { return b.Source == "" })
 	} else if err = api.get(ctx, nil, &m.exchange, missing, "exchanges", vhost, c.cfg.Exchange); err == nil {
@@ -172,4 +174,13 @@ func (m managed) atLeastOnce(exchange string, b source.Broker) involvement {
 
 	queue, found := m.topology.routes().AtLeastOnceUpstream(exchange)
 	return involvement{found, queue}
+}
+
+// uncopiedDeadLetters reports whether dead letters may reach a queue through the default exchange.
+func (m managed) uncopiedDeadLetters(queue string) bool {
+	routes := m.topology.routes()
+	return !routes.Complete() || slices.ContainsFunc(routes.Feeders(queue), func(feeder routing.Reached) bool {
+		q, _ := routes.Queue(feeder.Name)
+		return slices.ContainsFunc(q.DeadLettering, func(d routing.DeadLettering) bool { return d.Exchange.Set && d.Exchange.Value == "" })
+	})
 }

@@ -37,6 +37,7 @@ func (k *copier) watch(ctx context.Context) {
 			select {
 			case <-ctx.Done():
 				return
+			case <-k.wake:
 			case <-ticker.C:
 			}
 
@@ -67,7 +68,7 @@ func (k *copier) recheck(ctx context.Context) *Error {
 	k.trouble = ""
 	couldDivert := k.mayDivert()
 	k.learn(m)
-	if e := c.check(&k.facts); e != nil {
+	if e := k.check(); e != nil {
 		e.Kind = KindQueueType
 		e.Msg = fmt.Sprintf("The copy was unbound: the following risk arose %s. %s", k.window(), e.Msg)
 		return e
@@ -85,13 +86,14 @@ func (k *copier) recheck(ctx context.Context) *Error {
 		k.suspendedAt = time.Time{}
 	}
 	k.checkedAt = began
-	k.count(asking)
+	k.askTracing(asking)
+	k.countDropped(asking)
 	return failure
 }
 
 // unbindRemoved drops the bindings that the copied queue no longer has.
 func (k *copier) unbindRemoved(ctx context.Context, couldDivert bool) *Error {
-	removed, e := k.unbindExcept(ctx, k.plan.usable())
+	removed, e := k.unbindExcept(ctx, k.wanted())
 	if removed > 0 && couldDivert {
 		k.history.diverted = fmt.Sprintf("Queue %q lost a binding %s. In that time the copy may have taken messages "+
 			"from an alternate exchange, or dead letters that would have waited for a route.", k.cfg.Queue, k.window())
@@ -142,9 +144,6 @@ func (k *copier) recheckFailed(ctx context.Context, err error) (e *Error) {
 
 	if k.suspendedAt.IsZero() {
 		k.suspendedAt = c.now()
-	}
-	if k.cfg.Adaptive && k.cfg.copiesQueue() {
-		return k.unlisted(err)
 	}
 	return e
 }

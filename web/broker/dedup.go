@@ -6,6 +6,7 @@ import "time"
 // Both stores use it, from the goroutine that stores.
 type deduplicator struct {
 	before *delivered
+	sink   *sink
 	cycles uint32 // peek cycles whose end before.seen has been told of
 }
 
@@ -15,14 +16,11 @@ func (d *deduplicator) duplicate(print uint64, cycle uint32, redelivered bool, a
 	if d.before.recent != nil {
 		return d.before.recent.claim(print, redelivered, arrived)
 	}
-	if d.before.seen == nil { // a copy gets each message once
-		return false
-	}
 	for ; d.cycles != cycle; d.cycles++ {
 		d.before.seen.end()
 		d.before.seen.begin()
 	}
-	return d.before.seen.meet(print)
+	return d.before.seen.meet(print, d.before.print.route, d.sink.countsFirst && !redelivered)
 }
 
 // stored records that a message which was no duplicate is now stored.
@@ -32,8 +30,6 @@ func (d *deduplicator) stored(print, tag, seq uint64) {
 		d.before.recent.stored(print, tag)
 	case d.before.seen != nil:
 		d.before.seen.locate(print, seq)
-	case d.before.print != nil:
-		d.before.copied.add(print, seq)
 	}
 }
 

@@ -14,13 +14,12 @@ type delivered struct {
 	recent *recent      // drain; with a history the recorder's
 	stream *streamPosition
 
-	// storing is held while a message is stored by a queue's reader or its copy, which share print and copied.
+	// storing is held while a message is stored by a queue's reader or its copy, which share print and seen.
 	storing *sync.Mutex
-	copied  *copyLog
 }
 
 func newDelivered(cfg Config) *delivered {
-	m := &delivered{storing: new(sync.Mutex), copied: new(copyLog)}
+	m := &delivered{storing: new(sync.Mutex)}
 	switch cfg.Mode {
 	case source.Peek:
 		m.print, m.seen = newFingerprint(), newSeen(4*MaxWindow)
@@ -40,6 +39,9 @@ func newDelivered(cfg Config) *delivered {
 	if m.print != nil && cfg.History != nil {
 		m.print = newLastingFingerprint(cfg.History.Key())
 		m.print.annotations = cfg.Mode == source.Peek
+	}
+	if m.print != nil {
+		m.print.shortTimestamp = cfg.Mode == source.Peek
 	}
 	return m
 }

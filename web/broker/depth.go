@@ -45,12 +45,16 @@ func (r *Router) DepthDuring(ctx context.Context, queue string, work func()) (d 
 	return d, err
 }
 
+func declarePassive(ch *amqp.Channel, queue string) (amqp.Queue, error) {
+	return ch.QueueDeclarePassive(queue, false, false, false, false, nil)
+}
+
 // awaitCount repeats a passive declare until the queue itself answers, or the channel is closed.
 func awaitCount(ch *amqp.Channel, queue string) (amqp.Queue, error) {
 	link := time.Duration(math.MaxInt64) // the shortest round trip
 	for tries := 1; ; tries++ {
 		start := time.Now()
-		q, err := ch.QueueDeclarePassive(queue, false, false, false, false, nil)
+		q, err := declarePassive(ch, queue)
 		took := time.Since(start)
 		if err != nil || q.Messages > 0 || q.Consumers > 0 || took < leaderTimeout {
 			return q, err

@@ -18,13 +18,14 @@
 //   - Copy declares a server-named, exclusive, auto-delete queue of bounded length and binds it to
 //     an exchange, or as another queue is bound. copyfacts.go asks the management API, copyplan.go
 //     chooses the bindings, copybind.go makes and removes them, copywatch.go checks again, and
-//     copymissed.go reports what the copy cannot see.
+//     copyreport.go reports what the copy cannot see.
 //   - Stream consumes from an offset and acknowledges for credit only.
 //
-// # Queues that are in use
+// # Following a queue
 //
-// With Config.Adaptive, peek holds messages only while the queue has no other consumer. readmethod.go
-// has the rule, and adaptive.go names the files that carry it out.
+// With Config.Adaptive nothing is held: arrivals come through a private queue, as copies or traces, and the backlog
+// is read in passes that requeue at once (pass.go, which also serves a Snapshot). Package internal/reading decides
+// when, and follower.go names the files that carry it out.
 //
 // # The preflight check
 //

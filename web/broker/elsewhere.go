@@ -42,10 +42,10 @@ func (s *session) listConsumers(ctx context.Context) (n consumerCounts) {
 }
 
 // waitingConsumers returns how many other consumers the management API lists for a quorum queue
-// with a single active consumer, and 0 for any other. Before RabbitMQ 4.3 a passive declare does
+// with a single active consumer, and 0 for any other. A passive declare does
 // not count those that wait their turn.
 func (s *session) waitingConsumers(ctx context.Context) int {
-	if q := s.facts.queue; !q.SingleActive || q.Type != "quorum" || q.FreeRequeue {
+	if q := s.facts.queue; !q.SingleActive || q.Type != "quorum" {
 		return 0
 	}
 	// If it fails, the other consumers wait until the hold ends, as the preflight warning says.
@@ -72,4 +72,8 @@ func (s *session) heldElsewhere(ctx context.Context, ready, others int) string {
 func otherExplorerNote(held uint64) string {
 	return fmt.Sprintf("Another headerglass holds %s of this queue unacked. Press Release there to see all of it here.",
 		plural.Of(held, "message"))
+}
+
+func heldElsewhereNote(held uint64) string {
+	return fmt.Sprintf("Another client holds %s of this queue unacked, which cannot be seen here.", plural.Of(held, "message"))
 }

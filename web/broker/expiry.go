@@ -2,24 +2,29 @@ package broker
 
 import (
 	"encoding/json"
-	"math"
+	"math/bits"
 	"strconv"
 	"sync/atomic"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/broker/internal/policy"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
 const (
-	neverExpires   = time.Duration(math.MaxInt64)
+	neverExpires   = reading.NoTTL
 	flagExpiration = 1 << 8 // among the property flags of a content header
+	flagPriority   = 1 << 11
+	flagTimestamp  = 1 << 6
 )
 
 // expiry is the shortest message TTL or expiration property that a source has seen. It is safe for concurrent use.
 type expiry struct {
 	nanos   atomic.Int64
 	shorter chan struct{} // gets a token when nanos falls
+	// priorities has a bit for each priority that was seen, and the highest bit for messages without one.
+	priorities atomic.Uint64
 }
 
 func newExpiry() *expiry {
@@ -31,6 +36,8 @@ func newExpiry() *expiry {
 func (e *expiry) shortest() time.Duration { return time.Duration(e.nanos.Load()) }
 
 func (e *expiry) seen() bool { return e.shortest() != neverExpires }
+
+func (e *expiry) mixedPriorities() bool { return bits.OnesCount64(e.priorities.Load()) > 1 }
 
 func (e *expiry) noteMillis(ms int64) {
 	if ms < 0 || ms >= neverExpires.Milliseconds() {
@@ -44,9 +51,17 @@ func (e *expiry) noteMillis(ms int64) {
 	}
 }
 
-// noteDelivery reads the expiration property, which is a short string with a number of milliseconds.
+// noteDelivery reads the priority and the expiration property, which is a short string with a number of milliseconds.
 func (e *expiry) noteDelivery(d *wire.Delivery) {
-	from, to, set := wire.ViewContentHeader(d.Header).PropertyExtent(flagExpiration)
+	const noPriority = 63
+	header := wire.ViewContentHeader(d.Header)
+	priority := byte(noPriority)
+	if at, _, set := header.PropertyExtent(flagPriority); set {
+		priority = min(d.Header[at], noPriority-1)
+	}
+	e.priorities.Or(1 << priority)
+
+	from, to, set := header.PropertyExtent(flagExpiration)
 	if !set {
 		return
 	}
@@ -71,27 +86,31 @@ func (q *listedQueue) messageTTLs(possible []policy.Effective) (ttls []int64) {
 	return ttls
 }
 
-// learnTTL looks the queue's message TTL up, once in a session. Without the management API only an argument can
-// be found, at the price of lines in the broker's log, so this waits until the queue has a consumer.
-func (s *session) learnTTL() {
-	if s.ttlLearned {
+// learnLimits looks up the queue's message TTL and length limit. Without the management API only arguments can be
+// found, at the price of lines in the broker's log, so that is done once in a session.
+func (s *session) learnLimits() {
+	switch {
+	case s.managed.queue != nil:
+		s.limits = new(*s.managed.queue)
+	case s.limits != nil:
 		return
-	}
-	s.ttlLearned = true
-
-	if q := s.managed.queue; q != nil {
-		for _, ms := range q.messageTTLs(q.possiblePolicies(s.managed.policies)) {
-			s.c.expiry.noteMillis(ms)
-		}
-		return
-	}
-	if !s.broker().TellsQueueType() {
-		return
+	case s.broker().TellsQueueType():
+		walk := newArgumentWalk(s.conn, s.queue, s.facts.queue.Type)
+		_ = walk.learn("x-message-ttl", "x-max-length", "x-overflow") // a lost connection shows at the next call
+		s.limits = &listedQueue{Type: s.facts.queue.Type, Arguments: walk.arguments()}
+	default:
+		s.limits = &listedQueue{}
 	}
 
-	walk := newArgumentWalk(s.conn, s.queue, s.facts.queue.Type)
-	_ = walk.learn("x-message-ttl") // a lost connection shows at the next call
-	if ms, ok := walk.values["x-message-ttl"].(int64); ok {
+	possible := s.limits.possiblePolicies(s.managed.policies)
+	if len(possible) == 1 {
+		s.limits.EffectivePolicy = possible[0].Definition
+	}
+	for _, ms := range s.limits.messageTTLs(possible) {
 		s.c.expiry.noteMillis(ms)
 	}
+}
+
+func (s *session) atLimit(ready int) bool {
+	return s.limits != nil && s.limits.dropsHeadAt(int64(ready))
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
@@ -27,8 +28,12 @@ type fingerprint struct {
 	digits [8]byte // for number, so that it does not allocate
 	// annotations says that no x-opt-* header counts.
 	annotations bool
-	stamps      stamps.Set
-	arrived     time.Time // of the message begun last
+	// shortTimestamp says that only the low 32 bits of the timestamp count, which is all that a trace has.
+	shortTimestamp bool
+	shortened      []byte        // the content header of the message begun last, if it had more; otherwise empty
+	route          reading.Route // of that message
+	stamps         stamps.Set
+	arrived        time.Time // of the message begun last
 }
 
 type hash64 interface {
@@ -78,17 +83,19 @@ func (f *fingerprint) begin(d *wire.Delivery, arrived time.Time) {
 	f.number(uint64(len(d.Exchange))<<32 | uint64(len(d.RoutingKey)))
 	f.body(d.Exchange)
 	f.body(d.RoutingKey)
-	h := wire.ViewContentHeader(d.Header)
+	f.route = routeOf(d)
+	header := f.shorten(d.Header)
+	h := wire.ViewContentHeader(header)
 	table, ok := h.HeaderTable()
 	if !ok {
 		f.number(0)
-		f.body(d.Header)
+		f.body(header)
 		return
 	}
 	sum, sound := f.fields(table)
 	if !sound {
 		f.number(1)
-		f.body(d.Header)
+		f.body(header)
 		return
 	}
 	// Class, weight and body size; the flags with the headers bit only when fields are left; the
@@ -99,10 +106,25 @@ func (f *fingerprint) begin(d *wire.Delivery, arrived time.Time) {
 		flags &^= wire.FlagHeaders
 	}
 	f.number(sum)
-	f.body(d.Header[:fixed-2])
+	f.body(header[:fixed-2])
 	f.body(binary.BigEndian.AppendUint16(f.digits[:0], flags))
-	f.body(d.Header[fixed:h.HeaderTableOffset()])
-	f.body(d.Header[h.HeaderTableOffset()+len(table):])
+	f.body(header[fixed:h.HeaderTableOffset()])
+	f.body(header[h.HeaderTableOffset()+len(table):])
+}
+
+func (f *fingerprint) shorten(header []byte) []byte {
+	f.shortened = f.shortened[:0]
+	if !f.shortTimestamp {
+		return header
+	}
+	at, _, set := wire.ViewContentHeader(header).PropertyExtent(flagTimestamp)
+	if !set || binary.BigEndian.Uint32(header[at:]) == 0 {
+		return header
+	}
+
+	f.shortened = append(f.shortened, header...)
+	clear(f.shortened[at : at+4])
+	return f.shortened
 }
 
 // fields is the sum of the fields' hashes, which does not depend on their order; sound is false

@@ -14,6 +14,9 @@ const competingWait = 250 * time.Millisecond
 // keepsFullSteps reports whether steps should stay subscribed.
 func (s *session) keepsFullSteps() bool {
 	q := s.facts.queue
+	if s.plan != nil && s.plan.Brief && !s.consumersCompete() { // it has no time to find that out
+		return false
+	}
 	return q.Type == "quorum" && !q.FreeRequeue && !q.SingleActive
 }
 

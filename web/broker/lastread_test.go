@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
 func TestChangeSinceTheLastRead(t *testing.T) {
@@ -46,13 +47,13 @@ func TestChangeSinceTheLastRead(t *testing.T) {
 func TestInterruptedReadsForgetNothing(t *testing.T) {
 	t.Parallel()
 	s := newSeen(10)
-	s.meet(1)
+	s.meet(1, reading.ByPass, false)
 	s.partial.Store(true)
 	for range 5 {
 		s.end()
 		s.begin()
 	}
-	if !s.meet(1) {
+	if !s.meet(1, reading.ByPass, false) {
 		t.Error("the message would be stored twice")
 	}
 }

@@ -23,14 +23,17 @@ func (s *seen) met() (seqs []uint64, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for h, e := range s.entries {
-		if e.look != s.look || e.inLook == 0 {
+		if e.look != s.look || e.InPass == 0 {
 			continue
 		}
 		if e.seq == 0 {
 			return nil, false
 		}
 		twins := s.twins[h]
-		seqs = append(append(seqs, e.seq), twins[:min(len(twins), int(e.inLook)-1)]...)
+		if int(e.InPass) > len(twins) { // otherwise the oldest have left
+			seqs = append(seqs, e.seq)
+		}
+		seqs = append(seqs, twins[max(len(twins)-int(e.InPass), 0):]...)
 	}
 	slices.Sort(seqs)
 	return seqs, true
@@ -53,25 +56,36 @@ func (l *leftMarker) observe(s *session) {
 	if nothingEarlier || (l.done && l.cycle == cycle && l.duplicates == duplicates) {
 		return
 	}
-	snap := c.cfg.Archive.Snapshot()
-	var held []uint64
-	if s.sink.held() > 0 { // the fingerprints turn to a new cycle only with its first message
-		var ok bool
-		if held, ok = c.delivered.seen.met(); !ok {
-			return
-		}
-	} else if c.Status().Depth > 0 { // the first message is still in flight
+	last := c.cfg.Archive.Snapshot().Last()
+	switch {
+	case s.sink.held() > 0: // the fingerprints turn to a new cycle only with its first message
+		l.done = c.markLeftUpTo(last)
+	case c.Status().Depth == 0: // otherwise the first message is still in flight
+		l.done = true
+		c.markAllLeft()
+	default:
 		return
 	}
-	l.done = true
 	l.cycle = cycle
 	l.duplicates = duplicates
-	c.delivered.seen.dropConsumed()
-	first, last := snap.First(), snap.Last()
-	from, _ := slices.BinarySearch(held, first)
+}
+
+// markLeftUpTo marks the stored messages that the current read has not received, and reports whether it could tell.
+func (c *Consumer) markLeftUpTo(last uint64) bool {
+	held, ok := c.delivered.seen.met()
+	if !ok {
+		return false
+	}
+
+	snap := c.cfg.Archive.Snapshot()
+	from, _ := slices.BinarySearch(held, snap.First())
 	to, _ := slices.BinarySearch(held, last+1)
-	c.markUnseen(func(seq uint64) bool {
-		_, found := slices.BinarySearch(held, seq)
-		return seq <= last && !found
-	}, uint64(max(snap.Len()-(to-from), 0))) // #nosec G115 -- not negative
+	left := unsigned(snap.Len() - asCount(snap.Last()-last) - max(to-from, 0))
+	if left > 0 || c.status.snapshot().Left > 0 {
+		c.markUnseen(func(seq uint64) bool {
+			_, found := slices.BinarySearch(held, seq)
+			return seq <= last && !found
+		}, left)
+	}
+	return true
 }

@@ -18,8 +18,7 @@ type managed struct {
 	bindings []listedBinding
 	policies *policy.Set
 	topology vhostTopology
-	stats    listedStats // of a copied queue
-	err      error       // why nothing was told
+	err      error // why nothing was told
 }
 
 type listedExchange struct {

@@ -23,7 +23,7 @@ type memoryStore struct {
 func newMemoryStore(c *Consumer, s *sink) *memoryStore {
 	return &memoryStore{
 		sink: s, mode: c.cfg.Mode, before: c.delivered, writer: c.cfg.writer(), noStream: c.refuseNoStream(),
-		dedup: deduplicator{before: c.delivered},
+		dedup: deduplicator{before: c.delivered, sink: s},
 	}
 }
 

@@ -2,13 +2,13 @@ package broker
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
 // whileReading is how often the broker is asked while a backlog arrives.
@@ -26,7 +26,7 @@ func (s *session) observe(ctx context.Context) {
 	if err != nil {
 		return
 	}
-	if s.sinks != nil { // the connection outlives the session
+	if s.c.cfg.Shared != nil { // the connection outlives the session
 		defer func() { s.spare = ch }()
 	}
 	silent, start := 0, time.Now()
@@ -34,20 +34,17 @@ func (s *session) observe(ctx context.Context) {
 	var tail unreadTail
 	var quiet quiet
 	var stream catchUp
-	answeredAt := start
-	hadBacklog := false
+	var expires chan struct{}
+	if s.c.follower != nil {
+		expires = s.c.expiry.shorter
+	}
 	for {
-		s.earlyUnacked = nil
-		if !hadBacklog && s.holdsBacklog() {
-			hadBacklog = true
-			s.askUnackedEarly(ctx)
-		}
-
 		began, asked := s.changes.Load(), time.Now()
 		held, acknowledged, _ := s.c.counts.deliveries(s.sink)
 		q, err := ch.QueueDeclarePassive(s.queue, false, false, false, false, nil)
 		if err != nil {
 			s.missing(err)
+			s.watchListedConsumers(ctx)
 			return
 		}
 		next := ticker.C
@@ -58,15 +55,10 @@ func (s *session) observe(ctx context.Context) {
 		case s.unanswered(q):
 			quiet.since, next = time.Time{}, time.After(whileReading)
 			if own == 0 { // between peek cycles the queue may well be empty
-				answeredAt, next = time.Now(), ticker.C
-			} else if limit := 3 * s.c.dialer.Timeout(); s.c.cfg.Snapshot && time.Since(answeredAt) >= limit {
-				s.c.cfg.Logger.Warn(fmt.Sprintf("The scan stopped because the queue has not answered for %s.", limit), "queue", s.queue)
-				notify(s.c.scan.release)
-				return
+				next = ticker.C
 			}
 		case began%2 == 0 && s.changes.Load() == began:
-			answeredAt = time.Now()
-			if answeredAt.Sub(asked) >= stalled { // deliveries were held up too, and may come after this answer
+			if time.Since(asked) >= stalled { // deliveries were held up too, and may come after this answer
 				quiet.since = time.Time{}
 			}
 			others := max(q.Consumers-own, s.waitingConsumers(ctx))
@@ -78,6 +70,11 @@ func (s *session) observe(ctx context.Context) {
 				}
 			} else if stream.observe(s, q.Messages) {
 				next = time.After(whileReading)
+			} else if s.browses() {
+				next = time.After(reading.CountEvery)
+			}
+			if s.browses() && others > 0 {
+				s.c.status.browsedBeside(start)
 			}
 			idle.observe(s, q.Messages, others)
 			tail.observe(s, q.Messages)
@@ -89,21 +86,16 @@ func (s *session) observe(ctx context.Context) {
 				notify(s.yield)
 			}
 		default:
-			hadBacklog = false
 			next = time.After(observeAgain) // what the broker counts of this explorer is not known
 		}
 		select {
 		case <-next:
+		case <-expires:
 		case <-s.c.scan.wake:
 		case <-ctx.Done():
 			return
 		}
 	}
-}
-
-// holdsBacklog reports whether a snapshot has all the messages that its queue is known to have.
-func (s *session) holdsBacklog() bool {
-	return s.c.cfg.Snapshot && !s.steps.shared.Load() && s.sink.unsettled() >= s.c.Status().Depth
 }
 
 // unanswered reports whether the counts may be those that RabbitMQ makes up when a quorum queue has no
@@ -116,7 +108,6 @@ func (s *session) unanswered(q amqp.Queue) bool {
 type quiet struct {
 	received uint64
 	since    time.Time // when received was first seen; zero before the first observation
-	emptyAt  time.Time // when a snapshot first saw its shared queue without ready messages
 }
 
 // settled reports whether the ready and the held messages add up to the queue's depth. A quorum queue
@@ -124,14 +115,6 @@ type quiet struct {
 // else consumes is believed only after the queue has answered for a while without delivering.
 func (q *quiet) settled(s *session, ready, others int) bool {
 	const patience = 2 * time.Second
-	// The other consumers have taken a part of the backlog, and what still comes are their arrivals.
-	if s.c.cfg.Snapshot && others > 0 && ready == 0 {
-		if q.emptyAt.IsZero() {
-			q.emptyAt = time.Now()
-		} else if time.Since(q.emptyAt) >= whileReading {
-			return true
-		}
-	}
 	if received := s.sink.received.Load(); q.since.IsZero() || received != q.received {
 		q.received = received
 		q.since = time.Now()
@@ -145,40 +128,36 @@ func (q *quiet) settled(s *session, ready, others int) bool {
 	return !moreIsComing && time.Since(q.since) >= patience
 }
 
-// steerPeek grows the window or ends a snapshot. It returns how soon to observe again, or 0 for the
+// steerPeek grows the window. It returns how soon to observe again, or 0 for the
 // usual interval.
 func (s *session) steerPeek(ctx context.Context, ready, others int, settled bool) time.Duration {
 	const whileScanned = time.Second
 	c := s.c
-	if wasShared := s.steps.shared.Swap(others > 0); wasShared && others == 0 {
-		s.sink.rouse()
-	}
+	soon := s.watchConsumers(others)
 	grew, status := s.scan(ctx, ready, others), c.Status()
 	// A queue that keeps receiving never settles, so having caught up with it is enough.
 	done := ready == 0 && status.Unread == 0 || settled && (ready == 0 || s.windowFull())
 	if status.State != source.Paused {
-		if !grew && (done || settled && !c.cfg.Snapshot) {
+		if !grew && (done || settled) {
 			s.unacked.observe(ctx, s, ready, others)
 		}
 		alone := others == 0 && s.unacked.elsewhere == 0 && !s.unacked.pending()
 		if done && ready == 0 && alone && s.sink.unsettled() >= status.Held && !status.DelayedRetry {
 			s.left.observe(s)
 		}
-		if settled || c.cfg.Snapshot && done {
+		if settled {
 			c.status.elsewhere(s.heldElsewhere(ctx, ready, others))
 		}
 	}
 	switch {
 	case s.unacked.pending() && status.State != source.Paused:
 		return whileReading
-	case c.cfg.Snapshot && done && !grew && s.sink.unsettled() >= status.Held:
-		notify(c.scan.release)
-	case grew, !settled && (ready > 0 || status.Unread > 0 || c.cfg.Snapshot || others > 0 && status.Held == 0):
+	case grew, !settled && (ready > 0 || status.Unread > 0 || others > 0 && status.Held == 0):
 		return whileReading
-	case c.scan.hasGrown(), c.cfg.Snapshot: // a consumer that appears must not wait long for its messages
+	case c.scan.hasGrown() && soon == 0: // a consumer that appears must not wait long for its messages
 		return whileScanned
 	}
-	return 0
+	return soon
 }
 
 // retire records the subscription that was just cancelled. The caller holds subscribing.

@@ -21,7 +21,7 @@ func (s *session) peek(ctx context.Context) *Error {
 	for {
 		hold := time.NewTimer(c.cfg.Hold)
 		hold.Stop()
-		armed, told, depth := false, 0, c.Status().Depth
+		armed, told := false, 0
 		e := s.wait(ctx, hold.C, func() *Error {
 			first := s.sink.firstAt.Load()
 			if first == 0 {
@@ -31,27 +31,15 @@ func (s *session) peek(ctx context.Context) *Error {
 				armed = true
 				hold.Reset(time.Unix(0, first).Add(c.hold()).Sub(c.now()))
 			}
-			if c.cfg.Snapshot && depth > 0 && s.sink.unsettled() >= depth { // it need not wait for the next observation
-				depth = 0
-				notify(c.scan.wake)
-			}
-			if limit := s.peekLimit(); s.windowFull() && told != limit {
+			if limit := c.flow.window(); s.windowFull() && told != limit {
 				told = limit
 				notify(c.scan.wake)
 			}
 			return s.stepOn(ctx)
 		})
 		hold.Stop()
-		if e != nil && e.Kind == KindTimeout && s.facts.queue.FreeRequeue {
-			s.measureTimeout()
-		}
-		note := s.releaseNote(e)
-		// RabbitMQ 4.3 can deliver a timed-out message again before it reports the timeout. A reader that
-		// gives one answer would count it twice, so that reader gets the error.
-		unreliable := s.facts.queue.FreeRequeue && c.cfg.readsOnce()
-		if ctx.Err() == nil && (e == nil || e.Kind == KindTimeout && !unreliable) {
-			s.attempt.released = note
-		}
+		s.lostChannel = s.ch.IsClosed()
+		note := s.noteRelease(ctx, e)
 		if e != nil || ctx.Err() != nil || note != "" {
 			s.leave(true)
 			return e
@@ -93,6 +81,21 @@ func (s *session) peek(ctx context.Context) *Error {
 	}
 }
 
+// noteRelease records and returns the releaseNote of a read that has ended with e.
+func (s *session) noteRelease(ctx context.Context, e *Error) string {
+	if e != nil && e.Kind == KindTimeout && s.facts.queue.FreeRequeue {
+		s.measureTimeout()
+	}
+	note := s.releaseNote(e)
+	// RabbitMQ 4.3 can deliver a timed-out message again before it reports the timeout. A reader that
+	// gives one answer would count it twice, so that reader gets the error.
+	unreliable := s.facts.queue.FreeRequeue && s.c.cfg.readsOnce()
+	if ctx.Err() == nil && (e == nil || e.Kind == KindTimeout && !unreliable) {
+		s.attempt.released = note
+	}
+	return note
+}
+
 // Why peek reads a queue again only on request.
 const (
 	snapshotNote = "All messages were requeued. This is a snapshot: the queue is read again only on request."
@@ -111,7 +114,7 @@ func (s *session) releaseNote(e *Error) string {
 	switch {
 	case s.facts.peekCounts(), !free && c.status.deliveriesCounted():
 		return countedNote
-	case free && e != nil && e.Kind == KindTimeout && s.ch.IsClosed():
+	case free && e != nil && e.Kind == KindTimeout && s.lostChannel:
 		// Waiting for the next cycle to show the higher counts could already drop messages.
 		c.recount.raised.Store(true)
 		return timeoutNote
@@ -128,14 +131,11 @@ func (s *session) releaseNote(e *Error) string {
 func (c *Consumer) awaitReread(ctx context.Context, note string) bool {
 	c.delivered.seen.end()
 	c.status.released(note)
-	var consumerCame <-chan struct{}
-	if c.adapter != nil {
-		c.adapter.onRequest = ""
+	if c.follower != nil {
+		c.follower.setActive(false)
 	}
-	if note != snapshotNote { // which the user has asked for
-		var stop func()
-		consumerCame, stop = c.adapter.awaitConsumer(ctx)
-		defer stop()
+	if c.cfg.Snapshot && c.cfg.OnPass != nil {
+		c.cfg.OnPass(c.Status().Pass)
 	}
 	for {
 		select {
@@ -148,12 +148,6 @@ func (c *Consumer) awaitReread(ctx context.Context, note string) bool {
 			default:
 			}
 			return true
-		case <-consumerCame:
-			consumerCame = nil
-			if c.status.takeRelease() {
-				c.adapter.onRequest = note
-				return true
-			}
 		}
 	}
 }
@@ -162,21 +156,12 @@ func (c *Consumer) awaitReread(ctx context.Context, note string) bool {
 // done first.
 func (c *Consumer) awaitConsent(ctx context.Context) bool {
 	c.status.asking()
-	consumerCame, stop := c.adapter.awaitConsumer(ctx)
-	defer stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return false
-		case <-c.reread:
-			c.accept(source.RiskRedeliveryCount)
-			return true
-		case <-consumerCame:
-			consumerCame = nil
-			if c.status.takeQuestion() {
-				return true
-			}
-		}
+	select {
+	case <-ctx.Done():
+		return false
+	case <-c.reread:
+		c.accept(source.RiskRedeliveryCount)
+		return true
 	}
 }
 
@@ -184,6 +169,9 @@ func (c *Consumer) awaitConsent(ctx context.Context) bool {
 // delivered. If Status.Released is set, it reads the queue again instead. Its error is a plain
 // sentence.
 func (c *Consumer) LookOn() error {
+	if taken, err := c.follower.request(source.Refresh); taken {
+		return err
+	}
 	if c.status.takeRelease() {
 		c.reread <- struct{}{}
 		return nil

@@ -2,7 +2,6 @@ package broker
 
 import (
 	"context"
-	"math"
 	"sync/atomic"
 
 	"github.com/headerglass/headerglass/web/internal/unacked"
@@ -14,9 +13,8 @@ type peekSteps struct {
 	taken   int
 	// competing says that a step was served while the one before it was subscribed.
 	competing bool
-	// The observer reads or writes these too.
+	// The observer reads this too.
 	halted atomic.Bool // no step follows, although the window has room
-	shared atomic.Bool // the queue has another consumer
 }
 
 // beginSteps starts a peek cycle, whose first step is one message.
@@ -24,25 +22,26 @@ func (s *session) beginSteps() {
 	s.steps.stepper = newStepper(s, s.knownDepth())
 	s.steps.taken = 1
 	s.steps.halted.Store(false)
-	s.steps.shared.Store(s.facts.consumers > 0)
 }
 
 func (s *session) knownDepth() int {
-	return int(min(s.c.Status().Depth, math.MaxInt32)) // #nosec G115 -- limited here
+	if s.plan != nil && !s.plan.Uncounted {
+		return s.plan.Messages
+	}
+	return asCount(s.c.status.snapshot().Depth)
 }
 
-// peekLimit returns how many messages peek may hold. A snapshot leaves later arrivals to the queue's consumers.
+// peekLimit returns how many messages to ask for. A pass leaves later arrivals to the queue's consumers.
 func (s *session) peekLimit() int {
-	window := s.c.flow.window()
-	if s.c.cfg.Snapshot && s.steps.shared.Load() && s.attempt.waiting != unknownDepth {
-		return min(window, max(s.attempt.waiting, 1))
+	if s.plan != nil {
+		return min(s.c.flow.window(), s.plan.Messages)
 	}
-	return window
+	return s.c.flow.window()
 }
 
 // windowFull reports whether all that peek may hold has arrived and is stored.
 func (s *session) windowFull() bool {
-	return s.steps.halted.Load() || s.sink.unsettled() >= unsigned(s.peekLimit())
+	return s.steps.halted.Load() || s.sink.unsettled() >= unsigned(s.c.flow.window())
 }
 
 // stepOn asks for further messages once those of the last step are stored. What is held stays with the
@@ -63,7 +62,9 @@ func (s *session) stepOn(ctx context.Context) *Error {
 		stepsLeft = unacked.OrderedSubscriptions - s.steps.taken
 	}
 
-	n, halt := s.steps.stepper.next(ctx, held, remaining, stepsLeft)
+	asking, cancel := s.whileHolding(ctx)
+	defer cancel()
+	n, halt := s.steps.stepper.next(asking, held, remaining, stepsLeft)
 	if n == 0 {
 		s.c.cfg.Logger.Warn(halt, "queue", s.queue)
 		s.steps.halted.Store(true)
@@ -71,8 +72,8 @@ func (s *session) stepOn(ctx context.Context) *Error {
 		return nil
 	}
 
-	if stepper := s.steps.stepper; s.pipelines() && !s.steps.shared.Load() && stepper.harmlessAtOnce() {
-		n = max(n, min(stepper.depth-held+1, MaxWindow)) // a full step would be followed by another
+	if stepper := s.steps.stepper; s.pipelines() && s.facts.consumers <= 0 && stepper.harmlessAtOnce() {
+		n = max(n, min(stepper.depth-held, MaxWindow))
 	}
 
 	n = min(n, room)

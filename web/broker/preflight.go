@@ -43,6 +43,7 @@ type preflightFacts struct {
 	// holdsShared is set if peek goes on holding messages beside other consumers. sharedRemedy says how not to.
 	holdsShared  bool
 	sharedRemedy string
+	follows      bool // it reads in passes that requeue at once
 }
 
 // peekCounts reports whether a requeue uses up one of a message's deliveries.
@@ -132,4 +133,27 @@ func Preflight(ctx context.Context, cfg Config) (source.Preflight, error) {
 		return result, e
 	}
 	return result, ctx.Err()
+}
+
+// adaptPreflight turns the check of a peek into that of what an Adaptive source would do beside so many consumers.
+func adaptPreflight(ctx context.Context, cfg Config, peek source.Preflight, consumers int) source.Preflight {
+	if consumers <= 0 {
+		return peek
+	}
+	if cfg.ManagementURL == "" && cfg.SeekManagement {
+		cfg.ManagementURL, _ = FindManagement(ctx, cfg) // without it, the copy's check fails
+	}
+
+	cfg.Mode = source.Copy
+	result, err := Preflight(ctx, cfg)
+	result.Copies = err == nil && result.Verdict != source.Refuse
+	switch {
+	case result.Copies:
+	case cfg.Asks: // the queue itself is not read before the source has asked
+		result = source.Preflight{Verdict: source.Proceed}
+	default:
+		result = peek
+	}
+	result.Consumers = consumers
+	return result
 }

@@ -6,6 +6,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
@@ -22,20 +23,29 @@ func (s *session) prepare() *Error {
 		return e
 	}
 	s.checked = true
-	s.facts.holdsShared = !c.cfg.Adaptive && !c.cfg.Snapshot && (c.adapter == nil || c.adapter.choice == chosePeek)
+	s.facts.holdsShared = !c.cfg.Adaptive && !c.cfg.Snapshot && (c.follower == nil || c.follower.style == reading.Peek)
+	s.facts.follows = c.cfg.Adaptive && !c.cfg.HoldsAlone && !c.cfg.Snapshot
 	s.facts.sharedRemedy = c.cfg.Remedies.Shared
 	if !s.browses() {
 		s.attempt.consumers = s.facts.consumers
 	}
+	if s.copier != nil {
+		return s.copier.check()
+	}
 	if e := c.check(&s.facts); e != nil {
 		return e
 	}
+	s.guardCounts()
+	return nil
+}
+
+// guardCounts has each delivery's count judged.
+func (s *session) guardCounts() {
 	// Where the queue is known not to count, a publisher wrote any x-delivery-count.
-	if q := s.facts.queue; !s.browses() && c.cfg.Mode.Shared() && (q.counts() || q.Type == "") {
+	if q := s.facts.queue; !s.browses() && s.c.cfg.Mode.Shared() && (q.counts() || q.Type == "") {
 		judge := s.judge
 		s.sink.guard.Store(&judge)
 	}
-	return nil
 }
 
 func (s *session) gatherQueue() *Error {

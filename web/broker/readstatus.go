@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"slices"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -93,4 +94,62 @@ func (t *tracker) restarting() {
 	t.enter(source.Connecting)
 	t.s.Scan.Asking = false
 	t.succeeds = 0
+}
+
+// following is consuming for a session that holds nothing.
+func (t *tracker) following() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if !t.follows || t.s.Error != "" {
+		t.log.Info("consuming", "url", t.s.URL, "queue", t.s.Queue, "mode", string(t.s.Mode), "broker", t.s.Product+" "+t.s.Version)
+	}
+	if t.succeeds > 0 {
+		t.s.Reconnects++
+	}
+	t.succeeds++
+
+	t.enter(source.Consuming)
+	t.follows = true
+	t.waits = false
+	t.elsewhereNote = ""
+	t.read.at = time.Time{}
+	t.s.Blocked = ""
+	t.s.Error = ""
+	t.s.Kind = ""
+	t.s.Attempts = 0
+}
+
+// continuing keeps the next subscription or session from counting as a reconnect.
+func (t *tracker) continuing() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.succeeds = 0
+}
+
+// passed publishes the result of a pass.
+func (t *tracker) passed(p source.Pass) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.s.Pass = p
+	t.s.Depth = p.Read + p.Unread
+	t.reached = p.Read
+}
+
+// unboundSince makes the time until a copy is first bound a gap.
+func (t *tracker) unboundSince(at time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.lostAt.IsZero() {
+		t.lostAt = at
+	}
+}
+
+// browsedBeside extends the gap in which a consumer could take messages before a browser saw them.
+func (t *tracker) browsedBeside(since time.Time) {
+	t.streamNote(remedied("The queue has had a consumer, and messages that it takes first are not shown", t.c.cfg.Remedies.Browse) + ".")
+
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.s.Gaps = slices.DeleteFunc(slices.Clone(t.s.Gaps), func(g source.Gap) bool { return g.From.Equal(since) })
+	t.addGap(since)
 }

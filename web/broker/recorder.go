@@ -71,7 +71,7 @@ func newRecorder(c *Consumer, s *sink) *recorder {
 		quit:     make(chan struct{}),
 		room:     make(chan struct{}, 1),
 		writer:   c.cfg.Archive.Writer(),
-		dedup:    deduplicator{before: c.delivered},
+		dedup:    deduplicator{before: c.delivered, sink: s},
 		noStream: c.refuseNoStream(),
 	}
 	s.holds = c.holds
@@ -259,7 +259,9 @@ func (sp *recorder) unknown(batch []recorded) (news []fresh, err error) {
 			if err := x.record.BodyOrDigest(m.print.body); err != nil {
 				return append(news, fresh{index: i}), err
 			}
-			if print = m.print.sum(); sp.dedup.duplicate(print, x.look, x.redelivered, x.record.Received()) {
+			print = m.print.sum()
+			m.upgradePrint(x.record, print)
+			if sp.dedup.duplicate(print, x.look, x.redelivered, x.record.Received()) {
 				sp.sink.counts.known.Add(1)
 				continue
 			}

@@ -1,6 +1,9 @@
 package broker
 
-import "github.com/headerglass/headerglass/web/history"
+import (
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
+	"github.com/headerglass/headerglass/web/history"
+)
 
 // peekedBeforeRestart gives a sealed, redacted record of peek a fingerprint that is safe to store,
 // and reports whether an earlier process stored that message already.
@@ -15,15 +18,14 @@ func (sp *recorder) peekedBeforeRestart(r *history.Record) bool {
 	if m.seen == nil || !r.Redacted() {
 		return false
 	}
-	d := r.Delivery()
-	m.print.begin(&d, r.Received())
-	if r.Body(m.print.body) != nil {
+	print, err := m.print.withWholeTimestamp(r, r.Body)
+	if err != nil {
 		return false // Append reports it
 	}
 	// Inverted, so that it differs from the full fingerprint of a value that really is 0 or "***".
-	storable := ^m.print.sum()
+	storable := ^print
 	r.SetPrint(storable)
-	return m.seen.claim(storable)
+	return m.print.route != reading.ByCopy && m.seen.claim(storable)
 }
 
 // claim reports whether a message with this fingerprint was loaded from the history and has not
@@ -32,10 +34,10 @@ func (s *seen) claim(h uint64) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	e := s.entries[h]
-	if e.shown == 0 {
+	if e.Stored == 0 {
 		return false
 	}
-	e.shown--
+	e.Stored--
 	s.entries[h] = e
 	return true
 }

@@ -26,7 +26,9 @@ type Remedies struct {
 
 	Management string // a queue cannot be copied without the management API
 	Shared     string // peek withholds messages from the queue's consumers
-	// Firehose says how to read a queue's deliveries from the firehose. KEY stands for the binding key.
+	Hold       string // holding would show more of a queue than passes do
+	Browse     string // a browser misses the messages that a consumer takes first
+	// Firehose has no effect, since the copy of a queue reads the firehose by itself.
 	Firehose string
 	// SomeCopies and AllCopies say how to send the copies of dead letters. QUEUE and FILTER stand for shell words.
 	SomeCopies, AllCopies string

@@ -2,6 +2,7 @@ package broker
 
 import (
 	"fmt"
+	"strconv"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -125,6 +126,8 @@ func undeliverableRisk(f *preflightFacts) source.Finding {
 func delayQueueRisk(f *preflightFacts) source.Finding {
 	switch q := f.queue; {
 	case f.browses:
+	case q.Delays == yes && f.consumers <= 0 && f.follows && !f.peekCounts():
+		return known(source.Proceed, "Queue %q looks like a delay queue, so it is not scanned unasked.", f.name)
 	case q.Delays == yes && f.consumers <= 0:
 		return known(source.Warn, "Queue %q looks like a delay queue (message TTL and dead-letter exchange). "+
 			"Unacked messages do not expire, so their retries wait while peek holds them.", f.name)
@@ -164,9 +167,18 @@ func federatedRisk(f *preflightFacts) source.Finding {
 }
 
 func singleActiveRisk(f *preflightFacts) source.Finding {
-	if !f.queue.SingleActive {
+	if !f.queue.SingleActive || (f.follows && !f.peekCounts()) {
 		return source.Finding{}
 	}
 	return known(source.Warn, "Queue %q serves one consumer at a time (x-single-active-consumer). "+
 		"Other consumers wait while headerglass is active, and it receives nothing while another one is.", f.name)
+}
+
+func sharedQueueRisk(f *preflightFacts) source.Finding {
+	if !f.holdsShared || f.browses || f.consumers <= 0 {
+		return source.Finding{}
+	}
+	return known(source.Warn, "%s.", remedied("The consumers of queue "+strconv.Quote(f.name)+" miss every message that peek holds, "+
+		"including its share of new arrivals, until it is requeued. Messages that are known to expire are requeued at once",
+		f.sharedRemedy))
 }

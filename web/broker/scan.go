@@ -70,6 +70,12 @@ func (sc *scanner) haltWith(halt string) {
 	notify(sc.wake)
 }
 
+func (sc *scanner) askForAll() {
+	sc.mu.Lock()
+	defer sc.mu.Unlock()
+	sc.asked, sc.stopped = true, false
+}
+
 func (sc *scanner) hasGrown() bool {
 	sc.mu.Lock()
 	defer sc.mu.Unlock()
@@ -123,7 +129,7 @@ func (s *session) scansUnasked() bool { return s.c.cfg.Scan == ScanAuto && !s.de
 
 // delaysMessages reports whether holding messages is known to stop or delay their retries.
 func (s *session) delaysMessages() bool {
-	for _, f := range s.c.Status().Preflight.Findings {
+	for _, f := range s.c.status.snapshot().Preflight.Findings {
 		if (f.Risk == source.RiskDelayQueue || f.Risk == source.RiskDelayedRetry) && f.Known {
 			return true
 		}
@@ -134,7 +140,7 @@ func (s *session) delaysMessages() bool {
 // Peek starts or stops a scan, or releases the queue, as far as Status.Scan offers that. Its error is a
 // plain sentence.
 func (c *Consumer) Peek(action source.PeekAction) error {
-	if taken, err := c.adapter.request(action); taken {
+	if taken, err := c.follower.request(action); taken {
 		return err
 	}
 	offer, sc := c.Status().Scan, c.scan
@@ -155,6 +161,8 @@ func (c *Consumer) Peek(action source.PeekAction) error {
 		sc.asked, sc.stopped = false, true
 	case action == source.Release && offer.Releasable, action == source.Yield:
 		notify(sc.release)
+	case action != source.Release:
+		return errors.New("the queue cannot be read that way now")
 	default:
 		return errors.New("no messages are held")
 	}
@@ -170,14 +178,14 @@ func (sc *scanner) describe(s *source.Status) {
 		return
 	}
 	s.More = 0 // a scan replaces single steps
-	if s.Unread == 0 || s.Consumers > 0 || s.Held == 0 {
+	if s.Unread == 0 || s.Consumers > 0 || (s.Held == 0 && s.Following == nil) {
 		return
 	}
 	if sc.halt != "" {
 		s.Notes = append(s.Notes[:len(s.Notes):len(s.Notes)], sc.halt)
 		return
 	}
-	running := sc.asked || (sc.unasked && !sc.stopped)
+	running := s.Held > 0 && (sc.asked || (sc.unasked && !sc.stopped))
 	s.Scan.Running = running
 	s.Scan.Offered = !running
 	s.Scan.BrokerBytes = s.Depth * heldMessageBytes

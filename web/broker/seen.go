@@ -3,6 +3,8 @@ package broker
 import (
 	"sync"
 	"sync/atomic"
+
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
 // seen tells the messages of a look that an earlier look has shown from those that are new. It
@@ -16,20 +18,20 @@ type seen struct {
 	// partial is set if the latest read has missed a part of the queue, so that end must forget nothing.
 	partial atomic.Bool
 
-	mu      sync.Mutex // the observer reads what the store writes
-	look    uint32     // number of the current look
-	ended   uint32     // looks that ran their course
-	entries map[uint64]seenEntry
-	twins   map[uint64][]uint64 // the sequence numbers of the copies after the first
-	adopted int                 // messages taken over from a copy since dropConsumed
+	mu       sync.Mutex // the observer reads what the store writes
+	look     uint32     // number of the current look
+	ended    uint32     // looks that ran their course
+	entries  map[uint64]seenEntry
+	twins    map[uint64][]uint64 // the sequence numbers of the copies after the first
+	arrivals arrivalLog
 }
 
 type seenEntry struct {
-	seq    uint64 // of the first copy; 0: not known
-	shown  uint32 // most in any look
-	inLook uint32 // in look
-	look   uint32
-	ended  uint32 // of seen when met last
+	seq           uint64 // of the first copy; 0: not known
+	reading.Twins        // InPass is of look
+	copied        uint32 // new copies during look
+	look          uint32
+	ended         uint32 // of seen when met last
 }
 
 func newSeen(limit int) *seen {
@@ -59,17 +61,20 @@ func (s *seen) end() {
 }
 
 // known counts a message and reports whether it was shown before.
-func (s *seen) meet(h uint64) bool {
+func (s *seen) meet(h uint64, route reading.Route, first bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if route != reading.ByPass {
+		s.forgetOldArrivals()
+	}
 	e, ok := s.entries[h]
 	if e.look != s.look {
-		e.look, e.inLook = s.look, 0
+		e.look, e.InPass = s.look, 0
+		e.copied = 0
 	}
-	e.inLook++
 	e.ended = s.ended
-	known := e.inLook <= e.shown
-	e.shown = max(e.shown, e.inLook)
+	known := !e.Add(route, first)
+	s.arrivals.note(h, &e, route, known)
 	if !ok && len(s.entries) >= s.limit {
 		s.makeRoom()
 	}
@@ -82,7 +87,8 @@ func (s *seen) shown(h uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	e := s.entries[h]
-	e.shown++
+	e.Stored++
+	e.Copies++
 	e.ended = s.ended
 	s.entries[h] = e
 }

@@ -3,12 +3,14 @@ package broker
 import (
 	"testing"
 	"time"
+
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
 func look(s *seen, hashes ...uint64) (shown int) {
 	s.begin()
 	for _, h := range hashes {
-		if !s.meet(h) {
+		if !s.meet(h, reading.ByPass, false) {
 			shown++
 		}
 	}
@@ -58,7 +60,7 @@ func TestSeenIsBounded(t *testing.T) {
 		if h%100 == 0 {
 			s.begin()
 		}
-		s.meet(h)
+		s.meet(h, reading.ByPass, false)
 		if len(s.entries) > 1000 {
 			t.Fatalf("%d entries", len(s.entries))
 		}

@@ -10,6 +10,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
 const (
@@ -23,7 +24,7 @@ type session struct {
 	c    *Consumer
 	sink *sink
 	connection
-	ch      *amqp.Channel
+	channel
 	queue   string // read from: the configured one, or the copy's
 	managed managed
 	facts   preflightFacts
@@ -54,16 +55,27 @@ type session struct {
 	unacked  unackedWatch
 	// streamEnd is the offset after a stream's last message when the session began; 0 if it is unknown.
 	streamEnd int64
-	// checked says that the preflight check has run, and ttlLearned that learnTTL has.
-	checked, ttlLearned bool
+	checked   bool         // the preflight check has run
+	limits    *listedQueue // nil until learnLimits
+	// plan is nil unless the session is a pass. lastPass is the pass whose failure has ended the session.
+	plan        *reading.Plan
+	lastPass    *session
+	holdEnded   func() // nil unless it holds the messages of a follower
+	lostChannel bool   // the broker had closed it when reading ended
 	// These are answers that were asked for ahead of their use, or nil.
 	earlyCount   *earlyCount
 	earlyUnacked func() *uint64
 
-	connClosed, chClosed chan *amqp.Error
-	cancelled            chan string
-	gone                 chan *Error   // the observer has found that there is no queue any more
-	yield                chan struct{} // another consumer waits for what peek holds
+	connClosed chan *amqp.Error
+	gone       chan *Error   // the observer has found that there is no queue any more
+	yield      chan struct{} // another consumer waits for what peek holds
+}
+
+// channel is the channel that a session reads on.
+type channel struct {
+	ch        *amqp.Channel
+	chClosed  chan *amqp.Error
+	cancelled chan string
 	// chReason waits until ch is closed, and returns why; nil: this side closed it.
 	chReason func() *amqp.Error
 }
@@ -86,7 +98,7 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 		asked()
 	}
 
-	if c.delivered.seen != nil {
+	if c.cfg.Mode == source.Peek {
 		c.delivered.seen.begin()
 		c.delivered.seen.partial.Store(true)
 	}
@@ -98,9 +110,18 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 	}
 	var e *Error
 	if s.connection, e = c.connect(ctx, s.sink); e == nil {
+		if !s.browses() && c.follower.seekManagement(ctx) {
+			asked = func() managed { return c.ask(ctx) }
+		}
 		e = s.run(ctx, asked)
 	}
 	c.delivered.finish(s.sink)
+	if s.holdEnded != nil {
+		s.holdEnded()
+	}
+	if s.lastPass != nil {
+		s = s.lastPass
+	}
 	s.attempt.arrived, s.attempt.begun = s.sink.arrived.Load() > 0, s.sink.begun.Load()
 	s.attempt.single = s.width == 1
 	s.attempt.counts, s.attempt.limit = s.facts.queue.counts(), s.facts.queue.DeliveryLimit
@@ -138,20 +159,34 @@ func (s *session) run(ctx context.Context, asked func() managed) *Error {
 		return e
 	}
 
-	beside := false
+	follows := false
 	e := s.within(ctx, c.dialer.Timeout(), func() *Error {
 		refusal := s.prepare()
-		beside = s.runsBeside()
-		if refusal != nil || beside || c.checkOnly || c.holder != nil {
-			return refusal
-		}
-		if e := s.position(ctx); e != nil {
+		follows = s.follows()
+		return refusal
+	})
+	if follows {
+		var hold bool
+		if hold, e = s.follow(ctx, e); !hold {
+			s.leave(false)
 			return e
 		}
-		return s.subscribe()
-	})
-	if beside {
-		return s.runBeside(ctx, e)
+	}
+	peeks := c.cfg.Mode == source.Peek && !s.browses()
+	switch {
+	case e != nil, c.checkOnly, c.holder != nil:
+	case peeks && c.cfg.Snapshot:
+		return s.snapshot(ctx)
+	default:
+		e = s.within(ctx, c.dialer.Timeout(), func() *Error {
+			if peeks && c.follower != nil {
+				s.holdEnded = s.beginHold()
+			}
+			if e := s.position(ctx); e != nil {
+				return e
+			}
+			return s.subscribe()
+		})
 	}
 	if e != nil || c.checkOnly {
 		s.copier.end(false)
@@ -164,11 +199,9 @@ func (s *session) run(ctx context.Context, asked func() managed) *Error {
 	s.attempt.consumed = c.now()
 	c.reading.Store(s)
 	c.status.consuming(s.queue, c.stuck.barren >= patienceBarren)
+	s.copier.syncTrace()
 	defer func() { c.status.lost(s.transport.raw.EndedAt(c.now())) }()
 	observing.Go(func() { s.observe(ctx) })
-	if c.adapter != nil && !s.browses() {
-		return s.peekUntilShared(ctx, &observing)
-	}
 	if c.cfg.Mode == source.Peek {
 		return s.peek(ctx)
 	}
@@ -233,6 +266,15 @@ func (s *session) wait(ctx context.Context, due <-chan time.Time, look func() *E
 	if look == nil {
 		wake = nil
 	}
+	return s.waitFor(ctx, due, wake, look)
+}
+
+// await is wait that also returns when wake has a token.
+func (s *session) await(ctx context.Context, due <-chan time.Time, wake <-chan struct{}) *Error {
+	return s.waitFor(ctx, due, wake, nil)
+}
+
+func (s *session) waitFor(ctx context.Context, due <-chan time.Time, wake <-chan struct{}, look func() *Error) *Error {
 	for {
 		select {
 		case e := <-s.sink.halt: // before anything follows from what was delivered
@@ -252,6 +294,9 @@ func (s *session) wait(ctx context.Context, due <-chan time.Time, look func() *E
 		case <-wake:
 			if len(s.sink.halt) > 0 {
 				continue
+			}
+			if look == nil {
+				return nil
 			}
 			if e := look(); e != nil {
 				return e
@@ -346,7 +391,7 @@ func (s *session) giveBack() {
 	}
 	arrived, held := s.sink.arrived.Load(), s.sink.held()
 	whole := s.c.status.requeueing(held)
-	if seen := s.c.delivered.seen; seen != nil {
+	if seen := s.c.delivered.seen; s.c.cfg.Mode == source.Peek {
 		seen.partial.Store(!whole || (held == 0 && s.facts.consumers > 0))
 	}
 	if s.requeue() == nil {
@@ -378,6 +423,16 @@ func (s *session) requeue() error {
 func (s *session) leave(giveBack bool) {
 	stop := s.deadline()
 	defer stop()
+	closed := s.closeChannel(giveBack)
+	// After a failure that may have left a delivery half read, the next consumer gets a new connection.
+	s.passesOn = s.c.cfg.Shared != nil && closed && (s.attempt.released != "" || s.tags == 0)
+	if !s.passesOn && !s.conn.IsClosed() {
+		_ = s.conn.CloseDeadline(time.Now().Add(s.c.cfg.CloseTimeout))
+	}
+}
+
+// closeChannel reports whether the channel is closed.
+func (s *session) closeChannel(giveBack bool) bool {
 	s.unsubscribe(true)
 	if giveBack {
 		s.giveBack()
@@ -389,9 +444,5 @@ func (s *session) leave(giveBack bool) {
 	if closed && s.cancelsWithClose() { // an arrival may have been in flight
 		s.countRequeued(s.sink.arrived.Load(), s.sink.held())
 	}
-	// After a failure that may have left a delivery half read, the next consumer gets a new connection.
-	s.passesOn = s.sinks != nil && closed && (s.attempt.released != "" || s.tags == 0)
-	if !s.passesOn && !s.conn.IsClosed() {
-		_ = s.conn.CloseDeadline(time.Now().Add(s.c.cfg.CloseTimeout))
-	}
+	return closed
 }

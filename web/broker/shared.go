@@ -82,7 +82,7 @@ type connection struct {
 	transport *transport
 	// blocked is registered once: the library would wait for a listener whose session has ended.
 	blocked chan amqp.Blocking
-	// address and sinks are set if the connection is shared.
+	// address is set if the connection is shared, and sinks if it serves several sessions.
 	address string
 	sinks   *sinkSwitch
 

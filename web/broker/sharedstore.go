@@ -1,95 +1,135 @@
 package broker
 
 import (
-	"context"
 	"sync"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
+	"github.com/headerglass/headerglass/web/history"
 )
 
-// A queue and its copy deliver the same messages, and each must be stored once. Messages have no identity but
-// their bytes, and a publisher may send the same bytes all day, so the copy cannot skip what looks familiar.
-// Instead the copy stores everything and logs the fingerprints. What is read from the queue waits until the copy
-// has caught up, and is then deduplicated as if the copy had been an earlier peek cycle.
+// A queue and its private queue deliver the same messages into one archive. reading.Twins decides which are new.
 
-// copyLog has the fingerprints of the copied messages that may still be in the queue, the oldest first. It is
-// guarded by delivered.storing.
-type copyLog struct {
-	entries []copiedMessage
-	ready   int // the queue's latest count
-}
-
-type copiedMessage struct{ print, seq uint64 }
-
-func (l *copyLog) add(print, seq uint64) {
-	// Beside the ready messages, consumers hold some that they may requeue.
-	keep := min(l.ready+MaxWindow, maxScan)
-	if len(l.entries) >= keep+MaxWindow {
-		l.entries = l.entries[:copy(l.entries, l.entries[len(l.entries)-keep:])]
+func routeOf(d *wire.Delivery) reading.Route {
+	switch {
+	case source.Copied(d.ConsumerTag):
+		return reading.ByCopy
+	case source.Traced(d.ConsumerTag):
+		return reading.ByTrace
 	}
-	l.entries = append(l.entries, copiedMessage{print, seq})
+	return reading.ByPass
 }
 
-// forCopy returns the state of a copy that stores beside m.
-func (m *delivered) forCopy() *delivered {
-	return &delivered{print: m.print, storing: m.storing, copied: m.copied}
+// arrivalLog has what came through the private queue. It is guarded by seen.mu.
+type arrivalLog struct {
+	totals reading.Arrivals
+	prints []uint64 // of the stored arrivals that may still be in the queue, the oldest first
+	ready  int      // the queue's latest count
 }
 
-// queueHolds tells the log how many messages are ready in the queue.
-func (m *delivered) queueHolds(ready int) {
-	m.storing.Lock()
-	defer m.storing.Unlock()
-	m.copied.ready = ready
-}
-
-// adoptCopied makes the copied messages known to the queue's reader.
-func (m *delivered) adoptCopied() {
-	m.storing.Lock()
-	defer m.storing.Unlock()
-	m.seen.adopt(m.copied.entries)
-	m.copied.entries = nil
-}
-
-func (s *seen) adopt(copied []copiedMessage) {
-	if len(copied) == 0 {
+func (l *arrivalLog) note(print uint64, e *seenEntry, route reading.Route, known bool) {
+	switch route {
+	case reading.ByPass:
+		return
+	case reading.ByTrace:
+		l.totals.Traces++
+	case reading.ByCopy:
+		l.totals.Copies++
+	}
+	if known {
 		return
 	}
-	s.mu.Lock()
-	if s.adopted += len(copied); s.adopted > s.limit {
-		s.adopted = len(copied)
-		clear(s.entries)
-		clear(s.twins)
-	}
-	s.mu.Unlock()
 
-	for _, message := range copied {
-		s.shown(message.print)
-		s.locate(message.print, message.seq)
+	l.prints = append(l.prints, print)
+	if route == reading.ByCopy {
+		l.totals.Copied++
+		e.copied++
 	}
 }
 
-// dropConsumed forgets the copied messages that are not in the queue, of which this cycle has read all. Otherwise
-// later arrivals with the same bytes would pass for them.
-func (s *seen) dropConsumed() {
+// forgetOldArrivals bounds the fingerprints of endless traffic. The caller holds mu.
+func (s *seen) forgetOldArrivals() {
+	// Beside the ready messages, consumers hold some that they may requeue.
+	for l := &s.arrivals; len(l.prints) > min(l.ready+MaxWindow, maxScan); l.prints = l.prints[1:] {
+		print := l.prints[0]
+		e, twins := s.entries[print], s.twins[print]
+		switch {
+		case e.Stored <= e.InPass: // a pass has found it since
+		case len(twins) == 0:
+			s.remove(print)
+		default:
+			e.DropOldest()
+			e.seq = twins[0]
+			s.entries[print] = e
+			s.twins[print] = twins[1:]
+		}
+	}
+}
+
+func (s *seen) queueHolds(ready int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.adopted == 0 {
-		return
-	}
-	s.adopted = 0
+	s.arrivals.ready = ready
+}
 
-	for print, entry := range s.entries {
-		if entry.look != s.look {
-			s.remove(print)
+func (s *seen) arrivalTotals() reading.Arrivals {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.arrivals.totals
+}
+
+// settle ends a follower's read, and returns how many of its messages were also copied during it.
+func (s *seen) settle(caughtUp bool) (alsoCopied int) {
+	s.end()
+	s.partial.Store(true)
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for print, e := range s.entries {
+		if e.look != s.look || e.InPass == 0 {
 			continue
 		}
-		entry.shown = entry.inLook
-		s.entries[print] = entry
-		if twins := s.twins[print]; len(twins) > 0 {
-			s.twins[print] = twins[:min(len(twins), int(entry.inLook)-1)]
+		alsoCopied += int(min(e.copied, e.InPass))
+		if caughtUp {
+			e.Settle()
+			s.entries[print] = e
 		}
 	}
+	return alsoCopied
+}
+
+// upgradePrint recognizes a message that a history has under a fingerprint of its whole timestamp.
+func (m *delivered) upgradePrint(r *history.Record, print uint64) {
+	if len(m.print.shortened) == 0 || m.print.route != reading.ByPass {
+		return
+	}
+	older, err := m.print.withWholeTimestamp(r, r.BodyOrDigest)
+
+	s := m.seen
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if e, found := s.entries[older]; found && err == nil {
+		if newer := s.entries[print]; newer.seq != 0 {
+			e.Stored += newer.Stored
+			e.Copies += newer.Copies
+			s.twins[older] = append(append(s.twins[older], newer.seq), s.twins[print]...)
+		}
+		s.entries[print] = e
+		s.twins[print] = s.twins[older]
+		s.remove(older)
+	}
+}
+
+func (f *fingerprint) withWholeTimestamp(r *history.Record, body func(func([]byte)) error) (uint64, error) {
+	f.shortTimestamp = false
+	defer func() { f.shortTimestamp = true }()
+
+	d := r.Delivery()
+	f.begin(&d, r.Received())
+	err := body(f.body)
+	return f.sum(), err
 }
 
 // lockedStore keeps another connection from writing to the archive in the middle of a message.
@@ -121,25 +161,5 @@ func (l *lockedStore) unlock() {
 	if l.locked {
 		l.locked = false
 		l.mu.Unlock()
-	}
-}
-
-// awaitCopied waits until the copy has stored what was routed to it before this call. If it has to give up, a
-// message may be stored twice.
-func (c *Consumer) awaitCopied(ctx context.Context) {
-	s := c.reading.Load()
-	if s == nil || s.leaving.Load() {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, c.cfg.CloseTimeout)
-	defer cancel()
-
-	ready, err := s.copier.backlog()
-	due := s.sink.arrived.Load() + ready
-	for err == nil && s.sink.stored.Load() < due && pause(ctx, 10*time.Millisecond) {
-		if ready > 0 { // some of them may have been counted again as arrived, or been dropped
-			ready, err = s.copier.backlog()
-			due = min(due, s.sink.arrived.Load()+ready)
-		}
 	}
 }

@@ -83,10 +83,12 @@ type sink struct {
 	brokenOff *Error
 	probe     streamProbe
 
-	// sample, if set, gets the deliveries instead of store. sampled is its value when the current one began.
-	sample  atomic.Pointer[sampleBuffer]
-	sampled *sampleBuffer
-	expiry  *expiry // nil: nothing depends on it
+	traces *traceUnwrapper // nil unless it reads the private queue of a queue
+	// countsFirst says that a delivery without the redelivered flag is a message's first, and is not traced too.
+	countsFirst bool
+	// headCount is the x-delivery-count of the first delivery.
+	headCount atomic.Int64
+	expiry    *expiry // nil: nothing depends on it
 }
 
 func newSink(c *Consumer) *sink {
@@ -110,7 +112,11 @@ func newSink(c *Consumer) *sink {
 	} else {
 		s.store = newMemoryStore(c, s)
 	}
-	if c.adapter != nil || c.cfg.sharesWith != nil {
+	if c.cfg.copiesQueue() {
+		s.traces = &traceUnwrapper{key: traceKey(c.cfg.Queue), tag: []byte(source.TraceConsumerTag)}
+		s.countsFirst = true
+	}
+	if c.follower != nil || c.cfg.sharesWith != nil {
 		s.expiry = c.expiry
 		if c.cfg.History == nil { // the recorder locks for each batch
 			s.store = &lockedStore{store: s.store, mu: c.delivered.storing}
@@ -142,6 +148,16 @@ func (s *sink) stop(e *Error) {
 	select {
 	case s.halt <- e:
 	default:
+	}
+}
+
+// failure takes the reason not to go on, or returns nil.
+func (s *sink) failure() *Error {
+	select {
+	case e := <-s.halt:
+		return e
+	default:
+		return nil
 	}
 }
 
@@ -179,20 +195,19 @@ func (s *sink) Begin(d *wire.Delivery) {
 		s.probe.begin(d)
 		return
 	}
+	d = s.traces.unwrap(d)
 	s.lastSize.Store(d.BodySize)
 	now := s.now()
 	if s.expiry != nil {
 		s.expiry.noteDelivery(d)
-	}
-	if s.sampled = s.sample.Load(); s.sampled != nil {
-		s.sampled.begin(d, now)
-		return
 	}
 	s.open, s.tag, s.redelivered = true, d.DeliveryTag, d.Redelivered
 	first := s.firstAt.Load() == 0
 	if first {
 		s.firstAt.Store(now.UnixNano())
 		s.begun.Store(true)
+		count, _ := headerInt(d, stamps.DeliveryCount)
+		s.headCount.Store(count)
 	}
 	if s.recount != nil && s.guard.Load() != nil {
 		s.recount.observe(d, now, first)
@@ -223,10 +238,6 @@ func (s *sink) Body(_ uint16, chunk []byte) {
 		s.probe.body(chunk)
 		return
 	}
-	if s.sampled != nil {
-		s.sampled.body(chunk)
-		return
-	}
 	s.store.body(chunk)
 }
 
@@ -234,10 +245,6 @@ func (s *sink) Body(_ uint16, chunk []byte) {
 func (s *sink) End(uint16) {
 	if s.probed {
 		s.probe.end()
-		return
-	}
-	if s.sampled != nil {
-		s.sampled.end()
 		return
 	}
 	defer s.arrived.Store(s.tag)

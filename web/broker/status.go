@@ -39,6 +39,7 @@ type tracker struct {
 
 	read       lastRead
 	readCounts bool // another read would count as a delivery
+	follows    bool // the session holds nothing between its passes
 	lent       bool // to an action
 }
 
@@ -122,6 +123,7 @@ func (t *tracker) consuming(queue string, troubled bool) {
 			t.addGap(t.lostAt)
 		}
 	}
+	t.follows = false
 	t.enter(source.Consuming)
 	t.read.at = time.Time{}
 	t.s.Queue, t.s.Blocked, t.troubled = queue, "", troubled
@@ -154,9 +156,6 @@ func (t *tracker) copying(r *copyReport) {
 
 	// Counts keep rising, so each is logged only when it first appears.
 	news := copyReport{Copying: r.Copying, notes: r.notes}
-	if before.Missed > 0 {
-		news.Missed = 0
-	}
 	if before.dropped == 0 {
 		news.dropped = r.dropped
 	}
@@ -454,9 +453,8 @@ func (t *tracker) snapshot() source.Status {
 	if t.elsewhereNote != "" {
 		s.Notes = append(s.Notes, t.elsewhereNote)
 	}
-	if s.HeldElsewhere > 0 {
-		s.Notes = append(s.Notes, fmt.Sprintf("Another client holds %s of this queue unacked, which cannot be seen here.",
-			plural.Of(s.HeldElsewhere, "message")))
+	if s.HeldElsewhere > 0 && !t.follows {
+		s.Notes = append(s.Notes, heldElsewhereNote(s.HeldElsewhere))
 	}
 	if t.waits {
 		s.Notes = append(s.Notes, standbyNote)

@@ -89,6 +89,10 @@ func (p *stepper) next(ctx context.Context, held, remaining, stepsLeft int) (n i
 	}
 
 	p.measure(held)
+	if plan := p.s.plan; plan != nil && plan.Brief { // it ends at one step's bytes, and has no time to ask the API
+		return nextStep(held, p.size), ""
+	}
+
 	unexplained, uncounted := p.ahead()
 	if unsigned(p.depth-held)*p.size+unexplained+uncounted > harmlessBytes {
 		p.askHeadroom(ctx)

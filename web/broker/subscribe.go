@@ -25,7 +25,7 @@ func (s *session) subscribe() *Error {
 			return c.refuseNoStream()
 		}
 	}
-	if e == nil && c.cfg.Mode == source.Peek && q.Type == "quorum" && s.attempt.waiting == 0 && s.tags == 1 {
+	if e == nil && c.cfg.Mode == source.Peek && q.Type == "quorum" && s.attempt.waiting == 0 && s.tags == 1 && (s.plan == nil || !s.plan.Sample) {
 		return s.confirmEmpty()
 	}
 	return e
@@ -55,8 +55,8 @@ func (s *session) yieldsPriority() bool {
 	q := s.facts.queue
 	mayBeFederated := q.Federated == unknown && s.broker().Product == source.RabbitMQ &&
 		s.facts.consumers <= 0 && s.c.Status().Consumers == 0
-	// A consumer that comes then gets the arrivals until the changeover.
-	adapts := s.c.adapter.adaptive() && s.broker().Product == source.RabbitMQ
+	sampling := s.plan != nil && s.plan.Sample
+	adapts := s.c.follower.adaptive() && s.broker().Product == source.RabbitMQ && !sampling
 	sharedSnapshot := s.c.cfg.Snapshot && s.facts.consumers > 0 && s.broker().Product == source.RabbitMQ
 	return s.c.cfg.Mode == source.Peek && (adapts || sharedSnapshot || q.SingleActive || q.Federated == yes || mayBeFederated)
 }

@@ -125,10 +125,7 @@ func (r *Router) declaredQueue(ctx context.Context, queue string, arguments ...s
 		if complete || w.set[queueTypeArgument] != unknown { // otherwise it is only the walk's first guess
 			q.Type = cmp.Or(text(w.values, queueTypeArgument), "classic")
 		}
-		q.AutoDelete, q.Arguments = new(w.autoDelete == yes), object{}
-		for name, value := range w.values {
-			q.Arguments[name], _ = json.Marshal(value) // a string, an integer or a boolean
-		}
+		q.AutoDelete, q.Arguments = new(w.autoDelete == yes), w.arguments()
 		return nil
 	})
 	return q, err

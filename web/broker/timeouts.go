@@ -97,3 +97,13 @@ func (s *session) deadline() (stop func() bool) {
 	}
 	return time.AfterFunc(s.c.cfg.CloseTimeout, s.transport.raw.Abandon).Stop
 }
+
+// pause reports false if ctx is done before the time has passed.
+func pause(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(d):
+		return true
+	}
+}

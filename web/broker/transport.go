@@ -51,12 +51,18 @@ func (c *Consumer) connect(ctx context.Context, s *sink) (connection, *Error) {
 		}
 		opened.address, opened.sinks = c.dialer.String(), &sinkSwitch{sink: s}
 	}
+	if c.follower != nil { // each pass has a sink of its own
+		opened.sinks = &sinkSwitch{sink: s}
+	}
 	var t *transport
 	conn, _, failed := c.dialer.Dial(ctx, func(raw *dial.Socket) io.ReadWriteCloser {
 		tap := wire.TapConfig{Sink: s, Now: c.now, Stall: raw.LimitWrites(), Gets: c.holder != nil}
 		var socket net.Conn = &gathering{Socket: raw, sink: s}
-		if opened.sinks != nil { // a backlog arrives in bulk anyway
-			socket, tap.Sink = raw, opened.sinks
+		if c.cfg.Shared != nil { // a backlog arrives in bulk anyway
+			socket = raw
+		}
+		if opened.sinks != nil {
+			tap.Sink = opened.sinks
 		}
 		t = &transport{Tap: wire.NewTap(socket, tap), raw: raw}
 		return t

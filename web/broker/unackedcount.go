@@ -18,8 +18,7 @@ import (
 // unackedNow returns how many messages of a classic queue are unacked, or nil if the API does not tell. With
 // statistics disabled in the request, RabbitMQ asks the queue itself. The statistics would lag by seconds, and
 // still show messages that an earlier run has requeued.
-func (s *session) unackedNow(ctx context.Context) *uint64 {
-	c := s.c
+func (c *Consumer) unackedNow(ctx context.Context) *uint64 {
 	if c.management == nil {
 		return nil
 	}
@@ -29,16 +28,16 @@ func (s *session) unackedNow(ctx context.Context) *uint64 {
 	}
 	var q entry
 	query := withTotals(url.Values{"columns": {"name,messages_unacknowledged"}})
-	if c.management.get(ctx, query, &q, c.target(), "queues", c.dialer.VHost(), s.queue) != nil {
+	if c.management.get(ctx, query, &q, c.target(), "queues", c.dialer.VHost(), c.cfg.Queue) != nil {
 		return nil
 	}
 	if q.Unacked == nil { // older versions of RabbitMQ give totals only in the list, which costs them more
 		var page struct{ Items []entry }
-		maps.Copy(query, url.Values{"page": {"1"}, "name": {"^" + regexp.QuoteMeta(s.queue) + "$"}, "use_regex": {"true"}})
+		maps.Copy(query, url.Values{"page": {"1"}, "name": {"^" + regexp.QuoteMeta(c.cfg.Queue) + "$"}, "use_regex": {"true"}})
 		if c.management.get(ctx, query, &page, c.target(), "queues", c.dialer.VHost()) != nil {
 			return nil
 		}
-		if at := slices.IndexFunc(page.Items, func(e entry) bool { return e.Name == s.queue }); at >= 0 {
+		if at := slices.IndexFunc(page.Items, func(e entry) bool { return e.Name == c.cfg.Queue }); at >= 0 {
 			q = page.Items[at]
 		}
 	}
@@ -53,7 +52,7 @@ func (s *session) tellsUnacked() bool {
 // askUnackedEarly lets the request travel beside the passive declare that follows. The whole backlog must be held.
 func (s *session) askUnackedEarly(ctx context.Context) {
 	if s.tellsUnacked() && s.attempt.waiting != unknownDepth {
-		s.earlyUnacked = inBackground(func() *uint64 { return s.unackedNow(ctx) })
+		s.earlyUnacked = inBackground(func() *uint64 { return s.c.unackedNow(ctx) })
 	}
 }
 
@@ -111,7 +110,7 @@ func (u *unackedCount) count(ctx context.Context, s *session, others int, held f
 		unacked := early()
 		u.add(unacked, held(), time.Now())
 	case s.tellsUnacked():
-		unacked := s.unackedNow(ctx)
+		unacked := s.c.unackedNow(ctx)
 		u.add(unacked, held(), time.Now())
 	}
 	s.c.status.heldElsewhere(u.elsewhere, u.known)
@@ -141,7 +140,7 @@ type unackedWatch struct {
 func (w *unackedWatch) observe(ctx context.Context, s *session, ready, others int) {
 	held := s.sink.held()
 	unchanged := w.known && w.elsewhere == 0 && ready == w.ready && held == w.held
-	if w.pending() || (!unchanged && (s.c.cfg.Snapshot || time.Since(w.countedAt) >= observeEvery-time.Second)) {
+	if w.pending() || (!unchanged && time.Since(w.countedAt) >= observeEvery-time.Second) {
 		w.countedAt = time.Now()
 		w.advance(ready, held)
 		w.count(ctx, s, others, s.sink.held)
@@ -156,3 +155,6 @@ func (w *unackedWatch) advance(ready int, held uint64) {
 	w.ready = ready
 	w.held = held
 }
+
+// surplus is how many messages others hold, also if that is only suspected.
+func (w *unackedWatch) surplus() uint64 { return max(w.elsewhere, excess(w.suspected, w.held)) }

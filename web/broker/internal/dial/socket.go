@@ -75,11 +75,11 @@ func (s *Socket) beginning(b []byte) {
 	}
 }
 
-// EndedAt is when the connection ended: of one that fell silent, when something was read last.
+// EndedAt is when the connection ended: of one that failed, when something was read last.
 func (s *Socket) EndedAt(now time.Time) time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if isTimeout(s.err) && !s.heard.IsZero() {
+	if s.err != nil && !s.heard.IsZero() {
 		return s.heard
 	}
 	return now

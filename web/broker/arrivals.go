@@ -1,0 +1,174 @@
+package broker
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
+)
+
+// start runs the private queue and the statistics, once in each Run. It returns when the first attempt to bind is
+// over and the first statistics are in. ended gets the result of the private queue's Run.
+func (f *follower) start(ctx context.Context) (ended chan error) {
+	const poll = 2 * time.Millisecond
+	ended = make(chan error, 1)
+	if f.started || f.style == reading.Peek {
+		return ended
+	}
+	f.started = true
+
+	arrivals, err := f.newArrivals()
+	if err != nil {
+		ended <- err
+		return ended
+	}
+	background := f.background
+	f.running.Go(func() { ended <- arrivals.Run(background) })
+	for s := arrivals.Status(); !s.State.Ready() && s.Error == "" && pause(ctx, poll); {
+		s = arrivals.Status()
+	}
+	if !f.seesArrivals() && f.adaptive() {
+		arrivals.status.unboundSince(f.c.now())
+	}
+
+	if f.c.management != nil {
+		f.step(f.askStatistics(ctx))
+		f.running.Go(func() {
+			for pause(background, recheckEvery) {
+				f.step(f.askStatistics(background))
+				f.logNotes()
+			}
+		})
+	}
+	return ended
+}
+
+// newArrivals returns the Consumer of the private queue, which stores into the same archive.
+func (f *follower) newArrivals() (*Consumer, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.arrivals != nil {
+		f.arrivals.Reset()
+		return f.arrivals, nil
+	}
+
+	cfg := f.c.cfg
+	cfg.Mode = source.Copy
+	cfg.sharesWith = f.c
+	if f.adaptive() { // the follower says what it lacks, where that matters
+		cfg.ExitOnError = false
+		cfg.Logger = slog.New(slog.DiscardHandler)
+		cfg.traceSuffices = true
+	}
+	arrivals, err := newConsumer(cfg)
+	if err != nil {
+		return nil, err
+	}
+
+	arrivals.dialer.Reach = f.c.dialer.Reach
+	arrivals.management = f.c.management
+	f.arrivals = arrivals
+	return arrivals, nil
+}
+
+// arrivalState needs mu.
+func (f *follower) arrivalState() reading.Arrivals {
+	state := f.c.delivered.seen.arrivalTotals()
+	state.Stored = asCount(f.c.counts.stored.Load())
+	if f.arrivals == nil {
+		return state
+	}
+
+	state.Stored += asCount(f.arrivals.counts.stored.Load())
+	if r := f.arrivals.status.boundCopy(); r.private != "" {
+		state.Queue = r.private
+		state.Bindings = r.Bindings
+		state.Skipped = r.Skipped
+		state.Traceable = r.noTrace == ""
+		state.Tracing = r.Tracing
+		state.UncopiedRetries = r.uncopiedRetries
+	}
+	return state
+}
+
+func (f *follower) seesArrivals() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	state := f.arrivalState()
+	return state.Bindings > 0 || state.Traceable
+}
+
+// copier returns nil unless the private queue is being read.
+func (f *follower) copier() *copier {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.arrivals == nil {
+		return nil
+	}
+	if s := f.arrivals.reading.Load(); s != nil && !s.leaving.Load() {
+		return s.copier
+	}
+	return nil
+}
+
+// catchUp reports whether everything that was routed to the private queue before this call is stored in time.
+func (f *follower) catchUp(ctx context.Context) bool {
+	const poll = 5 * time.Millisecond
+	k := f.copier()
+	if k == nil {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+
+	sink := k.s.sink
+	ready, err := k.backlog()
+	due := sink.arrived.Load() + ready
+	for err == nil && sink.stored.Load() < due && pause(ctx, poll) {
+		if ready > 0 { // some of them may have been counted again as arrived, or been dropped
+			ready, err = k.backlog()
+			due = min(due, sink.arrived.Load()+ready)
+		}
+	}
+	return err == nil && sink.stored.Load() >= due
+}
+
+func (f *follower) acceptCopy() {
+	if k := f.copier(); k != nil {
+		k.s.c.copyAccepted.Store(true)
+		notify(k.wake)
+	}
+}
+
+// historyFailure makes a failure of the history the source's, although only the private queue has met it.
+func (f *follower) historyFailure() *Error {
+	if f.c.cfg.History == nil || f.arrivals == nil {
+		return nil
+	}
+	if kind := f.arrivals.Status().Kind; kind != KindHistory && kind != KindHistoryFull {
+		return nil
+	}
+	return f.c.checkHistory()
+}
+
+// seekManagement looks for the management API, once, and reports whether it has found it just now. f may be nil.
+func (f *follower) seekManagement(ctx context.Context) bool {
+	if f == nil || f.style == reading.Peek || f.started || f.c.management != nil || !f.c.cfg.SeekManagement {
+		return false
+	}
+	c := f.c
+	c.cfg.SeekManagement = f.style == reading.CopyOnly // which cannot do without it
+
+	found, err := FindManagement(ctx, c.cfg)
+	if err == nil {
+		err = c.useManagement(found)
+	}
+	if err != nil {
+		c.cfg.Logger.Info("continuing without the management API", "reason", err.Error())
+		return false
+	}
+	c.cfg.ManagementURL = found
+	return true
+}

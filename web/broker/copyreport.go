@@ -1,0 +1,146 @@
+package broker
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+
+	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
+
+// copyHistory is what a copy has dropped or may have done. It outlives connections.
+type copyHistory struct {
+	dropped  uint64
+	diverted string // a note
+}
+
+func excess(a, b uint64) uint64 { return a - min(a, b) }
+
+// countDropped compares the private queue's statistics with what has arrived.
+func (k *copier) countDropped(ctx context.Context) {
+	if len(k.bound) == 0 {
+		return
+	}
+	own, ok := k.s.c.statsOf(ctx, "queues", k.s.queue)
+	if ready, err := k.backlog(); ok && err == nil {
+		kept := ready + k.s.sink.arrived.Load()
+		k.history.dropped = max(k.history.dropped, k.earlier.dropped+excess(unsigned(own.Messages.IntoQueue), kept))
+	}
+}
+
+// askTracing lists all virtual hosts, because asking for one needs an administrator.
+func (k *copier) askTracing(ctx context.Context) {
+	c := k.s.c
+	if c.management == nil || k.managed.err != nil || (!k.cfg.copiesQueue() && k.cfg.Exchange != traceExchange) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+
+	var vhosts []struct {
+		Name    string `json:"name"`
+		Tracing *bool  `json:"tracing"`
+	}
+	query := url.Values{"columns": {"name,tracing"}, "disable_stats": {"true"}}
+	if c.management.get(ctx, query, &vhosts, "its virtual hosts", "vhosts") != nil {
+		return
+	}
+
+	for _, vhost := range vhosts {
+		if vhost.Name == c.dialer.VHost() && vhost.Tracing != nil {
+			k.tracing = answerOf(*vhost.Tracing)
+		}
+	}
+}
+
+// copyReport is a copy's part of the status.
+type copyReport struct {
+	source.Copying
+	notes      []string
+	dropped    uint64
+	whileEmpty string // a note that the first message disproves
+
+	// The rest is for a follower.
+	private           string // the name of the copy's queue
+	exchanges         []string
+	noTrace, question string // as in copier
+	uncopied          string // why bindings are not copied, as a clause
+	uncopiedRetries   bool
+}
+
+// report publishes what the copy is bound to, and what it cannot see.
+func (k *copier) report() {
+	r := copyReport{dropped: k.history.dropped, Copying: source.Copying{
+		Bindings: len(k.bound), Skipped: len(k.plan) - len(k.wanted()), Tracing: k.tracing == yes,
+	}}
+	for _, note := range []string{k.trouble, k.history.diverted} {
+		if note != "" {
+			r.notes = append(r.notes, note)
+		}
+	}
+
+	vhost := k.s.c.dialer.VHost()
+	switchOn := "The firehose is silent until an administrator runs: " + traceCommands("trace_on", vhost, nil)[0]
+	switch {
+	case k.cfg.copiesQueue():
+		k.reportQueue(&r)
+	case k.cfg.Exchange != traceExchange:
+	case k.tracing == no:
+		r.notes = append(r.notes, fmt.Sprintf("Tracing is off in vhost %q. %s", vhost, switchOn))
+	case k.tracing == unknown:
+		r.whileEmpty = "Nothing has arrived, and only the management API can tell whether tracing is off. " + switchOn
+	}
+	k.s.c.status.copying(&r)
+}
+
+func (k *copier) reportQueue(r *copyReport) {
+	r.Queue = k.cfg.Queue
+	r.private = k.s.queue
+	r.exchanges = k.wanted().exchanges()
+	r.noTrace = k.noTrace
+	r.question = k.question
+	r.uncopiedRetries = k.managed.uncopiedDeadLetters(r.Queue)
+
+	switch {
+	case k.managed.err != nil:
+		r.uncopied = remedied("the queue's bindings are unknown without the management API", k.cfg.Remedies.Management)
+	case k.question != "":
+		r.uncopied = "a copy has a risk that needs consent"
+	case !k.suspendedAt.IsZero():
+		r.uncopied = "the copy is unbound"
+	case r.Skipped > 0:
+		r.uncopied = k.plan.blindSpots()
+		r.notes = append(r.notes, fmt.Sprintf("The copy cannot see all messages of queue %q: %s.", r.Queue, r.uncopied))
+	}
+}
+
+// boundCopy returns the zero value while the copy's queue is not being read.
+func (t *tracker) boundCopy() copyReport {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.copy == nil || !t.s.State.Ready() {
+		return copyReport{}
+	}
+	return *t.copy
+}
+
+// describe adds the report to a status. full says that the copy's queue was seen at its length limit.
+func (r *copyReport) describe(s *source.Status, c *Consumer, full bool) {
+	s.Copying = new(r.Copying)
+	s.Copying.Overflowed = full || r.dropped > 0
+	s.Notes = append(s.Notes, r.notes...)
+
+	if r.whileEmpty != "" && c.counts.stored.Load() == 0 {
+		s.Notes = append(s.Notes, r.whileEmpty)
+	}
+
+	switch {
+	case r.dropped > 0:
+		s.Notes = append(s.Notes, fmt.Sprintf("The copy fell behind: its own queue has a length limit, and dropped at least %s. "+
+			"Other queues are not affected.", plural.Of(r.dropped, "message")))
+	case full:
+		s.Notes = append(s.Notes, "The copy fell behind: its own queue reached its length limit, where the oldest messages are dropped. "+
+			"Other queues are not affected.")
+	}
+}

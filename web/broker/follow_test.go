@@ -1,0 +1,242 @@
+package broker
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/history"
+)
+
+func (c *client) traceOn(t *testing.T) {
+	t.Helper()
+	c.node.Do(t, http.MethodPut, "vhosts/"+c.vhost, map[string]any{"tracing": true})
+}
+
+// withStatistics waits until the broker reports the queue's statistics.
+func (c *client) withStatistics(t *testing.T, queue string) {
+	t.Helper()
+	until(t, "the queue has statistics", func() bool {
+		var q listedQueue
+		return c.node.API(http.MethodGet, "queues/"+c.vhost+"/"+queue, nil, &q) == nil && q.Consumers != nil
+	})
+}
+
+func TestNodeCompatTracedMessagesAreThoseThatTheWorkerGot(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	cfg := c.subscribed(t, nil)
+	cfg.Asks = true
+	c.traceOn(t)
+	worker := run(t, Config{URL: c.url(), Queue: "q", Mode: source.Drain, AcceptLoss: true})
+	worker.untilState(t, source.Consuming)
+	copied := run(t, cfg)
+	cfg.ManagementURL = ""
+	traced := run(t, cfg)
+	copied.untilInUse(t)
+	traced.untilInUse(t)
+
+	const milliseconds = 0x1A0_8000_0001 // its low half is negative in a trace
+	full := amqp.Publishing{
+		Headers:     amqp.Table{"z": int16(1), "a": amqp.Table{"list": []any{"x", nil, 1.5}}},
+		ContentType: "text/plain", DeliveryMode: 2, Priority: 200, MessageId: "id", Timestamp: time.Unix(1_700_000_000, 0), Body: []byte("full"),
+	}
+	messages := []amqp.Publishing{{}, {}, full, {Timestamp: time.Unix(milliseconds, 0), Body: []byte("cut")}}
+	for _, exchange := range []string{"", "amq.fanout"} {
+		for _, m := range messages {
+			must(t, c.Publish(exchange, "q", false, false, m))
+		}
+	}
+	worker.untilStored(t, 8)
+	traced.untilStored(t, 8)
+	copied.untilComplete(t, 8)
+
+	for got := range traced.archive.Snapshot().Forward(0) {
+		want, err := worker.archive.Snapshot().Get(got.Seq())
+		must(t, err)
+		sameHeader := bytes.Equal(got.Header().Payload(), want.Header().Payload()) || string(got.Body()) == "cut"
+		sameAddress := bytes.Equal(got.Exchange(), want.Exchange()) && bytes.Equal(got.RoutingKey(), want.RoutingKey())
+		if !sameHeader || !sameAddress || !source.Traced(got.ConsumerTag()) || want.Redelivered() {
+			t.Errorf("message %d: got %q by %q, want %q", got.Seq(), got.Header().Payload(), got.ConsumerTag(), want.Header().Payload())
+		}
+	}
+}
+
+func TestNodeCompatRereadsKeepTheOrder(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []string{"classic", "quorum"} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			c := newClient(t)
+			c.declare(t, "q", amqp.Table{"x-queue-type": kind})
+			c.traceOn(t)
+			sent := c.publish(t, "", "q", 0, 100)
+			r := run(t, Config{URL: c.url(), Queue: "q", Adaptive: true, Scan: ScanAuto, Accept: countingRisks()})
+			for round := range uint64(5) {
+				r.untilStored(t, 100+round*20)
+				for range 20 {
+					sent = append(sent, c.publish(t, "", "q", len(sent), 1)...)
+				}
+			}
+
+			if kind == "quorum" && !c.freeRequeue() { // each read costs a delivery
+				r.untilStatus(t, "it holds", func(s source.Status) bool { return s.Held == 200 && s.GivenBack == 0 })
+			} else {
+				r.untilComplete(t, 200)
+			}
+			must(t, r.stop(t))
+			if got := r.bodies(); !slices.Equal(got, sent) {
+				t.Errorf("stored %v", got)
+			}
+			c.sameOrder(t, "q", sent)
+		})
+	}
+}
+
+func TestNodeCompatStuckWorkerIsNamed(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []string{"classic", "quorum"} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			c := newClient(t)
+			cfg := c.subscribed(t, amqp.Table{"x-queue-type": kind})
+			cfg.Accept = countingRisks()
+			c.publish(t, "amq.fanout", "", 0, 100)
+			c.stalledWorker(t, "q", 60)
+			c.ready(t, "q", 40)
+
+			run(t, cfg).untilStatus(t, "40 are read and 60 named", func(s source.Status) bool {
+				if !s.Unseen().Any() {
+					t.Fatalf("complete: %+v", s)
+				}
+				return s.Stored == 40 && s.HeldElsewhere == 60
+			})
+			c.ready(t, "q", 40)
+		})
+	}
+}
+
+func TestNodeCompatRetriesThroughTheDefaultExchangeAreMissed(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	cfg := c.subscribed(t, nil)
+	cfg.Asks = true
+	c.declare(t, "retry", amqp.Table{"x-message-ttl": int32(0), "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "q"})
+	w := c.worker(t, "q", 10)
+	c.withStatistics(t, "q")
+	r := run(t, cfg)
+	r.untilInUse(t)
+	c.publish(t, "amq.fanout", "", 0, 50)
+	r.untilComplete(t, 50)
+
+	c.publish(t, "", "retry", 50, 3)
+	w.handled(t, 53)
+	s := r.untilStatus(t, "tracing is offered", func(s source.Status) bool { return s.Following.Bypass != nil })
+	if on := s.Following.Bypass.TraceOn; len(on) != 1 || !strings.Contains(on[0], " -n ") {
+		t.Errorf("commands: %q", on)
+	}
+
+	c.traceOn(t)
+	c.publish(t, "", "retry", 53, 2)
+	s = r.untilStatus(t, "they are traced", func(s source.Status) bool { return s.Stored == 52 })
+	if s.Following.Bypass != nil || !s.Unseen().Any() {
+		t.Errorf("want no bypass, and still incomplete: %+v", s.Following)
+	}
+}
+
+func TestNodeCompatTrafficFromBeforeTheOpeningIsNotMissed(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	cfg := c.subscribed(t, nil)
+	cfg.Asks = true
+	c.declare(t, "other", nil)
+	w := c.worker(t, "q", 100)
+	c.withStatistics(t, "q")
+	c.publish(t, "amq.fanout", "", 0, 30)
+	w.handled(t, 30)
+
+	r := run(t, cfg)
+	r.untilState(t, source.Consuming)
+	c.publish(t, "", "other", 0, 50)
+	c.publish(t, "amq.fanout", "", 30, 143)
+	r.untilComplete(t, 143)
+}
+
+func TestNodeCompatHoldMakesWayForASingleActiveWorker(t *testing.T) {
+	t.Parallel()
+	for _, api := range []bool{true, false} {
+		t.Run(fmt.Sprint("API ", api), func(t *testing.T) {
+			t.Parallel()
+			c := newClient(t)
+			cfg := c.subscribed(t, amqp.Table{"x-queue-type": "quorum", "x-single-active-consumer": true})
+			cfg.Adaptive = false
+			cfg.Accept = countingRisks()
+			if !api && c.freeRequeue() { // earlier releases need the statistics
+				cfg.ManagementURL = ""
+			}
+			c.withStatistics(t, "q")
+			sent := c.publish(t, "", "q", 0, 10)
+			run(t, cfg).untilStored(t, 10)
+
+			handled, _ := c.worker(t, "q", 1).handled(t, 10)
+			sameMessages(t, "handled", handled, sent)
+		})
+	}
+}
+
+func TestNodeExplicitHoldLastsUntilAWorkerComes(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	cfg := c.subscribed(t, nil)
+	cfg.HoldsAlone = true
+	sent := c.publish(t, "amq.fanout", "", 0, 20)
+	r := run(t, cfg)
+	r.untilStatus(t, "it holds", func(s source.Status) bool { return s.Held == 20 && s.Following == nil })
+
+	w := c.worker(t, "q", 5)
+	w.handled(t, 20)
+	sent = append(sent, c.publish(t, "amq.fanout", "", 20, 20)...)
+	w.handled(t, 40)
+	w.leave()
+	sent = append(sent, c.publish(t, "", "q", 40, 5)...)
+	r.untilStatus(t, "it holds again", func(s source.Status) bool { return s.Held == 5 && s.Following == nil && s.Left == 40 })
+	sameMessages(t, "shown", r.bodies(), sent)
+}
+
+func TestNodeHistoryWithFingerprintsOfWholeTimestamps(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	cfg := c.subscribed(t, nil)
+	dir := filepath.Join(t.TempDir(), "history")
+	for range 2 {
+		must(t, c.Publish("", "q", false, false, amqp.Publishing{Timestamp: time.Unix(1_700_000_000_000, 0)}))
+	}
+	c.ready(t, "q", 2)
+
+	stored := openHistory(t, dir, history.Config{})
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	earlier, err := New(Config{
+		URL: cfg.URL, Queue: "q", Snapshot: true, OnPass: func(source.Pass) { stop() },
+		History: stored, Archive: archive.New(archive.Config{Shelf: stored}),
+	})
+	must(t, err)
+	earlier.delivered.print.shortTimestamp = false
+	must(t, earlier.Run(ctx))
+	must(t, stored.Close())
+
+	cfg.History = openHistory(t, dir, history.Config{})
+	if s := run(t, cfg).untilComplete(t, 0); s.Known != 2 || s.Left != 0 {
+		t.Errorf("want both recognized: %+v", s)
+	}
+}

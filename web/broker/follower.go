@@ -1,0 +1,269 @@
+package broker
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
+)
+
+// follower gives a reading.Machine its events. It decides nothing.
+//
+// Counts come from the queue's session, which also carries out the commands (followsession.go). The private queue
+// is a second Consumer with a connection of its own (arrivals.go), and a goroutine asks for statistics
+// (statistics.go). Deliveries go from their connection to the archive, and only their totals come here.
+type follower struct {
+	c     *Consumer
+	style reading.Style
+	wake  chan struct{} // asks the session to count now
+
+	// These belong to Run.
+	background context.Context // of the arrivals and the statistics, which outlive sessions
+	running    sync.WaitGroup
+	started    bool
+
+	mu       sync.Mutex // taken before tracker.mu
+	machine  *reading.Machine
+	arrivals *Consumer     // nil until it is started
+	active   bool          // the queue is followed, and not held
+	requeued chan struct{} // closed when the current pass has ended; nil if there is none
+	refusal  *Error        // why the queue itself is not read
+	accepted bool          // AcceptCount has come
+	first    uint64        // Status.FirstArrival
+	logged   []string
+}
+
+// kindRestart ends a session in good order, and the next one follows at once.
+const kindRestart source.ErrorKind = "restart"
+
+// newFollowing returns a Consumer that has a follower if it reads one queue for long.
+func newFollowing(cfg Config) (*Consumer, error) {
+	style := reading.Peek
+	switch {
+	case cfg.copiesQueue() && !cfg.Adaptive:
+		// The queue itself is the main Consumer's, which samples it on request.
+		checked := cfg
+		if err := checked.complete(); err != nil {
+			return nil, configError(err)
+		}
+		style = reading.CopyOnly
+		cfg.Mode = source.Peek
+		cfg.Snapshot = false
+	case cfg.Adaptive && cfg.HoldsAlone:
+		style = reading.HoldAlone
+	case cfg.Adaptive:
+		style = reading.Follow
+	}
+
+	c, err := newConsumer(cfg)
+	if err != nil || c.cfg.Mode != source.Peek || c.cfg.Snapshot {
+		return c, err
+	}
+	c.follower = &follower{c: c, style: style, wake: make(chan struct{}, 1), machine: reading.New(reading.Options{
+		Style: style, Asks: cfg.Asks, SharedAccepted: slices.Contains(cfg.Accept, source.RiskSharedQueue),
+		SampleBudget: min(c.cfg.Window, DefaultWindow), Cycle: c.cfg.Hold + c.cfg.Pause, SamplePause: c.cfg.Pause,
+	})}
+	return c, nil
+}
+
+// adaptive reports whether Config.Adaptive applies. f may be nil.
+func (f *follower) adaptive() bool {
+	return f != nil && (f.style == reading.Follow || f.style == reading.HoldAlone)
+}
+
+// begin is called by Run. end waits until the private queue is stored and deleted. f may be nil.
+func (f *follower) begin(ctx context.Context) (end func()) {
+	if f == nil {
+		return func() {}
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	f.background = ctx
+	f.started = false
+	return func() {
+		cancel()
+		f.running.Wait()
+	}
+}
+
+func (f *follower) step(event reading.Event) reading.Command {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+
+	now := f.c.now()
+	f.machine.Step(now, f.arrivalState())
+	command := f.machine.Step(now, event)
+	if f.first == 0 && f.machine.View(now).BacklogRead {
+		f.first = f.c.cfg.Archive.Snapshot().Last() + 1
+	}
+
+	switch command.Verb {
+	case reading.Interrupt:
+		notify(f.c.scan.release)
+	case reading.Read, reading.Sample, reading.Hold:
+		select {
+		case <-f.c.scan.release: // it came too late for the read before
+		default:
+		}
+		f.requeued = make(chan struct{})
+	}
+	if _, ended := event.(reading.Ended); ended && f.requeued != nil {
+		close(f.requeued)
+		f.requeued = nil
+	}
+	return command
+}
+
+func (f *follower) view() reading.View {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.machine.View(f.c.now())
+}
+
+func (f *follower) setActive(active bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.active = active
+}
+
+// afterSession reports whether the next session follows at once. f may be nil.
+func (f *follower) afterSession(ctx context.Context, a attempt, e *Error) (again bool) {
+	switch {
+	case f == nil, ctx.Err() != nil:
+		return false
+	case e != nil && e.Kind == KindLocked && f.adaptive():
+		return f.followExclusive(ctx)
+	case (e == nil || e.Kind != kindRestart) && (a.released == "" || !f.adaptive()):
+		return false
+	}
+
+	f.c.status.continuing()
+	for f.view().Suspended && ctx.Err() == nil {
+		f.sleep(ctx, nil)
+	}
+	return ctx.Err() == nil
+}
+
+// sleep returns when something was requested, at the latest.
+func (f *follower) sleep(ctx context.Context, until <-chan time.Time) {
+	select {
+	case <-ctx.Done():
+	case <-f.wake:
+	case <-until:
+	}
+}
+
+// followExclusive shows the arrivals of a queue that only its own connection may read or count. Each attempt to do
+// so is an error in the broker's log, so it returns only after a while. It reports false if it can show nothing.
+func (f *follower) followExclusive(ctx context.Context) bool {
+	f.start(ctx)
+	if !f.seesArrivals() {
+		return false
+	}
+
+	f.refuse(&Error{Kind: KindLocked, Msg: "the queue is exclusive to its consumer"})
+	f.step(reading.Facts{Refused: true, TTL: f.c.expiry.shortest()})
+	for until := f.c.now().Add(refusalPause); ctx.Err() == nil && f.c.now().Before(until); {
+		f.step(reading.Count{Consumers: 1})
+		f.setActive(true)
+		f.c.status.following()
+		f.c.status.continuing()
+		f.sleep(ctx, time.After(reading.CountEvery))
+	}
+	return ctx.Err() == nil
+}
+
+func (f *follower) refuse(e *Error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.refusal = e
+}
+
+// runCopy is Run for an explicit copy, which needs no permission on the queue until somebody asks for a sample.
+func (f *follower) runCopy(ctx context.Context) error {
+	f.seekManagement(ctx)
+	f.setActive(true)
+	for ended := f.start(ctx); ; {
+		select {
+		case err := <-ended:
+			return err
+		case <-f.wake:
+		}
+
+		if f.view().Sampling != nil {
+			if _, e := f.c.session(ctx); e != nil && e.Kind != kindRestart {
+				f.refuse(e)
+			}
+			f.step(reading.Request(source.StopSampling))
+		}
+	}
+}
+
+// request takes the actions that concern a followed queue. f may be nil.
+func (f *follower) request(action source.PeekAction) (taken bool, err error) {
+	if f == nil {
+		return false, nil
+	}
+	s := f.status()
+	offer := s.Following
+	if offer == nil {
+		return false, nil
+	}
+	defer notify(f.wake)
+
+	switch {
+	case action == source.StopScan, action == source.ScanAll && s.Scan.Running:
+		return false, nil
+	case action == source.AcceptCopy && offer.CopyQuestion != "":
+		f.acceptCopy()
+	case action == source.AcceptCount && s.Scan.Asking:
+		f.mu.Lock()
+		f.accepted = true
+		f.mu.Unlock()
+		if s.Sampling == nil {
+			f.step(reading.Request(source.ReadBacklog))
+		}
+	case action == source.ScanAll && s.Scan.Offered:
+		f.c.scan.askForAll()
+		f.step(reading.Request(source.ReadBacklog))
+	case action == source.Refresh && offer.ReadOffered && (offer.InUse == "" || s.Released):
+		f.c.flow.widen(int(min(s.More, MaxWindow))) // #nosec G115 -- limited
+		f.step(reading.Request(source.ReadBacklog))
+	case action == source.Yield:
+		f.step(reading.Request(source.Release))
+	case action == source.TakeSample && s.Scan.SampleOffered, action == source.ReadBacklog && offer.ReadOffered,
+		action == source.StopSampling, action == source.MarkUnused, action == source.Release:
+		f.step(reading.Request(action))
+	case action == source.AcceptCopy, action == source.AcceptCount:
+		return true, errors.New("there is nothing to accept")
+	default:
+		return true, errors.New("the queue cannot be read that way now")
+	}
+	return true, nil
+}
+
+// Suspend, while on, keeps a source from counting and reading the queue that it follows. An action needs that: its
+// own consumers would pass for an application's. It returns when no pass holds a message.
+func (c *Consumer) Suspend(on bool) {
+	c.status.lend(on)
+	f := c.follower
+	if f == nil {
+		return
+	}
+
+	f.step(reading.Suspended(on))
+	notify(f.wake)
+	f.mu.Lock()
+	requeued := f.requeued
+	f.mu.Unlock()
+	if on && requeued != nil {
+		<-requeued
+	}
+	f.pauseTrace(on && !f.view().Shared)
+}
+
+// accept adds risks to those that the user has accepted.
+func (c *Consumer) accept(risks ...source.Risk) { c.cfg.Accept = slices.Concat(c.cfg.Accept, risks) }

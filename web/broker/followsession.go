@@ -1,0 +1,266 @@
+package broker
+
+import (
+	"context"
+	"math/rand/v2"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
+)
+
+// followSession counts a followed queue, and reads it when the machine says so.
+type followSession struct {
+	*session
+	f *follower
+
+	refusal   *Error // of the preflight check
+	denial    *Error // of a pass beside consumers; it lasts until their number changes
+	factsAt   time.Time
+	headCount int64 // the delivery count of the last pass's first message
+}
+
+// follows decides, once the facts are gathered, whether the machine is in charge of the session.
+func (s *session) follows() bool {
+	f := s.c.follower
+	if f == nil || !s.checked || s.browses() {
+		return false
+	}
+	if f.adaptive() || s.facts.consumers > 0 || s.managed.queue != nil {
+		s.learnLimits()
+	}
+	follows := f.style != reading.Peek || (s.facts.consumers > 0 && s.c.expiry.seen())
+	if !follows {
+		f.setActive(false)
+	}
+	return follows
+}
+
+// follow returns when ctx is done or the session fails, or with hold set when the session is to hold the messages.
+func (s *session) follow(ctx context.Context, refusal *Error) (hold bool, e *Error) {
+	l := &followSession{session: s, f: s.c.follower, refusal: refusal, factsAt: s.c.now()}
+	hopeless := refusal != nil && !s.c.mayAsk()
+	if hopeless && s.facts.consumers <= 0 && !l.f.view().Shared {
+		return false, refusal
+	}
+	l.f.start(ctx)
+	if hopeless && (!l.f.adaptive() || !l.f.seesArrivals()) {
+		return false, refusal
+	}
+
+	hold, e = l.loop(ctx)
+	if !hold && !s.attempt.asked { // a lost connection says nothing about the queue's first message
+		s.attempt.waiting = 0
+	}
+	return hold, e
+}
+
+// mayAsk reports whether the user may accept what the preflight check has refused.
+func (c *Consumer) mayAsk() bool {
+	return c.cfg.Asks && !c.cfg.ExitOnError && c.status.snapshot().Preflight.Confirmable()
+}
+
+func (l *followSession) loop(ctx context.Context) (hold bool, e *Error) {
+	ticker := time.NewTicker(reading.CountEvery)
+	defer ticker.Stop()
+
+	for ctx.Err() == nil {
+		// The user may have few connections, and an action needs three.
+		if v := l.f.view(); v.Suspended || (l.f.style == reading.CopyOnly && v.Sampling == nil) {
+			return false, &Error{Kind: kindRestart}
+		}
+
+		command, e := l.count(ctx)
+		if e != nil {
+			return false, e
+		}
+		l.f.setActive(command.Verb != reading.Hold)
+		if command.Verb == reading.Hold {
+			if !l.attempt.consumed.IsZero() {
+				l.c.status.continuing()
+			}
+			return true, nil
+		}
+
+		if l.attempt.consumed.IsZero() {
+			l.attempt.consumed = l.c.now()
+			l.c.status.following()
+		}
+		if command.Verb == reading.Read || command.Verb == reading.Sample {
+			e = l.read(ctx, command.Plan)
+		}
+		if e != nil {
+			return false, e
+		}
+
+		l.f.logNotes()
+		if e := l.await(ctx, ticker.C, l.f.wake); e != nil {
+			return false, e
+		}
+	}
+	return false, nil
+}
+
+func (l *followSession) count(ctx context.Context) (reading.Command, *Error) {
+	counts, e := l.countWithin(ctx)
+	if e == nil {
+		e = l.f.historyFailure()
+	}
+	if e != nil {
+		return reading.Command{}, e
+	}
+
+	if counts.others != l.facts.consumers {
+		l.denial = nil
+	}
+	l.facts.consumers = counts.others
+	if l.attempt.waiting != unknownDepth {
+		l.attempt.waiting = counts.ready
+	}
+	l.check()
+	return l.report(ctx, counts), nil
+}
+
+func (l *followSession) report(ctx context.Context, counts queueCounts) reading.Command {
+	l.c.delivered.seen.queueHolds(counts.ready)
+	count := reading.Count{Ready: counts.ready, Consumers: counts.others, AtLimit: l.atLimit(counts.ready)}
+	command := l.f.step(count)
+	if command.Verb == reading.CatchUp {
+		count.CaughtUp = l.f.catchUp(ctx)
+		count.Behind = !count.CaughtUp
+		command = l.f.step(count)
+	}
+	return command
+}
+
+// check repeats the preflight check, and tells the machine what a read would do.
+func (l *followSession) check() {
+	f := l.f
+	f.mu.Lock()
+	if f.accepted {
+		f.accepted = false
+		l.c.accept(source.RiskRedeliveryCount)
+	}
+	if l.refusal = l.denial; l.refusal == nil {
+		l.refusal = l.c.check(&l.facts)
+	}
+	f.refusal = l.refusal
+	f.mu.Unlock()
+
+	q := l.facts.queue
+	facts := reading.Facts{
+		Refused: l.refusal != nil, TTL: l.c.expiry.shortest(),
+		Counted: l.facts.peekCounts() || q.MayCount, MayDelay: q.FreeRequeue && q.DelayedRetry == unknown,
+		Uncountable: l.attempt.waiting == unknownDepth && (l.managed.queue == nil || l.managed.queue.Ready == nil),
+	}
+	switch {
+	case l.facts.peekCounts(), l.c.recount.raised.Load(), !q.FreeRequeue && l.c.status.deliveriesCounted():
+		facts.NoRepeat = "each requeue counts as a delivery"
+		facts.Spends = true
+	case q.MayCount:
+		facts.NoRepeat = "each requeue may count as a delivery"
+	case q.FreeRequeue && q.DelaysRequeue:
+		facts.NoRepeat = "each requeue starts the retry delay"
+	case q.Type == "quorum" && l.c.expiry.mixedPriorities():
+		facts.NoRepeat = "requeued messages would stay ahead of later ones with a higher priority"
+	}
+	f.step(facts)
+}
+
+// refreshFacts asks again, since a policy may have changed or the queue been declared anew. Without the management
+// API that leaves errors in the broker's log, so it waits for a reason. It reports whether the facts have changed.
+func (l *followSession) refreshFacts(ctx context.Context) (changed bool, e *Error) {
+	if !l.factsAt.IsZero() && (l.c.management == nil || l.c.now().Sub(l.factsAt) < observeEvery) {
+		return false, nil
+	}
+
+	asking, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	if m := l.c.ask(asking); m.err == nil {
+		l.managed = m
+	}
+
+	before := l.facts
+	ttl := l.c.expiry.shortest()
+	e = l.within(ctx, l.c.dialer.Timeout(), l.gatherQueue)
+	l.learnLimits()
+	l.factsAt = l.c.now()
+	l.check()
+	return l.facts.queue != before.queue || l.facts.consumers > before.consumers || l.c.expiry.shortest() != ttl, e
+}
+
+// read carries out one pass, and reports its end to the machine whatever happens.
+func (l *followSession) read(ctx context.Context, plan reading.Plan) *Error {
+	result := reading.Ended{Unread: plan.Messages, End: source.PassStopped}
+	defer func() { l.f.step(result) }()
+
+	l.c.delivered.seen.begin()
+	if plan.Messages > 0 {
+		changed, e := l.refreshFacts(ctx)
+		if changed || e != nil {
+			result.Postponed = true
+			return e
+		}
+	}
+	if !plan.Sample && plan.Messages > 0 { // a sample is small, and may wait for long
+		defer l.f.withoutTrace()()
+	}
+
+	p := l.forPass(plan)
+	began := l.c.now()
+	result, e := p.pass(ctx, plan, func(counts queueCounts) { l.report(ctx, counts) })
+	l.sinks.set(l.sink)
+	l.c.current.Store(l.sink)
+	l.nodes = p.nodes
+
+	result.Took = l.c.now().Sub(began)
+	if result.End == source.PassConsumer { // two explorers would meet again and again
+		result.Took = rand.N(reading.CountEvery / 2) // #nosec G404 -- jitter
+	}
+	result.AlsoCopied = l.c.delivered.seen.settle(result.Read > 0 && l.f.catchUp(ctx))
+	if count := p.sink.headCount.Load(); count > l.headCount {
+		l.headCount = count
+		l.factsAt = time.Time{}
+	}
+	return l.afterPass(ctx, p, plan, e)
+}
+
+// forPass returns a session that takes over the channel, so that delivery tags and subscriptions begin afresh.
+func (l *followSession) forPass(plan reading.Plan) *session {
+	p := &session{
+		c: l.c, queue: l.queue, connection: l.connection, channel: l.channel, connClosed: l.connClosed,
+		managed: l.managed, facts: l.facts, attempt: attempt{waiting: l.attempt.waiting, stored: l.c.counts.stored.Load()},
+		sink: newSink(l.c), left: leftMarker{storedAtStart: l.c.cfg.Archive.Snapshot().Last()},
+	}
+	p.sink.countsFirst = !plan.Sample && p.broker().Product == source.RabbitMQ
+	if plan.Brief {
+		p.sink.store = &deferredStore{next: p.sink.store, sink: p.sink}
+	}
+	p.guardCounts()
+	l.sinks.set(p.sink)
+	l.c.current.Store(p.sink)
+	return p
+}
+
+func (l *followSession) afterPass(ctx context.Context, p *session, plan reading.Plan, e *Error) *Error {
+	refused := e != nil && (e.Kind == KindLocked || e.Kind == KindAccess || e.final()) && !l.conn.IsClosed()
+	switch {
+	case refused && (plan.Shared || e.Kind == KindLocked): // as beside an exclusive consumer
+		l.denial = e
+		l.facts.consumers = max(l.facts.consumers, 1)
+	case e != nil:
+		if l.facts.queue.counts() && p.sink.begun.Load() && l.conn.IsClosed() {
+			l.c.recount.raised.Store(true) // a lost connection counts on every version
+		}
+		p.attempt.consumed = l.c.now()
+		l.attempt = p.attempt
+		l.lastPass = p
+		return e
+	}
+
+	l.check()
+	if !l.ch.IsClosed() || ctx.Err() != nil {
+		return nil
+	}
+	return l.within(ctx, l.c.dialer.Timeout(), l.open)
+}

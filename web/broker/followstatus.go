@@ -1,0 +1,234 @@
+package broker
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
+)
+
+// status joins the status of the queue's reader, that of its private queue, and the machine's view.
+func (f *follower) status() source.Status {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+
+	now := f.c.now()
+	f.machine.Step(now, f.arrivalState())
+	v := f.machine.View(now)
+	s := f.c.status.snapshot()
+	s.Adaptive = f.adaptive()
+	askable := f.refusal != nil && f.c.cfg.Asks && !f.c.cfg.ExitOnError && s.Preflight.Confirmable()
+	asking := askable && !f.accepted && (v.Unread > 0 || v.Sampling != nil || !v.Shared)
+
+	var private source.Status
+	if f.arrivals != nil {
+		private = f.arrivals.Status()
+		s = f.withArrivals(s, private, v, asking)
+	}
+	if f.style == reading.CopyOnly {
+		s.Mode = source.Copy
+	}
+	if !f.active {
+		return s
+	}
+
+	s.Following = &source.Following{InUse: v.InUse, Unverified: v.Unverified}
+	s.Sampling = v.Sampling
+	readable := s.State.Ready() && !v.Suspended && (f.refusal == nil || askable || f.style == reading.CopyOnly)
+	s.Scan = source.Scan{Asking: asking && readable, SampleOffered: readable && v.Shared && !v.SamplePending}
+	if f.style != reading.CopyOnly {
+		f.describeQueue(&s, v)
+	}
+	if f.arrivals != nil && v.Shared {
+		f.describeTraffic(&s, private, v)
+	}
+	s.Notes = slices.Concat(f.notes(&s, v, askable), s.Notes, missedNotes(&s))
+	return s
+}
+
+func (f *follower) withArrivals(queue, private source.Status, v reading.View, asking bool) source.Status {
+	s := queue
+	switch {
+	case f.style == reading.CopyOnly:
+		s = private
+		s.GivenBack += queue.GivenBack
+	case f.active && v.Shared && private.Copying != nil && queue.Error == "":
+		s.Queue = private.Queue
+		s.Preflight = private.Preflight
+		s.Notes = private.Notes
+		s.Copying = private.Copying
+	case f.active && private.Copying != nil: // a pass finds whatever the copy has missed
+		s.Copying = &source.Copying{Queue: queue.Name, Bindings: private.Copying.Bindings, Tracing: private.Copying.Tracing}
+	}
+	if asking { // the question quotes it
+		s.Preflight = queue.Preflight
+		s.DeliveryLimit = queue.DeliveryLimit
+	} else if f.adaptive() && v.Shared && f.refusal == nil {
+		s.Preflight = queue.Preflight
+	}
+
+	s.Stored = queue.Stored + private.Stored
+	s.Management = cmp.Or(private.Management, queue.Management)
+	s.Gaps = slices.DeleteFunc(slices.Clone(private.Gaps), func(g source.Gap) bool {
+		return g.To.Before(v.GapsClosed) || (!f.active && v.InUse == "")
+	})
+	return s
+}
+
+// describeQueue replaces what the tracker knows of holding with the machine's counts.
+func (f *follower) describeQueue(s *source.Status, v reading.View) {
+	s.Ready = unsigned(v.Ready)
+	s.Depth = s.Ready
+	s.Unread = min(unsigned(v.Unread), s.Depth-min(s.Depth, s.Held))
+	s.Consumers = unsigned(v.Consumers)
+	s.ObservedAt = v.CountedAt
+	s.HeldElsewhere = unsigned(v.HeldElsewhere)
+	s.Change = v.Change
+	s.FirstArrival = f.first
+	s.GiveBackAt = time.Time{}
+	s.ReadAt = time.Time{}
+	s.More = 0
+	if v.Shared && f.adaptive() && (v.Sampling == nil || (s.Copying != nil && s.Copying.Bindings > 0)) {
+		s.Mode = source.Copy
+	}
+	if !s.State.Ready() {
+		return
+	}
+
+	offer := s.Following
+	offer.Reading = v.Reading || f.accepted
+	offer.Waiting = v.Waiting
+	offer.ReadOffered = f.refusal == nil && !v.Suspended
+	offer.ReadCost = "The messages are requeued at once. Workers then get them marked as redelivered, " +
+		"which some frameworks count as a failure, and possibly in another order."
+	if v.Cost != "" {
+		offer.ReadCost += " In this queue, " + v.Cost + "."
+	}
+
+	switch {
+	case v.Shared:
+	case s.Scan.Asking:
+		s.State = source.Paused
+	case v.Released:
+		s.State = source.Paused
+		s.Released = true
+		s.ReadAt = v.ReadAt
+	case v.Doing == reading.Read:
+		s.State = source.Consuming
+		f.c.scan.describe(s)
+		s.Scan.Offered = false
+	case v.AtWindow && !v.Reading:
+		s.State = source.WindowFull
+		s.More = f.c.more(s)
+		f.c.scan.describe(s)
+	}
+}
+
+// describeTraffic says what passes the private queue by, and what would show it.
+func (f *follower) describeTraffic(s *source.Status, private source.Status, v reading.View) {
+	bound := f.arrivals.status.boundCopy()
+	s.Following.CopyQuestion = bound.question
+	if s.Sampling != nil {
+		s.Sampling.CopyQuestion = bound.question
+	}
+	if s.Copying != nil {
+		s.Copying.Missed = unsigned(v.Missed)
+	}
+	if !v.Bypassed || !s.State.Ready() {
+		return
+	}
+
+	b := &source.Bypass{Rate: v.Statistics.Rate, NoTrace: bound.noTrace}
+	b.Reason = "Messages are sent through the default exchange, which cannot be copied."
+	switch {
+	case bound.private == "":
+		b.Reason = "There is no copy of the queue: " + sentence(cmp.Or(private.Error, "it is reconnecting"))
+		b.NoTrace = "Tracing needs the same private queue."
+	case bound.uncopied != "":
+		b.Reason = "Messages are not copied: " + sentence(bound.uncopied)
+	}
+	if b.NoTrace == "" && tracingCrashes(s.Version) {
+		b.NoTrace = "Tracing would show them, but in this release of RabbitMQ it breaks direct replies."
+	}
+	if b.NoTrace == "" {
+		b.TraceOn = traceCommands("trace_on", s.VHost, v.Statistics.WorkerNodes)
+		b.TraceOff = traceCommands("trace_off", s.VHost, v.Statistics.WorkerNodes)
+	}
+	s.Following.Bypass = b
+}
+
+// notes have no counts, so that each is logged once.
+func (f *follower) notes(s *source.Status, v reading.View, askable bool) (notes []string) {
+	remedies := f.c.cfg.Remedies
+	if b := s.Following.Bypass; b != nil {
+		notes = append(notes, bypassNote(b))
+	}
+	if s.Sampling != nil && f.refusal == nil {
+		notes = append(notes, "This is a sample. Sampled messages are requeued within 250 ms, are marked redelivered, and may be reordered.")
+	}
+
+	wanted := s.Sampling != nil || (v.Unread > 0 && !v.Reading)
+	uncopied := !v.Shared && (s.Copying == nil || s.Copying.Bindings == 0)
+	switch {
+	case f.refusal != nil && !askable && (wanted || f.refusal.Kind == KindLocked || f.style == reading.CopyOnly):
+		notes = append(notes, "The messages in the queue are not read: "+sentence(f.refusal.Msg))
+	case f.refusal != nil:
+	case v.NoRepeat != "" && uncopied && wanted:
+		notes = append(notes, remedied("The queue is read again only on request, because "+v.NoRepeat, remedies.Hold)+".")
+	case v.NoRepeat != "" && wanted:
+		notes = append(notes, "The queue is read again only on request, because "+v.NoRepeat+".")
+	case uncopied && (v.AtLimit || v.AtWindow):
+		notes = append(notes, remedied("Arrivals are not shown, because the queue is deep or full and cannot be copied", remedies.Hold)+".")
+	case wanted && v.InUse != "" && !f.c.cfg.Asks && s.Sampling == nil:
+		notes = append(notes, remedied("The ready messages are not read, because the queue is in use: "+v.InUse,
+			remedies.forRisk(source.RiskSharedQueue))+".")
+	}
+	return notes
+}
+
+func bypassNote(b *source.Bypass) string {
+	return b.Reason + " " + cmp.Or(b.NoTrace, fmt.Sprintf(
+		"To see every delivery, run: %s (until trace_off, that slows the virtual host, and opens its traffic to whoever may read %s).",
+		strings.Join(b.TraceOn, "; "), traceExchange))
+}
+
+func missedNotes(s *source.Status) (notes []string) {
+	if s.Copying != nil && s.Copying.Missed > 0 {
+		notes = append(notes, fmt.Sprintf("The copy has missed at least %s published to queue %q, usually through the "+
+			"default exchange, which cannot be copied.", plural.Of(s.Copying.Missed, "message"), s.Name))
+	}
+	if s.HeldElsewhere > 0 {
+		notes = append(notes, heldElsewhereNote(s.HeldElsewhere))
+	}
+	return notes
+}
+
+// logNotes logs each note when it appears, whatever its numbers are later.
+func (f *follower) logNotes() {
+	s := f.status()
+	if s.Scan.Asking {
+		s.Notes = append(s.Notes, s.Preflight.Refusal+" Or accept it on the page.")
+	}
+
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	loggedElsewhere := f.c.status.snapshot().Notes
+	if f.style == reading.CopyOnly {
+		loggedElsewhere = f.arrivals.Status().Notes
+	}
+	for _, note := range s.Notes {
+		words := strings.Join(strings.FieldsFunc(note, func(r rune) bool { return r < 'A' }), " ")
+		if !slices.Contains(f.logged, words) && !slices.Contains(loggedElsewhere, note) {
+			f.c.cfg.Logger.Warn(note, "queue", f.c.cfg.Queue)
+			f.logged = append(f.logged, words)
+		}
+	}
+}
+
+// sentence adds a full stop where there is none.
+func sentence(text string) string { return strings.TrimSuffix(text, ".") + "." }

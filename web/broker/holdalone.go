@@ -1,0 +1,89 @@
+package broker
+
+import (
+	"context"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
+)
+
+// beginHold prepares a session that holds a follower's messages. ended tells the machine what it has read.
+func (s *session) beginHold() (ended func()) {
+	f := s.c.follower
+	seen := s.c.delivered.seen
+	seen.begin()
+	s.c.status.depthBeforePeek(s.attempt.waiting)
+	s.guardCounts()
+	if s.hidesWaitingConsumers() {
+		s.c.patience.Store(int64(2 * observeEvery))
+	}
+	resumeTrace := f.withoutTrace()
+
+	return func() {
+		resumeTrace()
+		status := s.c.status.snapshot()
+		if s.attempt.released != "" && f.adaptive() && !f.view().Suspended {
+			f.step(reading.Request(source.Release))
+		}
+
+		result := reading.Ended{Unread: asCount(status.Unread), End: source.PassStopped}
+		if s.sink.begun.Load() {
+			result.Read = max(asCount(status.Depth-status.Unread), 1)
+		}
+		result.AlsoCopied = seen.settle(f.catchUp(context.Background()))
+		f.step(result)
+		if f.adaptive() && s.attempt.released != "" {
+			f.setActive(true)
+		}
+	}
+}
+
+// yieldsToConsumers reports whether a hold ends when a consumer comes. With --mode peek it does only if a held
+// message would have expired by the time that the consumer could get it.
+func (s *session) yieldsToConsumers(others int) bool {
+	f := s.c.follower
+	if f == nil || s.browses() {
+		return false
+	}
+	if others > 0 {
+		s.learnLimits()
+	}
+	return f.adaptive() || s.c.expiry.seen()
+}
+
+// watchConsumers ends a hold that yields. It returns how soon to count again, or 0 for the usual interval.
+func (s *session) watchConsumers(others int) time.Duration {
+	yields := s.yieldsToConsumers(others)
+	if yields && others > 0 && !s.c.follower.view().Suspended {
+		s.c.cfg.Logger.Info("the queue has another consumer; everything is requeued", "queue", s.queue)
+		s.sink.stop(&Error{Kind: kindRestart})
+	}
+	if yields || (s.c.follower != nil && s.limits == nil) {
+		return reading.CountEvery
+	}
+	return 0
+}
+
+// watchListedConsumers is the observer of a hold whose user may not declare the queue passively.
+func (s *session) watchListedConsumers(ctx context.Context) {
+	for s.c.follower != nil && s.c.management != nil && pause(ctx, reading.CountEvery) {
+		s.watchConsumers(s.listConsumers(ctx).applications)
+	}
+}
+
+// hidesWaitingConsumers reports whether a worker could wait for this hold unnoticed, and short holds cost nothing.
+// A quorum queue does not count the consumers that wait for its single active one; only statistics list them.
+func (s *session) hidesWaitingConsumers() bool {
+	if !s.facts.queue.FreeRequeue {
+		return false
+	}
+	if q := s.managed.queue; q != nil {
+		return s.facts.queue.SingleActive && q.Consumers == nil
+	}
+
+	const argument = "x-single-active-consumer"
+	walk := newArgumentWalk(s.conn, s.queue, s.facts.queue.Type)
+	_ = walk.learn(argument) // a lost connection shows at the next call
+	return walk.values[argument] == true
+}

@@ -1,0 +1,148 @@
+package reading
+
+import "time"
+
+// depth models the ready messages as a FIFO of runs, each either stored or unread.
+//
+// Each new copy appends a stored message. A count above the model appends unread ones, and a count below it removes
+// messages from the head. Two things make a count too low although nothing has left. A quorum queue counts a message
+// later than the private queue delivers its copy, so the latest copies are not expected yet. And another reader's
+// messages are neither ready nor a consumer's between its cancel and its requeue, so a fall needs a second count.
+type depth struct {
+	runs   []run
+	copied int // Arrivals.Copied at the last count
+
+	dip        int       // a fall that the next count must confirm
+	removed    int       // since the last pass
+	lyingSince time.Time // since when unread messages have been there without a fall
+
+	staleUntil  time.Time // our own requeue may not be counted yet
+	excuseUntil time.Time // a fall is the work of our own action
+
+	// When a consumer leaves, its unacked messages return: first the unseen ones, then up to departed stored ones.
+	returnsUntil     time.Time
+	unseen, departed int
+}
+
+type run struct {
+	messages int
+	stored   bool
+}
+
+func (d *depth) total() (n int) {
+	for _, r := range d.runs {
+		n += r.messages
+	}
+	return n
+}
+
+func (d *depth) unread() (n int) {
+	for _, r := range d.runs {
+		if !r.stored {
+			n += r.messages
+		}
+	}
+	return n
+}
+
+func (d *depth) expected(copied int) int { return d.total() + copied - d.copied }
+
+func (d *depth) expectReturns(now time.Time, unseen int) {
+	d.returnsUntil = now.Add(requeueLag)
+	d.unseen = unseen
+}
+
+// count reports whether somebody else has removed messages.
+func (d *depth) count(now time.Time, ready, copied int) (fell bool) {
+	missing := max(d.total()-ready, 0)
+	if missing > 0 || d.unread() == 0 {
+		d.lyingSince = now
+	}
+	d.append(copied-d.copied, true)
+	d.copied = copied
+	d.grow(now, ready-d.total())
+
+	gone := min(missing, d.dip)
+	own := now.Before(d.excuseUntil)
+	switch {
+	case own:
+		gone = missing
+	case now.Before(d.staleUntil):
+		gone = 0
+	}
+	d.dip = missing - gone
+	d.departed += d.removeHead(gone)
+	if own {
+		return false
+	}
+
+	d.removed += gone
+	return gone > 0
+}
+
+func (d *depth) grow(now time.Time, by int) {
+	if by > 0 && now.Before(d.returnsUntil) {
+		returned := min(max(by-d.unseen, 0), d.departed)
+		d.departed -= returned
+		d.unseen = max(d.unseen-by, 0)
+		d.prependStored(returned)
+		by -= returned
+	}
+	d.append(by, false)
+}
+
+// read takes in a pass. Beside a consumer, only the next count can tell how many messages are left.
+func (d *depth) read(e Ended, copied int, shared bool) {
+	if shared {
+		e.Read = min(e.Read, d.total())
+	} else {
+		d.copied += min(e.AlsoCopied, copied-d.copied)
+		d.dip = 0
+	}
+
+	d.removeHead(e.Read)
+	if !shared && e.Unread == 0 {
+		d.runs = nil
+	}
+	d.prependStored(e.Read)
+}
+
+func (d *depth) append(messages int, stored bool) {
+	const mostRuns = 1000
+
+	switch last := len(d.runs) - 1; {
+	case messages <= 0:
+	case last >= 0 && d.runs[last].stored == stored:
+		d.runs[last].messages += messages
+	case last >= mostRuns: // keeps the sums, and loses some of the order
+		d.runs[last-1].messages += messages
+	default:
+		d.runs = append(d.runs, run{messages, stored})
+	}
+}
+
+func (d *depth) prependStored(messages int) {
+	rest := d.runs
+	d.runs = nil
+	d.append(messages, true)
+	for _, r := range rest {
+		d.append(r.messages, r.stored)
+	}
+}
+
+// removeHead returns how many of the removed messages were stored.
+func (d *depth) removeHead(messages int) (stored int) {
+	for messages > 0 && len(d.runs) > 0 {
+		head := &d.runs[0]
+		n := min(messages, head.messages)
+		messages -= n
+		head.messages -= n
+		if head.stored {
+			stored += n
+		}
+		if head.messages == 0 {
+			d.runs = d.runs[1:]
+		}
+	}
+	return stored
+}

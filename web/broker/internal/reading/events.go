@@ -1,0 +1,150 @@
+// Package reading decides when a queue is read, and what is known to be missing afterwards. Events and the time go
+// in, and commands come out: it has no lock, clock or connection.
+//
+//   - events.go: what goes in and what comes out
+//   - machine.go: when a queue is read
+//   - pass.go: when a pass ends
+//   - depth.go: which of the ready messages are stored
+//   - use.go: whether an application uses the queue
+//   - audit.go: whether the broker's statistics account for every message
+//   - sampling.go: when samples are taken
+//   - twins.go: whether a delivery is of a new message
+//   - view.go: the result, for the status
+package reading
+
+import (
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
+
+// CountEvery is how often a Machine expects a Count. AMQP announces neither consumers nor messages.
+const CountEvery = 500 * time.Millisecond
+
+// Style is how the user wants a queue to be read.
+type Style uint8
+
+// The styles.
+const (
+	Follow    Style = iota // copy the arrivals, and read the backlog in passes
+	HoldAlone              // hold the messages while the queue has no consumer, and otherwise follow
+	Peek                   // hold them, and sample while they would expire beside a consumer
+	CopyOnly               // copy the arrivals, and touch the queue only for a requested sample
+)
+
+// Options are fixed for the life of a Machine.
+type Options struct {
+	Style Style
+	// Asks is set if a person can answer questions, and SharedAccepted if a queue in use may be read without one.
+	Asks, SharedAccepted bool
+	// Samples take at most SampleBudget deliveries in each Cycle, and are SamplePause apart.
+	SampleBudget       int
+	Cycle, SamplePause time.Duration
+}
+
+// Event is a Count, Facts, Arrivals, Statistics, Ended, Suspended or Request.
+type Event interface {
+	apply(*Machine, time.Time) Command
+}
+
+// Count is the queue's answer to a passive declare.
+type Count struct {
+	Ready, Consumers int
+	// AtLimit is set if a new message would push the oldest one out.
+	AtLimit bool
+	// After CatchUp, the same count is given again with one of these.
+	CaughtUp, Behind bool
+}
+
+// Facts is what reading the queue would do.
+type Facts struct {
+	// Refused is set if the preflight check forbids it.
+	Refused bool
+	// Counted is set if a requeue counts as a delivery or may, and Spends if it is known to.
+	Counted, Spends bool
+	// MayDelay is set if it may start a retry delay.
+	MayDelay bool
+	// NoRepeat is a clause on why only the first read may be unasked; empty if there is no such reason.
+	NoRepeat string
+	// Uncountable is set if neither AMQP nor the management API tells the depth.
+	Uncountable bool
+	// TTL is the shortest lifetime of its messages so far, or NoTTL.
+	TTL time.Duration
+}
+
+// Arrivals is the state of the private queue, and the source's totals.
+type Arrivals struct {
+	// Queue names the private queue. It is empty while there is none.
+	Queue string
+	// Bindings were copied, and Skipped were not.
+	Bindings, Skipped int
+	// Traceable is set if it is bound to the firehose, and Tracing if that is known to be on at some node.
+	Traceable, Tracing bool
+	// UncopiedRetries is set if dead letters can come through the default exchange. They do not count as published.
+	UncopiedRetries bool
+
+	Copies, Traces int // received
+	Copied         int // the copies that were new
+	Stored         int // by any route
+}
+
+// Statistics is one response of the management API. Its counters lag by seconds.
+type Statistics struct {
+	// Asked is when the request was sent, and Queue names the private queue of that time.
+	Asked time.Time
+	Queue string
+	// Collected is false without a metrics collector, and in a queue's first seconds.
+	Answered, Collected bool
+
+	Published, FirstDelivered, Acked int
+	// Copied counts what was published to the private queue. Named and Default count what was published through the
+	// copied exchanges and the default exchange, to any queue; they are valid if Exchanges is set.
+	Copied, Named, Default int
+	Exchanges              bool
+
+	Rate    float64 // of messages through the queue
+	Unacked int
+	// WorkerNodes are the nodes that its consumers are connected to, other than headerglass.
+	WorkerNodes []string
+
+	// In the last minute: a message was acknowledged, basic.get found nothing so many times, and basic.get took
+	// messages in so many intervals.
+	RecentAck               bool
+	EmptyGets, GetIntervals int
+}
+
+// Ended is the result of the read that the Machine has commanded.
+type Ended struct {
+	Read, Unread, HeldElsewhere int
+	// AlsoCopied counts the messages that were read, and copied since the command.
+	AlsoCopied int
+	End        source.PassEnd
+	Took       time.Duration
+	// Postponed is set if nothing was read, because the Facts had changed.
+	Postponed bool
+}
+
+// Suspended is true while an action of this explorer has the queue.
+type Suspended bool
+
+// Request is what a user asks for.
+type Request source.PeekAction
+
+// Verb is the kind of a Command.
+type Verb uint8
+
+// The verbs. Read, Sample and Hold come only in response to a Count, and are answered by Ended.
+const (
+	Wait      Verb = iota
+	CatchUp        // store what the private queue has, and repeat the Count
+	Read           // one pass over the ready messages
+	Sample         // one pass that competes for arrivals
+	Hold           // keep the messages unacked, until a consumer comes
+	Interrupt      // end the pass or the hold
+)
+
+// Command is what to do next.
+type Command struct {
+	Verb Verb
+	Plan Plan // of Read and Sample
+}

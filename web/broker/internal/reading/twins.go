@@ -1,0 +1,52 @@
+package reading
+
+// Route is how a message has reached the explorer.
+type Route uint8
+
+// The routes.
+const (
+	ByPass Route = iota
+	ByCopy
+	ByTrace
+)
+
+// Twins counts the messages that have one fingerprint.
+//
+// A message has no identity but its bytes, and a publisher may send the same bytes all day, so what looks familiar
+// cannot simply be skipped. But each message is copied at most once, has one first delivery, and comes once in a
+// pass. Each of those counts is therefore a lower bound, and the highest is how many messages to store.
+type Twins struct{ Stored, Copies, Firsts, InPass uint32 }
+
+// Add counts a delivery, and reports whether it proves one more message. first is false for a redelivery, and for a
+// delivery that is also traced.
+func (t *Twins) Add(route Route, first bool) (isNew bool) {
+	switch {
+	case route == ByCopy:
+		t.Copies++
+	case first:
+		t.Firsts++
+	}
+	if route == ByPass {
+		t.InPass++
+	}
+
+	isNew = max(t.Copies, t.Firsts, t.InPass, 1) > t.Stored
+	if isNew {
+		t.Stored++
+	}
+	return isNew
+}
+
+// Settle is called after a pass that had these messages, once the private queue has caught up. Neither a copy nor
+// a first delivery of them is still to come.
+func (t *Twins) Settle() {
+	t.Copies = t.Stored
+	t.Firsts = max(t.Firsts, t.InPass)
+}
+
+// DropOldest forgets one message, which must have been stored.
+func (t *Twins) DropOldest() {
+	t.Stored--
+	t.Copies = max(t.Copies, 1) - 1
+	t.Firsts = max(t.Firsts, 1) - 1
+}

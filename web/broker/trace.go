@@ -1,0 +1,137 @@
+package broker
+
+import (
+	"slices"
+	"strings"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/shellword"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+const traceExchange = "amq.rabbitmq.trace"
+
+// traceKey is the routing key under which RabbitMQ's firehose publishes a queue's deliveries.
+func traceKey(queue string) string { return "deliver." + queue }
+
+// whyNoTrace says in a sentence why a queue's deliveries cannot be had from the firehose, or returns "".
+func whyNoTrace(b source.Broker, queue string) string {
+	const longestKey = 255
+	words := strings.Split(queue, ".")
+	switch {
+	case b.Product != source.RabbitMQ:
+		return "Only RabbitMQ can trace deliveries."
+	case len(traceKey(queue)) > longestKey:
+		return "The queue's name is too long for tracing."
+	case slices.Contains(words, "*"), slices.Contains(words, "#"):
+		return "The queue's name has a wildcard, so tracing would also show other queues."
+	}
+	return ""
+}
+
+// tracingCrashes reports whether tracing ends the channel that sends a direct reply.
+func tracingCrashes(version string) bool {
+	return slices.Contains([]string{"3.13.0", "3.13.1", "3.13.2", "3.13.3", "3.13.4"}, version)
+}
+
+// traceCommands returns the rabbitmqctl lines for the workers' nodes, or one without a node if those are unknown.
+func traceCommands(verb, vhost string, nodes []string) (lines []string) {
+	command := verb + " -p " + shellword.Literal(vhost)
+	for _, node := range nodes {
+		if node == "" {
+			return traceCommands(verb, vhost, nil)
+		}
+		lines = append(lines, "rabbitmqctl "+command+" -n "+shellword.Literal(node))
+	}
+	if len(lines) == 0 {
+		return []string{"rabbitmqctl " + command}
+	}
+	return lines
+}
+
+// startTrace binds the copy of a queue to the firehose, which is silent until somebody switches it on. A refusal
+// closes the channel, so this comes before the subscription.
+func (k *copier) startTrace() *Error {
+	s := k.s
+	if k.noTrace = whyNoTrace(s.broker(), k.cfg.Queue); k.noTrace != "" || k.cfg.sharesWith == nil {
+		return nil
+	}
+
+	err := s.ch.QueueBind(s.queue, traceKey(k.cfg.Queue), traceExchange, false, nil)
+	switch {
+	case err == nil:
+		k.traceBound = true
+		k.syncTrace()
+		return nil
+	case s.conn.IsClosed():
+		return s.explain(err)
+	}
+	k.noTrace = "Tracing would show them, but this user may not read the exchange " + traceExchange + "."
+	return s.open()
+}
+
+// syncTrace binds or unbinds the firehose, as the queue's reader wants it. The session learns of a failure anyway.
+func (k *copier) syncTrace() {
+	if k == nil || k.cfg.sharesWith == nil || k.noTrace != "" {
+		return
+	}
+
+	_ = k.onMainChannel(func(ch *amqp.Channel) error {
+		wanted := !k.cfg.sharesWith.tracePaused.Load() && !k.ending.Load()
+		if wanted == k.traceBound || k.s.leaving.Load() {
+			return nil
+		}
+		k.traceBound = wanted
+		if wanted {
+			return ch.QueueBind(k.s.queue, traceKey(k.cfg.Queue), traceExchange, false, nil)
+		}
+		return ch.QueueUnbind(k.s.queue, traceKey(k.cfg.Queue), traceExchange, nil)
+	})
+}
+
+// pauseTrace keeps our own deliveries out of the private queue, which they could overflow. Telling them by their
+// connection's name fails behind NAT.
+func (f *follower) pauseTrace(paused bool) {
+	f.c.tracePaused.Store(paused)
+	if k := f.copier(); k != nil {
+		k.syncTrace()
+	}
+}
+
+// withoutTrace pauses the trace until resume. A worker's deliveries in that time are a gap, unless they are copied.
+func (f *follower) withoutTrace() (resume func()) {
+	since := f.c.now()
+	f.pauseTrace(true)
+
+	return func() {
+		f.pauseTrace(false)
+		if totals := f.c.delivered.seen.arrivalTotals(); totals.Traces > totals.Copies && f.view().Shared {
+			f.arrivals.status.gapSince(since)
+		}
+	}
+}
+
+// traceUnwrapper turns the traces of one queue into the deliveries that its workers got.
+type traceUnwrapper struct {
+	key       string
+	tag       []byte
+	unwrapper archive.Unwrapper
+	delivery  wire.Delivery
+}
+
+// unwrap returns any other delivery as it is. u may be nil.
+func (u *traceUnwrapper) unwrap(d *wire.Delivery) *wire.Delivery {
+	if u == nil || string(d.Exchange) != traceExchange || string(d.RoutingKey) != u.key {
+		return d
+	}
+
+	var ok bool
+	if u.delivery, ok = u.unwrapper.Delivery(d); !ok {
+		return d
+	}
+	u.delivery.ConsumerTag = u.tag
+	return &u.delivery
+}
