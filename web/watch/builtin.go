@@ -35,7 +35,7 @@ func (f *follower) ask(w *Watcher) {
 	snap := f.memos.Snapshot().Snapshot
 	grown, kinds := f.dead.grown(status), f.kinds.count(snap)
 	queue := status.Queue
-	if status.CopiesQueue() {
+	if status.Following != nil {
 		queue = status.Name
 	}
 	if grown > 0 && (!ofDeadLetters(snap) || passesOn(snap, queue)) {

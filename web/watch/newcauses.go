@@ -81,7 +81,7 @@ func (w *Watcher) countNewCauses(ctx context.Context, due bool) {
 		if f.backlog.read || f.source.Appeared {
 			last = f.source.Archive.Snapshot().Last()
 		}
-		if due || last > f.backlog.end {
+		if due || last > f.backlog.end || (f.backlog.copies && !f.backlog.loading) {
 			w.groupUpTo(ctx, f, last)
 		}
 		loading = loading || f.backlog.loading || f.grouped < f.backlog.end
@@ -107,12 +107,17 @@ func (w *Watcher) groupUpTo(ctx context.Context, f *follower, last uint64) {
 
 		end := batchEnd(snap, f.grouped, last)
 		old := f.grouped < f.backlog.end
+		var copied map[query.Cause]*query.CauseGroup
 		if old {
 			end = min(end, f.backlog.end)
+			if filter := f.copiesIn(snap, end); filter != "" {
+				copied = w.causesOf(ctx, f, snap, end, filter)
+			}
 		}
 
-		for cause, g := range w.causesOf(ctx, f, snap, end) {
-			if old || (f.source.Appeared && g.First.Before(w.started.Truncate(time.Second))) {
+		for cause, g := range w.causesOf(ctx, f, snap, end, "") {
+			onlyCopied := copied[cause] != nil && copied[cause].Count == g.Count
+			if (old && !onlyCopied) || (f.source.Appeared && g.First.Before(w.started.Truncate(time.Second))) {
 				n.learn(cause.ID, time.Time{})
 			} else {
 				n.counted[f.name] += n.add(cause, g.Count, f.name, began)
@@ -131,15 +136,15 @@ func batchEnd(snap archive.Snapshot, after, last uint64) uint64 {
 	return end
 }
 
-// causesOf groups the messages after f.grouped, up to last. It takes no query slot, so that users cannot hold it up.
-func (w *Watcher) causesOf(ctx context.Context, f *follower, snap archive.Snapshot, last uint64) map[query.Cause]*query.CauseGroup {
+// causesOf groups the matches after f.grouped, up to last. It takes no query slot, so that users cannot hold it up.
+func (w *Watcher) causesOf(ctx context.Context, f *follower, snap archive.Snapshot, last uint64, filter string) map[query.Cause]*query.CauseGroup {
 	f.compile(w)
-	everything, _ := query.Compile("")
+	compiled, _ := query.Compile(filter) // it is valid
 	request := query.PageRequest{
 		After: f.grouped, Before: last + 1, Dialect: f.dialect, ArchiveDialect: f.source.Archive.Dialect(),
 	}
 
-	found, err := query.Parts{{Filter: everything, Snapshot: snap, Request: request}}.Causes(ctx, nil, query.Axis{}, groupingBatch)
+	found, err := query.Parts{{Filter: compiled, Snapshot: snap, Request: request}}.Causes(ctx, nil, query.Axis{}, groupingBatch)
 	if err != nil && ctx.Err() == nil {
 		w.cfg.Logger.Warn("some messages cannot be checked for new causes", "source", f.name, "error", err)
 	}
