@@ -64,7 +64,7 @@ func awaitRelease(ctx context.Context, m *member) error {
 	timeout := time.After(time.Minute)
 	for {
 		status := m.Status()
-		holdsNothing := status.Mode == source.Copy || status.Sampling != nil
+		holdsNothing := status.Following != nil // Suspend has waited for its pass
 		if holdsNothing || status.Released || status.Scan.Asking || status.State == source.Stopped || status.State == source.Ended {
 			return nil
 		}
