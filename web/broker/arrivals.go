@@ -69,6 +69,10 @@ func (f *follower) newArrivals() (*Consumer, error) {
 
 	arrivals.dialer.Reach = f.c.dialer.Reach
 	arrivals.management = f.c.management
+	stored := cfg.Archive.Snapshot()
+	if last, err := stored.Get(stored.Last()); err == nil && f.adaptive() { // a history lacks the time between two runs
+		arrivals.status.unboundSince(time.Unix(0, last.ReceivedUnixNano()))
+	}
 	f.arrivals = arrivals
 	return arrivals, nil
 }

@@ -147,6 +147,8 @@ type Config struct {
 	// ExitOnError makes Run return the first error instead of trying again.
 	ExitOnError bool
 
+	ungathered bool // for tests in virtual time, where a sleep under a mutex stops the clock
+
 	sharesWith *Consumer // of a private queue: the reader of the queue, which has loaded the history
 	// traceSuffices lets the copy of a queue run although none of its bindings can be copied.
 	traceSuffices bool

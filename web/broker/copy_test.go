@@ -174,5 +174,5 @@ func TestNodeCompatUnaskedCopySaysWhyItCannotCopy(t *testing.T) {
 	}
 
 	r, _ := checked(t, c.queueCopy("unbound"), "")
-	r.untilNote(t, "only to the default exchange")
+	r.untilNote(t, "default exchange, which cannot be copied")
 }

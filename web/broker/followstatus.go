@@ -38,6 +38,9 @@ func (f *follower) status() source.Status {
 	}
 
 	s.Following = &source.Following{InUse: v.InUse, Unverified: v.Unverified}
+	if s.State == source.Connecting || s.State == source.Reconnecting {
+		s.Following.Unverified = "There is no connection to the broker."
+	}
 	s.Sampling = v.Sampling
 	readable := s.State.Ready() && !v.Suspended && (f.refusal == nil || askable || f.style == reading.CopyOnly)
 	s.Scan = source.Scan{Asking: asking && readable, SampleOffered: readable && v.Shared && !v.SamplePending}

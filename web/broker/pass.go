@@ -162,7 +162,9 @@ func (s *session) countInPass(ctx context.Context, waiting func(queueCounts)) (*
 		s.c.status.observed(observation{ready: counts.ready, others: counts.others})
 		grew := counts.others == 0 && !s.plan.Brief && s.scan(ctx, max(counts.ready, s.plan.Messages-before), 0)
 		if done || counts.ready == 0 || (s.windowFull() && !grew) {
-			s.unacked.advance(counts.ready, s.sink.held())
+			if s.sink.held() > s.unacked.held { // later deliveries would seem to explain an earlier surplus
+				s.unacked.suspected = 0
+			}
 			s.countUnacked(ctx, counts.others)
 		}
 	}

@@ -58,7 +58,7 @@ func (c *Consumer) connect(ctx context.Context, s *sink) (connection, *Error) {
 	conn, _, failed := c.dialer.Dial(ctx, func(raw *dial.Socket) io.ReadWriteCloser {
 		tap := wire.TapConfig{Sink: s, Now: c.now, Stall: raw.LimitWrites(), Gets: c.holder != nil}
 		var socket net.Conn = &gathering{Socket: raw, sink: s}
-		if c.cfg.Shared != nil { // a backlog arrives in bulk anyway
+		if c.cfg.Shared != nil || c.cfg.ungathered { // a backlog arrives in bulk anyway
 			socket = raw
 		}
 		if opened.sinks != nil {
