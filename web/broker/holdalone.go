@@ -2,6 +2,7 @@ package broker
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -85,5 +86,5 @@ func (s *session) hidesWaitingConsumers() bool {
 	const argument = "x-single-active-consumer"
 	walk := newArgumentWalk(s.conn, s.queue, s.facts.queue.Type)
 	_ = walk.learn(argument) // a lost connection shows at the next call
-	return walk.values[argument] == true
+	return fmt.Sprint(walk.values[argument]) == "true" // the reply may lack the type
 }
