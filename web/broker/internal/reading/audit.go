@@ -20,6 +20,8 @@ type audit struct {
 
 	first, latest  Statistics
 	tracedFromOpen bool
+	tracePaused    bool // by a pass
+	blurred        bool // a part of the early surplus is taken for the backlog, and may hide as many messages
 	late           bool // the first request has failed, so the counters do not cover the opening
 	settled        bool // the early surplus is final
 	early, excused int
@@ -94,11 +96,15 @@ func (a *audit) compare(now time.Time, arrivals Arrivals, uncopied, unread int) 
 	seen := a.seen(arrivals)
 	copies := arrivals.Copies - a.base.Copies
 	readOrTraced := max(seen-copies, 0)
-	a.lost = readOrTraced+unread+a.held < a.backlog+a.stuck
 
 	// The rest of the early surplus may have been in the queue at opening. The deliveries decide that below.
 	inBacklog := min(a.early-a.excused, a.backlog+a.first.Unacked)
-	shortfall := uncopied - a.excused - inBacklog - max(readOrTraced-a.backlog, 0)
+	a.blurred = inBacklog > 0
+	later := uncopied - a.excused - inBacklog
+	// While a worker takes unread messages, some count both as unread and as traced. That must not hide a loss.
+	a.lost = readOrTraced+unread+a.held < a.backlog+a.stuck+max(later, 0) || (a.lost && unread > 0)
+
+	shortfall := later - max(readOrTraced-a.backlog, 0)
 	if a.tracedFromOpen || !a.tracedAt.IsZero() {
 		shortfall -= unread // they will be traced
 	}
@@ -109,7 +115,7 @@ func (a *audit) compare(now time.Time, arrivals Arrivals, uncopied, unread int) 
 	}
 	certain := a.bypassed > 0 || (shortfall > 0 && copies == 0)
 
-	if (arrivals.UncopiedRetries || inBacklog > 0) && !a.fullyTraced() {
+	if (arrivals.UncopiedRetries || a.blurred) && !a.fullyTraced() {
 		unseen := a.latest.FirstDelivered - a.first.FirstDelivered - seen
 		certain = certain || unseen > a.backlog+a.stuck+a.early+int(a.first.Rate*statisticsLag.Seconds())
 		shortfall = max(shortfall, unseen)
@@ -135,6 +141,12 @@ func (a *audit) countHeld(s Statistics, delivered int) {
 	}
 }
 
+// mayHaveReturned is given the unread messages of a queue without consumers. Reading those that were unacked at the
+// opening must not make up for later ones that pass unseen.
+func (a *audit) mayHaveReturned(unread int) {
+	a.stuck = max(a.stuck, min(unread, a.held, a.first.Unacked))
+}
+
 func (a *audit) excuse(s Statistics, arrivals Arrivals, copies, reported int) {
 	if a.fullyTraced() {
 		a.excused = a.early
@@ -154,7 +166,7 @@ func (a *audit) excuse(s Statistics, arrivals Arrivals, copies, reported int) {
 // fullyTraced reports whether every worker's node has traced since the opening. Traces cross nodes, so with workers
 // on several nodes their arrival proves nothing.
 func (a *audit) fullyTraced() bool {
-	return a.tracedFromOpen && !a.tracedAt.IsZero() && len(a.latest.WorkerNodes) <= 1
+	return a.tracedFromOpen && !a.tracePaused && !a.tracedAt.IsZero() && len(a.latest.WorkerNodes) <= 1
 }
 
 // bypassing reports whether messages have passed unseen, and traces have not begun to arrive since.

@@ -22,6 +22,7 @@ type depth struct {
 	// When a consumer leaves, its unacked messages return: first the unseen ones, then up to departed stored ones.
 	returnsUntil     time.Time
 	unseen, departed int
+	presumed         int // at the head, taken for such stored ones; they may be arrivals
 }
 
 type run struct {
@@ -84,6 +85,7 @@ func (d *depth) grow(now time.Time, by int) {
 	if by > 0 && now.Before(d.returnsUntil) {
 		returned := min(max(by-d.unseen, 0), d.departed)
 		d.departed -= returned
+		d.presumed += returned
 		d.unseen = max(d.unseen-by, 0)
 		d.prependStored(returned)
 		by -= returned
@@ -132,6 +134,7 @@ func (d *depth) prependStored(messages int) {
 
 // removeHead returns how many of the removed messages were stored.
 func (d *depth) removeHead(messages int) (stored int) {
+	d.presumed = max(d.presumed-messages, 0)
 	for messages > 0 && len(d.runs) > 0 {
 		head := &d.runs[0]
 		n := min(messages, head.messages)

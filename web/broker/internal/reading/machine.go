@@ -76,8 +76,10 @@ func (f Facts) apply(m *Machine, _ time.Time) Command {
 func (a Arrivals) apply(m *Machine, now time.Time) Command {
 	before := m.arrivals
 	m.arrivals = a
-	if a.Queue != "" && a.Queue != before.Queue && m.audit.started() {
-		m.audit.restart(before, m.depth.total(), m.depth.unread())
+	if a.Queue != "" && a.Queue != before.Queue {
+		if m.audit.started() {
+			m.audit.restart(before, m.depth.total(), m.depth.unread())
+		}
 		m.want = max(m.want, wantCheck)
 	}
 	if a.Traces > before.Traces {
@@ -91,8 +93,13 @@ func (s Statistics) apply(m *Machine, now time.Time) Command {
 		s.Unacked = m.audit.held // the count may include our own
 	}
 	m.use.statistics(now, s)
+
+	ready := m.depth.total()
+	if !m.shared() { // what was copied since the last count is ready too
+		ready = m.depth.expected(m.arrivals.Copied)
+	}
 	if s.Queue == m.arrivals.Queue {
-		m.audit.observe(now, s, m.arrivals, m.depth.total(), m.depth.unread())
+		m.audit.observe(now, s, m.arrivals, ready, m.depth.unread())
 	}
 	return Command{}
 }
@@ -173,6 +180,9 @@ func (c Count) apply(m *Machine, now time.Time) Command {
 
 	command := m.decide(now)
 	m.doing = command.Verb
+	if command.Verb == Read && command.Plan.Messages > 0 {
+		m.audit.tracePaused = true
+	}
 	return command
 }
 
@@ -198,6 +208,8 @@ func (m *Machine) takeCount(now time.Time, c Count) {
 	}
 	if opening {
 		m.audit.backlog = m.depth.unread()
+	} else if c.Consumers == 0 {
+		m.audit.mayHaveReturned(m.depth.unread())
 	}
 	m.backlogRead = m.backlogRead || (m.depth.unread() == 0 && m.audit.held == 0)
 }

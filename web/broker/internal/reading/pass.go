@@ -73,6 +73,7 @@ type Pass struct {
 	plan       Plan
 	target     int
 	extensions int
+	contested  bool // another client has held messages
 
 	began, firstAt, progressAt, countedAt time.Time
 	progress                              Progress
@@ -132,6 +133,7 @@ func (p *Pass) counted(now time.Time, c PassCount) source.PassEnd {
 	arrived := p.progress.Messages
 	current := c.Before == arrived
 	quiet := now.Sub(p.progressAt)
+	p.contested = p.contested || (c.Contested && arrived >= p.target)
 	switch {
 	case p.plan.Sample:
 	case quiet >= p.plan.Timeout:
@@ -140,7 +142,7 @@ func (p *Pass) counted(now time.Time, c PassCount) source.PassEnd {
 	case c.Others > 0 && !p.plan.Shared:
 		return source.PassConsumer
 	case !current:
-	case arrived >= p.target && c.Ready > 0 && !p.plan.Shared && p.extensions < mostExtensions:
+	case arrived >= p.target && c.Ready > 0 && c.Others == 0 && !p.plan.Brief && p.extensions < mostExtensions:
 		// The first count was stale, another reader has requeued, or these are arrivals.
 		p.extensions++
 		p.target = arrived + c.Ready
@@ -181,6 +183,8 @@ func (p *Pass) Result(end source.PassEnd, read int) Ended {
 	switch {
 	case p.plan.Sample, p.plan.Uncounted:
 		result.Unread = 0
+	case end == source.PassWhole && p.contested: // what is ready may have returned, and not be new
+		result.Unread = p.count.Ready
 	case end != source.PassSilence:
 	case read >= p.target && p.count.Before >= 0:
 		result.End = source.PassWhole

@@ -95,6 +95,8 @@ func (m *Machine) doubt() string {
 		return "The copy is behind the queue."
 	case m.shared() && !m.inUse():
 		return "Another client is reading the queue."
+	case m.depth.presumed > 0 && m.audit.blurred:
+		return "The queue grew when a worker left, and nothing shows whether those messages are new."
 	case m.shared():
 		return m.audit.doubt(m.arrivals)
 	case m.depth.unread() > m.count.Ready:
