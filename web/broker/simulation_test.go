@@ -1,0 +1,164 @@
+package broker
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"time"
+)
+
+var (
+	simSeed      = flag.Uint64("seed", 0, "the first seed of TestSimulation")
+	simHistories = flag.Uint64("histories", 100, "how many seeds TestSimulation runs")
+)
+
+// TestSimulation runs seeded histories, and checks the invariants ten times in each virtual second. A seed fixes the
+// steps and their times, but not the order of goroutines within one instant.
+func TestSimulation(t *testing.T) {
+	for i := range *simHistories {
+		simulateSeed(t, *simSeed+i)
+	}
+}
+
+// TestSimulation_RareHistories has seeds that have found a bug. A change to simDice gives them other histories.
+func TestSimulation_RareHistories(t *testing.T) {
+	for _, seed := range []uint64{343, 714, 839, 867, 1158, 1419} {
+		simulateSeed(t, seed)
+	}
+}
+
+func simulateSeed(t *testing.T, seed uint64) {
+	t.Run(fmt.Sprint(seed), func(t *testing.T) {
+		dice := simDice{rand.New(rand.NewPCG(seed, 0))} // #nosec G404 -- seeded on purpose
+		simulate(t, dice.setup(), simPick(dice, simAsking, simAsking, simScripted, simSnapshot), dice.history)
+	})
+}
+
+type simDice struct{ *rand.Rand }
+
+func simPick[T any](dice simDice, choices ...T) T { return choices[dice.IntN(len(choices))] }
+
+func (d simDice) oneIn(n int) bool { return d.IntN(n) == 0 }
+
+// upTo is hardly ever a round time, so that a step does not race with one of the reader's timers.
+func (d simDice) upTo(limit time.Duration) time.Duration {
+	return 1 + time.Duration(d.Int64N(int64(limit)))
+}
+
+func (d simDice) setup() simSetup {
+	return simSetup{
+		Quorum: d.oneIn(3), Unbound: d.oneIn(4), NoAPI: d.oneIn(6), NoStatistics: d.oneIn(6),
+		PublishPhase: d.upTo(simStatisticsInterval), DeliverPhase: d.upTo(simStatisticsInterval),
+	}
+}
+
+func (d simDice) faults() simFaults {
+	return simFaults{
+		Transit: simPick(d, 0, d.upTo(50*time.Millisecond), d.upTo(2*time.Second)), CopyTransit: simPick(d, 0, d.upTo(400*time.Millisecond)),
+		Stall: simPick(d, 0, 0, d.upTo(4*time.Second)), StallAfter: 30 + d.IntN(50),
+		Requeue: simPick(d, 0, d.upTo(400*time.Millisecond)),
+	}
+}
+
+func (d simDice) history(s *simulation) {
+	const steps = 10
+	used := !d.oneIn(3)
+	exchanges := simPick(d, []string{simExchange}, []string{""}, []string{simExchange, ""})
+	if s.broker.Unbound {
+		exchanges = []string{""}
+	}
+
+	s.slow(d.faults())
+	s.trace(d.oneIn(3))
+	if used && d.oneIn(2) {
+		d.openAmidTraffic(s, exchanges[0])
+	} else {
+		d.openBacklog(s, simPick(d, exchanges...), used && d.oneIn(2))
+	}
+
+	for range steps {
+		s.wait(d.upTo(simPick(d, 100*time.Millisecond, 2*time.Second, 15*time.Second)))
+		if used && d.oneIn(3) {
+			d.use(s)
+		} else {
+			d.disturb(s, simPick(d, exchanges...))
+		}
+	}
+
+	s.slow(simFaults{})
+	s.wait(simSettle)
+	if !used && s.kind != simSnapshot {
+		s.becomesComplete()
+	}
+}
+
+func (s *simulation) becomesComplete() {
+	if s.counted {
+		s.consent()
+	}
+	// After a slow pass the reader rests nine times as long.
+	for end := time.Now().Add(10 * simLongestHold); s.coverage.Why != "" && !s.t.Failed() && time.Now().Before(end); {
+		s.wait(time.Second)
+	}
+	s.wait(time.Second)
+	s.expectComplete()
+}
+
+// openAmidTraffic usually leads to a complete answer, which the next steps can then prove wrong.
+func (d simDice) openAmidTraffic(s *simulation, exchange string) {
+	s.subscribe(10, d.upTo(10*time.Millisecond))
+	pace := d.upTo(time.Second)
+	s.trickle(exchange, d.IntN(30), pace)
+	s.open()
+	s.trickle(exchange, d.IntN(50), pace)
+}
+
+func (d simDice) openBacklog(s *simulation, exchange string, worked bool) {
+	s.publish(exchange, simPick(d, 0, 1, d.IntN(100)))
+	if worked {
+		d.startWorker(s)
+	}
+	s.wait(d.upTo(20 * time.Second))
+	s.open()
+}
+
+func (d simDice) startWorker(s *simulation) {
+	job := simPick(d, d.upTo(10*time.Millisecond), d.upTo(time.Second), simStuck)
+	if d.oneIn(3) {
+		s.poll(simPick(d, 1, 1, 20), job)
+	} else {
+		s.subscribe(simPick(d, 1, 10, 250), job)
+	}
+}
+
+// use is a step that only a queue in use has.
+func (d simDice) use(s *simulation) {
+	switch {
+	case d.oneIn(8):
+		s.purge()
+	case d.oneIn(4):
+		s.consent()
+	case s.worker != nil:
+		s.stopWorker()
+	default:
+		d.startWorker(s)
+	}
+}
+
+func (d simDice) disturb(s *simulation, exchange string) {
+	switch n := simPick(d, 1, 1+d.IntN(20)); d.IntN(12) {
+	case 0:
+		s.disconnect(d.upTo(5 * time.Second))
+	case 1:
+		s.trace(d.oneIn(2))
+	case 2:
+		s.slow(d.faults())
+	case 3, 4:
+		s.publishDuringCount(exchange, n)
+	case 5, 6, 7:
+		s.trickle(exchange, n, d.upTo(500*time.Millisecond))
+	default:
+		s.publish(exchange, n)
+	}
+}

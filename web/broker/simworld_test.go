@@ -1,0 +1,219 @@
+package broker
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
+
+// simReader is a way to open the queue.
+type simReader string
+
+const (
+	simAsking   simReader = "asking"
+	simScripted simReader = "scripted" // it cannot ask
+	simSnapshot simReader = "snapshot"
+)
+
+// simulation runs the real Consumer against a simBroker in virtual time. Its methods are the steps of a history.
+type simulation struct {
+	t      *testing.T
+	broker *simBroker
+	kind   simReader
+	began  time.Time
+
+	reader  *Consumer // nil until open
+	archive *archive.Archive
+	stop    func()
+
+	// The broker's mu guards the rest.
+	log     []string
+	broken  bool
+	counted bool // a lost connection has cost a delivery, so the reader reads again only on request
+	worker  *simWorker
+	simEvidence
+}
+
+func simulate(t *testing.T, setup simSetup, kind simReader, history func(*simulation)) {
+	synctest.Test(t, func(t *testing.T) {
+		b := &simBroker{simSetup: setup, queue: newSimQueue(simQueueName, nil)}
+		if !setup.Unbound {
+			b.queue.bindings[simBinding{simExchange, simKey}] = true
+		}
+		s := &simulation{t: t, broker: b, kind: kind, began: time.Now(), stop: func() {}}
+		s.stored = map[string]bool{}
+		b.fail = s.fail
+		b.onRead = s.checkConsent
+
+		defer s.end()
+		history(s)
+	})
+}
+
+// note adds to the log, which a failure prints. It needs mu.
+func (s *simulation) note(format string, args ...any) {
+	s.log = append(s.log, fmt.Sprintf("%7.2f  ", time.Since(s.began).Seconds())+fmt.Sprintf(format, args...))
+}
+
+// fail reports the first broken invariant. It needs mu.
+func (s *simulation) fail(format string, args ...any) {
+	if !s.broken {
+		s.note("BROKEN: "+format, args...)
+		s.t.Errorf("%s reader, %+v\n%s", s.kind, s.broker.simSetup, strings.Join(s.log, "\n"))
+	}
+	s.broken = true
+}
+
+func (s *simulation) step(change func(), format string, args ...any) {
+	s.broker.do(func() {
+		s.note(format, args...)
+		change()
+	})
+}
+
+// wait lets time pass, and checks the invariants meanwhile.
+func (s *simulation) wait(d time.Duration) {
+	const checkEvery = 100 * time.Millisecond
+	for ; d > 0 && !s.t.Failed(); d -= checkEvery {
+		time.Sleep(min(d, checkEvery))
+		synctest.Wait()
+		if s.reader != nil {
+			status := s.reader.Status()
+			s.broker.do(func() { s.check(status) })
+		}
+	}
+}
+
+func (s *simulation) open() {
+	s.archive = archive.New(archive.Config{})
+	cfg := Config{
+		URL: "amqp://127.0.0.1:1/", Queue: simQueueName, Archive: s.archive,
+		Adaptive: true, Asks: s.kind == simAsking, Snapshot: s.kind == simSnapshot, ungathered: true,
+	}
+	if !s.broker.NoAPI {
+		cfg.ManagementURL = "http://127.0.0.1:1"
+	}
+	reader, err := New(cfg)
+	must(s.t, err)
+	reader.dialer.Reach = s.broker.dial
+	if reader.management != nil {
+		reader.management.client.Transport = s.broker
+	}
+
+	s.step(s.noteOpening, "open")
+	ctx, cancel := context.WithCancel(s.t.Context())
+	done := make(chan error)
+	go func() { done <- reader.Run(ctx) }()
+	s.reader = reader
+	s.stop = func() {
+		cancel()
+		must(s.t, <-done)
+	}
+}
+
+func (s *simulation) end() {
+	s.stop()
+	time.Sleep(time.Second)
+	s.broker.do(func() {
+		s.broker.ended = true
+		for _, c := range s.broker.conns {
+			if !c.closed {
+				s.fail("a connection is left open")
+				c.drop()
+			}
+		}
+	})
+}
+
+func (s *simulation) publish(exchange string, n int) {
+	s.step(func() { s.broker.publish(exchange, n) }, "publish %d to %q", n, exchange)
+}
+
+// trickle publishes n messages one by one.
+func (s *simulation) trickle(exchange string, n int, every time.Duration) {
+	s.step(func() {}, "publish %d to %q, one every %s", n, exchange, every)
+	for range n {
+		s.broker.do(func() { s.broker.publish(exchange, 1) })
+		s.wait(every)
+	}
+}
+
+func (s *simulation) publishDuringCount(exchange string, n int) {
+	b := s.broker
+	s.step(func() {
+		b.duringCount = func() {
+			b.publish(exchange, n)
+			s.racedAt = time.Now()
+		}
+	}, "publish %d to %q during the next count", n, exchange)
+}
+
+func (s *simulation) subscribe(prefetch int, job time.Duration) {
+	s.stopWorker()
+	s.step(func() {
+		s.worker = s.broker.newWorker(prefetch, job)
+		s.broker.queue.consumers = append(s.broker.queue.consumers, &s.worker.simConsumer)
+	}, "a worker subscribes with prefetch %d and jobs of %s", prefetch, job)
+}
+
+func (s *simulation) poll(batch int, job time.Duration) {
+	s.stopWorker()
+	s.step(func() {
+		s.worker = s.broker.newWorker(batch, job)
+		s.worker.polls = true
+		s.worker.poll()
+	}, "a worker polls for %d at a time, with jobs of %s", batch, job)
+}
+
+func (s *simulation) stopWorker() {
+	if s.worker != nil {
+		s.step(func() {
+			s.worker.leave()
+			s.worker = nil
+		}, "the worker stops")
+	}
+}
+
+func (s *simulation) trace(on bool) { s.step(func() { s.broker.tracing = on }, "tracing: %t", on) }
+
+func (s *simulation) slow(faults simFaults) {
+	s.step(func() { s.broker.faults = faults }, "%+v", faults)
+}
+
+func (s *simulation) purge() { s.step(s.broker.purge, "purge") }
+
+// disconnect cuts the reader off. The outage goes on beside the next steps.
+func (s *simulation) disconnect(outage time.Duration) {
+	b := s.broker
+	s.step(func() {
+		b.down = true
+		s.counted = s.counted || (b.Quorum && b.queue.unacked > 0)
+		for _, c := range b.conns {
+			c.drop()
+		}
+		b.after(outage, func() { b.down = false })
+	}, "the reader is cut off for %s", outage)
+}
+
+// consent presses the button that reads the backlog, if the page has it.
+func (s *simulation) consent() {
+	synctest.Wait()
+	if f := s.reader.Status().Following; f != nil && f.ReadOffered {
+		s.step(func() { s.consents++ }, "the user asks for the backlog")
+		must(s.t, s.reader.Peek(source.ReadBacklog))
+	}
+}
+
+// stopWorkerDuringCount lets the next count overtake the requeue of what the worker holds.
+func (s *simulation) stopWorkerDuringCount() {
+	s.step(func() {
+		s.broker.duringCount = s.worker.leave
+		s.worker = nil
+	}, "the worker stops during the next count")
+}
