@@ -82,15 +82,14 @@ func TestNodeCompatBystander(t *testing.T) {
 			t.Run(fmt.Sprintf("%s/%d", way.name, next), func(t *testing.T) {
 				t.Parallel()
 				t.Logf("%+v", wired)
-				compareWithAlone(t, way, wired)
+				compareWithAlone(t, newClient(t), way, wired)
 			})
 			next++
 		}
 	}
 }
 
-func compareWithAlone(t *testing.T, way wayOfReading, wired wiring) {
-	c := newClient(t)
+func compareWithAlone(t *testing.T, c *client, way wayOfReading, wired wiring) {
 	watched := c.newWorld(t, "watched", wired)
 	cfg := Config{URL: c.url(), Queue: "watched", ManagementURL: c.node.ManagementURL()}
 	if wired.Alternate {
@@ -163,6 +162,7 @@ func copyWithBacklog(t *testing.T, w *world, cfg Config) {
 	}
 	until(t, "it copies", r.copies)
 	w.send(t, 5)
+	until(t, "the backlog is read", func() bool { return r.Status().Pass.End != "" })
 
 	want := w.routed[w.Prefetch:] // the worker holds the others
 	until(t, "the last message is shown", func() bool { return slices.Contains(r.bodies(), want[len(want)-1]) })

@@ -16,6 +16,9 @@ type wiring struct {
 	TTL             string // where it is set; empty for none
 	Alternate       bool
 	Prefetch        int
+	Worker          workerKind
+	// ViaDefault makes the publisher use the default exchange.
+	ViaDefault bool
 }
 
 // drawWiring goes through every exchange type and every place of a TTL in four consecutive seeds.
@@ -74,6 +77,9 @@ func (c *client) newWorld(t *testing.T, name string, wired wiring) *world {
 			"pattern": "^" + name + "$", "apply-to": "queues", "definition": map[string]any{"message-ttl": worldTTL},
 		})
 	}
+	if w.Worker == singleActiveWorker {
+		queueArguments["x-single-active-consumer"] = true
+	}
 	w.declare(t, name, queueArguments)
 
 	var match amqp.Table
@@ -82,7 +88,7 @@ func (c *client) newWorld(t *testing.T, name string, wired wiring) *world {
 	}
 	must(t, w.QueueBind(name, w.bindingKey(), name, false, match))
 	w.managed(t, name)
-	w.worker = w.stalledWorker(t, name, w.Prefetch)
+	w.worker = w.stalledWorkerOfKind(t, w.Worker, name, w.Prefetch)
 	return w
 }
 
@@ -117,7 +123,10 @@ func (w *world) send(t *testing.T, batches int) {
 func (w *world) sendOne(t *testing.T) *amqp.DeferredConfirmation {
 	t.Helper()
 	w.sent++
-	key := "order.new"
+	exchange, key := w.name, "order.new"
+	if w.ViaDefault {
+		exchange, key = "", w.name
+	}
 	message := amqp.Publishing{Body: []byte(strconv.Itoa(w.sent)), Headers: amqp.Table{"version": int32(2)}}
 	if w.TTL == "expiration" {
 		message.Expiration = strconv.Itoa(worldTTL)
@@ -130,7 +139,7 @@ func (w *world) sendOne(t *testing.T) *amqp.DeferredConfirmation {
 		w.routed = append(w.routed, string(message.Body))
 	}
 
-	confirm, err := w.PublishWithDeferredConfirm(w.name, key, true, false, message)
+	confirm, err := w.PublishWithDeferredConfirm(exchange, key, true, false, message)
 	must(t, err)
 	return confirm
 }

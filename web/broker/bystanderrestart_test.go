@@ -1,0 +1,138 @@
+package broker
+
+import (
+	"net/http"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/rabbittest"
+)
+
+// TestNodeCompatBystander_Restarts follows queues whose only worker restarts. It has two nodes of its own, with
+// RabbitMQ's default statistics interval. Applications and queue leaders are on the first.
+func TestNodeCompatBystander_Restarts(t *testing.T) {
+	t.Parallel()
+	options := rabbittest.Options{Config: rabbittest.DefaultStatistics}
+	rabbittest.Require(t, options.Version)
+	cluster, err := rabbittest.StartCluster(2, options)
+	must(t, err)
+	defer cluster.Stop()
+	leader, follower := cluster.Nodes[0], cluster.Nodes[1]
+	follower.Eval(t, "rabbit:await_startup().") // it listens before it counts as running, and would miss a new virtual host
+
+	// The rows mostly wait for statistics, and t.Parallel would run only one on each core.
+	var rows sync.WaitGroup
+	defer rows.Wait()
+	var creating sync.Mutex // tracing is a list of virtual hosts, which RabbitMQ rewrites without a lock
+	row := func(name string, through *rabbittest.Node, wired wiring, way wayOfReading) {
+		wired.Exchange = "direct"
+		wired.Prefetch = 10
+		read := way.read
+		way.read = func(t *testing.T, w *world, cfg Config) {
+			cfg.URL = through.URL(w.vhost)
+			cfg.Adaptive = true
+			cfg.Asks = true
+			cfg.AcceptRedeliveryCount = true // so that only the worker keeps it from reading
+			read(t, w, cfg)
+		}
+
+		rows.Go(func() {
+			t.Run(name, func(t *testing.T) {
+				compareWithAlone(t, dialTraced(t, leader, wired.ViaDefault, &creating), way, wired)
+			})
+		})
+	}
+
+	restart := wayOfReading{read: followRestart}
+	row("plain", leader, wiring{Queue: "classic"}, restart)
+	row("exclusive", leader, wiring{Queue: "classic", Worker: exclusiveWorker}, restart)
+	row("single-active", leader, wiring{Queue: "classic", Worker: singleActiveWorker}, restart)
+	row("single-active quorum", leader, wiring{Queue: "quorum", Worker: singleActiveWorker}, restart)
+	row("poller", leader, wiring{Queue: "classic", Worker: pollingWorker}, restart)
+	row("poller quorum", leader, wiring{Queue: "quorum", Worker: pollingWorker}, restart)
+	row("default exchange", leader, wiring{Queue: "classic", ViaDefault: true}, restart)
+	row("default exchange poller", leader, wiring{Queue: "classic", ViaDefault: true, Worker: pollingWorker}, restart)
+	row("follower", follower, wiring{Queue: "quorum"}, restart)
+	row("follower default exchange", follower, wiring{Queue: "quorum", ViaDefault: true}, restart)
+	row("follower backlog", follower, wiring{Queue: "quorum"}, wayOfReading{read: readBeforeTheWorkerStarts, requeues: true})
+}
+
+func dialTraced(t *testing.T, n *rabbittest.Node, tracing bool, creating *sync.Mutex) *client {
+	creating.Lock()
+	defer creating.Unlock()
+	c := &client{vhost: n.VHost(t), node: n}
+	if tracing {
+		n.Do(t, http.MethodPut, "vhosts/"+c.vhost, map[string]any{"tracing": true})
+	}
+	return c
+}
+
+func followRestart(t *testing.T, w *world, cfg Config) {
+	const downtime = 6 * time.Second // longer than the reader waits before it reads an unused queue
+	w.worker.resume()
+	if w.Worker == pollingWorker {
+		until(t, "the statistics show the poller", func() bool { return w.node.ShowsPoller(w.vhost, w.name) })
+	}
+
+	r := run(t, cfg)
+	until(t, "it knows of the worker", func() bool {
+		s := r.Status()
+		return s.Following != nil && s.Following.InUse != "" && s.Copying != nil
+	})
+	w.send(t, 5)
+	handled, _ := w.settle(t)
+
+	w.stopWorker(t)
+	w.send(t, 5)
+	leftAt := time.Now()
+	until(t, "it has counted the idle queue", func() bool { return r.Status().ObservedAt.Sub(leftAt) > downtime })
+	w.ready(t, w.name, len(w.routed)-len(handled)) // as an autoscaler sees it
+
+	w.worker.join(t, w.name, w.Prefetch)
+	w.send(t, 5)
+	r.showsInOrder(t, w.routed)
+	until(t, "it is complete", func() bool { return !r.Status().Unseen().Any() })
+	r.stopAmid(t, w)
+}
+
+func readBeforeTheWorkerStarts(t *testing.T, w *world, cfg Config) {
+	w.stopWorker(t)
+	w.send(t, 40)
+	r := run(t, cfg)
+	until(t, "it is complete", func() bool {
+		s := r.Status()
+		return s.State == source.Consuming && !s.Unseen().Any()
+	})
+	sameMessages(t, "shown when complete", r.bodies(), w.routed)
+	w.ready(t, w.name, len(w.routed))
+
+	w.worker.join(t, w.name, w.Prefetch)
+	w.send(t, 5)
+	if handled, _ := w.settle(t); !slices.Equal(handled, w.routed) {
+		t.Errorf("the worker got %v\nwant %v", handled, w.routed)
+	}
+	r.showsInOrder(t, w.routed)
+	r.stopAmid(t, w)
+}
+
+func (r *running) showsInOrder(t *testing.T, want []string) {
+	t.Helper()
+	until(t, "the last message is shown", func() bool { return slices.Contains(r.bodies(), want[len(want)-1]) })
+	if shown := r.bodies(); !slices.Equal(shown, want) {
+		t.Errorf("shown: %v\nwant %v", shown, want)
+	}
+}
+
+// stopWorker waits for the queue too: a quorum queue delivers to a closed channel for a moment, which marks messages.
+func (w *world) stopWorker(t *testing.T) {
+	t.Helper()
+	w.worker.leave()
+	until(t, "the queue has no consumer", func() bool {
+		q, err := w.QueueDeclarePassive(w.name, true, false, false, false, nil)
+		must(t, err)
+		return q.Consumers == 0
+	})
+}
