@@ -95,6 +95,12 @@ func timings() []figure {
 			"BenchmarkQueueCopy", "cpu-ratio", atMost, 0.5, "CPU per copied message over amqp091-go",
 			units("cpu-ns/message", "cpu-ns/message-amqp091-go"),
 		},
+		{"BenchmarkLiveLatency/copy", "p95-ms", atMost, 200, "publish to the flat feed for a copy, in ms", units("page-p95-ms", "worker-p95-ms", "msgs/s")},
+		{"BenchmarkLiveLatency/trace", "p95-ms", atMost, 200, "the same for a trace", units("page-p95-ms", "worker-p95-ms", "msgs/s")},
+		{"BenchmarkReread/statistics", "max-ms", atMost, 1000, "publish to the page for an unused queue of 1,000 that is reread", units("median-ms")},
+		{"BenchmarkReread/statistics", "broker-cores", atMost, 0.1, "broker cores meanwhile", units("broker-cores-alone")},
+		{"BenchmarkReread/no-statistics", "max-ms", atMost, 5000, "that queue without statistics, in ms", units("median-ms")},
+		{"BenchmarkReread/no-statistics", "broker-cores", atMost, 0.1, "broker cores meanwhile", units("broker-cores-alone")},
 		{
 			"BenchmarkThroughput", "relay/plain", atLeast, 0.9, "relay throughput over a plain proxy",
 			units("msgs/s-relay", "msgs/s-plain"),

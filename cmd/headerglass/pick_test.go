@@ -134,13 +134,13 @@ func pickForAWhile(t *testing.T, p *publishing) {
 }
 
 // startPicking starts an explorer and returns its address, and what ends it.
-func startPicking(t *testing.T, args ...string) (site string, end func()) {
+func startPicking(t testing.TB, args ...string) (site string, end func()) {
 	t.Helper()
 	return startPickingWith(t, nil, args...)
 }
 
 // startPickingWith is startPicking with environment variables.
-func startPickingWith(t *testing.T, env environment, args ...string) (site string, end func()) {
+func startPickingWith(t testing.TB, env environment, args ...string) (site string, end func()) {
 	t.Helper()
 	ctx, stop := context.WithCancel(context.Background())
 	t.Cleanup(stop)
