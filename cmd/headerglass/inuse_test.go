@@ -45,6 +45,20 @@ func startBusyQueue(t *testing.T, queueArgs, exchangeArgs amqp.Table) *busyQueue
 	return q
 }
 
+// startStuckQueue has a consumer that holds one message, and a backlog after it.
+func startStuckQueue(t *testing.T, backlog int) *busyQueue {
+	t.Helper()
+	q := &busyQueue{publishing: startPublishing(t), t: t}
+	q.fill(t, "orders", false, nil, 1+backlog)
+	noError(t, q.ch.QueueBind("orders", "k", "amq.direct", false, nil))
+	noError(t, q.ch.Qos(1, 0, false))
+	stuck, err := q.ch.Consume("orders", "stuck", false, false, false, false, nil)
+	noError(t, err)
+	<-stuck
+
+	return q
+}
+
 func (q *busyQueue) send(n int) { q.sendThrough("shop", "order.placed", n) }
 
 func (q *busyQueue) sendThrough(exchange, key string, n int) {
@@ -81,7 +95,9 @@ func (q *busyQueue) explore(args ...string) *newcomer {
 
 func awaitCopy(t *testing.T, site string) checkedSource {
 	t.Helper()
-	return sourcesWhen(t, site, "the copy is bound", func(s checkedSource) bool { return s.Copying != nil && s.State == "consuming" })
+	return sourcesWhen(t, site, "the copy is bound", func(s checkedSource) bool {
+		return s.Copying != nil && s.Copying.Bindings > 0 && s.State == "consuming"
+	})
 }
 
 func (p *newcomer) awaitRows(n int) {
@@ -99,16 +115,23 @@ func (p *newcomer) fitsPhoneAndDesktop(name string) {
 	}
 }
 
+func shortfall(t *testing.T, site string) string {
+	t.Helper()
+	return getJSON[struct{ Coverage struct{ Why string } }](t, site+"/api/count").Coverage.Why
+}
+
 func expectShortfall(t *testing.T, site, want string) {
 	t.Helper()
-	got := getJSON[struct{ Coverage struct{ Why string } }](t, site+"/api/count").Coverage.Why
-	if got != want {
+	if got := shortfall(t, site); got != want {
 		t.Errorf("coverage.why is %q, want %q", got, want)
 	}
 }
 
 func TestNodeBusyQueueInBrowser(t *testing.T) {
 	t.Run("a copy shows every arrival", copyShowsEveryArrival)
+	t.Run("tracing shows the default exchange", tracingShowsTheDefaultExchange)
+	t.Run("a backlog is read only after a click", backlogWaitsForAClick)
+	t.Run("a queue is read again once it is called unused", queueIsMarkedUnused)
 	t.Run("a sample says that it is one", sampleSaysSo)
 	t.Run("a risky copy waits for consent", riskyCopyWaitsForConsent)
 	t.Run("a quorum queue opens without a question", busyQuorumQueueOpens)
@@ -137,15 +160,98 @@ func copyShowsEveryArrival(t *testing.T) {
 	p.picture("copy-bytes")
 
 	q.expectUndisturbed()
-	expectShortfall(t, p.site, "")
+	eventual(t, "the statistics confirm the copy", func() bool { return shortfall(t, p.site) == "" })
 	p.open("/actions")
 	p.sees("A copy offers no action")
+}
+
+func tracingShowsTheDefaultExchange(t *testing.T) {
+	q := startBusyQueue(t, nil, nil)
+	p := q.explore("orders", "--management", q.management)
+	awaitCopy(t, p.site)
+	p.open("/")
+	eval[any](t, p.ctx, `Object.defineProperty(navigator, "clipboard", {value: {writeText: async (s) => { window.copied = s; }}}); null`)
+
+	eventual(t, "the page notices the traffic", func() bool {
+		q.sendThrough("", "orders", 1)
+		return eval[bool](t, p.ctx, `document.querySelector("#status").innerText === "Not seeing arrivals"`)
+	})
+	q.awaitConsumed()
+	p.sees("unseen", "default exchange", "trace_on", "trace_off", "Take a sample")
+	until(t, p.ctx, "no warning repeats it", `!document.querySelector("#broker .trouble")`)
+	p.fitsPhoneAndDesktop("unseen")
+	browsertest.Axe(t, p.ctx, "the offer of tracing")
+
+	uri, err := amqp.ParseURI(q.url)
+	noError(t, err)
+	p.hit("Copy the command")
+	command := awaited[string](t, p.ctx, "the command is copied", `window.copied`)
+	if !strings.HasPrefix(command, "rabbitmqctl ") || !strings.Contains(command, "trace_on") || !strings.Contains(command, uri.Vhost) {
+		t.Errorf("copied %q, want trace_on for %s", command, uri.Vhost)
+	}
+
+	sharedNode.Node(t).Eval(t, fmt.Sprintf(`rabbit_trace:start(<<%q>>).`, uri.Vhost)) // what the command calls
+	q.sendThrough("", "orders", 20)
+	p.awaitRows(20)
+	until(t, p.ctx, "the offer goes, without a reload", `window.copied && !document.querySelector("#bypass")`)
+	p.reads("#status", "Live")
+	p.sees("peak")
+	p.hitAmong("#rows tr[data-seq]", "20")
+	p.reads("#traced", "32 bits")
+	p.picture("traced")
+
+	q.expectUndisturbed()
+	expectShortfall(t, p.site, "gap")
+}
+
+func backlogWaitsForAClick(t *testing.T) {
+	q := startStuckQueue(t, 30)
+	p := q.explore("orders", "--management", q.management)
+
+	p.reads("#coverage", "30 queued messages")
+	p.reads("#coverage", "in use")
+	p.reads("#coverage", "1 message that another client holds")
+	until(t, p.ctx, "no warning repeats it", `document.querySelectorAll("#broker .trouble").length === 1`)
+	p.fitsPhoneAndDesktop("unread")
+	browsertest.Axe(t, p.ctx, "the offer of the backlog")
+	first, found, err := q.ch.Get("orders", true)
+	if err != nil || !found || first.Redelivered {
+		t.Fatalf("before the click: found %t, redelivered %t, error %v; want an unmarked message", found, first.Redelivered, err)
+	}
+
+	p.hit("Read and mark as redelivered")
+	p.awaitRows(29)
+	q.untilWaiting(t, "orders", 29)
+}
+
+func queueIsMarkedUnused(t *testing.T) {
+	q := startBusyQueue(t, nil, nil)
+	p := q.explore("orders", "--management", "off")
+	p.reads("#status", "Not seeing arrivals")
+
+	noError(t, q.ch.Cancel("application", false))
+	q.send(3)
+	p.reads("#coverage", "3 queued messages")
+	p.fitsPhoneAndDesktop("left")
+	p.hit("Treat as unused")
+	p.awaitRows(3)
+
+	q.send(2)
+	p.awaitRows(5)
+	p.reads("#status", "Live")
+	q.untilWaiting(t, "orders", 5)
+	p.picture("unused")
 }
 
 func sampleSaysSo(t *testing.T) {
 	q := startBusyQueue(t, nil, nil)
 	p := q.explore("orders", "--management", "off")
 
+	p.reads("#status", "Not seeing arrivals")
+	q.send(20)
+	q.expectUndisturbed()
+
+	p.hit("Take a sample")
 	p.reads("#status", "Sampled · requeues at once")
 	q.send(20)
 	q.awaitConsumed()
@@ -154,6 +260,12 @@ func sampleSaysSo(t *testing.T) {
 		document.querySelector("#broker").innerText.includes("--management URL")`)
 	expectShortfall(t, p.site, "sample")
 	p.fitsPhoneAndDesktop("sample")
+
+	p.hit("Stop sampling")
+	p.reads("#status", "Not seeing arrivals")
+	q.redelivered.Store(0)
+	q.send(20)
+	q.expectUndisturbed()
 }
 
 func riskyCopyWaitsForConsent(t *testing.T) {
@@ -244,15 +356,9 @@ func TestNodeQueryFollowsABusyQueue(t *testing.T) {
 
 func TestNodeActionBesideACopyTakesOnlyTheBacklog(t *testing.T) {
 	const backlog, copied = 3, 2
-	q := &busyQueue{publishing: startPublishing(t), t: t}
-	q.fill(t, "orders", false, nil, 1+backlog)
-	noError(t, q.ch.QueueBind("orders", "k", "amq.direct", false, nil))
-	noError(t, q.ch.Qos(1, 0, false))
-	stuck, err := q.ch.Consume("orders", "stuck", false, false, false, false, nil)
-	noError(t, err)
-	<-stuck
+	q := startStuckQueue(t, backlog)
 
-	p := q.explore("orders", "--allow-actions", "--journal", t.TempDir())
+	p := q.explore("orders", "--accept", "shared-queue", "--allow-actions", "--journal", t.TempDir())
 	awaitCopy(t, p.site)
 	awaitStored(t, p.site, backlog)
 	q.untilWaiting(t, "orders", backlog)

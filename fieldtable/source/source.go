@@ -156,9 +156,6 @@ type ErrorKind string
 
 // ReadyOnly reports whether a peeked queue may have messages that another client holds, with nothing to show it.
 func (s Status) ReadyOnly() bool {
-	if s.Following != nil {
-		return s.Adaptive && !s.HeldElsewhereKnown
-	}
 	return s.Mode == Peek && !s.Browsing && s.Consumers == 0 && !s.HeldElsewhereKnown
 }
 

@@ -19,7 +19,7 @@ const (
 	wordBlind   = "Not seeing arrivals"
 )
 
-// StatusWord says how current the stored messages are. It is "Live" only if no arrival is known to be missing.
+// StatusWord says how current the stored messages are. It is "Live" unless arrivals are known to be left out now.
 func StatusWord(s source.Status) string {
 	u := s.Unseen()
 	reads := s.State == source.Consuming || s.State == source.WindowFull
@@ -41,7 +41,7 @@ func StatusWord(s source.Status) string {
 		return wordSampled
 	case seesNoArrivals(s):
 		return wordBlind
-	case u.Shared, u.Sampled, u.Bypassed, u.Unlisted, s.PartialCopy(), u.HeldElsewhere > 0,
+	case u.Shared, u.Sampled, u.Bypassed, u.Unlisted, s.PartialCopy() && missedEarlier(s) == 0, u.HeldElsewhere > 0,
 		u.Queued > 0 && s.Mode == source.Peek && !s.Rereading():
 		return wordPartial
 	}

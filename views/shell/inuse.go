@@ -32,7 +32,8 @@ func (c conduct) withoutHolding(s source.Status) conduct {
 	}
 
 	if s.Following != nil && s.Copying != nil {
-		c.exit = "On exit, the temporary queue is unbound and deleted."
+		c.exit = "On exit, the temporary queue is unbound and deleted." +
+			onlyIf(s.Copying.Tracing, " Tracing stays on until rabbitmqctl trace_off is run for this virtual host.")
 	}
 	if s.Sampling != nil || (s.Unseen().Shared && !s.Released) {
 		c.class = "caution"
@@ -79,10 +80,29 @@ func copyRisk(s source.Status) string {
 	return s.Following.CopyQuestion
 }
 
-// withoutOffers leaves out the notes that repeat the page's offers for the log and the API.
-func withoutOffers(s source.Status) []string {
-	risk, bypass := copyRisk(s), s.Bypass()
+// missedEarlier counts the messages that passed unseen, once no more do: usually because tracing is on now.
+func missedEarlier(s source.Status) uint64 {
+	if s.Following == nil || s.Bypass() != nil || s.Copying == nil || s.Copying.Overflowed || s.Copying.Skipped > 0 {
+		return 0
+	}
+	return s.Copying.Missed
+}
+
+// withoutRepeats leaves out the notes that tell the log and the API what the page has its own place for.
+func withoutRepeats(s source.Status) []string {
+	if s.Following == nil {
+		return s.Notes
+	}
+
+	shown := nonEmpty(
+		copyRisk(s),
+		onlyIf(s.Bypass() != nil || missedEarlier(s) > 0, "The copy has missed"),
+		onlyIf(!s.Scan.Asking, "Another client holds"),
+	)
+	if b := s.Bypass(); b != nil {
+		shown = append(shown, b.Reason)
+	}
 	return slices.DeleteFunc(slices.Clone(s.Notes), func(note string) bool {
-		return (risk != "" && strings.Contains(note, risk)) || (bypass != nil && strings.HasPrefix(note, bypass.Reason))
+		return slices.ContainsFunc(shown, func(words string) bool { return strings.Contains(note, words) })
 	})
 }

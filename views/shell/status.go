@@ -305,7 +305,7 @@ func keptTitle(s source.Status) string {
 
 // notes are what the status has to say beside an error.
 func notes(s source.Status) []string {
-	s.Notes = withoutOffers(s)
+	s.Notes = withoutRepeats(s)
 	if s.History == nil || len(s.History.Damage) == 0 {
 		return s.Notes
 	}

@@ -128,7 +128,7 @@ func StatusStrip(p Frame) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		if !isBacklog(s) {
+		if !isBacklog(s) && !seesNoArrivals(s) {
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 8, "<span class=\"rate\" title=\"Messages per second\">")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

@@ -105,12 +105,15 @@ func (s *Server) describeQueue(name string) (any, bool) {
 		"name": name, "vhost": s.cfg.VHost, "type": "classic", "state": "running", "arguments": arguments,
 		"auto_delete": q.autoDelete, "exclusive": q.owner != nil, "consumers": len(q.consumers),
 		"messages": q.size(), "messages_ready": q.waiting(), "messages_unacknowledged": q.unsettled,
-		"message_stats": jsonObject{"publish": q.place},
+		"message_stats": jsonObject{"publish": q.place, "ack": q.place - uint64(q.size())}, // #nosec G115 -- a length
 	}, true
 }
 
 func (s *Server) describeExchange(name string) (any, bool) {
 	kind := s.kinds[name]
+	if name == "amq.default" { // the API's name for the default exchange
+		kind = "direct"
+	}
 	return jsonObject{"name": name, "vhost": s.cfg.VHost, "type": kind, "auto_delete": false, "arguments": jsonObject{}}, kind != ""
 }
 
