@@ -240,3 +240,33 @@ func TestNodeHistoryWithFingerprintsOfWholeTimestamps(t *testing.T) {
 		t.Errorf("want both recognized: %+v", s)
 	}
 }
+
+func TestNodeCompatRedeclaredQueueIsRead(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	cfg := c.subscribed(t, nil)
+	c.publish(t, "amq.fanout", "", 0, 20)
+	r := run(t, cfg)
+	r.untilComplete(t, 20)
+
+	_, err := c.QueueDelete("q", false, false, false)
+	must(t, err)
+	r.untilKind(t, KindNotFound)
+	r.untilBindings(t, 0)
+	c.subscribed(t, nil)
+	c.publish(t, "amq.fanout", "", 20, 5)
+	r.untilBindings(t, 1)
+	if s := r.untilComplete(t, 25); s.Left != 20 {
+		t.Errorf("%d have left, want 20", s.Left)
+	}
+}
+
+func TestNodeCopyOfDeadLettersBecomesComplete(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	c.subscribed(t, nil)
+	c.declare(t, "work", amqp.Table{"x-message-ttl": int32(0), "x-dead-letter-exchange": "amq.fanout"})
+	r, _ := checked(t, c.queueCopy("q"), "")
+	c.publish(t, "", "work", 0, 20)
+	r.untilComplete(t, 20)
+}

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	amqp "github.com/rabbitmq/amqp091-go"
+
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
@@ -136,6 +138,10 @@ func (f *follower) afterSession(ctx context.Context, a attempt, e *Error) (again
 		return false
 	case e != nil && e.Kind == KindLocked && f.adaptive():
 		return f.followExclusive(ctx)
+	case e != nil && e.Kind != kindRestart && a.released == "":
+		reply, refused := errors.AsType[*amqp.Error](e.Err)
+		f.step(reading.Lost{Deleted: refused && saysNoQueue(reply)})
+		return false
 	case (e == nil || e.Kind != kindRestart) && (a.released == "" || !f.adaptive()):
 		return false
 	}

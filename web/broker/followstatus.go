@@ -176,7 +176,7 @@ func (f *follower) notes(s *source.Status, v reading.View, askable bool) (notes 
 	}
 
 	wanted := s.Sampling != nil || (v.Unread > 0 && !v.Reading)
-	uncopied := !v.Shared && (s.Copying == nil || s.Copying.Bindings == 0)
+	uncopied := !v.Worked && f.adaptive() && (s.Copying == nil || s.Copying.Bindings == 0)
 	switch {
 	case f.refusal != nil && !askable && (wanted || f.refusal.Kind == KindLocked || f.style == reading.CopyOnly):
 		notes = append(notes, "The messages in the queue are not read: "+sentence(f.refusal.Msg))
@@ -187,6 +187,8 @@ func (f *follower) notes(s *source.Status, v reading.View, askable bool) (notes 
 		notes = append(notes, "The queue is read again only on request, because "+v.NoRepeat+".")
 	case uncopied && (v.AtLimit || v.AtWindow):
 		notes = append(notes, remedied("Arrivals are not shown, because the queue is deep or full and cannot be copied", remedies.Hold)+".")
+	case uncopied && v.Shared && f.c.expiry.seen():
+		notes = append(notes, remedied("Messages expire in this queue, which no count can tell from a worker that polls", remedies.Hold)+".")
 	case wanted && v.InUse != "" && !f.c.cfg.Asks && s.Sampling == nil:
 		notes = append(notes, remedied("The ready messages are not read, because the queue is in use: "+v.InUse,
 			remedies.forRisk(source.RiskSharedQueue))+".")

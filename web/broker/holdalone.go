@@ -85,6 +85,6 @@ func (s *session) hidesWaitingConsumers() bool {
 
 	const argument = "x-single-active-consumer"
 	walk := newArgumentWalk(s.conn, s.queue, s.facts.queue.Type)
-	_ = walk.learn(argument) // a lost connection shows at the next call
+	_ = walk.learn(argument)                           // a lost connection shows at the next call
 	return fmt.Sprint(walk.values[argument]) == "true" // the reply may lack the type
 }

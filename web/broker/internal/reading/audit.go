@@ -175,7 +175,7 @@ func (a *audit) bypassing() bool {
 }
 
 // doubt says why messages may have passed unseen, or returns "".
-func (a *audit) doubt(arrivals Arrivals) string {
+func (a *audit) doubt(arrivals Arrivals, worked bool) string {
 	moved := a.latest.Published > a.first.Published || a.latest.FirstDelivered > a.first.FirstDelivered
 	switch {
 	case arrivals.Queue == "":
@@ -186,7 +186,7 @@ func (a *audit) doubt(arrivals Arrivals) string {
 		return "The broker has counted more messages than were seen."
 	case a.lost:
 		return "Messages that were in the queue when it was opened have left it unread."
-	case !a.settled, !moved, a.seen(arrivals) == 0:
+	case !a.settled, worked && (!moved || a.seen(arrivals) == 0): // dead letters alone move no counter
 		return "The broker's statistics have not yet confirmed that every message was seen."
 	}
 	return ""

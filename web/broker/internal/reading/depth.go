@@ -53,6 +53,15 @@ func (d *depth) expectReturns(now time.Time, unseen int) {
 	d.unseen = unseen
 }
 
+// doubtRefill takes the messages that have made up for an unconfirmed fall as unread. They may be new.
+func (d *depth) doubtRefill(now time.Time, ready int) {
+	refilled := d.dip - max(d.total()-ready, 0)
+	if refilled > 0 && now.Sub(d.staleUntil) > 2*CountEvery {
+		d.removeHead(refilled)
+		d.dip -= refilled
+	}
+}
+
 // count reports whether somebody else has removed messages.
 func (d *depth) count(now time.Time, ready, copied int) (fell bool) {
 	missing := max(d.total()-ready, 0)

@@ -42,7 +42,7 @@ type Options struct {
 	Cycle, SamplePause time.Duration
 }
 
-// Event is a Count, Facts, Arrivals, Statistics, Ended, Suspended or Request.
+// Event is a Count, Facts, Arrivals, Statistics, Ended, Lost, Suspended or Request.
 type Event interface {
 	apply(*Machine, time.Time) Command
 }
@@ -123,6 +123,9 @@ type Ended struct {
 	// Postponed is set if nothing was read, because the Facts had changed.
 	Postponed bool
 }
+
+// Lost says that the queue cannot be counted for a while.
+type Lost struct{ Deleted bool }
 
 // Suspended is true while an action of this explorer has the queue.
 type Suspended bool

@@ -82,6 +82,9 @@ func (a Arrivals) apply(m *Machine, now time.Time) Command {
 		}
 		m.want = max(m.want, wantCheck)
 	}
+	if a.Bindings > 0 && before.Bindings == 0 && !m.wholeAt.IsZero() { // a pass can close the gap
+		m.want = max(m.want, wantCheck)
+	}
 	if a.Traces > before.Traces {
 		m.audit.traced(now)
 	}
@@ -99,7 +102,22 @@ func (s Statistics) apply(m *Machine, now time.Time) Command {
 		ready = m.depth.expected(m.arrivals.Copied)
 	}
 	if s.Queue == m.arrivals.Queue {
+		before := m.audit
 		m.audit.observe(now, s, m.arrivals, ready, m.depth.unread())
+		// More were published than the depth shows, as after a purge between two counts.
+		if before.settled && m.audit.shortfall > before.shortfall && m.depth.unread() == 0 && m.doing == Wait {
+			m.use.replaced = true
+		}
+	}
+	return Command{}
+}
+
+func (l Lost) apply(m *Machine, _ time.Time) Command {
+	m.want = max(m.want, wantCheck)
+	m.use.replaced = m.use.replaced || m.depth.total() > 0
+	if l.Deleted {
+		m.depth = depth{copied: m.arrivals.Copied}
+		m.requeuedAt = time.Time{}
 	}
 	return Command{}
 }
@@ -203,6 +221,9 @@ func (m *Machine) takeCount(now time.Time, c Count) {
 		return
 	}
 
+	if !m.shared() {
+		m.depth.doubtRefill(now, c.Ready)
+	}
 	if fell := m.depth.count(now, c.Ready, m.arrivals.Copied); fell && !c.AtLimit {
 		m.use.fall(now)
 	}
@@ -258,7 +279,7 @@ func (m *Machine) passDue(now time.Time) bool {
 		return true
 	}
 	rested := now.Sub(m.lastAt) >= restFactor*m.last.Took
-	return m.passWanted(now) && !m.mustLie(now) && rested && m.depth.dip == 0
+	return m.passWanted(now) && !m.mustLie(now) && rested && (m.depth.dip == 0 || m.options.SharedAccepted)
 }
 
 // passWanted reports whether an unasked pass will follow, unless the queue turns out to be in use.

@@ -43,6 +43,12 @@ func TestWhenAQueueIsRead(t *testing.T) {
 	person := Options{Asks: true}
 	still := func(float64) Count { return Count{Ready: 10} }
 	growing := func(second float64) Count { return Count{Ready: 1 + int(2*min(second, 5))} }
+	refilled := func(second float64) Count {
+		if second == 10 {
+			return Count{}
+		}
+		return Count{Ready: 10}
+	}
 	visitedFor := func(seconds float64) func(float64) Count {
 		return func(second float64) Count {
 			if second < seconds {
@@ -66,6 +72,7 @@ func TestWhenAQueueIsRead(t *testing.T) {
 		"a requeue has a cost":        {person, Facts{TTL: NoTTL, NoRepeat: "it delays"}, quiet, growing, []float64{0}},
 		"a short TTL":                 {person, Facts{TTL: 1500 * time.Millisecond}, quiet, growing, []float64{0}},
 		"a very short TTL":            {person, Facts{TTL: time.Millisecond}, quiet, growing, nil},
+		"a purge and a refill":        {person, free, quiet, refilled, []float64{0, 10.5}},
 		"a visitor":                   {person, free, quiet, visitedFor(2), []float64{2}},
 		"a worker that has left":      {person, free, quiet, visitedFor(5), nil},
 		"a poller":                    {person, free, polled, still, nil},

@@ -20,6 +20,8 @@ type View struct {
 	Shared            bool
 	InUse, Unverified string
 	Reading, Waiting  bool
+	// Worked is set if a worker was seen, and not only falls, which a TTL or a purge also cause.
+	Worked bool
 	// NoRepeat is a clause on why the queue is not read unasked, and Cost one on what a read does to it.
 	NoRepeat, Cost                string
 	AtWindow, Released, Suspended bool
@@ -42,7 +44,7 @@ func (m *Machine) View(now time.Time) View {
 	v := View{
 		Count: m.count, CountedAt: m.countedAt, ReadAt: m.lastAt, Doing: m.doing, Cost: m.facts.NoRepeat,
 		Unread: min(m.depth.unread(), m.count.Ready), HeldElsewhere: m.audit.held,
-		Shared: m.shared(), InUse: m.use.sign, Unverified: m.doubt(), NoRepeat: m.noRepeat(),
+		Shared: m.shared(), Worked: m.worked(), InUse: m.use.sign, Unverified: m.doubt(), NoRepeat: m.noRepeat(),
 		AtWindow: m.atWindow(), Released: m.released && m.doing == Wait, Suspended: m.suspended,
 		BacklogRead: m.backlogRead, GapsClosed: m.wholeAt,
 		Bypassed: m.bypassed(), Statistics: m.audit.latest, WantsExchanges: !m.audit.started() || (!m.audit.settled && m.audit.latest.Collected) || now.Sub(m.opened) < statisticsLag,
@@ -55,7 +57,8 @@ func (m *Machine) View(now time.Time) View {
 
 	if v.Shared {
 		v.Missed = m.audit.earlier + m.audit.bypassed
-	} else {
+	}
+	if !v.Shared || (!v.Worked && m.options.Style != CopyOnly) {
 		v.Change = m.change()
 	}
 	if m.sampling.requested || m.samplesUnasked() {
@@ -71,6 +74,11 @@ func (m *Machine) shared() bool {
 		return true
 	}
 	return m.inUse() && (m.use.polled || !m.use.consumerAt.IsZero())
+}
+
+func (m *Machine) worked() bool {
+	s := m.audit.latest
+	return !m.use.consumerAt.IsZero() || len(s.WorkerNodes) > 0 || s.EmptyGets > 0 || s.Acked > m.audit.first.Acked || m.arrivals.Traces > 0
 }
 
 // bypassed reports whether traffic passes unseen, or would if there were any.
@@ -98,7 +106,7 @@ func (m *Machine) doubt() string {
 	case m.depth.presumed > 0 && m.audit.blurred:
 		return "The queue grew when a worker left, and nothing shows whether those messages are new."
 	case m.shared():
-		return m.audit.doubt(m.arrivals)
+		return m.audit.doubt(m.arrivals, m.worked())
 	case m.depth.unread() > m.count.Ready:
 		return "Messages have left the queue unread."
 	}
