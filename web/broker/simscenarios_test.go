@@ -202,6 +202,16 @@ func TestSimulation_QueueInUse(t *testing.T) {
 			s.wait(simSettle)
 			s.expect("a complete answer", func() bool { return s.coverage.Why == "" })
 		}},
+		{name: "tracing is switched off", history: func(s *simulation) {
+			s.trace(true)
+			subscriber(s)
+			s.open()
+			s.trickle("", 200, simPace)
+			s.trace(false)
+			s.trickle("", 5, simPace)
+			s.wait(simSettle)
+			s.expectIncomplete()
+		}},
 		{name: "a gap outlasts a restart", history: func(s *simulation) {
 			subscriber(s)
 			s.openSettled()

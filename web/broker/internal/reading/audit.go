@@ -25,6 +25,7 @@ type audit struct {
 	late           bool // the first request has failed, so the counters do not cover the opening
 	settled        bool // the early surplus is final
 	early, excused int
+	earlyTraced    bool // all of it is excused while tracing lasts; after that, its traces would make up for unseen messages
 
 	held      int  // unacked elsewhere, and not stored
 	bypassed  int  // at least so many have reached the queue unseen
@@ -97,10 +98,16 @@ func (a *audit) compare(now time.Time, arrivals Arrivals, uncopied, unread int) 
 	copies := arrivals.Copies - a.base.Copies
 	readOrTraced := max(seen-copies, 0)
 
+	excused := a.excused
+	a.earlyTraced = a.earlyTraced && (arrivals.Tracing || arrivals.Queue == "")
+	if a.earlyTraced {
+		excused = a.early
+	}
+
 	// The rest of the early surplus may have been in the queue at opening. The deliveries decide that below.
-	inBacklog := min(a.early-a.excused, a.backlog+a.first.Unacked)
+	inBacklog := min(a.early-excused, a.backlog+a.first.Unacked)
 	a.blurred = inBacklog > 0
-	later := uncopied - a.excused - inBacklog
+	later := uncopied - excused - inBacklog
 	// While a worker takes unread messages, some count both as unread and as traced. That must not hide a loss.
 	a.lost = readOrTraced+unread+a.held < a.backlog+a.stuck+max(later, 0) || (a.lost && unread > 0)
 
@@ -111,7 +118,7 @@ func (a *audit) compare(now time.Time, arrivals Arrivals, uncopied, unread int) 
 
 	a.bypassed = max(shortfall, 0)
 	if a.first.Rate > 0 { // any of the early surplus may be older than the opening
-		a.bypassed = max(shortfall-(a.early-a.excused-inBacklog), 0)
+		a.bypassed = max(shortfall-(a.early-excused-inBacklog), 0)
 	}
 	certain := a.bypassed > 0 || (shortfall > 0 && copies == 0)
 
@@ -148,10 +155,7 @@ func (a *audit) mayHaveReturned(unread int) {
 }
 
 func (a *audit) excuse(s Statistics, arrivals Arrivals, copies, reported int) {
-	if a.fullyTraced() {
-		a.excused = a.early
-		return
-	}
+	a.earlyTraced = a.fullyTraced()
 	if !s.Exchanges || !a.first.Exchanges || arrivals.Skipped > 0 || arrivals.Bindings == 0 {
 		return
 	}
