@@ -52,6 +52,7 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 	}
 	cfg.ExitOnError = true
 	cfg.Snapshot = !r.Follow
+	cfg.OnPass = func(source.Pass) { b.finish() }
 	consumer, err := broker.New(cfg)
 	if err != nil {
 		return sources.Coverage{}, err
@@ -59,44 +60,43 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 	b.dialect = func() *fieldtable.Dialect { return sources.DialectAt(consumer.Status().Product) }
 	ended := make(chan error, 1)
 	go func() { ended <- consumer.Run(running) }()
-	finished, err := r.await(consumer, b, ended)
+	err = r.await(consumer, b, ended)
 	if err = cmp.Or(b.flush(), err); errors.Is(err, ErrEnough) {
 		return sources.Coverage{}, nil
 	}
 	covered := sources.CoverageOfReading(consumer.Status())
-	if !finished && covered.Why != sources.ShortWindow {
+	if !b.finished.Load() && covered.Why != sources.ShortWindow {
 		covered.Why, covered.TotalKnown = sources.ShortWindow, false
 	}
 	return covered, err
 }
 
-// await stops the consumer once it has read everything, and returns when it has ended.
-func (r Reading) await(consumer *broker.Consumer, b *batcher, ended <-chan error) (finished bool, err error) {
-	const ticksPerUpdate = 20
-	tick := time.NewTicker(5 * time.Millisecond)
+// await reports progress until the consumer has ended. It stops a consumer whose end no pass announces.
+func (r Reading) await(consumer *broker.Consumer, b *batcher, ended <-chan error) error {
+	const updateEvery = 100 * time.Millisecond
+	tick := time.NewTicker(updateEvery)
 	defer tick.Stop()
 	var progress uint64
 	progressAt := time.Now()
-	for n := 1; ; n++ {
+	for {
 		select {
 		case err := <-ended:
-			return finished, err
+			return err
 		case <-tick.C:
 		}
+
 		s := consumer.Status()
 		if now := s.Stored + b.chunks.Load(); now != progress || !s.State.Ready() {
 			progress = now
 			progressAt = time.Now()
 		}
-		if s.Released || (!r.Follow && atEnd(s, time.Since(progressAt))) {
-			finished = true
-			b.stop()
+		if (r.Follow && s.Released) || (!r.Follow && atEnd(s, time.Since(progressAt))) {
+			b.finish()
 		}
-		if n%ticksPerUpdate == 0 {
-			r.Progress(s)
-			if r.Follow {
-				b.flushIfIdle()
-			}
+
+		r.Progress(s)
+		if r.Follow {
+			b.flushIfIdle()
 		}
 	}
 }
@@ -112,15 +112,21 @@ func atEnd(s source.Status, quiet time.Duration) bool {
 
 // batcher is a broker.Writer that visits one batch after another.
 type batcher struct {
-	dialect func() *fieldtable.Dialect
-	visit   func(sources.View) error
-	stop    func()
-	chunks  atomic.Uint64 // of bodies, which show progress within a large message
+	dialect  func() *fieldtable.Dialect
+	visit    func(sources.View) error
+	stop     func()
+	chunks   atomic.Uint64 // of bodies, which show progress within a large message
+	finished atomic.Bool   // the reading was not interrupted
 
 	// mu is held from Begin to Commit or Abort, so that flush sees whole messages only.
 	mu    sync.Mutex
 	batch sources.Batch
 	err   error
+}
+
+func (b *batcher) finish() {
+	b.finished.Store(true)
+	b.stop()
 }
 
 func (b *batcher) Begin(d *wire.Delivery, received time.Time) {
