@@ -88,9 +88,7 @@ func (p *picker) toReplace() (oldest string) {
 		if _, acting := p.supervisor.borrowed.Load(name); acting || m == nil {
 			continue
 		}
-		s := m.Status()
-		inUse := s.Following != nil && s.Following.InUse != ""
-		if s.Mode != source.Copy && !inUse && s.Sampling == nil && !s.RefreshCounts {
+		if s := m.Status(); s.Mode != source.Copy && s.Sampling == nil && !s.RefreshCounts {
 			return name
 		}
 		oldest = cmp.Or(oldest, name)

@@ -29,7 +29,7 @@ func (f *follower) observeBacklog(log *slog.Logger) {
 	b.loading = s.Loading()
 	if s.Following != nil {
 		b.copies = true
-		b.loading = s.FirstArrival == 0 && (b.loading || s.Following.Reading || s.Following.Waiting)
+		b.loading = s.FirstArrival == 0 && (b.loading || s.Following.Waiting)
 	}
 	if b.read || f.source.Appeared {
 		return

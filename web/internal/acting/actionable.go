@@ -17,7 +17,7 @@ import (
 func actionable(s source.Status) string {
 	delivered := "$consumer_tag = " + query.Text(source.TraceConsumerTag)
 	switch {
-	case inUse(s):
+	case s.CopiesQueue() || s.OnlySamples() || s.Consumers > 0:
 		delivered += " OR $consumer_tag LIKE " + query.Text(source.CopyConsumerTag+"%")
 	case s.Following == nil: // holding the queue marks them too
 		return sources.InQueue
@@ -29,12 +29,4 @@ func actionable(s source.Status) string {
 	}
 
 	return fmt.Sprintf("%s AND (%s)", sources.InQueue, seen)
-}
-
-func inUse(s source.Status) bool {
-	if s.Following != nil {
-		return s.Following.InUse != ""
-	}
-
-	return s.Consumers > 0
 }

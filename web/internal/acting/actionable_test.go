@@ -23,7 +23,9 @@ func TestOnlyMessagesLastSeenInTheQueueCanBeChosen(t *testing.T) {
 	}
 
 	all := []string{"1", "2", "3", "4", "5", "6"}
-	busy := &source.Following{InUse: "it has a consumer"}
+	polled := func(end source.PassEnd) source.Status {
+		return source.Status{Mode: source.Copy, Adaptive: true, Following: &source.Following{}, Pass: source.Pass{End: end, At: passAt}}
+	}
 	for name, c := range map[string]struct {
 		status source.Status
 		want   []string
@@ -31,9 +33,9 @@ func TestOnlyMessagesLastSeenInTheQueueCanBeChosen(t *testing.T) {
 		"held":               {source.Status{}, all},
 		"held, but shared":   {source.Status{Consumers: 1}, []string{"1", "4"}},
 		"unused":             {source.Status{Following: &source.Following{}}, []string{"1", "2", "4", "5"}},
-		"in use":             {source.Status{Following: busy}, []string{"1", "4"}},
-		"in use, half read":  {source.Status{Following: busy, Pass: source.Pass{End: source.PassWindow, At: passAt}}, []string{"1", "4"}},
-		"in use, fully read": {source.Status{Following: busy, Pass: source.Pass{End: source.PassWhole, At: passAt}}, all[:4]},
+		"in use":             {polled(""), []string{"1", "4"}},
+		"in use, half read":  {polled(source.PassWindow), []string{"1", "4"}},
+		"in use, fully read": {polled(source.PassWhole), all[:4]},
 	} {
 		set, err := sources.NewPrivate([]sources.Source{{Name: "q", Archive: stored, Status: func() source.Status { return c.status }}}, 0)
 		if err != nil {
