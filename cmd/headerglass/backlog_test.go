@@ -109,8 +109,7 @@ func TestNodeBacklog(t *testing.T) {
 	user.click("NotFound")
 	user.reads("body", "200 matches")
 	user.reads("#rows", "order 200 <b>not</b> found")
-	user.hit("Release")
-	user.reads("#status", "Read ")
+	user.reads("#status", "Live")
 	user.open("/m/200")
 	user.reads(".exception", "shop.NotFound order 200 <b>not</b> found")
 	user.audit("message")
@@ -119,7 +118,7 @@ func TestNodeBacklog(t *testing.T) {
 	p.untilWaiting(t, "orders.dlq", backlogSize)
 	whole := coverageAnswer{Complete: true, Searched: backlogSize, Total: backlogSize}
 	if got := getJSON[listing](t, needle); len(got.Messages) != 1 || got.Messages[0].Seq != 15778 || got.Coverage != whole {
-		t.Errorf("after the release: %+v", got)
+		t.Errorf("after the scan: %+v", got)
 	}
 	failures := getJSON[struct {
 		Groups []struct {

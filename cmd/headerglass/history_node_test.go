@@ -153,8 +153,10 @@ func namesOutsideASCII(t *testing.T, node *rabbittest.Node) {
 	}
 	// In the other order each finds its own history, and so stores nothing again.
 	site, end := startPicking(t, "--amqp", p.url, "--queue", payments, "--queue", orders, "--history", p.dir)
-	p.expectReady(t, orders, 0)
-	p.expectReady(t, payments, 0)
+	eventual(t, "both queues are read", func() bool {
+		all := getJSON[struct{ Sources []checkedSource }](t, site+"/api/sources").Sources
+		return all[0].Pass.Read+all[1].Pass.Read == 3+5
+	})
 	get(t, site+"/s/"+name+"/m/3", http.StatusOK)
 	end()
 	expectCounts(t, p.dir, 3, 5)

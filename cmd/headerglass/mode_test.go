@@ -1,9 +1,26 @@
 package main
 
 import (
+	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"github.com/headerglass/headerglass/web/demoserver"
 )
+
+// copyableOrders has a queue with one message. It poses as RabbitMQ, since at other brokers the default may be to hold.
+func copyableOrders(t *testing.T) *demoserver.Server {
+	t.Helper()
+	broker, err := demoserver.Listen("127.0.0.1:0", demoserver.Config{Product: "RabbitMQ", Version: "4.0.0", AnyArgument: true})
+	noError(t, err)
+	t.Cleanup(func() { noError(t, broker.Close()) })
+
+	broker.Declare("orders")
+	broker.DeclareExchange("shop", "topic")
+	broker.Bind("orders", "shop", "order.*")
+	noError(t, broker.Publish(t.Context(), "orders", demoserver.Message{}))
+	return broker
+}
 
 func TestOnlyTheDefaultModeAdapts(t *testing.T) {
 	t.Parallel()
@@ -13,6 +30,7 @@ func TestOnlyTheDefaultModeAdapts(t *testing.T) {
 		flags, config string
 		env           environment
 		adaptive      bool
+		holdsAlone    bool
 	}{
 		"default":            {flags: "--queue orders", adaptive: true},
 		"empty variable":     {flags: "--queue orders", env: environment{"HEADERGLASS_MODE="}, adaptive: true},
@@ -23,10 +41,19 @@ func TestOnlyTheDefaultModeAdapts(t *testing.T) {
 		"table":              {config: table + "mode = 'peek'"},
 		"top above a table":  {config: "mode = 'peek'\n" + table},
 		"flag and table":     {flags: "--mode peek", config: table},
+
+		"--hold":             {flags: "--queue orders --hold 15m", adaptive: true, holdsAlone: true},
+		"hold as a variable": {flags: "--queue orders", env: environment{"HEADERGLASS_HOLD=15m"}, adaptive: true, holdsAlone: true},
+		"hold in a table":    {config: table + "hold = '15m'", adaptive: true, holdsAlone: true},
+		"hold above a table": {config: "hold = '15m'\n" + table, adaptive: true, holdsAlone: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			args := append(strings.Fields(c.flags), "--amqp", ordersBroker(t, 1).URL(), "--management", "off")
+			broker := copyableOrders(t)
+			management := httptest.NewServer(broker.Management())
+			defer management.Close()
+
+			args := append(strings.Fields(c.flags), "--amqp", broker.URL(), "--management", management.URL)
 			if c.config != "" {
 				args = append(args, "--config", writeConfig(t, c.config))
 			}
@@ -34,7 +61,8 @@ func TestOnlyTheDefaultModeAdapts(t *testing.T) {
 			site, end := startPickingWith(t, c.env, args...)
 			defer end()
 
-			got := sourcesWhen(t, site, "it has read", func(s checkedSource) bool { return s.Stored == 1 })
+			holds := !c.adaptive || c.holdsAlone
+			got := sourcesWhen(t, site, "it has read, and holds only if told to", func(s checkedSource) bool { return s.Stored == 1 && (s.Held == 1) == holds })
 			if got.Adaptive != c.adaptive || got.Mode != "peek" {
 				t.Errorf("got %+v, want a peek with adaptive %t", got, c.adaptive)
 			}

@@ -17,6 +17,11 @@ func (p *newcomer) pointAt(x, y float64) {
 
 func TestNodeAnOpenPageKeepsItselfCurrent(t *testing.T) {
 	t.Parallel()
+	t.Run("followed", func(t *testing.T) { pageKeepsItselfCurrent(t, false) })
+	t.Run("held", func(t *testing.T) { pageKeepsItselfCurrent(t, true) })
+}
+
+func pageKeepsItselfCurrent(t *testing.T, holds bool) {
 	a := startActing(t, sharedNode.Node(t))
 	a.queue("orders.dlq", nil)
 	sent := 0
@@ -28,13 +33,19 @@ func TestNodeAnOpenPageKeepsItselfCurrent(t *testing.T) {
 	fail("card declined", 3)
 	a.untilWaiting(t, "orders.dlq", 8)
 
-	site, end := startPicking(t, a.url, "orders.dlq", "--management", a.management)
+	args := []string{a.url, "orders.dlq", "--management", a.management}
+	status := "Live"
+	if holds {
+		args = append(args, "--hold", "15m")
+		status = "Live · holding 8"
+	}
+	site, end := startPicking(t, args...)
 	defer end()
 	awaitStored(t, site, 8)
 	user := visit(t, site)
 	defer user.leave()
 	user.open("/failures")
-	user.reads("#status", "Live · holding 8")
+	user.reads("#status", status)
 
 	const firstCause = "#cause-list tbody tr"
 	at := eval[[]float64](t, user.ctx, `{ const r = document.querySelector("a.cause").getBoundingClientRect(); [r.x + 5, r.y + 5] }`)
@@ -45,13 +56,17 @@ func TestNodeAnOpenPageKeepsItselfCurrent(t *testing.T) {
 	user.pointAt(2, 800)
 	user.reads(firstCause, "card declined")
 
-	user.hit("Release")
-	user.reads("#status", "Read ")
-	user.pointAt(2, 800)
-	fail("no stock", 200)
-	user.reads("#status", "200 new")
-	user.audit("stale")
-	user.hit("Refresh")
+	if holds {
+		user.hit("Release")
+		user.reads("#status", "Read ")
+		user.pointAt(2, 800)
+		fail("no stock", 200)
+		user.reads("#status", "200 new")
+		user.audit("stale")
+		user.hit("Refresh")
+	} else {
+		fail("no stock", 200)
+	}
 	user.reads("#summary", "212 failed messages, ")
 
 	user.click("no stock")

@@ -15,7 +15,8 @@ type checkedSource struct {
 	Mode               string
 	Adaptive           bool
 	Copying            *struct{ Bindings, Missed int }
-	Stored             int
+	Stored, Held       int
+	Pass               struct{ Read int }
 	Notes              []string
 	Preflight          *struct {
 		Verdict  string
@@ -26,6 +27,11 @@ type checkedSource struct {
 // sourcesWhen waits until the only source is as ok says, and returns it.
 func sourcesWhen(t *testing.T, site, what string, ok func(checkedSource) bool) (s checkedSource) {
 	t.Helper()
+	defer func() {
+		if t.Failed() {
+			t.Logf("the source: %+v", s)
+		}
+	}()
 	eventual(t, what, func() bool {
 		all := getJSON[struct{ Sources []checkedSource }](t, site+"/api/sources").Sources
 		if len(all) == 1 {

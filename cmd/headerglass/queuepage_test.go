@@ -23,7 +23,7 @@ func TestNodeCompatOneClickOpensAnyQueueBesideTheNamedOne(t *testing.T) {
 		a.fill(t, fmt.Sprint("work", i), false, nil, 2)
 	}
 
-	site, end := startPicking(t, a.url, "named", "--management", a.management, "--allow-actions", "--journal", a.journal)
+	site, end := startPicking(t, a.url, "named", "--management", a.management, "--allow-actions", "--journal", a.journal, "--hold", "15m")
 	awaitStatus(t, site, "holding 3")
 	answers := func() string {
 		return fmt.Sprint(

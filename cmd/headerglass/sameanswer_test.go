@@ -22,6 +22,8 @@ import (
 	"testing"
 	"time"
 
+	amqp "github.com/rabbitmq/amqp091-go"
+
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
@@ -94,6 +96,49 @@ func TestEveryFrontEndGivesTheSameAnswer(t *testing.T) {
 					t.Errorf("%s: every front end finds %d, want %d", filter, got, want)
 				}
 			}
+		})
+	}
+}
+
+func TestNodeEveryWayOfFollowingGivesTheSameAnswer(t *testing.T) {
+	t.Parallel()
+	drained := newSameAnswer(t, rand.New(rand.NewPCG(44, 0)), "", "lenient") // #nosec G404 -- a seeded test
+	drained.compare(drained.explorerFrontEnds()[0])
+	drained.stopExplorer()
+	file := filepath.Join(t.TempDir(), "all.jsonl")
+	drained.run("export", drained.history, "--out", file)
+
+	uncopied := amqp.Table{"alternate-exchange": "amq.fanout"} // a copy would need consent
+	for name, c := range map[string]struct {
+		exchange amqp.Table
+		worker   bool
+		how      string
+	}{
+		"copied":                 {nil, false, isCopied},
+		"copied beside a worker": {nil, true, isCopied + " OR " + isTraced},
+		"traced":                 {uncopied, true, isTraced},
+		"reread":                 {uncopied, false, "NOT (" + isCopied + " OR " + isTraced + ")"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			q := startBusyQueue(t, nil, c.exchange)
+			if c.worker {
+				q.startTracing(t)
+			} else {
+				noError(t, q.ch.Cancel("application", false))
+			}
+
+			s := *drained
+			s.t = t
+			s.startExplorer(q.url, "orders", "--management", q.management)
+			defer s.stopExplorer()
+			awaitCopy(t, s.site)
+			s.run("publish", file, "--amqp", q.url, "--exchange", "shop", "--yes")
+			s.awaitAll()
+
+			awaitMatches(t, s.site, c.how, sameAnswerMessages)
+			s.compare(s.explorerFrontEnds()...)
+			expectCoverage(t, s.site, "")
 		})
 	}
 }

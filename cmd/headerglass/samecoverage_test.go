@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"strings"
@@ -45,9 +46,12 @@ func TestNodeEveryFrontEndGivesTheSameCoverage(t *testing.T) {
 		before, after func(a *actingOn)
 		why, status   string
 	}{
-		"all is held":      {status: "Live · holding 100"},
-		"a small window":   {flags: []string{"--window", "10"}, why: "window", status: "Partial · holding 10"},
-		"another consumer": {flags: []string{"--mode", "peek"}, before: holdSixty, why: "window", status: "Partial · holding 40"},
+		"all is read":          {status: "Live"},
+		"all is held":          {flags: []string{"--hold", "15m"}, status: "Live · holding 100"},
+		"a stuck worker":       {before: holdSixty, why: "held", status: "Partial"},
+		"a small window, held": {flags: []string{"--window", "10", "--hold", "15m"}, why: "window", status: "Partial · holding 10"},
+		"a small window":       {flags: []string{"--window", "10"}, why: "window", status: "Partial"},
+		"another consumer":     {flags: []string{"--mode", "peek"}, before: holdSixty, why: "window", status: "Partial · holding 40"},
 		"arrivals after a snapshot": {
 			flags: []string{"--mode", "snapshot"}, after: func(a *actingOn) { a.put("", "q", 100, 300) }, why: "stale", status: "200 new",
 		},
@@ -55,6 +59,7 @@ func TestNodeEveryFrontEndGivesTheSameCoverage(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a := startActing(t, sharedNode.Node(t))
+			noError(t, a.ch.QueueBind("q", "k", "amq.direct", false, nil))
 			a.put("", "q", 0, 100)
 			a.untilWaiting(t, "q", 100)
 			if c.before != nil {
@@ -68,14 +73,23 @@ func TestNodeEveryFrontEndGivesTheSameCoverage(t *testing.T) {
 				c.after(a)
 			}
 			awaitStatus(t, site, c.status)
+			awaitShortfall(t, site, c.why)
 			expectCoverage(t, site, c.why)
 		})
 	}
 }
 
+// awaitShortfall waits for the broker's statistics, on which the coverage of a followed queue depends.
+func awaitShortfall(t *testing.T, site, why string) {
+	t.Helper()
+	eventual(t, "the coverage lacks "+cmp.Or(why, "nothing"), func() bool {
+		return getJSON[struct{ Coverage coverageAnswer }](t, site+"/api/status").Coverage.Why == why
+	})
+}
+
 func holdSixty(a *actingOn) {
 	noError(a.t, a.ch.Qos(60, 0, false))
-	_, err := a.ch.Consume("q", "", false, false, false, false, nil)
+	_, err := a.ch.Consume("q", "holder", false, false, false, false, nil)
 	noError(a.t, err)
 	a.untilWaiting(a.t, "q", 40)
 }
