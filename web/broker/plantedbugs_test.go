@@ -24,7 +24,7 @@ func TestPlantedBugs(t *testing.T) {
 		{"an arrival during a count is unread", reading + "machine.go", "return Command{Verb: CatchUp}", ""},
 		{"a restart ends the use", reading + "use.go", `!asks && u.sign != "" && now.Sub(u.signAt) >= forgetTime`, "true"},
 		{"a copy and its trace are two", reading + "twins.go", "max(t.Copies, t.Firsts,", "max(t.Copies+t.Firsts,"},
-		{"complete without evidence", reading + "view.go", "return m.audit.doubt(m.arrivals)", `return ""`},
+		{"complete without evidence", reading + "view.go", "return m.audit.doubt(", "_ = m.audit.doubt("},
 		{"a pass does not requeue", "pass.go", "s.closeChannel(true)", "s.unsubscribe(true)"},
 	} {
 		t.Run(bug.name, func(t *testing.T) {
