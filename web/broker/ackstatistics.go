@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/internal/ackproof"
 )
 
@@ -15,9 +16,9 @@ func (r *Router) AckStatistics(ctx context.Context, queue string) (_ ackproof.St
 	}
 
 	var listed struct {
-		Consumers *int   `json:"consumers"` // absent without statistics
-		Unacked   int64  `json:"messages_unacknowledged"`
-		Arguments object `json:"arguments"`
+		Consumers *int              `json:"consumers"` // absent without statistics
+		Unacked   int64             `json:"messages_unacknowledged"`
+		Arguments management.Object `json:"arguments"`
 		Totals    struct {
 			Ack          int64 `json:"ack"`
 			DeliverNoAck int64 `json:"deliver_no_ack"`
@@ -25,7 +26,7 @@ func (r *Router) AckStatistics(ctx context.Context, queue string) (_ ackproof.St
 			Redeliver    int64 `json:"redeliver"`
 		} `json:"message_stats"`
 	}
-	err := r.management.get(ctx, nil, &listed, "the queue", "queues", r.dialer.VHost(), queue)
+	err := r.management.Get(ctx, nil, &listed, "the queue", "queues", r.dialer.VHost(), queue)
 
 	return ackproof.Statistics{
 		Failed:      err != nil,

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
@@ -124,7 +125,7 @@ func (f *follower) catchUp(ctx context.Context) bool {
 	if k == nil {
 		return true
 	}
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, management.ProbeTimeout)
 	defer cancel()
 
 	sink := k.s.sink

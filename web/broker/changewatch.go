@@ -4,7 +4,8 @@ import (
 	"context"
 	"sync"
 
-	"github.com/headerglass/headerglass/web/broker/internal/policy"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
 // ChangeWatch finds out whether queues have changed since they were read, without reading them. The zero value is
@@ -75,27 +76,27 @@ func checkQueues(ctx context.Context, router *Router, consumers []*Consumer) {
 			continue
 		}
 
-		var found queueCheck
+		var found reading.QueueCheck
 		if failure == nil {
 			found, failure = c.checkQueue(ctx, router)
 		}
-		if ctx.Err() == nil && c.status.checked(since, found) && found.gone {
+		if ctx.Err() == nil && c.status.checked(since, found) && found.Gone {
 			c.markAllLeft()
 		}
 	}
 }
 
 // checkQueue counts over AMQP, which is current. The API adds the counters and a policy's length limit.
-func (c *Consumer) checkQueue(ctx context.Context, router *Router) (queueCheck, error) {
+func (c *Consumer) checkQueue(ctx context.Context, router *Router) (reading.QueueCheck, error) {
 	depth, err := router.Depth(ctx, c.cfg.Queue)
-	found := queueCheck{counted: depth.Counted, gone: depth.Gone, ready: unsigned(int(depth.Ready)), consumers: depth.Consumers}
-	found.refused = err == nil && !depth.Counted
+	found := reading.QueueCheck{Counted: depth.Counted, Gone: depth.Gone, Ready: unsigned(int(depth.Ready)), Consumers: depth.Consumers}
+	found.Refused = err == nil && !depth.Counted
 	if err != nil || depth.Gone {
 		return found, err
 	}
 
 	var listed struct {
-		listedQueue
+		management.Queue
 		Totals struct {
 			Publish      int64 `json:"publish"`
 			Ack          int64 `json:"ack"`
@@ -111,31 +112,19 @@ func (c *Consumer) checkQueue(ctx context.Context, router *Router) (queueCheck, 
 			}
 			c.declared = &declared
 		}
-		listed.listedQueue = *c.declared
+		listed.Queue = *c.declared
 	} else if router.getQueue(ctx, c.cfg.Queue, &listed) && listed.Ready != nil {
 		totals := listed.Totals
-		found.counters = &queueCounters{totals.Publish, totals.Ack + totals.DeliverNoAck + totals.GetNoAck}
-		found.empty = depth.Counted && depth.Ready+depth.Consumers+*listed.Ready+listed.Unacknowledged == 0
-		if !found.counted && !depth.Locked && listed.State != "down" { // the user may not declare it passively
-			found.counted = true
-			found.ready = unsigned(int(*listed.Ready + listed.Unacknowledged))
+		found.Counters = &reading.QueueCounters{Published: totals.Publish, Consumed: totals.Ack + totals.DeliverNoAck + totals.GetNoAck}
+		found.Empty = depth.Counted && depth.Ready+depth.Consumers+*listed.Ready+listed.Unacknowledged == 0
+		if !found.Counted && !depth.Locked && listed.State != "down" { // the user may not declare it passively
+			found.Counted = true
+			found.Ready = unsigned(int(*listed.Ready + listed.Unacknowledged))
 		}
 	}
 
-	found.atLimit = listed.dropsHeadAt(depth.Ready)
+	found.AtLimit = listed.DropsHeadAt(depth.Ready)
 	return found, nil
-}
-
-// dropsHeadAt reports whether a new message would push the oldest one out of the queue.
-func (q *listedQueue) dropsHeadAt(ready int64) bool {
-	applied := []policy.Effective{{Definition: q.EffectivePolicy}}
-	if ready == 0 || q.overflow(applied) != "drop-head" {
-		return false
-	}
-	if ready >= q.lowest("max-length", applied) {
-		return true
-	}
-	return q.BodyBytes != nil && *q.BodyBytes+*q.BodyBytes/ready > q.lowest("max-length-bytes", applied)
 }
 
 func (c *Consumer) markAllLeft() {
@@ -151,5 +140,5 @@ func (c *Consumer) Unattended() bool {
 	t := c.status
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.read.unattended && !t.lent
+	return t.read.Unattended && !t.lent
 }

@@ -9,6 +9,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
 )
 
 // exhaustedUser is a user with max-channels, all of which an application has open.
@@ -110,7 +111,7 @@ func TestNodeCompatRouterReportsALastingChannelLimit(t *testing.T) {
 	t.Parallel()
 	u := newExhaustedUser(t)
 
-	if _, err := u.router.Depth(t.Context(), "q"); !atUserChannelLimit(err) {
+	if _, err := u.router.Depth(t.Context(), "q"); !channels.AtUserLimit(err) {
 		t.Errorf("got %v, want the broker's refusal", err)
 	}
 	if u.application.IsClosed() {

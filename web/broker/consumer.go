@@ -13,6 +13,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
@@ -20,7 +21,7 @@ import (
 type Consumer struct {
 	cfg        Config
 	dialer     *dial.Dialer
-	management *management // nil: not asked
+	management *management.Client // nil: not asked
 	routes     routingCache
 	offset     offset
 	now        func() time.Time
@@ -58,7 +59,7 @@ type Consumer struct {
 
 	// These are for ChangeWatch: cfg before Run has changed it, and the queue's arguments where there is no API.
 	initial  Config
-	declared *listedQueue
+	declared *management.Queue
 }
 
 // New checks the configuration and loads the history. It dials nothing.

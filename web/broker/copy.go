@@ -12,22 +12,10 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/copyplan"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
+	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 )
-
-// exchangeFacts is what is known about an exchange and the queue that copies it.
-type exchangeFacts struct {
-	Type      string   // "": not known
-	Alternate answer   // it has an alternate exchange, by argument or policy
-	Keys      []string // that queues are known to be bound with, sorted
-	// CopyDeadLetters is whether the copy's queue dead-letters what it drops.
-	CopyDeadLetters answer
-
-	AutoDelete  answer
-	Bound       answer      // it has a binding that is not a copy's
-	AtLeastOnce involvement // a queue dead-letters to it at least once
-	// AlternateOf names the exchange that Alternate is about, for the copy of a queue.
-	AlternateOf string
-}
 
 // copier keeps the private queue of one session bound: with the configured keys, or as another queue is. It belongs to
 // the session's goroutine, except between watch and end.
@@ -38,10 +26,10 @@ type copier struct {
 	// stopWatching is nil until the copy starts to bind.
 	stopWatching func()
 
-	managed managed
-	facts   preflightFacts
-	plan    copyPlan
-	bound   map[bindingID]*copyBinding
+	managed management.Facts
+	facts   preflight.Facts
+	plan    copyplan.Plan
+	bound   map[copyplan.ID]*copyplan.Binding
 
 	checkedAt   time.Time // when the last check that passed began
 	suspendedAt time.Time // since when a failed check has the copy unbound; zero otherwise
@@ -57,19 +45,14 @@ type copier struct {
 	earlier    copyHistory // as the session found it
 }
 
-// discardExchange is the dead-letter exchange of the copy's queue. The argument overrides any
-// policy, and no client can create an exchange of this name, so dropped copies go nowhere. A user
-// who may bind an amq.gen-… queue usually has the write permission that naming it needs.
-const discardExchange = "amq.gen-headerglass-discard"
-
 // gatherCopy learns the facts, declares the copy's queue and plans its bindings. The queue gets no message until start.
 func (s *session) gatherCopy() *Error {
 	c := s.c
 	k := &copier{
-		s: s, cfg: &c.cfg, facts: s.facts, bound: map[bindingID]*copyBinding{},
+		s: s, cfg: &c.cfg, facts: s.facts, bound: map[copyplan.ID]*copyplan.Binding{},
 		checkedAt: c.now(), history: &c.copyHistory, earlier: c.copyHistory, wake: make(chan struct{}, 1),
 	}
-	k.facts.queue = queueFacts{Type: "classic", DeliveryLimit: noLimit}
+	k.facts.Queue = preflight.Queue{Type: "classic", DeliveryLimit: preflight.NoLimit}
 	k.learn(s.managed)
 
 	gather := k.gatherExchange
@@ -84,34 +67,34 @@ func (s *session) gatherCopy() *Error {
 }
 
 // learn derives the facts and the plan from what the management API has said.
-func (k *copier) learn(m managed) {
+func (k *copier) learn(m management.Facts) {
 	k.managed = m
 	b := k.s.broker()
-	x := &k.facts.exchange
+	x := &k.facts.Exchange
 
 	if !k.cfg.copiesQueue() {
 		deadLetters := x.CopyDeadLetters
-		*x = m.exchangeFacts(k.cfg.Exchange, k.s.queue, b)
+		*x = m.ExchangeFacts(k.cfg.Exchange, k.s.queue, b)
 		x.CopyDeadLetters = deadLetters
-		k.plan = exchangePlan(k.cfg, x.Type)
+		k.plan = copyplan.OfExchange(k.cfg.Exchange, k.cfg.Bindings, x.Type)
 		return
 	}
 
-	k.plan = queuePlan(k.cfg, m, k.plan)
-	alternate := involvement{answer: no}
-	x.AtLeastOnce = involvement{answer: no}
-	for _, exchange := range k.plan.usable().exchanges() {
-		alternate.include(m.alternateUpstream(exchange, b))
-		x.AtLeastOnce.include(m.atLeastOnce(exchange, b))
+	k.plan = copyplan.OfQueue(k.cfg.Accept, m, k.plan)
+	alternate := preflight.Involvement{Answer: no}
+	x.AtLeastOnce = preflight.Involvement{Answer: no}
+	for _, exchange := range k.plan.Usable().Exchanges() {
+		alternate.Include(m.AlternateUpstream(exchange, b))
+		x.AtLeastOnce.Include(m.AtLeastOnce(exchange, b))
 	}
-	x.Alternate, x.AlternateOf = alternate.answer, alternate.name
+	x.Alternate, x.AlternateOf = alternate.Answer, alternate.Name
 }
 
 func (k *copier) gatherQueue() *Error {
-	k.facts.copiesQueue = true
-	k.facts.copiesUnasked = k.cfg.Adaptive
-	if k.managed.err != nil && (!k.cfg.traceSuffices || whyNoTrace(k.s.broker(), k.cfg.Queue) != "") {
-		return k.unlisted(k.managed.err)
+	k.facts.CopiesQueue = true
+	k.facts.CopiesUnasked = k.cfg.Adaptive
+	if k.managed.Err != nil && (!k.cfg.traceSuffices || whyNoTrace(k.s.broker(), k.cfg.Queue) != "") {
+		return k.unlisted(k.managed.Err)
 	}
 	if e := k.requireBinding(); e != nil {
 		return e
@@ -137,7 +120,7 @@ func (k *copier) cannotCopy(kind source.ErrorKind, reason string) *Error {
 // unlisted explains why the bindings of the queue are unknown.
 func (k *copier) unlisted(err error) *Error {
 	reason := k.s.c.dialer.Mask(err.Error())
-	if _, missing := errors.AsType[notListedError](err); missing {
+	if _, missing := errors.AsType[management.NotListedError](err); missing {
 		return k.cannotCopy(KindNotFound, reason)
 	}
 	return k.cannotCopy(KindConfig, remedied(reason, k.cfg.Remedies.Management))
@@ -145,18 +128,18 @@ func (k *copier) unlisted(err error) *Error {
 
 func (k *copier) gatherExchange() *Error {
 	s := k.s
-	k.facts.name, k.facts.bindings = k.cfg.Exchange, k.cfg.Bindings
+	k.facts.Name, k.facts.Bindings = k.cfg.Exchange, k.cfg.Bindings
 	if _, e := s.permitted(func() error {
 		return s.ch.ExchangeDeclarePassive(k.cfg.Exchange, "", false, false, false, false, nil)
 	}); e != nil {
 		return e
 	}
 
-	if x := &k.facts.exchange; x.Type == "" && s.broker().Product == source.RabbitMQ {
+	if x := &k.facts.Exchange; x.Type == "" && s.broker().Product == source.RabbitMQ {
 		if err := s.askExchangeByDeclare(x); err != nil {
 			return s.explain(err)
 		}
-		k.plan = exchangePlan(k.cfg, x.Type)
+		k.plan = copyplan.OfExchange(k.cfg.Exchange, k.cfg.Bindings, x.Type)
 	}
 	return k.declareQueue()
 }
@@ -164,7 +147,7 @@ func (k *copier) gatherExchange() *Error {
 // declareQueue declares the copy's queue, which is bounded and ends with this connection.
 func (k *copier) declareQueue() *Error {
 	s := k.s
-	x := &k.facts.exchange
+	x := &k.facts.Exchange
 	args := boundedQueue(s.broker(), k.cfg)
 	declare := func() error {
 		q, err := s.ch.QueueDeclare("", false, true, true, false, args)
@@ -172,7 +155,7 @@ func (k *copier) declareQueue() *Error {
 		return err
 	}
 	if s.broker().Product == source.RabbitMQ {
-		args["x-dead-letter-exchange"] = discardExchange
+		args["x-dead-letter-exchange"] = management.DiscardExchange
 		if discards, e := s.permitted(declare); discards || e != nil {
 			x.CopyDeadLetters = no
 			return e
@@ -182,7 +165,7 @@ func (k *copier) declareQueue() *Error {
 	if err := declare(); err != nil {
 		return s.explain(err)
 	}
-	x.CopyDeadLetters = s.managed.policySets("dead-letter-exchange", s.queue, "classic")
+	x.CopyDeadLetters = s.managed.PolicySets("dead-letter-exchange", s.queue, "classic")
 	return nil
 }
 
@@ -197,11 +180,11 @@ func (k *copier) check() *Error {
 
 	facts := k.facts
 	var texts []string
-	for _, finding := range decide(&facts, k.cfg.Accept, k.cfg.Remedies).Findings {
+	for _, finding := range preflight.Decide(&facts, k.cfg.Accept, k.cfg.Remedies.forRisk).Findings {
 		if k.cfg.traceSuffices && finding.Verdict == source.Refuse && slices.Contains(askable, finding.Risk) {
 			texts = append(texts, finding.Text)
-			facts.exchange.Alternate = no
-			facts.exchange.AtLeastOnce.answer = no
+			facts.Exchange.Alternate = no
+			facts.Exchange.AtLeastOnce.Answer = no
 		}
 	}
 	k.question = strings.Join(texts, " ")
@@ -209,11 +192,11 @@ func (k *copier) check() *Error {
 }
 
 // wanted returns the bindings to have now.
-func (k *copier) wanted() copyPlan {
+func (k *copier) wanted() copyplan.Plan {
 	if k.question != "" {
 		return nil
 	}
-	return k.plan.usable()
+	return k.plan.Usable()
 }
 
 // start binds the copy's queue.

@@ -13,6 +13,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
 func (c *client) queueCopy(queue string) Config {
@@ -22,7 +23,7 @@ func (c *client) queueCopy(queue string) Config {
 // namedBindings lists a queue's bindings with the hash of their arguments.
 func (c *client) namedBindings(t *testing.T, queue string) (names []string) {
 	t.Helper()
-	var listed []listedBinding
+	var listed []management.Binding
 	must(t, c.node.API(http.MethodGet, "queues/"+c.vhost+"/"+url.PathEscape(queue)+"/bindings", nil, &listed))
 
 	for _, b := range listed {

@@ -11,12 +11,15 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
+	"github.com/headerglass/headerglass/web/broker/internal/copyplan"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
 // onSideChannel runs f on a channel that a refusal may close without ending the subscription.
 func (k *copier) onSideChannel(f func(*amqp.Channel) error) error {
 	if k.side == nil || k.side.IsClosed() {
-		ch, err := openRegistered(k.s.conn)
+		ch, err := channels.Open(k.s.conn)
 		if errors.Is(err, amqp.ErrChannelMax) {
 			return k.onMainChannel(f)
 		}
@@ -35,9 +38,9 @@ func (k *copier) onMainChannel(f func(*amqp.Channel) error) error {
 	return f(k.s.ch)
 }
 
-func (k *copier) unbind(b *copyBinding) error {
-	delete(k.bound, b.bindingID)
-	err := k.onSideChannel(func(ch *amqp.Channel) error { return ch.QueueUnbind(k.s.queue, b.key, b.exchange, b.args) })
+func (k *copier) unbind(b *copyplan.Binding) error {
+	delete(k.bound, b.ID)
+	err := k.onSideChannel(func(ch *amqp.Channel) error { return ch.QueueUnbind(k.s.queue, b.Key, b.Exchange, b.Args) })
 	if isReply(err, amqp.NotFound) {
 		return nil
 	}
@@ -51,14 +54,14 @@ func (k *copier) probeRights() *Error {
 		return nil
 	}
 
-	for _, b := range k.plan.usable() {
+	for _, b := range k.plan.Usable() {
 		switch err := k.unbind(b); {
 		case err == nil:
 			return nil
 		case !isReply(err, amqp.AccessRefused):
 			return k.s.explain(err)
 		}
-		b.deny()
+		b.Deny()
 	}
 	return nil
 }
@@ -66,20 +69,20 @@ func (k *copier) probeRights() *Error {
 // bindPlan adds the bindings that the copy's queue lacks.
 func (k *copier) bindPlan(ctx context.Context) *Error {
 	for _, b := range k.wanted() {
-		if k.bound[b.bindingID] != nil || ctx.Err() != nil {
+		if k.bound[b.ID] != nil || ctx.Err() != nil {
 			continue
 		}
 
-		err := k.onSideChannel(func(ch *amqp.Channel) error { return ch.QueueBind(k.s.queue, b.key, b.exchange, false, b.args) })
+		err := k.onSideChannel(func(ch *amqp.Channel) error { return ch.QueueBind(k.s.queue, b.Key, b.Exchange, false, b.Args) })
 		switch {
 		case err == nil:
-			k.bound[b.bindingID] = b
+			k.bound[b.ID] = b
 		case !k.cfg.copiesQueue(), k.s.conn.IsClosed():
 			return k.bindFailed(err)
 		case isReply(err, amqp.AccessRefused):
-			b.deny()
+			b.Deny()
 		case !isReply(err, amqp.NotFound): // a deleted exchange leaves the plan at the next check
-			b.skip = fmt.Sprintf("the broker refused to bind to exchange %q with key %q", b.exchange, b.key)
+			b.Skip = fmt.Sprintf("the broker refused to bind to exchange %q with key %q", b.Exchange, b.Key)
 		}
 	}
 	return k.requireBinding()
@@ -87,7 +90,7 @@ func (k *copier) bindPlan(ctx context.Context) *Error {
 
 func (k *copier) bindFailed(err error) *Error {
 	e := k.s.explain(err)
-	if e.Kind == KindInternal && !k.cfg.copiesQueue() && k.facts.exchange.Type == "" {
+	if e.Kind == KindInternal && !k.cfg.copiesQueue() && k.facts.Exchange.Type == "" {
 		e.stops = true
 		e.Msg = remedied(e.Msg+"; an x-jms-topic exchange can be copied only if its type is known", k.cfg.Remedies.Management)
 	}
@@ -96,22 +99,22 @@ func (k *copier) bindFailed(err error) *Error {
 
 // requireBinding fails the check of an adaptive copy that would have no binding.
 func (k *copier) requireBinding() *Error {
-	if !k.cfg.Adaptive || k.cfg.traceSuffices || len(k.plan.usable()) > 0 {
+	if !k.cfg.Adaptive || k.cfg.traceSuffices || len(k.plan.Usable()) > 0 {
 		return nil
 	}
 
 	kind := KindConfig
-	if slices.ContainsFunc(k.plan, func(b *copyBinding) bool { return b.denied }) {
+	if slices.ContainsFunc(k.plan, func(b *copyplan.Binding) bool { return b.Denied }) {
 		kind = KindAccess
 	}
-	return k.cannotCopy(kind, k.plan.blindSpots())
+	return k.cannotCopy(kind, k.plan.BlindSpots())
 }
 
 // unbindExcept removes every binding but those to keep, and returns how many it has removed.
-func (k *copier) unbindExcept(ctx context.Context, keep copyPlan) (removed int, e *Error) {
+func (k *copier) unbindExcept(ctx context.Context, keep copyplan.Plan) (removed int, e *Error) {
 	stale := maps.Clone(k.bound)
 	for _, b := range keep {
-		delete(stale, b.bindingID)
+		delete(stale, b.ID)
 	}
 
 	for _, b := range stale {
@@ -128,8 +131,8 @@ func (k *copier) unbindExcept(ctx context.Context, keep copyPlan) (removed int, 
 
 // forgetLostBindings notices bindings that the broker has removed, as when an exchange is deleted and declared again.
 func (k *copier) forgetLostBindings(ctx context.Context) {
-	var listed []listedBinding
-	if c := k.s.c; len(k.bound) == 0 || c.management.get(ctx, nil, &listed, "its queue", "queues", c.dialer.VHost(), k.s.queue, "bindings") != nil {
+	var listed []management.Binding
+	if c := k.s.c; len(k.bound) == 0 || c.management.Get(ctx, nil, &listed, "its queue", "queues", c.dialer.VHost(), k.s.queue, "bindings") != nil {
 		return
 	}
 
@@ -137,7 +140,7 @@ func (k *copier) forgetLostBindings(ctx context.Context) {
 	for _, b := range listed {
 		present[[2]string{b.Source, b.Key}] = true
 	}
-	maps.DeleteFunc(k.bound, func(id bindingID, _ *copyBinding) bool { return !present[[2]string{id.exchange, id.key}] })
+	maps.DeleteFunc(k.bound, func(id copyplan.ID, _ *copyplan.Binding) bool { return !present[[2]string{id.Exchange, id.Key}] })
 }
 
 // backlog counts the ready messages of the copy's queue. All others have arrived, or were dropped, when it returns.

@@ -12,6 +12,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 )
 
 func TestNodeCompatEndingACopyNacksNothing(t *testing.T) {
@@ -166,7 +167,7 @@ func TestNodeCopyWhileTheManagementAPIIsDown(t *testing.T) {
 func TestNodeCompatCopyOfAJMSTopicExchange(t *testing.T) {
 	t.Parallel()
 	c := newClient(t)
-	c.exchange(t, "jms", jmsTopicExchange, nil, "q")
+	c.exchange(t, "jms", preflight.JMSTopicExchange, nil, "q")
 	must(t, c.QueueBind("q", "k", "jms", false, amqp.Table{"rjms_erlang_selector": `{'>',{'ident',<<"n">>},7}.`}))
 
 	for i, cfg := range []Config{c.copyOf("jms", ""), c.copyOf("jms", c.node.ManagementURL()), c.queueCopy("q")} {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
 // copyHistory is what a copy has dropped or may have done. It outlives connections.
@@ -22,7 +23,7 @@ func (k *copier) countDropped(ctx context.Context) {
 	if len(k.bound) == 0 {
 		return
 	}
-	own, ok := k.s.c.statsOf(ctx, "queues", k.s.queue)
+	own, ok := k.s.c.management.StatsOf(ctx, "queues", k.s.queue)
 	if ready, err := k.backlog(); ok && err == nil {
 		kept := ready + k.s.sink.arrived.Load()
 		k.history.dropped = max(k.history.dropped, k.earlier.dropped+excess(unsigned(own.Messages.IntoQueue), kept))
@@ -32,10 +33,10 @@ func (k *copier) countDropped(ctx context.Context) {
 // askTracing lists all virtual hosts, because asking for one needs an administrator.
 func (k *copier) askTracing(ctx context.Context) {
 	c := k.s.c
-	if c.management == nil || k.managed.err != nil || (!k.cfg.copiesQueue() && k.cfg.Exchange != traceExchange) {
+	if c.management == nil || k.managed.Err != nil || (!k.cfg.copiesQueue() && k.cfg.Exchange != traceExchange) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, management.ProbeTimeout)
 	defer cancel()
 
 	var vhosts []struct {
@@ -43,7 +44,7 @@ func (k *copier) askTracing(ctx context.Context) {
 		Tracing *bool  `json:"tracing"`
 	}
 	query := url.Values{"columns": {"name,tracing"}, "disable_stats": {"true"}}
-	if c.management.get(ctx, query, &vhosts, "its virtual hosts", "vhosts") != nil {
+	if c.management.Get(ctx, query, &vhosts, "its virtual hosts", "vhosts") != nil {
 		return
 	}
 
@@ -97,20 +98,20 @@ func (k *copier) report() {
 func (k *copier) reportQueue(r *copyReport) {
 	r.Queue = k.cfg.Queue
 	r.private = k.s.queue
-	r.exchanges = k.wanted().exchanges()
+	r.exchanges = k.wanted().Exchanges()
 	r.noTrace = k.noTrace
 	r.question = k.question
-	r.uncopiedRetries = k.managed.uncopiedDeadLetters(r.Queue)
+	r.uncopiedRetries = k.managed.UncopiedDeadLetters(r.Queue)
 
 	switch {
-	case k.managed.err != nil:
+	case k.managed.Err != nil:
 		r.uncopied = remedied("the queue's bindings are unknown without the management API", k.cfg.Remedies.Management)
 	case k.question != "":
 		r.uncopied = "a copy has a risk that needs consent"
 	case !k.suspendedAt.IsZero():
 		r.uncopied = "the copy is unbound"
 	case r.Skipped > 0:
-		r.uncopied = k.plan.blindSpots()
+		r.uncopied = k.plan.BlindSpots()
 		r.notes = append(r.notes, fmt.Sprintf("The copy cannot see all messages of queue %q: %s.", r.Queue, r.uncopied))
 	}
 }

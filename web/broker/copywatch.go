@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
 // A copy notices a change within 10 seconds, even if the management API hangs.
@@ -109,22 +110,22 @@ func (k *copier) window() string {
 
 // mayDivert reports whether the copy is harmless only while an application's binding exists.
 func (k *copier) mayDivert() bool {
-	x := k.facts.exchange
+	x := k.facts.Exchange
 	if k.cfg.copiesQueue() {
-		return x.Alternate != no || x.AtLeastOnce.answer != no
+		return x.Alternate != no || x.AtLeastOnce.Answer != no
 	}
 	return (x.Alternate == yes && !slices.Contains(k.cfg.Accept, source.RiskAlternate)) ||
-		(x.AtLeastOnce.answer == yes && !slices.Contains(k.cfg.Accept, source.RiskAtLeastOnce))
+		(x.AtLeastOnce.Answer == yes && !slices.Contains(k.cfg.Accept, source.RiskAtLeastOnce))
 }
 
 // recheckFailed deals with a deleted queue or exchange, and with a management API that does not answer.
 func (k *copier) recheckFailed(ctx context.Context, err error) (e *Error) {
 	c := k.s.c
-	if k.managed.err != nil { // it has never answered, and the preflight check has warned of what is unknown
+	if k.managed.Err != nil { // it has never answered, and the preflight check has warned of what is unknown
 		return nil
 	}
 
-	_, deleted := errors.AsType[notListedError](err)
+	_, deleted := errors.AsType[management.NotListedError](err)
 	if !deleted {
 		c.status.managementFailed(c.dialer.Mask(err.Error()))
 	}

@@ -11,13 +11,15 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/shellword"
+	"github.com/headerglass/headerglass/web/broker/internal/deadletters"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 // DeadLetterRule tells which messages of one queue to leave out, so that each failure is counted once and sent once.
 // It is safe for concurrent use.
 type DeadLetterRule struct {
-	wiring       vhostWiring
+	wiring       deadletters.Wiring
 	queue        string
 	remedies     Remedies
 	failuresOnly bool
@@ -33,12 +35,12 @@ const mostCachedReasons = 1024
 // deathAddress is how a dead letter was delivered, and the queue and key of its latest x-death entry.
 type deathAddress struct{ exchange, key, origin, originKey string }
 
-func (w vhostWiring) rule(queue string, remedies Remedies) *DeadLetterRule {
+func newRule(w deadletters.Wiring, queue string, remedies Remedies) *DeadLetterRule {
 	return &DeadLetterRule{
 		wiring:      w,
 		queue:       queue,
 		remedies:    remedies,
-		homeUnknown: w.incomplete != nil && w.roles.MayHaveRival(queue),
+		homeUnknown: w.Incomplete != nil && w.Roles.MayHaveRival(queue),
 		reasons:     map[deathAddress]string{},
 	}
 }
@@ -49,11 +51,11 @@ func (l *Lister) CopyRule(ctx context.Context, queue string) *DeadLetterRule {
 		return nil
 	}
 
-	wired := l.wiring(ctx, l.vhost, vhostListing{})
-	if wired.incomplete != nil || wired.roles.Of(queue) == routing.WorkQueue {
+	wired := l.wiring(ctx, l.vhost, management.Listing{})
+	if wired.Incomplete != nil || wired.Roles.Of(queue) == routing.WorkQueue {
 		return nil
 	}
-	return wired.rule(queue, l.cfg.Remedies)
+	return newRule(wired, queue, l.cfg.Remedies)
 }
 
 // Skip returns why a message does not count, or "".
@@ -103,31 +105,31 @@ func (r *DeadLetterRule) Leave(m archive.Message) (why string) {
 // route prefers the delivery's own exchange and key, which also cover what a framework has republished. A message
 // that was restored has lost them, and only x-death tells how it first came.
 func (r *DeadLetterRule) route(address deathAddress, message routing.Message) routing.Route {
-	if address.origin != "" && (address.exchange == "" || strings.HasPrefix(address.exchange, ownExchangePrefix)) {
+	if address.origin != "" && (address.exchange == "" || strings.HasPrefix(address.exchange, management.OwnExchangePrefix)) {
 		message.Key = address.originKey
-		return r.wiring.model.DeadLetter(address.origin, routing.Rejected, message)
+		return r.wiring.Model.DeadLetter(address.origin, routing.Rejected, message)
 	}
 
 	message.Exchange = address.exchange
 	message.Key = address.key
-	return r.wiring.model.Route(message)
+	return r.wiring.Model.Route(message)
 }
 
 func (r *DeadLetterRule) readsHeaders(exchange routing.Reached) bool {
-	x, _ := r.wiring.model.Exchange(exchange.Name)
+	x, _ := r.wiring.Model.Exchange(exchange.Name)
 	return x.Type == routing.Headers
 }
 
 func (r *DeadLetterRule) explainCopy(origin string, route routing.Route) string {
-	home := r.wiring.roles.Home(r.queue, origin, route)
+	home := r.wiring.Roles.Home(r.queue, origin, route)
 	if home == r.queue {
 		return ""
 	}
 
-	if _, exists := r.wiring.model.Queue(origin); exists != routing.Yes { // a publisher can write anything there
+	if _, exists := r.wiring.Model.Queue(origin); exists != routing.Yes { // a publisher can write anything there
 		origin = ""
 	}
-	return remedied(fmt.Sprintf("copies of the dead letters in %q", home), r.remedies.forCopies(r.wiring.otherVHost, r.queue, origin))
+	return remedied(fmt.Sprintf("copies of the dead letters in %q", home), r.remedies.forCopies(r.wiring.OtherVHost, r.queue, origin))
 }
 
 func (r Remedies) forCopies(vhost, queue, origin string) string {

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/deadletters"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
@@ -26,9 +28,9 @@ func (l *Lister) addDeadLetterQueues(ctx context.Context, list *source.Queues, f
 		list.List = slices.CompactFunc(list.List, func(a, b source.Queue) bool { return a.Name == b.Name })
 	}
 
-	wired := l.wiring(ctx, l.vhost, vhostListing{})
+	wired := l.wiring(ctx, l.vhost, management.Listing{})
 	for i := range list.List {
-		list.List[i].HoldsDeadLetters = wired.holdsDeadLetters(list.List[i])
+		list.List[i].HoldsDeadLetters = wired.HoldsDeadLetters(list.List[i])
 	}
 	for i := len(list.List) - 1; len(list.List) > MostQueues; i-- {
 		if !list.List[i].HoldsDeadLetters || i < len(list.List)-MostQueues {
@@ -37,29 +39,17 @@ func (l *Lister) addDeadLetterQueues(ctx context.Context, list *source.Queues, f
 	}
 }
 
-// vhostWiring is how the queues of a virtual host are connected.
-type vhostWiring struct {
-	model      *routing.Model
-	roles      *routing.Roles
-	incomplete error  // why a part is unknown
-	otherVHost string // its name, unless the URL has it
-}
-
-func (l *Lister) wiring(ctx context.Context, vhost string, known vhostListing) vhostWiring {
-	model, err := l.management.routingModel(ctx, vhost, known)
+func (l *Lister) wiring(ctx context.Context, vhost string, known management.Listing) deadletters.Wiring {
+	model, err := l.management.RoutingModel(ctx, vhost, known)
 	if err != nil {
 		err = fmt.Errorf("dead-letter queues may be missing, because the routing of vhost %q is unknown: %w", vhost, err)
 	}
 
-	wired := vhostWiring{model: model, roles: model.Roles(), incomplete: err}
+	wired := deadletters.Wiring{Model: model, Roles: model.Roles(), Incomplete: err}
 	if vhost != l.vhost || l.cfg.VHost != "" {
-		wired.otherVHost = vhost
+		wired.OtherVHost = vhost
 	}
 	return wired
-}
-
-func (w vhostWiring) holdsDeadLetters(q source.Queue) bool {
-	return w.roles.Of(q.Name) != routing.WorkQueue && (q.Consumers == 0 || routing.NamedForFailures(q.Name))
 }
 
 // FoundDeadLetters is what to read in order to see each failure once.
@@ -84,17 +74,17 @@ func (l *Lister) FindDeadLetters(ctx context.Context, everyVHost bool) (found Fo
 	hosts, err := l.survey(ctx, everyVHost)
 	var others []string
 	for _, host := range hosts {
-		found.Incomplete = cmp.Or(found.Incomplete, host.incomplete)
-		asked := slices.DeleteFunc(host.queues, func(q source.Queue) bool {
-			return q.Exclusive || (host.roles.Of(q.Name) == routing.WorkQueue && !unattended(q))
+		found.Incomplete = cmp.Or(found.Incomplete, host.Incomplete)
+		asked := slices.DeleteFunc(host.Queues, func(q source.Queue) bool {
+			return q.Exclusive || (host.Roles.Of(q.Name) == routing.WorkQueue && !deadletters.Unattended(q))
 		})
-		l.recount(ctx, host.name, asked)
+		l.recount(ctx, host.Name, asked)
 
 		for _, q := range asked {
-			q.HoldsDeadLetters = host.holdsDeadLetters(q)
+			q.HoldsDeadLetters = host.HoldsDeadLetters(q)
 			if q.HoldsDeadLetters && (q.Depth() > 0 || q.DepthUnknown) {
 				found.add(&host, q, l.cfg.Remedies)
-			} else if unattended(q) {
+			} else if deadletters.Unattended(q) {
 				others = append(others, q.Name)
 			}
 		}
@@ -106,25 +96,21 @@ func (l *Lister) FindDeadLetters(ctx context.Context, everyVHost bool) (found Fo
 	return found, err
 }
 
-func unattended(q source.Queue) bool {
-	return q.Depth() > 0 && q.Consumers == 0 && q.Type != "stream" && !q.Exclusive
-}
-
-func (f *FoundDeadLetters) add(host *vhostQueues, q source.Queue, remedies Remedies) {
+func (f *FoundDeadLetters) add(host *deadletters.VHost, q source.Queue, remedies Remedies) {
 	// Copies stay for good, so reading them in every run would use up their deliveries.
-	copies := host.roles.CopiesIn(q.Name)
+	copies := host.Roles.CopiesIn(q.Name)
 	if len(copies.Homes) > 0 && !copies.Own && (q.Counts() || q.Type == "stream" || q.AutoDelete) {
 		note := fmt.Sprintf("Queue %q receives only copies of the dead letters in %s, so it is skipped", q.Name, quoteFirst(copies.Homes))
 		if q.Type != "stream" {
-			note = remedied(note, remedies.forCopies(host.otherVHost, q.Name, ""))
+			note = remedied(note, remedies.forCopies(host.OtherVHost, q.Name, ""))
 		}
 		f.Notes = append(f.Notes, note)
 		return
 	}
 
-	rule := host.rule(q.Name, remedies)
-	rule.failuresOnly = host.roles.Of(q.Name) == routing.Ambiguous
-	f.Queues = append(f.Queues, FoundQueue{source.DeadLetterQueue{Queue: q, VHost: host.name}, rule})
+	rule := newRule(host.Wiring, q.Name, remedies)
+	rule.failuresOnly = host.Roles.Of(q.Name) == routing.Ambiguous
+	f.Queues = append(f.Queues, FoundQueue{source.DeadLetterQueue{Queue: q, VHost: host.Name}, rule})
 }
 
 func quoteFirst(names []string) string {

@@ -11,6 +11,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
 )
 
 // leaderTimeout is how long RabbitMQ waits for the leader of a quorum queue before it answers a
@@ -82,7 +83,7 @@ func saysNoQueue(reply *amqp.Error) bool {
 // within runs f on the connection, and closes the connection if ctx ends or f takes longer than limit.
 // That timeout is not an error. f runs again, on a new connection, if it is refused a channel.
 func (r *Router) within(ctx context.Context, limit time.Duration, f func() error) (timedOut bool, err error) {
-	err = retryAtChannelLimit(ctx, func() (err error) {
+	err = channels.RetryAtLimit(ctx, func() (err error) {
 		timedOut, err = r.onceWithin(ctx, limit, f)
 		return err
 	})

@@ -26,7 +26,7 @@ func (s *session) listConsumers(ctx context.Context) (n consumerCounts) {
 			Tag string `json:"consumer_tag"`
 		} `json:"consumer_details"`
 	}
-	if c.management == nil || c.management.get(ctx, nil, &listed, c.target(), "queues", c.dialer.VHost(), s.queue) != nil {
+	if c.management == nil || c.management.Get(ctx, nil, &listed, c.target(), "queues", c.dialer.VHost(), s.queue) != nil {
 		return n
 	}
 	for _, consumer := range listed.Consumers {
@@ -45,7 +45,7 @@ func (s *session) listConsumers(ctx context.Context) (n consumerCounts) {
 // with a single active consumer, and 0 for any other. A passive declare does
 // not count those that wait their turn.
 func (s *session) waitingConsumers(ctx context.Context) int {
-	if q := s.facts.queue; !q.SingleActive || q.Type != "quorum" {
+	if q := s.facts.Queue; !q.SingleActive || q.Type != "quorum" {
 		return 0
 	}
 	// If it fails, the other consumers wait until the hold ends, as the preflight warning says.

@@ -1,14 +1,14 @@
 package broker
 
 import (
-	"encoding/json"
 	"math/bits"
 	"strconv"
 	"sync/atomic"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/wire"
-	"github.com/headerglass/headerglass/web/broker/internal/policy"
+	"github.com/headerglass/headerglass/web/broker/internal/declare"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
@@ -70,47 +70,31 @@ func (e *expiry) noteDelivery(d *wire.Delivery) {
 	}
 }
 
-// messageTTLs returns the TTLs, in milliseconds, that the queue's argument and its possible policies set.
-func (q *listedQueue) messageTTLs(possible []policy.Effective) (ttls []int64) {
-	settings := []json.RawMessage{q.Arguments["x-message-ttl"]}
-	for _, p := range possible {
-		settings = append(settings, p.Definition["message-ttl"])
-	}
-
-	for _, raw := range settings {
-		var ms int64
-		if json.Unmarshal(raw, &ms) == nil {
-			ttls = append(ttls, ms)
-		}
-	}
-	return ttls
-}
-
 // learnLimits looks up the queue's message TTL and length limit. Without the management API only arguments can be
 // found, at the price of lines in the broker's log, so that is done once in a session.
 func (s *session) learnLimits() {
 	switch {
-	case s.managed.queue != nil:
-		s.limits = new(*s.managed.queue)
+	case s.managed.Queue != nil:
+		s.limits = new(*s.managed.Queue)
 	case s.limits != nil:
 		return
 	case s.broker().TellsQueueType():
-		walk := newArgumentWalk(s.conn, s.queue, s.facts.queue.Type)
-		_ = walk.learn("x-message-ttl", "x-max-length", "x-overflow") // a lost connection shows at the next call
-		s.limits = &listedQueue{Type: s.facts.queue.Type, Arguments: walk.arguments()}
+		walk := declare.NewWalk(s.conn, s.queue, s.facts.Queue.Type)
+		_ = walk.Learn("x-message-ttl", "x-max-length", "x-overflow") // a lost connection shows at the next call
+		s.limits = &management.Queue{Type: s.facts.Queue.Type, Arguments: walk.Arguments()}
 	default:
-		s.limits = &listedQueue{}
+		s.limits = &management.Queue{}
 	}
 
-	possible := s.limits.possiblePolicies(s.managed.policies)
+	possible := s.limits.PossiblePolicies(s.managed.Policies)
 	if len(possible) == 1 {
 		s.limits.EffectivePolicy = possible[0].Definition
 	}
-	for _, ms := range s.limits.messageTTLs(possible) {
+	for _, ms := range s.limits.MessageTTLs(possible) {
 		s.c.expiry.noteMillis(ms)
 	}
 }
 
 func (s *session) atLimit(ready int) bool {
-	return s.limits != nil && s.limits.dropsHeadAt(int64(ready))
+	return s.limits != nil && s.limits.DropsHeadAt(int64(ready))
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/history"
 )
 
@@ -27,7 +28,7 @@ func (c *client) traceOn(t *testing.T) {
 func (c *client) withStatistics(t *testing.T, queue string) {
 	t.Helper()
 	until(t, "the queue has statistics", func() bool {
-		var q listedQueue
+		var q management.Queue
 		return c.node.API(http.MethodGet, "queues/"+c.vhost+"/"+queue, nil, &q) == nil && q.Consumers != nil
 	})
 }

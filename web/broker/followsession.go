@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
@@ -26,10 +27,10 @@ func (s *session) follows() bool {
 	if f == nil || !s.checked || s.browses() {
 		return false
 	}
-	if f.adaptive() || s.facts.consumers > 0 || s.managed.queue != nil {
+	if f.adaptive() || s.facts.Consumers > 0 || s.managed.Queue != nil {
 		s.learnLimits()
 	}
-	follows := f.style != reading.Peek || (s.facts.consumers > 0 && s.c.expiry.seen())
+	follows := f.style != reading.Peek || (s.facts.Consumers > 0 && s.c.expiry.seen())
 	if !follows {
 		f.setActive(false)
 	}
@@ -40,7 +41,7 @@ func (s *session) follows() bool {
 func (s *session) follow(ctx context.Context, refusal *Error) (hold bool, e *Error) {
 	l := &followSession{session: s, f: s.c.follower, refusal: refusal, factsAt: s.c.now()}
 	hopeless := refusal != nil && !s.c.mayAsk()
-	if hopeless && s.facts.consumers <= 0 && !l.f.view().Shared {
+	if hopeless && s.facts.Consumers <= 0 && !l.f.view().Shared {
 		return false, refusal
 	}
 	l.f.start(ctx)
@@ -110,10 +111,10 @@ func (l *followSession) count(ctx context.Context) (reading.Command, *Error) {
 		return reading.Command{}, e
 	}
 
-	if counts.others != l.facts.consumers {
+	if counts.others != l.facts.Consumers {
 		l.denial = nil
 	}
-	l.facts.consumers = counts.others
+	l.facts.Consumers = counts.others
 	if l.attempt.waiting != unknownDepth {
 		l.attempt.waiting = counts.ready
 	}
@@ -147,14 +148,14 @@ func (l *followSession) check() {
 	f.refusal = l.refusal
 	f.mu.Unlock()
 
-	q := l.facts.queue
+	q := l.facts.Queue
 	facts := reading.Facts{
 		Refused: l.refusal != nil, TTL: l.c.expiry.shortest(),
-		Counted: l.facts.peekCounts() || q.MayCount, MayDelay: q.FreeRequeue && q.DelayedRetry == unknown,
-		Uncountable: l.attempt.waiting == unknownDepth && (l.managed.queue == nil || l.managed.queue.Ready == nil),
+		Counted: l.facts.PeekCounts() || q.MayCount, MayDelay: q.FreeRequeue && q.DelayedRetry == unknown,
+		Uncountable: l.attempt.waiting == unknownDepth && (l.managed.Queue == nil || l.managed.Queue.Ready == nil),
 	}
 	switch {
-	case l.facts.peekCounts(), l.c.recount.raised.Load(), !q.FreeRequeue && l.c.status.deliveriesCounted():
+	case l.facts.PeekCounts(), l.c.recount.raised.Load(), !q.FreeRequeue && l.c.status.deliveriesCounted():
 		facts.NoRepeat = "each requeue counts as a delivery"
 		facts.Spends = true
 	case q.MayCount:
@@ -174,9 +175,9 @@ func (l *followSession) refreshFacts(ctx context.Context) (changed bool, e *Erro
 		return false, nil
 	}
 
-	asking, cancel := context.WithTimeout(ctx, probeTimeout)
+	asking, cancel := context.WithTimeout(ctx, management.ProbeTimeout)
 	defer cancel()
-	if m := l.c.ask(asking); m.err == nil {
+	if m := l.c.ask(asking); m.Err == nil {
 		l.managed = m
 	}
 
@@ -186,7 +187,7 @@ func (l *followSession) refreshFacts(ctx context.Context) (changed bool, e *Erro
 	l.learnLimits()
 	l.factsAt = l.c.now()
 	l.check()
-	return l.facts.queue != before.queue || l.facts.consumers > before.consumers || l.c.expiry.shortest() != ttl, e
+	return l.facts.Queue != before.Queue || l.facts.Consumers > before.Consumers || l.c.expiry.shortest() != ttl, e
 }
 
 // read carries out one pass, and reports its end to the machine whatever happens.
@@ -247,9 +248,9 @@ func (l *followSession) afterPass(ctx context.Context, p *session, plan reading.
 	switch {
 	case refused && (plan.Shared || e.Kind == KindLocked): // as beside an exclusive consumer
 		l.denial = e
-		l.facts.consumers = max(l.facts.consumers, 1)
+		l.facts.Consumers = max(l.facts.Consumers, 1)
 	case e != nil:
-		if l.facts.queue.counts() && p.sink.begun.Load() && l.conn.IsClosed() {
+		if l.facts.Queue.Counts() && p.sink.begun.Load() && l.conn.IsClosed() {
 			l.c.recount.raised.Store(true) // a lost connection counts on every version
 		}
 		p.attempt.consumed = l.c.now()

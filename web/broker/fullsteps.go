@@ -13,7 +13,7 @@ const competingWait = 250 * time.Millisecond
 
 // keepsFullSteps reports whether steps should stay subscribed.
 func (s *session) keepsFullSteps() bool {
-	q := s.facts.queue
+	q := s.facts.Queue
 	if s.plan != nil && s.plan.Brief && !s.consumersCompete() { // it has no time to find that out
 		return false
 	}
@@ -22,7 +22,7 @@ func (s *session) keepsFullSteps() bool {
 
 // consumersCompete reports whether the queue is known to serve several consumers at a time.
 func (s *session) consumersCompete() bool {
-	return s.steps.competing || (s.managed.queue != nil && !s.facts.queue.SingleActive)
+	return s.steps.competing || (s.managed.Queue != nil && !s.facts.Queue.SingleActive)
 }
 
 // awaitCompeting is consumersCompete after a step has subscribed beside the one before. Without the management API,

@@ -7,6 +7,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
 )
 
 // broker is what the broker said of itself.
@@ -49,7 +50,7 @@ func (s *session) missing(err error) {
 // deleted, but from RabbitMQ 4.3 on a quorum queue also ends a consumer timeout this way.
 func (s *session) cancelledByBroker(ctx context.Context) *Error {
 	c := s.c
-	if s.facts.queue.FreeRequeue && s.sink.held() > 0 && s.queueMayExist(ctx) {
+	if s.facts.Queue.FreeRequeue && s.sink.held() > 0 && s.queueMayExist(ctx) {
 		return &Error{Kind: KindTimeout, Msg: fmt.Sprintf(
 			"the broker's consumer timeout expired: it cancelled the consumer of %s and requeued its messages", c.target())}
 	}
@@ -60,7 +61,7 @@ func (s *session) cancelledByBroker(ctx context.Context) *Error {
 // queueMayExist reports false if the broker says that the queue does not exist.
 func (s *session) queueMayExist(ctx context.Context) bool {
 	return s.within(ctx, s.c.dialer.Timeout(), func() *Error {
-		ch, err := openRegistered(s.conn)
+		ch, err := channels.Open(s.conn)
 		if err == nil {
 			_, err = ch.QueueDeclarePassive(s.queue, false, false, false, false, nil)
 		}

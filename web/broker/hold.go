@@ -13,6 +13,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
 	"github.com/headerglass/headerglass/web/internal/unacked"
 )
 
@@ -86,7 +87,7 @@ func (r *Router) Hold(ctx context.Context, queue string, w action.Writer, use fu
 	}
 	defer c.status.stopped(nil)
 
-	if err := retryAtChannelLimit(ctx, func() error { return h.runOnAnyNode(ctx, c) }); err != nil {
+	if err := channels.RetryAtLimit(ctx, func() error { return h.runOnAnyNode(ctx, c) }); err != nil {
 		return err
 	}
 	return h.err
@@ -120,7 +121,7 @@ func (h *holder) run(ctx context.Context, s *session) *Error {
 		return &Error{Kind: KindQueueType, Msg: "messages of this broker can be browsed, but not redriven, moved or deleted"}
 	}
 	h.s, h.began = s, true
-	switch q := s.facts.queue; {
+	switch q := s.facts.Queue; {
 	case q.FreeRequeue:
 		h.kind = unacked.QuorumFreeNack
 	case q.Type == "quorum":

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/declare"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
@@ -76,15 +77,15 @@ func (s *session) watchListedConsumers(ctx context.Context) {
 // hidesWaitingConsumers reports whether a worker could wait for this hold unnoticed, and short holds cost nothing.
 // A quorum queue does not count the consumers that wait for its single active one; only statistics list them.
 func (s *session) hidesWaitingConsumers() bool {
-	if !s.facts.queue.FreeRequeue {
+	if !s.facts.Queue.FreeRequeue {
 		return false
 	}
-	if q := s.managed.queue; q != nil {
-		return s.facts.queue.SingleActive && q.Consumers == nil
+	if q := s.managed.Queue; q != nil {
+		return s.facts.Queue.SingleActive && q.Consumers == nil
 	}
 
 	const argument = "x-single-active-consumer"
-	walk := newArgumentWalk(s.conn, s.queue, s.facts.queue.Type)
-	_ = walk.learn(argument)                           // a lost connection shows at the next call
-	return fmt.Sprint(walk.values[argument]) == "true" // the reply may lack the type
+	walk := declare.NewWalk(s.conn, s.queue, s.facts.Queue.Type)
+	_ = walk.Learn(argument)                           // a lost connection shows at the next call
+	return fmt.Sprint(walk.Values[argument]) == "true" // the reply may lack the type
 }

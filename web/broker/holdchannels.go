@@ -3,7 +3,6 @@ package broker
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"math"
 
@@ -46,33 +45,13 @@ func (h *holder) spareChannels(ctx context.Context, depth int) (spare int, why s
 		return 0, why
 	}
 	// What is left of a user's limit is unknown, because the statistics lag.
-	switch h.s.c.management.limitsChannels(ctx) {
+	switch h.s.c.management.LimitsChannels(ctx) {
 	case yes:
 		return 0, "the user's channels are limited"
 	case no:
 		return spare, why
 	}
 	return 0, "a limit on the user's channels cannot be seen without the management API"
-}
-
-// limitsChannels reports whether the AMQP user has the limit max-channels.
-func (m *management) limitsChannels(ctx context.Context) answer {
-	if m == nil || m.dialer.User() == "" {
-		return unknown
-	}
-
-	var limits []struct{ Value map[string]int64 }
-	err := m.get(ctx, nil, &limits, "the user", "user-limits", m.dialer.User())
-	if _, external := errors.AsType[notListedError](err); err != nil && !external { // only internal users have limits
-		return unknown
-	}
-
-	for _, limit := range limits {
-		if most, set := limit.Value["max-channels"]; set && most >= 0 {
-			return yes
-		}
-	}
-	return no
 }
 
 // Warnings returns what the plan says about the way in which the messages are held.

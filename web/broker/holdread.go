@@ -47,7 +47,7 @@ type backlog struct {
 // its place.
 func (h *holder) read(ctx context.Context) error {
 	s := h.s
-	b := backlog{depth: max(s.attempt.waiting, 0), others: max(s.facts.consumers, 0), window: s.c.cfg.Window}
+	b := backlog{depth: max(s.attempt.waiting, 0), others: max(s.facts.Consumers, 0), window: s.c.cfg.Window}
 	b.ready = b.depth
 	b.counted = b.depth > 0
 
@@ -212,7 +212,7 @@ func (h *holder) step(ctx context.Context, b *backlog, n int) (filled, last bool
 	h.steps++
 	h.s.earlyUnacked = nil
 	before := h.into.expect(n)
-	if h.s.facts.queue.AutoDelete != no {
+	if h.s.facts.Queue.AutoDelete != no {
 		err = h.get(ctx, before+n)
 		h.set.Add("", h.into.held()-before, false)
 		err = cmp.Or(err, h.halted(), h.recount(b, 0))
@@ -239,7 +239,7 @@ func (h *holder) step(ctx context.Context, b *backlog, n int) (filled, last bool
 
 	// A classic queue counts only active consumers. The last one stays, so that others can see that the queue
 	// is held and not empty. As the single active consumer it would keep arrivals from them.
-	active := filled && ((h.kind == unacked.Classic && !h.s.facts.queue.SingleActive) || h.s.keepsFullSteps())
+	active := filled && ((h.kind == unacked.Classic && !h.s.facts.Queue.SingleActive) || h.s.keepsFullSteps())
 	if !filled {
 		err = cmp.Or(err, h.ch.Cancel(tag))
 		h.into.close()

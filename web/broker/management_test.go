@@ -9,6 +9,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 )
 
 func TestManagementFacts(t *testing.T) {
@@ -38,32 +39,32 @@ func TestManagementFacts(t *testing.T) {
 		status int
 		broker source.Broker
 		answer string
-		want   queueFacts
+		want   preflight.Queue
 		words  string
 	}{
 		{200, rabbit4, `{"type":"classic","auto_delete":true,"arguments":{},"effective_policy_definition":{}}`,
-			queueFacts{Type: "classic", DeliveryLimit: noLimit, AutoDelete: yes, Delays: no, DelayedRetry: no, Federated: no}, ""},
+			preflight.Queue{Type: "classic", DeliveryLimit: preflight.NoLimit, AutoDelete: yes, Delays: no, DelayedRetry: no, Federated: no}, ""},
 		{200, rabbit3, `{"type":"quorum","arguments":[],` + noPolicy + `}`,
-			queueFacts{Type: "quorum", DeliveryLimit: noLimit, Delays: no, DelayedRetry: no, Federated: no}, ""},
+			preflight.Queue{Type: "quorum", DeliveryLimit: preflight.NoLimit, Delays: no, DelayedRetry: no, Federated: no}, ""},
 		{200, rabbit4, `{"type":"quorum","arguments":[],` + noPolicy + `}`,
-			queueFacts{Type: "quorum", DeliveryLimit: 20, Delays: no, DelayedRetry: no, Federated: no}, ""},
+			preflight.Queue{Type: "quorum", DeliveryLimit: 20, Delays: no, DelayedRetry: no, Federated: no}, ""},
 		{200, rabbit4, `{"type":"quorum","policy":"p","arguments":{"x-delivery-limit":9},` +
 			`"effective_policy_definition":{"delivery-limit":20}}`,
-			queueFacts{Type: "quorum", Policy: "p", DeliveryLimit: 9, Delays: no, DelayedRetry: no, Federated: no}, ""},
+			preflight.Queue{Type: "quorum", Policy: "p", DeliveryLimit: 9, Delays: no, DelayedRetry: no, Federated: no}, ""},
 		{200, rabbit3, `{"type":"quorum","arguments":{"x-delivery-limit":"many"},` + noPolicy + `}`,
-			queueFacts{Type: "quorum", DeliveryLimit: noLimit, Delays: no, DelayedRetry: no, Federated: no}, ""},
+			preflight.Queue{Type: "quorum", DeliveryLimit: preflight.NoLimit, Delays: no, DelayedRetry: no, Federated: no}, ""},
 		{200, rabbit4, `{"type":"quorum","arguments":{"x-delivery-limit":-1,"x-single-active-consumer":true},` + noPolicy + `}`,
-			queueFacts{Type: "quorum", DeliveryLimit: noLimit, SingleActive: true, Delays: no, DelayedRetry: no, Federated: no}, ""},
+			preflight.Queue{Type: "quorum", DeliveryLimit: preflight.NoLimit, SingleActive: true, Delays: no, DelayedRetry: no, Federated: no}, ""},
 		// Without the policy field a lower limit may apply, whatever the argument says.
 		{200, rabbit4, `{"type":"quorum","arguments":{"x-delivery-limit":50}}`,
-			queueFacts{Type: "quorum", DeliveryLimit: unknownLimit}, ""},
-		{200, rabbit4, `<html>`, queueFacts{}, "did not answer with JSON"},
-		{401, rabbit4, `{}`, queueFacts{}, `refused user "monitor"`},
-		{404, rabbit4, `{}`, queueFacts{}, `does not know queue "a/b" in vhost "/"`},
-		{500, rabbit4, `{}`, queueFacts{}, "answered 500"},
+			preflight.Queue{Type: "quorum", DeliveryLimit: preflight.UnknownLimit}, ""},
+		{200, rabbit4, `<html>`, preflight.Queue{}, "did not answer with JSON"},
+		{401, rabbit4, `{}`, preflight.Queue{}, `refused user "monitor"`},
+		{404, rabbit4, `{}`, preflight.Queue{}, `does not know queue "a/b" in vhost "/"`},
+		{500, rabbit4, `{}`, preflight.Queue{}, "answered 500"},
 	} {
 		status, answer = tc.status, tc.answer
-		facts, failure := c.ask(t.Context()).queueFacts(tc.broker), c.Status().Management
+		facts, failure := c.ask(t.Context()).QueueFacts(tc.broker), c.Status().Management
 		if tc.words == "" && (failure != "" || facts != tc.want) {
 			t.Errorf("%s: %+v, %v", tc.answer, facts, failure)
 		}

@@ -34,7 +34,7 @@ func NearestQueue(ctx context.Context, cfg Config, name string) string {
 
 	var queues []struct{ Name string }
 	query := url.Values{"columns": {"name"}, "disable_stats": {"true"}}
-	if l.management.get(ctx, query, &queues, "the queues", "queues", l.vhost) != nil {
+	if l.management.Get(ctx, query, &queues, "the queues", "queues", l.vhost) != nil {
 		return ""
 	}
 

@@ -82,7 +82,7 @@ func (s *session) observe(ctx context.Context) {
 				silent = 0
 			}
 			s.c.status.standby(silent >= silentLooks && time.Since(start) >= observeEvery)
-			if s.facts.queue.SingleActive && s.c.cfg.Mode == source.Peek && others > 0 && s.sink.held() > 0 {
+			if s.facts.Queue.SingleActive && s.c.cfg.Mode == source.Peek && others > 0 && s.sink.held() > 0 {
 				notify(s.yield)
 			}
 		default:
@@ -101,7 +101,7 @@ func (s *session) observe(ctx context.Context) {
 // unanswered reports whether the counts may be those that RabbitMQ makes up when a quorum queue has no
 // leader, or one that does not answer within leaderTimeout. A real answer counts this session's consumer.
 func (s *session) unanswered(q amqp.Queue) bool {
-	return s.facts.queue.Type == "quorum" && q.Messages == 0 && q.Consumers == 0
+	return s.facts.Queue.Type == "quorum" && q.Messages == 0 && q.Consumers == 0
 }
 
 // quiet tells from consecutive observations whether messages are in flight.
@@ -163,7 +163,7 @@ func (s *session) steerPeek(ctx context.Context, ready, others int, settled bool
 // retire records the subscription that was just cancelled. The caller holds subscribing.
 func (s *session) retire() {
 	last := s.sink.arrived.Load()
-	if s.facts.queue.Type != "quorum" || last == s.readingFrom {
+	if s.facts.Queue.Type != "quorum" || last == s.readingFrom {
 		return
 	}
 	retired := append(s.unsettledRetired(), last)

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
+	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 )
 
 // The answers in this file are model-written, from the source of LavinMQ 2.9.
@@ -25,12 +27,12 @@ func TestFactsOfOtherBrokersAreNotRabbitMQs(t *testing.T) {
 		{source.LavinMQ, `{"auto_delete":false,"effective_policy_definition":{"delivery-limit":20}}`, source.Refuse},
 		{"Another", `{"type":"classic","auto_delete":false,"effective_policy_definition":{}}`, source.Warn},
 	} {
-		var m managed
-		must(t, json.Unmarshal([]byte(c.queue), &m.queue))
+		var m management.Facts
+		must(t, json.Unmarshal([]byte(c.queue), &m.Queue))
 		b := source.Broker{Product: c.product, Version: "4.0.0"}
-		f := preflightFacts{mode: source.Peek, name: "q", queue: m.queueFacts(b)}
-		f.queue.complete(b)
-		got := decide(&f, nil, Remedies{})
+		f := preflight.Facts{Mode: source.Peek, Name: "q", Queue: m.QueueFacts(b)}
+		f.Queue.Complete(b)
+		got := preflight.Decide(&f, nil, Remedies{}.forRisk)
 		named := slices.ContainsFunc(got.Findings, func(f source.Finding) bool { return strings.Contains(f.Text, "delivery limit") })
 		if got.Verdict != c.want || named != (c.want != source.Proceed) {
 			t.Errorf("%s, %s: got %+v, want %s", c.product, c.queue, got, c.want)
@@ -39,10 +41,10 @@ func TestFactsOfOtherBrokersAreNotRabbitMQs(t *testing.T) {
 }
 
 func TestTheOtherNameOfAnAlternateExchange(t *testing.T) {
-	var m managed
-	must(t, json.Unmarshal([]byte(`{"type":"topic","arguments":{"x-alternate-exchange":"rest"}}`), &m.exchange))
+	var m management.Facts
+	must(t, json.Unmarshal([]byte(`{"type":"topic","arguments":{"x-alternate-exchange":"rest"}}`), &m.Exchange))
 	for product, want := range map[string]bool{source.LavinMQ: true, "Another": true, source.RabbitMQ: false} {
-		if got := m.exchangeFacts("x", "", source.Broker{Product: product}).Alternate == yes; got != want {
+		if got := m.ExchangeFacts("x", "", source.Broker{Product: product}).Alternate == yes; got != want {
 			t.Errorf("%s: got %t, want %t", product, got, want)
 		}
 	}
@@ -60,15 +62,15 @@ func TestLavinMQsManagementAPIIsRecognized(t *testing.T) {
 		}
 	}))
 	defer api.Close()
-	if asksForManagementLogin(t.Context(), api.Client(), api.URL) || !showsLavinMQLogin(t.Context(), api.Client(), api.URL) {
+	if management.AsksForManagementLogin(t.Context(), api.Client(), api.URL) || !management.ShowsLavinMQLogin(t.Context(), api.Client(), api.URL) {
 		t.Error("it is taken for RabbitMQ's, or not for LavinMQ's")
 	}
 	d, err := newDialer(Config{URL: "amqp://127.0.0.1"})
 	must(t, err)
-	m, err := newManagement(api.URL, d, api.Client())
+	m, err := management.New(api.URL, d, api.Client())
 	must(t, err)
-	must(t, listsConnection(t.Context(), m, "headerglass A"))
-	if err := listsConnection(t.Context(), m, "headerglass B"); err == nil {
+	must(t, management.ListsConnection(t.Context(), m, "headerglass A"))
+	if err := management.ListsConnection(t.Context(), m, "headerglass B"); err == nil {
 		t.Error("the API of another broker is accepted")
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
 // inBackground starts f. The result waits for its value, and can be called again.
@@ -31,7 +33,7 @@ func (c *Consumer) countsEarly() bool {
 }
 
 // begin opens the session's channel, and takes in what the management API has said.
-func (s *session) begin(ctx context.Context, asked func() managed) *Error {
+func (s *session) begin(ctx context.Context, asked func() management.Facts) *Error {
 	e := s.within(ctx, s.c.dialer.Timeout(), func() *Error {
 		e := s.open()
 		if e == nil && s.c.countsEarly() {

@@ -13,20 +13,16 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/web/internal/routing"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
+	"github.com/headerglass/headerglass/web/broker/internal/deadletters"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
+	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 )
 
 var errNoManagement = errors.New("the broker's management API is needed to find its dead-letter queues")
 
-// vhostQueues is every queue of a virtual host, by name.
-type vhostQueues struct {
-	name   string
-	queues []source.Queue
-	vhostWiring
-}
-
 // survey lists all queues of the Lister's virtual host, or of every one that the user may read.
-func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []vhostQueues, err error) {
+func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []deadletters.VHost, err error) {
 	if l.management == nil {
 		return nil, errNoManagement
 	}
@@ -36,13 +32,13 @@ func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []vhostQueu
 	}
 	var listed queuePage
 	query := url.Values{"columns": {"vhost," + queueColumns}}
-	if err := l.management.get(ctx, query, &listed.Items, "the queues", path...); err != nil {
+	if err := l.management.Get(ctx, query, &listed.Items, "the queues", path...); err != nil {
 		return nil, errors.New(l.dialer.Mask(err.Error()))
 	}
 	// The statistics would show a queue that has just been filled as empty. Asking each queue is quick if they are few.
 	const askedDirectly = 1000
 	l.addTotals(ctx, &listed, len(listed.Items) <= askedDirectly, query, path...)
-	byVHost := map[string][]listedQueue{}
+	byVHost := map[string][]management.Queue{}
 	for _, q := range listed.Items {
 		vhost := cmp.Or(q.VHost, l.vhost)
 		byVHost[vhost] = append(byVHost[vhost], q)
@@ -52,12 +48,12 @@ func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []vhostQueu
 		names = l.readable(ctx, names)
 	}
 	for _, name := range names {
-		host, policies := vhostQueues{name: name}, l.management.policies(ctx, name)
+		host, policies := deadletters.VHost{Name: name}, l.management.Policies(ctx, name)
 		for _, q := range byVHost[name] {
-			host.queues = append(host.queues, q.queue(policies))
+			host.Queues = append(host.Queues, q.Describe(policies))
 		}
-		slices.SortFunc(host.queues, func(a, b source.Queue) int { return cmp.Compare(a.Name, b.Name) })
-		host.vhostWiring = l.wiring(ctx, name, vhostListing{queues: byVHost[name], policies: policies})
+		slices.SortFunc(host.Queues, func(a, b source.Queue) int { return cmp.Compare(a.Name, b.Name) })
+		host.Wiring = l.wiring(ctx, name, management.Listing{Queues: byVHost[name], Policies: policies})
 		hosts = append(hosts, host)
 	}
 	return hosts, nil
@@ -67,7 +63,7 @@ func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []vhostQueu
 // permissions, and the API shows any other user only the virtual hosts that they have permissions in.
 func (l *Lister) readable(ctx context.Context, vhosts []string) []string {
 	var granted []struct{ VHost, Read string }
-	if len(vhosts) < 2 || l.management.get(ctx, nil, &granted, "the user", "users", l.dialer.User(), "permissions") != nil {
+	if len(vhosts) < 2 || l.management.Get(ctx, nil, &granted, "the user", "users", l.dialer.User(), "permissions") != nil {
 		return vhosts
 	}
 	return slices.DeleteFunc(vhosts, func(name string) bool {
@@ -84,8 +80,8 @@ func (l *Lister) DeadLetters(ctx context.Context, everyVHost bool) (source.DeadL
 	hosts, err := l.survey(ctx, everyVHost)
 	all := source.DeadLetters{Others: map[string]int{}}
 	for _, host := range hosts {
-		host.addTo(&all)
-		err = cmp.Or(err, host.incomplete)
+		host.AddTo(&all)
+		err = cmp.Or(err, host.Incomplete)
 	}
 	slices.SortStableFunc(all.Queues, func(a, b source.DeadLetterQueue) int { return cmp.Compare(b.Depth(), a.Depth()) })
 	l.addDepths(ctx, all.Queues)
@@ -99,36 +95,8 @@ func (l *Lister) DeadLetters(ctx context.Context, everyVHost bool) (source.DeadL
 // clusterName tells brokers apart that are reached through tunnels on the same host.
 func (l *Lister) clusterName(ctx context.Context) string {
 	var cluster struct{ Name string }
-	_ = l.management.get(ctx, nil, &cluster, "its name", "cluster-name") // the host names the broker too
+	_ = l.management.Get(ctx, nil, &cluster, "its name", "cluster-name") // the host names the broker too
 	return cluster.Name
-}
-
-func (host *vhostQueues) addTo(all *source.DeadLetters) {
-	others := 0
-	for _, q := range host.queues {
-		q.HoldsDeadLetters = host.holdsDeadLetters(q)
-		if host.model.DropsDeadLetters(q.Name) == routing.Yes {
-			all.Dropping = append(all.Dropping, source.QueueInVHost{Queue: q, VHost: host.name})
-		}
-
-		if q.HoldsDeadLetters {
-			all.Queues = append(all.Queues, source.DeadLetterQueue{
-				Queue:     q,
-				VHost:     host.name,
-				FedBy:     host.roles.FedBy(q.Name),
-				CopiesOf:  host.roles.CopiesIn(q.Name).Homes,
-				Ambiguous: host.roles.Of(q.Name) == routing.Ambiguous,
-			})
-			continue
-		}
-
-		others++
-		all.Rest = append(all.Rest, source.QueueInVHost{Queue: q, VHost: host.name})
-		if unattended(q) {
-			all.Unattended = append(all.Unattended, source.QueueInVHost{Queue: q, VHost: host.name})
-		}
-	}
-	all.Others[host.name] = others
 }
 
 // addDepths asks for the last hour of the fullest queues. A list with samples costs the broker much more than one
@@ -166,14 +134,14 @@ func (l *Lister) addDepths(ctx context.Context, queues []source.DeadLetterQueue)
 	asking.Wait()
 
 	for i := range queues {
-		queues[i].Depths = withoutPadding(queues[i].Depths, uptime)
+		queues[i].Depths = deadletters.WithoutPadding(queues[i].Depths, uptime)
 	}
 }
 
 // shortestUptime returns 0 if it is unknown, as it is to a user without the tag monitoring.
 func (l *Lister) shortestUptime(ctx context.Context) (shortest time.Duration) {
 	var nodes []struct{ Uptime int64 }
-	_ = l.management.get(ctx, url.Values{"columns": {"uptime"}}, &nodes, "its nodes", "nodes")
+	_ = l.management.Get(ctx, url.Values{"columns": {"uptime"}}, &nodes, "its nodes", "nodes")
 
 	for i, node := range nodes {
 		if uptime := time.Duration(node.Uptime) * time.Millisecond; i == 0 || uptime < shortest {
@@ -181,22 +149,6 @@ func (l *Lister) shortestUptime(ctx context.Context) (shortest time.Duration) {
 		}
 	}
 	return shortest
-}
-
-// withoutPadding removes the zeros that the API makes up for the minutes before a node started. Leading zeros are
-// real only if the last of them was measured well after that.
-func withoutPadding(depths []int64, uptime time.Duration) []int64 {
-	const startup = time.Minute // until a recovered queue has statistics
-
-	first := slices.IndexFunc(depths, func(n int64) bool { return n != 0 })
-	lastZeroAge := time.Duration(len(depths)-first) * time.Minute
-	switch {
-	case first <= 0, lastZeroAge+startup <= uptime:
-		return depths
-	case first == len(depths)-1:
-		return nil
-	}
-	return depths[first:]
 }
 
 func (l *Lister) askDepths(ctx context.Context, vhost, pattern string, queues map[string]*source.DeadLetterQueue) {
@@ -210,7 +162,7 @@ func (l *Lister) askDepths(ctx context.Context, vhost, pattern string, queues ma
 		"page": {"1"}, "page_size": {"500"}, "name": {pattern}, "use_regex": {"true"},
 		"columns": {"name,messages_details"}, "lengths_age": {"3600"}, "lengths_incr": {"60"},
 	}
-	_ = l.management.get(ctx, query, &page, "the queues", "queues", vhost) // a broker without statistics has no samples
+	_ = l.management.Get(ctx, query, &page, "the queues", "queues", vhost) // a broker without statistics has no samples
 	for _, listed := range page.Items {
 		if q := queues[listed.Name]; q != nil && len(listed.Details.Samples) > 0 {
 			for _, s := range slices.Backward(listed.Details.Samples) { // the API has the newest first
@@ -228,7 +180,7 @@ func (l *Lister) addReadCosts(ctx context.Context, queues []source.DeadLetterQue
 			Version string `json:"rabbitmq_version"`
 		}
 		query := url.Values{"columns": {"rabbitmq_version"}, "disable_stats": {"true"}}
-		if l.management.get(ctx, query, &overview, "its version", "overview") != nil || overview.Version == "" {
+		if l.management.Get(ctx, query, &overview, "its version", "overview") != nil || overview.Version == "" {
 			return source.Broker{}
 		}
 		return source.Broker{Product: source.RabbitMQ, Version: overview.Version}
@@ -238,11 +190,11 @@ func (l *Lister) addReadCosts(ctx context.Context, queues []source.DeadLetterQue
 		if q.Depth() == 0 || !q.Counts() || q.Type == "stream" {
 			continue
 		}
-		facts := queueFacts{Type: q.Type}
-		facts.complete(version())
+		facts := preflight.Queue{Type: q.Type}
+		facts.Complete(version())
 		q.ReadCounts = !facts.FreeRequeue
 		if !q.Limited && !q.PolicyUnknown && version().AtLeast(4, 0) {
-			q.Limited, q.DeliveryLimit = true, defaultLimit
+			q.Limited, q.DeliveryLimit = true, preflight.DefaultLimit
 		}
 	}
 }
@@ -259,13 +211,13 @@ func (l *Lister) recount(ctx context.Context, vhost string, queues []source.Queu
 		return
 	}
 	defer end()
-	ch, err := openRegistered(conn)
+	ch, err := channels.Open(conn)
 	for i := 0; i < len(queues) && err == nil; i++ {
 		q := &queues[i]
 		if q.Type == "stream" { // its readers take nothing away
 			q.Consumers = 0
 		} else if declared, refused := ch.QueueDeclarePassive(q.Name, false, false, false, false, nil); refused != nil {
-			ch, err = openRegistered(conn)
+			ch, err = channels.Open(conn)
 		} else {
 			q.Ready = int64(declared.Messages)
 			q.Consumers = declared.Consumers

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/headerglass/headerglass/web/broker/internal/deadletters"
 )
 
 func TestPaddedSamplesAreNoGrowth(t *testing.T) {
@@ -17,7 +19,7 @@ func TestPaddedSamplesAreNoGrowth(t *testing.T) {
 		{time.Hour, []int64{0, 0, 7, 7}, []int64{0, 0, 7, 7}},
 		{0, []int64{3, 0, 7}, []int64{3, 0, 7}},
 	} {
-		if got := withoutPadding(tc.depths, tc.uptime); !slices.Equal(got, tc.want) {
+		if got := deadletters.WithoutPadding(tc.depths, tc.uptime); !slices.Equal(got, tc.want) {
 			t.Errorf("%+v: got %v", tc, got)
 		}
 	}

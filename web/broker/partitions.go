@@ -9,6 +9,8 @@ import (
 	"slices"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
 )
 
 // maxPartitions is how many partitions of a super stream are looked for by their names.
@@ -28,7 +30,7 @@ func (l *Lister) Partitions(ctx context.Context, name string) ([]string, error) 
 		return nil, err
 	}
 	defer end()
-	ch, err := openRegistered(conn)
+	ch, err := channels.Open(conn)
 	if err != nil {
 		return nil, explain(raw, fmt.Sprintf("super stream %q", name), err)
 	}
@@ -50,7 +52,7 @@ func (l *Lister) Partitions(ctx context.Context, name string) ([]string, error) 
 // bound are the queues bound to an exchange.
 func (l *Lister) bound(ctx context.Context, name string) ([]string, error) {
 	missing := fmt.Sprintf("super stream %q in vhost %q", name, l.vhost)
-	bindings, err := l.management.bindings(ctx, l.vhost, name, missing)
+	bindings, err := l.management.Bindings(ctx, l.vhost, name, missing)
 	if err != nil {
 		return nil, errors.New(l.dialer.Mask(err.Error()))
 	}

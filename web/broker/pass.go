@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
@@ -51,7 +52,7 @@ func (s *session) snapshot(ctx context.Context) *Error {
 		}()
 	}
 
-	_, e := s.pass(ctx, reading.Plan{Messages: s.attempt.waiting, Shared: s.facts.consumers > 0}, nil)
+	_, e := s.pass(ctx, reading.Plan{Messages: s.attempt.waiting, Shared: s.facts.Consumers > 0}, nil)
 	if !s.attempt.consumed.IsZero() {
 		s.c.status.lost(s.c.now())
 	}
@@ -70,7 +71,7 @@ func (s *session) pass(ctx context.Context, plan reading.Plan, waiting func(queu
 		plan.Messages = maxScan
 		plan.Uncounted = true
 	}
-	plan.Flushes = s.facts.queue.Type == "classic" && s.broker().Product == source.RabbitMQ && !plan.Uncounted
+	plan.Flushes = s.facts.Queue.Type == "classic" && s.broker().Product == source.RabbitMQ && !plan.Uncounted
 	plan.Timeout = 3 * c.dialer.Timeout()
 	s.plan = &plan
 
@@ -180,7 +181,7 @@ func (s *session) whileHolding(ctx context.Context) (context.Context, context.Ca
 	if s.c.cfg.Snapshot || s.plan == nil {
 		return ctx, func() {}
 	}
-	return context.WithTimeout(ctx, probeTimeout)
+	return context.WithTimeout(ctx, management.ProbeTimeout)
 }
 
 func (s *session) countUnacked(ctx context.Context, others int) {

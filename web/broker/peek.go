@@ -83,13 +83,13 @@ func (s *session) peek(ctx context.Context) *Error {
 
 // noteRelease records and returns the releaseNote of a read that has ended with e.
 func (s *session) noteRelease(ctx context.Context, e *Error) string {
-	if e != nil && e.Kind == KindTimeout && s.facts.queue.FreeRequeue {
+	if e != nil && e.Kind == KindTimeout && s.facts.Queue.FreeRequeue {
 		s.measureTimeout()
 	}
 	note := s.releaseNote(e)
 	// RabbitMQ 4.3 can deliver a timed-out message again before it reports the timeout. A reader that
 	// gives one answer would count it twice, so that reader gets the error.
-	unreliable := s.facts.queue.FreeRequeue && s.c.cfg.readsOnce()
+	unreliable := s.facts.Queue.FreeRequeue && s.c.cfg.readsOnce()
 	if ctx.Err() == nil && (e == nil || e.Kind == KindTimeout && !unreliable) {
 		s.attempt.released = note
 	}
@@ -110,9 +110,9 @@ const (
 // releaseNote says why no peek cycle follows by itself on the one that has ended with e. It returns "" if
 // one may.
 func (s *session) releaseNote(e *Error) string {
-	c, free := s.c, s.facts.queue.FreeRequeue
+	c, free := s.c, s.facts.Queue.FreeRequeue
 	switch {
-	case s.facts.peekCounts(), !free && c.status.deliveriesCounted():
+	case s.facts.PeekCounts(), !free && c.status.deliveriesCounted():
 		return countedNote
 	case free && e != nil && e.Kind == KindTimeout && s.lostChannel:
 		// Waiting for the next cycle to show the higher counts could already drop messages.

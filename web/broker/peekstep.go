@@ -58,7 +58,7 @@ func (s *session) stepOn(ctx context.Context) *Error {
 		remaining = room
 	}
 	stepsLeft := anySteps
-	if s.facts.queue.Type == "quorum" {
+	if s.facts.Queue.Type == "quorum" {
 		stepsLeft = unacked.OrderedSubscriptions - s.steps.taken
 	}
 
@@ -72,7 +72,7 @@ func (s *session) stepOn(ctx context.Context) *Error {
 		return nil
 	}
 
-	if stepper := s.steps.stepper; s.pipelines() && s.facts.consumers <= 0 && stepper.harmlessAtOnce() {
+	if stepper := s.steps.stepper; s.pipelines() && s.facts.Consumers <= 0 && stepper.harmlessAtOnce() {
 		n = max(n, min(stepper.depth-held, MaxWindow))
 	}
 

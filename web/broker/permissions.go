@@ -9,6 +9,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
 )
 
 // permissionProbe is a request that is wrong on purpose. RabbitMQ checks permissions before anything else, so it
@@ -52,7 +53,7 @@ func (r *Router) MissingPermission(ctx context.Context, route action.Route) (mis
 		return "", err
 	}
 
-	err = retryAtChannelLimit(ctx, func() (err error) {
+	err = channels.RetryAtLimit(ctx, func() (err error) {
 		missing, err = r.probePermissions(ctx, route)
 		return err
 	})
@@ -85,7 +86,7 @@ func (r *Router) probePermissions(ctx context.Context, route action.Route) (miss
 // run uses a channel of its own, since a refusal closes the channel.
 func (p permissionProbe) run(c *publishConnection, timeout time.Duration) (denied bool, err error) {
 	defer time.AfterFunc(timeout, c.Abandon).Stop()
-	ch, err := openRegistered(c.conn)
+	ch, err := channels.Open(c.conn)
 	if errors.Is(err, amqp.ErrChannelMax) { // it stays unknown
 		return false, nil
 	}

@@ -2,12 +2,11 @@ package broker
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
@@ -23,75 +22,9 @@ const (
 
 func answerOf(b bool) answer { return routing.AnswerOf(b) }
 
-// preflightFacts is everything that the preflight check decides on.
-type preflightFacts struct {
-	mode     source.Mode
-	name     string // of the queue or exchange
-	browses  bool   // peek acquires no message at this broker
-	byGet    bool   // a queue that may be auto-delete is read with basic.get, which makes no consumer
-	queue    queueFacts
-	exchange exchangeFacts
-	bindings []string // the keys that a copy binds
-	// copiesQueue is set if a copy takes its bindings from the queue, and copiesUnasked if the user has not chosen that.
-	copiesQueue, copiesUnasked bool
-	// consumers is the number of other consumers, or -1 if the broker would not tell.
-	consumers int
-	// deliveryCount is how often the message that has just arrived was requeued before.
-	deliveryCount int64
-	// stoppedBefore is set if the history says that the first message cannot be delivered.
-	stoppedBefore bool
-	// holdsShared is set if peek goes on holding messages beside other consumers. sharedRemedy says how not to.
-	holdsShared  bool
-	sharedRemedy string
-	follows      bool // it reads in passes that requeue at once
-}
-
-// peekCounts reports whether a requeue uses up one of a message's deliveries.
-func (f *preflightFacts) peekCounts() bool {
-	return f.queue.counts() && !f.queue.FreeRequeue && !f.browses
-}
-
-// decide is the preflight check. It does no I/O.
-func decide(f *preflightFacts, accepted []source.Risk, remedies Remedies) source.Preflight {
-	result := source.Preflight{Verdict: source.Proceed}
-	var reasons, steps []string
-	for _, rule := range slices.Concat(riskRules(), copyRiskRules(f.copiesQueue)) {
-		if !slices.Contains(rule.modes, f.mode) {
-			continue
-		}
-		finding := rule.check(f)
-		if finding.Verdict == "" {
-			continue
-		}
-		finding.Risk, finding.Accepted = rule.risk, slices.Contains(accepted, rule.risk)
-		if rule.risk == source.RiskDelayedRetry { // released command lines accept it as delay-queue
-			finding.Accepted = finding.Accepted || slices.Contains(accepted, source.RiskDelayQueue)
-		}
-		if finding.Accepted && finding.Verdict == source.Refuse {
-			finding.Verdict = source.Warn
-		}
-		result.Findings = append(result.Findings, finding)
-		switch {
-		case finding.Verdict == source.Refuse:
-			result.Verdict = source.Refuse
-			reasons = append(reasons, finding.Text)
-			if step := remedies.forRisk(rule.risk); step != "" {
-				steps = append(steps, step)
-			}
-		case finding.Verdict == source.Warn && result.Verdict == source.Proceed:
-			result.Verdict = source.Warn
-		}
-	}
-	if len(steps) > 0 {
-		reasons = append(reasons, fmt.Sprintf("To continue, %s.", strings.Join(steps, ", and ")))
-	}
-	result.Refusal = strings.Join(reasons, " ")
-	return result
-}
-
 // check runs the preflight check, publishes its result, and returns the refusal, if any.
-func (c *Consumer) check(f *preflightFacts) *Error {
-	result := decide(f, c.cfg.Accept, c.cfg.Remedies)
+func (c *Consumer) check(f *preflight.Facts) *Error {
+	result := preflight.Decide(f, c.cfg.Accept, c.cfg.Remedies.forRisk)
 	c.status.preflight(result)
 	if result.Verdict != source.Refuse {
 		return nil

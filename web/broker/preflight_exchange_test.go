@@ -8,6 +8,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
 // exchange declares a durable exchange, and a queue that is bound to it with each key.
@@ -20,20 +21,20 @@ func (c *client) exchange(t *testing.T, name, kind string, args amqp.Table, queu
 	}
 }
 
-func (c *client) copyOf(exchange, management string, keys ...string) Config {
-	return Config{URL: c.url(), Mode: source.Copy, Exchange: exchange, Bindings: keys, ManagementURL: management}
+func (c *client) copyOf(exchange, apiURL string, keys ...string) Config {
+	return Config{URL: c.url(), Mode: source.Copy, Exchange: exchange, Bindings: keys, ManagementURL: apiURL}
 }
 
 func TestNodeCopyLeavesTheAlternateExchangeItsMessages(t *testing.T) {
 	t.Parallel()
 	c := newClient(t)
-	management := c.node.ManagementURL()
+	apiURL := c.node.ManagementURL()
 	c.exchange(t, "unrouted", "fanout", nil, "unrouted", "")
 	c.exchange(t, "by-argument", "topic", amqp.Table{"alternate-exchange": "unrouted"}, "work", "orders.*")
 	c.exchange(t, "by-policy", "topic", nil, "work", "orders.*")
 	c.policy(t, "policies", "^by-policy$", "exchanges", map[string]any{"alternate-exchange": "unrouted"})
 	for i, cfg := range []Config{
-		c.copyOf("by-argument", ""), c.copyOf("by-argument", management), c.copyOf("by-policy", management),
+		c.copyOf("by-argument", ""), c.copyOf("by-argument", apiURL), c.copyOf("by-policy", apiURL),
 	} {
 		want := "refuse alternate-exchange"
 		if cfg.ManagementURL == "" {
@@ -47,7 +48,7 @@ func TestNodeCopyLeavesTheAlternateExchangeItsMessages(t *testing.T) {
 		c.ready(t, "unrouted", 100*(i+1))
 	}
 
-	r, _ := checked(t, c.copyOf("by-policy", management, "orders.*"), "warn alternate-exchange")
+	r, _ := checked(t, c.copyOf("by-policy", apiURL, "orders.*"), "warn alternate-exchange")
 	c.publish(t, "by-policy", "unknown", 0, 100)
 	c.publish(t, "by-policy", "orders.new", 0, 10)
 	r.untilStored(t, 10)
@@ -109,7 +110,7 @@ func TestNodeCompatCopyIsNotDeadLetteredByACatchAllPolicy(t *testing.T) {
 	cfg.URL = c.user(t, "^amq\\.gen", "^amq\\.gen-(?!headerglass)")
 	cfg.ManagementURL = c.node.ManagementURL()
 	checked(t, cfg, "refuse copy-dead-letters, warn mandatory?")
-	var bindings []listedBinding
+	var bindings []management.Binding
 	must(t, c.node.API(http.MethodGet, "exchanges/"+c.vhost+"/events/bindings/source", nil, &bindings))
 	if len(bindings) != 0 {
 		t.Errorf("bindings: %+v", bindings)

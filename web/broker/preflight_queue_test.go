@@ -13,6 +13,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 	"github.com/headerglass/headerglass/web/history"
 	"github.com/headerglass/headerglass/web/internal/stamps"
@@ -93,8 +94,8 @@ func TestNodeCompatFailingDeclaresCreateNothing(t *testing.T) {
 	must(t, err)
 	defer func() { _ = conn.Close() }()
 	s := &session{c: &Consumer{cfg: Config{Exchange: "missing"}}, connection: connection{conn: conn}, queue: "missing"}
-	var q queueFacts
-	var x exchangeFacts
+	var q preflight.Queue
+	var x preflight.Exchange
 	must(t, s.askQueueByDeclare(&q))
 	must(t, s.askExchangeByDeclare(&x))
 	if q.AutoDelete != unknown || x.Type != "" {

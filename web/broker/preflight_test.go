@@ -9,6 +9,8 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
+	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
@@ -26,43 +28,45 @@ func outline(p source.Preflight) string {
 }
 
 func TestDecide(t *testing.T) {
-	peek := func(q queueFacts) preflightFacts { return preflightFacts{mode: source.Peek, name: "q", queue: q} }
-	quorum := func(limit int64) queueFacts {
-		return queueFacts{Type: "quorum", DeliveryLimit: limit, AutoDelete: no, Delays: no, Federated: no}
+	peek := func(q preflight.Queue) preflight.Facts {
+		return preflight.Facts{Mode: source.Peek, Name: "q", Queue: q}
 	}
-	copies := func(kind string, alternate answer, key string, bound ...string) preflightFacts {
-		return preflightFacts{
-			mode: source.Copy, name: "x", bindings: []string{key},
-			exchange: exchangeFacts{
-				Type: kind, Alternate: alternate, Keys: bound, CopyDeadLetters: no, AutoDelete: no, AtLeastOnce: involvement{answer: no},
+	quorum := func(limit int64) preflight.Queue {
+		return preflight.Queue{Type: "quorum", DeliveryLimit: limit, AutoDelete: no, Delays: no, Federated: no}
+	}
+	copies := func(kind string, alternate answer, key string, bound ...string) preflight.Facts {
+		return preflight.Facts{
+			Mode: source.Copy, Name: "x", Bindings: []string{key},
+			Exchange: preflight.Exchange{
+				Type: kind, Alternate: alternate, Keys: bound, CopyDeadLetters: no, AutoDelete: no, AtLeastOnce: preflight.Involvement{Answer: no},
 			},
 		}
 	}
 	counted := []source.Risk{source.RiskRedeliveryCount}
-	autoDelete := queueFacts{Type: "classic", DeliveryLimit: noLimit, AutoDelete: yes, Delays: no, Federated: no}
-	free := quorum(unknownLimit)
+	autoDelete := preflight.Queue{Type: "classic", DeliveryLimit: preflight.NoLimit, AutoDelete: yes, Delays: no, Federated: no}
+	free := quorum(preflight.UnknownLimit)
 	free.FreeRequeue, free.DelayedRetry = true, yes
 	for _, tc := range []struct {
 		name     string
-		facts    preflightFacts
+		facts    preflight.Facts
 		accepted []source.Risk
 		want     string
 	}{
-		{"classic", peek(queueFacts{Type: "classic", DeliveryLimit: noLimit, AutoDelete: no, Delays: no, Federated: no}), nil, ""},
-		{"nothing known", peek(queueFacts{DeliveryLimit: unknownLimit}), nil, "warn auto-delete?, proceed delay-queue?, proceed federated?"},
+		{"classic", peek(preflight.Queue{Type: "classic", DeliveryLimit: preflight.NoLimit, AutoDelete: no, Delays: no, Federated: no}), nil, ""},
+		{"nothing known", peek(preflight.Queue{DeliveryLimit: preflight.UnknownLimit}), nil, "warn auto-delete?, proceed delay-queue?, proceed federated?"},
 		{"auto-delete", peek(autoDelete), nil, "refuse auto-delete"},
 		{"auto-delete, accepted", peek(autoDelete), []source.Risk{source.RiskAutoDelete}, "warn auto-delete"},
-		{"auto-delete, in use", preflightFacts{mode: source.Drain, queue: autoDelete, consumers: 1}, nil, "warn auto-delete"},
-		{"auto-delete, users unknown", preflightFacts{mode: source.Drain, queue: autoDelete, consumers: -1}, nil,
+		{"auto-delete, in use", preflight.Facts{Mode: source.Drain, Queue: autoDelete, Consumers: 1}, nil, "warn auto-delete"},
+		{"auto-delete, users unknown", preflight.Facts{Mode: source.Drain, Queue: autoDelete, Consumers: -1}, nil,
 			"refuse auto-delete"},
 		{"quorum", peek(quorum(20)), nil, "refuse redelivery-count"},
 		{"quorum, accepted", peek(quorum(20)), counted, "warn redelivery-count"},
-		{"quorum, limit unknown", peek(quorum(unknownLimit)), counted, "warn redelivery-count, refuse unknown-limit?"},
+		{"quorum, limit unknown", peek(quorum(preflight.UnknownLimit)), counted, "warn redelivery-count, refuse unknown-limit?"},
 		{"quorum, limit 9", peek(quorum(9)), counted, "warn redelivery-count, refuse low-limit"},
-		{"quorum, drain", preflightFacts{mode: source.Drain, queue: quorum(2)}, nil, ""},
+		{"quorum, drain", preflight.Facts{Mode: source.Drain, Queue: quorum(2)}, nil, ""},
 		{"4.3 with delayed retry", peek(free), nil, "warn delayed-retry"},
-		{"federated", peek(queueFacts{DeliveryLimit: noLimit, AutoDelete: no, Delays: no, Federated: yes}), nil, "warn federated"},
-		{"exchange unknown", preflightFacts{mode: source.Copy, bindings: []string{"#"}}, nil,
+		{"federated", peek(preflight.Queue{DeliveryLimit: preflight.NoLimit, AutoDelete: no, Delays: no, Federated: yes}), nil, "warn federated"},
+		{"exchange unknown", preflight.Facts{Mode: source.Copy, Bindings: []string{"#"}}, nil,
 			"warn exchange-type?, warn alternate-exchange?, warn at-least-once?, warn auto-delete?, warn copy-dead-letters?, warn mandatory?"},
 		{"topic", copies("topic", no, "#", "a"), nil, "warn mandatory?"},
 		{"alternate", copies("topic", yes, "#", "a"), nil, "refuse alternate-exchange"},
@@ -75,7 +79,7 @@ func TestDecide(t *testing.T) {
 		{"plugin", copies("x-new", no, "#"), nil, "warn exchange-type?, warn mandatory?"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			got := decide(&tc.facts, tc.accepted, Remedies{})
+			got := preflight.Decide(&tc.facts, tc.accepted, Remedies{}.forRisk)
 			refused := strings.Contains(tc.want, "refuse")
 			if outline(got) != tc.want || (got.Verdict == source.Refuse) != refused || (got.Refusal != "") != refused ||
 				got.Harmless() != (tc.want == "") {
@@ -86,11 +90,11 @@ func TestDecide(t *testing.T) {
 }
 
 func TestDecide_OneRefusalNamesEverythingNeeded(t *testing.T) {
-	f := preflightFacts{
-		mode: source.Peek, name: "q", stoppedBefore: true,
-		queue: queueFacts{Type: "quorum", DeliveryLimit: unknownLimit, AutoDelete: no},
+	f := preflight.Facts{
+		Mode: source.Peek, Name: "q", StoppedBefore: true,
+		Queue: preflight.Queue{Type: "quorum", DeliveryLimit: preflight.UnknownLimit, AutoDelete: no},
 	}
-	got := decide(&f, nil, Remedies{Counted: "allow counting", Limit: "name the API", Accept: "accept RISK"}).Refusal
+	got := preflight.Decide(&f, nil, Remedies{Counted: "allow counting", Limit: "name the API", Accept: "accept RISK"}.forRisk).Refusal
 	if !strings.HasPrefix(got, `Queue "q" is a quorum queue.`) ||
 		!strings.HasSuffix(got, "To continue, allow counting, and name the API, and accept undeliverable.") {
 		t.Error(got)
@@ -133,10 +137,10 @@ func TestRabbitMQ43_ConsumerTimeoutIsNotADeletedQueue(t *testing.T) {
 		c, stop := s.start(t, Config{Window: 1})
 		defer stop()
 		until(t, "it holds the message", func() bool { return c.Status().Held == 1 })
-		time.Sleep(time.Until(c.Status().HeldSince.Add(4*time.Minute - registrationTime)))
+		time.Sleep(time.Until(c.Status().HeldSince.Add(4*time.Minute - channels.RegistrationTime)))
 		synctest.Wait()
 		timeOut()
-		time.Sleep(registrationTime) // it asks on a new channel whether the queue exists
+		time.Sleep(channels.RegistrationTime) // it asks on a new channel whether the queue exists
 		synctest.Wait()
 		if st := c.Status(); st.Kind != KindTimeout || strings.Contains(st.Error, "deleted") {
 			t.Errorf("%s: %s", st.Kind, st.Error)

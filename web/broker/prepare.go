@@ -6,6 +6,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 	"github.com/headerglass/headerglass/web/internal/stamps"
 )
@@ -14,7 +15,7 @@ import (
 // neither subscribes nor binds.
 func (s *session) prepare() *Error {
 	c := s.c
-	s.facts = preflightFacts{mode: c.cfg.Mode, name: c.cfg.Queue, browses: s.browses(), byGet: c.holder != nil, consumers: -1}
+	s.facts = preflight.Facts{Mode: c.cfg.Mode, Name: c.cfg.Queue, Browses: s.browses(), ByGet: c.holder != nil, Consumers: -1}
 	gather := s.gatherQueue
 	if c.cfg.Mode == source.Copy {
 		gather = s.gatherCopy
@@ -23,11 +24,11 @@ func (s *session) prepare() *Error {
 		return e
 	}
 	s.checked = true
-	s.facts.holdsShared = !c.cfg.Adaptive && !c.cfg.Snapshot && (c.follower == nil || c.follower.style == reading.Peek)
-	s.facts.follows = c.cfg.Adaptive && !c.cfg.HoldsAlone && !c.cfg.Snapshot
-	s.facts.sharedRemedy = c.cfg.Remedies.Shared
+	s.facts.HoldsShared = !c.cfg.Adaptive && !c.cfg.Snapshot && (c.follower == nil || c.follower.style == reading.Peek)
+	s.facts.Follows = c.cfg.Adaptive && !c.cfg.HoldsAlone && !c.cfg.Snapshot
+	s.facts.SharedRemedy = remedied("", c.cfg.Remedies.Shared)
 	if !s.browses() {
-		s.attempt.consumers = s.facts.consumers
+		s.attempt.consumers = s.facts.Consumers
 	}
 	if s.copier != nil {
 		return s.copier.check()
@@ -42,15 +43,15 @@ func (s *session) prepare() *Error {
 // guardCounts has each delivery's count judged.
 func (s *session) guardCounts() {
 	// Where the queue is known not to count, a publisher wrote any x-delivery-count.
-	if q := s.facts.queue; !s.browses() && s.c.cfg.Mode.Shared() && (q.counts() || q.Type == "") {
+	if q := s.facts.Queue; !s.browses() && s.c.cfg.Mode.Shared() && (q.Counts() || q.Type == "") {
 		judge := s.judge
 		s.sink.guard.Store(&judge)
 	}
 }
 
 func (s *session) gatherQueue() *Error {
-	c, q := s.c, &s.facts.queue
-	*q = s.managed.queueFacts(s.broker())
+	c, q := s.c, &s.facts.Queue
+	*q = s.managed.QueueFacts(s.broker())
 	var declared amqp.Queue
 	// RabbitMQ 4.2.6 and 4.3.0 refuse a passive declare to users who may still consume.
 	told, e := s.permitted(func() (err error) {
@@ -62,7 +63,7 @@ func (s *session) gatherQueue() *Error {
 	}
 	s.attempt.waiting = unknownDepth
 	if told {
-		s.attempt.waiting, s.facts.consumers = declared.Messages, declared.Consumers
+		s.attempt.waiting, s.facts.Consumers = declared.Messages, declared.Consumers
 		if c.cfg.Mode.Shared() {
 			c.status.noteBacklog(declared.Messages)
 		}
@@ -70,7 +71,7 @@ func (s *session) gatherQueue() *Error {
 			c.status.depthBeforePeek(declared.Messages)
 		}
 	} else if listed := s.listConsumers(context.Background()); listed.applications > 0 {
-		s.facts.consumers = listed.applications
+		s.facts.Consumers = listed.applications
 	}
 	if c.cfg.Mode.Shared() {
 		if err := s.askBroker(q); err != nil {
@@ -81,15 +82,15 @@ func (s *session) gatherQueue() *Error {
 			c.delivered.print.stamps = stamps.Of(s.broker(), q.Type)
 			c.delivered.storing.Unlock()
 		}
-		s.facts.stoppedBefore = c.recallStop(s.attempt.waiting)
+		s.facts.StoppedBefore = c.recallStop(s.attempt.waiting)
 	}
-	q.complete(s.broker())
+	q.Complete(s.broker())
 	c.status.facts(*q)
 	return c.wrongType(q.Type)
 }
 
 // askBroker learns over AMQP what the management API has not told.
-func (s *session) askBroker(q *queueFacts) (err error) {
+func (s *session) askBroker(q *preflight.Queue) (err error) {
 	// Before 3.9 the type probe subscribes, and its cancel would delete an auto-delete queue.
 	probeIsSafe := s.c.status.rabbitMQ(3, 9)
 	if q.Type == "" && probeIsSafe {
@@ -113,17 +114,17 @@ func (s *session) judge(count int64) *Error {
 	c, f := s.c, s.facts
 	c.status.counted(count)
 	if c.cfg.Mode != source.Peek {
-		if f.queue.near(count) {
+		if f.Queue.Near(count) {
 			c.flow.caution(growth * growth)
 		}
 		return nil
 	}
-	if f.queue.counts() && !f.queue.near(count) {
+	if f.Queue.Counts() && !f.Queue.Near(count) {
 		return nil
 	}
-	if !f.queue.counts() { // its type is not known, but this queue counts
-		f.queue.Type = "quorum"
+	if !f.Queue.Counts() { // its type is not known, but this queue counts
+		f.Queue.Type = "quorum"
 	}
-	f.deliveryCount = count
+	f.DeliveryCount = count
 	return c.check(&f)
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
 )
 
 const probeTag = consumerTag + " probe"
@@ -15,7 +17,7 @@ const probeTag = consumerTag + " probe"
 // quorum queue refuses a prefetch for a whole channel, which later versions quietly turn into one
 // for a consumer.
 func (s *session) probe() (kind string, err error) {
-	ch, err := openRegistered(s.conn)
+	ch, err := channels.Open(s.conn)
 	if errors.Is(err, amqp.ErrChannelMax) {
 		return "", nil
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
 )
 
 const (
@@ -189,7 +190,7 @@ func (p *Publisher) checkTarget(c *publishConnection, m Publication) Outcome {
 		return missing
 	}
 	var err error
-	if c.lookups, err = reuseOrOpen(c.conn, c.lookups); err == nil {
+	if c.lookups, err = channels.ReuseOrOpen(c.conn, c.lookups); err == nil {
 		_, err = c.lookups.QueueDeclarePassive(queue, false, false, false, false, nil)
 	}
 	reply, _ := errors.AsType[*amqp.Error](err)

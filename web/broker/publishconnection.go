@@ -10,6 +10,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
 )
 
@@ -57,7 +58,7 @@ func (c *publishConnection) openChannel(timeout time.Duration) error {
 	}
 	defer time.AfterFunc(timeout, c.Abandon).Stop()
 
-	ch, err := openRegistered(c.conn)
+	ch, err := channels.Open(c.conn)
 	if err == nil {
 		err = ch.Confirm(false)
 	}

@@ -17,7 +17,9 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
 const (
@@ -195,7 +197,7 @@ func (p *Publisher) checkExchange(conn *amqp.Connection, raw *dial.Socket) error
 	if p.exchange == "" {
 		return nil
 	}
-	ch, err := openRegistered(conn)
+	ch, err := channels.Open(conn)
 	if err != nil {
 		return p.explain(raw, err)
 	}
@@ -228,7 +230,7 @@ func (p *Publisher) sendAll(ctx context.Context, t *publishConnection, messages 
 			continue
 		}
 		alone := p.travelsAlone(m)
-		room := min(p.inFlight, fitting(uint64(len(m.Body)))) - 1
+		room := min(p.inFlight, reading.Fitting(uint64(len(m.Body)))) - 1
 		if alone {
 			room = 0
 		}

@@ -3,7 +3,6 @@ package broker
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/url"
@@ -15,15 +14,16 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
-	"github.com/headerglass/headerglass/web/broker/internal/policy"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
 // Lister asks a broker which queues there are.
 type Lister struct {
 	cfg        Config
 	dialer     *dial.Dialer
-	management *management // nil: only names are known
+	management *management.Client // nil: only names are known
 	vhost      string
 }
 
@@ -36,7 +36,7 @@ func NewLister(cfg Config) (*Lister, error) {
 		return nil, err
 	}
 	l := &Lister{cfg: cfg, dialer: d, vhost: d.VHost()}
-	if l.management, err = newManagement(cfg.ManagementURL, d, d.ManagementClient()); err != nil {
+	if l.management, err = management.New(cfg.ManagementURL, d, d.ManagementClient()); err != nil {
 		return nil, err
 	}
 	return l, nil
@@ -86,36 +86,28 @@ func (l *Lister) list(ctx context.Context, query url.Values) (source.Queues, err
 	query.Set("columns", queueColumns)
 	var answer queuePage
 	missing := fmt.Sprintf("vhost %q", l.vhost)
-	if err := l.management.get(ctx, query, &answer, missing, "queues", l.vhost); err != nil {
+	if err := l.management.Get(ctx, query, &answer, missing, "queues", l.vhost); err != nil {
 		return source.Queues{}, errors.New(l.dialer.Mask(err.Error()))
 	}
 	l.addTotals(ctx, &answer, false, query, "queues", l.vhost)
-	policies := l.management.policies(ctx, l.vhost)
+	policies := l.management.Policies(ctx, l.vhost)
 	list := source.Queues{VHost: l.vhost, Matching: answer.Filtered, Total: answer.Total}
 	for _, one := range answer.Items {
-		list.List = append(list.List, one.queue(policies))
+		list.List = append(list.List, one.Describe(policies))
 	}
 	slices.SortFunc(list.List, func(a, b source.Queue) int { return cmp.Compare(a.Name, b.Name) })
 	return list, nil
 }
 
 type queuePage struct {
-	Filtered int           `json:"filtered_count"`
-	Total    int           `json:"total_count"`
-	Items    []listedQueue `json:"items"`
-}
-
-// withTotals asks the queues themselves for their depths. The statistics lack them for a new queue,
-// and always when the metrics collector is off.
-func withTotals(query url.Values) url.Values {
-	query.Set("disable_stats", "true")
-	query.Set("enable_queue_totals", "true")
-	return query
+	Filtered int                `json:"filtered_count"`
+	Total    int                `json:"total_count"`
+	Items    []management.Queue `json:"items"`
 }
 
 // addTotals fills in the depths that the answer to a query lacks, or with all replaces every depth.
 func (l *Lister) addTotals(ctx context.Context, p *queuePage, all bool, query url.Values, path ...string) {
-	if !all && !slices.ContainsFunc(p.Items, func(q listedQueue) bool { return q.Ready == nil }) {
+	if !all && !slices.ContainsFunc(p.Items, func(q management.Queue) bool { return q.Ready == nil }) {
 		return
 	}
 	var totals queuePage
@@ -123,10 +115,10 @@ func (l *Lister) addTotals(ctx context.Context, p *queuePage, all bool, query ur
 	if !query.Has("page") {
 		answer = &totals.Items
 	}
-	if l.management.get(ctx, withTotals(query), answer, "the queues", path...) != nil {
+	if l.management.Get(ctx, management.WithTotals(query), answer, "the queues", path...) != nil {
 		return
 	}
-	byName := map[[2]string]*listedQueue{}
+	byName := map[[2]string]*management.Queue{}
 	for i, q := range totals.Items {
 		byName[[2]string{q.VHost, q.Name}] = &totals.Items[i]
 	}
@@ -140,16 +132,16 @@ func (l *Lister) addTotals(ctx context.Context, p *queuePage, all bool, query ur
 
 // Queue returns one queue by its whole name. Its errors are as those of List.
 func (l *Lister) Queue(ctx context.Context, name string) (source.Queue, error) {
-	answer := listedQueue{Name: name}
+	answer := management.Queue{Name: name}
 	if l.management == nil {
-		return answer.queue(nil), nil
+		return answer.Describe(nil), nil
 	}
 	missing := fmt.Sprintf("queue %q in vhost %q", name, l.vhost)
-	err := l.management.get(ctx, url.Values{"columns": {queueColumns}}, &answer, missing, "queues", l.vhost, name)
+	err := l.management.Get(ctx, url.Values{"columns": {queueColumns}}, &answer, missing, "queues", l.vhost, name)
 	if err != nil {
 		return source.Queue{}, errors.New(l.dialer.Mask(err.Error()))
 	}
-	return answer.queue(l.management.policies(ctx, l.vhost)), nil
+	return answer.Describe(l.management.Policies(ctx, l.vhost)), nil
 }
 
 // Lacks reports whether the broker says over AMQP that it has no queue of this name.
@@ -159,7 +151,7 @@ func (l *Lister) Lacks(ctx context.Context, name string) bool {
 		return false
 	}
 	defer end()
-	ch, err := openRegistered(conn)
+	ch, err := channels.Open(conn)
 	if err == nil {
 		_, err = ch.QueueDeclarePassive(name, false, false, false, false, nil)
 	}
@@ -170,56 +162,3 @@ func (l *Lister) Lacks(ctx context.Context, name string) bool {
 // queueColumns are what is asked for of a queue: all of it would be several times as long.
 const queueColumns = "name,type,state,exclusive,auto_delete,policy,consumers,messages_ready,messages_unacknowledged," +
 	"arguments,effective_policy_definition,message_stats.publish_details.rate,message_stats.deliver_get_details.rate"
-
-// listedQueue is a queue as the management API tells of it. The pointers and EffectivePolicy are
-// nil where the broker has no statistics for the queue.
-type listedQueue struct {
-	Name            string `json:"name"`
-	VHost           string `json:"vhost"`
-	Type            string `json:"type"`
-	State           string `json:"state"`
-	Exclusive       bool   `json:"exclusive"`
-	Policy          string `json:"policy"`
-	AutoDelete      *bool  `json:"auto_delete"`
-	Consumers       *int   `json:"consumers"`
-	Ready           *int64 `json:"messages_ready"`
-	Unacknowledged  int64  `json:"messages_unacknowledged"`
-	BodyBytes       *int64 `json:"message_bytes"`
-	Arguments       object `json:"arguments"`
-	EffectivePolicy object `json:"effective_policy_definition"`
-	Stats           struct {
-		Publish queueRate `json:"publish_details"`
-		Deliver queueRate `json:"deliver_get_details"`
-	} `json:"message_stats"`
-}
-
-type queueRate struct {
-	Rate float64 `json:"rate"`
-}
-
-func (q *listedQueue) queue(policies *policy.Set) source.Queue {
-	possible := q.possiblePolicies(policies)
-	listed := source.Queue{
-		Name: q.Name, Type: q.Type, State: q.State, Exclusive: q.Exclusive, Policy: q.policyName(possible),
-		Unacknowledged: q.Unacknowledged, In: q.Stats.Publish.Rate, Out: q.Stats.Deliver.Rate,
-		AutoDelete:   q.AutoDelete != nil && *q.AutoDelete,
-		DepthUnknown: q.Ready == nil, ConsumersUnknown: q.Consumers == nil, RatesUnknown: q.Consumers == nil,
-		PolicyUnknown: possible == nil,
-	}
-	if q.Ready != nil {
-		listed.Ready = *q.Ready
-	}
-	if q.Consumers != nil {
-		listed.Consumers = *q.Consumers
-	}
-	listed.Delays = q.delays(possible) == yes && listed.Consumers == 0
-	var named policy.Effective
-	if at := slices.IndexFunc(possible, func(p policy.Effective) bool { return p.Name == listed.Policy }); at >= 0 {
-		named = possible[at]
-	}
-	listed.Dead = json.Unmarshal(q.setting("dead-letter-exchange", named), &listed.DeadLetterExchange) == nil
-	_ = json.Unmarshal(q.setting("dead-letter-routing-key", named), &listed.DeadLetterKey) // absent: empty
-	listed.DeliveryLimit = max(q.deliveryLimit(possible, source.Broker{}), noLimit)
-	listed.Limited = listed.DeliveryLimit > noLimit
-	return listed
-}

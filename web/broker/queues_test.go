@@ -10,6 +10,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 )
 
 // TestNodeCompatQueuesAreListed: what the management API tells of queues of each type, with what their
@@ -31,8 +32,8 @@ func TestNodeCompatQueuesAreListed(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []source.Queue{
-		{Name: "invoices", Type: "stream", DeliveryLimit: noLimit},
-		{Name: "orders", Type: "classic", Ready: 3, Dead: true, DeadLetterKey: "orders.dlq", DeliveryLimit: noLimit},
+		{Name: "invoices", Type: "stream", DeliveryLimit: preflight.NoLimit},
+		{Name: "orders", Type: "classic", Ready: 3, Dead: true, DeadLetterKey: "orders.dlq", DeliveryLimit: preflight.NoLimit},
 		{
 			Name: "orders.dlq", Type: "quorum", Policy: "limited", Dead: true, DeadLetterExchange: "parked",
 			DeliveryLimit: 5, Limited: true, HoldsDeadLetters: true,

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
 // requeueLag is how long a quorum queue may take to count requeued messages as ready again.
@@ -18,34 +19,34 @@ func (t *tracker) restingSince() time.Time {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := t.c.now()
-	if t.read.at.IsZero() || t.lent || now.Sub(t.read.quietFrom) < requeueLag || now.Sub(t.read.refusedAt) < refusalPause {
+	if t.read.At.IsZero() || t.lent || now.Sub(t.read.QuietFrom) < requeueLag || now.Sub(t.read.RefusedAt) < refusalPause {
 		return time.Time{}
 	}
-	return t.read.quietFrom
+	return t.read.QuietFrom
 }
 
 // checked takes in a check, and reports false if a read or an action has overtaken it.
-func (t *tracker) checked(since time.Time, found queueCheck) bool {
+func (t *tracker) checked(since time.Time, found reading.QueueCheck) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.read.at.IsZero() || t.lent || !t.read.quietFrom.Equal(since) {
+	if t.read.At.IsZero() || t.lent || !t.read.QuietFrom.Equal(since) {
 		return false
 	}
 
 	now := t.c.now()
-	if found.gone {
-		t.read = lastRead{at: now, quietFrom: since, gone: true}
+	if found.Gone {
+		t.read = reading.LastRead{At: now, QuietFrom: since, Gone: true}
 		t.s.Depth = 0
 		t.s.HeldElsewhere = 0
 		t.s.Consumers = 0
 	} else {
-		t.read.compare(found, now)
+		t.read.Compare(found, now)
 	}
-	if found.refused {
-		t.read.refusedAt = now
+	if found.Refused {
+		t.read.RefusedAt = now
 	}
-	if found.counted || found.gone {
-		t.s.Ready = found.ready
+	if found.Counted || found.Gone {
+		t.s.Ready = found.Ready
 		t.s.ObservedAt = now
 	}
 	return true
@@ -53,9 +54,9 @@ func (t *tracker) checked(since time.Time, found queueCheck) bool {
 
 // endRead starts the comparison, unless it runs; the caller holds mu.
 func (t *tracker) endRead(at time.Time) {
-	if t.s.Mode == source.Peek && t.read.at.IsZero() {
+	if t.s.Mode == source.Peek && t.read.At.IsZero() {
 		depth := max(t.s.Depth, t.reached) // messages may have arrived after the last count
-		t.read = lastRead{at: at, depth: depth, quietFrom: at, actedAt: t.read.actedAt}
+		t.read = reading.LastRead{At: at, Depth: depth, QuietFrom: at, ActedAt: t.read.ActedAt}
 	}
 }
 
@@ -64,27 +65,27 @@ func (t *tracker) lend(on bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.lent = on
-	t.read.quietFrom = t.c.now()
+	t.read.QuietFrom = t.c.now()
 }
 
 // taken notes that an action of this explorer has removed stored messages from the queue.
 func (t *tracker) taken(n uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.read.acted(n, t.c.now())
+	t.read.Acted(n, t.c.now())
 }
 
 // describeRead fills in what s says about the last read; the caller holds mu.
 func (t *tracker) describeRead(s *source.Status) {
 	s.RefreshCounts = t.readCounts
-	if t.read.at.IsZero() {
+	if t.read.At.IsZero() {
 		return
 	}
 
-	s.ReadAt = t.read.at
-	s.Deleted = t.read.gone
-	s.Change = t.read.change
-	s.RefreshCounts = t.readCounts && !t.read.empty
+	s.ReadAt = t.read.At
+	s.Deleted = t.read.Gone
+	s.Change = t.read.Change
+	s.RefreshCounts = t.readCounts && !t.read.Empty
 }
 
 // restarting notes that Run is about to be called again. That does not count as a reconnect.
@@ -112,7 +113,7 @@ func (t *tracker) following() {
 	t.follows = true
 	t.waits = false
 	t.elsewhereNote = ""
-	t.read.at = time.Time{}
+	t.read.At = time.Time{}
 	t.s.Blocked = ""
 	t.s.Error = ""
 	t.s.Kind = ""

@@ -11,6 +11,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/history"
 )
 
@@ -106,9 +107,9 @@ func TestNodeFindManagement(t *testing.T) {
 	}
 	d, err := newDialer(Config{URL: c.url()})
 	must(t, err)
-	m, err := newManagement(c.node.ManagementURL(), d, http.DefaultClient)
+	m, err := management.New(c.node.ManagementURL(), d, http.DefaultClient)
 	must(t, err)
-	if err := sameCluster(t.Context(), m, "another"); err == nil {
+	if err := management.SameCluster(t.Context(), m, "another"); err == nil {
 		t.Error("the API of another cluster is accepted")
 	}
 }
@@ -122,7 +123,7 @@ func TestManagementProbeSendsNoLogin(t *testing.T) {
 		w.WriteHeader(http.StatusUnauthorized)
 	}))
 	defer other.Close()
-	if asksForManagementLogin(t.Context(), other.Client(), other.URL) {
+	if management.AsksForManagementLogin(t.Context(), other.Client(), other.URL) {
 		t.Error("any login prompt is taken for the management API")
 	}
 }

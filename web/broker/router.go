@@ -16,7 +16,9 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
 // Router implements action.Broker: it holds queues, looks them up and sends messages to them by name. It is
@@ -24,7 +26,7 @@ import (
 type Router struct {
 	cfg        Config
 	dialer     *dial.Dialer
-	management *management // nil: not asked
+	management *management.Client // nil: not asked
 	*routerLink
 	pooled bool // others use the link too
 }
@@ -36,7 +38,7 @@ func NewRouter(cfg Config) (*Router, error) {
 		return nil, err
 	}
 	r := &Router{cfg: cfg, dialer: d, routerLink: newRouterLink()}
-	if r.management, err = newManagement(cfg.ManagementURL, d, d.ManagementClient()); err != nil {
+	if r.management, err = management.New(cfg.ManagementURL, d, d.ManagementClient()); err != nil {
 		return nil, err
 	}
 	return r, nil
@@ -77,7 +79,7 @@ func (r *Router) explain(err error) *Error {
 // onChannel runs f on the channel that stays open. A refusal closes that, and is not returned as an error.
 func (r *Router) onChannel(ctx context.Context, f func(*amqp.Channel) error) (refusal *amqp.Error, timedOut bool, err error) {
 	timedOut, err = r.within(ctx, 3*r.dialer.Timeout(), func() (err error) {
-		if r.counting, err = reuseOrOpen(r.conn, r.counting); err != nil {
+		if r.counting, err = channels.ReuseOrOpen(r.conn, r.counting); err != nil {
 			return err
 		}
 
@@ -143,14 +145,14 @@ type listedUser struct {
 func (r *Router) User(ctx context.Context) (name string, impersonates bool) {
 	name = r.dialer.User()
 	if r.whoami == nil && r.management != nil {
-		_ = r.management.get(ctx, url.Values{}, &r.whoami, "the user", "whoami") // it stays unknown
+		_ = r.management.Get(ctx, url.Values{}, &r.whoami, "the user", "whoami") // it stays unknown
 	}
 
 	who := r.whoami
 	if who == nil {
 		return name, false
 	}
-	if r.cfg.Tokens != nil && r.management.own == nil { // the broker takes the name from the token
+	if r.cfg.Tokens != nil && r.management.Own == nil { // the broker takes the name from the token
 		name = who.Name
 	}
 	tags := strings.FieldsFunc(string(who.Tags), func(c rune) bool { return strings.ContainsRune(`[]", `, c) })
@@ -172,7 +174,7 @@ func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq
 		}
 	}
 	fates := map[Fate]action.Fate{Confirmed: action.Confirmed, Returned: action.Refused, Refused: action.Refused, Unsent: action.Unsent}
-	if err := retryAtChannelLimit(ctx, func() error { return r.openRoute(ctx, route) }); err != nil {
+	if err := channels.RetryAtLimit(ctx, func() error { return r.openRoute(ctx, route) }); err != nil {
 		return err
 	}
 
@@ -212,18 +214,16 @@ func (r *Router) openRoute(ctx context.Context, route action.Route) (err error) 
 	return err
 }
 
-const ownExchangePrefix = "headerglass.to."
-
 // exchangeOf returns the same name for every action, since consumers may publish their retries to it.
 func exchangeOf(route action.Route) string {
 	const maxName = 255
 	switch {
 	case !route.OwnExchange:
 		return ""
-	case len(ownExchangePrefix+route.Queue) > maxName:
-		return fmt.Sprintf("%s%.16x", ownExchangePrefix, sha256.Sum256([]byte(route.Queue)))
+	case len(management.OwnExchangePrefix+route.Queue) > maxName:
+		return fmt.Sprintf("%s%.16x", management.OwnExchangePrefix, sha256.Sum256([]byte(route.Queue)))
 	}
-	return ownExchangePrefix + route.Queue
+	return management.OwnExchangePrefix + route.Queue
 }
 
 // bindOwnExchange declares an auto-delete exchange, which the broker deletes with its only binding.

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
@@ -14,7 +15,7 @@ const routingLifetime = 3 * time.Second
 
 // routingCache shares one listing of a virtual host among the requests of a few seconds, and then frees it.
 type routingCache struct {
-	api atomic.Pointer[management] // Consumer.management, for goroutines other than Run
+	api atomic.Pointer[management.Client] // Consumer.management, for goroutines other than Run
 
 	mu      sync.Mutex
 	current *routingLoad
@@ -37,7 +38,7 @@ func (c *Consumer) Routing() routing.Loader {
 
 // useManagement sets the management API, or none for an empty URL.
 func (c *Consumer) useManagement(url string) (err error) {
-	c.management, err = newManagement(url, c.dialer, c.dialer.ManagementClient())
+	c.management, err = management.New(url, c.dialer, c.dialer.ManagementClient())
 	c.routes.api.Store(c.management)
 	return err
 }
@@ -61,7 +62,7 @@ func (r *routingCache) load(ctx context.Context) (*routing.Model, error) {
 
 func (r *routingCache) fetch(ctx context.Context, load *routingLoad) {
 	api := r.api.Load()
-	load.model, load.err = api.routingModel(ctx, api.dialer.VHost(), vhostListing{})
+	load.model, load.err = api.RoutingModel(ctx, api.Dialer.VHost(), management.Listing{})
 	close(load.done)
 
 	time.AfterFunc(routingLifetime, func() {

@@ -10,6 +10,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/web/broker/internal/bindingargs"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
@@ -31,7 +32,7 @@ func TestNodeCompatRoutingModelAgreesWithTheBroker(t *testing.T) {
 
 			lister, err := NewLister(Config{URL: w.url(), ManagementURL: w.node.ManagementURL()})
 			w.check(err)
-			model, err := lister.management.routingModel(t.Context(), w.vhost, vhostListing{})
+			model, err := lister.management.RoutingModel(t.Context(), w.vhost, management.Listing{})
 			w.check(err)
 
 			var predictions []prediction

@@ -85,7 +85,7 @@ func (sc *scanner) hasGrown() bool {
 // scannable reports whether holding more of the queue leaves it as it was. A quorum queue counts one
 // delivery of each message, which the preflight check has had accepted.
 func (s *session) scannable() bool {
-	q := s.facts.queue
+	q := s.facts.Queue
 	return s.c.cfg.Mode == source.Peek && s.c.cfg.Scan != ScanNever && !s.browses() &&
 		(q.Type == "quorum" || (q.Type == "classic" && q.DeliveryLimit <= 0))
 }

@@ -3,11 +3,11 @@ package broker
 import (
 	"context"
 	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
 const (
@@ -28,7 +28,7 @@ func (s *session) scanStep(ctx context.Context, window, ready int, asked bool) (
 	c := s.c
 	step = scanStepSize - window%scanStepSize
 	limit := maxScan
-	if s.facts.queue.Type == "quorum" {
+	if s.facts.Queue.Type == "quorum" {
 		limit = maxQuorumScan
 		if window >= blindScan { // leaves subscriptions for the small steps at the start
 			step = min(step+scanStepSize, limit-window)
@@ -71,21 +71,6 @@ func (c *Consumer) canStore(messages int) bool {
 	return limit <= 0 || stored == 0 || float64(used)/stored*float64(messages) <= 0.9*float64(limit)
 }
 
-// nodeMemory is a node's memory, and the limit at which its alarm goes off.
-type nodeMemory struct {
-	Name  string  `json:"name"`
-	Used  float64 `json:"mem_used"`
-	Limit float64 `json:"mem_limit"`
-}
-
-// nodeMemory lists the nodes that run and have statistics. Without the API or the monitoring tag there are none.
-func (m *management) nodeMemory(ctx context.Context) (nodes []nodeMemory) {
-	if m == nil || m.get(ctx, url.Values{"columns": {"name,mem_used,mem_limit"}}, &nodes, "its nodes", "nodes") != nil {
-		return nil
-	}
-	return slices.DeleteFunc(nodes, func(n nodeMemory) bool { return n.Used <= 0 || n.Limit <= 0 })
-}
-
 // brokerMemory predicts the memory of the broker's nodes during a scan. It belongs to the observer.
 type brokerMemory struct {
 	// before is each node's memory when it was first asked. The management API lags by seconds, in
@@ -94,11 +79,11 @@ type brokerMemory struct {
 }
 
 // use returns the highest share of its limit that a node would use with more messages held.
-func (b *brokerMemory) use(ctx context.Context, m *management, held, more int) (share float64, known bool) {
+func (b *brokerMemory) use(ctx context.Context, m *management.Client, held, more int) (share float64, known bool) {
 	if b.before == nil {
 		b.before = map[string]float64{}
 	}
-	for _, n := range m.nodeMemory(ctx) {
+	for _, n := range m.NodeMemory(ctx) {
 		if _, ok := b.before[n.Name]; !ok {
 			b.before[n.Name] = n.Used
 		}

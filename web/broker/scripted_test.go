@@ -19,6 +19,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 )
 
 // script is a broker that opens connections and channels, says that a queue is there, and does what
@@ -392,7 +393,7 @@ func TestNetworkThatHangsUp(t *testing.T) {
 // TestCutsThatAreEnough: they stay far below what the queue allows.
 func TestCutsThatAreEnough(t *testing.T) {
 	for _, tc := range []struct{ limit, want int64 }{
-		{unknownLimit, 3}, {0, 1}, {1, 1}, {3, 1}, {4, 2}, {7, 3}, {10, 5}, {20, 5}, {1000, 5},
+		{preflight.UnknownLimit, 3}, {0, 1}, {1, 1}, {3, 1}, {4, 2}, {7, 3}, {10, 5}, {20, 5}, {1000, 5},
 	} {
 		t.Run(fmt.Sprint(tc.limit), func(t *testing.T) {
 			if got := patienceForCuts(attempt{counts: true, limit: tc.limit}); int64(got) != tc.want {

@@ -10,6 +10,9 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
+	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
@@ -26,8 +29,8 @@ type session struct {
 	connection
 	channel
 	queue   string // read from: the configured one, or the copy's
-	managed managed
-	facts   preflightFacts
+	managed management.Facts
+	facts   preflight.Facts
 	copier  *copier // nil in other modes than Copy
 
 	// subscribing guards the subscription, which two goroutines change in the modes that
@@ -55,8 +58,8 @@ type session struct {
 	unacked  unackedWatch
 	// streamEnd is the offset after a stream's last message when the session began; 0 if it is unknown.
 	streamEnd int64
-	checked   bool         // the preflight check has run
-	limits    *listedQueue // nil until learnLimits
+	checked   bool              // the preflight check has run
+	limits    *management.Queue // nil until learnLimits
 	// plan is nil unless the session is a pass. lastPass is the pass whose failure has ended the session.
 	plan        *reading.Plan
 	lastPass    *session
@@ -92,7 +95,7 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 		defer shared.release()
 	}
 
-	asked := inBackground(func() managed { return c.ask(ctx) })
+	asked := inBackground(func() management.Facts { return c.ask(ctx) })
 	defer asked()
 	if !c.countsEarly() {
 		asked()
@@ -111,7 +114,7 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 	var e *Error
 	if s.connection, e = c.connect(ctx, s.sink); e == nil {
 		if !s.browses() && c.follower.seekManagement(ctx) {
-			asked = func() managed { return c.ask(ctx) }
+			asked = func() management.Facts { return c.ask(ctx) }
 		}
 		e = s.run(ctx, asked)
 	}
@@ -124,12 +127,12 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 	}
 	s.attempt.arrived, s.attempt.begun = s.sink.arrived.Load() > 0, s.sink.begun.Load()
 	s.attempt.single = s.width == 1
-	s.attempt.counts, s.attempt.limit = s.facts.queue.counts(), s.facts.queue.DeliveryLimit
+	s.attempt.counts, s.attempt.limit = s.facts.Queue.Counts(), s.facts.Queue.DeliveryLimit
 	return s.attempt, e
 }
 
 // run reads on the connection, and has closed it or passed it on when it returns.
-func (s *session) run(ctx context.Context, asked func() managed) *Error {
+func (s *session) run(ctx context.Context, asked func() management.Facts) *Error {
 	c := s.c
 	var observing sync.WaitGroup
 	outer := ctx
@@ -247,7 +250,7 @@ func (s *session) explainAsIs(err error) *Error {
 
 func (s *session) open() *Error {
 	var err error
-	s.ch, err = reuseOrOpen(s.conn, s.spare)
+	s.ch, err = channels.ReuseOrOpen(s.conn, s.spare)
 	s.spare = nil
 	if err != nil {
 		return s.explain(err)
@@ -392,7 +395,7 @@ func (s *session) giveBack() {
 	arrived, held := s.sink.arrived.Load(), s.sink.held()
 	whole := s.c.status.requeueing(held)
 	if seen := s.c.delivered.seen; s.c.cfg.Mode == source.Peek {
-		seen.partial.Store(!whole || (held == 0 && s.facts.consumers > 0))
+		seen.partial.Store(!whole || (held == 0 && s.facts.Consumers > 0))
 	}
 	if s.requeue() == nil {
 		s.countRequeued(arrived, held)
@@ -413,7 +416,7 @@ func (s *session) countRequeued(lastTag, messages uint64) {
 // From 4.3 on it is the other way round: a nack is free, and closing counts. A stream has nothing
 // to requeue, and RabbitMQ 3 closes the connection if asked to.
 func (s *session) requeue() error {
-	if q := s.facts.queue; q.Type == "quorum" && !q.FreeRequeue || s.c.cfg.Mode == source.Stream {
+	if q := s.facts.Queue; q.Type == "quorum" && !q.FreeRequeue || s.c.cfg.Mode == source.Stream {
 		return s.ch.Close()
 	}
 	return s.ch.Nack(0, true, true)

@@ -122,7 +122,7 @@ func TestStatusCountsEachDeliveryOnce(t *testing.T) {
 func TestStepIsOwnConsumerAsSoonAsItIsStored(t *testing.T) {
 	var s session
 	s.sink = testSink(t, 100)
-	s.facts.queue.Type = "quorum"
+	s.facts.Queue.Type = "quorum"
 
 	s.sink.dealt(1) // wakes peek while sink.End still runs
 	s.retire()

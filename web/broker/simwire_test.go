@@ -17,6 +17,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/broker/internal/declare"
 )
 
 const (
@@ -188,7 +189,7 @@ func (ch *simChannel) handleQueue(method uint16, args *wire.Arguments, reply fun
 
 // refuseDeclare answers an argumentWalk for a queue without arguments.
 func (ch *simChannel) refuseDeclare(table []byte) {
-	name := creationGuard
+	name := declare.CreationGuard
 	for _, asked := range []string{"x-message-ttl", "x-max-length", "x-max-length-bytes", "x-delayed-retry-type", "x-single-active-consumer"} {
 		if bytes.Contains(table, simShortString(asked)) {
 			name = asked

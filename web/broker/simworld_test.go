@@ -103,7 +103,7 @@ func (s *simulation) open() {
 	must(s.t, err)
 	reader.dialer.Reach = s.broker.dial
 	if reader.management != nil {
-		reader.management.client.Transport = s.broker
+		reader.management.HTTP.Transport = s.broker
 	}
 
 	s.step(s.noteOpening, "open")

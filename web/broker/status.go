@@ -12,6 +12,8 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/preflight"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
 // tracker keeps the slow part of the status and logs its changes.
@@ -37,7 +39,7 @@ type tracker struct {
 	afterBacklog               uint64 // see noteBacklog
 	hasRead                    bool   // a session has come to read; unlike succeeds, it is never reset
 
-	read       lastRead
+	read       reading.LastRead
 	readCounts bool // another read would count as a delivery
 	follows    bool // the session holds nothing between its passes
 	lent       bool // to an action
@@ -125,7 +127,7 @@ func (t *tracker) consuming(queue string, troubled bool) {
 	}
 	t.follows = false
 	t.enter(source.Consuming)
-	t.read.at = time.Time{}
+	t.read.At = time.Time{}
 	t.s.Queue, t.s.Blocked, t.troubled = queue, "", troubled
 	if !troubled {
 		t.s.Error, t.s.Kind, t.s.Attempts = "", "", 0
@@ -410,12 +412,12 @@ func (t *tracker) queueType(name string) {
 	t.s.QueueType = name
 }
 
-func (t *tracker) facts(f queueFacts) {
+func (t *tracker) facts(f preflight.Queue) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.s.QueueType, t.s.Policy = f.Type, f.Policy
 	t.s.DeliveryLimit = uint64(max(f.DeliveryLimit, 0))
-	t.readCounts = f.counts() && !f.FreeRequeue
+	t.readCounts = f.Counts() && !f.FreeRequeue
 	t.s.DelayedRetry = t.s.Mode == source.Peek && f.FreeRequeue && f.DelayedRetry == yes
 }
 

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
 const (
@@ -44,7 +46,7 @@ func (o outlook) step() int {
 	budget := max(o.headroom/headroomShare, harmlessBytes)
 	affordable := func(size uint64) int { return int(min(max(budget/max(size, 1), 1), MaxWindow)) } // #nosec G115 -- at most MaxWindow
 
-	n := min(nextStep(o.held, o.size), affordable(o.size))
+	n := min(reading.NextStep(o.held, o.size), affordable(o.size))
 	if o.unexplained > 2*budget { // large messages lie somewhere ahead, perhaps side by side
 		n = min(n, 2*affordable(largeMessage))
 	}
@@ -56,7 +58,7 @@ func (o outlook) step() int {
 		needed = min(needed, affordable(o.size))
 	}
 
-	return max(n, min(needed, o.held*widening, MaxWindow))
+	return max(n, min(needed, o.held*reading.Widening, MaxWindow))
 }
 
 // stepper sizes the steps in which a queue's messages are taken and held. Each step has arrived before the next is
@@ -90,7 +92,7 @@ func (p *stepper) next(ctx context.Context, held, remaining, stepsLeft int) (n i
 
 	p.measure(held)
 	if plan := p.s.plan; plan != nil && plan.Brief { // it ends at one step's bytes, and has no time to ask the API
-		return nextStep(held, p.size), ""
+		return reading.NextStep(held, p.size), ""
 	}
 
 	unexplained, uncounted := p.ahead()
@@ -115,7 +117,7 @@ func (p *stepper) next(ctx context.Context, held, remaining, stepsLeft int) (n i
 
 // harmlessAtOnce reports whether the statistics cover the whole queue, and show it to be small.
 func (p *stepper) harmlessAtOnce() bool {
-	q := p.s.managed.queue
+	q := p.s.managed.Queue
 	return q != nil && q.Ready != nil && q.BodyBytes != nil && int(*q.Ready) == p.depth && *q.BodyBytes <= harmlessBytes
 }
 
@@ -137,7 +139,7 @@ func (p *stepper) measure(held int) {
 // size do not account for. uncounted is what the messages may have that came after the statistics. It applies to
 // the first window only, since a long scan would otherwise crawl on a mere suspicion.
 func (p *stepper) ahead() (unexplained, uncounted uint64) {
-	q := p.s.managed.queue
+	q := p.s.managed.Queue
 	if q == nil || p.held >= p.depth {
 		return 0, 0
 	}
@@ -157,7 +159,7 @@ func (p *stepper) ahead() (unexplained, uncounted uint64) {
 
 // recentNodes is the latest response about the memory of the broker's nodes.
 type recentNodes struct {
-	memory  []nodeMemory
+	memory  []management.NodeMemory
 	askedAt time.Time
 }
 
@@ -169,7 +171,7 @@ func (p *stepper) askHeadroom(ctx context.Context) {
 
 	nodes := &p.s.nodes
 	if time.Since(nodes.askedAt) >= observeEvery {
-		nodes.memory = p.s.c.management.nodeMemory(ctx)
+		nodes.memory = p.s.c.management.NodeMemory(ctx)
 		nodes.askedAt = time.Now()
 	}
 

@@ -16,6 +16,8 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 	"github.com/headerglass/headerglass/web/demoserver"
 )
 
@@ -67,7 +69,7 @@ func TestStepperExpectsLargeMessagesFromTheStatistics(t *testing.T) {
 		"the statistics lag": {100, 10_000, 8},
 	} {
 		s := &session{c: &Consumer{}, sink: &sink{}}
-		s.managed.queue = &listedQueue{Ready: &tc.listed, BodyBytes: &tc.bytes}
+		s.managed.Queue = &management.Queue{Ready: &tc.listed, BodyBytes: &tc.bytes}
 		p := newStepper(s, 180)
 		p.headroomKnown = true
 		s.sink.received.Add(6400)
@@ -162,8 +164,8 @@ func TestNodeCompatReadingIsBoundedInBytes(t *testing.T) {
 				t.Errorf("%s, %s: %d messages were read, want 10", kind, way, w.messages)
 			}
 			for tag, bytes := range w.bytes {
-				if bytes > inFlightBytes {
-					t.Errorf("%s, %s: %q had %d bytes in flight, want at most %d", kind, way, tag, bytes, inFlightBytes)
+				if bytes > reading.InFlightBytes {
+					t.Errorf("%s, %s: %q had %d bytes in flight, want at most %d", kind, way, tag, bytes, reading.InFlightBytes)
 				}
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
 )
 
 // probedBodyBytes is how much of a probed message's body is kept for comparison.
@@ -75,7 +76,7 @@ func (p *streamProbe) reset() {
 // passes. The broker never says that it has nothing to deliver, so silence is the only "no".
 func (s *session) probeStream(from any, prefetch int, done func(highest int64) bool) *Error {
 	s.sink.probe.reset()
-	ch, err := openRegistered(s.conn)
+	ch, err := channels.Open(s.conn)
 	if err != nil {
 		return s.explain(err)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
+	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 )
 
 const (
@@ -69,7 +70,7 @@ func (c *Consumer) ended(a attempt, e *Error) verdict {
 	v := verdict{e: e}
 	// A broker that fails again may not get its reason out, or even consume-ok, and has counted the
 	// delivery all the same. Where that uses a message up, such a loss is taken for the same fault.
-	limited := a.counts && a.limit != noLimit
+	limited := a.counts && a.limit != preflight.NoLimit
 	again := limited && c.stuck.faulted && a.asked && a.waiting != 0
 	answered := !a.consumed.IsZero()
 	if !answered && !again {
@@ -139,7 +140,7 @@ func patienceFor(a attempt) int {
 // queue counts a delivery of the message at its head each time.
 func patienceForCuts(a attempt) int {
 	const some, most = 3, 5
-	if a.limit == unknownLimit {
+	if a.limit == preflight.UnknownLimit {
 		return some
 	}
 	return int(min(max(a.limit/2, 1), most))

@@ -11,9 +11,9 @@ import (
 
 // subscribe consumes what was prepared.
 func (s *session) subscribe() *Error {
-	c, q := s.c, s.facts.queue
+	c, q := s.c, s.facts.Queue
 	careful := c.cfg.Mode != source.Stream && !s.browses() &&
-		(q.counts() || q.Type == "" || c.cfg.History != nil || c.cfg.Mode == source.Peek)
+		(q.Counts() || q.Type == "" || c.cfg.History != nil || c.cfg.Mode == source.Peek)
 	s.attempt.asked = true
 	c.scan.reset(c.flow, s.scannable(), s.scansUnasked())
 	s.beginSteps()
@@ -52,12 +52,12 @@ func (s *session) confirmEmpty() *Error {
 // that other consumers get all arrivals that they have room for, so a queue that may not be federated gets
 // it only while it has none. A snapshot does not want those arrivals.
 func (s *session) yieldsPriority() bool {
-	q := s.facts.queue
+	q := s.facts.Queue
 	mayBeFederated := q.Federated == unknown && s.broker().Product == source.RabbitMQ &&
-		s.facts.consumers <= 0 && s.c.Status().Consumers == 0
+		s.facts.Consumers <= 0 && s.c.Status().Consumers == 0
 	sampling := s.plan != nil && s.plan.Sample
 	adapts := s.c.follower.adaptive() && s.broker().Product == source.RabbitMQ && !sampling
-	sharedSnapshot := s.c.cfg.Snapshot && s.facts.consumers > 0 && s.broker().Product == source.RabbitMQ
+	sharedSnapshot := s.c.cfg.Snapshot && s.facts.Consumers > 0 && s.broker().Product == source.RabbitMQ
 	return s.c.cfg.Mode == source.Peek && (adapts || sharedSnapshot || q.SingleActive || q.Federated == yes || mayBeFederated)
 }
 
@@ -78,7 +78,7 @@ func (s *session) consume(width int) *Error {
 		s.retire()
 		s.reading = ""
 	}
-	if s.facts.queue.Type == "quorum" || s.c.cfg.Mode == source.Stream {
+	if s.facts.Queue.Type == "quorum" || s.c.cfg.Mode == source.Stream {
 		// Two subscriptions of one quorum queue get their messages in no order, and a stream is
 		// read on from what has arrived when this is answered. On other queues the next one comes
 		// first: some are deleted with their last consumer.

@@ -3,16 +3,14 @@ package broker
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"math"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/broker/internal/declare"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/policy"
 )
-
-const unlimited = math.MaxInt64
 
 // Exists implements action.Broker.
 func (r *Router) Exists(ctx context.Context, queue string) (bool, error) {
@@ -23,12 +21,12 @@ func (r *Router) Exists(ctx context.Context, queue string) (bool, error) {
 // Target implements action.Broker. For a queue with a byte limit that is not empty, it waits for
 // statistics as long as they can lag.
 func (r *Router) Target(ctx context.Context, queue string) (action.Target, error) {
-	var listed listedQueue
+	var listed management.Queue
 	var possible []policy.Effective
 	var managed bool
 	depth, err := r.DepthDuring(ctx, queue, func() { listed, possible, managed = r.listedQueue(ctx, queue) })
 
-	t := action.Target{Missing: depth.Gone, Room: unlimited, RoomBytes: unlimited, Depth: depth, Exclusive: depth.Locked}
+	t := action.Target{Missing: depth.Gone, Room: management.Unlimited, RoomBytes: management.Unlimited, Depth: depth, Exclusive: depth.Locked}
 	if err != nil || t.Missing {
 		return t, err
 	}
@@ -45,16 +43,16 @@ func (r *Router) Target(ctx context.Context, queue string) (action.Target, error
 		return t, nil
 	}
 	t.ExactDepth = listed.Type == "quorum" || listed.Type == "classic"
-	t.MessageTTL = listed.lowest("message-ttl", possible) != unlimited
-	t.QueueTTL = listed.lowest("expires", possible) != unlimited
-	t.Overflow = listed.overflow(possible)
+	t.MessageTTL = listed.Lowest("message-ttl", possible) != management.Unlimited
+	t.QueueTTL = listed.Lowest("expires", possible) != management.Unlimited
+	t.Overflow = listed.Overflow(possible)
 
-	maxLength, maxBytes := listed.lowest("max-length", possible), listed.lowest("max-length-bytes", possible)
-	t.HeadersCount = maxBytes != unlimited && listed.Type == "quorum" && r.broker.AtLeast(4, 3)
+	maxLength, maxBytes := listed.Lowest("max-length", possible), listed.Lowest("max-length-bytes", possible)
+	t.HeadersCount = maxBytes != management.Unlimited && listed.Type == "quorum" && r.broker.AtLeast(4, 3)
 	var usedBytes int64
 	bytesKnown := depth.Counted && depth.Ready == 0
 	// A queue that rejects what does not fit loses nothing, which is not worth the wait.
-	if maxBytes != unlimited && depth.Ready > 0 && managed && t.Overflow != "reject-publish" {
+	if maxBytes != management.Unlimited && depth.Ready > 0 && managed && t.Overflow != "reject-publish" {
 		bytesTold := false
 		usedBytes, bytesKnown, err = awaitReadyBytes(ctx, func() (s *queueStatistics, live action.Depth, err error) {
 			if !r.getQueue(ctx, queue, &s) {
@@ -68,8 +66,8 @@ func (r *Router) Target(ctx context.Context, queue string) (action.Target, error
 	}
 	room := func(limit, used int64, known bool) int64 {
 		switch {
-		case limit == unlimited:
-			return unlimited
+		case limit == management.Unlimited:
+			return management.Unlimited
 		case !known:
 			t.UsageUnknown = true
 			return 0
@@ -83,21 +81,21 @@ func (r *Router) Target(ctx context.Context, queue string) (action.Target, error
 }
 
 // listedQueue returns the queue's entry in the management API, and the policies that may apply to it.
-func (r *Router) listedQueue(ctx context.Context, queue string) (listed listedQueue, possible []policy.Effective, told bool) {
+func (r *Router) listedQueue(ctx context.Context, queue string) (listed management.Queue, possible []policy.Effective, told bool) {
 	if r.management == nil {
 		return listed, nil, false
 	}
 
-	policies, err := r.management.queueWithPolicies(ctx, queue, &listed, "the queue")
+	policies, err := r.management.QueueWithPolicies(ctx, queue, &listed, "the queue")
 	if err != nil {
 		return listed, nil, false
 	}
-	return listed, listed.possiblePolicies(policies), true
+	return listed, listed.PossiblePolicies(policies), true
 }
 
 // getQueue reads the queue's entry in the management API, and reports whether it could.
 func (r *Router) getQueue(ctx context.Context, queue string, entry any) bool {
-	return r.management != nil && r.management.get(ctx, nil, entry, "the queue", "queues", r.dialer.VHost(), queue) == nil
+	return r.management != nil && r.management.Get(ctx, nil, entry, "the queue", "queues", r.dialer.VHost(), queue) == nil
 }
 
 // validatesRequests reports whether the broker is known to refuse requests that are wrong on purpose. Another
@@ -107,65 +105,28 @@ func (r *Router) validatesRequests() bool {
 }
 
 // declaredQueue returns as much of the queue's entry in the management API as failing declares tell.
-func (r *Router) declaredQueue(ctx context.Context, queue string, arguments ...string) (q listedQueue, err error) {
+func (r *Router) declaredQueue(ctx context.Context, queue string, arguments ...string) (q management.Queue, err error) {
 	if err := r.connect(ctx); err != nil || !r.validatesRequests() {
 		return q, err
 	}
 	_, err = r.within(ctx, 3*r.dialer.Timeout(), func() error {
-		w := newArgumentWalk(r.conn, queue, "")
-		if err := w.learn(arguments...); err != nil {
+		w := declare.NewWalk(r.conn, queue, "")
+		if err := w.Learn(arguments...); err != nil {
 			return err
 		}
-		complete := !w.ended
+		complete := !w.Ended
 		if !r.broker.AtLeast(3, 13) { // these compare the type after all of those, and before the guard
-			if err := w.learn(creationGuard); err != nil {
+			if err := w.Learn(declare.CreationGuard); err != nil {
 				return err
 			}
 		}
-		if complete || w.set[queueTypeArgument] != unknown { // otherwise it is only the walk's first guess
-			q.Type = cmp.Or(text(w.values, queueTypeArgument), "classic")
+		if complete || w.Set[declare.QueueTypeArgument] != unknown { // otherwise it is only the walk's first guess
+			q.Type = cmp.Or(text(w.Values, declare.QueueTypeArgument), "classic")
 		}
-		q.AutoDelete, q.Arguments = new(w.autoDelete == yes), w.arguments()
+		q.AutoDelete, q.Arguments = new(w.AutoDelete == yes), w.Arguments()
 		return nil
 	})
 	return q, err
-}
-
-// lowest returns the lowest number that the argument x-KEY or a policy may set, or unlimited.
-func (q *listedQueue) lowest(key string, possible []policy.Effective) int64 {
-	settings := []json.RawMessage{q.Arguments["x-"+key]}
-	for _, p := range possible {
-		settings = append(settings, p.Definition[key])
-	}
-	least := int64(unlimited)
-	for _, raw := range settings {
-		var n int64
-		if json.Unmarshal(raw, &n) == nil {
-			least = min(least, n)
-		}
-	}
-	return least
-}
-
-// overflow returns what the queue does at its limit, or "" if that depends on a policy that is unknown.
-func (q *listedQueue) overflow(possible []policy.Effective) string {
-	under := func(p policy.Effective) string {
-		word := q.word("overflow", p)
-		if word == "reject-publish-dlx" && q.Type == "quorum" { // it accepts the setting, and ignores it
-			return "drop-head"
-		}
-		return word
-	}
-	if possible == nil {
-		return under(policy.Effective{})
-	}
-	agreed := cmp.Or(under(possible[0]), "drop-head")
-	for _, p := range possible[1:] {
-		if cmp.Or(under(p), "drop-head") != agreed {
-			return ""
-		}
-	}
-	return agreed
 }
 
 // queueStatistics is the lagging part of a queue's entry. A new queue has none yet, which reads as zeros.

@@ -11,6 +11,8 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/broker/internal/declare"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
 func newRouter(t *testing.T, cfg Config) *Router {
@@ -46,7 +48,7 @@ func TestNodeCompatTargetFromArguments(t *testing.T) {
 			args amqp.Table
 			want action.Target
 		}{
-			"plain": {amqp.Table{}, action.Target{Room: unlimited, RoomBytes: unlimited, Depth: three}},
+			"plain": {amqp.Table{}, action.Target{Room: management.Unlimited, RoomBytes: management.Unlimited, Depth: three}},
 			"all": {
 				amqp.Table{
 					"x-max-length": int16(10), "x-max-length-bytes": int64(1 << 33), "x-overflow": "reject-publish",
@@ -57,7 +59,7 @@ func TestNodeCompatTargetFromArguments(t *testing.T) {
 			},
 			"dlx": {
 				amqp.Table{"x-max-length": int32(3), "x-overflow": "reject-publish-dlx", "x-dead-letter-exchange": "it's"},
-				action.Target{RoomBytes: unlimited, Depth: three, Overflow: map[string]string{"classic": "reject-publish-dlx", "quorum": "drop-head"}[kind]},
+				action.Target{RoomBytes: management.Unlimited, Depth: three, Overflow: map[string]string{"classic": "reject-publish-dlx", "quorum": "drop-head"}[kind]},
 			},
 		} {
 			queue := kind + "-" + name
@@ -80,24 +82,24 @@ func TestNodeCompatTargetFromArguments(t *testing.T) {
 	r, empty := routers[0], action.Depth{Counted: true}
 	_, err := c.QueueDeclare("auto-delete", true, true, false, false, amqp.Table{"x-max-length-bytes": int32(100), "x-max-priority": int32(3)})
 	must(t, err)
-	wantTarget(t, r, "auto-delete", action.Target{Room: unlimited, RoomBytes: 100, AutoDelete: true, ExactDepth: true, Depth: empty})
+	wantTarget(t, r, "auto-delete", action.Target{Room: management.Unlimited, RoomBytes: 100, AutoDelete: true, ExactDepth: true, Depth: empty})
 	_, err = c.QueueDeclare("exclusive", false, false, true, false, amqp.Table{"x-max-length": int32(5)})
 	must(t, err)
-	wantTarget(t, r, "exclusive", action.Target{Room: unlimited, RoomBytes: unlimited, Exclusive: true, Depth: action.Depth{Locked: true}})
+	wantTarget(t, r, "exclusive", action.Target{Room: management.Unlimited, RoomBytes: management.Unlimited, Exclusive: true, Depth: action.Depth{Locked: true}})
 	wantTarget(t, routers[1], "exclusive",
-		action.Target{RoomBytes: unlimited, Exclusive: true, LimitKnown: true, ExactDepth: true, UsageUnknown: true, Overflow: "drop-head", Depth: action.Depth{Locked: true}})
-	wantTarget(t, r, "missing", action.Target{Missing: true, Room: unlimited, RoomBytes: unlimited, Depth: action.Depth{Gone: true}})
+		action.Target{RoomBytes: management.Unlimited, Exclusive: true, LimitKnown: true, ExactDepth: true, UsageUnknown: true, Overflow: "drop-head", Depth: action.Depth{Locked: true}})
+	wantTarget(t, r, "missing", action.Target{Missing: true, Room: management.Unlimited, RoomBytes: management.Unlimited, Depth: action.Depth{Gone: true}})
 	c.declare(t, "stream", amqp.Table{"x-queue-type": "stream", "x-max-length-bytes": int32(1 << 20)})
-	wantTarget(t, r, "stream", action.Target{Room: unlimited, RoomBytes: unlimited, Depth: empty, Stream: true})
+	wantTarget(t, r, "stream", action.Target{Room: management.Unlimited, RoomBytes: management.Unlimited, Depth: empty, Stream: true})
 	for length := 80; length < 160; length += 3 { // some of these cut the reply within the number
 		queue := strings.Repeat("q", length)
 		c.declare(t, queue, amqp.Table{"x-max-length": int32(123456789)})
-		if got, err := r.Target(t.Context(), queue); err != nil || (got.Room != 123456789 && got.Room != unlimited) {
+		if got, err := r.Target(t.Context(), queue); err != nil || (got.Room != 123456789 && got.Room != management.Unlimited) {
 			t.Errorf("a name of %d bytes: %+v, %v", length, got, err)
 		}
 	}
 	got, err := newRouter(t, Config{URL: c.user(t, "", ".*")}).Target(t.Context(), "classic-all")
-	if err != nil || got.Missing || got.Room != unlimited || got.LimitKnown || got.Overflow != "" {
+	if err != nil || got.Missing || got.Room != management.Unlimited || got.LimitKnown || got.Overflow != "" {
 		t.Errorf("without the configure permission: %+v, %v", got, err)
 	}
 }
@@ -113,7 +115,7 @@ func TestNodeCompatArgumentWalkCreatesNothing(t *testing.T) {
 			"x-max-length", "x-max-length-bytes", "x-overflow", "x-message-ttl", "x-expires", "x-dead-letter-exchange",
 			"x-delayed-retry-type",
 		} {
-			must(t, newArgumentWalk(conn, "missing", kind).learn(last))
+			must(t, declare.NewWalk(conn, "missing", kind).Learn(last))
 			if c.node.API(http.MethodGet, "queues/"+c.vhost+"/missing", nil, nil) == nil {
 				t.Fatalf("asking for %s has created a %s queue", last, kind)
 			}
@@ -129,7 +131,7 @@ func TestNodeCompatTargetOverflowOfArgumentAndPolicy(t *testing.T) {
 	for kind, overflow := range map[string]string{"classic": "reject-publish", "quorum": "drop-head"} {
 		c.declare(t, kind, amqp.Table{"x-queue-type": kind, "x-overflow": "reject-publish", "x-max-length": int32(9)})
 		wantTarget(t, r, kind, action.Target{
-			Room: 2, RoomBytes: unlimited, LimitKnown: true, Overflow: overflow, MessageTTL: true, ExactDepth: true, Depth: action.Depth{Counted: true},
+			Room: 2, RoomBytes: management.Unlimited, LimitKnown: true, Overflow: overflow, MessageTTL: true, ExactDepth: true, Depth: action.Depth{Counted: true},
 		})
 		for i := range 5 {
 			confirm, err := c.PublishWithDeferredConfirm("", kind, false, false, amqp.Publishing{Body: fmt.Append(nil, i)})
@@ -151,7 +153,7 @@ func TestNodeCompatTargetBytesAreNotFromBeforeThePublish(t *testing.T) {
 			c.declare(t, "q", amqp.Table{"x-queue-type": kind, "x-max-length-bytes": int32(10_000)})
 			c.publish(t, "", "q", 100, 80)
 			c.ready(t, "q", 80)
-			want := action.Target{Room: unlimited, UsageUnknown: true, ExactDepth: true, Depth: action.Depth{Counted: true, Ready: 80}}
+			want := action.Target{Room: management.Unlimited, UsageUnknown: true, ExactDepth: true, Depth: action.Depth{Counted: true, Ready: 80}}
 			size := int64(3)
 			if kind == "quorum" && c.node.AtLeast(4, 3) {
 				want.HeadersCount, size = true, size+14 // the flags, the header n and the delivery mode

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/policy"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
@@ -34,9 +35,9 @@ func (r *Router) DeadLettering(ctx context.Context, queue string) (d action.Dead
 	if len(possible) == 1 {
 		applied = possible[0]
 	}
-	d.HasExchange = json.Unmarshal(listed.setting("dead-letter-exchange", applied), &d.Exchange) == nil
-	d.HasKey = json.Unmarshal(listed.setting("dead-letter-routing-key", applied), &d.Key) == nil
-	if ms := listed.lowest("message-ttl", possible); ms != unlimited {
+	d.HasExchange = json.Unmarshal(listed.Setting("dead-letter-exchange", applied), &d.Exchange) == nil
+	d.HasKey = json.Unmarshal(listed.Setting("dead-letter-routing-key", applied), &d.Key) == nil
+	if ms := listed.Lowest("message-ttl", possible); ms != management.Unlimited {
 		d.TTL = time.Duration(ms) * time.Millisecond
 	}
 	return d, nil
@@ -50,14 +51,14 @@ func (r *Router) Routing(ctx context.Context) *routing.Model {
 	case r.management == nil:
 		r.routes = routing.New(routing.Facts{})
 	default:
-		r.routes, _ = r.management.routingModel(ctx, r.dialer.VHost(), vhostListing{broker: r.broker}) // the rest is unknown
+		r.routes, _ = r.management.RoutingModel(ctx, r.dialer.VHost(), management.Listing{Broker: r.broker}) // the rest is unknown
 	}
 	return r.routes
 }
 
 // Bound implements action.Inspector. Only the management API tells bindings.
 func (r *Router) Bound(ctx context.Context, exchange, key string) []string {
-	if queue, ours := strings.CutPrefix(exchange, ownExchangePrefix); ours && r.management == nil {
+	if queue, ours := strings.CutPrefix(exchange, management.OwnExchangePrefix); ours && r.management == nil {
 		return []string{queue}
 	}
 

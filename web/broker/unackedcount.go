@@ -2,10 +2,6 @@ package broker
 
 import (
 	"context"
-	"maps"
-	"net/url"
-	"regexp"
-	"slices"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -15,44 +11,15 @@ import (
 // messages with basic.get as a consumer, so only the management API can tell that it holds a part of the queue.
 // A quorum queue counts one consumer for each such message, and needs no API.
 
-// unackedNow returns how many messages of a classic queue are unacked, or nil if the API does not tell. With
-// statistics disabled in the request, RabbitMQ asks the queue itself. The statistics would lag by seconds, and
-// still show messages that an earlier run has requeued.
-func (c *Consumer) unackedNow(ctx context.Context) *uint64 {
-	if c.management == nil {
-		return nil
-	}
-	type entry struct {
-		Name    string  `json:"name"`
-		Unacked *uint64 `json:"messages_unacknowledged"`
-	}
-	var q entry
-	query := withTotals(url.Values{"columns": {"name,messages_unacknowledged"}})
-	if c.management.get(ctx, query, &q, c.target(), "queues", c.dialer.VHost(), c.cfg.Queue) != nil {
-		return nil
-	}
-	if q.Unacked == nil { // older versions of RabbitMQ give totals only in the list, which costs them more
-		var page struct{ Items []entry }
-		maps.Copy(query, url.Values{"page": {"1"}, "name": {"^" + regexp.QuoteMeta(c.cfg.Queue) + "$"}, "use_regex": {"true"}})
-		if c.management.get(ctx, query, &page, c.target(), "queues", c.dialer.VHost()) != nil {
-			return nil
-		}
-		if at := slices.IndexFunc(page.Items, func(e entry) bool { return e.Name == c.cfg.Queue }); at >= 0 {
-			q = page.Items[at]
-		}
-	}
-	return q.Unacked
-}
-
 func (s *session) tellsUnacked() bool {
 	b := s.broker()
-	return s.facts.queue.Type == "classic" && b.Product == source.RabbitMQ && b.AtLeast(3, 8)
+	return s.facts.Queue.Type == "classic" && b.Product == source.RabbitMQ && b.AtLeast(3, 8)
 }
 
 // askUnackedEarly lets the request travel beside the passive declare that follows. The whole backlog must be held.
 func (s *session) askUnackedEarly(ctx context.Context) {
 	if s.tellsUnacked() && s.attempt.waiting != unknownDepth {
-		s.earlyUnacked = inBackground(func() *uint64 { return s.c.unackedNow(ctx) })
+		s.earlyUnacked = inBackground(func() *uint64 { return s.c.management.UnackedNow(ctx, s.queue) })
 	}
 }
 
@@ -104,13 +71,13 @@ func (u *unackedCount) count(ctx context.Context, s *session, others int, held f
 	switch {
 	case others > 0: // the reading is known to be partial
 		*u = unackedCount{}
-	case s.facts.queue.Type == "quorum": // it would have counted such a client among the others
+	case s.facts.Queue.Type == "quorum": // it would have counted such a client among the others
 		*u = unackedCount{known: true}
 	case early != nil:
 		unacked := early()
 		u.add(unacked, held(), time.Now())
 	case s.tellsUnacked():
-		unacked := s.c.unackedNow(ctx)
+		unacked := s.c.management.UnackedNow(ctx, s.queue)
 		u.add(unacked, held(), time.Now())
 	}
 	s.c.status.heldElsewhere(u.elsewhere, u.known)

@@ -1,4 +1,5 @@
-package broker
+// Package channels opens AMQP channels within RabbitMQ's limit for a user.
+package channels
 
 import (
 	"context"
@@ -13,44 +14,46 @@ import (
 // closing (rabbit_channel_tracking.erl). So a closed channel still counts for a moment. And if the closing overtakes
 // the opening, it counts until the node restarts, against every application that logs in as that user.
 const (
-	// registrationTime lets a busy node count a channel before it can close. No reply tells when it has.
-	registrationTime = 10 * time.Millisecond
+	// RegistrationTime lets a busy node count a channel before it can close. No reply tells when it has.
+	RegistrationTime = 10 * time.Millisecond
 	// The pause after a refusal at the user's limit doubles from the first to the last of these.
 	firstLimitPause = 100 * time.Millisecond
 	lastLimitPause  = 16 * firstLimitPause
 )
 
-// openRegistered opens a channel that may be closed at once, by the caller or by a refusal.
-func openRegistered(conn *amqp.Connection) (*amqp.Channel, error) {
+// Open opens a channel that may be closed at once, by the caller or by a refusal.
+func Open(conn *amqp.Connection) (*amqp.Channel, error) {
 	ch, err := conn.Channel()
 	if err == nil {
-		time.Sleep(registrationTime)
+		time.Sleep(RegistrationTime)
 	}
 	return ch, err
 }
 
-func reuseOrOpen(conn *amqp.Connection, ch *amqp.Channel) (*amqp.Channel, error) {
+func ReuseOrOpen(conn *amqp.Connection, ch *amqp.Channel) (*amqp.Channel, error) {
 	if ch != nil && !ch.IsClosed() {
 		return ch, nil
 	}
-	return openRegistered(conn)
+	return Open(conn)
 }
 
-// retryAtChannelLimit calls try again while closed channels may be what fills the user's limit. The refusal closes
+// RetryAtLimit calls try again while closed channels may be what fills the user's limit. The refusal closes
 // the connection, so try must reconnect, and have nothing unacked or unconfirmed on it.
-func retryAtChannelLimit(ctx context.Context, try func() error) error {
+func RetryAtLimit(ctx context.Context, try func() error) error {
 	for wait := firstLimitPause; ; wait *= 2 {
 		err := try()
-		if !atUserChannelLimit(err) || wait > lastLimitPause {
+		if !AtUserLimit(err) || wait > lastLimitPause {
 			return err
 		}
-		if !pause(ctx, wait) {
+		select {
+		case <-time.After(wait):
+		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
 	}
 }
 
-func atUserChannelLimit(err error) bool {
+func AtUserLimit(err error) bool {
 	reply, ok := errors.AsType[*amqp.Error](err)
 	return ok && reply.Code == amqp.NotAllowed && strings.Contains(reply.Reason, "number of channels opened for user")
 }

@@ -1,4 +1,6 @@
-package broker
+// Package management owns RabbitMQ's management API: finding it (find.go), the client (client.go), and one poller for
+// each virtual host (poller.go), which hands out snapshots (snapshot.go). The other files read its responses.
+package management
 
 import (
 	"context"
@@ -13,25 +15,28 @@ import (
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
 )
 
-// management asks the HTTP API of RabbitMQ's management plugin.
-type management struct {
+// NotListedError is the answer 404.
+type NotListedError string
+
+// Client asks the HTTP API of RabbitMQ's management plugin.
+type Client struct {
 	base   *url.URL
-	dialer *dial.Dialer
-	own    *url.Userinfo // the login in its URL at the start; nil: the AMQP login is used
-	client *http.Client
+	Dialer *dial.Dialer
+	Own    *url.Userinfo // the login in its URL at the start; nil: the AMQP login is used
+	HTTP   *http.Client
 }
 
-// newManagement returns nil for an empty URL.
-func newManagement(raw string, d *dial.Dialer, client *http.Client) (*management, error) {
+// New returns nil for an empty URL.
+func New(raw string, d *dial.Dialer, client *http.Client) (*Client, error) {
 	if raw == "" {
 		return nil, nil
 	}
 	u, err := url.Parse(raw)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
 		// without quoting it: it may hold a password
-		return nil, configError(errors.New("the management URL must be http://host:port or https://host:port"))
+		return nil, errors.New("the management URL must be http://host:port or https://host:port")
 	}
-	m := &management{dialer: d, own: u.User, client: client}
+	m := &Client{Dialer: d, Own: u.User, HTTP: client}
 	u.User, u.RawQuery, u.Fragment = nil, "", ""
 	u.Path, u.RawPath = withoutAPI(u.Path), withoutAPI(u.RawPath)
 	m.base = u
@@ -39,13 +44,13 @@ func newManagement(raw string, d *dial.Dialer, client *http.Client) (*management
 }
 
 // refusal tells the causes of a 401 apart, which differ only in the reason that RabbitMQ gives.
-func (m *management) refusal(resp *http.Response, who string) error {
+func (m *Client) refusal(resp *http.Response, who string) error {
 	var answer struct{ Reason string }
 	_ = json.NewDecoder(io.LimitReader(resp.Body, 4<<10)).Decode(&answer) // a proxy gives none
 	why := "wrong user name or password"
 	switch reason := strings.ToLower(answer.Reason); {
 	case strings.Contains(reason, "virtual host"), strings.Contains(reason, "vhost"):
-		why = fmt.Sprintf("vhost %q does not exist, or the user has no access to it", m.dialer.VHost())
+		why = fmt.Sprintf("vhost %q does not exist, or the user has no access to it", m.Dialer.VHost())
 	case strings.Contains(reason, "localhost"):
 		why = "it may log in only from the broker's own host"
 	case strings.Contains(reason, "management user"), resp.StatusCode == http.StatusForbidden:
@@ -61,9 +66,9 @@ func (m *management) refusal(resp *http.Response, who string) error {
 // withoutAPI removes /api, which is in the URLs that people copy, and which get adds.
 func withoutAPI(path string) string { return strings.TrimSuffix(strings.TrimSuffix(path, "/"), "/api") }
 
-// get asks for a path below /api, of which each part is escaped, and reads the answer. missing is
+// Get asks for a path below /api, of which each part is escaped, and reads the answer. missing is
 // the sentence for what is not there. Errors are plain sentences without credentials.
-func (m *management) get(ctx context.Context, query url.Values, answer any, missing string, parts ...string) error {
+func (m *Client) Get(ctx context.Context, query url.Values, answer any, missing string, parts ...string) error {
 	u := *m.base
 	u.RawPath = strings.TrimSuffix(u.EscapedPath(), "/") + "/api"
 	for _, part := range parts {
@@ -75,11 +80,11 @@ func (m *management) get(ctx context.Context, query url.Values, answer any, miss
 	if err != nil {
 		return errors.New("the management URL cannot be used")
 	}
-	who, err := m.dialer.Authorize(req, m.own)
+	who, err := m.Dialer.Authorize(req, m.Own)
 	if err != nil {
 		return err
 	}
-	resp, err := m.client.Do(req)
+	resp, err := m.HTTP.Do(req)
 	if err != nil {
 		return fmt.Errorf("the management API at %s cannot be reached: %v", m.base.Host, dial.Innermost(err))
 	}
@@ -89,7 +94,7 @@ func (m *management) get(ctx context.Context, query url.Values, answer any, miss
 	case http.StatusUnauthorized, http.StatusForbidden:
 		return m.refusal(resp, who)
 	case http.StatusNotFound:
-		return notListedError(fmt.Sprintf("the management API at %s does not know %s", m.base.Host, missing))
+		return NotListedError(fmt.Sprintf("the management API at %s does not know %s", m.base.Host, missing))
 	default:
 		return fmt.Errorf("the management API at %s answered %s", m.base.Host, resp.Status)
 	}
@@ -100,17 +105,14 @@ func (m *management) get(ctx context.Context, query url.Values, answer any, miss
 	return nil
 }
 
-// notListedError is the answer 404.
-type notListedError string
+func (e NotListedError) Error() string { return string(e) }
 
-func (e notListedError) Error() string { return string(e) }
+// Object is a JSON object; RabbitMQ writes some empty ones as [].
+type Object map[string]json.RawMessage
 
-// object is a JSON object; RabbitMQ writes some empty ones as [].
-type object map[string]json.RawMessage
-
-func (o *object) UnmarshalJSON(b []byte) error {
+func (o *Object) UnmarshalJSON(b []byte) error {
 	if string(b) == "[]" {
-		*o = object{} // empty, which is not absent
+		*o = Object{} // empty, which is not absent
 		return nil
 	}
 	return json.Unmarshal(b, (*map[string]json.RawMessage)(o))

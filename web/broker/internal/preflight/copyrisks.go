@@ -1,4 +1,4 @@
-package broker
+package preflight
 
 import (
 	"fmt"
@@ -6,9 +6,13 @@ import (
 	"strconv"
 	"strings"
 
+	amqp "github.com/rabbitmq/amqp091-go"
+
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
+
+const JMSTopicExchange = "x-jms-topic"
 
 // copyRiskRules is the table of risks for the copy of a queue, which never widens routing, or of an exchange.
 func copyRiskRules(ofQueue bool) []riskRule {
@@ -38,156 +42,156 @@ const (
 )
 
 // windowVerdict lets only a copy that the user has chosen run that risk.
-func (f *preflightFacts) windowVerdict() source.Verdict {
-	if f.copiesUnasked {
+func (f *Facts) windowVerdict() source.Verdict {
+	if f.CopiesUnasked {
 		return source.Refuse
 	}
 	return source.Warn
 }
 
-func queueAlternateRisk(f *preflightFacts) source.Finding {
-	switch f.exchange.Alternate {
-	case no:
+func queueAlternateRisk(f *Facts) source.Finding {
+	switch f.Exchange.Alternate {
+	case routing.No:
 		return source.Finding{}
-	case unknown:
+	case routing.Unknown:
 		return unchecked(f.windowVerdict(), "whether an exchange that feeds queue %q has an alternate exchange. "+
-			"If one has, and the queue's binding is removed, %s", f.name, alternateWindow)
+			"If one has, and the queue's binding is removed, %s", f.Name, alternateWindow)
 	}
 	return known(f.windowVerdict(), "Exchange %q, which feeds queue %q, has an alternate exchange. "+
-		"If the queue's binding is removed, %s", f.exchange.AlternateOf, f.name, alternateWindow)
+		"If the queue's binding is removed, %s", f.Exchange.AlternateOf, f.Name, alternateWindow)
 }
 
-func queueAtLeastOnceRisk(f *preflightFacts) source.Finding {
-	switch f.exchange.AtLeastOnce.answer {
-	case no:
+func queueAtLeastOnceRisk(f *Facts) source.Finding {
+	switch f.Exchange.AtLeastOnce.Answer {
+	case routing.No:
 		return source.Finding{}
-	case unknown:
+	case routing.Unknown:
 		return unchecked(f.windowVerdict(), "whether queue %q receives at-least-once dead letters. "+
-			"If it does, and its binding is removed, %s", f.name, atLeastOnceWindow)
+			"If it does, and its binding is removed, %s", f.Name, atLeastOnceWindow)
 	}
 	return known(f.windowVerdict(), "Queue %q can receive at-least-once dead letters from queue %q. "+
-		"If its binding is removed, %s", f.name, f.exchange.AtLeastOnce.name, atLeastOnceWindow)
+		"If its binding is removed, %s", f.Name, f.Exchange.AtLeastOnce.Name, atLeastOnceWindow)
 }
 
-func atLeastOnceRisk(f *preflightFacts) source.Finding {
-	from := f.exchange.AtLeastOnce
+func atLeastOnceRisk(f *Facts) source.Finding {
+	from := f.Exchange.AtLeastOnce
 	switch {
-	case from.answer == yes && f.sharesBinding():
+	case from.Answer == routing.Yes && f.sharesBinding():
 		return known(source.Warn, "Exchange %q receives at-least-once dead letters from queue %q. "+
-			"If its other bindings are removed, %s", f.name, from.name, atLeastOnceWindow)
-	case from.answer == no, !f.widensRouting():
+			"If its other bindings are removed, %s", f.Name, from.Name, atLeastOnceWindow)
+	case from.Answer == routing.No, !f.widensRouting():
 		return source.Finding{}
-	case from.answer == unknown:
+	case from.Answer == routing.Unknown:
 		return unchecked(source.Warn, "whether exchange %q receives at-least-once dead letters. "+
-			"If it does, the copy takes for good those that would wait for a route.", f.name)
+			"If it does, the copy takes for good those that would wait for a route.", f.Name)
 	}
 	return known(source.Refuse, "Exchange %q receives at-least-once dead letters from queue %q. Those without a route "+
-		"wait in that queue, and the copy would take them for good.%s", f.name, from.name, f.exchange.offerKeys())
+		"wait in that queue, and the copy would take them for good.%s", f.Name, from.Name, f.Exchange.offerKeys())
 }
 
-func autoDeleteExchangeRisk(f *preflightFacts) source.Finding {
-	switch x := f.exchange; {
-	case x.AutoDelete == no:
+func autoDeleteExchangeRisk(f *Facts) source.Finding {
+	switch x := f.Exchange; {
+	case x.AutoDelete == routing.No:
 		return source.Finding{}
-	case x.AutoDelete == unknown:
+	case x.AutoDelete == routing.Unknown:
 		return unchecked(source.Warn, "whether exchange %q is auto-delete. If it is, and has no other binding, "+
-			"the broker deletes it when the copy ends.", f.name)
-	case x.Bound == no:
+			"the broker deletes it when the copy ends.", f.Name)
+	case x.Bound == routing.No:
 		return known(source.Refuse, "Exchange %q is auto-delete and has no other binding: "+
-			"the broker deletes it when the copy ends.", f.name)
+			"the broker deletes it when the copy ends.", f.Name)
 	}
 	return known(source.Warn, "Exchange %q is auto-delete. If it has no other binding when the copy ends, "+
-		"the broker deletes it.", f.name)
+		"the broker deletes it.", f.Name)
 }
 
 // sharesBinding reports whether the copy matches messages, but only those that another queue receives too.
-func (f *preflightFacts) sharesBinding() bool {
-	inUse := func(key string) bool { return slices.Contains(f.exchange.Keys, key) }
-	return !f.widensRouting() && (f.exchange.Type != "direct" || slices.ContainsFunc(f.bindings, inUse))
+func (f *Facts) sharesBinding() bool {
+	inUse := func(key string) bool { return slices.Contains(f.Exchange.Keys, key) }
+	return !f.widensRouting() && (f.Exchange.Type != "direct" || slices.ContainsFunc(f.Bindings, inUse))
 }
 
-// routesToOneQueue reports whether an exchange of this type picks one queue for each message.
-func routesToOneQueue(kind string) answer {
+// RoutesToOneQueue reports whether an exchange of this type picks one queue for each message.
+func RoutesToOneQueue(kind string) routing.Answer {
 	switch kind {
-	case "direct", "fanout", "topic", "headers", jmsTopicExchange, "x-recent-history", "x-lvc", "x-message-deduplication":
-		return no
+	case "direct", "fanout", "topic", "headers", JMSTopicExchange, "x-recent-history", "x-lvc", "x-message-deduplication":
+		return routing.No
 	case "x-consistent-hash", "x-random", "x-local-random", "x-modulus-hash":
-		return yes
+		return routing.Yes
 	}
-	return unknown
+	return routing.Unknown
 }
 
-func exchangeTypeRisk(f *preflightFacts) source.Finding {
-	switch kind := f.exchange.Type; {
-	case routesToOneQueue(kind) == no:
+func exchangeTypeRisk(f *Facts) source.Finding {
+	switch kind := f.Exchange.Type; {
+	case RoutesToOneQueue(kind) == routing.No:
 		return source.Finding{}
-	case routesToOneQueue(kind) == yes:
+	case RoutesToOneQueue(kind) == routing.Yes:
 		return known(source.Refuse, "Exchange %q (%s) routes each message to only one of its queues, "+
-			"so a copy would take messages away from their consumers.", f.name, kind)
+			"so a copy would take messages away from their consumers.", f.Name, kind)
 	case kind == "":
 		return unchecked(source.Warn, "the type of exchange %q. If it routes each message to only one queue, "+
-			"as a consistent-hash exchange does, the copy takes messages away from their consumers.", f.name)
+			"as a consistent-hash exchange does, the copy takes messages away from their consumers.", f.Name)
 	}
 	return unchecked(source.Warn, "whether exchange type %q routes each message to only one queue. "+
-		"If it does, the copy takes messages away from their consumers.", f.exchange.Type)
+		"If it does, the copy takes messages away from their consumers.", f.Exchange.Type)
 }
 
-func alternateRisk(f *preflightFacts) source.Finding {
+func alternateRisk(f *Facts) source.Finding {
 	switch {
-	case f.exchange.Alternate == yes && f.sharesBinding():
-		return known(source.Warn, "Exchange %q has an alternate exchange. If its other bindings are removed, %s", f.name, alternateWindow)
-	case f.exchange.Alternate == no, !f.widensRouting():
+	case f.Exchange.Alternate == routing.Yes && f.sharesBinding():
+		return known(source.Warn, "Exchange %q has an alternate exchange. If its other bindings are removed, %s", f.Name, alternateWindow)
+	case f.Exchange.Alternate == routing.No, !f.widensRouting():
 		return source.Finding{}
-	case f.exchange.Alternate == unknown:
+	case f.Exchange.Alternate == routing.Unknown:
 		return unchecked(source.Warn, "whether exchange %q has an alternate exchange. "+
-			"If it has, messages that match only the copy's binding no longer reach the alternate exchange.", f.name)
+			"If it has, messages that match only the copy's binding no longer reach the alternate exchange.", f.Name)
 	}
 	return known(source.Refuse, "Exchange %q has an alternate exchange. Messages that match only the copy's binding "+
-		"would no longer reach it, and would be lost.%s", f.name, f.exchange.offerKeys())
+		"would no longer reach it, and would be lost.%s", f.Name, f.Exchange.offerKeys())
 }
 
-func copyDeadLettersRisk(f *preflightFacts) source.Finding {
-	switch f.exchange.CopyDeadLetters {
-	case no:
+func copyDeadLettersRisk(f *Facts) source.Finding {
+	switch f.Exchange.CopyDeadLetters {
+	case routing.No:
 		return source.Finding{}
-	case unknown:
+	case routing.Unknown:
 		return unchecked(source.Warn, "whether a policy gives the queue that copies %q a dead-letter exchange. "+
-			"If one does, copies that expire or overflow are dead-lettered there.", f.name)
+			"If one does, copies that expire or overflow are dead-lettered there.", f.Name)
 	}
 	return known(source.Refuse, "A policy gives the queue that copies %q a dead-letter exchange, and this user may not "+
-		"override it. Copies that expire or overflow would be dead-lettered there.", f.name)
+		"override it. Copies that expire or overflow would be dead-lettered there.", f.Name)
 }
 
-func noMatchRisk(f *preflightFacts) source.Finding {
-	if f.exchange.Type != "direct" || !slices.ContainsFunc(f.bindings, isWildcard) {
+func noMatchRisk(f *Facts) source.Finding {
+	if f.Exchange.Type != "direct" || !slices.ContainsFunc(f.Bindings, isWildcard) {
 		return source.Finding{}
 	}
 	return known(source.Warn, "Exchange %q is a direct exchange, which has no wildcards: the binding key %q matches "+
-		"only that exact routing key.%s", f.name, f.bindings[slices.IndexFunc(f.bindings, isWildcard)],
-		f.exchange.offerKeys())
+		"only that exact routing key.%s", f.Name, f.Bindings[slices.IndexFunc(f.Bindings, isWildcard)],
+		f.Exchange.offerKeys())
 }
 
 func isWildcard(key string) bool { return strings.ContainsAny(key, "#*") }
 
-func mandatoryRisk(f *preflightFacts) source.Finding {
+func mandatoryRisk(f *Facts) source.Finding {
 	// An alternate exchange gets unroutable messages first, and has its own finding.
-	if !f.widensRouting() || f.exchange.Alternate == yes {
+	if !f.widensRouting() || f.Exchange.Alternate == routing.Yes {
 		return source.Finding{}
 	}
 	return unchecked(source.Warn, "whether publishers to exchange %q use the mandatory flag. While the copy is bound, "+
-		"a message that matches only its binding is confirmed instead of returned.", f.name)
+		"a message that matches only its binding is confirmed instead of returned.", f.Name)
 }
 
 // widensRouting reports whether the copy's bindings may match a message that no queue receives now.
-func (f *preflightFacts) widensRouting() bool {
-	x := f.exchange
-	return slices.ContainsFunc(f.bindings, func(key string) bool {
+func (f *Facts) widensRouting() bool {
+	x := f.Exchange
+	return slices.ContainsFunc(f.Bindings, func(key string) bool {
 		return !routing.Covers(x.Type, x.Keys, key) && (x.Type != "direct" || !isWildcard(key))
 	})
 }
 
 // offerKeys lists the keys that can be bound without changing what is routable.
-func (x exchangeFacts) offerKeys() string {
+func (x Exchange) offerKeys() string {
 	const most = 10
 	if len(x.Keys) == 0 || (x.Type != "direct" && x.Type != "topic") {
 		return ""
@@ -200,4 +204,12 @@ func (x exchangeFacts) offerKeys() string {
 		quoted = append(quoted, fmt.Sprintf("and %d more", more))
 	}
 	return " Binding keys already in use: " + strings.Join(quoted, ", ") + "."
+}
+
+func StandardExchange(kind string) bool {
+	switch kind {
+	case amqp.ExchangeDirect, amqp.ExchangeFanout, amqp.ExchangeTopic, amqp.ExchangeHeaders:
+		return true
+	}
+	return false
 }

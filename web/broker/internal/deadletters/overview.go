@@ -1,0 +1,77 @@
+// Package deadletters tells from a listing and its routing model which queues hold dead letters. It does no I/O.
+package deadletters
+
+import (
+	"slices"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/routing"
+)
+
+// VHost is every queue of a virtual host, by name.
+type VHost struct {
+	Name   string
+	Queues []source.Queue
+	Wiring
+}
+
+// Wiring is how the queues of a virtual host are connected.
+type Wiring struct {
+	Model      *routing.Model
+	Roles      *routing.Roles
+	Incomplete error  // why a part is unknown
+	OtherVHost string // its name, unless the URL has it
+}
+
+func (w Wiring) HoldsDeadLetters(q source.Queue) bool {
+	return w.Roles.Of(q.Name) != routing.WorkQueue && (q.Consumers == 0 || routing.NamedForFailures(q.Name))
+}
+
+func Unattended(q source.Queue) bool {
+	return q.Depth() > 0 && q.Consumers == 0 && q.Type != "stream" && !q.Exclusive
+}
+
+func (host *VHost) AddTo(all *source.DeadLetters) {
+	others := 0
+	for _, q := range host.Queues {
+		q.HoldsDeadLetters = host.HoldsDeadLetters(q)
+		if host.Model.DropsDeadLetters(q.Name) == routing.Yes {
+			all.Dropping = append(all.Dropping, source.QueueInVHost{Queue: q, VHost: host.Name})
+		}
+
+		if q.HoldsDeadLetters {
+			all.Queues = append(all.Queues, source.DeadLetterQueue{
+				Queue:     q,
+				VHost:     host.Name,
+				FedBy:     host.Roles.FedBy(q.Name),
+				CopiesOf:  host.Roles.CopiesIn(q.Name).Homes,
+				Ambiguous: host.Roles.Of(q.Name) == routing.Ambiguous,
+			})
+			continue
+		}
+
+		others++
+		all.Rest = append(all.Rest, source.QueueInVHost{Queue: q, VHost: host.Name})
+		if Unattended(q) {
+			all.Unattended = append(all.Unattended, source.QueueInVHost{Queue: q, VHost: host.Name})
+		}
+	}
+	all.Others[host.Name] = others
+}
+
+// WithoutPadding removes the zeros that the API makes up for the minutes before a node started. Leading zeros are
+// real only if the last of them was measured well after that.
+func WithoutPadding(depths []int64, uptime time.Duration) []int64 {
+	const startup = time.Minute // until a recovered queue has statistics
+
+	first := slices.IndexFunc(depths, func(n int64) bool { return n != 0 })
+	lastZeroAge := time.Duration(len(depths)-first) * time.Minute
+	switch {
+	case first <= 0, lastZeroAge+startup <= uptime:
+		return depths
+	case first == len(depths)-1:
+		return nil
+	}
+	return depths[first:]
+}

@@ -1,0 +1,173 @@
+package management
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/dial"
+)
+
+// ProbeTimeout is how long a port may take to answer. A firewall that drops packets never does.
+const ProbeTimeout = 2 * time.Second
+
+// UnconnectedError says that the broker itself could not be connected to.
+type UnconnectedError struct{ *dial.Failure }
+
+func (e UnconnectedError) Error() string { return e.Msg }
+
+// Find returns the URL of the management API on the broker's host.
+func Find(ctx context.Context, cfg dial.Config, namesVHost bool) (string, error) {
+	cfg.Name = "headerglass " + rand.Text()
+	d, err := dial.New(cfg)
+	if err != nil {
+		return "", err
+	}
+	greeting, end, failed := greet(ctx, d) // which leaves d at the node that has answered
+	defer end()
+	cluster, _ := greeting["cluster_name"].(string)
+	// A URL without a path stands for the virtual host "/", to which many users have no access.
+	elsewhere := failed != nil && failed.Kind == dial.KindVHost && !namesVHost
+	if failed != nil && !elsewhere {
+		return "", UnconnectedError{failed}
+	}
+	client := probingClient(d)
+	defer client.CloseIdleConnections()
+	candidates := d.ManagementCandidates()
+	for _, base := range candidates {
+		lavin := greeting["product"] == source.LavinMQ && ShowsLavinMQLogin(ctx, client, base)
+		if !lavin && !AsksForManagementLogin(ctx, client, base) {
+			continue
+		}
+		m, err := New(base, d, client)
+		if err == nil && elsewhere {
+			cluster, err = clusterNameInListedVHost(ctx, cfg, m)
+		}
+		if err != nil {
+			return "", err
+		}
+		if lavin {
+			return base, ListsConnection(ctx, m, cfg.Name)
+		}
+		return base, SameCluster(ctx, m, cluster)
+	}
+	return "", fmt.Errorf("no management API answers at %s", strings.Join(candidates, " or "))
+}
+
+func probingClient(d *dial.Dialer) *http.Client {
+	client := d.ManagementClient()
+	client.Timeout = ProbeTimeout
+	client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	return client
+}
+
+// AnswersAt reports whether a management API answers at the address of d. It sends no login.
+func AnswersAt(ctx context.Context, d *dial.Dialer) bool {
+	client := probingClient(d)
+	defer client.CloseIdleConnections()
+
+	for _, base := range []string{"http://" + d.Address(), "https://" + d.Address()} {
+		if AsksForManagementLogin(ctx, client, base) || ShowsLavinMQLogin(ctx, client, base) {
+			return true
+		}
+	}
+	return false
+}
+
+// greet returns what the broker says of itself. The connection stays open until end is called.
+func greet(ctx context.Context, d *dial.Dialer) (properties amqp.Table, end func(), failure *dial.Failure) {
+	conn, socket, failed := d.DialAny(ctx, nil)
+	if failed != nil {
+		return nil, func() {}, failed
+	}
+	return conn.Properties, func() {
+		_ = conn.CloseDeadline(time.Now().Add(ProbeTimeout))
+		_ = socket.Close()
+	}, nil
+}
+
+func clusterNameInListedVHost(ctx context.Context, cfg dial.Config, m *Client) (string, error) {
+	const tries = 20 // a monitoring user is shown every virtual host
+	var vhosts []struct{ Name string }
+	if err := m.Get(ctx, url.Values{"columns": {"name"}}, &vhosts, "its virtual hosts", "vhosts"); err != nil {
+		return "", errors.New(m.Dialer.Mask(err.Error()))
+	}
+	for _, vhost := range vhosts[:min(len(vhosts), tries)] {
+		cfg.VHost = vhost.Name
+		d, err := dial.New(cfg)
+		if err != nil {
+			return "", err
+		}
+		greeting, end, failed := greet(ctx, d)
+		end()
+		if failed == nil {
+			name, _ := greeting["cluster_name"].(string)
+			return name, nil
+		}
+	}
+	return "", errors.New("the user has access to no virtual host")
+}
+
+func AsksForManagementLogin(ctx context.Context, client *http.Client, base string) bool {
+	status, header, _ := getWithoutLogin(ctx, client, base+"/api/overview")
+	return status == http.StatusUnauthorized && strings.Contains(header.Get("WWW-Authenticate"), "RabbitMQ")
+}
+
+// ShowsLavinMQLogin goes by the login page, since LavinMQ's API refuses without naming itself.
+func ShowsLavinMQLogin(ctx context.Context, client *http.Client, base string) bool {
+	status, _, page := getWithoutLogin(ctx, client, base+"/login")
+	return status == http.StatusOK && bytes.Contains(page, []byte("LavinMQ</title>"))
+}
+
+// getWithoutLogin returns status 0 if the request gets no response.
+func getWithoutLogin(ctx context.Context, client *http.Client, address string) (status int, header http.Header, start []byte) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+	if err != nil {
+		return 0, nil, nil
+	}
+	resp, err := client.Do(req)
+	if err != nil {
+		return 0, nil, nil
+	}
+	defer func() { _ = resp.Body.Close() }()
+	start, _ = io.ReadAll(io.LimitReader(resp.Body, 4<<10))
+	return resp.StatusCode, resp.Header, start
+}
+
+// ListsConnection is sameCluster for LavinMQ, which has no cluster name but lists a connection as soon as it is open.
+func ListsConnection(ctx context.Context, m *Client, name string) error {
+	var listed json.RawMessage
+	if err := m.Get(ctx, url.Values{"columns": {"client_properties"}}, &listed, "its connections", "connections"); err != nil {
+		return errors.New(m.Dialer.Mask(err.Error()))
+	}
+	if !bytes.Contains(listed, []byte(name)) {
+		return fmt.Errorf("the management API at %s belongs to another broker: it does not list our connection", m.base.Host)
+	}
+	return nil
+}
+
+// SameCluster rules out the API of another broker on the same host, whose facts about a queue of the
+// same name would mislead the preflight check.
+func SameCluster(ctx context.Context, m *Client, cluster string) error {
+	var listed struct {
+		Name string `json:"name"`
+	}
+	if err := m.Get(ctx, nil, &listed, "its cluster's name", "cluster-name"); err != nil {
+		return errors.New(m.Dialer.Mask(err.Error()))
+	}
+	if listed.Name != cluster {
+		return fmt.Errorf("the management API at %s belongs to the cluster %q, not to %q", m.base.Host, listed.Name, cluster)
+	}
+	return nil
+}

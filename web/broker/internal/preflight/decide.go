@@ -1,0 +1,48 @@
+// Package preflight has the risks of each way of reading. Facts go in and findings come out; it does no I/O.
+package preflight
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
+
+// Decide is the preflight check. It does no I/O.
+func Decide(f *Facts, accepted []source.Risk, remedyFor func(source.Risk) string) source.Preflight {
+	result := source.Preflight{Verdict: source.Proceed}
+	var reasons, steps []string
+	for _, rule := range slices.Concat(riskRules(), copyRiskRules(f.CopiesQueue)) {
+		if !slices.Contains(rule.modes, f.Mode) {
+			continue
+		}
+		finding := rule.check(f)
+		if finding.Verdict == "" {
+			continue
+		}
+		finding.Risk, finding.Accepted = rule.risk, slices.Contains(accepted, rule.risk)
+		if rule.risk == source.RiskDelayedRetry { // released command lines accept it as delay-queue
+			finding.Accepted = finding.Accepted || slices.Contains(accepted, source.RiskDelayQueue)
+		}
+		if finding.Accepted && finding.Verdict == source.Refuse {
+			finding.Verdict = source.Warn
+		}
+		result.Findings = append(result.Findings, finding)
+		switch {
+		case finding.Verdict == source.Refuse:
+			result.Verdict = source.Refuse
+			reasons = append(reasons, finding.Text)
+			if step := remedyFor(rule.risk); step != "" {
+				steps = append(steps, step)
+			}
+		case finding.Verdict == source.Warn && result.Verdict == source.Proceed:
+			result.Verdict = source.Warn
+		}
+	}
+	if len(steps) > 0 {
+		reasons = append(reasons, fmt.Sprintf("To continue, %s.", strings.Join(steps, ", and ")))
+	}
+	result.Refusal = strings.Join(reasons, " ")
+	return result
+}

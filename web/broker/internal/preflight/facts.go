@@ -1,0 +1,131 @@
+package preflight
+
+import (
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/routing"
+)
+
+// Queue is what is known about a queue.
+type Queue struct {
+	Type   string // "classic", "quorum" or "stream"; "": not known
+	Policy string
+	// DeliveryLimit is how often a message may be requeued; once more, and the queue drops or
+	// dead-letters it.
+	DeliveryLimit int64
+	// MayCount is set if it is unknown whether this broker counts the queue's deliveries at all.
+	MayCount     bool
+	SingleActive bool // it serves one consumer at a time
+	AutoDelete   routing.Answer
+	Delays       routing.Answer // it has a message TTL and a dead-letter exchange
+	// FreeRequeue is set if basic.nack does not count toward DeliveryLimit (RabbitMQ 4.3).
+	FreeRequeue bool
+	// DelayedRetry says that some returned messages are hidden for a while, and DelaysRequeue that those of
+	// basic.nack are. Both apply only with FreeRequeue.
+	DelayedRetry  routing.Answer
+	DelaysRequeue bool
+	Federated     routing.Answer // it fetches messages from an upstream queue while it has a consumer
+}
+
+// Facts is everything that the preflight check decides on.
+type Facts struct {
+	Mode     source.Mode
+	Name     string // of the queue or exchange
+	Browses  bool   // peek acquires no message at this broker
+	ByGet    bool   // a queue that may be auto-delete is read with basic.get, which makes no consumer
+	Queue    Queue
+	Exchange Exchange
+	Bindings []string // the keys that a copy binds
+	// CopiesQueue is set if a copy takes its bindings from the queue, and CopiesUnasked if the user has not chosen that.
+	CopiesQueue, CopiesUnasked bool
+	// Consumers is the number of other consumers, or -1 if the broker would not tell.
+	Consumers int
+	// DeliveryCount is how often the message that has just arrived was requeued before.
+	DeliveryCount int64
+	// StoppedBefore is set if the history says that the first message cannot be delivered.
+	StoppedBefore bool
+	// HoldsShared is set if peek goes on holding messages beside other consumers. sharedRemedy ends that warning.
+	HoldsShared  bool
+	SharedRemedy string
+	Follows      bool // it reads in passes that requeue at once
+}
+
+// Exchange is what is known about an exchange and the queue that copies it.
+type Exchange struct {
+	Type      string         // "": not known
+	Alternate routing.Answer // it has an alternate exchange, by argument or policy
+	Keys      []string       // that queues are known to be bound with, sorted
+	// CopyDeadLetters is whether the copy's queue dead-letters what it drops.
+	CopyDeadLetters routing.Answer
+
+	AutoDelete  routing.Answer
+	Bound       routing.Answer // it has a binding that is not a copy's
+	AtLeastOnce Involvement    // a queue dead-letters to it at least once
+	// AlternateOf names the exchange that Alternate is about, for the copy of a queue.
+	AlternateOf string
+}
+
+// Involvement says whether some exchange or queue has a property, and which one.
+type Involvement struct {
+	Answer routing.Answer
+	Name   string
+}
+
+// Include keeps the first yes, or else an unknown.
+func (i *Involvement) Include(other Involvement) {
+	if i.Answer != routing.Yes && other.Answer != routing.No {
+		*i = other
+	}
+}
+
+// PeekCounts reports whether a requeue uses up one of a message's deliveries.
+func (f *Facts) PeekCounts() bool {
+	return f.Queue.Counts() && !f.Queue.FreeRequeue && !f.Browses
+}
+
+// DelaysRetries reports whether this delayed-retry-type hides any messages.
+func DelaysRetries(retryType string) bool { return retryType == "failed" || DelaysRequeue(retryType) }
+
+// DelaysRequeue reports whether this delayed-retry-type applies to basic.nack.
+func DelaysRequeue(retryType string) bool { return retryType == "all" || retryType == "returned" }
+
+// Values of DeliveryLimit that are no limit.
+const (
+	NoLimit      = -1
+	UnknownLimit = -2
+)
+
+// DefaultLimit is the limit of a quorum queue that nothing else is set for, from RabbitMQ 4.0 on.
+const DefaultLimit = 20
+
+// Complete adds what follows from the queue's type and the broker's version.
+func (f *Queue) Complete(b source.Broker) {
+	// What holds for RabbitMQ's types stays unknown elsewhere: LavinMQ has delivery limits on every queue.
+	rabbit := b.Product == source.RabbitMQ
+	if rabbit && f.Type == "classic" && f.DeliveryLimit == UnknownLimit || f.Type == "stream" {
+		f.DeliveryLimit = NoLimit
+	}
+	f.MayCount = !rabbit && f.DeliveryLimit == UnknownLimit
+	if rabbit && (f.Type == "quorum" || f.Type == "stream") { // neither can be declared auto-delete
+		f.AutoDelete = routing.No
+	}
+	if b.Product == source.BrokerJ { // it has no federation
+		f.Federated = routing.No
+	}
+	f.FreeRequeue = f.Type == "quorum" && rabbit && b.AtLeast(4, 3)
+}
+
+// Counts reports whether the queue counts deliveries, so that reading without acknowledging uses
+// messages up.
+func (f *Queue) Counts() bool { return f.Type == "quorum" || f.DeliveryLimit > NoLimit }
+
+// Near reports whether a message that was delivered count times before must be read with care.
+// Where the limit is not known, a small one is assumed.
+func (f *Queue) Near(count int64) bool {
+	switch f.DeliveryLimit {
+	case NoLimit:
+		return false
+	case UnknownLimit:
+		return count >= 2
+	}
+	return count >= f.DeliveryLimit/2
+}
