@@ -148,7 +148,10 @@ func checkRoom(t *testing.T, p pkg) {
 		"views/compare":     over("views/shell", "views/opened"),
 		"views":             over("views/shell", "views/listing", "views/opened", "views/compare", "views/failures"),
 
-		"web/broker/internal/dial": {"fieldtable"},
+		"web/broker/internal/dial":        {"fieldtable"},
+		"web/broker/internal/reading":     {"fieldtable/source"},
+		"web/broker/internal/preflight":   {"fieldtable", "web/internal/routing"},
+		"web/broker/internal/deadletters": {"fieldtable", "web/internal/routing"},
 
 		"fieldtable/heavy":        {},
 		"web/internal/contrast":   {},

@@ -34,15 +34,8 @@ func (f *follower) start(ctx context.Context) (ended chan error) {
 		arrivals.status.unboundSince(f.c.now())
 	}
 
-	if f.c.management != nil {
-		f.step(f.askStatistics(ctx))
-		f.running.Go(func() {
-			for pause(background, recheckEvery) {
-				f.step(f.askStatistics(background))
-				f.logNotes()
-			}
-		})
-	}
+	f.step(f.firstStatistics(ctx))
+	f.running.Go(func() { f.watchStatistics(background) })
 	return ended
 }
 
@@ -69,7 +62,6 @@ func (f *follower) newArrivals() (*Consumer, error) {
 	}
 
 	arrivals.dialer.Reach = f.c.dialer.Reach
-	arrivals.management = f.c.management
 	stored := cfg.Archive.Snapshot()
 	if last, err := stored.Get(stored.Last()); err == nil && f.adaptive() { // a history lacks the time between two runs
 		arrivals.status.unboundSince(time.Unix(0, last.ReceivedUnixNano()))
@@ -156,24 +148,4 @@ func (f *follower) historyFailure() *Error {
 		return nil
 	}
 	return f.c.checkHistory()
-}
-
-// seekManagement looks for the management API, once, and reports whether it has found it just now. f may be nil.
-func (f *follower) seekManagement(ctx context.Context) bool {
-	if f == nil || f.style == reading.Peek || f.started || f.c.management != nil || !f.c.cfg.SeekManagement {
-		return false
-	}
-	c := f.c
-	c.cfg.SeekManagement = f.style == reading.CopyOnly // which cannot do without it
-
-	found, err := FindManagement(ctx, c.cfg)
-	if err == nil {
-		err = c.useManagement(found)
-	}
-	if err != nil {
-		c.cfg.Logger.Info("continuing without the management API", "reason", err.Error())
-		return false
-	}
-	c.cfg.ManagementURL = found
-	return true
 }

@@ -126,6 +126,8 @@ type Config struct {
 	ManagementURL string
 	// SeekManagement lets a source without a ManagementURL call [FindManagement] to copy a queue or suggest a name.
 	SeekManagement bool
+	// Hosts, if set, is shared with the other sources, listers and routers of one explorer.
+	Hosts *Hosts
 
 	// Remedies fill in the sentences that say what can be done about something.
 	Remedies Remedies

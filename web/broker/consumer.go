@@ -12,6 +12,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
@@ -19,12 +20,12 @@ import (
 
 // Consumer reads one queue, exchange or stream into an archive.
 type Consumer struct {
-	cfg        Config
-	dialer     *dial.Dialer
-	management *management.Client // nil: not asked
-	routes     routingCache
-	offset     offset
-	now        func() time.Time
+	cfg      Config
+	dialer   *dial.Dialer
+	host     *host
+	unpooled atomic.Bool // it needs a connection of its own
+	offset   offset
+	now      func() time.Time
 
 	checkOnly bool          // a session ends after the preflight check
 	holder    *holder       // if set, it takes a session over after the preflight check
@@ -79,8 +80,14 @@ func newConsumer(cfg Config) (*Consumer, error) {
 	if err != nil {
 		return nil, configError(err)
 	}
-	if err := c.useManagement(cfg.ManagementURL); err != nil {
+	if cfg.sharesWith != nil {
+		c.host = cfg.sharesWith.host
+	} else if c.host, err = hostOf(cfg); err != nil {
 		return nil, err
+	}
+	// It has worked without the limit, which an API that nobody has named may now show to be low.
+	if cfg.seeks() && slices.Contains(cfg.Accept, source.RiskUnknownLimit) && cfg.Adaptive {
+		c.accept(source.RiskLowLimit)
 	}
 	c.initial = cfg
 	c.initial.Name = "headerglass counts"
@@ -193,6 +200,7 @@ func (c *Consumer) Run(ctx context.Context) error {
 		return errors.New("broker: Run was called before")
 	}
 	defer c.status.stopped(nil)
+	defer c.keepSeeking(ctx)()
 	endFollowing := c.follower.begin(ctx)
 	defer endFollowing()
 	if c.follower != nil && c.follower.style == reading.CopyOnly {
@@ -205,13 +213,16 @@ func (c *Consumer) Run(ctx context.Context) error {
 		c.status.connecting()
 		began := c.now()
 		a, e := c.session(ctx)
+		if e != nil && channels.AtUserLimit(e) { // that refusal ends the connection, also for other sources
+			c.unpooled.Store(true)
+		}
 		e = suggester.explain(ctx, &c.cfg, e)
 		if c.follower.afterSession(ctx, a, e) {
 			continue
 		}
-		if ctx.Err() != nil || a.released != "" {
+		if ctx.Err() != nil || a.released != notReleased {
 			c.rememberStop(a, verdict{})
-			if a.released == "" || !c.awaitReread(ctx, a.released) {
+			if a.released == notReleased || !c.awaitReread(ctx, a.released) {
 				return nil
 			}
 			continue
@@ -246,7 +257,7 @@ func (c *Consumer) Run(ctx context.Context) error {
 			return nil
 		case a.asked && c.recount.raised.Load() && !c.follower.adaptive():
 			c.cfg.Logger.Warn(e.Msg, "kind", string(e.Kind))
-			if !c.awaitReread(ctx, raisedNote) {
+			if !c.awaitReread(ctx, releasedRaised) {
 				return nil
 			}
 			tried = 0

@@ -31,11 +31,12 @@ type copier struct {
 	plan    copyplan.Plan
 	bound   map[copyplan.ID]*copyplan.Binding
 
+	boundAt     time.Time // of the latest binding
 	checkedAt   time.Time // when the last check that passed began
 	suspendedAt time.Time // since when a failed check has the copy unbound; zero otherwise
 	trouble     string    // a note on why the last check failed
 
-	tracing    answer
+	deleted    bool   // its queue
 	noTrace    string // why it is not bound to the firehose, as a sentence
 	traceBound bool   // guarded by session.subscribing
 	ending     atomic.Bool
@@ -202,7 +203,6 @@ func (k *copier) wanted() copyplan.Plan {
 // start binds the copy's queue.
 func (k *copier) start(ctx context.Context) *Error {
 	k.stopWatching = func() {}
-	k.askTracing(ctx)
 	if e := k.startTrace(); e != nil {
 		return e
 	}
@@ -210,6 +210,7 @@ func (k *copier) start(ctx context.Context) *Error {
 		return e
 	}
 
+	k.closeSide()
 	k.report()
 	return nil
 }

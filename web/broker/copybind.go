@@ -31,6 +31,20 @@ func (k *copier) onSideChannel(f func(*amqp.Channel) error) error {
 	return f(k.side)
 }
 
+// closeSide keeps an idle channel from counting toward the user's limit.
+func (k *copier) closeSide() {
+	if k.side != nil {
+		_ = k.side.Close()
+		k.side = nil
+	}
+}
+
+func (k *copier) deleteQueue(ch *amqp.Channel) error {
+	_, err := ch.QueueDelete(k.s.queue, false, false, false)
+	k.deleted = err == nil
+	return err
+}
+
 // onMainChannel runs f on the subscription's channel, which takes one request at a time.
 func (k *copier) onMainChannel(f func(*amqp.Channel) error) error {
 	k.s.subscribing.Lock()
@@ -77,6 +91,7 @@ func (k *copier) bindPlan(ctx context.Context) *Error {
 		switch {
 		case err == nil:
 			k.bound[b.ID] = b
+			k.boundAt = k.s.c.now()
 		case !k.cfg.copiesQueue(), k.s.conn.IsClosed():
 			return k.bindFailed(err)
 		case isReply(err, amqp.AccessRefused):
@@ -130,9 +145,8 @@ func (k *copier) unbindExcept(ctx context.Context, keep copyplan.Plan) (removed 
 }
 
 // forgetLostBindings notices bindings that the broker has removed, as when an exchange is deleted and declared again.
-func (k *copier) forgetLostBindings(ctx context.Context) {
-	var listed []management.Binding
-	if c := k.s.c; len(k.bound) == 0 || c.management.Get(ctx, nil, &listed, "its queue", "queues", c.dialer.VHost(), k.s.queue, "bindings") != nil {
+func (k *copier) forgetLostBindings(listed []management.Binding) {
+	if listed == nil {
 		return
 	}
 
@@ -183,8 +197,7 @@ func (k *copier) end(drain bool) {
 	if k.s.broker().Product == source.RabbitMQ { // others may refuse the acknowledgements that follow
 		_ = k.onMainChannel(func(ch *amqp.Channel) error {
 			k.s.leaving.Store(true)
-			_, err := ch.QueueDelete(k.s.queue, false, false, false)
-			return err
+			return k.deleteQueue(ch)
 		})
 	}
 	clear(k.bound)

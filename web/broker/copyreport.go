@@ -1,9 +1,8 @@
 package broker
 
 import (
-	"context"
+	"cmp"
 	"fmt"
-	"net/url"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -19,39 +18,13 @@ type copyHistory struct {
 func excess(a, b uint64) uint64 { return a - min(a, b) }
 
 // countDropped compares the private queue's statistics with what has arrived.
-func (k *copier) countDropped(ctx context.Context) {
-	if len(k.bound) == 0 {
+func (k *copier) countDropped(own *management.Stats) {
+	if own == nil || unsigned(own.Messages.IntoQueue) <= k.s.sink.arrived.Load() {
 		return
 	}
-	own, ok := k.s.c.management.StatsOf(ctx, "queues", k.s.queue)
-	if ready, err := k.backlog(); ok && err == nil {
+	if ready, err := k.backlog(); err == nil {
 		kept := ready + k.s.sink.arrived.Load()
 		k.history.dropped = max(k.history.dropped, k.earlier.dropped+excess(unsigned(own.Messages.IntoQueue), kept))
-	}
-}
-
-// askTracing lists all virtual hosts, because asking for one needs an administrator.
-func (k *copier) askTracing(ctx context.Context) {
-	c := k.s.c
-	if c.management == nil || k.managed.Err != nil || (!k.cfg.copiesQueue() && k.cfg.Exchange != traceExchange) {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, management.ProbeTimeout)
-	defer cancel()
-
-	var vhosts []struct {
-		Name    string `json:"name"`
-		Tracing *bool  `json:"tracing"`
-	}
-	query := url.Values{"columns": {"name,tracing"}, "disable_stats": {"true"}}
-	if c.management.Get(ctx, query, &vhosts, "its virtual hosts", "vhosts") != nil {
-		return
-	}
-
-	for _, vhost := range vhosts {
-		if vhost.Name == c.dialer.VHost() && vhost.Tracing != nil {
-			k.tracing = answerOf(*vhost.Tracing)
-		}
 	}
 }
 
@@ -73,7 +46,7 @@ type copyReport struct {
 // report publishes what the copy is bound to, and what it cannot see.
 func (k *copier) report() {
 	r := copyReport{dropped: k.history.dropped, Copying: source.Copying{
-		Bindings: len(k.bound), Skipped: len(k.plan) - len(k.wanted()), Tracing: k.tracing == yes,
+		Bindings: len(k.bound), Skipped: len(k.plan) - len(k.wanted()), Tracing: k.managed.Tracing == yes,
 	}}
 	for _, note := range []string{k.trouble, k.history.diverted} {
 		if note != "" {
@@ -87,9 +60,9 @@ func (k *copier) report() {
 	case k.cfg.copiesQueue():
 		k.reportQueue(&r)
 	case k.cfg.Exchange != traceExchange:
-	case k.tracing == no:
+	case k.managed.Tracing == no:
 		r.notes = append(r.notes, fmt.Sprintf("Tracing is off in vhost %q. %s", vhost, switchOn))
-	case k.tracing == unknown:
+	case k.managed.Tracing == unknown:
 		r.whileEmpty = "Nothing has arrived, and only the management API can tell whether tracing is off. " + switchOn
 	}
 	k.s.c.status.copying(&r)
@@ -101,11 +74,12 @@ func (k *copier) reportQueue(r *copyReport) {
 	r.exchanges = k.wanted().Exchanges()
 	r.noTrace = k.noTrace
 	r.question = k.question
-	r.uncopiedRetries = k.managed.UncopiedDeadLetters(r.Queue)
+	r.uncopiedRetries = r.Skipped > 0 || k.managed.UncopiedDeadLetters(r.Queue)
 
 	switch {
 	case k.managed.Err != nil:
-		r.uncopied = remedied("the queue's bindings are unknown without the management API", k.cfg.Remedies.Management)
+		r.uncopied = remedied(fmt.Sprintf("the queue's bindings are unknown without the management API (%s)",
+			k.s.c.dialer.Mask(cmp.Or(k.s.c.host.api.Missing(), k.managed.Err).Error())), k.cfg.Remedies.Management)
 	case k.question != "":
 		r.uncopied = "a copy has a risk that needs consent"
 	case !k.suspendedAt.IsZero():

@@ -12,15 +12,9 @@ import (
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
-// A copy notices a change within 10 seconds, even if the management API hangs.
-const (
-	recheckEvery   = 4 * time.Second
-	recheckTimeout = 5 * time.Second
-)
-
 // watch repeats the preflight check and follows the bindings until end is called. It does nothing for nil.
 func (k *copier) watch(ctx context.Context) {
-	if k == nil || k.s.c.management == nil {
+	if k == nil || (k.s.c.api() == nil && (!k.cfg.seeks() || !k.s.c.needsAPI())) {
 		return
 	}
 
@@ -32,17 +26,10 @@ func (k *copier) watch(ctx context.Context) {
 	}
 
 	watching.Go(func() {
-		ticker := time.NewTicker(recheckEvery)
-		defer ticker.Stop()
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-k.wake:
-			case <-ticker.C:
-			}
-
-			if e := k.recheck(ctx); e != nil {
+		watch := k.s.c.host.api.Watch(k.s.c.subject(k.s.queue))
+		defer watch.Close()
+		for snapshot := watch.Next(ctx, k.wake); snapshot != nil; snapshot = watch.Next(ctx, k.wake) {
+			if e := k.recheck(ctx, snapshot); e != nil {
 				k.s.sink.stop(e)
 				return
 			}
@@ -51,18 +38,15 @@ func (k *copier) watch(ctx context.Context) {
 	})
 }
 
-func (k *copier) recheck(ctx context.Context) *Error {
+func (k *copier) recheck(ctx context.Context, snapshot *management.Snapshot) *Error {
+	defer k.closeSide()
 	c := k.s.c
-	asking, cancel := context.WithTimeout(ctx, recheckTimeout)
-	defer cancel()
-
-	began := c.now()
-	m, err := c.askAboutCopy(asking, k.managed)
+	m := snapshot.Facts(c.subject(""))
 	switch {
-	case ctx.Err() != nil:
-		return nil
-	case err != nil:
-		return k.recheckFailed(ctx, err)
+	case m.Err != nil:
+		return k.recheckFailed(ctx, m.Err)
+	case m.Policies == nil && k.managed.Policies != nil, m.Bindings == nil && k.managed.Bindings != nil:
+		return k.recheckFailed(ctx, errors.New("the management API no longer lists bindings and policies"))
 	}
 
 	c.status.managementFailed("")
@@ -76,7 +60,9 @@ func (k *copier) recheck(ctx context.Context) *Error {
 	}
 
 	// Binding comes first, so that an auto-delete exchange is never left without a binding in between.
-	k.forgetLostBindings(asking)
+	if snapshot.At.After(k.boundAt) {
+		k.forgetLostBindings(snapshot.Bindings(k.s.queue))
+	}
 	failure := k.bindPlan(ctx)
 	if e := k.unbindRemoved(ctx, couldDivert); e != nil {
 		return e
@@ -86,9 +72,8 @@ func (k *copier) recheck(ctx context.Context) *Error {
 		c.status.gapSince(k.suspendedAt)
 		k.suspendedAt = time.Time{}
 	}
-	k.checkedAt = began
-	k.askTracing(asking)
-	k.countDropped(asking)
+	k.checkedAt = snapshot.At
+	k.countDropped(snapshot.Stats(k.s.queue))
 	return failure
 }
 

@@ -47,7 +47,7 @@ func newRule(w deadletters.Wiring, queue string, remedies Remedies) *DeadLetterR
 
 // CopyRule returns a rule that leaves out only copies, or nil if the queue is not known to be a dead-letter queue.
 func (l *Lister) CopyRule(ctx context.Context, queue string) *DeadLetterRule {
-	if l.management == nil {
+	if l.Management(ctx) != nil {
 		return nil
 	}
 

@@ -40,7 +40,10 @@ func (l *Lister) addDeadLetterQueues(ctx context.Context, list *source.Queues, f
 }
 
 func (l *Lister) wiring(ctx context.Context, vhost string, known management.Listing) deadletters.Wiring {
-	model, err := l.management.RoutingModel(ctx, vhost, known)
+	if vhost == l.vhost {
+		known = l.host.api.Recent(known)
+	}
+	model, err := l.api().RoutingModel(ctx, vhost, known)
 	if err != nil {
 		err = fmt.Errorf("dead-letter queues may be missing, because the routing of vhost %q is unknown: %w", vhost, err)
 	}

@@ -26,7 +26,7 @@ func (s *session) listConsumers(ctx context.Context) (n consumerCounts) {
 			Tag string `json:"consumer_tag"`
 		} `json:"consumer_details"`
 	}
-	if c.management == nil || c.management.Get(ctx, nil, &listed, c.target(), "queues", c.dialer.VHost(), s.queue) != nil {
+	if c.api() == nil || c.api().Get(ctx, nil, &listed, c.target(), "queues", c.dialer.VHost(), s.queue) != nil {
 		return n
 	}
 	for _, consumer := range listed.Consumers {

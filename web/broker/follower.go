@@ -88,6 +88,9 @@ func (f *follower) begin(ctx context.Context) (end func()) {
 	return func() {
 		cancel()
 		f.running.Wait()
+		for _, idle := range f.c.host.passes {
+			idle.Close()
+		}
 	}
 }
 
@@ -138,11 +141,11 @@ func (f *follower) afterSession(ctx context.Context, a attempt, e *Error) (again
 		return false
 	case e != nil && e.Kind == KindLocked && f.adaptive():
 		return f.followExclusive(ctx)
-	case e != nil && e.Kind != kindRestart && a.released == "":
+	case e != nil && e.Kind != kindRestart && a.released == notReleased:
 		reply, refused := errors.AsType[*amqp.Error](e.Err)
 		f.step(reading.Lost{Deleted: refused && saysNoQueue(reply)})
 		return false
-	case (e == nil || e.Kind != kindRestart) && (a.released == "" || !f.adaptive()):
+	case (e == nil || e.Kind != kindRestart) && (a.released == notReleased || !f.adaptive()):
 		return false
 	}
 
@@ -190,7 +193,6 @@ func (f *follower) refuse(e *Error) {
 
 // runCopy is Run for an explicit copy, which needs no permission on the queue until somebody asks for a sample.
 func (f *follower) runCopy(ctx context.Context) error {
-	f.seekManagement(ctx)
 	f.setActive(true)
 	for ended := f.start(ctx); ; {
 		select {

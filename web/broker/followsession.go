@@ -2,7 +2,6 @@ package broker
 
 import (
 	"context"
-	"math/rand/v2"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -74,6 +73,10 @@ func (l *followSession) loop(ctx context.Context) (hold bool, e *Error) {
 		command, e := l.count(ctx)
 		if e != nil {
 			return false, e
+		}
+		if l.lease != nil && (command.Verb == reading.Hold || command.Verb == reading.Sample) { // both may last
+			l.f.step(reading.Ended{Postponed: true})
+			return false, l.unpool()
 		}
 		l.f.setActive(command.Verb != reading.Hold)
 		if command.Verb == reading.Hold {
@@ -171,7 +174,7 @@ func (l *followSession) check() {
 // refreshFacts asks again, since a policy may have changed or the queue been declared anew. Without the management
 // API that leaves errors in the broker's log, so it waits for a reason. It reports whether the facts have changed.
 func (l *followSession) refreshFacts(ctx context.Context) (changed bool, e *Error) {
-	if !l.factsAt.IsZero() && (l.c.management == nil || l.c.now().Sub(l.factsAt) < observeEvery) {
+	if !l.factsAt.IsZero() && (l.c.api() == nil || l.c.now().Sub(l.factsAt) < observeEvery) {
 		return false, nil
 	}
 
@@ -188,80 +191,4 @@ func (l *followSession) refreshFacts(ctx context.Context) (changed bool, e *Erro
 	l.factsAt = l.c.now()
 	l.check()
 	return l.facts.Queue != before.Queue || l.facts.Consumers > before.Consumers || l.c.expiry.shortest() != ttl, e
-}
-
-// read carries out one pass, and reports its end to the machine whatever happens.
-func (l *followSession) read(ctx context.Context, plan reading.Plan) *Error {
-	result := reading.Ended{Unread: plan.Messages, End: source.PassStopped}
-	defer func() { l.f.step(result) }()
-
-	l.c.delivered.seen.begin()
-	if plan.Messages > 0 {
-		changed, e := l.refreshFacts(ctx)
-		if changed || e != nil {
-			result.Postponed = true
-			return e
-		}
-	}
-	if !plan.Sample && plan.Messages > 0 { // a sample is small, and may wait for long
-		defer l.f.withoutTrace()()
-	}
-
-	p := l.forPass(plan)
-	began := l.c.now()
-	result, e := p.pass(ctx, plan, func(counts queueCounts) { l.report(ctx, counts) })
-	l.sinks.set(l.sink)
-	l.c.current.Store(l.sink)
-	l.nodes = p.nodes
-
-	result.Took = l.c.now().Sub(began)
-	if result.End == source.PassConsumer { // two explorers would meet again and again
-		result.Took = rand.N(reading.CountEvery / 2) // #nosec G404 -- jitter
-	}
-	result.AlsoCopied = l.c.delivered.seen.settle(result.Read > 0 && l.f.catchUp(ctx))
-	if count := p.sink.headCount.Load(); count > l.headCount {
-		l.headCount = count
-		l.factsAt = time.Time{}
-	}
-	return l.afterPass(ctx, p, plan, e)
-}
-
-// forPass returns a session that takes over the channel, so that delivery tags and subscriptions begin afresh.
-func (l *followSession) forPass(plan reading.Plan) *session {
-	p := &session{
-		c: l.c, queue: l.queue, connection: l.connection, channel: l.channel, connClosed: l.connClosed,
-		managed: l.managed, facts: l.facts, attempt: attempt{waiting: l.attempt.waiting, stored: l.c.counts.stored.Load()},
-		sink: newSink(l.c), left: leftMarker{storedAtStart: l.c.cfg.Archive.Snapshot().Last()},
-	}
-	p.sink.countsFirst = !plan.Sample && p.broker().Product == source.RabbitMQ
-	if plan.Brief {
-		p.sink.store = &deferredStore{next: p.sink.store, sink: p.sink}
-	}
-	p.guardCounts()
-	l.sinks.set(p.sink)
-	l.c.current.Store(p.sink)
-	return p
-}
-
-func (l *followSession) afterPass(ctx context.Context, p *session, plan reading.Plan, e *Error) *Error {
-	refused := e != nil && (e.Kind == KindLocked || e.Kind == KindAccess || e.final()) && !l.conn.IsClosed()
-	switch {
-	case refused && (plan.Shared || e.Kind == KindLocked): // as beside an exclusive consumer
-		l.denial = e
-		l.facts.Consumers = max(l.facts.Consumers, 1)
-	case e != nil:
-		if l.facts.Queue.Counts() && p.sink.begun.Load() && l.conn.IsClosed() {
-			l.c.recount.raised.Store(true) // a lost connection counts on every version
-		}
-		p.attempt.consumed = l.c.now()
-		l.attempt = p.attempt
-		l.lastPass = p
-		return e
-	}
-
-	l.check()
-	if !l.ch.IsClosed() || ctx.Err() != nil {
-		return nil
-	}
-	return l.within(ctx, l.c.dialer.Timeout(), l.open)
 }

@@ -121,6 +121,9 @@ func (f *follower) describeQueue(s *source.Status, v reading.View) {
 		s.State = source.Paused
 		s.Released = true
 		s.ReadAt = v.ReadAt
+		s.Change.Added = min(s.Unread, unsigned(v.Added))
+		s.Unread -= s.Change.Added
+		s.Depth -= s.Change.Added
 	case v.Doing == reading.Read:
 		s.State = source.Consuming
 		f.c.scan.describe(s)
@@ -141,6 +144,9 @@ func (f *follower) describeTraffic(s *source.Status, private source.Status, v re
 	}
 	if s.Copying != nil {
 		s.Copying.Missed = unsigned(v.Missed)
+		if v.Unverified == "" && s.Copying.Tracing { // traces have shown what those bindings route
+			s.Copying.Skipped = 0
+		}
 	}
 	if !v.Bypassed || !s.State.Ready() {
 		return

@@ -148,7 +148,7 @@ func TestRisingCountBehindAHigherOneEndsAutomaticPeeks(t *testing.T) {
 		defer stop()
 		time.Sleep(time.Hour)
 		synctest.Wait()
-		if st := c.Status(); !st.Released || st.GivenBack != 4 || !slices.Contains(st.Notes, raisedNote) {
+		if st := c.Status(); !st.Released || st.GivenBack != 4 || !slices.Contains(st.Notes, releasedRaised.note()) {
 			t.Errorf("want two cycles: %+v", st)
 		}
 	})

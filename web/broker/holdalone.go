@@ -25,7 +25,7 @@ func (s *session) beginHold() (ended func()) {
 	return func() {
 		resumeTrace()
 		status := s.c.status.snapshot()
-		if s.attempt.released != "" && f.adaptive() && !f.view().Suspended {
+		if s.attempt.released != notReleased && f.adaptive() && !f.view().Suspended {
 			f.step(reading.Request(source.Release))
 		}
 
@@ -35,7 +35,7 @@ func (s *session) beginHold() (ended func()) {
 		}
 		result.AlsoCopied = seen.settle(f.catchUp(context.Background()))
 		f.step(result)
-		if f.adaptive() && s.attempt.released != "" {
+		if f.adaptive() && s.attempt.released != notReleased {
 			f.setActive(true)
 		}
 	}
@@ -69,7 +69,7 @@ func (s *session) watchConsumers(others int) time.Duration {
 
 // watchListedConsumers is the observer of a hold whose user may not declare the queue passively.
 func (s *session) watchListedConsumers(ctx context.Context) {
-	for s.c.follower != nil && s.c.management != nil && pause(ctx, reading.CountEvery) {
+	for s.c.follower != nil && s.c.api() != nil && pause(ctx, reading.CountEvery) {
 		s.watchConsumers(s.listConsumers(ctx).applications)
 	}
 }

@@ -45,7 +45,7 @@ func (h *holder) spareChannels(ctx context.Context, depth int) (spare int, why s
 		return 0, why
 	}
 	// What is left of a user's limit is unknown, because the statistics lag.
-	switch h.s.c.management.LimitsChannels(ctx) {
+	switch h.s.c.api().LimitsChannels(ctx) {
 	case yes:
 		return 0, "the user's channels are limited"
 	case no:

@@ -1,32 +1,152 @@
 package broker
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"log/slog"
+	"sync"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/dial"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
+	"github.com/headerglass/headerglass/web/internal/routing"
 )
+
+// newManagement returns nil for an empty URL.
+func newManagement(cfg Config, address string) (*management.Client, error) {
+	d, err := newDialer(cfg)
+	if err != nil {
+		return nil, err
+	}
+	client, err := management.New(address, d, d.ManagementClient())
+	if err != nil {
+		return nil, configError(err)
+	}
+	return client, nil
+}
+
+// finder returns the search of a host, which logs each new result.
+func finder(cfg Config) func(context.Context) (*management.Client, error) {
+	log := cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
+	var logged string
+
+	return func(ctx context.Context) (*management.Client, error) {
+		found, err := FindManagement(ctx, cfg)
+		if e, ok := errors.AsType[*Error](err); ok {
+			return nil, management.UnconnectedError{Failure: &dial.Failure{Kind: e.Kind, Msg: e.Msg}}
+		}
+		if err == nil {
+			log.Info("found the management API", "url", found)
+			return newManagement(cfg, found)
+		}
+
+		if err.Error() != logged && ctx.Err() == nil {
+			logged = err.Error()
+			log.Info("continuing without the management API", "reason", logged)
+		}
+		return nil, err
+	}
+}
+
+// api returns the management API that reading may go by, or nil. One that was found unasked serves only sources that
+// need it: its facts could refuse a command line that works without them.
+func (c *Consumer) api() *management.Client {
+	if c.initial.seeks() && !c.needsAPI() {
+		return nil
+	}
+	return c.host.api.Client()
+}
+
+func (c *Consumer) needsAPI() bool {
+	actsForFollower := c.holder != nil && c.initial.Adaptive
+	return c.initial.copiesQueue() || actsForFollower || (c.follower != nil && c.follower.style != reading.Peek)
+}
+
+// seekManagement is called after each new connection, and reports whether there is an API. Only the
+// first search delays reading.
+func (c *Consumer) seekManagement(ctx context.Context) bool {
+	c.host.api.Connected()
+	if c.needsAPI() && !c.host.api.Sought() {
+		c.host.api.Seek(ctx)
+	}
+	return c.api() != nil
+}
+
+// keepSeeking looks for the API while the source is connected to a broker that can have one.
+func (c *Consumer) keepSeeking(ctx context.Context) (stop func()) {
+	if !c.initial.seeks() || c.cfg.sharesWith != nil || (c.cfg.Hosts == nil && !c.needsAPI()) {
+		return func() {}
+	}
+
+	var seeking sync.WaitGroup
+	ctx, cancel := context.WithCancel(ctx)
+	seeking.Go(func() {
+		for c.host.api.Client() == nil && pause(ctx, reading.CountEvery) {
+			if s := c.Status(); s.Error == "" && (s.Product == source.RabbitMQ || s.Product == source.LavinMQ) {
+				c.host.api.Seek(ctx)
+			}
+		}
+	})
+	return func() {
+		cancel()
+		seeking.Wait()
+	}
+}
+
+// Routing returns the loader of the virtual host's routing, for sources.Source. It is nil while no management API
+// is known.
+func (c *Consumer) Routing() routing.Loader {
+	if c.host.api.Client() == nil {
+		return nil
+	}
+	return c.host.api.Routes
+}
+
+// subject is what a copy watches.
+func (c *Consumer) subject(private string) management.Subject {
+	if c.initial.copiesQueue() {
+		return management.Subject{Queue: c.cfg.Queue, Private: private}
+	}
+	return management.Subject{Exchange: c.cfg.Exchange, Private: private}
+}
 
 // ask queries the management API, if there is one, about the queue or exchange.
 func (c *Consumer) ask(ctx context.Context) (m management.Facts) {
-	err := c.seekManagement(ctx)
-	if c.management == nil {
-		return management.Facts{Err: err}
+	if c.cfg.copiesQueue() && !c.cfg.traceSuffices {
+		c.host.api.Seek(ctx)
 	}
 
-	vhost := c.dialer.VHost()
-	missing := fmt.Sprintf("%s in vhost %q", c.target(), vhost)
-	if c.cfg.Mode == source.Copy {
-		m, err = c.askAboutCopy(ctx, management.Facts{})
-	} else {
-		m.Policies, err = c.management.QueueWithPolicies(ctx, c.cfg.Queue, &m.Queue, missing)
-	}
-	if err != nil {
-		c.status.managementFailed(c.dialer.Mask(err.Error()))
-		return management.Facts{Err: err}
+	switch api := c.api(); {
+	case api == nil && c.cfg.copiesQueue():
+		m.Err = fmt.Errorf("only the management API lists its bindings (%w)", c.host.api.Missing())
+		return m
+	case api == nil:
+		return m
+	case c.cfg.Mode == source.Copy:
+		m = c.host.api.Ask(ctx, c.subject("")).Facts(c.subject(""))
+	default:
+		missing := fmt.Sprintf("%s in vhost %q", c.target(), c.dialer.VHost())
+		m.Policies, m.Err = api.QueueWithPolicies(ctx, c.cfg.Queue, &m.Queue, missing)
 	}
 
+	if m.Err != nil {
+		c.status.managementFailed(c.dialer.Mask(m.Err.Error()))
+		return management.Facts{Err: m.Err}
+	}
 	c.status.managementFailed("")
 	return m
 }
+
+// Management returns nil if the Lister has a management API, and otherwise says in a clause why it has none. With
+// Config.Hosts and Config.SeekManagement it looks for one first, unless the last search was too recent.
+func (l *Lister) Management(ctx context.Context) error {
+	if l.cfg.Hosts != nil {
+		l.host.api.Seek(ctx)
+	}
+	return l.host.api.Missing()
+}
+
+func (l *Lister) api() *management.Client { return l.host.api.Client() }

@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/url"
@@ -20,21 +21,16 @@ func NearestQueue(ctx context.Context, cfg Config, name string) string {
 	ctx, cancel := context.WithTimeout(ctx, suggestionTimeout)
 	defer cancel()
 
-	if cfg.ManagementURL == "" && cfg.SeekManagement {
-		found, err := FindManagement(ctx, cfg)
-		if err != nil {
-			return ""
-		}
-		cfg.ManagementURL = found
-	}
+	cfg.Hosts = cmp.Or(cfg.Hosts, &Hosts{})
+	cfg.Logger = nil
 	l, err := NewLister(cfg)
-	if err != nil || l.management == nil {
+	if err != nil || l.Management(ctx) != nil {
 		return ""
 	}
 
 	var queues []struct{ Name string }
 	query := url.Values{"columns": {"name"}, "disable_stats": {"true"}}
-	if l.management.Get(ctx, query, &queues, "the queues", "queues", l.vhost) != nil {
+	if l.api().Get(ctx, query, &queues, "the queues", "queues", l.vhost) != nil {
 		return ""
 	}
 

@@ -26,7 +26,7 @@ func (s *session) observe(ctx context.Context) {
 	if err != nil {
 		return
 	}
-	if s.c.cfg.Shared != nil { // the connection outlives the session
+	if s.c.cfg.Shared != nil || s.lease != nil { // the connection outlives the session
 		defer func() { s.spare = ch }()
 	}
 	silent, start := 0, time.Now()

@@ -29,7 +29,7 @@ const earlyCountAge = 100 * time.Millisecond
 
 // countsEarly reports whether a session connects and counts without waiting for the management API.
 func (c *Consumer) countsEarly() bool {
-	return c.cfg.Shared != nil && c.cfg.Mode.Shared() && c.management != nil
+	return c.cfg.Shared != nil && c.cfg.Mode.Shared() && c.api() != nil
 }
 
 // begin opens the session's channel, and takes in what the management API has said.

@@ -23,7 +23,7 @@ var errNoManagement = errors.New("the broker's management API is needed to find 
 
 // survey lists all queues of the Lister's virtual host, or of every one that the user may read.
 func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []deadletters.VHost, err error) {
-	if l.management == nil {
+	if l.Management(ctx) != nil {
 		return nil, errNoManagement
 	}
 	path := []string{"queues", l.vhost}
@@ -32,7 +32,7 @@ func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []deadlette
 	}
 	var listed queuePage
 	query := url.Values{"columns": {"vhost," + queueColumns}}
-	if err := l.management.Get(ctx, query, &listed.Items, "the queues", path...); err != nil {
+	if err := l.api().Get(ctx, query, &listed.Items, "the queues", path...); err != nil {
 		return nil, errors.New(l.dialer.Mask(err.Error()))
 	}
 	// The statistics would show a queue that has just been filled as empty. Asking each queue is quick if they are few.
@@ -48,7 +48,7 @@ func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []deadlette
 		names = l.readable(ctx, names)
 	}
 	for _, name := range names {
-		host, policies := deadletters.VHost{Name: name}, l.management.Policies(ctx, name)
+		host, policies := deadletters.VHost{Name: name}, l.api().Policies(ctx, name)
 		for _, q := range byVHost[name] {
 			host.Queues = append(host.Queues, q.Describe(policies))
 		}
@@ -63,7 +63,7 @@ func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []deadlette
 // permissions, and the API shows any other user only the virtual hosts that they have permissions in.
 func (l *Lister) readable(ctx context.Context, vhosts []string) []string {
 	var granted []struct{ VHost, Read string }
-	if len(vhosts) < 2 || l.management.Get(ctx, nil, &granted, "the user", "users", l.dialer.User(), "permissions") != nil {
+	if len(vhosts) < 2 || l.api().Get(ctx, nil, &granted, "the user", "users", l.dialer.User(), "permissions") != nil {
 		return vhosts
 	}
 	return slices.DeleteFunc(vhosts, func(name string) bool {
@@ -95,7 +95,7 @@ func (l *Lister) DeadLetters(ctx context.Context, everyVHost bool) (source.DeadL
 // clusterName tells brokers apart that are reached through tunnels on the same host.
 func (l *Lister) clusterName(ctx context.Context) string {
 	var cluster struct{ Name string }
-	_ = l.management.Get(ctx, nil, &cluster, "its name", "cluster-name") // the host names the broker too
+	_ = l.api().Get(ctx, nil, &cluster, "its name", "cluster-name") // the host names the broker too
 	return cluster.Name
 }
 
@@ -141,7 +141,7 @@ func (l *Lister) addDepths(ctx context.Context, queues []source.DeadLetterQueue)
 // shortestUptime returns 0 if it is unknown, as it is to a user without the tag monitoring.
 func (l *Lister) shortestUptime(ctx context.Context) (shortest time.Duration) {
 	var nodes []struct{ Uptime int64 }
-	_ = l.management.Get(ctx, url.Values{"columns": {"uptime"}}, &nodes, "its nodes", "nodes")
+	_ = l.api().Get(ctx, url.Values{"columns": {"uptime"}}, &nodes, "its nodes", "nodes")
 
 	for i, node := range nodes {
 		if uptime := time.Duration(node.Uptime) * time.Millisecond; i == 0 || uptime < shortest {
@@ -162,7 +162,7 @@ func (l *Lister) askDepths(ctx context.Context, vhost, pattern string, queues ma
 		"page": {"1"}, "page_size": {"500"}, "name": {pattern}, "use_regex": {"true"},
 		"columns": {"name,messages_details"}, "lengths_age": {"3600"}, "lengths_incr": {"60"},
 	}
-	_ = l.management.Get(ctx, query, &page, "the queues", "queues", vhost) // a broker without statistics has no samples
+	_ = l.api().Get(ctx, query, &page, "the queues", "queues", vhost) // a broker without statistics has no samples
 	for _, listed := range page.Items {
 		if q := queues[listed.Name]; q != nil && len(listed.Details.Samples) > 0 {
 			for _, s := range slices.Backward(listed.Details.Samples) { // the API has the newest first
@@ -180,7 +180,7 @@ func (l *Lister) addReadCosts(ctx context.Context, queues []source.DeadLetterQue
 			Version string `json:"rabbitmq_version"`
 		}
 		query := url.Values{"columns": {"rabbitmq_version"}, "disable_stats": {"true"}}
-		if l.management.Get(ctx, query, &overview, "its version", "overview") != nil || overview.Version == "" {
+		if l.api().Get(ctx, query, &overview, "its version", "overview") != nil || overview.Version == "" {
 			return source.Broker{}
 		}
 		return source.Broker{Product: source.RabbitMQ, Version: overview.Version}

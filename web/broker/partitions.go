@@ -22,7 +22,7 @@ const maxPartitions = 1000
 // partitions are the streams NAME-0, NAME-1 and so on, as RabbitMQ's own tools name them. Errors
 // are as those of List.
 func (l *Lister) Partitions(ctx context.Context, name string) ([]string, error) {
-	if l.management != nil {
+	if l.Management(ctx) == nil {
 		return l.bound(ctx, name)
 	}
 	conn, raw, end, err := dialBriefly(ctx, l.cfg)
@@ -52,7 +52,7 @@ func (l *Lister) Partitions(ctx context.Context, name string) ([]string, error) 
 // bound are the queues bound to an exchange.
 func (l *Lister) bound(ctx context.Context, name string) ([]string, error) {
 	missing := fmt.Sprintf("super stream %q in vhost %q", name, l.vhost)
-	bindings, err := l.management.Bindings(ctx, l.vhost, name, missing)
+	bindings, err := l.api().Bindings(ctx, l.vhost, name, missing)
 	if err != nil {
 		return nil, errors.New(l.dialer.Mask(err.Error()))
 	}

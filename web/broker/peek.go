@@ -40,7 +40,7 @@ func (s *session) peek(ctx context.Context) *Error {
 		hold.Stop()
 		s.lostChannel = s.ch.IsClosed()
 		note := s.noteRelease(ctx, e)
-		if e != nil || ctx.Err() != nil || note != "" {
+		if e != nil || ctx.Err() != nil || note != notReleased {
 			s.leave(true)
 			return e
 		}
@@ -63,7 +63,7 @@ func (s *session) peek(ctx context.Context) *Error {
 		pause := time.NewTimer(c.cfg.Pause)
 		e = s.wait(ctx, pause.C, nil)
 		pause.Stop()
-		if note := s.releaseNote(nil); note != "" {
+		if note := s.releaseNote(nil); note != notReleased {
 			if e == nil && ctx.Err() == nil {
 				s.attempt.released = note
 			}
@@ -82,7 +82,7 @@ func (s *session) peek(ctx context.Context) *Error {
 }
 
 // noteRelease records and returns the releaseNote of a read that has ended with e.
-func (s *session) noteRelease(ctx context.Context, e *Error) string {
+func (s *session) noteRelease(ctx context.Context, e *Error) release {
 	if e != nil && e.Kind == KindTimeout && s.facts.Queue.FreeRequeue {
 		s.measureTimeout()
 	}
@@ -96,39 +96,28 @@ func (s *session) noteRelease(ctx context.Context, e *Error) string {
 	return note
 }
 
-// Why peek reads a queue again only on request.
-const (
-	snapshotNote = "All messages were requeued. This is a snapshot: the queue is read again only on request."
-	countedNote  = "All messages were requeued. Each peek at this queue counts as a delivery, " +
-		"so it is read again only on request."
-	raisedNote = "All messages were requeued. Peeking has raised the delivery count of messages in this queue, " +
-		"so it is read again only on request."
-	timeoutNote = "The broker's consumer timeout has closed the channel, which counts as a delivery of the messages " +
-		"that were held, so the queue is read again only on request. Keep the hold time below that timeout."
-)
-
-// releaseNote says why no peek cycle follows by itself on the one that has ended with e. It returns "" if
+// releaseNote says why no peek cycle follows by itself on the one that has ended with e. It returns notReleased if
 // one may.
-func (s *session) releaseNote(e *Error) string {
+func (s *session) releaseNote(e *Error) release {
 	c, free := s.c, s.facts.Queue.FreeRequeue
 	switch {
 	case s.facts.PeekCounts(), !free && c.status.deliveriesCounted():
-		return countedNote
+		return releasedCounted
 	case free && e != nil && e.Kind == KindTimeout && s.lostChannel:
 		// Waiting for the next cycle to show the higher counts could already drop messages.
 		c.recount.raised.Store(true)
-		return timeoutNote
+		return releasedTimeout
 	case c.recount.raised.Load():
-		return raisedNote
+		return releasedRaised
 	case s.releasing, c.cfg.Snapshot:
-		return snapshotNote
+		return releasedAsAsked
 	}
-	return ""
+	return notReleased
 }
 
 // awaitReread blocks until LookOn asks for the queue to be read again, and returns false if ctx is
 // done first.
-func (c *Consumer) awaitReread(ctx context.Context, note string) bool {
+func (c *Consumer) awaitReread(ctx context.Context, note release) bool {
 	c.delivered.seen.end()
 	c.status.released(note)
 	if c.follower != nil {

@@ -33,7 +33,7 @@ func (c *Consumer) check(f *preflight.Facts) *Error {
 	onlyUnknown := !slices.ContainsFunc(result.Findings, func(f source.Finding) bool {
 		return f.Verdict == source.Refuse && f.Known
 	})
-	if onlyUnknown && c.management != nil {
+	if onlyUnknown && c.api() != nil {
 		return &Error{Kind: KindPrecondition, Msg: result.Refusal}
 	}
 	return &Error{Kind: KindQueueType, Msg: result.Refusal}
@@ -72,9 +72,6 @@ func Preflight(ctx context.Context, cfg Config) (source.Preflight, error) {
 func adaptPreflight(ctx context.Context, cfg Config, peek source.Preflight, consumers int) source.Preflight {
 	if consumers <= 0 {
 		return peek
-	}
-	if cfg.ManagementURL == "" && cfg.SeekManagement {
-		cfg.ManagementURL, _ = FindManagement(ctx, cfg) // without it, the copy's check fails
 	}
 
 	cfg.Mode = source.Copy

@@ -21,10 +21,10 @@ import (
 
 // Lister asks a broker which queues there are.
 type Lister struct {
-	cfg        Config
-	dialer     *dial.Dialer
-	management *management.Client // nil: only names are known
-	vhost      string
+	cfg    Config
+	dialer *dial.Dialer
+	host   *host
+	vhost  string
 }
 
 // NewLister returns what asks cfg.ManagementURL about the virtual host of cfg.URL; without that
@@ -36,7 +36,7 @@ func NewLister(cfg Config) (*Lister, error) {
 		return nil, err
 	}
 	l := &Lister{cfg: cfg, dialer: d, vhost: d.VHost()}
-	if l.management, err = management.New(cfg.ManagementURL, d, d.ManagementClient()); err != nil {
+	if l.host, err = hostOf(cfg); err != nil {
 		return nil, err
 	}
 	return l, nil
@@ -48,7 +48,7 @@ const MostQueues = 500
 // List returns the queues whose names hold a text, at most [MostQueues], by name. Its errors are
 // plain sentences without credentials.
 func (l *Lister) List(ctx context.Context, name string) (source.Queues, error) {
-	if l.management == nil {
+	if l.Management(ctx) != nil {
 		return source.Queues{VHost: l.vhost, Unlisted: true}, nil
 	}
 	query := url.Values{}
@@ -86,11 +86,11 @@ func (l *Lister) list(ctx context.Context, query url.Values) (source.Queues, err
 	query.Set("columns", queueColumns)
 	var answer queuePage
 	missing := fmt.Sprintf("vhost %q", l.vhost)
-	if err := l.management.Get(ctx, query, &answer, missing, "queues", l.vhost); err != nil {
+	if err := l.api().Get(ctx, query, &answer, missing, "queues", l.vhost); err != nil {
 		return source.Queues{}, errors.New(l.dialer.Mask(err.Error()))
 	}
 	l.addTotals(ctx, &answer, false, query, "queues", l.vhost)
-	policies := l.management.Policies(ctx, l.vhost)
+	policies := l.api().Policies(ctx, l.vhost)
 	list := source.Queues{VHost: l.vhost, Matching: answer.Filtered, Total: answer.Total}
 	for _, one := range answer.Items {
 		list.List = append(list.List, one.Describe(policies))
@@ -115,7 +115,7 @@ func (l *Lister) addTotals(ctx context.Context, p *queuePage, all bool, query ur
 	if !query.Has("page") {
 		answer = &totals.Items
 	}
-	if l.management.Get(ctx, management.WithTotals(query), answer, "the queues", path...) != nil {
+	if l.api().Get(ctx, management.WithTotals(query), answer, "the queues", path...) != nil {
 		return
 	}
 	byName := map[[2]string]*management.Queue{}
@@ -133,15 +133,15 @@ func (l *Lister) addTotals(ctx context.Context, p *queuePage, all bool, query ur
 // Queue returns one queue by its whole name. Its errors are as those of List.
 func (l *Lister) Queue(ctx context.Context, name string) (source.Queue, error) {
 	answer := management.Queue{Name: name}
-	if l.management == nil {
+	if l.Management(ctx) != nil {
 		return answer.Describe(nil), nil
 	}
 	missing := fmt.Sprintf("queue %q in vhost %q", name, l.vhost)
-	err := l.management.Get(ctx, url.Values{"columns": {queueColumns}}, &answer, missing, "queues", l.vhost, name)
+	err := l.api().Get(ctx, url.Values{"columns": {queueColumns}}, &answer, missing, "queues", l.vhost, name)
 	if err != nil {
 		return source.Queue{}, errors.New(l.dialer.Mask(err.Error()))
 	}
-	return answer.Describe(l.management.Policies(ctx, l.vhost)), nil
+	return answer.Describe(l.api().Policies(ctx, l.vhost)), nil
 }
 
 // Lacks reports whether the broker says over AMQP that it has no queue of this name.

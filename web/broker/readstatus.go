@@ -154,3 +154,28 @@ func (t *tracker) browsedBeside(since time.Time) {
 	t.s.Gaps = slices.DeleteFunc(slices.Clone(t.s.Gaps), func(g source.Gap) bool { return g.From.Equal(since) })
 	t.addGap(since)
 }
+
+// release is why peek reads a queue again only on request.
+type release uint8
+
+const (
+	notReleased release = iota
+	releasedAsAsked
+	releasedCounted
+	releasedRaised
+	releasedTimeout
+)
+
+func (r release) note() string {
+	switch r {
+	case releasedCounted:
+		return "All messages were requeued. Each peek at this queue counts as a delivery, so it is read again only on request."
+	case releasedRaised:
+		return "All messages were requeued. Peeking has raised the delivery count of messages in this queue, " +
+			"so it is read again only on request."
+	case releasedTimeout:
+		return "The broker's consumer timeout has closed the channel, which counts as a delivery of the messages " +
+			"that were held, so the queue is read again only on request. Keep the hold time below that timeout."
+	}
+	return "All messages were requeued. This is a snapshot: the queue is read again only on request."
+}

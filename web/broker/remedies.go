@@ -37,6 +37,10 @@ type Remedies struct {
 	// Channels says how to choose the number of channels of an action. COUNT stands for it.
 	Channels string
 
+	CAFile     string // a certificate is signed by an unknown authority
+	ServerName string // a certificate is for another name, as through a tunnel
+	NameAPI    string // a guessed management API is not used
+
 	// Accept says how to accept any other risk of the preflight check. RISK stands for its name.
 	Accept string
 }

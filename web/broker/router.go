@@ -37,11 +37,11 @@ func NewRouter(cfg Config) (*Router, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Router{cfg: cfg, dialer: d, routerLink: newRouterLink()}
-	if r.management, err = management.New(cfg.ManagementURL, d, d.ManagementClient()); err != nil {
+	h, err := hostOf(cfg)
+	if err != nil {
 		return nil, err
 	}
-	return r, nil
+	return &Router{cfg: cfg, dialer: d, management: h.api.Client(), routerLink: newRouterLink()}, nil
 }
 
 func newRouterDialer(cfg Config) (*dial.Dialer, error) {

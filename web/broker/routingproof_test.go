@@ -32,7 +32,7 @@ func TestNodeCompatRoutingModelAgreesWithTheBroker(t *testing.T) {
 
 			lister, err := NewLister(Config{URL: w.url(), ManagementURL: w.node.ManagementURL()})
 			w.check(err)
-			model, err := lister.management.RoutingModel(t.Context(), w.vhost, management.Listing{})
+			model, err := lister.api().RoutingModel(t.Context(), w.vhost, management.Listing{})
 			w.check(err)
 
 			var predictions []prediction

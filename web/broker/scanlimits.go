@@ -41,7 +41,7 @@ func (s *session) scanStep(ctx context.Context, window, ready int, asked bool) (
 	if !c.canStore(window + min(step, ready)) {
 		return 0, remedied("The scan stopped before it would evict its own messages", c.cfg.Remedies.ScanMemory) + "."
 	}
-	use, known := s.memory.use(ctx, c.management, window, step)
+	use, known := s.memory.use(ctx, c.api(), window, step)
 	accepted := slices.Contains(c.cfg.Accept, source.RiskBrokerMemory)
 	// A memory alarm blocks every publisher, so a scan stays well below it, and further if unasked.
 	switch {

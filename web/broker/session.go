@@ -95,6 +95,7 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 		defer shared.release()
 	}
 
+	hadAPI := c.api() != nil
 	asked := inBackground(func() management.Facts { return c.ask(ctx) })
 	defer asked()
 	if !c.countsEarly() {
@@ -113,7 +114,7 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 	}
 	var e *Error
 	if s.connection, e = c.connect(ctx, s.sink); e == nil {
-		if !s.browses() && c.follower.seekManagement(ctx) {
+		if !s.browses() && c.seekManagement(ctx) && !hadAPI {
 			asked = func() management.Facts { return c.ask(ctx) }
 		}
 		e = s.run(ctx, asked)
@@ -139,7 +140,9 @@ func (s *session) run(ctx context.Context, asked func() management.Facts) *Error
 	ctx, cancel := context.WithCancel(ctx)
 	defer func() {
 		cancel()
-		if !s.passesOn {
+		if s.lease != nil {
+			s.endLease(&observing)
+		} else if !s.passesOn {
 			s.transport.shut()
 		} else if stop := s.deadline(); outer.Err() == nil && !s.conn.IsClosed() {
 			observing.Wait()
@@ -153,7 +156,11 @@ func (s *session) run(ctx context.Context, asked func() management.Facts) *Error
 		c.current.Store(nil)
 		observing.Wait()
 	}()
-	s.connClosed = s.conn.NotifyClose(make(chan *amqp.Error, 1))
+	if s.lease == nil { // the library keeps a listener for as long as the connection; its channels report the end too
+		s.connClosed = s.conn.NotifyClose(make(chan *amqp.Error, 1))
+	} else if s.browses() {
+		return s.unpool()
+	}
 	c.status.greeted(text(s.conn.Properties, "product"), text(s.conn.Properties, "version"), s.conn.Config.FrameSize)
 	c.current.Store(s.sink)
 	s.settleIn()
@@ -428,8 +435,8 @@ func (s *session) leave(giveBack bool) {
 	defer stop()
 	closed := s.closeChannel(giveBack)
 	// After a failure that may have left a delivery half read, the next consumer gets a new connection.
-	s.passesOn = s.c.cfg.Shared != nil && closed && (s.attempt.released != "" || s.tags == 0)
-	if !s.passesOn && !s.conn.IsClosed() {
+	s.passesOn = s.c.cfg.Shared != nil && closed && (s.attempt.released != notReleased || s.tags == 0)
+	if !s.passesOn && s.lease == nil && !s.conn.IsClosed() {
 		_ = s.conn.CloseDeadline(time.Now().Add(s.c.cfg.CloseTimeout))
 	}
 }

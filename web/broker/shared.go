@@ -85,6 +85,7 @@ type connection struct {
 	// address is set if the connection is shared, and sinks if it serves several sessions.
 	address string
 	sinks   *sinkSwitch
+	lease   *lease // nil unless other sessions use it at the same time
 
 	// The rest is what one session leaves to the next.
 	servesSeveral bool          // queues of an action

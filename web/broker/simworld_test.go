@@ -96,14 +96,17 @@ func (s *simulation) open() {
 		URL: "amqp://127.0.0.1:1/", Queue: simQueueName, Archive: s.archive,
 		Adaptive: true, Asks: s.kind == simAsking, Snapshot: s.kind == simSnapshot, ungathered: true,
 	}
+	if s.kind == simAsking { // as an explorer; a script takes the path of an unshared connection
+		cfg.Hosts = &Hosts{}
+	}
 	if !s.broker.NoAPI {
 		cfg.ManagementURL = "http://127.0.0.1:1"
 	}
 	reader, err := New(cfg)
 	must(s.t, err)
 	reader.dialer.Reach = s.broker.dial
-	if reader.management != nil {
-		reader.management.HTTP.Transport = s.broker
+	if reader.api() != nil {
+		reader.api().HTTP.Transport = s.broker
 	}
 
 	s.step(s.noteOpening, "open")

@@ -2,43 +2,69 @@ package broker
 
 import (
 	"context"
-	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
-// askStatistics asks about the queue first, so that a report in between never makes it seem ahead of the others.
-func (f *follower) askStatistics(ctx context.Context) reading.Statistics {
+// firstStatistics does not wait for the poller: the audit needs the counters as they were at the binding.
+func (f *follower) firstStatistics(ctx context.Context) reading.Statistics {
+	ctx, cancel := context.WithTimeout(ctx, management.PollTimeout)
+	defer cancel()
+
+	return f.statistics(ctx, f.c.now(), func(queue string) (stats *management.Stats) {
+		if api := f.c.api(); api != nil {
+			stats, _ = api.QueueStats(ctx, queue) // the copy reports a failing API
+		}
+		return stats
+	})
+}
+
+func (f *follower) watchStatistics(ctx context.Context) {
+	watch := f.c.host.api.Watch(management.Subject{Queue: f.c.cfg.Queue})
+	defer watch.Close()
+
+	for snapshot := watch.Next(ctx, nil); snapshot != nil; snapshot = watch.Next(ctx, nil) {
+		if private := f.arrivals.status.boundCopy().private; private == "" || snapshot.Has(private) {
+			f.step(f.statistics(ctx, snapshot.At, snapshot.Stats))
+			f.logNotes()
+		}
+	}
+}
+
+// statistics adds what a snapshot lacks, and asks for that only while it matters.
+func (f *follower) statistics(ctx context.Context, at time.Time, statsOf func(queue string) *management.Stats) reading.Statistics {
 	c := f.c
-	ctx, cancel := context.WithTimeout(ctx, recheckTimeout)
+	ctx, cancel := context.WithTimeout(ctx, management.PollTimeout)
 	defer cancel()
 
 	before := f.view()
 	bound := f.arrivals.status.boundCopy()
-	failed := reading.Statistics{Asked: c.now(), Queue: bound.private, Unacked: before.Statistics.Unacked}
-	var listed management.Stats
-	lastMinute := url.Values{"msg_rates_age": {"60"}, "msg_rates_incr": {"5"}, "enable_queue_totals": {"true"}}
-	if c.management.Get(ctx, lastMinute, &listed, c.target(), "queues", c.dialer.VHost(), c.cfg.Queue) != nil {
+	failed := reading.Statistics{Asked: at, Queue: bound.private, Unacked: before.Statistics.Unacked}
+	listed := statsOf(c.cfg.Queue)
+	if listed == nil {
 		return failed
 	}
 
-	s := statisticsOf(&listed)
+	s := statisticsOf(listed)
 	s.Asked, s.Queue = failed.Asked, failed.Queue
-	switch suspected := s.Unacked > 0 || before.HeldElsewhere > 0 || before.CountedAt.IsZero(); {
+	// A worker always has some unacked, and a lagging count does for that. It does not after our own read.
+	busy := before.Consumers > 0 && before.Unverified == "" && at.Sub(before.ReadAt) > time.Minute
+	switch suspected := (s.Unacked > 0 && !busy) || before.HeldElsewhere > 0 || before.CountedAt.IsZero(); {
 	case listed.Type == "quorum" && before.Consumers+len(s.WorkerNodes) == 0: // it counts every holder as a consumer
 		s.Unacked = 0
 	case listed.Type == "classic" && suspected:
-		if current := c.management.UnackedNow(ctx, c.cfg.Queue); current != nil {
+		if current := c.api().UnackedNow(ctx, c.cfg.Queue); current != nil {
 			s.Unacked = asCount(*current)
 		}
 	}
 
 	if bound.private != "" && (bound.Bindings > 0 || c.delivered.seen.arrivalTotals().Copies > 0) {
-		private, ok := c.management.StatsOf(ctx, "queues", bound.private)
-		if !ok {
+		private := statsOf(bound.private)
+		if private == nil {
 			return failed
 		}
 		s.Copied = private.Messages.IntoQueue
@@ -52,11 +78,11 @@ func (f *follower) askStatistics(ctx context.Context) reading.Statistics {
 func (c *Consumer) countExchanges(ctx context.Context, named []string, s *reading.Statistics) {
 	const mostAsked = 20
 
-	stats, ok := c.management.StatsOf(ctx, "exchanges", "amq.default")
+	stats, ok := c.api().StatsOf(ctx, "exchanges", "amq.default")
 	s.Default = stats.Messages.IntoExchange
 	s.Exchanges = ok
 	for _, name := range named[:min(len(named), mostAsked)] {
-		stats, ok := c.management.StatsOf(ctx, "exchanges", name)
+		stats, ok := c.api().StatsOf(ctx, "exchanges", name)
 		s.Named += stats.Messages.IntoExchange
 		s.Exchanges = s.Exchanges && ok
 	}

@@ -34,10 +34,11 @@ type tracker struct {
 	copy     *copyReport // nil until a copy is bound
 	copyFull bool        // its queue was seen at its length limit
 
-	releaseNote, elsewhereNote string
-	reached                    uint64 // how many messages peek held when it last requeued
-	afterBacklog               uint64 // see noteBacklog
-	hasRead                    bool   // a session has come to read; unlike succeeds, it is never reset
+	releaseNote   release
+	elsewhereNote string
+	reached       uint64 // how many messages peek held when it last requeued
+	afterBacklog  uint64 // see noteBacklog
+	hasRead       bool   // a session has come to read; unlike succeeds, it is never reset
 
 	read       reading.LastRead
 	readCounts bool // another read would count as a delivery
@@ -287,18 +288,18 @@ func (t *tracker) paused(until time.Time) {
 }
 
 // released notes that peek has requeued everything and waits to be asked again.
-func (t *tracker) released(note string) {
+func (t *tracker) released(note release) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.enter(source.Paused)
 	t.s.Released, t.succeeds = true, 0 // reading again is no reconnect
 	t.releaseNote = note
-	t.readCounts = note != snapshotNote
+	t.readCounts = note != releasedAsAsked
 	level := slog.LevelInfo
-	if note == raisedNote || note == timeoutNote { // the preflight check has not announced these
+	if note == releasedRaised || note == releasedTimeout { // the preflight check has not announced these
 		level = slog.LevelWarn
 	}
-	t.log.Log(context.Background(), level, note, "queue", t.s.Queue)
+	t.log.Log(context.Background(), level, note.note(), "queue", t.s.Queue)
 }
 
 // asking notes that peek waits for the user to accept what the preflight check has refused.
@@ -449,8 +450,8 @@ func (t *tracker) snapshot() source.Status {
 		t.copy.describe(&s, t.c, t.copyFull)
 	}
 	t.describeRead(&s)
-	if s.Released && t.releaseNote != snapshotNote { // which ReadAt says
-		s.Notes = append(s.Notes, t.releaseNote)
+	if s.Released && t.releaseNote != releasedAsAsked { // which ReadAt says
+		s.Notes = append(s.Notes, t.releaseNote.note())
 	}
 	if t.elsewhereNote != "" {
 		s.Notes = append(s.Notes, t.elsewhereNote)

@@ -171,7 +171,7 @@ func (p *stepper) askHeadroom(ctx context.Context) {
 
 	nodes := &p.s.nodes
 	if time.Since(nodes.askedAt) >= observeEvery {
-		nodes.memory = p.s.c.management.NodeMemory(ctx)
+		nodes.memory = p.s.c.api().NodeMemory(ctx)
 		nodes.askedAt = time.Now()
 	}
 

@@ -33,12 +33,12 @@ type attempt struct {
 	stored   uint64    // messages stored before it
 	acked    uint64    // messages acknowledged before it
 	waiting  int       // messages in the queue when it began, or unknownDepth
-	released string    // why peek reads again only on request, as a note; empty if it goes on by itself
-	arrived  bool      // a delivery
-	begun    bool      // a delivery, and be it in part
-	single   bool      // no more than one message could be in flight at the end
-	counts   bool      // the queue counts deliveries
-	limit    int64     // how many it allows, see queueFacts
+	released release
+	arrived  bool  // a delivery
+	begun    bool  // a delivery, and be it in part
+	single   bool  // no more than one message could be in flight at the end
+	counts   bool  // the queue counts deliveries
+	limit    int64 // how many it allows, see queueFacts
 
 	consumers int // others that reading would take messages from, when it began
 }

@@ -101,6 +101,9 @@ func (s *session) consume(width int) *Error {
 	} else if s.tags > 1 {
 		tag = fmt.Sprintf("%s %d", tag, s.tags)
 	}
+	if s.lease != nil {
+		tag += s.lease.suffix
+	}
 	before := s.sink.arrived.Load()
 	if err := s.startConsumer(tag, width, args); err != nil {
 		return s.explain(err)

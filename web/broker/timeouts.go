@@ -61,7 +61,11 @@ func afterStall(limit time.Duration, progress func() uint64, expire func()) (sto
 // within runs f, and closes the connection if neither f returns nor a part of a message arrives for limit: a reply
 // waits behind the deliveries that were sent before it. Once ctx is done, the limit of deadline applies too.
 func (s *session) within(ctx context.Context, limit time.Duration, f func() *Error) *Error {
-	stop := afterStall(limit, s.sink.received.Load, s.transport.raw.Abandon)
+	progress := &s.sink.received
+	if s.lease != nil {
+		progress = &s.lease.of.totals.received
+	}
+	stop := afterStall(limit, progress.Load, s.transport.raw.Abandon)
 	closing := make(chan func() bool, 1)
 	unwatch := context.AfterFunc(ctx, func() { closing <- s.deadline() })
 
@@ -73,6 +77,7 @@ func (s *session) within(ctx context.Context, limit time.Duration, f func() *Err
 		inTime = stopClosing() && inTime
 	}
 	if e != nil && !inTime {
+		s.c.unpooled.Store(true) // a queue that hangs would end the connection of the others again and again
 		return &Error{
 			Kind: KindLost,
 			Err:  e,

@@ -44,25 +44,46 @@ func (t *transport) shut() {
 
 // connect opens a connection to the current node, whose deliveries go to s, or takes over the shared one.
 func (c *Consumer) connect(ctx context.Context, s *sink) (connection, *Error) {
-	var opened connection
+	if pool := c.pool(); pool != nil {
+		return pool.lend(ctx, c, s)
+	}
+	if c.cfg.Shared == nil && c.follower == nil {
+		return c.dial(ctx, c.dialer.Dial, s, s)
+	}
+
+	gathered := s
 	if shared := c.cfg.Shared; shared != nil {
 		if idle := shared.reuse(c.dialer.String(), s); idle != nil {
 			return *idle, nil
 		}
-		opened.address, opened.sinks = c.dialer.String(), &sinkSwitch{sink: s}
+		gathered = nil // a backlog arrives in bulk anyway
 	}
-	if c.follower != nil { // each pass has a sink of its own
-		opened.sinks = &sinkSwitch{sink: s}
+	sinks := &sinkSwitch{sink: s}
+	opened, e := c.dial(ctx, c.dialer.Dial, sinks, gathered)
+	opened.address, opened.sinks = c.dialer.String(), sinks
+	return opened, e
+}
+
+// dialShared opens a connection that other sources use too. It has a dialer of its own, since failover changes one.
+func (c *Consumer) dialShared(ctx context.Context, to wire.Sink, gathered *sink) (connection, *Error) {
+	d, err := newDialer(c.cfg.withoutStorage())
+	if err != nil {
+		return connection{}, configError(err)
 	}
+	d.Reach = c.dialer.Reach
+	return c.dial(ctx, d.DialAny, to, gathered)
+}
+
+type dialFunc func(context.Context, dial.Layer) (*amqp.Connection, *dial.Socket, *dial.Failure)
+
+// dial opens a connection with a Tap. Unless gathered is nil, its counters decide how deliveries are batched.
+func (c *Consumer) dial(ctx context.Context, open dialFunc, to wire.Sink, gathered *sink) (connection, *Error) {
 	var t *transport
-	conn, _, failed := c.dialer.Dial(ctx, func(raw *dial.Socket) io.ReadWriteCloser {
-		tap := wire.TapConfig{Sink: s, Now: c.now, Stall: raw.LimitWrites(), Gets: c.holder != nil}
-		var socket net.Conn = &gathering{Socket: raw, sink: s}
-		if c.cfg.Shared != nil || c.cfg.ungathered { // a backlog arrives in bulk anyway
-			socket = raw
-		}
-		if opened.sinks != nil {
-			tap.Sink = opened.sinks
+	conn, _, failed := open(ctx, func(raw *dial.Socket) io.ReadWriteCloser {
+		tap := wire.TapConfig{Sink: to, Now: c.now, Stall: raw.LimitWrites(), Gets: c.holder != nil}
+		var socket net.Conn = raw
+		if gathered != nil && !c.cfg.ungathered {
+			socket = &gathering{Socket: raw, sink: gathered}
 		}
 		t = &transport{Tap: wire.NewTap(socket, tap), raw: raw}
 		return t
@@ -73,6 +94,5 @@ func (c *Consumer) connect(ctx context.Context, s *sink) (connection, *Error) {
 		}
 		return connection{}, errorOf(failed)
 	}
-	opened.conn, opened.transport, opened.blocked = conn, t, conn.NotifyBlocked(make(chan amqp.Blocking, 8))
-	return opened, nil
+	return connection{conn: conn, transport: t, blocked: conn.NotifyBlocked(make(chan amqp.Blocking, 8))}, nil
 }

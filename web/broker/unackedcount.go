@@ -19,7 +19,7 @@ func (s *session) tellsUnacked() bool {
 // askUnackedEarly lets the request travel beside the passive declare that follows. The whole backlog must be held.
 func (s *session) askUnackedEarly(ctx context.Context) {
 	if s.tellsUnacked() && s.attempt.waiting != unknownDepth {
-		s.earlyUnacked = inBackground(func() *uint64 { return s.c.management.UnackedNow(ctx, s.queue) })
+		s.earlyUnacked = inBackground(func() *uint64 { return s.c.api().UnackedNow(ctx, s.queue) })
 	}
 }
 
@@ -77,7 +77,7 @@ func (u *unackedCount) count(ctx context.Context, s *session, others int, held f
 		unacked := early()
 		u.add(unacked, held(), time.Now())
 	case s.tellsUnacked():
-		unacked := s.c.management.UnackedNow(ctx, s.queue)
+		unacked := s.c.api().UnackedNow(ctx, s.queue)
 		u.add(unacked, held(), time.Now())
 	}
 	s.c.status.heldElsewhere(u.elsewhere, u.known)

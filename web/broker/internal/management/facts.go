@@ -18,6 +18,7 @@ type Facts struct {
 	Bindings []Binding
 	Policies *policy.Set
 	Topology Topology
+	Tracing  routing.Answer
 	Err      error // why nothing was told
 }
 

@@ -2,11 +2,20 @@ package management
 
 import (
 	"context"
+	"maps"
 	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
 )
 
 // Stats is the statistics of a queue or an exchange.
 type Stats struct {
+	detailedAt time.Time // when Details were listed
+
+	Name      string `json:"name"`
 	Type      string `json:"type"`
 	Consumers *int   `json:"consumers"` // absent without statistics
 	Unacked   int    `json:"messages_unacknowledged"`
@@ -49,7 +58,91 @@ func (h counterHistory) Rise() (by, intervals int) {
 	return by, intervals
 }
 
+// StatsOf returns only the Messages of a queue or an exchange.
 func (m *Client) StatsOf(ctx context.Context, kind, name string) (stats Stats, ok bool) {
 	err := m.Get(ctx, url.Values{"columns": {"name,message_stats"}}, &stats, kind, kind, m.Dialer.VHost(), name)
 	return stats, err == nil
+}
+
+func lastMinute() url.Values {
+	return url.Values{"msg_rates_age": {"60"}, "msg_rates_incr": {"5"}, "enable_queue_totals": {"true"}}
+}
+
+// QueueStats returns nil after an error.
+func (m *Client) QueueStats(ctx context.Context, name string) (*Stats, error) {
+	stats := &Stats{detailedAt: time.Now()}
+	if err := m.Get(ctx, lastMinute(), stats, m.describe("queue", name), "queues", m.Dialer.VHost(), name); err != nil {
+		return nil, err
+	}
+	return stats, nil
+}
+
+// takeStats asks about private queues last, so that a report in between never makes a queue seem ahead of its copy.
+func (s *Snapshot) takeStats(ctx context.Context, api *Client, subjects []Subject, previous *Snapshot) {
+	var names, private []string
+	for _, subject := range subjects {
+		names = appendNew(names, subject.Queue)
+		private = appendNew(private, subject.Private)
+	}
+	isEmpty := func(name string) bool { return name == "" }
+	names = slices.DeleteFunc(names, isEmpty)
+	all := slices.Concat(names, slices.DeleteFunc(private, isEmpty))
+
+	if len(all) > fewQueues {
+		s.listStats(ctx, api, all)
+	}
+	for _, name := range all {
+		if q := s.queues[name]; q.stats == nil { // also tells why a list lacks it
+			q.stats, q.err = api.QueueStats(ctx, name)
+		}
+	}
+	s.addDetails(ctx, api, names, previous)
+}
+
+func (s *Snapshot) listStats(ctx context.Context, api *Client, names []string) {
+	const longestPattern, pageSize = 1500, 500 // the API refuses a long URL
+
+	for len(names) > 0 {
+		var quoted []string
+		for length := 0; len(names) > 0 && length < longestPattern && len(quoted) < pageSize; names = names[1:] {
+			quoted = append(quoted, regexp.QuoteMeta(names[0]))
+			length += len(url.QueryEscape(quoted[len(quoted)-1] + "|"))
+		}
+
+		query := lastMinute()
+		maps.Copy(query, url.Values{
+			"page": {"1"}, "page_size": {strconv.Itoa(pageSize)}, "name": {"^(" + strings.Join(quoted, "|") + ")$"}, "use_regex": {"true"},
+			"columns": {"name,type,consumers,messages_unacknowledged,message_stats"},
+		})
+		var page struct{ Items []*Stats }
+		_ = api.Get(ctx, query, &page, "the queues", "queues", api.Dialer.VHost()) // they are then asked for one by one
+		for _, stats := range page.Items {
+			if stats != nil && s.queues[stats.Name] != nil {
+				s.queues[stats.Name].stats = stats
+			}
+		}
+	}
+}
+
+// addDetails names the consumers, which a list leaves out. It asks when their number has changed, and once a minute.
+func (s *Snapshot) addDetails(ctx context.Context, api *Client, names []string, previous *Snapshot) {
+	const mostAsked = 16
+
+	asked := 0
+	for _, name := range names {
+		stats := s.Stats(name)
+		if stats == nil || !stats.detailedAt.IsZero() || stats.Consumers == nil || *stats.Consumers == 0 {
+			continue
+		}
+
+		detailed := previous.Stats(name)
+		outdated := detailed == nil || len(detailed.Details) != *stats.Consumers || time.Since(detailed.detailedAt) > time.Minute
+		if outdated && asked < mostAsked {
+			asked++
+			detailed, _ = api.QueueStats(ctx, name) // the next Snapshot asks again
+		}
+		if detailed != nil {
+			stats.Details, stats.detailedAt = detailed.Details, detailed.detailedAt
+		}
+	}
 }

@@ -33,6 +33,10 @@ type audit struct {
 	shortfall int  // so many may have
 	lost      bool // messages of the backlog have left unread
 
+	markedAt                time.Time
+	markedCopies, dueCopies int  // at markedAt, and at the mark before
+	stale                   bool // the counters lack some of dueCopies
+
 	grewAt                time.Time // when shortfall last did
 	tracedSince, tracedAt time.Time // the current series of traces
 }
@@ -90,7 +94,17 @@ func (a *audit) observe(now time.Time, s Statistics, arrivals Arrivals, ready, u
 		a.settled = now.Sub(a.first.Asked) >= statisticsLag && (copies == 0 || reported > 0 || uncopied == 0)
 	}
 
+	a.checkFreshness(now, copies, ready)
 	a.compare(now, arrivals, uncopied, unread)
+}
+
+// checkFreshness notices statistics that are collected less often than by default. The API does not tell its interval.
+func (a *audit) checkFreshness(now time.Time, copies, ready int) {
+	if now.Sub(a.markedAt) >= statisticsLag {
+		a.dueCopies, a.markedCopies = a.markedCopies, copies
+		a.markedAt = now
+	}
+	a.stale = max(a.latest.Published-a.first.Published, a.latest.FirstDelivered-a.first.FirstDelivered+ready) < a.dueCopies
 }
 
 func (a *audit) compare(now time.Time, arrivals Arrivals, uncopied, unread int) {
@@ -190,7 +204,7 @@ func (a *audit) doubt(arrivals Arrivals, worked bool) string {
 		return "The broker has counted more messages than were seen."
 	case a.lost:
 		return "Messages that were in the queue when it was opened have left it unread."
-	case !a.settled, worked && (!moved || a.seen(arrivals) == 0): // dead letters alone move no counter
+	case !a.settled, worked && (!moved || a.stale || a.seen(arrivals) == 0): // dead letters alone move no counter
 		return "The broker's statistics have not yet confirmed that every message was seen."
 	}
 	return ""

@@ -241,7 +241,7 @@ func (m *Machine) decide(now time.Time) Command {
 	switch {
 	case m.facts.Refused, m.released:
 	case m.holdDue(now):
-		m.want = wantNothing
+		m.served, m.want = m.want, wantNothing
 		return Command{Verb: Hold}
 	case m.passDue(now):
 		m.served, m.want = m.want, wantNothing
@@ -348,7 +348,7 @@ func (e Ended) apply(m *Machine, now time.Time) Command {
 	if did == Wait { // Peek begins to hold without a command
 		did = Hold
 	}
-	if did == Read && e.Postponed {
+	if did != Sample && e.Postponed {
 		m.want = max(m.want, m.served)
 	}
 	if e.Postponed {

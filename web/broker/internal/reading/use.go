@@ -82,7 +82,7 @@ func (u *use) fall(now time.Time) {
 
 func (u *use) statistics(now time.Time, s Statistics) {
 	u.workers = len(s.WorkerNodes) > 0
-	if u.opened.IsZero() {
+	if u.opened.IsZero() && s.Answered {
 		u.opened = now
 		u.atOpening(now, s)
 	}

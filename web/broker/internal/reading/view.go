@@ -13,6 +13,7 @@ type View struct {
 	Doing             Verb
 	// Unread are ready and not stored. Missed have reached the queue unseen. Both of these are lower bounds.
 	Unread, Missed int
+	Added          int // those of Unread that have come since the last read
 	HeldElsewhere  int
 	Change         source.Change
 
@@ -51,6 +52,7 @@ func (m *Machine) View(now time.Time) View {
 		SamplePending: m.sampling.fresh && (m.sampling.requested || m.samplesUnasked()),
 	}
 
+	v.Added = max(v.Unread-m.last.Unread, 0)
 	wanted := m.passWanted(now)
 	v.Waiting = wanted && m.want != wantRequested && m.doing == Wait && m.mustLie(now)
 	v.Reading = m.doing == Read || (m.want == wantRequested && !m.facts.Refused) || (wanted && !v.Waiting)

@@ -1,0 +1,135 @@
+package broker
+
+import (
+	"context"
+	"math/rand/v2"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
+)
+
+// read carries out one pass, and reports its end to the machine whatever happens.
+func (l *followSession) read(ctx context.Context, plan reading.Plan) *Error {
+	result := reading.Ended{Unread: plan.Messages, End: source.PassStopped}
+	defer func() { l.f.step(result) }()
+
+	l.c.delivered.seen.begin()
+	p := &session{c: l.c, connection: l.connection, channel: l.channel, connClosed: l.connClosed, sink: l.sink}
+	if l.lease != nil && plan.Messages > 0 {
+		giveBack, ok, e := l.connectPass(ctx, p)
+		defer giveBack()
+		if !ok {
+			result.Postponed = true
+			return e
+		}
+	}
+	if plan.Messages > 0 {
+		changed, e := l.refreshFacts(ctx)
+		if changed || e != nil {
+			result.Postponed = true
+			return e
+		}
+	}
+	if !plan.Sample && plan.Messages > 0 { // a sample is small, and may wait for long
+		defer l.f.withoutTrace()()
+	}
+
+	l.preparePass(p, plan)
+	began := l.c.now()
+	result, e := p.pass(ctx, plan, func(counts queueCounts) { l.report(ctx, counts) })
+	if l.sinks != nil {
+		l.sinks.set(l.sink)
+	}
+	l.c.current.Store(l.sink)
+	l.nodes = p.nodes
+
+	result.Took = l.c.now().Sub(began)
+	if result.End == source.PassConsumer { // two explorers would meet again and again
+		result.Took = rand.N(reading.CountEvery / 2) // #nosec G404 -- jitter
+	}
+	result.AlsoCopied = l.c.delivered.seen.settle(result.Read > 0 && l.f.catchUp(ctx))
+	if count := p.sink.headCount.Load(); count > l.headCount {
+		l.headCount = count
+		l.factsAt = time.Time{}
+	}
+	return l.afterPass(ctx, p, plan, e)
+}
+
+// connectPass gives a pass a connection that nobody else uses meanwhile. ok is false if the pass must not begin.
+func (l *followSession) connectPass(ctx context.Context, p *session) (giveBack func(), ok bool, e *Error) {
+	shared := l.c.borrowForPass(ctx)
+	if shared == nil {
+		return func() {}, false, nil
+	}
+	if idle := shared.reuse("", nil); idle != nil {
+		p.connection = *idle
+	} else {
+		sinks := &sinkSwitch{}
+		if p.connection, e = l.c.dialShared(ctx, sinks, nil); e != nil { // the user may have no connection to spare
+			return shared.release, false, l.unpool()
+		}
+		p.sinks = sinks
+	}
+
+	giveBack = func() {
+		defer shared.release()
+		if p.tags == 0 {
+			p.spare = p.ch
+		}
+		shared.keep(new(p.connection))
+	}
+	if e := p.within(ctx, l.c.dialer.Timeout(), p.open); e != nil {
+		return giveBack, false, e
+	}
+
+	// A worker may have come while the pass waited.
+	counts, e := l.countWithin(ctx)
+	fell := counts.ready < l.attempt.waiting && !l.f.view().Shared
+	return giveBack, e == nil && counts.others <= l.facts.Consumers && !fell, e
+}
+
+// preparePass gives a pass the facts, and a sink of its own: its channel's delivery tags begin at 1.
+func (l *followSession) preparePass(p *session, plan reading.Plan) {
+	p.queue = l.queue
+	p.managed, p.facts = l.managed, l.facts
+	p.attempt = attempt{waiting: l.attempt.waiting, stored: l.c.counts.stored.Load()}
+	p.left.storedAtStart = l.c.cfg.Archive.Snapshot().Last()
+	if p.conn == l.conn { // refreshFacts may have opened another
+		p.channel = l.channel
+	}
+
+	p.sink = newSink(l.c)
+	p.sink.countsFirst = !plan.Sample && p.broker().Product == source.RabbitMQ
+	if plan.Brief {
+		p.sink.store = &deferredStore{next: p.sink.store, sink: p.sink}
+	}
+	p.guardCounts()
+	if p.sinks != nil {
+		p.sinks.set(p.sink)
+	}
+	l.c.current.Store(p.sink)
+}
+
+func (l *followSession) afterPass(ctx context.Context, p *session, plan reading.Plan, e *Error) *Error {
+	refused := e != nil && (e.Kind == KindLocked || e.Kind == KindAccess || e.final()) && !p.conn.IsClosed()
+	switch {
+	case refused && (plan.Shared || e.Kind == KindLocked): // as beside an exclusive consumer
+		l.denial = e
+		l.facts.Consumers = max(l.facts.Consumers, 1)
+	case e != nil:
+		if l.facts.Queue.Counts() && p.sink.begun.Load() && p.conn.IsClosed() {
+			l.c.recount.raised.Store(true) // a lost connection counts on every version
+		}
+		p.attempt.consumed = l.c.now()
+		l.attempt = p.attempt
+		l.lastPass = p
+		return e
+	}
+
+	l.check()
+	if !l.ch.IsClosed() || ctx.Err() != nil {
+		return nil
+	}
+	return l.within(ctx, l.c.dialer.Timeout(), l.open)
+}

@@ -1,0 +1,86 @@
+package broker
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"sync"
+
+	"github.com/headerglass/headerglass/web/broker/internal/management"
+)
+
+// Hosts lets everything that has it in its Config share, for each virtual host and login, the search for the
+// management API, one poller of that API, and the connections for counts and copies. The zero value is ready, and
+// safe for concurrent use.
+type Hosts struct {
+	mu    sync.Mutex
+	hosts map[hostKey]*host
+}
+
+type hostKey struct {
+	url, vhost, user, password, sasl, ca, certificate, serverName, management string
+
+	seeks  bool
+	tls    *tls.Config
+	tokens *Tokens
+}
+
+// host is one virtual host, as one user reaches it.
+type host struct {
+	api            *management.API
+	counts, copies connectionPool
+	// Two passes at a time keep one deep queue from delaying all others.
+	passes [2]*SharedConnection
+}
+
+// hostOf returns a host of its own if cfg has no Hosts.
+func hostOf(cfg Config) (*host, error) {
+	const mostHosts = 1000 // the page can name any virtual host
+	d, err := newDialer(cfg)
+	if err != nil {
+		return nil, err
+	}
+	all := cmp.Or(cfg.Hosts, &Hosts{})
+	key := hostKey{
+		url: cfg.URL, vhost: d.VHost(), user: cfg.Username, password: cfg.Password, sasl: cfg.SASL,
+		ca: cfg.CAFile, certificate: cfg.CertFile, serverName: cfg.ServerName, tls: cfg.TLS, tokens: cfg.Tokens,
+		management: cfg.ManagementURL, seeks: cfg.seeks(),
+	}
+
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if known := all.hosts[key]; known != nil {
+		return known, nil
+	}
+	if all.hosts == nil || len(all.hosts) >= mostHosts {
+		all.hosts = map[hostKey]*host{}
+	}
+	all.hosts[key], err = newHost(cfg.withoutStorage())
+	return all.hosts[key], err
+}
+
+func (cfg *Config) seeks() bool { return cfg.SeekManagement && cfg.ManagementURL == "" }
+
+// withoutStorage is for what outlives the source that has asked for it first.
+func (cfg *Config) withoutStorage() Config {
+	bare := *cfg
+	bare.Archive, bare.History = nil, nil
+	bare.Writer, bare.sharesWith = nil, nil
+	return bare
+}
+
+func newHost(cfg Config) (*host, error) {
+	named, err := newManagement(cfg, cfg.ManagementURL)
+	if err != nil {
+		return nil, err
+	}
+	var find func(context.Context) (*management.Client, error)
+	if cfg.seeks() {
+		find = finder(cfg)
+	}
+
+	h := &host{api: management.NewAPI(named, find), passes: [2]*SharedConnection{NewSharedConnection(), NewSharedConnection()}}
+	h.counts.dialing = make(chan struct{}, 1)
+	h.copies.dialing = make(chan struct{}, 1)
+	return h, nil
+}

@@ -1,0 +1,99 @@
+package management
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+)
+
+// Each search costs the broker a connection, and perhaps a refused login in its log.
+const (
+	firstSeekPause = 2 * time.Second
+	lastSeekPause  = time.Minute
+)
+
+// API is the management API of one virtual host, which may not have been found yet. It is safe for concurrent use.
+type API struct {
+	Poller
+
+	find    func(context.Context) (*Client, error) // nil if it is not looked for
+	seeking chan struct{}                          // has a token during a search
+
+	mu          sync.Mutex
+	why         error
+	unconnected bool // the last search did not reach the broker
+	soughtAt    time.Time
+	pause       time.Duration
+}
+
+// NewAPI takes the client of a named API, or a function that looks for one. Both may be nil.
+func NewAPI(named *Client, find func(context.Context) (*Client, error)) *API {
+	a := &API{find: find, seeking: make(chan struct{}, 1), why: errors.New("none is named")}
+	a.client.Store(named)
+	a.polling = make(chan struct{}, 1)
+	a.watches = map[*Watch]Subject{}
+	a.latest = &Snapshot{}
+	return a
+}
+
+// Missing says in a clause why there is no Client, or returns nil.
+func (a *API) Missing() error {
+	if a.Client() != nil {
+		return nil
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.why
+}
+
+// Connected brings the next search forward: a broker that has restarted may have the plugin now.
+func (a *API) Connected() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.pause = min(a.pause, firstSeekPause)
+	if a.unconnected {
+		a.pause = 0
+	}
+}
+
+// Sought reports whether a search has reached the broker, or none is needed.
+func (a *API) Sought() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.find == nil || (!a.soughtAt.IsZero() && !a.unconnected)
+}
+
+// Seek looks for the API, unless the last search was too recent.
+func (a *API) Seek(ctx context.Context) {
+	if a.find == nil || a.Client() != nil {
+		return
+	}
+	select {
+	case a.seeking <- struct{}{}:
+		defer func() { <-a.seeking }()
+	case <-ctx.Done():
+		return
+	}
+
+	a.mu.Lock()
+	due := time.Since(a.soughtAt) >= a.pause
+	a.mu.Unlock()
+	if !due || a.Client() != nil {
+		return
+	}
+	client, err := a.find(ctx)
+	if ctx.Err() != nil {
+		return
+	}
+
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.client.Store(client)
+	a.why = err
+	a.soughtAt = time.Now()
+	a.pause = min(max(2*a.pause, firstSeekPause), lastSeekPause)
+	if _, a.unconnected = errors.AsType[UnconnectedError](err); a.unconnected {
+		a.pause = firstSeekPause
+	}
+}

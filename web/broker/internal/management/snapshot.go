@@ -1,0 +1,159 @@
+package management
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"sync"
+	"time"
+
+	"github.com/headerglass/headerglass/web/broker/internal/policy"
+	"github.com/headerglass/headerglass/web/internal/routing"
+)
+
+// fewQueues are cheaper to ask about one by one than in a list, for which the broker goes through all of its queues.
+const fewQueues = 4
+
+// Snapshot is what the API has said about a virtual host and its watched subjects. It is never changed.
+type Snapshot struct {
+	// At is when the first request was sent.
+	At time.Time
+
+	tracing   routing.Answer
+	err       error // why nothing is known
+	policies  *policy.Set
+	topology  Topology
+	queues    map[string]*watchedQueue
+	exchanges map[string]Facts
+}
+
+type watchedQueue struct {
+	stats    *Stats // nil if unknown
+	bindings []Binding
+	err      error
+}
+
+// Facts returns what a copy of the Subject is checked by.
+func (s *Snapshot) Facts(subject Subject) Facts {
+	facts := s.exchanges[subject.Exchange]
+	if q := s.queues[subject.Queue]; q != nil {
+		facts = Facts{Bindings: q.bindings, Err: q.err}
+		if q.err == nil && s.topology.Listing.Exchanges == nil {
+			facts.Err = errors.New("the management API does not list exchanges")
+		}
+	}
+	if err := cmp.Or(s.err, facts.Err); err != nil {
+		return Facts{Err: err}
+	}
+
+	facts.Policies = s.policies
+	facts.Tracing = s.tracing
+	facts.Topology = s.topology
+	return facts
+}
+
+// Has reports whether the API was asked about a queue.
+func (s *Snapshot) Has(queue string) bool { return s.err != nil || s.queues[queue] != nil }
+
+// Stats returns nil if they are unknown.
+func (s *Snapshot) Stats(queue string) *Stats {
+	if q := s.queues[queue]; q != nil {
+		return q.stats
+	}
+	return nil
+}
+
+// Bindings returns those of a watched queue to named exchanges, or nil if they are unknown.
+func (s *Snapshot) Bindings(queue string) []Binding {
+	if q := s.queues[queue]; q != nil {
+		return q.bindings
+	}
+	return nil
+}
+
+// take fills a new Snapshot. The lists of the whole virtual host come last, since a timeout may cut them off.
+func (s *Snapshot) take(ctx context.Context, api *Client, subjects []Subject, previous *Snapshot, relist bool) {
+	s.queues = map[string]*watchedQueue{}
+	s.exchanges = map[string]Facts{}
+	for _, subject := range subjects {
+		s.queues[subject.Queue] = &watchedQueue{}
+		s.queues[subject.Private] = &watchedQueue{}
+		s.exchanges[subject.Exchange] = Facts{}
+	}
+	delete(s.queues, "")
+	delete(s.exchanges, "")
+
+	vhost := api.Dialer.VHost()
+	fresh := Listing{Broker: previous.topology.Listing.Broker}
+	var asking sync.WaitGroup
+	asking.Go(func() { s.policies = api.Policies(ctx, vhost) })
+	asking.Go(func() { s.tracing = cmp.Or(api.tracing(ctx), previous.tracing) })
+	if len(s.queues) > fewQueues || !previous.topology.large() {
+		asking.Go(func() { _ = fillList(ctx, api, &fresh.bindings, "bindings", vhost, "") }) // else they are asked for one by one
+	}
+	s.takeStats(ctx, api, subjects, previous)
+	asking.Wait()
+
+	watched := s.takeBindings(ctx, api, fresh.bindings)
+	s.takeExchanges(ctx, api)
+	fresh.Policies = s.policies
+	s.topology = previous.topology.refresh(ctx, api, fresh, watched, relist)
+}
+
+// takeBindings returns those of all watched queues. all may be nil.
+func (s *Snapshot) takeBindings(ctx context.Context, api *Client, all []Binding) (watched []Binding) {
+	listed := all != nil
+	for name, q := range s.queues {
+		var own []Binding
+		if !listed && q.err == nil {
+			q.err = api.Get(ctx, nil, &own, api.describe("queue", name), "queues", api.Dialer.VHost(), name, "bindings")
+			all = append(all, own...)
+		}
+		if q.err == nil {
+			q.bindings = []Binding{}
+		}
+	}
+
+	for _, b := range all {
+		if q := s.queues[b.Destination]; q != nil && q.err == nil && b.Type == "queue" && b.Source != "" {
+			q.bindings = append(q.bindings, b)
+			watched = append(watched, b)
+		}
+	}
+	return watched
+}
+
+func (s *Snapshot) takeExchanges(ctx context.Context, api *Client) {
+	vhost := api.Dialer.VHost()
+	for name, facts := range s.exchanges {
+		missing := api.describe("exchange", name)
+		if facts.Err = api.Get(ctx, nil, &facts.Exchange, missing, "exchanges", vhost, name); facts.Err == nil {
+			// Without the bindings, every key counts as one that changes routing.
+			facts.Bindings, _ = api.Bindings(ctx, vhost, name, missing)
+		}
+		s.exchanges[name] = facts
+	}
+}
+
+func (m *Client) describe(kind, name string) string {
+	return fmt.Sprintf("%s %q in vhost %q", kind, name, m.Dialer.VHost())
+}
+
+// tracing lists all virtual hosts, because asking for one needs an administrator.
+func (m *Client) tracing(ctx context.Context) routing.Answer {
+	var vhosts []struct {
+		Name    string `json:"name"`
+		Tracing *bool  `json:"tracing"`
+	}
+	query := url.Values{"columns": {"name,tracing"}, "disable_stats": {"true"}}
+	_ = m.Get(ctx, query, &vhosts, "its virtual hosts", "vhosts") // it stays unknown
+
+	for _, vhost := range vhosts {
+		if vhost.Name == m.Dialer.VHost() && vhost.Tracing != nil {
+			return routing.AnswerOf(*vhost.Tracing)
+		}
+	}
+	return routing.Unknown
+}
