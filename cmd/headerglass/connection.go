@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/web/broker"
 )
 
@@ -31,7 +32,7 @@ type connectionFlags struct {
 func (f *connectionFlags) connect(cfg *broker.Config, management secret) {
 	if f.tokens == nil && (f.OAuthTokenURL != "" || f.OAuthClientID != "" || f.OAuthClientSecret.value != "") {
 		f.tokens = &broker.Tokens{
-			URL: f.OAuthTokenURL, ClientID: f.OAuthClientID, ClientSecret: f.OAuthClientSecret.current, Scopes: f.OAuthScope,
+			URL: spelled.URL(f.OAuthTokenURL), ClientID: f.OAuthClientID, ClientSecret: f.OAuthClientSecret.current, Scopes: f.OAuthScope,
 			Audience: f.OAuthAudience,
 		}
 	}
@@ -52,4 +53,5 @@ func (f *connectionFlags) connect(cfg *broker.Config, management secret) {
 	cfg.Username, cfg.Password = f.AmqpUser, f.AmqpPassword.value
 	cfg.CAFile, cfg.CertFile, cfg.KeyFile = f.CaFile, f.CertFile, f.KeyFile
 	cfg.ServerName = f.ServerName
+	cfg.Remedies = cmp.Or(cfg.Remedies, brokerRemedies())
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/shellword"
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/web/broker"
 )
 
@@ -41,12 +42,13 @@ func (a managementAddress) onUsualPort() bool {
 
 // isWebURL reports whether text may have been copied from a browser.
 func isWebURL(text string) bool {
-	return regexp.MustCompile(`(?i)^https?://|:\d+/#/|/#/(queues|exchanges)`).MatchString(text)
+	return regexp.MustCompile(`(?i)^https?://|:\d+/#/|/#/(queues|exchanges)`).MatchString(spelled.URL(text))
 }
 
 // parseManagementAddress cuts the login off before url.Parse sees the rest, since that takes a part of a password
 // with an unescaped / or # for the port.
 func parseManagementAddress(text string) (a managementAddress) {
+	text = spelled.URL(text)
 	page := regexp.MustCompile(`(?:#|/api)/(queues|exchanges|vhosts|login)/([^/?]*)/?([^/?]*).*`).FindStringSubmatch(text)
 	if page != nil {
 		text = strings.TrimSuffix(text, page[0])
@@ -177,6 +179,10 @@ func (l commandLine) meant(address managementAddress) string {
 func offeredWord(word string) string {
 	flag := regexp.MustCompile(`^-[-\w]*(=|$)`).FindString(word)
 	value := word[len(flag):]
+
+	if strings.Contains(value, "://") {
+		value = spelled.URL(value)
+	}
 
 	switch {
 	case flag != "" && value == "":

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -15,6 +16,8 @@ import (
 
 	"github.com/alecthomas/kong"
 	"golang.org/x/term"
+
+	"github.com/headerglass/headerglass/static/manual"
 )
 
 const (
@@ -38,6 +41,7 @@ type scrubber struct {
 
 	mu      sync.Mutex
 	secrets []string // in every spelling, longest first
+	words   []string // secrets that our own sentences have too
 }
 
 // newScrubber returns a scrubber that knows the secrets in args and in the environment. It reads
@@ -45,7 +49,7 @@ type scrubber struct {
 func newScrubber(out io.Writer, args []string, env environment) *scrubber {
 	s := &scrubber{
 		out:         out,
-		urlPassword: regexp.MustCompile(`(?i)((?:amqp|http)s?:/+[^\s:/@"]*:)[^\s"]*@`),
+		urlPassword: regexp.MustCompile(`(?i)((?:amqp|http|rabbitmq)s?:/+[^\s:/@"]*:)[^\s"]*@`),
 		envValue:    regexp.MustCompile(`(from envar \w+_(?:PASSWORD|SECRET)=)"(?:[^"\\]|\\.)*"`),
 		jsonString:  regexp.MustCompile(`"(?:[^"\\]|\\.)*"`),
 	}
@@ -100,6 +104,13 @@ func (s *scrubber) learn(flag, value string) {
 	if _, login, found := strings.Cut(value, "#/login/"); found {
 		s.add(login)
 	}
+	// A .NET connection string has password=VALUE.
+	if isBrokerAddress(value) || flag == "amqp" {
+		setting := regexp.MustCompile(`(?i)\b(?:password|pwd|\w*passphrase)\s*=\s*("[^"]*"|'[^']*'|[^;]*)`)
+		for _, match := range setting.FindAllStringSubmatch(value, -1) {
+			s.add(match[0])
+		}
+	}
 	// This does not use url.Parse: the URLs that end up in errors are the malformed ones.
 	_, rest, isURL := strings.Cut(value, "://")
 	if !isURL {
@@ -127,6 +138,12 @@ func (s *scrubber) add(secret string) {
 	quoted := strconv.Quote(secret)
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
+	if isOwnWord(secret) {
+		s.words = append(s.words, secret)
+		return
+	}
+
 	for _, form := range []string{
 		secret, quoted[1 : len(quoted)-1], seen(errors.New(secret)),
 		url.QueryEscape(secret), url.PathEscape(secret), url.UserPassword("", secret).String()[1:],
@@ -136,6 +153,19 @@ func (s *scrubber) add(secret string) {
 		}
 	}
 	slices.SortStableFunc(s.secrets, func(a, b string) int { return cmp.Compare(len(b), len(a)) })
+}
+
+// isOwnWord reports whether a secret is a word that headerglass itself uses, for which the manual is the dictionary.
+// The gap in "*** user name or password" would give such a secret away, so it is hidden only where it is a value.
+func isOwnWord(secret string) bool {
+	if !regexp.MustCompile(`^[A-Za-z]+$`).MatchString(secret) {
+		return false
+	}
+
+	return slices.ContainsFunc(manual.Names(), func(name string) bool {
+		page, _ := manual.Markdown(name)
+		return bytes.Contains(page, []byte(secret))
+	})
 }
 
 // Write writes p without its secrets. A line of the JSON log stays valid JSON.
@@ -177,6 +207,10 @@ func (s *scrubber) scrub(text string) string {
 		default:
 			text = strings.ReplaceAll(text, secret, hiddenSecret)
 		}
+	}
+	for _, word := range s.words {
+		text = strings.ReplaceAll(text, `"`+word+`"`, `"`+hiddenSecret+`"`)
+		text = strings.ReplaceAll(text, ":"+word+"@", ":"+hiddenSecret+"@")
 	}
 	text = s.urlPassword.ReplaceAllStringFunc(text, func(login string) string {
 		user := s.urlPassword.FindStringSubmatch(login)[1]

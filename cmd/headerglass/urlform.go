@@ -5,9 +5,11 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/web/broker"
 )
 
@@ -44,18 +46,27 @@ func (l commandLine) urlIndex() int {
 	}
 
 	for i, item := range l.items {
-		text := strings.ToLower(item.value)
 		switch {
 		case item.flag != "":
 		case i > 0 && strings.HasPrefix(l.items[i-1].flag, "--") && l.items[i-1].flag != "--":
 			return -1 // it may be the value of a mistyped flag
-		case strings.HasPrefix(text, "amqp://") || strings.HasPrefix(text, "amqps://") || isWebURL(text):
+		case isBrokerAddress(item.value) || isWebURL(item.value):
+			return i
+		case !l.named && strings.HasPrefix(strings.ToLower(item.value), "host="):
 			return i
 		case !l.named:
 			return -1 // a mistyped command
 		}
 	}
 	return -1
+}
+
+// isBrokerAddress reports whether text names a broker, also in a notation that package broker only answers with the
+// URL that was meant. A connection string needs a semicolon, since host=a may be a directory of Parquet files.
+func isBrokerAddress(text string) bool {
+	const scheme = `^((py)?amqp|(lib)?rabbitmq)s?://`
+	const host = `\s*(host|hostname|server)\s*=`
+	return regexp.MustCompile(`(?is)` + scheme + `|^` + host + `.*;|;` + host).MatchString(spelled.URL(text))
 }
 
 // queueIndex returns the item that is the QUEUE of that form, or -1. Flags may come between the URL and the queue.

@@ -120,7 +120,7 @@ func (k *copier) cannotCopy(kind source.ErrorKind, reason string) *Error {
 
 // unlisted explains why the bindings of the queue are unknown.
 func (k *copier) unlisted(err error) *Error {
-	reason := k.s.c.dialer.Mask(err.Error())
+	reason := err.Error()
 	if _, missing := errors.AsType[management.NotListedError](err); missing {
 		return k.cannotCopy(KindNotFound, reason)
 	}

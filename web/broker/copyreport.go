@@ -79,7 +79,7 @@ func (k *copier) reportQueue(r *copyReport) {
 	switch {
 	case k.managed.Err != nil:
 		r.uncopied = remedied(fmt.Sprintf("the queue's bindings are unknown without the management API (%s)",
-			k.s.c.dialer.Mask(cmp.Or(k.s.c.host.api.Missing(), k.managed.Err).Error())), k.cfg.Remedies.Management)
+			cmp.Or(k.s.c.host.api.Missing(), k.managed.Err).Error()), k.cfg.Remedies.Management)
 	case k.question != "":
 		r.uncopied = "a copy has a risk that needs consent"
 	case !k.suspendedAt.IsZero():

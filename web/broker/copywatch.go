@@ -112,7 +112,7 @@ func (k *copier) recheckFailed(ctx context.Context, err error) (e *Error) {
 
 	_, deleted := errors.AsType[management.NotListedError](err)
 	if !deleted {
-		c.status.managementFailed(c.dialer.Mask(err.Error()))
+		c.status.managementFailed(err.Error())
 	}
 
 	switch {

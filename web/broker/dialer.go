@@ -28,6 +28,8 @@ func (cfg *Config) connection() (dial.Config, error) {
 		URL: cfg.URL, VHost: cfg.VHost, Username: cfg.Username, Password: cfg.Password, ManagementURL: cfg.ManagementURL, SASL: cfg.SASL,
 		TLS: cfg.TLS, CAFile: cfg.CAFile, CertFile: cfg.CertFile, KeyFile: cfg.KeyFile, ServerName: cfg.ServerName,
 		Name: cfg.Name, Version: cfg.Version, Heartbeat: cfg.Heartbeat, DialTimeout: cfg.DialTimeout, Logger: cfg.Logger,
+		SeekManagement: cfg.SeekManagement,
+		Remedies:       dial.Remedies{CAFile: cfg.Remedies.CAFile, ServerName: cfg.Remedies.ServerName, NameAPI: cfg.Remedies.NameAPI},
 	}
 	if cfg.Reread != nil {
 		c.Reread = func() (dial.Config, error) {

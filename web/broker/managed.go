@@ -133,7 +133,7 @@ func (c *Consumer) ask(ctx context.Context) (m management.Facts) {
 	}
 
 	if m.Err != nil {
-		c.status.managementFailed(c.dialer.Mask(m.Err.Error()))
+		c.status.managementFailed(m.Err.Error())
 		return management.Facts{Err: m.Err}
 	}
 	c.status.managementFailed("")

@@ -33,7 +33,7 @@ func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []deadlette
 	var listed queuePage
 	query := url.Values{"columns": {"vhost," + queueColumns}}
 	if err := l.api().Get(ctx, query, &listed.Items, "the queues", path...); err != nil {
-		return nil, errors.New(l.dialer.Mask(err.Error()))
+		return nil, err
 	}
 	// The statistics would show a queue that has just been filled as empty. Asking each queue is quick if they are few.
 	const askedDirectly = 1000

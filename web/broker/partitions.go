@@ -54,7 +54,7 @@ func (l *Lister) bound(ctx context.Context, name string) ([]string, error) {
 	missing := fmt.Sprintf("super stream %q in vhost %q", name, l.vhost)
 	bindings, err := l.api().Bindings(ctx, l.vhost, name, missing)
 	if err != nil {
-		return nil, errors.New(l.dialer.Mask(err.Error()))
+		return nil, err
 	}
 	order := make(map[string]int)
 	var list []string

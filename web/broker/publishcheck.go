@@ -200,5 +200,5 @@ func (p *Publisher) checkTarget(c *publishConnection, m Publication) Outcome {
 	case reply != nil && reply.Code == amqp.NotFound:
 		return missing
 	}
-	return Outcome{Fate: Unverified, Reason: because + p.dialer.Mask("the queue cannot be checked: "+err.Error())}
+	return Outcome{Fate: Unverified, Reason: because + "the queue cannot be checked: " + p.dialer.Mask(err.Error())}
 }

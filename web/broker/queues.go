@@ -87,7 +87,7 @@ func (l *Lister) list(ctx context.Context, query url.Values) (source.Queues, err
 	var answer queuePage
 	missing := fmt.Sprintf("vhost %q", l.vhost)
 	if err := l.api().Get(ctx, query, &answer, missing, "queues", l.vhost); err != nil {
-		return source.Queues{}, errors.New(l.dialer.Mask(err.Error()))
+		return source.Queues{}, err
 	}
 	l.addTotals(ctx, &answer, false, query, "queues", l.vhost)
 	policies := l.api().Policies(ctx, l.vhost)
@@ -139,7 +139,7 @@ func (l *Lister) Queue(ctx context.Context, name string) (source.Queue, error) {
 	missing := fmt.Sprintf("queue %q in vhost %q", name, l.vhost)
 	err := l.api().Get(ctx, url.Values{"columns": {queueColumns}}, &answer, missing, "queues", l.vhost, name)
 	if err != nil {
-		return source.Queue{}, errors.New(l.dialer.Mask(err.Error()))
+		return source.Queue{}, err
 	}
 	return answer.Describe(l.api().Policies(ctx, l.vhost)), nil
 }

@@ -58,7 +58,8 @@ func (t *Tokens) get(ctx context.Context) (token string, renew time.Time, err er
 	if grant.ClientSecret, err = t.ClientSecret(); err != nil {
 		return "", renew, fmt.Errorf("the OAuth 2 client secret cannot be read again: %w", err)
 	}
-	got, err := grant.Token(context.WithValue(ctx, oauth2.HTTPClient, &http.Client{Timeout: DefaultDialTimeout}))
+	client := &http.Client{Timeout: DefaultDialTimeout, CheckRedirect: dial.RefuseDowngrade}
+	got, err := grant.Token(context.WithValue(ctx, oauth2.HTTPClient, client))
 	if err != nil {
 		return "", renew, t.explain(err, grant.ClientSecret)
 	}

@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/tls"
 	"io"
+	"net"
 	"os"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -51,6 +52,10 @@ func (d *Dialer) connect(ctx context.Context) (*Socket, *Failure) {
 	if err != nil {
 		return nil, d.explain(phaseDial, "", err, evidence{})
 	}
+
+	peer, isTCP := nc.RemoteAddr().(*net.TCPAddr)
+	d.reachedLoopback.Store(isTCP && peer.IP.IsLoopback())
+
 	uncertified := false
 	if d.secure {
 		cfg, err := d.tlsConfig()

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"log/slog"
 	"net"
+	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
@@ -15,6 +16,8 @@ import (
 	"unicode/utf8"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 )
 
 // Defaults of [Config].
@@ -28,6 +31,7 @@ type Config struct {
 	URL, VHost         string
 	Username, Password string
 	ManagementURL      string
+	SeekManagement     bool
 	// Reread, if set, returns the Config with the current credentials.
 	Reread func() (Config, error)
 	Tokens *Tokens // nil: a password is used
@@ -40,12 +44,15 @@ type Config struct {
 	Name, Version          string
 	Heartbeat, DialTimeout time.Duration
 	Logger                 *slog.Logger // may be nil
+	Remedies               Remedies
 }
 
 // Dialer opens connections to one broker or cluster. It prints without its password.
 type Dialer struct {
 	// Reach opens the TCP connection. Tests replace it.
 	Reach func(ctx context.Context, network, address string) (net.Conn, error)
+	// proxy returns the HTTP proxy for a request, or nil.
+	proxy func(*http.Request) (*url.URL, error)
 
 	secure bool
 	nodes  []hostPort // of one cluster, at least one
@@ -66,23 +73,23 @@ type Dialer struct {
 	secrets []string // every form of the passwords in cfg
 	cfg     Config   // for reading the credentials again
 	latest  atomic.Pointer[credentials]
+
+	reachedLoopback atomic.Bool // the last connection went to this machine
 }
 
 // New reads the URL and what the configuration adds to it. Its errors never quote the URL,
 // which may hold a password. It dials nothing.
 func New(cfg Config) (*Dialer, error) {
-	if strings.TrimSpace(cfg.URL) == "" {
-		return nil, errors.New("no AMQP URL is given")
+	address, err := standardURL(cfg.URL)
+	if err != nil {
+		return nil, err
 	}
-	one, others := splitNodes(cfg.URL)
+	one, others := splitNodes(address)
 	u, err := url.Parse(one)
 	if err != nil {
 		return nil, errors.New(
 			"the AMQP URL cannot be read; in user name and password the characters : / ? # @ % must be percent-encoded",
 		)
-	}
-	if u.Scheme != "amqp" && u.Scheme != "amqps" {
-		return nil, errors.New("the AMQP URL must begin with amqp:// or amqps://")
 	}
 	if err := oneAddress(u); err != nil {
 		return nil, err
@@ -95,6 +102,7 @@ func New(cfg Config) (*Dialer, error) {
 	}
 	d := &Dialer{
 		Reach:       new(net.Dialer).DialContext,
+		proxy:       http.ProxyFromEnvironment,
 		secure:      uri.Scheme == "amqps",
 		nodes:       []hostPort{{uri.Host, uri.Port}},
 		vhost:       cmp.Or(cfg.VHost, uri.Vhost),
@@ -156,7 +164,7 @@ func New(cfg Config) (*Dialer, error) {
 	if (d.certFile == "") != (d.keyFile == "") {
 		return nil, errors.New("a client certificate needs both its certificate file and its key file")
 	}
-	encrypts := d.secure || strings.HasPrefix(strings.ToLower(cfg.ManagementURL), "https:")
+	encrypts := d.secure || strings.HasPrefix(strings.ToLower(spelled.URL(cfg.ManagementURL)), "https:")
 	if !encrypts && (cfg.TLS != nil || cfg.CAFile != "" || cfg.CertFile != "" || cfg.ServerName != "") {
 		return nil, errors.New("TLS settings are given but the URL is amqp://: use amqps://, or an https management URL")
 	}

@@ -1,6 +1,7 @@
 package dial
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -67,7 +68,8 @@ func (d *Dialer) sentence(p phase, subject string, err error, seen evidence) (so
 	case phaseDial:
 		return dialSentence(address, d.host(), err, d.dialTimeout)
 	case phaseTLS:
-		return tlsSentence(address, d.certified(), err)
+		kind, sentence := tlsSentence(address, d.certified(), err)
+		return kind, withRemedy(sentence, d.tlsRemedy(err))
 	}
 	if e, ok := errors.AsType[*amqp.Error](err); ok && e.Server {
 		return d.replySentence(p, subject, e)
@@ -174,7 +176,7 @@ func tlsSentence(address, name string, err error) (source.ErrorKind, string) {
 			"the certificate of %s is for %s, not for %q",
 			address,
 			namesOf(e.Certificate),
-			name,
+			cmp.Or(e.Host, name),
 		)
 	}
 	if _, ok := errors.AsType[x509.UnknownAuthorityError](err); ok {

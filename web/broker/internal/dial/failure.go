@@ -34,6 +34,18 @@ type Failure struct {
 	Cause Cause
 }
 
+// Remedies are the program's words for what cures a failure. The fields mean what those of broker.Remedies mean.
+type Remedies struct {
+	CAFile, ServerName, NameAPI string
+}
+
+func withRemedy(problem, remedy string) string {
+	if remedy == "" {
+		return problem
+	}
+	return problem + "; " + remedy
+}
+
 // Cause is who ended a connection without giving a reason, as far as can be told.
 type Cause uint8
 

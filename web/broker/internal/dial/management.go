@@ -2,74 +2,81 @@ package dial
 
 import (
 	"cmp"
-	"crypto/x509"
+	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/url"
-	"os"
-	"slices"
-	"strconv"
+
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 )
+
+const maxRedirects = 10
 
 // ManagementClient returns the client for the management API.
 func (d *Dialer) ManagementClient() *http.Client {
-	client := &http.Client{Timeout: d.dialTimeout}
-	if d.base != nil || d.caFile != "" || d.certFile != "" || d.serverName != "" {
-		client.Transport = managementTransport{d}
+	return &http.Client{
+		Timeout:       d.dialTimeout,
+		Transport:     &managementTransport{dialer: d, pools: map[string]connectionPool{}},
+		CheckRedirect: d.checkRedirect,
 	}
-	return client
 }
 
-// managementTransport uses the TLS settings of the broker, and reads their files for each request.
-type managementTransport struct{ *Dialer }
+func (d *Dialer) checkRedirect(next *http.Request, via []*http.Request) error {
+	if err := RefuseDowngrade(next, via); err != nil {
+		return err
+	}
 
-// RoundTrip implements http.RoundTripper.
-func (m managementTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true}
-	if r.URL.Scheme != "https" {
-		return transport.RoundTrip(r)
+	if first := via[0].URL; d.isGuessed(first) && origin(next.URL) != origin(first) {
+		problem := fmt.Sprintf("it redirects to %s, where a guess is not followed", d.Mask(origin(next.URL)))
+		return redirectError(withRemedy(problem, d.cfg.Remedies.NameAPI))
 	}
-	t, err := m.tlsFiles()
-	if err != nil {
-		return nil, err
-	}
-	// The API is often behind a proxy with a public certificate, also where the broker has a private one.
-	if system, err := x509.SystemCertPool(); err == nil && m.caFile != "" {
-		if pem, err := os.ReadFile(m.caFile); err == nil && system.AppendCertsFromPEM(pem) {
-			t.RootCAs = system
-		}
-	}
-	host := r.URL.Hostname()
-	onBroker := slices.ContainsFunc(m.nodes, func(n hostPort) bool { return n.host == host })
-	t.ServerName = host
-	if m.serverName != "" && (onBroker || !m.secure) {
-		verifyAs(t, host, m.serverName)
-	}
-	transport.TLSClientConfig = t
-	return transport.RoundTrip(r)
+	return nil
 }
 
-// ManagementCandidates returns where the API usually is. Nodes that share a host, and containers, mostly
-// keep RabbitMQ's distance of 10,000 between the two ports. Hosted brokers use 443.
-func (d *Dialer) ManagementCandidates() (urls []string) {
-	const distance, highest = 10_000, 65_535
-	node := d.nodes[d.at]
-	scheme, ports := "http", []int{node.port + distance, 15672}
-	if d.secure {
-		scheme, ports = "https", []int{node.port + distance, 15671, 443}
+// RefuseDowngrade is the CheckRedirect of a client that sends a secret. By itself net/http repeats the
+// Authorization header for any port and scheme of the same host.
+func RefuseDowngrade(next *http.Request, via []*http.Request) error {
+	switch {
+	case via[len(via)-1].URL.Scheme == "https" && next.URL.Scheme != "https":
+		return redirectError("it redirects from https to http, which would send the login in plain text")
+	case len(via) >= maxRedirects:
+		return redirectError("it redirects too often")
 	}
-	for _, port := range slices.Compact(ports) {
-		if port <= highest {
-			urls = append(urls, scheme+"://"+net.JoinHostPort(node.host, strconv.Itoa(port)))
-		}
+	return nil
+}
+
+// redirectError is why a redirect was not followed.
+type redirectError string
+
+func (e redirectError) Error() string { return string(e) }
+
+// ExplainRequest says why a request to the management API got no response, without secrets.
+func (d *Dialer) ExplainRequest(api *url.URL, err error) string {
+	if refused, ok := errors.AsType[redirectError](err); ok {
+		return refused.Error()
 	}
-	return urls
+	if IsCertificateError(err) {
+		_, sentence := tlsSentence(api.Host, api.Hostname(), err)
+		return withRemedy(sentence, d.tlsRemedy(err))
+	}
+
+	cause := d.Mask(Innermost(err).Error())
+	if d.hasProxy(api) && !d.isGuessed(api) {
+		cause += ", through the proxy that the environment names; NO_PROXY exempts a host"
+	}
+	return cause
+}
+
+// Warn logs a problem that does not make a request fail.
+func (d *Dialer) Warn(problem string) {
+	if d.cfg.Logger != nil {
+		d.cfg.Logger.Warn(problem)
+	}
 }
 
 // managementLogin is the login in the management URL, or nil.
 func managementLogin(cfg Config) *url.Userinfo {
-	u, err := url.Parse(cfg.ManagementURL)
+	u, err := url.Parse(spelled.URL(cfg.ManagementURL))
 	if err != nil {
 		return nil
 	}
@@ -80,9 +87,14 @@ func managementLogin(cfg Config) *url.Userinfo {
 // own is the login that the API's URL had at the start; nil: the AMQP login is used.
 func (d *Dialer) Authorize(r *http.Request, own *url.Userinfo) (who string, err error) {
 	as, err := d.credentials(r.Context())
-	switch {
-	case err != nil:
+	if err != nil {
+		return "", errors.New(d.Mask(err.Error()))
+	}
+	if err := d.checkGuess(r.URL, as); err != nil {
 		return "", err
+	}
+
+	switch {
 	case own != nil:
 		own = cmp.Or(as.management, own)
 		as.username = own.Username()

@@ -6,7 +6,8 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"os"
+
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 )
 
 // certified is the name that the certificate of the node must have.
@@ -19,7 +20,7 @@ func (d *Dialer) tlsConfig() (*tls.Config, error) {
 	case err != nil:
 	case d.unnamed:
 		t.ServerName = ""
-		verifyAs(t, "")
+		verifyAs(t, x509.VerifyOptions{Roots: t.RootCAs})
 	case t.ServerName == "" || d.serverName != "":
 		t.ServerName = d.certified()
 	}
@@ -34,17 +35,17 @@ func (d *Dialer) tlsFiles() (*tls.Config, error) {
 		t = d.base.Clone()
 	}
 	if d.caFile != "" {
-		pem, err := os.ReadFile(d.caFile) // #nosec G304 -- the user names the file
+		pem, err := spelled.ReadPEM(d.caFile)
 		if err != nil {
 			return nil, fmt.Errorf("the CA file cannot be read: %w", err)
 		}
 		t.RootCAs = x509.NewCertPool()
 		if !t.RootCAs.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("the CA file %s contains no PEM certificate", d.caFile)
+			return nil, fmt.Errorf("the CA file %s contains no PEM certificate; convert a binary one with: openssl x509 -inform der -in FILE", d.caFile)
 		}
 	}
 	if d.certFile != "" {
-		pair, err := tls.LoadX509KeyPair(d.certFile, d.keyFile)
+		pair, err := spelled.KeyPair(d.certFile, d.keyFile)
 		if err != nil {
 			return nil, fmt.Errorf("the client certificate cannot be used: %w", err)
 		}
@@ -53,8 +54,31 @@ func (d *Dialer) tlsFiles() (*tls.Config, error) {
 	return t, nil
 }
 
-// verifyAs makes t accept a certificate of its roots that is for any of the names. "" stands for every name.
-func verifyAs(t *tls.Config, names ...string) {
+// IsCertificateError reports whether a TLS server has answered, but one side has refused the other.
+func IsCertificateError(err error) bool {
+	_, unverified := errors.AsType[*tls.CertificateVerificationError](err)
+	_, refused := remoteAlert(err)
+	return unverified || refused
+}
+
+// tlsRemedy returns what would make a refused certificate acceptable, or "".
+func (d *Dialer) tlsRemedy(err error) string {
+	if _, ok := errors.AsType[x509.UnknownAuthorityError](err); ok {
+		return d.cfg.Remedies.CAFile
+	}
+
+	mismatch, ok := errors.AsType[x509.HostnameError](err)
+	switch {
+	case !ok:
+		return ""
+	case len(mismatch.Certificate.DNSNames)+len(mismatch.Certificate.IPAddresses) == 0:
+		return "to accept any certificate of its authority, add ?server_name_indication=disable to the AMQP URL"
+	}
+	return d.cfg.Remedies.ServerName
+}
+
+// verifyAs makes t accept a certificate that passes any of the checks.
+func verifyAs(t *tls.Config, checks ...x509.VerifyOptions) {
 	if t.InsecureSkipVerify {
 		return
 	}
@@ -63,15 +87,18 @@ func verifyAs(t *tls.Config, names ...string) {
 		if len(state.PeerCertificates) == 0 {
 			return errors.New("the server has sent no certificate")
 		}
-		options := x509.VerifyOptions{Roots: t.RootCAs, Intermediates: x509.NewCertPool()}
+
+		intermediates := x509.NewCertPool()
 		for _, c := range state.PeerCertificates[1:] {
-			options.Intermediates.AddCert(c)
+			intermediates.AddCert(c)
 		}
-		for _, options.DNSName = range names {
+
+		for _, options := range checks {
+			options.Intermediates = intermediates
 			if _, err = state.PeerCertificates[0].Verify(options); err == nil {
-				break
+				return nil
 			}
 		}
-		return err
+		return &tls.CertificateVerificationError{UnverifiedCertificates: state.PeerCertificates, Err: err}
 	}
 }

@@ -27,7 +27,7 @@ type UnconnectedError struct{ *dial.Failure }
 
 func (e UnconnectedError) Error() string { return e.Msg }
 
-// Find returns the URL of the management API on the broker's host.
+// Find returns the URL of the management API on the broker's host. Its error is a clause that says why there is none.
 func Find(ctx context.Context, cfg dial.Config, namesVHost bool) (string, error) {
 	cfg.Name = "headerglass " + rand.Text()
 	d, err := dial.New(cfg)
@@ -36,33 +36,68 @@ func Find(ctx context.Context, cfg dial.Config, namesVHost bool) (string, error)
 	}
 	greeting, end, failed := greet(ctx, d) // which leaves d at the node that has answered
 	defer end()
-	cluster, _ := greeting["cluster_name"].(string)
+
 	// A URL without a path stands for the virtual host "/", to which many users have no access.
 	elsewhere := failed != nil && failed.Kind == dial.KindVHost && !namesVHost
 	if failed != nil && !elsewhere {
 		return "", UnconnectedError{failed}
 	}
+
 	client := probingClient(d)
 	defer client.CloseIdleConnections()
-	candidates := d.ManagementCandidates()
-	for _, base := range candidates {
-		lavin := greeting["product"] == source.LavinMQ && ShowsLavinMQLogin(ctx, client, base)
-		if !lavin && !AsksForManagementLogin(ctx, client, base) {
-			continue
-		}
-		m, err := New(base, d, client)
-		if err == nil && elsewhere {
-			cluster, err = clusterNameInListedVHost(ctx, cfg, m)
-		}
-		if err != nil {
+	m, lavin, err := firstAnswering(ctx, d, client, greeting["product"] == source.LavinMQ)
+	if err != nil {
+		return "", err
+	}
+
+	cluster, _ := greeting["cluster_name"].(string)
+	if elsewhere {
+		if cluster, err = clusterNameInListedVHost(ctx, cfg, m); err != nil {
 			return "", err
 		}
-		if lavin {
-			return base, ListsConnection(ctx, m, cfg.Name)
-		}
-		return base, SameCluster(ctx, m, cluster)
 	}
-	return "", fmt.Errorf("no management API answers at %s", strings.Join(candidates, " or "))
+
+	if lavin {
+		err = ListsConnection(ctx, m, cfg.Name)
+	} else {
+		err = SameCluster(ctx, m, cluster)
+	}
+	if err != nil {
+		return "", err
+	}
+	return m.base.String(), nil
+}
+
+// firstAnswering returns the first candidate that answers as a management API does. It sends no login.
+func firstAnswering(ctx context.Context, d *dial.Dialer, client *http.Client, mayBeLavin bool) (m *Client, lavin bool, err error) {
+	var obstacle error // of the first port that has answered at all
+	candidates := d.ManagementCandidates()
+
+	for _, base := range candidates {
+		if m, err = New(base, d, client); err != nil {
+			return nil, false, err
+		}
+		if mayBeLavin && ShowsLavinMQLogin(ctx, client, base) {
+			return m, true, nil
+		}
+
+		result := getWithoutLogin(ctx, client, base+"/api/overview")
+		switch {
+		case result.asksForLogin():
+			return m, false, nil
+		case obstacle != nil:
+		case dial.IsCertificateError(result.err):
+			obstacle = m.unreachable(result.err)
+		case result.err == nil:
+			obstacle = fmt.Errorf("a proxy or another server answers at %s in place of the management API (%d %s)",
+				base, result.status, http.StatusText(result.status))
+		}
+	}
+
+	if obstacle != nil {
+		return nil, false, obstacle
+	}
+	return nil, false, fmt.Errorf("no management API answers at %s%s", strings.Join(candidates, " or "), d.ProxyHint(candidates[0]))
 }
 
 func probingClient(d *dial.Dialer) *http.Client {
@@ -101,7 +136,7 @@ func clusterNameInListedVHost(ctx context.Context, cfg dial.Config, m *Client) (
 	const tries = 20 // a monitoring user is shown every virtual host
 	var vhosts []struct{ Name string }
 	if err := m.Get(ctx, url.Values{"columns": {"name"}}, &vhosts, "its virtual hosts", "vhosts"); err != nil {
-		return "", errors.New(m.Dialer.Mask(err.Error()))
+		return "", err
 	}
 	for _, vhost := range vhosts[:min(len(vhosts), tries)] {
 		cfg.VHost = vhost.Name
@@ -119,37 +154,49 @@ func clusterNameInListedVHost(ctx context.Context, cfg dial.Config, m *Client) (
 	return "", errors.New("the user has access to no virtual host")
 }
 
+// AsksForManagementLogin reports whether RabbitMQ's API answers at base.
 func AsksForManagementLogin(ctx context.Context, client *http.Client, base string) bool {
-	status, header, _ := getWithoutLogin(ctx, client, base+"/api/overview")
-	return status == http.StatusUnauthorized && strings.Contains(header.Get("WWW-Authenticate"), "RabbitMQ")
+	return getWithoutLogin(ctx, client, base+"/api/overview").asksForLogin()
 }
 
 // ShowsLavinMQLogin goes by the login page, since LavinMQ's API refuses without naming itself.
 func ShowsLavinMQLogin(ctx context.Context, client *http.Client, base string) bool {
-	status, _, page := getWithoutLogin(ctx, client, base+"/login")
-	return status == http.StatusOK && bytes.Contains(page, []byte("LavinMQ</title>"))
+	page := getWithoutLogin(ctx, client, base+"/login")
+	return page.status == http.StatusOK && bytes.Contains(page.start, []byte("LavinMQ</title>"))
 }
 
-// getWithoutLogin returns status 0 if the request gets no response.
-func getWithoutLogin(ctx context.Context, client *http.Client, address string) (status int, header http.Header, start []byte) {
+// probeResult is the response to a request without a login, or why there is none.
+type probeResult struct {
+	status    int
+	challenge string // the WWW-Authenticate header
+	start     []byte // of the body
+	err       error
+}
+
+func (p probeResult) asksForLogin() bool {
+	return p.status == http.StatusUnauthorized && strings.Contains(p.challenge, "RabbitMQ")
+}
+
+func getWithoutLogin(ctx context.Context, client *http.Client, address string) probeResult {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
-		return 0, nil, nil
+		return probeResult{err: err}
 	}
 	resp, err := client.Do(req)
 	if err != nil {
-		return 0, nil, nil
+		return probeResult{err: err}
 	}
 	defer func() { _ = resp.Body.Close() }()
-	start, _ = io.ReadAll(io.LimitReader(resp.Body, 4<<10))
-	return resp.StatusCode, resp.Header, start
+
+	start, _ := io.ReadAll(io.LimitReader(resp.Body, 4<<10))
+	return probeResult{status: resp.StatusCode, challenge: resp.Header.Get("WWW-Authenticate"), start: start}
 }
 
-// ListsConnection is sameCluster for LavinMQ, which has no cluster name but lists a connection as soon as it is open.
+// ListsConnection is SameCluster for LavinMQ, which has no cluster name but lists a connection as soon as it is open.
 func ListsConnection(ctx context.Context, m *Client, name string) error {
 	var listed json.RawMessage
 	if err := m.Get(ctx, url.Values{"columns": {"client_properties"}}, &listed, "its connections", "connections"); err != nil {
-		return errors.New(m.Dialer.Mask(err.Error()))
+		return err
 	}
 	if !bytes.Contains(listed, []byte(name)) {
 		return fmt.Errorf("the management API at %s belongs to another broker: it does not list our connection", m.base.Host)
@@ -164,7 +211,7 @@ func SameCluster(ctx context.Context, m *Client, cluster string) error {
 		Name string `json:"name"`
 	}
 	if err := m.Get(ctx, nil, &listed, "its cluster's name", "cluster-name"); err != nil {
-		return errors.New(m.Dialer.Mask(err.Error()))
+		return err
 	}
 	if listed.Name != cluster {
 		return fmt.Errorf("the management API at %s belongs to the cluster %q, not to %q", m.base.Host, listed.Name, cluster)

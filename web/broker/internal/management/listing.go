@@ -95,7 +95,7 @@ func (m *Client) completeListing(ctx context.Context, vhost string, l *Listing) 
 	asking.Wait()
 
 	if err := cmp.Or(exchanges, bindings, queues); err != nil {
-		return errors.New(m.Dialer.Mask(err.Error()))
+		return err
 	}
 	if l.Policies == nil {
 		return errors.New("the management API does not list the policies")

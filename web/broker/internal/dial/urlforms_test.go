@@ -1,0 +1,37 @@
+package dial
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestURLsAsPeopleSaveThem(t *testing.T) {
+	for _, text := range []string{
+		" amqp://u:p@h/ ", "amqp://u:p@h\r\n", `"amqp://u:p@h/"`, "\ufeff' amqp://u:p@h'\n", "“amqp://u:p@h”\u00a0",
+		"pyamqp://u:p@h//", "librabbitmq://u:p@h:5672//", "AMQP://u:p@h//",
+	} {
+		const want = "amqp://u@h:5672/%2F"
+		if d := newTestDialer(t, Config{URL: text}); d.String() != want || d.password != "p" {
+			t.Errorf("%q: got %s with the password %q, want %s", text, d, d.password, want)
+		}
+	}
+}
+
+func TestOtherNotationsGetTheURLThatWasMeant(t *testing.T) {
+	for _, tc := range [][2]string{
+		{"rabbitmq://al:zq@h/shop/orders?durable=true", "amqp://al:PASSWORD@h/shop"},
+		{"rabbitmqs://h:1", "amqps://USER:PASSWORD@h:1/%2F"},
+		{"rabbitmq://al:1/zq@zq#@h/%2F", "amqp://al:PASSWORD@h/%2F"},
+		{"rabbitmq://h/v?password=zq@zq", "amqp://USER:PASSWORD@HOST/%2F"},
+		{"rabbitmq://al:zq", "amqp://USER:PASSWORD@HOST/%2F"},
+		{"host=a,b:2;port=1;virtualHost=shop;username=al;password=zq", "amqp://al:PASSWORD@a:1,b:2/shop"},
+		{`Host = h; User Name=al; Password="zq;host=zq"; UseTls=True;`, "amqps://al:PASSWORD@h/%2F"},
+		{"host=h,password=zq,zq", "amqp://USER:PASSWORD@HOST/%2F"},
+		{"host=h:5671;username=al password=zq", "amqps://USER:PASSWORD@h:5671/%2F"},
+	} {
+		_, err := New(Config{URL: tc[0]})
+		if err == nil || !strings.HasSuffix(err.Error(), "Try: "+tc[1]) || strings.Contains(err.Error(), "zq") {
+			t.Errorf("%s: got %v, want %s", tc[0], err, tc[1])
+		}
+	}
+}
