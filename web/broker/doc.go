@@ -5,6 +5,27 @@
 // sink writes their bytes into the archive, so no header table is decoded and none can break the
 // connection. The library does the rest of the protocol.
 //
+// # Files by job
+//
+//   - Configuration and errors: config, remedies, errors, errno_*, deprecated.
+//   - A source's life: consumer, session, backoff, timeouts, stuck, stopped, habits.
+//   - Connections: dialer, tokens, transport, gather. Shared at the same time: hosts, pool. Passed from one queue to
+//     the next: shared, link. Saving round trips: overlap, pipeline.
+//   - The management API (internal/management): management, discover.
+//   - The preflight check (internal/preflight): preflight, prepare, queue, probe, declare, expiry.
+//   - Following a queue (internal/reading): follower, followsession, followpass, followstatus, arrivals, statistics.
+//   - The private queue (internal/copyplan): copy, copybind, copywatch, copyreport, trace, baseline.
+//   - Reading a queue: pass (once), peek and holdalone (holding), subscribe, peekstep, fullsteps, stepper, scan,
+//     scanlimits, recount. Draining it: settle, flow, aside.
+//   - Counting a queue: observe, observation, depth, unackedcount, elsewhere, changewatch.
+//   - Streams: stream*, offset, partitions.
+//   - Storing: sink, memory, recorder, deferredstore, writer. Once only: fingerprint, dedup, delivered, seen,
+//     recent, redacted, sharedstore. Marking what has left: left, removed.
+//   - Status: status, readstatus, counters, firstarrival.
+//   - Listing queues (internal/deadletters): queues, overview, deadletters, deadletterrule, nearestqueue.
+//   - Actions: router, target, topology, permissions, ackstatistics, hold, holdread, holdchannels, holdwriter.
+//   - Publishing: publish*.
+//
 // # What each mode does to the queue
 //
 //   - Peek holds up to Window messages unacknowledged and gives them back with one
@@ -16,9 +37,7 @@
 //     synced. If a message cannot be stored, drain gives back this one and all that came after it,
 //     and acknowledges nothing until there is room again.
 //   - Copy declares a server-named, exclusive, auto-delete queue of bounded length and binds it to
-//     an exchange, or as another queue is bound. copyfacts.go asks the management API, copyplan.go
-//     chooses the bindings, copybind.go makes and removes them, copywatch.go checks again, and
-//     copyreport.go reports what the copy cannot see.
+//     an exchange, or as another queue is bound.
 //   - Stream consumes from an offset and acknowledges for credit only.
 //
 // # Following a queue
@@ -33,11 +52,6 @@
 // or unknown. One function without I/O then decides by a table of risks whether to proceed, warn or
 // refuse. Only copy creates anything on the broker. The other declares are passive, or carry an
 // invalid argument so that the broker's refusal reveals what exists.
-//
-// # Round trips
-//
-// link.go and shared.go pass connections from one queue to the next. overlap.go sends independent
-// requests side by side, and pipeline.go several methods on one channel.
 //
 // # Queues that count deliveries
 //

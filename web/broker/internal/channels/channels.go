@@ -30,6 +30,7 @@ func Open(conn *amqp.Connection) (*amqp.Channel, error) {
 	return ch, err
 }
 
+// ReuseOrOpen opens a channel if ch is nil or closed.
 func ReuseOrOpen(conn *amqp.Connection, ch *amqp.Channel) (*amqp.Channel, error) {
 	if ch != nil && !ch.IsClosed() {
 		return ch, nil
@@ -53,6 +54,7 @@ func RetryAtLimit(ctx context.Context, try func() error) error {
 	}
 }
 
+// AtUserLimit reports whether err is the refusal at a user's max-channels.
 func AtUserLimit(err error) bool {
 	reply, ok := errors.AsType[*amqp.Error](err)
 	return ok && reply.Code == amqp.NotAllowed && strings.Contains(reply.Reason, "number of channels opened for user")

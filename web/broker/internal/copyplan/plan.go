@@ -31,6 +31,7 @@ type Binding struct {
 // ID tells the bindings of one queue apart.
 type ID struct{ Exchange, Key, properties string }
 
+// OfExchange binds with the keys that the user has given.
 func OfExchange(exchange string, keys []string, kind string) (plan Plan) {
 	var args amqp.Table
 	if kind == preflight.JMSTopicExchange { // the plugin crashes on a binding without a selector
@@ -84,6 +85,7 @@ func copyArguments(accepted []source.Risk, b management.Binding, kind string) (a
 	return args, ""
 }
 
+// Deny skips a binding that the broker has refused to this user.
 func (b *Binding) Deny() {
 	b.Denied = true
 	b.Skip = fmt.Sprintf("this user has no permission to bind to exchange %q with key %q", b.Exchange, b.Key)

@@ -24,14 +24,17 @@ type Wiring struct {
 	OtherVHost string // its name, unless the URL has it
 }
 
+// HoldsDeadLetters reports whether failures come to rest in a queue.
 func (w Wiring) HoldsDeadLetters(q source.Queue) bool {
 	return w.Roles.Of(q.Name) != routing.WorkQueue && (q.Consumers == 0 || routing.NamedForFailures(q.Name))
 }
 
+// Unattended reports whether messages wait in a queue that nobody consumes.
 func Unattended(q source.Queue) bool {
 	return q.Depth() > 0 && q.Consumers == 0 && q.Type != "stream" && !q.Exclusive
 }
 
+// AddTo adds the virtual host to an overview.
 func (host *VHost) AddTo(all *source.DeadLetters) {
 	others := 0
 	for _, q := range host.Queues {

@@ -31,6 +31,7 @@ type Listing struct {
 // who may bind an amq.gen-… queue usually has the write permission that naming it needs.
 const DiscardExchange = "amq.gen-headerglass-discard"
 
+// Exchange is an exchange as the API lists it.
 type Exchange struct {
 	Name       string `json:"name"`
 	AutoDelete bool   `json:"auto_delete"`
@@ -38,6 +39,7 @@ type Exchange struct {
 	Arguments  Object `json:"arguments"`
 }
 
+// Binding is a binding as the API lists it.
 type Binding struct {
 	Source      string `json:"source"`
 	Destination string `json:"destination"`

@@ -184,6 +184,7 @@ type queueRate struct {
 	Rate float64 `json:"rate"`
 }
 
+// Describe applies the policies, and marks what the API has not told as unknown.
 func (q *Queue) Describe(policies *policy.Set) source.Queue {
 	possible := q.PossiblePolicies(policies)
 	listed := source.Queue{

@@ -206,6 +206,7 @@ func (x Exchange) offerKeys() string {
 	return " Binding keys already in use: " + strings.Join(quoted, ", ") + "."
 }
 
+// StandardExchange reports whether AMQP itself defines the exchange type.
 func StandardExchange(kind string) bool {
 	switch kind {
 	case amqp.ExchangeDirect, amqp.ExchangeFanout, amqp.ExchangeTopic, amqp.ExchangeHeaders:

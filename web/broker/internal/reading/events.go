@@ -9,6 +9,8 @@
 //   - audit.go: whether the broker's statistics account for every message
 //   - sampling.go: when samples are taken
 //   - twins.go: whether a delivery is of a new message
+//   - steps.go: how many messages are asked for at once
+//   - lastread.go: whether a queue that is no longer read has changed
 //   - view.go: the result, for the status
 package reading
 

@@ -39,6 +39,7 @@ type QueueCheck struct {
 	Counters  *QueueCounters // nil: unknown
 }
 
+// Compare takes in a check.
 func (r *LastRead) Compare(found QueueCheck, now time.Time) {
 	r.Empty = found.Empty
 	r.Unattended = found.Counted && found.Consumers == 0
