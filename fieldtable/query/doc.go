@@ -141,4 +141,29 @@
 // deep; a list has at most 1,000 values, a path 32 steps, and a run of a LIKE pattern with _ in it
 // 64 characters. It has at most 16 regular expressions of 256 bytes. LIKE takes one pass over the
 // text. A Page stops at its time budget, a Count with its context, both between two messages.
+//
+// # Files
+//
+//   - Parsing and printing: filter.go, lexer.go, parser.go, expressions.go, functions.go,
+//     aliases.go, literal.go, path.go, quote.go, error.go.
+//   - Conditions: logic.go, truth.go, condition.go, compare.go, between.go, in.go, like.go,
+//     matches.go, isnull.go, exists.go, typeof.go, length.go, instantcheck.go, anywhere.go,
+//     duplicate.go, malformed.go, malformedbody.go, violates.go, calculated.go.
+//   - The values that conditions test: datum.go, operand.go, props.go, failureprops.go,
+//     bodyfield.go, bodylayers.go, expression.go, number.go, fold.go.
+//   - Matching one message: matcher.go, shape.go, layoutplan.go, required.go, live.go.
+//   - Columns: answers.go, columnplan.go, columnreader.go, columnkey.go, columntime.go,
+//     shelvedcolumns.go.
+//   - The indexes and caches of a history: index.go, wordindex.go, wordplan.go, needles.go,
+//     extremes.go, summaries.go, instants.go, matchcache.go.
+//   - Scanning: request.go, parts.go, scan.go, blockscan.go, inspect.go, inspectfields.go,
+//     explain.go.
+//   - Results: page.go, count.go, facet.go, values.go, names.go, histogram.go, timeline.go,
+//     kinds.go, top.go, order.go, rank.go.
+//   - Failures: causes.go, groupkey.go, traits.go, stackparts.go, fingerprint.go.
+//   - Building and analyzing filters: term.go, conjoin.go, anycase.go, portable.go,
+//     redactedreads.go.
+//   - Help with typing a filter: help.go, complete.go, completevalue.go, notes.go, nearmiss.go,
+//     lone.go.
+//   - Earlier names: deprecated.go.
 package query

@@ -60,6 +60,8 @@ type Status struct {
 	// Notes are plain sentences about what reading does to this queue, beyond what it does to any,
 	// and about what was left out or lost although reading goes on; without secrets.
 	Notes []string
+	// NoteKinds has the kind of each note that AddNote has added.
+	NoteKinds map[string]NoteKind
 	// Preflight is the result of the check before the last subscription.
 	Preflight Preflight
 	// Released is set while Peek, in State Paused, waits for a request to read the queue again.

@@ -23,6 +23,9 @@ import (
 	"github.com/headerglass/headerglass/views/opened"
 )
 
+// headerTableRow is the key of the row that compares the encoded headers.
+const headerTableRow = "header table"
+
 const (
 	// Max is how many messages can be compared at once.
 	Max        = 8
@@ -166,7 +169,7 @@ func Build(ms []facts.Message, d *fieldtable.Dialect, links address.Links) Compa
 		}
 		diff.Messages = append(diff.Messages, dm)
 		text := func(kind, key string, s []byte, empty string) {
-			if partial && key != "header table" {
+			if partial && key != headerTableRow {
 				return // not known of every message
 			}
 			cell := Cell{Parts: kit.Parts(kit.Clip(s, diffClip))}
@@ -208,10 +211,10 @@ func Build(ms []facts.Message, d *fieldtable.Dialect, links address.Links) Compa
 					),
 				)
 			}
-			text("delivery", "header table", sum(m.Headers, uint64(len(m.Headers))), "")
+			text("delivery", headerTableRow, sum(m.Headers, uint64(len(m.Headers))), "")
 		} else {
 			orders = append(orders, nil)
-			text("delivery", "header table", []byte("not set"), "")
+			text("delivery", headerTableRow, []byte("not set"), "")
 		}
 		for _, p := range m.Properties {
 			if p.Form() == wire.FormTable {
@@ -270,7 +273,7 @@ func (r *Row) rank() int {
 	switch {
 	case r.Types:
 		return 0
-	case name == "header table" || r.Kind == "body":
+	case name == headerTableRow || r.Kind == "body":
 		return 3
 	case name == "timestamp" || strings.HasSuffix(lower, "id") || strings.Contains(lower, "trace") ||
 		slices.ContainsFunc(r.Cells, func(c Cell) bool { return c.Class == "T" }):

@@ -3,7 +3,6 @@ package shell
 import (
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -94,15 +93,10 @@ func withoutRepeats(s source.Status) []string {
 		return s.Notes
 	}
 
-	shown := nonEmpty(
-		copyRisk(s),
-		onlyIf(s.Bypass() != nil || missedEarlier(s) > 0, "The copy has missed"),
-		onlyIf(!s.Scan.Asking, "Another client holds"),
-	)
-	if b := s.Bypass(); b != nil {
-		shown = append(shown, b.Reason)
+	shown := map[source.NoteKind]bool{
+		source.NoteBypass:        s.Bypass() != nil,
+		source.NoteMissed:        s.Bypass() != nil || missedEarlier(s) > 0,
+		source.NoteHeldElsewhere: !s.Scan.Asking,
 	}
-	return slices.DeleteFunc(slices.Clone(s.Notes), func(note string) bool {
-		return slices.ContainsFunc(shown, func(words string) bool { return strings.Contains(note, words) })
-	})
+	return slices.DeleteFunc(slices.Clone(s.Notes), func(note string) bool { return shown[s.NoteKinds[note]] })
 }

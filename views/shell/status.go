@@ -303,17 +303,22 @@ func keptTitle(s source.Status) string {
 	return t
 }
 
+// statusNote is a sentence, and the section of the manual that explains it.
+type statusNote struct{ text, topic string }
+
 // notes are what the status has to say beside an error.
-func notes(s source.Status) []string {
-	s.Notes = withoutRepeats(s)
+func notes(s source.Status) (list []statusNote) {
+	for _, note := range withoutRepeats(s) {
+		list = append(list, statusNote{note, noteTopic(s, note)})
+	}
 	if s.History == nil || len(s.History.Damage) == 0 {
-		return s.Notes
+		return list
 	}
 	first := "The history is damaged: " + s.History.Damage[0]
 	if more := len(s.History.Damage) - 1; more > 0 {
 		first += "; and " + kit.Plural(uint64(more), "more error") + ", " + kit.Plural(s.History.Lost, "message") + " lost in total"
 	}
-	return append([]string{first + ". The remaining messages are shown."}, s.Notes...)
+	return append([]statusNote{{first + ". The remaining messages are shown.", damageTopic}}, list...)
 }
 
 // TroubleWords say since when something is wrong and what comes next.

@@ -8,6 +8,7 @@ import (
 )
 
 const (
+	damageTopic    = "history-files#damage"
 	preflightTopic = "reading-queues#the-preflight-check"
 	inUseTopic     = "reading-queues#a-queue-that-is-in-use"
 )
@@ -33,14 +34,14 @@ func errorTopic(s source.Status) string {
 
 // noteTopic returns the section of the manual that explains one of a source's notes.
 func noteTopic(s source.Status, note string) string {
-	switch {
+	switch kind := s.NoteKinds[note]; {
 	case slices.Contains(s.Preflight.Warnings(), note):
 		return preflightTopic
-	case s.History != nil && strings.Contains(note, "history"):
-		return "history-files#damage"
-	case s.Lake != nil && strings.Contains(note, "lake"):
+	case kind == source.NoteHistory:
+		return damageTopic
+	case kind == source.NoteLake:
 		return "parquet"
-	case strings.HasPrefix(note, "The scan") || strings.Contains(note, "snapshot"):
+	case kind == source.NoteScan:
 		return "reading-queues#the-whole-queue"
 	case s.Released:
 		return "reading-queues#quorum-queues"

@@ -7,6 +7,7 @@ import (
 	"iter"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/capability"
 )
 
 // holding is one reading of a queue, whose messages stay unacked until release. Broker.Hold is a callback, and runs
@@ -64,7 +65,7 @@ func (q *queueRun) hold(ctx context.Context, r reader) error {
 
 // warnings returns what the plan says about holding and requeueing.
 func (h *holding) warnings() (lines []string) {
-	if held, ok := h.held.(interface{ Warnings() []string }); ok {
+	if held, ok := h.held.(capability.Warner); ok {
 		lines = held.Warnings()
 	}
 	return append(lines, h.lastDeliveries.warnings()...)

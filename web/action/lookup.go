@@ -2,8 +2,8 @@ package action
 
 import (
 	"context"
-	"io"
 
+	"github.com/headerglass/headerglass/web/internal/capability"
 	"github.com/headerglass/headerglass/web/internal/headeredit"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
@@ -33,7 +33,7 @@ func (l *lookup) closeBroker() {
 }
 
 func (c *common) shareConnections(b Broker) {
-	if sharing, ok := b.(interface{ ShareConnections(map[any]io.Closer) }); ok {
+	if sharing, ok := b.(capability.ConnectionSharer); ok {
 		sharing.ShareConnections(c.connections)
 	}
 }
@@ -66,9 +66,7 @@ func (l *lookup) depth(ctx context.Context, queue string) (d Depth) {
 
 // depthDuring does work, and counts the queue in the same round trip where the broker can.
 func (l *lookup) depthDuring(ctx context.Context, queue string, work func()) Depth {
-	if b, ok := l.broker.(interface {
-		DepthDuring(context.Context, string, func()) (Depth, error)
-	}); ok {
+	if b, ok := l.broker.(capability.DepthCounter[Depth]); ok {
 		d, _ := b.DepthDuring(ctx, queue, work)
 		return d
 	}
@@ -78,13 +76,13 @@ func (l *lookup) depthDuring(ctx context.Context, queue string, work func()) Dep
 }
 
 func (l *lookup) prepareToHold(ctx context.Context, queue string) {
-	if b, ok := l.broker.(interface{ PrepareToHold(context.Context, string) }); ok {
+	if b, ok := l.broker.(capability.HoldPreparer); ok {
 		b.PrepareToHold(ctx, queue)
 	}
 }
 
 func (l *lookup) prepareToSend(ctx context.Context) {
-	if b, ok := l.broker.(interface{ PrepareToSend(context.Context) }); ok {
+	if b, ok := l.broker.(capability.SendPreparer); ok {
 		b.PrepareToSend(ctx)
 	}
 }
@@ -127,9 +125,7 @@ func (l *lookup) deadLettering(ctx context.Context, queue string) DeadLettering 
 
 // model returns one that knows nothing if the broker has no management API.
 func (l *lookup) model(ctx context.Context) *routing.Model {
-	if b, ok := l.broker.(interface {
-		Routing(context.Context) *routing.Model
-	}); ok {
+	if b, ok := l.broker.(capability.RoutingProvider); ok {
 		return b.Routing(ctx)
 	}
 	return routing.New(routing.Facts{})

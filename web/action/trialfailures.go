@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/web/internal/capability"
 )
 
 // arrivalReads is how often within its wait a trial reads the arrivals of a held queue. Each costs a subscription.
@@ -112,9 +113,7 @@ func (w *failureWatch) poll(ctx context.Context, last bool) error {
 
 func (w *failureWatch) readArrivals(ctx context.Context, h *holding, last bool) error {
 	t := w.trial
-	held, ok := h.held.(interface {
-		ReadArrivals(context.Context, Writer) (all bool, err error)
-	})
+	held, ok := h.held.(capability.ArrivalReader[Writer])
 	if !ok {
 		t.blind = "this broker cannot show what comes back"
 		return nil

@@ -10,6 +10,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/web/internal/ackproof"
+	"github.com/headerglass/headerglass/web/internal/capability"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
@@ -69,9 +70,7 @@ func (w *targetWatch) readBaseline(ctx context.Context) {
 }
 
 func (w *targetWatch) statistics(ctx context.Context) (_ ackproof.Statistics, available bool) {
-	api, ok := w.observer.broker.(interface {
-		AckStatistics(context.Context, string) (ackproof.Statistics, bool)
-	})
+	api, ok := w.observer.broker.(capability.AckCounter)
 	if !ok {
 		return ackproof.Statistics{}, false
 	}

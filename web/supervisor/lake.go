@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"slices"
 	"sync"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -27,7 +26,10 @@ func (s *Supervisor) openLake(m *member) (err error) {
 	m.closers = append(m.closers, func() { _ = m.lake.Close() }) // only a lock is left to release
 	m.Status = func() source.Status {
 		s, stats := status(), m.lake.Stats()
-		s.Lake, s.Notes = &stats, append(slices.Clip(s.Notes), lake.Notes(stats)...)
+		s.Lake = &stats
+		for _, note := range lake.Notes(stats) {
+			s.AddNote(source.NoteLake, note)
+		}
 		return s
 	}
 	return nil
