@@ -45,7 +45,7 @@ func TestBrokerBesideATunnelGetsOnlyGuest(t *testing.T) {
 
 func TestTunnelUnderTheBrokersNameIsLoopback(t *testing.T) {
 	tunnel := startMock(t).Listener.Addr().String()
-	d := newTestDialer(t, Config{URL: "amqp://u:p@mq.example:5673"})
+	d := newTestDialer(t, Config{URL: "amqp://u:p@mq.example:5673"}) // #nosec G101 -- made up
 	d.Reach = func(ctx context.Context, network, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, network, tunnel)
 	}

@@ -97,7 +97,7 @@ func (m *Client) completeListing(ctx context.Context, vhost string, l *Listing) 
 	asking.Wait()
 
 	if err := cmp.Or(exchanges, bindings, queues); err != nil {
-		return err
+		return errors.New(err.Error()) // a 404 for a list does not say that a queue is deleted
 	}
 	if l.Policies == nil {
 		return errors.New("the management API does not list the policies")
