@@ -50,7 +50,8 @@ func (f *follower) status() source.Status {
 	if f.arrivals != nil && v.Shared {
 		f.describeTraffic(&s, private, v)
 	}
-	s.Notes = slices.Concat(f.notes(&s, v, askable), s.Notes, missedNotes(&s))
+	s.Notes = slices.Concat(f.notes(&s, v, askable), s.Notes)
+	addUnseenNotes(&s)
 	return s
 }
 
@@ -63,7 +64,7 @@ func (f *follower) withArrivals(queue, private source.Status, v reading.View, as
 	case f.active && v.Shared && private.Copying != nil && queue.Error == "":
 		s.Queue = private.Queue
 		s.Preflight = private.Preflight
-		s.Notes = private.Notes
+		s.Notes, s.NoteKinds = private.Notes, private.NoteKinds
 		s.Copying = private.Copying
 	case f.active && private.Copying != nil: // a pass finds whatever the copy has missed
 		s.Copying = &source.Copying{Queue: queue.Name, Bindings: private.Copying.Bindings, Tracing: private.Copying.Tracing}
@@ -174,9 +175,6 @@ func (f *follower) describeTraffic(s *source.Status, private source.Status, v re
 // notes have no counts, so that each is logged once.
 func (f *follower) notes(s *source.Status, v reading.View, askable bool) (notes []string) {
 	remedies := f.c.cfg.Remedies
-	if b := s.Following.Bypass; b != nil {
-		notes = append(notes, bypassNote(b))
-	}
 	if s.Sampling != nil && f.refusal == nil {
 		notes = append(notes, "This is a sample. Sampled messages are requeued within 250 ms, are marked redelivered, and may be reordered.")
 	}
@@ -208,15 +206,17 @@ func bypassNote(b *source.Bypass) string {
 		strings.Join(b.TraceOn, "; "), traceExchange))
 }
 
-func missedNotes(s *source.Status) (notes []string) {
+func addUnseenNotes(s *source.Status) {
+	if b := s.Following.Bypass; b != nil {
+		s.AddNote(source.NoteBypass, bypassNote(b))
+	}
 	if s.Copying != nil && s.Copying.Missed > 0 {
-		notes = append(notes, fmt.Sprintf("The copy has missed at least %s published to queue %q, usually through the "+
+		s.AddNote(source.NoteMissed, fmt.Sprintf("The copy has missed at least %s published to queue %q, usually through the "+
 			"default exchange, which cannot be copied.", plural.Of(s.Copying.Missed, "message"), s.Name))
 	}
 	if s.HeldElsewhere > 0 {
-		notes = append(notes, heldElsewhereNote(s.HeldElsewhere))
+		s.AddNote(source.NoteHeldElsewhere, heldElsewhereNote(s.HeldElsewhere))
 	}
-	return notes
 }
 
 // logNotes logs each note when it appears, whatever its numbers are later.

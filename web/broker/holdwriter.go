@@ -7,6 +7,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/internal/capability"
 )
 
 // heldWriter passes the deliveries of a holding on to the action. It numbers them across channels, since each
@@ -91,14 +92,14 @@ func (w *heldWriter) held() int {
 
 // announce tells the action which broker and queue the deliveries will come from, if it wants to know.
 func (w *heldWriter) announce(st source.Status) {
-	if interested, ok := w.to.(interface{ Reading(source.Status) }); ok {
+	if interested, ok := w.to.(capability.StartObserver); ok {
 		interested.Reading(st)
 	}
 }
 
 // readingEnded lets the action save what a requeue would lose.
 func (w *heldWriter) readingEnded() error {
-	if interested, ok := w.to.(interface{ ReadingEnded() error }); ok {
+	if interested, ok := w.to.(capability.LastDeliverySaver); ok {
 		return interested.ReadingEnded()
 	}
 	return nil
@@ -107,7 +108,7 @@ func (w *heldWriter) readingEnded() error {
 // staying returns how many of the held messages will not be acknowledged in queue order: all, unless the
 // action can tell.
 func (w *heldWriter) staying() int {
-	if selective, ok := w.to.(interface{ Staying() int }); ok {
+	if selective, ok := w.to.(capability.StayCounter); ok {
 		return selective.Staying()
 	}
 	return w.held()
@@ -115,13 +116,13 @@ func (w *heldWriter) staying() int {
 
 // besideAnother reports whether the action holds another queue too.
 func (w *heldWriter) besideAnother() bool {
-	several, ok := w.to.(interface{ BesideAnother() bool })
+	several, ok := w.to.(capability.ChannelSharer)
 	return ok && several.BesideAnother()
 }
 
 // onlyPlans reports whether the action expects to acknowledge nothing of this reading.
 func (w *heldWriter) onlyPlans() bool {
-	planning, ok := w.to.(interface{ OnlyPlans() bool })
+	planning, ok := w.to.(capability.Planner)
 	return ok && planning.OnlyPlans()
 }
 

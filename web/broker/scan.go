@@ -182,7 +182,7 @@ func (sc *scanner) describe(s *source.Status) {
 		return
 	}
 	if sc.halt != "" {
-		s.Notes = append(s.Notes[:len(s.Notes):len(s.Notes)], sc.halt)
+		s.AddNote(source.NoteScan, sc.halt)
 		return
 	}
 	running := s.Held > 0 && (sc.asked || (sc.unasked && !sc.stopped))

@@ -457,7 +457,7 @@ func (t *tracker) snapshot() source.Status {
 		s.Notes = append(s.Notes, t.elsewhereNote)
 	}
 	if s.HeldElsewhere > 0 && !t.follows {
-		s.Notes = append(s.Notes, heldElsewhereNote(s.HeldElsewhere))
+		s.AddNote(source.NoteHeldElsewhere, heldElsewhereNote(s.HeldElsewhere))
 	}
 	if t.waits {
 		s.Notes = append(s.Notes, standbyNote)
@@ -502,7 +502,7 @@ func (t *tracker) snapshot() source.Status {
 	}
 	s.Held = held
 	if note := c.asideNote(sink); note != "" {
-		s.Notes = append(slices.Clip(s.Notes), note)
+		s.AddNote(source.NoteHistory, note)
 	}
 	if s.Mode == source.Peek {
 		s.Window = uint64(c.flow.window())
