@@ -262,6 +262,9 @@ func (c *Consumer) Suspend(on bool) {
 		return
 	}
 
+	if !on { // before the next pass can pause it
+		f.pauseTrace(false)
+	}
 	f.step(reading.Suspended(on))
 	notify(f.wake)
 	f.mu.Lock()
@@ -270,7 +273,9 @@ func (c *Consumer) Suspend(on bool) {
 	if on && requeued != nil {
 		<-requeued
 	}
-	f.pauseTrace(on && !f.view().Shared)
+	if on && !f.view().Shared {
+		f.pauseTrace(true)
+	}
 }
 
 // accept adds risks to those that the user has accepted.

@@ -14,7 +14,7 @@ const competingWait = 250 * time.Millisecond
 // keepsFullSteps reports whether steps should stay subscribed.
 func (s *session) keepsFullSteps() bool {
 	q := s.facts.Queue
-	if s.plan != nil && s.plan.Brief && !s.consumersCompete() { // it has no time to find that out
+	if s.brief() && !s.consumersCompete() { // it has no time to find that out
 		return false
 	}
 	return q.Type == "quorum" && !q.FreeRequeue && !q.SingleActive

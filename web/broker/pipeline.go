@@ -67,14 +67,18 @@ func (s *session) pipelines() bool {
 
 // cancelsWithClose reports whether the reply to channel.close stands for that to the last basic.cancel.
 func (s *session) cancelsWithClose() bool {
-	return s.pipelines() && s.leaving.Load() && s.releasing
+	return (s.pipelines() || s.brief()) && s.leaving.Load() && s.releasing
 }
+
+// brief reports whether a worker waits for the messages. Nothing may then wait for a reply that is behind deliveries.
+func (s *session) brief() bool { return s.plan != nil && s.plan.Brief }
 
 // startConsumer returns when the broker has accepted a subscription. Where methods are pipelined, the subscription
 // before it has ended in the same round trip. The caller holds subscribing.
 func (s *session) startConsumer(tag string, prefetch int, args amqp.Table) error {
+	hurried := s.brief() && s.tags > 1 // the first subscription has shown that this one will work
 	consume := func() error {
-		deliveries, err := s.ch.Consume(s.queue, tag, false, false, false, s.pipelines(), args)
+		deliveries, err := s.ch.Consume(s.queue, tag, false, false, false, s.pipelines() || hurried, args)
 		if err == nil {
 			go discard(deliveries)
 		}
@@ -93,6 +97,9 @@ func (s *session) startConsumer(tag string, prefetch int, args amqp.Table) error
 		if err == nil && s.reading != "" {
 			err = s.ch.Cancel(s.reading, true)
 			s.reading = ""
+		}
+		if hurried {
+			return err
 		}
 		// This is answered after those two, so the observer counts neither too early, and a refusal shows here.
 		return cmp.Or(err, s.ch.Qos(prefetch, 0, false))

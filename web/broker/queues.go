@@ -80,6 +80,9 @@ func (l *Lister) Match(ctx context.Context, pattern string) (source.Queues, erro
 }
 
 func (l *Lister) list(ctx context.Context, query url.Values) (source.Queues, error) {
+	if err := l.Management(ctx); err != nil {
+		return source.Queues{}, fmt.Errorf("the queues cannot be listed without the management API: %w", err)
+	}
 	query.Set("page", "1")
 	query.Set("page_size", strconv.Itoa(MostQueues))
 	query.Set("sort", "name")

@@ -426,6 +426,12 @@ func (s *session) requeue() error {
 	if q := s.facts.Queue; q.Type == "quorum" && !q.FreeRequeue || s.c.cfg.Mode == source.Stream {
 		return s.ch.Close()
 	}
+	if s.facts.Queue.FreeRequeue && s.cancelsWithClose() {
+		// A second nack covers the deliveries that were between the queue and the channel during the first.
+		if err := errors.Join(s.ch.Nack(0, true, true), s.ch.Qos(1, 0, false)); err != nil {
+			return err
+		}
+	}
 	return s.ch.Nack(0, true, true)
 }
 

@@ -91,7 +91,7 @@ func (p *stepper) next(ctx context.Context, held, remaining, stepsLeft int) (n i
 	}
 
 	p.measure(held)
-	if plan := p.s.plan; plan != nil && plan.Brief { // it ends at one step's bytes, and has no time to ask the API
+	if p.s.brief() { // it ends at one step's bytes, and has no time to ask the API
 		return reading.NextStep(held, p.size), ""
 	}
 

@@ -117,6 +117,8 @@ func (p *Pass) Step(now time.Time, progress Progress) Next {
 		return Next{End: source.PassWindow}
 	case left <= sampleHold: // the answer to a count could delay the requeue
 		return Next{Wait: left}
+	case p.plan.Brief && !p.firstAt.IsZero() && now.Sub(p.progressAt) < passCountEvery: // so could deliveries before it
+		return Next{Wait: min(left, passCountEvery)}
 	}
 
 	wait := passCountEvery - now.Sub(p.countedAt)
