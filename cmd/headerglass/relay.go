@@ -9,8 +9,8 @@ import (
 	"log/slog"
 	"net"
 	"net/url"
-	"os"
 
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/relay"
 	"github.com/headerglass/headerglass/web/supervisor"
@@ -71,7 +71,7 @@ func (c *relayCmd) broker() (address string, useTLS bool, host string, err error
 	wrong := func(why string) (string, bool, string, error) {
 		return "", false, "", usageError{"--amqp: " + why + "; use a URL such as amqp://broker:5672"}
 	}
-	u, err := url.Parse(c.Amqp)
+	u, err := url.Parse(spelled.URL(c.Amqp))
 	if err != nil {
 		return wrong("not a valid URL") // the error quotes it, and it may hold a password
 	}
@@ -97,7 +97,7 @@ func (c *relayCmd) toBroker(host string) (*tls.Config, error) {
 		cfg.ServerName = c.ServerName
 	}
 	if c.CaFile != "" {
-		raw, err := os.ReadFile(c.CaFile)
+		raw, err := spelled.ReadPEM(c.CaFile)
 		if err != nil {
 			return nil, usageError{err.Error()}
 		}
@@ -110,7 +110,7 @@ func (c *relayCmd) toBroker(host string) (*tls.Config, error) {
 		return nil, usageError{"--cert-file and --key-file must be given together"}
 	}
 	if c.CertFile != "" {
-		pair, err := tls.LoadX509KeyPair(c.CertFile, c.KeyFile)
+		pair, err := spelled.KeyPair(c.CertFile, c.KeyFile)
 		if err != nil {
 			return nil, usageError{"--cert-file and --key-file: " + err.Error()}
 		}

@@ -4,6 +4,8 @@ import (
 	"crypto/tls"
 	"log/slog"
 	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 )
 
 // TLSConfig serves TLS 1.2 and later with a certificate (a chain in PEM, the
@@ -12,7 +14,7 @@ import (
 // one, and the log says why. The logger and the clock may be nil.
 func TLSConfig(certFile, keyFile string, logger *slog.Logger, now func() time.Time) (*tls.Config, error) {
 	read := func() (*tls.Certificate, error) {
-		c, err := tls.LoadX509KeyPair(certFile, keyFile)
+		c, err := spelled.KeyPair(certFile, keyFile)
 		return &c, err
 	}
 	if logger == nil {

@@ -227,7 +227,8 @@ func (s *Server) get(ctx context.Context, route string, more url.Values) (*http.
 	if s.Token != "" {
 		req.Header.Set("Authorization", "Bearer "+s.Token)
 	}
-	resp, err := http.DefaultClient.Do(req) // #nosec G704 -- the user named this server
+	client := http.Client{CheckRedirect: refuseDowngrade}
+	resp, err := client.Do(req) // #nosec G704 -- the user named this server
 	if failed, ok := errors.AsType[*url.Error](err); ok {
 		return nil, fmt.Errorf("cannot reach the explorer at %s: %w", s.URL.Redacted(), failed.Err)
 	} else if err != nil || resp.StatusCode == http.StatusOK {
@@ -243,4 +244,17 @@ func (s *Server) get(ctx context.Context, route string, more url.Values) (*http.
 		return nil, s.notAnExplorer()
 	}
 	return nil, fmt.Errorf("the explorer at %s answered %d: %s", s.URL.Redacted(), resp.StatusCode, refusal.Error.Message)
+}
+
+// refuseDowngrade is needed because net/http repeats the Authorization header for any scheme of the same host.
+func refuseDowngrade(next *http.Request, via []*http.Request) error {
+	const maxRedirects = 10
+
+	switch {
+	case via[0].URL.Scheme == "https" && next.URL.Scheme != "https":
+		return errors.New("it redirects from https to http, which would send the login in plain text")
+	case len(via) >= maxRedirects:
+		return errors.New("it redirects too often")
+	}
+	return nil
 }
