@@ -125,7 +125,7 @@ func (s *Server) statusTable() []struct {
 		{errNoQueues, http.StatusNotFound,
 			remedied("The queue list needs the broker's management API", s.cfg.Remedies.Queues)},
 		{api.ErrNoRouting, http.StatusNotFound,
-			remedied("The route of a message needs the broker's management API", s.cfg.Remedies.Queues)},
+			remedied(routeNeedsManagement, s.cfg.Remedies.Queues)},
 		{errNoPick, http.StatusForbidden, remedied("Opening sources from the page is disabled", s.cfg.Remedies.Pick)},
 		{errNoActions, http.StatusForbidden, remedied("Actions are disabled on this page", s.cfg.Remedies.Actions)},
 		{gate.ErrRole, http.StatusForbidden, "This login may not take actions."},
@@ -253,7 +253,7 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, err error) {
 	if errors.Is(err, context.Canceled) && r.Context().Err() != nil {
 		return // nobody is left to read an answer
 	}
-	f := s.failureOf(err)
+	f := s.failureOf(s.withManagementReason(r.Context(), err))
 	if errors.Is(err, sources.ErrNoSource) && chi.URLParam(r, "source") == "" && chi.URLParam(r, "seq") != "" {
 		f.Msg = s.needsSource(r)
 	}

@@ -32,6 +32,12 @@ type sharedListing struct {
 
 // listQueues adds the queues to p. With an error, it adds what is known.
 func (s *Server) listQueues(r *http.Request, lister QueueLister, p *queues.Page) (err error) {
+	if why := s.whyNoManagement(r.Context()); why != nil {
+		p.Unlisted = true
+		p.WhyUnlisted = sentence(why)
+		p.ListRemedy = s.cfg.Remedies.Queues
+		return nil
+	}
 	if s.cfg.Overview == nil {
 		p.Taken = s.cfg.Now()
 		p.Queues, err = lister.List(r.Context(), p.Find)

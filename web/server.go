@@ -103,6 +103,9 @@ type Config struct {
 	OfDeadLetters bool
 	// Overview lists the dead-letter queues. Nil: there is none. It needs Queues.
 	Overview Overview
+	// Management returns why Queues and Overview have no management API now, as a plain clause, or nil if they have
+	// one. Nil: that never changes.
+	Management func(ctx context.Context) error
 	// Pick opens sources from the page of the queues. Nil: nothing can be opened there. Growing
 	// must be set with it.
 	Pick Picker

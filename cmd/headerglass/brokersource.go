@@ -53,10 +53,11 @@ func (f *accessToBroker) config(ctx context.Context, stderr io.Writer) broker.Co
 func (f *accessToBroker) firstConfig(ctx context.Context, stderr io.Writer) (broker.Config, error) {
 	log := slog.New(warnings{stderr})
 	management, err := resolveManagement(ctx, f.Management.value, &f.connectionFlags, log)
+	guessed := f.Management.value == managementAuto && management != ""
 
 	cfg := broker.Config{
 		Mode: source.Peek, Scan: broker.ScanWhole, AcceptRedeliveryCount: f.AcceptRedeliveryCount, Accept: f.Accept,
-		ManagementURL: management, SeekManagement: f.Management.value == "",
+		ManagementURL: management, SeekManagement: f.Management.value == "" || guessed,
 		Remedies: brokerRemedies(), Logger: log, Version: buildVersion(debug.ReadBuildInfo()),
 	}
 	f.connect(&cfg, f.Management)

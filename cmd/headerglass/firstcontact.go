@@ -37,6 +37,9 @@ func resolveManagement(ctx context.Context, value string, connection *connection
 	if e, ok := errors.AsType[*broker.Error](err); ok && e.Kind != broker.KindConfig && ctx.Err() == nil {
 		return "", err
 	}
+	if hasKind(err, broker.KindConfig) {
+		return "", nil // whatever uses the configuration reports it
+	}
 	if err != nil {
 		log.Warn(withoutManagement, "reason", err.Error())
 		return "", nil
@@ -56,6 +59,12 @@ func hasKind(err error, kinds ...source.ErrorKind) bool {
 	return ok && slices.Contains(kinds, e.Kind)
 }
 
+// mayBeStarting reports whether a failed connection is what a broker causes that is not up yet. A container has no
+// host name until it runs, and its published port accepts connections only to close them.
+func mayBeStarting(err error) bool {
+	return hasKind(err, broker.KindUnreachable, broker.KindDNS, broker.KindLost, broker.KindProtocol)
+}
+
 // reportConnection says why the first connection has failed. The explorer still starts, since a broker that is
 // being set up may get its users and virtual hosts later.
 func (c *serveCmd) reportConnection(stderr io.Writer, err error) {
@@ -66,7 +75,7 @@ func (c *serveCmd) reportConnection(stderr io.Writer, err error) {
 	printNotes(stderr, []string{err.Error()})
 }
 
-// reportUnconnected is reportConnection for the search of the management API, which is not repeated.
+// reportUnconnected is reportConnection for the search of the management API at the start.
 func (c *serveCmd) reportUnconnected(stderr io.Writer, err error) {
 	if errors.Is(err, errManagementPort) {
 		return // it ends the command
@@ -74,7 +83,7 @@ func (c *serveCmd) reportUnconnected(stderr io.Writer, err error) {
 
 	c.reportConnection(stderr, err)
 	if !hasKind(err, broker.KindLogin, broker.KindVHost) {
-		c.logger(stderr).Warn(withoutManagement)
+		c.logger(stderr).Warn("continuing without the management API until the broker can be reached")
 	}
 }
 

@@ -45,26 +45,19 @@ func (c *sourceFlags) partitions(name string) supervisor.Spec {
 func (c *sourceFlags) searching(
 	what string, list func(context.Context, *broker.Lister) (source.Queues, error),
 ) supervisor.Spec {
-	return supervisor.Spec{Search: &supervisor.Search{
-		What: what,
-		List: func(ctx context.Context) (source.Queues, error) {
-			l, err := broker.NewLister(c.config())
-			if err != nil {
-				return source.Queues{}, err
-			}
-			return list(ctx, l)
-		},
-		Spec: func(q source.Queue) supervisor.Spec {
-			if q.Type == "stream" {
-				return c.ofStream(q.Name)
-			}
-			spec := c.ofQueue(q.Name)
-			if spec.Broker.Scan == broker.ScanAuto { // a pattern may match hundreds of backlogs
-				spec.Broker.Scan = broker.ScanOnRequest
-			}
-			return spec
-		},
-	}}
+	return supervisor.Spec{Search: supervisor.ListerSearch(what, c.config(), list, c.ofFound)}
+}
+
+// ofFound reads a queue that a search has found.
+func (c *sourceFlags) ofFound(q source.Queue) supervisor.Spec {
+	if q.Type == "stream" {
+		return c.ofStream(q.Name)
+	}
+	spec := c.ofQueue(q.Name)
+	if spec.Broker.Scan == broker.ScanAuto { // a pattern may match hundreds of backlogs
+		spec.Broker.Scan = broker.ScanOnRequest
+	}
+	return spec
 }
 
 // share is a part of the partitions of super streams, such as 2/5: the second of five.

@@ -29,7 +29,8 @@ type sourceFlags struct {
 	asks           bool // the page may consent to a read that counts as a delivery, or of a queue in use
 	modeGiven      bool // Mode is the user's choice, and not the default
 	holdGiven      bool // the same for Hold
-	seekManagement bool // the management API was neither named, nor turned off, nor looked for
+	seekManagement bool // the management API was neither named nor turned off, so a URL in Management is a guess
+	awaitsBroker   bool // the broker was not up at the start, so sources that need its API wait for it
 }
 
 // namedFlags name what is read.
@@ -100,7 +101,7 @@ func (c *sourceFlags) check() error {
 			"no source given: add --queue NAME, --stream NAME or --exchange NAME, or choose one on the page with " +
 				"headerglass amqp://user:password@host/vhost (elsewhere than on loopback, add --pick); headerglass demo needs no broker",
 		}
-	case c.DeadLetters && c.Management.value == "":
+	case c.DeadLetters && c.lacksManagement():
 		return errDeadLettersNeedManagement
 	case c.DeadLetters && (c.Mode == "drain" || c.Offset != ""):
 		return usageError{"--dead-letters only peeks, so it excludes --mode drain and --offset"}
@@ -108,9 +109,9 @@ func (c *sourceFlags) check() error {
 		return usageError{"--dead-letters only peeks, so it excludes --mode copy"}
 	case c.Mode == "copy" && len(queues) == 0 && len(streams) > 0:
 		return errStreamCopy
-	case c.copiesQueues() && c.Management.value == "":
+	case c.copiesQueues() && c.lacksManagement():
 		return errCopyNeedsManagement
-	case pattern >= 0 && c.Management.value == "":
+	case pattern >= 0 && c.lacksManagement():
 		return usageError{fmt.Sprintf("Queue patterns require --management URL. (--queue %s is a pattern.)", c.Queue[pattern])}
 	case pattern >= 0 && c.Mode == "drain":
 		return usageError{fmt.Sprintf(
@@ -136,6 +137,9 @@ func (c *sourceFlags) check() error {
 	}
 	return nil
 }
+
+// lacksManagement reports whether there is no management API, and none to wait for.
+func (c *sourceFlags) lacksManagement() bool { return c.Management.value == "" && !c.awaitsBroker }
 
 // named reports whether the flags say what to read.
 func (c *sourceFlags) named() bool {
@@ -247,23 +251,30 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 	log, asks := c.logger(std.err), c.asks || c.Pick
 	var unconnected error
 	contacted := false
+	urlGiven := flagGiven(kctx, std.env, "amqp")
+	urlInEnv := std.env.get("HEADERGLASS_AMQP") != "" && !typed(kctx, "amqp")
 	complete := func(f *sourceFlags) {
-		if f.DeadLetters || f.copiesQueues() {
+		// With --amqp alone, a source that needs the API keeps the exit code that scripts know.
+		mayWait := (f.Management.value == managementAuto || urlInEnv) && !c.ExitOnError
+		if f.DeadLetters || f.copiesQueues() || (urlGiven && slices.ContainsFunc(f.Queue, isPattern)) {
 			f.Management.value = cmp.Or(f.Management.value, managementAuto)
 		}
-		f.seekManagement = f.Management.value == ""
 		f.modeGiven = f.modeGiven || flagGiven(kctx, std.env, "mode")
 		f.holdGiven = f.holdGiven || flagGiven(kctx, std.env, "hold")
 		f.asks = asks || (f.DeadLetters && c.private())
 
 		contacted = contacted || f.Management.value == managementAuto
+		f.seekManagement = f.Management.value == "" || f.Management.value == managementAuto
 		f.Management.value, unconnected = resolveManagement(ctx, f.Management.value, &f.connectionFlags, log)
+		f.awaitsBroker = mayWait && mayBeStarting(unconnected)
 		if unconnected != nil {
 			unconnected = f.checkPort(ctx, unconnected)
 			c.reportUnconnected(std.err, unconnected)
 		}
 	}
 	complete(&c.sourceFlags)
+	// The sources of a configuration file may be at other brokers than that of the flags.
+	listsOnceFound := c.seekManagement && (contacted || (urlGiven && c.Config == ""))
 	if errors.Is(unconnected, errManagementPort) {
 		return unconnected
 	}
@@ -282,7 +293,7 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 	if err := c.allow(&x, &c.explorerFlags, std.env); err != nil {
 		return err
 	}
-	if c.Management.value != "" || c.Pick {
+	if c.Management.value != "" || c.Pick || listsOnceFound {
 		x.listed = new(c.config())
 		x.everyVHost = pickImplied && !x.listed.NamesVHost()
 	}

@@ -23,6 +23,8 @@ type Page struct {
 	Empty bool
 	// Remedy says how to allow opening queues, if Pick is nil.
 	Remedy string
+	// WhyUnlisted is a sentence on why the management API was not found. ListRemedy says how to name it.
+	WhyUnlisted, ListRemedy string
 
 	source.Queues
 	Find string // what the names hold

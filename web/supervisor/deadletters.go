@@ -11,7 +11,8 @@ import (
 // DeadLetterSearch returns a search for every dead-letter queue that holds messages in the virtual host of base. spec
 // completes the source of one of them.
 func DeadLetterSearch(base broker.Config, spec func(broker.Config) Spec) *Search {
-	return &Search{What: "dead letters", deadLetters: &deadLetterSearch{base: base, spec: spec, shared: broker.NewSharedConnection()}}
+	search := &deadLetterSearch{base: base, spec: spec, shared: broker.NewSharedConnection()}
+	return &Search{What: "dead letters", deadLetters: search, base: &search.base}
 }
 
 // deadLetterSearch reads dead-letter queues one after the other.

@@ -34,6 +34,20 @@ type Search struct {
 	Spec func(q source.Queue) Spec
 
 	deadLetters *deadLetterSearch // if set, it replaces List and Spec
+	base        *broker.Config    // what the search lists with, for the Supervisor to complete; may be nil
+}
+
+// ListerSearch returns a search that lists the queues in the virtual host of base. what and spec are as in [Search].
+func ListerSearch(
+	what string, base broker.Config, list func(context.Context, *broker.Lister) (source.Queues, error), spec func(source.Queue) Spec,
+) *Search {
+	return &Search{What: what, Spec: spec, base: &base, List: func(ctx context.Context) (source.Queues, error) {
+		lister, err := broker.NewLister(base)
+		if err != nil {
+			return source.Queues{}, err
+		}
+		return list(ctx, lister)
+	}}
 }
 
 // finder starts the sources that searches find. A source whose queue is deleted stays, reads on if

@@ -18,7 +18,7 @@ import (
 // mostPicked is how many sources may be open from the page at once.
 const mostPicked = 4
 
-// ListQueues makes the page list the queues of the broker and virtual host of base, if that names a
+// ListQueues makes the page list the queues of the broker and virtual host of base, if that names or seeks a
 // management API. With pick set, the page may also open queues as sources. Call it before Start.
 func (s *Supervisor) ListQueues(page *web.Config, base broker.Config, pick bool) error {
 	return s.listQueues(page, base, pick, false)
@@ -26,10 +26,13 @@ func (s *Supervisor) ListQueues(page *web.Config, base broker.Config, pick bool)
 
 // PickAnywhere is ListQueues with pick set, for every virtual host that the broker's user may read.
 func (s *Supervisor) PickAnywhere(page *web.Config, base broker.Config) error {
-	return s.listQueues(page, base, true, base.ManagementURL != "")
+	return s.listQueues(page, base, true, mayHaveManagement(&base))
 }
 
+func mayHaveManagement(cfg *broker.Config) bool { return cfg.ManagementURL != "" || cfg.SeekManagement }
+
 func (s *Supervisor) listQueues(page *web.Config, base broker.Config, pick, everyVHost bool) error {
+	base.Hosts = &s.hosts
 	lister, err := broker.NewLister(base)
 	if err != nil {
 		return &SpecError{err}
@@ -43,8 +46,9 @@ func (s *Supervisor) listQueues(page *web.Config, base broker.Config, pick, ever
 	page.Queues = lister.List
 	page.Queue = lister.Queue
 	p := &picker{supervisor: s, base: base, everyVHost: everyVHost, shared: broker.NewSharedConnection()}
-	if base.ManagementURL != "" {
+	if mayHaveManagement(&base) {
 		page.Overview = p
+		page.Management = lister.Management
 	}
 	if pick {
 		page.Pick = p

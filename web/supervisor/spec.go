@@ -14,8 +14,8 @@ type Spec struct {
 	// Name is what URLs call the source; see sources.Name. If empty, it is derived from what is read.
 	Name string
 
-	// Broker reads a queue, a stream or an exchange. The Supervisor fills in Archive, History, Logger
-	// and Version.
+	// Broker reads a queue, a stream or an exchange. The Supervisor fills in Archive, History, Hosts,
+	// Logger and Version.
 	Broker *broker.Config
 	// Relay forwards the connections that Listener accepts. The Supervisor fills in Archive, History
 	// and Logger.

@@ -73,6 +73,7 @@ type Supervisor struct {
 	borrowed  sync.Map // has the name of each source whose queue an action holds
 	finder    finder
 	baselines baselines
+	hosts     broker.Hosts // in every broker.Config that is used here
 	changes   broker.ChangeWatch
 	readAll   atomic.Pointer[picker]   // set once Read all was pressed
 	unread    atomic.Pointer[[]string] // notes about the queues that Read all has left out
@@ -131,6 +132,7 @@ func (s *Supervisor) StartAll(specs []Spec) error {
 func (s *Supervisor) Start(spec Spec) (name string, err error) {
 	s.starting.Lock()
 	defer s.starting.Unlock()
+	spec = s.withHosts(spec)
 	if spec.Search != nil {
 		s.finder.searches = append(s.finder.searches, spec.Search)
 		return "", nil
@@ -155,6 +157,19 @@ func (s *Supervisor) Start(spec Spec) (name string, err error) {
 	}
 	s.members = append(s.members, m)
 	return m.Name, nil
+}
+
+// withHosts lets a source or a search share the management API and connections with the others of its virtual host.
+// Actions and baselines inherit that from their source.
+func (s *Supervisor) withHosts(spec Spec) Spec {
+	if spec.Broker != nil {
+		spec.Broker = new(*spec.Broker)
+		spec.Broker.Hosts = &s.hosts
+	}
+	if spec.Search != nil && spec.Search.base != nil {
+		spec.Search.base.Hosts = &s.hosts
+	}
+	return spec
 }
 
 // Stop ends a source and removes it. When it returns, the source has requeued what it held and
