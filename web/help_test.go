@@ -66,7 +66,7 @@ func TestHelp_ErrorsAndWarningsLinkToTheirSection(t *testing.T) {
 		"history#when-messages-are-deleted":     {Error: "e", Kind: "history_full"},
 		"history-files#damage":                  {History: &source.History{Damage: []string{"d"}}},
 		"brokers#connection-errors":             {Error: "e", Kind: "login"},
-		"parquet":                               {Lake: &source.Lake{}, Notes: []string{"The lake"}},
+		"parquet":                               {Notes: []string{"n"}, NoteKinds: map[string]source.NoteKind{"n": source.NoteLake}},
 		"relay":                                 {Mode: source.Relayed, Notes: []string{"n"}},
 		"export-and-replay":                     {Mode: source.Replay, Error: "e"},
 		"sources":                               {Notes: []string{"n"}},
