@@ -44,7 +44,7 @@ func hostOf(cfg Config) (*host, error) {
 	key := hostKey{
 		url: cfg.URL, vhost: d.VHost(), user: cfg.Username, password: cfg.Password, sasl: cfg.SASL,
 		ca: cfg.CAFile, certificate: cfg.CertFile, serverName: cfg.ServerName, tls: cfg.TLS, tokens: cfg.Tokens,
-		management: cfg.ManagementURL, seeks: cfg.seeks(),
+		management: cfg.ManagementURL, seeks: cfg.SeekManagement,
 	}
 
 	all.mu.Lock()
