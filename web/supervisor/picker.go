@@ -127,6 +127,7 @@ func (p *picker) config(l web.Look) (broker.Config, error) {
 		cfg.Mode, cfg.Offset = source.Stream, l.From
 	default:
 		cfg.Adaptive = true
+		cfg.Asks = true // the dialog does not ask about the backlog of a queue in use, so the source's own page does
 	}
 	return cfg, nil
 }
@@ -153,8 +154,6 @@ func (p *picker) Open(l web.Look) (string, error) {
 	if len(p.opened) >= mostPicked && replaced == "" {
 		return "", fmt.Errorf("%d sources are open from this page, which is the limit; close one first", mostPicked)
 	}
-	// The dialog does not ask about the backlog of a queue that is copied, so the source's own page does.
-	cfg.Asks = cfg.Adaptive
 	name, err := p.supervisor.Start(Spec{Broker: &cfg, For: cfg.Hold, rule: rule})
 	if err != nil {
 		return "", err

@@ -13,7 +13,8 @@ import (
 //
 // An action finds a message by its content. If a worker has consumed the message, the action could take an identical
 // one that nobody chose. That is the usual fate of a traced message, and of a copied one in a queue that is in use.
-// These therefore count only after a whole pass, which marks those that have left.
+// These therefore count only after a whole pass, which marks those that have left. Beside a consumer it cannot, so there
+// the plan may find fewer messages than were chosen, or an identical one.
 func actionable(s source.Status) string {
 	delivered := "$consumer_tag = " + query.Text(source.TraceConsumerTag)
 	switch {
