@@ -3,6 +3,7 @@ package broker
 import (
 	"context"
 	"log/slog"
+	"sync"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -10,23 +11,26 @@ import (
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
-// start runs the private queue and the statistics, once in each Run. It returns when the first attempt to bind is
+// start runs the private queue and the statistics, unless they run. It returns when the first attempt to bind is
 // over and the first statistics are in. ended gets the result of the private queue's Run.
 func (f *follower) start(ctx context.Context) (ended chan error) {
 	const poll = 2 * time.Millisecond
 	ended = make(chan error, 1)
-	if f.started || f.style == reading.Peek {
+	f.mu.Lock()
+	started := f.stopArrivals != nil
+	f.mu.Unlock()
+	if started || f.style == reading.Peek {
 		return ended
 	}
-	f.started = true
 
 	arrivals, err := f.newArrivals()
 	if err != nil {
 		ended <- err
 		return ended
 	}
-	background := f.background
-	f.running.Go(func() { ended <- arrivals.Run(background) })
+	var running sync.WaitGroup
+	background, cancel := context.WithCancel(f.background)
+	running.Go(func() { ended <- arrivals.Run(background) })
 	for s := arrivals.Status(); !s.State.Ready() && s.Error == "" && pause(ctx, poll); {
 		s = arrivals.Status()
 	}
@@ -35,7 +39,14 @@ func (f *follower) start(ctx context.Context) (ended chan error) {
 	}
 
 	f.step(f.firstStatistics(ctx))
-	f.running.Go(func() { f.watchStatistics(background) })
+	running.Go(func() { f.watchStatistics(background) })
+
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.stopArrivals = func() {
+		cancel()
+		running.Wait()
+	}
 	return ended
 }
 

@@ -12,7 +12,6 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/web/broker/internal/channels"
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
@@ -213,9 +212,7 @@ func (c *Consumer) Run(ctx context.Context) error {
 		c.status.connecting()
 		began := c.now()
 		a, e := c.session(ctx)
-		if e != nil && channels.AtUserLimit(e) { // that refusal ends the connection, also for other sources
-			c.unpooled.Store(true)
-		}
+		c.reconsiderPool(a, e)
 		e = suggester.explain(ctx, &c.cfg, e)
 		if c.follower.afterSession(ctx, a, e) {
 			continue

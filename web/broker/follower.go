@@ -10,6 +10,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
@@ -23,20 +24,19 @@ type follower struct {
 	style reading.Style
 	wake  chan struct{} // asks the session to count now
 
-	// These belong to Run.
-	background context.Context // of the arrivals and the statistics, which outlive sessions
-	running    sync.WaitGroup
-	started    bool
+	background context.Context // of Run
 
 	mu       sync.Mutex // taken before tracker.mu
 	machine  *reading.Machine
-	arrivals *Consumer     // nil until it is started
-	active   bool          // the queue is followed, and not held
-	requeued chan struct{} // closed when the current pass has ended; nil if there is none
-	refusal  *Error        // why the queue itself is not read
-	accepted bool          // AcceptCount has come
-	first    uint64        // Status.FirstArrival
-	logged   []string
+	arrivals *Consumer // nil until it is started
+	// stopArrivals waits until the private queue is stored and deleted. It is nil until start.
+	stopArrivals func()
+	active       bool          // the queue is followed, and not held
+	requeued     chan struct{} // closed when the current pass has ended; nil if there is none
+	refusal      *Error        // why the queue itself is not read
+	accepted     bool          // AcceptCount has come
+	first        uint64        // Status.FirstArrival
+	logged       []string
 }
 
 // kindRestart ends a session in good order, and the next one follows at once.
@@ -82,15 +82,24 @@ func (f *follower) begin(ctx context.Context) (end func()) {
 	if f == nil {
 		return func() {}
 	}
-	ctx, cancel := context.WithCancel(ctx)
 	f.background = ctx
-	f.started = false
-	return func() {
-		cancel()
-		f.running.Wait()
-		for _, idle := range f.c.host.passes {
-			idle.Close()
-		}
+	return f.stop
+}
+
+// stop ends what outlives sessions, until the next start.
+func (f *follower) stop() {
+	f.mu.Lock()
+	stopArrivals := f.stopArrivals
+	f.mu.Unlock()
+	if stopArrivals != nil {
+		stopArrivals()
+	}
+
+	f.mu.Lock()
+	f.stopArrivals = nil
+	f.mu.Unlock()
+	for _, idle := range f.c.host.passes {
+		idle.Close()
 	}
 }
 
@@ -275,6 +284,23 @@ func (c *Consumer) Suspend(on bool) {
 	}
 	if on && !f.view().Shared {
 		f.pauseTrace(true)
+		f.freeConnections()
+	}
+}
+
+// freeConnections leaves the connections of a user who may have few to an action. A pass makes up for the copy.
+func (f *follower) freeConnections() {
+	ctx, cancel := context.WithTimeout(context.Background(), management.ProbeTimeout)
+	defer cancel()
+	if api := f.c.api(); !f.adaptive() || (api != nil && api.LimitsConnections(ctx) != yes) {
+		return
+	}
+
+	f.stop()
+	for f.c.current.Load() != nil { // the session that counts
+		if !pause(ctx, observeAgain) {
+			return
+		}
 	}
 }
 

@@ -16,7 +16,7 @@ func (l *followSession) read(ctx context.Context, plan reading.Plan) *Error {
 
 	l.c.delivered.seen.begin()
 	p := &session{c: l.c, connection: l.connection, channel: l.channel, connClosed: l.connClosed, sink: l.sink}
-	if l.lease != nil && plan.Messages > 0 {
+	if l.lease != nil && plan.Messages > 0 && l.c.now().Sub(l.dialFailedAt) >= refusalPause {
 		giveBack, ok, e := l.connectPass(ctx, p)
 		defer giveBack()
 		if !ok {
@@ -38,9 +38,7 @@ func (l *followSession) read(ctx context.Context, plan reading.Plan) *Error {
 	l.preparePass(p, plan)
 	began := l.c.now()
 	result, e := p.pass(ctx, plan, func(counts queueCounts) { l.report(ctx, counts) })
-	if l.sinks != nil {
-		l.sinks.set(l.sink)
-	}
+	l.sinks.set(l.sink)
 	l.c.current.Store(l.sink)
 	l.nodes = p.nodes
 
@@ -67,7 +65,8 @@ func (l *followSession) connectPass(ctx context.Context, p *session) (giveBack f
 	} else {
 		sinks := &sinkSwitch{}
 		if p.connection, e = l.c.dialShared(ctx, sinks, nil); e != nil { // the user may have no connection to spare
-			return shared.release, false, l.unpool()
+			l.dialFailedAt = l.c.now()
+			return shared.release, false, nil
 		}
 		p.sinks = sinks
 	}
@@ -105,9 +104,7 @@ func (l *followSession) preparePass(p *session, plan reading.Plan) {
 		p.sink.store = &deferredStore{next: p.sink.store, sink: p.sink}
 	}
 	p.guardCounts()
-	if p.sinks != nil {
-		p.sinks.set(p.sink)
-	}
+	p.sinks.set(p.sink)
 	l.c.current.Store(p.sink)
 }
 

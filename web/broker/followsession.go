@@ -14,10 +14,11 @@ type followSession struct {
 	*session
 	f *follower
 
-	refusal   *Error // of the preflight check
-	denial    *Error // of a pass beside consumers; it lasts until their number changes
-	factsAt   time.Time
-	headCount int64 // the delivery count of the last pass's first message
+	refusal      *Error    // of the preflight check
+	denial       *Error    // of a pass beside consumers; it lasts until their number changes
+	dialFailedAt time.Time // for a while after it, passes use the connection that counts
+	factsAt      time.Time
+	headCount    int64 // the delivery count of the last pass's first message
 }
 
 // follows decides, once the facts are gathered, whether the machine is in charge of the session.
@@ -70,6 +71,7 @@ func (l *followSession) loop(ctx context.Context) (hold bool, e *Error) {
 			return false, &Error{Kind: kindRestart}
 		}
 
+		l.f.start(ctx) // an action may have stopped it
 		command, e := l.count(ctx)
 		if e != nil {
 			return false, e

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	amqp "github.com/rabbitmq/amqp091-go"
+
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
@@ -155,12 +157,38 @@ func TestNodeCompatSourcesShareConnections(t *testing.T) {
 	c.ready(t, "q", 25)
 }
 
-func TestNodeCompatAQueueIsReadAtTheConnectionLimit(t *testing.T) {
+func TestNodeCompatQueuesAreReadAtTheConnectionLimit(t *testing.T) {
 	t.Parallel()
-	c := newClient(t)
-	cfg := c.subscribed(t, nil)
-	cfg.Hosts = &Hosts{}
-	c.node.Do(t, http.MethodPut, "vhost-limits/"+c.vhost+"/max-connections", map[string]any{"value": 3})
-	c.publish(t, "", "q", 0, 20)
-	run(t, cfg).untilComplete(t, 20)
+	for _, limit := range []int{1, 2} {
+		t.Run(fmt.Sprint(limit), func(t *testing.T) {
+			t.Parallel()
+			c := newClient(t)
+			cfg := c.subscribed(t, nil)
+			cfg.Hosts = &Hosts{}
+			cfg.Accept = countingRisks()
+			c.declare(t, "quorum", amqp.Table{"x-queue-type": "quorum"})
+			must(t, c.QueueBind("quorum", "", "amq.fanout", false, nil))
+			cfg.URL = c.user(t, ".*", ".*")
+			login, err := url.Parse(cfg.URL)
+			must(t, err)
+			c.node.Do(t, http.MethodPut, "user-limits/"+login.User.Username()+"/max-connections", map[string]any{"value": limit})
+			sent := c.publish(t, "amq.fanout", "", 0, 100)
+
+			classic := run(t, cfg)
+			cfg.Queue = "quorum"
+			quorum := run(t, cfg)
+			classic.untilComplete(t, 100)
+			quorum.untilComplete(t, 100)
+			sent = append(sent, c.publish(t, "amq.fanout", "", 100, 5)...)
+			quorum.untilComplete(t, 105)
+			must(t, quorum.stop(t))
+			c.sameOrder(t, "quorum", sent)
+
+			classic.Suspend(true)
+			until(t, "an action has every connection", func() bool { return c.connections(t) == 0 })
+			c.publish(t, "amq.fanout", "", 105, 5)
+			classic.Suspend(false)
+			classic.untilComplete(t, 110)
+		})
+	}
 }

@@ -22,12 +22,25 @@ const stalled = time.Second
 func (s *session) observe(ctx context.Context) {
 	ticker := time.NewTicker(observeEvery)
 	defer ticker.Stop()
-	ch, err := s.conn.Channel()
-	if err != nil {
-		return
+	count := func() (q amqp.Queue, err error) { // a copy has few channels on a shared connection
+		err = s.copier.onMainChannel(func(ch *amqp.Channel) error {
+			if s.leaving.Load() {
+				return amqp.ErrClosed
+			}
+			q, err = declarePassive(ch, s.queue)
+			return err
+		})
+		return q, err
 	}
-	if s.c.cfg.Shared != nil || s.lease != nil { // the connection outlives the session
-		defer func() { s.spare = ch }()
+	if s.lease == nil {
+		ch, err := s.conn.Channel()
+		if err != nil {
+			return
+		}
+		if s.c.cfg.Shared != nil { // the connection outlives the session
+			defer func() { s.spare = ch }()
+		}
+		count = func() (amqp.Queue, error) { return declarePassive(ch, s.queue) }
 	}
 	silent, start := 0, time.Now()
 	var idle idle
@@ -41,7 +54,7 @@ func (s *session) observe(ctx context.Context) {
 	for {
 		began, asked := s.changes.Load(), time.Now()
 		held, acknowledged, _ := s.c.counts.deliveries(s.sink)
-		q, err := ch.QueueDeclarePassive(s.queue, false, false, false, false, nil)
+		q, err := count()
 		if err != nil {
 			s.missing(err)
 			s.watchListedConsumers(ctx)

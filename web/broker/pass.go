@@ -161,6 +161,9 @@ func (s *session) countInPass(ctx context.Context, waiting func(queueCounts)) (*
 		waiting(counts)
 	case !counts.unanswered:
 		s.c.status.observed(observation{ready: counts.ready, others: counts.others})
+		if s.c.cfg.Snapshot {
+			s.c.status.elsewhere(s.heldElsewhere(ctx, counts.ready, counts.others))
+		}
 		grew := counts.others == 0 && !s.plan.Brief && s.scan(ctx, max(counts.ready, s.plan.Messages-before), 0)
 		if done || counts.ready == 0 || (s.windowFull() && !grew) {
 			if s.sink.held() > s.unacked.held { // later deliveries would seem to explain an earlier surplus

@@ -62,7 +62,7 @@ func (t *transport) afterQos(ch *amqp.Channel, prefetch int, send func() error) 
 // method at a classic queue before it takes the next. Nothing is assumed of other queues and brokers.
 func (s *session) pipelines() bool {
 	cfg := &s.c.cfg
-	return (cfg.Snapshot || s.plan != nil) && cfg.Mode == source.Peek && s.facts.Queue.Type == "classic" && s.broker().Product == source.RabbitMQ
+	return (cfg.Snapshot || s.plan != nil) && s.lease == nil && cfg.Mode == source.Peek && s.facts.Queue.Type == "classic" && s.broker().Product == source.RabbitMQ
 }
 
 // cancelsWithClose reports whether the reply to channel.close stands for that to the last basic.cancel.

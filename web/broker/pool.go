@@ -10,14 +10,18 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
-// channelsPerLease is the most that a session has open: one to read, one to observe, and one that may be refused.
-const channelsPerLease = 3
+// channelsPerLease is the most that a session has open: one to count or read, and one that may be refused.
+const channelsPerLease = 2
 
-// connectionPool lends connections to several sessions at a time. Those only count or copy, so a lost connection
-// costs no message a delivery.
+// leaseMark begins the suffix of a consumer tag. It keeps the order of the tags, by which a quorum queue requeues.
+const leaseMark = " #"
+
+// connectionPool lends connections to several sessions at a time. Those count or copy, so a lost connection costs
+// no message a delivery. Only a user who is refused another connection has passes there too.
 type connectionPool struct {
 	dialing chan struct{} // has a token while a connection is chosen or opened
 
@@ -107,11 +111,12 @@ func (pc *pooledConnection) lend(p *connectionPool, s *sink) connection {
 	pc.mu.Lock()
 	defer pc.mu.Unlock()
 	pc.lent++
-	l := &lease{sinkSwitch: sinkSwitch{sink: s}, pool: p, of: pc, suffix: "#" + strconv.Itoa(pc.lent)}
+	l := &lease{sinkSwitch: sinkSwitch{sink: s}, pool: p, of: pc, suffix: leaseMark + strconv.Itoa(pc.lent)}
 	pc.leases[l.suffix] = l
 
 	lent := pc.connection
 	lent.lease = l
+	lent.sinks = &l.sinkSwitch
 	return lent
 }
 
@@ -136,7 +141,7 @@ func (l *lease) end() {
 // Begin removes the suffix, so that a stored message does not depend on how its connection was shared.
 func (pc *pooledConnection) Begin(d *wire.Delivery) {
 	pc.totals.received.Add(uint64(len(d.Header)))
-	at := max(bytes.LastIndexByte(d.ConsumerTag, '#'), 0)
+	at := max(bytes.LastIndex(d.ConsumerTag, []byte(leaseMark)), 0)
 	pc.mu.Lock()
 	l := pc.leases[string(d.ConsumerTag[at:])]
 	pc.mu.Unlock()
@@ -174,9 +179,6 @@ func (pc *pooledConnection) Abort(channel uint16, goesOn bool) {
 func (s *session) endLease(observing *sync.WaitGroup) {
 	stop := s.deadline()
 	observing.Wait()
-	if s.spare != nil {
-		_ = s.spare.Close()
-	}
 	if k := s.copier; k != nil {
 		if !k.deleted && s.queue != "" && s.queue != s.c.cfg.Queue {
 			_ = k.onSideChannel(k.deleteQueue) // or the connection has ended
@@ -185,6 +187,18 @@ func (s *session) endLease(observing *sync.WaitGroup) {
 	}
 	stop()
 	s.lease.end()
+}
+
+// reconsiderPool is called after each session. A refusal at the user's channel limit ends the whole connection, so a
+// source that has met it while opening tries again alone, until its connection is closed for another reason.
+func (c *Consumer) reconsiderPool(a attempt, e *Error) {
+	switch {
+	case e == nil:
+	case channels.AtUserLimit(e) && a.consumed.IsZero():
+		c.unpooled.Store(true)
+	case e.Kind == KindClosed, e.Kind == KindUnreachable:
+		c.unpooled.Store(false)
+	}
 }
 
 // unpool ends a session that needs a connection of its own.

@@ -68,7 +68,7 @@ func TestStepperExpectsLargeMessagesFromTheStatistics(t *testing.T) {
 		"large ones follow":  {180, 800 << 20, 8},
 		"the statistics lag": {100, 10_000, 8},
 	} {
-		s := &session{c: &Consumer{}, sink: &sink{}}
+		s := &session{c: &Consumer{host: &host{api: management.NewAPI(nil, nil)}}, sink: &sink{}}
 		s.managed.Queue = &management.Queue{Ready: &tc.listed, BodyBytes: &tc.bytes}
 		p := newStepper(s, 180)
 		p.headroomKnown = true

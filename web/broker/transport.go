@@ -45,7 +45,15 @@ func (t *transport) shut() {
 // connect opens a connection to the current node, whose deliveries go to s, or takes over the shared one.
 func (c *Consumer) connect(ctx context.Context, s *sink) (connection, *Error) {
 	if pool := c.pool(); pool != nil {
-		return pool.lend(ctx, c, s)
+		lent, e := pool.lend(ctx, c, s)
+		if e != nil && e.refused() { // the user may have no connection to spare
+			for _, other := range []*connectionPool{&c.host.counts, &c.host.copies} {
+				if lent, ok := other.lendOpen(s); ok {
+					return lent, nil
+				}
+			}
+		}
+		return lent, e
 	}
 	if c.cfg.Shared == nil && c.follower == nil {
 		return c.dial(ctx, c.dialer.Dial, s, s)

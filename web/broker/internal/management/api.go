@@ -3,8 +3,12 @@ package management
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/dial"
 )
 
 // Each search costs the broker a connection, and perhaps a refused login in its log.
@@ -93,7 +97,9 @@ func (a *API) Seek(ctx context.Context) {
 	a.why = err
 	a.soughtAt = time.Now()
 	a.pause = min(max(2*a.pause, firstSeekPause), lastSeekPause)
-	if _, a.unconnected = errors.AsType[UnconnectedError](err); a.unconnected {
-		a.pause = firstSeekPause
+	failure, unconnected := errors.AsType[UnconnectedError](err)
+	a.unconnected = unconnected
+	if unconnected && slices.Contains([]source.ErrorKind{dial.KindUnreachable, dial.KindDNS, dial.KindLost, dial.KindProtocol}, failure.Kind) {
+		a.pause = firstSeekPause // the broker is starting, and nothing reaches its log
 	}
 }

@@ -15,6 +15,15 @@ import (
 
 // LimitsChannels reports whether the AMQP user has the limit max-channels.
 func (m *Client) LimitsChannels(ctx context.Context) routing.Answer {
+	return m.limitsUser(ctx, "max-channels")
+}
+
+// LimitsConnections reports whether the AMQP user has the limit max-connections.
+func (m *Client) LimitsConnections(ctx context.Context) routing.Answer {
+	return m.limitsUser(ctx, "max-connections")
+}
+
+func (m *Client) limitsUser(ctx context.Context, name string) routing.Answer {
 	if m == nil || m.Dialer.User() == "" {
 		return routing.Unknown
 	}
@@ -26,7 +35,7 @@ func (m *Client) LimitsChannels(ctx context.Context) routing.Answer {
 	}
 
 	for _, limit := range limits {
-		if most, set := limit.Value["max-channels"]; set && most >= 0 {
+		if most, set := limit.Value[name]; set && most >= 0 {
 			return routing.Yes
 		}
 	}

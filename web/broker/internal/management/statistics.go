@@ -88,7 +88,7 @@ func (s *Snapshot) takeStats(ctx context.Context, api *Client, subjects []Subjec
 	names = slices.DeleteFunc(names, isEmpty)
 	all := slices.Concat(names, slices.DeleteFunc(private, isEmpty))
 
-	if len(all) > fewQueues {
+	if len(all) > fewQueues || (len(names) > 1 && !previous.topology.large()) {
 		s.listStats(ctx, api, all)
 	}
 	for _, name := range all {
