@@ -17,8 +17,8 @@ func (l *followSession) read(ctx context.Context, plan reading.Plan) *Error {
 	l.c.delivered.seen.begin()
 	p := &session{c: l.c, connection: l.connection, channel: l.channel, connClosed: l.connClosed, sink: l.sink}
 	if l.lease != nil && plan.Messages > 0 && l.c.now().Sub(l.dialFailedAt) >= refusalPause {
-		giveBack, ok, e := l.connectPass(ctx, p)
-		defer giveBack()
+		release, ok, e := l.connectPass(ctx, p)
+		defer release()
 		if !ok {
 			result.Postponed = true
 			return e
@@ -55,7 +55,7 @@ func (l *followSession) read(ctx context.Context, plan reading.Plan) *Error {
 }
 
 // connectPass gives a pass a connection that nobody else uses meanwhile. ok is false if the pass must not begin.
-func (l *followSession) connectPass(ctx context.Context, p *session) (giveBack func(), ok bool, e *Error) {
+func (l *followSession) connectPass(ctx context.Context, p *session) (release func(), ok bool, e *Error) {
 	shared := l.c.borrowForPass(ctx)
 	if shared == nil {
 		return func() {}, false, nil
@@ -71,21 +71,23 @@ func (l *followSession) connectPass(ctx context.Context, p *session) (giveBack f
 		p.sinks = sinks
 	}
 
-	giveBack = func() {
+	release = func() {
 		defer shared.release()
-		if p.tags == 0 {
-			p.spare = p.ch
+		if p.tags == 0 { // the pass has not begun
+			stop := p.deadline()
+			p.closeChannel(false)
+			stop()
 		}
 		shared.keep(new(p.connection))
 	}
 	if e := p.within(ctx, l.c.dialer.Timeout(), p.open); e != nil {
-		return giveBack, false, e
+		return release, false, e
 	}
 
 	// A worker may have come while the pass waited.
 	counts, e := l.countWithin(ctx)
 	fell := counts.ready < l.attempt.waiting && !l.f.view().Shared
-	return giveBack, e == nil && counts.others <= l.facts.Consumers && !fell, e
+	return release, e == nil && counts.others <= l.facts.Consumers && !fell, e
 }
 
 // preparePass gives a pass the facts, and a sink of its own: its channel's delivery tags begin at 1.
@@ -93,7 +95,7 @@ func (l *followSession) preparePass(p *session, plan reading.Plan) {
 	p.queue = l.queue
 	p.managed, p.facts = l.managed, l.facts
 	p.attempt = attempt{waiting: l.attempt.waiting, stored: l.c.counts.stored.Load()}
-	p.left.storedAtStart = l.c.cfg.Archive.Snapshot().Last()
+	p.left.storedAtStart = l.storedAtCount
 	if p.conn == l.conn { // refreshFacts may have opened another
 		p.channel = l.channel
 	}

@@ -14,11 +14,12 @@ type followSession struct {
 	*session
 	f *follower
 
-	refusal      *Error    // of the preflight check
-	denial       *Error    // of a pass beside consumers; it lasts until their number changes
-	dialFailedAt time.Time // for a while after it, passes use the connection that counts
-	factsAt      time.Time
-	headCount    int64 // the delivery count of the last pass's first message
+	refusal       *Error    // of the preflight check
+	denial        *Error    // of a pass beside consumers; it lasts until their number changes
+	dialFailedAt  time.Time // for a while after it, passes use the connection that counts
+	factsAt       time.Time
+	storedAtCount uint64 // a later copy may be of a message that the count has not seen
+	headCount     int64  // the delivery count of the last pass's first message
 }
 
 // follows decides, once the facts are gathered, whether the machine is in charge of the session.
@@ -108,6 +109,7 @@ func (l *followSession) loop(ctx context.Context) (hold bool, e *Error) {
 }
 
 func (l *followSession) count(ctx context.Context) (reading.Command, *Error) {
+	l.storedAtCount = l.c.cfg.Archive.Snapshot().Last()
 	counts, e := l.countWithin(ctx)
 	if e == nil {
 		e = l.f.historyFailure()

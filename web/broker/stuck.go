@@ -38,7 +38,7 @@ type attempt struct {
 	begun    bool  // a delivery, and be it in part
 	single   bool  // no more than one message could be in flight at the end
 	counts   bool  // the queue counts deliveries
-	limit    int64 // how many it allows, see queueFacts
+	limit    int64 // how many it allows, see preflight.Queue
 
 	consumers int // others that reading would take messages from, when it began
 }

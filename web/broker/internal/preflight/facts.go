@@ -43,7 +43,7 @@ type Facts struct {
 	DeliveryCount int64
 	// StoppedBefore is set if the history says that the first message cannot be delivered.
 	StoppedBefore bool
-	// HoldsShared is set if peek goes on holding messages beside other consumers. sharedRemedy ends that warning.
+	// HoldsShared is set if peek goes on holding messages beside other consumers. SharedRemedy ends that warning.
 	HoldsShared  bool
 	SharedRemedy string
 	Follows      bool // it reads in passes that requeue at once
@@ -101,7 +101,7 @@ const DefaultLimit = 20
 func (f *Queue) Complete(b source.Broker) {
 	// What holds for RabbitMQ's types stays unknown elsewhere: LavinMQ has delivery limits on every queue.
 	rabbit := b.Product == source.RabbitMQ
-	if rabbit && f.Type == "classic" && f.DeliveryLimit == UnknownLimit || f.Type == "stream" {
+	if (rabbit && f.Type == "classic" && f.DeliveryLimit == UnknownLimit) || f.Type == "stream" {
 		f.DeliveryLimit = NoLimit
 	}
 	f.MayCount = !rabbit && f.DeliveryLimit == UnknownLimit

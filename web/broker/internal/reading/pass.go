@@ -67,7 +67,7 @@ type Next struct {
 
 // Pass decides when one reading of a queue ends.
 //
-// It counts N messages and waits for N. A count of 0 is no end, because it overtakes the deliveries: they pass
+// It counts N messages and waits for N. A count of 0 does not end it, because it overtakes the deliveries: they pass
 // through a channel that may be slow, and a quorum queue first reads them from disk.
 type Pass struct {
 	plan       Plan
