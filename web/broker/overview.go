@@ -102,7 +102,7 @@ func (l *Lister) clusterName(ctx context.Context) string {
 // addDepths asks for the last hour of the fullest queues. A list with samples costs the broker much more than one
 // without, so each request names its queues.
 func (l *Lister) addDepths(ctx context.Context, queues []source.DeadLetterQueue) {
-	const most, longestPattern = 100, 1500 // the API refuses a long URL
+	const most, longestPattern = 100, 750 // RabbitMQ 4.3 refuses a pattern over 1,024 bytes, and one more name is added
 	type request struct {
 		pattern string
 		queues  map[string]*source.DeadLetterQueue

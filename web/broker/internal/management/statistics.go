@@ -100,7 +100,7 @@ func (s *Snapshot) takeStats(ctx context.Context, api *Client, subjects []Subjec
 }
 
 func (s *Snapshot) listStats(ctx context.Context, api *Client, names []string) {
-	const longestPattern, pageSize = 1500, 500 // the API refuses a long URL
+	const longestPattern, pageSize = 750, 500 // RabbitMQ 4.3 refuses a pattern over 1,024 bytes, and one more name is added
 
 	for len(names) > 0 {
 		var quoted []string
