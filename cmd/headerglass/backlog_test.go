@@ -80,7 +80,7 @@ type coverageAnswer struct {
 func TestNodeBacklog(t *testing.T) {
 	p := startPublishing(t)
 	p.makeBacklog(t, nil)
-	site, end := startPicking(t, "--amqp", p.url, "--queue", "orders.dlq")
+	site, end := startPicking(t, "--amqp", p.url, "--queue", "orders.dlq", "--management", "off")
 	needle := site + "/api/messages?q=" + url.QueryEscape("$message_id = id-15778")
 	type listing struct {
 		Messages []struct{ Seq int }
