@@ -11,7 +11,7 @@ import (
 // FindManagement looks for RabbitMQ's or LavinMQ's management API on the host of cfg.URL, and returns its URL. It
 // sends the AMQP login only to a port that has answered as that API does, and over TLS for amqps.
 // It uses no HTTP proxy; nor does a Config that has the result as its ManagementURL, if SeekManagement is set.
-// Its error is a plain clause that says why there is no API.
+// If no API is found, the error gives the reason in words meant for users.
 func FindManagement(ctx context.Context, cfg Config) (string, error) {
 	cfg.ManagementURL = ""
 	settings, err := cfg.connection()

@@ -73,7 +73,7 @@ func (d *Dialer) isNode(host string) bool {
 // checkGuess keeps a login from an API that may be another broker's.
 //
 // A tunnel to production listens on localhost:5673 because a local broker has 5672. That broker also has 15672, and
-// only a request with a login could tell whose API it is. So it gets no login but guest:guest, which is no secret.
+// only an authenticated request could identify its broker. So only the default credentials, guest:guest, are sent.
 func (d *Dialer) checkGuess(api *url.URL, as credentials) error {
 	isDefaultLogin := as.username == "guest" && as.password == "guest"
 	if d.cfg.ManagementURL != "" || isDefaultLogin || !d.isLoopback(api.Hostname()) {

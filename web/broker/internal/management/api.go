@@ -41,7 +41,7 @@ func NewAPI(named *Client, find func(context.Context) (*Client, error)) *API {
 	return a
 }
 
-// Missing says in a clause why there is no Client, or returns nil.
+// Missing returns the reason that Client is unavailable, or nil.
 func (a *API) Missing() error {
 	if a.Client() != nil {
 		return nil

@@ -41,7 +41,7 @@ type Watch struct {
 	seen   time.Time // it wants only snapshots that are later
 }
 
-// Client returns nil while there is no API.
+// Client returns nil if the management API has not been found.
 func (p *Poller) Client() *Client { return p.client.Load() }
 
 // Watch asks nothing yet.
