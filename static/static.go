@@ -111,6 +111,11 @@ func (a *Assets) add(fsys fs.FS, name string, importers []string) (string, error
 			return "", failed
 		}
 	}
+	if ext == ".css" {
+		if body, err = inlineImports(fsys, body); err != nil {
+			return "", fmt.Errorf("%s: %w", name, err)
+		}
+	}
 	if body, err = smaller(name, body); err != nil {
 		return "", fmt.Errorf("%s: %w", name, err)
 	}
