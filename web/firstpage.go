@@ -14,7 +14,7 @@ import (
 // parsePage parses a request for a page. A backlog arrives all at once, so its pages show when and why
 // its messages failed, unless the URL chooses a clock or a time of receipt.
 func (s *Server) parsePage(r *http.Request) (params.Request, error) {
-	req, err := s.params.ParseAnyFilter(r)
+	r, req, err := s.parseTyped(r)
 	values := r.URL.Query()
 	_, isAge := spelled.Duration(values.Get("from"))
 	if err != nil || req.Clock != "" || (!req.From.IsZero() && !isAge) || !req.To.IsZero() || req.Steps {
@@ -42,6 +42,8 @@ func (s *Server) firstPage(r *http.Request, req *params.Request) string {
 		return links.DeadLetters(false)
 	case s.cfg.Pick != nil && len(s.sources.Names()) == 0:
 		return links.Queues()
+	case s.cfg.FirstMessages != "" && req.Source == "":
+		return links.OfSource(s.cfg.FirstMessages)
 	case s.cfg.FirstFailures != "" && req.Source == "":
 		links.Source = s.cfg.FirstFailures
 		return links.Failures()

@@ -33,14 +33,11 @@ func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
 		http.Redirect(w, r, first, http.StatusSeeOther)
 		return nil
 	}
-	if filter, ok := req.View.SearchForID(r.Context(), req.Q, req.Query.Dialect); ok && !address.IsLong(req.Q) {
-		links := s.links(&req)
-		to := links.Filter(filter)
-		if story, err := s.isStory(r.Context(), req, filter); err != nil {
-			return err
-		} else if story {
-			to = links.Follow(filter)
-		}
+	to, err := s.traceOfID(r, &req)
+	if err != nil {
+		return err
+	}
+	if to != "" {
 		http.Redirect(w, r, to, http.StatusSeeOther)
 		return nil
 	}
@@ -177,13 +174,13 @@ func (s *Server) showSummary(ctx context.Context, p *listing.Page, req params.Re
 
 // showFilter fills in the conditions of the filter, where its text was found, and what it cost.
 func showFilter(ctx context.Context, p *listing.Page, req params.Request, found sources.Page) (err error) {
-	if p.List.Text, _ = req.Query.Filter.Anywhere(); p.List.Text != "" && len(found.Messages) > 0 {
+	if p.List.Text, _ = req.Query.Filter.Searched(); p.List.Text != "" && len(found.Messages) > 0 {
 		p.List.Where, err = req.View.Locate(ctx, req.Query, p.List.Text, pageTime)
 		if err != nil {
 			return err
 		}
 	}
-	if !address.IsLong(req.Q) {
+	if !address.IsLong(req.Q) && query.AsTyped(req.Q) == req.Q {
 		typed, err := query.Compile(req.Q)
 		if err != nil {
 			return err

@@ -58,6 +58,8 @@ type Config struct {
 	BrokerHost string
 	// FirstFailures names a source whose failures a browser is shown first. Empty: the sources decide.
 	FirstFailures string
+	// FirstMessages likewise names a source whose list is shown first.
+	FirstMessages string
 	// Notes are plain sentences about the sources together. Nil: there is nothing to say.
 	Notes func() []string
 	// Incomplete reports whether sources may be missing, because a search for them has failed. It may be nil.

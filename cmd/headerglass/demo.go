@@ -3,9 +3,12 @@ package main
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"os"
 	"sync"
 	"time"
+
+	"github.com/alecthomas/kong"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker"
@@ -32,7 +35,10 @@ const demoTrialWait = 4 * time.Second
 
 // Run starts the built-in endpoint, feeds it and explores it over loopback, as serve would a
 // broker.
-func (c *demoCmd) Run(ctx context.Context, std stdio) error {
+func (c *demoCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error {
+	if isTerminal(std.err) && !flagGiven(kctx, std.env, "log-level") {
+		c.LogLevel = slog.LevelWarn // routine lines would bury the URL
+	}
 	if c.Rate < 0 {
 		return usageError{"--rate must not be negative"}
 	}
@@ -74,7 +80,9 @@ func (c *demoCmd) Run(ctx context.Context, std stdio) error {
 	}
 	x := exploration{specs: readings, single: "demo --single has one source"}
 	if !c.Single {
-		x.firstFailures, x.trialWait = traffic.Dead, demoTrialWait
+		x.firstMessages, x.trialWait = traffic.Orders, demoTrialWait
+		x.listed = c.reading(endpoint, broker.Config{ManagementURL: readings[0].Broker.ManagementURL}).Broker
+		x.pick = true
 	}
 	if c.private() && !c.Single {
 		x.journal, _ = os.MkdirTemp("", "headerglass-demo-") // without one, the demo has no actions

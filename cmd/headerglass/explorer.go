@@ -121,9 +121,9 @@ type exploration struct {
 	single string
 	// journal, if set, allows actions. With a login, only operators may take them.
 	journal string
-	// trialWait and firstFailures are those of action.Desk and web.Config.
+	// trialWait and firstMessages are those of action.Desk and web.Config.
 	trialWait     time.Duration
-	firstFailures string
+	firstMessages string
 	// opened, if set, is called when the sources are open.
 	opened func()
 }
@@ -168,7 +168,7 @@ func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) e
 	}
 	defer sup.Close()
 	cfg := f.pageConfig(log)
-	cfg.Remedies.Single, cfg.FirstFailures = x.single, x.firstFailures
+	cfg.Remedies.Single, cfg.FirstMessages = x.single, x.firstMessages
 	if cfg.Dialect, err = f.dialect(); err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -23,16 +24,20 @@ type Evidence struct {
 	EveryName bool
 	// TimesAsText says that a filter of [Filter.TimesAsText] has matched.
 	TimesAsText bool
+	// Values are those that the comparisons have met. It may be nil.
+	Values *ValueSample
 }
 
 // NearMisses returns what the filter may have meant, given the evidence.
 func (q *Filter) NearMisses(e Evidence) []Note {
-	notes := q.nameNotes(e)
+	values := cmp.Or(e.Values, new(ValueSample))
+	notes := slices.Concat(q.numberTextNotes(values), q.nameNotes(e), q.sentenceNotes(e))
 	if e.TimesAsText {
 		notes = slices.Insert(notes, 0, q.instantNote())
 	}
 	if !e.Matched {
-		notes = slices.Concat(notes, q.bodyPathNotes(e), q.searchNotes(e), q.bodyCaseNotes(), q.numberNotes())
+		notes = slices.Concat(notes, q.bodyPathNotes(e), q.searchNotes(e), q.bodyCaseNotes(), q.numberNotes(),
+			q.syntaxNotes(e), q.valueNotes(values))
 	}
 	return notes[:min(len(notes), maxNotes)]
 }

@@ -69,6 +69,6 @@ func (c *condition) needleOf(l *literal) wordset.Needle {
 // WholeWordsFirst reports whether the filter looks anywhere for a text that the index can find as whole words,
 // but cannot rule out as a part of longer ones. See PageRequest.WholeWords.
 func (q *Filter) WholeWordsFirst() bool {
-	text, ok := q.Anywhere()
+	text, ok := q.Searched()
 	return ok && wordset.Find([]byte(text), false, false).IsZero() && !wordset.Find([]byte(text), true, true).IsZero()
 }

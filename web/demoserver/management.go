@@ -38,6 +38,9 @@ func (s *Server) Management() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		route, name := s.managementRoute(r.URL)
 		describe := routes[route]
+		if route == "queues/*" && r.URL.Query().Has("page") {
+			describe = func(string) (any, bool) { return s.describeQueuePage(r.URL.Query()) }
+		}
 		if describe == nil || r.Method != http.MethodGet {
 			http.NotFound(w, r)
 			return

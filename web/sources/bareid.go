@@ -26,56 +26,19 @@ func SearchForID(text string) string {
 	return search
 }
 
-// maxBodyProbe is the number of stored messages up to which an id that headers have is also searched for in
-// bodies. Beyond it, that would turn the answer of an index into a scan.
-const maxBodyProbe = 200_000
-
-// SearchForID returns the filter that searches for text, if that is a bare word and no header's name. The
-// filter has the same matches as that of the function SearchForID, but leaves out a part that adds none.
-func (v View) SearchForID(ctx context.Context, text string, d *fieldtable.Dialect) (filter string, ok bool) {
-	if _, lone := query.Lone(text, nil); !lone || v.Kept() == 0 {
+// SearchForID returns the filter that searches headers, properties and bodies for text, if that is [query.PlainText].
+// The filter does not depend on where stored messages have the text, because it also applies to arrivals.
+func (v View) SearchForID(_ context.Context, text string, _ *fieldtable.Dialect) (filter string, ok bool) {
+	if _, ok := query.PlainText(text, nil); !ok { // spares most pages the list of names
 		return "", false
 	}
-	word, lone := query.Lone(text, v.Names())
-	if !lone {
+	if text, ok = query.PlainText(text, v.Names()); !ok {
 		return "", false
 	}
 
-	probe := func(filter string) (mayMatch, undecided bool) {
-		f, err := query.Compile(filter)
-		if err != nil {
-			return false, false
-		}
-		found, err := v.Run(ctx, Query{Filter: f, Dialect: d, Limit: 1, Budget: v.Budget()})
-		return err != nil || len(found.Messages) > 0 || !found.Complete, found.Damaged > 0
+	filter = query.Search(text)
+	if _, err := query.Compile(filter); err != nil { // it is too long
+		return "", false
 	}
-
-	headers := query.Anywhere(word)
-	inHeaders, _ := probe(headers)
-	if inHeaders && v.Kept() > maxBodyProbe {
-		return headers, true
-	}
-
-	body := query.InBodyAnyCase(word)
-	onlyBody := body
-	if inHeaders {
-		onlyBody += " AND NOT " + headers
-	}
-	inBodies, undecided := probe(onlyBody)
-	switch {
-	case !inBodies && !inHeaders && undecided: // the page must say that some bodies could not be searched
-		return query.Search(word), true
-	case !inBodies:
-		return headers, true
-	}
-
-	if exact := query.InBody(word); exact != body && v.Kept() <= maxBodyProbe { // it is easier to read and to edit
-		if inOtherCase, _ := probe(body + " AND NOT " + exact); !inOtherCase {
-			body = exact
-		}
-	}
-	if inHeaders {
-		return headers + " OR " + body, true
-	}
-	return body, true
+	return filter, true
 }

@@ -76,6 +76,7 @@ func NewHinter(q Query) *Hinter {
 		h.filter = filter
 		h.keys = filter.Keys()
 		h.probes = filter.TimesAsText()
+		h.evidence.Values = filter.NewValueSample()
 	}
 	return h
 }
@@ -124,6 +125,7 @@ func (h *Hinter) AddView(ctx context.Context, v View, found Outcome) {
 	if !h.evidence.Matched && !found.Decided && h.filter.NamesBody() {
 		h.countTruncated(ctx, v)
 	}
+	h.sampleValues(ctx, v)
 }
 
 // AddMessage adds one message with its whole body.
@@ -148,6 +150,7 @@ func (h *Hinter) AddMessage(m archive.Message) {
 	if h.wantsBody() {
 		h.addBody(m)
 	}
+	h.evidence.Values.Add(m, dialect)
 	h.probeTimes(func(probe *query.Filter) bool { return probe.Match(m, dialect, &h.scratch) == query.Yes })
 }
 

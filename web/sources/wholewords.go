@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
 )
 
 const (
@@ -31,7 +32,14 @@ func (v View) WholeWords(ctx context.Context, q Query, under Position) []archive
 	r.Limit = mostAhead + 1
 	r.Budget = aheadBudget
 	r.IncludeDamaged = false
-	p, err := v.look(ctx, q.Filter, r)
+
+	// Of a search that includes bodies, only the headers are looked up ahead.
+	text, _ := q.Filter.Searched()
+	inHeaders, err := query.Compile(query.Anywhere(text))
+	if err != nil {
+		return nil
+	}
+	p, err := v.look(ctx, inHeaders, r)
 	if err != nil || len(p.Messages) > mostAhead {
 		return nil
 	}

@@ -18,27 +18,30 @@ func (e *Estate) backlog(now time.Time) (dead []Delivery) {
 		if !usual && at.Before(incident) {
 			continue
 		}
-		dead = append(dead, e.deadLetter(at, usual))
+		_, failed := e.deadLetter(at, usual)
+		dead = append(dead, failed)
 	}
 	e.lastIncident = now
 	return dead
 }
 
 // deadLetter returns an order that has failed for a usual reason, or because of the incident.
-func (e *Estate) deadLetter(at time.Time, usual bool) Delivery {
+func (e *Estate) deadLetter(at time.Time, usual bool) (published, dead Delivery) {
 	d := &draw{Rand: e.g.r, now: at}
 	o := newOrder(d)
+	o.ofIncident = !usual
+	published = Delivery{Orders, o.message(shop, o.key, nil)}
+
 	o.die(death{reason: "rejected", queue: Orders, exchange: shop, key: o.key, time: at})
 	if usual {
 		o.die(death{reason: "expired", queue: Retry, exchange: retryWait, key: o.key, time: at})
 		o.die(death{reason: "rejected", queue: Orders, exchange: shop, key: o.key, time: at})
 		o.fail(d)
-		o.extra = []header{text("app-version", "2.3.1"), {"retries", func(e *encoder, name string) { e.Int32(name, 2) }}}
 	} else {
 		o.failToCast()
-		o.extra, e.lastIncident = []header{text("app-version", "2.4.0"), text("retries", "2")}, at
+		e.lastIncident = at
 	}
-	return Delivery{Dead, o.message("", Dead, nil)}
+	return published, Delivery{Dead, o.message("", Dead, nil)}
 }
 
 func (o *order) failToCast() {

@@ -83,7 +83,8 @@ func FeedEstate(ctx context.Context, s *demoserver.Server, cfg Config) error {
 	return feed(ctx, cfg, func() error {
 		p := e.Next()
 		if cfg.Today && time.Since(e.lastIncident) >= incidentEvery {
-			p.Deliveries = append(p.Deliveries, e.deadLetter(time.Now().UTC(), false))
+			published, dead := e.deadLetter(time.Now().UTC(), false)
+			p.Deliveries = append(p.Deliveries, published, dead)
 		}
 		for _, d := range p.Deliveries {
 			if q, _ := s.Queue(d.Queue); cfg.Today && d.Queue == Dead && q.Ready+q.Unsettled >= MaxDeadLetters {
@@ -252,7 +253,7 @@ type order struct {
 	deaths                                    []death // the last one first
 	first                                     death
 	exception, failure, frames                string
-	extra                                     []header
+	ofIncident                                bool // it is from the release that sends retries as text
 }
 
 func newOrder(d *draw) *order {
@@ -314,7 +315,7 @@ func (o *order) headers(offset *int64) []byte {
 		text("traceparent", o.trace),
 		{"event-version", func(e *encoder, name string) { e.Int32(name, 2) }},
 	}
-	list = append(list, o.extra...)
+	list = append(list, o.frameworkHeaders()...)
 	if offset != nil {
 		list = append(list, header{"x-stream-offset", func(e *encoder, name string) { e.Int64(name, *offset) }})
 	}
@@ -367,7 +368,7 @@ func (o *order) message(exchange, key string, offset *int64) demoserver.Message 
 	return message{
 		exchange: exchange, routingKey: key, contentType: "application/json", headers: o.headers(offset),
 		deliveryMode: 2, messageID: o.id, correlationID: o.session, timestamp: o.placed.Unix(),
-		kind: "OrderPlaced", appID: "checkout",
+		kind: o.eventType(), appID: "checkout",
 		body: asJSON(object{
 			"orderId": o.number, "customer": o.customer, "tenant": o.tenant,
 			"amount": object{"cents": o.cents, "currency": "EUR"},

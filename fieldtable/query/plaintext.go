@@ -1,0 +1,99 @@
+package query
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+)
+
+// filterSigns are a comparison's sign anywhere, or a property at the start. With one, invalid input is a mistyped filter.
+var filterSigns = regexp.MustCompile(`[=<>]|^\$[a-zA-Z]`)
+
+// PlainText returns what was typed into a search box, if it is a text to search for: a word that is not among the
+// header names seen, or any invalid filter without an operator sign.
+func PlainText(typed string, seen []archive.KeyCount) (text string, ok bool) {
+	if word, lone := Lone(typed, seen); lone {
+		return word, true
+	}
+
+	text = strings.TrimSpace(typed)
+	if filterSigns.MatchString(text) {
+		return "", false
+	}
+	if _, err := Compile(text); err == nil {
+		return "", false
+	}
+	return text, true
+}
+
+// Searched returns the text of a filter that [Search] or [Anywhere] has written.
+func (q *Filter) Searched() (text string, ok bool) {
+	if text, ok := q.Anywhere(); ok {
+		return text, true
+	}
+
+	texts := searchedTexts(q.root)
+	if len(texts) != 1 {
+		return "", false
+	}
+	if search, err := Compile(Search(texts[0])); err != nil || search.text != q.text {
+		return "", false
+	}
+	return texts[0], true
+}
+
+// AsTyped returns what a search box shows for a filter: the text of a [Search] if that is [PlainText], else the filter.
+func AsTyped(filter string) string {
+	if !strings.HasPrefix(filter, "anywhere(") {
+		return filter
+	}
+	q, err := Compile(filter)
+	if err != nil || !q.NamesBody() {
+		return filter
+	}
+
+	searched, _ := q.Searched()
+	if text, ok := PlainText(searched, nil); ok && text == searched {
+		return text
+	}
+	return filter
+}
+
+// sentenceNotes are for a sentence that happens to be a valid filter, such as "not found" or "Error: timeout".
+func (q *Filter) sentenceNotes(e Evidence) []Note {
+	written := strings.TrimSpace(e.Written)
+	if len(q.keys) == 0 || len(e.Names) == 0 || !strings.Contains(written, " ") || strings.ContainsAny(written, `=<>$('"`) {
+		return nil
+	}
+	for _, key := range q.keys {
+		if e.hasName(key) {
+			return nil
+		}
+	}
+
+	if e.Matched && written == q.text { // with keywords in upper case, it was meant as a filter
+		return nil
+	}
+	return []Note{{Text: "This text is a valid filter, so it was not searched for.", Readings: []string{Search(written)}}}
+}
+
+// syntaxNotes are for a search whose text starts like a filter, such as "tenant IN (acme".
+func (q *Filter) syntaxNotes(e Evidence) []Note {
+	text, _ := q.Searched()
+	_, _, invalid := parse(text)
+	end := strings.IndexAny(text, " [(")
+	if invalid == nil || end < 0 || (text[end] != '(' && !e.hasName(text[:end])) {
+		return nil
+	}
+	return []Note{{Text: "It was searched for as text, because it is not a valid filter: " + invalid.Msg + "."}}
+}
+
+func (e *Evidence) hasName(name string) bool {
+	for _, k := range e.Names {
+		if k.Key == name {
+			return true
+		}
+	}
+	return false
+}
