@@ -15,7 +15,7 @@ function check(name, value) {
 }
 
 function set(name, value) {
-  const plain = { theme: "auto", density: "normal", zone: "page", keyboard: "on", bytes: "on", sources: "line" };
+  const plain = { theme: "auto", density: "normal", zone: "page", keyboard: "on", sources: "line" };
   remember({ [name]: value });
   if (value === plain[name]) delete root.dataset[name];
   else root.dataset[name] = value;
@@ -52,7 +52,7 @@ function resume() {
   sessionStorage.removeItem(spot);
   if (!kept || location.hash) return;
   const [kind, what] = JSON.parse(kept);
-  const row = kind === "path" && $(`#tree tr[data-path="${CSS.escape(what)}"], .props tr[data-path="${CSS.escape(what)}"] .verbs a`);
+  const row = kind === "path" && $(`#tree tr[data-path="${CSS.escape(what)}"], .props tr[data-path="${CSS.escape(what)}"] .rowtools a`);
   const line = kind === "name" && $$("#names > ul > li").find((li) => $("bdi", li).textContent === what);
   (row || (line && $(".has", line)) || $("#rows a") || $("#q"))?.focus();
 }
@@ -76,11 +76,7 @@ const actions = {
   copy: () => inspector.copyChosen("value") || nothing(),
   "copy-path": () => inspector.copyChosen("path") || nothing(),
   download: () => $("#download")?.click(),
-  hex: () => {
-    $(`[data-shows]:not([data-shows="raw"]) [data-pane="headers"]`)?.click();
-    $("[data-bytes] #fold")?.click();
-    $("#hex")?.focus();
-  },
+  hex: () => inspector.focusBytes(),
   pause: () => live.toggle(),
   "show-new": () => live.showNew(),
   mark: () => import("./marks.js").then((marks) => marks.mark()),
@@ -133,11 +129,6 @@ document.addEventListener("pointerdown", (event) => {
 });
 
 on("click", "#mark", () => import("./marks.js").then((marks) => marks.mark($("#inspector article").dataset.seq)));
-
-on("click", "#fold", (_, button) => {
-  set("bytes", root.dataset.bytes ? "on" : "off");
-  button.ariaExpanded = !root.dataset.bytes;
-});
 
 on("click", "#more [popovertarget]", () => fold($("#more"), true));
 

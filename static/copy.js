@@ -18,7 +18,7 @@ function unescaped(text) {
  * @param {Element} row
  */
 function textOf(row) {
-  const value = row.querySelector(".whole > .v") ?? row.querySelector(".value > .v, .value summary > .v");
+  const value = row.querySelector(".whole > .v") ?? row.querySelector(".value > .v, .line > .v");
   if (!value || value.matches(".vS:not(.q)") && value.textContent === '""') return "";
   if (value.matches(".dump")) {
     return [...(value.textContent ?? "").matchAll(/^(?:[0-9a-f]{4,} {2})?((?:[0-9a-f]{2} ?)+)/gm)].map((m) => m[1].trim()).join(" ");
@@ -34,7 +34,7 @@ function textOf(row) {
  */
 async function bytesOf(row, digits) {
   if (digits) return Uint8Array.from(digits.match(/../g) ?? [], (pair) => parseInt(pair, 16));
-  const file = document.querySelector("a#download")?.getAttribute("href");
+  const file = document.querySelector("a#download:not([data-wrapper])")?.getAttribute("href");
   const answer = file && await fetch(file).catch(() => null);
   return answer && answer.ok ? new Uint8Array(await answer.arrayBuffer()).slice(Number(row.dataset.f), Number(row.dataset.e)) : null;
 }
@@ -48,7 +48,7 @@ export async function copyValue(row, digits) {
   /** @param {string} selector */
   const has = (selector) => row.querySelector(selector) !== null;
   const broken = row.classList.contains("broken");
-  const truncated = has(".v.cut") && !has(".whole") || has(".window");
+  const truncated = has(".v.cut") && !has(".whole > .v") || has(".window");
   const longText = truncated && has(".v.q") && row.querySelector(".type .tag")?.textContent === "S";
   if (!broken && !longText && !has(".type :is(.tag-F, .tag-A)")) {
     if (has(".value .v")) copy(textOf(row), truncated ? "Visible part of the value" : "Value");

@@ -1,5 +1,5 @@
 // The inspector: the tree of headers and its bytes, each showing the place of the other.
-import { $, $$, copy, count, on, root, tell } from "./dom.js";
+import { $, $$, copy, count, on } from "./dom.js";
 
 let runs = []; // {o, e, parts: [element in the hex column, element in the ASCII column], role}
 let nodes = []; // {s, e, level, row}
@@ -9,22 +9,30 @@ let anchor = null; // where a selection of bytes began
 let box = null;
 let followed = null; // what was activated inside the inspector, which the answer replaces
 let part; // of the tree, that is shown
+let message;
+let wantsBytes = false;
+export let requestedTab;
 
 /** Reads what the server drew; called for every message that is opened. */
 export function inspect() {
-  if ($(".panetabs")) import("./panes.js").then((panes) => panes.restorePane());
   refocus();
   const before = part;
   const state = new URLSearchParams(location.search);
-  part = `${state.get("at")} ${state.get("skip")}`;
-  if (before && before !== part) $(".headers .head")?.scrollIntoView({ block: "nearest" });
+  part = `${state.get("at")} ${state.get("skip")} ${state.get("body")} ${state.get("tab")}`;
+  if (before && before !== part) $("#inspector article")?.scrollIntoView();
   const tree = $("#tree");
-  pinned = null;
+  const { seq, shows } = $("#inspector article")?.dataset ?? {};
+  if (seq !== message || shows !== "raw") pinned = null;
+  message = seq;
   nodes = $$("tr[data-f]", tree || document.createElement("table")).map((row) => ({
     row, s: +row.dataset.f, e: +row.dataset.e, level: +row.getAttribute("aria-level"),
   }));
   nodes.forEach((node, i) => (node.row.tabIndex = i ? -1 : 0));
+  if (shows !== "raw") for (const node of nodes) if ("collapsed" in node.row.dataset) fold(node, true);
   readBytes();
+  if (pinned !== null && anchor === null && onPage(pinned)) pinRow(pinned);
+  if (wantsBytes) $("#hex")?.focus();
+  wantsBytes = false;
   const link = $("#link") && new URL($("#link").dataset.link, location);
   if (link?.pathname !== location.pathname) return;
   // The address that is passed on means this message and no other.
@@ -33,12 +41,19 @@ export function inspect() {
   history.replaceState(history.state, "", url);
 }
 
+const showsBytes = () => $('[data-shows="raw"] #hex');
+
+export function focusBytes() {
+  showsBytes()?.focus();
+  wantsBytes = !showsBytes() && Boolean($("#hex"));
+  if (wantsBytes) $('[data-pane="raw"]').click();
+}
+
 function readBytes() {
   const hex = $("#hex");
   anchor = box = null;
   runs = [];
   if (!hex) return;
-  $("#fold").ariaExpanded = !root.dataset.bytes;
   cursor = +hex.dataset.base;
   const byStart = new Map();
   for (const element of $$("b", hex)) {
@@ -66,7 +81,7 @@ function refocus() {
   followed = null;
   if (document.activeElement && document.activeElement !== document.body) return;
   const again = $$("a[hx-get], select", $("#inspector")).find((element) => nameOf(element) === name);
-  (again || $("#inspector")).focus({ preventScroll: true });
+  (again?.closest(".menu")?.firstElementChild || again || $("#inspector")).focus({ preventScroll: true });
 }
 
 /** The deepest row of the tree that a byte belongs to, and its ancestors. */
@@ -81,7 +96,7 @@ function runAt(byte) {
 
 function show(byte) {
   for (const element of $$("#tree .on, #tree .near, #hex .on, #hex .near")) element.classList.remove("on", "near");
-  if (byte === null) {
+  if (byte === null || !showsBytes()) {
     say("");
     return;
   }
@@ -161,7 +176,7 @@ function pinRow(byte) {
   box = null;
   pin(byte, "hex");
   if (onPage(byte)) cursor = byte;
-  else turnTo(byte);
+  else if (showsBytes()) turnTo(byte);
 }
 
 function onPage(byte) {
@@ -294,7 +309,8 @@ function visible() {
 }
 
 function fold(node, closed) {
-  node.row.setAttribute("aria-expanded", String(!closed));
+  if (node.row.ariaExpanded) node.row.ariaExpanded = !closed;
+  node.row.toggleAttribute("data-whole", !closed);
   let row = node.row.nextElementSibling;
   let until = Infinity; // inside a closed row deeper down
   for (; row && +row.getAttribute("aria-level") > node.level; row = row.nextElementSibling) {
@@ -303,6 +319,11 @@ function fold(node, closed) {
     row.hidden = closed || level > until;
     if (until === Infinity && row.getAttribute("aria-expanded") === "false") until = level;
   }
+}
+
+function toggle(node) {
+  const { ariaExpanded, dataset } = node.row;
+  fold(node, ariaExpanded ? ariaExpanded === "true" : "whole" in dataset);
 }
 
 function focusRow(node) {
@@ -319,7 +340,7 @@ export function chosen() {
 }
 
 export function verb(name) {
-  const link = $(`.verbs .${name}`, chosen() || document.createElement("i"));
+  const link = $(`.rowtools .${name}`, chosen() || document.createElement("i"));
   link?.click();
   return Boolean(link);
 }
@@ -351,6 +372,15 @@ function moved(event) {
 }
 
 export function start() {
+  addEventListener("load", () => {
+    const pane = { body: "body", properties: "properties", downloads: "raw", bytes: "raw" }[location.hash.replace(/#(h-)?/, "")];
+    $(`[data-pane="${pane}"]:not([aria-current])`)?.click();
+  });
+  on("click", "#inspector .sheet > :is(a, button)", (_, item) => {
+    const menu = item.closest("details");
+    if (menu.open) $("summary", menu).focus();
+    menu.open = false;
+  });
   on("pointerover", "#hex b", (event, run) => moved(event) && show(+run.dataset.o));
   on("pointerover", "#tree tr[data-f]", (event, row) => moved(event) && show(+row.dataset.f));
   document.addEventListener("pointerout", (event) => {
@@ -377,20 +407,25 @@ export function start() {
     copyBytes("hex");
   });
   on("click", "#tree tr[data-f]", (event, row) => {
-    if (event.target.closest("a, button, summary") || !getSelection().isCollapsed) return;
+    if (event.target.closest("a, .rowtools, .rest") || !getSelection().isCollapsed) return;
     const node = nodes.find((n) => n.row === row);
-    if (event.target.closest(".name") && row.hasAttribute("aria-expanded")) fold(node, row.getAttribute("aria-expanded") === "true");
+    // Beside the bytes, a click on a table selects it.
+    const selects = showsBytes() && !event.target.closest($(".vF, .vA", row) ? ".name" : ".value");
+    if (!selects) toggle(node);
     focusRow(node);
     pinRow(node.s);
   });
   on("focusin", "#tree tr[data-f]", (event, row) => event.target === row && pinRow(+row.dataset.f));
-  on("click", ".verbs .copy", (_, button) => copyValue(button.closest("tr")));
-  on("click", ".verbs .copypath", (_, button) => copy(button.closest("tr").dataset.path, "Path"));
+  on("click", ".rowtools .copy", (_, button) => copyValue(button.closest("tr")));
+  on("click", ".rowtools .copypath", (_, button) => copy(button.closest("tr").dataset.path, "Path"));
   on("click", ".copyline", (_, button) => copy(button.previousElementSibling.textContent, "Command"));
   on("click", "#link", (_, button) => copy(new URL(button.dataset.link, location).href, "Link to this message"));
   on("click", ".copycode", () => copy($("pre.code").textContent, "Code"));
   on("click", ".copyas button", (_, button) => copyBytes(button.dataset.as));
-  on("click", "#inspector a[hx-get]", (_, link) => (followed = nameOf(link)));
+  on("click", "#inspector a[hx-get]", (_, link) => {
+    followed = nameOf(link);
+    requestedTab = link;
+  });
   on("change", "#inspector select", (_, field) => (followed = nameOf(field)));
   on("keydown", "#tree tr[data-f]", (event, row) => {
     if (event.target !== row || event.ctrlKey || event.metaKey || event.altKey) return;
@@ -411,12 +446,7 @@ export function start() {
         if (open === "true") fold(node, true);
         else focusRow(shown.slice(0, at).reverse().find((n) => n.level < node.level));
         break;
-      case "Enter": {
-        const details = $("details", row);
-        if (open) fold(node, open === "true");
-        else if (details) details.open = !details.open;
-        break;
-      }
+      case "Enter": toggle(node); break;
       default: return;
     }
     event.preventDefault();

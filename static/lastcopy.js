@@ -1,6 +1,6 @@
 // A message that is open here and no longer kept by the explorer: what this tab has of it.
-import { $, announce } from "./dom.js";
-import { shownBytes } from "./inspect.js";
+import { $, $$, announce } from "./dom.js";
+import { requestedTab, shownBytes } from "./inspect.js";
 
 function file(name, content) {
   const link = document.createElement("a");
@@ -8,8 +8,19 @@ function file(name, content) {
   return link;
 }
 
+/** Switches to a tab without the server, if the page has its content. */
+function showTab(article, tab) {
+  const parts = { headers: "#tree", raw: "#hex", body: "#body", properties: ".properties" };
+  const part = parts[tab?.dataset.pane];
+  if (!part || !article.contains(tab) || !$(part, article)) return;
+
+  article.dataset.shows = tab.dataset.pane;
+  for (const other of $$(".panetabs a", article)) other.ariaCurrent = other === tab ? "true" : null;
+}
+
 /** Says so above the message, with files of what is shown. */
 export function keep(article) {
+  showTab(article, requestedTab);
   if ($(".lastcopy", article)) return;
   const seq = article.dataset.seq.replace(/.*\//, "");
   const bytes = shownBytes();

@@ -12,7 +12,6 @@
   if (kept.density === "compact" || kept.density === "comfortable") root.dataset.density = kept.density;
   if (kept.zone === "local") root.dataset.zone = "local";
   if (kept.keyboard === "off") root.dataset.keyboard = "off";
-  if (kept.bytes === "off") root.dataset.bytes = "off";
   if (kept.sources === "table") root.dataset.sources = "table";
   if (kept.list) root.style.setProperty("--list", kept.list + "px");
 })();

@@ -314,6 +314,8 @@ func TestKeyboardWalk(t *testing.T) {
 	b.wait(`document.querySelector("#rows tr.sel").dataset.seq === "12338"`)
 
 	// The tree.
+	b.keys("h")
+	b.wait(`document.activeElement.id === "hex"`)
 	b.do(chromedp.Focus("#tree tr[data-f]"))
 	b.keys(kb.ArrowDown)
 	b.wait(active + `.dataset.path === "x-death[0]"`)
@@ -345,7 +347,7 @@ func TestKeyboardWalk(t *testing.T) {
 	b.wait(`location.search.includes("b=21-22")`)
 
 	// A value's own filter, the panel, and back.
-	if got := b.text(`document.querySelector("#tree tr[data-path='tenant'] .verbs .is").getAttribute("href")`); got != "/?q=tenant+%3D+%27acme%27" {
+	if got := b.text(`document.querySelector("#tree tr[data-path='tenant'] .rowtools .is").getAttribute("href")`); got != "/?q=tenant+%3D+%27acme%27" {
 		t.Errorf("filter by tenant is %s", got)
 	}
 	if got := b.text(`document.querySelector("#download").getAttribute("href")`); got != "/m/12338/headers.bin" {

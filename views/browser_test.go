@@ -51,9 +51,12 @@ func fixtureServer(t testing.TB, feed func(*websocket.Conn), opens chan<- *http.
 		if f.page.Opened != nil && f.name == "message" {
 			mux.HandleFunc("GET /m/{seq}", func(w http.ResponseWriter, r *http.Request) {
 				w.Header().Set("Content-Type", "text/html; charset=utf-8")
-				component := page
+				onTab, in := f.page, *f.page.Opened
+				in.Links.State.Tab = r.URL.Query().Get("tab")
+				onTab.Opened = &in
+				component := Document(onTab)
 				if r.Header.Get("HX-Request") == "true" {
-					component = InspectorPane(f.page.Links, f.page.Opened, nil)
+					component = InspectorPane(f.page.Links, &in, nil)
 				}
 				if err := component.Render(r.Context(), w); err != nil && r.Context().Err() == nil {
 					t.Error(err)

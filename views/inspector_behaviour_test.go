@@ -22,7 +22,7 @@ func TestBytesAreCopied(t *testing.T) {
 		t.Helper()
 		b.wait(`window.copied === ` + what)
 	}
-	b.do(chromedp.Navigate(server.URL+"/message"), chromedp.WaitReady("#hex b"), chromedp.Evaluate[chromedp.Void](spy))
+	b.do(chromedp.Navigate(server.URL+"/m/12338?tab=raw"), chromedp.WaitReady("#hex b"), chromedp.Evaluate[chromedp.Void](spy))
 	b.wait(`document.querySelector("#tree tr[tabindex='0']") !== null`)
 
 	// A field that is pinned: its name's length, name, tag, length, value.
@@ -36,7 +36,7 @@ func TestBytesAreCopied(t *testing.T) {
 	copied(`"BnRlbmFudFMAAAAEYWNtZQ=="`)
 
 	// The link that means this message and no other.
-	b.do(chromedp.Click("#link"))
+	b.do(chromedp.Click("#message-menu summary"), chromedp.Click("#link"))
 	copied(`location.origin + "/m/12338?f=1a2b3c4d"`)
 
 	// A selection by keys, drawn, in the address, and copied.
@@ -146,10 +146,10 @@ func TestBytesAreCopied(t *testing.T) {
 	// Without a clipboard the focus still stays where it is.
 	b.do(
 		chromedp.Evaluate[chromedp.Void](
-			`navigator.clipboard.writeText = () => Promise.reject(); document.querySelector("#toast").hidden = true; document.querySelector("#mark").focus(); document.querySelector(".copycode").click()`,
+			`navigator.clipboard.writeText = () => Promise.reject(); document.querySelector("#toast").hidden = true; document.querySelector("#close").focus(); document.querySelector(".copycode").click()`,
 		),
 	)
-	b.wait(`!document.querySelector("#toast").hidden && document.activeElement.id === "mark"`)
+	b.wait(`!document.querySelector("#toast").hidden && document.activeElement.id === "close"`)
 	b.do(chromedp.Evaluate[chromedp.Void](spy), chromedp.Click(".copycode"))
 	b.wait(
 		`window.copied === document.querySelector("pre.code").textContent && window.copied.includes("\nerr := ch.PublishWithContext(ctx, \"amq.topic\"")`,
@@ -194,13 +194,13 @@ func TestMarks(t *testing.T) {
 	b.wait(`!document.querySelector("#marks") && !document.querySelector("#rows tr.marked")`)
 
 	// By pointer, on the opened message.
-	b.do(chromedp.Navigate(server.URL+"/message"), chromedp.WaitReady("#mark"), chromedp.Click("#mark"))
+	b.do(chromedp.Navigate(server.URL+"/message"), chromedp.WaitReady("#mark"), chromedp.Click("#message-menu summary"), chromedp.Click("#mark"))
 	b.wait(
 		`document.querySelector("#mark").ariaPressed === "true" && document.querySelector("#marks span")?.textContent === "1 marked"`,
 	)
 	b.wait(`document.querySelector("#rows tr.marked")?.dataset.seq === "12338"`)
 	browsertest.Axe(t, b.ctx, "a marked message")
-	b.do(chromedp.Click("#mark"))
+	b.do(chromedp.Click("#message-menu summary"), chromedp.Click("#mark"))
 	b.wait(`document.querySelector("#mark").ariaPressed === "false" && !document.querySelector("#marks")`)
 }
 
@@ -209,7 +209,7 @@ func TestFocusStaysInPlace(t *testing.T) {
 	b := newTab(t, 1440, 900)
 	server := fixtureServer(t, silent, nil)
 	b.do(chromedp.Navigate(server.URL+"/message"), chromedp.WaitReady("#hex b"))
-	for _, selector := range []string{`.tabs a[href*="tab=readings"]`, `.title nav a[rel=next]`, `.tabs a[href*="tab=code"]`} {
+	for _, selector := range []string{`.tabs a[href*="tab=readings"]`, `.title nav a[rel=next]`, `.tabs a[href*="tab=body"]`} {
 		b.do(
 			chromedp.Evaluate[chromedp.Void](
 				`window.before = document.querySelector("#inspector article"); (() => { const a = document.querySelector(` + "`" + selector + "`" + `); a.focus(); a.click(); })()`,

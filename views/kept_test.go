@@ -40,12 +40,4 @@ func TestSettingsOfThePointerAreKept(t *testing.T) {
 	b.do(chromedp.Click(".range:not(.menu) summary"), chromedp.WaitVisible("#moment"), chromedp.Click("#moment"))
 	b.do(chromedp.WaitVisible("#since"), chromedp.Click("#since"))
 	b.waitAcross(`new URL(location).searchParams.get("from") === JSON.parse(localStorage.headerglass).marked`)
-
-	b.do(chromedp.Navigate(server.URL+"/message"), chromedp.WaitVisible("#hex"), chromedp.Click("#fold"))
-	folded := `document.querySelector("#fold").ariaExpanded + " " + document.querySelector("#hex").offsetHeight`
-	b.wait(folded + ` === "false 0"`)
-	b.do(chromedp.Reload(), chromedp.WaitVisible("#fold"))
-	b.wait(folded + ` === "false 0"`)
-	b.keys("h")
-	b.wait(`document.activeElement.id === "hex" && document.querySelector("#fold").ariaExpanded === "true"`)
 }

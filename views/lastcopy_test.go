@@ -54,7 +54,7 @@ func TestLastCopy(t *testing.T) {
 	b.wait(`document.querySelector("#tree tr[data-path='tenant']") !== null && /f=1a2b3c4d/.test(location.search)`)
 	gone.Store(true)
 	address := b.text(`location.href`)
-	b.do(chromedp.Click(`#inspector nav a[href*="tab=code"]`))
+	b.do(chromedp.Click(`#inspector nav a[href*="tab=readings"]`))
 	b.wait(`document.querySelector(".lastcopy")?.checkVisibility() && document.querySelector("#tree tr[data-path='tenant']").checkVisibility()`)
 	if got := b.text(`location.href`); got != address {
 		t.Errorf("the address is %s, was %s", got, address)
@@ -75,6 +75,7 @@ func TestLastCopy(t *testing.T) {
 			t.Fatalf("%s was not saved", name)
 		}
 	}
+	b.do(chromedp.Click("[data-pane=body]"), chromedp.WaitVisible("#body"))
 	// Another message that is gone says so in its place.
 	b.do(chromedp.Click("#rows tr:nth-child(4) .route"))
 	b.wait(`document.querySelector("#inspector").textContent.trim() === "evicted"`)

@@ -56,15 +56,13 @@ func TestLayout(t *testing.T) {
 	}
 
 	size(1440, 900)
-	b.do(chromedp.Navigate(server.URL+"/message"), chromedp.WaitReady("#tree tr[tabindex='0']"))
-	is("rows of the strip", `new Set([...document.querySelectorAll(".strip > div")].map(e => e.offsetTop)).size`, "1")
-	is("a tag's name", `document.querySelector("#tree .kind").offsetWidth > 20`, "true")
+	b.do(chromedp.Navigate(server.URL+"/m/12338?tab=raw"), chromedp.WaitReady("#tree tr[tabindex='0']"))
 	point("#tree tr[data-path='x-death[0].reason'] .value")
 	b.wait(`document.querySelector("#where").textContent.endsWith("x-death[0].reason")`)
 	is(
 		"a field's ancestors",
 		`[...document.querySelectorAll("#tree tr.near")].map(e => e.dataset.path + " " + getComputedStyle(e).display).join()`,
-		"x-death table-row,x-death[0] table-row",
+		"x-death grid,x-death[0] grid",
 	)
 	is(
 		"bytes around a field",
@@ -76,16 +74,8 @@ func TestLayout(t *testing.T) {
 		`(() => { const e = document.querySelector("#where"); return e.scrollWidth <= e.clientWidth && e.textContent; })()`,
 		"byte 37 (0x25), length of x-death[0].reason",
 	)
-	is("the verbs over the value", `(() => {
-		const row = document.querySelector("#tree tr[data-path='x-death[0].reason']"), text = row.querySelector(".v").getBoundingClientRect(), verbs = row.querySelector(".verbs").getBoundingClientRect();
-		return getComputedStyle(row.querySelector(".verbs")).opacity + " " + (verbs.bottom > text.top && verbs.right > text.left);
-	})()`, "1 false")
-	point("#tree tr[data-path='x-death[0].reason'] .verbs .copy")
-	is(
-		"verbs that are pointed at",
-		`getComputedStyle(document.querySelector("#tree tr[data-path='x-death[0].reason'] .verbs")).opacity`,
-		"1",
-	)
+	b.do(chromedp.Click("[data-pane=headers]"), chromedp.WaitReady("[data-shows=headers] tr[tabindex='0']"))
+	is("a tag's name", `document.querySelector("#tree .kind").offsetWidth > 20`, "true")
 
 	is(
 		"a zone in the head of the list",
@@ -104,7 +94,8 @@ func TestLayout(t *testing.T) {
 	long("88,888,888")
 
 	// Dumps in a narrow column are whole lines.
-	lines := `Math.round(document.querySelector("#tree tr[data-path='digest'] .dump").offsetHeight / 20)`
+	b.do(chromedp.Click("#tree tr[data-path=digest] .name"))
+	lines := `Math.round(document.querySelector("#tree tr[data-path='digest'] .dump").offsetHeight / 24)`
 	size(1920, 900)
 	is("lines of a dump", lines, "2")
 	size(375, 900)
@@ -119,8 +110,8 @@ func TestLayout(t *testing.T) {
 	}
 	is(
 		"a tab in forced colours",
-		`[...document.querySelectorAll(".headers .tabs a")].map(e => getComputedStyle(e).borderBottomColor === "rgb(255, 255, 255)").join()`,
-		"false,true,true",
+		`[...document.querySelectorAll(".panetabs a")].map(e => getComputedStyle(e).borderBottomColor === "rgb(255, 255, 255)").join()`,
+		"false,true,true,true,true",
 	)
 	is(
 		"damage in forced colours",

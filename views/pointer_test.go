@@ -230,12 +230,12 @@ func TestTabStops(t *testing.T) {
 	b.do(chromedp.Navigate(server.URL + "/message"))
 	b.wait(`document.querySelector("#tree tr[tabindex='0']") !== null`)
 	b.do(chromedp.Focus("#tree tr[data-path='tenant']"))
-	for range 8 {
+	for range 4 {
 		b.keys(kb.Tab)
-		b.wait(`document.activeElement.closest(".verbs")?.closest("tr").dataset.path === "tenant"`)
+		b.wait(`document.activeElement.closest(".rowtools")?.closest("tr").dataset.path === "tenant"`)
 	}
 	b.keys(kb.Tab)
-	b.wait(`!document.activeElement.closest(".verbs")`)
+	b.wait(`!document.activeElement.closest(".rowtools")`)
 }
 
 // Columns beside an open message do not close it, however it was opened; Esc leads back from
@@ -316,7 +316,7 @@ func arrayServer(t *testing.T) *httptest.Server {
 func TestPagesFollow(t *testing.T) {
 	b := newTab(t, 1440, 900)
 	server := arrayServer(t)
-	b.do(chromedp.Navigate(server.URL + "/m/7"))
+	b.do(chromedp.Navigate(server.URL + "/m/7?tab=raw"))
 	b.wait(`document.querySelector("#tree tr[tabindex='0']") !== null`)
 	b.do(chromedp.Focus("#tree tr[data-f]"))
 	b.keys(kb.End)
@@ -377,7 +377,7 @@ func TestFocusFollowsVerbs(t *testing.T) {
 	b.do(chromedp.Navigate(server.URL + "/message"))
 	b.wait(`document.querySelector("#tree tr[tabindex='0']") !== null`)
 	b.do(chromedp.Click(`[data-pane="properties"]`), chromedp.WaitVisible(".props"))
-	b.do(chromedp.Focus(".props tr[data-path='$content_type'] .verbs a"))
+	b.do(chromedp.Focus(".props tr[data-path='$content_type'] .rowtools a"))
 	b.keys("f")
 	b.waitAcross(`location.search.startsWith("?q=%24content_type") && document.activeElement.closest("#rows") !== null`)
 }

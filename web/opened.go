@@ -68,6 +68,7 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 		TraceURL: s.cfg.TraceURL,
 		FrameMax: s.frameMax(req.View, m),
 		Print:    printed(m),
+		Names:    queueNames(req.View, m),
 
 		BodyFields: fields, MoreBodyFields: moreFields,
 		Wrapper:    wrapperOf(m),
@@ -122,6 +123,16 @@ func (s *Server) frameMax(v sources.View, m archive.Message) int {
 		return one.Status().FrameMax
 	}
 	return 0
+}
+
+// queueNames returns the cached header counts of the source of m.
+func queueNames(v sources.View, m archive.Message) []archive.KeyCount {
+	one, err := v.Alone(v.Key(m).Source)
+	if err != nil {
+		return nil
+	}
+
+	return one.Names()
 }
 
 // factsOf is everything that is kept of m. It counts as one full decode.

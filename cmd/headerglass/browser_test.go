@@ -278,8 +278,8 @@ func TestDemoInBrowser(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	do(t, ctx, "open the tab Raw", chromedp.Click(`.panetabs [data-pane=raw]`))
 	for _, name := range []string{"headers.bin", "content-header.bin", "body.bin"} {
+		do(t, ctx, "open the downloads", chromedp.Click(".downloads summary"))
 		do(t, ctx, "download "+name, chromedp.Click(fmt.Sprintf(`.downloads a[href$=%q]`, name)))
 		select {
 		case file := <-finished:

@@ -67,13 +67,8 @@ func TestInputIsKeptWhileAScriptLoads(t *testing.T) {
 			width + ` === window.before + 16`,
 		},
 		{
-			"panes", "/m/1?tab=headers",
-			steps{chromedp.Click(`[data-pane="body"]`)},
-			`document.querySelector("[data-shows]").dataset.shows === "body"`,
-		},
-		{
 			"marks", "/m/1",
-			steps{chromedp.Click("#mark")},
+			steps{chromedp.Click("#message-menu summary"), chromedp.Click("#mark")},
 			`document.querySelector("#mark").ariaPressed === "true"`,
 		},
 	} {

@@ -134,7 +134,7 @@ func TestDemoTellsItsStories(t *testing.T) {
 	p.hit("Body")
 	p.sees("orderId")
 	p.hitAmong("#inspector a", "Newer")
-	p.reads("#inspector", "Message 2")
+	p.reads("#inspector", "message 2")
 	p.hit("Properties")
 	p.sees("message_id")
 	p.hit("Raw")

@@ -225,7 +225,7 @@ var parameters = [...]Parameter{
 		write: func(s *State) string { return small(s.Body) },
 	},
 	{
-		Name: "tab", Meaning: "a view of the headers: readings, x-death, open, route, code", Pages: OnMessage | OnPaste,
+		Name: "tab", Meaning: "a tab: body, properties, raw, readings, x-death, open, route, code", Pages: OnMessage | OnPaste,
 		read:  func(s *State, v string) bool { s.Tab = v; return true },
 		write: func(s *State) string { return s.Tab },
 	},

@@ -69,7 +69,7 @@ type State struct {
 	Hex     int           // hex: a byte in the first row of the hex page; 0 = where the tree begins
 	Bytes   archive.Span  // b: marked bytes of the table
 	Body    int           // body: offset of the first byte of the body preview
-	Tab     string        // tab: "" = the fields; "readings", "x-death", "open", "route", "code"
+	Tab     string        // tab: "" = the headers; "body", "properties", "raw", "readings", "x-death", "open", "route", "code"
 	Lang    string        // lang: which client the code is for
 	Full    bool          // view=full: the message without the list
 	All     bool          // all=1: the message beside the list of all sources

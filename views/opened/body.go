@@ -1,7 +1,6 @@
 package opened
 
 import (
-	"bytes"
 	"unicode"
 	"unicode/utf8"
 
@@ -40,7 +39,7 @@ func BuildBody(body []byte, size uint64, links address.Links, k address.Key) Bod
 		return links.Opened(k, func(q *address.State) { q.Body = n }) + "#body"
 	}
 	if b.From == 0 && uint64(len(body)) == size {
-		if pretty, ok := prettyJSON(body); ok && !bytes.Equal(pretty, body) {
+		if pretty, ok := prettyJSON(body); ok {
 			b.JSON = laidOut(pretty)
 		}
 	}

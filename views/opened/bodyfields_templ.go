@@ -33,7 +33,7 @@ func bodyFields(in *Opened) templ.Component {
 		}
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 1, "<table class=\"props fields\"><caption class=\"vh\">Fields of the body: path and value</caption> <colgroup><col class=\"name\"> <col> <col class=\"at\"></colgroup> <tbody>")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 1, "<table class=\"props fields\"><caption class=\"vh\">Fields of the body: path and value</caption> <colgroup><col class=\"name\"> <col> <col class=\"tools\"></colgroup> <tbody>")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -77,12 +77,12 @@ func bodyFields(in *Opened) templ.Component {
 					return templ_7745c5c3_Err
 				}
 			}
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 7, "</td><td class=\"at\">")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 7, "</td><td class=\"tools\">")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
 			if !f.Value.Cut {
-				templ_7745c5c3_Err = propertyVerbs(PropertyRow{Path: f.Path, Is: f.Value.Filter(f.Path), Not: f.Value.Without(f.Path)}, in.Links).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = propertyTools(PropertyRow{Path: f.Path, Is: f.Value.Filter(f.Path), Not: f.Value.Without(f.Path)}, in.Links).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

@@ -13,11 +13,11 @@ import (
 func (b *treeBuilder) foldDeathSummary() []Node {
 	isSummary := func(n Node) bool { return n.Kind == NodeField && n.Level == 1 && facts.IsDeathSummary(n.Path) }
 	unusual := func(n Node) bool {
-		return isSummary(n) && (n.Container || n.Duplicate != "" || n.Repeated > 0 || n.Hint != "")
+		return isSummary(n) && (n.Container || n.Duplicate != "" || n.Repeated > 0 || n.Hint != "" || n.usualType != "")
 	}
 	state, first := b.Links.State, slices.IndexFunc(b.nodes, isSummary)
-	if first < 0 || state.Each || state.BySize || state.Packs || state.Bytes != (archive.Span{}) || slices.ContainsFunc(b.nodes, unusual) ||
-		!slices.ContainsFunc(b.nodes, func(n Node) bool { return n.Path == "x-death" }) {
+	if first < 0 || state.Tab == tabRaw || state.Each || state.BySize || state.Packs || state.Bytes != (archive.Span{}) ||
+		slices.ContainsFunc(b.nodes, unusual) || !slices.ContainsFunc(b.nodes, func(n Node) bool { return n.Path == "x-death" }) {
 		return b.nodes
 	}
 	folded := Node{Kind: nodeFolded, Level: 1, Offset: b.nodes[first].Offset, Hidden: len(b.nodes)}

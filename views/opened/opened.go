@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/wire"
@@ -43,6 +44,8 @@ type Options struct {
 	// Pasted says that the message is bytes from elsewhere; Links then has Pasted set. Nil = it is
 	// in the archive.
 	Pasted *Pasted
+	// Names are the header counts of the message's queue, by which rare types are marked.
+	Names []archive.KeyCount
 }
 
 // Violation is a header that is not as the contract says: where it is, "" = the table as a whole,
@@ -127,6 +130,8 @@ func Build(m facts.Message, o Options) Opened {
 		d = fieldtable.Lenient()
 	}
 	o.Links.Open = m.Key()
+	o.Links.State.Tab = requestedTab(o.Links.State)
+	o.Now = o.Now.In(o.Links.State.Location()) // notes write times in the zone of Now
 	in := Opened{
 		Links: o.Links, Message: m, Older: o.Older, Newer: o.Newer, Now: o.Now, Print: o.Print, Pasted: o.Pasted,
 		Violations: o.Violations, Failure: o.Failure, BodyFields: o.BodyFields, MoreBodyFields: o.MoreBodyFields, Wrapper: o.Wrapper,
@@ -146,6 +151,7 @@ func Build(m facts.Message, o Options) Opened {
 		TraceURL: o.TraceURL,
 		FrameMax: o.FrameMax,
 		Removed:  facts.Within(m.Removed, m.HeadersOffset),
+		types:    typeCounts{o.Names, d},
 	}
 	var t fieldtable.Table
 	if m.HasHeaders {

@@ -37,7 +37,7 @@ func NewProperty(p wire.Property, removed []archive.Span, d *fieldtable.Dialect,
 		row.Removed = true
 	case p.Form() == wire.FormTable:
 		row.Parts = []kit.Part{{Text: kit.Plural(len(p.Raw), "byte")}}
-		row.Notes = []Note{{Text: "shown above"}}
+		row.Notes = []Note{{Text: "see Headers"}}
 	case p.Form() == wire.FormOctet && len(p.Raw) == 1:
 		row.Parts = []kit.Part{{Text: strconv.Itoa(int(p.Raw[0]))}}
 		if p.Name == "delivery_mode" {

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	prettyBytes = 32 << 10 // of a JSON text that is laid out on request
+	prettyBytes = 64 << 10 // of a JSON text that is formatted
 	prettyDepth = 64       // of it; deeper indentation would grow faster than the text
 )
 
@@ -30,11 +30,11 @@ func recognise(name, s []byte, now time.Time, traceURL string) []Note {
 	if isPrintedObject(string(s)) {
 		return []Note{{Text: "the publisher printed an object instead of its value", Guess: true}}
 	}
-	if note, ok := uuidNote(s); ok {
+	if note, ok := uuidNote(s, now.Location()); ok {
 		return []Note{note}
 	}
 	if t, ok := momentOf(string(s)); ok {
-		note := Note{Text: "time " + kit.Stamp(t), Guess: true, Time: t}
+		note := Note{Text: "time " + stamp(t, now.Location()), Guess: true, Time: t}
 		if r := kit.Relative(t, now); r != "" {
 			note.Text += ", " + r
 		}
@@ -44,7 +44,7 @@ func recognise(name, s []byte, now time.Time, traceURL string) []Note {
 }
 
 // uuidNote knows the form of RFC 9562, section 4.
-func uuidNote(s []byte) (Note, bool) {
+func uuidNote(s []byte, zone *time.Location) (Note, bool) {
 	if len(s) != 36 {
 		return Note{}, false
 	}
@@ -62,7 +62,7 @@ func uuidNote(s []byte) (Note, bool) {
 	case version == '7': // section 5.7: the first 48 bits are Unix milliseconds
 		ms, _ := strconv.ParseInt(string(s[:8])+string(s[9:13]), 16, 64)
 		n.Time = time.UnixMilli(ms).UTC()
-		n.Text = "UUID version 7, created " + kit.Stamp(n.Time)
+		n.Text = "UUID version 7, created " + stamp(n.Time, zone)
 	case version >= '1' && version <= '8':
 		n.Text = "UUID version " + string(version)
 	}

@@ -95,6 +95,9 @@ type Node struct {
 	CodeURL   string // where the field alone is written as code; "" = nowhere
 	Filter    string // the condition "has this name", outermost fields only
 	Is, Not   string // the conditions "has this value", "has another"; "" where there are none
+
+	usualType string // set if the type is rare in the queue
+	collapsed bool   // its children are hidden at first
 }
 
 // TreeOptions say what part of a table is drawn.
@@ -108,6 +111,8 @@ type TreeOptions struct {
 	FrameMax int
 	// Removed are the bytes of the table that the message was stored without.
 	Removed []archive.Span
+
+	types typeCounts
 }
 
 type treeBuilder struct {
@@ -146,6 +151,7 @@ func BuildTree(encoded []byte, t fieldtable.Table, hints []fieldtable.Hint, o Tr
 	}
 	b.page(&tree, root, "", 1, skip)
 	tree.Nodes = b.foldDeathSummary()
+	collapseLarge(tree.Nodes)
 	tree.Repeats = slices.ContainsFunc(b.nodes, func(n Node) bool { return n.Repeated > 0 })
 	return tree
 }
@@ -370,6 +376,7 @@ func (b *treeBuilder) node(f fieldtable.Field, index int, array bool, path strin
 	}
 	if !array && level == 1 && b.Links.State.At == 0 {
 		n.Filter = query.PresenceCondition(path, f.Value.Kind())
+		n.usualType = b.types.usualType(f)
 	}
 	if facts.Without(b.Removed, f.Value) {
 		n.Value = Value{Class: n.Value.Class, Kind: n.Value.Kind, Tag: n.Value.Tag, Removed: true}

@@ -275,7 +275,7 @@ func reasonWords(reason string) string {
 	}
 }
 
-func deathsSentence(d *Deaths) string {
+func deathsSentence(d *Deaths, zone *time.Location) string {
 	var s string
 	all := len(d.Rows) + d.More
 	n, uncounted := kit.Plural(all, "entry"), all-d.Counted
@@ -292,9 +292,9 @@ func deathsSentence(d *Deaths) string {
 	switch {
 	case d.First.IsZero():
 	case d.First.Equal(d.Last):
-		s += ", at " + kit.Stamp(d.Last)
+		s += ", at " + stamp(d.Last, zone)
 	default:
-		s += ", from " + kit.Stamp(d.First) + " to " + kit.Stamp(d.Last)
+		s += ", from " + stamp(d.First, zone) + " to " + stamp(d.Last, zone)
 	}
 	switch {
 	case uncounted == 1:

@@ -89,7 +89,7 @@ func TestDeaths(t *testing.T) {
 		t.Errorf("%d deaths in %d entries, from %v to %v", d.Total, d.Counted, d.First, d.Last)
 	}
 	// 1795950000 = 2026-11-29 11:00:00 UTC, as date -u -d @1795950000 says.
-	if got, want := deathsSentence(d), "Dead-lettered at least 4 times, in 4 entries, from 2026-11-29 11:00:00 UTC to 2026-11-29 13:46:40 UTC; 2 entries have no usable count."; !strings.HasPrefix(
+	if got, want := deathsSentence(d, viewtest.Now.Location()), "Dead-lettered at least 4 times, in 4 entries, from 2026-11-29 11:00:00 UTC to 2026-11-29 13:46:40 UTC; 2 entries have no usable count."; !strings.HasPrefix(
 		got,
 		want,
 	) {
@@ -118,7 +118,7 @@ func TestDeathsWithoutUsableCounts(t *testing.T) {
 			d := deathsOf(t, encode.Table(func(e *encode.Encoder) {
 				e.Array("x-death", func(e *encode.Encoder) { two(e); c.other(e) })
 			}))
-			if got := deathsSentence(d); !strings.HasPrefix(got, c.want+" Newest first") {
+			if got := deathsSentence(d, viewtest.Now.Location()); !strings.HasPrefix(got, c.want+" Newest first") {
 				t.Errorf("says %q", got)
 			}
 		})
@@ -126,7 +126,7 @@ func TestDeathsWithoutUsableCounts(t *testing.T) {
 	none := deathsOf(t, encode.Table(func(e *encode.Encoder) {
 		e.Array("x-death", entry(func(e *encode.Encoder) { e.Void("count") }))
 	}))
-	if got := deathsSentence(none); !strings.HasPrefix(
+	if got := deathsSentence(none, viewtest.Now.Location()); !strings.HasPrefix(
 		got,
 		"Dead-lettered, in 1 entry; one entry has no usable count.",
 	) {
