@@ -1,5 +1,6 @@
 // The live feed: rows put above the others as they arrive, at the pace this browser paints them.
 import { $, announce, count, num, numbered, put, root, tell } from "./dom.js";
+import { keepPause, wasPaused } from "./place.js";
 import { adopt, rove } from "./rows.js";
 import { summary } from "./summary.js";
 import { moment, times } from "./zone.js";
@@ -31,8 +32,12 @@ let pointer = "";
 
 const wide = matchMedia("(min-width: 900px)");
 
+const reading = () => root.dataset.view === "message";
+
 /** Whether the reader is somewhere that new rows would push away. */
 function busy() {
+  if (reading()) return true;
+
   const away = wide.matches ? scroll.scrollTop > 8 : scroll.getBoundingClientRect().top < -40;
   const selection = getSelection();
   return away || rows.contains(document.activeElement) || (!selection.isCollapsed && rows.contains(selection.anchorNode));
@@ -40,6 +45,8 @@ function busy() {
 
 /** Rows do not move while one is aimed at, nor between press and release: the click would be on another. */
 const paused = () => byHand || held || aiming > 0 || busy();
+
+const resumable = () => byHand || (busy() && !reading());
 
 function aim(event) {
   const before = pointer;
@@ -63,17 +70,22 @@ function release() {
 /** Whether what the page says of the explorer may no longer be so: it says something at least every 5 s. */
 const lost = () => offline || Date.now() - heard > 10000 || (attempts > 0 && !polls);
 
+function label(element, text) {
+  if (element.textContent !== text) element.textContent = text;
+}
+
 function draw() {
   const still = paused();
   const dead = lost();
   root.toggleAttribute("data-lost", dead);
   const news = dead ? `No updates since ${moment(new Date(heard))}` : told;
-  if ($("#news").textContent !== news) $("#news").textContent = news;
+  label($("#news"), news);
   $("#news").hidden = !news;
-  button.setAttribute("aria-pressed", String(!still));
-  $(".word", button).textContent = dead ? root.dataset.ended || "Reconnecting" : still ? "Paused" : polls ? "Every 5 s" : "Following";
+  if (still) button.dataset.paused = byHand ? "button" : "auto";
+  else delete button.dataset.paused;
+  label($(".word", button), dead ? root.dataset.ended || "Reconnecting" : resumable() ? "Resume" : polls ? "Every 5 s" : "Pause");
   pill.hidden = !(still && fresh > 0);
-  $("button", pill).textContent = `Paused · ${num(fresh)} new (u)`;
+  label($("button", pill), `Show ${num(fresh)} new`);
   if (!still && waiting.length) flush();
 }
 
@@ -107,6 +119,7 @@ function flush() {
   }
   waiting = [];
   fresh = 0;
+  button.dataset.after = after; // where the feed continues if Back restores these rows
   // What has no place here any more is a page away.
   if (rows.children.length > most && !$("#older a")) $("#older").innerHTML = '<a class="button" rel="next">Older</a>';
   while (rows.children.length > most) rows.lastElementChild.remove();
@@ -282,19 +295,18 @@ function disconnect() {
 export function toggle() {
   if (!button) return;
   if (!button.dataset.url) {
+    keepPause(false);
     location.assign(button.dataset.latest);
     return;
   }
-  if (!byHand && busy()) {
-    showNew();
-    return;
-  }
-  byHand = !byHand;
+  byHand = !resumable();
+  keepPause(byHand);
+  if (!byHand) showNew();
   announce(byHand ? "Live feed paused" : "Live feed resumed");
   draw();
 }
 
-/** Shows what waits; the feed stays paused only if it was paused by hand. */
+/** Shows what waits; the feed stays paused if it was paused by hand, or a message is open. */
 export function showNew() {
   if (!button?.dataset.url) return;
   if (rows.contains(document.activeElement)) document.activeElement.blur();
@@ -308,9 +320,12 @@ export function showNew() {
 export function start() {
   if (!button) return;
   button.addEventListener("click", toggle);
+  // Taking the focus from the rows would turn Resume into Pause before the click.
+  button.addEventListener("mousedown", (event) => event.preventDefault());
   if (!button.dataset.url || !rows || root.dataset.view === "full") return;
   $("button", pill).addEventListener("click", showNew);
   after = cursor(button.dataset.after);
+  byHand = wasPaused();
   for (const [target, type] of [[scroll, "scroll"], [document, "scroll"], [document, "selectionchange"], [rows, "focusin"], [rows, "focusout"]]) {
     target.addEventListener(type, () => requestAnimationFrame(draw), { passive: true });
   }
@@ -343,5 +358,6 @@ export function start() {
     if (unsaid) announce(count(unsaid, "new message"));
     unsaid = 0;
   }, 10000);
+  draw();
   connect();
 }

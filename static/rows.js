@@ -1,11 +1,11 @@
 // The list: opening messages beside it, moving through it, and its width.
 import { $, $$, announce, on, remember, root } from "./dom.js";
 import { inspect } from "./inspect.js";
+import { keepTab, restorePlace, withTab } from "./place.js";
 import { times } from "./zone.js";
 
 const rows = $("#rows");
 const pane = $("#inspector");
-const split = matchMedia("(min-width: 600px)");
 const beside = matchMedia("(min-width: 900px)"); // the list and the message stand side by side
 
 /** Makes one row's link the only one that Tab stops at. */
@@ -29,21 +29,50 @@ export function current() {
   return document.activeElement?.closest?.("#rows tr") || $("tr.sel", rows || document);
 }
 
-/** Replaces what the inspector shows, without a new page where there is room for both. */
-export function go(url) {
-  if (!window.htmx || !pane || !split.matches || root.dataset.view === "full") {
+const keyRepeatMs = 120;
+
+let wanted = null; // the next request for the inspector
+let loading = false;
+let closed = false; // while a message was loading
+let opening = 0; // a timer, so that holding a key down opens only the message where it stops
+let stepsAhead = 0; // steps beyond the rows, which wait for the links of the message that is loading
+let listScroll = 0; // of the window, while a message hides the list
+
+/** Replaces what the inspector shows. Requests go one at a time, so that the last one wins. */
+export async function go(url, push = url) {
+  if (!window.htmx || !pane || root.dataset.view === "full") {
     location.assign(url);
     return;
   }
-  htmx.ajax("GET", url, { target: "#inspector", swap: "innerHTML", push: url });
+  wanted = { url, push };
+  if (loading) return;
+
+  loading = true;
+  while (wanted) {
+    const request = wanted;
+    wanted = null;
+    closed = false;
+    await htmx.ajax("GET", request.url, { target: "#inspector", swap: "innerHTML", push: request.push }).catch(() => {});
+  }
+  loading = false;
+  closed = false;
+  stepBeyondRows(0);
 }
 
 export function open(row) {
   const link = row && $("a", row);
   if (!link) return;
+  cancelOpening();
   select(row.dataset.seq);
   link.focus({ preventScroll: true });
-  go(link.href);
+  go(withTab(link.href));
+}
+
+function cancelOpening() {
+  clearTimeout(opening);
+  opening = 0;
+  stepsAhead = 0;
+  wanted = null;
 }
 
 function select(seq) {
@@ -60,25 +89,51 @@ function select(seq) {
   }
 }
 
-let opening;
-export function step(by) {
-  if (!rows) {
-    if (by === 1 || by === -1) $(`#inspector [rel=${by > 0 ? "next" : "prev"}]`)?.click();
+/** Opens the neighbour that the server names, where the list has no row for it. */
+function stepBeyondRows(by) {
+  stepsAhead += by;
+  if (loading || opening || !stepsAhead) return;
+
+  const link = $(`#inspector a[rel=${stepsAhead > 0 ? "next" : "prev"}]`);
+  const turnsPage = stepsAhead > 0 && $("#rows tr.sel:last-child");
+  stepsAhead = link ? stepsAhead - Math.sign(stepsAhead) : 0;
+  if (!link) return;
+
+  const url = new URL(withTab(link.href));
+  if (turnsPage) {
+    for (const name of ["before", "after"]) url.searchParams.delete(name);
+    location.assign(url);
     return;
   }
-  const all = $$("tr[data-seq]", rows);
-  const at = all.indexOf(current());
-  const row = by === "first" ? all[0] : by === "last" ? all.at(-1) : all[at < 0 ? 0 : Math.min(Math.max(at + by, 0), all.length - 1)];
+  select("");
+  go(url.href);
+}
+
+export function step(by) {
+  const reading = root.dataset.view !== "list";
+  const all = $$("#rows tr[data-seq]");
+  const at = all.indexOf(reading ? $("#rows tr.sel") : current());
+  const row = by === "first" ? all[0] : by === "last" ? all.at(-1) : all[at < 0 ? 0 : at + by];
+
+  if (typeof by === "number" && $("#inspector article")) {
+    const skips = all[at]?.[by > 0 ? "nextElementSibling" : "previousElementSibling"]?.matches(".gap:has(a)");
+    const byArrival = !/[?&](sort|steps)=/.test(location.search);
+    if (at < 0 || stepsAhead || skips || (!row && byArrival)) return stepBeyondRows(by);
+  }
+
   const link = row && $("a", row);
   if (!link) return;
   rove(link);
-  const stacked = root.dataset.view === "message" && !beside.matches; // the message it opens is what is looked at
-  link.focus({ preventScroll: stacked });
-  if (!stacked) row.scrollIntoView({ block: "nearest" });
-  if (root.dataset.view === "message" && split.matches) {
-    clearTimeout(opening); // so that holding the key down opens only where it stops
-    opening = setTimeout(() => open(row), 120);
-  }
+  link.focus({ preventScroll: true });
+  row.scrollIntoView({ block: "nearest" });
+  if (!reading) return;
+
+  cancelOpening();
+  select(row.dataset.seq);
+  opening = setTimeout(() => {
+    opening = 0;
+    go(withTab(link.href));
+  }, keyRepeatMs);
 }
 
 /** Shows the list alone again. */
@@ -90,45 +145,72 @@ export function back() {
     return;
   }
   history.pushState({ htmx: true }, "", close.href);
+  closeMessage();
+}
+
+function closeMessage() {
+  closed = loading;
+  cancelOpening();
   const seq = $("article", pane)?.dataset.seq;
   pane.replaceChildren();
   pane.dataset.seq = "";
   root.dataset.view = "list";
   document.title = document.title.replace(/#\d+ · /, "");
   select("");
+  if (!beside.matches) scrollTo(0, listScroll);
+  document.activeElement.blur(); // after Back, the browser resets a focus that has not changed
   ($(`tr[data-seq="${seq}"] a`, rows) || $("a[tabindex='0']", rows))?.focus();
 }
 
 function arrived() {
   const article = $("article", pane);
-  if (root.dataset.view === "list") root.dataset.view = "message";
+  if (root.dataset.view === "list") {
+    listScroll = scrollY;
+    root.dataset.view = "message";
+  }
   const seq = article?.dataset.seq || "";
   if (!seq || seq !== pane.dataset.seq) {
     pane.scrollTop = 0;
-    if (!beside.matches) pane.scrollIntoView();
+    if (!beside.matches) {
+      scrollTo(0, 0);
+      pane.focus({ preventScroll: true });
+    }
     pane.dataset.seq = seq;
     const rest = document.title.replace(/#\d+ · /, "");
     document.title = article ? `${article.dataset.title} · ${rest}` : rest;
     if (article) announce(`Message ${seq}`);
   }
-  select(seq);
+  if (!opening && !wanted) select(seq);
+  if (article) keepTab();
   times(pane);
   inspect();
 }
 
 export function start() {
   if (rows) {
+    restorePlace();
     adopt($$("tr", rows));
+    select($("article", pane)?.dataset.seq);
     rove();
     if (beside.matches) $("tr.sel", rows)?.scrollIntoView({ block: "nearest" });
   }
   if (pane) {
     pane.dataset.seq = $("article", pane)?.dataset.seq || "";
+    if (pane.dataset.seq) keepTab();
     inspect();
   }
   document.addEventListener("htmx:after:swap", arrived);
+  // htmx would load the page again on Back and Forward, and with it newer rows.
+  document.addEventListener("htmx:before:history:restore", (event) => {
+    if (!rows) return;
+    event.preventDefault();
+    cancelOpening();
+    if (/\/m\/\d+$/.test(location.pathname)) go(location.href, false);
+    else closeMessage();
+  });
   // What is open stays on the screen although the explorer has it no more.
   document.addEventListener("htmx:after:request", (event) => {
+    if (closed) return event.preventDefault();
     const { response, request } = event.detail.ctx;
     const path = (address) => new URL(address, location).pathname;
     const article = $("article", pane);
@@ -148,18 +230,34 @@ export function start() {
     open(row);
   });
   on("focusin", "#rows tr[data-seq] a", (_, link) => rove(link));
-  // Another column, order or header to count is no reason to close the message. The panels may have been drawn
-  // before it was opened.
-  on("click", "#keys a, .rows thead a", (event, link) => {
+  // Another column or order is no reason to close the message, which these links may be older than.
+  on("click", ".rows thead a", (event, link) => {
     if (!$("#inspector article") || !plain(event)) return;
     const [to, here] = [new URL(link.href), new URL(location)];
     if (to.searchParams.get("q") !== here.searchParams.get("q")) return;
     event.preventDefault();
-    for (const name of ["cols", "sort", "facet"]) {
+    for (const name of ["cols", "sort"]) {
       here.searchParams.delete(name);
       for (const value of to.searchParams.getAll(name)) here.searchParams.append(name, value);
     }
     location.assign(here);
+  });
+  // The arrows of a message do what j and k do. This captures the click before htmx follows the link.
+  pane?.addEventListener("click", (event) => {
+    const arrow = event.target.closest("a[rel=next], a[rel=prev]");
+    if (!arrow || !plain(event)) return;
+    event.preventDefault();
+    event.stopPropagation();
+    step(arrow.rel === "next" ? 1 : -1);
+  }, true);
+  // A message matches a filter by its own header, so it stays open beside the filtered list.
+  on("click", "#inspector a:is(.is, .has)", (event, link) => {
+    if (!rows || !beside.matches || !plain(event)) return;
+    event.preventDefault();
+    const url = new URL(withTab(link.href));
+    url.pathname = location.pathname;
+    if (new URL(location).searchParams.has("all")) url.searchParams.set("all", 1);
+    location.assign(url);
   });
   on("click", "#close", (event) => {
     if (!plain(event) || !rows) return;

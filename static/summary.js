@@ -47,7 +47,7 @@ export function summary(counted) {
   if (!brushing && put("#chart", counted.chart)) times($("#chart"));
   names(counted.keys);
   put("#facet", counted.facet);
-  if (put("#total", counted.total)) put("#kept", $("#total data")?.value);
+  put("#total", counted.total);
 }
 
 /** Fetches the counts that took too long for the page. */

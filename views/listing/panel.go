@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/a-h/templ"
 
@@ -151,18 +153,26 @@ func (k KeyList) Fit(
 	ctx = templ.InitializeContext(ctx) // once for all of them
 	var drawn bytes.Buffer
 	drawn.Grow(min(size, len(k.Keys)*nameBytes))
+	items := make(map[string][]byte, len(k.Keys))
 	for i, key := range k.Keys {
 		before := drawn.Len()
 		if err := keyItem(key, k, to).Render(ctx, &drawn); err != nil {
 			return k, err
 		}
 		if drawn.Len() > size {
-			drawn.Truncate(before)
 			break
 		}
+		items[key.Key] = drawn.Bytes()[before:]
 		fits.Keys, fits.More = k.Keys[:i+1], fits.More-1
 	}
-	fits.drawn = drawn.String()
+
+	// In the order of their counts, the names would trade places as messages arrive.
+	var sorted strings.Builder
+	sorted.Grow(drawn.Len())
+	for _, name := range slices.Sorted(maps.Keys(items)) {
+		sorted.Write(items[name])
+	}
+	fits.drawn = sorted.String()
 	return fits, nil
 }
 

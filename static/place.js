@@ -1,0 +1,159 @@
+// @ts-check
+// Keeps the reader's place from one page to the next: the pause, the tab of the message, and the rows.
+//
+// The URL of a live list means "the newest messages", so loading it again on Back would show other rows. A list that
+// stands still is therefore saved when its page is left. The feed then counts the new messages from the saved cursor.
+
+/**
+ * @typedef {object} Place
+ * @property {string} list the URL of the list, with its cursor
+ * @property {string} source
+ * @property {string} html the table and its pager
+ * @property {DOMStringMap} feed
+ * @property {number[]} scrolled how far the list and the window are scrolled
+ * @property {string} [seq] the message that was open or in focus
+ */
+
+/**
+ * @typedef {object} Saved
+ * @property {string} [paused] the source that was paused with the button
+ * @property {string} [tab] the query string of the message that was open last
+ * @property {Place[]} [places] the latest first
+ * @property {"still" | "running" | "full"} [left] what the previous page was: a list, or a message without one
+ */
+
+const storageKey = "headerglass-place";
+const maxPlaces = 5;
+const tabParameters = ["tab", "lang"];
+const sidebarParameters = ["facet", "find"];
+
+const live = document.getElementById("live");
+const scroll = document.getElementById("scroll");
+
+/** Sequence numbers mean something else in another source, and after a restart. */
+const source = `${live?.dataset.run} ${live?.dataset.page?.split("?")[0]}`;
+
+/** @returns {Saved} */
+function saved() {
+  try {
+    return JSON.parse(sessionStorage.getItem(storageKey) || "{}");
+  } catch {
+    return {};
+  }
+}
+
+/** @param {Saved} change */
+function save(change) {
+  try {
+    sessionStorage.setItem(storageKey, JSON.stringify({ ...saved(), ...change }));
+  } catch {
+    // Without storage, each page starts at the newest message.
+  }
+}
+
+export const wasPaused = () => saved().paused === source;
+
+/** @param {boolean} paused */
+export const keepPause = (paused) => save({ paused: paused ? source : "" });
+
+export const keepTab = () => save({ tab: location.search });
+
+/**
+ * Replaces some parameters of a URL with those of a query string.
+ * @param {string | undefined} href
+ * @param {string[]} names
+ * @param {string} [query]
+ */
+function withParameters(href, names, query) {
+  const url = new URL(href || "", location.href);
+  for (const name of names) {
+    const value = new URLSearchParams(query).get(name);
+    if (value) url.searchParams.set(name, value);
+    else url.searchParams.delete(name);
+  }
+  return url.href;
+}
+
+/** @param {string} href of a message, which is to open on the tab that was shown last */
+export const withTab = (href) => withParameters(href, tabParameters, saved().tab);
+
+/** @param {string | undefined} href */
+const withSidebar = (href) => withParameters(href, sidebarParameters, location.search);
+
+const listKey = () => withParameters(withParameters(live?.dataset.page, sidebarParameters), ["before", "after"], location.search);
+
+/** @param {string} selector */
+const seqOf = (selector) => document.querySelector(selector)?.getAttribute("data-seq") || undefined;
+
+/**
+ * Leaves out what resizing a column adds, because the content security policy refuses style attributes.
+ * @param {Element} list
+ */
+function markupOf(list) {
+  const copy = /** @type {Element} */ (list.cloneNode(true));
+  for (const edge of copy.querySelectorAll(".edge")) edge.remove();
+  for (const styled of copy.querySelectorAll("[style]")) styled.removeAttribute("style");
+  return copy.innerHTML;
+}
+
+function savePlace() {
+  if (!live || !scroll) return save({ left: live ? "full" : undefined });
+
+  const list = listKey();
+  const places = (saved().places || []).filter((place) => place.list !== list);
+  const still = live.dataset.paused || !live.dataset.url;
+  if (still) {
+    places.unshift({
+      list,
+      source,
+      // Any other list is the same when it is loaded again, or has a search to finish.
+      html: live.dataset.url && !document.getElementById("search") ? markupOf(scroll) : "",
+      feed: { ...live.dataset },
+      scrolled: [scroll.scrollTop, scrollY],
+      seq: seqOf("#rows tr:is(.sel, :focus-within)"),
+    });
+  }
+  save({ places: places.slice(0, maxPlaces), left: still ? "still" : "running" });
+}
+
+/** @param {Place} place */
+function restoreRows(place) {
+  const rows = document.getElementById("rows");
+  if (!live || !scroll || !rows || !place.html) return;
+
+  // The other modules hold on to the element of the rows.
+  scroll.innerHTML = place.html;
+  const restored = document.getElementById("rows");
+  rows.replaceChildren(...(restored?.children || []));
+  restored?.replaceWith(rows);
+  scroll.classList.toggle("bare", !rows.children.length);
+  for (const row of rows.children) row.classList.remove("new");
+  for (const link of scroll.querySelectorAll("a")) link.href = withSidebar(link.href);
+
+  delete live.dataset.latest;
+  Object.assign(live.dataset, place.feed, { url: withSidebar(place.feed.url), page: live.dataset.page });
+}
+
+/** Returns to the saved rows after Back, or to the same message in a list with another filter. */
+export function restorePlace() {
+  const { left, places = [] } = saved();
+  const same = places.find((place) => place.source === source && place.list === listKey());
+  const open = seqOf("#inspector article");
+  const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
+  const onlySidebarChanged = left === "still" && same === places[0] && same?.feed.page !== live?.dataset.page;
+  const returns = navigation?.type === "back_forward" ||
+    (open ? same?.html.includes(`data-seq="${open}"`) : left === "full" || onlySidebarChanged);
+
+  if (same && returns) {
+    restoreRows(same);
+    scroll?.scrollTo(0, same.scrolled[0]);
+    scrollTo(0, same.scrolled[1]);
+  }
+
+  const filterChanged = left === "still" && same !== places[0] && places[0].source === source;
+  const seq = returns ? same?.seq : filterChanged && places[0].seq;
+  const link = !open && document.querySelector(`#rows [data-seq="${seq}"] a`);
+  if (link instanceof HTMLElement) link.focus({ preventScroll: Boolean(returns) });
+}
+
+addEventListener("pagehide", savePlace);
