@@ -29,3 +29,6 @@ function show(ended) {
 setInterval(check, pollMs);
 document.addEventListener("visibilitychange", check);
 new MutationObserver(check).observe(root, { attributeFilter: ["data-lost"] }); // a feed has just closed
+
+// The rows that are saved for Back must not outlast the session. They are saved on pagehide, so this runs after that.
+document.getElementById("logout")?.addEventListener("submit", () => addEventListener("pagehide", () => sessionStorage.clear()));

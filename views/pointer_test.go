@@ -55,7 +55,7 @@ func TestRowsHoldStill(t *testing.T) {
 	b.do(chromedp.Navigate(server.URL + "/list"))
 	<-feed.opens
 	first := `document.querySelector("#rows tr").dataset.seq`
-	still := `document.querySelector("#live").ariaPressed === "false"`
+	still := `document.querySelector("#live").dataset.paused === "auto"`
 	pill := `!document.querySelector("#pill").hidden`
 	x, y := b.middle("#rows tr:nth-child(5) .route")
 
@@ -116,12 +116,12 @@ func TestNarrow(t *testing.T) {
 func TestNamesHaveVerbs(t *testing.T) {
 	b := newTab(t, 1440, 900)
 	server := fixtureServer(t, silent, nil)
-	const header = "#names h2 ~ h2 ~ ul > li:nth-child(2) > "
+	const header = "#names > ul:first-of-type > li:nth-child(2) > "
 	for _, tt := range []struct{ name, page, line, verb, leads string }{
 		{"with", "/list", header + ".has", header + ".verbs .is", "?q=x-death"},
 		{"column", "/list", header + ".has", header + ".verbs .col", "?cols=x-death"},
 		{"values", "/list", header + ".has", header + ".has", "?facet=x-death"},
-		{"property", "/list", "#names li .has", "#names li .has", "?facet=$type"},
+		{"property", "/list", ".property-names .has", ".property-names .has", "?facet=$type"},
 		{"type", "/facet", ".types .has", ".types .has", "AND+type(tenant)+=+'I'"},
 		{"not a type", "/facet", ".types .has", ".types .not", "AND+type(tenant)+<>+'I'"},
 		{"value", "/facet", ".types + ul .has", ".types + ul .is", "AND+tenant+=+'acme'"},
@@ -196,12 +196,12 @@ func TestTabStops(t *testing.T) {
 	b.do(chromedp.Navigate(server.URL + "/list"))
 	<-feed.opens
 	stops := `[...document.querySelectorAll("#names a")].filter(a => a.tabIndex === 0 && a.matches(".has")).map(a => a.title.split(":")[0]).join()`
-	b.wait(stops + ` === "Values of $type"`)
+	b.wait(stops + ` === "Values of tenant"`)
 	if got := b.text(`document.querySelector(".skip").getAttribute("href")`); got != "#list" {
 		t.Errorf("the list is skipped to by %s", got)
 	}
 	b.do(chromedp.Focus("#names a"))
-	for range 11 { // over nine properties
+	for range 2 {
 		b.keys(kb.ArrowDown)
 	}
 	b.keys(kb.ArrowUp)
@@ -216,7 +216,7 @@ func TestTabStops(t *testing.T) {
 		"t":    "status",
 		"keys": viewtest.Render(t, listing.KeyPanel(fixtureKeys(), nil, listing.Histogram{}, address.Links{})),
 	})
-	b.wait(stops + ` === "Values of $type"`)
+	b.wait(stops + ` === "Values of tenant"`)
 
 	// The panel of help has the focus while it is open.
 	b.do(chromedp.Focus("#rows a"))
@@ -247,8 +247,8 @@ func TestMessageStaysOpen(t *testing.T) {
 	b.wait(ready)
 	b.do(chromedp.Click("#rows tr:nth-child(3) .route"))
 	b.wait(`location.pathname === "/m/12338" && document.querySelector("#inspector article") !== null`)
-	b.do(chromedp.Evaluate[chromedp.Void](`document.querySelector("#names h2 ~ h2 ~ ul .col").click()`))
-	b.waitAcross(`location.pathname === "/m/12338" && new URL(location).searchParams.get("cols") === "tenant" && ` + ready)
+	b.do(chromedp.Click(".rows thead .time a"))
+	b.waitAcross(`location.pathname === "/m/12338" && new URL(location).searchParams.has("sort") && ` + ready)
 	b.do(chromedp.Evaluate[chromedp.Void](`document.querySelector("#tree tr[data-path='retries'] .col").click()`))
 	b.waitAcross(`location.pathname === "/m/12338" && new URL(location).searchParams.get("cols") === "retries" && ` + ready)
 
@@ -371,13 +371,13 @@ func TestFocusFollowsVerbs(t *testing.T) {
 	server := fixtureServer(t, silent, nil)
 	b.do(chromedp.Navigate(server.URL + "/list"))
 	b.wait(`document.querySelector("#rows a[tabindex='0']") !== null`)
-	b.do(chromedp.Focus("#names h2 ~ h2 ~ ul .has"))
+	b.do(chromedp.Focus("#names > ul:first-of-type .has"))
 	b.keys("f")
 	b.waitAcross(`location.search === "?q=tenant" && document.activeElement.querySelector("bdi")?.textContent === "tenant"`)
-	b.do(chromedp.Navigate(server.URL + "/message"))
+	b.do(chromedp.Navigate(server.URL + "/m/12338"))
 	b.wait(`document.querySelector("#tree tr[tabindex='0']") !== null`)
 	b.do(chromedp.Click(`[data-pane="properties"]`), chromedp.WaitVisible(".props"))
 	b.do(chromedp.Focus(".props tr[data-path='$content_type'] .rowtools a"))
 	b.keys("f")
-	b.waitAcross(`location.search.startsWith("?q=%24content_type") && document.activeElement.closest("#rows") !== null`)
+	b.waitAcross(`location.search.startsWith("?q=%24content_type") && document.activeElement.closest(".props") !== null`)
 }

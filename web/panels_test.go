@@ -30,7 +30,7 @@ func facetRows(r *response) (values, links []string) {
 	}
 	for n := range panel.Descendants() {
 		if n.Type == html.ElementNode && n.Data == "li" {
-			value, _, _ := strings.Cut(strings.Join(strings.Fields(text(n)), " "), "% =")
+			value, _, _ := strings.Cut(strings.Join(strings.Fields(text(n)), " "), " =")
 			values = append(values, value)
 			for a := range n.Descendants() {
 				if class, _ := attr(a, "class"); class == "has" {
@@ -49,9 +49,9 @@ func TestFacetPanel(t *testing.T) {
 	f.add(message{key: "k", headers: encode.Table(func(e *encode.Encoder) { e.Int32("tenant", 7) })})
 	f.add(message{key: "k"})
 
-	r := f.get("/?facet=tenant").want(http.StatusOK).wantText("10 of 11")
+	r := f.get("/?facet=tenant").want(http.StatusOK).wantText("10 of 11").wantText("2 types")
 	values, links := facetRows(r)
-	if got := fmt.Sprint(values); got != "[I int32 1 10 S longstr 9 90 S t0 3 30 S t1 3 30 S t2 3 30 I 7 1 10]" {
+	if got := fmt.Sprint(values); got != "[I int32 1 10% S longstr 9 90% S t0 3 S t1 3 S t2 3 I 7 1]" {
 		t.Errorf("values %s", got)
 	}
 	if len(links) != 6 {
@@ -69,11 +69,11 @@ func TestFacetPanel(t *testing.T) {
 
 	// Over the filter, and over the time range.
 	values, _ = facetRows(f.get("/?facet=tenant&q=tenant+%3D+%27t1%27"))
-	if got := fmt.Sprint(values); got != "[S t1 3 100]" {
+	if got := fmt.Sprint(values); got != "[t1 3]" {
 		t.Errorf("under a filter %s", got)
 	}
 	values, _ = facetRows(f.get("/?facet=$exchange&to=2026-03-01T12:00:04Z"))
-	if got := fmt.Sprint(values); got != "[shop 4 100]" {
+	if got := fmt.Sprint(values); got != "[shop 4]" {
 		t.Errorf("in a time range %s", got)
 	}
 	f.get("/?facet=a+b").want(http.StatusOK).wantText("Invalid expression")
@@ -276,7 +276,7 @@ func TestLiveStatusCounts(t *testing.T) {
 	for name, part := range map[string]string{
 		"chart": "<svg",
 		"facet": "t1",
-		"total": "match",
+		"total": "of 6 messages",
 		"keys":  "tenant",
 		"html":  "orders.dlq",
 	} {
@@ -308,15 +308,15 @@ func TestNamesFollowFilterAndRange(t *testing.T) {
 		with       []string
 		without    []string
 	}{
-		{"all", "/", []string{"Propertiestype+", "tenant S 9 ∃", "search above"}, []string{"rare-99", "damaged"}},
-		{"found", "/?find=ONLY", []string{"only-here S 1 ∃"}, []string{"tenant", "rarer"}},
+		{"all", "/", []string{"PropertiestypeColumn", "Headerstenant 3% Filter", "search above"}, []string{"rare-99", "damaged"}},
+		{"found", "/?find=ONLY", []string{"only-here <1% Filter"}, []string{"tenant", "rarer"}},
 		{"none", "/?find=%3Cb%3E", []string{"No name contains <b>"}, nil},
-		{"filter", "/?q=tenant+%3D+t1", []string{"Headers 1tenant S 3 ∃"}, []string{"only-here", "rare-"}},
-		{"no match", "/?q=tenant+%3D+t9", []string{"Propertiestype+", "No header names here"}, nil},
-		{"range", "/?to=2026-03-01T12:00:04Z", []string{"tenant S 4 ∃"}, []string{"rare-"}},
-		{"open", "/?facet=tenant&q=tenant", []string{"tenant S 9 ∃ + 9 of 9 matching have it with it as column S t0 3 33% = ≠"}, nil},
-		{"a path", "/?facet=x.y", []string{"x.y0 of 260 have it without as column No message"}, nil},
-		{"a property", "/?facet=$exchange", []string{"exchange+ 260 of 260 have it with it as column"}, nil},
+		{"filter", "/?q=tenant+%3D+t1", []string{"Headerstenant Filter"}, []string{"only-here", "rare-"}},
+		{"no match", "/?q=tenant+%3D+t9", []string{"PropertiestypeColumn", "No header names here"}, nil},
+		{"range", "/?to=2026-03-01T12:00:04Z", []string{"tenant Filter"}, []string{"rare-"}},
+		{"open", "/?facet=tenant&q=tenant", []string{"tenant Filter Column t0 3 = ≠", "9 of 9 matching have it with it as column"}, nil},
+		{"a path", "/?facet=x.y", []string{"x.y No message has a value. 0 of 260 have it without as column"}, nil},
+		{"a property", "/?facet=$exchange", []string{"exchangeColumn shop", "260 of 260 have it with it as column"}, nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			got := names(tt.path)

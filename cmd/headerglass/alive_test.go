@@ -28,7 +28,7 @@ func TestDeadFeedInBrowser(t *testing.T) {
 		dead = `/^No updates since \d\d:\d\d:\d\d$/.test(` + news + `) && ` + word + ` === "Reconnecting"`
 		// The same amber stands on the state, which says "consuming" still.
 		amber = `getComputedStyle(document.querySelector("#status")).color === getComputedStyle(document.querySelector("#news")).color`
-		well  = `document.querySelector("#news").hidden && ` + word + ` === "Following"`
+		well  = `document.querySelector("#news").hidden && ` + word + ` === "Pause"`
 	)
 	do(t, ctx, "open the list", chromedp.Navigate(c.site+"/"))
 	until(t, ctx, "it is live", well+` && document.querySelectorAll("#rows tr[data-seq]").length === 20`)
@@ -68,7 +68,7 @@ func TestDeadFeedInBrowser(t *testing.T) {
 	until(t, ctx, "the end is said", dead)
 	again := startChild(t, nil, "serve", "--amqp", broker.URL(), "--queue", "q", "--listen", c.site[len("http://"):])
 	until(t, ctx, "the restart is said", `/^headerglass restarted at \d\d:\d\d:\d\d$/.test(`+news+`)`)
-	until(t, ctx, "it is live again", word+` === "Following" && document.querySelectorAll("#rows tr[data-seq]").length === 20`)
+	until(t, ctx, "it is live again", word+` === "Pause" && document.querySelectorAll("#rows tr[data-seq]").length === 20`)
 	if again.site != c.site {
 		t.Errorf("started at %s, then at %s", c.site, again.site)
 	}

@@ -107,7 +107,7 @@ func TestNodeBacklog(t *testing.T) {
 		user.reads("#cause-list", text)
 	}
 	user.click("NotFound")
-	user.reads("body", "200 matches")
+	user.reads("#total", "200 of ")
 	user.reads("#rows", "order 200 <b>not</b> found")
 	user.reads("#status", "Live")
 	user.open("/m/200")

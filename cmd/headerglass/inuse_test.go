@@ -367,6 +367,7 @@ func TestNodeActionBesideACopyTakesOnlyTheBacklog(t *testing.T) {
 
 	p.open("/")
 	p.picture("backlog")
+	p.hitAmong("#list-menu summary", "⋯")
 	p.click("Move or delete…")
 	if got := eval[int](t, p.ctx, `document.querySelectorAll("input[name=m]").length`); got != backlog {
 		t.Errorf("%d messages can be ticked, want %d", got, backlog)

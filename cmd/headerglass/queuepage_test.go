@@ -36,6 +36,7 @@ func TestNodeCompatOneClickOpensAnyQueueBesideTheNamedOne(t *testing.T) {
 	alone := answers()
 
 	user := visit(t, site)
+	user.hitAmong("#list-menu summary", "⋯")
 	user.reads(".bar", "Move or delete…")
 	if text := eval[string](t, user.ctx, "document.body.innerText"); strings.Contains(text, "Failures") || strings.Contains(text, "Redrive…") {
 		t.Errorf("nothing has failed, but the page says: %s", text)

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"strings"
 
@@ -166,14 +165,33 @@ func (k KeyList) Fit(
 		fits.Keys, fits.More = k.Keys[:i+1], fits.More-1
 	}
 
-	// In the order of their counts, the names would trade places as messages arrive.
 	var sorted strings.Builder
 	sorted.Grow(drawn.Len())
-	for _, name := range slices.Sorted(maps.Keys(items)) {
+	for _, name := range fits.displayOrder() {
 		sorted.Write(items[name])
 	}
 	fits.drawn = sorted.String()
 	return fits, nil
+}
+
+// A name is rare if fewer than one in rareOneIn messages have it.
+const rareOneIn = 100
+
+// displayOrder is alphabetical, because names that are sorted by count trade places as messages arrive. Rare names
+// come last, so that hundreds of generated ones do not bury the others.
+func (k KeyList) displayOrder() []string {
+	var common, rare []string
+	for _, key := range k.Keys {
+		if key.Count*rareOneIn < k.Messages {
+			rare = append(rare, key.Key)
+		} else {
+			common = append(common, key.Key)
+		}
+	}
+
+	slices.Sort(common)
+	slices.Sort(rare)
+	return append(common, rare...)
 }
 
 // folds reports whether a name is shown only as a part of the broker's summary of deaths.
