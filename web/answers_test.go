@@ -68,9 +68,7 @@ func TestWholeMessages_AreRefusedWithoutExports(t *testing.T) {
 func TestBody_OnThePage(t *testing.T) {
 	f := newFixture(t, shortBodies)
 	f.fillOrders()
-	if to := f.get("/?q=B-4711").want(http.StatusSeeOther).Header.Get("Location"); !strings.Contains(to, "%24body+CONTAINS+%27B-4711%27") {
-		t.Errorf("a pasted id leads to %s", to)
-	}
+	f.get("/?q=B-4711").want(http.StatusOK).wantText(`data-seq="121"`)
 	f.get("/m/121").want(http.StatusOK).wantText(`data-path="$body.order.id"`, url.QueryEscape("$body.order.id = 'B-4711'"), "cols=%24body.order.id")
 	f.get("/?q=" + url.QueryEscape("$body.order.id = 'B-4711'")).wantText("1 truncated or unreadable may match too")
 }

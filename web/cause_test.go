@@ -98,7 +98,7 @@ func TestThePageOfACause(t *testing.T) {
 		t.Errorf("the command is %s", command)
 	}
 	f.get("/?cause=nothing").want(http.StatusOK).wantText("No stored message has this cause.")
-	f.get("/?cause=" + id + "&q=%28").want(http.StatusBadRequest)
+	f.get("/?cause=" + id + "&q=%3D").want(http.StatusBadRequest)
 }
 
 func TestFailuresCountWhatIsStillInTheQueue(t *testing.T) {

@@ -133,7 +133,7 @@ func TestKindsLead(t *testing.T) {
 		t.Errorf("the example is %s, want %s", links[1], want)
 	}
 	f.get("/kinds?against=" + url.QueryEscape("a b")).want(http.StatusBadRequest).wantText("compare with")
-	f.get("/kinds?q=%28").want(http.StatusBadRequest)
+	f.get("/kinds?q=%3D").want(http.StatusBadRequest)
 	f.get("/kinds?against=" + strings.Repeat("a", 1025)).want(http.StatusBadRequest)
 }
 

@@ -246,12 +246,9 @@ func TestALoneWordIsLookedForEverywhere(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			r := f.in(t).get("/?q=" + url.QueryEscape(tt.q))
-			status := http.StatusOK
-			if tt.leads != "" {
-				status = http.StatusSeeOther
-			}
-			if got := r.Header.Get("Location"); got != tt.leads || r.StatusCode != status {
-				t.Errorf("status %d, leads to %s, want %s", r.StatusCode, got, tt.leads)
+			searches := strings.Contains(string(r.want(http.StatusOK).body), strings.TrimPrefix(everywhere(tt.q), "/?"))
+			if searches != (tt.leads != "") {
+				t.Errorf("its links search: %v, want %q", searches, tt.leads)
 			}
 		})
 	}

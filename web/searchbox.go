@@ -15,7 +15,7 @@ func (s *Server) parseTyped(r *http.Request) (*http.Request, params.Request, err
 	if err != nil {
 		return r, req, err
 	}
-	filter, isText := req.View.SearchForID(r.Context(), req.Q, nil)
+	filter, isText := req.View.SearchForID(r.Context(), req.Q, req.Query.Dialect)
 	if !isText {
 		return r, req, nil
 	}
@@ -32,7 +32,7 @@ func (s *Server) parseTyped(r *http.Request) (*http.Request, params.Request, err
 // traceOfID returns the URL of a message's path through the sources, if an id was typed that has one.
 func (s *Server) traceOfID(r *http.Request, req *params.Request) (string, error) {
 	typed := strings.TrimSpace(r.URL.Query().Get("q"))
-	if _, lone := query.Lone(typed, nil); !lone || req.Q != query.Search(typed) || req.Steps {
+	if _, lone := query.Lone(typed, nil); !lone || req.Q == typed || query.AsTyped(req.Q) != typed || req.Steps {
 		return "", nil
 	}
 

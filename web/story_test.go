@@ -77,12 +77,12 @@ func TestPastedIDBecomesAStory(t *testing.T) {
 	f.addTo(1, "order", "4711-a")
 	f.addTo(1, "order", "once")
 	for _, tt := range []struct{ path, want string }{
-		{"/?q=4711-a", "/?q=anywhere%28%274711-a%27%29&steps=1"},
-		{"/?q=once", "/?q=anywhere%28%27once%27%29"},
-		{"/s/orders/?q=4711-a", "/s/orders/?q=anywhere%28%274711-a%27%29"},
+		{"/?q=4711-a", "/?q=anywhere%28%274711-a%27%29+OR+%24body+MATCHES+%27%28%3Fi%294711-a%27&steps=1"},
+		{"/?q=once", ""},
+		{"/s/orders/?q=4711-a", ""},
 	} {
 		t.Run(tt.path, func(t *testing.T) {
-			if to := f.in(t).get(tt.path).want(http.StatusSeeOther).Header.Get("Location"); to != tt.want {
+			if to := f.in(t).get(tt.path).Header.Get("Location"); to != tt.want {
 				t.Errorf("it leads to %s, want %s", to, tt.want)
 			}
 		})

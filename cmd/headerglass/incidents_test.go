@@ -196,6 +196,9 @@ func TestDemoTellsItsIncident(t *testing.T) {
 	defer end()
 	user := visit(t, site)
 	defer user.leave()
+	until(t, user.ctx, "the busy queue", `location.pathname === "/s/orders/"`)
+	user.click("Queues")
+	user.hitAmong("#dead-letters a", "orders.dlq")
 	user.reads("#cause-list tbody tr", "retries is a string, was int32")
 	user.click("ClassCastException")
 	user.reads("#stack", "shop.OrderListener.onOrder")
@@ -213,7 +216,7 @@ func TestDemoTellsItsIncident(t *testing.T) {
 	if report := eval[string](t, user.ctx, `document.querySelector("main").innerText`); strings.Contains(report, "failed,") || strings.Contains(report, "Not found") {
 		t.Error(report)
 	}
-	user.open("/")
+	user.open("/s/orders.dlq/failures")
 	user.hit("Live messages of all sources")
 	user.reads("#rows", "orders")
 }

@@ -104,6 +104,7 @@ func (p *newcomer) firstRowIsInTheTopThird() {
 func TestDemoTellsItsStories(t *testing.T) {
 	began := time.Now().UTC().Truncate(time.Hour).Add(-time.Hour)
 	p := visit(t, demoOfFive(t, "--query-budget", "1m"))
+	p.open("/s/orders.dlq/")
 	p.reads("#cause-list", "was int32")
 	p.sees("ClassCastException")
 	p.click("Breakdown")

@@ -78,7 +78,7 @@ func (p *planner) withoutIndex(n node) plan {
 	case *condition:
 		shape := p.byShape(n)
 		if !columnable(n) {
-			return shape
+			return withReceivedSince(n, shape)
 		}
 		column := newPlanColumn(n, p.reader(n), shape)
 		if p.matcher.shaped && shape.settled {

@@ -3,6 +3,7 @@ package query
 import (
 	"regexp"
 	"strings"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 )
@@ -27,7 +28,30 @@ func PlainText(typed string, seen []archive.KeyCount) (text string, ok bool) {
 	return text, true
 }
 
-// Searched returns the text of a filter that [Search] or [Anywhere] has written.
+// SearchSince is [Search] without the bodies of messages received before a time.
+func SearchSince(text string, since time.Time) string {
+	return Anywhere(text) + " OR $received >= " + Text(since.UTC().Format(time.RFC3339)) + " AND " + InBodyAnyCase(text)
+}
+
+// bodiesSince returns the time of what may be a [SearchSince], or the zero time.
+func (q *Filter) bodiesSince() (since time.Time) {
+	visit(q.root, func(c *condition) {
+		if limit, ok := c.test.(*comparison); ok && c.operand() == "$received" {
+			since = limit.to.time
+		}
+	})
+	return since
+}
+
+func (q *Filter) olderBodyNotes() []Note {
+	text, ok := q.Searched()
+	if !ok || q.bodiesSince().IsZero() {
+		return nil
+	}
+	return []Note{{Text: "Bodies are searched only in new arrivals, because so many messages are stored.", Readings: []string{Search(text)}}}
+}
+
+// Searched returns the text of a filter that [Search], [SearchSince] or [Anywhere] has written.
 func (q *Filter) Searched() (text string, ok bool) {
 	if text, ok := q.Anywhere(); ok {
 		return text, true
@@ -37,7 +61,12 @@ func (q *Filter) Searched() (text string, ok bool) {
 	if len(texts) != 1 {
 		return "", false
 	}
-	if search, err := Compile(Search(texts[0])); err != nil || search.text != q.text {
+
+	written := Search(texts[0])
+	if since := q.bodiesSince(); !since.IsZero() {
+		written = SearchSince(texts[0], since)
+	}
+	if search, err := Compile(written); err != nil || search.text != q.text {
 		return "", false
 	}
 	return texts[0], true

@@ -3,6 +3,7 @@ package sources
 import (
 	"context"
 	"strings"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/query"
@@ -27,8 +28,8 @@ func SearchForID(text string) string {
 }
 
 // SearchForID returns the filter that searches headers, properties and bodies for text, if that is [query.PlainText].
-// The filter does not depend on where stored messages have the text, because it also applies to arrivals.
-func (v View) SearchForID(_ context.Context, text string, _ *fieldtable.Dialect) (filter string, ok bool) {
+// It covers the bodies of arrivals wherever the stored messages have the text.
+func (v View) SearchForID(ctx context.Context, text string, d *fieldtable.Dialect) (filter string, ok bool) {
 	if _, ok := query.PlainText(text, nil); !ok { // spares most pages the list of names
 		return "", false
 	}
@@ -37,8 +38,25 @@ func (v View) SearchForID(_ context.Context, text string, _ *fieldtable.Dialect)
 	}
 
 	filter = query.Search(text)
+	if v.Kept() > maxBodyProbe && v.mayBeIDInHeaders(ctx, text, d) {
+		filter = query.SearchSince(text, time.Now())
+	}
 	if _, err := query.Compile(filter); err != nil { // it is too long
 		return "", false
 	}
 	return filter, true
+}
+
+// maxBodyProbe is the number of stored messages up to which an id that headers have is also searched for in
+// bodies. Beyond it, that would turn the answer of an index into a scan.
+const maxBodyProbe = 200_000
+
+func (v View) mayBeIDInHeaders(ctx context.Context, text string, d *fieldtable.Dialect) bool {
+	inHeaders, err := query.Compile(query.Anywhere(text))
+	if _, lone := query.Lone(text, nil); !lone || err != nil {
+		return false
+	}
+
+	found, err := v.Run(ctx, Query{Filter: inHeaders, Dialect: d, Limit: 1})
+	return err != nil || len(found.Messages) > 0 || !found.Complete
 }

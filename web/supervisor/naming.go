@@ -33,6 +33,14 @@ func copiesExchange(cfg *broker.Config) bool { return cfg.Mode == source.Copy &&
 // live reports whether the source is at a broker, and so has an origin.
 func (s Spec) live() bool { return s.Broker != nil || s.Relay != nil }
 
+// demoNode stands for the built-in broker, whose port changes with each start.
+const demoNode = "demo"
+
+// listsDemo reports whether the queues that the page opens are the built-in broker's.
+func (s *Supervisor) listsDemo() bool {
+	return s.listed != nil && slices.Contains(s.listed.Nodes, demoNode)
+}
+
 // identity returns what makes a live source the same in every start.
 func (s Spec) identity() (history.Origin, error) {
 	if s.Relay != nil {
@@ -40,7 +48,7 @@ func (s Spec) identity() (history.Origin, error) {
 	}
 	origin, err := originOf(s.Broker)
 	if s.Demo {
-		origin.Nodes = []string{"demo"} // its port changes with each start
+		origin.Nodes = []string{demoNode}
 	}
 	return origin, err
 }

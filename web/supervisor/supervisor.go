@@ -119,6 +119,9 @@ func (s *Supervisor) StartAll(specs []Spec) error {
 		return err
 	}
 	for _, spec := range specs {
+		if spec.Demo && s.listed != nil {
+			s.listed.Nodes = []string{demoNode}
+		}
 		if _, err := s.Start(spec); err != nil {
 			return err
 		}
@@ -133,6 +136,7 @@ func (s *Supervisor) Start(spec Spec) (name string, err error) {
 	s.starting.Lock()
 	defer s.starting.Unlock()
 	spec = s.withHosts(spec)
+	spec.Demo = spec.Demo || s.listsDemo()
 	if spec.Search != nil {
 		s.finder.searches = append(s.finder.searches, spec.Search)
 		return "", nil
