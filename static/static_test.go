@@ -99,7 +99,7 @@ func TestScriptsAreSmall(t *testing.T) {
 	sum := 0
 	later := []string{
 		"complete.js", "marks.js", "lastcopy.js", "onward.js", "views.js", "drop.js", "moment.js", "widths.js",
-		"copy.js", "current.js", "steady.js", "morph.js", "command.js", "session.js",
+		"copy.js", "current.js", "steady.js", "morph.js", "command.js", "session.js", "columns.js",
 	}
 	for name, hashed := range a.hashed {
 		if path.Ext(name) == ".js" && path.Dir(name) == "." && !slices.Contains(later, name) {

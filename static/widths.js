@@ -2,18 +2,18 @@
 // every list. A double click gives a column its own width back.
 import { $$, remember, remembered } from "./dom.js";
 
-const heads = $$(".rows thead th:not(.marks)");
-const name = (head) => head.querySelector(".ch .mono")?.textContent || head.className.split(" ")[0];
+const name = (head) => head.dataset.column || head.className.split(" ")[0];
 
 /** Sets the width of a column; 0 is its own. */
 function set(head, width) {
   const px = width && Math.round(Math.min(Math.max(width, 40), 1200));
   head.style.width = px ? `${px}px` : "";
+  head.closest("table").removeAttribute("data-provisional");
   const widths = { ...remembered().widths, [name(head)]: px || undefined };
   remember({ widths: Object.keys(JSON.parse(JSON.stringify(widths))).length ? widths : undefined });
 }
 
-for (const head of heads) {
+function addEdge(head) {
   const kept = remembered().widths?.[name(head)];
   if (kept > 0) head.style.width = `${kept}px`;
   const edge = document.createElement("span");
@@ -29,6 +29,10 @@ for (const head of heads) {
   edge.addEventListener("dblclick", () => set(head, 0));
   head.append(edge);
 }
+
+const addEdges = () => $$(".rows thead th:not(.marks)").forEach(addEdge);
+addEdges();
+addEventListener("columns", addEdges);
 
 /**
  * @param {HTMLElement} head

@@ -19,7 +19,6 @@ import (
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/internal/api"
 	"github.com/headerglass/headerglass/web/internal/params"
-	"github.com/headerglass/headerglass/web/internal/preview"
 	"github.com/headerglass/headerglass/web/live"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -58,9 +57,11 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 		return params.Invalid("format", "The parameter format must be flat or version, or be left out.")
 	}
 	view, together := req.View, req.Together
-	telling := preview.Compile(r.URL.Query()["telling"])
 	page := s.parts.open(s, req, addr)
 	defer s.parts.close(page)
+	drawn := page.req
+	drawn.Layout = req.Layout
+	layout := layoutOf(&drawn, nil)
 	in := s.gate.Still(r)
 	stream := live.Stream{
 		Filter:   page.req.Query.Filter,
@@ -71,9 +72,8 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 		Anew:     r.URL.Query().Has("run") && r.URL.Query().Get("run") != s.run,
 		Rows: func(ctx context.Context, w io.Writer, snaps []archive.Snapshot, ms []archive.Message) error {
 			v := view.At(snaps)
-			drawn := page.req
-			drawn.Preview = telling
-			l := listing.List{Rows: rows(v, ms, drawn, v.Status().Gaps), Sourced: together}
+			l := listing.List{Rows: rows(v, ms, drawn, layout, v.Status().Gaps), Sourced: together}
+			l.Columns = columns(layout, &drawn, nil)
 			for i := range l.Rows {
 				l.Rows[i].New = len(ms) <= 12 // many at once leave no time to fade in
 			}

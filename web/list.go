@@ -18,7 +18,6 @@ import (
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/internal/acting"
 	"github.com/headerglass/headerglass/web/internal/params"
-	"github.com/headerglass/headerglass/web/internal/preview"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -122,17 +121,16 @@ func (s *Server) showWindow(ctx context.Context, p *listing.Page, req *params.Re
 	l := &p.List
 	p.Bar.Live = req.Before == "" && !req.Query.Ascending && growing(req.State)
 	l.Rows, l.Cut, l.Incomplete = w.rows, w.cut(), w.incomplete(req)
-	l.Columns, l.Unreadable = columns(req.Columns, l.Rows), w.found.Unreadable
-	for _, o := range req.Preview {
-		p.Bar.Telling = append(p.Bar.Telling, o.String())
-		l.Telling = append(l.Telling, preview.Label(o))
-	}
+	l.Columns, l.Unreadable = columns(w.layout, req, l.Rows), w.found.Unreadable
+	l.Provisional = isProvisional(req, len(w.found.Messages))
+	req.Layout = w.layout.Encode()
+	p.Bar.Telling = req.Layout
 	w.setCursors(l, req)
 	switch {
 	case req.Steps:
 		l.Steps = params.MaxSteps
 	case l.Incomplete && req.Query.Order != nil:
-		l.Search = &listing.Search{Onward: p.Links.Onward("", 0)}
+		l.Search = &listing.Search{Onward: withLayout(p.Links.Onward("", 0), req)}
 	case l.Incomplete && l.Older != "" && !l.Cut && !req.Query.Ascending:
 		l.Search, l.Ahead = s.search(ctx, req, w.found.Next, len(w.shown))
 	}

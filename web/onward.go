@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/url"
 	"strconv"
 
 	"github.com/headerglass/headerglass/views/address"
@@ -24,8 +25,16 @@ func (s *Server) search(ctx context.Context, req *params.Request, next sources.P
 	}
 	return &listing.Search{
 		Looked: p.Looked, All: p.All, Back: p.Back,
-		Onward: s.links(req).Onward(req.CursorBelow(next), rows),
+		Onward: withLayout(s.links(req).Onward(req.CursorBelow(next), rows), req),
 	}, ahead
+}
+
+// withLayout adds the page's columns to a URL that has a query string, so that further rows fit under its headings.
+func withLayout(link string, req *params.Request) string {
+	if len(req.Layout) == 0 {
+		return link
+	}
+	return link + "&" + url.Values{"telling": req.Layout}.Encode()
 }
 
 // onward is what a search has found since the page asked last.
@@ -64,7 +73,7 @@ func (s *Server) serveOnward(w http.ResponseWriter, r *http.Request) error {
 	}
 	p := listing.Page{Frame: s.frame(&req), Bar: listing.QueryBar{Query: req.Q}}
 	page := fitting{view: req.View, gaps: p.Broker.Gaps, links: p.Links, list: listing.List{Sourced: req.Together}}
-	shown, rows, err := page.fit(r.Context(), found.Messages, req)
+	shown, rows, err := page.fit(r.Context(), found.Messages, req, layoutOf(&req, found.Messages))
 	if err != nil {
 		return err
 	}

@@ -15,9 +15,10 @@ import (
 
 // listWindow is the part of the matches that one page of the list shows.
 type listWindow struct {
-	found sources.Page
-	shown []archive.Message // those of found that fit on the page
-	rows  []listing.Row     // of shown
+	found  sources.Page
+	shown  []archive.Message // those of found that fit on the page
+	rows   []listing.Row     // of shown
+	layout *preview.Layout
 }
 
 // findWindow runs the query of req and renders as many rows as fit. It moves the cursors of req if
@@ -26,7 +27,7 @@ func (f fitting) findWindow(ctx context.Context, req *params.Request, selected a
 	if req.Query.Order != nil { // a sorted page has the first of all matches
 		req.DropCursors()
 	}
-	w, err := f.fetch(ctx, req, true)
+	w, err := f.fetch(ctx, req)
 	atNewest := req.Query.Order == nil && req.Before == "" && !req.Query.Ascending
 	switch {
 	case err != nil:
@@ -34,23 +35,21 @@ func (f fitting) findWindow(ctx context.Context, req *params.Request, selected a
 	case atNewest && !selected.IsZero() && !contains(w.shown, selected):
 		req.Query.Under = req.View.Above(selected)
 		req.Before = req.CursorBelow(req.Query.Under)
-		return f.fetch(ctx, req, false)
+		return f.fetch(ctx, req)
 	case req.Query.Ascending && !req.Steps && len(w.found.Messages) < req.Query.Limit && !w.cut():
 		req.DropAfter()
-		return f.fetch(ctx, req, false)
+		return f.fetch(ctx, req)
 	}
 	return w, nil
 }
 
-// fetch runs the query once. The first run also chooses the preview fields.
-func (f fitting) fetch(ctx context.Context, req *params.Request, first bool) (w listWindow, err error) {
+// fetch runs the query once, and chooses the columns.
+func (f fitting) fetch(ctx context.Context, req *params.Request) (w listWindow, err error) {
 	if w.found, err = req.View.Run(ctx, req.Query); err != nil {
 		return w, err
 	}
-	if first {
-		req.Preview = preview.Fields(w.found.Messages, req.DialectOf)
-	}
-	w.shown, w.rows, err = f.fit(ctx, w.found.Messages, *req)
+	w.layout = layoutOf(req, w.found.Messages)
+	w.shown, w.rows, err = f.fit(ctx, w.found.Messages, *req, w.layout)
 	return w, err
 }
 
@@ -105,18 +104,19 @@ type fitting struct {
 // fit is as many of the messages found, newest first, as a page has room for: those next to its
 // cursor, and one at least; and their rows, drawn.
 func (f fitting) fit(
-	ctx context.Context, ms []archive.Message, req params.Request,
+	ctx context.Context, ms []archive.Message, req params.Request, layout *preview.Layout,
 ) ([]archive.Message, []listing.Row, error) {
 	l := f.list
+	l.Columns = columns(layout, &req, nil)
 	if f.steps != nil {
 		ms = slices.Clone(ms)
 		slices.Reverse(ms)
-		l.Rows = rows(f.view, ms, req, nil)
+		l.Rows = rows(f.view, ms, req, layout, nil)
 		f.steps(ms, l.Rows)
 		err := l.Fit(ctx, f.links, room(maxRowsBytes, f.links))
 		return ms[:len(l.Rows)], l.Rows, err
 	}
-	l.Rows = rows(f.view, ms, req, f.gaps)
+	l.Rows = rows(f.view, ms, req, layout, f.gaps)
 	if req.Query.Ascending {
 		slices.Reverse(l.Rows)
 	}

@@ -1,7 +1,6 @@
 package web
 
 import (
-	"bytes"
 	"slices"
 	"time"
 
@@ -9,41 +8,59 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/preview"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
-// columns are the extra columns, with the types that their cells have.
-func columns(paths []string, rows []listing.Row) []listing.Column {
-	cs := make([]listing.Column, 0, len(paths))
-	for i, path := range paths {
-		c := listing.Column{Path: path}
-		for _, r := range rows {
-			if cell := r.Cells[i]; (cell.Set || cell.Removed) && cell.IsHeader() &&
-				!slices.Contains(c.Tags, cell.Value.Tag()) {
-				c.Tags = append(c.Tags, cell.Value.Tag())
-			}
-		}
-		slices.Sort(c.Tags)
-		cs = append(cs, c)
+// layoutOf returns the columns that req names, or else chooses them for messages.
+func layoutOf(req *params.Request, messages []archive.Message) *preview.Layout {
+	list := preview.Request{Filter: req.Query.Filter, Chosen: req.Query.Columns, DialectOf: req.DialectOf}
+	if req.Layout != nil {
+		return preview.Decode(list, req.Layout)
 	}
-	return cs
+
+	if req.Sort.Path != req.ClockPath() {
+		list.SortedBy = req.Sort.Path
+	}
+	return preview.Choose(list, messages)
 }
 
-// previewKeys is how many header names a row previews.
-const previewKeys = 6
+// isProvisional reports whether arrivals may still change the columns that were chosen for so many messages.
+func isProvisional(req *params.Request, messages int) bool {
+	return len(req.Columns) == 0 && req.Layout == nil && messages < min(req.Query.Limit, preview.SampleSize)
+}
 
-func rows(v sources.View, ms []archive.Message, req params.Request, gaps []source.Gap) []listing.Row {
+// columns describes a layout to the view. The user's columns keep their spelling, and name the types in rows.
+func columns(layout *preview.Layout, req *params.Request, rows []listing.Row) []listing.Column {
+	described := make([]listing.Column, len(layout.Columns))
+	for i, c := range layout.Columns {
+		described[i] = listing.Column{Path: c.Path, Rank: c.Rank, Automatic: true, Required: c.Required}
+		if chosen := layout.ChosenIndex(c.Path); chosen >= 0 {
+			described[i] = listing.Column{Path: req.Columns[chosen], Rank: c.Rank, Tags: tagsInColumn(rows, i)}
+		}
+	}
+	return described
+}
+
+func tagsInColumn(rows []listing.Row, column int) (tags []byte) {
+	for i := range rows {
+		if cell := &rows[i].Cells[column]; (cell.Set || cell.Removed) && cell.IsHeader() {
+			tags = append(tags, cell.Value.Tag())
+		}
+	}
+
+	slices.Sort(tags)
+	return slices.Compact(tags)
+}
+
+func rows(v sources.View, ms []archive.Message, req params.Request, layout *preview.Layout, gaps []source.Gap) []listing.Row {
 	rs := make([]listing.Row, 0, len(ms))
 	var scratch query.Scratch
-	if req.Preview == nil {
-		req.Preview = preview.Fields(ms, req.DialectOf)
-	}
 	for _, m := range ms {
 		r := row(v, m, req, &scratch)
+		fillCells(&r, layout, m, req.DialectOf(m), &scratch)
 		r.Undecided = req.Damaged && req.Query.Filter.Match(m, req.DialectOf(m), &scratch) == query.Damaged
 		rs = append(rs, r)
 	}
@@ -71,11 +88,10 @@ func fillGaps(v sources.View, rs []listing.Row, gaps []source.Gap) {
 	}
 }
 
-// row draws a message from its record, its marks and its shape; only a column
-// reads its table, as far as the column's path.
+// row describes a message without its cells.
 func row(v sources.View, m archive.Message, req params.Request, scratch *query.Scratch) listing.Row {
 	shown := m.Unwrapped()
-	encoded, ok := shown.HeaderTable()
+	encoded, _ := shown.HeaderTable()
 	marks := shown.Marks()
 	k := v.Key(m)
 	r := listing.Row{
@@ -86,11 +102,7 @@ func row(v sources.View, m archive.Message, req params.Request, scratch *query.S
 		RoutingKey:  shown.RoutingKey(),
 		Method:      m.Method(),
 		Redelivered: m.Redelivered(),
-		NoHeaders:   !ok,
-		HeaderCount: marks.HeaderCount,
 		HeaderBytes: len(encoded),
-		BodyBytes:   m.BodySize(),
-		BodyKept:    len(m.Body()),
 		Damaged:     marks.Damaged,
 		Duplicates:  marks.Duplicates,
 		Redacted:    m.Redacted(),
@@ -99,35 +111,28 @@ func row(v sources.View, m archive.Message, req params.Request, scratch *query.S
 	if agreed := m.Origin().Contract; agreed != nil {
 		r.Violates, _ = agreed.Violates(m, req.DialectOf(m))
 	}
-	for _, n := range v.Preview(m, previewKeys) {
-		if n.Times > 1 {
-			n.Name += " ×" + kit.Num(n.Times)
-		}
-		r.Keys = append(r.Keys, n.Name)
-	}
 	if req.Query.Clock != nil {
 		c := req.Query.Clock.Cell(m, req.DialectOf(m), scratch)
 		said := momentOf(req.Query.Clock, &c, m, req.DialectOf(m))
 		r.Said = &said
 	}
-	r.Told = preview.Values(m, req.Preview, req.DialectOf(m), scratch)
-	for i, o := range req.Query.Columns {
-		c := o.Cell(m, req.DialectOf(m), scratch)
-		if c.IsHeader() {
-			c.Text = preview.CellText(c.Value)
-		} else {
-			// what scratch holds is used again
-			c.Text = bytes.Clone(c.Text[:min(len(c.Text), preview.MaxCellBytes)])
-		}
-		r.Cells = append(r.Cells, c)
-		if t := momentOf(o, &c, m, req.DialectOf(m)); !t.IsZero() {
-			if r.Moments == nil {
-				r.Moments = make([]time.Time, len(req.Query.Columns))
-			}
-			r.Moments[i] = t
+	return r
+}
+
+func fillCells(r *listing.Row, layout *preview.Layout, m archive.Message, d *fieldtable.Dialect, scratch *query.Scratch) {
+	r.Cells = make([]query.Cell, len(layout.Columns))
+	r.Excerpts = make([]listing.Excerpt, len(layout.Columns))
+	r.Moments = make([]time.Time, len(layout.Columns))
+
+	for i := range layout.Columns {
+		column := &layout.Columns[i]
+		c := layout.Cell(column, m, scratch)
+		r.Cells[i] = c.Cell
+		r.Excerpts[i] = listing.Excerpt(c.Excerpt)
+		if column.Operand != nil {
+			r.Moments[i] = momentOf(column.Operand, &c.Cell, m, d)
 		}
 	}
-	return r
 }
 
 // momentOf is the time that a cell says; zero: it is none.

@@ -70,7 +70,7 @@ func TestSortedPage(t *testing.T) {
 		})
 	}
 	for _, path := range []string{"$seq", "$received"} {
-		if find(f.get("/").html(), "title", "Sort all messages by "+path) == nil {
+		if find(f.get("/?cols=$seq").html(), "title", "Sort all messages by "+path) == nil {
 			t.Errorf("no head sorts by %s", path)
 		}
 	}

@@ -8,44 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"golang.org/x/net/html"
-
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
-
-// tellings is what the rows of a page say of their messages, the newest first.
-func (r *response) tellings() (rows []string) {
-	for n := range r.html().Descendants() {
-		if class, _ := attr(n, "class"); n.Type == html.ElementNode && n.Data == "td" && class == "names" {
-			rows = append(rows, strings.Join(strings.Fields(text(n)), " "))
-		}
-	}
-	return rows
-}
-
-// A row shows what its message has and others have not: first what makes groups of them, then what
-// each has for itself. What all have, what is too long to be read, and what the broker repeats tell
-// nothing.
-func TestRowsTellMessagesApart(t *testing.T) {
-	f := newFixture(t)
-	for i := range 8 {
-		f.add(message{headers: table(
-			"version", "2",
-			"traceparent", fmt.Sprintf("00-%032d-%016d-01", i, i),
-			"order", fmt.Sprint("N", i),
-			"tenant", []string{"acme", "globex"}[i%2],
-			"x-stream-offset", fmt.Sprint(i),
-		)})
-	}
-	page := f.get("/").want(http.StatusOK)
-	if got, want := strings.Join(page.tellings()[:2], "|"), "tenantglobexorderN7|tenantacmeorderN6"; got != want {
-		t.Errorf("the rows say %s, want %s", got, want)
-	}
-	page.wantText("(tenant, order)", "telling=tenant&amp;telling=order")
-
-	// One message alone has nothing to be told from: its short values stand there.
-	f.get("/?q=order+%3D+'N3'").want(http.StatusOK).wantText("version")
-}
 
 // Times are written as times, in the zone of the page.
 func TestTimesInColumns(t *testing.T) {

@@ -1,13 +1,10 @@
 package listing
 
 import (
-	"bytes"
 	"context"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/a-h/templ"
 
@@ -20,7 +17,7 @@ import (
 // List is one page of messages, newest first.
 type List struct {
 	Rows    []Row
-	Columns []Column // extra columns, in order; each Row has as many Cells
+	Columns []Column // each Row has as many Cells; without any, rows show their route
 	// Newer and Older are cursors for the links of that name; "" = there is nothing there. Newer is
 	// a place to show what came after, Older one to show what came before. NewerIsLatest leads the
 	// Newer link to the newest page instead.
@@ -48,7 +45,9 @@ type List struct {
 	// Last is the place of the newest message that this page has taken into account: there live
 	// begins. "": nothing has arrived yet.
 	Last address.Cursor
-	// Telling are the names of what the rows tell of their messages.
+	// Provisional is set if the columns were chosen from so few messages that arrivals may change them.
+	Provisional bool
+	// Telling is not rendered; see Columns.
 	Telling []string
 	// Sourced: the rows say which source they come from.
 	Sourced bool
@@ -65,12 +64,6 @@ type Search struct {
 	Looked, All uint64
 	Back        time.Time // whatever was received after it was looked at
 	Onward      string    // the address that the page's script asks for more
-}
-
-// Column is an extra column: the value at a path.
-type Column struct {
-	Path string
-	Tags []byte // the types of its values on this page
 }
 
 // EmptyReason tells the empty states of a list apart.
@@ -103,9 +96,10 @@ type Row struct {
 	Left        bool         // it is no longer in its queue
 	Violates    bool         // its headers are not as agreed
 	Undecided   bool         // listed although the filter cannot decide it
-	Keys        []string     // the first few names, a preview; nil leaves it out
-	Told        []Told       // what tells it from the other messages of the page
+	Keys        []string     // not rendered; see Cells
+	Told        []Told       // not rendered; see Cells
 	Cells       []query.Cell // one for each column
+	Excerpts    []Excerpt    // what is shown of each cell; nil: its beginning
 	Moments     []time.Time  // the times that cells say, zero where they say none; nil: none does
 	New         bool         // arrived while the page was open: fades in
 	Gaps        []source.Gap // between this message and the one below it, newest first
@@ -131,90 +125,11 @@ func (r *Row) moment(i int) (t time.Time) {
 // Key names the message.
 func (r *Row) Key() address.Key { return address.Key{Source: r.Source, Seq: r.Seq} }
 
-// Widths of columns are told to the style sheet in steps, since a page has no style of its own:
-// class w6 is 6 steps wide.
-const (
-	widthStep  = 40 // pixels
-	widthLeast = 3
-	widthMost  = 12
-	routeLeast = 4
-	routeRune  = 6.6 // pixels that a letter takes as a rule
-	cellRune   = 7.3 // the same of a cell, whose letters are all as wide
-)
-
-// widthClass is the class of a column with texts of this many pixels.
-func widthClass(pixels float64, least int) string {
-	return "w" + strconv.Itoa(min(max(int((pixels+16)/widthStep)+1, least), widthMost))
-}
-
-// cellTime is how a cell writes a time.
-const cellTime = "2006-01-02 15:04:05"
-
-// columnClass is the class of the i-th extra column, as wide as its head and its cells need.
-func (l *List) columnClass(i int) string {
-	const tag = 3 // letters that a type's mark takes the room of
-	c := l.Columns[i]
-	most := utf8.RuneCountInString(columnLabel(c.Path)) + tag*(len(c.Tags)+1) // with the way to drop it
-	for _, r := range l.Rows {
-		if !r.moment(i).IsZero() {
-			most = max(most, tag+len(cellTime))
-		} else if i < len(r.Cells) {
-			most = max(most, tag+utf8.RuneCount(r.Cells[i].Text))
-		}
-	}
-	return "col " + widthClass(float64(most)*cellRune, widthLeast)
-}
-
-// columnLabel is the heading of a column.
-func columnLabel(path string) string {
-	switch path {
-	case "$failure.reason":
-		return "Reason"
-	case "$failure.queue":
-		return "Origin"
-	case "$failure.message":
-		return "Exception"
-	case "$failure.attempts":
-		return "Attempts"
-	}
-	return path
-}
-
-// routeClass is the class of the column of routes, as wide as those of the page need.
-func (l *List) routeClass() string {
-	most := 0
-	for i := range l.Rows {
-		r := &l.Rows[i]
-		exchange := len(r.Exchange)
-		if exchange == 0 {
-			exchange = len("default")
-		}
-		most = max(most, exchange+len(" to ")+len(r.RoutingKey))
-	}
-	if most == 0 {
-		return "route"
-	}
-	return "route " + widthClass(float64(most)*routeRune, routeLeast)
-}
-
-// alike reports whether all rows went the same way, and say what tells them apart.
-func (l *List) alike() bool {
-	return len(l.Rows) > 0 && l.sameRoute() && !slices.ContainsFunc(l.Rows, func(r Row) bool { return len(r.Told) == 0 })
-}
-
-// oneRoute reports whether the column of routes would only repeat itself.
-func (l *List) oneRoute() bool { return len(l.Rows) > 1 && l.sameRoute() }
-
-func (l *List) sameRoute() bool {
-	return !slices.ContainsFunc(l.Rows, func(r Row) bool {
-		return !bytes.Equal(r.Exchange, l.Rows[0].Exchange) || !bytes.Equal(r.RoutingKey, l.Rows[0].RoutingKey)
-	})
-}
-
 // marked reports whether a row has a mark, whose word needs room.
 func (l *List) marked() bool {
 	return slices.ContainsFunc(l.Rows, func(r Row) bool {
-		return r.Undecided || r.Damaged || r.Violates || r.Duplicates || r.Redelivered || r.Redacted || r.Left
+		return r.Undecided || r.Damaged || r.Violates || r.Duplicates || r.Redelivered || r.Redacted || r.Left ||
+			r.Method != wire.Deliver
 	})
 }
 

@@ -80,8 +80,8 @@ type Request struct {
 	// Together is set if View merges several sources, whose cursors are texts and not numbers.
 	Together bool
 	Scope    address.Scope
-	// Preview has the fields that rows show. Nil: they are chosen from the rows.
-	Preview []*query.Operand
+	// Layout has the encoded columns of the page that the rows are for. Nil: they are chosen from the rows.
+	Layout []string
 }
 
 // Parse reads the parameters of r.
@@ -118,6 +118,7 @@ func (p *Parser) ParseAnyFilter(r *http.Request) (req Request, err error) {
 	if err := req.compile(); err != nil {
 		return Request{}, err
 	}
+	req.Layout = r.URL.Query()["telling"]
 	req.Query.Under = under
 	req.Query.Over = over
 	req.Query.Resume = resume

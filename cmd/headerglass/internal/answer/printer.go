@@ -5,11 +5,8 @@ import (
 	"encoding/csv"
 	"fmt"
 	"io"
-	"strings"
 
-	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
 	"github.com/headerglass/headerglass/web/export"
 )
@@ -32,8 +29,9 @@ type Printer struct {
 	// Sourced says that the messages are of several sources.
 	Sourced bool
 
-	table *table
-	file  export.Writer
+	messages *messageTable
+	table    *table
+	file     export.Writer
 }
 
 // Attach makes p write the messages that a lists.
@@ -47,14 +45,8 @@ func (p *Printer) Attach(a *Answer) {
 			return err
 		}
 	case Table:
-		rows := messageRows{q: &a.Question}
-		a.Write = func(m archive.Message) error {
-			names, row := rows.of(m, a.DialectOf(m), p.Sourced)
-			if p.table == nil {
-				p.table = p.newTable(names)
-			}
-			return p.table.add(row)
-		}
+		p.messages = &messageTable{printer: p, answer: a}
+		a.Write = p.messages.add
 	default:
 		a.Write = func(m archive.Message) error {
 			if err := p.beginFile(a); err != nil {
@@ -82,6 +74,12 @@ func (p *Printer) newTable(names []string) *table {
 
 // Flush writes the rows that are held back.
 func (p *Printer) Flush() error {
+	if p.messages != nil {
+		if err := p.messages.flush(); err != nil {
+			return err
+		}
+	}
+
 	if p.table != nil {
 		return p.table.flush()
 	}
@@ -155,76 +153,4 @@ func appendObject(line []byte, names []string, row []cell) []byte {
 		}
 	}
 	return append(line, '}')
-}
-
-// messageRows turns messages into the rows of a table.
-type messageRows struct {
-	q       *Question
-	scratch query.Scratch
-}
-
-// maxCellBytes is more than any terminal shows of one value.
-const maxCellBytes = 1000
-
-func (r *messageRows) of(m archive.Message, d *fieldtable.Dialect, sourced bool) (names []string, row []cell) {
-	add := func(name string, c cell) {
-		if len(c.text) > maxCellBytes {
-			c.text = c.text[:maxCellBytes] + "…"
-		}
-		names, row = append(names, name), append(row, c)
-	}
-	if sourced {
-		add("source", cell{text: m.Origin().Source})
-	}
-	add("seq", number(m.Seq()))
-	add("time", moment(r.scratch.EventTime(m, d)))
-	for i, o := range r.q.Columns {
-		c := o.Cell(m, d, &r.scratch)
-		switch {
-		case c.NoFields:
-			add(r.q.Paths[i], cell{text: "(not JSON)"})
-		case c.Damaged:
-			add(r.q.Paths[i], cell{text: "(unreadable)"})
-		case c.Removed:
-			add(r.q.Paths[i], cell{text: "(redacted)"})
-		default:
-			add(r.q.Paths[i], cell{text: string(c.Text), number: c.Number})
-		}
-	}
-	if len(r.q.Columns) == 0 {
-		shown := m.Unwrapped()
-		add("routing_key", cell{text: string(shown.RoutingKey())})
-		add("summary", cell{text: summary(shown, d)})
-	}
-	return names, row
-}
-
-// summary says why a message failed, and then lists the headers that are not about that.
-func summary(m archive.Message, d *fieldtable.Dialect) string {
-	var parts []string
-	f := query.FailureOf(m, d)
-	if f != nil {
-		cause := f.Reason
-		if f.Queue != "" {
-			cause += " in " + f.Queue
-		}
-		if detail := cmp.Or(f.RootMessage, f.RootType); detail != "" {
-			firstLine, _, _ := strings.Cut(detail, "\n")
-			cause += ": " + firstLine
-		}
-		parts = append(parts, cause+";")
-	}
-	encoded, _ := m.HeaderTable()
-	for s, size := fieldtable.View(encoded, d).Scan(), 0; size < maxCellBytes && s.Next(); {
-		name, v := string(s.Name()), s.Value()
-		if f != nil && strings.HasPrefix(name, "x-") {
-			continue
-		}
-		text, isText := v.Text()
-		if !isText {
-			text = v.AppendText(nil)
-		}
-		parts, size = append(parts, name+"="+string(text[:min(len(text), maxCellBytes)])), size+len(name)+len(text)
-	}
-	return strings.TrimSuffix(strings.Join(parts, " "), ";")
 }

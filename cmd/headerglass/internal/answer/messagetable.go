@@ -1,0 +1,124 @@
+package answer
+
+import (
+	"math"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/export"
+)
+
+const (
+	// maxCellBytes is more than any terminal shows of one value.
+	maxCellBytes = 1000
+	// The first messages are held back to choose the columns, up to these limits.
+	maxHeldMessages = 50
+	maxHeldBytes    = 16 << 20
+
+	// fixedWidth is what seq and time take, and columnWidth what another column needs to be readable.
+	fixedWidth  = 28
+	columnWidth = 17
+)
+
+// messageTable turns messages into the rows of a table.
+type messageTable struct {
+	printer *Printer
+	answer  *Answer
+	scratch query.Scratch
+
+	held      []archive.Message
+	heldBytes int
+	// cells is nil until the columns are chosen.
+	cells func(archive.Message) []query.Cell
+}
+
+func (t *messageTable) add(m archive.Message) error {
+	if t.cells != nil {
+		return t.printer.table.add(t.row(m))
+	}
+
+	t.held = append(t.held, m.Clone())
+	t.heldBytes += m.Bytes()
+	if len(t.held) < maxHeldMessages && t.heldBytes < maxHeldBytes {
+		return nil
+	}
+	return t.flush()
+}
+
+// flush chooses the columns, and adds the messages that were held back.
+func (t *messageTable) flush() error {
+	if len(t.held) == 0 {
+		return nil
+	}
+
+	var names []string
+	if t.printer.Sourced {
+		names = append(names, "source")
+	}
+	names = append(names, "seq", "time")
+	t.printer.table = t.printer.newTable(append(names, t.chooseColumns()...))
+
+	held := t.held
+	t.held = nil
+	for _, m := range held {
+		if err := t.add(m); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t *messageTable) chooseColumns() (names []string) {
+	if len(t.answer.Columns) > 0 {
+		t.cells = t.namedCells
+		return t.answer.Paths
+	}
+
+	limit := math.MaxInt
+	if t.printer.Width > 0 {
+		limit = max((t.printer.Width-fixedWidth)/columnWidth, 1)
+	}
+
+	names, t.cells = export.Preview(t.held, t.answer.Filter, t.answer.DialectOf, limit)
+	for i, name := range names {
+		names[i] = strings.TrimPrefix(name, "$")
+	}
+	return names
+}
+
+// namedCells reads the columns of --cols.
+func (t *messageTable) namedCells(m archive.Message) (cells []query.Cell) {
+	for _, o := range t.answer.Columns {
+		c := o.Cell(m, t.answer.DialectOf(m), &t.scratch)
+		text := string(c.Text[:min(len(c.Text), maxCellBytes)])
+		if len(c.Text) > maxCellBytes {
+			text += "…"
+		}
+
+		c.Text = []byte(text)
+		cells = append(cells, c)
+	}
+	return cells
+}
+
+func (t *messageTable) row(m archive.Message) (row []cell) {
+	if t.printer.Sourced {
+		row = append(row, cell{text: m.Origin().Source})
+	}
+	row = append(row, number(m.Seq()), moment(t.scratch.EventTime(m, t.answer.DialectOf(m))))
+
+	for _, c := range t.cells(m) {
+		switch {
+		case c.NoFields:
+			row = append(row, cell{text: "(not JSON)"})
+		case c.Damaged:
+			row = append(row, cell{text: "(unreadable)"})
+		case c.Removed:
+			row = append(row, cell{text: "(redacted)"})
+		default:
+			row = append(row, cell{text: string(c.Text), number: c.Number})
+		}
+	}
+	return row
+}

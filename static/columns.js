@@ -1,0 +1,80 @@
+// Automatic columns: they are chosen again as the first messages arrive, and stay when the user adds one.
+import { $, $$ } from "./dom.js";
+import { restart } from "./live.js";
+import { adopt, rove } from "./rows.js";
+
+const checkInterval = 500;
+const fetchTimeout = 10000;
+
+const table = $("table.rows");
+const rows = $("#rows");
+const feed = $("#live");
+
+/** The top row when the columns were last chosen. */
+let chosenAt = rows.firstElementChild;
+/** A pointer that happened to rest where the first rows appeared aims at nothing. */
+let pointed = Boolean(chosenAt);
+
+const inUse = () => (pointed && table.matches(":hover")) || table.contains(document.activeElement);
+
+/**
+ * @param {Document} page
+ * @returns {string} a text that changes with the columns and their widths
+ */
+function layout(page) {
+  return $("#live", page).dataset.url + $$(".rows thead th", page).map((head) => head.className);
+}
+
+/** @param {Document} page */
+function replaceTable(page) {
+  for (const part of [".rows thead", "#rows", "#older", "#shown"]) $(part)?.replaceChildren(...$(part, page).childNodes);
+  feed.dataset.url = $("#live", page).dataset.url;
+  feed.dataset.after = $("#live", page).dataset.after;
+
+  adopt($$("tr", table));
+  rove();
+  dispatchEvent(new Event("columns"));
+}
+
+async function chooseAgain() {
+  const top = rows.firstElementChild;
+  const response = await fetch(feed.dataset.page, { signal: AbortSignal.timeout(fetchTimeout) });
+  const page = new DOMParser().parseFromString(await response.text(), "text/html");
+  chosenAt = top;
+  if (!$("#rows tr", page) || $("#live", page).dataset.run !== feed.dataset.run) return;
+
+  if (layout(page) !== layout(document)) {
+    if (inUse() || !restart(() => replaceTable(page))) return;
+    chosenAt = rows.firstElementChild;
+  }
+  if (!$("[data-provisional]", page)) table.removeAttribute("data-provisional");
+}
+
+async function watchArrivals() {
+  if (!table.hasAttribute("data-provisional")) return;
+
+  if (rows.firstElementChild !== chosenAt && !inUse() && !$("#live[data-paused], #search")) {
+    await chooseAgain().catch(() => (chosenAt = rows.firstElementChild)); // the next arrival tries again
+  }
+  setTimeout(watchArrivals, checkInterval);
+}
+
+/**
+ * Adds the automatic columns to a link that names the user's first one.
+ * @param {Event} event
+ */
+function keepColumns(event) {
+  const link = /** @type {Element} */ (event.target).closest("a");
+  const automatic = $$("th[data-automatic]", table).map((head) => head.dataset.column);
+  if (!link?.matches(":is(#keys, #inspector) [href*='cols=']") || !automatic.length) return;
+
+  const url = new URL(link.href);
+  const added = url.searchParams.getAll("cols");
+  url.searchParams.delete("cols");
+  for (const path of [...automatic.filter((path) => !added.includes(path)), ...added]) url.searchParams.append("cols", path);
+  link.href = url.href;
+}
+
+document.addEventListener("click", keepColumns, { capture: true });
+table.addEventListener("pointermove", () => (pointed = true));
+if (feed?.dataset.url) watchArrivals();

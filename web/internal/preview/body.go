@@ -1,0 +1,85 @@
+package preview
+
+import (
+	"bytes"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+const (
+	// envelopeTypePath is where MassTransit names the type. It sets no header for it.
+	envelopeTypePath = "$body.messageType[0]"
+	// maxEnvelopeBytes is how far the message is looked for in its envelope.
+	maxEnvelopeBytes = 4 << 10
+)
+
+// bodyCell shows the match in a body, or else the start of a text body.
+func (l *Layout) bodyCell(column *Column, m archive.Message, scratch *query.Scratch) Cell {
+	shown := m.Unwrapped()
+	if shown.BodyRedacted() {
+		return Cell{Cell: query.Cell{Removed: true}}
+	}
+
+	c := query.Cell{Text: shown.Body()}
+	var from, to int
+	if l.decodesBody {
+		c, from, to = l.highlighter.Cell(column.Operand, m, l.request.DialectOf(m), scratch)
+	}
+
+	if from == to {
+		c.Text = withoutPreamble(shown, c.Text)
+		if !startsWithText(c.Text) && l.ChosenIndex(bodyPath) < 0 {
+			return Cell{}
+		}
+	}
+
+	e := column.excerpt(c.Text, from, to)
+	return Cell{query.Cell{Set: true}, Excerpt{oneLine(e.Before), oneLine(e.Match), oneLine(e.After)}}
+}
+
+// isEnvelope reports whether the body is MassTransit's envelope, which begins with ids and addresses.
+func isEnvelope(m archive.Message) bool {
+	contentType, _, _ := m.Property(wire.FlagOf("content_type"))
+	return bytes.Contains(contentType, []byte("vnd.masstransit+json"))
+}
+
+// withoutPreamble skips a byte order mark, an XML declaration and the start of an envelope.
+func withoutPreamble(m archive.Message, body []byte) []byte {
+	body = bytes.TrimPrefix(body, []byte("\ufeff"))
+
+	last := ""
+	if bytes.HasPrefix(body, []byte("<?xml")) {
+		last = "?>"
+	} else if isEnvelope(m) {
+		last = `"message":`
+	}
+
+	if i := bytes.Index(body[:min(len(body), maxEnvelopeBytes)], []byte(last)); i > 0 {
+		return bytes.TrimSpace(body[i+len(last):])
+	}
+	return body
+}
+
+func startsWithText(body []byte) bool {
+	start := body[:runeStart(body, maxExcerptBytes)]
+	isBinary := func(r rune) bool { return r < ' ' && !unicode.IsSpace(r) }
+	return len(start) > 0 && utf8.Valid(start) && !bytes.ContainsFunc(start, isBinary)
+}
+
+// oneLine replaces each line break and its indentation with a space.
+func oneLine(text string) string {
+	if !strings.Contains(text, "\n") {
+		return text
+	}
+
+	lines := strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n")
+	for i := 1; i < len(lines); i++ {
+		lines[i] = strings.TrimLeft(lines[i], " \t")
+	}
+	return strings.Join(lines, " ")
+}

@@ -1,0 +1,169 @@
+package preview
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+)
+
+const (
+	maxFilterColumns = 4
+	// maxColumns and maxWidth, in characters, leave room for the body on a laptop's screen.
+	maxColumns = 5
+	maxWidth   = 88
+	// fewColumns is the number up to which weak candidates fill the list.
+	fewColumns = 3
+	// maxPathBytes keeps the URL of the live feed short.
+	maxPathBytes = 300
+)
+
+// The importance of a column, from which its Rank follows.
+const (
+	rankAsked = iota
+	rankDistinguishing
+	rankRedundant
+	rankBody
+)
+
+// Choose returns the columns for messages: the filter's keys, what tells the messages apart, and a text body.
+func Choose(r Request, messages []archive.Message) *Layout {
+	l := newLayout(r)
+	s := newSample(l, messages)
+	body := s.summarizeBodies()
+
+	l.addFilterKeys(s)
+	l.addSearchResult(s)
+	l.addChosen()
+	if l.needsColumn(r.SortedBy) {
+		l.add(Column{Path: r.SortedBy, Required: true})
+	}
+
+	onlyConstants := false
+	if len(r.Chosen) == 0 {
+		candidates := s.candidates()
+		varying := slices.DeleteFunc(slices.Clone(candidates), func(f *field) bool { return !f.varies() })
+		onlyConstants = len(varying) == 0 && !body.varies
+		if !onlyConstants {
+			candidates = varying
+		}
+		l.addDistinguishing(s, candidates)
+	}
+
+	if body.matched {
+		l.add(Column{Path: bodyPath, Required: true})
+	} else if body.varies || (body.isText && onlyConstants) || len(messages) == 0 {
+		l.add(Column{Path: bodyPath, Required: true, Rank: rankBody})
+	}
+	if len(l.Columns) == 0 {
+		l.add(Column{Path: routingKeyPath, Required: true})
+	}
+
+	l.findSharedParts(s)
+	l.numberRanks()
+	return l
+}
+
+// needsColumn reports whether a path is not shown anyway.
+func (l *Layout) needsColumn(path string) bool {
+	shown := []string{"", bodyPath, "$received", "$time", "$source", "$headers", "$failure.cause", "$left"}
+	return len(path) <= maxPathBytes && !slices.Contains(shown, path) && l.ChosenIndex(path) < 0
+}
+
+func (l *Layout) addFilterKeys(s *sample) {
+	for _, path := range l.highlighter.Operands() {
+		if len(l.Columns) == maxFilterColumns {
+			return
+		}
+		if l.needsColumn(path) && (len(s.messages) == 0 || s.read(path).exists) {
+			l.add(Column{Path: path, Required: true})
+		}
+	}
+}
+
+// addSearchResult adds the field that has the searched text or, if that differs by message, the column of matches.
+func (l *Layout) addSearchResult(s *sample) {
+	if !l.highlighter.Searches() {
+		return
+	}
+
+	var paths []string
+	for _, m := range s.messages {
+		path := l.highlighter.Locate(m, l.request.DialectOf(m), &s.scratch)
+		if path != "" && !slices.Contains(paths, path) {
+			paths = append(paths, path)
+		}
+	}
+
+	if len(paths) > 1 || len(s.messages) == 0 {
+		l.add(Column{Path: matchPath, Required: true})
+	} else if len(paths) == 1 && l.needsColumn(paths[0]) {
+		l.add(Column{Path: paths[0], Required: true})
+	}
+}
+
+// addChosen ranks the last column first, so that a narrow list shows what the user has just added.
+func (l *Layout) addChosen() {
+	for i, o := range l.request.Chosen {
+		rank := rankDistinguishing
+		if i == len(l.request.Chosen)-1 {
+			rank = rankAsked
+		}
+		l.add(Column{Path: o.String(), Rank: rank})
+	}
+}
+
+func (l *Layout) addDistinguishing(s *sample, candidates []*field) {
+	if len(s.messages) == 0 {
+		l.add(Column{Path: routingKeyPath, Rank: rankDistinguishing})
+	}
+
+	var shown []*field
+	width := 0
+	for _, c := range l.Columns {
+		shown = append(shown, s.read(c.Path))
+		width += s.read(c.Path).width()
+	}
+
+	for _, f := range candidates {
+		if len(shown) >= maxColumns || (len(shown) >= fewColumns && f.tier >= tierUnique) {
+			return
+		}
+		if l.has(f.path) || width+f.width() > maxWidth {
+			continue
+		}
+
+		rank := rankDistinguishing
+		if slices.ContainsFunc(shown, f.repeats) {
+			rank = rankRedundant
+		}
+		if rank == rankRedundant && slices.ContainsFunc(shown, f.readsLike) {
+			continue
+		}
+
+		l.add(Column{Path: f.path, Rank: rank})
+		shown = append(shown, f)
+		width += f.width()
+	}
+}
+
+func (l *Layout) findSharedParts(s *sample) {
+	for i := range l.Columns {
+		if c := &l.Columns[i]; c.Path != bodyPath {
+			c.prefix, c.suffix = s.read(c.Path).shared()
+		}
+	}
+}
+
+// numberRanks gives each column a rank of its own.
+func (l *Layout) numberRanks() {
+	byRank := make([]*Column, len(l.Columns))
+	for i := range l.Columns {
+		byRank[i] = &l.Columns[i]
+	}
+	slices.SortStableFunc(byRank, func(a, b *Column) int { return cmp.Compare(a.Rank, b.Rank) })
+
+	for rank, c := range byRank {
+		c.Rank = rank
+	}
+}

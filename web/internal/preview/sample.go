@@ -1,0 +1,148 @@
+package preview
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
+)
+
+const (
+	// maxHeaders limits the headers that are scanned in one message, and maxNames those of the sample.
+	maxHeaders = 128
+	maxNames   = 256
+)
+
+// sample is the messages that decide the columns.
+type sample struct {
+	layout   *Layout
+	messages []archive.Message
+	fields   map[string]*field // by path
+	scratch  query.Scratch
+}
+
+// newSample takes the first messages, which are those in view.
+func newSample(l *Layout, messages []archive.Message) *sample {
+	return &sample{layout: l, messages: messages[:min(len(messages), SampleSize)], fields: map[string]*field{}}
+}
+
+// read returns the values at a path. An invalid path has none.
+func (s *sample) read(path string) *field {
+	if f := s.fields[path]; f != nil {
+		return f
+	}
+
+	f := &field{path: path, name: path, size: len(s.messages)}
+	s.fields[path] = f
+	operand, err := query.CompileOperand(path)
+	if err != nil {
+		return f
+	}
+
+	for i, m := range s.messages {
+		c := operand.Cell(m, s.layout.request.DialectOf(m), &s.scratch)
+		f.exists = f.exists || c.Set || c.Damaged
+		if c.Set && !c.Removed {
+			f.add(i, c.Text)
+		}
+	}
+	return f
+}
+
+// candidates returns the fields that could be columns, the best first.
+func (s *sample) candidates() []*field {
+	paths := []string{"$type", routingKeyPath, "$exchange", "$app_id", "$priority", "$user_id"}
+	if s.read(failureReasonPath).exists {
+		paths = append(paths, failureReasonPath, failureMessagePath, "$failure.queue")
+	}
+	if len(s.messages) > 0 && isEnvelope(s.messages[0].Unwrapped()) {
+		paths = append(paths, envelopeTypePath)
+	}
+
+	fields := s.scanHeaders()
+	for _, path := range paths {
+		fields = append(fields, s.read(path))
+	}
+	for _, f := range fields {
+		f.tier = tierOf(f)
+	}
+
+	// Coarse tiers and names decide, because exact counts would reorder the columns with each arrival.
+	fields = slices.DeleteFunc(fields, func(f *field) bool { return f.tier == tierUseless })
+	slices.SortFunc(fields, func(a, b *field) int {
+		return cmp.Or(cmp.Compare(a.tier, b.tier), cmp.Compare(len(a.name), len(b.name)), cmp.Compare(a.path, b.path))
+	})
+	return fields
+}
+
+// scanHeaders reads the top-level scalars in one pass over each table, which skips nested values.
+func (s *sample) scanHeaders() (fields []*field) {
+	byName := map[string]*field{}
+	var buffer []byte
+
+	for row, m := range s.messages {
+		shown := m.Unwrapped()
+		encoded, _ := shown.HeaderTable()
+		scan := fieldtable.View(encoded, s.layout.request.DialectOf(m)).Scan()
+
+		for i := 0; i < maxHeaders && scan.Next(); i++ {
+			v := scan.Value()
+			f := byName[string(scan.Name())]
+			if !isScalar(v) || (f == nil && len(fields) == maxNames) || (shown.Redacted() && shown.ValueRemoved(&v)) {
+				continue
+			}
+
+			if f == nil {
+				f = &field{path: query.Name(scan.Name()), name: string(scan.Name()), size: len(s.messages), exists: true}
+				byName[f.name] = f
+				s.fields[f.path] = f
+				fields = append(fields, f)
+			}
+
+			text, isText := v.Text()
+			if !isText {
+				buffer = v.AppendText(buffer[:0])
+				text = buffer
+			}
+			f.add(row, text)
+		}
+	}
+	return fields
+}
+
+func isScalar(v fieldtable.Value) bool {
+	switch v.Kind() {
+	case fieldtable.KindInvalid, fieldtable.KindBytes, fieldtable.KindVoid, fieldtable.KindTable, fieldtable.KindArray:
+		return false
+	}
+	return true
+}
+
+// bodySummary describes the bodies of a sample.
+type bodySummary struct{ isText, varies, matched bool }
+
+func (s *sample) summarizeBodies() (b bodySummary) {
+	operand, err := query.CompileOperand(bodyPath)
+	if err != nil {
+		return b
+	}
+
+	first := ""
+	for i, m := range s.messages {
+		c := s.layout.Cell(&Column{Path: bodyPath, Operand: operand}, m, &s.scratch)
+		text := c.Excerpt.String()
+		if i == 0 {
+			first = text
+		}
+
+		b.isText = b.isText || text != ""
+		b.varies = b.varies || text != first
+		b.matched = c.Excerpt.Match != ""
+		if b.matched || (b.varies && !s.layout.decodesBody) {
+			break
+		}
+	}
+	return b
+}

@@ -1,0 +1,137 @@
+package web
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"golang.org/x/net/html"
+
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+func nth(i int, values ...string) string { return values[i%len(values)] }
+
+func generatedID(i int) string { return fmt.Sprintf("%08x-43ff-338c-16ca-08df63f94f00", i*7919) }
+
+func textProperty(name, value string) []wire.Property {
+	return []wire.Property{{Name: name, Raw: append([]byte{byte(len(value) & 0xff)}, value...)}}
+}
+
+func springMessage(i int) message {
+	event := nth(i, "Placed", "Paid", "Cancelled")
+	return message{
+		key:  "order." + strings.ToLower(event),
+		body: fmt.Appendf(nil, `{"order":"ORD-%d"}`, i),
+		headers: table("X-Request-ID", generatedID(i), "__TypeId__", "com.example.shop.events.Order"+event,
+			"app-version", nth(i/5, "2.3.1", "2.4.0"), "region", "eu", "tenant", nth(i, "acme", "globex"),
+			"x-stream-offset", fmt.Sprint(i)),
+	}
+}
+
+func celeryMessage(i int) message {
+	return message{
+		key:  "celery",
+		body: fmt.Appendf(nil, `[[%d], {}]`, i),
+		headers: table("lang", "py", "task", "shop.billing.tasks."+nth(i, "charge", "refund"), "id", generatedID(i),
+			"retries", nth(i, "0", "0", "1"), "root_id", generatedID(i), "argsrepr", fmt.Sprintf("(%d,)", i), "origin", "gen7@web"),
+	}
+}
+
+func massTransitMessage(i int) message {
+	const envelope = "{\n  \"messageId\": %q,\n  \"messageType\": [%q],\n  \"message\": {\n    \"id\": %d\n  }\n}"
+	return message{
+		exchange: "billing",
+		props:    textProperty("content_type", "application/vnd.masstransit+json"),
+		body:     fmt.Appendf(nil, envelope, generatedID(i), "urn:message:Shop:"+nth(i, "Charge", "Refund"), i),
+	}
+}
+
+func nServiceBusMessage(i int) message {
+	name := "Shop.Messages.Order" + nth(i, "Placed", "Billed")
+	return message{
+		body: fmt.Appendf(nil, "\ufeff"+`{"Id":%d}`, i),
+		headers: table("NServiceBus.MessageId", generatedID(i), "NServiceBus.Version", "9.2.0",
+			"NServiceBus.EnclosedMessageTypes", name+", Shop, Version=1.0.0.0, Culture=neutral, PublicKeyToken=null",
+			"NServiceBus.TimeSent", fmt.Sprintf("2026-01-05 10:00:%02d:000000 Z", i)),
+	}
+}
+
+// lastRow returns the columns of the last row as path=text, with matches in «».
+func lastRow(t *testing.T, page *response) string {
+	t.Helper()
+
+	var paths, cells []string
+	for n := range page.want(http.StatusOK).html().Descendants() {
+		if path, ok := attr(n, "data-column"); ok {
+			paths = append(paths, path)
+		}
+		if class, _ := attr(n, "class"); n.Data == "td" && strings.HasPrefix(class, "col") {
+			cells = append(cells, paths[len(cells)%len(paths)]+"="+markedText(n))
+		}
+	}
+
+	if len(cells) == 0 {
+		t.Fatal("the list has no cells")
+	}
+	return strings.Join(cells[len(cells)-len(paths):], " | ")
+}
+
+func markedText(cell *html.Node) (shown string) {
+	for n := range cell.Descendants() {
+		if n.Type == html.TextNode && n.Parent.Data == "mark" {
+			shown += "«" + n.Data + "»"
+		} else if n.Type == html.TextNode && n.Parent.Data != "b" {
+			shown += n.Data
+		}
+	}
+	return strings.TrimSpace(shown)
+}
+
+func TestAutomaticColumns(t *testing.T) {
+	const spring = `__TypeId__=…OrderPlaced | $routing_key=order.placed | tenant=acme | app-version=2.3.1 | $body={"order":"ORD-0"}`
+	identical := func(int) message { return message{key: "k", headers: table("v", "2"), body: []byte{0, 1}} }
+	lateMatch := func(i int) message {
+		return message{body: fmt.Appendf(nil, "%sConnection <refused> %d", strings.Repeat("é ", 900), i)}
+	}
+	scattered := func(i int) message { return message{headers: table(nth(i, "a", "b"), generatedID(0))} }
+
+	for _, c := range []struct {
+		name         string
+		message      func(int) message
+		filter, rest string
+		want         string
+	}{
+		{"Spring", springMessage, "", "", spring},
+		{"Celery", celeryMessage, "", "", `task=…charge | retries=0 | argsrepr=(0,) | $body=[[0], {}]`},
+		{"MassTransit", massTransitMessage, "", "", `$body.messageType[0]=…Charge | $body={ "id": 0 } }`},
+		{"NServiceBus", nServiceBusMessage, "", "", `NServiceBus.EnclosedMessageTypes=…OrderPlaced… | $body={"Id":0}`},
+		{"only constants", identical, "", "", "$routing_key=k | v=2"},
+		{"a key", springMessage, "region", "", "region=«eu» | " + spring},
+		{"an absent key", springMessage, "NOT voucher", "", spring},
+		{"one side of OR", identical, "v = '3' OR $routing_key = k", "", "v=2 | $routing_key=«k»"},
+		{"a pattern", springMessage, "region LIKE 'e%'", "", "region=«e»u | " + spring},
+		{"a search", springMessage, "anywhere('EU')", "", "region=«eu» | " + spring},
+		{"a search in bodies", lateMatch, "$body MATCHES '(?i)connection <'", "", "$body=…é é é «Connection <»refused> 0"},
+		{"a search in several headers", scattered, "anywhere('4f00')", "", "$match=…08df63f9«4f00» (a)"},
+		{"the user's choice", springMessage, "", "&cols=region", `region=eu | $body={"order":"ORD-0"}`},
+		{"an earlier choice", springMessage, "", "&telling=tenant&telling=__TypeId__%091%09org.other.", "tenant=acme | " +
+			"__TypeId__=com.example.shop.events.OrderPlaced"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			f := newFixture(t)
+			for i := range 24 {
+				f.add(c.message(i))
+			}
+
+			if got := lastRow(t, f.get("/?q="+url.QueryEscape(c.filter)+c.rest)); got != c.want {
+				t.Errorf("got  %s\nwant %s", got, c.want)
+			}
+			if n := f.FullDecodes(); n != 0 {
+				t.Errorf("%d full decodes, want 0", n)
+			}
+		})
+	}
+}
