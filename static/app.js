@@ -4,7 +4,7 @@ import * as inspector from "./inspect.js";
 import * as live from "./live.js";
 import * as list from "./rows.js";
 import { summarise } from "./summary.js";
-import { times } from "./zone.js";
+import { setZone } from "./zone.js";
 
 const densities = ["compact", "normal", "comfortable"];
 
@@ -15,12 +15,12 @@ function check(name, value) {
 }
 
 function set(name, value) {
-  const plain = { theme: "auto", density: "normal", zone: "page", keyboard: "on", sources: "line" };
+  if (name === "zone") return setZone(value);
+  const plain = { theme: "auto", density: "normal", keyboard: "on", sources: "line" };
   remember({ [name]: value });
   if (value === plain[name]) delete root.dataset[name];
   else root.dataset[name] = value;
   check(name, value);
-  if (name === "zone") times();
 }
 
 function denser(by) {
@@ -173,6 +173,7 @@ document.addEventListener("paste", (event) => {
 
 on("change", "#display input", (_, field) => set(field.name, field.value));
 for (const kept of Object.entries(remembered())) check(...kept);
+check("zone", root.dataset.zone);
 
 summarise();
 const filter = $("#q[data-complete]");
@@ -185,5 +186,4 @@ if ($("#views[data-watches], #own")) import("./views.js");
 live.start();
 if ($("#search")) import("./onward.js");
 if (sessionStorage.getItem("headerglass-marks")?.length > 2) import("./marks.js"); // more than []
-times();
 resume();

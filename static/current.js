@@ -2,7 +2,7 @@
 // Keeps Failures, a cause and the queues current. The websocket names the version of what they show, and a page of
 // another version is fetched again.
 import { show } from "./steady.js";
-import { moment, times } from "./zone.js";
+import { moment } from "./zone.js";
 
 const tickMs = 500;
 const leastRestMs = 2000;
@@ -50,7 +50,6 @@ async function fetchPage() {
     const page = new DOMParser().parseFromString(await answer.text(), "text/html");
     const next = page.getElementById("behind");
     if (answer.ok && next) {
-      times(page);
       newer = page;
       url = next.dataset.url ?? "";
       fetched = "completes" in next.dataset ? "" : wanted;

@@ -3,7 +3,7 @@ import { $, announce, count, num, numbered, put, root, tell } from "./dom.js";
 import { keepPause, wasPaused } from "./place.js";
 import { adopt, rove } from "./rows.js";
 import { summary } from "./summary.js";
-import { moment, times } from "./zone.js";
+import { moment } from "./zone.js";
 
 const maxRows = 150; // every arrival lays them all out again, before a key is answered
 const button = $("#live");
@@ -208,7 +208,6 @@ function status(message) {
       import("./morph.js").then((module) => module.status(message.html));
     } else {
       broker.outerHTML = message.html;
-      times($("#broker"));
     }
     if (!$("[data-healthy]")) $("#causes")?.removeAttribute("hidden");
   }

@@ -1,6 +1,5 @@
 // @ts-check
 // Updates a part of the page in place, so that the focus, a selection and open details survive.
-import { times } from "./zone.js";
 
 /**
  * Makes a node look like another one.
@@ -34,7 +33,6 @@ export function status(html) {
   if (document.activeElement?.closest("#broker form")) return; // Enter would press what has taken this button's place
 
   const page = new DOMParser().parseFromString(html, "text/html");
-  times(page);
 
   const shown = document.getElementById("broker");
   const wanted = page.getElementById("broker");

@@ -2,7 +2,6 @@
 import { $, $$, announce, on, remember, root } from "./dom.js";
 import { inspect } from "./inspect.js";
 import { keepTab, restorePlace, withTab } from "./place.js";
-import { times } from "./zone.js";
 
 const rows = $("#rows");
 const pane = $("#inspector");
@@ -21,7 +20,6 @@ export function adopt(added) {
   for (const row of added) {
     const link = row.dataset.seq && $("a", row);
     if (link) link.tabIndex = -1;
-    times(row);
   }
 }
 
@@ -182,7 +180,6 @@ function arrived() {
   }
   if (!opening && !wanted) select(seq);
   if (article) keepTab();
-  times(pane);
   inspect();
 }
 

@@ -1,7 +1,6 @@
 // What is counted beside the list: names and values, looked through and moved through; the histogram and
 // its brush; the total. All of it is brought up to date.
 import { $, $$, on, put } from "./dom.js";
-import { times } from "./zone.js";
 
 /** Makes one line of the panel, and what can be done with it, the only stop for Tab. */
 function roveNames(line = $("#names .has")) {
@@ -44,7 +43,7 @@ let brushing = false;
 
 /** Puts in place what was counted since the page was drawn. */
 export function summary(counted) {
-  if (!brushing && put("#chart", counted.chart)) times($("#chart"));
+  if (!brushing) put("#chart", counted.chart);
   names(counted.keys);
   put("#facet", counted.facet);
   put("#total", counted.total);

@@ -1,21 +1,5 @@
-// Times: the server writes them in the zone of the page; on request they are shown in this computer's.
-import { $, $$, root } from "./dom.js";
-
-const pad = (n, width = 2) => String(n).padStart(width, "0");
-
-function clock(t) {
-  return `${pad(t.getHours())}:${pad(t.getMinutes())}:${pad(t.getSeconds())}.${pad(t.getMilliseconds(), 3)}`;
-}
-
-function name(t) {
-  const minutes = -t.getTimezoneOffset();
-  const rest = Math.abs(minutes) % 60;
-  return `UTC${minutes < 0 ? "−" : "+"}${Math.floor(Math.abs(minutes) / 60)}${rest ? ":" + pad(rest) : ""}`;
-}
-
-function full(t) {
-  return `${t.getFullYear()}-${pad(t.getMonth() + 1)}-${pad(t.getDate())} ${clock(t)} ${name(t)}`;
-}
+// The server writes every time, in the zone of the URL or of the cookie that prefs.js sets.
+import { $$, remembered, root } from "./dom.js";
 
 /** A time of the day as the page shows it. */
 export function moment(t) {
@@ -23,22 +7,16 @@ export function moment(t) {
   return t.toLocaleTimeString("en-GB", { timeZone: root.dataset.zone === "local" ? undefined : page });
 }
 
-/** Rewrites the times within an element as the setting wants them. */
-export function times(within = document) {
-  const local = root.dataset.zone === "local";
-  for (const element of $$(".rows time, time.ts, time.axt", within)) {
-    if (!local && element.dataset.page === undefined) continue; // as the server wrote it
-    element.dataset.page ??= element.textContent;
-    const t = new Date(element.dateTime);
-    const { length } = element.dataset.page;
-    element.textContent = local && !isNaN(t) ? (length > 14 ? full(t) : clock(t)).slice(0, length > 20 ? 99 : length) : element.dataset.page;
-  }
-  const head = within === document && $(".rows .zone");
-  if (head) {
-    head.dataset.page ??= head.textContent;
-    head.textContent = local ? name(new Date()) : head.dataset.page;
-  }
+export function setZone(zone) {
+  dispatchEvent(new CustomEvent("zonechange", { detail: { ...remembered(), zone } }));
 }
+
+// A URL must mean the same range in a colleague's browser.
+document.addEventListener("formdata", ({ target, formData }) => {
+  for (const { type, name, value } of root.dataset.zone ? target.elements : []) {
+    if (type === "datetime-local" && value && formData.get(name) === value) formData.set(name, new Date(value).toISOString());
+  }
+});
 
 /** How far a moment is from now, as the server says it; "" where that does not change any more. */
 function ago(t) {
@@ -58,5 +36,5 @@ document.addEventListener("mouseover", (event) => {
   const element = event.target.closest?.("time[datetime]");
   if (!element) return;
   const t = new Date(element.dateTime);
-  element.title = `${element.dateTime}\n${full(t)}\n${ago(t)}`;
+  element.title = `${element.dateTime}\n${t.toLocaleString("sv", { timeZoneName: "shortOffset" })}\n${ago(t)}`;
 });

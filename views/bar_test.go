@@ -162,8 +162,6 @@ func TestLiveSummary(t *testing.T) {
 		`document.querySelectorAll("#chart svg a").length === 2 && document.querySelector("#chart .axis").textContent.includes("peak 77")`,
 	)
 	b.wait(`document.querySelectorAll("#names .open #facet li").length === 9`)
-	b.keys("t")
-	b.wait(`document.querySelector("#chart time").textContent.length === 8`)
 	feed.send(map[string]any{"t": "reset"})
 	select {
 	case <-feed.opens:

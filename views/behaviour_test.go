@@ -360,9 +360,7 @@ func TestKeyboardWalk(t *testing.T) {
 	b.keys("]")
 	b.wait(`document.documentElement.dataset.density === "comfortable"`)
 	b.keys("t")
-	b.wait(
-		`document.documentElement.dataset.zone === "local" && document.querySelector(".rows .zone").textContent.startsWith("UTC+")`,
-	)
+	b.waitAcross(`document.documentElement.dataset.zone === "local" && ` + ready)
 	b.do(chromedp.Reload(), chromedp.WaitReady("#rows a"))
 	b.wait(
 		`document.documentElement.dataset.density === "comfortable" && document.documentElement.dataset.zone === "local"`,

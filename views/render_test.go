@@ -152,7 +152,7 @@ func TestHostileTextIsInertAndExact(t *testing.T) {
 		t.Errorf("the text stands exactly in %d places, want 26 or more", n)
 	}
 	capture := &Found{Notes: []string{hostile}, Messages: []FoundMessage{{Exchange: raw, RoutingKey: raw}}}
-	if html := viewtest.Render(t, found(capture)); strings.Contains(html, "<script>") ||
+	if html := viewtest.Render(t, found(capture, viewtest.Now.Location())); strings.Contains(html, "<script>") ||
 		strings.Count(html, want) != 3 {
 		t.Error("what a capture holds is not exact and inert")
 	}

@@ -176,7 +176,7 @@ func (s *Server) compareNeighbour(
 	}
 	none := "No " + with + " stored message has the exchange and routing key of message " + words(keys[0]) + "."
 	return &shownError{&sentenceError{errNotAlike, none}, func(failure) (templ.Component, error) {
-		p := s.frame(&params.Request{View: v, Scope: req.Scope})
+		p := s.frame(&params.Request{State: address.State{Local: req.Local}, View: v, Scope: req.Scope})
 		p.Title = "Compare"
 		d := compare.Build([]facts.Message{s.factsOf(v, m)}, cmp.Or(s.params.DefaultDialect(v), v.DialectOf(m)), p.Links)
 		d.Notes = append(d.Notes, none)

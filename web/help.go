@@ -17,7 +17,9 @@ func (s *Server) serveHelp(w http.ResponseWriter, r *http.Request) error {
 	if !ok {
 		return params.ErrNoPage
 	}
-	frame := s.frame(&params.Request{View: s.params.Sources.View()})
+	req := params.Request{View: s.params.Sources.View()}
+	req.Local = params.LocalZone(r)
+	frame := s.frame(&req)
 	title, html, err := manual.HTML(source, frame.Links.Help)
 	if err != nil {
 		return err

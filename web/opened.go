@@ -68,6 +68,7 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 		TraceURL: s.cfg.TraceURL,
 		FrameMax: s.frameMax(req.View, m),
 		Print:    printed(m),
+		BodyHint: s.cfg.Remedies.Body,
 		Names:    queueNames(req.View, m),
 
 		BodyFields: fields, MoreBodyFields: moreFields,

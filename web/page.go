@@ -51,11 +51,12 @@ func (s *Server) errorPage(w http.ResponseWriter, r *http.Request, f failure) {
 	if len(bad) > 0 {
 		q = address.State{}
 	}
+	q.Local = params.LocalZone(r)
 	req := params.Request{State: q, View: s.params.Sources.View()}
 	if selected, err := s.params.Select(r, q); err == nil {
 		req = selected
 	}
-	frame, problem := s.frame(&req), s.problem(req.View, f)
+	frame, problem := s.frame(&req), s.problem(req.View, f, req.Location())
 	frame.Title = problem.Title
 	page := views.ErrorPage(frame, problem)
 	if wantsPart(r) {
@@ -68,7 +69,7 @@ func (s *Server) errorPage(w http.ResponseWriter, r *http.Request, f failure) {
 }
 
 // problem says what f means and what to do about it.
-func (s *Server) problem(v sources.View, f failure) *kit.Problem {
+func (s *Server) problem(v sources.View, f failure, zone *time.Location) *kit.Problem {
 	p := &kit.Problem{
 		Status: f.Status,
 		Title:  http.StatusText(f.Status),
@@ -94,7 +95,7 @@ func (s *Server) problem(v sources.View, f failure) *kit.Problem {
 		if some && !errors.Is(f.Err, params.ErrCursorExpired) {
 			p.Hint = "The oldest stored message is " + kit.Num(first)
 			if oldest := v.Status().Kept.Oldest; !oldest.IsZero() {
-				p.Hint += ", received " + kit.Stamp(oldest.Truncate(time.Millisecond))
+				p.Hint += ", received " + kit.StampIn(oldest.Truncate(time.Millisecond), zone)
 			}
 			p.Hint = remedied(p.Hint, s.cfg.Remedies.Memory)
 		}

@@ -88,6 +88,9 @@ type State struct {
 
 	Steps bool // steps=1: oldest first, with what changed from each message to the next
 
+	// Local is the browser's zone, if the user prefers it to Zone. It is in no URL.
+	Local *time.Location
+
 	known keyed // a filter whose key need not be made again for each link
 }
 
@@ -247,6 +250,9 @@ func (s State) HiddenFields(without ...string) [][2]string {
 
 // Location is the time zone of the page.
 func (s State) Location() *time.Location {
+	if s.Local != nil {
+		return s.Local
+	}
 	if s.Zone != "" {
 		if loc, err := time.LoadLocation(s.Zone); err == nil {
 			return loc

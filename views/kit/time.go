@@ -46,8 +46,11 @@ func InputTime(t time.Time, loc *time.Location) string {
 }
 
 // Stamp writes a moment in UTC with no more digits than it has.
-func Stamp(t time.Time) string {
-	return t.UTC().Format("2006-01-02 15:04:05.999999999") + " UTC"
+func Stamp(t time.Time) string { return StampIn(t, time.UTC) }
+
+// StampIn is Stamp in another zone.
+func StampIn(t time.Time, loc *time.Location) string {
+	return t.In(loc).Format("2006-01-02 15:04:05.999999999 ") + ZoneShort(loc, t)
 }
 
 // Relative says how far t is from now: "3 min ago", "in 2 d". It is empty when now is not known.

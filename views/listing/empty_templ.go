@@ -220,7 +220,7 @@ func Empty(p Page) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			if words := shell.TroubleWords(p.Broker, p.Now); words != "" {
+			if words := shell.TroubleWords(p.Broker, p.Now.In(p.Links.State.Location())); words != "" {
 				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 27, "<p>")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err

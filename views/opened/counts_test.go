@@ -3,6 +3,7 @@ package opened
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/wire"
@@ -35,11 +36,11 @@ func TestCountsRead(t *testing.T) {
 			[3]string{"0 guesses about", "1 guess about", "2 guesses about"},
 		},
 		{
-			"deaths", func(n int) string { return deathsSentence(&Deaths{More: n, Counted: n, Total: uint64(n)}) },
+			"deaths", func(n int) string { return deathsSentence(&Deaths{More: n, Counted: n, Total: uint64(n)}, time.UTC) },
 			[3]string{"in 0 entries", "Dead-lettered 1 time, in 1 entry", "Dead-lettered 2 times, in 2 entries"},
 		},
 		{
-			"deaths without a count", func(n int) string { return deathsSentence(&Deaths{More: n}) },
+			"deaths without a count", func(n int) string { return deathsSentence(&Deaths{More: n}, time.UTC) },
 			[3]string{"in 0 entries", "one entry has no usable count", "2 entries have no usable count"},
 		},
 		{

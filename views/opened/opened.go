@@ -46,6 +46,8 @@ type Options struct {
 	Pasted *Pasted
 	// Names are the header counts of the message's queue, by which rare types are marked.
 	Names []archive.KeyCount
+	// BodyHint is a sentence that says how to keep more of a truncated body.
+	BodyHint string
 }
 
 // Violation is a header that is not as the contract says: where it is, "" = the table as a whole,
@@ -100,6 +102,8 @@ type Opened struct {
 	// HasRoute offers the tab Route, and Route is its content while it is open. The caller of Build sets both.
 	HasRoute bool
 	Route    *routereport.Report
+
+	bodyHint string
 }
 
 // damaged reports whether some of the content header cannot be read.
@@ -135,6 +139,7 @@ func Build(m facts.Message, o Options) Opened {
 	in := Opened{
 		Links: o.Links, Message: m, Older: o.Older, Newer: o.Newer, Now: o.Now, Print: o.Print, Pasted: o.Pasted,
 		Violations: o.Violations, Failure: o.Failure, BodyFields: o.BodyFields, MoreBodyFields: o.MoreBodyFields, Wrapper: o.Wrapper,
+		bodyHint: o.BodyHint,
 	}
 	if size := len(m.ContentHeader) + wire.FrameOverhead; o.FrameMax > 0 && size > o.FrameMax {
 		in.FrameMax = o.FrameMax

@@ -34,7 +34,7 @@ func recognise(name, s []byte, now time.Time, traceURL string) []Note {
 		return []Note{note}
 	}
 	if t, ok := momentOf(string(s)); ok {
-		note := Note{Text: "time " + stamp(t, now.Location()), Guess: true, Time: t}
+		note := Note{Text: "time " + kit.StampIn(t, now.Location()), Guess: true, Time: t}
 		if r := kit.Relative(t, now); r != "" {
 			note.Text += ", " + r
 		}
@@ -62,7 +62,7 @@ func uuidNote(s []byte, zone *time.Location) (Note, bool) {
 	case version == '7': // section 5.7: the first 48 bits are Unix milliseconds
 		ms, _ := strconv.ParseInt(string(s[:8])+string(s[9:13]), 16, 64)
 		n.Time = time.UnixMilli(ms).UTC()
-		n.Text = "UUID version 7, created " + stamp(n.Time, zone)
+		n.Text = "UUID version 7, created " + kit.StampIn(n.Time, zone)
 	case version >= '1' && version <= '8':
 		n.Text = "UUID version " + string(version)
 	}

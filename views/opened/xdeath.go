@@ -292,9 +292,9 @@ func deathsSentence(d *Deaths, zone *time.Location) string {
 	switch {
 	case d.First.IsZero():
 	case d.First.Equal(d.Last):
-		s += ", at " + stamp(d.Last, zone)
+		s += ", at " + kit.StampIn(d.Last, zone)
 	default:
-		s += ", from " + stamp(d.First, zone) + " to " + stamp(d.Last, zone)
+		s += ", from " + kit.StampIn(d.First, zone) + " to " + kit.StampIn(d.Last, zone)
 	}
 	switch {
 	case uncounted == 1:

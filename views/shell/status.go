@@ -153,9 +153,9 @@ func safetyFacts(s source.Status, now time.Time) []fact {
 		if t.IsZero() {
 			return ""
 		}
-		w := kit.DayAndClock(t, time.UTC)
+		w := kit.DayAndClock(t, now.Location())
 		if d := t.Sub(now).Abs(); !now.IsZero() && d < 12*time.Hour {
-			w = t.UTC().Format("15:04:05 MST")
+			w = t.In(now.Location()).Format("15:04:05 MST")
 		}
 		if r := kit.Relative(t, now); r != "" {
 			w += " (" + r + ")"
@@ -280,9 +280,9 @@ func keptWords(s source.Status, now time.Time) string {
 	return strings.Join(words, " · ")
 }
 
-// sinceWhen is a time of the last hours or else a day, in UTC.
+// sinceWhen is a time of the last hours or else a day, in the zone of now.
 func sinceWhen(t, now time.Time) string {
-	switch t = t.UTC(); {
+	switch t = t.In(now.Location()); {
 	case now.Sub(t).Abs() < 12*time.Hour:
 		return t.Format("15:04")
 	case now.Sub(t).Abs() < 300*24*time.Hour:
@@ -321,11 +321,11 @@ func notes(s source.Status) (list []statusNote) {
 	return append([]statusNote{{first + ". The remaining messages are shown.", damageTopic}}, list...)
 }
 
-// TroubleWords say since when something is wrong and what comes next.
+// TroubleWords say since when something is wrong and what comes next, in the zone of now.
 func TroubleWords(s source.Status, now time.Time) string {
 	var words []string
 	if !s.Since.IsZero() {
-		w := " " + s.State.String() + " since " + kit.Clock(s.Since, time.UTC)[:8] + " UTC"
+		w := " " + s.State.String() + " since " + s.Since.In(now.Location()).Format("15:04:05 MST")
 		if r := kit.Relative(s.Since, now); r != "" {
 			w += " (" + r + ")"
 		}

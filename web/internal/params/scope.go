@@ -16,6 +16,8 @@ func (p *Parser) AllSources() *sources.Set { return cmp.Or(p.WithOpened, p.Sourc
 
 // Select returns a Request that has only its state and the sources that it is about.
 func (p *Parser) Select(r *http.Request, q address.State) (Request, error) {
+	q.Local = LocalZone(r)
+
 	return p.SelectSource(sourceOf(r, q), q)
 }
 
