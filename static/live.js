@@ -219,7 +219,9 @@ function status(message) {
 async function poll() {
   if (attempts < 2 || document.hidden || root.dataset.ended) return;
   try {
-    const answer = await fetch(button.dataset.page, { signal: AbortSignal.timeout(10000) });
+    const url = new URL(button.dataset.page, location);
+    for (const column of new URL(button.dataset.url, location).searchParams.getAll("telling")) url.searchParams.append("telling", column);
+    const answer = await fetch(url, { signal: AbortSignal.timeout(10000) });
     if (!answer.ok) throw answer;
     const page = new DOMParser().parseFromString(await answer.text(), "text/html");
     const to = cursor($("#live", page).dataset.after);
@@ -289,6 +291,19 @@ function disconnect() {
   const ws = socket;
   socket = null;
   ws?.close();
+}
+
+/** Follows on from another table, which `replace` puts in place. Reports false while the list must stand still. */
+export function restart(replace) {
+  if (paused()) return false;
+
+  disconnect();
+  replace();
+  waiting = [];
+  fresh = 0;
+  after = cursor(button.dataset.after);
+  connect();
+  return true;
 }
 
 export function toggle() {

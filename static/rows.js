@@ -34,7 +34,7 @@ let loading = false;
 let closed = false; // while a message was loading
 let opening = 0; // a timer, so that holding a key down opens only the message where it stops
 let stepsAhead = 0; // steps beyond the rows, which wait for the links of the message that is loading
-let listScroll = 0; // of the window, while a message hides the list
+let listScroll = 0; // of the window, while a message hides the list or its cause
 
 /** Replaces what the inspector shows. Requests go one at a time, so that the last one wins. */
 export async function go(url, push = url) {
@@ -155,7 +155,7 @@ function closeMessage() {
   root.dataset.view = "list";
   document.title = document.title.replace(/#\d+ · /, "");
   select("");
-  if (!beside.matches) scrollTo(0, listScroll);
+  scrollTo(0, listScroll);
   document.activeElement.blur(); // after Back, the browser resets a focus that has not changed
   ($(`tr[data-seq="${seq}"] a`, rows) || $("a[tabindex='0']", rows))?.focus();
 }
@@ -202,8 +202,12 @@ export function start() {
     if (!rows) return;
     event.preventDefault();
     cancelOpening();
-    if (/\/m\/\d+$/.test(location.pathname)) go(location.href, false);
-    else closeMessage();
+    if (!/\/m\/\d+$/.test(location.pathname)) return closeMessage();
+
+    // At once, because j may be pressed before the message has loaded.
+    select($$("[data-seq] a", rows).find((link) => link.pathname === location.pathname)?.closest("tr").dataset.seq);
+    keepTab();
+    go(location.href, false);
   });
   // What is open stays on the screen although the explorer has it no more.
   document.addEventListener("htmx:after:request", (event) => {

@@ -139,7 +139,7 @@ func TestLiveTotalIsNeverOfAStaleNumber(t *testing.T) {
 	total := viewtest.Render(t, listing.TotalOf(query.Count{Matched: 20_000, Complete: true}, 30_000, address.Links{}))
 	b.wait(`!!import(performance.getEntriesByType("resource").find((r) => r.name.includes("/summary")).name)
 		.then((m) => m.summary({ total: ` + strconv.Quote(total) + ` }))`)
-	b.wait(`["#total", "#kept"].map((part) => document.querySelector(part).innerText).join(" ") === "20,000 matches of 30,000"`)
+	b.wait(`document.querySelector("#total").innerText === "20,000 of 30,000 messages"`)
 }
 
 func TestLiveSummary(t *testing.T) {

@@ -190,14 +190,14 @@ func TestLiveFeed(t *testing.T) {
 	// By hand: nothing moves until it is asked for.
 	b.do(chromedp.Click("#live"))
 	feed.rows(12342, 12345, 0)
-	b.wait(`!` + hidden + ` && ` + pill + ` === "Paused · 3 new (u)"`)
+	b.wait(`!` + hidden + ` && ` + pill + ` === "Show 3 new"`)
 	if got := b.text(first); got != "12342" {
 		t.Errorf("paused, and the first row is %s", got)
 	}
 	b.keys("u")
 	b.wait(first + ` === "12345" && ` + hidden)
 	feed.rows(12345, 12346, 0)
-	b.wait(pill + ` === "Paused · 1 new (u)"`)
+	b.wait(pill + ` === "Show 1 new"`)
 	b.do(chromedp.Click("#live"))
 	b.wait(first + ` === "12346"`)
 	b.do(chromedp.Evaluate[chromedp.Void](`document.activeElement.blur()`))
@@ -212,7 +212,7 @@ func TestLiveFeed(t *testing.T) {
 		var n uint64
 		fmt.Sscan(seq, &n)
 		b.do(chromedp.Evaluate[chromedp.Void](step[0]))
-		b.wait(`document.querySelector("#live").getAttribute("aria-pressed") === "false"`)
+		b.wait(`document.querySelector("#live").dataset.paused === "auto"`)
 		feed.rows(n, n+1, 0)
 		b.wait(`!` + hidden)
 		if got := b.text(first); got != seq {
@@ -255,7 +255,7 @@ func TestLiveFeed(t *testing.T) {
 		feed.rows(seq, seq+50, 0)
 		seq += 50
 	}
-	b.wait(pill + ` === "Paused · 1,000 new (u)"`)
+	b.wait(pill + ` === "Show 1,000 new"`)
 	b.do(chromedp.Click("#live"))
 	b.wait(first + ` === "` + kit.Itoa(seq) + `" && document.querySelectorAll("#rows tr").length === 150`)
 	b.do(chromedp.Evaluate[chromedp.Void](`document.activeElement.blur()`))

@@ -228,10 +228,11 @@ func TestNodeCompatPageAsksBeforeItCounts(t *testing.T) {
 	}
 	user.hit("Refresh")
 	user.reads("#broker", "delivery 2 of 20")
+	user.hit("1 left the queue")
 	user.reads("#left", "1 stored message left the queue")
 	user.click("show")
 	user.reads("#rows tr.left", "left")
-	user.reads("#total", "1 match")
+	user.reads("#total", "1 of ")
 	user.audit("left")
 	user.leave()
 	end()

@@ -68,7 +68,8 @@ func StatusClass(s source.Status) string {
 }
 
 // statusDetails follow the word and the time of a status.
-func statusDetails(s source.Status) []string {
+func statusDetails(p Frame) []string {
+	s := p.Broker
 	u := s.Unseen()
 	change := changeWords(u.Change)
 	u.Change = source.Change{}
@@ -83,6 +84,8 @@ func statusDetails(s source.Status) []string {
 		onlyIf(counted, "delivery "+kit.Num(s.DeliveryCount+1)+" of "+kit.Num(s.DeliveryLimit)),
 		onlyIf(s.Consumers > 0 && s.Mode.Shared() && !s.OnlySamples() && s.Following == nil,
 			"shared with "+kit.Plural(s.Consumers, "other consumer")),
+		onlyIf(evictsRoutinely(p), "oldest evicted"),
+		onlyIf(offersLeft(p), kit.Num(s.Left)+" left the queue"),
 	)
 }
 
