@@ -184,6 +184,8 @@ if (filter) {
 }
 if ($("#views[data-watches], #own")) import("./views.js");
 live.start();
+if ($("#rows")) import("./columns.js");
+if (location.pathname.includes("/s/")) import("./heartbeat.js");
 if ($("#search")) import("./onward.js");
 if (sessionStorage.getItem("headerglass-marks")?.length > 2) import("./marks.js"); // more than []
 resume();

@@ -87,8 +87,8 @@ func TestEmbeddedFiles(t *testing.T) {
 // The scripts are part of the first view, so they stay small: 15,000 bytes compressed, each by
 // itself as they travel. The bound is on what is written here; htmx comes on top, complete.js comes
 // with the focus of the filter, marks.js with the first mark, lastcopy.js with an eviction,
-// onward.js with a search that takes long, views.js where something is watched, drop.js once the
-// page is there, moment.js with the sheet of times, widths.js with the heads of columns,
+// onward.js with a search that takes long, views.js where something is watched, drop.js, columns.js
+// and heartbeat.js once the page is there, moment.js with the sheet of times, widths.js with the heads of columns,
 // and copy.js with the first copied value. current.js with its imports and command.js belong to other pages,
 // and session.js to single sign-on.
 func TestScriptsAreSmall(t *testing.T) {
@@ -99,7 +99,7 @@ func TestScriptsAreSmall(t *testing.T) {
 	sum := 0
 	later := []string{
 		"complete.js", "marks.js", "lastcopy.js", "onward.js", "views.js", "drop.js", "moment.js", "widths.js",
-		"copy.js", "current.js", "steady.js", "morph.js", "command.js", "session.js", "columns.js",
+		"copy.js", "current.js", "steady.js", "morph.js", "command.js", "session.js", "columns.js", "heartbeat.js",
 	}
 	for name, hashed := range a.hashed {
 		if path.Ext(name) == ".js" && path.Dir(name) == "." && !slices.Contains(later, name) {

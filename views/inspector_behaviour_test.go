@@ -110,7 +110,7 @@ func TestBytesAreCopied(t *testing.T) {
 			copied(`".tenantS....acme"`)
 		}
 		b.wait(
-			`!location.search.includes("b=") && !CSS.highlights.has("bytes") && document.documentElement.dataset.view === "message"`,
+			`!/[?&]b=/.test(location.search) && !CSS.highlights.has("bytes") && document.documentElement.dataset.view === "message"`,
 		)
 	}
 
@@ -175,7 +175,7 @@ func TestMarks(t *testing.T) {
 	b.keys("j", "x")
 	b.wait(`document.querySelector("#marks span")?.textContent === "2 marked"`)
 	b.wait(`[...document.querySelectorAll("#rows tr.marked")].map(r => r.dataset.seq).join() === "12340,12339"`)
-	b.wait(`getComputedStyle(document.querySelector("#rows tr.marked > .seq")).boxShadow !== "none"`)
+	b.wait(`getComputedStyle(document.querySelector("#rows tr.marked > .time")).boxShadow !== "none"`)
 	browsertest.Axe(t, b.ctx, "marks")
 	b.keys("x")
 	b.wait(`document.querySelector("#marks span")?.textContent === "1 marked"`)

@@ -83,15 +83,15 @@ func TestLayout(t *testing.T) {
 		"true",
 	)
 
-	long := func(number string) {
+	long := func(clock string) {
 		t.Helper()
 		is(
-			"room for "+number,
-			`(() => { const a = document.querySelector("#rows th.seq a"); a.textContent = "`+number+`"; return a.parentNode.scrollWidth <= a.parentNode.clientWidth; })()`,
+			"room for "+clock,
+			`(() => { const a = document.querySelector("#rows th.time a"); a.textContent = "`+clock+`"; return a.parentNode.scrollWidth <= a.parentNode.clientWidth; })()`,
 			"true",
 		)
 	}
-	long("88,888,888")
+	long("88:88:88.888")
 
 	// Dumps in a narrow column are whole lines.
 	b.do(chromedp.Click("#tree tr[data-path=digest] .name"))
@@ -147,7 +147,7 @@ func TestLayout(t *testing.T) {
 		`[...document.querySelectorAll("thead th")].filter(e => e.offsetWidth > 1).map(e => e.classList[0]).join()`,
 		"seq,route,col,col",
 	)
-	long("8,888,888")
+	long("88:88:88.888")
 }
 
 func zoned(zone string, now time.Time) Page {

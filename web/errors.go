@@ -239,6 +239,7 @@ type handler = respond.Handler
 // handle turns h into an http.HandlerFunc that answers errors.
 func (s *Server) handle(h handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
+		s.markWatched(r)
 		err := h(w, r)
 		if err == nil {
 			return

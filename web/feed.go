@@ -83,6 +83,7 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 			if !in() {
 				return live.Fragments{}, access.ErrLogin // the feed ends with the right to see it
 			}
+			view.MarkWatched()
 			return s.liveStatus(ctx, page)
 		},
 	}
@@ -112,6 +113,7 @@ func (s *Server) serveFlatFeed(w http.ResponseWriter, r *http.Request, req param
 		if !in() {
 			return access.ErrLogin
 		}
+		req.View.MarkWatched()
 		return nil
 	}}
 	defer feed.Share.Release()
@@ -136,6 +138,7 @@ type liveParts struct {
 type feedKey struct {
 	source string
 	params string // of the address
+	zone   string // which a cookie may set
 }
 
 // livePage is the newest drawing for one address.
@@ -166,7 +169,7 @@ const (
 
 // open is the page of what req asks for, for one more feed.
 func (l *liveParts) open(s *Server, req params.Request, addr string) *livePage {
-	key := feedKey{req.Source, req.State.Encode()}
+	key := feedKey{req.Source, req.State.Encode(), req.Location().String()}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	p := l.pages[key]

@@ -212,7 +212,7 @@ func TestNothingIsDecodedUntilOpened(t *testing.T) {
 	f.get("/metrics").wantText("\nheaderglass_full_decodes_total 3\n")
 }
 
-// A name that thousands of fields have stands on one line with a count, in the list, the panel and
+// A name that thousands of fields have stands on one line with a count, in the panel and
 // the opened message.
 func TestANameRepeatedThousandsOfTimes(t *testing.T) {
 	f := newFixture(t)
@@ -222,13 +222,13 @@ func TestANameRepeatedThousandsOfTimes(t *testing.T) {
 		}
 		e.Str("other", "x")
 	})})
-	f.get("/").want(http.StatusOK).wantText("tenant ×5,000 · other", "Up to 5,000 fields of this name in one message")
+	f.get("/").want(http.StatusOK).wantText("<span>duplicate</span>", "Up to 5,000 fields of this name in one message")
 	r := f.get("/m/1?order=size").want(http.StatusOK).
 		wantText("×5,000", "show each of the 5,000", "duplicate%28tenant%29", "100 % of the table")
 	if n := len(r.body); n > 200_000 {
 		t.Errorf("the page has %d bytes", n)
 	}
-	f.get("/?q=duplicate(tenant)").want(http.StatusOK).wantText("tenant ×5,000")
+	f.get("/?q=duplicate(tenant)").want(http.StatusOK).wantText("<span>duplicate</span>")
 }
 
 // A word or an id that is no header's name is looked for everywhere, and the page says where it is.

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"net/url"
@@ -57,6 +58,9 @@ func (s *Server) errorPage(w http.ResponseWriter, r *http.Request, f failure) {
 		req = selected
 	}
 	frame, problem := s.frame(&req), s.problem(req.View, f, req.Location())
+	if errors.Is(f.Err, sources.ErrNoSource) {
+		problem = cmp.Or(s.offerToOpen(r), problem)
+	}
 	frame.Title = problem.Title
 	page := views.ErrorPage(frame, problem)
 	if wantsPart(r) {

@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"net/http/httptest"
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -21,7 +23,7 @@ const columnsInView = `(() => {
 })()`
 
 func TestBrowserColumnsFollowTheFirstArrivals(t *testing.T) {
-	f := newFixture(t)
+	f := newFixture(t, func(c *Config, _ *archive.Config) { c.Now = time.Now })
 	site := httptest.NewServer(f)
 	defer site.Close()
 	ctx := browsertest.Start(t)
@@ -65,6 +67,7 @@ func TestBrowserColumnsFollowTheFirstArrivals(t *testing.T) {
 	do(columns("__TypeId__ tenant"))
 
 	resize(1280)
+	do(chromedp.WaitReady("#keys [href*='cols=region']"))
 	do(chromedp.Evaluate[chromedp.Void](`document.querySelector("#keys [href*='cols=region']").click()`))
 	do(chromedp.WaitVisible("[data-column=region]"), chromedp.WaitReady(".pager"))
 	do(columns("__TypeId__ $routing_key tenant app-version region $body"))

@@ -96,6 +96,11 @@ func TestAutomaticColumns(t *testing.T) {
 	lateMatch := func(i int) message {
 		return message{body: fmt.Appendf(nil, "%sConnection <refused> %d", strings.Repeat("é ", 900), i)}
 	}
+	nested := func(int) message {
+		inner := table("country", "DE")
+		headers := append([]byte("\x00\x00\x00\x17\x02toF"), inner...)
+		return message{headers: headers}
+	}
 	scattered := func(i int) message { return message{headers: table(nth(i, "a", "b"), generatedID(0))} }
 
 	for _, c := range []struct {
@@ -106,7 +111,7 @@ func TestAutomaticColumns(t *testing.T) {
 	}{
 		{"Spring", springMessage, "", "", spring},
 		{"Celery", celeryMessage, "", "", `task=…charge | retries=0 | argsrepr=(0,) | $body=[[0], {}]`},
-		{"MassTransit", massTransitMessage, "", "", `$body.messageType[0]=…Charge | $body={ "id": 0 } }`},
+		{"MassTransit", massTransitMessage, "", "", `$body.messageType[0]=…Charge | $body={ "id": 0 }`},
 		{"NServiceBus", nServiceBusMessage, "", "", `NServiceBus.EnclosedMessageTypes=…OrderPlaced… | $body={"Id":0}`},
 		{"only constants", identical, "", "", "$routing_key=k | v=2"},
 		{"a key", springMessage, "region", "", "region=«eu» | " + spring},
@@ -116,6 +121,8 @@ func TestAutomaticColumns(t *testing.T) {
 		{"a search", springMessage, "anywhere('EU')", "", "region=«eu» | " + spring},
 		{"a search in bodies", lateMatch, "$body MATCHES '(?i)connection <'", "", "$body=…é é é «Connection <»refused> 0"},
 		{"a search in several headers", scattered, "anywhere('4f00')", "", "$match=…08df63f9«4f00» (a)"},
+		{"a table", nested, "to", "", "to={country: DE}"},
+		{"a search in a table", nested, "anywhere('de')", "", `"to".country=«DE»`},
 		{"the user's choice", springMessage, "", "&cols=region", `region=eu | $body={"order":"ORD-0"}`},
 		{"an earlier choice", springMessage, "", "&telling=tenant&telling=__TypeId__%091%09org.other.", "tenant=acme | " +
 			"__TypeId__=com.example.shop.events.OrderPlaced"},

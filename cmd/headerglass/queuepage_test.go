@@ -1,7 +1,9 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"strings"
@@ -47,14 +49,28 @@ func TestNodeCompatOneClickOpensAnyQueueBesideTheNamedOne(t *testing.T) {
 		user.click(queue)
 		user.awaitRows(2)
 	}
+	user.open("/s/work0/") // the fifth queue has not closed it
+	user.awaitRows(2)
+
+	user.click("Queues")
+	user.hitAmong("#opened form:has([value=work0]) button", "Close")
 	a.untilWaiting(t, "work0", 2)
+	closed, err := http.NewRequestWithContext(t.Context(), http.MethodGet, site+"/s/work0/m/1", nil)
+	noError(t, err)
+	closed.Header.Set("Accept", "text/html")
+	response, err := http.DefaultClient.Do(closed)
+	noError(t, err)
+	offer, err := io.ReadAll(response.Body)
+	noError(t, errors.Join(err, response.Body.Close()))
+	if !strings.Contains(string(offer), "Open work0…") {
+		t.Errorf("the link to a closed queue does not offer to open it: %s", offer)
+	}
 
 	broker, err := url.Parse(a.url)
 	noError(t, err)
-	user.click("Queues")
+	user.open("/queues")
 	user.reads("h1", broker.Port())
 	user.reads("#counted", "Cluster ")
-	user.reads("#opened", "Opening another closes events.")
 	user.audit("queues")
 
 	user.click("Read all 2")

@@ -288,6 +288,18 @@ func TestNodeCopyHarmsNobody(t *testing.T) {
 		info.Arguments["x-overflow"] != "drop-head" {
 		t.Errorf("the copy's queue: %+v", info)
 	}
+
+	lister, err := NewLister(Config{URL: c.url(), ManagementURL: c.node.ManagementURL()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if listed, err := lister.List(t.Context(), ""); err != nil || len(listed.List) != 1 || listed.Total != 1 {
+		t.Errorf("listed %+v, %v; want only q", listed, err)
+	}
+	if all, err := lister.DeadLetters(t.Context(), false); err != nil || len(all.Rest) != 1 {
+		t.Errorf("the overview has %+v, %v; want only q", all, err)
+	}
+
 	want := c.publish(t, "events", "order.placed", 0, 10)
 	c.publish(t, "events", "invoice.sent", 100, 5)
 	want = append(want, c.publish(t, "events", "invoice.sent.eu", 200, 5)...)

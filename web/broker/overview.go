@@ -50,7 +50,9 @@ func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []deadlette
 	for _, name := range names {
 		host, policies := deadletters.VHost{Name: name}, l.api().Policies(ctx, name)
 		for _, q := range byVHost[name] {
-			host.Queues = append(host.Queues, q.Describe(policies))
+			if !q.IsPrivate() {
+				host.Queues = append(host.Queues, q.Describe(policies))
+			}
 		}
 		slices.SortFunc(host.Queues, func(a, b source.Queue) int { return cmp.Compare(a.Name, b.Name) })
 		host.Wiring = l.wiring(ctx, name, management.Listing{Queues: byVHost[name], Policies: policies})

@@ -96,6 +96,11 @@ func (l *Lister) list(ctx context.Context, query url.Values) (source.Queues, err
 	policies := l.api().Policies(ctx, l.vhost)
 	list := source.Queues{VHost: l.vhost, Matching: answer.Filtered, Total: answer.Total}
 	for _, one := range answer.Items {
+		if one.IsPrivate() {
+			list.Matching--
+			list.Total--
+			continue
+		}
 		list.List = append(list.List, one.Describe(policies))
 	}
 	slices.SortFunc(list.List, func(a, b source.Queue) int { return cmp.Compare(a.Name, b.Name) })

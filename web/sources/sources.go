@@ -104,6 +104,8 @@ type member struct {
 	Source
 	ordinal int // among all that were ever added: where its number stands in a position
 	names   names
+
+	watchedUntil atomic.Pointer[time.Time] // nil: never
 }
 
 // The errors of a Set.

@@ -1,7 +1,6 @@
 package supervisor
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,9 +13,6 @@ import (
 	"github.com/headerglass/headerglass/web"
 	"github.com/headerglass/headerglass/web/broker"
 )
-
-// mostPicked is how many sources may be open from the page at once.
-const mostPicked = 4
 
 // ListQueues makes the page list the queues of the broker and virtual host of base, if that names or seeks a
 // management API. With pick set, the page may also open queues as sources. Call it before Start.
@@ -76,28 +72,8 @@ func (p *picker) Rules() web.PickRules {
 	defer p.mu.Unlock()
 	return web.PickRules{
 		Window: p.base.Window, Scans: p.base.Scan >= broker.ScanAuto, Hold: p.base.Hold,
-		Most: mostPicked, Replaces: p.toReplace(), Follows: !p.base.HoldsAlone,
+		Most: mostPicked, Replaces: strings.Join(p.toReplace(), ", "), Follows: !p.base.HoldsAlone,
 	}
-}
-
-// toReplace returns the source that is closed to stay within the limit: the oldest that is free to read again, or
-// else the oldest. It is never one with an action. The caller holds p.mu.
-func (p *picker) toReplace() (oldest string) {
-	if len(p.opened) < mostPicked {
-		return ""
-	}
-
-	for _, name := range p.opened {
-		m := p.supervisor.member(name)
-		if _, acting := p.supervisor.borrowed.Load(name); acting || m == nil {
-			continue
-		}
-		if s := m.Status(); s.Mode != source.Copy && s.Sampling == nil && !s.RefreshCounts {
-			return name
-		}
-		oldest = cmp.Or(oldest, name)
-	}
-	return oldest
 }
 
 func (p *picker) Opened() []string {
@@ -150,15 +126,18 @@ func (p *picker) Open(l web.Look) (string, error) {
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	replaced := p.toReplace()
-	if len(p.opened) >= mostPicked && replaced == "" {
+	unused := p.toReplace()
+	if len(p.opened) >= mostPicked && len(unused) == 0 {
 		return "", fmt.Errorf("%d sources are open from this page, which is the limit; close one first", mostPicked)
 	}
 	name, err := p.supervisor.Start(Spec{Broker: &cfg, For: cfg.Hold, rule: rule})
 	if err != nil {
 		return "", err
 	}
-	if replaced != "" {
+	if view, ok := p.supervisor.viewOf(name); ok {
+		view.MarkWatched() // its page is about to load
+	}
+	for _, replaced := range unused {
 		p.opened = slices.DeleteFunc(p.opened, func(other string) bool { return other == replaced })
 		p.supervisor.Stop(replaced)
 		p.supervisor.cfg.Logger.Info("a source was closed to open another", "source", replaced)

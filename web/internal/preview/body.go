@@ -2,6 +2,7 @@ package preview
 
 import (
 	"bytes"
+	"encoding/json"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -48,21 +49,29 @@ func isEnvelope(m archive.Message) bool {
 	return bytes.Contains(contentType, []byte("vnd.masstransit+json"))
 }
 
-// withoutPreamble skips a byte order mark, an XML declaration and the start of an envelope.
+// withoutPreamble skips a byte order mark, an XML declaration and an envelope.
 func withoutPreamble(m archive.Message, body []byte) []byte {
 	body = bytes.TrimPrefix(body, []byte("\ufeff"))
+	start := body[:min(len(body), maxEnvelopeBytes)]
 
-	last := ""
-	if bytes.HasPrefix(body, []byte("<?xml")) {
-		last = "?>"
-	} else if isEnvelope(m) {
-		last = `"message":`
+	if bytes.HasPrefix(start, []byte("<?xml")) {
+		_, document, _ := bytes.Cut(start, []byte("?>"))
+		return bytes.TrimSpace(document)
+	}
+	if !isEnvelope(m) {
+		return body
 	}
 
-	if i := bytes.Index(body[:min(len(body), maxEnvelopeBytes)], []byte(last)); i > 0 {
-		return bytes.TrimSpace(body[i+len(last):])
+	_, rest, found := bytes.Cut(start, []byte(`"message":`))
+	if !found {
+		return body
 	}
-	return body
+
+	var message json.RawMessage
+	if json.NewDecoder(bytes.NewReader(rest)).Decode(&message) != nil {
+		return bytes.TrimSpace(rest) // it is long, or truncated
+	}
+	return message
 }
 
 func startsWithText(body []byte) bool {

@@ -24,6 +24,7 @@ const (
 	rankDistinguishing
 	rankRedundant
 	rankBody
+	rankWeak
 )
 
 // Choose returns the columns for messages: the filter's keys, what tells the messages apart, and a text body.
@@ -129,22 +130,27 @@ func (l *Layout) addDistinguishing(s *sample, candidates []*field) {
 		if len(shown) >= maxColumns || (len(shown) >= fewColumns && f.tier >= tierUnique) {
 			return
 		}
-		if l.has(f.path) || width+f.width() > maxWidth {
+		if l.has(f.path) || width+f.width() > maxWidth || slices.ContainsFunc(shown, f.readsLike) {
 			continue
 		}
 
-		rank := rankDistinguishing
-		if slices.ContainsFunc(shown, f.repeats) {
-			rank = rankRedundant
-		}
-		if rank == rankRedundant && slices.ContainsFunc(shown, f.readsLike) {
-			continue
-		}
-
-		l.add(Column{Path: f.path, Rank: rank})
+		l.add(Column{Path: f.path, Rank: rankBeside(shown, f)})
 		shown = append(shown, f)
 		width += f.width()
 	}
+}
+
+// rankBeside says how much f adds to the columns before it. A routing key usually restates the type.
+func rankBeside(shown []*field, f *field) int {
+	showsType := slices.ContainsFunc(shown, func(other *field) bool { return namesType(other.name) })
+
+	switch {
+	case f.tier >= tierSparse:
+		return rankWeak
+	case slices.ContainsFunc(shown, f.repeats) || (showsType && f.path == routingKeyPath):
+		return rankRedundant
+	}
+	return rankDistinguishing
 }
 
 func (l *Layout) findSharedParts(s *sample) {

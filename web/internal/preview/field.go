@@ -11,6 +11,8 @@ const (
 	maxValueBytes = 400
 	// shortValue is the length up to which a value is read at a glance, and therefore never cut.
 	shortValue = 20
+	// fewValues counts as few even in a small sample, if one of them repeats.
+	fewValues = 6
 	// minShared and maxShared limit the length of a shared part that is cut.
 	minShared = 6
 	maxShared = 160
@@ -54,7 +56,9 @@ func (f *field) add(row int, text []byte) {
 
 func (f *field) varies() bool { return len(f.values) > 1 || f.rows < f.size }
 
-func (f *field) hasFewValues() bool { return 2*len(f.values) <= f.rows }
+func (f *field) hasFewValues() bool {
+	return 2*len(f.values) <= f.rows || (len(f.values) <= fewValues && len(f.values) < f.rows)
+}
 
 // repeats reports whether f splits the sample as other does.
 func (f *field) repeats(other *field) bool { return f.groups == other.groups }

@@ -53,11 +53,15 @@ func (s *sample) read(path string) *field {
 
 // candidates returns the fields that could be columns, the best first.
 func (s *sample) candidates() []*field {
+	if len(s.messages) == 0 {
+		return nil
+	}
+
 	paths := []string{"$type", routingKeyPath, "$exchange", "$app_id", "$priority", "$user_id"}
 	if s.read(failureReasonPath).exists {
 		paths = append(paths, failureReasonPath, failureMessagePath, "$failure.queue")
 	}
-	if len(s.messages) > 0 && isEnvelope(s.messages[0].Unwrapped()) {
+	if isEnvelope(s.messages[0].Unwrapped()) {
 		paths = append(paths, envelopeTypePath)
 	}
 

@@ -87,7 +87,8 @@ func namesType(name string) bool {
 // repeatsBrokerFact reports whether a header repeats the failure, or numbers the deliveries.
 func repeatsBrokerFact(name string) bool {
 	return stamps.Named(name) || hasAnyPrefix(name,
-		"x-stream-offset", "x-first-death-", "x-last-death-", "x-exception-", "MT-Fault-", "NServiceBus.ExceptionInfo.")
+		"x-stream-offset", "x-dotnet-pub-seq-no", "x-first-death-", "x-last-death-",
+		"x-exception-", "MT-Fault-", "NServiceBus.ExceptionInfo.")
 }
 
 // isPlumbing reports whether a header describes the host, the tracing or the encoding instead of the message.

@@ -6,6 +6,7 @@ import (
 	"math"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/policy"
@@ -33,6 +34,15 @@ type Queue struct {
 		Publish queueRate `json:"publish_details"`
 		Deliver queueRate `json:"deliver_get_details"`
 	} `json:"message_stats"`
+}
+
+// IsPrivate reports whether a headerglass has declared the queue for a copy. A user with few permissions cannot
+// name DiscardExchange, so the limits identify the queue too.
+func (q *Queue) IsPrivate() bool {
+	args := q.Arguments
+	bounded := args["x-max-length"] != nil && args["x-max-length-bytes"] != nil && nameIn(args["x-overflow"]).Value == "drop-head"
+	discards := args["x-dead-letter-exchange"] == nil || nameIn(args["x-dead-letter-exchange"]).Value == DiscardExchange
+	return q.Exclusive && strings.HasPrefix(q.Name, "amq.gen-") && bounded && discards
 }
 
 // DropsHeadAt reports whether a new message would push the oldest one out of the queue.

@@ -1,0 +1,81 @@
+package web
+
+import (
+	"context"
+	"net/http"
+	"regexp"
+	"slices"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/kit"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+// nameQualifier ends the name of a source whose plain name was taken.
+var nameQualifier = regexp.MustCompile(`-[0-9a-f]{8}$`)
+
+// markWatched keeps the source that a URL names from being closed for another.
+func (s *Server) markWatched(r *http.Request) {
+	if name := chi.URLParam(r, "source"); name != "" {
+		if view, err := s.sources.Of(name); err == nil {
+			view.MarkWatched()
+		}
+	}
+}
+
+// offerToOpen returns the page for a link to a source that is not open, or nil if no source can be opened.
+// It leads to the dialog, because following a link must not read a queue.
+func (s *Server) offerToOpen(r *http.Request) *kit.Problem {
+	name := chi.URLParam(r, "source")
+	if s.cfg.Pick == nil || name == "" || name != sources.Name(name) {
+		return nil
+	}
+
+	links := address.Links{Base: s.base}
+	offer := &kit.Problem{
+		Title:  name + " is not open",
+		Msg:    "It was closed, or headerglass has restarted.",
+		Action: "Choose a queue",
+		URL:    links.Queues(),
+	}
+
+	found := s.queuesOfSource(r.Context(), name)
+	switch {
+	case len(found) == 0:
+		offer.Msg = "The broker lists no queue of this name."
+	case len(found) == 1:
+		offer.Action = "Open " + kit.VisibleText([]byte(found[0].Name)) + "…"
+		offer.URL = links.QueuesIn(found[0].VHost, "look", found[0].Name)
+	case found[0].Name == found[1].Name:
+		offer.Hint = "Several virtual hosts have a queue of this name."
+		offer.URL = links.QueuesIn("", "name", found[0].Name)
+	}
+	return offer
+}
+
+// queuesOfSource returns the queues that a source's name can stand for. The name has lost the virtual host and
+// any special characters, and nothing is remembered across a restart, so they are looked up at the broker.
+func (s *Server) queuesOfSource(ctx context.Context, name string) []source.QueueInVHost {
+	guess := []source.QueueInVHost{{Queue: source.Queue{Name: name}}}
+	if s.cfg.Overview == nil || s.whyNoManagement(ctx) != nil {
+		return guess
+	}
+
+	listed := s.recentListing(ctx)
+	all := slices.Clone(listed.Rest)
+	for _, q := range listed.Queues {
+		all = append(all, source.QueueInVHost{Queue: q.Queue, VHost: q.VHost})
+	}
+	if len(all) == 0 && listed.err != nil {
+		return guess
+	}
+
+	stem := nameQualifier.ReplaceAllString(name, "")
+	return slices.DeleteFunc(all, func(q source.QueueInVHost) bool {
+		derived := sources.Name(q.Name)
+		return derived != name && derived != stem
+	})
+}
