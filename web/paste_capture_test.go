@@ -37,7 +37,7 @@ func TestInspectACapture(t *testing.T) {
 	if len(opened) != 2 {
 		t.Fatalf("links to open messages: %q", opened)
 	}
-	f.get(opened[0]).want(http.StatusOK).wantText("read as a content header", "tenant", "acme", "2 fields")
+	f.get(opened[0]).want(http.StatusOK).wantText("read as a content header", "tenant", "acme", "Headers 2")
 	f.get(opened[1]).want(http.StatusOK).wantText("read as a content header", "Damaged")
 	if stored := f.archive.Stats().Stored; stored != 2 {
 		t.Errorf("the explorer keeps %d messages, want the 2 that arrived", stored)

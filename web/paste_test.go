@@ -73,7 +73,7 @@ func TestInspect(t *testing.T) {
 		before := f.FullDecodes()
 		r := f.get("/inspect?"+q).
 			want(http.StatusOK).
-			wantText("read as a field table", "tenant", "&lt;b&gt;", "2 fields")
+			wantText("read as a field table", "tenant", "&lt;b&gt;", "Headers 2")
 		if f.FullDecodes() != before+1 {
 			t.Errorf("%s: %d full decodes", q, f.FullDecodes()-before)
 		}
@@ -104,7 +104,7 @@ func TestInspectAContentHeader(t *testing.T) {
 		wire.Property{Name: "headers", Raw: table("tenant", "acme")})
 	r := f.get("/inspect?hex="+hex.EncodeToString(payload)).
 		want(http.StatusOK).
-		wantText("read as a content header", "content_type", "text/plain", "tenant", "1 field")
+		wantText("read as a content header", "content_type", "text/plain", "tenant", "Headers 1")
 	other, _ := attr(find(r.html(), "href", "/inspect?as=table&read=hex&z="+pasted.Pack(payload)), "href")
 	if other == "" {
 		t.Fatal("no link to read it as a table")
@@ -142,7 +142,7 @@ func TestInspectKeepsTheBytesInItsLinks(t *testing.T) {
 	if links < 5 {
 		t.Errorf("%d links", links)
 	}
-	form := find(page.html(), "class", "dialect")
+	form := find(page.html(), "class", "head dialect")
 	if action, _ := attr(form, "action"); action != "/glass/inspect" {
 		t.Errorf("the dialect's form goes to %s", action)
 	}

@@ -119,7 +119,7 @@ func TestSeveralSources(t *testing.T) {
 		status int
 		text   string
 	}{
-		{"/s/orders/m/3", 200, "Message <span class=\"seqno\">3"},
+		{"/s/orders/m/3", 200, "message <span class=\"seqno\">3"},
 		{"/s/orders/m/3?all=1", 200, `data-seq="payments.dlq:2"`},
 		{"/s/orders/m/3/body.bin", 200, "hi"},
 		{"/s/orders/m/3/headers.bin", 200, ""},

@@ -238,7 +238,7 @@ func TestJobsTakeFewSteps(t *testing.T) {
 	job("the headers of a dead letter", func(p *newcomer) {
 		p.click("orders.dlq")
 		p.click("108") // the number of no header
-		p.sees("x-death", "Clients", "Publisher")
+		p.sees("x-death", "Clients", "checkout")
 		p.within(2)
 	})
 	job("who writes retries as text", func(p *newcomer) {
@@ -251,7 +251,8 @@ func TestJobsTakeFewSteps(t *testing.T) {
 	job("bytes of the poison message", func(p *newcomer) {
 		p.click("Show the damaged messages")
 		p.click("1,235")
-		p.hit("Download this message")
+		p.hitAmong("summary", "Other downloads")
+		p.hit("message.zip")
 		select {
 		case file := <-saved:
 			got, err := os.ReadFile(filepath.Join(dir, file.GUID))
