@@ -6,7 +6,7 @@
 
 /**
  * @typedef {object} Place
- * @property {string} list the URL of the list, with its cursor
+ * @property {string} list the time zone and the URL of the list, with its cursor
  * @property {string} source
  * @property {string} html the table and its pager
  * @property {DOMStringMap} feed
@@ -32,6 +32,9 @@ const scroll = document.getElementById("scroll");
 
 /** Sequence numbers mean something else in another source, and after a restart. */
 const source = `${live?.dataset.run} ${live?.dataset.page?.split("?")[0]}`;
+
+/** Saved rows have their times in this zone. */
+const zone = document.documentElement.dataset.zone;
 
 /** @returns {Saved} */
 function saved() {
@@ -80,7 +83,7 @@ export const withTab = (href) => withParameters(href, tabParameters, saved().tab
 /** @param {string | undefined} href */
 const withSidebar = (href) => withParameters(href, sidebarParameters, location.search);
 
-const listKey = () => withParameters(withParameters(live?.dataset.page, sidebarParameters), ["before", "after"], location.search);
+const listKey = () => zone + withParameters(withParameters(live?.dataset.page, sidebarParameters), ["before", "after"], location.search);
 
 /** @param {string} selector */
 const seqOf = (selector) => document.querySelector(selector)?.getAttribute("data-seq") || undefined;

@@ -50,7 +50,9 @@ export async function go(url, push = url) {
     const request = wanted;
     wanted = null;
     closed = false;
+    const arrow = $("a[rel]:focus", pane)?.rel;
     await htmx.ajax("GET", request.url, { target: "#inspector", swap: "innerHTML", push: request.push }).catch(() => {});
+    if (arrow) $(`a[rel="${arrow}"]`, pane)?.focus({ preventScroll: true });
   }
   loading = false;
   closed = false;
@@ -108,6 +110,11 @@ function stepBeyondRows(by) {
 }
 
 export function step(by) {
+  if (!rows) {
+    if (by === 1 || by === -1) $(`#inspector [rel=${by > 0 ? "next" : "prev"}]`)?.click();
+    return;
+  }
+
   const reading = root.dataset.view !== "list";
   const all = $$("#rows tr[data-seq]");
   const at = all.indexOf(reading ? $("#rows tr.sel") : current());
@@ -122,7 +129,7 @@ export function step(by) {
   const link = row && $("a", row);
   if (!link) return;
   rove(link);
-  link.focus({ preventScroll: true });
+  if (!$("a[rel]:focus", pane)) link.focus({ preventScroll: true }); // Enter repeats an arrow
   row.scrollIntoView({ block: "nearest" });
   if (!reading) return;
 
@@ -246,7 +253,7 @@ export function start() {
   // The arrows of a message do what j and k do. This captures the click before htmx follows the link.
   pane?.addEventListener("click", (event) => {
     const arrow = event.target.closest("a[rel=next], a[rel=prev]");
-    if (!arrow || !plain(event)) return;
+    if (!arrow || !rows || !plain(event)) return;
     event.preventDefault();
     event.stopPropagation();
     step(arrow.rel === "next" ? 1 : -1);

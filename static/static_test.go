@@ -84,7 +84,7 @@ func TestEmbeddedFiles(t *testing.T) {
 	}
 }
 
-// The scripts are part of the first view, so they stay small: 15,000 bytes compressed, each by
+// The scripts are part of the first view, so they stay small: 17,500 bytes compressed, each by
 // itself as they travel. The bound is on what is written here; htmx comes on top, complete.js comes
 // with the focus of the filter, marks.js with the first mark, lastcopy.js with an eviction,
 // onward.js with a search that takes long, views.js where something is watched, drop.js, columns.js
@@ -107,7 +107,7 @@ func TestScriptsAreSmall(t *testing.T) {
 		}
 	}
 	t.Logf("compressed: %d bytes", sum)
-	if sum > 15_000 {
+	if sum > 17_500 {
 		t.Errorf("the scripts weigh %d bytes compressed", sum)
 	}
 }

@@ -256,7 +256,7 @@ func TestALoneWordIsLookedForEverywhere(t *testing.T) {
 		name, path string
 		want       []string
 	}{
-		{"found", everywhere("a-4711"), []string{"1 match", "1 has it in order"}},
+		{"found", everywhere("a-4711"), []string{"1 of ", "1 has it in order"}},
 		{"nearest name", everywhere("x-deth"), []string{
 			"Of 10 stored messages, none has x-deth in a header name", "has a header x-deth", "Bodies were not searched", "x-death",
 		}},

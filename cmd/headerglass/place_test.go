@@ -40,7 +40,7 @@ func (p *newcomer) runScript(script string) {
 // openFirstRow clicks the first row in sight and returns its sequence number.
 func (p *newcomer) openFirstRow() int {
 	p.t.Helper()
-	p.hitAmong("#rows [data-seq] a", "")
+	p.hitAmong("#rows [data-seq] a", "Message")
 	return awaited[int](p.t, p.ctx, "a message opens", `+document.querySelector("#inspector article")?.dataset.seq || null`)
 }
 

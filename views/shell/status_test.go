@@ -261,7 +261,7 @@ func TestCountsRead(t *testing.T) {
 		},
 		{
 			"shared", func(n uint64) string {
-				return strings.Join(statusDetails(source.Status{Mode: source.Drain, Consumers: n}), " ")
+				return strings.Join(statusDetails(Frame{Broker: source.Status{Mode: source.Drain, Consumers: n}}), " ")
 			},
 			[3]string{"removing messages", "shared with 1 other consumer", "shared with 2 other consumers"},
 		},
