@@ -10,11 +10,12 @@ const table = $("table.rows");
 const rows = $("#rows");
 const feed = $("#live");
 
-/** The top row when the columns were last chosen. */
-let chosenAt = rows.firstElementChild;
+/** How many rows the columns were chosen for. More may have arrived before this module was loaded. */
+let chosenFor = Number(table.dataset.provisional);
 /** A pointer that happened to rest where the first rows appeared aims at nothing. */
-let pointed = Boolean(chosenAt);
+let pointed = chosenFor > 0;
 
+const rowCount = () => $$("[data-seq]", rows).length;
 const inUse = () => (pointed && table.matches(":hover")) || table.contains(document.activeElement);
 
 /**
@@ -37,24 +38,23 @@ function replaceTable(page) {
 }
 
 async function chooseAgain() {
-  const top = rows.firstElementChild;
+  const count = rowCount();
   const response = await fetch(feed.dataset.page, { signal: AbortSignal.timeout(fetchTimeout) });
   const page = new DOMParser().parseFromString(await response.text(), "text/html");
-  chosenAt = top;
-  if (!$("#rows tr", page) || $("#live", page).dataset.run !== feed.dataset.run) return;
+  if (!$("#rows tr", page) || $("#live", page).dataset.run !== feed.dataset.run) throw new Error("not the same list");
 
-  if (layout(page) !== layout(document)) {
-    if (inUse() || !restart(() => replaceTable(page))) return;
-    chosenAt = rows.firstElementChild;
-  }
+  const changed = layout(page) !== layout(document);
+  if (changed && (inUse() || !restart(() => replaceTable(page)))) return;
+
+  chosenFor = changed ? rowCount() : count;
   if (!$("[data-provisional]", page)) table.removeAttribute("data-provisional");
 }
 
 async function watchArrivals() {
   if (!table.hasAttribute("data-provisional")) return;
 
-  if (rows.firstElementChild !== chosenAt && !inUse() && !$("#live[data-paused], #search")) {
-    await chooseAgain().catch(() => (chosenAt = rows.firstElementChild)); // the next arrival tries again
+  if (rowCount() !== chosenFor && !inUse() && !$("#live[data-paused], #search")) {
+    await chooseAgain().catch(() => (chosenFor = rowCount())); // the next arrival tries again
   }
   setTimeout(watchArrivals, checkInterval);
 }

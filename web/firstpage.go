@@ -11,7 +11,7 @@ import (
 	"github.com/headerglass/headerglass/web/internal/params"
 )
 
-// parsePage parses a request for a page. A backlog arrives all at once, so its pages show when and why
+// parsePage parses a request for a page. A backlog arrives all at once, so its pages show when
 // its messages failed, unless the URL chooses a clock or a time of receipt.
 func (s *Server) parsePage(r *http.Request) (params.Request, error) {
 	r, req, err := s.parseTyped(r)
@@ -25,7 +25,7 @@ func (s *Server) parsePage(r *http.Request) (params.Request, error) {
 		return req, nil
 	}
 	values.Set("time", address.ClockEvent)
-	if len(req.Columns) == 0 {
+	if len(req.Columns) == 0 && req.Cause != "" {
 		values.Set("cols", strings.Join(backlog.Columns, ","))
 	}
 	withDefaults := r.Clone(r.Context())

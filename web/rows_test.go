@@ -101,6 +101,9 @@ func TestAutomaticColumns(t *testing.T) {
 		headers := append([]byte("\x00\x00\x00\x17\x02toF"), inner...)
 		return message{headers: headers}
 	}
+	mixed := func(i int) message {
+		return []message{{headers: table("task", "shop.billing.tasks.charge")}, {headers: table("__TypeId__", "Order")}}[i%2]
+	}
 	scattered := func(i int) message { return message{headers: table(nth(i, "a", "b"), generatedID(0))} }
 
 	for _, c := range []struct {
@@ -113,6 +116,7 @@ func TestAutomaticColumns(t *testing.T) {
 		{"Celery", celeryMessage, "", "", `task=…charge | retries=0 | argsrepr=(0,) | $body=[[0], {}]`},
 		{"MassTransit", massTransitMessage, "", "", `$body.messageType[0]=…Charge | $body={ "id": 0 }`},
 		{"NServiceBus", nServiceBusMessage, "", "", `NServiceBus.EnclosedMessageTypes=…OrderPlaced… | $body={"Id":0}`},
+		{"several frameworks", mixed, "", "", "$anytype=…charge"},
 		{"only constants", identical, "", "", "$routing_key=k | v=2"},
 		{"a key", springMessage, "region", "", "region=«eu» | " + spring},
 		{"an absent key", springMessage, "NOT voucher", "", spring},

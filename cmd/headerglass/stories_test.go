@@ -164,7 +164,7 @@ func (p *publishing) backlogFromURL(t *testing.T, quorum bool) {
 	user.audit("failures")
 
 	user.find("id-15778")
-	user.reads("#rows", "15,778")
+	user.reads("#rows mark", "id-15778")
 	user.within(3)
 	user.firstRowIsInTheTopThird()
 	user.audit("found")

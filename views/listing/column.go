@@ -29,8 +29,9 @@ type Column struct {
 type Excerpt struct{ Before, Match, After string }
 
 const (
-	bodyPath  = "$body"
-	matchPath = "$match"
+	bodyPath    = "$body"
+	matchPath   = "$match"
+	anyTypePath = "$anytype"
 
 	// cellTime is the format of a time in a cell.
 	cellTime     = "2006-01-02 15:04:05"
@@ -44,6 +45,9 @@ const (
 	maxSteps    = 14
 	// maxAutomaticSteps keeps one long value from displacing the other columns.
 	maxAutomaticSteps = 9
+	// roomySteps fit beside the body on a laptop's screen.
+	roomySteps  = 21
+	sourceSteps = 4
 	// tagLetters is the width of a type's letter, or of the link that removes a column.
 	tagLetters = 3
 
@@ -66,7 +70,7 @@ func (c *Column) label() string {
 		return "Routing key"
 	case "$exchange":
 		return "Exchange"
-	case "$type", "$body.messageType[0]":
+	case "$type", anyTypePath, "$body.messageType[0]":
 		return "Type"
 	case bodyPath:
 		return "Body"
@@ -106,6 +110,26 @@ func (l *List) headClass(i int) string {
 		return c.class()
 	}
 
+	return c.class() + " w" + strconv.Itoa(l.steps(i))
+}
+
+// crowded reports whether automatic columns must shrink to leave room for the body.
+func (l *List) crowded() bool {
+	total := 0
+	if l.Sourced {
+		total = sourceSteps
+	}
+
+	for i, c := range l.Columns {
+		if c.Path != bodyPath {
+			total += l.steps(i)
+		}
+	}
+	return total > roomySteps && !l.hasChosenColumns()
+}
+
+func (l *List) steps(i int) int {
+	c := &l.Columns[i]
 	letters := 0
 	for j := range l.Rows {
 		letters = max(letters, l.Rows[j].cellLetters(i))
@@ -120,7 +144,7 @@ func (l *List) headClass(i int) string {
 	}
 
 	letters = max(letters, heading)
-	return c.class() + " w" + strconv.Itoa(min(max((letters+stepLetters-1)/stepLetters, minSteps), limit))
+	return min(max((letters+stepLetters-1)/stepLetters, minSteps), limit)
 }
 
 func (l *List) hasChosenColumns() bool {
@@ -140,6 +164,23 @@ func (l *List) dropLink(path string, links address.Links) string {
 		links.State.Columns = []string{bodyPath}
 	}
 	return links.DropColumn(path)
+}
+
+// exportLinks gives a CSV file the automatic columns, except the body and those that it has anyway.
+func (l *List) exportLinks(links address.Links) address.Links {
+	if len(links.State.Columns) > 0 {
+		return links
+	}
+
+	omitted := []string{bodyPath, matchPath, anyTypePath, "$routing_key", "$exchange"}
+	room := address.Most("cols")
+	for _, c := range l.Columns {
+		if c.Automatic && len(c.Path) <= room && !slices.Contains(omitted, c.Path) {
+			links.State.Columns = append(links.State.Columns, c.Path)
+			room -= len(c.Path)
+		}
+	}
+	return links
 }
 
 func (r *Row) excerpt(i int) Excerpt {

@@ -3,6 +3,7 @@ package demoserver
 import (
 	"encoding/json"
 	"maps"
+	"math"
 	"net/http"
 	"net/url"
 	"slices"
@@ -102,6 +103,9 @@ func (s *Server) describeQueue(name string) (any, bool) {
 	arguments := jsonObject{}
 	if q.deadLetterQueue != "" {
 		arguments = jsonObject{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": q.deadLetterQueue}
+	}
+	if q.owner != nil { // arguments are not stored, and only copies declare exclusive queues
+		arguments = jsonObject{"x-max-length": math.MaxInt32, "x-max-length-bytes": math.MaxInt32, "x-overflow": "drop-head"}
 	}
 
 	return jsonObject{

@@ -45,7 +45,8 @@ func (l *Layout) bodyCell(column *Column, m archive.Message, scratch *query.Scra
 
 // isEnvelope reports whether the body is MassTransit's envelope, which begins with ids and addresses.
 func isEnvelope(m archive.Message) bool {
-	contentType, _, _ := m.Property(wire.FlagOf("content_type"))
+	shown := m.Unwrapped()
+	contentType, _, _ := shown.Property(wire.FlagOf("content_type"))
 	return bytes.Contains(contentType, []byte("vnd.masstransit+json"))
 }
 

@@ -34,6 +34,8 @@ func (l *Layout) Cell(column *Column, m archive.Message, scratch *query.Scratch)
 	switch column.Path {
 	case bodyPath:
 		return l.bodyCell(column, m, scratch)
+	case anyTypePath:
+		return l.anyTypeCell(m, scratch)
 	case matchPath:
 		return l.matchCell(m, scratch)
 	}
@@ -93,7 +95,10 @@ func (l *Layout) matchCell(m archive.Message, scratch *query.Scratch) Cell {
 // excerpt cuts the shared parts from text, and keeps the match text[from:to] in sight.
 func (c *Column) excerpt(text []byte, from, to int) (e Excerpt) {
 	start, end := 0, len(text)
-	if len(text) > len(c.prefix)+len(c.suffix) {
+	if c.prefix == anyPackage {
+		prefix, name, _ := splitType(string(text[:runeStart(text, maxValueBytes)]))
+		start, end = len(prefix), len(prefix)+len(name)
+	} else if len(text) > len(c.prefix)+len(c.suffix) {
 		start = len(text) - len(bytes.TrimPrefix(text, []byte(c.prefix)))
 		end = len(bytes.TrimSuffix(text, []byte(c.suffix)))
 	}

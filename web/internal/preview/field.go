@@ -79,8 +79,8 @@ func (f *field) readsLike(other *field) bool {
 	return true
 }
 
-func (f *field) longest() (n int) {
-	for _, v := range f.values {
+func longest(values []string) (n int) {
+	for _, v := range values {
 		n = max(n, len(v))
 	}
 	return n
@@ -89,21 +89,30 @@ func (f *field) longest() (n int) {
 // shownLength is the length of the longest value without the shared parts.
 func (f *field) shownLength() int {
 	prefix, suffix := f.shared()
-	return f.longest() - len(prefix) - len(suffix)
+	if prefix == anyPackage {
+		return longest(f.typeNames())
+	}
+	return longest(f.values) - len(prefix) - len(suffix)
 }
 
 func (f *field) width() int {
+	if f.path == matchPath {
+		return maxColumnWidth + columnGap
+	}
 	return min(max(f.shownLength(), len(f.name)), maxColumnWidth) + columnGap
 }
 
 // shared returns the whole words that all values begin and end with, such as a package and a .NET assembly.
 func (f *field) shared() (prefix, suffix string) {
 	// An exception makes no sense without its beginning.
-	if f.longest() <= shortValue || strings.HasPrefix(f.path, "$failure.") {
+	if longest(f.values) <= shortValue || strings.HasPrefix(f.path, "$failure.") {
 		return "", ""
 	}
-	if len(f.values) == 1 {
-		return f.qualifiers()
+	if f.typeNames() != nil {
+		return anyPackage, ""
+	}
+	if len(f.values) == 1 || isTime(f.values[0]) {
+		return "", ""
 	}
 
 	prefix = f.values[0]
@@ -122,20 +131,7 @@ func (f *field) shared() (prefix, suffix string) {
 	}
 	suffix = strings.TrimLeftFunc(suffix, func(r rune) bool { return !strings.ContainsRune(separators, r) })
 
-	if isTime(f.values[0]) {
-		return "", ""
-	}
 	return prefix, worthCutting(suffix)
-}
-
-// qualifiers returns what surrounds the name of the only type.
-func (f *field) qualifiers() (prefix, suffix string) {
-	if !namesType(f.name) {
-		return "", ""
-	}
-
-	name, _, _ := strings.Cut(f.values[0], ",")
-	return worthCutting(name[:strings.LastIndexAny(name, ".:")+1]), worthCutting(f.values[0][len(name):])
 }
 
 func worthCutting(part string) string {

@@ -39,9 +39,9 @@ type Column struct {
 	Path string
 	// Rank orders the columns by importance, from 0. A narrow list keeps the lowest.
 	Rank int
-	// Required is set for the body, and for a column that the filter or the sort order calls for.
+	// Required is set if the user cannot remove the column, such as the body or a filter's key.
 	Required bool
-	// Operand is nil for the column of matches.
+	// Operand is nil for a column whose field differs by message.
 	Operand *query.Operand
 
 	// prefix and suffix are what all values of the sample share.
@@ -54,6 +54,7 @@ type Layout struct {
 
 	request     Request
 	highlighter *query.Highlighter
+	types       []Column // that the column anyTypePath merges
 	// decodesBody is set if the user has asked for the body. Otherwise no row decompresses it.
 	decodesBody bool
 }
@@ -79,7 +80,10 @@ func (l *Layout) has(path string) bool {
 
 // add appends a column, unless its path is invalid or already there.
 func (l *Layout) add(c Column) {
-	if c.Path != matchPath {
+	if c.Path == anyTypePath {
+		c.Required = true
+		l.types = typeColumns()
+	} else if c.Path != matchPath {
 		operand, err := query.CompileOperand(c.Path)
 		if err != nil {
 			return

@@ -42,6 +42,10 @@ func (s *sample) read(path string) *field {
 	}
 
 	for i, m := range s.messages {
+		if path == envelopeTypePath && !isEnvelope(m) {
+			continue
+		}
+
 		c := operand.Cell(m, s.layout.request.DialectOf(m), &s.scratch)
 		f.exists = f.exists || c.Set || c.Damaged
 		if c.Set && !c.Removed {
@@ -57,11 +61,11 @@ func (s *sample) candidates() []*field {
 		return nil
 	}
 
-	paths := []string{"$type", routingKeyPath, "$exchange", "$app_id", "$priority", "$user_id"}
+	paths := []string{"$type", routingKeyPath, "$exchange", "$app_id", "$priority", "$user_id", "$message_id"}
 	if s.read(failureReasonPath).exists {
-		paths = append(paths, failureReasonPath, failureMessagePath, "$failure.queue")
+		paths = append(paths, failureReasonPath, failureMessagePath, "$failure.queue", "$failure.attempts")
 	}
-	if isEnvelope(s.messages[0].Unwrapped()) {
+	if slices.ContainsFunc(s.messages, isEnvelope) {
 		paths = append(paths, envelopeTypePath)
 	}
 
@@ -69,6 +73,8 @@ func (s *sample) candidates() []*field {
 	for _, path := range paths {
 		fields = append(fields, s.read(path))
 	}
+
+	fields = s.mergeTypes(fields)
 	for _, f := range fields {
 		f.tier = tierOf(f)
 	}

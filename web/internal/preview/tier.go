@@ -70,8 +70,7 @@ func tierOf(f *field) tier {
 
 // namesType reports whether a field holds the type or the task of a message, in a framework or by custom.
 func namesType(name string) bool {
-	switch name {
-	case "$type", envelopeTypePath, "NServiceBus.EnclosedMessageTypes", "MT-MessageType", "rbs2-msg-type", "cap-msg-name":
+	if slices.Contains(typePaths(), name) {
 		return true
 	}
 
@@ -79,7 +78,7 @@ func namesType(name string) bool {
 		return strings.ContainsRune(separators, r)
 	})
 	return slices.Contains([]string{
-		"type", "typeid", "task", "taskname", "event", "eventtype", "eventname", "messagetype", "messagename",
+		"type", "task", "taskname", "event", "eventtype", "eventname", "messagetype", "messagename",
 		"cetype", "cloudeventstype",
 	}, strings.Join(words, ""))
 }
