@@ -36,6 +36,8 @@ let opening = 0; // a timer, so that holding a key down opens only the message w
 let stepsAhead = 0; // steps beyond the rows, which wait for the links of the message that is loading
 let listScroll = 0; // of the window, while a message hides the list or its cause
 
+const focusedArrow = () => document.activeElement.closest("#inspector nav a")?.rel;
+
 /** Replaces what the inspector shows. Requests go one at a time, so that the last one wins. */
 export async function go(url, push = url) {
   if (!window.htmx || !pane || root.dataset.view === "full") {
@@ -50,7 +52,7 @@ export async function go(url, push = url) {
     const request = wanted;
     wanted = null;
     closed = false;
-    const arrow = $("a[rel]:focus", pane)?.rel;
+    const arrow = focusedArrow();
     await htmx.ajax("GET", request.url, { target: "#inspector", swap: "innerHTML", push: request.push }).catch(() => {});
     if (arrow) $(`a[rel="${arrow}"]`, pane)?.focus({ preventScroll: true });
   }
@@ -129,7 +131,7 @@ export function step(by) {
   const link = row && $("a", row);
   if (!link) return;
   rove(link);
-  if (!$("a[rel]:focus", pane)) link.focus({ preventScroll: true }); // Enter repeats an arrow
+  if (!focusedArrow()) link.focus({ preventScroll: true }); // Enter repeats an arrow
   row.scrollIntoView({ block: "nearest" });
   if (!reading) return;
 
@@ -167,12 +169,15 @@ function closeMessage() {
   ($(`tr[data-seq="${seq}"] a`, rows) || $("a[tabindex='0']", rows))?.focus();
 }
 
+function showInspector() {
+  if (root.dataset.view !== "list") return;
+  listScroll = scrollY;
+  root.dataset.view = "message";
+}
+
 function arrived() {
   const article = $("article", pane);
-  if (root.dataset.view === "list") {
-    listScroll = scrollY;
-    root.dataset.view = "message";
-  }
+  showInspector();
   const seq = article?.dataset.seq || "";
   if (!seq || seq !== pane.dataset.seq) {
     pane.scrollTop = 0;
@@ -211,7 +216,8 @@ export function start() {
     cancelOpening();
     if (!/\/m\/\d+$/.test(location.pathname)) return closeMessage();
 
-    // At once, because j may be pressed before the message has loaded.
+    // At once, because rows may arrive and j may be pressed before the message has loaded.
+    showInspector();
     select($$("[data-seq] a", rows).find((link) => link.pathname === location.pathname)?.closest("tr").dataset.seq);
     keepTab();
     go(location.href, false);

@@ -316,7 +316,7 @@ func TestNamesFollowFilterAndRange(t *testing.T) {
 		{"range", "/?to=2026-03-01T12:00:04Z", []string{"tenant Filter"}, []string{"rare-"}},
 		{"open", "/?facet=tenant&q=tenant", []string{"tenant Filter Column t0 3 = ≠", "9 of 9 matching have it with it as column"}, nil},
 		{"a path", "/?facet=x.y", []string{"x.y No message has a value. 0 of 260 have it without as column"}, nil},
-		{"a property", "/?facet=$exchange", []string{"exchangeColumn shop", "260 of 260 have it with it as column"}, nil},
+		{"a property", "/?facet=$exchange", []string{`exchangeColumn "" 251`, "260 of 260 have it with it as column"}, nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			got := names(tt.path)

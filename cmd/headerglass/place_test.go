@@ -69,6 +69,12 @@ func TestPlaceIsKeptBesideAMessage(t *testing.T) {
 			seq := p.openFirstRow()
 			position := eval[string](t, p.ctx, listPosition)
 
+			p.runScript("history.back()")
+			p.awaitTrue("the list is back", `document.documentElement.dataset.view === "list"`)
+			p.standsStillAt(position)
+			p.runScript("history.forward()")
+			p.showsMessage(seq, "headers")
+
 			p.hitAmong("#inspector a", "Body")
 			p.showsMessage(seq, "body")
 			p.standsStillAt(position)
