@@ -48,6 +48,7 @@ func nearMisses() map[string]string {
 		"body.total > 40":              "$body.total > 40",
 		"status = paid":                "$body.status = paid",
 		"TENANT = acme":                "tenant = acme",
+		"tenant = ACME":                "tenant = acme",
 		"x-death.reason = expired":     "x-death[*].reason = expired",
 		"anywhere('schulz')":           "anywhere('schulz') OR $body MATCHES '(?i)schulz'",
 		"eta > '2026-12-01T09:00:00Z'": "instant(eta) > '2026-12-01T09:00:00Z'",

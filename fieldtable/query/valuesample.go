@@ -20,6 +20,7 @@ const (
 // ValueSample collects the values that the comparisons of a filter meet, as [Evidence] for hints. It has no redacted
 // value. One goroutine uses it at a time.
 type ValueSample struct {
+	filter     string
 	conditions []*sampledCondition
 	scratch    Scratch
 }
@@ -47,7 +48,7 @@ type sampledValue struct {
 
 // NewValueSample returns an empty sample for the filter's first comparisons.
 func (q *Filter) NewValueSample() *ValueSample {
-	sample := new(ValueSample)
+	sample := &ValueSample{filter: q.text}
 	visit(q.root, func(c *condition) {
 		_, isLike := c.test.(*likePattern)
 		wholeBody := c.body != nil && len(c.body.steps) == 0
@@ -172,7 +173,10 @@ func (s *ValueSample) Probes(matched bool, names []archive.KeyCount) (probes []*
 			}
 		}
 		if !matched {
-			filters = append(filters, c.written, c.operand+" IS NOT NULL")
+			filters = append(filters, "EXISTS("+c.operand+")")
+		}
+		if !matched && c.written != s.filter { // another condition may be the one that fails
+			filters = append(filters, c.written)
 		}
 	}
 
