@@ -104,6 +104,7 @@ function stepBeyondRows(by) {
   const url = new URL(withTab(link.href));
   if (turnsPage) {
     for (const name of ["before", "after"]) url.searchParams.delete(name);
+    if (focusedArrow()) url.hash = link.id; // the browser focuses it on the next page
     location.assign(url);
     return;
   }

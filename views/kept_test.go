@@ -7,8 +7,8 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// What a reader sets with the pointer is kept in the browser: the width of a column, whether the
-// bytes are folded, and a moment to look back to.
+// What a reader sets with the pointer is kept in the browser: the width of a column,
+// and a moment to look back to.
 func TestSettingsOfThePointerAreKept(t *testing.T) {
 	b := newTab(t, 1440, 900)
 	server := fixtureServer(t, silent, nil)

@@ -145,7 +145,7 @@ func TestLayout(t *testing.T) {
 	is(
 		"columns in a narrow list",
 		`[...document.querySelectorAll("thead th")].filter(e => e.offsetWidth > 1).map(e => e.classList[0]).join()`,
-		"seq,route,col,col",
+		"time,col,col,marks",
 	)
 	long("88:88:88.888")
 }

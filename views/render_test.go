@@ -145,11 +145,11 @@ func TestHostileTextIsInertAndExact(t *testing.T) {
 		strings.Contains(html, "\x1b") {
 		t.Error("hostile text came through")
 	}
-	// Queue, error, product, filter error ×2, chips ×2, key, row ×4, column head, header name and
+	// Queue, error, product, filter error ×2, chips ×2, key, row ×2, column head, header name and
 	// value, exchange, key, consumer, property and its error, body, the broker's policy, queue
 	// type, address and sentences, facet and its value, series.
-	if n := strings.Count(html, want); n < 26 {
-		t.Errorf("the text stands exactly in %d places, want 26 or more", n)
+	if n := strings.Count(html, want); n < 24 {
+		t.Errorf("the text stands exactly in %d places, want 24 or more", n)
 	}
 	capture := &Found{Notes: []string{hostile}, Messages: []FoundMessage{{Exchange: raw, RoutingKey: raw}}}
 	if html := viewtest.Render(t, found(capture, viewtest.Now.Location())); strings.Contains(html, "<script>") ||

@@ -13,24 +13,29 @@ import (
 
 // takeGuidePicture follows a guide's steps on the page, and saves what they lead to.
 func takeGuidePicture(t *testing.T, name, site string) {
+	if name == guidePrefix+"browse" { // the README shows it too
+		site = demoOfFive(t)
+	}
 	user := &newcomer{t: t, ctx: browsertest.Start(t), site: site, unwatch: func() {}}
-	noError(t, browsertest.Viewport(user.ctx, 1440, 720, "light"))
+	noError(t, browsertest.Viewport(user.ctx, 1280, 720, "light"))
 	do(t, user.ctx, "log in", chromedp.Navigate(strings.Replace(site, "//", "//alice:secret@", 1)))
 	user.open("/")
 	defer user.leave()
 
 	switch strings.TrimPrefix(name, guidePrefix) {
 	case "browse":
-		user.hitAmong("#rows a", "38")
+		until(t, user.ctx, "a screenful", `document.querySelectorAll("#rows tr[data-seq]").length > 150`)
+		user.open("/")
+		do(t, user.ctx, "open a message", chromedp.Click("#rows tr:nth-child(5) a"))
 		user.reads("#inspector", "event-version")
 	case "find":
 		user.reads("#cause-list", "was int32")
 		user.find("ORD-1042")
-		user.hitAmong("#rows a", "43")
+		do(t, user.ctx, "open the match", chromedp.Click("#rows a"))
 		user.hit("Body")
 		user.reads("#inspector", "ORD-1042")
 	case "route":
-		user.hitAmong("#rows a", "38")
+		do(t, user.ctx, "open a message", chromedp.Click(`#rows [data-seq="38"] a`))
 		user.hit("Route")
 		user.reads("#inspector", "billing")
 	case "failures":

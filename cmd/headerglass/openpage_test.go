@@ -89,7 +89,7 @@ func TestAPhoneShowsHeadersFirst(t *testing.T) {
 		user.open(path)
 		user.audit(name)
 		noError(t, browsertest.Viewport(user.ctx, 390, 844, "light"))
-		until(t, user.ctx, "header values near the top of "+path, `document.querySelector("#rows .names bdi[title]")?.checkVisibility() &&
+		until(t, user.ctx, "header values near the top of "+path, `[...document.querySelectorAll("#rows td.col")].some((cell) => cell.checkVisibility() && cell.innerText) &&
 			document.querySelector("#rows").getBoundingClientRect().top < 300 &&
 			![...document.querySelectorAll("#rows :is(.count, .bytes, .body)")].some((cell) => cell.checkVisibility())`)
 	}
