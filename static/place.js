@@ -12,6 +12,7 @@
  * @property {DOMStringMap} feed
  * @property {number[]} scrolled how far the list and the window are scrolled
  * @property {string} [seq] the message that was open or in focus
+ * @property {number} top where the row of the open message was in the window
  */
 
 /**
@@ -88,6 +89,8 @@ const listKey = () => zone + withParameters(withParameters(live?.dataset.page, s
 /** @param {string} selector */
 const seqOf = (selector) => document.querySelector(selector)?.getAttribute("data-seq") || undefined;
 
+const rowTop = () => document.querySelector("#rows .sel")?.getBoundingClientRect().top || 0;
+
 /**
  * Leaves out what resizing a column adds, because the content security policy refuses style attributes.
  * @param {Element} list
@@ -114,6 +117,7 @@ function savePlace() {
       feed: { ...live.dataset },
       scrolled: [scroll.scrollTop, scrollY],
       seq: seqOf("#rows tr:is(.sel, :focus-within)"),
+      top: rowTop(),
     });
   }
   save({ places: places.slice(0, maxPlaces), left: still ? "still" : "running" });
@@ -155,8 +159,10 @@ export function restorePlace() {
 
   const filterChanged = left === "still" && same !== places[0] && places[0].source === source;
   const seq = returns ? same?.seq : filterChanged && places[0].seq;
+  if (!returns && seq === open) scroll?.scrollBy(0, rowTop() - places[0].top);
+
   const link = !open && document.querySelector(`#rows [data-seq="${seq}"] a`);
-  if (link instanceof HTMLElement) link.focus({ preventScroll: Boolean(returns) });
+  if (link instanceof HTMLElement) link.focus({ preventScroll: returns });
 }
 
 addEventListener("pagehide", savePlace);

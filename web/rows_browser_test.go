@@ -72,3 +72,30 @@ func TestBrowserColumnsFollowTheFirstArrivals(t *testing.T) {
 	do(chromedp.WaitVisible("[data-column=region]"), chromedp.WaitReady(".pager"))
 	do(columns("__TypeId__ $routing_key tenant app-version region $body"))
 }
+
+func TestBrowserOpenRowStaysWhenAColumnIsAdded(t *testing.T) {
+	f := newFixture(t)
+	for i := range 50 {
+		f.add(springMessage(i))
+	}
+	site := httptest.NewServer(f)
+	defer site.Close()
+
+	ctx := browsertest.Start(t)
+	if err := browsertest.Viewport(ctx, 1280, 720, "light"); err != nil {
+		t.Fatal(err)
+	}
+
+	err := chromedp.Do(ctx,
+		chromedp.Navigate(site.URL),
+		chromedp.Evaluate[chromedp.Void](`document.getElementById("scroll").scrollTo(0, 400)`),
+		chromedp.MouseClickXY(300, 310),
+		chromedp.WaitVisible("#tree"),
+		chromedp.Evaluate[chromedp.Void](`document.querySelector("#tree [href*='cols=region']").click()`),
+		chromedp.WaitVisible("[data-column=region]"),
+		chromedp.Poll[chromedp.Void](`document.elementFromPoint(300, 310).matches(".sel *")`),
+	)
+	if err != nil {
+		t.Fatal(err)
+	}
+}

@@ -104,6 +104,9 @@ func TestAutomaticColumns(t *testing.T) {
 	mixed := func(i int) message {
 		return []message{{headers: table("task", "shop.billing.tasks.charge")}, {headers: table("__TypeId__", "Order")}}[i%2]
 	}
+	uneven := func(i int) message {
+		return message{headers: table("task", "shop.tasks."+nth(i, "add", "resize_image"))}
+	}
 	scattered := func(i int) message { return message{headers: table(nth(i, "a", "b"), generatedID(0))} }
 
 	for _, c := range []struct {
@@ -114,6 +117,7 @@ func TestAutomaticColumns(t *testing.T) {
 	}{
 		{"Spring", springMessage, "", "", spring},
 		{"Celery", celeryMessage, "", "", `task=…charge | retries=0 | argsrepr=(0,) | $body=[[0], {}]`},
+		{"short and long tasks", uneven, "", "", "task=…add"},
 		{"MassTransit", massTransitMessage, "", "", `$body.messageType[0]=…Charge | $body={ "id": 0 }`},
 		{"NServiceBus", nServiceBusMessage, "", "", `NServiceBus.EnclosedMessageTypes=…OrderPlaced… | $body={"Id":0}`},
 		{"several frameworks", mixed, "", "", "$anytype=…charge"},
@@ -144,5 +148,18 @@ func TestAutomaticColumns(t *testing.T) {
 				t.Errorf("%d full decodes, want 0", n)
 			}
 		})
+	}
+}
+
+func TestSharesOfHeadersIgnoreUncountedArrivals(t *testing.T) {
+	f := newFixture(t)
+	for i := range 2 {
+		f.add(springMessage(i))
+
+		for n := range f.get("/").want(http.StatusOK).html().Descendants() {
+			if n.Type == html.TextNode && n.Data == "50%" {
+				t.Fatal("a header of every message has a share of 50%, want none")
+			}
+		}
 	}
 }

@@ -21,37 +21,30 @@ const namesFor = time.Second
 type names struct {
 	now func() time.Time
 
-	mu      sync.Mutex
-	at      time.Time          // guarded by mu; when they were counted
-	end     Position           // guarded by mu; the newest messages then
-	counts  []archive.KeyCount // guarded by mu; never changed, only replaced
-	damaged uint64             // guarded by mu
+	mu     sync.Mutex
+	at     time.Time   // guarded by mu; when they were counted
+	end    Position    // guarded by mu; the newest messages then
+	counts query.Names // guarded by mu; never changed, only replaced
 }
 
 // Names are the header names that are kept and how many messages carry each, the most frequent
 // first, as of now or up to a second before. The result must not be changed.
 func (v View) Names() []archive.KeyCount {
-	keys, _ := v.counted()
-	return keys
+	return v.AllNames().Keys
 }
 
-// AllNames are the names of everything kept, with how many messages are damaged, as of the same
-// time.
+// AllNames are the names of everything kept, with how many messages there are and how many are
+// damaged, as of the same time.
 func (v View) AllNames() query.Names {
-	keys, damaged := v.counted()
-	return query.Names{Keys: keys, Matched: v.Kept(), Damaged: damaged, Complete: true}
-}
-
-func (v View) counted() ([]archive.KeyCount, uint64) {
 	n := v.names
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	now, end := n.now(), v.End()
 	if n.at.IsZero() || !slices.Equal(end, n.end) && now.Sub(n.at) >= namesFor {
 		n.at, n.end = now, end
-		n.counts, n.damaged = v.countBoth()
+		n.counts = v.countAll()
 	}
-	return n.counts, n.damaged
+	return n.counts
 }
 
 // CountNames counts the names anew. It waits its turn as Find does.
@@ -75,19 +68,19 @@ func (v View) countNames() []archive.KeyCount {
 	return all.list()
 }
 
-// countBoth counts names and damaged messages, of several sources by what is known of each.
-func (v View) countBoth() ([]archive.KeyCount, uint64) {
+// countAll counts names and messages. For several sources it adds up their cached counts.
+func (v View) countAll() query.Names {
 	if len(v.snaps) == 1 {
-		return v.snaps[0].Keys(), v.snaps[0].Damaged()
+		return query.Names{Keys: v.snaps[0].Keys(), Matched: v.Kept(), Damaged: v.snaps[0].Damaged(), Complete: true}
 	}
+
 	var all nameTotals
-	var damaged uint64
+	sum := query.Names{Complete: true}
 	for i := range v.members {
-		keys, n := v.alone(i).counted()
-		all.add(keys)
-		damaged += n
+		all.addNames(&sum, v.alone(i).AllNames())
 	}
-	return all.list(), damaged
+	sum.Keys = all.list()
+	return sum
 }
 
 // matchedNames are the names of the messages that match.

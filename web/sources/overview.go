@@ -37,7 +37,7 @@ func (s *Set) Overview() []Line {
 	now := s.Now()
 	for i, m := range v.members {
 		snap := v.snaps[i]
-		_, damaged := v.alone(i).counted()
+		damaged := v.alone(i).AllNames().Damaged
 		l := Line{Name: m.Name, Status: v.status(i), OfQueue: m.OfQueue, Damaged: damaged, Layouts: -1}
 		l.Arrivals = make([]uint64, sparkBars)
 		const width = sparkTime / sparkBars

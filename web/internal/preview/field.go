@@ -102,15 +102,25 @@ func (f *field) width() int {
 	return min(max(f.shownLength(), len(f.name)), maxColumnWidth) + columnGap
 }
 
-// shared returns the whole words that all values begin and end with, such as a package and a .NET assembly.
+// shared returns what a column cuts from its values, such as a package and a .NET assembly.
 func (f *field) shared() (prefix, suffix string) {
 	// An exception makes no sense without its beginning.
 	if longest(f.values) <= shortValue || strings.HasPrefix(f.path, "$failure.") {
 		return "", ""
 	}
-	if f.typeNames() != nil {
+
+	// A short type keeps its package. If all types share it, cutting it from all of them keeps the column even.
+	prefix, suffix = f.commonEnds()
+	names := f.typeNames()
+	keepsPackage := func(name string) bool { return prefix != "" && slices.Contains(f.values, name) }
+	if names != nil && !slices.ContainsFunc(names, keepsPackage) {
 		return anyPackage, ""
 	}
+	return prefix, suffix
+}
+
+// commonEnds returns the whole words that all values begin and end with.
+func (f *field) commonEnds() (prefix, suffix string) {
 	if len(f.values) == 1 || isTime(f.values[0]) {
 		return "", ""
 	}
