@@ -283,6 +283,13 @@ export function start() {
     const form = field.form;
     go(`${form.action}?${new URLSearchParams(new FormData(form))}`);
   });
+  on("submit", "#filter", (event, form) => {
+    if (!rows || !beside.matches || !$("#inspector article")) return;
+    event.preventDefault();
+    const query = new URLSearchParams([...new FormData(form)].filter(([, value]) => value));
+    if (new URL(location).searchParams.has("all")) query.set("all", 1);
+    location.assign(withTab(`?${query}&ifmatch=1`));
+  });
   on("submit", "#filter, #options", (_, form) => {
     for (const field of form.elements) if (field.name && !field.value) field.disabled = true;
   });

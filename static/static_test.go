@@ -107,7 +107,7 @@ func TestScriptsAreSmall(t *testing.T) {
 		}
 	}
 	t.Logf("compressed: %d bytes", sum)
-	if sum > 17_500 {
+	if sum > 18_000 {
 		t.Errorf("the scripts weigh %d bytes compressed", sum)
 	}
 }

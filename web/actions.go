@@ -157,7 +157,7 @@ func (s *Server) serveActionStep(w http.ResponseWriter, r *http.Request) error {
 	if api.Serves(s.relative(r.URL.Path)) {
 		return api.WriteActions(w, s.token, []action.Job{j})
 	}
-	http.Redirect(w, r, s.links(&req).Job(j.ID), http.StatusSeeOther)
+	http.Redirect(w, r, s.links(&req).Job(j.ID), http.StatusSeeOther) // #nosec G710 -- a path of this site
 	return nil
 }
 

@@ -34,6 +34,10 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if to := s.listWithoutMessage(r, &req); to != "" {
+		http.Redirect(w, r, to, http.StatusSeeOther) // #nosec G710 -- a path of this site
+		return nil
+	}
 	m, ok, err := s.linked(w, r, req)
 	if !ok {
 		return err

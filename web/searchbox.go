@@ -41,3 +41,16 @@ func (s *Server) traceOfID(r *http.Request, req *params.Request) (string, error)
 	}
 	return s.links(req).Follow(req.Q), nil
 }
+
+// listWithoutMessage returns the list's URL if a filter was typed beside an open message that it does not match.
+func (s *Server) listWithoutMessage(r *http.Request, req *params.Request) string {
+	if !r.URL.Query().Has("ifmatch") || req.FilterErr != nil {
+		return ""
+	}
+
+	m, err := params.Message(req.View, r)
+	if err == nil && req.Query.Filter.Match(m, req.DialectOf(m), new(query.Scratch)) == query.Yes {
+		return ""
+	}
+	return s.links(req).Latest()
+}

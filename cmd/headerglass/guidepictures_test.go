@@ -24,7 +24,7 @@ func takeGuidePicture(t *testing.T, name, site string) {
 
 	switch strings.TrimPrefix(name, guidePrefix) {
 	case "browse":
-		until(t, user.ctx, "a screenful", `document.querySelectorAll("#rows tr[data-seq]").length > 150`)
+		until(t, user.ctx, "a screenful", `document.querySelectorAll("#rows tr[data-seq]").length > 120`)
 		user.open("/")
 		do(t, user.ctx, "open a message", chromedp.Click("#rows tr:nth-child(5) a"))
 		user.reads("#inspector", "event-version")

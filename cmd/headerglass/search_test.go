@@ -36,6 +36,13 @@ func TestATypedSearchFindsArrivalsInTheirBodies(t *testing.T) {
 		until(t, user.ctx, "one match of "+typed, `document.querySelectorAll("#rows tr[data-seq]").length === 1 &&
 			document.querySelector("#q").value === "`+typed+`"`)
 	}
+
+	for typed, stays := range map[string]string{"about": "true", "another": "false"} {
+		user.open("/m/2?tab=body")
+		do(t, user.ctx, "search beside a message", chromedp.Click("#q"), chromedp.KeyEvent(typed+kb.Enter))
+		until(t, user.ctx, "the message stays open only if it has "+typed, `document.querySelectorAll("#rows tr[data-seq]").length === 2 &&
+			Boolean(document.querySelector("#inspector [data-shows=body]")) === `+stays)
+	}
 	get(t, site+"/api/messages?q="+url.QueryEscape("order not found"), http.StatusBadRequest)
 }
 
