@@ -15,6 +15,7 @@ import (
 	"github.com/alecthomas/kong"
 	"golang.org/x/term"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker"
@@ -50,6 +51,7 @@ type redriveCmd struct {
 	To        string        `placeholder:"QUEUE" help:"Send all messages to this queue, instead of each to its origin." env:"-"`
 	Set       []string      `placeholder:"NAME=VALUE" help:"Set a header. It keeps its type unless one is named, as in retries:int32=0. Repeatable." sep:"none" env:"-"`
 	Unset     []string      `placeholder:"NAME" help:"Remove a header, or a property such as $$user_id. Repeatable." sep:"none" env:"-"`
+	SkipSent  bool          `help:"Leave copies of the dead letters that the journal has as sent from another queue." env:"-"`
 	Trial     int           `placeholder:"N" help:"Send N of the messages first, and the rest only if they are consumed and none comes back." env:"-"`
 	TrialWait time.Duration `default:"${trial_wait}" placeholder:"DURATION" help:"How long a trial watches for its messages (${default})." env:"-"`
 }
@@ -81,7 +83,11 @@ func (c *redriveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) err
 	if err != nil {
 		return usageError{"--set and --unset: " + err.Error()}
 	}
-	return c.take(ctx, std, action.Request{Verb: action.Redrive, To: c.To, Edits: edits, Trial: c.Trial, TrialWait: c.TrialWait})
+	r := action.Request{Verb: action.Redrive, To: c.To, Edits: edits, Trial: c.Trial, TrialWait: c.TrialWait}
+	if c.SkipSent {
+		r.Leave = func(archive.Message) string { return "" } // with any Leave, a redrive consults the journal
+	}
+	return c.take(ctx, std, r)
 }
 
 // Run moves messages to another queue.
@@ -139,22 +145,15 @@ func (f *takeFlags) take(ctx context.Context, std stdio, r action.Request) error
 		if len(f.Queue) == 1 {
 			return runOn(ctx, cfg, f.Queue[0], r)
 		}
-		found, err := findQueues(ctx, std.err, cfg, nil, f.everyQueue)
-		if err != nil {
-			return action.Report{}, err
+		if f.everyQueue {
+			return redriveDeadLetters(ctx, std, cfg, r)
 		}
 
 		var parts []action.Part
-		for _, q := range found.list {
-			parts = append(parts, action.Part{Name: q.Name, Open: opener(cfg, q.Name), Leave: found.rules[q.Name].Leave})
-		}
 		for _, queue := range f.Queue {
 			parts = append(parts, action.Part{Name: queue, Open: opener(cfg, queue)})
 		}
-
-		report, err := action.RunAll(ctx, r, parts)
-		report.Partial = report.Partial || found.incomplete
-		return report, err
+		return action.RunAll(ctx, r, parts)
 	})
 }
 

@@ -29,6 +29,7 @@ type brokerSource struct {
 	Binding         []string `group:"Broker:" placeholder:"KEY" help:"Binding key for --exchange (by default #, which matches everything on a topic exchange). Repeatable." sep:"none"`
 	Window          window   `group:"Broker:" placeholder:"N" help:"Maximum number of messages to read from a queue: 1 to 65535, or all (the default)."`
 	accessToBroker
+	journalFlag `group:"Broker:"`
 
 	followMode source.Mode // Peek or Copy; empty: whichever leaves the queue's consumers alone
 }
@@ -130,6 +131,8 @@ func (f *brokerSource) read(
 	found, err := findQueues(ctx, std.err, cfg, f.Queue, f.DeadLetters)
 	queues := found.list
 	reading.Rules = found.rules
+	journal, _ := f.journalDir(std.env) // without one, only the queues show twins
+	reading.Twins = found.newTwins(cfg, journal)
 	reading.Skipped = func(notes []string) {
 		meter.clear()
 		printNotes(std.err, notes)
@@ -157,11 +160,22 @@ func (f *brokerSource) read(
 	case follow || f.Offset != "":
 		return sources.Coverage{}, usageError{"--follow and --offset take one queue or stream"}
 	default:
+		enough := false // the twins may be among what is then not read
+		reading.Visit = func(ctx context.Context, v sources.View) error {
+			err := visit(ctx, v)
+			enough = err != nil
+			return err
+		}
 		covered, err := reading.RunAll(ctx, queues, func(queue string, err error) {
 			meter.clear()
 			printLines(std.err, []string{fmt.Sprintf("headerglass: queue %q was not read: %v", queue, err)})
 		})
-		if found.incomplete {
+		var unmatched []string
+		if !enough && ctx.Err() == nil {
+			unmatched = reading.Twins.Unmatched()
+			reading.Skipped(unmatched)
+		}
+		if found.incomplete || len(unmatched) > 0 {
 			covered.Add(sources.Coverage{Why: sources.ShortWindow, Unlisted: true})
 		}
 		return covered, asUsage(err)

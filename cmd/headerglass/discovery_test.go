@@ -21,6 +21,9 @@ func TestNodeCompatDiscovery(t *testing.T) {
 		"nine on one fanout":      nineQueuesOnOneFanout,
 		"indirect wiring":         indirectWiringIsFollowed,
 		"work queues":             workQueuesAreLeftAlone,
+		"a newer home":            homeIsNewerThanItsMessages,
+		"a notifier":              notifierConsumesAtHome,
+		"moved and guessed":       movedAndGuessedMessagesStay,
 		"no bindings":             unlistedBindingsAreIncomplete,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -43,7 +46,7 @@ func (a *actingOn) rejectNew(queue string, n int) {
 
 func (a *actingOn) countsDeadLetters(code, want int, says string) {
 	a.t.Helper()
-	if out, errs := a.ask(code, "query", "--dead-letters", "--count"); out != fmt.Sprintln(want) || !strings.Contains(errs, says) {
+	if out, errs := a.ask(code, "query", "--dead-letters", "--count", "--journal", a.journal); out != fmt.Sprintln(want) || !strings.Contains(errs, says) {
 		a.t.Errorf("got %s%s, want %d and %q", out, errs, want, says)
 	}
 }
@@ -61,7 +64,7 @@ func (a *actingOn) withCatchAll() {
 }
 
 func catchAllHoldsCopies(a *actingOn) {
-	const command = `headerglass redrive --queue all.dlq --q "x-death[0].queue = 'pay'"`
+	const command = `headerglass redrive --skip-sent --queue all.dlq --q "x-death[0].queue = 'pay'"`
 	a.withCatchAll()
 	a.countsDeadLetters(exitOK, 5, command)
 

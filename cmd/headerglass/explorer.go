@@ -121,6 +121,8 @@ type exploration struct {
 	single string
 	// journal, if set, allows actions. With a login, only operators may take them.
 	journal string
+	// pastActions is the journal to read, also without actions.
+	pastActions string
 	// trialWait and firstMessages are those of action.Desk and web.Config.
 	trialWait     time.Duration
 	firstMessages string
@@ -162,7 +164,7 @@ func isSearch(s supervisor.Spec) bool { return s.Search != nil }
 // source fails.
 func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) error {
 	log := f.logger(std.err)
-	sup, err := f.supervisor(std, log)
+	sup, err := f.supervisor(std, log, x.pastActions)
 	if err != nil {
 		return err
 	}

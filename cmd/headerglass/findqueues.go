@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker"
 )
 
@@ -21,7 +22,18 @@ var errDeadLettersNeedManagement = usageError{"--dead-letters needs the manageme
 type foundQueues struct {
 	list       []source.Queue
 	rules      map[string]*broker.DeadLetterRule // by queue, with --dead-letters
-	incomplete bool                              // some may be missing, which has been said
+	unread     []broker.UnreadCopies
+	incomplete bool // some may be missing, which has been said
+}
+
+// newTwins returns the check of the copies among the queues.
+func (f *foundQueues) newTwins(cfg broker.Config, journal string) *action.Twins {
+	_, vhost, _ := cfg.Location() // connecting reports an invalid URL
+	twins := action.NewTwins(journal, vhost)
+	for _, q := range f.unread {
+		twins.AddUnread(q.Queue, q.Homes, q.Surplus)
+	}
+	return twins
 }
 
 // findQueues returns the queues that names and patterns stand for, or all dead-letter queues. Only those that the
@@ -57,6 +69,7 @@ func findDeadLetterQueues(ctx context.Context, stderr io.Writer, cfg broker.Conf
 
 	found, err := lister.FindDeadLetters(ctx, false)
 	notes := found.Notes
+	queues.unread = found.Unread
 	queues.rules = map[string]*broker.DeadLetterRule{}
 	for _, q := range found.Queues {
 		if q.Consumers > 0 {

@@ -142,6 +142,7 @@ func TestNodeFromACauseToItsRepair(t *testing.T) {
 	defer end()
 	user := visit(t, site)
 	defer user.leave()
+	user.open("/failures") // the first page is the list until a failure has been read
 	user.reads(".page-head", "20,000 failed messages, ")
 	for row, i := range incidents()[:3] {
 		line := fmt.Sprintf("#cause-list tbody tr:nth-child(%d)", row+1)

@@ -57,7 +57,7 @@ func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage,
 	case ctx.Err() != nil:
 		why = "it was interrupted"
 	case covered.Unlisted:
-		why = "the management API has failed, so queues may be missing"
+		why = "dead letters may be missing, for the reason above"
 	case covered.Refused:
 		why = "a queue that is named above was not read"
 	case covered.Why == sources.ShortExport:

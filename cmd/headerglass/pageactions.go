@@ -21,6 +21,7 @@ func (f *explorerFlags) private() bool {
 
 // allow lets the page of x take actions, if the flags ask for that.
 func (f *pageActionFlags) allow(x *exploration, page *explorerFlags, env environment) (err error) {
+	x.pastActions, _ = f.journalDir(env) // only actions need one
 	switch {
 	case !f.AllowActions:
 		return nil

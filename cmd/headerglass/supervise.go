@@ -26,10 +26,11 @@ func supervisorConfig(memory byteSize, std stdio, log *slog.Logger) supervisor.C
 }
 
 // supervisor returns the supervisor of an explorer's sources.
-func (f *explorerFlags) supervisor(std stdio, log *slog.Logger) (_ *supervisor.Supervisor, err error) {
+func (f *explorerFlags) supervisor(std stdio, log *slog.Logger, journal string) (_ *supervisor.Supervisor, err error) {
 	cfg := supervisorConfig(f.Memory, std, log)
 	cfg.BodyLimit = int(f.BodyLimit)
 	cfg.Redact = f.Redact.value
+	cfg.Journal = journal
 	cfg.Lake = f.Lake
 	cfg.LakeMode = fs.FileMode(f.LakeMode)
 	if cfg.BodyLimit == 0 {

@@ -15,23 +15,30 @@ import (
 type copyLedger struct {
 	journal journal.Journal
 	unread  []Record // redrives, the oldest first
+	moves   []Record
 	sent    map[journal.Fingerprint][]*Record
 }
 
 // clockSlack is how far the clock that has dated a failure may be ahead of ours.
 const clockSlack = 24 * time.Hour
 
+// predates reports whether an action was too early to have seen a failure of that time.
+func (r *Record) predates(failed time.Time) bool {
+	return r.Started.Add(clockSlack).Before(failed) && failed.Before(time.Now())
+}
+
 func newCopyLedger(j journal.Journal) *copyLedger {
 	records, _ := listRecords(j) // what cannot be read may be sent twice, which is better than never
+	moves := slices.DeleteFunc(slices.Clone(records), func(r Record) bool { return r.Verb != Move })
 	records = slices.DeleteFunc(records, func(r Record) bool { return r.Verb != Redrive })
-	return &copyLedger{journal: j, unread: records, sent: map[journal.Fingerprint][]*Record{}}
+	return &copyLedger{journal: j, unread: records, moves: moves, sent: map[journal.Fingerprint][]*Record{}}
 }
 
 // readBackTo reads only the actions that can have seen a failure of that time, since a journal grows without end.
 func (l *copyLedger) readBackTo(failed time.Time) {
 	for len(l.unread) > 0 {
 		newest := &l.unread[len(l.unread)-1]
-		if newest.Started.Add(clockSlack).Before(failed) && failed.Before(time.Now()) {
+		if newest.predates(failed) {
 			return
 		}
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
@@ -28,6 +29,7 @@ type selector struct {
 	undecided int
 	chosen    []chosenItem
 	copies    *copyCheck
+	moved     func() movedAside // read at the first delivery, when the broker has told its name
 	hinter    *sources.Hinter
 }
 
@@ -39,6 +41,7 @@ type chosenItem struct {
 func newSelector(ctx context.Context, q *queueRun) *selector {
 	s := &selector{q: q, forecast: forecast{q: q}, plan: newPlan(q.Verb, &q.record)}
 	s.copies = q.copies.check(&q.record)
+	s.moved = sync.OnceValue(func() movedAside { return readMovedAside(q.copies.journal, q.copies.moves, &q.record) })
 	s.hinter = sources.NewHinter(sources.Query{Filter: q.Filter, Dialect: q.Dialect})
 	s.sender.name, s.sender.impersonates = q.broker.User(ctx)
 	if q.Chosen != nil {
@@ -105,6 +108,9 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 func (s *selector) whySkipped(m archive.Message, sum journal.Fingerprint) (why string) {
 	if s.q.Leave != nil {
 		why = s.q.Leave(m)
+	}
+	if why == "" && s.q.Leave != nil && s.copies != nil {
+		why = s.moved().skip(m)
 	}
 	if why != "" || s.copies == nil {
 		return why

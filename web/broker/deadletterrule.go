@@ -1,9 +1,11 @@
 package broker
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -11,6 +13,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/shellword"
+	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker/internal/deadletters"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/internal/routing"
@@ -31,6 +34,9 @@ type DeadLetterRule struct {
 
 // mostCachedReasons bounds the cache of a rule, since routing keys may all differ.
 const mostCachedReasons = 1024
+
+// copiesReason starts the reason for a message whose home is another queue.
+const copiesReason = "copies of the dead letters in "
 
 // deathAddress is how a dead letter was delivered, and the queue and key of its latest x-death entry.
 type deathAddress struct{ exchange, key, origin, originKey string }
@@ -99,7 +105,31 @@ func (r *DeadLetterRule) Leave(m archive.Message) (why string) {
 	if why == "" && r.homeUnknown && len(m.Exchange()) > 0 {
 		return "the routing is unknown, so another queue may hold the same failure; try again, or name the queue alone"
 	}
+	if why == "" && r.failuresOnly && onlyGuessedToHaveFailed(m) {
+		return "only names suggest that it has failed, so it may be an event that waits for its consumer; a redrive of this queue alone sends it"
+	}
 	return why
+}
+
+// onlyGuessedToHaveFailed reports whether neither a framework, nor the broker, nor an earlier redrive has recorded a failure.
+func onlyGuessedToHaveFailed(m archive.Message) bool {
+	encoded, _ := m.HeaderTable()
+	headers := fieldtable.View(encoded, fieldtable.Lenient())
+	_, died := headers.Get("x-death")
+	_, redriven := headers.Get("x-headerglass-redrives")
+
+	failure := query.FailureOf(m, nil)
+	return !died && !redriven && failure != nil && (failure.Convention == "custom" || failure.Convention == "envelope")
+}
+
+// AddTo records a message of the queue as at home, or as a copy whose twin is still to be seen.
+func (r *DeadLetterRule) AddTo(twins *action.Twins, m archive.Message) {
+	switch why := r.Skip(m); {
+	case why == "":
+		twins.AddAtHome(m)
+	case strings.HasPrefix(why, copiesReason) && !m.Left():
+		twins.AddCopy(r.queue, m, cmp.Or(query.FailureOf(m, nil), new(query.Failure)).Time)
+	}
 }
 
 // route prefers the delivery's own exchange and key, which also cover what a framework has republished. A message
@@ -129,7 +159,7 @@ func (r *DeadLetterRule) explainCopy(origin string, route routing.Route) string 
 	if _, exists := r.wiring.Model.Queue(origin); exists != routing.Yes { // a publisher can write anything there
 		origin = ""
 	}
-	return remedied(fmt.Sprintf("copies of the dead letters in %q", home), r.remedies.forCopies(r.wiring.OtherVHost, r.queue, origin))
+	return remedied(copiesReason+strconv.Quote(home), r.remedies.forCopies(r.wiring.OtherVHost, r.queue, origin))
 }
 
 func (r Remedies) forCopies(vhost, queue, origin string) string {

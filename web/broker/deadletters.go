@@ -60,10 +60,29 @@ type FoundDeadLetters struct {
 	// Queues hold messages now. Their Ready and Consumers come from the queues themselves where the user may ask: the
 	// statistics can miss the latest messages, and still show a consumer that has left.
 	Queues []FoundQueue
+	// Unread hold only copies, and are not among them.
+	Unread []UnreadCopies
 	// Notes are sentences about the queues with messages that are not among them.
 	Notes []string
 	// Incomplete says why queues may be missing, or is nil.
 	Incomplete error
+}
+
+// UnreadCopies is a queue of copies that has Surplus more messages than its home queues together.
+type UnreadCopies struct {
+	VHost, Queue string
+	Homes        []string
+	Surplus      int
+}
+
+func unreadCopies(host *deadletters.VHost, q source.Queue, homes []string) UnreadCopies {
+	surplus := q.Depth()
+	for _, other := range host.Queues {
+		if slices.Contains(homes, other.Name) {
+			surplus -= other.Depth()
+		}
+	}
+	return UnreadCopies{host.Name, q.Name, homes, int(surplus)}
 }
 
 // FoundQueue is a dead-letter queue, with the rule for its messages.
@@ -106,6 +125,7 @@ func (f *FoundDeadLetters) add(host *deadletters.VHost, q source.Queue, remedies
 		note := fmt.Sprintf("Queue %q receives only copies of the dead letters in %s, so it is skipped", q.Name, quoteFirst(copies.Homes))
 		if q.Type != "stream" {
 			note = remedied(note, remedies.forCopies(host.OtherVHost, q.Name, ""))
+			f.Unread = append(f.Unread, unreadCopies(host, q, copies.Homes))
 		}
 		f.Notes = append(f.Notes, note)
 		return

@@ -46,7 +46,7 @@ type Coverage struct {
 	ReadyOnly bool
 	// Refused is set if a command has left out one of its queues.
 	Refused bool
-	// Unlisted is set if queues may be missing, because the management API has failed.
+	// Unlisted is set if dead letters may be missing: the management API has failed, or a copy has no twin.
 	Unlisted bool
 }
 

@@ -28,7 +28,7 @@ type deadLetterSearch struct {
 }
 
 // Incomplete reports whether dead-letter queues may be missing among the sources. Notes says why.
-func (s *Supervisor) Incomplete() bool { return s.incomplete.Load() }
+func (s *Supervisor) Incomplete() bool { return s.incomplete.Load() || len(s.unmatchedCopies()) > 0 }
 
 // follow is one round of a search that goes on.
 func (d *deadLetterSearch) follow(ctx context.Context, s *Supervisor, later bool) (notes []string, err error) {
@@ -48,6 +48,7 @@ func (d *deadLetterSearch) read(ctx context.Context, s *Supervisor, appeared boo
 	result, err := lister.FindDeadLetters(ctx, d.everyVHost)
 	err = cmp.Or(err, result.Incomplete)
 	notes = result.Notes
+	s.checkTwins(result.Unread)
 
 	var failed []string
 	var failure error

@@ -69,7 +69,7 @@ func (s *Supervisor) Notes() (all []string) {
 	if notes := s.unread.Load(); notes != nil {
 		all = append(slices.Clip(all), *notes...)
 	}
-	return all
+	return slices.Concat(all, s.unmatchedCopies())
 }
 
 // run searches until ctx is done.

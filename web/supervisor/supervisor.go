@@ -41,6 +41,8 @@ type Config struct {
 	Lake string
 	// LakeMode is the mode of those files; 0 for 0600.
 	LakeMode fs.FileMode
+	// Journal is where earlier actions show that a dead letter is a copy; empty for none.
+	Journal string
 	// Version is told to brokers.
 	Version string
 	Logger  *slog.Logger // nil: nothing is logged
@@ -72,6 +74,7 @@ type Supervisor struct {
 	budgets   sync.Map // a *history.Budget for each history directory
 	borrowed  sync.Map // has the name of each source whose queue an action holds
 	finder    finder
+	twins     twinCheck
 	baselines baselines
 	hosts     broker.Hosts // in every broker.Config that is used here
 	changes   broker.ChangeWatch

@@ -148,6 +148,8 @@ func (r *Roles) classify(q *classifiedQueue) Role {
 		return WorkQueue
 	case q.name.role == DeadLetterQueue && (fed || q.receives&retries == 0 || !q.forwards):
 		return DeadLetterQueue
+	case q.name.role != WorkQueue && q.receives&(retries|delays) != 0 && r.hasOwnKey(q):
+		return Ambiguous
 	case q.receives&retries != 0:
 		return WorkQueue
 	case q.name.role == Ambiguous:
@@ -174,6 +176,25 @@ func (r *Roles) classifyAmbiguous(q *classifiedQueue, fed bool) Role {
 		return DeadLetterQueue
 	}
 	return Ambiguous
+}
+
+// hasOwnKey reports whether a queue only shares an exchange with retries, and not their keys. A retry keeps the key
+// that led it to its work queue, so it cannot follow a binding whose key leads to none.
+func (r *Roles) hasOwnKey(q *classifiedQueue) bool {
+	for _, flow := range r.index.to[q.Name] {
+		if flow.route.Reaches(q.Name) == Yes {
+			return false
+		}
+	}
+
+	for _, b := range r.model.BindingsOf(q.Name) {
+		for _, reached := range r.model.Route(Message{Exchange: b.Source, Key: b.Key}).Queues {
+			if other := r.queues[reached.Name]; other != nil && other.name.role == WorkQueue && other.forwards && !other.passesOn() {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // subscribes reports whether a queue is bound to an exchange that brings it no dead letters, other than its own.

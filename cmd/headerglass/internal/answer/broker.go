@@ -12,6 +12,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -29,6 +30,8 @@ type Reading struct {
 	// Rules has the rule of each queue whose messages do not all count. Skipped gets sentences about those.
 	Rules   map[string]*broker.DeadLetterRule
 	Skipped func(notes []string)
+	// Twins gets the messages of those queues.
+	Twins *action.Twins
 
 	source string // the name of the messages' source; empty: that of the queue or exchange
 }
@@ -47,7 +50,7 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 	cfg.Writer = b
 	if rule := r.Rules[cfg.Queue]; rule != nil {
 		skipped := sources.SkipCounts{}
-		cfg.Writer = &skippingWriter{next: b, rule: rule, skipped: skipped}
+		cfg.Writer = &skippingWriter{next: b, rule: rule, twins: r.Twins, skipped: skipped}
 		defer func() { r.Skipped(skipped.Notes(cfg.Queue)) }()
 	}
 	cfg.ExitOnError = true

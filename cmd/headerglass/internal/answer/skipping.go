@@ -2,6 +2,7 @@ package answer
 
 import (
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -12,6 +13,7 @@ type skippingWriter struct {
 	sources.Batch
 	next    *batcher
 	rule    *broker.DeadLetterRule
+	twins   *action.Twins
 	skipped sources.SkipCounts
 }
 
@@ -23,6 +25,7 @@ func (w *skippingWriter) Body(chunk []byte) {
 func (w *skippingWriter) Commit() uint64 {
 	seq := w.Batch.Commit()
 	m, _ := w.Message(seq) // a batch evicts nothing
+	w.rule.AddTo(w.twins, m)
 	if why := w.rule.Skip(m); why != "" {
 		w.skipped[why]++
 		return seq

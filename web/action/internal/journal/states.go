@@ -9,7 +9,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/web/internal/durable"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 // State is something that has happened to a message of an action.
@@ -93,21 +95,37 @@ func (e *Entry) LogStates(events []Event) (err error) {
 	return journalError(e.log.Sync())
 }
 
-// DonePrints returns the fingerprints of the messages that an action has acted on, as far as they can be read. It
-// takes no lock, because the originals never change and the log only grows.
+// DonePrints returns the fingerprints of the messages that an action has acted on, as far as they can be read.
 func (j Journal) DonePrints(id string) (prints []Fingerprint) {
+	j.eachWithStates(id, func(_ *Entry, o Original, states StateSet) {
+		if states.Has(Done) {
+			prints = append(prints, o.Print)
+		}
+	})
+	return prints
+}
+
+// EachMaybeDone visits the messages of an action that can be read, except those that are known to have failed.
+func (j Journal) EachMaybeDone(id string, visit func(archive.Message)) {
+	var batch sources.Batch
+	j.eachWithStates(id, func(e *Entry, o Original, states StateSet) {
+		if m, err := e.ReadOriginal(&o, &batch); err == nil && !states.Has(Failed) {
+			visit(m)
+		}
+	})
+}
+
+// eachWithStates takes no lock, because the originals never change and the log only grows.
+func (j Journal) eachWithStates(id string, visit func(*Entry, Original, StateSet)) {
 	e := &Entry{Journal: j, path: filepath.Join(j.dir, id), unlock: func() {}}
 	states, err := j.States(id)
 	if err != nil || e.openOriginals() != nil {
-		return nil
+		return
 	}
 	defer e.Close()
 
 	_ = e.EachOriginal(func(o Original) error {
-		if states[o.N].Has(Done) {
-			prints = append(prints, o.Print)
-		}
+		visit(e, o, states[o.N])
 		return nil
 	})
-	return prints
 }

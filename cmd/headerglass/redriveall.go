@@ -1,0 +1,41 @@
+package main
+
+import (
+	"context"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/broker"
+)
+
+// redriveDeadLetters carries out redrive --dead-letters.
+func redriveDeadLetters(ctx context.Context, std stdio, cfg broker.Config, r action.Request) (action.Report, error) {
+	found, err := findDeadLetterQueues(ctx, std.err, cfg)
+	if err != nil {
+		return action.Report{}, err
+	}
+
+	twins := found.newTwins(cfg, r.Journal)
+	var parts []action.Part
+	for _, q := range found.list {
+		rule := found.rules[q.Name]
+		parts = append(parts, action.Part{Name: q.Name, Open: opener(cfg, q.Name), Leave: func(m archive.Message) string {
+			rule.AddTo(twins, m)
+			return rule.Leave(m)
+		}})
+	}
+
+	var unmatched []string
+	confirm := r.Confirm
+	r.Confirm = func(ctx context.Context, p *action.Plan) error {
+		if r.Limit == 0 || p.Count < r.Limit { // else the twins may be beyond the limit
+			unmatched = twins.Unmatched()
+			printNotes(std.err, unmatched)
+		}
+		return confirm(ctx, p)
+	}
+
+	report, err := action.RunAll(ctx, r, parts)
+	report.Partial = report.Partial || found.incomplete || len(unmatched) > 0
+	return report, err
+}
