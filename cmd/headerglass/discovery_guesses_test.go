@@ -27,7 +27,9 @@ func homeIsNewerThanItsMessages(a *actingOn) {
 
 	site, end := startPicking(a.t, "--amqp", a.url, "--management", a.management, "--dead-letters", "--journal", a.journal)
 	eventual(a.t, "the page names them", func() bool { return strings.Contains(string(get(a.t, site+"/failures", http.StatusOK)), named) })
-	expectCoverage(a.t, site, "window")
+	if got := getJSON[struct{ Coverage coverageAnswer }](a.t, site+"/api/count").Coverage; got.Complete {
+		a.t.Errorf("got the coverage %+v, want it incomplete", got)
+	}
 	end()
 
 	a.untilWaiting(a.t, "all.dlq", 8)
