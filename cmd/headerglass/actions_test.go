@@ -155,7 +155,7 @@ func redriveAndFailAgain(a *actingOn, dlq amqp.Table) {
 	a.act(exitOK, "redrive", "--queue|dlq|--q|i IN (1, 4)|--set|retries=0|--set|cloudEvents:id=x|--unset|small",
 		`redrive 2 messages to queue "orders"`, "drop failure headers ", " x-death", "2 messages redriven.")
 	d := a.take("orders", 2, true)[0]
-	want := amqp.Table{"i": int32(1), "raw": []byte{0, 0xff}, "retries": int8(0), "cloudEvents:id": "x", "x-headerglass-redrives": int32(1)}
+	want := amqp.Table{"i": int32(1), "raw": []byte{0, 0xff}, "retries": int8(0), "cloudEvents:id": "x", "x-headerglass-redrives": int32(1), "x-headerglass-target": "orders"}
 	if d.RoutingKey != "order.placed" || d.MessageId != "1" || d.DeliveryMode != amqp.Persistent || !reflect.DeepEqual(d.Headers, want) {
 		a.t.Errorf("%+v", d)
 	}
@@ -292,7 +292,7 @@ func frameworksAreRedriven(a *actingOn) {
 	a.act(exitOK, "redrive", "--queue|q|--all|--to|billing")
 	all := a.expect("billing", "0 1 2 3 5 4")
 	for _, d := range all {
-		if !reflect.DeepEqual(d.Headers, amqp.Table{"x-headerglass-redrives": int32(1)}) {
+		if !reflect.DeepEqual(d.Headers, amqp.Table{"x-headerglass-redrives": int32(1), "x-headerglass-target": "billing"}) {
 			a.t.Errorf("%s: %v", d.Body, d.Headers)
 		}
 	}

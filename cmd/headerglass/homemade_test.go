@@ -1,6 +1,7 @@
 package main
 
 import (
+	"maps"
 	"net/http"
 	"net/url"
 	"os"
@@ -19,7 +20,9 @@ func TestNodeHomeMadeFailuresAreRedriven(t *testing.T) {
 	for _, queue := range []string{"work", "parked", "repair"} {
 		a.queue(queue, nil)
 	}
+	var parked []amqp.Table
 	park := func(i int, headers amqp.Table) {
+		parked = append(parked, headers)
 		a.put("", "parked", i, i+1, func(m *amqp.Publishing) { m.Headers = headers })
 	}
 
@@ -34,10 +37,13 @@ func TestNodeHomeMadeFailuresAreRedriven(t *testing.T) {
 	a.put("", "parked", 3, 4, func(m *amqp.Publishing) { m.Body = []byte(envelope) })
 	a.untilWaiting(t, "parked", 4)
 
-	a.act(exitOK, "redrive", "--queue|parked|--q|x-error|--dry-run", "x-retry-count stays", "--set x-retry-count=0")
+	a.act(exitOK, "redrive", "--queue|parked|--q|x-error|--dry-run", "x-retry-count stays", "--set x-retry-count=0",
+		"--unset x-error --unset x-failed-at --unset x-original-queue")
 	a.act(exitFailed, "redrive", "--queue|parked|--all|--set|x-retry-count=0|--management|"+a.management, "3 messages redriven.", "is an envelope")
-	want := amqp.Table{"x-retry-count": int32(0), "x-headerglass-redrives": int32(1)}
+	parked[0] = amqp.Table{"x-last-error": "late"} // without what the broker has added
 	for i, d := range a.expect("work", "0 1 2") {
+		want := parked[i]
+		maps.Copy(want, amqp.Table{"x-retry-count": int32(0), "x-headerglass-redrives": int32(1), "x-headerglass-target": "work"})
 		if key := []string{"work", "work", "placed"}[i]; !reflect.DeepEqual(d.Headers, want) || d.RoutingKey != key {
 			t.Errorf("message %d has %v and the key %q, want %v and %q", i, d.Headers, d.RoutingKey, want, key)
 		}

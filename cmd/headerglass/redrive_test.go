@@ -21,6 +21,9 @@ func TestNodeRedrive(t *testing.T) {
 	tests := map[string]func(*actingOn){
 		"parked after a retry queue":     parkedAfterRetryQueue,
 		"rejected into parking":          rejectedIntoParking,
+		"an expiry outranks guesses":     expiryOutranksGuesses,
+		"parked again":                   parkedAgain,
+		"the original exchange":          originalExchangeWhereItIsSafe,
 		"expired and then parked":        expiredAndThenParked,
 		"cron gives up on wrappers":      cronGivesUpOnWrappers,
 		"narrow permissions":             narrowPermissions,
@@ -104,7 +107,7 @@ func failsAgain(a *actingOn, kind, deadLetterKey string) {
 			a.t.Errorf("the key is %q", d.RoutingKey)
 		}
 		a.expectOnly(map[string]int{"dlq": 1})
-		a.act(exitOK, "redrive", "--queue|dlq|--all"+api, map[bool]string{true: "an exchange of its own", false: "the queue's name in BCC"}[deadLetterKey == ""])
+		a.act(exitOK, "redrive", "--queue|dlq|--all"+api, "an exchange of its own", `write permission on "headerglass.to.billing.orders"`)
 	}
 }
 
@@ -114,7 +117,7 @@ func narrowPermissions(a *actingOn) {
 	a.act(exitFailed, "redrive", "--queue|dlq|--all|--dry-run"+narrow, "2 messages cannot go: the user lacks write permission on the default exchange")
 	name, _ := a.limitedUser("^$", `^amq\.default$`)
 	a.node.Do(a.t, http.MethodPut, "permissions/"+a.vhost+"/"+name, map[string]any{"configure": "^$", "write": `^amq\.default$`, "read": "^dlq$"})
-	a.act(exitOK, "redrive", "--queue|dlq|--all"+narrow, "the queue's name in BCC", "The better route", "2 messages redriven.")
+	a.act(exitOK, "redrive", "--queue|dlq|--all"+narrow, "the queue's name in BCC", "The better route", "loses the message", "2 messages redriven.")
 	a.act(exitOK, "move", "--queue|orders|--all|--to|q|--dry-run", "an exchange of its own")
 	a.expectOnly(map[string]int{"orders": 2})
 	if a.node.API(http.MethodGet, "exchanges/"+a.vhost+"/headerglass.to.q", nil, nil) == nil {
@@ -146,7 +149,8 @@ func waitingQueuesAreNoOrigin(a *actingOn) {
 	a.act(exitOK, "redrive", "--queue|parked|--all", `to queue "work"`)
 	a.expectOnly(map[string]int{"work": 1})
 
-	a.park(a.take("work", 1, false)[0], "", "wait.shared")
+	a.take("work", 1, false)
+	a.put("", "wait.shared", 0, 1)
 	a.take("subscriber", 1, false)
 	a.park(a.take("work", 1, false)[0], "", "parked")
 	a.untilWaiting(a.t, "parked", 1)
@@ -219,7 +223,7 @@ func recordedDotNet(a *actingOn) {
 	}
 	for _, form := range []string{"default", "base64"} {
 		d := redriven("easynetq-"+form, "enq."+form, "enq."+form, 2)[0]
-		want := amqp.Table{"tenant": "acme", "n": int32(7), "x-headerglass-redrives": int32(1)}
+		want := amqp.Table{"tenant": "acme", "n": int32(7), "x-headerglass-redrives": int32(1), "x-headerglass-target": "enq." + form}
 		if string(d.Body) != `{"Id":1}` || !reflect.DeepEqual(d.Headers, want) || d.Type != "Charge, Enq" {
 			a.t.Errorf("%s: %+v", form, d)
 		}
@@ -236,7 +240,7 @@ func nestedEdits(a *actingOn) {
 	a.untilWaiting(a.t, "q", 3)
 	a.act(exitFailed, "redrive", `--queue|q|--all|--to|work|--set|retries:int32|--set|"laravel".tag=new|--unset|laravel.tag`,
 		`cannot be converted to int32 exactly (#2 "1")`, "No message has the header laravel.tag", "2 messages redriven.")
-	want := amqp.Table{"retries": int32(3), "laravel": amqp.Table{"attempts": int32(0), "tag": "new"}, "x-headerglass-redrives": int32(1)}
+	want := amqp.Table{"retries": int32(3), "laravel": amqp.Table{"attempts": int32(0), "tag": "new"}, "x-headerglass-redrives": int32(1), "x-headerglass-target": "work"}
 	if d := a.expect("work", "0 2")[0]; !reflect.DeepEqual(d.Headers, want) {
 		a.t.Errorf("got %v, want %v", d.Headers, want)
 	}

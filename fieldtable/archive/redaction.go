@@ -124,8 +124,8 @@ func (r *Redaction) header(name []byte) bool {
 			return true
 		}
 	}
-	// A redrive repeats entries of x-death under this name.
-	return string(name) == "x-headerglass-deaths" && r.header([]byte("x-death"))
+	// A redrive repeats parts of x-death under these names.
+	return (string(name) == "x-headerglass-deaths" || string(name) == "x-headerglass-target") && r.header([]byte("x-death"))
 }
 
 // propertiesLike returns the names of the properties that g matches. The headers property is none

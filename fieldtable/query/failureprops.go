@@ -178,7 +178,13 @@ type Failure struct {
 
 // Resets reports whether a retry removes a header that the framework has added.
 func (f *Failure) Resets(header string) bool {
-	return failure.Resets(f.Convention, header) || (header != "" && header == f.messageHeader)
+	return failure.Resets(f.Convention, header)
+}
+
+// MayDescribe reports whether the name of a header suggests that an application has recorded a failure in it. That is
+// a guess, so a retry keeps the header.
+func (f *Failure) MayDescribe(header string) bool {
+	return failure.MayDescribe(header) || (header != "" && header == f.messageHeader)
 }
 
 // KeepsCount reports whether a header is the application's own count of attempts, which a retry does not reset.

@@ -117,9 +117,11 @@ type Target struct {
 // Route is how messages reach exactly one queue.
 type Route struct {
 	Queue string
-	// OwnExchange sends them through a fanout exchange that stays as long as Queue. Otherwise they go to the
-	// default exchange, and the routing key or the BCC header of each must name Queue.
+	// OwnExchange sends them through a fanout exchange that stays as long as Queue. Otherwise they go to Exchange.
 	OwnExchange bool
+	// Exchange is empty for the default exchange, where the routing key or the BCC header of each message must name
+	// Queue. It is set only for a Broker of package broker.
+	Exchange string
 	// Deprecated: the exchange is named after Queue alone.
 	Owner string
 	// Rate limits the messages a second. 0: no limit.

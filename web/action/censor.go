@@ -63,6 +63,10 @@ func (p *preparer) censorOrigin(m archive.Message, whole *trail, origin, reason 
 		return reason
 	}
 	shown := p.trailOf(c.shown(m))
+	if whole.overruled {
+		p.overruleGuesses(shown)
+	}
+
 	switch {
 	case slices.Equal(shown.places(p.Queue), whole.places(p.Queue)):
 	case reason != "":
@@ -83,7 +87,7 @@ func (t *trail) queues() (names []string) {
 	for _, d := range t.deaths {
 		names = append(names, d.queue)
 	}
-	return names
+	return append(names, t.redrivenTo)
 }
 
 // places returns every name from which an origin can be derived.
@@ -108,12 +112,12 @@ func (c *censor) lines(lines ...string) []string {
 	names := slices.Collect(maps.Keys(c.queues))
 	c.mu.Unlock()
 	slices.SortFunc(names, func(a, b string) int { return len(b) - len(a) }) // one may begin with another
-	const ownExchange = "headerglass.to."
 	var pairs []string
 	for _, name := range names {
 		quoted := strconv.Quote(name)
 		pairs = append(pairs, quoted, censored, "'"+name+"'", censored,
-			ownExchange+name, ownExchange+censored, ownExchange+quoted[1:len(quoted)-1], ownExchange+censored)
+			ownExchangePrefix+name, ownExchangePrefix+censored,
+			ownExchangePrefix+quoted[1:len(quoted)-1], ownExchangePrefix+censored)
 	}
 	replacer, out := strings.NewReplacer(pairs...), make([]string, len(lines))
 	for i, line := range lines {

@@ -18,6 +18,7 @@ type lookup struct {
 
 	depths   map[string]Depth
 	settings map[string]DeadLettering
+	bindings freshBindings
 }
 
 func (l *lookup) use(b Broker) {

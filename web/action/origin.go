@@ -14,6 +14,9 @@ import (
 const needsTarget = ", so a target must be given"
 
 // origin returns the queue in which the message has failed, or why that is not known.
+//
+// The target of an earlier redrive is the last resort. Another service's message can inherit that header, so it
+// counts only where nothing else in the message speaks against it.
 func (p *preparer) origin(ctx context.Context, t *trail) (queue, reason string) {
 	f := t.failure
 	switch its := t.message().Framework(); {
@@ -35,6 +38,10 @@ func (p *preparer) origin(ctx context.Context, t *trail) (queue, reason string) 
 	case its.Origins != nil:
 		return p.frameworkOrigin(ctx, t)
 	}
+
+	if t.redrivenTo != "" {
+		return t.redrivenTo, ""
+	}
 	return "", "it does not name the queue that it came from" + needsTarget
 }
 
@@ -42,7 +49,7 @@ func (p *preparer) origin(ctx context.Context, t *trail) (queue, reason string) 
 // A message that is sent to a waiting queue goes through its exchange again, to every subscriber.
 func (p *preparer) originOfExpired(ctx context.Context, t *trail, deaths []death) (queue, reason string) {
 	for _, d := range deaths {
-		if d.reason != "expired" || p.depthOnce(ctx, d.queue).Consumers > 0 {
+		if !p.wasDelay(ctx, d) {
 			return d.queue, ""
 		}
 	}
@@ -51,6 +58,10 @@ func (p *preparer) originOfExpired(ctx context.Context, t *trail, deaths []death
 	switch {
 	case len(ledTo) == 1 && ledTo[0] != p.Queue:
 		return ledTo[0], ""
+	case t.redrivenTo == last.queue && slices.Contains(ledTo, p.Queue), slices.Contains(ledTo, t.redrivenTo):
+		return t.redrivenTo, ""
+	case t.redrivenTo != "" && len(ledTo) == 0 && t.parkedAfterWaiting():
+		return t.redrivenTo, ""
 	case len(ledTo) > 1 && !slices.Contains(ledTo, p.Queue):
 		return "", fmt.Sprintf("it last waited in queue %q, which leads to several queues (%s)%s", last.queue, quoted(ledTo), needsTarget)
 	}
@@ -63,6 +74,8 @@ func (p *preparer) frameworkOrigin(ctx context.Context, t *trail) (queue, reason
 	switch queues := m.Framework().Origins(m, t.originalKey(p.Queue), p.Queue, trailTopology{ctx, p, t}); {
 	case len(queues) == 1:
 		return queues[0], ""
+	case slices.Contains(queues, t.redrivenTo), t.redrivenTo != "" && len(queues) == 0 && t.failure.Exchange == "":
+		return t.redrivenTo, ""
 	case len(queues) > 1:
 		return "", fmt.Sprintf("its original exchange and key lead to several queues (%s)%s", quoted(queues), needsTarget)
 	}
@@ -92,6 +105,7 @@ func (t trailTopology) DeadLettersHere(queue, key string) bool {
 func (p *preparer) keyAt(ctx context.Context, t *trail, target string) string {
 	key := t.originalKey(p.Queue)
 	lacksKey := t.message().Framework().HomeMade && t.message().Parked() && t.failure.RoutingKey == ""
+	lacksKey = lacksKey || (t.failure == nil && t.redrivenTo != "")
 	switch {
 	case lacksKey && t.parkedAfterWaiting():
 		key = t.deaths[len(t.deaths)-1].key
@@ -119,6 +133,19 @@ func (p *preparer) keyAt(ctx context.Context, t *trail, target string) string {
 		return left
 	}
 	return key
+}
+
+// exchangeAt returns the exchange through which the message has reached the target before, or "".
+func (p *preparer) exchangeAt(ctx context.Context, t *trail, target string) string {
+	switch i := t.deathIn(target); {
+	case i >= 0:
+		return t.deaths[i].exchange
+	case t.message().Parked() && t.failure.Exchange != "":
+		return t.failure.Exchange
+	case len(t.deaths) > 0 && t.deaths[0].reason == "expired":
+		return p.deadLettering(ctx, t.deaths[0].queue).Exchange
+	}
+	return ""
 }
 
 func quoted(names []string) string {

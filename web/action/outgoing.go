@@ -15,6 +15,8 @@ import (
 // outgoing is a message as it is to be published.
 type outgoing struct {
 	queue, key   string
+	exchange     string // the original one of a redriven message, or ""
+	keyRecorded  bool   // key is known to be the original one
 	header, body []byte
 	changes      []actionplan.Change // for the plan
 	needs        framework.Route
@@ -56,7 +58,7 @@ func (p *preparer) prepare(ctx context.Context, m archive.Message, queue string,
 		out.key = out.trail.behindQueueName(out.key, p.Queue)
 		out.needs = out.trail.message().Route()
 	case Redrive:
-		out.trail = p.trailOf(m)
+		out.trail = p.checkedTrail(ctx, m)
 		out.needs = out.trail.message().Route()
 		if out.queue == "" {
 			out.queue, reason = p.origin(ctx, out.trail)
@@ -64,6 +66,8 @@ func (p *preparer) prepare(ctx context.Context, m archive.Message, queue string,
 		}
 		if reason == "" {
 			out.key = p.keyAt(ctx, out.trail, out.queue)
+			out.keyRecorded = out.trail.recordsKey(out.key)
+			out.exchange = p.exchangeAt(ctx, out.trail, out.queue)
 			reason = p.resetForRetry(ctx, m, &out, &edit)
 		}
 	}

@@ -84,9 +84,12 @@ func (p *queuePlan) add(it *item, out *outgoing) {
 	it.size, it.headerBytes = len(out.body), len(out.header)+routeBytes(out.key, out.queue, out.needs)
 	it.traits, t.expiring = traitsOf(out.header), t.expiring || expires(out.header)
 	t.deadLetterKeySeen = t.deadLetterKeySeen || (out.trail != nil && out.trail.rekeyedBy == t.queue)
-	a := address{key: out.key, needs: out.needs}
+	a := address{exchange: out.exchange, key: out.key, keyRecorded: out.keyRecorded, needs: out.needs}
+	if out.key == t.queue {
+		a.exchange = ""
+	}
 	if t.routes[a] == nil && len(t.routes) >= maxKeys && out.key != t.queue {
-		a.key, a.manyKeys = "", true
+		a = address{manyKeys: true, keyRecorded: out.keyRecorded, needs: out.needs}
 	}
 	if t.routes[a] == nil {
 		t.routes[a] = new(chosenRoute)
@@ -127,16 +130,16 @@ func (p *queuePlan) refuse(t *target, why func(*item) string) {
 func (p *queuePlan) complete() {
 	byName := func(a, b *target) int { return strings.Compare(a.queue, b.queue) }
 	for _, t := range slices.SortedFunc(slices.Values(p.targets), byName) {
-		counts := map[routeKind]int{}
+		counts := map[string]int{}
 		for _, it := range t.items {
-			counts[it.route.kind]++
+			counts[it.route.text]++
 			if it.route.warning != "" {
 				p.Warnings = appendNew(p.Warnings, it.route.warning)
 			}
 		}
 
-		for _, kind := range slices.Sorted(maps.Keys(counts)) {
-			p.Sends = append(p.Sends, actionplan.Send{Target: t.queue, Route: kind.String(), Count: counts[kind]})
+		for _, text := range slices.Sorted(maps.Keys(counts)) {
+			p.Sends = append(p.Sends, actionplan.Send{Target: t.queue, Route: text, Count: counts[text]})
 		}
 		p.Count += len(t.items)
 	}

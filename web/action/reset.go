@@ -19,6 +19,9 @@ import (
 // counterHeader counts how often a message was redriven. RabbitMQ's own count starts again each time.
 const counterHeader = "x-headerglass-redrives"
 
+// targetHeader names the queue of the last redrive. That drops x-death, which may have been the only record of the origin.
+const targetHeader = "x-headerglass-target"
+
 // resetForRetry undoes what the broker and the framework have recorded of a failure, so that the consumer sees the
 // message as it did the first time.
 func (p *preparer) resetForRetry(ctx context.Context, m archive.Message, out *outgoing, s *splice) (reason string) {
@@ -37,6 +40,7 @@ func (p *preparer) resetForRetry(ctx context.Context, m archive.Message, out *ou
 	}
 
 	p.noteCounters(out)
+	p.noteGuessed(out)
 
 	routing := s.drop
 	s.count = true
@@ -55,18 +59,31 @@ func (p *preparer) resetForRetry(ctx context.Context, m archive.Message, out *ou
 // noteCounters names the application's counts of attempts. Only its authors know where one starts, so it stays.
 func (p *preparer) noteCounters(out *outgoing) {
 	for _, name := range out.trail.message().Counters() {
-		if !slices.ContainsFunc(p.Edits.list, headeredit.Edit{Path: headeredit.TopLevel(name)}.SamePath) {
+		if !p.isEdited(name) {
 			out.note("note: the retry counter " + name + " stays, so a second failure may get no retries; --set " + shellword.Arg(name+"=0") + " resets it")
 		}
 	}
 }
 
-// earlierFailures returns the deaths that have brought the message to its target. An expiry in a queue without a
-// consumer is a delay and not a failure, as in originOfExpired.
+// noteGuessed names the headers that look like a record of the failure. They may be the publisher's data, so they stay.
+func (p *preparer) noteGuessed(out *outgoing) {
+	const mostNamed = 8
+
+	names := slices.DeleteFunc(out.trail.message().Guessed(), p.isEdited)
+	if len(names) > 0 {
+		slices.Sort(names)
+		flags := "--unset " + strings.Join(names[:min(len(names), mostNamed)], " --unset ")
+		out.note("note: headers that may describe a failure stay; " + flags + " removes them")
+	}
+}
+
+func (p *preparer) isEdited(header string) bool {
+	return slices.ContainsFunc(p.Edits.list, headeredit.Edit{Path: headeredit.TopLevel(header)}.SamePath)
+}
+
+// earlierFailures returns the deaths that have brought the message to its target.
 func (p *preparer) earlierFailures(ctx context.Context, out *outgoing) []death {
-	return slices.DeleteFunc(out.trail.deathsBefore(out.queue), func(d death) bool {
-		return d.reason == "expired" && p.depthOnce(ctx, d.queue).Consumers == 0
-	})
+	return slices.DeleteFunc(out.trail.deathsBefore(out.queue), func(d death) bool { return p.wasDelay(ctx, d) })
 }
 
 // wasParkedInTarget reports whether the target is the error queue of another. The framework's record must then stay.

@@ -15,15 +15,16 @@ import (
 
 // routeKind is how a message is addressed so that it reaches its target alone.
 //
-// No way is right for every message. What the queue dead-letters is routed by the keys that it came with, and a
-// key in BCC counts too, although the broker hides it. A framework may publish a retry by the exchange and key that the
-// task came with. If that was the default exchange, it routes the retry anew through the application's exchange, where
-// other subscribers get it too.
+// A consumer may publish a retry to the exchange and key of its delivery, so those must lead to the target. With the
+// queue's name in BCC they do not, and such a retry is lost. What the queue dead-letters is also routed by the key in
+// BCC, although the broker hides it. The routes with BCC are therefore the last resort.
 type routeKind uint8
 
 const (
 	// byName uses the default exchange and the queue's name. The original key is gone.
 	byName routeKind = iota
+	// byOriginal uses the original exchange and key.
+	byOriginal
 	// byExchange uses a fanout exchange of our own and the original key.
 	byExchange
 	// byKeyWithName uses the default exchange and the original key, with the queue's name in BCC.
@@ -32,12 +33,21 @@ const (
 	byNameWithKey
 )
 
-func (k routeKind) String() string {
+// ownExchangePrefix comes before the target's name in that of our exchange.
+const ownExchangePrefix = "headerglass.to."
+
+func (k routeKind) describe(keyRecorded bool) string {
+	key := "the current routing key"
+	if keyRecorded {
+		key = "the original routing key"
+	}
+
 	return [...]string{
 		byName:        "through the default exchange, with the queue's name as routing key",
-		byExchange:    "through an exchange of its own that stays as long as the queue, with the original routing key",
-		byKeyWithName: "through the default exchange, with the original routing key and the queue's name in BCC",
-		byNameWithKey: "through the default exchange, with the queue's name as routing key and the original one in BCC",
+		byOriginal:    "through the original exchange, to no other queue, with " + key,
+		byExchange:    "through an exchange of its own that stays as long as the queue, with " + key,
+		byKeyWithName: "through the default exchange, with " + key + " and the queue's name in BCC",
+		byNameWithKey: "through the default exchange, with the queue's name as routing key and " + key + " in BCC",
 	}[k]
 }
 
@@ -46,16 +56,20 @@ const keyHeader = "x-headerglass-routing-key"
 
 // address is what the route of a message depends on, besides its target.
 type address struct {
-	key      string
-	manyKeys bool // the target has too many keys to look each up, and key is not set
-	needs    framework.Route
+	exchange    string // the original one, or ""
+	key         string
+	keyRecorded bool
+	manyKeys    bool // the target has too many keys to look each up, and key is not set
+	needs       framework.Route
 }
 
 // chosenRoute is the route of the messages with one address.
 type chosenRoute struct {
-	kind    routeKind
-	refusal string // why there is none
-	warning string
+	kind          routeKind
+	exchange, key string // only for byOriginal
+	text          string // for the plan
+	refusal       string // why there is none
+	warning       string
 }
 
 // answer is a fact that may be unknown.
@@ -71,6 +85,10 @@ const (
 type routeFacts struct {
 	address
 	source, target string
+	// consumed says that the messages are meant for a consumer, which may retry them.
+	consumed bool
+	// original reports whether the original exchange and key lead to the target alone, and may be used.
+	original func() bool
 	// deadLetterKey reports whether the target dead-letters with a key of its own.
 	deadLetterKey func() bool
 	// queueLikeKey is whether the default exchange would give the message to a queue named like its key.
@@ -83,25 +101,20 @@ type routeFacts struct {
 func chooseRoute(f routeFacts) chosenRoute {
 	const mayCopy = " If a queue is named like a routing key, which could not be checked, it gets a copy."
 	retries := f.needs.RetriedBy != ""
-	own := func() bool { return f.missing(true) == "" }
 	switch {
-	case f.missing(false) != "" && own():
+	case f.key == f.target && !f.manyKeys && f.missing(false) == "":
+		return chosenRoute{kind: byName}
+	case f.original():
+		return chosenRoute{kind: byOriginal, exchange: f.exchange, key: f.key}
+	case f.missing(true) == "" && (f.consumed || retries):
+		return chosenRoute{kind: byExchange, warning: fmt.Sprintf("A consumer that publishes retries to its delivery's exchange "+
+			"needs write permission on %q.", ownExchangePrefix+f.target)}
+	case f.missing(true) == "":
 		return chosenRoute{kind: byExchange}
 	case f.missing(false) != "":
 		return chosenRoute{refusal: "the user lacks " + f.missing(false)}
-	case f.key == f.target && !f.manyKeys:
-		return chosenRoute{kind: byName}
-	case retries && own():
-		return chosenRoute{kind: byExchange, warning: fmt.Sprintf("%s publishes a retry to the exchange that the task came through, "+
-			"so the workers of queue %q need write permission on the exchange that is declared for it.", f.needs.RetriedBy, f.target)}
 	case retries && f.deadLetterKey():
 		return chosenRoute{kind: byName}
-	case f.needs.Recorded && own():
-		return chosenRoute{kind: byExchange}
-	case f.deadLetterKey() && f.queueLikeKey() == no:
-		return chosenRoute{kind: byKeyWithName}
-	case own():
-		return chosenRoute{kind: byExchange}
 	case f.queueLikeKey() == yes && (f.key == f.source || f.deadLetterKey()): // nothing depends on the key
 		return chosenRoute{kind: byName}
 	case f.queueLikeKey() == yes:
@@ -111,6 +124,8 @@ func chooseRoute(f routeFacts) chosenRoute {
 	if retries {
 		r.kind = byNameWithKey
 		r.warning += " " + f.needs.RetriedBy + " routes a retry anew, so other subscribers can get it."
+	} else if f.consumed {
+		r.warning += " A consumer that publishes a retry to its delivery's exchange and key loses the message."
 	}
 	if !f.deadLetterKey() {
 		r.warning += " If a message is dead-lettered again, it also reaches the bindings that match the queue's name."
@@ -127,6 +142,7 @@ func (l *lookup) chooseRoutes(ctx context.Context, p *queuePlan, t *target) (err
 	facts := routeFacts{
 		source:        p.source(),
 		target:        t.queue,
+		consumed:      p.Verb == Redrive || t.facts.Depth.Consumers > 0,
 		deadLetterKey: func() bool { return t.deadLetterKeySeen || l.deadLettering(ctx, t.queue).HasKey },
 		missing: func(own bool) string {
 			if own && t.facts.Exclusive {
@@ -138,20 +154,25 @@ func (l *lookup) chooseRoutes(ctx context.Context, p *queuePlan, t *target) (err
 			return permissions[own]
 		},
 	}
-	// Without the management API, each key costs two round trips. Our exchange depends on none of them.
-	const fewKeys = 8
-	skipKeys := func() bool { return len(t.routes) > fewKeys && !l.model(ctx).Complete() && facts.missing(true) == "" }
 
-	for a, r := range t.routes {
-		facts.address = a
-		facts.queueLikeKey = func() answer {
-			if skipKeys() {
-				return unknown
-			}
-			return l.queueLikeKey(ctx, a)
+	choose := func(original func(address) bool) {
+		for a, r := range t.routes {
+			facts.address = a
+			facts.original = func() bool { return original(a) }
+			facts.queueLikeKey = func() answer { return l.queueLikeKey(ctx, a) }
+			*r = chooseRoute(facts)
+			r.text = r.kind.describe(a.keyRecorded)
 		}
-		*r = chooseRoute(facts)
 	}
+
+	// Our exchange takes any number of keys without a check for each, and any mix of them in their order.
+	if len(t.routes) <= maxKeys || facts.missing(true) != "" {
+		choose(func(a address) bool { return l.leadsOnlyTo(ctx, a, t.queue) && l.mayPublish(ctx, a) })
+	}
+	if (len(t.routes) > maxKeys || interleaved(t.items)) && facts.missing(true) == "" {
+		choose(func(address) bool { return false })
+	}
+
 	p.refuse(t, func(it *item) string { return it.route.refusal })
 	return err
 }
@@ -188,7 +209,7 @@ func (out *outgoing) publication(kind routeKind) Message {
 	if kind == byName || kind == byNameWithKey {
 		m.RoutingKey = []byte(out.queue)
 	}
-	if kind == byName || kind == byExchange {
+	if kind != byKeyWithName && kind != byNameWithKey {
 		return m
 	}
 	added := encode.Table(func(e *encode.Encoder) {

@@ -11,7 +11,7 @@ func TestChooseRoute(t *testing.T) {
 	for name, tc := range map[string]struct {
 		key                   string
 		celery, deadLetterKey bool
-		spring                bool
+		original, consumed    bool
 		likeKey               answer
 		noDeclare, noDefault  bool
 		want                  routeKind
@@ -25,9 +25,12 @@ func TestChooseRoute(t *testing.T) {
 		"Celery, and the user may not declare":  {celery: true, likeKey: no, noDeclare: true, want: byNameWithKey, warned: true},
 		"Celery, and a queue like the key":      {celery: true, likeKey: yes, want: byExchange, warned: true},
 		"Celery, and nothing can be checked":    {celery: true, noDeclare: true, want: byNameWithKey, warned: true},
-		"Spring, with a dead-letter key":        {spring: true, deadLetterKey: true, likeKey: no, want: byExchange},
-		"Spring, and the user may not declare":  {spring: true, deadLetterKey: true, likeKey: no, noDeclare: true, want: byKeyWithName},
-		"a dead-letter key":                     {deadLetterKey: true, likeKey: no, want: byKeyWithName},
+		"the original exchange":                 {original: true, consumed: true, want: byOriginal},
+		"the same, and no other is allowed":     {original: true, noDeclare: true, noDefault: true, want: byOriginal},
+		"the same, and the key is the name":     {original: true, key: "work", want: byName},
+		"a consumer may retry":                  {consumed: true, want: byExchange, warned: true},
+		"a dead-letter key, and no declaring":   {deadLetterKey: true, likeKey: no, noDeclare: true, want: byKeyWithName, warned: true},
+		"a dead-letter key":                     {deadLetterKey: true, likeKey: no, want: byExchange},
 		"the same, and a queue like the key":    {deadLetterKey: true, likeKey: yes, want: byExchange},
 		"the same, and that is unknown":         {deadLetterKey: true, want: byExchange},
 		"no dead-letter key":                    {likeKey: no, want: byExchange},
@@ -38,13 +41,14 @@ func TestChooseRoute(t *testing.T) {
 		"the user may not use the default":      {key: "work", noDefault: true, want: byExchange},
 		"the user may use no exchange whatever": {noDefault: true, noDeclare: true, want: refused},
 	} {
-		needs := framework.Route{Recorded: tc.spring}
+		var needs framework.Route
 		if tc.celery {
 			needs.RetriedBy = "Celery"
 		}
 
 		got := chooseRoute(routeFacts{
 			address: address{key: tc.key, needs: needs}, source: "dlq", target: "work",
+			consumed: tc.consumed, original: func() bool { return tc.original },
 			deadLetterKey: func() bool { return tc.deadLetterKey }, queueLikeKey: func() answer { return tc.likeKey },
 			missing: func(own bool) string {
 				return map[bool]string{true: "a permission"}[(own && tc.noDeclare) || (!own && tc.noDefault)]

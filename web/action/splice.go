@@ -16,7 +16,7 @@ type splice struct {
 	edits      []edit
 	properties []string // to remove
 	drop       func(name string) bool
-	count      bool   // raise counterHeader
+	count      bool   // raise counterHeader, and set targetHeader
 	deaths     []byte // the value that x-death keeps, or nil
 }
 
@@ -37,6 +37,13 @@ func (s *splice) apply(out *outgoing) (reason string) {
 	if s.deaths != nil {
 		table = headeredit.With(table, "x-death", s.deaths)
 		table = headeredit.With(table, deathsHeader, s.deaths)
+	}
+
+	switch {
+	case slices.ContainsFunc(edits, func(e edit) bool { return e.Kind == headeredit.Unset && e.Path[0].Name == counterHeader }):
+		table = headeredit.Without(table, targetHeader) // the consumer is to see no header of ours
+	case s.count:
+		table = headeredit.With(table, targetHeader, append([]byte{'S'}, headeredit.WithLength([]byte(out.queue))...))
 	}
 
 	if s.count && !slices.ContainsFunc(edits, func(e edit) bool { return e.Path[0].Name == counterHeader }) {

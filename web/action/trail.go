@@ -1,6 +1,7 @@
 package action
 
 import (
+	"math"
 	"slices"
 	"strconv"
 	"time"
@@ -16,6 +17,7 @@ import (
 // death is an entry of x-death.
 type death struct {
 	queue, reason, key string
+	exchange           string
 	hasKey             bool
 	count              uint64
 	expiration         time.Duration // the message's own, if it had one
@@ -27,14 +29,18 @@ func (d death) rejected() bool { return d.reason == "rejected" || d.reason == "d
 
 // trail is what a message records of its way into the queue.
 type trail struct {
-	headers fieldtable.Table
-	key     string // that it has now
+	headers       fieldtable.Table
+	exchange, key string // that it has now
 	// What has happened in the queue that is being read does not count, neither for failure nor for deaths.
 	failure  *query.Failure // nil if it records none
 	deaths   []death        // the newest first
 	diedHere bool
 	// rekeyedBy is the queue whose dead-letter routing key the message has, if that can be seen.
 	rekeyedBy string
+	// redrivenTo is the target of its last redrive, unless that is the queue being read.
+	redrivenTo string
+	// overruled says that x-death has replaced what was guessed about the place of the failure.
+	overruled bool
 }
 
 func headersOf(m archive.Message) fieldtable.Table {
@@ -43,7 +49,11 @@ func headersOf(m archive.Message) fieldtable.Table {
 }
 
 func (p *preparer) trailOf(m archive.Message) *trail {
-	t := &trail{headers: headersOf(m), key: string(m.RoutingKey())}
+	t := &trail{headers: headersOf(m), exchange: string(m.Exchange()), key: string(m.RoutingKey())}
+	if target, _ := framework.Text(t.headers, targetHeader); target != p.Queue && len(target) <= math.MaxUint8 {
+		t.redrivenTo = target
+	}
+
 	recorded := readDeaths(t.headers, "x-death")
 	saved := slices.DeleteFunc(readDeaths(t.headers, deathsHeader), func(d death) bool {
 		return slices.ContainsFunc(recorded, func(other death) bool { return other.queue == d.queue })
@@ -111,6 +121,7 @@ func encodeDeaths(deaths []death) []byte {
 func readDeath(entry fieldtable.Table) (d death) {
 	d.queue, _ = framework.Text(entry, "queue")
 	d.reason, _ = framework.Text(entry, "reason")
+	d.exchange, _ = framework.Text(entry, "exchange")
 	count, _ := entry.Get("count")
 	d.count, _ = count.Uint64()
 	keys, _ := entry.Get("routing-keys")
@@ -174,6 +185,14 @@ func (t *trail) originalKey(reading string) string {
 		key = "" // the broker has recorded that it had none
 	}
 	return t.behindQueueName(key, reading)
+}
+
+// recordsKey reports whether the key that keyAt has chosen comes from a record, and is not just the current one.
+func (t *trail) recordsKey(key string) bool {
+	if key != t.key || (t.failure != nil && key != "" && key == t.failure.RoutingKey) {
+		return true
+	}
+	return slices.ContainsFunc(t.deaths, func(d death) bool { return d.hasKey && d.key == key })
 }
 
 // behindQueueName undoes the route byNameWithKey.

@@ -35,6 +35,8 @@ type transfer struct {
 	unsettled []*item
 	// halt is why the remaining messages are not sent to this target. Other targets are not affected.
 	halt string
+	// rebound says that the original exchange is no longer known to lead to the target alone.
+	rebound bool
 	// broken says that the connection has ended, and retry that one message caused that, so that the others can
 	// go over the next connection.
 	broken, retry bool
@@ -46,11 +48,10 @@ func (c *courier) sendTo(ctx context.Context, to *target) (err error) {
 	t.gauge = newGauge(c, to)
 	t.leaveUnroutable()
 	for t.retry = true; t.retry && t.halt == "" && len(t.items) > 0; {
-		// One connection publishes to one exchange. Messages of different frameworks can need different ones.
-		own := t.items[0].route.kind == byExchange
-		t.leg = slices.DeleteFunc(slices.Clone(t.items), func(it *item) bool { return (it.route.kind == byExchange) != own })
+		t.leg = nextLeg(t.items)
+		own := t.leg[0].route.kind == byExchange
 		t.broken, t.retry = false, false
-		err = t.publish(ctx, Route{Queue: t.queue, OwnExchange: own, InFlight: maxInFlight})
+		err = t.publish(ctx, Route{Queue: t.queue, OwnExchange: own, Exchange: t.leg[0].route.exchange, InFlight: maxInFlight})
 		t.items = slices.DeleteFunc(t.items, func(it *item) bool { return it.state != "" })
 		switch {
 		case errors.Is(err, ErrNoRoute) && own && t.reroute(ctx, err):
@@ -60,6 +61,9 @@ func (c *courier) sendTo(ctx context.Context, to *target) (err error) {
 			t.halt, err = err.Error(), nil
 		case t.err != nil, ctx.Err() != nil, stopped(err), len(c.outcome.Unconfirmed) > 0: // those are still in flight
 			t.retry = false
+		case t.rebound && err == nil:
+			err = t.leaveOriginalExchange(ctx)
+			t.retry = err == nil
 		case t.retry, err == nil && !t.broken:
 			t.retry, err = true, nil
 		}
@@ -80,29 +84,53 @@ func (c *courier) sendTo(ctx context.Context, to *target) (err error) {
 // reroute chooses the routes again after the broker has refused our exchange, as it does at a limit on exchanges,
 // which no plan can see. It reports whether the messages have another route.
 func (t *transfer) reroute(ctx context.Context, refusal error) bool {
+	if t.chooseAgain(ctx) != nil || slices.ContainsFunc(t.items, func(it *item) bool { return it.route.kind == byExchange }) {
+		return false
+	}
+
+	t.remarkOnRoutes(strings.TrimPrefix(refusal.Error(), ErrNoRoute.Error()+": "), t.leg)
+	t.leaveUnroutable()
+	return true
+}
+
+// leaveOriginalExchange chooses the routes again after the bindings have changed.
+func (t *transfer) leaveOriginalExchange(ctx context.Context) error {
+	t.rebound = false
+	planned := slices.DeleteFunc(slices.Clone(t.items), func(it *item) bool { return it.route.kind != byOriginal })
+	if err := t.chooseAgain(ctx); err != nil {
+		return err
+	}
+
+	changed := slices.DeleteFunc(planned, func(it *item) bool { return it.route.kind == byOriginal })
+	for _, it := range changed {
+		if it.route.kind != byExchange { // the plan has not named the risks of the other routes
+			it.route.refusal = "its route has changed since the plan; run the redrive again"
+		}
+	}
+
+	t.remarkOnRoutes("original exchange is no longer known to lead to the target alone", changed)
+	t.leaveUnroutable()
+	return nil
+}
+
+func (t *transfer) chooseAgain(ctx context.Context) error {
 	withoutItems := *t.target
 	withoutItems.items = nil
 	plan := &queuePlan{}
 	plan.Verb = t.c.Verb
 	plan.Name = t.c.Queue
 
-	err := t.c.chooseRoutes(ctx, plan, &withoutItems)
-	if err != nil || slices.ContainsFunc(t.items, func(it *item) bool { return it.route.kind == byExchange }) {
-		return false
-	}
+	return t.c.chooseRoutes(ctx, plan, &withoutItems)
+}
 
-	reason := strings.TrimPrefix(refusal.Error(), ErrNoRoute.Error()+": ")
-	for _, it := range t.leg {
+func (t *transfer) remarkOnRoutes(reason string, rerouted []*item) {
+	for _, it := range rerouted {
 		remark := fmt.Sprintf("The %s.", reason)
 		if it.route.refusal == "" {
-			remark = strings.TrimSpace(fmt.Sprintf("%s Messages for queue %q go %s instead. %s", remark, t.queue, it.route.kind, it.route.warning))
+			remark = strings.TrimSpace(fmt.Sprintf("%s Messages for queue %q go %s instead. %s", remark, t.queue, it.route.text, it.route.warning))
 		}
-		if !slices.Contains(t.c.outcome.Remarks, remark) {
-			t.c.outcome.Remarks = append(t.c.outcome.Remarks, remark)
-		}
+		t.c.outcome.Remarks = appendNew(t.c.outcome.Remarks, remark)
 	}
-	t.leaveUnroutable()
-	return true
 }
 
 // leaveUnroutable takes out the messages for which reroute has found no route, here or during the trial.
@@ -128,6 +156,9 @@ func (t *transfer) publish(parent context.Context, route Route) error {
 			if !t.awaitTurn(ctx, it) {
 				return
 			}
+			if t.rebound = !t.c.stillLeadsTo(ctx, it.route, t.queue); t.rebound {
+				return
+			}
 			out, err := t.c.load(ctx, it, t.queue)
 			if err != nil {
 				t.err = err
@@ -147,7 +178,7 @@ func (t *transfer) publish(parent context.Context, route Route) error {
 	})
 
 	t.collect()
-	if err == nil && ctx.Err() == nil && !t.broken && len(t.leg) == len(t.items) {
+	if err == nil && ctx.Err() == nil && !t.broken && !t.rebound && len(t.leg) == len(t.items) {
 		t.settleAndCount(ctx)
 	} else {
 		t.settle()

@@ -9,6 +9,7 @@ import (
 var (
 	_ capability.ConnectionSharer             = (*Router)(nil)
 	_ capability.DepthCounter[action.Depth]   = (*Router)(nil)
+	_ capability.ExchangePublisher            = (*Router)(nil)
 	_ capability.HoldPreparer                 = (*Router)(nil)
 	_ capability.SendPreparer                 = (*Router)(nil)
 	_ capability.RoutingProvider              = (*Router)(nil)

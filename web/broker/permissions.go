@@ -19,14 +19,35 @@ type permissionProbe struct {
 	try        func(*amqp.Channel) error
 }
 
-func permissionProbes(route action.Route) []permissionProbe {
-	exchange := exchangeOf(route)
-	publish := func(ch *amqp.Channel) error {
+func tryPublish(exchange, key string, invalid amqp.Publishing) func(*amqp.Channel) error {
+	return func(ch *amqp.Channel) error {
 		if err := ch.Tx(); err != nil { // it is never committed
 			return err
 		}
-		return errors.Join(ch.Publish(exchange, "", false, false, amqp.Publishing{Expiration: "invalid"}), ch.TxRollback())
+		return errors.Join(ch.Publish(exchange, key, false, false, invalid), ch.TxRollback())
 	}
+}
+
+// MayPublish reports whether the user is known to be allowed to publish to an exchange with a key. An internal
+// exchange and a topic permission refuse that just as a missing write permission does.
+func (r *Router) MayPublish(ctx context.Context, exchange, key string) bool {
+	if r.connect(ctx) != nil || !r.validatesRequests() || r.connectPublishing(ctx) != nil {
+		return false
+	}
+
+	tried := false
+	probe := permissionProbe{try: func(ch *amqp.Channel) error {
+		tried = true
+		// RabbitMQ 4 checks the expiration before the topic permission, and the user id after it.
+		return tryPublish(exchange, key, amqp.Publishing{UserId: "headerglass permission check"})(ch)
+	}}
+	denied, err := probe.run(r.publishing, r.dialer.Timeout())
+	return tried && !denied && err == nil
+}
+
+func permissionProbes(route action.Route) []permissionProbe {
+	exchange := exchangeOf(route)
+	publish := tryPublish(exchange, "", amqp.Publishing{Expiration: "invalid"})
 	if !route.OwnExchange {
 		return []permissionProbe{{"write permission on the default exchange (amq.default)", publish}}
 	}

@@ -219,7 +219,7 @@ func exchangeOf(route action.Route) string {
 	const maxName = 255
 	switch {
 	case !route.OwnExchange:
-		return ""
+		return route.Exchange
 	case len(management.OwnExchangePrefix+route.Queue) > maxName:
 		return fmt.Sprintf("%s%.16x", management.OwnExchangePrefix, sha256.Sum256([]byte(route.Queue)))
 	}

@@ -46,14 +46,20 @@ func (r *Router) DeadLettering(ctx context.Context, queue string) (d action.Dead
 // Routing returns the model of the virtual host as it was at the first call. Without the management API it answers
 // every question with unknown.
 func (r *Router) Routing(ctx context.Context) *routing.Model {
-	switch {
-	case r.routes != nil:
-	case r.management == nil:
-		r.routes = routing.New(routing.Facts{})
-	default:
-		r.routes, _ = r.management.RoutingModel(ctx, r.dialer.VHost(), management.Listing{Broker: r.broker}) // the rest is unknown
+	if r.routes == nil {
+		r.routes = r.FreshRouting(ctx)
 	}
 	return r.routes
+}
+
+// FreshRouting is Routing as it is now.
+func (r *Router) FreshRouting(ctx context.Context) *routing.Model {
+	if r.management == nil {
+		return routing.New(routing.Facts{})
+	}
+
+	model, _ := r.management.RoutingModel(ctx, r.dialer.VHost(), management.Listing{Broker: r.broker}) // the rest is unknown
+	return model
 }
 
 // Bound implements action.Inspector. Only the management API tells bindings.

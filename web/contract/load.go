@@ -116,6 +116,6 @@ func brokerHeaders() []string {
 		"x-death", "x-first-death-exchange", "x-first-death-queue", "x-first-death-reason",
 		"x-last-death-exchange", "x-last-death-queue", "x-last-death-reason", "x-delivery-count", "x-acquired-count",
 		"x-stream-offset", "x-received-from", "x-shovelled", "x-shovelled-timestamp", "timestamp_in_ms", "x-routed-by",
-		"x-opt-rabbitmq-received-time", "x-opt-rabbitmq-sent-time", "x-headerglass-redrives",
+		"x-opt-rabbitmq-received-time", "x-opt-rabbitmq-sent-time", "x-headerglass-redrives", "x-headerglass-target",
 	}
 }

@@ -103,13 +103,37 @@ func (r *Reader) readCustom() string {
 	if r.mayBeEnvelope() && r.readEnvelope(&headers, inHeaders) {
 		return Envelope
 	}
-	if !inHeaders {
+	// A consumer cannot add a header to what it rejects, so without a retry the headers are the publisher's.
+	if !inHeaders || (isRejection(r.failure.Reason) && !r.wasRetried(&headers)) {
 		return ""
 	}
 
 	r.setRecord(&headers)
 	r.failure.MessageHeader = headers.entries[roleMessage].name
 	return Custom
+}
+
+// wasRetried reports whether a rejected message shows that a consumer has published it again.
+func (r *Reader) wasRetried(c *record) bool {
+	counter := c.entries[roleCounter]
+	if n, _ := wholeNumber(counter.text); n > 1 || (n == 1 && !counter.words.any(wordAttempt)) {
+		return true
+	}
+
+	if deaths, ok := field(r.table, "x-death").Array(); ok {
+		if second, _ := deaths.Index(1); !second.IsZero() {
+			return true
+		}
+	}
+	return r.failure.Attempts > 1 || r.failure.precedes(c.time())
+}
+
+// time returns the zero time unless a name is clearly that of a failure's time.
+func (c *record) time() time.Time {
+	if !c.has(roleTime, telling) {
+		return time.Time{}
+	}
+	return writtenTime(c.entries[roleTime].text)
 }
 
 func (r *Reader) collectTable(c *record, table fieldtable.Table, in scope) {
@@ -197,11 +221,11 @@ func (r *Reader) setRecord(c *record) {
 	f.Stack = c.entries[roleStack].text
 	f.setError(c.entries[roleMessage].text)
 
-	c.setAddress(&f.Queue, roleQueue)
-	c.setAddress(&f.Exchange, roleExchange)
-	c.setAddress(&f.RoutingKey, roleKey)
-	if c.has(roleTime, telling) {
-		f.setTime(writtenTime(c.entries[roleTime].text))
+	if at := c.time(); !isRejection(f.Reason) || f.precedes(at) {
+		c.setAddress(&f.Queue, roleQueue)
+		c.setAddress(&f.Exchange, roleExchange)
+		c.setAddress(&f.RoutingKey, roleKey)
+		f.setTime(at)
 	}
 
 	counter := c.entries[roleCounter]

@@ -14,7 +14,7 @@ func TestCustom_Names(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			message{headers: []string{name, "no stock"}}.expect(t, "custom|exception|||||no stock||0")
 			message{headers: []string{name, " ", "x-original-queue", "orders"}}.expect(t, "none")
-			if !Resets(Custom, name) || !Echoes(name) {
+			if Resets(Custom, name) || !MayDescribe(name) || !Echoes(name) {
 				t.Error("it is not known to describe the failure")
 			}
 		})
@@ -33,13 +33,12 @@ func TestCustom_Neighbours(t *testing.T) {
 			"x-dlq-reason", "too many retries", "lastError", "none left", "ERROR_CLASS", "Stock", "failed_at", "1796115600.5", "x-max-retries", "9",
 			"x-retry-count", "3", "SourceQueueName", "orders", "x-original-exchange", "shop", "x-original-routing-key", "placed",
 		}},
-		"custom|exception|orders||||late||0":            {headers: []string{"x-reason", "late", "x-original-queue", "orders"}},
-		"custom|exception|orders|||Late|late||0":        {headers: []string{"x-exception-message", "late", "x-exception-type", "Late", "x-original-queue", "orders"}},
-		"custom|exception||||ValueError|bad||0":         {headers: []string{"x-error", "ValueError('bad')", "x-error-queue", "errors"}},
-		"custom|exception||||Late|late||0":              {headers: []string{"x-error", `{"name":"Late","message":"late"}`}},
-		"custom|exception|||||(redacted)||0":            {headers: []string{"x-error", "card 4111"}, redact: "x-error"},
-		"custom|exception|||||late||0":                  {headers: []string{"x-error", "late"}, deaths: []death{{"expired", "orders.retry", 3}}},
-		"custom|rejected|a|shop|placed||no!|09:00:00|1": {headers: []string{"x-error", "no!", "x-original-queue", "b"}, deaths: []death{{"rejected", "a", 1}}},
+		"custom|exception|orders||||late||0":     {headers: []string{"x-reason", "late", "x-original-queue", "orders"}},
+		"custom|exception|orders|||Late|late||0": {headers: []string{"x-exception-message", "late", "x-exception-type", "Late", "x-original-queue", "orders"}},
+		"custom|exception||||ValueError|bad||0":  {headers: []string{"x-error", "ValueError('bad')", "x-error-queue", "errors"}},
+		"custom|exception||||Late|late||0":       {headers: []string{"x-error", `{"name":"Late","message":"late"}`}},
+		"custom|exception|||||(redacted)||0":     {headers: []string{"x-error", "card 4111"}, redact: "x-error"},
+		"custom|exception|||||late||0":           {headers: []string{"x-error", "late"}, deaths: []death{{"expired", "orders.retry", 3}}},
 		"custom|exception|orders||||late|09:00:00|2": {table: encode.Table(func(e *encode.Encoder) {
 			e.Nested("x-failure", func(e *encode.Encoder) {
 				e.Str("reason", "late")
@@ -51,6 +50,25 @@ func TestCustom_Neighbours(t *testing.T) {
 	} {
 		m.expect(t, want)
 	}
+}
+
+func TestCustom_BesideARejection(t *testing.T) {
+	const (
+		plain   = "rabbitmq|rejected|a|shop|placed|||09:00:00|1"
+		retried = "custom|rejected|a|shop|placed||no!|09:00:00|"
+	)
+	rejected := []death{{"rejected", "a", 1}}
+	for headers, want := range map[string]string{
+		"failure_reason card_declined":                                       plain,
+		"reason signup x-retry-count 0":                                      plain,
+		"error_code 51 attempt 1":                                            plain,
+		"x-error no! x-original-queue b":                                     plain,
+		"x-error no! x-retry-count 1 x-original-queue b":                     retried + "2",
+		"x-error no! attempts 2 original-routing-key b failed-at 1700000000": retried + "2",
+	} {
+		message{headers: strings.Fields(headers), deaths: rejected}.expect(t, want)
+	}
+	message{headers: []string{"x-error", "no!"}, deaths: []death{{"expired", "wait", 1}, rejected[0]}}.expect(t, retried+"1")
 }
 
 func TestEnvelope(t *testing.T) {

@@ -16,7 +16,7 @@ func Echoes(header string) bool {
 	}
 	return header == "rascal" || strings.HasPrefix(header, "x-headerglass-") || strings.HasPrefix(header, "original-") ||
 		hasWord(header, "death", "error", "errors", "failure", "failed", "fault", "poisoned", "dlq", "dlx") || NamesException(header) ||
-		describesFailure(header)
+		MayDescribe(header)
 }
 
 // EchoesInEnvelope reports whether a member of an envelope is about the failure, and not the original message.

@@ -71,9 +71,6 @@ func conventions() [13]convention {
 
 // Resets reports whether a retry of a message of this convention removes a header.
 func Resets(name, header string) bool {
-	if name == Custom {
-		return describesFailure(header)
-	}
 	for _, c := range conventions() {
 		if c.name != name {
 			continue
@@ -196,17 +193,20 @@ func (r *Reader) thrown() *Failure {
 }
 
 // preferRejection keeps the queue of a rejection that the broker has recorded, since any publisher can write a
-// framework's headers. Only a failure at a later time can have been in another queue. x-death has whole seconds.
+// framework's headers. Only a failure at a later time can have been in another queue.
 func (f *Failure) preferRejection(recorded *Failure) {
 	if !isRejection(recorded.Reason) || len(recorded.Queue) == 0 || bytes.Equal(f.Queue, recorded.Queue) {
 		return
 	}
-	if recorded.Time.IsZero() || f.Time.Sub(recorded.Time) <= time.Second {
+	if !recorded.precedes(f.Time) {
 		f.Queue = recorded.Queue
 		f.Exchange = recorded.Exchange
 		f.RoutingKey = recorded.RoutingKey
 	}
 }
+
+// precedes reports whether the failure is known to be earlier than t. x-death has whole seconds.
+func (f *Failure) precedes(t time.Time) bool { return !f.Time.IsZero() && t.Sub(f.Time) > time.Second }
 
 func isRejection(reason []byte) bool {
 	return string(reason) == "rejected" || string(reason) == "delivery_limit"

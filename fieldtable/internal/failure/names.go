@@ -266,8 +266,8 @@ func (l label) isAddress() bool {
 	return l.role == roleQueue || l.role == roleExchange || l.role == roleKey
 }
 
-// describesFailure reports whether a header of this name is written when a message fails, and is stale after a retry.
-func describesFailure(header string) bool {
+// MayDescribe reports whether the name of a header suggests that it was written when the message failed.
+func MayDescribe(header string) bool {
 	switch l := labelOf([]byte(header), 0); l.role {
 	case noRole, roleCounter:
 		return false

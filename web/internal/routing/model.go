@@ -41,6 +41,8 @@ type Exchange struct {
 	Alternates []Name
 	// ForRedrives marks an exchange of headerglass's own, which brings its queue no new routing keys.
 	ForRedrives bool
+	// Delays marks a delayed-message exchange, which confirms a message before it routes it.
+	Delays bool
 }
 
 // Binding leads from an exchange to a queue or to another exchange.

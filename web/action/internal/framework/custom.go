@@ -29,13 +29,26 @@ func customOrigins(m Message, key, reading string, broker Topology) []string {
 	return slices.DeleteFunc(broker.Bound(m.Failure.Exchange, key), func(name string) bool { return name == reading })
 }
 
-// Counters returns the headers in which the application has counted attempts. A plan suggests a command with them, so
-// a name that a shell would interpret is left out.
-func (m Message) Counters() (names []string) {
+// Counters returns the headers in which the application has counted attempts.
+func (m Message) Counters() []string {
+	return m.plainNames(func(name string) bool { return m.Failure.KeepsCount(name) && m.count(name) > 0 })
+}
+
+// Guessed returns the headers whose names suggest a failure that no framework has recorded.
+func (m Message) Guessed() []string {
+	if m.Failure == nil || (m.Failure.Convention != "rabbitmq" && !m.Framework().HomeMade) {
+		return nil
+	}
+	return m.plainNames(m.Failure.MayDescribe)
+}
+
+// plainNames returns the matching headers of a failed message. A plan suggests a command with them, so a name that a
+// shell would interpret is left out.
+func (m Message) plainNames(matches func(name string) bool) (names []string) {
 	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_."
 
 	for scan := m.Headers.Scan(); m.Failure != nil && scan.Next(); {
-		if name := string(scan.Name()); m.Failure.KeepsCount(name) && strings.Trim(name, plain) == "" && m.count(name) > 0 {
+		if name := string(scan.Name()); matches(name) && strings.Trim(name, plain) == "" {
 			names = append(names, name)
 		}
 	}

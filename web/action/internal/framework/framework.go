@@ -3,7 +3,6 @@
 package framework
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -34,8 +33,6 @@ const countStays = " in the body cannot be reset, so a second failure gets fewer
 type Route struct {
 	// RetriedBy names the framework if it publishes a retry by the exchange and key that the message came with.
 	RetriedBy string
-	// Recorded says that a failure records only the exchange and key, which must therefore lead to the queue.
-	Recorded bool
 }
 
 // Topology is the broker as one message sees it.
@@ -64,8 +61,6 @@ type Framework struct {
 	HomeMade bool
 	// NoOrigin says why the message must not return to its queue unasked, or is empty.
 	NoOrigin string
-
-	parkedRoute Route
 }
 
 // Named returns the framework of a failure's convention.
@@ -103,12 +98,7 @@ func (m Message) Parked() bool {
 }
 
 // Route returns what the message needs of its route.
-func (m Message) Route() (r Route) {
-	if m.Parked() {
-		r = m.Framework().parkedRoute
-	}
-	return cmp.Or(celeryRoute(m), r)
-}
+func (m Message) Route() Route { return celeryRoute(m) }
 
 // ID returns the id that the message keeps through retries, if that is not its message_id.
 func (m Message) ID() (string, bool) { return celeryID(m) }

@@ -5,7 +5,7 @@ import (
 )
 
 func spring() Framework {
-	return Framework{Origins: springOrigins, KeyHeader: "x-original-routingKey", parkedRoute: Route{Recorded: true}}
+	return Framework{Origins: springOrigins, KeyHeader: "x-original-routingKey"}
 }
 
 // springOrigins follows the original exchange and key. Spring Cloud Stream republishes a failure by the dead-letter

@@ -193,6 +193,7 @@ func (l *Listing) exchange(x *Exchange) routing.Exchange {
 		Name:        x.Name,
 		Type:        x.routingType(),
 		Alternates:  l.alternates(x),
+		Delays:      x.Type == "x-delayed-message",
 		ForRedrives: strings.HasPrefix(x.Name, OwnExchangePrefix),
 	}
 }
