@@ -63,13 +63,9 @@ func (s *Server) serveJob(w http.ResponseWriter, r *http.Request, req *params.Re
 	if err != nil {
 		return actionError(err)
 	}
-	p := actions.Job{
-		Frame: s.frame(req), ID: id, Verb: string(j.Verb), Stage: string(j.Stage),
-		Plan: j.Plan, Report: j.Report.Lines, Count: j.Count, Done: j.Done, Trial: j.Trial,
-		Total: j.Total, Summary: j.Summary, Targets: j.Targets, Tried: j.Tried, CameBack: j.CameBack,
-	}
+	p := acting.DescribeJob(&j)
+	p.Frame = s.frame(req)
 	p.Back = wayBack(r.Context(), req, &p.Frame)
-	p.Asked, p.Sent = j.Asked, j.Report.Done
 	p.TrialWait = cmp.Or(s.cfg.Actions.TrialWait, action.DefaultTrialWait)
 
 	// The filter selects what has just been sent, so every page under it would be empty.
@@ -92,6 +88,14 @@ func (s *Server) serveJob(w http.ResponseWriter, r *http.Request, req *params.Re
 	return s.render(w, r, http.StatusOK, actions.JobDocument(p))
 }
 
+// reminders returns the links to the actions that an operator may want to return to.
+func (s *Server) reminders(r *http.Request) []shell.WayBack {
+	if _, refused := s.operator(r); refused != nil {
+		return nil
+	}
+	return acting.Reminders(s.cfg.Actions, s.base)
+}
+
 // serveActivity serves the actions of the journal.
 func (s *Server) serveActivity(w http.ResponseWriter, r *http.Request) error {
 	if _, err := s.operator(r); err != nil {
@@ -104,7 +108,7 @@ func (s *Server) serveActivity(w http.ResponseWriter, r *http.Request) error {
 
 	p := actions.Activity{Frame: s.frame(&req)}
 	p.Title = "Activity"
-	acting.DescribeActivity(s.cfg.Actions.Journal, req.View, &p)
+	acting.DescribeActivity(s.cfg.Actions.Journal, req.View, func(id string) string { return causeTitle(r.Context(), req, id) }, &p)
 	return s.render(w, r, http.StatusOK, actions.ActivityDocument(p))
 }
 
@@ -147,6 +151,7 @@ func (s *Server) serveActionStep(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	acting.RememberSelection(r.PostForm, s.links(&req))
 	audit := acting.Audit{Log: s.cfg.Audit, Entry: gate.Entry(r, access.Entry{Event: access.EventAction})}
 	operator := acting.Operator{Name: user, ReadableName: gate.Of(r.Context()).UserName, Anonymous: s.cfg.Guard == nil}
 	j, err := acting.Step(r.Context(), s.cfg.Actions, &req, operator, r.Form.Get("id"), r.PostForm, audit)

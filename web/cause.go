@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -158,9 +159,14 @@ func wayBack(ctx context.Context, req *params.Request, f *shell.Frame) shell.Way
 	if req.Cause == "" {
 		return f.ToMessages()
 	}
-	back := shell.WayBack{Title: "Cause", URL: f.Links.Unfiltered().Cause(req.Cause)}
-	if failure := latestFailure(ctx, req); failure != nil {
-		back.Title = failures.Title(causeOf(failure))
+	return shell.WayBack{Title: cmp.Or(causeTitle(ctx, *req, req.Cause), "Cause"), URL: f.Links.Unfiltered().Cause(req.Cause)}
+}
+
+// causeTitle returns "" if no stored message has the cause.
+func causeTitle(ctx context.Context, req params.Request, id string) string {
+	req.Cause = id
+	if failure := latestFailure(ctx, &req); failure != nil {
+		return failures.Title(causeOf(failure))
 	}
-	return back
+	return ""
 }

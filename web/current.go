@@ -11,6 +11,7 @@ import (
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/access"
+	"github.com/headerglass/headerglass/web/internal/acting"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -39,6 +40,9 @@ func (s *Server) versionOf(v sources.View) string {
 	}
 	for _, b := range v.Baselines() {
 		_, _ = fmt.Fprintln(sum, b.Baseline)
+	}
+	if s.cfg.Actions != nil {
+		_, _ = fmt.Fprintln(sum, acting.Reminders(s.cfg.Actions, s.base))
 	}
 	return strconv.FormatUint(sum.Sum64(), 36)
 }

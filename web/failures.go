@@ -41,6 +41,7 @@ func (s *Server) serveFailures(w http.ResponseWriter, r *http.Request) error {
 	}
 	p.Title, p.Section = "Failures", shell.SectionFailures
 	p.Current = current
+	p.Reminders = s.reminders(r)
 	if !p.Broker.Loading() && req.View.Kept() > explainedAtOnce {
 		p.Current.URL = p.Links.Explained()
 		p.Current.Completes = p.Unexplained && !req.Longer
@@ -62,11 +63,7 @@ func (s *Server) serveFailures(w http.ResponseWriter, r *http.Request) error {
 
 // findFailures groups the matches of q that are still in their queue, unless the request asks for others too.
 func findFailures(ctx context.Context, req *params.Request, q sources.Query, explain bool) (sources.Failures, error) {
-	if !req.Left && req.View.Status().Left > 0 && !slices.Contains(q.Filter.Properties(), "$left") {
-		if inQueue, err := query.Compile(query.Conjoin(q.Filter.String(), sources.InQueue)); err == nil {
-			q.Filter = inQueue
-		}
-	}
+	q.Filter, _ = withoutLeft(req, q.Filter)
 	found, err := req.View.Failures(ctx, q, failuresTime)
 	if err == nil && !req.View.Explained(q, &found) && explain {
 		err = req.View.Explain(ctx, q, &found, failuresTime)

@@ -47,6 +47,9 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 	} else if after == nil {
 		after = make(sources.Position, len(req.View.End()))
 	}
+	if r.URL.Query().Get("format") == "" {
+		hideLeft(&req)
+	}
 	req.DropCursors()
 	req.View = req.View.At(nil) // or it would keep what is evicted while the feed lasts
 	if format := r.URL.Query().Get("format"); format == "flat" {
@@ -139,6 +142,8 @@ type feedKey struct {
 	source string
 	params string // of the address
 	zone   string // which a cookie may set
+
+	hidesLeft bool
 }
 
 // livePage is the newest drawing for one address.
@@ -169,7 +174,7 @@ const (
 
 // open is the page of what req asks for, for one more feed.
 func (l *liveParts) open(s *Server, req params.Request, addr string) *livePage {
-	key := feedKey{req.Source, req.State.Encode(), req.Location().String()}
+	key := feedKey{req.Source, req.State.Encode(), req.Location().String(), req.HidesLeft}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	p := l.pages[key]

@@ -40,6 +40,7 @@ func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
 		http.Redirect(w, r, to, http.StatusSeeOther)
 		return nil
 	}
+	hideLeft(&req)
 	page := func() (templ.Component, error) {
 		p, err := s.pageAround(r, req, archive.Message{})
 		return views.Document(p), err
@@ -66,6 +67,7 @@ func (s *Server) pageAround(r *http.Request, req params.Request, selected archiv
 	if p.Page, err = s.listPage(r.Context(), req, selected); p.Cause != nil {
 		p.Title, p.Section = p.Cause.Name(), shell.SectionFailures
 		p.Current = current
+		p.Reminders = s.reminders(r)
 	}
 	return p, err
 }
@@ -75,7 +77,7 @@ func (s *Server) pageAround(r *http.Request, req params.Request, selected archiv
 func (s *Server) listPage(ctx context.Context, req params.Request, selected archive.Message) (listing.Page, error) {
 	p := listing.Page{Frame: s.frame(&req), Sources: s.overview()}
 	p.Section = shell.SectionMessages
-	p.Bar = listing.QueryBar{Query: req.Q, Run: s.run, Started: s.started, Acts: acting.Offered(req.View)}
+	p.Bar = listing.QueryBar{Query: req.Q, Run: s.run, Started: s.started, Acts: acting.Offered(req.View), HidesLeft: req.HidesLeft}
 	if !s.cfg.NoExports {
 		p.Bar.Exports, p.Bar.ExportLimit = exportForms(), s.cfg.ExportLimit
 	}

@@ -54,6 +54,7 @@ func (s *Server) serveOnward(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	hideLeft(&req)
 	have, err := strconv.ParseUint(r.URL.Query().Get(address.RowsOfPage), 10, 16)
 	if err != nil && r.URL.Query().Has(address.RowsOfPage) {
 		return params.Invalid(address.RowsOfPage, "The parameter "+address.RowsOfPage+" is not a valid number of rows.")

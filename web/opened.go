@@ -23,6 +23,7 @@ import (
 	"github.com/headerglass/headerglass/views/opened"
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/contract"
+	"github.com/headerglass/headerglass/web/internal/acting"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -42,6 +43,7 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	if !ok {
 		return err
 	}
+	hideLeft(&req)
 	partial := wantsPart(r)
 	var p views.Page
 	if partial || req.Full {
@@ -88,6 +90,10 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	if o.HasRoute && req.Tab == address.TabRoute {
 		model, incomplete := loadRouting(r.Context())
 		o.Route = model.Explain(m, incomplete)
+	}
+
+	if _, refused := s.operator(r); refused == nil {
+		acting.OfferAlone(req.View, m, p.Frame, &o)
 	}
 
 	p.Opened = &o

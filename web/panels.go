@@ -187,6 +187,7 @@ func (s *Server) serveSummary(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	hideLeft(&req)
 	v := req.View
 	sum, err := s.summarise(r.Context(), v, req, summaryTime)
 	if err != nil {

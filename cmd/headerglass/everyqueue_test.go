@@ -135,7 +135,7 @@ func TestNodeATrialIsNotSkippedWhenItsQueueHasEmptied(t *testing.T) {
 			return err
 		},
 	}, parts)
-	if err == nil || report.Done != 2 { // nobody consumes, so the trial cannot pass
+	if err != nil || !report.Partial || report.Done != 2 { // nobody consumes, so the trial cannot pass
 		t.Errorf("%d were sent, want the 2 of a failed trial: %v: %q", report.Done, err, report.Lines)
 	}
 	a.expect("small.dlq", "0 2 4") // a trial is spread over the selection
@@ -280,7 +280,7 @@ func TestNodeCompatAllDeadLetterQueuesOnThePage(t *testing.T) {
 		user.click("Plan a redrive")
 		user.steps--
 	}
-	user.reads("h1", "Redrive 120 messages to 12 queues")
+	user.reads("h1", "Redrive 120 messages from 12 queues to 12 queues")
 	user.audit("plan")
 	user.hit("Send all 120 without a trial")
 	user.reads("#step", "In all: 120 messages redriven.")

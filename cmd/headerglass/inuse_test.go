@@ -354,7 +354,7 @@ func TestNodeQueryFollowsABusyQueue(t *testing.T) {
 	}
 }
 
-func TestNodeActionBesideACopyTakesOnlyTheBacklog(t *testing.T) {
+func TestNodeActionBesideACopyFindsTheCopiedArrivals(t *testing.T) {
 	const backlog, copied = 3, 2
 	q := startStuckQueue(t, backlog)
 
@@ -373,13 +373,13 @@ func TestNodeActionBesideACopyTakesOnlyTheBacklog(t *testing.T) {
 		t.Errorf("%d messages can be ticked, want %d", got, backlog)
 	}
 	p.click("Plan a delete")
-	do(t, p.ctx, "type the number", chromedp.SendKeys("input[name=count]", fmt.Sprint(backlog)))
-	p.hitAmong("button", "Delete 3")
+	do(t, p.ctx, "type the number", chromedp.SendKeys("input[name=count]", fmt.Sprint(backlog+copied)))
+	p.hitAmong("button", "Delete 5")
 	eventual(t, "the action has ended", func() bool {
 		jobs := getJSON[struct{ Actions []struct{ Stage string } }](t, p.site+"/api/actions").Actions
 		return jobs[0].Stage == string(action.Ended)
 	})
-	q.untilWaiting(t, "orders", copied)
+	q.untilWaiting(t, "orders", 0)
 
 	awaitCopy(t, p.site)
 	q.sendThrough("amq.direct", "k", 1)

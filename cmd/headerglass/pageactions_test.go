@@ -41,7 +41,8 @@ func TestNodeActionsOnThePage(t *testing.T) {
 	user := visit(t, site)
 	user.click("Rejected in orders")
 	user.click("Redrive…")
-	user.reads("h1", "Redrive 40 messages to orders")
+	user.reads("h1", "Redrive 40 messages from dlq to orders")
+	user.reads(".page-head", "virtual host "+a.vhost)
 	user.audit("first-plan")
 	user.hit("Send all 40 without a trial")
 	user.reads("h1", "40 sent to orders")
@@ -99,7 +100,13 @@ func TestNodeTrialOnThePage(t *testing.T) {
 		user.reads("#plan", change)
 	}
 	user.hit("Try 5 of 38 messages")
+	eventual(t, "the trial is sent", func() bool { return handled.Load() == 5 })
+	user.open("/failures")
+	user.reads(".reminder", "the rest waits for you")
+	user.audit("reminder")
+	user.hitAmong(".reminder a", "Redrive 38 messages from dlq to orders")
 	user.reads("#trial", "none came back")
+	user.reads(".page-head", "Rejected in orders") // the link has kept the selection
 	if n := handled.Load(); n != 5 {
 		t.Errorf("%d were sent before the click, want 5", n)
 	}
@@ -108,6 +115,54 @@ func TestNodeTrialOnThePage(t *testing.T) {
 	eventual(t, "all are handled", func() bool { return handled.Load() == 38 })
 	user.open("/failures")
 	user.reads(".page-head", "2 failed messages")
+	user.open("/activity")
+	user.reads("#activity", "38 messages from dlq to orders")
+	user.reads("#activity", "Rejected in orders")
+}
+
+func TestNodeOneMessageIsSentAndRestoredOnThePage(t *testing.T) {
+	a := startActing(t, sharedNode.Node(t))
+	a.deadLetters(10, nil)
+	w, end := a.follow(a.url, "dlq", "--management", a.management)
+	defer end()
+	awaitStored(t, w.site, 10)
+	user := visit(t, w.site)
+	defer user.leave()
+
+	user.open("/m/4")
+	user.audit("alone")
+	user.click("Redrive this message…")
+	user.reads("h1", "Redrive 1 message from dlq to orders")
+	user.hitAmong("button.go", "Redrive 1 message")
+	user.reads("h1", "1 sent to orders")
+	a.expect("orders", "3")
+
+	user.open("/activity")
+	user.reads("#activity", "rejected in orders")
+	user.click("Restore…")
+	user.reads("#step", "Restore 1 message")
+	user.hitAmong("button.go", "Restore 1 message")
+	user.reads("#step", "1 message restored.")
+	awaitMatches(t, w.site, "", 11)
+
+	user.open("/?view=list")
+	user.reads("#total", "10 of 11")
+	user.audit("without-left")
+	export := eval[string](t, user.ctx, `document.querySelector('.files a[href*=".jsonl"]').href`)
+	if got := strings.Count(string(get(t, export, http.StatusOK)), "\n"); got != 10 {
+		t.Errorf("the export has %d messages, want 10", got)
+	}
+	user.click("Include those that left")
+	user.reads("#rows tr.left", "left")
+
+	w.actOnPage("", url.Values{"do": {"redrive"}, "trial": {"2"}, "trial_wait": {"200ms"}}, 10) // nobody consumes
+	if jobs := string(get(t, w.site+"/api/actions", http.StatusOK)); !strings.Contains(jobs, `"trial_result":"cannot_tell"`) {
+		t.Errorf("got %s, want a trial that cannot tell", jobs)
+	}
+	user.open("/failures")
+	user.hitAmong(".reminder a", "its trial has not passed")
+	user.reads("#trial", "cannot tell")
+	user.picture("cannot-tell")
 }
 
 func TestNodeActionsNeedAnOperator(t *testing.T) {

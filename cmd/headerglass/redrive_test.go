@@ -282,7 +282,7 @@ func trialComesBack(a *actingOn) {
 
 func trialIsNotConsumed(a *actingOn) {
 	a.deadLetters(10, nil)
-	a.act(exitFailed, "redrive", "--queue|dlq|--all|--trial|3|--trial-wait|500ms", `Nobody was seen to consume the trial's messages from queue "orders"`)
+	a.act(exitIncomplete, "redrive", "--queue|dlq|--all|--trial|3|--trial-wait|500ms", `Nobody was seen to consume the trial's messages from queue "orders"`)
 	a.expectOnly(map[string]int{"orders": 3, "dlq": 7})
 }
 

@@ -29,6 +29,8 @@ func TestNodeCompatTrials(t *testing.T) {
 		"never empty":            trialOnABusyQueue,
 		"the API fails once":     trialAfterAFailedRequest,
 		"the API fails at first": trialWithoutABaseline,
+		"circling":               trialCirclesInARetryQueue,
+		"beside other traffic":   trialBesideOtherTraffic,
 		"every target":           trialOfEveryTarget,
 		"an equal body arrives":  trialBesideAnEqualBody,
 	} {
@@ -77,7 +79,7 @@ func trialInAPrefetchBuffer(a *actingOn) {
 		}
 	})
 
-	a.act(exitFailed, "redrive", "--queue|dlq|"+tryFive, "was not seen to acknowledge")
+	a.act(exitIncomplete, "redrive", "--queue|dlq|"+tryFive, "cannot tell", "was not seen to acknowledge")
 	a.expectOnly(map[string]int{"dlq": 15})
 }
 
@@ -178,4 +180,45 @@ func trialBesideAnEqualBody(a *actingOn) {
 	a.act(exitOK, "redrive", "--queue|a.dlq|"+tryFive, "10 messages redriven.")
 	a.untilWaiting(a.t, "a", 0)
 	a.expectOnly(map[string]int{"a.dlq": 1})
+}
+
+// parkAfterRetries fills "dlq" as a consumer of "orders" would that publishes to the queue "retry" by itself.
+func (a *actingOn) parkAfterRetries(n int) {
+	a.queue("orders", amqp.Table{"x-queue-type": "quorum", "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dlq"})
+	a.queue("retry", amqp.Table{"x-message-ttl": int32(1000), "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "orders"})
+	a.queue("dlq", nil)
+	a.put("", "retry", 0, n)
+	a.take("orders", n, true)
+	a.untilWaiting(a.t, "dlq", n)
+}
+
+func trialCirclesInARetryQueue(a *actingOn) {
+	a.parkAfterRetries(20)
+	a.work("orders", 10, func(ch *amqp.Channel, d amqp.Delivery) {
+		_ = ch.Publish("", "retry", false, false, amqp.Publishing{MessageId: d.MessageId, Body: d.Body})
+		acknowledging(ch, d)
+	})
+
+	a.act(exitIncomplete, "redrive", "--queue|dlq|"+tryFive, "cannot tell", `Retry queue "retry" held 0 messages before`, "may be among them")
+	a.untilWaiting(a.t, "dlq", 15)
+}
+
+func trialBesideOtherTraffic(a *actingOn) {
+	a.parkAfterRetries(20)
+	a.put("", "orders", 100, 101)
+	a.work("orders", 10, func(ch *amqp.Channel, d amqp.Delivery) {
+		if d.DeliveryTag == 2 {
+			_ = ch.Publish("", "retry", false, false, amqp.Publishing{})
+		}
+		if d.MessageId != "100" {
+			acknowledging(ch, d)
+		}
+	})
+	eventual(a.t, "the statistics show the unacked message", func() bool {
+		var queue map[string]any
+		err := a.node.API(http.MethodGet, "queues/"+a.vhost+"/orders", nil, &queue)
+		return err == nil && queue["messages_unacknowledged"] == 1.0
+	})
+
+	a.act(exitOK, "redrive", "--queue|dlq|"+tryFive, "They hold 1 unacked, and held 1 before.", `Retry queue "retry"`, "20 messages redriven.")
 }

@@ -32,8 +32,8 @@ type Entry struct {
 	ID, Verb, User, Queue   string
 	Started                 time.Time
 	Planned, Done, Restored int
-	// Details are its selection, target and edits, as far as they may be shown.
-	Details []string
+	// Details are its causes, selection and edits. They and Targets have only what may be shown.
+	Details, Targets []string
 	// Reachable says that an open source is in its virtual host, so that the page can restore it.
 	Reachable bool
 }
@@ -51,7 +51,7 @@ func (e *Entry) outcome() string {
 	if e.Done < e.Planned {
 		count = kit.Num(e.Done) + " of " + kit.Plural(e.Planned, "message")
 	}
-	return capital(e.Verb) + " of " + count + " from " + e.Queue
+	return capital(e.Verb) + " of " + count + " from " + e.Queue + queuePhrase(" to ", e.Targets)
 }
 
 // ActivityDocument is the whole page of an Activity.

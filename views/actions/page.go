@@ -70,6 +70,10 @@ type Job struct {
 	// Tried is the size of a trial that has ended, and CameBack says that it has not passed.
 	Tried    int
 	CameBack bool
+	// Undecided says that the trial cannot tell whether its messages have succeeded.
+	Undecided bool
+	// From has the queues that the messages are in, and Brokers where those are.
+	From, Brokers []string
 
 	// Selection has the links with the filter that chose the messages. Those of the frame are without it.
 	Selection *address.Links
@@ -136,13 +140,46 @@ func (j *Job) title() string {
 	}
 	if j.succeeded() {
 		title = j.result()
+	} else if j.Verb != "restore" {
+		title += queuePhrase(" from ", j.From)
 	}
-	if len(j.Targets) == 1 {
-		title += " to " + j.Targets[0]
-	} else if len(j.Targets) > 1 {
-		title += " to " + kit.Plural(len(j.Targets), "queue")
+	return title + queuePhrase(" to ", j.Targets)
+}
+
+func queuePhrase(preposition string, queues []string) string {
+	switch len(queues) {
+	case 0:
+		return ""
+	case 1:
+		return preposition + queues[0]
 	}
-	return title
+	return preposition + kit.Plural(len(queues), "queue")
+}
+
+func (j *Job) heading() shell.Heading {
+	h := shell.Heading{Title: j.title(), Back: j.Back}
+	if len(j.Brokers) > 0 {
+		h.Note = "on " + strings.Join(j.Brokers, "; ")
+	}
+	return h
+}
+
+// Reminder says how far the action is, for a link to it on another page.
+func (j *Job) Reminder() string {
+	state := "running"
+	switch {
+	case j.CameBack:
+		state = "its trial has not passed"
+	case j.Stage == "planning":
+		state = "reading the queue"
+	case j.Stage == "planned" && j.Tried > 0:
+		state = "its trial has ended, and the rest waits for you"
+	case j.Stage == "planned":
+		state = "its plan waits for you"
+	case j.Trial > 0:
+		state = "its trial is running"
+	}
+	return j.title() + ": " + state
 }
 
 // confirmation is the label of the button that carries a plan out.
@@ -150,6 +187,8 @@ func (j *Job) confirmation() string {
 	switch {
 	case j.Trial > 0:
 		return "Try " + kit.Num(j.Trial) + " of " + kit.Plural(j.Count, "message")
+	case j.Undecided:
+		return "Send the other " + kit.Num(j.Count) + " anyway"
 	case j.Tried > 0:
 		return "Send the other " + kit.Num(j.Count)
 	}

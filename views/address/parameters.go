@@ -341,7 +341,7 @@ var parameters = [...]Parameter{
 		write: func(s *State) string { return s.Cause },
 	},
 	{
-		Name: "left", Meaning: "1: with cause, and on the page of failures, also the messages that have left their queue",
+		Name: "left", Meaning: "1: with cause, and on pages, also the messages that have left their queue",
 		Pages: onLists | OnFeed | onFiles | OnViews | OnFailures, Values: []string{"1"},
 		read: func(s *State, v string) bool { s.Left = v == "1"; return s.Left },
 		write: func(s *State) string {

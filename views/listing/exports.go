@@ -1,6 +1,11 @@
 package listing
 
-import "github.com/headerglass/headerglass/views/address"
+import (
+	"net/url"
+	"strings"
+
+	"github.com/headerglass/headerglass/views/address"
+)
 
 // ExportForm is a form of file that the matches can be had in.
 type ExportForm struct {
@@ -21,4 +26,25 @@ func exportWords(q address.State) string {
 		return "Messages in this time range"
 	}
 	return "All messages"
+}
+
+func (p Page) exportScope() string {
+	if p.Bar.HidesLeft {
+		return exportWords(p.Links.State) + " that are still in the queue"
+	}
+	return exportWords(p.Links.State)
+}
+
+// exportURL spells out what the list hides, because an export has every stored message by default.
+func (p Page) exportURL(f ExportForm) string {
+	link := p.List.exportLinks(p.Links).Export(f.Extension, f.Columns)
+	if !p.Bar.HidesLeft {
+		return link
+	}
+
+	separator := "?"
+	if strings.Contains(link, "?") {
+		separator = "&"
+	}
+	return link + separator + "and=" + url.QueryEscape("$left = false")
 }

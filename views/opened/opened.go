@@ -5,6 +5,8 @@ package opened
 import (
 	"time"
 
+	"github.com/a-h/templ"
+
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
@@ -102,6 +104,9 @@ type Opened struct {
 	// HasRoute offers the tab Route, and Route is its content while it is open. The caller of Build sets both.
 	HasRoute bool
 	Route    *routereport.Report
+	// ActionsURL and the button Redrive act on this message alone. The caller of Build sets them where that is allowed.
+	ActionsURL string
+	Redrive    templ.Component
 
 	bodyHint string
 }

@@ -19,12 +19,17 @@ type Redrive struct {
 	// Set is a change of a header, and Trial says that five messages go first.
 	Set   string
 	Trial bool
+	// Seq, if set, is the number of the only message to send.
+	Seq string
 }
 
 func (r Redrive) fields(token string) [][2]string {
 	fields := [][2]string{{"token", token}, {"set", r.Set}}
 	if r.Trial {
 		fields = append(fields, [2]string{"trial", "5"})
+	}
+	if r.Seq != "" {
+		fields = append(fields, [2]string{"m", r.Seq})
 	}
 	return fields
 }

@@ -33,6 +33,8 @@ type Frame struct {
 	SourceNames []string
 	Search      Search
 	Current     Current
+	// Reminders lead back to actions that are not over.
+	Reminders []WayBack
 }
 
 // Section is an entry of the navigation.

@@ -1,6 +1,7 @@
 package action
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -42,6 +43,10 @@ type Job struct {
 	// Tried is the size of a trial that has ended, and CameBack says that it has not passed.
 	Tried    int
 	CameBack bool
+	// TrialResult is "came_back", "none_came_back" or "cannot_tell" once a trial has been watched to its end.
+	TrialResult string
+	// From has the queues of the first plan, and Brokers their brokers with the virtual hosts.
+	From, Brokers []string
 	// Asked is that of the request.
 	Asked map[string][]string
 	// Queues has an entry for each of Sources.
@@ -78,6 +83,7 @@ func (j *job) show(p *Plan) {
 	j.Count = p.Count
 	j.Done = 0
 	j.Trial = p.Trial
+	j.TrialResult = string(p.trialResult)
 	if j.Tried > 0 {
 		return
 	}
@@ -91,6 +97,11 @@ func (j *job) show(p *Plan) {
 		tally.Planned = q.Count
 		tally.Skipped = q.Skipped.Total
 		tally.Targets = j.censor.names(q.Targets())
+
+		if q.LeftOut == "" && (q.Count > 0 || p.Count == 0) {
+			j.From = append(j.From, q.Name)
+			j.Brokers = appendNew(j.Brokers, q.Broker+", virtual host "+q.VHost)
+		}
 	}
 }
 
@@ -103,6 +114,7 @@ func (j *job) ended(report Report, err error) Job {
 		ended.Queues[i].Done = o.Done
 		ended.Queues[i].Failed = o.Refused.Total + o.Failed.Total
 		ended.Queues[i].JournalID = o.JournalID
+		ended.TrialResult = cmp.Or(ended.TrialResult, string(o.Trial))
 	}
 
 	ended.Report = report
@@ -117,6 +129,9 @@ func (j *job) ended(report Report, err error) Job {
 	}
 	if errors.Is(err, errTrialFailed) {
 		ended.Tried, ended.CameBack = ended.Trial, true
+	} else if ended.TrialResult != "" && ended.Tried == 0 { // nobody was asked about a rest
+		ended.Tried = ended.Trial
+		ended.CameBack = ended.TrialResult == string(actionplan.CannotTell) && report.Done < ended.Total
 	}
 	return ended
 }

@@ -25,7 +25,8 @@ type Plan struct {
 	// Question, if not empty, is a doubt that a general consent does not cover. It is the last of Lines too.
 	Question string
 
-	trialWaived bool // by whoever has confirmed it
+	trialWaived bool                   // by whoever has confirmed it
+	trialResult actionplan.TrialResult // in the question about the rest
 }
 
 func (r *run) describe() *Plan {

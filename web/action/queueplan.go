@@ -17,6 +17,7 @@ type queuePlan struct {
 	// one, without a name.
 	targets []*target
 	byQueue map[string]*target
+	causes  map[string]string // names by id
 
 	question  string // see Plan.Question
 	readyOnly bool   // see Report.ReadyOnly
@@ -27,6 +28,7 @@ func newPlan(v Verb, of *Record) *queuePlan {
 		Queue:   actionplan.Queue{Name: of.Queue, VHost: of.VHost, Broker: of.Broker, Changes: map[actionplan.Change]int{}},
 		Verb:    v,
 		byQueue: map[string]*target{},
+		causes:  map[string]string{},
 	}
 }
 
@@ -49,6 +51,7 @@ type item struct {
 	repeat      bool   // an interrupted run has or may have published one like it
 	route       *chosenRoute
 	traits      traits
+	cause       string         // its name, if it is redriven
 	second      *secondFailure // nil unless it is redriven
 	state       journal.State
 	stored      uint64 // its number in the explorer, if it was chosen there
@@ -95,6 +98,7 @@ func (p *queuePlan) add(it *item, out *outgoing) {
 		t.routes[a] = new(chosenRoute)
 	}
 	it.route, t.items = t.routes[a], append(t.items, it)
+	p.noteCause(it, out.trail)
 	for _, change := range out.changes {
 		if p.Changes[change] == 0 && len(p.Changes) >= maxChanges {
 			change = actionplan.Change{Text: furtherChanges}

@@ -34,6 +34,9 @@ type Record struct {
 	// Planned counts the messages of the plan, and Refused says which could not go.
 	Planned int      `json:"planned"`
 	Refused []string `json:"refused,omitempty"`
+	// Targets are the queues that the plan sends to. Causes names the first few reasons why redriven messages had failed.
+	Targets []string `json:"targets,omitempty"`
+	Causes  []string `json:"causes,omitempty"`
 	// Skipped says which messages its plan has left in their queues on purpose, such as copies.
 	Skipped []string `json:"skipped,omitempty"`
 	// Continues names the interrupted actions that this one went on with.

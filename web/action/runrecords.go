@@ -20,6 +20,8 @@ func (r *run) linkRecords() {
 
 	for _, q := range r.sending() {
 		q.record.Skipped = skipped
+		q.record.Targets = q.plan.Targets()
+		q.record.Causes = q.plan.causeNames()
 		if r.planID != "" {
 			q.record.Plan, q.record.Queues = r.planID, names
 		}

@@ -135,6 +135,7 @@ func (c wiredConnection) Routing(context.Context) *routing.Model {
 func (c wiredConnection) AckStatistics(_ context.Context, queue string) (ackproof.Statistics, bool) {
 	stats := c.b.services[queue].stats
 	stats.Collected = true
+	stats.Report = time.Now().Unix()
 	return stats, true
 }
 

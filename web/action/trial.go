@@ -5,10 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
-	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/web/internal/actionplan"
 )
 
 // DefaultTrialWait is how long a trial watches for its messages, unless Request.TrialWait is set.
@@ -17,7 +16,10 @@ const DefaultTrialWait = 30 * time.Second
 // maxTrialWait keeps a trial within the time for which a queue may be held.
 const maxTrialWait = 10 * time.Minute
 
-var errTrialFailed = errors.New("the trial has not passed, so the rest was not sent")
+var (
+	errTrialFailed    = errors.New("the trial has not passed, so the rest was not sent")
+	errTrialUndecided = fmt.Errorf("%w after its trial", ErrStopped)
+)
 
 // trial is a few messages of a redrive that go first. It passes if every target has consumed them, and none has
 // appeared where its failure would go.
@@ -32,6 +34,7 @@ type trial struct {
 	observers []*queueRun
 	targets   []*targetWatch
 	failures  []*failureWatch
+	retries   []*retryWatch
 	samples   trialSamples
 }
 
@@ -49,18 +52,25 @@ func (t *trial) carryOut(ctx context.Context) error {
 		return err
 	}
 
-	lines, passed := t.verdict()
+	return t.conclude(ctx, t.verdict())
+}
+
+func (t *trial) conclude(ctx context.Context, v trialVerdict) error {
 	first := &t.observers[0].outcome
-	first.Remarks = append(first.Remarks, lines...)
+	first.Remarks = append(first.Remarks, v.lines...)
+	first.Trial = v.result
 
 	switch rest := t.count() - len(t.samples.sent); {
-	case !passed:
+	case v.result == actionplan.CameBack:
 		return errTrialFailed
+	case v.suspicious:
+		return errTrialUndecided
 	case rest == 0:
 	case t.ConfirmRest:
-		return t.confirm(ctx, &Plan{Verb: t.Verb, Count: rest, Lines: append(lines, fmt.Sprintf("The other %d wait for you.", rest))})
-	case t.blind != "":
-		return fmt.Errorf("%w after its trial", ErrStopped)
+		v.lines = append(v.lines, fmt.Sprintf("The other %d wait for you.", rest))
+		return t.confirm(ctx, &Plan{Verb: t.Verb, Count: rest, Lines: v.lines, trialResult: v.result})
+	case v.result == actionplan.CannotTell:
+		return errTrialUndecided
 	}
 	return nil
 }
@@ -118,6 +128,7 @@ func (t *trial) send(ctx context.Context, share *trialShare) error {
 		}
 		t.samples.add(it.name, &out)
 		t.watchFailures(ctx, q, it.second)
+		t.watchRetries(ctx, q, retryQueues(&out, it.second))
 	}
 
 	consumption, size := t.watchTarget(ctx, share), len(to.items)
@@ -153,6 +164,9 @@ func (t *trial) watch(ctx context.Context) error {
 		waited := time.Since(t.targets[len(t.targets)-1].proof.SentAt) > wait
 		over = over || back == len(t.samples.sent) || (back > 0 && waited)
 
+		for _, queue := range t.retries {
+			queue.poll(ctx, wait, over)
+		}
 		for _, queue := range t.failures {
 			if err := queue.poll(ctx, over); err != nil {
 				return err
@@ -160,41 +174,4 @@ func (t *trial) watch(ctx context.Context) error {
 		}
 	}
 	return context.Cause(ctx)
-}
-
-func (t *trial) verdict() (lines []string, passed bool) {
-	lines = t.samples.lines()
-	for _, queue := range t.failures {
-		lines = append(lines, queue.lines()...)
-	}
-	if len(lines) > 0 {
-		return lines, false
-	}
-
-	proven := true
-	for _, target := range t.targets {
-		lines = append(lines, target.lines(t.trialWait())...)
-		proven = proven && target.hasAPI && target.proof.Collected()
-		if target.hasAPI && !target.proof.Collected() {
-			t.blind = cmp.Or(t.blind, fmt.Sprintf("the management API gave no statistics of queue %q", target.name.queue))
-		}
-	}
-	if len(lines) > 0 {
-		return lines, false
-	}
-
-	size := len(t.samples.sent)
-	subject := fmt.Sprintf("The %s of the trial %s", plural.Of(size, "message"), plural.Verb(size, "was", "were"))
-	text := fmt.Sprintf("%s acknowledged, by the broker's statistics, and none came back within %s.", subject, t.trialWait())
-	if !proven {
-		unseen := "acknowledgements"
-		if slices.ContainsFunc(t.targets, func(w *targetWatch) bool { return !w.hasAPI }) {
-			unseen = "without RabbitMQ's management API, acknowledgements and today's route of a failure"
-		}
-		text = fmt.Sprintf("%s taken, and none came back within %s. That does not prove success: %s could not be seen.", subject, t.trialWait(), unseen)
-	}
-	if t.blind != "" {
-		text += " A failure could have gone unnoticed, since " + t.blind + "."
-	}
-	return []string{text}, true
 }

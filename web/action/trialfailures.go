@@ -17,13 +17,12 @@ const arrivalReads = 8
 // failureWatch looks for the messages of a trial in one queue that their failure would reach.
 //
 // A queue that the action holds shows its arrivals. Any other is only counted. If it has grown, it is read once at the
-// end, where that harms nobody. Otherwise its growth counts against the trial.
+// end, where that harms nobody. Otherwise the trial cannot tell.
 type failureWatch struct {
 	trial    *trial
 	observer *queueRun
 	queue    string
 	own      *queueRun // nil unless the action sends from it
-	retries  bool      // it passes its messages on after a TTL
 
 	before int64 // its depth, with what the action had taken from it by then
 	grown  int64 // the most that was seen, and was not identified
@@ -33,14 +32,11 @@ type failureWatch struct {
 // watchFailures is called before a message is sent.
 func (t *trial) watchFailures(ctx context.Context, from *queueRun, second *secondFailure) {
 	observer := t.observerFor(from)
-	t.watchQueue(ctx, observer, from.Queue, false) // a consumer may park it here by itself
-	for _, queue := range second.waits {
-		t.watchQueue(ctx, observer, queue, true)
-	}
+	t.watchQueue(ctx, observer, from.Queue) // a consumer may park it here by itself
 
 	var unseen []string
 	for _, queue := range second.rests {
-		if !t.watchQueue(ctx, observer, queue, false) {
+		if !t.watchQueue(ctx, observer, queue) {
 			unseen = append(unseen, queue)
 		}
 	}
@@ -50,28 +46,32 @@ func (t *trial) watchFailures(ctx context.Context, from *queueRun, second *secon
 }
 
 // watchQueue reports whether an arrival in the queue would be noticed.
-func (t *trial) watchQueue(ctx context.Context, observer *queueRun, queue string, retries bool) bool {
+func (t *trial) watchQueue(ctx context.Context, observer *queueRun, queue string) bool {
 	if slices.ContainsFunc(t.failures, func(w *failureWatch) bool { return w.observer == observer && w.queue == queue }) {
 		return true
 	}
 
-	w := &failureWatch{trial: t, observer: observer, queue: queue, retries: retries}
-	for _, q := range t.sending() {
-		if q.Queue == queue && q.plan.VHost == observer.plan.VHost {
-			w.own = q
-		}
-	}
-
+	w := &failureWatch{trial: t, observer: observer, queue: queue, own: t.sendingFrom(observer, queue)}
 	d := observer.depth(ctx, queue)
 	w.before = d.Ready + w.taken()
 	if h := w.holding(); h != nil {
 		w.before += int64(h.read.Stored) - int64(h.acked) // #nosec G115 -- a count
-	} else if !d.Counted || d.Consumers > 0 || (retries && d.Ready > 0) { // others' retries would pass for ours
+	} else if !d.Counted || d.Consumers > 0 {
 		return false
 	}
 
 	t.failures = append(t.failures, w)
 	return true
+}
+
+// sendingFrom returns nil unless the action sends from this queue of the observer's virtual host.
+func (t *trial) sendingFrom(observer *queueRun, queue string) *queueRun {
+	for _, q := range t.sending() {
+		if q.Queue == queue && q.plan.VHost == observer.plan.VHost {
+			return q
+		}
+	}
+	return nil
 }
 
 func (w *failureWatch) holding() *holding {
@@ -104,7 +104,7 @@ func (w *failureWatch) poll(ctx context.Context, last bool) error {
 		w.trial.blind = cmp.Or(w.trial.blind, fmt.Sprintf("queue %q could not be counted", w.queue))
 	}
 	listed, _ := w.observer.model(ctx).Queue(w.queue)
-	harmless := !w.retries && d.Consumers == 0 && (w.own != nil || listed.Type == "classic")
+	harmless := d.Consumers == 0 && (w.own != nil || listed.Type == "classic")
 	if w.grown > 0 && harmless && w.readWhole(ctx, older) {
 		w.grown = 0
 	}
@@ -151,7 +151,7 @@ func (w *failureWatch) readWhole(ctx context.Context, older int64) bool {
 	return err == nil && reader.read >= older+w.grown
 }
 
-func (w *failureWatch) lines() []string {
+func (w *failureWatch) doubts() []string {
 	if w.grown == 0 {
 		return nil
 	}

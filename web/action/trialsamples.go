@@ -107,12 +107,11 @@ func (t *trialSamples) back() *actionplan.Groups {
 	return &back
 }
 
-func (t *trialSamples) lines() []string {
-	lines := t.back().Lines("of the trial came back")
-	if t.suspects > 0 {
-		lines = append(lines, fmt.Sprintf("%s arrived that may be of the trial, the last with: %s", plural.Of(t.suspects, "dead letter"), t.suspectCause))
+func (t *trialSamples) doubts() []string {
+	if t.suspects == 0 {
+		return nil
 	}
-	return lines
+	return []string{fmt.Sprintf("%s arrived that may be of the trial, the last with: %s", plural.Of(t.suspects, "dead letter"), t.suspectCause)}
 }
 
 // sampleReader is the reader that looks for samples.

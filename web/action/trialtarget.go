@@ -129,16 +129,22 @@ func (w *targetWatch) consumedAt() time.Time {
 	return w.takenAt
 }
 
-// lines says why the target has not passed.
-func (w *targetWatch) lines(wait time.Duration) []string {
+// doubts says why the target has not passed.
+func (w *targetWatch) doubts(wait time.Duration) []string {
 	switch {
 	case !w.consumedAt().IsZero():
+	case w.active && w.proof.Collected() && !w.proof.Fresh():
+		return []string{fmt.Sprintf("The statistics of queue %q were not seen to be newer than the trial. "+
+			"Use a wait that is longer than the broker's collect_statistics_interval.", w.name.queue)}
 	case w.active && w.proof.Collected():
-		return []string{fmt.Sprintf("Queue %q was not seen to acknowledge the trial's %s. Since they were sent, its consumers have "+
-			"acknowledged %s, and they hold %d unacked.",
-			w.name.queue, plural.Of(w.proof.Sent, "message"), plural.Of(w.proof.Acked(), "message"), w.proof.Unacked())}
+		return []string{fmt.Sprintf("Queue %q was not seen to acknowledge the trial's %s.", w.name.queue, plural.Of(w.proof.Sent, "message")), w.describe()}
 	case w.takenAt.IsZero():
 		return []string{fmt.Sprintf("Nobody was seen to consume the trial's messages from queue %q within %s.", w.name.queue, wait)}
 	}
 	return nil
+}
+
+func (w *targetWatch) describe() string {
+	return fmt.Sprintf("The consumers of queue %q have acknowledged %s since the trial began. They hold %d unacked, and held %d before.",
+		w.name.queue, plural.Of(w.proof.Acked(), "message"), w.proof.Unacked(), w.proof.Before.Unacked)
 }

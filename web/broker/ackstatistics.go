@@ -16,10 +16,11 @@ func (r *Router) AckStatistics(ctx context.Context, queue string) (_ ackproof.St
 	}
 
 	var listed struct {
-		Consumers *int              `json:"consumers"` // absent without statistics
-		Unacked   int64             `json:"messages_unacknowledged"`
-		Arguments management.Object `json:"arguments"`
-		Totals    struct {
+		Consumers  *int              `json:"consumers"` // absent without statistics
+		Unacked    int64             `json:"messages_unacknowledged"`
+		Reductions int64             `json:"reductions"` // the work of its process, which every count by a trial adds to
+		Arguments  management.Object `json:"arguments"`
+		Totals     struct {
 			Ack          int64 `json:"ack"`
 			DeliverNoAck int64 `json:"deliver_no_ack"`
 			GetNoAck     int64 `json:"get_no_ack"`
@@ -34,6 +35,7 @@ func (r *Router) AckStatistics(ctx context.Context, queue string) (_ ackproof.St
 		Acked:       listed.Totals.Ack + listed.Totals.DeliverNoAck + listed.Totals.GetNoAck,
 		Redelivered: listed.Totals.Redeliver,
 		Unacked:     listed.Unacked,
+		Report:      listed.Reductions,
 		Prioritized: listed.Arguments["x-max-priority"] != nil,
 	}, true
 }

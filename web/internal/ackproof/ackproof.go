@@ -3,10 +3,14 @@
 // RabbitMQ counts acknowledgements only for a queue as a whole, some seconds late, and does not say how old a count is.
 // An empty queue proves nothing either, since the messages may wait in a consumer's prefetch buffer. There are two proofs:
 //
-//   - The queue has drained. Nothing is unacked in statistics that are newer than that, and they count enough
-//     acknowledgements.
+//   - The queue has drained. Statistics that are newer than that count enough acknowledgements, and no more unacked
+//     messages than before.
 //   - The queue is never empty. Since a count that is newer than the sending, its consumers have acknowledged as many
 //     messages as it held, and a queue delivers in order.
+//
+// Time alone does not make statistics newer. Channels count acknowledgements at once, but a queue reports its unacked
+// messages at an interval that the operator chooses. With a minute, the acknowledgements of other messages appear beside
+// an old count of 0 unacked, while a consumer hangs on ours. Both proofs therefore wait until the queue is seen to report.
 //
 // Neither tells a rejection among other traffic, so the caller also watches where failures go.
 package ackproof
@@ -15,6 +19,9 @@ import "time"
 
 // Lag is how late RabbitMQ's statistics are at most by default: it emits and samples them every 5 seconds.
 const Lag = 11 * time.Second
+
+// sampleInterval is how long a queue's report may take to reach the API.
+const sampleInterval = 5 * time.Second
 
 // Statistics is one reading of a queue from the management API.
 type Statistics struct {
@@ -25,6 +32,8 @@ type Statistics struct {
 	// Acked includes deliveries that need no acknowledgement. It is a total, as is Redelivered.
 	Acked, Redelivered int64
 	Unacked            int64
+	// Report changes whenever the queue reports Unacked anew.
+	Report int64
 	// Prioritized says that later messages can overtake earlier ones.
 	Prioritized bool
 }
@@ -37,6 +46,8 @@ type Proof struct {
 	SentAt      time.Time
 
 	latest      Statistics
+	latestAt    time.Time
+	reportedAt  time.Time   // the queue has reported at this time or later
 	fresh       *Statistics // the first that is surely newer than SentAt
 	mostUnacked int64       // up to fresh
 	emptyAt     time.Time
@@ -58,10 +69,14 @@ func (p *Proof) Observe(now time.Time, s Statistics, empty bool) {
 	if s.Acked > max(p.latest.Acked, p.Before.Acked) {
 		p.progressAt = now
 	}
-	p.latest = s
+	if p.latest.Collected && s.Report != p.latest.Report {
+		p.reportedAt = p.latestAt.Add(-sampleInterval)
+	}
+	p.latest, p.latestAt = s, now
+
 	if p.fresh == nil {
 		p.mostUnacked = max(p.mostUnacked, p.Before.Unacked, s.Unacked)
-		if now.Sub(p.SentAt) >= Lag {
+		if p.newerThan(p.SentAt) {
 			p.fresh = &s
 		}
 	}
@@ -73,24 +88,32 @@ func (p *Proof) Observe(now time.Time, s Statistics, empty bool) {
 	}
 
 	switch {
-	case !p.drainedAt.IsZero() && now.Sub(p.emptyAt) >= Lag:
+	case !p.drainedAt.IsZero() && p.newerThan(p.emptyAt):
 		p.settledAt = p.drainedAt
-	case p.workedThrough(empty):
+	case p.workedThrough():
 		p.settledAt = now
 	}
 }
 
-func (p *Proof) looksDrained() bool {
-	return !p.emptyAt.IsZero() && p.Acked() >= p.Sent && p.latest.Unacked == 0
+func (p *Proof) newerThan(event time.Time) bool {
+	return p.latestAt.Sub(event) >= Lag && !p.reportedAt.Before(event)
 }
 
-func (p *Proof) workedThrough(empty bool) bool {
+// Fresh reports whether the statistics were seen to be newer than the sending, and than the emptying of the queue.
+func (p *Proof) Fresh() bool { return p.newerThan(p.SentAt) && p.newerThan(p.emptyAt) }
+
+// looksDrained allows for messages that were unacked before, unless all of ours could have taken their place.
+func (p *Proof) looksDrained() bool {
+	return !p.emptyAt.IsZero() && p.Acked() >= p.Sent && p.latest.Unacked <= min(p.Before.Unacked, p.Sent-1)
+}
+
+func (p *Proof) workedThrough() bool {
 	if p.fresh == nil || p.latest.Prioritized {
 		return false
 	}
 
 	// A consumer can hold or requeue our messages forever, while it handles all others.
-	held := empty && p.Before.Acked > 0 && p.latest.Unacked >= p.Before.Unacked+p.Sent
+	held := !p.emptyAt.IsZero() && p.latest.Unacked >= p.Sent && p.latest.Unacked > p.Before.Unacked
 	requeued := p.latest.Redelivered-p.fresh.Redelivered >= p.Sent
 	return !held && !requeued && p.latest.Acked-p.fresh.Acked >= p.Ready+p.mostUnacked+p.Sent
 }
@@ -115,5 +138,5 @@ func (p *Proof) Pending(now time.Time, wait time.Duration) bool {
 			return true
 		}
 	}
-	return false
+	return p.Collected() && !p.Fresh()
 }

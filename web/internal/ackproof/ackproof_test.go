@@ -15,18 +15,20 @@ func TestNeverBeforeTheAcknowledgement(t *testing.T) {
 		at      func(second int64) truth
 		ackedAt int64
 	}{
-		"idle":          {func(s int64) truth { return truth{acked: ours(s)} }, 0},
-		"rejected":      {func(int64) truth { return truth{} }, never},
-		"acks of older": {func(s int64) truth { return truth{acked: ours(s + 3), unacked: ours(s)} }, never},
-		"never empty":   {func(s int64) truth { return truth{acked: 1000 + 10*s, unacked: 10, ready: 290} }, 30},
-		"prefetched":    {func(s int64) truth { return truth{acked: 100 + 5*min(s, 50), unacked: 250 - 5*min(s, 50)} }, 50},
-		"held forever":  {func(s int64) truth { return truth{acked: 100 + s, unacked: ours(s)} }, never},
-		"requeued":      {func(s int64) truth { return truth{acked: 100 + s, unacked: 1, ready: 4, redelivered: 9 * max(s, 0)} }, never},
+		"idle":           {func(s int64) truth { return truth{acked: ours(s)} }, 0},
+		"rejected":       {func(int64) truth { return truth{} }, never},
+		"acks of older":  {func(s int64) truth { return truth{acked: ours(s + 3), unacked: ours(s)} }, never},
+		"never empty":    {func(s int64) truth { return truth{acked: 1000 + 10*s, unacked: 10, ready: 290} }, 30},
+		"prefetched":     {func(s int64) truth { return truth{acked: 100 + 5*min(s, 50), unacked: 250 - 5*min(s, 50)} }, 50},
+		"held forever":   {func(s int64) truth { return truth{acked: 100 + s, unacked: ours(s)} }, never},
+		"one unrelated":  {func(s int64) truth { return truth{acked: ours(s), unacked: 1} }, 0},
+		"in their place": {func(s int64) truth { return truth{acked: ours(s), unacked: 5} }, never},
+		"requeued":       {func(s int64) truth { return truth{acked: 100 + s, unacked: 1, ready: 4, redelivered: 9 * max(s, 0)} }, never},
 	} {
 		for lag := range int64(11) {
 			seen := func(second int64) Statistics {
 				then := tc.at(second - lag)
-				return Statistics{Collected: true, Acked: then.acked, Unacked: then.unacked, Redelivered: then.redelivered}
+				return Statistics{Collected: true, Acked: then.acked, Unacked: then.unacked, Redelivered: then.redelivered, Report: second / 5}
 			}
 			p := Proof{Before: seen(-1), Sent: 5, Ready: tc.at(0).ready, SentAt: time.Unix(0, 0)}
 			for second := range int64(100) {
@@ -44,10 +46,24 @@ func TestNeverBeforeTheAcknowledgement(t *testing.T) {
 func TestOldAcknowledgementsProveNothing(t *testing.T) {
 	p := Proof{Before: Statistics{Failed: true}, Sent: 5, SentAt: time.Unix(0, 0)}
 	for second := range int64(100) {
-		p.Observe(time.Unix(second, 0), Statistics{Collected: true, Acked: 1000}, true)
+		p.Observe(time.Unix(second, 0), Statistics{Collected: true, Acked: 1000, Report: second}, true)
 	}
 
 	if got := p.SettledAt(); !got.IsZero() {
 		t.Errorf("settled at %d, want never", got.Unix())
+	}
+}
+
+func TestAQueueThatReportsOnceAMinuteIsWaitedFor(t *testing.T) {
+	for _, held := range []int64{0, 5} {
+		p := Proof{Before: Statistics{Collected: true}, Sent: 5, SentAt: time.Unix(0, 0)}
+		for second := range int64(100) {
+			now, reports := time.Unix(second, 0), second/60
+			p.Observe(now, Statistics{Collected: true, Acked: 10 * second, Unacked: held * reports, Report: reports}, true)
+
+			if got, want := !p.SettledAt().IsZero(), held == 0 && reports > 0; got != want {
+				t.Fatalf("%d held, second %d: settled is %t, want %t", held, second, got, want)
+			}
+		}
 	}
 }

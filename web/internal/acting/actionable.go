@@ -9,13 +9,25 @@ import (
 	"github.com/headerglass/headerglass/web/sources"
 )
 
-// actionable returns a filter for the stored messages of a source that were last seen in its queue.
+// actionable returns a filter for the stored messages of a source that an action by filter looks for in its queue.
+// Copied arrivals are among them, and the plan counts those that are gone. A queue in use that nobody has asked to read
+// is left alone.
+func actionable(s source.Status) string {
+	if onlyCopied(s) {
+		return lastSeenInQueue(s)
+	}
+	return sources.InQueue
+}
+
+func onlyCopied(s source.Status) bool { return s.CopiesQueue() && s.GivenBack == 0 }
+
+// lastSeenInQueue returns a filter for the stored messages of a source that can be chosen one by one.
 //
 // An action finds a message by its content. If a worker has consumed the message, the action could take an identical
 // one that nobody chose. That is the usual fate of a traced message, and of a copied one in a queue that is in use.
 // These therefore count only after a whole pass, which marks those that have left. Beside a consumer it cannot, so there
 // the plan may find fewer messages than were chosen, or an identical one.
-func actionable(s source.Status) string {
+func lastSeenInQueue(s source.Status) string {
 	delivered := "$consumer_tag = " + query.Text(source.TraceConsumerTag)
 	switch {
 	case s.CopiesQueue() || s.OnlySamples() || s.Consumers > 0:

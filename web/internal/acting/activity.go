@@ -2,6 +2,7 @@ package acting
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
@@ -13,8 +14,8 @@ import (
 
 const listedEntries = 100
 
-// DescribeActivity fills in the latest actions of a journal.
-func DescribeActivity(journal string, v sources.View, page *actions.Activity) {
+// DescribeActivity fills in the latest actions of a journal. causeTitle names a cause of the stored messages, or returns "".
+func DescribeActivity(journal string, v sources.View, causeTitle func(id string) string, page *actions.Activity) {
 	records, err := action.List(journal)
 	if err != nil {
 		page.Damage = "Some actions cannot be read; headerglass journal names them."
@@ -24,11 +25,12 @@ func DescribeActivity(journal string, v sources.View, page *actions.Activity) {
 	// A filter or an edit can quote any value. With no source open, nothing tells what is redacted.
 	redacts := len(v.Archives()) == 0 || slices.ContainsFunc(v.Archives(), func(a *archive.Archive) bool { return a.Redaction() != nil })
 	open := Sources(v)
+	causes := causeNamer{lookUp: causeTitle, titles: map[string]string{}}
 
 	for _, r := range slices.Backward(records[max(len(records)-listedEntries, 0):]) {
 		entry := actions.Entry{
 			ID: r.ID, Verb: string(r.Verb), User: r.UserLabel(), Queue: r.Queue,
-			Started: r.Started, Planned: r.Planned, Details: details(&r, redacts),
+			Started: r.Started, Planned: r.Planned, Details: details(&r, &causes, redacts), Targets: targets(&r, redacts),
 		}
 		entry.Done, entry.Restored, _ = action.Counts(journal, r.ID) // without its log it has nothing to restore
 		_, entry.Reachable = sourceFor(open, &r)
@@ -36,16 +38,28 @@ func DescribeActivity(journal string, v sources.View, page *actions.Activity) {
 	}
 }
 
-func details(r *action.Record, redacts bool) (list []string) {
-	if r.To != "" {
-		list = append(list, "to "+r.To)
+// targets leaves out origins under redaction, since those are read from headers.
+func targets(r *action.Record, redacts bool) []string {
+	switch {
+	case r.To != "":
+		return []string{r.To}
+	case redacts:
+		return nil
+	}
+	return r.Targets
+}
+
+func details(r *action.Record, causes *causeNamer, redacts bool) []string {
+	list, filter := causes.name(r, redacts)
+	if several := targets(r, redacts); len(several) > 1 {
+		list = append(list, "to "+strings.Join(several, ", "))
 	}
 
 	switch {
 	case r.Filter != "" && redacts:
 		list = append(list, "by a filter")
-	case r.Filter != "":
-		list = append(list, r.Filter)
+	case filter != "":
+		list = append(list, filter)
 	}
 
 	if redacts && len(r.Edits) > 0 {

@@ -82,6 +82,10 @@ func chosenVHost(s source.Status) string {
 }
 
 func newestRows(ctx context.Context, req *params.Request, v sources.View, q sources.Query) (rows []actions.Row, err error) {
+	if q.Filter, err = query.Compile(query.Conjoin(req.Query.Filter.String(), lastSeenInQueue(v.Status()))); err != nil {
+		return nil, err
+	}
+
 	page, err := v.Run(ctx, q)
 	for _, m := range page.Messages {
 		id, _ := m.Header().Property("message_id")

@@ -34,7 +34,7 @@ func readsQueue(s source.Status) bool { return (s.Mode == source.Peek || s.Adapt
 // Offered reports whether a view may have messages to act on, which it does not if it has only copies of a queue in use.
 func Offered(v sources.View) bool {
 	return slices.ContainsFunc(v.Statuses(), func(s sources.Named) bool {
-		return readsQueue(s.Status) && (!s.CopiesQueue() || s.GivenBack > 0)
+		return readsQueue(s.Status) && !onlyCopied(s.Status)
 	})
 }
 
@@ -56,7 +56,7 @@ func plan(ctx context.Context, desk *action.Desk, req *params.Request, r action.
 	for _, v := range views {
 		part := action.SourcePart{Chosen: action.NewChosen(v.Archives()[0])}
 		part.Source, _ = v.Single()
-		if err := v.EachStored(ctx, req.Query, adder(v, part.Chosen)); err != nil {
+		if err := v.EachStored(ctx, req.Query, adder(actionable(v.Status()), part.Chosen)); err != nil {
 			return "", err
 		}
 		if part.Chosen.Len() > 0 || len(views) == 1 {
@@ -81,9 +81,9 @@ func plan(ctx context.Context, desk *action.Desk, req *params.Request, r action.
 	return desk.PlanAll(parts, r)
 }
 
-// adder returns a function that chooses a message of v, if it is actionable.
-func adder(v sources.View, c *action.Chosen) func(archive.Message) error {
-	filter, err := query.Compile(actionable(v.Status()))
+// adder returns a function that chooses a message, if it meets the condition.
+func adder(condition string, c *action.Chosen) func(archive.Message) error {
+	filter, err := query.Compile(condition)
 	if err != nil {
 		return func(archive.Message) error { return err }
 	}
@@ -99,7 +99,7 @@ func adder(v sources.View, c *action.Chosen) func(archive.Message) error {
 
 func ticked(v sources.View, seqs []string) (*action.Chosen, error) {
 	chosen := action.NewChosen(v.Archives()[0])
-	add := adder(v, chosen)
+	add := adder(lastSeenInQueue(v.Status()), chosen)
 	name, _ := v.Single()
 	for _, text := range slices.Compact(slices.Sorted(slices.Values(seqs))) {
 		seq, _ := strconv.ParseUint(text, 10, 64)

@@ -59,6 +59,8 @@ type Outcome struct {
 	Repeated, Unconfirmed, Unremoved []string
 	// Remarks are about targets, and Recounts about the queue after each reading.
 	Remarks, Recounts []string
+	// Trial is set for the queue whose Remarks describe the trial.
+	Trial TrialResult
 }
 
 // Tally is a queue's plan and outcome without anything that quotes a message, for the API and the audit log.

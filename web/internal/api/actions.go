@@ -27,6 +27,8 @@ type actionJob struct {
 	Journal *string       `json:"journal" doc:"its id in the journal"`
 	Error   *octets       `json:"error"`
 	Queues  []actionQueue `json:"queues" doc:"every queue that it acts on; source is the first"`
+
+	TrialResult string `json:"trial_result,omitempty" enum:"came_back,none_came_back,cannot_tell" doc:"once a trial has ended"`
 }
 
 type actionQueue struct {
@@ -56,7 +58,7 @@ func WriteActions(w http.ResponseWriter, token string, jobs []action.Job) error 
 		return actionJob{
 			ID: j.ID, Source: j.Source, Action: string(j.Verb), Stage: string(j.Stage), Plan: convert(j.Plan, text),
 			Count: j.Count, Trial: j.Trial, Done: j.Done, Failed: j.Report.Failed, Partial: j.Report.Partial, Report: convert(j.Report.Lines, text),
-			Journal: nullIfEmpty(j.Report.ID), Error: knownText(j.Error), Queues: convert(j.Queues, queue),
+			Journal: nullIfEmpty(j.Report.ID), Error: knownText(j.Error), Queues: convert(j.Queues, queue), TrialResult: j.TrialResult,
 		}
 	})})
 }

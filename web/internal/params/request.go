@@ -72,6 +72,8 @@ type Request struct {
 	address.State
 	// Query is the compiled form of State. Its Filter is nil only if FilterErr is set.
 	Query sources.Query
+	// HidesLeft says that a page has narrowed Query to the messages that are still in their queue.
+	HidesLeft bool
 	// FilterErr says why the filter does not compile.
 	FilterErr error
 	// View has all sources, or only the one named Source.

@@ -1,0 +1,37 @@
+package acting
+
+import (
+	"strconv"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/opened"
+	"github.com/headerglass/headerglass/views/shell"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+// OfferAlone adds the actions on an open message, if it could be ticked.
+func OfferAlone(all sources.View, m archive.Message, frame shell.Frame, o *opened.Opened) {
+	name := all.Key(m).Source
+	v, err := all.Alone(name)
+	if err != nil || !readsQueue(v.Status()) {
+		return
+	}
+
+	filter, err := query.Compile(lastSeenInQueue(v.Status()))
+	if err != nil || filter.Match(m, nil, new(query.Scratch)) != query.Yes {
+		return
+	}
+
+	seq := strconv.FormatUint(m.Seq(), 10)
+	links := frame.Links
+	links.Source = name
+	links.State = address.State{Q: "$seq = " + seq, Dialect: links.State.Dialect}
+	o.ActionsURL = links.Actions()
+
+	if o.Failure != nil {
+		frame.PlanCountsDelivery = PlanCountsDelivery(v)
+		o.Redrive = shell.RedriveButton(frame, shell.Redrive{Label: "Redrive this message…", URL: o.ActionsURL, Seq: seq})
+	}
+}

@@ -1,0 +1,53 @@
+package acting
+
+import (
+	"net/url"
+
+	"github.com/headerglass/headerglass/views/actions"
+	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/shell"
+	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/internal/actionplan"
+)
+
+const selectionField = "selection"
+
+// DescribeJob returns the page of a job, without its frame and links.
+func DescribeJob(j *action.Job) actions.Job {
+	return actions.Job{
+		ID: j.ID, Verb: string(j.Verb), Stage: string(j.Stage), Asked: j.Asked,
+		Plan: j.Plan, Summary: j.Summary, Report: j.Report.Lines,
+		Total: j.Total, Count: j.Count, Done: j.Done, Sent: j.Report.Done,
+		From: j.From, Brokers: j.Brokers, Targets: j.Targets,
+		Trial: j.Trial, Tried: j.Tried, CameBack: j.CameBack, Undecided: j.TrialResult == string(actionplan.CannotTell),
+	}
+}
+
+// RememberSelection adds the URL that chose the messages to the form, which a job keeps. A link to the job needs that
+// filter, or "Plan again" would choose every message.
+func RememberSelection(form url.Values, links address.Links) {
+	form.Set(selectionField, links.Actions())
+}
+
+// Reminders returns a link to each job that has not ended, and to the latest one if its trial has stopped it.
+func Reminders(desk *action.Desk, base string) (links []shell.WayBack) {
+	for i, j := range desk.Jobs() {
+		if j.Stage != action.Ended || (i == 0 && j.CameBack) {
+			page := DescribeJob(&j)
+			links = append(links, shell.WayBack{Title: page.Reminder(), URL: jobURL(&j, base)})
+		}
+	}
+	return links
+}
+
+func jobURL(j *action.Job, base string) string {
+	link, err := url.Parse(url.Values(j.Asked).Get(selectionField))
+	if err != nil || link.Path == "" { // a restore has no selection
+		return address.Links{Base: base}.Job(j.ID)
+	}
+
+	parameters := link.Query()
+	parameters.Set("id", j.ID)
+	link.RawQuery = parameters.Encode()
+	return link.String()
+}

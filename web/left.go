@@ -1,0 +1,42 @@
+package web
+
+import (
+	"slices"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+// withoutLeft narrows a filter to the messages that are still in their queue, unless the request asks for others too.
+func withoutLeft(req *params.Request, f *query.Filter) (_ *query.Filter, narrowed bool) {
+	if req.Left || req.View.Status().Left == 0 || slices.Contains(f.Properties(), "$left") {
+		return f, false
+	}
+
+	inQueue, err := query.Compile(query.Conjoin(f.String(), sources.InQueue))
+	if err != nil { // it has become too long
+		return f, false
+	}
+	return inQueue, true
+}
+
+// hideLeft applies withoutLeft to the list on a page. The API does not call it.
+func hideLeft(req *params.Request) {
+	if req.FilterErr != nil {
+		return
+	}
+
+	if inQueue, narrowed := withoutLeft(req, req.Query.Filter); narrowed && !asksForPast(req) {
+		req.Query.Filter = inQueue
+		req.HidesLeft = true
+	}
+}
+
+// asksForPast reports whether a list is about what has passed through a queue: a message trace, a search for a text,
+// or the traffic of a work queue.
+func asksForPast(req *params.Request) bool {
+	_, searches := req.Query.Filter.Searched()
+	status := req.View.Status()
+	return req.Steps || searches || ((status.CopiesQueue() || status.OnlySamples()) && !req.View.Backlog().Failed)
+}
