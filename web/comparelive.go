@@ -54,6 +54,9 @@ func (s *Server) serveLiveComparison(w http.ResponseWriter, r *http.Request) err
 	if err := req.View.CopyBaseline(g); err != nil {
 		return &sentenceError{errPick, sentence(err)}
 	}
+
+	copied, _ := req.View.BaselineOf(g)
+	audit.Source = copied.Queue
 	http.Redirect(w, r, s.links(&req).Cause(req.Cause), http.StatusSeeOther) // #nosec G710 -- a path of this site
 	return nil
 }

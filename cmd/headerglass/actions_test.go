@@ -310,7 +310,7 @@ func symfonyNeedsATarget(a *actingOn) {
 	a.untilWaiting(a.t, "q", 1)
 	a.act(exitFailed, "redrive", "--queue|q|--all", "a target must be given")
 	a.act(exitOK, "redrive", "--queue|q|--all|--to|async")
-	if d := a.expect("async", "0")[0]; len(d.Headers) != 2 {
+	if d := a.expect("async", "0")[0]; len(d.Headers) != 3 {
 		a.t.Error(d.Headers)
 	}
 }

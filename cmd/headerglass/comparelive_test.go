@@ -99,6 +99,32 @@ func TestNodeCompatCompareWithLiveTraffic(t *testing.T) {
 	q.expectUndisturbed()
 }
 
+// The messages name no queue, and their key is not that of the live traffic.
+func TestNodeCompareLiveFindsTheQueueAsARedriveDoes(t *testing.T) {
+	q := startBusyQueue(t, nil, nil)
+	q.fill(t, "orders.dlq", false, nil, 0)
+	q.fill(t, "wait", false, amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "orders"}, 0)
+	for i := range int64(20) {
+		m := orderIn("CHF", i)
+		m.Headers["x-error"] = "no rate"
+		m.Headers["x-death"] = []any{amqp.Table{"reason": "expired", "queue": "wait", "routing-keys": []any{"wait"}}}
+		noError(t, q.ch.Publish("", "orders.dlq", false, false, m))
+	}
+	q.untilWaiting(t, "orders.dlq", 20)
+	defer q.keepOrdering()()
+
+	_, errs := q.compareLive(q.management)
+	wantSaid(t, errs, `healthy messages of "orders"`)
+
+	user := q.explore("orders.dlq", "--management", q.management)
+	awaitStored(t, user.site, 20)
+	user.open("/failures")
+	user.click("no rate")
+	user.hit("Compare with live traffic")
+	user.pointAt(2, 2)
+	user.reads("#live-comparison", `healthy messages of "orders"`)
+}
+
 func TestNodeCompareLiveSaysWhyNot(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ queue, management, want string }{

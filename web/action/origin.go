@@ -8,10 +8,21 @@ import (
 	"strings"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/web/internal/actionplan"
 )
 
 const needsTarget = ", so a target must be given"
+
+// FailedIn returns the queue in which a stored message has failed, which is where a redrive would send it. It returns
+// "" if that is not known. It changes nothing at the broker.
+func FailedIn(ctx context.Context, b Broker, m archive.Message) string {
+	p := preparer{Request: &Request{Queue: m.Origin().Queue}, lookup: new(lookup)}
+	p.use(b)
+
+	queue, _ := p.origin(ctx, p.checkedTrail(ctx, m.Unwrapped()))
+	return queue
+}
 
 // origin returns the queue in which the message has failed, or why that is not known.
 //

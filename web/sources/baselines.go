@@ -45,7 +45,7 @@ func (v View) BaselineOf(g *FailureGroup) (_ source.Baseline, possible bool) {
 	}
 
 	for _, b := range baselines.List() {
-		if b.Queue == g.Queue {
+		if b.Queue == v.originOf(g) {
 			return b.Baseline, true
 		}
 	}
@@ -58,13 +58,16 @@ var ErrNoOrigin = errors.New("the messages do not name the queue in which they f
 // CopyBaseline starts copying the arrivals of the queue in which a group's messages failed.
 func (v View) CopyBaseline(g *FailureGroup) error {
 	baselines := v.baselinesFor(g)
-	switch {
-	case baselines == nil:
+	if baselines == nil {
 		return errors.New("the messages are not from a virtual host whose queues this page may open")
-	case g.Queue == "":
+	}
+
+	v.lookUpOrigin(g)
+	queue := v.originOf(g)
+	if queue == "" {
 		return ErrNoOrigin
 	}
-	return baselines.Copy(g.Queue)
+	return baselines.Copy(queue)
 }
 
 // Baselines returns the copies of live traffic that were made for the sources of v.

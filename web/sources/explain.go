@@ -43,7 +43,7 @@ func (v View) Explain(ctx context.Context, q Query, found *Failures, limit time.
 		return err
 	}
 	defer end()
-	in := explainInput(q, found.Groups, func(visit func(View) error) error { return visit(v) })
+	in := explainInput(q, v.withOrigins(found.Groups...), func(visit func(View) error) error { return visit(v) })
 	in.Scanned = slices.ContainsFunc(v.members, (*member).readsBacklog)
 	in.Healthy = v.healthyOutside().baselines(q)
 	insights, err := explain.Groups(ctx, in)
@@ -88,7 +88,9 @@ func explainInput(q Query, groups []FailureGroup, views func(visit func(View) er
 		return views(func(v View) error { return visit(v.unfiltered(q)) })
 	}
 
-	for _, g := range groups {
+	in.FailedIn = map[int]string{}
+	for i, g := range groups {
+		in.FailedIn[i] = g.FailedIn
 		in.Groups, in.Counts = append(in.Groups, g.Cause), append(in.Counts, g.Count)
 	}
 	return in
@@ -116,7 +118,7 @@ func (v View) eachHealthy(ctx context.Context, q Query, group FailureGroup, visi
 	all.members = append(all.members, v.members...)
 	all.snaps = append(all.snaps, v.snaps...)
 
-	in := explainInput(q, []FailureGroup{group}, func(visit func(View) error) error { return visit(v) })
+	in := explainInput(q, v.withOrigins(group), func(visit func(View) error) error { return visit(v) })
 	in.Healthy = all.baselines(q)
 
 	var mu sync.Mutex

@@ -36,6 +36,8 @@ type FailureGroup struct {
 	Example    Key
 	// Text is the template with the values that all of its messages share.
 	Text string
+	// FailedIn is the queue that a redrive would choose, if that was looked up. A copy of it is the baseline.
+	FailedIn string
 	// Insight is zero until [View.Explain] sets it.
 	Insight
 }

@@ -38,6 +38,8 @@ type Source struct {
 	Peek func(source.PeekAction) error
 	// Routing is broker.Consumer.Routing. It is nil if the source is not a broker.
 	Routing func() routing.Loader
+	// FailedIn is action.FailedIn at the broker of the source. It may be nil.
+	FailedIn func(archive.Message) string
 	// Bodies has more of bodies than the archive. Nil: nobody has.
 	Bodies Bodies
 	// Unlisted says that its queue is in another virtual host or at another broker than the queues
@@ -91,6 +93,7 @@ type Set struct {
 	names names         // of all sources together
 
 	insights     insightCache
+	origins      originCache
 	lastFailures atomic.Pointer[keyedFailures]
 
 	// members is replaced as a whole, in the order in which they were added.

@@ -6,9 +6,11 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -62,6 +64,20 @@ func (b memberBaselines) Copy(queue string) error {
 	return s.baselines.start(s.running.ctx, b.m, cfg, archive.Config{
 		Pool: s.pool, BodyLimit: s.cfg.BodyLimit, Dialect: s.cfg.Dialect, Redact: s.cfg.Redact, Origin: archive.Origin{Queue: queue},
 	})
+}
+
+// lookUpOrigin is sources.Source.FailedIn.
+func (m *member) lookUpOrigin(failed archive.Message) string {
+	const timeout = 10 * time.Second
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+
+	router, err := broker.NewRouter(*m.spec.Broker)
+	if err != nil {
+		return ""
+	}
+	defer router.Close()
+	return action.FailedIn(ctx, router, failed)
 }
 
 // start replaces an earlier copy of the same queue, or else at the limit the oldest one.

@@ -130,6 +130,7 @@ func (s *Supervisor) openBroker(m *member) error {
 	m.Routing = consumer.Routing
 	if !m.Unlisted || cfg.VHost != "" { // a message names the queue to copy, so the page must be free to open any there
 		m.Baselines = memberBaselines{s, m}
+		m.FailedIn = m.lookUpOrigin
 	}
 	m.consumer = consumer
 	m.resume = make(chan chan struct{})

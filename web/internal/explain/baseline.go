@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"context"
 	"sync/atomic"
 
@@ -52,9 +53,10 @@ func (o *originals) has(i *query.Inspection) bool {
 	return word.Load()&bit != 0
 }
 
-// wentTo reports whether a healthy message went to a queue. copies is that of its Baseline.
-func (c *census) wentTo(queue, copies string, i *query.Inspection) bool {
-	return (copies != "" && copies == queue) || c.routes[queue].has(i)
+// wentTo reports whether a healthy message went to the queue of a group. copies is that of its Baseline.
+func (c *census) wentTo(in *Input, group int, copies string, i *query.Inspection) bool {
+	queue := in.Groups[group].Queue
+	return (copies != "" && copies == cmp.Or(in.FailedIn[group], queue)) || c.routes[queue].has(i)
 }
 
 // EachHealthy shows visit the messages of in.Healthy that are the baseline of the first group, with the index of their
@@ -70,7 +72,7 @@ func EachHealthy(ctx context.Context, in Input, visit func(source int, i *query.
 		b := &in.Healthy[source]
 		err = b.inspect(ctx, func() func(*query.Inspection) {
 			return func(i *query.Inspection) {
-				if !i.Failed && seen.wentTo(in.Groups[0].Queue, b.Copies, i) && !failed.has(i) {
+				if !i.Failed && seen.wentTo(&in, 0, b.Copies, i) && !failed.has(i) {
 					visit(source, i)
 				}
 			}

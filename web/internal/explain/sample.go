@@ -42,7 +42,6 @@ type groupStrata struct {
 // healthyStrata sample the messages that took a group's route and did not fail: while it failed, and at any time.
 type healthyStrata struct {
 	group          int
-	queue          string
 	window         contrast.Span
 	during, always *stratum
 }
@@ -84,11 +83,11 @@ func rowsFor(messages float64) int { return min(int(1.1*messages)+8, stratumRows
 // addHealthy divides some bytes among the baselines of the largest groups.
 func (s *sampler) addHealthy(study *contrast.Study, bytes int) {
 	groups := s.input.Groups[:min(len(s.input.Groups), healthyGroups)]
-	for g, cause := range groups {
+	for g := range groups {
 		// The same messages have a low priority in every stratum, and share their memory.
 		budget := bytes / len(groups)
 		s.healthy = append(s.healthy, healthyStrata{
-			group: g, queue: cause.Queue, window: study.Failing(g),
+			group: g, window: study.Failing(g),
 			during: newStratum(healthyRows, budget, 0), always: newStratum(healthyRows, budget, 0),
 		})
 	}
@@ -200,7 +199,7 @@ func (w *sampleWorker) strataOf(i *query.Inspection, at int64) []*stratum {
 		copies = w.baseline.Copies
 	}
 	for j := 0; j < len(w.healthy) && !i.Failed; j++ {
-		if h := &w.healthy[j]; w.wentTo(h.queue, copies, i) {
+		if h := &w.healthy[j]; w.wentTo(w.input, h.group, copies, i) {
 			w.strata = append(w.strata, h.always)
 			if w.realTime && h.window.Contains(at) {
 				w.strata = append(w.strata, h.during)

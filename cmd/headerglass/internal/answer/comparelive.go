@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -9,7 +10,9 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/sources"
 )
@@ -17,6 +20,8 @@ import (
 const (
 	// mostCopied is how many queues are copied at once, each on a connection of its own.
 	mostCopied = 4
+	// mostLookedUp is for how many of the largest groups the broker is asked where they failed.
+	mostLookedUp = 32
 	// A copy keeps the newest messages that fit.
 	baselineBytes     = 16 << 20
 	baselineBodyBytes = 1 << 20
@@ -32,6 +37,10 @@ type LiveComparison struct {
 }
 
 func (l *LiveComparison) explain(ctx context.Context, a *Answer) error {
+	if err := l.lookUpOrigins(ctx, a); err != nil {
+		return err
+	}
+
 	baselines := l.copy(ctx, l.queuesOf(a.groups))
 	if len(baselines) == 0 {
 		return sources.ExplainBatches(ctx, a.Query, a.groups, a.replay.batches)
@@ -50,23 +59,63 @@ func (l *LiveComparison) explain(ctx context.Context, a *Answer) error {
 	}
 
 	for _, b := range baselines {
-		largest := slices.IndexFunc(a.groups, func(g sources.FailureGroup) bool { return g.Queue == b.Queue })
+		largest := slices.IndexFunc(a.groups, func(g sources.FailureGroup) bool { return g.FailedIn == b.Queue })
 		l.Notes = append(l.Notes, b.Outcome(a.groups[largest].Baseline))
 	}
 	return nil
 }
 
+// lookUpOrigins sets FailedIn of each group, by its first message.
+func (l *LiveComparison) lookUpOrigins(ctx context.Context, a *Answer) error {
+	pending := map[query.Cause]*sources.FailureGroup{}
+	for i := range a.groups {
+		g := &a.groups[i]
+		g.FailedIn = g.Queue
+		if i < mostLookedUp && g.ID != "" {
+			pending[query.Cause{ID: g.ID, Queue: g.Queue}] = g
+		}
+	}
+	if len(pending) == 0 {
+		return nil
+	}
+
+	router, err := broker.NewRouter(l.Config)
+	if err != nil {
+		return err
+	}
+	defer router.Close()
+
+	return a.replay.batches(func(v sources.View) error {
+		if len(pending) == 0 {
+			return nil
+		}
+		return v.EachStored(ctx, sources.Query{Filter: a.Query.Filter}, func(m archive.Message) error {
+			f := query.FailureOf(m, a.replay.dialect)
+			if f == nil {
+				return nil
+			}
+
+			cause := query.Cause{ID: f.Cause, Queue: f.Queue}
+			if g := pending[cause]; g != nil {
+				g.FailedIn = cmp.Or(action.FailedIn(ctx, router, m), g.Queue)
+				delete(pending, cause)
+			}
+			return nil
+		})
+	})
+}
+
 // queuesOf returns the queues in which the largest groups failed.
 func (l *LiveComparison) queuesOf(groups []sources.FailureGroup) (queues []string) {
 	for _, g := range groups {
-		if g.Queue == "" || slices.Contains(queues, g.Queue) {
+		if g.FailedIn == "" || slices.Contains(queues, g.FailedIn) {
 			continue
 		}
 		if len(queues) == mostCopied {
 			l.Notes = append(l.Notes, fmt.Sprintf("Only %d queues are copied at once. A filter on $failure.queue chooses others.", mostCopied))
 			break
 		}
-		queues = append(queues, g.Queue)
+		queues = append(queues, g.FailedIn)
 	}
 
 	if len(queues) == 0 && len(groups) > 0 {
