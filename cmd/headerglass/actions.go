@@ -41,7 +41,7 @@ type takeFlags struct {
 	Queue []string `placeholder:"NAME" help:"Queue to take the messages from. Only redrive takes several." sep:"none"`
 	selectionFlags
 	All      bool   `group:"Selection:" help:"Act on every message." env:"-"`
-	Channels uint16 `placeholder:"N" help:"Channels that the action may use; it needs 4. More are faster on a deep queue. Default: up to 8." env:"-"`
+	Channels uint16 `placeholder:"N" help:"Channels that the action may use; it needs 4. More speed up some quorum queues. Default: up to 8." env:"-"`
 	actionFlags
 }
 
@@ -190,6 +190,7 @@ func (f *actionFlags) act(
 	if err != nil && !f.severalQueues { // a plan over several queues reports each that it cannot read
 		return err
 	}
+	cfg.RefusalDir = refusalDir(std.env)
 	cfg.Name = "headerglass " + string(r.Verb)
 	if _, _, err := cfg.Location(); err != nil {
 		return asUsage(err)
@@ -198,6 +199,7 @@ func (f *actionFlags) act(
 	r.Limit = f.Limit
 	r.Rate = f.Rate
 	r.DryRun = f.DryRun
+	r.Unattended = f.Yes
 	var bar *progress
 	r.Confirm = func(ctx context.Context, p *action.Plan) error {
 		printLines(std.out, p.Lines)

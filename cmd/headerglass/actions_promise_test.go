@@ -119,12 +119,8 @@ func scatteredFifth(a *actingOn, args amqp.Table) {
 
 // A nack would send the others to the tail of such a queue. Before RabbitMQ 4.0 it is the default.
 func scatteredWithoutDeliveryLimit(a *actingOn) {
-	args := amqp.Table{"x-queue-type": "quorum"}
-	if a.node.AtLeast(4, 0) {
-		args["x-delivery-limit"] = int32(-1)
-	}
 	var s scatter
-	a.filled("dlq", args, 5000, s.mark)
+	a.filled("dlq", a.unlimitedQuorum(), 5000, s.mark)
 	s.move(a, "")
 }
 
@@ -148,7 +144,7 @@ func trialWithEssentialChannels(a *actingOn) {
 
 func scatteredWithFewChannels(a *actingOn, limit int, management string) {
 	var s scatter
-	a.filled("dlq", amqp.Table{"x-queue-type": "quorum"}, 6000, s.mark)
+	a.filled("dlq", a.unlimitedQuorum(), 6000, s.mark)
 
 	out := s.move(a, a.userWithChannels(limit)+"|--accept|unknown-limit|--management|"+management)
 	if warned := strings.Contains(out, "held on 1 channel, because"); warned == strings.Contains(management, "--channels") {

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"runtime/debug"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/alecthomas/kong"
@@ -31,7 +32,8 @@ type brokerSource struct {
 	accessToBroker
 	journalFlag `group:"Broker:"`
 
-	followMode source.Mode // Peek or Copy; empty: whichever leaves the queue's consumers alone
+	followMode source.Mode   // Peek or Copy; empty: whichever leaves the queue's consumers alone
+	dropped    *atomic.Int64 // nil until a broker is read
 }
 
 // accessToBroker is how a command that ends by itself reaches a broker, and which risks it may take.
@@ -122,6 +124,7 @@ func (f *brokerSource) read(
 	if f.followMode == source.Copy && cfg.ManagementURL == "" {
 		return sources.Coverage{}, errCopyNeedsManagement
 	}
+	f.watchDeliveryLimits(&cfg, std.env)
 	if f.Window.messages > 0 {
 		cfg.Window, cfg.Scan = f.Window.messages, broker.ScanNever
 	}

@@ -187,7 +187,7 @@ func TestNodeCompatQueryNeedsTheSameConsentAsAPeek(t *testing.T) {
 	t.Parallel()
 	p := startPublishing(t)
 	env := environment{"HEADERGLASS_MODE=drain", "HEADERGLASS_ACCEPT_LOSS=true"} // for serve; query must not drain
-	p.fill(t, "counted", false, amqp.Table{"x-queue-type": "quorum"}, 30)
+	p.fill(t, "counted", false, amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)}, 30)
 	args := []string{"query", "--amqp", p.url, "--queue", "counted", "--management", p.management, "--count"}
 	code, out, errs := runCLIWith(t, env, "", args...)
 	refused := code == exitFailed && out == "" && strings.Count(errs, "--accept-redelivery-count") == 1

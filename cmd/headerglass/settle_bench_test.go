@@ -48,9 +48,8 @@ func BenchmarkScattered(b *testing.B) {
 	}{
 		{"classic", "classic", false, nil},
 		{"quorum", "quorum", false, nil},
-		{"classic-channels", "classic", false, advised},
 		{"quorum-channels", "quorum", false, advised},
-		{"auto-delete-channels", "classic", true, advised},
+		{"auto-delete", "classic", true, nil},
 	} {
 		b.Run(tt.name, func(b *testing.B) {
 			var dryRun, moving time.Duration

@@ -56,11 +56,16 @@ func lastDeliveriesAreRescued(a *actingOn) {
 
 func lastDeliveriesAreRestorable(a *actingOn) {
 	a.onLastDelivery()
-	said := a.act(exitOK, "redrive", "--queue|a.dlq|--queue|a|--all|--dry-run|--accept|low-limit")
-	said += a.act(exitOK, "redrive", "--queue|b.dlq|--q|i = 0|--accept|low-limit")
+	free := a.node.AtLeast(4, 3) // a requeue is no delivery there
+	want := exitFailed
+	if free {
+		want = exitOK
+	}
+
+	said := a.act(want, "redrive", "--queue|a.dlq|--queue|a|--all|--dry-run|--accept|low-limit")
+	said += a.act(want, "redrive", "--queue|b.dlq|--q|i = 0|--accept|low-limit")
 
 	offered := regexp.MustCompile(`back: headerglass restore (\S+)`).FindAllStringSubmatch(said, -1)
-	free := a.node.AtLeast(4, 3) // a requeue is no delivery there
 	if (len(offered) == 0) != free || strings.Contains(said, "Nothing was changed") != free {
 		a.t.Errorf("a requeue is free: %t, but it said\n%s", free, said)
 	}

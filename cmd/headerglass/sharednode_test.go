@@ -1,7 +1,9 @@
 package main
 
 import (
+	"crypto/rand"
 	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -18,7 +20,16 @@ var sharedNode = rabbittest.NewLazy(rabbittest.Options{})
 // Tests that drive a browser or boot a cluster do not call t.Parallel. They therefore run one at a
 // time, before the others, and do not compete with them for CPU.
 func TestMain(m *testing.M) {
+	// Child processes inherit the environment, and must not write to the user's state directory.
+	state := filepath.Join(os.TempDir(), "headerglass-state-"+rand.Text())
+	if os.Getenv("TEST_CHILD") == "" {
+		if err := os.Setenv("XDG_STATE_HOME", state); err != nil {
+			panic(err)
+		}
+	}
+
 	code := m.Run()
+	_ = os.RemoveAll(state)
 	sharedNode.Stop()
 	os.Exit(code)
 }

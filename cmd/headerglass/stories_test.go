@@ -193,6 +193,9 @@ func TestNodeBacklogFromTheBrokersURL(t *testing.T) {
 	for kind, args := range deadLetterQueueKinds() {
 		t.Run(kind, func(t *testing.T) {
 			p := startPublishing(t)
+			if kind == "quorum" { // without a limit, the page would not ask
+				args["x-delivery-limit"] = int32(20)
+			}
 			p.makeBacklog(t, args)
 			p.backlogFromURL(t, kind == "quorum")
 		})

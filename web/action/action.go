@@ -91,6 +91,8 @@ type Request struct {
 	// Confirm is called with the plan, while the messages are held. Its error ends the action with nothing
 	// changed. It must return when its context ends.
 	Confirm func(context.Context, *Plan) error
+	// Unattended says that Confirm asks nobody, so reading need not allow for a plan that is declined.
+	Unattended bool
 	// Progress, if set, is called with the number of messages that are dealt with.
 	Progress func(done int)
 	// Ended, if set, is called by a Desk when the job is over.

@@ -8,5 +8,6 @@ var (
 	_ capability.LastDeliverySaver = (*intake)(nil)
 	_ capability.StayCounter       = (*intake)(nil)
 	_ capability.ChannelSharer     = (*intake)(nil)
+	_ capability.LimitedReader     = (*intake)(nil)
 	_ capability.Planner           = (*intake)(nil)
 )

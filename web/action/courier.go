@@ -27,6 +27,10 @@ type courier struct {
 	// anyDone reports whether a message of any queue of the run has gone all the way.
 	anyDone func() bool
 
+	// lastSending says that no message will be sent or read afterwards, as it would after a trial.
+	lastSending bool
+	schedule    schedule
+
 	outcome actionplan.Outcome
 	// deadLettered counts the messages that a target has or may have refused into its dead-letter exchange.
 	deadLettered int
@@ -41,14 +45,13 @@ func newPace(perSecond float64) *rate.Limiter {
 }
 
 func (c *courier) sendAll(ctx context.Context, targets []*target) error {
+	c.schedule = newSchedule(targets)
+	if c.Verb != Delete {
+		return c.sendInRounds(ctx, targets)
+	}
+
 	for _, t := range targets {
-		var err error
-		if c.Verb == Delete {
-			err = c.remove(ctx, t.items)
-		} else if len(t.items) > 0 {
-			err = c.sendTo(ctx, t)
-		}
-		if err != nil {
+		if err := c.remove(ctx, t.items); err != nil {
 			return err
 		}
 	}
@@ -95,6 +98,9 @@ func (c *courier) settle(items []*item) error {
 		tags := make([]uint64, len(finished))
 		for i, it := range finished {
 			tags[i] = it.tag
+		}
+		if c.lastSending {
+			c.holding.keepFrom(c.schedule.firstPending())
 		}
 		err = c.holding.ack(tags)
 	}

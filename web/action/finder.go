@@ -10,22 +10,17 @@ import (
 // finder is the reader of a queue that was requeued after its plan. It decides nothing anew, and only gives each
 // planned message the delivery tag of an identical one.
 type finder struct {
-	wanted  map[journal.Fingerprint][]plannedItem
+	wanted  map[journal.Fingerprint][]*item
 	staying int
 }
 
-type plannedItem struct {
-	*item
-	goesFirst bool
-}
-
 func newFinder(p *queuePlan) *finder {
-	f := &finder{wanted: map[journal.Fingerprint][]plannedItem{}}
-	for i, t := range p.targets {
+	f := &finder{wanted: map[journal.Fingerprint][]*item{}}
+	for _, t := range p.targets {
 		for _, it := range t.items {
 			it.tag = 0
 			if it.state == "" {
-				f.wanted[it.Print] = append(f.wanted[it.Print], plannedItem{it, i == 0})
+				f.wanted[it.Print] = append(f.wanted[it.Print], it)
 			}
 		}
 	}
@@ -35,14 +30,13 @@ func newFinder(p *queuePlan) *finder {
 func (f *finder) take(_ context.Context, m archive.Message) error {
 	sum := journal.FingerprintOf(m)
 	twins := f.wanted[sum]
-	if len(twins) == 0 || !twins[0].goesFirst {
+	if len(twins) == 0 {
 		f.staying++
+		return nil
 	}
 
-	if len(twins) > 0 {
-		twins[0].tag = m.DeliveryTag()
-		f.wanted[sum] = twins[1:]
-	}
+	twins[0].tag = m.DeliveryTag()
+	f.wanted[sum] = twins[1:]
 	return nil
 }
 

@@ -75,6 +75,21 @@ func (h *holding) countsDeliveries() bool {
 	return h.read.Stored > 0 && found(h.read, source.RiskRedeliveryCount)
 }
 
+// keepFrom lets the next ack requeue the other messages before this tag.
+func (h *holding) keepFrom(tag uint64) {
+	if held, ok := h.held.(capability.BlockRequeuer); ok {
+		held.KeepFrom(tag)
+	}
+}
+
+// requeuedEarly returns how many messages were requeued before the release.
+func (h *holding) requeuedEarly() int64 {
+	if held, ok := h.held.(capability.BlockRequeuer); ok {
+		return int64(held.Requeued())
+	}
+	return 0
+}
+
 // ack returns when the queue has applied the acknowledgements.
 func (h *holding) ack(tags []uint64) error {
 	h.acked += len(tags)
@@ -118,5 +133,6 @@ func (q *queueRun) noteDrops(h *holding, accounted bool) {
 	if line := h.lastDeliveries.conclude(accounted); line != "" {
 		q.outcome.Recounts = append(q.outcome.Recounts, line)
 		q.unaccounted = true
+		q.dropped = true
 	}
 }

@@ -2,6 +2,7 @@ package action
 
 import (
 	"context"
+	"math"
 	"sync"
 	"time"
 
@@ -15,8 +16,7 @@ import (
 // reader looks at the messages of one reading, in queue order.
 type reader interface {
 	take(context.Context, archive.Message) error
-	// unackedLater returns how many messages so far will still be unacked when a later one is acknowledged: all but
-	// those for the first target.
+	// unackedLater returns how many messages so far will still be unacked when a later one is acknowledged.
 	unackedLater() int
 }
 
@@ -51,6 +51,9 @@ func (in *intake) Reading(st source.Status) {
 	defer in.mu.Unlock()
 
 	in.lastDeliveries.expect(st)
+	if s, plans := in.reader.(*selector); plans {
+		s.batch.expect(st, in.lastDeliveries.possible())
+	}
 	if in.chosen != nil {
 		in.chosen.expect(stamps.Of(st.Broker(), st.QueueType))
 	}
@@ -76,6 +79,17 @@ func (in *intake) Staying() int {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	return in.reader.unackedLater()
+}
+
+// Wanted lets the broker stop reading at the action's limit.
+func (in *intake) Wanted() (more, passed int) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+
+	if s, plans := in.reader.(*selector); plans {
+		return s.batch.wanted()
+	}
+	return math.MaxInt, 0
 }
 
 func (in *intake) Begin(d *wire.Delivery, received time.Time) { in.inbox.Begin(d, received) }

@@ -1,6 +1,7 @@
 package action
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -36,6 +37,8 @@ const (
 	// defaultDeliveryLimit applies from RabbitMQ 4.0.
 	defaultDeliveryLimit = 20
 )
+
+var errDropped = errors.New("messages have left their queue at its delivery limit")
 
 func newLastDeliveries(j journal.Journal, of *Record) lastDeliveries {
 	return lastDeliveries{journal: j, limit: noLimit, lines: map[uint64]int{}, record: Record{
@@ -79,6 +82,9 @@ func (l *lastDeliveries) add(m archive.Message) (err error) {
 	l.lines[m.DeliveryTag()] = o.N
 	return err
 }
+
+// possible reports whether reading brings messages closer to a limit.
+func (l *lastDeliveries) possible() bool { return l.limit != noLimit }
 
 func (l *lastDeliveries) atRisk() int { return len(l.lines) }
 

@@ -50,7 +50,7 @@ func (c *recount) run(ctx context.Context) error {
 	want := requeued + int64(c.read.Ready)            // #nosec G115 -- a count
 	least := want
 	if c.whileHeld.Counted {
-		least = max(want, requeued+int64(c.heldLater)+c.whileHeld.Ready)
+		least = max(want, requeued-c.requeuedEarly()+int64(c.heldLater)+c.whileHeld.Ready)
 	}
 	now, err := inspector.Depth(ctx, c.queue)
 	// Other consumers take what comes back, so there would be nothing to wait for.
@@ -120,6 +120,8 @@ func (c *recount) explainShortfall(ctx context.Context, now Depth) (why string, 
 		return "Messages expire in it, also while they are held.", true
 	case err == nil && (facts.UsageUnknown || roomOf(facts).limited()) && !refusesAtLimit(facts):
 		return "It drops its oldest messages at its length limit.", true
+	case c.requeuedEarly() > 0:
+		return "No TTL, limit or consumer was seen, but a client may have taken messages that were requeued during the action.", false
 	case !facts.LimitKnown:
 		return "No TTL, limit or consumer that would explain this was seen, but policies cannot be seen without the management API.", false
 	}

@@ -28,6 +28,7 @@ type common struct {
 	promised   promisedRoom
 	copies     *copyLedger // nil: copies are sent too
 	heldQueues int
+	dropped    bool // a requeue has cost messages their last delivery
 	readsTwice bool // each queue is set aside between planning and sending
 	// connections has what the brokers of the queues keep open until the run ends.
 	connections map[any]io.Closer
@@ -85,6 +86,9 @@ func (r *run) do(ctx context.Context) (Report, error) {
 	}
 
 	err = report.endedBy(ctx, err)
+	if err == nil && r.dropped {
+		err = errDropped
+	}
 	return report, err
 }
 
@@ -95,7 +99,7 @@ func (r *run) planAll(ctx context.Context) error {
 		}
 
 		err := q.makePlan(ctx)
-		if err == nil && r.readsTwice {
+		if err == nil && r.readsTwice && !r.endsWith(q) {
 			err = q.setAside(ctx)
 		}
 
@@ -114,6 +118,9 @@ func (r *run) planAll(ctx context.Context) error {
 	}
 	return nil
 }
+
+// endsWith reports whether the queue's plan uses up the limit. No other queue is read then, so it can stay held.
+func (r *run) endsWith(q *queueRun) bool { return r.stopsAtLimit() && r.budget.reached(q.plan.Count) }
 
 func (r *run) count() (messages int) {
 	for _, q := range r.sending() {
@@ -169,6 +176,7 @@ func (r *run) sendAll(ctx context.Context) error {
 			continue
 		}
 
+		q.lastSending = true
 		err := q.send(ctx, q.plan.targets)
 		if stopped(err) || (err != nil && ctx.Err() != nil) {
 			return err

@@ -24,7 +24,8 @@ type selector struct {
 
 	scratch   query.Scratch
 	plan      *queuePlan
-	selected  int // toward the limit
+	selected  int // whether they can go or not
+	batch     *batch
 	staying   int
 	undecided int
 	chosen    []chosenItem
@@ -42,6 +43,7 @@ func newSelector(ctx context.Context, q *queueRun) *selector {
 	s := &selector{q: q, forecast: forecast{q: q}, plan: newPlan(q.Verb, &q.record)}
 	s.copies = q.copies.check(&q.record)
 	s.moved = sync.OnceValue(func() movedAside { return readMovedAside(q.copies.journal, q.copies.moves, &q.record) })
+	s.batch = newBatch(q)
 	s.hinter = sources.NewHinter(sources.Query{Filter: q.Filter, Dialect: q.Dialect})
 	s.sender.name, s.sender.impersonates = q.broker.User(ctx)
 	if q.Chosen != nil {
@@ -59,10 +61,11 @@ func (s *selector) unackedLater() int {
 
 func (s *selector) take(ctx context.Context, m archive.Message) error {
 	s.plan.Read++
+	s.batch.received(m.Redelivered())
 	if s.q.Filter != nil {
 		s.hinter.AddMessage(s.q.censor.shown(s.q.filtered(m)))
 	}
-	if s.q.budget.reached(s.selected) {
+	if s.batch.full() {
 		return nil
 	}
 	s.staying++
@@ -99,10 +102,8 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 	if s.q.Verb == Redrive {
 		it.second = s.forecast.of(ctx, &out)
 	}
-	if out.queue == s.plan.targets[0].queue {
-		s.staying--
-	}
-	return nil
+	s.staying--
+	return s.batch.add(ctx, it, s.plan.byQueue[out.queue])
 }
 
 func (s *selector) whySkipped(m archive.Message, sum journal.Fingerprint) (why string) {
@@ -143,6 +144,7 @@ func (s *selector) finish(ctx context.Context, read source.Status) (*queuePlan, 
 	}
 	p, q := s.plan, s.q
 	s.refuseAmbiguous()
+	s.batch.refuseBlocked(p)
 	p.checkFrames(read.FrameMax)
 	if q.Verb != Delete {
 		if err := q.checkTargets(ctx, p, q.promised); err != nil {
@@ -152,6 +154,7 @@ func (s *selector) finish(ctx context.Context, read source.Status) (*queuePlan, 
 	s.copies.commit()
 	s.addNotes(read)
 	p.complete()
+	p.Warnings = append(p.Warnings, s.batch.warnings(read, p.Count)...)
 	return p, nil
 }
 
@@ -175,7 +178,7 @@ func (s *selector) addNotes(read source.Status) {
 	if q.Chosen != nil {
 		missing = q.Chosen.missing()
 	}
-	enough := q.budget.reached(s.selected) || (q.Chosen != nil && missing == 0)
+	enough := s.batch.full() || (q.Chosen != nil && missing == 0)
 	if note := q.partialRead(read); note != "" && !enough {
 		p.Warnings, p.Partial = append(p.Warnings, note), true
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/internal/unacked"
 )
 
@@ -64,6 +65,28 @@ func TestSimulation(t *testing.T) {
 	if err := firstFailure(t, *firstSeed, historyCount(), nil, func(*model) {}); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// These queues are deep enough for their two targets to take turns.
+func TestSimulation_Rounds(t *testing.T) {
+	t.Parallel()
+	faults := []fault{noFault, killed, powerLost, interrupted, holdStalls, publishCut, arrivals}
+	synctest.Test(t, func(t *testing.T) {
+		for seed := range uint64(28) {
+			random := seeded(seed, 0)
+			h := history{seed: seed, setup: setup{quorum: seed%2 == 0}, steps: []step{
+				{kind: fill, n: 1400},
+				{kind: act, verb: action.Redrive, groups: 4, fault: faults[seed%uint64(len(faults))], at: 500 + random.IntN(2000)},
+				{kind: again},
+			}}
+			if seed%3 == 0 {
+				h.setup.limit = limit{messages: 1 + random.IntN(800), overflow: "reject-publish", hidden: true}
+			}
+			if err := runOnModel(t.Context(), h, func(*model) {}); err != nil {
+				t.Fatalf("%s\n%v", h, err)
+			}
+		}
+	})
 }
 
 // trusting acknowledges without waiting for the queue: it takes a round trip to the channel for proof, or with

@@ -15,6 +15,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/internal/capability"
 	"github.com/headerglass/headerglass/web/internal/unacked"
 )
 
@@ -218,12 +219,13 @@ func parseMessage(body []byte) message {
 
 type modelHeld struct {
 	settler
+	capability.BlockRequeuer
 	status source.Status
 }
 
 func (h modelHeld) Status() source.Status { return h.status }
 
-// Hold spreads the deliveries over channels and subscriptions of random sizes.
+// Hold spreads the deliveries over blocks or channels, and over subscriptions, of random sizes.
 func (c *modelConnection) Hold(ctx context.Context, _ string, w action.Writer, use func(context.Context, action.Held) error) error {
 	if c.lost {
 		return errConnectionLost
@@ -240,8 +242,12 @@ func (c *modelConnection) Hold(ctx context.Context, _ string, w action.Writer, u
 	set := unacked.NewSet(kind, ch)
 	all := c.ready[dlq]
 	c.ready[dlq], c.returned = nil, 0
+	inBlocks := !c.quorum || c.random.IntN(2) == 0
+	if inBlocks {
+		set.RequeueInBlocks(1 + c.random.IntN(len(all)/4+1))
+	}
 	for rest, i := all, 0; len(rest) > 0; i++ {
-		if i > 0 && c.random.IntN(2) == 0 {
+		if !inBlocks && i > 0 && c.random.IntN(2) == 0 {
 			ch = c.open()
 			set.Extend(ch)
 		}
@@ -263,7 +269,7 @@ func (c *modelConnection) Hold(ctx context.Context, _ string, w action.Writer, u
 			return err
 		}
 	}
-	held := modelHeld{c.newHeld(set, c.own), status}
+	held := modelHeld{c.newHeld(set, c.own), set, status}
 	err := use(ctx, held)
 	return cmp.Or(err, held.Requeue())
 }

@@ -99,7 +99,7 @@ func (ch *modelChannel) end() {
 	ch.socket = nil
 	ch.kept = nil
 	clear := func() {
-		ch.requeue()
+		ch.requeue(ch.deliveries)
 		ch.active = nil
 	}
 	ch.pending = append(ch.pending, clear)
@@ -108,11 +108,11 @@ func (ch *modelChannel) end() {
 	}
 }
 
-func (ch *modelChannel) requeue() {
+func (ch *modelChannel) requeue(deliveries []modelDelivery) {
 	var unsettled []stored
-	for i, d := range ch.deliveries {
+	for i, d := range deliveries {
 		if !d.settled {
-			unsettled, ch.deliveries[i].settled = append(unsettled, d.stored), true
+			unsettled, deliveries[i].settled = append(unsettled, d.stored), true
 		}
 	}
 	ch.conn.requeue(unsettled)
@@ -124,6 +124,7 @@ func (ch *modelChannel) Ack(tag uint64, multiple bool) error {
 		first = 1
 	}
 	return ch.send(func() {
+		ch.mustHold(tag)
 		for i := first - 1; i < tag; i++ {
 			d := &ch.deliveries[i]
 			if ch.active[d.consumer] {
@@ -136,7 +137,25 @@ func (ch *modelChannel) Ack(tag uint64, multiple bool) error {
 	})
 }
 
-func (ch *modelChannel) RequeueAll() error { return ch.send(ch.requeue) }
+func (ch *modelChannel) mustHold(tag uint64) {
+	if ch.deliveries[tag-1].settled {
+		panic("unknown delivery tag")
+	}
+}
+
+func (ch *modelChannel) RequeueThrough(tag uint64) error {
+	if tag == 0 {
+		return ch.send(func() { ch.requeue(ch.deliveries) })
+	}
+
+	return ch.send(func() {
+		ch.mustHold(tag)
+		if slices.ContainsFunc(ch.deliveries[:tag], func(d modelDelivery) bool { return !d.settled && ch.active[d.consumer] }) {
+			panic("a nack lets an active consumer receive more")
+		}
+		ch.requeue(ch.deliveries[:tag])
+	})
+}
 
 func (ch *modelChannel) Ping() error { return ch.roundTrip() }
 

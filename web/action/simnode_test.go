@@ -25,7 +25,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// accidents are the histories in which release faf471e lost messages, left them, or published them twice.
+// accidents are the histories that are most likely to lose messages, leave them, or publish them twice.
 func accidents() map[string]history {
 	arrive := step{kind: fill, n: 1000}
 	return map[string]history{
@@ -35,6 +35,9 @@ func accidents() map[string]history {
 		}},
 		"scattered acknowledgements to a quorum queue": {setup: setup{quorum: true}, steps: []step{
 			arrive, {kind: act, verb: action.Delete, groups: 2}, {kind: act, verb: action.Redrive, groups: 4},
+		}},
+		"a redrive is killed after its first blocks": {steps: []step{
+			{kind: fill, n: 2000}, {kind: act, verb: action.Redrive, groups: 2, fault: killed, at: 750}, {kind: again},
 		}},
 		"the holding connection stalls": {steps: []step{
 			arrive, {kind: act, verb: action.Move, fault: holdStalls, at: 50}, {kind: again},

@@ -26,6 +26,7 @@ func TestPlantedBugs(t *testing.T) {
 		{"room promised twice", "targets.go", "promised.add(p.VHost, t)", ""},
 		{"last deliveries not journaled", "lastdeliveries.go", "count < l.limit", "count <= l.limit"},
 		{"last deliveries requeued after the plan", "queuerun.go", "h.lastDeliveries.atRisk() > 0", "false"},
+		{"a drop succeeds", "holding.go", "q.dropped = true", ""},
 		{"trial skips a target", "trialplan.go", "!tried[share.name()]", "len(tried) == 0"},
 		{"trial takes prefetched for acknowledged", "trialtarget.go", "return w.proof.SettledAt()", "return w.takenAt"},
 		{"trial goes on where failures are dropped", "secondfailure.go", "path.dropped && !parked", "false"},

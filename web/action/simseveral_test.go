@@ -45,6 +45,7 @@ type commandResult struct {
 	targets        []string
 	report         action.Report
 	failed, killed bool
+	dropped        bool
 	sent           []placed
 }
 
@@ -107,7 +108,7 @@ func (s *wiredSimulation) redrive(ctx context.Context, killAt int) (result comma
 		return result, err
 	}
 
-	before := len(s.sent)
+	before, droppedBefore := len(s.sent), len(s.dropped)
 	if s.onPage {
 		result, err = s.atDesk(ctx, r)
 	} else {
@@ -115,6 +116,7 @@ func (s *wiredSimulation) redrive(ctx context.Context, killAt int) (result comma
 	}
 
 	result.sent, result.killed = s.sent[before:], p.dead
+	result.dropped = len(s.dropped) > droppedBefore
 	s.root.losePower(seeded(s.seed, 2))
 	return result, err
 }
@@ -206,7 +208,7 @@ func (s *wiredSimulation) checkRun(r commandResult) error {
 	case unsafe && sent > r.trial:
 		return fmt.Errorf("%w: %d were sent", errTrial, sent)
 	case r.killed:
-	case sent != r.report.Done, !unsafe && (sent != want || r.failed):
+	case sent != r.report.Done, !unsafe && (sent != want || r.failed != r.dropped):
 		return fmt.Errorf("%w: %d were sent", errReport, sent)
 	}
 	return nil

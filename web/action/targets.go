@@ -15,7 +15,7 @@ import (
 // checkFrames deals with the messages whose content header no frame can carry to the broker. Dead-lettering can
 // make one that large, and RabbitMQ still delivers it.
 func (p *queuePlan) checkFrames(frameMax int) {
-	oversized := func(it *item) bool { return frameMax > 0 && it.headerBytes+wire.FrameOverhead > frameMax }
+	oversized := func(it *item) bool { return it.exceedsFrame(frameMax) }
 	if p.Verb == Delete {
 		if names := p.named(oversized); len(names) > 0 {
 			p.Warnings = append(p.Warnings, fmt.Sprintf("%s cannot be restored, since the header exceeds the broker's frame_max of %d bytes: %s",
@@ -44,16 +44,7 @@ func (l *lookup) checkTargets(ctx context.Context, p *queuePlan, promised promis
 		cached(&l.depths, t.queue, func() Depth { return t.facts.Depth })
 
 		room := promised.left(p.VHost, t)
-		p.refuse(t, func(it *item) string {
-			if t.facts.HeadersCount {
-				it.size += it.headerBytes
-			}
-			room.take(it)
-			if t.facts.Missing || room.exceeded() {
-				return t.noRoom()
-			}
-			return ""
-		})
+		p.refuse(t, func(it *item) string { return t.admit(it, &room) })
 		if len(t.items) > 0 {
 			if err := l.chooseRoutes(ctx, p, t); err != nil {
 				return err
@@ -73,6 +64,23 @@ func (l *lookup) checkTargets(ctx context.Context, p *queuePlan, promised promis
 			"A full queue drops its oldest messages by default.", strings.Join(unchecked[:min(len(unchecked), actionplan.MaxExamples)], ", ")))
 	}
 	return nil
+}
+
+func (it *item) exceedsFrame(frameMax int) bool {
+	return frameMax > 0 && it.headerBytes+wire.FrameOverhead > frameMax
+}
+
+// admit completes the message's size and takes it from free. It returns why the message cannot go, or "".
+func (t *target) admit(it *item, free *room) string {
+	if t.facts.HeadersCount {
+		it.size += it.headerBytes
+	}
+
+	free.take(it)
+	if t.facts.Missing || free.exceeded() {
+		return t.noRoom()
+	}
+	return ""
 }
 
 // room is what still fits below a queue's length limits.

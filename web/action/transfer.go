@@ -22,6 +22,7 @@ type transfer struct {
 	*target
 	gauge *gauge
 	leg   []*item // those of the current connection
+	later []*item // those of later rounds
 
 	outcomes chan Outcome
 	// refused is set as soon as the target refuses a message, so that nothing more is sent until that is settled.
@@ -43,9 +44,15 @@ type transfer struct {
 	err           error // of the journal or of the held queue
 }
 
-func (c *courier) sendTo(ctx context.Context, to *target) (err error) {
+func newTransfer(c *courier, to *target) *transfer {
 	t := &transfer{c: c, target: to, outcomes: make(chan Outcome, maxInFlight), window: 1}
 	t.gauge = newGauge(c, to)
+	t.later, t.items = t.items, nil
+	return t
+}
+
+// send publishes the messages of the current round.
+func (t *transfer) send(ctx context.Context) (err error) {
 	t.leaveUnroutable()
 	for t.retry = true; t.retry && t.halt == "" && len(t.items) > 0; {
 		t.leg = nextLeg(t.items)
@@ -59,7 +66,7 @@ func (c *courier) sendTo(ctx context.Context, to *target) (err error) {
 			err = nil
 		case errors.Is(err, ErrNoRoute):
 			t.halt, err = err.Error(), nil
-		case t.err != nil, ctx.Err() != nil, stopped(err), len(c.outcome.Unconfirmed) > 0: // those are still in flight
+		case t.err != nil, ctx.Err() != nil, stopped(err), len(t.c.outcome.Unconfirmed) > 0: // those are still in flight
 			t.retry = false
 		case t.rebound && err == nil:
 			err = t.leaveOriginalExchange(ctx)
@@ -68,9 +75,14 @@ func (c *courier) sendTo(ctx context.Context, to *target) (err error) {
 			t.retry, err = true, nil
 		}
 	}
+	return err
+}
+
+// conclude names what was not sent, and counts the target. It returns err, unless the count shows something worse.
+func (t *transfer) conclude(ctx context.Context, err error) error {
 	if t.halt != "" {
 		for _, it := range t.items {
-			c.outcome.Failed.Add(it.name, t.halt)
+			t.c.outcome.Failed.Add(it.name, t.halt)
 		}
 	}
 	t.remarkOnRefusals()
@@ -96,7 +108,7 @@ func (t *transfer) reroute(ctx context.Context, refusal error) bool {
 // leaveOriginalExchange chooses the routes again after the bindings have changed.
 func (t *transfer) leaveOriginalExchange(ctx context.Context) error {
 	t.rebound = false
-	planned := slices.DeleteFunc(slices.Clone(t.items), func(it *item) bool { return it.route.kind != byOriginal })
+	planned := slices.DeleteFunc(slices.Concat(t.items, t.later), func(it *item) bool { return it.route.kind != byOriginal })
 	if err := t.chooseAgain(ctx); err != nil {
 		return err
 	}

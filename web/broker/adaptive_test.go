@@ -122,7 +122,7 @@ func TestNodeDefaultCountsIdenticalMessages(t *testing.T) {
 func TestNodeCompatQuorumQueueIsCopiedWithoutAQuestion(t *testing.T) {
 	t.Parallel()
 	c := newClient(t)
-	cfg := c.subscribed(t, amqp.Table{"x-queue-type": "quorum"})
+	cfg := c.subscribed(t, amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)})
 	cfg.Asks = true
 	sent := c.publish(t, "amq.fanout", "", 0, 20)
 	w := c.stalledWorker(t, "q", 1)

@@ -14,6 +14,7 @@ var (
 	_ capability.SendPreparer                 = (*Router)(nil)
 	_ capability.RoutingProvider              = (*Router)(nil)
 	_ capability.AckCounter                   = (*Router)(nil)
+	_ capability.BlockRequeuer                = (*holder)(nil)
 	_ capability.Warner                       = (*holder)(nil)
 	_ capability.ArrivalReader[action.Writer] = (*holder)(nil)
 )

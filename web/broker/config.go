@@ -93,8 +93,13 @@ type Config struct {
 	// Shared, if set, makes a Snapshot wait until no other consumer with the same value reads.
 	Shared *SharedConnection
 	// Channels is how many channels an action may have open, of which it needs 4. With 0 it uses up to 8, and
-	// fewer where the user may have a limit.
+	// fewer where the user may have a limit. Only a quorum queue that a nack may reorder takes more than 4.
 	Channels int
+	// RefusalDir, if set, remembers the queues that were refused for a message near its delivery limit, so that the
+	// next refusal costs that message no delivery.
+	RefusalDir string
+	// OnLastDelivery, if set, is called for each message that its queue will drop when peek requeues it. It must not block.
+	OnLastDelivery func()
 	// Hold is how long peek keeps a message before it gives all of them back. It must stay below
 	// the broker's consumer timeout.
 	Hold time.Duration

@@ -146,7 +146,7 @@ func (h *holder) run(ctx context.Context, s *session) *Error {
 	// The next queue's channel is opened while this one closes. A refusal would close the connection, which only a
 	// classic queue takes like any requeue.
 	s.servesSeveral = s.servesSeveral || h.into.onlyPlans()
-	if s.servesSeveral && h.err == nil && h.kind == unacked.Classic && len(h.channels) == 1 {
+	if s.servesSeveral && h.err == nil && h.kind == unacked.Classic {
 		opened := openInBackground(s.conn)
 		defer func() {
 			defer s.deadline()()
@@ -238,6 +238,10 @@ func (h *holder) Status() source.Status { return h.status }
 
 func (h *holder) Ack(tags []uint64) error { return h.set.Ack(tags) }
 
+func (h *holder) KeepFrom(tag uint64) { h.set.KeepFrom(tag) }
+
+func (h *holder) Requeued() int { return h.set.Requeued() }
+
 func (h *holder) Sync() error {
 	if err := h.set.Sync(); err != nil {
 		return err
@@ -289,8 +293,8 @@ func (c *heldChannel) Ack(tag uint64, multiple bool) error {
 	return c.call(func() error { return c.ch.Ack(tag, multiple) })
 }
 
-func (c *heldChannel) RequeueAll() error {
-	return c.call(func() error { return c.ch.Nack(0, true, true) })
+func (c *heldChannel) RequeueThrough(tag uint64) error {
+	return c.call(func() error { return c.ch.Nack(tag, true, true) })
 }
 
 func (c *heldChannel) Ping() error {

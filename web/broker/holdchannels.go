@@ -21,12 +21,33 @@ const (
 	messagesPerChannel = 2500
 	// linearPerChannel is the number of messages on a channel up to which acknowledging them is cheap.
 	linearPerChannel = 500
-	// noticeableWalk costs a classic queue about a second: see unacked.Layout.Walked.
+	// noticeableWalk costs the broker up to a second or two: see unacked.Layout.Walked.
 	noticeableWalk = 2_000_000
 )
 
+// nackKeepsOrder reports whether the queue is known to put nacked messages back at once and in their order.
+//
+// A quorum queue without a delivery limit can send them to its tail, and before RabbitMQ 4.0 any quorum queue shuffles
+// them. With delayed retry, each block would come back at a time of its own.
+func (h *holder) nackKeepsOrder() bool {
+	q := h.s.facts.Queue
+	if h.kind == unacked.Classic {
+		return q.Type == "classic"
+	}
+
+	mayDelay := q.FreeRequeue && (q.DelaysRequeue || q.DelayedRetry == unknown)
+	return h.s.c.status.rabbitMQ(4, 0) && q.DeliveryLimit > 0 && !mayDelay
+}
+
+// spreads reports whether more channels are the only way to make acknowledgements cheap.
+func (h *holder) spreads() bool { return h.kind != unacked.Classic && !h.nackKeepsOrder() }
+
 // spareChannels returns how many channels the holding may open besides its first, and why no more.
 func (h *holder) spareChannels(ctx context.Context, depth int) (spare int, why string) {
+	if !h.spreads() {
+		return 0, ""
+	}
+
 	asked := h.s.c.cfg.Channels
 	negotiated := int(cmp.Or(h.s.conn.Config.ChannelMax, math.MaxUint16))
 	allowed := min(cmp.Or(asked, defaultChannels), negotiated)
@@ -57,14 +78,14 @@ func (h *holder) spareChannels(ctx context.Context, depth int) (spare int, why s
 // Warnings returns what the plan says about the way in which the messages are held.
 func (h *holder) Warnings() (warnings []string) {
 	held := h.into.held()
-	if h.kind != unacked.Classic && len(h.channels) > 1 {
+	if len(h.channels) > 1 {
 		warnings = append(warnings, "The messages that stay keep their order, unless the action is killed or loses its connection: "+
 			"a quorum queue then takes them back in blocks, in any order.")
 	}
 
 	walked := h.layout.Walked(held, h.into.staying())
 	enough := held/linearPerChannel + essentialChannels
-	if walked >= noticeableWalk && h.s.c.cfg.Channels < enough {
+	if h.spreads() && walked >= noticeableWalk && h.s.c.cfg.Channels < enough {
 		const million = 1_000_000
 		warnings = append(warnings, fmt.Sprintf("The messages are held on %s, because %s. To remove the chosen ones, the broker passes over "+
 			"the others about %d million times, at up to a second of CPU time for each million. "+
@@ -77,7 +98,7 @@ func (h *holder) Warnings() (warnings []string) {
 // channelRefused explains a limit that could not be seen. The broker has closed the connection.
 func (h *holder) channelRefused(err error) error {
 	order := ""
-	if h.kind != unacked.Classic && len(h.channels) > 1 {
+	if len(h.channels) > 1 {
 		order = ", perhaps in another order"
 	}
 	return fmt.Errorf("%w; the messages were requeued%s; %s", err, order, h.s.c.cfg.Remedies.forChannels(essentialChannels))

@@ -8,6 +8,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action"
@@ -61,10 +62,10 @@ func TestVersion4ClusterHolding(t *testing.T) {
 // fewChannelsLeft has an application open all but 8 of the node's 20 channels while a deep queue is held.
 func fewChannelsLeft(t *testing.T, c *client) {
 	const depth = 15_000
-	c.declare(t, "deep", nil)
+	c.declare(t, "deep", amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(-1)})
 	c.declare(t, "parking", nil)
-	for range depth {
-		must(t, c.Publish("", "deep", false, false, amqp.Publishing{}))
+	for i := range depth {
+		must(t, c.Publish("", "deep", false, false, amqp.Publishing{Headers: amqp.Table{"i": i}}))
 	}
 	c.ready(t, "deep", depth)
 
@@ -72,7 +73,9 @@ func fewChannelsLeft(t *testing.T, c *client) {
 	must(t, err)
 	open := 1 // that of c
 	cfg := Config{URL: c.url(), Queue: "deep", ManagementURL: c.node.ManagementURL(), Scan: ScanWhole}
-	act(t, cfg, action.Request{Verb: action.Move, To: "parking", Limit: 1}, func() {
+	first, err := query.Compile("i = 0")
+	must(t, err)
+	act(t, cfg, action.Request{Verb: action.Move, To: "parking", Filter: first}, func() {
 		for ; open < 20-defaultChannels; open++ {
 			_, err := application.Channel()
 			must(t, err)

@@ -83,7 +83,7 @@ func (h *holder) read(ctx context.Context) error {
 		if b.counted && held >= b.depth {
 			late++
 		}
-		if !filled || last || late > catchUpSteps {
+		if !filled || last || late > catchUpSteps || h.wanted() == 0 {
 			break
 		}
 		if b.others > 0 && held >= b.depth {
@@ -113,6 +113,9 @@ func (h *holder) read(ctx context.Context) error {
 	if b.counted {
 		var unackedElsewhere unackedCount
 		unackedElsewhere.await(ctx, s, b.others, func() uint64 { return uint64(h.into.held()) }) // #nosec G115 -- a count
+	}
+	if h.nackKeepsOrder() && b.others == 0 {
+		h.set.RequeueInBlocks(unacked.BlockSize(h.into.held()))
 	}
 	h.describe(&b)
 	return context.Cause(ctx)
@@ -179,9 +182,21 @@ func (h *holder) endSteps(b *backlog) error {
 	return nil
 }
 
+// wanted returns the largest step that an action with a limit has use for. Where few messages match, asking only for
+// the missing ones would take thousands of steps. The steps therefore grow with what was passed over, ever faster.
+func (h *holder) wanted() int {
+	const doublingSteps = 2
+	more, passed := h.into.wanted()
+	if more == 0 {
+		return 0
+	}
+	return max(more, passed*max(h.steps-doublingSteps, 1))
+}
+
 // limitStep returns how many of n further messages may be asked for, and raises the window as a scan does.
 func (h *holder) limitStep(ctx context.Context, b *backlog, held, n int) int {
 	s, ready := h.s, b.ready
+	n = min(n, h.wanted())
 	if b.others > 0 { // later arrivals are theirs
 		ready = min(ready, b.depth-held)
 	}

@@ -20,7 +20,11 @@ func TestNodeCompatHoldingIsSizedForALateBacklog(t *testing.T) {
 	t.Parallel()
 	const depth = 2 * messagesPerChannel
 	c := newClient(t)
-	c.declare(t, "q", nil)
+	unlimited := map[string]any{"x-queue-type": "quorum"}
+	if c.node.AtLeast(4, 0) {
+		unlimited["x-delivery-limit"] = int32(-1)
+	}
+	c.declare(t, "q", unlimited)
 	router, err := NewRouter(Config{URL: c.url(), ManagementURL: c.node.ManagementURL(), Scan: ScanWhole})
 	must(t, err)
 	defer router.Close()

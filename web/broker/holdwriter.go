@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"math"
 	"sync"
 	"time"
 
@@ -105,13 +106,21 @@ func (w *heldWriter) readingEnded() error {
 	return nil
 }
 
-// staying returns how many of the held messages will not be acknowledged in queue order: all, unless the
+// staying returns how many of the held messages will not be acknowledged: all, unless the
 // action can tell.
 func (w *heldWriter) staying() int {
 	if selective, ok := w.to.(capability.StayCounter); ok {
 		return selective.Staying()
 	}
 	return w.held()
+}
+
+// wanted is capability.LimitedReader for any action.
+func (w *heldWriter) wanted() (more, passed int) {
+	if limited, ok := w.to.(capability.LimitedReader); ok {
+		return limited.Wanted()
+	}
+	return math.MaxInt, 0
 }
 
 // besideAnother reports whether the action holds another queue too.

@@ -60,6 +60,7 @@ func TestDecide(t *testing.T) {
 		{"auto-delete, users unknown", preflight.Facts{Mode: source.Drain, Queue: autoDelete, Consumers: -1}, nil,
 			"refuse auto-delete"},
 		{"quorum", peek(quorum(20)), nil, "refuse redelivery-count"},
+		{"quorum, no limit", peek(quorum(preflight.NoLimit)), nil, "warn redelivery-count"},
 		{"quorum, accepted", peek(quorum(20)), counted, "warn redelivery-count"},
 		{"quorum, limit unknown", peek(quorum(preflight.UnknownLimit)), counted, "warn redelivery-count, refuse unknown-limit?"},
 		{"quorum, limit 9", peek(quorum(9)), counted, "warn redelivery-count, refuse low-limit"},

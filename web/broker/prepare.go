@@ -33,6 +33,7 @@ func (s *session) prepare() *Error {
 	if s.copier != nil {
 		return s.copier.check()
 	}
+	s.recallRefusal()
 	if e := c.check(&s.facts); e != nil {
 		return e
 	}
@@ -126,5 +127,13 @@ func (s *session) judge(count int64) *Error {
 		f.Queue.Type = "quorum"
 	}
 	f.DeliveryCount = count
-	return c.check(&f)
+	if c.cfg.OnLastDelivery != nil && f.LastDelivery(s.broker()) {
+		c.cfg.OnLastDelivery()
+	}
+
+	refusal := c.check(&f)
+	if refusal != nil {
+		s.rememberRefusal(count)
+	}
+	return refusal
 }

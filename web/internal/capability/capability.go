@@ -65,7 +65,7 @@ type LastDeliverySaver interface {
 	ReadingEnded() error
 }
 
-// StayCounter is an action.Writer that knows how many held messages will not be acknowledged in queue order.
+// StayCounter is an action.Writer that knows how many held messages will not be acknowledged.
 type StayCounter interface {
 	Staying() int
 }

@@ -2,13 +2,9 @@ package unacked
 
 import "math"
 
-// How many messages that stay a channel has at least before the next channel is begun. A classic queue walks
-// them a second time, so its blocks are smaller. A quorum queue that loses the connection requeues the
-// channels in any order, so its blocks are as large as linear time allows.
-const (
-	classicBlock = 250
-	quorumBlock  = 750
-)
+// leastStaying is how many messages that stay a channel has before the next channel is begun. A quorum queue that
+// loses the connection requeues the channels in any order, so this is as large as linear time allows.
+const leastStaying = 750
 
 // The range of a subscription's prefetch count.
 const (
@@ -25,7 +21,6 @@ const crowdedChannel = OrderedSubscriptions - 10
 // Layout decides how the deliveries of a queue are spread over channels and subscriptions.
 type Layout struct {
 	kind  Kind
-	block int
 	share int // of the queue's messages, for each channel
 	spare int // channels that may still be opened
 
@@ -37,13 +32,10 @@ type Layout struct {
 // progress is how many deliveries there were at some moment, and how many of them stay.
 type progress struct{ held, staying int }
 
-// NewLayout returns the layout for a queue of this depth, with at most so many further channels.
+// NewLayout returns the layout for a queue of this depth, with at most so many further channels. Only a
+// quorum queue may have any.
 func NewLayout(kind Kind, depth, spareChannels int) *Layout {
-	block := classicBlock
-	if kind != Classic {
-		block = quorumBlock
-	}
-	return &Layout{kind: kind, block: block, share: depth/(spareChannels+1) + 1, spare: spareChannels, subscriptions: 1}
+	return &Layout{kind: kind, share: depth/(spareChannels+1) + 1, spare: spareChannels, subscriptions: 1}
 }
 
 // StepsLeft returns how often Next may still be called without harm to the order. It is math.MaxInt if there is
@@ -67,13 +59,13 @@ func (l *Layout) StepsLeftOnChannel() int {
 func (l *Layout) Subscribed() { l.subscriptions++ }
 
 // Next returns how many messages to ask for next, and whether on a new channel. Of the held deliveries so far,
-// staying are not acknowledged in queue order: they are not chosen, or go to a later target.
+// staying are not chosen.
 func (l *Layout) Next(held, staying int) (prefetch int, newChannel bool) {
 	l.walked = l.Walked(held, staying)
 	l.stepStart = progress{held, staying}
 
-	crowded := l.kind != Classic && l.subscriptions >= crowdedChannel
-	full := held-l.channelStart.held >= l.share && staying-l.channelStart.staying >= l.block
+	crowded := l.subscriptions >= crowdedChannel
+	full := held-l.channelStart.held >= l.share && staying-l.channelStart.staying >= leastStaying
 	newChannel = (crowded || full) && l.spare > 0
 	if newChannel {
 		l.channelStart = l.stepStart
@@ -87,8 +79,6 @@ func (l *Layout) Next(held, staying int) (prefetch int, newChannel bool) {
 		prefetch = mostPrefetch
 	case onChannel < l.share:
 		prefetch = l.share - onChannel
-	case l.kind == Classic:
-		prefetch = l.share
 	default: // a quorum queue keeps the order of few subscriptions, so each doubles the channel's size
 		prefetch = onChannel
 	}

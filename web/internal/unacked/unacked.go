@@ -3,8 +3,8 @@
 //
 // The obvious way, one channel and one basic.ack for each message, fails twice. For each acknowledgement
 // RabbitMQ walks the channel's unsettled deliveries before it, so a scattered fifth of 20,000 keeps a
-// classic queue busy for half a minute. The deliveries are therefore spread over the channels that
-// may be used. With enough of them the work is linear.
+// classic queue busy for half a minute. The deliveries that stay are therefore requeued in blocks, as the
+// acknowledgements pass them. Where a nack would reorder a quorum queue, they are spread over channels instead.
 //
 // And a channel that has 32 commands outstanding at a quorum queue keeps further ones to itself, and drops
 // them when it closes (rabbit_fifo_client.erl). Acknowledgements are therefore followed by a barrier: commands
@@ -21,8 +21,8 @@ import (
 // Channel is an AMQP channel on the queue.
 type Channel interface {
 	Ack(tag uint64, multiple bool) error
-	// RequeueAll sends one basic.nack for everything that is unsettled.
-	RequeueAll() error
+	// RequeueThrough sends one basic.nack for an unsettled delivery and all before it. Tag 0 stands for the last.
+	RequeueThrough(tag uint64) error
 	// Ping returns when the channel has handled all earlier methods.
 	Ping() error
 	// Subscribe consumes with a prefetch count of 1.
@@ -70,16 +70,20 @@ type Set struct {
 	kind  Kind
 	lanes []*lane
 	total uint64
+
+	block    int    // 0: nothing is requeued before Requeue
+	pending  uint64 // see KeepFrom
+	requeued int
 }
 
 // lane is one channel with its deliveries.
 type lane struct {
 	Channel
-	base  uint64 // the number of a delivery is base plus its tag
-	acked []bool // by tag, from 1
-	// ackedThrough is the highest tag up to which every delivery is acknowledged.
-	ackedThrough  int
-	subscriptions []*subscription
+	base    uint64 // the number of a delivery is base plus its tag
+	settled []bool // by tag, from 1
+	// settledThrough is the highest tag up to which every delivery is acknowledged or requeued.
+	settledThrough int
+	subscriptions  []*subscription
 	// unproven counts the commands that were sent since the last barrier.
 	unproven int
 	// slowAcks counts those that a classic queue may not have worked off.
@@ -102,15 +106,15 @@ func NewSet(kind Kind, ch Channel) *Set {
 	return &Set{kind: kind, lanes: []*lane{{Channel: ch}}}
 }
 
-// Extend says that further deliveries arrive on ch.
+// Extend says that further deliveries of a quorum queue arrive on ch.
 func (s *Set) Extend(ch Channel) { s.lanes = append(s.lanes, &lane{Channel: ch, base: s.total}) }
 
 // Add records n deliveries on the latest channel. The consumer tag is empty for basic.get. An active
 // subscription is cancelled before an acknowledgement would let it receive more.
 func (s *Set) Add(consumerTag string, n int, active bool) {
 	l := s.lanes[len(s.lanes)-1]
-	l.acked = append(l.acked, make([]bool, n)...)
-	l.subscriptions = append(l.subscriptions, &subscription{tag: consumerTag, lastTag: len(l.acked), unsettled: n, active: active})
+	l.settled = append(l.settled, make([]bool, n)...)
+	l.subscriptions = append(l.subscriptions, &subscription{tag: consumerTag, lastTag: len(l.settled), unsettled: n, active: active})
 	s.total += uint64(n) // #nosec G115 -- a count
 }
 
@@ -189,6 +193,10 @@ func (s *Set) Ack(numbers []uint64) error {
 		if n := numbers[0]; n == 0 || n > s.total {
 			return fmt.Errorf("delivery %d is not held", n)
 		}
+		if err := s.requeueBefore(min(numbers[0], s.pending)); err != nil {
+			return err
+		}
+
 		l := s.lanes[sort.Search(len(s.lanes), func(i int) bool { return s.lanes[i].base >= numbers[0] })-1]
 		n, err := l.ackNext(s.kind, numbers)
 		if err != nil {
@@ -203,10 +211,10 @@ func (s *Set) Ack(numbers []uint64) error {
 // stays within one subscription, so that it is one command to a quorum queue.
 func (l *lane) ackNext(kind Kind, numbers []uint64) (n int, err error) {
 	first := int(numbers[0] - l.base) // #nosec G115 -- within the lane
-	if l.acked[first-1] {
-		return 0, fmt.Errorf("delivery %d was acknowledged before", numbers[0])
+	if l.settled[first-1] {
+		return 0, fmt.Errorf("delivery %d was settled before", numbers[0])
 	}
-	sub := l.subscriptions[sort.Search(len(l.subscriptions), func(i int) bool { return l.subscriptions[i].lastTag >= first })]
+	sub := l.subscriptionOf(first)
 	// Beyond the limit the channel keeps acknowledgements, and sends them in the middle of the next barrier. That
 	// barrier then needs a consumer to which they give no credit.
 	if kind != Classic && l.unproven >= maxCommands && l.smallest(func(other *subscription) bool { return other != sub && !other.unproven }) == nil {
@@ -217,27 +225,42 @@ func (l *lane) ackNext(kind Kind, numbers []uint64) (n int, err error) {
 	if err := l.cancel(sub); err != nil {
 		return 0, err
 	}
-	if kind == Classic && first-l.ackedThrough > slowAckDepth {
+	if kind == Classic && first-l.settledThrough > slowAckDepth {
 		if err := l.admitSlowAck(); err != nil {
 			return 0, err
 		}
 	}
 
 	n = 1
-	if first == l.ackedThrough+1 {
+	if first == l.settledThrough+1 {
 		for n < len(numbers) && numbers[n] == numbers[n-1]+1 && first+n <= sub.lastTag {
 			n++
 		}
 	}
-	for i := range n {
-		l.acked[first-1+i] = true
-	}
-	for l.ackedThrough < len(l.acked) && l.acked[l.ackedThrough] {
-		l.ackedThrough++
-	}
-	sub.unsettled, sub.unproven = sub.unsettled-n, true
-	l.unproven++
+	l.settle(sub, first, first+n-1)
 	return n, l.Ack(numbers[n-1]-l.base, n > 1)
+}
+
+func (l *lane) subscriptionOf(tag int) *subscription {
+	return l.subscriptions[sort.Search(len(l.subscriptions), func(i int) bool { return l.subscriptions[i].lastTag >= tag })]
+}
+
+// settle records one command for a range of a subscription's tags, and returns how many of them were unsettled.
+func (l *lane) settle(sub *subscription, first, last int) (n int) {
+	for i := first - 1; i < last; i++ {
+		if !l.settled[i] {
+			l.settled[i] = true
+			n++
+		}
+	}
+	for l.settledThrough < len(l.settled) && l.settled[l.settledThrough] {
+		l.settledThrough++
+	}
+
+	sub.unsettled -= n
+	sub.unproven = true
+	l.unproven++
+	return n
 }
 
 func (l *lane) admitSlowAck() error {
@@ -336,11 +359,8 @@ func (s *Set) Requeue() error {
 	if err := s.Sync(); err != nil {
 		return err
 	}
-	lanes := slices.DeleteFunc(slices.Clone(s.lanes), func(l *lane) bool { return l.ackedThrough == len(l.acked) })
-	if s.kind == Classic {
-		// A requeued message walks the ready ones before its place, and this way there are none.
-		slices.Reverse(lanes)
-	} else if len(lanes) > 1 {
+	lanes := slices.DeleteFunc(slices.Clone(s.lanes), func(l *lane) bool { return l.settledThrough == len(l.settled) })
+	if len(lanes) > 1 {
 		// A lane that is wholly acknowledged has no barrier, so the queue may still count its consumers. Their
 		// end would pass for that of the first lane's.
 		lanes[0].awaitConsumers(s.Consumers())
@@ -348,7 +368,7 @@ func (s *Set) Requeue() error {
 
 	for i, l := range lanes {
 		var err error
-		if s.kind == Classic || i == len(lanes)-1 {
+		if i == len(lanes)-1 {
 			err = l.release(s.kind)
 		} else {
 			err = l.releaseBefore(lanes[i+1], s.kind)
@@ -364,7 +384,7 @@ func (l *lane) release(kind Kind) error {
 	if kind != QuorumFreeNack {
 		return l.Close()
 	}
-	if err := l.RequeueAll(); err != nil {
+	if err := l.RequeueThrough(0); err != nil {
 		return err
 	}
 	return l.Ping()

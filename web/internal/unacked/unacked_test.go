@@ -26,6 +26,8 @@ func (c *walkingChannel) Ack(tag uint64, multiple bool) error {
 	return nil
 }
 
+func (c *walkingChannel) RequeueThrough(tag uint64) error { return c.Ack(tag, true) }
+
 func (c *walkingChannel) AwaitAcks(n int) error {
 	c.awaited += n
 	return nil
@@ -37,7 +39,7 @@ func (*walkingChannel) Subscribe(string) error    { return nil }
 func (*walkingChannel) Cancel(string) error       { return nil }
 
 // settle lays out n deliveries and acknowledges the chosen ones.
-func settle(t *testing.T, kind Kind, n, spare int, chosen func(i int) bool) (channels []*walkingChannel, walked int) {
+func settle(t *testing.T, kind Kind, n, spare int, chosen func(i int) bool, prepare ...func(*Set)) (channels []*walkingChannel, walked int) {
 	t.Helper()
 	ch := &walkingChannel{walked: &walked}
 	set, layout := NewSet(kind, ch), NewLayout(kind, n, spare)
@@ -61,10 +63,13 @@ func settle(t *testing.T, kind Kind, n, spare int, chosen func(i int) bool) (cha
 		ch.subscriptions++
 		set.Add("tag", prefetch, false)
 	}
+	for _, f := range prepare {
+		f(set)
+	}
 	if err := set.Ack(numbers); err != nil {
 		t.Fatal(err)
 	}
-	left := 0
+	left := set.Requeued()
 	for _, ch := range channels {
 		left += len(ch.unsettled)
 	}
@@ -82,9 +87,16 @@ func TestSettlingIsLinear(t *testing.T) {
 		"a half":   func(int) bool { return random.IntN(2) == 0 },
 		"the tail": func(i int) bool { return i > n-3000 },
 	} {
-		for kind, most := range map[Kind]int{Classic: 200, Quorum: 600} {
-			if _, walked := settle(t, kind, n, 2043, chosen); walked > most*n {
-				t.Errorf("%s, kind %d: %d steps for each message, want at most %d", name, kind, walked/n, most)
+		if _, walked := settle(t, Quorum, n, 2043, chosen); walked > 600*n {
+			t.Errorf("%s, on many channels: %d steps for each message, want at most 600", name, walked/n)
+		}
+		for _, kind := range []Kind{Classic, Quorum} {
+			_, walked := settle(t, kind, n, 0, chosen, func(s *Set) {
+				s.RequeueInBlocks(BlockSize(n))
+				s.KeepFrom(n + 1)
+			})
+			if walked > 100*n {
+				t.Errorf("%s, kind %d, in blocks: %d steps for each message, want at most 100", name, kind, walked/n)
 			}
 		}
 	}
@@ -104,7 +116,7 @@ func TestAck_WaitsForAClassicQueueOnlyWhereItIsSlow(t *testing.T) {
 }
 
 func TestLayout_KeepsTheBrokersLimits(t *testing.T) {
-	if channels, _ := settle(t, Classic, 100_000, 20, func(i int) bool { return i%100 == 0 }); len(channels) > 21 {
+	if channels, _ := settle(t, Quorum, 100_000, 20, func(i int) bool { return i%100 == 0 }); len(channels) > 21 {
 		t.Errorf("%d channels, where 21 are allowed", len(channels))
 	}
 	channels, _ := settle(t, Quorum, 300_000, 2043, func(int) bool { return true })

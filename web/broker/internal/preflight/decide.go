@@ -40,9 +40,19 @@ func Decide(f *Facts, accepted []source.Risk, remedyFor func(source.Risk) string
 			result.Verdict = source.Warn
 		}
 	}
+	if f.Queue.Type == "quorum" && slices.ContainsFunc(result.Findings, refusedForLimit) {
+		reasons = append(reasons, liftLimit)
+	}
 	if len(steps) > 0 {
 		reasons = append(reasons, fmt.Sprintf("To continue, %s.", strings.Join(steps, ", and ")))
 	}
 	result.Refusal = strings.Join(reasons, " ")
 	return result
+}
+
+// liftLimit names the version, because an older broker takes -1 for a limit that the first requeue exceeds.
+const liftLimit = "From RabbitMQ 4.0 on, and never before, a policy with delivery-limit -1 lifts a limit that no queue argument sets."
+
+func refusedForLimit(f source.Finding) bool {
+	return f.Verdict == source.Refuse && (f.Risk == source.RiskRedeliveryCount || f.Risk == source.RiskLowLimit)
 }

@@ -41,6 +41,8 @@ type Facts struct {
 	Consumers int
 	// DeliveryCount is how often the message that has just arrived was requeued before.
 	DeliveryCount int64
+	// RefusedAt is the count at which an earlier run has left a message that may still be in the queue, or 0.
+	RefusedAt int64
 	// StoppedBefore is set if the history says that the first message cannot be delivered.
 	StoppedBefore bool
 	// HoldsShared is set if peek goes on holding messages beside other consumers. SharedRemedy ends that warning.
@@ -81,6 +83,20 @@ func (i *Involvement) Include(other Involvement) {
 func (f *Facts) PeekCounts() bool {
 	return f.Queue.Counts() && !f.Queue.FreeRequeue && !f.Browses
 }
+
+// LastDelivery reports whether a requeue drops the message that has just arrived. An unknown limit is taken to be the default.
+func (f *Facts) LastDelivery(b source.Broker) bool {
+	switch {
+	case !f.PeekCounts(), f.Queue.DeliveryLimit == NoLimit:
+		return false
+	case f.Queue.LimitKnown():
+		return f.DeliveryCount >= f.Queue.DeliveryLimit
+	}
+	return b.AtLeast(4, 0) && f.DeliveryCount == DefaultLimit
+}
+
+// LimitKnown is also true of a queue that is known to have no limit.
+func (f *Queue) LimitKnown() bool { return f.DeliveryLimit != UnknownLimit }
 
 // DelaysRetries reports whether this delayed-retry-type hides any messages.
 func DelaysRetries(retryType string) bool { return retryType == "failed" || DelaysRequeue(retryType) }

@@ -71,7 +71,7 @@ func redeliveryCountRisk(f *Facts) source.Finding {
 	}
 	switch q.DeliveryLimit {
 	case NoLimit:
-		return known(source.Refuse, "Queue %q %s. It has no delivery limit now, but each peek raises the delivery count "+
+		return known(source.Warn, "Queue %q %s. It has no delivery limit now, but each peek raises the delivery count "+
 			"of its messages, and a limit set later applies to that count.", f.Name, is)
 	case UnknownLimit:
 		return known(source.Refuse, "Queue %q %s. Each peek counts toward its delivery limit, "+
@@ -106,9 +106,12 @@ func lowLimitRisk(f *Facts) source.Finding {
 	case low:
 		return known(source.Refuse, "A delivery limit of %d is too low to peek at queue %q safely; the minimum is %d.",
 			q.DeliveryLimit, f.Name, leastLimit)
+	case f.RefusedAt > 0:
+		return known(source.Refuse, "An earlier run stopped at a message in queue %q that has been requeued %s, which is over half of "+
+			"its delivery limit. The queue has not shrunk since, so it was not read.", f.Name, plural.Of(f.RefusedAt, "time"))
 	case q.DeliveryLimit > 0 && q.Near(f.DeliveryCount):
 		return known(source.Refuse, "A message in queue %q has been requeued %s, and peek stops at half of the limit "+
-			"of %d. Each further start requeues the first message once more.",
+			"of %d. Finding that out has requeued it once more.",
 			f.Name, plural.Of(f.DeliveryCount, "time"), q.DeliveryLimit)
 	}
 	return source.Finding{}
