@@ -104,7 +104,7 @@ func TestNodeTrialOnThePage(t *testing.T) {
 	user.open("/failures")
 	user.reads(".reminder", "the rest waits for you")
 	user.audit("reminder")
-	user.hitAmong(".reminder a", "Redrive 38 messages from dlq to orders")
+	user.hitAmong(".reminder a", "Redrive 38 messages from dlq to orders:")
 	user.reads("#trial", "none came back")
 	user.reads(".page-head", "Rejected in orders") // the link has kept the selection
 	if n := handled.Load(); n != 5 {

@@ -28,7 +28,7 @@ type actionJob struct {
 	Error   *octets       `json:"error"`
 	Queues  []actionQueue `json:"queues" doc:"every queue that it acts on; source is the first"`
 
-	TrialResult string `json:"trial_result,omitempty" enum:"came_back,none_came_back,cannot_tell" doc:"once a trial has ended"`
+	TrialResult string `json:"trial_result" enum:",came_back,none_came_back,cannot_tell" doc:"empty until a trial has ended"`
 }
 
 type actionQueue struct {
