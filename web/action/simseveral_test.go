@@ -80,6 +80,7 @@ func newWiredSimulation(seed uint64) *wiredSimulation {
 	s.at = sometimes(90)
 	s.onPage = s.at == 0 && random.IntN(3) == 0
 	s.dryRun = !s.onPage && random.IntN(10) == 0
+	s.shop.subscriber = oneOf(random, neverBound, boundEarly, boundAfterPlan)
 	return s
 }
 
@@ -187,6 +188,9 @@ func (s *wiredSimulation) run(ctx context.Context) error {
 }
 
 func (s *wiredSimulation) checkRun(r commandResult) error {
+	if s.shop.err != nil {
+		return s.shop.err
+	}
 	for _, m := range r.sent {
 		if m.queue != m.origin() {
 			return fmt.Errorf("%w: %+v", errTarget, m)

@@ -21,6 +21,7 @@ import (
 type wiredBroker struct {
 	services map[string]*service // work and other
 	catchAll bool
+	shop     shopExchange
 	// deliveryLimit is that of the dead-letter queues; 0: they are classic.
 	deliveryLimit int32
 
@@ -68,10 +69,12 @@ func (l letter) header() []byte {
 		e.Int64("g", int64(l.group()))
 		e.Int32("x-headerglass-redrives", l.redrives)
 		e.Int32("x-delivery-count", l.deliveries)
+		l.encodeMisleading(e)
 		e.Array("x-death", func(e *encode.Encoder) {
 			e.Nested("", func(e *encode.Encoder) {
 				e.Str("queue", l.origin())
 				e.Str("reason", "rejected")
+				l.encodeAddress(e)
 			})
 		})
 	})
@@ -129,7 +132,7 @@ func (c wiredConnection) Routing(context.Context) *routing.Model {
 			facts.Bindings = append(facts.Bindings, routing.Binding{Source: name, Destination: queue})
 		}
 	}
-	return routing.New(facts)
+	return routing.New(withShop(facts, c.b.shop.subscriber == boundEarly))
 }
 
 func (c wiredConnection) AckStatistics(_ context.Context, queue string) (ackproof.Statistics, bool) {
@@ -168,6 +171,7 @@ func (c wiredConnection) Send(_ context.Context, route action.Route, messages it
 
 			f := failure{parseMessage(m.Body), int32(redrives)} // #nosec G115 -- small
 			c.b.sent = append(c.b.sent, placed{f, route.Queue})
+			c.b.shop.check(route, m)
 			c.b.deliver(route.Queue, f)
 			outcome.Fate = action.Confirmed
 		}
