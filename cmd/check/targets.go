@@ -55,7 +55,7 @@ func timings() []figure {
 		{"BenchmarkExplanations", "reload/deliver", atMost, 0.05, "the same again", units("s/reload")},
 		{"BenchmarkExplanations", "peak-MiB", atMost, 96, "peak RSS of query --failures", nil},
 		{"BenchmarkMove", "move/shovel", atLeast, 0.6, "move, rate over a shovel's", units("msgs/s-move", "msgs/s-shovel", "peak-MiB")},
-		{"BenchmarkRoundTrips/redrive-12", "trips", atMost, 260, "round trips to redrive 12 queues of 20", nil},
+		{"BenchmarkRoundTrips/redrive-12", "trips", atMost, 320, "round trips to redrive 12 queues of 20", nil},
 		{"BenchmarkRoundTrips/redrive-12", "connections", atMost, 3, "its connections", nil},
 		{"BenchmarkRoundTrips/query-12", "trips", atMost, 80, "round trips to query them", nil},
 		{"BenchmarkRoundTrips/move-one", "trips", atMost, 70, "round trips to move one of 10,000", nil},

@@ -61,7 +61,7 @@ func (a *actingOn) exchange(name, kind string, bindings ...string) {
 // depths returns the queues of the virtual host that have messages.
 func (a *actingOn) depths() map[string]int {
 	var queues []struct{ Name string }
-	noError(a.t, a.node.API(http.MethodGet, "queues/"+a.vhost, nil, &queues))
+	noError(a.t, a.node.API(http.MethodGet, "queues/"+a.vhost+"?disable_stats=true", nil, &queues))
 	all := map[string]int{}
 	for _, q := range queues {
 		if n := a.waitingIn(a.t, q.Name); n > 0 {
