@@ -51,7 +51,7 @@ func (n *causeNamer) title(id string) string {
 
 // causeID is the inverse of sources.OfCause.
 func causeID(condition string) (id string, ok bool) {
-	_, quoted, _ := strings.Cut(condition, "'")
-	id = strings.TrimSuffix(quoted, "'")
+	_, value, _ := strings.Cut(condition, " = ")
+	id = strings.Trim(value, "'")
 	return id, id != "" && condition == sources.OfCause(id)
 }
