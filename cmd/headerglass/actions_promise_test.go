@@ -117,7 +117,7 @@ func scatteredFifth(a *actingOn, args amqp.Table) {
 	s.move(a, "")
 }
 
-// A nack would send the others to the tail of such a queue. Before RabbitMQ 4.0 it is the default.
+// Before RabbitMQ 4.3, a nack would send the others to the tail of such a queue. Before 4.0 it is the default.
 func scatteredWithoutDeliveryLimit(a *actingOn) {
 	var s scatter
 	a.filled("dlq", a.unlimitedQuorum(), 5000, s.mark)
@@ -147,7 +147,8 @@ func scatteredWithFewChannels(a *actingOn, limit int, management string) {
 	a.filled("dlq", a.unlimitedQuorum(), 6000, s.mark)
 
 	out := s.move(a, a.userWithChannels(limit)+"|--accept|unknown-limit|--management|"+management)
-	if warned := strings.Contains(out, "held on 1 channel, because"); warned == strings.Contains(management, "--channels") {
+	cheap := strings.Contains(management, "--channels") || (a.freeRequeue && management == a.management)
+	if warned := strings.Contains(out, "held on 1 channel, because"); warned == cheap {
 		a.t.Errorf("with a limit of %d, the plan names the cost: %t\n%s", limit, warned, out)
 	}
 }

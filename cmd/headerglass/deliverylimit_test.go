@@ -22,7 +22,7 @@ func TestNodeCompatDeliveryLimits(t *testing.T) {
 		"a query that drops fails":    queryThatDropsFails,
 		"classic blocks under a kill": func(a *actingOn) { killedBetweenBlocks(a, nil) },
 		"quorum blocks under a kill":  func(a *actingOn) { killedBetweenBlocks(a, limitedQuorum(20)) },
-		"no blocks without a limit":   func(a *actingOn) { killedBetweenBlocks(a, a.unlimitedQuorum()) },
+		"a kill without a limit":      func(a *actingOn) { killedBetweenBlocks(a, a.unlimitedQuorum()) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -63,7 +63,9 @@ func (a *actingOn) countDLQ(env environment, want int, says string, risks ...str
 }
 
 func batchesReadOnlyTheirOwn(a *actingOn) {
-	a.deadLetters(100, limitedQuorum(10))
+	// RabbitMQ 4.3 would mark rejected messages as redelivered from the start.
+	a.filled("dlq", limitedQuorum(10), 100, func(m *amqp.Publishing) { m.Headers["NServiceBus.FailedQ"] = "orders" })
+	a.queue("orders", nil)
 	a.queue("empty", nil)
 	for _, further := range slices.Repeat([]string{"", "|--queue|empty"}, 4) {
 		a.act(exitOK, "redrive", "--all|--limit|10|--queue|dlq"+further, ": 10 messages read.", "10 messages redriven.")

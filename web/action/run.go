@@ -99,7 +99,7 @@ func (r *run) planAll(ctx context.Context) error {
 		}
 
 		err := q.makePlan(ctx)
-		if err == nil && r.readsTwice && !r.endsWith(q) {
+		if err == nil && r.readsTwice && !r.staysHeld(q) {
 			err = q.setAside(ctx)
 		}
 
@@ -119,8 +119,12 @@ func (r *run) planAll(ctx context.Context) error {
 	return nil
 }
 
-// endsWith reports whether the queue's plan uses up the limit. No other queue is read then, so it can stay held.
-func (r *run) endsWith(q *queueRun) bool { return r.stopsAtLimit() && r.budget.reached(q.plan.Count) }
+// staysHeld spares the queue that uses up the limit its second reading. A held queue is sent first, so after other
+// queues that is done only where reading costs deliveries.
+func (r *run) staysHeld(q *queueRun) bool {
+	last := r.stopsAtLimit() && r.budget.reached(q.plan.Count)
+	return last && (len(r.sending()) == 1 || q.holding.lastDeliveries.possible())
+}
 
 func (r *run) count() (messages int) {
 	for _, q := range r.sending() {

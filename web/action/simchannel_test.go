@@ -143,11 +143,9 @@ func (ch *modelChannel) mustHold(tag uint64) {
 	}
 }
 
-func (ch *modelChannel) RequeueThrough(tag uint64) error {
-	if tag == 0 {
-		return ch.send(func() { ch.requeue(ch.deliveries) })
-	}
+func (ch *modelChannel) RequeueAll() error { return ch.send(func() { ch.requeue(ch.deliveries) }) }
 
+func (ch *modelChannel) RequeueThrough(tag uint64, _ int) error {
 	return ch.send(func() {
 		ch.mustHold(tag)
 		if slices.ContainsFunc(ch.deliveries[:tag], func(d modelDelivery) bool { return !d.settled && ch.active[d.consumer] }) {

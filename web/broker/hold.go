@@ -259,6 +259,7 @@ type heldChannel struct {
 	h        *holder
 	ch       *amqp.Channel
 	prefetch int // of the next consumer
+	acks     int // since the last block was requeued
 	// reason is why the broker closed the channel. It is set when ended is closed.
 	reason *amqp.Error
 	ended  chan struct{}
@@ -290,11 +291,12 @@ func (c *heldChannel) call(f func() error) error {
 }
 
 func (c *heldChannel) Ack(tag uint64, multiple bool) error {
+	c.acks++
 	return c.call(func() error { return c.ch.Ack(tag, multiple) })
 }
 
-func (c *heldChannel) RequeueThrough(tag uint64) error {
-	return c.call(func() error { return c.ch.Nack(tag, true, true) })
+func (c *heldChannel) RequeueAll() error {
+	return c.call(func() error { return c.ch.Nack(0, true, true) })
 }
 
 func (c *heldChannel) Ping() error {

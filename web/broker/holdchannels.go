@@ -27,16 +27,18 @@ const (
 
 // nackKeepsOrder reports whether the queue is known to put nacked messages back at once and in their order.
 //
-// A quorum queue without a delivery limit can send them to its tail, and before RabbitMQ 4.0 any quorum queue shuffles
-// them. With delayed retry, each block would come back at a time of its own.
+// Before RabbitMQ 4.3, a quorum queue without a delivery limit sends them to its tail, and before 4.0 one with a limit
+// shuffles them. With delayed retry, each block would come back at a time of its own.
 func (h *holder) nackKeepsOrder() bool {
 	q := h.s.facts.Queue
-	if h.kind == unacked.Classic {
+	switch h.kind {
+	case unacked.Classic:
 		return q.Type == "classic"
+	case unacked.QuorumFreeNack:
+		return q.DelayedRetry != unknown && !q.DelaysRequeue
+	default:
+		return h.s.c.status.rabbitMQ(4, 0) && q.DeliveryLimit > 0
 	}
-
-	mayDelay := q.FreeRequeue && (q.DelaysRequeue || q.DelayedRetry == unknown)
-	return h.s.c.status.rabbitMQ(4, 0) && q.DeliveryLimit > 0 && !mayDelay
 }
 
 // spreads reports whether more channels are the only way to make acknowledgements cheap.

@@ -29,13 +29,18 @@ func TestNodeCompatHoldingIsSizedForALateBacklog(t *testing.T) {
 	must(t, err)
 	defer router.Close()
 
+	want := 3
+	if c.freeRequeue() { // it is requeued in blocks
+		want = 1
+	}
+
 	fill := afterFirstCount{do: func() {
 		c.publish(t, "", "q", 0, depth)
 		c.ready(t, "q", depth)
 	}}
 	must(t, router.Hold(t.Context(), "q", fill, func(_ context.Context, held action.Held) error {
-		if h, _ := held.(*holder); h.status.Held != depth || len(h.channels) != 3 {
-			t.Errorf("%d messages are held on %d channels, want %d on 3", h.status.Held, len(h.channels), depth)
+		if h, _ := held.(*holder); h.status.Held != depth || len(h.channels) != want {
+			t.Errorf("%d messages are held on %d channels, want %d on %d", h.status.Held, len(h.channels), depth, want)
 		}
 		return nil
 	}))

@@ -58,5 +58,6 @@ func (l *lane) requeueNext(kind Kind, last int) (n int, err error) {
 		return 0, err
 	}
 
-	return l.settle(sub, first, last), l.RequeueThrough(uint64(last)) // #nosec G115 -- a tag
+	n = l.settle(sub, first, last)
+	return n, l.RequeueThrough(uint64(last), n) // #nosec G115 -- a tag
 }

@@ -21,8 +21,10 @@ import (
 // Channel is an AMQP channel on the queue.
 type Channel interface {
 	Ack(tag uint64, multiple bool) error
-	// RequeueThrough sends one basic.nack for an unsettled delivery and all before it. Tag 0 stands for the last.
-	RequeueThrough(tag uint64) error
+	// RequeueAll sends one basic.nack for everything that is unsettled.
+	RequeueAll() error
+	// RequeueThrough sends one for the n unsettled deliveries that end with this tag. Later acknowledgements do not overtake it.
+	RequeueThrough(tag uint64, n int) error
 	// Ping returns when the channel has handled all earlier methods.
 	Ping() error
 	// Subscribe consumes with a prefetch count of 1.
@@ -384,7 +386,7 @@ func (l *lane) release(kind Kind) error {
 	if kind != QuorumFreeNack {
 		return l.Close()
 	}
-	if err := l.RequeueThrough(0); err != nil {
+	if err := l.RequeueAll(); err != nil {
 		return err
 	}
 	return l.Ping()

@@ -26,7 +26,7 @@ func (c *walkingChannel) Ack(tag uint64, multiple bool) error {
 	return nil
 }
 
-func (c *walkingChannel) RequeueThrough(tag uint64) error { return c.Ack(tag, true) }
+func (c *walkingChannel) RequeueThrough(tag uint64, _ int) error { return c.Ack(tag, true) }
 
 func (c *walkingChannel) AwaitAcks(n int) error {
 	c.awaited += n
