@@ -63,6 +63,7 @@ func movedAndGuessedMessagesStay(a *actingOn) {
 	a.put("", "payment.failed", 9, 10, func(m *amqp.Publishing) {
 		m.Headers["x-error"] = "card declined"
 		m.Headers["x-original-queue"] = "pay"
+		m.Headers["x-headerglass-target"] = "payment.failed"
 	})
 	a.untilWaiting(a.t, "payment.failed", 1)
 

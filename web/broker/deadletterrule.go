@@ -105,18 +105,19 @@ func (r *DeadLetterRule) Leave(m archive.Message) (why string) {
 	if why == "" && r.homeUnknown && len(m.Exchange()) > 0 {
 		return "the routing is unknown, so another queue may hold the same failure; try again, or name the queue alone"
 	}
-	if why == "" && r.failuresOnly && onlyGuessedToHaveFailed(m) {
+	if why == "" && r.failuresOnly && r.onlyGuessedToHaveFailed(m) {
 		return "only names suggest that it has failed, so it may be an event that waits for its consumer; a redrive of this queue alone sends it"
 	}
 	return why
 }
 
 // onlyGuessedToHaveFailed reports whether neither a framework, nor the broker, nor an earlier redrive has recorded a failure.
-func onlyGuessedToHaveFailed(m archive.Message) bool {
+func (r *DeadLetterRule) onlyGuessedToHaveFailed(m archive.Message) bool {
 	encoded, _ := m.HeaderTable()
 	headers := fieldtable.View(encoded, fieldtable.Lenient())
 	_, died := headers.Get("x-death")
-	_, redriven := headers.Get("x-headerglass-redrives")
+	target, redriven := headers.Get("x-headerglass-target")
+	redriven = redriven && string(target.Raw()) != r.queue // else it waits where it was sent
 
 	failure := query.FailureOf(m, nil)
 	return !died && !redriven && failure != nil && (failure.Convention == "custom" || failure.Convention == "envelope")
