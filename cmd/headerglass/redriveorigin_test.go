@@ -40,6 +40,14 @@ func parkedAgain(a *actingOn) {
 			a.park(d, "errors", "failed")
 		}
 	}
+
+	// Another service's message has inherited the header.
+	a.queue("ship", nil)
+	a.queue("ship.error", nil)
+	a.put("", "ship.error", 2, 3, withHeaders(amqp.Table{"x-error": "no address", "x-headerglass-target": "work"}))
+	a.untilWaiting(a.t, "ship.error", 1)
+	a.act(exitFailed, "redrive", "--queue|ship.error|--all", "a target must be given")
+	a.expect("ship.error", "2")
 }
 
 // The keys lead to the target alone, to another queue too, and through a topic that the user may not write to.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/web/internal/actionplan"
+	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 const needsTarget = ", so a target must be given"
@@ -27,8 +28,12 @@ func FailedIn(ctx context.Context, b Broker, m archive.Message) string {
 // origin returns the queue in which the message has failed, or why that is not known.
 //
 // The target of an earlier redrive is the last resort. Another service's message can inherit that header, so it
-// counts only where nothing else in the message speaks against it.
+// counts only where nothing else speaks against it.
 func (p *preparer) origin(ctx context.Context, t *trail) (queue, reason string) {
+	if t.redrivenTo != "" && p.belongsToAnother(ctx, t.redrivenTo) {
+		t.redrivenTo = ""
+	}
+
 	f := t.failure
 	switch its := t.message().Framework(); {
 	case its.NoOrigin != "":
@@ -54,6 +59,13 @@ func (p *preparer) origin(ctx context.Context, t *trail) (queue, reason string) 
 		return t.redrivenTo, ""
 	}
 	return "", "it does not name the queue that it came from" + needsTarget
+}
+
+// belongsToAnother reports whether the queue being read is the error queue of a service other than the target's.
+// orders.error may also serve orders.urgent.
+func (p *preparer) belongsToAnother(ctx context.Context, target string) bool {
+	owner := routing.Namesake(p.Queue)
+	return owner != "" && !strings.HasPrefix(target, owner) && p.exists(ctx, owner) == yes
 }
 
 // originOfExpired tells work queues from waiting queues, which have a TTL, a dead-letter exchange and no consumer.

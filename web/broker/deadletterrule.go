@@ -120,7 +120,15 @@ func (r *DeadLetterRule) onlyGuessedToHaveFailed(m archive.Message) bool {
 	redriven = redriven && string(target.Raw()) != r.queue // else it waits where it was sent
 
 	failure := query.FailureOf(m, nil)
-	return !died && !redriven && failure != nil && (failure.Convention == "custom" || failure.Convention == "envelope")
+	guessed := failure != nil && (failure.Convention == "custom" || failure.Convention == "envelope")
+	return guessed && !died && !redriven && !r.parkedByNamesake(m, failure.Queue)
+}
+
+// parkedByNamesake reports whether this queue is named after the message's origin, and the message was addressed by
+// the name of either. An event is addressed by its topic.
+func (r *DeadLetterRule) parkedByNamesake(m archive.Message, origin string) bool {
+	byQueueName := len(m.Exchange()) == 0 || string(m.RoutingKey()) == origin
+	return byQueueName && origin != "" && origin == routing.Namesake(r.queue)
 }
 
 // AddTo records a message of the queue as at home, or as a copy whose twin is still to be seen.

@@ -90,6 +90,15 @@ func (r *Roles) Of(queue string) Role {
 // NamedForFailures reports whether a queue's name speaks for a dead-letter queue, if only ambiguously.
 func NamedForFailures(queue string) bool { return readName(queue).role != WorkQueue }
 
+// Namesake returns the work queue that an error queue is named after, such as orders for orders.error, or "".
+// That queue need not exist.
+func Namesake(queue string) string {
+	if name := withoutSuffix(queue); NamedForFailures(queue) && !NamedForFailures(name) {
+		return name
+	}
+	return ""
+}
+
 func (r *Roles) describe(q Queue) *classifiedQueue {
 	routed := slices.ContainsFunc(r.index.from[q.Name], func(f *deadLetterFlow) bool { return len(f.route.Queues) > 0 })
 	return &classifiedQueue{
