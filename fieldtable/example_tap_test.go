@@ -31,7 +31,7 @@ func (headerPrinter) Abort(uint16, bool)  {}
 func Example_encodedBytesFromABroker() {
 	tap := wire.NewTap(dialBroker(), wire.TapConfig{Sink: headerPrinter{}})
 
-	// A real program calls amqp.Open(tap, config) and Channel.Consume, and the library reads.
+	// A client library would read here, and receive no delivery. README.md has a whole program that acknowledges.
 	_, _ = io.Copy(io.Discard, tap)
 
 	// Output:

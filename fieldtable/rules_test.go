@@ -130,7 +130,7 @@ func checkRoom(t *testing.T, p pkg) {
 		"web/capture":       {"fieldtable", "web/lake", "web/internal/headeredit", "web/internal/redacted"},
 		"web/lake":          {"fieldtable", "web/internal/durable", "web/internal/redacted", "web/internal/stamps"},
 		"web/history":       {"fieldtable", "web/internal/durable"},
-		"web/broker":        {"fieldtable", "web/history", "web/action", "web/broker/internal", "web/internal/ackproof", "web/internal/capability", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
+		"web/broker":        {"fieldtable", "web/history", "web/action", "web/broker/internal", "web/internal/ackproof", "web/internal/capability", "web/internal/durable", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
 		"web/live":          {"fieldtable", "web/budget"},
 		"web/demoserver":    {"fieldtable"},
 		"web/relay":         {"fieldtable", "web/capture", "web/history"},

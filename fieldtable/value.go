@@ -206,6 +206,34 @@ func (v Value) inside() container {
 	return container{root: v.root, d: v.d, at: v.at + 1, end: v.end, depth: v.depth + 1}
 }
 
+// String returns the text of [Value.AppendText], and of a table or an array its contents, as far as they can be read.
+func (v Value) String() string { return string(v.appendContents(nil)) }
+
+func (v Value) appendContents(dst []byte) []byte {
+	var scan Scanner
+	var brackets string
+	if table, ok := v.Table(); ok {
+		scan, brackets = table.Scan(), "{}"
+	} else if array, ok := v.Array(); ok {
+		scan, brackets = array.Scan(), "[]"
+	} else {
+		return v.AppendText(dst)
+	}
+
+	dst = append(dst, brackets[0])
+	for separator := ""; scan.Next(); separator = ", " {
+		dst = append(dst, separator...)
+		if v.kind == KindTable {
+			dst = append(append(dst, scan.Name()...), ": "...)
+		}
+		dst = scan.Value().appendContents(dst)
+	}
+	if scan.Err() != nil {
+		dst = append(dst, " (damaged)"...)
+	}
+	return append(dst, brackets[1])
+}
+
 // AppendText appends the value as it is shown: integers and decimals exactly, floats in the
 // shortest form that reads back the same, NaN, +Inf and -Inf, true and false, void, timestamps as
 // their number, strings verbatim, octets in hexadecimal. A table or an array appends only its kind;

@@ -153,7 +153,7 @@ func (s *Server) openPasted(
 	p pasted.Input,
 	as string,
 ) (*opened.Opened, *views.Listing, error) {
-	data := p.Data
+	data := pasted.Unframed(p.Data)
 	packed := pasted.Pack(data)
 	const table, header = "field table", "content header"
 	links := func(as string) address.Links {
@@ -183,9 +183,8 @@ func (s *Server) openPasted(
 	} else {
 		m.Headers, m.HasHeaders = data, true
 		o.Pasted = &opened.Pasted{Size: len(data), As: table, How: p.How}
-		if whole := pasted.WithLength(data); !pasted.TableFits(data) &&
-			fieldtable.View(whole, req.Query.Dialect).Valid() == nil {
-			m.Headers, o.Pasted.As = whole, "field table without its length"
+		if pasted.LacksLength(data, req.Query.Dialect) {
+			m.Headers, o.Pasted.As = pasted.WithLength(data), "field table without its length"
 		}
 		if possible {
 			o.Pasted.Other = header
@@ -264,6 +263,6 @@ func (s *Server) pastedCapture(ctx context.Context, links address.Links, data []
 // ParseBytes returns the bytes that a file stands for, as /inspect reads it: those that it spells in hex, as a
 // hexdump or in base64, or else its own. ok is false for an export or a capture.
 func ParseBytes(file []byte) (data []byte, ok bool) {
-	data = pasted.FileBytes(file)
+	data, _, _ = pasted.FromFile(file)
 	return data, !pasted.IsCapture(data)
 }

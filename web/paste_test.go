@@ -188,7 +188,7 @@ func TestUpload(t *testing.T) {
 		wantText("neither hex nor base64", "not &lt;bytes&gt;")
 	if r := f.send(nil, "bytes", "not <bytes>").want(http.StatusBadRequest); string(
 		r.body,
-	) != "These characters are neither hex nor base64.\n" {
+	) != string(pasted.ErrUnknownNotation)+"\n" {
 		t.Errorf("who is no browser reads %s", r.body)
 	}
 	f.send([]string{"Accept", "text/html"}).want(http.StatusBadRequest).wantText("choose a file")

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/base64"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -14,7 +13,6 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
-	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web"
 	"github.com/headerglass/headerglass/web/capture"
 )
@@ -26,7 +24,7 @@ const maxDecodeInput = 64 << 20
 type decodeCmd struct {
 	Dialect string `default:"lenient" help:"Dialect of the type tags: ${enum}."                                                                            enum:"${dialects}"`
 	Format  string `default:"text"    help:"Output format: text or json."                                                                                             enum:"text,json"`
-	Input   string `default:"auto"    help:"Input encoding: auto, hex, base64 or binary. auto recognizes hex, hexdumps, base64 and a whole content header." enum:"auto,hex,base64,binary"`
+	Input   string `default:"auto"    help:"Input encoding: auto, hex, base64 or binary. auto also reads hexdumps, and bytes as programs print them." enum:"auto,hex,base64,binary"`
 	File    string `default:"-"       help:"File to read, or - for standard input."                                                                                                                                                                              arg:"" optional:""`
 }
 
@@ -49,11 +47,8 @@ func (c *decodeCmd) Run(std stdio) error {
 	if err != nil {
 		return usageError{err.Error()}
 	}
-	if h := wire.ViewContentHeader(encoded); c.Input == "auto" && bytes.HasPrefix(encoded, []byte{0, wire.ClassBasic, 0, 0}) && h.Valid() == nil {
-		var ok bool
-		if encoded, ok = h.HeaderTable(); !ok {
-			return usageError{"the input is a content header without the headers property"}
-		}
+	if encoded, err = web.FindTable(encoded, d); err != nil {
+		return usageError{err.Error()}
 	}
 	t := fieldtable.View(encoded, d)
 	var dst []byte
@@ -116,18 +111,13 @@ func parseInput(raw []byte, form string) (_ []byte, err error) {
 		if raw, err = capture.Decompress(raw, maxDecodeInput); err != nil {
 			return nil, err
 		}
-	}
-	if text, err := spelled.Text(raw); err == nil && form != "binary" && (form != "auto" || isHex(text)) {
-		if raw = text; form == "auto" {
-			form = "hex"
+		if text, err := spelled.Text(raw); err == nil && len(withoutSpace(text)) == 0 {
+			return nil, nil
 		}
+		return web.ParseNotation(raw)
 	}
-	if form == "auto" {
-		data, ok := web.ParseBytes(raw)
-		if !ok {
-			return nil, errors.New("the input is an export or a capture, not one table: read it with query or replay")
-		}
-		return data, nil
+	if text, err := spelled.Text(raw); err == nil && form != "binary" {
+		raw = text
 	}
 	switch form {
 	case "hex":
@@ -151,17 +141,6 @@ func parseInput(raw []byte, form string) (_ []byte, err error) {
 		return out[:n], nil
 	}
 	return raw, nil
-}
-
-func isHex(raw []byte) bool {
-	for _, b := range raw {
-		switch {
-		case '0' <= b && b <= '9', 'a' <= b && b <= 'f', 'A' <= b && b <= 'F', asciiSpace(b):
-		default:
-			return false
-		}
-	}
-	return true
 }
 
 func asciiSpace(b byte) bool { return b < 0x80 && unicode.IsSpace(rune(b)) }

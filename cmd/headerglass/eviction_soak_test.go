@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"math/rand"
 	randv2 "math/rand/v2"
 	"net/http"
 	"os"
@@ -20,8 +19,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/headerglass/headerglass/fieldtable/specimens"
-	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/demoserver"
 )
 
@@ -47,25 +44,7 @@ func TestSoakMemoryIsBounded(t *testing.T) {
 	defer stop()
 	var load sync.WaitGroup
 	defer load.Wait()
-	load.Go(func() {
-		r := rand.New(rand.NewSource(1))
-		var messages []demoserver.Message
-		for range 5000 {
-			body := make([]byte, r.Intn(2048))
-			header := wire.AppendContentHeaderPayload(nil, uint64(len(body)), wire.Property{
-				Name: "headers",
-				Raw:  specimens.Mix(r),
-			})
-			messages = append(messages, demoserver.Message{
-				Exchange:   "events",
-				RoutingKey: "order.placed",
-				Header:     header,
-				Body:       body,
-			})
-		}
-		for i := 0; broker.Publish(ctx, "q", messages[i%len(messages)]) == nil; i++ {
-		}
-	})
+	load.Go(func() { publishMixUntil(ctx, broker) })
 	c := startChild(
 		t,
 		[]string{"GODEBUG=gctrace=1"},

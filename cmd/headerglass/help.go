@@ -22,7 +22,7 @@ type helpCmd struct {
 func (c *helpCmd) Run(kctx *kong.Context, std stdio) error {
 	name := strings.ReplaceAll(strings.ToLower(strings.TrimSuffix(c.Page, ".md")), " ", "-")
 	if page, ok := manual.Markdown(name); ok {
-		_, err := std.out.Write(forTerminal(page))
+		_, err := fmt.Fprint(std.out, wrapPage(string(forTerminal(page)), textWidth(std.out)))
 		return err
 	}
 	if slices.ContainsFunc(kctx.Model.Children, func(n *kong.Node) bool { return n.Name == name }) {

@@ -78,7 +78,7 @@ type cli struct {
 	Delete  deleteCmd  `cmd:"" help:"Remove chosen messages from a queue, and keep them in the journal."`
 	Journal journalCmd `cmd:"" help:"List past actions, or describe one."`
 	Restore restoreCmd `cmd:"" help:"Put the originals of an action back into their queue."`
-	Decode  decodeCmd  `cmd:""                    help:"Decode one field table, including its 4-byte length prefix."`
+	Decode  decodeCmd  `cmd:""                    help:"Decode one field table, content header or frame."`
 	Version versionCmd `cmd:""                    help:"Print the version."`
 	Help    helpCmd    `cmd:"" help:"Print a page of the manual."`
 

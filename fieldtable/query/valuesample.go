@@ -164,6 +164,10 @@ func (l *literal) longestPiece() (longest string) {
 func (s *ValueSample) Probes(matched bool, names []archive.KeyCount) (probes []*Filter) {
 	var filters []string
 	for _, c := range s.conditions {
+		if c.header != "" && !(&Evidence{Names: names}).hasName(c.header) {
+			continue
+		}
+
 		for _, l := range c.literals {
 			if !matched {
 				filters = append(filters, c.operand+" MATCHES "+Text("(?i)"+regexp.QuoteMeta(l.longestPiece())))

@@ -110,6 +110,8 @@ const (
 // TapConfig.Gets, replies to basic.get. Write, Close and the deadlines are the connection's own. Read
 // is for one goroutine at a time, as amqp091-go calls it.
 //
+// The library receives no delivery. Consume without auto-ack, and acknowledge by Delivery.DeliveryTag after Sink.End.
+//
 // The result does not depend on how the network cuts the stream. Body octets go on as they arrive
 // and are never collected; a content header is collected up to MaxHeaderBytes, whatever frame_max
 // was tuned, because RabbitMQ sends larger ones after dead-lettering.

@@ -41,6 +41,7 @@ func TestTheBacklogOfAFollowedQueueIsOldWheneverItIsRead(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		w.Counts() // a reader stands in for the webhook
 		go w.Run(t.Context(), set)
 		expect := func(when string, want ...string) {
 			t.Helper()

@@ -75,11 +75,17 @@ func (w *Watcher) countNewCauses(ctx context.Context, due bool) {
 		w.causes = newCauses{map[string]time.Time{}, map[string]*pendingCause{}, map[string]uint64{}}
 	}
 
+	wanted := w.causesWanted()
+	w.behind.Store(!wanted)
+
 	loading := false
 	for _, f := range w.followed {
 		last := f.backlog.end
 		if f.backlog.read || f.source.Appeared {
 			last = f.source.Archive.Snapshot().Last()
+		}
+		if !wanted { // the backlog cannot wait: once it is evicted, its causes would pass for new
+			last = f.backlog.end
 		}
 		if due || last > f.backlog.end || (f.backlog.copies && !f.backlog.loading) {
 			w.groupUpTo(ctx, f, last)

@@ -58,6 +58,7 @@ func TestNewCauses(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			w.Counts() // a reader stands in for the webhook
 			go w.Run(ctx, set)
 			return q, w
 		}
@@ -116,6 +117,7 @@ func watching(t *testing.T, q queue, status source.Status) *Watcher {
 		t.Fatal(err)
 	}
 
+	w.Counts() // a reader stands in for the webhook
 	go w.Run(t.Context(), set)
 	return w
 }
@@ -198,4 +200,22 @@ func TestACallAccountsForEveryCause(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestArrivalsAreGroupedOnlyForAReader(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := newQueue("dlq", archive.Config{})
+		q.fail("old", 5)
+		w := watching(t, q, source.Status{Mode: source.Peek, State: source.Consuming, FirstArrival: 6})
+		time.Sleep(demandLasts + builtInEvery)
+
+		q.fail("old", 1)
+		q.fail("billing", 3)
+		if got := announced(t, w); len(got) > 0 {
+			t.Errorf("without a reader: got %q, want nothing grouped", got)
+		}
+		if got := w.Counts()[2].Total(); got != 3 {
+			t.Errorf("the first reader gets %d, want 3", got)
+		}
+	})
 }

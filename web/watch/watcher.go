@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -46,6 +47,9 @@ type Watcher struct {
 	// followed is for New and then for Run alone.
 	followed map[*archive.Archive]*follower
 	causes   newCauses // belongs to Run
+	// behind is set while arrivals are left ungrouped. Run then groups them on request, and closes the channel.
+	behind  atomic.Bool
+	catchUp chan chan struct{}
 
 	mu           sync.Mutex
 	counts       []*count          // guarded by mu; the list does not change
@@ -53,6 +57,7 @@ type Watcher struct {
 	trouble      string            // guarded by mu; why the webhook was not told; "": it was
 	page         string            // guarded by mu; see SetPage
 	untoldCauses []causeNotice     // guarded by mu
+	readAt       time.Time         // guarded by mu; of the counts
 	moreCauses   int               // guarded by mu; those that untoldCauses has no space for
 }
 
@@ -92,7 +97,7 @@ func New(cfg Config) (*Watcher, error) {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
 	w := &Watcher{
-		cfg: cfg, started: time.Now(), news: make(chan struct{}, 1),
+		cfg: cfg, started: time.Now(), news: make(chan struct{}, 1), catchUp: make(chan chan struct{}),
 		followed: make(map[*archive.Archive]*follower), missed: make(map[string]uint64),
 	}
 	names := make(map[string]bool)
@@ -119,6 +124,7 @@ func New(cfg Config) (*Watcher, error) {
 func (w *Watcher) Run(ctx context.Context, set *sources.Set) {
 	var told sync.WaitGroup
 	defer told.Wait()
+	defer w.behind.Store(false)
 	if w.cfg.Hook != nil {
 		told.Go(func() { w.tell(ctx) })
 	}
@@ -132,6 +138,11 @@ func (w *Watcher) Run(ctx context.Context, set *sources.Set) {
 		select {
 		case <-ctx.Done():
 			return
+		case caughtUp := <-w.catchUp:
+			w.countNewCauses(ctx, true)
+			w.compare(time.Now())
+			close(caughtUp)
+			continue
 		case <-timer.C:
 		}
 		began := time.Now()
@@ -314,6 +325,7 @@ func (w *Watcher) announce(c *count, now time.Time) {
 
 // Counts are those of all watches now, the built-in ones last.
 func (w *Watcher) Counts() []Count {
+	w.demandCauses()
 	now := time.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -326,6 +338,7 @@ func (w *Watcher) Counts() []Count {
 
 // Missed is how many messages of each source were evicted before they were looked at.
 func (w *Watcher) Missed() map[string]uint64 {
+	w.demandCauses()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return maps.Clone(w.missed)

@@ -75,7 +75,9 @@ func ReadUpload(w http.ResponseWriter, r *http.Request) (p Input, dialect string
 		case "file":
 			if len(b) > 0 {
 				p.Text = ""
-				p.Data, p.How = fromFile(b)
+				if p.Data, p.How, err = FromFile(b); err != nil && !IsCSV(b) {
+					return p, dialect, err
+				}
 			}
 		}
 	}
@@ -140,6 +142,9 @@ func TableFits(data []byte) bool {
 // IsCapture reports whether data is a packet capture or an export of messages, not compressed as a
 // whole: of a compressed one little would say how much is in it.
 func IsCapture(data []byte) bool {
+	if bytes.HasPrefix(data, []byte("{'")) || numberList.Match(bytes.TrimSpace(data)) { // they only start like JSON
+		return false
+	}
 	f, err := capture.New("", bytes.NewReader(data), int64(len(data)))
 	return err == nil && f.Format() != 0 && !f.Compressed()
 }

@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"encoding/base64"
 	"encoding/hex"
+	"errors"
 	"regexp"
 	"strconv"
 	"strings"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/web/capture"
 )
@@ -21,23 +23,27 @@ const (
 	Unspecified = ""       // the bytes themselves, or an address that does not say
 )
 
-// fromText reads a hexdump, hex or base64, in this order, and says which it was. Hex of an odd
+// fromText reads a hexdump, hex, a program's print or base64, in this order, and says which it was. Hex of an odd
 // number of digits is a mistake, and never base64.
 func fromText(text string) (data []byte, how string, err error) {
 	if IsCapture([]byte(strings.TrimSpace(text))) {
 		return []byte(strings.TrimSpace(text)), readExport, nil
 	}
-	if b, ok := fromDump(text); ok {
+	if b, ok := fromDump(text); ok && !isHexOfTable(text) {
 		return b, readDump, nil
 	}
-	if digits, ok := hexDigits(text); ok {
+	if digits, ok := hexDigits(text); ok && !isDecimalList(text) {
 		b, err := FromHex(digits)
 		return b, Hex, err
 	}
-	if b, err := FromBase64(text); err == nil {
+	if b, err := fromPrinted(text); !errors.Is(err, ErrUnknownNotation) {
+		return b, printed, err
+	}
+	// Most words are valid base64, but spell no length and no fields.
+	if b, err := FromBase64(text); err == nil && (bytes.IndexByte(b, 0) >= 0 || LacksLength(b, fieldtable.Lenient())) {
 		return b, Base64, nil
 	}
-	return nil, "", Error("These characters are neither hex nor base64.")
+	return nil, "", ErrUnknownNotation
 }
 
 // hexDigits is what text is without white space and a leading 0x; ok is false where anything else
@@ -72,24 +78,25 @@ func FromBase64(text string) ([]byte, error) {
 	return b, nil
 }
 
-// FileBytes returns the bytes that a file stands for.
-func FileBytes(file []byte) []byte {
-	data, _ := fromFile(file)
-	return data
-}
-
-// fromFile takes a file that holds hex, a hexdump or base64 as its bytes, and any other as it is.
-func fromFile(b []byte) (data []byte, how string) {
+// FromFile takes a file that spells bytes as those, and any other as it is. The error says why a text spells none.
+func FromFile(b []byte) (data []byte, how string, err error) {
 	if IsCapture(b) {
-		return b, readExport
+		return b, readExport, nil
 	}
-	// An encoded table begins with a zero byte, so it is never taken for one of these.
-	if text, err := spelled.Text(b); err == nil && len(bytes.TrimSpace(text)) > 0 {
-		if decoded, how, err := fromText(string(text)); err == nil {
-			return decoded, how
-		}
+	// An encoded table has control characters, so it is never taken for text.
+	isControl := func(r rune) bool { return r < ' ' && !strings.ContainsRune("\t\r\n", r) }
+	text, err := spelled.Text(b)
+	if err != nil || len(bytes.TrimSpace(text)) == 0 || bytes.ContainsFunc(text, isControl) {
+		return b, Unspecified, nil
 	}
-	return b, Unspecified
+
+	if data, how, err = fromText(string(text)); err == nil {
+		return data, how, nil
+	}
+	if LacksLength(b, fieldtable.Lenient()) || b[0] == 0 {
+		err = nil
+	}
+	return b, Unspecified, err
 }
 
 // dumpLine is an offset of four hex digits or more, and what follows it: bytes, and perhaps the
@@ -102,9 +109,14 @@ var dumpLine = regexp.MustCompile(`^\s*([0-9a-fA-F]{4,16})(?::|\s|$)\s*(.*)$`)
 func fromDump(text string) (data []byte, ok bool) {
 	var offsets, at []int
 	var rests []string
+	repeats := map[int]bool{} // lines that hexdump follows with *, for more of the same
 	for line := range strings.Lines(text) {
 		line = strings.TrimRight(line, "\r\n")
 		if strings.TrimSpace(line) == "" {
+			continue
+		}
+		if strings.TrimSpace(line) == "*" {
+			repeats[len(rests)-1] = true
 			continue
 		}
 		m := dumpLine.FindStringSubmatchIndex(line)
@@ -132,6 +144,15 @@ func fromDump(text string) (data []byte, ok bool) {
 		last := i+1 == len(rests)
 		if !last {
 			n = offsets[i+1] - offsets[i]
+		}
+		if repeats[i] {
+			b, used := dumpBytes(rest, width, false)
+			if last || len(b) == 0 || n < 0 || len(data)+n > MaxBytes {
+				return nil, false
+			}
+			end = at[i] + used
+			data = append(data, bytes.Repeat(b, n/len(b))...)
+			continue
 		}
 		if n < 0 || n > most {
 			return nil, false

@@ -1,0 +1,73 @@
+package main
+
+import (
+	"io"
+	"os"
+	"regexp"
+	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/term"
+)
+
+// blockStart matches the lines of Markdown that do not continue a paragraph.
+var blockStart = regexp.MustCompile("^\\s*(```|\\||#+ |[-*] |\\d+\\. |$)")
+
+// textWidth returns the number of columns for prose.
+func textWidth(out io.Writer) int {
+	const usual, widest = 80, 120
+
+	if f, ok := unscrubbed(out).(*os.File); ok {
+		if width, _, _ := term.GetSize(int(f.Fd())); width > 0 { // #nosec G115 -- a file descriptor is small
+			return min(width, widest)
+		}
+	}
+	return usual
+}
+
+// wrapPage fills the paragraphs, list items and table rows of Markdown. Code stays as it is, so that it can be copied.
+func wrapPage(page string, width int) string {
+	var out strings.Builder
+	var block string
+	inCode := false
+
+	for line := range strings.Lines(page) {
+		if blockStart.MatchString(line) {
+			out.WriteString(fillBlock(block, width))
+			block = ""
+		}
+
+		isFence := strings.HasPrefix(strings.TrimSpace(line), "```")
+		if inCode || isFence || line == "\n" {
+			out.WriteString(line)
+		} else {
+			block += line
+		}
+		inCode = inCode != isFence
+	}
+	return out.String() + fillBlock(block, width)
+}
+
+func fillBlock(block string, width int) (filled string) {
+	words := strings.Fields(block)
+	if len(words) == 0 {
+		return block
+	}
+
+	line := block[:strings.Index(block, words[0])]
+	indent := line
+	if blockStart.MatchString(block) {
+		indent += strings.Repeat(" ", len(words[0])+1)
+	}
+
+	line += words[0]
+	for _, word := range words[1:] {
+		if utf8.RuneCountInString(line+word) < width {
+			line += " " + word
+			continue
+		}
+		filled += line + "\n"
+		line = indent + word
+	}
+	return filled + line + "\n"
+}

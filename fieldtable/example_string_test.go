@@ -1,0 +1,25 @@
+package fieldtable_test
+
+import (
+	"fmt"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/encode"
+)
+
+func ExampleValue_String() {
+	encoded := encode.Table(func(e *encode.Encoder) {
+		e.Decimal("total", 2, 4250)
+		e.Nested("shipping", func(e *encode.Encoder) {
+			e.Str("country", "DE")
+			e.Array("parcels", func(e *encode.Encoder) { e.Int32("", 7) })
+		})
+	})
+	for field := range fieldtable.View(encoded, fieldtable.Lenient()).All() {
+		fmt.Println(field.Value)
+	}
+
+	// Output:
+	// 42.50
+	// {country: DE, parcels: [7]}
+}
