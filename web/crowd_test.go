@@ -124,7 +124,7 @@ func (c crowd) run(t *testing.T) {
 		t.Errorf("one feed more: %v, %v", resp, err)
 	}
 	arrive()
-	eventually.True(t, time.Minute, "all feeds have shown the message", func() bool { return seen.Load() == int64(c.n) })
+	eventually.Equal(t, time.Minute, "all feeds have shown the message", seen.Load, int64(c.n))
 	// A crowd looking at a quiet queue, as most crowds do.
 	crowded := latency(func() {})
 	grown := heap() - min(before, heap())

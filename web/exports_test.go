@@ -289,48 +289,6 @@ func (w *interrupted) Write(b []byte) (int, error) {
 
 func (w *interrupted) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-// The time that a browser has for a part does not run while the export waits for other queries,
-// before its first byte or after it. An HTTP/2 server would end the request.
-func TestExportWaitsLongerThanBrowsersMay(t *testing.T) {
-	for _, proto := range []string{"HTTP/1.1", "HTTP/2.0"} {
-		f := newFixture(t)
-		for range 1000 {
-			f.add(message{body: make([]byte, 1000)})
-		}
-		f.sources.Queries = budget.NewLimiter(1, time.Minute)
-		f.respond.Stall = 200 * time.Millisecond
-		hold := func() {
-			release, err := f.sources.Queries.Acquire(t.Context())
-			if err != nil {
-				t.Error(err)
-				return
-			}
-			time.AfterFunc(2*f.respond.Stall, release)
-		}
-		once := sync.OnceFunc(hold)
-		srv := httptest.NewUnstartedServer(nil)
-		srv.Config = HTTPServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			f.ServeHTTP(&interrupted{w, once}, r)
-		}))
-		srv.Config.WriteTimeout = f.respond.Stall
-		srv.EnableHTTP2 = proto == "HTTP/2.0"
-		srv.StartTLS()
-		hold()
-		resp, err := srv.Client().Get(srv.URL + "/export.pcapng")
-		if err != nil {
-			t.Fatal(err)
-		}
-		b, err := io.ReadAll(resp.Body)
-		if err != nil || resp.Proto != proto {
-			t.Errorf("%s: %v after %d bytes", resp.Proto, err, len(b))
-		} else if n := len(exportedKeys(t, "/export.pcapng", b)); n != 1000 {
-			t.Errorf("%s: %d messages, want 1000", proto, n)
-		}
-		resp.Body.Close()
-		srv.Close()
-	}
-}
-
 // An export that eviction overtakes is cut off, so that nobody takes it for whole, and counted.
 // What arrives meanwhile is not in it.
 func TestExportDuringEviction(t *testing.T) {

@@ -15,12 +15,11 @@ const releaseFlags = "-trimpath, -gcflags=all=-dwarf=false"
 // step release links the program for the same platforms.
 func checkBuilds(ctx context.Context, out io.Writer) error {
 	args := append([]string{"list", "-export", "-f", "{{/* print only errors */}}"}, strings.Split(releaseFlags, ", ")...)
-	// Only the browser tests use this library, and it is the largest to optimize.
-	args = append(args, "-gcflags=github.com/chromedp/...="+unoptimized, "./...")
+	args = append(args, browserLibraryFlag, "./...")
 	for _, goos := range []string{"linux", "darwin", "windows"} {
 		for _, arch := range []string{"amd64", "arm64"} {
 			fmt.Fprintf(out, "%s/%s\n", goos, arch)
-			env := []string{"GOOS=" + goos, "GOARCH=" + arch, "CGO_ENABLED=0"}
+			env := append(compilerEnv(), "GOOS="+goos, "GOARCH="+arch, "CGO_ENABLED=0")
 			if err := run(ctx, out, env, "go", args...); err != nil {
 				return fmt.Errorf("%s/%s: %w", goos, arch, err)
 			}

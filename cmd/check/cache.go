@@ -60,7 +60,7 @@ func goProgram(ctx context.Context, out io.Writer, command string, flags ...stri
 	name := path.Base(strings.TrimSuffix(pkg, "/v2"))
 	dir, err := cached(name+"-"+version, func(dir string) error {
 		fmt.Fprintln(out, "building", command)
-		return run(ctx, out, []string{"GOBIN=" + dir}, "go", slices.Concat([]string{"install"}, flags, []string{command})...)
+		return run(ctx, out, append(compilerEnv(), "GOBIN="+dir), "go", slices.Concat([]string{"install"}, flags, []string{command})...)
 	})
 	if err != nil {
 		return "", err

@@ -37,7 +37,7 @@ func fuzzStep(d time.Duration) func(context.Context, io.Writer) error {
 		defer os.RemoveAll(tmp)
 		folders := slices.Sorted(maps.Keys(targets))
 		build := []string{"test", "-c", "-vet=off", fuzzBuildFlag, "-ldflags", "-s -w", "-o", tmp + "/"}
-		if err := run(ctx, out, nil, "go", append(build, folders...)...); err != nil {
+		if err := run(ctx, out, compilerEnv(), "go", append(build, folders...)...); err != nil {
 			return err
 		}
 		var failed []string

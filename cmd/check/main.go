@@ -4,7 +4,7 @@
 // leaves out its tests.
 //
 //	go run ./cmd/check -quick      static checks and fast tests, without a broker or a browser
-//	go run ./cmd/check             every functional test, with RabbitMQ and Chromium
+//	go run ./cmd/check             tests of every feature, with RabbitMQ and Chromium
 //	go run ./cmd/check -all        everything that CI runs
 //	go run ./cmd/check -bench      times and ratios beside their targets; gates nothing
 //	go run ./cmd/check -only lint  one step (or several, separated by commas)
@@ -15,6 +15,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -68,7 +69,7 @@ func main() {
 		}
 		return
 	}
-	if err := goToRoot(); err != nil {
+	if err := errors.Join(goToRoot(), shareBuildFlags()); err != nil {
 		fmt.Fprintln(os.Stderr, "check:", err)
 		os.Exit(2)
 	}

@@ -24,5 +24,5 @@ func precompile(ctx context.Context, out io.Writer) error {
 // compileTests compiles the packages with their tests, and links nothing.
 func compileTests(ctx context.Context, out io.Writer, flags []string, packages ...string) error {
 	list := []string{"list", "-export", "-deps", "-test", "-f", "{{/* print only errors */}}"}
-	return run(ctx, out, nil, "go", slices.Concat(list, flags, packages)...)
+	return run(ctx, out, compilerEnv(), "go", slices.Concat(list, flags, packages)...)
 }

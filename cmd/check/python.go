@@ -2,6 +2,8 @@ package main
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"io"
 	"path/filepath"
 
@@ -20,8 +22,15 @@ func (o options) checkLake(ctx context.Context, out io.Writer) error {
 	if o.soak {
 		packages, tests = append(packages, "pyspark==4.1.1"), "^Test(DuckDB|Pandas|Spark)"
 	}
-	return pythonStep(packages, addition{}, "HEADERGLASS_LAKE", "-tags", "lake", "-run", tests, "./web/lake")(ctx, out)
+	err := pythonStep(packages, addition{}, "HEADERGLASS_LAKE", "-tags", "lake", "-run", tests, "./web/lake")(ctx, out)
+	if errors.Is(err, errPip) && !o.strict() && ctx.Err() == nil {
+		currentStep(ctx).note = "left out: " + errPip.Error()
+		return nil
+	}
+	return err
 }
+
+var errPip = errors.New("pip cannot install the packages from PyPI")
 
 // addition is something other than a Python package to install in a virtual environment's directory.
 // The zero value adds nothing.
@@ -80,6 +89,14 @@ func installPython(ctx context.Context, out io.Writer, dir string, packages []st
 		return err
 	}
 
-	pip := []string{filepath.Join(dir, "bin", "pip"), "install", "--quiet", "--disable-pip-version-check"}
-	return runAll(ctx, out, []string{python, "-m", "venv", dir}, append(pip, packages...))
+	if err := run(ctx, out, nil, python, "-m", "venv", dir); err != nil {
+		return err
+	}
+
+	// The tests import few of the modules, and Python compiles those on first use.
+	install := []string{"install", "--quiet", "--disable-pip-version-check", "--no-compile"}
+	if err := run(ctx, out, nil, filepath.Join(dir, "bin", "pip"), append(install, packages...)...); err != nil {
+		return fmt.Errorf("%w: %w", errPip, err)
+	}
+	return nil
 }

@@ -55,7 +55,7 @@ func checkRelease(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if err := run(ctx, out, nil, program, strings.Fields(releaseArgs)...); err != nil {
+	if err := run(ctx, out, compilerEnv(), program, strings.Fields(releaseArgs)...); err != nil {
 		return err
 	}
 	return errors.Join(

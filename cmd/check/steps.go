@@ -12,9 +12,9 @@ import (
 	"strings"
 )
 
-// command returns a step that runs one program and fails as it does.
+// command returns a step that runs one static check and fails as it does.
 func command(name string, args ...string) func(context.Context, io.Writer) error {
-	return func(ctx context.Context, out io.Writer) error { return run(ctx, out, nil, name, args...) }
+	return func(ctx context.Context, out io.Writer) error { return run(ctx, out, compilerEnv(), name, args...) }
 }
 
 // run starts one program with env added to this process's environment and copies what it prints to

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// tier says how much a run checks. Each tier runs the steps of those below it.
+// tier says how much a run checks. Each tier runs the tests of those below it.
 type tier int
 
 const (
@@ -22,6 +22,14 @@ const (
 )
 
 func (t tier) String() string { return [...]string{"-quick", "default", "-all", "-bench"}[t] }
+
+// runs reports whether the tier has this step. The default tier spends its time on tests alone.
+func (t tier) runs(s step) bool {
+	if t == tierDefault && s.lane == background {
+		return false
+	}
+	return s.tier <= t
+}
 
 // options are the command line's flags.
 type options struct {
@@ -50,10 +58,10 @@ func (o options) steps() []step {
 	return []step{
 		{"tools", tierDefault, alone, "install RabbitMQ, Chromium and what else the tests need", o.toolsStep(o.tools())},
 		{"format", tierQuick, background, "gofmt", checkFormat},
-		{"modules", tierDefault, background, "go.mod is tidy, module sums match", checkModules},
+		{"modules", tierAll, background, "go.mod is tidy, module sums match", checkModules},
 		{"generated", tierQuick, background, "templ output is what is committed", checkGenerated},
 		{"vet", tierQuick, background, "go vet, with all build tags", command("go", "vet", "-tags", allTags, "./...")},
-		{"static", tierDefault, background, "staticcheck", command("go", "tool", "staticcheck", "./...")},
+		{"static", tierAll, background, "staticcheck", command("go", "tool", "staticcheck", "./...")},
 		{"lint", tierAll, background, "golangci-lint, ESLint and tsc on new files", checkLint},
 		{"compile", tierAll, background, "the tests, for the race detector and for fuzzing", precompile},
 		{"build", tierAll, background, "Linux, macOS and Windows on amd64 and arm64", checkBuilds},
@@ -99,7 +107,7 @@ func (o options) plan() ([]step, error) {
 	}
 	benchOnly := o.bench && !o.quick && !o.all
 	return slices.DeleteFunc(steps, func(s step) bool {
-		return !added[s.name] && (benchOnly || s.tier > o.tier())
+		return !added[s.name] && (benchOnly || !o.tier().runs(s))
 	}), nil
 }
 
@@ -110,7 +118,7 @@ const (
 )
 
 // slowTests need neither a broker nor a browser, but take too long for -quick.
-const slowTests = `^Test(Slowloris|SlowReaders|ConcurrentScans|ExportsThatAreCutOffSaySo|` +
+const slowTests = `^Test(Slowloris|SlowReaders|ConcurrentScans|ExportsThatAreCutOffSaySo|LakeIsLeftOutWithoutPyPI|` +
 	`ParquetThatIsCutOffIsNone|ExportDuringEviction|TheBoundHoldsWhileFilesAreSealed|EveryFlippedBit.*|` +
 	`DamageIsNamedAndTheRestStaysReadable|NothingThatWasKeptIsLost|HalfOpenConnection.*)$`
 
@@ -125,11 +133,11 @@ func (o options) testCommand() (env, args []string) {
 	switch {
 	case o.quick:
 		env = []string{withoutEnv + "=broker,browser"}
-		args = []string{"-p", "4", "-short", "-skip", crashTests + "|" + slowTests}
+		args = []string{"-p", "4", "-short", "-skip", crashTests + "|" + anyOf(largeTests()) + "|" + slowTests}
 	case o.soak:
 		args = []string{"-p", "1", "-tags", "soak", "-timeout", "3h"}
 	case !o.everyBroker():
-		args = append(args, "-skip", crashTests)
+		args = append(args, "-skip", crashTests+"|"+anyOf(largeTests()))
 	}
 	return env, slices.Concat(args, slowPackages(), []string{"./..."})
 }

@@ -11,7 +11,7 @@ import (
 )
 
 func TestPlan(t *testing.T) {
-	const standard = "tools format modules generated vet static test lake"
+	const standard = "tools test lake"
 	for _, tt := range []struct {
 		options options
 		want    string // empty: an error
@@ -21,7 +21,7 @@ func TestPlan(t *testing.T) {
 		{options{all: true}, "tools format modules generated vet static lint compile build release test lake workers newest " +
 			"brokers clients figures race fuzz siege"},
 		{options{bench: true}, "tools bench peers"},
-		{options{brokers: "all", release: true, clients: true}, "tools format modules generated vet static release test lake newest brokers clients"},
+		{options{brokers: "all", release: true, clients: true}, "tools release test lake newest brokers clients"},
 		{options{fuzzTime: time.Second}, standard + " fuzz"},
 		{options{only: "fuzz,widths,figures"}, "format figures fuzz"},
 		{options{only: "nothing"}, ""},
@@ -84,6 +84,11 @@ func TestFigures_NameExistingFunctions(t *testing.T) {
 	var all []string
 	for _, names := range functions {
 		all = append(all, names...)
+	}
+	for _, name := range largeTests() {
+		if !slices.Contains(all, name) {
+			t.Errorf("there is no large test %s", name)
+		}
 	}
 	for _, f := range slices.Concat(counts(), timings(), soakTimings()) {
 		if name, _, _ := strings.Cut(f.name, "/"); !slices.Contains(all, name) {

@@ -14,6 +14,8 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/eventually"
 )
 
 // TestNodeCompatActionPromises has the ordinary accidents after which an action must still lose nothing and say what is so.
@@ -138,7 +140,7 @@ func trialWithEssentialChannels(a *actingOn) {
 	handled := a.consumeOrders(func(string) bool { return false })
 
 	a.act(exitOK, "redrive", "--queue|dlq|--q|i >= 3|--trial|5|--trial-wait|2s|--accept|unknown-limit"+a.userWithChannels(4), "17 messages redriven.")
-	eventual(a.t, "all are handled", func() bool { return handled.Load() == 17 })
+	eventually.Equal(a.t, hangTimeout, "all are handled", handled.Load, 17)
 	a.expect("dlq", "0 1 2")
 }
 

@@ -23,6 +23,7 @@ import (
 
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
+	"github.com/headerglass/headerglass/web/eventually"
 )
 
 // user creates a user, with or without access to the virtual host, and returns the broker's URL for it.
@@ -156,7 +157,7 @@ func TestNodeOAuthTokensAreRenewed(t *testing.T) {
 	defer end()
 	sourcesWhen(t, site, "it reads", func(s checkedSource) bool { return s.State == "consuming" })
 	time.Sleep((lifetime + 3) * time.Second) // the first token must expire on the broker's clock
-	eventual(t, "the broker has a new token", func() bool { return strings.Contains(a.node.Log(), "updated secret") })
+	eventually.Contains(t, hangTimeout, "the broker has a new token", func() string { return a.node.Log() }, "updated secret")
 	a.put("", "q", 0, 1)
 	sourcesWhen(t, site, "it still reads", func(s checkedSource) bool { return s.Stored == 1 })
 	if page := string(get(t, site+"/queues", http.StatusOK)); issued.Load() < 2 || strings.Contains(page, "refused") ||

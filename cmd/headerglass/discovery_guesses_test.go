@@ -2,9 +2,10 @@ package main
 
 import (
 	"net/http"
-	"strings"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/eventually"
 )
 
 // homeIsNewerThanItsMessages has 5 failures in a catch-all alone, and 3 later ones in their home queue too.
@@ -26,7 +27,7 @@ func homeIsNewerThanItsMessages(a *actingOn) {
 	}
 
 	site, end := startPicking(a.t, "--amqp", a.url, "--management", a.management, "--dead-letters", "--journal", a.journal)
-	eventual(a.t, "the page names them", func() bool { return strings.Contains(string(get(a.t, site+"/failures", http.StatusOK)), named) })
+	eventually.Contains(a.t, hangTimeout, "the page names them", func() string { return string(get(a.t, site+"/failures", http.StatusOK)) }, named)
 	if got := getJSON[struct{ Coverage coverageAnswer }](a.t, site+"/api/count").Coverage; got.Complete {
 		a.t.Errorf("got the coverage %+v, want it incomplete", got)
 	}

@@ -21,6 +21,7 @@ import (
 
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker"
+	"github.com/headerglass/headerglass/web/eventually"
 )
 
 const outage = "java.net.ConnectException"
@@ -329,7 +330,7 @@ func TestNodeANewCauseIsAnnouncedOnce(t *testing.T) {
 	t.Cleanup(func() { noError(t, log.Close()) })
 	site := startChildWith(t, func(cmd *exec.Cmd) { cmd.Stderr = log },
 		"--amqp", a.url, "--queue", "a.dlq", "--notify", hook.URL, "--log-level", "debug", "--listen", "127.0.0.1:0").site
-	eventual(t, "the backlog is read", func() bool { return strings.Contains(read(t, log.Name()), "watching for new causes") })
+	eventually.Contains(t, hangTimeout, "the backlog is read", func() string { return read(t, log.Name()) }, "watching for new causes")
 
 	// Of several messages, the watcher could announce the first before the others arrive.
 	a.put("", "a.dlq", 0, 1, func(m *amqp.Publishing) {

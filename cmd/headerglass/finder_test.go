@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/eventually"
 )
 
 // findByPattern reads the queues of a pattern. One is deleted, which is a state of its source.
@@ -25,7 +27,7 @@ func findByPattern(t *testing.T, p *publishing) {
 		t.Fatal(err)
 	}
 	site, end := startPicking(t, "--amqp", p.url, "--management", p.management, "--queue", "find.*", "--queue", "nothing?")
-	eventual(t, "two queues are found and read", func() bool { return states(t, site) == "find.a consuming 1, find.b consuming 1" })
+	eventually.Equal(t, hangTimeout, "two queues are found and read", func() string { return states(t, site) }, "find.a consuming 1, find.b consuming 1")
 	status := string(get(t, site+"/api/status", http.StatusOK))
 	if says := `No queue matches the pattern \"nothing?\".`; !strings.Contains(status, says) {
 		t.Errorf("%s is not in %s", says, status)
@@ -33,11 +35,11 @@ func findByPattern(t *testing.T, p *publishing) {
 	if _, err := p.ch.QueueDelete("find.b", false, false, false); err != nil {
 		t.Fatal(err)
 	}
-	eventual(t, "one has ended", func() bool { return states(t, site) == "find.a consuming 1, find.b ended 1" })
+	eventually.Equal(t, hangTimeout, "one has ended", func() string { return states(t, site) }, "find.a consuming 1, find.b ended 1")
 	get(t, site+"/s/find.b/m/1", http.StatusOK)
 	get(t, site+"/readyz", http.StatusOK)
 	end()
-	eventual(t, "the message is in the queue", func() bool { return p.waitingIn(t, "find.a") == 1 })
+	eventually.Equal(t, hangTimeout, "the message is in the queue", func() int { return p.waitingIn(t, "find.a") }, 1)
 }
 
 // states are the sources of an explorer with what each is doing and how many messages it has.

@@ -9,6 +9,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/web/eventually"
 	"github.com/headerglass/headerglass/web/watch"
 )
 
@@ -48,7 +49,7 @@ func (w *changingWorld) actOnPage(filter string, form url.Values, count int) {
 
 	job := "/api/actions?id=" + planned.Actions[0].ID
 	await := func(stage string) {
-		eventual(w.t, "the action is "+stage, func() bool { return getJSON[jobs](w.t, w.site+job).Actions[0].Stage == stage })
+		eventually.Equal(w.t, hangTimeout, "the action is "+stage, func() string { return getJSON[jobs](w.t, w.site+job).Actions[0].Stage }, stage)
 	}
 	await("planned")
 	w.post(job, url.Values{"do": {"confirm"}, "count": {fmt.Sprint(count)}}, nil)
@@ -104,7 +105,7 @@ func TestNodeActionsTakeCopiesOfAQueueInUseAfterAPass(t *testing.T) {
 	awaitMatches(t, w.site, isCopied, 3)
 
 	w.post("/queues", url.Values{"do": {"read"}}, nil)
-	eventual(t, "the copies can be ticked", func() bool { return strings.Contains(string(get(t, w.site+"/actions", 200)), `name="m"`) })
+	eventually.Contains(t, hangTimeout, "the copies can be ticked", func() string { return string(get(t, w.site+"/actions", 200)) }, `name="m"`)
 	w.actOnPage("i = 2", url.Values{"do": {"delete"}}, 1)
 	a.untilWaiting(t, "dlq", 1)
 }

@@ -15,6 +15,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
+	"github.com/headerglass/headerglass/web/eventually"
 	"github.com/headerglass/headerglass/web/history"
 	"github.com/headerglass/headerglass/web/supervisor"
 )
@@ -71,7 +72,7 @@ func (p *publishing) backlog(t *testing.T, queue string, n, size int) *publishin
 
 func (p *publishing) expectReady(t *testing.T, queue string, n int) {
 	t.Helper()
-	eventual(t, fmt.Sprint(n, " messages in ", queue), func() bool { return p.waitingIn(t, queue) == n })
+	eventually.Equal(t, hangTimeout, fmt.Sprint(n, " messages in ", queue), func() int { return p.waitingIn(t, queue) }, n)
 }
 
 // drainInto drains the queue q until its history has n messages.
@@ -178,7 +179,7 @@ func peekAfterDrain(t *testing.T, node *rabbittest.Node) {
 	peek := []string{"--amqp", p.url, "--management", p.management, "--queue", "q*", "--history", p.dir}
 
 	site, end := startPicking(t, append(peek, "--history-size", "1GiB")...)
-	eventual(t, "the peek stores", func() bool { return states(t, site) == "q consuming 1005" })
+	eventually.Equal(t, hangTimeout, "the peek stores", func() string { return states(t, site) }, "q consuming 1005")
 	end()
 	expectCounts(t, p.dir, n+5)
 
@@ -205,7 +206,7 @@ func tailExpires(t *testing.T, node *rabbittest.Node) {
 	eventual(t, "all have expired", func() bool {
 		return getJSON[struct{ History struct{ Dropped int } }](t, site+"/api/status").History.Dropped == 10
 	})
-	eventual(t, "none is shown", func() bool { return len(get(t, site+"/export.jsonl", http.StatusOK)) == 0 })
+	eventually.Equal(t, hangTimeout, "none is shown", func() int { return len(get(t, site+"/export.jsonl", http.StatusOK)) }, 0)
 	get(t, site+"/", http.StatusOK)
 	end()
 	expectCounts(t, p.dir, 0)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/browsertest"
+	"github.com/headerglass/headerglass/web/eventually"
 	"github.com/headerglass/headerglass/web/history"
 )
 
@@ -160,7 +161,7 @@ func copyShowsEveryArrival(t *testing.T) {
 	p.picture("copy-bytes")
 
 	q.expectUndisturbed()
-	eventual(t, "the statistics confirm the copy", func() bool { return shortfall(t, p.site) == "" })
+	eventually.Equal(t, hangTimeout, "the statistics confirm the copy", func() string { return shortfall(t, p.site) }, "")
 	p.open("/actions")
 	p.sees("A copy offers no action")
 }

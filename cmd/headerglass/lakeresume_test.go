@@ -46,9 +46,9 @@ func (p *publishing) enqueueNumbers(t *testing.T, queue string, from, to int) {
 
 func (p *publishing) awaitReadyIn(t *testing.T, queue string, n int) {
 	t.Helper()
-	eventually.True(t, time.Minute, fmt.Sprint(n, " messages are ready"), func() bool {
-		return p.waitingIn(t, queue) == n
-	})
+	eventually.Equal(t, time.Minute, fmt.Sprint(n, " messages are ready"), func() int {
+		return p.waitingIn(t, queue)
+	}, n)
 }
 
 func lakeAfterKill(t *testing.T, p *publishing) {

@@ -15,6 +15,8 @@ import (
 	"github.com/chromedp/chromedp"
 	amqp "github.com/rabbitmq/amqp091-go"
 	"golang.org/x/crypto/bcrypt"
+
+	"github.com/headerglass/headerglass/web/eventually"
 )
 
 func TestNodeActionsOnThePage(t *testing.T) {
@@ -100,7 +102,7 @@ func TestNodeTrialOnThePage(t *testing.T) {
 		user.reads("#plan", change)
 	}
 	user.hit("Try 5 of 38 messages")
-	eventual(t, "the trial is sent", func() bool { return handled.Load() == 5 })
+	eventually.Equal(t, hangTimeout, "the trial is sent", handled.Load, 5)
 	user.open("/failures")
 	user.reads(".reminder", "the rest waits for you")
 	user.audit("reminder")
@@ -112,7 +114,7 @@ func TestNodeTrialOnThePage(t *testing.T) {
 	}
 	user.hit("Send the other 33")
 	user.reads("#step", "38 messages redriven.")
-	eventual(t, "all are handled", func() bool { return handled.Load() == 38 })
+	eventually.Equal(t, hangTimeout, "all are handled", handled.Load, 38)
 	user.open("/failures")
 	user.reads(".page-head", "2 failed messages")
 	user.open("/activity")
@@ -221,7 +223,7 @@ func TestNodeActionsNeedAnOperator(t *testing.T) {
 	call(403, "ann:secret", "/api/actions", url.Values{"do": {"delete"}})
 	call(403, "ann:secret", "/api/actions", plan, "Sec-Fetch-Site", "cross-site")
 	job := "/api/actions?id=" + call(200, "ann:secret", "/api/actions?q=i%3D1", plan).Actions[0].ID
-	eventual(t, "it is planned", func() bool { return call(200, "ann:secret", job, nil).Actions[0].Stage == "planned" })
+	eventually.Equal(t, hangTimeout, "it is planned", func() string { return call(200, "ann:secret", job, nil).Actions[0].Stage }, "planned")
 	call(400, "ann:secret", job, url.Values{"token": {key}, "do": {"confirm"}, "count": {"3"}})
 	noError(t, errors.Join(os.Rename(audit, audit+".1"), os.Mkdir(audit, 0o700))) // nothing can be written there
 	call(503, "ann:secret", job, url.Values{"token": {key}, "do": {"confirm"}, "count": {"1"}})
@@ -230,7 +232,7 @@ func TestNodeActionsNeedAnOperator(t *testing.T) {
 	}
 	noError(t, errors.Join(os.Remove(audit), os.Rename(audit+".1", audit)))
 	call(200, "ann:secret", job, url.Values{"token": {key}, "do": {"confirm"}, "count": {"1"}})
-	eventual(t, "it has ended", func() bool { return call(200, "ann:secret", job, nil).Actions[0].Stage == "ended" })
+	eventually.Equal(t, hangTimeout, "it has ended", func() string { return call(200, "ann:secret", job, nil).Actions[0].Stage }, "ended")
 	call(409, "ann:secret", job, url.Values{"token": {key}, "do": {"confirm"}, "count": {"1"}})
 	end()
 	a.expect("q", "0 2")

@@ -14,6 +14,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/web/browsertest"
+	"github.com/headerglass/headerglass/web/eventually"
 )
 
 // press clicks with the mouse on what a person sees with this text, which nothing covers.
@@ -94,7 +95,7 @@ func pickFromPage(t *testing.T, p *publishing) {
 	}
 	complaints.Check(t)
 	for _, q := range queues[:2] {
-		eventual(t, fmt.Sprintf("%d messages are in %s", n, q.name), func() bool { return p.waitingIn(t, q.name) == n })
+		eventually.Equal(t, hangTimeout, fmt.Sprintf("%d messages are in %s", n, q.name), func() int { return p.waitingIn(t, q.name) }, n)
 	}
 	end()
 }
@@ -127,7 +128,7 @@ func pickForAWhile(t *testing.T, p *publishing) {
 		s := getJSON[listed](t, site+"/api/sources").Sources
 		return len(s) == 1 && s[0].Name == "pick.hold" && s[0].State == "ended" && s[0].Stored == 1
 	})
-	eventual(t, "the message is in the queue", func() bool { return p.waitingIn(t, "pick.hold") == 1 })
+	eventually.Equal(t, hangTimeout, "the message is in the queue", func() int { return p.waitingIn(t, "pick.hold") }, 1)
 	get(t, site+"/readyz", http.StatusOK)
 	get(t, site+"/s/pick.hold/m/1", http.StatusOK)
 	end()

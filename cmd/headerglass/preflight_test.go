@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/eventually"
 )
 
 // checkedSource is what /api/sources says about a source and its preflight check.
@@ -60,7 +62,7 @@ func (p *publishing) fill(t *testing.T, queue string, autoDelete bool, args amqp
 
 func (p *publishing) untilWaiting(t *testing.T, queue string, n int) {
 	t.Helper()
-	eventual(t, "the count of "+queue, func() bool { return p.waitingIn(t, queue) == n })
+	eventually.Equal(t, hangTimeout, "the count of "+queue, func() int { return p.waitingIn(t, queue) }, n)
 }
 
 func TestNodeCompatPreflight(t *testing.T) {

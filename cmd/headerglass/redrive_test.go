@@ -13,6 +13,8 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/eventually"
 )
 
 // TestNodeRedrive checks that a redriven message behaves as it did the first time.
@@ -261,7 +263,7 @@ func trialPasses(a *actingOn) {
 	a.deadLetters(50, amqp.Table{"x-queue-type": "quorum"})
 	handled := a.consumeOrders(func(string) bool { return false })
 	a.act(exitOK, "redrive", "--queue|dlq|--q|i >= 3|--trial|5|--trial-wait|2s|--management|off|--accept|unknown-limit", "Trial: 5 messages first", "does not prove success", "47 messages redriven.")
-	eventual(a.t, "all are handled", func() bool { return handled.Load() == 47 })
+	eventually.Equal(a.t, hangTimeout, "all are handled", handled.Load, 47)
 	a.expect("dlq", "0 1 2")
 }
 

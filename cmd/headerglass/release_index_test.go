@@ -11,6 +11,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/eventually"
 	"github.com/headerglass/headerglass/web/history"
 )
@@ -23,7 +24,9 @@ func TestRelease_IndexedHistoryOpensWhole(t *testing.T) {
 	}
 }
 
-func storedIndexVersions() map[string]int { return map[string]int{"faf471e": 2, "2abac08": 4} }
+func storedIndexVersions() map[string]int {
+	return map[string]int{"faf471e": 2, "2abac08": 4, "19136d8": 5}
+}
 
 func indexedHistoryOpensWhole(t *testing.T, dir string) {
 	before, messages := contentsOf(t, dir), exportOf(t, dir)
@@ -72,15 +75,18 @@ func TestRelease_IndexIsUsedUntilItsVersionChanges(t *testing.T) {
 }
 
 func TestRelease_AnOlderIndexIsBuiltAgain(t *testing.T) {
-	t.Parallel()
-	dir := filepath.Join(storedBy(t, "2abac08"), "indexed")
+	forRecentReleases(t, olderIndexIsBuiltAgain)
+}
+
+func olderIndexIsBuiltAgain(t *testing.T, release string) {
+	dir := filepath.Join(storedBy(t, release), "indexed")
 	scanned := asked(t, "", "query", dir, "--failures")
 
 	h, err := history.Open(filepath.Join(dir, "orders"), history.Config{Index: true})
 	noError(t, err)
 	_, err = h.Load(archive.New(archive.Config{MaxBytes: 16 << 20, Shelf: h}), 0)
 	noError(t, err)
-	eventually.True(t, time.Minute, "all is indexed", func() bool { return h.Stats().Unindexed == 0 })
+	eventually.Value(t, time.Minute, "all is indexed", h.Stats, func(s source.History) bool { return s.Unindexed == 0 })
 	noError(t, h.Close())
 
 	reopened, err := history.View(filepath.Join(dir, "orders"), slog.New(slog.DiscardHandler))

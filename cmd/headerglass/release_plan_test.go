@@ -12,7 +12,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 )
 
-// storedPlan is a journal in which 2abac08 ran storedRedrive. The queues had 7, 6 and 4 messages of [actingOn.service].
+// storedPlan is a journal in which a release ran storedRedrive. The queues had 7, 6 and 4 messages of [actingOn.service].
 type storedPlan struct {
 	*actingOn
 	id      string
@@ -23,10 +23,10 @@ const storedRedrive = "--queue|a.dlq|--queue|b.dlq|--queue|c.dlq|--q|i>0"
 
 // openStoredPlan unpacks a journal and declares its queues, empty. An action is continued only on its own cluster,
 // so the copy gets the cluster name of this run's node.
-func openStoredPlan(t *testing.T, name string) storedPlan {
+func openStoredPlan(t *testing.T, release, name string) storedPlan {
 	t.Helper()
-	p := storedPlan{actingOn: inReleaseVHost(t, "release-2abac08-"+name), actions: map[string]string{}}
-	p.journal = filepath.Join(storedBy(t, "2abac08"), name)
+	p := storedPlan{actingOn: inReleaseVHost(t, "release-"+release+"-"+name), actions: map[string]string{}}
+	p.journal = filepath.Join(storedBy(t, release), name)
 	for _, service := range []string{"a", "b", "c"} {
 		p.service(service, service+".dlq", nil, 0, 0)
 	}
@@ -50,9 +50,9 @@ func openStoredPlan(t *testing.T, name string) storedPlan {
 }
 
 // openInterruptedPlan also fills the dead-letter queues with what the killed release left in them.
-func openInterruptedPlan(t *testing.T) storedPlan {
+func openInterruptedPlan(t *testing.T, release string) storedPlan {
 	t.Helper()
-	p := openStoredPlan(t, "plan-interrupted")
+	p := openStoredPlan(t, release, "plan-interrupted")
 	for queue, left := range map[string]int{"a.dlq": 1, "b.dlq": 4, "c.dlq": 4} {
 		file := filepath.Join(p.journal+"-queues", queue+".jsonl")
 		if code, _, said := runCLI(t, "", "publish", file, "--amqp", p.url, "--exchange", "", "--routing-key", queue, "--yes"); code != exitOK {
@@ -82,8 +82,11 @@ func (p storedPlan) wantQueues(bodies map[string]string) {
 }
 
 func TestNodeReleasedPlanIsRestored(t *testing.T) {
-	t.Parallel()
-	p := openStoredPlan(t, "plan")
+	forRecentReleases(t, releasedPlanIsRestored)
+}
+
+func releasedPlanIsRestored(t *testing.T, release string) {
+	p := openStoredPlan(t, release, "plan")
 	before := contentsOf(t, p.journal)
 	p.wantOutcome("a.dlq", "6 of 6 done")
 	p.wantOutcome("b.dlq", "5 of 5 done")
@@ -102,9 +105,12 @@ func TestNodeReleasedPlanIsRestored(t *testing.T) {
 
 // The release was killed after all of a.dlq and two messages of b.dlq. The subtests take turns in the journal's virtual host.
 func TestNodeReleasedInterruptedPlan(t *testing.T) {
-	t.Parallel()
+	forRecentReleases(t, releasedInterruptedPlan)
+}
+
+func releasedInterruptedPlan(t *testing.T, release string) {
 	t.Run("is restored", func(t *testing.T) {
-		p := openInterruptedPlan(t)
+		p := openInterruptedPlan(t, release)
 		p.wantOutcome("a.dlq", "6 of 6 done")
 		p.wantOutcome("b.dlq", "2 of 5 done, not finished")
 
@@ -112,7 +118,7 @@ func TestNodeReleasedInterruptedPlan(t *testing.T) {
 		p.wantQueues(map[string]string{"a.dlq": numbers(0, 7), "b.dlq": "0 3 4 5 1 2", "c.dlq": numbers(0, 4)})
 	})
 	t.Run("is resumed, and both runs are restored", func(t *testing.T) {
-		p := openInterruptedPlan(t)
+		p := openInterruptedPlan(t, release)
 		p.act(exitOK, "redrive", storedRedrive,
 			"interrupted action "+p.actions["b.dlq"], "may have published 3 messages", "6 messages redriven.")
 		p.wantOutcome("b.dlq", "2 of 5 done")

@@ -71,6 +71,17 @@ func storedBy(t *testing.T, release string) string {
 	}
 }
 
+// forRecentReleases runs a test, in parallel, for each release that stored a plan and an index.
+func forRecentReleases(t *testing.T, test func(t *testing.T, release string)) {
+	t.Parallel()
+	for _, release := range []string{"2abac08", "19136d8"} {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			test(t, release)
+		})
+	}
+}
+
 func contentsOf(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	files, root := map[string]string{}, os.DirFS(dir)
@@ -124,6 +135,7 @@ func TestRelease_StoredFilesOpenWhole(t *testing.T) {
 		"b182346": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
 		"faf471e": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
 		"2abac08": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
+		"19136d8": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
 	} {
 		dir := storedBy(t, release)
 		before, want := contentsOf(t, dir), readJSONL(t, dir, "export.jsonl")
@@ -274,7 +286,7 @@ func TestRelease_UndrainedHistoriesExpire(t *testing.T) {
 		noError(t, err)
 		_, err = h.Load(archive.New(archive.Config{Shelf: h}), 0)
 		noError(t, err)
-		eventually.True(t, time.Minute, tt.dir+" expires", func() bool { return h.Stats().Dropped == 20 })
+		eventually.Value(t, time.Minute, tt.dir+" expires", h.Stats, func(s source.History) bool { return s.Dropped == 20 })
 		noError(t, h.Close())
 	}
 }

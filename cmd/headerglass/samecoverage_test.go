@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/eventually"
 )
 
 // expectCoverage asks every front end of an explorer whether its answer is complete. why is empty if it must be.
@@ -96,7 +98,7 @@ func holdSixty(a *actingOn) {
 
 func awaitStatus(t *testing.T, site, words string) {
 	t.Helper()
-	eventual(t, "the status says "+words, func() bool { return strings.Contains(statusOnPage(t, site+"/failures"), words) })
+	eventually.Contains(t, hangTimeout, "the status says "+words, func() string { return statusOnPage(t, site+"/failures") }, words)
 }
 
 func TestNodeCompatQueuesAreReadAgainWhereThatIsHarmless(t *testing.T) {

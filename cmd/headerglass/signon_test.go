@@ -28,6 +28,7 @@ import (
 	"github.com/oauth2-proxy/mockoidc"
 
 	"github.com/headerglass/headerglass/web/browsertest"
+	"github.com/headerglass/headerglass/web/eventually"
 )
 
 // testProvider is mockoidc on loopback. It can be down, and can have its ID tokens replaced.
@@ -315,7 +316,7 @@ func TestSignOnSessionExpires(t *testing.T) {
 
 	long := signIn("1h")
 	short := signIn("1s")
-	eventual(t, "the short session expires", func() bool { return short() == http.StatusUnauthorized })
+	eventually.Equal(t, hangTimeout, "the short session expires", short, http.StatusUnauthorized)
 	if got := long(); got != http.StatusOK {
 		t.Errorf("the long session gets status %d, want 200", got)
 	}

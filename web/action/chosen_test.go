@@ -35,7 +35,7 @@ func (w *realWorld) deleteSecond(first, second amqp.Table) (left amqp.Table) {
 	defer stop()
 	ended := make(chan error, 1)
 	go func() { ended <- explorer.Run(peeking) }()
-	eventually.True(t, time.Minute, "both are shown", func() bool { return cfg.Archive.Snapshot().Last() == 2 })
+	eventually.Equal(t, time.Minute, "both are shown", func() uint64 { return cfg.Archive.Snapshot().Last() }, 2)
 	stop()
 	w.check(<-ended)
 	ready(2)

@@ -165,9 +165,9 @@ func (w *realWorld) contents() queues {
 		p.close()
 	}
 	w.proxies = nil
-	eventually.True(w.t, time.Minute, "the action's consumers are gone", func() bool {
-		return must[amqp.Queue](w.t)(w.ch.QueueDeclarePassive(dlq, true, false, false, false, nil)).Consumers == 0
-	})
+	eventually.Equal(w.t, time.Minute, "the action's consumers are gone", func() int {
+		return must[amqp.Queue](w.t)(w.ch.QueueDeclarePassive(dlq, true, false, false, false, nil)).Consumers
+	}, 0)
 	all := queues{}
 	for _, name := range queueNames() {
 		all[name] = w.take(name)

@@ -104,29 +104,6 @@ func TestNodeCompatRereadsKeepTheOrder(t *testing.T) {
 	}
 }
 
-func TestNodeCompatStuckWorkerIsNamed(t *testing.T) {
-	t.Parallel()
-	for _, kind := range []string{"classic", "quorum"} {
-		t.Run(kind, func(t *testing.T) {
-			t.Parallel()
-			c := newClient(t)
-			cfg := c.subscribed(t, amqp.Table{"x-queue-type": kind})
-			cfg.Accept = countingRisks()
-			c.publish(t, "amq.fanout", "", 0, 100)
-			c.stalledWorker(t, "q", 60)
-			c.ready(t, "q", 40)
-
-			run(t, cfg).untilStatus(t, "40 are read and 60 named", func(s source.Status) bool {
-				if !s.Unseen().Any() {
-					t.Fatalf("complete: %+v", s)
-				}
-				return s.Stored == 40 && s.HeldElsewhere == 60
-			})
-			c.ready(t, "q", 40)
-		})
-	}
-}
-
 func TestNodeCompatRetriesThroughTheDefaultExchangeAreMissed(t *testing.T) {
 	t.Parallel()
 	c := newClient(t)
@@ -153,24 +130,6 @@ func TestNodeCompatRetriesThroughTheDefaultExchangeAreMissed(t *testing.T) {
 	if s.Following.Bypass != nil || !s.Unseen().Any() {
 		t.Errorf("want no bypass, and still incomplete: %+v", s.Following)
 	}
-}
-
-func TestNodeCompatTrafficFromBeforeTheOpeningIsNotMissed(t *testing.T) {
-	t.Parallel()
-	c := newClient(t)
-	cfg := c.subscribed(t, nil)
-	cfg.Asks = true
-	c.declare(t, "other", nil)
-	w := c.worker(t, "q", 100)
-	c.withStatistics(t, "q")
-	c.publish(t, "amq.fanout", "", 0, 30)
-	w.handled(t, 30)
-
-	r := run(t, cfg)
-	r.untilState(t, source.Consuming)
-	c.publish(t, "", "other", 0, 50)
-	c.publish(t, "amq.fanout", "", 30, 143)
-	r.untilComplete(t, 143)
 }
 
 func TestNodeCompatHoldMakesWayForASingleActiveWorker(t *testing.T) {

@@ -119,14 +119,12 @@ func until(t *testing.T, what string, ok func() bool) {
 
 func (r *running) untilState(t *testing.T, s source.State) source.Status {
 	t.Helper()
-	until(t, fmt.Sprintf("state %q", s), func() bool { return r.Status().State == s })
-	return r.Status()
+	return eventually.Value(t, patience, fmt.Sprintf("state %q", s), r.Status, func(now source.Status) bool { return now.State == s })
 }
 
 func (r *running) untilKind(t *testing.T, k source.ErrorKind) source.Status {
 	t.Helper()
-	until(t, fmt.Sprintf("error of kind %q", k), func() bool { return r.Status().Kind == k })
-	return r.Status()
+	return eventually.Value(t, patience, fmt.Sprintf("error of kind %q", k), r.Status, func(now source.Status) bool { return now.Kind == k })
 }
 
 func (r *running) untilStored(t *testing.T, n uint64) {

@@ -116,6 +116,10 @@ func (b *simBroker) listExchange(name string, query url.Values) simJSON {
 			published = append(published, m.publishedAt)
 		}
 	}
+	if name == "" {
+		published = append(published, b.elsewhere...)
+		slices.SortFunc(published, time.Time.Compare)
+	}
 	return simJSON{"name": name, "type": "direct", "message_stats": b.messageStats(map[string]simCounter{"publish_in": published}, query)}
 }
 

@@ -53,6 +53,7 @@ type simBroker struct {
 	declared  int
 	conns     []*simConn
 	published []*simMessage
+	elsewhere simCounter // publishes through the default exchange to other queues
 
 	// duringCount, if set, runs once between a count of the queue and its reply.
 	duringCount func()

@@ -109,6 +109,18 @@ func TestSimulation_EndOfAPass(t *testing.T) {
 	}, simAsking, simScripted, simSnapshot)
 }
 
+func TestSimulation_StuckWorkerIsNamed(t *testing.T) {
+	runScenarios(t, []simScenario{{name: "at the opening", history: func(s *simulation) {
+		s.publish(simExchange, 100)
+		s.subscribe(60, simStuck)
+		s.open()
+		s.wait(simSettle)
+		s.expectNeverComplete()
+		s.expect("40 read and 60 named", func() bool { return s.status.Stored == 40 && s.status.HeldElsewhere == 60 })
+		s.expect("40 requeued", func() bool { return len(s.broker.queue.ready) == 40 })
+	}}}, simScripted)
+}
+
 func TestSimulation_UnusedQueue(t *testing.T) {
 	mixed := func(s *simulation) {
 		s.trace(true)
@@ -201,6 +213,18 @@ func TestSimulation_QueueInUse(t *testing.T) {
 			s.trickle(simExchange, 200, simPace)
 			s.wait(simSettle)
 			s.expect("a complete answer", func() bool { return s.coverage.Why == "" })
+		}},
+		{name: "earlier traffic and that of other queues is not missed", history: func(s *simulation) {
+			subscriber(s)
+			s.wait(simSettle)
+			s.publish(simExchange, 30)
+			s.wait(simPace)
+			s.open()
+			s.wait(simPace)
+			s.publishElsewhere(50)
+			s.publish(simExchange, 143)
+			s.wait(simSettle)
+			s.expect("a complete answer of 143", func() bool { return s.coverage.Why == "" && len(s.stored) == 143 })
 		}},
 		{name: "tracing is switched off", history: func(s *simulation) {
 			s.trace(true)

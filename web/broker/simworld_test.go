@@ -138,6 +138,14 @@ func (s *simulation) publish(exchange string, n int) {
 	s.step(func() { s.broker.publish(exchange, n) }, "publish %d to %q", n, exchange)
 }
 
+func (s *simulation) publishElsewhere(n int) {
+	s.step(func() {
+		for range n {
+			s.broker.elsewhere = append(s.broker.elsewhere, time.Now())
+		}
+	}, "publish %d to another queue", n)
+}
+
 // trickle publishes n messages one by one.
 func (s *simulation) trickle(exchange string, n int, every time.Duration) {
 	s.step(func() {}, "publish %d to %q, one every %s", n, exchange, every)
