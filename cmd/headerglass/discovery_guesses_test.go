@@ -70,21 +70,21 @@ func movedAndGuessedMessagesStay(a *actingOn) {
 
 	// The first was parked by its consumer, and the second is an event.
 	a.queue("ship", nil)
-	a.boundQueue("ship.failed", "topic", "events", "ship.failed", nil)
+	a.boundQueue("ship.error", "topic", "events", "ship.error", nil)
 	for i, exchange := range []string{"", "events"} {
-		a.put(exchange, "ship.failed", i, i+1, func(m *amqp.Publishing) {
+		a.put(exchange, "ship.error", i, i+1, func(m *amqp.Publishing) {
 			m.Headers["x-error"] = "no address"
 			m.Headers["x-original-queue"] = "ship"
 		})
 	}
-	a.untilWaiting(a.t, "ship.failed", 2)
+	a.untilWaiting(a.t, "ship.error", 2)
 
 	for range 2 {
 		a.act(exitOK, "redrive", "--dead-letters|--all", `moved here from queue "pay.dlq"`, "only names suggest")
 	}
 	a.expect("pay", "3 2")
 	a.expect("ship", "0")
-	a.expect("ship.failed", "1")
+	a.expect("ship.error", "1")
 
 	a.act(exitOK, "redrive", "--queue|quarantine|--queue|payment.failed|--all")
 	a.expect("pay", "0 1 9")

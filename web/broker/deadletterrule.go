@@ -125,10 +125,11 @@ func (r *DeadLetterRule) onlyGuessedToHaveFailed(m archive.Message) bool {
 }
 
 // parkedByNamesake reports whether this queue is named after the message's origin, and the message was addressed by
-// the name of either. An event is addressed by its topic.
+// the name of either. An event is addressed by its topic, or has a queue that is named like one, such as payment.failed.
 func (r *DeadLetterRule) parkedByNamesake(m archive.Message, origin string) bool {
 	byQueueName := len(m.Exchange()) == 0 || string(m.RoutingKey()) == origin
-	return byQueueName && origin != "" && origin == routing.Namesake(r.queue)
+	likeAnEvent := strings.HasSuffix(strings.ToLower(r.queue), "failed")
+	return byQueueName && !likeAnEvent && origin != "" && origin == routing.Namesake(r.queue)
 }
 
 // AddTo records a message of the queue as at home, or as a copy whose twin is still to be seen.

@@ -83,6 +83,10 @@ func NewHinter(q Query) *Hinter {
 
 // Hints returns the hints for a query that has run on v.
 func (v View) Hints(ctx context.Context, q Query, found Outcome) Hints {
+	return v.cachedHints(&q, found, func() Hints { return v.computeHints(ctx, q, found) })
+}
+
+func (v View) computeHints(ctx context.Context, q Query, found Outcome) Hints {
 	h := NewHinter(q)
 	h.evidence.Streamed = false
 	h.AddView(ctx, v, found)

@@ -19,7 +19,8 @@ const namesFor = time.Second
 
 // names holds the count of header names that pages and live feeds of one view share.
 type names struct {
-	now func() time.Time
+	now   func() time.Time
+	hints hintCache
 
 	mu     sync.Mutex
 	at     time.Time   // guarded by mu; when they were counted

@@ -65,6 +65,7 @@ func TestTheBacklogOfAFollowedQueueIsOldWheneverItIsRead(t *testing.T) {
 		expect("while the rest is unread", "[copied] 1")
 
 		time.Sleep(time.Hour)
+		w.Counts() // the reader returns
 		q.fail("tail", 3)
 		report(source.Following{}, q.Archive.Snapshot().Last()+1)
 		expect("after a late pass")
