@@ -40,6 +40,8 @@ func timings() []figure {
 			ingest, "headers-only-x", atLeast, 5, "the same without bodies",
 			units("msgs/s-headers-only", "msgs/s-amqp091-go"),
 		},
+		{"BenchmarkSaturated", "ingest-x", atLeast, 1, "both cores busy: ingest over release 2abac08's", units("msgs/s")},
+		{"BenchmarkSaturated", "answers-x", atLeast, 1, "the same for responses", nil},
 		{"BenchmarkBacklogScan", "scan/discard", atMost, 1.1, "scan of 100,000, time over a consumer's", units("s/scan", "s/discard")},
 		{"BenchmarkBacklogScan", "s/first-rows", atMost, 1, "seconds until its first rows", nil},
 		{"BenchmarkQueryCount", "query-x", atLeast, 4, "query --count, speed over Get messages and jq", units("s/query", "s/get-jq")},

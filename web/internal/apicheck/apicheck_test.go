@@ -112,6 +112,9 @@ func TestReleasedAPIIsKept(t *testing.T) {
 	}
 	manual, err := os.ReadFile("../../../static/manual/upgrading.md")
 	noError(t, err)
+	renamed, err := os.ReadFile("../../UPGRADING.md")
+	noError(t, err)
+	manual = append(manual, renamed...)
 	for _, name := range names {
 		release := strings.TrimSuffix(name, ".api.gz")
 		api, err := fs.ReadFile(data, name)

@@ -2,7 +2,6 @@ package respond
 
 import (
 	"bytes"
-	"compress/gzip"
 	"context"
 	"errors"
 	"io"
@@ -12,6 +11,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/klauspost/compress/gzip"
 
 	"github.com/headerglass/headerglass/web/budget"
 )
@@ -25,6 +26,8 @@ const (
 	collectSpare = 64
 	// gzipBytes is what a compressor takes.
 	gzipBytes = 1 << 20
+	// gzipLevel is a fast one, because compression competes with ingest.
+	gzipLevel = 4
 )
 
 // Buffer makes an answer whole before any of it is sent: a failure can still become an error page,
@@ -150,7 +153,7 @@ func (c *collected) WriteHeader(status int) {
 		c.header.Del("Content-Length")
 		z, ok := c.pool.Get().(*gzip.Writer)
 		if !ok {
-			z, _ = gzip.NewWriterLevel(nil, 5) // an error says that there is no such level
+			z, _ = gzip.NewWriterLevel(nil, gzipLevel) // an error says that there is no such level
 		}
 		z.Reset(keeper{c})
 		c.z = z
