@@ -97,7 +97,10 @@ func TestThePageOfACause(t *testing.T) {
 	if command := text(find(f.get(page.link("button convert go")).html(), "id", "command")); strings.Contains(command, "$left") {
 		t.Errorf("the command is %s", command)
 	}
-	f.get("/?cause=nothing").want(http.StatusOK).wantText("No stored message has this cause.")
+	f.get("/?cause=nothing").want(http.StatusOK).wantText("No stored message has this cause.", "list the current causes")
+	for _, selection := range []string{"cause=nothing", "q=$failure.cause%3Dnothing"} {
+		f.get("/api/count?" + selection).want(http.StatusOK).wantText("list the current causes")
+	}
 	f.get("/?cause=" + id + "&q=%3D").want(http.StatusBadRequest)
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/compare"
 	"github.com/headerglass/headerglass/views/facts"
 	"github.com/headerglass/headerglass/views/failures"
@@ -28,7 +29,7 @@ func (s *Server) largestGroup(r *http.Request) (params.Request, *sources.Failure
 
 	g, err := findCause(r.Context(), req, &failures.CausePage{})
 	if err == nil && g == nil {
-		err = params.Invalid("cause", "No stored message has this cause.")
+		err = params.Invalid("cause", "No stored message has this cause. "+query.MissingCauseHint)
 	}
 	return req, g, err
 }

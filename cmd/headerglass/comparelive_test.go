@@ -40,14 +40,20 @@ func orderIn(currency string, i int64) amqp.Publishing {
 
 // keepOrdering publishes healthy orders until its result is called.
 func (q *busyQueue) keepOrdering() (stop func()) {
+	return q.keepPublishing(func() error {
+		q.sent++
+		return q.ch.Publish("shop", "order.placed", false, false, orderIn("EUR", q.sent))
+	})
+}
+
+func (q *busyQueue) keepPublishing(publish func() error) (stop func()) {
 	ctx, cancel := context.WithCancel(q.t.Context())
 	var ordering sync.WaitGroup
 	ordering.Go(func() {
 		for range time.Tick(3 * time.Millisecond) {
-			if ctx.Err() != nil || q.ch.Publish("shop", "order.placed", false, false, orderIn("EUR", q.sent)) != nil {
+			if ctx.Err() != nil || publish() != nil {
 				return
 			}
-			q.sent++
 		}
 	})
 	return func() {

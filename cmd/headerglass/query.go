@@ -218,7 +218,7 @@ func (c *queryCmd) ask(
 			return cmp.Or(a.AddBatch(ctx, v), flush())
 		})
 		if err == nil && c.CompareLive {
-			err = c.finishBesideLive(ctx, std.err, a)
+			err = c.finishBesideLive(ctx, std, a)
 		} else if err == nil {
 			err = a.FinishBatches(ctx)
 		}

@@ -15,6 +15,10 @@ const (
 	shownValueBytes = 60
 )
 
+// MissingCauseHint says why an id of a cause may select nothing, and what to do.
+const MissingCauseHint = "Its messages may have left the queue, or the id may be from another release. " +
+	"The Failures page and query --failures list the current causes."
+
 // numberTextNotes warn where a number has selected a text that is spelled differently.
 func (q *Filter) numberTextNotes(sample *ValueSample) (notes []Note) {
 	for _, c := range sample.conditions {
@@ -39,6 +43,9 @@ func (q *Filter) numberTextNotes(sample *ValueSample) (notes []Note) {
 // valueNotes returns one note, on the first comparison that has held for no value.
 func (q *Filter) valueNotes(sample *ValueSample) []Note {
 	for _, c := range sample.conditions {
+		if !c.held && c.operand == "$failure.cause" && len(c.literals) > 0 {
+			return []Note{{Text: "No message with the cause " + sampledValue{text: string(c.literals[0].text)}.String() + " was found. " + MissingCauseHint}}
+		}
 		if c.held || len(c.values) == 0 {
 			continue
 		}

@@ -11,6 +11,9 @@ const (
 	BaselineTime     = 30 * time.Second
 )
 
+// BaselineGrace is how long the last arrivals of a copy get to fail, before the dead letters are read again.
+const BaselineGrace = time.Second
+
 // Baseline is the state of a copy of live traffic, with which failures are compared.
 type Baseline struct {
 	Queue   string

@@ -70,8 +70,19 @@ func ExplainBatches(ctx context.Context, q Query, groups []FailureGroup, batches
 
 // ExplainBatchesBeside is ExplainBatches with the sources of healthy as a baseline.
 func ExplainBatchesBeside(ctx context.Context, q Query, groups []FailureGroup, batches func(visit func(View) error) error, healthy View) error {
+	return ExplainBatchesBesideLive(ctx, q, groups, batches, nil, healthy)
+}
+
+// ExplainBatchesBesideLive is ExplainBatchesBeside for a baseline that was copied after the batches were read. later
+// shows the dead letters after the copy, whose originals are not healthy. It may be nil.
+func ExplainBatchesBesideLive(
+	ctx context.Context, q Query, groups []FailureGroup, batches, later func(visit func(View) error) error, healthy View,
+) error {
 	in := explainInput(q, groups, batches)
 	in.Healthy = healthy.baselines(q)
+	if later != nil {
+		in.Unfiltered = explainInput(q, nil, later).Unfiltered
+	}
 
 	insights, err := explain.Groups(ctx, in)
 	if err == nil {

@@ -105,6 +105,25 @@ func (all *baselines) start(ctx context.Context, m *member, cfg broker.Config, s
 	all.list = append(all.list, b)
 
 	cfg.Archive = b.archive
-	all.copying.Go(func() { broker.CopyBaseline(ctx, cfg, func(state source.Baseline) { b.state.Store(&state) }) })
+	all.copying.Go(func() {
+		broker.CopyBaseline(ctx, cfg, func(state source.Baseline) { b.state.Store(&state) })
+		if b.state.Load().Copied > 0 {
+			m.refreshSnapshot(ctx)
+		}
+	})
 	return nil
+}
+
+// refreshSnapshot lets a source that does not follow its queue see the arrivals that failed during a copy.
+func (m *member) refreshSnapshot(ctx context.Context) {
+	select {
+	case <-ctx.Done():
+		return
+	case <-time.After(source.BaselineGrace):
+	}
+
+	cfg := m.spec.Broker
+	if s := m.Status(); cfg.Snapshot && s.Released && !s.RefreshCounts && len(cfg.Accept) == 0 {
+		_ = m.consumer.LookOn() // the page says if the snapshot is out of date
+	}
 }

@@ -14,6 +14,9 @@ type Finding struct {
 	Repeats bool
 	// Share is the part of the group's sampled failures that it selects.
 	Share float64
+
+	// onlyRelease is set on the first finding if nothing but a past release sets the failures apart.
+	onlyRelease bool
 }
 
 // comparison looks for what sets the rows of inside apart from those of outside. The table is sorted by time.
@@ -24,6 +27,8 @@ type comparison struct {
 	dispersion float64
 	// allows may rule a candidate out. It is asked late, because it can be slow.
 	allows func(*candidate) bool
+	// live is nil unless outside is healthy traffic.
+	live *liveTraffic
 
 	candidates []*candidate // the best first
 	tests      int

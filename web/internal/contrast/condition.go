@@ -39,6 +39,8 @@ type Condition struct {
 	// Value is a value, a character or a class of them, or a limit, which is excluded. Values is for OneOf.
 	Value  string
 	Values []string
+	// Gone is set if live traffic no longer meets the condition, so that it may only show the age of the failures.
+	Gone bool
 }
 
 // matcher returns the test of one field. For Missing it is that of Present.

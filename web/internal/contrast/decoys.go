@@ -131,12 +131,18 @@ func (c *comparison) isUnique(col *column) bool {
 	)
 
 	cells, rows := col.valuesIn(c.outside), c.table.rows
-	soon := (rows[len(rows)-1].At - rows[0].At) / retryParts
-	first, again := map[string]int64{}, 0
+	timeOf := func(v cell) float64 { return float64(rows[v.row].At) }
+	span := float64(rows[len(rows)-1].At - rows[0].At)
+	if c.live != nil && len(cells) > 0 { // a whole copy is only a moment beside the age of the failures
+		timeOf = func(v cell) float64 { return c.times()[v.row] }
+		span = timeOf(cells[len(cells)-1]) - timeOf(cells[0])
+	}
+
+	first, again := map[string]float64{}, 0
 	for _, v := range cells {
 		if at, seen := first[v.value]; !seen {
-			first[v.value] = rows[v.row].At
-		} else if rows[v.row].At-at > soon {
+			first[v.value] = timeOf(v)
+		} else if timeOf(v)-at > span/retryParts {
 			again++
 		}
 	}
@@ -306,13 +312,14 @@ func withinOwnRange(parts []Shares, of Shares) bool {
 	return high-low > beyondChance*byChance && of.inside() < min(high+(high-low)/2, (1+high)/2)
 }
 
-// followsPublisher reports whether each of a few publishers has the candidate always or never.
+// followsPublisher reports whether each of a few publishers has the candidate always or never. After a restart
+// that is true of whatever sets the failures apart.
 func (c *comparison) followsPublisher(k *candidate) bool {
 	const always = 0.98
 
 	const mostPublishers = 12 // more are instances, whose names change with a release
 	publishers := c.table.column(PublisherPath)
-	if publishers == nil || publishers == k.column {
+	if publishers == nil || publishers == k.column || (c.live != nil && c.live.newPublisher) {
 		return false
 	}
 	by, named := map[string]Shares{}, 0.0

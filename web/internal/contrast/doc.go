@@ -10,8 +10,9 @@
 //     groups that did not rise.
 //
 // Healthy rows are a better baseline than a group's past. They, a small rise and the older failures of a queue are
-// compared by an exact test (separation.go), which counts drifting values by episode (drift.go). What nothing explains
-// is searched for oddities. [Differences] applies the same conditions and decoys to any two sets of rows.
+// compared by an exact test (separation.go), which counts drifting values by episode (drift.go). What has gone from
+// live traffic comes last (age.go), and what nothing explains is searched for oddities.
+// [Differences] applies the same conditions and decoys to any two sets of rows.
 //
 // Nothing is random, and the order in which rows are given does not matter.
 package contrast

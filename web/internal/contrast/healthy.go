@@ -8,8 +8,9 @@ import (
 // FewestBaselineRows is how many rows a baseline needs.
 const FewestBaselineRows = 10
 
-// compareWithHealthy returns what sets a group's current failures apart from messages that did not fail.
-func (s *Study) compareWithHealthy(g *group, healthy, rare []Row) []Finding {
+// compareWithHealthy returns what sets a group's current failures apart from messages that did not fail, or else
+// the findings that the group has already.
+func (s *Study) compareWithHealthy(g *group, healthy, failing, rare []Row) []Finding {
 	others := [][]Row{rare}
 	for _, other := range s.groups[:min(len(s.groups), maxControls)] {
 		if other != g && other.queue == g.queue {
@@ -22,9 +23,14 @@ func (s *Study) compareWithHealthy(g *group, healthy, rare []Row) []Finding {
 		failed = withoutRetries(failed)
 	}
 
-	c := newComparison(failed, healthy)
+	c := newLiveComparison(failed, healthy, failing)
 	c.allows = func(k *candidate) bool { return !comesWithFailing(k, others) }
-	return c.separate()
+	found := c.separateByAge()
+
+	if g.Findings == nil || c.live.blamesRestart(g.Findings[0]) || (found != nil && !found[0].Conditions[0].Gone) {
+		return found
+	}
+	return g.Findings
 }
 
 func distinctShare(rows []Row) float64 {

@@ -110,3 +110,12 @@ func TestBesideOlderFailuresAndHealthyRows(t *testing.T) {
 	expectPaths(t, "the good release", resultOf(t, bare, older, typed).Findings, "")
 	expectPaths(t, "what healthy rows lack too", resultOf(t, bare, bare, older).Findings, "")
 }
+
+func TestAPastReleaseHidesNothingInCommon(t *testing.T) {
+	failed := rowsAt(0, 1, 3, distinct(always(fields{"ver": "2.3", "a": ""})))
+	healthy := rowsAt(day, 1, 200, distinct(func(i int) fields { return fields{"ver": "2.4", "a": []string{"", "y"}[i%2]} }))
+
+	got := resultOf(t, healthy, failed)
+	expectPaths(t, "explanations", got.Findings, "")
+	expectPaths(t, "in common", got.Common, "a ver")
+}

@@ -21,14 +21,9 @@ func malformedBodies(rows, baseline []Row) []Finding {
 // inCommon returns what is notable about rows that nothing explains: the fields that are null or empty in all of
 // them, and then the values that nearly all have. A value is notable only if the baseline shows that there are others,
 // or if it says where the messages come from.
-func inCommon(rows, baseline []Row, withValues bool) []Finding {
+func (c *comparison) inCommon(withValues bool) []Finding {
 	const usualInBaseline = 0.8
 
-	if !withValues && slices.ContainsFunc(rows, hasNoBlank) { // this spares most groups a table
-		return nil
-	}
-
-	c := newComparison(rows, baseline)
 	var odd, shared []*candidate
 	for _, col := range c.table.columns {
 		for _, k := range c.blanksOf(col) {
@@ -41,9 +36,9 @@ func inCommon(rows, baseline []Row, withValues bool) []Finding {
 	if withValues {
 		c.list(nearlyAll)
 		shared = slices.DeleteFunc(c.candidates, func(k *candidate) bool {
-			notable := namesOrigin(k.Path) || (k.Section != Property && len(baseline) >= FewestBaselineRows)
+			notable := namesOrigin(k.Path) || (k.Section != Property && c.outside.count() >= FewestBaselineRows)
 			return k.Test != Equal || !notable || k.shares.inside() < nearlyAll || k.shares.outside() > usualInBaseline ||
-				c.isUnique(k.column) || c.isClock(k.column)
+				c.isUnique(k.column) || c.isClock(k.column) || (c.live != nil && c.suspicionOf(k) == mereAge)
 		})
 	}
 

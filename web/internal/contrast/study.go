@@ -165,6 +165,8 @@ type Sample struct {
 	// Groups has the rows of each group. Healthy has, for some of them, rows that took the same route and did not fail.
 	Groups  [][]Row
 	Healthy map[int][]Row
+	// Failing has the rows that were left out of Healthy because they went on to fail.
+	Failing map[int][]Row
 	// Rare has the failures that are in none of the groups, by queue.
 	Rare map[string][]Row
 }
@@ -184,7 +186,7 @@ func (s *Study) Explain(ctx context.Context, sample Sample) ([]Result, error) {
 			return nil, err
 		}
 		if len(g.rows) > 0 {
-			s.explain(g, sample.Healthy[i], sample.Rare[g.queue])
+			s.explain(g, sample.Healthy[i], sample.Failing[i], sample.Rare[g.queue])
 		}
 		g.measure(g.Findings)
 		g.measure(g.Common)
@@ -195,7 +197,7 @@ func (s *Study) Explain(ctx context.Context, sample Sample) ([]Result, error) {
 }
 
 // explain tries one baseline after another.
-func (s *Study) explain(g *group, healthy, rare []Row) {
+func (s *Study) explain(g *group, healthy, failing, rare []Row) {
 	if len(healthy) < FewestBaselineRows || g.rows[0].Wrapped {
 		healthy = nil
 	}
@@ -218,16 +220,17 @@ func (s *Study) explain(g *group, healthy, rare []Row) {
 	}
 
 	if healthy != nil && !namesWireType(g.Findings) {
-		if found := s.compareWithHealthy(g, healthy, rare); found != nil {
-			g.Findings = found
-		}
+		g.Findings = s.compareWithHealthy(g, healthy, failing, rare)
 	}
 
-	if g.Findings == nil {
-		if healthy != nil {
-			older = healthy
-		}
-		g.Common = inCommon(g.rows, older, g.Rise == nil && (g.New || (g.alone && len(s.groups) == 1)))
+	withValues := g.Rise == nil && (g.New || (g.alone && len(s.groups) == 1))
+	switch {
+	case g.Findings != nil && !g.Findings[0].onlyRelease:
+	case !withValues && slices.ContainsFunc(g.rows, hasNoBlank): // this spares most groups a table
+	case healthy != nil:
+		g.adoptCommon(newLiveComparison(g.rows, healthy, failing).inCommon(withValues))
+	default:
+		g.Common = newComparison(g.rows, older).inCommon(withValues)
 	}
 }
 

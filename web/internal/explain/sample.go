@@ -14,6 +14,7 @@ const (
 	healthyBytes  = 3 << 20
 	stratumRows   = 2000
 	healthyRows   = 800
+	failingParts  = 4  // the arrivals that failed get this part of the rows and bytes of the healthy ones
 	healthyGroups = 16 // the largest
 
 	// A row is cut where it takes the bytes of rowsCrowdedOut others, within these limits.
@@ -44,6 +45,8 @@ type healthyStrata struct {
 	group          int
 	window         contrast.Span
 	during, always *stratum
+	// failing has those that look healthy, but are among the dead letters too.
+	failing *stratum
 }
 
 func newSampler(in *Input, seen *census, study *contrast.Study) *sampler {
@@ -89,6 +92,7 @@ func (s *sampler) addHealthy(study *contrast.Study, bytes int) {
 		s.healthy = append(s.healthy, healthyStrata{
 			group: g, window: study.Failing(g),
 			during: newStratum(healthyRows, budget, 0), always: newStratum(healthyRows, budget, 0),
+			failing: newStratum(healthyRows/failingParts, budget/failingParts, 0),
 		})
 	}
 }
@@ -118,7 +122,7 @@ func takeSample(ctx context.Context, in *Input, seen *census, study *contrast.St
 	s := newSampler(in, seen, study)
 	err := s.fill(ctx)
 
-	sample := contrast.Sample{Healthy: map[int][]contrast.Row{}, Rare: map[string][]contrast.Row{}}
+	sample := contrast.Sample{Healthy: map[int][]contrast.Row{}, Failing: map[int][]contrast.Row{}, Rare: map[string][]contrast.Row{}}
 	for _, g := range s.groups {
 		sample.Groups = append(sample.Groups, append(g.inside.weighted(), g.outside.weighted()...))
 	}
@@ -127,6 +131,7 @@ func takeSample(ctx context.Context, in *Input, seen *census, study *contrast.St
 	}
 	for _, h := range s.healthy {
 		sample.Healthy[h.group] = h.rows()
+		sample.Failing[h.group] = h.failingRows()
 	}
 	return sample, err
 }
@@ -145,6 +150,16 @@ func (h *healthyStrata) rows() []contrast.Row {
 		others = slices.DeleteFunc(others, func(r contrast.Row) bool { return h.window.Contains(r.At) })
 	}
 	return append(during, others...)
+}
+
+// failingRows leaves out the originals that were noticed only because a worker met them before the sample was full.
+func (h *healthyStrata) failingRows() (rows []contrast.Row) {
+	for _, r := range h.failing.rows {
+		if r.priority < h.always.threshold {
+			rows = append(rows, r.Row)
+		}
+	}
+	return rows
 }
 
 type sampleWorker struct {
@@ -170,6 +185,7 @@ func (w *sampleWorker) visit(i *query.Inspection) {
 		}
 		if row.Fields == "" {
 			if !i.Failed && w.originals.has(i) {
+				w.addFailing(i, row)
 				return
 			}
 			w.reader.read(i, &row.Row)
@@ -178,6 +194,19 @@ func (w *sampleWorker) visit(i *query.Inspection) {
 			row.queue = string(w.input.queueOf(i))
 		}
 		s.add(row)
+	}
+}
+
+// addFailing adds the original of a dead letter to the groups in whose baseline it would have been.
+func (w *sampleWorker) addFailing(i *query.Inspection, row sampledRow) {
+	for _, h := range w.healthy {
+		if !slices.Contains(w.strata, h.always) || !h.failing.offer(row.priority) {
+			continue
+		}
+		if row.Fields == "" {
+			w.reader.read(i, &row.Row)
+		}
+		h.failing.add(row)
 	}
 }
 

@@ -11,6 +11,8 @@ import (
 	"github.com/headerglass/headerglass/web/internal/contrast"
 )
 
+const goneWords = " (changed over time: no longer in live traffic)"
+
 func filterOf(conditions []contrast.Condition) string {
 	var parts []string
 	for _, c := range conditions {
@@ -119,6 +121,9 @@ func wordsOf(conditions []contrast.Condition) (clauses []Clause, text string) {
 	var parts []string
 	for _, c := range conditions {
 		clause := clauseOf(c)
+		if c.Gone {
+			clause.Says = strings.Replace(clause.Says, ", was "+typeWords(c.Section, c.Was), "", 1) + goneWords
+		}
 		clauses, parts = append(clauses, clause), append(parts, clause.Path+" "+clause.Says)
 	}
 	return clauses, strings.Join(parts, " and ")

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -32,6 +33,8 @@ type LiveComparison struct {
 	Config broker.Config
 	// Progress is called several times a second, by one goroutine at a time.
 	Progress func(copied, wanted uint64)
+	// Reread reads the dead letters once more. Its error says why not all of them were read.
+	Reread func(visit func(context.Context, sources.View) error) error
 	// Notes say afterwards what was compared, and why not.
 	Notes []string
 }
@@ -54,7 +57,14 @@ func (l *LiveComparison) explain(ctx context.Context, a *Answer) error {
 	if err != nil {
 		return err
 	}
-	if err := sources.ExplainBatchesBeside(ctx, a.Query, a.groups, a.replay.batches, healthy.View()); err != nil {
+
+	var reread replay
+	defer reread.spool.discard()
+	later := a.replay.batches
+	if healthy.View().Kept() > 0 && l.readAgain(ctx, &reread) {
+		later = reread.batches
+	}
+	if err := sources.ExplainBatchesBesideLive(ctx, a.Query, a.groups, a.replay.batches, later, healthy.View()); err != nil {
 		return err
 	}
 
@@ -63,6 +73,24 @@ func (l *LiveComparison) explain(ctx context.Context, a *Answer) error {
 		l.Notes = append(l.Notes, b.Outcome(a.groups[largest].Baseline))
 	}
 	return nil
+}
+
+// readAgain reads the dead letters, which by now include the arrivals that failed. It reports whether it has any.
+func (l *LiveComparison) readAgain(ctx context.Context, into *replay) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(source.BaselineGrace):
+	}
+
+	err := l.Reread(func(ctx context.Context, v sources.View) error {
+		into.add(ctx, v)
+		return into.err
+	})
+	if err != nil {
+		l.Notes = append(l.Notes, fmt.Sprintf("Arrivals that failed during the copy may count as healthy: %v.", err))
+	}
+	return into.encoder != nil && into.err == nil
 }
 
 // lookUpOrigins sets FailedIn of each group, by its first message.
