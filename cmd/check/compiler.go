@@ -1,7 +1,9 @@
 package main
 
 import (
+	"fmt"
 	"os"
+	"os/exec"
 	"strings"
 )
 
@@ -12,8 +14,32 @@ func compilerEnv() []string { return []string{"GOGC=400", "GOMEMLIMIT=3GiB"} }
 // browserLibraryFlag spares the compiler its largest job, a library that only the browser tests use.
 const browserLibraryFlag = "-gcflags=github.com/chromedp/...=" + unoptimized
 
-// shareBuildFlags gives browserLibraryFlag to every go command, including those that linters and tests start, so that
-// none compiles the library again.
-func shareBuildFlags() error {
-	return os.Setenv("GOFLAGS", strings.TrimSpace(os.Getenv("GOFLAGS")+" '"+browserLibraryFlag+"'"))
+// buildFlags shorten the compilation. Of those that match a package, the last one counts.
+func (o options) buildFlags() []string {
+	if o != (options{}) {
+		return []string{browserLibraryFlag}
+	}
+
+	// The default tier measures no speed, and often starts with a cold cache.
+	flags := []string{"-gcflags=github.com/...=-dwarf=false", browserLibraryFlag}
+	for _, rarelyRun := range []string{
+		module + "/cmd/...", "github.com/Azure/...", "github.com/Shopify/...", "github.com/rs/...", "github.com/getkin/...",
+		"google.golang.org/protobuf/...", "golang.org/x/tools/...", "go.yaml.in/...",
+	} {
+		flags = append(flags, "-gcflags="+rarelyRun+"="+unoptimized)
+	}
+	return flags
+}
+
+// shareBuildFlags gives the flags to every go command, including those that linters and tests start, so that none
+// compiles a package again.
+func shareBuildFlags(flags []string) error {
+	// The variable hides what go env -w has stored, so that is read first.
+	configured, err := exec.Command("go", "env", "GOFLAGS").Output()
+	if err != nil {
+		return fmt.Errorf("go env: %w", err)
+	}
+
+	quoted := "'" + strings.Join(flags, "' '") + "'"
+	return os.Setenv("GOFLAGS", quoted+" "+strings.TrimSpace(string(configured)))
 }

@@ -69,7 +69,7 @@ func main() {
 		}
 		return
 	}
-	if err := errors.Join(goToRoot(), shareBuildFlags()); err != nil {
+	if err := errors.Join(goToRoot(), shareBuildFlags(o.buildFlags())); err != nil {
 		fmt.Fprintln(os.Stderr, "check:", err)
 		os.Exit(2)
 	}

@@ -4,11 +4,12 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"strings"
 	"testing"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/eventually"
 )
 
 // The backlog: the oldest are as Spring republished them an hour ago, the broker expires the next, and a
@@ -90,9 +91,10 @@ func TestNodeBacklog(t *testing.T) {
 		got := getJSON[listing](t, needle)
 		return len(got.Messages) == 0 && got.Coverage == coverageAnswer{Searched: 10_000, Total: backlogSize, Why: "window"}
 	})
-	if zip := get(t, site+"/export.zip?limit=1", http.StatusOK); !strings.Contains(string(zip), "searched 10000 of 20200") {
-		t.Error("the export does not say that it is a part")
-	}
+	exported := func() string { return string(get(t, site+"/export.zip?limit=1", http.StatusOK)) }
+	wantSaid(t, exported(), "incomplete (window): searched 10000 of ")
+	// The total is unknown while a count lacks the messages that are being requeued.
+	eventually.Contains(t, hangTimeout, "the export has the total", exported, "searched 10000 of 20200")
 
 	user := visit(t, site)
 	user.reads("#coverage", "Only the oldest 10,000 of 20,200 messages were searched.")
