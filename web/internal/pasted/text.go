@@ -29,7 +29,14 @@ func fromText(text string) (data []byte, how string, err error) {
 	if IsCapture([]byte(strings.TrimSpace(text))) {
 		return []byte(strings.TrimSpace(text)), readExport, nil
 	}
-	if b, ok := fromDump(text); ok && !isHexOfTable(text) {
+
+	// Web pages and mail keep a dump's columns with no-break spaces.
+	dump := strings.NewReplacer("\u00a0", " ", "\r", "\n").Replace(text)
+	if odDump.MatchString(dump) && !isHexOfTable(text) {
+		b, err := fromOd(dump)
+		return b, readDump, err
+	}
+	if b, ok := fromDump(dump); ok && !isHexOfTable(text) {
 		return b, readDump, nil
 	}
 	if digits, ok := hexDigits(text); ok && !isDecimalList(text) {
