@@ -21,6 +21,8 @@ func TestDecodeReadsWhatProgramsPrint(t *testing.T) {
 	_, want, _ := runCLI(t, string(table), "decode")
 
 	inputs := []string{
+		"\x1b[32m" + hex.Dump(table) + "\x1b[0m",
+		strings.TrimSuffix(string(wire.AppendContentHeader(nil, 1, header)), "\xce"),
 		`b'\x00\x00\x00!\x06tenantS\x00\x00\x00\x0eit\'s "\xc3\x9c"\\\n...\x01nI\xff\xff\xff\xfe'`,
 		`bytearray(b'\x00\x00\x00!\x06tenantS'` + "\n " + `b'\x00\x00\x00\x0eit\'s "\xc3\x9c"\\\n...\x01nI\xff\xff\xff\xfe')`,
 		`b"\0\0\0!\x06tenantS\0\0\0\x0eit's \"\xc3\x9c\"\\\n...\x01nI\xff\xff\xff\xfe"`,

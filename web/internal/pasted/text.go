@@ -85,6 +85,8 @@ func FromBase64(text string) ([]byte, error) {
 	return b, nil
 }
 
+var colourCode = regexp.MustCompile(`\x1b\[[0-9;]*m`)
+
 // FromFile takes a file that spells bytes as those, and any other as it is. The error says why a text spells none.
 func FromFile(b []byte) (data []byte, how string, err error) {
 	if IsCapture(b) {
@@ -93,6 +95,7 @@ func FromFile(b []byte) (data []byte, how string, err error) {
 	// An encoded table has control characters, so it is never taken for text.
 	isControl := func(r rune) bool { return r < ' ' && !strings.ContainsRune("\t\r\n", r) }
 	text, err := spelled.Text(b)
+	text = colourCode.ReplaceAll(text, nil)
 	if err != nil || len(bytes.TrimSpace(text)) == 0 || bytes.ContainsFunc(text, isControl) {
 		return b, Unspecified, nil
 	}

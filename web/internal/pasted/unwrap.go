@@ -2,6 +2,7 @@ package pasted
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/wire"
@@ -9,7 +10,7 @@ import (
 
 // Unframed returns the first content header if data starts with whole frames that include one, and else data.
 func Unframed(data []byte) []byte {
-	for rest := data; ; {
+	for rest := append(slices.Clip(data), wire.FrameEnd); ; { // a copied frame often lacks its last byte
 		frame, after, err := wire.CutFrame(rest)
 		if err != nil {
 			return data
