@@ -146,7 +146,7 @@ func copyShowsEveryArrival(t *testing.T) {
 	q.send(20)
 	p.awaitRows(20)
 	p.reads("#status", "Live · copy of orders")
-	p.sees("peak") // the histogram moves the rows down when it appears
+	p.reads("#total", "20 messages")
 	p.within(0)
 	until(t, p.ctx, "there is no warning", `document.querySelector("#broker .trouble") === null`)
 	p.fitsPhoneAndDesktop("copy")
@@ -196,8 +196,8 @@ func tracingShowsTheDefaultExchange(t *testing.T) {
 	p.awaitRows(20)
 	until(t, p.ctx, "the offer goes, without a reload", `window.copied && !document.querySelector("#bypass")`)
 	p.reads("#status", "Live")
-	p.sees("peak")
-	p.hitAmong("#rows tr[data-seq]", "20")
+	p.reads("#total", "20 messages")
+	p.hitAmong("#rows tr[data-seq]", fmt.Sprint(q.sent))
 	p.reads("#traced", "32 bits")
 	p.picture("traced")
 
