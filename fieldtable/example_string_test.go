@@ -15,8 +15,8 @@ func ExampleValue_String() {
 			e.Array("parcels", func(e *encode.Encoder) { e.Int32("", 7) })
 		})
 	})
-	for field := range fieldtable.View(encoded, fieldtable.Lenient()).All() {
-		fmt.Println(field.Value)
+	for scan := fieldtable.View(encoded, fieldtable.Lenient()).Scan(); scan.Next(); {
+		fmt.Println(scan.Value())
 	}
 
 	// Output:

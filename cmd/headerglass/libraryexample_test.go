@@ -47,7 +47,8 @@ func TestNodeTheLibrarysREADMEProgramConsumes(t *testing.T) {
 
 	_, err = a.ch.QueueDelete("q", false, true, false) // only if it is empty
 	noError(t, err)
-	if err := cmd.Wait(); cmd.ProcessState.ExitCode() != 1 {
+	err = cmd.Wait()
+	if cmd.ProcessState.ExitCode() != 1 {
 		t.Errorf("without its queue it ended with %v, want exit code 1", err)
 	}
 }
