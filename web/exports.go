@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -109,6 +110,10 @@ func (s *Server) exportLimit(r *http.Request, f export.Format) int {
 	return limit
 }
 
+// yieldEvery is a few milliseconds of an export. To a fast client it never blocks, so with every core busy it would
+// keep ingest and short requests waiting for whole time slices.
+const yieldEvery = 64
+
 func (s *Server) writeExport(
 	ctx context.Context, r *http.Request, out *respond.Streamed, f export.Format,
 	req params.Request, over sources.Range, selected export.Selection,
@@ -123,6 +128,9 @@ func (s *Server) writeExport(
 			if err := out.Take(keptEvery * f.Kept); err != nil {
 				return err
 			}
+		}
+		if n%yieldEvery == 0 {
+			runtime.Gosched()
 		}
 		if f.Decodes {
 			s.fullDecodes.Add(1)

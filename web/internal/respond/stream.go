@@ -3,13 +3,12 @@ package respond
 import (
 	"bufio"
 	"cmp"
+	"compress/gzip"
 	"context"
 	"errors"
 	"io"
 	"net/http"
 	"time"
-
-	"github.com/klauspost/compress/gzip"
 
 	"github.com/headerglass/headerglass/web/budget"
 )
@@ -86,7 +85,7 @@ func (s *Responder) Stream(
 	var z *gzip.Writer
 	if zipped {
 		w.Header().Set("Vary", "Accept-Encoding")
-		z, _ = gzip.NewWriterLevel(encoded{patient}, gzipLevel) // the level is valid
+		z = gzip.NewWriter(encoded{patient})
 		below = z
 	}
 	out.Writer = bufio.NewWriterSize(below, streamBuffer)
