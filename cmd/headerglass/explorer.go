@@ -185,7 +185,9 @@ func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) e
 	if err != nil {
 		return usageError{err.Error()}
 	}
-	if cfg.Views, err = readViews(f.Views, cfg.Sources, cfg.Growing && !cfg.Primary); err != nil {
+	// Beside a named queue or the demo's sources, a view of an unknown source is a mistake.
+	laterSources := cfg.Growing && !cfg.Primary && x.firstMessages == ""
+	if cfg.Views, err = readViews(f.Views, cfg.Sources, laterSources); err != nil {
 		return err
 	}
 	site, err := web.New(cfg)

@@ -79,8 +79,8 @@ func (f flood) run(t *testing.T, site string) {
 	defer tick.Stop()
 	for time.Since(begin) < f.last {
 		<-tick.C
-		// Every time in the list is written anew: as much as one key can ask for.
-		do(t, ctx, "press t", chromedp.KeyEvent("t"))
+		// Every row changes its height: as much as one key can ask for.
+		do(t, ctx, "change the density", chromedp.KeyEvent([]string{"[", "]"}[presses%2]))
 		presses++
 	}
 	arrived := getJSON[status](t, site+"/api/status").arrived() - before

@@ -258,7 +258,7 @@ func TestNodeQueuesFromThePageAreNotHeld(t *testing.T) {
 	}
 
 	open := getJSON[struct{ Sources []checkedSource }](t, w.site+"/api/sources").Sources
-	if len(open) != 4 || open[0].Name != "work1" {
-		t.Errorf("got %+v, want all but the oldest", open)
+	if len(open) != 5 {
+		t.Errorf("got %+v, want all five, since each has just been read", open)
 	}
 }

@@ -277,6 +277,7 @@ func seededMessage(t *testing.T, r *rand.Rand, i int) demoserver.Message {
 				e.Nested("", func(e *encode.Encoder) {
 					e.Str("reason", []string{"rejected", "expired"}[r.IntN(2)])
 					e.Str("queue", "orders")
+					e.Int64("count", 2) // beside a rejection, x-last-error counts only after a retry
 					e.Timestamp("time", died+r.Int64N(7200))
 				})
 			})

@@ -18,7 +18,7 @@ const (
 )
 
 // freshBindings is what sending through an application's exchange relies on. A plan can wait for minutes, and a
-// queue that is bound meanwhile would get every message.
+// queue that is bound in that time would get every message.
 type freshBindings struct {
 	model    *routing.Model // nil until sending begins
 	expires  time.Time
