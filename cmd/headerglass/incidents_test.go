@@ -140,9 +140,9 @@ func TestNodeFromACauseToItsRepair(t *testing.T) {
 	}()
 	site, end := startPicking(t, a.url, "dlq", "--management", a.management, "--allow-actions", "--journal", a.journal)
 	defer end()
+	awaitStored(t, site, 100) // the first page is the list until a failure has been read
 	user := visit(t, site)
 	defer user.leave()
-	user.open("/failures") // the first page is the list until a failure has been read
 	user.reads(".page-head", "20,000 failed messages, ")
 	for row, i := range incidents()[:3] {
 		line := fmt.Sprintf("#cause-list tbody tr:nth-child(%d)", row+1)

@@ -54,6 +54,7 @@ func TestNodeCompatOneClickOpensAnyQueueBesideTheNamedOne(t *testing.T) {
 
 	user.click("Queues")
 	user.hitAmong("#opened form:has([value=work0]) button", "Close")
+	until(t, user.ctx, "the page after closing", `document.readyState === "complete" && !document.querySelector("#opened [value=work0]")`)
 	a.untilWaiting(t, "work0", 2)
 	closed, err := http.NewRequestWithContext(t.Context(), http.MethodGet, site+"/s/work0/m/1", nil)
 	noError(t, err)
