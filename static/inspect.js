@@ -365,11 +365,8 @@ export function copyChosen(what) {
 
 // The page scrolls under a pointer that lies still while keys are used: that is no pointing.
 let pointer = "";
-function moved(event) {
-  const before = pointer;
-  pointer = `${event.clientX} ${event.clientY}`;
-  return pointer !== before;
-}
+/** @param {PointerEvent} event */
+const moved = (event) => pointer !== `${event.clientX} ${event.clientY}`;
 
 export function start() {
   addEventListener("load", () => {
@@ -381,9 +378,12 @@ export function start() {
     if (menu.open) $("summary", menu).focus();
     menu.open = false;
   });
+  // These come after pointerout and pointerover, which therefore see the previous position.
+  for (const type of ["pointermove", "pointerdown"]) addEventListener(type, (event) => (pointer = `${event.clientX} ${event.clientY}`));
   on("pointerover", "#hex b", (event, run) => moved(event) && show(+run.dataset.o));
   on("pointerover", "#tree tr[data-f]", (event, row) => moved(event) && show(+row.dataset.f));
   document.addEventListener("pointerout", (event) => {
+    if (box && !moved(event)) return; // a layout shift must not replace the description of the selection
     if (event.target.closest?.("#hex b, #tree tr[data-f]") && !event.relatedTarget?.closest?.("#hex, #tree")) show(pinned);
   });
   // Bytes are selected by dragging, in place of the browser's own selection, which would take the offsets along.

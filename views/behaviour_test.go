@@ -57,7 +57,7 @@ func (b tab) do(steps ...chromedp.Action[chromedp.Void]) {
 // wait waits until an expression is true.
 func (b tab) wait(expression string) {
 	b.t.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, 10*time.Second)
+	ctx, cancel := context.WithTimeout(b.ctx, 30*time.Second)
 	defer cancel()
 	if _, err := chromedp.Run(ctx, chromedp.Poll[bool](expression)); err != nil {
 		b.t.Fatalf("%s does not come true: %v", expression, err)
@@ -112,6 +112,10 @@ func (f *feedLine) serve(ws *websocket.Conn) {
 				return
 			}
 			if err := ws.WriteMessage(websocket.TextMessage, []byte(s)); err != nil {
+				return
+			}
+		case <-time.After(heartbeatInterval):
+			if err := ws.WriteMessage(websocket.TextMessage, []byte(heartbeat)); err != nil {
 				return
 			}
 		case <-gone:

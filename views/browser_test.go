@@ -120,14 +120,15 @@ func fixtureServer(t testing.TB, feed func(*websocket.Conn), opens chan<- *http.
 	return s
 }
 
+// A real feed sends a status even when nothing has changed. After 10 s without one, the page shows a warning that
+// pushes everything down, and a slow test would then click beside its target.
+const (
+	heartbeat         = `{"t":"status"}`
+	heartbeatInterval = 2 * time.Second
+)
+
 // silent is a live feed without news.
-func silent(ws *websocket.Conn) {
-	for {
-		if _, _, err := ws.ReadMessage(); err != nil {
-			return
-		}
-	}
-}
+func silent(ws *websocket.Conn) { new(feedLine).serve(ws) }
 
 // TestScreens looks at every state at five widths: nothing is wider than the window, what has panes
 // is not higher either, and the page has nothing to complain of. Themes differ in colours alone, so

@@ -1,0 +1,38 @@
+package views
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/chromedp/cdproto/input"
+	"github.com/chromedp/chromedp"
+)
+
+// A warning in the top bar pushes the page down. The browser then reports that the pointer has entered another element,
+// although nobody has moved it.
+func TestSelectionStaysDescribedWhenThePageShifts(t *testing.T) {
+	server := fixtureServer(t, silent, nil)
+	b := newTab(t, 1440, 900)
+
+	// From the first row the pointer leaves the bytes, and from the fourth it gets onto other bytes.
+	for _, row := range []string{"1", "4"} {
+		b.do(chromedp.Navigate(server.URL + "/m/12338?tab=raw"))
+		b.wait(`document.querySelector("#tree tr[tabindex='0']") !== null`)
+		b.text(`document.querySelector("#hex").scrollIntoView()`)
+
+		x, y := b.middle("#hex .hr:nth-child(" + row + ") .ha")
+		b.mouse(input.DispatchMouseEventTypeMousePressed, x-30, y, 1)
+		b.mouse(input.DispatchMouseEventTypeMouseMoved, x, y, 1)
+		b.mouse(input.DispatchMouseEventTypeMouseMoved, x, y+1, 1)
+		b.mouse(input.DispatchMouseEventTypeMouseReleased, x, y+1, 0)
+		const description = `document.querySelector("#where").textContent`
+		want := b.text(description)
+
+		b.text(`addEventListener("pointerover", () => { window.shifted = true; })`)
+		b.text(`document.querySelector("#bytes").style.translate = "0 24px"`)
+		b.wait(`window.shifted === true`)
+		if got := b.text(description); got != want || !strings.HasPrefix(want, "bytes ") {
+			t.Errorf("row %s: got %q, want the selection: %q", row, got, want)
+		}
+	}
+}
