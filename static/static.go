@@ -41,7 +41,10 @@ type Assets struct {
 }
 
 // New minifies and hashes the embedded files.
-func New() (*Assets, error) { return load(embedded) }
+func New() (*Assets, error) { return loadEmbedded() }
+
+// loadEmbedded is a constant that is computed on first use. Minifying takes most of the time that a server needs to start.
+var loadEmbedded = sync.OnceValues(func() (*Assets, error) { return load(embedded) })
 
 func load(fsys fs.FS) (*Assets, error) {
 	a := &Assets{hashed: map[string]string{}, files: map[string]func() File{}}
