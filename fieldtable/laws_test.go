@@ -10,6 +10,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/specimens"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // read is what All yields.
@@ -375,7 +376,7 @@ func TestTruncatedAtEveryOctet(t *testing.T) {
 // With 0xFFFFFFFF in the place of any 4 octets, nothing breaks.
 func TestHugeLengthsAnywhere(t *testing.T) {
 	eachSpecimen(t, func(t *testing.T, s specimens.Specimen, d *fieldtable.Dialect) {
-		step := 1 + len(s.Encoded)/25
+		step := 1 + len(s.Encoded)/testtier.Pick(4, 25)
 		for n := 0; n+4 <= len(s.Encoded); n += step {
 			b := slices.Clone(s.Encoded)
 			binary.BigEndian.PutUint32(b[n:], 0xffffffff)

@@ -18,6 +18,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // wire is a connection to send bytes that no client library would.
@@ -164,6 +166,7 @@ func TestRequestsThatAreNone(t *testing.T) {
 // Peers that send their request a byte at a time, or nothing, are cut off, and
 // others do not wait for them.
 func TestSlowloris(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	f := newFixture(t)
 	f.fill(1)
@@ -381,6 +384,7 @@ func TestDownloadNamesAreSafe(t *testing.T) {
 // Filters that are written to cost much are refused, or cost no more than the
 // time one listing may take.
 func TestFilterAbuse(t *testing.T) {
+	testtier.Long(t)
 	f := newFixture(t, func(c *Config, _ *archiveConfig) {
 		c.Now, c.QueryBudget = time.Now, 100*time.Millisecond
 	})
@@ -434,6 +438,7 @@ func TestFilterAbuse(t *testing.T) {
 // Many slow scans at once: as many run as may, the rest is told to come back,
 // pages that scan nothing stay quick, and who leaves costs nothing any more.
 func TestConcurrentScans(t *testing.T) {
+	testtier.Long(t)
 	f := newFixture(t, func(c *Config, _ *archiveConfig) {
 		c.Now, c.QueryBudget, c.MaxQueries = time.Now, 3*time.Second, 2
 	})

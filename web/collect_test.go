@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/eventually"
 	"github.com/headerglass/headerglass/web/internal/respond"
@@ -75,6 +76,7 @@ func TestAnswersWaitAlone(t *testing.T) {
 
 // Without room an answer is refused, in words that need none.
 func TestNoRoom(t *testing.T) {
+	testtier.Long(t)
 	f := newFixture(t, func(c *Config, _ *archiveConfig) { c.Budget = 4 << 20 })
 	f.fill(3)
 	share, err := f.budget.Take(t.Context(), budget.Page, "other", 4<<20, nil)

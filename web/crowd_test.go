@@ -16,6 +16,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/eventually"
 )
 
@@ -28,6 +29,7 @@ type crowd struct {
 }
 
 func TestCrowd(t *testing.T) {
+	testtier.Long(t)
 	crowd{n: 300, rounds: 3, pages: 7, perConn: 128 << 10}.run(t)
 }
 

@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/capture"
 	"github.com/headerglass/headerglass/web/demoserver/traffic"
@@ -551,6 +552,7 @@ func TestExportNamesTheFilter(t *testing.T) {
 // The number of files in a zip stays below 65,536, and the file's name tells that something was
 // left out.
 func TestZipHasItsOwnLimit(t *testing.T) {
+	testtier.Long(t)
 	f := newFixture(t)
 	for range 16383 + 1 {
 		f.add(message{})

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/net/html"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -91,6 +92,7 @@ func markedText(cell *html.Node) (shown string) {
 }
 
 func TestAutomaticColumns(t *testing.T) {
+	testtier.Long(t)
 	const spring = `__TypeId__=…OrderPlaced | $routing_key=order.placed | tenant=acme | app-version=2.3.1 | $body={"order":"ORD-0"}`
 	identical := func(int) message { return message{key: "k", headers: table("v", "2"), body: []byte{0, 1}} }
 	lateMatch := func(i int) message {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // sortedPage returns the keys of a page's messages as SOURCE:SEQ, and its "next" as it is written.
@@ -93,6 +94,7 @@ func (f *fixture) addSortRows(n int) (rows []sortRow) {
 }
 
 func TestSortedAPI_NextGivesEveryMatchInOrder(t *testing.T) {
+	testtier.Long(t)
 	// Small segments are sealed, and are then sorted through their columns.
 	f := newFixture(t, func(_ *Config, a *archive.Config) { a.SegmentBytes = 64 << 10 })
 	rows := f.addSortRows(3000)

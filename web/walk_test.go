@@ -14,6 +14,7 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // A reader without scripts gets from the list over a filter to a message and its
@@ -96,7 +97,7 @@ func TestEveryLinkWorks(t *testing.T) {
 	)
 	defer proxy.Close()
 
-	const most = 400
+	most := testtier.Pick(110, 400)
 	seen := map[string]bool{}
 	queue := []string{
 		"/tools/glass/",

@@ -66,7 +66,7 @@ func TestToolsStep_FailsOnlyWhenStrict(t *testing.T) {
 	for _, o := range []options{{}, {all: true}} {
 		var out strings.Builder
 		results := (&scheduler{out: &out}).run(t.Context(), []step{{name: "tools", run: o.toolsStep(absent)}})
-		failed := summarise(&out, results, 1, 0) != 0
+		failed := o.summarise(&out, results, 1, 0) != 0
 
 		listed := strings.Contains(out.String(), "its tests: headerglass-absent is not installed\n    get it: ")
 		if failed != o.all || listed == o.all {

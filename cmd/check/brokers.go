@@ -86,8 +86,8 @@ func checkNewest(ctx context.Context, out io.Writer) error {
 	packages = append([]string{"-count", "1"}, packages...)
 	var raced tally
 	err = raced.goTest(ctx, out, append(env, withoutEnv+"=browser"),
-		slices.Concat(raceFlags(), []string{"-run", "^" + nodeTest, "-skip", nodeCrashTests}, packages)...)
-	rest := nodeCrashTests
+		slices.Concat(raceFlags(), []string{"-run", "^" + nodeTest, "-skip", crashTests}, packages)...)
+	rest := "^" + nodeTest + ".*" + crashTests
 	for _, name := range raced.leftOutNames {
 		rest += "|" + runPattern(name)
 	}

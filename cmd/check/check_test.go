@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -30,8 +31,8 @@ func TestTally(t *testing.T) {
 	} {
 		got.add(&out, e)
 	}
-	if got.passed != 1 || got.failed != 1 || got.leftOut != 1 {
-		t.Errorf("got %d passed, %d failed, %d left out, want 1 of each", got.passed, got.failed, got.leftOut)
+	if got.passed != 1 || !slices.Equal(got.failures, []failure{{"p", "TestB"}, {"p", "TestC"}}) || got.leftOut != 1 {
+		t.Errorf("got %d passed, %v failed, %d left out, want 1, TestB and TestC, 1", got.passed, got.failures, got.leftOut)
 	}
 	if len(got.skipped) != 1 || got.skipped[0] != "p TestB: b_test.go:7: RabbitMQ is not installed" {
 		t.Errorf("skipped: %q", got.skipped)
@@ -44,7 +45,7 @@ func TestTally(t *testing.T) {
 	if want := "slowest    2.0 s  p TestC\nslowest    0.0 s  p TestA\n"; slowest.String() != want {
 		t.Errorf("got %q, want %q", slowest.String(), want)
 	}
-	for _, want := range []string{"FAIL p TestC", "got 1, want 2", "syntax error", "UNFINISHED p TestD", "goroutine 22 [sleep]"} {
+	for _, want := range []string{"FAIL p TestC", "got 1, want 2\nto repeat it: go test", "syntax error", "UNFINISHED p TestD", "goroutine 22 [sleep]"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q is not in the output:\n%s", want, out.String())
 		}
@@ -57,7 +58,7 @@ func TestTally(t *testing.T) {
 }
 
 func TestSummarise(t *testing.T) {
-	good, bad := result{step: step{name: "good"}}, result{step: step{name: "bad"}, err: errors.New("broken")}
+	good, bad := result{step: step{name: "good"}, passed: 20}, result{step: step{name: "bad"}, err: errors.New("broken")}
 	for _, tt := range []struct {
 		name    string
 		results []result
@@ -65,12 +66,13 @@ func TestSummarise(t *testing.T) {
 		code    int
 		last    string
 	}{
-		{"all passed", []result{good, good}, 2, 0, "2 passed, 0 failed\n"},
-		{"one failed", []result{good, bad}, 2, 1, "1 passed, 1 failed\n"},
-		{"interrupted before the end", []result{good}, 3, 1, "1 passed, 2 failed\n"},
+		{"all passed", []result{good, good}, 2, 0, "\ntests: 40 passed, 0 failed\n"},
+		{"a step failed", []result{good, bad}, 2, 1, " go run ./cmd/check -only bad\ntests: 20 passed, 1 failed (counting the step bad)\n"},
+		{"tests failed", []result{{err: bad.err, failures: []string{"a", "b"}}}, 1, 1, ":\n    a\n    b\ntests: 0 passed, 2 failed\n"},
+		{"interrupted before the end", []result{good}, 3, 1, "20 passed, 2 failed (counting 2 of 3 steps that never started)\n"},
 	} {
 		var out bytes.Buffer
-		if code := summarise(&out, tt.results, tt.planned, time.Minute); code != tt.code ||
+		if code := (options{}).summarise(&out, tt.results, tt.planned, time.Minute); code != tt.code ||
 			!strings.HasSuffix(out.String(), tt.last) {
 			t.Errorf("%s: exit code %d, want %d; printed:\n%s", tt.name, code, tt.code, out.String())
 		}
@@ -79,14 +81,14 @@ func TestSummarise(t *testing.T) {
 
 func TestSummarise_TimesAndNotes(t *testing.T) {
 	var out bytes.Buffer
-	summarise(&out, []result{
+	(options{}).summarise(&out, []result{
 		{step: step{name: "lint"}, took: time.Minute, cpu: 30 * time.Second, overlapped: true},
-		{step: step{name: "newest"}, took: 2 * time.Minute, cpu: time.Minute, note: "RabbitMQ 4.3.6"},
+		{step: step{name: "newest"}, took: 2 * time.Minute, cpu: time.Minute, note: "RabbitMQ 4.3.6", passed: 7},
 	}, 2, 2*time.Minute)
 	want := "\n== summary\n" +
 		"ok     lint         60.0 s    30.0 s CPU  in the background\n" +
 		"ok     newest      120.0 s    60.0 s CPU  RabbitMQ 4.3.6\n" +
-		"2.0 minutes in all, 1.5 minutes of CPU time\n2 passed, 0 failed\n"
+		"2.0 minutes in all, 1.5 minutes of CPU time\ntests: 7 passed, 0 failed\n"
 	if out.String() != want {
 		t.Errorf("got %q, want %q", out.String(), want)
 	}

@@ -36,6 +36,8 @@ func clientTools() []tool {
 	}
 }
 
+const clientsTag = "clients"
+
 // checkClients feeds tables to the decoders of released clients and compares what they read with
 // what the tab of clients says. Then it runs the code that the explorer writes for them.
 func checkClients(ctx context.Context, out io.Writer) error {
@@ -66,7 +68,7 @@ func checkClients(ctx context.Context, out io.Writer) error {
 		fmt.Fprintf(out, "RabbitMQ.Client for .NET was not asked, and its code did not run: %v\n", err)
 	}
 	env := []string{requireEnv, "HEADERGLASS_CLIENTS=" + home}
-	args := []string{"-tags", "clients", "-count", "1", "-run", "^TestClients", "-v", "./cmd/check", "./views/snippet"}
+	args := []string{"-tags", clientsTag, "-count", "1", "-run", "^TestClients", "-v", "./cmd/check", "./views/snippet"}
 	return goTest(ctx, out, env, args...)
 }
 

@@ -1,10 +1,10 @@
-// Command check is the project's one test command: it installs what the tests need, runs every
-// check and every test, and says at the end what passed, what failed and what could not run. It
+// Command check is the project's one test command: it installs what the tests need, runs the
+// checks and tests of a tier, and says at the end what passed, what failed and what could not run. It
 // exits 1 if anything failed. A program that cannot be installed fails -all; the default tier
 // leaves out its tests.
 //
 //	go run ./cmd/check -quick      static checks and fast tests, without a broker or a browser
-//	go run ./cmd/check             tests of every feature, with RabbitMQ and Chromium
+//	go run ./cmd/check             the fast tests, and the journeys with RabbitMQ and Chromium
 //	go run ./cmd/check -all        everything that CI runs
 //	go run ./cmd/check -bench      times and ratios beside their targets; gates nothing
 //	go run ./cmd/check -only lint  one step (or several, separated by commas)
@@ -15,13 +15,13 @@ package main
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"os"
 	"os/signal"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -42,6 +42,8 @@ type result struct {
 	overlapped bool // it ran beside other steps, at the lowest priority
 	note       string
 	missing    []tool
+	passed     int
+	failures   []string
 	err        error
 }
 
@@ -69,7 +71,7 @@ func main() {
 		}
 		return
 	}
-	if err := errors.Join(goToRoot(), shareBuildFlags(o.buildFlags())); err != nil {
+	if err := goToRoot(); err != nil {
 		fmt.Fprintln(os.Stderr, "check:", err)
 		os.Exit(2)
 	}
@@ -78,21 +80,28 @@ func main() {
 	defer stop()
 	start := time.Now()
 	results := (&scheduler{out: os.Stdout}).run(ctx, steps)
-	os.Exit(summarise(os.Stdout, results, len(steps), time.Since(start)))
+	os.Exit(o.summarise(os.Stdout, results, len(steps), time.Since(start)))
 }
 
 // summarise prints a line a step and the closing count, and returns the exit code. planned is the
-// number of steps that should have run.
-func summarise(out io.Writer, results []result, planned int, wall time.Duration) int {
+// number of steps that should have run. The count is of tests. A step that fails without a failed
+// test, or never starts, counts as one failure.
+func (o options) summarise(out io.Writer, results []result, planned int, wall time.Duration) int {
 	fmt.Fprintln(out, "\n== summary")
-	failed := planned - len(results)
+	var passed int
+	var failures, failedSteps []string
 	var cpu time.Duration
 	for _, r := range results {
 		cpu += r.cpu
+		passed += r.passed
+		failures = append(failures, r.failures...)
 		word := "ok    "
 		if r.err != nil {
 			word = "FAILED"
-			failed++
+		}
+		if r.err != nil && len(r.failures) == 0 {
+			failures = append(failures, o.repeatStep(r.name))
+			failedSteps = append(failedSteps, "the step "+r.name)
 		}
 		fmt.Fprintf(out, "%s %-10s %6.1f s %7.1f s CPU", word, r.name, r.took.Seconds(), r.cpu.Seconds())
 		if r.overlapped {
@@ -108,7 +117,20 @@ func summarise(out io.Writer, results []result, planned int, wall time.Duration)
 	}
 	printLeftOut(out, results)
 	fmt.Fprintf(out, "%.1f minutes in all, %.1f minutes of CPU time\n", wall.Minutes(), cpu.Minutes())
-	fmt.Fprintf(out, "%d passed, %d failed\n", planned-failed, failed)
+	if len(failures) > 0 {
+		fmt.Fprintf(out, "to repeat what failed:\n    %s\n", strings.Join(failures, "\n    "))
+	}
+
+	notStarted := planned - len(results)
+	if notStarted > 0 {
+		failedSteps = append(failedSteps, fmt.Sprintf("%d of %d steps that never started", notStarted, planned))
+	}
+	failed := len(failures) + notStarted
+	fmt.Fprintf(out, "tests: %d passed, %d failed", passed, failed)
+	if len(failedSteps) > 0 {
+		fmt.Fprintf(out, " (counting %s)", strings.Join(failedSteps, ", "))
+	}
+	fmt.Fprintln(out)
 	if failed > 0 {
 		return 1
 	}

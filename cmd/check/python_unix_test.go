@@ -6,9 +6,12 @@ import (
 	"io"
 	"strings"
 	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 func TestLakeIsLeftOutWithoutPyPI(t *testing.T) {
+	testtier.Long(t)
 	fakePrograms(t, nil) // for its empty cache
 	t.Setenv("PIP_NO_INDEX", "1")
 

@@ -10,12 +10,15 @@ import (
 // clear up to 64 MiB of shadow memory in place: mapping it anew costs a page fault for each page of a large buffer.
 const raceEnv = "GORACE=atexit_sleep_ms=0 clear_shadow_mmap_threshold=67108864"
 
+// crashTests matches the names of crash matrices, which are too slow under the race detector.
+const crashTests = `(WhenKilled|Kills)$`
+
 // raceFlags are the flags of go test for the race detector. The steps race and newest both use
 // them, and so share their compilation.
 func raceFlags() []string { return append(raceBuildFlags(), "-timeout", "45m") }
 
 func raceBuildFlags() []string {
-	flags := []string{"-race"}
+	flags := []string{"-race", browserLibraryFlag}
 	// These libraries only compute, and instrumenting them would take much of the step's time.
 	for _, library := range []string{
 		"regexp/...", "compress/...", "github.com/klauspost/compress/...", "github.com/alecthomas/kong", "github.com/yuin/goldmark/...",
@@ -29,7 +32,12 @@ func raceBuildFlags() []string {
 // checkRaces leaves out the browser tests, whose time goes into Chromium, the crash matrices, and
 // the tests of other RabbitMQ versions and of PowerShell. The step newest runs the TestNode tests under the detector.
 func checkRaces(ctx context.Context, out io.Writer) error {
+	packages, err := everyPackage()
+	if err != nil {
+		return err
+	}
+
 	env := []string{requireEnv, withoutEnv + "=browser,versions,pwsh", raceEnv}
 	selection := []string{"-p", "3", "-skip", crashTests + "|^" + nodeTest}
-	return goTest(ctx, out, env, slices.Concat(raceFlags(), selection, slowPackages(), []string{"./..."})...)
+	return goTest(ctx, out, env, slices.Concat(raceFlags(), selection, packages)...)
 }

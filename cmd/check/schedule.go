@@ -26,12 +26,14 @@ const (
 
 // scheduler runs steps and prints the output of each in one piece.
 type scheduler struct {
-	out io.Writer
-	apt sync.Mutex
+	out      io.Writer
+	apt      sync.Mutex
+	progress progress // writes to out
 }
 
 // run returns the results in the order of steps. Once ctx is cancelled, no further step starts.
 func (s *scheduler) run(ctx context.Context, steps []step) []result {
+	s.progress.out = s.out
 	var results []result
 	for rest := steps; len(rest) > 0; {
 		end := slices.IndexFunc(rest, func(st step) bool { return st.lane == alone })
@@ -75,19 +77,19 @@ func (s *scheduler) overlap(ctx context.Context, steps []step) (results []result
 				return
 			}
 			var output bytes.Buffer
-			r := runStep(ctx, &output, st, &stepContext{lowPriority: true, apt: &s.apt})
+			r := s.runStep(ctx, &output, st, &stepContext{lowPriority: true, apt: &s.apt})
 			done <- finished{r, output.String()}
 		}
 	}()
 	collect := func(f finished) {
-		fmt.Fprint(s.out, f.output)
+		fmt.Fprint(&s.progress, f.output)
 		results = append(results, f.result)
 	}
 	for _, st := range front {
 		if ctx.Err() != nil {
 			break
 		}
-		results = append(results, runStep(ctx, s.out, st, &stepContext{apt: &s.apt}))
+		results = append(results, s.runStep(ctx, &s.progress, st, &stepContext{apt: &s.apt}))
 		for len(done) > 0 {
 			collect(<-done)
 		}
@@ -98,8 +100,11 @@ func (s *scheduler) overlap(ctx context.Context, steps []step) (results []result
 	return results
 }
 
-func runStep(ctx context.Context, out io.Writer, st step, sc *stepContext) result {
+func (s *scheduler) runStep(ctx context.Context, out io.Writer, st step, sc *stepContext) result {
 	fmt.Fprintf(out, "== %s: %s\n", st.name, st.about)
+	done := s.progress.track(st, sc)
+	defer done()
+
 	start := time.Now()
 	err := st.run(context.WithValue(ctx, stepContextKey{}, sc), out)
 	if err != nil {
@@ -107,6 +112,6 @@ func runStep(ctx context.Context, out io.Writer, st step, sc *stepContext) resul
 	}
 	return result{
 		step: st, took: time.Since(start), cpu: time.Duration(sc.cpu.Load()), overlapped: sc.lowPriority, note: sc.note, err: err,
-		missing: sc.missing,
+		missing: sc.missing, passed: sc.passed, failures: sc.failures,
 	}
 }

@@ -15,7 +15,13 @@ type stepContext struct {
 	cpu         atomic.Int64 // nanoseconds, of the programs that have ended
 	note        string       // for the step's line in the summary
 	missing     []tool       // whose tests the step left out
+	passed      int          // top-level tests
+	failures    []string     // for each failed test, the command that repeats it
+	activity    atomic.Pointer[string]
 }
+
+// setActivity says what the step is doing, for the lines that report progress.
+func (sc *stepContext) setActivity(text string) { sc.activity.Store(&text) }
 
 type stepContextKey struct{}
 

@@ -12,11 +12,20 @@ import (
 // testFunctions returns the names of the functions in test files that start with prefix, by
 // package directory.
 func testFunctions(prefix string) (map[string][]string, error) {
+	return findInTests(regexp.MustCompile(`(?m)^func (` + regexp.QuoteMeta(prefix) + `\w*)\(`))
+}
+
+// journeys returns the names of the tests that begin with a call of testtier.Journey, by package directory.
+func journeys() (map[string][]string, error) {
+	return findInTests(regexp.MustCompile(`(?m)^func (Test\w*)\(.*\{\s+testtier\.Journey\(`))
+}
+
+// findInTests returns the first group of each match in a test file, by package directory.
+func findInTests(declaration *regexp.Regexp) (map[string][]string, error) {
 	files, err := sourceFiles(".go")
 	if err != nil {
 		return nil, err
 	}
-	declaration := regexp.MustCompile(`(?m)^func (` + regexp.QuoteMeta(prefix) + `\w*)\(`)
 	names := map[string][]string{}
 	for _, file := range files {
 		if !strings.HasSuffix(file, "_test.go") {

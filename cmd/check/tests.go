@@ -6,19 +6,23 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"os"
+	"path"
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/headerglass/headerglass/web/broker/rabbittest"
 )
 
 const module = "github.com/headerglass/headerglass"
 
 // requireEnv tells the tests that everything was installed for them: what is missing then fails
-// instead of being skipped.
+// instead of being skipped. It also runs the tests of every tier.
 const requireEnv = "HEADERGLASS_REQUIRE=1"
 
 // withoutEnv lists what rabbittest and browsertest leave out: "broker", "versions" (of RabbitMQ
@@ -36,14 +40,59 @@ type event struct {
 	ImportPath string
 }
 
-// tally sums up a run of go test.
+var errNoTestRan = errors.New("no test ran")
+
+// tally sums up a run of go test. It counts top-level tests.
 type tally struct {
-	passed, failed int
-	skipped        []string                 // "package Test: reason"
-	leftOut        int                      // tests that a higher tier or another step runs
-	leftOutNames   []string                 // those that withoutEnv left out
-	times          []event                  // the last events of the top-level tests
-	output         map[string]*bytes.Buffer // by package and test, until it passed
+	run          testRun
+	allowSkips   bool
+	passed       int
+	failures     []failure
+	skipped      []string                 // "package Test: reason"
+	leftOut      int                      // tests that a higher tier or another step runs
+	leftOutNames []string                 // those tests, and such subtests
+	times        []event                  // the last events of the top-level tests
+	output       map[string]*bytes.Buffer // by package and test, until it passed
+	subtestRan   map[string]bool          // by package and test; false if all subtests were left out
+}
+
+// failure is a top-level test, or without one a package.
+type failure struct{ pkg, test string }
+
+// count notes a test that passed or was left out. go test reports a test as passed when all its
+// subtests were left out, although it has checked nothing.
+func (t *tally) count(e event, ran bool) {
+	if subtestRan, hasSubtests := t.subtestRan[e.Package+" "+e.Test]; hasSubtests {
+		ran = ran && subtestRan
+	}
+	if t.subtestRan == nil {
+		t.subtestRan = map[string]bool{}
+	}
+	for parent := path.Dir(e.Test); parent != "."; parent = path.Dir(parent) {
+		key := e.Package + " " + parent
+		t.subtestRan[key] = t.subtestRan[key] || ran
+	}
+
+	switch {
+	case strings.Contains(e.Test, "/"):
+	case ran:
+		t.passed++
+	default:
+		t.leftOut++
+	}
+}
+
+// fail notes a failure once, and prints the command that repeats it. A package counts only if none
+// of its tests has failed.
+func (t *tally) fail(out io.Writer, pkg, test string) {
+	test, _, _ = strings.Cut(test, "/")
+	known := slices.ContainsFunc(t.failures, func(f failure) bool {
+		return f.pkg == pkg && (f.test == test || test == "")
+	})
+	if !known {
+		t.failures = append(t.failures, failure{pkg, test})
+		fmt.Fprintln(out, "to repeat it:", t.run.repeat(pkg, test))
+	}
 }
 
 // add takes one event in and prints what a reader wants to see at once: finished packages and the
@@ -66,7 +115,7 @@ func (t *tally) add(out io.Writer, e event) {
 		_, _ = t.output[key].WriteString(e.Output)
 	case "pass":
 		if e.Test != "" {
-			t.passed++
+			t.count(e, true)
 		} else {
 			fmt.Fprintf(out, "ok   %-70s %6.1f s\n", e.Package, e.Elapsed)
 		}
@@ -74,17 +123,16 @@ func (t *tally) add(out io.Writer, e event) {
 	case "skip":
 		switch reason := skipReason(t.output[key]); {
 		case e.Test == "":
-		case t.output[key] != nil && strings.Contains(t.output[key].String(), "left out by "+withoutEnv):
-			t.leftOut++
+		case t.allowSkips, t.output[key] != nil && strings.Contains(t.output[key].String(), "left out by "+withoutEnv):
+			t.count(e, false)
 			t.leftOutNames = append(t.leftOutNames, e.Test)
 		default:
 			t.skipped = append(t.skipped, key+": "+reason)
+			fmt.Fprintf(out, "SKIP %s: %s\n", key, reason)
+			t.fail(out, e.Package, e.Test)
 		}
 		delete(t.output, key)
 	case "fail":
-		if e.Test != "" {
-			t.failed++
-		}
 		fmt.Fprintf(out, "FAIL %s %s\n", e.Package, e.Test)
 		if o := t.output[key]; o != nil {
 			_, _ = out.Write(o.Bytes())
@@ -92,6 +140,9 @@ func (t *tally) add(out io.Writer, e event) {
 		delete(t.output, key)
 		if e.Test == "" {
 			t.unfinished(out, e.Package)
+		}
+		if !strings.Contains(e.Test, "/") {
+			t.fail(out, e.Package, e.Test)
 		}
 	}
 }
@@ -151,12 +202,20 @@ func goTest(ctx context.Context, out io.Writer, env []string, args ...string) er
 
 // goTest is the function of that name for a caller that needs the results.
 func (t *tally) goTest(ctx context.Context, out io.Writer, env []string, args ...string) error {
-	args = append([]string{"test", "-json", "-vet=off", "-timeout", "30m", "-parallel", "4"}, args...)
+	if !slices.Contains(args, "-timeout") && slices.Contains(env, requireEnv) {
+		args = append([]string{"-timeout", "30m"}, args...)
+	}
+	t.run = testRun{env, args}
+	t.allowSkips = !slices.Contains(env, requireEnv)
+	sc := currentStep(ctx)
+	sc.setActivity("compiling the tests")
+
+	args = append([]string{"test", "-json", "-vet=off", "-parallel", "4"}, args...)
 	out = &shared{to: out}
 	cmd := newCommand(ctx, "go", args...)
 	defer addCPUTime(ctx, cmd)
-	// The caller's own environment must not leave anything out.
-	cmd.Env = slices.Concat(os.Environ(), []string{withoutEnv + "="}, env)
+	// The caller's own environment must not change which tests run.
+	cmd.Env = slices.Concat(os.Environ(), []string{withoutEnv + "=", rabbittest.RequireEnv + "="}, env)
 	cmd.Stderr = out
 	lines, err := cmd.StdoutPipe()
 	if err != nil {
@@ -174,24 +233,28 @@ func (t *tally) goTest(ctx context.Context, out io.Writer, env []string, args ..
 			continue
 		}
 		t.add(out, e)
+		if e.Action == "run" || e.Action == "cont" {
+			sc.setActivity(fmt.Sprintf("%d passed, at %s", t.passed, e.Test))
+		}
 	}
 	runErr := cmd.Wait()
-	if !slices.Contains(env, requireEnv) {
-		t.leftOut, t.skipped = t.leftOut+len(t.skipped), nil
-	}
-	for _, s := range t.skipped {
-		fmt.Fprintf(out, "SKIP %s\n", s)
-	}
-	t.printSlowest(out)
-	fmt.Fprintf(out, "tests: %d passed, %d failed, %d skipped, %d left out\n",
-		t.passed, t.failed, len(t.skipped), t.leftOut)
 	switch {
 	case runErr != nil:
-		return fmt.Errorf("go test: %w", runErr)
+		err = fmt.Errorf("go test: %w", runErr)
 	case len(t.skipped) > 0:
-		return fmt.Errorf("%d tests were skipped", len(t.skipped))
+		err = fmt.Errorf("%d tests were skipped", len(t.skipped))
 	case t.passed == 0:
-		return fmt.Errorf("no test ran")
+		err = errNoTestRan
 	}
-	return nil
+
+	sc.passed += t.passed
+	for _, f := range t.failures {
+		sc.failures = append(sc.failures, t.run.repeat(f.pkg, f.test))
+	}
+	t.printSlowest(out)
+	// Where go test itself has failed, the count would look like a success.
+	if err == nil || len(t.failures) > 0 {
+		fmt.Fprintf(out, "%d passed, %d failed, %d left to another run\n", t.passed, len(t.failures), t.leftOut)
+	}
+	return err
 }

@@ -2,10 +2,8 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"time"
@@ -19,9 +17,10 @@ const (
 	tierDefault
 	tierAll
 	tierBench // in no tier: only -bench and -only run it
+	tierNone  // only -only runs it
 )
 
-func (t tier) String() string { return [...]string{"-quick", "default", "-all", "-bench"}[t] }
+func (t tier) String() string { return [...]string{"-quick", "default", "-all", "-bench", "-only"}[t] }
 
 // runs reports whether the tier has this step. The default tier spends its time on tests alone.
 func (t tier) runs(s step) bool {
@@ -52,11 +51,14 @@ func (o options) tier() tier {
 // everyBroker reports whether the run uses other brokers than the installed RabbitMQ.
 func (o options) everyBroker() bool { return o.all || o.brokers == allBrokers }
 
+// everyTest reports whether the run includes the long tests.
+func (o options) everyTest() bool { return o.everyBroker() || o.soak }
+
 // steps returns every step. Those of one lane run in this order. The foreground steps that wait the
 // most come first, so that the background steps get CPU time early.
 func (o options) steps() []step {
 	return []step{
-		{"tools", tierDefault, alone, "install RabbitMQ, Chromium and what else the tests need", o.toolsStep(o.tools())},
+		{"tools", tierDefault, alone, "install the programs that this tier needs, and compile its tests", o.toolsStep(o.tools())},
 		{"format", tierQuick, background, "gofmt", checkFormat},
 		{"modules", tierAll, background, "go.mod is tidy, module sums match", checkModules},
 		{"generated", tierQuick, background, "templ output is what is committed", checkGenerated},
@@ -66,8 +68,9 @@ func (o options) steps() []step {
 		{"compile", tierAll, background, "the tests, for the race detector and for fuzzing", precompile},
 		{"build", tierAll, background, "Linux, macOS and Windows on amd64 and arm64", checkBuilds},
 		{"release", tierAll, background, "archives, packages and the image, as a snapshot", checkRelease},
+		{"planted", tierAll, background, "the simulations catch each planted bug", checkPlantedBugs},
 		{"test", tierQuick, foreground, "the tests of this tier", o.runTests},
-		{"lake", tierDefault, foreground, "DuckDB and pandas read and write Parquet", o.checkLake},
+		{"lake", tierAll, foreground, "DuckDB and pandas read and write Parquet", o.checkLake},
 		{"workers", tierAll, foreground, "real workers of six frameworks fail messages, and get them redriven", workersStep()},
 		{"newest", tierAll, foreground, "every TestNode test against the newest RabbitMQ, most under the race detector", checkNewest},
 		{"brokers", tierAll, foreground, "the tests that depend on the broker, against RabbitMQ 4.0, 4.2 and Qpid Broker-J", checkBrokers},
@@ -78,6 +81,7 @@ func (o options) steps() []step {
 		{"siege", tierAll, alone, "the overload test: bounded memory, and every page is served", checkSiege},
 		{"bench", tierBench, alone, "times and ratios beside their targets; a miss does not fail", benchStep(o.soak)},
 		{"peers", tierBench, alone, "a history beside VictoriaLogs and ClickHouse, and Parquet beside DuckDB", peersStep(o.soak)},
+		{"coverage", tierNone, alone, "the share of statements that the fast tests and the journeys execute", checkCoverage},
 	}
 }
 
@@ -103,52 +107,10 @@ func (o options) plan() ([]step, error) {
 	}
 	added := map[string]bool{
 		"newest": o.everyBroker(), "brokers": o.everyBroker(), "release": o.release, "clients": o.clients,
-		"fuzz": o.fuzzTime > 0, "bench": o.bench, "peers": o.bench, "tools": o.bench,
+		"fuzz": o.fuzzTime > 0, "bench": o.bench, "peers": o.bench, "tools": o.bench, "lake": o.everyTest() && !o.bench,
 	}
 	benchOnly := o.bench && !o.quick && !o.all
 	return slices.DeleteFunc(steps, func(s step) bool {
 		return !added[s.name] && (benchOnly || !o.tier().runs(s))
 	}), nil
-}
-
-// crashTests are the crash matrices, which -all runs. nodeCrashTests are those that need a broker.
-const (
-	nodeCrashTests = `^TestNode.*WhenKilled$`
-	crashTests     = `^TestAHundredKills$|` + nodeCrashTests
-)
-
-// slowTests need neither a broker nor a browser, but take too long for -quick.
-const slowTests = `^Test(Slowloris|SlowReaders|ConcurrentScans|ExportsThatAreCutOffSaySo|LakeIsLeftOutWithoutPyPI|` +
-	`ParquetThatIsCutOffIsNone|ExportDuringEviction|TheBoundHoldsWhileFilesAreSealed|EveryFlippedBit.*|` +
-	`DamageIsNamedAndTheRestStaysReadable|NothingThatWasKeptIsLost|HalfOpenConnection.*)$`
-
-// slowPackages start first, so that the run does not end with one of them on a single core.
-func slowPackages() []string {
-	return []string{"./web/broker", "./cmd/headerglass", "./views", "./web"}
-}
-
-// testCommand returns the environment and the arguments of the test step.
-func (o options) testCommand() (env, args []string) {
-	env, args = []string{requireEnv}, []string{"-p", "2"}
-	switch {
-	case o.quick:
-		env = []string{withoutEnv + "=broker,browser"}
-		args = []string{"-p", "4", "-short", "-skip", crashTests + "|" + anyOf(largeTests()) + "|" + slowTests}
-	case o.soak:
-		args = []string{"-p", "1", "-tags", "soak", "-timeout", "3h"}
-	case !o.everyBroker():
-		args = append(args, "-skip", crashTests+"|"+anyOf(largeTests()))
-	}
-	return env, slices.Concat(args, slowPackages(), []string{"./..."})
-}
-
-func (o options) runTests(ctx context.Context, out io.Writer) error {
-	env, args := o.testCommand()
-	if !o.quick && !o.everyBroker() {
-		// Only what is missing now is excused, so any other skip still fails. The list is also part of
-		// the test cache's key, so the tests run once their program is installed.
-		without := append(leaveOut(ctx, append(testTools(), powerShellTool())...), "versions")
-		env = append(env, withoutEnv+"="+strings.Join(without, ","))
-	}
-	return goTest(ctx, out, env, args...)
 }

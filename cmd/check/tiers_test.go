@@ -11,15 +11,16 @@ import (
 )
 
 func TestPlan(t *testing.T) {
-	const standard = "tools test lake"
+	const standard = "tools test"
 	for _, tt := range []struct {
 		options options
 		want    string // empty: an error
 	}{
 		{options{quick: true}, "format generated vet test"},
 		{options{}, standard},
-		{options{all: true}, "tools format modules generated vet static lint compile build release test lake workers newest " +
+		{options{all: true}, "tools format modules generated vet static lint compile build release planted test lake workers newest " +
 			"brokers clients figures race fuzz siege"},
+		{options{soak: true}, standard + " lake"},
 		{options{bench: true}, "tools bench peers"},
 		{options{brokers: "all", release: true, clients: true}, "tools release test lake newest brokers clients"},
 		{options{fuzzTime: time.Second}, standard + " fuzz"},
@@ -40,10 +41,23 @@ func TestPlan(t *testing.T) {
 }
 
 func TestTestCommand_AllLeavesNothingOut(t *testing.T) {
-	env, args := options{all: true}.testCommand()
+	env, args, err := options{all: true}.everyTestCommand()
+	if err != nil {
+		t.Fatal(err)
+	}
 	narrows := func(arg string) bool { return arg == "-skip" || arg == "-short" || arg == "-run" }
 	if !slices.Equal(env, []string{requireEnv}) || slices.ContainsFunc(args, narrows) || !slices.Contains(args, "./...") {
 		t.Errorf("-all runs go test %q with %q", args, env)
+	}
+}
+
+func TestTools_OfTheDefaultTier(t *testing.T) {
+	var got []string
+	for _, tool := range (options{}).tools() {
+		got = append(got, tool.pkg)
+	}
+	if want := []string{"rabbitmq-server", "chromium"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
@@ -84,11 +98,6 @@ func TestFigures_NameExistingFunctions(t *testing.T) {
 	var all []string
 	for _, names := range functions {
 		all = append(all, names...)
-	}
-	for _, name := range largeTests() {
-		if !slices.Contains(all, name) {
-			t.Errorf("there is no large test %s", name)
-		}
 	}
 	for _, f := range slices.Concat(counts(), timings(), soakTimings()) {
 		if name, _, _ := strings.Cut(f.name, "/"); !slices.Contains(all, name) {

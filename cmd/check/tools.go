@@ -22,10 +22,16 @@ type tool struct {
 	need  string   // what cannot be tested without it
 }
 
-func testTools() []tool {
+// journeyTools are all that the default tier installs.
+func journeyTools() []tool {
 	return []tool{
 		{"rabbitmq-server", []string{"rabbitmq-server"}, "the tests against a real RabbitMQ node"},
 		{"chromium", []string{"chromium"}, "the browser tests"},
+	}
+}
+
+func testTools() []tool {
+	return append(journeyTools(), []tool{
 		{"jq", []string{"jq"}, "the test that edits an export, and the benchmarks of query"},
 		{"bash", []string{"bash"}, "the tests that read offered commands in bash"},
 		{"dash", []string{"dash"}, "the tests that read offered commands in dash"},
@@ -40,7 +46,7 @@ func testTools() []tool {
 		{"php-cli", []string{"php"}, "the tests that read generated PHP back"},
 		{"php-amqplib", []string{"php-amqplib"}, "the tests that encode as php-amqplib does"},
 		{"default-jdk-headless", []string{"java"}, "the tests that read generated Java back"},
-	}
+	}...)
 }
 
 // tools returns what the step tools installs. With -all that includes the packages which later steps
@@ -49,7 +55,10 @@ func (o options) tools() []tool {
 	if o.all {
 		return slices.Concat(testTools(), clientTools(), workerTools(), releaseTools())
 	}
-	return append(testTools(), venvTool())
+	if o.everyTest() || o.bench {
+		return append(testTools(), venvTool())
+	}
+	return journeyTools()
 }
 
 func (t tool) found() bool {
@@ -77,6 +86,8 @@ func (o options) toolsStep(tools []tool) func(context.Context, io.Writer) error 
 		// does not compile.
 		var compiling sync.WaitGroup
 		defer compiling.Wait()
+		defer currentStep(ctx).setActivity("compiling the tests")
+		currentStep(ctx).setActivity("installing programs, and compiling the tests")
 		compiling.Go(func() { _ = compileTests(ctx, io.Discard, nil, "./...") })
 		err := installMissing(ctx, out, policyFile, tools)
 		if err != nil && !o.strict() && ctx.Err() == nil {

@@ -20,6 +20,7 @@ import (
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -198,7 +199,8 @@ func do(t *testing.T, ctx context.Context, what string, actions ...chromedp.Acti
 // The main job as a person does it: open the page, filter by a key, open a message, compare what is
 // shown with what the API says, download the raw bytes.
 func TestDemoInBrowser(t *testing.T) {
-	tab := browsertest.Start(t)
+	testtier.Journey(t)
+	tab := sharedBrowser.Tab(t)
 	ctx, cancel := context.WithTimeout(tab, 4*time.Minute)
 	defer cancel()
 	site := demo(t, "--rate", "0", "--messages", "300")
@@ -332,6 +334,11 @@ func TestDemoInBrowser(t *testing.T) {
 			chromedp.WaitReady("#inspector article"),
 		)
 	}
+	if len(odd) == 0 {
+		t.Fatal("nothing in the demo is damaged")
+	}
+	do(t, ctx, "open a damaged table", chromedp.Navigate(fmt.Sprintf("%s/m/%d", site, odd[0].Seq)))
+	until(t, ctx, "the damage is shown", `document.querySelector("#tree tr.broken") !== null`)
 	complaints.Check(t)
 }
 

@@ -21,6 +21,7 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 	"github.com/headerglass/headerglass/web/eventually"
@@ -39,6 +40,7 @@ func (a *actingOn) user(name, password, tags string, access bool) string {
 }
 
 func TestNodeRotatedCredentialsAreRead(t *testing.T) {
+	testtier.Journey(t)
 	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	a.put("", "q", 0, 1)
@@ -116,6 +118,7 @@ func TestNodeManagementUsesTheTLSFiles(t *testing.T) {
 
 // RabbitMQ's own plugin checks tokens that expire within seconds.
 func TestNodeOAuthTokensAreRenewed(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	noError(t, err)

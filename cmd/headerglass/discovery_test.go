@@ -11,9 +11,12 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 func TestNodeCompatDiscovery(t *testing.T) {
+	testtier.Journey(t)
 	t.Parallel()
 	for name, test := range map[string]func(*actingOn){
 		"a catch-all":             catchAllHoldsCopies,

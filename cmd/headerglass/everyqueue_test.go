@@ -19,6 +19,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/eventually"
@@ -65,6 +66,7 @@ func (a *actingOn) ask(want int, args ...string) (out, errs string) {
 }
 
 func TestNodeCompatSeveralQueuesInATerminal(t *testing.T) {
+	testtier.Journey(t)
 	t.Parallel()
 	a := startActing(t, sharedNode.Node(t))
 	for i := range 18 { // only its binding says that a queue of this name holds dead letters

@@ -9,6 +9,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/eventually"
 	"github.com/headerglass/headerglass/web/watch"
 )
@@ -111,6 +112,7 @@ func TestNodeActionsTakeCopiesOfAQueueInUseAfterAPass(t *testing.T) {
 }
 
 func TestNodeARestartWritesNoCopyToTheLakeAgain(t *testing.T) {
+	testtier.Journey(t)
 	t.Parallel()
 	for name, flags := range map[string][]string{"alone": nil, "with a history": {"--history", t.TempDir() + "/h"}} {
 		t.Run(name, func(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 	"github.com/headerglass/headerglass/web/eventually"
 	"github.com/headerglass/headerglass/web/history"
@@ -27,7 +28,6 @@ func TestNodeHistory(t *testing.T) {
 	node := sharedNode.Node(t)
 	t.Run("a pattern in two virtual hosts", func(t *testing.T) { t.Parallel(); patternInTwoVHosts(t, node) })
 	t.Run("names outside ASCII", func(t *testing.T) { t.Parallel(); namesOutsideASCII(t, node) })
-	t.Run("a directory reused", func(t *testing.T) { t.Parallel(); directoryReused(t, node) })
 	t.Run("a peek after a drain", func(t *testing.T) { t.Parallel(); peekAfterDrain(t, node) })
 	t.Run("the age of the tail", func(t *testing.T) { t.Parallel(); tailExpires(t, node) })
 	t.Run("redaction over an older history", func(t *testing.T) { t.Parallel(); redactOlderHistory(t, node) })
@@ -163,7 +163,10 @@ func namesOutsideASCII(t *testing.T, node *rabbittest.Node) {
 	expectCounts(t, p.dir, 3, 5)
 }
 
-func directoryReused(t *testing.T, node *rabbittest.Node) {
+func TestNodeHistoryDirectoryIsReused(t *testing.T) {
+	testtier.Journey(t)
+	t.Parallel()
+	node := sharedNode.Node(t)
 	a, b := newVHost(t, node).backlog(t, "q", 3, 10), newVHost(secondVHost{t}, node).backlog(t, "q", 5, 10)
 	a.drainInto(t, a.dir, 3)
 	b.drainInto(t, a.dir, 5)

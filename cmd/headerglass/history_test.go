@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/demoserver"
 )
 
@@ -103,6 +104,7 @@ func TestHistory(t *testing.T) {
 // TestHistoryHasNoSeam: what left memory is listed, linked to, exported and found as before, and a
 // second program replays the folder meanwhile.
 func TestHistoryHasNoSeam(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	const n = 2000
 	dir := filepath.Join(t.TempDir(), "history")

@@ -14,6 +14,8 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // incident adds failures to a queue from some time on.
@@ -193,6 +195,7 @@ func (p *newcomer) reachesByKeyboard(selector string, stops int) {
 }
 
 func TestDemoTellsItsIncident(t *testing.T) {
+	testtier.Long(t)
 	site, end := startPicking(t, "demo", "--rate", "1")
 	defer end()
 	user := visit(t, site)

@@ -19,6 +19,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web"
 	"github.com/headerglass/headerglass/web/eventually"
@@ -56,6 +57,7 @@ func indexedOrders(t *testing.T, n int) string {
 }
 
 func TestAHistoryThatLostMessagesGivesAnIncompleteAnswer(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	dir := indexedOrders(t, 100_000)
 	files, err := filepath.Glob(filepath.Join(dir, "*.seg"))
@@ -101,6 +103,7 @@ func serveOnSteppingClock(t *testing.T, dir string, step time.Duration) (site st
 
 // A short id may be a part of longer words, so the scan goes on, but what the index finds is shown at once.
 func TestWholeWordsComeBeforeTheScanEnds(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	// The lookup's 100 ms are enough for every segment, and the 2 ms of the scan after it are not.
 	const step = 250 * time.Microsecond

@@ -11,6 +11,7 @@ import (
 	"github.com/chromedp/chromedp"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/browsertest"
 	"github.com/headerglass/headerglass/web/eventually"
@@ -129,7 +130,6 @@ func expectShortfall(t *testing.T, site, want string) {
 }
 
 func TestNodeBusyQueueInBrowser(t *testing.T) {
-	t.Run("a copy shows every arrival", copyShowsEveryArrival)
 	t.Run("tracing shows the default exchange", tracingShowsTheDefaultExchange)
 	t.Run("a backlog is read only after a click", backlogWaitsForAClick)
 	t.Run("a queue is read again once it is called unused", queueIsMarkedUnused)
@@ -138,7 +138,8 @@ func TestNodeBusyQueueInBrowser(t *testing.T) {
 	t.Run("a quorum queue opens without a question", busyQuorumQueueOpens)
 }
 
-func copyShowsEveryArrival(t *testing.T) {
+func TestNodeACopyShowsEveryArrival(t *testing.T) {
+	testtier.Journey(t)
 	q := startBusyQueue(t, nil, nil)
 	p := q.explore("orders", "--allow-actions", "--journal", t.TempDir())
 	awaitCopy(t, p.site)

@@ -10,9 +10,12 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 func TestNodeTheLibrarysREADMEProgramConsumes(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	const messages = 250 // more than its prefetch count, so it stalls unless it acknowledges
 	_, program, _ := strings.Cut(read(t, repository+"/fieldtable/README.md"), "```go\n")

@@ -12,13 +12,15 @@ import (
 	"github.com/chromedp/chromedp"
 	"golang.org/x/crypto/bcrypt"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 // A browser that has logged in shows pages, opens messages and follows the live feed, with what is
 // redacted marked.
 func TestLoginInBrowser(t *testing.T) {
-	tab := browsertest.Start(t)
+	testtier.Journey(t)
+	tab := sharedBrowser.Tab(t)
 	ctx, cancel := context.WithTimeout(tab, 2*time.Minute)
 	defer cancel()
 	hash, err := bcrypt.GenerateFromPassword([]byte("correct-horse"), bcrypt.MinCost)

@@ -15,6 +15,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 	"golang.org/x/crypto/bcrypt"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/programs"
 )
 
@@ -145,6 +146,7 @@ func newStage(t *testing.T) stage {
 // include the examples of --help. An explorer must become ready; any other command must succeed.
 // It is not parallel, because it changes the working directory.
 func TestNodeManualCommandsRun(t *testing.T) {
+	testtier.Journey(t)
 	commands := documentedCommands(t, documents())
 	if len(commands) < 40 {
 		t.Fatalf("only %d commands were found", len(commands))
@@ -169,6 +171,7 @@ func TestNodeManualCommandsRun(t *testing.T) {
 
 // TestManual_CurlCommandsRun runs the manual's curl commands against the demo.
 func TestManual_CurlCommandsRun(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	var lines []string
 	for _, path := range documents() {

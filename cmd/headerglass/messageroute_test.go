@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 func expectRoute(t *testing.T, url string, want ...string) {
@@ -29,6 +31,7 @@ func expectRoute(t *testing.T, url string, want ...string) {
 }
 
 func TestNodeCompatRouteOfAMessage(t *testing.T) {
+	testtier.Journey(t)
 	t.Parallel()
 	p := startPublishing(t)
 	for name, kind := range map[string]string{"shop": "topic", "versions": "headers", "rest": "fanout"} {
@@ -70,6 +73,7 @@ func TestNodeCompatRouteOfAMessage(t *testing.T) {
 }
 
 func TestDemoShowsAMissByType(t *testing.T) {
+	testtier.Long(t)
 	site := demoOfFive(t, "--messages", "1")
 	awaitStored(t, site, 100)
 	p := visit(t, site)

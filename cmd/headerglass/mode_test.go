@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/demoserver"
 )
 
@@ -23,6 +24,7 @@ func copyableOrders(t *testing.T) *demoserver.Server {
 }
 
 func TestOnlyTheDefaultModeAdapts(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	const table = "[[source]]\nqueue = 'orders'\n"
 

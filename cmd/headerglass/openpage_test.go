@@ -7,6 +7,7 @@ import (
 	"github.com/chromedp/chromedp"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -84,6 +85,7 @@ func pageKeepsItselfCurrent(t *testing.T, holds bool) {
 }
 
 func TestAPhoneShowsHeadersFirst(t *testing.T) {
+	testtier.Long(t)
 	user := visit(t, demoOfFive(t))
 	for name, path := range map[string]string{"all": "/?view=list", "dead": "/s/orders.dlq/?view=list"} {
 		user.open(path)

@@ -16,10 +16,12 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 	"golang.org/x/crypto/bcrypt"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/eventually"
 )
 
 func TestNodeActionsOnThePage(t *testing.T) {
+	testtier.Journey(t)
 	a := startActing(t, sharedNode.Node(t))
 	a.deadLetters(40, nil)
 	twin := func(m *amqp.Publishing) { m.Headers = amqp.Table{"x-exception-message": "twins"} }

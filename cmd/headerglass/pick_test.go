@@ -60,7 +60,7 @@ func pickFromPage(t *testing.T, p *publishing) {
 		}
 	}
 	site, end := startPicking(t, "--amqp", p.url, "--management", p.management, "--pick", "--accept-redelivery-count")
-	tab := browsertest.Start(t)
+	tab := sharedBrowser.Tab(t)
 	ctx, cancel := context.WithTimeout(tab, 3*time.Minute)
 	defer cancel()
 	var complaints browsertest.Complaints

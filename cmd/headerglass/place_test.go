@@ -6,6 +6,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -63,6 +64,7 @@ func (p *newcomer) standsStillAt(want string) {
 }
 
 func TestPlaceIsKeptBesideAMessage(t *testing.T) {
+	testtier.Long(t)
 	for _, rate := range []string{"1", "500"} {
 		t.Run(rate+" a second", func(t *testing.T) {
 			p := watchDemo(t, rate, 1280, 5)
@@ -109,6 +111,7 @@ func TestPlaceIsKeptBesideAMessage(t *testing.T) {
 }
 
 func TestPlaceIsKeptWhilePaused(t *testing.T) {
+	testtier.Long(t)
 	p := watchDemo(t, "500", 1280, 100)
 	p.hitAmong("#live", "Pause")
 	p.reads("#live", "Resume")
@@ -131,6 +134,7 @@ func TestPlaceIsKeptWhilePaused(t *testing.T) {
 }
 
 func TestPlaceIsKeptOnAPhone(t *testing.T) {
+	testtier.Long(t)
 	p := watchDemo(t, "500", 390, 100)
 	p.runScript("scrollTo(0, 400)")
 	p.reads("#pill", "new")

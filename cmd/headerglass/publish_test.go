@@ -11,6 +11,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 )
@@ -89,6 +90,7 @@ func line(key, body string, write func(*encode.Encoder)) string {
 }
 
 func TestPublish(t *testing.T) {
+	testtier.Journey(t)
 	p := startPublishing(t)
 	tenant := func(e *encode.Encoder) { e.Str("tenant", "acme") }
 	strange := func(e *encode.Encoder) { e.Value("b", 'Z', []byte("????")) }
@@ -156,7 +158,11 @@ func TestPublish(t *testing.T) {
 	t.Run("queues opened from the page", func(t *testing.T) { pickFromPage(t, p) })
 	t.Run("queues found by a pattern", func(t *testing.T) { findByPattern(t, p) })
 	t.Run("shares of a super stream", func(t *testing.T) { shareSuperStream(t, p) })
-	t.Run("a queue opened for a while", func(t *testing.T) { pickForAWhile(t, p) })
+}
+
+func TestAQueueIsOpenedForAWhile(t *testing.T) {
+	t.Parallel()
+	pickForAWhile(t, startPublishing(t))
 }
 
 // TestPublishSaysWhere: there is no exchange that could be meant by itself.

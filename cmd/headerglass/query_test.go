@@ -17,6 +17,8 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // queryOrders is more than one step of a scan, and several batches.
@@ -292,6 +294,7 @@ func TestQuery_ExplainsAnEmptyAnswerOrCell(t *testing.T) {
 }
 
 func TestQuery_FollowsAnExplorer(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	site, end := startPicking(t, "demo", "--single", "--rate", "200")
 	defer end()

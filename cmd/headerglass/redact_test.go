@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 func TestRedact_AllSourcesAddUp(t *testing.T) {
@@ -76,6 +78,7 @@ func TestRedact_PlaceholdersDoNotMatchAfterReplay(t *testing.T) {
 }
 
 func TestEnvironment_WarnsOfMisspeltVariables(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	for name, meant := range map[string]string{
 		"REDAKT": "REDACT", "REDACTION": "REDACT", "REDCAT": "REDACT", "AMPQ": "AMQP", "AMQP_URL": "AMQP",

@@ -22,6 +22,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/demoserver"
 	"github.com/headerglass/headerglass/web/eventually"
 	"github.com/headerglass/headerglass/web/history"
@@ -191,6 +192,7 @@ func TestRelease_ConfigAndViewsOpen(t *testing.T) {
 }
 
 func TestRelease_ServeMigratesASpoolOnce(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	dir := storedBy(t, "e44430a")
 	spool, want := filepath.Join(dir, "spool"), readJSONL(t, dir, "export.jsonl")

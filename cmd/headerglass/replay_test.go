@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -84,6 +85,7 @@ func (r *replaying) end(t *testing.T) (code int, log string) {
 
 // What one explorer exports another one shows, without a broker, and exports the same again.
 func TestReplayOfExports(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	site := demo(t, "--rate", "0", "--messages", "200")
 	awaitStored(t, site, 200)
@@ -207,6 +209,7 @@ func TestReplayRefusals(t *testing.T) {
 
 // More than fits the memory is read all the same; what is left out is told.
 func TestReplayPastTheMemory(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "many.jsonl")
 	var lines strings.Builder

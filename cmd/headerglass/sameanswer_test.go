@@ -26,6 +26,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/demoserver"
 )
@@ -65,10 +66,10 @@ func (s *sameAnswer) expectHint(frontEnd, filter, said string) {
 
 func TestEveryFrontEndGivesTheSameAnswer(t *testing.T) {
 	t.Parallel()
-	for seed, c := range []struct{ product, dialect, means string }{
+	for seed, c := range testtier.Sample(1, []struct{ product, dialect, means string }{
 		{"", "auto", "lenient"}, {source.BrokerJ, "auto", "qpid-java"},
 		{"", "qpid-java", "qpid-java"}, {source.BrokerJ, "lenient", "lenient"},
-	} {
+	}) {
 		t.Run(c.product+" "+c.dialect, func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(44, uint64(seed))) // #nosec G404 G115 -- a seeded test
@@ -102,6 +103,7 @@ func TestEveryFrontEndGivesTheSameAnswer(t *testing.T) {
 }
 
 func TestNodeEveryWayOfFollowingGivesTheSameAnswer(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	drained := newSameAnswer(t, rand.New(rand.NewPCG(44, 0)), "", "lenient") // #nosec G404 -- a seeded test
 	drained.compare(drained.explorerFrontEnds()[0])

@@ -22,6 +22,7 @@ import (
 	"github.com/gopacket/gopacket/pcapgo"
 	"github.com/klauspost/compress/zstd"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/demoserver/traffic"
 )
 
@@ -100,6 +101,7 @@ func TestCSVKeepsWhatSpreadsheetsLose(t *testing.T) {
 }
 
 func TestAResavedExportEqualsTheCleanOne(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	for seed := range uint64(3) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { resave(t, seed) })

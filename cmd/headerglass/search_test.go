@@ -12,10 +12,12 @@ import (
 	"github.com/chromedp/chromedp/kb"
 	"github.com/creack/pty"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/demoserver"
 )
 
 func TestATypedSearchFindsArrivalsInTheirBodies(t *testing.T) {
+	testtier.Long(t)
 	endpoint, err := demoserver.Listen("127.0.0.1:0", demoserver.Config{})
 	noError(t, err)
 	defer func() { noError(t, endpoint.Close()) }()

@@ -23,6 +23,7 @@ import (
 
 	"golang.org/x/crypto/bcrypt"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/demoserver"
 	"github.com/headerglass/headerglass/web/selfsigned"
 )
@@ -122,6 +123,7 @@ func writeFile(t *testing.T, name, content string) string {
 // or errors, nor, given as @FILE or in the environment, in the process list. The brokers fail in
 // different ways, one quoting the password.
 func TestSecrets(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	const (
 		urlPassword  = "q7marked/url+password"

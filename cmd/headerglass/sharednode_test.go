@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
+	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 // hangTimeout only detects a hang. It is long because parallel tests share the CPU, also under the race detector.
@@ -16,6 +17,9 @@ const hangTimeout = 2 * time.Minute
 // sharedNode is the RabbitMQ node of all tests that need no special settings. Each test works in a
 // virtual host of its own.
 var sharedNode = rabbittest.NewLazy(rabbittest.Options{})
+
+// sharedBrowser is the Chromium of the journeys, and of the other tests that call visit.
+var sharedBrowser browsertest.Lazy
 
 // Tests that drive a browser or boot a cluster do not call t.Parallel. They therefore run one at a
 // time, before the others, and do not compete with them for CPU.
@@ -31,5 +35,6 @@ func TestMain(m *testing.M) {
 	code := m.Run()
 	_ = os.RemoveAll(state)
 	sharedNode.Stop()
+	sharedBrowser.Stop()
 	os.Exit(code)
 }

@@ -27,6 +27,7 @@ import (
 	"github.com/gorilla/websocket"
 	"github.com/oauth2-proxy/mockoidc"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 	"github.com/headerglass/headerglass/web/eventually"
 )
@@ -249,6 +250,7 @@ func TestSignOnLetsInOnlyWhoIsNamed(t *testing.T) {
 }
 
 func TestSignOnSaysWhatIsWrong(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	p := startProvider(t)
 	wrong := startChild(t, nil, append([]string{"demo", "--single", "--listen", "127.0.0.1:0"}, p.flags("--oidc-issuer", p.Issuer()+"/")...)...)
@@ -292,6 +294,7 @@ func statusWithoutRedirect(t *testing.T, address string, header http.Header) int
 }
 
 func TestSignOnSessionExpires(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	p := startProvider(t)
 	// signIn stops at the callback, since a short session may be over before the next page. It sends the cookies

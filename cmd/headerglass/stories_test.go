@@ -13,6 +13,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -20,7 +21,7 @@ import (
 // ends the server before the visitor has left.
 func visit(t *testing.T, site string) *newcomer {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(browsertest.Start(t), 5*time.Minute)
+	ctx, cancel := context.WithTimeout(sharedBrowser.Tab(t), 5*time.Minute)
 	t.Cleanup(cancel)
 	if err := browsertest.Viewport(ctx, 1440, 900, "light"); err != nil {
 		t.Fatal(err)
@@ -102,6 +103,7 @@ func (p *newcomer) firstRowIsInTheTopThird() {
 
 // TestDemoTellsItsStories follows common tasks on the demo.
 func TestDemoTellsItsStories(t *testing.T) {
+	testtier.Long(t)
 	began := time.Now().UTC().Truncate(time.Hour).Add(-time.Hour)
 	p := visit(t, demoOfFive(t, "--query-budget", "1m"))
 	p.open("/s/orders.dlq/")

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/demoserver"
@@ -148,6 +149,7 @@ func TestURLFormReadsOrSuggestsAQueue(t *testing.T) {
 }
 
 func TestRefusedLoginIsPrintedFirst(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	address, _ := brokerWithOneDeadLetter(t)
 

@@ -9,11 +9,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/eventually"
 )
 
 // What is wrong with views and watches is said in a sentence, with what was probably meant.
 func TestWrongViewsAndWatches(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	for text, want := range map[string]string{
 		"[[view]]\nname = 'a'\nfilter = 'tenant = = 3'": `view "a": the filter tenant = = 3 is not valid at character 10: `,

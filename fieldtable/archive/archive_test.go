@@ -17,6 +17,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/specimens"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -459,7 +460,7 @@ func checkNumbered(m Message) error {
 
 func TestInvariantsWithReadersAndEviction(t *testing.T) {
 	a := New(Config{MaxBytes: 512 << 10, SegmentBytes: 16 << 10, MaxShapes: 100})
-	const messages = 30_000
+	messages := testtier.Pick(5000, 30_000)
 	var done atomic.Bool
 	var readers sync.WaitGroup
 	check := func(read func(*rand.Rand, Snapshot) error) {
@@ -572,7 +573,7 @@ func TestInvariantsWithReadersAndEviction(t *testing.T) {
 		return nil
 	})
 
-	for seq := uint64(1); seq <= messages; seq++ {
+	for seq := uint64(1); seq <= uint64(messages); seq++ {
 		table, body := numbered(seq)
 		if got := put(a, table, body); got != seq {
 			t.Fatalf("number %d for message %d", got, seq)
@@ -580,7 +581,7 @@ func TestInvariantsWithReadersAndEviction(t *testing.T) {
 	}
 	done.Store(true)
 	readers.Wait()
-	if stats := a.Stats(); stats.Evicted == 0 || stats.Stored != messages {
+	if stats := a.Stats(); stats.Evicted == 0 || stats.Stored != uint64(messages) {
 		t.Errorf("%+v", stats)
 	}
 }

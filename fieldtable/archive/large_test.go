@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -32,6 +33,7 @@ func largeTable(again bool, names func(yield func(string))) []byte {
 // A table of millions of fields takes about as much memory as it has octets while it is stored, and
 // what the archive knows of it is right.
 func TestEndlessTables(t *testing.T) {
+	testtier.Long(t)
 	numbers := func(n int) func(func(string)) {
 		return func(yield func(string)) {
 			for i := range n {

@@ -8,6 +8,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/specimens"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -38,7 +39,7 @@ func checkPlaces(t *testing.T, m Message, d *fieldtable.Dialect) {
 }
 
 func TestPlaces(t *testing.T) {
-	for _, s := range specimens.Specimens() {
+	for _, s := range testtier.Sample(10, specimens.Specimens()) {
 		for _, d := range fieldtable.Dialects() {
 			a := New(Config{Dialect: d})
 			put(a, s.Encoded, []byte("the body"))

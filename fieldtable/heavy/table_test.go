@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // countAll counts keys on so many forks, with the sum of their positions as the payload.
@@ -49,7 +51,7 @@ func TestTableKeepsFrequentKeysWithExactCounts(t *testing.T) {
 		"rare last":  slices.Reverse[[]string],
 		"shuffled":   func(k []string) { random.Shuffle(len(k), func(i, j int) { k[i], k[j] = k[j], k[i] }) },
 	}
-	for _, once := range []int{70, 71, 5000, 5 * minSummary} {
+	for _, once := range testtier.Sample(3, []int{70, 71, 5000, 5 * minSummary}) {
 		for name, order := range orders {
 			keys := skewed(once)
 			order(keys)

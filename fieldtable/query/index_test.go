@@ -13,6 +13,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -156,7 +157,7 @@ func TestIndexAnswersAsReadingDoes(t *testing.T) {
 				appendWithBody(a.Writer(), &m, body)
 				cfg.Shelf.(*indexedDrawer).fill(a)
 			}
-			for range rounds(120) {
+			for range rounds(testtier.Pick(15, 120)) {
 				filter := indexedFilter(r, 2, messages)
 				q, err := Compile(filter)
 				if err != nil { // the empty filter inside another one

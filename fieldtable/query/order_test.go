@@ -11,6 +11,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/specimens"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -53,7 +54,7 @@ func TestSortAgreesWithLess(t *testing.T) {
 	for _, p := range properties() {
 		operands = append(operands, "$"+p.name)
 	}
-	for _, d := range fieldtable.Dialects() {
+	for _, d := range testtier.Sample(1, fieldtable.Dialects()) {
 		less := 0
 		for _, src := range operands {
 			less += agreesWithLess(t, r, messages, src, d)

@@ -12,6 +12,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // numbered archives n messages over several segments, a second apart: n is the
@@ -249,7 +250,7 @@ func TestPageAgreesWithMatch(t *testing.T) {
 			messages = append(messages, m)
 		}
 		s := archived(cfg, messages...)
-		for range 25 {
+		for range testtier.Pick(5, 25) {
 			q := compile(t, randomFilter(r, 2))
 			req := PageRequest{
 				Limit:          5000,

@@ -11,6 +11,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -29,6 +30,7 @@ func named(name string) testMessage {
 }
 
 func TestFrequentKeysAreListedWithExactCounts(t *testing.T) {
+	testtier.Long(t)
 	const once, often = maxDistinct + 1500, 2000
 	messages := []testMessage{named("heavy")} // one worker meets it while its tables have room
 	for i := range once {

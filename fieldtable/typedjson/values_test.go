@@ -14,6 +14,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/specimens"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
 )
 
@@ -351,6 +352,7 @@ func checkJSON(t testing.TB, encoded []byte, d *fieldtable.Dialect) {
 
 // Many errors cost no more than many values: each knows its path without searching for it.
 func TestManyErrorsAreCheap(t *testing.T) {
+	testtier.Long(t)
 	encoded := encode.Table(func(e *encode.Encoder) {
 		e.Array("a", func(e *encode.Encoder) {
 			for range 100_000 {

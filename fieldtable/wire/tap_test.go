@@ -14,6 +14,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // Frames that the tests put together.
@@ -247,7 +249,7 @@ func TestTapAnyChunking(t *testing.T) {
 					}
 				}
 			}
-			for cut := range len(stream) {
+			for cut := 0; cut < len(stream); cut += testtier.Pick(13, 1) {
 				got := tapped(stream, testMaxHeader, []int{cut, 1 << 20}, []int{4096})
 				if got.String() != want.String() {
 					t.Fatalf("cut at %d:\n%v\nwant\n%v", cut, got, want)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/views/address"
 )
 
@@ -104,6 +105,7 @@ func TestTooLargeForAFrame(t *testing.T) {
 // The largest table that fits into a frame of a broker with a limit of 16 MiB is drawn as fast as a
 // small one is.
 func TestRepeatedNamesAreCheap(t *testing.T) {
+	testtier.Long(t)
 	encoded := repeatedTable(1_000_000)
 	for _, s := range []address.State{{}, {BySize: true}, {Each: true}, {Each: true, Skip: 900_000}} {
 		start := time.Now()

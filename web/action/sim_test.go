@@ -1,6 +1,7 @@
 package action_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -10,13 +11,14 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/internal/unacked"
 )
 
 var (
 	firstSeed = flag.Uint64("seed", 1, "the seed of the first simulated history")
-	histories = flag.Uint64("histories", 3000, "how many histories to simulate")
+	histories = flag.Uint64("histories", 0, "how many histories to simulate (default 3000, and fewer among the fast tests)")
 )
 
 // firstFailure runs histories on the model until one breaks a promise, and returns it at its shortest.
@@ -50,7 +52,7 @@ func runOnModel(ctx context.Context, h history, change func(*model)) (err error)
 }
 
 func historyCount() uint64 {
-	n := *histories
+	n := cmp.Or(*histories, testtier.Pick[uint64](150, 3000))
 	// The model runs on one goroutine, so the race detector has little to see.
 	if info, _ := debug.ReadBuildInfo(); testing.Short() || slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
 		n = min(n, 300)
@@ -72,7 +74,7 @@ func TestSimulation_Rounds(t *testing.T) {
 	t.Parallel()
 	faults := []fault{noFault, killed, powerLost, interrupted, holdStalls, publishCut, arrivals}
 	synctest.Test(t, func(t *testing.T) {
-		for seed := range uint64(28) {
+		for seed := range testtier.Pick[uint64](2, 28) {
 			random := seeded(seed, 0)
 			h := history{seed: seed, setup: setup{quorum: seed%2 == 0}, steps: []step{
 				{kind: fill, n: 1400},
@@ -124,6 +126,7 @@ func (s trusting) Requeue() (err error) {
 
 // A simulation that cannot fail proves nothing.
 func TestSimulation_FindsUnprovenAcknowledgements(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	for promise, blind := range map[error]bool{errReport: false, errDuplicates: true} {
 		err := firstFailure(t, 1, 3000, promise, func(m *model) {

@@ -52,7 +52,7 @@ func accidents() map[string]history {
 func TestNodeCompatSimulation(t *testing.T) {
 	t.Parallel()
 	all := accidents()
-	for seed := *firstSeed; seed < *firstSeed+min(*histories, 32); seed++ {
+	for seed := *firstSeed; seed < *firstSeed+min(historyCount(), 32); seed++ {
 		h := newHistory(seed)
 		h.setup.limit.inBytes = false // waiting for statistics takes seconds, and has a test of its own
 		for i := range h.steps {

@@ -1,22 +1,19 @@
 package action_test
 
 import (
-	"encoding/json"
-	"errors"
 	"flag"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
+
+	"github.com/headerglass/headerglass/web/internal/planted"
 )
 
 var plant = flag.Bool("plant", false, "compile each planted bug, and require the simulation to fail")
 
-// TestPlantedBugs always checks that each bug still fits the source. With -plant it also builds and runs them.
+// TestPlantedBugs always checks that each bug still fits the source. With -plant, as in cmd/check -all, it also builds and runs them.
 func TestPlantedBugs(t *testing.T) {
-	for _, bug := range []struct{ name, file, right, wrong string }{
+	suite := planted.Suite{Tests: "^TestSimulation_SeveralQueues$", Caught: regexp.MustCompile(`(seed \d+):.*\n\s*(.*)`)}
+	for _, bug := range []struct{ Name, File, Right, Wrong string }{
 		{"originals not synced", "internal/journal/entry.go", " e.originals.Sync(),", ""},
 		{"states not synced", "internal/journal/states.go", "journalError(e.log.Sync())", "nil"},
 		{"limit ignored", "limit.go", "b.used+selected >= b.limit", "false"},
@@ -33,31 +30,7 @@ func TestPlantedBugs(t *testing.T) {
 		{"trial goes on where failures are dropped", "secondfailure.go", "path.dropped && !parked", "false"},
 		{"a plan replaces a colleague's", "deskconflicts.go", " && j.belongsTo(user)", ""},
 	} {
-		t.Run(bug.name, func(t *testing.T) {
-			text, err := os.ReadFile(bug.file)
-			if err != nil || strings.Count(string(text), bug.right) != 1 {
-				t.Fatalf("%s must have %q once: %v", bug.file, bug.right, err)
-			}
-			if *plant {
-				simulateWith(t, bug.file, strings.Replace(string(text), bug.right, bug.wrong, 1))
-			}
-		})
+		suite.Bugs = append(suite.Bugs, bug)
 	}
-}
-
-func simulateWith(t *testing.T, file, text string) {
-	changed, overlay := filepath.Join(t.TempDir(), "changed.go"), filepath.Join(t.TempDir(), "overlay.json")
-	mapping, err := json.Marshal(map[string]any{"Replace": map[string]string{file: changed}})
-	err = errors.Join(err, os.WriteFile(changed, []byte(text), 0o600), os.WriteFile(overlay, mapping, 0o600)) // #nosec G703 -- temporary
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	// #nosec G204 -- the test's own file
-	out, _ := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-overlay", overlay, "-run", "^TestSimulation_SeveralQueues$", ".").CombinedOutput()
-	broken := regexp.MustCompile(`(seed \d+):.*\n\s*(.*)`).FindSubmatch(out)
-	if broken == nil {
-		t.Fatalf("the simulation has not caught it:\n%s", out)
-	}
-	t.Logf("%s: %s", broken[1], broken[2])
+	suite.Check(t, *plant)
 }

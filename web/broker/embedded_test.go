@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/demoserver"
 	"github.com/headerglass/headerglass/web/history"
 )
@@ -88,6 +89,7 @@ func TestDrainAcknowledgesWhatIsStored(t *testing.T) {
 // TestDrainShowsEachMessageOnceThoughTheConnectionBreaksAgainAndAgain: a message whose
 // acknowledgement was lost comes back marked as redelivered, and is known.
 func TestDrainShowsEachMessageOnceThoughTheConnectionBreaksAgainAndAgain(t *testing.T) {
+	testtier.Long(t)
 	s := listen(t, demoserver.Config{})
 	bodies := publish(t, s, "q", 2000)
 	s.SetFaults(demoserver.Faults{DropAfter: 40_000, WriteChunk: 4096})
@@ -102,6 +104,7 @@ func TestDrainShowsEachMessageOnceThoughTheConnectionBreaksAgainAndAgain(t *test
 }
 
 func TestPeekShowsEachMessageOnceThoughTheConnectionBreaks(t *testing.T) {
+	testtier.Long(t)
 	s := listen(t, demoserver.Config{})
 	bodies := publish(t, s, "q", 500)
 	s.SetFaults(demoserver.Faults{DropAfter: 10_000})
@@ -164,6 +167,7 @@ func TestStatusTellsOthersAndDepth(t *testing.T) {
 // TestMessageBrokenOff: AMQP lets a broker end a message early with the next method on the channel.
 // It was not stored, so nothing from there on is acknowledged; all of it is given back.
 func TestMessageBrokenOff(t *testing.T) {
+	testtier.Long(t)
 	for _, tc := range []struct {
 		name         string
 		cfg          Config

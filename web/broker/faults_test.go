@@ -18,6 +18,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/demoserver"
 	"github.com/headerglass/headerglass/web/history"
 )
@@ -302,6 +303,7 @@ func TestHalfOpenConnectionIsNoticedWithinTwoHeartbeats(t *testing.T) {
 }
 
 func TestHalfOpenConnection(t *testing.T) {
+	testtier.Long(t)
 	s := listen(t, demoserver.Config{})
 	publish(t, s, "q", 5)
 	p, through := via(t, s.URL())
@@ -358,6 +360,7 @@ func TestExitOnError(t *testing.T) {
 }
 
 func TestBrokerThatAcceptsAndSaysNothing(t *testing.T) {
+	testtier.Long(t)
 	for _, tc := range []struct {
 		faults demoserver.Faults
 		words  string

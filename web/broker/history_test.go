@@ -15,6 +15,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/demoserver"
 	"github.com/headerglass/headerglass/web/history"
@@ -89,6 +90,7 @@ func TestHistoryIsShownAgain(t *testing.T) {
 // TestRecordedDrainShowsEachMessageOnceThoughTheConnectionBreaks is about acknowledgements that are
 // lost.
 func TestRecordedDrainShowsEachMessageOnceThoughTheConnectionBreaks(t *testing.T) {
+	testtier.Long(t)
 	s := listen(t, demoserver.Config{})
 	bodies := publish(t, s, "q", 2000)
 	s.SetFaults(demoserver.Faults{DropAfter: 40_000, WriteChunk: 4096})
@@ -111,6 +113,7 @@ func TestRecordedDrainShowsEachMessageOnceThoughTheConnectionBreaks(t *testing.T
 // TestDrainLosesNoneOfManyEqualMessages: where messages cannot be told apart, one too many is
 // stored rather than one too few.
 func TestDrainLosesNoneOfManyEqualMessages(t *testing.T) {
+	testtier.Long(t)
 	for _, recorded := range []bool{false, true} {
 		t.Run(fmt.Sprint("history ", recorded), func(t *testing.T) {
 			s := listen(t, demoserver.Config{})
@@ -195,6 +198,7 @@ func TestHistoryIsRedacted(t *testing.T) {
 // TestHistoryFull: at the bound nothing is acknowledged any more and nothing is lost; with more
 // room, draining goes on.
 func TestHistoryFull(t *testing.T) {
+	testtier.Long(t)
 	s := listen(t, demoserver.Config{QueueLimit: 1000})
 	s.Declare("q")
 	const n = 400
@@ -280,6 +284,7 @@ func TestHistoryThatCannotBeWritten(t *testing.T) {
 // TestHistoryBehind: messages that arrive faster than they can be written are not piled up in
 // memory, and from then on fewer are under way.
 func TestHistoryBehind(t *testing.T) {
+	testtier.Long(t)
 	kept := openHistory(t, filepath.Join(t.TempDir(), "history"), history.Config{})
 	c, err := New(Config{
 		URL:     "amqp://",

@@ -9,6 +9,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/history"
 )
@@ -24,6 +25,7 @@ func heapInUse() int64 {
 // TestLargeBodiesGoToDisk: with a history a body takes no more memory than its first mebibyte,
 // whatever it is said to be and however much of it arrives.
 func TestLargeBodiesGoToDisk(t *testing.T) {
+	testtier.Long(t)
 	for _, tc := range []struct {
 		name              string
 		declared, arrives uint64

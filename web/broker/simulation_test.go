@@ -1,22 +1,25 @@
 package broker
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"math/rand/v2"
 	"testing"
 	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 var (
 	simSeed      = flag.Uint64("seed", 0, "the first seed of TestSimulation")
-	simHistories = flag.Uint64("histories", 100, "how many seeds TestSimulation runs")
+	simHistories = flag.Uint64("histories", 0, "how many seeds TestSimulation runs (default 100, and fewer among the fast tests)")
 )
 
 // TestSimulation runs seeded histories, and checks the invariants ten times in each virtual second. A seed fixes the
 // steps and their times, but not the order of goroutines within one instant.
 func TestSimulation(t *testing.T) {
-	for i := range *simHistories {
+	for i := range cmp.Or(*simHistories, testtier.Pick[uint64](20, 100)) {
 		simulateSeed(t, *simSeed+i)
 	}
 }

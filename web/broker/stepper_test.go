@@ -14,6 +14,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
@@ -249,6 +250,7 @@ func (w notifyingWriter) Commit() uint64 {
 }
 
 func TestPeekOutwaitsASilenceBetweenSteps(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	const dialTimeout = 3 * time.Second
 	server := listen(t, demoserver.Config{})

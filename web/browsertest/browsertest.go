@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/cdproto/emulation"
@@ -21,8 +22,16 @@ import (
 // Start starts a Chromium with an empty profile and returns the context of its first tab. It ends
 // with the test. Where there is no Chromium the test is skipped, or fails if HEADERGLASS_REQUIRE is
 // 1; -short skips it too, and so does "browser" in the list HEADERGLASS_WITHOUT.
-// HEADERGLASS_CHROMIUM names another program.
+// HEADERGLASS_CHROMIUM names another program. Within headerglass, the test is a long one (see testtier).
 func Start(t testing.TB) context.Context {
+	t.Helper()
+	ctx, stop := launch(t, require(t))
+	t.Cleanup(stop)
+	return ctx
+}
+
+// require returns the path of Chromium, or ends a test that cannot have one.
+func require(t testing.TB) string {
 	t.Helper()
 	if slices.Contains(strings.Split(os.Getenv("HEADERGLASS_WITHOUT"), ","), "browser") {
 		t.Skip("left out by HEADERGLASS_WITHOUT")
@@ -30,7 +39,12 @@ func Start(t testing.TB) context.Context {
 	if testing.Short() {
 		t.Skip("drives a browser, which -short leaves out")
 	}
-	path := programs.Need(t, "chromium")
+	return programs.Need(t, "chromium")
+}
+
+// launch returns the first tab of a new browser, and the function that ends the browser.
+func launch(t testing.TB, path string) (context.Context, func()) {
+	t.Helper()
 	// Not t.TempDir: the browser may still write into its profile while it goes away.
 	profile, err := os.MkdirTemp("", "headerglass-chromium-")
 	if err != nil {
@@ -40,6 +54,7 @@ func Start(t testing.TB) context.Context {
 		context.Background(),
 		chromedp.ExecPath(path),
 		chromedp.UserDataDir(profile),
+		chromedp.WSURLReadTimeout(2*time.Minute), // only detects a hang
 		chromedp.NoFirstRun,
 		chromedp.NoDefaultBrowserCheck,
 		chromedp.Headless,
@@ -63,15 +78,16 @@ func Start(t testing.TB) context.Context {
 		chromedp.Flag("disable-dev-shm-usage", true),
 	)
 	ctx, stop := chromedp.NewContext(alloc)
-	t.Cleanup(func() {
+	end := func() {
 		stop()
 		cancel()
 		_ = os.RemoveAll(profile)
-	})
+	}
 	if err := chromedp.Do(ctx); err != nil {
+		end()
 		t.Fatal(err)
 	}
-	return ctx
+	return ctx, end
 }
 
 // Viewport sets the size of the page in CSS pixels and the colour scheme, "light" or "dark",
@@ -117,6 +133,7 @@ func Downloads(ctx context.Context, dir string) (<-chan Download, error) {
 	events := true
 	_, err = chromedp.CallBrowser(ctx, browser.SetDownloadBehavior, browser.SetDownloadBehaviorParams{
 		Behavior: browser.SetDownloadBehaviorBehaviorAllowAndName, DownloadPath: dir, EventsEnabled: &events,
+		BrowserContextID: chromedp.FromContext(ctx).BrowserContextID,
 	})
 	return finished, err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/specimens"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
@@ -54,7 +55,7 @@ func rewritten(t *testing.T, line string) string {
 
 func TestAnUntouchedLineKeepsItsBytes(t *testing.T) {
 	redaction, _ := archive.ParseRedaction("*,$app_id")
-	for _, specimen := range specimens.Specimens() {
+	for _, specimen := range testtier.Sample(5, specimens.Specimens()) {
 		for _, d := range fieldtable.Dialects() {
 			for _, cfg := range []archive.Config{{}, {Redact: redaction}, {BodyLimit: 2}} {
 				line, want := exportedLine(specimen.Encoded, d, cfg)

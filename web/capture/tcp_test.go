@@ -11,6 +11,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -205,6 +206,7 @@ func TestPortsUsedAgain(t *testing.T) {
 }
 
 func TestFlowsAreBounded(t *testing.T) {
+	testtier.Long(t)
 	f := newFlows(newStreams())
 	m := numbered(1, 0)[0].frames()
 	for i := range maxFlows + 10 {

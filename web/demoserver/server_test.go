@@ -16,6 +16,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/eventually"
 )
@@ -504,6 +505,7 @@ func TestContentIsSentAsItIs(t *testing.T) {
 }
 
 func TestHeartbeatsBothWays(t *testing.T) {
+	testtier.Long(t)
 	s := listen(t, Config{})
 	began := time.Now()
 	c := rawClient(t, s, 131072, 1)
@@ -574,6 +576,7 @@ func TestStall(t *testing.T) {
 }
 
 func TestGarbageFromAClient(t *testing.T) {
+	testtier.Long(t)
 	s := listen(t, Config{})
 	fill(t, s, "q", 1)
 	for name, b := range map[string][]byte{

@@ -12,6 +12,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // searchesOf returns filters for pieces of what is displayed of random headers: text, numbers and bytes.
@@ -47,12 +48,12 @@ func TestBlockScansChangeNoAnswer(t *testing.T) {
 	for name, cfg := range map[string]archive.Config{"plain": indexable(), "redacted": redacting} {
 		t.Run(name, func(t *testing.T) {
 			cfg.SegmentBytes, cfg.MaxBytes = 600<<10, 16<<20 // several blocks in each
-			dir, _ := demoHistoryOf(t, cfg, 6000)
+			dir, _ := demoHistoryOf(t, cfg, testtier.Pick(1500, 6000))
 			reindex(t, dir, Config{Index: true}, cfg)
 			a, _ := load(t, open(t, dir, Config{}), cfg)
 			everyMessage, _ := load(t, viewOf(t, dir), cfg) // of its own, so that it leaves no segment of a in memory
 			all := slices.Collect(everyMessage.Snapshot().Forward(0))
-			filters := append(searchesOf(t, everyMessage.Snapshot(), 60), "anywhere('d9-28')", "anywhere('tru')", "anywhere('-1')", "anywhere('.5')",
+			filters := append(searchesOf(t, everyMessage.Snapshot(), testtier.Pick(4, 60)), "anywhere('d9-28')", "anywhere('tru')", "anywhere('-1')", "anywhere('.5')",
 				"traceparent MATCHES '^00-[0-9]{2}a'", `retries MATCHES "^2"`, "tenant = acme AND retries > 2", "$body LIKE '%9%' AND anywhere('e-1')")
 			for _, filter := range filters {
 				if q, err := query.Compile(filter); err == nil {

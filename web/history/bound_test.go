@@ -11,6 +11,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -88,6 +89,7 @@ func noise(s *History, random *rand.ChaCha8, n, names, size int) *Record {
 // TestTheBoundHoldsWhileFilesAreSealed: a sealed file and the log whose place it takes have room
 // together, whatever is in them, and most of the bound is used.
 func TestTheBoundHoldsWhileFilesAreSealed(t *testing.T) {
+	testtier.Long(t)
 	for _, tc := range []struct {
 		name              string
 		names, size, each int

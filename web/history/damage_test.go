@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // filled is the folder of a history with the messages 0 to n-1 of 5,000 octets, closed in good
@@ -65,6 +66,7 @@ func without(n int, lost ...int) (want []int) {
 }
 
 func TestDamageIsNamedAndTheRestStaysReadable(t *testing.T) {
+	testtier.Long(t)
 	const n = 400
 	size := frameSize(t)
 	first := headerBytes + frameBytes // of messages in the first file, behind the mark of opening
@@ -175,7 +177,7 @@ func TestEveryFlippedBitIsNoticed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for at := range whole {
+	for at := 0; at < len(whole); at += testtier.Pick(37, 1) {
 		dir := fresh(t)
 		s := open(t, dir, Config{})
 		s.Close()

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // TestNothingThatWasKeptIsLost: each write, sync and change of names fails in turn, once or for
@@ -16,7 +17,7 @@ func TestNothingThatWasKeptIsLost(t *testing.T) {
 	for _, forever := range []bool{false, true} {
 		for _, restart := range []string{"used on", "closed", "machine stops"} {
 			t.Run(fmt.Sprintf("%s, for good %v", restart, forever), func(t *testing.T) {
-				for left := 0; ; left++ {
+				for left := 0; ; left += testtier.Pick(23, 1) {
 					if !faulty(t, left, forever, restart) {
 						t.Logf("%d operations", left)
 						if left < 30 {

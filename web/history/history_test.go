@@ -13,6 +13,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -267,6 +268,7 @@ func TestFullTakesNoMoreAndKeepsAll(t *testing.T) {
 }
 
 func TestDropOldestStaysWithinTheBound(t *testing.T) {
+	testtier.Long(t)
 	dir := fresh(t)
 	s := open(t, dir, Config{MaxBytes: MinMaxBytes, DropOldest: true})
 	const n = 20_000

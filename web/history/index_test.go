@@ -13,6 +13,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/demoserver/traffic"
 )
@@ -117,7 +118,7 @@ func TestIndexChangesNoAnswer(t *testing.T) {
 	if got, read := answersOf(t, dir, id); got != want || read > scanned/10 || len(files) > 12 {
 		t.Errorf("%d files; %d bytes were read, and %d without them; the same answers: %t", len(files), read, scanned, got == want)
 	}
-	for i, damage := range []func(b []byte) []byte{
+	for i, damage := range testtier.Sample(1, []func(b []byte) []byte{
 		func(b []byte) []byte { return b[:len(b)/2] },
 		func(b []byte) []byte { return nil },
 		func(b []byte) []byte {
@@ -126,7 +127,7 @@ func TestIndexChangesNoAnswer(t *testing.T) {
 			}
 			return b
 		},
-	} {
+	}) {
 		for _, name := range indexFiles(dir) {
 			content, err := os.ReadFile(filepath.Clean(name))
 			if err = errors.Join(err, os.WriteFile(name, damage(content), 0o600)); err != nil { // #nosec G703 -- the test's own
@@ -186,6 +187,7 @@ func sectionsIn(t *testing.T, dir string) (all []byte, firsts []uint64) {
 
 // A history spends most of its life at its size limit.
 func TestIndexAtTheSizeLimit(t *testing.T) {
+	testtier.Long(t)
 	for name, c := range map[string]struct{ drop, earlier, shared, indexed bool }{
 		"new messages":               {drop: true, indexed: true},
 		"beside another source":      {drop: true, shared: true, indexed: true},
@@ -219,6 +221,7 @@ func TestIndexAtTheSizeLimit(t *testing.T) {
 }
 
 func TestIndexHasNothingRedactedOrExpired(t *testing.T) {
+	testtier.Long(t)
 	dir, _ := demoHistory(t, indexable())
 	reindex(t, dir, Config{Index: true}, indexable())
 	all, before := sectionsIn(t, dir)

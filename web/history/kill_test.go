@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // childDir names a folder to the test binary when it is to append to the history there until it is
@@ -75,7 +76,7 @@ func killed(s *History) archive.Config {
 func TestAHundredKills(t *testing.T) {
 	dir := fresh(t)
 	var kept []int
-	for i := range 100 {
+	for i := range testtier.Pick(1, 100) {
 		cmd := exec.CommandContext(t.Context(), os.Args[0])
 		cmd.Env = append(os.Environ(), childDir+"="+dir)
 		out, err := cmd.StdoutPipe()

@@ -19,6 +19,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/eventually"
 )
@@ -80,7 +81,7 @@ func TestMigrate_SurvivesACrashAnywhere(t *testing.T) {
 		s.working.Wait()
 		return a, err
 	}
-	for left := 0; ; left++ {
+	for left := 0; ; left += testtier.Pick(17, 1) {
 		d := newMemoryDisk()
 		d.left, d.forever = left, true
 		d.random = rand.New(rand.NewChaCha8([32]byte{byte(left & 0xff)})) // #nosec G404 -- a test
@@ -121,6 +122,7 @@ func TestMigrate_OnceAndWithoutAgeLimit(t *testing.T) {
 }
 
 func TestMigrate_AddsToAHistoryBeyondItsSizeLimit(t *testing.T) {
+	testtier.Long(t)
 	root, cfg := t.TempDir(), as(source.Copy, 0)
 	cfg.MaxBytes, cfg.Budget = MinMaxBytes, new(Budget)
 	start(t, filepath.Join(root, "q"), cfg).mustStore(t, 3, 8).end(t)

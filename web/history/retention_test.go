@@ -19,6 +19,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 const day = 24 * time.Hour
@@ -158,6 +159,7 @@ func TestRetention_AgeAcrossStarts(t *testing.T) {
 }
 
 func TestRetention_SmallerSizeKeepsDrained(t *testing.T) {
+	testtier.Long(t)
 	const n = 70 // of 1 MiB
 	for name, first := range map[string]Config{"drain": as(source.Drain, 0), "older release": {}} {
 		t.Run(name, func(t *testing.T) {
@@ -232,6 +234,7 @@ func TestRetention_OldPartOfTheTailExpires(t *testing.T) {
 }
 
 func TestBudget_IsSharedByNeed(t *testing.T) {
+	testtier.Long(t)
 	root, budget := t.TempDir(), new(Budget)
 	var all []*started
 	join := func(mode source.Mode) *started {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/demoserver"
 )
@@ -161,7 +162,7 @@ func TestEveryFlippedBitOfASealedFile(t *testing.T) {
 		good[m.Seq()] = m.Header().Payload()
 	}
 	want.Close()
-	for at := 0; at < len(whole); at += 97 {
+	for at := 0; at < len(whole); at += testtier.Pick(1999, 97) {
 		if err := os.WriteFile(name, flip(at)(slices.Clone(whole)), 0o600); err != nil {
 			t.Fatal(err)
 		}

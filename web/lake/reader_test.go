@@ -19,6 +19,7 @@ import (
 	"github.com/parquet-go/parquet-go/format"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/demoserver/traffic"
 )
@@ -53,7 +54,8 @@ func demoOf(n int, most int64, bodies int) *archive.Archive {
 
 // What was written is read again, octet for octet, over several row groups.
 func TestRoundTrip(t *testing.T) {
-	a := demo(20_000)
+	n := testtier.Pick(1000, 20_000)
+	a := demo(n)
 	rows, err := readAll(written(t, a))
 	if err != nil {
 		t.Fatal(err)
@@ -68,7 +70,7 @@ func TestRoundTrip(t *testing.T) {
 			t.Fatalf("message %d came back as %+v", m.Seq(), r)
 		}
 	}
-	if i != 20_000 || len(rows) != i {
+	if i != n || len(rows) != i {
 		t.Errorf("%d rows of %d messages", len(rows), i)
 	}
 }
@@ -378,7 +380,7 @@ func FuzzRead(f *testing.F) {
 }
 
 func TestBulkWriterWritesTheSameRows(t *testing.T) {
-	a := demo(60_000) // more row groups than workers
+	a := demo(testtier.Pick(1000, 60_000)) // the latter makes more row groups than workers
 	var file bytes.Buffer
 	w, err := NewBulkWriter(&file, "")
 	for m := range a.Snapshot().Forward(0) {

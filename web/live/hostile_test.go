@@ -20,6 +20,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/eventually"
 )
 
@@ -243,6 +244,7 @@ func TestOneByteASecond(t *testing.T) {
 // Peers that never read cost what two batches take, slow no one else, and are
 // gone when the feeds close.
 func TestPeersThatNeverRead(t *testing.T) {
+	testtier.Long(t)
 	const deaf, batches = 100, 20
 	row := strings.Repeat("<td>x</td>", 40)
 	f := start(t, Config{MaxConnsPerAddr: 2 * deaf}, archive.Config{}, func(s *Stream) {

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // Find returns the path of a program. For a library, it returns the interpreter that can load it.
@@ -51,9 +53,10 @@ func places(candidate string) []string {
 }
 
 // Need is Find for a test. A missing program skips the test, or fails it if HEADERGLASS_REQUIRE is 1.
-// A program that HEADERGLASS_WITHOUT lists always skips it.
+// A program that HEADERGLASS_WITHOUT lists always skips it. Within headerglass, the test is a long one (see testtier).
 func Need(tb testing.TB, name string) string {
 	tb.Helper()
+	testtier.Long(tb)
 	if slices.Contains(strings.Split(os.Getenv("HEADERGLASS_WITHOUT"), ","), name) {
 		tb.Skip("left out by HEADERGLASS_WITHOUT, for lack of " + name)
 	}
@@ -65,7 +68,7 @@ func Need(tb testing.TB, name string) string {
 		tb.Fatal(err)
 	}
 	if err != nil {
-		tb.Skipf("%v; see go run ./cmd/check -only tools", err)
+		tb.Skipf("%v; see go run ./cmd/check -all -only tools", err)
 	}
 	return path
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/selfsigned"
 )
@@ -277,6 +278,7 @@ func TestAFaultInReading(t *testing.T) {
 
 // A thousand clients at once.
 func TestAThousandClients(t *testing.T) {
+	testtier.Long(t)
 	const clients = 1000
 	broker := peerOf(t, func(c net.Conn) { _, _ = io.Copy(c, struct{ io.Reader }{c}) })
 	r := run(t, Config{Address: broker})

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/selfsigned"
 )
 
@@ -23,6 +24,7 @@ func liveHeap() int64 {
 
 // The broker of this test echoes, so that both directions carry every burst.
 func TestMemory_IdleConnectionsKeepNothingOfABurst(t *testing.T) {
+	testtier.Long(t)
 	const clients, perClient = 300, 20 << 10
 	for name, burst := range map[string][]byte{
 		"a large message":           published("e", "k", 0, nil, make([]byte, 200<<10)),

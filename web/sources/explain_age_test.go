@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 var ageSeed = flag.Uint64("age-seed", 0, "run TestExplain_AgeIsNoCause with this seed and every mark of age")
@@ -99,7 +101,7 @@ func besideLive(t *testing.T, seed uint64, bug orderBug, mark ageMark, failing i
 
 func TestExplain_AgeIsNoCause(t *testing.T) {
 	t.Parallel()
-	marks := []ageMark{processMark, versionMark, serialMark}
+	marks := testtier.Sample(1, []ageMark{processMark, versionMark, serialMark})
 	if *ageSeed != 0 {
 		marks = append(unreportedMarks(), versionMark, slotMark, schemaMark)
 	}

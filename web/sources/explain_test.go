@@ -2,12 +2,14 @@ package sources
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 const (
@@ -16,7 +18,7 @@ const (
 )
 
 func TestExplain_EverySpan(t *testing.T) {
-	for _, span := range []time.Duration{10 * time.Minute, 5 * time.Hour, 30 * time.Hour, threeDays, 10 * 7 * 24 * time.Hour} {
+	for _, span := range testtier.Sample(1, []time.Duration{10 * time.Minute, 5 * time.Hour, 30 * time.Hour, threeDays, 10 * 7 * 24 * time.Hour}) {
 		t.Run(span.String(), func(t *testing.T) {
 			t.Parallel()
 			e := newEstate(1, span)
@@ -46,7 +48,7 @@ func TestExplain_EverySpan(t *testing.T) {
 
 func TestExplain_KindsOfCauses(t *testing.T) {
 	inBody := func(name string, value any) func(*letter) { return func(l *letter) { l.body[name] = value } }
-	for name, c := range map[string]struct {
+	cases := map[string]struct {
 		changes []func(*letter) // one for each incident
 		gzipped bool
 		want    []string
@@ -65,7 +67,9 @@ func TestExplain_KindsOfCauses(t *testing.T) {
 			want:    []string{"tenant = 'acme' AND retries = 2"},
 		},
 		"two causes": {changes: []func(*letter){header("tenant", "wayne"), header("retries", "1")}, want: []string{"tenant = 'wayne'", "type(retries) = longstr"}},
-	} {
+	}
+	for _, name := range testtier.Sample(3, slices.Sorted(maps.Keys(cases))) {
+		c := cases[name]
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			e := newEstate(2, threeDays)
@@ -80,6 +84,7 @@ func TestExplain_KindsOfCauses(t *testing.T) {
 }
 
 func TestExplain_OneCauseInManyGroups(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	e := newEstate(3, threeDays)
 	for i := range 8 {
@@ -115,7 +120,7 @@ func TestExplain_Silence(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, c := range map[string]struct {
+	cases := map[string]struct {
 		plant func(*estate)
 		since float64
 	}{
@@ -131,7 +136,9 @@ func TestExplain_Silence(t *testing.T) {
 				e.add("q", 200, start, start+0.004, header("tenant", "acme"))
 			}
 		}, noRise},
-	} {
+	}
+	for _, name := range testtier.Sample(2, slices.Sorted(maps.Keys(cases))) {
+		c := cases[name]
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			e := newEstate(5, threeDays)
@@ -143,6 +150,7 @@ func TestExplain_Silence(t *testing.T) {
 }
 
 func TestExplain_WithoutAPast(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	e := newEstate(6, threeDays)
 	e.add("q", 600, 0, 1, thrown("old"))
@@ -170,6 +178,7 @@ func TestExplain_WithoutAPast(t *testing.T) {
 }
 
 func TestExplain_ASampleGivesTheSameAnswerEachTime(t *testing.T) {
+	testtier.Long(t)
 	t.Parallel()
 	e := newEstate(7, threeDays)
 	e.add("q", 9000, 0, 1)

@@ -9,12 +9,14 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/demoserver"
 	"github.com/headerglass/headerglass/web/eventually"
 )
 
 func TestAFollowedQueueResumesAfterItsTime(t *testing.T) {
+	testtier.Long(t)
 	check := func(err error) {
 		t.Helper()
 		if err != nil {

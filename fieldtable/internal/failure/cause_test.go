@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // printedStacks returns what the real runtimes have printed, by "runtime/name".
@@ -96,7 +97,7 @@ func TestCause_SurvivesARelease(t *testing.T) {
 // A framework cuts a stack to fit a frame, at a place that depends on the lengths of the values in it.
 func TestCause_OfCutStacks(t *testing.T) {
 	for name, stack := range printedStacks(t) {
-		for n := strings.Index(stack, "\n"); n < len(stack); n++ {
+		for n := strings.Index(stack, "\n"); n < len(stack); n += testtier.Pick(11, 1) {
 			c := causeOfStack(t, stack[:n])
 			// Python's last line may be a bare type, so a type that is cut looks whole.
 			kind, python := string(c.Type), strings.HasPrefix(name, "python/")

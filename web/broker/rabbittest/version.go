@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/programs"
 )
 
@@ -142,9 +143,11 @@ func epmdPath() string {
 
 // Require skips the test where the RabbitMQ of that version is missing, or fails it where
 // RequireEnv is 1. It also skips the test if HEADERGLASS_WITHOUT lists "broker", or lists
-// "versions" and the test asks for a particular one. The lower tiers of cmd/check set that.
+// "versions" and the test asks for a particular one. Within headerglass, the test is a long one
+// (see testtier).
 func Require(tb testing.TB, v Version) {
 	tb.Helper()
+	testtier.Long(tb)
 	without := strings.Split(os.Getenv("HEADERGLASS_WITHOUT"), ",")
 	if slices.Contains(without, "broker") || v != Any && slices.Contains(without, "versions") {
 		tb.Skip("left out by HEADERGLASS_WITHOUT")

@@ -4,6 +4,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 // walkingChannel counts what RabbitMQ walks to find the acknowledged deliveries.
@@ -80,6 +82,7 @@ func settle(t *testing.T, kind Kind, n, spare int, chosen func(i int) bool, prep
 }
 
 func TestSettlingIsLinear(t *testing.T) {
+	testtier.Long(t)
 	const n = 100_000
 	random := rand.New(rand.NewPCG(1, 2)) // #nosec G404 -- a selection
 	for name, chosen := range map[string]func(int) bool{

@@ -6,6 +6,8 @@ import (
 	"math/bits"
 	"math/rand/v2"
 	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 func zonesOf(n Needle, lists [][]byte) uint16 {
@@ -41,6 +43,7 @@ func FuzzEverySubstringIsFound(f *testing.F) {
 }
 
 func TestAbsentIDsAreRuledOut(t *testing.T) {
+	testtier.Long(t)
 	r := rand.New(rand.NewPCG(1, 2)) // #nosec G404 -- seeded on purpose
 	forms := map[string]func() []byte{
 		"UUID":     func() []byte { return fmt.Appendf(nil, "%08x-abcd-4abc-8abc-%012x", r.Uint32(), r.Uint64()>>16) },
