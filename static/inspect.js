@@ -365,8 +365,9 @@ export function copyChosen(what) {
 
 // The page scrolls under a pointer that lies still while keys are used: that is no pointing.
 let pointer = "";
+let wheeled = false; // scrolling with the wheel counts as pointing, until the next key or click
 /** @param {PointerEvent} event */
-const moved = (event) => pointer !== `${event.clientX} ${event.clientY}`;
+const moved = (event) => wheeled || pointer !== `${event.clientX} ${event.clientY}`;
 
 export function start() {
   addEventListener("load", () => {
@@ -380,6 +381,7 @@ export function start() {
   });
   // These come after pointerout and pointerover, which therefore see the previous position.
   for (const type of ["pointermove", "pointerdown"]) addEventListener(type, (event) => (pointer = `${event.clientX} ${event.clientY}`));
+  for (const type of ["wheel", "keydown", "pointerdown"]) addEventListener(type, () => (wheeled = type === "wheel"), true);
   on("pointerover", "#hex b", (event, run) => moved(event) && show(+run.dataset.o));
   on("pointerover", "#tree tr[data-f]", (event, row) => moved(event) && show(+row.dataset.f));
   document.addEventListener("pointerout", (event) => {

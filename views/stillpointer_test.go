@@ -36,3 +36,22 @@ func TestSelectionStaysDescribedWhenThePageShifts(t *testing.T) {
 		}
 	}
 }
+
+func TestHighlightFollowsTheWheel(t *testing.T) {
+	b := newTab(t, 1440, 500)
+	b.do(chromedp.Navigate(fixtureServer(t, silent, nil).URL + "/m/12338?tab=raw"))
+	b.wait(`document.querySelector("#tree tr[tabindex='0']") !== null`)
+	b.text(`document.querySelector("#hex").scrollIntoView()`)
+
+	x, y := b.middle("#hex .hr:nth-child(4) .ha")
+	b.mouse(input.DispatchMouseEventTypeMouseMoved, x, y, 0)
+	for range 2 {
+		const hovered = `document.querySelector("#hex b:hover")?.dataset.o`
+		before := b.text(hovered)
+		wheel := input.DispatchMouseEventParams{Type: input.DispatchMouseEventTypeMouseWheel, X: x, Y: y, DeltaX: 1, DeltaY: 40} // a delta of 0 is not sent
+		if _, err := chromedp.Call(b.ctx, input.DispatchMouseEvent, wheel); err != nil {
+			t.Fatal(err)
+		}
+		b.wait(hovered + ` > ` + before + ` && document.querySelector("#where").textContent.startsWith("byte " + ` + hovered + ` + " ")`)
+	}
+}
