@@ -55,7 +55,7 @@ func main() {
 	flag.StringVar(&o.only, "only", "", "run these steps only, separated by commas")
 	list := flag.Bool("list", false, "list the steps")
 	flag.DurationVar(&o.fuzzTime, "fuzztime", 0, "also fuzz, each target for so long (-all fuzzes for 2s)")
-	flag.BoolVar(&o.soak, "soak", false, "also run the long tests")
+	flag.BoolVar(&o.soak, "soak", false, "also run every test, and the soak tests")
 	flag.StringVar(&o.brokers, "brokers", "", `"all": also test against RabbitMQ 4.0, 4.2, the newest one and Qpid Broker-J`)
 	flag.BoolVar(&o.release, "release", false, "also build and inspect a snapshot release")
 	flag.BoolVar(&o.clients, "clients", false, "also compare what the page says of clients with their releases")
@@ -111,7 +111,7 @@ func (o options) summarise(out io.Writer, results []result, planned int, wall ti
 			fmt.Fprint(out, "  ", r.note)
 		}
 		if r.err != nil {
-			fmt.Fprintf(out, "  %v", r.err)
+			fmt.Fprint(out, "  ", strings.ReplaceAll(r.err.Error(), "\n", "; "))
 		}
 		fmt.Fprintln(out)
 	}

@@ -28,7 +28,7 @@ func (r testRun) repeat(pkg, test string) string {
 	if test == "" {
 		keptWithValue = append(keptWithValue, "-run", "-skip")
 	} else {
-		words = append(words, "-run", shellword.Literal(runPattern(test)))
+		words = append(words, "-v", "-run", shellword.Literal(runPattern(test)))
 	}
 
 	for i, arg := range r.args {

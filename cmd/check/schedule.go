@@ -107,6 +107,9 @@ func (s *scheduler) runStep(ctx context.Context, out io.Writer, st step, sc *ste
 
 	start := time.Now()
 	err := st.run(context.WithValue(ctx, stepContextKey{}, sc), out)
+	if err != nil && ctx.Err() != nil {
+		err = fmt.Errorf("interrupted: %w", err)
+	}
 	if err != nil {
 		fmt.Fprintf(out, "-- %s failed: %v\n", st.name, err)
 	}

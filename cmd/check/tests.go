@@ -29,6 +29,9 @@ const requireEnv = "HEADERGLASS_REQUIRE=1"
 // other than the installed one), "browser", and the names of missing programs.
 const withoutEnv = "HEADERGLASS_WITHOUT"
 
+// casesEnv, set to "few", keeps a seeded test to its few cases when -run repeats it.
+const casesEnv = "HEADERGLASS_CASES"
+
 // event is one line of `go test -json` (see go doc test2json).
 type event struct {
 	Action  string
@@ -58,6 +61,12 @@ type tally struct {
 
 // failure is a top-level test, or without one a package.
 type failure struct{ pkg, test string }
+
+// excuses reports whether a skipped test with this output was left out on purpose.
+func (t *tally) excuses(output string) bool {
+	byTier := strings.Contains(output, "left out by its tier") && !slices.Contains(t.run.env, requireEnv)
+	return t.allowSkips || byTier || strings.Contains(output, "left out by "+withoutEnv)
+}
 
 // count notes a test that passed or was left out. go test reports a test as passed when all its
 // subtests were left out, although it has checked nothing.
@@ -123,7 +132,7 @@ func (t *tally) add(out io.Writer, e event) {
 	case "skip":
 		switch reason := skipReason(t.output[key]); {
 		case e.Test == "":
-		case t.allowSkips, t.output[key] != nil && strings.Contains(t.output[key].String(), "left out by "+withoutEnv):
+		case t.excuses(t.output[key].String()):
 			t.count(e, false)
 			t.leftOutNames = append(t.leftOutNames, e.Test)
 		default:
@@ -194,8 +203,8 @@ func (s *shared) Write(p []byte) (int, error) {
 	return s.to.Write(p)
 }
 
-// goTest runs tests with env added to this process's environment. Where env has requireEnv, a test
-// that is skipped is a failure, unless env leaves it out. Vet is a step of its own.
+// goTest runs tests with env added to this process's environment. A test that is skipped is a
+// failure, unless env or its tier leaves it out. Vet is a step of its own.
 func goTest(ctx context.Context, out io.Writer, env []string, args ...string) error {
 	return new(tally).goTest(ctx, out, env, args...)
 }
@@ -206,7 +215,6 @@ func (t *tally) goTest(ctx context.Context, out io.Writer, env []string, args ..
 		args = append([]string{"-timeout", "30m"}, args...)
 	}
 	t.run = testRun{env, args}
-	t.allowSkips = !slices.Contains(env, requireEnv)
 	sc := currentStep(ctx)
 	sc.setActivity("compiling the tests")
 
@@ -215,7 +223,7 @@ func (t *tally) goTest(ctx context.Context, out io.Writer, env []string, args ..
 	cmd := newCommand(ctx, "go", args...)
 	defer addCPUTime(ctx, cmd)
 	// The caller's own environment must not change which tests run.
-	cmd.Env = slices.Concat(os.Environ(), []string{withoutEnv + "=", rabbittest.RequireEnv + "="}, env)
+	cmd.Env = slices.Concat(os.Environ(), []string{withoutEnv + "=", casesEnv + "=", rabbittest.RequireEnv + "="}, env)
 	cmd.Stderr = out
 	lines, err := cmd.StdoutPipe()
 	if err != nil {

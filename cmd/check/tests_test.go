@@ -25,3 +25,13 @@ func TestTally_CountsTopLevelTestsThatRan(t *testing.T) {
 		t.Errorf("got %d passed, %d left out and %v, want 1, 2 and %v", got.passed, got.leftOut, got.failures, want)
 	}
 }
+
+func TestTally_ExcusesOnlyTheTiersOwnSkips(t *testing.T) {
+	const byTier = "a_test.go:9: left out by its tier: name it with -run"
+	fast, all := tally{run: testRun{env: fastEnv()}}, tally{run: testRun{env: []string{requireEnv}}}
+
+	got := []bool{fast.excuses(byTier), fast.excuses("a_test.go:9: later"), all.excuses(byTier)}
+	if want := []bool{true, false, false}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

@@ -14,17 +14,24 @@ import (
 func (o options) runTests(ctx context.Context, out io.Writer) error {
 	switch {
 	case o.quick:
-		return runFastTests(ctx, out)
+		return (&tally{allowSkips: true}).goTest(ctx, out, fastEnv(), "./...")
 	case o.everyTest():
 		return o.runEveryTest(ctx, out)
 	}
-	return errors.Join(runFastTests(ctx, out), runJourneys(ctx, out))
+
+	err := runFastTests(ctx, out)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	return errors.Join(err, runJourneys(ctx, out))
 }
+
+func fastEnv() []string { return []string{casesEnv + "=few"} }
 
 // runFastTests runs what a plain go test runs.
 func runFastTests(ctx context.Context, out io.Writer, flags ...string) error {
 	fmt.Fprintln(out, "the fast tests")
-	return goTest(ctx, out, nil, append(flags, "./...")...)
+	return goTest(ctx, out, fastEnv(), append(flags, "./...")...)
 }
 
 func runJourneys(ctx context.Context, out io.Writer, flags ...string) error {

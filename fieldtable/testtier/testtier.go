@@ -33,9 +33,9 @@ func Journey(tb testing.TB) {
 }
 
 // Pick returns few in the lower tiers, and all wherever a long test would run. A seeded or generated test gets its
-// number of cases from it.
+// number of cases from it. HEADERGLASS_CASES=few keeps the few cases under -run, to repeat a failure of a lower tier.
 func Pick[T any](few, all T) T {
-	if requested() {
+	if requested() && os.Getenv("HEADERGLASS_CASES") != "few" {
 		return all
 	}
 	return few
@@ -53,6 +53,7 @@ func Sample[T any](few int, cases []T) []T {
 func skipUnlessRequested(tb testing.TB, command string) {
 	tb.Helper()
 	if _, benchmark := tb.(*testing.B); !benchmark && !requested() {
+		// cmd/check tells this from other skips by its first words.
 		tb.Skipf("left out by its tier: name it with -run, or use %s", command)
 	}
 }

@@ -28,17 +28,19 @@ func TestHigherTiersRunOnlyOnRequest(t *testing.T) {
 	defer setRunFlag(t, flag.Lookup("test.run").Value.String())
 
 	for _, tt := range []struct {
-		run, require string
-		skips        int
-		picked       string
+		run, require, cases string
+		skips               int
+		picked              string
 	}{
-		{"", "", 2, "few [1 3]"},
-		{"", "0", 2, "few [1 3]"},
-		{"TestA", "", 0, "all [1 2 3 4]"},
-		{"", "1", 0, "all [1 2 3 4]"},
+		{"", "", "", 2, "few [1 3]"},
+		{"", "0", "", 2, "few [1 3]"},
+		{"TestA", "", "", 0, "all [1 2 3 4]"},
+		{"TestA", "", "few", 0, "few [1 3]"},
+		{"", "1", "", 0, "all [1 2 3 4]"},
 	} {
 		setRunFlag(t, tt.run)
 		t.Setenv("HEADERGLASS_REQUIRE", tt.require)
+		t.Setenv("HEADERGLASS_CASES", tt.cases)
 
 		recorder := &skipRecorder{TB: t}
 		Long(recorder)
