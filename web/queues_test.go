@@ -113,8 +113,9 @@ func TestQueuesAreListed(t *testing.T) {
 		}
 	}
 	r = f.get("/queues?name=dlq").want(http.StatusOK).wantText("orders.dlq", "1 of 3 queues")
-	if strings.Contains(string(r.body), "719") {
-		t.Error("a queue of another name is listed")
+	// The HTML also has the checksums of the assets, which can contain any digits.
+	if shown := text(r.html()); strings.Contains(shown, "719") {
+		t.Errorf("a queue of another name is listed: %s", shown)
 	}
 	f.get("/queues?name=broken").want(http.StatusConflict).wantText("The management API at h:1 cannot be reached.")
 	f.get("/queues?name=" + strings.Repeat("x", 256)).want(http.StatusBadRequest)
