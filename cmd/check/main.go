@@ -118,7 +118,7 @@ func (o options) summarise(out io.Writer, results []result, planned int, wall ti
 	printLeftOut(out, results)
 	fmt.Fprintf(out, "%.1f minutes in all, %.1f minutes of CPU time\n", wall.Minutes(), cpu.Minutes())
 	if len(failures) > 0 {
-		fmt.Fprintf(out, "to repeat what failed:\n    %s\n", strings.Join(failures, "\n    "))
+		fmt.Fprintf(out, "to repeat what failed:\n    %s\n", strings.ReplaceAll(strings.Join(failures, "\n"), "\n", "\n    "))
 	}
 
 	notStarted := planned - len(results)

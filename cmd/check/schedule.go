@@ -16,6 +16,9 @@ import (
 // linters only compute. Running everything at once would use both cores, but a starved test misses
 // its heartbeats and deadlines. So one test step runs at a time, and one computing step runs beside
 // it at the lowest priority, on the CPU time that the tests leave over.
+//
+// A background step must not use the network: it can wait for the CPU so long that a TLS handshake
+// times out. The step tools downloads what it needs.
 type lane int
 
 const (

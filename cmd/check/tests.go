@@ -57,6 +57,7 @@ type tally struct {
 	times        []event                  // the last events of the top-level tests
 	output       map[string]*bytes.Buffer // by package and test, until it passed
 	subtestRan   map[string]bool          // by package and test; false if all subtests were left out
+	messages     failureMessages
 }
 
 // failure is a top-level test, or without one a package.
@@ -145,6 +146,7 @@ func (t *tally) add(out io.Writer, e event) {
 		fmt.Fprintf(out, "FAIL %s %s\n", e.Package, e.Test)
 		if o := t.output[key]; o != nil {
 			_, _ = out.Write(o.Bytes())
+			t.messages.add(e.Package, e.Test, o.String())
 		}
 		delete(t.output, key)
 		if e.Test == "" {
@@ -257,7 +259,7 @@ func (t *tally) goTest(ctx context.Context, out io.Writer, env []string, args ..
 
 	sc.passed += t.passed
 	for _, f := range t.failures {
-		sc.failures = append(sc.failures, t.run.repeat(f.pkg, f.test))
+		sc.failures = append(sc.failures, t.messages.comment(f)+t.run.repeat(f.pkg, f.test))
 	}
 	t.printSlowest(out)
 	// Where go test itself has failed, the count would look like a success.

@@ -55,19 +55,19 @@ func (o options) everyBroker() bool { return o.all || o.brokers == allBrokers }
 func (o options) everyTest() bool { return o.everyBroker() || o.soak }
 
 // steps returns every step. Those of one lane run in this order. The foreground steps that wait the
-// most come first, so that the background steps get CPU time early.
+// most come first, so that the background steps get CPU time early. Among those, compile leads, because
+// the step newest would otherwise compile the same packages a second time.
 func (o options) steps() []step {
 	return []step{
-		{"tools", tierDefault, alone, "install the programs that this tier needs, and compile its tests", o.toolsStep(o.tools())},
+		{"tools", tierQuick, alone, "install the programs that this tier needs, and compile its tests", o.toolsStep(o.tools())},
+		{"modules", tierAll, foreground, "go.mod is tidy, module sums match", checkModules},
 		{"format", tierQuick, background, "gofmt", checkFormat},
-		{"modules", tierAll, background, "go.mod is tidy, module sums match", checkModules},
+		{"compile", tierAll, background, "the tests, for the race detector and for fuzzing", precompile},
 		{"generated", tierQuick, background, "templ output is what is committed", checkGenerated},
 		{"vet", tierQuick, background, "go vet, with all build tags", command("go", "vet", "-tags", allTags, "./...")},
 		{"static", tierAll, background, "staticcheck", command("go", "tool", "staticcheck", "./...")},
 		{"lint", tierAll, background, "golangci-lint, ESLint and tsc on new files", checkLint},
-		{"compile", tierAll, background, "the tests, for the race detector and for fuzzing", precompile},
 		{"build", tierAll, background, "Linux, macOS and Windows on amd64 and arm64", checkBuilds},
-		{"release", tierAll, background, "archives, packages and the image, as a snapshot", checkRelease},
 		{"planted", tierAll, background, "the simulations catch each planted bug", checkPlantedBugs},
 		{"test", tierQuick, foreground, "the tests of this tier", o.runTests},
 		{"lake", tierAll, foreground, "DuckDB and pandas read and write Parquet", o.checkLake},
@@ -78,6 +78,7 @@ func (o options) steps() []step {
 		{"figures", tierAll, foreground, "documented counts: allocations, heap, bytes read, size on disk", checkCounts},
 		{"race", tierAll, foreground, "the tests that need no browser, under the race detector; newest has the TestNode tests", checkRaces},
 		{"fuzz", tierAll, foreground, "every fuzz target for a short time", fuzzStep(cmp.Or(o.fuzzTime, 2*time.Second))},
+		{"release", tierAll, alone, "archives, packages and the image, as a snapshot", checkRelease},
 		{"siege", tierAll, alone, "the overload test: bounded memory, and every page is served", checkSiege},
 		{"bench", tierBench, alone, "times and ratios beside their targets; a miss does not fail", benchStep(o.soak)},
 		{"peers", tierBench, alone, "a history beside VictoriaLogs and ClickHouse, and Parquet beside DuckDB", peersStep(o.soak)},

@@ -16,13 +16,13 @@ func TestPlan(t *testing.T) {
 		options options
 		want    string // empty: an error
 	}{
-		{options{quick: true}, "format generated vet test"},
+		{options{quick: true}, "tools format generated vet test"},
 		{options{}, standard},
-		{options{all: true}, "tools format modules generated vet static lint compile build release planted test lake workers newest " +
-			"brokers clients figures race fuzz siege"},
+		{options{all: true}, "tools modules format compile generated vet static lint build planted test lake workers newest " +
+			"brokers clients figures race fuzz release siege"},
 		{options{soak: true}, standard + " lake"},
 		{options{bench: true}, "tools bench peers"},
-		{options{brokers: "all", release: true, clients: true}, "tools release test lake newest brokers clients"},
+		{options{brokers: "all", release: true, clients: true}, "tools test lake newest brokers clients release"},
 		{options{fuzzTime: time.Second}, standard + " fuzz"},
 		{options{only: "fuzz,widths,figures"}, "format figures fuzz"},
 		{options{only: "nothing"}, ""},
@@ -58,6 +58,9 @@ func TestTools_OfTheDefaultTier(t *testing.T) {
 	}
 	if want := []string{"rabbitmq-server", "chromium"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+	if got := (options{quick: true}).tools(); len(got) > 0 {
+		t.Errorf("-quick installs %v, want nothing", got)
 	}
 }
 

@@ -58,6 +58,9 @@ func (o options) tools() []tool {
 	if o.everyTest() || o.bench {
 		return append(testTools(), venvTool())
 	}
+	if o.quick {
+		return nil
+	}
 	return journeyTools()
 }
 
@@ -95,12 +98,36 @@ func (o options) toolsStep(tools []tool) func(context.Context, io.Writer) error 
 			currentStep(ctx).note = fmt.Sprintf("%d missing", len(leaveOut(ctx, tools...)))
 			return nil
 		}
-		if err != nil || !o.everyBroker() {
+		if err != nil {
 			return err
 		}
-		return errors.Join(installRabbitMQ4(ctx, out), installNewest(ctx, out), installRabbitMQ42(ctx, out), installQpid(ctx, out),
-			installPowerShell(ctx, out))
+
+		var downloading sync.WaitGroup
+		var downloadErr error
+		out = &shared{to: out}
+		downloading.Go(func() { downloadErr = o.downloadForBackground(ctx, out) })
+		if o.everyBroker() {
+			err = errors.Join(installRabbitMQ4(ctx, out), installNewest(ctx, out), installRabbitMQ42(ctx, out), installQpid(ctx, out),
+				installPowerShell(ctx, out))
+		}
+		downloading.Wait()
+		return errors.Join(err, downloadErr)
 	}
+}
+
+// downloadForBackground gets the modules and linters of the background steps, which must not use the network.
+func (o options) downloadForBackground(ctx context.Context, out io.Writer) error {
+	if o.tier() == tierDefault {
+		return nil
+	}
+	err := run(ctx, out, nil, "go", "mod", "download")
+	if err != nil || !o.all {
+		return err
+	}
+
+	_, goErr := goProgram(ctx, out, golangciLint)
+	_, scriptErr := installScriptLinters(ctx, out)
+	return errors.Join(goErr, scriptErr)
 }
 
 // installMissing installs those of the tools that are missing.
