@@ -53,6 +53,25 @@ func (s *Server) firstPage(r *http.Request, req *params.Request) string {
 	return ""
 }
 
+// pageAfterOpening returns the URL that shows a source that has just been opened. Normally its messages choose the
+// first page. But they come late over a slow link, and a queue without statistics is first watched for a worker
+// that polls. A queue that was listed as a dead-letter queue then opens on Failures.
+func (s *Server) pageAfterOpening(ctx context.Context, name string, holdsDeadLetters bool) string {
+	s.awaitFirstMessages(ctx, name)
+
+	links := address.Links{Base: s.base, Source: name}
+	view, err := s.sources.View().Alone(name)
+	if err != nil || !holdsDeadLetters || view.Kept() > 0 {
+		return links.Latest()
+	}
+
+	status := view.Status()
+	if status.Loading() || (status.Following != nil && status.Following.Waiting) {
+		return links.Failures()
+	}
+	return links.Latest()
+}
+
 // awaitFirstMessages gives a source that has just started a moment to show what its first page is.
 func (s *Server) awaitFirstMessages(ctx context.Context, name string) {
 	const enough = 100

@@ -89,8 +89,8 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 		}
 		return s.queuesPage(w, r, look, look.Exchange != "", err)
 	}
-	s.awaitFirstMessages(r.Context(), name)
-	http.Redirect(w, r, links.OfSource(name), http.StatusSeeOther) // #nosec G710 -- a path of this site
+	first := s.pageAfterOpening(r.Context(), name, shell.Section(form.Get("back")) == shell.SectionFailures)
+	http.Redirect(w, r, first, http.StatusSeeOther) // #nosec G710 -- a path of this site
 	return nil
 }
 

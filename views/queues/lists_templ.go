@@ -481,7 +481,7 @@ func opener(f *shell.Frame, r *Row, pick *Pick) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = kit.Hidden([][2]string{{"token", pick.Token}, {"do", r.openStep()}, {"vhost", r.VHost}, {"queue", r.Name}}).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = kit.Hidden(r.openFields(pick.Token)).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/kit"
+	"github.com/headerglass/headerglass/views/shell"
 )
 
 // Row is a queue, with the name of the source that reads it, if any does.
@@ -105,11 +106,13 @@ func (r *Row) empty() bool { return r.Depth() == 0 && !r.DepthUnknown }
 // asks first.
 const OpenIfFree = "open-if-free"
 
-func (r *Row) openStep() string {
+// openFields are those of the form that opens the queue.
+func (r *Row) openFields(token string) [][2]string {
+	fields := [][2]string{{"token", token}, {"vhost", r.VHost}, {"queue", r.Name}}
 	if r.HoldsDeadLetters {
-		return "open"
+		return append(fields, [2]string{"do", "open"}, [2]string{"back", string(shell.SectionFailures)})
 	}
-	return OpenIfFree
+	return append(fields, [2]string{"do", OpenIfFree})
 }
 
 // The chart has a bar for each minute of an hour, and one for now.
