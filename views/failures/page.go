@@ -204,8 +204,15 @@ func (g *Group) tag() string {
 	return "rising"
 }
 
+// nothingRead reports whether the queue may have failures although no message is stored.
+func (p *Page) nothingRead() bool {
+	return p.Matched == 0 && p.Broker.Kept.Messages == 0 && (p.Broker.Loading() || p.Broker.Unread > 0)
+}
+
 func (p *Page) title() string {
 	switch {
+	case p.nothingRead():
+		return "Nothing was read yet"
 	case len(p.Groups) == 0 && p.Failed+p.Truncated > 0:
 		return "No known cause"
 	case len(p.Groups) == 0 && p.Unrecorded > 0:
@@ -229,6 +236,10 @@ func (p *Page) unrecorded() string {
 
 // note says what the causes are of.
 func (p *Page) note() string {
+	if p.nothingRead() {
+		return "Causes appear here once messages are read."
+	}
+
 	text := kit.Plural(p.Failed, "failed message")
 	if p.Failed < p.Matched || p.Failed == 0 {
 		text = kit.Num(p.Failed) + " of " + kit.Plural(p.Matched, "message") + " failed"
