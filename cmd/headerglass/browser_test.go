@@ -251,7 +251,7 @@ func TestDemoInBrowser(t *testing.T) {
 		t.Errorf("listing and filtering decoded %d messages", n)
 	}
 
-	do(t, ctx, "open the first", chromedp.Click(`#rows tr[data-seq] a`))
+	clickInList(t, ctx, "#rows tr[data-seq] a")
 	until(
 		t,
 		ctx,

@@ -99,7 +99,7 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 		return document.querySelector("#rows tr.new") !== null &&
 			document.querySelector("#shown").innerText.replaceAll(/[^\d–]/g, "") === Math.min(...seqs) + "–" + Math.max(...seqs);
 	})()`)
-	do(t, ctx, "open the newest", chromedp.Click(`#rows tr[data-seq]:nth-child(1)`))
+	clickInList(t, ctx, "#rows tr[data-seq]")
 	until(t, ctx, "it is open", `document.querySelector("#inspector article .tree")?.innerText.includes("x-death")`)
 
 	do(t, ctx, "back to all", chromedp.Navigate(site+"/?view=list"), chromedp.WaitVisible("#q"))

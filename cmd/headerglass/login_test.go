@@ -44,7 +44,7 @@ func TestLoginInBrowser(t *testing.T) {
 
 	do(t, ctx, "filter for a redacted header", chromedp.Navigate(site+"/?q=x-death"))
 	until(t, ctx, "rows are marked", `document.querySelector("#rows tr[data-seq] .marks [title*='redacted']") !== null`)
-	do(t, ctx, "open the first", chromedp.Click(`#rows tr[data-seq] a`))
+	clickInList(t, ctx, "#rows tr[data-seq] a")
 	until(
 		t,
 		ctx,
