@@ -121,13 +121,13 @@ func (o options) downloadForBackground(ctx context.Context, out io.Writer) error
 		return nil
 	}
 	err := run(ctx, out, nil, "go", "mod", "download")
-	if err != nil || !o.all {
-		return err
+	if o.quick {
+		return nil // it needs only some of the modules, and may have those offline
 	}
 
 	_, goErr := goProgram(ctx, out, golangciLint)
 	_, scriptErr := installScriptLinters(ctx, out)
-	return errors.Join(goErr, scriptErr)
+	return errors.Join(err, goErr, scriptErr)
 }
 
 // installMissing installs those of the tools that are missing.
