@@ -30,7 +30,7 @@ func TestDeadFeedInBrowser(t *testing.T) {
 		amber = `getComputedStyle(document.querySelector("#status")).color === getComputedStyle(document.querySelector("#news")).color`
 		well  = `document.querySelector("#news").hidden && ` + word + ` === "Pause"`
 	)
-	do(t, ctx, "open the list", chromedp.Navigate(c.site+"/"))
+	do(t, ctx, "open the list", navigate(c.site+"/"))
 	until(t, ctx, "it is live", well+` && document.querySelectorAll("#rows tr[data-seq]").length === 20`)
 	loaded := eval[float64](t, ctx, `performance.timeOrigin`)
 

@@ -213,7 +213,7 @@ func TestDemoInBrowser(t *testing.T) {
 	if err := browsertest.Viewport(ctx, 1440, 900, "light"); err != nil {
 		t.Fatal(err)
 	}
-	do(t, ctx, "open the list", chromedp.Navigate(site+"/"))
+	do(t, ctx, "open the list", navigate(site+"/"))
 	until(t, ctx, "rows, newest first", `document.querySelector("#rows tr[data-seq]")?.dataset.seq === "300"`)
 
 	do(t, ctx, "click the key x-death", chromedp.Evaluate[chromedp.Void](
@@ -305,7 +305,7 @@ func TestDemoInBrowser(t *testing.T) {
 	if err := os.WriteFile(dropped, get(t, site+"/m/"+seqs[0]+"/headers.bin", http.StatusOK), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	do(t, ctx, "back to the list", chromedp.Navigate(site+"/"), chromedp.WaitReady("#rows a"))
+	do(t, ctx, "back to the list", navigate(site+"/"), chromedp.WaitReady("#rows a"))
 	const script = `performance.getEntriesByType("resource").find((r) => /\/drop[^\/]*\.js/.test(r.name))`
 	until(t, ctx, "the script for files", script+` !== undefined`)
 	do(t, ctx, "let it run", chromedp.Evaluate[chromedp.Void](`import(`+script+`.name).then(() => undefined)`, chromedp.EvalAwaitPromise))
@@ -330,14 +330,14 @@ func TestDemoInBrowser(t *testing.T) {
 			t,
 			ctx,
 			fmt.Sprintf("open message %d", m.Seq),
-			chromedp.Navigate(fmt.Sprintf("%s/m/%d", site, m.Seq)),
+			navigate(fmt.Sprintf("%s/m/%d", site, m.Seq)),
 			chromedp.WaitReady("#inspector article"),
 		)
 	}
 	if len(odd) == 0 {
 		t.Fatal("nothing in the demo is damaged")
 	}
-	do(t, ctx, "open a damaged table", chromedp.Navigate(fmt.Sprintf("%s/m/%d", site, odd[0].Seq)))
+	do(t, ctx, "open a damaged table", navigate(fmt.Sprintf("%s/m/%d", site, odd[0].Seq)))
 	until(t, ctx, "the damage is shown", `document.querySelector("#tree tr.broken") !== null`)
 	complaints.Check(t)
 }
@@ -358,7 +358,7 @@ func TestDemoLiveInBrowser(t *testing.T) {
 	if err := browsertest.Viewport(ctx, 1440, 900, "dark"); err != nil {
 		t.Fatal(err)
 	}
-	do(t, ctx, "open the list", chromedp.Navigate(site+"/"))
+	do(t, ctx, "open the list", navigate(site+"/"))
 	const newest = `Number(document.querySelector("#rows tr[data-seq]").dataset.seq)`
 	until(t, ctx, "rows", newest+` > 0`)
 	start := eval[int](t, ctx, newest)
@@ -436,7 +436,7 @@ func TestRowsComeWithoutWebsockets(t *testing.T) {
 	defer proxy.Close()
 	ctx, cancel := context.WithTimeout(ctx, 40*time.Second)
 	defer cancel()
-	if err := chromedp.Do(ctx, chromedp.Navigate(proxy.URL+"/")); err != nil {
+	if err := chromedp.Do(ctx, navigate(proxy.URL+"/")); err != nil {
 		t.Fatal(err)
 	}
 	for _, until := range []string{

@@ -74,7 +74,7 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 	if err := browsertest.Viewport(ctx, 1440, 900, "light"); err != nil {
 		t.Fatal(err)
 	}
-	do(t, ctx, "open the list", chromedp.Navigate(site+"/?view=list"), chromedp.WaitVisible("#rows a"))
+	do(t, ctx, "open the list", navigate(site+"/?view=list"), chromedp.WaitVisible("#rows a"))
 	press(t, ctx, "Details")
 	const lines = `[...document.querySelectorAll("table.sources tbody tr")]`
 	until(t, ctx, "a line for each source: name, what is read, state", lines+`.map(
@@ -102,7 +102,7 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 	clickInList(t, ctx, "#rows tr[data-seq]")
 	until(t, ctx, "it is open", `document.querySelector("#inspector article .tree")?.innerText.includes("x-death")`)
 
-	do(t, ctx, "back to all", chromedp.Navigate(site+"/?view=list"), chromedp.WaitVisible("#q"))
+	do(t, ctx, "back to all", navigate(site+"/?view=list"), chromedp.WaitVisible("#q"))
 	until(t, ctx, "the scripts are there again", `document.readyState === "complete"`)
 	do(t, ctx, "paste the id, and Enter", chromedp.Click("#q"), chromedp.SendKeys("#q", customer+kb.Enter))
 	until(t, ctx, "the page of the story", `new URL(location).searchParams.get("steps") === "1" &&
@@ -135,7 +135,7 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 	traced := site + "/s/orders.dlq/api/messages?limit=1&q=" + url.QueryEscape("customer = '"+customer+"'")
 	seq := fmt.Sprint(getJSON[struct{ Messages []struct{ Seq int } }](t, traced).Messages[0].Seq)
 	// From an opened message: its message id is followed by the link beside it.
-	do(t, ctx, "a dead letter", chromedp.Navigate(site+"/s/orders.dlq/m/"+seq+"#h-properties"), chromedp.WaitVisible(`#inspector .properties .props`))
+	do(t, ctx, "a dead letter", navigate(site+"/s/orders.dlq/m/"+seq+"#h-properties"), chromedp.WaitVisible(`#inspector .properties .props`))
 	do(t, ctx, "follow its message id", chromedp.Click(`.props tr[data-path="$message_id"] a.act`))
 	until(t, ctx, "its story", `location.pathname === "/" &&
 		document.querySelector("#rows tr.step + tr[data-seq='orders.dlq:`+seq+`']") !== null`)

@@ -38,7 +38,7 @@ func TestCountsFollowTheFeed(t *testing.T) {
 	if err := browsertest.Viewport(ctx, 1440, 900, "light"); err != nil {
 		t.Fatal(err)
 	}
-	do(t, ctx, "open", chromedp.Navigate(site+"/?q=tenant&facet=tenant&cols=tenant"), chromedp.WaitReady("#facet li"))
+	do(t, ctx, "open", navigate(site+"/?q=tenant&facet=tenant&cols=tenant"), chromedp.WaitReady("#facet li"))
 	digits := func(selector string) string {
 		return fmt.Sprintf(`Number(document.querySelector(%q).textContent.replace(/\D/g, ""))`, selector)
 	}
@@ -68,7 +68,7 @@ func (f flood) run(t *testing.T, site string) {
 	if err := browsertest.Viewport(ctx, 1440, 900, "light"); err != nil {
 		t.Fatal(err)
 	}
-	do(t, ctx, "open", chromedp.Navigate(site+"/"), chromedp.WaitReady("#rows tr[data-seq]"))
+	do(t, ctx, "open", navigate(site+"/"), chromedp.WaitReady("#rows tr[data-seq]"))
 	do(t, ctx, "watch", chromedp.Evaluate[chromedp.Void](`
 		window.seen = {rows: 0, tasks: [], events: []};
 		new MutationObserver(() => seen.rows = Math.max(seen.rows, document.querySelector("#rows").children.length)).observe(document.querySelector("#rows"), {childList: true});

@@ -18,7 +18,7 @@ func takeGuidePicture(t *testing.T, name, site string) {
 	}
 	user := &newcomer{t: t, ctx: browsertest.Start(t), site: site, unwatch: func() {}}
 	noError(t, browsertest.Viewport(user.ctx, 1280, 720, "light"))
-	do(t, user.ctx, "log in", chromedp.Navigate(strings.Replace(site, "//", "//alice:secret@", 1)))
+	do(t, user.ctx, "log in", navigate(strings.Replace(site, "//", "//alice:secret@", 1)))
 	user.open("/")
 	defer user.leave()
 

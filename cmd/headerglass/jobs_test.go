@@ -105,7 +105,7 @@ type newcomer struct {
 func (p *newcomer) begin() {
 	p.t.Helper()
 	p.steps = 0
-	do(p.t, p.ctx, "open the first page", chromedp.Navigate(p.site+"/"))
+	do(p.t, p.ctx, "open the first page", navigate(p.site+"/"))
 	until(p.t, p.ctx, "it is there", `document.readyState === "complete" && document.querySelector("#rows a") !== null`)
 }
 
@@ -279,7 +279,7 @@ func TestJobsTakeFewSteps(t *testing.T) {
 	})
 	t.Run("the story of a customer", func(t *testing.T) {
 		p := &newcomer{t: t, ctx: ctx, site: site}
-		do(t, ctx, "a ticket", chromedp.Navigate("data:text/html,<input autofocus value="+customer+">"), chromedp.Focus("input"))
+		do(t, ctx, "a ticket", navigate("data:text/html,<input autofocus value="+customer+">"), chromedp.Focus("input"))
 		p.press("a", "selectAll")
 		p.press("c", "copy")
 		p.begin()

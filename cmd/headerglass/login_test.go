@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chromedp/chromedp"
 	"golang.org/x/crypto/bcrypt"
 
 	"github.com/headerglass/headerglass/fieldtable/testtier"
@@ -36,13 +35,13 @@ func TestLoginInBrowser(t *testing.T) {
 	if err := complaints.Listen(ctx); err != nil {
 		t.Fatal(err)
 	}
-	do(t, ctx, "open the list", chromedp.Navigate(strings.Replace(site, "http://", "http://ann:correct-horse@", 1)+"/"))
+	do(t, ctx, "open the list", navigate(strings.Replace(site, "http://", "http://ann:correct-horse@", 1)+"/"))
 	const newest = `Number(document.querySelector("#rows tr[data-seq]")?.dataset.seq)`
 	until(t, ctx, "rows", newest+` > 0`)
 	start := eval[int](t, ctx, newest)
 	until(t, ctx, "new rows come by themselves", fmt.Sprintf(`%s > %d`, newest, start+20))
 
-	do(t, ctx, "filter for a redacted header", chromedp.Navigate(site+"/?q=x-death"))
+	do(t, ctx, "filter for a redacted header", navigate(site+"/?q=x-death"))
 	until(t, ctx, "rows are marked", `document.querySelector("#rows tr[data-seq] .marks [title*='redacted']") !== null`)
 	clickInList(t, ctx, "#rows tr[data-seq] a")
 	until(

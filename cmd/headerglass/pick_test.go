@@ -70,7 +70,7 @@ func pickFromPage(t *testing.T, p *publishing) {
 	if err := browsertest.Viewport(ctx, 1440, 900, "light"); err != nil {
 		t.Fatal(err)
 	}
-	do(t, ctx, "open the list", chromedp.Navigate(site+"/?view=list"))
+	do(t, ctx, "open the list", navigate(site+"/?view=list"))
 	until(t, ctx, "nothing is read yet", `document.body.textContent.includes("No source is open")`)
 	press(t, ctx, "Queues")
 	until(t, ctx, "the queues are listed", `location.pathname === "/queues" && document.readyState === "complete"`)
@@ -80,14 +80,14 @@ func pickFromPage(t *testing.T, p *publishing) {
 		"pick.stream":  "Reading a stream removes nothing",
 	}
 	for _, q := range queues {
-		do(t, ctx, "open the queues", chromedp.Navigate(site+"/queues?look="+q.name))
+		do(t, ctx, "open the queues", navigate(site+"/queues?look="+q.name))
 		until(t, ctx, "it says what it does", fmt.Sprintf(`document.querySelector(".ask")?.textContent.includes(%q)`, says[q.name]))
 		browsertest.Axe(t, ctx, q.name)
 		press(t, ctx, "Open queue")
 		until(t, ctx, "its messages are seen", fmt.Sprintf(
 			`location.pathname === %q && document.querySelectorAll("#rows tr[data-seq]").length === %d`, "/s/"+q.name+"/", n))
 	}
-	do(t, ctx, "open the queues", chromedp.Navigate(site+"/queues"))
+	do(t, ctx, "open the queues", navigate(site+"/queues"))
 	for _, q := range queues {
 		press(t, ctx, "Close "+q.name)
 		until(t, ctx, "it has ended", fmt.Sprintf(`document.readyState === "complete" &&

@@ -22,7 +22,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chromedp/chromedp"
 	"github.com/golang-jwt/jwt/v5"
 	"github.com/gorilla/websocket"
 	"github.com/oauth2-proxy/mockoidc"
@@ -163,7 +162,7 @@ func TestSignOnInBrowser(t *testing.T) {
 
 	tab := browsertest.Start(t) // one that may complain of status 401
 	p.next("dana", "developers")
-	do(t, tab, "sign in", chromedp.Navigate(site+"/"))
+	do(t, tab, "sign in", navigate(site+"/"))
 	eval[bool](t, tab, `Boolean(fetch(document.forms.logout.action, {method: "POST"}))`)
 	until(t, tab, "the open list says that its session has ended",
 		`!document.querySelector("#session").hidden && document.querySelector("#live .word").textContent === "Signed out"`)
@@ -191,7 +190,7 @@ func TestSignOnInBrowser(t *testing.T) {
 			return token
 		}))
 		p.next("dana", "developers")
-		do(t, tab, says, chromedp.Navigate(site+"/"))
+		do(t, tab, says, navigate(site+"/"))
 		if text := eval[string](t, tab, "document.body.innerText"); !strings.Contains(text, "ID token is not valid") || !strings.Contains(text, says) {
 			t.Errorf("%s: %.300s", says, text)
 		}

@@ -46,13 +46,13 @@ func (p *newcomer) leave() {
 	p.t.Helper()
 	p.unwatch()
 	p.unwatch = nil
-	do(p.t, p.ctx, "leave", chromedp.Navigate("about:blank"))
+	do(p.t, p.ctx, "leave", navigate("about:blank"))
 }
 
 func (p *newcomer) open(path string) {
 	p.t.Helper()
 	p.steps = 0
-	do(p.t, p.ctx, "open "+path, chromedp.Navigate(p.site+path))
+	do(p.t, p.ctx, "open "+path, navigate(p.site+path))
 }
 
 // reads waits until an element has a text, on a page that is not about to reload.

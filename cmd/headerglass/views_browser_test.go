@@ -14,10 +14,10 @@ import (
 // tab's title tells of it until it was looked at, and the list is kept under a name.
 func viewsAndWatches(t *testing.T, ctx context.Context, site string) {
 	t.Helper()
-	do(t, ctx, "open a page that stands still", chromedp.Navigate(site+"/inspect"), chromedp.WaitVisible(`#more summary:not([data-news=""])[data-news]`),
+	do(t, ctx, "open a page that stands still", navigate(site+"/inspect"), chromedp.WaitVisible(`#more summary:not([data-news=""])[data-news]`),
 		chromedp.Click("#more summary"), chromedp.WaitVisible("#views b"))
 	browsertest.Axe(t, ctx, "the count of what is new")
-	do(t, ctx, "open", chromedp.Navigate(site+"/?q=tenant+%3D+acme&cols=tenant"), chromedp.WaitReady("#rows a"))
+	do(t, ctx, "open", navigate(site+"/?q=tenant+%3D+acme&cols=tenant"), chromedp.WaitReady("#rows a"))
 	until(t, ctx, "the title counts what is new", `/^\([1-9][\d,]*\) demo · headerglass$/.test(document.title) &&
 		document.querySelector("#views b").textContent === document.title.match(/[\d,]+/)[0] &&
 		document.querySelector("#views span").textContent.includes("acme")`)
