@@ -42,6 +42,11 @@ func (p Pass) cutShort() bool {
 type Following struct {
 	// InUse is the sign that an application uses the queue, as a clause. It is empty for an unused queue.
 	InUse string
+	// Worker is set while an application subscribes to the queue or polls it. InUse can outlast that.
+	Worker bool
+	// JustArrived is set while none of Status.Unread is known to have waited for 4 seconds. A worker or a pass is
+	// likely to get to them first, so a page offers nothing for them.
+	JustArrived bool
 	// Reading is set while a pass runs, or is about to. Waiting is set while Status.Unread messages must first stay
 	// in the queue for a few seconds, to show that no worker polls it.
 	Reading, Waiting bool

@@ -37,7 +37,7 @@ func (f *follower) status() source.Status {
 		return s
 	}
 
-	s.Following = &source.Following{InUse: v.InUse, Unverified: v.Unverified}
+	s.Following = &source.Following{InUse: v.InUse, Worker: v.Consumers > 0, Unverified: v.Unverified}
 	if s.State == source.Connecting || s.State == source.Reconnecting {
 		s.Following.Unverified = "There is no connection to the broker."
 	}
@@ -136,42 +136,6 @@ func (f *follower) describeQueue(s *source.Status, v reading.View) {
 	}
 }
 
-// describeTraffic says what passes the private queue by, and what would show it.
-func (f *follower) describeTraffic(s *source.Status, private source.Status, v reading.View) {
-	bound := f.arrivals.status.boundCopy()
-	s.Following.CopyQuestion = bound.question
-	if s.Sampling != nil {
-		s.Sampling.CopyQuestion = bound.question
-	}
-	if s.Copying != nil {
-		s.Copying.Missed = unsigned(v.Missed)
-		if v.Unverified == "" && s.Copying.Tracing { // traces have shown what those bindings route
-			s.Copying.Skipped = 0
-		}
-	}
-	if !v.Bypassed || !s.State.Ready() {
-		return
-	}
-
-	b := &source.Bypass{Rate: v.Statistics.Rate, NoTrace: bound.noTrace}
-	b.Reason = "Messages are sent through the default exchange, which cannot be copied."
-	switch {
-	case bound.private == "":
-		b.Reason = "There is no copy of the queue: " + sentence(cmp.Or(private.Error, "it is reconnecting"))
-		b.NoTrace = "Tracing needs the same private queue."
-	case bound.uncopied != "":
-		b.Reason = "Messages are not copied: " + sentence(bound.uncopied)
-	}
-	if b.NoTrace == "" && tracingCrashes(s.Version) {
-		b.NoTrace = "Tracing would show them, but in this release of RabbitMQ it breaks direct replies."
-	}
-	if b.NoTrace == "" {
-		b.TraceOn = traceCommands("trace_on", s.VHost, v.Statistics.WorkerNodes)
-		b.TraceOff = traceCommands("trace_off", s.VHost, v.Statistics.WorkerNodes)
-	}
-	s.Following.Bypass = b
-}
-
 // notes have no counts, so that each is logged once.
 func (f *follower) notes(s *source.Status, v reading.View, askable bool) (notes []string) {
 	remedies := f.c.cfg.Remedies
@@ -198,12 +162,6 @@ func (f *follower) notes(s *source.Status, v reading.View, askable bool) (notes 
 			remedies.forRisk(source.RiskSharedQueue))+".")
 	}
 	return notes
-}
-
-func bypassNote(b *source.Bypass) string {
-	return b.Reason + " " + cmp.Or(b.NoTrace, fmt.Sprintf(
-		"To see every delivery, run: %s (until trace_off, that slows the virtual host, and opens its traffic to whoever may read %s).",
-		strings.Join(b.TraceOn, "; "), traceExchange))
 }
 
 func addUnseenNotes(s *source.Status) {

@@ -1,0 +1,55 @@
+package broker
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
+)
+
+// describeTraffic says what passes the private queue by, and what would show it.
+func (f *follower) describeTraffic(s *source.Status, private source.Status, v reading.View) {
+	bound := f.arrivals.status.boundCopy()
+	s.Following.CopyQuestion = bound.question
+	if s.Sampling != nil {
+		s.Sampling.CopyQuestion = bound.question
+	}
+	if s.Copying != nil {
+		s.Copying.Missed = unsigned(v.Missed)
+		if v.Unverified == "" && s.Copying.Tracing { // traces have shown what those bindings route
+			s.Copying.Skipped = 0
+		}
+	}
+	if !v.Bypassed || !s.State.Ready() {
+		return
+	}
+
+	b := &source.Bypass{Rate: v.Statistics.Rate, NoTrace: bound.noTrace}
+	b.Reason = "Messages are sent through the default exchange, which cannot be copied."
+	switch {
+	case bound.private == "":
+		b.Reason = "There is no copy of the queue: " + sentence(cmp.Or(private.Error, "it is reconnecting"))
+		b.NoTrace = "Tracing needs the same private queue."
+	case bound.uncopied != "":
+		b.Reason = "Messages are not copied: " + sentence(bound.uncopied)
+	case bound.Bindings > 0 && !v.Statistics.Collected:
+		b.Reason = "No message has come through the queue's bindings. Those sent through the default exchange " +
+			"cannot be copied, and the broker has no statistics that would count them."
+	}
+	if b.NoTrace == "" && tracingCrashes(s.Version) {
+		b.NoTrace = "Tracing would show them, but in this release of RabbitMQ it breaks direct replies."
+	}
+	if b.NoTrace == "" {
+		b.TraceOn = traceCommands("trace_on", s.VHost, v.Statistics.WorkerNodes)
+		b.TraceOff = traceCommands("trace_off", s.VHost, v.Statistics.WorkerNodes)
+	}
+	s.Following.Bypass = b
+}
+
+func bypassNote(b *source.Bypass) string {
+	return b.Reason + " " + cmp.Or(b.NoTrace, fmt.Sprintf(
+		"To see every delivery, run: %s (until trace_off, that slows the virtual host, and opens its traffic to whoever may read %s).",
+		strings.Join(b.TraceOn, "; "), traceExchange))
+}
