@@ -44,6 +44,10 @@ func (f *follower) describeTraffic(s *source.Status, private source.Status, v re
 	if b.NoTrace == "" {
 		b.TraceOn = traceCommands("trace_on", s.VHost, v.Statistics.WorkerNodes)
 		b.TraceOff = traceCommands("trace_off", s.VHost, v.Statistics.WorkerNodes)
+
+		vhost := f.c.host.api.VHost()
+		b.TraceOnRequest = traceRequest(s.Broker(), vhost, true)
+		b.TraceOffRequest = traceRequest(s.Broker(), vhost, false)
 	}
 	s.Following.Bypass = b
 }

@@ -19,6 +19,9 @@ type bypass struct {
 	TraceOn  []string `json:"trace_on" doc:"the commands that would show the traffic"`
 	TraceOff []string `json:"trace_off" doc:"the commands that undo those"`
 	NoTrace  *string  `json:"no_trace" doc:"why tracing would not help"`
+
+	TraceOnRequest  *string `json:"trace_on_request" doc:"trace_on as a curl line for the management API; null if the virtual host's metadata is unknown"`
+	TraceOffRequest *string `json:"trace_off_request" doc:"the curl line that undoes it"`
 }
 
 type pass struct {
@@ -40,7 +43,10 @@ func newFollowing(s source.Status) *following {
 		ReadCost: nullIfEmpty(f.ReadCost), Unverified: nullIfEmpty(f.Unverified), CopyQuestion: nullIfEmpty(f.CopyQuestion),
 	}
 	if b := f.Bypass; b != nil {
-		result.Bypass = &bypass{b.Rate, b.Reason, orEmpty(b.TraceOn), orEmpty(b.TraceOff), nullIfEmpty(b.NoTrace)}
+		result.Bypass = &bypass{
+			Rate: b.Rate, Reason: b.Reason, TraceOn: orEmpty(b.TraceOn), TraceOff: orEmpty(b.TraceOff), NoTrace: nullIfEmpty(b.NoTrace),
+			TraceOnRequest: nullIfEmpty(b.TraceOnRequest), TraceOffRequest: nullIfEmpty(b.TraceOffRequest),
+		}
 	}
 	return result
 }

@@ -133,13 +133,19 @@ func describeStatus(status int) string {
 	return text
 }
 
-func (m *Client) request(ctx context.Context, query url.Values, parts ...string) (response, error) {
+// url returns the URL of a path below /api, of which each part is escaped.
+func (m *Client) url(parts ...string) *url.URL {
 	u := *m.base
 	u.RawPath = strings.TrimSuffix(u.EscapedPath(), "/") + "/api"
 	for _, part := range parts {
 		u.RawPath += "/" + url.PathEscape(part)
 	}
 	u.Path, _ = url.PathUnescape(u.RawPath)
+	return &u
+}
+
+func (m *Client) request(ctx context.Context, query url.Values, parts ...string) (response, error) {
+	u := m.url(parts...)
 	u.RawQuery = query.Encode()
 
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"sync"
 	"time"
 
@@ -21,6 +20,7 @@ type Snapshot struct {
 	// At is when the first request was sent.
 	At time.Time
 
+	vhost     *VHost // nil if unknown
 	tracing   routing.Answer
 	err       error // why nothing is known
 	policies  *policy.Set
@@ -89,7 +89,10 @@ func (s *Snapshot) take(ctx context.Context, api *Client, subjects []Subject, pr
 	fresh := Listing{Broker: previous.topology.Listing.Broker}
 	var asking sync.WaitGroup
 	asking.Go(func() { s.policies = api.Policies(ctx, vhost) })
-	asking.Go(func() { s.tracing = cmp.Or(api.tracing(ctx), previous.tracing) })
+	asking.Go(func() {
+		s.vhost, s.tracing = api.vhost(ctx)
+		s.tracing = cmp.Or(s.tracing, previous.tracing)
+	})
 	if len(s.queues) > fewQueues || !previous.topology.large() {
 		asking.Go(func() { _ = fillList(ctx, api, &fresh.bindings, "bindings", vhost, "") }) // else they are asked for one by one
 	}
@@ -139,21 +142,4 @@ func (s *Snapshot) takeExchanges(ctx context.Context, api *Client) {
 
 func (m *Client) describe(kind, name string) string {
 	return fmt.Sprintf("%s %q in vhost %q", kind, name, m.Dialer.VHost())
-}
-
-// tracing lists all virtual hosts, because asking for one needs an administrator.
-func (m *Client) tracing(ctx context.Context) routing.Answer {
-	var vhosts []struct {
-		Name    string `json:"name"`
-		Tracing *bool  `json:"tracing"`
-	}
-	query := url.Values{"columns": {"name,tracing"}, "disable_stats": {"true"}}
-	_ = m.Get(ctx, query, &vhosts, "its virtual hosts", "vhosts") // it stays unknown
-
-	for _, vhost := range vhosts {
-		if vhost.Name == m.Dialer.VHost() && vhost.Tracing != nil {
-			return routing.AnswerOf(*vhost.Tracing)
-		}
-	}
-	return routing.Unknown
 }
