@@ -204,7 +204,7 @@ function receive(event) {
 function status(message) {
   const broker = $("#broker");
   if (message.html && broker && !$("#safety:popover-open")) {
-    if (broker.contains(document.activeElement) || $("#bypass")) {
+    if (broker.contains(document.activeElement) || $("#bypass, #why")) {
       import("./morph.js").then((module) => module.status(message.html));
     } else {
       broker.outerHTML = message.html;

@@ -20,9 +20,28 @@ export function morph(shown, wanted) {
     else shown.setAttribute(name, value);
   }
 
+  if (shown.id === "broker") alignByID(shown, wanted);
+
   const children = [...shown.childNodes];
   wanted.childNodes.forEach((child, i) => (children[i] ? morph(children[i], child) : shown.append(child.cloneNode(true))));
   for (const extra of children.slice(wanted.childNodes.length)) extra.remove();
+}
+
+/**
+ * Gives each child that has an id its wanted index, without moving it. Children are matched by index, so a banner
+ * would otherwise be rebuilt, closed and without the focus, whenever a button before it comes or goes.
+ * @param {Element} shown
+ * @param {Element} wanted
+ */
+function alignByID(shown, wanted) {
+  for (const child of wanted.children) {
+    const kept = child.id && shown.children.namedItem(child.id);
+    if (!kept) continue;
+
+    let surplus = [...shown.childNodes].indexOf(kept) - [...wanted.childNodes].indexOf(child);
+    for (; surplus > 0; surplus--) kept.previousSibling?.remove();
+    for (; surplus < 0; surplus++) kept.before("");
+  }
 }
 
 /**

@@ -132,7 +132,7 @@ func expectShortfall(t *testing.T, site, want string) {
 func TestNodeBusyQueueInBrowser(t *testing.T) {
 	t.Run("tracing shows the default exchange", tracingShowsTheDefaultExchange)
 	t.Run("a backlog is read only after a click", backlogWaitsForAClick)
-	t.Run("a queue is read again once it is called unused", queueIsMarkedUnused)
+	t.Run("Hello World gets one line and one button", helloWorldAfterItsConsumer)
 	t.Run("a sample says that it is one", sampleSaysSo)
 	t.Run("a risky copy waits for consent", riskyCopyWaitsForConsent)
 	t.Run("a quorum queue opens without a question", busyQuorumQueueOpens)
@@ -192,6 +192,11 @@ func tracingShowsTheDefaultExchange(t *testing.T) {
 		t.Errorf("copied %q, want trace_on for %s", command, uri.Vhost)
 	}
 
+	p.hitAmong("summary", "Without rabbitmqctl")
+	p.hit("Copy the request")
+	until(t, p.ctx, "the request is copied", `/^curl .*"tracing":true/.test(window.copied)`)
+	p.fitsPhoneAndDesktop("request")
+
 	sharedNode.Node(t).Eval(t, fmt.Sprintf(`rabbit_trace:start(<<%q>>).`, uri.Vhost)) // what the command calls
 	q.sendThrough("", "orders", 20)
 	p.awaitRows(20)
@@ -210,7 +215,8 @@ func backlogWaitsForAClick(t *testing.T) {
 	q := startStuckQueue(t, 30)
 	p := q.explore("orders", "--management", q.management)
 
-	p.reads("#coverage", "30 queued messages")
+	p.reads("#coverage", "30 messages are waiting.")
+	p.hitAmong("summary", "Why?")
 	p.reads("#coverage", "in use")
 	p.reads("#coverage", "1 message that another client holds")
 	until(t, p.ctx, "no warning repeats it", `document.querySelectorAll("#broker .trouble").length === 1`)
@@ -221,24 +227,38 @@ func backlogWaitsForAClick(t *testing.T) {
 		t.Fatalf("before the click: found %t, redelivered %t, error %v; want an unmarked message", found, first.Redelivered, err)
 	}
 
-	p.hit("Read and mark as redelivered")
+	p.hit("Show them")
 	p.awaitRows(29)
 	q.untilWaiting(t, "orders", 29)
 }
 
-func queueIsMarkedUnused(t *testing.T) {
+func helloWorldAfterItsConsumer(t *testing.T) {
 	q := startBusyQueue(t, nil, nil)
-	p := q.explore("orders", "--management", "off")
+	noError(t, q.ch.QueueUnbind("orders", "order.*", "shop", nil))
+	p := q.explore("orders", "--management", q.management)
 	p.reads("#status", "Not seeing arrivals")
 
 	noError(t, q.ch.Cancel("application", false))
-	q.send(3)
-	p.reads("#coverage", "3 queued messages")
-	p.fitsPhoneAndDesktop("left")
-	p.hit("Treat as unused")
-	p.awaitRows(3)
+	q.sendThrough("", "orders", 3)
+	eventually.Equal(t, hangTimeout, "all that the page says below its bar", func() string {
+		return eval[string](t, p.ctx, `[...document.querySelectorAll(".trouble, #bypass, #empty")]
+			.filter((part) => part.checkVisibility()).map((part) => part.innerText).join(" ").replace(/\s+/g, " ")`)
+	}, "3 messages are waiting. Show them This marks them as redelivered. Why?")
+	until(t, p.ctx, "there is one button, and it is the main one",
+		`[...document.querySelectorAll("#broker button:not(#status)")].map((b) => b.matches(".go")).join() === "true"`)
+	p.audit("waiting")
 
-	q.send(2)
+	do(t, p.ctx, "open Why? by keyboard", chromedp.SendKeys("#why summary", "\r"))
+	p.sees("in use", "count as a failure")
+	q.sendThrough("", "orders", 1)
+	p.reads("#coverage", "4 messages are waiting.")
+	until(t, p.ctx, "Why? stays open, with the focus", `document.activeElement.matches("#why[open] summary")`)
+	p.fitsPhoneAndDesktop("why")
+
+	p.hit("Show them")
+	p.awaitRows(4)
+
+	q.sendThrough("", "orders", 1)
 	p.awaitRows(5)
 	p.reads("#status", "Live")
 	q.untilWaiting(t, "orders", 5)

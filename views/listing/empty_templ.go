@@ -277,8 +277,8 @@ func Empty(p Page) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-		case p.Broker.Following != nil && p.Broker.Unread > 0:
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 35, "<h2>Nothing was read yet</h2><p>The queue is not empty. The top bar says how many messages are waiting.</p>")
+		case p.Broker.Following != nil && p.Broker.Unread > 0 && !p.Broker.Following.JustArrived:
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 35, "<h2>Nothing was read yet</h2><p>The queue is not empty. Its messages appear here once they are read.</p>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

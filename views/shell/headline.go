@@ -21,6 +21,7 @@ const (
 
 // StatusWord says how current the stored messages are. It is "Live" unless arrivals are known to be left out now.
 func StatusWord(s source.Status) string {
+	s = withoutTransients(s)
 	u := s.Unseen()
 	reads := s.State == source.Consuming || s.State == source.WindowFull
 	rests := s.State == source.Paused || s.State == source.Ended
@@ -74,7 +75,7 @@ func statusDetails(p Frame) []string {
 	change := changeWords(u.Change)
 	u.Change = source.Change{}
 
-	counted := s.Mode == source.Peek && s.DeliveryLimit > 0 && s.Stored+s.Known > 0
+	counted := s.Mode == source.Peek && s.DeliveryLimit > 0 && readsQueueItself(s)
 	return nonEmpty(
 		onlyIf(s.State != source.Ended, conductOf(s).badge),
 		fileProgress(s),
@@ -84,9 +85,18 @@ func statusDetails(p Frame) []string {
 		onlyIf(counted, "delivery "+kit.Num(s.DeliveryCount+1)+" of "+kit.Num(s.DeliveryLimit)),
 		onlyIf(s.Consumers > 0 && s.Mode.Shared() && !s.OnlySamples() && s.Following == nil,
 			"shared with "+kit.Plural(s.Consumers, "other consumer")),
+		onlyIf(heldByWorkers(s) > 0, kit.Num(heldByWorkers(s))+" held by workers"),
 		onlyIf(evictsRoutinely(p), "oldest evicted"),
 		onlyIf(offersLeft(p), kit.Num(s.Left)+" left the queue"),
 	)
+}
+
+// readsQueueItself reports whether the queue has delivered a message to us. Those of a followed queue may all be copies.
+func readsQueueItself(s source.Status) bool {
+	if s.Following != nil || s.Adaptive {
+		return s.Held+s.GivenBack > 0
+	}
+	return s.Stored+s.Known > 0
 }
 
 func fileProgress(s source.Status) string {

@@ -3,6 +3,7 @@ package shell
 import (
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -57,11 +58,71 @@ func bypassHeading(b *source.Bypass) string {
 	return "Messages can pass unseen"
 }
 
+// shortScan is the depth up to which a pass is over before its progress could be read.
+const shortScan = 1000
+
+// withoutTransients returns the status that the top bar shows. It leaves out the messages that a worker or a pass is
+// about to take, and those that a worker is processing. A healthy queue has such messages all the time, so a banner
+// for them would come and go, and move the rows. The coverage of an answer still counts them.
+func withoutTransients(s source.Status) source.Status {
+	f := s.Following
+	if f == nil {
+		return s
+	}
+	if f.Worker {
+		s.HeldElsewhere = 0
+	}
+
+	deep := s.State == source.WindowFull || (s.Scan.Running && s.Depth > shortScan)
+	transient := f.JustArrived || f.Waiting || f.Reading
+	if s.Unread == 0 || deep || !transient {
+		return s
+	}
+
+	s.Unread = 0
+	s.HeldElsewhere = 0 // the statistics lag, so these may be the same messages, returned by a worker that has left
+	if s.Scan.Asking && s.Sampling == nil {
+		s.Scan.Asking = false
+		s.Preflight = source.Preflight{} // it is the refusal that the question quotes
+		if s.State == source.Paused {
+			s.State = source.Consuming
+		}
+	}
+	return s
+}
+
+// heldByWorkers counts the unacked messages that are not stored, and for which there is no banner.
+func heldByWorkers(s source.Status) uint64 {
+	if s.Following == nil || !s.Following.Worker {
+		return 0
+	}
+	return s.HeldElsewhere
+}
+
 // offersBacklog reports whether unread messages wait for ReadBacklog. Beyond the window they need a scan instead.
 func offersBacklog(s source.Status) bool {
+	s = withoutTransients(s)
 	f := s.Following
 	return f != nil && f.ReadOffered && !f.Reading && s.Unread > 0 && !s.Scan.Asking && !s.Scan.Offered
 }
+
+// offersSample reports whether a sample may be taken. With no worker, ReadBacklog shows more for the same cost.
+func offersSample(s source.Status) bool {
+	return s.Scan.SampleOffered && (!offersBacklog(s) || s.Following.Worker)
+}
+
+func backlogHeading(s source.Status) string {
+	return kit.Plural(s.Unread, "message") + " " + plural.Verb(s.Unread, "is", "are") + " waiting."
+}
+
+// whyBacklog has the sentences behind "Why?".
+func whyBacklog(s source.Status) string {
+	rest := s
+	rest.Unread = 0
+	return strings.Join(nonEmpty(whyUnread(s.Following), readCost(s.Following), CoverageWords(rest)), " ")
+}
+
+func readCost(f *source.Following) string { return "If you read it now: " + f.ReadCost }
 
 // whyUnread says why a followed queue is not read unasked.
 func whyUnread(f *source.Following) string {
@@ -93,10 +154,11 @@ func withoutRepeats(s source.Status) []string {
 		return s.Notes
 	}
 
+	bar := withoutTransients(s)
 	shown := map[source.NoteKind]bool{
 		source.NoteBypass:        s.Bypass() != nil,
 		source.NoteMissed:        s.Bypass() != nil || missedEarlier(s) > 0,
-		source.NoteHeldElsewhere: !s.Scan.Asking,
+		source.NoteHeldElsewhere: !bar.Scan.Asking || bar.HeldElsewhere == 0,
 	}
 	return slices.DeleteFunc(slices.Clone(s.Notes), func(note string) bool { return shown[s.NoteKinds[note]] })
 }

@@ -21,6 +21,18 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 		return s
 	}
 
+	with := func(s source.Status, change func(*source.Status)) source.Status {
+		change(&s)
+		return s
+	}
+	unused := func(f source.Following) source.Status {
+		return source.Status{
+			Mode: source.Peek, State: source.Consuming, Following: &f, Unread: 3, Depth: 3, DeliveryLimit: 20, Stored: 5,
+		}
+	}
+	tracing := &source.Bypass{TraceOn: []string{"on"}, TraceOnRequest: "curl <on>", TraceOffRequest: "curl off"}
+	quiet := []string{"trouble", "Partial", "<form"}
+
 	for name, c := range map[string]struct {
 		status        source.Status
 		want, wantNot []string
@@ -48,7 +60,46 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 		},
 		"backlog": {
 			followed(source.Following{InUse: "it has a consumer", ReadOffered: true, ReadCost: "It reorders."}, 600),
-			[]string{"600 queued", "it has a consumer", "It reorders.", "Read and mark"}, []string{"Treat as unused"},
+			[]string{"600 messages are waiting.", "Show them", "redelivered", "Why?", "it has a consumer", "It reorders."},
+			[]string{"not searched"},
+		},
+		"backlog and bypass": {
+			followed(source.Following{Worker: true, ReadOffered: true, Bypass: tracing}, 1),
+			[]string{"1 message is waiting.", `class="read go"`, `class="copyline js">Copy the command`, "curl &lt;on&gt;", "curl off"},
+			[]string{"go copyline"},
+		},
+		"just arrived":          {unused(source.Following{JustArrived: true, ReadOffered: true}), []string{"Live"}, quiet},
+		"waiting for a poller":  {unused(source.Following{Waiting: true, ReadOffered: true}), []string{"Live"}, quiet},
+		"the pass at opening":   {unused(source.Following{Reading: true, ReadOffered: true}), []string{"Reading"}, quiet},
+		"a copied quorum queue": {unused(source.Following{}), nil, []string{"delivery 1"}},
+		"a quorum queue that was read": {
+			with(unused(source.Following{}), func(s *source.Status) { s.GivenBack = 5 }),
+			[]string{"delivery 1 of 20"}, nil,
+		},
+		"a short scan": {
+			with(unused(source.Following{Reading: true}), func(s *source.Status) { s.Scan.Running = true }),
+			[]string{"Reading"}, quiet,
+		},
+		"a deep scan": {
+			with(unused(source.Following{Reading: true, JustArrived: true}), func(s *source.Status) {
+				s.Scan.Running = true
+				s.Depth = 5000
+			}),
+			[]string{"Scanning: 4,997 of 5,000", "Stop"}, nil,
+		},
+		"just arrived where a read counts": {
+			with(unused(source.Following{JustArrived: true}), func(s *source.Status) {
+				s.Scan.Asking = true
+				s.State = source.Paused
+			}),
+			[]string{"Live"}, quiet,
+		},
+		"in flight at a worker": {
+			with(followed(source.Following{Worker: true}, 0), func(s *source.Status) {
+				s.HeldElsewhere = 8
+				s.AddNote(source.NoteHeldElsewhere, "Held.")
+			}),
+			[]string{"Live", "8 held by workers"}, quiet,
 		},
 		"reread": {
 			source.Status{

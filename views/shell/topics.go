@@ -51,10 +51,7 @@ func noteTopic(s source.Status, note string) string {
 
 // coverageTopic returns the section of the manual that explains why messages were not read.
 func coverageTopic(s source.Status) string {
-	switch {
-	case offersBacklog(s):
-		return inUseTopic
-	case s.Unread == 0 && s.HeldElsewhere > 0:
+	if s.Unread == 0 && s.HeldElsewhere > 0 {
 		return "reading-queues#messages-that-other-clients-hold"
 	}
 	return "reading-queues#the-whole-queue"

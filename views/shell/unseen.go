@@ -33,19 +33,11 @@ func CoverageWords(s source.Status) string {
 	return strings.Join(nonEmpty(
 		onlyIf(u.Stream && s.Error == "", "The stream is still being read: its newest messages were not searched."),
 		onlyIf(u.Queued > 0, queuedSentence(u)),
-		onlyIf(u.HeldElsewhere > 0, kit.Plural(u.HeldElsewhere, "message")+" that another client holds unacked"+notSearched(u.HeldElsewhere)),
+		onlyIf(u.HeldElsewhere > 0, heldSentence(u.HeldElsewhere)),
 		onlyIf(u.Shared && !u.Sampled, "Messages that other consumers hold were not searched."),
 		onlyIf(u.Delayed, "Messages that wait for a delayed retry were not searched."),
 		onlyIf(u.Unlisted, "Not every dead-letter queue was searched."),
 	), " ")
-}
-
-// lastingCoverageWords leave out the messages that a reread is fetching, so that the rows do not jump at each arrival.
-func lastingCoverageWords(s source.Status) string {
-	if s.Rereading() {
-		s.Unread = 0
-	}
-	return CoverageWords(s)
 }
 
 func queuedSentence(u source.Unseen) string {
@@ -59,6 +51,10 @@ func queuedSentence(u source.Unseen) string {
 		return "Scanning: " + share + "."
 	}
 	return "Only the oldest " + share + " " + plural.Verb(read, "was", "were") + " searched."
+}
+
+func heldSentence(n uint64) string {
+	return kit.Plural(n, "message") + " that another client holds unacked" + notSearched(n)
 }
 
 func notSearched(n uint64) string { return " " + plural.Verb(n, "was", "were") + " not searched." }
