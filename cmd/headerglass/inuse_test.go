@@ -250,6 +250,7 @@ func helloWorldAfterItsConsumer(t *testing.T) {
 
 	do(t, p.ctx, "open Why? by keyboard", chromedp.SendKeys("#why summary", "\r"))
 	p.sees("in use", "count as a failure")
+	eval[any](t, p.ctx, `document.querySelector("#broker").prepend("a part that the next status lacks"); null`)
 	q.sendThrough("", "orders", 1)
 	p.reads("#coverage", "4 messages are waiting.")
 	until(t, p.ctx, "Why? stays open, with the focus", `document.activeElement.matches("#why[open] summary")`)

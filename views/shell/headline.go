@@ -27,7 +27,7 @@ func StatusWord(s source.Status) string {
 	rests := s.State == source.Paused || s.State == source.Ended
 
 	switch {
-	case s.AwaitsConsent() && s.Stored == 0:
+	case (s.AwaitsConsent() || (reads && onlyBacklog(s))) && s.Stored == 0:
 		return wordNotRead
 	case s.State == source.Stopped && s.Preflight.Verdict == source.Refuse:
 		return "Refused"
@@ -43,7 +43,7 @@ func StatusWord(s source.Status) string {
 	case seesNoArrivals(s):
 		return wordBlind
 	case u.Shared, u.Sampled, u.Bypassed, u.Unlisted, s.PartialCopy() && missedEarlier(s) == 0, u.HeldElsewhere > 0,
-		u.Queued > 0 && s.Mode == source.Peek && !s.Rereading():
+		u.Queued > 0 && s.Mode == source.Peek, onlyBacklog(s):
 		return wordPartial
 	}
 	return wordLive

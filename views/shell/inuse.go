@@ -24,7 +24,7 @@ func (c conduct) withoutHolding(s source.Status) conduct {
 		if s.GivenBack > 0 {
 			c.doing += " Some messages were also read from the queue itself, and requeued." + requeued
 		}
-		c.badge = onlyIf(!seesNoArrivals(s), c.badge) + onlyIf(s.Sampling != nil, ", and samples")
+		c.badge = onlyIf(!seesNoArrivals(s) && !onlyBacklog(s), c.badge) + onlyIf(s.Sampling != nil, ", and samples")
 	case s.Following != nil:
 		c.badge = ""
 		c.doing = "No message is held. Waiting messages are read and requeued at once, which marks them as redelivered. " +
@@ -65,6 +65,10 @@ const shortScan = 1000
 // about to take, and those that a worker is processing. A healthy queue has such messages all the time, so a banner
 // for them would come and go, and move the rows. The coverage of an answer still counts them.
 func withoutTransients(s source.Status) source.Status {
+	if s.Adaptive && s.State == source.Connecting && s.Error == "" { // the queue is counted before it is read
+		s.Unread = 0
+	}
+
 	f := s.Following
 	if f == nil {
 		return s
@@ -104,6 +108,11 @@ func offersBacklog(s source.Status) bool {
 	s = withoutTransients(s)
 	f := s.Following
 	return f != nil && f.ReadOffered && !f.Reading && s.Unread > 0 && !s.Scan.Asking && !s.Scan.Offered
+}
+
+// onlyBacklog reports whether nothing appears before ReadBacklog: no binding is copied, and no worker can be traced.
+func onlyBacklog(s source.Status) bool {
+	return offersBacklog(s) && !s.Following.Worker && (s.Copying == nil || s.Copying.Bindings == 0)
 }
 
 // offersSample reports whether a sample may be taken. With no worker, ReadBacklog shows more for the same cost.

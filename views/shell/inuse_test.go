@@ -61,12 +61,16 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 		"backlog": {
 			followed(source.Following{InUse: "it has a consumer", ReadOffered: true, ReadCost: "It reorders."}, 600),
 			[]string{"600 messages are waiting.", "Show them", "redelivered", "Why?", "it has a consumer", "It reorders."},
-			[]string{"not searched"},
+			[]string{"not searched", "Live", "copy of"},
 		},
 		"backlog and bypass": {
 			followed(source.Following{Worker: true, ReadOffered: true, Bypass: tracing}, 1),
 			[]string{"1 message is waiting.", `class="read go"`, `class="copyline js">Copy the command`, "curl &lt;on&gt;", "curl off"},
 			[]string{"go copyline"},
+		},
+		"connecting": {
+			source.Status{Mode: source.Peek, State: source.Connecting, Adaptive: true, Unread: 3, Depth: 3},
+			[]string{"Connecting"}, quiet,
 		},
 		"just arrived":          {unused(source.Following{JustArrived: true, ReadOffered: true}), []string{"Live"}, quiet},
 		"waiting for a poller":  {unused(source.Following{Waiting: true, ReadOffered: true}), []string{"Live"}, quiet},
