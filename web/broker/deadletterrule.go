@@ -120,8 +120,12 @@ func (r *DeadLetterRule) onlyGuessedToHaveFailed(m archive.Message) bool {
 	redriven = redriven && string(target.Raw()) != r.queue // else it waits where it was sent
 
 	failure := query.FailureOf(m, nil)
-	guessed := failure != nil && (failure.Convention == "custom" || failure.Convention == "envelope")
+	guessed := failure != nil && guessedFromNames(failure)
 	return guessed && !died && !redriven && !r.parkedByNamesake(m, failure.Queue)
+}
+
+func guessedFromNames(f *query.Failure) bool {
+	return f.Convention == "custom" || f.Convention == "envelope"
 }
 
 // parkedByNamesake reports whether this queue is named after the message's origin, and the message was addressed by

@@ -23,6 +23,9 @@ type follower struct {
 	c     *Consumer
 	style reading.Style
 	wake  chan struct{} // asks the session to count now
+	hurry chan struct{} // asks for statistics now
+
+	failures failureCheck
 
 	background context.Context // of Run
 
@@ -35,7 +38,8 @@ type follower struct {
 	requeued     chan struct{} // closed when the current pass has ended; nil if there is none
 	refusal      *Error        // why the queue itself is not read
 	accepted     bool          // AcceptCount has come
-	first        uint64        // Status.FirstArrival
+	hurried      bool
+	first        uint64 // Status.FirstArrival
 	logged       []string
 }
 
@@ -65,7 +69,7 @@ func newFollowing(cfg Config) (*Consumer, error) {
 	if err != nil || c.cfg.Mode != source.Peek || c.cfg.Snapshot {
 		return c, err
 	}
-	c.follower = &follower{c: c, style: style, wake: make(chan struct{}, 1), machine: reading.New(reading.Options{
+	c.follower = &follower{c: c, style: style, wake: make(chan struct{}, 1), hurry: make(chan struct{}, 1), machine: reading.New(reading.Options{
 		Style: style, Asks: cfg.Asks, SharedAccepted: slices.Contains(cfg.Accept, source.RiskSharedQueue),
 		SampleBudget: min(c.cfg.Window, DefaultWindow), Cycle: c.cfg.Hold + c.cfg.Pause, SamplePause: c.cfg.Pause,
 	})}
@@ -104,15 +108,24 @@ func (f *follower) stop() {
 }
 
 func (f *follower) step(event reading.Event) reading.Command {
+	if _, counts := event.(reading.Count); counts && f.view().WantsRole {
+		f.step(f.role())
+	}
+
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
 	now := f.c.now()
 	f.machine.Step(now, f.arrivalState())
 	command := f.machine.Step(now, event)
-	if f.first == 0 && f.machine.View(now).BacklogRead {
+	view := f.machine.View(now)
+	if f.first == 0 && view.BacklogRead {
 		f.first = f.c.cfg.Archive.Snapshot().Last() + 1
 	}
+	if view.WantsStatistics && !f.hurried {
+		notify(f.hurry)
+	}
+	f.hurried = view.WantsStatistics
 
 	switch command.Verb {
 	case reading.Interrupt:
@@ -200,6 +213,13 @@ func (f *follower) refuse(e *Error) {
 	f.refusal = e
 }
 
+// needsConsent reports whether a click can lift the refusal. The Refresh button names that cost too.
+func (f *follower) needsConsent() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.refusal != nil && f.c.mayAsk()
+}
+
 // runCopy is Run for an explicit copy, which needs no permission on the queue until somebody asks for a sample.
 func (f *follower) runCopy(ctx context.Context) error {
 	f.setActive(true)
@@ -236,7 +256,7 @@ func (f *follower) request(action source.PeekAction) (taken bool, err error) {
 		return false, nil
 	case action == source.AcceptCopy && offer.CopyQuestion != "":
 		f.acceptCopy()
-	case action == source.AcceptCount && s.Scan.Asking:
+	case action == source.AcceptCount && s.Scan.Asking, action == source.Refresh && s.Refreshable() && f.needsConsent():
 		f.mu.Lock()
 		f.accepted = true
 		f.mu.Unlock()

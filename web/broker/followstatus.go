@@ -23,7 +23,7 @@ func (f *follower) status() source.Status {
 	s := f.c.status.snapshot()
 	s.Adaptive = f.adaptive()
 	askable := f.refusal != nil && f.c.cfg.Asks && !f.c.cfg.ExitOnError && s.Preflight.Confirmable()
-	asking := askable && !f.accepted && (v.Unread > 0 || v.Sampling != nil || !v.Shared)
+	asking := askable && !f.accepted && ((v.Unread > 0 && !v.JustArrived) || v.Sampling != nil || (v.Uncountable && !v.Shared))
 
 	var private source.Status
 	if f.arrivals != nil {
@@ -37,7 +37,7 @@ func (f *follower) status() source.Status {
 		return s
 	}
 
-	s.Following = &source.Following{InUse: v.InUse, Worker: v.Consumers > 0, Unverified: v.Unverified}
+	s.Following = &source.Following{InUse: v.InUse, Worker: v.Worker, JustArrived: v.JustArrived, Unverified: v.Unverified}
 	if s.State == source.Connecting || s.State == source.Reconnecting {
 		s.Following.Unverified = "There is no connection to the broker."
 	}
@@ -46,6 +46,9 @@ func (f *follower) status() source.Status {
 	s.Scan = source.Scan{Asking: asking && readable, SampleOffered: readable && v.Shared && !v.SamplePending}
 	if f.style != reading.CopyOnly {
 		f.describeQueue(&s, v)
+	}
+	if s.Copying != nil {
+		s.Copying.Tracing = s.Copying.Tracing || v.Traced // the API has only its own node's flag
 	}
 	if f.arrivals != nil && v.Shared {
 		f.describeTraffic(&s, private, v)
@@ -143,7 +146,7 @@ func (f *follower) notes(s *source.Status, v reading.View, askable bool) (notes 
 		notes = append(notes, "This is a sample. Sampled messages are requeued within 250 ms, are marked redelivered, and may be reordered.")
 	}
 
-	wanted := s.Sampling != nil || (v.Unread > 0 && !v.Reading)
+	wanted := s.Sampling != nil || (v.Unread > 0 && !v.Reading && !v.JustArrived)
 	uncopied := !v.Worked && f.adaptive() && (s.Copying == nil || s.Copying.Bindings == 0)
 	switch {
 	case f.refusal != nil && !askable && (wanted || f.refusal.Kind == KindLocked || f.style == reading.CopyOnly):

@@ -27,7 +27,7 @@ func (f *follower) watchStatistics(ctx context.Context) {
 	watch := f.c.host.api.Watch(management.Subject{Queue: f.c.cfg.Queue})
 	defer watch.Close()
 
-	for snapshot := watch.Next(ctx, nil); snapshot != nil; snapshot = watch.Next(ctx, nil) {
+	for snapshot := watch.Next(ctx, f.hurry); snapshot != nil; snapshot = watch.Next(ctx, f.hurry) {
 		if private := f.arrivals.status.boundCopy().private; private == "" || snapshot.Has(private) {
 			f.step(f.statistics(ctx, snapshot.At, snapshot.Stats))
 			f.logNotes()
@@ -51,6 +51,10 @@ func (f *follower) statistics(ctx context.Context, at time.Time, statsOf func(qu
 
 	s := statisticsOf(listed)
 	s.Asked, s.Queue = failed.Asked, failed.Queue
+	if s.Collected && s.Published+s.FirstDelivered+s.Gets == 0 {
+		s.Collected = c.api().CountsMessages(ctx)
+	}
+
 	// A worker always has some unacked, and a lagging count does for that. It does not after our own read.
 	busy := before.Consumers > 0 && before.Unverified == "" && at.Sub(before.ReadAt) > time.Minute
 	switch suspected := (s.Unacked > 0 && !busy) || before.HeldElsewhere > 0 || before.CountedAt.IsZero(); {
@@ -91,8 +95,10 @@ func (c *Consumer) countExchanges(ctx context.Context, named []string, s *readin
 func statisticsOf(q *management.Stats) reading.Statistics {
 	m := q.Messages
 	s := reading.Statistics{
-		Answered: true, Collected: q.Consumers != nil, Unacked: q.Unacked, Rate: max(m.Publishes.Rate, m.Acks.Rate),
+		Answered: true, Collected: q.Consumers != nil, Unacked: q.Unacked,
+		Rate:      max(m.Publishes.Rate, m.Acks.Rate, m.AutoAcks.Rate),
 		Published: m.IntoQueue, FirstDelivered: m.Delivered - m.Redelivered, Acked: m.Ack + m.DeliverNoAck + m.GetNoAck,
+		Gets: m.Get + m.GetNoAck + m.GetEmpty, SinceGet: min(m.Gets.SinceRise(), m.NoAckGets.SinceRise(), m.EmptyGets.SinceRise()),
 	}
 
 	acks, _ := m.Acks.Rise()
@@ -103,7 +109,9 @@ func statisticsOf(q *management.Stats) reading.Statistics {
 	s.EmptyGets, _ = m.EmptyGets.Rise()
 
 	for _, consumer := range q.Details {
-		if !strings.HasPrefix(consumer.Tag, consumerTag) {
+		if strings.HasPrefix(consumer.Tag, consumerTag) {
+			s.ListsHeaderglass = true
+		} else {
 			s.WorkerNodes = append(s.WorkerNodes, strings.Trim(string(consumer.Channel["node"]), `"`))
 		}
 	}

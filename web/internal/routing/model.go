@@ -80,6 +80,7 @@ type Model struct {
 	exchanges map[string]*indexedExchange
 	queues    map[string]*Queue
 	into      map[destination][]*Binding
+	roles     func() *Roles
 	deadIndex func() *deadLetterIndex
 }
 
@@ -105,6 +106,7 @@ func New(facts Facts) *Model {
 		into:      make(map[destination][]*Binding, len(facts.Queues)),
 	}
 	m.deadIndex = sync.OnceValue(m.indexDeadLetters)
+	m.roles = sync.OnceValue(m.classifyQueues)
 
 	for _, x := range facts.Exchanges {
 		m.addExchange(x)

@@ -50,7 +50,15 @@ const (
 )
 
 // Roles classifies every queue.
-func (m *Model) Roles() *Roles {
+func (m *Model) Roles() *Roles { return m.roles() }
+
+// KeepsFailures reports whether a queue is a dead-letter queue that no retry or delay queue feeds.
+func (m *Model) KeepsFailures(queue string) bool {
+	q := m.Roles().queues[queue]
+	return q != nil && m.Complete() && q.role == DeadLetterQueue && q.receives&(delays|retries) == 0
+}
+
+func (m *Model) classifyQueues() *Roles {
 	r := &Roles{model: m, index: m.deadIndex(), queues: make(map[string]*classifiedQueue, len(m.queues))}
 	r.copies = sync.OnceValue(r.findCopies)
 	for _, q := range m.facts.Queues {

@@ -29,6 +29,8 @@ type Client struct {
 
 	// What a proxy in front of the API does with %2F. Both are false while that is unknown.
 	decodesSlashes, keepsSlashes atomic.Bool
+
+	ratesMode atomic.Pointer[ratesMode] // nil until it is needed
 }
 
 // response has been read to its end, so that its connection can be used again.

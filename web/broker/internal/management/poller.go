@@ -120,6 +120,9 @@ func (p *Poller) Routes(ctx context.Context) (*routing.Model, error) {
 	return snapshot.topology.Routes(), snapshot.topology.err
 }
 
+// LatestRoutes returns the model of the latest Snapshot, and asks nothing.
+func (p *Poller) LatestRoutes() *routing.Model { return p.current().topology.Routes() }
+
 // Recent completes a listing from the latest Snapshot, if that is recent and has the same queues.
 func (p *Poller) Recent(known Listing) Listing {
 	t := p.current().topology

@@ -31,10 +31,13 @@ type Stats struct {
 		Redelivered  int `json:"redeliver"`
 		Ack          int `json:"ack"`
 		DeliverNoAck int `json:"deliver_no_ack"`
+		Get          int `json:"get"`
 		GetNoAck     int `json:"get_no_ack"`
+		GetEmpty     int `json:"get_empty"`
 
 		Publishes counterHistory `json:"publish_details"`
 		Acks      counterHistory `json:"ack_details"`
+		AutoAcks  counterHistory `json:"deliver_no_ack_details"`
 		Gets      counterHistory `json:"get_details"`
 		NoAckGets counterHistory `json:"get_no_ack_details"`
 		EmptyGets counterHistory `json:"get_empty_details"`
@@ -58,11 +61,27 @@ func (h counterHistory) Rise() (by, intervals int) {
 	return by, intervals
 }
 
+// SinceRise returns how long ago the counter last rose, or sampledTime if it has not.
+func (h counterHistory) SinceRise() time.Duration {
+	for i := 1; i < len(h.Samples); i++ {
+		if h.Samples[i-1].Sample > h.Samples[i].Sample {
+			return time.Duration(i-1) * sampleEvery
+		}
+	}
+	return sampledTime
+}
+
 // StatsOf returns only the Messages of a queue or an exchange.
 func (m *Client) StatsOf(ctx context.Context, kind, name string) (stats Stats, ok bool) {
 	err := m.Get(ctx, url.Values{"columns": {"name,message_stats"}}, &stats, kind, kind, m.Dialer.VHost(), name)
 	return stats, err == nil
 }
+
+// These are what lastMinute asks for.
+const (
+	sampledTime = time.Minute
+	sampleEvery = 5 * time.Second
+)
 
 func lastMinute() url.Values {
 	return url.Values{"msg_rates_age": {"60"}, "msg_rates_incr": {"5"}, "enable_queue_totals": {"true"}}

@@ -2,210 +2,282 @@ package reading
 
 import "time"
 
-// statisticsLag is how long the broker's default statistics may take to report a message.
-const statisticsLag = 12 * time.Second
+const (
+	// statisticsLag is how long the broker's default statistics may take to report a message.
+	statisticsLag = 12 * time.Second
+	// reportTime adds the wait for the next request.
+	reportTime = statisticsLag + 5*time.Second
+	// warningTime is how long a warning outlasts its evidence while messages arrive.
+	warningTime = 40 * time.Second
+)
 
 // audit compares the broker's counters with what was stored. No count of the depth shows a message that goes straight
 // to a worker, so they are the only evidence that none has passed unseen.
 //
 // The counters lag, and comparing them with what has arrived by now would hide a trickle. But a publisher's channel
-// reports the queue and the private queue together, so the difference of those two is exact: the uncopied messages.
-// Only its start is blurred, because messages from just before the opening are reported after it. That early surplus
-// is excused as far as the counters of the exchanges explain it.
+// reports the queue and the private queue together, so the difference of their publish counters is exact: the
+// uncopied messages. Each of those must have been read or traced.
+//
+// For example, a queue is opened with 5 ready messages. 12 seconds later its publish counter has risen by 130, and
+// the private queue's by 100, so 30 were not copied. The copied exchange has also risen by 130. So those 30 went
+// through it before the copy was bound, and were merely reported late: they are from before the start. A minute later
+// the rises are 500 and 450. That leaves 50 - 30 = 20 uncopied messages since the start. Passes and traces have
+// stored 17 messages, of which 5 may be the backlog. So at least 20 - (17 - 5) = 8 were missed.
+//
+// Dead letters and AMQP 1.0 publishers move no publish counter. The queue's first deliveries are compared for them.
 type audit struct {
-	base    Arrivals // when the audit began
-	backlog int      // ready then
-	known   int      // how many of those were stored already
-	stuck   int      // unacked then, and not merely in flight
+	start  auditStart
+	latest Statistics
 
-	first, latest  Statistics
-	tracedFromOpen bool
-	tracePaused    bool // by a pass
-	blurred        bool // a part of the early surplus is taken for the backlog, and may hide as many messages
-	late           bool // the first request has failed, so the counters do not cover the opening
-	settled        bool // the early surplus is final
-	early, excused int
-	earlyTraced    bool // all of it is excused while tracing lasts; after that, its traces would make up for unseen messages
+	unackedUnseen int  // other clients hold so many messages that are not stored
+	missed        int  // at least so many have reached the queue unseen
+	missedEarlier int  // the same before a restart
+	maybeMissed   int  // so many may have
+	backlogLeft   bool // messages that were there at the start have left unread
 
-	held      int  // unacked elsewhere, and not stored
-	bypassed  int  // at least so many have reached the queue unseen
-	earlier   int  // the same before a restart
-	shortfall int  // so many may have
-	lost      bool // messages of the backlog have left unread
+	freshness freshness
 
-	markedAt                time.Time
-	markedCopies, dueCopies int  // at markedAt, and at the mark before
-	stale                   bool // the counters lack some of dueCopies
-
-	grewAt                time.Time // when shortfall last did
-	tracedSince, tracedAt time.Time // the current series of traces
+	mostMissed int       // the highest maybeMissed since our latest read
+	missedAt   time.Time // when that last rose beyond doubt; zero if tracing has begun since
 }
 
-func (a *audit) started() bool { return a.first.Answered }
+// auditStart is the baseline. It is uncertain, because traffic from just before the start is reported after it.
+type auditStart struct {
+	counters       Statistics
+	stored, copies int
+	ready          int
+	readyStored    int // how many of those were stored already
+	unacked        int // and not merely in flight
+
+	unanswered bool // the first request has failed, so the counters do not cover the opening
+	traced     bool // tracing was on, and no pass has paused it
+
+	// The rest is final once the statistics have caught up with the start.
+	caughtUp bool
+	// uncopied were reported until then. The exchanges' counters show that publishedBefore of them are older.
+	uncopied, publishedBefore int
+	// uncopiedTraced says that the others are older or were traced. It ends with tracing, since from then on their
+	// traces would make up for unseen messages.
+	uncopiedTraced bool
+	// uncopiedInBacklog of them are taken to be among ready and unacked, and may hide as many messages.
+	uncopiedInBacklog int
+	// deliveredBefore first deliveries may be older than the start.
+	deliveredBefore int
+}
+
+func (a *audit) started() bool { return a.start.counters.Answered }
 
 // restart begins again, because a counter has.
 func (a *audit) restart(arrivals Arrivals, ready, unread int) {
 	*a = audit{
-		base: arrivals, backlog: ready, known: ready - unread,
-		latest: a.latest, held: a.held, earlier: a.earlier + a.bypassed,
+		start:  auditStart{stored: arrivals.Stored, copies: arrivals.Copies, ready: ready, readyStored: ready - unread},
+		latest: a.latest, unackedUnseen: a.unackedUnseen, missedEarlier: a.missedEarlier + a.missed,
 	}
 }
 
-func (a *audit) traced(now time.Time) {
-	if now.Sub(a.tracedAt) > statisticsLag {
-		a.tracedSince = now
-	}
-	a.tracedAt = now
+// read credits the messages of a pass that a history had already.
+func (a *audit) read(messages int, arrivals Arrivals) {
+	a.start.readyStored += max(messages-a.seen(arrivals), 0)
+	a.mostMissed = max(a.mostMissed-messages, 0)
 }
 
-// recognized credits the messages of a pass that a history had already.
-func (a *audit) recognized(read int, arrivals Arrivals) {
-	a.known += max(read-a.seen(arrivals), 0)
+func (a *audit) seen(arrivals Arrivals) int {
+	return arrivals.Stored - a.start.stored + a.start.readyStored
 }
 
-func (a *audit) seen(arrivals Arrivals) int { return arrivals.Stored - a.base.Stored + a.known }
+// firstDeliveries returns those that were reported since the start.
+func (a *audit) firstDeliveries() int {
+	return a.latest.FirstDelivered - a.start.counters.FirstDelivered
+}
 
-func (a *audit) observe(now time.Time, s Statistics, arrivals Arrivals, ready, unread int) {
-	if s.Collected && s.Published < a.first.Published {
-		a.restart(arrivals, ready, unread)
+// auditInput is what the Machine knows when statistics come.
+type auditInput struct {
+	Arrivals
+	ready, unread int
+	tracing       *tracing
+}
+
+func (a *audit) observe(now time.Time, s Statistics, in auditInput) {
+	start := &a.start
+	if s.Collected && s.Published < start.counters.Published {
+		a.restart(in.Arrivals, in.ready, in.unread)
 	}
 	a.latest = s
 	if !a.started() {
-		a.late = a.late || !s.Answered
-		a.first = s
-		a.tracedFromOpen = arrivals.Tracing && arrivals.Traceable
+		start.unanswered = start.unanswered || !s.Answered
+		start.counters = s
+		start.traced = in.Tracing && in.Traceable
 	}
 
-	seen := a.seen(arrivals)
-	a.countHeld(s, seen-(ready-unread))
+	a.countUnacked(s, a.seen(in.Arrivals)-(in.ready-in.unread))
 	if !s.Collected {
 		return
 	}
 
-	copies := arrivals.Copies - a.base.Copies
-	reported := s.Copied - a.first.Copied
-	if arrivals.Queue == "" { // its counter has ended with it
-		reported = copies
+	copies := in.Copies - start.copies
+	reportedCopies := s.Copied - start.counters.Copied
+	if in.Queue == "" { // its counter has ended with it
+		reportedCopies = copies
 	}
-	uncopied := s.Published - a.first.Published - reported
-	if !a.settled {
-		a.early = max(a.early, uncopied)
-		a.excuse(s, arrivals, copies, reported)
-		a.settled = now.Sub(a.first.Asked) >= statisticsLag && (copies == 0 || reported > 0 || uncopied == 0)
+	published := s.Published - start.counters.Published
+	uncopied := published - reportedCopies
+	if !start.caughtUp {
+		start.uncopied = max(start.uncopied, uncopied)
+		start.uncopiedTraced = a.fullyTraced(in.tracing)
+		start.explainPublishes(s, in.Arrivals, copies, reportedCopies)
+		start.explainDeliveries(a.firstDeliveries())
+		start.caughtUp = now.Sub(start.counters.Asked) >= statisticsLag && (copies == 0 || reportedCopies > 0 || uncopied == 0)
 	}
 
-	a.checkFreshness(now, copies, ready)
-	a.compare(now, arrivals, uncopied, unread)
+	a.freshness.observe(now, copies, max(published, a.firstDeliveries()+in.ready))
+	certain := a.comparePublishes(in, uncopied)
+	certain = a.compareDeliveries(in) || certain
+
+	traced := in.tracing.keepsPace(now, s, in.Stored)
+	if certain && !traced && a.maybeMissed > a.mostMissed {
+		a.missedAt = now
+	}
+	if certain {
+		a.mostMissed = max(a.mostMissed, a.maybeMissed)
+	}
 }
 
-// checkFreshness notices statistics that are collected less often than by default. The API does not tell its interval.
-func (a *audit) checkFreshness(now time.Time, copies, ready int) {
-	if now.Sub(a.markedAt) >= statisticsLag {
-		a.dueCopies, a.markedCopies = a.markedCopies, copies
-		a.markedAt = now
+// explainPublishes looks for the uncopied messages in the counters of the exchanges.
+func (b *auditStart) explainPublishes(s Statistics, arrivals Arrivals, copies, reportedCopies int) {
+	if !s.Exchanges || !b.counters.Exchanges || arrivals.Skipped > 0 || arrivals.Bindings == 0 {
+		return
 	}
-	a.stale = max(a.latest.Published-a.first.Published, a.latest.FirstDelivered-a.first.FirstDelivered+ready) < a.dueCopies
+
+	notDefault := b.uncopied - (s.Default - b.counters.Default)
+	// A named exchange may be busy with other queues, so it explains only as much traffic as this queue has shown.
+	named := min(s.Named-b.counters.Named-reportedCopies, copies+b.unreported())
+	b.publishedBefore = min(max(notDefault, named, 0), b.uncopied)
 }
 
-func (a *audit) compare(now time.Time, arrivals Arrivals, uncopied, unread int) {
-	seen := a.seen(arrivals)
-	copies := arrivals.Copies - a.base.Copies
-	readOrTraced := max(seen-copies, 0)
-
-	excused := a.excused
-	a.earlyTraced = a.earlyTraced && (arrivals.Tracing || arrivals.Queue == "")
-	if a.earlyTraced {
-		excused = a.early
+// explainDeliveries bounds the deliveries from before the start that are reported after it. Each is of a message whose
+// publish was reported late too, or was counted before while the message was no longer ready.
+func (b *auditStart) explainDeliveries(reported int) {
+	undelivered := b.counters.Published - b.counters.FirstDelivered
+	possible := b.uncopied + max(undelivered-b.ready, 0)
+	if undelivered < 0 { // the queue gets messages that move no publish counter
+		possible += b.unreported()
 	}
+	b.deliveredBefore = min(reported, possible)
+}
 
-	// The rest of the early surplus may have been in the queue at opening. The deliveries decide that below.
-	inBacklog := min(a.early-excused, a.backlog+a.first.Unacked)
-	a.blurred = inBacklog > 0
-	later := uncopied - excused - inBacklog
+// unreported is how much traffic the counters may have lacked at the start.
+func (b *auditStart) unreported() int { return int(b.counters.Rate * statisticsLag.Seconds()) }
+
+// comparePublishes reports whether its maybeMissed is beyond doubt.
+func (a *audit) comparePublishes(in auditInput, uncopied int) (certain bool) {
+	start := &a.start
+	copies := in.Copies - start.copies
+	readOrTraced := max(a.seen(in.Arrivals)-copies, 0)
+
+	older := start.publishedBefore
+	start.uncopiedTraced = start.uncopiedTraced && in.tracing.on
+	if start.uncopiedTraced {
+		older = start.uncopied
+	}
+	start.uncopiedInBacklog = min(start.uncopied-older, start.ready+start.counters.Unacked)
+	sinceStart := uncopied - older - start.uncopiedInBacklog
+
 	// While a worker takes unread messages, some count both as unread and as traced. That must not hide a loss.
-	a.lost = readOrTraced+unread+a.held < a.backlog+a.stuck+max(later, 0) || (a.lost && unread > 0)
+	accounted := readOrTraced + in.unread + a.unackedUnseen
+	a.backlogLeft = accounted < start.ready+start.unacked+max(sinceStart, 0) || (a.backlogLeft && in.unread > 0)
 
-	shortfall := later - max(readOrTraced-a.backlog, 0)
-	if a.tracedFromOpen || !a.tracedAt.IsZero() {
-		shortfall -= unread // they will be traced
+	unseen := sinceStart - max(readOrTraced-start.ready, 0)
+	if in.tracing.on {
+		unseen -= in.unread // they will be traced
 	}
 
-	a.bypassed = max(shortfall, 0)
-	if a.first.Rate > 0 { // any of the early surplus may be older than the opening
-		a.bypassed = max(shortfall-(a.early-excused-inBacklog), 0)
+	a.maybeMissed = max(unseen, 0)
+	a.missed = a.maybeMissed
+	if start.counters.Rate > 0 { // the unexplained rest may be older than the start too
+		a.missed = max(unseen-(start.uncopied-older-start.uncopiedInBacklog), 0)
 	}
-	certain := a.bypassed > 0 || (shortfall > 0 && copies == 0)
-
-	if (arrivals.UncopiedRetries || a.blurred) && !a.fullyTraced() {
-		unseen := a.latest.FirstDelivered - a.first.FirstDelivered - seen
-		certain = certain || unseen > a.backlog+a.stuck+a.early+int(a.first.Rate*statisticsLag.Seconds())
-		shortfall = max(shortfall, unseen)
-	}
-	if certain && shortfall > a.shortfall {
-		a.grewAt = now
-	}
-	a.shortfall = max(shortfall, 0)
+	return a.missed > 0 || (unseen > 0 && copies == 0)
 }
 
-// countHeld is given how many stored messages are no longer ready, and so may be among the unacked ones.
-func (a *audit) countHeld(s Statistics, delivered int) {
-	a.held = max(s.Unacked-max(delivered, 0), 0)
-	if a.settled {
-		a.held = max(a.held, min(s.Unacked, a.first.Unacked-(s.Acked-a.first.Acked)))
+// compareDeliveries finds what no publish counter shows, and reports whether that is beyond doubt.
+func (a *audit) compareDeliveries(in auditInput) (certain bool) {
+	start := &a.start
+	unseen := a.firstDeliveries() - a.seen(in.Arrivals)
+	missed := unseen - start.ready - start.unacked - max(start.deliveredBefore, start.uncopied+start.unreported())
+	a.missed = max(a.missed, missed)
+
+	// Where unseen deliveries are to be expected, none gets the benefit of the doubt.
+	expected := (in.UncopiedRetries || start.uncopiedInBacklog > 0) && !a.fullyTraced(in.tracing)
+	if !expected {
+		unseen -= start.deliveredBefore
+	}
+	a.maybeMissed = max(a.maybeMissed, unseen)
+	return missed > 0
+}
+
+// countUnacked is given how many stored messages are no longer ready, and so may be among the unacked ones.
+func (a *audit) countUnacked(s Statistics, delivered int) {
+	start := &a.start
+	atStart := start.counters.Unacked
+	a.unackedUnseen = max(s.Unacked-max(delivered, 0), 0)
+	if start.caughtUp {
+		a.unackedUnseen = max(a.unackedUnseen, min(s.Unacked, atStart-(s.Acked-start.counters.Acked)))
 	}
 
 	switch {
-	case a.backlog > 0: // the workers had more than they could handle
-		a.stuck = a.first.Unacked
-	case a.settled:
-		a.stuck = max(a.stuck, min(a.held, a.first.Unacked))
+	case start.ready > 0: // the workers had more than they could handle
+		start.unacked = atStart
+	case start.caughtUp:
+		start.unacked = max(start.unacked, min(a.unackedUnseen, atStart))
 	}
 }
 
 // mayHaveReturned is given the unread messages of a queue without consumers. Reading those that were unacked at the
-// opening must not make up for later ones that pass unseen.
+// start must not make up for later ones that pass unseen.
 func (a *audit) mayHaveReturned(unread int) {
-	a.stuck = max(a.stuck, min(unread, a.held, a.first.Unacked))
+	a.start.unacked = max(a.start.unacked, min(unread, a.unackedUnseen, a.start.counters.Unacked))
 }
 
-func (a *audit) excuse(s Statistics, arrivals Arrivals, copies, reported int) {
-	a.earlyTraced = a.fullyTraced()
-	if !s.Exchanges || !a.first.Exchanges || arrivals.Skipped > 0 || arrivals.Bindings == 0 {
-		return
-	}
-
-	notDefault := a.early - (s.Default - a.first.Default)
-	// A named exchange may be busy with other queues, so it explains only as much traffic as this queue has shown.
-	shown := copies + int(a.first.Rate*statisticsLag.Seconds())
-	named := min(s.Named-a.first.Named-reported, shown)
-	a.excused = min(max(notDefault, named, 0), a.early)
-}
-
-// fullyTraced reports whether every worker's node has traced since the opening. Traces cross nodes, so with workers
+// fullyTraced reports whether every worker's node has traced since the start. Traces cross nodes, so with workers
 // on several nodes their arrival proves nothing.
-func (a *audit) fullyTraced() bool {
-	return a.tracedFromOpen && !a.tracePaused && !a.tracedAt.IsZero() && len(a.latest.WorkerNodes) <= 1
+func (a *audit) fullyTraced(t *tracing) bool {
+	return a.start.traced && !t.lastAt.IsZero() && len(a.latest.WorkerNodes) <= 1
 }
 
-// bypassing reports whether messages have passed unseen, and traces have not begun to arrive since.
-func (a *audit) bypassing() bool {
-	return a.shortfall > 0 && a.grewAt.Sub(a.tracedSince) > statisticsLag
+// missing reports whether messages pass unseen now. arrivedAt is the time of the latest copy or trace.
+func (a *audit) missing(arrivedAt time.Time) bool {
+	return a.maybeMissed > 0 && !a.missedAt.IsZero() && arrivedAt.Sub(a.missedAt) < warningTime
 }
 
 // doubt says why messages may have passed unseen, or returns "".
 func (a *audit) doubt(arrivals Arrivals, worked bool) string {
-	moved := a.latest.Published > a.first.Published || a.latest.FirstDelivered > a.first.FirstDelivered
+	moved := a.latest.Published > a.start.counters.Published || a.firstDeliveries() > 0
 	switch {
 	case arrivals.Queue == "":
 		return "Arrivals are neither copied nor traced."
-	case !a.latest.Collected, a.late:
+	case !a.latest.Collected, a.start.unanswered:
 		return "Without the broker's statistics, nothing shows whether every message was seen."
-	case a.shortfall > 0, a.earlier > 0:
+	case a.maybeMissed > 0, a.missedEarlier > 0:
 		return "The broker has counted more messages than were seen."
-	case a.lost:
+	case a.backlogLeft:
 		return "Messages that were in the queue when it was opened have left it unread."
-	case !a.settled, worked && (!moved || a.stale || a.seen(arrivals) == 0): // dead letters alone move no counter
+	case !a.start.caughtUp, worked && (!moved || a.freshness.stale || a.seen(arrivals) == 0): // dead letters alone move no counter
 		return "The broker's statistics have not yet confirmed that every message was seen."
 	}
 	return ""
+}
+
+// freshness notices statistics that are collected less often than by default. The API does not tell its interval.
+type freshness struct {
+	markedAt                time.Time
+	markedCopies, dueCopies int  // at markedAt, and at the mark before
+	stale                   bool // the counters lack some of dueCopies
+}
+
+func (f *freshness) observe(now time.Time, copies, reported int) {
+	if now.Sub(f.markedAt) >= statisticsLag {
+		f.dueCopies, f.markedCopies = f.markedCopies, copies
+		f.markedAt = now
+	}
+	f.stale = reported < f.dueCopies
 }

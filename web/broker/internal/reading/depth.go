@@ -12,9 +12,10 @@ type depth struct {
 	runs   []run
 	copied int // Arrivals.Copied at the last count
 
-	dip        int       // a fall that the next count must confirm
-	removed    int       // since the last pass
-	lyingSince time.Time // since when unread messages have been there without a fall
+	dip         int       // a fall that the next count must confirm
+	removed     int       // since the last pass
+	dippedAt    time.Time // of the latest count that was too low
+	unreadSince time.Time // the latest count that found all earlier messages stored
 
 	staleUntil  time.Time // our own requeue may not be counted yet
 	excuseUntil time.Time // a fall is the work of our own action
@@ -65,8 +66,11 @@ func (d *depth) doubtRefill(now time.Time, ready int) {
 // count reports whether somebody else has removed messages.
 func (d *depth) count(now time.Time, ready, copied int) (fell bool) {
 	missing := max(d.total()-ready, 0)
-	if missing > 0 || d.unread() == 0 {
-		d.lyingSince = now
+	if missing > 0 {
+		d.dippedAt = now
+	}
+	if d.unread() == 0 {
+		d.unreadSince = now
 	}
 	d.append(copied-d.copied, true)
 	d.copied = copied

@@ -2,16 +2,22 @@
 // in, and commands come out: it has no lock, clock or connection.
 //
 //   - events.go: what goes in and what comes out
-//   - machine.go: when a queue is read
+//   - machine.go: what each event changes
+//   - schedule.go: when a queue is read
 //   - pass.go: when a pass ends
 //   - depth.go: which of the ready messages are stored
 //   - use.go: whether an application uses the queue
+//   - falls.go: whether an application is behind a fall of the depth
+//   - waiting.go: whether unread messages stay in the queue
+//   - tracing.go: whether deliveries are traced
 //   - audit.go: whether the broker's statistics account for every message
 //   - sampling.go: when samples are taken
 //   - twins.go: whether a delivery is of a new message
 //   - steps.go: how many messages are asked for at once
 //   - lastread.go: whether a queue that is no longer read has changed
 //   - view.go: the result, for the status
+//
+// Each rule has a scenario in testdata, whose README has the format.
 package reading
 
 import (
@@ -44,7 +50,7 @@ type Options struct {
 	Cycle, SamplePause time.Duration
 }
 
-// Event is a Count, Facts, Arrivals, Statistics, Ended, Lost, Suspended or Request.
+// Event is a Count, Facts, Arrivals, Statistics, DeadLetterQueue, Ended, Lost, Suspended or Request.
 type Event interface {
 	apply(*Machine, time.Time) Command
 }
@@ -95,10 +101,11 @@ type Statistics struct {
 	// Asked is when the request was sent, and Queue names the private queue of that time.
 	Asked time.Time
 	Queue string
-	// Collected is false without a metrics collector, and in a queue's first seconds.
+	// Collected is false without a metrics collector or message counters, and in a queue's first seconds.
 	Answered, Collected bool
 
-	Published, FirstDelivered, Acked int
+	// Gets counts every basic.get, also those that found nothing.
+	Published, FirstDelivered, Acked, Gets int
 	// Copied counts what was published to the private queue. Named and Default count what was published through the
 	// copied exchanges and the default exchange, to any queue; they are valid if Exchanges is set.
 	Copied, Named, Default int
@@ -108,12 +115,19 @@ type Statistics struct {
 	Unacked int
 	// WorkerNodes are the nodes that its consumers are connected to, other than headerglass.
 	WorkerNodes []string
+	// ListsHeaderglass is set if one of its consumers is an explorer or an action.
+	ListsHeaderglass bool
 
 	// In the last minute: a message was acknowledged, basic.get found nothing so many times, and basic.get took
 	// messages in so many intervals.
 	RecentAck               bool
 	EmptyGets, GetIntervals int
+	// SinceGet is how long ago the latest of those gets was reported.
+	SinceGet time.Duration
 }
+
+// DeadLetterQueue is true while the queue is known to be one in which failures come to rest.
+type DeadLetterQueue bool
 
 // Ended is the result of the read that the Machine has commanded.
 type Ended struct {

@@ -10,15 +10,6 @@ import (
 const (
 	// NoTTL is the lifetime of messages that never expire.
 	NoTTL = time.Duration(math.MaxInt64)
-	// A message that expires while it is held is lost to its worker. Below readableTTL nothing is read unasked, and
-	// below repeatableTTL only once.
-	readableTTL   = time.Second
-	repeatableTTL = 2 * time.Second
-
-	// lieTime is how long messages must stay in a queue to show that no worker polls it: eight counts.
-	lieTime = 4*time.Second - CountEvery/2
-	// restFactor keeps unasked passes to a tenth of the time.
-	restFactor = 9
 	// requeueLag is how long a quorum queue may take to count requeued messages as ready again.
 	requeueLag = 2 * time.Second
 )
@@ -30,10 +21,16 @@ type Machine struct {
 	arrivals Arrivals
 	count    Count
 
+	deadLetterQueue   bool
 	opened, countedAt time.Time // of the first and the latest count
+	arrivedAt         time.Time // of the latest copy or trace
 
 	depth    depth
+	waiting  waiting
+	falls    falls
+	replaced bool // messages have come and gone that no count has shown
 	use      use
+	tracing  tracing
 	audit    audit
 	sampling sampling
 
@@ -85,36 +82,57 @@ func (a Arrivals) apply(m *Machine, now time.Time) Command {
 	if a.Bindings > 0 && before.Bindings == 0 && !m.wholeAt.IsZero() { // a pass can close the gap
 		m.want = max(m.want, wantCheck)
 	}
-	if a.Traces > before.Traces {
-		m.audit.traced(now)
+	if a.Copies+a.Traces > before.Copies+before.Traces {
+		m.arrivedAt = now
 	}
+	if begun := m.tracing.observe(now, before, a); begun {
+		m.audit.missedAt = time.Time{}
+	}
+	return Command{}
+}
+
+func (is DeadLetterQueue) apply(m *Machine, _ time.Time) Command {
+	m.deadLetterQueue = bool(is)
 	return Command{}
 }
 
 func (s Statistics) apply(m *Machine, now time.Time) Command {
 	if m.options.Style == CopyOnly || m.suspended || m.doing == Read || m.doing == Hold || s.Asked.Before(m.requeuedAt) {
-		s.Unacked = m.audit.held // the count may include our own
+		s.Unacked = m.audit.unackedUnseen // the count may include our own
 	}
-	m.use.statistics(now, s)
+	if acked := m.use.statistics(now, s); acked && s.Asked.Sub(m.falls.last) >= reportTime {
+		m.replace(now)
+	}
+	if s.Collected {
+		m.falls.reportedUntil = s.Asked.Add(-statisticsLag)
+	}
+	if s.Queue != m.arrivals.Queue {
+		return Command{}
+	}
 
-	ready := m.depth.total()
+	in := auditInput{Arrivals: m.arrivals, ready: m.depth.total(), unread: m.depth.unread(), tracing: &m.tracing}
 	if !m.shared() { // what was copied since the last count is ready too
-		ready = m.depth.expected(m.arrivals.Copied)
+		in.ready = m.depth.expected(m.arrivals.Copied)
 	}
-	if s.Queue == m.arrivals.Queue {
-		before := m.audit
-		m.audit.observe(now, s, m.arrivals, ready, m.depth.unread())
-		// More were published than the depth shows, as after a purge between two counts.
-		if before.settled && m.audit.shortfall > before.shortfall && m.depth.unread() == 0 && m.doing == Wait {
-			m.use.replaced = true
-		}
+	before := m.audit
+	m.audit.observe(now, s, in)
+
+	// More were published than the depth shows, as after a purge between two counts.
+	if before.start.caughtUp && m.audit.maybeMissed > before.maybeMissed && in.unread == 0 && m.doing == Wait {
+		m.replace(now)
 	}
 	return Command{}
 }
 
+// replace takes in a fall that arrivals have hidden from the counts.
+func (m *Machine) replace(now time.Time) {
+	m.replaced = true
+	m.falls.add(now)
+}
+
 func (l Lost) apply(m *Machine, _ time.Time) Command {
 	m.want = max(m.want, wantCheck)
-	m.use.replaced = m.use.replaced || m.depth.total() > 0
+	m.replaced = m.replaced || m.depth.total() > 0
 	if l.Deleted {
 		m.depth = depth{copied: m.arrivals.Copied}
 		m.requeuedAt = time.Time{}
@@ -140,6 +158,7 @@ func (r Request) apply(m *Machine, now time.Time) Command {
 	case source.ReadBacklog:
 		m.released = false
 		m.want = wantRequested
+		m.use.dismiss(now)
 		if m.doing == Sample {
 			return m.interrupt()
 		}
@@ -151,13 +170,14 @@ func (r Request) apply(m *Machine, now time.Time) Command {
 		if !m.inUse() && m.facts.Spends { // the page has named that cost
 			m.want = wantRequested
 		}
-		m.use.opened = time.Time{}
+		m.use.openedAt = time.Time{}
 	case source.Release:
 		m.released = true
 		m.want = min(m.want, wantBacklog)
 		return m.interrupt()
 	case source.MarkUnused:
-		m.use.forget(now)
+		m.use.overrule(now)
+		m.falls = falls{}
 		m.want = max(m.want, wantCheck)
 	case source.TakeSample:
 		m.released = false
@@ -188,6 +208,8 @@ func (c Count) apply(m *Machine, now time.Time) Command {
 	}
 
 	m.takeCount(now, c)
+	m.waiting.add(unreadCount{at: now, unread: m.unread(), traces: m.arrivals.Traces})
+	m.use.lapse(now, m.deadLetterQueue, m.options.Asks, m.unread() > 0)
 	m.planSamples(now)
 	if m.doing == Sample && !m.sampleDue(now) {
 		return m.interrupt()
@@ -199,18 +221,18 @@ func (c Count) apply(m *Machine, now time.Time) Command {
 	command := m.decide(now)
 	m.doing = command.Verb
 	if command.Verb == Read && command.Plan.Messages > 0 {
-		m.audit.tracePaused = true
+		m.audit.start.traced = false
 	}
 	return command
 }
 
 func (m *Machine) takeCount(now time.Time, c Count) {
 	if c.Consumers < m.count.Consumers {
-		m.depth.expectReturns(now, m.audit.held)
+		m.depth.expectReturns(now, m.audit.unackedUnseen)
 	}
 	m.count = c
 	m.countedAt = now
-	m.use.consumers(now, c.Consumers, m.options.Asks)
+	m.use.consumers(now, c.Consumers)
 
 	opening := m.opened.IsZero()
 	if opening {
@@ -225,122 +247,19 @@ func (m *Machine) takeCount(now time.Time, c Count) {
 		m.depth.doubtRefill(now, c.Ready)
 	}
 	if fell := m.depth.count(now, c.Ready, m.arrivals.Copied); fell && !c.AtLimit {
-		m.use.fall(now)
+		m.fell(now)
 	}
 	if opening {
-		m.audit.backlog = m.depth.unread()
+		m.audit.start.ready = m.depth.unread()
 	} else if c.Consumers == 0 {
 		m.audit.mayHaveReturned(m.depth.unread())
 	}
-	m.backlogRead = m.backlogRead || (m.depth.unread() == 0 && m.audit.held == 0)
+	m.backlogRead = m.backlogRead || (m.depth.unread() == 0 && m.audit.unackedUnseen == 0)
 }
 
-func (m *Machine) inUse() bool { return m.use.sign != "" || m.options.Style == CopyOnly }
+func (m *Machine) inUse() bool { return m.use.reason() != "" || m.options.Style == CopyOnly }
 
-func (m *Machine) decide(now time.Time) Command {
-	switch {
-	case m.facts.Refused, m.released:
-	case m.holdDue(now):
-		m.served, m.want = m.want, wantNothing
-		return Command{Verb: Hold}
-	case m.passDue(now):
-		m.served, m.want = m.want, wantNothing
-		return Command{Verb: Read, Plan: m.passPlan()}
-	case m.sampleDue(now):
-		return Command{Verb: Sample, Plan: Plan{Messages: m.sampling.left, Shared: true, Brief: true, Sample: true}}
-	}
-	return Command{}
-}
-
-// holdDue reports whether holding was asked for, or is the only way to show arrivals at one delivery each.
-func (m *Machine) holdDue(now time.Time) bool {
-	if m.count.Consumers > 0 || now.Sub(m.use.consumerAt) <= visitTime {
-		return false
-	}
-
-	allowed := m.want == wantRequested || m.requeuedAt.IsZero() || !m.facts.Spends
-	switch m.options.Style {
-	case HoldAlone, Peek:
-		return allowed
-	case Follow:
-		blind := m.facts.Uncountable || (m.facts.Counted && m.arrivals.Bindings == 0)
-		return allowed && blind && (!m.inUse() || m.scriptConsents())
-	}
-	return false
-}
-
-// scriptConsents reports whether starting an explorer that cannot ask stands for consent to the pass at opening.
-func (m *Machine) scriptConsents() bool {
-	return !m.options.Asks && m.want == wantBacklog && (m.count.Consumers > 0 || !m.use.polled)
-}
-
-func (m *Machine) passDue(now time.Time) bool {
-	if m.want == wantRequested {
-		return true
-	}
-	rested := now.Sub(m.lastAt) >= restFactor*m.last.Took
-	return m.passWanted(now) && !m.mustLie(now) && rested && (m.depth.dip == 0 || m.options.SharedAccepted)
-}
-
-// passWanted reports whether an unasked pass will follow, unless the queue turns out to be in use.
-func (m *Machine) passWanted(now time.Time) bool {
-	if m.options.Style == Peek || m.options.Style == CopyOnly || m.facts.Refused || m.released || m.suspended {
-		return false
-	}
-	if m.count.Ready > 0 && m.noRepeat() != "" {
-		return false
-	}
-
-	if m.want == wantBacklog && (m.options.SharedAccepted || m.scriptConsents()) {
-		return true
-	}
-	if m.count.Consumers > 0 || (m.inUse() && !m.options.SharedAccepted) {
-		return false
-	}
-
-	// Nobody presses Refresh for a script.
-	outdated := !m.options.Asks && m.change().Any() && now.Sub(m.lastAt) >= m.options.Cycle
-	return m.want != wantNothing || outdated || (m.depth.unread() > 0 && !m.atWindow())
-}
-
-// atWindow reports whether another pass would end where the last one did.
-func (m *Machine) atWindow() bool {
-	return m.last.End == source.PassWindow && m.depth.unread() > 0 && m.count.Ready > m.last.Read
-}
-
-// noRepeat says why the queue is not read unasked now, as a clause. It returns "" if it may be.
-func (m *Machine) noRepeat() string {
-	switch {
-	case m.facts.TTL < readableTTL:
-		return "messages expire within a second"
-	case m.requeuedAt.IsZero():
-		return ""
-	case m.facts.TTL < repeatableTTL:
-		return "messages expire within 2 seconds"
-	case m.facts.MayDelay && m.count.Consumers == 0 && m.depth.removed > 0: // requeued messages have not come back
-		return "a requeue may start a retry delay"
-	}
-	return m.facts.NoRepeat
-}
-
-// mustLie reports whether the unread messages may yet be taken by a worker that polls.
-func (m *Machine) mustLie(now time.Time) bool {
-	doubt := !m.audit.latest.Collected || m.depth.removed > 0 || now.Sub(m.use.fellAt) < fallWindow
-	if !m.options.Asks {
-		doubt = m.want == wantBacklog && m.use.mayBePolled
-	}
-	alone := m.count.Consumers == 0 && !m.options.SharedAccepted
-	return doubt && alone && m.depth.unread() > 0 && now.Sub(m.depth.lyingSince) < lieTime
-}
-
-func (m *Machine) passPlan() Plan {
-	plan := Plan{Messages: m.count.Ready, Shared: m.count.Consumers > 0}
-	plan.Brief = plan.Shared || (m.inUse() && m.facts.TTL < longTTL)
-	if plan.Shared && m.depth.unread() == 0 {
-		plan.Messages = 0
-	}
-	return plan
-}
+func (m *Machine) unread() int { return min(m.depth.unread(), m.count.Ready) }
 
 func (e Ended) apply(m *Machine, now time.Time) Command {
 	did := m.doing
@@ -359,7 +278,7 @@ func (e Ended) apply(m *Machine, now time.Time) Command {
 		m.requeuedAt = now
 		m.depth.staleUntil = now.Add(requeueLag)
 	}
-	m.audit.recognized(e.Read, m.arrivals)
+	m.audit.read(e.Read, m.arrivals)
 	m.sampled(now, did, e.Read)
 
 	m.depth.read(e, m.arrivals.Copied, did == Sample || m.count.Consumers > 0)
@@ -374,12 +293,12 @@ func (e Ended) apply(m *Machine, now time.Time) Command {
 	}
 
 	m.count.Ready = m.depth.total()
-	m.audit.held = e.HeldElsewhere
+	m.audit.unackedUnseen = e.HeldElsewhere
 	m.depth.removed = 0
-	m.use.replaced = false
+	m.replaced = false
 	whole := e.End == source.PassWhole && e.HeldElsewhere == 0
 	m.backlogRead = m.backlogRead || whole
-	if whole && !m.use.ever {
+	if whole && !m.owesTraffic() {
 		m.wholeAt = now
 	}
 	return Command{}

@@ -77,9 +77,9 @@ func TestWhenAQueueIsRead(t *testing.T) {
 		"a worker that has left":      {person, free, quiet, visitedFor(5), nil},
 		"a poller":                    {person, free, polled, still, nil},
 		"a poller, accepted":          {Options{Asks: true, SharedAccepted: true}, free, polled, still, []float64{0}},
-		"a script forgets the poller": {Options{}, free, polled, still, []float64{forgetTime.Seconds()}},
+		"a script forgets the poller": {Options{}, free, polled, still, []float64{pollerTime.Seconds()}},
 	} {
-		if got := commandTimes(tc.options, tc.facts, tc.statistics, Read, 2*forgetTime, tc.queue); !slices.Equal(got, tc.want) {
+		if got := commandTimes(tc.options, tc.facts, tc.statistics, Read, 2*pollerTime, tc.queue); !slices.Equal(got, tc.want) {
 			t.Errorf("%s: read at seconds %v, want %v", name, got, tc.want)
 		}
 	}

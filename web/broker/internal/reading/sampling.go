@@ -48,23 +48,23 @@ func (s *sampling) stop() {
 }
 
 // samplesUnasked reports whether samples are the only way to serve a user who cannot be asked.
-func (m *Machine) samplesUnasked() bool {
+func (m *Machine) samplesUnasked(now time.Time) bool {
 	if m.sampling.stopped || m.count.Consumers == 0 || m.facts.Refused || m.options.Style == CopyOnly {
 		return false
 	}
-	return m.options.Style == Peek || (!m.options.Asks && m.arrivals.Copies == 0 && m.bypassed())
+	return m.options.Style == Peek || (!m.options.Asks && m.arrivals.Copies == 0 && m.bypassed(now))
 }
 
 func (m *Machine) planSamples(now time.Time) {
 	s := &m.sampling
 	over := !now.Before(s.cycleEnds) && !s.fresh
-	traced := !s.fresh && m.audit.tracedAt.After(s.last) && !m.bypassed()
+	traced := !s.fresh && m.tracing.lastAt.After(s.last) && !m.bypassed(now)
 
 	switch {
 	case s.requested && !over && !traced:
 	case s.requested:
 		s.endCycle()
-	case over && m.samplesUnasked() && m.noRepeat() == "":
+	case over && m.samplesUnasked(now) && m.noRepeat() == "":
 		if m.arrivals.Traceable && s.cycleEnds.IsZero() {
 			s.next = now.Add(traceWait)
 		}
@@ -74,7 +74,7 @@ func (m *Machine) planSamples(now time.Time) {
 
 func (m *Machine) sampleDue(now time.Time) bool {
 	s := &m.sampling
-	if s.left <= 0 || now.Before(s.next) || (!s.requested && !m.samplesUnasked()) {
+	if s.left <= 0 || now.Before(s.next) || (!s.requested && !m.samplesUnasked(now)) {
 		return false
 	}
 	return s.fresh || (m.count.Ready == 0 && m.count.Consumers > 0)

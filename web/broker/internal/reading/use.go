@@ -5,118 +5,240 @@ import "time"
 const (
 	// visitTime is how long a consumer may stay without being taken for a worker. Another explorer's pass is shorter.
 	visitTime = 3 * time.Second
-	// fallWindow is the time in which two falls of the depth show a worker.
-	fallWindow = time.Minute
-	// forgetTime is how long a sign of use lasts where nobody can be asked.
-	forgetTime = 15 * time.Minute
+	// identifyAfter is when the statistics are asked who a visitor is, so that the answer comes within visitTime.
+	identifyAfter = time.Second
+	// quietTime is how long a sign of use lasts at least.
+	quietTime = 30 * time.Second
+	// pollerTime is how long the sign of a poller lasts where nobody can be asked.
+	pollerTime = 15 * time.Minute
 	// pollerGets is how many empty results of basic.get in a minute show a worker that polls.
-	pollerGets = 3
+	pollerGets = 10
 )
 
-// use collects the signs that an application uses the queue. A queue without consumers may still have a worker that
-// polls or restarts, and some frameworks count a redelivery as a failure.
+// client is who has given a sign of use. A later constant lasts longer.
+type client uint8
+
+const (
+	nobody     client = iota
+	person            // a few gets
+	subscriber        // also a client that holds messages unacked
+	poller
+)
+
+// use tracks whether an application uses the queue. A queue without consumers may still have a worker that polls or
+// restarts, and some frameworks count a redelivery as a failure. Expiry, a purge and headerglass itself are no
+// application: see falls.
 type use struct {
-	sign   string // a clause; empty while the queue counts as unused
-	signAt time.Time
-	ever   bool // somebody else has used it, or removed a message
+	client client
+	sign   string    // a clause on the client
+	signAt time.Time // of the latest sign; it outlasts the use
+	// sinceOpening is set if the client has had the chance to take a message between two counts, and everWorked if
+	// any client has.
+	sinceOpening, everWorked bool
+	// mayPoll is set if the statistics at the opening showed a person, who may be a poller that has just started.
+	mayPoll bool
+	// dismissedAt is when the user has asked for the backlog while a poller may still have been there.
+	dismissedAt time.Time
 
-	polled, mayBePolled bool
-	replaced            bool // a message was acknowledged that no count has missed
+	visit      visit
+	consumerAt time.Time // of the latest count with a consumer
 
-	consumerSince, consumerAt time.Time // the start of the current visit, and the latest count with a consumer
-	fellAt                    time.Time
-
-	latest    Statistics // that were collected
-	workers   bool       // the statistics list a consumer other than headerglass
-	opened    time.Time
-	actionEnd time.Time // of our own latest action, or of the time that the user has vouched for
-	inAction  bool
+	latest      Statistics // that were collected
+	listsWorker bool       // the latest answer has a consumer other than headerglass
+	openedAt    time.Time  // of the first answer
+	inAction    bool
+	ownUntil    time.Time // earlier gets are of our own action, or the user has vouched for them
 }
 
-func (u *use) note(now time.Time, sign string) {
-	u.sign = sign
-	u.signAt = now
-	u.ever = true
+// visit is an unbroken series of counts with a consumer.
+type visit struct {
+	since       time.Time // zero: the queue has no consumer
+	long        bool
+	headerglass bool // the statistics have shown that it is another explorer or action
 }
 
-func (u *use) forget(now time.Time) {
-	u.sign = ""
-	u.polled = false
-	u.mayBePolled = false
-	u.fellAt = time.Time{}
-	u.actionEnd = now
+// reason is the sign of use as a clause, or "".
+func (u *use) reason() string {
+	switch {
+	case u.client != nobody:
+		return u.sign
+	case u.visit.long && u.visit.headerglass:
+		return "another headerglass is reading it"
+	case u.visit.long:
+		return subscribedSign
+	}
+	return ""
+}
+
+const subscribedSign = "a consumer has subscribed"
+
+// note takes in a sign of a client that is there now.
+func (u *use) note(now time.Time, who client, sign string) {
+	u.noteEarlier(now, who, sign)
+	u.sinceOpening = true
+	u.everWorked = true
+	if now.Sub(u.dismissedAt) > reportTime {
+		u.dismissedAt = time.Time{}
+	}
+}
+
+func (u *use) noteEarlier(at time.Time, who client, sign string) {
+	if who >= u.client {
+		u.client = who
+		u.sign = sign
+	}
+	u.signAt = at
+}
+
+func (u *use) end() {
+	u.client = nobody
+	u.sinceOpening = false
+	u.mayPoll = false
+	u.dismissedAt = time.Time{}
+}
+
+// overrule ends the use on the user's word.
+func (u *use) overrule(now time.Time) {
+	u.end()
+	u.ownUntil = now
+}
+
+// dismiss ends the use unless a worker is still there. A poller's absence takes quietTime to show.
+func (u *use) dismiss(now time.Time) {
+	switch {
+	case !u.visit.since.IsZero():
+	case u.polledLately(now):
+		u.dismissedAt = now
+	default:
+		u.end()
+	}
+}
+
+// lapse ends a use whose signs have stopped. A deployment looks like a stopped worker, so where the page can ask, only
+// a click ends the use of a work queue.
+func (u *use) lapse(now time.Time, deadLetterQueue, asks, unread bool) {
+	quiet := now.Sub(u.signAt)
+	if quiet < quietTime {
+		return
+	}
+
+	switch {
+	case deadLetterQueue, u.client == person, !u.dismissedAt.IsZero():
+		u.end()
+	case asks:
+	case u.client == subscriber && unread, u.client == poller && quiet >= pollerTime:
+		u.end()
+	}
+}
+
+func (u *use) polledLately(now time.Time) bool {
+	return u.client == poller && now.Sub(u.signAt) < quietTime
 }
 
 func (u *use) acting(now time.Time, on bool) {
 	u.inAction = on
-	u.actionEnd = now
-	u.consumerSince = time.Time{}
+	u.ownUntil = now
+	u.consumers(now, 0)
 }
 
-func (u *use) consumers(now time.Time, consumers int, asks bool) {
+// consumers takes in a count. A visit leaves its sign only when it ends, since until then the statistics may show that
+// it is headerglass.
+func (u *use) consumers(now time.Time, consumers int) {
 	if consumers == 0 {
-		u.consumerSince = time.Time{}
-		if !asks && u.sign != "" && now.Sub(u.signAt) >= forgetTime {
-			u.forget(now)
+		if u.visit.long && !u.visit.headerglass {
+			u.note(u.consumerAt, subscriber, subscribedSign)
 		}
+		u.visit = visit{}
 		return
 	}
 
 	u.consumerAt = now
-	if u.consumerSince.IsZero() {
-		u.consumerSince = now
+	if u.visit.since.IsZero() {
+		u.visit.since = now
 	}
-	if u.workers || now.Sub(u.consumerSince) > visitTime {
-		u.note(now, "a consumer has subscribed")
+	u.visit.long = now.Sub(u.visit.since) > visitTime
+	if u.listsWorker {
+		u.visit.headerglass = false
+		u.note(now, subscriber, subscribedSign)
 	}
 }
 
-func (u *use) fall(now time.Time) {
-	if now.Sub(u.fellAt) < fallWindow && now.Sub(u.consumerAt) > visitTime {
-		u.note(now, "messages keep leaving it")
-		u.polled = true
+// unidentified reports whether fresh statistics could keep a visit from counting as use.
+func (u *use) unidentified(now time.Time, latest Statistics) bool {
+	if u.visit.since.IsZero() || u.client != nobody || !latest.Answered {
+		return false
 	}
-	u.fellAt = now
-	u.ever = true
+	due := u.visit.since.Add(identifyAfter)
+	return !now.Before(due) && latest.Asked.Before(due)
 }
 
-func (u *use) statistics(now time.Time, s Statistics) {
-	u.workers = len(s.WorkerNodes) > 0
-	if u.opened.IsZero() && s.Answered {
-		u.opened = now
-		u.atOpening(now, s)
+// statistics reports whether a message was acknowledged since the answer before, other than by our own action.
+func (u *use) statistics(now time.Time, s Statistics) (acked bool) {
+	if !s.Answered {
+		return false
 	}
-	if !s.Collected {
-		return
+
+	u.listsWorker = len(s.WorkerNodes) > 0
+	onlyHeaderglass := s.ListsHeaderglass && !u.listsWorker
+	if onlyHeaderglass && !u.visit.since.IsZero() && !s.Asked.Before(u.visit.since) {
+		u.visit.headerglass = true
 	}
 
 	before := u.latest
-	u.latest = s
-	if u.inAction || now.Sub(u.actionEnd) < statisticsLag {
-		return
+	if s.Collected {
+		u.latest = s
 	}
-	if s.EmptyGets >= pollerGets && (s.EmptyGets > before.EmptyGets || u.polled) {
-		u.note(now, "a worker polls it")
-		u.polled = true
+	if u.openedAt.IsZero() {
+		u.openedAt = now
+		u.atOpening(now, s, onlyHeaderglass)
+		return false
+	}
+	if u.inAction || s.Asked.Sub(u.ownUntil) < reportTime {
+		return false
 	}
 
-	// A worker can take a message between two counts. Earlier acks may still be on their way into the statistics.
-	explained := now.Sub(u.opened) < statisticsLag || now.Sub(u.fellAt) < statisticsLag
-	if before.Collected && s.Acked > before.Acked && !explained {
-		u.replaced = true
-		u.fall(now)
+	if s.Collected && s.Gets > before.Gets {
+		u.noteGets(now, s)
+	}
+	// Without a get, the messages may be those of another explorer's pass.
+	if s.Unacked > 0 && !onlyHeaderglass && u.visit.since.IsZero() && (s.GetIntervals > 0 || u.client != nobody) {
+		u.noteEarlier(now, subscriber, "another client holds messages unacked")
+	}
+	// Acks from before the opening may still be on their way into the statistics.
+	return before.Collected && s.Acked > before.Acked && now.Sub(u.openedAt) >= statisticsLag
+}
+
+const (
+	pollerSign = "a worker polls it"
+	personSign = "somebody has just fetched messages from it"
+)
+
+func showsPoller(s Statistics) bool {
+	return s.EmptyGets >= pollerGets || (s.RecentAck && s.GetIntervals > 1)
+}
+
+func (u *use) noteGets(now time.Time, s Statistics) {
+	if showsPoller(s) {
+		u.note(now, poller, pollerSign)
+	} else {
+		u.note(now, person, personSign)
 	}
 }
 
-func (u *use) atOpening(now time.Time, s Statistics) {
-	// A person who fetches a few messages looks like a worker that has only just begun to poll.
-	u.mayBePolled = s.RecentAck && s.GetIntervals > 0
-	u.polled = s.RecentAck && s.GetIntervals > 1
+// atOpening reads the last minute. A get that has requeued its message, as the management UI does, is no sign.
+func (u *use) atOpening(now time.Time, s Statistics, onlyHeaderglass bool) {
+	getAt := now.Add(-s.SinceGet)
+	u.mayPoll = s.RecentAck && s.GetIntervals > 0
 
 	switch {
-	case s.RecentAck:
-		u.note(now, "messages were acknowledged in the minute before it was opened")
-	case s.Unacked > 0:
-		u.note(now, "another client held messages unacked when it was opened")
+	case showsPoller(s):
+		u.note(getAt, poller, pollerSign)
+	case u.mayPoll, s.EmptyGets > 0:
+		u.noteEarlier(getAt, person, personSign)
+	case s.RecentAck: // on a dead-letter queue that was a redrive, so the sign is dated to lapse at once
+		u.noteEarlier(now.Add(-quietTime), subscriber, "messages were acknowledged in the minute before it was opened")
+	}
+	if s.Unacked > 0 && !onlyHeaderglass {
+		u.noteEarlier(now, subscriber, "another client held messages unacked when it was opened")
 	}
 }

@@ -18,23 +18,26 @@ type View struct {
 	Change         source.Change
 
 	// Shared is set if the queue is in use, or has a visitor. InUse and the following are as in source.Following.
-	Shared            bool
-	InUse, Unverified string
-	Reading, Waiting  bool
+	Shared              bool
+	InUse, Unverified   string
+	Reading, Waiting    bool
+	Worker, JustArrived bool
 	// Worked is set if a worker was seen, and not only falls, which a TTL or a purge also cause.
 	Worked bool
 	// NoRepeat is a clause on why the queue is not read unasked, and Cost one on what a read does to it.
-	NoRepeat, Cost                string
-	AtWindow, Released, Suspended bool
+	NoRepeat, Cost                             string
+	AtWindow, Released, Suspended, Uncountable bool
 	// BacklogRead is set once no message from before the opening is left to read.
 	BacklogRead bool
 	// GapsClosed is when a pass last found all that had ever arrived. Earlier gaps have hidden nothing.
 	GapsClosed time.Time
 
-	Bypassed   bool
-	Statistics Statistics // the latest
-	// WantsExchanges is set while Statistics should have the counters of the exchanges.
-	WantsExchanges bool
+	// Bypassed is set while a worker gets messages unseen, or would if there were any.
+	Bypassed, Traced bool
+	Statistics       Statistics // the latest
+	// WantsExchanges is set while Statistics should have the counters of the exchanges, and WantsStatistics while
+	// the next ones should come at once. WantsRole is set once DeadLetterQueue matters.
+	WantsExchanges, WantsStatistics, WantsRole bool
 
 	Sampling      *source.Sampling
 	SamplePending bool
@@ -44,26 +47,34 @@ type View struct {
 func (m *Machine) View(now time.Time) View {
 	v := View{
 		Count: m.count, CountedAt: m.countedAt, ReadAt: m.lastAt, Doing: m.doing, Cost: m.facts.NoRepeat,
-		Unread: min(m.depth.unread(), m.count.Ready), HeldElsewhere: m.audit.held,
-		Shared: m.shared(), Worked: m.worked(), InUse: m.use.sign, Unverified: m.doubt(), NoRepeat: m.noRepeat(),
-		AtWindow: m.atWindow(), Released: m.released && m.doing == Wait, Suspended: m.suspended,
+		Unread: m.unread(), HeldElsewhere: m.audit.unackedUnseen,
+		Shared: m.shared(), Worked: m.worked(), Worker: m.hasWorker(now), InUse: m.use.reason(),
+		Unverified: m.doubt(now), NoRepeat: m.noRepeat(),
+		AtWindow: m.atWindow(), Released: m.released && m.doing == Wait, Suspended: m.suspended, Uncountable: m.facts.Uncountable,
 		BacklogRead: m.backlogRead, GapsClosed: m.wholeAt,
-		Bypassed: m.bypassed(), Statistics: m.audit.latest, WantsExchanges: !m.audit.started() || (!m.audit.settled && m.audit.latest.Collected) || now.Sub(m.opened) < statisticsLag,
-		SamplePending: m.sampling.fresh && (m.sampling.requested || m.samplesUnasked()),
+		Bypassed: m.warns(now), Traced: m.tracing.on, Statistics: m.audit.latest,
+		SamplePending: m.sampling.fresh && (m.sampling.requested || m.samplesUnasked(now)),
 	}
 
+	catchingUp := !m.audit.start.caughtUp && m.audit.latest.Collected
+	v.WantsExchanges = !m.audit.started() || catchingUp || now.Sub(m.opened) < statisticsLag
+	v.WantsStatistics = m.use.unidentified(now, m.audit.latest)
+	v.WantsRole = !m.use.signAt.IsZero() || !m.depth.dippedAt.IsZero() || m.replaced
+
 	v.Added = max(v.Unread-m.last.Unread, 0)
+	// The backlog of an unused queue has obviously waited.
+	v.JustArrived = v.Unread > 0 && !m.waiting.overdue() && (v.Shared || m.backlogRead)
 	wanted := m.passWanted(now)
-	v.Waiting = wanted && m.want != wantRequested && m.doing == Wait && m.mustLie(now)
+	v.Waiting = wanted && m.want != wantRequested && m.doing == Wait && m.mustWait(now)
 	v.Reading = m.doing == Read || (m.want == wantRequested && !m.facts.Refused) || (wanted && !v.Waiting)
 
 	if v.Shared {
-		v.Missed = m.audit.earlier + m.audit.bypassed
+		v.Missed = m.audit.missedEarlier + m.audit.missed
 	}
 	if !v.Shared || (!v.Worked && m.options.Style != CopyOnly) {
 		v.Change = m.change()
 	}
-	if m.sampling.requested || m.samplesUnasked() {
+	if m.sampling.requested || m.samplesUnasked(now) {
 		v.Sampling = &source.Sampling{Last: m.sampling.last, Repeats: !m.facts.Refused && v.NoRepeat == "" && m.facts.NoRepeat == ""}
 	}
 	return v
@@ -75,40 +86,68 @@ func (m *Machine) shared() bool {
 	if m.options.Style == CopyOnly || m.count.Consumers > 0 {
 		return true
 	}
-	return m.inUse() && (m.use.polled || !m.use.consumerAt.IsZero())
+	return m.use.sinceOpening
+}
+
+// owesTraffic reports whether an answer is also about the messages that an application has taken. That of a
+// dead-letter queue is about those that are in it.
+func (m *Machine) owesTraffic() bool { return m.use.everWorked && !m.deadLetterQueue }
+
+// hasWorker reports whether an application takes messages now. A script cannot wait to see whether the consumer that it
+// finds at the opening stays.
+func (m *Machine) hasWorker(now time.Time) bool {
+	visit := m.use.visit
+	if visit.since.IsZero() || visit.headerglass {
+		return m.use.polledLately(now)
+	}
+	return m.inUse() || (!m.options.Asks && visit.since.Equal(m.opened))
 }
 
 func (m *Machine) worked() bool {
 	s := m.audit.latest
-	return !m.use.consumerAt.IsZero() || len(s.WorkerNodes) > 0 || s.EmptyGets > 0 || s.Acked > m.audit.first.Acked || m.arrivals.Traces > 0
+	return !m.use.consumerAt.IsZero() || len(s.WorkerNodes) > 0 || s.EmptyGets > 0 || s.Acked > m.audit.start.counters.Acked || m.arrivals.Traces > 0
 }
 
-// bypassed reports whether traffic passes unseen, or would if there were any.
-func (m *Machine) bypassed() bool {
+// bypassed reports whether a worker gets messages unseen, or would if there were any.
+func (m *Machine) bypassed(now time.Time) bool {
 	a := m.arrivals
-	if !m.shared() || m.options.Style == Peek || (m.options.Asks && !m.inUse()) {
+	if !m.hasWorker(now) || m.options.Style == Peek {
 		return false
 	}
 
-	traced := a.Traceable && (a.Tracing || a.Traces > 0)
+	traced := a.Traceable && m.tracing.on
 	reconnecting := a.Queue == "" && a.Copies+a.Traces > 0
-	return m.audit.bypassing() || (a.Bindings == 0 && !traced && !reconnecting)
+	return m.audit.missing(m.arrivedAt) || (a.Bindings == 0 && !traced && !reconnecting)
+}
+
+// warns is bypassed for the user. It gives the first trace time to arrive. Without statistics, an idle queue looks like
+// one whose traffic takes the default exchange: that is worth advice, but no sample.
+func (m *Machine) warns(now time.Time) bool {
+	open := now.Sub(m.opened)
+	if m.arrivals.Traceable && open < 2*traceWait {
+		return false
+	}
+
+	silent := !m.use.latest.Collected && m.arrivals.Copies == 0 && !m.tracing.on && open >= statisticsLag
+	return m.bypassed(now) || (silent && m.hasWorker(now) && m.options.Style != Peek)
 }
 
 func (m *Machine) change() source.Change {
-	return source.Change{Removed: uint64(max(m.depth.removed, 0)), Replaced: m.use.replaced, AtLimit: m.count.AtLimit}
+	return source.Change{Removed: uint64(max(m.depth.removed, 0)), Replaced: m.replaced, AtLimit: m.count.AtLimit}
 }
 
-func (m *Machine) doubt() string {
+func (m *Machine) doubt(now time.Time) string {
 	switch {
 	case m.count.Behind:
 		return "The copy is behind the queue."
 	case m.shared() && !m.inUse():
 		return "Another client is reading the queue."
-	case m.depth.presumed > 0 && m.audit.blurred:
+	case m.depth.presumed > 0 && m.audit.start.uncopiedInBacklog > 0:
 		return "The queue grew when a worker left, and nothing shows whether those messages are new."
 	case m.shared():
 		return m.audit.doubt(m.arrivals, m.worked())
+	case m.owesTraffic(): // counters that still have not moved show that the worker was idle
+		return m.audit.doubt(m.arrivals, now.Sub(m.use.signAt) < quietTime)
 	case m.depth.unread() > m.count.Ready:
 		return "Messages have left the queue unread."
 	}

@@ -1,0 +1,59 @@
+package reading
+
+import "time"
+
+// fallWindow is the time in which two falls of the depth belong to one series.
+const fallWindow = time.Minute
+
+// falls has the times at which messages have left the queue.
+//
+// A count cannot tell a poller from expiry, a purge or a redrive, and reading a poller's queue marks its jobs. The
+// statistics can, since only the poller sends basic.get, but they lag. So a fall is harmless once statistics from
+// statisticsLag later have given no sign of use.
+type falls struct {
+	first, last time.Time // of the latest series
+	// reportedUntil is the time up to which the statistics have reported every get.
+	reportedUntil time.Time
+}
+
+// add reports whether the fall continues a series.
+func (f *falls) add(now time.Time) (again bool) {
+	again = now.Sub(f.last) < fallWindow
+	if !again {
+		f.first = now
+	}
+	f.last = now
+	return again
+}
+
+// fell takes in a fall that a count has shown. Without statistics, a second one has to stand for a poller.
+func (m *Machine) fell(now time.Time) {
+	again := m.falls.add(now)
+	byConsumer := now.Sub(m.use.consumerAt) <= visitTime
+	if again && !byConsumer && !m.audit.latest.Collected && !m.expiring(now) {
+		m.use.note(now, poller, "messages keep leaving it")
+	}
+}
+
+// expiring reports whether falls are put down to the TTL without waiting for statistics. Under steady expiry there is
+// always a fall that they have not covered yet.
+func (m *Machine) expiring(now time.Time) bool {
+	if m.facts.TTL == NoTTL {
+		return false
+	}
+
+	f := m.falls
+	seriesCleared := now.Sub(f.last) < fallWindow && m.clearedByStatistics(f.first)
+	return m.deadLetterQueue || seriesCleared
+}
+
+func (m *Machine) clearedByStatistics(fall time.Time) bool {
+	return !m.falls.reportedUntil.Before(fall) && m.use.signAt.Before(fall.Add(-visitTime))
+}
+
+// fallsHarmless reports whether no application is behind the latest fall, if there was one.
+func (m *Machine) fallsHarmless(now time.Time) bool {
+	last := m.falls.last
+	quietDeadLetters := m.deadLetterQueue && now.Sub(last) >= quietTime
+	return last.IsZero() || quietDeadLetters || m.expiring(now) || m.clearedByStatistics(last)
+}

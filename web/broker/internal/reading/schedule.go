@@ -1,0 +1,152 @@
+package reading
+
+import (
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+)
+
+const (
+	// A message that expires while it is held is lost to its worker. Below readableTTL nothing is read unasked, and
+	// below repeatableTTL only once.
+	readableTTL   = time.Second
+	repeatableTTL = 2 * time.Second
+
+	restFactor     = 9
+	shortRest      = 2 * time.Second
+	restPerMessage = time.Millisecond
+	// rereadEvery spaces the passes that only find out which messages have left.
+	rereadEvery = 12 * time.Second
+)
+
+func (m *Machine) decide(now time.Time) Command {
+	switch {
+	case m.refused(), m.released:
+	case m.holdDue(now):
+		m.served, m.want = m.want, wantNothing
+		return Command{Verb: Hold}
+	case m.passDue(now):
+		m.served, m.want = m.want, wantNothing
+		return Command{Verb: Read, Plan: m.passPlan()}
+	case m.sampleDue(now):
+		return Command{Verb: Sample, Plan: Plan{Messages: m.sampling.left, Shared: true, Brief: true, Sample: true}}
+	}
+	return Command{}
+}
+
+// refused leaves a pass over an empty queue allowed. It subscribes to nothing, and shows that all messages have left.
+func (m *Machine) refused() bool {
+	empty := m.count.Ready == 0 && m.count.Consumers == 0 && !m.facts.Uncountable
+	return m.facts.Refused && (!empty || m.options.Style != Follow)
+}
+
+// holdDue reports whether holding was asked for, or is the only way to show arrivals at one delivery each.
+func (m *Machine) holdDue(now time.Time) bool {
+	if m.facts.Refused || m.count.Consumers > 0 || now.Sub(m.use.consumerAt) <= visitTime {
+		return false
+	}
+
+	allowed := m.want == wantRequested || m.requeuedAt.IsZero() || !m.facts.Spends
+	switch m.options.Style {
+	case HoldAlone, Peek:
+		return allowed
+	case Follow:
+		blind := m.facts.Uncountable || (m.facts.Counted && m.arrivals.Bindings == 0)
+		return allowed && blind && (!m.inUse() || m.scriptConsents())
+	}
+	return false
+}
+
+// scriptConsents reports whether starting an explorer that cannot ask stands for consent to the pass at opening.
+func (m *Machine) scriptConsents() bool {
+	return !m.options.Asks && m.want == wantBacklog && (m.count.Consumers > 0 || m.use.client != poller)
+}
+
+func (m *Machine) passDue(now time.Time) bool {
+	if m.want == wantRequested {
+		return !m.facts.Refused
+	}
+
+	steady := m.depth.dip == 0 || m.expiring(now) || m.options.SharedAccepted
+	return m.passWanted(now) && !m.mustWait(now) && now.Sub(m.lastAt) >= m.rest() && steady
+}
+
+// rest keeps passes to a tenth of the time. On a distant link a pass mostly waits, and costs the broker little.
+func (m *Machine) rest() time.Duration {
+	return min(restFactor*m.last.Took, max(shortRest, time.Duration(m.last.Read)*restPerMessage))
+}
+
+// passWanted reports whether an unasked pass will follow, unless the queue turns out to be in use.
+func (m *Machine) passWanted(now time.Time) bool {
+	if m.options.Style == Peek || m.options.Style == CopyOnly || m.refused() || m.released || m.suspended {
+		return false
+	}
+	if m.count.Ready > 0 && m.noRepeat() != "" {
+		return false
+	}
+
+	if m.want == wantBacklog && (m.options.SharedAccepted || m.scriptConsents()) {
+		return true
+	}
+	if m.count.Consumers > 0 || (m.inUse() && !m.options.SharedAccepted) {
+		return false
+	}
+
+	return m.want != wantNothing || m.outdated(now) || (m.depth.unread() > 0 && !m.atWindow())
+}
+
+// outdated reports whether a pass is due because stored messages have left the queue.
+func (m *Machine) outdated(now time.Time) bool {
+	age := now.Sub(m.lastAt)
+	if !m.options.Asks && m.change().Any() && age >= m.options.Cycle { // nobody presses Refresh for a script
+		return true
+	}
+
+	fell := m.depth.removed > 0 || m.replaced
+	return fell && m.fallsHarmless(now) && age >= rereadEvery && !m.atWindow()
+}
+
+// atWindow reports whether another pass would end where the last one did.
+func (m *Machine) atWindow() bool {
+	return m.last.End == source.PassWindow && m.depth.unread() > 0 && m.count.Ready > m.last.Read
+}
+
+// noRepeat says why the queue is not read unasked now, as a clause. It returns "" if it may be.
+func (m *Machine) noRepeat() string {
+	switch {
+	case m.facts.TTL < readableTTL:
+		return "messages expire within a second"
+	case m.requeuedAt.IsZero():
+		return ""
+	case m.facts.TTL < repeatableTTL:
+		return "messages expire within 2 seconds"
+	case m.facts.MayDelay && m.count.Consumers == 0 && m.depth.removed > 0: // requeued messages have not come back
+		return "a requeue may start a retry delay"
+	}
+	return m.facts.NoRepeat
+}
+
+// mustWait reports whether the unread messages may yet be taken by a worker that polls.
+func (m *Machine) mustWait(now time.Time) bool {
+	fellLately := m.depth.removed > 0 || now.Sub(m.falls.last) < fallWindow
+	doubt := !m.audit.latest.Collected || (fellLately && !m.fallsHarmless(now))
+	if !m.options.Asks && m.want == wantBacklog {
+		doubt = m.use.mayPoll
+	}
+
+	waited := now.Sub(m.depth.unreadSince)
+	if !m.expiring(now) {
+		waited = min(waited, now.Sub(m.depth.dippedAt))
+	}
+	alone := m.count.Consumers == 0 && !m.options.SharedAccepted
+	return doubt && alone && m.depth.unread() > 0 && waited < waitTime
+}
+
+func (m *Machine) passPlan() Plan {
+	plan := Plan{Messages: m.count.Ready, Shared: m.count.Consumers > 0}
+	plan.Brief = plan.Shared || (m.inUse() && m.facts.TTL < longTTL)
+	if plan.Shared && m.depth.unread() == 0 {
+		plan.Messages = 0
+	}
+	return plan
+}
