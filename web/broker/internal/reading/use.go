@@ -103,7 +103,7 @@ func (u *use) overrule(now time.Time) {
 	u.ownUntil = now
 }
 
-// dismiss ends the use unless a worker is still there. A poller's absence takes quietTime to show.
+// dismiss ends the use unless a worker is still there. A poller's absence takes a while to show.
 func (u *use) dismiss(now time.Time) {
 	switch {
 	case !u.visit.since.IsZero():
@@ -132,7 +132,7 @@ func (u *use) lapse(now time.Time, deadLetterQueue, asks, unread bool) {
 }
 
 func (u *use) polledLately(now time.Time) bool {
-	return u.client == poller && now.Sub(u.signAt) < quietTime
+	return u.client == poller && now.Sub(u.signAt) < reportTime
 }
 
 func (u *use) acting(now time.Time, on bool) {

@@ -69,12 +69,13 @@ func (m *Machine) View(now time.Time) View {
 	v.Reading = m.doing == Read || (m.want == wantRequested && !m.facts.Refused) || (wanted && !v.Waiting)
 
 	if v.Shared {
-		v.Missed = m.audit.missedEarlier + m.audit.missed
+		v.Missed = m.audit.missedEarlier + max(m.audit.missed-v.Unread, 0)
 	}
 	if !v.Shared || (!v.Worked && m.options.Style != CopyOnly) {
 		v.Change = m.change()
 	}
-	if m.sampling.requested || m.samplesUnasked(now) {
+	awaitsTrace := m.arrivals.Traceable && now.Sub(m.opened) < traceWait
+	if m.sampling.requested || (m.samplesUnasked(now) && !awaitsTrace) {
 		v.Sampling = &source.Sampling{Last: m.sampling.last, Repeats: !m.facts.Refused && v.NoRepeat == "" && m.facts.NoRepeat == ""}
 	}
 	return v
