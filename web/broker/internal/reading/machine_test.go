@@ -85,6 +85,15 @@ func (r *machineRun) take(event scenarioEvent) {
 		r.step(Lost{Deleted: argument == "deleted"})
 	case "back":
 		r.cutOff = false
+	case "late-statistics":
+		late := r.statistics
+		late.Asked = r.now().Add(-2 * time.Second)
+		assign(r.t, &late, event.arguments)
+		r.step(late)
+	case "ended":
+		var result Ended
+		assign(r.t, &result, event.arguments)
+		r.step(result)
 	case "watch":
 		r.watched = event.arguments
 	case "end":
@@ -117,6 +126,9 @@ func (r *machineRun) tick() {
 
 	r.step(r.facts)
 	if r.at%statisticsEvery == 0 || r.machine.View(r.now()).WantsStatistics {
+		if r.at%statisticsEvery != 0 {
+			r.add(r.at, "> ask for statistics")
+		}
 		r.statistics.Asked = r.now()
 		r.statistics.Queue = r.arrivals.Queue
 		r.step(r.statistics)
@@ -206,6 +218,7 @@ func (r *machineRun) showStatus() {
 	optional := map[string]bool{
 		"backlog-read": v.BacklogRead, "wants-exchanges": v.WantsExchanges, "wants-role": v.WantsRole, "worked": v.Worked,
 		"gaps-closed": v.GapsClosed.After(r.began), "sample-pending": v.SamplePending,
+		"added": v.Added > 0, "counted": v.CountedAt.Equal(r.now()),
 		"sample-repeats": v.Sampling != nil && v.Sampling.Repeats,
 	}
 	for _, name := range r.watched {
