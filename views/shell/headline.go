@@ -21,6 +21,7 @@ const (
 
 // StatusWord says how current the stored messages are. It is "Live" unless arrivals are known to be left out now.
 func StatusWord(s source.Status) string {
+	stuck := stuckAtWorkers(s)
 	s = withoutTransients(s)
 	u := s.Unseen()
 	reads := s.State == source.Consuming || s.State == source.WindowFull
@@ -43,7 +44,7 @@ func StatusWord(s source.Status) string {
 	case seesNoArrivals(s):
 		return wordBlind
 	case u.Shared, u.Sampled, u.Bypassed, u.Unlisted, s.PartialCopy() && missedEarlier(s) == 0, u.HeldElsewhere > 0,
-		u.Queued > 0 && s.Mode == source.Peek, onlyBacklog(s):
+		u.Queued > 0 && s.Mode == source.Peek, onlyBacklog(s), stuck:
 		return wordPartial
 	}
 	return wordLive

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -58,8 +59,12 @@ func bypassHeading(b *source.Bypass) string {
 	return "Messages can pass unseen"
 }
 
-// shortScan is the depth up to which a pass is over before its progress could be read.
-const shortScan = 1000
+const (
+	// shortScan is the depth up to which a pass is over before its progress could be read.
+	shortScan = 1000
+	// inFlightTime is how long the broker's statistics may go on counting a quick worker's message as unacked.
+	inFlightTime = 15 * time.Second
+)
 
 // withoutTransients returns the status that the top bar shows. It leaves out the messages that a worker or a pass is
 // about to take, and those that a worker is processing. A healthy queue has such messages all the time, so a banner
@@ -79,19 +84,12 @@ func withoutTransients(s source.Status) source.Status {
 
 	deep := s.State == source.WindowFull || (s.Scan.Running && s.Depth > shortScan)
 	transient := f.JustArrived || f.Waiting || f.Reading
-	if s.Unread == 0 || deep || !transient {
+	if s.Unread == 0 || s.Scan.Asking || deep || !transient {
 		return s
 	}
 
 	s.Unread = 0
 	s.HeldElsewhere = 0 // the statistics lag, so these may be the same messages, returned by a worker that has left
-	if s.Scan.Asking && s.Sampling == nil {
-		s.Scan.Asking = false
-		s.Preflight = source.Preflight{} // it is the refusal that the question quotes
-		if s.State == source.Paused {
-			s.State = source.Consuming
-		}
-	}
 	return s
 }
 
@@ -101,6 +99,11 @@ func heldByWorkers(s source.Status) uint64 {
 		return 0
 	}
 	return s.HeldElsewhere
+}
+
+// stuckAtWorkers reports whether workers still hold unseen messages, long after those in flight at the opening have gone.
+func stuckAtWorkers(s source.Status) bool {
+	return heldByWorkers(s) > 0 && s.ObservedAt.Sub(s.Since) > inFlightTime
 }
 
 // offersBacklog reports whether unread messages wait for ReadBacklog. Beyond the window they need a scan instead.
@@ -163,11 +166,10 @@ func withoutRepeats(s source.Status) []string {
 		return s.Notes
 	}
 
-	bar := withoutTransients(s)
 	shown := map[source.NoteKind]bool{
 		source.NoteBypass:        s.Bypass() != nil,
 		source.NoteMissed:        s.Bypass() != nil || missedEarlier(s) > 0,
-		source.NoteHeldElsewhere: !bar.Scan.Asking || bar.HeldElsewhere == 0,
+		source.NoteHeldElsewhere: !s.Scan.Asking || heldByWorkers(s) > 0,
 	}
 	return slices.DeleteFunc(slices.Clone(s.Notes), func(note string) bool { return shown[s.NoteKinds[note]] })
 }

@@ -3,6 +3,7 @@ package shell
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
@@ -91,12 +92,12 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 			}),
 			[]string{"Scanning: 4,997 of 5,000", "Stop"}, nil,
 		},
-		"just arrived where a read counts": {
-			with(unused(source.Following{JustArrived: true}), func(s *source.Status) {
-				s.Scan.Asking = true
-				s.State = source.Paused
+		"stuck at a worker": {
+			with(followed(source.Following{Worker: true}, 0), func(s *source.Status) {
+				s.HeldElsewhere = 8
+				s.ObservedAt = s.Since.Add(time.Minute)
 			}),
-			[]string{"Live"}, quiet,
+			[]string{"Partial", "8 held by workers"}, []string{"trouble"},
 		},
 		"in flight at a worker": {
 			with(followed(source.Following{Worker: true}, 0), func(s *source.Status) {

@@ -164,7 +164,7 @@ func StatusStrip(p Frame) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = question(p, withoutTransients(s)).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = question(p, s).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
