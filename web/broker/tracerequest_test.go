@@ -95,7 +95,9 @@ func (c *client) vhostSettings(t *testing.T) (tracing bool, metadata map[string]
 func runAsAdministrator(t *testing.T, request string) {
 	t.Helper()
 	line := strings.Replace(request, "ADMIN", rabbittest.Username+":"+rabbittest.Password+" --silent --show-error --fail --noproxy '*'", 1)
-	if out, err := exec.CommandContext(t.Context(), "sh", "-c", line).CombinedOutput(); err != nil {
+	shell := exec.CommandContext(t.Context(), "sh")
+	shell.Stdin = strings.NewReader(line) // as if it were pasted
+	if out, err := shell.CombinedOutput(); err != nil {
 		t.Fatalf("%s: %v: %s", request, err, out)
 	}
 }
