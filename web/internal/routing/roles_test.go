@@ -107,3 +107,19 @@ func TestEveryCopyNamesTheSameHome(t *testing.T) {
 		}
 	}
 }
+
+func TestKeepsFailures(t *testing.T) {
+	for statements, want := range map[string]bool{
+		"work > - rest; rest":                       true,
+		"work >> - rest; rest":                      true,
+		"rest":                                      false,
+		"work > x; mail.retry > x; rest < x #":      false,
+		"work > x; rest < x #; rest < events #":     false,
+		"work > - rest; rest >> - work":             false,
+		"later >> - work; work > - other; other; x": false,
+	} {
+		if got := wired(statements).KeepsFailures("rest"); got != want {
+			t.Errorf("%s: got %t, want %t", statements, got, want)
+		}
+	}
+}
