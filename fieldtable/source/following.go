@@ -56,7 +56,7 @@ type Following struct {
 	// Unverified says in a sentence why messages may have passed unseen. It is empty if the broker's counts show that
 	// none has.
 	Unverified string
-	// Bypass is set while traffic passes unseen, or would if there were any.
+	// Bypass is set while traffic reaches a worker, or an explicit copy's queue, unseen, or would if there were any.
 	Bypass *Bypass
 	// CopyQuestion names the risk of a copy, in whole sentences, while the source waits for AcceptCopy.
 	CopyQuestion string

@@ -38,6 +38,9 @@ func (f *follower) describeTraffic(s *source.Status, private source.Status, v re
 		b.Reason = "No message has come through the queue's bindings. Those sent through the default exchange " +
 			"cannot be copied, and the broker has no statistics that would count them."
 	}
+	if b.NoTrace == "" && !v.Worker && v.Statistics.Collected {
+		b.NoTrace = "Tracing shows only deliveries, and the queue has no worker."
+	}
 	if b.NoTrace == "" && tracingCrashes(s.Version) {
 		b.NoTrace = "Tracing would show them, but in this release of RabbitMQ it breaks direct replies."
 	}

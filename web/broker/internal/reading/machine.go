@@ -97,6 +97,9 @@ func (is DeadLetterQueue) apply(m *Machine, _ time.Time) Command {
 }
 
 func (s Statistics) apply(m *Machine, now time.Time) Command {
+	if m.options.Style == CopyOnly && m.opened.IsZero() { // no count comes
+		m.opened = now
+	}
 	if m.options.Style == CopyOnly || m.suspended || m.doing == Read || m.doing == Hold || s.Asked.Before(m.requeuedAt) {
 		s.Unacked = m.audit.unackedUnseen // the count may include our own
 	}

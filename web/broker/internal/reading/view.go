@@ -97,6 +97,10 @@ func (m *Machine) owesTraffic() bool { return m.use.everWorked && !m.deadLetterQ
 // hasWorker reports whether an application takes messages now. A script cannot wait to see whether the consumer that it
 // finds at the opening stays.
 func (m *Machine) hasWorker(now time.Time) bool {
+	if m.options.Style == CopyOnly { // it does not count the queue
+		return m.use.listsWorker || m.use.polledLately(now)
+	}
+
 	visit := m.use.visit
 	if visit.since.IsZero() || visit.headerglass {
 		return m.use.polledLately(now)
@@ -109,10 +113,11 @@ func (m *Machine) worked() bool {
 	return !m.use.consumerAt.IsZero() || len(s.WorkerNodes) > 0 || s.EmptyGets > 0 || s.Acked > m.audit.start.counters.Acked || m.arrivals.Traces > 0
 }
 
-// bypassed reports whether a worker gets messages unseen, or would if there were any.
+// bypassed reports whether a worker gets messages unseen, or would if there were any. An explicit copy never reads the
+// queue, so it misses them without a worker too.
 func (m *Machine) bypassed(now time.Time) bool {
 	a := m.arrivals
-	if !m.hasWorker(now) || m.options.Style == Peek {
+	if m.options.Style == Peek || (!m.hasWorker(now) && m.options.Style != CopyOnly) {
 		return false
 	}
 
