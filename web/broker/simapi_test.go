@@ -37,7 +37,12 @@ type simTotals struct {
 }
 
 func (q *simQueue) recordTotals() {
-	q.totals = append(q.totals, simTotals{time.Now(), len(q.ready), q.unacked, len(q.consumers)})
+	now := simTotals{time.Now(), len(q.ready), q.unacked, len(q.consumers)}
+	before := q.totalsAt(now.at)
+	before.at = now.at
+	if now != before {
+		q.totals = append(q.totals, now)
+	}
 }
 
 func (q *simQueue) totalsAt(t time.Time) simTotals {
@@ -55,6 +60,16 @@ func lastEmission(t time.Time, phase time.Duration) time.Time {
 
 // RoundTrip is the management API. It takes mu.
 func (b *simBroker) RoundTrip(r *http.Request) (*http.Response, error) {
+	pause(r.Context(), b.ResponseTime/2)
+	response, err := b.respond(r)
+	pause(r.Context(), b.ResponseTime/2)
+	if r.Context().Err() != nil {
+		return nil, r.Context().Err()
+	}
+	return response, err
+}
+
+func (b *simBroker) respond(r *http.Request) (*http.Response, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.down {
@@ -74,7 +89,11 @@ func (b *simBroker) RoundTrip(r *http.Request) (*http.Response, error) {
 func (b *simBroker) resource(path string, query url.Values) any {
 	switch path {
 	case "overview":
-		return simJSON{"rabbitmq_version": "4.3.1", "product_name": "RabbitMQ", "node": simNode}
+		rates := "basic"
+		if b.NoRates {
+			rates = "none"
+		}
+		return simJSON{"rabbitmq_version": b.version(), "product_name": "RabbitMQ", "node": simNode, "rates_mode": rates}
 	case "vhosts":
 		return []simJSON{{"name": "/", "tracing": b.tracing}}
 	case "policies", "operator-policies":
@@ -100,6 +119,9 @@ func (b *simBroker) resource(path string, query url.Values) any {
 			bindings = append(bindings, q.listBindings()...)
 		}
 	}
+	if path == "queues" && b.DeadLetters {
+		queues = append(queues, b.listFeeder())
+	}
 	if query.Has("page") {
 		return simJSON{"items": queues}
 	}
@@ -112,7 +134,7 @@ func (b *simBroker) resource(path string, query url.Values) any {
 func (b *simBroker) listExchange(name string, query url.Values) simJSON {
 	var published simCounter
 	for _, m := range b.published {
-		if m.exchange == name {
+		if m.counted && m.exchange == name {
 			published = append(published, m.publishedAt)
 		}
 	}
@@ -134,10 +156,21 @@ func (q *simQueue) listBindings() []simJSON {
 	return list
 }
 
+func (b *simBroker) listFeeder() simJSON {
+	arguments := simJSON{"x-dead-letter-exchange": simExchange, "x-dead-letter-routing-key": simKey}
+	if b.Unbound {
+		arguments = simJSON{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": simQueueName}
+	}
+	return simJSON{"name": simFeeder, "vhost": "/", "node": simNode, "type": "classic", "arguments": arguments}
+}
+
 func (b *simBroker) listQueue(q *simQueue, query url.Values) simJSON {
 	entry := simJSON{
 		"name": q.name, "vhost": "/", "node": simNode, "type": b.typeOf(q), "arguments": simJSON{},
 		"auto_delete": q.owner != nil, "exclusive": q.owner != nil,
+	}
+	if b.TTL > 0 && q == b.queue {
+		entry["arguments"] = simJSON{"x-message-ttl": b.TTL.Milliseconds()}
 	}
 
 	totals := q.totalsAt(lastEmission(time.Now(), 0))
@@ -186,7 +219,7 @@ func (b *simBroker) messageStats(counters map[string]simCounter, query url.Value
 		stats[name+"_details"] = simJSON{"rate": rate, "samples": samples}
 	}
 
-	if b.NoStatistics || len(stats) == 0 {
+	if !b.hasCounters() || len(stats) == 0 {
 		return nil
 	}
 	return stats

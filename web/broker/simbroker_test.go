@@ -15,20 +15,44 @@ const (
 	simExchange  = "orders"
 	simKey       = "order.new"
 	simNode      = "rabbit@model"
+	// simFeeder is the queue whose dead letters a dead-letter queue gets.
+	simFeeder = "work"
+	// simDeliveryLimit is RabbitMQ's default for a quorum queue.
+	simDeliveryLimit = 20
 )
 
 // simSetup is what stays the same during a history.
 type simSetup struct {
-	Quorum       bool // read through a follower
-	Unbound      bool
+	Quorum  bool // read through a follower
+	Unbound bool
+	// DeadLetters makes every message a rejected one of simFeeder. Those move no publish counter.
+	DeadLetters bool
+	TTL         time.Duration // of the queue; 0: none
+	// Before43 is RabbitMQ 4.2, where each requeue counts toward a quorum queue's delivery limit.
+	// CountAccepted starts the reader with consent to one such read.
+	Before43, CountAccepted bool
+
 	NoAPI        bool
-	NoStatistics bool
+	NoStatistics bool // the metrics collector is off
+	NoRates      bool // rates_mode = none: there are totals and consumers, but no message counters
+	// ReplyTime is that of AMQP, and ResponseTime that of the management API.
+	ReplyTime, ResponseTime time.Duration
 	// PublishPhase and DeliverPhase shift the times at which the channels of publishers and workers emit statistics.
 	PublishPhase, DeliverPhase time.Duration
 }
 
-// simFaults are the delays of the broker. Replies take no time: the reader holds a mutex across some round trips,
-// and synctest's clock stands still while a goroutine waits for a mutex.
+func (s simSetup) hasCounters() bool { return !s.NoAPI && !s.NoStatistics && !s.NoRates }
+
+func (s simSetup) requeueCounts() bool { return s.Quorum && s.Before43 }
+
+func (s simSetup) version() string {
+	if s.Before43 {
+		return "4.2.1"
+	}
+	return "4.3.1"
+}
+
+// simFaults are the delays of the broker.
 type simFaults struct {
 	// Transit and CopyTransit are how long a delivery is in flight, from the queue and from a private queue.
 	Transit, CopyTransit time.Duration
@@ -39,7 +63,7 @@ type simFaults struct {
 	Requeue time.Duration
 }
 
-// simBroker is a model of one virtual host of RabbitMQ 4.3. Its methods need mu, except where they say otherwise.
+// simBroker is a model of one virtual host of RabbitMQ. Its methods need mu, except where they say otherwise.
 type simBroker struct {
 	simSetup
 	mu      sync.Mutex
@@ -47,6 +71,9 @@ type simBroker struct {
 	tracing bool
 	down    bool
 	ended   bool
+	// While amqp10 is set, messages come from an AMQP 1.0 publisher, which moves no publish counter.
+	// While identical is set, they have the same bytes.
+	amqp10, identical bool
 
 	queue     *simQueue
 	private   []*simQueue
@@ -54,6 +81,8 @@ type simBroker struct {
 	conns     []*simConn
 	published []*simMessage
 	elsewhere simCounter // publishes through the default exchange to other queues
+	removals  simCounter
+	touched   bool // another client has had a message
 
 	// duringCount, if set, runs once between a count of the queue and its reply.
 	duringCount func()
@@ -64,21 +93,23 @@ type simBroker struct {
 }
 
 type simMessage struct {
-	id            int // the body
+	id            int
+	body          string
 	exchange, key string
 	trace         []byte // the headers of a trace
+	twin          bool   // others may have the same bytes
+	counted       bool   // by the publish counters
 	deliveries    int
+	reads         int // deliveries to the reader
 	publishedAt   time.Time
 	holder        *simConsumer // nil unless it is unacked
 	heldSince     time.Time
-	marked        bool // the reader has had it delivered
 	worked        bool // an application has had it delivered
 	gone          bool
 }
 
-func (m *simMessage) body() string { return strconv.Itoa(m.id) }
-
 type simQueue struct {
+	broker    *simBroker
 	name      string
 	owner     *simConn
 	bindings  map[simBinding]bool
@@ -95,15 +126,15 @@ type simBinding struct{ exchange, key string }
 type simConsumer struct {
 	tag          string
 	queue        *simQueue
-	channel      *simChannel // nil for an application
+	channel      *simChannel // nil unless it is the reader
 	prefetch     int
 	held         int
 	stalledUntil time.Time
 	deliver      func(*simMessage)
 }
 
-func newSimQueue(name string, owner *simConn) *simQueue {
-	return &simQueue{name: name, owner: owner, bindings: map[simBinding]bool{}, counters: map[string]simCounter{}}
+func (b *simBroker) newQueue(name string, owner *simConn) *simQueue {
+	return &simQueue{broker: b, name: name, owner: owner, bindings: map[simBinding]bool{}, counters: map[string]simCounter{}}
 }
 
 // do runs f under mu, and then delivers what can be delivered.
@@ -111,6 +142,7 @@ func (b *simBroker) do(f func()) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	f()
+	b.expire()
 	for _, q := range b.queues() {
 		b.dispatch(q)
 		q.recordTotals()
@@ -141,17 +173,57 @@ func (b *simBroker) find(name string) *simQueue {
 func (b *simBroker) publish(exchange string, n int) {
 	for range n {
 		m := &simMessage{id: len(b.published), exchange: exchange, key: simKey, publishedAt: time.Now()}
+		m.counted = !b.amqp10 && !b.DeadLetters
+		m.body = strconv.Itoa(m.id)
+		if b.identical {
+			m.twin = true
+			m.body = "twin through " + strconv.Quote(exchange)
+		}
 		if exchange == "" {
 			m.key = simQueueName
 		}
 		b.published = append(b.published, m)
 		b.queue.ready = append(b.queue.ready, m)
-		b.queue.count("publish")
 
-		for _, q := range b.route(*m) {
-			q.count("publish")
+		for _, q := range append(b.route(*m), b.queue) {
+			if m.counted {
+				q.count("publish")
+			}
 		}
 	}
+
+	if b.TTL > 0 {
+		b.after(b.TTL, func() {})
+	}
+}
+
+func (b *simBroker) countOf(matches func(*simMessage) bool) (n int) {
+	for _, m := range b.published {
+		if matches(m) {
+			n++
+		}
+	}
+	return n
+}
+
+// expire spares unacked messages until they are requeued.
+func (b *simBroker) expire() {
+	q := b.queue
+	for b.TTL > 0 && len(q.ready) > 0 && time.Since(q.ready[0].publishedAt) >= b.TTL {
+		q.remove(q.ready[0])
+		q.ready = q.ready[1:]
+	}
+}
+
+func (q *simQueue) remove(m *simMessage) {
+	m.gone = true
+	if q == q.broker.queue {
+		q.broker.removals = append(q.broker.removals, time.Now())
+	}
+}
+
+func (b *simBroker) copies() bool {
+	return slices.ContainsFunc(b.private, func(q *simQueue) bool { return q.bindings[simBinding{simExchange, simKey}] })
 }
 
 // route copies a message to the private queues that are bound for it.
@@ -188,6 +260,7 @@ func (c *simConsumer) take() *simMessage {
 	q.unacked++
 	c.held++
 
+	q.broker.touched = q.broker.touched || c.channel == nil
 	m.holder = c
 	m.heldSince = time.Now()
 	m.deliveries++
@@ -210,19 +283,28 @@ func (m *simMessage) release() *simQueue {
 }
 
 func (m *simMessage) ack() {
-	m.release().count("ack")
-	m.gone = true
+	q := m.release()
+	q.count("ack")
+	q.remove(m)
 }
 
 func (m *simMessage) requeue() {
 	q := m.release()
+	if b := q.broker; q == b.queue && b.requeueCounts() && m.deliveries > simDeliveryLimit {
+		q.remove(m)
+		if m.reads > 0 {
+			b.fail("the delivery limit has dropped message %d, which the reader has had %d times", m.id, m.reads)
+		}
+		return
+	}
+
 	at, _ := slices.BinarySearchFunc(q.ready, m, func(a, b *simMessage) int { return a.id - b.id })
 	q.ready = slices.Insert(q.ready, at, m)
 }
 
 func (b *simBroker) purge() {
 	for _, m := range b.queue.ready {
-		m.gone = true
+		b.queue.remove(m)
 	}
 	b.queue.ready = nil
 }
@@ -241,10 +323,27 @@ func (b *simBroker) consumerCount(q *simQueue) int {
 }
 
 func (b *simBroker) writeHeaders(e *encode.Encoder, m *simMessage) {
-	e.Str("order", m.body())
-	if b.Quorum && m.deliveries > 1 {
+	e.Str("order", m.body)
+	switch {
+	case !b.Quorum || m.deliveries <= 1:
+	case b.Before43:
+		e.Int64("x-delivery-count", int64(m.deliveries-1))
+	default:
 		e.Int64("x-acquired-count", int64(m.deliveries-1))
 	}
+
+	if b.DeadLetters {
+		e.Array("x-death", func(e *encode.Encoder) { e.Nested("", writeRejection) })
+	}
+}
+
+func writeRejection(e *encode.Encoder) {
+	e.Int64("count", 1)
+	e.Str("exchange", "")
+	e.Str("queue", simFeeder)
+	e.Str("reason", "rejected")
+	e.Array("routing-keys", func(e *encode.Encoder) { e.Str("", simFeeder) })
+	e.Timestamp("time", 946684800)
 }
 
 // traceDelivery publishes a delivery of the queue to the firehose. No statistics count that.
@@ -257,7 +356,7 @@ func (b *simBroker) traceDelivery(m *simMessage) {
 	if m.deliveries > 1 {
 		redelivered = 1
 	}
-	b.route(simMessage{id: m.id, exchange: "amq.rabbitmq.trace", key: "deliver." + simQueueName, trace: encode.Table(func(e *encode.Encoder) {
+	b.route(simMessage{id: m.id, body: m.body, exchange: "amq.rabbitmq.trace", key: "deliver." + simQueueName, trace: encode.Table(func(e *encode.Encoder) {
 		e.Int32("channel", 1)
 		e.Str("connection", "client -> broker")
 		e.Str("exchange_name", m.exchange)

@@ -24,30 +24,44 @@ const (
 // simEvidence is what the invariants remember.
 type simEvidence struct {
 	openedAt    time.Time
-	connectedAt time.Time // zero while the reader is not following
-	racedAt     time.Time // when copies last overtook a count, and so hid as much growth from it
-	stored      map[string]bool
+	connectedAt time.Time      // zero while the reader is not following
+	racedAt     time.Time      // when copies last overtook a count, and so hid as much growth from it
+	stored      map[string]int // by body
+	storedCount int
 	lastSeq     uint64
 	status      source.Status
 	coverage    sources.Coverage
 	summary     string
 	wasComplete bool
 
-	knownInUse string // why the reader must know
-	consents   int    // that no pass has used yet
-	passes     int
+	knownInUse  string // why the reader must know
+	workerKnown bool   // so what the worker has taken belongs to a complete answer, even after it has left
+	consents    int    // that no pass has used yet
+	costlyReads int    // that were allowed, where each costs a delivery
+	passes      int
+	followed    bool // at any time
 }
-
-func (s *simulation) hasStatistics() bool { return !s.broker.NoAPI && !s.broker.NoStatistics }
 
 func (s *simulation) noteOpening() {
 	s.openedAt = time.Now()
+	if s.broker.CountAccepted {
+		s.costlyReads++
+	}
 	if s.worker == nil || (s.broker.Quorum && s.worker.polls && s.worker.job == simStuck) { // which looks like a visitor
 		return
 	}
-	if s.hasStatistics() && time.Since(s.worker.since) > 2*simStatisticsInterval {
+	if s.broker.hasCounters() && s.worker.inStatistics() {
 		s.knownInUse = "the statistics showed a worker at the opening"
+		s.workerKnown = true
 	}
+}
+
+// noteConsent lets the queue count as unused until a worker shows itself again.
+func (s *simulation) noteConsent() {
+	s.consents++
+	s.costlyReads++
+	s.knownInUse = ""
+	s.consentAt = time.Now()
 }
 
 // check needs mu, as the other checks do.
@@ -59,14 +73,50 @@ func (s *simulation) check(status source.Status) {
 	s.noteUse()
 	s.wasComplete = s.wasComplete || s.coverage.Why == ""
 
+	s.checkReads()
+	if s.coverage.Why != "" {
+		return
+	}
+	if m := s.firstMissing(s.owes); m != nil {
+		s.fail("complete without %s", s.describe(m))
+	}
+}
+
+func (s *simulation) checkReads() {
+	costly := s.broker.requeueCounts()
+	mayHold := costly && s.kind != simSnapshot && !s.subscribedFor(simVisit) // each arrival then costs only one delivery
 	for _, m := range s.broker.published {
-		if m.heldByReader() && time.Since(m.heldSince) > simLongestHold {
+		if m.heldByReader() && !mayHold && time.Since(m.heldSince) > simLongestHold {
 			s.fail("message %d is not requeued", m.id)
 		}
-		if s.coverage.Why == "" && !s.stored[m.body()] && s.owes(m) {
-			s.fail("complete without message %d, published at %.2f (gone: %t)", m.id, m.publishedAt.Sub(s.began).Seconds(), m.gone)
+		if costly && m.reads > s.costlyReads {
+			s.fail("message %d has lost %d deliveries to %d consents", m.id, m.reads, s.costlyReads)
 		}
 	}
+}
+
+// firstMissing returns a wanted message that is not stored, or nil. Identical messages stand in for each other.
+func (s *simulation) firstMissing(wanted func(*simMessage) bool) *simMessage {
+	if s.storedCount == len(s.broker.published) {
+		return nil
+	}
+
+	needed := map[string]int{}
+	for _, m := range s.broker.published {
+		unique := s.stored[m.body] > 0 && !m.twin
+		if unique || !wanted(m) {
+			continue
+		}
+		needed[m.body]++
+		if needed[m.body] > s.stored[m.body] {
+			return m
+		}
+	}
+	return nil
+}
+
+func (s *simulation) describe(m *simMessage) string {
+	return fmt.Sprintf("message %d (%s), published at %.2f (gone: %t)", m.id, m.body, m.publishedAt.Sub(s.began).Seconds(), m.gone)
 }
 
 func (m *simMessage) heldByReader() bool { return m.holder != nil && m.holder.channel != nil }
@@ -75,10 +125,11 @@ func (s *simulation) checkStoredOnce() {
 	snapshot := s.archive.Snapshot()
 	for m := range snapshot.Forward(s.lastSeq) {
 		body := string(m.Body())
-		if s.stored[body] {
+		s.stored[body]++
+		s.storedCount++
+		if s.stored[body] > s.broker.countOf(func(m *simMessage) bool { return m.body == body }) {
 			s.fail("message %s is stored twice", body)
 		}
-		s.stored[body] = true
 	}
 	s.lastSeq = snapshot.Last()
 }
@@ -87,10 +138,10 @@ func (s *simulation) noteStatus() {
 	status := s.status
 	summary := fmt.Sprintf("%s %s, incomplete: %q", status.Mode, status.State, s.coverage.Why)
 	if f := status.Following; f != nil {
-		summary += fmt.Sprintf(", in use: %q, unverified: %.40q, bypass: %t", f.InUse, f.Unverified, f.Bypass != nil)
+		summary += fmt.Sprintf(", in use: %q, worker: %t, unverified: %.40q, bypass: %t", f.InUse, f.Worker, f.Unverified, f.Bypass != nil)
 	}
 	if summary != s.summary {
-		s.note("    %s; stored %d, unread %d, held elsewhere %d", summary, len(s.stored), status.Unread, status.HeldElsewhere)
+		s.note("    %s; stored %d, unread %d, held elsewhere %d", summary, s.storedCount, status.Unread, status.HeldElsewhere)
 	}
 	s.summary = summary
 }
@@ -105,11 +156,30 @@ func (s *simulation) noteUse() {
 		s.connectedAt = time.Now()
 	}
 
-	if following.InUse != "" {
-		s.knownInUse = following.InUse
-	} else if s.subscribedFor(simVisit) && time.Since(s.connectedAt) > simVisit {
+	s.followed = true
+
+	stayed := s.subscribedFor(simVisit) && time.Since(s.connectedAt) > simVisit
+	polled := following.InUse != "" && s.worker != nil && s.worker.inStatistics() && s.worker.job != simStuck
+	switch {
+	case time.Since(s.consentAt) < simVisit:
+	case stayed:
 		s.knownInUse = "a subscriber has stayed"
+		s.subscriberSeenAt = time.Now()
+	case polled:
+		s.knownInUse = following.InUse
 	}
+
+	lapsed := s.broker.DeadLetters && following.InUse == ""
+	s.workerKnown = (s.workerKnown || s.knownInUse != "") && !lapsed
+}
+
+// stillInUse reports whether an earlier sign of use must last. That of a poller has no exact time.
+func (s *simulation) stillInUse() bool {
+	if !s.broker.DeadLetters {
+		return true
+	}
+	polling := s.worker != nil && s.worker.polls && s.worker.job != simStuck && s.broker.hasCounters() && s.worker.inStatistics()
+	return polling || time.Since(s.subscriberSeenAt) < simDeadLetterUse-simCountLag
 }
 
 func (s *simulation) subscribedFor(d time.Duration) bool {
@@ -119,7 +189,8 @@ func (s *simulation) subscribedFor(d time.Duration) bool {
 // owes reports whether a complete answer must have the message by now.
 func (s *simulation) owes(m *simMessage) bool {
 	age := time.Since(m.publishedAt)
-	untouched := !slices.ContainsFunc(s.broker.published, func(m *simMessage) bool { return m.gone || m.worked })
+	untouched := len(s.broker.removals) == 0 && !s.broker.touched
+	countLag := simCountLag + 2*s.broker.ReplyTime
 
 	switch {
 	case s.coverage.ReadyOnly && m.worked:
@@ -129,16 +200,22 @@ func (s *simulation) owes(m *simMessage) bool {
 	case !m.gone && m.publishedAt.Before(s.openedAt) && (!m.worked || age > simStatisticsInterval):
 		return true
 	case untouched:
-		return age > simCountLag && time.Since(s.racedAt) > simCountLag
-	case !s.hasStatistics() && s.knownInUse == "":
+		return age > countLag && time.Since(s.racedAt) > countLag
+	case !s.broker.hasCounters() && !s.workerKnown:
 		// One message can replace another between two counts, and nothing else would show it.
 		return !m.gone && m.publishedAt.Before(s.openedAt)
-	case m.gone && s.knownInUse == "" && (s.worker == nil || time.Since(s.worker.since) < simStatisticsLag):
+	case m.gone && !s.workerKnown && (s.worker == nil || time.Since(s.worker.since) < simStatisticsLag):
 		return false // after a short visit, the answer is about the messages that are left
 	case m.gone:
-		return m.worked && m.publishedAt.After(s.openedAt.Add(simCountLag)) && age > simStatisticsLag
+		return m.worked && m.publishedAt.After(s.openedAt.Add(s.openingTime())) && age > simStatisticsLag
 	}
 	return age > simStatisticsLag
+}
+
+// openingTime is how long the reader may take to bind its private queue.
+func (s *simulation) openingTime() time.Duration {
+	const replies, responses = 30, 10
+	return simCountLag + replies*s.broker.ReplyTime + responses*s.broker.ResponseTime
 }
 
 // checkConsent is called for each subscription to the queue. A pass has several, and holds messages in between.
@@ -154,7 +231,7 @@ func (s *simulation) checkConsent() {
 	case s.kind != simAsking:
 	case s.consents > 0:
 		s.consents--
-	case s.knownInUse != "":
+	case s.knownInUse != "" && s.stillInUse():
 		s.fail("read without consent, although %s", s.knownInUse)
 	case s.subscribedFor(simCountLag):
 		s.fail("read without consent beside a subscriber")
@@ -165,13 +242,13 @@ func (s *simulation) checkConsent() {
 func (s *simulation) expect(what string, holds func() bool) {
 	s.broker.do(func() {
 		if !holds() {
-			s.fail("want %s; %d of %d are stored after %d passes, unseen: %+v", what, len(s.stored), len(s.broker.published), s.passes, s.status.Unseen())
+			s.fail("want %s; %d of %d are stored after %d passes, unseen: %+v", what, s.storedCount, len(s.broker.published), s.passes, s.status.Unseen())
 		}
 	})
 }
 
 func (s *simulation) expectAllStored() {
-	s.expect("every message stored", func() bool { return len(s.stored) == len(s.broker.published) })
+	s.expect("every message stored", func() bool { return s.storedCount == len(s.broker.published) })
 }
 
 func (s *simulation) expectComplete() {
@@ -190,12 +267,6 @@ func (s *simulation) expectNeverComplete() {
 
 func (s *simulation) expectMarked(want int) {
 	s.expect(fmt.Sprint(want, " messages marked as redelivered"), func() bool {
-		marked := 0
-		for _, m := range s.broker.published {
-			if m.marked {
-				marked++
-			}
-		}
-		return marked == want
+		return s.broker.countOf(func(m *simMessage) bool { return m.reads > 0 }) == want
 	})
 }

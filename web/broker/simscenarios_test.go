@@ -1,7 +1,9 @@
 package broker
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 )
@@ -12,7 +14,7 @@ const (
 	simSettle = 40*time.Second + time.Millisecond // longer than every lag
 )
 
-// simScenario is a history with a known outcome. It runs on a classic and on a quorum queue.
+// simScenario is a history with a known outcome. It runs on a quorum queue, and on a classic one unless its setup says Quorum.
 type simScenario struct {
 	name    string
 	setup   simSetup
@@ -22,11 +24,11 @@ type simScenario struct {
 func runScenarios(t *testing.T, scenarios []simScenario, kinds ...simReader) {
 	for _, scenario := range scenarios {
 		for _, kind := range kinds {
-			for _, quorum := range []bool{false, true} {
+			for _, quorum := range slices.Compact([]bool{scenario.setup.Quorum, true}) {
 				setup := scenario.setup
 				setup.Quorum = quorum
-				setup.PublishPhase = 1300 * time.Millisecond
-				setup.DeliverPhase = 3700 * time.Millisecond
+				setup.PublishPhase = cmp.Or(setup.PublishPhase, 1300*time.Millisecond)
+				setup.DeliverPhase = cmp.Or(setup.DeliverPhase, 3700*time.Millisecond)
 				t.Run(fmt.Sprintf("%s/%s/quorum=%t", scenario.name, kind, quorum), func(t *testing.T) {
 					simulate(t, setup, kind, scenario.history)
 				})
@@ -225,6 +227,30 @@ func TestSimulation_QueueInUse(t *testing.T) {
 			s.publish(simExchange, 143)
 			s.wait(simSettle)
 			s.expect("a complete answer of 143", func() bool { return s.coverage.Why == "" && len(s.stored) == 143 })
+		}},
+		{name: "a purged backlog hides no traffic after a reconnect", history: func(s *simulation) {
+			s.publish("", 82)
+			s.openSettled()
+			s.disconnect(3 * time.Second)
+			s.wait(6 * time.Second)
+			s.purge()
+			s.wait(2 * time.Second)
+			subscriber(s)
+			s.trickle("", 30, simPace)
+			s.wait(simSettle)
+			s.expectIncomplete()
+		}},
+		{name: "later copies do not make up for an unseen message", history: func(s *simulation) {
+			s.wait(simStatisticsInterval - time.Millisecond)
+			subscriber(s)
+			s.publish(simExchange, 2) // the first statistics show one as unacked
+			s.wait(simJob + time.Millisecond)
+			s.open()
+			s.trickle(simExchange, 30, simPace)
+			s.publish("", 1)
+			s.wait(simSettle)
+			s.trickle(simExchange, 100, simPace)
+			s.expectIncomplete()
 		}},
 		{name: "tracing is switched off", history: func(s *simulation) {
 			s.trace(true)

@@ -34,7 +34,8 @@ func TestSimulation_RareHistories(t *testing.T) {
 func simulateSeed(t *testing.T, seed uint64) {
 	t.Run(fmt.Sprint(seed), func(t *testing.T) {
 		dice := simDice{rand.New(rand.NewPCG(seed, 0))} // #nosec G404 -- seeded on purpose
-		simulate(t, dice.setup(), simPick(dice, simAsking, simAsking, simScripted, simSnapshot), dice.history)
+		kind := simPick(dice, simAsking, simAsking, simAsking, simScripted, simScripted, simSnapshot)
+		simulate(t, dice.setup(kind), kind, dice.history)
 	})
 }
 
@@ -49,11 +50,22 @@ func (d simDice) upTo(limit time.Duration) time.Duration {
 	return 1 + time.Duration(d.Int64N(int64(limit)))
 }
 
-func (d simDice) setup() simSetup {
-	return simSetup{
-		Quorum: d.oneIn(3), Unbound: d.oneIn(4), NoAPI: d.oneIn(6), NoStatistics: d.oneIn(6),
+func (d simDice) setup(kind simReader) simSetup {
+	setup := simSetup{
+		Quorum: d.oneIn(3), Unbound: d.oneIn(4), DeadLetters: d.oneIn(3), Before43: d.oneIn(3),
+		NoAPI: d.oneIn(8), NoStatistics: d.oneIn(8), NoRates: d.oneIn(8),
 		PublishPhase: d.upTo(simStatisticsInterval), DeliverPhase: d.upTo(simStatisticsInterval),
 	}
+	setup.CountAccepted = setup.requeueCounts() && (kind == simSnapshot || d.oneIn(2))
+
+	if d.oneIn(6) {
+		setup.TTL = 15*time.Second + d.upTo(30*time.Second).Truncate(time.Millisecond)
+	}
+	if d.oneIn(2) {
+		setup.ReplyTime = d.upTo(simPick(d, 2*time.Millisecond, 100*time.Millisecond))
+		setup.ResponseTime = setup.ReplyTime + d.upTo(simPick(d, 10*time.Millisecond, 200*time.Millisecond))
+	}
+	return setup
 }
 
 func (d simDice) faults() simFaults {
@@ -66,14 +78,20 @@ func (d simDice) faults() simFaults {
 
 func (d simDice) history(s *simulation) {
 	const steps = 10
-	used := !d.oneIn(3)
+	used := d.oneIn(2)
+	operated := d.oneIn(2)
 	exchanges := simPick(d, []string{simExchange}, []string{""}, []string{simExchange, ""})
-	if s.broker.Unbound {
+	switch {
+	case s.broker.Unbound:
 		exchanges = []string{""}
+	case s.broker.DeadLetters:
+		exchanges = []string{simExchange}
 	}
 
 	s.slow(d.faults())
 	s.trace(d.oneIn(3))
+	s.useAMQP10(d.oneIn(8))
+	s.publishTwins(d.oneIn(8))
 	if used && d.oneIn(2) {
 		d.openAmidTraffic(s, exchanges[0])
 	} else {
@@ -82,30 +100,24 @@ func (d simDice) history(s *simulation) {
 
 	for range steps {
 		s.wait(d.upTo(simPick(d, 100*time.Millisecond, 2*time.Second, 15*time.Second)))
-		if used && d.oneIn(3) {
+		switch {
+		case used && d.oneIn(3):
 			d.use(s)
-		} else {
+		case operated && d.oneIn(3):
+			d.operate(s)
+		default:
 			d.disturb(s, simPick(d, exchanges...))
 		}
 	}
 
-	s.slow(simFaults{})
-	s.wait(simSettle)
-	if !used && s.kind != simSnapshot {
-		s.becomesComplete()
+	if s.kind == simSnapshot {
+		s.wait(simSettle)
+		return
 	}
-}
-
-func (s *simulation) becomesComplete() {
-	if s.counted {
-		s.consent()
+	s.expectLive(simPick(d, exchanges...))
+	if !used && !operated && s.broker.TTL == 0 && !s.readsAreCostly() {
+		s.expectComplete()
 	}
-	// After a slow pass the reader rests nine times as long.
-	for end := time.Now().Add(10 * simLongestHold); s.coverage.Why != "" && !s.t.Failed() && time.Now().Before(end); {
-		s.wait(time.Second)
-	}
-	s.wait(time.Second)
-	s.expectComplete()
 }
 
 // openAmidTraffic usually leads to a complete answer, which the next steps can then prove wrong.
@@ -138,14 +150,29 @@ func (d simDice) startWorker(s *simulation) {
 // use is a step that only a queue in use has.
 func (d simDice) use(s *simulation) {
 	switch {
-	case d.oneIn(8):
-		s.purge()
 	case d.oneIn(4):
 		s.consent()
 	case s.worker != nil:
 		s.stopWorker()
 	default:
 		d.startWorker(s)
+	}
+}
+
+func (d simDice) operate(s *simulation) {
+	removes := simPick(d, 0, 1+d.IntN(5), 1000)
+	takes := d.upTo(simPick(d, 300*time.Millisecond, 8*time.Second))
+	switch d.IntN(5) {
+	case 0:
+		s.get(1+d.IntN(3), d.oneIn(2))
+	case 1:
+		s.redrive(removes, takes)
+	case 2:
+		if s.kind != simSnapshot {
+			s.act(removes, takes)
+		}
+	default:
+		s.purge()
 	}
 }
 

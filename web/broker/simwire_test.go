@@ -59,8 +59,32 @@ func (b *simBroker) dial(context.Context, string, string) (net.Conn, error) {
 	c := &simConn{scriptConn: scriptConn{Conn: server, out: make(chan []byte, 1<<11)}, broker: b, channels: map[uint16]*simChannel{}}
 	b.conns = append(b.conns, c)
 	go c.serve()
-	go c.write()
+	go c.writeDelayed()
 	return client, nil
+}
+
+// writeDelayed puts the whole round trip on the way back. The reader cannot tell that from half of it each way.
+func (c *simConn) writeDelayed() {
+	type frame struct {
+		bytes []byte // nil closes the connection
+		due   time.Time
+	}
+	inFlight := make(chan frame, cap(c.out))
+	go func() {
+		defer close(inFlight)
+		for bytes := range c.out {
+			inFlight <- frame{bytes, time.Now().Add(c.broker.ReplyTime)}
+		}
+	}()
+
+	for f := range inFlight {
+		time.Sleep(time.Until(f.due))
+		if f.bytes == nil {
+			_ = c.Close()
+		} else {
+			_, _ = c.Write(f.bytes)
+		}
+	}
 }
 
 func (c *simConn) serve() {
@@ -95,7 +119,7 @@ func (c *simConn) greet() {
 	}
 	properties := encode.Table(func(e *encode.Encoder) {
 		e.Str("product", "RabbitMQ")
-		e.Str("version", "4.3.1")
+		e.Str("version", c.broker.version())
 	})
 	c.method(0, simConnectionClass, 10, slices.Concat([]byte{0, 9}, properties, []byte("\x00\x00\x00\x05PLAIN\x00\x00\x00\x05en_US")))
 	c.beat()
@@ -160,7 +184,7 @@ func (ch *simChannel) handleQueue(method uint16, args *wire.Arguments, reply fun
 	switch q := b.find(name); {
 	case name == "":
 		b.declared++
-		q = newSimQueue(fmt.Sprint("amq.gen-", b.declared), ch.conn)
+		q = b.newQueue(fmt.Sprint("amq.gen-", b.declared), ch.conn)
 		b.private = append(b.private, q)
 		ch.count(q, reply)
 	case q == nil:
@@ -187,7 +211,7 @@ func (ch *simChannel) handleQueue(method uint16, args *wire.Arguments, reply fun
 	}
 }
 
-// refuseDeclare answers an argumentWalk for a queue without arguments.
+// refuseDeclare answers an argumentWalk for a queue that has no argument but its TTL.
 func (ch *simChannel) refuseDeclare(table []byte) {
 	name := declare.CreationGuard
 	for _, asked := range []string{"x-message-ttl", "x-max-length", "x-max-length-bytes", "x-delayed-retry-type", "x-single-active-consumer"} {
@@ -195,7 +219,12 @@ func (ch *simChannel) refuseDeclare(table []byte) {
 			name = asked
 		}
 	}
-	ch.refuse(amqp.PreconditionFailed, "PRECONDITION_FAILED - inequivalent arg '"+name+"' for queue 'q': received '-1' but current is none")
+
+	current := "none"
+	if ttl := ch.conn.broker.TTL; ttl > 0 && name == "x-message-ttl" {
+		current = fmt.Sprintf("'%d'", ttl.Milliseconds())
+	}
+	ch.refuse(amqp.PreconditionFailed, "PRECONDITION_FAILED - inequivalent arg '"+name+"' for queue 'q': received '-1' but current is "+current)
 }
 
 // count lets its reply overtake the deliveries in flight. Those of a classic queue are ahead of the channel's next reply.
@@ -302,7 +331,7 @@ func (ch *simChannel) deliver(m *simMessage) {
 	transit := b.faults.CopyTransit
 	if m.holder.queue == b.queue {
 		transit = b.faults.Transit
-		m.marked = true
+		m.reads++
 		ch.taken++
 		if b.faults.Stall > 0 && ch.taken%b.faults.StallAfter == 0 {
 			m.holder.stalledUntil = time.Now().Add(b.faults.Stall)
@@ -333,8 +362,8 @@ func (ch *simChannel) flush(n int) {
 			Channel: ch.id, ConsumerTag: []byte(m.holder.tag), DeliveryTag: ch.lastTag, Redelivered: m.deliveries > 1,
 			Exchange: []byte(m.exchange), RoutingKey: []byte(m.key),
 		})
-		frames = wire.AppendContentHeader(frames, ch.id, content(headers, []byte(m.body())))
-		ch.conn.out <- wire.AppendFrame(frames, wire.FrameBody, ch.id, []byte(m.body()))
+		frames = wire.AppendContentHeader(frames, ch.id, content(headers, []byte(m.body)))
+		ch.conn.out <- wire.AppendFrame(frames, wire.FrameBody, ch.id, []byte(m.body))
 
 		if m.holder.queue == b.queue {
 			b.traceDelivery(m)

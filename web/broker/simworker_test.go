@@ -24,6 +24,14 @@ func (b *simBroker) newWorker(prefetch int, job time.Duration) *simWorker {
 	return w
 }
 
+// inStatistics reports whether the statistics must show it by now. A poller takes longer, to differ from a person.
+func (w *simWorker) inStatistics() bool {
+	if w.polls {
+		return time.Since(w.since) > simStatisticsLag
+	}
+	return time.Since(w.since) > 2*simStatisticsInterval
+}
+
 func (w *simWorker) receive(m *simMessage) {
 	m.worked = true
 	w.broker.traceDelivery(m)

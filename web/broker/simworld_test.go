@@ -37,17 +37,19 @@ type simulation struct {
 	broken  bool
 	counted bool // a lost connection has cost a delivery, so the reader reads again only on request
 	worker  *simWorker
+	simUse
 	simEvidence
 }
 
 func simulate(t *testing.T, setup simSetup, kind simReader, history func(*simulation)) {
 	synctest.Test(t, func(t *testing.T) {
-		b := &simBroker{simSetup: setup, queue: newSimQueue(simQueueName, nil)}
+		b := &simBroker{simSetup: setup}
+		b.queue = b.newQueue(simQueueName, nil)
 		if !setup.Unbound {
 			b.queue.bindings[simBinding{simExchange, simKey}] = true
 		}
 		s := &simulation{t: t, broker: b, kind: kind, began: time.Now(), stop: func() {}}
-		s.stored = map[string]bool{}
+		s.stored = map[string]int{}
 		b.fail = s.fail
 		b.onRead = s.checkConsent
 
@@ -95,6 +97,7 @@ func (s *simulation) open() {
 	cfg := Config{
 		URL: "amqp://127.0.0.1:1/", Queue: simQueueName, Archive: s.archive,
 		Adaptive: true, Asks: s.kind == simAsking, Snapshot: s.kind == simSnapshot, ungathered: true,
+		AcceptRedeliveryCount: s.broker.CountAccepted,
 	}
 	if s.kind == simAsking { // as an explorer; a script takes the path of an unshared connection
 		cfg.Hosts = &Hosts{}
@@ -116,13 +119,15 @@ func (s *simulation) open() {
 	s.reader = reader
 	s.stop = func() {
 		cancel()
-		must(s.t, <-done)
+		if err := <-done; !s.refusedAtOpening() {
+			must(s.t, err)
+		}
 	}
 }
 
 func (s *simulation) end() {
 	s.stop()
-	time.Sleep(time.Second)
+	time.Sleep(time.Second + s.broker.ReplyTime)
 	s.broker.do(func() {
 		s.broker.ended = true
 		for _, c := range s.broker.conns {
@@ -132,6 +137,7 @@ func (s *simulation) end() {
 			}
 		}
 	})
+	time.Sleep(s.broker.ReplyTime)
 }
 
 func (s *simulation) publish(exchange string, n int) {
@@ -186,7 +192,7 @@ func (s *simulation) stopWorker() {
 	if s.worker != nil {
 		s.step(func() {
 			s.worker.leave()
-			s.worker = nil
+			s.noteDeparture()
 		}, "the worker stops")
 	}
 }
@@ -195,6 +201,14 @@ func (s *simulation) trace(on bool) { s.step(func() { s.broker.tracing = on }, "
 
 func (s *simulation) slow(faults simFaults) {
 	s.step(func() { s.broker.faults = faults }, "%+v", faults)
+}
+
+func (s *simulation) useAMQP10(on bool) {
+	s.step(func() { s.broker.amqp10 = on }, "the publisher speaks AMQP 1.0: %t", on)
+}
+
+func (s *simulation) publishTwins(on bool) {
+	s.step(func() { s.broker.identical = on }, "messages are identical: %t", on)
 }
 
 func (s *simulation) purge() { s.step(s.broker.purge, "purge") }
@@ -215,16 +229,23 @@ func (s *simulation) disconnect(outage time.Duration) {
 // consent presses the button that reads the backlog, if the page has it.
 func (s *simulation) consent() {
 	synctest.Wait()
-	if f := s.reader.Status().Following; f != nil && f.ReadOffered {
-		s.step(func() { s.consents++ }, "the user asks for the backlog")
-		must(s.t, s.reader.Peek(source.ReadBacklog))
+	switch status := s.reader.Status(); {
+	case status.Scan.Asking:
+		s.press(source.AcceptCount)
+	case status.Following != nil && status.Following.ReadOffered:
+		s.press(source.ReadBacklog)
 	}
+}
+
+func (s *simulation) press(button source.PeekAction) {
+	s.step(s.noteConsent, "the user presses %q", button)
+	must(s.t, s.reader.Peek(button))
 }
 
 // stopWorkerDuringCount lets the next count overtake the requeue of what the worker holds.
 func (s *simulation) stopWorkerDuringCount() {
 	s.step(func() {
 		s.broker.duringCount = s.worker.leave
-		s.worker = nil
+		s.noteDeparture()
 	}, "the worker stops during the next count")
 }
