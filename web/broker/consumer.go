@@ -14,6 +14,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
+	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
@@ -53,6 +54,8 @@ type Consumer struct {
 	reading atomic.Pointer[session]
 
 	follower *follower // nil unless it reads one queue for long
+	// admitted is the queue as it was when following began; nil before that. It belongs to Run.
+	admitted *preflight.Queue
 	// tracePaused is set on a queue's reader, and copyAccepted on the Consumer of its private queue.
 	tracePaused, copyAccepted atomic.Bool
 	expiry                    *expiry
@@ -279,6 +282,7 @@ func (c *Consumer) Run(ctx context.Context) error {
 // Reset lets Run be called again after it has returned. Stored messages are not stored again.
 func (c *Consumer) Reset() {
 	c.status.restarting()
+	c.admitted = nil
 	if c.follower != nil {
 		c.follower.step(reading.Request(source.Refresh))
 	}

@@ -24,8 +24,8 @@ func (l *followSession) read(ctx context.Context, plan reading.Plan) *Error {
 			return e
 		}
 	}
-	if plan.Messages > 0 {
-		changed, e := l.refreshFacts(ctx)
+	if plan.Messages > 0 && l.factsAreDue() {
+		changed, e := l.refreshFacts(ctx, l.askAPI(ctx))
 		if changed || e != nil {
 			result.Postponed = true
 			return e

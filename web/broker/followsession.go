@@ -41,12 +41,7 @@ func (s *session) follows() bool {
 // follow returns when ctx is done or the session fails, or with hold set when the session is to hold the messages.
 func (s *session) follow(ctx context.Context, refusal *Error) (hold bool, e *Error) {
 	l := &followSession{session: s, f: s.c.follower, refusal: refusal, factsAt: s.c.now()}
-	hopeless := refusal != nil && !s.c.mayAsk()
-	if hopeless && s.facts.Consumers <= 0 && !l.f.view().Shared {
-		return false, refusal
-	}
-	l.f.start(ctx)
-	if hopeless && (!l.f.adaptive() || !l.f.seesArrivals()) {
+	if !l.admit(ctx) {
 		return false, refusal
 	}
 
@@ -55,6 +50,27 @@ func (s *session) follow(ctx context.Context, refusal *Error) (hold bool, e *Err
 		s.attempt.waiting = 0
 	}
 	return hold, e
+}
+
+// admit starts the private queue, unless a refusal ends the source because it could show nothing.
+//
+// That is decided at opening. After an outage, the worker, the private queue and the management API come back in any
+// order, so the same test would fail by chance. A refusal then only keeps the queue from being read.
+func (l *followSession) admit(ctx context.Context) bool {
+	opening := l.c.admitted == nil || !l.c.admitted.SameKind(l.facts.Queue)
+	needsArrivals := opening && l.refusal != nil && !l.c.mayAsk()
+	if needsArrivals && l.facts.Consumers <= 0 && !l.f.view().Shared {
+		return false
+	}
+
+	l.f.start(ctx)
+	if needsArrivals && (!l.f.adaptive() || !l.f.seesArrivals()) {
+		return false
+	}
+	if opening && l.f.adaptive() {
+		l.c.admitted = new(l.facts.Queue)
+	}
+	return true
 }
 
 // mayAsk reports whether the user may accept what the preflight check has refused.
@@ -73,6 +89,9 @@ func (l *followSession) loop(ctx context.Context) (hold bool, e *Error) {
 		}
 
 		l.f.start(ctx) // an action may have stopped it
+		if e := l.retryAPI(ctx); e != nil {
+			return false, e
+		}
 		command, e := l.count(ctx)
 		if e != nil {
 			return false, e
@@ -175,16 +194,36 @@ func (l *followSession) check() {
 	f.step(facts)
 }
 
-// refreshFacts asks again, since a policy may have changed or the queue been declared anew. Without the management
-// API that leaves errors in the broker's log, so it waits for a reason. It reports whether the facts have changed.
-func (l *followSession) refreshFacts(ctx context.Context) (changed bool, e *Error) {
-	if !l.factsAt.IsZero() && (l.c.api() == nil || l.c.now().Sub(l.factsAt) < observeEvery) {
-		return false, nil
+// retryAPI ends a refusal that is due to a management API that was down. No pass would come to refresh the facts.
+func (l *followSession) retryAPI(ctx context.Context) *Error {
+	if l.refusal == nil || l.managed.Err == nil || !l.factsAreDue() {
+		return nil
 	}
 
-	asking, cancel := context.WithTimeout(ctx, management.ProbeTimeout)
+	m := l.askAPI(ctx)
+	if m.Err != nil {
+		l.factsAt = l.c.now()
+		return nil
+	}
+	_, e := l.refreshFacts(ctx, m)
+	return e
+}
+
+// factsAreDue reports whether to ask again, since a policy may have changed or the queue been declared anew. Without
+// the management API that leaves errors in the broker's log, so it waits for a reason.
+func (l *followSession) factsAreDue() bool {
+	return l.factsAt.IsZero() || (l.c.api() != nil && l.c.now().Sub(l.factsAt) >= observeEvery)
+}
+
+func (l *followSession) askAPI(ctx context.Context) management.Facts {
+	ctx, cancel := context.WithTimeout(ctx, management.ProbeTimeout)
 	defer cancel()
-	if m := l.c.ask(asking); m.Err == nil {
+	return l.c.ask(ctx)
+}
+
+// refreshFacts is given the API's response. It reports whether the facts have changed.
+func (l *followSession) refreshFacts(ctx context.Context, m management.Facts) (changed bool, e *Error) {
+	if m.Err == nil {
 		l.managed = m
 	}
 

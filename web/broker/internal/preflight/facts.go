@@ -98,6 +98,13 @@ func (f *Facts) LastDelivery(b source.Broker) bool {
 // LimitKnown is also true of a queue that is known to have no limit.
 func (f *Queue) LimitKnown() bool { return f.DeliveryLimit != UnknownLimit }
 
+// SameKind is false if the two are known to differ in what only a new declaration can change.
+func (f *Queue) SameKind(other Queue) bool {
+	otherType := f.Type != other.Type && f.Type != "" && other.Type != ""
+	otherLifetime := f.AutoDelete != other.AutoDelete && f.AutoDelete != routing.Unknown && other.AutoDelete != routing.Unknown
+	return !otherType && !otherLifetime
+}
+
 // DelaysRetries reports whether this delayed-retry-type hides any messages.
 func DelaysRetries(retryType string) bool { return retryType == "failed" || DelaysRequeue(retryType) }
 

@@ -1,0 +1,97 @@
+package broker
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/rabbittest"
+)
+
+// interrupt cuts the source off, and keeps it away until it has failed to reconnect and during has returned.
+func (p *proxy) interrupt(t *testing.T, r *running, during func()) {
+	t.Helper()
+	p.refuse(true)
+	p.cut()
+	r.untilStatus(t, "it has failed to reconnect", func(s source.Status) bool { return s.Attempts > 1 })
+	during()
+	p.refuse(false)
+}
+
+func TestNodeCompatACopiedQueueIsNotRefusedAfterAnOutage(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	cfg := c.subscribed(t, amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)})
+	var network *proxy
+	network, cfg.URL = via(t, cfg.URL)
+	w := c.worker(t, "q", 10)
+	r := run(t, cfg)
+	until(t, "it copies", r.copies)
+
+	permit := func(configure string) {
+		rights := map[string]any{"configure": configure, "write": ".*", "read": ".*"}
+		c.node.Do(t, http.MethodPut, "permissions/"+c.vhost+"/"+rabbittest.Username, rights)
+	}
+	network.interrupt(t, r, func() {
+		w.leave()
+		permit("^q$") // so that the private queue is the last to come back
+	})
+	s := r.untilStatus(t, "it is back", func(s source.Status) bool { return s.Reconnects > 0 || s.State == source.Stopped })
+	if s.State == source.Stopped {
+		t.Fatalf("got %q, want it to follow the queue", s.Error)
+	}
+
+	permit(".*")
+	w = c.worker(t, "q", 10)
+	r.untilBindings(t, 1)
+	sent := c.publish(t, "amq.fanout", "", 0, 5)
+	r.untilStored(t, 5)
+	sameMessages(t, "shown", r.bodies(), sent)
+	if _, marked := w.handled(t, 5); len(marked) > 0 {
+		t.Errorf("the worker got %v as redelivered, want none", marked)
+	}
+}
+
+func TestNodeCompatAQueueIsReadOnceTheAPIIsBackFromAnOutage(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	cfg := c.subscribed(t, amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)})
+	cfg.AcceptRedeliveryCount = true
+	var network, api *proxy
+	network, cfg.URL = via(t, cfg.URL)
+	api, cfg.ManagementURL = via(t, cfg.ManagementURL)
+	c.stalledWorker(t, "q", 1)
+	r := run(t, cfg)
+	r.untilInUse(t)
+
+	network.interrupt(t, r, func() {
+		api.refuse(true)
+		api.cut()
+	})
+	r.untilStatus(t, "it is back", func(s source.Status) bool { return s.Reconnects > 0 })
+	api.refuse(false)
+	r.untilStatus(t, "the limit is known again", func(s source.Status) bool { return s.DeliveryLimit == 20 && s.Following.ReadOffered })
+}
+
+func TestNodeAQueueThatHasChangedDuringAnOutageIsRefused(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	cfg := c.subscribed(t, nil)
+	var network *proxy
+	network, cfg.URL = via(t, cfg.URL)
+	r := run(t, cfg)
+	r.untilComplete(t, 0)
+
+	network.interrupt(t, r, func() {
+		_, err := c.QueueDelete("q", false, false, false)
+		must(t, err)
+		_, err = c.QueueDeclare("q", true, true, false, false, nil)
+		must(t, err)
+	})
+	if s := r.untilState(t, source.Stopped); !strings.Contains(s.Error, "auto-delete") {
+		t.Errorf("got %q, want the refusal of an auto-delete queue", s.Error)
+	}
+}
