@@ -15,8 +15,8 @@
 //   - The preflight check (internal/preflight): preflight, prepare, queue, probe, declare, expiry.
 //   - Following a queue (internal/reading): follower, followsession, followpass, followstatus, arrivals, statistics.
 //   - The private queue (internal/copyplan): copy, copybind, copywatch, copyreport, trace, baseline.
-//   - Reading a queue: pass (once), peek and holdalone (holding), subscribe, peekstep, fullsteps, stepper, scan,
-//     scanlimits, recount. Draining it: settle, flow, aside.
+//   - Reading a queue: pass (once), peek, holdalone and holdend (holding), subscribe, peekstep, fullsteps, stepper,
+//     scan, scanlimits, recount. Draining it: settle, flow, aside.
 //   - Counting a queue: observe, observation, depth, unackedcount, elsewhere, changewatch.
 //   - Streams: stream*, offset, partitions.
 //   - Storing: sink, memory, recorder, deferredstore, writer. Once only: fingerprint, dedup, delivered, seen,

@@ -24,13 +24,10 @@ func (t *tracker) observed(o observation) {
 	}
 
 	held, acknowledged, _ := t.c.counts.deliveries(t.c.current.Load())
-	switch {
-	case t.s.Mode != source.Peek:
+	if t.s.Mode != source.Peek || o.settled {
 		// Messages that were delivered while the broker answered may be among the ready ones.
 		t.s.Depth = max(t.s.Ready+o.deliveredBefore, held+acknowledged)
-	case o.settled:
-		t.s.Depth = t.s.Ready + held + acknowledged
-	default:
+	} else {
 		t.s.Depth = max(t.s.Depth, held)
 	}
 }

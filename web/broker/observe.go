@@ -45,7 +45,8 @@ func (s *session) observe(ctx context.Context) {
 	silent, start := 0, time.Now()
 	var idle idle
 	var tail unreadTail
-	var quiet quiet
+	end := newHoldEnd(s)
+	defer end.flushing.Wait()
 	var stream catchUp
 	var expires chan struct{}
 	if s.c.follower != nil {
@@ -66,16 +67,15 @@ func (s *session) observe(ctx context.Context) {
 		case s.leaving.Load(): // a quorum queue still counts the closed subscriptions, which would pass for others
 			return
 		case s.unanswered(q):
-			quiet.since, next = time.Time{}, time.After(whileReading)
+			end.settled(reading.PassCount{Unanswered: true})
+			next = time.After(whileReading)
 			if own == 0 { // between peek cycles the queue may well be empty
 				next = ticker.C
 			}
 		case began%2 == 0 && s.changes.Load() == began:
-			if time.Since(asked) >= stalled { // deliveries were held up too, and may come after this answer
-				quiet.since = time.Time{}
-			}
+			late := time.Since(asked) >= stalled // deliveries were held up too, and may come after this answer
 			others := max(q.Consumers-own, s.waitingConsumers(ctx))
-			settled := quiet.settled(s, q.Messages, others)
+			settled := s.c.cfg.Mode == source.Peek && end.settled(reading.PassCount{Ready: q.Messages, Others: others, Unanswered: late})
 			s.c.status.observed(observation{ready: q.Messages, others: others, deliveredBefore: held + acknowledged, settled: settled})
 			if s.c.cfg.Mode == source.Peek && !s.browses() {
 				if soon := s.steerPeek(ctx, q.Messages, others, settled); soon > 0 {
@@ -115,30 +115,6 @@ func (s *session) observe(ctx context.Context) {
 // leader, or one that does not answer within leaderTimeout. A real answer counts this session's consumer.
 func (s *session) unanswered(q amqp.Queue) bool {
 	return s.facts.Queue.Type == "quorum" && q.Messages == 0 && q.Consumers == 0
-}
-
-// quiet tells from consecutive observations whether messages are in flight.
-type quiet struct {
-	received uint64
-	since    time.Time // when received was first seen; zero before the first observation
-}
-
-// settled reports whether the ready and the held messages add up to the queue's depth. A quorum queue
-// counts messages as unacked before it has read them from disk, so a depth that shrinks although nobody
-// else consumes is believed only after the queue has answered for a while without delivering.
-func (q *quiet) settled(s *session, ready, others int) bool {
-	const patience = 2 * time.Second
-	if received := s.sink.received.Load(); q.since.IsZero() || received != q.received {
-		q.received = received
-		q.since = time.Now()
-		return false
-	}
-	held := s.sink.held()
-	if others > 0 || uint64(max(ready, 0))+held >= s.c.Status().Depth {
-		return true
-	}
-	moreIsComing := ready > 0 && held > 0 && !s.windowFull()
-	return !moreIsComing && time.Since(q.since) >= patience
 }
 
 // steerPeek grows the window. It returns how soon to observe again, or 0 for the

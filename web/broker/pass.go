@@ -71,8 +71,7 @@ func (s *session) pass(ctx context.Context, plan reading.Plan, waiting func(queu
 		plan.Messages = maxScan
 		plan.Uncounted = true
 	}
-	plan.Flushes = s.facts.Queue.Type == "classic" && s.broker().Product == source.RabbitMQ && !plan.Uncounted
-	plan.Timeout = 3 * c.dialer.Timeout()
+	plan = s.withQueueFacts(plan)
 	s.plan = &plan
 
 	machine := reading.NewPass(c.now(), plan)
@@ -98,6 +97,13 @@ func (s *session) pass(ctx context.Context, plan reading.Plan, waiting func(queu
 		s.recordPass(result, machine.Emptied())
 	}
 	return result, e
+}
+
+// withQueueFacts adds what the end of the queue is recognized by.
+func (s *session) withQueueFacts(plan reading.Plan) reading.Plan {
+	plan.Flushes = s.facts.Queue.Type == "classic" && s.broker().Product == source.RabbitMQ && !plan.Uncounted
+	plan.Timeout = 3 * s.c.dialer.Timeout()
+	return plan
 }
 
 func (s *session) subscribed(plan reading.Plan) *reading.Pass {

@@ -42,6 +42,8 @@ type script struct {
 	cancel func(tag string) bool
 	// counted is called for each queue.declare, before its answer is sent. It may be nil.
 	counted func(c *scriptConn)
+	// postpones reports whether it takes over the sending of that answer. It may be nil.
+	postpones func(channel uint16, answer func()) bool
 	// declare is called for each queue.declare, after its answer is sent; nil: nothing follows.
 	declare func(c *scriptConn)
 	// settled is called for basic.ack and basic.nack.
@@ -218,7 +220,10 @@ func (s *script) serve(c *scriptConn) {
 			if s.counted != nil {
 				s.counted(c)
 			}
-			c.method(channel, 50, 11, binary.BigEndian.AppendUint32(ok, s.others+c.own))
+			ok = binary.BigEndian.AppendUint32(ok, s.others+c.own)
+			if answer := func() { c.method(channel, 50, 11, ok) }; s.postpones == nil || !s.postpones(channel, answer) {
+				answer()
+			}
 			if s.declare != nil {
 				s.declare(c)
 			}

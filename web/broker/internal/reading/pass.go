@@ -91,9 +91,9 @@ func (p *Pass) Target() int { return p.target }
 // Emptied reports whether no message was ready at the last count.
 func (p *Pass) Emptied() bool { return p.count.Ready == 0 }
 
-// Step takes in the progress.
-func (p *Pass) Step(now time.Time, progress Progress) Next {
-	moved := progress.Bytes != p.progress.Bytes || progress.Messages != p.progress.Messages
+// advance reports whether anything has arrived since the last call.
+func (p *Pass) advance(now time.Time, progress Progress) (moved bool) {
+	moved = progress.Bytes != p.progress.Bytes || progress.Messages != p.progress.Messages
 	p.progress = progress
 	if moved {
 		p.progressAt = now
@@ -101,7 +101,12 @@ func (p *Pass) Step(now time.Time, progress Progress) Next {
 	if moved && p.firstAt.IsZero() {
 		p.firstAt = now
 	}
+	return moved
+}
 
+// Step takes in the progress.
+func (p *Pass) Step(now time.Time, progress Progress) Next {
+	moved := p.advance(now, progress)
 	if progress.Count != nil {
 		if end := p.counted(now, *progress.Count); end != "" {
 			return Next{End: end}
@@ -149,7 +154,15 @@ func (p *Pass) counted(now time.Time, c PassCount) source.PassEnd {
 		p.extensions++
 		p.target = arrived + c.Ready
 		p.count.Before = -1
-	case c.Contested:
+	case !c.Contested:
+		return p.queueEnd(c, quiet)
+	}
+	return ""
+}
+
+// queueEnd is given a count during which nothing has arrived. It returns "" while more may come.
+func (p *Pass) queueEnd(c PassCount, quiet time.Duration) source.PassEnd {
+	switch arrived := p.progress.Messages; {
 	case arrived >= p.target:
 		return source.PassWhole
 	case p.progress.Full:
