@@ -2,7 +2,6 @@ package broker
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -12,9 +11,17 @@ import (
 
 // inBackground starts f. The result waits for its value, and can be called again.
 func inBackground[T any](f func() T) (result func() T) {
-	result = sync.OnceValue(f)
-	go result()
-	return result
+	var value T
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		value = f()
+	}()
+
+	return func() T {
+		<-done
+		return value
+	}
 }
 
 // earlyCount is a passive declare that was sent while the management API was being asked.

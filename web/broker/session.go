@@ -35,7 +35,7 @@ type session struct {
 
 	// subscribing guards the subscription, which two goroutines change in the modes that
 	// acknowledge.
-	subscribing sync.Mutex
+	subscribing roundTripLock
 	leaving     atomic.Bool // there shall be none any more
 	reading     string      // the consumer tag of the subscription; empty: there is none
 	width       int         // messages that the subscription may have in flight
