@@ -40,6 +40,7 @@ type simEvidence struct {
 	costlyReads int    // that were allowed, where each costs a delivery
 	passes      int
 	followed    bool // at any time
+	acting      bool // the explorer has suspended its reader
 }
 
 func (s *simulation) noteOpening() {
@@ -148,7 +149,10 @@ func (s *simulation) noteStatus() {
 
 func (s *simulation) noteUse() {
 	following := s.status.Following
-	if following == nil || s.status.State != source.Consuming {
+	if following == nil && s.broker.DeadLetters { // a hold follows the end of use
+		s.workerKnown = false
+	}
+	if following == nil || s.status.State != source.Consuming || s.acting {
 		s.connectedAt = time.Time{}
 		return
 	}

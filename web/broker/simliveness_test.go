@@ -38,6 +38,11 @@ func (s *simulation) noteDeparture() {
 		s.subscriberLeftAt = time.Now()
 	}
 	s.worker = nil
+
+	if !s.followed { // it may have left before the first request
+		s.knownInUse = ""
+		s.workerKnown = false
+	}
 }
 
 // expectLive ends a history. exchange is where the last arrivals are published.
@@ -65,10 +70,13 @@ func (s *simulation) awaitRest() {
 	}
 }
 
-// refusedAtOpening is the answer to a script that has not accepted what a read costs. Its advice is a flag.
-func (s *simulation) refusedAtOpening() bool {
-	return s.broker.requeueCounts() && s.kind != simAsking && !s.broker.CountAccepted && !s.followed
+// refusedReads reports whether only a flag, and no click, accepts what a read costs.
+func (s *simulation) refusedReads() bool {
+	b := s.broker
+	return b.requeueCounts() && (b.NoAPI || (s.kind != simAsking && !b.CountAccepted))
 }
+
+func (s *simulation) refusedAtOpening() bool { return s.refusedReads() && !s.followed }
 
 func (s *simulation) readsAreCostly() bool { return s.broker.requeueCounts() || s.counted }
 
@@ -83,7 +91,7 @@ func (s *simulation) checkReasons() {
 	polls := s.worker != nil && s.worker.job != simStuck && s.broker.hasCounters()
 
 	switch {
-	case !status.State.Ready() && !s.refusedReads():
+	case !status.State.Ready() && status.State != source.Paused:
 		s.fail("still %s: %s", status.State, status.Error)
 	case following.InUse != "" && !s.mayBeInUse(unshown != nil):
 		s.fail("still in use, because %s", following.InUse)
@@ -102,7 +110,8 @@ func (s *simulation) checkReasons() {
 	}
 
 	difference := s.difference()
-	if difference != "" && following.InUse == "" && !s.readsAreCostly() {
+	mayAsk := status.Refreshable() && !s.fallsAreHarmless()
+	if difference != "" && following.InUse == "" && !mayAsk && !s.readsAreCostly() {
 		s.fail("without a reason, %s", difference)
 	}
 	if unshown != nil && s.coverage.Why == "" {
@@ -110,9 +119,10 @@ func (s *simulation) checkReasons() {
 	}
 }
 
-// refusedReads reports whether a script has followed a worker that has left, and so has nothing that it may read.
-func (s *simulation) refusedReads() bool {
-	return s.broker.requeueCounts() && s.kind != simAsking && !s.broker.CountAccepted
+// fallsAreHarmless reports whether the reader can know that rereading marks no worker's jobs.
+func (s *simulation) fallsAreHarmless() bool {
+	worked := !s.subscriberLeftAt.IsZero() || !s.pollerLeftAt.IsZero() || len(s.gets) > 0
+	return s.broker.DeadLetters || (s.broker.hasCounters() && !worked)
 }
 
 // following is empty while the reader holds the messages.
@@ -189,23 +199,20 @@ func (s *simulation) difference() string {
 }
 
 func (s *simulation) followAdvice(exchange string) {
-	var differs, warned, refused bool
-	s.broker.do(func() {
-		differs = s.difference() != "" || (s.following().InUse != "" && s.worker == nil)
-		warned = s.following().Bypass != nil
-		refused = s.refusedReads()
-	})
+	var differs bool
+	s.broker.do(func() { differs = s.difference() != "" || (s.following().InUse != "" && s.worker == nil) })
 
-	if differs && !refused {
-		s.refresh()
+	switch {
+	case !differs, s.refusedReads():
+	case s.consent():
 		s.wait(simRecovery / 4)
-		s.expect("the button to end the difference", func() bool {
-			s.note("    difference: %q", s.difference())
-			return s.difference() == ""
-		})
+		s.broker.do(s.checkAgreement)
 		s.expect("an unused queue", func() bool { return s.worker != nil || s.following().InUse == "" })
+	default:
+		s.expect("a button that shows what waits", func() bool { return s.firstMissing((*simMessage).waits) == nil })
 	}
 
+	warned := s.following().Bypass != nil
 	// Without the API only a trace shows that tracing is on, and a stuck worker causes none.
 	if warned && (!s.broker.NoAPI || s.worker.job != simStuck) {
 		s.trace(true)
@@ -214,12 +221,9 @@ func (s *simulation) followAdvice(exchange string) {
 	}
 }
 
-// refresh is consent, also for a reader that holds the messages or has released them.
-func (s *simulation) refresh() {
-	if status := s.reader.Status(); status.Following == nil && status.Released {
-		s.press(source.Refresh)
-	} else {
-		s.consent()
+func (s *simulation) checkAgreement() {
+	if difference := s.difference(); difference != "" {
+		s.fail("%s", difference)
 	}
 }
 

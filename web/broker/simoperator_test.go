@@ -55,7 +55,7 @@ func (s *simulation) redrive(n int, takes time.Duration) (removed []*simMessage)
 
 // act is a redrive by the explorer itself, in the order of the supervisor.
 func (s *simulation) act(n int, takes time.Duration) {
-	s.step(func() {}, "the explorer suspends its reader")
+	s.step(func() { s.acting = true }, "the explorer suspends its reader")
 	s.reader.Suspend(true)
 	removed := s.redrive(n, takes)
 	s.step(func() { s.redrives-- }, "the explorer resumes its reader")
@@ -70,6 +70,7 @@ func (s *simulation) act(n int, takes time.Duration) {
 	}
 	s.reader.MarkTaken(taken)
 	s.reader.Suspend(false)
+	s.broker.do(func() { s.acting = false })
 }
 
 // settleFirst acknowledges the first n messages, which it returns, and requeues the rest.

@@ -8,12 +8,8 @@ import (
 // expectAgreement is liveness without a click.
 func (s *simulation) expectAgreement() {
 	s.wait(simRecovery)
-	s.broker.do(func() {
-		s.checkReasons()
-		if difference := s.difference(); difference != "" {
-			s.fail("%s", difference)
-		}
-	})
+	s.broker.do(s.checkReasons)
+	s.broker.do(s.checkAgreement)
 }
 
 // showsFailuresAfter lets ten failures arrive after something has happened to fifty earlier ones.
@@ -39,6 +35,7 @@ func TestSimulation_DeadLetterQueueRecovers(t *testing.T) {
 
 	purges := func(s *simulation) {
 		s.purge()
+		s.wait(2 * time.Second)
 		s.publish("", 5)
 		s.wait(simShowsWithin)
 		s.purge()
@@ -145,7 +142,7 @@ func TestSimulation_Counters(t *testing.T) {
 			s.wait(simSettle)
 			s.expectIncomplete()
 		}},
-		{name: "a burst during the first statistics request", setup: simSetup{ResponseTime: time.Second}, history: func(s *simulation) {
+		{name: "a burst during the first statistics request", setup: simSetup{ResponseTime: 400 * time.Millisecond}, history: func(s *simulation) {
 			s.subscribe(10, simJob)
 			s.wait(simSettle)
 			s.open()

@@ -227,14 +227,19 @@ func (s *simulation) disconnect(outage time.Duration) {
 }
 
 // consent presses the button that reads the backlog, if the page has it.
-func (s *simulation) consent() {
+func (s *simulation) consent() (pressed bool) {
 	synctest.Wait()
 	switch status := s.reader.Status(); {
 	case status.Scan.Asking:
 		s.press(source.AcceptCount)
 	case status.Following != nil && status.Following.ReadOffered:
 		s.press(source.ReadBacklog)
+	case status.Refreshable() && s.kind != simSnapshot:
+		s.press(source.Refresh)
+	default:
+		return false
 	}
+	return true
 }
 
 func (s *simulation) press(button source.PeekAction) {

@@ -35,7 +35,8 @@ type audit struct {
 	maybeMissed   int  // so many may have
 	backlogLeft   bool // messages that were there at the start have left unread
 
-	freshness freshness
+	freshness                           freshness
+	publishShortfall, deliveryShortfall shortfall
 
 	mostMissed int       // the highest maybeMissed since our latest read
 	missedAt   time.Time // when that last rose beyond doubt; zero if tracing has begun since
@@ -102,10 +103,11 @@ func (a *audit) observe(now time.Time, s Statistics, in auditInput) {
 	if s.Collected && s.Published < start.counters.Published {
 		a.restart(in.Arrivals, in.ready, in.unread)
 	}
+	delivering := s.FirstDelivered > a.latest.FirstDelivered
 	a.latest = s
 	if !a.started() {
 		start.unanswered = start.unanswered || !s.Answered
-		start.counters = s
+		start.counters = atBinding(s)
 		start.traced = in.Tracing && in.Traceable
 	}
 
@@ -131,15 +133,28 @@ func (a *audit) observe(now time.Time, s Statistics, in auditInput) {
 
 	a.freshness.observe(now, copies, max(published, a.firstDeliveries()+in.ready))
 	certain := a.comparePublishes(in, uncopied)
-	certain = a.compareDeliveries(in) || certain
+	if start.caughtUp {
+		a.publishShortfall.observe(now, a.maybeMissed, a.seen(in.Arrivals)-copies)
+	}
+	certain = a.compareDeliveries(now, in) || certain
 
-	traced := in.tracing.keepsPace(now, s, in.Stored)
+	// Without a delivery there is nothing to trace: those messages have expired, or were purged.
+	traced := in.tracing.keepsPace(now, s, in.Stored) || (in.tracing.on && !delivering)
 	if certain && !traced && a.maybeMissed > a.mostMissed {
 		a.missedAt = now
 	}
 	if certain {
 		a.mostMissed = max(a.mostMissed, a.maybeMissed)
 	}
+}
+
+// atBinding takes the copies out of the first statistics, which may already have some. The audit counts them as
+// arrivals, and would wait for ever for the counters to report them again.
+func atBinding(s Statistics) Statistics {
+	s.Published -= s.Copied
+	s.Named -= s.Copied
+	s.Copied = 0
+	return s
 }
 
 // explainPublishes looks for the uncopied messages in the counters of the exchanges.
@@ -158,11 +173,7 @@ func (b *auditStart) explainPublishes(s Statistics, arrivals Arrivals, copies, r
 // publish was reported late too, or was counted before while the message was no longer ready.
 func (b *auditStart) explainDeliveries(reported int) {
 	undelivered := b.counters.Published - b.counters.FirstDelivered
-	possible := b.uncopied + max(undelivered-b.ready, 0)
-	if undelivered < 0 { // the queue gets messages that move no publish counter
-		possible += b.unreported()
-	}
-	b.deliveredBefore = min(reported, possible)
+	b.deliveredBefore = min(reported, b.uncopied+max(undelivered-b.ready, 0))
 }
 
 // unreported is how much traffic the counters may have lacked at the start.
@@ -200,7 +211,7 @@ func (a *audit) comparePublishes(in auditInput, uncopied int) (certain bool) {
 }
 
 // compareDeliveries finds what no publish counter shows, and reports whether that is beyond doubt.
-func (a *audit) compareDeliveries(in auditInput) (certain bool) {
+func (a *audit) compareDeliveries(now time.Time, in auditInput) (certain bool) {
 	start := &a.start
 	unseen := a.firstDeliveries() - a.seen(in.Arrivals)
 	missed := unseen - start.ready - start.unacked - max(start.deliveredBefore, start.uncopied+start.unreported())
@@ -211,7 +222,14 @@ func (a *audit) compareDeliveries(in auditInput) (certain bool) {
 	if !expected {
 		unseen -= start.deliveredBefore
 	}
+	if expected && start.uncopiedInBacklog > 0 { // a pass has had their first deliveries before the start
+		unseen += start.readyStored
+	}
+
 	a.maybeMissed = max(a.maybeMissed, unseen)
+	if start.caughtUp {
+		a.deliveryShortfall.observe(now, unseen, a.seen(in.Arrivals))
+	}
 	return missed > 0
 }
 
@@ -257,7 +275,7 @@ func (a *audit) doubt(arrivals Arrivals, worked bool) string {
 		return "Arrivals are neither copied nor traced."
 	case !a.latest.Collected, a.start.unanswered:
 		return "Without the broker's statistics, nothing shows whether every message was seen."
-	case a.maybeMissed > 0, a.missedEarlier > 0:
+	case a.maybeMissed > 0, a.missedEarlier > 0, a.publishShortfall.lasts, a.deliveryShortfall.lasts:
 		return "The broker has counted more messages than were seen."
 	case a.backlogLeft:
 		return "Messages that were in the queue when it was opened have left it unread."
@@ -265,6 +283,30 @@ func (a *audit) doubt(arrivals Arrivals, worked bool) string {
 		return "The broker's statistics have not yet confirmed that every message was seen."
 	}
 	return ""
+}
+
+// shortfall keeps the result of a comparison until the counters can refute it. They lag, so each message that is seen
+// later seems to make up for an unseen one, until it is reported too.
+type shortfall struct {
+	found  bool // by the latest comparison
+	lasts  bool // two in a row have found it, so it was no copy or trace in flight
+	seen   int
+	seenAt time.Time // when seen last rose
+}
+
+func (s *shortfall) observe(now time.Time, unseen, seen int) {
+	if seen != s.seen {
+		s.seen = seen
+		s.seenAt = now
+	}
+
+	switch {
+	case unseen > 0:
+		s.lasts = s.lasts || s.found
+	case now.Sub(s.seenAt) >= statisticsLag:
+		s.lasts = false
+	}
+	s.found = unseen > 0
 }
 
 // freshness notices statistics that are collected less often than by default. The API does not tell its interval.

@@ -12,10 +12,11 @@ type depth struct {
 	runs   []run
 	copied int // Arrivals.Copied at the last count
 
-	dip         int       // a fall that the next count must confirm
-	removed     int       // since the last pass
-	dippedAt    time.Time // of the latest count that was too low
-	unreadSince time.Time // the latest count that found all earlier messages stored
+	dip          int       // a fall that the next count must confirm
+	removed      int       // since the last pass
+	dippedAt     time.Time // of the latest count that was too low
+	unreadLeftAt time.Time // when an unread message last left
+	unreadSince  time.Time // the latest count that found all earlier messages stored
 
 	staleUntil  time.Time // our own requeue may not be counted yet
 	excuseUntil time.Time // a fall is the work of our own action
@@ -85,11 +86,15 @@ func (d *depth) count(now time.Time, ready, copied int) (fell bool) {
 		gone = 0
 	}
 	d.dip = missing - gone
-	d.departed += d.removeHead(gone)
+	stored := d.removeHead(gone)
+	d.departed += stored
 	if own {
 		return false
 	}
 
+	if stored < gone {
+		d.unreadLeftAt = now
+	}
 	d.removed += gone
 	return gone > 0
 }
@@ -100,10 +105,17 @@ func (d *depth) grow(now time.Time, by int) {
 		d.departed -= returned
 		d.presumed += returned
 		d.unseen = max(d.unseen-by, 0)
-		d.prependStored(returned)
+		d.prepend(returned, true)
 		by -= returned
 	}
 	d.append(by, false)
+}
+
+// doubtReturns takes up to n of the presumed messages as unread after all.
+func (d *depth) doubtReturns(n int) {
+	n = min(n, d.presumed)
+	d.removeHead(n)
+	d.prepend(n, false)
 }
 
 // read takes in a pass. Beside a consumer, only the next count can tell how many messages are left.
@@ -118,8 +130,9 @@ func (d *depth) read(e Ended, copied int, shared bool) {
 	d.removeHead(e.Read)
 	if !shared && e.Unread == 0 {
 		d.runs = nil
+		d.excuseUntil = time.Time{}
 	}
-	d.prependStored(e.Read)
+	d.prepend(e.Read, true)
 }
 
 func (d *depth) append(messages int, stored bool) {
@@ -136,10 +149,10 @@ func (d *depth) append(messages int, stored bool) {
 	}
 }
 
-func (d *depth) prependStored(messages int) {
+func (d *depth) prepend(messages int, stored bool) {
 	rest := d.runs
 	d.runs = nil
-	d.append(messages, true)
+	d.append(messages, stored)
 	for _, r := range rest {
 		d.append(r.messages, r.stored)
 	}

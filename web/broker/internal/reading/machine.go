@@ -37,6 +37,7 @@ type Machine struct {
 	doing     Verb // Wait, Read, Sample or Hold
 	want      want
 	served    want // by the current pass
+	wasBrief  bool // the latest pass
 	suspended bool
 	released  bool // by the user, until the next request
 
@@ -117,8 +118,9 @@ func (s Statistics) apply(m *Machine, now time.Time) Command {
 	before := m.audit
 	m.audit.observe(now, s, in)
 
-	// More were published than the depth shows, as after a purge between two counts.
-	if before.start.caughtUp && m.audit.maybeMissed > before.maybeMissed && in.unread == 0 && m.doing == Wait {
+	// More were published than the depth shows: they came as a worker left, or a purge has hidden them.
+	if more := m.audit.maybeMissed - before.maybeMissed; more > 0 && before.start.caughtUp && in.unread == 0 && m.doing == Wait {
+		m.depth.doubtReturns(more)
 		m.replace(now)
 	}
 	return Command{}
@@ -221,6 +223,7 @@ func (c Count) apply(m *Machine, now time.Time) Command {
 	command := m.decide(now)
 	m.doing = command.Verb
 	if command.Verb == Read && command.Plan.Messages > 0 {
+		m.wasBrief = command.Plan.Brief
 		m.audit.start.traced = false
 	}
 	return command

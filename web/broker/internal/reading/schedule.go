@@ -108,7 +108,8 @@ func (m *Machine) outdated(now time.Time) bool {
 
 // atWindow reports whether another pass would end where the last one did.
 func (m *Machine) atWindow() bool {
-	return m.last.End == source.PassWindow && m.depth.unread() > 0 && m.count.Ready > m.last.Read
+	sameLimits := !m.wasBrief || m.passPlan().Brief
+	return m.last.End == source.PassWindow && sameLimits && m.depth.unread() > 0 && m.count.Ready > m.last.Read
 }
 
 // noRepeat says why the queue is not read unasked now, as a clause. It returns "" if it may be.

@@ -66,7 +66,9 @@ func (m *Machine) View(now time.Time) View {
 	v.JustArrived = v.Unread > 0 && !m.waiting.overdue() && (v.Shared || m.backlogRead)
 	wanted := m.passWanted(now)
 	v.Waiting = wanted && m.want != wantRequested && m.doing == Wait && m.mustWait(now)
-	v.Reading = m.doing == Read || (m.want == wantRequested && !m.facts.Refused) || (wanted && !v.Waiting)
+	// Only the next count shows what has arrived during a long pass.
+	uncounted := m.last.Took > CountEvery && m.countedAt.Before(m.lastAt)
+	v.Reading = m.doing == Read || uncounted || (m.want == wantRequested && !m.facts.Refused) || (wanted && !v.Waiting)
 
 	if v.Shared {
 		v.Missed = m.audit.missedEarlier + m.audit.missed
@@ -144,6 +146,8 @@ func (m *Machine) doubt(now time.Time) string {
 		return "Another client is reading the queue."
 	case m.depth.presumed > 0 && m.audit.start.uncopiedInBacklog > 0:
 		return "The queue grew when a worker left, and nothing shows whether those messages are new."
+	case m.shared() && !m.tracing.on && now.Sub(m.depth.unreadLeftAt) < reportTime: // the statistics will tell who took them
+		return "Messages have left the queue unread."
 	case m.shared():
 		return m.audit.doubt(m.arrivals, m.worked())
 	case m.owesTraffic(): // counters that still have not moved show that the worker was idle
