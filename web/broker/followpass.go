@@ -46,7 +46,11 @@ func (l *followSession) read(ctx context.Context, plan reading.Plan) *Error {
 	if result.End == source.PassConsumer { // two explorers would meet again and again
 		result.Took = rand.N(reading.CountEvery / 2) // #nosec G404 -- jitter
 	}
-	result.AlsoCopied = l.c.delivered.seen.settle(result.Read > 0 && l.f.catchUp(ctx))
+	caughtUp := result.Read > 0 && l.f.catchUp(ctx)
+	result.AlsoCopied = l.c.delivered.seen.settle(caughtUp)
+	if caughtUp && p.sawAll {
+		l.noteDelivered()
+	}
 	if count := p.sink.headCount.Load(); count > l.headCount {
 		l.headCount = count
 		l.factsAt = time.Time{}

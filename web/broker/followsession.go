@@ -14,12 +14,17 @@ type followSession struct {
 	*session
 	f *follower
 
-	refusal       *Error    // of the preflight check
-	denial        *Error    // of a pass beside consumers; it lasts until their number changes
-	dialFailedAt  time.Time // for a while after it, passes use the connection that counts
-	factsAt       time.Time
-	storedAtCount uint64 // a later copy may be of a message that the count has not seen
-	headCount     int64  // the delivery count of the last pass's first message
+	refusal      *Error    // of the preflight check
+	denial       *Error    // of a pass beside consumers; it lasts until their number changes
+	dialFailedAt time.Time // for a while after it, passes use the connection that counts
+	factsAt      time.Time
+	headCount    int64 // the delivery count of the last pass's first message
+
+	// A copy can be stored before its original has reached the queue, but hardly a whole interval before. So the
+	// messages up to enqueued, which is storedAtCount of the count before, have reached it.
+	enqueued  uint64
+	delivered uint64 // none up to this one waits for its first delivery
+	wasEmpty  bool   // at the count before
 }
 
 // follows decides, once the facts are gathered, whether the machine is in charge of the session.
@@ -128,6 +133,7 @@ func (l *followSession) loop(ctx context.Context) (hold bool, e *Error) {
 }
 
 func (l *followSession) count(ctx context.Context) (reading.Command, *Error) {
+	l.enqueued = l.storedAtCount
 	l.storedAtCount = l.c.cfg.Archive.Snapshot().Last()
 	counts, e := l.countWithin(ctx)
 	if e == nil {
@@ -144,8 +150,24 @@ func (l *followSession) count(ctx context.Context) (reading.Command, *Error) {
 	if l.attempt.waiting != unknownDepth {
 		l.attempt.waiting = counts.ready
 	}
+	l.noteEmpty(ctx, counts)
 	l.check()
 	return l.report(ctx, counts), nil
+}
+
+// noteEmpty keeps stored messages that have left the queue from hiding later ones with the same bytes. Only a classic
+// queue's 0 is believed: a quorum queue also reports it during an election.
+func (l *followSession) noteEmpty(ctx context.Context, counts queueCounts) {
+	empty := counts.ready == 0 && counts.others == 0 && l.facts.Queue.Type == "classic" && l.attempt.waiting != unknownDepth
+	if empty && l.wasEmpty && l.enqueued > l.delivered && l.f.catchUp(ctx) {
+		l.noteDelivered()
+	}
+	l.wasEmpty = empty
+}
+
+func (l *followSession) noteDelivered() {
+	l.c.delivered.seen.noneReadyUpTo(l.enqueued)
+	l.delivered = l.enqueued
 }
 
 func (l *followSession) report(ctx context.Context, counts queueCounts) reading.Command {

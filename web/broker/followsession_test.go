@@ -73,7 +73,9 @@ func TestNodeCompatAQueueIsReadOnceTheAPIIsBackFromAnOutage(t *testing.T) {
 	})
 	r.untilStatus(t, "it is back", func(s source.Status) bool { return s.Reconnects > 0 })
 	api.refuse(false)
-	r.untilStatus(t, "the limit is known again", func(s source.Status) bool { return s.DeliveryLimit == 20 && s.Following.ReadOffered })
+	r.untilStatus(t, "the limit is known again", func(s source.Status) bool {
+		return s.DeliveryLimit == 20 && s.Following != nil && s.Following.ReadOffered
+	})
 }
 
 func TestNodeAQueueThatHasChangedDuringAnOutageIsRefused(t *testing.T) {

@@ -243,6 +243,7 @@ func (s *session) recordPass(result reading.Ended, emptied bool) {
 	})
 
 	whole := result.End == source.PassWhole && emptied && !s.plan.Shared && result.HeldElsewhere == 0 && !c.status.snapshot().DelayedRetry
+	s.sawAll = whole
 	// Passes can follow each other so fast that a message would be forgotten while a worker has it.
 	c.delivered.seen.partial.Store(!whole || (c.follower != nil && !known))
 	if whole && s.left.storedAtStart > 0 {

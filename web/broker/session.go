@@ -65,6 +65,11 @@ type session struct {
 	lastPass    *session
 	holdEnded   func() // nil unless it holds the messages of a follower
 	lostChannel bool   // the broker had closed it when reading ended
+	// storedAtCount is the archive's last message when the queue was last asked for its depth. A later copy may be of a
+	// message that the count has not seen.
+	storedAtCount uint64
+	// sawAll says that a pass has had every ready message.
+	sawAll bool
 	// These are answers that were asked for ahead of their use, or nil.
 	earlyCount   *earlyCount
 	earlyUnacked func() *uint64
@@ -112,6 +117,7 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 		gone: make(chan *Error, 1), yield: make(chan struct{}, 1),
 		attempt: attempt{stored: c.counts.stored.Load(), acked: c.counts.acknowledged.Load()},
 	}
+	s.storedAtCount = s.left.storedAtStart
 	var e *Error
 	if s.connection, e = c.connect(ctx, s.sink); e == nil {
 		if !s.browses() && c.seekManagement(ctx) && !hadAPI {
@@ -123,6 +129,7 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 	if s.holdEnded != nil {
 		s.holdEnded()
 	}
+	s.forgetDeleted(ctx, e)
 	if s.lastPass != nil {
 		s = s.lastPass
 	}

@@ -1,8 +1,13 @@
 package broker
 
 import (
+	"context"
+	"errors"
+	"slices"
 	"sync"
 	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
@@ -54,17 +59,67 @@ func (s *seen) forgetOldArrivals() {
 	// Beside the ready messages, consumers hold some that they may requeue.
 	for l := &s.arrivals; len(l.prints) > min(l.ready+MaxWindow, maxScan); l.prints = l.prints[1:] {
 		print := l.prints[0]
-		e, twins := s.entries[print], s.twins[print]
-		switch {
-		case e.Stored <= e.InPass: // a pass has found it since
-		case len(twins) == 0:
-			s.remove(print)
-		default:
-			e.DropOldest()
-			e.seq = twins[0]
-			s.entries[print] = e
-			s.twins[print] = twins[1:]
+		if e := s.entries[print]; e.Stored > e.InPass { // otherwise a pass has found it since
+			s.dropOldest(print)
 		}
+	}
+}
+
+// dropOldest forgets the first message that has this fingerprint. The caller holds mu.
+func (s *seen) dropOldest(print uint64) {
+	e, twins := s.entries[print], s.twins[print]
+	if len(twins) == 0 {
+		s.remove(print)
+		return
+	}
+
+	e.DropOldest()
+	e.seq = twins[0]
+	s.entries[print] = e
+	s.twins[print] = twins[1:]
+}
+
+// storedUpTo counts the messages with this fingerprint and a sequence number up to last. The caller holds mu.
+func (s *seen) storedUpTo(print, last uint64) uint32 {
+	e := s.entries[print]
+	if e.seq == 0 || e.seq > last {
+		return 0
+	}
+	later, _ := slices.BinarySearch(s.twins[print], last+1)
+	return min(1+uint32(later), e.Stored) // #nosec G115 -- a uint32 counts them
+}
+
+// noneReadyUpTo notes that none of the messages up to this sequence number waits for its first delivery. They are not
+// forgotten, because another client may hold some of them, and requeue those.
+func (s *seen) noneReadyUpTo(last uint64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for print, e := range s.entries {
+		if min(e.Copies, e.Firsts) < e.Stored {
+			e.Delivered(s.storedUpTo(print, last))
+			s.entries[print] = e
+		}
+	}
+}
+
+// forgetUpTo forgets the messages up to this sequence number, which were deleted with their queue.
+func (s *seen) forgetUpTo(last uint64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for print := range s.entries {
+		for range s.storedUpTo(print, last) {
+			s.dropOldest(print)
+		}
+	}
+}
+
+// forgetDeleted is called when a session has ended with e, which may be nil.
+func (s *session) forgetDeleted(ctx context.Context, e *Error) {
+	if e == nil || s.c.follower == nil {
+		return
+	}
+	if reply, refused := errors.AsType[*amqp.Error](e.Err); refused && saysNoQueue(reply) && s.c.follower.catchUp(ctx) {
+		s.c.delivered.seen.forgetUpTo(s.storedAtCount)
 	}
 }
 

@@ -44,6 +44,14 @@ func (t *Twins) Settle() {
 	t.Firsts = max(t.Firsts, t.InPass)
 }
 
+// Delivered is called when the oldest n are known to have been delivered or to have left the queue, once the private
+// queue has caught up. A copied message that was purged never had a first delivery, and without this the first
+// delivery of a later twin would be taken for that one.
+func (t *Twins) Delivered(n uint32) {
+	t.Copies = max(t.Copies, n)
+	t.Firsts = max(t.Firsts, n)
+}
+
 // DropOldest forgets one message, which must have been stored.
 func (t *Twins) DropOldest() {
 	t.Stored--
