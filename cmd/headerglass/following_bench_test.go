@@ -81,6 +81,60 @@ func BenchmarkReread(b *testing.B) {
 	}
 }
 
+// BenchmarkDistantReread feeds a short unused queue through the default exchange. Two explorers follow one such queue
+// each: the first reaches AMQP and the management API over a round trip of 100 ms, and its peer directly.
+func BenchmarkDistantReread(b *testing.B) {
+	const depth = 10
+	keepAPIConnections()
+	for _, tt := range []struct {
+		name     string
+		perRound int
+		pace     time.Duration // out of step with the counts
+	}{
+		{"steady", 40, 730 * time.Millisecond},
+		{"rare", 5, 12_130 * time.Millisecond}, // each pass has to connect
+	} {
+		b.Run(tt.name, func(b *testing.B) {
+			q := startBenchQueues(b, rabbittest.Options{Config: rabbittest.DefaultStatistics})
+			link := &distantLink{oneWay: 50 * time.Millisecond}
+			broker, _ := link.proxy(b, q.url)
+			api, _ := link.proxy(b, q.node.ManagementURL())
+			distant := q.timeRowsOf(b, depth, broker, "distant", api)
+			near := q.timeRowsOf(b, depth, q.url, "near", q.node.ManagementURL())
+
+			var sent []time.Time
+			for b.Loop() {
+				for range tt.perRound {
+					time.Sleep(tt.pace)
+					sent = append(sent, time.Now())
+					for _, queue := range []string{"distant", "near"} {
+						noError(b, q.ch.Publish("", queue, false, false, amqp.Publishing{MessageId: fmt.Sprint(len(sent))}))
+					}
+				}
+			}
+			b.ReportMetric(distant.latency(b, sent, 50), "median-ms")
+			b.ReportMetric(distant.latency(b, sent, 100), "max-ms")
+			b.ReportMetric(near.latency(b, sent, 50), "near-median-ms")
+			b.ReportMetric(near.latency(b, sent, 100), "near-max-ms")
+		})
+	}
+}
+
+// timeRowsOf fills a queue, and runs headerglass URL QUEUE until it has read that and the broker has its statistics.
+func (q *benchQueues) timeRowsOf(b *testing.B, depth int, broker, queue, api string) *arrivalTimes {
+	q.fill(b, queue, depth, 1024)
+	eventually.True(b, hangTimeout, "the queue has statistics", func() bool {
+		var listed struct{ Consumers *int }
+		return q.node.API(http.MethodGet, "queues/"+q.vhost+"/"+queue, nil, &listed) == nil && listed.Consumers != nil
+	})
+
+	site, end := startPicking(b, broker, queue, "--management", api)
+	b.Cleanup(end)
+	stored := fmt.Sprintf(`"stored":%d,`, depth)
+	eventually.True(b, hangTimeout, stored, func() bool { return answerHas(b, site+"/api/status", stored) })
+	return timeRows(b, site, uint64(depth)) // #nosec G115 -- a few
+}
+
 // meterCores returns a function that tells how many cores the broker has used on average since this call.
 func (q *benchQueues) meterCores(b *testing.B) func() float64 {
 	began, used := time.Now(), q.brokerCPU(b)

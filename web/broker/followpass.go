@@ -1,11 +1,13 @@
 package broker
 
 import (
+	"cmp"
 	"context"
 	"math/rand/v2"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
@@ -16,23 +18,21 @@ func (l *followSession) read(ctx context.Context, plan reading.Plan) *Error {
 
 	l.c.delivered.seen.begin()
 	p := &session{c: l.c, connection: l.connection, channel: l.channel, connClosed: l.connClosed, sink: l.sink}
-	if l.lease != nil && plan.Messages > 0 && l.c.now().Sub(l.dialFailedAt) >= refusalPause {
-		release, ok, e := l.connectPass(ctx, p)
+	if plan.Messages > 0 {
+		release, ok, e := l.clearPass(ctx, p)
 		defer release()
 		if !ok {
 			result.Postponed = true
 			return e
 		}
 	}
-	if plan.Messages > 0 && l.factsAreDue() {
-		changed, e := l.refreshFacts(ctx, l.askAPI(ctx))
-		if changed || e != nil {
-			result.Postponed = true
-			return e
-		}
-	}
+
+	catchUp := func() bool { return l.f.catchUp(ctx) }
 	if !plan.Sample && plan.Messages > 0 { // a sample is small, and may wait for long
 		defer l.f.withoutTrace()()
+		early := l.catchUpEarly(ctx)
+		defer early()
+		catchUp = func() bool { return early() || l.f.catchUp(ctx) }
 	}
 
 	l.preparePass(p, plan)
@@ -46,7 +46,7 @@ func (l *followSession) read(ctx context.Context, plan reading.Plan) *Error {
 	if result.End == source.PassConsumer { // two explorers would meet again and again
 		result.Took = rand.N(reading.CountEvery / 2) // #nosec G404 -- jitter
 	}
-	caughtUp := result.Read > 0 && l.f.catchUp(ctx)
+	caughtUp := result.Read > 0 && catchUp()
 	result.AlsoCopied = l.c.delivered.seen.settle(caughtUp)
 	if caughtUp && p.sawAll {
 		l.noteDelivered()
@@ -58,12 +58,49 @@ func (l *followSession) read(ctx context.Context, plan reading.Plan) *Error {
 	return l.afterPass(ctx, p, plan, e)
 }
 
-// connectPass gives a pass a connection that nobody else uses meanwhile. ok is false if the pass must not begin.
-func (l *followSession) connectPass(ctx context.Context, p *session) (release func(), ok bool, e *Error) {
-	shared := l.c.borrowForPass(ctx)
-	if shared == nil {
-		return func() {}, false, nil
+// clearPass gets a pass its connection, and repeats the preflight check. ok is false if the pass must not begin.
+//
+// On a distant link each round trip delays the message, so the management API is asked while the pass connects.
+func (l *followSession) clearPass(ctx context.Context, p *session) (release func(), ok bool, e *Error) {
+	release = func() {}
+	var shared *SharedConnection
+	if l.lease != nil && l.c.now().Sub(l.dialFailedAt) >= refusalPause {
+		if shared = l.c.borrowForPass(ctx); shared == nil {
+			return release, false, nil
+		}
 	}
+
+	var asked func() management.Facts
+	if l.factsAreDue() {
+		asked = inBackground(func() management.Facts { return l.askAPI(ctx) })
+		defer asked()
+	}
+
+	ok = true
+	if shared != nil {
+		release, ok, e = l.connectPass(ctx, p, shared)
+	}
+	if !ok || asked == nil {
+		return release, ok, e
+	}
+	changed, e := l.refreshFacts(ctx, asked())
+	return release, !changed && e == nil, e
+}
+
+// catchUpEarly empties the private queue beside a pass, which has paused the trace. That spares the round trips after
+// the pass only if no binding is copied: otherwise more arrive meanwhile, and the result is false.
+func (l *followSession) catchUpEarly(ctx context.Context) (caughtUp func() bool) {
+	copies := func() bool { return l.f.arrivals == nil || l.f.arrivals.status.boundCopy().Bindings > 0 }
+	if copies() {
+		return func() bool { return false }
+	}
+
+	done := inBackground(func() bool { return l.f.catchUp(ctx) })
+	return func() bool { return done() && !copies() }
+}
+
+// connectPass gives a pass a connection that nobody else uses meanwhile. ok is false if the pass must not begin.
+func (l *followSession) connectPass(ctx context.Context, p *session, shared *SharedConnection) (release func(), ok bool, e *Error) {
 	if idle := shared.reuse("", nil); idle != nil {
 		p.connection = *idle
 	} else {
@@ -84,12 +121,11 @@ func (l *followSession) connectPass(ctx context.Context, p *session) (release fu
 		}
 		shared.keep(new(p.connection))
 	}
-	if e := p.within(ctx, l.c.dialer.Timeout(), p.open); e != nil {
-		return release, false, e
-	}
+	opened := inBackground(func() *Error { return p.within(ctx, l.c.dialer.Timeout(), p.open) })
 
 	// A worker may have come while the pass waited.
 	counts, e := l.countWithin(ctx)
+	e = cmp.Or(opened(), e)
 	fell := counts.ready < l.attempt.waiting && !l.f.view().Shared
 	return release, e == nil && counts.others <= l.facts.Consumers && !fell, e
 }

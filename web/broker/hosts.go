@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/tls"
 	"sync"
+	"time"
 
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
@@ -24,6 +25,9 @@ type hostKey struct {
 	tls    *tls.Config
 	tokens *Tokens
 }
+
+// passIdleTime outlasts the rest between two passes over a short queue. Connecting takes as long as such a pass.
+const passIdleTime = 5 * time.Second
 
 // host is one virtual host, as one user reaches it.
 type host struct {
@@ -79,7 +83,11 @@ func newHost(cfg Config) (*host, error) {
 		find = finder(cfg)
 	}
 
-	h := &host{api: management.NewAPI(named, find), passes: [2]*SharedConnection{NewSharedConnection(), NewSharedConnection()}}
+	h := &host{api: management.NewAPI(named, find)}
+	for i := range h.passes {
+		h.passes[i] = NewSharedConnection()
+		h.passes[i].idleTime = passIdleTime
+	}
 	h.counts.dialing = make(chan struct{}, 1)
 	h.copies.dialing = make(chan struct{}, 1)
 	return h, nil
