@@ -121,6 +121,20 @@ func (f *follower) copier() *copier {
 	return nil
 }
 
+// mayBindTrace reports whether the private queue is connecting. It binds the trace exchange before it learns that a read
+// has paused the trace, so the first deliveries of that read may come twice.
+func (f *follower) mayBindTrace() bool {
+	connected := f.copier() != nil
+
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if connected || f.arrivals == nil {
+		return false
+	}
+	state := f.arrivals.Status().State
+	return state == source.Connecting || state == source.Reconnecting
+}
+
 // catchUp reports whether everything that was routed to the private queue before this call is stored in time.
 func (f *follower) catchUp(ctx context.Context) bool {
 	const poll = 5 * time.Millisecond

@@ -39,8 +39,9 @@ type simEvidence struct {
 	consents    int    // that no pass has used yet
 	costlyReads int    // that were allowed, where each costs a delivery
 	passes      int
-	followed    bool // at any time
-	acting      bool // the explorer has suspended its reader
+	passAt      time.Time // of the latest
+	followed    bool      // at any time
+	acting      bool      // the explorer has suspended its reader
 }
 
 func (s *simulation) noteOpening() {
@@ -149,7 +150,7 @@ func (s *simulation) noteStatus() {
 
 func (s *simulation) noteUse() {
 	following := s.status.Following
-	if following == nil && s.broker.DeadLetters { // a hold follows the end of use
+	if following == nil && s.status.State.Ready() { // the answer of a hold is about the messages that are in the queue
 		s.workerKnown = false
 	}
 	if following == nil || s.status.State != source.Consuming || s.acting {
@@ -229,6 +230,7 @@ func (s *simulation) checkConsent() {
 		return
 	}
 	s.passes++
+	s.passAt = time.Now()
 	s.note("    a pass begins with %d ready", len(s.broker.queue.ready))
 
 	switch {

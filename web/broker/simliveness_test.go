@@ -78,7 +78,12 @@ func (s *simulation) refusedReads() bool {
 
 func (s *simulation) refusedAtOpening() bool { return s.refusedReads() && !s.followed }
 
-func (s *simulation) readsAreCostly() bool { return s.broker.requeueCounts() || s.counted }
+func (s *simulation) readsAreCostly() bool {
+	// Without the API, messages that leave right after a pass look like those that wait for a retry delay.
+	b := s.broker
+	mayDelay := b.Quorum && b.NoAPI && b.removals.before(s.passAt.Add(simLongestHold/3)) > b.removals.before(s.passAt)
+	return b.requeueCounts() || s.counted || mayDelay
+}
 
 func (m *simMessage) waits() bool { return !m.gone && (m.holder == nil || m.heldByReader()) }
 

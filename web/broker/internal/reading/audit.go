@@ -96,6 +96,7 @@ type auditInput struct {
 	Arrivals
 	ready, unread int
 	tracing       *tracing
+	passAt        time.Time // the end of our latest pass
 }
 
 func (a *audit) observe(now time.Time, s Statistics, in auditInput) {
@@ -103,7 +104,7 @@ func (a *audit) observe(now time.Time, s Statistics, in auditInput) {
 	if s.Collected && s.Published < start.counters.Published {
 		a.restart(in.Arrivals, in.ready, in.unread)
 	}
-	delivering := s.FirstDelivered > a.latest.FirstDelivered
+	delivering := s.FirstDelivered > a.latest.FirstDelivered && s.Asked.Sub(in.passAt) >= reportTime
 	a.latest = s
 	if !a.started() {
 		start.unanswered = start.unanswered || !s.Answered
@@ -127,18 +128,15 @@ func (a *audit) observe(now time.Time, s Statistics, in auditInput) {
 		start.uncopied = max(start.uncopied, uncopied)
 		start.uncopiedTraced = a.fullyTraced(in.tracing)
 		start.explainPublishes(s, in.Arrivals, copies, reportedCopies)
-		start.explainDeliveries(a.firstDeliveries())
+		start.explainDeliveries(a.firstDeliveries(), reportedCopies > 0 || start.uncopiedTraced)
 		start.caughtUp = now.Sub(start.counters.Asked) >= statisticsLag && (copies == 0 || reportedCopies > 0 || uncopied == 0)
 	}
 
 	a.freshness.observe(now, copies, max(published, a.firstDeliveries()+in.ready))
-	certain := a.comparePublishes(in, uncopied)
-	if start.caughtUp {
-		a.publishShortfall.observe(now, a.maybeMissed, a.seen(in.Arrivals)-copies)
-	}
+	certain := a.comparePublishes(now, in, uncopied)
 	certain = a.compareDeliveries(now, in) || certain
 
-	// Without a delivery there is nothing to trace: those messages have expired, or were purged.
+	// Without a delivery to a worker there is nothing to trace: those messages have expired, or were purged.
 	traced := in.tracing.keepsPace(now, s, in.Stored) || (in.tracing.on && !delivering)
 	if certain && !traced && a.maybeMissed > a.mostMissed {
 		a.missedAt = now
@@ -171,16 +169,23 @@ func (b *auditStart) explainPublishes(s Statistics, arrivals Arrivals, copies, r
 
 // explainDeliveries bounds the deliveries from before the start that are reported after it. Each is of a message whose
 // publish was reported late too, or was counted before while the message was no longer ready.
-func (b *auditStart) explainDeliveries(reported int) {
+//
+// Other messages move no publish counter. They get the benefit of the doubt only if a publish counter or the traces
+// vouch for the current traffic, since nothing else would show that it passes unseen.
+func (b *auditStart) explainDeliveries(reported int, vouched bool) {
 	undelivered := b.counters.Published - b.counters.FirstDelivered
-	b.deliveredBefore = min(reported, b.uncopied+max(undelivered-b.ready, 0))
+	possible := b.uncopied + max(undelivered-b.ready, 0)
+	if undelivered < 0 && vouched {
+		possible += b.unreported()
+	}
+	b.deliveredBefore = min(reported, possible)
 }
 
 // unreported is how much traffic the counters may have lacked at the start.
 func (b *auditStart) unreported() int { return int(b.counters.Rate * statisticsLag.Seconds()) }
 
 // comparePublishes reports whether its maybeMissed is beyond doubt.
-func (a *audit) comparePublishes(in auditInput, uncopied int) (certain bool) {
+func (a *audit) comparePublishes(now time.Time, in auditInput, uncopied int) (certain bool) {
 	start := &a.start
 	copies := in.Copies - start.copies
 	readOrTraced := max(a.seen(in.Arrivals)-copies, 0)
@@ -198,6 +203,7 @@ func (a *audit) comparePublishes(in auditInput, uncopied int) (certain bool) {
 	a.backlogLeft = accounted < start.ready+start.unacked+max(sinceStart, 0) || (a.backlogLeft && in.unread > 0)
 
 	unseen := sinceStart - max(readOrTraced-start.ready, 0)
+	a.publishShortfall.observe(now, unseen-in.unread-a.unackedUnseen, readOrTraced, start.caughtUp)
 	if in.tracing.on {
 		unseen -= in.unread // they will be traced
 	}
@@ -227,9 +233,7 @@ func (a *audit) compareDeliveries(now time.Time, in auditInput) (certain bool) {
 	}
 
 	a.maybeMissed = max(a.maybeMissed, unseen)
-	if start.caughtUp {
-		a.deliveryShortfall.observe(now, unseen, a.seen(in.Arrivals))
-	}
+	a.deliveryShortfall.observe(now, unseen-in.unread-a.unackedUnseen, a.seen(in.Arrivals), start.caughtUp)
 	return missed > 0
 }
 
@@ -294,7 +298,8 @@ type shortfall struct {
 	seenAt time.Time // when seen last rose
 }
 
-func (s *shortfall) observe(now time.Time, unseen, seen int) {
+// observe is given how many unseen messages have left the queue.
+func (s *shortfall) observe(now time.Time, unseen, seen int, caughtUp bool) {
 	if seen != s.seen {
 		s.seen = seen
 		s.seenAt = now
@@ -302,7 +307,7 @@ func (s *shortfall) observe(now time.Time, unseen, seen int) {
 
 	switch {
 	case unseen > 0:
-		s.lasts = s.lasts || s.found
+		s.lasts = s.lasts || (s.found && caughtUp)
 	case now.Sub(s.seenAt) >= statisticsLag:
 		s.lasts = false
 	}

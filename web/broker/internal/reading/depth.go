@@ -18,8 +18,9 @@ type depth struct {
 	unreadLeftAt time.Time // when an unread message last left
 	unreadSince  time.Time // the latest count that found all earlier messages stored
 
-	staleUntil  time.Time // our own requeue may not be counted yet
-	excuseUntil time.Time // a fall is the work of our own action
+	staleUntil     time.Time // our own requeue may not be counted yet
+	requeueCounted bool      // a count has had all the messages of the latest pass again
+	excuseUntil    time.Time // a fall is the work of our own action
 
 	// When a consumer leaves, its unacked messages return: first the unseen ones, then up to departed stored ones.
 	returnsUntil     time.Time
@@ -70,6 +71,7 @@ func (d *depth) count(now time.Time, ready, copied int) (fell bool) {
 	if missing > 0 {
 		d.dippedAt = now
 	}
+	d.requeueCounted = d.requeueCounted || (missing == 0 && d.removed == 0)
 	if d.unread() == 0 {
 		d.unreadSince = now
 	}
@@ -125,6 +127,7 @@ func (d *depth) read(e Ended, copied int, shared bool) {
 	} else {
 		d.copied += min(e.AlsoCopied, copied-d.copied)
 		d.dip = 0
+		d.requeueCounted = false
 	}
 
 	d.removeHead(e.Read)

@@ -111,7 +111,7 @@ func (s Statistics) apply(m *Machine, now time.Time) Command {
 		return Command{}
 	}
 
-	in := auditInput{Arrivals: m.arrivals, ready: m.depth.total(), unread: m.depth.unread(), tracing: &m.tracing}
+	in := auditInput{Arrivals: m.arrivals, ready: m.depth.total(), unread: m.depth.unread(), tracing: &m.tracing, passAt: m.lastAt}
 	if !m.shared() { // what was copied since the last count is ready too
 		in.ready = m.depth.expected(m.arrivals.Copied)
 	}

@@ -121,7 +121,7 @@ func (m *Machine) noRepeat() string {
 		return ""
 	case m.facts.TTL < repeatableTTL:
 		return "messages expire within 2 seconds"
-	case m.facts.MayDelay && m.count.Consumers == 0 && m.depth.removed > 0: // requeued messages have not come back
+	case m.facts.MayDelay && m.count.Consumers == 0 && m.depth.removed > 0 && !m.depth.requeueCounted:
 		return "a requeue may start a retry delay"
 	}
 	return m.facts.NoRepeat

@@ -1,6 +1,7 @@
 package reading
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -147,14 +148,20 @@ func (m *Machine) doubt(now time.Time) string {
 		return "Another client is reading the queue."
 	case m.depth.presumed > 0 && m.audit.start.uncopiedInBacklog > 0:
 		return "The queue grew when a worker left, and nothing shows whether those messages are new."
-	case m.shared() && !m.tracing.on && now.Sub(m.depth.unreadLeftAt) < reportTime: // the statistics will tell who took them
-		return "Messages have left the queue unread."
 	case m.shared():
-		return m.audit.doubt(m.arrivals, m.worked())
+		return cmp.Or(m.audit.doubt(m.arrivals, m.worked()), m.leftUnread(now))
 	case m.owesTraffic(): // counters that still have not moved show that the worker was idle
 		return m.audit.doubt(m.arrivals, now.Sub(m.use.signAt) < quietTime)
 	case m.depth.unread() > m.count.Ready:
 		return "Messages have left the queue unread."
 	}
 	return ""
+}
+
+// leftUnread bridges the time that the statistics take to show who has got such messages.
+func (m *Machine) leftUnread(now time.Time) string {
+	if m.tracing.on || now.Sub(m.depth.unreadLeftAt) >= reportTime {
+		return ""
+	}
+	return "Messages have left the queue unread."
 }
