@@ -121,9 +121,9 @@ func (f *follower) copier() *copier {
 	return nil
 }
 
-// mayBindTrace reports whether the private queue is connecting. It binds the trace exchange before it learns that a read
-// has paused the trace, so the first deliveries of that read may come twice.
-func (f *follower) mayBindTrace() bool {
+// copyConnects reports whether the private queue may be bound, although it is not read yet. It then has copies that
+// catchUp cannot wait for, and traces of our own deliveries, since it has not learnt that a read has paused those.
+func (f *follower) copyConnects() bool {
 	connected := f.copier() != nil
 
 	f.mu.Lock()
@@ -140,7 +140,7 @@ func (f *follower) catchUp(ctx context.Context) bool {
 	const poll = 5 * time.Millisecond
 	k := f.copier()
 	if k == nil {
-		return true
+		return !f.copyConnects()
 	}
 	ctx, cancel := context.WithTimeout(ctx, management.ProbeTimeout)
 	defer cancel()

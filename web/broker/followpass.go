@@ -141,7 +141,7 @@ func (l *followSession) preparePass(p *session, plan reading.Plan) {
 	}
 
 	p.sink = newSink(l.c)
-	p.sink.countsFirst = !plan.Sample && p.broker().Product == source.RabbitMQ && !l.f.mayBindTrace()
+	p.sink.countsFirst = !plan.Sample && p.broker().Product == source.RabbitMQ && !l.f.copyConnects()
 	if plan.Brief {
 		p.sink.store = &deferredStore{next: p.sink.store, sink: p.sink}
 	}

@@ -34,6 +34,7 @@ func (f *follower) status() source.Status {
 		s.Mode = source.Copy
 	}
 	if !f.active {
+		s.Change.Unknown = s.Change.Unknown || (f.adaptive() && s.State == source.Reconnecting) // a hold misses arrivals
 		return s
 	}
 

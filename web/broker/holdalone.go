@@ -17,7 +17,7 @@ func (s *session) beginHold() (ended func()) {
 	seen.begin()
 	s.c.status.depthBeforePeek(s.attempt.waiting)
 	s.guardCounts()
-	s.sink.countsFirst = s.broker().Product == source.RabbitMQ && !f.mayBindTrace()
+	s.sink.countsFirst = s.broker().Product == source.RabbitMQ && !f.copyConnects()
 	if s.hidesWaitingConsumers() {
 		s.c.patience.Store(int64(2 * observeEvery))
 	}

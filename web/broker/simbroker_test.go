@@ -101,6 +101,7 @@ type simMessage struct {
 	counted       bool   // by the publish counters
 	deliveries    int
 	reads         int // deliveries to the reader
+	received      int // those of them that have not been lost in flight
 	publishedAt   time.Time
 	holder        *simConsumer // nil unless it is unacked
 	heldSince     time.Time

@@ -17,6 +17,8 @@ const (
 	simStatisticsLag = 20 * time.Second
 	// simVisit is how long a subscriber must stay to be known as a worker.
 	simVisit = 3*time.Second + 2*simCountLag
+	// simLongestTransit is that of a delivery from the queue.
+	simLongestTransit = 2 * time.Second
 	// simLongestHold is that of a pass over the slowest channel.
 	simLongestHold = 30 * time.Second
 )
@@ -91,8 +93,8 @@ func (s *simulation) checkReads() {
 		if m.heldByReader() && !mayHold && time.Since(m.heldSince) > simLongestHold {
 			s.fail("message %d is not requeued", m.id)
 		}
-		if costly && m.reads > s.costlyReads {
-			s.fail("message %d has lost %d deliveries to %d consents", m.id, m.reads, s.costlyReads)
+		if costly && m.received > s.costlyReads {
+			s.fail("message %d has lost %d deliveries to %d consents", m.id, m.received, s.costlyReads)
 		}
 	}
 }
@@ -200,6 +202,8 @@ func (s *simulation) owes(m *simMessage) bool {
 	switch {
 	case s.coverage.ReadyOnly && m.worked:
 		return false
+	case s.status.Following == nil && m.heldByReader() && m.publishedAt.After(s.openedAt) && age < simCountLag+simLongestTransit:
+		return false // no count shows an arrival that is in flight to a hold
 	case s.kind == simSnapshot:
 		return !m.gone && m.publishedAt.Before(s.openedAt)
 	case !m.gone && m.publishedAt.Before(s.openedAt) && (!m.worked || age > simStatisticsInterval):

@@ -70,7 +70,7 @@ func (d simDice) setup(kind simReader) simSetup {
 
 func (d simDice) faults() simFaults {
 	return simFaults{
-		Transit: simPick(d, 0, d.upTo(50*time.Millisecond), d.upTo(2*time.Second)), CopyTransit: simPick(d, 0, d.upTo(400*time.Millisecond)),
+		Transit: simPick(d, 0, d.upTo(50*time.Millisecond), d.upTo(simLongestTransit)), CopyTransit: simPick(d, 0, d.upTo(400*time.Millisecond)),
 		Stall: simPick(d, 0, 0, d.upTo(4*time.Second)), StallAfter: 30 + d.IntN(50),
 		Requeue: simPick(d, 0, d.upTo(400*time.Millisecond)),
 	}

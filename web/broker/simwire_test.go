@@ -366,6 +366,7 @@ func (ch *simChannel) flush(n int) {
 		ch.conn.out <- wire.AppendFrame(frames, wire.FrameBody, ch.id, []byte(m.body))
 
 		if m.holder.queue == b.queue {
+			m.received++
 			b.traceDelivery(m)
 		}
 	}

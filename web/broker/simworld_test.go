@@ -234,7 +234,7 @@ func (s *simulation) consent() (pressed bool) {
 		s.press(source.AcceptCount)
 	case status.Following != nil && status.Following.ReadOffered:
 		s.press(source.ReadBacklog)
-	case status.Refreshable() && s.kind != simSnapshot:
+	case status.Refreshable() && status.Error == "" && s.kind != simSnapshot:
 		s.press(source.Refresh)
 	default:
 		return false
@@ -244,7 +244,9 @@ func (s *simulation) consent() (pressed bool) {
 
 func (s *simulation) press(button source.PeekAction) {
 	s.step(s.noteConsent, "the user presses %q", button)
-	must(s.t, s.reader.Peek(button))
+	if err := s.reader.Peek(button); err != nil {
+		s.broker.do(func() { s.fail("the button was offered, but %v", err) })
+	}
 }
 
 // stopWorkerDuringCount lets the next count overtake the requeue of what the worker holds.

@@ -38,6 +38,9 @@ type audit struct {
 	freshness                           freshness
 	publishShortfall, deliveryShortfall shortfall
 
+	// unaccounted is maybeMissed without the doubt about a stored backlog. See newlyUnaccounted.
+	unaccounted, mostUnaccounted int
+
 	mostMissed int       // the highest maybeMissed since our latest read
 	missedAt   time.Time // when that last rose beyond doubt; zero if tracing has begun since
 }
@@ -203,6 +206,12 @@ func (a *audit) comparePublishes(now time.Time, in auditInput, uncopied int) (ce
 	a.backlogLeft = accounted < start.ready+start.unacked+max(sinceStart, 0) || (a.backlogLeft && in.unread > 0)
 
 	unseen := sinceStart - max(readOrTraced-start.ready, 0)
+	// In a pause the counters have caught up, so a surplus shows how many of the older ones were in fact traced.
+	paused := now.Sub(in.tracing.lastAt) >= statisticsLag && now.Sub(in.passAt) >= statisticsLag
+	if start.uncopiedTraced && start.caughtUp && paused && unseen < 0 {
+		start.uncopied = max(start.uncopied+unseen, start.publishedBefore)
+	}
+
 	a.publishShortfall.observe(now, unseen-in.unread-a.unackedUnseen, readOrTraced, start.caughtUp)
 	if in.tracing.on {
 		unseen -= in.unread // they will be traced
@@ -228,7 +237,8 @@ func (a *audit) compareDeliveries(now time.Time, in auditInput) (certain bool) {
 	if !expected {
 		unseen -= start.deliveredBefore
 	}
-	if expected && start.uncopiedInBacklog > 0 { // a pass has had their first deliveries before the start
+	a.unaccounted = max(a.maybeMissed, unseen)
+	if expected && start.uncopiedInBacklog > 0 { // a pass may have had their first deliveries before the start
 		unseen += start.readyStored
 	}
 
@@ -259,6 +269,17 @@ func (a *audit) countUnacked(s Statistics, delivered int) {
 func (a *audit) mayHaveReturned(unread int) {
 	a.start.unacked = max(a.start.unacked, min(unread, a.unackedUnseen, a.start.counters.Unacked))
 }
+
+// newlyUnaccounted is called while nothing is unread. It returns by how much unaccounted exceeds its highest such
+// value. Its previous value would not do, since that is too low after each pass, until the counters catch up.
+func (a *audit) newlyUnaccounted() int {
+	more := max(a.unaccounted-a.mostUnaccounted, 0)
+	a.mostUnaccounted += more
+	return more
+}
+
+// inexact reports whether some uncopied messages from around the start may hide as many later ones.
+func (a *audit) inexact() bool { return a.start.uncopied > a.start.publishedBefore }
 
 // fullyTraced reports whether every worker's node has traced since the start. Traces cross nodes, so with workers
 // on several nodes their arrival proves nothing.
@@ -308,7 +329,7 @@ func (s *shortfall) observe(now time.Time, unseen, seen int, caughtUp bool) {
 	switch {
 	case unseen > 0:
 		s.lasts = s.lasts || (s.found && caughtUp)
-	case now.Sub(s.seenAt) >= statisticsLag:
+	case unseen == 0 && now.Sub(s.seenAt) >= statisticsLag: // a surplus is of copies that no worker has had
 		s.lasts = false
 	}
 	s.found = unseen > 0

@@ -115,11 +115,14 @@ func (s Statistics) apply(m *Machine, now time.Time) Command {
 	if !m.shared() { // what was copied since the last count is ready too
 		in.ready = m.depth.expected(m.arrivals.Copied)
 	}
-	before := m.audit
+	caughtUp := m.audit.start.caughtUp
 	m.audit.observe(now, s, in)
+	if in.unread > 0 {
+		return Command{}
+	}
 
 	// More were published than the depth shows: they came as a worker left, or a purge has hidden them.
-	if more := m.audit.maybeMissed - before.maybeMissed; more > 0 && before.start.caughtUp && in.unread == 0 && m.doing == Wait {
+	if more := m.audit.newlyUnaccounted(); more > 0 && caughtUp && m.doing == Wait {
 		m.depth.doubtReturns(more)
 		m.replace(now)
 	}
@@ -211,7 +214,7 @@ func (c Count) apply(m *Machine, now time.Time) Command {
 
 	m.takeCount(now, c)
 	m.waiting.add(unreadCount{at: now, unread: m.unread(), traces: m.arrivals.Traces})
-	m.use.lapse(now, m.deadLetterQueue, m.options.Asks, m.unread() > 0)
+	m.lapse(now)
 	m.planSamples(now)
 	if m.doing == Sample && !m.sampleDue(now) {
 		return m.interrupt()
@@ -247,7 +250,7 @@ func (m *Machine) takeCount(now time.Time, c Count) {
 	}
 
 	if !m.shared() {
-		m.depth.doubtRefill(now, c.Ready)
+		m.depth.doubtRefill(now, c.Ready, m.arrivals.Copied)
 	}
 	if fell := m.depth.count(now, c.Ready, m.arrivals.Copied); fell && !c.AtLimit {
 		m.fell(now)
@@ -258,6 +261,21 @@ func (m *Machine) takeCount(now time.Time, c Count) {
 		m.audit.mayHaveReturned(m.depth.unread())
 	}
 	m.backlogRead = m.backlogRead || (m.depth.unread() == 0 && m.audit.unackedUnseen == 0)
+}
+
+// lapse ends a use whose signs have stopped, and what was taken on trust during it.
+func (m *Machine) lapse(now time.Time) {
+	workerGone := m.count.Consumers == 0 && now.Sub(m.use.signAt) >= quietTime
+	uncopiedTraffic := m.audit.inexact() || m.audit.maybeMissed > 0 || m.arrivals.Traces > m.arrivals.Copies
+	if !m.inUse() || (workerGone && uncopiedTraffic) {
+		m.depth.doubtReturns(m.depth.presumed)
+	}
+
+	worked := m.use.sinceOpening
+	m.use.lapse(now, m.deadLetterQueue, m.options.Asks, m.unread() > 0)
+	if worked && !m.use.sinceOpening && m.arrivals.Traces > 0 { // no count has seen a traced message leave
+		m.replaced = true
+	}
 }
 
 func (m *Machine) inUse() bool { return m.use.reason() != "" || m.options.Style == CopyOnly }

@@ -118,7 +118,7 @@ func (u *use) dismiss(now time.Time) {
 // a click ends the use of a work queue.
 func (u *use) lapse(now time.Time, deadLetterQueue, asks, unread bool) {
 	quiet := now.Sub(u.signAt)
-	if quiet < quietTime {
+	if quiet < quietTime || now.Sub(u.ownUntil) < quietTime { // our own action hides the gets of a poller
 		return
 	}
 
