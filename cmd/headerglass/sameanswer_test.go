@@ -210,10 +210,6 @@ func (s *sameAnswer) copyFrontEnds() []frontEnd {
 	copied := *s
 	copied.startExplorer("--amqp", s.broker.URL(), "--queue", "copied", "--mode", "copy", "--management", management.URL)
 	s.t.Cleanup(copied.stopExplorer)
-	// A burst during the first request for statistics may leave the coverage unconfirmed.
-	eventual(s.t, "the statistics have confirmed the opening", func() bool {
-		return getJSON[struct{ Coverage struct{ Complete bool } }](s.t, copied.site+"/api/count").Coverage.Complete
-	})
 	for _, m := range s.messages {
 		noError(s.t, s.broker.Route(s.t.Context(), "shop", m.RoutingKey, m))
 	}

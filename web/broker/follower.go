@@ -276,6 +276,8 @@ func (f *follower) request(action source.PeekAction) (taken bool, err error) {
 		f.step(reading.Request(action))
 	case action == source.AcceptCopy, action == source.AcceptCount:
 		return true, errors.New("there is nothing to accept")
+	case action == source.Refresh && s.Preflight.Refusal != "":
+		return true, errors.New(s.Preflight.Refusal)
 	default:
 		return true, errors.New("the queue cannot be read that way now")
 	}

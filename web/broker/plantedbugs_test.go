@@ -20,10 +20,14 @@ func TestPlantedBugs(t *testing.T) {
 		{"a short pause is the end", reading + "pass.go", "&& quiet >= silence", "&& quiet >= passCountEvery"},
 		{"later deliveries hide a poller", "pass.go", "s.unacked.suspected = 0", ""},
 		{"an arrival during a count is unread", reading + "machine.go", "return Command{Verb: CatchUp}", ""},
-		{"a restart ends the use", reading + "use.go", `!asks && u.sign != "" && now.Sub(u.signAt) >= forgetTime`, "true"},
+		{"a restart ends the use", reading + "use.go", "if quiet < quietTime ||", "u.end()\nif quiet < quietTime ||"},
 		{"a copy and its trace are two", reading + "twins.go", "max(t.Copies, t.Firsts,", "max(t.Copies+t.Firsts,"},
-		{"complete without evidence", reading + "view.go", "return m.audit.doubt(", "_ = m.audit.doubt("},
+		{"complete without evidence", reading + "view.go", "return cmp.Or(m.audit.doubt(", "_ = cmp.Or(m.audit.doubt("},
 		{"a pass does not requeue", "pass.go", "s.closeChannel(true)", "s.unsubscribe(true)"},
+		// These break no invariant, and only liveness notices them.
+		{"a dead-letter queue stays in use", reading + "use.go", "case deadLetterQueue, u.client == person", "case u.client == person"},
+		{"what has left is never marked", reading + "schedule.go", "return fell && ", "return false && fell && "},
+		{"a warning outlasts its worker", reading + "view.go", "if !m.hasWorker(now) ||", "if !m.shared() ||"},
 	} {
 		suite.Bugs = append(suite.Bugs, bug)
 	}

@@ -16,8 +16,11 @@ var (
 	simHistories = flag.Uint64("histories", 0, "how many seeds TestSimulation runs (default 100, and fewer among the fast tests)")
 )
 
-// TestSimulation runs seeded histories, and checks the invariants ten times in each virtual second. A seed fixes the
-// steps and their times, but not the order of goroutines within one instant.
+// TestSimulation runs seeded histories. It checks the invariants ten times in each virtual second, and liveness at the end.
+//
+// A seed fixes the setup, the steps and their times. Two things are left to chance, so repeat a failing seed with -count:
+//   - the order of goroutines within one instant, and which of several ready channels a select takes
+//   - the reader's own jitter, before it reconnects and after a pass that has met a consumer
 func TestSimulation(t *testing.T) {
 	for i := range cmp.Or(*simHistories, testtier.Pick[uint64](20, 100)) {
 		simulateSeed(t, *simSeed+i)

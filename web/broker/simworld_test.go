@@ -234,7 +234,7 @@ func (s *simulation) consent() (pressed bool) {
 		s.press(source.AcceptCount)
 	case status.Following != nil && status.Following.ReadOffered:
 		s.press(source.ReadBacklog)
-	case status.Refreshable() && status.Error == "" && s.kind != simSnapshot:
+	case status.Refreshable() && status.Error == "" && s.kind != simSnapshot && !s.refusedReads():
 		s.press(source.Refresh)
 	default:
 		return false

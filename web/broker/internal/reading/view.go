@@ -160,7 +160,8 @@ func (m *Machine) doubt(now time.Time) string {
 
 // leftUnread bridges the time that the statistics take to show who has got such messages.
 func (m *Machine) leftUnread(now time.Time) string {
-	if m.tracing.on || now.Sub(m.depth.unreadLeftAt) >= reportTime {
+	left := m.depth.unread() > m.count.Ready || now.Sub(m.depth.unreadLeftAt) < reportTime
+	if m.tracing.on || !left {
 		return ""
 	}
 	return "Messages have left the queue unread."
