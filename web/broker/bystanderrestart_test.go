@@ -55,6 +55,7 @@ func TestNodeCompatBystander_Restarts(t *testing.T) {
 	row("poller quorum", leader, wiring{Queue: "quorum", Worker: pollingWorker}, restart)
 	row("default exchange", leader, wiring{Queue: "classic", ViaDefault: true}, restart)
 	row("default exchange poller", leader, wiring{Queue: "classic", ViaDefault: true, Worker: pollingWorker}, restart)
+	row("away for a minute", leader, wiring{Queue: "classic", ViaDefault: true}, wayOfReading{read: followDeployment})
 	row("follower", follower, wiring{Queue: "quorum"}, restart)
 	row("follower default exchange", follower, wiring{Queue: "quorum", ViaDefault: true}, restart)
 	row("follower backlog", follower, wiring{Queue: "quorum"}, wayOfReading{read: readBeforeTheWorkerStarts, requeues: true})
@@ -95,6 +96,30 @@ func followRestart(t *testing.T, w *world, cfg Config) {
 	w.send(t, 5)
 	r.showsInOrder(t, w.routed)
 	until(t, "it is complete", func() bool { return !r.Status().Unseen().Any() })
+	r.stopAmid(t, w)
+}
+
+// followDeployment keeps the worker away for longer than a sign of use lasts on a dead-letter queue. Its jobs cannot be
+// copied, so only a pass could show them, and that would mark them as redelivered.
+func followDeployment(t *testing.T, w *world, cfg Config) {
+	const downtime = time.Minute
+	w.worker.resume()
+	r := run(t, cfg)
+	r.untilInUse(t)
+	w.send(t, 1)
+	handled, _ := w.settle(t)
+
+	w.stopWorker(t)
+	leftAt := time.Now()
+	w.send(t, 3)
+	time.Sleep(downtime)
+	s := r.untilStatus(t, "it has counted the idle queue", func(s source.Status) bool { return s.ObservedAt.Sub(leftAt) > downtime })
+	if waiting := len(w.routed) - len(handled); asCount(s.Unread) != waiting || s.GivenBack != 0 {
+		t.Errorf("got %d unread and %d requeued, want %d and 0", s.Unread, s.GivenBack, waiting)
+	}
+
+	w.worker.join(t, w.name, w.Prefetch)
+	w.settle(t)
 	r.stopAmid(t, w)
 }
 
