@@ -74,7 +74,7 @@ func (s *seen) meet(h uint64, route reading.Route, first bool) bool {
 	}
 	e.ended = s.ended
 	known := !e.Add(route, first)
-	s.arrivals.note(h, &e, route, known)
+	s.arrivals.note(h, &e, route, first, known)
 	if !ok && len(s.entries) >= s.limit {
 		s.makeRoom()
 	}

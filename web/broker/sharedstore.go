@@ -34,9 +34,12 @@ type arrivalLog struct {
 	ready  int      // the queue's latest count
 }
 
-func (l *arrivalLog) note(print uint64, e *seenEntry, route reading.Route, known bool) {
+func (l *arrivalLog) note(print uint64, e *seenEntry, route reading.Route, first, known bool) {
 	switch route {
 	case reading.ByPass:
+		if !first && !known {
+			l.totals.Redelivered++
+		}
 		return
 	case reading.ByTrace:
 		l.totals.Traces++

@@ -240,6 +240,17 @@ func TestSimulation_QueueInUse(t *testing.T) {
 			s.wait(simSettle)
 			s.expectIncomplete()
 		}},
+		{name: "nor does a backlog that somebody has read before", history: func(s *simulation) {
+			s.publish("", 82)
+			s.redrive(0, time.Second)
+			s.wait(simSettle)
+			s.open()
+			s.wait(2 * time.Second)
+			subscriber(s)
+			s.trickle("", 30, simPace)
+			s.wait(simSettle)
+			s.expectIncomplete()
+		}},
 		{name: "later copies do not make up for an unseen message", history: func(s *simulation) {
 			s.wait(simStatisticsInterval - time.Millisecond)
 			subscriber(s)

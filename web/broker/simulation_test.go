@@ -29,7 +29,9 @@ func TestSimulation(t *testing.T) {
 
 // TestSimulation_RareHistories has seeds that have found a bug. A change to simDice gives them other histories.
 func TestSimulation_RareHistories(t *testing.T) {
-	for _, seed := range []uint64{343, 714, 839, 867, 1158, 1419} {
+	for _, seed := range testtier.Sample(4, []uint64{
+		40, 227, 239, 319, 425, 536, 622, 642, 653, 866, 910, 1054, 1386, 1453, 1479, 1507, 1859, 1893, 1962, 2311, 2362, 2489, 2802, 2919,
+	}) {
 		simulateSeed(t, seed)
 	}
 }

@@ -49,6 +49,7 @@ type audit struct {
 type auditStart struct {
 	counters       Statistics
 	stored, copies int
+	redelivered    int
 	ready          int
 	readyStored    int // how many of those were stored already
 	unacked        int // and not merely in flight
@@ -74,7 +75,10 @@ func (a *audit) started() bool { return a.start.counters.Answered }
 // restart begins again, because a counter has.
 func (a *audit) restart(arrivals Arrivals, ready, unread int) {
 	*a = audit{
-		start:  auditStart{stored: arrivals.Stored, copies: arrivals.Copies, ready: ready, readyStored: ready - unread},
+		start: auditStart{
+			stored: arrivals.Stored, copies: arrivals.Copies, redelivered: arrivals.Redelivered,
+			ready: ready, readyStored: ready - unread,
+		},
 		latest: a.latest, unackedUnseen: a.unackedUnseen, missedEarlier: a.missedEarlier + a.missed,
 	}
 }
@@ -238,8 +242,8 @@ func (a *audit) compareDeliveries(now time.Time, in auditInput) (certain bool) {
 		unseen -= start.deliveredBefore
 	}
 	a.unaccounted = max(a.maybeMissed, unseen)
-	if expected && start.uncopiedInBacklog > 0 { // a pass may have had their first deliveries before the start
-		unseen += start.readyStored
+	if expected && start.uncopiedInBacklog > 0 { // these may have had their first deliveries before the start
+		unseen += start.readyStored + in.Redelivered - start.redelivered
 	}
 
 	a.maybeMissed = max(a.maybeMissed, unseen)

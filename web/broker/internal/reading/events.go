@@ -94,6 +94,8 @@ type Arrivals struct {
 	Copies, Traces int // received
 	Copied         int // the copies that were new
 	Stored         int // by any route
+	// Redelivered counts the messages that a pass has stored, and that are not known to be first deliveries.
+	Redelivered int
 }
 
 // Statistics is one response of the management API. Its counters lag by seconds.
