@@ -121,12 +121,26 @@ func (f *follower) copier() *copier {
 	return nil
 }
 
+// copyConnects reports whether the private queue may be bound, although it is not read yet. It then has copies that
+// catchUp cannot wait for, and traces of our own deliveries, since it has not learnt that a read has paused those.
+func (f *follower) copyConnects() bool {
+	connected := f.copier() != nil
+
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if connected || f.arrivals == nil {
+		return false
+	}
+	state := f.arrivals.Status().State
+	return state == source.Connecting || state == source.Reconnecting
+}
+
 // catchUp reports whether everything that was routed to the private queue before this call is stored in time.
 func (f *follower) catchUp(ctx context.Context) bool {
 	const poll = 5 * time.Millisecond
 	k := f.copier()
 	if k == nil {
-		return true
+		return !f.copyConnects()
 	}
 	ctx, cancel := context.WithTimeout(ctx, management.ProbeTimeout)
 	defer cancel()

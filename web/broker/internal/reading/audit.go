@@ -35,7 +35,11 @@ type audit struct {
 	maybeMissed   int  // so many may have
 	backlogLeft   bool // messages that were there at the start have left unread
 
-	freshness freshness
+	freshness                           freshness
+	publishShortfall, deliveryShortfall shortfall
+
+	// unaccounted is maybeMissed without the doubt about a stored backlog. See newlyUnaccounted.
+	unaccounted, mostUnaccounted int
 
 	mostMissed int       // the highest maybeMissed since our latest read
 	missedAt   time.Time // when that last rose beyond doubt; zero if tracing has begun since
@@ -45,6 +49,7 @@ type audit struct {
 type auditStart struct {
 	counters       Statistics
 	stored, copies int
+	redelivered    int
 	ready          int
 	readyStored    int // how many of those were stored already
 	unacked        int // and not merely in flight
@@ -70,7 +75,10 @@ func (a *audit) started() bool { return a.start.counters.Answered }
 // restart begins again, because a counter has.
 func (a *audit) restart(arrivals Arrivals, ready, unread int) {
 	*a = audit{
-		start:  auditStart{stored: arrivals.Stored, copies: arrivals.Copies, ready: ready, readyStored: ready - unread},
+		start: auditStart{
+			stored: arrivals.Stored, copies: arrivals.Copies, redelivered: arrivals.Redelivered,
+			ready: ready, readyStored: ready - unread,
+		},
 		latest: a.latest, unackedUnseen: a.unackedUnseen, missedEarlier: a.missedEarlier + a.missed,
 	}
 }
@@ -95,6 +103,7 @@ type auditInput struct {
 	Arrivals
 	ready, unread int
 	tracing       *tracing
+	passAt        time.Time // the end of our latest pass
 }
 
 func (a *audit) observe(now time.Time, s Statistics, in auditInput) {
@@ -102,10 +111,11 @@ func (a *audit) observe(now time.Time, s Statistics, in auditInput) {
 	if s.Collected && s.Published < start.counters.Published {
 		a.restart(in.Arrivals, in.ready, in.unread)
 	}
+	delivering := s.FirstDelivered > a.latest.FirstDelivered && s.Asked.Sub(in.passAt) >= reportTime
 	a.latest = s
 	if !a.started() {
 		start.unanswered = start.unanswered || !s.Answered
-		start.counters = s
+		start.counters = atBinding(s)
 		start.traced = in.Tracing && in.Traceable
 	}
 
@@ -125,21 +135,31 @@ func (a *audit) observe(now time.Time, s Statistics, in auditInput) {
 		start.uncopied = max(start.uncopied, uncopied)
 		start.uncopiedTraced = a.fullyTraced(in.tracing)
 		start.explainPublishes(s, in.Arrivals, copies, reportedCopies)
-		start.explainDeliveries(a.firstDeliveries())
+		start.explainDeliveries(a.firstDeliveries(), reportedCopies > 0 || start.uncopiedTraced)
 		start.caughtUp = now.Sub(start.counters.Asked) >= statisticsLag && (copies == 0 || reportedCopies > 0 || uncopied == 0)
 	}
 
 	a.freshness.observe(now, copies, max(published, a.firstDeliveries()+in.ready))
-	certain := a.comparePublishes(in, uncopied)
-	certain = a.compareDeliveries(in) || certain
+	certain := a.comparePublishes(now, in, uncopied)
+	certain = a.compareDeliveries(now, in) || certain
 
-	traced := in.tracing.keepsPace(now, s, in.Stored)
+	// Without a delivery to a worker there is nothing to trace: those messages have expired, or were purged.
+	traced := in.tracing.keepsPace(now, s, in.Stored) || (in.tracing.on && !delivering)
 	if certain && !traced && a.maybeMissed > a.mostMissed {
 		a.missedAt = now
 	}
 	if certain {
 		a.mostMissed = max(a.mostMissed, a.maybeMissed)
 	}
+}
+
+// atBinding takes the copies out of the first statistics, which may already have some. The audit counts them as
+// arrivals, and would wait for ever for the counters to report them again.
+func atBinding(s Statistics) Statistics {
+	s.Published -= s.Copied
+	s.Named -= s.Copied
+	s.Copied = 0
+	return s
 }
 
 // explainPublishes looks for the uncopied messages in the counters of the exchanges.
@@ -156,10 +176,13 @@ func (b *auditStart) explainPublishes(s Statistics, arrivals Arrivals, copies, r
 
 // explainDeliveries bounds the deliveries from before the start that are reported after it. Each is of a message whose
 // publish was reported late too, or was counted before while the message was no longer ready.
-func (b *auditStart) explainDeliveries(reported int) {
+//
+// Other messages move no publish counter. They get the benefit of the doubt only if a publish counter or the traces
+// vouch for the current traffic, since nothing else would show that it passes unseen.
+func (b *auditStart) explainDeliveries(reported int, vouched bool) {
 	undelivered := b.counters.Published - b.counters.FirstDelivered
 	possible := b.uncopied + max(undelivered-b.ready, 0)
-	if undelivered < 0 { // the queue gets messages that move no publish counter
+	if undelivered < 0 && vouched {
 		possible += b.unreported()
 	}
 	b.deliveredBefore = min(reported, possible)
@@ -169,7 +192,7 @@ func (b *auditStart) explainDeliveries(reported int) {
 func (b *auditStart) unreported() int { return int(b.counters.Rate * statisticsLag.Seconds()) }
 
 // comparePublishes reports whether its maybeMissed is beyond doubt.
-func (a *audit) comparePublishes(in auditInput, uncopied int) (certain bool) {
+func (a *audit) comparePublishes(now time.Time, in auditInput, uncopied int) (certain bool) {
 	start := &a.start
 	copies := in.Copies - start.copies
 	readOrTraced := max(a.seen(in.Arrivals)-copies, 0)
@@ -187,6 +210,13 @@ func (a *audit) comparePublishes(in auditInput, uncopied int) (certain bool) {
 	a.backlogLeft = accounted < start.ready+start.unacked+max(sinceStart, 0) || (a.backlogLeft && in.unread > 0)
 
 	unseen := sinceStart - max(readOrTraced-start.ready, 0)
+	// In a pause the counters have caught up, so a surplus shows how many of the older ones were in fact traced.
+	paused := now.Sub(in.tracing.lastAt) >= statisticsLag && now.Sub(in.passAt) >= statisticsLag
+	if start.uncopiedTraced && start.caughtUp && paused && unseen < 0 {
+		start.uncopied = max(start.uncopied+unseen, start.publishedBefore)
+	}
+
+	a.publishShortfall.observe(now, unseen-in.unread-a.unackedUnseen, readOrTraced, start.caughtUp)
 	if in.tracing.on {
 		unseen -= in.unread // they will be traced
 	}
@@ -200,7 +230,7 @@ func (a *audit) comparePublishes(in auditInput, uncopied int) (certain bool) {
 }
 
 // compareDeliveries finds what no publish counter shows, and reports whether that is beyond doubt.
-func (a *audit) compareDeliveries(in auditInput) (certain bool) {
+func (a *audit) compareDeliveries(now time.Time, in auditInput) (certain bool) {
 	start := &a.start
 	unseen := a.firstDeliveries() - a.seen(in.Arrivals)
 	missed := unseen - start.ready - start.unacked - max(start.deliveredBefore, start.uncopied+start.unreported())
@@ -211,7 +241,13 @@ func (a *audit) compareDeliveries(in auditInput) (certain bool) {
 	if !expected {
 		unseen -= start.deliveredBefore
 	}
+	a.unaccounted = max(a.maybeMissed, unseen)
+	if expected && start.uncopiedInBacklog > 0 { // these may have had their first deliveries before the start
+		unseen += start.readyStored + in.Redelivered - start.redelivered
+	}
+
 	a.maybeMissed = max(a.maybeMissed, unseen)
+	a.deliveryShortfall.observe(now, unseen-in.unread-a.unackedUnseen, a.seen(in.Arrivals), start.caughtUp)
 	return missed > 0
 }
 
@@ -238,6 +274,17 @@ func (a *audit) mayHaveReturned(unread int) {
 	a.start.unacked = max(a.start.unacked, min(unread, a.unackedUnseen, a.start.counters.Unacked))
 }
 
+// newlyUnaccounted is called while nothing is unread. It returns by how much unaccounted exceeds its highest such
+// value. Its previous value would not do, since that is too low after each pass, until the counters catch up.
+func (a *audit) newlyUnaccounted() int {
+	more := max(a.unaccounted-a.mostUnaccounted, 0)
+	a.mostUnaccounted += more
+	return more
+}
+
+// inexact reports whether some uncopied messages from around the start may hide as many later ones.
+func (a *audit) inexact() bool { return a.start.uncopied > a.start.publishedBefore }
+
 // fullyTraced reports whether every worker's node has traced since the start. Traces cross nodes, so with workers
 // on several nodes their arrival proves nothing.
 func (a *audit) fullyTraced(t *tracing) bool {
@@ -257,7 +304,7 @@ func (a *audit) doubt(arrivals Arrivals, worked bool) string {
 		return "Arrivals are neither copied nor traced."
 	case !a.latest.Collected, a.start.unanswered:
 		return "Without the broker's statistics, nothing shows whether every message was seen."
-	case a.maybeMissed > 0, a.missedEarlier > 0:
+	case a.maybeMissed > 0, a.missedEarlier > 0, a.publishShortfall.lasts, a.deliveryShortfall.lasts:
 		return "The broker has counted more messages than were seen."
 	case a.backlogLeft:
 		return "Messages that were in the queue when it was opened have left it unread."
@@ -265,6 +312,31 @@ func (a *audit) doubt(arrivals Arrivals, worked bool) string {
 		return "The broker's statistics have not yet confirmed that every message was seen."
 	}
 	return ""
+}
+
+// shortfall keeps the result of a comparison until the counters can refute it. They lag, so each message that is seen
+// later seems to make up for an unseen one, until it is reported too.
+type shortfall struct {
+	found  bool // by the latest comparison
+	lasts  bool // two in a row have found it, so it was no copy or trace in flight
+	seen   int
+	seenAt time.Time // when seen last rose
+}
+
+// observe is given how many unseen messages have left the queue.
+func (s *shortfall) observe(now time.Time, unseen, seen int, caughtUp bool) {
+	if seen != s.seen {
+		s.seen = seen
+		s.seenAt = now
+	}
+
+	switch {
+	case unseen > 0:
+		s.lasts = s.lasts || (s.found && caughtUp)
+	case unseen == 0 && now.Sub(s.seenAt) >= statisticsLag: // a surplus is of copies that no worker has had
+		s.lasts = false
+	}
+	s.found = unseen > 0
 }
 
 // freshness notices statistics that are collected less often than by default. The API does not tell its interval.

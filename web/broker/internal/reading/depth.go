@@ -12,13 +12,15 @@ type depth struct {
 	runs   []run
 	copied int // Arrivals.Copied at the last count
 
-	dip         int       // a fall that the next count must confirm
-	removed     int       // since the last pass
-	dippedAt    time.Time // of the latest count that was too low
-	unreadSince time.Time // the latest count that found all earlier messages stored
+	dip          int       // a fall that the next count must confirm
+	removed      int       // since the last pass
+	dippedAt     time.Time // of the latest count that was too low
+	unreadLeftAt time.Time // when an unread message last left
+	unreadSince  time.Time // the latest count that found all earlier messages stored
 
-	staleUntil  time.Time // our own requeue may not be counted yet
-	excuseUntil time.Time // a fall is the work of our own action
+	staleUntil     time.Time // our own requeue may not be counted yet
+	requeueCounted bool      // a count has had all the messages of the latest pass again
+	excuseUntil    time.Time // a fall is the work of our own action
 
 	// When a consumer leaves, its unacked messages return: first the unseen ones, then up to departed stored ones.
 	returnsUntil     time.Time
@@ -55,10 +57,11 @@ func (d *depth) expectReturns(now time.Time, unseen int) {
 }
 
 // doubtRefill takes the messages that have made up for an unconfirmed fall as unread. They may be new.
-func (d *depth) doubtRefill(now time.Time, ready int) {
+func (d *depth) doubtRefill(now time.Time, ready, copied int) {
 	refilled := d.dip - max(d.total()-ready, 0)
 	if refilled > 0 && now.Sub(d.staleUntil) > 2*CountEvery {
 		d.removeHead(refilled)
+		d.append(refilled-(copied-d.copied), false)
 		d.dip -= refilled
 	}
 }
@@ -69,6 +72,7 @@ func (d *depth) count(now time.Time, ready, copied int) (fell bool) {
 	if missing > 0 {
 		d.dippedAt = now
 	}
+	d.requeueCounted = d.requeueCounted || (missing == 0 && d.removed == 0)
 	if d.unread() == 0 {
 		d.unreadSince = now
 	}
@@ -85,11 +89,15 @@ func (d *depth) count(now time.Time, ready, copied int) (fell bool) {
 		gone = 0
 	}
 	d.dip = missing - gone
-	d.departed += d.removeHead(gone)
+	stored := d.removeHead(gone)
+	d.departed += stored
 	if own {
 		return false
 	}
 
+	if stored < gone {
+		d.unreadLeftAt = now
+	}
 	d.removed += gone
 	return gone > 0
 }
@@ -100,10 +108,17 @@ func (d *depth) grow(now time.Time, by int) {
 		d.departed -= returned
 		d.presumed += returned
 		d.unseen = max(d.unseen-by, 0)
-		d.prependStored(returned)
+		d.prepend(returned, true)
 		by -= returned
 	}
 	d.append(by, false)
+}
+
+// doubtReturns takes up to n of the presumed messages as unread after all.
+func (d *depth) doubtReturns(n int) {
+	n = min(n, d.presumed)
+	d.removeHead(n)
+	d.prepend(n, false)
 }
 
 // read takes in a pass. Beside a consumer, only the next count can tell how many messages are left.
@@ -113,13 +128,15 @@ func (d *depth) read(e Ended, copied int, shared bool) {
 	} else {
 		d.copied += min(e.AlsoCopied, copied-d.copied)
 		d.dip = 0
+		d.requeueCounted = false
 	}
 
 	d.removeHead(e.Read)
 	if !shared && e.Unread == 0 {
 		d.runs = nil
+		d.excuseUntil = time.Time{}
 	}
-	d.prependStored(e.Read)
+	d.prepend(e.Read, true)
 }
 
 func (d *depth) append(messages int, stored bool) {
@@ -136,10 +153,10 @@ func (d *depth) append(messages int, stored bool) {
 	}
 }
 
-func (d *depth) prependStored(messages int) {
+func (d *depth) prepend(messages int, stored bool) {
 	rest := d.runs
 	d.runs = nil
-	d.append(messages, true)
+	d.append(messages, stored)
 	for _, r := range rest {
 		d.append(r.messages, r.stored)
 	}

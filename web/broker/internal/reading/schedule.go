@@ -108,7 +108,8 @@ func (m *Machine) outdated(now time.Time) bool {
 
 // atWindow reports whether another pass would end where the last one did.
 func (m *Machine) atWindow() bool {
-	return m.last.End == source.PassWindow && m.depth.unread() > 0 && m.count.Ready > m.last.Read
+	sameLimits := !m.wasBrief || m.passPlan().Brief
+	return m.last.End == source.PassWindow && sameLimits && m.depth.unread() > 0 && m.count.Ready > m.last.Read
 }
 
 // noRepeat says why the queue is not read unasked now, as a clause. It returns "" if it may be.
@@ -120,7 +121,7 @@ func (m *Machine) noRepeat() string {
 		return ""
 	case m.facts.TTL < repeatableTTL:
 		return "messages expire within 2 seconds"
-	case m.facts.MayDelay && m.count.Consumers == 0 && m.depth.removed > 0: // requeued messages have not come back
+	case m.facts.MayDelay && m.count.Consumers == 0 && m.depth.removed > 0 && !m.depth.requeueCounted:
 		return "a requeue may start a retry delay"
 	}
 	return m.facts.NoRepeat
@@ -145,7 +146,8 @@ func (m *Machine) mustWait(now time.Time) bool {
 func (m *Machine) passPlan() Plan {
 	plan := Plan{Messages: m.count.Ready, Shared: m.count.Consumers > 0}
 	plan.Brief = plan.Shared || (m.inUse() && m.facts.TTL < longTTL)
-	if plan.Shared && m.depth.unread() == 0 {
+	// A worker can take a stored message while an unseen one arrives, which only the counters show.
+	if plan.Shared && m.depth.unread() == 0 && m.audit.maybeMissed == 0 {
 		plan.Messages = 0
 	}
 	return plan

@@ -1,6 +1,7 @@
 package reading
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -66,7 +67,9 @@ func (m *Machine) View(now time.Time) View {
 	v.JustArrived = v.Unread > 0 && !m.waiting.overdue() && (v.Shared || m.backlogRead)
 	wanted := m.passWanted(now)
 	v.Waiting = wanted && m.want != wantRequested && m.doing == Wait && m.mustWait(now)
-	v.Reading = m.doing == Read || (m.want == wantRequested && !m.facts.Refused) || (wanted && !v.Waiting)
+	// Only the next count shows what has arrived during a long pass.
+	uncounted := m.last.Took > CountEvery && m.countedAt.Before(m.lastAt)
+	v.Reading = m.doing == Read || uncounted || (m.want == wantRequested && !m.facts.Refused) || (wanted && !v.Waiting)
 
 	if v.Shared {
 		v.Missed = m.audit.missedEarlier + max(m.audit.missed-v.Unread, 0)
@@ -148,14 +151,23 @@ func (m *Machine) doubt(now time.Time) string {
 		return "The copy is behind the queue."
 	case m.shared() && !m.inUse():
 		return "Another client is reading the queue."
-	case m.depth.presumed > 0 && m.audit.start.uncopiedInBacklog > 0:
+	case m.depth.presumed > 0 && m.audit.inexact():
 		return "The queue grew when a worker left, and nothing shows whether those messages are new."
 	case m.shared():
-		return m.audit.doubt(m.arrivals, m.worked())
+		return cmp.Or(m.audit.doubt(m.arrivals, m.worked()), m.leftUnread(now))
 	case m.owesTraffic(): // counters that still have not moved show that the worker was idle
 		return m.audit.doubt(m.arrivals, now.Sub(m.use.signAt) < quietTime)
 	case m.depth.unread() > m.count.Ready:
 		return "Messages have left the queue unread."
 	}
 	return ""
+}
+
+// leftUnread bridges the time that the statistics take to show who has got such messages.
+func (m *Machine) leftUnread(now time.Time) string {
+	left := m.depth.unread() > m.count.Ready || now.Sub(m.depth.unreadLeftAt) < reportTime
+	if m.tracing.on || !left {
+		return ""
+	}
+	return "Messages have left the queue unread."
 }
