@@ -60,10 +60,16 @@ func (k *copier) startTrace() *Error {
 		return nil
 	}
 
-	err := s.ch.QueueBind(s.queue, traceKey(k.cfg.Queue), traceExchange, false, nil)
+	var err error
+	paused := k.cfg.sharesWith.tracePaused.Load()
+	if paused { // unbinding needs the same permissions, and catches none of our own deliveries
+		err = s.ch.QueueUnbind(s.queue, traceKey(k.cfg.Queue), traceExchange, nil)
+	} else {
+		err = s.ch.QueueBind(s.queue, traceKey(k.cfg.Queue), traceExchange, false, nil)
+	}
 	switch {
 	case err == nil:
-		k.traceBound = true
+		k.traceBound = !paused
 		k.syncTrace()
 		return nil
 	case s.conn.IsClosed():
