@@ -56,6 +56,8 @@ type Consumer struct {
 	follower *follower // nil unless it reads one queue for long
 	// admitted is the queue as it was when following began; nil before that. It belongs to Run.
 	admitted *preflight.Queue
+	// copyBinds is set on a queue's reader from just before its private queue is bound until that is read.
+	copyBinds atomic.Bool
 	// tracePaused is set on a queue's reader, and copyAccepted on the Consumer of its private queue.
 	tracePaused, copyAccepted atomic.Bool
 	expiry                    *expiry

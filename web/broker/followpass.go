@@ -27,15 +27,17 @@ func (l *followSession) read(ctx context.Context, plan reading.Plan) *Error {
 		}
 	}
 
+	untraced := false
 	catchUp := func() bool { return l.f.catchUp(ctx) }
 	if !plan.Sample && plan.Messages > 0 { // a sample is small, and may wait for long
 		defer l.f.withoutTrace()()
+		untraced = l.f.awaitUntraced(ctx)
 		early := l.catchUpEarly(ctx)
 		defer early()
 		catchUp = func() bool { return early() || l.f.catchUp(ctx) }
 	}
 
-	l.preparePass(p, plan)
+	l.preparePass(p, plan, untraced)
 	began := l.c.now()
 	result, e := p.pass(ctx, plan, func(counts queueCounts) { l.report(ctx, counts) })
 	l.sinks.set(l.sink)
@@ -87,10 +89,30 @@ func (l *followSession) clearPass(ctx context.Context, p *session) (release func
 	return release, !changed && e == nil, e
 }
 
+// awaitUntraced is called once the trace is paused, and reports whether a read's deliveries stay out of the private
+// queue. Only then may the read count first deliveries, which is how it tells new twins from stored ones.
+//
+// After an outage the private queue often binds just as a read begins. The pause reaches it only once it is read.
+func (f *follower) awaitUntraced(ctx context.Context) bool {
+	const poll = 5 * time.Millisecond
+	ctx, cancel := context.WithTimeout(ctx, management.ProbeTimeout)
+	defer cancel()
+
+	for f.copyConnects() {
+		if !pause(ctx, poll) {
+			return false
+		}
+	}
+	f.copier().syncTrace()
+	return true
+}
+
 // catchUpEarly empties the private queue beside a pass, which has paused the trace. That spares the round trips after
 // the pass only if no binding is copied: otherwise more arrive meanwhile, and the result is false.
 func (l *followSession) catchUpEarly(ctx context.Context) (caughtUp func() bool) {
-	copies := func() bool { return l.f.arrivals == nil || l.f.arrivals.status.boundCopy().Bindings > 0 }
+	copies := func() bool {
+		return l.f.arrivals == nil || l.f.copyConnects() || l.f.arrivals.status.boundCopy().Bindings > 0
+	}
 	if copies() {
 		return func() bool { return false }
 	}
@@ -131,7 +153,7 @@ func (l *followSession) connectPass(ctx context.Context, p *session, shared *Sha
 }
 
 // preparePass gives a pass the facts, and a sink of its own: its channel's delivery tags begin at 1.
-func (l *followSession) preparePass(p *session, plan reading.Plan) {
+func (l *followSession) preparePass(p *session, plan reading.Plan, untraced bool) {
 	p.queue = l.queue
 	p.managed, p.facts = l.managed, l.facts
 	p.attempt = attempt{waiting: l.attempt.waiting, stored: l.c.counts.stored.Load()}
@@ -141,7 +163,7 @@ func (l *followSession) preparePass(p *session, plan reading.Plan) {
 	}
 
 	p.sink = newSink(l.c)
-	p.sink.countsFirst = !plan.Sample && p.broker().Product == source.RabbitMQ && !l.f.copyConnects()
+	p.sink.countsFirst = untraced && p.broker().Product == source.RabbitMQ
 	if plan.Brief {
 		p.sink.store = &deferredStore{next: p.sink.store, sink: p.sink}
 	}

@@ -11,17 +11,17 @@ import (
 )
 
 // beginHold prepares a session that holds a follower's messages. ended tells the machine what it has read.
-func (s *session) beginHold() (ended func()) {
+func (s *session) beginHold(ctx context.Context) (ended func()) {
 	f := s.c.follower
 	seen := s.c.delivered.seen
 	seen.begin()
 	s.c.status.depthBeforePeek(s.attempt.waiting)
 	s.guardCounts()
-	s.sink.countsFirst = s.broker().Product == source.RabbitMQ && !f.copyConnects()
 	if s.hidesWaitingConsumers() {
 		s.c.patience.Store(int64(2 * observeEvery))
 	}
 	resumeTrace := f.withoutTrace()
+	s.sink.countsFirst = f.awaitUntraced(ctx) && s.broker().Product == source.RabbitMQ
 
 	return func() {
 		resumeTrace()

@@ -190,6 +190,7 @@ func (s *session) run(ctx context.Context, asked func() management.Facts) *Error
 		}
 	}
 	peeks := c.cfg.Mode == source.Peek && !s.browses()
+	c.announceBinding(true)
 	switch {
 	case e != nil, c.checkOnly, c.holder != nil:
 	case peeks && c.cfg.Snapshot:
@@ -197,7 +198,7 @@ func (s *session) run(ctx context.Context, asked func() management.Facts) *Error
 	default:
 		e = s.within(ctx, c.dialer.Timeout(), func() *Error {
 			if peeks && c.follower != nil {
-				s.holdEnded = s.beginHold()
+				s.holdEnded = s.beginHold(ctx)
 			}
 			if e := s.position(ctx); e != nil {
 				return e
@@ -206,6 +207,7 @@ func (s *session) run(ctx context.Context, asked func() management.Facts) *Error
 		})
 	}
 	if e != nil || c.checkOnly {
+		c.announceBinding(false)
 		s.copier.end(false)
 		s.leave(false)
 		return e
@@ -215,6 +217,7 @@ func (s *session) run(ctx context.Context, asked func() management.Facts) *Error
 	}
 	s.attempt.consumed = c.now()
 	c.reading.Store(s)
+	c.announceBinding(false)
 	c.status.consuming(s.queue, c.stuck.barren >= patienceBarren)
 	s.copier.syncTrace()
 	defer func() { c.status.lost(s.transport.raw.EndedAt(c.now())) }()
@@ -223,6 +226,13 @@ func (s *session) run(ctx context.Context, asked func() management.Facts) *Error
 		return s.peek(ctx)
 	}
 	return s.acknowledge(ctx)
+}
+
+// announceBinding does nothing unless c reads the private queue of a follower.
+func (c *Consumer) announceBinding(begins bool) {
+	if reader := c.cfg.sharesWith; reader != nil {
+		reader.copyBinds.Store(begins)
+	}
 }
 
 // position binds a copy, or finds the offset at which to read a stream.
