@@ -122,18 +122,8 @@ func (f *follower) copier() *copier {
 }
 
 // copyConnects reports whether the private queue may be bound, although it is not read yet. It then has copies that
-// catchUp cannot wait for, and traces of our own deliveries, since it has not learnt that a read has paused those.
-func (f *follower) copyConnects() bool {
-	connected := f.copier() != nil
-
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if connected || f.arrivals == nil {
-		return false
-	}
-	state := f.arrivals.Status().State
-	return state == source.Connecting || state == source.Reconnecting
-}
+// catchUp cannot wait for, and a trace that pauseTrace cannot reach.
+func (f *follower) copyConnects() bool { return f.c.copyBinds.Load() }
 
 // catchUp reports whether everything that was routed to the private queue before this call is stored in time.
 func (f *follower) catchUp(ctx context.Context) bool {
