@@ -29,9 +29,10 @@ type operator struct {
 	newest  string // the cause of the latest failures, while they are in the queue
 }
 
-// TestNodeOperatorsDay follows a dead-letter queue behind the default exchange, on a node with RabbitMQ's default
-// statistics interval. It mostly waits for those statistics, so both operators take each step together.
-func TestNodeOperatorsDay(t *testing.T) {
+// TestOperatorsDay follows a dead-letter queue behind the default exchange, on a node with RabbitMQ's default
+// statistics interval. It mostly waits for those statistics, so both operators take each step together. Its name
+// lacks the prefix TestNode, with which cmd/check would repeat that wait on a second version.
+func TestOperatorsDay(t *testing.T) {
 	t.Parallel()
 	operators := []*operator{
 		{name: "URL QUEUE", page: &newcomer{t: t, ctx: browsertest.Start(t)}},
