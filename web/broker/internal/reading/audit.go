@@ -38,9 +38,6 @@ type audit struct {
 	freshness                           freshness
 	publishShortfall, deliveryShortfall shortfall
 
-	// unaccounted is maybeMissed without the doubt about a stored backlog. See newlyUnaccounted.
-	unaccounted, mostUnaccounted int
-
 	mostMissed int       // the highest maybeMissed since our latest read
 	missedAt   time.Time // when that last rose beyond doubt; zero if tracing has begun since
 }
@@ -241,13 +238,18 @@ func (a *audit) compareDeliveries(now time.Time, in auditInput) (certain bool) {
 	if !expected {
 		unseen -= start.deliveredBefore
 	}
-	a.unaccounted = max(a.maybeMissed, unseen)
-	if expected && start.uncopiedInBacklog > 0 { // these may have had their first deliveries before the start
-		unseen += start.readyStored + in.Redelivered - start.redelivered
+	a.deliveryShortfall.observe(now, unseen-in.unread-a.unackedUnseen, a.seen(in.Arrivals), start.caughtUp)
+
+	// These may have had their first deliveries before the start. That matters where no publish counter decides.
+	redelivered := min(in.Redelivered-start.redelivered, start.ready+start.counters.Unacked)
+	switch {
+	case expected && start.uncopiedInBacklog > 0:
+		unseen += start.readyStored + redelivered
+	case start.counters.FirstDelivered > start.counters.Published:
+		unseen += redelivered
 	}
 
 	a.maybeMissed = max(a.maybeMissed, unseen)
-	a.deliveryShortfall.observe(now, unseen-in.unread-a.unackedUnseen, a.seen(in.Arrivals), start.caughtUp)
 	return missed > 0
 }
 
@@ -274,12 +276,9 @@ func (a *audit) mayHaveReturned(unread int) {
 	a.start.unacked = max(a.start.unacked, min(unread, a.unackedUnseen, a.start.counters.Unacked))
 }
 
-// newlyUnaccounted is called while nothing is unread. It returns by how much unaccounted exceeds its highest such
-// value. Its previous value would not do, since that is too low after each pass, until the counters catch up.
-func (a *audit) newlyUnaccounted() int {
-	more := max(a.unaccounted-a.mostUnaccounted, 0)
-	a.mostUnaccounted += more
-	return more
+// newlyUnseen is called while nothing is unread. It returns how many more messages are unseen than at any such time.
+func (a *audit) newlyUnseen() int {
+	return max(a.publishShortfall.rise(), a.deliveryShortfall.rise())
 }
 
 // inexact reports whether some uncopied messages from around the start may hide as many later ones.
@@ -312,31 +311,6 @@ func (a *audit) doubt(arrivals Arrivals, worked bool) string {
 		return "The broker's statistics have not yet confirmed that every message was seen."
 	}
 	return ""
-}
-
-// shortfall keeps the result of a comparison until the counters can refute it. They lag, so each message that is seen
-// later seems to make up for an unseen one, until it is reported too.
-type shortfall struct {
-	found  bool // by the latest comparison
-	lasts  bool // two in a row have found it, so it was no copy or trace in flight
-	seen   int
-	seenAt time.Time // when seen last rose
-}
-
-// observe is given how many unseen messages have left the queue.
-func (s *shortfall) observe(now time.Time, unseen, seen int, caughtUp bool) {
-	if seen != s.seen {
-		s.seen = seen
-		s.seenAt = now
-	}
-
-	switch {
-	case unseen > 0:
-		s.lasts = s.lasts || (s.found && caughtUp)
-	case unseen == 0 && now.Sub(s.seenAt) >= statisticsLag: // a surplus is of copies that no worker has had
-		s.lasts = false
-	}
-	s.found = unseen > 0
 }
 
 // freshness notices statistics that are collected less often than by default. The API does not tell its interval.

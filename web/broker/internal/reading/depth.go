@@ -58,10 +58,10 @@ func (d *depth) expectReturns(now time.Time, unseen int) {
 
 // doubtRefill takes the messages that have made up for an unconfirmed fall as unread. They may be new.
 func (d *depth) doubtRefill(now time.Time, ready, copied int) {
-	refilled := d.dip - max(d.total()-ready, 0)
+	refilled := d.dip - max(d.expected(copied)-ready, 0)
 	if refilled > 0 && now.Sub(d.staleUntil) > 2*CountEvery {
 		d.removeHead(refilled)
-		d.append(refilled-(copied-d.copied), false)
+		d.append(refilled, false)
 		d.dip -= refilled
 	}
 }

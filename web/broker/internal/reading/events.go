@@ -11,6 +11,7 @@
 //   - waiting.go: whether unread messages stay in the queue
 //   - tracing.go: whether deliveries are traced
 //   - audit.go: whether the broker's statistics account for every message
+//   - shortfall.go: how long messages that the audit has missed stay missing
 //   - sampling.go: when samples are taken
 //   - twins.go: whether a delivery is of a new message
 //   - steps.go: how many messages are asked for at once

@@ -104,7 +104,10 @@ func (s Statistics) apply(m *Machine, now time.Time) Command {
 	if m.options.Style == CopyOnly || m.suspended || m.doing == Read || m.doing == Hold || s.Asked.Before(m.requeuedAt) {
 		s.Unacked = m.audit.unackedUnseen // the count may include our own
 	}
-	if acked := m.use.statistics(now, s); acked && s.Asked.Sub(m.falls.last) >= reportTime {
+	acked := m.use.statistics(now, s)
+	// Acks from before the opening may still be on their way into the statistics, but those cause no dip.
+	sinceOpening := now.Sub(m.use.openedAt) >= statisticsLag || !m.depth.dippedAt.IsZero()
+	if acked && sinceOpening && s.Asked.Sub(m.falls.last) >= reportTime {
 		m.replace(now)
 	}
 	if s.Collected {
@@ -125,7 +128,7 @@ func (s Statistics) apply(m *Machine, now time.Time) Command {
 	}
 
 	// More were published than the depth shows: they came as a worker left, or a purge has hidden them.
-	if more := m.audit.newlyUnaccounted(); more > 0 && caughtUp && m.doing == Wait {
+	if more := m.audit.newlyUnseen(); more > 0 && caughtUp && m.doing == Wait {
 		m.depth.doubtReturns(more)
 		m.replace(now)
 	}

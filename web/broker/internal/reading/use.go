@@ -204,8 +204,7 @@ func (u *use) statistics(now time.Time, s Statistics) (acked bool) {
 	if s.Unacked > 0 && !onlyHeaderglass && u.visit.since.IsZero() && (s.GetIntervals > 0 || u.client != nobody) {
 		u.noteEarlier(now, subscriber, "another client holds messages unacked")
 	}
-	// Acks from before the opening may still be on their way into the statistics.
-	return before.Collected && s.Acked > before.Acked && now.Sub(u.openedAt) >= statisticsLag
+	return before.Collected && s.Acked > before.Acked
 }
 
 const (

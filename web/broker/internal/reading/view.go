@@ -147,6 +147,8 @@ func (m *Machine) change() source.Change {
 
 func (m *Machine) doubt(now time.Time) string {
 	switch {
+	case m.suspended && m.countedAt.IsZero():
+		return "An action has begun before the queue was counted."
 	case m.count.Behind:
 		return "The copy is behind the queue."
 	case m.shared() && !m.inUse():
