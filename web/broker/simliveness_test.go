@@ -17,9 +17,8 @@ const (
 	// simShowsWithin is how long an arrival may take to be stored when nothing else happens.
 	simShowsWithin = 7 * time.Second
 
-	// How long a queue stays in use after the last sign, if it is a dead-letter queue, or if nobody can be asked.
+	// simDeadLetterUse is how long a dead-letter queue stays in use after the last sign.
 	simDeadLetterUse = 30 * time.Second
-	simPollerUse     = 15 * time.Minute
 )
 
 // simUse is what a reader may take for an application's use of the queue.
@@ -65,7 +64,7 @@ func (s *simulation) awaitRest() {
 	for moving := true; moving && !s.t.Failed(); s.wait(time.Second) {
 		b.do(func() {
 			working := s.worker != nil && s.worker.job != simStuck && len(s.worker.pending) > 0
-			moving = b.down || ((working || b.TTL > 0) && len(b.queue.ready) > 0) || working
+			moving = b.down || working || (b.TTL > 0 && len(b.queue.ready) > 0)
 		})
 	}
 }
@@ -157,11 +156,9 @@ func (s *simulation) mayBeInUse(unread bool) bool {
 		subscribed = subscribed || s.redrives > 0
 	}
 
-	if s.kind == simAsking {
-		return polled || subscribed
-	}
-	return (polled && time.Since(s.pollerLeftAt) < simPollerUse+simRecovery) || (polled && s.pollerLeftAt.IsZero()) ||
-		(subscribed && (!unread || s.readsAreCostly()))
+	// For a script a poller's use ends after 15 minutes, which is longer than a seeded history.
+	lapses := s.kind != simAsking && unread && !s.readsAreCostly()
+	return polled || (subscribed && !lapses)
 }
 
 func twiceInAMinute(events simCounter, since time.Time) bool {

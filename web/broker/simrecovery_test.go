@@ -61,6 +61,19 @@ func TestSimulation_DeadLetterQueueRecovers(t *testing.T) {
 	}, simAsking, simScripted)
 }
 
+func TestSimulation_AScriptOutwaitsAPoller(t *testing.T) {
+	runScenarios(t, []simScenario{{name: "for 15 minutes", setup: simSetup{Quorum: true, Unbound: true}, history: func(s *simulation) {
+		s.poll(1, simJob)
+		s.openSettled()
+		s.stopWorker()
+		s.publish("", 5)
+		s.wait(14 * time.Minute)
+		s.expectMarked(0)
+		s.wait(time.Minute)
+		s.expectAgreement()
+	}}}, simScripted)
+}
+
 func TestSimulation_WarningsEnd(t *testing.T) {
 	warned := func(s *simulation) bool { return s.following().Bypass != nil }
 	adviceHelps := func(s *simulation) {

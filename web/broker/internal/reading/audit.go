@@ -238,15 +238,15 @@ func (a *audit) compareDeliveries(now time.Time, in auditInput) (certain bool) {
 	if !expected {
 		unseen -= start.deliveredBefore
 	}
-	a.deliveryShortfall.observe(now, unseen-in.unread-a.unackedUnseen, a.seen(in.Arrivals), start.caughtUp)
 
-	// These may have had their first deliveries before the start. That matters where no publish counter decides.
-	redelivered := min(in.Redelivered-start.redelivered, start.ready+start.counters.Unacked)
-	switch {
-	case expected && start.uncopiedInBacklog > 0:
-		unseen += start.readyStored + redelivered
-	case start.counters.FirstDelivered > start.counters.Published:
-		unseen += redelivered
+	// A backlog may have had its first deliveries before the start. That matters where no publish counter decides.
+	hidesPublishes := expected && start.uncopiedInBacklog > 0
+	if hidesPublishes || start.counters.FirstDelivered > start.counters.Published {
+		unseen += min(in.Redelivered-start.redelivered, start.ready+start.counters.Unacked)
+	}
+	a.deliveryShortfall.observe(now, unseen-in.unread-a.unackedUnseen, a.seen(in.Arrivals), start.caughtUp)
+	if hidesPublishes { // some of these are only copied, so this is a doubt and no shortfall
+		unseen += start.readyStored
 	}
 
 	a.maybeMissed = max(a.maybeMissed, unseen)

@@ -59,7 +59,8 @@ func (d *depth) expectReturns(now time.Time, unseen int) {
 // doubtRefill takes the messages that have made up for an unconfirmed fall as unread. They may be new.
 func (d *depth) doubtRefill(now time.Time, ready, copied int) {
 	refilled := d.dip - max(d.expected(copied)-ready, 0)
-	if refilled > 0 && now.Sub(d.staleUntil) > 2*CountEvery {
+	ownRequeue := !d.requeueCounted && now.Sub(d.staleUntil) <= 2*CountEvery
+	if refilled > 0 && !ownRequeue {
 		d.removeHead(refilled)
 		d.append(refilled, false)
 		d.dip -= refilled

@@ -21,6 +21,9 @@ type Machine struct {
 	arrivals Arrivals
 	count    Count
 
+	// heldAtCount is what other clients held at that count. If they requeue it, only the next count shows that.
+	heldAtCount int
+
 	deadLetterQueue   bool
 	opened, countedAt time.Time // of the first and the latest count
 	arrivedAt         time.Time // of the latest copy or trace
@@ -244,6 +247,7 @@ func (m *Machine) takeCount(now time.Time, c Count) {
 	}
 	m.count = c
 	m.countedAt = now
+	m.heldAtCount = m.audit.unackedUnseen
 	m.use.consumers(now, c.Consumers)
 
 	opening := m.opened.IsZero()
@@ -321,6 +325,7 @@ func (e Ended) apply(m *Machine, now time.Time) Command {
 
 	m.count.Ready = m.depth.total()
 	m.audit.unackedUnseen = e.HeldElsewhere
+	m.heldAtCount = e.HeldElsewhere
 	m.depth.removed = 0
 	m.replaced = false
 	whole := e.End == source.PassWhole && e.HeldElsewhere == 0

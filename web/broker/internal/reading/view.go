@@ -48,7 +48,7 @@ type View struct {
 func (m *Machine) View(now time.Time) View {
 	v := View{
 		Count: m.count, CountedAt: m.countedAt, ReadAt: m.lastAt, Doing: m.doing, Cost: m.facts.NoRepeat,
-		Unread: m.unread(), HeldElsewhere: m.audit.unackedUnseen,
+		Unread: m.unread(), HeldElsewhere: max(m.audit.unackedUnseen, m.heldAtCount),
 		Shared: m.shared(), Worked: m.worked(), Worker: m.hasWorker(now), InUse: m.use.reason(),
 		Unverified: m.doubt(now), NoRepeat: m.noRepeat(),
 		AtWindow: m.atWindow(), Released: m.released && m.doing == Wait, Suspended: m.suspended, Uncountable: m.facts.Uncountable,
