@@ -131,7 +131,9 @@ func TestNodeCompatQuorumQueueIsCopiedWithoutAQuestion(t *testing.T) {
 	r.untilInUse(t)
 
 	sent = append(sent, c.publish(t, "amq.fanout", "", 20, 5)...)
-	s := r.untilStatus(t, "the arrivals are shown", func(s source.Status) bool { return s.Stored == 5 && s.Unread == 19 })
+	s := r.untilStatus(t, "the arrivals are shown", func(s source.Status) bool {
+		return s.Stored == 5 && s.Unread == 19 && !s.Following.JustArrived
+	})
 	if s.Scan.Asking == c.freeRequeue() || s.GivenBack != 0 {
 		t.Errorf("want none read, and the question where a read counts: %+v", s)
 	}

@@ -256,7 +256,7 @@ func (f *follower) request(action source.PeekAction) (taken bool, err error) {
 		return false, nil
 	case action == source.AcceptCopy && offer.CopyQuestion != "":
 		f.acceptCopy()
-	case action == source.AcceptCount && s.Scan.Asking, action == source.Refresh && s.Refreshable() && f.needsConsent():
+	case action == source.AcceptCount && f.needsConsent(), action == source.Refresh && s.Refreshable() && f.needsConsent():
 		f.mu.Lock()
 		f.accepted = true
 		f.mu.Unlock()
