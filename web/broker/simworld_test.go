@@ -119,7 +119,8 @@ func (s *simulation) open() {
 	s.reader = reader
 	s.stop = func() {
 		cancel()
-		if err := <-done; !s.refusedAtOpening() {
+		err := <-done
+		if !s.refusedAtOpening() {
 			must(s.t, err)
 		}
 	}
