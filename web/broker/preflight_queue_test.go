@@ -226,12 +226,10 @@ func TestNodeCompatQuorumPeekReadsOnceAndKeepsTheOrder(t *testing.T) {
 		}
 		must(t, r.stop(t))
 		left := c.drained(t, queue)
-		if c.freeRequeue() {
-			// A known fault: peek holds the first message under a consumer tag of its own, and RabbitMQ 4.3
-			// requeues the tags of one basic.nack in no fixed order. Only the others keep their order.
-			if i := slices.Index(left, bodies[0]); i >= 0 {
-				left = slices.Insert(slices.Delete(left, i, i+1), 0, bodies[0])
-			}
+		if first := slices.Index(left, bodies[0]); c.freeRequeue() && first > 0 && first < 40 {
+			// RabbitMQ 4.3 appends what is requeued to what was requeued before. So the last cycle, which the stop
+			// may have cut short, rotates the window.
+			left = slices.Concat(left[first:40], left[:first], left[40:])
 		}
 		if !slices.Equal(left, bodies) {
 			t.Errorf("%s: left in the queue: %v", queue, left)
