@@ -273,6 +273,16 @@ func TestSimulation_QueueInUse(t *testing.T) {
 			s.wait(simSettle)
 			s.expectIncomplete()
 		}},
+		{name: "a pass does not close the gap in which a poller has started", history: func(s *simulation) {
+			s.openSettled()
+			s.disconnect(2 * time.Second)
+			poller(s)
+			s.trickle(simExchange, 10, simPace)
+			s.wait(simSettle)
+			s.trickle(simExchange, 20, simPace)
+			s.wait(simSettle)
+			s.expectIncomplete()
+		}},
 		{name: "a gap outlasts a restart", history: func(s *simulation) {
 			subscriber(s)
 			s.openSettled()

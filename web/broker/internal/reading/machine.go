@@ -108,6 +108,10 @@ func (s Statistics) apply(m *Machine, now time.Time) Command {
 		s.Unacked = m.audit.unackedUnseen // the count may include our own
 	}
 	acked := m.use.statistics(now, s)
+	if m.use.polledLately(now) && now.Sub(m.wholeAt) < quietTime { // it may have been at work before that pass
+		m.wholeAt = time.Time{}
+	}
+
 	// Acks from before the opening may still be on their way into the statistics, but those cause no dip.
 	sinceOpening := now.Sub(m.use.openedAt) >= statisticsLag || !m.depth.dippedAt.IsZero()
 	if acked && sinceOpening && s.Asked.Sub(m.falls.last) >= reportTime {
