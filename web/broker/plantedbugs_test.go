@@ -27,7 +27,7 @@ func TestPlantedBugs(t *testing.T) {
 		// These break no invariant, and only liveness notices them.
 		{"a dead-letter queue stays in use", reading + "use.go", "case deadLetterQueue, u.client == person", "case u.client == person"},
 		{"what has left is never marked", reading + "schedule.go", "return fell && ", "return false && fell && "},
-		{"a warning outlasts its worker", reading + "view.go", "if !m.hasWorker(now) ||", "if !m.shared() ||"},
+		{"a warning outlasts its worker", reading + "view.go", "(!m.hasWorker(now) &&", "(!m.shared() &&"},
 	} {
 		suite.Bugs = append(suite.Bugs, bug)
 	}
