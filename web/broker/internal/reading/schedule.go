@@ -42,7 +42,7 @@ func (m *Machine) refused() bool {
 
 // holdDue reports whether holding was asked for, or is the only way to show arrivals at one delivery each.
 func (m *Machine) holdDue(now time.Time) bool {
-	if m.facts.Refused || m.count.Consumers > 0 || now.Sub(m.use.consumerAt) <= visitTime {
+	if m.facts.Refused || now.Sub(m.use.consumerAt) <= visitTime {
 		return false
 	}
 

@@ -197,7 +197,7 @@ func (u *use) statistics(now time.Time, s Statistics) (acked bool) {
 		return false
 	}
 
-	if s.Collected && s.Gets > before.Gets {
+	if s.Gets > before.Gets {
 		u.noteGets(now, s)
 	}
 	// Without a get, the messages may be those of another explorer's pass.
