@@ -125,6 +125,9 @@ func (s *session) receive(ctx context.Context, machine *reading.Pass, waiting fu
 			Messages: asCount(s.sink.stored.Load()), Bytes: s.sink.received.Load(),
 			Full: s.windowFull(), TTL: s.c.expiry.shortest(), Count: count,
 		})
+		if s.c.cfg.Snapshot && machine.Target() > s.plan.Messages { // else it would seem complete before the rest has come
+			s.c.status.depthBeforePeek(machine.Target())
+		}
 		s.plan.Messages = machine.Target()
 		count = nil
 

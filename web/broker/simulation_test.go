@@ -31,7 +31,7 @@ func TestSimulation(t *testing.T) {
 func TestSimulation_RareHistories(t *testing.T) {
 	for _, seed := range testtier.Sample(4, []uint64{
 		40, 227, 239, 319, 425, 536, 622, 642, 653, 866, 910, 1054, 1386, 1453, 1479, 1507, 1859, 1893, 1962, 2311, 2362, 2489, 2802, 2919,
-		3210, 3280, 3584, 3745, 4035, 6367, 6626,
+		3210, 3280, 3584, 3745, 4035, 5767, 6367, 6626,
 	}) {
 		simulateSeed(t, seed)
 	}

@@ -113,7 +113,7 @@ func (a *audit) observe(now time.Time, s Statistics, in auditInput) {
 	if !a.started() {
 		start.unanswered = start.unanswered || !s.Answered
 		start.counters = atBinding(s)
-		start.traced = in.Tracing && in.Traceable
+		start.traced = in.Tracing
 	}
 
 	a.countUnacked(s, a.seen(in.Arrivals)-(in.ready-in.unread))
@@ -209,7 +209,7 @@ func (a *audit) comparePublishes(now time.Time, in auditInput, uncopied int) (ce
 	unseen := sinceStart - max(readOrTraced-start.ready, 0)
 	// In a pause the counters have caught up, so a surplus shows how many of the older ones were in fact traced.
 	paused := now.Sub(in.tracing.lastAt) >= statisticsLag && now.Sub(in.passAt) >= statisticsLag
-	if start.uncopiedTraced && start.caughtUp && paused && unseen < 0 {
+	if start.uncopiedTraced && paused && unseen < 0 {
 		start.uncopied = max(start.uncopied+unseen, start.publishedBefore)
 	}
 
