@@ -16,6 +16,7 @@ const (
 	NoteBypass                            // repeats Following.Bypass
 	NoteMissed                            // repeats Copying.Missed
 	NoteHeldElsewhere                     // repeats Status.HeldElsewhere
+	NoteUnread                            // why Status.Unread messages wait for ReadBacklog
 )
 
 // AddNote appends a note of a kind. It changes nothing that s shares with its copies.

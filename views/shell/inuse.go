@@ -113,14 +113,19 @@ func offersBacklog(s source.Status) bool {
 	return f != nil && f.ReadOffered && !f.Reading && s.Unread > 0 && !s.Scan.Asking && !s.Scan.Offered
 }
 
+// asksForBacklog reports whether the unread messages of a queue in use wait for AcceptCount.
+func asksForBacklog(s source.Status) bool {
+	return s.Following != nil && s.Scan.Asking && s.CopiesQueue() && s.Unread > 0
+}
+
 // onlyBacklog reports whether nothing appears before ReadBacklog: no binding is copied, and no worker can be traced.
 func onlyBacklog(s source.Status) bool {
-	return offersBacklog(s) && !s.Following.Worker && (s.Copying == nil || s.Copying.Bindings == 0)
+	return (offersBacklog(s) || asksForBacklog(s)) && !s.Following.Worker && (s.Copying == nil || s.Copying.Bindings == 0)
 }
 
 // offersSample reports whether a sample may be taken. With no worker, ReadBacklog shows more for the same cost.
 func offersSample(s source.Status) bool {
-	return s.Scan.SampleOffered && (!offersBacklog(s) || s.Following.Worker)
+	return s.Scan.SampleOffered && ((!offersBacklog(s) && !asksForBacklog(s)) || s.Following.Worker)
 }
 
 func backlogHeading(s source.Status) string {
@@ -131,7 +136,13 @@ func backlogHeading(s source.Status) string {
 func whyBacklog(s source.Status) string {
 	rest := s
 	rest.Unread = 0
-	return strings.Join(nonEmpty(whyUnread(s.Following), readCost(s.Following), CoverageWords(rest)), " ")
+	why := whyUnread(s.Following)
+	for _, note := range s.Notes {
+		if s.NoteKinds[note] == source.NoteUnread { // it also names the remedy
+			why = note
+		}
+	}
+	return strings.Join(nonEmpty(why, readCost(s.Following), CoverageWords(rest)), " ")
 }
 
 func readCost(f *source.Following) string { return "If you read it now: " + f.ReadCost }
@@ -169,6 +180,7 @@ func withoutRepeats(s source.Status) []string {
 	shown := map[source.NoteKind]bool{
 		source.NoteBypass:        s.Bypass() != nil,
 		source.NoteMissed:        s.Bypass() != nil || missedEarlier(s) > 0,
+		source.NoteUnread:        offersBacklog(s),
 		source.NoteHeldElsewhere: !s.Scan.Asking || heldByWorkers(s) > 0,
 	}
 	return slices.DeleteFunc(slices.Clone(s.Notes), func(note string) bool { return shown[s.NoteKinds[note]] })

@@ -115,6 +115,14 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 		},
 		"overflowed copy": {copyOf(source.Copying{Overflowed: true}, source.Scan{}), []string{"Partial"}, []string{"good"}},
 		"skipped binding": {copyOf(source.Copying{Skipped: 1}, source.Scan{}), []string{"Partial"}, []string{"good"}},
+		"a backlog that costs a delivery": {
+			with(followed(source.Following{InUse: "it had a consumer"}, 3), func(s *source.Status) { s.Scan.Asking = true }),
+			[]string{"Not read yet", "3 messages are waiting.", `class="accept go"`}, []string{"Live", "copy of"},
+		},
+		"a backlog with a note": {
+			with(followed(source.Following{ReadOffered: true}, 3), func(s *source.Status) { s.AddNote(source.NoteUnread, "Add a flag.") }),
+			[]string{"Why?</summary><p>Add a flag."}, []string{`<p class="trouble`},
+		},
 		"copy beside a question": {
 			copyOf(source.Copying{}, source.Scan{Asking: true}),
 			[]string{"Live", "copy of", "already in the queue", "Peek once"}, []string{"Not read yet"},

@@ -70,7 +70,7 @@ func newFollowing(cfg Config) (*Consumer, error) {
 		return c, err
 	}
 	c.follower = &follower{c: c, style: style, wake: make(chan struct{}, 1), hurry: make(chan struct{}, 1), machine: reading.New(reading.Options{
-		Style: style, Asks: cfg.Asks, SharedAccepted: slices.Contains(cfg.Accept, source.RiskSharedQueue),
+		Style: style, Asks: cfg.Asks, SharedAccepted: slices.Contains(cfg.Accept, source.RiskSharedQueue), Prints: cfg.Writer != nil,
 		SampleBudget: min(c.cfg.Window, DefaultWindow), Cycle: c.cfg.Hold + c.cfg.Pause, SamplePause: c.cfg.Pause,
 	})}
 	return c, nil

@@ -64,7 +64,8 @@ func (s *session) follow(ctx context.Context, refusal *Error) (hold bool, e *Err
 func (l *followSession) admit(ctx context.Context) bool {
 	opening := l.c.admitted == nil || !l.c.admitted.SameKind(l.facts.Queue)
 	needsArrivals := opening && l.refusal != nil && !l.c.mayAsk()
-	if needsArrivals && l.facts.Consumers <= 0 && !l.f.view().Shared {
+	unused := l.facts.Consumers <= 0 && !l.f.view().Shared
+	if needsArrivals && unused && !l.copyMayShowAll() {
 		return false
 	}
 
@@ -72,10 +73,20 @@ func (l *followSession) admit(ctx context.Context) bool {
 	if needsArrivals && (!l.f.adaptive() || !l.f.seesArrivals()) {
 		return false
 	}
+	if needsArrivals && unused && l.f.arrivals.status.boundCopy().Bindings == 0 { // without a worker nothing is traced
+		l.f.stop()
+		return false
+	}
 	if opening && l.f.adaptive() {
 		l.c.admitted = new(l.facts.Queue)
 	}
 	return true
+}
+
+// copyMayShowAll reports whether the refusal is only of a read that an empty queue does not need yet.
+func (l *followSession) copyMayShowAll() bool {
+	empty := l.attempt.waiting == 0 && l.managed.Queue != nil
+	return empty && l.f.style == reading.Follow && !l.c.cfg.ExitOnError && l.c.status.snapshot().Preflight.Confirmable()
 }
 
 // mayAsk reports whether the user may accept what the preflight check has refused.

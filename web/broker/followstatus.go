@@ -54,7 +54,8 @@ func (f *follower) status() source.Status {
 	if f.arrivals != nil && v.Shared {
 		f.describeTraffic(&s, private, v)
 	}
-	s.Notes = slices.Concat(f.notes(&s, v, askable), s.Notes)
+	notes := f.notes(&s, v, askable)
+	s.Notes = slices.Concat(notes, s.Notes)
 	addUnseenNotes(&s)
 	return s
 }
@@ -72,6 +73,9 @@ func (f *follower) withArrivals(queue, private source.Status, v reading.View, as
 		s.Copying = private.Copying
 	case f.active && private.Copying != nil: // a pass finds whatever the copy has missed
 		s.Copying = &source.Copying{Queue: queue.Name, Bindings: private.Copying.Bindings, Tracing: private.Copying.Tracing}
+		if f.refusal != nil && v.Unread == 0 && private.Copying.Bindings > 0 { // the copy is all that runs
+			s.Preflight = private.Preflight
+		}
 	}
 	if asking { // the question quotes it
 		s.Preflight = queue.Preflight
@@ -140,7 +144,7 @@ func (f *follower) describeQueue(s *source.Status, v reading.View) {
 	}
 }
 
-// notes have no counts, so that each is logged once.
+// notes returns those that come first, and adds those of a kind to s. They have no counts, so that each is logged once.
 func (f *follower) notes(s *source.Status, v reading.View, askable bool) (notes []string) {
 	remedies := f.c.cfg.Remedies
 	if s.Sampling != nil && f.refusal == nil {
@@ -154,15 +158,15 @@ func (f *follower) notes(s *source.Status, v reading.View, askable bool) (notes 
 		notes = append(notes, "The messages in the queue are not read: "+sentence(f.refusal.Msg))
 	case f.refusal != nil:
 	case v.NoRepeat != "" && uncopied && wanted:
-		notes = append(notes, remedied("The queue is read again only on request, because "+v.NoRepeat, remedies.Hold)+".")
+		s.AddNote(source.NoteUnread, remedied("The queue is read again only on request, because "+v.NoRepeat, remedies.Hold)+".")
 	case v.NoRepeat != "" && wanted:
-		notes = append(notes, "The queue is read again only on request, because "+v.NoRepeat+".")
+		s.AddNote(source.NoteUnread, "The queue is read again only on request, because "+v.NoRepeat+".")
 	case uncopied && (v.AtLimit || v.AtWindow):
 		notes = append(notes, remedied("Arrivals are not shown, because the queue is deep or full and cannot be copied", remedies.Hold)+".")
 	case uncopied && v.Shared && f.c.expiry.seen():
 		notes = append(notes, remedied("Messages expire in this queue, which no count can tell from a worker that polls", remedies.Hold)+".")
 	case wanted && v.InUse != "" && !f.c.cfg.Asks && s.Sampling == nil:
-		notes = append(notes, remedied("The ready messages are not read, because the queue is in use: "+v.InUse,
+		s.AddNote(source.NoteUnread, remedied("The ready messages are not read, because the queue is in use: "+v.InUse,
 			remedies.forRisk(source.RiskSharedQueue))+".")
 	}
 	return notes

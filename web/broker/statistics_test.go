@@ -109,3 +109,15 @@ func TestNodeCompatCopiedQuorumQueueNeedsNoConsent(t *testing.T) {
 	must(t, r.Peek(source.AcceptCount))
 	r.untilComplete(t, 11)
 }
+
+func TestNodeCompatEmptyCopiedQuorumQueueIsNotRefused(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	r := run(t, c.subscribed(t, amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)}))
+	r.untilComplete(t, 0)
+
+	c.publish(t, "amq.fanout", "", 0, 5)
+	if s := r.untilComplete(t, 5); s.GivenBack > 0 || s.Preflight.Verdict == source.Refuse {
+		t.Errorf("want neither a read nor a refusal: %+v", s)
+	}
+}

@@ -46,6 +46,9 @@ type Options struct {
 	Style Style
 	// Asks is set if a person can answer questions, and SharedAccepted if a queue in use may be read without one.
 	Asks, SharedAccepted bool
+	// Prints is set for a command such as query, which prints each message once. It has no page from which to drop
+	// what has left, and ends too soon to wait for a worker.
+	Prints bool
 	// Samples take at most SampleBudget deliveries in each Cycle, and are SamplePause apart.
 	SampleBudget       int
 	Cycle, SamplePause time.Duration

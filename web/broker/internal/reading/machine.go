@@ -286,7 +286,7 @@ func (m *Machine) lapse(now time.Time) {
 	}
 
 	worked := m.use.sinceOpening
-	m.use.lapse(now, m.deadLetterQueue, m.options.Asks, m.unread() > 0)
+	m.use.lapse(now, m.options, m.deadLetterQueue, m.unread() > 0)
 	if worked && !m.use.sinceOpening && m.arrivals.Traces > 0 { // no count has seen a traced message leave
 		m.replaced = true
 	}

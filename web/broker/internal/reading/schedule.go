@@ -103,7 +103,7 @@ func (m *Machine) outdated(now time.Time) bool {
 	}
 
 	fell := m.depth.removed > 0 || m.replaced
-	return fell && m.fallsHarmless(now) && age >= rereadEvery && !m.atWindow()
+	return fell && !m.options.Prints && m.fallsHarmless(now) && age >= rereadEvery && !m.atWindow()
 }
 
 // atWindow reports whether another pass would end where the last one did.
@@ -131,8 +131,11 @@ func (m *Machine) noRepeat() string {
 func (m *Machine) mustWait(now time.Time) bool {
 	fellLately := m.depth.removed > 0 || now.Sub(m.falls.last) < fallWindow
 	doubt := !m.audit.latest.Collected || (fellLately && !m.fallsHarmless(now))
-	if !m.options.Asks && m.want == wantBacklog {
+	switch {
+	case !m.options.Asks && m.want == wantBacklog:
 		doubt = m.use.mayPoll
+	case m.options.Prints:
+		doubt = false
 	}
 
 	waited := now.Sub(m.depth.unreadSince)

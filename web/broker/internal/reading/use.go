@@ -37,6 +37,8 @@ type use struct {
 	sinceOpening, everWorked bool
 	// mayPoll is set if the statistics at the opening showed a person, who may be a poller that has just started.
 	mayPoll bool
+	// takenAt is when gets with acks were last reported.
+	takenAt time.Time
 	// dismissedAt is when the user has asked for the backlog while a poller may still have been there.
 	dismissedAt time.Time
 
@@ -116,7 +118,7 @@ func (u *use) dismiss(now time.Time) {
 
 // lapse ends a use whose signs have stopped. A deployment looks like a stopped worker, so where the page can ask, only
 // a click ends the use of a work queue.
-func (u *use) lapse(now time.Time, deadLetterQueue, asks, unread bool) {
+func (u *use) lapse(now time.Time, o Options, deadLetterQueue, unread bool) {
 	quiet := now.Sub(u.signAt)
 	if quiet < quietTime || now.Sub(u.ownUntil) < quietTime { // our own action hides the gets of a poller
 		return
@@ -125,8 +127,12 @@ func (u *use) lapse(now time.Time, deadLetterQueue, asks, unread bool) {
 	switch {
 	case deadLetterQueue, u.client == person, !u.dismissedAt.IsZero():
 		u.end()
-	case asks:
-	case u.client == subscriber && unread, u.client == poller && quiet >= pollerTime:
+	case o.Asks:
+	case u.client == poller, o.Prints:
+		if quiet >= pollerTime {
+			u.end()
+		}
+	case unread:
 		u.end()
 	}
 }
@@ -198,7 +204,7 @@ func (u *use) statistics(now time.Time, s Statistics) (acked bool) {
 	}
 
 	if s.Gets > before.Gets {
-		u.noteGets(now, s)
+		u.noteGets(now, s, s.GetIntervals > 0 && s.Acked > before.Acked)
 	}
 	// Without a get, the messages may be those of another explorer's pass.
 	if s.Unacked > 0 && !onlyHeaderglass && u.visit.since.IsZero() && (s.GetIntervals > 0 || u.client != nobody) {
@@ -216,8 +222,14 @@ func showsPoller(s Statistics) bool {
 	return s.EmptyGets >= pollerGets || (s.RecentAck && s.GetIntervals > 1)
 }
 
-func (u *use) noteGets(now time.Time, s Statistics) {
-	if showsPoller(s) {
+// noteGets remembers gets with acks for longer than the statistics do, since a cron job polls once a minute at most.
+func (u *use) noteGets(now time.Time, s Statistics, taken bool) {
+	again := taken && now.Sub(u.takenAt) < pollerTime
+	if taken {
+		u.takenAt = now
+	}
+
+	if again || showsPoller(s) {
 		u.note(now, poller, pollerSign)
 	} else {
 		u.note(now, person, personSign)
@@ -228,6 +240,9 @@ func (u *use) noteGets(now time.Time, s Statistics) {
 func (u *use) atOpening(now time.Time, s Statistics, onlyHeaderglass bool) {
 	getAt := now.Add(-s.SinceGet)
 	u.mayPoll = s.RecentAck && s.GetIntervals > 0
+	if u.mayPoll {
+		u.takenAt = getAt
+	}
 
 	switch {
 	case showsPoller(s):
