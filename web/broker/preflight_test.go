@@ -132,7 +132,7 @@ func TestRabbitMQ43_ConsumerTimeoutIsNotADeletedQueue(t *testing.T) {
 		s := &script{product: "RabbitMQ", version: "4.3.5", waiting: 1}
 		var timeOut func()
 		s.consume = func(c *scriptConn, tag string, _ uint16, _ []byte) {
-			c.deliver(tag, false, nil)
+			c.deliver(tag, timeOut != nil, nil)
 			timeOut = func() { c.method(c.channel, 60, 30, append(append([]byte{0x0B}, consumerTag...), 1)) }
 		}
 		c, stop := s.start(t, Config{Window: 1})
