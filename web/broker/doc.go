@@ -13,7 +13,8 @@
 //     the next: shared, link. Saving round trips: overlap, pipeline.
 //   - The management API (internal/management): management, discover.
 //   - The preflight check (internal/preflight): preflight, prepare, queue, probe, declare, expiry.
-//   - Following a queue (internal/reading): follower, followsession, followpass, followstatus, arrivals, statistics.
+//   - Following a queue (internal/reading): follower, followsession, followpass, followstatus, followtraffic,
+//     followrole, arrivals, statistics.
 //   - The private queue (internal/copyplan): copy, copybind, copywatch, copyreport, trace, baseline.
 //   - Reading a queue: pass (once), peek, holdalone and holdend (holding), subscribe, peekstep, fullsteps, stepper,
 //     scan, scanlimits, recount. Draining it: settle, flow, aside.
