@@ -3,6 +3,9 @@ package broker
 import (
 	"context"
 	"fmt"
+	"runtime"
+	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -42,6 +45,12 @@ type simulation struct {
 }
 
 func simulate(t *testing.T, setup simSetup, kind simReader, history func(*simulation)) {
+	// All timers of a bubble share one context of the race detector, which crashes if two threads run timers at once
+	// (Go issue 78156). It finds races on one thread too.
+	if info, ok := debug.ReadBuildInfo(); ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	}
+
 	synctest.Test(t, func(t *testing.T) {
 		b := &simBroker{simSetup: setup}
 		b.queue = b.newQueue(simQueueName, nil)
