@@ -129,11 +129,11 @@ func (m *Machine) bypassed(now time.Time) bool {
 	return m.audit.missing(m.arrivedAt) || (a.Bindings == 0 && !traced && !reconnecting)
 }
 
-// warns is bypassed for the user. It gives the first trace time to arrive. Without statistics, an idle queue looks like
-// one whose traffic takes the default exchange: that is worth advice, but no sample.
+// warns is bypassed for the user. Until a miss is counted, it gives the first trace time to arrive. Without statistics,
+// an idle queue looks like one whose traffic takes the default exchange: that is worth advice, but no sample.
 func (m *Machine) warns(now time.Time) bool {
 	open := now.Sub(m.opened)
-	if m.arrivals.Traceable && open < 2*traceWait {
+	if m.arrivals.Traceable && open < 2*traceWait && !m.audit.missing(m.arrivedAt) {
 		return false
 	}
 
