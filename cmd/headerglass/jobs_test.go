@@ -152,6 +152,12 @@ func (p *newcomer) hitAmong(selector, words string) {
 		return null;
 	})()`, words, selector)
 	at := awaited[[]float64](p.t, p.ctx, "somebody sees "+words, `document.readyState === "complete" && `+spot)
+
+	// A live panel may reorder its entries until the pointer is on it, so aim again from there.
+	do(p.t, p.ctx, "point at "+words, chromedp.MouseEvent(input.DispatchMouseEventTypeMouseMoved, at[0], at[1]))
+	if again, err := chromedp.Run(p.ctx, chromedp.Evaluate[[]float64](spot)); err == nil && again != nil {
+		at = again
+	}
 	do(p.t, p.ctx, "click "+words, chromedp.MouseClickXY(at[0], at[1]))
 }
 
