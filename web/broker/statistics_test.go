@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -43,8 +44,10 @@ func TestNodeWithoutMessageCountersAdvisesTracing(t *testing.T) {
 }
 
 func TestNodeWarningStaysAwayAfterTraceOn(t *testing.T) {
-	t.Parallel()
 	c := newClient(t)
+	// The flag outlives a deleted virtual host. RabbitMQ rewrites all flags without a lock, so this runs alone.
+	c.node.Do(t, http.MethodPut, "vhosts/"+c.vhost, map[string]any{"tracing": false})
+	t.Parallel()
 	r, _ := c.followWorker(t)
 
 	sent := 0
