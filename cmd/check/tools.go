@@ -35,7 +35,7 @@ func testTools() []tool {
 		{"jq", []string{"jq"}, "the test that edits an export, and the benchmarks of query"},
 		{"bash", []string{"bash"}, "the tests that read offered commands in bash"},
 		{"dash", []string{"dash"}, "the tests that read offered commands in dash"},
-		{"curl", []string{"curl"}, "the test that runs the manual's commands"},
+		{"curl", []string{"curl"}, "the tests that run the manual's commands and the offered request"},
 		{"zsh", []string{"zsh"}, "the tests that read offered commands in zsh"},
 		{"tshark", []string{"tshark"}, "the tests that open exports with Wireshark"},
 		{"python3", []string{"python3"}, "the tests that read generated Python back"},

@@ -93,7 +93,7 @@ func withoutTransients(s source.Status) source.Status {
 	return s
 }
 
-// heldByWorkers counts the unacked messages that are not stored, and for which there is no banner.
+// heldByWorkers counts the messages that workers have unacked and that are not stored. The status shows the count.
 func heldByWorkers(s source.Status) uint64 {
 	if s.Following == nil || !s.Following.Worker {
 		return 0

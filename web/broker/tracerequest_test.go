@@ -10,6 +10,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
+	"github.com/headerglass/headerglass/web/programs"
 )
 
 func TestTraceRequest(t *testing.T) {
@@ -44,11 +45,7 @@ func TestTraceRequest(t *testing.T) {
 
 func TestNodeCompatTraceRequestKeepsTheVirtualHost(t *testing.T) {
 	t.Parallel()
-	for _, program := range []string{"sh", "curl"} {
-		if _, err := exec.LookPath(program); err != nil {
-			t.Skip(err)
-		}
-	}
+	programs.Need(t, "curl")
 
 	for name, metadata := range map[string]map[string]any{
 		"bare": {},
@@ -95,7 +92,7 @@ func (c *client) vhostSettings(t *testing.T) (tracing bool, metadata map[string]
 func runAsAdministrator(t *testing.T, request string) {
 	t.Helper()
 	line := strings.Replace(request, "ADMIN", rabbittest.Username+":"+rabbittest.Password+" --silent --show-error --fail --noproxy '*'", 1)
-	shell := exec.CommandContext(t.Context(), "sh")
+	shell := exec.CommandContext(t.Context(), programs.Need(t, "dash"))
 	shell.Stdin = strings.NewReader(line) // as if it were pasted
 	if out, err := shell.CombinedOutput(); err != nil {
 		t.Fatalf("%s: %v: %s", request, err, out)

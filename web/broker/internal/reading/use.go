@@ -236,7 +236,8 @@ func (u *use) noteGets(now time.Time, s Statistics, taken bool) {
 	}
 }
 
-// atOpening reads the last minute. A get that has requeued its message, as the management UI does, is no sign.
+// atOpening looks for an application in the statistics of the minute before. It ignores a basic.get whose message
+// was requeued, which is how the management UI shows messages.
 func (u *use) atOpening(now time.Time, s Statistics, onlyHeaderglass bool) {
 	getAt := now.Add(-s.SinceGet)
 	u.mayPoll = s.RecentAck && s.GetIntervals > 0
