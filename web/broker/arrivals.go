@@ -89,6 +89,7 @@ func (f *follower) arrivalState() reading.Arrivals {
 		return state
 	}
 
+	state.OverQuota = f.arrivals.overQuota.Load()
 	state.Stored += asCount(f.arrivals.counts.stored.Load())
 	if r := f.arrivals.status.boundCopy(); r.private != "" {
 		state.Queue = r.private
@@ -106,6 +107,11 @@ func (f *follower) seesArrivals() bool {
 	defer f.mu.Unlock()
 	state := f.arrivalState()
 	return state.Bindings > 0 || state.Traceable
+}
+
+// copyAwaitsQuota reports whether the private queue is only waiting for room under a limit.
+func (f *follower) copyAwaitsQuota() bool {
+	return f.adaptive() && !f.c.cfg.ExitOnError && f.arrivals != nil && f.arrivals.overQuota.Load()
 }
 
 // copier returns nil unless the private queue is being read.

@@ -24,6 +24,7 @@ type Consumer struct {
 	dialer   *dial.Dialer
 	host     *host
 	unpooled atomic.Bool // it needs a connection of its own
+	claims   claims      // Run sets them before anything else runs
 	offset   offset
 	now      func() time.Time
 
@@ -32,6 +33,8 @@ type Consumer struct {
 	reread    chan struct{} // a token asks peek to read a released queue again
 
 	running atomic.Bool
+	// overQuota is set while the latest session was refused by a claim.
+	overQuota atomic.Bool
 	// patience is after how long the broker has taken messages back that were held, in nanoseconds;
 	// 0: it never has.
 	patience atomic.Int64
@@ -204,6 +207,8 @@ func (c *Consumer) Run(ctx context.Context) error {
 		return errors.New("broker: Run was called before")
 	}
 	defer c.status.stopped(nil)
+	releaseQuotas := c.claimQuotas()
+	defer releaseQuotas()
 	defer c.keepSeeking(ctx)()
 	endFollowing := c.follower.begin(ctx)
 	defer endFollowing()
@@ -216,7 +221,8 @@ func (c *Consumer) Run(ctx context.Context) error {
 	for {
 		c.status.connecting()
 		began := c.now()
-		a, e := c.session(ctx)
+		a, e := c.sessionWithinQuotas(ctx)
+		c.overQuota.Store(e != nil && e.overQuota)
 		c.reconsiderPool(a, e)
 		e = suggester.explain(ctx, &c.cfg, e)
 		if c.follower.afterSession(ctx, a, e) {
@@ -254,6 +260,7 @@ func (c *Consumer) Run(ctx context.Context) error {
 			return e
 		case e.final():
 			endFollowing()
+			releaseQuotas()
 			c.status.stopped(e)
 			<-ctx.Done()
 			return nil
@@ -266,7 +273,7 @@ func (c *Consumer) Run(ctx context.Context) error {
 			continue
 		}
 		tried = 0
-		next := wait.next(began, c.now(), e.refused())
+		next := wait.next(began, c.now(), e.refused() && !e.overQuota)
 		if v.wait > 0 && !c.cfg.traceSuffices { // a new private queue does not have the message
 			next = c.now().Add(v.wait)
 		}

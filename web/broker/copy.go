@@ -153,6 +153,9 @@ func (k *copier) declareQueue() *Error {
 	declare := func() error {
 		q, err := s.ch.QueueDeclare("", false, true, true, false, args)
 		s.queue = q.Name
+		if claim := s.c.claims.queue; claim != nil && err == nil {
+			claim.Declared(q.Name)
+		}
 		return err
 	}
 	if s.broker().Product == source.RabbitMQ {

@@ -19,6 +19,9 @@ import (
 // onSideChannel runs f on a channel that a refusal may close without ending the subscription.
 func (k *copier) onSideChannel(f func(*amqp.Channel) error) error {
 	if k.side == nil || k.side.IsClosed() {
+		if k.s.c.host.channels.Scarce() && !k.s.ch.IsClosed() {
+			return k.withoutSideChannel(f)
+		}
 		ch, err := channels.Open(k.s.conn)
 		if errors.Is(err, amqp.ErrChannelMax) {
 			return k.onMainChannel(f)
@@ -29,6 +32,17 @@ func (k *copier) onSideChannel(f func(*amqp.Channel) error) error {
 		k.side = ch
 	}
 	return f(k.side)
+}
+
+// withoutSideChannel risks the subscription, where one more channel would risk the connection.
+func (k *copier) withoutSideChannel(f func(*amqp.Channel) error) error {
+	err := k.onMainChannel(f)
+	if subscribed := k.s.attempt.asked; !subscribed && k.s.ch.IsClosed() && !k.s.conn.IsClosed() {
+		if e := k.s.open(); e != nil {
+			return e
+		}
+	}
+	return err
 }
 
 // closeSide keeps an idle channel from counting toward the user's limit.

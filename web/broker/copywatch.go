@@ -34,6 +34,7 @@ func (k *copier) watch(ctx context.Context) {
 				return
 			}
 			k.report()
+			k.s.c.learnQuotas(ctx, limitsEvery)
 		}
 	})
 }

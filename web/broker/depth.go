@@ -52,6 +52,15 @@ func declarePassive(ch *amqp.Channel, queue string) (amqp.Queue, error) {
 
 // awaitCount repeats a passive declare until the queue itself answers, or the channel is closed.
 func awaitCount(ch *amqp.Channel, queue string) (amqp.Queue, error) {
+	return awaitCountWhile(ch, queue, func() bool { return true })
+}
+
+// awaitCount also ends when the session's time is over, which need not close a shared connection.
+func (s *session) awaitCount(ch *amqp.Channel, queue string) (amqp.Queue, error) {
+	return awaitCountWhile(ch, queue, func() bool { return s.lease == nil || s.lease.overdue.Load() == 0 })
+}
+
+func awaitCountWhile(ch *amqp.Channel, queue string, wanted func() bool) (amqp.Queue, error) {
 	link := time.Duration(math.MaxInt64) // the shortest round trip
 	for tries := 1; ; tries++ {
 		start := time.Now()
@@ -59,6 +68,9 @@ func awaitCount(ch *amqp.Channel, queue string) (amqp.Queue, error) {
 		took := time.Since(start)
 		if err != nil || q.Messages > 0 || q.Consumers > 0 || took < leaderTimeout {
 			return q, err
+		}
+		if !wanted() {
+			return q, context.DeadlineExceeded
 		}
 		// On a slow link every answer takes that long. basic.qos does not involve the queue, so it
 		// tells how much of the time was the link's. One slow round trip may be chance.

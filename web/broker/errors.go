@@ -50,6 +50,8 @@ type Error struct {
 
 	stops bool // trying again would harm the queue
 	cause dial.Cause
+	// overQuota is set on our own refusal at a limit. The broker was not asked, so trying again costs nothing.
+	overQuota bool
 }
 
 func (e *Error) Error() string { return e.Msg }

@@ -23,6 +23,10 @@ type flow struct {
 	acked int // acknowledged since width changed
 	slow  int // messages that are still to be read one at a time
 	size  float64
+
+	// elastic is set for a copy on a shared connection: see flowshared.go.
+	elastic bool
+	recent  int // acknowledged since the last call of relax
 }
 
 // window is how many messages may be under way at most.
@@ -44,6 +48,9 @@ func (f *flow) begin(careful bool) int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.width, f.acked = f.bounded(f.most), 0
+	if f.elastic {
+		f.width = min(f.width, restingWidth)
+	}
 	if careful || f.slow > 0 {
 		f.width = 1
 	}
@@ -52,8 +59,12 @@ func (f *flow) begin(careful bool) int {
 
 // bounded is n, or as many messages of the recent size as there is room for. The caller holds mu.
 func (f *flow) bounded(n int) int {
-	if f.room > 0 && f.size > 0 {
-		n = int(min(float64(n), max(float64(f.room)/f.size, 1)))
+	room := f.room
+	if f.elastic {
+		room = sharedRoom
+	}
+	if room > 0 && f.size > 0 {
+		n = int(min(float64(n), max(float64(room)/f.size, 1)))
 	}
 	return n
 }
@@ -81,6 +92,7 @@ func (f *flow) acknowledged(n uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.acked += int(min(n, math.MaxInt32))
+	f.recent += int(min(n, math.MaxInt32))
 	f.slow = max(f.slow-int(min(n, math.MaxInt32)), 0)
 }
 
@@ -108,7 +120,7 @@ func (f *flow) next() int {
 	case fits*2 <= f.width:
 		return fits
 	case f.acked >= f.width && (fits >= 2*f.width || fits == f.most):
-		return max(min(f.width*growth, fits), f.width)
+		return max(min(f.width*f.growth(), fits), f.width)
 	}
 	return f.width
 }

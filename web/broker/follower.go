@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -26,6 +27,7 @@ type follower struct {
 	hurry chan struct{} // asks for statistics now
 
 	failures failureCheck
+	inUse    atomic.Bool // as of the latest count, for the private queue's priority
 
 	background context.Context // of Run
 

@@ -147,6 +147,10 @@ func (l *followSession) connectPass(ctx context.Context, p *session, shared *Sha
 
 	// A worker may have come while the pass waited.
 	counts, e := l.countWithin(ctx)
+	if l.c.noteChannelRefusal(opened()) { // the channel that counts will do
+		l.dialFailedAt = l.c.now()
+		return release, false, e
+	}
 	e = cmp.Or(opened(), e)
 	fell := counts.ready < l.attempt.waiting && !l.f.view().Shared
 	return release, e == nil && counts.others <= l.facts.Consumers && !fell, e

@@ -69,7 +69,9 @@ func (l *followSession) admit(ctx context.Context) bool {
 		return false
 	}
 
+	l.f.inUse.Store(!unused)
 	l.f.start(ctx)
+	needsArrivals = needsArrivals && !l.f.copyAwaitsQuota()
 	if needsArrivals && (!l.f.adaptive() || !l.f.seesArrivals()) {
 		return false
 	}
@@ -116,6 +118,7 @@ func (l *followSession) loop(ctx context.Context) (hold bool, e *Error) {
 			l.f.step(reading.Ended{Postponed: true})
 			return false, l.unpool()
 		}
+		l.f.inUse.Store(l.f.view().Shared)
 		l.f.setActive(command.Verb != reading.Hold)
 		if command.Verb == reading.Hold {
 			if !l.attempt.consumed.IsZero() {

@@ -56,7 +56,7 @@ func (f *follower) status() source.Status {
 	}
 	notes := f.notes(&s, v, askable)
 	s.Notes = slices.Concat(notes, s.Notes)
-	addUnseenNotes(&s)
+	addUnseenNotes(&s, private.Error != "")
 	return s
 }
 
@@ -172,17 +172,24 @@ func (f *follower) notes(s *source.Status, v reading.View, askable bool) (notes 
 	return notes
 }
 
-func addUnseenNotes(s *source.Status) {
+func addUnseenNotes(s *source.Status, copyIsDown bool) {
 	if b := s.Following.Bypass; b != nil {
 		s.AddNote(source.NoteBypass, bypassNote(b))
 	}
 	if s.Copying != nil && s.Copying.Missed > 0 {
-		s.AddNote(source.NoteMissed, fmt.Sprintf("The copy has missed at least %s published to queue %q, usually through the "+
-			"default exchange, which cannot be copied.", plural.Of(s.Copying.Missed, "message"), s.Name))
+		s.AddNote(source.NoteMissed, missedNote(s, copyIsDown))
 	}
 	if s.HeldElsewhere > 0 {
 		s.AddNote(source.NoteHeldElsewhere, heldElsewhereNote(s.HeldElsewhere))
 	}
+}
+
+func missedNote(s *source.Status, copyIsDown bool) string {
+	cause := "usually through the default exchange, which cannot be copied"
+	if copyIsDown || (len(s.Gaps) > 0 && s.Following.Bypass == nil) {
+		cause = "probably while it was interrupted"
+	}
+	return fmt.Sprintf("The copy has missed at least %s published to queue %q, %s.", plural.Of(s.Copying.Missed, "message"), s.Name, cause)
 }
 
 // logNotes logs each note when it appears, whatever its numbers are later.

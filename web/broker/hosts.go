@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/web/broker/internal/management"
+	"github.com/headerglass/headerglass/web/broker/internal/quota"
 )
 
 // Hosts lets everything that has it in its Config share, for each virtual host and login, the search for the
@@ -35,6 +36,10 @@ type host struct {
 	counts, copies connectionPool
 	// Two passes at a time keep one deep queue from delaying all others.
 	passes [2]*SharedConnection
+
+	limits   management.LimitCache
+	channels quota.Channels
+	queues   quota.Queues
 }
 
 // hostOf returns a host of its own if cfg has no Hosts.

@@ -44,7 +44,7 @@ func (s *session) begin(ctx context.Context, asked func() management.Facts) *Err
 	e := s.within(ctx, s.c.dialer.Timeout(), func() *Error {
 		e := s.open()
 		if e == nil && s.c.countsEarly() {
-			q, err := awaitCount(s.ch, s.queue)
+			q, err := s.awaitCount(s.ch, s.queue)
 			s.earlyCount = &earlyCount{queue: q, err: err, at: time.Now()}
 			if err != nil && !isReply(err, amqp.AccessRefused) {
 				return s.explain(err)
@@ -62,7 +62,7 @@ func (s *session) firstCount() (amqp.Queue, error) {
 	if early := s.earlyCount; early != nil && (early.err != nil || time.Since(early.at) < earlyCountAge) {
 		return early.queue, early.err
 	}
-	return awaitCount(s.ch, s.queue)
+	return s.awaitCount(s.ch, s.queue)
 }
 
 // openInBackground gives nil after an error, which reuseOrOpen then meets again.

@@ -27,7 +27,7 @@ func (s *session) countWithin(ctx context.Context) (counts queueCounts, e *Error
 	}
 
 	e = s.within(ctx, s.stepTimeout(), func() *Error {
-		count := awaitCount
+		count := s.awaitCount
 		if s.tags > 0 { // our own subscription tells a real answer
 			count = declarePassive
 		}
@@ -210,7 +210,7 @@ func (s *session) endPass(end source.PassEnd) {
 	stop := s.deadline()
 	if end == source.PassSilence { // the channel may be slow, and the reply to the cancel comes after its deliveries
 		stop()
-		stop = afterStall(s.plan.Timeout, s.sink.received.Load, s.transport.raw.Abandon)
+		stop = s.afterStall(s.plan.Timeout)
 	}
 	defer stop()
 

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
-	"github.com/headerglass/headerglass/web/broker/internal/channels"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
@@ -19,6 +19,9 @@ const channelsPerLease = 2
 
 // leaseMark begins the suffix of a consumer tag. It keeps the order of the tags, by which a quorum queue requeues.
 const leaseMark = " #"
+
+// subscriptionMark may follow the suffix, with a number that is not stored either.
+const subscriptionMark = "."
 
 // connectionPool lends connections to several sessions at a time. Those count or copy, so a lost connection costs
 // no message a delivery. Only a user who is refused another connection has passes there too.
@@ -40,6 +43,8 @@ type pooledConnection struct {
 	leases map[string]*lease // by suffix
 	lent   int
 
+	retired atomic.Bool // it is lent no more
+
 	byChannel map[uint16]*lease // belongs to the connection's reader
 }
 
@@ -49,6 +54,10 @@ type lease struct {
 	pool   *connectionPool
 	of     *pooledConnection
 	suffix string // of its consumer tags on the wire
+	// move has the session go on with another connection. It is nil for a copy, whose queue would be lost.
+	move func()
+	// overdue counts the session's calls whose time is over. It changes under of.mu.
+	overdue atomic.Int32
 }
 
 // pool returns nil if the Consumer needs a connection of its own.
@@ -72,8 +81,10 @@ func (p *connectionPool) lend(ctx context.Context, c *Consumer, s *sink) (connec
 	case <-ctx.Done():
 		return connection{}, &Error{Kind: KindLost, Msg: "the connection attempt was cancelled"}
 	}
-	if lent, ok := p.lendOpen(s); ok {
-		return lent, nil
+	if !c.host.channels.Isolate() {
+		if lent, ok := p.lendOpen(c, s); ok {
+			return lent, nil
+		}
 	}
 	if p.failedAt.After(asked) { // each waiting source would take the whole timeout again
 		return connection{}, new(*p.failure)
@@ -92,26 +103,29 @@ func (p *connectionPool) lend(ctx context.Context, c *Consumer, s *sink) (connec
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.open = append(p.open, opened)
-	return opened.lend(p, s), nil
+	return opened.lend(p, c, s), nil
 }
 
-func (p *connectionPool) lendOpen(s *sink) (connection, bool) {
+func (p *connectionPool) lendOpen(c *Consumer, s *sink) (connection, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, open := range p.open {
-		if !open.conn.IsClosed() && (len(open.leases)+1)*channelsPerLease <= int(open.conn.Config.ChannelMax) {
-			return open.lend(p, s), true
+		if !open.conn.IsClosed() && !open.retired.Load() && (len(open.leases)+1)*channelsPerLease <= int(open.conn.Config.ChannelMax) {
+			return open.lend(p, c, s), true
 		}
 	}
 	return connection{}, false
 }
 
 // lend needs the pool's mu.
-func (pc *pooledConnection) lend(p *connectionPool, s *sink) connection {
+func (pc *pooledConnection) lend(p *connectionPool, c *Consumer, s *sink) connection {
 	pc.mu.Lock()
 	defer pc.mu.Unlock()
 	pc.lent++
 	l := &lease{sinkSwitch: sinkSwitch{sink: s}, pool: p, of: pc, suffix: leaseMark + strconv.Itoa(pc.lent)}
+	if c.cfg.Mode != source.Copy {
+		l.move = func() { s.stop(&Error{Kind: kindRestart}) }
+	}
 	pc.leases[l.suffix] = l
 
 	lent := pc.connection
@@ -127,6 +141,9 @@ func (l *lease) end() {
 	l.of.mu.Lock()
 	delete(l.of.leases, l.suffix)
 	last := len(l.of.leases) == 0
+	if !last {
+		l.of.resolveOverdue()
+	}
 	l.of.mu.Unlock()
 	if last {
 		l.pool.open = slices.DeleteFunc(l.pool.open, func(open *pooledConnection) bool { return open == l.of })
@@ -142,8 +159,9 @@ func (l *lease) end() {
 func (pc *pooledConnection) Begin(d *wire.Delivery) {
 	pc.totals.received.Add(uint64(len(d.Header)))
 	at := max(bytes.LastIndex(d.ConsumerTag, []byte(leaseMark)), 0)
+	suffix, _, _ := bytes.Cut(d.ConsumerTag[at:], []byte(subscriptionMark))
 	pc.mu.Lock()
-	l := pc.leases[string(d.ConsumerTag[at:])]
+	l := pc.leases[string(suffix)]
 	pc.mu.Unlock()
 
 	pc.byChannel[d.Channel] = l
@@ -194,7 +212,7 @@ func (s *session) endLease(observing *sync.WaitGroup) {
 func (c *Consumer) reconsiderPool(a attempt, e *Error) {
 	switch {
 	case e == nil:
-	case channels.AtUserLimit(e) && a.consumed.IsZero():
+	case c.noteChannelRefusal(e) && a.consumed.IsZero():
 		c.unpooled.Store(true)
 	case e.Kind == KindClosed, e.Kind == KindUnreachable:
 		c.unpooled.Store(false)
@@ -216,10 +234,14 @@ func (c *Consumer) borrowForPass(ctx context.Context) *SharedConnection {
 	default:
 	}
 
+	alternative := second.slot
+	if c.host.channels.Scarce() { // one is kept spare
+		alternative = nil
+	}
 	select {
 	case first.slot <- struct{}{}:
 		return first
-	case second.slot <- struct{}{}:
+	case alternative <- struct{}{}:
 		return second
 	case <-c.scan.release:
 	case <-ctx.Done():

@@ -122,6 +122,7 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 	if s.connection, e = c.connect(ctx, s.sink); e == nil {
 		if !s.browses() && c.seekManagement(ctx) && !hadAPI {
 			asked = func() management.Facts { return c.ask(ctx) }
+			c.learnQuotas(ctx, limitsEvery)
 		}
 		e = s.run(ctx, asked)
 	}
@@ -167,6 +168,10 @@ func (s *session) run(ctx context.Context, asked func() management.Facts) *Error
 		s.connClosed = s.conn.NotifyClose(make(chan *amqp.Error, 1))
 	} else if s.browses() {
 		return s.unpool()
+	}
+	if e := c.checkChannels(); e != nil { // the limit may have become known while it connected
+		s.leave(false)
+		return e
 	}
 	c.status.greeted(text(s.conn.Properties, "product"), text(s.conn.Properties, "version"), s.conn.Config.FrameSize)
 	c.current.Store(s.sink)
@@ -217,6 +222,7 @@ func (s *session) run(ctx context.Context, asked func() management.Facts) *Error
 	}
 	s.attempt.consumed = c.now()
 	c.reading.Store(s)
+	c.overQuota.Store(false)
 	c.announceBinding(false)
 	c.status.consuming(s.queue, c.stuck.barren >= patienceBarren)
 	s.copier.syncTrace()

@@ -26,9 +26,11 @@ func settle(s *sink, ch acknowledger, quit <-chan struct{}, resize func(width in
 		}
 		if now, next := s.flow.wants(); next != now {
 			switch full := to-from >= uint64(now) && s.arrived.Load() == to; {
-			case full && !resize(next):
-				return false
-			case !full && patient:
+			case full, s.elastic.Load() && next < now:
+				if !resize(next) {
+					return false
+				}
+			case patient:
 				return true
 			}
 		}
@@ -59,6 +61,12 @@ func settle(s *sink, ch acknowledger, quit <-chan struct{}, resize func(width in
 	timer := time.NewTimer(ackDelay)
 	timer.Stop()
 	defer timer.Stop()
+	var relaxing <-chan time.Time
+	if s.elastic.Load() {
+		ticker := time.NewTicker(relaxEvery)
+		defer ticker.Stop()
+		relaxing = ticker.C
+	}
 	armed := false
 	for {
 		patient := false
@@ -74,6 +82,11 @@ func settle(s *sink, ch acknowledger, quit <-chan struct{}, resize func(width in
 			patient = true
 		case <-timer.C:
 			armed = false
+		case <-relaxing:
+			if now, next := s.flow.relax(); next != now && !resize(next) {
+				return
+			}
+			continue
 		case <-quit:
 			flush(false)
 			return

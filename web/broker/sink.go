@@ -74,7 +74,9 @@ type sink struct {
 	// memory.
 	holds func() *Error
 	flow  *flow
-	aside asides
+	// elastic is as in flow.
+	elastic atomic.Bool
+	aside   asides
 	// withheld is set when what was delivered must not be acknowledged but given back.
 	withheld atomic.Bool
 	// looks counts the looks that ran their course.
@@ -194,6 +196,9 @@ func (s *sink) Begin(d *wire.Delivery) {
 	if s.probed = string(d.ConsumerTag) == probeTag; s.probed {
 		s.probe.begin(d)
 		return
+	}
+	if s.elastic.Load() {
+		s.flow.arrived(len(d.Header) + asCount(d.BodySize))
 	}
 	d = s.traces.unwrap(d)
 	s.lastSize.Store(d.BodySize)

@@ -3,6 +3,7 @@ package broker
 import (
 	"context"
 	"fmt"
+	"strconv"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
@@ -17,6 +18,7 @@ func (s *session) subscribe() *Error {
 	s.attempt.asked = true
 	c.scan.reset(c.flow, s.scannable(), s.scansUnasked())
 	s.beginSteps()
+	s.chooseFlow()
 	e := s.consume(c.flow.begin(careful))
 	if c.cfg.Mode == source.Stream {
 		if e == nil {
@@ -91,19 +93,7 @@ func (s *session) consume(width int) *Error {
 		}
 		addStreamFilter(args, &s.c.cfg)
 	}
-	tag := consumerTag
-	if s.c.cfg.copiesQueue() {
-		tag = source.CopyConsumerTag
-	}
-	if s.tags++; s.tags > 9 {
-		// Up to RabbitMQ 3.13 a quorum queue requeues subscriptions in the order of their tags.
-		tag = fmt.Sprintf("%s n%06d", tag, s.tags)
-	} else if s.tags > 1 {
-		tag = fmt.Sprintf("%s %d", tag, s.tags)
-	}
-	if s.lease != nil {
-		tag += s.lease.suffix
-	}
+	tag := s.nextTag()
 	before := s.sink.arrived.Load()
 	if err := s.startConsumer(tag, width, args); err != nil {
 		return s.explain(err)
@@ -117,6 +107,29 @@ func (s *session) consume(width int) *Error {
 	s.sink.batch.Store(uint64(max(width/4, 1)))
 	s.c.status.width(width)
 	return nil
+}
+
+// nextTag returns the consumer tag of a new subscription.
+func (s *session) nextTag() string {
+	s.tags++
+	tag := consumerTag
+	if s.c.cfg.copiesQueue() {
+		tag = source.CopyConsumerTag
+	}
+
+	switch {
+	case s.sink.elastic.Load():
+		return tag + s.lease.suffix + subscriptionMark + strconv.Itoa(s.tags)
+	case s.tags > 9: // up to RabbitMQ 3.13 a quorum queue requeues subscriptions in the order of their tags
+		tag = fmt.Sprintf("%s n%06d", tag, s.tags)
+	case s.tags > 1:
+		tag = fmt.Sprintf("%s %d", tag, s.tags)
+	}
+
+	if s.lease != nil {
+		tag += s.lease.suffix
+	}
+	return tag
 }
 
 // peekArguments returns the arguments of basic.consume that peek needs, and none in other modes.

@@ -58,14 +58,34 @@ func afterStall(limit time.Duration, progress func() uint64, expire func()) (sto
 	}
 }
 
-// within runs f, and closes the connection if neither f returns nor a part of a message arrives for limit: a reply
-// waits behind the deliveries that were sent before it. Once ctx is done, the limit of deadline applies too.
-func (s *session) within(ctx context.Context, limit time.Duration, f func() *Error) *Error {
+// afterStall gives the connection up once no part of a message has arrived on it for limit.
+func (s *session) afterStall(limit time.Duration) (stop func() bool) {
 	progress := &s.sink.received
 	if s.lease != nil {
 		progress = &s.lease.of.totals.received
 	}
-	stop := afterStall(limit, progress.Load, s.transport.raw.Abandon)
+	return s.giveUp(func(expire func()) func() bool { return afterStall(limit, progress.Load, expire) })
+}
+
+// giveUp starts a timer whose expiry ends the session's call. Only closing the connection can do that, so on a shared
+// one the call may go on: see resolveOverdue. A pass does not wait, because it holds an application's messages.
+func (s *session) giveUp(start func(expire func()) (stop func() bool)) (stop func() bool) {
+	if s.lease == nil || s.plan != nil {
+		return start(s.transport.raw.Abandon)
+	}
+
+	call := &leasedCall{lease: s.lease}
+	stopTimer := start(call.expire)
+	return func() bool {
+		defer call.end()
+		return stopTimer()
+	}
+}
+
+// within runs f, and gives the connection up if neither f returns nor a part of a message arrives for limit: a reply
+// waits behind the deliveries that were sent before it. Once ctx is done, the limit of deadline applies too.
+func (s *session) within(ctx context.Context, limit time.Duration, f func() *Error) *Error {
+	stop := s.afterStall(limit)
 	closing := make(chan func() bool, 1)
 	unwatch := context.AfterFunc(ctx, func() { closing <- s.deadline() })
 
@@ -77,7 +97,7 @@ func (s *session) within(ctx context.Context, limit time.Duration, f func() *Err
 		inTime = stopClosing() && inTime
 	}
 	if e != nil && !inTime {
-		s.c.unpooled.Store(true) // a queue that hangs would end the connection of the others again and again
+		s.c.unpooled.Store(true) // a queue that hangs would make the others move again and again
 		return &Error{
 			Kind: KindLost,
 			Err:  e,
@@ -98,9 +118,9 @@ func (s *session) stepTimeout() time.Duration {
 // since a closed connection can count as a failed delivery. The other modes may have any number of bytes in flight.
 func (s *session) deadline() (stop func() bool) {
 	if s.c.cfg.Mode == source.Peek && !s.browses() {
-		return afterStall(s.c.cfg.CloseTimeout, s.sink.received.Load, s.transport.raw.Abandon)
+		return s.afterStall(s.c.cfg.CloseTimeout)
 	}
-	return time.AfterFunc(s.c.cfg.CloseTimeout, s.transport.raw.Abandon).Stop
+	return s.giveUp(func(expire func()) func() bool { return time.AfterFunc(s.c.cfg.CloseTimeout, expire).Stop })
 }
 
 // pause reports false if ctx is done before the time has passed.

@@ -92,8 +92,8 @@ func (c *client) vhostSettings(t *testing.T) (tracing bool, metadata map[string]
 func runAsAdministrator(t *testing.T, request string) {
 	t.Helper()
 	line := strings.Replace(request, "ADMIN", rabbittest.Username+":"+rabbittest.Password+" --silent --show-error --fail --noproxy '*'", 1)
-	shell := exec.CommandContext(t.Context(), programs.Need(t, "dash"))
-	shell.Stdin = strings.NewReader(line) // as if it were pasted
+	shell := exec.CommandContext(t.Context(), programs.Need(t, "dash")) // #nosec G204 -- the machine's shell
+	shell.Stdin = strings.NewReader(line)                               // as if it were pasted
 	if out, err := shell.CombinedOutput(); err != nil {
 		t.Fatalf("%s: %v: %s", request, err, out)
 	}

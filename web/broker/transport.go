@@ -48,7 +48,7 @@ func (c *Consumer) connect(ctx context.Context, s *sink) (connection, *Error) {
 		lent, e := pool.lend(ctx, c, s)
 		if e != nil && e.refused() { // the user may have no connection to spare
 			for _, other := range []*connectionPool{&c.host.counts, &c.host.copies} {
-				if lent, ok := other.lendOpen(s); ok {
+				if lent, ok := other.lendOpen(c, s); ok {
 					return lent, nil
 				}
 			}

@@ -4,6 +4,9 @@ package channels
 import (
 	"context"
 	"errors"
+	"math"
+	"regexp"
+	"strconv"
 	"strings"
 	"time"
 
@@ -58,4 +61,19 @@ func RetryAtLimit(ctx context.Context, try func() error) error {
 func AtUserLimit(err error) bool {
 	reply, ok := errors.AsType[*amqp.Error](err)
 	return ok && reply.Code == amqp.NotAllowed && strings.Contains(reply.Reason, "number of channels opened for user")
+}
+
+// RefusedAt reports whether err is the refusal of a channel at a user's or a node's limit. limit is the user's, or
+// math.MaxInt64.
+func RefusedAt(err error) (limit int64, refused bool) {
+	reply, ok := errors.AsType[*amqp.Error](err)
+	if !ok || reply.Code != amqp.NotAllowed || !strings.Contains(reply.Reason, "number of channels opened") {
+		return 0, false
+	}
+
+	if named := regexp.MustCompile(`user limit of \((\d{1,9})\)$`).FindStringSubmatch(reply.Reason); named != nil {
+		limit, _ = strconv.ParseInt(named[1], 10, 64) // the pattern allows only a number
+		return limit, true
+	}
+	return math.MaxInt64, true
 }

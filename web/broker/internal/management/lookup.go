@@ -2,7 +2,6 @@ package management
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"net/url"
 	"regexp"
@@ -10,37 +9,7 @@ import (
 	"sync"
 
 	"github.com/headerglass/headerglass/web/broker/internal/policy"
-	"github.com/headerglass/headerglass/web/internal/routing"
 )
-
-// LimitsChannels reports whether the AMQP user has the limit max-channels.
-func (m *Client) LimitsChannels(ctx context.Context) routing.Answer {
-	return m.limitsUser(ctx, "max-channels")
-}
-
-// LimitsConnections reports whether the AMQP user has the limit max-connections.
-func (m *Client) LimitsConnections(ctx context.Context) routing.Answer {
-	return m.limitsUser(ctx, "max-connections")
-}
-
-func (m *Client) limitsUser(ctx context.Context, name string) routing.Answer {
-	if m == nil || m.Dialer.User() == "" {
-		return routing.Unknown
-	}
-
-	var limits []struct{ Value map[string]int64 }
-	err := m.Get(ctx, nil, &limits, "the user", "user-limits", m.Dialer.User())
-	if _, external := errors.AsType[NotListedError](err); err != nil && !external { // only internal users have limits
-		return routing.Unknown
-	}
-
-	for _, limit := range limits {
-		if most, set := limit.Value[name]; set && most >= 0 {
-			return routing.Yes
-		}
-	}
-	return routing.No
-}
 
 // QueueWithPolicies reads a queue's entry and lists the policies, side by side.
 func (m *Client) QueueWithPolicies(ctx context.Context, queue string, entry any, missing string) (set *policy.Set, err error) {

@@ -88,6 +88,8 @@ type Facts struct {
 type Arrivals struct {
 	// Queue names the private queue. It is empty while there is none.
 	Queue string
+	// OverQuota is set while a limit of the broker has no room for it.
+	OverQuota bool
 	// Bindings were copied, and Skipped were not.
 	Bindings, Skipped int
 	// Traceable is set if it is bound to the firehose, and Tracing if that is known to be on at some node.

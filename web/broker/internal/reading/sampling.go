@@ -52,7 +52,10 @@ func (m *Machine) samplesUnasked(now time.Time) bool {
 	if m.sampling.stopped || m.count.Consumers == 0 || m.facts.Refused || m.options.Style == CopyOnly {
 		return false
 	}
-	return m.options.Style == Peek || (!m.options.Asks && m.arrivals.Copies == 0 && m.bypassed(now))
+
+	// Otherwise, opening one queue too many would mark the messages of another's workers.
+	uncopyable := m.arrivals.Copies == 0 && !m.arrivals.OverQuota
+	return m.options.Style == Peek || (!m.options.Asks && uncopyable && m.bypassed(now))
 }
 
 func (m *Machine) planSamples(now time.Time) {

@@ -125,7 +125,7 @@ func (m *Machine) bypassed(now time.Time) bool {
 	}
 
 	traced := a.Traceable && m.tracing.on
-	reconnecting := a.Queue == "" && a.Copies+a.Traces > 0
+	reconnecting := a.Queue == "" && a.Copies+a.Traces > 0 && !a.OverQuota
 	return m.audit.missing(m.arrivedAt) || (a.Bindings == 0 && !traced && !reconnecting)
 }
 

@@ -1,0 +1,40 @@
+package broker
+
+import "testing"
+
+func TestSharedFlowIsBoundedInBytes(t *testing.T) {
+	f := &flow{most: DefaultPrefetch, elastic: true}
+	want := func(when string, got, want int) {
+		t.Helper()
+		if got != want {
+			t.Errorf("%s: the prefetch is %d, want %d", when, got, want)
+		}
+	}
+	fill := func(size int) int {
+		now, _ := f.wants()
+		for range now {
+			f.arrived(size)
+		}
+		f.acknowledged(unsigned(now))
+		_, next := f.wants()
+		f.resized(next)
+		return next
+	}
+	relax := func() int {
+		_, next := f.relax()
+		f.resized(next)
+		return next
+	}
+
+	want("at the start", f.begin(false), restingWidth)
+	want("after 4 small messages", fill(100), 64)
+	want("after 64 more", fill(100), DefaultPrefetch)
+	fill(100)
+	want("in a flood", relax(), DefaultPrefetch)
+	want("after the flood", relax(), restingWidth)
+	want("while idle", relax(), restingWidth)
+
+	want("with messages of 64 KiB", fill(64<<10), 16)
+	want("with messages of 5 MiB", fill(5<<20), 1)
+	want("when those have ended", relax(), 1)
+}

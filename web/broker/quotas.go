@@ -1,0 +1,161 @@
+package broker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
+	"github.com/headerglass/headerglass/web/broker/internal/quota"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
+)
+
+// limitsEvery is how often the limits are asked for while no source is opened.
+const limitsEvery = time.Minute
+
+// claims are a Consumer's shares of its host's limits. Each is nil if it takes no part in that limit.
+type claims struct {
+	channels *quota.ChannelClaim
+	queue    *quota.QueueClaim
+	// limitsAge is how old the limits may be for the next session.
+	limitsAge time.Duration
+}
+
+// claimQuotas is called by Run. A Consumer that reads once, or for an action, is soon gone and claims nothing.
+func (c *Consumer) claimQuotas() (release func()) {
+	const countAndRead = 2
+
+	c.claims = claims{limitsAge: management.PollEvery}
+	lasts := !c.cfg.Snapshot && c.holder == nil && !c.checkOnly
+	if lasts && c.cfg.Hosts != nil && c.cfg.sharesWith == nil { // a follower claims for its private queue too
+		needed := int64(countAndRead)
+		if c.cfg.Mode == source.Copy || (c.follower != nil && c.follower.style == reading.CopyOnly) {
+			needed = 1
+		}
+		c.claims.channels = c.host.channels.Claim(needed)
+	}
+	if lasts && c.cfg.Mode == source.Copy {
+		c.claims.queue = c.host.queues.Claim(c.copyPriority())
+	}
+
+	claimed := c.claims
+	return func() {
+		if claimed.channels != nil {
+			claimed.channels.Release()
+		}
+		if claimed.queue != nil {
+			claimed.queue.Release()
+		}
+	}
+}
+
+func (c *Consumer) copyPriority() quota.Priority {
+	switch reader := c.cfg.sharesWith; {
+	case !c.cfg.traceSuffices:
+		return quota.Requested
+	case reader.follower.inUse.Load():
+		return quota.InUse
+	}
+	return quota.Unused
+}
+
+// learnQuotas returns max-queues.
+func (c *Consumer) learnQuotas(ctx context.Context, maxAge time.Duration) (queues int64) {
+	// The limits refuse nothing that the broker would have allowed without harm, so any API that was found will do.
+	api := c.host.api.Client()
+	limits := c.host.limits.Get(ctx, api, maxAge)
+	c.host.channels.SetLimits(limits)
+
+	if claim := c.claims.queue; claim != nil {
+		claim.SetPriority(c.copyPriority())
+	}
+	if limits.Queues == management.Unlimited {
+		c.host.queues.SetLimit(limits.Queues, nil)
+	} else if listed := c.host.api.QueueNames(ctx); listed != nil {
+		c.host.queues.SetLimit(limits.Queues, listed)
+	}
+	return limits.Queues
+}
+
+// sessionWithinQuotas is session, unless a limit has no room for it. A copy also ends when its private queue is
+// needed elsewhere.
+func (c *Consumer) sessionWithinQuotas(ctx context.Context) (attempt, *Error) {
+	if c.claims.channels == nil && c.claims.queue == nil {
+		return c.session(ctx)
+	}
+
+	maxQueues := c.learnQuotas(ctx, c.claims.limitsAge)
+	c.claims.limitsAge = limitsEvery
+	if e := c.checkChannels(); e != nil {
+		return attempt{}, e
+	}
+	if c.claims.queue == nil {
+		return c.session(ctx)
+	}
+
+	copying, end := context.WithCancelCause(ctx)
+	defer end(nil)
+	if !c.acquireQueue(ctx, func() { end(errQueueRevoked) }) {
+		return attempt{}, c.noPrivateQueue(maxQueues)
+	}
+	defer c.claims.queue.Return()
+
+	a, e := c.session(copying)
+	if errors.Is(context.Cause(copying), errQueueRevoked) {
+		e = c.noPrivateQueue(c.learnQuotas(ctx, limitsEvery))
+	}
+	return a, e
+}
+
+var errQueueRevoked = errors.New("the private queue is needed elsewhere")
+
+func (c *Consumer) acquireQueue(ctx context.Context, revoke func()) bool {
+	ctx, cancel := context.WithTimeout(ctx, c.cfg.CloseTimeout)
+	defer cancel()
+
+	answer := c.claims.queue.Acquire(revoke)
+	for answer == quota.Soon && pause(ctx, observeAgain) {
+		answer = c.claims.queue.Acquire(revoke)
+	}
+	return answer == quota.Granted
+}
+
+func (c *Consumer) noPrivateQueue(limit int64) *Error {
+	return &Error{Kind: KindAccess, overQuota: true, Msg: fmt.Sprintf(
+		"vhost %q has the limit max-queues %d, and private queues take at most half of what is free; close another queue, or raise the limit",
+		c.dialer.VHost(), limit)}
+}
+
+// checkChannels refuses a source whose channels the broker would refuse.
+func (c *Consumer) checkChannels() *Error {
+	claim := c.claims.channels
+	if reader := c.cfg.sharesWith; reader != nil {
+		claim = reader.claims.channels
+	}
+	if claim == nil {
+		return nil
+	}
+
+	fits, limit := claim.Fits()
+	if fits {
+		return nil
+	}
+	return &Error{Kind: KindAccess, overQuota: true, Msg: fmt.Sprintf(
+		"%s is not read yet: user %q has the limit max-channels %d, which the other open queues need; close one, or raise the limit",
+		c.target(), c.dialer.User(), limit)}
+}
+
+// noteChannelRefusal tells the other sources of a limit that the management API has not shown.
+func (c *Consumer) noteChannelRefusal(e *Error) (refused bool) {
+	if e == nil {
+		return false
+	}
+	limit, refused := channels.RefusedAt(e)
+	if refused {
+		c.host.channels.Refused(limit)
+	}
+	return refused
+}
