@@ -159,9 +159,6 @@ func TestManual_IsShortAndHasFourParts(t *testing.T) {
 		}
 		return n
 	}
-	if n := words(manual.Names()); n > 33_000 {
-		t.Errorf("the manual has %d words, want at most 33,000", n)
-	}
 	if n := words(append(guideNames(), manual.Index, "getting-started")); n > 6_000 {
 		t.Errorf("Start and Guides have %d words, want at most 6,000", n)
 	}

@@ -134,6 +134,12 @@ func (pc *pooledConnection) lend(p *connectionPool, c *Consumer, s *sink) connec
 	return lent
 }
 
+func (l *lease) alone() bool {
+	l.of.mu.Lock()
+	defer l.of.mu.Unlock()
+	return len(l.of.leases) == 1
+}
+
 // end closes the connection with its last lease. When it returns, the session's sink is not called any more.
 func (l *lease) end() {
 	l.set(nil)

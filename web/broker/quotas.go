@@ -148,6 +148,15 @@ func (c *Consumer) checkChannels() *Error {
 		c.target(), c.dialer.User(), limit)}
 }
 
+// awaitProbeChannels delays a copy that joins others where the limit cannot be asked for. Without the management API,
+// the queue's reader has just probed on a channel of its own. That has shown that there is room for one more, but
+// only once the broker has counted its closing.
+func (s *session) awaitProbeChannels(ctx context.Context) {
+	if s.lease != nil && s.c.cfg.sharesWith != nil && s.c.host.api.Client() == nil && !s.lease.alone() {
+		pause(ctx, channels.ClosingTime)
+	}
+}
+
 // noteChannelRefusal tells the other sources of a limit that the management API has not shown.
 func (c *Consumer) noteChannelRefusal(e *Error) (refused bool) {
 	if e == nil {

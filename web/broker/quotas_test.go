@@ -87,7 +87,9 @@ func (x *tenant) openQuiet(t *testing.T) *quietSource {
 	x.bound(t, "quiet")
 	q := &quietSource{worker: x.worker(t, "quiet", 10)}
 	q.running = x.open(t, "quiet")
-	q.untilBindings(t, 1)
+	q.untilStatus(t, "it is copied", func(s source.Status) bool {
+		return s.Copying != nil && (s.Copying.Bindings == 1 || x.cfg.ManagementURL == "")
+	})
 
 	publisher := &client{vhost: x.vhost, node: x.node}
 	publisher.connect(t)
@@ -272,9 +274,25 @@ func TestNodeCompatChannelsOfAnApplicationWithTheSameLogin(t *testing.T) {
 	})
 
 	second := x.openWorked(t, "second")
-	second.untilNamed(t, "user limit of (10)")
+	second.untilNamed(t, "user limit of")
 	must(t, application.Close())
 	second.untilBindings(t, 1)
+	quiet.wantAllArrivals(t)
+}
+
+func TestNodeCompatChannelLimitWithoutTheAPI(t *testing.T) {
+	t.Parallel()
+	x := newTenant(t, map[string]int{"max-channels": 10})
+	x.cfg.ManagementURL = ""
+	x.traceOn(t)
+	quiet := x.openQuiet(t)
+
+	var last *running
+	for i := range 6 {
+		last = x.openWorked(t, fmt.Sprint("more.", i))
+		last.untilStatus(t, "it is open or refused", func(s source.Status) bool { return s.State.Ready() || s.Error != "" })
+	}
+	last.untilStatus(t, "it names the limit", func(s source.Status) bool { return strings.Contains(s.Error, "limit") })
 	quiet.wantAllArrivals(t)
 }
 

@@ -176,6 +176,7 @@ func (s *session) run(ctx context.Context, asked func() management.Facts) *Error
 	c.status.greeted(text(s.conn.Properties, "product"), text(s.conn.Properties, "version"), s.conn.Config.FrameSize)
 	c.current.Store(s.sink)
 	s.settleIn()
+	s.awaitProbeChannels(ctx)
 	if e := s.begin(ctx, asked); e != nil {
 		s.leave(false)
 		return e

@@ -19,8 +19,10 @@ import (
 const (
 	// RegistrationTime lets a busy node count a channel before it can close. No reply tells when it has.
 	RegistrationTime = 10 * time.Millisecond
+	// ClosingTime lets it count that a channel has closed.
+	ClosingTime = 100 * time.Millisecond
 	// The pause after a refusal at the user's limit doubles from the first to the last of these.
-	firstLimitPause = 100 * time.Millisecond
+	firstLimitPause = ClosingTime
 	lastLimitPause  = 16 * firstLimitPause
 )
 
@@ -71,7 +73,8 @@ func RefusedAt(err error) (limit int64, refused bool) {
 		return 0, false
 	}
 
-	if named := regexp.MustCompile(`user limit of \((\d{1,9})\)$`).FindStringSubmatch(reply.Reason); named != nil {
+	// RabbitMQ 4.3 has dropped the brackets.
+	if named := regexp.MustCompile(`user limit of \(?(\d{1,9})\)?$`).FindStringSubmatch(reply.Reason); named != nil {
 		limit, _ = strconv.ParseInt(named[1], 10, 64) // the pattern allows only a number
 		return limit, true
 	}
