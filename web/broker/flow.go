@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"math"
 	"sync"
 )
@@ -27,6 +28,7 @@ type flow struct {
 	// elastic is set for a copy on a shared connection: see flowshared.go.
 	elastic bool
 	recent  int // acknowledged since the last call of relax
+	link    throughput
 }
 
 // window is how many messages may be under way at most.
@@ -61,7 +63,7 @@ func (f *flow) begin(careful bool) int {
 func (f *flow) bounded(n int) int {
 	room := f.room
 	if f.elastic {
-		room = sharedRoom
+		room = min(f.link.room(), cmp.Or(f.room, math.MaxInt64))
 	}
 	if room > 0 && f.size > 0 {
 		n = int(min(float64(n), max(float64(room)/f.size, 1)))

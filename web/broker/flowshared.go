@@ -11,9 +11,11 @@ import (
 // large messages is on its way before the size of the first is known.
 //
 // So a copy rests at a small prefetch. It widens only while the subscription is full, and only as far as messages of
-// the recent size fit into sharedRoom. It narrows again when the traffic has calmed down.
+// the recent size fit into sharedRoom, or into what a fast link has just carried in linkInterval.
+// It narrows again when the traffic has calmed down.
 const (
 	sharedRoom   = 1 << 20 // under a second at 10 Mbit/s
+	linkInterval = 500 * time.Millisecond
 	restingWidth = 4
 	// elasticGrowth reaches the default prefetch in two steps. Each costs round trips, while the private queue fills.
 	elasticGrowth = 16
@@ -30,6 +32,34 @@ func (s *session) chooseFlow() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.elastic = elastic
+}
+
+// throughput counts the bytes of the current and the previous linkInterval.
+type throughput struct {
+	since             time.Time
+	current, previous int64
+}
+
+func (t *throughput) add(now time.Time, bytes int64) {
+	switch age := now.Sub(t.since); {
+	case age >= 2*linkInterval:
+		*t = throughput{since: now}
+	case age >= linkInterval:
+		*t = throughput{since: now, previous: t.current}
+	}
+	t.current += bytes
+}
+
+// room lets a fast but distant link be filled. A fixed bound would allow only that much in each round trip.
+func (t *throughput) room() int64 { return max(sharedRoom, t.current, t.previous) }
+
+// arrivedAt is arrived for an elastic flow.
+func (f *flow) arrivedAt(now time.Time, bytes int) {
+	f.arrived(bytes)
+
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.link.add(now, int64(bytes))
 }
 
 // growth needs mu.

@@ -1,6 +1,9 @@
 package broker
 
-import "testing"
+import (
+	"testing"
+	"time"
+)
 
 func TestSharedFlowIsBoundedInBytes(t *testing.T) {
 	f := &flow{most: DefaultPrefetch, elastic: true}
@@ -10,10 +13,13 @@ func TestSharedFlowIsBoundedInBytes(t *testing.T) {
 			t.Errorf("%s: the prefetch is %d, want %d", when, got, want)
 		}
 	}
+	clock := time.Unix(0, 0)
+	bytesPerSecond := 1_250_000
 	fill := func(size int) int {
 		now, _ := f.wants()
 		for range now {
-			f.arrived(size)
+			f.arrivedAt(clock, size)
+			clock = clock.Add(time.Second * time.Duration(size) / time.Duration(bytesPerSecond))
 		}
 		f.acknowledged(unsigned(now))
 		_, next := f.wants()
@@ -37,4 +43,9 @@ func TestSharedFlowIsBoundedInBytes(t *testing.T) {
 	want("with messages of 64 KiB", fill(64<<10), 16)
 	want("with messages of 5 MiB", fill(5<<20), 1)
 	want("when those have ended", relax(), 1)
+
+	bytesPerSecond *= 100
+	want("on a fast link, after one of 5 MiB", fill(5<<20), 1)
+	want("after another", fill(5<<20), 2)
+	want("after two more", fill(5<<20), 4)
 }

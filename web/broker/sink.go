@@ -198,7 +198,7 @@ func (s *sink) Begin(d *wire.Delivery) {
 		return
 	}
 	if s.elastic.Load() {
-		s.flow.arrived(len(d.Header) + asCount(d.BodySize))
+		s.flow.arrivedAt(s.now(), len(d.Header)+asCount(d.BodySize))
 	}
 	d = s.traces.unwrap(d)
 	s.lastSize.Store(d.BodySize)
