@@ -33,6 +33,7 @@ type brokerSource struct {
 	journalFlag `group:"Broker:"`
 
 	followMode source.Mode   // Peek or Copy; empty: whichever leaves the queue's consumers alone
+	needs      func() int    // see answer.Reading; nil: every message
 	dropped    *atomic.Int64 // nil until a broker is read
 }
 
@@ -130,7 +131,7 @@ func (f *brokerSource) read(
 	}
 	meter := readMeter{w: unscrubbed(std.err), terminal: isTerminal(std.err), quiet: follow, said: time.Now()}
 	defer meter.clear()
-	reading := answer.Reading{Config: cfg, Contract: contract, Follow: follow, Visit: visit, Progress: meter.show}
+	reading := answer.Reading{Config: cfg, Contract: contract, Follow: follow, Visit: visit, Needs: f.needs, Progress: meter.show}
 	found, err := findQueues(ctx, std.err, cfg, f.Queue, f.DeadLetters)
 	queues := found.list
 	reading.Rules = found.rules

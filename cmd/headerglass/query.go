@@ -214,6 +214,7 @@ func (c *queryCmd) ask(
 		return server.Ask(ctx, a)
 	case c.named() > 0:
 		p.Sourced = c.several()
+		c.needs = a.Needs
 		covered, err := c.read(ctx, std, c.contract, c.Follow, func(ctx context.Context, v sources.View) error {
 			return cmp.Or(a.AddBatch(ctx, v), flush())
 		})

@@ -5,13 +5,13 @@ import (
 	"math"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/unacked"
 )
 
 // batch counts the messages of one reading toward the limit, and decides when the reading can stop.
 //
-// A quorum queue puts a requeued message after those that were requeued before. Stopping among such messages therefore
-// moves the ones that were read and stay. Where reading is free, it goes on past them. Where it uses up deliveries,
-// the order is the smaller loss, and the plan says so.
+// Stopping may reorder a quorum queue: see unacked.StopMayReorder. Where reading is free, it goes on until it can stop
+// safely. Where it uses up deliveries, the order is the smaller loss, and the plan says so.
 type batch struct {
 	q *queueRun
 
@@ -96,7 +96,7 @@ func (b *batch) wanted() (more, passed int) {
 // mayReorder reports whether stopping here can change the queue's order, if so many messages are planned.
 func (b *batch) mayReorder(planned int) bool {
 	allLeave := planned == b.read && b.q.Unattended && !b.q.DryRun
-	return b.quorum && b.redelivered && !allLeave
+	return unacked.StopMayReorder(b.quorum, b.redelivered) && !allLeave
 }
 
 func (b *batch) warnings(read source.Status, planned int) []string {

@@ -62,6 +62,12 @@ func (s *session) stepOn(ctx context.Context) *Error {
 		stepsLeft = unacked.OrderedSubscriptions - s.steps.taken
 	}
 
+	if room = min(room, s.wantedStep(stepsLeft)); room == 0 {
+		s.steps.halted.Store(true)
+		s.sink.rouse() // the pass ends without waiting for its next count
+		return nil
+	}
+
 	asking, cancel := s.whileHolding(ctx)
 	defer cancel()
 	n, halt := s.steps.stepper.next(asking, held, remaining, stepsLeft)

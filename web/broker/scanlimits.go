@@ -3,11 +3,14 @@ package broker
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
+	"github.com/headerglass/headerglass/web/internal/capability"
+	"github.com/headerglass/headerglass/web/internal/unacked"
 )
 
 const (
@@ -54,6 +57,32 @@ func (s *session) scanStep(ctx context.Context, window, ready int, asked bool) (
 			strings.ReplaceAll(c.cfg.Remedies.Accept, "RISK", string(source.RiskBrokerMemory))) + "."
 	}
 	return step, ""
+}
+
+// wantedStep returns the largest step that the Writer of a snapshot has use for, or 0 if reading can stop.
+//
+// Where stopping could reorder the queue, reading goes on until a message is not redelivered. Whatever it reads, the
+// next reader has to pass too, so the steps begin with one message and double. They are not limited any more once a
+// quorum queue needs its remaining subscriptions to reach the end.
+func (s *session) wantedStep(stepsLeft int) int {
+	reader, limited := s.c.cfg.Writer.(capability.LimitedReader)
+	if !limited || !s.c.cfg.Snapshot {
+		return math.MaxInt
+	}
+
+	more, passed := reader.Wanted()
+	mayBeQuorum := s.facts.Queue.Type != "classic"
+	reservedSteps := unacked.OrderedSubscriptions/2 + s.knownDepth()/scanStepSize
+
+	switch {
+	case more > 0:
+		return more
+	case !unacked.StopMayReorder(mayBeQuorum, s.sink.lastRedelivered.Load()):
+		return 0
+	case stepsLeft <= reservedSteps:
+		return math.MaxInt
+	}
+	return max(passed, 1)
 }
 
 // canStore reports whether so many messages like those stored fit, with a tenth to spare.

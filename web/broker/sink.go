@@ -47,6 +47,8 @@ type sink struct {
 	received atomic.Uint64
 	// lastSize is the body size of the latest delivery.
 	lastSize atomic.Uint64
+	// lastRedelivered is the flag of the latest delivery.
+	lastRedelivered atomic.Bool
 	// begun says that a part of a delivery has arrived.
 	begun atomic.Bool
 	// arrived is the tag of the last delivery that arrived whole.
@@ -197,6 +199,7 @@ func (s *sink) Begin(d *wire.Delivery) {
 	}
 	d = s.traces.unwrap(d)
 	s.lastSize.Store(d.BodySize)
+	s.lastRedelivered.Store(d.Redelivered)
 	now := s.now()
 	if s.expiry != nil {
 		s.expiry.noteDelivery(d)

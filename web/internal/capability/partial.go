@@ -8,7 +8,7 @@ type BlockRequeuer interface {
 	Requeued() int
 }
 
-// LimitedReader is an action.Writer that may need only the first messages of a queue.
+// LimitedReader is an action.Writer, or the broker.Writer of a snapshot, that may need only the first messages of a queue.
 type LimitedReader interface {
 	// Wanted returns how many more messages it needs at least, or math.MaxInt for all, and how many it has passed over.
 	Wanted() (more, passed int)

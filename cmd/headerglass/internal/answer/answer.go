@@ -82,6 +82,15 @@ func (a *Answer) Add(ctx context.Context, v sources.View) error {
 	return err
 }
 
+// Needs returns how many more messages complete the answer, whichever they are. It returns 0 if there is no such number.
+func (a *Answer) Needs() int {
+	selects := (a.Filter != nil && !a.Filter.MatchesAll()) || !a.From.IsZero() || !a.To.IsZero()
+	if a.Rows == 0 || !a.Lists() || selects || len(a.Order) > 0 {
+		return 0
+	}
+	return a.Rows - a.listed
+}
+
 // Hints returns what the filter may have meant, a line for each hint.
 func (a *Answer) Hints() []string {
 	if a.hinter != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -25,6 +26,8 @@ type Reading struct {
 	Follow bool
 	// Visit gets each batch, with whole bodies. Its error ends the reading.
 	Visit func(context.Context, sources.View) error
+	// Needs is [Answer.Needs]. It lets the reading of a queue stop early, and may be nil.
+	Needs func() int
 	// Progress is called several times a second.
 	Progress func(source.Status)
 	// Rules has the rule of each queue whose messages do not all count. Skipped gets sentences about those.
@@ -52,6 +55,8 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 		skipped := sources.SkipCounts{}
 		cfg.Writer = &skippingWriter{next: b, rule: rule, twins: r.Twins, skipped: skipped}
 		defer func() { r.Skipped(skipped.Notes(cfg.Queue)) }()
+	} else if r.Needs != nil && !r.Follow {
+		b.limit = r.Needs()
 	}
 	cfg.ExitOnError = true
 	cfg.Snapshot = !r.Follow
@@ -61,6 +66,7 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 		return sources.Coverage{}, err
 	}
 	b.dialect = func() *fieldtable.Dialect { return sources.DialectAt(consumer.Status().Product) }
+	b.peeks = func() bool { return cfg.Mode == source.Peek && !consumer.Status().Browsing }
 	ended := make(chan error, 1)
 	go func() { ended <- consumer.Run(running) }()
 	err = r.await(consumer, b, ended)
@@ -116,10 +122,14 @@ func atEnd(s source.Status, quiet time.Duration) bool {
 // batcher is a broker.Writer that visits one batch after another.
 type batcher struct {
 	dialect  func() *fieldtable.Dialect
+	peeks    func() bool // messages are held, and will be requeued
 	visit    func(sources.View) error
 	stop     func()
 	chunks   atomic.Uint64 // of bodies, which show progress within a large message
 	finished atomic.Bool   // the reading was not interrupted
+
+	limit     int // messages that are needed; 0: all
+	committed atomic.Int64
 
 	// mu is held from Begin to Commit or Abort, so that flush sees whole messages only.
 	mu    sync.Mutex
@@ -130,6 +140,17 @@ type batcher struct {
 func (b *batcher) finish() {
 	b.finished.Store(true)
 	b.stop()
+}
+
+// Wanted tells the broker how many more messages are needed, and how many it has delivered beyond the limit.
+// The broker finds this method by a type assertion: see capability.LimitedReader.
+func (b *batcher) Wanted() (more, passed int) {
+	if b.limit == 0 {
+		return math.MaxInt, 0
+	}
+
+	committed := int(b.committed.Load())
+	return max(b.limit-committed, 0), max(committed-b.limit, 0)
 }
 
 func (b *batcher) Begin(d *wire.Delivery, received time.Time) {
@@ -150,6 +171,7 @@ func (b *batcher) Abort() {
 func (b *batcher) Commit() uint64 {
 	defer b.mu.Unlock()
 	seq := b.batch.Commit()
+	b.committed.Add(1)
 	if b.batch.Full() {
 		b.flushLocked()
 	}
@@ -177,7 +199,10 @@ func (b *batcher) flushLocked() {
 	if b.err = cmp.Or(b.err, err); ok && b.err == nil {
 		b.err = b.visit(v)
 	}
-	if b.err != nil {
+
+	// A peek that knows the limit ends by itself, where that keeps the queue's order.
+	endsByItself := errors.Is(b.err, ErrEnough) && b.limit > 0 && b.peeks()
+	if b.err != nil && !endsByItself {
 		b.stop()
 	}
 }
