@@ -60,7 +60,7 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 		return params.Invalid("format", "The parameter format must be flat or version, or be left out.")
 	}
 	view, together := req.View, req.Together
-	page := s.parts.open(s, req, addr)
+	page := s.parts.open(s, req, addr, feedState{mayCopy: s.mayCopy(r)})
 	defer s.parts.close(page)
 	drawn := page.req
 	drawn.Layout = req.Layout
@@ -144,6 +144,12 @@ type feedKey struct {
 	zone   string // which a cookie may set
 
 	hidesLeft bool
+	feedState
+}
+
+// feedState is what the status of a feed depends on, beside its URL.
+type feedState struct {
+	mayCopy bool
 }
 
 // livePage is the newest drawing for one address.
@@ -173,8 +179,8 @@ const (
 )
 
 // open is the page of what req asks for, for one more feed.
-func (l *liveParts) open(s *Server, req params.Request, addr string) *livePage {
-	key := feedKey{req.Source, req.State.Encode(), req.Location().String(), req.HidesLeft}
+func (l *liveParts) open(s *Server, req params.Request, addr string, state feedState) *livePage {
+	key := feedKey{req.Source, req.State.Encode(), req.Location().String(), req.HidesLeft, state}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	p := l.pages[key]
@@ -230,7 +236,7 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 	var buf bytes.Buffer
 	v := req.View.Now()
 	frame := shell.Frame{Section: shell.SectionMessages, Links: links, Broker: v.Status(), Token: s.token, Now: now, NoFailures: s.failed.None(v)}
-	if err := shell.StatusStrip(frame).Render(ctx, &buf); err != nil {
+	if err := shell.StatusStrip(frame).Render(s.withCopyRight(ctx, page.key.mayCopy), &buf); err != nil {
 		return st, err
 	}
 	st.HTML = buf.String()

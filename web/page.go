@@ -147,7 +147,7 @@ func (s *Server) render(w http.ResponseWriter, r *http.Request, status int, c te
 	h.Set("Content-Type", "text/html; charset=utf-8")
 	h.Add("Vary", "HX-Request")
 	w.WriteHeader(status)
-	return c.Render(r.Context(), w)
+	return c.Render(s.withCopyRight(r.Context(), s.mayCopy(r)), w)
 }
 
 func noStore(h http.Header) { h.Set("Cache-Control", "no-store") }

@@ -35,6 +35,9 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	if s.cfg.Pick == nil && !steers {
 		return errNoPick
 	}
+	if action == source.AcceptCopy && !s.mayCopy(r) {
+		return errNoPick
+	}
 	if !s.isToken(form.Get("token")) {
 		return errToken
 	}
@@ -92,6 +95,21 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	first := s.pageAfterOpening(r.Context(), name, shell.Section(form.Get("back")) == shell.SectionFailures)
 	http.Redirect(w, r, first, http.StatusSeeOther) // #nosec G710 -- a path of this site
 	return nil
+}
+
+// mayCopy reports whether the user may consent to a copy that has a risk. That binds a queue on the broker, and so can
+// change where messages are routed. Without a login, everybody is an operator if the explorer allows actions.
+func (s *Server) mayCopy(r *http.Request) bool {
+	hasOperators := s.cfg.Guard != nil || s.cfg.Actions != nil
+	return s.cfg.Pick != nil || (hasOperators && gate.Of(r.Context()).Role == access.Operator)
+}
+
+// withCopyRight makes the pages that are rendered with the result offer a copy only if that is allowed.
+func (s *Server) withCopyRight(ctx context.Context, allowed bool) context.Context {
+	if allowed {
+		return ctx
+	}
+	return shell.WithoutCopying(ctx, remedied("Copying is disabled on this page", s.cfg.Remedies.Pick))
 }
 
 // isToken reports whether a form comes from a page of this run.

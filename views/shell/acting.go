@@ -11,6 +11,19 @@ func WithOperator(ctx context.Context) context.Context {
 
 func isOperator(ctx context.Context) bool { return ctx.Value(operatorKey{}) != nil }
 
+type copyRefusalKey struct{}
+
+// WithoutCopying makes the pages that are rendered with the result show a sentence instead of the button Copy anyway.
+func WithoutCopying(ctx context.Context, refusal string) context.Context {
+	return context.WithValue(ctx, copyRefusalKey{}, refusal)
+}
+
+// copyRefusal is empty if the user may consent to a copy.
+func copyRefusal(ctx context.Context) string {
+	refusal, _ := ctx.Value(copyRefusalKey{}).(string)
+	return refusal
+}
+
 // Redrive is a button that leads to the plan of a redrive.
 type Redrive struct {
 	ID, Label, Class string
