@@ -23,6 +23,11 @@ import (
 	"github.com/headerglass/headerglass/web/sources"
 )
 
+// errSourcesFound ends a feed that began before its sources were known. The page connects again, and then gets them.
+var errSourcesFound = errors.New("web: the search for sources has succeeded")
+
+func (s *Server) searching() bool { return s.cfg.Searching != nil && s.cfg.Searching() }
+
 // serveFeed streams what arrives after the cursor and matches the filter.
 // Without a cursor it begins with the next message.
 func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
@@ -36,6 +41,7 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 	if !s.hosts.OwnOrigin(r) {
 		return errOrigin
 	}
+	searching := s.searching() // before the sources are taken
 	req, err := s.params.Parse(r)
 	if err != nil {
 		return err
@@ -60,7 +66,7 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 		return params.Invalid("format", "The parameter format must be flat or version, or be left out.")
 	}
 	view, together := req.View, req.Together
-	page := s.parts.open(s, req, addr, feedState{mayCopy: s.mayCopy(r)})
+	page := s.parts.open(s, req, addr, feedState{searching: searching, mayCopy: s.mayCopy(r)})
 	defer s.parts.close(page)
 	drawn := page.req
 	drawn.Layout = req.Layout
@@ -85,6 +91,9 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 		Status: func(ctx context.Context) (live.Fragments, error) {
 			if !in() {
 				return live.Fragments{}, access.ErrLogin // the feed ends with the right to see it
+			}
+			if searching && !s.searching() {
+				return live.Fragments{}, errSourcesFound
 			}
 			view.MarkWatched()
 			return s.liveStatus(ctx, page)
@@ -149,7 +158,8 @@ type feedKey struct {
 
 // feedState is what the status of a feed depends on, beside its URL.
 type feedState struct {
-	mayCopy bool
+	searching bool // when the feed began
+	mayCopy   bool
 }
 
 // livePage is the newest drawing for one address.

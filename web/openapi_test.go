@@ -165,6 +165,8 @@ func TestAnswersAreAsOpenAPISays(t *testing.T) {
 	f = newCause(t)
 	holds("/api/failures", 200)
 	holds("/api/failures?explanations=0", 200)
+	f = newFixture(t, func(c *Config, _ *archiveConfig) { c.Searching = func() bool { return true } })
+	holds("/api/count", 200)
 	seen["ahead"] = true // needs an indexed history: TestWholeWordsComeBeforeTheScanEnds holds it to the document
 	for name := range namedMembers(said.Components.Schemas) {
 		if !seen[name] {

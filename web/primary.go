@@ -12,6 +12,7 @@ func (s *Server) setPrimaryApart() (err error) {
 	alone.Growing = false
 	alone.Notes = nil
 	alone.Incomplete = nil
+	alone.Searching = nil
 
 	s.params.WithOpened = s.sources
 	s.params.Sources, err = sources.New(alone)

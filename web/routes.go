@@ -197,7 +197,7 @@ func (s *Server) routes() []route {
 			answers: "200 while the process serves requests",
 			media:   text, get: s.api.Health},
 		{path: "/readyz", role: anyone,
-			answers: "200 while the sources are connected and consuming, otherwise 503",
+			answers: "200 while the sources are found, connected and consuming, otherwise 503",
 			media:   text, get: s.api.Ready},
 		{path: "/metrics", role: viewer,
 			answers: "Prometheus metrics",

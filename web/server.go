@@ -64,6 +64,8 @@ type Config struct {
 	Notes func() []string
 	// Incomplete reports whether sources may be missing, because a search for them has failed. It may be nil.
 	Incomplete func() bool
+	// Searching reports whether a search for sources has not succeeded yet. The sources are not ready then. It may be nil.
+	Searching func() bool
 	// Dialect reads field tables unless a request asks for another. Nil: each source's own, see
 	// [sources.View.Dialect].
 	Dialect *fieldtable.Dialect
@@ -245,6 +247,7 @@ func New(cfg Config) (*Server, error) {
 		Growing:     cfg.Growing,
 		Notes:       cfg.Notes,
 		Incomplete:  cfg.Incomplete,
+		Searching:   cfg.Searching,
 		Queries:     budget.NewLimiter(cfg.MaxQueries, queryWait),
 		WholeBodies: wholeBodies,
 		Budget:      cfg.QueryBudget,
@@ -271,6 +274,7 @@ func New(cfg Config) (*Server, error) {
 	s.api = &api.API{Parser: s.params, Responder: s.respond, Watcher: cfg.Watches, FullDecodes: &s.fullDecodes}
 	s.metrics = metrics.New(metrics.Config{
 		Version: cfg.Version, Sources: s.sources, Watches: cfg.Watches, Feeds: s.live, Budget: s.budget,
+		Ready:    func() bool { return s.RootSources().View().Ready() },
 		Admitted: s.admitted, Pages: s.pages, Long: s.long,
 		FullDecodes: &s.fullDecodes, ExportsCutOff: &s.exportsCutOff,
 	})

@@ -152,6 +152,7 @@ func (x exploration) open(sup *supervisor.Supervisor, page *web.Config) error {
 	}
 	page.Sources, page.Notes = sup.Sources(), sup.Notes
 	page.Incomplete = sup.Incomplete
+	page.Searching = sup.Searching
 	if x.opened != nil {
 		x.opened()
 	}

@@ -262,6 +262,10 @@ func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answe
 			sources.ShortOfTime: "the explorer ran out of time; narrow it with --from and --to",
 			sources.ShortMemory: "the explorer has evicted the rest",
 		}
+		if covered.Unlisted { // the reason is not printed here, as it is after a search of this command
+			covered.Unlisted = false
+			advice[covered.Why] = "the explorer may not have found every queue; its page says why"
+		}
 	}
 	err := incomplete(ctx, stderr, covered.WithTruncated(a.Truncated), advice)
 	if a.Bounded {

@@ -51,6 +51,9 @@ func noteTopic(s source.Status, note string) string {
 
 // coverageTopic returns the section of the manual that explains why messages were not read.
 func coverageTopic(s source.Status) string {
+	if s.Unread == 0 && s.Unseen().Unlisted {
+		return "sources#patterns"
+	}
 	if s.Unread == 0 && s.HeldElsewhere > 0 {
 		return "reading-queues#messages-that-other-clients-hold"
 	}

@@ -36,7 +36,7 @@ func CoverageWords(s source.Status) string {
 		onlyIf(u.HeldElsewhere > 0, heldSentence(u.HeldElsewhere)),
 		onlyIf(u.Shared && !u.Sampled, "Messages that other consumers hold were not searched."),
 		onlyIf(u.Delayed, "Messages that wait for a delayed retry were not searched."),
-		onlyIf(u.Unlisted, "Not every dead-letter queue was searched."),
+		onlyIf(u.Unlisted, "Not every queue was searched."),
 	), " ")
 }
 

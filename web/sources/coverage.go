@@ -46,7 +46,7 @@ type Coverage struct {
 	ReadyOnly bool
 	// Refused is set if a command has left out one of its queues.
 	Refused bool
-	// Unlisted is set if dead letters may be missing: the management API has failed, or a copy has no twin.
+	// Unlisted is set if queues may be missing: a search has failed or left some out, or a copy has no twin.
 	Unlisted bool
 }
 
@@ -153,9 +153,9 @@ func sourceCoverage(s *source.Status, searched, evicted uint64) Coverage {
 	return c
 }
 
-// lacksQueues reports whether v is of all sources, and dead-letter queues may be missing among them.
+// lacksQueues reports whether v is of all sources, and queues may be missing among them.
 func (v View) lacksQueues() bool {
-	return v.set.Incomplete != nil && v.set.Incomplete() && len(v.members) == len(*v.set.members.Load())
+	return v.searching || (v.ofAll && v.set.Incomplete != nil && v.set.Incomplete())
 }
 
 // earliest ignores a zero time.

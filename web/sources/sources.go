@@ -76,6 +76,8 @@ type Config struct {
 	Notes func() []string
 	// Incomplete reports whether sources may be missing, because a search for them has failed. It may be nil.
 	Incomplete func() bool
+	// Searching reports whether a search for sources has not succeeded yet. The sources are not ready then. It may be nil.
+	Searching func() bool
 	// Queries bounds how many questions are answered at once.
 	Queries *budget.Limiter
 	// Budget is how long one page is looked for. 0: that of query.PageRequest.

@@ -74,6 +74,9 @@ func (v View) Status() (s source.Status) {
 		s.UnseenOfAll = new(s.Unseen())
 		s.UnseenOfAll.Unlisted = true
 	}
+	if v.searching && len(v.members) == 0 {
+		s.State = source.Connecting
+	}
 	s.Notes = append(slices.Clip(s.Notes), v.skipNotes()...)
 	if v.set.Notes != nil && len(v.members) == len(*v.set.members.Load()) {
 		s.Notes = append(slices.Clip(s.Notes), v.set.Notes()...)
@@ -178,8 +181,11 @@ func knownWarnings(all []Named) (texts []string) {
 	return texts
 }
 
-// Ready reports whether every source of v consumes, or rests as it is meant to.
+// Ready reports whether every search has succeeded once, and every source of v consumes or rests as it is meant to.
 func (v View) Ready() bool {
+	if v.searching {
+		return false
+	}
 	for _, m := range v.members {
 		s := m.Status()
 		rests := (len(v.members) > 1 || s.Released) && s.State == source.Paused && s.Error == ""

@@ -19,12 +19,18 @@ type View struct {
 	snaps   []archive.Snapshot // of the members, in their order
 	names   *names
 	reading map[*member]source.Status // see Observed
+
+	ofAll bool // no source was chosen, even if there is only one
+	// searching is set if the members were taken before every search had succeeded. It stays set, because the
+	// sources that are found later do not join this view.
+	searching bool
 }
 
 // View is what all sources hold now.
 func (s *Set) View() View {
+	searching := s.Searching != nil && s.Searching() // first, since a search adds its sources before it has succeeded
 	members := *s.members.Load()
-	v := View{set: s, members: members, snaps: make([]archive.Snapshot, len(members)), names: &s.names}
+	v := View{set: s, members: members, snaps: make([]archive.Snapshot, len(members)), names: &s.names, ofAll: true, searching: searching}
 	if len(members) == 1 {
 		v.names = &members[0].names
 	}
@@ -38,7 +44,7 @@ func (s *Set) View() View {
 func (s *Set) Of(name string) (View, error) {
 	for _, m := range *s.members.Load() {
 		if m.Name == name {
-			return View{s, []*member{m}, []archive.Snapshot{m.Archive.Snapshot()}, &m.names, nil}, nil
+			return View{set: s, members: []*member{m}, snaps: []archive.Snapshot{m.Archive.Snapshot()}, names: &m.names}, nil
 		}
 	}
 	return View{}, ErrNoSource
@@ -146,7 +152,7 @@ func (v View) Alone(name string) (View, error) {
 }
 
 func (v View) alone(i int) View {
-	return View{v.set, v.members[i : i+1], v.snaps[i : i+1], &v.members[i].names, v.reading}
+	return View{set: v.set, members: v.members[i : i+1], snaps: v.snaps[i : i+1], names: &v.members[i].names, reading: v.reading}
 }
 
 // NameCount is a name and how many fields of a table have it.

@@ -27,27 +27,25 @@ type deadLetterSearch struct {
 	started func(name string)
 }
 
-// Incomplete reports whether dead-letter queues may be missing among the sources. Notes says why.
-func (s *Supervisor) Incomplete() bool { return s.incomplete.Load() || len(s.unmatchedCopies()) > 0 }
-
 // follow is one round of a search that goes on.
-func (d *deadLetterSearch) follow(ctx context.Context, s *Supervisor, later bool) (notes []string, err error) {
-	found, notes, err := d.read(ctx, s, later)
+func (d *deadLetterSearch) follow(ctx context.Context, s *Supervisor, later bool) (round, error) {
+	found, outcome, err := d.read(ctx, s, later)
 	if found == 0 && err == nil && !later {
-		notes = append(notes, "No dead-letter queue holds messages.")
+		outcome.notes = append(outcome.notes, "No dead-letter queue holds messages.")
 	}
-	return notes, err
+	return outcome, err
 }
 
-// read starts a source for each queue that has none, and returns notes about those that it leaves out.
-func (d *deadLetterSearch) read(ctx context.Context, s *Supervisor, appeared bool) (found int, notes []string, err error) {
+// read starts a source for each queue that has none, and has notes about those that it leaves out.
+func (d *deadLetterSearch) read(ctx context.Context, s *Supervisor, appeared bool) (found int, _ round, err error) {
 	lister, err := broker.NewLister(d.base)
 	if err != nil {
-		return 0, nil, err
+		return 0, round{}, err
 	}
 	result, err := lister.FindDeadLetters(ctx, d.everyVHost)
+	listed := err == nil
 	err = cmp.Or(err, result.Incomplete)
-	notes = result.Notes
+	notes := result.Notes
 	s.checkTwins(result.Unread)
 
 	var failed []string
@@ -78,9 +76,10 @@ func (d *deadLetterSearch) read(ctx context.Context, s *Supervisor, appeared boo
 			d.started(name)
 		}
 	}
-	s.incomplete.Store(err != nil || skipped || len(failed) > 0)
 	if len(failed) > 0 {
 		notes = append(notes, fmt.Sprintf("Not read: %.500q: %v.", failed, failure))
 	}
-	return len(result.Queues), notes, err
+
+	complete := err == nil && !skipped && len(failed) == 0
+	return len(result.Queues), round{notes: notes, listed: listed, complete: complete}, err
 }

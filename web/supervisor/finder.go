@@ -50,13 +50,30 @@ func ListerSearch(
 	}}
 }
 
+// runningSearch is a Search with the outcome of its rounds so far.
+type runningSearch struct {
+	*Search
+	answered bool // a round has ended without an error
+
+	// listed is set once the broker has listed its queues and their sources are started.
+	listed atomic.Bool
+	// complete is set while the latest round has left no queue out.
+	complete atomic.Bool
+}
+
+// round is the outcome of running a search once.
+type round struct {
+	notes    []string
+	listed   bool // the broker has listed its queues, although a later request may have failed
+	complete bool // every queue that is wanted has a source
+}
+
 // finder starts the sources that searches find. A source whose queue is deleted stays, reads on if
 // the queue comes back, and is stopped only when its slot is needed.
 type finder struct {
 	supervisor *Supervisor
-	searches   []*Search
+	searches   []*runningSearch // not changed after Run has begun
 	started    []string         // names, the oldest first
-	searched   map[*Search]bool // those that were answered before
 	wake       chan struct{}    // asks for a search now
 	notes      atomic.Pointer[[]string]
 }
@@ -70,6 +87,17 @@ func (s *Supervisor) Notes() (all []string) {
 		all = append(slices.Clip(all), *notes...)
 	}
 	return slices.Concat(all, s.unmatchedCopies())
+}
+
+// Searching reports whether a search has not succeeded yet, so that it is unknown which sources there will be.
+func (s *Supervisor) Searching() bool {
+	return slices.ContainsFunc(s.finder.searches, func(search *runningSearch) bool { return !search.listed.Load() })
+}
+
+// Incomplete reports whether queues may be missing among the sources. Notes says why.
+func (s *Supervisor) Incomplete() bool {
+	leftOut := slices.ContainsFunc(s.finder.searches, func(search *runningSearch) bool { return !search.complete.Load() })
+	return leftOut || s.readAllIncomplete.Load() || len(s.unmatchedCopies()) > 0
 }
 
 // run searches until ctx is done.
@@ -103,16 +131,23 @@ func (f *finder) searchAll(ctx context.Context) (answered bool) {
 	var notes []string
 	answered = true
 	for _, search := range f.searches {
-		found, err := f.search(ctx, search)
-		switch {
-		case ctx.Err() != nil:
+		result, err := f.search(ctx, search)
+		if ctx.Err() != nil {
 			return true
-		case err != nil:
+		}
+
+		search.complete.Store(result.complete)
+		if result.listed {
+			search.listed.Store(true)
+		}
+
+		if err != nil {
 			answered = false
 			notes = append(notes, fmt.Sprintf("Could not list the queues for %s: %v.", search.What, err))
-		default:
-			notes, f.searched[search] = append(notes, found...), true
+			continue
 		}
+		search.answered = true
+		notes = append(notes, result.notes...)
 	}
 	for _, note := range notes {
 		if !slices.Contains(f.supervisor.Notes(), note) {
@@ -123,27 +158,28 @@ func (f *finder) searchAll(ctx context.Context) (answered bool) {
 	return answered
 }
 
-func (f *finder) search(ctx context.Context, search *Search) (notes []string, err error) {
+func (f *finder) search(ctx context.Context, search *runningSearch) (round, error) {
 	if search.deadLetters != nil {
-		return search.deadLetters.follow(ctx, f.supervisor, f.searched[search])
+		return search.deadLetters.follow(ctx, f.supervisor, search.answered)
 	}
 	list, err := search.List(ctx)
 	switch {
 	case err != nil:
-		return nil, err
+		return round{}, err
 	case list.Matching == 0:
-		return []string{fmt.Sprintf("No queue matches %s.", search.What)}, nil
+		return round{notes: []string{fmt.Sprintf("No queue matches %s.", search.What)}, listed: true, complete: true}, nil
 	}
 	return f.startAll(search, list), nil
 }
 
-// startAll starts a source for each queue that has none, and returns notes about the rest.
-func (f *finder) startAll(search *Search, list source.Queues) (notes []string) {
+// startAll starts a source for each queue that has none, and has notes about the rest.
+func (f *finder) startAll(search *runningSearch, list source.Queues) round {
+	var notes []string
 	read, why := 0, fmt.Sprintf("the limit is %d sources", mostFound)
 	var delayQueues []string
 	for _, q := range list.List {
 		spec := search.Spec(q)
-		spec.Appeared = f.searched[search]
+		spec.Appeared = search.answered
 		switch {
 		case f.supervisor.registry.reader(spec) != "":
 			read++
@@ -161,13 +197,14 @@ func (f *finder) startAll(search *Search, list source.Queues) (notes []string) {
 		}
 	}
 	if len(delayQueues) > 0 {
-		notes = append(notes, f.delayNote(search, delayQueues))
+		notes = append(notes, f.delayNote(search.Search, delayQueues))
 	}
-	if wanted := list.Matching - len(delayQueues); read < wanted {
+	wanted := list.Matching - len(delayQueues)
+	if read < wanted {
 		notes = append(notes, fmt.Sprintf("Of %s that match %s, %d %s read: %s.", plural.Of(wanted, "queue"), search.What,
 			read, plural.Verb(read, "is", "are"), why))
 	}
-	return notes
+	return round{notes: notes, listed: true, complete: read >= wanted}
 }
 
 func (f *finder) delayNote(search *Search, skipped []string) string {

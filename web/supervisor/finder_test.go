@@ -111,6 +111,9 @@ func TestFinder(t *testing.T) {
 			if asked := s.finder.searchAll(t.Context()); asked != step.asked {
 				t.Errorf("asked: %t", asked)
 			}
+			if want := step.fails != nil || step.more > 0; s.Incomplete() != want || s.Searching() {
+				t.Errorf("incomplete: %t, want %t; searching: %t, want false", s.Incomplete(), want, s.Searching())
+			}
 			if got := set.Names(); !slices.Equal(got, step.want) {
 				t.Errorf("sources are %v, want %v", got, step.want)
 			}

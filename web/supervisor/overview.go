@@ -76,7 +76,10 @@ func (p *picker) openDeadLetters(ctx context.Context, later bool) error {
 		wanted:  func(vhost, queue string) bool { return !slices.Contains(p.closed, [2]string{vhost, queue}) },
 		started: func(name string) { p.read = append(p.read, name) },
 	}
-	found, notes, err := search.read(ctx, p.supervisor, later)
+	found, outcome, err := search.read(ctx, p.supervisor, later)
+	p.supervisor.readAllIncomplete.Store(!outcome.complete)
+
+	notes := outcome.notes
 	if err != nil {
 		notes = append(notes, "Read all is incomplete: "+err.Error()+".")
 	} else if found == 0 {

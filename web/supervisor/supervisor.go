@@ -80,8 +80,8 @@ type Supervisor struct {
 	changes   broker.ChangeWatch
 	readAll   atomic.Pointer[picker]   // set once Read all was pressed
 	unread    atomic.Pointer[[]string] // notes about the queues that Read all has left out
-	// incomplete is set if the latest search for dead-letter queues has left one out, or met an error of the API.
-	incomplete atomic.Bool
+	// readAllIncomplete is set if the latest round of Read all has left a queue out, or met an error of the API.
+	readAllIncomplete atomic.Bool
 
 	// starting is held during Start, which may load a history for seconds. It is taken before mu.
 	starting sync.Mutex
@@ -106,7 +106,7 @@ func New(cfg Config) *Supervisor {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
 	s := &Supervisor{cfg: cfg}
-	s.finder.supervisor, s.finder.searched = s, map[*Search]bool{}
+	s.finder.supervisor = s
 	s.finder.wake = make(chan struct{}, 1)
 	if !cfg.Unshared {
 		s.pool = archive.NewPool(cfg.Memory)
@@ -141,7 +141,7 @@ func (s *Supervisor) Start(spec Spec) (name string, err error) {
 	spec = s.withHosts(spec)
 	spec.Demo = spec.Demo || s.listsDemo()
 	if spec.Search != nil {
-		s.finder.searches = append(s.finder.searches, spec.Search)
+		s.finder.searches = append(s.finder.searches, &runningSearch{Search: spec.Search})
 		return "", nil
 	}
 	m, err := s.open(spec)

@@ -10,10 +10,11 @@ type coverage struct {
 
 	ReadAt    *instant `json:"read_at,omitempty" doc:"when the first of its sources stopped reading; absent while all of them read"`
 	ReadyOnly bool     `json:"ready_only,omitempty" doc:"it is complete for the ready messages, but nothing can tell whether another client holds more"`
+	Unlisted  bool     `json:"unlisted,omitempty" doc:"queues may be missing among the sources; the notes of /api/status say why"`
 }
 
 func newCoverage(c sources.Coverage) coverage {
-	result := coverage{Complete: c.Why == "", Searched: c.Searched, Why: shortfall(c.Why)}
+	result := coverage{Complete: c.Why == "", Searched: c.Searched, Why: shortfall(c.Why), Unlisted: c.Unlisted}
 	result.ReadyOnly = result.Complete && c.ReadyOnly
 	if !c.ReadAt.IsZero() {
 		result.ReadAt = new(instant(c.ReadAt))

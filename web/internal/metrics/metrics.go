@@ -25,6 +25,7 @@ import (
 type Config struct {
 	Version string
 	Sources *sources.Set
+	Ready   func() bool
 	Watches *watch.Watcher // may be nil
 	Feeds   *live.Feeds
 	Budget  *budget.Budget
@@ -104,6 +105,8 @@ func sourceMetrics() []metric {
 func metrics() []metric {
 	const gauge, counter = prometheus.GaugeValue, prometheus.CounterValue
 	return []metric{
+		{"ready", gauge, "1 while /readyz answers 200. Unlike the state of a source, it exists before any queue is found.",
+			func(r *reading) float64 { return oneIf(r.server.Ready()) }},
 		{"full_decodes_total", counter, "Header tables decoded whole, once for each message opened or exported.",
 			func(r *reading) float64 { return float64(r.server.FullDecodes.Load()) }},
 		{"contract_checks_total", counter,

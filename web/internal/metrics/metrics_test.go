@@ -32,6 +32,7 @@ func scrape(t *testing.T, state source.State) string {
 	defer feeds.Close()
 	w := httptest.NewRecorder()
 	New(Config{
+		Ready:   func() bool { return true },
 		Sources: set, Feeds: feeds, Budget: budget.New(1 << 20), Admitted: limiter, Pages: limiter, Long: limiter,
 		FullDecodes: new(atomic.Uint64), ExportsCutOff: new(atomic.Uint64),
 	}).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/metrics", nil))

@@ -40,11 +40,13 @@ type remoteCoverage struct {
 	Why      sources.Shortfall
 
 	ReadyOnly bool `json:"ready_only"`
+	Unlisted  bool
 }
 
 func (c remoteCoverage) local() sources.Coverage {
 	return sources.Coverage{
-		Searched: c.Searched, Total: *cmp.Or(c.Total, new(uint64)), TotalKnown: c.Total != nil, Why: c.Why, ReadyOnly: c.ReadyOnly,
+		Searched: c.Searched, Total: *cmp.Or(c.Total, new(uint64)), TotalKnown: c.Total != nil, Why: c.Why,
+		ReadyOnly: c.ReadyOnly, Unlisted: c.Unlisted,
 	}
 }
 
