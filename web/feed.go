@@ -23,6 +23,11 @@ import (
 	"github.com/headerglass/headerglass/web/sources"
 )
 
+// errSourcesFound ends a feed that began before its sources were known. The page connects again, and then gets them.
+var errSourcesFound = errors.New("web: the search for sources has succeeded")
+
+func (s *Server) searching() bool { return s.cfg.Searching != nil && s.cfg.Searching() }
+
 // serveFeed streams what arrives after the cursor and matches the filter.
 // Without a cursor it begins with the next message.
 func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
@@ -36,6 +41,7 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 	if !s.hosts.OwnOrigin(r) {
 		return errOrigin
 	}
+	searching := s.searching() // before the sources are taken
 	req, err := s.params.Parse(r)
 	if err != nil {
 		return err
@@ -60,7 +66,7 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 		return params.Invalid("format", "The parameter format must be flat or version, or be left out.")
 	}
 	view, together := req.View, req.Together
-	page := s.parts.open(s, req, addr)
+	page := s.parts.open(s, req, addr, feedState{searching: searching, mayCopy: s.mayCopy(r)})
 	defer s.parts.close(page)
 	drawn := page.req
 	drawn.Layout = req.Layout
@@ -85,6 +91,9 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 		Status: func(ctx context.Context) (live.Fragments, error) {
 			if !in() {
 				return live.Fragments{}, access.ErrLogin // the feed ends with the right to see it
+			}
+			if searching && !s.searching() {
+				return live.Fragments{}, errSourcesFound
 			}
 			view.MarkWatched()
 			return s.liveStatus(ctx, page)
@@ -144,6 +153,13 @@ type feedKey struct {
 	zone   string // which a cookie may set
 
 	hidesLeft bool
+	feedState
+}
+
+// feedState is what the status of a feed depends on, beside its URL.
+type feedState struct {
+	searching bool // when the feed began
+	mayCopy   bool
 }
 
 // livePage is the newest drawing for one address.
@@ -173,8 +189,8 @@ const (
 )
 
 // open is the page of what req asks for, for one more feed.
-func (l *liveParts) open(s *Server, req params.Request, addr string) *livePage {
-	key := feedKey{req.Source, req.State.Encode(), req.Location().String(), req.HidesLeft}
+func (l *liveParts) open(s *Server, req params.Request, addr string, state feedState) *livePage {
+	key := feedKey{req.Source, req.State.Encode(), req.Location().String(), req.HidesLeft, state}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	p := l.pages[key]
@@ -230,7 +246,7 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 	var buf bytes.Buffer
 	v := req.View.Now()
 	frame := shell.Frame{Section: shell.SectionMessages, Links: links, Broker: v.Status(), Token: s.token, Now: now, NoFailures: s.failed.None(v)}
-	if err := shell.StatusStrip(frame).Render(ctx, &buf); err != nil {
+	if err := shell.StatusStrip(frame).Render(s.withCopyRight(ctx, page.key.mayCopy), &buf); err != nil {
 		return st, err
 	}
 	st.HTML = buf.String()

@@ -214,6 +214,7 @@ func (c *queryCmd) ask(
 		return server.Ask(ctx, a)
 	case c.named() > 0:
 		p.Sourced = c.several()
+		c.needs = a.Needs
 		covered, err := c.read(ctx, std, c.contract, c.Follow, func(ctx context.Context, v sources.View) error {
 			return cmp.Or(a.AddBatch(ctx, v), flush())
 		})
@@ -260,6 +261,10 @@ func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answe
 			sources.ShortStale:  "a queue may have changed since the explorer read it; use Refresh on its page",
 			sources.ShortOfTime: "the explorer ran out of time; narrow it with --from and --to",
 			sources.ShortMemory: "the explorer has evicted the rest",
+		}
+		if covered.Unlisted { // the reason is not printed here, as it is after a search of this command
+			covered.Unlisted = false
+			advice[covered.Why] = "the explorer may not have found every queue; its page says why"
 		}
 	}
 	err := incomplete(ctx, stderr, covered.WithTruncated(a.Truncated), advice)
