@@ -227,9 +227,11 @@ func (l *followSession) check() {
 	f.step(facts)
 }
 
-// retryAPI ends a refusal that is due to a management API that was down. No pass would come to refresh the facts.
+// retryAPI ends a refusal or a warning that is due to a management API that has failed. No pass would come to refresh
+// the facts.
 func (l *followSession) retryAPI(ctx context.Context) *Error {
-	if l.refusal == nil || l.managed.Err == nil || !l.factsAreDue() {
+	refusedUnchecked := l.refusal != nil && l.managed.Err != nil
+	if !l.factsAreDue() || (!refusedUnchecked && !l.c.apiHasRecovered()) {
 		return nil
 	}
 

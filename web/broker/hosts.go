@@ -2,7 +2,6 @@ package broker
 
 import (
 	"cmp"
-	"context"
 	"crypto/tls"
 	"sync"
 	"time"
@@ -16,6 +15,8 @@ import (
 type Hosts struct {
 	mu    sync.Mutex
 	hosts map[hostKey]*host
+	// The keys have no virtual host: the management API refuses a login in all of them.
+	backoffs map[hostKey]*management.Backoff
 }
 
 type hostKey struct {
@@ -58,8 +59,13 @@ func hostOf(cfg Config) (*host, error) {
 	}
 	if all.hosts == nil || len(all.hosts) >= mostHosts {
 		all.hosts = map[hostKey]*host{}
+		all.backoffs = map[hostKey]*management.Backoff{}
 	}
-	all.hosts[key], err = newHost(cfg.withoutStorage())
+
+	login := key
+	login.vhost = ""
+	all.backoffs[login] = cmp.Or(all.backoffs[login], &management.Backoff{})
+	all.hosts[key], err = newHost(cfg.withoutStorage(), all.backoffs[login])
 	return all.hosts[key], err
 }
 
@@ -73,17 +79,13 @@ func (cfg *Config) withoutStorage() Config {
 	return bare
 }
 
-func newHost(cfg Config) (*host, error) {
-	named, err := newManagement(cfg, cfg.ManagementURL)
+func newHost(cfg Config, backoff *management.Backoff) (*host, error) {
+	api, err := newAPI(cfg, backoff)
 	if err != nil {
 		return nil, err
 	}
-	var find func(context.Context) (*management.Client, error)
-	if cfg.seeks() {
-		find = finder(cfg)
-	}
 
-	h := &host{api: management.NewAPI(named, find)}
+	h := &host{api: api}
 	for i := range h.passes {
 		h.passes[i] = NewSharedConnection()
 		h.passes[i].idleTime = passIdleTime

@@ -15,8 +15,22 @@ import (
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
+// newAPI returns the API that cfg names or lets seek, which may be none.
+func newAPI(cfg Config, backoff *management.Backoff) (*management.API, error) {
+	if !cfg.seeks() {
+		named, err := newManagement(cfg, cfg.ManagementURL, backoff)
+		return management.NewAPI(named, nil), err
+	}
+
+	d, err := newDialer(cfg)
+	if err != nil {
+		return nil, err
+	}
+	return management.NewAPI(nil, &management.Search{Find: finder(cfg, backoff), LoginChanged: d.LoginChanged}), nil
+}
+
 // newManagement returns nil for an empty URL.
-func newManagement(cfg Config, address string) (*management.Client, error) {
+func newManagement(cfg Config, address string, backoff *management.Backoff) (*management.Client, error) {
 	d, err := newDialer(cfg)
 	if err != nil {
 		return nil, err
@@ -25,11 +39,14 @@ func newManagement(cfg Config, address string) (*management.Client, error) {
 	if err != nil {
 		return nil, configError(err)
 	}
+	if client != nil {
+		client.Backoff = backoff
+	}
 	return client, nil
 }
 
 // finder returns the search of a host, which logs each new result.
-func finder(cfg Config) func(context.Context) (*management.Client, error) {
+func finder(cfg Config, backoff *management.Backoff) func(context.Context) (*management.Client, error) {
 	log := cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	var logged string
 
@@ -40,7 +57,7 @@ func finder(cfg Config) func(context.Context) (*management.Client, error) {
 		}
 		if err == nil {
 			log.Info("found the management API", "url", found)
-			return newManagement(cfg, found)
+			return newManagement(cfg, found, backoff)
 		}
 
 		if err.Error() != logged && ctx.Err() == nil {
@@ -138,6 +155,11 @@ func (c *Consumer) ask(ctx context.Context) (m management.Facts) {
 	}
 	c.status.managementFailed("")
 	return m
+}
+
+// apiHasRecovered reports whether ask has failed, and the poller has the queue's entry.
+func (c *Consumer) apiHasRecovered() bool {
+	return c.host.api.Lists(c.cfg.Queue) && c.status.snapshot().Management != ""
 }
 
 // Management returns nil if the Lister has a management API, and otherwise says in a clause why it has none. With

@@ -2,6 +2,7 @@ package broker
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"net"
@@ -29,6 +30,15 @@ type Tokens struct {
 	mu    sync.Mutex
 	token string
 	renew time.Time
+	// Each request to the management API needs a token, and would repeat a refused login at the issuer.
+	refusal *tokenRefusal // nil unless the issuer has refused the last request
+}
+
+type tokenRefusal struct {
+	err     error
+	secret  [sha256.Size]byte // its hash
+	backoff *backoff
+	retryAt time.Time
 }
 
 // assumedLifetime is that of a token that comes without one.
@@ -58,17 +68,39 @@ func (t *Tokens) get(ctx context.Context) (token string, renew time.Time, err er
 	if grant.ClientSecret, err = t.ClientSecret(); err != nil {
 		return "", renew, fmt.Errorf("the OAuth 2 client secret cannot be read again: %w", err)
 	}
+	secret := sha256.Sum256([]byte(grant.ClientSecret))
+	if r := t.refusal; r != nil && r.secret == secret && time.Now().Before(r.retryAt) {
+		return "", renew, r.err
+	}
+
 	client := &http.Client{Timeout: DefaultDialTimeout, CheckRedirect: dial.RefuseDowngrade}
 	got, err := grant.Token(context.WithValue(ctx, oauth2.HTTPClient, client))
 	if err != nil {
-		return "", renew, t.explain(err, grant.ClientSecret)
+		explained := t.explain(err, grant.ClientSecret)
+		if reply, ok := errors.AsType[*oauth2.RetrieveError](err); ok && reply.Response.StatusCode < http.StatusInternalServerError {
+			t.backOff(secret, explained)
+		}
+		return "", renew, explained
 	}
+	t.refusal = nil
+
 	lifetime := assumedLifetime
 	if !got.Expiry.IsZero() {
 		lifetime = time.Until(got.Expiry)
 	}
 	t.token, t.renew = got.AccessToken, time.Now().Add(max(lifetime*2/3, time.Second))
 	return t.token, t.renew, nil
+}
+
+// backOff needs mu.
+func (t *Tokens) backOff(secret [sha256.Size]byte, err error) {
+	if t.refusal == nil || t.refusal.secret != secret {
+		t.refusal = &tokenRefusal{secret: secret, backoff: newBackoff()}
+	}
+
+	now := time.Now()
+	t.refusal.err = err
+	t.refusal.retryAt = t.refusal.backoff.next(now, now, true)
 }
 
 // explain leaves out the issuer's own words where they may repeat the secret, as some do.

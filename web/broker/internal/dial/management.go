@@ -2,6 +2,7 @@ package dial
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -105,4 +106,11 @@ func (d *Dialer) Authorize(r *http.Request, own *url.Userinfo) (who string, err 
 	}
 	r.SetBasicAuth(as.username, as.password)
 	return fmt.Sprintf("user %q", as.username), nil
+}
+
+// LoginChanged reads the credentials again, and reports whether they differ from those that d has read last.
+func (d *Dialer) LoginChanged(ctx context.Context) bool {
+	before := d.latest.Load()
+	now, err := d.credentials(ctx)
+	return err == nil && (before == nil || now.username != before.username || now.password != before.password)
 }

@@ -21,19 +21,27 @@ const (
 type API struct {
 	Poller
 
-	find    func(context.Context) (*Client, error) // nil if it is not looked for
-	seeking chan struct{}                          // has a token during a search
+	search  *Search       // nil if it is not looked for
+	seeking chan struct{} // has a token during a search
 
 	mu          sync.Mutex
 	why         error
 	unconnected bool // the last search did not reach the broker
+	refused     bool // the broker or the API has refused its login
 	soughtAt    time.Time
 	pause       time.Duration
 }
 
-// NewAPI takes the client of a named API, or a function that looks for one. Both may be nil.
-func NewAPI(named *Client, find func(context.Context) (*Client, error)) *API {
-	a := &API{find: find, seeking: make(chan struct{}, 1), why: errors.New("none is named")}
+// Search looks for an API.
+type Search struct {
+	Find func(context.Context) (*Client, error)
+	// LoginChanged reports whether the credentials differ from those at its last call.
+	LoginChanged func(context.Context) bool
+}
+
+// NewAPI takes the client of a named API, or the search for one. Both may be nil.
+func NewAPI(named *Client, search *Search) *API {
+	a := &API{search: search, seeking: make(chan struct{}, 1), why: errors.New("none is named")}
 	a.client.Store(named)
 	a.polling = make(chan struct{}, 1)
 	a.watches = map[*Watch]Subject{}
@@ -55,9 +63,11 @@ func (a *API) Missing() error {
 func (a *API) Connected() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.pause = min(a.pause, firstSeekPause)
-	if a.unconnected {
+	switch {
+	case a.unconnected:
 		a.pause = 0
+	case !a.refused:
+		a.pause = min(a.pause, firstSeekPause)
 	}
 }
 
@@ -65,12 +75,12 @@ func (a *API) Connected() {
 func (a *API) Sought() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.find == nil || (!a.soughtAt.IsZero() && !a.unconnected)
+	return a.search == nil || (!a.soughtAt.IsZero() && !a.unconnected)
 }
 
 // Seek looks for the API, unless the last search was too recent.
 func (a *API) Seek(ctx context.Context) {
-	if a.find == nil || a.Client() != nil {
+	if a.search == nil || a.Client() != nil {
 		return
 	}
 	select {
@@ -80,13 +90,10 @@ func (a *API) Seek(ctx context.Context) {
 		return
 	}
 
-	a.mu.Lock()
-	due := time.Since(a.soughtAt) >= a.pause
-	a.mu.Unlock()
-	if !due || a.Client() != nil {
+	if a.Client() != nil || !a.due(ctx) {
 		return
 	}
-	client, err := a.find(ctx)
+	client, err := a.search.Find(ctx)
 	if ctx.Err() != nil {
 		return
 	}
@@ -98,8 +105,27 @@ func (a *API) Seek(ctx context.Context) {
 	a.soughtAt = time.Now()
 	a.pause = min(max(2*a.pause, firstSeekPause), lastSeekPause)
 	failure, unconnected := errors.AsType[UnconnectedError](err)
+	_, refusedByAPI := errors.AsType[refusedError](err)
 	a.unconnected = unconnected
+	a.refused = refusedByAPI || (unconnected && failure.Kind == dial.KindLogin)
 	if unconnected && slices.Contains([]source.ErrorKind{dial.KindUnreachable, dial.KindDNS, dial.KindLost, dial.KindProtocol}, failure.Kind) {
 		a.pause = firstSeekPause // the broker is starting, and nothing reaches its log
 	}
+}
+
+// due reports whether the pause is over. New credentials end the pause after a refusal.
+func (a *API) due(ctx context.Context) bool {
+	a.mu.Lock()
+	over := time.Since(a.soughtAt) >= a.pause
+	refused := a.refused
+	a.mu.Unlock()
+
+	// It is also asked before each search, so that its next call compares with the credentials of that search.
+	if (over || refused) && a.search.LoginChanged(ctx) {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		a.soughtAt = time.Time{} // a cancelled search is then repeated
+		return true
+	}
+	return over
 }

@@ -1,5 +1,6 @@
-// Package management owns RabbitMQ's management API: finding it (find.go), the client (client.go), and one poller for
-// each virtual host (poller.go), which hands out snapshots (snapshot.go). The other files read its responses.
+// Package management owns RabbitMQ's management API: finding it (find.go), the client (client.go), its backoff after a
+// refusal (backoff.go), and one poller for each virtual host (poller.go), which hands out snapshots (snapshot.go). The
+// other files read its responses.
 package management
 
 import (
@@ -26,11 +27,14 @@ type Client struct {
 	Dialer *dial.Dialer
 	Own    *url.Userinfo // the login in its URL at the start; nil: the AMQP login is used
 	HTTP   *http.Client
+	// Backoff may be replaced before the first request, by one that the user's other virtual hosts share.
+	Backoff *Backoff
 
 	// What a proxy in front of the API does with %2F. Both are false while that is unknown.
 	decodesSlashes, keepsSlashes atomic.Bool
 
-	ratesMode atomic.Pointer[ratesMode] // nil until it is needed
+	ratesMode     atomic.Pointer[ratesMode] // nil until it is needed
+	listedUnacked unackedCache
 }
 
 // response has been read to its end, so that its connection can be used again.
@@ -51,34 +55,12 @@ func New(raw string, d *dial.Dialer, client *http.Client) (*Client, error) {
 		// without quoting it: it may hold a password
 		return nil, errors.New("the management URL must be http://host:port or https://host:port")
 	}
-	m := &Client{Dialer: d, Own: u.User, HTTP: client}
+	m := &Client{Dialer: d, Own: u.User, HTTP: client, Backoff: &Backoff{}}
 	u.User = nil
 	u.RawQuery, u.Fragment = "", ""
 	u.Path, u.RawPath = withoutAPI(u.Path), withoutAPI(u.RawPath)
 	m.base = u
 	return m, nil
-}
-
-// refusal tells the causes of a 401 apart, which differ only in the reason that RabbitMQ gives.
-func (m *Client) refusal(resp response) error {
-	var answer struct{ Reason string }
-	_ = json.Unmarshal(resp.body, &answer) // a proxy gives none
-	why := "wrong user name or password"
-	switch reason := strings.ToLower(answer.Reason); {
-	case strings.Contains(reason, "virtual host"), strings.Contains(reason, "vhost"):
-		why = fmt.Sprintf("vhost %q does not exist, or the user has no access to it", m.Dialer.VHost())
-	case strings.Contains(reason, "localhost"):
-		why = "it may log in only from the broker's own host"
-	case reason == "" && resp.status == http.StatusForbidden:
-		why = "it needs the tag management, or a proxy forbids the request"
-	case strings.Contains(reason, "management user"), resp.status == http.StatusForbidden:
-		why = "it needs the tag management"
-	case strings.Contains(reason, "monitor"), strings.Contains(reason, "administrator"):
-		why = "it needs the tag monitoring or administrator for this"
-	case strings.HasPrefix(resp.who, "the OAuth"):
-		why = "check its issuer, audience and expiry"
-	}
-	return fmt.Errorf("the management API at %s refused %s: %s", m.base.Host, resp.who, why)
 }
 
 // withoutAPI removes /api, which is in the URLs that people copy, and which request adds.
@@ -117,7 +99,7 @@ func (m *Client) decode(resp response, answer any, missing string) error {
 		}
 		return nil
 	case http.StatusUnauthorized, http.StatusForbidden:
-		return m.refusal(resp)
+		return m.explainRefusal(resp)
 	case http.StatusNotFound:
 		return NotListedError(fmt.Sprintf("the management API at %s does not know %s", m.base.Host, missing))
 	}
@@ -159,18 +141,31 @@ func (m *Client) request(ctx context.Context, query url.Values, parts ...string)
 		return response{}, err
 	}
 
-	resp, err := m.HTTP.Do(req)
+	vhost := vhostOf(parts)
+	if m.decodesSlashes.Load() && hasSlash(vhost) { // a refusal would be about another virtual host
+		vhost = ""
+	}
+	resp, err := m.Backoff.do(req, vhost, m.send)
 	if err != nil {
 		return response{}, m.unreachable(err)
+	}
+	resp.who = who
+	return resp, nil
+}
+
+func (m *Client) send(req *http.Request) (response, error) {
+	resp, err := m.HTTP.Do(req) // #nosec G704 -- the user has named the API, or its broker
+	if err != nil {
+		return response{}, err
 	}
 	defer func() { _ = resp.Body.Close() }()
 
 	const enough = 64 << 20 // bytes: the list of 100,000 queues
 	body, err := io.ReadAll(io.LimitReader(resp.Body, enough))
 	if err != nil {
-		return response{}, m.unreachable(err)
+		return response{}, err
 	}
-	return response{status: resp.StatusCode, server: resp.Header.Get("Server"), body: body, who: who}, nil
+	return response{status: resp.StatusCode, server: resp.Header.Get("Server"), body: body}, nil
 }
 
 func (m *Client) unreachable(err error) error {

@@ -3,9 +3,7 @@ package management
 import (
 	"context"
 	"errors"
-	"maps"
 	"net/url"
-	"regexp"
 	"slices"
 	"sync"
 
@@ -64,33 +62,4 @@ func (m *Client) NodeMemory(ctx context.Context) (nodes []NodeMemory) {
 		return nil
 	}
 	return slices.DeleteFunc(nodes, func(n NodeMemory) bool { return n.Used <= 0 || n.Limit <= 0 })
-}
-
-// UnackedNow returns how many messages of a classic queue are unacked, or nil if the API does not tell. With
-// statistics disabled in the request, RabbitMQ asks the queue itself. The statistics would lag by seconds, and
-// still show messages that an earlier run has requeued.
-func (m *Client) UnackedNow(ctx context.Context, queue string) *uint64 {
-	if m == nil {
-		return nil
-	}
-	type entry struct {
-		Name    string  `json:"name"`
-		Unacked *uint64 `json:"messages_unacknowledged"`
-	}
-	var q entry
-	query := WithTotals(url.Values{"columns": {"name,messages_unacknowledged"}})
-	if m.Get(ctx, query, &q, "the queue", "queues", m.Dialer.VHost(), queue) != nil {
-		return nil
-	}
-	if q.Unacked == nil { // older versions of RabbitMQ give totals only in the list, which costs them more
-		var page struct{ Items []entry }
-		maps.Copy(query, url.Values{"page": {"1"}, "name": {"^" + regexp.QuoteMeta(queue) + "$"}, "use_regex": {"true"}})
-		if m.Get(ctx, query, &page, "the queue", "queues", m.Dialer.VHost()) != nil {
-			return nil
-		}
-		if at := slices.IndexFunc(page.Items, func(e entry) bool { return e.Name == queue }); at >= 0 {
-			q = page.Items[at]
-		}
-	}
-	return q.Unacked
 }

@@ -123,6 +123,9 @@ func (p *Poller) Routes(ctx context.Context) (*routing.Model, error) {
 // LatestRoutes returns the model of the latest Snapshot, and asks nothing.
 func (p *Poller) LatestRoutes() *routing.Model { return p.current().topology.Routes() }
 
+// Lists reports whether the latest Snapshot has the entry of a queue, and asks nothing.
+func (p *Poller) Lists(queue string) bool { return p.current().Stats(queue) != nil }
+
 // Recent completes a listing from the latest Snapshot, if that is recent and has the same queues.
 func (p *Poller) Recent(known Listing) Listing {
 	t := p.current().topology

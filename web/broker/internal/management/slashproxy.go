@@ -19,13 +19,21 @@ import (
 
 func hasSlash(part string) bool { return strings.Contains(part, "/") }
 
-// vhostAtRisk returns the virtual host of a path that such a proxy would change, or "".
-func vhostAtRisk(parts []string) string {
+// vhostOf returns the virtual host of a path, or "".
+func vhostOf(parts []string) string {
 	byVHost := []string{"queues", "exchanges", "bindings", "consumers", "policies", "operator-policies", "vhost-limits"}
-	if len(parts) < 2 || !slices.Contains(byVHost, parts[0]) || !hasSlash(parts[1]) {
+	if len(parts) < 2 || !slices.Contains(byVHost, parts[0]) {
 		return ""
 	}
 	return parts[1]
+}
+
+// vhostAtRisk returns the virtual host of a path that such a proxy would change, or "".
+func vhostAtRisk(parts []string) string {
+	if vhost := vhostOf(parts); hasSlash(vhost) {
+		return vhost
+	}
+	return ""
 }
 
 // withVHostColumn makes sure that each row says where it belongs.

@@ -12,8 +12,14 @@ import (
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
-// fewQueues are cheaper to ask about one by one than in a list, for which the broker goes through all of its queues.
-const fewQueues = 4
+// For a list, however it is filtered, the broker goes through all queues or bindings of the virtual host.
+const (
+	// fewQueues are cheaper to ask about one by one.
+	fewQueues = 4
+	// Without statistics, a list of depths also calls the process of every queue. It is worth the requests that it
+	// saves only if the virtual host has at most so many queues for each watched one.
+	listedPerWatched = 50
+)
 
 // Snapshot is what the API has said about a virtual host and its watched subjects. It is never changed.
 type Snapshot struct {
@@ -27,6 +33,8 @@ type Snapshot struct {
 	topology  Topology
 	queues    map[string]*watchedQueue
 	exchanges map[string]Facts
+
+	uncollected bool // the broker has no statistics, as far as the watched queues show
 }
 
 type watchedQueue struct {
@@ -93,16 +101,25 @@ func (s *Snapshot) take(ctx context.Context, api *Client, subjects []Subject, pr
 		s.vhost, s.tracing = api.vhost(ctx)
 		s.tracing = cmp.Or(s.tracing, previous.tracing)
 	})
-	if len(s.queues) > fewQueues || !previous.topology.large() {
+	byName := previous.spares(len(s.queues))
+	if !byName {
 		asking.Go(func() { _ = fillList(ctx, api, &fresh.bindings, "bindings", vhost, "") }) // else they are asked for one by one
 	}
-	s.takeStats(ctx, api, subjects, previous)
+	s.takeStats(ctx, api, subjects, previous, byName)
 	asking.Wait()
 
 	watched := s.takeBindings(ctx, api, fresh.bindings)
 	s.takeExchanges(ctx, api)
 	fresh.Policies = s.policies
 	s.topology = previous.topology.refresh(ctx, api, fresh, watched, relist)
+}
+
+// spares reports whether asking about so many queues by name spares the broker much of the work for lists.
+func (s *Snapshot) spares(watched int) bool {
+	if watched <= fewQueues && s.topology.large() {
+		return true
+	}
+	return s.uncollected && len(s.topology.Listing.Queues) > listedPerWatched*watched && s.topology.large()
 }
 
 // takeBindings returns those of all watched queues. all may be nil.

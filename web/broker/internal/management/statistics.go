@@ -97,7 +97,7 @@ func (m *Client) QueueStats(ctx context.Context, name string) (*Stats, error) {
 }
 
 // takeStats asks about private queues last, so that a report in between never makes a queue seem ahead of its copy.
-func (s *Snapshot) takeStats(ctx context.Context, api *Client, subjects []Subject, previous *Snapshot) {
+func (s *Snapshot) takeStats(ctx context.Context, api *Client, subjects []Subject, previous *Snapshot, byName bool) {
 	var names, private []string
 	for _, subject := range subjects {
 		names = appendNew(names, subject.Queue)
@@ -105,17 +105,44 @@ func (s *Snapshot) takeStats(ctx context.Context, api *Client, subjects []Subjec
 	}
 	isEmpty := func(name string) bool { return name == "" }
 	names = slices.DeleteFunc(names, isEmpty)
-	all := slices.Concat(names, slices.DeleteFunc(private, isEmpty))
+	private = slices.DeleteFunc(private, isEmpty)
 
-	if len(all) > fewQueues || (len(names) > 1 && !previous.topology.large()) {
-		s.listStats(ctx, api, all)
+	if !byName && (len(names) > 1 || len(names)+len(private) > fewQueues) {
+		s.listStats(ctx, api, slices.Concat(names, private))
 	}
-	for _, name := range all {
-		if q := s.queues[name]; q.stats == nil { // also tells why a list lacks it
+	s.completeStats(ctx, api, names)
+	s.uncollected = s.lacksStatistics(names, previous)
+
+	if byName && s.uncollected && previous.uncollected { // only the counters of a private queue are of use
+		for _, name := range private {
+			s.queues[name].stats = &Stats{Name: name}
+		}
+	}
+	s.completeStats(ctx, api, private)
+	s.addDetails(ctx, api, names, previous)
+}
+
+// completeStats asks about the queues that no list has had, which also tells why.
+func (s *Snapshot) completeStats(ctx context.Context, api *Client, names []string) {
+	for _, name := range names {
+		if q := s.queues[name]; q.stats == nil {
 			q.stats, q.err = api.QueueStats(ctx, name)
 		}
 	}
-	s.addDetails(ctx, api, names, previous)
+}
+
+// lacksStatistics goes by the previous Snapshot if no queue has answered.
+func (s *Snapshot) lacksStatistics(names []string, previous *Snapshot) bool {
+	lacks := previous.uncollected
+	for _, name := range names {
+		if stats := s.Stats(name); stats != nil {
+			if stats.Consumers != nil {
+				return false
+			}
+			lacks = true
+		}
+	}
+	return lacks
 }
 
 func (s *Snapshot) listStats(ctx context.Context, api *Client, names []string) {
