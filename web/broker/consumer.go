@@ -273,7 +273,18 @@ func (c *Consumer) Run(ctx context.Context) error {
 			continue
 		}
 		tried = 0
-		next := wait.next(began, c.now(), e.refused() && !e.overQuota)
+		if e.Kind == KindLogin && c.cfg.Hosts != nil {
+			c.status.failed(e, c.host.logins.nextTry())
+			if c.host.logins.awaitLogin(ctx); ctx.Err() != nil {
+				return nil
+			}
+			continue
+		}
+		next := wait.next(began, c.now(), e.refused())
+		if e.overQuota {
+			wait.reset()
+			next = c.now().Add(minWait)
+		}
 		if v.wait > 0 && !c.cfg.traceSuffices { // a new private queue does not have the message
 			next = c.now().Add(v.wait)
 		}

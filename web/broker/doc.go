@@ -9,7 +9,7 @@
 //
 //   - Configuration and errors: config, remedies, errors, errno_*, deprecated.
 //   - A source's life: consumer, session, backoff, timeouts, stuck, stopped, habits.
-//   - Connections: dialer, tokens, transport, gather. Shared at the same time: hosts, pool, overdue, flowshared, quotas.
+//   - Connections: dialer, tokens, transport, gather. Shared at the same time: hosts, pool, overdue, flowshared, quotas, logingate.
 //     Passed from one queue to the next: shared, link. Saving round trips: overlap, pipeline.
 //   - The management API (internal/management): management, discover.
 //   - The preflight check (internal/preflight): preflight, prepare, queue, probe, declare, expiry.

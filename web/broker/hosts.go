@@ -38,6 +38,7 @@ type host struct {
 	// Two passes at a time keep one deep queue from delaying all others.
 	passes [2]*SharedConnection
 
+	logins   loginGate
 	limits   management.LimitCache
 	channels quota.Channels
 	queues   quota.Queues
@@ -91,6 +92,9 @@ func newHost(cfg Config, backoff *management.Backoff) (*host, error) {
 	}
 
 	h := &host{api: api}
+	if h.logins.credentials, err = newDialer(cfg); err != nil {
+		return nil, err
+	}
 	for i := range h.passes {
 		h.passes[i] = NewSharedConnection()
 		h.passes[i].idleTime = passIdleTime

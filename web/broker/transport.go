@@ -96,6 +96,7 @@ func (c *Consumer) dial(ctx context.Context, open dialFunc, to wire.Sink, gather
 		t = &transport{Tap: wire.NewTap(socket, tap), raw: raw}
 		return t
 	})
+	c.host.logins.record(failed)
 	if failed != nil {
 		if t != nil {
 			t.shut()
