@@ -8,6 +8,9 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/broker/rabbittest"
+	"github.com/headerglass/headerglass/web/eventually"
 )
 
 func TestNodeCompatMessagesHeldWithGetMakeAnswersIncomplete(t *testing.T) {
@@ -59,6 +62,8 @@ func TestNodeCompatMessagesHeldWithGetMakeAnswersIncomplete(t *testing.T) {
 				expect(plan, "off", 60, want.unmanaged)
 			}
 
+			// Publishes and gets that are reported after an explorer's opening may be of other messages, so it names no total.
+			p.untilReported(t, "held", rabbittest.Counters{Published: 100, Gets: 40})
 			for management, want := range map[string]outcome{p.management: want.managed, "off": want.unmanaged} {
 				p.untilWaiting(t, "held", 60)
 				site, end := startPicking(t, "serve", "--amqp", p.url, "--queue", "held", "--management", management,
@@ -67,14 +72,15 @@ func TestNodeCompatMessagesHeldWithGetMakeAnswersIncomplete(t *testing.T) {
 				sampled := kind == "quorum"
 				isRead := func(s checkedSource) bool { return s.Stored == 60 || (sampled && s.Stored > 0 && s.Stored < 60) }
 				for _, form := range []string{"--count", "--format=flat"} {
-					eventual(t, "query --server says what it has searched", func() bool {
+					what := fmt.Sprintf("query --server %s, management %s, answers %+v", form, management, want)
+					eventually.Value(t, hangTimeout, what, func() outcome {
 						read := sourcesWhen(t, site, "it is read", isRead)
 						if sampled {
 							want.said = fmt.Sprintf("incomplete (sample): searched %d of", read.Stored)
 						}
 						code, _, errs := runCLI(t, "", "query", "--server", site, form)
-						return code == want.code && strings.Contains(errs, want.said)
-					})
+						return outcome{code, errs}
+					}, func(got outcome) bool { return got.code == want.code && strings.Contains(got.said, want.said) })
 				}
 				end()
 			}
@@ -86,4 +92,15 @@ func TestNodeCompatMessagesHeldWithGetMakeAnswersIncomplete(t *testing.T) {
 			expect(count, p.management, 100, outcome{exitOK, "100\n"})
 		})
 	}
+}
+
+// untilReported waits until the statistics of the shared node have caught up with a queue's traffic.
+func (p *publishing) untilReported(t *testing.T, queue string, want rabbittest.Counters) {
+	t.Helper()
+	uri, err := amqp.ParseURI(p.url)
+	noError(t, err)
+
+	eventually.Equal(t, hangTimeout, "the counters of "+queue, func() rabbittest.Counters {
+		return sharedNode.Node(t).Counters(t, uri.Vhost, queue)
+	}, want)
 }
