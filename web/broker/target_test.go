@@ -13,6 +13,7 @@ import (
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker/internal/declare"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
+	"github.com/headerglass/headerglass/web/eventually"
 )
 
 func newRouter(t *testing.T, cfg Config) *Router {
@@ -90,7 +91,13 @@ func TestNodeCompatTargetFromArguments(t *testing.T) {
 		action.Target{RoomBytes: management.Unlimited, Exclusive: true, LimitKnown: true, ExactDepth: true, UsageUnknown: true, Overflow: "drop-head", Depth: action.Depth{Locked: true}})
 	wantTarget(t, r, "missing", action.Target{Missing: true, Room: management.Unlimited, RoomBytes: management.Unlimited, Depth: action.Depth{Gone: true}})
 	c.declare(t, "stream", amqp.Table{"x-queue-type": "stream", "x-max-length-bytes": int32(1 << 20)})
-	wantTarget(t, r, "stream", action.Target{Room: management.Unlimited, RoomBytes: management.Unlimited, Depth: empty, Stream: true})
+	// RabbitMQ counts a stream every 5 seconds, from its last offset. While a new stream starts that is 0, not yet -1, so
+	// a count at that moment reports one message until the next.
+	eventually.Equal(t, patience, "the target of an empty stream", func() action.Target {
+		got, err := r.Target(t.Context(), "stream")
+		must(t, err)
+		return got
+	}, action.Target{Room: management.Unlimited, RoomBytes: management.Unlimited, Depth: empty, Stream: true})
 	for length := 80; length < 160; length += 3 { // some of these cut the reply within the number
 		queue := strings.Repeat("q", length)
 		c.declare(t, queue, amqp.Table{"x-max-length": int32(123456789)})
