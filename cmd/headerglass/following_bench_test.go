@@ -28,7 +28,7 @@ func BenchmarkLiveLatency(b *testing.B) {
 			q := startBenchQueues(b, rabbittest.Options{Config: rabbittest.DefaultStatistics})
 			q.fill(b, "q", 0, 1024)
 			if tt.exchange == "" {
-				q.node.Do(b, http.MethodPut, "vhosts/"+q.vhost, map[string]any{"tracing": true})
+				q.node.TraceOn(b, q.vhost)
 			} else {
 				noError(b, q.ch.QueueBind("q", "q", tt.exchange, false, nil))
 			}

@@ -19,7 +19,7 @@ func (p *publishing) startTracing(t *testing.T) {
 	t.Helper()
 	parsed, err := url.Parse(p.url)
 	noError(t, err)
-	sharedNode.Node(t).Eval(t, fmt.Sprintf(`rabbit_trace:start(<<%q>>).`, parsed.Path[1:]))
+	sharedNode.Node(t).TraceOn(t, parsed.Path[1:])
 }
 
 // follow starts an explorer that allows actions.

@@ -197,7 +197,7 @@ func tracingShowsTheDefaultExchange(t *testing.T) {
 	until(t, p.ctx, "the request is copied", `/^curl .*"tracing":true/.test(window.copied)`)
 	p.fitsPhoneAndDesktop("request")
 
-	sharedNode.Node(t).Eval(t, fmt.Sprintf(`rabbit_trace:start(<<%q>>).`, uri.Vhost)) // what the command calls
+	sharedNode.Node(t).TraceOn(t, uri.Vhost)
 	q.sendThrough("", "orders", 20)
 	p.awaitRows(20)
 	until(t, p.ctx, "the offer goes, without a reload", `window.copied && !document.querySelector("#bypass")`)

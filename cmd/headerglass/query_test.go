@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,6 +18,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/testtier"
+	"github.com/headerglass/headerglass/web/broker/rabbittest"
 )
 
 // queryOrders is more than one step of a scan, and several batches.
@@ -205,10 +205,8 @@ func TestNodeCompatQueryNeedsTheSameConsentAsAPeek(t *testing.T) {
 }
 
 func TestNodeCompatFirehose(t *testing.T) {
-	p, node := startPublishing(t), sharedNode.Node(t)
-	parsed, err := url.Parse(p.url)
-	noError(t, err)
-	node.Eval(t, fmt.Sprintf(`rabbit_trace:start(<<%q>>).`, parsed.Path[1:]))
+	p := startPublishing(t)
+	p.startTracing(t)
 	site, end := startPicking(t, "--amqp", p.url, "--exchange", "amq.rabbitmq.trace", "--binding", "publish.#")
 	defer end()
 	sourcesWhen(t, site, "it is bound", func(s checkedSource) bool { return s.State == "consuming" })
@@ -231,7 +229,7 @@ func TestNodeCompatFirehose(t *testing.T) {
 	}
 	user := visit(t, site)
 	user.open("/m/1")
-	user.sees("Traced when it was published", "Addressed to (may not exist)", parsed.User.Username(), "acme")
+	user.sees("Traced when it was published", "Addressed to (may not exist)", rabbittest.Username, "acme")
 	user.audit("traced")
 	if wrapper := get(t, site+"/m/1/headers.bin", 200); !bytes.Contains(wrapper, []byte("routed_queues")) {
 		t.Errorf("the download is not the wrapper: %q", wrapper)

@@ -40,7 +40,7 @@ func TestWorkers_Bystander(t *testing.T) {
 			site, end := startPicking(t, a.url, "work")
 			sourcesWhen(t, site, "it follows a queue in use", func(s checkedSource) bool { return s.Mode == "copy" && s.Copying != nil })
 			if tt.traced { // as the page advises
-				a.node.Eval(t, fmt.Sprintf(`rabbit_trace:start(<<%q>>).`, a.vhost))
+				a.node.TraceOn(t, a.vhost)
 			}
 			expectShownOrders(t, site, w.handleOrders(t))
 

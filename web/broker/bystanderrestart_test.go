@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"net/http"
 	"slices"
 	"sync"
 	"testing"
@@ -26,7 +25,6 @@ func TestNodeCompatBystander_Restarts(t *testing.T) {
 	// The rows mostly wait for statistics, and t.Parallel would run only one on each core.
 	var rows sync.WaitGroup
 	defer rows.Wait()
-	var creating sync.Mutex // tracing is a list of virtual hosts, which RabbitMQ rewrites without a lock
 	row := func(name string, through *rabbittest.Node, wired wiring, way wayOfReading) {
 		wired.Exchange = "direct"
 		wired.Prefetch = 10
@@ -41,7 +39,7 @@ func TestNodeCompatBystander_Restarts(t *testing.T) {
 
 		rows.Go(func() {
 			t.Run(name, func(t *testing.T) {
-				compareWithAlone(t, dialTraced(t, leader, wired.ViaDefault, &creating), way, wired)
+				compareWithAlone(t, dialTraced(t, leader, wired.ViaDefault), way, wired)
 			})
 		})
 	}
@@ -61,12 +59,10 @@ func TestNodeCompatBystander_Restarts(t *testing.T) {
 	row("follower backlog", follower, wiring{Queue: "quorum"}, wayOfReading{read: readBeforeTheWorkerStarts, requeues: true})
 }
 
-func dialTraced(t *testing.T, n *rabbittest.Node, tracing bool, creating *sync.Mutex) *client {
-	creating.Lock()
-	defer creating.Unlock()
+func dialTraced(t *testing.T, n *rabbittest.Node, tracing bool) *client {
 	c := &client{vhost: n.VHost(t), node: n}
 	if tracing {
-		n.Do(t, http.MethodPut, "vhosts/"+c.vhost, map[string]any{"tracing": true})
+		n.TraceOn(t, c.vhost)
 	}
 	return c
 }

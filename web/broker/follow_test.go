@@ -21,7 +21,7 @@ import (
 
 func (c *client) traceOn(t *testing.T) {
 	t.Helper()
-	c.node.Do(t, http.MethodPut, "vhosts/"+c.vhost, map[string]any{"tracing": true})
+	c.node.TraceOn(t, c.vhost)
 }
 
 // withStatistics waits until the broker reports the queue's statistics.

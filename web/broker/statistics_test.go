@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -44,10 +43,8 @@ func TestNodeWithoutMessageCountersAdvisesTracing(t *testing.T) {
 }
 
 func TestNodeWarningStaysAwayAfterTraceOn(t *testing.T) {
-	c := newClient(t)
-	// The flag outlives a deleted virtual host. RabbitMQ rewrites all flags without a lock, so this runs alone.
-	c.node.Do(t, http.MethodPut, "vhosts/"+c.vhost, map[string]any{"tracing": false})
 	t.Parallel()
+	c := newClient(t)
 	r, _ := c.followWorker(t)
 
 	sent := 0

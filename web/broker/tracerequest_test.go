@@ -68,7 +68,7 @@ func TestNodeCompatTraceRequestKeepsTheVirtualHost(t *testing.T) {
 			}).Bypass()
 
 			for _, request := range []string{offer.TraceOnRequest, offer.TraceOffRequest} {
-				runAsAdministrator(t, request)
+				c.node.SwitchTracing(func() { runAsAdministrator(t, request) })
 				tracing, after := c.vhostSettings(t)
 				if tracing != (request == offer.TraceOnRequest) || !reflect.DeepEqual(after, before) {
 					t.Errorf("after %s\n got tracing %t and %v\nwant %v", request, tracing, after, before)

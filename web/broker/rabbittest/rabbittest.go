@@ -66,6 +66,7 @@ type Node struct {
 	port, tlsPort, httpPort, distPort, epmdPort int
 	processes                                   *processes
 	client                                      *http.Client
+	tracing                                     sync.Mutex // see SwitchTracing
 }
 
 // Lazy starts a node when the first test asks for it.
