@@ -187,7 +187,7 @@ func addUnseenNotes(s *source.Status, copyIsDown bool) {
 func missedNote(s *source.Status, copyIsDown bool) string {
 	cause := "usually through the default exchange, which cannot be copied"
 	if copyIsDown || (len(s.Gaps) > 0 && s.Following.Bypass == nil) {
-		cause = "probably while it was interrupted"
+		cause = "probably while it had no private queue"
 	}
 	return fmt.Sprintf("The copy has missed at least %s published to queue %q, %s.", plural.Of(s.Copying.Missed, "message"), s.Name, cause)
 }

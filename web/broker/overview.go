@@ -23,7 +23,10 @@ var errNoManagement = errors.New("the broker's management API is needed to find 
 
 // survey lists all queues of the Lister's virtual host, or of every one that the user may read.
 func (l *Lister) survey(ctx context.Context, everyVHost bool) (hosts []deadletters.VHost, err error) {
-	if l.Management(ctx) != nil {
+	if missing := l.Management(ctx); missing != nil {
+		if _, brokerIsDown := errors.AsType[management.UnconnectedError](missing); brokerIsDown {
+			return nil, missing
+		}
 		return nil, errNoManagement
 	}
 	path := []string{"queues", l.vhost}

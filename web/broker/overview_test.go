@@ -2,6 +2,7 @@ package broker
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -22,5 +23,13 @@ func TestPaddedSamplesAreNoGrowth(t *testing.T) {
 		if got := deadletters.WithoutPadding(tc.depths, tc.uptime); !slices.Equal(got, tc.want) {
 			t.Errorf("%+v: got %v", tc, got)
 		}
+	}
+}
+
+func TestSearchForDeadLettersBlamesABrokerThatIsDown(t *testing.T) {
+	lister, err := NewLister(Config{URL: "amqp://" + deadAddress(t), SeekManagement: true, Hosts: &Hosts{}})
+	must(t, err)
+	if _, err := lister.FindDeadLetters(t.Context(), false); err == nil || strings.Contains(err.Error(), "management API") {
+		t.Errorf("got %v, want the reason why the broker cannot be reached", err)
 	}
 }

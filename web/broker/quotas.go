@@ -125,7 +125,7 @@ func (c *Consumer) acquireQueue(ctx context.Context, revoke func()) bool {
 
 func (c *Consumer) noPrivateQueue(limit int64) *Error {
 	return &Error{Kind: KindAccess, overQuota: true, Msg: fmt.Sprintf(
-		"vhost %q has the limit max-queues %d, and private queues take at most half of what is free; close another queue, or raise the limit",
+		"vhost %q has the limit max-queues %d, and private queues take at most half of what is free; open fewer queues, or raise the limit",
 		c.dialer.VHost(), limit)}
 }
 
@@ -144,7 +144,7 @@ func (c *Consumer) checkChannels() *Error {
 		return nil
 	}
 	return &Error{Kind: KindAccess, overQuota: true, Msg: fmt.Sprintf(
-		"%s is not read yet: user %q has the limit max-channels %d, which the other open queues need; close one, or raise the limit",
+		"%s is not read yet: user %q has the limit max-channels %d, which the other open queues need; open fewer queues, or raise the limit",
 		c.target(), c.dialer.User(), limit)}
 }
 

@@ -257,6 +257,22 @@ func TestNodeCompatQueueThatDoesNotFitIsReadOnceAnotherCloses(t *testing.T) {
 	quiet.wantAllArrivals(t)
 }
 
+func TestNodeQueueIsCheckedAtTheConnectionLimit(t *testing.T) {
+	t.Parallel()
+	x := newTenant(t, map[string]int{"max-connections": 1})
+	quiet := x.openQuiet(t)
+	x.bound(t, "second")
+	x.worker(t, "second", 10)
+
+	cfg := x.cfg
+	cfg.Queue = "second"
+	result, err := Preflight(t.Context(), cfg)
+	if err != nil || !result.Copies || x.privateQueues(t) != 1 {
+		t.Errorf("got %+v, %v, and %d private queues; want a copy, and only that of the quiet source", result, err, x.privateQueues(t))
+	}
+	quiet.wantAllArrivals(t)
+}
+
 func TestNodeCompatChannelsOfAnApplicationWithTheSameLogin(t *testing.T) {
 	t.Parallel()
 	x := newTenant(t, map[string]int{"max-channels": 10})

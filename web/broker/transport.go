@@ -46,14 +46,11 @@ func (t *transport) shut() {
 func (c *Consumer) connect(ctx context.Context, s *sink) (connection, *Error) {
 	if pool := c.pool(); pool != nil {
 		lent, e := pool.lend(ctx, c, s)
-		if e != nil && e.refused() { // the user may have no connection to spare
-			for _, other := range []*connectionPool{&c.host.counts, &c.host.copies} {
-				if lent, ok := other.lendOpen(c, s); ok {
-					return lent, nil
-				}
-			}
-		}
-		return lent, e
+		return c.orAnyOpen(s, lent, e)
+	}
+	if c.checkOnly && c.cfg.Adaptive && c.cfg.Hosts != nil && !c.host.channels.Scarce() { // the source itself will share one
+		own, e := c.dial(ctx, c.dialer.Dial, s, s)
+		return c.orAnyOpen(s, own, e)
 	}
 	if c.cfg.Shared == nil && c.follower == nil {
 		return c.dial(ctx, c.dialer.Dial, s, s)
@@ -70,6 +67,18 @@ func (c *Consumer) connect(ctx context.Context, s *sink) (connection, *Error) {
 	opened, e := c.dial(ctx, c.dialer.Dial, sinks, gathered)
 	opened.address, opened.sinks = c.dialer.String(), sinks
 	return opened, e
+}
+
+// orAnyOpen answers a refused dial with a connection that other sources have open. The user may have none to spare.
+func (c *Consumer) orAnyOpen(s *sink, dialed connection, e *Error) (connection, *Error) {
+	if e != nil && e.refused() {
+		for _, other := range []*connectionPool{&c.host.counts, &c.host.copies} {
+			if lent, ok := other.lendOpen(c, s); ok {
+				return lent, nil
+			}
+		}
+	}
+	return dialed, e
 }
 
 // dialShared opens a connection that other sources use too. It has a dialer of its own, since failover changes one.
