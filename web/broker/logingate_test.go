@@ -19,8 +19,8 @@ func TestRefusedSourcesShareOneBackoff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var password atomic.Value
 		password.Store("old")
-		credentials, err := newDialer(Config{URL: "amqp://user:old@localhost", Reread: func(cfg *Config) error {
-			cfg.URL = fmt.Sprintf("amqp://user:%s@localhost", password.Load())
+		credentials, err := newDialer(Config{URL: "amqp://localhost", Username: "user", Reread: func(cfg *Config) error {
+			cfg.Password = fmt.Sprint(password.Load())
 			return nil
 		}})
 		must(t, err)
