@@ -164,7 +164,10 @@ func troubledNeighbours() []neighbour {
 			r := x.openWorked(t, "huge")
 			r.untilBindings(t, 1)
 			x.publishMegabytes(t, "huge", 1, 10)
-			until(t, "it is arriving", func() bool { return r.follower.copier().s.sink.begun.Load() })
+			until(t, "it is arriving", func() bool {
+				k := r.follower.copier()
+				return k != nil && k.s.sink.begun.Load()
+			})
 			must(t, r.stop(t))
 		}},
 		{"a deleted queue", func(t *testing.T, x *tenant) {
@@ -355,9 +358,8 @@ func TestNodeCompatPrivateQueuesLeaveRoomForApplications(t *testing.T) {
 
 	_, err := x.QueueDelete("late.0", false, false, false)
 	must(t, err)
-	worked.untilBindings(t, 1)
-	if text := statusText(worked.Status()); strings.Contains(text, "max-queues") {
-		t.Errorf("the limit is still named: %s", text)
-	}
+	worked.untilStatus(t, "it is copied, and names no limit", func(s source.Status) bool {
+		return s.Copying != nil && s.Copying.Bindings == 1 && !strings.Contains(statusText(s), "max-queues")
+	})
 	quiet.wantAllArrivals(t)
 }
