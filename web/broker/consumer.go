@@ -275,7 +275,8 @@ func (c *Consumer) Run(ctx context.Context) error {
 		tried = 0
 		if e.Kind == KindLogin && c.cfg.Hosts != nil {
 			c.status.failed(e, c.host.logins.nextTry())
-			if c.host.logins.awaitLogin(ctx); ctx.Err() != nil {
+			c.host.logins.awaitLogin(ctx)
+			if ctx.Err() != nil {
 				return nil
 			}
 			continue
