@@ -18,20 +18,17 @@ type Limits struct {
 
 // LimitCache asks for the Limits once for all sources. The zero value is ready.
 type LimitCache struct {
-	mu      sync.Mutex // held while the API is asked
-	limits  Limits
-	askedAt time.Time
+	mu          sync.Mutex // held while the API is asked
+	user, vhost limitValues
+	askedAt     time.Time
 }
 
 // Get asks again if the Limits are older than maxAge. What the API does not tell stays as it was.
 func (c *LimitCache) Get(ctx context.Context, api *Client, maxAge time.Duration) Limits {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.askedAt.IsZero() {
-		c.limits = Limits{Channels: Unlimited, Connections: Unlimited, Queues: Unlimited}
-	}
 	if api == nil || time.Since(c.askedAt) < maxAge || ctx.Err() != nil {
-		return c.limits
+		return c.limits()
 	}
 
 	// One source's end must not leave the others without an answer.
@@ -45,16 +42,25 @@ func (c *LimitCache) Get(ctx context.Context, api *Client, maxAge time.Duration)
 	asking.Wait()
 
 	c.askedAt = time.Now()
+	c.update(user, vhost)
+	return c.limits()
+}
+
+func (c *LimitCache) update(user, vhost limitValues) {
 	if user != nil {
-		c.limits.Channels = user.get("max-channels")
+		c.user = user
 	}
 	if vhost != nil {
-		c.limits.Queues = vhost.get("max-queues")
+		c.vhost = vhost
 	}
-	if user != nil || vhost != nil {
-		c.limits.Connections = min(user.get("max-connections"), vhost.get("max-connections"))
+}
+
+func (c *LimitCache) limits() Limits {
+	return Limits{
+		Channels:    c.user.get("max-channels"),
+		Connections: min(c.user.get("max-connections"), c.vhost.get("max-connections")),
+		Queues:      c.vhost.get("max-queues"),
 	}
-	return c.limits
 }
 
 // limitValues is nil if the API does not tell them.
