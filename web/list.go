@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -28,8 +29,8 @@ func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if first := s.firstPage(r, &req); first != "" {
-		http.Redirect(w, r, first, http.StatusSeeOther)
+	if first := cmp.Or(s.firstPage(r, &req), urlOfFilter(r, &req)); first != "" {
+		redirect(w, first)
 		return nil
 	}
 	to, err := s.traceOfID(r, &req)
@@ -78,6 +79,7 @@ func (s *Server) listPage(ctx context.Context, req params.Request, selected arch
 	p := listing.Page{Frame: s.frame(&req), Sources: s.overview()}
 	p.Section = shell.SectionMessages
 	p.Bar = listing.QueryBar{Query: req.Q, Run: s.run, Started: s.started, Acts: acting.Offered(req.View), HidesLeft: req.HidesLeft}
+	p.Bar.Reading = otherReading(&req)
 	if !s.cfg.NoExports {
 		p.Bar.Exports, p.Bar.ExportLimit = exportForms(), s.cfg.ExportLimit
 	}
@@ -180,7 +182,7 @@ func showFilter(ctx context.Context, p *listing.Page, req params.Request, found 
 			return err
 		}
 	}
-	if !address.IsLong(req.Q) && query.AsTyped(req.Q) == req.Q {
+	if !address.IsLong(req.Q) && (p.List.Text == "" || query.InputOf(req.Q) == req.Q) {
 		typed, err := query.Compile(req.Q)
 		if err != nil {
 			return err
@@ -196,7 +198,17 @@ func hints(ctx context.Context, req *params.Request, found sources.Outcome) sour
 	if address.IsLong(req.Q) {
 		return nil
 	}
-	return req.View.Hints(ctx, req.Query, found)
+
+	// The line above the list offers the search.
+	search := query.Search(strings.TrimSpace(req.Q))
+	var notes sources.Hints
+	for _, note := range req.View.Hints(ctx, req.Query, found) {
+		if !slices.Equal(note.Readings, []string{search}) {
+			note.Readings = slices.DeleteFunc(slices.Clone(note.Readings), func(filter string) bool { return filter == search })
+			notes = append(notes, note)
+		}
+	}
+	return notes
 }
 
 // growing reports whether new messages can be put above a page of q.
@@ -210,7 +222,7 @@ func chips(q *query.Filter) []listing.Chip {
 	var cs []listing.Chip
 	for i, c := range conditions {
 		rest := slices.Delete(slices.Clone(conditions), i, i+1)
-		cs = append(cs, listing.Chip{Text: c, Without: strings.Join(rest, " AND ")})
+		cs = append(cs, listing.Chip{Text: query.InputOf(c), Without: strings.Join(rest, " AND ")})
 	}
 	return cs
 }

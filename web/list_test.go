@@ -246,7 +246,7 @@ func TestALoneWordIsLookedForEverywhere(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			r := f.in(t).get("/?q=" + url.QueryEscape(tt.q))
-			searches := strings.Contains(string(r.want(http.StatusOK).body), strings.TrimPrefix(everywhere(tt.q), "/?"))
+			searches := strings.Contains(string(r.want(http.StatusOK).body), "q="+url.QueryEscape("search("+tt.q+")"))
 			if searches != (tt.leads != "") {
 				t.Errorf("its links search: %v, want %q", searches, tt.leads)
 			}

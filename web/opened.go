@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,8 +36,8 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if to := s.listWithoutMessage(r, &req); to != "" {
-		http.Redirect(w, r, to, http.StatusSeeOther) // #nosec G710 -- a path of this site
+	if to := cmp.Or(urlOfFilter(r, &req), s.listWithoutMessage(r, &req)); to != "" {
+		redirect(w, to)
 		return nil
 	}
 	m, ok, err := s.linked(w, r, req)

@@ -1,38 +1,117 @@
 package web
 
 import (
+	"cmp"
+	"context"
+	"maps"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/searchbox"
 )
 
-// parseTyped parses a request whose q may be plain text from the search box, and returns it with the filter that
-// searches for that text. Every link of the page then has the filter, so feeds, exports and actions need not guess.
+// parseTyped parses a request whose q may be a text, and returns it with the filter that q stands for.
 func (s *Server) parseTyped(r *http.Request) (*http.Request, params.Request, error) {
 	req, err := s.params.ParseAnyFilter(r)
-	if err != nil {
+	if err != nil || req.Q == "" {
 		return r, req, err
-	}
-	filter, isText := req.View.SearchForID(r.Context(), req.Q, req.Query.Dialect)
-	if !isText {
-		return r, req, nil
 	}
 
 	values := r.URL.Query()
-	values.Set("q", filter)
-	r = r.Clone(r.Context())
-	r.URL.RawQuery = values.Encode()
+	reading := readInput(r.Context(), &req, values)
+	if reading.Filter != req.Q {
+		values.Del("filter")
+		values.Del("and")
+		values.Set("q", reading.Filter)
+		r = r.Clone(r.Context())
+		r.URL.RawQuery = values.Encode()
+		req, err = s.params.ParseAnyFilter(r)
+	}
 
-	req, err = s.params.ParseAnyFilter(r)
+	req.AlsoText = reading.AlsoText
 	return r, req, err
+}
+
+func boxOf(req *params.Request) searchbox.Box {
+	return searchbox.Box{View: req.View, Dialect: req.Query.Dialect}
+}
+
+func readInput(ctx context.Context, req *params.Request, values url.Values) searchbox.Reading {
+	box := boxOf(req)
+	switch values.Get("typed") {
+	case address.TypedText:
+		return searchbox.Reading{Filter: box.Text(ctx, req.Q)}
+	case address.TypedFilter:
+		return searchbox.Reading{Filter: cmp.Or(box.Filter(ctx, req.Q), req.Q)}
+	case address.TypedAny:
+		return box.Typed(ctx, req.Q, values.Get("was"))
+	}
+	return searchbox.Reading{Filter: box.Linked(ctx, req.Q, req.FilterErr == nil)}
+}
+
+// urlOfFilter returns the URL that has the filter in place of the search box's input, or "" if r is the right one.
+// Input with two readings keeps its URL, from which the page knows to offer the other.
+func urlOfFilter(r *http.Request, req *params.Request) string {
+	values := r.URL.Query()
+	if !values.Has("typed") || req.AlsoText {
+		return ""
+	}
+
+	for _, name := range [...]string{"typed", "was", "filter", "and", "q"} {
+		values.Del(name)
+	}
+	maps.DeleteFunc(values, func(_ string, given []string) bool { return given[0] == "" })
+
+	if req.Q != "" {
+		values.Set("q", boxOf(req).Shortest(req.Q))
+	} else if len(values) == 0 {
+		values.Set("view", "list") // the bare URL may lead to Failures
+	}
+	return "?" + values.Encode()
+}
+
+// redirect leaves a URL that has only a query as it is. http.Redirect would resolve it against the parent of the path.
+func redirect(w http.ResponseWriter, to string) {
+	w.Header().Set("Location", to)
+	w.WriteHeader(http.StatusSeeOther)
+}
+
+// otherReading says how the search box's input was understood, if it can be understood the other way too.
+func otherReading(req *params.Request) listing.Reading {
+	if req.Q == "" || req.FilterErr != nil || req.Steps {
+		return listing.Unambiguous
+	}
+	if req.AlsoText {
+		return listing.ReadAsFilter
+	}
+
+	typed := query.InputOf(req.Q)
+	if typed == req.Q {
+		if in := query.ReadInput(typed, req.View.Names()); in.Known && !searchbox.HasUnknownWord(&in) {
+			return listing.Unambiguous
+		}
+		return listing.ReadAsUnknownFilter
+	}
+
+	asFilter, err := query.Compile(typed)
+	switch written, _ := query.Compile(req.Q); {
+	case err != nil || asFilter.MatchesAll():
+		return listing.Unambiguous
+	case searchbox.IsSearch(written):
+		return listing.ReadAsText
+	}
+	return listing.ReadWithWordsAsText
 }
 
 // traceOfID returns the URL of a message's path through the sources, if an id was typed that has one.
 func (s *Server) traceOfID(r *http.Request, req *params.Request) (string, error) {
 	typed := strings.TrimSpace(r.URL.Query().Get("q"))
-	if _, lone := query.Lone(typed, nil); !lone || req.Q == typed || query.AsTyped(req.Q) != typed || req.Steps {
+	if _, lone := query.Lone(typed, nil); !lone || req.Q == typed || query.InputOf(req.Q) != typed || req.Steps {
 		return "", nil
 	}
 

@@ -77,7 +77,7 @@ func TestPastedIDBecomesAStory(t *testing.T) {
 	f.addTo(1, "order", "4711-a")
 	f.addTo(1, "order", "once")
 	for _, tt := range []struct{ path, want string }{
-		{"/?q=4711-a", "/?q=anywhere%28%274711-a%27%29+OR+%24body+MATCHES+%27%28%3Fi%294711-a%27&steps=1"},
+		{"/?q=4711-a", "/?q=search%284711-a%29&steps=1"},
 		{"/?q=once", ""},
 		{"/s/orders/?q=4711-a", ""},
 	} {

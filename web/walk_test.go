@@ -41,8 +41,8 @@ func TestWalkWithoutScripts(t *testing.T) {
 			fields.Add(name, value)
 		}
 	}
-	page = f.get("/?" + fields.Encode()).want(http.StatusOK)
-	if got := page.rows(); !slices.Equal(got, []string{"61"}) {
+	page, _ = f.follow("/?" + fields.Encode())
+	if got := page.want(http.StatusOK).rows(); !slices.Equal(got, []string{"61"}) {
 		t.Fatalf("the filter finds %v", got)
 	}
 	var open string

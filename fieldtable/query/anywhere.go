@@ -25,6 +25,16 @@ type everywhere struct {
 	find finder
 	// textual: only text can be displayed so.
 	textual bool
+	// phrase is set within search(), which also finds what is laid out differently, or lies beside a redacted value.
+	phrase *phrase
+}
+
+// has reports whether a name or a value has the text.
+func (q *everywhere) has(s *Scratch, text []byte) bool {
+	if q.phrase != nil {
+		return q.phrase.in(s, text)
+	}
+	return q.find.in(text)
 }
 
 func newEverywhere(text string) *everywhere {
@@ -67,6 +77,9 @@ func (q *everywhere) shape(v *shapeView) truths {
 }
 
 func (q *everywhere) eval(s *Scratch) truths {
+	if q.phrase != nil {
+		return q.evalPhrase(s)
+	}
 	h := s.message.Header()
 	s.bytesRead += int64(len(h.Payload()))
 	if s.marked && !s.message.Marks().Damaged && !s.message.Redacted() &&
@@ -89,7 +102,7 @@ func (q *everywhere) look(s *Scratch, found func(operand string)) truths {
 		text    []byte
 	}{{"$exchange", s.message.Exchange()}, {"$routing_key", s.message.RoutingKey()}}
 	for _, f := range facts {
-		if q.find.in(f.text) {
+		if q.has(s, f.text) {
 			if t = isYes; found == nil {
 				return t
 			}
@@ -103,7 +116,7 @@ func (q *everywhere) look(s *Scratch, found func(operand string)) truths {
 		case !ok:
 		case s.message.RemovedWithin(p.Offset, p.End):
 			t = t.or(isUnknown)
-		case q.find.in(text):
+		case q.has(s, text):
 			if t = isYes; found == nil {
 				return t
 			}
@@ -125,7 +138,7 @@ func (q *everywhere) headers(s *Scratch, text bool, found func(operand string)) 
 	scan := s.table().Scan()
 	for scan.Next() {
 		name := scan.Name()
-		of := truthOf(text && q.find.in(name))
+		of := truthOf(text && q.has(s, name))
 		if of != isYes {
 			of = q.value(s, scan.Value(), text)
 		}
@@ -144,15 +157,23 @@ func (q *everywhere) headers(s *Scratch, text bool, found func(operand string)) 
 
 // value looks into one value; into tables and arrays as deep as they are read.
 func (q *everywhere) value(s *Scratch, v fieldtable.Value, text bool) truths {
-	if s.message.Redacted() && s.message.ValueRemoved(&v) {
-		return isUnknown
+	if !s.message.Redacted() || !s.message.ValueRemoved(&v) {
+		return q.within(s, v, text)
 	}
+	if q.phrase != nil && isContainer(&v) && q.within(s, v, text) == isYes {
+		return isYes
+	}
+	return isUnknown
+}
+
+// within is value, if v is not redacted or is a container with visible parts.
+func (q *everywhere) within(s *Scratch, v fieldtable.Value, text bool) truths {
 	var scan fieldtable.Scanner
 	switch v.Kind() {
 	case fieldtable.KindVoid:
-		return isNo
+		return truthOf(q.phrase != nil && q.has(s, []byte(voidText)))
 	case fieldtable.KindLongStr, fieldtable.KindShortStr:
-		return truthOf(text && q.find.in(v.Raw()))
+		return truthOf(text && q.has(s, v.Raw()))
 	case fieldtable.KindTable:
 		t, _ := v.Table()
 		scan = t.Scan()
@@ -160,17 +181,17 @@ func (q *everywhere) value(s *Scratch, v fieldtable.Value, text bool) truths {
 		a, _ := v.Array()
 		scan = a.Scan()
 	case fieldtable.KindBytes, fieldtable.KindChar8:
-		if text && q.find.in(v.Raw()) {
+		if text && q.has(s, v.Raw()) {
 			return isYes
 		}
 		fallthrough
 	default:
 		s.text = v.AppendText(s.text[:0])
-		return truthOf(q.find.in(s.text))
+		return truthOf(q.has(s, s.text))
 	}
 	t := isNo
 	for t != isYes && scan.Next() {
-		if t = t.or(truthOf(text && q.find.in(scan.Name()))); t != isYes {
+		if t = t.or(truthOf(text && q.has(s, scan.Name()))); t != isYes {
 			t = t.or(q.value(s, scan.Value(), text))
 		}
 	}
@@ -202,13 +223,17 @@ func (p Parts) Whereabouts(ctx context.Context, text string, limit int) (list []
 		return nil, nil
 	}
 	p = slices.Clone(p)
+	sought := newEverywhere(text)
 	for i, part := range p {
-		p[i].Filter = &Filter{root: join(false, []node{part.Filter.root, newEverywhere(text)}), keys: part.Filter.keys}
+		if own, ok := part.Filter.root.(*search); ok && own.text == text {
+			sought = own.headers
+		}
+		p[i].Filter = &Filter{root: join(false, []node{part.Filter.root, sought}), keys: part.Filter.keys}
 	}
 	found, err := tally[struct{}, *whereaboutsCounter]{
 		table: heavy.New[struct{}](maxDistinct, nil),
 		newCollector: func(part int, table *heavy.Table[struct{}], _ archive.Columns) *whereaboutsCounter {
-			c := &whereaboutsCounter{of: newEverywhere(text), table: table}
+			c := &whereaboutsCounter{of: sought, table: table}
 			c.scratch.dialect = orLenient(cmp.Or(p[part].Request.Dialect, p[part].Request.ArchiveDialect))
 			return c
 		},

@@ -184,7 +184,7 @@ func (b *bodyPath) eval(s *Scratch, c *condition) truths {
 // if it matches none.
 func evalBodyText(s *Scratch, c *condition) truths {
 	switch c.test.(type) {
-	case syntaxCheck:
+	case syntaxCheck, *bodyPhrase:
 		return c.test.holds(s, nil)
 	case existence, nullCheck: // these ask whether any of the body is stored
 		if m := &s.message; len(m.Body()) == 0 && m.BodySize() > 0 && !m.BodyRedacted() {

@@ -29,6 +29,12 @@ func BodyLayers(contentEncoding string, raw []byte) (layers []BodyLayer) {
 	return layers
 }
 
+// IsMessagePack reports whether a content type declares MessagePack, or b is exactly one map or array of it.
+func IsMessagePack(contentType string, b []byte) bool { return body.IsMessagePack(contentType, b) }
+
+// MessagePackAsJSON returns about the first limit bytes of the JSON in which search() looks. It ends at damage.
+func MessagePackAsJSON(b []byte, limit int) []byte { return body.AppendMessagePack(nil, b, limit) }
+
 // OuterBodyLayer returns the name of the first of BodyLayers, or "". It seldom has to unpack anything.
 func OuterBodyLayer(contentEncoding string, raw []byte) string {
 	return body.Outer(raw, contentEncoding)

@@ -64,6 +64,8 @@ func (p *planner) withoutIndex(n node) plan {
 		p.negated = !p.negated
 		defer func() { p.negated = !p.negated }()
 		return &planNegation{of: p.plan(n.of)}
+	case *search:
+		return p.plan(n.node)
 	case *junction:
 		j := &planJunction{or: n.or, truths: make([]truths, len(n.ordered))}
 		for _, of := range n.ordered {

@@ -14,6 +14,7 @@
 //	          | "(" or ")" IS [ NOT ] NULL
 //	          | EXISTS "(" operand ")"
 //	          | anywhere "(" value ")"
+//	          | search "(" value [ "," text ] ")"
 //	          | contains "(" operand "," value ")"
 //	          | type "(" ( path | body ) ")" ( ( "=" | "<>" ) value | [ NOT ] IN "(" value … ")" )
 //	          | duplicate "(" [ name ] ")"
@@ -108,6 +109,11 @@
 // routing key and the properties that are text. A value is what is displayed of it; octets are text
 // too. Letters may be of either case, which they may not anywhere else.
 //
+// search finds a text as it is copied from a page: wherever anywhere looks, in numeric properties,
+// in the exception and in the body, with MessagePack read as JSON. It ignores case, quotes and
+// ellipses around the text, white space beside JSON's punctuation, and whether a character is
+// written as an escape. Its second argument is a time: bodies received before it are not read.
+//
 // Conditions are yes, no or unknown, as in SQL. A comparison is unknown where its
 // value is absent or void, and < and > are unknown for values that have no order;
 // = and <> of different types are no and yes. NOT of unknown is unknown. Of headers
@@ -147,7 +153,7 @@
 //   - Parsing and printing: filter.go, lexer.go, parser.go, expressions.go, functions.go,
 //     aliases.go, literal.go, path.go, quote.go, error.go.
 //   - Conditions: logic.go, truth.go, condition.go, compare.go, between.go, in.go, like.go,
-//     matches.go, isnull.go, exists.go, typeof.go, length.go, instantcheck.go, anywhere.go,
+//     matches.go, isnull.go, exists.go, typeof.go, length.go, instantcheck.go, anywhere.go, search.go,
 //     duplicate.go, malformed.go, malformedbody.go, violates.go, calculated.go.
 //   - The values that conditions test: datum.go, operand.go, props.go, failureprops.go,
 //     bodyfield.go, bodylayers.go, expression.go, number.go, fold.go.

@@ -74,6 +74,8 @@ type Scratch struct {
 	datum datum
 	inner fieldtable.Value
 	text  []byte
+	// stripped is a text without its layout.
+	stripped []byte
 	// instant is datum read as a time.
 	instant datum
 	// origin is the property of the archive that is looked at.

@@ -29,7 +29,7 @@ func unknownFunction(name token) *Error {
 	default:
 		return errorAt(
 			name,
-			"There is no function %s: there are anywhere, exists, type, length, instant, duplicate, malformed, violates and NOW.",
+			"There is no function %s: there are search, anywhere, exists, type, length, instant, duplicate, malformed, violates and NOW.",
 			name.text,
 		)
 	}

@@ -29,6 +29,10 @@ func Help() []HelpEntry {
 		{`tenant CONTAINS acme`, `LIKE with % around the text; contains(tenant, acme) is the same`},
 		{`tenant: acme`, `another way to write =; so is ==, and != for <>`},
 		{
+			`search('order not found')`,
+			`what the search box does with a text: finds it in headers, properties and the body, in any case and layout`,
+		},
+		{
 			`anywhere('acme')`,
 			`the text appears in a name, a value at any depth, or a property; ignores case`,
 		},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query/internal/layout"
 )
 
 // maxHighlights limits the operands and the conditions that a Highlighter considers. A filter may have thousands.
@@ -55,9 +56,11 @@ func (h *Highlighter) collect(n node) {
 		for _, of := range n.written {
 			h.collect(of)
 		}
+	case *search:
+		h.searches = append(h.searches, textSearch{n.headers, n.headers.phrase.pattern()})
 	case *everywhere:
 		re, _ := regexp.Compile("(?i)" + regexp.QuoteMeta(n.text)) // text that is not UTF-8 gets no highlight
-		h.searches = append(h.searches, textSearch{n, textPattern{re, &n.find}})
+		h.searches = append(h.searches, textSearch{n, textPattern{re: re, literal: &n.find}})
 	case *condition:
 		if !n.negate {
 			h.conditions = append(h.conditions, highlighted{n.operand(), n.test, patternOf(n.test)})
@@ -78,28 +81,44 @@ func (h *Highlighter) Cell(o *Operand, m archive.Message, d *fieldtable.Dialect,
 		return c, 0, 0
 	}
 
-	isBody := o.text == "$"+bodyProperty
+	if o.text == "$"+bodyProperty {
+		from, to = h.InBody(c.Text)
+		return c, from, to
+	}
+
 	for _, condition := range h.conditions {
 		if condition.operand != o.text {
 			continue
 		}
-
-		if isBody {
-			from, to = condition.part.find(c.Text)
-		} else {
-			c, from, to = condition.firstMatch(o, c, s)
-		}
-		if from < to {
+		if c, from, to = condition.firstMatch(o, c, s); from < to {
 			return c, from, to
 		}
 	}
 
+	from, to = h.searched(c.Text)
+	return c, from, to
+}
+
+// InBody returns the range of the first match in a body, which may have been formatted. It is empty if there is none.
+func (h *Highlighter) InBody(text []byte) (from, to int) {
+	for _, condition := range h.conditions {
+		if condition.operand != "$"+bodyProperty {
+			continue
+		}
+		if from, to = condition.part.find(text); from < to {
+			return from, to
+		}
+	}
+	return h.searched(text)
+}
+
+func (h *Highlighter) searched(text []byte) (from, to int) {
 	for _, search := range h.searches {
-		if from, to = search.part.find(c.Text); from < to {
+		if from, to = search.part.find(text); from < to {
 			break
 		}
 	}
-	return c, from, to
+	return from, to
 }
 
 // firstMatch returns the first value of o that passes the test, or else first. s holds the message.
@@ -151,7 +170,7 @@ func (h *Highlighter) Locate(m archive.Message, d *fieldtable.Dialect, s *Scratc
 func (t textSearch) descend(s *Scratch, scan fieldtable.Scanner, isArray bool) steps {
 	for i := 0; scan.Next(); i++ {
 		v := scan.Value()
-		if !t.find.in(scan.Name()) && t.value(s, v, true) != isYes {
+		if !t.has(s, scan.Name()) && t.value(s, v, true) != isYes {
 			continue
 		}
 
@@ -175,13 +194,16 @@ type textPattern struct {
 	re *regexp.Regexp
 	// literal is set if re is a plain text. It is much faster, but does not tell the position.
 	literal *finder
+	// phrase is set for search(). stripped then finds it in a text without its layout.
+	phrase   *phrase
+	stripped *textPattern
 }
 
 func patternOf(test predicate) (p textPattern) {
 	switch test := test.(type) {
 	case *regularExpression:
 		if !test.not {
-			return textPattern{test.re, test.anyCase}
+			return textPattern{re: test.re, literal: test.anyCase}
 		}
 	case *likePattern:
 		if !test.not {
@@ -211,6 +233,18 @@ func likeAsRegexp(l *likePattern) string {
 }
 
 func (p textPattern) find(text []byte) (from, to int) {
+	if from, to = p.findExact(text); from < to || p.phrase == nil || !p.phrase.mayBeIn(text) {
+		return from, to
+	}
+
+	stripped, spans := layout.StripWithSpans(text)
+	if from, to = p.stripped.findExact(stripped); from == to {
+		return 0, 0
+	}
+	return spans[from].From, spans[to-1].To
+}
+
+func (p textPattern) findExact(text []byte) (from, to int) {
 	if p.re == nil || (p.literal != nil && !p.literal.in(text)) {
 		return 0, 0
 	}

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"encoding/binary"
 	"fmt"
 	"math/rand"
 	"reflect"
@@ -83,6 +84,8 @@ func indexedMessage(r *rand.Rand, i int) (m testMessage, body []byte) {
 		`{"m":"{\"id\":\"\\n%s\"}"}`), id)
 	if i%5 == 0 {
 		body = []byte(inBase64(string(body)))
+	} else if i%7 == 0 { // MessagePack, in which no digits stand
+		body = binary.BigEndian.AppendUint32([]byte{0x91, 0xce}, uint32(7000000+i)) // #nosec G115 -- not negative
 	}
 	m.bodySize = uint64(len(body) + pick(r, 0, 0, 0, r.Intn(5000))) // #nosec G115 -- not negative
 	if r.Intn(2) == 0 {
@@ -129,6 +132,7 @@ func indexedFilter(r *rand.Rand, depth, messages int) string {
 	return pick(r,
 		"", Anywhere(id), Anywhere(part), Anywhere(fmt.Sprintf("%x", id)), Anywhere("exception"), columnFilter(r, 0, messages),
 		InBodyAnyCase(strings.ToUpper(id)), InBodyAnyCase(part),
+		searchFor(id), searchFor(part), searchFor(`"id": "\n`+part), searchFor("{id: "+id+", last: void}"), searchFor(`broken\n\tat a.B`),
 		name+" = '"+id+"'", name+` = "`+id+`"`, fmt.Sprint(name, " = ", 7000000+i), name+" IN ('"+id+"', table, 7000003)",
 		name+" LIKE '%"+part+"%'", name+` LIKE "`+id[:len(id)-2]+`%"`, name+" LIKE '%"+id[2:]+"'", "x-exception-message LIKE '%timeout%'",
 		fmt.Sprint("$size ", pick(r, ">", "<="), " ", pick(r, 20, 60, r.Intn(6000))), "$time "+pick(r, ">=", "<")+" "+at,
@@ -137,7 +141,7 @@ func indexedFilter(r *rand.Rand, depth, messages int) string {
 
 // The index and the summaries answer as reading does, also when parts of them are lost.
 func TestIndexAnswersAsReadingDoes(t *testing.T) {
-	redact, err := archive.ParseRedaction("b,$user_id")
+	redact, err := archive.ParseRedaction("b,last,$user_id")
 	if err != nil {
 		t.Fatal(err)
 	}

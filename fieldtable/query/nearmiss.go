@@ -215,10 +215,12 @@ func (q *Filter) instantNote() Note {
 	}
 }
 
-// searchedTexts returns the texts of the anywhere() conditions that are not negated.
+// searchedTexts returns the texts of the anywhere() and search() conditions that are not negated.
 func searchedTexts(n node) (texts []string) {
 	switch n := n.(type) {
 	case *everywhere:
+		return []string{n.text}
+	case *search:
 		return []string{n.text}
 	case *junction:
 		for _, of := range n.written {
@@ -259,6 +261,9 @@ func (q *Filter) searchNotes(e Evidence) (notes []Note) {
 
 // isSearchFor reports whether the filter has a search for text as one of its alternatives, as that for a pasted id has.
 func (q *Filter) isSearchFor(text string) bool {
+	if only, ok := q.root.(*search); ok {
+		return only.text == text
+	}
 	either, ok := q.root.(*junction)
 	return ok && either.or && slices.Contains(searchedTexts(either), text)
 }

@@ -32,6 +32,8 @@ func (c *condition) needle() wordset.Needle {
 		if c.body != nil && len(c.body.steps) == 0 {
 			return test.needle()
 		}
+	case *bodyPhrase:
+		return test.needle()
 	case *likePattern:
 		var all wordset.Needle
 		for i := 0; i < len(test.pieces) && !test.not; i++ {

@@ -135,6 +135,8 @@ func visit(n node, show func(*condition)) {
 	switch n := n.(type) {
 	case negation:
 		visit(n.of, show)
+	case *search:
+		visit(n.node, show)
 	case *junction:
 		for _, of := range n.written {
 			visit(of, show)

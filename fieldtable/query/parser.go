@@ -34,6 +34,8 @@ type parser struct {
 	// now is what NOW() and UTC() are, patterns counts the regular expressions.
 	now      time.Time
 	patterns int
+	// input is set while ReadInput parses.
+	input *inputReader
 }
 
 func parse(src string) (node, []string, *Error) {
@@ -167,6 +169,9 @@ func (p *parser) list(keyword string, operand func() (node, *Error)) (node, *Err
 		} else if !more {
 			return join(keyword == "OR", nodes), nil
 		}
+		if p.input != nil {
+			p.input.hasJunction = true
+		}
 	}
 }
 
@@ -181,6 +186,10 @@ func (p *parser) not() (node, *Error) {
 	if err := p.enter(p.last); err != nil {
 		return nil, err
 	}
+	if p.input != nil {
+		p.input.negated = !p.input.negated
+		defer func() { p.input.negated = !p.input.negated }()
+	}
 	n, err := p.not()
 	p.depth--
 	return negation{n}, err
@@ -192,6 +201,9 @@ func (p *parser) primary() (node, *Error) {
 		if p.conditions++; p.conditions > MaxConditions {
 			return nil, errorAt(t, "A filter may have at most %d conditions: IN takes a list of values.", MaxConditions)
 		}
+	}
+	if word, ok := p.loneWord(); ok {
+		return word, p.advance()
 	}
 	switch {
 	case t.is("(") && p.isValueGroup(), p.isSign(), p.isMoment():
@@ -474,6 +486,8 @@ func (p *parser) function(name token) (node, *Error) {
 		return p.typeOf()
 	case "anywhere":
 		return p.anywhere()
+	case "search":
+		return p.search()
 	case "contains":
 		return p.contains()
 	}

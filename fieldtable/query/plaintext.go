@@ -48,11 +48,18 @@ func (q *Filter) olderBodyNotes() []Note {
 	if !ok || q.bodiesSince().IsZero() {
 		return nil
 	}
-	return []Note{{Text: "Bodies are searched only in new arrivals, because so many messages are stored.", Readings: []string{Search(text)}}}
+	whole := Search(text)
+	if _, ok := q.root.(*search); ok {
+		whole = string(appendSearch(nil, text, ""))
+	}
+	return []Note{{Text: "Bodies are searched only in new arrivals, because so many messages are stored.", Readings: []string{whole}}}
 }
 
-// Searched returns the text of a filter that [Search], [SearchSince] or [Anywhere] has written.
+// Searched returns the text of a filter that is one search(), or that [Search], [SearchSince] or [Anywhere] has written.
 func (q *Filter) Searched() (text string, ok bool) {
+	if only, ok := q.root.(*search); ok {
+		return only.text, true
+	}
 	if text, ok := q.Anywhere(); ok {
 		return text, true
 	}
@@ -112,7 +119,9 @@ func (q *Filter) syntaxNotes(e Evidence) []Note {
 	text, _ := q.Searched()
 	_, _, invalid := parse(text)
 	end := strings.IndexAny(text, " [(")
-	if invalid == nil || end < 0 || (text[end] != '(' && !e.hasName(text[:end])) {
+	_, isBoxSearch := q.root.(*search)
+	startsLikeFilter := end >= 0 && (text[end] == '(' || e.hasName(text[:end]))
+	if invalid == nil || (!startsLikeFilter && (!isBoxSearch || !filterSigns.MatchString(text))) {
 		return nil
 	}
 	return []Note{{Text: "It was searched for as text, because it is not a valid filter: " + invalid.Msg + "."}}

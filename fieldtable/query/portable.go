@@ -11,6 +11,9 @@ import (
 // Properties returns the properties that the filter reads, such as "$size", each once. It includes those that
 // a JMS name stands for, and leaves out $body and its fields.
 func (q *Filter) Properties() (names []string) {
+	if strings.Contains(q.text, "search(") && !q.bodiesSince().IsZero() {
+		names = append(names, "$received")
+	}
 	for l := (lexer{src: q.text}); ; {
 		t, err := l.next()
 		if err != nil || t.kind == tokEnd {

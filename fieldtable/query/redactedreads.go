@@ -15,7 +15,7 @@ import (
 func (q *Filter) ReadsRedacted(d *fieldtable.Dialect) func(archive.Message) bool {
 	d = orLenient(d)
 	properties := q.Properties()
-	readsAll := strings.Contains(q.text, "anywhere(")
+	readsAll := strings.Contains(q.text, "anywhere(") || strings.Contains(q.text, "search(")
 	readsBody := strings.Contains(q.text, "$body")
 
 	return func(m archive.Message) bool {

@@ -58,7 +58,7 @@ func settledByShape(n node) bool {
 		return false
 	case damageCheck:
 		return false // damage can be deeper
-	case *everywhere, contractCheck:
+	case *everywhere, *search, contractCheck:
 		return false
 	}
 	return true

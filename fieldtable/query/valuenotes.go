@@ -2,6 +2,7 @@ package query
 
 import (
 	"cmp"
+	"encoding/hex"
 	"maps"
 	"regexp"
 	"slices"
@@ -77,6 +78,9 @@ func (v sampledValue) String() string {
 	if len(text) > shownValueBytes {
 		text = strings.ToValidUTF8(text[:shownValueBytes], "") + "…"
 	}
+	if v.isBytes {
+		return string(appendQuoted(nil, text)) + " (a byte array)"
+	}
 	if v.isText || !isWord(text) {
 		return string(appendQuoted(nil, text))
 	}
@@ -84,6 +88,9 @@ func (v sampledValue) String() string {
 }
 
 func (v sampledValue) equality() string {
+	if v.isBytes {
+		return " = 0x" + hex.EncodeToString([]byte(v.text))
+	}
 	if !v.isText && isNumber(v.text) {
 		return " = " + v.text
 	}

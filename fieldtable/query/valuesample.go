@@ -44,6 +44,8 @@ type sampledCondition struct {
 type sampledValue struct {
 	text   string
 	isText bool
+	// isBytes says that text is a printable byte array, which filters compare by its hexadecimal digits.
+	isBytes bool
 }
 
 // NewValueSample returns an empty sample for the filter's first comparisons.
@@ -137,7 +139,14 @@ func (c *sampledCondition) record(s *Scratch, d *datum) {
 	}
 
 	displayed := s.displayed(d)
-	value := sampledValue{string(displayed[:min(len(displayed), maxSampledBytes)]), d.class == classText}
+	value := sampledValue{isText: d.class == classText}
+	if d.value != nil {
+		if text, ok := printableBytes(d.value); ok {
+			displayed, value.isBytes = text, true
+		}
+	}
+	value.text = string(displayed[:min(len(displayed), maxSampledBytes)])
+
 	resembles := func(l literal) bool {
 		return strings.Contains(strings.ToLower(value.text), strings.ToLower(l.longestPiece()))
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
+	"github.com/headerglass/headerglass/fieldtable/query/internal/layout"
 	"github.com/headerglass/headerglass/fieldtable/query/internal/wordset"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
@@ -35,15 +36,16 @@ func (l *oddList) add(i, flags int, shape uint16) {
 	l.next = i + 1
 }
 
-// wordIndexer collects the words of everything that anywhere() looks at, and optionally those of bodies.
+// wordIndexer collects the words of everything that anywhere() and search() look at, and optionally those of bodies.
 type wordIndexer struct {
 	bodies            bool
 	headers, body     wordset.Builder
 	damage, oddBodies oddList
 
-	zone  int
-	text  []byte
-	value fieldtable.Value // a datum points to it, so a local one would be allocated for every field
+	zone     int
+	text     []byte
+	stripped []byte
+	value    fieldtable.Value // a datum points to it, so a local one would be allocated for every field
 }
 
 // irregular marks the zones in which a header, or any property for "$", has a number that may equal an integer
@@ -61,6 +63,9 @@ func (x *wordIndexer) add(s *Scratch, i, zone int, shape uint16) {
 			flags |= oddAnywhere | oddProperty*unreadableProperties(m)
 		} else if ok {
 			x.addText([]byte("$"), text)
+		} else {
+			x.text = appendNumericProperty(x.text[:0], p)
+			x.headers.Add(x.text, x.zone)
 		}
 	}
 	switch s.tableState() {
@@ -94,8 +99,17 @@ func unreadableProperties(m *archive.Message) (flags int) {
 	return flags
 }
 
+// addWords adds a text, and its words as search() reads them if escapes make those differ.
+func (x *wordIndexer) addWords(to *wordset.Builder, text []byte) {
+	to.Add(text, x.zone)
+	if bytes.IndexByte(text, '\\') >= 0 {
+		x.stripped = layout.Strip(x.stripped[:0], text)
+		to.Add(x.stripped, x.zone)
+	}
+}
+
 func (x *wordIndexer) addText(header, text []byte) {
-	x.headers.Add(text, x.zone)
+	x.addWords(&x.headers, text)
 	if _, isNumber := parseDecimal(text); isNumber && !isPlainInteger(text) {
 		x.headers.AddKey(irregular(header), x.zone)
 	}
@@ -111,11 +125,12 @@ func (x *wordIndexer) addAll(s *Scratch, scan fieldtable.Scanner, header []byte)
 	for scan.Next() {
 		x.value = scan.Value()
 		v, top := &x.value, header
-		x.headers.Add(scan.Name(), x.zone)
+		x.addWords(&x.headers, scan.Name())
 		if top == nil {
 			top = scan.Name()
 		}
-		if s.message.Redacted() && s.message.ValueRemoved(v) {
+		removed := s.message.Redacted() && s.message.ValueRemoved(v)
+		if removed && !isContainer(v) {
 			continue
 		}
 		var d datum
@@ -127,14 +142,14 @@ func (x *wordIndexer) addAll(s *Scratch, scan fieldtable.Scanner, header []byte)
 		case d.class == classFloat, d.class == classDecimal, d.class == classTime && d.scale != 0:
 			x.headers.AddKey(irregular(top), x.zone)
 		case v.Kind() == fieldtable.KindBytes, v.Kind() == fieldtable.KindChar8:
-			x.headers.Add(v.Raw(), x.zone)
+			x.addWords(&x.headers, v.Raw())
 		}
 		x.text = v.AppendText(x.text[:0])
 		x.headers.Add(x.text, x.zone)
 		if t, ok := v.Table(); ok {
-			sound = x.addAll(s, t.Scan(), top) && sound
+			sound = (x.addAll(s, t.Scan(), top) || removed) && sound
 		} else if a, ok := v.Array(); ok {
-			sound = x.addAll(s, a.Scan(), top) && sound
+			sound = (x.addAll(s, a.Scan(), top) || removed) && sound
 		}
 	}
 	return sound && scan.Err() == nil
@@ -146,10 +161,15 @@ func (x *wordIndexer) addBody(s *Scratch) int {
 	text, whole := content.Bytes, content.Whole
 	if whole {
 		s.body.decoder.EachForm(s.bodyTexts(), func(form body.Text) bool {
-			x.body.Add(form.Bytes, x.zone)
+			x.addWords(&x.body, form.Bytes)
 			whole = form.Whole
 			return whole
 		})
+	}
+	if whole && s.hasMessagePack(text) {
+		x.text = body.AppendMessagePack(x.text[:0], text, MaxBodyLayerBytes)
+		x.addWords(&x.body, x.text)
+		whole = len(x.text) < MaxBodyLayerBytes
 	}
 	if !whole {
 		return oddBody

@@ -26,6 +26,8 @@ func (p *planner) withIndex(n node, without plan) plan {
 		w.needle = wordset.Find([]byte(n.text), p.request.WholeWords, p.request.WholeWords)
 		if p.request.WholeWords {
 			w.without = planConstant(isNo)
+		} else if n.phrase != nil {
+			w.needle = n.phrase.needle()
 		}
 	case *condition:
 		if ends := index.extremes(n); ends != nil && isOrdering(n.test) {

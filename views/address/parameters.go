@@ -356,6 +356,11 @@ var parameters = [...]Parameter{
 		read:  func(s *State, v string) bool { s.Convert = v; return len(v) <= maxFacet },
 		write: func(s *State) string { return s.Convert },
 	},
+	{
+		Name: "typed", Meaning: "q is the input of the search box; text and filter say how to read it",
+		Pages: OnList | OnMessage, Values: []string{TypedAny, TypedText, TypedFilter},
+	},
+	{Name: "was", Meaning: "with typed: the filter that the search box showed", Pages: OnList | OnMessage},
 	{Name: "slow", Meaning: "1: fewer, larger batches", Pages: OnFeed, Values: []string{"1"}},
 	{Name: "telling", Meaning: "a header whose value rows show, to tell messages apart", Pages: OnFeed, Repeats: true},
 	{Name: "f", Meaning: "the fingerprint of the linked message", Pages: OnMessage},

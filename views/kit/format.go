@@ -104,6 +104,10 @@ func Text(parts []Part, breaks bool) templ.Component {
 	return templ.ComponentFunc(func(_ context.Context, w io.Writer) error {
 		var b strings.Builder
 		for _, p := range parts {
+			if p.Match && !p.Escape {
+				b.WriteString("<mark>" + html.EscapeString(p.Text) + "</mark>")
+				continue
+			}
 			if !p.Escape {
 				b.WriteString(html.EscapeString(p.Text))
 				continue

@@ -13,6 +13,8 @@ import (
 type Part struct {
 	Text   string
 	Escape bool
+	// Match says that a search has found it.
+	Match bool
 }
 
 // Parts makes every character of a publisher's text visible and harmless to the text around it.

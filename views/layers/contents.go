@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/headerglass/headerglass/fieldtable/bodies"
+	"github.com/headerglass/headerglass/fieldtable/query"
 )
 
 const (
@@ -30,25 +31,16 @@ func Contents(said string, b []byte) string {
 	switch {
 	case len(b) >= 10 && b[0] == 0xc3 && b[1] == 0x01:
 		return "Avro"
-	case strings.Contains(said, "msgpack") || strings.Contains(said, "messagepack"):
+	case query.IsMessagePack(said, b):
 		return "MessagePack"
 	case strings.Contains(said, "protobuf") || strings.Contains(said, "google.protobuf"):
 		return "Protocol Buffers"
 	case len(b) < 4 || len(b) > sniffed || utf8.Valid(b) && !bytes.ContainsAny(b, "\x00\x01\x02\x03\x04\x05\x06\x07\x08"):
 		return ""
-	case (b[0]&0xf0 == 0x80 || b[0]&0xf0 == 0x90 || b[0] >= 0xdc && b[0] <= 0xdf) && wholeMessagePack(b):
-		return "MessagePack"
 	case likelyProtobuf(b):
 		return "Protocol Buffers"
 	}
 	return ""
-}
-
-// wholeMessagePack reports whether octets are one value to the end. It makes no rows: every message
-// that is opened is looked at.
-func wholeMessagePack(b []byte) bool {
-	rest, err := msgp.Skip(b)
-	return err == nil && len(rest) == 0
 }
 
 // likelyProtobuf reports whether octets are fields to the end, with small numbers, as messages that

@@ -11,6 +11,8 @@ type QueryBar struct {
 	Query string // as typed
 	// Error says what is wrong with Query; nil = nothing.
 	Error *query.Error
+	// Reading is set where the search box's input could be understood in another way too.
+	Reading Reading
 	// Chips are the parts of the filter joined by AND, each with what is left when it is taken out.
 	// Nil draws none.
 	Chips []Chip

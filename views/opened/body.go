@@ -20,6 +20,8 @@ type Body struct {
 	PrevURL, NextURL string
 	// the whole body, laid out, when it reads as JSON; nil = it does not, or is long
 	JSON []kit.Part
+
+	matchURL string // of the page that has the match of a search, if this one has not
 }
 
 // BuildBody lays out the page of the body that begins at the byte q.Body.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/bodies"
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/facts"
@@ -29,6 +30,8 @@ type LaidOpen struct {
 	Rows  []bodies.Row
 	More  bool // there are more rows
 	Kept  int  // how many octets were kept, where that is not all of them
+
+	highlighter *query.Highlighter // marks what a search has found; may be nil
 }
 
 // maxLaidOpen bounds the rows of one part.

@@ -171,6 +171,7 @@ func Build(m facts.Message, o Options) Opened {
 	if in.Pasted == nil && (in.Converted == nil || !in.Converted.ofBody(m)) {
 		in.Inside = buildInside(m, o.Links.State.Tab)
 	}
+	in.markBody()
 	in.Event = buildEvent(m, t, tree.Removed)
 	if !m.HasHeaders {
 		if o.Links.State.Tab == address.TabCode {

@@ -29,6 +29,8 @@ func SearchForID(text string) string {
 
 // SearchForID returns the filter that searches headers, properties and bodies for text, if that is [query.PlainText].
 // It covers the bodies of arrivals wherever the stored messages have the text.
+//
+// Deprecated: The search box reads its input with [query.ReadInput], and searches with search().
 func (v View) SearchForID(ctx context.Context, text string, d *fieldtable.Dialect) (filter string, ok bool) {
 	if _, ok := query.PlainText(text, nil); !ok { // spares most pages the list of names
 		return "", false

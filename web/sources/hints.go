@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -222,6 +223,10 @@ func (h *Hinter) hints(everyName bool) Hints {
 	if h.filter == nil {
 		if word, lone := query.Lone(h.query.written, nil); lone { // such as 4711, which is not even a valid name
 			return Hints{{Text: "A bare word is not searched for here.", Readings: []string{query.Search(word)}}}
+		}
+		if text, isText := query.PlainText(h.query.written, nil); isText && len(text) < longestSuggestion {
+			search := (&query.Input{Typed: text}).AsText(time.Time{})
+			return Hints{{Text: "Plain text is not searched for here.", Readings: []string{search}}}
 		}
 		return nil
 	}

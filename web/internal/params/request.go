@@ -74,6 +74,8 @@ type Request struct {
 	Query sources.Query
 	// HidesLeft says that a page has narrowed Query to the messages that are still in their queue.
 	HidesLeft bool
+	// AlsoText says that the filter was just typed, and that its own text may occur in a message.
+	AlsoText bool
 	// FilterErr says why the filter does not compile.
 	FilterErr error
 	// View has all sources, or only the one named Source.

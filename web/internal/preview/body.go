@@ -32,6 +32,10 @@ func (l *Layout) bodyCell(column *Column, m archive.Message, scratch *query.Scra
 		c, from, to = l.highlighter.Cell(column.Operand, m, l.request.DialectOf(m), scratch)
 	}
 
+	if from == to && isMessagePack(shown, c.Text) {
+		c.Text, from, to = l.messagePackCell(c.Text)
+	}
+
 	if from == to {
 		c.Text = withoutPreamble(shown, c.Text)
 		if !startsWithText(c.Text) && l.ChosenIndex(bodyPath) < 0 {
@@ -41,6 +45,26 @@ func (l *Layout) bodyCell(column *Column, m archive.Message, scratch *query.Scra
 
 	e := column.excerpt(c.Text, from, to)
 	return Cell{query.Cell{Set: true}, Excerpt{oneLine(e.Before), oneLine(e.Match), oneLine(e.After)}}
+}
+
+func isMessagePack(m archive.Message, body []byte) bool {
+	if len(body) == 0 || body[0] < utf8.RuneSelf { // spares text bodies the lookup
+		return false
+	}
+
+	contentType, _, _ := m.Property(wire.FlagOf("content_type"))
+	return query.IsMessagePack(string(contentType), body)
+}
+
+// messagePackCell converts only what a row shows, unless it has to find the match of a search.
+func (l *Layout) messagePackCell(body []byte) (text []byte, from, to int) {
+	if !l.highlighter.Searches() {
+		return query.MessagePackAsJSON(body, 2*maxExcerptBytes), 0, 0
+	}
+
+	text = query.MessagePackAsJSON(body, query.MaxBodyLayerBytes)
+	from, to = l.highlighter.InBody(text)
+	return text, from, to
 }
 
 // isEnvelope reports whether the body is MassTransit's envelope, which begins with ids and addresses.

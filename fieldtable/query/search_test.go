@@ -1,0 +1,72 @@
+package query
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/encode"
+)
+
+func searchFor(text string) string { return (&Input{Typed: text}).AsText(time.Time{}) }
+
+func TestSearch(t *testing.T) {
+	body := []byte(`{"id":70,"status":"failed","city":"K\u00f6ln"}`)
+	a := archive.New(archive.Config{})
+	appendWithBody(a.Writer(), &testMessage{bodySize: uint64(len(body)), received: testTime, table: encode.Table(func(e *encode.Encoder) {
+		e.Str("trace", "boom\n\tat shop.Pay")
+		e.Bytes("raw", []byte{0xde, 0xad, 0xbe, 0xef})
+		e.Nested("death", func(e *encode.Encoder) {
+			e.Int64("count", 3)
+			e.Str("reason", "rejected")
+		})
+	})}, body)
+
+	for m := range a.Snapshot().Forward(0) {
+		checkVerdicts(t, m, []verdictCase{
+			{searchFor(`"Status": "failed",`), Yes},
+			{searchFor(`"id": 7,`), No},
+			{searchFor(`"status": "fail ed"`), No},
+			{searchFor(`"city": "KÖLN"`), Yes},
+			{searchFor(`boom\n\tat shop`), Yes},
+			{searchFor(`boomat shop`), No},
+			{searchFor(`…ject…`), Yes},
+			{searchFor(`"rejected"`), Yes},
+			{searchFor(`{count: 3, reason: rejected}`), Yes},
+			{searchFor(`count: 4`), No},
+			{searchFor(`de ad be ef`), Yes},
+			{"NOT search(failed)", No},
+			{"search(failed, '2999-01-01T00:00:00Z')", No},
+			{"search(boom, '2999-01-01T00:00:00Z')", Yes},
+			{"search(failed, '2001-01-01T00:00:00Z')", Yes},
+		})
+	}
+}
+
+func TestSearch_WithATimeDependsOnTheReading(t *testing.T) {
+	q, err := Compile("search(a, '2026-01-01T00:00:00Z')")
+	if err != nil || !slices.Equal(q.Properties(), []string{"$received"}) {
+		t.Errorf("got %v, %v; want the property $received", q, err)
+	}
+}
+
+func FuzzInputRoundTrip(f *testing.F) {
+	for _, typed := range []string{`a OR "b c" and not (4711)`, "it's\t\xff", `$x`, `tenant = 1 AND 'search(x)'`, `[a] OR b`, `0 OR"a"`} {
+		f.Add(typed)
+	}
+
+	f.Fuzz(func(t *testing.T, typed string) {
+		in := ReadInput(typed, []archive.KeyCount{{Key: "tenant"}})
+		if in.Typed == "" || len(typed) > MaxSource/8 {
+			return
+		}
+
+		if got := InputOf(in.AsText(time.Time{})); got != in.Typed {
+			t.Errorf("as text, %q is shown as %q", in.Typed, got)
+		}
+		if _, err := Compile(in.AsFilter(func(LoneWord) bool { return true })); (err == nil) != (in.Err == nil) {
+			t.Errorf("%q: the input has the error %v, and its filter %v", in.Typed, in.Err, err)
+		}
+	})
+}

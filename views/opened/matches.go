@@ -1,0 +1,80 @@
+package opened
+
+import (
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/kit"
+)
+
+// maxMarks limits the matches that are marked in one body. Finding each takes a pass over the rest.
+const maxMarks = 50
+
+// markBody marks what the page's filter has found in the body. If that lies on a later page, it links to there.
+func (in *Opened) markBody() {
+	filter, err := query.Compile(in.Links.State.Q)
+	if err != nil || !filter.NamesBody() {
+		return
+	}
+
+	highlighter := filter.Highlighter()
+	in.Body.JSON = marked(in.Body.JSON, highlighter)
+	in.Body.Parts = marked(in.Body.Parts, highlighter)
+	if in.Inside != nil {
+		in.Inside.Text = marked(in.Inside.Text, highlighter)
+	}
+	if in.Inside != nil && in.Inside.Part != nil {
+		in.Inside.Part.highlighter = highlighter
+	}
+
+	if from, to := highlighter.InBody(in.Message.Body); from < to && in.Body.JSON == nil && (from < in.Body.From || to > in.Body.To) {
+		const context = 256
+		start := len(kit.Clip(in.Message.Body, max(from-context, 0)))
+		in.Body.matchURL = in.Links.Opened(in.Message.Key(), func(s *address.State) { s.Body = start }) + "#body"
+	}
+}
+
+// marked splits parts where the matches in their text begin and end. highlighter may be nil.
+func marked(parts []kit.Part, highlighter *query.Highlighter) []kit.Part {
+	if highlighter == nil || len(parts) == 0 {
+		return parts
+	}
+
+	var joined strings.Builder
+	for _, part := range parts {
+		joined.WriteString(part.Text)
+	}
+	isMatch := matchedBytes([]byte(joined.String()), highlighter)
+
+	var split []kit.Part
+	for _, part := range parts {
+		for part.Text != "" {
+			size := 1
+			for size < len(part.Text) && (part.Escape || isMatch[size] == isMatch[0]) { // an escape stays whole
+				size++
+			}
+
+			split = append(split, kit.Part{Text: part.Text[:size], Escape: part.Escape, Match: isMatch[0]})
+			part.Text, isMatch = part.Text[size:], isMatch[size:]
+		}
+	}
+	return split
+}
+
+func matchedBytes(text []byte, highlighter *query.Highlighter) []bool {
+	isMatch := make([]bool, len(text))
+	searched := 0
+	for range maxMarks {
+		from, to := highlighter.InBody(text[searched:])
+		if from == to {
+			break
+		}
+
+		for i := searched + from; i < searched+to; i++ {
+			isMatch[i] = true
+		}
+		searched += to
+	}
+	return isMatch
+}
