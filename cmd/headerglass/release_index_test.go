@@ -25,7 +25,7 @@ func TestRelease_IndexedHistoryOpensWhole(t *testing.T) {
 }
 
 func storedIndexVersions() map[string]int {
-	return map[string]int{"faf471e": 2, "2abac08": 4, "19136d8": 5}
+	return map[string]int{"faf471e": 2, "2abac08": 4, "19136d8": 5, "6dc49e1": 6}
 }
 
 func indexedHistoryOpensWhole(t *testing.T, dir string) {
@@ -41,6 +41,7 @@ func indexedHistoryOpensWhole(t *testing.T, dir string) {
 	for filter, want := range map[string]int{
 		"anywhere('ORD0000000000077')":                  1,
 		"anywhere('ORD0000000000777')":                  0,
+		"search(ORD0000000000077)":                      1,
 		"order IN (ORD0000000000001, ORD0000000000199)": 2,
 		"tenant = acme":                                 100,
 		"retries = 3":                                   20,

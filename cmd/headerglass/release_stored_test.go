@@ -75,7 +75,7 @@ func storedBy(t *testing.T, release string) string {
 // forRecentReleases runs a test, in parallel, for each release that stored a plan and an index.
 func forRecentReleases(t *testing.T, test func(t *testing.T, release string)) {
 	t.Parallel()
-	for _, release := range []string{"2abac08", "19136d8"} {
+	for _, release := range []string{"2abac08", "19136d8", "6dc49e1"} {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			test(t, release)
@@ -137,6 +137,7 @@ func TestRelease_StoredFilesOpenWhole(t *testing.T) {
 		"faf471e": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
 		"2abac08": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
 		"19136d8": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
+		"6dc49e1": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
 	} {
 		dir := storedBy(t, release)
 		before, want := contentsOf(t, dir), readJSONL(t, dir, "export.jsonl")

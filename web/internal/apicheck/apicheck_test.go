@@ -107,7 +107,7 @@ func TestReleasedAPIIsKept(t *testing.T) {
 	}
 	data := os.DirFS("testdata")
 	names, err := fs.Glob(data, "*.api.gz")
-	if len(names) < 5 {
+	if len(names) < 6 {
 		t.Fatalf("the APIs of releases are missing: %v, %v", names, err)
 	}
 	manual, err := os.ReadFile("../../../static/manual/upgrading.md")
