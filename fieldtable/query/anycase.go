@@ -22,29 +22,24 @@ func InBodyAnyCase(text string) string {
 // Search writes the filter that finds a text in headers, properties and bodies.
 func Search(text string) string { return Anywhere(text) + " OR " + InBodyAnyCase(text) }
 
-// anyCaseFinder returns a finder if re is (?i) and plain ASCII text, which Go's regexp would try at every byte.
+// anyCaseFinder returns a finder if re is (?i) and plain text, which Go's regexp would try at every byte.
+// U+FFFD is left to regexp, where it also matches every byte that is not UTF-8.
 func anyCaseFinder(re *syntax.Regexp) *finder {
 	text := string(re.Rune)
-	if re.Op != syntax.OpLiteral || re.Flags&syntax.FoldCase == 0 || len(text) != len(re.Rune) {
+	if re.Op != syntax.OpLiteral || re.Flags&syntax.FoldCase == 0 || strings.ContainsRune(text, utf8.RuneError) {
 		return nil
 	}
-	return new(newFinder(text))
+	return new(newFinderOf(text, foldedForms))
 }
 
-// These are the only characters beyond ASCII that (?i) equates with ASCII letters: k and s.
-const (
-	kelvinSign = '\u212a'
-	longS      = '\u017f'
-)
-
 func (r *regularExpression) foundIn(text []byte) bool {
-	if r.anyCase == nil || bytes.ContainsRune(text, kelvinSign) || bytes.ContainsRune(text, longS) {
+	if r.anyCase == nil {
 		return r.re.Match(text)
 	}
 	return r.anyCase.in(text)
 }
 
-// needle leaves out k and s, because the index does not know their other forms.
+// needle leaves out k and s, because the index does not know their other forms: the Kelvin sign and the long s.
 func (r *regularExpression) needle() (all wordset.Needle) {
 	if r.anyCase == nil || r.not {
 		return all

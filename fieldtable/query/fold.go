@@ -3,33 +3,35 @@ package query
 import (
 	"encoding/binary"
 	"math/bits"
+	"slices"
 	"unicode"
 	"unicode/utf8"
 )
 
 // finder finds a text in others, in any case of its letters.
 type finder struct {
-	// low is the text in lower case; runes are its characters where not all of them are ASCII.
-	low   []byte
-	runes []rune
+	// low is the text with its ASCII letters in lower case.
+	low []byte
 	// skip is how far the text may move where an octet stands at its end (Horspool).
 	skip [256]uint8
+	// wide is nil if only ASCII can match.
+	wide *wideText
 }
 
+// newFinder equates the characters that have the same [lowRune].
 func newFinder(text string) finder {
-	f := finder{low: make([]byte, len(text))}
-	ascii := true
+	return newFinderOf(text, func(r rune) []rune {
+		return slices.DeleteFunc(foldedForms(r), func(form rune) bool { return lowRune(form) != lowRune(r) })
+	})
+}
+
+// newFinderOf lets each character of text match any of its forms.
+func newFinderOf(text string, forms func(rune) []rune) finder {
+	f := finder{low: make([]byte, len(text)), wide: newWideText(text, forms)}
 	for i := range len(text) {
 		f.low[i] = lowByte(text[i])
-		ascii = ascii && text[i] < utf8.RuneSelf
 	}
-	if !ascii {
-		for rest := []byte(text); len(rest) > 0; {
-			r, n := decode(rest)
-			f.runes, rest = append(f.runes, lowRune(r)), rest[n:]
-		}
-		return f
-	}
+
 	const most = 255
 	last := len(f.low) - 1
 	for i := range f.skip {
@@ -64,20 +66,14 @@ func lowRune(r rune) rune {
 }
 
 // in reports whether the text, which is not empty, stands anywhere in b.
-func (f *finder) in(b []byte) bool {
-	if f.runes != nil {
-		for ; len(b) > 0; b = b[size(b):] {
-			if f.begins(b) {
-				return true
-			}
-		}
-		return false
-	}
-	return f.index(b) >= 0
-}
+func (f *finder) in(b []byte) bool { return f.index(b) >= 0 }
 
-// index returns where an ASCII text first begins in b, or -1.
+// index returns where the text first begins in b, or -1.
 func (f *finder) index(b []byte) int {
+	if f.wide != nil {
+		return f.wide.index(b)
+	}
+
 	const long = 16 // from here on, skipping is faster than comparing many places at once
 	last, at := len(f.low)-1, 0
 	if len(f.low) < long {
@@ -130,23 +126,4 @@ func (f *finder) indexByWords(b []byte) (at int, found bool) {
 		}
 	}
 	return at, false
-}
-
-func size(b []byte) int {
-	_, n := utf8.DecodeRune(b)
-	return n
-}
-
-func (f *finder) begins(b []byte) bool {
-	for _, want := range f.runes {
-		if len(b) == 0 {
-			return false
-		}
-		r, n := decode(b)
-		if lowRune(r) != want {
-			return false
-		}
-		b = b[n:]
-	}
-	return true
 }
