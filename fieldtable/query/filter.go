@@ -81,6 +81,9 @@ type Scratch struct {
 	names  map[string]struct{}
 	// failed is made when a failure is first asked for.
 	failed *failureCache
+	// cellsOf has no header unless the last use was for a cell.
+	cellsOf cellMessage
+	cell    Cell
 	// body and traced are made when they are first needed.
 	body   *bodyCache
 	traced *archive.Unwrapper
@@ -112,6 +115,7 @@ func (q *Filter) match(m archive.Message, d *fieldtable.Dialect, memo *fieldtabl
 func (s *Scratch) start(d *fieldtable.Dialect, memo *fieldtable.Memo, keys []string) {
 	s.dialect, s.memo, s.keys, s.shape = d, memo, keys, nil
 	s.looked, s.projected = false, false
+	s.cellsOf.header = nil
 	if s.failed != nil {
 		s.failed.begun = false
 	}

@@ -9,6 +9,7 @@ import (
 // a property with $, written as on the left side of a comparison.
 type Operand struct {
 	condition condition
+	cell      *condition // shows the first value to keepCell
 	keys      []string
 	text      string
 }
@@ -19,7 +20,7 @@ func CompileOperand(src string) (*Operand, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Operand{condition: *c, keys: keys, text: c.operand()}, nil
+	return &Operand{condition: *c, cell: c.with(visitor{keepCell}), keys: keys, text: c.operand()}, nil
 }
 
 // String is the operand in canonical form.
@@ -47,15 +48,24 @@ type Cell struct {
 func (c *Cell) IsHeader() bool { return !c.Value.IsZero() }
 
 // Cell returns the operand's value in message m; under [*] the first.
-func (o *Operand) Cell(m archive.Message, d *fieldtable.Dialect, s *Scratch) (c Cell) {
-	c.Damaged = o.first(m, d, s, func(s *Scratch, d *datum) {
-		c.Set, c.Text, c.Removed, c.Number = true, s.displayed(d), d.removed, d.number()
-		if d.value != nil {
-			c.Value = *d.value
-		}
-	})
+func (o *Operand) Cell(m archive.Message, d *fieldtable.Dialect, s *Scratch) Cell {
+	s.startCell(m, orLenient(d), o.keys)
+	s.cell = Cell{}
+	t := o.cell.eval(s)
+
+	c := s.cell
+	c.Damaged = !c.Set && t&isYes != 0
 	c.NoFields = c.Damaged && o.condition.body != nil && s.bodyContent().Whole
 	return c
+}
+
+// keepCell leaves its result in the Scratch, because a closure would allocate for every cell.
+func keepCell(s *Scratch, d *datum) (more bool) {
+	s.cell = Cell{Set: true, Text: s.displayed(d), Removed: d.removed, Number: d.number()}
+	if d.value != nil {
+		s.cell.Value = *d.value
+	}
+	return false
 }
 
 // first shows the operand's first value in message m to a function. damaged: there is none, and the
@@ -66,9 +76,7 @@ func (o *Operand) first(
 	s *Scratch,
 	show func(*Scratch, *datum),
 ) (damaged bool) {
-	s.message = m
-	s.start(orLenient(d), nil, o.keys)
-	s.marked = false
+	s.startCell(m, orLenient(d), o.keys)
 	shown := false
 	t := o.condition.with(visitor{func(s *Scratch, d *datum) bool {
 		shown = true
@@ -76,6 +84,32 @@ func (o *Operand) first(
 		return false
 	}}).eval(s)
 	return !shown && t&isYes != 0
+}
+
+// cellMessage tells apart the messages whose cells are read. The address alone would not, since buffers are reused.
+type cellMessage struct {
+	header   *byte
+	seq      uint64
+	received int64
+	dialect  *fieldtable.Dialect
+}
+
+// startCell is start, but keeps the failure if the previous cell was of the same message. Reading a failure costs
+// more than all other cells of a row.
+func (s *Scratch) startCell(m archive.Message, d *fieldtable.Dialect, keys []string) {
+	var current cellMessage
+	if header := m.Header().Payload(); len(header) > 0 {
+		current = cellMessage{&header[0], m.Seq(), m.Received().UnixNano(), d}
+	}
+	keepsFailure := current.header != nil && current == s.cellsOf && s.failed != nil && s.failed.begun
+
+	s.message = m
+	s.start(d, nil, keys)
+	s.marked = false
+	s.cellsOf = current
+	if keepsFailure {
+		s.failed.begun = true
+	}
 }
 
 // visitor is a test that shows each value to a function until it returns false.

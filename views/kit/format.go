@@ -6,6 +6,7 @@ import (
 	"io"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 	"time"
 
 	"github.com/a-h/templ"
@@ -126,6 +127,16 @@ func Visible(s []byte) templ.Component {
 		return templ.Raw(html.EscapeString(string(s)))
 	}
 	return Text(Parts(s), false)
+}
+
+// WriteVisible renders [Visible]. It is for the cells of a list, whose text rarely needs a component.
+func WriteVisible(ctx context.Context, w io.Writer, s string) error {
+	if strings.ContainsFunc(s, func(r rune) bool { return r == utf8.RuneError || ((r < ' ' || r >= 0x7f) && hidden(r)) }) {
+		return Visible([]byte(s)).Render(ctx, w)
+	}
+
+	_, err := io.WriteString(w, html.EscapeString(s))
+	return err
 }
 
 // whole draws a sentence of ours without breaking a command-line flag across lines.

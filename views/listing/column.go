@@ -219,7 +219,7 @@ func excerptHTML(e Excerpt, whole []byte) templ.Component {
 			markup, text := part[0], part[1]
 			_, err := io.WriteString(w, markup)
 			if err == nil && text != "" {
-				err = kit.Visible([]byte(text)).Render(ctx, w)
+				err = kit.WriteVisible(ctx, w, text)
 			}
 			if err != nil {
 				return err

@@ -186,6 +186,10 @@ type label struct {
 
 // labelOf reads a name. outer has the words of the table or object that the name is in.
 func labelOf(name []byte, outer words) label {
+	if hasPrefix(name, "x-first-death-") || hasPrefix(name, "x-last-death-") { // ofRabbitMQ, without splitting words
+		return label{}
+	}
+
 	var last, own words
 	for len(name) > 0 {
 		var word []byte

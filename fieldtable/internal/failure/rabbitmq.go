@@ -28,11 +28,17 @@ func (r *Reader) readDeaths(deaths fieldtable.Value) bool {
 	if reason == nil {
 		return false
 	}
+
+	const count, queue, exchange, at, routingKeys = 0, 1, 2, 3, 4
+	names := [...]string{count: "count", queue: "queue", exchange: "exchange", at: "time", routingKeys: "routing-keys"}
+	var values [len(names)]fieldtable.Value
+	_, _ = cause.Project(names[:], values[:]) // what precedes damage still counts
+
 	f := &r.failure
-	f.Reason, f.Attempts = reason, r.numberOf(field(cause, "count"))
-	f.Queue, f.Exchange = r.textOf(field(cause, "queue")), r.textOf(field(cause, "exchange"))
-	f.Time = r.timestampOf(field(cause, "time"))
-	if keys, ok := field(cause, "routing-keys").Array(); ok {
+	f.Reason, f.Attempts = reason, r.numberOf(values[count])
+	f.Queue, f.Exchange = r.textOf(values[queue]), r.textOf(values[exchange])
+	f.Time = r.timestampOf(values[at])
+	if keys, ok := values[routingKeys].Array(); ok {
 		first, _ := keys.Index(0)
 		f.RoutingKey = r.textOf(first)
 	}

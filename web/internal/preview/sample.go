@@ -30,29 +30,39 @@ func newSample(l *Layout, messages []archive.Message) *sample {
 
 // read returns the values at a path. An invalid path has none.
 func (s *sample) read(path string) *field {
-	if f := s.fields[path]; f != nil {
-		return f
-	}
+	s.readAll(path)
+	return s.fields[path]
+}
 
-	f := &field{path: path, name: path, size: len(s.messages)}
-	s.fields[path] = f
-	operand, err := query.CompileOperand(path)
-	if err != nil {
-		return f
-	}
-
-	for i, m := range s.messages {
-		if path == envelopeTypePath && !isEnvelope(m) {
+// readAll reads new paths message by message, so that a message's failure is worked out once for all of them.
+func (s *sample) readAll(paths ...string) {
+	var fields []*field
+	var operands []*query.Operand
+	for _, path := range paths {
+		if s.fields[path] != nil {
 			continue
 		}
 
-		c := operand.Cell(m, s.layout.request.DialectOf(m), &s.scratch)
-		f.exists = f.exists || c.Set || c.Damaged
-		if c.Set && !c.Removed {
-			f.add(i, c.Text)
+		s.fields[path] = &field{path: path, name: path, size: len(s.messages)}
+		if operand, err := query.CompileOperand(path); err == nil {
+			fields = append(fields, s.fields[path])
+			operands = append(operands, operand)
 		}
 	}
-	return f
+
+	for i, m := range s.messages {
+		for n, f := range fields {
+			if f.path == envelopeTypePath && !isEnvelope(m) {
+				continue
+			}
+
+			c := operands[n].Cell(m, s.layout.request.DialectOf(m), &s.scratch)
+			f.exists = f.exists || c.Set || c.Damaged
+			if c.Set && !c.Removed {
+				f.add(i, c.Text)
+			}
+		}
+	}
 }
 
 // candidates returns the fields that could be columns, the best first.
@@ -62,8 +72,9 @@ func (s *sample) candidates() []*field {
 	}
 
 	paths := []string{"$type", routingKeyPath, "$exchange", "$app_id", "$priority", "$user_id", "$message_id"}
-	if s.read(failureReasonPath).exists {
-		paths = append(paths, failureReasonPath, failureMessagePath, "$failure.queue", "$failure.attempts")
+	failurePaths := []string{failureReasonPath, failureMessagePath, "$failure.queue", "$failure.attempts"}
+	if s.readAll(failurePaths...); s.read(failureReasonPath).exists {
+		paths = append(paths, failurePaths...)
 	}
 	if slices.ContainsFunc(s.messages, isEnvelope) {
 		paths = append(paths, envelopeTypePath)
