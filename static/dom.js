@@ -30,7 +30,8 @@ export function announce(text) {
 export function numbered(oldest, newest) {
   const [seq, source] = newest.split(":").reverse();
   if (source && !location.pathname.includes(`/s/${source}/`)) return;
-  $("#shown").textContent = `${num(+oldest.split(":").at(-1))} – ${num(+seq)}`;
+  const first = num(+oldest.split(":").at(-1));
+  $("#shown").textContent = oldest === newest ? `Message ${first}` : `${first} – ${num(+seq)}`;
 }
 
 let fading = 0;

@@ -10,6 +10,9 @@ import (
 // failureWords is the root cause, such as "rejected in orders, 3 attempts".
 func failureWords(f *query.Failure) string {
 	words := f.Reason
+	if words == "exception" { // our word for what a framework recorded, and none of RabbitMQ's reasons
+		words = "a consumer reported an error"
+	}
 	if f.Queue != "" {
 		words += " in " + f.Queue
 	}

@@ -71,7 +71,7 @@ func TestTreeValuesAreExact(t *testing.T) {
 		{"price", 'D', "314.15"},
 		{"dry_run", 't', "false"},
 		{"published", 'T', "1795960942"},
-		{"nothing", 'V', "void"},
+		{"nothing", 'V', "null"},
 		{"empty", 'S', `""`},
 		{"digest", 'x', "de ad be ef 00 01 02 03 |········|\n68 65 6c 6c 6f |hello|"},
 		{"latin1", 'S', "47 72 fc df 65 |Gr··e|"},

@@ -66,7 +66,7 @@ func newValue(v fieldtable.Value, now time.Time, b *valueBudget, alone bool, ski
 			out.Notes = []Note{{Text: "stored as 0x" + hex.EncodeToString(raw) + "; some clients read only 1 as true"}}
 		}
 	case fieldtable.KindVoid:
-		out.Parts = []kit.Part{{Text: "void"}}
+		out.Parts = []kit.Part{{Text: "null"}} // the type beside it already says void
 	default:
 		out.Parts = []kit.Part{{Text: string(v.AppendText(nil))}}
 	}

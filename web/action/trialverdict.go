@@ -95,7 +95,7 @@ func (t *trial) consumption() string {
 
 	unseen := "acknowledgements"
 	if !t.hasAPI() {
-		unseen = "without RabbitMQ's management API, acknowledgements and today's route of a failure"
+		unseen = "without RabbitMQ's management API, acknowledgements and the queue's current dead-letter route"
 	}
 	return fmt.Sprintf("%s taken, and none came back within %s. That does not prove success: %s could not be seen.", subject, t.trialWait(), unseen)
 }
