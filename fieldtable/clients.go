@@ -43,6 +43,10 @@ type behaviour struct {
 	emptyTableIsNull bool
 	emptyBytesIsNull bool
 	maxElements      int // of a table or array; 0: no limit
+
+	// Properties are read as names and T values are, except for these.
+	plainTimestampProperty bool // it stays an unsigned number
+	utf8Properties         bool // other text is refused
 }
 
 type duplicates uint8
@@ -161,7 +165,8 @@ func Clients() []Client {
 			Name: "Python (pika)", Version: "1.5.2",
 			Source:  "pika/pika pika/data.py, decode_value",
 			Refusal: "closes the connection", TagError: "InvalidFieldTypeException",
-			behaviour: behaviour{dialect: dialect(withU), timestamps: numberTimestamps, takesWhatIsLeft: true},
+			behaviour: behaviour{dialect: dialect(withU), timestamps: numberTimestamps, takesWhatIsLeft: true,
+				plainTimestampProperty: true},
 		},
 		{
 			Name: "Python (py-amqp)", Version: "5.4.2",
@@ -171,6 +176,9 @@ func Clients() []Client {
 				dialect:         dialect(withU),
 				timestamps:      dateTimestamps,
 				takesWhatIsLeft: true,
+
+				plainTimestampProperty: true,
+				utf8Properties:         true,
 			},
 		},
 		{

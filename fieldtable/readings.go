@@ -45,14 +45,16 @@ const (
 // each with the clients that read it otherwise. Damage has a Reading of its own, from the element
 // that could not be read to the end of what holds it, with the cause as its Text. A client that
 // gives up at one field is not mentioned at later ones.
-func Readings(t Table) []Reading {
+func Readings(t Table) []Reading { return readingsBy(Clients(), t) }
+
+func readingsBy(clients []Client, t Table) []Reading {
 	c := comparison{}
 	if flaw := t.flawed(); t.flaw == tableLengthTruncated || t.flaw == tableLengthOverrun {
 		return c.unreadable(flaw, t.root)
 	}
 	s := t.Scan()
 	c.collect(&s)
-	for _, client := range Clients() {
+	for _, client := range clients {
 		c.client = client
 		theirs := t
 		theirs.d, theirs.flaw = client.dialect, sound
@@ -565,11 +567,16 @@ func shown(v Value) string {
 		ts, _ := v.Timestamp()
 		return shownTime(ts)
 	case KindLongStr, KindShortStr:
-		if !utf8.Valid(v.Raw()) {
-			return shortened(fmt.Sprintf("0x%x", v.Raw()[:min(len(v.Raw()), maxReadingText)]))
-		}
+		return shownText(v.Raw())
 	}
 	return shortened(string(v.AppendText(nil)))
+}
+
+func shownText(raw []byte) string {
+	if !utf8.Valid(raw) {
+		return shortened(fmt.Sprintf("0x%x", raw[:min(len(raw), maxReadingText)]))
+	}
+	return shortened(string(raw))
 }
 
 func shownTime(ts Timestamp) string {

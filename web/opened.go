@@ -162,6 +162,7 @@ func (s *Server) factsOf(from sources.View, m archive.Message) facts.Message {
 		Exchange:      m.Exchange(),
 		RoutingKey:    m.RoutingKey(),
 		ConsumerTag:   m.ConsumerTag(),
+		TimestampCut:  m.TimestampCut(),
 		Headers:       encoded,
 		HasHeaders:    ok,
 		ContentHeader: h.Payload(),

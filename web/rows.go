@@ -147,7 +147,7 @@ func momentOf(o *query.Operand, c *query.Cell, m archive.Message, d *fieldtable.
 		t, _ = time.Parse(time.RFC3339Nano, string(c.Text))
 		return t
 	case o.String() == "$timestamp":
-		if p, set := m.Header().Property("timestamp"); set {
+		if p, set := m.Header().Property("timestamp"); set && !m.TimestampCut() {
 			stamp.Value, ok = p.Timestamp()
 			stamp.Unit = d.TimestampUnit()
 		}

@@ -57,6 +57,8 @@ type Message struct {
 	cloned bool
 	// alone says that rec has a segment to itself, so Clone need not copy it.
 	alone bool
+	// unwrapped says that rec was rebuilt from a wrapper of the firehose.
+	unwrapped bool
 	// of the archive; nil for the zero Message
 	origin *Origin
 }

@@ -3,8 +3,10 @@ package archive
 import (
 	"encoding/binary"
 	"slices"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -23,6 +25,26 @@ func (m Message) Unwrapped() Message {
 	}
 	var u Unwrapper
 	return u.unwrap(&m, false)
+}
+
+// TimestampCut reports whether m's timestamp property tells no time, because it came through the firehose. That keeps
+// only the low 32 bits, so seconds survive, but milliseconds become any second from 1970 to 2106. Nothing records
+// which it was. The value therefore counts as seconds only if that is shortly before the trace was received.
+func (m *Message) TimestampCut() bool {
+	if m.rec == nil || (!m.unwrapped && !source.Traced(m.ConsumerTag())) {
+		return false
+	}
+	encoded, _, removed := m.Property(wire.FlagOf("timestamp"))
+	if len(encoded) != 8 || removed {
+		return false
+	}
+
+	const oldest, clockSkew = 31 * 24 * time.Hour, 24 * time.Hour
+	low := binary.BigEndian.Uint32(encoded[4:])
+	age := m.Received().Sub(time.Unix(int64(low), 0))
+	// For 46 minutes in every 50 days, the current milliseconds are themselves within that range.
+	ageAsMilliseconds := time.Duration(int32(uint32(m.Received().UnixMilli())-low)) * time.Millisecond // #nosec G115 -- modulo 2^32
+	return age > oldest || age < -clockSkew || ageAsMilliseconds.Abs() < age.Abs()/100
 }
 
 // Unwrapper unwraps one message after another in the same memory. The zero value is ready.
@@ -64,7 +86,7 @@ func (u *Unwrapper) unwrap(m *Message, withWrapper bool) Message {
 	u.rec = rec
 	marks := m.Marks()
 	return Message{
-		rec: rec, seq: m.seq, origin: m.origin, shape: m.shape, cloned: true,
+		rec: rec, seq: m.seq, origin: m.origin, shape: m.shape, cloned: true, unwrapped: true,
 		marks: packMarks(u.fields, marks.Damaged, marks.Duplicates),
 	}
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -220,6 +221,47 @@ func TestTracedMessagesMatchAsTheOriginal(t *testing.T) {
 		f, _ := Compile(src)
 		if n, err := f.Count(t.Context(), a.Snapshot(), PageRequest{}); n.Matched != 1 || err != nil {
 			t.Errorf("%s: %d, %v", src, n.Matched, err)
+		}
+	}
+}
+
+func TestTracedMessages_NoTimeFromCutTimestamp(t *testing.T) {
+	received := time.Unix(1796115600, 0)
+	// At this moment, the low 32 bits of the milliseconds are yesterday in seconds.
+	coincidence := time.UnixMilli(received.UnixMilli()&^0xffffffff | received.Unix())
+	coincidence = time.UnixMilli(coincidence.UnixMilli()&^0xffffffff | (coincidence.Unix() - 86400))
+
+	for _, tc := range []struct {
+		received time.Time
+		sent     int64
+		want     Verdict
+	}{
+		{received, received.Unix(), Yes},
+		{received, received.Unix() - 7*86400, Yes},
+		{received, received.UnixMilli(), No},
+		{received, received.UnixMilli() - 20*86400_000, No},
+		{received, received.UnixMicro(), No},
+		{coincidence, coincidence.UnixMilli() - 250, No},
+	} {
+		wrapper := wire.Delivery{
+			Exchange: []byte("amq.rabbitmq.trace"),
+			Header: wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: encode.Table(func(e *encode.Encoder) {
+				e.Str("exchange_name", "shop")
+				e.Nested("properties", func(e *encode.Encoder) { e.Int32("timestamp", int32(tc.sent)) }) // #nosec G115 -- as RabbitMQ does
+			})}),
+		}
+		followed, _ := new(archive.Unwrapper).Delivery(&wrapper)
+		followed.ConsumerTag = []byte(source.TraceConsumerTag)
+
+		for _, d := range []*wire.Delivery{&wrapper, &followed} {
+			a := archive.New(archive.Config{})
+			w := a.Writer()
+			w.Begin(d, tc.received)
+			seq := w.Commit()
+			m, _ := a.Snapshot().Get(seq)
+			if got := compile(t, "$sent").Match(m, nil, new(Scratch)); got != tc.want {
+				t.Errorf("timestamp %d from %s: $sent is %v, want %v", tc.sent, d.Exchange, got, tc.want)
+			}
 		}
 	}
 }

@@ -220,8 +220,8 @@ func Build(ms []facts.Message, d *fieldtable.Dialect, links address.Links) Compa
 			if p.Form() == wire.FormTable {
 				continue
 			}
-			row := opened.NewProperty(p, m.Removed, d, time.Time{})
-			if at, ok := p.Timestamp(); ok && !row.Removed {
+			row := opened.PropertyOf(m, p, d, time.Time{})
+			if at, ok := p.Timestamp(); ok && !row.Removed && !m.TimestampCut {
 				stamp := fieldtable.Timestamp{Value: at, Unit: d.TimestampUnit()}
 				if text := diff.timeText(stamp); text != nil {
 					row.Parts = text

@@ -24,6 +24,8 @@ type Message struct {
 	Exchange    []byte
 	RoutingKey  []byte
 	ConsumerTag []byte
+	// TimestampCut is archive.Message.TimestampCut.
+	TimestampCut bool
 	// Whole says that all of the body can be downloaded, although Body may be a part of it.
 	Whole bool
 	// Headers is the headers property: an encoded field table with its length octets. HasHeaders is

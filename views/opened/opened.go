@@ -79,7 +79,7 @@ type Opened struct {
 	// it is not.
 	FrameMax int
 	Body     Body
-	// Readings is how clients read the table; only worked out on its tab.
+	// Readings is how clients read the properties and the table; only worked out on its tab.
 	Readings []fieldtable.Reading
 	Failure  *query.Failure // as in Options
 	// BodyFields, MoreBodyFields and Wrapper are as in Options.
@@ -152,7 +152,7 @@ func Build(m facts.Message, o Options) Opened {
 	in.Passage = buildPassage(m, o.Counterpart, d, o.Links)
 	in.Body = BuildBody(m.Body, m.BodySize, o.Links, m.Key())
 	for _, p := range m.Properties {
-		in.Properties = append(in.Properties, NewProperty(p, m.Removed, d, o.Now))
+		in.Properties = append(in.Properties, PropertyOf(m, p, d, o.Now))
 	}
 	tree := TreeOptions{
 		Links:    o.Links,
@@ -172,6 +172,9 @@ func Build(m facts.Message, o Options) Opened {
 		in.Inside = buildInside(m, o.Links.State.Tab)
 	}
 	in.Event = buildEvent(m, t, tree.Removed)
+	if o.Links.State.Tab == address.TabReadings {
+		in.Readings = append(propertyReadings(m, d), fieldtable.Readings(t)...)
+	}
 	if !m.HasHeaders {
 		if o.Links.State.Tab == address.TabCode {
 			code := snippet.Build(m, fieldtable.Table{}, o.Links)
@@ -182,9 +185,6 @@ func Build(m facts.Message, o Options) Opened {
 	hints := fieldtable.Hints(t)
 	h := &in.Headers
 	h.Set = true
-	if o.Links.State.Tab == address.TabReadings {
-		in.Readings = fieldtable.Readings(t)
-	}
 	if d, ok := buildDeaths(t, tree); ok {
 		in.Deaths = &d
 	}

@@ -26,6 +26,15 @@ type PropertyRow struct {
 	Path, Is, Not string
 }
 
+// PropertyOf is [NewProperty] for a property of m. A timestamp that tracing has cut gets no time.
+func PropertyOf(m facts.Message, p wire.Property, d *fieldtable.Dialect, now time.Time) PropertyRow {
+	row := NewProperty(p, m.Removed, d, now)
+	if m.TimestampCut && p.Form() == wire.FormTimestamp {
+		row.Notes = []Note{{Text: "no time: tracing keeps only the low 32 bits"}}
+	}
+	return row
+}
+
 // NewProperty draws a basic property, with the timestamp in the dialect's unit.
 func NewProperty(p wire.Property, removed []archive.Span, d *fieldtable.Dialect, now time.Time) PropertyRow {
 	row := PropertyRow{Name: p.Name, Path: "$" + p.Name, Offset: p.Offset, End: p.End}

@@ -303,6 +303,12 @@ func readings(in *Opened) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		}
+		if in.Message.TimestampCut {
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 29, "<p class=\"note\">The timestamp property is not judged, because tracing has kept only its low 32 bits.</p>")
+			if templ_7745c5c3_Err != nil {
+				return templ_7745c5c3_Err
+			}
+		}
 		return nil
 	})
 }

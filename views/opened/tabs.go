@@ -32,7 +32,7 @@ func (in *Opened) tabs() []tab {
 		{tabRaw, "Raw", true},
 		{address.TabDeaths, "x-death", in.Deaths != nil},
 		{address.TabRoute, "Route", in.HasRoute},
-		{address.TabReadings, "Clients", in.Headers.Set},
+		{address.TabReadings, "Clients", in.Headers.Set || len(in.Properties) > 0},
 		{address.TabCode, "As code", in.Code != nil},
 	}
 }

@@ -58,7 +58,7 @@ func (w *rowMaker) rowOf(m archive.Message) []parquet.Row {
 	found := w.found // in the order of the names
 	for _, name := range w.names {
 		if len(found) > 0 && found[0].Name == name {
-			r.property(found[0], true)
+			r.property(found[0], name != "timestamp" || !m.TimestampCut())
 			found = found[1:]
 		} else {
 			r.property(wire.Property{}, false)

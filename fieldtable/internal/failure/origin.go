@@ -25,7 +25,7 @@ func (r *Reader) Publisher() []byte {
 
 // Sent returns when the message was published, or the zero time.
 func (r *Reader) Sent() time.Time {
-	if encoded, _, removed := r.message.Property(wire.FlagOf("timestamp")); len(encoded) == 8 && !removed {
+	if encoded, _, removed := r.message.Property(wire.FlagOf("timestamp")); len(encoded) == 8 && !removed && !r.message.TimestampCut() {
 		if t := unixTime(binary.BigEndian.Uint64(encoded)); !t.IsZero() {
 			return t
 		}
