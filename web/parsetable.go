@@ -16,6 +16,6 @@ func ParseNotation(file []byte) ([]byte, error) {
 	return data, err
 }
 
-// FindTable returns the field table in a frame or a content header, or adds the length that a table lacks. Other
+// FindTable returns the field table in a frame, a content header or its properties, or adds the length that a table lacks. Other
 // bytes are returned as they are.
 func FindTable(data []byte, d *fieldtable.Dialect) ([]byte, error) { return pasted.Table(data, d) }

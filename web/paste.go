@@ -155,7 +155,7 @@ func (s *Server) openPasted(
 ) (*opened.Opened, *views.Listing, error) {
 	data := pasted.Unframed(p.Data)
 	packed := pasted.Pack(data)
-	const table, header = "field table", "content header"
+	const table, header = string(pasted.FieldTable), string(pasted.ContentHeader)
 	links := func(as string) address.Links {
 		l := page.Links
 		l.Pasted = pasted.Params(packed, p.How, as)
@@ -163,15 +163,19 @@ func (s *Server) openPasted(
 	}
 	o := opened.Options{Dialect: req.Query.Dialect, Now: page.Now, TraceURL: s.cfg.TraceURL}
 	m := facts.Message{}
-	ch := wire.ViewContentHeader(data)
-	possible := len(data) >= wire.ContentHeaderFixed && ch.ClassID() == wire.ClassBasic
-	if as == "header" || as == "" && possible && !pasted.TableFits(data) {
+	form, whole, err := pasted.Recognize(data, req.Query.Dialect)
+	if err != nil && as == "" {
+		return nil, nil, err
+	}
+	possible := form.IsHeader() || pasted.BeginsContentHeader(data)
+	if as == "header" || (as == "" && form.IsHeader()) {
 		if !possible {
 			return nil, nil, pasted.Error(
 				"A content header begins with 00 3c, the number of class basic, and has at least 14 bytes.",
 			)
 		}
-		m.ContentHeader = data
+		ch := wire.ViewContentHeader(whole)
+		m.ContentHeader = whole
 		m.Headers, m.HasHeaders = ch.HeaderTable()
 		if m.HasHeaders {
 			m.HeadersOffset = ch.HeaderTableOffset()
@@ -179,12 +183,15 @@ func (s *Server) openPasted(
 		m.Properties, m.PropertiesErr = properties(ch)
 		m.BodySize = ch.BodySize()
 		o.Pasted = &opened.Pasted{Size: len(data), As: header, How: p.How, Other: table}
+		if form == pasted.Properties {
+			o.Pasted.As = string(form)
+		}
 		as = "header"
 	} else {
 		m.Headers, m.HasHeaders = data, true
 		o.Pasted = &opened.Pasted{Size: len(data), As: table, How: p.How}
-		if pasted.LacksLength(data, req.Query.Dialect) {
-			m.Headers, o.Pasted.As = pasted.WithLength(data), "field table without its length"
+		if form == pasted.Fields {
+			m.Headers, o.Pasted.As = whole, string(form)
 		}
 		if possible {
 			o.Pasted.Other = header

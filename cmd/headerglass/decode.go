@@ -30,7 +30,7 @@ type decodeCmd struct {
 
 // Help is what decode --help says beyond its flags.
 func (c *decodeCmd) Help() string {
-	return "Exit codes: 0 if the table is valid, 1 if it is damaged, 2 if the input cannot be read, 3 if the output cannot be written."
+	return "Exit codes: 0 if the table is valid, 1 if it is damaged or the input is empty, 2 if the input cannot be read, 3 if the output cannot be written."
 }
 
 // Run prints the table and returns exit code 1 if any part of it is damaged.
@@ -54,12 +54,16 @@ func (c *decodeCmd) Run(std stdio) error {
 	var dst []byte
 	if c.Format == "json" {
 		dst = append(typedjson.AppendDecode(nil, t), '\n')
-	} else {
+	} else if len(encoded) > 0 {
 		dst = typedjson.AppendText(nil, t)
 	}
 	if _, err := std.out.Write(dst); err != nil {
 		fmt.Fprintln(std.err, "headerglass: the output could not be written:", seen(err))
 		return exitCode(exitOutput)
+	}
+	if len(encoded) == 0 {
+		printNotes(std.err, []string{"the input is empty"})
+		return exitCode(exitFailed)
 	}
 	if t.Valid() != nil {
 		c.offerOthers(std.err, encoded)
@@ -117,7 +121,7 @@ func parseInput(raw []byte, form string) (_ []byte, err error) {
 		return web.ParseNotation(raw)
 	}
 	if text, err := spelled.Text(raw); err == nil && form != "binary" {
-		raw = text
+		raw = bytes.Trim(bytes.TrimSpace(text), `"'`)
 	}
 	switch form {
 	case "hex":

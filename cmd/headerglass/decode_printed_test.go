@@ -1,13 +1,24 @@
 package main
 
 import (
+	"bytes"
+	"encoding/base64"
 	"encoding/hex"
+	"errors"
 	"fmt"
+	"html"
+	"io"
+	"mime/multipart"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 func TestDecodeReadsWhatProgramsPrint(t *testing.T) {
@@ -69,4 +80,71 @@ func TestDecodeDoesNotCallOtherTextDamaged(t *testing.T) {
 			t.Errorf("%s: exit code %d, got %s%s, want %q", input, code, out, errs, want)
 		}
 	}
+}
+
+// The page must say what decode says.
+func TestDecodeTakesTheReadingThatGetsFurthest(t *testing.T) {
+	t.Parallel()
+	site, err := web.New(web.Config{Sources: []sources.Source{{Archive: archive.New(archive.Config{})}}})
+	noError(t, err)
+	defer site.Close()
+
+	const field, unknown = "\x06tenantS\x00\x00\x00\x04acme", "\x05retryZ\x01"
+	const table, flagsAndType = "\x00\x00\x00\x10" + field, "\xb0\x00\x10application/json"
+	erlang := func(data string) string {
+		return "<<" + strings.ReplaceAll(strings.Trim(fmt.Sprint([]byte(data)), "[]"), " ", ",") + ">>"
+	}
+	encoded := base64.StdEncoding.EncodeToString([]byte(table))
+
+	for _, tc := range []struct {
+		input string
+		code  int
+		want  string
+	}{
+		{erlang(flagsAndType + table + "\x02"), exitOK, "acme"},
+		{flagsAndType + table + "\x02", exitOK, "acme"},
+		{erlang("\x20\x00" + table), exitOK, "acme"},
+		{erlang(flagsAndType + table), exitOK, "acme"},
+		{erlang(flagsAndType + "\x00\x00\x00\x18" + field + unknown + "\x02"), exitFailed, "'Z'"},
+		{erlang(field + unknown), exitFailed, "'Z'"},
+		{hex.EncodeToString([]byte(unknown + field)), exitFailed, "'Z'"},
+		{base64.StdEncoding.EncodeToString([]byte(unknown)), exitFailed, "'Z'"},
+		{erlang("\x00\x00\x01\x00" + field), exitFailed, "256"},
+		{`"` + encoded + `"`, exitOK, "acme"},
+		{"b'" + encoded + "'\n", exitOK, "acme"},
+		{`"` + strings.ReplaceAll(encoded, "=", `\u003d`) + `\n",`, exitOK, "acme"},
+		{"'" + hex.EncodeToString([]byte(table)) + "'", exitOK, "acme"},
+		{"", exitFailed, "is empty"},
+		{" \r\n", exitFailed, "is empty"},
+		{"\x08\x00\x00\x00\x00\x00\x00\xce", exitUsage, "no content header"},
+	} {
+		if code, out, errs := runCLI(t, tc.input, "decode"); code != tc.code || !strings.Contains(out+errs, tc.want) {
+			t.Errorf("%q: exit code %d: %s%swant %d: %s", tc.input, code, out, errs, tc.code, tc.want)
+		}
+		if page := inspectFile(t, site, tc.input); !strings.Contains(page, tc.want) {
+			t.Errorf("%q: the page lacks %s", tc.input, tc.want)
+		}
+	}
+}
+
+// inspectFile uploads a file to the page's form, and returns the page that shows it.
+func inspectFile(t *testing.T, site http.Handler, content string) string {
+	t.Helper()
+	var body bytes.Buffer
+	form := multipart.NewWriter(&body)
+	file, err := form.CreateFormFile("file", "table")
+	noError(t, err)
+	_, err = io.WriteString(file, content)
+	noError(t, errors.Join(err, form.Close()))
+
+	request := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "http://localhost/inspect", &body)
+	request.Header.Set("Content-Type", form.FormDataContentType())
+	response := httptest.NewRecorder()
+	site.ServeHTTP(response, request)
+
+	if to := response.Header().Get("Location"); to != "" {
+		response = httptest.NewRecorder()
+		site.ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://localhost"+to, nil))
+	}
+	return html.UnescapeString(response.Body.String())
 }

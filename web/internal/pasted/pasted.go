@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/url"
 
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/web/capture"
 )
 
@@ -73,7 +74,11 @@ func ReadUpload(w http.ResponseWriter, r *http.Request) (p Input, dialect string
 				return p, dialect, err
 			}
 		case "file":
-			if len(b) > 0 {
+			if text, err := spelled.Text(b); err == nil && len(bytes.TrimSpace(text)) == 0 {
+				if part.FileName() != "" && p.Data == nil {
+					return p, dialect, Error("The file is empty.")
+				}
+			} else {
 				p.Text = ""
 				if p.Data, p.How, err = FromFile(b); err != nil && !IsCSV(b) {
 					return p, dialect, err

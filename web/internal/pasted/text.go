@@ -30,6 +30,12 @@ func fromText(text string) (data []byte, how string, err error) {
 		return []byte(strings.TrimSpace(text)), readExport, nil
 	}
 
+	if inner, ok := unquoted(text); ok {
+		if data, how, err = fromText(inner); !errors.Is(err, ErrUnknownNotation) {
+			return data, how, err
+		}
+	}
+
 	// Web pages and mail keep a dump's columns with no-break spaces.
 	dump := strings.NewReplacer("\u00a0", " ", "\r", "\n").Replace(text)
 	if odDump.MatchString(dump) && !isHexOfTable(text) {
@@ -47,10 +53,29 @@ func fromText(text string) (data []byte, how string, err error) {
 		return b, printed, err
 	}
 	// Most words are valid base64, but spell no length and no fields.
-	if b, err := FromBase64(text); err == nil && (bytes.IndexByte(b, 0) >= 0 || LacksLength(b, fieldtable.Lenient())) {
+	if b, err := FromBase64(text); err == nil && (bytes.IndexByte(b, 0) >= 0 || isFields(b)) {
 		return b, Base64, nil
 	}
 	return nil, "", ErrUnknownNotation
+}
+
+func isFields(data []byte) bool {
+	form, _, _ := Recognize(data, fieldtable.Lenient())
+	return form == Fields
+}
+
+// quotedDigits is hex or base64 as a string of a program or of JSON, with what often gets copied after it.
+var quotedDigits = regexp.MustCompile(`^\s*(?:b|<<)?["'\x60“‘]((?:[\w\s+/=-]|\\[rn/]|\\u00(?:2[bB]|3[dD]))*)["'\x60”’](?:>>)?[,;]?\s*$`)
+
+// unquoted returns the digits in a [quotedDigits]. Encoders break lines, and JSON writers escape /, + and =.
+func unquoted(text string) (digits string, ok bool) {
+	match := quotedDigits.FindStringSubmatch(text)
+	if match == nil {
+		return text, false
+	}
+
+	escapes := strings.NewReplacer(`\r`, "", `\n`, "", `\/`, "/", `\u002b`, "+", `\u002B`, "+", `\u003d`, "=", `\u003D`, "=")
+	return escapes.Replace(match[1]), true
 }
 
 // hexDigits is what text is without white space and a leading 0x; ok is false where anything else
@@ -62,6 +87,7 @@ func hexDigits(text string) (digits string, ok bool) {
 
 // FromHex decodes hex digits, ignoring white space and a leading 0x.
 func FromHex(text string) ([]byte, error) {
+	text, _ = unquoted(text)
 	digits, ok := hexDigits(text)
 	if !ok {
 		return nil, Error("These characters are not hex.")
@@ -76,6 +102,7 @@ func FromHex(text string) ([]byte, error) {
 
 // FromBase64 decodes standard or URL-safe base64, with or without padding.
 func FromBase64(text string) ([]byte, error) {
+	text, _ = unquoted(text)
 	packed := strings.NewReplacer("-", "+", "_", "/").
 		Replace(strings.TrimRight(strings.Join(strings.Fields(text), ""), "="))
 	b, err := base64.RawStdEncoding.DecodeString(packed)

@@ -1,7 +1,6 @@
 package pasted
 
 import (
-	"bytes"
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -27,22 +26,19 @@ func LacksLength(data []byte, d *fieldtable.Dialect) bool {
 	return len(data) > 0 && !TableFits(data) && fieldtable.View(WithLength(data), d).Valid() == nil
 }
 
-// Table returns the field table that data is, or holds as a frame or a content header.
+// Table returns the field table that data is, or holds in one of the forms that [Recognize] knows.
 func Table(data []byte, d *fieldtable.Dialect) ([]byte, error) {
-	data = Unframed(data)
-	if _, _, err := wire.CutFrame(data); err == nil {
-		return nil, Error("These frames include no content header.")
+	form, whole, err := Recognize(Unframed(data), d)
+	if err != nil || !form.IsHeader() {
+		return whole, err
 	}
 
-	header := wire.ViewContentHeader(data)
-	table, hasTable := header.HeaderTable()
-	switch isHeader := bytes.HasPrefix(data, []byte{0, wire.ClassBasic, 0, 0}) && !TableFits(data); {
-	case isHeader && hasTable:
+	header := wire.ViewContentHeader(whole)
+	if table, ok := header.HeaderTable(); ok {
 		return table, nil
-	case isHeader && header.Valid() == nil:
-		return nil, Error("This is a content header without the headers property.")
-	case LacksLength(data, d):
-		return WithLength(data), nil
 	}
-	return data, nil
+	if err := header.Valid(); err != nil && header.Flags()&wire.FlagHeaders != 0 {
+		return nil, Error("This content header ends before its headers property.")
+	}
+	return nil, Error("This is a content header without the headers property.")
 }
