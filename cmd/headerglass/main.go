@@ -192,6 +192,9 @@ func run(ctx context.Context, args []string, std stdio) int {
 	case errors.As(err, &code):
 		return int(code)
 	}
+	if corrected := line.correct(parser.Model, std.env); corrected != nil {
+		err = corrected
+	}
 	fmt.Fprintln(std.err, "headerglass:", seen(withoutSecretTail(err, args)))
 	if _, wrong := errors.AsType[*kong.ParseError](err); wrong {
 		fmt.Fprintln(std.err, "headerglass: run with --help to see the flags")

@@ -157,9 +157,17 @@ func (l commandLine) meant(address managementAddress) string {
 		items = append(items, flagArgument("exchange", address.exchange))
 	}
 
+	return l.offered(items, at)
+}
+
+// offered returns the command line without secrets, with first in place of the item at the index replaced, or -1.
+func (l commandLine) offered(first []argument, replaced int) string {
+	items := slices.Clone(first)
 	for i, item := range l.items {
 		switch {
-		case i == at || (l.mayContinueSecret(i) && l.takes("queue")):
+		case i == replaced || (l.mayContinueSecret(i) && l.takes("queue")):
+		case item.flag == "amqp" && regexp.MustCompile(`^amqps?://`).MatchString(item.value): // offeredWord hides its password
+			items = append(items, flagArgument(item.flag, item.value))
 		case isSecretFlag(item.flag) && item.flag != "management":
 			items = append(items, flagArgument(item.flag, "SECRET"))
 		default:

@@ -10,7 +10,6 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/headerglass/headerglass/fieldtable/shellword"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/supervisor"
@@ -221,7 +220,7 @@ func (c *sourceFlags) ofStream(q string) supervisor.Spec {
 
 // spec is a source at the broker, which a message published to this exchange and key reaches.
 func (c *sourceFlags) spec(cfg broker.Config, exchange, key string) supervisor.Spec {
-	return supervisor.Spec{Broker: &cfg, History: c.history(), Status: c.publishing(exchange, key)}
+	return supervisor.Spec{Broker: &cfg, History: c.history(), Status: withPublishCommand(cfg.ManagementURL, exchange, key)}
 }
 
 // config is what the flags say of every source.
@@ -253,6 +252,8 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 	contacted := false
 	urlGiven := flagGiven(kctx, std.env, "amqp")
 	urlInEnv := std.env.get("HEADERGLASS_AMQP") != "" && !typed(kctx, "amqp")
+	// Somebody who has just typed the command wants to correct it. A service waits for its broker to be set up.
+	stopsAtTypo := isTerminal(std.err) && (bool(form) || c.ExitOnError)
 	complete := func(f *sourceFlags) {
 		// With --amqp alone, a source that needs the API keeps the exit code that scripts know.
 		mayWait := (f.Management.value == managementAuto || urlInEnv) && !c.ExitOnError
@@ -269,14 +270,16 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 		f.awaitsBroker = mayWait && mayBeStarting(unconnected)
 		if unconnected != nil {
 			unconnected = f.checkPort(ctx, unconnected)
-			c.reportUnconnected(std.err, unconnected)
+			if !stopsAtTypo || !isTypo(unconnected) {
+				c.reportUnconnected(std.err, unconnected)
+			}
 		}
 	}
 	complete(&c.sourceFlags)
 	// The sources of a configuration file may be at other brokers than that of the flags. An explorer started with
 	// --amqp alone does not show its users the names of other queues.
 	listsOnceFound := c.seekManagement && (contacted || (urlInEnv && c.Config == ""))
-	if errors.Is(unconnected, errManagementPort) {
+	if errors.Is(unconnected, errManagementPort) || (stopsAtTypo && isTypo(unconnected)) {
 		return unconnected
 	}
 	list, err := c.all(kctx, std.env, complete)
@@ -304,6 +307,11 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 		// A risk that was accepted for the named queue is not accepted for every queue that gets a click.
 		x.listed.Accept = nil
 		x.listed.AcceptRedeliveryCount = false
+	}
+	if stopsAtTypo && unconnected == nil {
+		if err := findTypo(ctx, x); err != nil {
+			return err
+		}
 	}
 	if len(list) == 0 && !contacted {
 		defer c.checkLogin(ctx, std.err, x)()
@@ -333,22 +341,6 @@ func (c *serveCmd) all(
 		return nil, err
 	}
 	return append(list, c.readings()...), nil
-}
-
-// publishing adds to a status a shell command that puts one message with a header where the
-// explorer sees it.
-func (c *sourceFlags) publishing(exchange, key string) func(source.Status) source.Status {
-	command := fmt.Sprintf(
-		`rabbitmqadmin publish exchange=%s routing_key=%s payload='hello' properties='{"headers":{"tenant":"acme"}}'`,
-		shellword.Literal(exchange),
-		shellword.Literal(key),
-	)
-	return func(s source.Status) source.Status {
-		if !s.CopiesQueue() { // a copy does not see the default exchange
-			s.PublishCommand = command
-		}
-		return s
-	}
 }
 
 // brokerRemedies name the flags that help where the consumer says what is wrong.

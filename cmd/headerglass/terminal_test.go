@@ -57,3 +57,24 @@ func TestQueryFitsATerminal(t *testing.T) {
 		}
 	}
 }
+
+func TestTypoIsSaidOnceOnATerminal(t *testing.T) {
+	t.Parallel()
+	address, api := brokerWithOneDeadLetter(t)
+	wrongPassword := strings.Replace(address, "hunter2", "hunter3", 1)
+
+	for line, want := range map[string]string{
+		wrongPassword:                 "wrong user name or password",
+		wrongPassword + " orders.dlq": "wrong user name or password",
+		address + " orders.dql":       `did you mean "orders.dlq"?`,
+		address + "/nowhere orders":   `vhost "nowhere"`,
+		"--amqp " + address + " --queue nothing --exit-on-error": "does not exist",
+		address + "/%2f/messages":                                "/%2F messages",
+	} {
+		code, screen := onTerminal(t, "", append(strings.Fields(line), "--management", api, "--listen", "127.0.0.1:0")...)
+		screen = strings.Join(strings.Fields(screen), " ")
+		if code != exitFailed || strings.Count(screen, want) != 1 || strings.Count(screen, "headerglass:") != 1 {
+			t.Errorf("%s: exit code %d: %s\nwant only %s", line, code, screen, want)
+		}
+	}
+}

@@ -31,7 +31,7 @@ func (d *Dialer) Dial(ctx context.Context, layer Layer) (*amqp.Connection, *Sock
 	conn, failed := d.open(ctx, transport, socket)
 	if failed != nil {
 		_ = socket.Close()
-		return nil, nil, failed
+		return nil, nil, d.offerSymfony(failed)
 	}
 	return conn, socket, nil
 }

@@ -59,6 +59,7 @@ type Dialer struct {
 	// at is the node that is connected to, or is tried next. It belongs to the goroutine that dials.
 	at                 int
 	vhost              string
+	symfony            foreignAddress // zero unless the URL may be Symfony's
 	username, password string
 	urlPassword        string      // not used where another one was given, but as secret
 	mechanisms         []mechanism // to log in with, the best first
@@ -136,6 +137,9 @@ func New(cfg Config) (*Dialer, error) {
 	}
 	if cfg.Password != "" {
 		d.password = cfg.Password
+	}
+	if cfg.VHost == "" {
+		d.symfony = readSymfony(u, d)
 	}
 	if s := u.Query().Get("heartbeat"); s != "" && cfg.Heartbeat == 0 {
 		seconds, _ := strconv.Atoi(s) // ParseURI has checked it

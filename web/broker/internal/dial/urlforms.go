@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/headerglass/headerglass/fieldtable/shellword"
 	"github.com/headerglass/headerglass/fieldtable/spelled"
 )
 
@@ -42,6 +43,8 @@ type foreignAddress struct {
 	user, vhost string
 	hosts       string // separated by commas, each with or without a port
 	port        string // of the hosts that have none
+	queue       string
+	noLogin     bool // the default login is meant
 }
 
 // readMassTransit reads //user:password@host/vhost/queue. It does without url.Parse, which takes a part of a
@@ -63,6 +66,32 @@ func readMassTransit(scheme, rest string) foreignAddress {
 	address.hosts = parts[1]
 	address.vhost, _ = url.PathUnescape(parts[2])
 	return address
+}
+
+// readSymfony reads the path /vhost/name of Symfony Messenger, whose queue has that name unless queues[...] gives
+// another. Such a path is also a valid vhost, so it counts only once the broker has refused that.
+func readSymfony(u *url.URL, d *Dialer) foreignAddress {
+	path := regexp.MustCompile(`^/([^/]+)/([^/]+)/?$`).FindStringSubmatch(u.EscapedPath())
+	if path == nil {
+		return foreignAddress{}
+	}
+
+	address := foreignAddress{secure: d.secure, user: d.username, noLogin: u.User == nil, hosts: strings.Join(d.Nodes(), ",")}
+	address.vhost, _ = url.PathUnescape(path[1])
+	address.queue, _ = url.PathUnescape(path[2])
+	parameters, _ := url.QueryUnescape(u.RawQuery)
+	if named := regexp.MustCompile(`(?:^|&)queues\[([^\]]+)\]`).FindStringSubmatch(parameters); named != nil {
+		address.queue = named[1]
+	}
+	return address
+}
+
+// offerSymfony adds the URL and the queue that were probably meant to the refusal of a vhost.
+func (d *Dialer) offerSymfony(f *Failure) *Failure {
+	if f.Kind == KindVHost && d.symfony.queue != "" {
+		f.Msg += fmt.Sprintf(". If this is Symfony's URL, its last part is the queue. Try: %s %s", d.symfony, shellword.Arg(d.symfony.queue))
+	}
+	return f
 }
 
 // readConnectionString reads host=h;username=u;password=p, as EasyNetQ, NServiceBus and Wolverine write it.
@@ -113,6 +142,9 @@ func (a foreignAddress) String() string {
 	}
 
 	u := url.URL{Scheme: "amqp", User: url.UserPassword(a.user, "PASSWORD"), Host: strings.Join(hosts, ",")}
+	if a.noLogin {
+		u.User = nil
+	}
 	if a.secure || strings.HasSuffix(u.Host, fmt.Sprint(":", amqpTLSPort)) {
 		u.Scheme = "amqps"
 	}

@@ -35,3 +35,19 @@ func TestOtherNotationsGetTheURLThatWasMeant(t *testing.T) {
 		}
 	}
 }
+
+func TestSymfonyURLGetsTheQueueThatWasMeant(t *testing.T) {
+	for _, tc := range [][2]string{
+		{"amqp://al:zq@h/%2f/messages", "amqp://al:PASSWORD@h:5672/%2F messages"},
+		{"amqps://al:zq@h/shop/my%20jobs?auto_setup=false", "amqps://al:PASSWORD@h:5671/shop 'my jobs'"},
+		{"amqp://al:zq@h/shop/events?queues[billing][binding_keys][0]=a", "amqp://al:PASSWORD@h:5672/shop billing"},
+		{"amqp://h/%2f/messages", "amqp://h:5672/%2F messages"},
+		{"amqp://al:zq@h/shop%2Feu", ""},
+		{"amqp://al:zq@h//", ""},
+	} {
+		refusal := newTestDialer(t, Config{URL: tc[0]}).offerSymfony(&Failure{Kind: KindVHost})
+		if _, got, _ := strings.Cut(refusal.Msg, "Try: "); got != tc[1] {
+			t.Errorf("%s: got %q, want %q", tc[0], got, tc[1])
+		}
+	}
+}
