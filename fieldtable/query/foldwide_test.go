@@ -127,15 +127,18 @@ func BenchmarkSearchWords(b *testing.B) {
 			w.Commit()
 		}
 
-		for _, word := range []string{"miller", "basket", "müller", "москва", "straße", "東京"} {
-			q := compile(b, Search(word))
-			b.Run(language.name+"/"+word, func(b *testing.B) {
-				for b.Loop() {
-					if n, err := q.Count(context.Background(), a.Snapshot(), PageRequest{}); err != nil || n.Matched != 0 {
-						b.Fatal(n, err)
-					}
-				}
-			})
+		for _, word := range []string{"miller", "basket", "müller", "москва", "straße", "東京", "the customer left"} {
+			b.Run(language.name+"/"+word+"/box", func(b *testing.B) { countNone(b, a, searchFor(word)) })
+			b.Run(language.name+"/"+word+"/matches", func(b *testing.B) { countNone(b, a, Search(word)) })
+		}
+	}
+}
+
+func countNone(b *testing.B, a *archive.Archive, filter string) {
+	q := compile(b, filter)
+	for b.Loop() {
+		if n, err := q.Count(context.Background(), a.Snapshot(), PageRequest{}); err != nil || n.Matched != 0 {
+			b.Fatal(n, err)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/hex"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -13,8 +14,8 @@ import (
 
 // phrase is the text of search(), as somebody has copied it from a page. It matches in any case and in any layout.
 //
-// Removing the layout from every stored text would make a search several times slower. So that is done only where the
-// anchor has been found, the longest piece of the phrase that no layout changes.
+// Removing the layout from every stored text would make a search many times slower. So that is done only where the
+// anchors have been found, the longest pieces of the phrase that no layout changes.
 type phrase struct {
 	// text has lost the quotes and ellipses that a page puts around a value.
 	text  string
@@ -23,14 +24,14 @@ type phrase struct {
 	stripped string
 	loose    finder
 
-	// anchor is nil if the text has only punctuation and escapes.
-	anchor *finder
-	// isOnePiece says that the anchor is the whole text, as with an id.
+	// anchors begin with the textAnchors. Those are no part of a number, a boolean or hexadecimal digits, so the
+	// encoded headers must have them as they are.
+	anchors     []finder
+	textAnchors int
+	// isOnePiece says that the only anchor is the whole text, as with an id.
 	isOnePiece bool
-	// anchorIsText says that the anchor is no part of what is displayed of a number, a boolean or bytes.
-	anchorIsText bool
-	// anchorMayBeEscaped says that JSON may have a character of the anchor as \uNNNN.
-	anchorMayBeEscaped bool
+	// mayBeEscaped says that JSON may have a character of an anchor as \uNNNN.
+	mayBeEscaped bool
 
 	// literal are the bytes that the text stands for if it is a hex dump or only escapes, and else nil.
 	literal []byte
@@ -47,22 +48,39 @@ func newPhrase(typed string) *phrase {
 	}
 	p.loose = newFinder(p.stripped)
 
-	anchor := ""
-	for _, bytesOfPiece := range layout.Pieces([]byte(text)) {
-		piece := string(bytesOfPiece)
-		isText := !inOtherValues(strings.ToLower(piece)) && !strings.Contains(voidText, strings.ToLower(piece))
-		if (isText && !p.anchorIsText) || (isText == p.anchorIsText && len(piece) > len(anchor)) {
-			anchor, p.anchorIsText = piece, isText
+	if p.literal == nil {
+		p.chooseAnchors()
+	}
+	return p
+}
+
+func (p *phrase) chooseAnchors() {
+	const most = 4
+
+	var texts, others []string
+	for _, piece := range layout.Pieces([]byte(p.text)) {
+		if low := strings.ToLower(string(piece)); inOtherValues(low) || strings.Contains(voidText, low) {
+			others = append(others, string(piece))
+		} else {
+			texts = append(texts, string(piece))
 		}
 	}
 
-	if anchor != "" {
-		p.anchor = new(newFinder(anchor))
+	longestFirst := func(a, b string) int { return len(b) - len(a) }
+	slices.SortStableFunc(texts, longestFirst)
+	slices.SortStableFunc(others, longestFirst)
+
+	pieces := slices.Concat(texts, others)
+	for _, piece := range pieces[:min(len(pieces), most)] {
+		p.anchors = append(p.anchors, newFinder(piece))
+
+		// .NET and Go also escape what has a meaning in HTML.
+		isASCII := len(piece) == utf8.RuneCountInString(piece)
+		p.mayBeEscaped = p.mayBeEscaped || !isASCII || strings.ContainsAny(piece, "<>&+`=")
 	}
-	p.anchorIsText = p.anchorIsText && p.literal == nil
-	p.isOnePiece = anchor == text && p.literal == nil
-	p.anchorMayBeEscaped = len(anchor) != utf8.RuneCountInString(anchor) || strings.ContainsAny(anchor, "<>&+`=")
-	return p
+
+	p.textAnchors = min(len(texts), most)
+	p.isOnePiece = len(pieces) == 1 && pieces[0] == p.text
 }
 
 // voidText is what is displayed of a void.
@@ -105,26 +123,44 @@ func dumpedBytes(text string) []byte {
 	return dumped
 }
 
-func (p *phrase) hasAnchor(text []byte) bool { return p.anchor == nil || p.anchor.in(text) }
-
-// mayBeIn reports whether text has the anchor, as it is or possibly escaped.
-func (p *phrase) mayBeIn(text []byte) bool {
-	return p.hasAnchor(text) || (p.anchorMayBeEscaped && bytes.Contains(text, []byte(`\u`)))
+func allIn(anchors []finder, text []byte) bool {
+	for i := range anchors {
+		if !anchors[i].in(text) {
+			return false
+		}
+	}
+	return true
 }
 
+func (p *phrase) mayBeEscapedIn(text []byte) bool {
+	return p.mayBeEscaped && bytes.Contains(text, []byte(`\u`))
+}
+
+// mayBeIn reports whether a text may have the phrase in some layout.
+func (p *phrase) mayBeIn(text []byte) bool { return allIn(p.anchors, text) || p.mayBeEscapedIn(text) }
+
+// mayBeInEncoded is mayBeIn for the texts within a content header, whose numbers are binary.
+func (p *phrase) mayBeInEncoded(header []byte) bool {
+	if p.textAnchors == 0 {
+		return p.mayBeIn(header)
+	}
+	return allIn(p.anchors[:p.textAnchors], header) || p.mayBeEscapedIn(header)
+}
+
+// in looks in a name or a value.
 func (p *phrase) in(s *Scratch, text []byte) bool {
+	return p.inForm(s, text) || (p.mayBeEscapedIn(text) && p.inStripped(s, text))
+}
+
+// inForm looks in one form of a body. If an anchor is escaped there, another form has it unescaped.
+func (p *phrase) inForm(s *Scratch, text []byte) bool {
 	if p.literal != nil && bytes.Contains(text, p.literal) {
 		return true
 	}
+	return allIn(p.anchors, text) && (p.isOnePiece || p.exact.in(text) || p.inStripped(s, text))
+}
 
-	hasAnchor := p.hasAnchor(text)
-	switch {
-	case hasAnchor && (p.isOnePiece || p.exact.in(text)):
-		return true
-	case !hasAnchor && (!p.anchorMayBeEscaped || !bytes.Contains(text, []byte(`\u`))):
-		return false
-	}
-
+func (p *phrase) inStripped(s *Scratch, text []byte) bool {
 	s.stripped = layout.Strip(s.stripped[:0], text)
 	return p.loose.in(s.stripped)
 }

@@ -94,19 +94,33 @@ func (q *everywhere) evalPhrase(s *Scratch) truths {
 	s.bytesRead += int64(len(m.Header().Payload()))
 
 	isSound := s.marked && !m.Marks().Damaged && !m.Redacted()
-	hasAnchor := p.mayBeIn(m.Header().Payload()) || p.mayBeIn(m.Exchange()) || p.mayBeIn(m.RoutingKey())
+	inTexts := !isSound || p.mayBeInEncoded(m.Header().Payload()) || p.mayBeIn(m.Exchange()) || p.mayBeIn(m.RoutingKey())
+
+	found := isNo
 	switch {
-	case isSound && !hasAnchor && p.anchorIsText:
+	case inTexts:
+		found = q.look(s, nil)
+	case p.textAnchors > 0:
 		return isNo
-	case isSound && !hasAnchor && p.isOnePiece:
-		return truthOf(p.inNumericProperty(s)).or(q.headers(s, false, nil))
+	case p.isOnePiece: // it may be part of a number
+		found = q.headers(s, false, nil)
 	}
 
-	found := q.look(s, nil)
-	if found != isYes && (p.inNumericProperty(s) || (!p.isOnePiece && (p.inHeaderLine(s) || p.inException(s)))) {
+	if found == isYes || p.inNumericProperty(s) || p.spansValues(s) {
 		return isYes
 	}
 	return found
+}
+
+// spansValues looks for a phrase in the lines that a page puts together from several names and values.
+func (p *phrase) spansValues(s *Scratch) bool {
+	switch {
+	case p.isOnePiece:
+		return false
+	case p.textAnchors == 0: // only an array has no names
+		return strings.ContainsAny(p.text, "[,]{}") && p.inHeaderLine(s)
+	}
+	return p.inHeaderLine(s) || p.inException(s)
 }
 
 func (p *phrase) inNumericProperty(s *Scratch) bool {
@@ -211,15 +225,15 @@ func (b *bodyPhrase) holds(s *Scratch, _ *datum) truths {
 	}
 
 	found := isNo
-	hasAnchor := false
+	mayBeException := false
 	try := func(form body.Text) (more bool) {
-		if b.in(s, form.Bytes) {
+		if b.inForm(s, form.Bytes) {
 			found = isYes
 		} else if !form.Whole {
 			found = noOrYes
 		}
 
-		hasAnchor = hasAnchor || (found != isYes && !b.isOnePiece && b.hasAnchor(form.Bytes))
+		mayBeException = mayBeException || (found != isYes && !b.isOnePiece && b.textAnchors > 0 && allIn(b.anchors, form.Bytes))
 		return found != isYes
 	}
 
@@ -233,7 +247,7 @@ func (b *bodyPhrase) holds(s *Scratch, _ *datum) truths {
 		s.text = body.AppendMessagePack(s.text[:0], content.Bytes, MaxBodyLayerBytes)
 		try(body.Text{Bytes: s.text, Whole: content.Whole && len(s.text) < MaxBodyLayerBytes})
 	}
-	if hasAnchor && found != isYes && b.inException(s) {
+	if mayBeException && found != isYes && b.inException(s) {
 		return isYes
 	}
 	return found
