@@ -89,7 +89,7 @@ func TestEveryFrontEndGivesTheSameAnswer(t *testing.T) {
 			inMilliseconds := map[string]int{"qpid-java": sameAnswerMessages}[c.means]
 			for filter, want := range map[string]int{
 				"sent < '2027-01-01'": inMilliseconds, "$body CONTAINS 'Müller'": sameAnswerMessages / 2,
-				"$body.order = 'ORD-4711'": 1, "ORD-4711": 2, "NOT tenant OR tenant": sameAnswerMessages,
+				`search('"name": "müller",')`: sameAnswerMessages / 2, "$body.order = 'ORD-4711'": 1, "ORD-4711": 2, "NOT tenant OR tenant": sameAnswerMessages,
 				"ord-4711": 2, "correlation_id IS NULL": sameAnswerMessages, "routing_key = 'order.1'": 0,
 				"eta > '2026-12-01T09:00:00Z'": sameAnswerMessages, "instant(eta) > '2026-12-01T09:00:00Z'": sameAnswerMessages / 2,
 				"$failure.convention = custom": sameAnswerMessages / 10, "$failure.message = 'no rate'": sameAnswerMessages / 5,
@@ -228,6 +228,7 @@ func seededFilters(r *rand.Rand) []string {
 		"$time >= '2026-05-28T21:00:00Z' AND $failure.time", "$body CONTAINS 'Müller'", "$body LIKE '%paid%'", "$body.total > 40",
 		"$body.inner.n = 1", "anywhere('glob')", "$routing_key = 'order.1'", "$size > 100",
 		"$failure.convention = custom", "$failure.message = 'no rate'", "instant(eta) > '2026-12-01T09:00:00Z'",
+		`search('"name": "müller",')`,
 	}
 	filters := slices.Concat([]string{"NOT tenant OR tenant", "ORD-4711", "ord-4711", "$body.order = 'ORD-4711'"}, conditions)
 	pick := func() string {

@@ -48,6 +48,18 @@ func TestATypedSearchFindsArrivalsInTheirBodies(t *testing.T) {
 	get(t, site+"/api/messages?q="+url.QueryEscape("order not found"), http.StatusBadRequest)
 }
 
+func TestQueryOffersToSearchForPlainText(t *testing.T) {
+	t.Parallel()
+	const file = "testdata/dotnet/rebus.jsonl"
+
+	code, _, said := runCLI(t, "", "query", file, "-q", "Connection refused", "--count")
+	if code != exitUsage {
+		t.Errorf("got exit code %d, want %d", code, exitUsage)
+	}
+	wantSaid(t, said, "Did you mean: search('Connection refused')")
+	wantSaid(t, asked(t, "", "query", file, "-q", "search('Connection refused')", "--count"), "1\n")
+}
+
 func TestDemoPrintsOnlyItsURLOnATerminal(t *testing.T) {
 	t.Parallel()
 	cmd := childCommand(t.Context(), "demo", "--listen", "127.0.0.1:0")
