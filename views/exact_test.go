@@ -126,7 +126,7 @@ func TestPageShowsEveryTagExactly(t *testing.T) {
 			"9223372036854775807",
 			"outside the years 1 to 9999",
 		},
-		{func(e *encode.Encoder, k string) { e.Void(k) }, "V", "void", "void", ""},
+		{func(e *encode.Encoder, k string) { e.Void(k) }, "V", "void", "null", ""},
 		{func(e *encode.Encoder, k string) { e.Nested(k, func(*encode.Encoder) {}) }, "F", "table", "0 fields", ""},
 		{func(e *encode.Encoder, k string) { e.Array(k, func(*encode.Encoder) {}) }, "A", "array", "0 elements", ""},
 	}

@@ -102,7 +102,8 @@ func (w *wideText) index(b []byte) int {
 
 // indexByProbes tests both probes at 32 positions at once. It may miss a match that has a longer form.
 func (w *wideText) indexByProbes(b []byte) int {
-	const ones, highBits, step = 0x0101010101010101, 0x8080808080808080, 32
+	const ones, highBits = 0x0101010101010101, 0x8080808080808080
+	const step = 32
 	starts := len(b) - w.last.offset
 	if starts < step {
 		return w.indexInShort(b)

@@ -83,3 +83,13 @@ func TestReplayIsNotLive(t *testing.T) {
 		}
 	}
 }
+
+func TestPager_NamesOneMessageOnce(t *testing.T) {
+	for want, rows := range map[string][]Row{"Message 8": {{Seq: 8}}, "7 – 8": {{Seq: 8}, {Seq: 7}}} {
+		var p Page
+		p.List.Rows = rows
+		if got := viewtest.Words(viewtest.Render(t, pager(p))); !strings.Contains(got, want) {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

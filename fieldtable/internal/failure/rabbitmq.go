@@ -29,7 +29,13 @@ func (r *Reader) readDeaths(deaths fieldtable.Value) bool {
 		return false
 	}
 
-	const count, queue, exchange, at, routingKeys = 0, 1, 2, 3, 4
+	const (
+		count = iota
+		queue
+		exchange
+		at
+		routingKeys
+	)
 	names := [...]string{count: "count", queue: "queue", exchange: "exchange", at: "time", routingKeys: "routing-keys"}
 	var values [len(names)]fieldtable.Value
 	_, _ = cause.Project(names[:], values[:]) // what precedes damage still counts

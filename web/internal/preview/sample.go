@@ -73,7 +73,8 @@ func (s *sample) candidates() []*field {
 
 	paths := []string{"$type", routingKeyPath, "$exchange", "$app_id", "$priority", "$user_id", "$message_id"}
 	failurePaths := []string{failureReasonPath, failureMessagePath, "$failure.queue", "$failure.attempts"}
-	if s.readAll(failurePaths...); s.read(failureReasonPath).exists {
+	s.readAll(failurePaths...)
+	if s.read(failureReasonPath).exists {
 		paths = append(paths, failurePaths...)
 	}
 	if slices.ContainsFunc(s.messages, isEnvelope) {
