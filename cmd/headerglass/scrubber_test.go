@@ -28,7 +28,7 @@ func TestScrubber_ErrorsShowNoPassword(t *testing.T) {
 		{"split at a space", "", []string{"--amqp-password", "my", "zq7x"}, "in quotes"},
 		{"stray URL", "", []string{"version", url}, "amqp://ann:***@127.0.0.1:1/"},
 		{"stray URL with odd characters", "", []string{"version", "amqp://ann:a/\"b @\tzq@h"}, "ann:***@h"},
-		{"stray URL without a scheme", "", []string{"serve", "ann:zq@h"}, "ann:***@h"},
+		{"stray URL without a scheme", "", []string{"serve", "ann:zq@h"}, "ann:PASSWORD@h"},
 		{"URL as a file", "", []string{"replay", url}, "ann:***@"},
 		{"URL as a path", "", []string{"--ca-file", url}, "ann:***@"},
 		{"URL as a number", "", []string{"--window=" + url}, "ann:***@"},

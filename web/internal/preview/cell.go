@@ -44,7 +44,7 @@ func (l *Layout) Cell(column *Column, m archive.Message, scratch *query.Scratch)
 	if c.Removed {
 		c.Text = nil
 	} else if kind := c.Value.Kind(); kind == fieldtable.KindTable || kind == fieldtable.KindArray {
-		c.Text = appendStart(nil, c.Value)
+		c.Text = appendStart(make([]byte, 0, 2*maxExcerptBytes), c.Value)
 		from, to = 0, 0
 	}
 
