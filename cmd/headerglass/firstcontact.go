@@ -3,11 +3,9 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"slices"
-	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker"
@@ -65,38 +63,6 @@ func hasKind(err error, kinds ...source.ErrorKind) bool {
 // host name until it runs, and its published port accepts connections only to close them.
 func mayBeStarting(err error) bool {
 	return hasKind(err, broker.KindUnreachable, broker.KindDNS, broker.KindLost, broker.KindProtocol)
-}
-
-// isTypo reports whether the broker has refused a name or a password of the command line.
-func isTypo(err error) bool {
-	return hasKind(err, broker.KindLogin, broker.KindVHost, broker.KindNotFound)
-}
-
-// findTypo tries the login and the only named source before the page starts. Other failures are left to the sources.
-func findTypo(ctx context.Context, x exploration) error {
-	const timeout = 3 * time.Second // an unreachable broker must not delay the page for long
-	checking, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-
-	var err error
-	switch {
-	case len(x.specs) == 1 && x.specs[0].Broker != nil && x.specs[0].History.Dir == "":
-		cfg := *x.specs[0].Broker
-		if _, err = broker.Preflight(checking, cfg); hasKind(err, broker.KindNotFound) && cfg.Queue != "" {
-			if name := broker.NearestQueue(ctx, cfg, cfg.Queue); name != "" {
-				err = fmt.Errorf("%w; did you mean %q?", err, name)
-			}
-		}
-	case x.listed != nil:
-		if err = broker.CheckLogin(checking, *x.listed); x.everyVHost && hasKind(err, broker.KindVHost) {
-			return nil
-		}
-	}
-
-	if !isTypo(err) {
-		return nil
-	}
-	return err
 }
 
 // reportConnection says why the first connection has failed. The explorer still starts, since a broker that is

@@ -252,8 +252,9 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 	contacted := false
 	urlGiven := flagGiven(kctx, std.env, "amqp")
 	urlInEnv := std.env.get("HEADERGLASS_AMQP") != "" && !typed(kctx, "amqp")
-	// Somebody who has just typed the command wants to correct it. A service waits for its broker to be set up.
 	stopsAtTypo := isTerminal(std.err) && (bool(form) || c.ExitOnError)
+	waiter := typoWaiter{stderr: std.err}
+	waitsAt := func(err error) bool { return stopsAtTypo && !c.ExitOnError && waiter.wait(ctx, err) }
 	complete := func(f *sourceFlags) {
 		// With --amqp alone, a source that needs the API keeps the exit code that scripts know.
 		mayWait := (f.Management.value == managementAuto || urlInEnv) && !c.ExitOnError
@@ -266,7 +267,10 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 
 		contacted = contacted || f.Management.value == managementAuto
 		f.seekManagement = f.Management.value == "" || f.Management.value == managementAuto
-		f.Management.value, unconnected = resolveManagement(ctx, f.Management.value, &f.connectionFlags, log)
+		given := f.Management.value
+		for again := true; again; again = waitsAt(unconnected) {
+			f.Management.value, unconnected = resolveManagement(ctx, given, &f.connectionFlags, log)
+		}
 		f.awaitsBroker = mayWait && mayBeStarting(unconnected)
 		if unconnected != nil {
 			unconnected = f.checkPort(ctx, unconnected)
@@ -279,6 +283,9 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 	// The sources of a configuration file may be at other brokers than that of the flags. An explorer started with
 	// --amqp alone does not show its users the names of other queues.
 	listsOnceFound := c.seekManagement && (contacted || (urlInEnv && c.Config == ""))
+	if waiter.said != "" && ctx.Err() != nil {
+		return exitCode(exitFailed)
+	}
 	if errors.Is(unconnected, errManagementPort) || (stopsAtTypo && isTypo(unconnected)) {
 		return unconnected
 	}
@@ -309,7 +316,13 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 		x.listed.AcceptRedeliveryCount = false
 	}
 	if stopsAtTypo && unconnected == nil {
-		if err := findTypo(ctx, x); err != nil {
+		for again := true; again; again = waitsAt(err) {
+			err = findTypo(ctx, x)
+		}
+		if waiter.said != "" && ctx.Err() != nil {
+			return exitCode(exitFailed)
+		}
+		if err != nil {
 			return err
 		}
 	}

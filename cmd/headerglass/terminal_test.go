@@ -4,8 +4,11 @@ package main
 
 import (
 	"io"
+	"os"
+	"os/exec"
 	"strings"
 	"testing"
+	"time"
 	"unicode/utf8"
 
 	"github.com/creack/pty"
@@ -71,10 +74,64 @@ func TestTypoIsSaidOnceOnATerminal(t *testing.T) {
 		"--amqp " + address + " --queue nothing --exit-on-error": "does not exist",
 		address + "/%2f/messages":                                "/%2F messages",
 	} {
-		code, screen := onTerminal(t, "", append(strings.Fields(line), "--management", api, "--listen", "127.0.0.1:0")...)
-		screen = strings.Join(strings.Fields(screen), " ")
-		if code != exitFailed || strings.Count(screen, want) != 1 || strings.Count(screen, "headerglass:") != 1 {
-			t.Errorf("%s: exit code %d: %s\nwant only %s", line, code, screen, want)
+		screen := startOnTerminal(t, append(strings.Fields(line), "--management", api, "--listen", "127.0.0.1:0")...)
+		screen.readUntil("Ctrl-C")
+		_, _ = screen.terminal.WriteString("\x03") // with --exit-on-error it has ended
+		screen.readUntil("the end, which is never printed")
+		_ = screen.cmd.Wait()
+
+		code, said := screen.cmd.ProcessState.ExitCode(), strings.Join(strings.Fields(screen.text), " ")
+		if code != exitFailed || strings.Count(said, want) != 1 || strings.Count(said, "headerglass:") != 1 {
+			t.Errorf("%s: exit code %d: %s\nwant only %s", line, code, said, want)
+		}
+	}
+}
+
+func TestAQueueThatIsDeclaredLaterIsShownOnATerminal(t *testing.T) {
+	t.Parallel()
+	server := ordersBroker(t, 0)
+	screen := startOnTerminal(t, server.URL(), "late", "--management", "off", "--listen", "127.0.0.1:0")
+	screen.readUntil("Ctrl-C")
+
+	server.Declare("late")
+	screen.readUntil("http://127.0.0.1")
+	if !strings.Contains(screen.text, "http://127.0.0.1") {
+		t.Errorf("got %s, want the page's URL", screen.text)
+	}
+
+	noError(t, screen.cmd.Process.Kill())
+	_ = screen.cmd.Wait()
+}
+
+// runningTerminal is a command on a terminal, and what it has printed.
+type runningTerminal struct {
+	cmd      *exec.Cmd
+	terminal *os.File
+	text     string
+}
+
+func startOnTerminal(t *testing.T, args ...string) *runningTerminal {
+	t.Helper()
+	cmd := childCommand(t.Context(), args...)
+	terminal, err := pty.StartWithSize(cmd, &pty.Winsize{Rows: 24, Cols: 200})
+	noError(t, err)
+
+	hang := time.AfterFunc(hangTimeout, func() { _ = cmd.Process.Kill() })
+	t.Cleanup(func() {
+		hang.Stop()
+		noError(t, terminal.Close())
+	})
+	return &runningTerminal{cmd: cmd, terminal: terminal}
+}
+
+// readUntil also returns when the command has ended.
+func (r *runningTerminal) readUntil(text string) {
+	buffer := make([]byte, 4096)
+	for !strings.Contains(r.text, text) {
+		n, err := r.terminal.Read(buffer)
+		r.text += string(buffer[:n])
+		if err != nil {
+			return
 		}
 	}
 }
