@@ -1,4 +1,5 @@
-// Automatic columns: they are chosen again as the first messages arrive, and stay when the user adds one.
+// Automatic columns: they are chosen again as the first messages arrive or when later ones look alike, and stay when the user adds one.
+import { tellsMoreApart, twinArrived } from "./alike.js";
 import { $, $$ } from "./dom.js";
 import { restart } from "./live.js";
 import { adopt, rove } from "./rows.js";
@@ -28,7 +29,8 @@ function layout(page) {
 
 /** @param {Document} page */
 function replaceTable(page) {
-  for (const part of [".rows thead", "#rows", "#older", "#shown"]) $(part)?.replaceChildren(...$(part, page).childNodes);
+  for (const part of [".rows thead", "#rows", "#older", "#shown", ".files ul"]) $(part)?.replaceChildren(...$(part, page).childNodes);
+  table.className = $("table.rows", page).className;
   feed.dataset.url = $("#live", page).dataset.url;
   feed.dataset.after = $("#live", page).dataset.after;
 
@@ -43,7 +45,7 @@ async function chooseAgain() {
   const page = new DOMParser().parseFromString(await response.text(), "text/html");
   if (!$("#rows tr", page) || $("#live", page).dataset.run !== feed.dataset.run) throw new Error("not the same list");
 
-  const changed = layout(page) !== layout(document);
+  const changed = table.hasAttribute("data-provisional") ? layout(page) !== layout(document) : tellsMoreApart(page);
   if (changed && (inUse() || !restart(() => replaceTable(page)))) return;
 
   chosenFor = changed ? rowCount() : count;
@@ -51,9 +53,8 @@ async function chooseAgain() {
 }
 
 async function watchArrivals() {
-  if (!table.hasAttribute("data-provisional")) return;
-
-  if (rowCount() !== chosenFor && !inUse() && !$("#live[data-paused], #search")) {
+  const due = table.hasAttribute("data-provisional") ? rowCount() !== chosenFor : twinArrived();
+  if (due && !inUse() && !$("#live[data-paused], #search")) {
     await chooseAgain().catch(() => (chosenFor = rowCount())); // the next arrival tries again
   }
   setTimeout(watchArrivals, checkInterval);

@@ -1,6 +1,9 @@
 // @ts-check
-// Copies the value of a header or property itself, not the escaped or truncated text that shows it.
-import { copy, count, tell } from "./dom.js";
+// Copies a value itself, not the escaped or truncated text that shows it.
+import { $, copy, count, tell } from "./dom.js";
+
+/** An escape from \xa1 on stands for a byte that is no UTF-8, which a clipboard cannot hold. */
+const invalidByte = /^\\x(?!a0|ad)[a-f]/;
 
 /**
  * Reverses the escapes that make invisible characters visible.
@@ -10,74 +13,74 @@ function unescaped(text) {
   /** @type {Record<string, string>} */
   const letters = { n: "\n", r: "\r", t: "\t" };
   return text.replace(/\\(?:([nrt])|[xuU]([0-9a-f]+))/g,
-    (_, letter, digits) => letters[letter] ?? String.fromCodePoint(parseInt(digits, 16)));
+    (escape, letter, digits) => letters[letter] ?? (invalidByte.test(escape) ? escape : String.fromCodePoint(parseInt(digits, 16))));
 }
 
 /**
- * Returns the text of a row's value, or the hex digits of a dump.
- * @param {Element} row
+ * Returns the text that a node shows, or the hex digits of a dump.
+ * @param {Node} node
+ * @returns {string}
  */
-function textOf(row) {
-  const value = row.querySelector(".whole > .v") ?? row.querySelector(".value > .v, .line > .v");
-  if (!value || value.matches(".vS:not(.q)") && value.textContent === '""') return "";
-  if (value.matches(".dump")) {
-    return [...(value.textContent ?? "").matchAll(/^(?:[0-9a-f]{4,} {2})?((?:[0-9a-f]{2} ?)+)/gm)].map((m) => m[1].trim()).join(" ");
+function textOf(node) {
+  const shown = node.textContent ?? "";
+  if (!(node instanceof Element)) return shown;
+  if (node.matches(".e")) return unescaped(shown);
+  if (node.matches(".empty-value")) return "";
+  if (node.matches(".dump")) {
+    return [...shown.matchAll(/^(?:[0-9a-f]{4,} {2})?((?:[0-9a-f]{2} ?)+)/gm)].map((m) => m[1].trim()).join(" ");
   }
-  const parts = [...value.childNodes];
-  return parts.map((node) => (node instanceof Element ? unescaped(node.textContent ?? "") : node.textContent)).join("");
+  return [...node.childNodes].map(textOf).join("");
 }
 
 /**
- * Returns the bytes of a row's field, or null if they cannot be had.
- * @param {HTMLElement} row
- * @param {string} digits those bytes in hex if the page shows them all, else ""
+ * Returns a part of the open message that is not all on the page, or null after saying why not.
+ * @param {string} address
  */
-async function bytesOf(row, digits) {
-  if (digits) return Uint8Array.from(digits.match(/../g) ?? [], (pair) => parseInt(pair, 16));
-  const file = document.querySelector("a#download:not([data-wrapper])")?.getAttribute("href");
-  const answer = file && await fetch(file).catch(() => null);
-  return answer && answer.ok ? new Uint8Array(await answer.arrayBuffer()).slice(Number(row.dataset.f), Number(row.dataset.e)) : null;
+async function fetched(address) {
+  const url = new URL(address, location.href);
+  // After a restart, the number alone may mean another message.
+  const checksum = new URL($("#link")?.dataset.link ?? "", location.href).searchParams.get("f");
+  if (checksum) url.searchParams.set("f", checksum);
+
+  const response = await fetch(url).catch(() => null);
+  if (response?.ok) return new TextDecoder("utf-8", { ignoreBOM: true }).decode(await response.arrayBuffer());
+
+  tell(response?.status === 410 ? "Not copied: the message is no longer stored" : "Not copied: headerglass did not send it");
+  return null;
 }
 
 /**
- * Copies a lone value as its text, and a table, an array and damage as bytes.
- * @param {HTMLElement} row
- * @param {string} digits see bytesOf
+ * Copies what a Copy button stands for.
+ * @param {HTMLElement} button
  */
-export async function copyValue(row, digits) {
-  /** @param {string} selector */
-  const has = (selector) => row.querySelector(selector) !== null;
-  const broken = row.classList.contains("broken");
-  const truncated = has(".v.cut") && !has(".whole > .v") || has(".window");
-  const longText = truncated && has(".v.q") && row.querySelector(".type .tag")?.textContent === "S";
-  if (!broken && !longText && !has(".type :is(.tag-F, .tag-A)")) {
-    if (has(".value .v")) copy(textOf(row), truncated ? "Visible part of the value" : "Value");
-    else tell("This value is not stored");
-    return;
-  }
-  const field = await bytesOf(row, digits);
-  if (!field) {
-    tell("Not copied: its bytes are not on this page");
-    return;
-  }
-  // A value comes after its tag, and that after a field's name.
-  const bytes = broken ? field : field.slice(has(".ix") ? 1 : 2 + field[0]);
-  if (longText) copy(new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes.slice(4)), "Value");
-  else copy(Array.from(bytes, (b) => b.toString(16).padStart(2, "0")).join(" "), `${count(bytes.length, "byte")} as hex`);
+export async function copyPart(button) {
+  const row = button.closest("tr");
+  const shown = row
+    ? row.querySelector(".whole > .v") ?? row.querySelector(".value > .v, .line > .v")
+    : button.closest(".bodypane, .inside")?.querySelector(".content");
+  const { url, what = "Value" } = button.dataset;
+  const text = url ? await fetched(url) : button.dataset.text ?? (shown ? textOf(shown) : null);
+
+  if (text !== null) copy(text, row?.matches(".dam") ? `${what} up to the damage` : what);
 }
 
 /**
- * Copies bytes of the hex dump.
- * @param {string} hex
+ * Copies bytes of the header table.
+ * @param {string} shown their hex digits, as far as the page has them
+ * @param {number} from
+ * @param {number} to the offset after the last one
  * @param {"hex" | "ascii" | "base64"} as
  */
-export function copyBytes(hex, as) {
+export async function copyBytes(shown, from, to, as) {
+  const hex = shown.length === 2 * (to - from) ? shown : (await fetched($("#hex").dataset.url))?.slice(2 * from, 2 * to);
+  if (hex === undefined) return;
+
   const digits = hex.match(/../g) ?? [];
-  const bytes = digits.map((d) => parseInt(d, 16));
+  const characters = digits.map((pair) => String.fromCharCode(parseInt(pair, 16))).join("");
   const text = {
     hex: () => digits.join(" "),
-    ascii: () => bytes.map((b) => (b >= 32 && b < 127 ? String.fromCharCode(b) : ".")).join(""),
-    base64: () => btoa(String.fromCharCode(...bytes)),
+    ascii: () => characters.replace(/[^ -~]/g, "."),
+    base64: () => btoa(characters),
   }[as]();
-  copy(text, `${count(bytes.length, "byte")} as ${as === "ascii" ? "ASCII" : as}`);
+  copy(text, `${count(digits.length, "byte")} as ${as === "ascii" ? "ASCII" : as}`);
 }

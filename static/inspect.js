@@ -1,5 +1,5 @@
 // The inspector: the tree of headers and its bytes, each showing the place of the other.
-import { $, $$, copy, count, on } from "./dom.js";
+import { $, $$, copy, count, on, tell } from "./dom.js";
 
 let runs = []; // {o, e, parts: [element in the hex column, element in the ASCII column], role}
 let nodes = []; // {s, e, level, row}
@@ -65,6 +65,7 @@ function readBytes() {
   runs.forEach((run, i) => (run.e = runs[i + 1]?.o ?? +hex.dataset.end));
   const marked = runs.filter((run) => run.parts[0].classList.contains("mark"));
   if (marked.length) [anchor, cursor] = [marked[0].o, marked.at(-1).e - 1];
+  labelCopy();
   select();
 }
 
@@ -121,21 +122,31 @@ function role(byte) {
   return run ? `${roles[run.role]} of ${name}` : name;
 }
 
+/** Names what the buttons beside the bytes would copy. */
+function labelCopy() {
+  const label = $(".copyas .m");
+  if (!label) return;
+  const [a, z] = chosenBytes();
+  const isPart = anchor !== null || (pinned !== null && line(pinned).node);
+  label.textContent = isPart ? `copy ${count(z - a + 1, "byte")} as` : "copy as";
+}
+
 function say(text) {
+  labelCopy();
   const where = $("#where");
   if (where) where.textContent = text;
 }
 
-/** The bytes that a copy takes: the selection, or else the field that is pinned. */
+/** The bytes that a copy takes: the selection, or else the field that is pinned, or else all that are shown. */
 function chosenBytes() {
   if (anchor !== null) return [Math.min(anchor, cursor), Math.max(anchor, cursor)];
   const node = pinned === null ? null : line(pinned).node;
-  return node ? [node.s, node.e - 1] : [cursor, cursor];
+  const { base, end } = $("#hex").dataset;
+  return node ? [node.s, node.e - 1] : [+base, end - 1];
 }
 
-function copyBytes(as) {
-  const [a, z] = chosenBytes();
-  import("./copy.js").then((module) => module.copyBytes(bytesOf(a, z), as));
+function copyBytes(as, [a, z] = chosenBytes()) {
+  import("./copy.js").then((module) => module.copyBytes(bytesOf(a, z), a, z + 1, as));
 }
 
 // Draws the selection, where the browser can draw a range that is no element.
@@ -345,22 +356,27 @@ export function verb(name) {
   return Boolean(link);
 }
 
+function copyPart(button) {
+  import("./copy.js").then((module) => module.copyPart(button));
+}
+
 function copyValue(row) {
-  const { s, e } = nodes.find((n) => n.row === row) || {};
-  const digits = e && onPage(s) && onPage(e - 1) ? bytesOf(s, e - 1) : "";
-  import("./copy.js").then((values) => values.copyValue(row, digits));
+  if (row.matches(".broken")) copyBytes("hex", [+row.dataset.f, row.dataset.e - 1]);
+  else if ($(".copy", row)) copyPart($(".copy", row));
+  else tell("This value is not stored, or not shown whole");
 }
 
 export function copyChosen(what) {
   if (what === "value" && document.activeElement?.closest?.("#hex")) {
-    const [a, z] = anchor === null ? [cursor, cursor] : chosenBytes();
-    copy(bytesOf(a, z), `${count(z - a + 1, "byte")} as hex`);
+    copyBytes("hex");
     return true;
   }
   const row = chosen();
   if (row && what === "path") copy(row.dataset.path, "Path");
   else if (row) copyValue(row);
-  return Boolean(row);
+  const body = !row && what === "value" && $('[data-shows="body"] .bodypane > .head .copy');
+  if (body) copyPart(body);
+  return Boolean(row || body);
 }
 
 // The page scrolls under a pointer that lies still while keys are used: that is no pointing.
@@ -418,7 +434,7 @@ export function start() {
     pinRow(node.s);
   });
   on("focusin", "#tree tr[data-f]", (event, row) => event.target === row && pinRow(+row.dataset.f));
-  on("click", ".rowtools .copy", (_, button) => copyValue(button.closest("tr")));
+  on("click", "#inspector .copy", (_, button) => copyPart(button));
   on("click", ".rowtools .copypath", (_, button) => copy(button.closest("tr").dataset.path, "Path"));
   on("click", ".copyline", (_, button) => copy(button.previousElementSibling.textContent, "Command"));
   on("click", "#link", (_, button) => copy(new URL(button.dataset.link, location).href, "Link to this message"));

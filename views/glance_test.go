@@ -85,7 +85,7 @@ func TestHeadersAtAGlance(t *testing.T) {
 	b.wait(fmt.Sprintf(`document.elementFromPoint(%f, %f).search.includes("Data-12")`, x, y))
 
 	b.wait(height + ` < 30`)
-	b.do(chromedp.Click(row + " .v"))
+	b.do(chromedp.Click(row + " .line > .v"))
 	b.wait(height + ` > 100`)
 	b.do(chromedp.Click(row + " summary"))
 	browsertest.Axe(t, b.ctx, "the menu of an expanded row")

@@ -114,12 +114,11 @@ func TestBytesAreCopied(t *testing.T) {
 		)
 	}
 
-	// By key: a text as it is, a table and an array as their bytes, which begin with their length.
-	whole := `window.copied.split(" ").length === 4 + parseInt(window.copied.slice(0, 11).replaceAll(" ", ""), 16)`
+	// By key: a text as it is, a table and an array as JSON.
 	for path, want := range map[string]string{
 		"tenant":     `window.copied === "acme"`,
-		"x-death":    whole,
-		"x-death[0]": whole,
+		"x-death":    `window.copied.startsWith("[") && "reason" in JSON.parse(window.copied)[0]`,
+		"x-death[0]": `window.copied.startsWith("{") && "reason" in JSON.parse(window.copied)`,
 	} {
 		b.do(
 			chromedp.Evaluate[chromedp.Void](

@@ -55,6 +55,7 @@ func (s *Server) serveExport(f export.Format) handler {
 				DialectOf:  req.DialectOf,
 				Columns:    req.Query.Columns,
 				Paths:      req.Columns,
+				Shown:      r.URL.Query()["shown"],
 				Sourced:    req.Together || req.Source != "",
 				Last:       over.Last,
 				Count:      over.Count,

@@ -572,11 +572,11 @@ func TestExportsAreOffered(t *testing.T) {
 	f.fill(1)
 	page := f.get("/?q=EXISTS(kind)&cols=kind").html()
 	for _, form := range export.Formats() {
-		columns := ""
+		columns, shown := "", ""
 		if strings.HasSuffix(form.Extension, "csv") {
-			columns = "cols=kind&"
+			columns, shown = "cols=kind&", "&shown=kind&shown=%24body"
 		}
-		link := find(page, "href", "/export."+form.Extension+"?"+columns+"q=EXISTS%28kind%29")
+		link := find(page, "href", "/export."+form.Extension+"?"+columns+"q=EXISTS%28kind%29"+shown)
 		if link == nil || text(link) != form.Label {
 			t.Errorf("%s is not offered", form.Label)
 		}

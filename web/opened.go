@@ -43,6 +43,9 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	if !ok {
 		return err
 	}
+	if wantsCopy(r) {
+		return serveCopy(w, r, s.factsOf(req.View, m), req.DialectOf(m), req.At)
+	}
 	hideLeft(&req)
 	partial := wantsPart(r)
 	var p views.Page

@@ -138,6 +138,8 @@ func (s *Server) pastePage(
 		}}
 	case err != nil:
 		return err
+	case wantsCopy(r) && form.Opened != nil:
+		return serveCopy(w, r, form.Opened.Message, req.Query.Dialect, req.At)
 	case wantsPart(r) && form.Opened != nil:
 		return s.render(w, r, http.StatusOK, views.InspectorPane(page.Links, form.Opened, nil))
 	}

@@ -16,7 +16,7 @@ import (
 
 // layoutOf returns the columns that req names, or else chooses them for messages.
 func layoutOf(req *params.Request, messages []archive.Message) *preview.Layout {
-	list := preview.Request{Filter: req.Query.Filter, Chosen: req.Query.Columns, DialectOf: req.DialectOf}
+	list := preview.Request{Filter: req.Query.Filter, Chosen: req.Query.Columns, DialectOf: req.DialectOf, Secret: req.LayoutSecret}
 	if req.Layout != nil {
 		return preview.Decode(list, req.Layout)
 	}
@@ -122,6 +122,7 @@ func row(v sources.View, m archive.Message, req params.Request, scratch *query.S
 func fillCells(r *listing.Row, layout *preview.Layout, m archive.Message, d *fieldtable.Dialect, scratch *query.Scratch) {
 	r.Cells = make([]query.Cell, len(layout.Columns))
 	r.Excerpts = make([]listing.Excerpt, len(layout.Columns))
+	r.KeepsEnd = make([]bool, len(layout.Columns))
 	r.Moments = make([]time.Time, len(layout.Columns))
 
 	for i := range layout.Columns {
@@ -129,6 +130,7 @@ func fillCells(r *listing.Row, layout *preview.Layout, m archive.Message, d *fie
 		c := layout.Cell(column, m, scratch)
 		r.Cells[i] = c.Cell
 		r.Excerpts[i] = listing.Excerpt(c.Excerpt)
+		r.KeepsEnd[i] = column.KeepsEnd(c.Excerpt)
 		if column.Operand != nil {
 			r.Moments[i] = momentOf(column.Operand, &c.Cell, m, d)
 		}

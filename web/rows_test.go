@@ -122,7 +122,7 @@ func TestAutomaticColumns(t *testing.T) {
 		{"short and long tasks", uneven, "", "", "task=…add"},
 		{"MassTransit", massTransitMessage, "", "", `$body.messageType[0]=…Charge | $body={ "id": 0 }`},
 		{"NServiceBus", nServiceBusMessage, "", "", `NServiceBus.EnclosedMessageTypes=…OrderPlaced… | $body={"Id":0}`},
-		{"several frameworks", mixed, "", "", "$anytype=…charge"},
+		{"several frameworks", mixed, "", "", "$anytype=shop.billing.tasks.charge"},
 		{"only constants", identical, "", "", "$routing_key=k | v=2"},
 		{"a key", springMessage, "region", "", "region=«eu» | " + spring},
 		{"an absent key", springMessage, "NOT voucher", "", spring},

@@ -263,7 +263,7 @@ func New(cfg Config) (*Server, error) {
 		Now:             cfg.Now,
 		Logger:          cfg.Logger,
 	})
-	s.params = &params.Parser{Sources: s.sources, Dialect: cfg.Dialect, Now: cfg.Now}
+	s.params = &params.Parser{Sources: s.sources, Dialect: cfg.Dialect, Now: cfg.Now, LayoutSecret: rand.Text()}
 	if err := s.setPrimaryApart(); err != nil {
 		return nil, err
 	}

@@ -358,6 +358,11 @@ var parameters = [...]Parameter{
 	},
 	{Name: "slow", Meaning: "1: fewer, larger batches", Pages: OnFeed, Values: []string{"1"}},
 	{Name: "telling", Meaning: "a header whose value rows show, to tell messages apart", Pages: OnFeed, Repeats: true},
+	{Name: "shown", Meaning: "a column of the list, which a CSV file gets as the list shows it", Pages: OnExport, Repeats: true},
+	{
+		Name: "part", Meaning: "a part of the message as text, in place of the page", Pages: OnMessage | OnPaste,
+		Values: []string{"value", "bytes", "body"},
+	},
 	{Name: "f", Meaning: "the fingerprint of the linked message", Pages: OnMessage},
 	{Name: "run", Meaning: "the id of the server run that rendered the page", Pages: OnFeed},
 	{Name: "m", Meaning: "a message to compare", Pages: OnCompare, Repeats: true},

@@ -103,16 +103,44 @@ func Itoa[T ~int | ~int64 | ~uint64](n T) string {
 func Text(parts []Part, breaks bool) templ.Component {
 	return templ.ComponentFunc(func(_ context.Context, w io.Writer) error {
 		var b strings.Builder
-		for _, p := range parts {
-			if !p.Escape {
-				b.WriteString(html.EscapeString(p.Text))
+		writeParts(&b, parts, breaks)
+		_, err := io.WriteString(w, b.String())
+		return err
+	})
+}
+
+func writeParts(b *strings.Builder, parts []Part, breaks bool) {
+	for _, p := range parts {
+		if !p.Escape {
+			b.WriteString(html.EscapeString(p.Text))
+			continue
+		}
+		b.WriteString(`<i class="e">`)
+		b.WriteString(p.Text)
+		b.WriteString(`</i>`)
+		if breaks && strings.HasSuffix(p.Text, `\n`) {
+			b.WriteString("<br>")
+		}
+	}
+}
+
+// Lines draws a text of several lines, such as a stack trace, with its line ends and tabs as white space.
+func Lines(parts []Part) templ.Component {
+	return templ.ComponentFunc(func(_ context.Context, w io.Writer) error {
+		var b strings.Builder
+		for i, p := range parts {
+			end := strings.TrimLeft(strings.ReplaceAll(p.Text, `\t`, " "), " ")
+			if !p.Escape || (end != "" && end != `\n` && end != `\r\n`) {
+				writeParts(&b, parts[i:i+1], true)
 				continue
 			}
-			b.WriteString(`<i class="e">`)
-			b.WriteString(p.Text)
-			b.WriteString(`</i>`)
-			if breaks && strings.HasSuffix(p.Text, `\n`) {
-				b.WriteString("<br>")
+
+			b.WriteString(strings.Repeat("\t", strings.Count(p.Text, `\t`)))
+			if end == `\r\n` {
+				b.WriteString(`<i class="e" hidden>\r</i>`) // for Copy
+			}
+			if end != "" {
+				b.WriteByte('\n')
 			}
 		}
 		_, err := io.WriteString(w, b.String())

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/a-h/templ"
@@ -29,12 +30,11 @@ type Column struct {
 type Excerpt struct{ Before, Match, After string }
 
 const (
-	bodyPath    = "$body"
-	matchPath   = "$match"
-	anyTypePath = "$anytype"
+	bodyPath     = "$body"
+	matchPath    = "$match"
+	anyTypePath  = "$anytype"
+	checksumPath = "$checksum"
 
-	// cellTime is the format of a time in a cell.
-	cellTime     = "2006-01-02 15:04:05"
 	maxCellBytes = 120
 	// longCell is the length from which a cell may be truncated, and therefore has a tooltip.
 	longCell = 24
@@ -76,8 +76,14 @@ func (c *Column) label() string {
 		return "Body"
 	case matchPath:
 		return "Match"
+	case checksumPath:
+		return "Body CRC"
 	}
 	return c.Path
+}
+
+func (c *Column) sortable() bool {
+	return !slices.Contains([]string{matchPath, anyTypePath, checksumPath}, c.Path) && (c.Path != bodyPath || !c.Automatic)
 }
 
 func (c *Column) class() string {
@@ -166,23 +172,6 @@ func (l *List) dropLink(path string, links address.Links) string {
 	return links.DropColumn(path)
 }
 
-// exportLinks gives a CSV file the automatic columns, except the body and those that it has anyway.
-func (l *List) exportLinks(links address.Links) address.Links {
-	if len(links.State.Columns) > 0 {
-		return links
-	}
-
-	omitted := []string{bodyPath, matchPath, anyTypePath, "$routing_key", "$exchange"}
-	room := address.Most("cols")
-	for _, c := range l.Columns {
-		if c.Automatic && len(c.Path) <= room && !slices.Contains(omitted, c.Path) {
-			links.State.Columns = append(links.State.Columns, c.Path)
-			room -= len(c.Path)
-		}
-	}
-	return links
-}
-
 func (r *Row) excerpt(i int) Excerpt {
 	if i < len(r.Excerpts) {
 		return r.Excerpts[i]
@@ -195,19 +184,26 @@ func (r *Row) cellLetters(i int) int {
 	case i >= len(r.Cells):
 		return 0
 	case !r.moment(i).IsZero():
-		return len(cellTime)
+		return len(time.DateTime)
 	}
 
 	e := r.excerpt(i)
 	return utf8.RuneCountInString(e.Before) + utf8.RuneCountInString(e.Match) + utf8.RuneCountInString(e.After)
 }
 
-// excerptHTML renders a publisher's text. A template would cost several components for each cell.
-func excerptHTML(e Excerpt, whole []byte) templ.Component {
+// cellHTML renders a publisher's text. A template would cost several components for each cell.
+func (r *Row) cellHTML(i int) templ.Component {
+	e, whole := r.excerpt(i), r.Cells[i].Text
+	keepsEnd := i < len(r.KeepsEnd) && r.KeepsEnd[i]
+
 	return templ.ComponentFunc(func(ctx context.Context, w io.Writer) error {
 		opening := "<bdi>"
 		if len(whole) > longCell || (len(whole) > 0 && strings.HasPrefix(e.Before, "…")) {
 			opening = `<bdi title="` + html.EscapeString(kit.VisibleText(whole)) + `">`
+		}
+		if keepsEnd {
+			_, err := io.WriteString(w, `<bdi class="tail"`+opening[len("<bdi"):]+kit.NameHTML(e.Before+e.After)+"</bdi>")
+			return err
 		}
 
 		parts := [][2]string{{opening, e.Before}, {"<mark>", e.Match}, {"</mark>", e.After}, {"</bdi>", ""}}

@@ -35,16 +35,34 @@ func (p Page) exportScope() string {
 	return exportWords(p.Links.State)
 }
 
-// exportURL spells out what the list hides, because an export has every stored message by default.
+// exportURL spells out what the list shows and hides, because an export has every stored message and no column by default.
 func (p Page) exportURL(f ExportForm) string {
-	link := p.List.exportLinks(p.Links).Export(f.Extension, f.Columns)
-	if !p.Bar.HidesLeft {
-		return link
+	more := url.Values{}
+	if p.Bar.HidesLeft {
+		more.Set("and", "$left = false")
+	}
+	if f.Columns {
+		more["shown"] = p.shownPaths()
 	}
 
-	separator := "?"
-	if strings.Contains(link, "?") {
-		separator = "&"
+	link := p.Links.Export(f.Extension, f.Columns)
+	switch query := more.Encode(); {
+	case query == "":
+		return link
+	case strings.Contains(link, "?"):
+		return link + "&" + query
+	default:
+		return link + "?" + query
 	}
-	return link + separator + "and=" + url.QueryEscape("$left = false")
+}
+
+// shownPaths are the list's columns, with its time unless a file has that anyway.
+func (p Page) shownPaths() (paths []string) {
+	if clock := p.Links.State.ClockPath(); clock != "$received" {
+		paths = append(paths, clock)
+	}
+	for _, c := range p.List.Columns {
+		paths = append(paths, c.Path)
+	}
+	return paths
 }

@@ -55,6 +55,8 @@ type List struct {
 	// the next steps are after, "" where these are the last ones.
 	Steps int
 	Later address.Cursor
+
+	shared sharedByRows // set by Fit; rows that arrive later are drawn in full
 }
 
 // Search is a search that took longer than a page may, and goes on.
@@ -100,6 +102,7 @@ type Row struct {
 	Told        []Told       // not rendered; see Cells
 	Cells       []query.Cell // one for each column
 	Excerpts    []Excerpt    // what is shown of each cell; nil: its beginning
+	KeepsEnd    []bool       // the cells that lose their start if they are too narrow; nil: none
 	Moments     []time.Time  // the times that cells say, zero where they say none; nil: none does
 	New         bool         // arrived while the page was open: fades in
 	Gaps        []source.Gap // between this message and the one below it, newest first
@@ -127,8 +130,9 @@ func (r *Row) Key() address.Key { return address.Key{Source: r.Source, Seq: r.Se
 
 // marked reports whether a row has a mark, whose word needs room.
 func (l *List) marked() bool {
+	shared := l.allRedelivered()
 	return slices.ContainsFunc(l.Rows, func(r Row) bool {
-		return r.Undecided || r.Damaged || r.Violates || r.Duplicates || r.Redelivered || r.Redacted || r.Left ||
+		return r.Undecided || r.Damaged || r.Violates || r.Duplicates || (r.Redelivered && !shared) || r.Redacted || r.Left ||
 			r.Method != wire.Deliver
 	})
 }
@@ -141,6 +145,7 @@ const rowBytes = 1 << 10
 func (l *List) Fit(ctx context.Context, links address.Links, size int) error {
 	ctx = templ.InitializeContext(ctx) // once for all of them
 	message, zone := links.Messages(), links.State.Location()
+	l.findShared(zone)
 	var drawn strings.Builder
 	drawn.Grow(min(size, len(l.Rows)*rowBytes))
 	ends := make([]int, 0, len(l.Rows))

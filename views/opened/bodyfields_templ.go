@@ -82,7 +82,7 @@ func bodyFields(in *Opened) templ.Component {
 				return templ_7745c5c3_Err
 			}
 			if !f.Value.Cut {
-				templ_7745c5c3_Err = propertyTools(PropertyRow{Path: f.Path, Is: f.Value.Filter(f.Path), Not: f.Value.Without(f.Path)}, in.Links).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = propertyTools(PropertyRow{Path: f.Path, Is: f.Value.Filter(f.Path), Not: f.Value.Without(f.Path)}, &copySource{}, in.Links).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

@@ -43,7 +43,7 @@ func recognise(name, s []byte, now time.Time, traceURL string) []Note {
 	return nil
 }
 
-// uuidNote knows the form of RFC 9562, section 4.
+// uuidNote reads the time in a UUID of version 7 (RFC 9562, section 5.7). Others say nothing that cannot be seen.
 func uuidNote(s []byte, zone *time.Location) (Note, bool) {
 	if len(s) != 36 {
 		return Note{}, false
@@ -53,20 +53,13 @@ func uuidNote(s []byte, zone *time.Location) (Note, bool) {
 			return Note{}, false
 		}
 	}
-	n := Note{Text: "UUID", Guess: true}
-	version, variant := s[14], s[19]
-	switch {
-	case string(bytes.Trim(s, "0-")) == "":
-		n.Text = "nil UUID"
-	case !strings.ContainsRune("89abAB", rune(variant)):
-	case version == '7': // section 5.7: the first 48 bits are Unix milliseconds
-		ms, _ := strconv.ParseInt(string(s[:8])+string(s[9:13]), 16, 64)
-		n.Time = time.UnixMilli(ms).UTC()
-		n.Text = "UUID version 7, created " + kit.StampIn(n.Time, zone)
-	case version >= '1' && version <= '8':
-		n.Text = "UUID version " + string(version)
+	if version, variant := s[14], s[19]; version != '7' || !strings.ContainsRune("89abAB", rune(variant)) {
+		return Note{}, false
 	}
-	return n, true
+
+	ms, _ := strconv.ParseInt(string(s[:8])+string(s[9:13]), 16, 64) // the first 48 bits
+	created := time.UnixMilli(ms).UTC()
+	return Note{Text: "UUID version 7, created " + kit.StampIn(created, zone), Guess: true, Time: created}, true
 }
 
 // momentOf reads RFC 3339, and Unix seconds and milliseconds between 2001 and 2096.
@@ -159,7 +152,7 @@ func traceContext(name, s, traceURL string) ([]Note, bool) {
 		if !anyHex(s, 16) {
 			return guess("not a valid B3 span id"), true
 		}
-		return guess("B3 span id"), true
+		return nil, true
 	}
 	return nil, false
 }

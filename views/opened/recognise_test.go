@@ -11,9 +11,9 @@ import (
 func TestRecognise(t *testing.T) {
 	const traces = "https://tempo.example/trace/{trace}?span={span}"
 	for _, tt := range []struct{ name, text, want string }{
-		{"id", "6f1c2d0e-8c1b-4d3e-9a53-ff7e0d2a91aa", "guess: UUID version 4"},
-		{"id", "6F1C2D0E-8C1B-4D3E-9A53-FF7E0D2A91AA", "guess: UUID version 4"},
-		{"id", "00000000-0000-0000-0000-000000000000", "guess: nil UUID"},
+		{"id", "6f1c2d0e-8c1b-4d3e-9a53-ff7e0d2a91aa", ""},
+		{"id", "6F1C2D0E-8C1B-4D3E-9A53-FF7E0D2A91AA", ""},
+		{"id", "00000000-0000-0000-0000-000000000000", ""},
 		// RFC 9562, appendix A.6.
 		{"id", "017f22e2-79b0-7cc3-98c4-dc0c0c07398f", "guess: UUID version 7, created 2022-02-22 19:22:22 UTC"},
 		{"id", "6f1c2d0e-8c1b-4d3e-9a53-ff7e0d2a91ag", ""},
@@ -44,7 +44,7 @@ func TestRecognise(t *testing.T) {
 		{"b3", "0", "guess: B3: not sampled"},
 		{"b3", "80f198ee56343ba8-e457b5a2e4d86bd1-x", "guess: not a valid b3 header"},
 		{"X-B3-TraceId", "463ac35c9f6413ad", "guess: trace 463ac35c9f6413ad → https://tempo.example/trace/463ac35c9f6413ad?span="},
-		{"X-B3-SpanId", "a2fb4a1d1a96d312", "guess: B3 span id"},
+		{"X-B3-SpanId", "a2fb4a1d1a96d312", ""},
 		{"callback", "https://evil.example/?a=1", ""},
 		{"mail", "a@example.org", ""},
 		{"raw", "\xff", ""},

@@ -96,8 +96,9 @@ type Node struct {
 	Filter    string // the condition "has this name", outermost fields only
 	Is, Not   string // the conditions "has this value", "has another"; "" where there are none
 
-	usualType string // set if the type is rare in the queue
-	collapsed bool   // its children are hidden at first
+	usualType string      // set if the type is rare in the queue
+	collapsed bool        // its children are hidden at first
+	copied    *copySource // nil if the value is redacted
 }
 
 // TreeOptions say what part of a table is drawn.
@@ -120,12 +121,15 @@ type treeBuilder struct {
 	encoded []byte
 	nodes   []Node
 	values  valueBudget
-	hints   map[int]string // by the offset of the value's node or tag
+	// inlineJSON is what is left of inlineJSONBytes.
+	inlineJSON int
+	hints      map[int]string // by the offset of the value's node or tag
 }
 
 // BuildTree walks a table. encoded is what the table is a view of, with any bytes that follow it.
 func BuildTree(encoded []byte, t fieldtable.Table, hints []fieldtable.Hint, o TreeOptions) Tree {
 	b := &treeBuilder{TreeOptions: o, encoded: encoded, values: valueBudget{valuesBytes}, hints: map[int]string{}}
+	b.inlineJSON = inlineJSONBytes
 	for _, h := range hints {
 		if _, ok := b.hints[h.Offset]; !ok {
 			b.hints[h.Offset] = h.Text
@@ -200,6 +204,7 @@ func (b *treeBuilder) alone(tree *Tree, f fieldtable.Field, path string, array b
 	if !n.Value.Removed {
 		n.Value = newValue(f.Value, b.Now, &b.values, true, b.Links.State.Skip)
 		b.recognised(&n.Value, f)
+		n.copied = b.copySource(&n, f.Value)
 	}
 	at := b.Links.State.At
 	if n.Value.From > 0 {
@@ -383,6 +388,7 @@ func (b *treeBuilder) node(f fieldtable.Field, index int, array bool, path strin
 		n.Hint = ""
 		return n
 	}
+	n.copied = b.copySource(&n, f.Value)
 	n.Is, n.Not = query.ValueConditions(path, f.Value)
 	if !array {
 		n.CodeURL = b.Links.Opened(b.Key, func(q *address.State) { q.Tab, q.At, q.Skip = address.TabCode, n.Offset, 0 })

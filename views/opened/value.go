@@ -1,6 +1,7 @@
 package opened
 
 import (
+	"bytes"
 	"encoding/hex"
 	"time"
 	"unicode/utf8"
@@ -40,6 +41,9 @@ type Value struct {
 	// neighbours.
 	From, To         int
 	PrevURL, NextURL string
+
+	empty     bool // Parts describe a text or byte array without content
+	multiline bool
 }
 
 // valueBudget bounds how much of the values' whole text one page carries, in bytes.
@@ -83,9 +87,11 @@ func (v *Value) text(s []byte, b *valueBudget, alone bool, skip int) {
 	v.Size = len(s)
 	if len(s) == 0 {
 		v.Parts = []kit.Part{{Text: `""`}}
+		v.empty = true
 		return
 	}
 	v.Quoted = true
+	v.multiline = bytes.ContainsRune(bytes.TrimSpace(s), '\n')
 	if alone {
 		w := v.window(s, skip)
 		v.Parts = kit.Parts(w)
@@ -93,8 +99,12 @@ func (v *Value) text(s []byte, b *valueBudget, alone bool, skip int) {
 	}
 	head := kit.Clip(s, clipBytes)
 	v.Parts = kit.Parts(head)
-	if v.Clipped = len(head) < len(s); v.Clipped && b.take(len(s)) {
+	if v.Clipped = len(head) < len(s); (v.Clipped || v.multiline) && b.take(len(s)) {
 		v.All = kit.Parts(s)
+	}
+	if v.Clipped && v.multiline {
+		firstLine, _, _ := bytes.Cut(head, []byte("\n"))
+		v.Parts = kit.Parts(bytes.TrimSuffix(firstLine, []byte("\r")))
 	}
 }
 
@@ -104,6 +114,7 @@ func (v *Value) bytes(s []byte, b *valueBudget, alone bool, skip int) {
 	switch {
 	case len(s) == 0:
 		v.Parts = []kit.Part{{Text: "no bytes"}}
+		v.empty = true
 	case alone:
 		w := v.window(s, skip)
 		v.Dump = kit.Dump(w, v.From, kit.DumpRowBytes)

@@ -14,6 +14,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
+	"github.com/headerglass/headerglass/web/internal/preview"
 )
 
 // spreadsheet is a line a message: the facts, then the values at the paths selected. It reads a
@@ -49,7 +50,11 @@ func csvFormat(extension, label, use string, excel bool) Format {
 				"header_bytes",
 				"body_bytes",
 			)
-			for _, path := range s.Paths {
+			paths := s.Paths
+			if len(s.Shown) > 0 {
+				c.shown, paths = shownColumns(s)
+			}
+			for _, path := range paths {
 				c.cells = append(c.cells, TextCell([]byte(path)))
 			}
 			return c, c.w.write(c.cells)
@@ -63,6 +68,7 @@ const maxCell = 128 << 10
 type csvWriter struct {
 	w       *csvLines
 	columns []*query.Operand
+	shown   *preview.Layout // replaces columns
 	dialect func(archive.Message) *fieldtable.Dialect
 	sourced bool // each line begins with the message's source
 	scratch query.Scratch
@@ -70,7 +76,11 @@ type csvWriter struct {
 }
 
 func (c *csvWriter) Write(m archive.Message) error {
-	encoded, _ := m.HeaderTable()
+	facts := m
+	if c.shown != nil {
+		facts = m.Unwrapped()
+	}
+	encoded, _ := facts.HeaderTable()
 	c.cells = c.cells[:0]
 	if c.sourced {
 		c.cells = append(c.cells, m.Origin().Source)
@@ -78,33 +88,43 @@ func (c *csvWriter) Write(m archive.Message) error {
 	c.cells = append(c.cells,
 		strconv.FormatUint(m.Seq(), 10),
 		m.Received().UTC().Format(time.RFC3339Nano),
-		c.w.text(TextCell(m.Exchange())),
-		c.w.text(TextCell(m.RoutingKey())),
+		c.w.text(TextCell(facts.Exchange())),
+		c.w.text(TextCell(facts.RoutingKey())),
 		strconv.FormatBool(m.Redelivered()),
-		strconv.Itoa(m.Marks().HeaderCount),
+		strconv.Itoa(facts.Marks().HeaderCount),
 		strconv.Itoa(len(encoded)),
-		strconv.FormatUint(m.BodySize(), 10))
-	for _, o := range c.columns {
-		switch v := o.Cell(m, c.dialect(m), &c.scratch); {
-		case v.NoFields:
-			c.cells = append(c.cells, "(not JSON)")
-		case v.Damaged:
-			c.cells = append(c.cells, "(damaged)")
-		case !v.Set:
-			c.cells = append(c.cells, "")
-		case v.Removed:
-			c.cells = append(c.cells, "(redacted)")
-		case v.Number:
-			c.cells = append(c.cells, c.w.number(string(v.Text)))
-		case v.IsHeader() && len(v.Value.Raw()) > maxCell:
-			c.cells = append(c.cells, fmt.Sprintf("(%d octets, too long for a cell)", len(v.Value.Raw())))
-		case v.IsHeader():
-			c.cells = append(c.cells, c.w.value(valueCell(v.Value)))
-		default:
-			c.cells = append(c.cells, c.w.value(TextCell(v.Text)))
+		strconv.FormatUint(facts.BodySize(), 10))
+	if c.shown != nil {
+		for i := range c.shown.Columns {
+			c.cells = append(c.cells, c.shownCell(&c.shown.Columns[i], m))
 		}
+		return c.w.write(c.cells)
+	}
+	for _, o := range c.columns {
+		c.cells = append(c.cells, c.cell(o.Cell(m, c.dialect(m), &c.scratch), valueCell))
 	}
 	return c.w.write(c.cells)
+}
+
+// cell writes v, and leaves a header's value that is no number to ofHeader.
+func (c *csvWriter) cell(v query.Cell, ofHeader func(fieldtable.Value) string) string {
+	switch {
+	case v.NoFields:
+		return "(not JSON)"
+	case v.Damaged:
+		return "(damaged)"
+	case !v.Set:
+		return ""
+	case v.Removed:
+		return "(redacted)"
+	case v.Number:
+		return c.w.number(string(v.Text))
+	case v.IsHeader() && len(v.Value.Raw()) > maxCell:
+		return fmt.Sprintf("(%d octets, too long for a cell)", len(v.Value.Raw()))
+	case v.IsHeader():
+		return c.w.value(ofHeader(v.Value))
+	}
+	return c.w.value(TextCell(v.Text))
 }
 
 func (c *csvWriter) Close() error { return c.w.out.Flush() }

@@ -73,6 +73,9 @@ type Selection struct {
 	// Columns are the values that a table of messages shows of each, Paths what they are called.
 	Columns []*query.Operand
 	Paths   []string
+	// Shown are the paths of the columns of a page. If set, a table has them and Columns in the page's form:
+	// printable bytes as text, nested values as plain JSON, and a traced message without its wrapper.
+	Shown []string
 	// Sourced: the messages are of several sources, each with numbers of its own.
 	Sourced bool
 	// Last is the largest sequence number of the messages, Count how many there are. Nothing is

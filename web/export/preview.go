@@ -1,6 +1,7 @@
 package export
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -30,4 +31,43 @@ func Preview(
 		}
 		return row
 	}
+}
+
+// shownColumns returns the columns of a page, except those that every CSV file has.
+func shownColumns(s Selection) (layout *preview.Layout, paths []string) {
+	layout = preview.Decode(preview.Request{Filter: s.Filter, Chosen: s.Columns, DialectOf: s.dialect}, s.Shown)
+	layout.Columns = slices.DeleteFunc(layout.Columns, func(c preview.Column) bool {
+		return (c.Path == "$routing_key" || c.Path == "$exchange") && layout.ChosenIndex(c.Path) < 0
+	})
+
+	for _, c := range layout.Columns {
+		if chosen := layout.ChosenIndex(c.Path); chosen >= 0 {
+			c.Path = s.Paths[chosen]
+		}
+		paths = append(paths, c.Path)
+	}
+	return layout, paths
+}
+
+func (c *csvWriter) shownCell(column *preview.Column, m archive.Message) string {
+	whole := c.shown.Whole(column, m, &c.scratch)
+	if column.Path == "$body" && whole.Set && !whole.Removed && bytes.IndexByte(whole.Text, 0) >= 0 {
+		return hexCell(whole.Text)
+	}
+
+	return c.cell(whole, func(v fieldtable.Value) string {
+		if at, ok := v.Timestamp(); ok {
+			if text, ok := at.AppendRFC3339(nil); ok {
+				return string(text)
+			}
+		}
+
+		switch kind := v.Kind(); {
+		case kind == fieldtable.KindTable || kind == fieldtable.KindArray:
+			return inertCell(string(appendFlatValue(nil, v)))
+		case kind == fieldtable.KindBytes && bytes.Equal(whole.Text, v.Raw()):
+			return TextCell(whole.Text)
+		}
+		return valueCell(v)
+	})
 }

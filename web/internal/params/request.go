@@ -60,6 +60,8 @@ type Parser struct {
 	// Dialect is used unless a request names one. Nil: each source's own.
 	Dialect *fieldtable.Dialect
 	Now     func() time.Time
+	// LayoutSecret keys the digests in a Request's Layout.
+	LayoutSecret string
 
 	// filters holds the filters that are too long for every link of a page, by the key that links
 	// carry instead.
@@ -83,7 +85,8 @@ type Request struct {
 	Together bool
 	Scope    address.Scope
 	// Layout has the encoded columns of the page that the rows are for. Nil: they are chosen from the rows.
-	Layout []string
+	Layout       []string
+	LayoutSecret string
 }
 
 // Parse reads the parameters of r.
@@ -121,6 +124,7 @@ func (p *Parser) ParseAnyFilter(r *http.Request) (req Request, err error) {
 		return Request{}, err
 	}
 	req.Layout = r.URL.Query()["telling"]
+	req.LayoutSecret = p.LayoutSecret
 	req.Query.Under = under
 	req.Query.Over = over
 	req.Query.Resume = resume

@@ -2,6 +2,9 @@ package preview
 
 import (
 	"bytes"
+	"encoding/hex"
+	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -35,22 +38,68 @@ func (l *Layout) Cell(column *Column, m archive.Message, scratch *query.Scratch)
 	case bodyPath:
 		return l.bodyCell(column, m, scratch)
 	case anyTypePath:
-		return l.anyTypeCell(m, scratch)
+		return l.anyTypeCell(column, m, scratch)
 	case matchPath:
-		return l.matchCell(m, scratch)
+		return l.matchCell(column, m, scratch)
+	case checksumPath:
+		return checksumCell(m)
 	}
 
 	c, from, to := l.highlighter.Cell(column.Operand, m, l.request.DialectOf(m), scratch)
 	if c.Removed {
 		c.Text = nil
-	} else if kind := c.Value.Kind(); kind == fieldtable.KindTable || kind == fieldtable.KindArray {
+	} else if isNested(c.Value) {
 		c.Text = appendStart(nil, c.Value)
 		from, to = 0, 0
+	} else if text, ok := printableBytes(c.Value); ok {
+		if len(c.Text) == hex.EncodedLen(len(text)) {
+			from, to = from/2, (to+1)/2
+		}
+		c.Text = text
 	}
 
 	excerpt := column.excerpt(c.Text, from, to)
 	c.Text = bytes.Clone(c.Text[:runeStart(c.Text, maxExcerptBytes)])
 	return Cell{c, excerpt}
+}
+
+// Whole is a cell with nothing cut from its Text, for a file. Text is valid until scratch is used again.
+func (l *Layout) Whole(column *Column, m archive.Message, scratch *query.Scratch) query.Cell {
+	uncut := Column{Path: column.Path, Operand: column.Operand, uncut: true}
+	if column.Path == bodyPath {
+		// A file keeps the envelope and the line breaks of a text, and the bytes of what a row cannot show.
+		stored := column.Operand.Cell(m, l.request.DialectOf(m), scratch)
+		if startsWithText(stored.Text) {
+			return stored
+		}
+
+		stored.Text = bytes.Clone(stored.Text)
+		if decoded := []byte(l.Cell(&uncut, m, scratch).Excerpt.String()); startsWithText(decoded) {
+			stored.Text = decoded
+		}
+		return stored
+	}
+
+	c := l.Cell(&uncut, m, scratch)
+	c.Text = []byte(c.Excerpt.String())
+	return c.Cell
+}
+
+// KeepsEnd reports whether a cell that is too narrow should lose the start of an excerpt instead of its end.
+func (c *Column) KeepsEnd(e Excerpt) bool {
+	return c.keepsEnd && e.Match == "" && canLoseStart([]byte(strings.Trim(e.String(), ellipsis)))
+}
+
+// printableBytes returns a byte array that is text, as some clients send every string.
+func printableBytes(v fieldtable.Value) (text []byte, ok bool) {
+	text, ok = v.Bytes()
+	if !ok || len(text) == 0 {
+		return nil, false
+	}
+
+	start := text[:runeStart(text, maxValueBytes)]
+	unprintable := func(r rune) bool { return !unicode.IsPrint(r) && r != '\n' && r != '\r' && r != '\t' }
+	return text, utf8.Valid(start) && !bytes.ContainsFunc(start, unprintable) && len(bytes.TrimSpace(start)) > 0
 }
 
 // appendStart appends as much of a value as a row shows, and reads no further.
@@ -61,6 +110,8 @@ func appendStart(text []byte, v fieldtable.Value) []byte {
 		scan, brackets = table.Scan(), "{}"
 	} else if array, ok := v.Array(); ok {
 		scan, brackets = array.Scan(), "[]"
+	} else if printable, ok := printableBytes(v); ok {
+		return append(text, printable...)
 	} else {
 		return v.AppendText(text)
 	}
@@ -80,29 +131,25 @@ func appendStart(text []byte, v fieldtable.Value) []byte {
 }
 
 // matchCell shows the searched text, followed by the name of the field that has it.
-func (l *Layout) matchCell(m archive.Message, scratch *query.Scratch) Cell {
+func (l *Layout) matchCell(column *Column, m archive.Message, scratch *query.Scratch) Cell {
 	path := l.highlighter.Locate(m, l.request.DialectOf(m), scratch)
 	operand, err := query.CompileOperand(path)
 	if err != nil {
 		return Cell{}
 	}
 
-	c := l.Cell(&Column{Operand: operand}, m, scratch)
+	c := l.Cell(&Column{Operand: operand, uncut: column.uncut}, m, scratch)
 	c.Excerpt.After += " (" + path[:runeStart([]byte(path), maxExcerptBytes)] + ")"
 	return Cell{query.Cell{Set: true, Text: []byte(c.Excerpt.String())}, c.Excerpt}
 }
 
 // excerpt cuts the shared parts from text, and keeps the match text[from:to] in sight.
 func (c *Column) excerpt(text []byte, from, to int) (e Excerpt) {
-	start, end := 0, len(text)
-	if c.prefix == anyPackage {
-		prefix, name, _ := splitType(string(text[:runeStart(text, maxValueBytes)]))
-		start, end = len(prefix), len(prefix)+len(name)
-	} else if len(text) > len(c.prefix)+len(c.suffix) {
-		start = len(text) - len(bytes.TrimPrefix(text, []byte(c.prefix)))
-		end = len(bytes.TrimSuffix(text, []byte(c.suffix)))
+	if c.uncut {
+		return Excerpt{After: string(text)}
 	}
 
+	start, end := c.unshared(text)
 	if from < to {
 		isLate := from-start > 2*matchContext && to-start > shortValue
 		if to <= start || isLate {

@@ -14,6 +14,8 @@ const (
 	maxWidth   = 88
 	// fewColumns is the number up to which weak candidates fill the list.
 	fewColumns = 3
+	// narrowColumns fit beside an open message.
+	narrowColumns = 2
 	// maxPathBytes keeps the URL of the live feed short.
 	maxPathBytes = 300
 )
@@ -31,7 +33,8 @@ const (
 func Choose(r Request, messages []archive.Message) *Layout {
 	l := newLayout(r)
 	s := newSample(l, messages)
-	body := s.summarizeBodies()
+	bodyPrefix := newSharedPart(s.sharedByBodies())
+	body := s.summarizeBodies(bodyPrefix)
 
 	l.addFilterKeys(s)
 	l.addSearchResult(s)
@@ -52,16 +55,19 @@ func Choose(r Request, messages []archive.Message) *Layout {
 	}
 
 	if body.matched {
-		l.add(Column{Path: bodyPath, Required: true})
+		l.add(Column{Path: bodyPath, Required: true, prefix: bodyPrefix})
 	} else if body.varies || (body.isText && onlyConstants) || len(messages) == 0 {
-		l.add(Column{Path: bodyPath, Required: true, Rank: rankBody})
+		l.add(Column{Path: bodyPath, Required: true, Rank: rankBody, prefix: bodyPrefix})
+	}
+	if len(r.Chosen) == 0 {
+		l.breakTies(s)
 	}
 	if len(l.Columns) == 0 {
 		l.add(Column{Path: routingKeyPath, Required: true})
 	}
 
 	l.findSharedParts(s)
-	l.numberRanks()
+	l.numberRanks(s, body)
 	return l
 }
 
@@ -142,7 +148,7 @@ func (l *Layout) addDistinguishing(s *sample, candidates []*field) {
 
 // rankBeside says how much f adds to the columns before it. A routing key usually restates the type.
 func rankBeside(shown []*field, f *field) int {
-	showsType := slices.ContainsFunc(shown, func(other *field) bool { return namesType(other.name) })
+	showsType := slices.ContainsFunc(shown, func(other *field) bool { return namesType(other.name) && other.rows >= f.rows })
 
 	switch {
 	case f.tier >= tierSparse:
@@ -156,18 +162,34 @@ func rankBeside(shown []*field, f *field) int {
 func (l *Layout) findSharedParts(s *sample) {
 	for i := range l.Columns {
 		if c := &l.Columns[i]; c.Path != bodyPath {
-			c.prefix, c.suffix = s.read(c.Path).shared()
+			f := s.read(c.Path)
+			prefix, suffix := f.shared()
+			c.prefix, c.suffix = newSharedPart(prefix), newSharedPart(suffix)
+			c.keepsEnd = f.keepsEnd()
 		}
 	}
 }
 
-// numberRanks gives each column a rank of its own.
-func (l *Layout) numberRanks() {
+// numberRanks gives each column a rank of its own. What a narrow list keeps is never a constant if something else varies.
+func (l *Layout) numberRanks(s *sample, body bodySummary) {
 	byRank := make([]*Column, len(l.Columns))
 	for i := range l.Columns {
 		byRank[i] = &l.Columns[i]
 	}
 	slices.SortStableFunc(byRank, func(a, b *Column) int { return cmp.Compare(a.Rank, b.Rank) })
+
+	tellsApart := func(c *Column) bool {
+		if c.Path == bodyPath {
+			return body.varies || body.matched
+		}
+		return c.Path == matchPath || l.ChosenIndex(c.Path) >= 0 || s.read(c.Path).varies()
+	}
+	for place := range min(narrowColumns, len(byRank)) {
+		if i := slices.IndexFunc(byRank[place:], tellsApart); i > 0 {
+			c := byRank[place+i]
+			byRank = slices.Insert(slices.Delete(byRank, place+i, place+i+1), place, c)
+		}
+	}
 
 	for rank, c := range byRank {
 		c.Rank = rank

@@ -3,24 +3,18 @@ package preview
 import (
 	"slices"
 	"strings"
-	"unicode"
 )
 
 const (
 	// maxValueBytes is how much of a value is compared.
-	maxValueBytes = 400
+	maxValueBytes = 1 << 10
 	// shortValue is the length up to which a value is read at a glance, and therefore never cut.
 	shortValue = 20
 	// fewValues counts as few even in a small sample, if one of them repeats.
 	fewValues = 6
-	// minShared and maxShared limit the length of a shared part that is cut.
-	minShared = 6
-	maxShared = 160
 	// maxColumnWidth and columnGap are in characters.
 	maxColumnWidth = 36
 	columnGap      = 3
-
-	separators = ".:/_-+,; "
 )
 
 // field is the values that the messages of a sample have at one path.
@@ -36,6 +30,12 @@ type field struct {
 	rows   int      // that have a value
 	// groups has the 1-based index in values for each message, or 0. Fields that split the sample alike have equal groups.
 	groups [SampleSize]int
+	// looks numbers the groups by what a cell shows of them. It is set on first use.
+	looks []int
+
+	// prefix and suffix cache the result of shared.
+	prefix, suffix string
+	sharedKnown    bool
 }
 
 func (f *field) add(row int, text []byte) {
@@ -89,9 +89,6 @@ func longest(values []string) (n int) {
 // shownLength is the length of the longest value without the shared parts.
 func (f *field) shownLength() int {
 	prefix, suffix := f.shared()
-	if prefix == anyPackage {
-		return longest(f.typeNames())
-	}
 	return longest(f.values) - len(prefix) - len(suffix)
 }
 
@@ -100,54 +97,4 @@ func (f *field) width() int {
 		return maxColumnWidth + columnGap
 	}
 	return min(max(f.shownLength(), len(f.name)), maxColumnWidth) + columnGap
-}
-
-// shared returns what a column cuts from its values, such as a package and a .NET assembly.
-func (f *field) shared() (prefix, suffix string) {
-	// An exception makes no sense without its beginning.
-	if longest(f.values) <= shortValue || strings.HasPrefix(f.path, "$failure.") {
-		return "", ""
-	}
-
-	// A short type keeps its package. If all types share it, cutting it from all of them keeps the column even.
-	prefix, suffix = f.commonEnds()
-	names := f.typeNames()
-	keepsPackage := func(name string) bool { return prefix != "" && slices.Contains(f.values, name) }
-	if names != nil && !slices.ContainsFunc(names, keepsPackage) {
-		return anyPackage, ""
-	}
-	return prefix, suffix
-}
-
-// commonEnds returns the whole words that all values begin and end with.
-func (f *field) commonEnds() (prefix, suffix string) {
-	if len(f.values) == 1 || isTime(f.values[0]) {
-		return "", ""
-	}
-
-	prefix = f.values[0]
-	for _, v := range f.values {
-		for !strings.HasPrefix(v[:len(v)-1], prefix) {
-			prefix = prefix[:len(prefix)-1]
-		}
-	}
-	prefix = worthCutting(prefix[:strings.LastIndexAny(prefix, separators)+1])
-
-	suffix = f.values[0]
-	for _, v := range f.values {
-		for !strings.HasSuffix(v[len(prefix)+1:], suffix) {
-			suffix = suffix[1:]
-		}
-	}
-	suffix = strings.TrimLeftFunc(suffix, func(r rune) bool { return !strings.ContainsRune(separators, r) })
-
-	return prefix, worthCutting(suffix)
-}
-
-func worthCutting(part string) string {
-	unprintable := func(r rune) bool { return !unicode.IsPrint(r) || r == unicode.ReplacementChar }
-	if len(part) < minShared || len(part) > maxShared || strings.ContainsFunc(part, unprintable) {
-		return ""
-	}
-	return part
 }

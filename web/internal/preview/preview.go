@@ -3,8 +3,6 @@ package preview
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -18,9 +16,6 @@ const (
 	bodyPath = "$body"
 	// matchPath names the column that shows where each message has the searched text.
 	matchPath = "$match"
-
-	// maxEncoded limits the columns that a URL can ask for.
-	maxEncoded = 24
 )
 
 // Request describes a list.
@@ -32,6 +27,8 @@ type Request struct {
 	// SortedBy is the path of the sort key, or "".
 	SortedBy  string
 	DialectOf func(archive.Message) *fieldtable.Dialect
+	// Secret keys the digests in an encoded layout, so that nobody can test a guess against them.
+	Secret string
 }
 
 // Column is one column of a list.
@@ -45,7 +42,10 @@ type Column struct {
 	Operand *query.Operand
 
 	// prefix and suffix are what all values of the sample share.
-	prefix, suffix string
+	prefix, suffix sharedPart
+	keepsEnd       bool
+	// uncut makes the excerpt the whole value.
+	uncut bool
 }
 
 // Layout is the columns of a list. It is safe for concurrent use.
@@ -83,6 +83,8 @@ func (l *Layout) add(c Column) {
 	if c.Path == anyTypePath {
 		c.Required = true
 		l.types = typeColumns()
+	} else if c.Path == checksumPath {
+		c.Required = true
 	} else if c.Path != matchPath {
 		operand, err := query.CompileOperand(c.Path)
 		if err != nil {
@@ -94,30 +96,4 @@ func (l *Layout) add(c Column) {
 	if !l.has(c.Path) {
 		l.Columns = append(l.Columns, c)
 	}
-}
-
-// Encode returns a text for each column, with which later rows get the same layout.
-// It has the path, the rank, the shared prefix and the shared suffix, separated by tabs.
-func (l *Layout) Encode() []string {
-	texts := make([]string, len(l.Columns))
-	for i, c := range l.Columns {
-		fields := []string{c.Path, strconv.Itoa(c.Rank), c.prefix, c.suffix}
-		texts[i] = strings.TrimRight(strings.Join(fields, "\t"), "\t")
-	}
-	return texts
-}
-
-// Decode reverses Encode. It also accepts bare paths, and skips invalid ones.
-func Decode(r Request, texts []string) *Layout {
-	l := newLayout(r)
-	for _, text := range texts[:min(len(texts), maxEncoded)] {
-		fields := strings.Split(text+"\t\t\t", "\t")
-		rank, _ := strconv.Atoi(fields[1]) // a bare path has rank 0
-		l.add(Column{Path: fields[0], Rank: rank, prefix: fields[2], suffix: fields[3]})
-	}
-
-	for _, o := range r.Chosen {
-		l.add(Column{Path: o.String()})
-	}
-	return l
 }

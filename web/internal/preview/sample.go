@@ -36,6 +36,13 @@ func (s *sample) read(path string) *field {
 
 	f := &field{path: path, name: path, size: len(s.messages)}
 	s.fields[path] = f
+	if path == matchPath {
+		for i, m := range s.messages {
+			f.add(i, s.layout.matchCell(&Column{}, m, &s.scratch).Text)
+		}
+		return f
+	}
+
 	operand, err := query.CompileOperand(path)
 	if err != nil {
 		return f
@@ -48,6 +55,12 @@ func (s *sample) read(path string) *field {
 
 		c := operand.Cell(m, s.layout.request.DialectOf(m), &s.scratch)
 		f.exists = f.exists || c.Set || c.Damaged
+		if text, ok := printableBytes(c.Value); ok {
+			c.Text = text
+		} else if isNested(c.Value) {
+			c.Text = appendStart(nil, c.Value)
+		}
+
 		if c.Set && !c.Removed {
 			f.add(i, c.Text)
 		}
@@ -69,7 +82,7 @@ func (s *sample) candidates() []*field {
 		paths = append(paths, envelopeTypePath)
 	}
 
-	fields := s.scanHeaders()
+	fields := s.scanHeaders(isScalar)
 	for _, path := range paths {
 		fields = append(fields, s.read(path))
 	}
@@ -87,8 +100,8 @@ func (s *sample) candidates() []*field {
 	return fields
 }
 
-// scanHeaders reads the top-level scalars in one pass over each table, which skips nested values.
-func (s *sample) scanHeaders() (fields []*field) {
+// scanHeaders reads the wanted top-level values in one pass over each table, and skips the others.
+func (s *sample) scanHeaders(wanted func(fieldtable.Value) bool) (fields []*field) {
 	byName := map[string]*field{}
 	var buffer []byte
 
@@ -100,7 +113,7 @@ func (s *sample) scanHeaders() (fields []*field) {
 		for i := 0; i < maxHeaders && scan.Next(); i++ {
 			v := scan.Value()
 			f := byName[string(scan.Name())]
-			if !isScalar(v) || (f == nil && len(fields) == maxNames) || (shown.Redacted() && shown.ValueRemoved(&v)) {
+			if !wanted(v) || (f == nil && len(fields) == maxNames) || (shown.Redacted() && shown.ValueRemoved(&v)) {
 				continue
 			}
 
@@ -113,7 +126,7 @@ func (s *sample) scanHeaders() (fields []*field) {
 
 			text, isText := v.Text()
 			if !isText {
-				buffer = v.AppendText(buffer[:0])
+				buffer = appendStart(buffer[:0], v)
 				text = buffer
 			}
 			f.add(row, text)
@@ -123,17 +136,23 @@ func (s *sample) scanHeaders() (fields []*field) {
 }
 
 func isScalar(v fieldtable.Value) bool {
-	switch v.Kind() {
-	case fieldtable.KindInvalid, fieldtable.KindBytes, fieldtable.KindVoid, fieldtable.KindTable, fieldtable.KindArray:
-		return false
+	if v.Kind() == fieldtable.KindBytes {
+		_, isText := printableBytes(v)
+		return isText
 	}
-	return true
+	return hasText(v) && v.Kind() != fieldtable.KindVoid && !isNested(v)
+}
+
+func hasText(v fieldtable.Value) bool { return v.Kind() != fieldtable.KindInvalid }
+
+func isNested(v fieldtable.Value) bool {
+	return v.Kind() == fieldtable.KindTable || v.Kind() == fieldtable.KindArray
 }
 
 // bodySummary describes the bodies of a sample.
 type bodySummary struct{ isText, varies, matched bool }
 
-func (s *sample) summarizeBodies() (b bodySummary) {
+func (s *sample) summarizeBodies(prefix sharedPart) (b bodySummary) {
 	operand, err := query.CompileOperand(bodyPath)
 	if err != nil {
 		return b
@@ -141,7 +160,7 @@ func (s *sample) summarizeBodies() (b bodySummary) {
 
 	first := ""
 	for i, m := range s.messages {
-		c := s.layout.Cell(&Column{Path: bodyPath, Operand: operand}, m, &s.scratch)
+		c := s.layout.Cell(&Column{Path: bodyPath, Operand: operand, prefix: prefix}, m, &s.scratch)
 		text := c.Excerpt.String()
 		if i == 0 {
 			first = text

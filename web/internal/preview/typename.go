@@ -11,8 +11,8 @@ import (
 const (
 	// anyTypePath names the column that shows each message's type, where several frameworks share a list.
 	anyTypePath = "$anytype"
-	// anyPackage, as the prefix of a column, cuts each type down to its name. No shared prefix is this short.
-	anyPackage = "*"
+	// packageSeparators end the package of a type in Java, .NET, PHP and Python.
+	packageSeparators = `.:\/`
 )
 
 // typePaths are where frameworks name the type of a message.
@@ -23,30 +23,16 @@ func typePaths() []string {
 	}
 }
 
-// splitType separates the name of a type from its package and its .NET assembly.
-func splitType(value string) (prefix, name, suffix string) {
+// packageOf returns what precedes the name of a type.
+func packageOf(value string) string {
 	qualified, _, _ := strings.Cut(value, ",")
-	start := strings.LastIndexAny(qualified, `.:\`) + 1
-	if len(value) <= shortValue || len(qualified)-start <= len("v10") { // a version is no name
-		return "", value, ""
-	}
-	return qualified[:start], qualified[start:], value[len(qualified):]
-}
+	pkg := throughLast(qualified, packageSeparators)
 
-// typeNames returns the values without their packages, or nil if they are no types or would become ambiguous.
-func (f *field) typeNames() (names []string) {
-	if !namesType(f.name) {
-		return nil
+	name := qualified[len(pkg):]
+	if isVersion := strings.Trim(name, "vV0123456789") == ""; isVersion && pkg != "" {
+		return throughLast(pkg[:len(pkg)-1], packageSeparators)
 	}
-
-	for _, v := range f.values {
-		_, name, _ := splitType(v)
-		if f.path != anyTypePath && slices.Contains(names, name) {
-			return nil
-		}
-		names = append(names, name)
-	}
-	return names
+	return pkg
 }
 
 // mergeTypes replaces the frameworks' type fields with one, unless one of them covers the others.
@@ -55,11 +41,13 @@ func (s *sample) mergeTypes(fields []*field) []*field {
 	isType := func(f *field) bool { return slices.Contains(typePaths(), f.name) }
 	mostRows := 0
 
-	for _, f := range fields {
-		if !isType(f) {
+	for _, name := range typePaths() { // in the order of anyTypeCell
+		i := slices.IndexFunc(fields, func(f *field) bool { return f.name == name })
+		if i < 0 {
 			continue
 		}
 
+		f := fields[i]
 		mostRows = max(mostRows, f.rows)
 		for row, group := range f.groups {
 			if group > 0 {
@@ -78,17 +66,20 @@ func (s *sample) mergeTypes(fields []*field) []*field {
 func typeColumns() []Column {
 	var types Layout
 	for _, path := range typePaths() {
-		types.add(Column{Path: path, prefix: anyPackage})
+		types.add(Column{Path: path})
 	}
 	return types.Columns
 }
 
-func (l *Layout) anyTypeCell(m archive.Message, scratch *query.Scratch) Cell {
+func (l *Layout) anyTypeCell(column *Column, m archive.Message, scratch *query.Scratch) Cell {
 	for i := range l.types {
 		if l.types[i].Path == envelopeTypePath && !isEnvelope(m) {
 			continue
 		}
-		if c := l.Cell(&l.types[i], m, scratch); c.Set {
+
+		one := *column
+		one.Path, one.Operand = l.types[i].Path, l.types[i].Operand
+		if c := l.Cell(&one, m, scratch); c.Set {
 			return c
 		}
 	}

@@ -1,0 +1,91 @@
+package preview
+
+import (
+	"crypto/sha256"
+	"encoding/base64"
+	"strconv"
+	"strings"
+)
+
+const (
+	// maxEncoded limits the columns that a URL can ask for.
+	maxEncoded = 24
+	// digestBytes is how much of a hash identifies a shared part.
+	digestBytes = 6
+)
+
+// The tab-separated fields of an encoded column. Earlier releases wrote the shared parts as plain text.
+const (
+	encodedPath = iota
+	encodedRank
+	encodedPlainPrefix
+	encodedPlainSuffix
+	encodedPrefix
+	encodedSuffix
+	encodedKeepsEnd
+	encodedFields
+)
+
+// Encode returns a text for each column, with which later rows get the same layout.
+// The texts go into URLs, which proxies log, so a shared part appears only as its length and a keyed digest.
+func (l *Layout) Encode() []string {
+	texts := make([]string, len(l.Columns))
+	for i, c := range l.Columns {
+		var fields [encodedFields]string
+		fields[encodedPath] = c.Path
+		fields[encodedRank] = strconv.Itoa(c.Rank)
+		fields[encodedPrefix] = l.encodePart(c.prefix)
+		fields[encodedSuffix] = l.encodePart(c.suffix)
+		if c.keepsEnd {
+			fields[encodedKeepsEnd] = "1"
+		}
+
+		texts[i] = strings.TrimRight(strings.Join(fields[:], "\t"), "\t")
+	}
+	return texts
+}
+
+// Decode reverses Encode. It also accepts bare paths, and skips invalid ones.
+func Decode(r Request, texts []string) *Layout {
+	l := newLayout(r)
+	for _, text := range texts[:min(len(texts), maxEncoded)] {
+		var fields [encodedFields]string
+		copy(fields[:], strings.Split(text, "\t"))
+
+		rank, _ := strconv.Atoi(fields[encodedRank]) // a bare path has rank 0
+		l.add(Column{
+			Path:     fields[encodedPath],
+			Rank:     rank,
+			prefix:   l.decodePart(fields[encodedPrefix], fields[encodedPlainPrefix]),
+			suffix:   l.decodePart(fields[encodedSuffix], fields[encodedPlainSuffix]),
+			keepsEnd: fields[encodedKeepsEnd] != "",
+		})
+	}
+
+	for _, o := range r.Chosen {
+		l.add(Column{Path: o.String()})
+	}
+	return l
+}
+
+func (l *Layout) encodePart(p sharedPart) string {
+	if p.text == "" {
+		return p.encoded
+	}
+	return strconv.Itoa(p.length) + "." + l.digest([]byte(p.text))
+}
+
+func (l *Layout) decodePart(encoded, plain string) sharedPart {
+	number, digest, _ := strings.Cut(encoded, ".")
+	length, err := strconv.Atoi(number)
+	if err != nil || length > maxSharedBody {
+		return newSharedPart(plain)
+	}
+
+	return sharedPart{length: length, encoded: encoded, matches: func(b []byte) bool { return l.digest(b) == digest }}
+}
+
+func (l *Layout) digest(part []byte) string {
+	sum := sha256.Sum256(append([]byte(l.request.Secret), part...))
+	return base64.RawURLEncoding.EncodeToString(sum[:digestBytes])
+}
