@@ -154,7 +154,7 @@ func (l *Layout) breakTies(s *sample) {
 
 		rank := rankDistinguishing
 		if alike := len(rows) - rows.distinct(); sparseShare*alike < len(rows) {
-			rank = rankWeak
+			rank = rankRareTie
 		}
 
 		l.addBeforeBody(Column{Path: best.path, Rank: rank})

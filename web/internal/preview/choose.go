@@ -16,6 +16,8 @@ const (
 	fewColumns = 3
 	// narrowColumns fit beside an open message.
 	narrowColumns = 2
+	// wideOnly is the first rank that only a wide list has room for.
+	wideOnly = 5
 	// maxPathBytes keeps the URL of the live feed short.
 	maxPathBytes = 300
 )
@@ -27,6 +29,7 @@ const (
 	rankRedundant
 	rankBody
 	rankWeak
+	rankRareTie // tells only a few rows apart
 )
 
 // Choose returns the columns for messages: the filter's keys, what tells the messages apart, and a text body.
@@ -192,6 +195,9 @@ func (l *Layout) numberRanks(s *sample, body bodySummary) {
 	}
 
 	for rank, c := range byRank {
+		if c.Rank == rankRareTie && rank > fewColumns {
+			rank += wideOnly // it would squeeze every row for the sake of a few
+		}
 		c.Rank = rank
 	}
 }
