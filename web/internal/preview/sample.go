@@ -44,7 +44,11 @@ func (s *sample) readAll(paths ...string) {
 		}
 
 		s.fields[path] = &field{path: path, name: path, size: len(s.messages)}
-		if operand, err := query.CompileOperand(path); err == nil {
+		if path == matchPath {
+			for i, m := range s.messages {
+				s.fields[path].add(i, s.layout.matchCell(&Column{}, m, &s.scratch).Text)
+			}
+		} else if operand, err := query.CompileOperand(path); err == nil {
 			fields = append(fields, s.fields[path])
 			operands = append(operands, operand)
 		}
@@ -58,6 +62,12 @@ func (s *sample) readAll(paths ...string) {
 
 			c := operands[n].Cell(m, s.layout.request.DialectOf(m), &s.scratch)
 			f.exists = f.exists || c.Set || c.Damaged
+			if text, ok := printableBytes(c.Value); ok {
+				c.Text = text
+			} else if isNested(c.Value) {
+				c.Text = appendStart(nil, c.Value)
+			}
+
 			if c.Set && !c.Removed {
 				f.add(i, c.Text)
 			}
@@ -81,7 +91,7 @@ func (s *sample) candidates() []*field {
 		paths = append(paths, envelopeTypePath)
 	}
 
-	fields := s.scanHeaders()
+	fields := s.scanHeaders(isScalar)
 	for _, path := range paths {
 		fields = append(fields, s.read(path))
 	}
@@ -99,8 +109,8 @@ func (s *sample) candidates() []*field {
 	return fields
 }
 
-// scanHeaders reads the top-level scalars in one pass over each table, which skips nested values.
-func (s *sample) scanHeaders() (fields []*field) {
+// scanHeaders reads the wanted top-level values in one pass over each table, and skips the others.
+func (s *sample) scanHeaders(wanted func(fieldtable.Value) bool) (fields []*field) {
 	byName := map[string]*field{}
 	var buffer []byte
 
@@ -112,7 +122,7 @@ func (s *sample) scanHeaders() (fields []*field) {
 		for i := 0; i < maxHeaders && scan.Next(); i++ {
 			v := scan.Value()
 			f := byName[string(scan.Name())]
-			if !isScalar(v) || (f == nil && len(fields) == maxNames) || (shown.Redacted() && shown.ValueRemoved(&v)) {
+			if !wanted(v) || (f == nil && len(fields) == maxNames) || (shown.Redacted() && shown.ValueRemoved(&v)) {
 				continue
 			}
 
@@ -125,7 +135,7 @@ func (s *sample) scanHeaders() (fields []*field) {
 
 			text, isText := v.Text()
 			if !isText {
-				buffer = v.AppendText(buffer[:0])
+				buffer = appendStart(buffer[:0], v)
 				text = buffer
 			}
 			f.add(row, text)
@@ -135,17 +145,23 @@ func (s *sample) scanHeaders() (fields []*field) {
 }
 
 func isScalar(v fieldtable.Value) bool {
-	switch v.Kind() {
-	case fieldtable.KindInvalid, fieldtable.KindBytes, fieldtable.KindVoid, fieldtable.KindTable, fieldtable.KindArray:
-		return false
+	if v.Kind() == fieldtable.KindBytes {
+		_, isText := printableBytes(v)
+		return isText
 	}
-	return true
+	return hasText(v) && v.Kind() != fieldtable.KindVoid && !isNested(v)
+}
+
+func hasText(v fieldtable.Value) bool { return v.Kind() != fieldtable.KindInvalid }
+
+func isNested(v fieldtable.Value) bool {
+	return v.Kind() == fieldtable.KindTable || v.Kind() == fieldtable.KindArray
 }
 
 // bodySummary describes the bodies of a sample.
 type bodySummary struct{ isText, varies, matched bool }
 
-func (s *sample) summarizeBodies() (b bodySummary) {
+func (s *sample) summarizeBodies(prefix sharedPart) (b bodySummary) {
 	operand, err := query.CompileOperand(bodyPath)
 	if err != nil {
 		return b
@@ -153,7 +169,7 @@ func (s *sample) summarizeBodies() (b bodySummary) {
 
 	first := ""
 	for i, m := range s.messages {
-		c := s.layout.Cell(&Column{Path: bodyPath, Operand: operand}, m, &s.scratch)
+		c := s.layout.Cell(&Column{Path: bodyPath, Operand: operand, prefix: prefix}, m, &s.scratch)
 		text := c.Excerpt.String()
 		if i == 0 {
 			first = text
