@@ -1,6 +1,8 @@
 package query
 
 import (
+	"fmt"
+	"hash/crc32"
 	"slices"
 	"testing"
 	"time"
@@ -16,6 +18,7 @@ func TestSearch(t *testing.T) {
 	a := archive.New(archive.Config{})
 	appendWithBody(a.Writer(), &testMessage{bodySize: uint64(len(body)), received: testTime, table: encode.Table(func(e *encode.Encoder) {
 		e.Str("trace", "boom\n\tat shop.Pay")
+		e.Timestamp("at", 1796115600)
 		e.Bytes("raw", []byte{0xde, 0xad, 0xbe, 0xef})
 		e.Nested("death", func(e *encode.Encoder) {
 			e.Int64("count", 3)
@@ -36,6 +39,10 @@ func TestSearch(t *testing.T) {
 			{searchFor(`{count: 3, reason: rejected}`), Yes},
 			{searchFor(`count: 4`), No},
 			{searchFor(`de ad be ef`), Yes},
+			{searchFor(`2026-12-01 09:00:00 UTC`), Yes},
+			{searchFor(`2026-12-01 06:00:00 UTC-03`), Yes},
+			{searchFor(`2026-12-01 09:00:01`), No},
+			{searchFor(fmt.Sprintf("%08x", crc32.ChecksumIEEE(body))), Yes},
 			{"NOT search(failed)", No},
 			{"search(failed, '2999-01-01T00:00:00Z')", No},
 			{"search(boom, '2999-01-01T00:00:00Z')", Yes},

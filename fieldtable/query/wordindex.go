@@ -157,6 +157,9 @@ func (x *wordIndexer) addAll(s *Scratch, scan fieldtable.Scanner, header []byte)
 
 // addBody returns the flags of an odd body.
 func (x *wordIndexer) addBody(s *Scratch) int {
+	x.text = appendChecksum(x.text[:0], s.message.Body())
+	x.body.Add(x.text, x.zone)
+
 	content := s.bodyContent()
 	text, whole := content.Bytes, content.Whole
 	if whole {

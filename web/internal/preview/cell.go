@@ -52,7 +52,9 @@ func (l *Layout) Cell(column *Column, m archive.Message, scratch *query.Scratch)
 		c.Text = appendStart(make([]byte, 0, 2*maxExcerptBytes), c.Value)
 		from, to = 0, 0
 	} else if text, ok := printableBytes(c.Value); ok {
-		if len(c.Text) == hex.EncodedLen(len(text)) {
+		if from == to {
+			from, to = l.highlighter.InBody(text) // which finds the text of a search in any other text too
+		} else if len(c.Text) == hex.EncodedLen(len(text)) {
 			from, to = from/2, (to+1)/2
 		}
 		c.Text = text

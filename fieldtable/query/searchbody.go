@@ -1,0 +1,84 @@
+package query
+
+import (
+	"encoding/binary"
+	"encoding/hex"
+	"hash/crc32"
+	"unicode/utf8"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
+)
+
+// bodyPhrase is the test of $body within search(). No filter can write it alone.
+type bodyPhrase struct {
+	*phrase
+	mayBeChecksum bool
+}
+
+func newBodyPhrase(p *phrase) *bodyPhrase {
+	digits, err := hex.DecodeString(p.text)
+	return &bodyPhrase{phrase: p, mayBeChecksum: err == nil && len(digits) == crc32.Size}
+}
+
+// holds reads the body itself, and ignores the datum.
+func (b *bodyPhrase) holds(s *Scratch, _ *datum) truths {
+	if s.message.BodyRedacted() {
+		return isUnknown
+	}
+
+	if b.mayBeChecksum {
+		if s.text = appendChecksum(s.text[:0], s.message.Body()); b.exact.in(s.text) {
+			return isYes
+		}
+	}
+
+	found := isNo
+	mayBeException := false
+	try := func(form body.Text) (more bool) {
+		if b.inForm(s, form.Bytes) {
+			found = isYes
+		} else if !form.Whole {
+			found = noOrYes
+		}
+
+		mayBeException = mayBeException || (found != isYes && !b.isOnePiece && b.textAnchors > 0 && allIn(b.anchors, form.Bytes))
+		return found != isYes
+	}
+
+	texts := s.bodyTexts()
+	s.body.decoder.EachForm(texts, try)
+	if found == isYes {
+		return isYes
+	}
+
+	if content := texts[len(texts)-1]; s.hasMessagePack(content.Bytes) {
+		s.text = body.AppendMessagePack(s.text[:0], content.Bytes, MaxBodyLayerBytes)
+		try(body.Text{Bytes: s.text, Whole: content.Whole && len(s.text) < MaxBodyLayerBytes})
+	}
+	if mayBeException && found != isYes && b.inException(s) {
+		return isYes
+	}
+	return found
+}
+
+// appendChecksum appends the CRC by which a list tells binary bodies apart. An empty body has none.
+func appendChecksum(dst, stored []byte) []byte {
+	if len(stored) == 0 {
+		return dst
+	}
+
+	var sum [crc32.Size]byte
+	binary.BigEndian.PutUint32(sum[:], crc32.ChecksumIEEE(stored))
+	return hex.AppendEncode(dst, sum[:])
+}
+
+func (s *Scratch) hasMessagePack(content []byte) bool {
+	return len(content) > 0 && content[0] >= utf8.RuneSelf && body.IsMessagePack(string(storedBody(&s.message).ContentType), content)
+}
+
+func (*bodyPhrase) absent() truths { return isUnknown }
+
+func (*bodyPhrase) tag(byte, *fieldtable.Dialect) truths { return anyTruth }
+
+func (b *bodyPhrase) append(dst []byte, _ string) []byte { return appendSearch(dst, b.text, "") }

@@ -1,0 +1,139 @@
+package query
+
+import (
+	"bytes"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+// evalPhrase is eval for the headers and properties of search().
+func (q *everywhere) evalPhrase(s *Scratch) truths {
+	m, p := &s.message, q.phrase
+	s.bytesRead += int64(len(m.Header().Payload()))
+
+	isSound := s.marked && !m.Marks().Damaged && !m.Redacted()
+	inTexts := !isSound || p.mayBeInEncoded(m.Header().Payload()) || p.mayBeIn(m.Exchange()) || p.mayBeIn(m.RoutingKey())
+
+	found := isNo
+	switch {
+	case inTexts:
+		found = q.look(s, nil)
+	case p.textAnchors > 0:
+		return isNo
+	case p.isOnePiece: // it may be part of a number
+		found = q.headers(s, false, nil)
+	}
+
+	if found == isYes || p.inNumericProperty(s) || p.spansValues(s) {
+		return isYes
+	}
+	return found
+}
+
+// spansValues looks for a phrase in the lines that a page puts together from several names and values.
+func (p *phrase) spansValues(s *Scratch) bool {
+	switch {
+	case p.isOnePiece:
+		return false
+	case p.textAnchors == 0: // only an array has no names
+		return strings.ContainsAny(p.text, "[,]{}") && p.inHeaderLine(s)
+	}
+	return p.inHeaderLine(s) || p.inException(s)
+}
+
+func (p *phrase) inNumericProperty(s *Scratch) bool {
+	for property, err := range s.message.Header().All() {
+		if err != nil || s.message.RemovedWithin(property.Offset, property.End) {
+			continue
+		}
+		if s.text = appendNumericProperty(s.text[:0], property); len(s.text) > 0 && p.in(s, s.text) {
+			return true
+		}
+	}
+	return false
+}
+
+// appendNumericProperty appends nothing for a property that is no number.
+func appendNumericProperty(dst []byte, property wire.Property) []byte {
+	if n, ok := property.Uint8(); ok {
+		return strconv.AppendUint(dst, uint64(n), 10)
+	}
+	if n, ok := property.Timestamp(); ok {
+		return strconv.AppendInt(dst, n, 10)
+	}
+	return dst
+}
+
+// inHeaderLine looks for a phrase that spans names and values, as in the row {count: 1, reason: rejected}.
+func (p *phrase) inHeaderLine(s *Scratch) bool {
+	if s.tableState() != present {
+		return false
+	}
+
+	for scan := s.table().Scan(); scan.Next(); {
+		s.text = append(append(s.text[:0], scan.Name()...), ": "...)
+		s.text = s.appendOnOneLine(s.text, scan.Value())
+		if p.in(s, s.text) {
+			return true
+		}
+	}
+	return false
+}
+
+func (s *Scratch) appendOnOneLine(line []byte, v fieldtable.Value) []byte {
+	var scan fieldtable.Scanner
+	var brackets string
+	if table, ok := v.Table(); ok {
+		scan, brackets = table.Scan(), "{}"
+	} else if array, ok := v.Array(); ok {
+		scan, brackets = array.Scan(), "[]"
+	} else if s.message.ValueRemoved(&v) {
+		return append(line, 0) // no phrase spans it
+	} else if text, ok := printableBytes(&v); ok {
+		return append(line, text...)
+	} else {
+		return v.AppendText(line)
+	}
+
+	line = append(line, brackets[0])
+	for separator := ""; scan.Next(); separator = ", " {
+		line = append(line, separator...)
+		if name := scan.Name(); len(name) > 0 {
+			line = append(append(line, name...), ": "...)
+		}
+		line = s.appendOnOneLine(line, scan.Value())
+	}
+	return append(line, brackets[1])
+}
+
+func isContainer(v *fieldtable.Value) bool {
+	return v.Kind() == fieldtable.KindTable || v.Kind() == fieldtable.KindArray
+}
+
+// printableBytes returns a byte array that is text.
+func printableBytes(v *fieldtable.Value) (text []byte, ok bool) {
+	text, ok = v.Bytes()
+	unprintable := func(r rune) bool { return !unicode.IsPrint(r) && !strings.ContainsRune("\n\r\t", r) }
+	return text, ok && len(bytes.TrimSpace(text)) > 0 && utf8.Valid(text) && !bytes.ContainsFunc(text, unprintable)
+}
+
+// inException looks in the exception as a page shows it, whose type and message may be stored apart.
+func (p *phrase) inException(s *Scratch) bool {
+	f, _ := s.failure()
+	if f == nil {
+		return false
+	}
+
+	for _, separator := range [...]string{" ", ": "} {
+		s.text = append(append(append(s.text[:0], f.Type...), separator...), f.Message...)
+		if p.in(s, s.text) {
+			return true
+		}
+	}
+	return false
+}
