@@ -133,6 +133,13 @@ func (l Links) Filter(filter string) string {
 	return l.url(l.list(PathList), q)
 }
 
+// Filters is Filter for many short filters.
+func (l Links) Filters() func(filter string) string {
+	s := l.State.fromStart()
+	s.Q, s.Damaged = "", false
+	return l.around(l.list(PathList), s, "q")
+}
+
 // Undecided is the newest page with the messages that the filter cannot decide, or without them.
 func (l Links) Undecided(show bool) string {
 	q := l.State.fromStart()

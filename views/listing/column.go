@@ -191,36 +191,52 @@ func (r *Row) cellLetters(i int) int {
 	return utf8.RuneCountInString(e.Before) + utf8.RuneCountInString(e.Match) + utf8.RuneCountInString(e.After)
 }
 
-// cellHTML renders a publisher's text. A template would cost several components for each cell.
+// textCell renders the usual cell, which has only a text. In a template, its class would cost as much as that text.
+func (r *Row) textCell(i int, column *Column) templ.Component {
+	return templ.ComponentFunc(func(ctx context.Context, w io.Writer) error {
+		_, err := io.WriteString(w, `<td class="`+column.class()+`">`)
+		if err == nil {
+			err = r.writeText(ctx, w, i)
+		}
+		if err == nil {
+			_, err = io.WriteString(w, "</td>")
+		}
+		return err
+	})
+}
+
 func (r *Row) cellHTML(i int) templ.Component {
+	return templ.ComponentFunc(func(ctx context.Context, w io.Writer) error { return r.writeText(ctx, w, i) })
+}
+
+// writeText renders a publisher's text. A template would cost several components for each cell.
+func (r *Row) writeText(ctx context.Context, w io.Writer, i int) error {
 	e, whole := r.excerpt(i), r.Cells[i].Text
 	keepsEnd := i < len(r.KeepsEnd) && r.KeepsEnd[i]
 
-	return templ.ComponentFunc(func(ctx context.Context, w io.Writer) error {
-		opening := "<bdi>"
-		if len(whole) > longCell || (len(whole) > 0 && strings.HasPrefix(e.Before, "…")) {
-			opening = `<bdi title="` + html.EscapeString(kit.VisibleText(whole)) + `">`
+	opening := "<bdi>"
+	if len(whole) > longCell || (len(whole) > 0 && strings.HasPrefix(e.Before, "…")) {
+		opening = `<bdi title="` + html.EscapeString(kit.VisibleText(whole)) + `">`
+	}
+	if keepsEnd {
+		_, err := io.WriteString(w, `<bdi class="tail"`+opening[len("<bdi"):]+kit.NameHTML(e.Before+e.After)+"</bdi>")
+		return err
+	}
+
+	parts := [][2]string{{opening, e.Before}, {"<mark>", e.Match}, {"</mark>", e.After}, {"</bdi>", ""}}
+	if e.Match == "" {
+		parts = [][2]string{{opening, e.Before + e.After}, {"</bdi>", ""}}
+	}
+
+	for _, part := range parts {
+		markup, text := part[0], part[1]
+		_, err := io.WriteString(w, markup)
+		if err == nil && text != "" {
+			err = kit.WriteVisible(ctx, w, text)
 		}
-		if keepsEnd {
-			_, err := io.WriteString(w, `<bdi class="tail"`+opening[len("<bdi"):]+kit.NameHTML(e.Before+e.After)+"</bdi>")
+		if err != nil {
 			return err
 		}
-
-		parts := [][2]string{{opening, e.Before}, {"<mark>", e.Match}, {"</mark>", e.After}, {"</bdi>", ""}}
-		if e.Match == "" {
-			parts = [][2]string{{opening, e.Before + e.After}, {"</bdi>", ""}}
-		}
-
-		for _, part := range parts {
-			markup, text := part[0], part[1]
-			_, err := io.WriteString(w, markup)
-			if err == nil && text != "" {
-				err = kit.WriteVisible(ctx, w, text)
-			}
-			if err != nil {
-				return err
-			}
-		}
-		return nil
-	})
+	}
+	return nil
 }

@@ -54,6 +54,7 @@ func (s *sample) readAll(paths ...string) {
 		}
 	}
 
+	var nested []byte
 	for i, m := range s.messages {
 		for n, f := range fields {
 			if f.path == envelopeTypePath && !isEnvelope(m) {
@@ -65,7 +66,8 @@ func (s *sample) readAll(paths ...string) {
 			if text, ok := printableBytes(c.Value); ok {
 				c.Text = text
 			} else if isNested(c.Value) {
-				c.Text = appendStart(nil, c.Value)
+				nested = appendStart(nested[:0], c.Value)
+				c.Text = nested
 			}
 
 			if c.Set && !c.Removed {
