@@ -58,6 +58,9 @@ func conductOf(s source.Status) conduct {
 		if s.Held == 0 {
 			c.exit = "There is currently nothing to requeue on exit."
 		}
+		if s.Held == 0 && s.Sources > 1 {
+			c.doing = "No message is held. Choose a source to see how it is read."
+		}
 		if s.Browsing {
 			c.badge = "browsing"
 			c.doing = "The broker supports browsing: no message is removed or counted as delivered, and other " +

@@ -335,3 +335,12 @@ func TestHowFar(t *testing.T) {
 		})
 	}
 }
+
+func TestSeveralQueuesSayHeldOnlyIfSomeMessagesAre(t *testing.T) {
+	for held, want := range []bool{false, true} {
+		both := source.Status{State: source.Consuming, Mode: source.Peek, Sources: 2, Held: uint64(held)}
+		if doing := conductOf(both).doing; strings.Contains(doing, "held unacked") != want {
+			t.Errorf("with %d held: %s", held, doing)
+		}
+	}
+}
