@@ -36,6 +36,15 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if named := s.withSources(keys, values.Get("of")); !slices.Equal(named, keys) {
+		values.Del("of")
+		values.Del("m")
+		for _, k := range named {
+			values.Add("m", k.String())
+		}
+		http.Redirect(w, r, s.base+address.PathCompare+"?"+values.Encode(), http.StatusSeeOther) // #nosec G710 -- a path of this site
+		return nil
+	}
 	kept, err := keptByBrowser(values["kept"])
 	if err != nil {
 		return err
@@ -62,6 +71,8 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 			notes = append(notes, "Message "+words(k)+" has been evicted.")
 		case errors.Is(err, archive.ErrNotYet):
 			notes = append(notes, "There is no message "+words(k)+" yet.")
+		case errors.Is(err, sources.ErrNoSource) && k.Source == "":
+			notes = append(notes, "Message "+words(k)+" needs a source: choose one.")
 		case errors.Is(err, sources.ErrNoSource):
 			notes = append(notes, "Message "+words(k)+" names an unknown source.")
 		case err != nil:
@@ -90,6 +101,26 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	return s.render(w, r, http.StatusOK, page())
+}
+
+// withSources gives each bare number the source that was chosen for it, or else that of the nearest message before it.
+// Beside a primary source, a bare number means that source's message unless another was chosen.
+func (s *Server) withSources(keys []address.Key, chosen string) []address.Key {
+	if !s.sources.Several() || (chosen == "" && s.primaryName() != "") {
+		return keys
+	}
+
+	var previous string
+	if first := slices.IndexFunc(keys, func(k address.Key) bool { return k.Source != "" }); first >= 0 {
+		previous = keys[first].Source
+	}
+
+	named := slices.Clone(keys)
+	for i := range named {
+		named[i].Source = cmp.Or(named[i].Source, chosen, previous)
+		previous = named[i].Source
+	}
+	return named
 }
 
 // keptByBrowser are messages that a browser kept when they were marked: for each its key, a tilde

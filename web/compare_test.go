@@ -68,3 +68,17 @@ func TestDiffOfEvicted(t *testing.T) {
 	f.get("/diff?m=1&m=" + u(last) + "&m=" + u(last-1)).want(http.StatusOK).wantText("Message 1 has been evicted")
 	f.get("/diff?m=1&with=newer").want(http.StatusGone)
 }
+
+func TestCompareByNumberAmongSources(t *testing.T) {
+	f := newSeveral(t, 4)
+	f.get("/diff?m=payments.dlq:1").wantText(`<option selected>payments.dlq</option>`)
+
+	for query, want := range map[string]string{
+		"m=orders:1&m=2":                 "/diff?m=orders%3A1&m=orders%3A2",
+		"m=2,orders:1":                   "/diff?m=orders%3A2&m=orders%3A1",
+		"m=orders:1&m=2&of=payments.dlq": "/diff?m=orders%3A1&m=payments.dlq%3A2",
+	} {
+		f.get("/diff?"+query).wantHeader("Location", want)
+		f.get(want).want(http.StatusOK).wantText("Compare 2 messages")
+	}
+}

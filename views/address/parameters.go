@@ -361,6 +361,7 @@ var parameters = [...]Parameter{
 	{Name: "f", Meaning: "the fingerprint of the linked message", Pages: OnMessage},
 	{Name: "run", Meaning: "the id of the server run that rendered the page", Pages: OnFeed},
 	{Name: "m", Meaning: "a message to compare", Pages: OnCompare, Repeats: true},
+	{Name: "of", Meaning: "the source of the messages that are named by a number alone", Pages: OnCompare},
 	{Name: "kept", Meaning: "a browser's saved copy of an evicted message", Pages: OnCompare, Repeats: true},
 	{
 		Name: "with", Meaning: "older or newer: the nearest of the same routing key",
@@ -369,6 +370,7 @@ var parameters = [...]Parameter{
 	{Name: "name", Meaning: "text that queue names must contain", Pages: OnQueues},
 	{Name: "vhost", Meaning: "the virtual host, where the explorer covers several", Pages: OnQueues},
 	{Name: "look", Meaning: "the queue to open", Pages: OnQueues},
+	{Name: "then", Meaning: "the page of that queue to show once it is open, such as /m/7?q=retries", Pages: OnQueues},
 	{Name: "copy", Meaning: "1: an exchange is about to be copied", Pages: OnQueues, Values: []string{"1"}},
 	{Name: "base64", Meaning: "the bytes, as base64", Pages: OnPaste},
 	{Name: "z", Meaning: "the bytes, deflated, as base64", Pages: OnPaste},
