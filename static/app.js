@@ -1,4 +1,5 @@
 // The explorer in the browser. Every page works without it, but for the live feed.
+import { markDraft } from "./box.js";
 import { $, $$, on, remember, remembered, root, tell } from "./dom.js";
 import * as inspector from "./inspect.js";
 import * as live from "./live.js";
@@ -168,7 +169,15 @@ document.addEventListener("paste", (event) => {
   if (!filter || event.target.closest?.("input, textarea")) return;
   event.preventDefault(); // or it would be inserted once more, where the focus is then
   filter.value = event.clipboardData.getData("text").trim();
+  markDraft(filter);
   filter.focus();
+});
+
+// The next page remembers its columns for this queue; see prefs.js.
+on("click", "#reset-columns, .rows thead a:not(.by), #keys a, #inspector a", (event, link) => {
+  const columns = (url) => new URL(url).searchParams.getAll("cols").join();
+  const chooses = link.matches("#reset-columns, thead a") || (link.search.includes("cols=") && columns(link) !== columns(location));
+  if (chooses && root.dataset.queue && !event.ctrlKey && !event.metaKey) sessionStorage.setItem("headerglass-choosing", root.dataset.queue);
 });
 
 on("change", "#display input", (_, field) => set(field.name, field.value));

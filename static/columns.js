@@ -29,8 +29,9 @@ function layout(page) {
 /** @param {Document} page */
 function replaceTable(page) {
   for (const part of [".rows thead", "#rows", "#older", "#shown"]) $(part)?.replaceChildren(...$(part, page).childNodes);
-  feed.dataset.url = $("#live", page).dataset.url;
-  feed.dataset.after = $("#live", page).dataset.after;
+  table.className = $("table.rows", page).className; // the first messages may choose another clock, with wider times
+  const { url, after, page: newest } = $("#live", page).dataset;
+  Object.assign(feed.dataset, { url, after, page: newest });
 
   adopt($$("tr", table));
   rove();

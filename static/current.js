@@ -49,6 +49,7 @@ async function fetchPage() {
     const answer = await fetch(url || location.href, { headers: { "Headerglass-Refresh": "1" }, signal: AbortSignal.timeout(60000) });
     const page = new DOMParser().parseFromString(await answer.text(), "text/html");
     const next = page.getElementById("behind");
+    if (answer.status === 404 && answer.headers.has("Content-Security-Policy")) location.reload(); // not a proxy's 404: the queue is closed
     if (answer.ok && next) {
       newer = page;
       url = next.dataset.url ?? "";

@@ -3,7 +3,12 @@ export const root = document.documentElement;
 export const $ = (selector, within = document) => within.querySelector(selector);
 export const $$ = (selector, within = document) => [...within.querySelectorAll(selector)];
 
-/** Listens on the document for events inside elements that match, now or later. */
+/**
+ * Listens on the document for events inside elements that match, now or later.
+ * @param {string} type
+ * @param {string} selector
+ * @param {(event: any, element: any) => unknown} handle
+ */
 export function on(type, selector, handle) {
   document.addEventListener(type, (event) => {
     const element = event.target.closest?.(selector);
@@ -30,7 +35,7 @@ export function announce(text) {
 export function numbered(oldest, newest) {
   const [seq, source] = newest.split(":").reverse();
   if (source && !location.pathname.includes(`/s/${source}/`)) return;
-  $("#shown").textContent = `${num(+oldest.split(":").at(-1))} – ${num(+seq)}`;
+  $("#shown").textContent = oldest === newest ? `message ${num(+seq)}` : `${num(+oldest.split(":").at(-1))} – ${num(+seq)}`;
 }
 
 let fading = 0;

@@ -1,6 +1,6 @@
 // The live feed: rows put above the others as they arrive, at the pace this browser paints them.
 import { $, announce, count, num, numbered, put, root, tell } from "./dom.js";
-import { keepPause, wasPaused } from "./place.js";
+import { keepPause, listHeaders, noteRestart, wasPaused } from "./place.js";
 import { adopt, rove } from "./rows.js";
 import { summary } from "./summary.js";
 import { moment } from "./zone.js";
@@ -15,6 +15,7 @@ const calm = matchMedia("(prefers-reduced-motion: reduce)");
 let socket = null;
 let after = 0; // everything up to it is on the page or in waiting: a number, or of several sources a text
 let byHand = false;
+let stays = false; // the reader has opened a message or gone from a row to a control, and has not asked for newer ones since
 let waiting = []; // batches that came while paused, oldest first: {html, count, missed}
 let fresh = 0; // messages in waiting, shown or not
 let attempts = 0;
@@ -36,7 +37,8 @@ const reading = () => root.dataset.view === "message";
 
 /** Whether the reader is somewhere that new rows would push away. */
 function busy() {
-  if (reading()) return true;
+  stays ||= reading();
+  if (stays) return true;
 
   const away = wide.matches ? scroll.scrollTop > 8 : scroll.getBoundingClientRect().top < -40;
   const selection = getSelection();
@@ -171,7 +173,7 @@ function hear() {
 
 // Numbers on this page mean other messages now.
 function restarted() {
-  sessionStorage.setItem("headerglass-restarted", "1");
+  noteRestart();
   location.reload();
 }
 
@@ -221,7 +223,8 @@ async function poll() {
   try {
     const url = new URL(button.dataset.page, location);
     for (const column of new URL(button.dataset.url, location).searchParams.getAll("telling")) url.searchParams.append("telling", column);
-    const answer = await fetch(url, { signal: AbortSignal.timeout(10000) });
+    const answer = await fetch(url, { headers: listHeaders(), signal: AbortSignal.timeout(10000) });
+    if (answer.status === 404 && answer.headers.has("Content-Security-Policy")) return restarted(); // not a proxy's 404: the queue is closed
     if (!answer.ok) throw answer;
     const page = new DOMParser().parseFromString(await answer.text(), "text/html");
     const to = cursor($("#live", page).dataset.after);
@@ -325,10 +328,22 @@ export function showNew() {
   if (!button?.dataset.url) return;
   if (rows.contains(document.activeElement)) document.activeElement.blur();
   if (rows.contains(getSelection().anchorNode)) getSelection().removeAllRanges();
+  stays = false;
   flush();
   scroll.scrollTop = 0;
   if (!wide.matches && scroll.getBoundingClientRect().top < 0) scroll.scrollIntoView();
   draw();
+}
+
+/** Says why the page has loaded itself again. */
+function noticeRestart() {
+  const before = sessionStorage.getItem("headerglass-restarted");
+  const [started] = button.dataset.run.split("~");
+  sessionStorage.removeItem("headerglass-restarted");
+  if (!before || before.startsWith(started)) return;
+
+  told = `headerglass restarted at ${moment(new Date(started))}`;
+  Object.assign($("#news"), { textContent: told, hidden: false });
 }
 
 export function start() {
@@ -336,13 +351,16 @@ export function start() {
   button.addEventListener("click", toggle);
   // Taking the focus from the rows would turn Resume into Pause before the click.
   button.addEventListener("mousedown", (event) => event.preventDefault());
+  noticeRestart();
   if (!button.dataset.url || !rows || root.dataset.view === "full") return;
   $("button", pill).addEventListener("click", showNew);
   after = cursor(button.dataset.after);
   byHand = wasPaused();
+  stays = button.dataset.paused === "auto"; // of the rows that Back has restored
   for (const [target, type] of [[scroll, "scroll"], [document, "scroll"], [document, "selectionchange"], [rows, "focusin"], [rows, "focusout"]]) {
     target.addEventListener(type, () => requestAnimationFrame(draw), { passive: true });
   }
+  rows.addEventListener("focusout", (event) => (stays ||= event.relatedTarget !== null));
   rows.addEventListener("pointerdown", (event) => {
     held = !event.button;
     draw();
@@ -362,10 +380,6 @@ export function start() {
     disconnect();
     connect();
   });
-  if (sessionStorage.getItem("headerglass-restarted")) {
-    sessionStorage.removeItem("headerglass-restarted");
-    told = `headerglass restarted at ${moment(new Date(button.dataset.run))}`;
-  }
   setInterval(watch, 1000);
   setInterval(poll, 5000);
   setInterval(() => {

@@ -3,6 +3,7 @@ import { $, $$, count, tell } from "./dom.js";
 import { current } from "./rows.js";
 
 const key = "headerglass-marks";
+const runKey = "headerglass-marks-run";
 const most = 8;
 
 function marked() {
@@ -110,6 +111,16 @@ function draw() {
   bar.children[1].href = address(seqs);
 }
 
+/** Drops marks of an earlier run of the explorer, whose numbers mean other messages now. */
+function forgetStale() {
+  const run = $("#live")?.dataset.run.split("~")[0];
+  if (!run) return;
+
+  if ((sessionStorage.getItem(runKey) ?? run) !== run) for (const name of [key, copies]) sessionStorage.removeItem(name);
+  sessionStorage.setItem(runKey, run);
+}
+
+forgetStale();
 draw();
 restore();
 for (const part of $$("#rows, #inspector")) new MutationObserver(draw).observe(part, { childList: true });

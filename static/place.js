@@ -19,6 +19,8 @@
  * @typedef {object} Saved
  * @property {string} [paused] the source that was paused with the button
  * @property {string} [tab] the query string of the message that was open last
+ * @property {{source: string, top: number}} [reading] how far that message was scrolled
+ * @property {Record<string, string>} [sections] the links of the last page that showed a queue, by their ids
  * @property {Place[]} [places] the latest first
  * @property {"still" | "running" | "full"} [left] what the previous page was: a list, or a message without one
  */
@@ -78,8 +80,30 @@ function withParameters(href, names, query) {
   return url.href;
 }
 
-/** @param {string} href of a message, which is to open on the tab that was shown last */
-export const withTab = (href) => withParameters(href, tabParameters, saved().tab);
+/** @param {string} href of a message, which is to open on the tab and in the order that were shown last */
+export function withTab(href) {
+  const { tab } = saved();
+  const ordered = withParameters(href, ["order"], /[?&]order=/.test(location.search) ? location.search : tab);
+  return withParameters(withParameters(ordered, tabParameters, tab), ["dialect"], location.search);
+}
+
+/** How far the previous page's message was scrolled, if this page goes on with that queue and tab. */
+export function scrolledBefore() {
+  const { reading, tab } = saved();
+  const sameTab = new URLSearchParams(tab).get("tab") === new URLSearchParams(location.search).get("tab");
+  return reading?.source === source && sameTab ? reading.top : 0;
+}
+
+export const lastSections = () => saved().sections || {};
+
+/** What the server needs to know of this list, so that its answer fits the rows. */
+export const listHeaders = () => ({
+  "Headerglass-Run": live?.dataset.run || "",
+  "Headerglass-Clock": new URL(live?.dataset.page || "", location.href).searchParams.get("time") || "received",
+});
+
+/** Tells the next page that the numbers on this one have lost their meaning. */
+export const noteRestart = () => sessionStorage.setItem("headerglass-restarted", live?.dataset.run || "");
 
 /** @param {string | undefined} href */
 const withSidebar = (href) => withParameters(href, sidebarParameters, location.search);
@@ -103,6 +127,11 @@ function markupOf(list) {
 }
 
 function savePlace() {
+  if (document.documentElement.hidden) return; // prefs.js is replacing this page
+
+  const sections = [...document.querySelectorAll("#sections[data-shown] a:not(#queues)")];
+  if (sections.length) save({ sections: Object.fromEntries(sections.map((link) => [link.id, link.getAttribute("href") || ""])) });
+  save({ reading: { source, top: document.getElementById("inspector")?.scrollTop || 0 } });
   if (!live || !scroll) return save({ left: live ? "full" : undefined });
 
   const list = listKey();

@@ -1,7 +1,7 @@
 // The list: opening messages beside it, moving through it, and its width.
-import { $, $$, announce, on, remember, root } from "./dom.js";
+import { $, $$, announce, on, remember, root, tell } from "./dom.js";
 import { inspect } from "./inspect.js";
-import { keepTab, restorePlace, withTab } from "./place.js";
+import { keepTab, listHeaders, noteRestart, restorePlace, scrolledBefore, withTab } from "./place.js";
 
 const rows = $("#rows");
 const pane = $("#inspector");
@@ -31,11 +31,15 @@ const keyRepeatMs = 120;
 
 let wanted = null; // the next request for the inspector
 let loading = false;
-let closed = false; // while a message was loading
+let awaited = null; // the one request whose answer may still replace the inspector
 let opening = 0; // a timer, so that holding a key down opens only the message where it stops
 let stepsAhead = 0; // steps beyond the rows, which wait for the links of the message that is loading
 let listScroll = 0; // of the window, while a message hides the list or its cause
+let readingTop = 0; // how far the reader has scrolled the inspector, which a shorter message does not change
+let placedTop = 0; // how far the message that is shown could follow
 
+const messagePath = /m\/\d+$/;
+const shownSeq = () => $("article", pane)?.dataset.seq;
 const focusedArrow = () => document.activeElement.closest("#inspector nav a")?.rel;
 
 /** Replaces what the inspector shows. Requests go one at a time, so that the last one wins. */
@@ -45,19 +49,18 @@ export async function go(url, push = url) {
     return;
   }
   wanted = { url, push };
+  awaited = null;
   if (loading) return;
 
   loading = true;
   while (wanted) {
     const request = wanted;
     wanted = null;
-    closed = false;
     const arrow = focusedArrow();
     await htmx.ajax("GET", request.url, { target: "#inspector", swap: "innerHTML", push: request.push }).catch(() => {});
     if (arrow) $(`a[rel="${arrow}"]`, pane)?.focus({ preventScroll: true });
   }
   loading = false;
-  closed = false;
   stepBeyondRows(0);
 }
 
@@ -75,10 +78,12 @@ function cancelOpening() {
   opening = 0;
   stepsAhead = 0;
   wanted = null;
+  awaited = null;
 }
 
 function select(seq) {
   if (!rows) return;
+  pane.ariaBusy = seq && seq !== shownSeq() ? "true" : null; // a slow answer must not leave another message beside the row
   for (const row of $$("tr.sel", rows)) {
     row.classList.remove("sel");
     $("a", row)?.removeAttribute("aria-current");
@@ -157,11 +162,11 @@ export function back() {
 }
 
 function closeMessage() {
-  closed = loading;
   cancelOpening();
   const seq = $("article", pane)?.dataset.seq;
   pane.replaceChildren();
   pane.dataset.seq = "";
+  readingTop = placedTop = 0;
   root.dataset.view = "list";
   document.title = document.title.replace(/#\d+ · /, "");
   select("");
@@ -176,14 +181,34 @@ function showInspector() {
   root.dataset.view = "message";
 }
 
+function scrollMessage() {
+  pane.scrollTop = readingTop;
+  placedTop = pane.scrollTop;
+}
+
+/** Keeps the marked row with the message that is shown, when another cannot be loaded. */
+function unreachable() {
+  cancelOpening();
+  const shown = $("#link") && new URL($("#link").dataset.link, location);
+  if (!rows || !messagePath.test(location.pathname) || shown?.pathname === location.pathname) {
+    select(shownSeq());
+    tell("headerglass cannot be reached");
+    return;
+  }
+
+  // Back or Forward has changed the URL already.
+  pane.innerHTML = '<div class="empty problem" role="alert"><h1>headerglass cannot be reached</h1><a class="button" href="">Try again</a></div>';
+  arrived();
+}
+
 function arrived() {
   const article = $("article", pane);
   showInspector();
   const seq = article?.dataset.seq || "";
-  if (!seq || seq !== pane.dataset.seq) {
-    pane.scrollTop = 0;
+  const another = !seq || seq !== pane.dataset.seq;
+  if (another) {
     if (!beside.matches) {
-      scrollTo(0, 0);
+      if (!pane.dataset.seq) scrollTo(0, 0);
       pane.focus({ preventScroll: true });
     }
     pane.dataset.seq = seq;
@@ -194,6 +219,33 @@ function arrived() {
   if (!opening && !wanted) select(seq);
   if (article) keepTab();
   inspect();
+  if (another) scrollMessage();
+}
+
+/** Decides whether an answer replaces the inspector. */
+function answered(event) {
+  const { ctx } = event.detail;
+  if (ctx !== awaited) return event.preventDefault();
+
+  const { response, request } = ctx;
+  if (ctx.hx.refresh) return noteRestart();
+  if (pane.scrollTop !== placedTop) readingTop = pane.scrollTop;
+
+  // A proxy answers in place of an explorer that is down.
+  if (response.status > 500 && !ctx.text.includes('id="close"')) {
+    event.preventDefault();
+    return unreachable();
+  }
+
+  // After Back, the message of an earlier run may have another number.
+  if (response.raw.redirected && !ctx.push) history.replaceState(history.state, "", response.raw.url);
+
+  // What is open stays on the screen although the explorer has it no more.
+  const path = (address) => new URL(address, location).pathname;
+  const article = $("article", pane);
+  if (response.status !== 410 || !$("#link") || path(request.action) !== path($("#link").dataset.link)) return;
+  event.preventDefault();
+  import("./lastcopy.js").then((last) => last.keep(article));
 }
 
 export function start() {
@@ -206,8 +258,12 @@ export function start() {
   }
   if (pane) {
     pane.dataset.seq = $("article", pane)?.dataset.seq || "";
-    if (pane.dataset.seq) keepTab();
+    if (pane.dataset.seq) {
+      readingTop = location.hash ? 0 : scrolledBefore();
+      keepTab();
+    }
     inspect();
+    if (readingTop) scrollMessage();
   }
   document.addEventListener("htmx:after:swap", arrived);
   // htmx would load the page again on Back and Forward, and with it newer rows.
@@ -215,7 +271,7 @@ export function start() {
     if (!rows) return;
     event.preventDefault();
     cancelOpening();
-    if (!/\/m\/\d+$/.test(location.pathname)) return closeMessage();
+    if (!messagePath.test(location.pathname)) return closeMessage();
 
     // At once, because rows may arrive and j may be pressed before the message has loaded.
     showInspector();
@@ -223,15 +279,17 @@ export function start() {
     keepTab();
     go(location.href, false);
   });
-  // What is open stays on the screen although the explorer has it no more.
-  document.addEventListener("htmx:after:request", (event) => {
-    if (closed) return event.preventDefault();
-    const { response, request } = event.detail.ctx;
-    const path = (address) => new URL(address, location).pathname;
-    const article = $("article", pane);
-    if (response.status !== 410 || !$("#link") || path(request.action) !== path($("#link").dataset.link)) return;
-    event.preventDefault();
-    import("./lastcopy.js").then((last) => last.keep(article));
+  document.addEventListener("htmx:before:request", ({ detail }) => {
+    awaited = detail.ctx;
+    Object.assign(awaited.request.headers, listHeaders());
+  });
+  document.addEventListener("htmx:after:request", answered);
+  document.addEventListener("htmx:error", ({ detail }) => detail.ctx === awaited && unreachable());
+  // A page that was loaded with a message has links that keep it open, also after it has been closed.
+  on("click", "#keys a, .rows thead a, #shown a", (_, link) => {
+    if (root.dataset.view !== "list" || !messagePath.test(link.pathname)) return;
+    link.pathname = location.pathname;
+    link.search = link.search.replace(/[?&]all=1\b/, "").replace(/^&/, "") || "view=list";
   });
 
   const plain = (event) => !event.defaultPrevented && event.button === 0 && !event.metaKey && !event.ctrlKey && !event.shiftKey && !event.altKey;

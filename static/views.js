@@ -60,10 +60,11 @@ export function save(form) {
 
 /** Says in the tab's title and in the top bar how many matches are new. A hidden tab asks too. */
 async function count() {
-  if (root.dataset.ended) return;
+  if (root.dataset.ended || "lost" in root.dataset) return;
   let watches;
   try {
-    const answer = await fetch(link.dataset.watches);
+    // The first answer can take seconds, and a browser logs a request that leaving the page aborts as failed.
+    const answer = await fetch(link.dataset.watches, { keepalive: true });
     if (!answer.ok) return;
     ({ watches } = await answer.json());
   } catch {
@@ -77,11 +78,17 @@ async function count() {
   const title = document.title.replace(/\(\d[\d,]*\) /, "");
   document.title = fresh ? `(${num(fresh)}) ${title}` : title;
   $("b", link)?.remove();
-  link.classList.toggle("above", watches.some((one) => one.since));
+  // A built-in watch has no filter, and is above its rate with every match, which is news but no alarm.
+  const own = watches.filter((one) => one.filter !== null);
+  const above = own.filter((one) => one.since).map((one) => one.name);
+  link.classList.toggle("above", above.length > 0);
   const told = news.map(([name, n]) => `${num(n)} ${name}`).join(", ");
   link.title = fresh ? `New since your last visit: ${told}` : "Saved views and watches";
+  if (above.length) link.title = `Above its rate: ${above.join(", ")}`;
+  $("#more summary").title = fresh || above.length ? link.title : "";
   $("span", link)?.remove();
-  $("#more summary").dataset.news = fresh ? num(fresh) : ""; // the link is in a menu
+  const ofOwn = news.reduce((sum, [name, n]) => sum + (own.some((one) => one.name === name) ? n : 0), 0);
+  $("#more summary span").dataset.news = above.length ? "watch over its rate" : ofOwn ? `${num(ofOwn)} new` : ""; // the link is in a menu
   $("#more summary").classList.toggle("above", link.matches(".above"));
   if (!fresh) return;
   const [badge, names] = ["b", "span"].map((kind) => document.createElement(kind));

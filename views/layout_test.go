@@ -170,8 +170,8 @@ func TestWords(t *testing.T) {
 		want string
 	}{
 		{"one to compare", compare.Page(shell.Frame{}, d), "Message 12,338 is selected for comparison. Add a second one."},
-		{"zone with a name", Document(zoned("Asia/Kolkata", viewtest.Now)), "Time IST"},
-		{"zone without one", Document(zoned("America/Sao_Paulo", viewtest.Now)), "Time UTC-03"},
+		{"zone with a name", Document(zoned("Asia/Kolkata", viewtest.Now)), "Read IST"},
+		{"zone without one", Document(zoned("America/Sao_Paulo", viewtest.Now)), "Read UTC-03"},
 		{"zone, no time", Document(zoned("Asia/Kolkata", time.Time{})), "Times Asia/KolkataLocal time zone"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

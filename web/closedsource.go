@@ -3,19 +3,46 @@ package web
 import (
 	"context"
 	"net/http"
+	"net/url"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/go-chi/chi/v5"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
+	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
 // nameQualifier ends the name of a source whose plain name was taken.
 var nameQualifier = regexp.MustCompile(`-[0-9a-f]{8}$`)
+
+// resumablePath matches the pages of a source that a user returns to after opening it again.
+var resumablePath = regexp.MustCompile(`^/(m/\d+|failures|kinds)?$`)
+
+// pageOfSource returns a path and query below a source's URL as they can follow its opening. It returns "" for the
+// source's first page, and for anything that is not one of its pages: a form may hold any text.
+func pageOfSource(given string) string {
+	path, query, _ := strings.Cut(given, "?")
+	values, err := url.ParseQuery(query)
+	if err != nil || !resumablePath.MatchString(path) {
+		return ""
+	}
+
+	if query = withoutCursors(values).Encode(); query != "" {
+		return path + "?" + query
+	}
+	return strings.TrimSuffix(path, "/")
+}
+
+// isOpen reports whether the one source of req has not been closed since req was parsed.
+func (s *Server) isOpen(req *params.Request) bool {
+	now, err := s.sources.Of(req.Source)
+	return err == nil && now.Ordinal() == req.View.Ordinal()
+}
 
 // markWatched keeps the source that a URL names from being closed for another.
 func (s *Server) markWatched(r *http.Request) {
@@ -42,16 +69,19 @@ func (s *Server) offerToOpen(r *http.Request) *kit.Problem {
 		URL:    links.Queues(),
 	}
 
+	_, below, _ := strings.Cut(r.URL.RequestURI(), address.PathSource+name+"/")
+	then := pageOfSource("/" + below)
+
 	found := s.queuesOfSource(r.Context(), name)
 	switch {
 	case len(found) == 0:
 		offer.Msg = "The broker lists no queue of this name."
 	case len(found) == 1:
 		offer.Action = "Open " + kit.VisibleText([]byte(found[0].Name)) + "…"
-		offer.URL = links.QueuesIn(found[0].VHost, "look", found[0].Name)
+		offer.URL = links.QueuesIn(found[0].VHost, "look", found[0].Name, "then", then)
 	case found[0].Name == found[1].Name:
 		offer.Hint = "Several virtual hosts have a queue of this name."
-		offer.URL = links.QueuesIn("", "name", found[0].Name)
+		offer.URL = links.QueuesIn("", "name", found[0].Name, "then", then)
 	}
 	return offer
 }

@@ -41,6 +41,7 @@ var (
 	errNotWebsocket = errors.New("web: not a websocket handshake")
 	errOrigin       = errors.New("web: foreign origin")
 	errForeign      = errors.New("web: fetched by another site")
+	errStillReading = fmt.Errorf("web: the message of a link may not have been read yet: %w", archive.ErrNotYet)
 	errEarlierRun   = errors.New("web: the message of a link is not kept")
 	errNotAlike     = errors.New("web: no message alike")
 	errNoQueues     = errors.New("web: nobody can be asked which queues there are")
@@ -104,6 +105,8 @@ func (s *Server) statusTable() []struct {
 			"This link refers to a long filter that is no longer cached: enter it again."},
 		{params.ErrCursorExpired, http.StatusGone,
 			"The cursor of this sorted list has expired: start again from the first page."},
+		{errStillReading, http.StatusNotFound,
+			"This message has not been read yet. The queue is still being read."},
 		{errEarlierRun, http.StatusGone,
 			"This link is from an earlier run of the explorer, and its message is no longer stored."},
 		{archive.ErrEvicted, http.StatusGone,

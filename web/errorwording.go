@@ -27,6 +27,7 @@ func wordingOf(err error) errorWording {
 		{errNoActions, "Actions are disabled", actions},
 		{gate.ErrRole, "Only for operators", "single-sign-on#roles"},
 		{access.ErrAudit, "The audit log cannot be written", "single-sign-on#the-audit-log"},
+		{errStillReading, "Looking for the message", ""},
 		{errToken, "This page is out of date", ""},
 		{errPick, "This source cannot be read", "sources"},
 		{errNoPick, "Opening sources is disabled", "sources"},

@@ -78,7 +78,7 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 		Addr:     addr,
 		Archives: view.Archives(),
 		After:    after,
-		Anew:     r.URL.Query().Has("run") && r.URL.Query().Get("run") != s.run,
+		Anew:     r.URL.Query().Has("run") && r.URL.Query().Get("run") != s.runOf(&req),
 		Rows: func(ctx context.Context, w io.Writer, snaps []archive.Snapshot, ms []archive.Message) error {
 			v := view.At(snaps)
 			l := listing.List{Rows: rows(v, ms, drawn, layout, v.Status().Gaps), Sourced: together}
@@ -94,6 +94,9 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 			}
 			if searching && !s.searching() {
 				return live.Fragments{}, errSourcesFound
+			}
+			if req.Source != "" && !s.isOpen(&req) {
+				return live.Fragments{}, sources.ErrNoSource
 			}
 			view.MarkWatched()
 			return s.liveStatus(ctx, page)

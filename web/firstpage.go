@@ -20,6 +20,9 @@ func (s *Server) parsePage(r *http.Request) (params.Request, error) {
 	if err != nil || req.Clock != "" || (!req.From.IsZero() && !isAge) || !req.To.IsZero() || req.Steps {
 		return req, err
 	}
+	if r.Header.Get(clockHeader) == address.ClockReceived {
+		return req, nil // the list beside it was rendered before the backlog had arrived
+	}
 	backlog := req.View.Backlog()
 	if !backlog.Failed && !backlog.Old && req.Cause == "" {
 		return req, nil

@@ -77,7 +77,7 @@ func (s *Server) pageAround(r *http.Request, req params.Request, selected archiv
 func (s *Server) listPage(ctx context.Context, req params.Request, selected archive.Message) (listing.Page, error) {
 	p := listing.Page{Frame: s.frame(&req), Sources: s.overview()}
 	p.Section = shell.SectionMessages
-	p.Bar = listing.QueryBar{Query: req.Q, Run: s.run, Started: s.started, Acts: acting.Offered(req.View), HidesLeft: req.HidesLeft}
+	p.Bar = listing.QueryBar{Query: req.Q, Run: s.runOf(&req), Started: s.started, Acts: acting.Offered(req.View), HidesLeft: req.HidesLeft}
 	if !s.cfg.NoExports {
 		p.Bar.Exports, p.Bar.ExportLimit = exportForms(), s.cfg.ExportLimit
 	}

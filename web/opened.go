@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"regexp"
 	"strconv"
 
@@ -32,6 +33,11 @@ import (
 // when htmx asks for it.
 func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	req, err := s.parsePage(r)
+	if s.isFromStaleList(r, &req, err) {
+		w.Header().Set("Hx-Refresh", "true")
+		w.WriteHeader(http.StatusNoContent)
+		return nil
+	}
 	if err != nil {
 		return err
 	}
@@ -48,6 +54,7 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	var p views.Page
 	if partial || req.Full {
 		p.Frame, p.Bar.Query = s.frame(&req), req.Q
+		p.Bar.Run = s.runOf(&req)
 		p.Bar.Error, _ = errors.AsType[*query.Error](req.FilterErr)
 	} else if p, err = s.pageAround(r, req, m); err != nil {
 		return err
@@ -84,6 +91,8 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 
 		Counterpart: s.counterpart(req.View, shown),
 	})
+
+	o.Time = clockTime(m, &req, new(query.Scratch))
 
 	loadRouting := req.View.Routing(m)
 	o.HasRoute = loadRouting != nil
@@ -251,6 +260,8 @@ func (s *Server) linked(
 	m, err = params.Message(req.View, r)
 	want := r.URL.Query().Get("f")
 	switch {
+	case want == "" && errors.Is(err, archive.ErrNotYet) && isReadingBacklog(req.View):
+		return m, false, errStillReading
 	case want == "":
 		return m, err == nil, err
 	case !aPrint.MatchString(want):
@@ -265,11 +276,38 @@ func (s *Server) linked(
 	switch {
 	case !in && errors.Is(err, archive.ErrEvicted):
 		return m, false, err // which may be why
+	case !in && isReadingBacklog(req.View):
+		return m, false, errStillReading
 	case !in:
 		return m, false, errEarlierRun
 	}
-	http.Redirect(w, r, s.links(&req).Printed(address.Key(req.View.Key(found)), want), http.StatusFound)
+	http.Redirect(w, r, s.renumbered(r, address.Key(req.View.Key(found)), want), http.StatusFound) // #nosec G710 -- a path of this site
 	return found, false, nil
+}
+
+// renumbered is the URL of r for the number that its message has now. It keeps the filter, the columns and the tab.
+func (s *Server) renumbered(r *http.Request, k address.Key, print string) string {
+	link := address.Links{Base: s.base}.Printed(k, print)
+
+	kept := withoutCursors(r.URL.Query())
+	kept.Del("f")
+	if len(kept) == 0 {
+		return link
+	}
+	return link + "&" + kept.Encode()
+}
+
+// withoutCursors removes the parameters that hold sequence numbers, which mean nothing in another run.
+func withoutCursors(values url.Values) url.Values {
+	values.Del("before")
+	values.Del("after")
+	return values
+}
+
+// isReadingBacklog reports whether a message that is not stored may be about to arrive.
+func isReadingBacklog(v sources.View) bool {
+	status := v.Status()
+	return status.Loading() && !status.Rereading()
 }
 
 // printed is the print of a message as links have it.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/a-h/templ"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/views"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
@@ -61,6 +62,10 @@ func (s *Server) errorPage(w http.ResponseWriter, r *http.Request, f failure) {
 	if errors.Is(f.Err, sources.ErrNoSource) {
 		problem = cmp.Or(s.offerToOpen(r), problem)
 	}
+	if lacksMessage(f.Err) {
+		problem.URL = frame.Links.MessageList()
+	}
+	frame.Reload = errors.Is(f.Err, errStillReading)
 	frame.Title = problem.Title
 	page := views.ErrorPage(frame, problem)
 	if wantsPart(r) {
@@ -70,6 +75,11 @@ func (s *Server) errorPage(w http.ResponseWriter, r *http.Request, f failure) {
 		s.logger.Error("error page failed", "error", err)
 		http.Error(w, f.text(), f.Status)
 	}
+}
+
+// lacksMessage reports whether only the message of a URL is missing, so that its queue and its filter still hold.
+func lacksMessage(err error) bool {
+	return errors.Is(err, errEarlierRun) || errors.Is(err, archive.ErrEvicted) || errors.Is(err, archive.ErrNotYet)
 }
 
 // problem says what f means and what to do about it.
@@ -166,5 +176,8 @@ func (s *Server) overview() []listing.Source {
 
 // links are those of a page that shows what req asks for.
 func (s *Server) links(req *params.Request) address.Links {
-	return address.Links{Base: s.base, Source: req.Source, State: req.State, Scope: req.Scope}
+	return address.Links{
+		Base: s.base, Source: req.Source, State: req.State, Scope: req.Scope,
+		HomeRedirects: s.cfg.FirstMessages != "" || s.cfg.FirstFailures != "" || s.cfg.OfDeadLetters,
+	}
 }

@@ -5,6 +5,8 @@ import (
 	"hash/crc32"
 	"net/http"
 	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 // A link with a print shows the message that it was made of, whatever number that has now, and
@@ -41,4 +43,26 @@ func TestPermalink(t *testing.T) {
 	s.get("/s/orders/m/1?f=" + print).want(http.StatusGone) // each source by itself
 	f.get("/m/3?f=1").want(http.StatusBadRequest)
 	f.get("/m/x?f=" + print).want(http.StatusNotFound)
+}
+
+func TestPermalinkKeepsItsList(t *testing.T) {
+	f := newFixture(t)
+	f.add(message{headers: table("tenant", "acme")})
+	m, err := f.archive.Snapshot().Get(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	f.get("/m/7?before=8&q=tenant&tab=body&f="+printed(m)).wantHeader("Location", "/m/1?f="+printed(m)+"&q=tenant&tab=body")
+	f.get("/m/7?q=tenant&f=0000abcd", "Accept", "text/html").want(http.StatusGone).wantText(`class="button" href="/?q=tenant"`)
+}
+
+func TestPermalinkWaitsForTheBacklog(t *testing.T) {
+	f := newFixture(t, func(c *Config, _ *archiveConfig) {
+		c.Sources[0].Status = func() source.Status { return source.Status{State: source.Connecting} }
+	})
+
+	for _, link := range []string{"/m/7", "/m/7?f=0000abcd"} {
+		f.get(link, "Accept", "text/html").want(http.StatusNotFound).wantText("still being read", "data-reload")
+	}
 }

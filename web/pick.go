@@ -51,6 +51,7 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 		return s.steerPeek(w, r, name, action)
 	}
 	look := Look{VHost: form.Get("vhost"), Queue: form.Get("queue"), AcceptCount: form.Get("accept") == string(source.RiskRedeliveryCount)}
+	then := pageOfSource(form.Get("then"))
 	var err error
 	switch do := form.Get("do"); {
 	case do == "end":
@@ -69,9 +70,12 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 		return nil
 	case do == "open", do == queues.OpenIfFree:
 		if name = s.openAtOnce(r.Context(), look, do == queues.OpenIfFree); name == "" {
-			http.Redirect(w, r, links.QueuesIn(look.VHost, "look", look.Queue), http.StatusSeeOther)
+			dialog := links.QueuesIn(look.VHost, "look", look.Queue, "then", then)
+			http.Redirect(w, r, dialog, http.StatusSeeOther) // #nosec G710 -- a path of this site
 			return nil
 		}
+	case do == "look" && !form.Has("from") && !look.AcceptCount && s.sourceReading(look) != "":
+		name = s.sourceReading(look)
 	case do == "look":
 		var q source.Queue
 		if q, err = s.queue(r.Context(), look); err == nil {
@@ -93,6 +97,9 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 		return s.queuesPage(w, r, look, look.Exchange != "", err)
 	}
 	first := s.pageAfterOpening(r.Context(), name, shell.Section(form.Get("back")) == shell.SectionFailures)
+	if then != "" {
+		first = s.base + address.PathSource + name + then
+	}
 	http.Redirect(w, r, first, http.StatusSeeOther) // #nosec G710 -- a path of this site
 	return nil
 }
@@ -155,14 +162,17 @@ func (s *Server) steerPeek(w http.ResponseWriter, r *http.Request, name string, 
 	return nil
 }
 
+// sourceReading returns the source that reads a queue already, as after a double click or the browser's Back, or "".
+func (s *Server) sourceReading(l Look) string {
+	if s.cfg.Overview != nil {
+		return s.cfg.Overview.SourceOf(l.VHost, l.Queue)
+	}
+	return s.sources.Queues()[l.Queue]
+}
+
 // openAtOnce returns the source of a queue, or "" if there is something to ask or to refuse, which the dialog says.
 func (s *Server) openAtOnce(ctx context.Context, l Look, onlyIfFree bool) (name string) {
-	if s.cfg.Overview != nil {
-		name = s.cfg.Overview.SourceOf(l.VHost, l.Queue)
-	} else {
-		name = s.sources.Queues()[l.Queue]
-	}
-	if name != "" { // after a double click, or the browser's Back
+	if name = s.sourceReading(l); name != "" {
 		return name
 	}
 

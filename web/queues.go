@@ -91,6 +91,7 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 		p.Pick = &queues.Pick{
 			Token: s.token, Window: rules.Window, Scans: rules.Scans, Hold: rules.Hold, Most: rules.Most, Counted: rules.Counted,
 			Remedy: rules.Remedy, Replaces: rules.Replaces, Opened: s.cfg.Pick.Opened(), Follows: rules.Follows,
+			Then: pageOfSource(r.FormValue("then")),
 		}
 		p.Copy, p.Exchange, p.Key = copies, asked.Exchange, asked.Key
 		if look != "" {

@@ -111,12 +111,18 @@ func row(v sources.View, m archive.Message, req params.Request, scratch *query.S
 	if agreed := m.Origin().Contract; agreed != nil {
 		r.Violates, _ = agreed.Violates(m, req.DialectOf(m))
 	}
-	if req.Query.Clock != nil {
-		c := req.Query.Clock.Cell(m, req.DialectOf(m), scratch)
-		said := momentOf(req.Query.Clock, &c, m, req.DialectOf(m))
-		r.Said = &said
-	}
+	r.Said = clockTime(m, &req, scratch)
 	return r
+}
+
+// clockTime is the time of m by the page's clock, for its row and its head. It is nil if that is the time of reading.
+func clockTime(m archive.Message, req *params.Request, scratch *query.Scratch) *time.Time {
+	if req.Query.Clock == nil {
+		return nil
+	}
+
+	c := req.Query.Clock.Cell(m, req.DialectOf(m), scratch)
+	return new(momentOf(req.Query.Clock, &c, m, req.DialectOf(m)))
 }
 
 func fillCells(r *listing.Row, layout *preview.Layout, m archive.Message, d *fieldtable.Dialect, scratch *query.Scratch) {

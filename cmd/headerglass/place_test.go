@@ -42,13 +42,13 @@ func (p *newcomer) runScript(script string) {
 func (p *newcomer) openFirstRow() int {
 	p.t.Helper()
 	p.hitAmong("#rows [data-seq] a", "Message")
-	return awaited[int](p.t, p.ctx, "a message opens", `+document.querySelector("#inspector article")?.dataset.seq || null`)
+	return awaited[int](p.t, p.ctx, "a message opens", `+document.querySelector("#inspector article")?.dataset.seq.split(":").at(-1) || null`)
 }
 
 func (p *newcomer) showsMessage(seq int, tab string) {
 	p.t.Helper()
 	p.awaitTrue(fmt.Sprintf("message %d shows its %s", seq, tab),
-		fmt.Sprintf(`!!document.querySelector('article[data-seq="%d"][data-shows=%q]')`, seq, tab))
+		fmt.Sprintf(`!!document.querySelector('article[data-title="#%d"][data-shows=%q]')`, seq, tab))
 }
 
 // standsStillAt waits for more arrivals, and checks that they have not moved the list.

@@ -14,7 +14,7 @@ import (
 // tab's title tells of it until it was looked at, and the list is kept under a name.
 func viewsAndWatches(t *testing.T, ctx context.Context, site string) {
 	t.Helper()
-	do(t, ctx, "open a page that stands still", navigate(site+"/inspect"), chromedp.WaitVisible(`#more summary:not([data-news=""])[data-news]`),
+	do(t, ctx, "open a page that stands still", navigate(site+"/inspect"), chromedp.WaitVisible(`#more [data-news]:not([data-news=""])`),
 		chromedp.Click("#more summary"), chromedp.WaitVisible("#views b"))
 	browsertest.Axe(t, ctx, "the count of what is new")
 	do(t, ctx, "open", navigate(site+"/?q=tenant+%3D+acme&cols=tenant"), chromedp.WaitReady("#rows a"))

@@ -28,6 +28,8 @@ type Links struct {
 	Open Key
 	// Scope says what an empty Source stands for.
 	Scope Scope
+	// HomeRedirects is set if the bare URL of the list of all sources leads a browser to another page.
+	HomeRedirects bool
 }
 
 // sourcePath is what the paths of a source's own pages begin with.
@@ -42,7 +44,15 @@ func (l Links) url(path string, s State) string { return l.urlOn(path, s, ^Pages
 
 // urlOn is the address of a page with what these pages take of a state.
 func (l Links) urlOn(path string, s State, pages Pages) string {
-	return l.Base + path + question(s.encodeOn(pages))
+	return l.withQuery(path, s.encodeOn(pages))
+}
+
+// withQuery is the URL of a path. That of a list always leads to the list.
+func (l Links) withQuery(path, query string) string {
+	if query == "" && l.HomeRedirects && l.Source == "" && path == l.list(PathList) {
+		query = "view=list"
+	}
+	return l.Base + path + question(query)
 }
 
 // question is a query as it stands behind a path.
@@ -63,7 +73,7 @@ func (l Links) around(path string, s State, name string) func(value string) stri
 		at++
 	}
 	before, after := encode(fields[:at]), encode(fields[at:])
-	without := l.Base + path + question(encode(fields))
+	without := l.withQuery(path, encode(fields))
 	if before != "" {
 		before += "&"
 	}
@@ -252,6 +262,15 @@ func (l Links) DropColumn(path string) string {
 		q.Sort = Sort{}
 	}
 	return l.url(at, q)
+}
+
+// AutomaticColumns is the list without the columns that were chosen.
+func (l Links) AutomaticColumns() string {
+	if slices.Contains(l.State.Columns, l.State.Sort.Path) {
+		l.State.Sort = Sort{}
+	}
+	l.State.Columns = nil
+	return l.List()
 }
 
 // message is the path of a message. Beside the list of all sources it says so in q.

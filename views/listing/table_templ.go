@@ -1172,9 +1172,9 @@ func clockWord(s address.State) string {
 	case address.ClockDied:
 		return "Died"
 	case address.ClockEvent:
-		return "Happened"
+		return "Time"
 	}
-	return "Time"
+	return "Read"
 }
 
 func listCaption(q address.State) string {

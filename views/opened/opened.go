@@ -107,6 +107,8 @@ type Opened struct {
 	// ActionsURL and the button Redrive act on this message alone. The caller of Build sets them where that is allowed.
 	ActionsURL string
 	Redrive    templ.Component
+	// Time is what the message's row shows, if that is not the time of reading. The caller of Build sets it.
+	Time *time.Time
 
 	bodyHint string
 }

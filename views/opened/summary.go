@@ -2,6 +2,10 @@ package opened
 
 import (
 	"strings"
+	"time"
+
+	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/kit"
 )
 
 // maxFact limits a publisher's name or a cause, in bytes.
@@ -15,6 +19,23 @@ func (in *Opened) publisher() string {
 	}
 
 	return app + user
+}
+
+// headTime is the time that the message's row shows, in words that say what happened then. It is zero if the row has none.
+func (in *Opened) headTime() (at time.Time, text string) {
+	state := in.Links.State
+	if in.Time == nil || in.Time.Equal(in.Message.Received) {
+		return in.Message.Received, "Read " + kit.Clock(in.Message.Received, state.Location())
+	}
+
+	event := "Sent"
+	switch {
+	case state.Clock == address.ClockDied:
+		event = "Died"
+	case state.Clock == address.ClockEvent && in.Failure != nil && !in.Failure.Time.IsZero():
+		event = "Failed"
+	}
+	return *in.Time, event + " " + in.Time.In(state.Location()).Format(time.DateTime)
 }
 
 // died is the reason and the queue of the last death; "": it is not told.

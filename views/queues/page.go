@@ -61,6 +61,8 @@ type Pick struct {
 	Replaces string
 	// Remedy ends the sentence on queues that count deliveries where they may not.
 	Remedy string
+	// Then is the page to show of the queue that is opened, below its source's URL; "": its first page.
+	Then string
 }
 
 // full reports whether no more can be opened.

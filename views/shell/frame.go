@@ -3,6 +3,7 @@
 package shell
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -48,6 +49,27 @@ const (
 	SectionQueues    Section = "queues"
 	SectionViews     Section = "views"
 )
+
+// columnsKey is the name under which a browser remembers the columns of the page's list, or "" if it has none to choose.
+func (p Frame) columnsKey() string {
+	switch {
+	case p.Section != SectionMessages || p.Links.State.Steps:
+		return ""
+	case p.Links.Source == "" && p.Broker.Sources > 1:
+		return address.AllSources
+	}
+	return cmp.Or(p.Links.Source, p.Broker.Name, address.AllSources)
+}
+
+// showsSources reports whether the page is one of the sections that show a queue, or all queues.
+func (p Frame) showsSources() bool {
+	return p.Section == SectionMessages || p.Section == SectionFailures || p.Section == SectionBreakdown
+}
+
+// leadsBack reports whether the page has no queue and no filter of its own, so that its sections lead back to the last ones.
+func (p Frame) leadsBack() bool {
+	return !p.showsSources() && !p.NoSources && p.Links.Source == "" && p.Links.State.Q == "" && !p.Links.State.Full
+}
 
 // reloads reports whether the page's counts are about to change, and no live feed updates them.
 func (p Frame) reloads() bool {

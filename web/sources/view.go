@@ -151,6 +151,9 @@ func (v View) Alone(name string) (View, error) {
 	return View{}, ErrNoSource
 }
 
+// Ordinal tells the first source of v from one that had the same name before.
+func (v View) Ordinal() int { return v.members[0].ordinal }
+
 func (v View) alone(i int) View {
 	return View{set: v.set, members: v.members[i : i+1], snaps: v.snaps[i : i+1], names: &v.members[i].names, reading: v.reading}
 }

@@ -1,0 +1,49 @@
+// @ts-check
+// A search box shows the filter that is applied, unless it is marked as holding a draft.
+import { $$, on } from "./dom.js";
+
+const boxes = ".q input[type=search]";
+
+/** @param {HTMLInputElement} box */
+export const markDraft = (box) => box.form?.classList.toggle("draft", box.value !== box.defaultValue);
+
+/** @param {HTMLInputElement} box */
+function revert(box) {
+  box.value = box.defaultValue;
+  markDraft(box);
+}
+
+/**
+ * Shows the same page without what a box has applied.
+ * @param {HTMLInputElement} box
+ */
+function clear(box) {
+  const url = new URL(location.href);
+  const ofFilter = ["q", "filter", "and", "damaged", "steps", "before", "after"];
+  for (const name of box.name === "q" ? ofFilter : [box.name]) url.searchParams.delete(name);
+  if (!url.search && url.pathname.endsWith("/")) url.search = "view=list"; // the bare URL may lead to Failures
+  url.hash = "";
+  location.assign(url);
+}
+
+on("input", boxes, (_, box) => markDraft(box));
+
+// The browser's × is the only input that has no inputType.
+on("input", "input[type=search]", (event, box) => {
+  if (!event.inputType && !box.value && box.defaultValue) clear(box);
+});
+
+// Chromium would empty the box. The list of completions, if it is open, takes this key first.
+on("keydown", boxes, (event, box) => {
+  if (event.key !== "Escape" || event.isComposing) return;
+  event.preventDefault();
+  revert(box);
+  box.blur();
+});
+
+// An empty box would say that there is no filter. It stays empty on the way to a control that submits it.
+on("focusout", boxes, (event, box) => {
+  if (!box.value && document.hasFocus() && !event.relatedTarget?.closest(".q, .range") && !box.form.matches(":hover")) revert(box);
+});
+
+addEventListener("pageshow", (event) => event.persisted && $$(boxes).forEach(revert));

@@ -1,0 +1,25 @@
+// @ts-check
+// On a page without a queue of its own, such as Queues or Compare, the sections lead back to the queue that was shown
+// last, with its filter and columns.
+import { lastSections } from "./place.js";
+
+const links = lastSections();
+const open = document.getElementById("open-sources")?.getAttribute("value")?.split(" ") || [];
+const source = links.messages?.match(/\/s\/([^/?]+)\/(?:\?|$)/)?.[1];
+
+function leadBack() {
+  for (const [id, href] of Object.entries(links)) document.getElementById(id)?.setAttribute("href", href);
+}
+
+if (links.messages && (!source || source === "~all" || open.includes(source))) {
+  const path = /** @type {HTMLAnchorElement} */ (document.getElementById("messages")).pathname;
+  const back = document.querySelector("a.back");
+  if (back instanceof HTMLAnchorElement && back.pathname === path) back.href = links.messages;
+
+  const chosen = document.querySelector(".picker summary span");
+  if (chosen && source && source !== "~all") chosen.textContent = source;
+
+  leadBack();
+  // A page that keeps itself current puts the server's links back.
+  for (const type of ["pointerover", "focusin", "click"]) document.addEventListener(type, leadBack, true);
+}

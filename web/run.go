@@ -1,0 +1,37 @@
+package web
+
+import (
+	"errors"
+	"net/http"
+	"slices"
+	"strconv"
+
+	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+// The headers in which a script describes the list that its request is for.
+const (
+	runHeader   = "Headerglass-Run"   // what runOf returned for that list
+	clockHeader = "Headerglass-Clock" // its parameter time
+)
+
+// runOf identifies the numbering of a list's messages. It begins anew with each start of the explorer, and each time
+// that a queue is opened from the page.
+func (s *Server) runOf(req *params.Request) string {
+	configured := slices.ContainsFunc(s.cfg.Sources, func(one sources.Source) bool { return one.Name == req.Source })
+	if req.Source == "" || configured {
+		return s.run
+	}
+	return s.run + "~" + strconv.Itoa(req.View.Ordinal())
+}
+
+// isFromStaleList reports whether a message is asked for beside rows whose numbers now mean other messages, or none.
+// parseErr is the error of parsing r into req.
+func (s *Server) isFromStaleList(r *http.Request, req *params.Request, parseErr error) bool {
+	run := r.Header.Get(runHeader)
+	if run == "" || parseErr != nil {
+		return run != "" && errors.Is(parseErr, sources.ErrNoSource)
+	}
+	return run != s.runOf(req)
+}
