@@ -1,0 +1,245 @@
+package main
+
+import (
+	_ "embed"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chromedp/cdproto/page"
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
+)
+
+var (
+	walkSeed  = flag.Uint64("walk-seed", 1, "first seed of the random walks through the page")
+	walkSeeds = flag.Uint64("walk-seeds", 1, "number of random walks through each explorer")
+	walkSteps = flag.Int("walk-steps", 40, "number of steps of a random walk")
+
+	//go:embed testdata/walk/watch.js
+	watchScript string
+	//go:embed testdata/walk/contradiction.js
+	contradictionScript string
+)
+
+// After any click, key, Back or restart, the box, the URL, the list and the opened message agree.
+func TestRandomWalkFindsNoContradiction(t *testing.T) {
+	testtier.Journey(t)
+	for seed := *walkSeed; seed < *walkSeed+*walkSeeds; seed++ {
+		t.Run(fmt.Sprint("demo ", seed), func(t *testing.T) {
+			x := startRestartable(t, "demo", "--rate", "20")
+			newWalk(t, x, seed).run(*walkSteps)
+		})
+		t.Run(fmt.Sprint("opened queues ", seed), func(t *testing.T) {
+			w := newWalk(t, startQueuesToOpen(t), seed)
+			w.click([]string{"errors", "orders"}[seed%2])
+			w.run(*walkSteps)
+		})
+	}
+}
+
+// randomWalk uses the page at random. The seed decides the steps, as far as the same messages have arrived.
+type randomWalk struct {
+	*newcomer
+	explorer *restartable
+	seed     uint64
+	random   *rand.Rand
+	taken    []string
+}
+
+func newWalk(t *testing.T, x *restartable, seed uint64) *randomWalk {
+	t.Helper()
+	random := rand.New(rand.NewPCG(seed, 0)) // #nosec G404 -- a seed must repeat its steps
+	w := &randomWalk{newcomer: visitRestartable(t, x), explorer: x, seed: seed, random: random}
+	_, err := chromedp.Call(w.ctx, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: watchScript})
+	noError(t, err)
+	w.open("/")
+
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Logf("-walk-seed %d took these steps:\n%s", seed, strings.Join(w.taken, "\n"))
+		}
+	})
+	return w
+}
+
+// run takes so many steps, with an outage in the middle of every forty.
+func (w *randomWalk) run(steps int) {
+	const (
+		period       = 40
+		outageBegins = 18
+		outageEnds   = 24
+	)
+
+	w.awaitAgreement()
+	for i := 0; i < steps; {
+		var did string
+		switch i % period {
+		case outageBegins:
+			did = w.stopExplorer()
+		case outageEnds:
+			did = w.startExplorer()
+		default:
+			did = w.anyStep()
+		}
+		if did == "" {
+			continue
+		}
+
+		w.taken = append(w.taken, did)
+		w.awaitAgreement()
+		w.taken[i] += " → " + strings.TrimPrefix(awaited[string](w.t, w.ctx, "the URL", "location.href"), w.site)
+		i++
+	}
+}
+
+func (w *randomWalk) isUp() bool { return w.explorer.end != nil }
+
+func (w *randomWalk) stopExplorer() string {
+	w.explorer.saysBadGateway.Store(w.random.IntN(2) == 0)
+	w.explorer.stop()
+	return fmt.Sprint("stop the explorer; a proxy answers: ", w.explorer.saysBadGateway.Load())
+}
+
+func (w *randomWalk) startExplorer() string {
+	w.explorer.start()
+	if eval[bool](w.t, w.ctx, `!document.querySelector(".brand")`) {
+		w.runScript("location.reload()")
+	}
+	return "start the explorer"
+}
+
+// anyStep returns what it did, or "" if the page does not offer what was drawn.
+func (w *randomWalk) anyStep() string {
+	inPlace := []string{"#rows [data-seq] td", "#rows [data-seq] td", ".panetabs a", "#inspector a[rel]", "#close", "#q", "#live", "#pill button"}
+	elsewhere := []string{
+		"#sections a", "#messages", ".rows thead a", "#reset-columns", "#keys a", ".pager a", ".rowtools > a", "#tree .name",
+		".picker summary", ".picker a", "#inspector .summary summary", "#inspector .summary .sheet a[hx-get]",
+		"#main .cause", ".problem .button", ".ask .go", "#opened button",
+	}
+	// The pages without a list are few of the targets, so these come first where they are shown.
+	onward := ".problem .button, .ask .go, .queue-page .cause"
+
+	switch n := w.random.IntN(100); {
+	case n < 15 && w.isUp():
+		return w.clickAny(onward)
+	case n < 42:
+		return w.clickAny(pickOne(w.random, inPlace))
+	case n < 72 && w.isUp():
+		return w.clickAny(pickOne(w.random, elsewhere))
+	case n < 72:
+		return ""
+	case n < 82:
+		return w.pressKeys(pickOne(w.random, []string{"j", "k", "jjj", "G", kb.Escape, "j" + kb.Escape, kb.Enter, "u", "o", "c", "f"}))
+	case n < 90:
+		return w.traverse(pickOne(w.random, []string{"back", "back", "forward"}))
+	case n < 94 && w.isUp():
+		return w.clearBox()
+	}
+	return w.typeInBox()
+}
+
+func pickOne(random *rand.Rand, among []string) string { return among[random.IntN(len(among))] }
+
+// clickAny clicks one of the matching elements that can be seen. Downloads would not change the page.
+func (w *randomWalk) clickAny(selector string) string {
+	target := eval[struct {
+		X, Y float64
+		Text string
+	}](w.t, w.ctx, fmt.Sprintf(`(() => {
+		const seen = [...document.querySelectorAll(%q)].flatMap((e) => {
+			const box = e.getBoundingClientRect();
+			const [x, y] = [box.x + Math.min(box.width / 2, 60), box.y + box.height / 2];
+			const isShown = box.width && !e.download && e.contains(document.elementFromPoint(x, y));
+			return isShown ? [{x, y, text: (e.innerText || e.ariaLabel || e.title || e.id || "?").slice(0, 40)}] : [];
+		});
+		return seen[Math.floor(seen.length * %f)] || {};
+	})()`, selector, w.random.Float64()*0.999))
+	if target.Text == "" {
+		return ""
+	}
+
+	w.pointAt(target.X, target.Y)
+	do(w.t, w.ctx, "click", chromedp.MouseClickXY(target.X, target.Y))
+	return fmt.Sprintf("click %s %q", selector, target.Text)
+}
+
+func (w *randomWalk) pressKeys(keys string) string {
+	do(w.t, w.ctx, "press keys", chromedp.KeyEvent(keys))
+	return fmt.Sprintf("press %q", keys)
+}
+
+func (w *randomWalk) traverse(direction string) string {
+	can := map[string]string{"back": "navigation.canGoBack", "forward": "navigation.canGoForward"}[direction]
+	from := eval[string](w.t, w.ctx, can+` ? navigation.currentEntry.key : ""`)
+	if from == "" {
+		return ""
+	}
+
+	w.runScript("history." + direction + "()")
+	until(w.t, w.ctx, "the browser goes "+direction, fmt.Sprintf(`navigation.currentEntry?.key !== %q`, from))
+	if w.isUp() && awaited[string](w.t, w.ctx, "the URL", "location.protocol") != "http:" {
+		w.open("/") // the browser does not send a form again, such as one that a restart had outdated
+	}
+	return direction
+}
+
+func (w *randomWalk) clearBox() string {
+	if !eval[bool](w.t, w.ctx, `!!document.querySelector("form.q:not(.draft) #q")?.value`) {
+		return ""
+	}
+	w.clickCross()
+	return "click the box's ×"
+}
+
+// clickCross clicks the browser's own button that empties the search box.
+func (p *newcomer) clickCross() {
+	p.t.Helper()
+	at := eval[[]float64](p.t, p.ctx, `(() => {
+		const box = document.querySelector("#q");
+		const { right, top, height } = box.getBoundingClientRect();
+		return [right - parseFloat(getComputedStyle(box).paddingRight) - 7, top + height / 2];
+	})()`)
+	p.pointAt(at[0], at[1])
+	do(p.t, p.ctx, "click the ×", chromedp.MouseClickXY(at[0], at[1]))
+}
+
+func (w *randomWalk) typeInBox() string {
+	text := pickOne(w.random, []string{"tenant = acme", "$seq > 3", "declined", "x-death", "tenant = (", kb.Backspace})
+	ending := pickOne(w.random, []string{kb.Enter, kb.Enter, kb.Enter, kb.Escape, ""})
+	if !w.isUp() || w.clickAny("#filter #q") == "" {
+		return ""
+	}
+
+	w.press("a", "selectAll")
+	return "in the box, " + w.pressKeys(text+ending)
+}
+
+// awaitAgreement fails if the page has not come to rest in agreement in time.
+func (w *randomWalk) awaitAgreement() {
+	w.t.Helper()
+	tick := time.NewTicker(30 * time.Millisecond)
+	defer tick.Stop()
+	deadline := time.After(45 * time.Second) // a feed may wait for 30 s before it connects again
+
+	check := fmt.Sprintf("(%s)(%t)", contradictionScript, w.isUp())
+	for {
+		// An error means that the page was left meanwhile.
+		found, err := chromedp.Run(w.ctx, chromedp.Evaluate[string](check, chromedp.EvalAwaitPromise))
+		if err == nil && found == "" {
+			return
+		}
+
+		select {
+		case <-tick.C:
+		case <-deadline:
+			w.picture(fmt.Sprint("walk-", w.seed))
+			w.t.Fatalf("at %s: %s (%v)", eval[string](w.t, w.ctx, "location.href"), found, err)
+		}
+	}
+}

@@ -1,0 +1,62 @@
+// Returns how the box, the URL, the list and the opened message contradict each other, or "" if they agree.
+// While the explorer is up, the page is also compared with the one that its URL gives.
+async (explorerIsUp) => {
+  const $ = (selector, page = document) => page.querySelector(selector);
+  const $$ = (selector, page = document) => [...page.querySelectorAll(selector)];
+  const parameter = (url, name) => new URL(url, location).searchParams.getAll(name).join();
+  const differ = (what, got, want) => (got === want ? "" : `${what} is ${JSON.stringify(got)}, want ${JSON.stringify(want)}`);
+  const root = document.documentElement;
+
+  if (document.readyState !== "complete") return "the page is loading";
+  if (!$(".brand")) return explorerIsUp ? "this is not a page of the explorer" : "";
+  if (walk.leaving || walk.requests.size || root.hidden || "reload" in root.dataset) return "the page is about to change";
+  if (walk.errors.length) return `a script has failed: ${walk.errors}`;
+
+  const box = $("#q");
+  const feed = $("#live");
+  const article = $("#inspector article");
+  const rowOf = (seq, page) => $(`#rows tr[data-seq="${seq}"]`, page);
+  const timeOf = (element) => element && $("time", element)?.dateTime;
+
+  function withItself() {
+    const isDraft = box.form.matches(".draft");
+    if (!isDraft && box.value !== box.defaultValue) return differ("the box", box.value, box.defaultValue);
+    if (isDraft && !box.value && document.activeElement !== box && !box.form.matches(":hover") && !$(".range:focus-within")) return "the box was left empty";
+    if (!feed) return "";
+
+    const row = article && rowOf(article.dataset.seq, document);
+    const listed = !box.ariaInvalid && $("#rows");
+    return differ("whether the box has a filter", box.defaultValue !== "", Boolean(parameter(location, "q") || parameter(location, "filter"))) ||
+      differ("whether a message is open", root.dataset.view !== "list", /\/m\/\d+$/.test(location.pathname)) ||
+      (article && differ("the open message", new URL($("#link").dataset.link, location).pathname, location.pathname)) ||
+      differ("the marked row", $$("#rows .sel").map((marked) => marked.dataset.seq).join(), row ? article.dataset.seq : "") ||
+      (row && differ("the time in the head", timeOf($(".origin", article)), timeOf($(".time", row)))) ||
+      (article && differ("whether the message is hidden", $("#inspector").ariaBusy, null)) ||
+      (listed && $("#rows [data-seq] a") && differ("the rows' filter", parameter($("#rows [data-seq] a").href, "q"), parameter(feed.dataset.page, "q")));
+  }
+
+  async function withItsURL() {
+    const response = await fetch(location.href, { headers: { Accept: "text/html" } });
+    const fresh = new DOMParser().parseFromString(await response.text(), "text/html");
+    const same = (what, read) => differ(what, read(document), read(fresh));
+    const isCurrent = $("#live", fresh)?.dataset.run === feed?.dataset.run;
+    const followsRestarts = (feed?.dataset.url && $("#rows")) || $("#behind");
+    if (!feed || (!isCurrent && !followsRestarts)) return followsRestarts ? differ("the status of the URL", response.status, 200) : "";
+    if ($("#inspector .problem")) return "";
+
+    const common = $$("#rows [data-seq]").filter((row) => rowOf(row.dataset.seq, fresh));
+    const list = (page) => new URL($("#live", page).dataset.page, location);
+    return differ("the page of the URL", new URL(response.url).pathname, location.pathname) ||
+      same("the run", (page) => $("#live", page)?.dataset.run) ||
+      same("the box", (page) => $("#q", page).defaultValue) ||
+      same("the list's source", (page) => list(page).pathname) ||
+      ["q", "cols", "sort", "cause", "to"].map((name) => same(`the list's ${name}`, (page) => parameter(list(page), name))).join("") ||
+      same("the message", (page) => $("#link", page)?.dataset.link) ||
+      same("the tab", (page) => $("#inspector article", page)?.dataset.shows) ||
+      same("the first header", (page) => $("#tree [data-path]", page)?.dataset.path) ||
+      (parameter(list(document), "time") === parameter(list(fresh), "time") &&
+        common.map((row) => differ(`the time of row ${row.dataset.seq}`, timeOf(row), timeOf(rowOf(row.dataset.seq, fresh)))).find(Boolean));
+  }
+
+  return withItself() || (explorerIsUp && (await withItsURL())) || "";
+}
