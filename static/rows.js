@@ -157,6 +157,7 @@ export function back() {
     location.assign(close.href);
     return;
   }
+  history.replaceState({ htmx: true }, ""); // htmx ignores Back to an entry without this mark, such as a page's first
   history.pushState({ htmx: true }, "", close.href);
   closeMessage();
 }

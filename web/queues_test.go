@@ -194,7 +194,8 @@ func TestPickOpensAndEnds(t *testing.T) {
 		t.Errorf("open are %v", p.opened)
 	}
 	p.fails = errors.New("two sources of one name: a")
-	send("do", "look", "queue", "orders").want(http.StatusConflict).wantText("Two sources of one name: a.", "Open queue")
+	send("do", "look", "queue", "orders").wantHeader("Location", "/s/orders/") // it is open already
+	send("do", "look", "queue", "<b>").want(http.StatusConflict).wantText("Two sources of one name: a.", "Open queue")
 }
 
 // TestLookOn: where a full window hides what stands behind it, the page has a button for more. It

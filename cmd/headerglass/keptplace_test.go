@@ -44,6 +44,15 @@ func TestTheListStaysAfterAMessageIsClosed(t *testing.T) {
 	p.awaitTrue("the list runs", fmt.Sprintf(`%s !== %q`, listPosition, position))
 }
 
+func TestBackReopensTheMessageThatAPageCameWith(t *testing.T) {
+	p := watchDemo(t, "200", 1280, 5)
+	p.open("/m/3")
+	p.hitAmong("#close", "Back")
+	p.awaitTrue("it is closed", `document.documentElement.dataset.view === "list"`)
+	p.runScript("history.back()")
+	p.showsMessage(3, "headers")
+}
+
 func TestTheNextMessageKeepsOrderAndScroll(t *testing.T) {
 	p := visitRestartable(t, startQueuesToOpen(t))
 	p.click("errors")

@@ -183,8 +183,9 @@ func (w *randomWalk) traverse(direction string) string {
 
 	w.runScript("history." + direction + "()")
 	until(w.t, w.ctx, "the browser goes "+direction, fmt.Sprintf(`navigation.currentEntry?.key !== %q`, from))
-	if w.isUp() && awaited[string](w.t, w.ctx, "the URL", "location.protocol") != "http:" {
-		w.open("/") // the browser does not send a form again, such as one that a restart had outdated
+	const whose = `document.readyState === "complete" && (document.querySelector(".brand") ? "ours" : "foreign")`
+	if w.isUp() && awaited[string](w.t, w.ctx, "a page", whose) == "foreign" {
+		w.open("/") // the browser has kept the proxy's error, or does not send a form again
 	}
 	return direction
 }
