@@ -40,6 +40,8 @@ let placedTop = 0; // how far the message that is shown could follow
 
 const messagePath = /m\/\d+$/;
 const shownSeq = () => $("article", pane)?.dataset.seq;
+/** The links of such a page lack the filter, so the box and its error must go with them. */
+const hasInvalidFilter = () => Boolean($("#q-error"));
 const focusedArrow = () => document.activeElement.closest("#inspector nav a")?.rel;
 
 /** Replaces what the inspector shows. Requests go one at a time, so that the last one wins. */
@@ -153,7 +155,7 @@ export function step(by) {
 export function back() {
   const close = $("#close, .alone .turn a") || $("#messages");
   if (root.dataset.view === "list" || !close) return;
-  if (!rows) {
+  if (!rows || hasInvalidFilter()) {
     location.assign(close.href);
     return;
   }
@@ -280,8 +282,12 @@ export function start() {
     keepTab();
     go(location.href, false);
   });
-  document.addEventListener("htmx:before:request", ({ detail }) => {
-    awaited = detail.ctx;
+  document.addEventListener("htmx:before:request", (event) => {
+    awaited = event.detail.ctx;
+    if (hasInvalidFilter()) {
+      event.preventDefault();
+      location.assign(awaited.request.action);
+    }
     Object.assign(awaited.request.headers, listHeaders());
   });
   document.addEventListener("htmx:after:request", answered);

@@ -15,6 +15,12 @@ func (p *newcomer) hasParameter(name, values string) {
 		fmt.Sprintf(`!document.documentElement.hidden && new URL(location).searchParams.getAll(%q).join() === %q`, name, values))
 }
 
+// leaveBy runs a script that leaves the page. It is deferred, because Chromium fails an evaluation whose page has gone.
+func (p *newcomer) leaveBy(script string) {
+	p.t.Helper()
+	p.runScript("setTimeout(() => " + script + ")")
+}
+
 func TestTheBoxShowsTheFilterThatIsOn(t *testing.T) {
 	p := watchDemo(t, "200", 1280, 50)
 	p.find("tenant = acme")
@@ -29,6 +35,16 @@ func TestTheBoxShowsTheFilterThatIsOn(t *testing.T) {
 	p.clickCross()
 	p.hasParameter("q", "")
 	p.awaitTrue("all are listed", `document.querySelector("#rows tr") && !document.querySelector("#total").innerText.includes(" of ")`)
+}
+
+func TestAnInvalidFilterGoesWithItsError(t *testing.T) {
+	p := watchDemo(t, "200", 1280, 5)
+	for _, link := range []string{"Back to the list", "Body"} {
+		p.open("/m/3?q=tenant+%3D+%28")
+		p.hit(link)
+		p.hasParameter("q", "")
+		p.awaitTrue("the box is empty after "+link, `!document.querySelector("#q").value && !document.querySelector("#q-error")`)
+	}
 }
 
 func TestTheListStaysAfterAMessageIsClosed(t *testing.T) {
@@ -95,7 +111,7 @@ func TestAnOpenedQueueOutlivesARestart(t *testing.T) {
 	p.reads(".origin", fmt.Sprint("message ", seq))
 	p.hasParameter("q", "tenant")
 
-	p.runScript("history.back()")
+	p.leaveBy("history.back()")
 	p.reads("#ask", "orders")
 	p.click("Open queue")
 	p.reads(".origin", fmt.Sprint("message ", seq))
@@ -123,7 +139,8 @@ func TestEachQueueKeepsItsColumns(t *testing.T) {
 		{"/s/errors/?view=list", ""},
 		{"/s/orders/?view=list", "$exchange"},
 	} {
-		p.runScript(fmt.Sprintf("window.left = true; location.assign(%q)", visit[0]))
+		p.runScript("window.left = true")
+		p.leaveBy(fmt.Sprintf("location.assign(%q)", visit[0]))
 		p.awaitTrue("the next page", "!window.left")
 		p.hasParameter("cols", visit[1])
 	}

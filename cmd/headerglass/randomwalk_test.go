@@ -109,7 +109,7 @@ func (w *randomWalk) stopExplorer() string {
 func (w *randomWalk) startExplorer() string {
 	w.explorer.start()
 	if eval[bool](w.t, w.ctx, `!document.querySelector(".brand")`) {
-		w.runScript("location.reload()")
+		w.leaveBy("location.reload()")
 	}
 	return "start the explorer"
 }
@@ -181,7 +181,7 @@ func (w *randomWalk) traverse(direction string) string {
 		return ""
 	}
 
-	w.runScript("history." + direction + "()")
+	w.leaveBy("history." + direction + "()")
 	until(w.t, w.ctx, "the browser goes "+direction, fmt.Sprintf(`navigation.currentEntry?.key !== %q`, from))
 	const whose = `document.readyState === "complete" && (document.querySelector(".brand") ? "ours" : "foreign")`
 	if w.isUp() && awaited[string](w.t, w.ctx, "a page", whose) == "foreign" {
