@@ -19,7 +19,9 @@ export function rove(link) {
 export function adopt(added) {
   for (const row of added) {
     const link = row.dataset.seq && $("a", row);
-    if (link) link.tabIndex = -1;
+    if (!link) continue;
+    link.tabIndex = -1;
+    if (row.dataset.seq === shownSeq() && !pane.ariaBusy) select(row.dataset.seq); // it was opened before its row came
   }
 }
 

@@ -60,6 +60,17 @@ func TestTheListStaysAfterAMessageIsClosed(t *testing.T) {
 	p.awaitTrue("the list runs", fmt.Sprintf(`%s !== %q`, listPosition, position))
 }
 
+func TestARowThatComesAfterItsMessageIsMarked(t *testing.T) {
+	p := watchDemo(t, "1", 1280, 2)
+	seq := p.openFirstRow()
+	p.reads("#pill:not([hidden])", "new")
+	p.runScript(fmt.Sprintf(`htmx.ajax("GET", "/m/%d", {target: "#inspector", push: "true"})`, seq+1)) // as the arrow to a newer message does
+	p.showsMessage(seq+1, "headers")
+
+	p.hitAmong("#pill button", "Show")
+	p.awaitTrue("its row is marked", fmt.Sprintf(`document.querySelector("#rows .sel")?.dataset.seq === "%d"`, seq+1))
+}
+
 func TestBackReopensTheMessageThatAPageCameWith(t *testing.T) {
 	p := watchDemo(t, "200", 1280, 5)
 	p.open("/m/3")
