@@ -9,6 +9,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/static"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/facts"
@@ -272,6 +273,10 @@ func arrayServer(t *testing.T) *httptest.Server {
 	table := viewtest.BigArray(3000)
 	mux.HandleFunc("GET /m/{seq}", func(w http.ResponseWriter, r *http.Request) {
 		q, _ := address.Parse(r.URL.Query())
+		if text, ok := opened.Copy(facts.Message{HasHeaders: true, Headers: table}, fieldtable.Lenient(), r.URL.Query().Get("part"), q.At); ok {
+			w.Write(text)
+			return
+		}
 		seq := uint64(r.PathValue("seq")[0] - '0')
 		p := Page{Page: listing.Page{Frame: shell.Frame{
 			Links:  address.Links{State: q},
@@ -330,7 +335,7 @@ func TestPagesFollow(t *testing.T) {
 		t.Error("the row loses the focus to its bytes")
 	}
 
-	// An array is copied as the bytes of its value, also where they are on other pages.
+	// An array is copied as JSON, also where its elements are on other pages.
 	b.do(
 		chromedp.Evaluate[chromedp.Void](
 			`Object.defineProperty(navigator, "clipboard", {value: {writeText: async (s) => { window.copied = s; }}}); null`,
@@ -338,10 +343,10 @@ func TestPagesFollow(t *testing.T) {
 	)
 	b.keys(kb.Home, "y")
 	b.wait(
-		`window.copied?.split(" ").length === 15004 && copied.startsWith("00 00 3a 98 49 00 00 00 00 49 00 00 00 01 ")`,
+		`window.copied && JSON.parse(copied).length === 3000 && JSON.parse(copied).every((n, i) => n === i)`,
 	)
 	b.wait(
-		`!document.querySelector("#toast").hidden && document.querySelector("#toast").textContent === "15,004 bytes as hex copied"`,
+		`!document.querySelector("#toast").hidden && document.querySelector("#toast").textContent === "JSON copied"`,
 	)
 
 	head := `(r => r.top >= 0 && r.bottom < innerHeight)(document.querySelector(".headers .head").getBoundingClientRect())`

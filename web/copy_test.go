@@ -172,6 +172,8 @@ func isCopyOf(m archive.Message, c copiedText) bool {
 		return isJSONOf(c.Text, v)
 	case fieldtable.KindLongStr, fieldtable.KindShortStr, fieldtable.KindBytes, fieldtable.KindChar8:
 		return c.Text == fmt.Sprintf("% x", v.Raw())
+	case fieldtable.KindVoid:
+		return c.Text == "null"
 	}
 	return c.Text == string(v.AppendText(nil))
 }

@@ -29,16 +29,16 @@ func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if first := cmp.Or(s.firstPage(r, &req), urlOfFilter(r, &req)); first != "" {
-		redirect(w, first)
+	if first := s.firstPage(r, &req); first != "" {
+		http.Redirect(w, r, first, http.StatusSeeOther)
 		return nil
 	}
 	to, err := s.traceOfID(r, &req)
 	if err != nil {
 		return err
 	}
-	if to != "" {
-		http.Redirect(w, r, to, http.StatusSeeOther)
+	if to = cmp.Or(to, urlOfFilter(r, &req)); to != "" {
+		redirect(w, to)
 		return nil
 	}
 	hideLeft(&req)

@@ -111,7 +111,7 @@ func otherReading(req *params.Request) listing.Reading {
 // traceOfID returns the URL of a message's path through the sources, if an id was typed that has one.
 func (s *Server) traceOfID(r *http.Request, req *params.Request) (string, error) {
 	typed := strings.TrimSpace(r.URL.Query().Get("q"))
-	if _, lone := query.Lone(typed, nil); !lone || req.Q == typed || query.InputOf(req.Q) != typed || req.Steps {
+	if _, lone := query.Lone(typed, nil); !lone || req.Q == typed || query.InputOf(req.Q) != typed || req.Steps || req.FilterErr != nil {
 		return "", nil
 	}
 

@@ -20,6 +20,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/capture"
@@ -116,6 +117,12 @@ func TestTheSearchBox(t *testing.T) {
 		{`tenant = acme AND ORD-1`, "1", ""},
 		{`tenant = acme and "not found"`, "3", ""},
 		{`tenant = acme AND NOT ORD-1`, "3", "1 3"},
+		{`tenant = acme AND not found`, "3", "1 3"},
+		{`not found AND currency`, "3", ""},
+		{`order not found AND tenant = acme`, "3", none},
+		{`tenant = acme and KeyError: 'currency'`, "3", ""},
+		{`tenant = acme AND NOT (order not found)`, "1", none},
+		{`(https://shop.example/o?order=7 OR ORD-2) AND $size BETWEEN 1 AND 99`, "2 4", none},
 		{`tenant = globex AND NOT x-death`, "2", none},
 		{`tenant = globex`, "2", none},
 		{`tenant = acme`, "1 3", "4"},
@@ -158,6 +165,40 @@ func TestTheSearchBox_ShowsTheErrorOfAComparisonWithAKnownName(t *testing.T) {
 
 	page, _ := f.submit(f.get("/"), "tenant = = acme")
 	page.want(http.StatusBadRequest).wantText("Invalid filter", "Search for it as text")
+}
+
+func TestTheSearchBox_OffersTheHeaderThatAWordResembles(t *testing.T) {
+	f := newFixture(t)
+	f.fillForSearches()
+
+	page, _ := f.submit(f.get("/"), "tenant = acme AND erro")
+	page.wantText("erro is searched for as text", ">tenant = acme AND error<")
+}
+
+func TestTheSearchBox_ASearchStaysOneWhenItsWordBecomesAHeader(t *testing.T) {
+	f := newFixture(t)
+	f.add(message{body: []byte("urgent")})
+	_, at := f.submit(f.get("/"), "urgent")
+
+	f.add(message{headers: table("urgent", "yes")})
+	if got := sortedRows(f.get(at.RequestURI())); got != "1 2" {
+		t.Errorf("got the rows %q, want 1 2", got)
+	}
+}
+
+func TestEachCauseIsFoundByItsTitle(t *testing.T) {
+	f := newFixture(t, func(_ *Config, a *archive.Config) { a.BodyLimit = 1 << 20 })
+	f.addRecordedFailures()
+
+	for m := range f.archive.Snapshot().Forward(0) {
+		cause := query.FailureOf(m, nil)
+		title := cause.RootType[strings.LastIndex(cause.RootType, ".")+1:] + " " + cause.RootMessage
+		f.wantFound(fmt.Sprint(m.Seq()), "cause", title)
+	}
+
+	if !strings.Contains(lastRow(t, f.get("/")), "$failure.root_message=") {
+		t.Errorf("the list has no exceptions: %s", lastRow(t, f.get("/")))
+	}
 }
 
 func TestTheSearchBox_AFilterTypedEarlyStaysAFilter(t *testing.T) {
@@ -262,11 +303,12 @@ func TestARowShowsMessagePackAsJSON(t *testing.T) {
 	f.add(message{body: packed([]any{"ORD-1", 4711})})
 	f.add(message{body: packed([]any{"ORD-2", 4712})})
 
-	for target, want := range map[string]string{"/": `$body=["ORD-1",4711]`, "/?q=4711": `$body=["ORD-1",«4711»]`} {
+	for target, want := range map[string]string{"/": `$body=["ORD-1",4711]`, "/?q=4711": `$body=["ORD-1",«4711»]`, "/?q=ORD-1": `$body=["«ORD-1»",4711]`} {
 		if got := lastRow(t, f.get(target)); got != want {
 			t.Errorf("%s: got %s, want %s", target, got, want)
 		}
 	}
+	f.get("/m/1?tab=open").wantText(`data-text="[&#34;ORD-1&#34;,4711]"`)
 	f.get("/api/count?q=" + url.QueryEscape("$body CONTAINS '4711'")).wantText(`"count":0`)
 }
 

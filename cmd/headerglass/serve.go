@@ -284,7 +284,7 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 	// --amqp alone does not show its users the names of other queues.
 	listsOnceFound := c.seekManagement && (contacted || (urlInEnv && c.Config == ""))
 	if waiter.said != "" && ctx.Err() != nil {
-		return exitCode(exitFailed)
+		return nil
 	}
 	if errors.Is(unconnected, errManagementPort) || (stopsAtTypo && isTypo(unconnected)) {
 		return unconnected
@@ -320,7 +320,7 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 			err = findTypo(ctx, x)
 		}
 		if waiter.said != "" && ctx.Err() != nil {
-			return exitCode(exitFailed)
+			return nil
 		}
 		if err != nil {
 			return err

@@ -81,7 +81,8 @@ func TestTypoIsSaidOnceOnATerminal(t *testing.T) {
 		_ = screen.cmd.Wait()
 
 		code, said := screen.cmd.ProcessState.ExitCode(), strings.Join(strings.Fields(screen.text), " ")
-		if code != exitFailed || strings.Count(said, want) != 1 || strings.Count(said, "headerglass:") != 1 {
+		wantCode := map[bool]int{false: exitOK, true: exitFailed}[strings.Contains(line, "--exit-on-error")]
+		if code != wantCode || strings.Count(said, want) != 1 || strings.Count(said, "headerglass:") != 1 {
 			t.Errorf("%s: exit code %d: %s\nwant only %s", line, code, said, want)
 		}
 	}

@@ -132,7 +132,7 @@ func indexedFilter(r *rand.Rand, depth, messages int) string {
 	return pick(r,
 		"", Anywhere(id), Anywhere(part), Anywhere(fmt.Sprintf("%x", id)), Anywhere("exception"), columnFilter(r, 0, messages),
 		InBodyAnyCase(strings.ToUpper(id)), InBodyAnyCase(part),
-		searchFor(id), searchFor(part), searchFor(`"id": "\n`+part), searchFor("{id: "+id+", last: void}"), searchFor(`broken\n\tat a.B`),
+		searchFor(id), searchFor("null"), searchFor(part), searchFor(`"id": "\n`+part), searchFor("{id: "+id+", last: void}"), searchFor(`broken\n\tat a.B`),
 		name+" = '"+id+"'", name+` = "`+id+`"`, fmt.Sprint(name, " = ", 7000000+i), name+" IN ('"+id+"', table, 7000003)",
 		name+" LIKE '%"+part+"%'", name+` LIKE "`+id[:len(id)-2]+`%"`, name+" LIKE '%"+id[2:]+"'", "x-exception-message LIKE '%timeout%'",
 		fmt.Sprint("$size ", pick(r, ">", "<="), " ", pick(r, 20, 60, r.Intn(6000))), "$time "+pick(r, ">=", "<")+" "+at,

@@ -111,6 +111,12 @@ func (in *Input) AsText(bodiesSince time.Time) string {
 	return string(appendSearch(nil, in.Typed, since))
 }
 
+// AsPhrase is AsText for a part of a longer input. The space after its parenthesis tells [InputOf] that the quotes were
+// not typed.
+func (in *Input) AsPhrase() string {
+	return strings.Replace(in.AsText(time.Time{}), "(", "( ", 1)
+}
+
 // AsFilter returns the input with a search in place of each of its Words for which isText holds.
 func (in *Input) AsFilter(isText func(LoneWord) bool) string {
 	var filter strings.Builder
@@ -176,7 +182,12 @@ func withoutSearchCalls(filter string) string {
 			end = next()
 		}
 
-		input.WriteString(filter[last:t.off] + filter[text.off:text.end])
+		typed := filter[text.off:text.end]
+		if strings.HasPrefix(filter[t.end:], "( ") {
+			typed = text.text
+		}
+
+		input.WriteString(filter[last:t.off] + typed)
 		last = end.end
 	}
 	return input.String() + filter[last:]

@@ -31,7 +31,7 @@ type Evidence struct {
 // NearMisses returns what the filter may have meant, given the evidence.
 func (q *Filter) NearMisses(e Evidence) []Note {
 	values := cmp.Or(e.Values, new(ValueSample))
-	notes := slices.Concat(q.numberTextNotes(values), q.nameNotes(e), q.sentenceNotes(e), q.olderBodyNotes())
+	notes := slices.Concat(q.numberTextNotes(values), q.nameNotes(e), q.sentenceNotes(e), q.olderBodyNotes(), q.misspelledNameNotes(e))
 	if e.TimesAsText {
 		notes = slices.Insert(notes, 0, q.instantNote())
 	}

@@ -83,8 +83,8 @@ func (p *phrase) chooseAnchors() {
 	p.isOnePiece = len(pieces) == 1 && pieces[0] == p.text
 }
 
-// voidText is what is displayed of a void.
-const voidText = "void"
+// voidText has both words for a void: that of a row, and that of the opened message.
+const voidText = "void null"
 
 // withoutDecoration removes the ellipses of a cut value, and the quotes around a whole one.
 func withoutDecoration(typed string) string {
@@ -171,11 +171,18 @@ func (p *phrase) needle() wordset.Needle {
 		return wordset.Needle{}
 	}
 
-	exact := wordset.Find([]byte(p.text), false, false)
 	if !strings.Contains(p.text, `\`) {
-		return exact
+		return needleAroundIDs(p.text)
 	}
-	return wordset.AnyOf(exact, wordset.Find([]byte(p.stripped), false, false))
+	return wordset.AnyOf(needleAroundIDs(p.text), needleAroundIDs(p.stripped))
+}
+
+// needleAroundIDs lets a word go on at each #, which a cause has in place of an id.
+func needleAroundIDs(text string) (all wordset.Needle) {
+	for part := range strings.SplitSeq(text, "#") {
+		all = all.And(wordset.Find([]byte(part), false, false))
+	}
+	return all
 }
 
 // pattern returns what locates the phrase in a text.

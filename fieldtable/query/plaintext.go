@@ -124,7 +124,7 @@ func (q *Filter) syntaxNotes(e Evidence) []Note {
 	if invalid == nil || (!startsLikeFilter && (!isBoxSearch || !filterSigns.MatchString(text))) {
 		return nil
 	}
-	return []Note{{Text: "It was searched for as text, because it is not a valid filter: " + invalid.Msg + "."}}
+	return []Note{{Text: "It was searched for as text, because it is not a valid filter: " + strings.TrimSuffix(invalid.Msg, ".") + "."}}
 }
 
 func (e *Evidence) hasName(name string) bool {

@@ -102,4 +102,29 @@ func (p *parser) search() (node, *Error) {
 	return newSearch(text.text, since), p.expect(")", "after the text")
 }
 
+// misspelledNameNotes are for a searched word within AND or OR that resembles a header's name. The search then often
+// matches that name, and so selects more than the header would.
+func (q *Filter) misspelledNameNotes(e Evidence) (notes []Note) {
+	if _, isJunction := q.root.(*junction); !isJunction {
+		return nil
+	}
+
+	for _, text := range searchedTexts(q.root) {
+		call := string(appendSearch(nil, text, ""))
+		named, err := Compile(text)
+		if err != nil || !isWord(text) || !strings.Contains(q.text, call) {
+			continue
+		}
+
+		note := Note{Text: text + " is searched for as text, because no message has a header of that name."}
+		for _, name := range named.nearest(text, e.Names) {
+			note.Readings = append(note.Readings, strings.ReplaceAll(q.text, call, name))
+		}
+		if len(note.Readings) > 0 {
+			notes = append(notes, note)
+		}
+	}
+	return notes
+}
+
 func (t token) isValue() bool { return t.kind == tokWord || t.kind == tokName || t.kind == tokText }

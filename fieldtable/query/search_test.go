@@ -19,6 +19,7 @@ func TestSearch(t *testing.T) {
 	appendWithBody(a.Writer(), &testMessage{bodySize: uint64(len(body)), received: testTime, table: encode.Table(func(e *encode.Encoder) {
 		e.Str("trace", "boom\n\tat shop.Pay")
 		e.Timestamp("at", 1796115600)
+		e.Void("eta")
 		e.Bytes("raw", []byte{0xde, 0xad, 0xbe, 0xef})
 		e.Nested("death", func(e *encode.Encoder) {
 			e.Int64("count", 3)
@@ -43,6 +44,7 @@ func TestSearch(t *testing.T) {
 			{searchFor(`2026-12-01 06:00:00 UTC-03`), Yes},
 			{searchFor(`2026-12-01 09:00:01`), No},
 			{searchFor(fmt.Sprintf("%08x", crc32.ChecksumIEEE(body))), Yes},
+			{searchFor("null"), Yes},
 			{"NOT search(failed)", No},
 			{"search(failed, '2999-01-01T00:00:00Z')", No},
 			{"search(boom, '2999-01-01T00:00:00Z')", Yes},

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/internal/failure"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -122,18 +123,22 @@ func printableBytes(v *fieldtable.Value) (text []byte, ok bool) {
 	return text, ok && len(bytes.TrimSpace(text)) > 0 && utf8.Valid(text) && !bytes.ContainsFunc(text, unprintable)
 }
 
-// inException looks in the exception as a page shows it, whose type and message may be stored apart.
+// inException looks in the exception and its cause as pages show them. Their types and messages may be stored apart.
 func (p *phrase) inException(s *Scratch) bool {
 	f, _ := s.failure()
 	if f == nil {
 		return false
 	}
 
-	for _, separator := range [...]string{" ", ": "} {
-		s.text = append(append(append(s.text[:0], f.Type...), separator...), f.Message...)
-		if p.in(s, s.text) {
-			return true
+	root := s.cause()
+	template := failure.AppendTemplate(nil, root.Message)
+	for _, line := range [...][2][]byte{{f.Type, f.Message}, {root.Type, root.Message}, {root.Type, template}} {
+		for _, separator := range [...]string{" ", ": "} {
+			s.text = append(append(append(s.text[:0], line[0]...), separator...), line[1]...)
+			if p.in(s, s.text) {
+				return true
+			}
 		}
 	}
-	return false
+	return p.in(s, root.Site)
 }

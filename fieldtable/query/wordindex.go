@@ -141,6 +141,8 @@ func (x *wordIndexer) addAll(s *Scratch, scan fieldtable.Scanner, header []byte)
 			continue
 		case d.class == classFloat, d.class == classDecimal, d.class == classTime && d.scale != 0:
 			x.headers.AddKey(irregular(top), x.zone)
+		case v.Kind() == fieldtable.KindVoid:
+			x.headers.Add([]byte(voidText), x.zone)
 		case v.Kind() == fieldtable.KindBytes, v.Kind() == fieldtable.KindChar8:
 			x.addWords(&x.headers, v.Raw())
 		}

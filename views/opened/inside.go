@@ -7,6 +7,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/facts"
 	"github.com/headerglass/headerglass/views/kit"
@@ -26,6 +27,8 @@ type Inside struct {
 	Dump     []kit.DumpRow
 	Size     int // octets inside of all layers
 	Shown    int // of them, as text or as a dump
+
+	asJSON string // of MessagePack, for Copy; "" if it is long
 }
 
 // maxInside bounds what is shown of a body as text or as a dump, in octets.
@@ -61,6 +64,9 @@ func buildInside(m facts.Message, tab string) *Inside {
 		part.Rows, part.More = layers.Protobuf(b, maxLaidOpen)
 	case "MessagePack":
 		part.Rows, part.More = layers.MessagePack(b, maxLaidOpen)
+		if asJSON := query.MessagePackAsJSON(b, prettyBytes); len(asJSON) < prettyBytes {
+			in.asJSON = string(asJSON)
+		}
 	case "Avro":
 		part.Rows = layers.Avro(b)
 	default:

@@ -32,7 +32,7 @@ func (l *Layout) bodyCell(column *Column, m archive.Message, scratch *query.Scra
 		c, from, to = l.highlighter.Cell(column.Operand, m, l.request.DialectOf(m), scratch)
 	}
 
-	if from == to && isMessagePack(shown, c.Text) {
+	if isMessagePack(shown, c.Text) {
 		c.Text, from, to = l.messagePackCell(c.Text)
 	}
 
@@ -58,7 +58,7 @@ func isMessagePack(m archive.Message, body []byte) bool {
 
 // messagePackCell converts only what a row shows, unless it has to find the match of a search.
 func (l *Layout) messagePackCell(body []byte) (text []byte, from, to int) {
-	if !l.highlighter.Searches() {
+	if !l.decodesBody {
 		return query.MessagePackAsJSON(body, 2*maxExcerptBytes), 0, 0
 	}
 

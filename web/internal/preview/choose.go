@@ -139,7 +139,8 @@ func (l *Layout) addDistinguishing(s *sample, candidates []*field) {
 		if len(shown) >= maxColumns || (len(shown) >= fewColumns && f.tier >= tierUnique) {
 			return
 		}
-		if l.has(f.path) || width+f.width() > maxWidth || slices.ContainsFunc(shown, f.readsLike) {
+		isTooWide := width+f.width() > maxWidth && f.path != failureMessagePath // nothing says more of a dead letter
+		if l.has(f.path) || isTooWide || slices.ContainsFunc(shown, f.readsLike) {
 			continue
 		}
 

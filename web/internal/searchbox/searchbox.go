@@ -1,7 +1,7 @@
 // Package searchbox decides whether what was typed into the search box is a filter or a text.
 //
 // Input that names no stored header and no property is text, if it is no valid filter or occurs in a stored message.
-// An unknown word that stands alone is text too, also within AND and OR.
+// An unknown word that stands alone is text too. The same goes for each condition within AND and OR.
 //
 // The result is always a filter, which every link of the page then carries. So saved views, the API, exports and
 // actions never guess, and a plan has the messages of the list.
@@ -48,30 +48,37 @@ func (b Box) Typed(ctx context.Context, typed, was string) Reading {
 		return Reading{Filter: was}
 	}
 
-	in := query.ReadInput(typed, b.View.Names())
+	names := b.View.Names()
+	in := query.ReadInput(typed, names)
 	if in.Typed == "" {
 		return Reading{}
 	}
-	if in.Err != nil && in.Known {
-		return Reading{Filter: b.textUnlessMistyped(ctx, &in)}
-	}
-	if in.Err != nil || (in.IsOneWord && typed != was) {
+	if in.IsOneWord && typed != was {
 		return Reading{Filter: b.asText(ctx, &in)}
 	}
 
+	composed := query.ReadInput(b.withPhrases(ctx, in.Typed, names), names)
+	switch {
+	case composed.Err != nil && in.Known:
+		return Reading{Filter: b.textUnlessMistyped(ctx, &in)}
+	case composed.Err != nil:
+		return Reading{Filter: b.asText(ctx, &in)}
+	}
+
+	staysFilter := in.Err == nil && (in.Known || typed == was)
 	budget := b.View.Budget()
-	if in.Known {
+	if staysFilter {
 		budget = quickProbe
 	}
 
 	occurs, certain := b.occurs(ctx, in.AsText(time.Time{}), budget)
-	if occurs && !in.Known && typed != was {
+	switch {
+	case occurs && !staysFilter:
 		return Reading{Filter: b.asText(ctx, &in)}
-	}
-	if typed == was {
+	case typed == was:
 		return Reading{Filter: was, AlsoText: occurs || !certain}
 	}
-	return Reading{Filter: b.asFilter(ctx, &in), AlsoText: occurs || !certain}
+	return Reading{Filter: b.asFilter(ctx, &composed), AlsoText: occurs || !certain}
 }
 
 // Linked reads the q of a URL. A valid filter stays as it is, because links and bookmarks must keep their meaning.
@@ -98,8 +105,10 @@ func (b Box) Shortest(filter string) string {
 	names := b.View.Names()
 	in := query.ReadInput(query.InputOf(filter), names)
 
+	// A word without a digit may be the name of a header by the time that the page is loaded again.
 	_, isLone := query.Lone(in.Typed, names)
-	if in.Typed != filter && (isLone || (in.Err != nil && !looksLikeFilter(in.Typed) && in.AsText(time.Time{}) == filter)) {
+	isID := isLone && strings.ContainsAny(in.Typed, "0123456789")
+	if in.Typed != filter && (isID || (in.Err != nil && !looksLikeFilter(in.Typed) && in.AsText(time.Time{}) == filter)) {
 		return in.Typed
 	}
 	return filter
@@ -108,15 +117,21 @@ func (b Box) Shortest(filter string) string {
 // Text returns the search for what the box shows of a filter. Of a filter such as "ORD-1 OR ORD-2" that does not occur
 // as a whole, it searches for the words.
 func (b Box) Text(ctx context.Context, filter string) string {
-	in := query.ReadInput(query.InputOf(filter), b.View.Names())
-	if in.Typed != strings.TrimSpace(filter) || !HasUnknownWord(&in) {
+	names := b.View.Names()
+	in := query.ReadInput(query.InputOf(filter), names)
+	if in.Typed != strings.TrimSpace(filter) {
+		return b.asText(ctx, &in)
+	}
+
+	composed := query.ReadInput(b.withPhrases(ctx, in.Typed, names), names)
+	if composed.Err != nil || (composed.Typed == in.Typed && !HasUnknownWord(&in)) {
 		return b.asText(ctx, &in)
 	}
 
 	if occurs, _ := b.occurs(ctx, in.AsText(time.Time{}), b.View.Budget()); occurs {
 		return b.asText(ctx, &in)
 	}
-	return b.asFilter(ctx, &in)
+	return b.asFilter(ctx, &composed)
 }
 
 // HasUnknownWord reports whether the input asks for a header that no stored message has, by a word within AND or OR.

@@ -46,7 +46,7 @@ func strip(dst, text []byte, spans *[]Span) []byte {
 		}
 
 		before := len(dst)
-		isPunctuation := r < utf8.RuneSelf && strings.IndexByte(punctuation, byte(r)) >= 0
+		isPunctuation := strings.ContainsRune(punctuation, r)
 		if spaceWaits && takesSpace && !isPunctuation {
 			dst = append(dst, ' ')
 		}
@@ -132,7 +132,7 @@ func numbered(text []byte) (r rune, size int) {
 }
 
 // Pieces returns the runs of text that no layout changes. A text that is equal to it after Strip has each of them, unless
-// it writes one of their characters as a numbered escape.
+// it writes one of their characters as a numbered escape. A # ends a piece too, because it stands for an id in a cause.
 func Pieces(text []byte) (pieces [][]byte) {
 	start := 0
 	for at := 0; at <= len(text); {
@@ -143,7 +143,7 @@ func Pieces(text []byte) (pieces [][]byte) {
 			_, size = escape(text[at:])
 		}
 
-		if r == dropped || r == byteOrderMark || unicode.IsSpace(r) || strings.ContainsRune(punctuation+`"'/`, r) {
+		if r == dropped || r == byteOrderMark || unicode.IsSpace(r) || strings.ContainsRune(punctuation+`"'/#`, r) {
 			if start < at {
 				pieces = append(pieces, text[start:at])
 			}
