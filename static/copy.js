@@ -43,8 +43,7 @@ async function fetched(address) {
   if (checksum) url.searchParams.set("f", checksum);
 
   const response = await fetch(url).catch(() => null);
-  // A redirect leads to the page of the message under its new number.
-  if (response?.ok && !response.redirected) return new TextDecoder("utf-8", { ignoreBOM: true }).decode(await response.arrayBuffer());
+  if (response?.ok) return new TextDecoder("utf-8", { ignoreBOM: true }).decode(await response.arrayBuffer());
 
   tell(response?.status === 410 ? "Not copied: the message is no longer stored" : "Not copied: headerglass did not send it");
   return null;
