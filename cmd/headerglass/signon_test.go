@@ -229,9 +229,12 @@ func TestSignOnLetsInOnlyWhoIsNamed(t *testing.T) {
 		t.Errorf("it came back to %s", at)
 	}
 	b.want(200, "", get, site+"/export.jsonl?q=tenant%3Dacme")
-	b.want(200, "", get, site+"/m/1/content-header.bin")
 	address, _ := url.Parse(site)
 	cookie := b.Jar.Cookies(address)[0].String()
+	eventual(t, "the demo's first message", func() bool {
+		return statusWithoutRedirect(t, site+"/m/1", http.Header{"Cookie": {cookie}}) == http.StatusOK
+	})
+	b.want(200, "", get, site+"/m/1/content-header.bin")
 	feed, resp, err := websocket.DefaultDialer.Dial("ws"+site[len("http"):]+"/live", http.Header{"Origin": {site}, "Cookie": {cookie}})
 	noError(t, err)
 	defer func() { _, _ = feed.Close(), resp.Body.Close() }()
