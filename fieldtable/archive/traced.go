@@ -43,8 +43,8 @@ func (m *Message) TimestampCut() bool {
 	low := binary.BigEndian.Uint32(encoded[4:])
 	age := m.Received().Sub(time.Unix(int64(low), 0))
 	// For 46 minutes in every 50 days, the current milliseconds are themselves within that range.
-	ageAsMilliseconds := time.Duration(int32(uint32(m.Received().UnixMilli())-low)) * time.Millisecond // #nosec G115 -- modulo 2^32
-	return age > oldest || age < -clockSkew || ageAsMilliseconds.Abs() < age.Abs()/100
+	ageIfCut := time.Duration(int32(uint32(m.Received().UnixMilli())-low)) * time.Millisecond // #nosec G115 -- modulo 2^32
+	return age > oldest || age < -clockSkew || ageIfCut.Abs() < age.Abs()/100
 }
 
 // Unwrapper unwraps one message after another in the same memory. The zero value is ready.
