@@ -41,7 +41,7 @@ on("keydown", boxes, (event, box) => {
   box.blur();
 });
 
-// An empty box would say that there is no filter. It stays empty on the way to a control that submits it.
+// An empty box would suggest that no filter is applied, so its text is restored unless the user is about to submit it.
 on("focusout", boxes, (event, box) => {
   if (!box.value && document.hasFocus() && !event.relatedTarget?.closest(".q, .range") && !box.form.matches(":hover")) revert(box);
 });

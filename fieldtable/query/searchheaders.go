@@ -59,7 +59,7 @@ func (p *phrase) inNumericProperty(s *Scratch) bool {
 	return false
 }
 
-// appendNumericProperty appends nothing for a property that is no number.
+// appendNumericProperty appends nothing if the property is not numeric.
 func appendNumericProperty(dst []byte, property wire.Property) []byte {
 	if n, ok := property.Uint8(); ok {
 		return strconv.AppendUint(dst, uint64(n), 10)
