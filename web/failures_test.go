@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -36,6 +37,13 @@ func TestBacklogIsListedByTheTimeOfFailure(t *testing.T) {
 	f.get("/api/failures?from=" + since).wantText(`"failed":80`)
 	f.get("/api/failures?time=event&from="+since).wantText(`"failed":40`, `"message":"card #"`)
 	f.get("/kinds?time=event&since="+since).want(http.StatusOK).wantText("globex", "appeared")
+}
+
+func TestFailuresThatCannotBeGroupedAreCounted(t *testing.T) {
+	f := failedBacklog(t, source.Peek)
+	f.add(message{headers: table("exception-type", "Declined", "exception-message", "card 1", "tenant", strings.Repeat("x", 300))})
+
+	f.get("/failures?by=tenant").want(http.StatusOK).wantText("1 message in none of these groups")
 }
 
 func TestLiveQueueIsListedByArrival(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"github.com/go-chi/chi/v5"
 	"github.com/go-chi/chi/v5/middleware"
 
+	"github.com/headerglass/headerglass/views/actions"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/export"
@@ -70,7 +71,7 @@ func (s *Server) routes() []route {
 	step := &api.Form{
 		Summary:  "Plans an action on the matching messages, or confirms, stops or restores the one with this id",
 		Media:    "application/x-www-form-urlencoded",
-		Fields:   []string{"token", "do", "to", "m", "set", "unset", "limit", "rate", "trial", "trial_wait", "count", "journal"},
+		Fields:   []string{"token", "do", "to", "m", "set", "unset", "limit", "rate", "trial", "trial_wait", "count", "journal", actions.OthersField},
 		Redirect: "from the page, to the action",
 	}
 	metrics := func(w http.ResponseWriter, r *http.Request) error {

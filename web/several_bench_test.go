@@ -47,14 +47,24 @@ func BenchmarkPageOfSeveral(b *testing.B) {
 			{"API", "/api/messages?limit=100"},
 		} {
 			b.Run(fmt.Sprintf("%s/%d", tt.name, n), func(b *testing.B) {
+				get := func() {
+					r := httptest.NewRequest(http.MethodGet, tt.path, nil)
+					r.Host = "localhost:8080"
+					w := httptest.NewRecorder()
+					if s.ServeHTTP(w, r); w.Code != http.StatusOK {
+						b.Fatal(w.Code, w.Body)
+					}
+				}
+
+				// The first pages build indexes, and each spends 20 ms on checking whether any message has failed.
+				// That work is done once, so it would weigh more the fewer iterations there are.
+				for range 200 {
+					get()
+				}
+
 				for b.Loop() {
 					for range 50 {
-						r := httptest.NewRequest(http.MethodGet, tt.path, nil)
-						r.Host = "localhost:8080"
-						w := httptest.NewRecorder()
-						if s.ServeHTTP(w, r); w.Code != http.StatusOK {
-							b.Fatal(w.Code, w.Body)
-						}
+						get()
 					}
 				}
 				took := b.Elapsed().Seconds() / float64(b.N)

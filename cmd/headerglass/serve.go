@@ -49,7 +49,7 @@ type namedFlags struct {
 // modeFlags say how it is read.
 type modeFlags struct {
 	Mode                  string        `help:"peek holds messages and requeues them; snapshot reads the whole queue and requeues it at once; copy shows arrivals through a copy of the queue's bindings; drain removes each message once it is stored. Without this flag or --hold, arrivals are copied or traced, and the backlog is read and requeued at once; with --pick, the page asks first if the queue is in use." default:"peek" enum:"peek,snapshot,copy,drain"`
-	Window                window        `placeholder:"N" help:"Maximum number of messages that are read from a queue before they are requeued: 1 to 65535, all, or auto (the default), which is 1000 with other consumers and at least 10000 without."`
+	Window                window        `placeholder:"N" help:"Maximum number of messages that are read from a queue before they are requeued: 1 to 65535, all, or auto (the default), which is 1000 with other consumers, and without them depends on the free memory of the broker."`
 	Hold                  time.Duration `default:"${hold}" help:"How long peek holds messages before it requeues them; keep it below the broker's consumer timeout (${default}). With this flag and no --mode, a queue is held while it has no other consumer."`
 	Prefetch              int           `default:"${prefetch}" help:"Maximum number of messages in flight for drain, copies and streams, 1 to 65535 (${default})."`
 	AcceptLoss            bool          `help:"Allow drain without --history. Removed messages then exist only in memory."`

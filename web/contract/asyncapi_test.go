@@ -65,6 +65,11 @@ func TestAsyncAPIForms(t *testing.T) {
 		"closed":             {"additionalProperties: false", "- k x-death x-delivery-count", "- k tenant"},
 		"broker header used": {"required: [x-death]", "- k x-death", "- k"},
 		"JSON with tabs":     {"\ufeff{\r\n\t\"required\": [\"a\\/b\"]\r\n}", "- k a/b", "- k"},
+		"closed, and redriven": {
+			"additionalProperties: false",
+			"- k x-headerglass-redrives x-headerglass-target x-headerglass-source x-headerglass-overruled x-headerglass-deaths x-headerglass-routing-key",
+			"- k tenant",
+		},
 		"address": {
 			"asyncapi: 3.0.0\nchannels: {a: {$ref: '#/x'}, b: {address: ping, messages: {B: {headers: {properties: {n: {}}}}}}}\n" +
 				"x: {address: 'order.{id}', messages: {A: {headers: " + needsTenant + "}}}", "- ping", "- order.7",

@@ -117,6 +117,6 @@ func brokerHeaders() []string {
 		"x-last-death-exchange", "x-last-death-queue", "x-last-death-reason", "x-delivery-count", "x-acquired-count",
 		"x-stream-offset", "x-received-from", "x-shovelled", "x-shovelled-timestamp", "timestamp_in_ms", "x-routed-by",
 		"x-opt-rabbitmq-received-time", "x-opt-rabbitmq-sent-time", "x-headerglass-redrives", "x-headerglass-target",
-		"x-headerglass-source", "x-headerglass-overruled",
+		"x-headerglass-source", "x-headerglass-overruled", "x-headerglass-deaths", "x-headerglass-routing-key",
 	}
 }

@@ -68,7 +68,7 @@
 // count as drained, with no age limit and an unknown redaction. Files named "state-*" belong to
 // [History.SaveState].
 //
-// A stream, an exchange copy and a relay read such messages once, and lift that protection if every
+// A stream and a relay read such messages once, and lift that protection if every
 // one shows that no drain stored it.
 //
 // # Other versions
