@@ -24,25 +24,25 @@ type accessFlags struct {
 	TLSCert        string         `placeholder:"PEM" help:"Serve HTTPS with this certificate chain. Reloaded when it changes." type:"existingfile" name:"tls-cert"`
 	TLSKey         string         `placeholder:"PEM" help:"Private key of that certificate." type:"existingfile" name:"tls-key"`
 	AllowHost      []string       `placeholder:"HOST" help:"Host name that browsers may use, with its port unless it is the default. localhost and IP addresses always work. Repeatable."`
-	TrustedProxy   []netip.Prefix `placeholder:"CIDR" help:"Network of a reverse proxy, such as 10.0.0.0/8. Limits then apply to the client in its X-Forwarded-For. Repeatable."`
-	AuditLog       string         `placeholder:"FILE" help:"Append logins, refusals, opened sources, downloads, exports and actions to this file as JSON lines. No action runs while it cannot be written."`
+	TrustedProxy   []netip.Prefix `placeholder:"CIDR" help:"Network of a reverse proxy, such as 10.0.0.0/8. For requests from this network, headerglass takes the client's IP address from the header X-Forwarded-For. Limits such as --max-live-per-address then apply to each client, not to the proxy. Repeatable."`
+	AuditLog       string         `placeholder:"FILE" help:"Append logins, refusals, opened sources, downloads, exports and actions to this file as JSON lines. If the file cannot be written, headerglass refuses every redrive, move, delete and restore."`
 }
 
 // signOnFlags let people in whom a provider or a proxy knows.
 type signOnFlags struct {
-	OIDCIssuer        string        `name:"oidc-issuer" placeholder:"URL" help:"Sign in with this OpenID Connect provider. Register https://HOST/oidc/callback there, with --base-path before /oidc."`
+	OIDCIssuer        string        `name:"oidc-issuer" placeholder:"URL" help:"Sign in with this OpenID Connect provider. Register https://HOST/oidc/callback at the provider as the redirect URL. With --base-path /hg, register https://HOST/hg/oidc/callback."`
 	OIDCClientID      string        `name:"oidc-client-id" placeholder:"ID" help:"Client id at the provider."`
 	OIDCClientSecret  secret        `name:"oidc-client-secret" placeholder:"SECRET" help:"Client secret, or @FILE, which is read at each login. A public client has none."`
-	OIDCUserClaim     string        `name:"oidc-user-claim" placeholder:"CLAIM" default:"email" help:"Claim with the name of a user, beside sub (${default})."`
+	OIDCUserClaim     string        `name:"oidc-user-claim" placeholder:"CLAIM" default:"email" help:"Claim that holds the user's name (${default}). In --viewer and --operator, you can name a user by this claim or by the claim sub."`
 	OIDCGroupsClaim   string        `name:"oidc-groups-claim" placeholder:"CLAIM" default:"groups" help:"Claim of the ID token or UserInfo with the groups of a user (${default}). Keycloak needs a mapper to send it."`
-	OIDCScope         []string      `name:"oidc-scope" placeholder:"SCOPE" help:"Scope to ask for beside openid, in place of email, profile and, where the provider lists it, groups. Repeatable."`
-	OIDCDomain        []string      `name:"oidc-domain" placeholder:"DOMAIN" help:"Let in only accounts of this Google Workspace domain, by the claim hd. Repeatable."`
-	OIDCVerifiedEmail bool          `name:"oidc-verified-email" help:"Let an address name a user only if the provider says that it has verified it, by email_verified or xms_edov."`
+	OIDCScope         []string      `name:"oidc-scope" placeholder:"SCOPE" help:"Scope to ask for instead of the default scopes, which are email and profile, plus groups if the provider offers it. The scope openid is always included. Repeatable."`
+	OIDCDomain        []string      `name:"oidc-domain" placeholder:"DOMAIN" help:"Let in only accounts of this Google Workspace domain. The claim hd gives an account's domain. Repeatable."`
+	OIDCVerifiedEmail bool          `name:"oidc-verified-email" help:"Identify a user by email address only if the provider has verified that address. The claim email_verified or xms_edov must be true."`
 	OIDCSession       time.Duration `name:"oidc-session" default:"8h" help:"How long a sign-on lasts (${default})."`
 	UserHeader        string        `placeholder:"HEADER" help:"Take the user's name from this header of a --trusted-proxy, such as X-Forwarded-Email."`
-	GroupsHeader      string        `placeholder:"HEADER" help:"Take the user's groups, separated by commas, from this header of that proxy."`
-	Viewer            []string      `placeholder:"NAME" help:"User or group of the provider or proxy who may read messages; user:NAME and group:NAME tell them apart. Repeatable."`
-	Operator          []string      `placeholder:"NAME" help:"User or group who may also take actions, or a user of --auth-file. Repeatable."`
+	GroupsHeader      string        `placeholder:"HEADER" help:"Take the user's groups, separated by commas, from this header of a --trusted-proxy."`
+	Viewer            []string      `placeholder:"NAME" help:"User or group that may read messages after single sign-on. A plain NAME matches both a user and a group. To match only one of the two, write user:NAME or group:NAME. Repeatable."`
+	Operator          []string      `placeholder:"NAME" help:"User or group that may read messages and, with --allow-actions, redrive, move, delete and restore them. You can also name a user from --auth-file here. Repeatable."`
 }
 
 // login reports whether the page asks who is there.

@@ -22,13 +22,13 @@ import (
 
 // brokerSource names what query and export read from a broker. Nothing is removed.
 type brokerSource struct {
-	Queue           []string `group:"Broker:" placeholder:"NAME" help:"Queue to read, or a pattern with * and ?, which needs the management API. Its messages are requeued in their order. Repeatable." sep:"none"`
+	Queue           []string `group:"Broker:" placeholder:"NAME" help:"Queue to read, or a pattern with * and ?. A pattern needs the management API. The messages are requeued in their order. Repeatable." sep:"none"`
 	deadLettersFlag `group:"Broker:"`
 	Stream          string   `group:"Broker:" placeholder:"NAME" help:"Stream to read, from --offset to its end."`
 	Offset          string   `group:"Broker:" placeholder:"WHERE" help:"Where to start in a stream: first (the default), last, next, an offset, an RFC 3339 time, or an age such as 15m."`
 	Exchange        string   `group:"Broker:" placeholder:"NAME" help:"Exchange to copy messages from, until an interrupt."`
 	Binding         []string `group:"Broker:" placeholder:"KEY" help:"Binding key for --exchange (by default #, which matches everything on a topic exchange). Repeatable." sep:"none"`
-	Window          window   `group:"Broker:" placeholder:"N" help:"Maximum number of messages to read from a queue: 1 to 65535, or all (the default). If the queue has another consumer, all stops at 1000."`
+	Window          window   `group:"Broker:" placeholder:"N" help:"Maximum number of messages to read from a queue: 1 to 65535, or all (the default). If the queue has another consumer, --window all reads at most 1000 messages. Give a number to read more."`
 	accessToBroker
 	journalFlag `group:"Broker:"`
 
@@ -40,8 +40,8 @@ type brokerSource struct {
 // accessToBroker is how a command that ends by itself reaches a broker, and which risks it may take.
 type accessToBroker struct {
 	connectionFlags       `group:"Broker:"`
-	Management            secret        `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672, or @FILE; auto looks for it on the broker's host, and off does not. Enables the queue list, patterns, copies of queues and a fuller preflight check."`
-	AcceptRedeliveryCount bool          `group:"Broker:" help:"Allow reading a quorum queue, where each read counts toward the delivery limit. The limit is looked up through the management API."`
+	Management            secret        `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672, or @FILE. With --management auto, headerglass looks for the API on the broker's host. With --management off, it does not use the API. The queue list, queue patterns, --mode copy and some safety checks need the API."`
+	AcceptRedeliveryCount bool          `group:"Broker:" help:"Allow reading a quorum queue even if each read counts toward its delivery limit. If headerglass cannot get that limit from the management API, give --accept unknown-limit too."`
 	Accept                []source.Risk `group:"Broker:" placeholder:"RISK" help:"Continue in spite of a risk that the preflight check names, such as auto-delete. Repeatable."`
 
 	urlForm bool

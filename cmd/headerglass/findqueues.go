@@ -13,7 +13,7 @@ import (
 
 // deadLettersFlag chooses messages, so it is never read from the environment.
 type deadLettersFlag struct {
-	DeadLetters bool `help:"Read every dead-letter queue of the virtual host that holds messages, one after the other. Needs the management API." env:"-"`
+	DeadLetters bool `help:"Read all non-empty dead-letter queues of the virtual host, one after the other. This needs the management API." env:"-"`
 }
 
 var errDeadLettersNeedManagement = usageError{"--dead-letters needs the management API to find the queues: name it with --management URL"}

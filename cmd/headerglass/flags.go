@@ -29,18 +29,18 @@ type pageFlags struct {
 // keepFlags say what is kept of a message, and how much of all.
 type keepFlags struct {
 	Memory    byteSize  `default:"${memory}" placeholder:"SIZE" help:"Memory limit for messages; the oldest are evicted first (${default})."`
-	BodyLimit byteSize  `default:"${body_limit}" placeholder:"SIZE" help:"Bytes of each body to keep in memory (${default}). A history keeps whole bodies, unless --redact has $$body."`
-	Redact    redaction `placeholder:"PATTERNS" help:"Remove the values of these headers (at any depth), $$properties or $$body before storing a message, such as authorization,x-api-*,$$user_id. * and ? are wildcards. Repeats, the environment and the config file add up."`
-	Lake      string    `placeholder:"DIR" help:"Also write every message to Parquet files in DIR/source=NAME/date=DATE/hour=HOUR, for DuckDB, Spark and others. Best effort: only --history makes drained messages durable."`
-	LakeMode  fileMode  `placeholder:"MODE" default:"0600" help:"Permissions of the lake's files, such as 0640 for an engine in the same group. Directories follow (${default})."`
+	BodyLimit byteSize  `default:"${body_limit}" placeholder:"SIZE" help:"Bytes of each body to keep in memory (${default}). This limit does not apply to the bodies that --history stores on disk."`
+	Redact    redaction `placeholder:"PATTERNS" help:"Remove the values of these headers (at any depth), $$properties or $$body before storing a message, such as authorization,x-api-*,$$user_id. The wildcards are * and ?. Patterns from the command line, the environment and the config file all apply together. Repeatable."`
+	Lake      string    `placeholder:"DIR" help:"Also write every message to Parquet files in DIR/source=NAME/date=DATE/hour=HOUR, for DuckDB, Spark and others. A crash loses the file that is being written. With --mode drain, add --history so that a crash loses no message."`
+	LakeMode  fileMode  `placeholder:"MODE" default:"0600" help:"Permissions of the Parquet files in --lake (${default}). For example, 0640 lets the files' group read them. Whoever may read the files may also enter their directories."`
 }
 
 // limitFlags say how much may be asked of the explorer.
 type limitFlags struct {
 	MaxLive        int           `default:"${max_live}" help:"Maximum number of live websocket connections (${default})."`
-	MaxLivePerAddr int           `default:"${max_live_per_address}" help:"Maximum number of live connections from one IP address; behind a proxy, see --trusted-proxy (${default})." name:"max-live-per-address"`
+	MaxLivePerAddr int           `default:"${max_live_per_address}" help:"Maximum number of live websocket connections from one IP address (${default}). Behind a reverse proxy, give --trusted-proxy, or all clients count as one address." name:"max-live-per-address"`
 	MaxQueries     int           `default:"${max_queries}" help:"Maximum number of concurrent queries (${default})."`
-	QueryBudget    time.Duration `default:"${query_budget}" help:"Time limit of one step of a search. The page then shows a partial result and continues (${default})."`
+	QueryBudget    time.Duration `default:"${query_budget}" help:"How long a search runs before the page shows the matches so far (${default}). The search then continues."`
 	ExportLimit    int           `default:"${export_limit}" help:"Maximum number of messages in one export (${default})."`
 	NoExports      bool          `help:"Disable exports; single messages can still be downloaded."`
 }

@@ -10,11 +10,11 @@ import (
 
 // historyFlags say where messages are kept on disk, and for how long.
 type historyFlags struct {
-	History            string   `placeholder:"DIR"  help:"Store messages in this directory, one subdirectory per source, so that they outlast eviction and restarts. Drain acknowledges a message only after it is synced there."`
-	HistorySize        byteSize `placeholder:"SIZE" default:"${history_size}" help:"Size limit for the histories of all sources together. At the limit the oldest messages are deleted, but not drained ones: drain stops acknowledging instead (${default})."`
-	HistoryAge         ageLimit `placeholder:"AGE"  help:"Delete messages from the history after this time; 0s for never. Without it, drained messages keep the limit that drain ran with (${history_age})."`
-	HistoryDropOldest  bool     `                   help:"At the size limit, delete the oldest messages even if they were drained; they are lost."`
-	HistoryIndexBodies bool     `help:"Index the words of bodies too, so that a search of $$body skips most of the history. It takes more disk."`
+	History            string   `placeholder:"DIR"  help:"Store messages in this directory, so that they survive a restart or being dropped from memory. Each source gets a subdirectory. --mode drain acknowledges a message only after it is synced to disk."`
+	HistorySize        byteSize `placeholder:"SIZE" default:"${history_size}" help:"Size limit for the histories of all sources together (${default}). At the limit, the oldest messages are deleted, unless --mode drain stored them. If nothing can be deleted, draining pauses, and further messages stay in the queue."`
+	HistoryAge         ageLimit `placeholder:"AGE"  help:"Delete messages from the history after this time (${history_age}); 0s for never. If you omit this flag, messages that an earlier run stored with --mode drain keep the age limit of that run."`
+	HistoryDropOldest  bool     `                   help:"When the history reaches --history-size, delete the oldest messages even if --mode drain stored them. Those messages are then lost."`
+	HistoryIndexBodies bool     `help:"Add the words of message bodies to the history's index, so that searches in $$body are faster. The index then takes more disk space."`
 }
 
 // ageLimit is an age that knows whether it was given: the default must not delete drained messages.

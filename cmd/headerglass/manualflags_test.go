@@ -29,10 +29,20 @@ func (f *listedFlag) row() string {
 	case len(f.noVariable) == len(f.commands):
 		usage += "†"
 	case len(f.noVariable) > 0:
-		help += " Not read from the environment in " + strings.Join(f.noVariable, ", ") + "."
+		help += " An environment variable cannot set this flag for " + commandList(f.noVariable) + "."
 	}
 
 	return fmt.Sprintf("| %s | %s |", usage, help)
+}
+
+// commandList returns a phrase such as "`headerglass move` or `delete`".
+func commandList(commands []string) string {
+	list := "`headerglass " + strings.Join(commands, "`, `") + "`"
+	if comma := strings.LastIndex(list, ","); comma >= 0 {
+		return list[:comma] + " or" + list[comma+1:]
+	}
+
+	return list
 }
 
 func listedFlags(t *testing.T, commands []*kong.Node) (flags []*listedFlag) {

@@ -9,7 +9,7 @@ import (
 
 // pageActionFlags let the page change queues.
 type pageActionFlags struct {
-	AllowActions bool `help:"Allow redriving, moving, deleting and restoring messages of peeked queues on the page and in the API."`
+	AllowActions bool `help:"Allow redriving, moving, deleting and restoring messages on the page and in the API. These actions do not work on a queue that is read with --mode copy or --mode drain."`
 	journalFlag
 }
 

@@ -34,19 +34,19 @@ type queryCmd struct {
 	Limit int      `group:"Selection:" placeholder:"N" help:"Print at most N messages, values or groups."`
 
 	Count    bool   `group:"Answer:" xor:"answer" help:"Print the number of matching messages."`
-	Top      string `group:"Answer:" xor:"answer" placeholder:"PATH" help:"Print the values of this path with their counts, the most frequent first."`
+	Top      string `group:"Answer:" xor:"answer" placeholder:"PATH" help:"Print the values of this header, property or body field with their counts, the most frequent first."`
 	Failures bool   `group:"Answer:" xor:"answer" help:"Print the causes of failed messages with their counts."`
 	By       string `group:"Answer:" placeholder:"PATH" help:"With --failures, group by the values of this header, property or body field." env:"-"`
 	Follow   bool   `group:"Answer:" xor:"answer" help:"Go on printing messages as they arrive, until an interrupt."`
 	Format   string `group:"Answer:" placeholder:"FORMAT" help:"table (the default on a terminal), flat (the default elsewhere; JSON for jq), jsonl (lossless) or csv."`
 
-	CompareLive bool `group:"Answer:" help:"With --failures, explain them beside a copy of the arrivals of the queues in which they failed: 500 messages or 30 seconds." env:"-"`
+	CompareLive bool `group:"Answer:" help:"With --failures, compare the failed messages with new messages that arrive in the queues where they failed. From each of those queues, headerglass copies up to 500 new messages, for at most 30 seconds." env:"-"`
 
-	Server string `group:"Explorer:" placeholder:"URL" help:"Ask the explorer at this URL; with /s/NAME, one of its sources."`
-	Token  secret `group:"Explorer:" placeholder:"TOKEN" help:"A token of its --token-file, or @FILE."`
+	Server string `group:"Explorer:" placeholder:"URL" help:"Get the messages from the running headerglass whose page is at this URL. To query only one of its queues or other sources, add /s/NAME to the URL."`
+	Token  secret `group:"Explorer:" placeholder:"TOKEN" help:"Token for logging in at --server, or @FILE. The token must be in that server's --token-file."`
 
 	brokerSource
-	Mode source.Mode `group:"Broker:" placeholder:"MODE" help:"How --follow reads a queue: peek holds its messages, and copy shows arrivals through a copy of its bindings. Without this flag, arrivals are copied, traced or sampled, and the backlog is read and requeued at once."`
+	Mode source.Mode `group:"Broker:" placeholder:"MODE" help:"How --follow reads a queue. By default, it reads the waiting messages, requeues them at once, and goes on to print new messages. Mode peek keeps the waiting messages unacked. Mode copy prints only new messages, which it gets through a temporary queue."`
 
 	inputFlags `group:"Files:"`
 }

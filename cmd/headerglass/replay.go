@@ -9,7 +9,7 @@ import (
 
 type replayCmd struct {
 	Files  []string `arg:"" name:"file" help:"Exports (jsonl, zip, pcapng, parquet), Parquet files from DuckDB or Spark, packet captures (pcap, pcapng) and history directories. Each becomes a source. All files but zip and Parquet may be gzipped."`
-	Single bool     `help:"Read all files into one source, in their order, so that /m/1 is the first message."`
+	Single bool     `help:"Combine all files into one source, and number their messages in the order in which you name the files."`
 
 	explorerFlags
 }

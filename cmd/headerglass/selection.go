@@ -21,8 +21,8 @@ type selectionFlags struct {
 
 // rangeFlags narrow a selection to a time. The actions do not take them, because their --to names a queue.
 type rangeFlags struct {
-	From moment `group:"Selection:" placeholder:"TIME" help:"Only messages with a $$time at or after this, such as '2026-12-25 14:05' or 15m."`
-	To   moment `group:"Selection:" placeholder:"TIME" help:"Only messages with a $$time before this." env:"-"`
+	From moment `group:"Selection:" placeholder:"TIME" help:"Take only messages from this time on, such as '2026-12-25 14:05', or 15m for the last 15 minutes. A message's time is when it failed, if that is known. Otherwise it is when the message was sent or, failing that, when headerglass received it."`
+	To   moment `group:"Selection:" placeholder:"TIME" help:"Take only messages from before this time. Write the time as for --from." env:"-"`
 }
 
 // text returns the selection for compileFlags.

@@ -21,7 +21,7 @@ type sourceFlags struct {
 	namedFlags      `group:"Sources:"`
 	modeFlags       `group:"Reading:"`
 	connectionFlags `group:"Broker:"`
-	Management      secret `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672, or @FILE; auto looks for it on the broker's host, and off does not. Enables the queue list, patterns, copies of queues and a fuller preflight check."`
+	Management      secret `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672, or @FILE. With --management auto, headerglass looks for the API on the broker's host. With --management off, it does not use the API. The queue list, queue patterns, --mode copy and some safety checks need the API."`
 	historyFlags    `group:"Storage:"`
 	spoolFlags
 
@@ -34,33 +34,33 @@ type sourceFlags struct {
 
 // namedFlags name what is read.
 type namedFlags struct {
-	Queue            []string `placeholder:"NAME" help:"Queue to read, or a pattern with * and ? such as orders.*, which needs --management and also finds queues created later. A backslash before * or ? makes it a part of the name. Repeatable." sep:"none"`
-	DeadLetters      bool     `help:"Read every dead-letter queue of the virtual host that holds messages, one after the other. Needs the management API."`
+	Queue            []string `placeholder:"NAME" help:"Queue to read, or a pattern with * and ?, such as orders.*. A pattern needs the management API, and also finds queues that are created later. If a queue's name contains * or ?, put a backslash before that character. Repeatable." sep:"none"`
+	DeadLetters      bool     `help:"Read all non-empty dead-letter queues of the virtual host, one after the other. This needs the management API."`
 	Exchange         []string `placeholder:"NAME" help:"Exchange to copy messages from, through a temporary queue. Repeatable." sep:"none"`
 	Binding          []string `placeholder:"KEY" help:"Binding key for --exchange (by default #, which matches everything on a topic exchange). Repeatable." sep:"none"`
 	Stream           []string `placeholder:"NAME" help:"Stream to read, starting at --offset. Repeatable." sep:"none"`
 	SuperStream      []string `placeholder:"NAME" help:"Super stream to read, starting at --offset. Each partition becomes a source. Repeatable." sep:"none"`
-	Share            share    `placeholder:"K/N" help:"Read share K of N of the --super-stream partitions, so that N instances together read each message once."`
-	Offset           string   `placeholder:"WHERE" help:"Where to start in a stream: first, last, next, an offset, an RFC 3339 time, or an age such as 15m. Without --stream, it makes --queue a stream."`
+	Share            share    `placeholder:"K/N" help:"Divide the partitions of --super-stream among N instances of headerglass. For example, 2/5 reads every fifth partition, starting with the second."`
+	Offset           string   `placeholder:"WHERE" help:"Where to start in a stream: first, last, next, an offset, an RFC 3339 time, or an age such as 15m. If you give --offset without --stream or --super-stream, --queue must name a stream."`
 	StreamFilter     []string `placeholder:"VALUE" sep:"none" help:"Read only stream messages with this x-stream-filter-value. Repeatable."`
 	StreamUnfiltered bool     `help:"With --stream-filter, also read messages that have no x-stream-filter-value."`
 }
 
 // modeFlags say how it is read.
 type modeFlags struct {
-	Mode                  string        `help:"peek holds messages and requeues them; snapshot reads the whole queue and requeues it at once; copy shows arrivals through a copy of the queue's bindings; drain removes each message once it is stored. Without this flag or --hold, arrivals are copied or traced, and the backlog is read and requeued at once; with --pick, the page asks first if the queue is in use." default:"peek" enum:"peek,snapshot,copy,drain"`
-	Window                window        `placeholder:"N" help:"Maximum number of messages that are read from a queue before they are requeued: 1 to 65535, all, or auto (the default), which is 1000 with other consumers, and without them depends on the free memory of the broker."`
-	Hold                  time.Duration `default:"${hold}" help:"How long peek holds messages before it requeues them; keep it below the broker's consumer timeout (${default}). With this flag and no --mode, a queue is held while it has no other consumer."`
-	Prefetch              int           `default:"${prefetch}" help:"Maximum number of messages in flight for drain, copies and streams, 1 to 65535 (${default})."`
-	AcceptLoss            bool          `help:"Allow drain without --history. Removed messages then exist only in memory."`
-	AcceptRedeliveryCount bool          `help:"Allow reading a quorum queue, where each read counts toward the delivery limit. The limit is looked up through the management API."`
+	Mode                  string        `help:"How to read a queue. By default, headerglass reads the waiting messages, requeues them at once, and goes on to show new messages. With --pick, the page asks you before it reads a queue that an application is using. Mode peek keeps the waiting messages unacked for the time that --hold sets. Mode snapshot reads the whole queue once, requeues it, and shows no later messages. Mode copy shows only new messages, which it gets through a temporary queue. Mode drain removes each message from the queue after storing it." default:"peek" enum:"peek,snapshot,copy,drain"`
+	Window                window        `placeholder:"N" help:"Maximum number of waiting messages to read from a queue: 1 to 65535, all, or auto (the default). If the queue has another consumer, the values all and auto both mean 1000. Otherwise, auto chooses a number by the broker's free memory."`
+	Hold                  time.Duration `default:"${hold}" help:"How long --mode peek keeps messages unacked before it requeues them (${default}). Keep this time below the broker's consumer timeout. If you give --hold without --mode, headerglass also keeps messages unacked, but only while the queue has no other consumer."`
+	Prefetch              int           `default:"${prefetch}" help:"Maximum number of unacked messages when reading a stream, a temporary queue, or a queue with --mode drain: 1 to 65535 (${default})."`
+	AcceptLoss            bool          `help:"Allow --mode drain without --history. The removed messages then exist only in memory."`
+	AcceptRedeliveryCount bool          `help:"Allow reading a quorum queue even if each read counts toward its delivery limit. If headerglass cannot get that limit from the management API, give --accept unknown-limit too."`
 	Accept                []source.Risk `placeholder:"RISK" help:"Continue in spite of a risk that the preflight check names, such as auto-delete. Repeatable."`
 }
 
 type serveCmd struct {
 	sourceFlags
 	Config          configFile `group:"Sources:" placeholder:"FILE" help:"TOML file with flags as top-level keys and sources as [[source]] tables. The command line and the environment override it."`
-	Pick            bool       `group:"Sources:" help:"Allow users of the page to open queues (never to drain), streams and exchange copies, each for at most --hold."`
+	Pick            bool       `group:"Sources:" help:"Let users of the page open queues and streams, and copy messages from exchanges. This removes no message. headerglass stops reading what a user has opened after the time that --hold sets."`
 	ExitOnError     bool       `group:"Broker:" help:"Exit with code 1 at the first error instead of retrying."`
 	pageActionFlags `group:"Actions:"`
 	explorerFlags

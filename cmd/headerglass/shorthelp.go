@@ -57,7 +57,7 @@ func commonFlags(command string) []string {
 			"--limit N\tPrint at most N messages, values or groups",
 			"--format FORMAT\ttable, flat, jsonl or csv",
 			deadLetters, stream,
-			"--server URL\tAsk a running explorer",
+			"--server URL\tAsk a running headerglass",
 		},
 		"export": {
 			"--out FILE\tFile to write, or - for standard output",
@@ -74,7 +74,7 @@ func commonFlags(command string) []string {
 		},
 		"redrive": slices.Concat(selection, []string{
 			deadLetters,
-			"--to QUEUE\tInstead of each message's origin",
+			"--to QUEUE\tInstead of the queues where the messages failed",
 			"--set NAME=VALUE\tSet a header",
 			"--unset NAME\tRemove a header",
 			"--trial N\tSend N first, and the rest if none comes back",
