@@ -137,39 +137,39 @@ var tagsQpidText = tags{'c': KindLongStr, 'C': KindLongStr, 'k': KindChar8}
 var (
 	lenient = newDialect(
 		"lenient",
-		"RabbitMQ's tags, and those that it refuses but that mean only one thing elsewhere: U (pika, py-amqp, lapin), c, C and k (Apache Qpid).",
+		"Reads RabbitMQ's tags, and four that RabbitMQ refuses. U is a 16-bit integer of pika, py-amqp and lapin. The tags c, C and k are Apache Qpid's text types.",
 		tagsRabbitMQ.with(tags{'U': KindInt16}).with(tagsQpidText),
 	)
 	rabbitMQ = newDialect("rabbitmq",
-		"What RabbitMQ's server reads (rabbit_binary_parser), but decimals signed, as the 0-9-1 errata say, and NaN and infinities too, at which the server closes the connection.",
+		"Reads the tags that RabbitMQ's server reads. Unlike the server, it reads decimals as signed, and accepts floats that are NaN or infinite.",
 		tagsRabbitMQ)
 	spec091 = newDialect(
 		"spec-0-9-1",
-		"The grammar of the AMQP 0-9-1 specification, section 4.2.1, to the letter: s is a short string, l is unsigned, x is unknown; only T and D, unsigned there, are read signed, as software writes them.",
+		"Reads the tags of the AMQP 0-9-1 specification, section 4.2.1. There, s is a short string, l is unsigned, and x does not exist. Unlike the specification, it reads timestamps and decimals as signed.",
 		tags091,
 	)
 	spec09 = newDialect("spec-0-9",
-		"The AMQP 0-9 specification: I, D, S, T, F and V only.",
+		"Reads only the tags of the AMQP 0-9 specification: I, D, S, T, F and V.",
 		tags08.with(tags{'V': KindVoid}))
 	spec08 = newDialect("spec-0-8",
-		"The AMQP 0-8 specification, section 4.2.5.5: I, D, S, T and F only.",
+		"Reads only the tags of the AMQP 0-8 specification, section 4.2.5.5: I, D, S, T and F.",
 		tags08)
 	qpidJava = qpidJavaDialect()
 	qpidNET  = newDialect(
 		"qpid-dotnet",
-		"Apache Qpid's .NET client 0.10 (AMQTypeMap): L is unsigned; no arrays, and no decimals or timestamps, which it does not implement.",
+		"Reads tags as Apache Qpid's .NET client 0.10 does. L is unsigned. Arrays, decimals, timestamps and the tag u do not exist.",
 		tagsRabbitMQ.without("uDAT").with(tags{'L': KindUint64}).with(tagsQpidText),
 	)
 	pyAMQPLegacy = newDialect(
 		"py-amqp-legacy",
-		"py-amqp up to 5.3.1, as used by Celery (amqp/serialization.py): b and B swapped, s a short string, l unsigned.",
+		"Reads tags as Celery's library py-amqp does up to version 5.3.1. Unlike in RabbitMQ, b and l are unsigned, B is signed, and s is a short string.",
 		tags091.with(tags{'b': KindUint8, 'B': KindInt8, 'x': KindBytes}),
 	)
 	rabbitMQC = newDialect("rabbitmq-c",
-		"The rabbitmq-c client library (amqp_table.c): as RabbitMQ's server, but L is unsigned.",
+		"Reads tags as the client library rabbitmq-c does. It differs from the dialect rabbitmq only in that L is unsigned.",
 		tagsRabbitMQ.with(tags{'L': KindUint64}))
 	phpAMQPLib = newDialect("php-amqplib",
-		"php-amqplib with AMQP_STRICT_FLD_TYPES (AMQPAbstractCollection): as the 0-9-1 grammar, and x.",
+		"Reads tags as php-amqplib does with AMQP_STRICT_FLD_TYPES. It is the dialect spec-0-9-1, plus the tag x for a byte array.",
 		tags091.with(tags{'x': KindBytes}))
 	qpidJavaI8 = qpidJavaI8Dialect()
 	qpid336    = qpid336Dialect()
@@ -178,7 +178,7 @@ var (
 func qpidJavaDialect() *Dialect {
 	d := newDialect(
 		"qpid-java",
-		"Apache Qpid Broker-J and the Qpid JMS client for AMQP 0-x (AMQType): timestamps in milliseconds, true only as 1, no L.",
+		"Reads tags as Apache Qpid Broker-J and the Qpid JMS client for AMQP 0-x do. Timestamps are in milliseconds. A boolean is true only if its byte is 1. The tag L does not exist.",
 		tagsRabbitMQ.without("L").with(tagsQpidText),
 	)
 	d.unit = Milliseconds
@@ -189,7 +189,7 @@ func qpidJavaDialect() *Dialect {
 func qpidJavaI8Dialect() *Dialect {
 	d := newDialect(
 		"qpid-java-i8",
-		"As qpid-java, but i has 8 octets: a known fault of Broker-J where it writes an unsigned integer itself (AMQType).",
+		"Reads tags like qpid-java, except that i has 8 bytes instead of 4. Because of a known bug, Broker-J can write i that way.",
 		tagsRabbitMQ.without("L").with(tagsQpidText).with(tags{'i': KindUint64}),
 	)
 	d.unit = Milliseconds
@@ -200,7 +200,7 @@ func qpidJavaI8Dialect() *Dialect {
 func qpid336Dialect() *Dialect {
 	d := newDialect(
 		"qpid-336",
-		"The extension proposed in Apache issue QPID-336: small letters signed, capitals unsigned, so that S and I are integers; no known client writes it.",
+		"Reads the tags that Apache issue QPID-336 proposed, which no known client writes. The tags b, s, i and l are signed integers, and B, S, I and L are unsigned integers.",
 		tags{
 			't': KindBool,
 			'b': KindInt8,
@@ -302,7 +302,7 @@ func ExactDialects(encoded []byte) []*Dialect {
 // Name returns the name that DialectByName understands.
 func (d *Dialect) Name() string { return d.name }
 
-// Description returns a sentence on what the dialect is and where it is defined.
+// Description says in a few sentences whose dialect it is, and how it reads tags.
 func (d *Dialect) Description() string { return d.description }
 
 // Kind returns what the tag means, KindInvalid if the dialect does not know it.

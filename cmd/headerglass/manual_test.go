@@ -52,7 +52,7 @@ func cell(s string) string {
 func code(s string) string { return "`" + strings.ReplaceAll(s, "|", `\|`) + "`" }
 
 func TestManual_GeneratedTablesAreCurrent(t *testing.T) {
-	filters, dialects := "| Filter | Meaning |\n|---|---|\n", "| Dialect | Reads tags as |\n|---|---|\n"
+	filters, dialects := "| Filter | Meaning |\n|---|---|\n", "| Dialect | Description |\n|---|---|\n"
 	for _, e := range query.Help() {
 		filters += fmt.Sprintf("| %s | %s |\n", code(e.Example), cell(e.Meaning))
 	}

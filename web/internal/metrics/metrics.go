@@ -82,7 +82,7 @@ func sourceMetrics() []metric {
 			func(r *reading) float64 { return float64(r.archive.Bytes) }},
 		{"archive_max_bytes", gauge, "Memory limit for messages, in bytes.",
 			func(r *reading) float64 { return float64(r.archive.MaxBytes) }},
-		{"archive_pinned_bytes", gauge, "Evicted bytes that readers still reference.",
+		{"archive_pinned_bytes", gauge, "Bytes of evicted messages that are not freed yet, for example because an export still reads them.",
 			func(r *reading) float64 { return float64(r.archive.Pinned) }},
 		{"ingest_rate", gauge, "Messages received per second, averaged over a few seconds.",
 			func(r *reading) float64 { return r.source.Kept.Rate }},
@@ -105,35 +105,35 @@ func sourceMetrics() []metric {
 func metrics() []metric {
 	const gauge, counter = prometheus.GaugeValue, prometheus.CounterValue
 	return []metric{
-		{"ready", gauge, "1 while /readyz answers 200. Unlike the state of a source, it exists before any queue is found.",
+		{"ready", gauge, "1 while /readyz answers 200, otherwise 0. This metric exists even while there is no source.",
 			func(r *reading) float64 { return oneIf(r.server.Ready()) }},
 		{"full_decodes_total", counter, "Header tables decoded whole, once for each message opened or exported.",
 			func(r *reading) float64 { return float64(r.server.FullDecodes.Load()) }},
 		{"contract_checks_total", counter,
-			"Contract validations, one each time a message is listed or tested by violates().",
+			"Checks of a message against the --contract schema. Listing a message checks it, and so does the filter violates().",
 			func(r *reading) float64 { checked, _ := r.server.contract(); return float64(checked) }},
-		{"contract_violations_total", counter, "Contract validations that failed.",
+		{"contract_violations_total", counter, "Checks in which a message did not fit the --contract schema.",
 			func(r *reading) float64 { _, violations := r.server.contract(); return float64(violations) }},
 		{"exports_cut_off_total", counter,
 			"Exports cut off because messages were evicted before they were written.",
 			func(r *reading) float64 { return float64(r.server.ExportsCutOff.Load()) }},
-		{"websocket_clients", gauge, "Open live feeds.",
+		{"websocket_clients", gauge, "Open websockets.",
 			func(r *reading) float64 { return float64(r.server.Feeds.Conns()) }},
 		{"budget_max_bytes", gauge, "Memory budget of active requests, in bytes.",
 			func(r *reading) float64 { return float64(r.budget.Max) }},
 		{"budget_waiting", gauge, "Requests that wait for memory.",
 			func(r *reading) float64 { return float64(r.budget.Waiting) }},
-		{"budget_pinned_bytes", gauge, "Bytes of the budget that were evicted and are still being read.",
+		{"budget_pinned_bytes", gauge, "Bytes of the request budget that hold evicted messages, because a request is still reading them.",
 			func(r *reading) float64 { return float64(r.budget.Pinned) }},
-		{"requests_under_way", gauge, "Requests in flight, other than live feeds.",
+		{"requests_under_way", gauge, "Requests in flight, other than websockets.",
 			func(r *reading) float64 { return float64(r.server.Admitted.Stats().Running) }},
-		{"requests_refused_total", counter, "Requests refused because their address had too many in flight.",
+		{"requests_refused_total", counter, "Requests refused because their client already had too many requests in flight.",
 			func(r *reading) float64 { return float64(r.server.Admitted.Stats().Refused) }},
-		{"turns_waiting", gauge, "Responses that wait for a CPU.",
+		{"turns_waiting", gauge, "Requests that wait for a CPU.",
 			func(r *reading) float64 {
 				return float64(r.server.Pages.Stats().Waiting + r.server.Long.Stats().Waiting)
 			}},
-		{"turns_refused_total", counter, "Responses refused because no CPU became free for their address.",
+		{"turns_refused_total", counter, "Requests refused because they waited too long for a CPU, or their client had too many requests waiting.",
 			func(r *reading) float64 {
 				return float64(r.server.Pages.Stats().Refused + r.server.Long.Stats().Refused)
 			}},
@@ -181,12 +181,12 @@ func matchesMetric() Description {
 }
 
 func missedMetric() Description {
-	const help = "Messages evicted before the watches reached them."
+	const help = "Messages evicted before they were tested against the filters of the watches."
 	return Description{"headerglass_watch_missed_total", help, []string{"source"}}
 }
 
 func stateMetric() Description {
-	return Description{"headerglass_broker_state", "1 for the state that the source is in.", []string{"source", "state"}}
+	return Description{"headerglass_broker_state", "1 for the state that the source is in, and 0 for every other state.", []string{"source", "state"}}
 }
 
 func (d Description) desc() *prometheus.Desc {
