@@ -137,7 +137,7 @@ var tagsQpidText = tags{'c': KindLongStr, 'C': KindLongStr, 'k': KindChar8}
 var (
 	lenient = newDialect(
 		"lenient",
-		"Reads RabbitMQ's tags, and four that RabbitMQ refuses. U is a 16-bit integer of pika, py-amqp and lapin. The tags c, C and k are Apache Qpid's text types.",
+		"Reads RabbitMQ's tags, and also U, c, C and k, which RabbitMQ refuses. pika, py-amqp and lapin use U for a 16-bit integer. Apache Qpid uses c, C and k for text.",
 		tagsRabbitMQ.with(tags{'U': KindInt16}).with(tagsQpidText),
 	)
 	rabbitMQ = newDialect("rabbitmq",

@@ -41,7 +41,7 @@ type takeFlags struct {
 	Queue []string `placeholder:"NAME" help:"Queue to take the messages from. Only redrive takes several." sep:"none"`
 	selectionFlags
 	All      bool   `group:"Selection:" help:"Act on every message." env:"-"`
-	Channels uint16 `placeholder:"N" help:"Maximum number of AMQP channels for the action, which always needs 4. By default, it uses up to 8. More channels can make an action on a deep quorum queue faster, mainly before RabbitMQ 4.3." env:"-"`
+	Channels uint16 `placeholder:"N" help:"Maximum number of AMQP channels for the action (8). An action needs at least 4. More channels can make an action on a deep quorum queue faster, mainly before RabbitMQ 4.3." env:"-"`
 	actionFlags
 }
 
@@ -51,7 +51,7 @@ type redriveCmd struct {
 	To        string        `placeholder:"QUEUE" help:"Send all messages to this queue, instead of the queues where they failed." env:"-"`
 	Set       []string      `placeholder:"NAME=VALUE" help:"Set a header. It keeps its type unless one is named, as in retries:int32=0. Repeatable." sep:"none" env:"-"`
 	Unset     []string      `placeholder:"NAME" help:"Remove a header, or a property such as $$user_id. Repeatable." sep:"none" env:"-"`
-	SkipSent  bool          `help:"Skip a dead letter if you have already redriven, moved or deleted the same dead letter from another queue." env:"-"`
+	SkipSent  bool          `help:"Avoid duplicates when each failure lands in two dead-letter queues. A message is skipped if you have already redriven, moved or deleted it from the other queue." env:"-"`
 	Trial     int           `placeholder:"N" help:"Send N of the messages first, as a trial. Send the rest only if those N are consumed and none fails again." env:"-"`
 	TrialWait time.Duration `default:"${trial_wait}" placeholder:"DURATION" help:"How long --trial watches whether its messages fail again (${default})." env:"-"`
 }
@@ -64,7 +64,7 @@ type moveCmd struct {
 type deleteCmd struct{ takeFlags }
 
 type restoreCmd struct {
-	ID         string `arg:"" name:"id" help:"Id of the action to undo, as headerglass journal lists it. The word last means the latest redrive, move or delete. To undo a whole redrive from several queues, give the id that the redrive printed, which starts with plan-."`
+	ID         string `arg:"" name:"id" help:"Id of the action to undo, as headerglass journal lists it. The word last means the latest redrive, move or delete. A redrive of several queues prints an id that starts with plan-. Give that id to restore all of those queues."`
 	SameBroker bool   `help:"Confirm that you are restoring to the broker on which the action ran. You may need this flag if you now connect to another host name or cluster node than the action did." env:"-"`
 	actionFlags
 }

@@ -29,7 +29,7 @@ type exportCmd struct {
 
 	Out       string   `required:"" placeholder:"FILE"   help:"File to write, or - for standard output. A file appears only when it is complete."`
 	Format    string   `            placeholder:"FORMAT" help:"Output format: jsonl, zip, csv, excel.csv, pcapng or parquet. By default, the file extension of --out decides. For standard output, the default is jsonl." enum:",jsonl,zip,csv,excel.csv,pcapng,parquet" default:""`
-	Cols      []string `            placeholder:"PATHS"  help:"CSV columns: header paths and $$properties, comma-separated."`
+	Cols      []string `            placeholder:"PATHS"  help:"Headers and properties to write as CSV columns, such as tenant,$$message_id."`
 	Overwrite bool     `                                help:"Replace the output file if it exists."`
 	selectionFlags
 	rangeFlags

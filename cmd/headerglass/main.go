@@ -77,7 +77,7 @@ type cli struct {
 	Move    moveCmd    `cmd:"" help:"Move chosen messages to another queue."`
 	Delete  deleteCmd  `cmd:"" help:"Remove chosen messages from a queue, and keep them in the journal."`
 	Journal journalCmd `cmd:"" help:"List past actions, or describe one."`
-	Restore restoreCmd `cmd:"" help:"Put the originals of an action back into their queue."`
+	Restore restoreCmd `cmd:"" help:"Put back the messages that a redrive, move or delete has removed."`
 	Decode  decodeCmd  `cmd:""                    help:"Decode one field table, content header or frame."`
 	Version versionCmd `cmd:""                    help:"Print the version."`
 	Help    helpCmd    `cmd:"" help:"Print a page of the manual."`

@@ -29,7 +29,7 @@ type queryCmd struct {
 
 	selectionFlags
 	rangeFlags
-	Cols  []string `group:"Selection:" placeholder:"PATHS" help:"Columns: header paths, $$properties and body fields, comma-separated."`
+	Cols  []string `group:"Selection:" placeholder:"PATHS" help:"Headers, properties and body fields to print as columns, such as tenant,$$message_id,$$body.order."`
 	Sort  []string `group:"Selection:" placeholder:"PATHS" help:"Sort keys, comma-separated, each with an optional :desc. By default the oldest message comes first." env:"-"`
 	Limit int      `group:"Selection:" placeholder:"N" help:"Print at most N messages, values or groups."`
 

@@ -8,8 +8,8 @@ import (
 )
 
 type replayCmd struct {
-	Files  []string `arg:"" name:"file" help:"Exports (jsonl, zip, pcapng, parquet), Parquet files from DuckDB or Spark, packet captures (pcap, pcapng) and history directories. Each becomes a source. All files but zip and Parquet may be gzipped."`
-	Single bool     `help:"Combine all files into one source, and number their messages in the order in which you name the files."`
+	Files  []string `arg:"" name:"file" help:"Exports (jsonl, zip, pcapng, parquet), Parquet files from DuckDB or Spark, packet captures (pcap, pcapng) and history directories. All files but zip and Parquet may be gzipped."`
+	Single bool     `help:"Treat all files as one file, in the order in which you name them. By default, each file's messages are numbered separately."`
 
 	explorerFlags
 }

@@ -39,7 +39,7 @@ type namedFlags struct {
 	Exchange         []string `placeholder:"NAME" help:"Exchange to copy messages from, through a temporary queue. Repeatable." sep:"none"`
 	Binding          []string `placeholder:"KEY" help:"Binding key for --exchange (by default #, which matches everything on a topic exchange). Repeatable." sep:"none"`
 	Stream           []string `placeholder:"NAME" help:"Stream to read, starting at --offset. Repeatable." sep:"none"`
-	SuperStream      []string `placeholder:"NAME" help:"Super stream to read, starting at --offset. Each partition becomes a source. Repeatable." sep:"none"`
+	SuperStream      []string `placeholder:"NAME" help:"Super stream to read, starting at --offset. Each partition is read as a separate stream. Repeatable." sep:"none"`
 	Share            share    `placeholder:"K/N" help:"Divide the partitions of --super-stream among N instances of headerglass. For example, 2/5 reads every fifth partition, starting with the second."`
 	Offset           string   `placeholder:"WHERE" help:"Where to start in a stream: first, last, next, an offset, an RFC 3339 time, or an age such as 15m. If you give --offset without --stream or --super-stream, --queue must name a stream."`
 	StreamFilter     []string `placeholder:"VALUE" sep:"none" help:"Read only stream messages with this x-stream-filter-value. Repeatable."`
@@ -50,7 +50,7 @@ type namedFlags struct {
 type modeFlags struct {
 	Mode                  string        `help:"How to read a queue. By default, headerglass reads the waiting messages, requeues them at once, and goes on to show new messages. With --pick, the page asks you before it reads a queue that an application is using. Mode peek keeps the waiting messages unacked for the time that --hold sets. Mode snapshot reads the whole queue once, requeues it, and shows no later messages. Mode copy shows only new messages, which it gets through a temporary queue. Mode drain removes each message from the queue after storing it." default:"peek" enum:"peek,snapshot,copy,drain"`
 	Window                window        `placeholder:"N" help:"Maximum number of waiting messages to read from a queue: 1 to 65535, all, or auto (the default). If the queue has another consumer, the values all and auto both mean 1000. Otherwise, auto chooses a number by the broker's free memory."`
-	Hold                  time.Duration `default:"${hold}" help:"How long --mode peek keeps messages unacked before it requeues them (${default}). Keep this time below the broker's consumer timeout. If you give --hold without --mode, headerglass also keeps messages unacked, but only while the queue has no other consumer."`
+	Hold                  time.Duration `default:"${hold}" help:"How long --mode peek keeps messages unacked before it requeues them (${default}). Keep this time below the broker's consumer timeout. If you give --hold without --mode, headerglass keeps the waiting messages unacked whenever the queue has no other consumer."`
 	Prefetch              int           `default:"${prefetch}" help:"Maximum number of unacked messages when reading a stream, a temporary queue, or a queue with --mode drain: 1 to 65535 (${default})."`
 	AcceptLoss            bool          `help:"Allow --mode drain without --history. The removed messages then exist only in memory."`
 	AcceptRedeliveryCount bool          `help:"Allow reading a quorum queue even if each read counts toward its delivery limit. If headerglass cannot get that limit from the management API, give --accept unknown-limit too."`
@@ -59,8 +59,8 @@ type modeFlags struct {
 
 type serveCmd struct {
 	sourceFlags
-	Config          configFile `group:"Sources:" placeholder:"FILE" help:"TOML file with flags as top-level keys and sources as [[source]] tables. The command line and the environment override it."`
-	Pick            bool       `group:"Sources:" help:"Let users of the page open queues and streams, and copy messages from exchanges. This removes no message. headerglass stops reading what a user has opened after the time that --hold sets."`
+	Config          configFile `group:"Sources:" placeholder:"FILE" help:"TOML file whose keys are the names of flags. To give a queue its own flags, put them in a [[source]] table. The command line and the environment override the file."`
+	Pick            bool       `group:"Sources:" help:"Let users of the page open queues and streams, and copy messages from exchanges. This removes no message. The page stops updating an opened queue after ${hold}. --hold changes that time."`
 	ExitOnError     bool       `group:"Broker:" help:"Exit with code 1 at the first error instead of retrying."`
 	pageActionFlags `group:"Actions:"`
 	explorerFlags

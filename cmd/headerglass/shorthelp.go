@@ -42,10 +42,10 @@ func commonFlags(command string) []string {
 			"--mode MODE\tpeek, snapshot, copy, or drain, which removes messages",
 			"--allow-actions\tAllow redrive, move and delete on the page",
 			management, listen, history, redact,
-			"--config FILE\tRead flags and sources from a TOML file",
+			"--config FILE\tRead settings from a TOML file",
 		},
 		"demo":   {rate, "--messages N\tStop sending after N messages", "--single\tUse one queue", listen},
-		"replay": {"--single\tRead all files into one source", listen, memory, redact},
+		"replay": {"--single\tTreat all files as one file", listen, memory, redact},
 		"relay":  {"--amqp URL\tThe broker", "--listen-amqp HOST:PORT\tAddress that clients connect to", listen, history, redact},
 		"query": {
 			filter, since,

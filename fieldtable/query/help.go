@@ -10,7 +10,7 @@ func Help() []HelpEntry {
 	return []HelpEntry{
 		{`x-death`, `The message has this header, and its value is not the boolean false.`},
 		{`NOT x-death`, `The header is absent, or is the boolean false.`},
-		{`tenant = acme`, `The page shows the value as acme. The value can have any type.`},
+		{`tenant = acme`, `The header tenant is acme. A value of any type matches if the page displays it as acme.`},
 		{`tenant = "acme corp"`, `A value needs double quotes if it has characters other than letters, digits and -_.:$#@/`},
 		{`tenant = 'acme'`, `The value is the string acme. A text in single quotes never matches a number or a boolean.`},
 		{`retries = 3`, `The value is 3, as a number of any type or as a string.`},
@@ -34,7 +34,10 @@ func Help() []HelpEntry {
 		{`EXISTS(eta)`, `The header is present, even if it is void or false.`},
 		{`x-death[0].reason = rejected`, `Tests the field reason in the first element of the array x-death.`},
 		{`x-death[*].reason = expired`, `At least one element of the array has this reason.`},
-		{`"stamps".group`, `The table stamps has a field group. Without the quotes, stamps.group is the name of one header.`},
+		{
+			`"stamps".group`,
+			`Tests the field "group" inside the header "stamps". Without the quotes, stamps.group is the name of one header.`,
+		},
 		{`"and" = 5`, `A header name needs double quotes if it is a keyword, is a number, or starts with $.`},
 		{`"caf\xe9" = x`, `In double quotes, \xNN stands for one byte. Use it for a name or value that is not UTF-8.`},
 		{`on = true`, `The header named "on" is the boolean true, or the string true.`},
@@ -54,7 +57,11 @@ func Help() []HelpEntry {
 			`The timestamp in the header sent is after this time. The default time zone is UTC.`,
 		},
 		{`type(retries) = S`, `The header has this one-letter type tag on the wire. S is the tag of a long string.`},
-		{`type(retries) <> int32`, `The header is not an int32. The type names are: ` + typeNames()},
+		{
+			`type(retries) <> int32`,
+			`The header is not an int32. The type names are: ` + typeNames() +
+				`. The last five are JSON's names for the AMQP types. For example, string covers longstr and shortstr.`,
+		},
 		{`duplicate(tenant)`, `The header occurs more than once. Comparisons use its first occurrence.`},
 		{`duplicate()`, `At least one header occurs more than once.`},
 		{`malformed()`, `The header table or another property is damaged.`},

@@ -96,7 +96,7 @@ func sourceMetrics() []metric {
 			func(r *reading) float64 { return float64(r.lake().Messages) }},
 		{"lake_missed_total", counter, "Messages evicted before they were written into a Parquet file.",
 			func(r *reading) float64 { return float64(r.lake().Missed) }},
-		{"lake_failing", gauge, "1 while the directory of Parquet files cannot be written.",
+		{"lake_failing", gauge, "1 while the --lake directory cannot be written.",
 			func(r *reading) float64 { return oneIf(r.lake().Trouble != "") }},
 	}
 }
@@ -123,7 +123,7 @@ func metrics() []metric {
 			func(r *reading) float64 { return float64(r.budget.Max) }},
 		{"budget_waiting", gauge, "Requests that wait for memory.",
 			func(r *reading) float64 { return float64(r.budget.Waiting) }},
-		{"budget_pinned_bytes", gauge, "Bytes of the request budget that hold evicted messages, because a request is still reading them.",
+		{"budget_pinned_bytes", gauge, "Bytes charged to the request budget because a running request keeps evicted messages from being freed.",
 			func(r *reading) float64 { return float64(r.budget.Pinned) }},
 		{"requests_under_way", gauge, "Requests in flight, other than websockets.",
 			func(r *reading) float64 { return float64(r.server.Admitted.Stats().Running) }},
