@@ -29,7 +29,11 @@ func TestGuessingIsLimitedAfterTheUserHasLoggedIn(t *testing.T) {
 			synctest.Wait()
 		}
 
-		const office, home, stranger = "192.0.2.1", "192.0.2.2", "198.51.100.7"
+		const (
+			office   = "192.0.2.1"
+			home     = "192.0.2.2"
+			stranger = "198.51.100.7"
+		)
 		g.admits("the first login", from(office, testPassword))
 		g.admits("the cached password from a second network", from(home, testPassword))
 
