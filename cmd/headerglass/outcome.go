@@ -89,7 +89,7 @@ func noteReadyOnly(stderr io.Writer, readyOnly bool) {
 
 func brokerAdvice() map[sources.Shortfall]string {
 	return map[sources.Shortfall]string{
-		sources.ShortWindow: "the rest is beyond --window or a limit named above, or the queue has other consumers, " +
-			"which limits a read to 1000 messages unless --window gives a number",
+		sources.ShortWindow: "the rest is beyond --window or a limit named above, or other consumers have it; " +
+			"with other consumers, a read stops at 1000 messages unless --window gives a number",
 	}
 }

@@ -119,7 +119,7 @@ func (q *queueRun) release(ctx context.Context, err error) error {
 	err = h.end(err)
 	count.intact = orderly(err) || h.acked == 0
 	miscounted := count.run(ctx)
-	q.outcome.Recounts = append(q.outcome.Recounts, count.lines...)
+	q.outcome.Recounts = count.addTo(q.outcome.Recounts)
 	q.unaccounted = q.unaccounted || !count.accounted
 	q.noteDrops(h, count.accounted)
 

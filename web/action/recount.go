@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
@@ -101,7 +102,16 @@ func difference(queue string, found, want int64) string {
 	case found > want:
 		return fmt.Sprintf("%s, %d more than expected.", has, found-want)
 	}
-	return has + ", as expected."
+	return has + asExpected
+}
+
+const asExpected = ", as expected."
+
+// addTo returns the lines of a queue's earlier counts, followed by those of c. A redrive of several queues reads and
+// counts each twice. The first count is kept only if it was wrong, because its depth is out of date after the second.
+func (c *recount) addTo(earlier []string) []string {
+	outdated := func(line string) bool { return len(c.lines) > 0 && strings.HasSuffix(line, asExpected) }
+	return append(slices.DeleteFunc(slices.Clone(earlier), outdated), c.lines...)
 }
 
 // explainShortfall names what is known to take messages out of the queue. What is merely possible explains nothing.
