@@ -90,7 +90,7 @@ func sourceMetrics() []metric {
 			func(r *reading) float64 { return float64(r.source.Held) }},
 		{"messages_given_back_total", counter, "Messages requeued.",
 			func(r *reading) float64 { return float64(r.source.GivenBack) }},
-		{"messages_acknowledged_total", counter, "Messages acknowledged, so removed from the queue.",
+		{"messages_acknowledged_total", counter, "Messages that headerglass removed from the queue by acknowledging them.",
 			func(r *reading) float64 { return float64(r.source.Acknowledged) }},
 		{"lake_messages_total", counter, "Messages written into Parquet files.",
 			func(r *reading) float64 { return float64(r.lake().Messages) }},
@@ -107,10 +107,10 @@ func metrics() []metric {
 	return []metric{
 		{"ready", gauge, "1 while /readyz answers 200, otherwise 0. This metric exists even while there is no source.",
 			func(r *reading) float64 { return oneIf(r.server.Ready()) }},
-		{"full_decodes_total", counter, "Header tables decoded whole, once for each message opened or exported.",
+		{"full_decodes_total", counter, "Header tables that were fully decoded. This happens when a message is opened or exported.",
 			func(r *reading) float64 { return float64(r.server.FullDecodes.Load()) }},
 		{"contract_checks_total", counter,
-			"Checks of a message against the --contract schema. Listing a message checks it, and so does the filter violates().",
+			"Checks of a message against the --contract schema. A message is checked when it is listed, or tested by the filter violates().",
 			func(r *reading) float64 { checked, _ := r.server.contract(); return float64(checked) }},
 		{"contract_violations_total", counter, "Checks in which a message did not fit the --contract schema.",
 			func(r *reading) float64 { _, violations := r.server.contract(); return float64(violations) }},
@@ -123,7 +123,7 @@ func metrics() []metric {
 			func(r *reading) float64 { return float64(r.budget.Max) }},
 		{"budget_waiting", gauge, "Requests that wait for memory.",
 			func(r *reading) float64 { return float64(r.budget.Waiting) }},
-		{"budget_pinned_bytes", gauge, "Bytes charged to the request budget because a running request keeps evicted messages from being freed.",
+		{"budget_pinned_bytes", gauge, "Bytes of evicted messages that running requests keep in memory. They count toward the request budget.",
 			func(r *reading) float64 { return float64(r.budget.Pinned) }},
 		{"requests_under_way", gauge, "Requests in flight, other than websockets.",
 			func(r *reading) float64 { return float64(r.server.Admitted.Stats().Running) }},
@@ -133,7 +133,7 @@ func metrics() []metric {
 			func(r *reading) float64 {
 				return float64(r.server.Pages.Stats().Waiting + r.server.Long.Stats().Waiting)
 			}},
-		{"turns_refused_total", counter, "Requests refused because they waited too long for a CPU, or their client had too many requests waiting.",
+		{"turns_refused_total", counter, "Requests refused because they waited too long for a CPU, or because their client had too many requests waiting.",
 			func(r *reading) float64 {
 				return float64(r.server.Pages.Stats().Refused + r.server.Long.Stats().Refused)
 			}},
@@ -155,7 +155,7 @@ func kindMetrics() []kindMetric {
 			func(b budget.Stats, of budget.Kind) float64 { return float64(b.Held[of]) }},
 		{"budget_refused_total", counter, "Requests refused for lack of memory.",
 			func(b budget.Stats, of budget.Kind) float64 { return float64(b.Refused[of]) }},
-		{"budget_gave_way_total", counter, "Requests cancelled to free memory for others.",
+		{"budget_gave_way_total", counter, "Requests cancelled to free memory for other requests.",
 			func(b budget.Stats, of budget.Kind) float64 { return float64(b.Revoked[of]) }},
 	}
 }
