@@ -141,11 +141,11 @@ var (
 		tagsRabbitMQ.with(tags{'U': KindInt16}).with(tagsQpidText),
 	)
 	rabbitMQ = newDialect("rabbitmq",
-		"Reads the tags that RabbitMQ's server reads. Unlike the server, it reads decimals as signed, and accepts floats that are NaN or infinite.",
+		"Reads the tags that RabbitMQ's server reads. Unlike the server, this dialect reads decimals as signed, and accepts floats that are NaN or infinite.",
 		tagsRabbitMQ)
 	spec091 = newDialect(
 		"spec-0-9-1",
-		"Reads the tags of the AMQP 0-9-1 specification, section 4.2.1. There, s is a short string, l is unsigned, and x does not exist. Unlike the specification, it reads timestamps and decimals as signed.",
+		"Reads the tags of the AMQP 0-9-1 specification, section 4.2.1. There, s is a short string, l is unsigned, and x does not exist. Unlike the specification, this dialect reads timestamps and decimals as signed.",
 		tags091,
 	)
 	spec09 = newDialect("spec-0-9",
@@ -169,7 +169,7 @@ var (
 		"Reads tags as the client library rabbitmq-c does. It differs from the dialect rabbitmq only in that L is unsigned.",
 		tagsRabbitMQ.with(tags{'L': KindUint64}))
 	phpAMQPLib = newDialect("php-amqplib",
-		"Reads tags as php-amqplib does with AMQP_STRICT_FLD_TYPES. It is the dialect spec-0-9-1, plus the tag x for a byte array.",
+		"Reads tags as php-amqplib does when AMQP_STRICT_FLD_TYPES is set. This dialect is spec-0-9-1, plus the tag x for a byte array.",
 		tags091.with(tags{'x': KindBytes}))
 	qpidJavaI8 = qpidJavaI8Dialect()
 	qpid336    = qpid336Dialect()
@@ -200,7 +200,7 @@ func qpidJavaI8Dialect() *Dialect {
 func qpid336Dialect() *Dialect {
 	d := newDialect(
 		"qpid-336",
-		"Reads the tags that Apache issue QPID-336 proposed, which no known client writes. The tags b, s, i and l are signed integers, and B, S, I and L are unsigned integers.",
+		"Reads the tags that Apache issue QPID-336 proposed. No known client follows that proposal. The tags b, s, i and l are signed integers, and B, S, I and L are unsigned integers.",
 		tags{
 			't': KindBool,
 			'b': KindInt8,

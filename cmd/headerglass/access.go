@@ -20,12 +20,12 @@ import (
 type accessFlags struct {
 	AuthFile       string         `placeholder:"FILE" help:"Require a login from this htpasswd file (bcrypt only: htpasswd -B). Reloaded when it changes." type:"existingfile"`
 	TokenFile      string         `placeholder:"FILE" help:"Require a token from this file (one per line), sent as a Bearer token or a Basic password. Reloaded when it changes." type:"existingfile"`
-	AllowAnonymous bool           `help:"Allow a --listen address other than loopback without a login. Anyone who reaches it can read every message."`
+	AllowAnonymous bool           `help:"Allow a --listen address other than loopback without a login. Anyone who can connect to that address can read every message."`
 	TLSCert        string         `placeholder:"PEM" help:"Serve HTTPS with this certificate chain. Reloaded when it changes." type:"existingfile" name:"tls-cert"`
 	TLSKey         string         `placeholder:"PEM" help:"Private key of that certificate." type:"existingfile" name:"tls-key"`
-	AllowHost      []string       `placeholder:"HOST" help:"Host name that browsers may use, with its port unless it is the default. localhost and IP addresses always work. Repeatable."`
+	AllowHost      []string       `placeholder:"HOST" help:"Host name under which browsers may open the page. Include the port if the page's URL has one, as in example.com:8080. localhost and IP addresses always work. Repeatable."`
 	TrustedProxy   []netip.Prefix `placeholder:"CIDR" help:"Network of a reverse proxy, such as 10.0.0.0/8. For requests from this network, headerglass takes the client's IP address from the header X-Forwarded-For. Limits such as --max-live-per-address then apply to each client, not to the proxy. Repeatable."`
-	AuditLog       string         `placeholder:"FILE" help:"Append logins, refusals, opened sources, downloads, exports and actions to this file as JSON lines. If the file cannot be written, headerglass refuses every redrive, move, delete and restore."`
+	AuditLog       string         `placeholder:"FILE" help:"Append logins, refused requests, opened sources, downloads, exports and actions to this file as JSON lines. If the file cannot be written, headerglass refuses every redrive, move, delete and restore."`
 }
 
 // signOnFlags let people in whom a provider or a proxy knows.
@@ -33,14 +33,14 @@ type signOnFlags struct {
 	OIDCIssuer        string        `name:"oidc-issuer" placeholder:"URL" help:"Sign in with this OpenID Connect provider. Register https://HOST/oidc/callback at the provider as the redirect URL. With --base-path /hg, register https://HOST/hg/oidc/callback."`
 	OIDCClientID      string        `name:"oidc-client-id" placeholder:"ID" help:"Client id at the provider."`
 	OIDCClientSecret  secret        `name:"oidc-client-secret" placeholder:"SECRET" help:"Client secret, or @FILE, which is read at each login. A public client has none."`
-	OIDCUserClaim     string        `name:"oidc-user-claim" placeholder:"CLAIM" default:"email" help:"Claim that holds the user's name (${default}). In --viewer and --operator, you can name a user by this claim or by the claim sub."`
-	OIDCGroupsClaim   string        `name:"oidc-groups-claim" placeholder:"CLAIM" default:"groups" help:"Claim of the ID token or UserInfo with the groups of a user (${default}). Keycloak needs a mapper to send it."`
+	OIDCUserClaim     string        `name:"oidc-user-claim" placeholder:"CLAIM" default:"email" help:"Claim that holds the user's name. The default is ${default}. In --viewer and --operator, you can name a user by this claim or by the claim sub."`
+	OIDCGroupsClaim   string        `name:"oidc-groups-claim" placeholder:"CLAIM" default:"groups" help:"Claim that lists the user's groups, in the ID token or in UserInfo. The default is ${default}. Keycloak sends this claim only if you add a mapper."`
 	OIDCScope         []string      `name:"oidc-scope" placeholder:"SCOPE" help:"Scope to ask for instead of the default scopes, which are email and profile, plus groups if the provider offers it. The scope openid is always included. Repeatable."`
 	OIDCDomain        []string      `name:"oidc-domain" placeholder:"DOMAIN" help:"Let in only accounts of this Google Workspace domain. The claim hd gives an account's domain. Repeatable."`
 	OIDCVerifiedEmail bool          `name:"oidc-verified-email" help:"Identify a user by email address only if the provider has verified that address. The claim email_verified or xms_edov must be true."`
 	OIDCSession       time.Duration `name:"oidc-session" default:"8h" help:"How long a sign-on lasts (${default})."`
-	UserHeader        string        `placeholder:"HEADER" help:"Take the user's name from this header of a --trusted-proxy, such as X-Forwarded-Email."`
-	GroupsHeader      string        `placeholder:"HEADER" help:"Take the user's groups, separated by commas, from this header of a --trusted-proxy."`
+	UserHeader        string        `placeholder:"HEADER" help:"HTTP header in which a trusted proxy sends the user's name, such as X-Forwarded-Email. Needs --trusted-proxy."`
+	GroupsHeader      string        `placeholder:"HEADER" help:"HTTP header in which a trusted proxy sends the user's groups, separated by commas. Needs --user-header."`
 	Viewer            []string      `placeholder:"NAME" help:"User or group that may read messages after single sign-on. A plain NAME matches both a user and a group. To match only one of the two, write user:NAME or group:NAME. Repeatable."`
 	Operator          []string      `placeholder:"NAME" help:"User or group that may read messages and, with --allow-actions, redrive, move, delete and restore them. You can also name a user from --auth-file here. Repeatable."`
 }

@@ -38,10 +38,10 @@ type actionFlags struct {
 
 // takeFlags select messages of a queue.
 type takeFlags struct {
-	Queue []string `placeholder:"NAME" help:"Queue to take the messages from. Only redrive takes several." sep:"none"`
+	Queue []string `placeholder:"NAME" help:"Queue to take the messages from. Only redrive accepts more than one queue." sep:"none"`
 	selectionFlags
 	All      bool   `group:"Selection:" help:"Act on every message." env:"-"`
-	Channels uint16 `placeholder:"N" help:"Maximum number of AMQP channels for the action (8). An action needs at least 4. More channels can make an action on a deep quorum queue faster, mainly before RabbitMQ 4.3." env:"-"`
+	Channels uint16 `placeholder:"N" help:"Maximum number of AMQP channels for the action (8). An action needs at least 4. More channels can make an action on a long quorum queue faster, mainly before RabbitMQ 4.3." env:"-"`
 	actionFlags
 }
 
@@ -49,11 +49,11 @@ type redriveCmd struct {
 	takeFlags
 	deadLettersFlag
 	To        string        `placeholder:"QUEUE" help:"Send all messages to this queue, instead of the queues where they failed." env:"-"`
-	Set       []string      `placeholder:"NAME=VALUE" help:"Set a header. It keeps its type unless one is named, as in retries:int32=0. Repeatable." sep:"none" env:"-"`
+	Set       []string      `placeholder:"NAME=VALUE" help:"Set a header. An existing header keeps its type, unless you name a type, as in retries:int32=0. Repeatable." sep:"none" env:"-"`
 	Unset     []string      `placeholder:"NAME" help:"Remove a header, or a property such as $$user_id. Repeatable." sep:"none" env:"-"`
-	SkipSent  bool          `help:"Avoid duplicates when each failure lands in two dead-letter queues. A message is skipped if you have already redriven, moved or deleted it from the other queue." env:"-"`
+	SkipSent  bool          `help:"Skip a message if you have already redriven, moved or deleted it from another dead-letter queue. This avoids duplicates if each failed message is routed to two dead-letter queues." env:"-"`
 	Trial     int           `placeholder:"N" help:"Send N of the messages first, as a trial. Send the rest only if those N are consumed and none fails again." env:"-"`
-	TrialWait time.Duration `default:"${trial_wait}" placeholder:"DURATION" help:"How long --trial watches whether its messages fail again (${default})." env:"-"`
+	TrialWait time.Duration `default:"${trial_wait}" placeholder:"DURATION" help:"How long --trial waits to see whether the messages that it sent fail again (${default})." env:"-"`
 }
 
 type moveCmd struct {
@@ -64,7 +64,7 @@ type moveCmd struct {
 type deleteCmd struct{ takeFlags }
 
 type restoreCmd struct {
-	ID         string `arg:"" name:"id" help:"Id of the action to undo, as headerglass journal lists it. The word last means the latest redrive, move or delete. A redrive of several queues prints an id that starts with plan-. Give that id to restore all of those queues."`
+	ID         string `arg:"" name:"id" help:"Id of the action to undo, as headerglass journal lists it. The word last means the latest redrive, move or delete. A redrive of several queues prints an id that starts with plan-. Give that id to restore the messages of all those queues."`
 	SameBroker bool   `help:"Confirm that you are restoring to the broker on which the action ran. You may need this flag if you now connect to another host name or cluster node than the action did." env:"-"`
 	actionFlags
 }

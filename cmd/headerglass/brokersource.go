@@ -22,7 +22,7 @@ import (
 
 // brokerSource names what query and export read from a broker. Nothing is removed.
 type brokerSource struct {
-	Queue           []string `group:"Broker:" placeholder:"NAME" help:"Queue to read, or a pattern with * and ?. A pattern needs the management API. The messages are requeued in their order. Repeatable." sep:"none"`
+	Queue           []string `group:"Broker:" placeholder:"NAME" help:"Queue to read, or a pattern with * and ?. A pattern needs the management API. After reading, headerglass requeues the messages in their original order. Repeatable." sep:"none"`
 	deadLettersFlag `group:"Broker:"`
 	Stream          string   `group:"Broker:" placeholder:"NAME" help:"Stream to read, from --offset to its end."`
 	Offset          string   `group:"Broker:" placeholder:"WHERE" help:"Where to start in a stream: first (the default), last, next, an offset, an RFC 3339 time, or an age such as 15m."`
@@ -42,7 +42,7 @@ type accessToBroker struct {
 	connectionFlags       `group:"Broker:"`
 	Management            secret        `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672, or @FILE. With --management auto, headerglass looks for the API on the broker's host. With --management off, it does not use the API. The queue list, queue patterns, --mode copy and some safety checks need the API."`
 	AcceptRedeliveryCount bool          `group:"Broker:" help:"Allow reading a quorum queue even if each read counts toward its delivery limit. If headerglass cannot get that limit from the management API, give --accept unknown-limit too."`
-	Accept                []source.Risk `group:"Broker:" placeholder:"RISK" help:"Continue in spite of a risk that the preflight check names, such as auto-delete. Repeatable."`
+	Accept                []source.Risk `group:"Broker:" placeholder:"RISK" help:"Continue in spite of a risk that the preflight check names. For example, --accept auto-delete allows reading an auto-delete queue, although the broker may then delete the queue. Repeatable."`
 
 	urlForm bool
 }

@@ -10,19 +10,19 @@ import (
 
 // connectionFlags say where the broker is, and as whom to log in.
 type connectionFlags struct {
-	Amqp         secret `default:"amqp://guest:guest@localhost:5672/" placeholder:"URL"      help:"Broker URL, amqp[s]://user:password@host:port/vhost, or @FILE to read it from a file. HEADERGLASS_AMQP keeps it out of the process list."`
+	Amqp         secret `default:"amqp://guest:guest@localhost:5672/" placeholder:"URL"      help:"Broker URL, amqp[s]://user:password@host:port/vhost, or @FILE to read it from a file. To keep the URL out of the process list, set it in the environment variable HEADERGLASS_AMQP."`
 	AmqpUser     string `                                             placeholder:"NAME"     help:"User name; overrides the one in the URL."`
 	AmqpPassword secret `                                             placeholder:"PASSWORD" help:"Password, or @FILE; overrides the one in the URL."`
 	CaFile       string `                                             placeholder:"PEM"      help:"CA certificates to trust. For amqps, they replace the system's certificates. For an https URL in --management, they are added to the system's certificates."                                                                         type:"existingfile"`
-	CertFile     string `                                             placeholder:"PEM"      help:"Client certificate for amqps and an https --management."                                                                                                      type:"existingfile"`
+	CertFile     string `                                             placeholder:"PEM"      help:"Client certificate for amqps, and for an https URL in --management."                                                                                                      type:"existingfile"`
 	KeyFile      string `                                             placeholder:"PEM"      help:"Private key of --cert-file."                                                                                                                   type:"existingfile"`
 	ServerName   string `                                             placeholder:"NAME"     help:"Name to verify the broker's certificate against, instead of the URL's host."`
 
-	OAuthTokenURL     string   `name:"oauth-token-url" placeholder:"URL" help:"Log in to the broker and its management API with OAuth 2 tokens from this endpoint, and renew them."`
+	OAuthTokenURL     string   `name:"oauth-token-url" placeholder:"URL" help:"Log in to the broker and its management API with OAuth 2 tokens from this endpoint. headerglass renews the tokens."`
 	OAuthClientID     string   `name:"oauth-client-id" placeholder:"ID" help:"Client id for that endpoint."`
 	OAuthClientSecret secret   `name:"oauth-client-secret" placeholder:"SECRET" help:"Client secret for that endpoint, or @FILE."`
 	OAuthScope        []string `name:"oauth-scope" placeholder:"SCOPE" sep:"none" help:"Scope to ask for, such as rabbitmq.read:*/*. Repeatable."`
-	OAuthAudience     string   `name:"oauth-audience" placeholder:"NAME" help:"Audience to ask for, which Auth0 requires: the identifier of the broker's API."`
+	OAuthAudience     string   `name:"oauth-audience" placeholder:"NAME" help:"Audience to ask for in the token request. Auth0 requires this flag, set to the API identifier that the broker has in Auth0."`
 
 	tokens *broker.Tokens // shared by all connections
 	vhost  string         // of an action's --vhost

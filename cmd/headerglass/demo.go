@@ -20,7 +20,7 @@ import (
 type demoCmd struct {
 	Rate     float64 `default:"50" help:"Messages per second (${default}); 0 for no limit."`
 	Messages uint64  `default:"0"  help:"Number of messages to send; 0 for no limit."`
-	Seed     uint64  `default:"1"  help:"Random seed; the same seed gives the same messages (${default})."`
+	Seed     uint64  `default:"1"  help:"Random seed (${default}). The same seed gives the same messages."`
 	Single   bool    `            help:"Send all messages to one queue, and read only that queue."`
 
 	historyFlags `group:"Storage:"`

@@ -19,7 +19,7 @@ import (
 type inputFlags struct {
 	Memory    byteSize `default:"1GiB"  placeholder:"SIZE" help:"Memory limit for the messages of each input file (${default})."`
 	BodyLimit byteSize `default:"16MiB" placeholder:"SIZE" help:"Bytes to read of each body in a file or history (${default})."`
-	Contract  []string `placeholder:"FILE" help:"Validate headers against an AsyncAPI document or JSON Schema. The filter violates() finds the failures. Repeatable." type:"existingfile"`
+	Contract  []string `placeholder:"FILE" help:"Validate headers against an AsyncAPI document or JSON Schema. The filter violates() finds the messages that are not valid. Repeatable." type:"existingfile"`
 
 	contract archive.Contract
 }

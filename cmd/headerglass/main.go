@@ -70,7 +70,7 @@ type cli struct {
 	Demo    demoCmd    `cmd:""                    help:"Browse sample traffic from a built-in broker."`
 	Replay  replayCmd  `cmd:""                    help:"Browse exports, packet captures and histories, without a broker."`
 	Relay   relayCmd   `cmd:""                    help:"Proxy client connections to a broker, and browse their messages."`
-	Query   queryCmd   `cmd:""                    help:"Count or print messages of a broker, files or another headerglass."`
+	Query   queryCmd   `cmd:""                    help:"Count or print messages from a broker, files or another headerglass."`
 	Export  exportCmd  `cmd:""                    help:"Write the messages of a queue, files or histories to a file."`
 	Publish publishCmd `cmd:""                    help:"Publish exported messages to an exchange, byte for byte."`
 	Redrive redriveCmd `cmd:"" help:"Send chosen dead letters back to the queues where they failed."`

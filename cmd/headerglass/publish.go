@@ -26,7 +26,7 @@ import (
 )
 
 type publishCmd struct {
-	Files []string `arg:"" name:"file" help:"Exports, packet captures and other tools' dumps, as for replay, or a content-header.bin followed by its body.bin."`
+	Files []string `arg:"" name:"file" help:"Exports, packet captures and other tools' dumps, as for replay. To publish one message of an unpacked zip export, name its content-header.bin and then its body.bin."`
 
 	connectionFlags `group:"Broker:"`
 	Exchange        *string  `placeholder:"NAME" help:"Exchange to publish to. An empty name is the default exchange, which routes by queue name."`

@@ -30,15 +30,15 @@ type queryCmd struct {
 	selectionFlags
 	rangeFlags
 	Cols  []string `group:"Selection:" placeholder:"PATHS" help:"Headers, properties and body fields to print as columns, such as tenant,$$message_id,$$body.order."`
-	Sort  []string `group:"Selection:" placeholder:"PATHS" help:"Sort keys, comma-separated, each with an optional :desc. By default the oldest message comes first." env:"-"`
-	Limit int      `group:"Selection:" placeholder:"N" help:"Print at most N messages, values or groups."`
+	Sort  []string `group:"Selection:" placeholder:"PATHS" help:"Headers, properties and body fields to sort by, such as tenant,retries:desc. The suffix :desc sorts in descending order. By default the oldest message comes first." env:"-"`
+	Limit int      `group:"Selection:" placeholder:"N" help:"Print at most N messages. With --top or --failures, print at most N values or causes."`
 
 	Count    bool   `group:"Answer:" xor:"answer" help:"Print the number of matching messages."`
 	Top      string `group:"Answer:" xor:"answer" placeholder:"PATH" help:"Print the values of this header, property or body field with their counts, the most frequent first."`
 	Failures bool   `group:"Answer:" xor:"answer" help:"Print the causes of failed messages with their counts."`
 	By       string `group:"Answer:" placeholder:"PATH" help:"With --failures, group by the values of this header, property or body field." env:"-"`
 	Follow   bool   `group:"Answer:" xor:"answer" help:"Go on printing messages as they arrive, until an interrupt."`
-	Format   string `group:"Answer:" placeholder:"FORMAT" help:"table (the default on a terminal), flat (the default elsewhere; JSON for jq), jsonl (lossless) or csv."`
+	Format   string `group:"Answer:" placeholder:"FORMAT" help:"Output format: table, flat (plain JSON, for jq), jsonl (lossless JSON) or csv. The default is table on a terminal, and flat otherwise."`
 
 	CompareLive bool `group:"Answer:" help:"With --failures, compare the failed messages with new messages that arrive in the queues where they failed. From each of those queues, headerglass copies up to 500 new messages, for at most 30 seconds." env:"-"`
 

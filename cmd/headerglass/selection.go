@@ -21,7 +21,7 @@ type selectionFlags struct {
 
 // rangeFlags narrow a selection to a time. The actions do not take them, because their --to names a queue.
 type rangeFlags struct {
-	From moment `group:"Selection:" placeholder:"TIME" help:"Take only messages from this time on, such as '2026-12-25 14:05', or 15m for the last 15 minutes. A message's time is when it failed, if that is known. Otherwise it is when the message was sent or, failing that, when headerglass received it."`
+	From moment `group:"Selection:" placeholder:"TIME" help:"Take only messages from this time on, such as '2026-12-25 14:05', or 15m for the last 15 minutes. A message's time is when it failed, if that is known. Otherwise it is when the message was sent. If neither time is known, it is when headerglass received the message."`
 	To   moment `group:"Selection:" placeholder:"TIME" help:"Take only messages from before this time. Write the time as for --from." env:"-"`
 }
 

@@ -41,7 +41,7 @@ type namedFlags struct {
 	Stream           []string `placeholder:"NAME" help:"Stream to read, starting at --offset. Repeatable." sep:"none"`
 	SuperStream      []string `placeholder:"NAME" help:"Super stream to read, starting at --offset. Each partition is read as a separate stream. Repeatable." sep:"none"`
 	Share            share    `placeholder:"K/N" help:"Divide the partitions of --super-stream among N instances of headerglass. For example, 2/5 reads every fifth partition, starting with the second."`
-	Offset           string   `placeholder:"WHERE" help:"Where to start in a stream: first, last, next, an offset, an RFC 3339 time, or an age such as 15m. If you give --offset without --stream or --super-stream, --queue must name a stream."`
+	Offset           string   `placeholder:"WHERE" help:"Where to start in a stream: first, last, next, an offset, an RFC 3339 time, or an age such as 15m. If you give --offset without --stream or --super-stream, headerglass reads each --queue as a stream."`
 	StreamFilter     []string `placeholder:"VALUE" sep:"none" help:"Read only stream messages with this x-stream-filter-value. Repeatable."`
 	StreamUnfiltered bool     `help:"With --stream-filter, also read messages that have no x-stream-filter-value."`
 }
@@ -49,18 +49,18 @@ type namedFlags struct {
 // modeFlags say how it is read.
 type modeFlags struct {
 	Mode                  string        `help:"How to read a queue. By default, headerglass reads the waiting messages, requeues them at once, and goes on to show new messages. With --pick, the page asks you before it reads a queue that an application is using. Mode peek keeps the waiting messages unacked for the time that --hold sets. Mode snapshot reads the whole queue once, requeues it, and shows no later messages. Mode copy shows only new messages, which it gets through a temporary queue. Mode drain removes each message from the queue after storing it." default:"peek" enum:"peek,snapshot,copy,drain"`
-	Window                window        `placeholder:"N" help:"Maximum number of waiting messages to read from a queue: 1 to 65535, all, or auto (the default). If the queue has another consumer, the values all and auto both mean 1000. Otherwise, auto chooses a number by the broker's free memory."`
-	Hold                  time.Duration `default:"${hold}" help:"How long --mode peek keeps messages unacked before it requeues them (${default}). Keep this time below the broker's consumer timeout. If you give --hold without --mode, headerglass keeps the waiting messages unacked whenever the queue has no other consumer."`
+	Window                window        `placeholder:"N" help:"Maximum number of waiting messages to read from a queue: 1 to 65535, all, or auto (the default). If the queue has another consumer, the values all and auto both mean 1000. Otherwise, auto chooses a number that depends on how much memory the broker has free."`
+	Hold                  time.Duration `default:"${hold}" help:"How long --mode peek keeps messages unacked before it requeues them (${default}). Keep this time below the broker's consumer timeout. If you give --hold without --mode, headerglass also keeps the waiting messages unacked for this time, but only while the queue has no other consumer."`
 	Prefetch              int           `default:"${prefetch}" help:"Maximum number of unacked messages when reading a stream, a temporary queue, or a queue with --mode drain: 1 to 65535 (${default})."`
 	AcceptLoss            bool          `help:"Allow --mode drain without --history. The removed messages then exist only in memory."`
 	AcceptRedeliveryCount bool          `help:"Allow reading a quorum queue even if each read counts toward its delivery limit. If headerglass cannot get that limit from the management API, give --accept unknown-limit too."`
-	Accept                []source.Risk `placeholder:"RISK" help:"Continue in spite of a risk that the preflight check names, such as auto-delete. Repeatable."`
+	Accept                []source.Risk `placeholder:"RISK" help:"Continue in spite of a risk that the preflight check names. For example, --accept auto-delete allows reading an auto-delete queue, although the broker may then delete the queue. Repeatable."`
 }
 
 type serveCmd struct {
 	sourceFlags
 	Config          configFile `group:"Sources:" placeholder:"FILE" help:"TOML file whose keys are the names of flags. To give a queue its own flags, put them in a [[source]] table. The command line and the environment override the file."`
-	Pick            bool       `group:"Sources:" help:"Let users of the page open queues and streams, and copy messages from exchanges. This removes no message. The page stops updating an opened queue after ${hold}. --hold changes that time."`
+	Pick            bool       `group:"Sources:" help:"Let users of the page open queues and streams, and copy messages from exchanges. This removes no message. The page shows changes in an opened queue for ${hold}, and then waits for you to press Refresh. --hold changes that time."`
 	ExitOnError     bool       `group:"Broker:" help:"Exit with code 1 at the first error instead of retrying."`
 	pageActionFlags `group:"Actions:"`
 	explorerFlags

@@ -46,7 +46,7 @@ func Help() []HelpEntry {
 			`price * 2 >= total`,
 			`Calculates with the headers price and total. Put spaces around the operators + - * / and %.`,
 		},
-		{`retries > (limit)`, `Compares two headers. Without the parentheses, limit would be read as a text.`},
+		{`retries > (limit)`, `Compares two headers. Without the parentheses, retries would be compared with the word limit.`},
 		{`5 < retries`, `The value can come before the header.`},
 		{`$received > NOW() - 3600`, `The message was received in the last hour. NOW() is the time in seconds since 1970.`},
 		{`n = 0xFF OR n = 5L OR n = 1.5f`, `You can write hexadecimal, long and float numbers as in Java.`},
@@ -54,13 +54,13 @@ func Help() []HelpEntry {
 		{`tenant = acme /* the first */ -- of all`, `Comments in either form are ignored.`},
 		{
 			`sent > '2026-01-31T18:00:00Z'`,
-			`The timestamp in the header sent is after this time. The default time zone is UTC.`,
+			`The timestamp in the header "sent" is after this time. The default time zone is UTC.`,
 		},
 		{`type(retries) = S`, `The header has this one-letter type tag on the wire. S is the tag of a long string.`},
 		{
 			`type(retries) <> int32`,
 			`The header is not an int32. The type names are: ` + typeNames() +
-				`. The last five are JSON's names for the AMQP types. For example, string covers longstr and shortstr.`,
+				`. The last five are JSON types, which match the corresponding AMQP types. For example, string matches longstr and shortstr.`,
 		},
 		{`duplicate(tenant)`, `The header occurs more than once. Comparisons use its first occurrence.`},
 		{`duplicate()`, `At least one header occurs more than once.`},
@@ -68,9 +68,9 @@ func Help() []HelpEntry {
 		{`malformed($body)`, `The content type declares JSON or XML, but the body cannot be parsed.`},
 		{
 			`instant(sent) > '2026-01-31T18:00:00Z'`,
-			`Reads a string in the header sent as a time. Without instant(), a string is compared as text.`,
+			`Converts the string in the header "sent" to a time. Without instant(), a string is compared as text.`,
 		},
-		{`length(tenant) > 60`, `The string has more than 60 characters. length() also takes a field of the body.`},
+		{`length(tenant) > 60`, `The string has more than 60 characters. length() also works on a field of the body.`},
 		{`violates()`, `The headers do not fit the schema in the file that --contract names.`},
 		{`$failure.reason = rejected`, `The message failed because a consumer rejected it.`},
 		{`$routing_key LIKE 'acme.%'`, `A name with $ is a property or another detail of the message: ` + propertyNames()},
