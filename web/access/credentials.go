@@ -61,8 +61,6 @@ type user struct {
 	id   Identity
 	// proved is the digest of the password that was found right last.
 	proved atomic.Pointer[digest]
-	// loggedInFrom has the networks from which that password was presented.
-	loggedInFrom networkSet
 }
 
 // hasher makes digests and bounds how many passwords are hashed at once.

@@ -121,31 +121,12 @@ func (g *Guard) Login(r *http.Request) (Identity, error) {
 	if !ok {
 		return Identity{}, ErrLogin
 	}
-
-	network := Network(r.RemoteAddr)
-	u := c.users[p.user]
-	id, cached := g.hash.known(c, p)
-	isToken := u == nil || id != u.id
-	if cached && (isToken || u.loggedInFrom.has(network)) {
+	if id, ok := g.hash.known(c, p); ok {
 		return id, nil
 	}
-
-	id, err := g.limited(r, c, p)
-	if err == nil && u != nil {
-		u.loggedInFrom.add(network)
-	}
-	return id, err
-}
-
-// limited is Login for an attempt that counts toward the limit on failed logins.
-func (g *Guard) limited(r *http.Request, c *credentials, p presented) (Identity, error) {
 	finish, wait := g.limiter.begin(r.RemoteAddr, p.user)
 	if wait > 0 {
 		return g.late(r, c, p, wait)
-	}
-	if id, ok := g.hash.known(c, p); ok {
-		finish(false)
-		return id, nil
 	}
 	id, ok, err := g.hash.prove(r.Context(), c, p, Network(r.RemoteAddr))
 	finish(err == nil && !ok)
