@@ -33,7 +33,7 @@ type signOnFlags struct {
 	OIDCIssuer        string        `name:"oidc-issuer" placeholder:"URL" help:"Sign in with this OpenID Connect provider. Register https://HOST/oidc/callback at the provider as the redirect URL. With --base-path /hg, register https://HOST/hg/oidc/callback."`
 	OIDCClientID      string        `name:"oidc-client-id" placeholder:"ID" help:"Client id at the provider."`
 	OIDCClientSecret  secret        `name:"oidc-client-secret" placeholder:"SECRET" help:"Client secret, or @FILE, which is read at each login. A public client has none."`
-	OIDCUserClaim     string        `name:"oidc-user-claim" placeholder:"CLAIM" default:"email" help:"Claim that holds the user's name. The default is ${default}. In --viewer and --operator, you can name a user by this claim or by the claim sub."`
+	OIDCUserClaim     string        `name:"oidc-user-claim" placeholder:"CLAIM" default:"email" help:"Claim that holds the user's name. The default is ${default}. --viewer and --operator accept the value of this claim, or the user's subject id (the claim 'sub')."`
 	OIDCGroupsClaim   string        `name:"oidc-groups-claim" placeholder:"CLAIM" default:"groups" help:"Claim that lists the user's groups, in the ID token or in UserInfo. The default is ${default}. Keycloak sends this claim only if you add a mapper."`
 	OIDCScope         []string      `name:"oidc-scope" placeholder:"SCOPE" help:"Scope to ask for instead of the default scopes, which are email and profile, plus groups if the provider offers it. The scope openid is always included. Repeatable."`
 	OIDCDomain        []string      `name:"oidc-domain" placeholder:"DOMAIN" help:"Let in only accounts of this Google Workspace domain. The claim hd gives an account's domain. Repeatable."`

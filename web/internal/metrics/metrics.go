@@ -105,7 +105,7 @@ func sourceMetrics() []metric {
 func metrics() []metric {
 	const gauge, counter = prometheus.GaugeValue, prometheus.CounterValue
 	return []metric{
-		{"ready", gauge, "1 while /readyz answers 200, otherwise 0. This metric exists even while there is no source.",
+		{"ready", gauge, "1 while /readyz answers 200, otherwise 0. This metric exists even before headerglass has found a queue to read.",
 			func(r *reading) float64 { return oneIf(r.server.Ready()) }},
 		{"full_decodes_total", counter, "Header tables that were fully decoded. This happens when a message is opened or exported.",
 			func(r *reading) float64 { return float64(r.server.FullDecodes.Load()) }},
