@@ -23,7 +23,7 @@ type accessFlags struct {
 	AllowAnonymous bool           `help:"Allow a --listen address other than loopback without a login. Anyone who can connect to that address can read every message."`
 	TLSCert        string         `placeholder:"PEM" help:"Serve HTTPS with this certificate chain. Reloaded when it changes." type:"existingfile" name:"tls-cert"`
 	TLSKey         string         `placeholder:"PEM" help:"Private key of that certificate." type:"existingfile" name:"tls-key"`
-	AllowHost      []string       `placeholder:"HOST" help:"Host name under which browsers may open the page. Include the port if the page's URL has one, as in example.com:8080. localhost and IP addresses always work. Repeatable."`
+	AllowHost      []string       `placeholder:"HOST" help:"Host name under which browsers may open the page. Include the port if the page's URL has one, as in example.com:8080. You need not list localhost or IP addresses. Repeatable."`
 	TrustedProxy   []netip.Prefix `placeholder:"CIDR" help:"Network of a reverse proxy, such as 10.0.0.0/8. For requests from this network, headerglass takes the client's IP address from the header X-Forwarded-For. Limits such as --max-live-per-address then apply to each client, not to the proxy. Repeatable."`
 	AuditLog       string         `placeholder:"FILE" help:"Append logins, refused requests, opened sources, downloads, exports and actions to this file as JSON lines. If the file cannot be written, headerglass refuses every redrive, move, delete and restore."`
 }
