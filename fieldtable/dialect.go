@@ -137,7 +137,7 @@ var tagsQpidText = tags{'c': KindLongStr, 'C': KindLongStr, 'k': KindChar8}
 var (
 	lenient = newDialect(
 		"lenient",
-		"Reads RabbitMQ's tags, and also U, c, C and k, which RabbitMQ refuses. pika, py-amqp and lapin use U for a 16-bit integer. Apache Qpid uses c, C and k for text.",
+		"Reads RabbitMQ's tags, and four that RabbitMQ refuses: U, c, C and k. The clients pika, py-amqp and lapin use U for a 16-bit integer. Apache Qpid uses c, C and k for text.",
 		tagsRabbitMQ.with(tags{'U': KindInt16}).with(tagsQpidText),
 	)
 	rabbitMQ = newDialect("rabbitmq",
@@ -189,7 +189,7 @@ func qpidJavaDialect() *Dialect {
 func qpidJavaI8Dialect() *Dialect {
 	d := newDialect(
 		"qpid-java-i8",
-		"Reads tags like qpid-java, except that i has 8 bytes instead of 4. Because of a known bug, Broker-J can write i that way.",
+		"Reads tags like qpid-java, except that the tag i has 8 bytes instead of 4. A known Broker-J bug can produce such values.",
 		tagsRabbitMQ.without("L").with(tagsQpidText).with(tags{'i': KindUint64}),
 	)
 	d.unit = Milliseconds

@@ -36,7 +36,7 @@ type signOnFlags struct {
 	OIDCUserClaim     string        `name:"oidc-user-claim" placeholder:"CLAIM" default:"email" help:"Claim that holds the user's name. The default is ${default}. --viewer and --operator accept the value of this claim, or the user's subject id (the claim 'sub')."`
 	OIDCGroupsClaim   string        `name:"oidc-groups-claim" placeholder:"CLAIM" default:"groups" help:"Claim that lists the user's groups, in the ID token or in UserInfo. The default is ${default}. Keycloak sends this claim only if you add a mapper."`
 	OIDCScope         []string      `name:"oidc-scope" placeholder:"SCOPE" help:"Scope to ask for instead of the default scopes, which are email and profile, plus groups if the provider offers it. The scope openid is always included. Repeatable."`
-	OIDCDomain        []string      `name:"oidc-domain" placeholder:"DOMAIN" help:"Let in only accounts of this Google Workspace domain. The claim hd gives an account's domain. Repeatable."`
+	OIDCDomain        []string      `name:"oidc-domain" placeholder:"DOMAIN" help:"Let in only accounts of this Google Workspace domain. headerglass checks Google's 'hd' claim, not the email address. Repeatable."`
 	OIDCVerifiedEmail bool          `name:"oidc-verified-email" help:"Identify a user by email address only if the provider has verified that address. The claim email_verified or xms_edov must be true."`
 	OIDCSession       time.Duration `name:"oidc-session" default:"8h" help:"How long a sign-on lasts (${default})."`
 	UserHeader        string        `placeholder:"HEADER" help:"HTTP header in which a trusted proxy sends the user's name, such as X-Forwarded-Email. Needs --trusted-proxy."`

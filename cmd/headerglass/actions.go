@@ -64,7 +64,7 @@ type moveCmd struct {
 type deleteCmd struct{ takeFlags }
 
 type restoreCmd struct {
-	ID         string `arg:"" name:"id" help:"Id of the action to undo, as headerglass journal lists it. The word last means the latest redrive, move or delete. A redrive of several queues prints an id that starts with plan-. Give that id to restore the messages of all those queues."`
+	ID         string `arg:"" name:"id" help:"Id of the action to undo, as headerglass journal lists it. Write 'last' for the latest redrive, move or delete. A redrive of several queues prints an id that starts with plan-. Give that id to restore the messages of all those queues."`
 	SameBroker bool   `help:"Confirm that you are restoring to the broker on which the action ran. You may need this flag if you now connect to another host name or cluster node than the action did." env:"-"`
 	actionFlags
 }

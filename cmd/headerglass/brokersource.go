@@ -28,7 +28,7 @@ type brokerSource struct {
 	Offset          string   `group:"Broker:" placeholder:"WHERE" help:"Where to start in a stream: first (the default), last, next, an offset, an RFC 3339 time, or an age such as 15m."`
 	Exchange        string   `group:"Broker:" placeholder:"NAME" help:"Exchange to copy messages from, until an interrupt."`
 	Binding         []string `group:"Broker:" placeholder:"KEY" help:"Binding key for --exchange (by default #, which matches everything on a topic exchange). Repeatable." sep:"none"`
-	Window          window   `group:"Broker:" placeholder:"N" help:"Maximum number of messages to read from a queue: 1 to 65535, or all (the default). If the queue has another consumer, --window all reads at most 1000 messages. Give a number to read more."`
+	Window          window   `group:"Broker:" placeholder:"N" help:"Maximum number of messages to read from a queue: 1 to 65535, or all (the default). If the queue has another consumer, --window all reads at most 1000 messages. To exceed 1000, give a number."`
 	accessToBroker
 	journalFlag `group:"Broker:"`
 
@@ -40,7 +40,7 @@ type brokerSource struct {
 // accessToBroker is how a command that ends by itself reaches a broker, and which risks it may take.
 type accessToBroker struct {
 	connectionFlags       `group:"Broker:"`
-	Management            secret        `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672, or @FILE. With --management auto, headerglass looks for the API on the broker's host. With --management off, it does not use the API. The queue list, queue patterns, --mode copy and some safety checks need the API."`
+	Management            secret        `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672. Write @FILE to read the URL from a file. With --management auto, headerglass looks for the API on the broker's host. With --management off, it does not use the API. The queue list, queue patterns, --mode copy and some safety checks need the API."`
 	AcceptRedeliveryCount bool          `group:"Broker:" help:"Allow reading a quorum queue even if each read counts toward its delivery limit. If headerglass cannot get that limit from the management API, give --accept unknown-limit too."`
 	Accept                []source.Risk `group:"Broker:" placeholder:"RISK" help:"Continue in spite of a risk that the preflight check names. For example, --accept auto-delete allows reading an auto-delete queue, although the broker may then delete the queue. Repeatable."`
 

@@ -22,7 +22,7 @@ import (
 const maxDecodeInput = 64 << 20
 
 type decodeCmd struct {
-	Dialect string `default:"lenient" help:"How to read the type tags of headers (${default}). The default suits RabbitMQ. The choices are ${enum}." enum:"${dialects}"`
+	Dialect string `default:"lenient" help:"How to read the type tags of headers. The default, ${default}, suits RabbitMQ. The choices are ${enum}." enum:"${dialects}"`
 	Format  string `default:"text"    help:"Output format: text or json."                                                                                             enum:"text,json"`
 	Input   string `default:"auto"    help:"Input encoding: auto, hex, base64 or binary. auto also reads hexdumps, and byte arrays printed by Python, Java or Go." enum:"auto,hex,base64,binary"`
 	File    string `default:"-"       help:"File to read, or - for standard input."                                                                                                                                                                              arg:"" optional:""`

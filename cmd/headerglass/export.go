@@ -25,7 +25,7 @@ import (
 )
 
 type exportCmd struct {
-	Sources []string `arg:"" optional:"" name:"source" help:"Exports, packet captures, Parquet files and history directories, as for replay; - is standard input."`
+	Sources []string `arg:"" optional:"" name:"source" help:"Exports, packet captures, Parquet files and history directories. A hyphen (-) means standard input."`
 
 	Out       string   `required:"" placeholder:"FILE"   help:"File to write, or - for standard output. The file appears under this name only when the export is complete."`
 	Format    string   `            placeholder:"FORMAT" help:"Output format: jsonl, zip, csv, excel.csv, pcapng or parquet. By default, the file extension of --out decides. For standard output, the default is jsonl." enum:",jsonl,zip,csv,excel.csv,pcapng,parquet" default:""`

@@ -21,7 +21,7 @@ type explorerFlags struct {
 type pageFlags struct {
 	Listen   string   `default:"127.0.0.1:8080" placeholder:"HOST:PORT" help:"Address to listen on (${default})."`
 	BasePath string   `placeholder:"/PATH" help:"URL path under which a reverse proxy serves headerglass."`
-	Dialect  string   `default:"${dialect}" help:"How to read the type tags of headers (${default}). auto chooses qpid-java for Qpid Broker-J, and otherwise lenient, which suits RabbitMQ. The choices are ${enum}." enum:"auto,${dialects}"`
+	Dialect  string   `default:"${dialect}" help:"How to read the type tags of headers. The default, ${default}, chooses qpid-java for Qpid Broker-J, and lenient for everything else. The choices are ${enum}." enum:"auto,${dialects}"`
 	Contract []string `placeholder:"FILE" help:"Validate headers against an AsyncAPI document or JSON Schema. The filter violates() finds the messages that are not valid. Repeatable." type:"existingfile"`
 	TraceUrl string   `placeholder:"URL" help:"Link template for trace ids, with {trace} and optionally {span}, such as https://traces.example/trace/{trace}."`
 }

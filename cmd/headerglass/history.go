@@ -10,7 +10,7 @@ import (
 
 // historyFlags say where messages are kept on disk, and for how long.
 type historyFlags struct {
-	History            string   `placeholder:"DIR"  help:"Store messages in this directory, so that you still have them after a restart, or after headerglass drops them from memory. Each source gets a subdirectory. --mode drain acknowledges a message only after it is synced to disk."`
+	History            string   `placeholder:"DIR"  help:"Store messages in this directory, so that you still have them after a restart, or after headerglass drops them from memory. With --mode drain, a message is acknowledged only after it is synced to disk."`
 	HistorySize        byteSize `placeholder:"SIZE" default:"${history_size}" help:"Size limit for the histories of all sources together (${default}). At the limit, the oldest messages are deleted, unless --mode drain stored them. If nothing can be deleted, draining pauses, and further messages stay in the queue."`
 	HistoryAge         ageLimit `placeholder:"AGE"  help:"Delete messages from the history after this time (${history_age}); 0s for never. If you drain a queue with --history-age 7d, the drained messages are deleted after 7 days, even if you later restart without the flag."`
 	HistoryDropOldest  bool     `                   help:"When the history reaches --history-size, delete the oldest messages even if --mode drain stored them. Those messages are then lost."`

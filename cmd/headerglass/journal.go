@@ -17,7 +17,7 @@ import (
 )
 
 type journalFlag struct {
-	Journal string `placeholder:"DIR" help:"Directory that keeps the original of each redriven, moved or deleted message, so that you can restore it. The default is headerglass/journal in the user's state directory."`
+	Journal string `placeholder:"DIR" help:"Directory that keeps the original of each redriven, moved or deleted message, so that you can restore it. On Linux, the default is usually ~/.local/state/headerglass/journal."`
 }
 
 func (f journalFlag) journalDir(env environment) (string, error) {
@@ -55,7 +55,7 @@ func stateDir(env environment) string {
 }
 
 type journalCmd struct {
-	ID string `arg:"" optional:"" name:"id" help:"Id of the action to show in detail. The word last means the latest redrive, move or delete."`
+	ID string `arg:"" optional:"" name:"id" help:"Id of the action to show in detail. Write 'last' for the latest redrive, move or delete."`
 	journalFlag
 }
 

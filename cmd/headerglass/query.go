@@ -25,7 +25,7 @@ import (
 )
 
 type queryCmd struct {
-	Sources []string `arg:"" optional:"" name:"source" help:"Exports, packet captures, Parquet files and history directories; - is standard input."`
+	Sources []string `arg:"" optional:"" name:"source" help:"Exports, packet captures, Parquet files and history directories. A hyphen (-) means standard input."`
 
 	selectionFlags
 	rangeFlags

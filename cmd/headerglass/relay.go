@@ -17,7 +17,7 @@ import (
 )
 
 type relayCmd struct {
-	ListenAmqp string `default:"127.0.0.1:5673"         placeholder:"HOST:PORT" help:"Address that clients connect to instead of the broker (${default})."`
+	ListenAmqp string `default:"127.0.0.1:5673"         placeholder:"HOST:PORT" help:"Address on which the relay accepts AMQP clients (default: ${default})."`
 	AmqpCert   string `                                 placeholder:"PEM"       help:"Certificate chain for clients that connect with amqps. Reloaded when it changes." type:"existingfile"`
 	AmqpKey    string `                                 placeholder:"PEM"       help:"Private key of that certificate." type:"existingfile"`
 	Amqp       string `default:"amqp://localhost:5672" placeholder:"URL"       help:"Broker URL, amqp[s]://host:port (${default}). Clients use their own credentials."`

@@ -16,7 +16,7 @@ import (
 // selectionFlags select messages in every command that takes a filter.
 type selectionFlags struct {
 	Q       string `group:"Selection:" short:"q" aliases:"filter" placeholder:"FILTER" help:"Only the messages that match this filter. Also spelled -q and --filter."`
-	Dialect string `group:"Selection:" default:"auto" enum:"auto,${dialects}" help:"How to read the type tags of headers (${default}). auto chooses qpid-java for Qpid Broker-J, and otherwise lenient, which suits RabbitMQ. The choices are ${enum}."`
+	Dialect string `group:"Selection:" default:"auto" enum:"auto,${dialects}" help:"How to read the type tags of headers. The default, ${default}, chooses qpid-java for Qpid Broker-J, and lenient for everything else. The choices are ${enum}."`
 }
 
 // rangeFlags narrow a selection to a time. The actions do not take them, because their --to names a queue.

@@ -21,7 +21,7 @@ type sourceFlags struct {
 	namedFlags      `group:"Sources:"`
 	modeFlags       `group:"Reading:"`
 	connectionFlags `group:"Broker:"`
-	Management      secret `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672, or @FILE. With --management auto, headerglass looks for the API on the broker's host. With --management off, it does not use the API. The queue list, queue patterns, --mode copy and some safety checks need the API."`
+	Management      secret `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672. Write @FILE to read the URL from a file. With --management auto, headerglass looks for the API on the broker's host. With --management off, it does not use the API. The queue list, queue patterns, --mode copy and some safety checks need the API."`
 	historyFlags    `group:"Storage:"`
 	spoolFlags
 
@@ -50,8 +50,8 @@ type namedFlags struct {
 type modeFlags struct {
 	Mode                  string        `help:"How to read a queue. By default, headerglass reads the waiting messages, requeues them at once, and goes on to show new messages. With --pick, the page asks you before it reads a queue that an application is using. Mode peek keeps the waiting messages unacked for the time that --hold sets. Mode snapshot reads the whole queue once, requeues it, and shows no later messages. Mode copy shows only new messages, which it gets through a temporary queue. Mode drain removes each message from the queue after storing it." default:"peek" enum:"peek,snapshot,copy,drain"`
 	Window                window        `placeholder:"N" help:"Maximum number of waiting messages to read from a queue: 1 to 65535, all, or auto (the default). If the queue has another consumer, the values all and auto both mean 1000. Otherwise, auto means 10000, or a number that depends on the free memory of the broker if the management API shows it."`
-	Hold                  time.Duration `default:"${hold}" help:"How long --mode peek keeps messages unacked before it requeues them (${default}). Keep this time below the broker's consumer timeout. If you give --hold without --mode, headerglass also keeps the waiting messages unacked for this time, but only while the queue has no other consumer."`
-	Prefetch              int           `default:"${prefetch}" help:"Maximum number of unacked messages when reading a stream, a temporary queue, or a queue with --mode drain: 1 to 65535 (${default})."`
+	Hold                  time.Duration `default:"${hold}" help:"How long --mode peek keeps messages unacked before it requeues them (${default}). Keep this time below the broker's consumer timeout. Giving --hold makes the default mode hold messages like peek, but only while the queue has no other consumer."`
+	Prefetch              int           `default:"${prefetch}" help:"Maximum number of unacked messages: 1 to 65535 (default: ${default}). Applies to streams, temporary queues and --mode drain."`
 	AcceptLoss            bool          `help:"Allow --mode drain without --history. The removed messages then exist only in memory."`
 	AcceptRedeliveryCount bool          `help:"Allow reading a quorum queue even if each read counts toward its delivery limit. If headerglass cannot get that limit from the management API, give --accept unknown-limit too."`
 	Accept                []source.Risk `placeholder:"RISK" help:"Continue in spite of a risk that the preflight check names. For example, --accept auto-delete allows reading an auto-delete queue, although the broker may then delete the queue. Repeatable."`

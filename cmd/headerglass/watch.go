@@ -17,7 +17,7 @@ type watchFlags struct {
 	Views        string   `placeholder:"FILE"        type:"existingfile" help:"TOML file with saved views for all users. Each view is a [[view]] table, which can have the keys name, filter, columns, sort, time (an age such as 1h) and source."`
 	Watch        []string `placeholder:"NAME=FILTER" sep:"none" help:"Count the arriving messages that match FILTER. The counts appear on the page and in /metrics. To be notified, add a rate per second, minute or hour (/s, /m or /h). For example, 'poison=malformed() above 5/m' calls the webhook in --notify when more than 5 messages match in a minute. Repeatable."`
 	Notify       secret   `placeholder:"URL"                    help:"Webhook URL, or @FILE. The webhook is called when a --watch exceeds its rate, or a dead-letter queue grows. It is also called when messages fail with a new error, or have a new combination of header names and types. headerglass calls at most once a minute, and retries a failed call for an hour."`
-	NotifyFormat string   `default:"standard" enum:"standard,slack,mattermost,teams,discord" help:"Body of webhook calls: ${enum} (${default})."`
+	NotifyFormat string   `default:"standard" enum:"standard,slack,mattermost,teams,discord" help:"Webhook format: standard (the default), slack, mattermost, teams or discord."`
 	NotifySecret secret   `placeholder:"SECRET"                 help:"Secret, or @FILE, for signing webhook calls as Standard Webhooks specifies (HMAC-SHA256)."`
 }
 

@@ -46,7 +46,7 @@ func Help() []HelpEntry {
 			`price * 2 >= total`,
 			`Calculates with the headers price and total. Put spaces around the operators + - * / and %.`,
 		},
-		{`retries > (limit)`, `Compares two headers. Without the parentheses, retries would be compared with the word limit.`},
+		{`retries > (limit)`, `Compares two headers. Without the parentheses, retries would be compared with the string 'limit'.`},
 		{`5 < retries`, `The value can come before the header.`},
 		{`$received > NOW() - 3600`, `The message was received in the last hour. NOW() is the time in seconds since 1970.`},
 		{`n = 0xFF OR n = 5L OR n = 1.5f`, `You can write hexadecimal, long and float numbers as in Java.`},
@@ -79,7 +79,7 @@ func Help() []HelpEntry {
 			`The message was received after 00:00 UTC on this date, and its body has over 1,000 bytes.`,
 		},
 		{`$body LIKE '%acme%'`, `The body contains acme. A compressed body is unpacked first.`},
-		{`$body.items[*].sku = 'A-4711'`, `At least one element of the array items in the JSON body has this sku.`},
+		{`$body.items[*].sku = 'A-4711'`, `At least one element of the JSON body's "items" array has this "sku".`},
 		{`$redelivered`, `The message has the redelivered flag.`},
 		{`$message_id`, `The message has the property message_id.`},
 	}

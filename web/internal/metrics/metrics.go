@@ -112,7 +112,7 @@ func metrics() []metric {
 		{"contract_checks_total", counter,
 			"Checks of a message against the --contract schema. A message is checked when it is listed, or tested by the filter violates().",
 			func(r *reading) float64 { checked, _ := r.server.contract(); return float64(checked) }},
-		{"contract_violations_total", counter, "Checks in which a message did not fit the --contract schema.",
+		{"contract_violations_total", counter, "How many times a message failed a --contract check.",
 			func(r *reading) float64 { _, violations := r.server.contract(); return float64(violations) }},
 		{"exports_cut_off_total", counter,
 			"Exports cut off because messages were evicted before they were written.",
@@ -123,13 +123,13 @@ func metrics() []metric {
 			func(r *reading) float64 { return float64(r.budget.Max) }},
 		{"budget_waiting", gauge, "Requests that wait for memory.",
 			func(r *reading) float64 { return float64(r.budget.Waiting) }},
-		{"budget_pinned_bytes", gauge, "Bytes of evicted messages that running requests keep in memory. They count toward the request budget.",
+		{"budget_pinned_bytes", gauge, "Bytes of old messages that HTTP requests keep from being freed. These bytes count as request memory.",
 			func(r *reading) float64 { return float64(r.budget.Pinned) }},
 		{"requests_under_way", gauge, "Requests in flight, other than websockets.",
 			func(r *reading) float64 { return float64(r.server.Admitted.Stats().Running) }},
 		{"requests_refused_total", counter, "Requests refused because their client already had too many requests in flight.",
 			func(r *reading) float64 { return float64(r.server.Admitted.Stats().Refused) }},
-		{"turns_waiting", gauge, "Requests that wait for a CPU.",
+		{"turns_waiting", gauge, "HTTP requests queued by headerglass's concurrency limit.",
 			func(r *reading) float64 {
 				return float64(r.server.Pages.Stats().Waiting + r.server.Long.Stats().Waiting)
 			}},
@@ -181,7 +181,7 @@ func matchesMetric() Description {
 }
 
 func missedMetric() Description {
-	const help = "Messages evicted before they were tested against the filters of the watches."
+	const help = "Number of messages dropped from memory before --watch could test them."
 	return Description{"headerglass_watch_missed_total", help, []string{"source"}}
 }
 
