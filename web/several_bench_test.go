@@ -51,7 +51,8 @@ func BenchmarkPageOfSeveral(b *testing.B) {
 					r := httptest.NewRequest(http.MethodGet, tt.path, nil)
 					r.Host = "localhost:8080"
 					w := httptest.NewRecorder()
-					if s.ServeHTTP(w, r); w.Code != http.StatusOK {
+					s.ServeHTTP(w, r)
+					if w.Code != http.StatusOK {
 						b.Fatal(w.Code, w.Body)
 					}
 				}

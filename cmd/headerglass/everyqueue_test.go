@@ -109,7 +109,10 @@ func TestNodeCompatSeveralQueuesInATerminal(t *testing.T) {
 		t.Errorf("a pattern without the API: exit code %d: %s", code, errs)
 	}
 
-	a.act(exitOK, "redrive", "--dead-letters|--q|$failure.root_type = '"+outage+"'", "In all: 10 messages redriven.", "Journal id: plan-")
+	report := a.act(exitOK, "redrive", "--dead-letters|--q|$failure.root_type = '"+outage+"'", "In all: 10 messages redriven.", "Journal id: plan-")
+	if strings.Count(report, `Queue "big.dlq" has`) != 1 || !strings.Contains(report, `Queue "big.dlq" has 1500 messages ready, as expected.`) {
+		t.Errorf("got\n%s\nwant only the final count of big.dlq, which is 1500", report)
+	}
 	a.expect("s1", "3")
 	if entries := asked(t, "", "journal", "--journal", a.journal); strings.Count(entries, "1 of 1 done") != 10 {
 		t.Errorf("the journal has\n%s", entries)

@@ -12,7 +12,7 @@ const OthersField = "others"
 
 // Offer is a new plan that includes the matches which a partial plan has left out.
 type Offer struct {
-	// URL is where the form for the new plan is posted, including the filter. It is empty if there is no offer.
+	// URL is where the form for the new plan is posted, including the filter. It is empty if nothing is offered.
 	URL string
 	// Count is how many matches were counted. It is 0 if the offer is only to read further queues.
 	Count int

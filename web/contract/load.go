@@ -109,8 +109,8 @@ func sentence(err error) string {
 	return strings.Join(strings.Fields(text), " ")
 }
 
-// brokerHeaders are those that RabbitMQ adds. They are left out unless a contract names them, so that a
-// closed schema does not refuse every dead letter.
+// brokerHeaders are those that RabbitMQ or a redrive adds. They are left out unless a contract names them, so
+// that a closed schema does not refuse every dead letter.
 func brokerHeaders() []string {
 	return []string{
 		"x-death", "x-first-death-exchange", "x-first-death-queue", "x-first-death-reason",
