@@ -25,7 +25,7 @@ func TestRelease_IndexedHistoryOpensWhole(t *testing.T) {
 }
 
 func storedIndexVersions() map[string]int {
-	return map[string]int{"faf471e": 2, "2abac08": 4, "19136d8": 5, "6dc49e1": 6}
+	return map[string]int{"faf471e": 2, "2abac08": 4, "19136d8": 5, "6dc49e1": 6, "694f3ea": 7}
 }
 
 func indexedHistoryOpensWhole(t *testing.T, dir string) {
@@ -83,7 +83,8 @@ func olderIndexIsBuiltAgain(t *testing.T, release string) {
 	dir := filepath.Join(storedBy(t, release), "indexed")
 	scanned := asked(t, "", "query", dir, "--failures")
 
-	h, err := history.Open(filepath.Join(dir, "orders"), history.Config{Index: true})
+	// The settings are those of the release. Others would also replace an index of the current version.
+	h, err := history.Open(filepath.Join(dir, "orders"), history.Config{Index: true, IndexBodies: true})
 	noError(t, err)
 	_, err = h.Load(archive.New(archive.Config{MaxBytes: 16 << 20, Shelf: h}), 0)
 	noError(t, err)

@@ -118,6 +118,24 @@ func TestNodeReleasedJournalsAreRestored(t *testing.T) {
 	}
 }
 
+// The release redrove 30 messages, and its target was unbound meanwhile. It recorded three of them as lost.
+func TestNodeReleasedLostMessagesAreRestored(t *testing.T) {
+	t.Parallel()
+	const id = "20261231-222255-adbu"
+	p := openStoredPlan(t, "694f3ea", "journal-lost")
+	p.queue("q", nil)
+	p.wantOutcome("q", "30 of 30 done")
+	if got, stored := exportOf(t, p.journal), readJSONL(t, filepath.Join(p.journal, id), "originals.jsonl"); len(got) != 30 || !reflect.DeepEqual(got, stored) {
+		t.Errorf("the originals are %q, want the 30 of %q", got, stored)
+	}
+
+	p.act(exitOK, "restore", id+".lost", "3 messages restored.")
+	p.expect("q", numbers(12, 15))
+	p.act(exitOK, "restore", id+".lost", "There is nothing to restore.")
+	p.act(exitOK, "restore", id, "27 messages restored.")
+	p.expect("q", numbers(0, 12)+" "+numbers(15, 30))
+}
+
 // inReleaseVHost creates the virtual host that the stored journals name, because restore refuses any other.
 func inReleaseVHost(t *testing.T, vhost string) *actingOn {
 	t.Helper()

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// releasedRefusalName is the name under which 6dc49e1 stores a refusal of the queue dlq. The name depends on the
+// releasedRefusalName is the name under which the releases store a refusal of the queue dlq. The name depends on the
 // broker's address, so the test has to rename the stored file for its own node.
 func releasedRefusalName(address, vhost string) string {
 	sum := sha256.Sum256(fmt.Appendf(nil, `[%q] %q "dlq"`, address, vhost))
@@ -21,7 +21,18 @@ func releasedRefusalName(address, vhost string) string {
 // If an upgrade lost a refusal, the next scheduled command would cost the queue's first message another delivery.
 func TestNodeCompatRelease_RefusalIsHonored(t *testing.T) {
 	t.Parallel()
-	stored := read(t, "testdata/releases/refusals/6dc49e1/"+releasedRefusalName("127.0.0.1:16844", "/"))
+	for release, name := range map[string]string{
+		"6dc49e1": releasedRefusalName("127.0.0.1:16844", "/"),
+		"694f3ea": releasedRefusalName("127.0.0.1:15272", "test-TestZZRefusal"),
+	} {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			refusalIsHonored(t, read(t, filepath.Join("testdata/releases/refusals", release, name)))
+		})
+	}
+}
+
+func refusalIsHonored(t *testing.T, stored string) {
 	a := startActing(t, sharedNode.Node(t))
 	a.filled("dlq", limitedQuorum(10), 2)
 	address, err := url.Parse(a.url)

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"html"
 	"io"
 	"io/fs"
 	"maps"
@@ -16,6 +17,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -75,7 +77,7 @@ func storedBy(t *testing.T, release string) string {
 // forRecentReleases runs a test, in parallel, for each release that stored a plan and an index.
 func forRecentReleases(t *testing.T, test func(t *testing.T, release string)) {
 	t.Parallel()
-	for _, release := range []string{"2abac08", "19136d8", "6dc49e1"} {
+	for _, release := range []string{"2abac08", "19136d8", "6dc49e1", "694f3ea"} {
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			test(t, release)
@@ -138,6 +140,7 @@ func TestRelease_StoredFilesOpenWhole(t *testing.T) {
 		"2abac08": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
 		"19136d8": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
 		"6dc49e1": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
+		"694f3ea": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
 	} {
 		dir := storedBy(t, release)
 		before, want := contentsOf(t, dir), readJSONL(t, dir, "export.jsonl")
@@ -189,6 +192,37 @@ func TestRelease_ConfigAndViewsOpen(t *testing.T) {
 	get(t, c.site+"/s/amq.topic/", http.StatusOK)
 	if page := get(t, c.site+"/views", http.StatusOK); !bytes.Contains(page, []byte("Acme retries")) {
 		t.Errorf("the view is missing: %s", page)
+	}
+}
+
+func TestRelease_ViewsWithSearchOpenWhole(t *testing.T) {
+	t.Parallel()
+	dir := storedBy(t, "694f3ea")
+	c := startReleased(t, nil, "replay", filepath.Join(dir, "indexed"), "--listen", "127.0.0.1:0",
+		"--views", filepath.Join(dir, "views.toml"))
+	views := string(get(t, c.site+"/views", http.StatusOK))
+	row := regexp.MustCompile(`<tr[^>]* data-seq="(\d+)"`)
+
+	for name, want := range map[string]string{
+		"A phrase of the body":    "42",
+		"An id, and a condition":  "77",
+		"Bodies since a time":     "43",
+		"Failures without a text": "200 180 160 140 120 100 80 60 40",
+	} {
+		link := regexp.MustCompile(`<a href="([^"]+)">` + name + "<").FindStringSubmatch(views)
+		if link == nil {
+			t.Fatalf("the view %q is missing: %s", name, views)
+		}
+
+		listed := func() string {
+			var seqs []string
+			for _, match := range row.FindAllSubmatch(get(t, c.site+html.UnescapeString(link[1]), http.StatusOK), -1) {
+				seqs = append(seqs, string(match[1]))
+			}
+			return strings.Join(seqs, " ")
+		}
+		// On a busy machine, a page may run out of time and list only a part.
+		eventually.Value(t, time.Minute, name+" lists "+want, listed, func(got string) bool { return got == want })
 	}
 }
 

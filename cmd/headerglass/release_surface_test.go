@@ -212,7 +212,7 @@ func TestRelease_SurfaceIsKept(t *testing.T) {
 	if *releaseBinary == "" {
 		now = append(now, flagSurface(parser.Model.Node)...)
 	}
-	wantSurfacesKept(t, "testdata/releases", 6, now)
+	wantSurfacesKept(t, "testdata/releases", 7, now)
 }
 
 // wantSurfacesKept compares the lines with those of the releases in dir, or records them there.

@@ -107,7 +107,7 @@ func TestReleasedAPIIsKept(t *testing.T) {
 	}
 	data := os.DirFS("testdata")
 	names, err := fs.Glob(data, "*.api.gz")
-	if len(names) < 6 {
+	if len(names) < 7 {
 		t.Fatalf("the APIs of releases are missing: %v, %v", names, err)
 	}
 	manual, err := os.ReadFile("../../../static/manual/upgrading.md")
