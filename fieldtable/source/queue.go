@@ -10,8 +10,11 @@ type Queue struct {
 	// Ready and Unacknowledged count messages, In and Out those published and delivered a second.
 	Ready, Unacknowledged int64
 	In, Out               float64
-	Consumers             int
-	Policy                string
+	// Taken is how many messages a second leave by an ack, or by a delivery that needs none. Unlike Out, it has none
+	// that are requeued.
+	Taken     float64
+	Consumers int
+	Policy    string
 	// DeadLetterExchange and DeadLetterKey are where dead letters go; Dead: somewhere. The default
 	// exchange has no name.
 	Dead                              bool

@@ -81,10 +81,31 @@ func (r *Row) activity() string {
 	if r.Unacknowledged > 0 {
 		parts = append(parts, kit.Num(r.Unacknowledged)+" unacked")
 	}
-	if r.In > 0 || r.Out > 0 {
-		parts = append(parts, "in "+kit.Rate(r.In)+", out "+kit.Rate(r.Out))
+	if rates := r.rates(); rates != "" {
+		parts = append(parts, rates)
 	}
 	return strings.Join(parts, " · ")
+}
+
+// rates leaves out a rate that would mislead. It is empty if nothing moves.
+func (r *Row) rates() string {
+	// The broker counts headerglass's reads as deliveries, also for a while after a queue was closed.
+	out := r.Out
+	if r.Source != "" || r.Consumers == 0 {
+		out = r.Taken
+	}
+	// In a stream, headerglass acks too.
+	ownAcks := r.Type == "stream" && (r.Source != "" || r.Consumers == 0)
+
+	switch {
+	case r.In == 0 && (out == 0 || ownAcks):
+		return ""
+	case ownAcks:
+		return "in " + kit.Rate(r.In)
+	case r.In == 0 && r.HoldsDeadLetters: // the broker does not count dead letters as published
+		return "out " + kit.Rate(out)
+	}
+	return "in " + kit.Rate(r.In) + ", out " + kit.Rate(out)
 }
 
 func (r *Row) lackOfConsumers() string {

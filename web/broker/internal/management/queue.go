@@ -33,6 +33,10 @@ type Queue struct {
 	Stats           struct {
 		Publish queueRate `json:"publish_details"`
 		Deliver queueRate `json:"deliver_get_details"`
+
+		Ack          queueRate `json:"ack_details"`
+		DeliverNoAck queueRate `json:"deliver_no_ack_details"`
+		GetNoAck     queueRate `json:"get_no_ack_details"`
 	} `json:"message_stats"`
 }
 
@@ -200,6 +204,7 @@ func (q *Queue) Describe(policies *policy.Set) source.Queue {
 	listed := source.Queue{
 		Name: q.Name, Type: q.Type, State: q.State, Exclusive: q.Exclusive, Policy: q.policyName(possible),
 		Unacknowledged: q.Unacknowledged, In: q.Stats.Publish.Rate, Out: q.Stats.Deliver.Rate,
+		Taken:        q.Stats.Ack.Rate + q.Stats.DeliverNoAck.Rate + q.Stats.GetNoAck.Rate,
 		AutoDelete:   q.AutoDelete != nil && *q.AutoDelete,
 		DepthUnknown: q.Ready == nil, ConsumersUnknown: q.Consumers == nil, RatesUnknown: q.Consumers == nil,
 		PolicyUnknown: possible == nil,
