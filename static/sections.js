@@ -11,13 +11,24 @@ function leadBack() {
   for (const [id, href] of Object.entries(links)) document.getElementById(id)?.setAttribute("href", href);
 }
 
+/**
+ * Puts a name into the top bar in the parts that the server gives it, so that a long one keeps its end.
+ * @param {Element} chosen
+ * @param {string} name
+ */
+function rename(chosen, name) {
+  const cut = name.length > 20 ? name.length - 12 : 0;
+  const start = Object.assign(document.createElement("span"), { className: "start", textContent: name.slice(0, cut) });
+  chosen.replaceChildren(cut ? start : "", name.slice(cut));
+}
+
 if (links.messages && (!source || source === "~all" || open.includes(source))) {
   const path = /** @type {HTMLAnchorElement} */ (document.getElementById("messages")).pathname;
   const back = document.querySelector("a.back");
   if (back instanceof HTMLAnchorElement && back.pathname === path) back.href = links.messages;
 
-  const chosen = document.querySelector(".picker summary span");
-  if (chosen && source && source !== "~all") chosen.textContent = source;
+  const chosen = document.querySelector(".picker summary .chosen");
+  if (chosen && source && source !== "~all") rename(chosen, source);
 
   leadBack();
   // A page that keeps itself current puts the server's links back.

@@ -50,6 +50,6 @@ func TestOnlyItsOwnURLsMarkASourceAsWatched(t *testing.T) {
 
 	f.get("/s/orders/api/keys").want(http.StatusOK)
 	if !f.sources.View().Watched() {
-		t.Error("a page's heartbeat does not count as watching")
+		t.Error("a request for it does not count as watching")
 	}
 }

@@ -129,7 +129,7 @@ func (s *Server) statusTable() []struct {
 			remedied("The queue list needs the broker's management API", s.cfg.Remedies.Queues)},
 		{api.ErrNoRouting, http.StatusNotFound,
 			remedied(routeNeedsManagement, s.cfg.Remedies.Queues)},
-		{errNoPick, http.StatusForbidden, remedied("Opening sources from the page is disabled", s.cfg.Remedies.Pick)},
+		{errNoPick, http.StatusForbidden, remedied("Opening queues from the page is disabled", s.cfg.Remedies.Pick)},
 		{errNoActions, http.StatusForbidden, remedied("Actions are disabled on this page", s.cfg.Remedies.Actions)},
 		{gate.ErrRole, http.StatusForbidden, "This login may not take actions."},
 		{access.ErrAudit, http.StatusServiceUnavailable, "The audit log cannot be written, so this action was not run."},

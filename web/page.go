@@ -28,6 +28,8 @@ func (s *Server) frame(req *params.Request) shell.Frame {
 	}
 	return shell.Frame{
 		SourceNames:        names,
+		OnlyQueues:         s.sources.OnlyQueues(),
+		Heartbeat:          s.cfg.Pick != nil,
 		PlanCountsDelivery: s.cfg.Actions != nil && acting.PlanCountsDelivery(req.View),
 		NoFailures:         s.failed.None(req.View),
 

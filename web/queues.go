@@ -45,6 +45,8 @@ type PickRules struct {
 	Scans  bool          // more than Window if the queue has no other consumer
 	Hold   time.Duration // after which a source ends by itself
 	Most   int           // sources open at once
+	// WhileShown is set if Hold counts from when the source's last page closed.
+	WhileShown bool
 	// Follows is set if messages are requeued at once instead of held.
 	Follows bool
 	// Replaces names the source that Open closes to stay within Most. Empty: none.
@@ -91,7 +93,7 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 		p.Pick = &queues.Pick{
 			Token: s.token, Window: rules.Window, Scans: rules.Scans, Hold: rules.Hold, Most: rules.Most, Counted: rules.Counted,
 			Remedy: rules.Remedy, Replaces: rules.Replaces, Opened: s.cfg.Pick.Opened(), Follows: rules.Follows,
-			Then: pageOfSource(r.FormValue("then")),
+			WhileShown: rules.WhileShown, Then: pageOfSource(r.FormValue("then")),
 		}
 		p.Copy, p.Exchange, p.Key = copies, asked.Exchange, asked.Key
 		if look != "" {

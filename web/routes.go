@@ -142,6 +142,7 @@ func (s *Server) routes() []route {
 			answers: "A page of the manual",
 			get:     s.serveHelp, work: 1 << 20},
 		{path: address.PathSummary, role: viewer, scoped: true, get: s.serveSummary, work: 1 << 20, long: true},
+		{path: address.PathHeartbeat, role: viewer, scoped: true, get: s.serveHeartbeat},
 		{path: address.PathOnward, role: viewer, scoped: true, get: s.serveOnward, on: address.OnList, work: 1 << 20, long: true},
 		{path: address.PathFeed, role: viewer, scoped: true,
 			answers: "A websocket that sends new messages as they arrive",

@@ -231,10 +231,15 @@ func (w *changingWorld) equal() bool {
 	return slices.Equal(got, want) && strings.Contains(page, fmt.Sprintf(">%d failed messages", len(want)))
 }
 
-// statusOnPage returns the text of the status in the top bar.
+// statusOnPage returns the text of the status in the top bar, followed by the clauses in its dialog.
 func statusOnPage(t *testing.T, address string) string {
 	t.Helper()
-	button := regexp.MustCompile(`(?s)<button[^>]* id="status".*?</button>`).Find(get(t, address, http.StatusOK))
+	page := get(t, address, http.StatusOK)
+	button := regexp.MustCompile(`(?s)<button[^>]* id="status".*?</button>`).Find(page)
+	if details := regexp.MustCompile(`id="status-details">.*?</strong>(.*?)</p>`).FindSubmatch(page); details != nil {
+		button = slices.Concat(button, details[1])
+	}
+
 	text := regexp.MustCompile(`<[^>]*>`).ReplaceAll(button, nil)
 	return strings.Join(strings.Fields(string(text)), " ")
 }

@@ -162,7 +162,7 @@ func TestNodeARefusedQueueLeavesTheOthers(t *testing.T) {
 	var page string
 	eventual(t, "two of three are read", func() bool {
 		page = string(get(t, site+"/failures", http.StatusOK))
-		return strings.Contains(page, "2 of 3 sources") && !strings.Contains(page, "More are being read")
+		return strings.Contains(page, "2 of 3 queues") && !strings.Contains(page, "More are being read")
 	})
 	if !strings.Contains(page, "5 failed messages in what was read") || strings.Count(page, "fragile.dlq: ") != 1 {
 		t.Errorf("the page says %s", page)
@@ -250,7 +250,7 @@ func TestNodeCompatAllDeadLetterQueuesOnThePage(t *testing.T) {
 	user.click("Read all 28")
 	if !a.freeRequeue {
 		user.reads("#question", "s29.dlq")
-		user.reads(".picker", "25 of 28 sources")
+		user.reads(".picker", "25 of 28 queues")
 		user.audit("question")
 		user.hit("Read once")
 		user.steps--

@@ -113,6 +113,8 @@ type exploration struct {
 	// listed is the broker whose queues the page lists, or nil. With pick, the page may open them.
 	listed *broker.Config
 	pick   bool
+	// holdGiven makes a queue that is opened on the page stop after --hold, even while a page shows it.
+	holdGiven bool
 	// primary is web.Config.Primary.
 	primary bool
 	// everyVHost extends both to the other virtual hosts. deadLetters is web.Config.OfDeadLetters.
@@ -132,6 +134,10 @@ type exploration struct {
 
 // open opens the sources, and tells the page about them.
 func (x exploration) open(sup *supervisor.Supervisor, page *web.Config) error {
+	if !x.holdGiven {
+		sup.ReadWhileShown()
+	}
+
 	var err error
 	if x.everyVHost {
 		err = sup.PickAnywhere(page, *x.listed)

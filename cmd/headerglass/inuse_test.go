@@ -146,7 +146,8 @@ func TestNodeACopyShowsEveryArrival(t *testing.T) {
 
 	q.send(20)
 	p.awaitRows(20)
-	p.reads("#status", "Live · copy of orders")
+	p.reads("#status", "Live")
+	p.reads(".top .queue", "orders")
 	p.reads("#total", "20 messages")
 	p.within(0)
 	until(t, p.ctx, "there is no warning", `document.querySelector("#broker .trouble") === null`)
@@ -275,7 +276,7 @@ func sampleSaysSo(t *testing.T) {
 	q.expectUndisturbed()
 
 	p.hit("Take a sample")
-	p.reads("#status", "Sampled · requeues at once")
+	p.reads("#status", "Sampled")
 	q.send(20)
 	q.awaitConsumed()
 

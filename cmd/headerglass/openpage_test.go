@@ -77,7 +77,7 @@ func pageKeepsItselfCurrent(t *testing.T, holds bool) {
 		user.reads("#status", "Read ")
 		user.pointAt(2, 800)
 		fail("no stock", 200)
-		user.reads("#status", "200 new")
+		until(t, user.ctx, "the details count them", `document.querySelector("#status-details")?.textContent.includes("200 new")`)
 		user.audit("stale")
 		user.hit("Refresh")
 	} else {

@@ -147,7 +147,7 @@ func TestNodeAQueueFromThePageResumesAfterItsTime(t *testing.T) {
 	sourcesWhen(t, site, "its time is over", func(s checkedSource) bool { return s.State == "ended" })
 
 	a.put("", "q", 3, 5)
-	awaitStatus(t, site, "2 new")
+	awaitStatus(t, site, "Stopped · 2 new")
 	w.refresh()
 	awaitStatus(t, site, "Live · holding 5")
 	awaitStored(t, site, 5)

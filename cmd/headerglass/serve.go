@@ -60,7 +60,7 @@ type modeFlags struct {
 type serveCmd struct {
 	sourceFlags
 	Config          configFile `group:"Sources:" placeholder:"FILE" help:"TOML file whose keys are the names of flags. To give a queue its own flags, put them in a [[source]] table. The command line and the environment override the file."`
-	Pick            bool       `group:"Sources:" help:"Let users of the page open queues and streams, and copy messages from exchanges. This removes no message. The page shows changes in an opened queue for ${hold}, and then waits for you to press Refresh. --hold changes that time."`
+	Pick            bool       `group:"Sources:" help:"Let users of the page open queues and streams, and copy messages from exchanges. This removes no message. An opened queue stays live until ${hold} after its last page has closed. With --hold, it stops that long after it was opened."`
 	ExitOnError     bool       `group:"Broker:" help:"Exit with code 1 at the first error instead of retrying."`
 	pageActionFlags `group:"Actions:"`
 	explorerFlags
@@ -300,7 +300,7 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 			return usageError{"--exit-on-error works only with named sources, not with " + spec.Search.What}
 		}
 	}
-	x := exploration{specs: list, pick: c.Pick, deadLetters: c.DeadLetters}
+	x := exploration{specs: list, pick: c.Pick, holdGiven: c.holdGiven, deadLetters: c.DeadLetters}
 	if err := c.allow(&x, &c.explorerFlags, std.env); err != nil {
 		return err
 	}

@@ -233,7 +233,7 @@ func TestNodeCompatPageAsksBeforeItCounts(t *testing.T) {
 	}
 	user.hit("Refresh")
 	user.reads("#broker", "delivery 2 of 20")
-	user.hit("1 left the queue")
+	user.hit("delivery 2 of 20")
 	user.reads("#left", "1 stored message left the queue")
 	user.click("show")
 	user.reads("#rows tr.left", "left")

@@ -42,6 +42,10 @@ type Status struct {
 	Sources int
 	// SourcesLoading is how many of them are Loading. The summary's State does not say: it is that of one source.
 	SourcesLoading int
+	// SourcesStopped is how many of them are Resumable.
+	SourcesStopped int
+	// OfQueue is set if a queue or stream of a broker is read or copied. In a summary, that is so for every source.
+	OfQueue bool
 	// VHostChosen says that VHost was chosen on the page, and is not in the URL that the user gave.
 	VHostChosen bool
 	VHost       string
@@ -66,7 +70,7 @@ type Status struct {
 	Preflight Preflight
 	// Released is set while Peek, in State Paused, waits for a request to read the queue again.
 	Released bool
-	// Resumable is set if the source has Ended, and reads again on request. In a summary, some source would.
+	// Resumable is set if the source's time has run out, and it reads again on request. In a summary, some source would.
 	Resumable bool
 	// ReadAt is when the source stopped reading; zero while it reads, and before. A summary has the earliest.
 	ReadAt time.Time
@@ -136,6 +140,8 @@ type Status struct {
 	// Gaps are when Copy was not connected, oldest first: what the exchange routed then was not
 	// copied.
 	Gaps []Gap
+	// RecentGap is set for a minute after the latest of them. In a summary, that is so for some source.
+	RecentGap bool
 
 	// FileRead is how many bytes of FileSize were read of a file; FileSize is 0 where it is not
 	// known.

@@ -16,3 +16,11 @@ func (s Status) PartialCopy() bool {
 
 // AwaitsConsent reports whether nothing is read before AcceptCount. A copy runs while its backlog waits for that.
 func (s Status) AwaitsConsent() bool { return s.Scan.Asking && s.Mode != Copy }
+
+// Noun is what the user calls the source, or each source of a summary: "queue" or "source".
+func (s Status) Noun() string {
+	if s.OfQueue {
+		return "queue"
+	}
+	return "source"
+}

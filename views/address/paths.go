@@ -22,6 +22,7 @@ const (
 	PathHelp        = "/help"
 	PathHelpPage    = PathHelp + "/{page}"
 	PathFeed        = "/live"
+	PathHeartbeat   = "/heartbeat"
 	PathSummary     = "/summary"
 	PathOnward      = "/onward"
 	PathExport      = "/export." // and the extension of a format

@@ -1,6 +1,7 @@
 package listing
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -43,6 +44,18 @@ func (s Source) reads() string {
 		name = s.Name
 	}
 	return words[s.Mode] + kit.VisibleText([]byte(name))
+}
+
+func onlyQueues(all []Source) bool {
+	return !slices.ContainsFunc(all, func(s Source) bool { return !s.OfQueue })
+}
+
+// rate is a dash for a source that has stopped.
+func (s Source) rate() string {
+	if s.Resumable {
+		return "–"
+	}
+	return kit.Rate(s.Kept.Rate)
 }
 
 // waiting is how many messages the broker has ready; a dash where it was not asked.

@@ -51,6 +51,8 @@ type Pick struct {
 	Scans  bool   // more than Window is held if the queue has no other consumer
 	Window int    // messages that a look holds at most
 	Hold   time.Duration
+	// WhileShown is set if reading ends Hold after the queue's last page has closed, and not Hold after it began.
+	WhileShown bool
 	// Follows is set if messages are requeued at once instead of held.
 	Follows bool
 	// Counted: queues that count deliveries may be looked into.
@@ -127,7 +129,7 @@ func (p *Pick) does(q source.Queue, checked source.Preflight) []string {
 		fmt.Sprintf("Up to %s are held unacked. Other consumers cannot receive them meanwhile.",
 			kit.Plural(p.Window, "message")),
 		"All of them are requeued after " + hold(p.Hold) +
-			", or when you close the source. They are then marked as redelivered.",
+			", or when you close the queue here. They are then marked as redelivered.",
 	}
 	if p.Scans {
 		list[0] += " Without other consumers, up to the whole queue is held."
@@ -169,15 +171,21 @@ func (p *Pick) besideConsumers(checked source.Preflight) []string {
 	return []string{"This queue has " + kit.Plural(checked.Consumers, "consumer") + arrivals, backlog, p.ends()}
 }
 
-func (p *Pick) ends() string {
-	return "Reading ends after " + hold(p.Hold) + ", or when you close the source."
+func (p *Pick) ends() string { return "Reading stops " + p.when() + "." }
+
+// when says when reading stops.
+func (p *Pick) when() string {
+	if p.WhileShown {
+		return hold(p.Hold) + " after its last page has closed, or when you close it here"
+	}
+	return "after " + hold(p.Hold) + ", or when you close it here"
 }
 
 // refused says why a queue cannot be looked into; "": it can.
 func (p *Pick) refused(q source.Queue, checked source.Preflight) string {
 	switch {
 	case p.full():
-		return fmt.Sprintf("%s are open from this page, which is the limit. Close one first.", kit.Plural(p.Most, "source"))
+		return fmt.Sprintf("%s are open from this page, which is the limit. Close one first.", kit.Plural(p.Most, "queue"))
 	case checked.Confirmable():
 	case checked.Verdict != "":
 		return checked.Refusal
@@ -194,7 +202,7 @@ func (p *Pick) copies() []string {
 		"A message that matches only this binding is no longer returned to a publisher that set the mandatory flag.",
 		"The exchange is checked first. The copy is refused if it is known to take messages from a consumer or " +
 			"from an alternate exchange.",
-		"The temporary queue is deleted after " + hold(p.Hold) + ", or when you close the source.",
+		"The copy stops " + p.when() + ". The temporary queue is then deleted.",
 	}
 }
 

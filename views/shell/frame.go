@@ -4,6 +4,7 @@ package shell
 
 import (
 	"cmp"
+	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -32,8 +33,12 @@ type Frame struct {
 	NoFailures bool
 	// SourceNames has all sources, if there can be several.
 	SourceNames []string
-	Search      Search
-	Current     Current
+	// OnlyQueues says that all sources are queues, also those that the page does not show.
+	OnlyQueues bool
+	// Heartbeat says that sources are stopped or closed unless their open pages report to the server.
+	Heartbeat bool
+	Search    Search
+	Current   Current
 	// Reminders lead back to actions that are not over.
 	Reminders []WayBack
 }
@@ -49,6 +54,19 @@ const (
 	SectionQueues    Section = "queues"
 	SectionViews     Section = "views"
 )
+
+// SourceNoun is what the page calls each of the sources: "queue" or "source".
+func (p Frame) SourceNoun() string { return source.Status{OfQueue: p.OnlyQueues}.Noun() }
+
+// SourceHeading is SourceNoun for a heading or a label.
+func (p Frame) SourceHeading() string { return capitalized(p.SourceNoun()) }
+
+func capitalized(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
+
+// beats reports whether the page tells the server that it shows its sources. The list of queues and the manual do not.
+func (p Frame) beats(view string) bool {
+	return p.Heartbeat && (p.showsSources() || view == "full" || p.Links.Source != "")
+}
 
 // columnsKey is the name under which a browser remembers the columns of the page's list, or "" if it has none to choose.
 func (p Frame) columnsKey() string {

@@ -1,7 +1,6 @@
 package shell
 
 import (
-	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -17,17 +16,22 @@ const (
 	wordRead    = "Read"
 	wordNotRead = "Not read yet"
 	wordBlind   = "Not seeing arrivals"
+	wordStopped = "Stopped"
+	wordDeleted = "Queue deleted"
 )
 
-// StatusWord says how current the stored messages are. It is "Live" unless arrivals are known to be left out now.
+// StatusWord says how current the stored messages are. It is "Live" unless messages are known to be left out now.
 func StatusWord(s source.Status) string {
 	stuck := stuckAtWorkers(s)
 	s = withoutTransients(s)
-	u := s.Unseen()
 	reads := s.State == source.Consuming || s.State == source.WindowFull
 	rests := s.State == source.Paused || s.State == source.Ended
 
 	switch {
+	case s.Deleted && s.Error == "":
+		return wordDeleted
+	case isStopped(s):
+		return wordStopped
 	case (s.AwaitsConsent() || (reads && onlyBacklog(s))) && s.Stored == 0:
 		return wordNotRead
 	case s.State == source.Stopped && s.Preflight.Verdict == source.Refuse:
@@ -35,19 +39,50 @@ func StatusWord(s source.Status) string {
 	case s.State == source.Replaying, s.Loading() && !s.Rereading() && (reads || s.Stored > 0):
 		return wordReading
 	case s.State == source.Replayed, (rests || reads) && !s.ReadAt.IsZero():
-		return wordRead
+		return wordOfFinishedRead(s)
 	case !reads:
-		state := s.State.String()
-		return strings.ToUpper(state[:1]) + state[1:]
+		return capitalized(s.State.String())
 	case s.OnlySamples():
 		return wordSampled
 	case seesNoArrivals(s):
 		return wordBlind
-	case u.Shared, u.Sampled, u.Bypassed, u.Unlisted, s.PartialCopy() && missedEarlier(s) == 0, u.HeldElsewhere > 0,
-		u.Queued > 0 && s.Mode == source.Peek, onlyBacklog(s), stuck:
+	case stuck, leavesOut(s):
 		return wordPartial
 	}
 	return wordLive
+}
+
+// isStopped reports whether the time of the source has run out, or that of every source of a summary.
+func isStopped(s source.Status) bool {
+	if s.Sources > 0 {
+		return s.SourcesStopped == s.Sources
+	}
+	return s.Resumable
+}
+
+// wordOfFinishedRead is for a source that has stopped reading, or a summary in which some have.
+func wordOfFinishedRead(s source.Status) string {
+	lacking := s.Unseen()
+	lacking.Change = source.Change{} // the time of the read says that
+	if lacking.Any() || s.SourcesStopped > 0 {
+		return wordPartial
+	}
+	return wordRead
+}
+
+// leavesOut reports whether a source that reads is known to lack messages. Old losses do not count: the oldest
+// messages of live traffic, a gap after its first minute, and what passed before tracing was on. Nothing that the user
+// does would bring them back, so the status could never be "Live" again. The details name them.
+func leavesOut(s source.Status) bool {
+	u := s.Unseen()
+	u.Change.Removed = 0                                 // the list then has too many messages, and not too few
+	if s.Mode == source.Drain && u.Queued <= shortScan { // these are about to be taken
+		u.Queued = 0
+	}
+
+	unread := u.Queued > 0 || u.HeldElsewhere > 0 || u.Shared || u.Sampled || u.Delayed || u.Unlisted || u.Change.Any()
+	missed := u.Bypassed || u.Undecoded || s.RecentGap || (u.Missed && missedEarlier(s) == 0)
+	return unread || missed || (u.Evicted > 0 && s.Mode == source.Peek)
 }
 
 // StatusClass is how a status looks: good, wait, bad or quiet.
@@ -62,6 +97,8 @@ func StatusClass(s source.Status) string {
 		return "wait"
 	case wordPartial, wordSampled, wordReading, wordNotRead, wordBlind:
 		return "wait"
+	case wordStopped, wordDeleted:
+		return "quiet"
 	}
 	if allRead(s) {
 		return "good"
@@ -69,27 +106,40 @@ func StatusClass(s source.Status) string {
 	return StateClass(s.State)
 }
 
-// statusDetails follow the word and the time of a status.
+// statusCosts are what reading costs the queue. They follow the word of a status.
+func statusCosts(s source.Status) []string {
+	free := s.Product == source.RabbitMQ && s.Broker().AtLeast(4, 3) && !s.RefreshCounts
+	counted := s.Mode == source.Peek && s.DeliveryLimit > 0 && readsQueueItself(s) && !free
+	c := conductOf(s)
+	return nonEmpty(
+		onlyIf(c.costs && s.State != source.Ended, c.badge),
+		onlyIf(counted, "delivery "+kit.Num(s.DeliveryCount+1)+" of "+kit.Num(s.DeliveryLimit)),
+	)
+}
+
+// statusDetails are the clauses at the top of a status's dialog.
 func statusDetails(p Frame) []string {
 	s := p.Broker
-	u := s.Unseen()
-	change := changeWords(u.Change)
-	u.Change = source.Change{}
-
-	counted := s.Mode == source.Peek && s.DeliveryLimit > 0 && readsQueueItself(s)
 	return nonEmpty(
 		onlyIf(s.State != source.Ended, conductOf(s).badge),
 		fileProgress(s),
-		change,
-		onlyIf(s.Deleted, "queue deleted"),
-		onlyIf(StatusWord(s) == wordRead && u.Any(), "partial"),
-		onlyIf(counted, "delivery "+kit.Num(s.DeliveryCount+1)+" of "+kit.Num(s.DeliveryLimit)),
+		changeWords(s.Unseen().Change),
+		onlyIf(s.SourcesStopped > 0, kit.Num(s.SourcesStopped)+" of "+kit.Plural(s.Sources, s.Noun())+" stopped"),
 		onlyIf(s.Consumers > 0 && s.Mode.Shared() && !s.OnlySamples() && s.Following == nil,
 			"shared with "+kit.Plural(s.Consumers, "other consumer")),
 		onlyIf(heldByWorkers(s) > 0, kit.Num(heldByWorkers(s))+" held by workers"),
-		onlyIf(evictsRoutinely(p), "oldest evicted"),
-		onlyIf(offersLeft(p), kit.Num(s.Left)+" left the queue"),
 	)
+}
+
+// showsRate reports whether messages can arrive now, so that their rate says something.
+func showsRate(s source.Status) bool {
+	switch StatusWord(s) {
+	case wordLive, wordSampled, wordReading:
+		return !isBacklog(s)
+	case wordPartial, wordRead: // of a summary, some sources may still read
+		return !isBacklog(s) && (s.ReadAt.IsZero() || s.Kept.Rate > 0)
+	}
+	return false
 }
 
 // readsQueueItself reports whether the queue has delivered a message to us. Those of a followed queue may all be copies.

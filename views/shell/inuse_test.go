@@ -48,7 +48,7 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 		},
 		"healthy copy": {
 			copyOf(source.Copying{}, source.Scan{SampleOffered: true}),
-			[]string{"Live", "copy of", "good"}, []string{"trouble", "Take a sample", "Partial"},
+			[]string{"Live", "good"}, []string{"copy of", "trouble", "Take a sample", "Partial"},
 		},
 		"unverified": {followed(source.Following{Unverified: "No statistics."}, 0), []string{"Live"}, []string{"trouble", "statistics"}},
 		"bypass": {
@@ -97,14 +97,14 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 				s.HeldElsewhere = 8
 				s.ObservedAt = s.Since.Add(time.Minute)
 			}),
-			[]string{"Partial", "8 held by workers"}, []string{"trouble"},
+			[]string{"Partial"}, []string{"trouble", "held by"},
 		},
 		"in flight at a worker": {
 			with(followed(source.Following{Worker: true}, 0), func(s *source.Status) {
 				s.HeldElsewhere = 8
 				s.AddNote(source.NoteHeldElsewhere, "Held.")
 			}),
-			[]string{"Live", "8 held by workers"}, quiet,
+			[]string{"Live"}, quiet,
 		},
 		"reread": {
 			source.Status{
@@ -125,7 +125,7 @@ func TestStatusStripOfAQueueInUse(t *testing.T) {
 		},
 		"copy beside a question": {
 			copyOf(source.Copying{}, source.Scan{Asking: true}),
-			[]string{"Live", "copy of", "already in the queue", "Read once"}, []string{"Not read yet"},
+			[]string{"Live", "already in the queue", "Read once"}, []string{"Not read yet"},
 		},
 	} {
 		var html strings.Builder

@@ -14,7 +14,7 @@ import (
 	"github.com/headerglass/headerglass/views/kit"
 )
 
-// LookOn is a button that raises the peek window, or reads a released queue again.
+// LookOn is a button that raises the peek window, or reads a released or stopped queue again.
 func LookOn(p Frame, name string, s source.Status) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -33,6 +33,16 @@ func LookOn(p Frame, name string, s source.Status) templ.Component {
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
 		switch {
+		case isStopped(s) && s.Refreshable() && s.RefreshCounts:
+			templ_7745c5c3_Err = peekButton(p, name, source.Refresh, "Start again (uses a delivery)", "Reading again counts as one more delivery of each message in a quorum queue").Render(ctx, templ_7745c5c3_Buffer)
+			if templ_7745c5c3_Err != nil {
+				return templ_7745c5c3_Err
+			}
+		case isStopped(s) && s.Refreshable():
+			templ_7745c5c3_Err = peekButton(p, name, "more", "Start again", "Read again, and show what arrives from now on").Render(ctx, templ_7745c5c3_Buffer)
+			if templ_7745c5c3_Err != nil {
+				return templ_7745c5c3_Err
+			}
 		case s.Refreshable() && s.RefreshCounts:
 			templ_7745c5c3_Err = peekButton(p, name, source.Refresh, "Refresh (uses a delivery)", "Reading again counts as one more delivery of each message in a quorum queue").Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {

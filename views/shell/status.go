@@ -33,6 +33,7 @@ func isBacklog(s source.Status) bool {
 type conduct struct {
 	class string // of the status
 	badge string // its words
+	costs bool   // the badge names a cost to the queue, so the status shows it, and not only its dialog
 	doing string // what reading does to what is read, in sentences
 	exit  string // what happens to it when the explorer ends; "" = nothing
 	acked string // what acknowledging has done, as the name of a count; "" = the count says nothing
@@ -42,7 +43,7 @@ type conduct struct {
 func conductOf(s source.Status) conduct {
 	c := conduct{class: "safe", doing: "Nothing is being consumed."}
 	if s.Sources > 1 {
-		c.doing = "The sources are read in different ways. Choose one to see how."
+		c.doing = "The " + s.Noun() + "s are read in different ways. Choose one to see how."
 	}
 	switch s.Mode {
 	case source.Peek:
@@ -59,7 +60,7 @@ func conductOf(s source.Status) conduct {
 			c.exit = "There is currently nothing to requeue on exit."
 		}
 		if s.Held == 0 && s.Sources > 1 {
-			c.doing = "No message is held. Choose a source to see how it is read."
+			c.doing = "No message is held. Choose a " + s.Noun() + " to see how it is read."
 		}
 		if s.Browsing {
 			c.badge = "browsing"
@@ -112,8 +113,14 @@ func conductOf(s source.Status) conduct {
 			"No broker is connected and no queue is touched."
 	}
 	c = c.withoutHolding(s)
+	c.costs = c.class == "takes" || (s.Mode == source.Peek && s.Held > 0 && !s.Browsing && s.Following == nil && !s.OnlySamples())
+	if isStopped(s) {
+		c.class = "safe"
+		c.doing = "Reading has stopped, because its time ran out. Nothing is held, and the stored messages stay here."
+		c.exit = ""
+	}
 	if s.Preflight.Verdict == source.Refuse && !s.Scan.Asking {
-		c.badge, c.doing, c.exit = "", "The preflight check refused to read this source.", ""
+		c.badge, c.doing, c.exit = "", "The preflight check refused to read this "+s.Noun()+".", ""
 	}
 	return c
 }

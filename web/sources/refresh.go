@@ -14,6 +14,9 @@ func summarizeCoverage(sum *source.Status, all []Named) {
 		unseen.Add(one.Unseen())
 		sum.ReadAt = earliest(sum.ReadAt, one.ReadAt)
 		sum.Resumable = sum.Resumable || (one.Refreshable() && !sum.Released)
+		if one.Resumable {
+			sum.SourcesStopped++
+		}
 		sum.Scan.Releasable = sum.Scan.Releasable || (one.Scan.Releasable && one.Following == nil && !sum.Loading())
 	}
 

@@ -111,6 +111,7 @@ type member struct {
 	names   names
 
 	watchedUntil atomic.Pointer[time.Time] // nil: never
+	shownAt      atomic.Pointer[time.Time] // nil: never
 }
 
 // The errors of a Set.

@@ -2,11 +2,15 @@ package sources
 
 import (
 	"slices"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
+
+// recentGap is for how long a disconnection is news.
+const recentGap = time.Minute
 
 // Observed is Now for an answer that states its coverage. It notes which sources have more to read, so that
 // the answer does not pass for complete if they finish while it is made.
@@ -32,6 +36,10 @@ func (v View) statusWith(i int, stats archive.Stats) source.Status {
 	status := m.Status()
 	if before, ok := v.reading[m]; ok && !hasMore(status) && m.Archive.Snapshot().Last() > v.snaps[i].Last() {
 		status = before // it has read the rest since, but v does not have that
+	}
+	status.OfQueue = m.OfQueue
+	if n := len(status.Gaps); n > 0 {
+		status.RecentGap = v.set.Now().Sub(status.Gaps[n-1].To) < recentGap
 	}
 	status.Kept = source.Kept{
 		Messages: uint64(v.snaps[i].Len()),
@@ -149,6 +157,7 @@ func together(all []Named) source.Status {
 		sum.HeldElsewhereKnown = one.HeldElsewhereKnown && (i == 0 || sum.HeldElsewhereKnown)
 		sum.DelayedRetry = sum.DelayedRetry || one.DelayedRetry
 		sum.PartialExport = sum.PartialExport || one.PartialExport
+		sum.RecentGap = sum.RecentGap || one.RecentGap
 		sum.Behind = sum.Behind || one.Behind
 		sum.Scan.Offered, sum.Scan.Running = sum.Scan.Offered || one.Scan.Offered, sum.Scan.Running || one.Scan.Running
 		sum.Scan.BrokerBytes += one.Scan.BrokerBytes
@@ -158,7 +167,7 @@ func together(all []Named) source.Status {
 		sum.GivenBack += one.GivenBack
 		sum.Acknowledged += one.Acknowledged
 	}
-	sum.Notes = knownWarnings(all)
+	sum.Notes = knownWarnings(all, sum.Noun())
 	summarizeTraffic(&sum, all)
 	summarizeCoverage(&sum, all)
 	return sum
@@ -166,7 +175,7 @@ func together(all []Named) source.Status {
 
 // knownWarnings returns the first few preflight warnings about risks that are known to apply. Each
 // source's own page has all of its warnings.
-func knownWarnings(all []Named) (texts []string) {
+func knownWarnings(all []Named, noun string) (texts []string) {
 	const most = 3
 	for _, one := range all {
 		for _, f := range one.Preflight.Findings {
@@ -176,7 +185,7 @@ func knownWarnings(all []Named) (texts []string) {
 		}
 	}
 	if more := len(texts) - most; more > 0 {
-		texts = append(texts[:most], "The pages of the sources have "+plural.Of(more, "more warning")+".")
+		texts = append(texts[:most], "The pages of the "+noun+"s have "+plural.Of(more, "more warning")+".")
 	}
 	return texts
 }

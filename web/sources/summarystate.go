@@ -15,7 +15,8 @@ func summarizeState(sum *source.Status, all []Named) {
 	active := slices.DeleteFunc(slices.Clone(all), func(one Named) bool {
 		return one.AwaitsConsent() || (one.State == source.Stopped && one.Preflight.Verdict == source.Refuse)
 	})
-	sum.Name = plural.Of(len(all), "source")
+	sum.OfQueue = !slices.ContainsFunc(all, func(one Named) bool { return !one.OfQueue })
+	sum.Name = plural.Of(len(all), sum.Noun())
 	sum.State = source.Idle
 	sum.Sources = len(all)
 	if len(active) == 0 {
@@ -115,7 +116,7 @@ func summarizeTraffic(sum *source.Status, all []Named) {
 		}
 	}
 	if len(bypassed) > 0 {
-		sum.Notes = append(sum.Notes, "Messages pass unseen in: "+strings.Join(bypassed, ", ")+". Choose a source to see what would show them.")
+		sum.Notes = append(sum.Notes, "Messages pass unseen in: "+strings.Join(bypassed, ", ")+". Choose a "+sum.Noun()+" to see what would show them.")
 	}
 	if len(partial) > 0 {
 		sum.Copying = &copies

@@ -221,3 +221,8 @@ func fits(r rune) bool { return alphanumeric(r) || strings.ContainsRune("-._", r
 func alphanumeric(r rune) bool {
 	return 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9'
 }
+
+// OnlyQueues reports whether every source of s is a queue or a stream.
+func (s *Set) OnlyQueues() bool {
+	return !slices.ContainsFunc(*s.members.Load(), func(m *member) bool { return !m.OfQueue })
+}

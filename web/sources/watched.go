@@ -22,3 +22,24 @@ func (v View) Watched() bool {
 	}
 	return false
 }
+
+// MarkShown records that a browser has a page of the sources of v open. Unlike MarkWatched, a client of the API
+// does not count.
+func (v View) MarkShown() {
+	v.MarkWatched()
+
+	now := v.set.Now()
+	for _, m := range v.members {
+		m.shownAt.Store(&now)
+	}
+}
+
+// ShownAt returns when a page of a source of v was last known to be open. It is zero if none ever was.
+func (v View) ShownAt() (latest time.Time) {
+	for _, m := range v.members {
+		if at := m.shownAt.Load(); at != nil && at.After(latest) {
+			latest = *at
+		}
+	}
+	return latest
+}

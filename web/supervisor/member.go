@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -35,6 +36,8 @@ type member struct {
 	skipper skipper
 
 	expired atomic.Bool        // Spec.For has passed
+	gaveUp  atomic.Bool        // it had stopped for good by then, because reading on would do harm
+	shownAt func() time.Time   // when a page last showed it; set by launch
 	resume  chan chan struct{} // takes a channel to close once the source has resumed
 	cancel  context.CancelFunc
 	done    sync.WaitGroup
@@ -178,9 +181,11 @@ func (m *member) decorated(status func() source.Status) func() source.Status {
 		if b := m.spec.Broker; b != nil {
 			s.VHostChosen = b.VHost != ""
 		}
-		if m.expired.Load() && s.State == source.Stopped && s.Error == "" {
-			s.State = source.Ended
-			s.Resumable = m.consumer != nil
+		if m.expired.Load() && s.State == source.Stopped {
+			s.Resumable = m.consumer != nil && !m.gaveUp.Load()
+			if s.Error == "" {
+				s.State = source.Ended
+			}
 		}
 		deleted := s.Kind == broker.KindNotFound || s.Kind == broker.KindCancelled
 		if s.ReadAt.IsZero() && (s.Resumable || (s.State == source.Reconnecting && !deleted)) { // no depth to compare
@@ -198,6 +203,10 @@ func (m *member) decorated(status func() source.Status) func() source.Status {
 func (m *member) launch(r *run) {
 	ctx, cancel := context.WithCancel(r.ctx)
 	m.cancel = cancel
+	m.shownAt = func() time.Time {
+		view, _ := r.set.Of(m.Name) // one that has been removed was never shown
+		return view.ShownAt()
+	}
 	m.done.Go(func() {
 		defer cancel()
 		defer m.writeLake()()

@@ -25,6 +25,10 @@ func (s *Supervisor) PickAnywhere(page *web.Config, base broker.Config) error {
 	return s.listQueues(page, base, true, mayHaveManagement(&base))
 }
 
+// ReadWhileShown keeps a source that is opened from the page reading while a page shows it, and for the Hold of its
+// broker.Config after that. Without it, Hold counts from the opening. Call it before ListQueues or PickAnywhere.
+func (s *Supervisor) ReadWhileShown() { s.whileShown = true }
+
 func mayHaveManagement(cfg *broker.Config) bool { return cfg.ManagementURL != "" || cfg.SeekManagement }
 
 func (s *Supervisor) listQueues(page *web.Config, base broker.Config, pick, everyVHost bool) error {
@@ -73,6 +77,7 @@ func (p *picker) Rules() web.PickRules {
 	return web.PickRules{
 		Window: p.base.Window, Scans: p.base.Scan >= broker.ScanAuto, Hold: p.base.Hold,
 		Most: mostPicked, Replaces: strings.Join(p.toReplace(), ", "), Follows: !p.base.HoldsAlone,
+		WhileShown: p.supervisor.whileShown,
 	}
 }
 
@@ -128,9 +133,9 @@ func (p *picker) Open(l web.Look) (string, error) {
 	defer p.mu.Unlock()
 	unused := p.toReplace()
 	if len(p.opened) >= mostPicked && len(unused) == 0 {
-		return "", fmt.Errorf("%d sources are open from this page, which is the limit; close one first", mostPicked)
+		return "", fmt.Errorf("%d queues are open from this page, which is the limit; close one first", mostPicked)
 	}
-	name, err := p.supervisor.Start(Spec{Broker: &cfg, For: cfg.Hold, rule: rule})
+	name, err := p.supervisor.Start(Spec{Broker: &cfg, For: cfg.Hold, whileShown: p.supervisor.whileShown, rule: rule})
 	if err != nil {
 		return "", err
 	}

@@ -1,11 +1,14 @@
 package supervisor
 
 import (
+	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web"
 	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/sources"
@@ -47,4 +50,49 @@ func TestOnlyUnwatchedSourcesAreReplaced(t *testing.T) {
 	}
 
 	open("f", "a d e f")
+}
+
+func TestOnlyWhatCanBeReadAgainIsClosedBelowTheLimit(t *testing.T) {
+	idle := source.Status{Mode: source.Peek, Stored: 5, Following: &source.Following{}}
+	replaced := func(statuses ...source.Status) string {
+		p := &picker{supervisor: &Supervisor{}}
+		for i, status := range statuses {
+			m := &member{}
+			m.Name = strconv.Itoa(i)
+			m.Status = func() source.Status { return status }
+			p.supervisor.members = append(p.supervisor.members, m)
+			p.opened = append(p.opened, m.Name)
+		}
+		return strings.Join(p.toReplace(), " ")
+	}
+
+	for name, change := range map[string]func(*source.Status){
+		"copies":             func(s *source.Status) { s.Mode = source.Copy },
+		"samples":            func(s *source.Status) { s.Sampling = &source.Sampling{} },
+		"a counted delivery": func(s *source.Status) { s.RefreshCounts = true },
+		"some have left":     func(s *source.Status) { s.Left = 1 },
+		"it has shrunk":      func(s *source.Status) { s.Change.Removed = 1 },
+		"nobody has looked":  func(s *source.Status) { s.Change.Unknown = true },
+		"it was deleted":     func(s *source.Status) { s.Deleted = true },
+		"it had a worker":    func(s *source.Status) { s.Following = &source.Following{InUse: "it had a consumer"} },
+	} {
+		costly := idle
+		change(&costly)
+		many := func(n int) []source.Status { return slices.Repeat([]source.Status{costly}, n) }
+
+		for _, c := range []struct {
+			open []source.Status
+			want string
+		}{
+			{many(4), ""},
+			{append(many(3), idle), "3"},
+			{many(63), ""},
+			{append(many(63), idle), "63"},
+			{many(64), "0"},
+		} {
+			if got := replaced(c.open...); got != c.want {
+				t.Errorf("%s: with %d open, it closes %q, want %q", name, len(c.open), got, c.want)
+			}
+		}
+	}
 }

@@ -42,6 +42,9 @@ type Spec struct {
 	// Status, if set, changes what the source reports about itself.
 	Status func(source.Status) source.Status
 
+	// whileShown counts For from when the source's last page closed.
+	whileShown bool
+
 	rule *broker.DeadLetterRule // nil: every message counts
 	// backlog is what the queue held when a search for dead letters found it.
 	backlog action.Backlog
