@@ -133,7 +133,7 @@ func TestInspectKeepsTheBytesInItsLinks(t *testing.T) {
 		}
 		href, _, _ = strings.Cut(href, "#")
 		links++
-		f.get(href).want(http.StatusOK).wantText("after")
+		f.get(href).want(http.StatusOK).wantText("samples")
 		part := f.get(href, "HX-Request", "true").want(http.StatusOK)
 		if bytes.Contains(part.body, []byte("<html")) {
 			t.Errorf("%s: a whole page where a part was asked for", href)
