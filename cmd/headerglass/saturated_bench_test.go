@@ -25,13 +25,7 @@ import (
 func BenchmarkSaturated(b *testing.B) {
 	const turns, turn = 4, 5 * time.Second
 
-	dir := b.TempDir()
-	build := exec.CommandContext(b.Context(), "sh", "-ec", `go build -o "$0/now" ./cmd/headerglass
-		git archive 2abac08 | tar -xC "$0"; cd "$0"; go build -o then ./cmd/headerglass`, dir) // #nosec G204 -- a temporary directory
-	build.Dir = repository
-	if out, err := build.CombinedOutput(); err != nil {
-		b.Fatalf("%v: %s", err, out)
-	}
+	dir := buildNowAndThen(b, "2abac08")
 
 	messages, answers := map[string]float64{}, map[string]float64{}
 	for b.Loop() {
@@ -49,25 +43,41 @@ func BenchmarkSaturated(b *testing.B) {
 	b.ReportMetric(messages["now"]/(turns*turn).Seconds()/float64(b.N), "msgs/s")
 }
 
+// buildNowAndThen returns a directory with the programs "now", which is this version, and "then", which is a release.
+func buildNowAndThen(b *testing.B, release string) string {
+	dir := b.TempDir()
+	build := exec.CommandContext(b.Context(), "sh", "-ec", `go build -o "$0/now" ./cmd/headerglass
+		git archive "$1" | tar -xC "$0"; cd "$0"; go build -o then ./cmd/headerglass`, dir, release) // #nosec G204 -- a temporary directory
+	build.Dir = repository
+	if out, err := build.CombinedOutput(); err != nil {
+		b.Fatalf("%v: %s", err, out)
+	}
+	return dir
+}
+
+// startBinary runs a server until stop is called. Its URL ends with a slash.
+func startBinary(b *testing.B, binary string, args ...string) (site string, stop func()) {
+	cmd := exec.CommandContext(b.Context(), binary, append(args, "--listen", "127.0.0.1:0")...) // #nosec G204 -- it was just built
+	out, err := cmd.StdoutPipe()
+	noError(b, err)
+	noError(b, cmd.Start())
+
+	line, err := bufio.NewReader(out).ReadString('\n')
+	noError(b, err)
+	return strings.TrimSpace(strings.TrimPrefix(line, "headerglass:")), func() {
+		_ = cmd.Process.Kill()
+		_ = cmd.Wait()
+	}
+}
+
 func saturate(b *testing.B, binary string, duration time.Duration) (stored, answered uint64) {
 	endpoint, err := demoserver.Listen("127.0.0.1:0", demoserver.Config{})
 	noError(b, err)
 	defer func() { _ = endpoint.Close() }()
 	endpoint.Declare("q")
 
-	// #nosec G204 -- it was just built
-	cmd := exec.CommandContext(b.Context(), binary, "serve", "--amqp", endpoint.URL(), "--queue", "q",
-		"--mode", "drain", "--accept-loss", "--listen", "127.0.0.1:0", "--max-queries", "8")
-	out, err := cmd.StdoutPipe()
-	noError(b, err)
-	noError(b, cmd.Start())
-	defer func() {
-		_ = cmd.Process.Kill()
-		_ = cmd.Wait()
-	}()
-	line, err := bufio.NewReader(out).ReadString('\n')
-	noError(b, err)
-	site := strings.TrimSpace(strings.TrimPrefix(line, "headerglass:"))
+	site, end := startBinary(b, binary, "serve", "--amqp", endpoint.URL(), "--queue", "q", "--mode", "drain", "--accept-loss", "--max-queries", "8")
+	defer end()
 
 	var answers atomic.Uint64
 	get := func(path string, read func(io.Reader)) {
