@@ -112,6 +112,7 @@ document.addEventListener("keydown", (event) => {
   const pressable = target.closest?.("a, button, summary, input, [role=separator]");
   if (pressable && (event.key === "Enter" || (event.key === " " && !pressable.matches("a")))) return;
   if ($(":popover-open") && event.key !== "?") return;
+  if (event.key.startsWith("Arrow") && !list.takesArrow(event)) return;
   const combined = `${prefix} ${event.key}`;
   const action = keys.get(combined) || keys.get(event.key);
   prefix = [...keys.keys()].some((k) => k.startsWith(`${event.key} `)) && !keys.has(combined) ? event.key : "";
@@ -194,7 +195,7 @@ if (filter) {
 if ($("#views[data-watches], #own")) import("./views.js");
 live.start();
 if ($("#rows")) import("./columns.js");
-if (location.pathname.includes("/s/")) import("./heartbeat.js");
+if (root.dataset.heartbeat) import("./heartbeat.js");
 if ($("#search")) import("./onward.js");
 if (sessionStorage.getItem("headerglass-marks")?.length > 2) import("./marks.js"); // more than []
 resume();

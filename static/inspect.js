@@ -1,5 +1,6 @@
 // The inspector: the tree of headers and its bytes, each showing the place of the other.
 import { $, $$, copy, count, on, tell } from "./dom.js";
+import { currentSection } from "./message-sections.js";
 
 let runs = []; // {o, e, parts: [element in the hex column, element in the ASCII column], role}
 let nodes = []; // {s, e, level, row}
@@ -9,26 +10,26 @@ let anchor = null; // where a selection of bytes began
 let box = null;
 let followed = null; // what was activated inside the inspector, which the answer replaces
 let part; // of the tree, that is shown
-let message;
+let article; // whose tab changes as it is scrolled
 let wantsBytes = false;
 export let requestedTab;
 
 /** Reads what the server drew; called for every message that is opened. */
 export function inspect() {
   refocus();
-  const before = part;
+  const before = { part, ...article?.dataset };
   const state = new URLSearchParams(location.search);
-  part = `${state.get("at")} ${state.get("skip")} ${state.get("body")} ${state.get("tab")}`;
-  if (before && before !== part) $("#inspector article")?.scrollIntoView();
+  part = `${state.get("at")} ${state.get("skip")} ${state.get("body")}`;
+  article = $("#inspector article");
   const tree = $("#tree");
-  const { seq, shows } = $("#inspector article")?.dataset ?? {};
-  if (seq !== message || shows !== "raw") pinned = null;
-  message = seq;
+  const { seq, shows } = article?.dataset ?? {};
+  if (seq !== before.seq || shows !== "raw") pinned = null;
   nodes = $$("tr[data-f]", tree || document.createElement("table")).map((row) => ({
     row, s: +row.dataset.f, e: +row.dataset.e, level: +row.getAttribute("aria-level"),
   }));
   nodes.forEach((node, i) => (node.row.tabIndex = i ? -1 : 0));
   if (shows !== "raw") for (const node of nodes) if ("collapsed" in node.row.dataset) fold(node, true);
+  if (before.shows && (before.part !== part || before.shows !== shows)) (currentSection() ?? article)?.scrollIntoView();
   readBytes();
   if (pinned !== null && anchor === null && onPage(pinned)) pinRow(pinned);
   if (wantsBytes) $("#hex")?.focus();
@@ -374,7 +375,7 @@ export function copyChosen(what) {
   const row = chosen();
   if (row && what === "path") copy(row.dataset.path, "Path");
   else if (row) copyValue(row);
-  const body = !row && what === "value" && $('[data-shows="body"] .bodypane > .head .copy');
+  const body = !row && what === "value" && $(':is([data-shows="body"] #body, #body:is(:hover, :focus-within)) > .section-head .copy');
   if (body) copyPart(body);
   return Boolean(row || body);
 }

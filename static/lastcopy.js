@@ -1,6 +1,7 @@
 // A message that is open here and no longer kept by the explorer: what this tab has of it.
-import { $, $$, announce } from "./dom.js";
+import { $, announce } from "./dom.js";
 import { requestedTab, shownBytes } from "./inspect.js";
+import { markTab, scrollToSection } from "./message-sections.js";
 
 function file(name, content) {
   const link = document.createElement("a");
@@ -10,12 +11,12 @@ function file(name, content) {
 
 /** Switches to a tab without the server, if the page has its content. */
 function showTab(article, tab) {
-  const parts = { headers: "#tree", raw: "#hex", body: "#body", properties: ".properties" };
+  const parts = { headers: "#tree", raw: "#hex", body: "#body", properties: "#properties" };
   const part = parts[tab?.dataset.pane];
   if (!part || !article.contains(tab) || !$(part, article)) return;
 
-  article.dataset.shows = tab.dataset.pane;
-  for (const other of $$(".panetabs a", article)) other.ariaCurrent = other === tab ? "true" : null;
+  markTab(tab.dataset.pane);
+  scrollToSection(0);
 }
 
 /** Says so above the message, with files of what is shown. */

@@ -3,6 +3,7 @@
 //
 // The URL of a live list means "the newest messages", so loading it again on Back would show other rows. A list that
 // stands still is therefore saved when its page is left. The feed then counts the new messages from the saved cursor.
+import { scrolledIn } from "./message-sections.js";
 
 /**
  * @typedef {object} Place
@@ -19,7 +20,7 @@
  * @typedef {object} Saved
  * @property {string} [paused] the source that was paused with the button
  * @property {string} [tab] the query string of the message that was open last
- * @property {{source: string, top: number}} [reading] how far that message was scrolled
+ * @property {{source: string, top: number}} [reading] how far that message was scrolled within its section
  * @property {Record<string, string>} [sections] the links of the last page that showed a queue, by their ids
  * @property {Place[]} [places] the latest first
  * @property {"still" | "running" | "full"} [left] what the previous page was: a list, or a message without one
@@ -131,7 +132,7 @@ function savePlace() {
 
   const sections = [...document.querySelectorAll("#sections[data-shown] a:not(#queues)")];
   if (sections.length) save({ sections: Object.fromEntries(sections.map((link) => [link.id, link.getAttribute("href") || ""])) });
-  save({ reading: { source, top: document.getElementById("inspector")?.scrollTop || 0 } });
+  save({ reading: { source, top: scrolledIn() } });
   if (!live || !scroll) return save({ left: live ? "full" : undefined });
 
   const list = listKey();

@@ -1,6 +1,7 @@
 // The list: opening messages beside it, moving through it, and its width.
 import { $, $$, announce, on, remember, root, tell } from "./dom.js";
 import { inspect } from "./inspect.js";
+import { currentSection, markTab, onCurrentTab, scrolledIn, scrollToSection, showsSections, tabAtTop } from "./message-sections.js";
 import { keepTab, listHeaders, noteRestart, restorePlace, scrolledBefore, withTab } from "./place.js";
 
 const rows = $("#rows");
@@ -37,7 +38,7 @@ let awaited = null; // the one request whose answer may still replace the inspec
 let opening = 0; // a timer, so that holding a key down opens only the message where it stops
 let stepsAhead = 0; // steps beyond the rows, which wait for the links of the message that is loading
 let listScroll = 0; // of the window, while a message hides the list or its cause
-let readingTop = 0; // how far the reader has scrolled the inspector, which a shorter message does not change
+let readingTop = 0; // how far the reader has scrolled within a section, which a shorter message does not change
 let placedTop = 0; // how far the message that is shown could follow
 
 const messagePath = /m\/\d+$/;
@@ -161,8 +162,7 @@ export function back() {
     location.assign(close.href);
     return;
   }
-  history.replaceState({ htmx: true }, ""); // htmx ignores Back to an entry without this mark, such as a page's first
-  history.pushState({ htmx: true }, "", close.href);
+  pushURL(close.href);
   closeMessage();
 }
 
@@ -187,9 +187,26 @@ function showInspector() {
 }
 
 function scrollMessage() {
-  pane.scrollTop = readingTop;
+  scrollToSection(readingTop);
   placedTop = pane.scrollTop;
 }
+
+/** Makes a section the message's tab. A click adds an entry to the history, and scrolling does not. */
+function enterSection(name, isClick) {
+  if (name === $("article", pane)?.dataset.shows) return;
+  markTab(name);
+  if (isClick) pushURL(onCurrentTab(location.href));
+  else history.replaceState(history.state, "", onCurrentTab(location.href));
+  keepTab();
+}
+
+function pushURL(url) {
+  history.replaceState({ htmx: true }, ""); // htmx ignores Back to an entry without this mark, such as a page's first
+  history.pushState({ htmx: true }, "", url);
+}
+
+/** Whether an arrow key is meant for the list, and not for something that scrolls or has arrows of its own. */
+export const takesArrow = ({ target, shiftKey }) => !shiftKey && rows?.offsetParent && target.matches("body, #main, #list, #list *");
 
 /** Keeps the marked row with the message that is shown, when another cannot be loaded. */
 function unreachable() {
@@ -234,7 +251,7 @@ function answered(event) {
 
   const { response, request } = ctx;
   if (ctx.hx.refresh) return noteRestart();
-  if (pane.scrollTop !== placedTop) readingTop = pane.scrollTop;
+  if (pane.scrollTop !== placedTop) readingTop = scrolledIn();
 
   // A proxy answers in place of an explorer that is down.
   if (response.status > 500 && !ctx.text.includes('id="close"')) {
@@ -268,7 +285,7 @@ export function start() {
       keepTab();
     }
     inspect();
-    if (readingTop) scrollMessage();
+    if (readingTop || currentSection()) scrollMessage();
   }
   document.addEventListener("htmx:after:swap", arrived);
   // htmx would load the page again on Back and Forward, and with it newer rows.
@@ -318,7 +335,7 @@ export function start() {
     const [to, here] = [new URL(link.href), new URL(location)];
     if (to.searchParams.get("q") !== here.searchParams.get("q")) return;
     event.preventDefault();
-    for (const name of ["cols", "sort"]) {
+    for (const name of ["cols", "sort", "layout"]) {
       here.searchParams.delete(name);
       for (const value of to.searchParams.getAll(name)) here.searchParams.append(name, value);
     }
@@ -332,6 +349,17 @@ export function start() {
     event.stopPropagation();
     step(arrow.rel === "next" ? 1 : -1);
   }, true);
+  // A section is scrolled to. Only the server can leave a later page of the tree or the body.
+  pane?.addEventListener("click", (event) => {
+    const tab = event.target.closest("[data-section]");
+    if (!tab || !showsSections() || !plain(event) || /[?&](at|skip|body)=/.test(location.search)) return;
+    event.preventDefault();
+    event.stopPropagation();
+    enterSection(tab.dataset.pane, true);
+    if (currentSection()) scrollToSection(0);
+    else $("article", pane).scrollIntoView();
+  }, true);
+  pane?.addEventListener("scroll", () => loading || enterSection(tabAtTop()));
   // A message matches a filter by its own header, so it stays open beside the filtered list.
   on("click", "#inspector a:is(.is, .has)", (event, link) => {
     if (!rows || !beside.matches || !plain(event)) return;

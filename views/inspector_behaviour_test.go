@@ -208,7 +208,7 @@ func TestFocusStaysInPlace(t *testing.T) {
 	b := newTab(t, 1440, 900)
 	server := fixtureServer(t, silent, nil)
 	b.do(chromedp.Navigate(server.URL+"/message"), chromedp.WaitReady("#hex b"))
-	for _, selector := range []string{`.tabs a[href*="tab=readings"]`, `.title nav a[rel=next]`, `.tabs a[href*="tab=body"]`} {
+	for _, selector := range []string{`.tabs a[href*="tab=readings"]`, `.tabs a[href*="tab=body"]`, `.title nav a[rel=next]`} {
 		b.do(
 			chromedp.Evaluate[chromedp.Void](
 				`window.before = document.querySelector("#inspector article"); (() => { const a = document.querySelector(` + "`" + selector + "`" + `); a.focus(); a.click(); })()`,

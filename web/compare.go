@@ -206,11 +206,13 @@ func (s *Server) compareNeighbour(
 		return nil
 	}
 	none := "No " + with + " stored message has the exchange and routing key of message " + words(keys[0]) + "."
-	return &shownError{&sentenceError{errNotAlike, none}, func(failure) (templ.Component, error) {
-		p := s.frame(&params.Request{State: address.State{Local: req.Local}, View: v, Scope: req.Scope})
-		p.Title = "Compare"
-		d := compare.Build([]facts.Message{s.factsOf(v, m)}, cmp.Or(s.params.DefaultDialect(v), v.DialectOf(m)), p.Links)
-		d.Notes = append(d.Notes, none)
-		return compare.Page(p, d), nil
-	}}
+	if s.errorFormat(r, failure{Status: http.StatusNotFound}) != formatHTML {
+		return &sentenceError{errNotAlike, none}
+	}
+	// The link is offered where only a long search could tell. A search that finds nothing has not failed.
+	p := s.frame(&params.Request{State: address.State{Local: req.Local}, View: v, Scope: req.Scope})
+	p.Title = "Compare"
+	d := compare.Build([]facts.Message{s.factsOf(v, m)}, cmp.Or(s.params.DefaultDialect(v), v.DialectOf(m)), p.Links)
+	d.Notes = append(d.Notes, none)
+	return s.render(w, r, http.StatusOK, compare.Page(p, d))
 }

@@ -3,6 +3,7 @@ package web
 import (
 	"net/http"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -42,7 +43,38 @@ func TestDiff(t *testing.T) {
 	f.get("/diff?m=1&with=newer").want(http.StatusSeeOther).wantHeader("Location", "/diff?m=1&m=4")
 	f.get("/diff?m=1&with=older").want(http.StatusNotFound).wantText("No older stored message")
 	f.get("/diff?m=9&with=older").want(http.StatusNotFound)
-	f.get("/m/1").wantText(`href="/diff?m=1&amp;with=older"`, `action="/diff"`)
+	f.get("/m/1").wantText(`href="/diff?m=1&amp;with=newer"`, `action="/diff"`)
+}
+
+func TestEveryOfferedNeighbourCanBeCompared(t *testing.T) {
+	f := newFixture(t)
+	for _, key := range []string{"a", "b", "a", "a"} {
+		f.add(message{key: key})
+	}
+	offered := func(seq int) (sides []string) {
+		page := f.get("/m/" + strconv.Itoa(seq))
+		for _, side := range []string{"older", "newer"} {
+			if strings.Contains(string(page.body), "with="+side) {
+				sides = append(sides, side)
+			}
+		}
+		return sides
+	}
+
+	for seq, want := range map[int]string{1: "newer", 2: "", 3: "older newer", 4: "older"} {
+		if got := strings.Join(offered(seq), " "); got != want {
+			t.Errorf("message %d offers %q, want %q", seq, got, want)
+		}
+	}
+
+	// Opening a message does not search this far.
+	for range 1000 {
+		f.add(message{key: "c"})
+	}
+	if got := offered(2); len(got) != 1 {
+		t.Errorf("message 2 offers %q, want newer", got)
+	}
+	f.get("/diff?m=2&with=newer", "Accept", "text/html").want(http.StatusOK).wantText("No newer stored message", "Add message")
 }
 
 func TestDiffOfEvicted(t *testing.T) {

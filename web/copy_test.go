@@ -92,6 +92,7 @@ func hardToCopy() []message {
 		{headers: awkward, props: textProperty("type", ""), body: []byte("\ufeffone\r\ntwo\t\\n")},
 		{headers: large, body: []byte(strings.Repeat("é page\n", 1000))},
 		{body: []byte(strings.Repeat("\x00\x01\xff", 2000))},
+		{body: jsonItems(500)},
 	}
 }
 

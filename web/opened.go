@@ -86,7 +86,11 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 		FrameMax: s.frameMax(req.View, m),
 		Print:    printed(m),
 		BodyHint: s.cfg.Remedies.Body,
+		MoreBody: r.URL.Query().Get("more") == "1",
 		Names:    queueNames(req.View, m),
+
+		NoOlderAlike: req.View.LacksAlike(m, true),
+		NoNewerAlike: req.View.LacksAlike(m, false),
 
 		BodyFields: fields, MoreBodyFields: moreFields,
 		Wrapper:    wrapperOf(m),

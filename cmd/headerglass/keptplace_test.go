@@ -39,7 +39,7 @@ func TestTheBoxShowsTheFilterThatIsOn(t *testing.T) {
 
 func TestAnInvalidFilterGoesWithItsError(t *testing.T) {
 	p := watchDemo(t, "200", 1280, 5)
-	for _, link := range []string{"Back to the list", "Body"} {
+	for _, link := range []string{"Back to the list", "Raw"} {
 		p.open("/m/3?q=tenant+%3D+%28")
 		p.hit(link)
 		p.hasParameter("q", "")

@@ -20,7 +20,8 @@ import (
 const inlineJSONBytes = 8 << 10
 
 // Copy returns the text for a Copy button whose part of the message is not all on the page. The parts are
-// "value", which is the header at the offset at, or the whole table for 0; "bytes", the table in hex; and "body".
+// "value", which is the header at the offset at, or the whole table for 0; "bytes", the table in hex; "body"; and
+// "formatted", a JSON body with indentation.
 func Copy(m facts.Message, d *fieldtable.Dialect, part string, at int) (text []byte, ok bool) {
 	switch {
 	case part == "body" && !m.BodyRedacted:
@@ -28,6 +29,8 @@ func Copy(m facts.Message, d *fieldtable.Dialect, part string, at int) (text []b
 			return m.Body, true
 		}
 		return spacedHex(m.Body), true
+	case part == "formatted" && !m.BodyRedacted:
+		return prettyJSON(m.Body)
 	case part == "bytes" && m.HasHeaders:
 		return hex.AppendEncode(nil, m.Headers), true
 	case part != "value" || !m.HasHeaders:
@@ -195,9 +198,15 @@ func (in *Opened) bodyCopy() copySource {
 	if uint64(len(in.Message.Body)) < in.Message.BodySize {
 		source.what = "First " + kit.Size(in.Body.Kept) + " of the body"
 	}
-	if in.Body.JSON == nil && (in.Body.PrevURL != "" || in.Body.NextURL != "") {
-		source.url = copyURL(in.Links, in.Message.Key(), "body", 0)
+	if in.Body.PrevURL == "" && in.Body.NextURL == "" {
+		return source
 	}
+
+	part := "body"
+	if in.Body.JSON != nil {
+		part = "formatted"
+	}
+	source.url = copyURL(in.Links, in.Message.Key(), part, 0)
 	return source
 }
 

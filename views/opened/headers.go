@@ -28,6 +28,11 @@ func dialectOption(d *fieldtable.Dialect, selected bool, links address.Links, k 
 	return DialectOption{
 		Name: d.Name(), Description: d.Description(), Selected: selected,
 		// Offsets inside the table may mean other fields in another dialect.
-		URL: links.Opened(k, func(q *address.State) { q.Dialect, q.At, q.Skip = d.Name(), 0, 0 }),
+		URL: links.Opened(k, func(q *address.State) {
+			if isSection(q.Tab) {
+				toTree(q)
+			}
+			q.Dialect, q.At, q.Skip = d.Name(), 0, 0
+		}),
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
 )
 
@@ -19,6 +18,12 @@ func (in *Opened) markBody() {
 	}
 
 	highlighter := filter.Highlighter()
+	from, to := highlighter.InBody(in.Message.Body)
+	if from < to && in.Body.moreURL != "" && (in.Body.JSON != nil || (to > in.Body.To && to <= bodyPage)) {
+		// No later page has the match: formatted text has no pages, and the first one begins with the start.
+		in.Body = buildBody(in.Message.Body, in.Body.Size, in.Links, in.Message.Key(), longBodyPage)
+	}
+
 	in.Body.JSON = marked(in.Body.JSON, highlighter)
 	in.Body.Parts = marked(in.Body.Parts, highlighter)
 	if in.Inside != nil {
@@ -28,10 +33,10 @@ func (in *Opened) markBody() {
 		in.Inside.Part.highlighter = highlighter
 	}
 
-	if from, to := highlighter.InBody(in.Message.Body); from < to && in.Body.JSON == nil && (from < in.Body.From || to > in.Body.To) {
+	if from < to && in.Body.JSON == nil && (from < in.Body.From || to > in.Body.To) {
 		const context = 256
 		start := len(kit.Clip(in.Message.Body, max(from-context, 0)))
-		in.Body.matchURL = in.Links.Opened(in.Message.Key(), func(s *address.State) { s.Body = start }) + "#body"
+		in.Body.matchURL = bodyURL(in.Links, in.Message.Key(), start, in.Body.page)
 	}
 }
 

@@ -50,6 +50,11 @@ type Options struct {
 	Names []archive.KeyCount
 	// BodyHint is a sentence that says how to keep more of a truncated body.
 	BodyHint string
+	// MoreBody shows 64 KiB of the body in place of 4 KiB.
+	MoreBody bool
+	// NoOlderAlike and NoNewerAlike say that no such message has the exchange and routing key of
+	// this one, so that no comparison with it is offered.
+	NoOlderAlike, NoNewerAlike bool
 }
 
 // Violation is a header that is not as the contract says: where it is, "" = the table as a whole,
@@ -110,7 +115,8 @@ type Opened struct {
 	// Time is what the message's row shows, if that is not the time of reading. The caller of Build sets it.
 	Time *time.Time
 
-	bodyHint string
+	bodyHint                   string
+	noOlderAlike, noNewerAlike bool
 }
 
 // damaged reports whether some of the content header cannot be read.
@@ -146,13 +152,17 @@ func Build(m facts.Message, o Options) Opened {
 	in := Opened{
 		Links: o.Links, Message: m, Older: o.Older, Newer: o.Newer, Now: o.Now, Print: o.Print, Pasted: o.Pasted,
 		Violations: o.Violations, Failure: o.Failure, BodyFields: o.BodyFields, MoreBodyFields: o.MoreBodyFields, Wrapper: o.Wrapper,
-		bodyHint: o.BodyHint,
+		bodyHint: o.BodyHint, noOlderAlike: o.NoOlderAlike, noNewerAlike: o.NoNewerAlike,
 	}
 	if size := len(m.ContentHeader) + wire.FrameOverhead; o.FrameMax > 0 && size > o.FrameMax {
 		in.FrameMax = o.FrameMax
 	}
 	in.Passage = buildPassage(m, o.Counterpart, d, o.Links)
-	in.Body = BuildBody(m.Body, m.BodySize, o.Links, m.Key())
+	if o.MoreBody {
+		in.Body = buildBody(m.Body, m.BodySize, o.Links, m.Key(), longBodyPage)
+	} else {
+		in.Body = BuildBody(m.Body, m.BodySize, o.Links, m.Key())
+	}
 	for _, p := range m.Properties {
 		in.Properties = append(in.Properties, PropertyOf(m, p, d, o.Now))
 	}

@@ -76,3 +76,31 @@ func NewProperty(p wire.Property, removed []archive.Span, d *fieldtable.Dialect,
 	}
 	return row
 }
+
+// propertyRows sets the row of the header table apart, because the table itself stands above the
+// properties. Pasted bytes have no other place for its size and offset.
+func (in *Opened) propertyRows() (rows, headersRow []PropertyRow) {
+	for _, r := range in.Properties {
+		if r.Name == "headers" && in.Pasted == nil {
+			headersRow = append(headersRow, r)
+		} else {
+			rows = append(rows, r)
+		}
+	}
+	return rows, headersRow
+}
+
+// valueClass styles the value like a header of its type.
+func (r PropertyRow) valueClass() string {
+	switch {
+	case r.Empty:
+		return "vS empty-value"
+	case r.Removed || r.Name == "headers":
+		return ""
+	case r.Name == "delivery_mode" || r.Name == "priority":
+		return "vI"
+	case r.Name == "timestamp":
+		return "vT"
+	}
+	return "vS q"
+}

@@ -9,7 +9,7 @@ import (
 )
 
 // The tabs that every response contains, so that they can still be read after the message is evicted.
-// The others are named in package address, and rendered on request.
+// The first three are sections of one view. The other tabs are named in package address, and rendered on request.
 const (
 	tabHeaders    = ""
 	tabBody       = "body"
@@ -26,9 +26,9 @@ type tab struct {
 func (in *Opened) tabs() []tab {
 	return []tab{
 		{tabHeaders, "Headers " + kit.Num(in.Headers.Tree.Fields), true},
+		{tabProperties, "Properties", in.hasProperties()},
 		{tabBody, "Body", in.Pasted == nil},
 		{address.TabLaidOpen, in.opens(), in.opens() != ""},
-		{tabProperties, "Properties", in.hasProperties()},
 		{tabRaw, "Raw", true},
 		{address.TabDeaths, "x-death", in.Deaths != nil},
 		{address.TabRoute, "Route", in.HasRoute},
@@ -71,6 +71,25 @@ func (in *Opened) currentTab() string {
 func paneName(tab string) string { return cmp.Or(tab, "headers") }
 
 func showsTree(tab string) bool { return tab == tabHeaders || tab == tabRaw }
+
+func isSection(tab string) bool { return tab == tabHeaders || tab == tabProperties || tab == tabBody }
+
+// anchorOf is the fragment that scrolls to a tab's section without scripts. The headers are at the top.
+func anchorOf(tab string) string {
+	if tab == tabHeaders || !isSection(tab) {
+		return ""
+	}
+	return "#" + tab
+}
+
+// toTree makes a link lead to the header tree, unless its tab shows that already.
+func toTree(s *address.State) {
+	if !showsTree(s.Tab) {
+		s.Tab = tabHeaders
+		s.Hex, s.Body = 0, 0
+		s.Bytes = archive.Span{}
+	}
+}
 
 // tabURL keeps the position in the tree between the two tabs that show it.
 func (in *Opened) tabURL(name string) string {

@@ -173,7 +173,10 @@ func (b *treeBuilder) page(tree *Tree, c facts.Container, path string, level, sk
 }
 
 func (b *treeBuilder) at(offset, skip int) string {
-	return b.Links.Opened(b.Key, func(q *address.State) { q.At, q.Skip = offset, skip })
+	return b.Links.Opened(b.Key, func(q *address.State) {
+		toTree(q)
+		q.At, q.Skip = offset, skip
+	})
 }
 
 func (b *treeBuilder) crumbs(way []fieldtable.Stage) []Crumb {
@@ -348,7 +351,10 @@ func (b *treeBuilder) measure(n *Node, f fieldtable.Field, r *repeat, level int)
 	n.TooLarge = b.FrameMax > 0 && n.Bytes > b.FrameMax-wire.FrameOverhead-wire.ContentHeaderFixed
 	if r != nil {
 		n.Bytes, n.Repeated, n.Duplicate = r.bytes, r.count, ""
-		n.EachURL = b.Links.Opened(b.Key, func(q *address.State) { q.Each, q.Skip = true, 0 })
+		n.EachURL = b.Links.Opened(b.Key, func(q *address.State) {
+			toTree(q)
+			q.Each, q.Skip = true, 0
+		})
 		if level == 1 && b.Links.State.At == 0 {
 			n.RepeatIs = "duplicate(" + n.Path + ")"
 		}

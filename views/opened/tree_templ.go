@@ -82,7 +82,7 @@ func treePane(in *Opened) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if in.Links.State.Each {
-			url := in.Links.Opened(in.Message.Key(), func(q *address.State) { q.Each, q.Skip = false, 0 })
+			url := in.Links.Opened(in.Message.Key(), groupRepeats)
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 5, "<p class=\"note\">Each field is shown on its own line. ")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
@@ -2288,6 +2288,11 @@ func hintList(in *Opened) templ.Component {
 		}
 		return nil
 	})
+}
+
+func groupRepeats(s *address.State) {
+	toTree(s)
+	s.Each, s.Skip = false, 0
 }
 
 func duplicateTitle(words string) string {

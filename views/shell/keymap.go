@@ -13,8 +13,8 @@ type Shortcut struct {
 // Keymap is the keyboard table.
 func Keymap() []Shortcut {
 	return []Shortcut{
-		{[]string{"j"}, "next", "next row"},
-		{[]string{"k"}, "previous", "previous row"},
+		{[]string{"j", "ArrowDown"}, "next", "next row"},
+		{[]string{"k", "ArrowUp"}, "previous", "previous row"},
 		{[]string{"Enter"}, "open", "open the message"},
 		{[]string{"o"}, "full", "toggle full page"},
 		{[]string{"Escape"}, "back", "back to the list"},
@@ -30,7 +30,7 @@ func Keymap() []Shortcut {
 		{[]string{"h"}, "hex", "go to the bytes"},
 		{[]string{" "}, "pause", "pause or resume the live feed"},
 		{[]string{"u"}, "show-new", "show new messages"},
-		{[]string{"x"}, "mark", "mark the message for comparison"},
+		{[]string{"x"}, "mark", "mark for comparison"},
 		{[]string{"="}, "diff", "compare marked messages"},
 		{[]string{"t"}, "zone", "times in UTC or local"},
 		{[]string{"["}, "denser", "denser rows"},
@@ -47,6 +47,10 @@ func keyWords(key string) string {
 		return "space"
 	case "Escape":
 		return "Esc"
+	case "ArrowDown":
+		return "↓"
+	case "ArrowUp":
+		return "↑"
 	default:
 		return key
 	}

@@ -58,17 +58,32 @@ const (
 	alikeTime = 500 * time.Millisecond
 	// alikeChecks is how many messages are compared between two looks at the clock.
 	alikeChecks = 1024
+	// alikeNearby is how many messages are compared each time that a message is opened.
+	alikeNearby = 256
 )
 
 // Alike is the nearest older or newer message of the same source with the exchange and routing key
 // of m. ok is false where none is kept, or none is found in time.
 func (v View) Alike(ctx context.Context, m archive.Message, older bool) (alike archive.Message, ok bool) {
-	at := v.of(m)
-	if at < 0 {
-		return alike, false
-	}
 	ctx, cancel := context.WithTimeout(ctx, alikeTime)
 	defer cancel()
+	alike, ok, _ = v.alike(m, older, func(compared int) bool { return compared%alikeChecks == 0 && ctx.Err() != nil })
+	return alike, ok
+}
+
+// LacksAlike reports whether [View.Alike] is certain to find nothing. It reads only a few messages
+// beside m, and is false if there are others.
+func (v View) LacksAlike(m archive.Message, older bool) bool {
+	_, _, exhausted := v.alike(m, older, func(compared int) bool { return compared > alikeNearby })
+	return exhausted
+}
+
+// alike is Alike until stop returns true. exhausted says that no message is left to compare.
+func (v View) alike(m archive.Message, older bool, stop func(compared int) bool) (alike archive.Message, found, exhausted bool) {
+	at := v.of(m)
+	if at < 0 {
+		return alike, false, true
+	}
 	others := v.snaps[at].Forward(m.Seq())
 	if older {
 		others = v.snaps[at].Backward(m.Seq())
@@ -76,13 +91,13 @@ func (v View) Alike(ctx context.Context, m archive.Message, older bool) (alike a
 	n := 0
 	for other := range others {
 		if bytes.Equal(other.RoutingKey(), m.RoutingKey()) && bytes.Equal(other.Exchange(), m.Exchange()) {
-			return other, true
+			return other, true, false
 		}
-		if n++; n%alikeChecks == 0 && ctx.Err() != nil {
-			break
+		if n++; stop(n) {
+			return alike, false, false
 		}
 	}
-	return alike, false
+	return alike, false, true
 }
 
 // Printed is the newest message of a source that is the one meant. ok is false where none is kept,
