@@ -133,7 +133,10 @@ func TestInspectKeepsTheBytesInItsLinks(t *testing.T) {
 		}
 		href, _, _ = strings.Cut(href, "#")
 		links++
-		f.get(href).want(http.StatusOK).wantText("samples")
+		shown := text(find(f.get(href).want(http.StatusOK).html(), "id", "inspector"))
+		if !strings.Contains(shown, "samples") && !strings.Contains(shown, "after") { // a link may lead to one field alone
+			t.Errorf("%s: got %.300q, want one of the fields", href, shown)
+		}
 		part := f.get(href, "HX-Request", "true").want(http.StatusOK)
 		if bytes.Contains(part.body, []byte("<html")) {
 			t.Errorf("%s: a whole page where a part was asked for", href)
