@@ -31,12 +31,17 @@ export function announce(text) {
   requestAnimationFrame(() => (box.textContent = text));
 }
 
+/**
+ * The sequence number in a row's key, which is "49", or "orders:49" if several queues are open.
+ * @param {string} key
+ */
+export const seqIn = (key) => Number(key.split(":").at(-1));
+
 /** Says which numbers the rows have, by the names of the oldest and the newest. Together, sources have none. */
 export function numbered(oldest, newest) {
-  const [seq, source] = newest.split(":").reverse();
-  if (source && !location.pathname.includes(`/s/${source}/`)) return;
-  const first = num(+oldest.split(":").at(-1));
-  $("#shown").textContent = oldest === newest ? `Message ${first}` : `${first} – ${num(+seq)}`;
+  if ($(".rows th.source")) return;
+  const first = num(seqIn(oldest));
+  $("#shown").textContent = oldest === newest ? `Message ${first}` : `${first} – ${num(seqIn(newest))}`;
 }
 
 let fading = 0;

@@ -1,5 +1,5 @@
 // The live feed: rows put above the others as they arrive, at the pace this browser paints them.
-import { $, announce, count, num, numbered, put, root, tell } from "./dom.js";
+import { $, announce, count, num, numbered, put, root, seqIn, tell } from "./dom.js";
 import { keepPause, listHeaders, noteRestart, wasPaused } from "./place.js";
 import { adopt, rove } from "./rows.js";
 import { summary } from "./summary.js";
@@ -115,6 +115,7 @@ function flush() {
   const before = rows.firstElementChild;
   // Nobody scrolls through what rushes past: where a part of it is left out, a screenful is enough, and drawn sooner.
   const most = waiting.length === 1 && waiting[0].missed ? innerHeight / 24 : maxRows;
+  const hasOlder = waiting.some((batch) => batch.hasOlder);
   for (const batch of waiting) {
     if (batch.anew) rows.replaceChildren();
     rows.insertAdjacentHTML("afterbegin", batch.html + (batch.missed ? gap(batch) : ""));
@@ -123,7 +124,7 @@ function flush() {
   fresh = 0;
   button.dataset.after = after; // where the feed continues if Back restores these rows
   // What has no place here any more is a page away.
-  if (rows.children.length > most && !$("#older a")) $("#older").innerHTML = '<a class="button" rel="next">Older</a>';
+  if ((hasOlder || rows.children.length > most) && !$("#older a")) $("#older").innerHTML = '<a class="button" rel="next">Older</a>';
   while (rows.children.length > most) rows.lastElementChild.remove();
   const added = [];
   for (let row = rows.firstElementChild; row && row !== before; row = row.nextElementSibling) added.push(row);
@@ -133,23 +134,37 @@ function flush() {
   if (!seqs[0]) return;
   numbered(seqs.at(-1), seqs[0]);
   const older = $("#older [rel=next]");
-  if (older) older.href = page(seqs.at(-1));
+  if (older) older.href = page(cursorAt(seqs.at(-1)));
 }
 
 /** Numbers of one source are told from what only the explorer can compare. */
 const cursor = (text) => (/^\d+$/.test(text) ? +text : text);
 const upTo = (to) => (typeof to === "string" ? to : Math.max(after, to || 0));
 
-/** The page of messages before one. */
-function page(seq) {
+/**
+ * The list of one queue takes a number as its cursor, and the list of all queues a row's whole key.
+ * @param {string} key
+ */
+const cursorAt = (key) => (typeof after === "number" ? seqIn(key) : key);
+
+/** The page of messages before a cursor, with the same columns. */
+function page(before) {
   const url = new URL(button.dataset.page, location);
-  url.searchParams.set("before", seq);
+  url.searchParams.set("before", before);
+  if (button.dataset.layout) url.searchParams.set("layout", button.dataset.layout);
   return url.href;
 }
 
+/** The cursor of what a batch has left out: that is older than its rows, or ends where the batch does. */
+function gapCursor({ html, to }) {
+  const oldest = [...html.matchAll(/<tr [^>]*data-seq="([^"]+)"/g)].at(-1);
+  if (oldest) return cursorAt(oldest[1]);
+  return typeof to === "string" ? to : to + 1;
+}
+
 // One cell: one over more columns than are shown would make new ones. An address has no quotes.
-const gap = ({ missed, to }) =>
-  `<tr class="gap"><td><a tabindex="-1" href="${page(typeof to === "string" ? to : to + 1)}">${count(missed, "message")} not shown</a></td></tr>`;
+const gap = (batch) =>
+  `<tr class="gap"><td><a tabindex="-1" href="${page(gapCursor(batch))}">${count(batch.missed, "message")} not shown</a></td></tr>`;
 
 // The acknowledgement waits for the paint: a browser that falls behind is sent less. What took long to paint is
 // followed by a rest, so that at least half of the time is left for the reader's own doing.
@@ -184,9 +199,7 @@ function receive(event) {
     case "rows":
       after = upTo(message.to);
       if (message.html || message.skipped) {
-        const html = message.html || "";
-        const oldest = typeof after === "number" && parseInt(html.slice(html.lastIndexOf('data-seq="') + 10), 10);
-        take({ html, count: message.count || 0, missed: message.skipped || 0, to: oldest ? oldest - 1 : message.to });
+        take({ html: message.html || "", count: message.count || 0, missed: message.skipped || 0, to: message.to });
       }
       acknowledge(message.ack || message.to);
       break;
@@ -235,12 +248,12 @@ async function poll() {
     hear();
     const all = [...$("#rows", page).children].filter((row) => row.dataset.seq);
     // Of several sources the page is shown whole: only the explorer knows what is new on it.
-    const added = typeof to === "number" ? all.filter((row) => +row.dataset.seq > after) : to === after ? [] : all;
+    const added = typeof to === "number" ? all.filter((row) => seqIn(row.dataset.seq) > after) : to === after ? [] : all;
     after = to;
     const [keys, chart, facet, total] = ["#names", "#chart", "#facet", "#total"].map((part) => $(part, page)?.innerHTML);
     status({ html: $("#broker", page)?.outerHTML, keys, chart, facet, total });
     const html = added.map((row) => row.outerHTML).join("");
-    if (html) take({ html, count: added.length, missed: 0, anew: added.length === all.length });
+    if (html) take({ html, count: added.length, missed: 0, anew: added.length === all.length, hasOlder: !!$("#older a", page) });
   } catch {
     polls = false;
   }
@@ -310,7 +323,7 @@ export function restart(replace) {
 }
 
 export function toggle() {
-  if (!button) return;
+  if (!button || (button.dataset.url && $("[data-stopped]"))) return;
   if (!button.dataset.url) {
     keepPause(false);
     location.assign(button.dataset.latest);

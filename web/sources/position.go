@@ -3,6 +3,7 @@ package sources
 import (
 	"encoding/base64"
 	"encoding/binary"
+	"errors"
 	"slices"
 	"sort"
 	"strconv"
@@ -47,6 +48,20 @@ func (v View) Below(m archive.Message) Position {
 		p[i]--
 	}
 	return p
+}
+
+// belowStored stands in for the position of an evicted message, whose time is lost. A row can stay on
+// a page for longer than its message is stored.
+func (v View) belowStored(source string) Position {
+	for i, member := range v.members {
+		if member.Name != source {
+			continue
+		}
+		if oldest, err := v.snaps[i].Get(v.snaps[i].First()); err == nil {
+			return v.Below(oldest)
+		}
+	}
+	return v.End()
 }
 
 // lastUntil is the number of the last message received before a time, or at it where that counts
@@ -153,6 +168,9 @@ func (v View) Position(text string, under bool) (p Position, ok bool) {
 			return nil, false
 		}
 		m, err := v.Get(Key{name, seq})
+		if errors.Is(err, archive.ErrEvicted) {
+			return v.belowStored(name), true
+		}
 		if err != nil {
 			return nil, false
 		}
