@@ -24,7 +24,7 @@ function newest() {
  * @returns {Map<string, string>} what fits into the cells of each row, newest first
  */
 function looks(page) {
-  const widths = $$(".rows th.col", page).map((head) => lettersPerStep * Number(head.className.match(/\bw(\d+)/)?.[1] ?? bodySteps));
+  const widths = $$(".rows th.col:not(.spare)", page).map((head) => lettersPerStep * Number(head.className.match(/\bw(\d+)/)?.[1] ?? bodySteps));
   /**
    * @param {HTMLElement} cell
    * @param {number} column
@@ -34,7 +34,7 @@ function looks(page) {
     return cell.querySelector(".tail") ? text.slice(-widths[column]) : text.slice(0, widths[column]);
   };
 
-  return new Map($$("#rows [data-seq]", page).map((row) => [row.dataset.seq, $$(".col", row).map(visible).join("\n")]));
+  return new Map($$("#rows [data-seq]", page).map((row) => [row.dataset.seq, $$(".col:not(.spare)", row).map(visible).join("\n")]));
 }
 
 /** Reports whether a row has arrived that looks like another, and it is time to ask for better columns. */

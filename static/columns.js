@@ -1,11 +1,12 @@
 // Automatic columns: they are chosen again as the first messages arrive or when later ones look alike, and stay when the user adds one.
 import { tellsMoreApart, twinArrived } from "./alike.js";
-import { $, $$ } from "./dom.js";
+import { $, $$, on } from "./dom.js";
 import { restart } from "./live.js";
 import { adopt, rove } from "./rows.js";
 
 const checkInterval = 500;
 const fetchTimeout = 10000;
+const scrollKey = "headerglass-sorting";
 
 const table = $("table.rows");
 const rows = $("#rows");
@@ -24,15 +25,15 @@ const inUse = () => (pointed && table.matches(":hover")) || table.contains(docum
  * @returns {string} a text that changes with the columns and their widths
  */
 function layout(page) {
-  return $("#live", page).dataset.url + $$(".rows thead th", page).map((head) => head.className);
+  return $("#live", page).dataset.url;
 }
 
 /** @param {Document} page */
 function replaceTable(page) {
   for (const part of [".rows thead", "#rows", "#older", "#shown", ".files ul"]) $(part)?.replaceChildren(...$(part, page).childNodes);
   table.className = $("table.rows", page).className; // the first messages may choose another clock, with wider times
-  const { url, after, page: newest } = $("#live", page).dataset;
-  Object.assign(feed.dataset, { url, after, page: newest });
+  const { url, after, page: newest, layout: token } = $("#live", page).dataset;
+  Object.assign(feed.dataset, { url, after, page: newest, layout: token });
 
   adopt($$("tr", table));
   rove();
@@ -61,21 +62,42 @@ async function watchArrivals() {
 }
 
 /**
- * Adds the automatic columns to a link that names the user's first one.
+ * Adds the columns that are shown to a link that adds one. The sidebar and the message are rendered without them.
  * @param {Event} event
  */
 function keepColumns(event) {
   const link = /** @type {Element} */ (event.target).closest("a");
   const automatic = $$("th[data-automatic]", table).map((head) => head.dataset.column);
-  if (!link?.matches(":is(#keys, #inspector) [href*='cols=']") || !automatic.length) return;
+  if (!link?.matches(":is(#keys, #inspector) [href*='cols=']")) return;
 
   const url = new URL(link.href);
   const added = url.searchParams.getAll("cols");
+  const chosen = new URLSearchParams(location.search).getAll("cols");
+  if (added.join() === chosen.join()) return;
+
+  if (feed?.dataset.layout) url.searchParams.set("layout", feed.dataset.layout);
   url.searchParams.delete("cols");
   for (const path of [...automatic.filter((path) => !added.includes(path)), ...added]) url.searchParams.append("cols", path);
   link.href = url.href;
 }
 
+/** Sorting loads a new page, which must be scrolled like this one for the heading to stay under the pointer. */
+function keepScroll() {
+  sessionStorage.setItem(scrollKey, JSON.stringify([$("#scroll").scrollLeft, scrollY]));
+}
+
+function restoreScroll() {
+  const kept = sessionStorage.getItem(scrollKey);
+  if (!kept) return;
+
+  const [left, top] = JSON.parse(kept);
+  sessionStorage.removeItem(scrollKey);
+  $("#scroll").scrollLeft = left;
+  scrollTo(0, top);
+}
+
+restoreScroll();
+on("click", ".rows thead .by", (event) => event.ctrlKey || event.metaKey || keepScroll());
 document.addEventListener("click", keepColumns, { capture: true });
 table.addEventListener("pointermove", () => (pointed = true));
 if (feed?.dataset.url) watchArrivals();

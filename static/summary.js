@@ -46,7 +46,8 @@ export function summary(counted) {
   if (!brushing) put("#chart", counted.chart);
   names(counted.keys);
   put("#facet", counted.facet);
-  put("#total", counted.total);
+  const redrive = put("#total", counted.total) && $("#redrive-list");
+  if (redrive) redrive.textContent = redrive.textContent.replace(/[\d,]+/, $("#total strong")?.textContent.trim());
 }
 
 /** Fetches the counts that took too long for the page. */

@@ -14,7 +14,9 @@ export function setZone(zone) {
 // A URL must mean the same range in a colleague's browser.
 document.addEventListener("formdata", ({ target, formData }) => {
   for (const { type, name, value } of root.dataset.zone ? target.elements : []) {
-    if (type === "datetime-local" && value && formData.get(name) === value) formData.set(name, new Date(value).toISOString());
+    const isTime = type === "datetime-local" || (type === "text" && ["from", "to"].includes(name));
+    const local = isTime && new Date(value.includes(":") ? value.replace(" ", "T") : `${value}T00:00`); // a date alone would be in UTC
+    if (+local && formData.get(name) === value) formData.set(name, local.toISOString());
   }
 });
 

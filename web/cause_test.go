@@ -1,6 +1,8 @@
 package web
 
 import (
+	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strconv"
@@ -87,9 +89,9 @@ func TestThePageOfACause(t *testing.T) {
 	f := newCause(t)
 	link := f.get("/failures").link("cause")
 	page := f.get(link).want(http.StatusOK).wantText("This is new since <b>11:00 today</b>. In all 30 messages, <code>retries</code>",
-		"shop.Orders.place(Orders.java:7)", "2 lines of libraries", "Only these 30", "Redrive them as int32…")
-	if rows := len(page.rows()); rows != 30 || len(f.get(page.link("only")).rows()) != 30 {
-		t.Errorf("%d rows, want 30, also under its explanation", rows)
+		"shop.Orders.place(Orders.java:7)", "2 lines of libraries", "Redrive them as int32…")
+	if rows := len(page.rows()); rows != 30 || find(page.html(), "class", "only") != nil {
+		t.Errorf("%d rows, want 30, and no link to only these 30", rows)
 	}
 	id := strings.TrimPrefix(link, "/?cause=")
 	f.get("/m/61?cause="+id).want(http.StatusOK).wantText("This is new since", `class="seqno">61<`)
@@ -102,6 +104,31 @@ func TestThePageOfACause(t *testing.T) {
 		f.get("/api/count?" + selection).want(http.StatusOK).wantText("list the current causes")
 	}
 	f.get("/?cause=" + id + "&q=%3D").want(http.StatusBadRequest)
+}
+
+func TestTheButtonsOfANarrowedCauseSayWhatTheySelect(t *testing.T) {
+	f := newCause(t)
+	f.addFailures(3, time.Minute, castStack, false)
+	cause := f.get("/failures").link("cause")
+
+	for _, narrowed := range []string{"&q=order+%3E%3D+85", "&time=event&from=2026-03-01T11:50:00Z"} {
+		page := f.get(cause + narrowed).want(http.StatusOK)
+		got := map[string]string{}
+		for n := range page.html().Descendants() {
+			if href, _ := attr(n, "href"); n.Data == "a" && strings.HasPrefix(text(n), "Redrive") {
+				_, selection, _ := strings.Cut(href, "?")
+				got[text(n)] = fmt.Sprint(f.get("/api/count?" + selection).json()["count"])
+			}
+		}
+
+		want := map[string]string{"Redrive 30 as int32…": "30", "Redrive all 33…": "33", "Redrive these 8…": "8"}
+		if !maps.Equal(got, want) {
+			t.Errorf("with %s the buttons select %v, want %v", narrowed, got, want)
+		}
+		if rows := len(f.get(page.wantText("Only these 30").link("only")).rows()); rows != 30 {
+			t.Errorf("with %s, Only these 30 gives %d rows", narrowed, rows)
+		}
+	}
 }
 
 func TestFailuresCountWhatIsStillInTheQueue(t *testing.T) {

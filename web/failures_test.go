@@ -30,7 +30,7 @@ func failedBacklog(t *testing.T, mode source.Mode) *fixture {
 
 func TestBacklogIsListedByTheTimeOfFailure(t *testing.T) {
 	f := failedBacklog(t, source.Peek)
-	f.get("/").want(http.StatusOK).wantText(`aria-sort="none"><a class="by" href="/?sort=%24time%3Aasc`, "09:00:00", "card 79", "/kinds?time=event")
+	f.get("/").want(http.StatusOK).wantText(`sort=%24time%3Aasc`, "09:00:00", "card 79", "/kinds?time=event")
 	f.get("/?time=received").want(http.StatusOK).wantText(`value="received"`, "12:01:19")
 	since := url.QueryEscape(noon.Add(-4 * time.Hour).Format(time.RFC3339))
 	// A URL with a range and no clock means the time of receipt, as it always has.

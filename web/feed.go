@@ -69,7 +69,7 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 	page := s.parts.open(s, req, addr, feedState{searching: searching, mayCopy: s.mayCopy(r)})
 	defer s.parts.close(page)
 	drawn := page.req
-	drawn.Layout = req.Layout
+	drawn.Telling = req.Telling
 	layout := layoutOf(&drawn, nil)
 	in := s.gate.Still(r)
 	stream := live.Stream{
@@ -82,7 +82,7 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 		Rows: func(ctx context.Context, w io.Writer, snaps []archive.Snapshot, ms []archive.Message) error {
 			v := view.At(snaps)
 			l := listing.List{Rows: rows(v, ms, drawn, layout, v.Status().Gaps), Sourced: together}
-			l.Columns = columns(layout, &drawn, nil)
+			l.Columns = columns(layout, &drawn)
 			for i := range l.Rows {
 				l.Rows[i].New = len(ms) <= 12 // many at once leave no time to fade in
 			}

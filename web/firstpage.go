@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"strings"
@@ -16,7 +17,7 @@ import (
 func (s *Server) parsePage(r *http.Request) (params.Request, error) {
 	r, req, err := s.parseTyped(r)
 	values := r.URL.Query()
-	_, isAge := spelled.Duration(values.Get("from"))
+	_, isAge := spelled.Duration(cmp.Or(values.Get("last"), values.Get("from")))
 	if err != nil || req.Clock != "" || (!req.From.IsZero() && !isAge) || !req.To.IsZero() || req.Steps {
 		return req, err
 	}

@@ -1,7 +1,6 @@
 package web
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -33,11 +32,7 @@ func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
 		http.Redirect(w, r, first, http.StatusSeeOther)
 		return nil
 	}
-	to, err := s.traceOfID(r, &req)
-	if err != nil {
-		return err
-	}
-	if to = cmp.Or(to, urlOfFilter(r, &req)); to != "" {
+	if to := urlOfFilter(r, &req); to != "" {
 		redirect(w, to)
 		return nil
 	}
@@ -125,10 +120,12 @@ func (s *Server) showWindow(ctx context.Context, p *listing.Page, req *params.Re
 	l := &p.List
 	p.Bar.Live = req.Before == "" && !req.Query.Ascending && growing(req.State)
 	l.Rows, l.Cut, l.Incomplete = w.rows, w.cut(), w.incomplete(req)
-	l.Columns, l.Unreadable = columns(w.layout, req, l.Rows), w.found.Unreadable
+	l.Unreadable = w.found.Unreadable
 	l.Provisional = isProvisional(req, len(w.found.Messages))
-	req.Layout = w.layout.Encode()
-	p.Bar.Telling = req.Layout
+	s.showColumns(ctx, p, req, w.layout)
+	if len(w.found.Messages) > 1 && searchesID(req) {
+		p.Bar.StepsURL = p.Links.Follow(req.Q)
+	}
 	w.setCursors(l, req)
 	switch {
 	case req.Steps:

@@ -46,3 +46,21 @@ func TestLongFiltersStandOnce(t *testing.T) {
 	}
 	f.get("/?filter=never-seen").want(http.StatusGone)
 }
+
+// The server knows the token of a long filter only once a request has spelled that filter out.
+func TestAFilterGrowsPastWhatLinksSpellOut(t *testing.T) {
+	const values, excluded = 12, 8
+	f := newFixture(t)
+	for i := range values {
+		f.add(message{headers: table("request", generatedID(i))})
+	}
+
+	page := f.get("/?facet=request").want(http.StatusOK)
+	for n := 1; n <= excluded; n++ {
+		link, _ := attr(find(page.html(), "aria-label", "Not this value"), "href")
+		page = f.get(link).want(http.StatusOK)
+		if got := len(page.rows()); got != values-n {
+			t.Fatalf("%d rows without %d values, want %d", got, n, values-n)
+		}
+	}
+}

@@ -31,10 +31,10 @@ func (s *Server) search(ctx context.Context, req *params.Request, next sources.P
 
 // withLayout adds the page's columns to a URL that has a query string, so that further rows fit under its headings.
 func withLayout(link string, req *params.Request) string {
-	if len(req.Layout) == 0 {
+	if len(req.Telling) == 0 {
 		return link
 	}
-	return link + "&" + url.Values{"telling": req.Layout}.Encode()
+	return link + "&" + url.Values{"telling": req.Telling, "layout": {params.LayoutToken(req.Telling)}}.Encode()
 }
 
 // onward is what a search has found since the page asked last.

@@ -107,16 +107,17 @@ func (f fitting) fit(
 	ctx context.Context, ms []archive.Message, req params.Request, layout *preview.Layout,
 ) ([]archive.Message, []listing.Row, error) {
 	l := f.list
-	l.Columns = columns(layout, &req, nil)
 	if f.steps != nil {
 		ms = slices.Clone(ms)
 		slices.Reverse(ms)
 		l.Rows = rows(f.view, ms, req, layout, nil)
+		l.Columns = columnsOfRows(layout, &req, l.Rows)
 		f.steps(ms, l.Rows)
 		err := l.Fit(ctx, f.links, room(maxRowsBytes, f.links))
 		return ms[:len(l.Rows)], l.Rows, err
 	}
 	l.Rows = rows(f.view, ms, req, layout, f.gaps)
+	l.Columns = columnsOfRows(layout, &req, l.Rows)
 	if req.Query.Ascending {
 		slices.Reverse(l.Rows)
 	}

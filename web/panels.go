@@ -114,6 +114,7 @@ func namesPanel(
 		Values:   (sum.Names.Matched > 0 || sum.Total != nil) && len(links.Latest()) < maxOffering,
 		More:     max(0, len(names)-maxKeys),
 	}
+	l.Properties = sources.PropertiesIn(req.View.Now())
 	if req.Query.Filter != nil {
 		for _, k := range req.Query.Filter.Keys() {
 			l.Active[k] = true

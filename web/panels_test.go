@@ -214,9 +214,9 @@ func TestExplain(t *testing.T) {
 	f := newFixture(t)
 	f.fill(6)
 	f.add(message{})
-	f.get("/?q=tenant%3Dt1").
-		want(http.StatusOK).
-		wantText("reads 1 header", "1 of 2 schemas can match", "0 decoded", "1 decided by schema")
+	if page := f.get("/?q=tenant%3Dt1").want(http.StatusOK); strings.Contains(string(page.body), "decided by schema") {
+		t.Error("the page explains how the query ran, want that only in the API")
+	}
 	m := f.get("/api/messages?q=tenant%3Dt1&explain=1").want(http.StatusOK).json()
 	e, ok := m["explain"].(map[string]any)
 	if !ok {
@@ -308,11 +308,11 @@ func TestNamesFollowFilterAndRange(t *testing.T) {
 		with       []string
 		without    []string
 	}{
-		{"all", "/", []string{"PropertiestypeColumn", "Headerstenant 3% Filter", "search above"}, []string{"rare-99", "damaged"}},
+		{"all", "/", []string{"PropertiesexchangeColumn", "Headerstenant 3% Filter", "search above"}, []string{"rare-99", "damaged"}},
 		{"found", "/?find=ONLY", []string{"only-here <1% Filter"}, []string{"tenant", "rarer"}},
 		{"none", "/?find=%3Cb%3E", []string{"No name contains <b>"}, nil},
 		{"filter", "/?q=tenant+%3D+t1", []string{"Headerstenant Filter"}, []string{"only-here", "rare-"}},
-		{"no match", "/?q=tenant+%3D+t9", []string{"PropertiestypeColumn", "No header names here"}, nil},
+		{"no match", "/?q=tenant+%3D+t9", []string{"PropertiesexchangeColumn", "No header names here"}, nil},
 		{"range", "/?to=2026-03-01T12:00:04Z", []string{"tenant Filter"}, []string{"rare-"}},
 		{"open", "/?facet=tenant&q=tenant", []string{"tenant Filter Column t0 3 = ≠", "9 of 9 matching have it with it as column"}, nil},
 		{"a path", "/?facet=x.y", []string{"x.y No message has a value. 0 of 260 have it without as column"}, nil},
@@ -339,5 +339,33 @@ func TestNamesFollowFilterAndRange(t *testing.T) {
 	}
 	if n := f.FullDecodes(); n != 0 {
 		t.Errorf("%d decodes", n)
+	}
+}
+
+func TestSidebarOffersThePropertiesThatOccur(t *testing.T) {
+	f := newFixture(t, func(_ *Config, a *archive.Config) { a.MaxBytes = 1 << 20 })
+	offered := func() string {
+		var names []string
+		for n := range find(f.get("/").want(http.StatusOK).html(), "class", "property-names").Descendants() {
+			if n.Data == "bdi" {
+				names = append(names, text(n))
+			}
+		}
+		return strings.Join(names, ", ")
+	}
+
+	f.add(message{props: textProperty("reply_to", "rare")})
+	for range 200 {
+		f.add(message{props: textProperty("message_id", "m")})
+	}
+	if got, want := offered(), "exchange, routing key, message_id, reply_to"; got != want {
+		t.Errorf("the sidebar offers %q, want %q", got, want)
+	}
+
+	for range 3000 { // they evict the others
+		f.add(message{props: textProperty("app_id", "shop"), body: make([]byte, 1000)})
+	}
+	if got, want := offered(), "exchange, routing key, app_id"; got != want {
+		t.Errorf("later the sidebar offers %q, want %q", got, want)
 	}
 }

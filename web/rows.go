@@ -14,47 +14,6 @@ import (
 	"github.com/headerglass/headerglass/web/sources"
 )
 
-// layoutOf returns the columns that req names, or else chooses them for messages.
-func layoutOf(req *params.Request, messages []archive.Message) *preview.Layout {
-	list := preview.Request{Filter: req.Query.Filter, Chosen: req.Query.Columns, DialectOf: req.DialectOf, Secret: req.LayoutSecret}
-	if req.Layout != nil {
-		return preview.Decode(list, req.Layout)
-	}
-
-	if req.Sort.Path != req.ClockPath() {
-		list.SortedBy = req.Sort.Path
-	}
-	return preview.Choose(list, messages)
-}
-
-// isProvisional reports whether arrivals may still change the columns that were chosen for so many messages.
-func isProvisional(req *params.Request, messages int) bool {
-	return len(req.Columns) == 0 && req.Layout == nil && messages < min(req.Query.Limit, preview.SampleSize)
-}
-
-// columns describes a layout to the view. The user's columns keep their spelling, and name the types in rows.
-func columns(layout *preview.Layout, req *params.Request, rows []listing.Row) []listing.Column {
-	described := make([]listing.Column, len(layout.Columns))
-	for i, c := range layout.Columns {
-		described[i] = listing.Column{Path: c.Path, Rank: c.Rank, Automatic: true, Required: c.Required}
-		if chosen := layout.ChosenIndex(c.Path); chosen >= 0 {
-			described[i] = listing.Column{Path: req.Columns[chosen], Rank: c.Rank, Tags: tagsInColumn(rows, i)}
-		}
-	}
-	return described
-}
-
-func tagsInColumn(rows []listing.Row, column int) (tags []byte) {
-	for i := range rows {
-		if cell := &rows[i].Cells[column]; (cell.Set || cell.Removed) && cell.IsHeader() {
-			tags = append(tags, cell.Value.Tag())
-		}
-	}
-
-	slices.Sort(tags)
-	return slices.Compact(tags)
-}
-
 func rows(v sources.View, ms []archive.Message, req params.Request, layout *preview.Layout, gaps []source.Gap) []listing.Row {
 	rs := make([]listing.Row, 0, len(ms))
 	var scratch query.Scratch
@@ -137,6 +96,7 @@ func fillCells(r *listing.Row, layout *preview.Layout, m archive.Message, d *fie
 		r.Cells[i] = c.Cell
 		r.Excerpts[i] = listing.Excerpt(c.Excerpt)
 		r.KeepsEnd[i] = column.KeepsEnd(c.Excerpt)
+		r.BodyLead = max(r.BodyLead, column.Lead(c.Excerpt))
 		if column.Operand != nil {
 			r.Moments[i] = momentOf(column.Operand, &c.Cell, m, d)
 		}

@@ -43,7 +43,7 @@ func shownRows(page *html.Node) (rows []shownRow) {
 			number, _ := strconv.Atoi(seq)
 			rows = append(rows, shownRow{seq: number})
 		}
-		if class, _ := attr(n, "class"); n.Data != "td" || !strings.HasPrefix(class, "col") {
+		if n.Data != "td" || !isWideColumn(n) {
 			continue
 		}
 

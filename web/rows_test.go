@@ -66,10 +66,13 @@ func lastRow(t *testing.T, page *response) string {
 
 	var paths, cells []string
 	for n := range page.want(http.StatusOK).html().Descendants() {
+		if !isWideColumn(n) {
+			continue
+		}
+
 		if path, ok := attr(n, "data-column"); ok {
 			paths = append(paths, path)
-		}
-		if class, _ := attr(n, "class"); n.Data == "td" && strings.HasPrefix(class, "col") {
+		} else {
 			cells = append(cells, paths[len(cells)%len(paths)]+"="+markedText(n))
 		}
 	}
@@ -78,6 +81,12 @@ func lastRow(t *testing.T, page *response) string {
 		t.Fatal("the list has no cells")
 	}
 	return strings.Join(cells[len(cells)-len(paths):], " | ")
+}
+
+// isWideColumn reports whether n is a heading or a cell of a column that a wide list shows.
+func isWideColumn(n *html.Node) bool {
+	class, _ := attr(n, "class")
+	return (n.Data == "td" || n.Data == "th") && strings.HasPrefix(class, "col") && !strings.Contains(class, "spare")
 }
 
 func markedText(cell *html.Node) (shown string) {

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
-	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/address"
@@ -65,6 +64,11 @@ func urlOfFilter(r *http.Request, req *params.Request) string {
 	for _, name := range [...]string{"typed", "was", "filter", "and", "q"} {
 		values.Del(name)
 	}
+	if start := values.Get("last"); start != "" {
+		values.Del("last")
+		values.Del("to")
+		values.Set("from", start)
+	}
 	maps.DeleteFunc(values, func(_ string, given []string) bool { return given[0] == "" })
 
 	if req.Q != "" {
@@ -106,19 +110,6 @@ func otherReading(req *params.Request) listing.Reading {
 		return listing.ReadAsText
 	}
 	return listing.ReadWithWordsAsText
-}
-
-// traceOfID returns the URL of a message's path through the sources, if an id was typed that has one.
-func (s *Server) traceOfID(r *http.Request, req *params.Request) (string, error) {
-	typed := strings.TrimSpace(r.URL.Query().Get("q"))
-	if _, lone := query.Lone(typed, nil); !lone || req.Q == typed || query.InputOf(req.Q) != typed || req.Steps || req.FilterErr != nil {
-		return "", nil
-	}
-
-	if story, err := s.isStory(r.Context(), *req, req.Q); !story {
-		return "", err
-	}
-	return s.links(req).Follow(req.Q), nil
 }
 
 // listWithoutMessage returns the list's URL if a filter was typed beside an open message that it does not match.

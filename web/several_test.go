@@ -111,7 +111,7 @@ func TestSeveralSources(t *testing.T) {
 	if rows := one.rows(); fmt.Sprint(rows) != "[orders:65 orders:64]" {
 		t.Errorf("rows of one %v", rows)
 	}
-	one.wantText(`href="/s/orders/m/65?limit=2"`, `href="/s/orders/?before=64&amp;limit=2"`, `data-url="/s/orders/live?`,
+	one.wantText(`href="/s/orders/m/65?limit=2"`, `href="/s/orders/?before=64&amp;layout=`, `data-url="/s/orders/live?`,
 		`href="/s/orders/export.csv`)
 
 	for _, tt := range []struct {

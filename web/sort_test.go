@@ -75,10 +75,9 @@ func TestSortedPage(t *testing.T) {
 		}
 	}
 	r := f.get("/?cols=n&sort=n:desc").wantText(`aria-sort="descending"`)
-	head := find(r.html(), "aria-sort", "descending")
-	if got := text(head); got == "" || find(head, "title", "int32") == nil ||
-		find(head, "title", "double") == nil && find(head, "title", "float64") == nil {
-		t.Errorf("the column's head is %q", got)
+	rows := find(r.html(), "id", "rows")
+	if find(rows, "title", "int32") == nil || find(rows, "title", "double") == nil && find(rows, "title", "float64") == nil {
+		t.Errorf("the cells do not name their types: %q", text(rows))
 	}
 	if n := f.FullDecodes(); n != 0 {
 		t.Errorf("%d decodes", n)

@@ -1,15 +1,11 @@
 package web
 
 import (
-	"context"
-
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/facts"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/web/internal/params"
-	"github.com/headerglass/headerglass/web/sources"
 )
 
 const (
@@ -44,17 +40,9 @@ func (s *Server) steps(req *params.Request) func([]archive.Message, []listing.Ro
 	}
 }
 
-// isStory reports whether what is found in all of several sources is best told as a story: more
-// than one message, and few enough for one page.
-func (s *Server) isStory(ctx context.Context, req params.Request, filter string) (bool, error) {
-	if !req.Together || address.IsLong(filter) {
-		return false, nil
-	}
-	f, err := query.Compile(filter)
-	if err != nil {
-		return false, nil
-	}
-	q := sources.Query{Filter: f, Dialect: req.Query.Dialect, Limit: params.MaxSteps + 1, Budget: req.View.Budget()}
-	found, err := req.View.Run(ctx, q)
-	return found.Complete && len(found.Messages) > 1 && len(found.Messages) <= params.MaxSteps, err
+// searchesID reports whether a list of several sources is the result of searching for one word, such as an id.
+func searchesID(req *params.Request) bool {
+	typed := query.InputOf(req.Q)
+	_, lone := query.Lone(typed, nil)
+	return req.Together && !req.Steps && lone && typed != req.Q
 }

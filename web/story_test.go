@@ -61,7 +61,7 @@ func TestFollow(t *testing.T) {
 	f.get("/s/orders/m/1").want(http.StatusOK).wantText(
 		`<a href="/?q=id+%3D+%274711%27&amp;steps=1" class="follow">Follow across all sources`)
 	f.get("/s/orders/?facet=id").want(http.StatusOK).wantText(
-		`href="/?q=id+%3D+%274711%27&amp;steps=1" aria-label="Follow across all sources"`)
+		`href="/?q=id+%3D+%274711%27&amp;steps=1" aria-label="Follow across all queues"`)
 	// Opened beside it, the message is in the story still.
 	beside := f.get("/s/payments.dlq/m/2?all=1&q=id+%3D+%274711%27&steps=1", "Accept", "text/html").want(http.StatusOK)
 	if got := strings.Join(beside.rows(), " "); got != "orders:1 orders:2 payments.dlq:2" {
@@ -69,9 +69,7 @@ func TestFollow(t *testing.T) {
 	}
 }
 
-// A word that is no header's name is looked for everywhere; what is found in few messages is told
-// as a story.
-func TestPastedIDBecomesAStory(t *testing.T) {
+func TestPastedIDGivesTheListAndALinkToItsSteps(t *testing.T) {
 	f := newSeveral(t, 0)
 	f.addTo(0, "order", "4711-a")
 	f.addTo(1, "order", "4711-a")
@@ -82,8 +80,17 @@ func TestPastedIDBecomesAStory(t *testing.T) {
 		{"/s/orders/?q=4711-a", ""},
 	} {
 		t.Run(tt.path, func(t *testing.T) {
-			if to := f.in(t).get(tt.path).Header.Get("Location"); to != tt.want {
-				t.Errorf("it leads to %s, want %s", to, tt.want)
+			page := f.in(t).get(tt.path).want(http.StatusOK).html()
+			if find(page, "class", "step") != nil {
+				t.Error("the list has steps, want plain rows")
+			}
+
+			to := ""
+			if link := find(page, "id", "steps"); link != nil {
+				to, _ = attr(link, "href")
+			}
+			if to != tt.want {
+				t.Errorf("the link to the steps is %q, want %q", to, tt.want)
 			}
 		})
 	}

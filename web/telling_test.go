@@ -44,3 +44,20 @@ func TestTimesThatMessagesSay(t *testing.T) {
 	// An age is counted from now, and what was said of an earlier range goes.
 	f.get("/?from=2h&to=2020-01-01").want(http.StatusOK).wantText("since ")
 }
+
+func TestAPresetEndsNow(t *testing.T) {
+	f := newFixture(t)
+	f.fill(10)
+
+	// What the form sends after a click on a bar of the chart.
+	const bar = "from=2026-03-01+12:00:02&to=2026-03-01+12:00:04"
+	if got := len(f.get("/?" + bar).want(http.StatusOK).rows()); got != 2 {
+		t.Fatalf("the bar has %d rows, want 2", got)
+	}
+	for preset, want := range map[string]int{"24h": 10, "7d": 10, "5m": 0, "2026-03-01T12:00:03Z": 7} {
+		if got := len(f.get("/?last=" + preset + "&" + bar).want(http.StatusOK).rows()); got != want {
+			t.Errorf("last=%s has %d rows, want %d", preset, got, want)
+		}
+	}
+	f.get("/?typed=1&last=1h&"+bar).wantHeader("Location", "?from=1h")
+}

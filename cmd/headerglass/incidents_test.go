@@ -157,7 +157,7 @@ func TestNodeFromACauseToItsRepair(t *testing.T) {
 	user.reachesByKeyboard("a.cause", 3)
 
 	user.hitAmong("#cause-list tbody tr:nth-child(3) a", "orders")
-	user.reads("#explanations", "Only these 2,500")
+	user.reads("#explanations", "retries")
 	user.audit("cause")
 	user.click("Redrive them as int32…")
 	user.reads("#plan", "retries")

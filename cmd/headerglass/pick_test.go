@@ -71,7 +71,7 @@ func pickFromPage(t *testing.T, p *publishing) {
 		t.Fatal(err)
 	}
 	do(t, ctx, "open the list", navigate(site+"/?view=list"))
-	until(t, ctx, "nothing is read yet", `document.body.textContent.includes("No source is open")`)
+	until(t, ctx, "nothing is read yet", `document.body.textContent.includes("No queue is open")`)
 	press(t, ctx, "Queues")
 	until(t, ctx, "the queues are listed", `location.pathname === "/queues" && document.readyState === "complete"`)
 	says := map[string]string{

@@ -19,17 +19,20 @@ func FilterKey(filter string) string {
 	return base64.RawURLEncoding.EncodeToString(sum[:16])
 }
 
-func short(filter string) string {
-	if IsLong(filter) {
+// spelledFilter is the filter, unless its key stands for it.
+func (s *State) spelledFilter() string {
+	if s.usesKey() {
 		return ""
 	}
-	return filter
+	return s.Q
 }
+
+func (s *State) usesKey() bool { return IsLong(s.Q) && (!s.known.only || s.known.filter == s.Q) }
 
 // keyOfFilter is the key of the filter where that is long.
 func (s *State) keyOfFilter() string {
 	switch {
-	case !IsLong(s.Q):
+	case !s.usesKey():
 		return ""
 	case s.known.filter == s.Q: // one text, most often, which is quickly found equal to itself
 		return s.known.key

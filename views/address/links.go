@@ -3,6 +3,7 @@
 package address
 
 import (
+	"cmp"
 	"maps"
 	"net/url"
 	"slices"
@@ -30,6 +31,8 @@ type Links struct {
 	Scope Scope
 	// HomeRedirects is set if the bare URL of the list of all sources leads a browser to another page.
 	HomeRedirects bool
+	// Layout names the columns that the page shows; see [State.Layout].
+	Layout string
 }
 
 // sourcePath is what the paths of a source's own pages begin with.
@@ -122,16 +125,26 @@ func (l Links) MessageList() string {
 	return link
 }
 
+// firstPage is the state of the newest page of the same list, with the same columns.
+func (l Links) firstPage() State {
+	s := l.State.fromStart()
+	s.Layout = cmp.Or(l.Layout, l.State.Layout)
+	return s
+}
+
+// Newest is Latest with the columns that are shown.
+func (l Links) Newest() string { return l.url(l.list(PathList), l.firstPage()) }
+
 // Older is the page of messages before a place.
 func (l Links) Older(than Cursor) string {
-	q := l.State.fromStart()
+	q := l.firstPage()
 	q.Before = than
 	return l.url(l.list(PathList), q)
 }
 
 // Newer is the page of messages after a place.
 func (l Links) Newer(than Cursor) string {
-	q := l.State.fromStart()
+	q := l.firstPage()
 	q.After = than
 	return l.url(l.list(PathList), q)
 }
@@ -171,6 +184,7 @@ func (l Links) Facets() func(operand string) string {
 func (l Links) Sort(by Sort) string {
 	at, q := l.stay()
 	q.Sort = by
+	q.Layout = l.Layout
 	q.Before, q.After, q.Oldest, q.Steps = "", "", false, false
 	return l.url(at, q)
 }
@@ -178,7 +192,7 @@ func (l Links) Sort(by Sort) string {
 // GoLive is the newest page under the current filter, in the order that new messages can be added
 // to.
 func (l Links) GoLive() string {
-	q := l.State.fromStart()
+	q := l.firstPage()
 	q.To, q.Sort, q.Damaged, q.Steps = time.Time{}, Sort{}, false, false
 	return l.url(l.list(PathList), q)
 }
@@ -197,13 +211,7 @@ func (l Links) Ands() func(condition string) string {
 	q := l.State.fromStart()
 	q.Q, q.Damaged = "", false
 	under := l.around(l.list(PathList), q, "q")
-	return func(condition string) string {
-		filter := conjoin(condition)
-		if IsLong(filter) {
-			return l.Filter(filter)
-		}
-		return under(filter)
-	}
+	return func(condition string) string { return under(conjoin(condition)) }
 }
 
 // Follow is what meets a condition in all sources, the oldest first, with what changed from each
@@ -212,7 +220,8 @@ func (l Links) Follow(condition string) string {
 	if condition == "" || IsLong(condition) {
 		return ""
 	}
-	return l.url(PathList, State{Q: condition, Steps: true, Zone: l.State.Zone, Dialect: l.State.Dialect})
+	l = l.OfAllSources()
+	return l.url(l.list(PathList), State{Q: condition, Steps: true, Zone: l.State.Zone, Dialect: l.State.Dialect})
 }
 
 // NewestFirst is the list of what a story is of.
@@ -265,6 +274,10 @@ func (l Links) DropColumn(path string) string {
 		}
 	}
 	q.Columns = rest
+	q.Layout = l.Layout
+	if len(rest) == 0 { // the automatic columns return
+		q.Layout = ""
+	}
 	if q.Sort.Path == path {
 		q.Sort = Sort{}
 	}
@@ -277,6 +290,7 @@ func (l Links) AutomaticColumns() string {
 		l.State.Sort = Sort{}
 	}
 	l.State.Columns = nil
+	l.State.Layout = ""
 	return l.List()
 }
 

@@ -83,7 +83,7 @@ var parameters = [...]Parameter{
 	{
 		Name: "q", Meaning: "the filter", Pages: onLists | OnFeed | onFiles | OnKinds | OnViews | OnFailures,
 		read:  func(s *State, v string) bool { s.Q = v; return true },
-		write: func(s *State) string { return short(s.Q) },
+		write: func(s *State) string { return s.spelledFilter() },
 	},
 	{
 		Name: "filter", Meaning: "the token of a cached filter that is too long for a link",
@@ -124,6 +124,11 @@ var parameters = [...]Parameter{
 		values: func(s *State) []string { return s.Columns },
 	},
 	{
+		Name: "layout", Meaning: "the token of the previous page's columns, which stay in place", Pages: OnList | OnMessage,
+		read:  func(s *State, v string) bool { s.Layout = v; return len(v) <= maxLayout },
+		write: func(s *State) string { return s.Layout },
+	},
+	{
 		Name: "tz", Meaning: "the time zone of the page", Pages: onLists | OnFeed | onFiles | OnPaste | OnKinds | OnViews | OnFailures,
 		read:  readZone,
 		write: func(s *State) string { return s.Zone },
@@ -131,13 +136,7 @@ var parameters = [...]Parameter{
 	{
 		Name: "from", Meaning: "received at or after this time, or no longer ago than 15m or 1h",
 		Pages: onLists | OnFeed | onFiles | OnKinds | OnViews | OnFailures,
-		read: func(s *State, v string) bool {
-			if ago, _ := spelled.Duration(v); ago > 0 {
-				s.Ago = ago
-				return true
-			}
-			return readMoment(&s.From, v, s.Location())
-		},
+		read:  readStart,
 		write: func(s *State) string {
 			if s.Ago > 0 {
 				return s.Ago.String()
@@ -149,6 +148,16 @@ var parameters = [...]Parameter{
 		Name: "to", Meaning: "received before", Pages: onLists | onFiles | OnKinds | OnViews | OnFailures,
 		read:  func(s *State, v string) bool { return readMoment(&s.To, v, s.Location()) },
 		write: func(s *State) string { return moment(s.To) },
+	},
+	{
+		// A form sends its fields from and to along with the button of a preset.
+		Name: "last", Meaning: "like from, but the range ends now, whatever from and to say",
+		Pages: OnList | OnMessage | onGroups,
+		read: func(s *State, v string) bool {
+			s.Ago = 0
+			s.To = time.Time{}
+			return readStart(s, v)
+		},
 	},
 	{
 		Name: "time", Meaning: "the time that the list, from and to use: event ($time), sent, died or received",
@@ -366,8 +375,9 @@ var parameters = [...]Parameter{
 	{Name: "shown", Meaning: "a column of the list, which a CSV file gets as the list shows it", Pages: OnExport, Repeats: true},
 	{
 		Name: "part", Meaning: "a part of the message as text, in place of the page", Pages: OnMessage | OnPaste,
-		Values: []string{"value", "bytes", "body"},
+		Values: []string{"value", "bytes", "body", "formatted"},
 	},
+	{Name: "more", Meaning: "1: 64 KiB of the body in place of 4 KiB", Pages: OnMessage, Values: []string{"1"}},
 	{Name: "f", Meaning: "the fingerprint of the linked message", Pages: OnMessage},
 	{Name: "run", Meaning: "the id of the server run that rendered the page", Pages: OnFeed},
 	{Name: "m", Meaning: "a message to compare", Pages: OnCompare, Repeats: true},
@@ -394,6 +404,7 @@ const (
 	maxFacet   = 520
 	maxFind    = 255
 	maxCause   = 64
+	maxLayout  = 64
 	maxAgainst = 1024
 	maxColumns = 1024 // together
 )
@@ -430,6 +441,15 @@ func readZone(s *State, v string) bool {
 	}
 	s.Zone = v
 	return true
+}
+
+// readStart reads an age or a moment.
+func readStart(s *State, v string) bool {
+	if ago, _ := spelled.Duration(v); ago > 0 {
+		s.Ago = ago
+		return true
+	}
+	return readMoment(&s.From, v, s.Location())
 }
 
 func readMoment(t *time.Time, v string, zone *time.Location) bool {

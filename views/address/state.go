@@ -88,6 +88,10 @@ type State struct {
 
 	Steps bool // steps=1: oldest first, with what changed from each message to the next
 
+	// Layout names the columns of the page that the link was on, so that they stay in place.
+	// If the server has forgotten them, it chooses columns as usual.
+	Layout string
+
 	// Local is the browser's zone, if the user prefers it to Zone. It is in no URL.
 	Local *time.Location
 
@@ -95,13 +99,19 @@ type State struct {
 }
 
 // keyed is a filter with its key.
-type keyed struct{ filter, key string }
+type keyed struct {
+	filter, key string
+	// only is set if the server has cached no other filter, so that a link to another must spell it out.
+	only bool
+}
 
 // Keyed is s with the key of its filter at hand. A page that has a long filter writes hundreds of
 // links.
 func (s State) Keyed() State {
+	s.known = keyed{only: true}
 	if IsLong(s.Q) {
-		s.known = keyed{s.Q, FilterKey(s.Q)}
+		s.known.filter = s.Q
+		s.known.key = FilterKey(s.Q)
 	}
 	return s
 }
@@ -248,6 +258,9 @@ func (s State) HiddenFields(without ...string) [][2]string {
 	return fields
 }
 
+// Narrowed reports whether a filter or a time range leaves messages out.
+func (s State) Narrowed() bool { return s.Q != "" || !s.From.IsZero() || !s.To.IsZero() }
+
 // Location is the time zone of the page.
 func (s State) Location() *time.Location {
 	if s.Local != nil {
@@ -273,5 +286,6 @@ func (s State) inList() State {
 func (s State) fromStart() State {
 	s = s.inList()
 	s.Before, s.After, s.Oldest = "", "", false
+	s.Layout = ""
 	return s
 }

@@ -84,10 +84,20 @@ func howOften(factor float64) string {
 func (e *Explanation) repair(f *shell.Frame) (_ shell.Redrive, ok bool) {
 	c := e.Clauses[0]
 	change := c.Path + ":" + c.Restore
+	which := "them"
+	if f.Links.State.Narrowed() {
+		which = kit.Num(e.Count)
+	}
+
 	return shell.Redrive{
-		Label: "Redrive them as " + c.Restore + "…", Class: "convert",
-		URL: f.Links.Converting(e.Filter, change), Set: change, Trial: true,
+		Label: "Redrive " + which + " as " + c.Restore + "…", Class: "convert",
+		URL: f.Links.Anytime().Converting(e.Filter, change), Set: change, Trial: true,
 	}, len(e.Clauses) == 1 && c.Restore != ""
+}
+
+// narrows reports whether the filter of an explanation would change the list below it.
+func (p *CausePage) narrows(f *shell.Frame, e *Explanation) bool {
+	return e.Count < p.Count && e.Filter != f.Links.State.Q
 }
 
 // firstRepair returns the index of the first explanation that has one, or -1.
@@ -99,10 +109,14 @@ func (p *CausePage) firstRepair(f *shell.Frame) int {
 }
 
 // redrives returns the buttons beside the title. A repair is the main one: without it the messages would fail again.
+// Both ignore the list's filter and time range. Under those, each label therefore has its count.
 func (p *CausePage) redrives(f *shell.Frame) []shell.Redrive {
 	const trialSize = 5
 	buttons := []shell.Redrive{
 		{ID: "redrive", Label: "Redrive…", URL: f.Links.Unfiltered().Anytime().Actions(), Trial: p.Count > trialSize},
+	}
+	if f.Links.State.Narrowed() {
+		buttons[0].Label = "Redrive all " + kit.Num(p.Count) + "…"
 	}
 	if at := p.firstRepair(f); at >= 0 {
 		repair, _ := p.Explanations[at].repair(f)

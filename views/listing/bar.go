@@ -16,7 +16,7 @@ type QueryBar struct {
 	// Chips are the parts of the filter joined by AND, each with what is left when it is taken out.
 	// Nil draws none.
 	Chips []Chip
-	// Explain is the line under the bar; nil = none.
+	// Explain is set if the list is filtered. It is not rendered.
 	Explain *query.Explain
 	// Live says that the page shows the newest messages, so that new ones may be put above them.
 	// False on older pages and on a bounded time range.
@@ -34,6 +34,8 @@ type QueryBar struct {
 	Acts bool
 	// HidesLeft says that the list omits the messages that have left their queue, although Query does not say so.
 	HidesLeft bool
+	// StepsURL shows the matches in order, with what changed between them. "": it is not offered.
+	StepsURL string
 }
 
 // Chip is one part of a filter.

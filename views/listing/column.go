@@ -7,11 +7,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
-	"unicode/utf8"
 
 	"github.com/a-h/templ"
 
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
 )
@@ -19,11 +18,16 @@ import (
 // Column shows the value at a path.
 type Column struct {
 	Path string
-	Tags []byte // the types of its values on this page
+	Tags []byte // the types of its values
 	// Automatic is set if the user has not chosen the column, and Required if it cannot be removed either.
 	Automatic, Required bool
 	// Rank orders the columns by importance, from 0. A narrow list keeps the lowest.
 	Rank int
+	// NarrowOnly is set for a column that stands in for those that a narrow list hides.
+	NarrowOnly bool
+	// Width is what the column needs, in steps of four letters, and LaptopWidth is what it gets in a window of
+	// 1280 pixels. See [Page.SetWidths].
+	Width, LaptopWidth int
 }
 
 // Excerpt is the part of a value that a row shows, split at what matched the filter.
@@ -39,18 +43,6 @@ const (
 	// longCell is the length from which a cell may be truncated, and therefore has a tooltip.
 	longCell = 24
 
-	// The content security policy forbids inline styles, so class w6 stands for six steps of width.
-	stepLetters = 4
-	minSteps    = 2
-	maxSteps    = 14
-	// maxAutomaticSteps keeps one long value from displacing the other columns.
-	maxAutomaticSteps = 9
-	// roomySteps fit beside the body on a laptop's screen.
-	roomySteps  = 21
-	sourceSteps = 4
-	// tagLetters is the width of a type's letter, or of the link that removes a column.
-	tagLetters = 3
-
 	// Columns below alwaysShown fit any list. The style sheet knows ranks up to maxRank.
 	alwaysShown = 2
 	maxRank     = 5
@@ -62,7 +54,7 @@ func (c *Column) label() string {
 		return "Reason"
 	case "$failure.queue":
 		return "Origin"
-	case "$failure.message", "$failure.root_message":
+	case "$failure.message", "$failure.root_message", "$failure.root_type":
 		return "Exception"
 	case "$failure.attempts":
 		return "Attempts"
@@ -93,12 +85,18 @@ func (c *Column) class() string {
 	}
 
 	switch {
+	case c.NarrowOnly:
+		return class + " spare"
 	case c.Rank < alwaysShown:
 		return class
-	case !c.Automatic:
-		return class + " chosen"
 	}
 	return class + " r" + strconv.Itoa(min(c.Rank, maxRank))
+}
+
+// showsType reports whether a cell has a badge: its column has several types, or it has arrived with a new one.
+func (c *Column) showsType(cell *query.Cell) bool {
+	hasType := (cell.Set || cell.Removed) && cell.IsHeader()
+	return hasType && slices.ContainsFunc(c.Tags, func(tag byte) bool { return tag != cell.Value.Tag() })
 }
 
 // column returns the i-th column. Rows can be rendered without their columns.
@@ -107,50 +105,6 @@ func (l *List) column(i int) *Column {
 		return &l.Columns[i]
 	}
 	return &Column{}
-}
-
-// headClass makes the i-th column as wide as its heading and its cells need.
-func (l *List) headClass(i int) string {
-	c := &l.Columns[i]
-	if c.Path == bodyPath {
-		return c.class()
-	}
-
-	return c.class() + " w" + strconv.Itoa(l.steps(i))
-}
-
-// crowded reports whether automatic columns must shrink to leave room for the body.
-func (l *List) crowded() bool {
-	total := 0
-	if l.Sourced {
-		total = sourceSteps
-	}
-
-	for i, c := range l.Columns {
-		if c.Path != bodyPath {
-			total += l.steps(i)
-		}
-	}
-	return total > roomySteps && !l.hasChosenColumns()
-}
-
-func (l *List) steps(i int) int {
-	c := &l.Columns[i]
-	letters := 0
-	for j := range l.Rows {
-		letters = max(letters, l.Rows[j].cellLetters(i))
-	}
-
-	heading := utf8.RuneCountInString(c.label())
-	limit := maxAutomaticSteps
-	if !c.Automatic {
-		heading += tagLetters * (len(c.Tags) + 1)
-		letters += tagLetters * min(len(c.Tags), 1)
-		limit = maxSteps
-	}
-
-	letters = max(letters, heading)
-	return min(max((letters+stepLetters-1)/stepLetters, minSteps), limit)
 }
 
 func (l *List) hasChosenColumns() bool {
@@ -179,24 +133,12 @@ func (r *Row) excerpt(i int) Excerpt {
 	return Excerpt{After: string(kit.Clip(r.Cells[i].Text, maxCellBytes))}
 }
 
-func (r *Row) cellLetters(i int) int {
-	switch {
-	case i >= len(r.Cells):
-		return 0
-	case !r.moment(i).IsZero():
-		return len(time.DateTime)
-	}
-
-	e := r.excerpt(i)
-	return utf8.RuneCountInString(e.Before) + utf8.RuneCountInString(e.Match) + utf8.RuneCountInString(e.After)
-}
-
 // textCell renders the usual cell, which has only a text. In a template, its class would cost as much as that text.
 func (r *Row) textCell(i int, column *Column) templ.Component {
 	return templ.ComponentFunc(func(ctx context.Context, w io.Writer) error {
 		_, err := io.WriteString(w, `<td class="`+column.class()+`">`)
 		if err == nil {
-			err = r.writeText(ctx, w, i)
+			err = r.writeText(ctx, w, i, column)
 		}
 		if err == nil {
 			_, err = io.WriteString(w, "</td>")
@@ -205,12 +147,12 @@ func (r *Row) textCell(i int, column *Column) templ.Component {
 	})
 }
 
-func (r *Row) cellHTML(i int) templ.Component {
-	return templ.ComponentFunc(func(ctx context.Context, w io.Writer) error { return r.writeText(ctx, w, i) })
+func (r *Row) cellHTML(i int, column *Column) templ.Component {
+	return templ.ComponentFunc(func(ctx context.Context, w io.Writer) error { return r.writeText(ctx, w, i, column) })
 }
 
 // writeText renders a publisher's text. A template would cost several components for each cell.
-func (r *Row) writeText(ctx context.Context, w io.Writer, i int) error {
+func (r *Row) writeText(ctx context.Context, w io.Writer, i int, column *Column) error {
 	e, whole := r.excerpt(i), r.Cells[i].Text
 	keepsEnd := i < len(r.KeepsEnd) && r.KeepsEnd[i]
 
@@ -226,6 +168,9 @@ func (r *Row) writeText(ctx context.Context, w io.Writer, i int) error {
 	parts := [][2]string{{opening, e.Before}, {"<mark>", e.Match}, {"</mark>", e.After}, {"</bdi>", ""}}
 	if e.Match == "" {
 		parts = [][2]string{{opening, e.Before + e.After}, {"</bdi>", ""}}
+	}
+	if text := e.Before + e.After; column.Path == bodyPath && r.BodyLead > 0 && r.BodyLead < len(text) {
+		parts = [][2]string{{opening + `<span class="lead-in">`, text[:r.BodyLead]}, {"</span>", text[r.BodyLead:]}, {"</bdi>", ""}}
 	}
 
 	for _, part := range parts {

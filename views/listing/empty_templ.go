@@ -193,7 +193,7 @@ func Empty(p Page) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		case p.Broker.Mode == "" && p.Queues:
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 22, "<h2>No source is open</h2><p>Choose a queue to open. You will see how it is affected before you confirm.</p><p class=\"turn\"><a class=\"button go\" href=\"")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 22, "<h2>No queue is open</h2><p>Choose a queue to open. You will see how it is affected before you confirm.</p><p class=\"turn\"><a class=\"button go\" href=\"")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -215,7 +215,7 @@ func Empty(p Page) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-		case p.Broker.State == source.Ended || p.Broker.Released:
+		case p.Broker.State == source.Ended || p.Broker.Released || p.Broker.Resumable:
 			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 25, "<h2>Nothing was found</h2><p>Reading ended without any messages.</p>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

@@ -62,7 +62,9 @@ func (p Page) shownPaths() (paths []string) {
 		paths = append(paths, clock)
 	}
 	for _, c := range p.List.Columns {
-		paths = append(paths, c.Path)
+		if !c.NarrowOnly {
+			paths = append(paths, c.Path)
+		}
 	}
 	return paths
 }

@@ -103,6 +103,7 @@ type Row struct {
 	Cells       []query.Cell // one for each column
 	Excerpts    []Excerpt    // what is shown of each cell; nil: its beginning
 	KeepsEnd    []bool       // the cells that lose their start if they are too narrow; nil: none
+	BodyLead    int          // the bytes at the start of the body's excerpt that a narrow list hides
 	Moments     []time.Time  // the times that cells say, zero where they say none; nil: none does
 	New         bool         // arrived while the page was open: fades in
 	Gaps        []source.Gap // between this message and the one below it, newest first

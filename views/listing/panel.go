@@ -29,9 +29,11 @@ type KeyList struct {
 	Values bool
 	// Sourced says that the messages come from several sources, which are values like others.
 	Sourced bool
-	drawn   string // Keys as they are drawn, from Fit; "": not yet
-	facet   *Facet // of the name that is open, from Fit
-	chart   Histogram
+	// Properties are the names of the AMQP properties that occur, such as "message_id".
+	Properties []string
+	drawn      string // Keys as they are drawn, from Fit; "": not yet
+	facet      *Facet // of the name that is open, from Fit
+	chart      Histogram
 }
 
 // offeredProperty is a property, or what death left in a header, that the panel offers by itself.
@@ -47,10 +49,10 @@ func (k KeyList) properties() []offeredProperty {
 	if k.Sourced {
 		offered = append(offered, offeredProperty{"$source", "source"})
 	}
-	offered = append(offered, []offeredProperty{
-		{"$type", "type"}, {"$app_id", "app_id"}, {"$user_id", "user_id"}, {"$content_type", "content_type"},
-		{"$exchange", "exchange"}, {"$routing_key", "routing key"},
-	}...)
+	offered = append(offered, offeredProperty{"$exchange", "exchange"}, offeredProperty{"$routing_key", "routing key"})
+	for _, name := range k.Properties {
+		offered = append(offered, offeredProperty{"$" + name, name})
+	}
 	if slices.ContainsFunc(k.Keys, func(c archive.KeyCount) bool { return query.MarksFailure(c.Key) }) {
 		offered = append(offered, offeredProperty{"$failure.queue", "origin queue"},
 			offeredProperty{"$failure.reason", "failure reason"}, offeredProperty{"$failure.type", "exception"})

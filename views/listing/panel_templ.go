@@ -1360,7 +1360,7 @@ func valueItem(v query.FacetValue, f *Facet, h Histogram, and, follow func(condi
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 123, "\" aria-label=\"Follow across all sources\" title=\"Follow this value across all sources, oldest first\">⇶</a>")
+				templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 123, "\" aria-label=\"Follow across all queues\" title=\"Follow this value across all queues, oldest first\">⇶</a>")
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

@@ -22,6 +22,8 @@ type names struct {
 	now   func() time.Time
 	hints hintCache
 
+	properties propertyScan
+
 	mu     sync.Mutex
 	at     time.Time   // guarded by mu; when they were counted
 	end    Position    // guarded by mu; the newest messages then

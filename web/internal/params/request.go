@@ -60,13 +60,14 @@ type Parser struct {
 	// Dialect is used unless a request names one. Nil: each source's own.
 	Dialect *fieldtable.Dialect
 	Now     func() time.Time
-	// LayoutSecret keys the digests in a Request's Layout.
+	// LayoutSecret keys the digests in a Request's columns.
 	LayoutSecret string
 
 	// filters holds the filters that are too long for every link of a page, by the key that links
 	// carry instead.
 	filters cache[string]
 	cursors cache[sortedCursor]
+	layouts cache[[]string]
 }
 
 // Request is what the parameters of a page or of the API ask for.
@@ -86,9 +87,10 @@ type Request struct {
 	// Together is set if View merges several sources, whose cursors are texts and not numbers.
 	Together bool
 	Scope    address.Scope
-	// Layout has the encoded columns of the page that the rows are for. Nil: they are chosen from the rows.
-	Layout       []string
-	LayoutSecret string
+	// Telling has the encoded columns of the page that the rows are for, and Previous those of the page
+	// that the link was on. Without either, the columns are chosen from the rows.
+	Telling, Previous []string
+	LayoutSecret      string
 }
 
 // Parse reads the parameters of r.
@@ -125,7 +127,8 @@ func (p *Parser) ParseAnyFilter(r *http.Request) (req Request, err error) {
 	if err := req.compile(); err != nil {
 		return Request{}, err
 	}
-	req.Layout = r.URL.Query()["telling"]
+	req.Telling = r.URL.Query()["telling"]
+	req.Previous, _ = p.layouts.get(q.Layout)
 	req.LayoutSecret = p.LayoutSecret
 	req.Query.Under = under
 	req.Query.Over = over

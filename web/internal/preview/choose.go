@@ -42,9 +42,6 @@ func Choose(r Request, messages []archive.Message) *Layout {
 	l.addFilterKeys(s)
 	l.addSearchResult(s)
 	l.addChosen()
-	if l.needsColumn(r.SortedBy) {
-		l.add(Column{Path: r.SortedBy, Required: true})
-	}
 
 	onlyConstants := false
 	if len(r.Chosen) == 0 {
@@ -55,7 +52,9 @@ func Choose(r Request, messages []archive.Message) *Layout {
 			candidates = varying
 		}
 		l.addDistinguishing(s, candidates)
+		l.addException(s)
 	}
+	l.addSortKey()
 
 	if body.matched {
 		l.add(Column{Path: bodyPath, Required: true, prefix: bodyPrefix})
@@ -71,7 +70,30 @@ func Choose(r Request, messages []archive.Message) *Layout {
 
 	l.findSharedParts(s)
 	l.numberRanks(s, body)
+	if r.OnPage {
+		l.fitNarrowList(s)
+	}
 	return l
+}
+
+// addException shows what a list of failures has failed with, even if that tells no rows apart.
+func (l *Layout) addException(s *sample) {
+	if !l.request.OnPage || 2*s.read(failureReasonPath).rows <= len(s.messages) {
+		return
+	}
+
+	for _, path := range []string{failureMessagePath, failureTypePath} {
+		if s.read(path).rows > 0 {
+			l.add(Column{Path: path, Rank: rankWeak})
+			return
+		}
+	}
+}
+
+func (l *Layout) addSortKey() {
+	if l.needsColumn(l.request.SortedBy) {
+		l.addBeforeBody(Column{Path: l.request.SortedBy, Required: true})
+	}
 }
 
 // needsColumn reports whether a path is not shown anyway.
@@ -165,23 +187,35 @@ func rankBeside(shown []*field, f *field) int {
 
 func (l *Layout) findSharedParts(s *sample) {
 	for i := range l.Columns {
-		if c := &l.Columns[i]; c.Path != bodyPath {
-			f := s.read(c.Path)
-			prefix, suffix := f.shared()
-			c.prefix, c.suffix = newSharedPart(prefix), newSharedPart(suffix)
-			c.keepsEnd = f.keepsEnd()
-		}
+		l.Columns[i].findSharedParts(s)
 	}
+}
+
+func (c *Column) findSharedParts(s *sample) {
+	if c.Path == bodyPath {
+		return
+	}
+
+	f := s.read(c.Path)
+	prefix, suffix := f.shared()
+	c.prefix, c.suffix = newSharedPart(prefix), newSharedPart(suffix)
+	c.keepsEnd = f.keepsEnd()
+}
+
+// byRank returns the columns, the most important first.
+func (l *Layout) byRank() []*Column {
+	columns := make([]*Column, len(l.Columns))
+	for i := range l.Columns {
+		columns[i] = &l.Columns[i]
+	}
+
+	slices.SortStableFunc(columns, func(a, b *Column) int { return cmp.Compare(a.Rank, b.Rank) })
+	return columns
 }
 
 // numberRanks gives each column a rank of its own. What a narrow list keeps is never a constant if something else varies.
 func (l *Layout) numberRanks(s *sample, body bodySummary) {
-	byRank := make([]*Column, len(l.Columns))
-	for i := range l.Columns {
-		byRank[i] = &l.Columns[i]
-	}
-	slices.SortStableFunc(byRank, func(a, b *Column) int { return cmp.Compare(a.Rank, b.Rank) })
-
+	byRank := l.byRank()
 	tellsApart := func(c *Column) bool {
 		if c.Path == bodyPath {
 			return body.varies || body.matched
@@ -198,6 +232,9 @@ func (l *Layout) numberRanks(s *sample, body bodySummary) {
 	for rank, c := range byRank {
 		if c.Rank == rankRareTie && rank > fewColumns {
 			rank += wideOnly // it would squeeze every row for the sake of a few
+		}
+		if l.ChosenIndex(c.Path) >= 0 {
+			rank = min(rank, narrowColumns) // only the narrowest list hides what the user has chosen
 		}
 		c.Rank = rank
 	}

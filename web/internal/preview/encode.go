@@ -3,6 +3,7 @@ package preview
 import (
 	"crypto/sha256"
 	"encoding/base64"
+	"encoding/hex"
 	"strconv"
 	"strings"
 )
@@ -10,6 +11,8 @@ import (
 const (
 	// maxEncoded limits the columns that a URL can ask for.
 	maxEncoded = 24
+	// maxEncodedWidth limits the widths likewise.
+	maxEncodedWidth = 64
 	// digestBytes is how much of a hash identifies a shared part.
 	digestBytes = 6
 )
@@ -23,7 +26,18 @@ const (
 	encodedPrefix
 	encodedSuffix
 	encodedKeepsEnd
+	encodedFlags
+	encodedTags
+	encodedWidth
+	encodedLaptopWidth
+	encodedLead
 	encodedFields
+)
+
+// The letters of encodedFlags.
+const (
+	flagRequired   = "r"
+	flagNarrowOnly = "n"
 )
 
 // Encode returns a text for each column, with which later rows get the same layout.
@@ -39,6 +53,16 @@ func (l *Layout) Encode() []string {
 		if c.keepsEnd {
 			fields[encodedKeepsEnd] = "1"
 		}
+		if c.Required {
+			fields[encodedFlags] += flagRequired
+		}
+		if c.NarrowOnly {
+			fields[encodedFlags] += flagNarrowOnly
+		}
+		fields[encodedTags] = hex.EncodeToString(c.Tags)
+		fields[encodedWidth] = strconv.Itoa(c.Width)
+		fields[encodedLaptopWidth] = strconv.Itoa(c.LaptopWidth)
+		fields[encodedLead] = l.encodePart(c.lead)
 
 		texts[i] = strings.TrimRight(strings.Join(fields[:], "\t"), "\t")
 	}
@@ -47,23 +71,36 @@ func (l *Layout) Encode() []string {
 
 // Decode reverses Encode. It also accepts bare paths, and skips invalid ones.
 func Decode(r Request, texts []string) *Layout {
+	l := decode(r, texts)
+	for _, o := range r.Chosen {
+		l.add(Column{Path: o.String()})
+	}
+	return l
+}
+
+func decode(r Request, texts []string) *Layout {
 	l := newLayout(r)
 	for _, text := range texts[:min(len(texts), maxEncoded)] {
 		var fields [encodedFields]string
 		copy(fields[:], strings.Split(text, "\t"))
 
 		rank, _ := strconv.Atoi(fields[encodedRank]) // a bare path has rank 0
+		width, _ := strconv.Atoi(fields[encodedWidth])
+		laptopWidth, _ := strconv.Atoi(fields[encodedLaptopWidth])
+		tags, _ := hex.DecodeString(fields[encodedTags])
 		l.add(Column{
-			Path:     fields[encodedPath],
-			Rank:     rank,
-			prefix:   l.decodePart(fields[encodedPrefix], fields[encodedPlainPrefix]),
-			suffix:   l.decodePart(fields[encodedSuffix], fields[encodedPlainSuffix]),
-			keepsEnd: fields[encodedKeepsEnd] != "",
+			Path:        fields[encodedPath],
+			Rank:        rank,
+			prefix:      l.decodePart(fields[encodedPrefix], fields[encodedPlainPrefix]),
+			suffix:      l.decodePart(fields[encodedSuffix], fields[encodedPlainSuffix]),
+			keepsEnd:    fields[encodedKeepsEnd] != "",
+			lead:        l.decodePart(fields[encodedLead], ""),
+			Required:    strings.Contains(fields[encodedFlags], flagRequired),
+			NarrowOnly:  strings.Contains(fields[encodedFlags], flagNarrowOnly),
+			Tags:        tags,
+			Width:       min(max(width, 0), maxEncodedWidth),
+			LaptopWidth: min(max(laptopWidth, 0), maxEncodedWidth),
 		})
-	}
-
-	for _, o := range r.Chosen {
-		l.add(Column{Path: o.String()})
 	}
 	return l
 }

@@ -29,6 +29,8 @@ type Request struct {
 	DialectOf func(archive.Message) *fieldtable.Dialect
 	// Secret keys the digests in an encoded layout, so that nobody can test a guess against them.
 	Secret string
+	// OnPage is set for a list in a browser, which gets narrow when a message is opened.
+	OnPage bool
 }
 
 // Column is one column of a list.
@@ -40,10 +42,17 @@ type Column struct {
 	Required bool
 	// Operand is nil for a column whose field differs by message.
 	Operand *query.Operand
+	// NarrowOnly is set for a column that stands in for those that a narrow list hides.
+	NarrowOnly bool
+	// Tags are the wire types of the values, and the widths are in the page's units. The caller sets them, and Encode keeps them.
+	Tags               []byte
+	Width, LaptopWidth int
 
 	// prefix and suffix are what all values of the sample share.
 	prefix, suffix sharedPart
 	keepsEnd       bool
+	// lead is how the excerpts of all bodies begin.
+	lead sharedPart
 	// uncut makes the excerpt the whole value.
 	uncut bool
 }

@@ -13,6 +13,7 @@ const (
 	routingKeyPath     = "$routing_key"
 	failureReasonPath  = "$failure.reason"
 	failureMessagePath = "$failure.root_message"
+	failureTypePath    = "$failure.root_type"
 
 	// A field is sparse if fewer than one in sparseShare messages have it.
 	sparseShare = 3

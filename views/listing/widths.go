@@ -1,0 +1,197 @@
+package listing
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+)
+
+// The content security policy forbids inline styles, so class w6 stands for six steps of width.
+const (
+	stepLetters = 4
+	minSteps    = 2
+	maxSteps    = 14
+	// maxAutomaticSteps keeps one long value from displacing the other columns.
+	maxAutomaticSteps = 9
+	// minCutSteps is the width below which cutting values makes them useless, so that the list scrolls sideways instead.
+	minCutSteps = 3
+	// badgeLetters is the width of a type's badge, and controlLetters that of a heading's sort arrow and remove link.
+	badgeLetters   = 3
+	controlLetters = 3
+	// fewColumns can share a list that is narrower than a laptop's.
+	fewColumns = 4
+)
+
+// In pixels, as in rows.css. The laptop's list is that of a window of 1280.
+const (
+	laptopList    = 1060
+	stepWidth     = 29
+	cellPadding   = 18
+	clockWidth    = 118
+	dateWidth     = 44
+	marksWidth    = 62
+	goodBodyWidth = 190
+	minBodyWidth  = 96
+)
+
+// SetWidths sets the Width and LaptopWidth of the list's columns.
+//
+// A column that has them from the previous page shrinks only to keep the body on the screen. It grows only if it is
+// not to the left of the sort key, whose heading must stay under the pointer.
+func (p *Page) SetWidths() {
+	var all, added, mayGrow []*Column
+	for i := range p.List.Columns {
+		c := &p.List.Columns[i]
+		if c.Path == p.Links.State.Sort.Path {
+			mayGrow = slices.Clone(added)
+		}
+		if c.Path == bodyPath {
+			continue
+		}
+
+		if c.Width == 0 {
+			c.Width = p.List.neededSteps(i)
+			c.LaptopWidth = c.Width
+			added = append(added, c)
+		}
+		all = append(all, c)
+		mayGrow = append(mayGrow, c)
+	}
+
+	if p.spareWidth(minCutSteps) >= p.forBody(minBodyWidth) { // otherwise the list scrolls sideways anyway
+		p.cutLongest(added, p.forBody(goodBodyWidth))
+		p.cutLongest(all, p.forBody(minBodyWidth))
+	}
+	p.grow(mayGrow)
+}
+
+// cutLongest narrows the widest of some columns until so many pixels are spare. Short values thus stay whole.
+func (p *Page) cutLongest(columns []*Column, spare int) {
+	for limit := maxSteps - 1; limit >= minCutSteps && p.spareWidth(maxSteps) < spare; limit-- {
+		for _, c := range columns {
+			c.LaptopWidth = min(c.LaptopWidth, limit)
+		}
+	}
+}
+
+// grow widens some columns for longer values, as far as there is room.
+func (p *Page) grow(columns []*Column) {
+	for i := range p.List.Columns {
+		c := &p.List.Columns[i]
+		if !slices.Contains(columns, c) {
+			continue
+		}
+
+		c.Width = max(c.Width, p.List.neededSteps(i))
+		for c.LaptopWidth < c.Width && p.spareWidth(maxSteps)-stepWidth >= p.forBody(goodBodyWidth) {
+			c.LaptopWidth++
+		}
+	}
+}
+
+// forBody returns pixels, or 0 if the list does not show the body.
+func (p *Page) forBody(pixels int) int {
+	if slices.ContainsFunc(p.List.Columns, func(c Column) bool { return c.Path == bodyPath }) {
+		return pixels
+	}
+	return 0
+}
+
+// spareWidth is what a laptop has left for the body if no other column has more than limit steps.
+func (p *Page) spareWidth(limit int) int {
+	width := laptopList - clockWidth - marksWidth
+	if p.showsDates() {
+		width -= dateWidth
+	}
+	if p.List.Sourced {
+		width -= p.sourceSteps()*stepWidth + cellPadding
+	}
+
+	for _, c := range p.List.Columns {
+		if c.Path != bodyPath && !c.NarrowOnly {
+			width -= min(c.LaptopWidth, limit)*stepWidth + cellPadding
+		}
+	}
+	return width
+}
+
+// tableClass tells the style sheet how the columns share the width.
+func (p *Page) tableClass() string {
+	classes := []string{"rows"}
+	if p.showsDates() {
+		classes = append(classes, "days")
+	}
+	if p.spareWidth(maxSteps) < p.forBody(minBodyWidth) {
+		classes = append(classes, "overflows")
+	}
+
+	alwaysThere := slices.DeleteFunc(slices.Clone(p.List.Columns), func(c Column) bool { return c.Rank > alwaysShown })
+	if p.List.hasChosenColumns() && len(alwaysThere) > fewColumns {
+		classes = append(classes, "wide")
+	}
+	return strings.Join(classes, " ")
+}
+
+func (p *Page) showsDates() bool { return p.Links.State.ClockPath() != "$received" }
+
+// sourceSteps fits the name of every source, because the next row may come from any of them.
+func (p *Page) sourceSteps() int {
+	letters := 0
+	for _, name := range p.SourceNames {
+		letters = max(letters, utf8.RuneCountInString(name))
+	}
+	return stepsFor(letters, maxAutomaticSteps)
+}
+
+func (l *List) headClass(i int) string {
+	c := &l.Columns[i]
+	if c.Path == bodyPath {
+		return c.class()
+	}
+
+	if c.Width == 0 {
+		return c.class() + " " + widthClass(l.neededSteps(i))
+	}
+	if c.LaptopWidth < c.Width {
+		return c.class() + " " + widthClass(c.Width) + " cap" + strconv.Itoa(c.LaptopWidth)
+	}
+	return c.class() + " " + widthClass(c.Width)
+}
+
+func widthClass(steps int) string { return "w" + strconv.Itoa(steps) }
+
+// neededSteps fits the heading and the cells of the i-th column.
+func (l *List) neededSteps(i int) int {
+	c := &l.Columns[i]
+	letters := 0
+	for j := range l.Rows {
+		letters = max(letters, l.Rows[j].cellLetters(i))
+	}
+	if len(c.Tags) > 1 {
+		letters += badgeLetters
+	}
+
+	letters = max(letters, utf8.RuneCountInString(c.label())+controlLetters)
+	if c.Automatic {
+		return stepsFor(letters, maxAutomaticSteps)
+	}
+	return stepsFor(letters, maxSteps)
+}
+
+func stepsFor(letters, limit int) int {
+	return min(max((letters+stepLetters-1)/stepLetters, minSteps), limit)
+}
+
+func (r *Row) cellLetters(i int) int {
+	switch {
+	case i >= len(r.Cells):
+		return 0
+	case !r.moment(i).IsZero():
+		return len(time.DateTime)
+	}
+
+	e := r.excerpt(i)
+	return utf8.RuneCountInString(e.Before) + utf8.RuneCountInString(e.Match) + utf8.RuneCountInString(e.After)
+}
