@@ -76,7 +76,7 @@ func (v View) skipNotes() (notes []string) {
 	}
 
 	if len(notes) > most && len(v.members) > 1 {
-		return append(notes[:most], "The pages of the sources name more skipped messages.")
+		return append(notes[:most], "The pages of the queues name more skipped messages.")
 	}
 	return notes
 }

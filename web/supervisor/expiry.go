@@ -116,6 +116,6 @@ func (m *member) lookOn() error {
 		<-resumed
 		return nil
 	case <-time.After(time.Second):
-		return errors.New("the source is busy; try again")
+		return errors.New("the queue is busy; try again")
 	}
 }
