@@ -224,6 +224,9 @@ func safetyFacts(s source.Status, now time.Time) []fact {
 	}
 	counted("Skipped as undeliverable", s.Undeliverable)
 	state := s.State.String()
+	if isStopped(s) {
+		state = source.Stopped.String()
+	}
 	if since := when(s.Since); since != "" {
 		state += " since " + since
 	}
