@@ -42,6 +42,8 @@ export function inspect() {
   history.replaceState(history.state, "", url);
 }
 
+export const isInspected = () => Boolean(article?.isConnected);
+
 const showsBytes = () => $('[data-shows="raw"] #hex');
 
 export function focusBytes() {

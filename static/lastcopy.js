@@ -1,5 +1,5 @@
 // A message that is open here and no longer kept by the explorer: what this tab has of it.
-import { $, announce } from "./dom.js";
+import { $, tell } from "./dom.js";
 import { requestedTab, shownBytes } from "./inspect.js";
 import { markTab, scrollToSection } from "./message-sections.js";
 
@@ -31,5 +31,5 @@ export function keep(article) {
   note.append("Evicted: only this tab still has the message. Save it: ", file(`message-${seq}.txt`, article.innerText));
   if (bytes.length) note.append(", ", file(`headers-${seq}${whole ? "" : "-part"}.bin`, bytes));
   article.prepend(note);
-  announce("Evicted: only this tab still has the message");
+  tell("Evicted: only this tab still has the message");
 }

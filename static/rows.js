@@ -1,6 +1,6 @@
 // The list: opening messages beside it, moving through it, and its width.
 import { $, $$, announce, on, remember, root, tell } from "./dom.js";
-import { inspect } from "./inspect.js";
+import { inspect, isInspected } from "./inspect.js";
 import { currentSection, markTab, onCurrentTab, scrolledIn, scrollToSection, showsSections, tabAtTop } from "./message-sections.js";
 import { keepTab, listHeaders, noteRestart, restorePlace, scrolledBefore, withTab } from "./place.js";
 
@@ -359,7 +359,8 @@ export function start() {
     if (currentSection()) scrollToSection(0);
     else $("article", pane).scrollIntoView();
   }, true);
-  pane?.addEventListener("scroll", () => loading || enterSection(tabAtTop()));
+  // Replacing the message can scroll the pane too, before the new one is in its place.
+  pane?.addEventListener("scroll", () => loading || !isInspected() || enterSection(tabAtTop()));
   // A message matches a filter by its own header, so it stays open beside the filtered list.
   on("click", "#inspector a:is(.is, .has)", (event, link) => {
     if (!rows || !beside.matches || !plain(event)) return;

@@ -56,6 +56,7 @@ func TestLastCopy(t *testing.T) {
 	address := b.text(`location.href`)
 	b.do(chromedp.Click(`#inspector nav a[href*="tab=readings"]`))
 	b.wait(`document.querySelector(".lastcopy")?.checkVisibility() && document.querySelector("#tree tr[data-path='tenant']").checkVisibility()`)
+	b.wait(`document.querySelector("#toast").textContent.startsWith("Evicted")`) // the note may be scrolled out of sight
 	if got := b.text(`location.href`); got != address {
 		t.Errorf("the address is %s, was %s", got, address)
 	}
