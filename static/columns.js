@@ -6,7 +6,7 @@ import { adopt, rove } from "./rows.js";
 
 const checkInterval = 500;
 const fetchTimeout = 10000;
-const scrollKey = "headerglass-sorting";
+const scrollKey = "headerglass-scroll";
 
 const table = $("table.rows");
 const rows = $("#rows");
@@ -81,23 +81,25 @@ function keepColumns(event) {
   link.href = url.href;
 }
 
-/** Sorting loads a new page, which must be scrolled like this one for the heading to stay under the pointer. */
+const cause = () => new URLSearchParams(location.search).get("cause");
+
+/** A list's controls load a new page. That must be scrolled like this one, or a cause's summary would hide the list. */
 function keepScroll() {
-  sessionStorage.setItem(scrollKey, JSON.stringify([$("#scroll").scrollLeft, scrollY]));
+  sessionStorage.setItem(scrollKey, JSON.stringify({ of: cause(), left: $("#scroll").scrollLeft, top: scrollY }));
 }
 
 function restoreScroll() {
-  const kept = sessionStorage.getItem(scrollKey);
-  if (!kept) return;
-
-  const [left, top] = JSON.parse(kept);
+  const kept = JSON.parse(sessionStorage.getItem(scrollKey) || "null");
   sessionStorage.removeItem(scrollKey);
-  $("#scroll").scrollLeft = left;
-  scrollTo(0, top);
+  if (!kept || kept.of !== cause() || location.hash) return;
+
+  $("#scroll").scrollLeft = kept.left;
+  scrollTo(0, kept.top);
 }
 
 restoreScroll();
-on("click", ".rows thead .by", (event) => event.ctrlKey || event.metaKey || keepScroll());
+on("click", ".rows thead a, [data-cause] :is(.pager a, #keys a, .bar [form])", (event) => event.ctrlKey || event.metaKey || keepScroll());
 document.addEventListener("click", keepColumns, { capture: true });
 table.addEventListener("pointermove", () => (pointed = true));
-if (feed?.dataset.url) watchArrivals();
+// Once the user has sorted or turned a page, the columns stay.
+if (feed?.dataset.url && !new URLSearchParams(location.search).has("layout")) watchArrivals();

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
 
@@ -37,10 +38,10 @@ func driftingQueue(t *testing.T) *fixture {
 
 func awaitColumnScript(t *testing.T, ctx context.Context) {
 	t.Helper()
-	doIn(t, ctx, chromedp.Evaluate[chromedp.Void](`window.columnsRun = false;
+	doIn(t, ctx, chromedp.Evaluate[chromedp.Void](`{ window.columnsRun = false;
 		const loaded = () => performance.getEntriesByType("resource").find((entry) => entry.name.includes("/columns."));
 		const wait = () => (loaded() ? import(loaded().name).then(() => (window.columnsRun = true)) : setTimeout(wait, 20));
-		wait();`), until("window.columnsRun"))
+		wait(); }`), until("window.columnsRun"))
 }
 
 func TestBrowserSortingAndPagingLeaveTheColumnsInPlace(t *testing.T) {
@@ -66,6 +67,23 @@ func TestBrowserSortingAndPagingLeaveTheColumnsInPlace(t *testing.T) {
 	for _, link := range []string{"[rel=next]", "[rel=next]", "[rel=prev]", ".turn > a"} {
 		clickToLoad(t, ctx, ".pager "+link)
 		check("paging by " + link)
+	}
+}
+
+func TestBrowserTheListOfACauseStaysInView(t *testing.T) {
+	f := newCause(t)
+	f.addFailures(40, time.Second, castStack, true)
+	ctx := openOnLaptop(t, f, f.get("/failures").link("cause"))
+	doIn(t, ctx, chromedp.Evaluate[chromedp.Void](`scrollTo(0, document.body.scrollHeight)`))
+	want := evaluateIn[string](t, ctx, headPlaces)
+
+	for _, control := range []string{"#older a", "th.col .by"} {
+		awaitColumnScript(t, ctx)
+		clickToLoad(t, ctx, control)
+		awaitColumnScript(t, ctx)
+		if got := evaluateIn[string](t, ctx, headPlaces); got != want {
+			t.Fatalf("after a click on %s the columns are\n%s, want\n%s", control, got, want)
+		}
 	}
 }
 

@@ -16,6 +16,8 @@ import (
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
+const hangTimeout = time.Minute
+
 // liveList is a page whose n-th message has the header n.
 type liveList struct {
 	handler http.Handler
@@ -69,12 +71,18 @@ func firstRowIs(n int) browserStep { return until(fmt.Sprintf("%s[0] === %d", sh
 // clickToLoad presses a link by pointer, and waits until the next page has run its scripts.
 func clickToLoad(t *testing.T, ctx context.Context, selector string) {
 	t.Helper()
+	ctx, cancel := context.WithTimeout(ctx, hangTimeout)
+	defer cancel()
+
 	doIn(t, ctx, chromedp.Evaluate[chromedp.Void](`document.body.dataset.old = ""`), chromedp.Click(selector))
 	awaitNextPage(t, ctx)
 }
 
 func awaitNextPage(t *testing.T, ctx context.Context) {
 	t.Helper()
+	ctx, cancel := context.WithTimeout(ctx, hangTimeout)
+	defer cancel()
+
 	doIn(t, ctx, chromedp.WaitReady("body:not([data-old])"), until(`document.readyState === "complete"`))
 }
 

@@ -32,18 +32,24 @@ func (l *Layout) fitNarrowList(s *sample) {
 		return slices.IndexFunc(cells, func(column []string) bool { return tellsApart(column, cells[0], most) })
 	}
 
-	if i := firstTelling(len(s.messages)); i >= 0 {
-		promote(shown, i)
+	best := firstTelling(len(s.messages))
+	if best >= 0 && (shown[best].Rank < narrowColumns || shown[best].Path != bodyPath) {
+		promote(shown, best)
 		return
 	}
 
 	// Some messages may be equal, so the bar is what the best field achieves.
-	spare, most := s.bestSpare(l)
+	spare, spareRows := s.bestSpare(l)
+	most := spareRows
 	for _, column := range cells {
 		most = max(most, countDistinct(slices.Clone(column)))
 	}
-	if i := firstTelling(most); i >= 0 {
-		promote(shown, i)
+
+	// A header such as an order number is easier to recognize than a few characters of the body.
+	best = firstTelling(most)
+	isReadable := spare != nil && obscurity(spare) == 0 && spareRows >= most-most/twinShare
+	if best >= 0 && (shown[best].Rank < narrowColumns || shown[best].Path != bodyPath || !isReadable) {
+		promote(shown, best)
 		return
 	}
 
@@ -96,15 +102,6 @@ func (l *Layout) narrowCells(s *sample, c *Column) []string {
 // Among equals, an order number beats a generated id, and that beats the body's checksum.
 func (s *sample) bestSpare(l *Layout) (best *field, most int) {
 	fields := s.tieBreakers(make(looks, len(s.messages)))
-	obscurity := func(f *field) int {
-		switch {
-		case f.tier == tierPlumbing:
-			return 2
-		case isOpaque(f.values[0]):
-			return 1
-		}
-		return 0
-	}
 	slices.SortStableFunc(fields, func(a, b *field) int { return cmp.Compare(obscurity(a), obscurity(b)) })
 
 	for _, f := range append(fields, s.checksums()) {
@@ -116,6 +113,17 @@ func (s *sample) bestSpare(l *Layout) (best *field, most int) {
 		}
 	}
 	return best, most
+}
+
+// obscurity is 0 for a field by which people recognize a message.
+func obscurity(f *field) int {
+	switch {
+	case f.tier == tierPlumbing || f.path == checksumPath:
+		return 2
+	case isOpaque(f.values[0]):
+		return 1
+	}
+	return 0
 }
 
 // findLead finds how all bodies begin, such as {"order":", which would fill a narrow column.
