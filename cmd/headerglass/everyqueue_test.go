@@ -162,7 +162,7 @@ func TestNodeARefusedQueueLeavesTheOthers(t *testing.T) {
 	var page string
 	eventual(t, "two of three are read", func() bool {
 		page = string(get(t, site+"/failures", http.StatusOK))
-		return strings.Contains(page, "2 of 3 queues") && !strings.Contains(page, "More are being read")
+		return strings.Contains(page, "2 of 3 queues") && !strings.Contains(page, "data-reload")
 	})
 	if !strings.Contains(page, "5 failed messages in what was read") || strings.Count(page, "fragile.dlq: ") != 1 {
 		t.Errorf("the page says %s", page)
