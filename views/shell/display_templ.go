@@ -34,7 +34,7 @@ func display(zone string) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = choice("density", "Rows", "compact", "Compact", "normal", "Normal", "comfortable", "Comfortable").Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = choice("density", "Rows", "normal", "Normal", "compact", "Compact", "comfortable", "Comfortable").Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
