@@ -59,7 +59,7 @@ func TestFollow(t *testing.T) {
 	}
 	// A value of an opened message leads there, from the page of one source too.
 	f.get("/s/orders/m/1").want(http.StatusOK).wantText(
-		`<a href="/?q=id+%3D+%274711%27&amp;steps=1" class="follow">Follow across all sources`)
+		`<a href="/?q=id+%3D+%274711%27&amp;steps=1" class="follow">Follow across all queues`)
 	f.get("/s/orders/?facet=id").want(http.StatusOK).wantText(
 		`href="/?q=id+%3D+%274711%27&amp;steps=1" aria-label="Follow across all queues"`)
 	// Opened beside it, the message is in the story still.
