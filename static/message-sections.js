@@ -30,7 +30,7 @@ export function tabAtTop() {
   if (!showsSections()) return currentTab();
 
   const rounding = 2;
-  return $$("#properties, #body", pane).findLast((section) => scrolledIn(section) > -rounding)?.id ?? "headers";
+  return $$("#properties, #body").findLast((section) => scrolledIn(section) > -rounding)?.id ?? "headers";
 }
 
 /** @param {number} offset from the start of the current section; it is ignored if the section is shorter */
@@ -61,10 +61,10 @@ export function onCurrentTab(href) {
  * @param {string} name
  */
 export function markTab(name) {
-  $("article", pane).dataset.shows = name;
-  for (const tab of $$(".panetabs a", pane)) tab.ariaCurrent = tab.dataset.pane === name ? "true" : null;
+  $("#inspector article").dataset.shows = name;
+  for (const tab of $$(".panetabs a")) tab.ariaCurrent = tab.dataset.pane === name ? "true" : null;
 
-  for (const link of $$("#full, .title a[rel], .col", pane)) {
+  for (const link of $$("#inspector :is(#full, .title a[rel], .col)")) {
     link.href = onCurrentTab(link.href);
     if (link.rel) link.setAttribute("hx-get", link.href);
   }
