@@ -78,7 +78,7 @@ func (s *Server) showColumns(ctx context.Context, p *listing.Page, req *params.R
 
 	req.Telling = layout.Encode()
 	p.Bar.Telling = req.Telling
-	if len(p.List.Rows) > 0 { // columns that were chosen for no rows are not worth keeping
+	if len(p.List.Rows) > 0 || len(req.Columns) > 0 { // an automatic choice for no rows is not worth keeping
 		p.Links.Layout = s.params.CacheLayout(ctx, req.Telling)
 	}
 }
