@@ -115,7 +115,8 @@ func TestTheButtonsOfANarrowedCauseSayWhatTheySelect(t *testing.T) {
 		page := f.get(cause + narrowed).want(http.StatusOK)
 		got := map[string]string{}
 		for n := range page.html().Descendants() {
-			if href, _ := attr(n, "href"); n.Data == "a" && strings.HasPrefix(text(n), "Redrive") {
+			if n.Data == "a" && strings.HasPrefix(text(n), "Redrive") {
+				href, _ := attr(n, "href")
 				_, selection, _ := strings.Cut(href, "?")
 				got[text(n)] = fmt.Sprint(f.get("/api/count?" + selection).json()["count"])
 			}
