@@ -122,7 +122,7 @@ func TestNamesHaveVerbs(t *testing.T) {
 		{"with", "/list", header + ".has", header + ".verbs .is", "?q=x-death"},
 		{"column", "/list", header + ".has", header + ".verbs .col", "?cols=x-death"},
 		{"values", "/list", header + ".has", header + ".has", "?facet=x-death"},
-		{"property", "/list", ".property-names .has", ".property-names .has", "?facet=$type"},
+		{"property", "/list", ".property-names .has", ".property-names .has", "?facet=$exchange"},
 		{"type", "/facet", ".types .has", ".types .has", "AND+type(tenant)+=+'I'"},
 		{"not a type", "/facet", ".types .has", ".types .not", "AND+type(tenant)+<>+'I'"},
 		{"value", "/facet", ".types + ul .has", ".types + ul .is", "AND+tenant+=+'acme'"},

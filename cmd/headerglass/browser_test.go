@@ -412,7 +412,7 @@ func TestDemoLiveInBrowser(t *testing.T) {
 		}
 	}
 	older := eval[string](t, ctx, `document.querySelector("#older [rel=next]")?.href ?? ""`)
-	if gaps == 0 && !strings.HasSuffix(older, fmt.Sprintf("before=%d", next+1)) {
+	if gaps == 0 && !strings.Contains(older, fmt.Sprintf("before=%d&", next+1)) {
 		t.Errorf("nothing leads to what was not shown while the page stood still: %v, then %s", shown, older)
 	}
 	if n := getJSON[status](t, site+"/api/status").FullDecodes; n != 0 {
