@@ -20,10 +20,12 @@ func timings() []figure {
 		peers   = "BenchmarkPeers/mix"
 		ingest  = "BenchmarkIngestPeers/bodies=1KiB"
 		columns = "BenchmarkColumns/"
+		opening = "BenchmarkOpenMessage/"
 	)
 	units := func(names ...string) []string { return names }
 	scan := units("ms", "plain-ms")
 	calm := units("calm-p95-ms")
+	paints := units("ms", "then-ms")
 	cpu := units("cpu-s/move", "cpu-s/dry-run")
 	return []figure{
 		{peers, "lookup-x", atLeast, 75, "lookup, speed over amqp091-go", units("ns/lookup", "ns/amqp091-go")},
@@ -72,6 +74,12 @@ func timings() []figure {
 		{columns + "facet", "columns-x", atLeast, 40, "values of a header by index, speed over a scan", scan},
 		{columns + "needle", "first/plain", atMost, 1.3, "building an index over a scan", units("first-ms", "plain-ms")},
 		{columns + "ingest", "ingest-share", atLeast, 0.97, "ingest rate with indexes over without", nil},
+		{opening + "json-1KiB", "now/then", atMost, 1.5, "opening 1 KiB of JSON, time over release 694f3ea's", paints},
+		{opening + "text-1KiB", "now/then", atMost, 1.5, "opening 1 KiB of text, time over release 694f3ea's", paints},
+		{opening + "binary-1KiB", "now/then", atMost, 1.5, "opening 1 KiB of bytes, time over release 694f3ea's", paints},
+		{opening + "json-64KiB", "now/then", atMost, 1.5, "opening 64 KiB of JSON, time over release 694f3ea's", paints},
+		{opening + "text-64KiB", "now/then", atMost, 1.5, "opening 64 KiB of text, time over release 694f3ea's", paints},
+		{opening + "binary-64KiB", "now/then", atMost, 1.5, "opening 64 KiB of bytes, time over release 694f3ea's", paints},
 		{"BenchmarkFilteredPage/value", "filter-x", atMost, 2.6, "filtered page over unfiltered", units("ms")},
 		{
 			"BenchmarkHistory/demo", "disk-share", atMost, 0.25, "size of a history over encoded size",
