@@ -110,6 +110,7 @@ func (l Links) WithLeft(left bool) Links {
 }
 
 // Healthy shows a message of the cause beside a healthy one, and takes the form that copies live traffic.
+// It has the filter and the time range only for the way back.
 func (l Links) Healthy() string {
-	return l.urlOn(l.list(PathHealthy), State{Cause: l.State.Cause, Dialect: l.State.Dialect, Left: l.State.Left}, OnActions)
+	return l.urlOn(l.list(PathHealthy), l.State.fromStart(), OnActions)
 }
