@@ -105,6 +105,9 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 	do(t, ctx, "back to all", navigate(site+"/?view=list"), chromedp.WaitVisible("#q"))
 	until(t, ctx, "the scripts are there again", `document.readyState === "complete"`)
 	do(t, ctx, "paste the id, and Enter", chromedp.Click("#q"), chromedp.SendKeys("#q", customer+kb.Enter))
+	until(t, ctx, "the plain list", `document.querySelector("#steps") !== null && document.readyState === "complete" &&
+		document.querySelector("#rows tr.step") === null`)
+	do(t, ctx, "ask for the steps", chromedp.Click("#steps"))
 	until(t, ctx, "the page of the story", `new URL(location).searchParams.get("steps") === "1" &&
 		document.querySelector("#rows tr.step") !== null && document.readyState !== "loading"`)
 	rows := eval[[]string](t, ctx, `[...document.querySelectorAll("#rows tr[data-seq]")].map(

@@ -292,8 +292,10 @@ func TestJobsTakeFewSteps(t *testing.T) {
 		p.press("v", "paste")
 		p.steps++
 		do(t, ctx, "press Enter", chromedp.KeyEvent(kb.Enter))
+		p.sees("Show as steps")
+		p.click("Show as steps")
 		p.sees("added", "x-death", "orders.retry", "orders.dlq", "events")
-		p.within(2)
+		p.within(3)
 	})
 	complaints.Check(t)
 }
