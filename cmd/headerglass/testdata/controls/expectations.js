@@ -214,12 +214,21 @@ const filtering = [
     holds: async (before, now, { path, first }) => (first || addedCondition(before, now)) && now.rows.length && now.filter.includes(path) && matches(before.page === "message" ? before.message : now.rows[0], now.filter),
   },
   {
-    name: "only these", label: /^Only these/, narrows: true,
-    does: "fewer messages, and at least as many as it says",
-    holds: async (before, now, { label, first }) => now.total >= numberIn(label) && (first || await countOf({ q: `NOT (${addedCondition(before, now).replace(/^ AND /, "")})`, cause: parameter("cause") }) > 0),
+    name: "only these", label: /^Only these/, changes: ["filter"], times: 1,
+    does: "a part of the cause, with at least as many messages as it says",
+    holds: async (_, now, { label }) => {
+      const cause = parameter("cause");
+      const whole = await countOf({ cause }); // first, so that arrivals cannot make it the larger one
+      return now.total >= numberIn(label) && await countOf({ cause, q: now.filter }) < whole;
+    },
   },
   {
-    name: "group", selector: ".kinds .why a, .kinds a[title='Show these messages'], #cause-queues a, #unrecorded, #names .bad a", narrows: true,
+    name: "queue of a cause", selector: "#cause-queues a", changes: ["filter"],
+    does: "the cause's messages from that queue",
+    holds: (_, now) => now.page === "cause" && now.filter && now.rows.length,
+  },
+  {
+    name: "group", selector: ".kinds .why a, .kinds a[title='Show these messages'], #unrecorded, #names .bad a", narrows: true,
     does: "the messages that it counts",
     holds: (before, now, { first }) => (first || addedCondition(before, now)) && now.rows.length,
   },
