@@ -177,7 +177,7 @@ const listing = [
     name: "column", label: /as a column/, onHeader: true, inEachTour: true,
     context: (element) => (element.closest("#names > ul > li") ? textOf($("bdi", element.closest("#names > ul > li"))) : ""),
     does: "that column, beside the others",
-    holds: (before, now, { path, context }) => now.columns.some((column) => column.includes(path || context)) && before.columns.every((column) => now.columns.includes(column)),
+    holds: (before, now, { path, context }) => now.columns.some((column) => column.includes(path || context)) && before.shownColumns.every((column) => now.columns.includes(column)),
     then: named("reset columns"),
   },
   {

@@ -96,6 +96,7 @@ function look() {
     times: $$("#rows [data-seq] th time").map((time) => Date.parse(time.dateTime)),
     total: numberIn(textOf($("#total"))),
     columns: $$(".rows th[data-column]").map((head) => head.dataset.column),
+    shownColumns: $$(".rows th[data-column]").filter((head) => head.checkVisibility()).map((head) => head.dataset.column),
     order: sorted ? `${sorted.dataset.column ?? "time"} ${sorted.ariaSort}` : "",
     from: parameter("from", passedOn),
     to: parameter("to", passedOn),
