@@ -10,6 +10,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/listing"
@@ -115,6 +116,7 @@ func namesPanel(
 		More:     max(0, len(names)-maxKeys),
 	}
 	l.Properties = sources.PropertiesIn(req.View.Now())
+	l.SourceNoun = source.Status{OfQueue: req.View.OnlyQueues()}.Noun()
 	if req.Query.Filter != nil {
 		for _, k := range req.Query.Filter.Keys() {
 			l.Active[k] = true

@@ -29,6 +29,8 @@ type KeyList struct {
 	Values bool
 	// Sourced says that the messages come from several sources, which are values like others.
 	Sourced bool
+	// SourceNoun is the label of that value; "" is "source".
+	SourceNoun string
 	// Properties are the names of the AMQP properties that occur, such as "message_id".
 	Properties []string
 	drawn      string // Keys as they are drawn, from Fit; "": not yet
@@ -47,7 +49,7 @@ func (k KeyList) properties() []offeredProperty {
 	}
 	var offered []offeredProperty
 	if k.Sourced {
-		offered = append(offered, offeredProperty{"$source", "source"})
+		offered = append(offered, offeredProperty{"$source", cmp.Or(k.SourceNoun, "source")})
 	}
 	offered = append(offered, offeredProperty{"$exchange", "exchange"}, offeredProperty{"$routing_key", "routing key"})
 	for _, name := range k.Properties {

@@ -17,9 +17,8 @@ const (
 	maxAutomaticSteps = 9
 	// minCutSteps is the width below which cutting values makes them useless, so that the list scrolls sideways instead.
 	minCutSteps = 3
-	// badgeLetters is the width of a type's badge, and controlLetters that of a heading's sort arrow and remove link.
-	badgeLetters   = 3
-	controlLetters = 3
+	// badgeLetters is the width of a type's badge.
+	badgeLetters = 3
 	// fewColumns can share a list that is narrower than a laptop's.
 	fewColumns = 4
 )
@@ -173,7 +172,7 @@ func (l *List) neededSteps(i int) int {
 		letters += badgeLetters
 	}
 
-	letters = max(letters, utf8.RuneCountInString(c.label())+controlLetters)
+	letters = max(letters, utf8.RuneCountInString(c.label()))
 	if c.Automatic {
 		return stepsFor(letters, maxAutomaticSteps)
 	}

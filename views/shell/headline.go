@@ -111,11 +111,15 @@ func statusCosts(s source.Status) []string {
 	free := s.Product == source.RabbitMQ && s.Broker().AtLeast(4, 3) && !s.RefreshCounts
 	counted := s.Mode == source.Peek && s.DeliveryLimit > 0 && readsQueueItself(s) && !free
 	c := conductOf(s)
+	someHold := s.Sources > 1 && !c.costs && s.Held > 0 && offersRelease(s) // a summary of several modes has no conduct
 	return nonEmpty(
 		onlyIf(c.costs && s.State != source.Ended, c.badge),
+		onlyIf(someHold, "holding "+kit.Num(s.Held)),
 		onlyIf(counted, "delivery "+kit.Num(s.DeliveryCount+1)+" of "+kit.Num(s.DeliveryLimit)),
 	)
 }
+
+func offersRelease(s source.Status) bool { return s.Scan.Releasable && s.Following == nil }
 
 // statusDetails are the clauses at the top of a status's dialog.
 func statusDetails(p Frame) []string {

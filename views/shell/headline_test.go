@@ -70,6 +70,12 @@ func TestStatusIsOnePhraseWithItsCostsAndTheRate(t *testing.T) {
 		"all are stopped":   {func(s *source.Status) { summary(s, 2) }, "Stopped", ""},
 		"one is stopped":    {func(s *source.Status) { summary(s, 1) }, "Partial", "1 of 2 queues stopped"},
 		"holding":           {hold, "Live · holding 9", ""},
+		"one of several holds": {func(s *source.Status) {
+			hold(s)
+			s.Mode = ""
+			s.Sources = 2
+			s.Scan.Releasable = true
+		}, "Live · holding 9 · 0/s", ""},
 		"an evicted backlog": {func(s *source.Status) {
 			hold(s)
 			s.Kept.Evicted = 3

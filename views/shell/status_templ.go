@@ -287,7 +287,7 @@ func controls(p Frame) templ.Component {
 		ctx = templ.InitializeContext(ctx)
 		ctx = templ.ClearChildren(ctx)
 		s := p.Broker
-		if s.Scan.Releasable && s.Following == nil {
+		if offersRelease(s) {
 			templ_7745c5c3_Err = peekButton(p, p.Links.Source, source.Release, "Release", "Requeue everything now, and keep the stored messages").Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err

@@ -226,3 +226,6 @@ func alphanumeric(r rune) bool {
 func (s *Set) OnlyQueues() bool {
 	return !slices.ContainsFunc(*s.members.Load(), func(m *member) bool { return !m.OfQueue })
 }
+
+// OnlyQueues is that of the set that v is of.
+func (v View) OnlyQueues() bool { return v.set.OnlyQueues() }
