@@ -229,3 +229,26 @@ func TestAForgottenLayoutIsChosenAnew(t *testing.T) {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
+
+func TestAddingAColumnKeepsTheOneThatTellsRowsApart(t *testing.T) {
+	f := newFixture(t)
+	for i := range 30 {
+		f.add(message{headers: table("kind", nth(i, "a", "b"), "order", fmt.Sprint(100+i), "total", fmt.Sprint(5000+i), "region", "eu")})
+	}
+	spareOf := func(page *response) (paths []string) {
+		for n := range page.want(http.StatusOK).html().Descendants() {
+			if path, ok := attr(n, "data-column"); ok && !isWideColumn(n) {
+				paths = append(paths, path)
+			}
+		}
+		return paths
+	}
+
+	first := f.get("/?cols=kind")
+	token, _ := attr(find(first.html(), "id", "live"), "data-layout")
+	for _, page := range []*response{first, f.get("/?cols=kind,region&layout=" + token), f.get("/?cols=kind,total&layout=" + token)} {
+		if got := spareOf(page); !slices.Equal(got, []string{"order"}) {
+			t.Errorf("a narrow list adds %v, want order", got)
+		}
+	}
+}

@@ -84,10 +84,11 @@ func (c *Column) class() string {
 		class = "col text"
 	}
 
-	switch {
-	case c.NarrowOnly:
-		return class + " spare"
-	case c.Rank < alwaysShown:
+	if c.NarrowOnly {
+		class += " spare"
+	}
+
+	if c.Rank < alwaysShown {
 		return class
 	}
 	return class + " r" + strconv.Itoa(min(c.Rank, maxRank))

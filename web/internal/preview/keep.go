@@ -27,7 +27,6 @@ func Keep(r Request, previous []string, messages []archive.Message) *Layout {
 	}
 
 	if changed {
-		l.Columns = slices.DeleteFunc(l.Columns, func(c Column) bool { return c.NarrowOnly })
 		for rank, c := range l.byRank()[:min(narrowColumns, len(l.Columns))] {
 			c.Rank = rank
 		}

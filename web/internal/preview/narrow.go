@@ -38,6 +38,11 @@ func (l *Layout) fitNarrowList(s *sample) {
 		return
 	}
 
+	if i := slices.IndexFunc(shown, func(c *Column) bool { return c.NarrowOnly }); i >= 0 { // of the previous page
+		promote(shown, i)
+		return
+	}
+
 	// Some messages may be equal, so the bar is what the best field achieves.
 	spare, spareRows := s.bestSpare(l)
 	most := spareRows

@@ -131,8 +131,8 @@ const listing = [
   },
   {
     name: "next steps", label: /^Next steps$/,
-    does: "the steps after the last row",
-    holds: (before, now) => now.rows.length && !now.rows.some((key) => before.rows.includes(key)),
+    does: "the last row, and the steps after it",
+    holds: (before, now) => now.rows.length > 1 && !now.rows.slice(1).some((key) => before.rows.includes(key)),
   },
   {
     name: "newest", label: /^(Newest|Newest messages|newest first)$/,
@@ -480,9 +480,24 @@ const acting = [
     then: (control) => /^Cancel$/.test(control.label),
   },
   {
+    name: "compare with live traffic", label: /^Compare with live traffic$/, inEachTour: true,
+    does: "the progress of the copy, or its outcome",
+    holds: (_, now) => now.page === "cause" && $("#live-comparison p"),
+  },
+  {
     name: "open a queue", selector: ".queue-page button.cause", changes: ["queue", "filter"],
     does: "that queue, or a question about it",
     holds: (_, now, { label }) => now.queue === label || textOf($("#ask")).includes(label),
+  },
+  {
+    name: "copy an exchange", selector: "form:has([name=exchange]:required) :is([name=exchange], button)", changes: ["queue", "filter"], sample: () => "shop",
+    does: "the copy, or a question about it",
+    holds: (_, now, { typed }) => now.queue.includes(typed) || textOf($("#ask")).includes(typed),
+  },
+  {
+    name: "binding key", selector: "form:has([name=exchange]:required) [name=key]", sample: () => "#", times: 1,
+    does: "the focus on the missing exchange",
+    holds: () => document.activeElement.matches("[name=exchange]:invalid"),
   },
   {
     name: "close a queue", label: /^Close ./, selector: "#opened *", turn: 2,
