@@ -175,6 +175,9 @@ func (p *Pick) ends() string { return "Reading stops " + p.when() + "." }
 
 // when says when reading stops.
 func (p *Pick) when() string {
+	if p.Hold == 0 {
+		return "when you close it here"
+	}
 	if p.WhileShown {
 		return hold(p.Hold) + " after its last page has closed, or when you close it here"
 	}

@@ -131,6 +131,10 @@ func (p *picker) Open(l web.Look) (string, error) {
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if name, err := p.sameCopy(&cfg); name != "" || err != nil {
+		return name, err
+	}
+
 	unused := p.toReplace()
 	if len(p.opened) >= mostPicked && len(unused) == 0 {
 		return "", fmt.Errorf("%d queues are open from this page, which is the limit; close one first", mostPicked)
@@ -150,6 +154,27 @@ func (p *picker) Open(l web.Look) (string, error) {
 	p.opened = append(p.opened, name)
 	p.supervisor.cfg.Logger.Info("a source was opened from the page", "source", name, "mode", cfg.Mode)
 	return name, nil
+}
+
+// sameCopy returns the open source that copies what cfg would, as after a double click or the browser's Back.
+// An exchange can have only one copy. The caller holds p.mu.
+func (p *picker) sameCopy(cfg *broker.Config) (string, error) {
+	for _, name := range p.opened {
+		m := p.supervisor.member(name)
+		if m == nil || !copiesExchange(cfg) {
+			continue
+		}
+
+		open := m.spec.Broker
+		if !copiesExchange(open) || open.Exchange != cfg.Exchange || open.VHost != cfg.VHost {
+			continue
+		}
+		if !slices.Equal(open.Bindings, cfg.Bindings) {
+			return "", fmt.Errorf("the exchange %q is being copied with another binding key; close %s first", cfg.Exchange, name)
+		}
+		return name, nil
+	}
+	return "", nil
 }
 
 // copyRule keeps dead-letter queues that are opened one by one from counting a failure twice.

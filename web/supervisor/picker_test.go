@@ -1,0 +1,33 @@
+package supervisor
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/headerglass/headerglass/web"
+	"github.com/headerglass/headerglass/web/broker"
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+func TestCopyingAnExchangeAgainLeadsToItsCopy(t *testing.T) {
+	set, err := sources.New(sources.Config{Growing: true, Now: time.Now})
+	must(t, err)
+
+	s := New(Config{Memory: 64 << 20})
+	defer s.Close()
+	s.running = &run{ctx: t.Context(), fail: func() {}, set: set}
+
+	var page web.Config
+	must(t, s.ListQueues(&page, broker.Config{URL: endpoint(t, "").URL()}, true))
+	for range 2 {
+		if name, err := page.Pick.Open(web.Look{Exchange: "shop", Key: "#"}); name != "shop" || err != nil {
+			t.Fatalf("got the source %q and the error %v, want shop", name, err)
+		}
+	}
+
+	_, err = page.Pick.Open(web.Look{Exchange: "shop", Key: "order.*"})
+	if err == nil || !strings.Contains(err.Error(), "close shop first") || len(set.Names()) != 1 {
+		t.Errorf("with another key: the error %v and the sources %v, want advice and one source", err, set.Names())
+	}
+}
