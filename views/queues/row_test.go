@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	_ "github.com/headerglass/headerglass/views/viewtest" // defines -update, which is passed to every package under views
 )
 
 func TestRatesLeaveOutOurOwnReading(t *testing.T) {
