@@ -43,7 +43,6 @@ function connect() {
 
 async function fetchPage() {
   const began = Date.now();
-  const wanted = announced;
   fetching = true;
   try {
     const answer = await fetch(url || location.href, { headers: { "Headerglass-Refresh": "1" }, signal: AbortSignal.timeout(60000) });
@@ -53,7 +52,7 @@ async function fetchPage() {
     if (answer.ok && next) {
       newer = page;
       url = next.dataset.url ?? "";
-      fetched = "completes" in next.dataset ? "" : wanted;
+      fetched = "completes" in next.dataset ? "" : next.dataset.version; // which may be too brief to be announced
       fetchedAt = began;
       heardAt = Date.now();
       update();

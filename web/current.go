@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/access"
@@ -26,15 +27,24 @@ const queuesEvery = 10 * time.Second
 func (s *Server) keepCurrent(req *params.Request, url string) shell.Current {
 	links := s.links(req)
 	links.State = address.State{}
-	return shell.Current{Feed: links.Live() + "?format=version", URL: url, Version: s.versionOf(req.View)}
+	return shell.Current{Feed: links.Live() + "?format=version", URL: url, Version: s.versionOf(req.View, req.View.Status())}
+}
+
+// stillCurrent is for a page that has taken time to build. If the status that it shows is not that of its version, it
+// gets no version, and so is fetched again even if the earlier status returns.
+func (s *Server) stillCurrent(c shell.Current, v sources.View, shown source.Status) shell.Current {
+	if s.versionOf(v, shown) != c.Version {
+		c.Version = ""
+	}
+	return c
 }
 
 // versionOf changes whenever a count or the status of v may have, and with the hour, since pages say "today".
-func (s *Server) versionOf(v sources.View) string {
-	status := v.Status()
+func (s *Server) versionOf(v sources.View, status source.Status) string {
 	sum := fnv.New64a()
 	_, _ = fmt.Fprintln(sum, s.run, s.cfg.Now().Truncate(time.Hour).Unix(), v.End(), status.Left, status.Unseen(), status.Loading(),
 		status.State, status.Mode, status.Held, status.ReadAt.Unix(), status.Scan, status.RefreshCounts, status.Error, status.Notes)
+	_, _ = fmt.Fprintln(sum, shell.StatusWord(status), status.RecentGap)
 	if f := status.Following; f != nil {
 		_, _ = fmt.Fprintln(sum, f.InUse, f.Waiting, f.ReadOffered, f.CopyQuestion, status.Sampling != nil)
 	}
@@ -56,7 +66,7 @@ func (s *Server) serveVersionFeed(w http.ResponseWriter, r *http.Request) error 
 			if err != nil {
 				return err
 			}
-			if err := send(fmt.Appendf(nil, `{"version":%q}`, s.versionOf(req.View))); err != nil {
+			if err := send(fmt.Appendf(nil, `{"version":%q}`, s.versionOf(req.View, req.View.Status()))); err != nil {
 				return err
 			}
 

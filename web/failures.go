@@ -40,7 +40,7 @@ func (s *Server) serveFailures(w http.ResponseWriter, r *http.Request) error {
 		TimedOut: found.TimedOut(), Unexplained: !found.Explained, Complete: found.Coverage.Why == "",
 	}
 	p.Title, p.Section = "Failures", shell.SectionFailures
-	p.Current = current
+	p.Current = s.stillCurrent(current, req.View, p.Broker)
 	p.Reminders = s.reminders(r)
 	if !p.Broker.Loading() && req.View.Kept() > explainedAtOnce {
 		p.Current.URL = p.Links.Explained()

@@ -62,7 +62,7 @@ func (s *Server) pageAround(r *http.Request, req params.Request, selected archiv
 	}
 	if p.Page, err = s.listPage(r.Context(), req, selected); p.Cause != nil {
 		p.Title, p.Section = p.Cause.Name(), shell.SectionFailures
-		p.Current = current
+		p.Current = s.stillCurrent(current, req.View, p.Broker)
 		p.Reminders = s.reminders(r)
 	}
 	return p, err
