@@ -42,18 +42,18 @@ func (t *transport) shut() {
 	t.mu.Unlock()
 }
 
-// connect opens a connection to the current node, whose deliveries go to s, or takes over the shared one.
+// connect opens a connection whose deliveries go to s, or takes over the shared one.
 func (c *Consumer) connect(ctx context.Context, s *sink) (connection, *Error) {
 	if pool := c.pool(); pool != nil {
 		lent, e := pool.lend(ctx, c, s)
 		return c.orAnyOpen(s, lent, e)
 	}
 	if c.checkOnly && c.cfg.Adaptive && c.cfg.Hosts != nil && !c.host.channels.Scarce() { // the source itself will share one
-		own, e := c.dial(ctx, c.dialer.Dial, s, s)
+		own, e := c.dial(ctx, c.dialer, s, s)
 		return c.orAnyOpen(s, own, e)
 	}
 	if c.cfg.Shared == nil && c.follower == nil {
-		return c.dial(ctx, c.dialer.Dial, s, s)
+		return c.dial(ctx, c.dialer, s, s)
 	}
 
 	gathered := s
@@ -64,7 +64,7 @@ func (c *Consumer) connect(ctx context.Context, s *sink) (connection, *Error) {
 		gathered = nil // a backlog arrives in bulk anyway
 	}
 	sinks := &sinkSwitch{sink: s}
-	opened, e := c.dial(ctx, c.dialer.Dial, sinks, gathered)
+	opened, e := c.dial(ctx, c.dialer, sinks, gathered)
 	opened.address, opened.sinks = c.dialer.String(), sinks
 	return opened, e
 }
@@ -88,15 +88,13 @@ func (c *Consumer) dialShared(ctx context.Context, to wire.Sink, gathered *sink)
 		return connection{}, configError(err)
 	}
 	d.Reach = c.dialer.Reach
-	return c.dial(ctx, d.DialAny, to, gathered)
+	return c.dial(ctx, d, to, gathered)
 }
 
-type dialFunc func(context.Context, dial.Layer) (*amqp.Connection, *dial.Socket, *dial.Failure)
-
 // dial opens a connection with a Tap. Unless gathered is nil, its counters decide how deliveries are batched.
-func (c *Consumer) dial(ctx context.Context, open dialFunc, to wire.Sink, gathered *sink) (connection, *Error) {
+func (c *Consumer) dial(ctx context.Context, d *dial.Dialer, to wire.Sink, gathered *sink) (connection, *Error) {
 	var t *transport
-	conn, _, failed := open(ctx, func(raw *dial.Socket) io.ReadWriteCloser {
+	conn, _, failed := d.DialAny(ctx, func(raw *dial.Socket) io.ReadWriteCloser {
 		tap := wire.TapConfig{Sink: to, Now: c.now, Stall: raw.LimitWrites(), Gets: c.holder != nil}
 		var socket net.Conn = raw
 		if gathered != nil && !c.cfg.ungathered {

@@ -9,6 +9,8 @@ import (
 	"io"
 	"net"
 	"os"
+	"sync/atomic"
+	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 )
@@ -16,14 +18,56 @@ import (
 // Layer puts something between the AMQP library and the socket, such as a reader that takes deliveries off it.
 type Layer func(*Socket) io.ReadWriteCloser
 
-// Dial opens a connection to the current node. layer may be nil. The caller closes the socket.
-func (d *Dialer) Dial(ctx context.Context, layer Layer) (*amqp.Connection, *Socket, *Failure) {
+// greetingTimeout is how long a node may stay silent before the URL's other nodes are tried.
+const greetingTimeout = 2 * time.Second
+
+// DialAny opens a connection to the first node that serves one, beginning with the current node. After a failure it
+// returns that of the last node. layer may be nil, and is called for each attempt. The caller closes the socket.
+//
+// A node that hangs still accepts connections. Waiting for the whole timeout there would delay every connection that
+// we make, so a silent node is passed over early. It may only be slow, and gets its full time if no other node serves.
+func (d *Dialer) DialAny(ctx context.Context, layer Layer) (conn *amqp.Connection, socket *Socket, failed *Failure) {
+	turns := d.turns()
+	for i := 0; i < len(turns); i++ {
+		d.at = turns[i]
+		hurried := len(d.nodes) > 1 && i < len(d.nodes)
+
+		var silent bool
+		conn, socket, silent, failed = d.dialNode(ctx, layer, hurried)
+		switch {
+		case failed == nil, ctx.Err() != nil:
+			return conn, socket, failed
+		case silent:
+			turns = append(turns, d.at)
+		case sameAtEveryNode(failed.Kind):
+			return nil, nil, failed
+		}
+	}
+	return nil, nil, failed
+}
+
+// dialNode opens a connection to the current node. silent reports that a hurried attempt was given up.
+func (d *Dialer) dialNode(ctx context.Context, layer Layer, hurried bool) (_ *amqp.Connection, _ *Socket, silent bool, _ *Failure) {
 	ctx, cancel := context.WithTimeout(ctx, d.dialTimeout)
 	defer cancel()
+
+	var reached atomic.Pointer[Socket]
+	var givenUp atomic.Bool
+	if hurried {
+		defer time.AfterFunc(greetingTimeout, func() {
+			if socket := reached.Load(); socket == nil || len(socket.seen().begin) == 0 {
+				givenUp.Store(true)
+				cancel()
+			}
+		}).Stop()
+	}
+
 	socket, failed := d.connect(ctx)
 	if failed != nil {
-		return nil, nil, failed
+		return nil, nil, givenUp.Load(), failed
 	}
+	reached.Store(socket)
+
 	var transport io.ReadWriteCloser = socket
 	if layer != nil {
 		transport = layer(socket)
@@ -31,19 +75,9 @@ func (d *Dialer) Dial(ctx context.Context, layer Layer) (*amqp.Connection, *Sock
 	conn, failed := d.open(ctx, transport, socket)
 	if failed != nil {
 		_ = socket.Close()
-		return nil, nil, d.offerSymfony(failed)
+		return nil, nil, givenUp.Load(), d.offerSymfony(failed)
 	}
-	return conn, socket, nil
-}
-
-// DialAny is Dial to the first node that can be reached.
-func (d *Dialer) DialAny(ctx context.Context, layer Layer) (*amqp.Connection, *Socket, *Failure) {
-	for tried := 1; ; tried++ {
-		conn, socket, failed := d.Dial(ctx, layer)
-		if failed == nil || ctx.Err() != nil || !d.Failover(failed.Kind, tried) {
-			return conn, socket, failed
-		}
-	}
+	return conn, socket, false, nil
 }
 
 // connect reaches the current node and encrypts. The connection keeps the deadline of ctx.

@@ -58,7 +58,7 @@ func TestFailover(t *testing.T) {
 		at     int
 		atOnce bool
 	}{
-		{KindUnreachable, 1, true}, {KindDNS, 1, true}, {KindTLSName, 1, true}, {KindNoReplica, 1, true},
+		{KindUnreachable, 1, false}, {KindDNS, 1, false}, {KindTLSName, 1, false}, {KindNoReplica, 1, true},
 		{KindLost, 1, false}, {KindClosed, 1, false},
 		{KindLogin, 0, false}, {KindNotFound, 0, false}, {KindVHost, 0, false}, {"queue_type", 0, false}, {"undeliverable", 0, false},
 	} {

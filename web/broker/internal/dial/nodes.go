@@ -54,16 +54,31 @@ func (d *Dialer) Nodes() []string {
 	return addresses
 }
 
-// Failover chooses the node to try after a failure, and reports whether to try it at once. tried counts the
+// turns returns the index of each node, beginning with the current one.
+func (d *Dialer) turns() []int {
+	turns := make([]int, len(d.nodes))
+	for i := range turns {
+		turns[i] = (d.at + i) % len(d.nodes)
+	}
+	return turns
+}
+
+// sameAtEveryNode reports whether the other nodes would refuse a connection for the same reason.
+func sameAtEveryNode(why source.ErrorKind) bool {
+	return why == KindLogin || why == KindVHost || why == KindConfig
+}
+
+// Failover chooses the node to begin with after a failure, and reports whether to try it at once. tried counts the
 // attempts since the last wait.
 //
-// What one node says of the queue or the login, the others say too. After a connection that was lost, the next
-// node is tried, but not at once: each attempt may have counted a delivery.
+// What one node says of the queue, the others say too, unless it lacks a replica. After a connection that was lost,
+// the next node is tried, but not at once: each attempt may have counted a delivery. If no connection was opened,
+// DialAny has tried every node already.
 func (d *Dialer) Failover(why source.ErrorKind, tried int) (atOnce bool) {
 	switch why {
-	case KindUnreachable, KindDNS, KindTLS, KindTLSName, KindNoReplica:
+	case KindNoReplica:
 		atOnce = tried < len(d.nodes)
-	case KindLost, KindClosed, KindInternal:
+	case KindUnreachable, KindDNS, KindTLS, KindTLSName, KindLost, KindClosed, KindInternal:
 	default:
 		return false
 	}
