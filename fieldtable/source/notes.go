@@ -17,6 +17,7 @@ const (
 	NoteMissed                            // repeats Copying.Missed
 	NoteHeldElsewhere                     // repeats Status.HeldElsewhere
 	NoteUnread                            // why Status.Unread messages wait for ReadBacklog
+	NoteLeftQueue                         // a temporary queue may be left bound; the cure's shell command follows the first ": "
 )
 
 // AddNote appends a note of a kind. It changes nothing that s shares with its copies.

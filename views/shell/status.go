@@ -322,7 +322,9 @@ type statusNote struct{ text, topic string }
 // notes are what the status has to say beside an error.
 func notes(s source.Status) (list []statusNote) {
 	for _, note := range withoutRepeats(s) {
-		list = append(list, statusNote{note, noteTopic(s, note)})
+		if s.NoteKinds[note] != source.NoteLeftQueue { // which has a banner
+			list = append(list, statusNote{note, noteTopic(s, note)})
+		}
 	}
 	if s.History == nil || len(s.History.Damage) == 0 {
 		return list

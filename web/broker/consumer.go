@@ -207,6 +207,7 @@ func (c *Consumer) Run(ctx context.Context) error {
 		return errors.New("broker: Run was called before")
 	}
 	defer c.status.stopped(nil)
+	defer c.enterHost()()
 	releaseQuotas := c.claimQuotas()
 	defer releaseQuotas()
 	defer c.keepSeeking(ctx)()
@@ -313,7 +314,7 @@ func (c *Consumer) Reset() {
 // Status is cheap and safe for concurrent use.
 func (c *Consumer) Status() source.Status {
 	if c.follower != nil {
-		return c.follower.status()
+		return c.withLeftovers(c.follower.status())
 	}
-	return c.status.snapshot()
+	return c.withLeftovers(c.status.snapshot())
 }

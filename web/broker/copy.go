@@ -36,7 +36,11 @@ type copier struct {
 	suspendedAt time.Time // since when a failed check has the copy unbound; zero otherwise
 	trouble     string    // a note on why the last check failed
 
-	deleted    bool   // its queue
+	// These are about its queue.
+	declared, durable, deleted bool
+	handedOver                 bool // to the host's leftover.Remover
+	possible                   possibleBindings
+
 	noTrace    string // why it is not bound to the firehose, as a sentence
 	traceBound bool   // guarded by session.subscribing
 	ending     atomic.Bool
@@ -145,34 +149,6 @@ func (k *copier) gatherExchange() *Error {
 	return k.declareQueue()
 }
 
-// declareQueue declares the copy's queue, which is bounded and ends with this connection.
-func (k *copier) declareQueue() *Error {
-	s := k.s
-	x := &k.facts.Exchange
-	args := boundedQueue(s.broker(), k.cfg)
-	declare := func() error {
-		q, err := s.ch.QueueDeclare("", false, true, true, false, args)
-		s.queue = q.Name
-		if claim := s.c.claims.queue; claim != nil && err == nil {
-			claim.Declared(q.Name)
-		}
-		return err
-	}
-	if s.broker().Product == source.RabbitMQ {
-		args["x-dead-letter-exchange"] = management.DiscardExchange
-		if discards, e := s.permitted(declare); discards || e != nil {
-			x.CopyDeadLetters = no
-			return e
-		}
-		delete(args, "x-dead-letter-exchange")
-	}
-	if err := declare(); err != nil {
-		return s.explain(err)
-	}
-	x.CopyDeadLetters = s.managed.PolicySets("dead-letter-exchange", s.queue, "classic")
-	return nil
-}
-
 // check runs the preflight check. If the user may accept what it refuses, a follower's copy goes on without the
 // queue's bindings.
 func (k *copier) check() *Error {
@@ -216,17 +192,4 @@ func (k *copier) start(ctx context.Context) *Error {
 	k.closeSide()
 	k.report()
 	return nil
-}
-
-// boundedQueue are the arguments of a queue that drops its oldest messages beyond the copy's
-// bounds. Qpid refuses arguments that it does not know, and has names of its own for these.
-func boundedQueue(b source.Broker, cfg *Config) amqp.Table {
-	if b.Product == source.BrokerJ {
-		return amqp.Table{
-			"qpid.max_count": cfg.CopyMaxLength, "qpid.max_size": cfg.CopyMaxBytes, "qpid.policy_type": "ring",
-		}
-	}
-	return amqp.Table{
-		"x-max-length": cfg.CopyMaxLength, "x-max-length-bytes": cfg.CopyMaxBytes, "x-overflow": "drop-head",
-	}
 }

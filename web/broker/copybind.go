@@ -53,7 +53,13 @@ func (k *copier) closeSide() {
 	}
 }
 
+// deleteQueue leaves a lost durable queue to the remover. If its node is stopped, a delete closes the connection, which
+// other copies share.
 func (k *copier) deleteQueue(ch *amqp.Channel) error {
+	if k.handedOver && k.durable {
+		return nil
+	}
+
 	_, err := ch.QueueDelete(k.s.queue, false, false, false)
 	k.deleted = err == nil
 	return err
@@ -66,13 +72,24 @@ func (k *copier) onMainChannel(f func(*amqp.Channel) error) error {
 	return f(k.s.ch)
 }
 
+func (k *copier) bind(b *copyplan.Binding) error {
+	k.possible.add(b)
+	err := k.onSideChannel(func(ch *amqp.Channel) error { return ch.QueueBind(k.s.queue, b.Key, b.Exchange, false, b.Args) })
+	if isReply(err, amqp.AccessRefused) {
+		k.possible.remove(b)
+	}
+	return err
+}
+
 func (k *copier) unbind(b *copyplan.Binding) error {
 	delete(k.bound, b.ID)
 	err := k.onSideChannel(func(ch *amqp.Channel) error { return ch.QueueUnbind(k.s.queue, b.Key, b.Exchange, b.Args) })
-	if isReply(err, amqp.NotFound) {
-		return nil
+	if err != nil && !isReply(err, amqp.NotFound) {
+		return err
 	}
-	return err
+
+	k.possible.remove(b)
+	return nil
 }
 
 // probeRights looks for one binding that the user may make. Removing a binding that does not exist needs the same
@@ -101,8 +118,7 @@ func (k *copier) bindPlan(ctx context.Context) *Error {
 			continue
 		}
 
-		err := k.onSideChannel(func(ch *amqp.Channel) error { return ch.QueueBind(k.s.queue, b.Key, b.Exchange, false, b.Args) })
-		switch {
+		switch err := k.bind(b); {
 		case err == nil:
 			k.bound[b.ID] = b
 			k.boundAt = k.s.c.now()
@@ -192,11 +208,19 @@ func (k *copier) backlog() (ready uint64, err error) {
 // From RabbitMQ 4.2 on, a queue that ends with its consumer or connection stays bound for a moment after its process
 // has gone. Publishers then get nacks for messages that their own queues did receive.
 func (k *copier) end(drain bool) {
-	if k == nil || k.stopWatching == nil {
+	if k == nil {
 		return
 	}
+	defer k.handOver()
 	stop := k.s.deadline()
 	defer stop()
+
+	if k.stopWatching == nil { // it was never bound
+		if k.durable {
+			_ = k.onSideChannel(k.deleteQueue)
+		}
+		return
+	}
 	k.stopWatching()
 
 	// Deleting the queue also removes whatever bindings are left after a failure or this timeout.
@@ -204,7 +228,7 @@ func (k *copier) end(drain bool) {
 	defer cancel()
 	k.ending.Store(true)
 	k.syncTrace()
-	if _, e := k.unbindExcept(ctx, nil); e == nil && drain {
+	if _, e := k.unbindExcept(ctx, nil); e == nil && drain && !k.handedOver {
 		k.awaitBacklog(ctx)
 	}
 

@@ -13,6 +13,8 @@ import (
 type copyHistory struct {
 	dropped  uint64
 	diverted string // a note
+
+	failedDeclares int // of a durable queue, in a row
 }
 
 func excess(a, b uint64) uint64 { return a - min(a, b) }

@@ -15,7 +15,8 @@
 //   - The preflight check (internal/preflight): preflight, prepare, queue, probe, declare, expiry.
 //   - Following a queue (internal/reading): follower, followsession, followpass, followstatus, followtraffic,
 //     followrole, arrivals, statistics.
-//   - The private queue (internal/copyplan): copy, copybind, copywatch, copyreport, trace, baseline.
+//   - The private queue (internal/copyplan): copy, copyqueue, copybind, copywatch, copyreport, trace, baseline.
+//     Removing it after its node has died (internal/leftover): copyremoval.
 //   - Reading a queue: pass (once), peek, holdalone and holdend (holding), subscribe, peekstep, fullsteps, stepper,
 //     scan, scanlimits, recount. Draining it: settle, flow, aside.
 //   - Counting a queue: observe, observation, depth, unackedcount, elsewhere, changewatch.
@@ -38,7 +39,8 @@
 //     synced. If a message cannot be stored, drain gives back this one and all that came after it,
 //     and acknowledges nothing until there is room again.
 //   - Copy declares a server-named, exclusive, auto-delete queue of bounded length and binds it to
-//     an exchange, or as another queue is bound.
+//     an exchange, or as another queue is bound. In a cluster with Khepri the queue is durable
+//     instead, so that another connection can unbind it.
 //   - Stream consumes from an offset and acknowledges for credit only.
 //
 // # Following a queue

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/headerglass/headerglass/web/broker/internal/leftover"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/quota"
 )
@@ -42,6 +43,9 @@ type host struct {
 	limits   management.LimitCache
 	channels quota.Channels
 	queues   quota.Queues
+
+	cluster   management.ClusterCache
+	leftovers leftover.Remover
 }
 
 // hostOf returns a host of its own if cfg has no Hosts.

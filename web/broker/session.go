@@ -31,6 +31,7 @@ type session struct {
 	queue   string // read from: the configured one, or the copy's
 	managed management.Facts
 	facts   preflight.Facts
+	cluster clusterFacts
 	copier  *copier // nil in other modes than Copy
 
 	// subscribing guards the subscription, which two goroutines change in the modes that
@@ -182,6 +183,7 @@ func (s *session) run(ctx context.Context, asked func() management.Facts) *Error
 		return e
 	}
 
+	s.learnCluster(ctx)
 	follows := false
 	e := s.within(ctx, c.dialer.Timeout(), func() *Error {
 		refusal := s.prepare()
@@ -375,6 +377,7 @@ func (s *session) acknowledge(ctx context.Context) *Error {
 	})
 	s.copier.watch(ctx)
 	e := s.wait(ctx, nil, nil)
+	s.copier.handOverIfLost(e)
 	s.copier.end(true)
 	stop := s.deadline()
 	defer stop()

@@ -168,9 +168,21 @@ func together(all []Named) source.Status {
 		sum.Acknowledged += one.Acknowledged
 	}
 	sum.Notes = knownWarnings(all, sum.Noun())
+	addLeftQueues(&sum, all)
 	summarizeTraffic(&sum, all)
 	summarizeCoverage(&sum, all)
 	return sum
+}
+
+// addLeftQueues adds each virtual host's note once. All of its sources have it.
+func addLeftQueues(sum *source.Status, all []Named) {
+	for _, one := range all {
+		for note, kind := range one.NoteKinds {
+			if kind == source.NoteLeftQueue && !slices.Contains(sum.Notes, note) {
+				sum.AddNote(kind, note)
+			}
+		}
+	}
 }
 
 // knownWarnings returns the first few preflight warnings about risks that are known to apply. Each

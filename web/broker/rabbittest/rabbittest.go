@@ -463,11 +463,17 @@ func (n *Node) VHost(tb testing.TB) string {
 // Eval evaluates an Erlang expression on the node with rabbitmqctl. It takes a second or two.
 func (n *Node) Eval(tb testing.TB, expression string) string {
 	tb.Helper()
-	cmd := n.installation.command(n.dir, n.environment(), "rabbitmqctl", "--node", n.name(), "eval", expression)
+	return n.Ctl(tb, "eval", expression)
+}
+
+// Ctl runs rabbitmqctl against the node, and returns its output.
+func (n *Node) Ctl(tb testing.TB, args ...string) string {
+	tb.Helper()
+	cmd := n.installation.command(n.dir, n.environment(), "rabbitmqctl", append([]string{"--node", n.name()}, args...)...)
 	cmd.SysProcAttr = follow(n.processes.epmd.Process.Pid)
 	out, err := cmd.CombinedOutput()
 	if err != nil {
-		tb.Fatalf("rabbittest: eval %s: %v: %s", expression, err, out)
+		tb.Fatalf("rabbittest: rabbitmqctl %s: %v: %s", strings.Join(args, " "), err, out)
 	}
 	return string(out)
 }

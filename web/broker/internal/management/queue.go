@@ -40,13 +40,17 @@ type Queue struct {
 	} `json:"message_stats"`
 }
 
+// CopyPrefix begins the name of a copy's queue where that is durable. Elsewhere it is exclusive, and the server names it.
+const CopyPrefix = "headerglass.copy."
+
 // IsPrivate reports whether a headerglass has declared the queue for a copy. A user with few permissions cannot
 // name DiscardExchange, so the limits identify the queue too.
 func (q *Queue) IsPrivate() bool {
 	args := q.Arguments
 	bounded := args["x-max-length"] != nil && args["x-max-length-bytes"] != nil && nameIn(args["x-overflow"]).Value == "drop-head"
 	discards := args["x-dead-letter-exchange"] == nil || nameIn(args["x-dead-letter-exchange"]).Value == DiscardExchange
-	return q.Exclusive && strings.HasPrefix(q.Name, "amq.gen-") && bounded && discards
+	named := (q.Exclusive && strings.HasPrefix(q.Name, "amq.gen-")) || strings.HasPrefix(q.Name, CopyPrefix)
+	return named && bounded && discards
 }
 
 // DropsHeadAt reports whether a new message would push the oldest one out of the queue.

@@ -1,0 +1,205 @@
+package broker
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
+)
+
+const (
+	// durableExpiry ends a durable temporary queue that nobody could delete, once its node is back.
+	durableExpiry = time.Minute
+	// mostFailedDeclares of a durable queue in a row may close the connection. That happens for a moment after a node
+	// has died, which is no reason to do without one for good.
+	mostFailedDeclares = 3
+)
+
+// clusterFacts decide which kind of temporary queue a copy gets.
+type clusterFacts struct {
+	keepsDeadQueues bool
+	policies        management.Facts // has only Policies
+}
+
+// learnCluster does nothing unless the session is a copy. A durable queue refuses no command line that worked without
+// the management API, so any API that can be found will do.
+func (s *session) learnCluster(ctx context.Context) {
+	c := s.c
+	if c.cfg.Mode != source.Copy || !management.MayKeepDeadQueues(s.broker()) {
+		return
+	}
+	if !c.host.api.Sought() {
+		c.host.api.Seek(ctx)
+	}
+
+	api := c.host.api.Client()
+	if s.managed.Err != nil { // it would only delay the copy once more
+		api = nil
+	}
+	s.cluster.keepsDeadQueues = c.host.cluster.KeepsDeadQueues(ctx, api, s.broker())
+	s.cluster.policies.Policies = s.managed.Policies
+	if s.cluster.keepsDeadQueues && api != nil && s.managed.Policies == nil {
+		ctx, cancel := context.WithTimeout(ctx, management.ProbeTimeout)
+		defer cancel()
+		s.cluster.policies.Policies = api.Policies(ctx, c.dialer.VHost())
+	}
+}
+
+// declareQueue declares the copy's queue, which is bounded. It is exclusive, and so ends with the connection, except
+// where it would outlive its node: there another connection must be able to unbind it (see package leftover).
+func (k *copier) declareQueue() *Error {
+	if k.s.cluster.keepsDeadQueues && k.history.failedDeclares < mostFailedDeclares {
+		declared, e := k.declareDurable()
+		if e != nil {
+			k.history.failedDeclares++
+			return e
+		}
+		if declared {
+			k.history.failedDeclares = 0
+			return nil
+		}
+	}
+
+	k.history.failedDeclares = 0
+	return k.declareExclusive()
+}
+
+func (k *copier) declareExclusive() *Error {
+	s := k.s
+	x := &k.facts.Exchange
+	args := boundedQueue(s.broker(), k.cfg)
+	declare := func() error {
+		q, err := s.ch.QueueDeclare("", false, true, true, false, args)
+		if err == nil {
+			k.adopt(q.Name)
+		}
+		return err
+	}
+	if s.broker().Product == source.RabbitMQ {
+		args["x-dead-letter-exchange"] = management.DiscardExchange
+		if discards, e := s.permitted(declare); discards || e != nil {
+			x.CopyDeadLetters = no
+			return e
+		}
+		delete(args, "x-dead-letter-exchange")
+	}
+	if err := declare(); err != nil {
+		return s.explain(err)
+	}
+	x.CopyDeadLetters = s.managed.PolicySets("dead-letter-exchange", s.queue, "classic")
+	return nil
+}
+
+// declareDurable reports false, and leaves no queue, unless the user may declare, bind and consume one of our own name.
+// A name that the server gives would make exported definitions fail on import.
+func (k *copier) declareDurable() (declared bool, e *Error) {
+	name := management.CopyPrefix + rand.Text()
+	if mayBind, e := k.mayBind(name); !mayBind {
+		return false, e
+	}
+
+	args := boundedQueue(k.s.broker(), k.cfg)
+	args["x-queue-type"] = "classic"
+	args["x-expires"] = durableExpiry.Milliseconds()
+	declare := func(ch *amqp.Channel) error {
+		_, err := ch.QueueDeclare(name, true, true, false, false, args)
+		return err
+	}
+
+	// A dead-letter exchange needs the read permission on the queue, as consuming does.
+	args["x-dead-letter-exchange"] = management.DiscardExchange
+	deadLetters := no
+	if declared, e = k.attempt(declare); !declared && e == nil {
+		delete(args, "x-dead-letter-exchange")
+		deadLetters = k.s.cluster.policies.PolicySets("dead-letter-exchange", name, "classic")
+		if deadLetters == no || slices.Contains(k.cfg.Accept, source.RiskCopyDeadLetters) {
+			declared, e = k.declareIfReadable(name, declare)
+		}
+	}
+
+	if declared {
+		k.durable = true
+		k.facts.Exchange.CopyDeadLetters = deadLetters
+		k.adopt(name)
+	}
+	return declared, e
+}
+
+// mayBind checks the write permission on a queue that does not exist yet, by removing a binding that it cannot have.
+// RabbitMQ checks the queue first. A refusal that names the exchange would meet either kind of queue.
+func (k *copier) mayBind(queue string) (may bool, e *Error) {
+	exchange := traceExchange
+	if usable := k.plan.Usable(); len(usable) > 0 {
+		exchange = usable[0].Exchange
+	}
+
+	_, e = k.attempt(func(ch *amqp.Channel) error {
+		err := ch.QueueUnbind(queue, "", exchange, nil)
+		reply, refused := errors.AsType[*amqp.Error](err)
+		may = !refused || reply.Code != amqp.AccessRefused || !strings.Contains(reply.Reason, queue)
+		return err
+	})
+	return may && e == nil, e
+}
+
+func (k *copier) declareIfReadable(name string, declare func(*amqp.Channel) error) (declared bool, e *Error) {
+	if declared, e = k.attempt(declare); !declared {
+		return false, e
+	}
+
+	readable, e := k.attempt(func(ch *amqp.Channel) error {
+		_, _, err := ch.Get(name, true) // it is empty
+		return err
+	})
+	if readable || e != nil {
+		return readable, e
+	}
+
+	_, e = k.attempt(func(ch *amqp.Channel) error {
+		_, err := ch.QueueDelete(name, false, false, false)
+		return err
+	})
+	return false, e
+}
+
+// attempt is session.permitted for every refusal that closes only the channel.
+func (k *copier) attempt(request func(*amqp.Channel) error) (done bool, e *Error) {
+	s := k.s
+	err := request(s.ch)
+	if err == nil {
+		return true, nil
+	}
+	if reply, refused := errors.AsType[*amqp.Error](err); !refused || !reply.Server || !reply.Recover {
+		return false, s.explain(err)
+	}
+	return false, s.open()
+}
+
+// adopt makes a declared queue the one that the session reads.
+func (k *copier) adopt(name string) {
+	k.s.queue = name
+	k.declared = true
+	if claim := k.s.c.claims.queue; claim != nil {
+		claim.Declared(name)
+	}
+}
+
+// boundedQueue are the arguments of a queue that drops its oldest messages beyond the copy's
+// bounds. Qpid refuses arguments that it does not know, and has names of its own for these.
+func boundedQueue(b source.Broker, cfg *Config) amqp.Table {
+	if b.Product == source.BrokerJ {
+		return amqp.Table{
+			"qpid.max_count": cfg.CopyMaxLength, "qpid.max_size": cfg.CopyMaxBytes, "qpid.policy_type": "ring",
+		}
+	}
+	return amqp.Table{
+		"x-max-length": cfg.CopyMaxLength, "x-max-length-bytes": cfg.CopyMaxBytes, "x-overflow": "drop-head",
+	}
+}

@@ -1,0 +1,165 @@
+package broker
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
+	"github.com/headerglass/headerglass/web/broker/internal/copyplan"
+	"github.com/headerglass/headerglass/web/broker/internal/dial"
+	"github.com/headerglass/headerglass/web/broker/internal/leftover"
+)
+
+// removalTimeout bounds one request of a removal, after which the next node is tried. It outlasts an election.
+const removalTimeout = 4 * time.Second
+
+// possibleBindings are those that the broker may have: from before each bind until an unbind is confirmed. Unlike
+// copier.bound, they can be read while the copy's watcher still waits for the management API.
+type possibleBindings struct {
+	mu   sync.Mutex
+	byID map[copyplan.ID]copyplan.Binding
+}
+
+func (p *possibleBindings) add(b *copyplan.Binding) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.byID == nil {
+		p.byID = map[copyplan.ID]copyplan.Binding{}
+	}
+	p.byID[b.ID] = *b
+}
+
+func (p *possibleBindings) remove(b *copyplan.Binding) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	delete(p.byID, b.ID)
+}
+
+func (p *possibleBindings) list() []copyplan.Binding {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Collect(maps.Values(p.byID))
+}
+
+// handOverIfLost is told why reading has ended, before anything waits. It does nothing for nil.
+func (k *copier) handOverIfLost(e *Error) {
+	if k == nil || e == nil {
+		return
+	}
+	if slices.Contains([]source.ErrorKind{KindLost, KindClosed, KindInternal, KindCancelled, KindNotFound}, e.Kind) {
+		k.handOver()
+	}
+}
+
+// handOver has the copy's queue removed on another connection, unless it is deleted or the broker deletes it.
+func (k *copier) handOver() {
+	c := k.s.c
+	if !k.s.cluster.keepsDeadQueues || !k.declared || k.deleted || k.handedOver {
+		return
+	}
+
+	bindings := k.possible.list()
+	if k.stopWatching != nil && k.cfg.sharesWith != nil && k.noTrace == "" {
+		bindings = append(bindings, copyplan.Binding{ID: copyplan.ID{Exchange: traceExchange, Key: traceKey(k.cfg.Queue)}})
+	}
+	if len(bindings) == 0 && !k.durable {
+		return
+	}
+
+	cfg := c.cfg.withoutStorage()
+	cfg.Name = "headerglass cleanup"
+	d, err := newDialer(cfg)
+	if err != nil { // a certificate file has gone, so no other connection can be opened either
+		c.cfg.Logger.Warn("the temporary queue cannot be removed: "+err.Error(), "queue", k.s.queue)
+		return
+	}
+	d.Reach = c.dialer.Reach
+
+	k.handedOver = true
+	c.host.leftovers.Add(leftover.Queue{
+		Name: k.s.queue, VHost: d.VHost(), Bindings: bindings,
+		Dial: func(ctx context.Context) (leftover.Conn, error) { return dialForRemoval(ctx, d) },
+		Log:  cmp.Or(c.cfg.sharesWith, c).cfg.Logger, // a follower discards the log of its copy
+	})
+}
+
+// enterHost is called by Run, and leave when that has ended its copy. Sources with Hosts can end long before the process.
+func (c *Consumer) enterHost() (leave func()) {
+	return c.host.leftovers.Enter(c.cfg.Hosts != nil)
+}
+
+// withLeftovers adds the warning about the virtual host's queues, which may be those of a source that was closed.
+func (c *Consumer) withLeftovers(s source.Status) source.Status {
+	if warning := c.host.leftovers.Warning(); warning != "" && c.cfg.sharesWith == nil {
+		s.AddNote(source.NoteLeftQueue, warning)
+	}
+	return s
+}
+
+// removalConn implements leftover.Conn.
+type removalConn struct {
+	dialer *dial.Dialer
+	socket *dial.Socket
+	conn   *amqp.Connection
+	ch     *amqp.Channel // nil until the first request
+}
+
+func dialForRemoval(ctx context.Context, d *dial.Dialer) (leftover.Conn, error) {
+	conn, socket, failed := d.DialAny(ctx, nil)
+	switch {
+	case failed == nil:
+		return &removalConn{dialer: d, socket: socket, conn: conn}, nil
+	case failed.Kind == KindLogin:
+		return nil, leftover.ErrLogin
+	case failed.Kind == KindVHost && strings.Contains(failed.Msg, `" does not exist (`):
+		return nil, leftover.ErrNoVHost
+	}
+	return nil, errorOf(failed)
+}
+
+func (r *removalConn) Unbind(ctx context.Context, queue string, b copyplan.Binding) error {
+	return r.request(ctx, func() error { return r.ch.QueueUnbind(queue, b.Key, b.Exchange, b.Args) })
+}
+
+func (r *removalConn) Delete(ctx context.Context, queue string) error {
+	return r.request(ctx, func() error {
+		_, err := r.ch.QueueDelete(queue, false, false, false)
+		return err
+	})
+}
+
+func (r *removalConn) request(ctx context.Context, send func() error) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, removalTimeout)
+	defer cancel()
+	defer context.AfterFunc(ctx, r.socket.Abandon)()
+
+	if r.ch, err = channels.ReuseOrOpen(r.conn, r.ch); err == nil {
+		err = send()
+	}
+
+	reply, replied := errors.AsType[*amqp.Error](err)
+	switch {
+	case err == nil, replied && saysNoQueue(reply):
+		return nil
+	case isReply(err, amqp.ResourceLocked):
+		return leftover.ErrLocked
+	case replied && reply.Server && reply.Recover:
+		return leftover.ErrRefused
+	}
+	r.dialer.Failover(KindLost, 0) // this node may be cut off from the others
+	return err
+}
+
+func (r *removalConn) Close() {
+	_ = r.conn.CloseDeadline(time.Now().Add(time.Second))
+	_ = r.socket.Close()
+}
