@@ -4,7 +4,6 @@ package main
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -19,6 +18,9 @@ func TestNodeCompatDeliveryLimits(t *testing.T) {
 		"a limit counts what can go":  limitCountsWhatCanGo,
 		"a limit keeps the order":     limitKeepsTheOrder,
 		"a refusal is remembered":     refusalIsRemembered,
+		"the page remembers it too":   pageRemembersWithoutADisk,
+		"the page outlasts it":        pageOutlastsARefusal(),
+		"a peek outlasts it":          pageOutlastsARefusal("--mode", "peek"),
 		"a query that drops fails":    queryThatDropsFails,
 		"classic blocks under a kill": func(a *actingOn) { killedBetweenBlocks(a, nil) },
 		"quorum blocks under a kill":  func(a *actingOn) { killedBetweenBlocks(a, limitedQuorum(20)) },
@@ -103,9 +105,6 @@ func limitKeepsTheOrder(a *actingOn) {
 }
 
 func refusalIsRemembered(a *actingOn) {
-	setLimit := func(limit int) {
-		a.node.Do(a.t, http.MethodPut, "policies/"+a.vhost+"/limit", map[string]any{"pattern": "dlq", "definition": map[string]any{"delivery-limit": limit}})
-	}
 	env := environment{"XDG_STATE_HOME=" + a.t.TempDir()}
 	depth := 2
 	query := func(want int, says string, risks ...string) {
@@ -117,7 +116,7 @@ func refusalIsRemembered(a *actingOn) {
 		a.untilWaiting(a.t, "dlq", depth)
 	}
 
-	setLimit(10)
+	a.setDeliveryLimit(10)
 	a.filled("dlq", amqp.Table{"x-queue-type": "quorum"}, depth)
 	for range 5 {
 		query(exitOK, "2\n")
@@ -133,7 +132,7 @@ func refusalIsRemembered(a *actingOn) {
 	depth--
 	query(exitFailed, "reading stops at half")
 
-	setLimit(100)
+	a.setDeliveryLimit(100)
 	query(exitOK, "1\n")
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
+	"github.com/headerglass/headerglass/web/broker/internal/refusals"
 	"github.com/headerglass/headerglass/web/history"
 )
 
@@ -96,7 +97,7 @@ type Config struct {
 	// fewer where the user may have a limit. Only a quorum queue that a nack may reorder takes more than 4.
 	Channels int
 	// RefusalDir, if set, remembers the queues that were refused for a message near its delivery limit, so that the
-	// next refusal costs that message no delivery.
+	// next refusal costs that message no delivery. Without it, they are remembered for as long as Hosts or the Consumer.
 	RefusalDir string
 	// OnLastDelivery, if set, is called for each message that its queue will drop when peek requeues it. It must not block.
 	OnLastDelivery func()
@@ -155,6 +156,8 @@ type Config struct {
 	ExitOnError bool
 
 	ungathered bool // for tests in virtual time, where a sleep under a mutex stops the clock
+
+	refusals *refusals.Store // set by complete
 
 	sharesWith *Consumer // of a private queue: the reader of the queue, which has loaded the history
 	// traceSuffices lets the copy of a queue run although none of its bindings can be copied.

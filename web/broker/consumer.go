@@ -16,6 +16,7 @@ import (
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
+	"github.com/headerglass/headerglass/web/broker/internal/refusals"
 )
 
 // Consumer reads one queue, exchange or stream into an archive.
@@ -154,6 +155,11 @@ func (cfg *Config) complete() error {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
+	if cfg.Hosts != nil {
+		cfg.refusals = &cfg.Hosts.refusals
+	} else if cfg.refusals == nil {
+		cfg.refusals = &refusals.Store{}
+	}
 	cfg.AcceptLoss = cfg.AcceptLoss || slices.Contains(cfg.Accept, source.RiskLoss)
 	if cfg.AcceptRedeliveryCount {
 		cfg.Accept = append(slices.Clip(cfg.Accept), source.RiskRedeliveryCount)
@@ -209,7 +215,7 @@ func (c *Consumer) Run(ctx context.Context) error {
 	defer c.status.stopped(nil)
 	defer c.enterHost()()
 	releaseQuotas := c.claimQuotas()
-	defer releaseQuotas()
+	defer func() { releaseQuotas() }()
 	defer c.keepSeeking(ctx)()
 	endFollowing := c.follower.begin(ctx)
 	defer endFollowing()
@@ -263,8 +269,16 @@ func (c *Consumer) Run(ctx context.Context) error {
 			endFollowing()
 			releaseQuotas()
 			c.status.stopped(e)
-			<-ctx.Done()
-			return nil
+			if !c.outlastRefusal(ctx, a) {
+				return nil
+			}
+			releaseQuotas = c.claimQuotas()
+			// A follower's machine knows that it has read. Reading unasked would spend a delivery at each removal.
+			if a.asked && !c.follower.adaptive() && !c.awaitReread(ctx, releasedCounted) {
+				return nil
+			}
+			tried = 0
+			continue
 		case a.asked && c.recount.raised.Load() && !c.follower.adaptive():
 			c.cfg.Logger.Warn(e.Msg, "kind", string(e.Kind))
 			if !c.awaitReread(ctx, releasedRaised) {

@@ -178,7 +178,9 @@ func (l *followSession) preparePass(p *session, plan reading.Plan, untraced bool
 
 func (l *followSession) afterPass(ctx context.Context, p *session, plan reading.Plan, e *Error) *Error {
 	refused := e != nil && (e.Kind == KindLocked || e.Kind == KindAccess || e.final()) && !p.conn.IsClosed()
+	l.recallRefusal(&l.refusalWatch)
 	switch {
+	case refused && l.facts.RefusedAt > 0 && (plan.Shared || l.asksAfterRefusal()): // each count checks it again
 	case refused && (plan.Shared || e.Kind == KindLocked): // as beside an exclusive consumer
 		l.denial = e
 		l.facts.Consumers = max(l.facts.Consumers, 1)

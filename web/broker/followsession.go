@@ -7,6 +7,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
+	"github.com/headerglass/headerglass/web/broker/internal/refusals"
 )
 
 // followSession counts a followed queue, and reads it when the machine says so.
@@ -19,6 +20,7 @@ type followSession struct {
 	dialFailedAt time.Time // for a while after it, passes use the connection that counts
 	factsAt      time.Time
 	headCount    int64 // the delivery count of the last pass's first message
+	refusalWatch refusals.Watch
 
 	// A copy can be stored before its original has reached the queue, but hardly a whole interval before. So the
 	// messages up to enqueued, which is storedAtCount of the count before, have reached it.
@@ -63,7 +65,7 @@ func (s *session) follow(ctx context.Context, refusal *Error) (hold bool, e *Err
 // order, so the same test would fail by chance. A refusal then only keeps the queue from being read.
 func (l *followSession) admit(ctx context.Context) bool {
 	opening := l.c.admitted == nil || !l.c.admitted.SameKind(l.facts.Queue)
-	needsArrivals := opening && l.refusal != nil && !l.c.mayAsk()
+	needsArrivals := opening && l.refusal != nil && !l.c.mayAsk() && !l.asksAfterRefusal()
 	unused := l.facts.Consumers <= 0 && !l.f.view().Shared
 	if needsArrivals && unused && !l.copyMayShowAll() {
 		return false
@@ -198,6 +200,8 @@ func (l *followSession) report(ctx context.Context, counts queueCounts) reading.
 
 // check repeats the preflight check, and tells the machine what a read would do.
 func (l *followSession) check() {
+	l.recallRefusal(&l.refusalWatch)
+
 	f := l.f
 	f.mu.Lock()
 	if f.accepted {
@@ -230,11 +234,11 @@ func (l *followSession) check() {
 	f.step(facts)
 }
 
-// retryAPI ends a refusal or a warning that is due to a management API that has failed. No pass would come to refresh
-// the facts.
+// retryAPI ends a refusal or a warning that is due to a management API that has failed, or to a delivery limit that
+// has been raised. No pass would come to refresh the facts.
 func (l *followSession) retryAPI(ctx context.Context) *Error {
-	refusedUnchecked := l.refusal != nil && l.managed.Err != nil
-	if !l.factsAreDue() || (!refusedUnchecked && !l.c.apiHasRecovered()) {
+	refusalMayEnd := l.refusal != nil && (l.managed.Err != nil || l.facts.RefusedAt > 0)
+	if !l.factsAreDue() || (!refusalMayEnd && !l.c.apiHasRecovered()) {
 		return nil
 	}
 

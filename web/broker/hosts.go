@@ -9,6 +9,7 @@ import (
 	"github.com/headerglass/headerglass/web/broker/internal/leftover"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/quota"
+	"github.com/headerglass/headerglass/web/broker/internal/refusals"
 )
 
 // Hosts lets everything that has it in its Config share, for each virtual host and login, the search for the
@@ -19,6 +20,7 @@ type Hosts struct {
 	hosts map[hostKey]*host
 	// The keys have no virtual host: the management API refuses a login in all of them.
 	backoffs map[hostKey]*management.Backoff
+	refusals refusals.Store
 }
 
 type hostKey struct {

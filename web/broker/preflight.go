@@ -43,14 +43,10 @@ func (c *Consumer) check(f *preflight.Facts) *Error {
 // would run, without subscribing or binding. A refusal is a result; the error reports that the
 // check could not run. cfg.Archive and cfg.History are ignored.
 func Preflight(ctx context.Context, cfg Config) (source.Preflight, error) {
-	cfg.Archive = archive.New(archive.Config{})
-	cfg.History = nil
-	cfg.Logger = nil
-	c, err := newConsumer(cfg)
+	c, err := newChecker(cfg)
 	if err != nil {
 		return source.Preflight{}, err
 	}
-	c.checkOnly = true
 	ended, e := c.session(ctx)
 	result := c.Status().Preflight
 	adapts := cfg.Adaptive && c.cfg.Mode == source.Peek && !cfg.Snapshot
@@ -66,6 +62,18 @@ func Preflight(ctx context.Context, cfg Config) (source.Preflight, error) {
 		return result, e
 	}
 	return result, ctx.Err()
+}
+
+// newChecker returns a Consumer whose session ends after the preflight check.
+func newChecker(cfg Config) (*Consumer, error) {
+	cfg.Archive = archive.New(archive.Config{})
+	cfg.History = nil
+	cfg.Logger = nil
+	c, err := newConsumer(cfg)
+	if err == nil {
+		c.checkOnly = true
+	}
+	return c, err
 }
 
 // adaptPreflight turns the check of a peek into that of what an Adaptive source would do beside so many consumers.

@@ -33,7 +33,7 @@ func (s *session) prepare() *Error {
 	if s.copier != nil {
 		return s.copier.check()
 	}
-	s.recallRefusal()
+	s.recallRefusal(nil)
 	if e := c.check(&s.facts); e != nil {
 		return e
 	}

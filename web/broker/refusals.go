@@ -1,72 +1,57 @@
 package broker
 
 import (
+	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/web/internal/durable"
+	"github.com/headerglass/headerglass/web/broker/internal/refusals"
 )
 
-// refusalRecord remembers that a queue has a message near its delivery limit.
-//
-// Only a delivery shows a message's count, and refusing to read on requeues that message. A scheduled command would
-// therefore use up the remaining deliveries with its refusals alone.
-type refusalRecord struct {
-	Limit int64 `json:"limit"`
-	Count int64 `json:"count"` // of the message's requeues
-	Depth int   `json:"depth"` // the most ready messages since
-}
-
-// refusalFile returns "" if refusals of this queue are not remembered.
-func (s *session) refusalFile() string {
+// refusalKey returns false if reading this queue costs no delivery.
+func (s *session) refusalKey() (key refusals.Key, applies bool) {
 	c := s.c
-	if c.cfg.RefusalDir == "" || c.cfg.Mode != source.Peek || !s.facts.PeekCounts() {
-		return ""
+	if c.cfg.Mode != source.Peek || !s.facts.PeekCounts() {
+		return key, false
 	}
 
 	queue := fmt.Appendf(nil, "%q %q %q", slices.Sorted(slices.Values(c.dialer.Nodes())), c.dialer.VHost(), c.cfg.Queue)
-	return filepath.Join(c.cfg.RefusalDir, fmt.Sprintf("%.16x.json", sha256.Sum256(queue)))
+	return refusals.Key{Dir: c.cfg.RefusalDir, Name: fmt.Sprintf("%.16x.json", sha256.Sum256(queue))}, true
 }
 
 // recallRefusal adds an earlier refusal to the facts, or forgets it if the queue has shrunk or has another limit.
-func (s *session) recallRefusal() {
-	file := s.refusalFile()
-	record, found := readRefusal(file)
-	if !found {
+// watch is nil for a session that counts only once.
+func (s *session) recallRefusal(watch *refusals.Watch) {
+	s.facts.RefusedAt = 0
+	key, applies := s.refusalKey()
+	if !applies {
 		return
 	}
 
-	depth, limit := s.readyForRefusal(), s.facts.Queue.DeliveryLimit
-	shrunk := depth != unknownDepth && depth < record.Depth
-	if shrunk || (s.facts.Queue.LimitKnown() && limit != record.Limit) {
-		_ = os.Remove(file) // otherwise the next run finds it outdated too
-		return
-	}
-
-	if depth > record.Depth {
-		record.Depth = depth
-		s.saveRefusal(file, record)
-	}
+	q := s.facts.Queue
+	seen := refusals.Queue{At: s.c.now(), Depth: s.readyForRefusal(), Limit: q.DeliveryLimit, LimitKnown: q.LimitKnown()}
+	standing := s.c.cfg.refusals.Recall(key, seen, watch)
 	if !slices.Contains(s.c.cfg.Accept, source.RiskLowLimit) {
-		s.facts.RefusedAt = record.Count
+		s.facts.RefusedAt = standing.Count
+		s.facts.RefusedHere = standing.Own
 	}
 }
 
 // rememberRefusal is called before the message with this count is requeued.
 func (s *session) rememberRefusal(count int64) {
-	file, limit := s.refusalFile(), s.facts.Queue.DeliveryLimit
-	if file == "" || limit <= 0 {
+	key, applies := s.refusalKey()
+	limit := s.facts.Queue.DeliveryLimit
+	if !applies || limit <= 0 {
 		return
 	}
 
-	record := refusalRecord{Limit: limit, Count: count + 1, Depth: max(s.readyForRefusal(), 1)}
-	if saved, _ := readRefusal(file); saved.Count < record.Count {
-		s.saveRefusal(file, record)
+	s.refused.Store(true)
+	record := refusals.Record{Limit: limit, Count: count + 1, Depth: max(s.readyForRefusal(), 1)}
+	if err := s.c.cfg.refusals.Remember(key, record, s.c.now()); err != nil {
+		s.c.cfg.Logger.Warn(fmt.Sprintf("The refusal cannot be saved, so each further run costs a delivery: %v", err), "queue", s.queue)
 	}
 }
 
@@ -78,25 +63,46 @@ func (s *session) readyForRefusal() int {
 	return s.attempt.waiting
 }
 
-func readRefusal(file string) (record refusalRecord, found bool) {
-	if file == "" {
-		return record, false
-	}
-
-	data, err := durable.ReadFile(durable.OS{}, file)
-	found = err == nil && json.Unmarshal(data, &record) == nil
-	return record, found
+// asksAfterRefusal reports whether the page stays open beside a remembered refusal, and offers to read once that has ended.
+func (l *followSession) asksAfterRefusal() bool {
+	cfg := &l.c.cfg
+	return l.facts.RefusedAt > 0 && cfg.Asks && !cfg.ExitOnError && l.f.adaptive()
 }
 
-func (s *session) saveRefusal(file string, record refusalRecord) {
-	data, err := json.Marshal(record)
-	if err == nil {
-		err = os.MkdirAll(filepath.Dir(file), 0o700)
+// outlastRefusal waits while a source is stopped. It returns true when the source was refused for a message near its
+// delivery limit, and the queue may be read again. Otherwise it returns false when ctx is done.
+func (c *Consumer) outlastRefusal(ctx context.Context, a attempt) bool {
+	const firstPause, longestPause = 2 * time.Second, 15 * time.Second
+
+	if !a.refusalStands {
+		<-ctx.Done()
+		return false
 	}
-	if err == nil {
-		err = durable.Replace(durable.OS{}, file, data)
+
+	// Each check takes a connection, and must not wait for one that other sources read on.
+	cfg := c.cfg.withoutStorage()
+	cfg.Shared = nil
+	for wait := firstPause; pause(ctx, wait); wait = min(2*wait, longestPause) {
+		checker, err := newChecker(cfg)
+		if err != nil {
+			continue
+		}
+		if checked, e := checker.session(ctx); !checked.refusalStands && (e == nil || checker.Status().Preflight.Confirmable()) {
+			c.status.refusalEnded(checker.Status().Preflight)
+			return ctx.Err() == nil
+		}
 	}
-	if err != nil {
-		s.c.cfg.Logger.Warn(fmt.Sprintf("The refusal cannot be remembered, so each further run costs a delivery: %v", err), "queue", s.queue)
-	}
+	return false
+}
+
+// refusalEnded takes a stopped source back to connecting.
+func (t *tracker) refusalEnded(result source.Preflight) {
+	t.restarting()
+
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.s.Error = ""
+	t.s.Kind = ""
+	t.s.Preflight = result
+	t.log.Info("the queue has shrunk or has another delivery limit, so it may be read again", "queue", t.s.Queue)
 }

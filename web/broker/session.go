@@ -69,6 +69,8 @@ type session struct {
 	// storedAtCount is the archive's last message when the queue was last asked for its depth. A later copy may be of a
 	// message that the count has not seen.
 	storedAtCount uint64
+	// refused is set when a message near its delivery limit has ended reading.
+	refused atomic.Bool
 	// sawAll says that a pass has had every ready message.
 	sawAll bool
 	// These are answers that were asked for ahead of their use, or nil.
@@ -136,6 +138,7 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 		s = s.lastPass
 	}
 	s.attempt.arrived, s.attempt.begun = s.sink.arrived.Load() > 0, s.sink.begun.Load()
+	s.attempt.refusalStands = s.facts.RefusedAt > 0 || s.refused.Load()
 	s.attempt.single = s.width == 1
 	s.attempt.counts, s.attempt.limit = s.facts.Queue.Counts(), s.facts.Queue.DeliveryLimit
 	return s.attempt, e

@@ -41,6 +41,8 @@ type attempt struct {
 	limit    int64 // how many it allows, see preflight.Queue
 
 	consumers int // others that reading would take messages from, when it began
+	// refusalStands says that a message near its delivery limit keeps the queue from being read.
+	refusalStands bool
 }
 
 // stuck notices that the broker fails while it delivers: it answers basic.consume, and then the

@@ -42,7 +42,9 @@ type Facts struct {
 	// DeliveryCount is how often the message that has just arrived was requeued before.
 	DeliveryCount int64
 	// RefusedAt is the count at which an earlier run has left a message that may still be in the queue, or 0.
-	RefusedAt int64
+	// RefusedHere is set if that was this process.
+	RefusedAt   int64
+	RefusedHere bool
 	// StoppedBefore is set if the history says that the first message cannot be delivered.
 	StoppedBefore bool
 	// HoldsShared is set if peek goes on holding messages beside other consumers. SharedRemedy ends that warning.

@@ -107,8 +107,12 @@ func lowLimitRisk(f *Facts) source.Finding {
 		return known(source.Refuse, "A delivery limit of %d is too low to read queue %q safely; the minimum is %d.",
 			q.DeliveryLimit, f.Name, leastLimit)
 	case f.RefusedAt > 0:
-		return known(source.Refuse, "An earlier run stopped at a message in queue %q that has been requeued %s, which is over half of "+
-			"its delivery limit. The queue has not shrunk since, so it was not read.", f.Name, plural.Of(f.RefusedAt, "time"))
+		earlier := "An earlier run"
+		if f.RefusedHere {
+			earlier = "The last read"
+		}
+		return known(source.Refuse, "%s stopped at a message in queue %q that has been requeued %s, which is over half of "+
+			"its delivery limit. The queue has not shrunk since, so it was not read.", earlier, f.Name, plural.Of(f.RefusedAt, "time"))
 	case q.DeliveryLimit > 0 && q.Near(f.DeliveryCount):
 		return known(source.Refuse, "A message in queue %q has been requeued %s, and reading stops at half of the limit "+
 			"of %d. Finding that out has requeued it once more.",

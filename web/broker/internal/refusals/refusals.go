@@ -1,0 +1,156 @@
+// Package refusals remembers the queues that have a message near its delivery limit.
+//
+// Only a delivery shows a message's count, and refusing to read on requeues that message. A scheduled command, or a
+// button that is pressed again, would therefore use up the remaining deliveries with its refusals alone.
+package refusals
+
+import (
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/headerglass/headerglass/web/internal/durable"
+)
+
+// settleTime is how long a quorum queue may take to count requeued messages as ready again.
+const settleTime = 2 * time.Second
+
+// Record is a refusal, and the content of its file.
+type Record struct {
+	Limit int64 `json:"limit"`
+	Count int64 `json:"count"` // of the message's requeues; 0 if there is no refusal
+	Depth int   `json:"depth"` // the most ready messages since
+}
+
+// Key names a queue's file. Without a Dir, its refusal ends with the process.
+type Key struct{ Dir, Name string }
+
+// Queue is a queue as it was just counted.
+type Queue struct {
+	At         time.Time
+	Depth      int // negative if it is unknown
+	Limit      int64
+	LimitKnown bool
+}
+
+// Standing is the zero value if no refusal stands.
+type Standing struct {
+	Count int64
+	Own   bool // this process has made it
+}
+
+// Watch is the state of a reader that counts a queue again and again. Such a reader also sees the moments in which
+// another one holds messages, so it believes a lower depth only if that lasts. The zero value is ready.
+type Watch struct{ shrunkAt time.Time }
+
+// Store keeps each refusal in a file, which other processes share, or in memory if the file cannot be written. The
+// zero value is ready, and safe for concurrent use.
+type Store struct {
+	mu        sync.Mutex
+	unsaved   map[Key]Record // these override the files
+	refusedAt map[Key]time.Time
+}
+
+// Remember adds a refusal. After an error it still holds for this process.
+func (s *Store) Remember(key Key, record Record, now time.Time) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.refusedAt == nil {
+		s.refusedAt = map[Key]time.Time{}
+	}
+	s.refusedAt[key] = now
+
+	if s.load(key).Count >= record.Count {
+		return nil
+	}
+	return s.save(key, record)
+}
+
+// Recall returns the queue's refusal, or forgets it if the queue has shrunk or has another limit. watch may be nil.
+func (s *Store) Recall(key Key, q Queue, watch *Watch) Standing {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	record := s.load(key)
+	refusedAt, own := s.refusedAt[key]
+	shrunk := q.Depth >= 0 && q.Depth < record.Depth && q.At.Sub(refusedAt) >= settleTime
+	if watch != nil {
+		shrunk = watch.lasts(shrunk, q.At)
+	}
+
+	switch {
+	case record.Count == 0:
+		return Standing{}
+	case shrunk, q.LimitKnown && q.Limit != record.Limit:
+		delete(s.refusedAt, key)
+		_ = s.save(key, Record{}) // otherwise the next run finds it outdated too
+		return Standing{}
+	case q.Depth > record.Depth:
+		record.Depth = q.Depth
+		_ = s.save(key, record) // the file's lower depth errs toward refusing
+	}
+	return Standing{Count: record.Count, Own: own}
+}
+
+func (w *Watch) lasts(shrunk bool, now time.Time) bool {
+	switch {
+	case !shrunk:
+		w.shrunkAt = time.Time{}
+	case w.shrunkAt.IsZero():
+		w.shrunkAt = now
+	}
+	return shrunk && now.Sub(w.shrunkAt) >= settleTime
+}
+
+// load needs mu.
+func (s *Store) load(key Key) Record {
+	record, unsaved := s.unsaved[key]
+	if unsaved || key.Dir == "" {
+		return record
+	}
+
+	data, err := durable.ReadFile(durable.OS{}, filepath.Join(key.Dir, key.Name))
+	if err != nil || json.Unmarshal(data, &record) != nil {
+		return Record{}
+	}
+	return record
+}
+
+// save needs mu. The zero Record removes the refusal.
+func (s *Store) save(key Key, record Record) (err error) {
+	delete(s.unsaved, key)
+	if key.Dir != "" {
+		if err = writeFile(key, record); err == nil {
+			return nil
+		}
+	}
+
+	if s.unsaved == nil {
+		s.unsaved = map[Key]Record{}
+	}
+	s.unsaved[key] = record
+	return err
+}
+
+func writeFile(key Key, record Record) error {
+	file := filepath.Join(key.Dir, key.Name)
+	if record.Count == 0 {
+		if err := os.Remove(file); !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		return nil
+	}
+
+	data, err := json.Marshal(record)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(key.Dir, 0o700); err != nil {
+		return err
+	}
+	return durable.Replace(durable.OS{}, file, data)
+}
