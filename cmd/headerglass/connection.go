@@ -21,7 +21,7 @@ type connectionFlags struct {
 	OAuthTokenURL     string   `name:"oauth-token-url" placeholder:"URL" help:"Log in to the broker and its management API with OAuth 2 tokens from this endpoint. headerglass renews the tokens."`
 	OAuthClientID     string   `name:"oauth-client-id" placeholder:"ID" help:"Client id for --oauth-token-url."`
 	OAuthClientSecret secret   `name:"oauth-client-secret" placeholder:"SECRET" help:"Client secret for --oauth-token-url, or @FILE."`
-	OAuthScope        []string `name:"oauth-scope" placeholder:"SCOPE" sep:"none" help:"Scope to ask for, such as rabbitmq.read:*/*. Repeatable."`
+	OAuthScope        []string `name:"oauth-scope" placeholder:"SCOPE" sep:"none" help:"Scope to ask for, such as rabbitmq.read:*/*/*. Repeatable."`
 	OAuthAudience     string   `name:"oauth-audience" placeholder:"NAME" help:"Audience to ask for in the token request. Auth0 requires this flag, set to the API identifier that the broker has in Auth0."`
 
 	tokens *broker.Tokens // shared by all connections

@@ -136,24 +136,28 @@ func TestNodeOAuthTokensAreRenewed(t *testing.T) {
 
 	const lifetime = 9
 	var issued atomic.Int32
+	sign := func(seconds int64, scope ...string) string {
+		token := jwt.NewWithClaims(jwt.SigningMethodRS256, jwt.MapClaims{
+			"sub": "explorer", "aud": "rabbitmq", "exp": time.Now().Unix() + seconds, "jti": rand.Text(), "scope": scope,
+		})
+		token.Header["kid"] = "k"
+		signed, _ := token.SignedString(key)
+		return signed
+	}
 	issuer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		if _, secret, _ := r.BasicAuth(); secret != "client-secret" {
 			http.Error(w, `{"error":"invalid_client"}`, http.StatusUnauthorized)
 			return
 		}
-		token := jwt.NewWithClaims(jwt.SigningMethodRS256, jwt.MapClaims{
-			"sub": "explorer", "aud": "rabbitmq", "exp": time.Now().Unix() + lifetime + 1, "jti": fmt.Sprint(issued.Add(1)),
-			"scope": strings.Fields(r.FormValue("scope")), // #nosec G120 -- the test's own client
-		})
-		token.Header["kid"] = "k"
-		signed, _ := token.SignedString(key)
+		issued.Add(1)
+		signed := sign(lifetime+1, strings.Fields(r.FormValue("scope"))...) // #nosec G120 -- the test's own client
 		_ = json.NewEncoder(w).Encode(map[string]any{"access_token": signed, "token_type": "Bearer", "expires_in": lifetime})
 	}))
 	defer issuer.Close()
 	flags := []string{"--amqp", "amqp://" + a.node.Addr() + "/" + a.vhost, "--queue", "q", "--management", a.management,
 		"--oauth-token-url", issuer.URL, "--oauth-client-id", "explorer", "--oauth-client-secret", "client-secret"}
-	for _, scope := range []string{"read:*/*", "write:*/*", "configure:*/*", "tag:management"} {
+	for _, scope := range []string{"read:*/*/*", "write:*/*/*", "configure:*/*", "tag:management"} {
 		flags = append(flags, "--oauth-scope", "rabbitmq."+scope)
 	}
 	site, end := startPicking(t, flags...)
@@ -171,4 +175,31 @@ func TestNodeOAuthTokensAreRenewed(t *testing.T) {
 		!strings.Contains(errs, "it is wrong, or has expired") {
 		t.Errorf("exit code %d: %s", code, errs)
 	}
+
+	tokenFileAndTopicExchange(a, sign)
+}
+
+// tokenFileAndTopicExchange widens the scopes of a token in a file, on a connection that stays open.
+func tokenFileAndTopicExchange(a *actingOn, sign func(seconds int64, scope ...string) string) {
+	t := a.t
+	scopes := func(pattern string) []string {
+		return []string{"rabbitmq.read:" + pattern, "rabbitmq.write:" + pattern, "rabbitmq.configure:*/*", "rabbitmq.tag:management"}
+	}
+	a.queue("events", nil)
+	noError(t, a.ch.QueueBind("events", "order.#", "amq.topic", false, nil))
+	file := writeFile(t, filepath.Join(t.TempDir(), "token"), sign(-60, scopes("*/*")...))
+	flags := []string{"--amqp", "amqp://" + a.node.Addr() + "/" + a.vhost, "--amqp-password", "@" + file, "--queue", "events", "--management", a.management}
+	if code, _, errs := runCLI(t, "", append([]string{"query"}, flags...)...); code != exitFailed || !strings.Contains(errs, "token: it expired at") {
+		t.Errorf("an expired token: exit code %d: %s", code, errs)
+	}
+
+	writeFile(t, file, sign(600, scopes("*/*")...))
+	site, end := startPicking(t, append(flags, "--mode", "copy")...)
+	defer end()
+	sourcesWhen(t, site, "the scope is blamed", func(s checkedSource) bool { return strings.Contains(fmt.Sprint(s.Notes), "as in */*/*") })
+
+	writeFile(t, file, sign(600, scopes("*/*/*")...))
+	sourcesWhen(t, site, "it is bound", func(s checkedSource) bool { return s.Copying != nil && s.Copying.Bindings == 1 })
+	a.put("amq.topic", "order.placed", 0, 3)
+	sourcesWhen(t, site, "it copies", func(s checkedSource) bool { return s.Stored == 3 })
 }

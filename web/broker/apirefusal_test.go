@@ -66,10 +66,7 @@ func TestNodeCompatPartialRefusalLeavesTheRest(t *testing.T) {
 	foreign, err := NewLister(cfg)
 	must(t, err)
 
-	want := "has no access"
-	if c.node.AtLeast(4, 3) { // it answers 404
-		want = "does not know vhost"
-	}
+	const want = "has no access"
 	if _, err := foreign.List(t.Context(), ""); !strings.Contains(fmt.Sprint(err), want) {
 		t.Errorf("another virtual host: got %v, want %s", err, want)
 	}

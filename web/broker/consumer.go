@@ -160,6 +160,9 @@ func (cfg *Config) complete() error {
 	} else if cfg.refusals == nil {
 		cfg.refusals = &refusals.Store{}
 	}
+	if cfg.ManagementURL != "" {
+		cfg.Remedies = cfg.Remedies.withAPI()
+	}
 	cfg.AcceptLoss = cfg.AcceptLoss || slices.Contains(cfg.Accept, source.RiskLoss)
 	if cfg.AcceptRedeliveryCount {
 		cfg.Accept = append(slices.Clip(cfg.Accept), source.RiskRedeliveryCount)

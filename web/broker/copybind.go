@@ -100,13 +100,14 @@ func (k *copier) probeRights() *Error {
 	}
 
 	for _, b := range k.plan.Usable() {
-		switch err := k.unbind(b); {
+		err := k.unbind(b)
+		switch {
 		case err == nil:
 			return nil
 		case !isReply(err, amqp.AccessRefused):
 			return k.s.explain(err)
 		}
-		b.Deny()
+		b.Deny(err)
 	}
 	return nil
 }
@@ -125,7 +126,7 @@ func (k *copier) bindPlan(ctx context.Context) *Error {
 		case !k.cfg.copiesQueue(), k.s.conn.IsClosed():
 			return k.bindFailed(err)
 		case isReply(err, amqp.AccessRefused):
-			b.Deny()
+			b.Deny(err)
 		case !isReply(err, amqp.NotFound): // a deleted exchange leaves the plan at the next check
 			b.Skip = fmt.Sprintf("the broker refused to bind to exchange %q with key %q", b.Exchange, b.Key)
 		}

@@ -8,7 +8,10 @@ import (
 	"sync"
 	"time"
 
+	amqp "github.com/rabbitmq/amqp091-go"
+
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/copyplan"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
@@ -28,8 +31,9 @@ func (k *copier) watch(ctx context.Context) {
 	watching.Go(func() {
 		watch := k.s.c.host.api.Watch(k.s.c.subject(k.s.queue))
 		defer watch.Close()
+		var probe existenceProbe
 		for snapshot := watch.Next(ctx, k.wake); snapshot != nil; snapshot = watch.Next(ctx, k.wake) {
-			if e := k.recheck(ctx, snapshot); e != nil {
+			if e := k.recheck(ctx, snapshot, &probe); e != nil {
 				k.s.sink.stop(e)
 				return
 			}
@@ -39,19 +43,23 @@ func (k *copier) watch(ctx context.Context) {
 	})
 }
 
-func (k *copier) recheck(ctx context.Context, snapshot *management.Snapshot) *Error {
+func (k *copier) recheck(ctx context.Context, snapshot *management.Snapshot, probe *existenceProbe) *Error {
 	defer k.closeSide()
 	c := k.s.c
 	m := snapshot.Facts(c.subject(""))
 	switch {
 	case m.Err != nil:
-		return k.recheckFailed(ctx, m.Err)
+		return k.recheckFailed(ctx, m.Err, probe)
 	case m.Policies == nil && k.managed.Policies != nil, m.Bindings == nil && k.managed.Bindings != nil:
-		return k.recheckFailed(ctx, errors.New("the management API no longer lists bindings and policies"))
+		return k.recheckFailed(ctx, errors.New("the management API no longer lists bindings and policies"), probe)
 	}
 
 	c.status.managementFailed("")
 	k.trouble = ""
+	*probe = existenceProbe{}
+	if k.s.transport.raw.Rescoped() { // the new token may allow them
+		k.plan = slices.DeleteFunc(k.plan, func(b *copyplan.Binding) bool { return b.Denied })
+	}
 	couldDivert := k.mayDivert()
 	k.learn(m)
 	if e := k.check(); e != nil {
@@ -105,7 +113,7 @@ func (k *copier) mayDivert() bool {
 }
 
 // recheckFailed deals with a deleted queue or exchange, and with a management API that does not answer.
-func (k *copier) recheckFailed(ctx context.Context, err error) (e *Error) {
+func (k *copier) recheckFailed(ctx context.Context, err error, probe *existenceProbe) (e *Error) {
 	c := k.s.c
 	if k.managed.Err != nil { // it has never answered, and the preflight check has warned of what is unknown
 		return nil
@@ -114,6 +122,9 @@ func (k *copier) recheckFailed(ctx context.Context, err error) (e *Error) {
 	_, deleted := errors.AsType[management.NotListedError](err)
 	if !deleted {
 		c.status.managementFailed(err.Error())
+	}
+	if _, stray := errors.AsType[management.StrayNotFoundError](err); stray {
+		deleted = probe.deleted(k)
 	}
 
 	switch {
@@ -133,4 +144,27 @@ func (k *copier) recheckFailed(ctx context.Context, err error) (e *Error) {
 		k.suspendedAt = c.now()
 	}
 	return e
+}
+
+// existenceProbe asks over AMQP whether what is copied still exists, while the management API's 404 proves nothing.
+type existenceProbe struct {
+	// refusal ends the asking until the API answers again, because each is an error in the broker's log.
+	refusal *amqp.Error
+}
+
+func (p *existenceProbe) deleted(k *copier) bool {
+	// Without a channel to spare, a refusal would end the copy, which cannot begin again without the API.
+	if p.refusal == nil && !k.s.c.host.channels.Scarce() {
+		p.refusal, _ = errors.AsType[*amqp.Error](k.onSideChannel(k.s.declareCopied))
+	}
+	return p.refusal != nil && saysNoQueue(p.refusal)
+}
+
+// declareCopied declares the copied queue or exchange passively.
+func (s *session) declareCopied(ch *amqp.Channel) error {
+	if cfg := &s.c.cfg; !cfg.copiesQueue() {
+		return ch.ExchangeDeclarePassive(cfg.Exchange, "", false, false, false, false, nil)
+	}
+	_, err := declarePassive(ch, s.c.cfg.Queue)
+	return err
 }

@@ -60,7 +60,8 @@ func TestManagementFacts(t *testing.T) {
 			preflight.Queue{Type: "quorum", DeliveryLimit: preflight.UnknownLimit}, ""},
 		{200, rabbit4, `<html>`, preflight.Queue{}, "did not answer with JSON"},
 		{401, rabbit4, `{}`, preflight.Queue{}, `refused user "monitor"`},
-		{404, rabbit4, `{}`, preflight.Queue{}, `does not know queue "a/b" in vhost "/"`},
+		{404, rabbit4, `{"error":"Object Not Found","reason":"Not Found"}`, preflight.Queue{}, `does not know queue "a/b" in vhost "/"`},
+		{404, rabbit4, `{}`, preflight.Queue{}, "a proxy or another server answers"},
 		{500, rabbit4, `{}`, preflight.Queue{}, "answered 500"},
 	} {
 		status, answer = tc.status, tc.answer

@@ -2,10 +2,12 @@ package broker
 
 import (
 	"context"
+	"errors"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 	"github.com/headerglass/headerglass/web/internal/stamps"
@@ -19,6 +21,9 @@ func (s *session) prepare() *Error {
 	gather := s.gatherQueue
 	if c.cfg.Mode == source.Copy {
 		gather = s.gatherCopy
+	}
+	if e := s.confirmCopiedQueue(); e != nil {
+		return e
 	}
 	if e := gather(); e != nil {
 		return e
@@ -41,6 +46,20 @@ func (s *session) prepare() *Error {
 	return nil
 }
 
+// confirmCopiedQueue tells a mistyped queue from a failing proxy, where a copy cannot begin after a 404.
+func (s *session) confirmCopiedQueue() *Error {
+	_, stray := errors.AsType[management.StrayNotFoundError](s.managed.Err)
+	if !stray || !s.c.cfg.copiesQueue() || s.c.cfg.traceSuffices {
+		return nil
+	}
+
+	_, e := s.permitted(func() error { return s.declareCopied(s.ch) })
+	if e != nil && e.Kind == KindLocked { // it exists
+		return s.open()
+	}
+	return e
+}
+
 // guardCounts has each delivery's count judged.
 func (s *session) guardCounts() {
 	// Where the queue is known not to count, a publisher wrote any x-delivery-count.
@@ -53,6 +72,7 @@ func (s *session) guardCounts() {
 func (s *session) gatherQueue() *Error {
 	c, q := s.c, &s.facts.Queue
 	*q = s.managed.QueueFacts(s.broker())
+	s.facts.APIFailure = s.managed.Err
 	var declared amqp.Queue
 	// RabbitMQ 4.2.6 and 4.3.0 refuse a passive declare to users who may still consume.
 	told, e := s.permitted(func() (err error) {

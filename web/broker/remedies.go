@@ -53,6 +53,15 @@ func (r Remedies) forRisk(risk source.Risk) string {
 	return cmp.Or(own[risk], strings.ReplaceAll(r.Accept, "RISK", string(risk)))
 }
 
+// withAPI leaves out the advice to name a management API. Where that fails, its own error says what to do.
+func (r Remedies) withAPI() Remedies {
+	r.Management = ""
+	if r.Accept != "" {
+		r.Limit = ""
+	}
+	return r
+}
+
 // forChannels returns how to run an action with n channels.
 func (r Remedies) forChannels(n int) string {
 	return strings.ReplaceAll(cmp.Or(r.Channels, "allow the action COUNT channels"), "COUNT", strconv.Itoa(n))

@@ -81,6 +81,7 @@ func (b *simBroker) respond(r *http.Request) (*http.Response, error) {
 	resource := b.resource(path, r.URL.Query())
 	if resource == nil {
 		w.WriteHeader(http.StatusNotFound)
+		resource = map[string]string{"error": "Object Not Found", "reason": "Not Found"}
 	}
 	err := json.NewEncoder(w).Encode(resource)
 	return w.Result(), err

@@ -10,6 +10,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/shellword"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/broker/internal/dial"
 )
 
 const traceExchange = "amq.rabbitmq.trace"
@@ -76,6 +77,10 @@ func (k *copier) startTrace() *Error {
 		return s.explain(err)
 	}
 	k.noTrace = "Tracing would show them, but this user may not read the exchange " + traceExchange + "."
+	if dial.RefusesTopic(err) {
+		k.noTrace = "Tracing would show them, but this user has no topic permission to read from the exchange " +
+			traceExchange + " " + dial.TopicScopeHint + "."
+	}
 	return s.open()
 }
 

@@ -44,7 +44,7 @@ func (s *Server) Management() http.Handler {
 			describe = func(string) (any, bool) { return s.describeQueuePage(r.URL.Query()) }
 		}
 		if describe == nil || r.Method != http.MethodGet {
-			http.NotFound(w, r)
+			answerNotFound(w)
 			return
 		}
 
@@ -52,7 +52,7 @@ func (s *Server) Management() http.Handler {
 		response, found := describe(name)
 		s.mu.Unlock()
 		if !found {
-			http.NotFound(w, r)
+			answerNotFound(w)
 			return
 		}
 
@@ -151,4 +151,11 @@ func (s *Server) describeBinding(b binding) jsonObject {
 	}
 
 	return described
+}
+
+// answerNotFound answers as RabbitMQ does. Any other 404 passes for a proxy's.
+func answerNotFound(w http.ResponseWriter) {
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(http.StatusNotFound)
+	_ = json.NewEncoder(w).Encode(jsonObject{"error": "Object Not Found", "reason": "Not Found"}) // it fails only if the client has gone
 }

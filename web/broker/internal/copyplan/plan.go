@@ -10,6 +10,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/bindingargs"
+	"github.com/headerglass/headerglass/web/broker/internal/dial"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/internal/routing"
@@ -86,9 +87,12 @@ func copyArguments(accepted []source.Risk, b management.Binding, kind string) (a
 }
 
 // Deny skips a binding that the broker has refused to this user.
-func (b *Binding) Deny() {
+func (b *Binding) Deny(refusal error) {
 	b.Denied = true
 	b.Skip = fmt.Sprintf("this user has no permission to bind to exchange %q with key %q", b.Exchange, b.Key)
+	if dial.RefusesTopic(refusal) {
+		b.Skip = fmt.Sprintf("this user has no topic permission to read key %q from exchange %q %s", b.Key, b.Exchange, dial.TopicScopeHint)
+	}
 }
 
 // Usable returns the bindings that are not skipped.

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"net/url"
 	"time"
-
-	amqp "github.com/rabbitmq/amqp091-go"
 )
 
 // Tokens is a source of OAuth 2 tokens, which take the place of the password.
@@ -50,41 +48,4 @@ func (d *Dialer) credentials(ctx context.Context) (credentials, error) {
 }
 
 // User is the name that was used last.
-func (d *Dialer) User() string {
-	if c := d.latest.Load(); c != nil {
-		return c.username
-	}
-	return d.username
-}
-
-func (d *Dialer) refusedLogin() string {
-	if d.cfg.Tokens != nil {
-		return fmt.Sprintf("the broker refused the OAuth 2 token of client %q: check its issuer, audience and expiry", d.cfg.Tokens.ClientID)
-	}
-	return fmt.Sprintf("the broker refused the login of user %q: wrong user name or password", d.User())
-}
-
-// A renewal that has failed is tried again after so long; the old token is good for a third of its life.
-const renewalPause = 2 * time.Second
-
-// keepToken hands the broker a new token before the last one expires, until the connection closes.
-func (d *Dialer) keepToken(ctx context.Context, conn *amqp.Connection, renew time.Time) {
-	closed := conn.NotifyClose(make(chan *amqp.Error, 1))
-	for warned := false; ; {
-		select {
-		case <-closed: //nolint:errcheck // whoever uses the connection reports why
-			return
-		case <-time.After(time.Until(renew)):
-		}
-		token, next, err := d.cfg.Tokens.Get(ctx)
-		if err == nil {
-			err = conn.UpdateSecret(token, "the token was renewed")
-		}
-		if err != nil && !warned && d.cfg.Logger != nil && !conn.IsClosed() {
-			d.cfg.Logger.Warn("the OAuth 2 token cannot be renewed; the connection ends when it expires", "error", d.Mask(err.Error()))
-		}
-		if renew, warned = next, err != nil; warned {
-			renew = time.Now().Add(renewalPause)
-		}
-	}
-}
+func (d *Dialer) User() string { return d.current().username }

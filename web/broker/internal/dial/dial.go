@@ -144,8 +144,6 @@ func (d *Dialer) open(ctx context.Context, t io.ReadWriteCloser, raw *Socket) (*
 			Err:  context.Cause(ctx),
 		}
 	}
-	if !as.renew.IsZero() {
-		go d.keepToken(context.WithoutCancel(ctx), conn, as.renew)
-	}
+	go d.keepToken(context.WithoutCancel(ctx), conn, raw, as)
 	return conn, nil
 }

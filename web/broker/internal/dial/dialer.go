@@ -76,6 +76,7 @@ type Dialer struct {
 	latest  atomic.Pointer[credentials]
 
 	reachedLoopback atomic.Bool // the last connection went to this machine
+	byCertificate   atomic.Bool // the last login used the mechanism EXTERNAL
 }
 
 // New reads the URL and what the configuration adds to it. Its errors never quote the URL,

@@ -230,10 +230,12 @@ func (d *Dialer) replySentence(p phase, what string, e *amqp.Error) (source.Erro
 			return KindLogin, d.refusedLogin() + " (403)"
 		case strings.Contains(e.Reason, "exclusive use"), strings.Contains(e.Reason, "exclusive consumer"):
 			return KindLocked, fmt.Sprintf("%s has an exclusive consumer, so nobody else may read it (403)", what)
+		case RefusesTopic(e):
+			return KindAccess, fmt.Sprintf("%s has no topic permission for this on %s (403): %s %s", d.who(), what, said(e), TopicScopeHint)
 		}
 		return KindAccess, fmt.Sprintf(
-			"user %q has no permission for this on %s (403): %s",
-			d.User(),
+			"%s has no permission for this on %s (403): %s",
+			d.who(),
 			what,
 			said(e),
 		)
@@ -242,8 +244,8 @@ func (d *Dialer) replySentence(p phase, what string, e *amqp.Error) (source.Erro
 			// At a connection limit, RabbitMQ begins with the same words as for a missing permission.
 			if strings.Contains(e.Reason, "refused for user") && !strings.Contains(e.Reason, "connection limit") {
 				return KindVHost, fmt.Sprintf(
-					"user %q has no access to vhost %q (530)",
-					d.User(),
+					"%s has no access to vhost %q (530)",
+					d.who(),
 					d.vhost,
 				)
 			}
@@ -280,6 +282,15 @@ func (d *Dialer) replySentence(p phase, what string, e *amqp.Error) (source.Erro
 		return KindClosed, fmt.Sprintf("the broker lacks resources (506): %s", said(e))
 	}
 	return KindProtocol, fmt.Sprintf("the broker reported an error (%d): %s", e.Code, said(e))
+}
+
+// TopicScopeHint follows a refusal by topic permissions. A token's scope without a routing key allows no key at all.
+const TopicScopeHint = "(an OAuth 2 scope needs a third part for the routing key, as in */*/*)"
+
+// RefusesTopic reports whether topic permissions have refused a routing key, on an exchange that the user may use.
+func RefusesTopic(err error) bool {
+	e, ok := errors.AsType[*amqp.Error](err)
+	return ok && e.Code == amqp.AccessRefused && strings.Contains(e.Reason, "access to topic '")
 }
 
 // said quotes the broker's words without control characters and without the name of the code.

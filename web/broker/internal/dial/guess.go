@@ -75,8 +75,7 @@ func (d *Dialer) isNode(host string) bool {
 // A tunnel to production listens on localhost:5673 because a local broker has 5672. That broker also has 15672, and
 // only an authenticated request could identify its broker. So only the default credentials, guest:guest, are sent.
 func (d *Dialer) checkGuess(api *url.URL, as credentials) error {
-	isDefaultLogin := as.username == "guest" && as.password == "guest"
-	if d.cfg.ManagementURL != "" || isDefaultLogin || !d.isLoopback(api.Hostname()) {
+	if d.cfg.ManagementURL != "" || as.isDefault() || !d.isLoopback(api.Hostname()) {
 		return nil
 	}
 

@@ -186,9 +186,6 @@ func (h *handshake) refine(d *Dialer, err error, e *Failure) *Failure {
 		return said("%s offers the login mechanisms %s, and none of them fits: tried %s",
 			address, d.Mask(list(h.offered)), list(d.mechanisms))
 	case refusedAt(methodStartOk, methodSecureOk):
-		if d.nameless() {
-			return said("the broker refused the login (%d)", h.closed.code)
-		}
 		return said("%s (%d)", d.refusedLogin(), h.closed.code)
 	case refusedAt(methodOpen) && h.closed.code == amqp.NotFound:
 		return &Failure{

@@ -84,28 +84,34 @@ func managementLogin(cfg Config) *url.Userinfo {
 	return u.User
 }
 
-// Authorize adds the current login to a request to the management API, and returns who that is, in words.
+// Authorize adds the current login to a request to the management API, and returns whose it is.
 // own is the login that the API's URL had at the start; nil: the AMQP login is used.
-func (d *Dialer) Authorize(r *http.Request, own *url.Userinfo) (who string, err error) {
+func (d *Dialer) Authorize(r *http.Request, own *url.Userinfo) (Identity, error) {
 	as, err := d.credentials(r.Context())
 	if err != nil {
-		return "", errors.New(d.Mask(err.Error()))
+		return Identity{}, errors.New(d.Mask(err.Error()))
 	}
 	if err := d.checkGuess(r.URL, as); err != nil {
-		return "", err
+		return Identity{}, err
 	}
 
 	switch {
 	case own != nil:
 		own = cmp.Or(as.management, own)
-		as.username = own.Username()
+		as = credentials{username: own.Username()}
 		as.password, _ = own.Password()
 	case !as.renew.IsZero():
 		r.Header.Set("Authorization", "Bearer "+as.password)
-		return fmt.Sprintf("the OAuth 2 token of client %q", d.cfg.Tokens.ClientID), nil
+		return d.identity(as), nil
 	}
 	r.SetBasicAuth(as.username, as.password)
-	return fmt.Sprintf("user %q", as.username), nil
+	if own == nil && d.lacksPassword(as) {
+		return Identity{
+			Name: "the request", Substitute: true,
+			Fault: "it takes no login by client certificate, so its URL needs a user name and password",
+		}, nil
+	}
+	return d.identity(as), nil
 }
 
 // LoginChanged reads the credentials again, and reports whether they differ from those that d has read last.

@@ -75,12 +75,13 @@ type login struct {
 	mechanism  mechanism
 	properties amqp.Table
 	handshake  *handshake
+	dialer     *Dialer
 }
 
 // logins are those that the library may choose from.
 func (d *Dialer) logins(as credentials, properties amqp.Table, h *handshake) (all []amqp.Authentication) {
 	for _, m := range d.mechanisms {
-		all = append(all, login{as, m, properties, h})
+		all = append(all, login{as, m, properties, h, d})
 	}
 	return all
 }
@@ -95,6 +96,7 @@ func (l login) Response() string {
 	if capabilities, ok := l.properties["capabilities"].(amqp.Table); ok {
 		capabilities["authentication_failure_close"] = true
 	}
+	l.dialer.byCertificate.Store(l.mechanism == saslExternal)
 	switch l.mechanism {
 	case saslPlain:
 		return "\x00" + l.username + "\x00" + l.password

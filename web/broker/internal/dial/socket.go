@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -24,6 +25,7 @@ type Socket struct {
 	heard       time.Time // when something was read last
 	begin       []byte    // the first octets that arrived, no more than say which protocol it is
 	closing     closeFinder
+	rescoped    atomic.Bool // see Rescoped
 }
 
 // LimitWrites makes a Write fail after two heartbeats, and returns that time. It is for a connection that does

@@ -154,7 +154,7 @@ func (b *Backoff) record(a *attempt, resp response) {
 	for _, r := range a.retries { // stands if the response decides nothing
 		r.retryAt = time.Now().Add(firstRefusalPause)
 	}
-	if resp.status != 0 && resp.status < http.StatusInternalServerError {
+	if resp.status != 0 && resp.status < http.StatusInternalServerError && !resp.strayNotFound() {
 		b.judge(a, resp)
 	}
 }

@@ -18,9 +18,6 @@ import (
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
 )
 
-// NotListedError is the answer 404.
-type NotListedError string
-
 // Client asks the HTTP API of RabbitMQ's management plugin.
 type Client struct {
 	base   *url.URL
@@ -42,7 +39,7 @@ type response struct {
 	status int
 	server string // the Server header
 	body   []byte
-	who    string // the login that was sent, in words
+	who    dial.Identity // of the login that was sent
 }
 
 // New returns nil for an empty URL.
@@ -101,7 +98,7 @@ func (m *Client) decode(resp response, answer any, missing string) error {
 	case http.StatusUnauthorized, http.StatusForbidden:
 		return m.explainRefusal(resp)
 	case http.StatusNotFound:
-		return NotListedError(fmt.Sprintf("the management API at %s does not know %s", m.base.Host, missing))
+		return m.explainNotFound(resp, missing)
 	}
 	return fmt.Errorf("the management API at %s answered %s", m.base.Host, describeStatus(resp.status))
 }
@@ -171,8 +168,6 @@ func (m *Client) send(req *http.Request) (response, error) {
 func (m *Client) unreachable(err error) error {
 	return fmt.Errorf("the management API at %s cannot be reached: %s", m.base.Host, m.Dialer.ExplainRequest(m.base, err))
 }
-
-func (e NotListedError) Error() string { return string(e) }
 
 // Object is a JSON object; RabbitMQ writes some empty ones as [].
 type Object map[string]json.RawMessage

@@ -115,7 +115,7 @@ func (m *mockAPI) respond(w http.ResponseWriter, r *http.Request) any {
 		if status, reason := m.refuse(path, password); status != 0 {
 			m.counts.refused++
 			w.WriteHeader(status)
-			return mockObject{"reason": reason}
+			return mockObject{"error": map[bool]string{true: "not_found"}[status == http.StatusNotFound], "reason": reason}
 		}
 	}
 

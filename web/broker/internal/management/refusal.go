@@ -1,18 +1,17 @@
 package management
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"strings"
 )
 
-// refusedError is the response 401 or 403.
+// refusedError is the response 401 or 403, or the 404 that hides a virtual host.
 type refusedError string
 
 func (e refusedError) Error() string { return string(e) }
 
-// cause is why a request was refused. RabbitMQ answers 401 for all of them, and only its reason tells them apart.
+// cause is why a request was refused. RabbitMQ answers 401 for most of them, and only its reason tells them apart.
 type cause int
 
 const (
@@ -26,6 +25,9 @@ const (
 )
 
 func (r response) cause() cause {
+	if r.hidesVHost() {
+		return lacksVHost
+	}
 	if r.status != http.StatusUnauthorized && r.status != http.StatusForbidden {
 		return notRefused
 	}
@@ -45,17 +47,14 @@ func (r response) cause() cause {
 	return unexplained
 }
 
-func (r response) reason() string {
-	var body struct{ Reason string }
-	_ = json.Unmarshal(r.body, &body) // a proxy gives none
-	return strings.ToLower(body.Reason)
-}
+func (r response) reason() string { return strings.ToLower(r.errorBody().Reason) }
 
 func (m *Client) explainRefusal(resp response) error {
 	forbidden := resp.status == http.StatusForbidden
 
-	why := "wrong user name or password"
+	why := resp.who.Fault
 	switch cause := resp.cause(); {
+	case resp.who.Substitute:
 	case cause == lacksVHost:
 		why = fmt.Sprintf("vhost %q does not exist, or the user has no access to it", m.Dialer.VHost())
 	case cause == notLocal:
@@ -66,8 +65,6 @@ func (m *Client) explainRefusal(resp response) error {
 		why = "it needs the tag management"
 	case cause == lacksHigherTag:
 		why = "it needs the tag monitoring or administrator for this"
-	case strings.HasPrefix(resp.who, "the OAuth"):
-		why = "check its issuer, audience and expiry"
 	}
-	return refusedError(fmt.Sprintf("the management API at %s refused %s: %s", m.base.Host, resp.who, why))
+	return refusedError(fmt.Sprintf("the management API at %s refused %s: %s", m.base.Host, resp.who.Name, why))
 }

@@ -116,7 +116,7 @@ func (m *Client) pathWasDecoded(ctx context.Context, failed response, parts []st
 		case err != nil:
 		case probe.status == http.StatusOK && json.Valid(probe.body):
 			m.noteDecodingProxy()
-		case probe.status == http.StatusNotFound:
+		case probe.status == http.StatusNotFound && !probe.strayNotFound():
 			m.keepsSlashes.Store(true)
 			m.decodesSlashes.Store(false)
 		}

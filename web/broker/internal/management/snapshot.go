@@ -52,6 +52,10 @@ func (s *Snapshot) Facts(subject Subject) Facts {
 			facts.Err = errors.New("the management API does not list exchanges")
 		}
 	}
+	// A proxy that changes the path gets RabbitMQ's own 404, but for everything.
+	if missing, is := errors.AsType[NotListedError](facts.Err); is && s.policies == nil {
+		facts.Err = StrayNotFoundError(missing)
+	}
 	if err := cmp.Or(s.err, facts.Err); err != nil {
 		return Facts{Err: err}
 	}

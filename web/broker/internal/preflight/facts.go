@@ -45,6 +45,8 @@ type Facts struct {
 	// RefusedHere is set if that was this process.
 	RefusedAt   int64
 	RefusedHere bool
+	// APIFailure is why the management API has told nothing about the queue. It is nil if there is no API.
+	APIFailure error
 	// StoppedBefore is set if the history says that the first message cannot be delivered.
 	StoppedBefore bool
 	// HoldsShared is set if peek goes on holding messages beside other consumers. SharedRemedy ends that warning.

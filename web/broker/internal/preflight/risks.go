@@ -89,6 +89,9 @@ func unknownLimitRisk(f *Facts) source.Finding {
 	if !f.PeekCounts() || f.Queue.DeliveryLimit != UnknownLimit {
 		return source.Finding{}
 	}
+	if f.APIFailure != nil {
+		return unchecked(source.Refuse, "the delivery limit of queue %q: %v.", f.Name, f.APIFailure)
+	}
 	return unchecked(source.Refuse, "the delivery limit of queue %q.", f.Name)
 }
 
