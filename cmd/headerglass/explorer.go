@@ -130,6 +130,8 @@ type exploration struct {
 	firstMessages string
 	// opened, if set, is called when the sources are open.
 	opened func()
+	// typo, if set, holds back the printed URL.
+	typo *typoWaiter
 }
 
 // open opens the sources, and tells the page about them.
@@ -170,7 +172,7 @@ func isSearch(s supervisor.Spec) bool { return s.Search != nil }
 // explore serves the page and reads the sources until ctx is done, or the server or an essential
 // source fails.
 func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) error {
-	log := f.logger(std.err)
+	log := x.typo.quieten(f.logger(std.err))
 	sup, err := f.supervisor(std, log, x.pastActions)
 	if err != nil {
 		return err
@@ -206,7 +208,7 @@ func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) e
 		return usageError{err.Error()}
 	}
 	defer site.Close()
-	return f.serve(ctx, std, log, site, tlsConfig, func(ctx context.Context, page string) error {
+	return f.serve(ctx, std, log, site, tlsConfig, x.typo, func(ctx context.Context, page string) error {
 		cfg.Watches.SetPage(page)
 		defer count(ctx, cfg.Watches, site.RootSources())()
 		return sup.Run(ctx, site.Sources())
@@ -244,7 +246,7 @@ func (f *explorerFlags) pageConfig(log *slog.Logger) web.Config {
 // serve listens, and runs the server and read until ctx is done or either ends. It prints the URL
 // once the explorer answers. read is told the URL at which users reach the page, or "" if that is unknown.
 func (f *explorerFlags) serve(
-	ctx context.Context, std stdio, log *slog.Logger, site *web.Server, tlsConfig *tls.Config,
+	ctx context.Context, std stdio, log *slog.Logger, site *web.Server, tlsConfig *tls.Config, typo *typoWaiter,
 	read func(ctx context.Context, page string) error,
 ) error {
 	listener, err := net.Listen("tcp", f.Listen)
@@ -272,7 +274,9 @@ func (f *explorerFlags) serve(
 			serveErr = err
 		}
 	})
-	fmt.Fprintln(std.out, "headerglass:", listening)
+	if typo.wait(ctx) {
+		fmt.Fprintln(std.out, "headerglass:", listening)
+	}
 
 	<-ctx.Done()
 	log.Info("stopping")

@@ -255,8 +255,6 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 	urlGiven := flagGiven(kctx, std.env, "amqp")
 	urlInEnv := std.env.get("HEADERGLASS_AMQP") != "" && !typed(kctx, "amqp")
 	stopsAtTypo := isTerminal(std.err) && (bool(form) || c.ExitOnError)
-	waiter := typoWaiter{stderr: std.err}
-	waitsAt := func(err error) bool { return stopsAtTypo && !c.ExitOnError && waiter.wait(ctx, err) }
 	complete := func(f *sourceFlags) {
 		// With --amqp alone, a source that needs the API keeps the exit code that scripts know.
 		mayWait := (f.Management.value == managementAuto || urlInEnv) && !c.ExitOnError
@@ -270,11 +268,8 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 
 		contacted = contacted || f.Management.value == managementAuto
 		f.seekManagement = f.Management.value == "" || f.Management.value == managementAuto
-		given := f.Management.value
-		for again := true; again; again = waitsAt(unconnected) {
-			f.Management.value, unconnected = resolveManagement(ctx, given, &f.connectionFlags, log)
-		}
-		f.awaitsBroker = mayWait && mayBeStarting(unconnected)
+		f.Management.value, unconnected = resolveManagement(ctx, f.Management.value, &f.connectionFlags, log)
+		f.awaitsBroker = mayWait && (mayBeStarting(unconnected) || (stopsAtTypo && isTypo(unconnected)))
 		if unconnected != nil {
 			unconnected = f.checkPort(ctx, unconnected)
 			if !stopsAtTypo || !isTypo(unconnected) {
@@ -286,10 +281,7 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 	// The sources of a configuration file may be at other brokers than that of the flags. An explorer started with
 	// --amqp alone does not show its users the names of other queues.
 	listsOnceFound := c.seekManagement && (contacted || (urlInEnv && c.Config == ""))
-	if waiter.said != "" && ctx.Err() != nil {
-		return nil
-	}
-	if errors.Is(unconnected, errManagementPort) || (stopsAtTypo && isTypo(unconnected)) {
+	if errors.Is(unconnected, errManagementPort) || (stopsAtTypo && c.ExitOnError && isTypo(unconnected)) {
 		return unconnected
 	}
 	list, err := c.all(kctx, std.env, complete)
@@ -318,18 +310,20 @@ func (c *serveCmd) Run(ctx context.Context, kctx *kong.Context, std stdio, form 
 		x.listed.Accept = nil
 		x.listed.AcceptRedeliveryCount = false
 	}
-	if stopsAtTypo && unconnected == nil {
-		for again := true; again; again = waitsAt(err) {
-			err = findTypo(ctx, x)
+	if stopsAtTypo && (unconnected == nil || isTypo(unconnected)) {
+		recheck := x.typoCheck()
+		typo := unconnected
+		if typo == nil {
+			typo = recheck(ctx)
 		}
-		if waiter.said != "" && ctx.Err() != nil {
-			return nil
+		if typo != nil && c.ExitOnError {
+			return typo
 		}
-		if err != nil {
-			return err
+		if typo != nil {
+			x.typo = &typoWaiter{stderr: std.err, typo: typo, recheck: recheck}
 		}
 	}
-	if len(list) == 0 && !contacted {
+	if len(list) == 0 && !contacted && x.typo == nil {
 		defer c.checkLogin(ctx, std.err, x)()
 	}
 	return c.explore(ctx, std, x)

@@ -4,6 +4,8 @@ package main
 
 import (
 	"io"
+	"net"
+	"net/http"
 	"os"
 	"os/exec"
 	"strings"
@@ -91,8 +93,12 @@ func TestTypoIsSaidOnceOnATerminal(t *testing.T) {
 func TestAQueueThatIsDeclaredLaterIsShownOnATerminal(t *testing.T) {
 	t.Parallel()
 	server := ordersBroker(t, 0)
-	screen := startOnTerminal(t, server.URL(), "late", "--management", "off", "--listen", "127.0.0.1:0")
+	free, err := net.Listen("tcp", "127.0.0.1:0")
+	noError(t, err)
+	noError(t, free.Close())
+	screen := startOnTerminal(t, server.URL(), "late", "--management", "off", "--listen", free.Addr().String())
 	screen.readUntil("Ctrl-C")
+	get(t, "http://"+free.Addr().String()+"/healthz", http.StatusOK)
 
 	server.Declare("late")
 	screen.readUntil("http://127.0.0.1")

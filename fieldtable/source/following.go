@@ -70,6 +70,8 @@ type Bypass struct {
 	// those. Both are empty if tracing would not help, and NoTrace then says why in a sentence.
 	TraceOn, TraceOff []string
 	NoTrace           string
+	// TraceWhere is a sentence on which nodes need tracing, if those with a worker are unknown.
+	TraceWhere string
 	// TraceOnRequest is a curl line that does the same through the management API, on the node that answers it. It
 	// keeps the virtual host's metadata, and is empty if that is unknown. TraceOffRequest undoes it.
 	TraceOnRequest, TraceOffRequest string

@@ -19,6 +19,8 @@ type Copying struct {
 	Missed uint64
 	// Tracing is set if RabbitMQ's firehose is known to be on in the virtual host.
 	Tracing bool
+	// TraceOffRequest is as in Bypass, while Tracing is set.
+	TraceOffRequest string
 }
 
 // Sampling describes a source that takes messages from a queue with a consumer, and requeues them at once.

@@ -15,6 +15,7 @@ import (
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/preflight"
+	"github.com/headerglass/headerglass/web/broker/internal/quota"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 	"github.com/headerglass/headerglass/web/broker/internal/refusals"
 )
@@ -24,8 +25,9 @@ type Consumer struct {
 	cfg      Config
 	dialer   *dial.Dialer
 	host     *host
-	unpooled atomic.Bool // it needs a connection of its own
-	claims   claims      // Run sets them before anything else runs
+	unpooled atomic.Bool         // it needs a connection of its own
+	claims   claims              // Run sets them before anything else runs
+	reserved *quota.ChannelClaim // for the first Run
 	offset   offset
 	now      func() time.Time
 
@@ -72,7 +74,13 @@ type Consumer struct {
 }
 
 // New checks the configuration and loads the history. It dials nothing.
-func New(cfg Config) (*Consumer, error) { return newFollowing(cfg) }
+func New(cfg Config) (*Consumer, error) {
+	c, err := newFollowing(cfg)
+	if err == nil {
+		c.reserveChannels()
+	}
+	return c, err
+}
 
 // newConsumer returns a Consumer that stays in its mode.
 func newConsumer(cfg Config) (*Consumer, error) {

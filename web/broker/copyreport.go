@@ -57,7 +57,7 @@ func (k *copier) report() {
 	}
 
 	vhost := k.s.c.dialer.VHost()
-	switchOn := "The firehose is silent until an administrator runs: " + traceCommands("trace_on", vhost, nil)[0]
+	switchOn := "The firehose is silent until an administrator runs, on every node: " + traceCommands("trace_on", vhost, nil)[0]
 	switch {
 	case k.cfg.copiesQueue():
 		k.reportQueue(&r)

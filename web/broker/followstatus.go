@@ -50,6 +50,7 @@ func (f *follower) status() source.Status {
 	}
 	if s.Copying != nil {
 		s.Copying.Tracing = s.Copying.Tracing || v.Traced // the API has only its own node's flag
+		f.describeTraceOff(&s)
 	}
 	if f.arrivals != nil && v.Shared {
 		f.describeTraffic(&s, private, v)

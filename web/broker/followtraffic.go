@@ -45,18 +45,14 @@ func (f *follower) describeTraffic(s *source.Status, private source.Status, v re
 		b.NoTrace = "Tracing would show them, but in this release of RabbitMQ it breaks direct replies."
 	}
 	if b.NoTrace == "" {
-		b.TraceOn = traceCommands("trace_on", s.VHost, v.Statistics.WorkerNodes)
-		b.TraceOff = traceCommands("trace_off", s.VHost, v.Statistics.WorkerNodes)
-
-		vhost := f.c.host.api.VHost()
-		b.TraceOnRequest = traceRequest(s.Broker(), vhost, true)
-		b.TraceOffRequest = traceRequest(s.Broker(), vhost, false)
+		offerTracing(b, s, v.Statistics, f.c.host.api.VHost())
 	}
 	s.Following.Bypass = b
 }
 
 func bypassNote(b *source.Bypass) string {
-	return b.Reason + " " + cmp.Or(b.NoTrace, fmt.Sprintf(
+	note := b.Reason + " " + cmp.Or(b.NoTrace, fmt.Sprintf(
 		"To see every delivery, run: %s (until trace_off, that slows the virtual host, and opens its traffic to whoever may read %s).",
 		strings.Join(b.TraceOn, "; "), traceExchange))
+	return strings.TrimSpace(note + " " + b.TraceWhere)
 }

@@ -8,6 +8,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/channels"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
@@ -33,6 +34,10 @@ func (s *session) observe(ctx context.Context) {
 		return q, err
 	}
 	if s.lease == nil {
+		// The channel of a probe still counts for a moment, and a refusal would close the connection.
+		if s.c.host.channels.Scarce() && !pause(ctx, channels.ClosingTime) {
+			return
+		}
 		ch, err := s.conn.Channel()
 		if err != nil {
 			return

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -24,20 +25,39 @@ type claims struct {
 	limitsAge time.Duration
 }
 
-// claimQuotas is called by Run. A Consumer that reads once, or for an action, is soon gone and claims nothing.
-func (c *Consumer) claimQuotas() (release func()) {
+// lasts is false for a Consumer that reads once, or for an action. It is soon gone and claims nothing.
+func (c *Consumer) lasts() bool { return !c.cfg.Snapshot && c.holder == nil && !c.checkOnly }
+
+// claimChannels returns nil if the Consumer takes no part in max-channels. A follower claims for its temporary queue too.
+func (c *Consumer) claimChannels() *quota.ChannelClaim {
 	const countAndRead = 2
 
-	c.claims = claims{limitsAge: management.PollEvery}
-	lasts := !c.cfg.Snapshot && c.holder == nil && !c.checkOnly
-	if lasts && c.cfg.Hosts != nil && c.cfg.sharesWith == nil { // a follower claims for its temporary queue too
-		needed := int64(countAndRead)
-		if c.cfg.Mode == source.Copy || (c.follower != nil && c.follower.style == reading.CopyOnly) {
-			needed = 1
-		}
-		c.claims.channels = c.host.channels.Claim(needed)
+	switch {
+	case !c.lasts(), c.cfg.Hosts == nil, c.cfg.sharesWith != nil:
+		return nil
+	case c.cfg.Mode == source.Copy, c.follower != nil && c.follower.style == reading.CopyOnly:
+		return c.host.channels.Claim(1)
+	case c.follower.adaptive():
+		return c.host.channels.Claim(countAndRead)
 	}
-	if lasts && c.cfg.Mode == source.Copy {
+	return c.host.channels.ClaimSteady(countAndRead)
+}
+
+// reserveChannels is called by New, so that sources get channels in the order given. Their Runs begin in any order.
+func (c *Consumer) reserveChannels() {
+	if c.reserved = c.claimChannels(); c.reserved != nil {
+		runtime.AddCleanup(c, (*quota.ChannelClaim).Release, c.reserved) // it may never be run
+	}
+}
+
+// claimQuotas is called by Run.
+func (c *Consumer) claimQuotas() (release func()) {
+	c.claims = claims{limitsAge: management.PollEvery, channels: c.reserved}
+	c.reserved = nil
+	if c.claims.channels == nil {
+		c.claims.channels = c.claimChannels()
+	}
+	if c.lasts() && c.cfg.Mode == source.Copy {
 		c.claims.queue = c.host.queues.Claim(c.copyPriority())
 	}
 

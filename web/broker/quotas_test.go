@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -12,6 +13,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
@@ -258,6 +260,38 @@ func TestNodeCompatQueueThatDoesNotFitIsReadOnceAnotherCloses(t *testing.T) {
 	third.untilComplete(t, 5)
 	sameMessages(t, "the third queue", third.bodies(), sent)
 	quiet.wantAllArrivals(t)
+}
+
+func TestNodeChannelsGoToSteadySourcesInTheOrderGiven(t *testing.T) {
+	t.Parallel()
+	for mode, arguments := range map[source.Mode]amqp.Table{source.Drain: nil, source.Peek: nil, source.Stream: {"x-queue-type": "stream"}} {
+		t.Run(string(mode), func(t *testing.T) {
+			t.Parallel()
+			x := newTenant(t, map[string]int{"max-channels": 10})
+			var consumers []*Consumer
+			for i := range 6 {
+				cfg := Config{
+					URL: x.cfg.URL, ManagementURL: x.cfg.ManagementURL, Hosts: x.cfg.Hosts, Archive: archive.New(archive.Config{}),
+					Mode: mode, Queue: fmt.Sprint("q", i), Offset: "first", AcceptLoss: true,
+				}
+				x.declare(t, cfg.Queue, arguments)
+				x.publish(t, "", cfg.Queue, 0, 1)
+				c, err := New(cfg)
+				must(t, err)
+				consumers = append(consumers, c)
+			}
+
+			var running sync.WaitGroup
+			t.Cleanup(running.Wait)
+			for i, c := range slices.Backward(consumers) {
+				running.Go(func() { _ = c.Run(t.Context()) })
+				until(t, fmt.Sprint("queue ", i, " is read if it is among the first five"), func() bool {
+					s := c.Status()
+					return (i < 5 && s.Stored == 1) || (i == 5 && strings.Contains(s.Error, "max-channels 10"))
+				})
+			}
+		})
+	}
 }
 
 func TestNodeQueueIsCheckedAtTheConnectionLimit(t *testing.T) {

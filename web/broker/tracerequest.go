@@ -3,13 +3,45 @@ package broker
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf16"
 
 	"github.com/headerglass/headerglass/fieldtable/shellword"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
+
+// offerTracing says how to switch tracing on and off. vhost may be nil.
+//
+// Only the node that a worker is connected to traces its deliveries. The API names that node for a subscriber, but
+// not for a worker that polls.
+func offerTracing(b *source.Bypass, s *source.Status, stats reading.Statistics, vhost *management.VHost) {
+	var cluster []string
+	if vhost != nil {
+		cluster = vhost.Nodes
+	}
+
+	nodes := stats.WorkerNodes
+	polled := stats.EmptyGets > 0 || stats.GetIntervals > 0
+	if unknown := len(nodes) == 0 || slices.Contains(nodes, "") || polled; unknown && len(cluster) != 1 {
+		nodes = cluster
+		b.TraceWhere = "In a cluster, tracing is needed on every node, because the worker's node is unknown."
+	}
+
+	b.TraceOn = traceCommands("trace_on", s.VHost, nodes)
+	b.TraceOff = traceCommands("trace_off", s.VHost, nodes)
+	b.TraceOnRequest = traceRequest(s.Broker(), vhost, true)
+	b.TraceOffRequest = traceRequest(s.Broker(), vhost, false)
+}
+
+// describeTraceOff keeps the way back in sight, since the offer goes as soon as tracing is on.
+func (f *follower) describeTraceOff(s *source.Status) {
+	if s.Copying.Tracing {
+		s.Copying.TraceOffRequest = traceRequest(s.Broker(), f.c.host.api.VHost(), false)
+	}
+}
 
 // traceRequest returns a curl line that switches tracing on or off, for users who have no rabbitmqctl. ADMIN stands
 // for an administrator's name, and curl asks for the password. The line is empty if no safe request is known.

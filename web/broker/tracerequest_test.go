@@ -4,11 +4,13 @@ import (
 	"net/http"
 	"os/exec"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 	"github.com/headerglass/headerglass/web/programs"
 )
@@ -43,6 +45,31 @@ func TestTraceRequest(t *testing.T) {
 	}
 }
 
+func TestTracingIsOfferedWhereTheWorkerMayBe(t *testing.T) {
+	t.Parallel()
+	cluster := &management.VHost{Nodes: []string{"a", "b"}}
+	const on = "rabbitmqctl trace_on -p v"
+
+	for name, c := range map[string]struct {
+		stats     reading.Statistics
+		vhost     *management.VHost
+		want      []string
+		everyNode bool
+	}{
+		"a subscriber":      {reading.Statistics{WorkerNodes: []string{"b"}}, cluster, []string{on + " -n b"}, false},
+		"a poller":          {reading.Statistics{}, cluster, []string{on + " -n a", on + " -n b"}, true},
+		"both":              {reading.Statistics{WorkerNodes: []string{"b"}, EmptyGets: 9}, cluster, []string{on + " -n a", on + " -n b"}, true},
+		"a single node":     {reading.Statistics{}, &management.VHost{Nodes: []string{"a"}}, []string{on}, false},
+		"no management API": {reading.Statistics{}, nil, []string{on}, true},
+	} {
+		var b source.Bypass
+		offerTracing(&b, &source.Status{VHost: "v"}, c.stats, c.vhost)
+		if note := bypassNote(&b); !slices.Equal(b.TraceOn, c.want) || strings.Contains(note, "on every node") != c.everyNode {
+			t.Errorf("%s: got %q, want %q, and on every node: %t", name, note, c.want, c.everyNode)
+		}
+	}
+}
+
 func TestNodeCompatTraceRequestKeepsTheVirtualHost(t *testing.T) {
 	t.Parallel()
 	programs.Need(t, "curl")
@@ -63,7 +90,8 @@ func TestNodeCompatTraceRequestKeepsTheVirtualHost(t *testing.T) {
 			_, before := c.vhostSettings(t)
 			c.worker(t, "q", 1)
 
-			offer := run(t, cfg).untilStatus(t, "the request is offered", func(s source.Status) bool {
+			r := run(t, cfg)
+			offer := r.untilStatus(t, "the request is offered", func(s source.Status) bool {
 				return s.Bypass() != nil && s.Bypass().TraceOnRequest != ""
 			}).Bypass()
 
@@ -72,6 +100,11 @@ func TestNodeCompatTraceRequestKeepsTheVirtualHost(t *testing.T) {
 				tracing, after := c.vhostSettings(t)
 				if tracing != (request == offer.TraceOnRequest) || !reflect.DeepEqual(after, before) {
 					t.Errorf("after %s\n got tracing %t and %v\nwant %v", request, tracing, after, before)
+				}
+				if tracing {
+					r.untilStatus(t, "the way back is named", func(s source.Status) bool {
+						return s.Copying != nil && s.Copying.TraceOffRequest == offer.TraceOffRequest
+					})
 				}
 			}
 		})

@@ -36,13 +36,23 @@ type Channels struct {
 type ChannelClaim struct {
 	of       *Channels
 	channels int64
+	// steady is set for a source that never needs the spare channel.
+	steady bool
 }
 
-// Claim adds a source that keeps so many channels open.
+// Claim adds a source that keeps so many channels open, and now and then needs the spare one.
 func (c *Channels) Claim(channels int64) *ChannelClaim {
+	return c.add(&ChannelClaim{of: c, channels: channels})
+}
+
+// ClaimSteady adds a source that never has more than so many channels open.
+func (c *Channels) ClaimSteady(channels int64) *ChannelClaim {
+	return c.add(&ChannelClaim{of: c, channels: channels, steady: true})
+}
+
+func (c *Channels) add(claim *ChannelClaim) *ChannelClaim {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	claim := &ChannelClaim{of: c, channels: channels}
 	c.claims = append(c.claims, claim)
 	return claim
 }
@@ -61,7 +71,12 @@ func (claim *ChannelClaim) Fits() (fits bool, limit int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	place := slices.Index(c.claims, claim)
-	return place <= 0 || channelsOf(c.claims[:place+1])+spareChannels <= c.limit(), c.limit()
+	admitted := c.claims[:place+1]
+	needed := channelsOf(admitted)
+	if slices.ContainsFunc(admitted, func(other *ChannelClaim) bool { return !other.steady }) {
+		needed += spareChannels
+	}
+	return place <= 0 || needed <= c.limit(), c.limit()
 }
 
 // SetLimits takes in what the management API lists.

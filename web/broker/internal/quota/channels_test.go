@@ -52,6 +52,23 @@ func TestChannelsGoToTheOldestSources(t *testing.T) {
 	}
 }
 
+func TestSteadySourcesNeedNoSpareChannel(t *testing.T) {
+	var c Channels
+	c.SetLimits(management.Limits{Channels: 10, Connections: none})
+	claims := claimEach(&c, 1)
+	for range 6 {
+		claims = append(claims, c.ClaimSteady(2))
+	}
+	if got := len(fitting(claims)); got != 4 {
+		t.Errorf("beside a source that reads in passes %d fit, want 4", got)
+	}
+
+	claims[0].Release()
+	if got := len(fitting(claims[1:])); got != 5 {
+		t.Errorf("without it %d fit, want 5", got)
+	}
+}
+
 func TestReleasedChannelsGoToTheNextSource(t *testing.T) {
 	var c Channels
 	c.SetLimits(management.Limits{Channels: 5, Connections: none})
