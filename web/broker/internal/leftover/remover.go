@@ -64,7 +64,7 @@ type Remover struct {
 	worker  *worker // nil while there is no queue
 }
 
-// removal is guarded by the Remover, except that the worker may read it, since nothing else changes it.
+// removal is guarded by the Remover. The worker may read its Queue without that, since nothing else changes it.
 type removal struct {
 	Queue
 	since       time.Time
@@ -72,6 +72,7 @@ type removal struct {
 	due         time.Time
 	deletePause time.Duration
 	warning     *time.Timer
+	warnedAt    time.Time
 }
 
 func (q *removal) bound() bool { return len(q.Bindings) > 0 }
@@ -84,7 +85,9 @@ func (r *Remover) Add(q Queue) {
 	added.warning = time.AfterFunc(warnAfter, func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		added.warn()
+		if added.warnedAt.IsZero() { // an exit may have come first
+			added.warn()
+		}
 	})
 
 	r.queues = append(r.queues, added)
@@ -101,7 +104,7 @@ func (r *Remover) Warning() string {
 			overdue = append(overdue, q)
 		}
 	}
-	return warningOf(overdue...)
+	return warningOf(overdue, (*removal).command)
 }
 
 // Enter counts a reader of the virtual host. The process may exit after the last one, so its leave waits for the
@@ -123,7 +126,8 @@ func (r *Remover) Enter(goesOn bool) (leave func()) {
 			return
 		}
 
-		r.awaitLastTry()
+		began := time.Now()
+		r.awaitLastTry(began)
 		if !goesOn {
 			r.stop()
 		}
@@ -132,15 +136,16 @@ func (r *Remover) Enter(goesOn bool) (leave func()) {
 		defer r.mu.Unlock()
 		for _, q := range r.queues {
 			q.warning.Stop()
-			q.warn()
+			if q.warnedAt.Before(began) {
+				q.warn()
+			}
 		}
 	}
 }
 
 // awaitLastTry has every queue tried once more, and a bound one until its warning is due.
-func (r *Remover) awaitLastTry() {
+func (r *Remover) awaitLastTry(began time.Time) {
 	const poll = 10 * time.Millisecond
-	began := time.Now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.hurry()

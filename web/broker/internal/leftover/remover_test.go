@@ -201,6 +201,9 @@ func TestRemover_ExitIsBounded(t *testing.T) {
 		leave := m.Enter(false)
 		m.add("a")
 		leave()
-		m.want(t, "warn", "5s warn, 10s warn")
+		m.want(t, "warn", "5s warn")
+		if waited := time.Since(m.began); waited != exitTimeout {
+			t.Errorf("it has waited %s, want %s", waited, exitTimeout)
+		}
 	})
 }

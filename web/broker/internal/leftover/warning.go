@@ -1,8 +1,10 @@
 package leftover
 
 import (
+	"encoding/base64"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/shellword"
 )
@@ -10,20 +12,21 @@ import (
 // warn needs the Remover's mu.
 func (q *removal) warn() {
 	if q.bound() {
-		q.Log.Warn(warningOf(q))
+		q.warnedAt = time.Now()
+		q.Log.Warn(warningOf([]*removal{q}, (*removal).loggedCommand))
 	}
 }
 
 // warningOf has the form that source.NoteLeftQueue promises. The command has no backticks around it: pasted with it,
 // they would run a part of the virtual host's name.
-func warningOf(queues ...*removal) string {
+func warningOf(queues []*removal, command func(*removal) string) string {
 	if len(queues) == 0 {
 		return ""
 	}
 
 	var commands []string
 	for _, q := range queues {
-		commands = append(commands, q.command())
+		commands = append(commands, command(q))
 	}
 	subject := fmt.Sprintf("its temporary queue %s. If that queue's node", queues[0].Name)
 	if len(queues) > 1 {
@@ -33,10 +36,20 @@ func warningOf(queues ...*removal) string {
 		"To end that, run on another node: " + strings.Join(commands, "; ")
 }
 
-func (q *Queue) command() string {
+func (q *removal) command() string {
 	option := "-p "
 	if strings.HasPrefix(q.VHost, "-") { // rabbitmqctl would take it for an option
 		option = "--vhost="
 	}
 	return "rabbitmqctl delete_queue " + option + shellword.Literal(q.VHost) + " " + shellword.Literal(q.Name)
+}
+
+// loggedCommand encodes a virtual host whose quoting would not survive the log. A log escapes double quotes, and pasted
+// from there, the rest of a name with an apostrophe would stand outside its quotes.
+func (q *removal) loggedCommand() string {
+	if command := q.command(); !strings.ContainsAny(command, "\"\\\n") {
+		return command
+	}
+	option := base64.StdEncoding.EncodeToString([]byte("--vhost=" + q.VHost))
+	return "echo " + option + " | base64 -d | xargs -0 rabbitmqctl delete_queue " + shellword.Literal(q.Name)
 }
