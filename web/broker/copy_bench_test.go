@@ -20,6 +20,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/specimens"
+	"github.com/headerglass/headerglass/web/broker/rabbittest"
 	"github.com/headerglass/headerglass/web/eventually"
 )
 
@@ -40,7 +41,7 @@ func BenchmarkQueueCopy(b *testing.B) {
 
 	n := node.Node(b)
 	url := n.URL(n.VHost(b))
-	pid := strings.Trim(n.Eval(b, "os:getpid()."), "\"\n")
+	pid := nodePID(b, n)
 	ch := benchChannel(b, url)
 	_, err := ch.QueueDeclare("q", true, false, false, false, nil)
 	succeed(b, err)
@@ -93,6 +94,11 @@ func (c *floodCost) measure(b *testing.B, url, brokerPID string, finish func() u
 	c.elapsed += time.Since(began)
 	c.client += cpuTime(b) - client
 	c.broker += processCPU(b, brokerPID) - broker
+}
+
+func nodePID(b *testing.B, n *rabbittest.Node) string {
+	b.Helper()
+	return strings.Trim(n.Eval(b, "os:getpid()."), "\"\n")
 }
 
 func processCPU(b *testing.B, pid string) (sum time.Duration) {

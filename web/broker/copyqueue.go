@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -24,7 +25,8 @@ const (
 
 // clusterFacts decide which kind of temporary queue a copy gets.
 type clusterFacts struct {
-	keepsDeadQueues bool
+	known           bool
+	keepsDeadQueues atomic.Bool
 	policies        management.Facts // has only Policies
 }
 
@@ -43,19 +45,33 @@ func (s *session) learnCluster(ctx context.Context) {
 	if s.managed.Err != nil { // it would only delay the copy once more
 		api = nil
 	}
-	s.cluster.keepsDeadQueues = c.host.cluster.KeepsDeadQueues(ctx, api, s.broker())
+	s.askCluster(ctx, api)
 	s.cluster.policies.Policies = s.managed.Policies
-	if s.cluster.keepsDeadQueues && api != nil && s.managed.Policies == nil {
+	if s.cluster.keepsDeadQueues.Load() && api != nil && s.managed.Policies == nil {
 		ctx, cancel := context.WithTimeout(ctx, management.ProbeTimeout)
 		defer cancel()
 		s.cluster.policies.Policies = api.Policies(ctx, c.dialer.VHost())
 	}
 }
 
+func (s *session) askCluster(ctx context.Context, api *management.Client) {
+	keeps := s.c.host.cluster.KeepsDeadQueues(ctx, api, s.broker())
+	s.cluster.known = keeps != unknown
+	s.cluster.keepsDeadQueues.Store(keeps == yes)
+}
+
+// relearnCluster is for a copy that has begun before the management API answered. Its queue stays exclusive, but
+// leaving that behind is then reported.
+func (k *copier) relearnCluster(ctx context.Context) {
+	if !k.s.cluster.known && k.managed.Err == nil {
+		k.s.askCluster(ctx, k.s.c.host.api.Client())
+	}
+}
+
 // declareQueue declares the copy's queue, which is bounded. It is exclusive, and so ends with the connection, except
 // where it would outlive its node: there another connection must be able to unbind it (see package leftover).
 func (k *copier) declareQueue() *Error {
-	if k.s.cluster.keepsDeadQueues && k.history.failedDeclares < mostFailedDeclares {
+	if k.s.cluster.keepsDeadQueues.Load() && k.history.failedDeclares < mostFailedDeclares {
 		declared, e := k.declareDurable()
 		if e != nil {
 			k.history.failedDeclares++

@@ -63,7 +63,7 @@ func (k *copier) handOverIfLost(e *Error) {
 // handOver has the copy's queue removed on another connection, unless it is deleted or the broker deletes it.
 func (k *copier) handOver() {
 	c := k.s.c
-	if !k.s.cluster.keepsDeadQueues || !k.declared || k.deleted || k.handedOver {
+	if !k.s.cluster.keepsDeadQueues.Load() || !k.declared || k.deleted || k.handedOver {
 		return
 	}
 

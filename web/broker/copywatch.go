@@ -39,6 +39,7 @@ func (k *copier) watch(ctx context.Context) {
 			}
 			k.report()
 			k.s.c.learnQuotas(ctx, limitsEvery)
+			k.relearnCluster(ctx)
 		}
 	})
 }

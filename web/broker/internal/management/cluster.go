@@ -21,11 +21,11 @@ type ClusterCache struct {
 	askedAt time.Time
 }
 
-// KeepsDeadQueues reports whether the broker is known to leave a dead node's exclusive queues bound. api may be nil.
+// KeepsDeadQueues says whether the broker leaves a dead node's exclusive queues bound. api may be nil.
 // What it does not tell stays as it was, since its node may be the one that has just died.
-func (c *ClusterCache) KeepsDeadQueues(ctx context.Context, api *Client, b source.Broker) bool {
+func (c *ClusterCache) KeepsDeadQueues(ctx context.Context, api *Client, b source.Broker) routing.Answer {
 	if !MayKeepDeadQueues(b) {
-		return false
+		return routing.No
 	}
 
 	c.mu.Lock()
@@ -33,7 +33,7 @@ func (c *ClusterCache) KeepsDeadQueues(ctx context.Context, api *Client, b sourc
 	if api != nil && time.Since(c.askedAt) >= PollEvery {
 		c.ask(ctx, api, b)
 	}
-	return c.khepri == routing.Yes
+	return c.khepri
 }
 
 func (c *ClusterCache) ask(ctx context.Context, api *Client, b source.Broker) {

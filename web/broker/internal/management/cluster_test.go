@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 const (
@@ -42,22 +43,22 @@ func (f fixedAPI) client(t *testing.T) *Client {
 func TestClusterCache_KeepsDeadQueues(t *testing.T) {
 	for _, tc := range []struct {
 		product, version, vhosts, flags string
-		want                            bool
+		want                            routing.Answer
 	}{
-		{version: "4.2.5", vhosts: twoNodes, flags: withKhepri, want: true},
-		{version: "4.3.6", vhosts: twoNodes, want: true},
-		{version: "4.2.5", vhosts: twoNodes, flags: withMnesia},
+		{version: "4.2.5", vhosts: twoNodes, flags: withKhepri, want: routing.Yes},
+		{version: "4.3.6", vhosts: twoNodes, want: routing.Yes},
+		{version: "4.2.5", vhosts: twoNodes, flags: withMnesia, want: routing.No},
 		{version: "4.2.5", vhosts: twoNodes},
-		{version: "4.3.6", vhosts: oneNode, flags: withKhepri},
+		{version: "4.3.6", vhosts: oneNode, flags: withKhepri, want: routing.No},
 		{version: "4.3.6", vhosts: "[]"},
 		{version: "4.3.6"},
-		{version: "4.1.8", vhosts: twoNodes, flags: withKhepri},
-		{version: "4.3.0", vhosts: twoNodes, flags: withKhepri, product: source.LavinMQ},
+		{version: "4.1.8", vhosts: twoNodes, flags: withKhepri, want: routing.No},
+		{version: "4.3.0", vhosts: twoNodes, flags: withKhepri, product: source.LavinMQ, want: routing.No},
 	} {
 		api := fixedAPI{"vhosts": tc.vhosts, "feature-flags": tc.flags}.client(t)
 		b := source.Broker{Product: cmp.Or(tc.product, source.RabbitMQ), Version: tc.version}
 		if got := new(ClusterCache).KeepsDeadQueues(t.Context(), api, b); got != tc.want {
-			t.Errorf("%+v: got %t", tc, got)
+			t.Errorf("%+v: got %v", tc, got)
 		}
 	}
 }
@@ -67,16 +68,16 @@ func TestClusterCache_KeepsWhatTheAPINoLongerTells(t *testing.T) {
 		var cache ClusterCache
 		for i, step := range []struct {
 			api  *Client
-			want bool
+			want routing.Answer
 		}{
-			{nil, false},
-			{fixedAPI{"vhosts": twoNodes}.client(t), true},
-			{fixedAPI{}.client(t), true},
-			{nil, true},
-			{fixedAPI{"vhosts": oneNode}.client(t), false},
+			{nil, routing.Unknown},
+			{fixedAPI{"vhosts": twoNodes}.client(t), routing.Yes},
+			{fixedAPI{}.client(t), routing.Yes},
+			{nil, routing.Yes},
+			{fixedAPI{"vhosts": oneNode}.client(t), routing.No},
 		} {
 			if got := cache.KeepsDeadQueues(t.Context(), step.api, source.Broker{Product: source.RabbitMQ, Version: "4.3.6"}); got != step.want {
-				t.Errorf("step %d: got %t, want %t", i, got, step.want)
+				t.Errorf("step %d: got %v, want %v", i, got, step.want)
 			}
 			time.Sleep(PollEvery)
 		}
