@@ -107,8 +107,9 @@ func TestNodeCompatQueueCopySaysWhatItCannotSee(t *testing.T) {
 
 	cfg := c.queueCopy("q")
 	r, st := checked(t, cfg, "")
-	if want := (source.Copying{Queue: "q", Bindings: 1, Skipped: 2, Tracing: true}); *st.Copying != want {
-		t.Fatalf("got %+v, want %+v", st.Copying, want)
+	want := source.Copying{Queue: "q", Bindings: 1, Skipped: 2, Tracing: true, TraceOffRequest: st.Copying.TraceOffRequest}
+	if *st.Copying != want || !strings.Contains(want.TraceOffRequest, `"tracing":false`) {
+		t.Fatalf("got %+v, want %+v with a request that ends tracing", st.Copying, want)
 	}
 	for _, words := range []string{`"hash" (x-consistent-hash)`, `"amq.headers" cannot be rebuilt`} {
 		r.untilNote(t, words)

@@ -33,7 +33,7 @@ func reachMock(ctx context.Context, _, address string) (net.Conn, error) {
 func serveMock(conn net.Conn, behavior string) {
 	const protocolHeader = 8
 	const methodTune = 30
-	defer conn.Close()
+	defer func() { _ = conn.Close() }()
 	_, _ = io.ReadFull(conn, make([]byte, protocolHeader))
 
 	// Each reply is sent after so many frames of the client.
