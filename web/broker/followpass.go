@@ -180,7 +180,8 @@ func (l *followSession) afterPass(ctx context.Context, p *session, plan reading.
 	refused := e != nil && (e.Kind == KindLocked || e.Kind == KindAccess || e.final()) && !p.conn.IsClosed()
 	l.recallRefusal(&l.refusalWatch)
 	switch {
-	case refused && l.facts.RefusedAt > 0 && (plan.Shared || l.asksAfterRefusal()): // each count checks it again
+	case refused && l.asksAfterRefusal(): // each count checks it again, and only a request reads on
+		l.f.step(reading.Request(source.StopSampling))
 	case refused && (plan.Shared || e.Kind == KindLocked): // as beside an exclusive consumer
 		l.denial = e
 		l.facts.Consumers = max(l.facts.Consumers, 1)

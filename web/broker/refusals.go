@@ -32,7 +32,8 @@ func (s *session) recallRefusal(watch *refusals.Watch) {
 	}
 
 	q := s.facts.Queue
-	seen := refusals.Queue{At: s.c.now(), Depth: s.readyForRefusal(), Limit: q.DeliveryLimit, LimitKnown: q.LimitKnown()}
+	seen := refusals.Queue{At: s.c.now(), Limit: q.DeliveryLimit, LimitKnown: q.LimitKnown()}
+	seen.Depth, seen.FromStatistics = s.depthForRefusal()
 	standing := s.c.cfg.refusals.Recall(key, seen, watch)
 	if !slices.Contains(s.c.cfg.Accept, source.RiskLowLimit) {
 		s.facts.RefusedAt = standing.Count
@@ -49,18 +50,24 @@ func (s *session) rememberRefusal(count int64) {
 	}
 
 	s.refused.Store(true)
-	record := refusals.Record{Limit: limit, Count: count + 1, Depth: max(s.readyForRefusal(), 1)}
+	depth, _ := s.depthForRefusal()
+	record := refusals.Record{Limit: limit, Count: count + 1, Depth: max(depth, 1)}
 	if err := s.c.cfg.refusals.Remember(key, record, s.c.now()); err != nil {
 		s.c.cfg.Logger.Warn(fmt.Sprintf("The refusal cannot be saved, so each further run costs a delivery: %v", err), "queue", s.queue)
 	}
 }
 
-// readyForRefusal falls back on the statistics where the user may not count the queue.
-func (s *session) readyForRefusal() int {
-	if q := s.managed.Queue; s.attempt.waiting == unknownDepth && q != nil && q.Ready != nil {
-		return int(*q.Ready + q.Unacknowledged)
+// depthForRefusal includes what workers hold, since they may requeue the message. It falls back on the statistics
+// where the user may not count the queue.
+func (s *session) depthForRefusal() (depth int, fromStatistics bool) {
+	switch q := s.managed.Queue; {
+	case q == nil, q.Ready == nil:
+	case s.attempt.waiting == unknownDepth:
+		return int(*q.Ready + q.Unacknowledged), true
+	case s.facts.Consumers > 0:
+		return s.attempt.waiting + int(q.Unacknowledged), true
 	}
-	return s.attempt.waiting
+	return s.attempt.waiting, false
 }
 
 // asksAfterRefusal reports whether the page stays open beside a remembered refusal, and offers to read once that has ended.

@@ -16,14 +16,18 @@ import (
 	"github.com/headerglass/headerglass/web/internal/durable"
 )
 
-// settleTime is how long a quorum queue may take to count requeued messages as ready again.
-const settleTime = 2 * time.Second
+const (
+	// requeueLag is how long a quorum queue may take to count requeued messages as ready again.
+	requeueLag = 2 * time.Second
+	// statisticsLag is how long the management API may take to show that a worker has them.
+	statisticsLag = 12 * time.Second
+)
 
 // Record is a refusal, and the content of its file.
 type Record struct {
 	Limit int64 `json:"limit"`
 	Count int64 `json:"count"` // of the message's requeues; 0 if there is no refusal
-	Depth int   `json:"depth"` // the most ready messages since
+	Depth int   `json:"depth"` // the most messages since
 }
 
 // Key names a queue's file. Without a Dir, its refusal ends with the process.
@@ -35,6 +39,16 @@ type Queue struct {
 	Depth      int // negative if it is unknown
 	Limit      int64
 	LimitKnown bool
+	// FromStatistics is set if part of Depth comes from the management API.
+	FromStatistics bool
+}
+
+// settleTime is how long Depth may be too low after a message has moved.
+func (q Queue) settleTime() time.Duration {
+	if q.FromStatistics {
+		return statisticsLag
+	}
+	return requeueLag
 }
 
 // Standing is the zero value if no refusal stands.
@@ -77,9 +91,9 @@ func (s *Store) Recall(key Key, q Queue, watch *Watch) Standing {
 
 	record := s.load(key)
 	refusedAt, own := s.refusedAt[key]
-	shrunk := q.Depth >= 0 && q.Depth < record.Depth && q.At.Sub(refusedAt) >= settleTime
+	shrunk := q.Depth >= 0 && q.Depth < record.Depth && q.At.Sub(refusedAt) >= q.settleTime()
 	if watch != nil {
-		shrunk = watch.lasts(shrunk, q.At)
+		shrunk = watch.lasts(shrunk, q)
 	}
 
 	switch {
@@ -96,14 +110,14 @@ func (s *Store) Recall(key Key, q Queue, watch *Watch) Standing {
 	return Standing{Count: record.Count, Own: own}
 }
 
-func (w *Watch) lasts(shrunk bool, now time.Time) bool {
+func (w *Watch) lasts(shrunk bool, q Queue) bool {
 	switch {
 	case !shrunk:
 		w.shrunkAt = time.Time{}
 	case w.shrunkAt.IsZero():
-		w.shrunkAt = now
+		w.shrunkAt = q.At
 	}
-	return shrunk && now.Sub(w.shrunkAt) >= settleTime
+	return shrunk && q.At.Sub(w.shrunkAt) >= q.settleTime()
 }
 
 // load needs mu.

@@ -12,6 +12,12 @@ func at(seconds float64, depth int) Queue {
 	return Queue{At: start.Add(time.Duration(seconds * float64(time.Second))), Depth: depth, Limit: 20, LimitKnown: true}
 }
 
+func listed(seconds float64, depth int) Queue {
+	q := at(seconds, depth)
+	q.FromStatistics = true
+	return q
+}
+
 func refused(key Key) (*Store, error) {
 	s := &Store{}
 	return s, s.Remember(key, Record{Limit: 20, Count: 11, Depth: 5}, at(0, 0).At)
@@ -33,6 +39,7 @@ func TestRefusalEndsWithItsCause(t *testing.T) {
 		"a count just after the requeue is stale": {false, []Queue{at(0.1, 4), at(3, 5)}, at(4, 4)},
 		"arrivals do not hide a removal":          {false, []Queue{at(3, 9)}, at(4, 8)},
 		"an unknown depth is no removal":          {false, []Queue{at(3, -1)}, at(4, 0)},
+		"statistics lag":                          {true, []Queue{listed(11, 4), listed(13, 4), listed(24, 4)}, listed(25, 4)},
 		"the limit is raised":                     {false, nil, raised},
 		"another reader holds messages":           {true, []Queue{at(3, 0), at(4, 5), at(6, 4), at(7, 4)}, at(8, 4)},
 	} {
