@@ -193,13 +193,23 @@ func tokenFileAndTopicExchange(a *actingOn, sign func(seconds int64, scope ...st
 		t.Errorf("an expired token: exit code %d: %s", code, errs)
 	}
 
+	dump := writeFile(t, filepath.Join(t.TempDir(), "dump.json"), `[{"payload":"x","payload_encoding":"string","routing_key":"k","exchange":"","properties":{}}]`)
+	publish := func(want int, says string) {
+		t.Helper()
+		args := append([]string{"publish", dump, "--exchange", "amq.topic", "--routing-key", "order.placed", "--yes"}, flags[:4]...)
+		if code, out, errs := runCLI(t, "", args...); code != want || !strings.Contains(out+errs, says) {
+			t.Errorf("publish: exit code %d, want %d and %q: %s%s", code, want, says, out, errs)
+		}
+	}
+
 	writeFile(t, file, sign(600, scopes("*/*")...))
+	publish(exitFailed, "as in */*/*")
 	site, end := startPicking(t, append(flags, "--mode", "copy")...)
 	defer end()
 	sourcesWhen(t, site, "the scope is blamed", func(s checkedSource) bool { return strings.Contains(fmt.Sprint(s.Notes), "as in */*/*") })
 
 	writeFile(t, file, sign(600, scopes("*/*/*")...))
 	sourcesWhen(t, site, "it is bound", func(s checkedSource) bool { return s.Copying != nil && s.Copying.Bindings == 1 })
-	a.put("amq.topic", "order.placed", 0, 3)
-	sourcesWhen(t, site, "it copies", func(s checkedSource) bool { return s.Stored == 3 })
+	publish(exitOK, "")
+	sourcesWhen(t, site, "it copies", func(s checkedSource) bool { return s.Stored == 1 })
 }
