@@ -18,15 +18,19 @@ type Limits struct {
 
 // LimitCache asks for the Limits once for all sources. The zero value is ready.
 type LimitCache struct {
-	mu          sync.Mutex // held while the API is asked
+	// asking is a lock that is held while the API is asked. Waiting for a mutex would stop the clock of testing/synctest.
+	asking      chan struct{}
+	once        sync.Once
 	user, vhost limitValues
 	askedAt     time.Time
 }
 
 // Get asks again if the Limits are older than maxAge. What the API does not tell stays as it was.
 func (c *LimitCache) Get(ctx context.Context, api *Client, maxAge time.Duration) Limits {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	c.once.Do(func() { c.asking = make(chan struct{}, 1) })
+	c.asking <- struct{}{}
+	defer func() { <-c.asking }()
+
 	if api == nil || time.Since(c.askedAt) < maxAge || ctx.Err() != nil {
 		return c.limits()
 	}
