@@ -89,10 +89,12 @@ func (f *follower) arrivalState() reading.Arrivals {
 		return state
 	}
 
+	state.GapEndedAt = f.arrivals.status.gapEndedAt()
 	state.OverQuota = f.arrivals.overQuota.Load()
 	state.Stored += asCount(f.arrivals.counts.stored.Load())
 	if r := f.arrivals.status.boundCopy(); r.private != "" {
 		state.Queue = r.private
+		state.BoundAt = r.boundAt
 		state.Bindings = r.Bindings
 		state.Skipped = r.Skipped
 		state.Traceable = r.noTrace == ""

@@ -3,6 +3,7 @@ package broker
 import (
 	"cmp"
 	"fmt"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -43,6 +44,7 @@ type copyReport struct {
 	noTrace, question string // as in copier
 	uncopied          string // why bindings are not copied, as a clause
 	uncopiedRetries   bool
+	boundAt           time.Time // of the latest binding
 }
 
 // report publishes what the copy is bound to, and what it cannot see.
@@ -74,6 +76,7 @@ func (k *copier) reportQueue(r *copyReport) {
 	r.Queue = k.cfg.Queue
 	r.private = k.s.queue
 	r.exchanges = k.wanted().Exchanges()
+	r.boundAt = k.boundAt
 	r.noTrace = k.noTrace
 	r.question = k.question
 	r.uncopiedRetries = r.Skipped > 0 || k.managed.UncopiedDeadLetters(r.Queue)

@@ -89,6 +89,7 @@ func (f *follower) begin(ctx context.Context) (end func()) {
 		return func() {}
 	}
 	f.background = ctx
+	f.doubtMarks() // Run may have ended before
 	return f.stop
 }
 
@@ -167,6 +168,7 @@ func (f *follower) afterSession(ctx context.Context, a attempt, e *Error) (again
 		return f.followExclusive(ctx)
 	case e != nil && e.Kind != kindRestart && a.released == notReleased:
 		reply, refused := errors.AsType[*amqp.Error](e.Err)
+		f.doubtMarks()
 		f.step(reading.Lost{Deleted: refused && saysNoQueue(reply)})
 		return false
 	case (e == nil || e.Kind != kindRestart) && (a.released == notReleased || !f.adaptive()):
@@ -178,6 +180,16 @@ func (f *follower) afterSession(ctx context.Context, a attempt, e *Error) (again
 		f.sleep(ctx, nil)
 	}
 	return ctx.Err() == nil
+}
+
+// doubtMarks is called when the broker may have restarted unnoticed.
+func (f *follower) doubtMarks() {
+	v := f.view()
+	inQueue := v.Ready + v.Statistics.Unacked
+	if v.Shared { // the statistics lag behind what a worker holds
+		inQueue += max(v.Consumers, 1)
+	}
+	f.c.delivered.seen.doubtMarks(inQueue)
 }
 
 // sleep returns when something was requested, at the latest.

@@ -57,7 +57,7 @@ func (f *follower) status() source.Status {
 	}
 	notes := f.notes(&s, v, askable)
 	s.Notes = slices.Concat(notes, s.Notes)
-	addUnseenNotes(&s, private.Error != "")
+	addUnseenNotes(&s, v.Causes)
 	return s
 }
 
@@ -173,24 +173,41 @@ func (f *follower) notes(s *source.Status, v reading.View, askable bool) (notes 
 	return notes
 }
 
-func addUnseenNotes(s *source.Status, copyIsDown bool) {
+func addUnseenNotes(s *source.Status, causes reading.Causes) {
 	if b := s.Following.Bypass; b != nil {
 		s.AddNote(source.NoteBypass, bypassNote(b))
 	}
 	if s.Copying != nil && s.Copying.Missed > 0 {
-		s.AddNote(source.NoteMissed, missedNote(s, copyIsDown))
+		s.AddNote(source.NoteMissed, missedNote(s, causes))
 	}
 	if s.HeldElsewhere > 0 {
 		s.AddNote(source.NoteHeldElsewhere, heldElsewhereNote(s.HeldElsewhere))
 	}
 }
 
-func missedNote(s *source.Status, copyIsDown bool) string {
-	cause := "usually through the default exchange, which cannot be copied"
-	if copyIsDown || (len(s.Gaps) > 0 && s.Following.Bypass == nil) {
-		cause = "probably while it had no temporary queue"
+func missedNote(s *source.Status, causes reading.Causes) string {
+	var why []string
+	if causes.Outage {
+		why = append(why, "probably while it had no temporary queue, or that was unbound")
 	}
-	return fmt.Sprintf("The copy has missed at least %s published to queue %q, %s.", plural.Of(s.Copying.Missed, "message"), s.Name, cause)
+	if causes.NewBinding {
+		why = append(why, "probably through a new binding, in the seconds before the copy had it too")
+	}
+	if causes.Uncopied || len(why) == 0 {
+		why = append(why, "usually through the default exchange, which cannot be copied")
+	}
+	return fmt.Sprintf("The copy has missed at least %s published to queue %q, %s.",
+		plural.Of(s.Copying.Missed, "message"), s.Name, strings.Join(why, "; others "))
+}
+
+// gapEndedAt returns the end of the latest gap, or the zero time.
+func (t *tracker) gapEndedAt() time.Time {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if len(t.s.Gaps) == 0 {
+		return time.Time{}
+	}
+	return t.s.Gaps[len(t.s.Gaps)-1].To
 }
 
 // logNotes logs each note when it appears, whatever its numbers are later.

@@ -5,23 +5,20 @@ import (
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
 
 func TestMissedNoteNamesTheLikelyCause(t *testing.T) {
-	for _, tc := range []struct {
-		gaps       []source.Gap
-		bypass     *source.Bypass
-		copyIsDown bool
-		want       string
-	}{
-		{want: "default exchange"},
-		{gaps: []source.Gap{{}}, want: "no temporary queue"},
-		{gaps: []source.Gap{{}}, bypass: &source.Bypass{}, want: "default exchange"},
-		{bypass: &source.Bypass{}, copyIsDown: true, want: "no temporary queue"},
-	} {
-		s := source.Status{Gaps: tc.gaps, Following: &source.Following{Bypass: tc.bypass}, Copying: &source.Copying{Missed: 3}}
-		if got := missedNote(&s, tc.copyIsDown); !strings.Contains(got, tc.want) {
-			t.Errorf("%+v: %s", tc, got)
+	s := source.Status{Copying: &source.Copying{Missed: 3}}
+	for _, causes := range []reading.Causes{{Uncopied: true}, {Outage: true}, {NewBinding: true}, {Outage: true, Uncopied: true}} {
+		note := missedNote(&s, causes)
+		named := reading.Causes{
+			Outage:     strings.Contains(note, "no temporary queue"),
+			NewBinding: strings.Contains(note, "new binding"),
+			Uncopied:   strings.Contains(note, "default exchange"),
+		}
+		if named != causes {
+			t.Errorf("got %q, want the causes %+v", note, causes)
 		}
 	}
 }

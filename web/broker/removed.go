@@ -23,6 +23,9 @@ func (c *Consumer) MarkTaken(seqs []uint64) {
 	before := len(m.taken)
 	taken := slices.Compact(slices.Sorted(slices.Values(slices.Concat(m.taken, seqs))))
 	m.taken = slices.DeleteFunc(taken, func(seq uint64) bool { return m.unseen != nil && m.unseen(seq) })
+	if c.follower != nil {
+		c.delivered.seen.cannotReturn(m.taken)
+	}
 	c.status.taken(unsigned(len(m.taken) - before))
 	c.publishLeft()
 }

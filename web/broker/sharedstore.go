@@ -98,10 +98,45 @@ func (s *seen) noneReadyUpTo(last uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for print, e := range s.entries {
-		if min(e.Copies, e.Firsts) < e.Stored {
+		if min(e.Copies, e.Firsts) < e.Stored || e.Unmarked > 0 {
 			e.Delivered(s.storedUpTo(print, last))
 			s.entries[print] = e
 		}
+	}
+}
+
+// doubtMarks keeps the messages of a restarted broker from passing for twins of themselves. Beside those that the
+// latest read has had, the queue held at most inQueue.
+func (s *seen) doubtMarks(inQueue int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for print, e := range s.entries {
+		most := uint32(min(inQueue, maxScan)) // #nosec G115 -- limited
+		if e.look == s.look {
+			most = max(most, e.InPass)
+		}
+		e.DoubtMarks(most)
+		s.entries[print] = e
+	}
+}
+
+// cannotReturn limits the doubt of doubtMarks to the messages that an action has not taken. taken is sorted.
+func (s *seen) cannotReturn(taken []uint64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for print, e := range s.entries {
+		if e.Unmarked == 0 {
+			continue
+		}
+
+		remaining := e.Stored
+		for _, seq := range append([]uint64{e.seq}, s.twins[print]...) {
+			if _, found := slices.BinarySearch(taken, seq); found && remaining > 0 {
+				remaining--
+			}
+		}
+		e.Unmarked = min(e.Unmarked, remaining)
+		s.entries[print] = e
 	}
 }
 

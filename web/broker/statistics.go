@@ -103,7 +103,8 @@ func statisticsOf(q *management.Stats) reading.Statistics {
 		Answered: true, Collected: q.Consumers != nil, Unacked: q.Unacked,
 		Rate:      max(m.Publishes.Rate, m.Acks.Rate, m.AutoAcks.Rate),
 		Published: m.IntoQueue, FirstDelivered: m.Delivered - m.Redelivered, Acked: m.Ack + m.DeliverNoAck + m.GetNoAck,
-		Gets: m.Get + m.GetNoAck + m.GetEmpty, SinceGet: min(m.Gets.SinceRise(), m.NoAckGets.SinceRise(), m.EmptyGets.SinceRise()),
+		Gets: m.Get + m.GetNoAck + m.GetEmpty, EmptyGetsEver: m.GetEmpty,
+		SinceGet: min(m.Gets.SinceRise(), m.NoAckGets.SinceRise(), m.EmptyGets.SinceRise()),
 	}
 
 	acks, _ := m.Acks.Rise()

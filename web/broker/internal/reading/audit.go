@@ -101,6 +101,7 @@ type auditInput struct {
 	ready, unread int
 	tracing       *tracing
 	passAt        time.Time // the end of our latest pass
+	justBound     bool      // see blame
 }
 
 func (a *audit) observe(now time.Time, s Statistics, in auditInput) {
@@ -142,10 +143,10 @@ func (a *audit) observe(now time.Time, s Statistics, in auditInput) {
 
 	// Without a delivery to a worker there is nothing to trace: those messages have expired, or were purged.
 	traced := in.tracing.keepsPace(now, s, in.Stored) || (in.tracing.on && !delivering)
-	if certain && !traced && a.maybeMissed > a.mostMissed {
+	if certain && !traced && !in.justBound && a.maybeMissed > a.mostMissed {
 		a.missedAt = now
 	}
-	if certain {
+	if certain || in.justBound {
 		a.mostMissed = max(a.mostMissed, a.maybeMissed)
 	}
 }
@@ -306,7 +307,7 @@ func (a *audit) doubt(arrivals Arrivals, worked bool) string {
 	case a.maybeMissed > 0, a.missedEarlier > 0, a.publishShortfall.lasts, a.deliveryShortfall.lasts:
 		return "The broker has counted more messages than were seen."
 	case a.backlogLeft:
-		return "Messages that were in the queue when it was opened have left it unread."
+		return "Messages that were in the queue at the opening or after an outage have left it unread."
 	case !a.start.caughtUp, worked && (!moved || a.freshness.stale || a.seen(arrivals) == 0): // dead letters alone move no counter
 		return "The broker's statistics have not yet confirmed that every message was seen."
 	}

@@ -26,6 +26,8 @@ type depth struct {
 	returnsUntil     time.Time
 	unseen, departed int
 	presumed         int // at the head, taken for such stored ones; they may be arrivals
+
+	doubted int // at the head, unread only because the connection was lost
 }
 
 type run struct {
@@ -122,6 +124,15 @@ func (d *depth) doubtReturns(n int) {
 	d.prepend(n, false)
 }
 
+// doubtAll takes every message as unread.
+func (d *depth) doubtAll() {
+	total := d.total()
+	d.doubted += total - d.unread()
+	d.presumed = 0
+	d.runs = nil
+	d.append(total, false)
+}
+
 // read takes in a pass. Beside a consumer, only the next count can tell how many messages are left.
 func (d *depth) read(e Ended, copied int, shared bool) {
 	if shared {
@@ -135,6 +146,7 @@ func (d *depth) read(e Ended, copied int, shared bool) {
 	d.removeHead(e.Read)
 	if !shared && e.Unread == 0 {
 		d.runs = nil
+		d.doubted = 0
 		d.excuseUntil = time.Time{}
 	}
 	d.prepend(e.Read, true)
@@ -166,6 +178,7 @@ func (d *depth) prepend(messages int, stored bool) {
 // removeHead returns how many of the removed messages were stored.
 func (d *depth) removeHead(messages int) (stored int) {
 	d.presumed = max(d.presumed-messages, 0)
+	d.doubted = max(d.doubted-messages, 0)
 	for messages > 0 && len(d.runs) > 0 {
 		head := &d.runs[0]
 		n := min(messages, head.messages)

@@ -7,11 +7,13 @@
 //   - pass.go: when a pass ends
 //   - depth.go: which of the ready messages are stored
 //   - use.go: whether an application uses the queue
+//   - scheduled.go: whether short visits are those of a worker
 //   - falls.go: whether an application is behind a fall of the depth
 //   - waiting.go: whether unread messages stay in the queue
 //   - tracing.go: whether deliveries are traced
 //   - audit.go: whether the broker's statistics account for every message
 //   - shortfall.go: how long messages that the audit has missed stay missing
+//   - causes.go: why they were missed
 //   - sampling.go: when samples are taken
 //   - twins.go: whether a delivery is of a new message
 //   - steps.go: how many messages are asked for at once
@@ -92,6 +94,8 @@ type Arrivals struct {
 	OverQuota bool
 	// Bindings were copied, and Skipped were not.
 	Bindings, Skipped int
+	// BoundAt is when it last got a binding, and GapEndedAt when its latest gap has ended.
+	BoundAt, GapEndedAt time.Time
 	// Traceable is set if it is bound to the firehose, and Tracing if that is known to be on at some node.
 	Traceable, Tracing bool
 	// UncopiedRetries is set if dead letters can come through the default exchange. They do not count as published.
@@ -114,6 +118,8 @@ type Statistics struct {
 
 	// Gets counts every basic.get, also those that found nothing.
 	Published, FirstDelivered, Acked, Gets int
+	// EmptyGetsEver counts those that found nothing, since the queue was declared or its node was started.
+	EmptyGetsEver int
 	// Copied counts what was published to the temporary queue. Named and Default count what was published through the
 	// copied exchanges and the default exchange, to any queue; they are valid if Exchanges is set.
 	Copied, Named, Default int

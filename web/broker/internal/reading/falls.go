@@ -26,11 +26,18 @@ func (f *falls) add(now time.Time) (again bool) {
 	return again
 }
 
-// fell takes in a fall that a count has shown. Without statistics, a second one has to stand for a poller.
+// fell takes in a fall that a count has shown. Without statistics, a fall after a visit has to stand for acks, and
+// a second one of any other kind for a poller.
 func (m *Machine) fell(now time.Time) {
 	again := m.falls.add(now)
 	byConsumer := now.Sub(m.use.consumerAt) <= visitTime
-	if again && !byConsumer && !m.audit.latest.Collected && !m.expiring(now) {
+	inOutage := now.Sub(m.use.resumedAt) <= visitTime
+
+	switch {
+	case m.audit.latest.Collected, m.expiring(now), inOutage:
+	case byConsumer:
+		m.visitTook(now, now)
+	case again:
 		m.use.note(now, poller, "messages keep leaving it")
 	}
 }

@@ -35,6 +35,7 @@ type Machine struct {
 	use      use
 	tracing  tracing
 	audit    audit
+	blame    blame
 	sampling sampling
 
 	doing     Verb // Wait, Read, Sample or Hold
@@ -42,6 +43,7 @@ type Machine struct {
 	served    want // by the current pass
 	wasBrief  bool // the latest pass
 	suspended bool
+	lost      bool // since the latest count
 	released  bool // by the user, until the next request
 
 	last        Ended // of the latest pass or hold
@@ -83,8 +85,12 @@ func (a Arrivals) apply(m *Machine, now time.Time) Command {
 		}
 		m.want = max(m.want, wantCheck)
 	}
-	if a.Bindings > 0 && before.Bindings == 0 && !m.wholeAt.IsZero() { // a pass can close the gap
+	gapEnded := (a.Bindings > 0 && before.Bindings == 0) || (a.GapEndedAt.After(before.GapEndedAt) && !m.shared())
+	if gapEnded && !m.wholeAt.IsZero() { // a pass can close it
 		m.want = max(m.want, wantCheck)
+	}
+	if explained := m.blame.observe(now, before, a); explained {
+		m.audit.missedAt = time.Time{}
 	}
 	if a.Copies+a.Traces > before.Copies+before.Traces {
 		m.arrivedAt = now
@@ -107,7 +113,11 @@ func (s Statistics) apply(m *Machine, now time.Time) Command {
 	if m.options.Style == CopyOnly || m.suspended || m.doing == Read || m.doing == Hold || s.Asked.Before(m.requeuedAt) {
 		s.Unacked = m.audit.unackedUnseen // the count may include our own
 	}
-	acked := m.use.statistics(now, s)
+	previous := m.use.latest.Asked
+	acked := m.use.statistics(now, s, m.options)
+	if acked {
+		m.visitTook(s.Asked, previous)
+	}
 	if m.use.polledLately(now) && now.Sub(m.wholeAt) < quietTime { // it may have been at work before that pass
 		m.wholeAt = time.Time{}
 	}
@@ -128,8 +138,10 @@ func (s Statistics) apply(m *Machine, now time.Time) Command {
 	if !m.shared() { // what was copied since the last count is ready too
 		in.ready = m.depth.expected(m.arrivals.Copied)
 	}
+	in.justBound = m.blame.justBound(now)
 	caughtUp := m.audit.start.caughtUp
 	m.audit.observe(now, s, in)
+	m.blame.count(now, m.missed())
 	if in.unread > 0 {
 		return Command{}
 	}
@@ -149,6 +161,7 @@ func (m *Machine) replace(now time.Time) {
 }
 
 func (l Lost) apply(m *Machine, _ time.Time) Command {
+	m.lost = true
 	m.want = max(m.want, wantCheck)
 	m.replaced = m.replaced || m.depth.total() > 0
 	if l.Deleted {
@@ -254,12 +267,19 @@ func (m *Machine) takeCount(now time.Time, c Count) {
 	m.heldAtCount = m.audit.unackedUnseen
 	m.use.consumers(now, c.Consumers)
 
+	resumed := m.lost
+	m.lost = false
+	if resumed {
+		m.use.resumedAt = now
+		m.depth.returnsUntil = time.Time{} // what the queue has gained in an outage is more likely new than returned
+	}
+
 	opening := m.opened.IsZero()
 	if opening {
 		m.opened = now
 	}
 	visited := c.Consumers > 0 && !m.inUse() // what a visitor holds comes back
-	if m.options.Style == CopyOnly || (!opening && (visited || c.Behind)) {
+	if m.options.Style == CopyOnly || (!opening && !resumed && (visited || c.Behind)) {
 		return
 	}
 
@@ -269,12 +289,25 @@ func (m *Machine) takeCount(now time.Time, c Count) {
 	if fell := m.depth.count(now, c.Ready, m.arrivals.Copied); fell && !c.AtLimit {
 		m.fell(now)
 	}
+	if resumed && !opening {
+		m.resume(now)
+	}
 	if opening {
 		m.audit.start.ready = m.depth.unread()
 	} else if c.Consumers == 0 {
 		m.audit.mayHaveReturned(m.depth.unread())
 	}
 	m.backlogRead = m.backlogRead || (m.depth.unread() == 0 && m.audit.unackedUnseen == 0)
+}
+
+// resume follows the first count after a lost connection. As many messages may have come as have left meanwhile, so the
+// count does not tell which are stored.
+func (m *Machine) resume(now time.Time) {
+	m.depth.doubtAll()
+	if start := &m.audit.start; !start.caughtUp { // it has begun again, with the depth from before the outage
+		start.ready = m.unread()
+		start.readyStored = 0
+	}
 }
 
 // lapse ends a use whose signs have stopped, and what was taken on trust during it.
@@ -286,7 +319,7 @@ func (m *Machine) lapse(now time.Time) {
 	}
 
 	worked := m.use.sinceOpening
-	m.use.lapse(now, m.options, m.deadLetterQueue, m.unread() > 0)
+	m.use.lapse(now, m.options, m.deadLetterQueue, m.unread() > m.depth.doubted)
 	if worked && !m.use.sinceOpening && m.arrivals.Traces > 0 { // no count has seen a traced message leave
 		m.replaced = true
 	}
@@ -295,6 +328,8 @@ func (m *Machine) lapse(now time.Time) {
 func (m *Machine) inUse() bool { return m.use.reason() != "" || m.options.Style == CopyOnly }
 
 func (m *Machine) unread() int { return min(m.depth.unread(), m.count.Ready) }
+
+func (m *Machine) missed() int { return m.audit.missedEarlier + max(m.audit.missed-m.unread(), 0) }
 
 func (e Ended) apply(m *Machine, now time.Time) Command {
 	did := m.doing

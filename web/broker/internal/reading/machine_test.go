@@ -74,6 +74,10 @@ func (r *machineRun) take(event scenarioEvent) {
 	case "trace":
 		r.arrivals.Traces += n
 		r.arrivals.Stored += n
+	case "bind":
+		r.arrivals.BoundAt = r.now()
+	case "gap-ends":
+		r.arrivals.GapEndedAt = r.now()
 	case "dead-letter-queue":
 		r.step(DeadLetterQueue(true))
 	case "request":
@@ -219,6 +223,7 @@ func (r *machineRun) showStatus() {
 		"backlog-read": v.BacklogRead, "wants-exchanges": v.WantsExchanges, "wants-role": v.WantsRole, "worked": v.Worked,
 		"gaps-closed": v.GapsClosed.After(r.began), "sample-pending": v.SamplePending,
 		"added": v.Added > 0, "counted": v.CountedAt.Equal(r.now()),
+		"by-outage": v.Causes.Outage, "by-new-binding": v.Causes.NewBinding, "by-uncopied": v.Causes.Uncopied, "traced": v.Traced,
 		"sample-repeats": v.Sampling != nil && v.Sampling.Repeats,
 	}
 	for _, name := range r.watched {
@@ -247,7 +252,7 @@ func abridged(sentence string) string {
 	for _, phrase := range []string{
 		"not yet confirmed", "counted more", "Without the broker's statistics", "neither copied nor traced",
 		"left it unread", "left the queue unread", "grew when a worker left", "Another client", "copy is behind",
-		"subscribed", "polls", "fetched", "unacked", "acknowledged", "keep leaving", "another headerglass",
+		"subscribed", "polls", "fetched", "unacked", "acknowledged", "keep leaving", "another headerglass", "briefly", "polled it before",
 	} {
 		if strings.Contains(sentence, phrase) {
 			return strings.ToLower(phrase)

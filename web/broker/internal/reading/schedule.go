@@ -15,8 +15,10 @@ const (
 	restFactor     = 9
 	shortRest      = 2 * time.Second
 	restPerMessage = time.Millisecond
-	// rereadEvery spaces the passes that only find out which messages have left.
-	rereadEvery = 12 * time.Second
+	// rereadEvery spaces the passes that no count calls for. Those that only find out which messages have left also
+	// wait rereadPerMessage, or steady expiry would have a deep queue delivered several times a minute.
+	rereadEvery      = 12 * time.Second
+	rereadPerMessage = 10 * time.Millisecond
 )
 
 func (m *Machine) decide(now time.Time) Command {
@@ -102,8 +104,12 @@ func (m *Machine) outdated(now time.Time) bool {
 		return true
 	}
 
+	wait := rereadEvery
+	if !m.replaced { // nothing has arrived unseen
+		wait = max(wait, time.Duration(m.count.Ready)*rereadPerMessage)
+	}
 	fell := m.depth.removed > 0 || m.replaced
-	return fell && !m.options.Prints && m.fallsHarmless(now) && age >= rereadEvery && !m.atWindow()
+	return fell && !m.options.Prints && m.fallsHarmless(now) && age >= wait && !m.atWindow()
 }
 
 // atWindow reports whether another pass would end where the last one did.

@@ -15,7 +15,11 @@ const (
 // A message has no identity but its bytes, and a publisher may send the same bytes all day, so what looks familiar
 // cannot simply be skipped. But each message is copied at most once, has one first delivery, and comes once in a
 // pass. Each of those counts is therefore a lower bound, and the highest is how many messages to store.
-type Twins struct{ Stored, Copies, Firsts, InPass uint32 }
+type Twins struct {
+	Stored, Copies, Firsts, InPass uint32
+	// Unmarked is how many of Firsts may come as first deliveries once more.
+	Unmarked uint32
+}
 
 // Add counts a delivery, and reports whether it proves one more message. first is false for a redelivery, and for a
 // delivery that is also traced.
@@ -23,6 +27,8 @@ func (t *Twins) Add(route Route, first bool) (isNew bool) {
 	switch {
 	case route == ByCopy:
 		t.Copies++
+	case t.Unmarked > 0 && (first || route == ByTrace):
+		t.Unmarked--
 	case first:
 		t.Firsts++
 	}
@@ -42,6 +48,13 @@ func (t *Twins) Add(route Route, first bool) (isNew bool) {
 func (t *Twins) Settle() {
 	t.Copies = t.Stored
 	t.Firsts = max(t.Firsts, t.InPass)
+	t.Unmarked = 0
+}
+
+// DoubtMarks is called after a lost connection, when the queue had at most so many messages. The broker may have
+// restarted, and RabbitMQ 4.3 then forgets which messages of a classic queue it has delivered.
+func (t *Twins) DoubtMarks(inQueue uint32) {
+	t.Unmarked = max(t.Unmarked, min(t.Firsts, inQueue))
 }
 
 // Delivered is called when the oldest n are known to have been delivered or to have left the queue, once the temporary
@@ -50,6 +63,7 @@ func (t *Twins) Settle() {
 func (t *Twins) Delivered(n uint32) {
 	t.Copies = max(t.Copies, n)
 	t.Firsts = max(t.Firsts, n)
+	t.Unmarked = 0
 }
 
 // DropOldest forgets one message, which must have been stored.

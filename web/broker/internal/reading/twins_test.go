@@ -31,6 +31,8 @@ func playTwins(t *testing.T, events []scenarioEvent) string {
 			twins.InPass = 0
 			deliver(n, ByPass, event.name == "pass")
 			twins.Settle()
+		case "lost":
+			twins.DoubtMarks(uint32(n))
 		case "gone":
 			twins.Delivered(uint32(n))
 		case "forget":

@@ -11,7 +11,8 @@ const (
 	quietTime = 30 * time.Second
 	// pollerTime is how long the sign of a poller lasts where nobody can be asked.
 	pollerTime = 15 * time.Minute
-	// pollerGets is how many empty results of basic.get in a minute show a worker that polls.
+	// pollerGets is how many empty results of basic.get show a worker that polls: now if they came within a minute,
+	// and otherwise in the past.
 	pollerGets = 10
 )
 
@@ -42,8 +43,10 @@ type use struct {
 	// dismissedAt is when the user has asked for the backlog while a poller may still have been there.
 	dismissedAt time.Time
 
-	visit      visit
-	consumerAt time.Time // of the latest count with a consumer
+	visit       visit
+	shortVisits shortVisits
+	consumerAt  time.Time // of the latest count with a consumer
+	resumedAt   time.Time // of the first count after a lost connection
 
 	latest      Statistics // that were collected
 	listsWorker bool       // the latest answer has a consumer other than headerglass
@@ -102,6 +105,7 @@ func (u *use) end() {
 // overrule ends the use on the user's word.
 func (u *use) overrule(now time.Time) {
 	u.end()
+	u.shortVisits = shortVisits{}
 	u.ownUntil = now
 }
 
@@ -121,6 +125,9 @@ func (u *use) dismiss(now time.Time) {
 func (u *use) lapse(now time.Time, o Options, deadLetterQueue, unread bool) {
 	quiet := now.Sub(u.signAt)
 	if quiet < quietTime || now.Sub(u.ownUntil) < quietTime { // our own action hides the gets of a poller
+		return
+	}
+	if now.Sub(u.resumedAt) < quietTime && u.sinceOpening { // the worker may have to reconnect too
 		return
 	}
 
@@ -163,6 +170,7 @@ func (u *use) consumers(now time.Time, consumers int) {
 		u.visit.since = now
 	}
 	u.visit.long = now.Sub(u.visit.since) > visitTime
+	u.shortVisits.counted(now, u.visit, u.listsWorker)
 	if u.listsWorker {
 		u.visit.headerglass = false
 		u.note(now, subscriber, subscribedSign)
@@ -179,7 +187,7 @@ func (u *use) unidentified(now time.Time, latest Statistics) bool {
 }
 
 // statistics reports whether a message was acknowledged since the answer before, other than by our own action.
-func (u *use) statistics(now time.Time, s Statistics) (acked bool) {
+func (u *use) statistics(now time.Time, s Statistics, o Options) (acked bool) {
 	if !s.Answered {
 		return false
 	}
@@ -194,8 +202,10 @@ func (u *use) statistics(now time.Time, s Statistics) (acked bool) {
 	if s.Collected {
 		u.latest = s
 	}
+	u.shortVisits.reported(now, before, s)
 	if u.openedAt.IsZero() {
 		u.openedAt = now
+		u.notePastPoller(now, s.EmptyGetsEver-before.EmptyGetsEver, o)
 		u.atOpening(now, s, onlyHeaderglass)
 		return false
 	}
@@ -233,6 +243,15 @@ func (u *use) noteGets(now time.Time, s Statistics, taken bool) {
 		u.note(now, poller, pollerSign)
 	} else {
 		u.note(now, person, personSign)
+	}
+}
+
+// notePastPoller makes the page ask before it marks the jobs of a worker that was stopped long ago. Acks would be no
+// sign, since every queue that was ever consumed has them. The sign is dated to lapse at once on a dead-letter queue.
+func (u *use) notePastPoller(now time.Time, emptyGets int, o Options) {
+	asks := o.Asks && !o.SharedAccepted && o.Style == Follow
+	if asks && emptyGets >= pollerGets && u.client == nobody {
+		u.noteEarlier(now.Add(-quietTime), subscriber, "a worker has polled it before, and may only be stopped")
 	}
 }
 

@@ -14,7 +14,8 @@ type View struct {
 	Doing             Verb
 	// Unread are ready and not stored. Missed have reached the queue unseen. Both of these are lower bounds.
 	Unread, Missed int
-	Added          int // those of Unread that have come since the last read
+	Causes         Causes // of Missed
+	Added          int    // those of Unread that have come since the last read
 	HeldElsewhere  int
 	Change         source.Change
 
@@ -72,7 +73,8 @@ func (m *Machine) View(now time.Time) View {
 	v.Reading = m.doing == Read || uncounted || (m.want == wantRequested && !m.facts.Refused) || (wanted && !v.Waiting)
 
 	if v.Shared {
-		v.Missed = m.audit.missedEarlier + max(m.audit.missed-v.Unread, 0)
+		v.Missed = m.missed()
+		v.Causes = m.blame.causes
 	}
 	if !v.Shared || (!v.Worked && m.options.Style != CopyOnly) {
 		v.Change = m.change()
