@@ -136,7 +136,7 @@ func (b *simBroker) listExchange(name string, query url.Values) simJSON {
 	var published simCounter
 	for _, m := range b.published {
 		if m.counted && m.exchange == name {
-			published = append(published, m.publishedAt)
+			published = append(published, m.enqueuedAt)
 		}
 	}
 	if name == "" {

@@ -103,6 +103,7 @@ type simMessage struct {
 	reads         int // deliveries to the reader
 	received      int // those of them that have not been lost in flight
 	publishedAt   time.Time
+	enqueuedAt    time.Time    // by the broker's clock, which also runs while the reader sleeps
 	holder        *simConsumer // nil unless it is unacked
 	heldSince     time.Time
 	worked        bool // an application has had it delivered
@@ -173,7 +174,7 @@ func (b *simBroker) find(name string) *simQueue {
 
 func (b *simBroker) publish(exchange string, n int) {
 	for range n {
-		m := &simMessage{id: len(b.published), exchange: exchange, key: simKey, publishedAt: time.Now()}
+		m := &simMessage{id: len(b.published), exchange: exchange, key: simKey, publishedAt: time.Now(), enqueuedAt: time.Now()}
 		m.counted = !b.amqp10 && !b.DeadLetters
 		m.body = strconv.Itoa(m.id)
 		if b.identical {
@@ -210,7 +211,7 @@ func (b *simBroker) countOf(matches func(*simMessage) bool) (n int) {
 // expire spares unacked messages until they are requeued.
 func (b *simBroker) expire() {
 	q := b.queue
-	for b.TTL > 0 && len(q.ready) > 0 && time.Since(q.ready[0].publishedAt) >= b.TTL {
+	for b.TTL > 0 && len(q.ready) > 0 && time.Since(q.ready[0].enqueuedAt) >= b.TTL {
 		q.remove(q.ready[0])
 		q.ready = q.ready[1:]
 	}

@@ -49,7 +49,7 @@ func (s *simulation) expectLive(exchange string) {
 	s.slow(simFaults{})
 	s.awaitRest()
 	s.wait(simRecovery)
-	if s.refusedAtOpening() {
+	if s.refusedAtOpening() || s.gaveUp() {
 		return
 	}
 
@@ -76,6 +76,11 @@ func (s *simulation) refusedReads() bool {
 }
 
 func (s *simulation) refusedAtOpening() bool { return s.refusedReads() && !s.followed }
+
+// gaveUp reports whether the reader has rightly stopped, because each of several lost connections has cost a delivery.
+func (s *simulation) gaveUp() bool {
+	return s.cutReads >= patienceBarren && s.status.Kind == KindUndeliverable
+}
 
 func (s *simulation) readsAreCostly() bool {
 	// Without the API, messages that leave right after a pass look like those that wait for a retry delay.

@@ -13,7 +13,7 @@ import (
 
 var (
 	simSeed      = flag.Uint64("seed", 0, "the first seed of TestSimulation")
-	simHistories = flag.Uint64("histories", 0, "how many seeds TestSimulation runs (default 100, and fewer among the fast tests)")
+	simHistories = flag.Uint64("histories", 0, "how many seeds TestSimulation runs (default 140, and fewer among the fast tests)")
 )
 
 // TestSimulation runs seeded histories. It checks the invariants ten times in each virtual second, and liveness at the end.
@@ -25,13 +25,22 @@ func TestSimulation(t *testing.T) {
 	for i := range cmp.Or(*simHistories, testtier.Pick[uint64](20, 100)) {
 		simulateSeed(t, *simSeed+i)
 	}
+	if *simSeed == 0 && *simHistories == 0 {
+		for i := range testtier.Pick[uint64](8, 40) {
+			simulateSeed(t, simEventfulSeeds+i)
+		}
+	}
 }
+
+// simEventfulSeeds is the first seed whose history also has short visits, restarts and sleeps. Lower seeds draw no dice for
+// those, so that the rare histories stay what they are.
+const simEventfulSeeds = 1_000_000
 
 // TestSimulation_RareHistories has seeds that have found a bug. A change to simDice gives them other histories.
 func TestSimulation_RareHistories(t *testing.T) {
 	for _, seed := range testtier.Sample(4, []uint64{
-		40, 227, 239, 319, 425, 536, 622, 642, 653, 866, 910, 1054, 1386, 1453, 1479, 1507, 1859, 1893, 1962, 2311, 2362, 2489, 2802, 2919,
-		3210, 3280, 3584, 3745, 4035, 5767, 6367, 6626,
+		40, 227, 239, 319, 425, 536, 622, 642, 653, 662, 866, 910, 1054, 1386, 1453, 1479, 1507, 1859, 1893, 1962, 2311, 2362, 2489, 2802,
+		2919, 3210, 3280, 3584, 3745, 4035, 5767, 6367, 6626,
 	}) {
 		simulateSeed(t, seed)
 	}
@@ -39,13 +48,16 @@ func TestSimulation_RareHistories(t *testing.T) {
 
 func simulateSeed(t *testing.T, seed uint64) {
 	t.Run(fmt.Sprint(seed), func(t *testing.T) {
-		dice := simDice{rand.New(rand.NewPCG(seed, 0))} // #nosec G404 -- seeded on purpose
+		dice := simDice{rand.New(rand.NewPCG(seed, 0)), seed >= simEventfulSeeds} // #nosec G404 -- seeded on purpose
 		kind := simPick(dice, simAsking, simAsking, simAsking, simScripted, simScripted, simSnapshot)
 		simulate(t, dice.setup(kind), kind, dice.history)
 	})
 }
 
-type simDice struct{ *rand.Rand }
+type simDice struct {
+	*rand.Rand
+	eventful bool
+}
 
 func simPick[T any](dice simDice, choices ...T) T { return choices[dice.IntN(len(choices))] }
 
@@ -107,6 +119,8 @@ func (d simDice) history(s *simulation) {
 	for range steps {
 		s.wait(d.upTo(simPick(d, 100*time.Millisecond, 2*time.Second, 15*time.Second)))
 		switch {
+		case d.eventful && d.oneIn(4):
+			d.outageOrVisit(s, simPick(d, exchanges...), used)
 		case used && d.oneIn(3):
 			d.use(s)
 		case operated && d.oneIn(3):

@@ -45,14 +45,24 @@ func (w *simWorker) finish() {
 	if w.left {
 		return
 	}
-	w.pending[0].ack()
-	w.pending = w.pending[1:]
+	if len(w.pending) > 0 { // unless finishAll came first
+		w.pending[0].ack()
+		w.pending = w.pending[1:]
+	}
 
 	if len(w.pending) > 0 {
 		w.broker.after(w.job, w.finish)
 	} else if w.polls {
 		w.poll()
 	}
+}
+
+// finishAll takes no time.
+func (w *simWorker) finishAll() {
+	for _, m := range w.pending {
+		m.ack()
+	}
+	w.pending = nil
 }
 
 func (w *simWorker) poll() {

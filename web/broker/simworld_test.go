@@ -36,10 +36,11 @@ type simulation struct {
 	stop    func()
 
 	// The broker's mu guards the rest.
-	log     []string
-	broken  bool
-	counted bool // a lost connection has cost a delivery, so the reader reads again only on request
-	worker  *simWorker
+	log      []string
+	broken   bool
+	counted  bool // a lost connection has cost a delivery, so the reader reads again only on request
+	cutReads int  // of a quorum queue
+	worker   *simWorker
 	simUse
 	simEvidence
 }
@@ -129,7 +130,7 @@ func (s *simulation) open() {
 	s.stop = func() {
 		cancel()
 		err := <-done
-		if !s.refusedAtOpening() {
+		if !s.refusedAtOpening() && !s.gaveUp() {
 			must(s.t, err)
 		}
 	}
@@ -229,6 +230,9 @@ func (s *simulation) disconnect(outage time.Duration) {
 	s.step(func() {
 		b.down = true
 		s.counted = s.counted || (b.Quorum && b.queue.unacked > 0)
+		if b.Quorum && slices.ContainsFunc(b.published, (*simMessage).heldByReader) {
+			s.cutReads++
+		}
 		for _, c := range b.conns {
 			c.drop()
 		}
