@@ -193,7 +193,11 @@ func missedNote(s *source.Status, causes reading.Causes) string {
 	if causes.NewBinding {
 		why = append(why, "probably through a new binding, in the seconds before the copy had it too")
 	}
-	if causes.Uncopied || len(why) == 0 {
+	switch {
+	case !causes.Uncopied && len(why) > 0:
+	case s.Copying.Skipped > 0:
+		why = append(why, "probably through a binding that is not copied")
+	default:
 		why = append(why, "usually through the default exchange, which cannot be copied")
 	}
 	return fmt.Sprintf("The copy has missed at least %s published to queue %q, %s.",

@@ -21,4 +21,9 @@ func TestMissedNoteNamesTheLikelyCause(t *testing.T) {
 			t.Errorf("got %q, want the causes %+v", note, causes)
 		}
 	}
+
+	s.Copying.Skipped = 1
+	if note := missedNote(&s, reading.Causes{Uncopied: true}); !strings.Contains(note, "binding that is not copied") {
+		t.Errorf("got %q, want the skipped binding as the cause", note)
+	}
 }
