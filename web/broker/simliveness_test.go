@@ -114,7 +114,7 @@ func (s *simulation) checkReasons() {
 		s.fail("still about to read: %+v", following)
 	case status.HeldElsewhere > 0 && s.worker == nil:
 		s.fail("%d messages are reported as held by a client that has left", status.HeldElsewhere)
-	case status.Scan.Asking && unshown == nil && !s.broker.touched && len(s.broker.removals) == 0:
+	case status.Scan.Asking && unshown == nil && !s.wasCutOff && !s.broker.touched && len(s.broker.removals) == 0:
 		s.fail("a question, although every message is stored")
 	}
 

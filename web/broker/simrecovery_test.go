@@ -125,6 +125,15 @@ func TestSimulation_DeliveryLimit(t *testing.T) {
 			s.expectMarked(0)
 			s.expectComplete()
 		}},
+		{name: "but after an outage it does", setup: limited, history: func(s *simulation) {
+			s.openSettled()
+			s.trickle(simExchange, 10, simPace)
+			s.disconnect(3 * time.Second)
+			s.wait(simSettle)
+			s.expectMarked(0)
+			s.expect("a question", func() bool { return s.status.Scan.Asking })
+			s.expectLive(simExchange)
+		}},
 		{name: "a backlog waits for consent", setup: limited, history: func(s *simulation) {
 			s.publish(simExchange, 50)
 			s.openSettled()

@@ -36,11 +36,12 @@ type simulation struct {
 	stop    func()
 
 	// The broker's mu guards the rest.
-	log      []string
-	broken   bool
-	counted  bool // a lost connection has cost a delivery, so the reader reads again only on request
-	cutReads int  // of a quorum queue
-	worker   *simWorker
+	log       []string
+	broken    bool
+	counted   bool // a lost connection has cost a delivery, so the reader reads again only on request
+	cutReads  int  // of a quorum queue
+	worker    *simWorker
+	wasCutOff bool // so the reader cannot know that the ready messages are the stored ones
 	simUse
 	simEvidence
 }
@@ -229,6 +230,7 @@ func (s *simulation) disconnect(outage time.Duration) {
 	b := s.broker
 	s.step(func() {
 		b.down = true
+		s.wasCutOff = true
 		s.counted = s.counted || (b.Quorum && b.queue.unacked > 0)
 		if b.Quorum && slices.ContainsFunc(b.published, (*simMessage).heldByReader) {
 			s.cutReads++
