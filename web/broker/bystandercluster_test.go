@@ -61,10 +61,12 @@ func TestNodeCompatBystander_NodeEnds(t *testing.T) {
 	through := func(url string) string {
 		return strings.Replace(url, home.Addr(), stopped.Addr()+","+killed.Addr()+","+home.Addr(), 1)
 	}
+	// It finds the API of the node that ends first. The search has a short timeout, so the others wait for it.
+	exchangeCopy.read(t, Config{URL: through(exchangeCopy.url()), Exchange: "amq.fanout", Mode: source.Copy, SeekManagement: true})
+	exchangeCopy.awaitCopy(t)
+
 	following.read(t, Config{URL: through(following.url()), Queue: "q", Adaptive: true, Hosts: &Hosts{}})
 	queueCopy.read(t, Config{URL: through(queueCopy.url()), Queue: "q", Mode: source.Copy})
-	// It finds the API of the node that ends first.
-	exchangeCopy.read(t, Config{URL: through(exchangeCopy.url()), Exchange: "amq.fanout", Mode: source.Copy, SeekManagement: true})
 	exiting.read(t, Config{URL: through(exiting.url()), Exchange: "amq.fanout", Mode: source.Copy, ExitOnError: true})
 	balanced.read(t, Config{URL: balanced.url(), Queue: "q", Mode: source.Copy, Hosts: &Hosts{}})
 	restricted.read(t, Config{URL: through(restricted.user(t, `^amq\.gen-`, `^amq\.gen-`)), Queue: "q", Adaptive: true})
