@@ -14,6 +14,7 @@
 //   - audit.go: whether the broker's statistics account for every message
 //   - shortfall.go: how long messages that the audit has missed stay missing
 //   - causes.go: why they were missed
+//   - gaps.go: which gaps a pass has closed
 //   - sampling.go: when samples are taken
 //   - twins.go: whether a delivery is of a new message
 //   - steps.go: how many messages are asked for at once

@@ -50,7 +50,8 @@ type Machine struct {
 	lastAt      time.Time
 	requeuedAt  time.Time // when a read of any kind last requeued a message
 	backlogRead bool      // no message from before the opening is left to read
-	wholeAt     time.Time // see View.GapsClosed
+	wholeAt     time.Time // when a pass last found all that was in the queue
+	untouched   untouched
 }
 
 // want is a reason to read other than growth, in rising order.
@@ -118,9 +119,7 @@ func (s Statistics) apply(m *Machine, now time.Time) Command {
 	if acked {
 		m.visitTook(s.Asked, previous)
 	}
-	if m.use.polledLately(now) && now.Sub(m.wholeAt) < quietTime { // it may have been at work before that pass
-		m.wholeAt = time.Time{}
-	}
+	m.untouched.observe(s)
 
 	// Acks from before the opening may still be on their way into the statistics, but those cause no dip.
 	sinceOpening := now.Sub(m.use.openedAt) >= statisticsLag || !m.depth.dippedAt.IsZero()
@@ -162,6 +161,7 @@ func (m *Machine) replace(now time.Time) {
 
 func (l Lost) apply(m *Machine, _ time.Time) Command {
 	m.lost = true
+	m.untouched.based = true
 	m.want = max(m.want, wantCheck)
 	m.replaced = m.replaced || m.depth.total() > 0
 	if l.Deleted {

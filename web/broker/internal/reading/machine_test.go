@@ -27,6 +27,7 @@ type machineRun struct {
 	statistics Statistics
 	result     Ended // of each read; a Read of -1 stands for all that were planned
 	cutOff     bool
+	backAt     time.Time // the end of the latest outage
 
 	running Command
 	endsAt  time.Duration
@@ -89,6 +90,7 @@ func (r *machineRun) take(event scenarioEvent) {
 		r.step(Lost{Deleted: argument == "deleted"})
 	case "back":
 		r.cutOff = false
+		r.backAt = r.now()
 	case "late-statistics":
 		late := r.statistics
 		late.Asked = r.now().Add(-2 * time.Second)
@@ -221,7 +223,7 @@ func (r *machineRun) showStatus() {
 
 	optional := map[string]bool{
 		"backlog-read": v.BacklogRead, "wants-exchanges": v.WantsExchanges, "wants-role": v.WantsRole, "worked": v.Worked,
-		"gaps-closed": v.GapsClosed.After(r.began), "sample-pending": v.SamplePending,
+		"gaps-closed": v.GapsClosed.After(r.began) && !v.GapsClosed.Before(r.backAt), "sample-pending": v.SamplePending,
 		"added": v.Added > 0, "counted": v.CountedAt.Equal(r.now()),
 		"by-outage": v.Causes.Outage, "by-new-binding": v.Causes.NewBinding, "by-uncopied": v.Causes.Uncopied, "traced": v.Traced,
 		"sample-repeats": v.Sampling != nil && v.Sampling.Repeats,

@@ -55,6 +55,5 @@ func (m *Machine) visitTook(now, since time.Time) {
 
 	if u.shortVisits.took(now, since) {
 		u.note(now, subscriber, scheduledSign)
-		m.wholeAt = time.Time{} // its first visit may have been in a gap
 	}
 }

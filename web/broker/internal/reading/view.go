@@ -31,7 +31,7 @@ type View struct {
 	AtWindow, Released, Suspended, Uncountable bool
 	// BacklogRead is set once no message from before the opening is left to read.
 	BacklogRead bool
-	// GapsClosed is when a pass last found all that had ever arrived. Earlier gaps have hidden nothing.
+	// GapsClosed is the time before which gaps have hidden nothing, because a pass has found all that arrived in them.
 	GapsClosed time.Time
 
 	// Bypassed is set while a worker gets messages unseen, or would if there were any.
@@ -53,7 +53,7 @@ func (m *Machine) View(now time.Time) View {
 		Shared: m.shared(), Worked: m.worked(), Worker: m.hasWorker(now), InUse: m.use.reason(),
 		Unverified: m.doubt(now), NoRepeat: m.noRepeat(),
 		AtWindow: m.atWindow(), Released: m.released && m.doing == Wait, Suspended: m.suspended, Uncountable: m.facts.Uncountable,
-		BacklogRead: m.backlogRead, GapsClosed: m.wholeAt,
+		BacklogRead: m.backlogRead, GapsClosed: m.gapsClosed(),
 		Bypassed: m.warns(now), Traced: m.tracing.on, Statistics: m.audit.latest,
 		SamplePending: m.sampling.fresh && (m.sampling.requested || m.samplesUnasked(now)),
 	}
