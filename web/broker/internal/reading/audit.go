@@ -285,6 +285,12 @@ func (a *audit) newlyUnseen() int {
 // inexact reports whether some uncopied messages from around the start may hide as many later ones.
 func (a *audit) inexact() bool { return a.start.uncopied > a.start.publishedBefore }
 
+// uncountedArrivals reports whether the queue has had messages that neither a publish counter nor a copy has shown, as
+// dead letters and AMQP 1.0 publishers cause.
+func (a *audit) uncountedArrivals(arrivals Arrivals) bool {
+	return a.latest.FirstDelivered > a.latest.Published+arrivals.Copies
+}
+
 // fullyTraced reports whether every worker's node has traced since the start. Traces cross nodes, so with workers
 // on several nodes their arrival proves nothing.
 func (a *audit) fullyTraced(t *tracing) bool {

@@ -34,7 +34,9 @@ func (m *Machine) fell(now time.Time) {
 	inOutage := now.Sub(m.use.resumedAt) <= visitTime
 
 	switch {
-	case m.audit.latest.Collected, m.expiring(now), inOutage:
+	case m.audit.latest.Collected, m.expiring(now):
+	case inOutage: // no new sign, but a client that is already known may have taken unseen messages
+		m.use.everWorked = m.use.everWorked || m.use.client != nobody
 	case byConsumer:
 		m.visitTook(now, now)
 	case again:

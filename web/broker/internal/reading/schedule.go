@@ -155,8 +155,10 @@ func (m *Machine) mustWait(now time.Time) bool {
 func (m *Machine) passPlan() Plan {
 	plan := Plan{Messages: m.count.Ready, Shared: m.count.Consumers > 0}
 	plan.Brief = plan.Shared || (m.inUse() && m.facts.TTL < longTTL)
-	// A worker can take a stored message while an unseen one arrives, which only the counters show.
-	if plan.Shared && m.depth.unread() == 0 && m.audit.maybeMissed == 0 {
+	// A worker can take a stored message while an unseen one arrives, which only the counters show. Without them, a
+	// request has to find out.
+	mayBeReplaced := m.audit.maybeMissed > 0 || (!m.audit.latest.Collected && m.served == wantRequested)
+	if plan.Shared && m.depth.unread() == 0 && !mayBeReplaced {
 		plan.Messages = 0
 	}
 	return plan

@@ -155,7 +155,7 @@ func (m *Machine) doubt(now time.Time) string {
 		return "The copy is behind the queue."
 	case m.shared() && !m.inUse():
 		return "Another client is reading the queue."
-	case m.depth.presumed > 0 && m.audit.inexact():
+	case m.depth.presumed > 0 && (m.audit.inexact() || m.audit.uncountedArrivals(m.arrivals)):
 		return "The queue grew when a worker left, and nothing shows whether those messages are new."
 	case m.shared():
 		return cmp.Or(m.audit.doubt(m.arrivals, m.worked()), m.leftUnread(now))
