@@ -109,6 +109,9 @@ type Arrivals struct {
 	Redelivered int
 }
 
+// reconnecting reports whether a temporary queue that has had arrivals is gone for the moment.
+func (a Arrivals) reconnecting() bool { return a.Queue == "" && a.Copies+a.Traces > 0 && !a.OverQuota }
+
 // Statistics is one response of the management API. Its counters lag by seconds.
 type Statistics struct {
 	// Asked is when the request was sent, and Queue names the temporary queue of that time.

@@ -53,7 +53,9 @@ func (m *Machine) holdDue(now time.Time) bool {
 	case HoldAlone, Peek:
 		return allowed
 	case Follow:
-		blind := m.facts.Uncountable || (m.facts.Counted && m.arrivals.Bindings == 0)
+		// After an outage the count may come before the copy. A hold would outlast that moment, and starve a poller.
+		copyReturns := m.arrivals.reconnecting() && m.arrivals.Copies > 0
+		blind := m.facts.Uncountable || (m.facts.Counted && m.arrivals.Bindings == 0 && !copyReturns)
 		return allowed && blind && (!m.inUse() || m.scriptConsents())
 	}
 	return false

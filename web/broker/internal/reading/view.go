@@ -127,8 +127,7 @@ func (m *Machine) bypassed(now time.Time) bool {
 	}
 
 	traced := a.Traceable && m.tracing.on
-	reconnecting := a.Queue == "" && a.Copies+a.Traces > 0 && !a.OverQuota
-	return m.audit.missing(m.arrivedAt) || (a.Bindings == 0 && !traced && !reconnecting)
+	return m.audit.missing(m.arrivedAt) || (a.Bindings == 0 && !traced && !a.reconnecting())
 }
 
 // warns is bypassed for the user. Until a miss is counted, it gives the first trace time to arrive. Without statistics,
