@@ -31,13 +31,15 @@ func raceBuildFlags() []string {
 
 // checkRaces leaves out the browser tests, whose time goes into Chromium, the crash matrices, and
 // the tests of other RabbitMQ versions and of PowerShell. The step newest runs the TestNode tests under the detector.
+//
+// Generated tests get their few cases. The step test runs all of them, and further seeds mostly repeat the same goroutines.
 func checkRaces(ctx context.Context, out io.Writer) error {
 	packages, err := everyPackage()
 	if err != nil {
 		return err
 	}
 
-	env := []string{requireEnv, withoutEnv + "=browser,versions,pwsh", raceEnv}
+	env := []string{requireEnv, withoutEnv + "=browser,versions,pwsh", casesEnv + "=few", raceEnv}
 	selection := []string{"-p", "3", "-skip", crashTests + "|^" + nodeTest}
 	return goTest(ctx, out, env, slices.Concat(raceFlags(), selection, packages)...)
 }

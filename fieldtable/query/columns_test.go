@@ -199,7 +199,7 @@ func TestColumnsAnswerAsReadingDoes(t *testing.T) {
 			}
 			arrive(1500)
 			answered := uint64(0)
-			for range rounds(testtier.Pick(8, 60)) {
+			for range testtier.Pick(8, 60) {
 				arrive(r.Intn(40))
 				q := compile(t, columnFilter(r, 2, messages))
 				o := operand(t, pick(r, "u", "a", "b", "$message_id", "$routing_key", "$user_id", `"t".u`, `"t".a`,

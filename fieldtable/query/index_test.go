@@ -161,7 +161,7 @@ func TestIndexAnswersAsReadingDoes(t *testing.T) {
 				appendWithBody(a.Writer(), &m, body)
 				cfg.Shelf.(*indexedDrawer).fill(a)
 			}
-			for range rounds(testtier.Pick(15, 120)) {
+			for range testtier.Pick(15, 120) {
 				filter := indexedFilter(r, 2, messages)
 				q, err := Compile(filter)
 				if err != nil { // the empty filter inside another one
