@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"slices"
+	"strings"
 	"sync/atomic"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -17,7 +18,8 @@ type typoLog struct {
 }
 
 func (h typoLog) Handle(ctx context.Context, r slog.Record) error {
-	buries := r.Level == slog.LevelInfo
+	sameByAPI := strings.HasPrefix(r.Message, "the management API at ") // which refuses the same name or password
+	buries := r.Level == slog.LevelInfo || sameByAPI
 	r.Attrs(func(a slog.Attr) bool {
 		buries = buries || (a.Key == "kind" && slices.Contains(typoKinds(), source.ErrorKind(a.Value.String())))
 		return true

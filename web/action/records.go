@@ -89,6 +89,16 @@ func findRecord(j journal.Journal, id string) (Record, error) {
 // List returns the actions of a journal, the oldest first. Those that cannot be read are in the error.
 func List(dir string) (records []Record, err error) { return listRecords(onDisk(dir)) }
 
+// BegunSince reports whether a journal has an action on a queue that has begun at that time or later. It does not
+// compare brokers, because one broker can have many addresses.
+func BegunSince(dir, vhost, queue string, since time.Time) bool {
+	ids, _ := onDisk(dir).IDsSince(since) // what cannot be read proves nothing
+	return slices.ContainsFunc(ids, func(id string) bool {
+		r, err := readRecord(onDisk(dir), id)
+		return err == nil && r.VHost == vhost && r.Queue == queue
+	})
+}
+
 // Find returns the action with this id, or the latest for "last".
 func Find(dir, id string) (Record, error) { return findRecord(onDisk(dir), id) }
 

@@ -99,6 +99,8 @@ type Config struct {
 	// RefusalDir, if set, remembers the queues that were refused for a message near its delivery limit, so that the
 	// next refusal costs that message no delivery. Without it, they are remembered for as long as Hosts or the Consumer.
 	RefusalDir string
+	// JournalDir, if set, is the journal of other processes' actions. A followed queue does not take those for a worker.
+	JournalDir string
 	// OnLastDelivery, if set, is called for each message that its queue will drop when peek requeues it. It must not block.
 	OnLastDelivery func()
 	// Hold is how long peek keeps a message before it gives all of them back. It must stay below

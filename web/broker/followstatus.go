@@ -125,7 +125,7 @@ func (f *follower) describeQueue(s *source.Status, v reading.View) {
 
 	switch {
 	case v.Shared:
-	case s.Scan.Asking:
+	case s.Scan.Asking && !v.OnlyDoubted: // an outage alone must not leave a copied queue unready
 		s.State = source.Paused
 	case v.Released:
 		s.State = source.Paused

@@ -3,6 +3,8 @@ package broker
 import (
 	"testing"
 	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 // expectAgreement is liveness without a click.
@@ -132,6 +134,7 @@ func TestSimulation_DeliveryLimit(t *testing.T) {
 			s.wait(simSettle)
 			s.expectMarked(0)
 			s.expect("a question", func() bool { return s.status.Scan.Asking })
+			s.expect("readiness", func() bool { return s.status.State == source.Consuming })
 			s.expectLive(simExchange)
 		}},
 		{name: "a backlog waits for consent", setup: limited, history: func(s *simulation) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 )
@@ -55,6 +56,8 @@ func (f *follower) statistics(ctx context.Context, at time.Time, statsOf func(qu
 		s.Collected = c.api().CountsMessages(ctx)
 	}
 
+	s.OwnAction = s.Acked > before.Statistics.Acked && before.Consumers == 0 && c.actedLately()
+
 	// A worker always has some unacked, and a lagging count does for that. It does not after our own read.
 	worked := before.Consumers > 0 && at.Sub(before.ReadAt) > time.Minute
 	busy := worked && before.Unverified == ""
@@ -82,6 +85,15 @@ func (f *follower) statistics(ctx context.Context, at time.Time, statsOf func(qu
 		c.countExchanges(ctx, bound.exchanges, &s)
 	}
 	return s
+}
+
+// actedLately reports whether the journal has an action whose acks may only now reach the statistics. A longer action
+// shows there by its unacked messages.
+func (c *Consumer) actedLately() bool {
+	const lately = 30 * time.Second
+
+	dir := c.cfg.JournalDir
+	return dir != "" && action.BegunSince(dir, c.dialer.VHost(), c.cfg.Queue, time.Now().Add(-lately))
 }
 
 func (c *Consumer) countExchanges(ctx context.Context, named []string, s *reading.Statistics) {

@@ -41,7 +41,7 @@ type Config struct {
 	Lake string
 	// LakeMode is the mode of those files; 0 for 0600.
 	LakeMode fs.FileMode
-	// Journal is where earlier actions show that a dead letter is a copy; empty for none.
+	// Journal is where earlier actions show that a dead letter is a copy, or that no worker has taken it; empty for none.
 	Journal string
 	// Version is told to brokers.
 	Version string
@@ -174,6 +174,7 @@ func (s *Supervisor) withHosts(spec Spec) Spec {
 	if spec.Broker != nil {
 		spec.Broker = new(*spec.Broker)
 		spec.Broker.Hosts = &s.hosts
+		spec.Broker.JournalDir = s.cfg.Journal
 	}
 	if spec.Search != nil && spec.Search.base != nil {
 		spec.Search.base.Hosts = &s.hosts

@@ -92,13 +92,15 @@ func (j Journal) Stage() (*Entry, error) {
 	return e, nil
 }
 
+func idPrefix(t time.Time) string { return t.UTC().Format("20060102-150405-") }
+
 // lockNewID draws until it has an id that is neither taken nor locked. An id is short enough to type, so two of the
 // many that a plan over several queues draws within a second can be equal.
 func (j Journal) lockNewID(taken []string) (id string, unlock func(), err error) {
 	const mostDraws = 10 // ends the loop on a file system that refuses every lock
 
 	for range mostDraws {
-		id = time.Now().UTC().Format("20060102-150405-") + strings.ToLower(rand.Text()[:4])
+		id = idPrefix(time.Now()) + strings.ToLower(rand.Text()[:4])
 		if slices.Contains(taken, id) {
 			continue
 		}
@@ -150,4 +152,10 @@ func (j Journal) IDs() ([]string, error) {
 		return nil, nil
 	}
 	return slices.DeleteFunc(ids, func(id string) bool { return strings.HasPrefix(id, ".") }), err
+}
+
+// IDsSince returns those of IDs that were drawn at that time or later.
+func (j Journal) IDsSince(t time.Time) ([]string, error) {
+	ids, err := j.IDs()
+	return slices.DeleteFunc(ids, func(id string) bool { return id < idPrefix(t) }), err
 }

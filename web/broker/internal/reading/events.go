@@ -135,6 +135,8 @@ type Statistics struct {
 	WorkerNodes []string
 	// ListsHeaderglass is set if one of its consumers is an explorer or an action.
 	ListsHeaderglass bool
+	// OwnAction is set if an action of headerglass, too brief to be listed, explains new acks.
+	OwnAction bool
 
 	// In the last minute: a message was acknowledged, basic.get found nothing so many times, and basic.get took
 	// messages in so many intervals.

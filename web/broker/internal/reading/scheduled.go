@@ -28,7 +28,7 @@ func (v *shortVisits) counted(now time.Time, current visit, listsWorker bool) {
 // reported takes in statistics. An action holds its messages after it has cancelled, and may ack them for minutes.
 func (v *shortVisits) reported(now time.Time, before, s Statistics) {
 	fetched := s.Gets > before.Gets && (before.Collected || s.SinceGet < reportTime)
-	if fetched || (s.Unacked > 0 && before.Unacked > 0) {
+	if fetched || s.OwnAction || (s.Unacked > 0 && before.Unacked > 0) {
 		v.otherClientAt = now
 	}
 }

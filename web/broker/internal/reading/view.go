@@ -18,6 +18,8 @@ type View struct {
 	Added          int    // those of Unread that have come since the last read
 	HeldElsewhere  int
 	Change         source.Change
+	// OnlyDoubted is set if the depth accounts for all of Unread, which are unread only because the connection was lost.
+	OnlyDoubted bool
 
 	// Shared is set if the queue is in use, or has a visitor. InUse and the following are as in source.Following.
 	Shared              bool
@@ -63,6 +65,7 @@ func (m *Machine) View(now time.Time) View {
 	v.WantsStatistics = m.use.unidentified(now, m.audit.latest)
 	v.WantsRole = !m.use.signAt.IsZero() || !m.depth.dippedAt.IsZero() || m.replaced
 
+	v.OnlyDoubted = v.Unread > 0 && v.Unread <= m.depth.doubted
 	v.Added = max(v.Unread-m.last.Unread, 0)
 	// The backlog of an unused queue has obviously waited.
 	v.JustArrived = v.Unread > 0 && !m.waiting.overdue() && (v.Shared || m.backlogRead)
