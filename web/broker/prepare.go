@@ -38,6 +38,9 @@ func (s *session) prepare() *Error {
 	if s.copier != nil {
 		return s.copier.check()
 	}
+	if c.follower != nil && keepsMarks(s.broker()) {
+		c.delivered.seen.trustMarks()
+	}
 	s.recallRefusal(nil)
 	if e := c.check(&s.facts); e != nil {
 		return e

@@ -120,6 +120,19 @@ func (s *seen) doubtMarks(inQueue int) {
 	}
 }
 
+// keepsMarks reports whether a message that was delivered before a restart of this broker is redelivered after it.
+func keepsMarks(b source.Broker) bool { return b.Product == source.RabbitMQ && !b.AtLeast(4, 3) }
+
+// trustMarks undoes doubtMarks. Only the next connection tells which version has come back from an outage.
+func (s *seen) trustMarks() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for print, e := range s.entries {
+		e.Unmarked = 0
+		s.entries[print] = e
+	}
+}
+
 // cannotReturn limits the doubt of doubtMarks to the messages that an action has not taken. taken is sorted.
 func (s *seen) cannotReturn(taken []uint64) {
 	s.mu.Lock()

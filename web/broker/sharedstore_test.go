@@ -16,6 +16,7 @@ func (c *client) publishTwins(t *testing.T, exchange string, n int) {
 // The first twins are only copied, so no pass has counted their deliveries. The later ones come while the copy is away.
 func TestNodeTwinsThatHaveLeftHideNoNewOnes(t *testing.T) {
 	t.Parallel()
+	const someTaken = "some were taken, and the rest read"
 	for name, remove := range map[string]func(*testing.T, *client, *running){
 		"redeclared": func(t *testing.T, c *client, r *running) {
 			_, err := c.QueueDelete("q", false, false, false)
@@ -28,7 +29,7 @@ func TestNodeTwinsThatHaveLeftHideNoNewOnes(t *testing.T) {
 			r.untilStatus(t, "it has counted 0", func(s source.Status) bool { return s.Ready == 0 })
 			r.untilCounted(t, 3)
 		},
-		"some were taken, and the rest read": func(t *testing.T, c *client, r *running) {
+		someTaken: func(t *testing.T, c *client, r *running) {
 			r.untilCounted(t, 3)
 			for range 4 {
 				_, _, err := c.Get("q", true)
@@ -57,8 +58,13 @@ func TestNodeTwinsThatHaveLeftHideNoNewOnes(t *testing.T) {
 				c.subscribed(t, nil)
 				c.publishTwins(t, "amq.fanout", 2)
 			})
-			r.untilStatus(t, "7 are stored, and the others have left", func(s source.Status) bool {
-				return s.Stored == 7 && s.Stored-s.Left == s.Ready
+
+			want := uint64(7)
+			if name == someTaken && c.node.AtLeast(4, 3) { // after a restart, the one that was read would look new too
+				want--
+			}
+			r.untilStatus(t, "all are stored, and those that are not ready have left", func(s source.Status) bool {
+				return s.Stored == want && s.Stored-s.Left == s.Ready
 			})
 		})
 	}
@@ -79,7 +85,12 @@ func TestNodeHeldTwinsHideNoneOfARedeclaredQueue(t *testing.T) {
 		c.declare(t, "q", nil)
 		c.publishTwins(t, "", 2)
 	})
-	r.untilStatus(t, "7 are stored, and 5 have left", func(s source.Status) bool { return s.Stored == 7 && s.Left == 5 })
+
+	want := uint64(7)
+	if c.node.AtLeast(4, 3) { // after a restart, two of the old ones would look the same
+		want = 5
+	}
+	r.untilStatus(t, "all are stored, and 2 are in the queue", func(s source.Status) bool { return s.Stored == want && s.Stored-s.Left == 2 })
 }
 
 // untilCounted waits for n further counts of a followed queue.
