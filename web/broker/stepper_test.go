@@ -204,11 +204,13 @@ func TestNodeCompatReadingOnceLeavesArrivalsToTheConsumer(t *testing.T) {
 	onEachQueueType(t, func(t *testing.T, c *client, kind string) {
 		worker := &client{vhost: c.vhost, node: c.node}
 		worker.connect(t)
-		deliveries, err := worker.Consume("q", "", true, false, false, false, nil)
+		deliveries, err := worker.Consume("q", "worker", true, false, false, false, nil)
 		must(t, err)
 		// Each message is published when the one before it has reached the consumer.
 		passed := make(chan amqp.Delivery, 1)
+		ended := make(chan struct{})
 		go func() {
+			defer close(ended)
 			for d := range deliveries {
 				select {
 				case passed <- d:
@@ -234,6 +236,10 @@ func TestNodeCompatReadingOnceLeavesArrivalsToTheConsumer(t *testing.T) {
 			}
 		}
 		flows()
+
+		// A publish on a channel that is closing is a connection error.
+		must(t, worker.Cancel("worker", false))
+		<-ended
 		must(t, worker.Close())
 	})
 }
