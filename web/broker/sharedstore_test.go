@@ -14,7 +14,7 @@ func (c *client) publishTwins(t *testing.T, exchange string, n int) {
 }
 
 // The first twins are only copied, so no pass has counted their deliveries. The later ones come while the copy is away.
-func TestNodeTwinsThatHaveLeftHideNoNewOnes(t *testing.T) {
+func TestNodeCompatTwinsThatHaveLeftHideNoNewOnes(t *testing.T) {
 	t.Parallel()
 	const someTaken = "some were taken, and the rest read"
 	for name, remove := range map[string]func(*testing.T, *client, *running){
@@ -70,7 +70,7 @@ func TestNodeTwinsThatHaveLeftHideNoNewOnes(t *testing.T) {
 	}
 }
 
-func TestNodeHeldTwinsHideNoneOfARedeclaredQueue(t *testing.T) {
+func TestNodeCompatHeldTwinsHideNoneOfARedeclaredQueue(t *testing.T) {
 	t.Parallel()
 	c := newClient(t)
 	c.declare(t, "q", nil)
