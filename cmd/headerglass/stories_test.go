@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -233,6 +234,11 @@ func TestNodeCompatPageAsksBeforeItCounts(t *testing.T) {
 	}
 	user.hit("Refresh")
 	user.reads("#broker", "delivery 2 of 20")
+	// An open dialog is not renewed, and the read may not have ended yet.
+	eventual(t, "the read has ended", func() bool {
+		return strings.Contains(string(get(t, site+"/?view=list", http.StatusOK)), `id="left"`)
+	})
+	user.open("/?view=list")
 	user.hit("delivery 2 of 20")
 	user.reads("#left", "1 stored message left the queue")
 	user.click("show")
