@@ -48,7 +48,7 @@ func (w *worker) run(ctx context.Context) {
 	}
 }
 
-// plan returns the queues to try now, or else how long to wait. It ends the worker if there is no queue. Those that have
+// plan returns the queues to try now, or else how long to wait. It stops the worker if none are left. Those that have
 // waited longest come first, so that one whose requests fail cannot keep the others bound.
 func (w *worker) plan(interrupt context.CancelFunc) (due []*removal, wait time.Duration) {
 	r := w.of

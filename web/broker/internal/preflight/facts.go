@@ -45,7 +45,7 @@ type Facts struct {
 	// RefusedHere is set if that was this process.
 	RefusedAt   int64
 	RefusedHere bool
-	// APIFailure is why the management API has told nothing about the queue. It is nil if there is no API.
+	// APIFailure is the error of the management API request for the queue. It is nil if no API is configured.
 	APIFailure error
 	// StoppedBefore is set if the history says that the first message cannot be delivered.
 	StoppedBefore bool

@@ -38,7 +38,7 @@ func TestRefusalEndsWithItsCause(t *testing.T) {
 	}{
 		"a count just after the requeue is stale": {false, []Queue{at(0.1, 4), at(3, 5)}, at(4, 4)},
 		"arrivals do not hide a removal":          {false, []Queue{at(3, 9)}, at(4, 8)},
-		"an unknown depth is no removal":          {false, []Queue{at(3, -1)}, at(4, 0)},
+		"an unknown depth keeps it":               {false, []Queue{at(3, -1)}, at(4, 0)},
 		"statistics lag":                          {true, []Queue{listed(11, 4), listed(13, 4), listed(24, 4)}, listed(25, 4)},
 		"the limit is raised":                     {false, nil, raised},
 		"another reader holds messages":           {true, []Queue{at(3, 0), at(4, 5), at(6, 4), at(7, 4)}, at(8, 4)},
