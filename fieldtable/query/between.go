@@ -10,12 +10,12 @@ type betweenBounds struct {
 	low, high literal
 }
 
-func (b *betweenBounds) holds(_ *Scratch, d *datum) truths {
-	t := b.low.ordered(">=", d).and(b.high.ordered("<=", d))
-	if b.not {
-		return t.not()
-	}
-	return t
+func (b *betweenBounds) holds(s *Scratch, d *datum) truths {
+	return s.testValue(b, d, false).notIf(b.not)
+}
+
+func (b *betweenBounds) positive(_ *Scratch, d *datum) truths {
+	return b.low.ordered(">=", d).and(b.high.ordered("<=", d))
 }
 
 func (*betweenBounds) absent() truths { return isUnknown }

@@ -3,7 +3,6 @@ package query
 import (
 	"bytes"
 	"strconv"
-	"time"
 )
 
 // Columns with many values tell them apart by keys alone. Two values that are equal to the same
@@ -72,14 +71,10 @@ func (l *literal) keys() (keys [][]byte, ok bool) {
 	}
 	keys = append(keys, appendTextKey(nil, l.text))
 	if l.isTime {
-		if l.time.Nanosecond() != 0 && l.time.Unix() < 0 {
-			return nil, false
-		}
-		digits := strconv.AppendInt(nil, l.time.Unix(), 10)
-		digits = append(digits, strconv.FormatInt(int64(time.Second)+int64(l.time.Nanosecond()), 10)[1:]...)
-		keys = append(keys, appendScaledKey(nil, digits, nanoseconds))
+		times, ok := l.timeKeys()
+		return append(keys, times...), ok
 	}
-	return keys, true
+	return keys, !l.unknownZone
 }
 
 // equalities lists the keys that a condition asks for, and what it is where none of them is the

@@ -11,11 +11,20 @@ type comparison struct {
 }
 
 func (c *comparison) holds(s *Scratch, d *datum) truths {
-	switch c.op {
-	case "=":
+	if d.class != classOther {
+		return c.positive(s, d).notIf(c.op == "<>")
+	}
+
+	t := s.testValue(c, d, false)
+	if !isOrdering(c) {
+		t = c.to.orEqualsRow(t, s, d)
+	}
+	return t.notIf(c.op == "<>")
+}
+
+func (c *comparison) positive(s *Scratch, d *datum) truths {
+	if c.op == "=" || c.op == "<>" {
 		return c.to.equals(s, d)
-	case "<>":
-		return c.to.equals(s, d).not()
 	}
 	return c.to.ordered(c.op, d)
 }

@@ -139,7 +139,7 @@ func TestCompareNumbers(t *testing.T) {
 		{"long < 9223372036854775809", Yes},
 		{"yes = 1", No},
 		{"yes > 0", Unknown},
-		{"bin = 5", No},
+		{"bin = 5", Yes},
 		{"bin = 35", No},
 	})
 }
@@ -174,7 +174,7 @@ func TestCompareWordsAndText(t *testing.T) {
 		e.Bool("off", false)
 		e.Int32("n", 5)
 		e.Decimal("d", 2, 500)
-		e.Bytes("bin", []byte{0xde, 0xad})
+		e.Bytes("bin", []byte{0xde, 0xad}) // U+07AD, which is printable
 		e.Char8("c", 'A')
 		e.Void("nil")
 		e.Nested("tab", func(*encode.Encoder) {})
@@ -215,16 +215,16 @@ func TestCompareWordsAndText(t *testing.T) {
 		{`d = "5"`, No},
 		{"bin = dead", Yes},
 		{"bin = 'dead'", No},
-		{"bin > aaaa", Unknown},
+		{"bin > aaaa", Yes},
 		{`c = "41"`, Yes},
 		{"nil = void", Yes},
 		{"nil <> void", No},
 		{"nil = 'void'", Unknown},
 		{"nil = 0", Unknown},
 		{"nil <> x", Unknown},
-		{"tab = table", Yes},
-		{"arr = array", Yes},
-		{"tab = 5", No},
+		{"tab = table", Unknown},
+		{"arr = array", No},
+		{"tab = 5", Unknown},
 		{"twice = 1", Yes},
 		{"twice = 2", No},
 		{"missing = 1", Unknown},

@@ -6,12 +6,13 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/internal/printable"
 )
 
 type class uint8
 
 const (
-	classOther class = iota // bytes, char8, table, array: displayed, never ordered
+	classOther class = iota // bytes, char8, table, array
 	classVoid
 	classBool
 	classInt
@@ -71,6 +72,24 @@ func (d *datum) setValue(v *fieldtable.Value) {
 		ts, _ := v.Timestamp()
 		d.class, d.int, d.scale = classTime, ts.Value, scaleOf(ts.Unit)
 	}
+}
+
+// asText returns a string, or a byte array that a row shows as text.
+func (d *datum) asText() (text []byte, ok bool) {
+	if d.class == classText {
+		return d.bytes, true
+	}
+	if !d.isBinary() {
+		return nil, false
+	}
+
+	text, ok = printable.Bytes(*d.value)
+	return text, ok || len(d.value.Raw()) == 0
+}
+
+// isBinary reports whether d is a byte array or a char8.
+func (d *datum) isBinary() bool {
+	return d.class == classOther && d.value != nil && !isContainer(d.value)
 }
 
 func (d *datum) setText(b []byte) { *d = datum{class: classText, bytes: b} }

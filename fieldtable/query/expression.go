@@ -39,6 +39,8 @@ type result struct {
 	float float64
 	text  []byte // of resultText, and of resultOther what is displayed
 	bool  bool
+	// isArrayText: text is a JSON array, whose elements are compared too.
+	isArrayText bool
 }
 
 type resultClass uint8
@@ -79,9 +81,16 @@ type constant struct {
 	result
 	text    string // as it is written
 	written token  // of one word; the zero token for NOW() and UTC()
+	isClock bool   // NOW() or UTC()
 }
 
-func (c *constant) value(*Scratch) result                  { return c.result }
+func (c *constant) value(s *Scratch) result {
+	if c.isClock && s.live {
+		return nowConstant(c.text, time.Now()).result
+	}
+	return c.result
+}
+
 func (*constant) conditions(func(*condition))              {}
 func (c *constant) append(dst []byte, strength int) []byte { return append(dst, c.text...) }
 
@@ -97,7 +106,7 @@ func (o *operandExpression) value(s *Scratch) (r result) {
 	switch p := o.lookup(s, d); {
 	case p == unreadable:
 		return result{state: anyTruth}
-	case p == absent || d.removed || d.class == classVoid:
+	case p == absent || (d.removed && !d.nested()) || d.class == classVoid:
 		return unknownResult()
 	}
 	return resultOf(s, d)
@@ -131,6 +140,9 @@ func resultOf(s *Scratch, d *datum) result {
 			return floatResult(resultNarrow, d.float)
 		}
 		return floatResult(resultFloat, d.float)
+	}
+	if text, ok := d.asText(); ok {
+		return result{state: isYes, class: resultText, text: text}
 	}
 	return result{state: isYes, class: resultOther, text: bytes.Clone(s.displayed(d))}
 }
@@ -396,9 +408,9 @@ func (e *signedExpression) value(s *Scratch) result {
 // milliseconds as RabbitMQ's SQL filters have it.
 func nowConstant(text string, now time.Time) *constant {
 	if text == "UTC()" {
-		return &constant{result: exactResult(resultWhole, big.NewRat(now.UnixMilli(), 1)), text: text}
+		return &constant{result: exactResult(resultWhole, big.NewRat(now.UnixMilli(), 1)), text: text, isClock: true}
 	}
-	return &constant{result: exactResult(resultDecimal, big.NewRat(now.UnixMilli(), 1000)), text: text}
+	return &constant{result: exactResult(resultDecimal, big.NewRat(now.UnixMilli(), 1000)), text: text, isClock: true}
 }
 
 // calculation compares two expressions, such as
@@ -410,19 +422,20 @@ type calculation struct {
 }
 
 func (c *calculation) eval(s *Scratch) truths {
-	a := c.left.value(s)
-	b := c.right.value(s)
-	if a.state != isYes || b.state != isYes {
-		return either(a.state, b.state)
-	}
-	if c.op == "=" || c.op == "<>" {
-		return truthOf(a.equal(b) == (c.op == "="))
-	}
-	sign, ok := a.compare(b)
-	if !ok {
+	var leftRoom, rightRoom [1]result
+	left, leftHidden := s.compared(leftRoom[:0], c.left, c.right)
+	right, rightHidden := s.compared(rightRoom[:0], c.right, c.left)
+	if (len(left) == 0 && leftHidden == isUnknown) || (len(right) == 0 && rightHidden == isUnknown) {
 		return isUnknown
 	}
-	return truthOf(holdsOrder(c.op, sign))
+
+	t := leftHidden.or(rightHidden)
+	for i := range left {
+		for j := 0; j < len(right) && t != isYes; j++ {
+			t = t.or(c.comparePair(&left[i], &right[j]))
+		}
+	}
+	return t.notIf(c.op == "<>")
 }
 
 // shape rules a message out that has no value for one of the operands.

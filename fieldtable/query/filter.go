@@ -56,6 +56,7 @@ type Scratch struct {
 	// marked: the marks of the message are of this dialect.
 	marked bool
 	queued bool // see MatchQueued
+	live   bool // see MatchLive
 	keys   []string
 	memo   *fieldtable.Memo
 	// shape is the message's, nil where it is not known; then places are those of the keys in it.
@@ -74,6 +75,8 @@ type Scratch struct {
 	datum datum
 	inner fieldtable.Value
 	text  []byte
+	// element is the part of datum that is under test, if that is an array or a table.
+	element elementCursor
 	// stripped is a text without its layout.
 	stripped []byte
 	// instant is datum read as a time.
@@ -249,9 +252,9 @@ func (s *Scratch) load(v *fieldtable.Value) {
 }
 
 // holds tests what is loaded. A comparison with a value that was removed is unknown, unless its
-// type settles it.
+// type settles it. An array or a table may have lost only some of its elements.
 func (s *Scratch) holds(t predicate) truths {
-	if s.datum.removed {
+	if s.datum.removed && !s.datum.nested() {
 		switch t.(type) {
 		case *comparison, *betweenBounds, *inList, *likePattern, *regularExpression, *lengthCheck, *instantCheck:
 			if v := s.datum.value; v != nil {

@@ -34,14 +34,18 @@ func newIn(values []literal, not bool) *inList {
 }
 
 func (n *inList) holds(s *Scratch, d *datum) truths {
-	t := n.contains(s, d)
-	if n.not {
-		return t.not()
+	if !d.nested() {
+		return n.positive(s, d).notIf(n.not)
 	}
-	return t
+
+	t := s.testValue(n, d, false)
+	for i := range n.values {
+		t = n.values[i].orEqualsRow(t, s, d)
+	}
+	return t.notIf(n.not)
 }
 
-func (n *inList) contains(s *Scratch, d *datum) truths {
+func (n *inList) positive(s *Scratch, d *datum) truths {
 	t := isNo
 	if d.class == classText {
 		if _, ok := n.words[string(d.bytes)]; ok {

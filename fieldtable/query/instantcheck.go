@@ -15,15 +15,33 @@ import (
 type instantCheck struct{ test predicate }
 
 func (c *instantCheck) holds(s *Scratch, d *datum) truths {
+	return s.testValue(c, d, false).notIf(isNegative(c.test))
+}
+
+// isNegative reports whether p is <>, NOT BETWEEN or NOT IN.
+func isNegative(p predicate) bool {
+	switch p := p.(type) {
+	case *comparison:
+		return p.op == "<>"
+	case *betweenBounds:
+		return p.not
+	case *inList:
+		return p.not
+	}
+	return false
+}
+
+func (c *instantCheck) positive(s *Scratch, d *datum) truths {
 	const nanosecondScale = 9
 
 	if d.class == classTime {
-		return c.test.holds(s, d)
+		return c.test.holds(s, d).notIf(isNegative(c.test))
 	}
-	if d.class != classText {
+	text, isText := d.asText()
+	if !isText {
 		return isUnknown
 	}
-	at, ok := parseTime(string(d.bytes))
+	at, ok := parseTime(string(text))
 	if !ok {
 		return isUnknown
 	}
@@ -32,7 +50,7 @@ func (c *instantCheck) holds(s *Scratch, d *datum) truths {
 	if !time.Unix(0, at.UnixNano()).Equal(at) { // the years 1 and 9999 are common, and overflow
 		s.instant = datum{class: classTime, int: at.Unix()}
 	}
-	return c.test.holds(s, &s.instant)
+	return c.test.holds(s, &s.instant).notIf(isNegative(c.test))
 }
 
 func (*instantCheck) absent() truths { return isUnknown }

@@ -255,21 +255,20 @@ func (l *likePattern) matches(b []byte) bool {
 }
 
 func (l *likePattern) holds(s *Scratch, d *datum) truths {
-	var t truths
-	switch {
-	case d.class == classVoid:
+	if d.class == classText {
+		return truthOf(l.matches(d.bytes) != l.not)
+	}
+	return s.testValue(l, d, true).notIf(l.not)
+}
+
+func (l *likePattern) positive(s *Scratch, d *datum) truths {
+	if text, ok := d.asText(); ok {
+		return truthOf(l.matches(text))
+	}
+	if d.class == classVoid {
 		return isUnknown
-	case d.class == classText:
-		t = truthOf(l.matches(d.bytes))
-	case l.pattern.kind == literalText:
-		t = isNo
-	default:
-		t = truthOf(l.matches(s.displayed(d)))
 	}
-	if l.not {
-		t = t.not()
-	}
-	return t
+	return truthOf(l.pattern.kind != literalText && l.matches(s.displayed(d)))
 }
 
 func (*likePattern) absent() truths { return isUnknown }

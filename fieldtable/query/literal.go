@@ -34,6 +34,10 @@ type literal struct {
 	// time is what a word or text reads as where isTime is true.
 	time   time.Time
 	isTime bool
+	// wholeSecond: the time is written as a row shows it, so it stands for all of its second.
+	wholeSecond bool
+	// unknownZone: it is such a time but for its zone, which may be any of several.
+	unknownZone bool
 	// isBool: a word that says true or false, in any case.
 	isBool, bool bool
 }
@@ -62,7 +66,7 @@ func newLiteral(t token) literal {
 		l.isBool = isBoolWord(t.text)
 		l.bool = strings.EqualFold(t.text, "true")
 	}
-	l.time, l.isTime = parseTime(t.text)
+	l.readTime(t.text)
 	return l
 }
 
@@ -150,6 +154,12 @@ func (l *literal) equals(s *Scratch, d *datum) truths {
 	if sign, ok := l.cmp(d); ok && sign == 0 {
 		return isYes
 	}
+	if d.class == classTime && l.unknownZone {
+		return isUnknown
+	}
+	if l.isSecondOf(s, d) || l.isHexOf(s, d) {
+		return isYes
+	}
 	if l.asWord {
 		return truthOf(l.equalsWord(s.displayed(d), d))
 	}
@@ -165,6 +175,16 @@ func (l *literal) equals(s *Scratch, d *datum) truths {
 		}
 	}
 	return truthOf(bytes.Equal(s.displayed(d), l.text))
+}
+
+// isHexOf reports whether a row shows the bytes d as l, although l reads as a number. A row shows the byte array "3"
+// as 3, so that is not 33.
+func (l *literal) isHexOf(s *Scratch, d *datum) bool {
+	if l.kind != literalNumber || !d.isBinary() {
+		return false
+	}
+	_, isText := d.asText()
+	return !isText && bytes.Equal(s.displayed(d), l.text)
 }
 
 // equalsWord is for a number that is also a word. Octets are displayed as their hex digits.
@@ -185,7 +205,11 @@ func (l *literal) cmp(d *datum) (sign int, ok bool) {
 			return bytes.Compare(d.bytes, l.text), true
 		case classTime:
 			if l.isTime {
-				return d.cmpTime(l.time), true
+				return l.cmpTime(d), true
+			}
+		case classOther:
+			if text, ok := d.asText(); ok {
+				return bytes.Compare(text, l.text), true
 			}
 		}
 		return 0, false
@@ -201,6 +225,10 @@ func (l *literal) cmp(d *datum) (sign int, ok bool) {
 		return l.num.cmpScaled(d.int, d.scale), true
 	case classText, classNumber:
 		return l.num.cmpText(d.bytes)
+	case classOther:
+		if text, ok := d.asText(); ok {
+			return l.num.cmpText(text)
+		}
 	}
 	return 0, false
 }

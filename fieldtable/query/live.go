@@ -80,7 +80,8 @@ func (l *Memos) of(m archive.Message, d *fieldtable.Dialect) *fieldtable.Memo {
 	return e.memo
 }
 
-// MatchLive is Match by means of the memos that m's archive shares with other matchers.
+// MatchLive is Match by means of the memos that m's archive shares with other matchers. NOW() and UTC() are
+// the time of the call, since a watch or a live feed keeps its filter for days.
 func (x *Matcher) MatchLive(m LiveMessage) Verdict {
 	id, _ := m.ShapeID()
 	d := x.shape(m.from.Snapshot, id)
@@ -88,8 +89,14 @@ func (x *Matcher) MatchLive(m LiveMessage) Verdict {
 		x.skipped++
 		return d.truth.verdict()
 	}
-	if len(x.filter.keys) == 0 {
-		return x.read(m.Message, d, nil).verdict()
+
+	var memo *fieldtable.Memo
+	if len(x.filter.keys) > 0 {
+		memo = m.from.memos.of(m.Message, x.dialect)
 	}
-	return x.read(m.Message, d, m.from.memos.of(m.Message, x.dialect)).verdict()
+
+	x.scratch.live = true
+	verdict := x.read(m.Message, d, memo).verdict()
+	x.scratch.live = false
+	return verdict
 }

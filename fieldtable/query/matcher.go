@@ -102,6 +102,7 @@ func (x *Matcher) Rest() {
 	s.message, s.memo, s.encoded = archive.Message{}, nil, nil
 	s.datum, s.inner, s.failed = datum{}, fieldtable.Value{}, nil
 	s.body, s.traced = nil, nil
+	s.element = elementCursor{}
 	clear(s.values[:cap(s.values)])
 }
 

@@ -34,21 +34,20 @@ type regularExpression struct {
 }
 
 func (r *regularExpression) holds(s *Scratch, d *datum) truths {
-	var t truths
-	switch {
-	case d.class == classVoid:
+	if d.value == nil { // an array in a body is matched as its JSON text
+		return r.positive(s, d).notIf(r.not)
+	}
+	return s.testValue(r, d, false).notIf(r.not)
+}
+
+func (r *regularExpression) positive(s *Scratch, d *datum) truths {
+	if text, ok := d.asText(); ok {
+		return truthOf(r.foundIn(text))
+	}
+	if d.class == classVoid {
 		return isUnknown
-	case d.class == classText:
-		t = truthOf(r.foundIn(d.bytes))
-	case r.pattern.kind == literalText:
-		t = isNo
-	default:
-		t = truthOf(r.re.Match(s.displayed(d)))
 	}
-	if r.not {
-		t = t.not()
-	}
-	return t
+	return truthOf(r.pattern.kind != literalText && r.re.Match(s.displayed(d)))
 }
 
 // mayTestEnd reports whether a match may depend on where the text ends.

@@ -20,6 +20,8 @@ type naiveAmount struct {
 	float float64
 	kind  string // "number", "text", "bool", or of what cannot be calculated with, its kind
 	text  string
+	// nested is set for an array or a table.
+	nested *naiveValue
 }
 
 func naiveCalculation(n *calculation, table *naiveValue, m archive.Message) truths {
@@ -27,9 +29,46 @@ func naiveCalculation(n *calculation, table *naiveValue, m archive.Message) trut
 	if a.state == isUnknown || b.state == isUnknown {
 		return isUnknown
 	}
-	if a.state != isYes || b.state != isYes {
-		return isNo | isUnknown | isYes
+	left, leftHidden := naiveCompared(a)
+	right, rightHidden := naiveCompared(b)
+	if (len(left) == 0 && leftHidden == isUnknown) || (len(right) == 0 && rightHidden == isUnknown) {
+		return isUnknown
 	}
+	result := naiveOr(leftHidden, rightHidden)
+	for _, a := range left {
+		for _, b := range right {
+			result = naiveOr(result, naivePair(n, a, b))
+		}
+	}
+	if n.op == "<>" {
+		return naiveNot(result)
+	}
+	return result
+}
+
+func naiveCompared(a naiveAmount) (values []naiveAmount, hidden truths) {
+	if a.state != isYes {
+		return nil, a.state
+	}
+	if a.nested == nil {
+		return []naiveAmount{a}, isNo
+	}
+	hidden = isNo
+	elements, damaged := naiveElements(*a.nested, false)
+	for _, element := range elements {
+		if element.kind == fieldtable.KindTable {
+			hidden = isUnknown
+		} else if element.kind != fieldtable.KindVoid {
+			values = append(values, naiveAmountOf(element))
+		}
+	}
+	if damaged {
+		hidden = naiveOr(hidden, anyTruth)
+	}
+	return values, hidden
+}
+
+func naivePair(n *calculation, a, b naiveAmount) truths {
 	order, ordered := 0, false
 	equal := a.kind == b.kind && a.kind != "number" && a.text == b.text
 	if a.kind == "text" && b.kind == "text" {
@@ -40,11 +79,8 @@ func naiveCalculation(n *calculation, table *naiveValue, m archive.Message) trut
 		}
 	}
 	equal = equal || ordered && order == 0
-	switch n.op {
-	case "=":
+	if n.op == "=" || n.op == "<>" {
 		return truthOf(equal)
-	case "<>":
-		return truthOf(!equal)
 	}
 	if !ordered {
 		return isUnknown
@@ -305,12 +341,14 @@ func naiveDigits(written string) string {
 
 func naiveAmountOf(v naiveValue) naiveAmount {
 	a := naiveAmount{state: isYes, kind: "number"}
-	switch v.kind {
+	switch v = naiveAsText(v); v.kind {
 	case fieldtable.KindLongStr, fieldtable.KindShortStr:
 		return naiveAmount{state: isYes, kind: "text", text: v.displayed}
 	case fieldtable.KindBool:
 		return naiveAmount{state: isYes, kind: "bool", text: v.displayed}
-	case fieldtable.KindBytes, fieldtable.KindChar8, fieldtable.KindTable, fieldtable.KindArray:
+	case fieldtable.KindTable, fieldtable.KindArray:
+		return naiveAmount{state: isYes, kind: "other", text: v.displayed, nested: &v}
+	case fieldtable.KindBytes, fieldtable.KindChar8:
 		return naiveAmount{state: isYes, kind: "other", text: v.displayed}
 	case fieldtable.KindFloat32:
 		a.width = 32

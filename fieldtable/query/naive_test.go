@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -172,11 +174,11 @@ func naiveCondition(c *condition, table *naiveValue, m archive.Message) truths {
 	}
 	result := truths(0)
 	for _, v := range values {
-		of := naiveTest(c.test, v)
+		of := naiveNested(c.test, v)
 		if result == 0 {
 			result = of
 		} else {
-			result = max(result, of)
+			result = naiveOr(result, of)
 		}
 	}
 	if lacking || result == 0 {
@@ -184,7 +186,7 @@ func naiveCondition(c *condition, table *naiveValue, m archive.Message) truths {
 		if nullary {
 			none = isNo
 		}
-		result = max(result, none)
+		result = naiveOr(max(result, isNo), none)
 	}
 	if unsure {
 		missed := isNo | isYes
@@ -233,6 +235,82 @@ func naiveFollow(v naiveValue, st steps) (values []naiveValue, unsure, lacking b
 	return values, unsure, lacking
 }
 
+func naiveOr(a, b truths) truths {
+	return pairwise(a, b, func(x, y truths) truths { return max(x, y) })
+}
+
+func naiveNot(a truths) truths {
+	return pairwise(a, isYes, func(x, _ truths) truths { return isYes / x })
+}
+
+// naiveElements flattens v, and reports whether damage hides a part of it.
+func naiveElements(v naiveValue, entersTables bool) (elements []naiveValue, damaged bool) {
+	if v.kind != fieldtable.KindArray && (v.kind != fieldtable.KindTable || !entersTables) {
+		return []naiveValue{v}, false
+	}
+	inside := slices.Clone(v.items)
+	for _, f := range v.fields {
+		inside = append(inside, f.naiveValue)
+	}
+	damaged = v.damaged
+	for _, item := range inside {
+		more, hidden := naiveElements(item, entersTables)
+		elements = append(elements, more...)
+		damaged = damaged || hidden
+	}
+	return elements, damaged
+}
+
+// naiveNested is naiveTest for a value that may be an array or a table.
+func naiveNested(t predicate, v naiveValue) truths {
+	negative, entersTables := isNegative(t), false
+	switch t := t.(type) {
+	case existence, nullCheck, *typeCheck:
+		return naiveTest(t, v)
+	case *likePattern:
+		negative, entersTables = t.not, true
+	case *regularExpression:
+		negative = t.not
+	}
+	if v.kind != fieldtable.KindArray && v.kind != fieldtable.KindTable {
+		return naiveTest(t, v)
+	}
+
+	result := isNo
+	elements, damaged := naiveElements(v, entersTables)
+	for _, element := range elements {
+		of := isUnknown
+		if element.kind != fieldtable.KindTable {
+			of = naiveTest(t, element)
+		}
+		if negative {
+			of = naiveNot(of)
+		}
+		if element.kind != fieldtable.KindVoid || of == isYes {
+			result = max(result, of)
+		}
+	}
+	if damaged {
+		result = naiveOr(result, anyTruth)
+	}
+	if negative {
+		return naiveNot(result)
+	}
+	return result
+}
+
+// naiveAsText turns a printable byte array into a string.
+func naiveAsText(v naiveValue) naiveValue {
+	isPrintable := utf8.ValidString(v.raw) && (v.raw == "" || strings.TrimSpace(v.raw) != "")
+	for _, r := range v.raw {
+		isPrintable = isPrintable && (unicode.IsPrint(r) || strings.ContainsRune("\n\r\t", r))
+	}
+	if (v.kind == fieldtable.KindBytes || v.kind == fieldtable.KindChar8) && isPrintable {
+		v.kind, v.displayed = fieldtable.KindLongStr, v.raw
+	}
+	return v
+}
+
 func naiveTest(t predicate, v naiveValue) truths {
 	opposite := func(is bool, t truths) truths {
 		if is {
@@ -269,6 +347,7 @@ func naiveTest(t predicate, v naiveValue) truths {
 		if void {
 			return isUnknown
 		}
+		v = naiveAsText(v)
 		isText := v.kind == fieldtable.KindLongStr || v.kind == fieldtable.KindShortStr
 		result := truthOf((isText || t.pattern.kind != literalText) && t.re.MatchString(v.displayed))
 		return opposite(t.not, result)
@@ -276,6 +355,7 @@ func naiveTest(t predicate, v naiveValue) truths {
 		if void {
 			return isUnknown
 		}
+		v = naiveAsText(v)
 		isText := v.kind == fieldtable.KindLongStr || v.kind == fieldtable.KindShortStr
 		like := isText || t.pattern.kind != literalText
 		result := truthOf(like && naiveLike(v.displayed, string(t.pattern.text), t.escape))
@@ -395,6 +475,8 @@ func naiveCompare(op string, v naiveValue, l literal) truths {
 		}
 		return isUnknown
 	}
+	stored := v
+	v = naiveAsText(v)
 	order, ordered := 0, false
 	isText := v.kind == fieldtable.KindLongStr || v.kind == fieldtable.KindShortStr
 	switch {
@@ -422,16 +504,27 @@ func naiveCompare(op string, v naiveValue, l literal) truths {
 		order, ordered = strings.Compare(v.displayed, string(l.text)), true
 	case v.kind == fieldtable.KindTimestamp && l.isTime:
 		r, _, _ := naiveRat(v)
+		switch n := r.Num().Int64(); {
+		case n > 253402300799 && n <= 1e14:
+			r.SetFrac64(n, 1e3)
+		case n >= 1e15 && n < 4e15:
+			r.SetFrac64(n, 1e6)
+		case n >= 1e18 && n < 4e18:
+			r.SetFrac64(n, 1e9)
+		}
 		want := new(big.Rat).SetInt64(l.time.Unix())
 		want.Add(want, big.NewRat(int64(l.time.Nanosecond()), 1e9))
 		order, ordered = r.Cmp(want), true
 	}
 	equal := ordered && order == 0
 	if l.asWord || l.kind == literalWord {
-		equal = equal || v.displayed == string(l.text)
-		if hex := naiveHex.FindStringSubmatch(string(l.text)); l.asWord && v.kind == fieldtable.KindBytes {
-			equal = hex != nil && strings.EqualFold(v.displayed, hex[1])
+		equal = equal || v.displayed == string(l.text) || (!l.asWord && stored.displayed == string(l.text))
+		if hex := naiveHex.FindStringSubmatch(string(l.text)); hex != nil && l.asWord && stored.kind == fieldtable.KindBytes {
+			equal = equal || strings.EqualFold(stored.displayed, hex[1])
 		}
+	}
+	if l.kind == literalNumber && (v.kind == fieldtable.KindBytes || v.kind == fieldtable.KindChar8) {
+		equal = equal || v.displayed == string(l.text)
 	}
 	if l.isBool && l.bare {
 		ordered = false

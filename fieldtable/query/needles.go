@@ -52,7 +52,9 @@ func (p *property) hasWords() bool {
 func (c *condition) needleOf(l *literal) wordset.Needle {
 	text := wordset.Find(l.text, true, true)
 	switch {
-	case l.isTime, l.kind == literalNumber && (c.body != nil || l.asWord || !isPlainInteger(l.text)):
+	case l.isTime, l.unknownZone, l.spellsNested() && c.prop == nil:
+		return wordset.Needle{}
+	case l.kind == literalNumber && (c.body != nil || l.asWord || !isPlainInteger(l.text)):
 		return wordset.Needle{}
 	case l.kind != literalNumber:
 		return text

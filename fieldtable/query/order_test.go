@@ -85,6 +85,10 @@ func agreesWithLess(t *testing.T, r *rand.Rand, messages []archive.Message, src 
 			if less.Match(a, d, &scratch) != Yes {
 				continue
 			}
+			// An array or a byte array compares as its elements or its text, but sorts by its own type.
+			if kind := o.Cell(a, d, &scratch).Value.Kind(); kind == fieldtable.KindArray || (!isText && (kind == fieldtable.KindBytes || kind == fieldtable.KindChar8)) {
+				continue
+			}
 			if _, alsoText := writtenValue(o, a, d, &scratch); alsoText != isText || strings.Contains(src, "[*]") {
 				continue
 			}

@@ -682,7 +682,7 @@ func (p *parser) condition(c *condition) (node, *Error) {
 
 // literal reads a value to compare c with; equality: for = and IN.
 func (p *parser) literal(c *condition, where string, equality bool) (literal, *Error) {
-	t := p.tok
+	t := p.withTimeOfDay(p.tok)
 	switch {
 	case t.kind == tokWord && isKeyword(t.text) && !isBoolWord(t.text):
 		if t.keyword("NULL") {

@@ -35,7 +35,7 @@ func TestPaths(t *testing.T) {
 		{"x-death[0].routing-keys[*] = d", No},
 		{"x-death[*].reason <> rejected", Yes},
 		{"NOT x-death[*].reason = rejected", No},
-		{"x-death[*] = other", No},
+		{"x-death[*] = other", Unknown},
 		{"x-death[*].count > 2", Yes},
 		{"x-death[*].count > 3", Unknown},
 		{"x-death[*].nothing = 1", Unknown},

@@ -1,15 +1,13 @@
 package query
 
 import (
-	"bytes"
 	"strconv"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/internal/failure"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/internal/printable"
 )
 
 // evalPhrase is eval for the headers and properties of search().
@@ -95,7 +93,7 @@ func (s *Scratch) appendOnOneLine(line []byte, v fieldtable.Value) []byte {
 		scan, brackets = array.Scan(), "[]"
 	} else if s.message.ValueRemoved(&v) {
 		return append(line, 0) // no phrase spans it
-	} else if text, ok := printableBytes(&v); ok {
+	} else if text, ok := printable.Bytes(v); ok {
 		return append(line, text...)
 	} else {
 		return v.AppendText(line)
@@ -114,13 +112,6 @@ func (s *Scratch) appendOnOneLine(line []byte, v fieldtable.Value) []byte {
 
 func isContainer(v *fieldtable.Value) bool {
 	return v.Kind() == fieldtable.KindTable || v.Kind() == fieldtable.KindArray
-}
-
-// printableBytes returns a byte array that is text.
-func printableBytes(v *fieldtable.Value) (text []byte, ok bool) {
-	text, ok = v.Bytes()
-	unprintable := func(r rune) bool { return !unicode.IsPrint(r) && !strings.ContainsRune("\n\r\t", r) }
-	return text, ok && len(bytes.TrimSpace(text)) > 0 && utf8.Valid(text) && !bytes.ContainsFunc(text, unprintable)
 }
 
 // inException looks in the exception and its cause as pages show them. Their types and messages may be stored apart.

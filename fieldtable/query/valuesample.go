@@ -140,8 +140,8 @@ func (c *sampledCondition) record(s *Scratch, d *datum) {
 
 	displayed := s.displayed(d)
 	value := sampledValue{isText: d.class == classText}
-	if d.value != nil {
-		if text, ok := printableBytes(d.value); ok {
+	if d.isBinary() {
+		if text, ok := d.asText(); ok {
 			displayed, value.isBytes = text, true
 		}
 	}

@@ -144,7 +144,7 @@ func (x *wordIndexer) addAll(s *Scratch, scan fieldtable.Scanner, header []byte)
 		case v.Kind() == fieldtable.KindVoid:
 			x.headers.Add([]byte(voidText), x.zone)
 		case v.Kind() == fieldtable.KindBytes, v.Kind() == fieldtable.KindChar8:
-			x.addWords(&x.headers, v.Raw())
+			x.addText(top, v.Raw())
 		}
 		x.text = v.AppendText(x.text[:0])
 		x.headers.Add(x.text, x.zone)

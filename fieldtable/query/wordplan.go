@@ -172,9 +172,11 @@ func (p *planWords) ofOdd(flags int, g archive.Segment, shelvedShape uint16) tru
 	if shape == nil {
 		return openTruth
 	}
-	switch _, found := shape.Tag(c.path.name); {
+	switch tag, found := shape.Tag(c.path.name); {
 	case !found && shape.Damaged:
 		return anyTruth
+	case found && isContainerKind(p.index.dialect.Kind(tag)): // the damage may be in an element
+		return openTruth
 	case found && len(c.path.steps) == 0, !found && c.also == nil:
 		return isNo
 	}

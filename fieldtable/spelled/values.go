@@ -29,7 +29,7 @@ func Duration(text string) (_ time.Duration, ok bool) {
 }
 
 // Time reads RFC 3339, also with a space for the T, with a zone such as +0100 or +01, and without its
-// seconds, its zone or its time of day.
+// seconds, its zone or its time of day. A zone may also follow a space, as the pages write it: UTC, UTC-03 or CET.
 func Time(text string, zone *time.Location) (_ time.Time, ok bool) {
 	const date = len(time.DateOnly)
 	if len(text) < date || text[4] != '-' {
@@ -37,6 +37,12 @@ func Time(text string, zone *time.Location) (_ time.Time, ok bool) {
 	}
 	if len(text) > date && text[date] == ' ' {
 		text = text[:date] + "T" + text[date+1:]
+	}
+	if local, name, hasZone := strings.Cut(text, " "); hasZone {
+		if zone, ok = zoneNamed(name); !ok {
+			return time.Time{}, false
+		}
+		text = local
 	}
 	const seconds, minutes = "2006-01-02T15:04:05", "2006-01-02T15:04"
 	for _, layout := range [...]string{

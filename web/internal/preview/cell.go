@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"encoding/hex"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/internal/printable"
 )
 
 const (
@@ -51,7 +51,7 @@ func (l *Layout) Cell(column *Column, m archive.Message, scratch *query.Scratch)
 	} else if isNested(c.Value) {
 		c.Text = appendStart(make([]byte, 0, 2*maxExcerptBytes), c.Value)
 		from, to = 0, 0
-	} else if text, ok := printableBytes(c.Value); ok {
+	} else if text, ok := printable.Bytes(c.Value); ok {
 		if from == to {
 			from, to = l.highlighter.InBody(text) // which finds the text of a search in any other text too
 		} else if len(c.Text) == hex.EncodedLen(len(text)) {
@@ -92,18 +92,6 @@ func (c *Column) KeepsEnd(e Excerpt) bool {
 	return c.keepsEnd && e.Match == "" && canLoseStart([]byte(strings.Trim(e.String(), ellipsis)))
 }
 
-// printableBytes returns a byte array that is text, as some clients send every string.
-func printableBytes(v fieldtable.Value) (text []byte, ok bool) {
-	text, ok = v.Bytes()
-	if !ok || len(text) == 0 {
-		return nil, false
-	}
-
-	start := text[:runeStart(text, maxValueBytes)]
-	unprintable := func(r rune) bool { return !unicode.IsPrint(r) && r != '\n' && r != '\r' && r != '\t' }
-	return text, utf8.Valid(start) && !bytes.ContainsFunc(start, unprintable) && len(bytes.TrimSpace(start)) > 0
-}
-
 // appendStart appends as much of a value as a row shows, and reads no further.
 func appendStart(text []byte, v fieldtable.Value) []byte {
 	var scan fieldtable.Scanner
@@ -112,8 +100,8 @@ func appendStart(text []byte, v fieldtable.Value) []byte {
 		scan, brackets = table.Scan(), "{}"
 	} else if array, ok := v.Array(); ok {
 		scan, brackets = array.Scan(), "[]"
-	} else if printable, ok := printableBytes(v); ok {
-		return append(text, printable...)
+	} else if shown, ok := printable.Bytes(v); ok {
+		return append(text, shown...)
 	} else {
 		return v.AppendText(text)
 	}

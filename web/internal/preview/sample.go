@@ -7,6 +7,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/internal/printable"
 )
 
 const (
@@ -63,7 +64,7 @@ func (s *sample) readAll(paths ...string) {
 
 			c := operands[n].Cell(m, s.layout.request.DialectOf(m), &s.scratch)
 			f.exists = f.exists || c.Set || c.Damaged
-			if text, ok := printableBytes(c.Value); ok {
+			if text, ok := printable.Bytes(c.Value); ok {
 				c.Text = text
 			} else if isNested(c.Value) {
 				nested = appendStart(nested[:0], c.Value)
@@ -148,7 +149,7 @@ func (s *sample) scanHeaders(wanted func(fieldtable.Value) bool) (fields []*fiel
 
 func isScalar(v fieldtable.Value) bool {
 	if v.Kind() == fieldtable.KindBytes {
-		_, isText := printableBytes(v)
+		_, isText := printable.Bytes(v)
 		return isText
 	}
 	return hasText(v) && v.Kind() != fieldtable.KindVoid && !isNested(v)
