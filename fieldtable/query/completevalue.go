@@ -37,7 +37,16 @@ func ValueBefore(src string, offset int) (v UnfinishedValue, ok bool) {
 	}
 	typed := []byte(value.text)
 	begins := o.condition.with(visitor{func(s *Scratch, d *datum) (more bool) {
-		return d.removed || !bytes.HasPrefix(s.displayed(d), typed)
+		if !d.isArray() {
+			return d.removed || !bytes.HasPrefix(s.displayed(d), typed)
+		}
+
+		more = true
+		s.eachElement(d, false, func(element *datum) bool {
+			more = !bytes.HasPrefix(s.displayed(element), typed)
+			return more
+		})
+		return more
 	}})
 	filter := &Filter{root: begins, keys: o.keys, text: o.text}
 	return UnfinishedValue{Operand: o, Filter: filter, Start: value.off, typed: value.text}, true

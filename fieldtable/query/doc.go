@@ -82,12 +82,39 @@
 // equals no float. NaN equals no number and has no order. A time is RFC 3339 text; without a zone
 // it is UTC, and seconds or the time of day may be left out.
 //
+// A time may also be written as the pages show it, with or without quotes: 2026-12-01 15:00:00 UTC.
+// Without a fraction, that form stands for the whole second. A zone abbreviation with several
+// meanings, such as CST, makes a comparison with a timestamp unknown. A timestamp that is too large
+// for its dialect's unit is read as milliseconds, microseconds or nanoseconds where it is compared
+// with a time, or with NOW() plus or minus an offset.
+//
+// A byte array or char8 that is printable is its text. It also equals its hex digits, written as a
+// word or after 0x. Any other byte array is displayed as its hex digits, and has no order.
+//
+// # Arrays and tables
+//
+// A comparison holds for an array if it holds for any element; nested arrays are flattened. For
+// BETWEEN with two values, one element must be within both. <>, NOT IN, NOT BETWEEN, NOT LIKE and
+// NOT MATCHES are the NOT of the positive test, so tags <> vip is yes only if no element is vip. An
+// empty array and a void element are misses. A redacted element makes a miss unknown, and damage
+// leaves it open. With [*] the whole condition is applied to each element instead.
+//
+// LIKE and CONTAINS look at the values of a table, at any depth, and not at its names. Any other
+// comparison with a table is unknown. An array or a table also equals the whole text that a row
+// shows for it, as in tags = "[vip, eu]".
+//
+// In a body, an array or object is first compared as its JSON text. Then an array matches by any
+// element, and LIKE looks at an object's values. MATCHES sees only the JSON text.
+//
+// IS NULL, EXISTS, a name by itself, type() and length() do not look inside a value.
+//
 // # Arithmetic
 //
 // Whole numbers and decimals are calculated exactly: 17 / 4 is 4.25, as in Qpid and RabbitMQ; % has
 // the sign of what is divided. With a float, both are floats of the wider of the two: a float32
 // becomes the float64 that has the digits shown of it. Text counts if it reads as a number. Times
-// are seconds, as NOW() is, the moment that the filter was read; UTC() is the same in milliseconds,
+// are seconds, as NOW() is: the moment that the filter was read, or in [Matcher.MatchLive] the
+// moment that the message is tested. UTC() is the same in milliseconds,
 // as RabbitMQ's SQL filters have it, for JMSTimestamp and p.creation_time. What has no value, is no
 // number, is divided by zero or goes beyond 1,000 digits is unknown.
 //
@@ -116,7 +143,7 @@
 //
 // Conditions are yes, no or unknown, as in SQL. A comparison is unknown where its
 // value is absent or void, and < and > are unknown for values that have no order;
-// = and <> of different types are no and yes. NOT of unknown is unknown. Of headers
+// = and <> of different types are no and yes, except for tables. NOT of unknown is unknown. Of headers
 // with the same name only the first counts (AMQP 0-9-1 specification, section
 // 4.2.5.5). Under [*] a condition holds if it does for any element; IS NULL holds if
 // no element is anything but void.
@@ -156,7 +183,8 @@
 //     matches.go, isnull.go, exists.go, typeof.go, length.go, instantcheck.go, anywhere.go, search.go,
 //     duplicate.go, malformed.go, malformedbody.go, violates.go, calculated.go.
 //   - The values that conditions test: datum.go, operand.go, props.go, failureprops.go,
-//     bodyfield.go, bodylayers.go, expression.go, number.go, fold.go.
+//     bodyfield.go, bodylayers.go, elements.go, timeliteral.go, expression.go, calculationvalues.go,
+//     number.go, fold.go.
 //   - Matching one message: matcher.go, shape.go, layoutplan.go, required.go, live.go.
 //   - Columns: answers.go, columnplan.go, columnreader.go, columnkey.go, columntime.go,
 //     shelvedcolumns.go.
@@ -164,8 +192,8 @@
 //     extremes.go, summaries.go, instants.go, matchcache.go.
 //   - Scanning: request.go, parts.go, scan.go, blockscan.go, inspect.go, inspectfields.go,
 //     explain.go.
-//   - Results: page.go, count.go, facet.go, values.go, names.go, histogram.go, timeline.go,
-//     kinds.go, top.go, order.go, rank.go.
+//   - Results: page.go, count.go, facet.go, facetelements.go, values.go, names.go, histogram.go,
+//     timeline.go, kinds.go, top.go, order.go, rank.go.
 //   - Failures: causes.go, groupkey.go, traits.go, stackparts.go, fingerprint.go.
 //   - Building and analyzing filters: term.go, conjoin.go, anycase.go, portable.go,
 //     redactedreads.go.

@@ -3,6 +3,7 @@ package query
 import (
 	"cmp"
 	"context"
+	"hash/maphash"
 	"slices"
 	"strings"
 
@@ -16,8 +17,8 @@ type Facet struct {
 	Operand string
 	// Values are the most frequent ones, by falling count.
 	Values []FacetValue
-	// Matched counts the messages, With those that have a value. Under [*] one
-	// message may have several values.
+	// Matched counts the messages, With those that have a value. One message may have several
+	// values: the distinct elements of an array, or those under [*].
 	Matched, With uint64
 	// Other counts values that are not among Values.
 	Other uint64
@@ -57,6 +58,8 @@ func (v FacetValue) Filter(operand string) string {
 	switch {
 	case v.Cut:
 		return ""
+	case v.isEmptyArray():
+		return operand + " = " + string(appendWord(nil, emptyArray))
 	case v.Tag != 0 || v.Kind != fieldtable.KindInvalid:
 		return equal(operand, v.Kind, v.unit, v.Text)
 	}
@@ -75,7 +78,7 @@ func (v FacetValue) Without(operand string) string {
 		return ""
 	case v.Kind == fieldtable.KindVoid:
 		return operand + " IS NOT NULL"
-	case v.Kind == fieldtable.KindTable || v.Kind == fieldtable.KindArray:
+	case v.Kind == fieldtable.KindTable || (v.Kind == fieldtable.KindArray && !v.isEmptyArray()):
 		return "NOT " + is
 	}
 	return excluding(operand, is)
@@ -147,13 +150,23 @@ type facetCounter struct {
 	key    []byte // scratch
 	tags   [256]uint64
 	values uint64
+	// seen has the hashes of the keys of one array.
+	seen map[uint64]bool
+	seed maphash.Seed
 }
 
 func (c *facetCounter) count(s *Scratch, d *datum, times uint64) {
 	if d.value != nil {
 		c.tags[d.value.Tag()] += times
 	}
+	if d.isArray() && c.countElements(s, d, times) {
+		return
+	}
 	c.key = c.appendValueKey(c.key[:0], s, d)
+	c.addKey(times)
+}
+
+func (c *facetCounter) addKey(times uint64) {
 	c.table.Add(c.key, times)
 	c.values += times
 }
@@ -175,7 +188,11 @@ func (o *operandReader) appendValueKey(dst []byte, s *Scratch, d *datum) []byte 
 	if d.class == classTime { // every other value is the same in sources of different dialects
 		unit = o.dialect.TimestampUnit()
 	}
-	return append(append(dst, text...), cut, byte(kind), tag, byte(unit))
+	return appendKeyTraits(append(dst, text...), cut, kind, tag, unit)
+}
+
+func appendKeyTraits(text []byte, cut byte, kind fieldtable.Kind, tag byte, unit fieldtable.Unit) []byte {
+	return append(text, cut, byte(kind), tag, byte(unit))
 }
 
 func valueKeyTraits(key []byte) (cut bool, kind fieldtable.Kind) {

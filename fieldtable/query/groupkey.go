@@ -25,18 +25,37 @@ func newGrouper(by *Operand, r *PageRequest) *grouper {
 		return g
 	}
 	g.by = new(newOperandReader(by, r, func(s *Scratch, d *datum) bool {
-		start := len(g.buffer)
-		g.buffer = g.by.appendValueKey(g.buffer, s, d)
-		key := g.buffer[start:]
-		cut, kind := valueKeyTraits(key)
-		g.present = g.present || kind != fieldtable.KindVoid
-		nameable := !cut && !d.removed && kind != fieldtable.KindVoid && kind != fieldtable.KindTable && kind != fieldtable.KindArray
-		if nameable && !slices.ContainsFunc(g.found, func(other []byte) bool { return bytes.Equal(other, key) }) {
-			g.found = append(g.found, key)
+		g.present = g.present || d.class != classVoid
+		if !d.isArray() {
+			return g.add(s, d)
 		}
+
+		// The filter of a string also selects the arrays that have it. That of another value names its type.
+		s.eachElement(d, false, func(element *datum) bool {
+			_, isText := element.asText()
+			return !isText || g.add(s, element)
+		})
 		return len(g.found) < maxGroupsOfMessage
 	}))
 	return g
+}
+
+// add puts the current message into the group of d, if a filter can name that.
+func (g *grouper) add(s *Scratch, d *datum) (more bool) {
+	start := len(g.buffer)
+	if text, ok := d.asText(); ok && d.isBinary() && len(text) <= maxFacetText { // the filter of that string selects it
+		g.buffer = appendKeyTraits(append(g.buffer, text...), 0, fieldtable.KindLongStr, 'S', 0)
+	} else {
+		g.buffer = g.by.appendValueKey(g.buffer, s, d)
+	}
+
+	key := g.buffer[start:]
+	cut, kind := valueKeyTraits(key)
+	nameable := !cut && !d.removed && kind != fieldtable.KindVoid && !isContainerKind(kind)
+	if nameable && !slices.ContainsFunc(g.found, func(other []byte) bool { return bytes.Equal(other, key) }) {
+		g.found = append(g.found, key)
+	}
+	return len(g.found) < maxGroupsOfMessage
 }
 
 // keys returns those of the current message, which has failed. They are valid until the next call. The messages

@@ -20,6 +20,8 @@ func Help() []HelpEntry {
 		{`tenant IN (acme, 'beta', 7)`, `The header equals one of these values.`},
 		{`task LIKE 'shop.%.send_'`, `% stands for any number of characters, and _ for exactly one.`},
 		{`task LIKE '100!%' ESCAPE '!'`, `Matches the text 100%. Here, ! turns the following % or _ into an ordinary character.`},
+		{`tags = vip`, `The array tags has the element vip. tags <> vip selects the arrays that do not have it.`},
+		{`x-death CONTAINS expired`, `CONTAINS and LIKE look at every value inside an array or a table.`},
 		{`tenant CONTAINS acme`, `The value contains acme. You can also write contains(tenant, acme).`},
 		{`tenant: acme`, `A colon means the same as an equals sign.`},
 		{
@@ -56,6 +58,7 @@ func Help() []HelpEntry {
 			`sent > '2026-01-31T18:00:00Z'`,
 			`The timestamp in the header "sent" is after this time. The default time zone is UTC.`,
 		},
+		{`sent > 2026-01-31 18:00:00 UTC`, `You can also write a time as the page shows it.`},
 		{`type(retries) = S`, `The header has this one-letter type tag on the wire. S is the tag of a long string.`},
 		{
 			`type(retries) <> int32`,
