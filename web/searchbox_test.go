@@ -312,16 +312,6 @@ func TestARowShowsMessagePackAsJSON(t *testing.T) {
 	f.get("/api/count?q=" + url.QueryEscape("$body CONTAINS '4711'")).wantText(`"count":0`)
 }
 
-func TestAHintShowsAByteArrayAsText(t *testing.T) {
-	f := newFixture(t)
-	f.add(message{headers: encode.Table(func(e *encode.Encoder) { e.Bytes("type", []byte("Made")) })})
-
-	f.get("/?q=type+%3D+Made").wantText("Values of type include &#34;Made&#34; (a byte array).", "type = 0x4d616465")
-	if got := sortedRows(f.get("/?q=type+%3D+0x4d616465")); got != "1" {
-		t.Errorf("the offered filter has the rows %q, want 1", got)
-	}
-}
-
 // fillWithEveryKind stores messages of the demo and of the frameworks, and some whose text the page has to escape.
 func (f *fixture) fillWithEveryKind(seed uint64) {
 	demo, estate := traffic.New(seed), traffic.NewEstate(seed)

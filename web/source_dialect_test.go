@@ -37,7 +37,7 @@ func twoDialects(t *testing.T, configured *fieldtable.Dialect) *fixture {
 
 func TestSourceDialect_ReadsEachSourceWithItsOwn(t *testing.T) {
 	f := twoDialects(t, nil)
-	const in2023 = "q=sent<'2024-01-01'"
+	const in2023 = "q=sent<1704067200" // against a date, both dialects would read milliseconds
 	f.get("/api/messages?" + in2023).wantText(`"matched":2`)
 	f.get("/api/messages?dialect=lenient&" + in2023).wantText(`"matched":1`)
 	twoDialects(t, fieldtable.Lenient()).get("/api/messages?" + in2023).wantText(`"matched":1`)

@@ -78,8 +78,9 @@
 // Numbers are compared exactly, whatever their types, with one exception: a literal with a point or
 // an exponent is first rounded to the width of the float that it is compared with, float32 for tag
 // f and float64 for tag d. So a float equals the digits that are shown of it, as in price = 19.99.
-// Digits alone are a whole number, which is exact against everything: 9007199254740993 (2^53+1)
-// equals no float. NaN equals no number and has no order. A time is RFC 3339 text; without a zone
+// Digits alone are a whole number, which is exact: 9007199254740993 (2^53+1) equals no float.
+// Only the very digits that a row shows for a large float equal it although they are rounded.
+// NaN equals no number and has no order. A time is RFC 3339 text; without a zone
 // it is UTC, and seconds or the time of day may be left out.
 //
 // A time may also be written as the pages show it, with or without quotes: 2026-12-01 15:00:00 UTC.

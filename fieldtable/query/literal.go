@@ -2,7 +2,9 @@ package query
 
 import (
 	"bytes"
+	"math"
 	"math/big"
+	"strconv"
 	"strings"
 	"time"
 
@@ -187,6 +189,22 @@ func (l *literal) isHexOf(s *Scratch, d *datum) bool {
 	return !isText && bytes.Equal(s.displayed(d), l.text)
 }
 
+// isDigitsOf reports whether l is the whole number that a row shows for a large float. Those digits are rounded:
+// the float32 732742156288 is shown as 732742160000.
+func (l *literal) isDigitsOf(d *datum) bool {
+	bits := 64
+	exactUpTo := float64(1 << 53)
+	if d.narrow {
+		bits, exactUpTo = 32, 1<<24
+	}
+	if !l.num.exact || math.Abs(d.float) <= exactUpTo || math.Abs(d.float) >= 1e21 { // from there on, it has an exponent
+		return false
+	}
+
+	var digits [24]byte
+	return bytes.Equal(strconv.AppendFloat(digits[:0], d.float, 'f', -1, bits), l.text)
+}
+
 // equalsWord is for a number that is also a word. Octets are displayed as their hex digits.
 func (l *literal) equalsWord(displayed []byte, d *datum) bool {
 	if d.value != nil && d.value.Kind() == fieldtable.KindBytes {
@@ -220,6 +238,9 @@ func (l *literal) cmp(d *datum) (sign int, ok bool) {
 	case classUint:
 		return l.num.cmpUint(d.uint), true
 	case classFloat:
+		if l.isDigitsOf(d) {
+			return 0, true
+		}
 		return l.num.cmpFloat(d.float, d.narrow)
 	case classDecimal, classTime:
 		return l.num.cmpScaled(d.int, d.scale), true

@@ -486,6 +486,8 @@ func naiveCompare(op string, v naiveValue, l literal) truths {
 		want, _ := new(big.Rat).SetString(digits)
 		r, inf, err := naiveRat(v)
 		switch {
+		case err == nil && v.displayed == string(l.text):
+			order, ordered = 0, true
 		case err == nil && inf != 0:
 			order, ordered = inf, true
 		case err == nil:
