@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/a-h/templ"
 
@@ -197,7 +198,7 @@ func hints(ctx context.Context, req *params.Request, found sources.Outcome) sour
 	}
 
 	// The line above the list offers the search.
-	search := query.Search(strings.TrimSpace(req.Q))
+	search := (&query.Input{Typed: strings.TrimSpace(req.Q)}).AsText(time.Time{})
 	var notes sources.Hints
 	for _, note := range req.View.Hints(ctx, req.Query, found) {
 		if !slices.Equal(note.Readings, []string{search}) {

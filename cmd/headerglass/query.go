@@ -180,6 +180,7 @@ func (c *queryCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error
 		if !c.Follow {
 			return nil
 		}
+		printHints(std.err, a.NewHints(), false) // following may never end
 		return cmp.Or(p.Flush(), out.Flush())
 	}
 	covered, err := c.ask(ctx, std, a, p, parameters, flush)
@@ -239,7 +240,11 @@ func (c *queryCmd) ask(
 
 // report says on standard error what the answer lacks.
 func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answer, covered sources.Coverage) error {
-	printHints(stderr, a.Hints(), a.Empty())
+	hints := a.Hints()
+	if c.Follow {
+		hints = a.NewHints()
+	}
+	printHints(stderr, hints, a.Empty())
 	if a.Undecided > 0 {
 		_, _ = fmt.Fprintf(stderr, "headerglass: %s may match too: the headers are damaged, or the body is truncated, in an unknown encoding or not JSON\n",
 			plural.Of(a.Undecided, "other message"))

@@ -51,7 +51,7 @@ func nearMisses() map[string]string {
 		"TENANT = acme":                "tenant = acme",
 		"tenant = ACME":                "tenant = acme",
 		"x-death.reason = expired":     "x-death[*].reason = expired",
-		"anywhere('schulz')":           "anywhere('schulz') OR $body MATCHES '(?i)schulz'",
+		"anywhere('schulz')":           "search(schulz)",
 		"eta > '2026-12-01T09:00:00Z'": "instant(eta) > '2026-12-01T09:00:00Z'",
 	}
 }

@@ -1,7 +1,6 @@
 package query
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -18,7 +17,7 @@ type Evidence struct {
 	Written string
 	// Streamed says that they were read once and are not stored.
 	Streamed bool
-	// Matched says that the filter has matched, so only likely mistakes are worth a note.
+	// Matched says that the filter has matched. Mistakes are noted either way, but an empty result is also explained.
 	Matched bool
 	// EveryName asks for a note on a missing header even if there is nothing to suggest instead.
 	EveryName bool
@@ -30,14 +29,23 @@ type Evidence struct {
 
 // NearMisses returns what the filter may have meant, given the evidence.
 func (q *Filter) NearMisses(e Evidence) []Note {
-	values := cmp.Or(e.Values, new(ValueSample))
-	notes := slices.Concat(q.numberTextNotes(values), q.nameNotes(e), q.sentenceNotes(e), q.olderBodyNotes(), q.misspelledNameNotes(e))
+	if e.Values == nil {
+		e.Values = q.sampleOfPaths(e)
+	}
+
+	mistakes := slices.Concat(e.Values.pathNotes(), e.Values.valueNotes(), e.Values.tautologyNotes())
+	notes := slices.Concat(q.quotedNameNotes(e), q.nameNotes(e), mistakes, q.arithmeticNotes(), q.sentenceNotes(e),
+		q.olderBodyNotes(), q.misspelledNameNotes(e))
 	if e.TimesAsText {
 		notes = slices.Insert(notes, 0, q.instantNote())
 	}
+
+	// These explain an empty result, and name no mistake.
 	if !e.Matched {
-		notes = slices.Concat(notes, q.bodyPathNotes(e), q.searchNotes(e), q.bodyCaseNotes(), q.numberNotes(),
-			q.syntaxNotes(e), q.valueNotes(values))
+		notes = slices.Concat(notes, q.searchNotes(e), q.leadingZeros(), q.syntaxNotes(e))
+	}
+	if !e.Matched && len(mistakes) == 0 {
+		notes = append(notes, e.Values.emptyResultNotes()...)
 	}
 	return notes[:min(len(notes), maxNotes)]
 }
@@ -69,10 +77,7 @@ func (q *Filter) withOperand(header, operand string) []string {
 		if c.prop != nil || c.path.name != header {
 			return
 		}
-		if other, _, err := parseOperand(string(c.path.steps.append([]byte(operand)))); err == nil {
-			other.test = c.test
-			*c = *other
-		}
+		c.moveTo(string(c.path.steps.append([]byte(operand))))
 	})
 }
 
@@ -157,51 +162,27 @@ func bodyFieldNamed(name string, paths []string) (found string) {
 	return found
 }
 
-func (q *Filter) bodyPathNotes(e Evidence) (notes []Note) {
-	noted := map[string]bool{}
-	visit(q.root, func(c *condition) {
-		written := c.operand()
-		if c.body == nil || len(c.body.steps) == 0 || noted[written] || slices.Contains(e.BodyPaths, written) {
-			return
-		}
-		noted[written] = true
-
-		field := bodyFieldNamed(strings.TrimPrefix(written, "$body"), e.BodyPaths)
-		if field == "" || field == written {
-			return
-		}
-		notes = append(notes, Note{Text: "The body has a field " + field + ".", Readings: q.rewritten(func(other *condition) {
-			if other.operand() == written {
-				other.prop = &property{name: field[len("$"):]}
+// sampleOfPaths stands in for a missing [Evidence.Values]. It knows that nothing has held only if nothing has matched.
+func (q *Filter) sampleOfPaths(e Evidence) *ValueSample {
+	sample := q.NewValueSample()
+	for _, c := range sample.conditions {
+		for _, t := range c.terms {
+			t.unverified = true
+			if t.anyCase != nil && !e.Matched {
+				t.unverified = false
+				t.anyCase.held = true
 			}
-		})})
-	})
-	return notes
-}
-
-// bodyCaseNotes are for $body CONTAINS, which unlike anywhere() is case-sensitive.
-func (q *Filter) bodyCaseNotes() []Note {
-	const containsPieces = 3 // before, between and after two %
-
-	readings := q.rewritten(func(c *condition) {
-		like, ok := c.test.(*likePattern)
-		if !ok || like.not || c.body == nil || len(like.pieces) != containsPieces {
-			return
 		}
-
-		text := string(like.pieces[1].text)
-		contains, _ := containingPattern([]byte(text))
-		if string(contains) != string(like.pattern.text) || InBodyAnyCase(text) == InBody(text) {
-			return
+		if c.path == nil || c.source.body == nil || e.Matched {
+			continue
 		}
-		if anyCase, _, err := parse(InBodyAnyCase(text)); err == nil {
-			visit(anyCase, func(other *condition) { c.test = other.test })
+		for _, path := range e.BodyPaths {
+			if field, _, err := parseOperand(path); err == nil {
+				c.path.see(field.allSteps())
+			}
 		}
-	})
-	if readings == nil {
-		return nil
 	}
-	return []Note{{Text: "CONTAINS and LIKE are case-sensitive.", Readings: readings}}
+	return sample
 }
 
 func (q *Filter) instantNote() Note {
@@ -214,6 +195,8 @@ func (q *Filter) instantNote() Note {
 		}),
 	}
 }
+
+func searchCall(text string) string { return string(appendSearch(nil, text, "")) }
 
 // searchedTexts returns the texts of the anywhere() and search() conditions that are not negated.
 func searchedTexts(n node) (texts []string) {
@@ -250,7 +233,7 @@ func (q *Filter) searchNotes(e Evidence) (notes []Note) {
 
 	var pairs []string
 	for _, text := range texts {
-		pairs = append(pairs, Anywhere(text), "("+Search(text)+")")
+		pairs = append(pairs, Anywhere(text), searchCall(text))
 	}
 	note := Note{Text: "Bodies were not searched: anywhere() reads headers and properties."}
 	if wider, err := Compile(strings.NewReplacer(pairs...).Replace(q.text)); err == nil {

@@ -28,7 +28,7 @@ const (
 // and which words that are compared as text are also a header's name. The filter itself may match
 // all the same.
 func (q *Filter) Notes(seen []archive.KeyCount) []Note {
-	notes := append(q.nameNotes(Evidence{Names: seen, EveryName: true}), q.numberNotes()...)
+	notes := slices.Concat(q.nameNotes(Evidence{Names: seen, EveryName: true}), q.arithmeticNotes(), q.leadingZeros())
 	return notes[:min(len(notes), maxNotes)]
 }
 
@@ -47,7 +47,7 @@ func (q *Filter) nameNotes(e Evidence) (notes []Note) {
 			}
 		}
 		for _, word := range words(c.test) {
-			if !noted["word "+word] && names[word] && !e.Matched {
+			if !noted["word "+word] && names[word] && e.mayBeName(c, word) {
 				noted["word "+word] = true
 				notes = append(notes, q.alsoName(word))
 			}
@@ -56,11 +56,19 @@ func (q *Filter) nameNotes(e Evidence) (notes []Note) {
 	return notes
 }
 
-func (q *Filter) numberNotes() (notes []Note) {
+// mayBeName reports whether a word that c compares with was perhaps not meant as a value.
+func (e *Evidence) mayBeName(c *condition, word string) bool {
+	if e.Values == nil {
+		return !e.Matched
+	}
+	return !e.Values.hasHeld(c, word)
+}
+
+func (q *Filter) arithmeticNotes() (notes []Note) {
 	for _, text := range q.textsInArithmetic() {
 		notes = append(notes, Note{Text: text + " is not a number, so arithmetic with it gives unknown."})
 	}
-	return append(notes, q.leadingZeros()...)
+	return notes
 }
 
 // leadingZeros returns a note for each number that a JMS selector would read as octal.
@@ -208,7 +216,7 @@ func (q *Filter) missing(c *condition, names map[string]bool, e Evidence) (n Not
 		}
 	}
 	if word, ok := q.Word(); ok && !e.Matched {
-		n.Readings = append(n.Readings, Search(word))
+		n.Readings = append(n.Readings, searchCall(word))
 	}
 	return n, e.EveryName || sentence != "" || len(n.Readings) > 0
 }

@@ -2,13 +2,9 @@ package query
 
 import (
 	"cmp"
-	"encoding/hex"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/headerglass/headerglass/fieldtable/nearest"
 )
 
 const (
@@ -20,35 +16,195 @@ const (
 const MissingCauseHint = "Its messages may have left the queue, or the id may be from another release. " +
 	"The Failures page and query --failures list the current causes."
 
-// numberTextNotes warn where a number has selected a text that is spelled differently.
-func (q *Filter) numberTextNotes(sample *ValueSample) (notes []Note) {
-	for _, c := range sample.conditions {
-		if c.number == "" {
-			continue
-		}
+// finding is a likely mistake in a condition.
+type finding struct {
+	in   *sampledCondition
+	term *sampledTerm // nil if the mistake is not in one term
+	text string
+	// meant are positive filters to take the place of the term, the likeliest first.
+	meant []string
+}
 
-		quoted := c.written
-		for _, l := range c.literals {
-			if alone, err := Compile(quoted); err == nil && isNumberLiteral(l) {
-				quoted, _ = alone.respelled(string(l.text), Text(string(l.text)))
+// valueNotes returns a note for each likely mistake in a literal. Every offer corrects the other mistakes as well,
+// because a filter that is half corrected still selects too many.
+func (s *ValueSample) valueNotes() (notes []Note) {
+	var findings []finding
+	for _, c := range s.conditions {
+		for _, t := range c.terms {
+			if f, ok := s.judge(c, t); ok {
+				findings = append(findings, f)
 			}
 		}
-		notes = append(notes, Note{
-			Text:     c.number + " is compared as a number, so it also selects the text " + Text(c.otherText) + " in " + c.operand + ".",
-			Readings: q.withCondition(c.written, quoted),
-		})
+		if c.isBareName() && len(c.values) > 0 {
+			notes = append(notes, s.falseTextNote(c))
+		}
+		if c.negatesEach() && c.mixed {
+			findings = append(findings, finding{in: c, meant: []string{""},
+				text: string(c.source.append(nil)) + " holds as soon as one element differs, even if another one matches."})
+		}
+	}
+
+	for _, f := range findings[:min(len(findings), maxNotes)] {
+		note := Note{Text: f.text}
+		for _, meant := range f.meant[:min(len(f.meant), maxReadings)] {
+			note.Readings = append(note.Readings, s.corrected(findings, f.term, meant)...)
+		}
+		notes = append(notes, note)
 	}
 	return notes
 }
 
-// valueNotes returns one note, on the first comparison that has held for no value.
-func (q *Filter) valueNotes(sample *ValueSample) []Note {
-	for _, c := range sample.conditions {
-		if !c.held && c.operand == "$failure.cause" && len(c.literals) > 0 {
-			return []Note{{Text: "No message with the cause " + sampledValue{text: string(c.literals[0].text)}.String() + " was found. " + MissingCauseHint}}
+func (s *ValueSample) falseTextNote(c *sampledCondition) Note {
+	var spellings []string
+	for value := range c.values {
+		spellings = append(spellings, c.operand+" = "+Text(value.text))
+	}
+	slices.Sort(spellings)
+
+	meant := "(" + c.operand + " AND " + opposite(anyOf(c.operand, spellings)) + ")"
+	return Note{
+		Text:     c.operand + " alone also holds for a string that says false. Only the boolean false fails it.",
+		Readings: s.filter.replaced(map[node]string{c.written: meant}),
+	}
+}
+
+// corrected returns the filter with meant in place of a term, and with the likeliest correction of every other finding.
+func (s *ValueSample) corrected(findings []finding, term *sampledTerm, meant string) []string {
+	terms := map[*sampledTerm]string{}
+	for _, f := range findings {
+		if len(f.meant) > 0 {
+			terms[f.term] = f.meant[0]
 		}
-		if c.held || len(c.values) == 0 {
+	}
+	terms[term] = meant
+
+	replacements := map[node]string{}
+	for _, f := range findings {
+		if len(f.meant) > 0 && replacements[f.in.written] == "" {
+			replacements[f.in.written] = f.in.rewrite(terms)
+		}
+	}
+	return s.filter.replaced(replacements)
+}
+
+func (s *ValueSample) judge(c *sampledCondition, t *sampledTerm) (f finding, ok bool) {
+	if f, ok = c.judgeType(t); ok {
+		return f, true
+	}
+
+	f = finding{in: c, term: t}
+	switch {
+	case t.otherSpelling != "" && !c.excludes():
+		number := string(t.literals[0].text)
+		f.text = number + " is compared as a number, so it also selects the text " + Text(t.otherSpelling) + " in " + c.operand + "."
+		f.meant = []string{c.operand + " = " + Text(number)}
+		return f, true
+	case !t.never() || c.redacted:
+		return f, false
+	case t.anyCase != nil:
+		f.text = "CONTAINS, LIKE and MATCHES are case-sensitive."
+		f.meant = []string{t.anyCase.filter}
+		return f, t.anyCase.held
+	case isEquality(t.test) && t.literals[0].bare && strings.EqualFold(string(t.literals[0].text), "null") && !c.excludes() && len(t.near) == 0:
+		f.text = "After =, " + string(t.literals[0].text) + " is compared as text."
+		f.meant = []string{c.operand + " IS NULL"}
+		return f, !c.negated
+	}
+	return s.judgeNear(c, t)
+}
+
+func (c *sampledCondition) judgeType(t *sampledTerm) (f finding, ok bool) {
+	f = finding{in: c, term: t}
+	hopeless := t.never() && !t.comparable && !c.redacted
+
+	var meant []string
+	for _, m := range t.mismatches {
+		due := hopeless
+		switch m.kind {
+		case numbersAsText, spelledBool: // text is compared all the same
+			due = false
+		case keyOfTable, wholeDay:
+			due = t.never() && !c.redacted
+		case notATime:
+			due = !t.comparable
+		}
+		if !due && (!m.decisive || c.typeChecked) {
 			continue
+		}
+
+		if f.text == "" {
+			f.text = m.explain(c, t)
+		}
+		if m.meant != "" && (m.decisive || m.kind != quotedOther) {
+			meant = append(meant, m.meant)
+			if m.kind == spelledBool && t.held {
+				meant = slices.Insert(meant, 0, t.filter)
+			}
+		}
+	}
+
+	switch {
+	case len(meant) == 0:
+	case !isRange(t.test):
+		f.meant = []string{anyOf(c.operand, meant)}
+	case len(meant) == 1 && (!t.comparable || t.mismatches[0].kind <= quotedOther):
+		f.meant = meant
+	case t.mismatches[0].kind <= numbersAsText: // a bare number orders numbers and numeric texts alike
+		f.meant = meant[:1]
+	}
+	return f, f.text != ""
+}
+
+func (s *ValueSample) judgeNear(c *sampledCondition, t *sampledTerm) (f finding, ok bool) {
+	f = finding{in: c, term: t}
+	var shown []string
+	for _, near := range t.near {
+		if !s.asksFor(c.operand, near.text) {
+			shown = append(shown, sampledValue{text: near.text, isText: true}.String())
+			f.meant = append(f.meant, c.operand+near.test)
+		}
+	}
+	if shown == nil {
+		return f, false
+	}
+
+	slices.Sort(shown)
+	slices.Sort(f.meant)
+	if t.near[0].slip != slipTypo { // these are forms of one value, while typos are guesses at different ones
+		f.meant = []string{anyOf(c.operand, f.meant)}
+	}
+
+	lacks := "No value of " + c.operand + " is "
+	if !isEquality(t.test) {
+		lacks = "No value of " + c.operand + " matches "
+	}
+	f.text = lacks + string(t.literals[0].append(nil)) + ", but there is " + strings.Join(shown[:min(len(shown), shownValues)], " and ") + "."
+	return f, true
+}
+
+// asksFor reports whether the filter has a test that a value passes. Whoever writes IN (acme, Acme) knows both.
+func (s *ValueSample) asksFor(operand, text string) bool {
+	value := &datum{class: classText, bytes: []byte(text)}
+	for _, c := range s.conditions {
+		for _, t := range c.terms {
+			if c.operand == operand && isEquality(t.test) && t.test.holds(&s.scratch, value) == isYes {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// emptyResultNotes lists the values that the first unfulfilled condition has met. It is for a filter without matches,
+// in which no mistake was found.
+func (s *ValueSample) emptyResultNotes() []Note {
+	for _, c := range s.conditions {
+		if len(c.terms) == 0 || c.excludes() || slices.ContainsFunc(c.terms, func(t *sampledTerm) bool { return !t.never() }) {
+			continue
+		}
+		if c.operand == "$failure.cause" {
+			cause := sampledValue{text: string(c.terms[0].literals[0].text)}
+			return []Note{{Text: "No message with the cause " + cause.String() + " was found. " + MissingCauseHint}}
 		}
 
 		values := slices.SortedFunc(maps.Keys(c.values), func(a, b sampledValue) int {
@@ -58,18 +214,23 @@ func (q *Filter) valueNotes(sample *ValueSample) []Note {
 		for _, v := range values[:min(len(values), shownValues)] {
 			shown = append(shown, v.String())
 		}
-
-		note := Note{Text: "Values of " + c.operand + " include " + strings.Join(shown, ", ") + "."}
-		for _, l := range c.literals {
-			for _, test := range c.meantTests(string(l.text), values) {
-				note.Readings = append(note.Readings, q.withCondition(c.written, c.operand+test)...)
-			}
+		if shown != nil {
+			return []Note{{Text: "Values of " + c.operand + " include " + strings.Join(shown, ", ") + "."}}
 		}
-		note.Readings = slices.Compact(note.Readings)
-		note.Readings = note.Readings[:min(len(note.Readings), maxReadings)]
-		return []Note{note}
 	}
 	return nil
+}
+
+// hasHeld reports whether a value was, or may have been, equal to a word.
+func (s *ValueSample) hasHeld(c *condition, word string) bool {
+	for _, sampled := range s.conditions {
+		for _, t := range sampled.terms {
+			if sampled.source == c && string(t.literals[0].text) == word {
+				return isEquality(t.test) && (!t.never() || sampled.redacted)
+			}
+		}
+	}
+	return false
 }
 
 // String quotes a text, so that its spaces show, and so that it differs from a number.
@@ -78,85 +239,8 @@ func (v sampledValue) String() string {
 	if len(text) > shownValueBytes {
 		text = strings.ToValidUTF8(text[:shownValueBytes], "") + "…"
 	}
-	if v.isBytes {
-		return string(appendQuoted(nil, text)) + " (a byte array)"
-	}
 	if v.isText || !isWord(text) {
 		return string(appendQuoted(nil, text))
 	}
 	return text
-}
-
-func (v sampledValue) equality() string {
-	if v.isBytes {
-		return " = 0x" + hex.EncodeToString([]byte(v.text))
-	}
-	if !v.isText && isNumber(v.text) {
-		return " = " + v.text
-	}
-	return " = " + string(appendWord(nil, v.text))
-}
-
-// meantTests returns tests that hold for some of the values, by the likeliest mistake in the text that was sought.
-func (c *sampledCondition) meantTests(sought string, values []sampledValue) (tests []string) {
-	const lettersPerTypo = 4
-
-	normal := func(s string) string { return strings.ToLower(strings.TrimSpace(s)) }
-	within := func(typos int) (tests []string) {
-		for _, v := range values {
-			if _, near := nearest.Within(normal(sought), normal(v.text), typos); near && len(v.text) < maxSampledBytes {
-				tests = append(tests, v.equality())
-			}
-		}
-		return tests
-	}
-	if tests = within(0); tests != nil {
-		return tests
-	}
-
-	// The wildcards of shells, topic bindings and regular expressions, and then a part of the value.
-	glob := strings.NewReplacer("*", "%", "#", "%", "?", "_").Replace(sought)
-	anyCase := strings.ReplaceAll(regexp.QuoteMeta(strings.Trim(glob, "%")), "%", ".*")
-	for _, test := range []string{
-		" LIKE " + Text(glob), " LIKE " + Text(strings.ReplaceAll(sought, ".*", "%")),
-		" LIKE " + Text("%"+strings.Trim(glob, "%")+"%"), " MATCHES " + Text("(?i)"+anyCase),
-	} {
-		if sought != "" && !isNumber(sought) && holdsForAny(test, values) {
-			return []string{test}
-		}
-	}
-
-	if strings.ContainsAny(sought, "0123456789") { // a similar id is another id
-		return nil
-	}
-	return within(len(sought) / lettersPerTypo)
-}
-
-func holdsForAny(test string, values []sampledValue) (holds bool) {
-	root, _, invalid := parse("x" + test)
-	if invalid != nil {
-		return false
-	}
-
-	var scratch Scratch
-	visit(root, func(c *condition) {
-		holds = slices.ContainsFunc(values, func(v sampledValue) bool {
-			return v.isText && c.test.holds(&scratch, &datum{class: classText, bytes: []byte(v.text)}) == isYes
-		})
-	})
-	return holds
-}
-
-// withCondition returns the filter with one of its conditions replaced by another on the same operand.
-func (q *Filter) withCondition(old, replacement string) []string {
-	root, _, invalid := parse(replacement)
-	if invalid != nil {
-		return nil
-	}
-
-	return q.rewritten(func(c *condition) {
-		if string(c.append(nil)) == old {
-			visit(root, func(other *condition) { c.test = other.test })
-		}
-	})
 }

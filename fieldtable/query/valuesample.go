@@ -1,8 +1,6 @@
 package query
 
 import (
-	"bytes"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -11,198 +9,313 @@ import (
 )
 
 const (
-	maxSampledConditions = 4
-	maxSampledLiterals   = 8
+	maxSampledConditions = 16
+	maxSampledTerms      = 100 // of one IN list
 	maxSampledValues     = 100
 	maxSampledBytes      = 200
 )
 
-// ValueSample collects the values that the comparisons of a filter meet, as [Evidence] for hints. It has no redacted
-// value. One goroutine uses it at a time.
+// ValueSample collects what each condition of a filter meets, as [Evidence] for hints. It has no redacted value.
+// Either add every message, or add those that [ValueSample.Probes] find and call [ValueSample.Verify].
+// One goroutine uses it at a time.
 type ValueSample struct {
-	filter     string
+	filter     *Filter
 	conditions []*sampledCondition
 	scratch    Scratch
 }
 
-// sampledCondition wraps a condition's predicate. It thereby sees what that sees, also under [*] and in a body.
+// sampledCondition is the evidence about one condition.
 type sampledCondition struct {
-	predicate
+	// written is the node that an offer replaces. It is source, unless source was derived from a calculation.
+	written node
+	source  *condition
+	operand string
+	// negated is set for <>, NOT IN and the like, underNot under an odd number of NOTs.
+	negated, underNot bool
+	// required is set if every match of the filter fulfils the condition.
+	required bool
+	// typeChecked is set if the filter also tests the operand's type, so its author knows of mixed types.
+	typeChecked bool
 
-	filter   *Filter // of the condition alone
-	written  string
-	operand  string
-	header   string    // if the operand is a top-level header
-	literals []literal // of =, IN or LIKE
+	terms []*sampledTerm
+	path  *sampledPath // nil unless the operand has steps
 
-	held   bool
+	reader *condition // shows the operand's values to observe
 	values map[sampledValue]int
-	// number is a literal that equals otherText although it is spelled differently, as 1.10 equals "1.1".
-	number, otherText string
+	// met is set once there was a value, redacted once one was hidden, several once a message had more than one.
+	met, redacted, several bool
+	// mixed is set if a message had a value that passes the positive test beside one that fails it.
+	mixed bool
+	// inArray is set while the elements of an array are observed.
+	inArray        bool
+	passed, failed bool // in the current message
+}
+
+// sampledTerm is a positive test of one literal. tenant NOT IN (a, b) has the terms tenant = a and tenant = b.
+type sampledTerm struct {
+	occurrence
+
+	test     predicate
+	literals []literal // two for BETWEEN
+	// anyCase stands in for near if the operand is the whole body.
+	anyCase *occurrence
+
+	near       []nearValue
+	resembles  func(text string) (nearValue, bool)
+	mismatches []*mismatch
+	// comparable is set once a value had a type that fits the literal.
+	comparable bool
+	// otherSpelling is a text that equals a number although it is spelled differently, as "1.1" equals 1.10.
+	otherSpelling string
+}
+
+// occurrence is what is known of whether any message matches a filter.
+type occurrence struct {
+	filter string
+	held   bool
+	// unverified is set if a search for a match has not reached every message.
+	unverified bool
+
+	compiled *Filter
+}
+
+func (o *occurrence) never() bool { return !o.held && !o.unverified }
+
+func (o *occurrence) probe() *Filter {
+	if o.compiled == nil {
+		o.compiled, _ = Compile(o.filter) // nil for what is too long
+	}
+	return o.compiled
+}
+
+func (o *occurrence) add(m archive.Message, d *fieldtable.Dialect, s *Scratch) {
+	if o.held || o.probe() == nil {
+		return
+	}
+
+	verdict := o.compiled.Match(m, d, s)
+	o.held = verdict == Yes
+	o.unverified = o.unverified || (verdict == Unknown && m.BodyRedacted())
 }
 
 type sampledValue struct {
 	text   string
 	isText bool
-	// isBytes says that text is a printable byte array, which filters compare by its hexadecimal digits.
-	isBytes bool
 }
 
-// NewValueSample returns an empty sample for the filter's first comparisons.
+// NewValueSample returns an empty sample for the filter's first conditions.
 func (q *Filter) NewValueSample() *ValueSample {
-	sample := &ValueSample{filter: q.text}
-	visit(q.root, func(c *condition) {
-		_, isLike := c.test.(*likePattern)
-		wholeBody := c.body != nil && len(c.body.steps) == 0
-		if (!isLike && comparedLiterals(c.test) == nil) || wholeBody || len(sample.conditions) == maxSampledConditions {
+	sample := &ValueSample{filter: q}
+	var typeChecked []string
+	walkConditions(q.root, position{required: true}, func(n node, at position) {
+		source, ok := n.(*condition)
+		if !ok {
+			source = comparisonWithNow(n)
+		}
+		if source == nil || len(sample.conditions) == maxSampledConditions {
 			return
 		}
 
-		alone, err := Compile(string(c.append(nil)))
-		if err != nil {
-			return
+		if _, isType := source.test.(*typeCheck); isType {
+			typeChecked = append(typeChecked, source.operand())
 		}
-		sampled := &sampledCondition{
-			predicate: c.test, filter: alone, written: alone.text, operand: c.operand(),
-			literals: soughtLiterals(c.test), values: map[sampledValue]int{},
+		if c := newSampledCondition(n, source, at); len(c.terms) > 0 || c.path != nil || c.isBareName() {
+			sample.conditions = append(sample.conditions, c)
 		}
-		if c.prop == nil && c.also == nil && len(c.path.steps) == 0 {
-			sampled.header = c.path.name
-		}
-
-		visit(alone.root, func(own *condition) {
-			own.test = sampled
-			own.finish()
-		})
-		sample.conditions = append(sample.conditions, sampled)
 	})
+
+	for _, c := range sample.conditions {
+		c.typeChecked = slices.Contains(typeChecked, c.operand)
+	}
 	return sample
 }
 
-func soughtLiterals(p predicate) []literal {
-	switch p := p.(type) {
-	case *comparison:
-		if p.op == "=" {
-			return []literal{p.to}
-		}
-	case *inList:
-		if !p.not {
-			return p.values[:min(len(p.values), maxSampledLiterals)]
-		}
-	case *likePattern:
-		if !p.not {
-			return []literal{p.pattern}
-		}
+func newSampledCondition(written node, source *condition, at position) *sampledCondition {
+	c := &sampledCondition{
+		written: written, source: source, operand: source.operand(), underNot: at.underNot, path: newSampledPath(source),
+		values: map[sampledValue]int{},
 	}
-	return nil
+
+	positive, negated := withoutNegation(source.test)
+	c.negated = negated
+	c.required = at.required && !negated
+	c.reader = source.with(visitor{c.observe})
+
+	for _, test := range splitTest(positive) {
+		t := &sampledTerm{test: test, literals: testedLiterals(test)}
+		t.filter = string(test.append(nil, c.operand))
+		if c.isWholeBody() {
+			anyCase := anyCaseTest(test)
+			if anyCase == "" {
+				continue
+			}
+			t.anyCase = &occurrence{filter: c.operand + anyCase}
+		}
+		c.terms = append(c.terms, t)
+	}
+	return c
+}
+
+func (c *sampledCondition) isWholeBody() bool {
+	return c.source.body != nil && len(c.source.body.steps) == 0
+}
+
+func (c *sampledCondition) isBareName() bool {
+	isFact := c.source.prop != nil && (c.source.body == nil || c.isWholeBody())
+	return c.source.test == predicate(existence{}) && !isFact
+}
+
+// excludes reports whether the filter asks for the opposite of the terms, so that a mistake in one selects too many.
+func (c *sampledCondition) excludes() bool { return c.negated != c.underNot }
+
+// negatesEach reports whether the condition is like tags[*] <> vip, which holds if any one element differs.
+func (c *sampledCondition) negatesEach() bool { return c.negated && c.source.hasEach() }
+
+// splitTest returns the tests of the terms of a positive test, or nil if it has no literal.
+func splitTest(positive predicate) (tests []predicate) {
+	if list, ok := positive.(*inList); ok {
+		for _, l := range list.values[:min(len(list.values), maxSampledTerms)] {
+			tests = append(tests, &comparison{op: "=", to: l})
+		}
+		return tests
+	}
+	if testedLiterals(positive) == nil {
+		return nil
+	}
+	return []predicate{positive}
+}
+
+// testedLiterals is comparedLiterals with patterns, and with the times of instant().
+func testedLiterals(p predicate) []literal {
+	switch p := p.(type) {
+	case *likePattern:
+		return []literal{p.pattern}
+	case *regularExpression:
+		return []literal{p.pattern}
+	case *instantCheck:
+		return comparedLiterals(p.test)
+	}
+	return comparedLiterals(p)
 }
 
 // Add reads the compared values of a message.
 func (s *ValueSample) Add(m archive.Message, d *fieldtable.Dialect) {
+	d = orLenient(d)
 	for _, c := range s.conditions {
-		if !c.held || (c.number == "" && slices.ContainsFunc(c.literals, isNumberLiteral)) {
-			c.filter.Match(m, d, &s.scratch)
+		if c.path != nil {
+			c.path.add(m, d, &s.scratch)
+		}
+		if !c.isWholeBody() {
+			continue
+		}
+		for _, t := range c.terms {
+			if t.add(m, d, &s.scratch); !t.held {
+				t.anyCase.add(m, d, &s.scratch)
+			}
 		}
 	}
-}
 
-func isNumberLiteral(l literal) bool { return l.kind == literalNumber }
-
-func (c *sampledCondition) holds(s *Scratch, d *datum) truths {
-	result := c.predicate.holds(s, d)
-	if d.removed {
-		return result
-	}
-	if result != isYes {
-		c.record(s, d)
-		return result
-	}
-
-	c.held = true
-	spelled := func(l literal) bool { return bytes.Equal(l.text, d.bytes) }
-	if d.class != classText || len(d.bytes) > maxSampledBytes || slices.ContainsFunc(c.literals, spelled) {
-		return result
-	}
-	for _, l := range c.literals {
-		if isNumberLiteral(l) && l.equals(s, d) == isYes {
-			c.number, c.otherText = string(l.text), string(d.bytes)
-		}
-	}
-	return result
-}
-
-// record keeps the first values, and as many again of those that resemble a literal.
-func (c *sampledCondition) record(s *Scratch, d *datum) {
-	nested := d.value != nil && (d.value.Kind() == fieldtable.KindTable || d.value.Kind() == fieldtable.KindArray)
-	if c.held || nested {
-		return
-	}
-
-	displayed := s.displayed(d)
-	value := sampledValue{isText: d.class == classText}
-	if d.isBinary() {
-		if text, ok := d.asText(); ok {
-			displayed, value.isBytes = text, true
-		}
-	}
-	value.text = string(displayed[:min(len(displayed), maxSampledBytes)])
-
-	resembles := func(l literal) bool {
-		return strings.Contains(strings.ToLower(value.text), strings.ToLower(l.longestPiece()))
-	}
-
-	switch {
-	case c.values[value] > 0, len(c.values) < maxSampledValues:
-		c.values[value]++
-	case len(c.values) < 2*maxSampledValues && slices.ContainsFunc(c.literals, resembles):
-		c.values[value]++
-	}
-}
-
-// longestPiece is the longest part of a literal without a wildcard of any notation.
-func (l *literal) longestPiece() (longest string) {
-	for piece := range strings.FieldsFuncSeq(string(l.text), func(r rune) bool { return strings.ContainsRune("%*#?", r) }) {
-		if len(piece) > len(longest) {
-			longest = piece
-		}
-	}
-	return strings.TrimSpace(longest)
-}
-
-// Probes returns filters for the stored messages that are worth adding, where not all can be.
-func (s *ValueSample) Probes(matched bool, names []archive.KeyCount) (probes []*Filter) {
-	var filters []string
+	s.scratch.message = m
+	s.scratch.start(d, nil, s.filter.keys)
 	for _, c := range s.conditions {
-		if c.header != "" && !(&Evidence{Names: names}).hasName(c.header) {
+		if c.isWholeBody() || c.settled() {
 			continue
 		}
 
-		for _, l := range c.literals {
-			if !matched {
-				filters = append(filters, c.operand+" MATCHES "+Text("(?i)"+regexp.QuoteMeta(l.longestPiece())))
-			} else if isNumberLiteral(l) && c.mayBeText(names) {
-				number := string(l.text)
-				filters = append(filters, c.operand+" = "+number+" AND "+c.operand+" NOT LIKE "+Text(number))
-			}
-		}
-		if !matched {
-			filters = append(filters, "EXISTS("+c.operand+")")
-		}
-		if !matched && c.written != s.filter { // another condition may be the one that fails
-			filters = append(filters, c.written)
-		}
+		c.passed = false
+		c.failed = false
+		c.reader.eval(&s.scratch)
+		c.mixed = c.mixed || (c.passed && c.failed)
 	}
-
-	for _, filter := range filters {
-		if probe, err := Compile(filter); err == nil {
-			probes = append(probes, probe)
-		}
-	}
-	return probes
 }
 
-func (c *sampledCondition) mayBeText(names []archive.KeyCount) bool {
-	return c.header == "" || slices.ContainsFunc(names, func(k archive.KeyCount) bool {
-		return k.Key == c.header && k.Tags['S']+k.Tags['s'] > 0
+// settled reports whether no further value can lead to a hint.
+func (c *sampledCondition) settled() bool {
+	if c.isBareName() {
+		return false
+	}
+
+	open := func(t *sampledTerm) bool { return !t.held || t.dependsOnType() }
+	return !slices.ContainsFunc(c.terms, open) && (c.mixed || !c.negatesEach() || len(c.terms) == 0)
+}
+
+// observe is shown each value of the operand.
+func (c *sampledCondition) observe(s *Scratch, d *datum) (more bool) {
+	c.met = true
+	if d.removed {
+		c.redacted = true
+		return true
+	}
+
+	if c.isBareName() {
+		c.observeFalse(d)
+		return true
+	}
+
+	passes := false
+	for _, t := range c.terms {
+		if t.test.holds(s, d) == isYes {
+			t.held = true
+			passes = true
+		}
+	}
+	c.passed = c.passed || passes
+	c.failed = c.failed || (!passes && d.class != classVoid)
+
+	if !d.nested() {
+		c.observeElement(s, d)
+		return true
+	}
+
+	c.several = true
+	c.inArray = d.isArray()
+	c.terms[0].observeKeys(c, d)
+	_, entersTables := c.terms[0].test.(*likePattern)
+	s.eachElement(d, entersTables, func(element *datum) bool {
+		c.observeElement(s, element)
+		return true
 	})
+	return true
+}
+
+// observeFalse keeps the texts that say false. A name alone holds for them, as for every value but the boolean false.
+func (c *sampledCondition) observeFalse(d *datum) {
+	if text, ok := d.asText(); ok && len(text) == len("false") && strings.EqualFold(string(text), "false") {
+		c.values[sampledValue{text: string(text), isText: true}]++
+	}
+}
+
+func (c *sampledCondition) observeElement(s *Scratch, d *datum) {
+	if d.class == classVoid {
+		return
+	}
+
+	unheld := false
+	for _, t := range c.terms {
+		t.observeType(c, s, d)
+		unheld = unheld || !t.held
+	}
+	if !unheld || d.nested() {
+		return
+	}
+
+	text, isText := d.asText()
+	if !isText {
+		text = s.displayed(d)
+	}
+	value := sampledValue{text: string(text[:min(len(text), maxSampledBytes)]), isText: isText}
+	known := c.values[value] > 0
+	if known || len(c.values) < maxSampledValues {
+		c.values[value]++
+	}
+
+	const maxComparedBytes = 64 << 10
+	if !isText || len(text) > maxComparedBytes || (known && len(text) <= maxSampledBytes) {
+		return
+	}
+	for _, t := range c.terms {
+		if !t.held {
+			t.observeText(string(text), c.several)
+		}
+	}
 }

@@ -34,6 +34,7 @@ type selector struct {
 	copies    *copyCheck
 	moved     func() movedAside // read at the first delivery, when the broker has told its name
 	hinter    *sources.Hinter
+	excludes  bool // the filter has not matched some message
 }
 
 type chosenItem struct {
@@ -66,6 +67,7 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 	s.batch.received(m.Redelivered())
 	if s.q.Filter != nil {
 		s.hinter.AddMessage(s.q.censor.shown(s.q.filtered(m)))
+		s.excludes = s.excludes || s.q.Filter.MatchQueued(s.q.filtered(m), s.q.Dialect, &s.scratch) != query.Yes
 	}
 	if s.batch.full() {
 		return nil
@@ -264,7 +266,12 @@ func (s *selector) hints() []string {
 	if !matched && s.q.NoMatchHint != "" {
 		return []string{"Nothing matches: " + s.q.NoMatchHint + "."}
 	}
-	return s.hinter.PlanHints(matched).Lines()
+
+	hints := s.hinter.PlanHints(matched).Lines()
+	if s.q.Filter != nil && !s.q.Filter.MatchesAll() && !s.excludes && s.plan.Read > 0 {
+		hints = append(hints, "The filter excludes nothing: it matches every message that was read.")
+	}
+	return hints
 }
 
 // partialRead says what of a queue was not read, or returns "".

@@ -57,6 +57,7 @@ type Hinter struct {
 
 	evidence query.Evidence
 	names    nameTotals
+	read     bool // a source was read, though it may be empty
 	messages uint64
 	sampled  int
 	scratch  query.Scratch
@@ -107,10 +108,9 @@ func (h *Hinter) AddView(ctx context.Context, v View, found Outcome) {
 	ctx, cancel := context.WithTimeout(ctx, v.Budget())
 	defer cancel()
 
+	h.read = true
 	h.messages += v.Kept()
-	if len(h.keys) > 0 || !h.evidence.Matched {
-		h.names.add(v.Names())
-	}
+	h.names.add(v.Names())
 	if h.wantsBody() {
 		sample, _ := v.look(ctx, v.set.all, Request{PageRequest: query.PageRequest{Limit: sampledBodies}}) // hints can do without
 		for _, m := range sample.Messages {
@@ -173,7 +173,7 @@ func (h *Hinter) wantsBody() bool {
 		_, known := h.names.at[key]
 		return !known
 	}
-	return slices.ContainsFunc(h.keys, missing) || (!h.evidence.Matched && h.filter.NamesBody())
+	return slices.ContainsFunc(h.keys, missing)
 }
 
 func (h *Hinter) addBody(m archive.Message) {
@@ -216,18 +216,23 @@ func (h *Hinter) Hints() Hints { return h.hints(!h.evidence.Matched) }
 // one selects the whole queue.
 func (h *Hinter) PlanHints(matched bool) Hints {
 	h.evidence.Matched = matched
+	h.read = true
 	return h.hints(true)
 }
 
 func (h *Hinter) hints(everyName bool) Hints {
 	if h.filter == nil {
 		if word, lone := query.Lone(h.query.written, nil); lone { // such as 4711, which is not even a valid name
-			return Hints{{Text: "A bare word is not searched for here.", Readings: []string{query.Search(word)}}}
+			return Hints{{Text: "A bare word is not searched for here.", Readings: []string{(&query.Input{Typed: word}).AsText(time.Time{})}}}
 		}
 		if text, isText := query.PlainText(h.query.written, nil); isText && len(text) < longestSuggestion {
 			search := (&query.Input{Typed: text}).AsText(time.Time{})
 			return Hints{{Text: "Plain text is not searched for here.", Readings: []string{search}}}
 		}
+		return nil
+	}
+
+	if h.read && h.messages == 0 { // without messages, every name is missing
 		return nil
 	}
 

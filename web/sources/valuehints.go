@@ -1,35 +1,52 @@
 package sources
 
-import "context"
+import (
+	"context"
+
+	"github.com/headerglass/headerglass/fieldtable/query"
+)
 
 const (
+	// sampledFirst is how many messages are read before any is searched for. They settle most right filters.
+	sampledFirst  = 16
 	sampledValues = 100
-	// sampledNewest is how many messages of each source are searched for values. The query itself may have been
+	// sampledNewest is how many messages of each source are searched for near values. The query itself may have been
 	// answered by an index, and its hint must not cost a scan of the whole history.
 	sampledNewest = 20_000
 )
 
-// sampleValues adds the stored messages whose values can explain the result of a comparison.
+// sampleValues adds the stored messages whose values can reveal a mistake in a condition. It ignores the query's time
+// range: a value that occurs outside it is not misspelled.
 func (h *Hinter) sampleValues(ctx context.Context, v View) {
-	r := h.query.request()
-	r.IncludeDamaged = false
-	r.Ascending = false
-	r.Limit = sampledValues
-	r.Budget = v.Budget()
-	r.Under = nil
-	r.Over = nil
-	for _, end := range v.End() {
-		r.Over = append(r.Over, end-min(end, sampledNewest))
-	}
+	values := h.evidence.Values
+	all := Request{PageRequest: query.PageRequest{Dialect: h.query.Dialect, Budget: v.Budget(), Limit: 1}}
 
-	for _, probe := range h.evidence.Values.Probes(h.evidence.Matched, h.names.all) {
-		found, _ := v.look(ctx, probe, r) // hints can do without
+	newest := all
+	for _, end := range v.End() {
+		newest.Over = append(newest.Over, end-min(end, sampledNewest))
+	}
+	add := func(probe *query.Filter, limit int) {
+		newest.Limit = limit
+		found, _ := v.look(ctx, probe, newest) // hints can do without
 		for _, m := range found.Messages {
 			dialect := h.query.Dialect
 			if dialect == nil {
 				dialect = v.DialectOf(m)
 			}
-			h.evidence.Values.Add(m, dialect)
+			values.Add(m, dialect)
 		}
 	}
+
+	if values.Settled(h.evidence.Matched) {
+		return
+	}
+	add(v.set.all, sampledFirst)
+	for _, probe := range values.Probes(h.evidence.Matched, h.names.all) {
+		add(probe, sampledValues)
+	}
+
+	values.Verify(h.names.all, h.evidence.Streamed, func(probe *query.Filter) (found, complete bool) {
+		p, err := v.look(ctx, probe, all)
+		return len(p.Messages) > 0, err == nil && p.Complete
+	})
 }

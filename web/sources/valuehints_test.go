@@ -46,13 +46,13 @@ func leaseEvents(t *testing.T) (View, []archive.Message) {
 func TestValueHintsOnPageAndPlan(t *testing.T) {
 	v, all := leaseEvents(t)
 	for filter, want := range map[string]string{
-		"tenant = acme":                 `include "Acme", "globex ". Did you mean: tenant = Acme`,
+		"tenant = acme":                 `there is "Acme". Did you mean: tenant = Acme`,
 		"tenant = globex":               `mean: tenant = "globex "`,
 		"tenant = glebex":               `mean: tenant = "globex "`,
 		"tenant = hooli":                `include "Acme", "globex ".`,
-		"tenant IN (acme, hooli)":       "mean: tenant = Acme",
+		"tenant IN (acme, hooli)":       "mean: tenant IN (Acme, hooli)",
 		"retries = 1 AND tenant = acme": "mean: retries = 1 AND tenant = Acme",
-		"retries = '1'":                 "include 1. Did you mean: retries = 1",
+		"retries = '1'":                 "is text. Did you mean: retries = 1",
 		"retries > 5":                   "include 1.",
 		"customer = c-250":              "mean: customer = C-250",
 		"kind LIKE 'Lease*'":            "mean: kind LIKE 'Lease%'",
@@ -63,7 +63,7 @@ func TestValueHintsOnPageAndPlan(t *testing.T) {
 		"tags[*] = red":                 "mean: tags[*] = Red",
 		"$body.state = paid":            "mean: $body.state = PAID",
 		"app-version = 1.10":            "the text '1.1' in app-version. Did you mean: app-version = '1.10'",
-		"app-version IN (1.1, 2)":       "mean: app-version IN ('1.1', '2')",
+		"app-version IN (1.1, 2)":       "mean: app-version IN ('1.1', 2)",
 		"app-version = 2":               "",
 		"app-version = '1.10'":          "",
 		"retries = 1.0":                 "",

@@ -59,6 +59,7 @@ type Answer struct {
 
 	hinter     *sources.Hinter // nil until a view is added
 	remoteHint string          // an explorer's
+	toldHints  []string        // the keys of those that NewHints has returned
 }
 
 // ErrEnough ends reading once Rows messages are listed. The answer is complete.
@@ -97,6 +98,24 @@ func (a *Answer) Hints() []string {
 		return a.hinter.Hints().Lines()
 	}
 	return strings.FieldsFunc(a.remoteHint, func(r rune) bool { return r == '\n' })
+}
+
+// NewHints returns the hints that it has not returned before, for a command that prints them while it reads. A hint
+// whose examples have changed is not new.
+func (a *Answer) NewHints() (hints []string) {
+	const mostTold, keyWords = 10, 4
+
+	for _, hint := range a.Hints() {
+		_, key, hasOffer := strings.Cut(hint, " Did you mean: ")
+		if words := strings.Fields(hint); !hasOffer {
+			key = strings.Join(words[:min(len(words), keyWords)], " ")
+		}
+		if len(a.toldHints) < mostTold && !slices.Contains(a.toldHints, key) {
+			hints = append(hints, hint)
+			a.toldHints = append(a.toldHints, key)
+		}
+	}
+	return hints
 }
 
 func (a *Answer) addMatches(ctx context.Context, v sources.View) (err error) {

@@ -190,6 +190,7 @@ func (s *Server) page(ctx context.Context, a *Answer, cursor string) (page remot
 		} else if err != nil {
 			return page, fmt.Errorf("the response of the explorer at %s broke off: %w", s.URL.Redacted(), err)
 		}
+		a.remoteHint = page.Hint
 		if err := a.list(m); err != nil {
 			return page, err
 		}

@@ -1,0 +1,108 @@
+package query
+
+import (
+	"slices"
+	"strings"
+)
+
+// quotedNameNotes are for a header's name in single quotes, which makes it a text: 'Tenant Name' <> 'acme' is always true.
+func (q *Filter) quotedNameNotes(e Evidence) (notes []Note) {
+	walkConditions(q.root, position{}, func(n node, _ position) {
+		name, rest, ok := quotedName(n, &e)
+		if !ok {
+			return
+		}
+
+		note := Note{Text: Text(name) + " in single quotes is a text. The name of a header takes double quotes."}
+		operand := string(appendName(nil, name))
+		for _, k := range e.Names {
+			if !e.hasName(name) && fold(k.Key) == fold(name) {
+				operand = string(appendName(nil, k.Key))
+			}
+		}
+		if strings.HasPrefix(name, "$") && !e.hasName(name) {
+			operand = name
+		}
+		note.Readings = q.replaced(map[node]string{n: operand + rest})
+		notes = append(notes, note)
+	})
+	return notes
+}
+
+// quotedName returns the text that stands where a condition has its operand, and the test after it.
+func quotedName(n node, e *Evidence) (name, rest string, ok bool) {
+	var left expression
+	switch n := n.(type) {
+	case *calculatedTest:
+		left = n.of
+	case *calculation:
+		left = n.left
+		n.right.conditions(func(*condition) { left = nil })
+	case *condition: // the parser has turned 'tenant' <> acme round
+		test, isComparison := n.test.(*comparison)
+		if !isComparison || isOrdering(test) || test.to.kind != literalText || n.prop != nil || len(n.path.steps) > 0 {
+			return "", "", false
+		}
+		name = string(test.to.text)
+		return name, " " + test.op + " " + string(appendWord(nil, n.path.name)), e.hasName(name) && !e.hasName(n.path.name)
+	}
+
+	text, ok := left.(*constant)
+	if !ok || text.class != resultText {
+		return "", "", false
+	}
+	rest, ok = strings.CutPrefix(string(n.append(nil)), text.text)
+	return string(text.result.text), rest, ok
+}
+
+// tautologyNotes are for tenant <> a OR tenant <> b, which every tenant fulfils.
+func (s *ValueSample) tautologyNotes() (notes []Note) {
+	var look func(n node)
+	look = func(n node) {
+		switch n := n.(type) {
+		case negation:
+			look(n.of)
+		case *junction:
+			if note, ok := s.tautologyNote(n); ok {
+				notes = append(notes, note)
+			}
+			for _, of := range n.written {
+				look(of)
+			}
+		}
+	}
+	look(s.filter.root)
+	return notes
+}
+
+func (s *ValueSample) tautologyNote(j *junction) (_ Note, ok bool) {
+	var inequalities []*sampledCondition
+	for _, c := range s.conditions {
+		single := len(c.terms) == 1 && c.met && !c.several && !c.source.hasEach()
+		if j.or && c.negated && single && isEquality(c.terms[0].test) && slices.Contains(j.written, c.written) {
+			inequalities = append(inequalities, c)
+		}
+	}
+
+	for _, first := range inequalities {
+		var excluded, alternatives []string
+		for _, of := range j.written {
+			i := slices.IndexFunc(inequalities, func(c *sampledCondition) bool { return c.written == of && c.operand == first.operand })
+			if i >= 0 {
+				excluded = append(excluded, inequalities[i].terms[0].filter)
+			} else {
+				alternatives = append(alternatives, string(of.append(nil)))
+			}
+		}
+		if len(excluded) == 1 {
+			continue
+		}
+
+		alternatives = slices.Insert(alternatives, 0, opposite(anyOf(first.operand, excluded)))
+		return Note{
+			Text:     "Every value of " + first.operand + " differs from at least one of these, so the OR excludes none of them.",
+			Readings: s.filter.replaced(map[node]string{j: strings.Join(alternatives, " OR ")}),
+		}, true
+	}
+	return Note{}, false
+}

@@ -1,0 +1,391 @@
+package query
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/headerglass/headerglass/fieldtable/nearest"
+)
+
+// slip is a way in which a literal misses a value. The likeliest comes first.
+type slip uint8
+
+const (
+	slipSpelling slip = iota // case, white space or separators
+	slipWildcard
+	slipTypo
+	slipPart
+)
+
+// nearValue is a value that a literal was perhaps meant to match.
+type nearValue struct {
+	slip slip
+	text string
+	// test is what follows the operand in a condition that matches the value.
+	test string
+	// anyCase is the regular expression of test, if it has one.
+	anyCase *regexp.Regexp
+}
+
+// observeText keeps the values of the likeliest slip.
+func (t *sampledTerm) observeText(text string, isElement bool) {
+	const maxNearValues = 8
+
+	if t.resembles == nil {
+		t.resembles = resemblance(t.test)
+	}
+	near, ok := t.resembles(text)
+	if !ok || (len(t.near) > 0 && near.slip > t.near[0].slip) {
+		return
+	}
+
+	if isElement && near.anyCase != nil { // MATCHES enters neither tables nor the arrays of a body
+		near.test = likeFound(near.anyCase, text)
+	}
+	if len(t.near) > 0 && near.slip < t.near[0].slip {
+		t.near = nil
+	}
+	if len(t.near) < maxNearValues && !slices.ContainsFunc(t.near, func(n nearValue) bool { return n.test == near.test }) {
+		near.text = text[:min(len(text), maxSampledBytes)]
+		t.near = append(t.near, near)
+	}
+}
+
+// resemblance returns a function that says whether a text is near to what a test asks for.
+func resemblance(test predicate) func(text string) (nearValue, bool) {
+	var sought string
+	var patterns []nearPattern
+	exact := isEquality(test)
+
+	switch test := test.(type) {
+	case *comparison:
+		if sought = string(test.to.text); exact {
+			patterns = wildcardPatterns(sought, "", "")
+		}
+	case *likePattern:
+		pattern := string(test.pattern.text)
+		sought = strings.Trim(pattern, "%")
+		if test.escape != "" && len(test.pieces) == containsPieces {
+			sought = string(test.pieces[1].text)
+		}
+
+		exact = sought == pattern
+		if !exact {
+			patterns = appendPattern(patterns, slipSpelling, anyCaseTest(test))
+		}
+		if test.escape == "" && strings.ContainsAny(sought, "*?#") {
+			before, after, _ := strings.Cut(pattern, sought)
+			patterns = append(patterns, wildcardPatterns(sought, before, after)...)
+		}
+	case *regularExpression:
+		pattern := string(test.pattern.text)
+		patterns = appendPattern(patterns, slipSpelling, anyCaseTest(test))
+		if strings.Contains(pattern, "%") {
+			patterns = appendPattern(patterns, slipWildcard, " LIKE "+Text(pattern))
+		}
+	}
+
+	like, _ := test.(*likePattern)
+	var scratch Scratch
+	return func(text string) (nearValue, bool) {
+		whole := exact && len(text) <= maxSampledBytes
+		if whole && sameSpelling(sought, text) {
+			return nearValue{slip: slipSpelling, test: equalTo(text)}, true
+		}
+		for _, p := range patterns {
+			if p.predicate.holds(&scratch, &datum{class: classText, bytes: []byte(text)}) == isYes {
+				near := nearValue{slip: p.slip, test: p.test}
+				if matches, ok := p.predicate.(*regularExpression); ok {
+					near.anyCase = matches.re
+				}
+				return near, true
+			}
+		}
+		if whole && isTypo(sought, text) {
+			return nearValue{slip: slipTypo, test: equalTo(text)}, true
+		}
+		if !exact && like == nil {
+			return nearValue{}, false
+		}
+		if !exact {
+			if near, ok := nearPiece(like, sought, text); ok {
+				return near, true
+			}
+		}
+		return nearPart(sought, text)
+	}
+}
+
+// containsPieces is the number of pieces of a pattern that CONTAINS writes: before, between and after two %.
+const containsPieces = 3
+
+func equalTo(text string) string {
+	if isNumber(text) { // a bare number would also equal other spellings
+		return " = " + Text(text)
+	}
+	return " = " + string(appendWord(nil, text))
+}
+
+type nearPattern struct {
+	slip      slip
+	test      string
+	predicate predicate
+}
+
+func appendPattern(patterns []nearPattern, kind slip, test string) []nearPattern {
+	root, _, _ := parse("x" + test)
+	if c, ok := root.(*condition); ok && test != "" {
+		return append(patterns, nearPattern{kind, test, c.test})
+	}
+	return patterns
+}
+
+// wildcardPatterns reads the wildcards of SQL, shells, topic bindings and regular expressions.
+func wildcardPatterns(sought, before, after string) (patterns []nearPattern) {
+	words := strings.Split(sought, ".")
+	for i, word := range words {
+		if word == "#" {
+			words[i] = "%"
+		}
+	}
+	glob := strings.NewReplacer("*", "%", "?", "_").Replace(strings.Join(words, "."))
+	if glob == sought && !strings.Contains(sought, "%") {
+		return nil
+	}
+
+	patterns = appendPattern(patterns, slipWildcard, " LIKE "+Text(before+glob+after))
+	if strings.Contains(sought, ".*") {
+		dotStar := strings.ReplaceAll(strings.Trim(sought, "^$"), ".*", "%")
+		patterns = appendPattern(patterns, slipWildcard, " LIKE "+Text(before+dotStar+after))
+	}
+	for _, p := range slices.Clone(patterns) {
+		patterns = appendPattern(patterns, slipWildcard, anyCaseTest(p.predicate))
+	}
+	return patterns
+}
+
+// anyCaseTest writes a pattern's test without regard to case, or returns "" if case does not matter to it.
+func anyCaseTest(test predicate) string {
+	var expression string
+	switch test := test.(type) {
+	case *regularExpression:
+		expression = string(test.pattern.text)
+	case *likePattern:
+		var pieces []string
+		for _, p := range test.pieces {
+			pieces = append(pieces, p.expression())
+		}
+		expression = "^" + strings.Join(pieces, ".*") + "$"
+		expression = strings.TrimPrefix(expression, "^.*")
+		if open, ok := strings.CutSuffix(expression, ".*$"); ok && pieces[len(pieces)-1] == "" {
+			expression = open
+		}
+		if len(slices.DeleteFunc(pieces, func(p string) bool { return p == "" })) > 1 {
+			expression = "(?s)" + expression // % also stands for line breaks
+		}
+	}
+
+	if strings.ToLower(expression) == strings.ToUpper(expression) || strings.HasPrefix(expression, "(?i") {
+		return ""
+	}
+	return " MATCHES " + Text("(?i)"+expression)
+}
+
+// expression writes the piece as a regular expression.
+func (p *piece) expression() string {
+	if p.wild == nil {
+		return regexp.QuoteMeta(string(p.text))
+	}
+
+	var b strings.Builder
+	for _, r := range p.wild.runes {
+		if r == anyRune {
+			b.WriteByte('.')
+		} else {
+			b.WriteString(regexp.QuoteMeta(string(r)))
+		}
+	}
+	return b.String()
+}
+
+// sameSpelling reports whether two texts differ at most in case, white space, quotes and the separators of words.
+// Separators between digits count, because 1.10 is not 11.0.
+func sameSpelling(a, b string) bool {
+	isPadding := func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) || r == '"' || r == '\'' }
+	a = strings.TrimFunc(a, isPadding)
+	b = strings.TrimFunc(b, isPadding)
+	if strings.EqualFold(a, b) {
+		return true
+	}
+	if isNumber(a) && isNumber(b) { // a sign is no separator
+		return false
+	}
+
+	for {
+		restA := strings.TrimLeftFunc(a, isSeparator)
+		restB := strings.TrimLeftFunc(b, isSeparator)
+		if restA == "" || restB == "" {
+			return a == b
+		}
+
+		wordA := firstRun(restA)
+		wordB := firstRun(restB)
+		if !strings.EqualFold(wordA, wordB) {
+			return false
+		}
+		a = restA[len(wordA):]
+		b = restB[len(wordB):]
+	}
+}
+
+// firstRun returns the digits at the start of s, or else its first character.
+func firstRun(s string) string {
+	_, size := utf8.DecodeRuneInString(s)
+	return s[:max(size, len(s)-len(strings.TrimLeft(s, "0123456789")))]
+}
+
+func isSeparator(r rune) bool { return r == '-' || r == '_' || r == '.' || unicode.IsSpace(r) }
+
+func isLetterOrDigit(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
+
+func hasDigit(s string) bool { return strings.ContainsAny(s, "0123456789") }
+
+// isTypo reports whether two texts differ by a slip of the finger in one word. A short word or one with a digit has no
+// typos, because zone-a is not zone-b and a similar id is another id.
+func isTypo(a, b string) bool {
+	const minLetters, lettersForTwo = 4, 10
+
+	if len(a) > len(b)+2 || len(b) > len(a)+2 {
+		return false
+	}
+
+	a, b = differingWords(strings.ToLower(strings.TrimSpace(a)), strings.ToLower(strings.TrimSpace(b)))
+	letters := max(utf8.RuneCountInString(a), utf8.RuneCountInString(b))
+	if letters < minLetters || strings.ContainsFunc(a+b, func(r rune) bool { return !unicode.IsLetter(r) }) {
+		return false
+	}
+
+	x, y := withoutCommonEnds([]rune(a), []rune(b))
+	swapped := len(x) == 2 && len(y) == 2 && x[0] == y[1] && x[1] == y[0]
+	if swapped || max(len(x), len(y)) == 1 {
+		return true
+	}
+
+	// Two letters in front make another word, as in authorized and unauthorized.
+	_, near := nearest.Within(a, b, 2)
+	return near && letters >= lettersForTwo && a[:2] == b[:2] && len(x) > 2 && len(y) > 2
+}
+
+// differingWords removes the words with which both texts begin and end.
+func differingWords(a, b string) (_, _ string) {
+	start := 0
+	for i := 0; i < min(len(a), len(b)) && a[i] == b[i]; i++ {
+		if a[i] < utf8.RuneSelf && !isLetterOrDigit(rune(a[i])) {
+			start = i + 1
+		}
+	}
+	a, b = a[start:], b[start:]
+
+	end := 0
+	for i := 1; i <= min(len(a), len(b)) && a[len(a)-i] == b[len(b)-i]; i++ {
+		if c := a[len(a)-i]; c < utf8.RuneSelf && !isLetterOrDigit(rune(c)) {
+			end = i
+		}
+	}
+	return a[:len(a)-end], b[:len(b)-end]
+}
+
+func withoutCommonEnds(a, b []rune) (_, _ []rune) {
+	for len(a) > 0 && len(b) > 0 && a[0] == b[0] {
+		a, b = a[1:], b[1:]
+	}
+	for len(a) > 0 && len(b) > 0 && a[len(a)-1] == b[len(b)-1] {
+		a, b = a[:len(a)-1], b[:len(b)-1]
+	}
+	return a, b
+}
+
+// nearPiece looks for words of text that the literal part of a pattern misspells.
+func nearPiece(like *likePattern, sought, text string) (nearValue, bool) {
+	const maxWords = 200
+
+	isGap := func(r rune) bool { return !isLetterOrDigit(r) }
+	length := len(strings.FieldsFunc(sought, isGap))
+	if length == 0 || strings.Contains(sought, "%") || hasDigit(sought) {
+		return nearValue{}, false
+	}
+
+	var starts []int
+	at := 0
+	for word := range strings.FieldsFuncSeq(text, isGap) {
+		at += strings.Index(text[at:], word)
+		starts = append(starts, at)
+		at += len(word)
+		if len(starts) > maxWords {
+			break
+		}
+		if len(starts) < length {
+			continue
+		}
+
+		words := text[starts[len(starts)-length]:at]
+		if !isTypo(sought, words) && !sameSpelling(strings.TrimFunc(sought, isGap), words) {
+			continue
+		}
+		pattern, escape := containingPattern([]byte(words))
+		if !strings.HasPrefix(string(like.pattern.text), "%") && strings.HasPrefix(text, words) {
+			pattern = pattern[1:]
+		} else if !strings.HasSuffix(string(like.pattern.text), "%") && strings.HasSuffix(text, words) {
+			pattern = pattern[:len(pattern)-1]
+		}
+		return nearValue{slip: slipTypo, test: likeTest(pattern, escape)}, true
+	}
+	return nearValue{}, false
+}
+
+// likeFound writes the LIKE for what a regular expression finds in text.
+func likeFound(re *regexp.Regexp, text string) string {
+	pattern, escape := containingPattern([]byte(re.FindString(text)))
+	if strings.Contains(re.String(), ")^") {
+		pattern = pattern[1:]
+	}
+	if strings.HasSuffix(re.String(), "$") {
+		pattern = pattern[:len(pattern)-1]
+	}
+	return likeTest(pattern, escape)
+}
+
+func likeTest(pattern []byte, escape string) string {
+	if escape == "" {
+		return " LIKE " + Text(string(pattern))
+	}
+	return " LIKE " + Text(string(pattern)) + " ESCAPE " + Text(escape)
+}
+
+// nearPart looks for sought as whole words of text: Expired is a part of LeaseExpired, but paid is none of unpaid, and
+// ORD-104 is none of ORD-1042.
+func nearPart(sought, text string) (nearValue, bool) {
+	const minLetters, minDigits = 2, 3
+
+	if len(sought) < minLetters || (isNumber(sought) && (len(sought) < minDigits || isNumber(text))) {
+		return nearValue{}, false
+	}
+
+	for i := 0; i+len(sought) <= len(text); i++ {
+		end := i + len(sought)
+		if !strings.EqualFold(text[i:end], sought) || !isWordBreak(text, i) || !isWordBreak(text, end) {
+			continue
+		}
+		return nearValue{slip: slipPart, test: likeTest(containingPattern([]byte(text[i:end])))}, true
+	}
+	return nearValue{}, false
+}
+
+func isWordBreak(text string, at int) bool {
+	before, _ := utf8.DecodeLastRuneInString(text[:at])
+	after, _ := utf8.DecodeRuneInString(text[at:])
+	return !isLetterOrDigit(before) || !isLetterOrDigit(after) || (unicode.IsLower(before) && unicode.IsUpper(after))
+}

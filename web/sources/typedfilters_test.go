@@ -1,0 +1,415 @@
+package sources
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+// shop is the messages of an order queue, as one view and as the batches in which a command reads them.
+type shop struct {
+	view     View
+	batches  []View
+	messages []archive.Message
+}
+
+func newShop(t *testing.T) *shop {
+	t.Helper()
+	const messages, perBatch = 150, 50
+
+	s := new(shop)
+	whole := Batch{BodyLimit: 1024}
+	part := &Batch{BodyLimit: 1024}
+	for i := range messages {
+		header, body := shopMessage(i)
+		delivery := wire.Delivery{RoutingKey: []byte(nth(i, "order.created", "order.paid", "invoice.sent")), Header: header, BodySize: uint64(len(body))}
+		for _, batch := range []*Batch{part, &whole} {
+			m, err := batch.Put(delivery, time.Now(), body, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if batch == &whole {
+				s.messages = append(s.messages, m)
+			}
+		}
+
+		if (i+1)%perBatch == 0 {
+			s.batches = append(s.batches, takeView(t, part))
+			part = &Batch{BodyLimit: 1024}
+		}
+	}
+
+	s.view = takeView(t, &whole)
+	return s
+}
+
+func takeView(t *testing.T, batch *Batch) View {
+	t.Helper()
+	v, _, err := batch.Take(fieldtable.Lenient())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return v
+}
+
+func nth[T any](i int, values ...T) T { return values[i%len(values)] }
+
+func shopMessage(i int) (header, body []byte) {
+	sent := time.Date(2026, 12, 1+i%4, 15, 0, i, 0, time.UTC)
+	table := encode.Table(func(e *encode.Encoder) {
+		e.Str("tenant", nth(i, "acme", "initech", "umbrella"))
+		e.Str("Tenant Name", nth(i, "acme", "Big Corp"))
+		e.Str("id", fmt.Sprintf("ORD-%d", 1000+2*i))
+		e.Str("status", nth(i, "failed", "filed", "paid", "unauthorized"))
+		e.Str("region", "eu")
+		e.Str("zone", nth(i, "zone-a", "zone-b"))
+		e.Str("kind", nth(i, "LeaseExpired", "order_created", "PaymentDeclined"))
+		e.Str("padded", nth(i, "blue ", "red"))
+		e.Str("attempts", nth(i, "1", "3", "10", "7"))
+		e.Int32("retries", int32(i%5))
+		e.Str("urgent", nth(i, "True", "False"))
+		e.Bool("gift", i%3 == 0)
+		e.Int64("created", sent.UnixMilli())
+		e.Timestamp("sent", sent.Unix())
+		e.Str("eta", sent.Format(time.RFC3339))
+		e.Bytes("owner", []byte(nth(i, "alice", "bob")))
+		e.Str("ctx", nth(i, `{"tenant": "acme"}`, `{"tenant":"acme-eu"}`))
+		e.Nested("meta", func(e *encode.Encoder) {
+			e.Str("plan", nth(i, "gold", "free"))
+			if i%3 == 0 {
+				e.Str("coupon", "X1")
+			}
+		})
+		e.Array("tags", func(e *encode.Encoder) {
+			for _, tag := range nth(i, []string{"vip", "eu"}, []string{"eu"}, []string{"trial"}) {
+				e.Str("", tag)
+			}
+		})
+		e.Array("x-death", func(e *encode.Encoder) {
+			for _, reason := range nth(i, []string{"rejected"}, []string{"expired", "rejected"}, []string{"expired"}) {
+				e.Nested("", func(e *encode.Encoder) {
+					e.Str("reason", reason)
+					e.Str("queue", "orders")
+				})
+			}
+		})
+
+		if i%2 == 0 {
+			e.Int32("code", int32(nth(i/2, 500, 404)))
+		} else {
+			e.Str("code", nth(i/2, "500", "404"))
+		}
+
+		// The oldest message has values that no sample of the newest has.
+		if i == 0 {
+			e.Str("carrier", "Fedex")
+			e.Str("channel", "partner")
+		} else {
+			e.Str("carrier", "fedex")
+			e.Str("channel", "web")
+		}
+	})
+
+	body = fmt.Appendf(nil, `{"state":%q,"total":%d,"note":%q,"customer":{"tier":%q},"items":[{"sku":"A"},{"sku":%q}]}`,
+		nth(i, "PAID", "OPEN"), i, nth(i, "Connection timeout", "fine", "fine"), nth(i, "gold", "basic"), nth(i, "A", "B", "C"))
+	return wire.AppendContentHeaderPayload(nil, uint64(len(body)), wire.Property{Name: "headers", Raw: table}), body
+}
+
+func (s *shop) selects(t *testing.T, filter string) (q Query, seqs []uint64) {
+	t.Helper()
+	q, err := QueryText{Filter: filter}.Compile()
+	if err != nil {
+		t.Fatalf("%s: %v", filter, err)
+	}
+
+	q.Limit = len(s.messages)
+	q.Budget = time.Minute
+	found, err := s.view.Run(t.Context(), q)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, m := range found.Messages {
+		seqs = append(seqs, m.Seq())
+	}
+	return q, seqs
+}
+
+// hints returns those of each way in which evidence is collected.
+func (s *shop) hints(t *testing.T, filter string) map[string]Hints {
+	t.Helper()
+	q, selected := s.selects(t, filter)
+	matched := len(selected) > 0
+
+	plan := NewHinter(q)
+	for _, m := range s.messages {
+		plan.AddMessage(m)
+	}
+
+	command := NewHinter(q)
+	for _, batch := range s.batches {
+		found, err := batch.Run(t.Context(), q)
+		if err != nil {
+			t.Fatal(err)
+		}
+		command.AddView(t.Context(), batch, Outcome{Matched: len(found.Messages) > 0, Decided: true})
+	}
+
+	return map[string]Hints{
+		"page": s.view.Hints(t.Context(), q, Outcome{Matched: matched, Decided: true}), "plan": plan.PlanHints(matched), "command": command.Hints(),
+	}
+}
+
+// surroundings are the filters in which each condition is tried.
+func surroundings() []string {
+	return []string{"%s", "NOT (%s)", "(%s) OR retries = 4", "retries < 4 AND NOT ((%s) AND region = eu)"}
+}
+
+// The labels of the typed filters are model-labelled.
+func TestTypedMistakesGetAnOfferThatSelectsWhatWasMeant(t *testing.T) {
+	s := newShop(t)
+	for line := range strings.Lines(strings.TrimSpace(typedMistakes)) {
+		typed, meant, _ := strings.Cut(line, "=>")
+		for _, around := range surroundings() {
+			filter := fmt.Sprintf(around, strings.TrimSpace(typed))
+			_, want := s.selects(t, fmt.Sprintf(around, strings.TrimSpace(meant)))
+
+			for where, hints := range s.hints(t, filter) {
+				i := slices.IndexFunc(hints, func(h query.Note) bool { return len(h.Readings) > 0 })
+				if i < 0 {
+					t.Errorf("%s, %s: got %q, want an offer", filter, where, hints)
+					continue
+				}
+				if _, got := s.selects(t, hints[i].Readings[0]); !slices.Equal(got, want) {
+					t.Errorf("%s, %s: %q selects %d messages, want the %d of%s", filter, where, hints, len(got), len(want), meant)
+				}
+			}
+		}
+	}
+}
+
+func TestTypedMistakesWithoutACorrectionGetAHint(t *testing.T) {
+	s := newShop(t)
+	for filter, want := range map[string]string{
+		"meta != platinum":                   "holds a table",
+		"$body.customer != platinum":         "holds a table",
+		"meta > 3":                           "holds a table",
+		"sent != yesterday":                  "is not read as one",
+		"eta < yesterday":                    "is not read as one",
+		"sent > '2026-12-01 15:00:00 CST'":   "is not read as one",
+		"NOT retries > many OR gift":         "cannot be ordered",
+		"tenant > 5 OR gift":                 "cannot be ordered",
+		`"ctx".tenant IS NULL`:               "string of JSON",
+		"created > NOW() - 3600 OR NOT gift": "created > (NOW() - 3600) * 1000",
+	} {
+		for where, hints := range s.hints(t, filter) {
+			if !strings.Contains(hints.String(), want) {
+				t.Errorf("%s, %s: got %q, want %q", filter, where, hints, want)
+			}
+		}
+	}
+}
+
+func TestRightFiltersGetNoHint(t *testing.T) {
+	s := newShop(t)
+	for line := range strings.Lines(strings.TrimSpace(rightFilters)) {
+		for _, around := range surroundings() {
+			filter := fmt.Sprintf(around, strings.TrimSpace(line))
+			_, selected := s.selects(t, filter)
+
+			for where, hints := range s.hints(t, filter) {
+				listsValues := len(selected) == 0 && len(hints) == 1 && strings.HasPrefix(hints[0].Text, "Values of")
+				if len(hints) > 0 && !listsValues {
+					t.Errorf("%s, %s: got %q, want no hint", filter, where, hints)
+				}
+			}
+		}
+	}
+}
+
+const typedMistakes = `
+tenant != Acme                        => tenant != acme
+tenant = ACME                         => tenant = acme
+tenant != 'acme '                     => tenant != acme
+tenant != acem                        => tenant != acme
+tenant != umbrela                     => tenant != umbrella
+tenant NOT IN (initech, Acme)         => tenant = umbrella
+tenant NOT IN (Initech, Acme)         => tenant = umbrella
+tenant IN (initech, Acme, globex)     => tenant != umbrella
+tenant != Acme AND status != Paid     => tenant != acme AND status != paid
+tenant NOT LIKE 'Ac%'                 => tenant != acme
+tenant NOT LIKE 'ac*'                 => tenant != acme
+tenant NOT LIKE 'AC*'                 => tenant != acme
+tenant NOT LIKE 'ACME'                => tenant != acme
+tenant != 'ac%'                       => tenant != acme
+tenant != 'ac.*'                      => tenant != acme
+tenant != 'acm?'                      => tenant != acme
+tenant NOT CONTAINS Acme              => tenant != acme
+tenant NOT CONTAINS umbrela           => tenant != umbrella
+tenant NOT MATCHES '^Acme'            => tenant != acme
+tenant != acme OR tenant != initech   => tenant = umbrella
+id != ord-1042                        => id != ORD-1042
+id != ORD1042                         => id != ORD-1042
+id != 1042                            => id != ORD-1042
+id != 'ORD-104*'                      => id NOT LIKE 'ORD-104%'
+padded != blue                        => padded = red
+kind != Expired                       => kind != LeaseExpired
+kind != order-created                 => kind != order_created
+kind != OrderCreated                  => kind != order_created
+kind NOT LIKE 'Declined%'             => kind != PaymentDeclined
+channel != Partner                    => channel = web
+channel != partnr                     => channel = web
+owner != Alice                        => owner = bob
+$routing_key != order.#               => $routing_key = invoice.sent
+$routing_key != 'order.*'             => $routing_key = invoice.sent
+$routing_key != order.craeted         => $routing_key != order.created
+tags != VIP                           => tags != vip
+tags NOT CONTAINS VIP                 => tags != vip
+tags[*] != vip                        => tags != vip
+tags[*] != VIP                        => tags != vip
+tags[*] NOT IN (vip, trial)           => tags NOT IN (vip, trial)
+tags[*] NOT LIKE 'v%'                 => tags != vip
+x-death[*].reason != rejected         => NOT x-death[*].reason = rejected
+x-death.reason != rejected            => NOT x-death[*].reason = rejected
+x-death.reason NOT IN (rejected)      => NOT x-death[*].reason = rejected
+x-death.reason = rejected             => x-death[*].reason = rejected
+"x-death".reason != rejected          => NOT x-death[*].reason = rejected
+x-death != rejected                   => NOT x-death[*].reason = rejected
+x-death[0] != rejected                => x-death[0].reason = expired
+x-death[0].reason != Rejected         => x-death[0].reason = expired
+x-death[0].Reason != rejected         => x-death[0].reason = expired
+x-death[1].raeson IS NULL             => x-death[1].reason IS NULL
+x-death NOT CONTAINS Expired          => NOT x-death[*].reason = expired
+meta != gold                          => "meta".plan = free
+meta.plan != gold                     => "meta".plan = free
+"meta".cupon IS NULL                  => "meta".coupon IS NULL
+meta NOT CONTAINS coupon              => "meta".coupon IS NULL
+"ctx".tenant = acme                   => ctx NOT CONTAINS acme-eu
+"ctx".tenant != acme                  => ctx CONTAINS acme-eu
+tenat IS NULL                         => tenant IS NULL
+Tenant != acme                        => tenant != acme
+NOT routing_key                       => NOT $routing_key
+state != PAID                         => $body.state = OPEN
+sku != B                              => NOT $body.items[*].sku = B
+'Tenant Name' != 'acme'               => "Tenant Name" != acme
+'Tenant Name' != acme                 => "Tenant Name" != acme
+'tenant' NOT LIKE 'a%'                => tenant != acme
+'tenant' IS NOT NULL                  => tenant IS NOT NULL
+attempts < '5'                        => attempts < 5
+attempts BETWEEN '1' AND '5'          => attempts < 5
+retries != '3'                        => retries != 3
+retries != '9'                        => retries != 9
+retries > '2'                         => retries > 2
+retries NOT IN ('1', '2')             => retries NOT IN (1, 2)
+retries NOT LIKE '3%'                 => retries != 3
+code != '500'                         => code != 500
+urgent != true                        => urgent = False
+urgent = false                        => urgent = False
+urgent                                => urgent = True
+gift != 'true'                        => NOT gift
+gift != 1                             => NOT gift
+gift != yes                           => NOT gift
+created >= 2026-12-02                 => sent >= 2026-12-02
+created < 1796169600                  => sent < 2026-12-02
+sent < 1796169600000                  => sent < 2026-12-02
+eta < 1796169600                      => sent < 2026-12-02
+sent != 2026-12-01                    => sent >= 2026-12-02
+eta != 2026-12-01                     => sent >= 2026-12-02
+$body.state != paid                   => $body.state = OPEN
+$body.State != PAID                   => $body.state = OPEN
+$body.staet IS NULL                   => $body.state IS NULL
+$body.tier != gold                    => $body.customer.tier = basic
+$body.customer != gold                => $body.customer.tier = basic
+$body.items != B                      => NOT $body.items[*].sku = B
+$body.items.sku != B                  => NOT $body.items[*].sku = B
+$body.items[*].sku != B               => NOT $body.items[*].sku = B
+$body.total != '7'                    => $body.total != 7
+$body.note NOT CONTAINS Timeout       => $body.note = fine
+$body NOT CONTAINS Timeout            => $body.note = fine
+`
+
+const rightFilters = `
+tenant = acme
+tenant != acme
+tenant != globex
+tenant NOT IN (acme, globex)
+tenant IN (acme, Acme)
+tenant NOT LIKE 'glob%'
+tenant NOT CONTAINS corp
+tenant MATCHES '^a'
+tenant > b
+tenant IS NULL
+"Tenant Name" != 'acme'
+status = failed
+status != filed
+status != authorized
+status NOT IN (failed, refunded)
+id != ORD-1043
+id != ORD-104
+id = ORD-1000
+id NOT IN (ORD-1002, ORD-1003, ORD-1005)
+region IN (eu, us)
+region != us
+zone != zone-c
+kind != order_updated
+carrier != Fedex
+carrier = Fedex
+channel != partner
+owner != alice
+owner != carol
+$routing_key != order.updated
+$routing_key LIKE 'order.%'
+code = 500
+code != 500
+code > 450
+code != 503
+code = '500' AND type(code) = string
+attempts < 5
+attempts = '3'
+attempts != 4
+retries != 9
+retries BETWEEN 1 AND 3
+retries != "3"
+retries + 1 > 3
+gift
+gift = true
+gift != false
+urgent = True
+sent >= 2026-12-02
+sent > 1796169600
+sent = '2026-12-01 15:00:00 UTC'
+sent > NOW() - 3600
+created > 1796169600000
+created > UTC() - 3600000
+eta >= 2026-12-02
+instant(eta) >= 2026-12-02
+$received > 2020-01-01
+$size > 10
+tags = vip
+tags != vip
+tags != gold
+tags[*] = vip
+tags CONTAINS vip
+x-death
+x-death CONTAINS expired
+x-death NOT CONTAINS maxlen
+x-death[0].reason != maxlen
+x-death[5].reason IS NULL
+x-death[*].queue != orders
+"meta".coupon IS NULL
+"meta".discount IS NULL
+$body.state != PAID
+$body.state != VOID
+$body.refund IS NULL
+$body.items[*].sku = B
+$body.total > 100
+$body NOT CONTAINS refused
+$body CONTAINS timeout
+`
