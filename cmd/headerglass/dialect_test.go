@@ -18,7 +18,7 @@ import (
 // seconds, this one would be in the year 58,000.
 func TestAutoDialectReachesListWatchAndLake(t *testing.T) {
 	t.Parallel()
-	const filter = "sent < '2027-01-01'"
+	const filter = "sent < 1798761600"
 	broker, err := demoserver.Listen("127.0.0.1:0", demoserver.Config{Product: source.BrokerJ, AnyArgument: true})
 	if err != nil {
 		t.Fatal(err)

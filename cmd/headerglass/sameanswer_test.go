@@ -88,7 +88,7 @@ func TestEveryFrontEndGivesTheSameAnswer(t *testing.T) {
 			}
 			inMilliseconds := map[string]int{"qpid-java": sameAnswerMessages}[c.means]
 			for filter, want := range map[string]int{
-				"sent < '2027-01-01'": inMilliseconds, "$body CONTAINS 'Müller'": sameAnswerMessages / 2,
+				"sent < 1798761600": inMilliseconds, "$body CONTAINS 'Müller'": sameAnswerMessages / 2,
 				`search('"name": "müller",')`: sameAnswerMessages / 2, "$body.order = 'ORD-4711'": 1, "ORD-4711": 2, "NOT tenant OR tenant": sameAnswerMessages,
 				"ord-4711": 2, "correlation_id IS NULL": sameAnswerMessages, "routing_key = 'order.1'": 0,
 				"eta > '2026-12-01T09:00:00Z'": sameAnswerMessages, "instant(eta) > '2026-12-01T09:00:00Z'": sameAnswerMessages / 2,
@@ -224,7 +224,7 @@ func (s *sameAnswer) copyFrontEnds() []frontEnd {
 
 func seededFilters(r *rand.Rand) []string {
 	conditions := []string{
-		"tenant = acme", "tenant", "retries > 1", "type(retries) = longstr", "sent < '2027-01-01'", "$failure.reason = rejected",
+		"tenant = acme", "tenant", "retries > 1", "type(retries) = longstr", "sent < 1798761600", "$failure.reason = rejected",
 		"$time >= '2026-05-28T21:00:00Z' AND $failure.time", "$body CONTAINS 'Müller'", "$body LIKE '%paid%'", "$body.total > 40",
 		"$body.inner.n = 1", "anywhere('glob')", "$routing_key = 'order.1'", "$size > 100",
 		"$failure.convention = custom", "$failure.message = 'no rate'", "instant(eta) > '2026-12-01T09:00:00Z'",

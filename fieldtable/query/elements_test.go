@@ -144,7 +144,10 @@ func shownTypes() []shownValue {
 		func(e *encode.Encoder, n int) string { e.Float32("h", float32(n)+.1); return fmt.Sprint(n, ".1") },
 		func(e *encode.Encoder, n int) string { e.Str("h", idOf(n)); return idOf(n) },
 		func(e *encode.Encoder, n int) string { e.Bytes("h", []byte(idOf(n))); return idOf(n) },
-		func(e *encode.Encoder, n int) string { e.Bytes("h", fmt.Append(nil, n, ".0")); return fmt.Sprint(n) },
+		func(e *encode.Encoder, n int) string {
+			e.Bytes("h", fmt.Append(nil, start+n, "e0"))
+			return fmt.Sprint(start + n)
+		},
 		func(e *encode.Encoder, n int) string { e.Timestamp("h", int64(start+n)); return date(n) },
 		func(e *encode.Encoder, n int) string { e.Timestamp("h", int64(start+n)*1000+7); return date(n) },
 		func(e *encode.Encoder, n int) string {
