@@ -22,6 +22,8 @@ const (
 	otherTimeUnit
 	numberAgainstTime
 	wholeDay
+	patternOfTime
+	wordAgainstOther
 	againstTable
 	keyOfTable
 	notATime
@@ -44,12 +46,18 @@ type mismatch struct {
 // dependsOnType reports whether a value can be compared wrongly even if the term has held for another.
 func (t *sampledTerm) dependsOnType() bool {
 	l := &t.literals[0]
-	return isRange(t.test) || l.isTime || isBoolWord(string(l.text)) || l.kind == literalNumber || isNumber(string(bytes.Trim(l.text, "%")))
+	_, isTruth := truthOfWord(string(l.text))
+	return isRange(t.test) || l.isTime || isTruth || l.kind == literalNumber || isNumber(string(bytes.Trim(l.text, "%")))
 }
 
 // observeType is shown each value that is not an array.
 func (t *sampledTerm) observeType(c *sampledCondition, s *Scratch, d *datum) {
 	const maxMismatches = 8
+
+	if !t.typed && d.class == classText {
+		t.comparable = true
+		return
+	}
 
 	kind, variant := t.mismatchOf(s, d)
 	if kind == fits {
@@ -111,6 +119,8 @@ func (t *sampledTerm) mismatchOf(s *Scratch, d *datum) (_ mismatchKind, variant 
 	switch {
 	case d.nested():
 		return againstTable, fieldWithValue(s, d, t.test)
+	case !compares && d.class == classTime && looksLikeDate(l):
+		return patternOfTime, ""
 	case !compares && !isText && l.kind == literalText:
 		return quotedOther, ""
 	case !compares:
@@ -139,12 +149,23 @@ func (t *sampledTerm) mismatchOf(s *Scratch, d *datum) (_ mismatchKind, variant 
 	if l.kind == literalText && !isText && !l.isTime {
 		return quotedOther, ""
 	}
+	if l.kind == literalWord && !l.isTime && !quoted && !l.isBool && (d.number() || d.class == classBool) {
+		return wordAgainstOther, ""
+	}
 	return fits, ""
+}
+
+// looksLikeDate reports whether a pattern begins like the date that a page shows beside a timestamp.
+func looksLikeDate(pattern *literal) bool {
+	text := bytes.TrimLeft(pattern.text, "%^")
+	year := leadingDigits(text)
+	return year == len("2006") && len(text) > year && text[year] == '-'
 }
 
 // otherBoolSpelling returns how the value's publisher would write the truth value that the literal stands for.
 func otherBoolSpelling(s *Scratch, l *literal, d *datum) (spelling string, ok bool) {
-	if !l.isBool && d.class != classBool {
+	sought, isTruth := truthOfWord(string(l.text))
+	if !isTruth {
 		return "", false
 	}
 
@@ -152,12 +173,11 @@ func otherBoolSpelling(s *Scratch, l *literal, d *datum) (spelling string, ok bo
 	if !isText {
 		shown = s.displayed(d)
 	}
-	sought, isTruth := truthOfWord(string(l.text))
 	found, hasTruth := truthOfWord(string(shown))
 	if d.class == classBool {
-		return strconv.FormatBool(sought), isTruth && (!l.isBool || l.kind == literalText)
+		return strconv.FormatBool(sought), !l.isBool || l.kind == literalText
 	}
-	return string(shown), isTruth && hasTruth && sought == found
+	return string(shown), hasTruth && sought == found && (isBoolWord(string(l.text)) || isBoolWord(string(shown)))
 }
 
 func truthOfWord(word string) (truth, ok bool) {
@@ -257,12 +277,15 @@ func (c *sampledCondition) newMismatch(t *sampledTerm, kind mismatchKind, varian
 		})
 	case numberAgainstTime:
 		m.meant = "instant(" + c.operand + ")" + strings.TrimPrefix(c.withLiterals(t, asTime), c.operand)
-	case wholeDay:
+	case wholeDay, patternOfTime:
+		day, err := time.Parse(time.DateOnly, strings.Trim(string(t.literals[0].text), "%^ "))
+		if err != nil {
+			break
+		}
 		operand := c.operand
 		if variant == "true" {
 			operand = "instant(" + operand + ")"
 		}
-		day := t.literals[0].time
 		m.meant = operand + " >= " + Text(day.Format(time.DateOnly)) + " AND " + operand + " < " + Text(day.AddDate(0, 0, 1).Format(time.DateOnly))
 	case againstTable:
 		if variant != "" {
@@ -342,6 +365,10 @@ func (m *mismatch) explain(c *sampledCondition, t *sampledTerm) string {
 		return has + ", which is text and cannot be compared with a number."
 	case wholeDay:
 		return sought + " is midnight at the start of that day, and not the whole day."
+	case patternOfTime:
+		return c.operand + " is a timestamp, and a pattern sees its number and not its date."
+	case wordAgainstOther:
+		return has + ", and only a string can equal " + sought + "."
 	case againstTable:
 		return c.operand + " holds a table, which cannot be compared with " + sought + ". Name one of its fields, or use CONTAINS."
 	case keyOfTable:

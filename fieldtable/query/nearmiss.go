@@ -33,7 +33,7 @@ func (q *Filter) NearMisses(e Evidence) []Note {
 		e.Values = q.sampleOfPaths(e)
 	}
 
-	mistakes := slices.Concat(e.Values.pathNotes(), e.Values.valueNotes(), e.Values.tautologyNotes())
+	mistakes := slices.Concat(e.Values.pathNotes(e.none()), e.Values.valueNotes(e.none()), e.Values.tautologyNotes())
 	notes := slices.Concat(q.quotedNameNotes(e), q.nameNotes(e), mistakes, q.arithmeticNotes(), q.sentenceNotes(e),
 		q.olderBodyNotes(), q.misspelledNameNotes(e))
 	if e.TimesAsText {
@@ -48,6 +48,14 @@ func (q *Filter) NearMisses(e Evidence) []Note {
 		notes = append(notes, e.Values.emptyResultNotes()...)
 	}
 	return notes[:min(len(notes), maxNotes)]
+}
+
+// none begins a sentence about what no message has. A queue may have more messages than were read or stored.
+func (e *Evidence) none() string {
+	if e.Streamed {
+		return "Of those read, no message"
+	}
+	return "No stored message"
 }
 
 // NamesBody reports whether the filter names $body or a field of it.
@@ -119,7 +127,10 @@ func meantOperand(c *condition, e Evidence) (operand, sentence string) {
 
 func nestedOperand(header archive.KeyCount, field string) (operand, sentence string) {
 	operand = string(appendQuoted(nil, header.Key))
-	if header.Tags['A'] > header.Tags['F'] {
+	if index, rest, ok := strings.Cut(field, "."); ok && isNumber(index) && header.Tags['A'] > 0 { // x-death.0.reason
+		operand += "[" + index + "]"
+		field = rest
+	} else if header.Tags['A'] > header.Tags['F'] {
 		operand += "[*]"
 	}
 	operand += "." + field

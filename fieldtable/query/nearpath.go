@@ -189,7 +189,7 @@ func alignSteps(written, seen steps, same func(a, b string) bool) (path steps, o
 }
 
 // pathNotes are for operands with steps that no message has.
-func (s *ValueSample) pathNotes() (notes []Note) {
+func (s *ValueSample) pathNotes(none string) (notes []Note) {
 	noted := map[string]bool{}
 	for _, c := range s.conditions {
 		if c.path == nil || !c.path.never() || noted[c.operand] {
@@ -207,7 +207,7 @@ func (s *ValueSample) pathNotes() (notes []Note) {
 
 		text := "The body has a field " + meant.operand() + "."
 		if c.source.body == nil {
-			text = "No message has " + c.operand + ", but there is " + meant.operand() + "."
+			text = none + " has " + c.operand + ", but there is " + meant.operand() + "."
 		}
 		notes = append(notes, Note{Text: text, Readings: s.filter.rewritten(func(other *condition) {
 			if other.operand() == c.operand {

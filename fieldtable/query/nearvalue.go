@@ -63,7 +63,7 @@ func resemblance(test predicate) func(text string) (nearValue, bool) {
 	switch test := test.(type) {
 	case *comparison:
 		if sought = string(test.to.text); exact {
-			patterns = wildcardPatterns(sought, "", "")
+			patterns = append(listPatterns(sought), wildcardPatterns(sought, "", "")...)
 		}
 	case *likePattern:
 		pattern := string(test.pattern.text)
@@ -110,6 +110,9 @@ func resemblance(test predicate) func(text string) (nearValue, bool) {
 		if !exact && like == nil {
 			return nearValue{}, false
 		}
+
+		const maxPartedBytes = 1024 // a stack trace would be searched for every message
+		text = text[:min(len(text), maxPartedBytes)]
 		if !exact {
 			if near, ok := nearPiece(like, sought, text); ok {
 				return near, true
@@ -141,6 +144,18 @@ func appendPattern(patterns []nearPattern, kind slip, test string) []nearPattern
 		return append(patterns, nearPattern{kind, test, c.test})
 	}
 	return patterns
+}
+
+// listPatterns reads "acme, initech" as two values.
+func listPatterns(sought string) []nearPattern {
+	var values []string
+	for value := range strings.FieldsFuncSeq(sought, func(r rune) bool { return r == ',' || r == '|' }) {
+		values = append(values, string(appendWord(nil, strings.TrimSpace(value))))
+	}
+	if len(values) <= 1 {
+		return nil
+	}
+	return appendPattern(nil, slipWildcard, " IN ("+strings.Join(values, ", ")+")")
 }
 
 // wildcardPatterns reads the wildcards of SQL, shells, topic bindings and regular expressions.

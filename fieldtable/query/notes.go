@@ -190,11 +190,7 @@ func (q *Filter) missing(c *condition, names map[string]bool, e Evidence) (n Not
 		return Note{}, false
 	}
 
-	subject := "No stored message"
-	if e.Streamed {
-		subject = "Of those read, no message"
-	}
-	n.Text = subject + " has a header " + string(appendName(nil, name)) + "."
+	n.Text = e.none() + " has a header " + string(appendName(nil, name)) + "."
 
 	operand, sentence := meantOperand(c, e)
 	if sentence != "" {
@@ -294,6 +290,9 @@ func (q *Filter) nearest(missing string, seen []archive.KeyCount) []string {
 	for i, k := range seen {
 		if i >= maxCompare && !strings.EqualFold(missing, k.Key) {
 			continue
+		}
+		if first, rest, _ := strings.Cut(missing, "."); rest == k.Key && (&Evidence{Names: seen}).hasName(first) {
+			continue // a field of that header was meant
 		}
 		if d, ok := nearest.Within(fold(missing), fold(k.Key), max(len(missing)/3, 1)); ok {
 			rename := func(name string) string {

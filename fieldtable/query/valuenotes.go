@@ -27,11 +27,11 @@ type finding struct {
 
 // valueNotes returns a note for each likely mistake in a literal. Every offer corrects the other mistakes as well,
 // because a filter that is half corrected still selects too many.
-func (s *ValueSample) valueNotes() (notes []Note) {
+func (s *ValueSample) valueNotes(none string) (notes []Note) {
 	var findings []finding
 	for _, c := range s.conditions {
 		for _, t := range c.terms {
-			if f, ok := s.judge(c, t); ok {
+			if f, ok := s.judge(c, t, none); ok {
 				findings = append(findings, f)
 			}
 		}
@@ -87,7 +87,7 @@ func (s *ValueSample) corrected(findings []finding, term *sampledTerm, meant str
 	return s.filter.replaced(replacements)
 }
 
-func (s *ValueSample) judge(c *sampledCondition, t *sampledTerm) (f finding, ok bool) {
+func (s *ValueSample) judge(c *sampledCondition, t *sampledTerm, none string) (f finding, ok bool) {
 	if f, ok = c.judgeType(t); ok {
 		return f, true
 	}
@@ -110,7 +110,7 @@ func (s *ValueSample) judge(c *sampledCondition, t *sampledTerm) (f finding, ok 
 		f.meant = []string{c.operand + " IS NULL"}
 		return f, !c.negated
 	}
-	return s.judgeNear(c, t)
+	return s.judgeNear(c, t, none)
 }
 
 func (c *sampledCondition) judgeType(t *sampledTerm) (f finding, ok bool) {
@@ -123,7 +123,7 @@ func (c *sampledCondition) judgeType(t *sampledTerm) (f finding, ok bool) {
 		switch m.kind {
 		case numbersAsText, spelledBool: // text is compared all the same
 			due = false
-		case keyOfTable, wholeDay:
+		case keyOfTable, wholeDay, patternOfTime:
 			due = t.never() && !c.redacted
 		case notATime:
 			due = !t.comparable
@@ -155,7 +155,7 @@ func (c *sampledCondition) judgeType(t *sampledTerm) (f finding, ok bool) {
 	return f, f.text != ""
 }
 
-func (s *ValueSample) judgeNear(c *sampledCondition, t *sampledTerm) (f finding, ok bool) {
+func (s *ValueSample) judgeNear(c *sampledCondition, t *sampledTerm, none string) (f finding, ok bool) {
 	f = finding{in: c, term: t}
 	var shown []string
 	for _, near := range t.near {
@@ -174,11 +174,7 @@ func (s *ValueSample) judgeNear(c *sampledCondition, t *sampledTerm) (f finding,
 		f.meant = []string{anyOf(c.operand, f.meant)}
 	}
 
-	lacks := "No value of " + c.operand + " is "
-	if !isEquality(t.test) {
-		lacks = "No value of " + c.operand + " matches "
-	}
-	f.text = lacks + string(t.literals[0].append(nil)) + ", but there is " + strings.Join(shown[:min(len(shown), shownValues)], " and ") + "."
+	f.text = none + " has " + t.filter + ", but there is " + strings.Join(shown[:min(len(shown), shownValues)], " and ") + "."
 	return f, true
 }
 

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"bytes"
 	"slices"
 	"strings"
 
@@ -63,6 +64,7 @@ type sampledTerm struct {
 	near       []nearValue
 	resembles  func(text string) (nearValue, bool)
 	mismatches []*mismatch
+	typed      bool // see dependsOnType
 	// comparable is set once a value had a type that fits the literal.
 	comparable bool
 	// otherSpelling is a text that equals a number although it is spelled differently, as "1.1" equals 1.10.
@@ -143,6 +145,7 @@ func newSampledCondition(written node, source *condition, at position) *sampledC
 
 	for _, test := range splitTest(positive) {
 		t := &sampledTerm{test: test, literals: testedLiterals(test)}
+		t.typed = t.dependsOnType()
 		t.filter = string(test.append(nil, c.operand))
 		if c.isWholeBody() {
 			anyCase := anyCaseTest(test)
@@ -235,7 +238,7 @@ func (c *sampledCondition) settled() bool {
 		return false
 	}
 
-	open := func(t *sampledTerm) bool { return !t.held || t.dependsOnType() }
+	open := func(t *sampledTerm) bool { return !t.held || t.typed }
 	return !slices.ContainsFunc(c.terms, open) && (c.mixed || !c.negatesEach() || len(c.terms) == 0)
 }
 
@@ -313,9 +316,13 @@ func (c *sampledCondition) observeElement(s *Scratch, d *datum) {
 	if !isText || len(text) > maxComparedBytes || (known && len(text) <= maxSampledBytes) {
 		return
 	}
-	for _, t := range c.terms {
-		if !t.held {
-			t.observeText(string(text), c.several)
+
+	// A long list holds ids, which have no typos, and trying each on every value would slow down a plan.
+	const maxGuessedTerms = 16
+	whole := string(text)
+	for i, t := range c.terms {
+		if !t.held && (i < maxGuessedTerms || bytes.EqualFold(bytes.TrimSpace(text), t.literals[0].text)) {
+			t.observeText(whole, c.several)
 		}
 	}
 }

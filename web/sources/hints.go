@@ -110,7 +110,9 @@ func (h *Hinter) AddView(ctx context.Context, v View, found Outcome) {
 
 	h.read = true
 	h.messages += v.Kept()
-	h.names.add(v.Names())
+	if len(h.keys) > 0 || !h.evidence.Matched {
+		h.names.add(v.Names())
+	}
 	if h.wantsBody() {
 		sample, _ := v.look(ctx, v.set.all, Request{PageRequest: query.PageRequest{Limit: sampledBodies}}) // hints can do without
 		for _, m := range sample.Messages {

@@ -200,6 +200,7 @@ func TestTypedMistakesWithoutACorrectionGetAHint(t *testing.T) {
 	for filter, want := range map[string]string{
 		"meta != platinum":                   "holds a table",
 		"$body.customer != platinum":         "holds a table",
+		"retries != three":                   "only a string can equal three",
 		"meta > 3":                           "holds a table",
 		"sent != yesterday":                  "is not read as one",
 		"eta < yesterday":                    "is not read as one",
@@ -234,6 +235,33 @@ func TestRightFiltersGetNoHint(t *testing.T) {
 	}
 }
 
+func TestAValueOutsideTheTimeRangeOrTheSampleGetsNoHint(t *testing.T) {
+	batch := Batch{}
+	start := time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)
+	for i := range sampledBesideRows + 1 {
+		table := encode.Table(func(e *encode.Encoder) { e.Str("status", nth(min(i, 1), "filed", "failed")) })
+		header := wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: table})
+		if _, err := batch.Put(wire.Delivery{Header: header}, start.Add(time.Duration(i)*time.Second), nil, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	v := takeView(t, &batch)
+
+	for filter, want := range map[string]int{"status != filed": 0, "status != faild": 1} {
+		q, err := QueryText{Filter: filter, From: start.Add(time.Minute)}.Compile()
+		if got := v.Hints(t.Context(), q, Outcome{Matched: true}); err != nil || len(got) != want {
+			t.Errorf("%s: got %q, %v, want %d hints", filter, got, err, want)
+		}
+	}
+}
+
+func TestAnEmptyQueueGetsNoHint(t *testing.T) {
+	q, err := QueryText{Filter: "priority != 5"}.Compile()
+	if got := NewHinter(q).PlanHints(false); err != nil || len(got) > 0 {
+		t.Errorf("got %q, %v, want no hint", got, err)
+	}
+}
+
 const typedMistakes = `
 tenant != Acme                        => tenant != acme
 tenant = ACME                         => tenant = acme
@@ -255,6 +283,11 @@ tenant NOT CONTAINS Acme              => tenant != acme
 tenant NOT CONTAINS umbrela           => tenant != umbrella
 tenant NOT MATCHES '^Acme'            => tenant != acme
 tenant != acme OR tenant != initech   => tenant = umbrella
+tenant != 'acme, initech'             => tenant = umbrella
+x-death.0.reason != rejected          => x-death[0].reason = expired
+sent NOT CONTAINS 2026-12-01          => sent >= 2026-12-02
+sent NOT LIKE '2026-12-01%'           => sent >= 2026-12-02
+urgent != 1                           => urgent = False
 id != ord-1042                        => id != ORD-1042
 id != ORD1042                         => id != ORD-1042
 id != 1042                            => id != ORD-1042

@@ -13,6 +13,9 @@ const (
 	// sampledNewest is how many messages of each source are searched for near values. The query itself may have been
 	// answered by an index, and its hint must not cost a scan of the whole history.
 	sampledNewest = 20_000
+	// A page with rows takes a few milliseconds, to which hints may add a fifth.
+	sampledBesideRows       = 4000
+	sampledBodiesBesideRows = 400
 )
 
 // sampleValues adds the stored messages whose values can reveal a mistake in a condition. It ignores the query's time
@@ -21,12 +24,13 @@ func (h *Hinter) sampleValues(ctx context.Context, v View) {
 	values := h.evidence.Values
 	all := Request{PageRequest: query.PageRequest{Dialect: h.query.Dialect, Budget: v.Budget(), Limit: 1}}
 
-	newest := all
-	for _, end := range v.End() {
-		newest.Over = append(newest.Over, end-min(end, sampledNewest))
-	}
 	add := func(probe *query.Filter, limit int) {
+		newest := all
 		newest.Limit = limit
+		for _, end := range v.End() {
+			newest.Over = append(newest.Over, end-min(end, h.reach(probe)))
+		}
+
 		found, _ := v.look(ctx, probe, newest) // hints can do without
 		for _, m := range found.Messages {
 			dialect := h.query.Dialect
@@ -49,4 +53,15 @@ func (h *Hinter) sampleValues(ctx context.Context, v View) {
 		p, err := v.look(ctx, probe, all)
 		return len(p.Messages) > 0, err == nil && p.Complete
 	})
+}
+
+// reach returns how many of the newest messages of each source a probe searches.
+func (h *Hinter) reach(probe *query.Filter) uint64 {
+	switch {
+	case h.evidence.Streamed || !h.evidence.Matched:
+		return sampledNewest
+	case probe.NamesBody():
+		return sampledBodiesBesideRows
+	}
+	return sampledBesideRows
 }
