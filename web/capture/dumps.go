@@ -42,6 +42,7 @@ type dumped struct {
 	body                 []byte
 	size                 uint64    // of the body before it was truncated
 	received             time.Time // zero: unknown
+	warnings             []string
 }
 
 // decodeJSON reads one value as an editor may have saved it, and rounds no number.
@@ -76,7 +77,11 @@ func parseDump(text []byte) (m dumped, ok bool, err error) {
 		exchange: d.Exchange, routingKey: cmp.Or(append(d.RoutingKeys, d.RoutingKey, d.RabtapKey)...),
 		redelivered: d.Redelivered, size: d.PayloadBytes, received: d.RabtapReceived,
 	}
-	m.properties, _ = d.Properties.(map[string]any)
+	m.properties, ok = d.Properties.(map[string]any)
+	if !ok && !isUnset(d.Properties) {
+		return m, true, errors.New("properties must be an object")
+	}
+	m.warnings = unknownProperties(m.properties)
 	restoreValues(m.properties["headers"])
 
 	switch _, rabtap := members["RoutingKey"]; {
@@ -128,8 +133,11 @@ func hasPayload(members map[string]any) bool {
 // reconstruct encodes the properties of m and records it.
 func (s *streams) reconstruct(m dumped) error {
 	received := cmp.Or(m.received, time.Now())
-	if err := checkReceived(received); err != nil {
+	if err := cmp.Or(checkReceived(received), m.normalize()); err != nil {
 		return err
+	}
+	if m.warnings != nil {
+		s.logEdits(nil, m.warnings...)
 	}
 
 	switch kept := uint64(len(m.body)); {
