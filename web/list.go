@@ -140,7 +140,7 @@ func (s *Server) showWindow(ctx context.Context, p *listing.Page, req *params.Re
 		l.Empty, l.NewerIsLatest = emptyReason(req.View, *req), req.Before != ""
 	}
 	if matched := len(w.found.Messages) > 0; matched || (l.Empty == listing.EmptyNoMatch && l.Search == nil) {
-		l.Notes = hints(ctx, req, sources.Outcome{Matched: matched, Decided: w.found.Damaged == 0})
+		l.Notes = append(searchOffers(ctx, req, matched), hints(ctx, req, sources.Outcome{Matched: matched, Decided: w.found.Damaged == 0})...)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/searchbox"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 // parseTyped parses a request whose q may be a text, and returns it with the filter that q stands for.
@@ -38,6 +39,11 @@ func (s *Server) parseTyped(r *http.Request) (*http.Request, params.Request, err
 
 func boxOf(req *params.Request) searchbox.Box {
 	return searchbox.Box{View: req.View, Dialect: req.Query.Dialect}
+}
+
+// searchOffers returns the filters that a text in the search box may have meant.
+func searchOffers(ctx context.Context, req *params.Request, matched bool) sources.Hints {
+	return boxOf(req).Offers(ctx, req.Q, matched)
 }
 
 func readInput(ctx context.Context, req *params.Request, values url.Values) searchbox.Reading {
