@@ -102,7 +102,7 @@ func (c *queryCmd) checkMode(kctx *kong.Context) error {
 // question compiles the flags, and returns them as the parameters of the API too.
 func (c *queryCmd) question() (q answer.Question, parameters url.Values, err error) {
 	text := c.text(c.rangeFlags)
-	text.Filter = sources.SearchForID(c.Q)
+	text.Filter = sources.FilterOrSearch(c.Q)
 	text.Columns = c.Cols
 	text.Sort = c.Sort
 	text.By = c.By

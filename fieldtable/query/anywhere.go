@@ -126,6 +126,13 @@ func (q *everywhere) look(s *Scratch, found func(operand string)) truths {
 	return t.or(q.headers(s, true, found))
 }
 
+// locate tells found of each operand that has the text.
+func (q *everywhere) locate(s *Scratch, found func(operand string)) {
+	if q.look(s, found) != isYes && q.phrase != nil {
+		q.phrase.inUnpacked(s, found)
+	}
+}
+
 // headers is look in the header table; where text is false, what is text need not be looked at.
 func (q *everywhere) headers(s *Scratch, text bool, found func(operand string)) truths {
 	switch s.tableState() {
@@ -264,7 +271,7 @@ func (c *whereaboutsCounter) message(m archive.Message) {
 	c.scratch.message = m
 	c.scratch.start(c.scratch.dialect, nil, nil)
 	c.seen = c.seen[:0]
-	c.of.look(&c.scratch, func(operand string) {
+	c.of.locate(&c.scratch, func(operand string) {
 		if slices.Contains(c.seen, operand) { // a duplicate header counts once
 			return
 		}

@@ -23,10 +23,23 @@ type BodyLayer struct {
 
 // BodyLayers unwraps a body as $body does, and returns its layers, the outermost first.
 func BodyLayers(contentEncoding string, raw []byte) (layers []BodyLayer) {
-	for _, l := range body.Unwrap(raw, contentEncoding) {
+	return exportedLayers(body.Unwrap(raw, contentEncoding))
+}
+
+func exportedLayers(unwrapped []body.Layer) (layers []BodyLayer) {
+	for _, l := range unwrapped {
 		layers = append(layers, BodyLayer{Name: l.Format, Inside: l.Inside, More: l.More, Damage: l.Damage()})
 	}
 	return layers
+}
+
+// UnpackHeader opens a header's value that is text in base64, gzip or zlib, within the limits of a body. It returns the
+// layers, the outermost first, or nil for any other value. The last layer holds the text, without a terminal's colours.
+// produced is how many bytes were unpacked to find that out, so that a caller can limit its work.
+func UnpackHeader(value []byte) (layers []BodyLayer, produced int) {
+	var unpacker body.HeaderUnpacker
+	layers = exportedLayers(unpacker.Layers(value))
+	return layers, unpacker.Produced
 }
 
 // IsMessagePack reports whether a content type declares MessagePack, or b is exactly one map or array of it.

@@ -7,6 +7,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/internal/failure"
+	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
 )
 
 // failureCache reads the failure of the current message once for all conditions.
@@ -17,13 +18,22 @@ type failureCache struct {
 	cause       *failure.Cause // nil until it is asked for
 	presence    presence
 	template    []byte
+
+	unpacker body.HeaderUnpacker
+	// byShape caches hasExceptionHeader.
+	byShape map[*archive.Shape]bool
+}
+
+func (s *Scratch) failureCache() *failureCache {
+	if s.failed == nil {
+		s.failed = new(failureCache)
+		s.failed.reader.Unpacker = &s.failed.unpacker
+	}
+	return s.failed
 }
 
 func (s *Scratch) failureReader() *failure.Reader {
-	if s.failed == nil {
-		s.failed = new(failureCache)
-	}
-	c := s.failed
+	c := s.failureCache()
 	if !c.begun {
 		c.begun = true
 		c.read = false
@@ -52,6 +62,12 @@ func (s *Scratch) failure() (*failure.Failure, presence) {
 	return c.failure, c.presence
 }
 
+// unpacked opens the packed parts of the current message's failure, which is present, and returns it.
+func (s *Scratch) unpacked(parts failure.Parts) *failure.Failure {
+	s.failed.reader.Unpack(parts)
+	return s.failed.failure
+}
+
 // cause reads the stack of the current message, whose failure is present.
 func (s *Scratch) cause() *failure.Cause {
 	if s.failed.cause == nil {
@@ -62,6 +78,7 @@ func (s *Scratch) cause() *failure.Cause {
 
 // template returns the exception message with its ids masked, or nil. It is valid until the next call.
 func (s *Scratch) template(f *failure.Failure) []byte {
+	s.unpacked(failure.Exception)
 	s.failed.template = failure.AppendTemplate(s.failed.template[:0], f.Message)
 	if len(s.failed.template) == 0 {
 		return nil
@@ -137,14 +154,14 @@ func failureProperties() []property {
 			return present
 		}},
 		text("reason", "why it failed, such as rejected or expired", func(_ *Scratch, f fail) []byte { return f.Reason }),
-		text("type", "the exception's type", func(_ *Scratch, f fail) []byte { return f.Type }),
-		text("message", "the exception's message", func(_ *Scratch, f fail) []byte { return f.Message }),
+		text("type", "the exception's type", func(s *Scratch, _ fail) []byte { return s.unpacked(failure.Exception).Type }),
+		text("message", "the exception's message", func(s *Scratch, _ fail) []byte { return s.unpacked(failure.Exception).Message }),
 		text("template", "the exception's message with # for ids and numbers", (*Scratch).template),
 		text("root_type", "the innermost exception's type", func(s *Scratch, _ fail) []byte { return s.cause().Type }),
 		text("root_message", "the innermost exception's message", func(s *Scratch, _ fail) []byte { return s.cause().Message }),
 		text("site", "the innermost frame of the application", func(s *Scratch, _ fail) []byte { return s.cause().Site }),
 		text("cause", "the id of the defect", func(s *Scratch, _ fail) []byte { return s.cause().ID }),
-		text("stack", "the exception's stack trace", func(_ *Scratch, f fail) []byte { return f.Stack }),
+		text("stack", "the exception's stack trace", func(s *Scratch, _ fail) []byte { return s.unpacked(failure.Stack).Stack }),
 		text("queue", "the queue in which it failed", func(_ *Scratch, f fail) []byte { return f.Queue }),
 		text("exchange", "its exchange before it failed", func(_ *Scratch, f fail) []byte { return f.Exchange }),
 		text("routing_key", "its routing key before it failed", func(_ *Scratch, f fail) []byte { return f.RoutingKey }),
@@ -208,7 +225,7 @@ func (f *Failure) NamesQueue() bool {
 
 // FailureOf returns the failure that m records, or nil. Texts are cut at 64 KiB. d is nil for Lenient.
 func FailureOf(m archive.Message, d *fieldtable.Dialect) *Failure {
-	var r failure.Reader
+	r := failure.Reader{Unpacker: new(body.HeaderUnpacker)}
 	m = m.Unwrapped()
 	r.Begin(&m, orLenient(d))
 	f, _ := r.Failure()

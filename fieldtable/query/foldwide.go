@@ -88,8 +88,11 @@ func (w *wideText) index(b []byte) int {
 	if w.invalid {
 		return w.indexByDecoding(b)
 	}
+	return w.orLongerForm(b, w.indexByProbes(b))
+}
 
-	at := w.indexByProbes(b)
+// orLongerForm returns the first match, given at, which is the first without a longer form, or -1.
+func (w *wideText) orLongerForm(b []byte, at int) int {
 	searched := b
 	if at >= 0 { // an earlier match has its first longer form before the end of this one
 		searched = b[:min(len(b), at+w.last.offset+utf8.UTFMax)]

@@ -150,7 +150,7 @@ func (h *Highlighter) Locate(m archive.Message, d *fieldtable.Dialect, s *Scratc
 		s.message = m
 		s.start(orLenient(d), nil, nil)
 
-		search.look(s, func(found string) {
+		search.locate(s, func(found string) {
 			if operand == "" {
 				operand = found
 			}

@@ -35,22 +35,30 @@ type phrase struct {
 
 	// literal are the bytes that the text stands for if it is a hex dump or only escapes, and else nil.
 	literal []byte
+
+	// These find it in a long text without stripping that. See inLongText.
+	sought             layout.Sought
+	landmarks, triples []landmark
+
+	// isSeconds says that the text is a Unix time, which a timestamp in a smaller unit begins with.
+	isSeconds bool
 }
 
 func newPhrase(typed string) *phrase {
 	text := withoutDecoration(typed)
-	p := &phrase{text: text, exact: newFinder(text), literal: dumpedBytes(text)}
+	p := &phrase{text: text, exact: newFoldingFinder(text), literal: dumpedBytes(text)}
 
 	p.stripped = string(layout.Strip(nil, []byte(text)))
 	if p.stripped == "" { // it is nothing but layout, such as the \n of an empty line
 		p.stripped = text
 		p.literal = []byte(strings.NewReplacer(`\n`, "\n", `\r`, "\r", `\t`, "\t").Replace(text))
 	}
-	p.loose = newFinder(p.stripped)
+	p.loose = newFoldingFinder(p.stripped)
 
 	if p.literal == nil {
 		p.chooseAnchors()
 	}
+	p.chooseLandmarks()
 	return p
 }
 
@@ -72,7 +80,7 @@ func (p *phrase) chooseAnchors() {
 
 	pieces := slices.Concat(texts, others)
 	for _, piece := range pieces[:min(len(pieces), most)] {
-		p.anchors = append(p.anchors, newFinder(piece))
+		p.anchors = append(p.anchors, newFoldingFinder(piece))
 
 		// .NET and Go also escape what has a meaning in HTML.
 		isASCII := len(piece) == utf8.RuneCountInString(piece)
@@ -149,15 +157,23 @@ func (p *phrase) mayBeInEncoded(header []byte) bool {
 
 // in looks in a name or a value.
 func (p *phrase) in(s *Scratch, text []byte) bool {
-	return p.inForm(s, text) || (p.mayBeEscapedIn(text) && p.inStripped(s, text))
+	found, _ := p.inForm(s, text)
+	return found || (p.mayBeEscapedIn(text) && p.inStripped(s, text))
 }
 
 // inForm looks in one form of a body. If an anchor is escaped there, another form has it unescaped.
-func (p *phrase) inForm(s *Scratch, text []byte) bool {
+// lacksPiece says that the text is known to lack one of the phrase's pieces.
+func (p *phrase) inForm(s *Scratch, text []byte) (found, lacksPiece bool) {
 	if p.literal != nil && bytes.Contains(text, p.literal) {
-		return true
+		return true, false
 	}
-	return allIn(p.anchors, text) && (p.isOnePiece || p.exact.in(text) || p.inStripped(s, text))
+	if len(text) >= longText && len(p.landmarks) > 0 {
+		return p.inLongText(text)
+	}
+	if !allIn(p.anchors, text) {
+		return false, true
+	}
+	return p.isOnePiece || p.exact.in(text) || p.inStripped(s, text), false
 }
 
 func (p *phrase) inStripped(s *Scratch, text []byte) bool {
@@ -179,8 +195,8 @@ func (p *phrase) needle() wordset.Needle {
 
 // needleAroundIDs lets a word go on at each #, which a cause has in place of an id.
 func needleAroundIDs(text string) (all wordset.Needle) {
-	for part := range strings.SplitSeq(text, "#") {
-		all = all.And(wordset.Find([]byte(part), false, false))
+	for part := range bytes.SplitSeq(wordset.FoldToASCII([]byte(text)), []byte("#")) {
+		all = all.And(wordset.Find(part, false, false))
 	}
 	return all
 }

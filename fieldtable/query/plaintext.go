@@ -48,10 +48,7 @@ func (q *Filter) olderBodyNotes() []Note {
 	if !ok || q.bodiesSince().IsZero() {
 		return nil
 	}
-	whole := Search(text)
-	if _, ok := q.root.(*search); ok {
-		whole = string(appendSearch(nil, text, ""))
-	}
+	whole := string(appendSearch(nil, text, ""))
 	return []Note{{Text: "Bodies are searched only in new arrivals, because so many messages are stored.", Readings: []string{whole}}}
 }
 
@@ -111,7 +108,7 @@ func (q *Filter) sentenceNotes(e Evidence) []Note {
 	if e.Matched && written == q.text { // with keywords in upper case, it was meant as a filter
 		return nil
 	}
-	return []Note{{Text: "This text is a valid filter, so it was not searched for.", Readings: []string{Search(written)}}}
+	return []Note{{Text: "This text is a valid filter, so it was not searched for.", Readings: []string{string(appendSearch(nil, written, ""))}}}
 }
 
 // syntaxNotes are for a search whose text starts like a filter, such as "tenant IN (acme".

@@ -35,8 +35,10 @@ func newSearch(text, since string) *search {
 	}
 
 	places := []node{headers, inBody}
-	if at, ok := shownTime(p.text); ok { // a timestamp in milliseconds begins with the same digits
-		places = append(places, newPhraseInHeaders(newPhrase(strconv.FormatInt(at.Unix(), 10))))
+	if at, ok := shownTime(p.text); ok {
+		seconds := newPhrase(strconv.FormatInt(at.Unix(), 10))
+		seconds.isSeconds = true
+		places = append(places, newPhraseInHeaders(seconds))
 	}
 	return &search{node: join(true, places), text: text, since: since, headers: headers}
 }

@@ -1,14 +1,17 @@
 package query
 
 import (
+	"encoding/binary"
 	"fmt"
 	"hash/crc32"
+	"math"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
 func searchFor(text string) string { return (&Input{Typed: text}).AsText(time.Time{}) }
@@ -39,6 +42,12 @@ func TestSearch(t *testing.T) {
 			{searchFor(`"rejected"`), Yes},
 			{searchFor(`{count: 3, reason: rejected}`), Yes},
 			{searchFor(`count: 4`), No},
+			{searchFor(`"count": 3,`), Yes},
+			{searchFor(`"reason": "rejected",`), Yes},
+			{searchFor("\"death\": {\n  \"count\": 3,\n  \"reason\": \"rejected\"\n}"), Yes},
+			{searchFor(`"eta": null`), Yes},
+			{searchFor(`"count": 33,`), No},
+			{searchFor(`"reason": "reject",`), No},
 			{searchFor(`de ad be ef`), Yes},
 			{searchFor(`2026-12-01 09:00:00 UTC`), Yes},
 			{searchFor(`2026-12-01 06:00:00 UTC-03`), Yes},
@@ -50,6 +59,42 @@ func TestSearch(t *testing.T) {
 			{"search(boom, '2999-01-01T00:00:00Z')", Yes},
 			{"search(failed, '2001-01-01T00:00:00Z')", Yes},
 		})
+	}
+}
+
+func TestSearch_ANumericPropertyMatchesOnlyAsAWhole(t *testing.T) {
+	for _, stamp := range []uint64{1796115600, 1796115600123} {
+		a := archive.New(archive.Config{})
+		appendWithBody(a.Writer(), &testMessage{props: []wire.Property{
+			{Name: "priority", Raw: []byte{25}}, {Name: "timestamp", Raw: binary.BigEndian.AppendUint64(nil, stamp)},
+		}}, nil)
+
+		for m := range a.Snapshot().Forward(0) {
+			checkVerdicts(t, m, []verdictCase{
+				{searchFor("17"), No},
+				{searchFor("5"), No},
+				{searchFor("25"), Yes},
+				{searchFor(fmt.Sprint(stamp)), Yes},
+				{searchFor("2026-12-01 09:00:00 UTC"), Yes},
+			})
+		}
+	}
+}
+
+func TestSearch_FindsAMessagePackFloatAsJSONWritesIt(t *testing.T) {
+	body := binary.BigEndian.AppendUint64([]byte("\x81\xa3sum\xcb"), math.Float64bits(5000000001))
+	a := archive.New(archive.Config{})
+	appendWithBody(a.Writer(), &testMessage{bodySize: uint64(len(body))}, body)
+
+	for m := range a.Snapshot().Forward(0) {
+		checkVerdicts(t, m, []verdictCase{{searchFor(`"sum": 5000000001`), Yes}})
+	}
+}
+
+func TestHighlighter_FoldsCaseAsTheSearchDoes(t *testing.T) {
+	const text = "μια οδος"
+	if from, to := compile(t, searchFor("ΟΔΟΣ")).Highlighter().InBody([]byte(text)); text[from:to] != "οδος" {
+		t.Errorf("got %q, want οδος", text[from:to])
 	}
 }
 

@@ -36,13 +36,14 @@ func (b *bodyPhrase) holds(s *Scratch, _ *datum) truths {
 	found := isNo
 	mayBeException := false
 	try := func(form body.Text) (more bool) {
-		if b.inForm(s, form.Bytes) {
+		has, lacksPiece := b.inForm(s, form.Bytes)
+		if has {
 			found = isYes
 		} else if !form.Whole {
 			found = noOrYes
 		}
 
-		mayBeException = mayBeException || (found != isYes && !b.isOnePiece && b.textAnchors > 0 && allIn(b.anchors, form.Bytes))
+		mayBeException = mayBeException || (!has && !lacksPiece && !b.isOnePiece && b.textAnchors > 0 && allIn(b.anchors, form.Bytes))
 		return found != isYes
 	}
 

@@ -23,9 +23,12 @@ func (q *everywhere) evalPhrase(s *Scratch) truths {
 	case inTexts:
 		found = q.look(s, nil)
 	case p.textAnchors > 0:
-		return isNo
+		return p.inUnpacked(s, nil)
 	case p.isOnePiece: // it may be part of a number
 		found = q.headers(s, false, nil)
+	}
+	if found != isYes {
+		found = found.or(p.inUnpacked(s, nil))
 	}
 
 	if found == isYes || p.inNumericProperty(s) || p.spansValues(s) {
@@ -40,21 +43,30 @@ func (p *phrase) spansValues(s *Scratch) bool {
 	case p.isOnePiece:
 		return false
 	case p.textAnchors == 0: // only an array has no names
-		return strings.ContainsAny(p.text, "[,]{}") && p.inHeaderLine(s)
+		return (strings.ContainsAny(p.text, "[,]{}") && p.inHeaderLine(s)) || p.inHeadersAsJSON(s)
 	}
-	return p.inHeaderLine(s) || p.inException(s)
+	return p.inHeaderLine(s) || p.inHeadersAsJSON(s) || p.inException(s)
 }
 
+// inNumericProperty compares whole numbers, because all timestamps of these years begin with the same digits.
 func (p *phrase) inNumericProperty(s *Scratch) bool {
 	for property, err := range s.message.Header().All() {
 		if err != nil || s.message.RemovedWithin(property.Offset, property.End) {
 			continue
 		}
-		if s.text = appendNumericProperty(s.text[:0], property); len(s.text) > 0 && p.in(s, s.text) {
+		if s.text = appendNumericProperty(s.text[:0], property); p.isNumber(s.text) {
 			return true
 		}
 	}
 	return false
+}
+
+func (p *phrase) isNumber(digits []byte) bool {
+	const perUnit = 3 // digits from seconds to milliseconds, and so on
+	if extra := len(digits) - len(p.stripped); p.isSeconds && extra > 0 && extra%perUnit == 0 {
+		digits = digits[:len(p.stripped)]
+	}
+	return string(digits) == p.stripped
 }
 
 // appendNumericProperty appends nothing if the property is not numeric.

@@ -21,6 +21,7 @@ const (
 	oddDamaged              // it is damaged somewhere, if only in what was redacted
 	oddNotJSON              // the body is whole, and has no fields
 	oddBody                 // the body is truncated, or may be damaged JSON
+	oddUnpacked             // a failure's packed text was opened only in part
 	oddProperty             // times the flags of the properties that are set and cannot be read
 )
 
@@ -77,6 +78,12 @@ func (x *wordIndexer) add(s *Scratch, i, zone int, shape uint16) {
 		}
 	case absent:
 	}
+	for _, opened := range s.openedHeaders() {
+		x.addWords(&x.headers, opened.Text)
+		if !opened.Whole {
+			flags |= oddUnpacked
+		}
+	}
 	if m.Marks().Damaged {
 		flags |= oddDamaged
 	}
@@ -99,12 +106,20 @@ func unreadableProperties(m *archive.Message) (flags int) {
 	return flags
 }
 
-// addWords adds a text, and its words as search() reads them if escapes make those differ.
+// addWords adds a text, and its words as search() reads them if escapes or case folding make those differ.
 func (x *wordIndexer) addWords(to *wordset.Builder, text []byte) {
 	to.Add(text, x.zone)
 	if bytes.IndexByte(text, '\\') >= 0 {
 		x.stripped = layout.Strip(x.stripped[:0], text)
 		to.Add(x.stripped, x.zone)
+		x.addFolded(to, x.stripped)
+	}
+	x.addFolded(to, text)
+}
+
+func (x *wordIndexer) addFolded(to *wordset.Builder, text []byte) {
+	if folded := wordset.FoldToASCII(text); len(folded) != len(text) {
+		to.Add(folded, x.zone)
 	}
 }
 

@@ -151,6 +151,8 @@ func (p *planWords) columnDecides(g archive.Segment) bool {
 func (p *planWords) ofOdd(flags int, g archive.Segment, shelvedShape uint16) truths {
 	c := p.condition
 	switch {
+	case c == nil && flags&oddUnpacked != 0:
+		return openTruth
 	case c == nil && flags&oddAnywhere != 0:
 		return noOrYes
 	case c == nil:

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/headerglass/headerglass/fieldtable/bodies"
+	"github.com/headerglass/headerglass/internal/jsonnumber"
 	"github.com/headerglass/headerglass/fieldtable/query"
 )
 
@@ -203,11 +204,11 @@ func (l *list) value(all, b []byte, level int, name string) (rest []byte, ok boo
 	case msgp.Float32Type:
 		var v float32
 		v, rest, err = msgp.ReadFloat32Bytes(b)
-		row.Type, row.Text = "float 32", strconv.FormatFloat(float64(v), 'g', -1, 32)
+		row.Type, row.Text = "float 32", string(jsonnumber.AppendFloat(nil, float64(v), 32))
 	case msgp.Float64Type:
 		var v float64
 		v, rest, err = msgp.ReadFloat64Bytes(b)
-		row.Type, row.Text = "float 64", strconv.FormatFloat(v, 'g', -1, 64)
+		row.Type, row.Text = "float 64", string(jsonnumber.AppendFloat(nil, v, 64))
 	case msgp.BoolType:
 		var v bool
 		v, rest, err = msgp.ReadBoolBytes(b)

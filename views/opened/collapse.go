@@ -37,7 +37,8 @@ func (v Value) splitNotes() (certain, guessed []Note) {
 func (n Node) hasDetails() bool {
 	_, guessed := n.Value.splitNotes()
 
-	return len(guessed) > 0 || n.Value.Clipped || n.Value.All != nil || n.Value.JSON != nil || n.Hint != "" || n.Value.isPage()
+	return len(guessed) > 0 || n.Value.Clipped || n.Value.All != nil || n.Value.JSON != nil || n.Hint != "" || n.Value.isPage() ||
+		n.Value.unpacked != nil
 }
 
 // isPage reports whether a text is shown by itself, a page at a time.

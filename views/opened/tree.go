@@ -123,7 +123,9 @@ type treeBuilder struct {
 	values  valueBudget
 	// inlineJSON is what is left of inlineJSONBytes.
 	inlineJSON int
-	hints      map[int]string // by the offset of the value's node or tag
+	// unpackedBytes counts towards maxUnpackedBytes.
+	unpackedBytes int
+	hints         map[int]string // by the offset of the value's node or tag
 }
 
 // BuildTree walks a table. encoded is what the table is a view of, with any bytes that follow it.
@@ -207,6 +209,7 @@ func (b *treeBuilder) alone(tree *Tree, f fieldtable.Field, path string, array b
 	if !n.Value.Removed {
 		n.Value = newValue(f.Value, b.Now, &b.values, true, b.Links.State.Skip)
 		b.recognised(&n.Value, f)
+		b.unpack(&n, f.Value)
 		n.copied = b.copySource(&n, f.Value)
 	}
 	at := b.Links.State.At
@@ -400,6 +403,7 @@ func (b *treeBuilder) node(f fieldtable.Field, index int, array bool, path strin
 		n.CodeURL = b.Links.Opened(b.Key, func(q *address.State) { q.Tab, q.At, q.Skip = address.TabCode, n.Offset, 0 })
 	}
 	b.recognised(&n.Value, f)
+	b.unpack(&n, f.Value)
 	return n
 }
 

@@ -29,6 +29,8 @@ type Value struct {
 	Dump    []kit.DumpRow
 	Notes   []Note
 	JSON    []kit.Part // a text that reads as JSON, formatted; nil = it does not
+	// unpacked is nil unless the value is text in base64 or gzip.
+	unpacked *unpackedText
 
 	Size int // bytes of the whole value, for texts and bytes
 	// Clipped says that Parts or Dump hold only the beginning. All or AllDump then hold the rest of

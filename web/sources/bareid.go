@@ -13,14 +13,21 @@ import (
 // is no header's name is a pasted id instead. The API, exports and actions never guess, so that a typo cannot
 // widen a delete; they offer the search as a hint.
 
-// SearchForID returns the filter that searches headers, properties and bodies if text is a bare id, and else
-// text. It is for readers that cannot know the header names beforehand, so only a word with a digit is an id.
-func SearchForID(text string) string {
+// FilterOrSearch returns the search() for text if that is a bare id, and else text. It is for readers that cannot know
+// the header names beforehand, so only a word with a digit is an id.
+func FilterOrSearch(text string) string {
+	return searchIfID(text, func(id string) string { return (&query.Input{Typed: id}).AsText(time.Time{}) })
+}
+
+// SearchForID is [FilterOrSearch], but writes the search as [query.Search] does.
+func SearchForID(text string) string { return searchIfID(text, query.Search) }
+
+func searchIfID(text string, searchFor func(id string) string) string {
 	word, lone := query.Lone(text, nil)
 	if !lone || !strings.ContainsAny(word, "0123456789") {
 		return text
 	}
-	search := query.Search(word)
+	search := searchFor(word)
 	if _, err := query.Compile(word); err == nil { // it may be the name of a header all the same
 		return word + " OR " + search
 	}

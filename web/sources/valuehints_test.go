@@ -104,8 +104,8 @@ func TestPlainTextIsSearchedForAndStaysAsTyped(t *testing.T) {
 	}
 
 	for filter, want := range map[string]string{
-		"not found": query.Search("not found"), query.Search("tenant IN (acme"): "not a valid filter",
-		query.SearchSince("ORD-1", time.Now()): query.Search("ORD-1"),
+		"not found": "search('not found')", query.Search("tenant IN (acme"): "not a valid filter",
+		query.SearchSince("ORD-1", time.Now()): "search(ORD-1)",
 	} {
 		q, err := QueryText{Filter: filter}.Compile()
 		if got := v.Hints(t.Context(), q, Outcome{}).String(); err != nil || !strings.Contains(got, want) {

@@ -33,6 +33,7 @@ func (r *Reader) Cause() *Cause {
 		return c
 	}
 
+	r.Unpack(Exception | Stack)
 	var t trace
 	if !r.readFlattened(&t) {
 		t.read(f.Stack)

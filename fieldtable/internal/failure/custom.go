@@ -30,6 +30,8 @@ type record struct {
 type entry struct {
 	label
 	name, text []byte
+	// isHeader says that text is the whole value of a header or of a field within one, and no member of JSON.
+	isHeader bool
 }
 
 // scope is the table or object that a name is in.
@@ -47,7 +49,9 @@ func (s scope) inside(l label) (scope, bool) {
 func (c *record) has(r role, least clarity) bool { return c.entries[r].clarity >= least }
 
 func (c *record) add(e entry, in scope) {
-	e.text = bytes.TrimSpace(e.text)
+	if !hasPrefix(e.text, gzipMagic) { // whose length and checksum may end like white space
+		e.text = bytes.TrimSpace(e.text)
+	}
 	isDestination := e.isAddress() && e.clarity == vague && in.depth == 0 && e.words.any(wordsOfFailure) // error-queue
 	if isDestination || (e.role != roleCounter && saysNothing(e.text)) {
 		return
@@ -120,6 +124,11 @@ func (r *Reader) wasRetried(c *record) bool {
 		return true
 	}
 
+	// The ActiveJob adapter for Sneakers publishes the message again, and writes the rejection into x-death itself.
+	if string(c.entries[roleMessage].name) == "x-last-error-details" && c.has(roleType, telling) {
+		return true
+	}
+
 	if deaths, ok := field(r.table, "x-death").Array(); ok {
 		if second, _ := deaths.Index(1); !second.IsZero() {
 			return true
@@ -143,7 +152,7 @@ func (r *Reader) collectTable(c *record, table fieldtable.Table, in scope) {
 			l.role = roleMessage
 		}
 		if l.role != noRole && l.role != roleOriginal {
-			r.collectField(c, entry{label: l, name: scan.Name()}, scan.Value(), in)
+			r.collectField(c, entry{label: l, name: scan.Name(), isHeader: true}, scan.Value(), in)
 		}
 	}
 }
@@ -218,8 +227,15 @@ func (r *Reader) memberText(l label, v jsonpath.Value) []byte {
 func (r *Reader) setRecord(c *record) {
 	f := r.thrown()
 	f.Type = c.entries[roleType].text
-	f.Stack = c.entries[roleStack].text
-	f.setError(c.entries[roleMessage].text)
+
+	// The message may turn out to be a whole stack. Without a message, the exception is read from the stack.
+	message := r.unpackedEntry(Exception|Stack, c.entries[roleMessage])
+	inStack := Stack
+	if message == nil || isStack(message) {
+		inStack |= Exception
+	}
+	f.Stack = r.unpackedEntry(inStack, c.entries[roleStack])
+	f.setError(message)
 
 	if at := c.time(); !isRejection(f.Reason) || f.precedes(at) {
 		c.setAddress(&f.Queue, roleQueue)
@@ -245,7 +261,7 @@ func (c *record) setAddress(field *[]byte, r role) {
 
 // setError takes apart a text that may be a whole stack, or begin with a type.
 func (f *Failure) setError(text []byte) {
-	if bytes.IndexByte(text, '\n') >= 0 && runtimeOf(text) != unknownRuntime {
+	if isStack(text) {
 		if f.Stack == nil {
 			f.Stack = text
 		}
@@ -274,6 +290,10 @@ func (f *Failure) setError(text []byte) {
 		f.Type, f.Message = kind, nil
 		setText(&f.Message, message)
 	}
+}
+
+func isStack(text []byte) bool {
+	return bytes.IndexByte(text, '\n') >= 0 && runtimeOf(text) != unknownRuntime
 }
 
 func isExceptionType(name []byte) bool {

@@ -99,6 +99,10 @@ func Marks(header string) bool {
 
 // Reader reads one message after another without allocating for each. The zero value is ready.
 type Reader struct {
+	// Unpacker may be nil, which leaves packed headers as they are.
+	Unpacker Unpacker
+	packing  packing
+
 	message *archive.Message
 	table   fieldtable.Table
 	failure Failure
@@ -129,10 +133,11 @@ func (r *Reader) Begin(m *archive.Message, d *fieldtable.Dialect) {
 	r.message = m
 	r.table = fieldtable.View(encoded, d)
 	r.text = r.text[:0]
+	r.packing = packing{opened: r.packing.opened[:0]}
 }
 
 // Failure returns the message's failure, or nil if it records none. damaged says that the header table
-// ends in damage, which may hide one.
+// ends in damage, which may hide one. A packed exception or stack stays as it is until [Reader.Unpack].
 func (r *Reader) Failure() (f *Failure, damaged bool) {
 	r.failure = Failure{}
 	r.truncated = false

@@ -5,8 +5,9 @@ import "bytes"
 func readMassTransit(r *Reader) bool {
 	f := r.thrown()
 	setText(&f.Reason, r.header("MT-Reason"))
-	f.Type, f.Message = r.header("MT-Fault-ExceptionType"), r.header("MT-Fault-Message")
-	f.Stack = r.header("MT-Fault-StackTrace")
+	f.Type = r.header("MT-Fault-ExceptionType")
+	f.Message = r.unpacked(Exception, r.header("MT-Fault-Message"))
+	f.Stack = r.unpacked(Stack, r.header("MT-Fault-StackTrace"))
 	// Without the input address, the queue is the one that the error or skipped exchange is named after.
 	for _, suffix := range []string{"_error", "_skipped"} {
 		if queue, ok := bytes.CutSuffix(r.message.Exchange(), []byte(suffix)); ok {

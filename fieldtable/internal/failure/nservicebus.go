@@ -5,8 +5,8 @@ import "time"
 func readNServiceBus(r *Reader) bool {
 	f := r.thrown()
 	f.Type = r.header("NServiceBus.ExceptionInfo.ExceptionType")
-	f.Message = r.header("NServiceBus.ExceptionInfo.Message")
-	f.Stack = r.header("NServiceBus.ExceptionInfo.StackTrace")
+	f.Message = r.unpacked(Exception, r.header("NServiceBus.ExceptionInfo.Message"))
+	f.Stack = r.unpacked(Stack, r.header("NServiceBus.ExceptionInfo.StackTrace"))
 	setText(&f.Queue, r.header("NServiceBus.FailedQ"))
 	// The fraction follows a colon, for which Go has no layout: 2026-12-01 10:00:01:123456 Z.
 	if text := r.header("NServiceBus.TimeOfFailure"); len(text) == len("2006-01-02 15:04:05:000000 Z") {

@@ -10,7 +10,8 @@ func readRascal(r *Reader) bool {
 	}
 	rejected := isRejection(r.failure.Reason)
 	f := r.thrown()
-	f.Type, f.Message = r.textOf(field(thrown, "code")), r.textOf(field(thrown, "message"))
+	f.Type = r.textOf(field(thrown, "code"))
+	f.Message = r.unpacked(Exception, r.textOf(field(thrown, "message")))
 	setText(&f.Queue, r.textOf(field(rascal, "originalQueue")))
 	recoveries, _ := field(rascal, "recovery").Table()
 	recovery, _ := field(recoveries, string(f.Queue)).Table()

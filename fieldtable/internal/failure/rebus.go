@@ -9,7 +9,7 @@ import (
 // in the sender's locale, so it is not read.
 func readRebus(r *Reader) bool {
 	f := r.thrown()
-	f.Stack = r.header("rbs2-error-details")
+	f.Stack = r.unpacked(Exception|Stack, r.header("rbs2-error-details"))
 	setText(&f.Queue, r.header("rbs2-source-queue"))
 	line := firstLine(f.Stack)
 	if before, _, ok := bytes.Cut(line, []byte(" unhandled exceptions")); ok {

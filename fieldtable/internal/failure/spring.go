@@ -10,12 +10,12 @@ func readSpring(r *Reader) bool {
 	}
 
 	f := r.thrown()
-	f.Stack = stack
+	f.Stack = r.unpacked(Exception|Stack, stack)
 	line, wrappers := listenerException(f.Stack)
 	f.setException(line)
 	// The header has the whole message of the first cause, which after two wrappers is not the listener's.
 	if wrappers < 2 {
-		setText(&f.Message, r.header("x-exception-message"))
+		setText(&f.Message, r.unpacked(Exception, r.header("x-exception-message")))
 	}
 	if exchange := r.header("x-original-exchange"); exchange != nil {
 		f.Exchange = exchange

@@ -4,7 +4,8 @@ package failure
 // handler's name is the site. The queue is the name of a topic.
 func readWatermill(r *Reader) bool {
 	f := r.thrown()
-	f.Message, f.handler = r.header("reason_poisoned"), r.header("handler_poisoned")
+	f.Message = r.unpacked(Exception|Stack, r.header("reason_poisoned"))
+	f.handler = r.header("handler_poisoned")
 	if containsAny(f.Message, "\ngoroutine ") { // the Recoverer middleware has caught a panic
 		f.Stack = f.Message
 	}

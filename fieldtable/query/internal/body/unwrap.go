@@ -28,6 +28,11 @@ const (
 	formatBase64  = "base64"
 )
 
+const (
+	gzipMagic      = "\x1f\x8b\x08"
+	shortestBase64 = 24 // characters, unless it is declared
+)
+
 // Layer is one compression or encoding of a body, and what it held.
 type Layer struct {
 	Format string
@@ -94,7 +99,7 @@ func (u *unwrapper) unwrap(b []byte, c codings, throughBase64 bool) []Layer {
 // deflate has none, and must be declared. A format that is not certain has to be confirmed by decompressing.
 func recognize(b []byte, c codings) (format string, certain bool) {
 	switch {
-	case bytes.HasPrefix(b, []byte("\x1f\x8b\x08")):
+	case bytes.HasPrefix(b, []byte(gzipMagic)):
 		return formatGzip, true
 	case bytes.HasPrefix(b, []byte("\x28\xb5\x2f\xfd")):
 		return formatZstd, true
@@ -103,10 +108,14 @@ func recognize(b []byte, c codings) (format string, certain bool) {
 	case c.deflate && len(b) > 0:
 		return formatDeflate, !utf8.Valid(b) // a consumer may have decompressed it and kept the property
 	case hasZlibHeader(b):
-		// Other headers of zlib also begin texts ("x^2", "HKD") and messages of Protocol Buffers.
-		return formatDeflate, b[0] == 0x78 && (b[1] == 0x01 || b[1] == 0x9c || b[1] == 0xda)
+		return formatDeflate, hasUsualZlibHeader(b)
 	}
 	return "", false
+}
+
+// hasUsualZlibHeader leaves out the headers that also begin texts ("x^2", "HKD") and messages of Protocol Buffers.
+func hasUsualZlibHeader(b []byte) bool {
+	return len(b) > 2 && b[0] == 0x78 && (b[1] == 0x01 || b[1] == 0x9c || b[1] == 0xda)
 }
 
 // hasZlibHeader follows RFC 1950: the method deflate, any window size, no preset dictionary, and a check value.
@@ -127,7 +136,6 @@ func (u *unwrapper) confirms(layer Layer, b []byte) bool {
 // isBase64 accepts both alphabets, and line breaks. Most words and ids have only these characters too, so text
 // that is not declared must be long, padded, and have digits and letters of both cases.
 func isBase64(b []byte, declared bool) bool {
-	const shortest = 24
 	b = bytes.TrimSpace(b)
 	var upper, lower, digit bool
 	n := len(b)
@@ -146,7 +154,7 @@ func isBase64(b []byte, declared bool) bool {
 			return false
 		}
 	}
-	return (declared && n >= 2) || (n >= shortest && n%4 == 0 && upper && lower && digit)
+	return (declared && n >= 2) || (n >= shortestBase64 && n%4 == 0 && upper && lower && digit)
 }
 
 func (u *unwrapper) unpack(format string, b []byte, out *bytes.Buffer) Layer {

@@ -12,8 +12,10 @@ import (
 	"unicode/utf8"
 )
 
-// punctuation is what JSON may have white space around.
-const punctuation = "{}[]:,"
+// isPunctuation reports whether JSON may have white space around r.
+func isPunctuation(r rune) bool {
+	return r == '{' || r == '}' || r == '[' || r == ']' || r == ':' || r == ','
+}
 
 // Strip appends text without its layout. Escapes become their characters, a run of white space becomes one space, and
 // none is left beside JSON's punctuation or at either end.
@@ -46,12 +48,11 @@ func strip(dst, text []byte, spans *[]Span) []byte {
 		}
 
 		before := len(dst)
-		isPunctuation := strings.ContainsRune(punctuation, r)
-		if spaceWaits && takesSpace && !isPunctuation {
+		if spaceWaits && takesSpace && !isPunctuation(r) {
 			dst = append(dst, ' ')
 		}
 		dst = utf8.AppendRune(dst, r)
-		spaceWaits, takesSpace = false, !isPunctuation
+		spaceWaits, takesSpace = false, !isPunctuation(r)
 
 		for i := before; spans != nil && i < len(dst); i++ {
 			*spans = append(*spans, Span{from, at})
@@ -143,7 +144,7 @@ func Pieces(text []byte) (pieces [][]byte) {
 			_, size = escape(text[at:])
 		}
 
-		if r == dropped || r == byteOrderMark || unicode.IsSpace(r) || strings.ContainsRune(punctuation+`"'/#`, r) {
+		if r == dropped || r == byteOrderMark || unicode.IsSpace(r) || isPunctuation(r) || strings.ContainsRune(`"'/#`, r) {
 			if start < at {
 				pieces = append(pieces, text[start:at])
 			}

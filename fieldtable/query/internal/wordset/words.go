@@ -9,7 +9,10 @@
 // 13.5 bits for a key that is in one zone. An absent key is taken for present in one zone of 2,000.
 package wordset
 
-import "encoding/binary"
+import (
+	"bytes"
+	"encoding/binary"
+)
 
 const (
 	// Zones is how many runs of messages a segment is divided into.
@@ -55,6 +58,17 @@ func mix(n uint64) Key {
 	n = (n ^ n>>30) * 0xbf58476d1ce4e5b9
 	n = (n ^ n>>27) * 0x94d049bb133111eb
 	return Key(n ^ n>>31)
+}
+
+// FoldToASCII replaces the two characters that Unicode folds to an ASCII letter: the Kelvin sign and the long s. It
+// returns text itself if that has neither.
+func FoldToASCII(text []byte) []byte {
+	for _, pair := range [...][2]string{{"\u212a", "k"}, {"\u017f", "s"}} {
+		if bytes.Contains(text, []byte(pair[0])) {
+			text = bytes.ReplaceAll(text, []byte(pair[0]), []byte(pair[1]))
+		}
+	}
+	return text
 }
 
 func inWord(c byte) bool { return (c|0x20)-'a' < 26 || c-'0' < 10 }
