@@ -20,8 +20,8 @@ type failureCache struct {
 	template    []byte
 
 	unpacker body.HeaderUnpacker
-	// byShape caches hasExceptionHeader.
-	byShape map[*archive.Shape]bool
+	shapes   [64]exceptionFields // by a shape's id, modulo the length
+	value    fieldtable.Value
 }
 
 func (s *Scratch) failureCache() *failureCache {

@@ -2,7 +2,6 @@ package query
 
 import (
 	"bytes"
-	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/internal/failure"
@@ -37,7 +36,7 @@ func (p *phrase) inUnpacked(s *Scratch, found func(operand string)) truths {
 // openedHeaders returns the texts in the packed exception and stack of the current message. No other header is opened.
 func (s *Scratch) openedHeaders() []failure.Opened {
 	c := s.failureCache()
-	if (s.shape != nil && !c.hasExceptionHeader(s.shape)) || s.tableState() != present || !failure.HasPacked(s.table(), &c.unpacker) {
+	if !s.mayHavePacked(c) {
 		return nil
 	}
 	if f, _ := s.failure(); f == nil {
@@ -48,17 +47,57 @@ func (s *Scratch) openedHeaders() []failure.Opened {
 	return c.reader.Opened()
 }
 
-// hasExceptionHeader spares a search the headers of healthy messages.
-func (c *failureCache) hasExceptionHeader(shape *archive.Shape) bool {
-	const mostShapes = 256
-	if has, known := c.byShape[shape]; known {
-		return has
-	}
-	if c.byShape == nil || len(c.byShape) == mostShapes {
-		c.byShape = map[*archive.Shape]bool{}
+// mayHavePacked costs much less than reading the failure. For a message of a known shape, it looks only at the first bytes
+// of the headers that may hold an exception, and a healthy message has none.
+func (s *Scratch) mayHavePacked(c *failureCache) bool {
+	if s.shape == nil {
+		return s.scanForPacked(c)
 	}
 
-	has := slices.ContainsFunc(shape.Fields, func(f archive.ShapeField) bool { return failure.MayHoldException([]byte(f.Name)) })
-	c.byShape[shape] = has
-	return has
+	id, _ := s.message.ShapeID()
+	for _, i := range c.shapes[int(id)%len(c.shapes)].of(s.shape) {
+		encoded, at, ok := s.message.Place(i)
+		if !ok {
+			return s.scanForPacked(c)
+		}
+		if c.value.Seek(encoded, s.dialect, at) && failure.MayHoldPacked(&c.value, &c.unpacker) {
+			return true
+		}
+	}
+	return false
+}
+
+func (s *Scratch) scanForPacked(c *failureCache) bool {
+	if s.tableState() != present {
+		return false
+	}
+
+	for scan := s.table().Scan(); scan.Next(); {
+		if c.value = scan.Value(); failure.MayHoldPacked(&c.value, &c.unpacker) && failure.MayHoldException(scan.Name()) {
+			return true
+		}
+	}
+	return false
+}
+
+// exceptionFields caches which fields of a shape may hold an exception. An archive may use a shape's id again for another
+// one, hence the shape itself.
+type exceptionFields struct {
+	shape   *archive.Shape
+	indexes []int
+}
+
+func (e *exceptionFields) of(shape *archive.Shape) []int {
+	if e.shape == shape {
+		return e.indexes
+	}
+
+	e.shape = shape
+	e.indexes = e.indexes[:0]
+	for i, f := range shape.Fields {
+		if failure.MayHoldException([]byte(f.Name)) {
+			e.indexes = append(e.indexes, i)
+		}
+	}
+	return e.indexes
 }

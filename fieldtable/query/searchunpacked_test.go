@@ -168,6 +168,7 @@ func TestSearch_GivesTheSameThroughTheIndex(t *testing.T) {
 	}
 
 	add(moleculerHeaders(moleculerDiscount), "")
+	add(moleculerHeaders("plain, and of the same shape"), "")
 	add(sneakersHeaders(sneakersAddress), "")
 	add(textHeaders("street", "η ΟΔΟΣ Αθηνάς", "heat", "the 300\u212aelvin mark"), "")
 	add(nil, "μια οδος, a Wa\u017f\u017ferglas here")

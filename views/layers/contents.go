@@ -14,8 +14,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/headerglass/headerglass/fieldtable/bodies"
-	"github.com/headerglass/headerglass/internal/jsonnumber"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/internal/jsonnumber"
 )
 
 const (

@@ -24,7 +24,7 @@ var (
 	errLineLength = fmt.Errorf("a message takes more than %d MiB", maxLine>>20)
 	errNoContent  = errors.New("content_header_base64 is missing: this is not a line of an export, nor a message that the management API " +
 		`or rabtap wrote. To read plain JSON as headers, wrap it as {"properties": {"headers": {…}}, "payload": "", "payload_encoding": "string"}`)
-	errTime       = errors.New("received is missing, or out of range")
+	errTime = errors.New("received is missing, or out of range")
 )
 
 // checkReceived refuses times that an archive, which counts nanoseconds in 64 bits, cannot keep.

@@ -105,18 +105,12 @@ func MayHoldException(header []byte) bool {
 	return role == roleMessage || role == roleStack || role == roleGroup
 }
 
-// HasPacked reports whether Unpack may find something in a table. It costs much less than reading the failure.
-func HasPacked(table fieldtable.Table, u Unpacker) bool {
-	for scan := table.Scan(); scan.Next(); {
-		v := scan.Value()
-		if list, ok := v.Array(); ok {
-			v, _ = list.Index(0)
-		}
-
-		isCandidate := v.Kind() == fieldtable.KindTable || u.MayBePacked(v.Raw())
-		if isCandidate && MayHoldException(scan.Name()) {
-			return true
-		}
+// MayHoldPacked reports whether Unpack may find something in the value of such a header.
+func MayHoldPacked(v *fieldtable.Value, u Unpacker) bool {
+	if v.Kind() == fieldtable.KindArray {
+		list, _ := v.Array()
+		first, _ := list.Index(0)
+		v = &first
 	}
-	return false
+	return v.Kind() == fieldtable.KindTable || u.MayBePacked(v.Raw())
 }

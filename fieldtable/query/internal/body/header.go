@@ -25,7 +25,7 @@ func (*HeaderUnpacker) MayBePacked(value []byte) bool {
 	}
 
 	// Most ids have no capitals, and base64 of text has one in nearly every four characters.
-	start := bytes.TrimSpace(value[:shortestBase64])
+	start := value[:shortestBase64]
 	return isBase64(start, true) && bytes.ContainsFunc(start, unicode.IsUpper)
 }
 
