@@ -363,7 +363,7 @@ func (s *sameAnswer) explorerFrontEnds() []frontEnd {
 		return func(filter string) (int, []int) {
 			var got map[string]any
 			noError(s.t, json.Unmarshal([]byte(fetch(path, filter)), &got))
-			if hint, _ := got["hint"].(string); filter == "ORD-4711" && !strings.Contains(hint, "anywhere('ORD-4711')") {
+			if hint, _ := got["hint"].(string); filter == "ORD-4711" && !strings.Contains(hint, "search(ORD-4711)") {
 				s.t.Errorf("%s does not say how to search for the id: %v", path, got)
 			}
 			n, _ := got[member].(float64)
@@ -419,7 +419,7 @@ func (s *sameAnswer) run(args ...string) string {
 	if code != exitOK {
 		s.t.Fatalf("%q: exit code %d: %s%s", args, code, stdout, stderr)
 	}
-	if args[0] != "query" && slices.Contains(args, "ORD-4711") && !strings.Contains(stdout+stderr, "anywhere('ORD-4711')") {
+	if args[0] != "query" && slices.Contains(args, "ORD-4711") && !strings.Contains(stdout+stderr, "search(ORD-4711)") {
 		s.t.Errorf("%q does not say how to search for the id: %s%s", args, stdout, stderr)
 	}
 	if at := slices.Index(args, "--q"); at >= 0 {

@@ -1,0 +1,29 @@
+package main
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestAPlanSaysWhenItsFilterExcludesNothing(t *testing.T) {
+	t.Parallel()
+	for filter, want := range map[string]bool{"$body NOT CONTAINS New": true, "$body NOT CONTAINS 1": false} {
+		code, out, errs := runCLI(t, "", "delete", "--dry-run", "--journal", t.TempDir(), "--amqp", ordersBroker(t, 3).URL(), "--queue", "orders", "-q", filter)
+		said := out + errs
+		if code != exitOK || strings.Contains(said, "excludes nothing") != want || strings.Contains(said, "Did you mean: $body NOT MATCHES") != want {
+			t.Errorf("%s: exit code %d, want hints: %v, in %s", filter, code, want, said)
+		}
+	}
+}
+
+func TestQueryPrintsAHintOnceWhileItFollows(t *testing.T) {
+	t.Parallel()
+	site, end := startPicking(t, "--amqp", ordersBroker(t, 3).URL(), "--queue", "orders")
+	defer end()
+	awaitStored(t, site, 3)
+
+	code, _, errs := runCLI(t, "", "query", "--server", site, "--follow", "--limit", "3", "-q", "$body NOT CONTAINS New")
+	if code != exitOK || strings.Count(errs, "Did you mean: $body NOT MATCHES") != 1 {
+		t.Errorf("exit code %d, want one hint in %s", code, errs)
+	}
+}
