@@ -155,7 +155,8 @@ type probeChoice struct {
 // missed notes a false candidate, and an offset at which it differs from the text.
 func (c *probeChoice) missed(at, differs int) {
 	const perTrial, trials = 4, 10
-	if c.misses++; c.misses%perTrial != 0 || c.misses > perTrial*trials {
+	c.misses++
+	if c.misses%perTrial != 0 || c.misses > perTrial*trials {
 		return
 	}
 

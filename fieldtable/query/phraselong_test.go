@@ -16,7 +16,7 @@ func TestInLongText_AgreesWithStripping(t *testing.T) {
 	letters := []string{"1", "2", "12", "a", "A", "n", "k", "Σ", "ς", "σ"}
 	layouts := []string{":", ",", "{", "]", `"`, `\"`, `\\\"`, " ", "\n  ", `\n`, `\\t`, "\u00a0", `\`, "/", `\/`, "#", ",\ufeff"}
 	alphabet := slices.Concat(letters, layouts)
-	r := rand.New(rand.NewPCG(1, 2))
+	r := rand.New(rand.NewPCG(1, 2)) // #nosec G404 -- seeded on purpose
 	random := func(n int) (text string) {
 		for range n {
 			text += alphabet[r.IntN(len(alphabet))]
@@ -60,7 +60,7 @@ func TestInLongText_ReadsNumberedEscapesBesideItsLandmark(t *testing.T) {
 // BenchmarkSearchFrequentBytes searches bodies of 64 KiB for texts that none of them has, but whose pieces all of them
 // have. The peer is a word.
 func BenchmarkSearchFrequentBytes(b *testing.B) {
-	r := rand.New(rand.NewPCG(1, 2))
+	r := rand.New(rand.NewPCG(1, 2)) // #nosec G404 -- seeded on purpose
 	a := archive.New(archive.Config{BodyLimit: 1 << 17})
 	w := a.Writer()
 	for range 200 {

@@ -31,11 +31,8 @@ func propertyNamed(member string) string {
 // normalize gives each property the JSON type that encode.Properties reads, which would leave out any other without a
 // word. Scripts and editors write "2" for 2, and 60000 for "60000". What no message can carry is refused.
 func (m *dumped) normalize() error {
-	if len(m.exchange) > maxShortString {
-		return fmt.Errorf("exchange must have at most %d bytes", maxShortString)
-	}
-	if len(m.routingKey) > maxShortString {
-		return fmt.Errorf("routing_key must have at most %d bytes", maxShortString)
+	if err := checkAddress([]byte(m.exchange), []byte(m.routingKey)); err != nil {
+		return err
 	}
 
 	m.properties = maps.Clone(m.properties)
@@ -50,6 +47,17 @@ func (m *dumped) normalize() error {
 			return fmt.Errorf("%s %w", member, err)
 		}
 		m.properties[member] = value
+	}
+	return nil
+}
+
+// checkAddress refuses what the archive would cut, so that the message would be published to another address.
+func checkAddress(exchange, routingKey []byte) error {
+	if len(exchange) > maxShortString {
+		return fmt.Errorf("exchange must have at most %d bytes", maxShortString)
+	}
+	if len(routingKey) > maxShortString {
+		return fmt.Errorf("routing_key must have at most %d bytes", maxShortString)
 	}
 	return nil
 }

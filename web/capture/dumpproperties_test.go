@@ -43,6 +43,13 @@ func TestDumpProperties_AreReadInOtherTypes(t *testing.T) {
 	}
 }
 
+func TestAnExportWithTooLongAnAddressIsRefused(t *testing.T) {
+	text := `{"received":"2026-12-01T09:00:00Z","content_header_base64":"ADwAAAAAAAAAAAAAAAA=","exchange":"` + strings.Repeat("e", 256) + `"}`
+	if _, err := readDump(t, text); !strings.Contains(fmt.Sprint(err), "exchange must have at most 255 bytes") {
+		t.Errorf("got %v, want the exchange named", err)
+	}
+}
+
 func TestDumpProperties_AreNamedIfTheyCannotBeRead(t *testing.T) {
 	long := strings.Repeat("n", 300)
 	for text, want := range map[string]string{

@@ -157,6 +157,9 @@ func (s *streams) folder(d *folder, left *int64) error {
 		return &Error{Entry: d.message.name, Err: err}
 	}
 	delivery := e.Delivery()
+	if err := checkAddress(delivery.Exchange, delivery.RoutingKey); err != nil {
+		return &Error{Entry: d.message.name, Err: err}
+	}
 	s.record(&delivery, e.Received, e.Body, removed)
 	return nil
 }

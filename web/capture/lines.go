@@ -128,6 +128,9 @@ func (s *streams) line(text []byte) error {
 	}
 	s.Partial = s.Partial || marksIncomplete(text)
 	d := e.Delivery()
+	if err := checkAddress(d.Exchange, d.RoutingKey); err != nil {
+		return err
+	}
 	s.record(&d, e.Received, e.Body, removed)
 	return nil
 }

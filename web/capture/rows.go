@@ -17,6 +17,9 @@ func readRows(ctx context.Context, f *File, s *streams, cfg Config) error {
 		if len(row.ContentHeader) > maxFrame {
 			return errHeader
 		}
+		if err := checkAddress(row.Exchange, row.RoutingKey); err != nil {
+			return err
+		}
 		var tag []byte
 		if row.Reconstructed {
 			tag = []byte(wire.ReconstructedTag)

@@ -17,7 +17,7 @@ import (
 // ids, a pattern with *, or name:value. matched says that the search has found something.
 func (b Box) Offers(ctx context.Context, filter string, matched bool) []query.Note {
 	typed := query.InputOf(filter)
-	if !matched && regexp.MustCompile(`^\[[^\[\]{}]+\]$`).MatchString(typed) && strings.Contains(typed, ",") {
+	if !matched && isArray(typed) {
 		return b.listOffers(ctx, listedIDs(typed)) // as a filter, it is one header's name in brackets
 	}
 	if typed == filter { // nothing in it is searched for
@@ -38,6 +38,12 @@ func (b Box) Offers(ctx context.Context, filter string, matched bool) []query.No
 		return b.ifFound(ctx, "A search has no wildcards, and finds a part of a value without them.", searches(pieces, " AND "))
 	}
 	return nil
+}
+
+func isArray(typed string) bool {
+	items, opens := strings.CutPrefix(typed, "[")
+	items, closes := strings.CutSuffix(items, "]")
+	return opens && closes && strings.Contains(items, ",") && !strings.ContainsAny(items, "[]{}")
 }
 
 // ifFound leaves out an offer that would lead to another empty list.
@@ -114,7 +120,7 @@ func asComparison(word string, names []archive.KeyCount) string {
 
 // asValue writes a value so that it equals what is displayed as it, whatever its type.
 func asValue(text string) string {
-	if regexp.MustCompile(`^[0-9]+$`).MatchString(text) && !strings.HasPrefix(text, "0") {
+	if text != "" && text[0] != '0' && strings.Trim(text, "0123456789") == "" {
 		return text
 	}
 	return query.Name([]byte(text))

@@ -43,7 +43,8 @@ func (s Sought) Triple(i int) (t Triple, ok bool) {
 func (t *Triple) Index(text []byte) int {
 	// The last two bytes of a word only follow the others.
 	const step, stepBits = 6, highBits >> 16
-	first, second, third, anyThird := t.first, t.second, t.third, t.anyThird
+	first, second := t.first, t.second
+	third, anyThird := t.third, t.anyThird
 
 	rest := text
 	for ; len(rest) >= 8; rest = rest[step:] {
