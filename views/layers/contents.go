@@ -15,7 +15,6 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/bodies"
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/internal/jsonnumber"
 )
 
 const (
@@ -202,13 +201,11 @@ func (l *list) value(all, b []byte, level int, name string) (rest []byte, ok boo
 		v, rest, err = msgp.ReadUint64Bytes(b)
 		row.Type, row.Text = "uint", strconv.FormatUint(v, 10)
 	case msgp.Float32Type:
-		var v float32
-		v, rest, err = msgp.ReadFloat32Bytes(b)
-		row.Type, row.Text = "float 32", string(jsonnumber.AppendFloat(nil, float64(v), 32))
+		_, rest, err = msgp.ReadFloat32Bytes(b)
+		row.Type, row.Text = "float 32", string(query.MessagePackAsJSON(b, maxText))
 	case msgp.Float64Type:
-		var v float64
-		v, rest, err = msgp.ReadFloat64Bytes(b)
-		row.Type, row.Text = "float 64", string(jsonnumber.AppendFloat(nil, v, 64))
+		_, rest, err = msgp.ReadFloat64Bytes(b)
+		row.Type, row.Text = "float 64", string(query.MessagePackAsJSON(b, maxText))
 	case msgp.BoolType:
 		var v bool
 		v, rest, err = msgp.ReadBoolBytes(b)

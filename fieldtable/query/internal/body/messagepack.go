@@ -8,8 +8,6 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/tinylib/msgp/msgp"
-
-	"github.com/headerglass/headerglass/internal/jsonnumber"
 )
 
 const (
@@ -117,10 +115,10 @@ func (w *messagePackWriter) scalar(encoded []byte) {
 		w.json = strconv.AppendUint(w.json, n, 10)
 	case msgp.Float32Type:
 		n, _, _ := msgp.ReadFloat32Bytes(encoded)
-		w.json = jsonnumber.AppendFloat(w.json, float64(n), 32)
+		w.json = appendFloat(w.json, float64(n), 32)
 	case msgp.Float64Type:
 		n, _, _ := msgp.ReadFloat64Bytes(encoded)
-		w.json = jsonnumber.AppendFloat(w.json, n, 64)
+		w.json = appendFloat(w.json, n, 64)
 	case msgp.BoolType:
 		truth, _, _ := msgp.ReadBoolBytes(encoded)
 		w.json = strconv.AppendBool(w.json, truth)

@@ -1,15 +1,13 @@
-// Package jsonnumber writes the floats of binary bodies as JSON writers do, so that one amount looks the same, and is
-// found by the same search, in every format.
-package jsonnumber
+package body
 
 import (
 	"math"
 	"strconv"
 )
 
-// AppendFloat appends the shortest digits that identify a float of so many bits. As in encoding/json and JavaScript, only
+// appendFloat appends the shortest digits that identify a float of so many bits. As in encoding/json and JavaScript, only
 // a number below 1e-6 or from 1e21 on has an exponent. JSON has no NaN and no infinity: those are written as Go does.
-func AppendFloat(dst []byte, f float64, bits int) []byte {
+func appendFloat(dst []byte, f float64, bits int) []byte {
 	smallest, tooLarge := 1e-6, 1e21
 	if bits == 32 {
 		smallest, tooLarge = float64(float32(smallest)), float64(float32(tooLarge))
