@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
-	"github.com/headerglass/headerglass/internal/printable"
+	"github.com/headerglass/headerglass/fieldtable/printable"
 )
 
 type class uint8

@@ -6,8 +6,8 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/internal/failure"
+	"github.com/headerglass/headerglass/fieldtable/printable"
 	"github.com/headerglass/headerglass/fieldtable/wire"
-	"github.com/headerglass/headerglass/internal/printable"
 )
 
 // evalPhrase is eval for the headers and properties of search().
