@@ -80,6 +80,9 @@ func timings() []figure {
 		{opening + "json-64KiB", "now/then", atMost, 1.5, "opening 64 KiB of JSON, time over release 694f3ea's", paints},
 		{opening + "text-64KiB", "now/then", atMost, 1.5, "opening 64 KiB of text, time over release 694f3ea's", paints},
 		{opening + "binary-64KiB", "now/then", atMost, 1.5, "opening 64 KiB of bytes, time over release 694f3ea's", paints},
+		{"BenchmarkSearchFrequentBytes/time", "text/word", atMost, 3, "search for a time in 64 KiB bodies, time over a word", units("ms/text", "ms/word")},
+		{"BenchmarkHints/absent", "hint-share", atMost, 0.2, "uncached hints, time over a filtered page", units("hints-ms", "page-ms")},
+		{"BenchmarkHints/mistake", "hint-share", atMost, 0.2, "the same with a mistake to explain", units("hints-ms", "page-ms")},
 		{"BenchmarkFilteredPage/value", "filter-x", atMost, 2.6, "filtered page over unfiltered", units("ms")},
 		{
 			"BenchmarkHistory/demo", "disk-share", atMost, 0.25, "size of a history over encoded size",
