@@ -1,6 +1,8 @@
 package main
 
 import (
+	"fmt"
+	"net/url"
 	"strings"
 	"testing"
 )
@@ -25,5 +27,18 @@ func TestQueryPrintsAHintOnceWhileItFollows(t *testing.T) {
 	code, _, errs := runCLI(t, "", "query", "--server", site, "--follow", "--limit", "3", "-q", "$body NOT CONTAINS New")
 	if code != exitOK || strings.Count(errs, "Did you mean: $body NOT MATCHES") != 1 {
 		t.Errorf("exit code %d, want one hint in %s", code, errs)
+	}
+}
+
+func TestAPlanOfTheExplorerHasHints(t *testing.T) {
+	t.Parallel()
+	site, end := startPicking(t, "--amqp", ordersBroker(t, 3).URL(), "--queue", "orders", "--journal", t.TempDir())
+	defer end()
+	awaitStored(t, site, 3)
+
+	w := changingWorld{t: t, site: site}
+	plan := fmt.Sprint(w.step("/api/actions?q="+url.QueryEscape("$body NOT CONTAINS New"), "do=delete").Plan)
+	if !strings.Contains(plan, "Did you mean: $body NOT MATCHES") || !strings.Contains(plan, "excludes nothing") {
+		t.Errorf("got the plan %s, want a hint, and that it excludes nothing", plan)
 	}
 }

@@ -94,10 +94,14 @@ func (t *sampledTerm) observeKeys(c *sampledCondition, d *datum) {
 	}
 
 	table, _ := d.value.Table()
-	name := string(like.pieces[1].text)
+	name, value, hasValue := strings.Cut(string(like.pieces[1].text), ":")
 	if _, err := table.Lookup(name); err == nil {
 		field := c.operandOfField(string(steps{{name, byName}}.append(nil)))
-		t.mismatches = append(t.mismatches, &mismatch{kind: keyOfTable, meant: "EXISTS(" + field + ")"})
+		meant := "EXISTS(" + field + ")"
+		if hasValue { // as a row shows a field
+			meant = field + " = " + string(appendWord(nil, strings.TrimSpace(value)))
+		}
+		t.mismatches = append(t.mismatches, &mismatch{kind: keyOfTable, meant: meant})
 	}
 }
 

@@ -44,14 +44,17 @@ func (p *sampledPath) add(m archive.Message, d *fieldtable.Dialect, s *Scratch) 
 	// Past the first messages, only every so many are worth their cost.
 	const firstMessages, laterStride = 32, 16
 
-	if p.occurrence.add(m, d, s); p.held {
+	p.occurrence.add(m, d, s)
+	if p.held {
 		return
 	}
 	if p.source.body != nil && m.BodyRedacted() {
 		p.unverified = true
 		return
 	}
-	if p.read++; p.read > firstMessages && p.read%laterStride != 0 && len(p.seen) > 0 {
+
+	p.read++
+	if p.read > firstMessages && p.read%laterStride != 0 && len(p.seen) > 0 {
 		return
 	}
 
@@ -247,7 +250,8 @@ func fieldWithValue(s *Scratch, d *datum, test predicate) (found string) {
 	if d.value == nil {
 		var decoder body.Decoder
 		decoder.Leaves(body.Text{Bytes: d.bytes, Whole: true}, 1, func(path []body.Step, v body.Value) bool {
-			if field.setJSON(v); len(path) == 1 && !field.nested() && test.holds(s, &field) == isYes {
+			field.setJSON(v)
+			if len(path) == 1 && !field.nested() && test.holds(s, &field) == isYes {
 				found = string(steps{{path[0].Name, byName}}.append(nil))
 			}
 			return found == ""
@@ -261,7 +265,8 @@ func fieldWithValue(s *Scratch, d *datum, test predicate) (found string) {
 	}
 	for fields := table.Scan(); fields.Next(); {
 		value := fields.Value()
-		if field.setValue(&value); !field.nested() && test.holds(s, &field) == isYes {
+		field.setValue(&value)
+		if !field.nested() && test.holds(s, &field) == isYes {
 			return string(steps{{string(fields.Name()), byName}}.append(nil))
 		}
 	}

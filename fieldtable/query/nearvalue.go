@@ -1,6 +1,7 @@
 package query
 
 import (
+	"bytes"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,6 +17,7 @@ type slip uint8
 const (
 	slipSpelling slip = iota // case, white space or separators
 	slipWildcard
+	slipWildcardAndCase
 	slipTypo
 	slipPart
 )
@@ -62,7 +64,8 @@ func resemblance(test predicate) func(text string) (nearValue, bool) {
 
 	switch test := test.(type) {
 	case *comparison:
-		if sought = string(test.to.text); exact {
+		sought = string(test.to.text)
+		if exact {
 			patterns = append(listPatterns(sought), wildcardPatterns(sought, "", "")...)
 		}
 	case *likePattern:
@@ -92,7 +95,7 @@ func resemblance(test predicate) func(text string) (nearValue, bool) {
 	var scratch Scratch
 	return func(text string) (nearValue, bool) {
 		whole := exact && len(text) <= maxSampledBytes
-		if whole && sameSpelling(sought, text) {
+		if whole && (sameSpelling(sought, text) || sought == "["+text+"]") {
 			return nearValue{slip: slipSpelling, test: equalTo(text)}, true
 		}
 		for _, p := range patterns {
@@ -117,6 +120,9 @@ func resemblance(test predicate) func(text string) (nearValue, bool) {
 			if near, ok := nearPiece(like, sought, text); ok {
 				return near, true
 			}
+		}
+		if whole && isAbbreviation(sought, text) {
+			return nearValue{slip: slipPart, test: equalTo(text)}, true
 		}
 		return nearPart(sought, text)
 	}
@@ -177,7 +183,7 @@ func wildcardPatterns(sought, before, after string) (patterns []nearPattern) {
 		patterns = appendPattern(patterns, slipWildcard, " LIKE "+Text(before+dotStar+after))
 	}
 	for _, p := range slices.Clone(patterns) {
-		patterns = appendPattern(patterns, slipWildcard, anyCaseTest(p.predicate))
+		patterns = appendPattern(patterns, slipWildcardAndCase, anyCaseTest(p.predicate))
 	}
 	return patterns
 }
@@ -378,6 +384,39 @@ func likeTest(pattern []byte, escape string) string {
 		return " LIKE " + Text(string(pattern))
 	}
 	return " LIKE " + Text(string(pattern)) + " ESCAPE " + Text(escape)
+}
+
+// isAbbreviation reports whether text is one word that begins with sought, as Production does with prod.
+func isAbbreviation(sought, text string) bool {
+	const minLetters = 3
+
+	isWord := !strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) })
+	return isWord && len(sought) >= minLetters && len(text) > len(sought) && strings.EqualFold(text[:len(sought)], sought) &&
+		!isWordBreak(text, len(sought))
+}
+
+// looseBodyTest writes a test that finds the text of another anywhere in a body, whatever its case and the spaces
+// beside JSON's punctuation. It returns "" if that is no looser.
+func looseBodyTest(test predicate) string {
+	var sought string
+	like, isLike := test.(*likePattern)
+
+	switch {
+	case isEquality(test):
+		sought = string(testedLiterals(test)[0].text)
+	case isLike && len(like.pieces) == 1:
+		sought = string(like.pattern.text)
+	case isLike && len(like.pieces) == containsPieces && bytes.ContainsAny(like.pieces[1].text, ":,") && bytes.Contains(like.pieces[1].text, []byte(`"`)):
+		sought = string(like.pieces[1].text)
+	default:
+		return anyCaseTest(test)
+	}
+	if sought == "" {
+		return ""
+	}
+
+	spaced := regexp.MustCompile(` *([:,]) *`).ReplaceAllString(regexp.QuoteMeta(sought), `\s*$1\s*`)
+	return " MATCHES " + Text("(?i)"+spaced)
 }
 
 // nearPart looks for sought as whole words of text: Expired is a part of LeaseExpired, but paid is none of unpaid, and

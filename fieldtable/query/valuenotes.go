@@ -35,6 +35,9 @@ func (s *ValueSample) valueNotes(none string) (notes []Note) {
 				findings = append(findings, f)
 			}
 		}
+		if c.asValue != nil && c.asValue.held && !c.met {
+			notes = append(notes, s.loneValueNote(c))
+		}
 		if c.isBareName() && len(c.values) > 0 {
 			notes = append(notes, s.falseTextNote(c))
 		}
@@ -52,6 +55,17 @@ func (s *ValueSample) valueNotes(none string) (notes []Note) {
 		notes = append(notes, note)
 	}
 	return notes
+}
+
+func (s *ValueSample) loneValueNote(c *sampledCondition) Note {
+	meant := c.asValue.filter
+	if c.negated {
+		meant = opposite(meant)
+	}
+	return Note{
+		Text:     c.operand + " alone asks for a header of that name, but there are messages with " + c.asValue.filter + ".",
+		Readings: s.filter.replaced(map[node]string{c.written: meant}),
+	}
 }
 
 func (s *ValueSample) falseTextNote(c *sampledCondition) Note {
@@ -102,7 +116,10 @@ func (s *ValueSample) judge(c *sampledCondition, t *sampledTerm, none string) (f
 	case !t.never() || c.redacted:
 		return f, false
 	case t.anyCase != nil:
-		f.text = "CONTAINS, LIKE and MATCHES are case-sensitive."
+		f.text = "CONTAINS, LIKE and MATCHES are case-sensitive, and spaces count."
+		if like, isLike := t.test.(*likePattern); isEquality(t.test) || (isLike && len(like.pieces) == 1) {
+			f.text = t.filter + " compares the whole body, and not a part of it."
+		}
 		f.meant = []string{t.anyCase.filter}
 		return f, t.anyCase.held
 	case isEquality(t.test) && t.literals[0].bare && strings.EqualFold(string(t.literals[0].text), "null") && !c.excludes() && len(t.near) == 0:
@@ -125,7 +142,7 @@ func (c *sampledCondition) judgeType(t *sampledTerm) (f finding, ok bool) {
 			due = false
 		case keyOfTable, wholeDay, patternOfTime:
 			due = t.never() && !c.redacted
-		case notATime:
+		case notATime, otherTimeUnit:
 			due = !t.comparable
 		}
 		if !due && (!m.decisive || c.typeChecked) {

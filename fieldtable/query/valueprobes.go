@@ -35,6 +35,8 @@ func (s *ValueSample) Probes(matched bool, names []archive.KeyCount) (probes []*
 	for _, c := range s.conditions {
 		if c.mayOccur(names) {
 			filters = append(filters, c.probes(names)...)
+		} else if c.asValue != nil && !c.asValue.held {
+			filters = append(filters, c.asValue.filter)
 		}
 	}
 

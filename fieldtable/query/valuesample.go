@@ -41,6 +41,9 @@ type sampledCondition struct {
 	terms []*sampledTerm
 	path  *sampledPath // nil unless the operand has steps
 
+	// asValue is tenant = globex for the name alone in tenant = acme OR globex, and otherwise nil.
+	asValue *occurrence
+
 	reader *condition // shows the operand's values to observe
 	values map[sampledValue]int
 	// met is set once there was a value, redacted once one was hidden, several once a message had more than one.
@@ -126,8 +129,16 @@ func (q *Filter) NewValueSample() *ValueSample {
 		}
 	})
 
+	var compared *sampledCondition
 	for _, c := range sample.conditions {
 		c.typeChecked = slices.Contains(typeChecked, c.operand)
+
+		if len(c.terms) > 0 && isEquality(c.terms[0].test) && !c.isWholeBody() {
+			compared = c
+		} else if compared != nil && c.isBareName() && c.path == nil && c.source.prop == nil {
+			c.asValue = &occurrence{filter: compared.operand + " = " + string(appendWord(nil, c.source.path.name))}
+			c.negated = compared.negated
+		}
 	}
 	return sample
 }
@@ -148,7 +159,7 @@ func newSampledCondition(written node, source *condition, at position) *sampledC
 		t.typed = t.dependsOnType()
 		t.filter = string(test.append(nil, c.operand))
 		if c.isWholeBody() {
-			anyCase := anyCaseTest(test)
+			anyCase := looseBodyTest(test)
 			if anyCase == "" {
 				continue
 			}
@@ -205,6 +216,9 @@ func testedLiterals(p predicate) []literal {
 func (s *ValueSample) Add(m archive.Message, d *fieldtable.Dialect) {
 	d = orLenient(d)
 	for _, c := range s.conditions {
+		if c.asValue != nil {
+			c.asValue.add(m, d, &s.scratch)
+		}
 		if c.path != nil {
 			c.path.add(m, d, &s.scratch)
 		}
@@ -212,7 +226,8 @@ func (s *ValueSample) Add(m archive.Message, d *fieldtable.Dialect) {
 			continue
 		}
 		for _, t := range c.terms {
-			if t.add(m, d, &s.scratch); !t.held {
+			t.add(m, d, &s.scratch)
+			if !t.held {
 				t.anyCase.add(m, d, &s.scratch)
 			}
 		}

@@ -288,6 +288,16 @@ x-death.0.reason != rejected          => x-death[0].reason = expired
 sent NOT CONTAINS 2026-12-01          => sent >= 2026-12-02
 sent NOT LIKE '2026-12-01%'           => sent >= 2026-12-02
 urgent != 1                           => urgent = False
+tenant != umb                         => tenant != umbrella
+x-death[0].reason != reject           => x-death[0].reason = expired
+tags != '[vip]'                       => tags != vip
+meta NOT CONTAINS 'plan: gold'        => "meta".plan = free
+tenant = acme OR initech              => tenant != umbrella
+tenant != acme AND initech            => tenant = umbrella
+$body != timeout                      => $body.note = fine
+$body NOT LIKE 'timeout'              => $body.note = fine
+$body NOT CONTAINS '"note": "fine"'   => $body.note != fine
+created >= 1796083200                 => sent >= 2026-12-01
 id != ord-1042                        => id != ORD-1042
 id != ORD1042                         => id != ORD-1042
 id != 1042                            => id != ORD-1042
