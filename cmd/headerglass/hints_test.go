@@ -32,11 +32,11 @@ func TestQueryPrintsAHintOnceWhileItFollows(t *testing.T) {
 
 func TestAPlanOfTheExplorerHasHints(t *testing.T) {
 	t.Parallel()
-	site, end := startPicking(t, "--amqp", ordersBroker(t, 3).URL(), "--queue", "orders", "--journal", t.TempDir())
+	site, end := startPicking(t, "--amqp", ordersBroker(t, 3).URL(), "--queue", "orders", "--allow-actions", "--journal", t.TempDir())
 	defer end()
 	awaitStored(t, site, 3)
 
-	w := changingWorld{t: t, site: site}
+	w := changingWorld{actingOn: &actingOn{t: t}, site: site}
 	plan := fmt.Sprint(w.step("/api/actions?q="+url.QueryEscape("$body NOT CONTAINS New"), "do=delete").Plan)
 	if !strings.Contains(plan, "Did you mean: $body NOT MATCHES") || !strings.Contains(plan, "excludes nothing") {
 		t.Errorf("got the plan %s, want a hint, and that it excludes nothing", plan)

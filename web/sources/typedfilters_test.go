@@ -103,7 +103,7 @@ func shopMessage(i int) (header, body []byte) {
 		})
 
 		if i%2 == 0 {
-			e.Int32("code", int32(nth(i/2, 500, 404)))
+			e.Int32("code", nth[int32](i/2, 500, 404))
 		} else {
 			e.Str("code", nth(i/2, "500", "404"))
 		}
