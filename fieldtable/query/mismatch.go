@@ -240,7 +240,8 @@ func (t *sampledTerm) timeMismatchOf(s *Scratch, d *datum) (_ mismatchKind, plac
 
 // epochTime reads a number as a time in the years 2015 to 2039. places is 0 for seconds, 3 for milliseconds and so on.
 func epochTime(number string) (_ time.Time, places int, ok bool) {
-	const earliest, latest, secondsDigits = 1_420_070_400, 2_208_988_800, 10
+	const earliest, latest = 1_420_070_400, 2_208_988_800
+	const secondsDigits = 10
 
 	whole, _, _ := strings.Cut(number, ".")
 	places = len(whole) - secondsDigits
