@@ -201,6 +201,7 @@ func (f *actionFlags) act(
 	r.Unattended = f.Yes
 	var bar *progress
 	r.Confirm = func(ctx context.Context, p *action.Plan) error {
+		printPlanRows(std, &r, p)
 		printLines(std.out, p.Lines)
 		if p.Count == 0 || f.DryRun {
 			return nil

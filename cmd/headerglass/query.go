@@ -130,11 +130,21 @@ func (c *queryCmd) question() (q answer.Question, parameters url.Values, err err
 
 // printer returns the printer for out, which stands for standard output.
 func (c *queryCmd) printer(std stdio, out io.Writer) *answer.Printer {
-	p := &answer.Printer{W: out, Format: cmp.Or(c.Format, answer.Flat)}
-	if f, ok := std.out.(*os.File); ok && isTerminal(f) {
-		p.Format, p.Bold = cmp.Or(c.Format, answer.Table), std.env.get("NO_COLOR") == "" && std.env.get("TERM") != "dumb"
-		p.Width, _, _ = term.GetSize(int(f.Fd())) // #nosec G115 -- a file descriptor is small
+	p := cmp.Or(terminalPrinter(std, out), &answer.Printer{W: out, Format: answer.Flat})
+	p.Format = cmp.Or(c.Format, p.Format)
+	return p
+}
+
+// terminalPrinter returns a printer of tables that fit the terminal, or nil if standard output is none.
+func terminalPrinter(std stdio, out io.Writer) *answer.Printer {
+	f, ok := std.out.(*os.File)
+	if !ok || !isTerminal(f) {
+		return nil
 	}
+
+	p := &answer.Printer{W: out, Format: answer.Table}
+	p.Bold = std.env.get("NO_COLOR") == "" && std.env.get("TERM") != "dumb"
+	p.Width, _, _ = term.GetSize(int(f.Fd())) // #nosec G115 -- a file descriptor is small
 	return p
 }
 

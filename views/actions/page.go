@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/a-h/templ"
+
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/shell"
@@ -69,6 +71,8 @@ type Job struct {
 	// Total, Summary and Targets are those of the first plan. Count is less once a trial has passed.
 	Total            int
 	Summary, Targets []string
+	// Rows shows the first messages of that plan. It may be nil.
+	Rows templ.Component
 	// Tried is the size of a trial that has ended, and CameBack says that it has not passed.
 	Tried    int
 	CameBack bool

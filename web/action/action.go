@@ -101,8 +101,11 @@ type Request struct {
 	// Ended, if set, is called by a Desk when the job is over.
 	Ended func(Job)
 
-	disk   durable.FS // nil: the operating system's
-	censor *censor    // set by a Desk
+	disk durable.FS // nil: the operating system's
+
+	// Set by a Desk:
+	listRules listRules
+	censor    *censor
 }
 
 func (r *Request) openJournal() journal.Journal {

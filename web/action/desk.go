@@ -8,8 +8,6 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/headerglass/headerglass/fieldtable/archive"
 )
 
 // Desk runs the actions that are asked for on a page, one at a time on each queue, each in the background between its
@@ -71,7 +69,8 @@ func (d *Desk) PlanAll(parts []SourcePart, r Request) (id string, err error) {
 
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	r.censor = newCensor(d.redactionOf(&r))
+	r.listRules = d.listRulesOf(&r)
+	r.censor = newCensor(r.listRules.redaction)
 	if err := d.makeRoom(parts); err != nil {
 		return "", err
 	}
@@ -93,18 +92,18 @@ func (d *Desk) PlanAll(parts []SourcePart, r Request) (id string, err error) {
 	return j.ID, nil
 }
 
-// redactionOf returns the redaction of the explorer in which the messages were chosen. For a restore, that
+// listRulesOf returns the rules of the explorer in which the messages were chosen. For a restore, that
 // was done for an earlier job.
-func (d *Desk) redactionOf(r *Request) *archive.Redaction {
+func (d *Desk) listRulesOf(r *Request) listRules {
 	if r.Chosen != nil {
-		return r.Chosen.shadow.Redact
+		return listRules{redaction: r.Chosen.shadow.Redact, bodyLimit: r.Chosen.shadow.BodyLimit}
 	}
 	for _, j := range d.jobs {
-		if j.censor != nil && slices.Contains(j.Report.Entries, r.ID) {
-			return j.censor.redaction
+		if slices.Contains(j.Report.Entries, r.ID) {
+			return j.listRules
 		}
 	}
-	return nil
+	return listRules{}
 }
 
 func (d *Desk) run(ctx context.Context, j *job, r Request, parts []SourcePart) (Report, error) {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/web/internal/actionplan"
 )
 
@@ -37,9 +38,10 @@ type Job struct {
 
 	// Sources has all that it acts on; Source is the first.
 	Sources []string
-	// Total, Summary and Targets are those of the first plan.
+	// Total, Summary, Targets and Rows are those of the first plan.
 	Total            int
 	Summary, Targets []string
+	Rows             []archive.Message
 	// Tried is the size of a trial that has ended, and CameBack says that it has not passed.
 	Tried    int
 	CameBack bool
@@ -69,12 +71,14 @@ type job struct {
 	replaced  bool
 	confirmed chan struct{}
 	stop      context.CancelFunc
+	listRules listRules
 	censor    *censor
 	omissions []string // of the first plan
 }
 
 func newJob(r *Request, parts []SourcePart, stop context.CancelFunc) *job {
 	j := &job{user: r.User, userName: r.UserName, anonymous: r.Anonymous, confirmed: make(chan struct{}, 1), stop: stop, censor: r.censor}
+	j.listRules = r.listRules
 	j.Job = Job{ID: rand.Text(), Source: parts[0].Source, Verb: r.Verb, Stage: Planning, Asked: r.Asked}
 	for _, part := range parts {
 		j.Sources = append(j.Sources, part.Source)
@@ -98,6 +102,7 @@ func (j *job) show(p *Plan) {
 	}
 
 	j.Total = p.Count
+	j.Rows = p.Rows
 	j.Summary = j.censor.lines(p.Summary...)
 	j.Targets = j.censor.names(p.Targets)
 	j.Queues = slices.Clone(j.Queues) // earlier copies of the Job share it

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/web/internal/actionplan"
 )
@@ -21,6 +22,9 @@ type Plan struct {
 	Lines []string
 	// Summary has the lines that matter most, and Targets the queues that get messages.
 	Summary, Targets []string
+	// Rows are the first ten of the messages, as they were read from the queue or the journal. Their bodies may be
+	// truncated. In an explorer they are redacted like its list.
+	Rows []archive.Message
 
 	// Question, if not empty, is a doubt that a general consent does not cover. It is the last of Lines too.
 	Question string
@@ -79,6 +83,7 @@ func (p *Plan) add(q *queuePlan) {
 	p.Lines = append(p.Lines, q.Lines(string(p.Verb))...)
 	p.Summary = appendNew(p.Summary, q.Summary(string(p.Verb))...)
 	p.Targets = appendNew(p.Targets, q.Targets()...)
+	p.Rows = append(p.Rows, q.rows[:min(len(q.rows), shownRows-len(p.Rows))]...)
 	p.Question = cmp.Or(p.Question, q.question)
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/web/action/internal/journal"
 	"github.com/headerglass/headerglass/web/internal/actionplan"
 )
@@ -18,6 +19,7 @@ type queuePlan struct {
 	targets []*target
 	byQueue map[string]*target
 	causes  map[string]string // names by id
+	rows    []archive.Message // see Plan.Rows
 
 	question  string // see Plan.Question
 	readyOnly bool   // see Report.ReadyOnly
@@ -141,6 +143,9 @@ func (p *queuePlan) complete() {
 			counts[it.route.text]++
 			if it.route.warning != "" {
 				p.Warnings = appendNew(p.Warnings, it.route.warning)
+			}
+			if it.route.harmless {
+				p.RouteRemarks = appendNew(p.RouteRemarks, it.route.warning)
 			}
 		}
 

@@ -81,6 +81,7 @@ func (q *queueRun) selectOriginals(ctx context.Context, p *queuePlan) error {
 	crashed := len(runs) > 0 && runs[len(runs)-1].Verb == Restore && runs[len(runs)-1].Error == interruptedRun
 	var unknown unknownStates
 	planned := 0
+	rows := newRowKeeper(q.listRules, q.record.Queue)
 	err = q.entry.EachOriginal(func(o journal.Original) error {
 		if _, lost := slices.BinarySearch(q.record.Lost, o.N); !lost && strings.HasSuffix(q.ID, lostSuffix) {
 			return nil
@@ -102,6 +103,7 @@ func (q *queueRun) selectOriginals(ctx context.Context, p *queuePlan) error {
 		it := &item{Original: o, name: q.censor.nameOf(m), repeat: s.Has(journal.Unconfirmed) || (crashed && planned < maxInFlight)}
 		if out, reason := q.prepare(ctx, m, q.record.Queue, as); reason == "" {
 			p.add(it, &out)
+			rows.keep(m, it, p.byQueue[out.queue])
 			planned++
 		} else {
 			p.Refused.Add(it.name, reason)
@@ -114,6 +116,7 @@ func (q *queueRun) selectOriginals(ctx context.Context, p *queuePlan) error {
 	if err := q.checkTargets(ctx, p, q.promised); err != nil {
 		return err
 	}
+	p.rows = rows.first()
 	q.addRestoreNotes(p, planned)
 	p.Warnings, p.Partial = append(p.Warnings, unknown.notes(cut)...), cut
 	return nil

@@ -72,6 +72,7 @@ type chosenRoute struct {
 	text          string // for the plan
 	refusal       string // why there is none
 	warning       string
+	harmless      bool // the warning is only a remark: the route can neither lose a message nor deliver one elsewhere
 }
 
 // answer is a fact that may be unknown.
@@ -104,7 +105,6 @@ type routeFacts struct {
 
 // chooseRoute is the table of routes: the first line that applies.
 func chooseRoute(f routeFacts) chosenRoute {
-	const mayCopy = " If a queue is named like a routing key, which could not be checked, that queue gets the message too."
 	retries := f.needs.RetriedBy != ""
 	if f.key == f.target && !f.manyKeys && f.missing(false) == "" {
 		return chosenRoute{kind: byName}
@@ -118,7 +118,7 @@ func chooseRoute(f routeFacts) chosenRoute {
 			"An explorer's temporary queue is bound to exchange %q. If queue %q is unbound meanwhile, the last messages must be restored. "+
 				"The route that avoids this needs %s.", f.exchange, f.target, f.missing(true))}
 	case f.missing(true) == "" && (f.consumed || retries):
-		return chosenRoute{kind: byExchange, warning: fmt.Sprintf("A consumer that publishes retries to its delivery's exchange "+
+		return chosenRoute{kind: byExchange, harmless: true, warning: fmt.Sprintf("A consumer that publishes retries to its delivery's exchange "+
 			"needs write permission on %q.", ownExchangePrefix+f.target)}
 	case f.missing(true) == "":
 		return chosenRoute{kind: byExchange}
@@ -127,7 +127,7 @@ func chooseRoute(f routeFacts) chosenRoute {
 	case retries && f.deadLetterKey():
 		return chosenRoute{kind: byName}
 	case f.restoring && f.queueLikeKey() == yes:
-		return chosenRoute{kind: byName, warning: fmt.Sprintf("The routing key changes to %q, because a queue is named like the "+
+		return chosenRoute{kind: byName, harmless: true, warning: fmt.Sprintf("The routing key changes to %q, because a queue is named like the "+
 			"original key and would get the message too. The route that keeps the key needs %s.", f.target, f.missing(true))}
 	case f.queueLikeKey() == yes && (f.key == f.source || f.deadLetterKey()): // nothing depends on the key
 		return chosenRoute{kind: byName}
@@ -135,19 +135,27 @@ func chooseRoute(f routeFacts) chosenRoute {
 		return chosenRoute{refusal: "a queue is named like its routing key and would get the message too, " +
 			"and the exchange that avoids this needs " + f.missing(true)}
 	}
-	r := chosenRoute{kind: byKeyWithName, warning: fmt.Sprintf("The better route to queue %q needs %s.", f.target, f.missing(true))}
-	if retries {
+	return routeWithBCC(f)
+}
+
+func routeWithBCC(f routeFacts) chosenRoute {
+	r := chosenRoute{kind: byKeyWithName}
+	var risks string
+	if f.needs.RetriedBy != "" {
 		r.kind = byNameWithKey
-		r.warning += " " + f.needs.RetriedBy + " routes a retry anew, so other subscribers can get it."
+		risks += " " + f.needs.RetriedBy + " routes a retry anew, so other subscribers can get it."
 	} else if f.consumed {
-		r.warning += " A consumer that publishes a retry to its delivery's exchange and key loses the message."
+		risks += " A consumer that publishes a retry to its delivery's exchange and key loses the message."
 	}
 	if !f.deadLetterKey() {
-		r.warning += " If a message is dead-lettered again, it also reaches the bindings that match the queue's name."
+		risks += " If a message is dead-lettered again, it also reaches the bindings that match the queue's name."
 	}
 	if f.queueLikeKey() == unknown {
-		r.warning += mayCopy
+		risks += " If a queue is named like a routing key, which could not be checked, that queue gets the message too."
 	}
+
+	r.warning = fmt.Sprintf("The better route to queue %q needs %s.", f.target, f.missing(true)) + risks
+	r.harmless = risks == ""
 	return r
 }
 

@@ -1,6 +1,7 @@
 package action
 
 import (
+	"regexp"
 	"testing"
 
 	"github.com/headerglass/headerglass/web/action/internal/framework"
@@ -61,6 +62,9 @@ func TestChooseRoute(t *testing.T) {
 		})
 		if (got.refusal != "") != (tc.want == refused) || (got.refusal == "" && got.kind != tc.want) || (got.warning != "") != tc.warned {
 			t.Errorf("%s: got %+v", name, got)
+		}
+		if risky := regexp.MustCompile(`loses|restored|can get it|also reaches|which could not be checked`); got.harmless != (tc.warned && !risky.MatchString(got.warning)) {
+			t.Errorf("%s: harmless is %v for %q", name, got.harmless, got.warning)
 		}
 	}
 }

@@ -26,6 +26,7 @@ type selector struct {
 
 	scratch   query.Scratch
 	plan      *queuePlan
+	rows      *rowKeeper
 	selected  int // whether they can go or not
 	batch     *batch
 	staying   int
@@ -47,6 +48,7 @@ func newSelector(ctx context.Context, q *queueRun) *selector {
 	s.copies = q.copies.check(&q.record)
 	s.moved = sync.OnceValue(func() movedAside { return readMovedAside(q.copies.journal, q.copies.moves, &q.record) })
 	s.batch = newBatch(q)
+	s.rows = newRowKeeper(q.listRules, q.Queue)
 	s.hinter = sources.NewHinter(sources.Query{Filter: q.Filter, Dialect: q.Dialect})
 	s.sender.name, s.sender.impersonates = q.broker.User(ctx)
 	if q.Chosen != nil {
@@ -98,6 +100,7 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 	}
 	it.repeat = s.q.earlier.mayHavePublished(it.Print)
 	s.plan.add(it, &out)
+	s.rows.keep(m, it, s.plan.byQueue[out.queue])
 	if s.q.Verb == Delete {
 		it.headerBytes += routeBytes(string(m.RoutingKey()), s.q.Queue, framework.Route{})
 	} else if len(s.plan.targets[0].items) == 1 {
@@ -197,6 +200,7 @@ func (s *selector) finish(ctx context.Context, read source.Status) (*queuePlan, 
 	s.copies.commit()
 	s.addNotes(read)
 	p.complete()
+	p.rows = s.rows.first()
 	p.Warnings = append(p.Warnings, s.batch.warnings(read, p.Count)...)
 	return p, nil
 }

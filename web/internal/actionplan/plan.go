@@ -22,6 +22,8 @@ type Queue struct {
 	// Refused messages cannot go. Skipped ones stay on purpose, and do not count as failures.
 	Refused, Skipped Groups
 	Warnings         []string
+	// RouteRemarks are those of the Warnings that only describe a route. A summary leaves them out.
+	RouteRemarks []string
 }
 
 // Send is the messages that go to one queue by one route. For a delete it has only Count.

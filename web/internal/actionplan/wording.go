@@ -44,10 +44,11 @@ func (q *Queue) Summary(verb string) (lines []string) {
 		return q.Lines(verb)
 	}
 
-	if len(q.Targets()) != 1 {
-		lines = q.sendLines(verb)
+	if len(q.Targets()) > 1 {
+		lines = q.targetLines(verb)
 	}
-	lines = slices.Concat(lines, q.changeLines(Notable), q.exceptions())
+	exceptions := slices.DeleteFunc(q.exceptions(), func(line string) bool { return slices.Contains(q.RouteRemarks, line) })
+	lines = slices.Concat(lines, q.changeLines(Notable), exceptions)
 	if len(q.dropLines()) > 0 {
 		lines = append(lines, "The headers that record the failure are removed.")
 	}
@@ -63,6 +64,20 @@ func (q *Queue) Targets() (names []string) {
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
+}
+
+// targetLines has a line for each target, whatever the routes to it.
+func (q *Queue) targetLines(verb string) (lines []string) {
+	for _, target := range q.Targets() {
+		count := 0
+		for _, send := range q.Sends {
+			if send.Target == target {
+				count += send.Count
+			}
+		}
+		lines = append(lines, fmt.Sprintf("%s %s to queue %q", verb, plural.Of(count, "message"), target))
+	}
+	return lines
 }
 
 func (q *Queue) sendLines(verb string) (lines []string) {

@@ -19,6 +19,23 @@ func TestSummaryGoesByTheKindOfAChange(t *testing.T) {
 	}
 }
 
+func TestSummaryLeavesRoutesToTheDetails(t *testing.T) {
+	q := Queue{
+		Count:        6,
+		Sends:        []Send{{"a", "one way", 1}, {"a", "another way", 2}, {"b", "one way", 3}},
+		Warnings:     []string{"A remark.", "A loss."},
+		RouteRemarks: []string{"A remark."},
+	}
+
+	want := `move 3 messages to queue "a"|move 3 messages to queue "b"|A loss.`
+	if got := strings.Join(q.Summary("move"), "|"); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if got := strings.Join(q.Lines("move"), "|"); !strings.Contains(got, "another way") || !strings.HasSuffix(got, "A remark.|A loss.") {
+		t.Errorf("the details lack a route or a warning: %q", got)
+	}
+}
+
 func TestFailureHeadersAreOneLine(t *testing.T) {
 	const deaths = "x-death x-first-death-exchange x-first-death-queue x-first-death-reason " +
 		"x-last-death-exchange x-last-death-queue x-last-death-reason"
