@@ -70,6 +70,10 @@ func TestAsyncAPIForms(t *testing.T) {
 			"- k x-headerglass-redrives x-headerglass-target x-headerglass-source x-headerglass-overruled x-headerglass-deaths x-headerglass-routing-key",
 			"- k tenant",
 		},
+		"any header of a redrive": {"additionalProperties: false", "- k x-headerglass-later", "- k x-headerglass"},
+		"a redrive's header is named": {
+			"additionalProperties: false\nproperties: {x-headerglass-later: false}", "- k x-headerglass-late", "- k x-headerglass-later",
+		},
 		"address": {
 			"asyncapi: 3.0.0\nchannels: {a: {$ref: '#/x'}, b: {address: ping, messages: {B: {headers: {properties: {n: {}}}}}}}\n" +
 				"x: {address: 'order.{id}', messages: {A: {headers: " + needsTenant + "}}}", "- ping", "- order.7",

@@ -24,7 +24,7 @@ type Contract struct {
 	byName, byAddress map[string][]*jsonschema.Schema
 	patterns          []patterned
 	strict            []*jsonschema.Schema
-	ignored           []string // headers
+	named             map[string]bool // the headers added in transit that a document names
 	notes             []string
 
 	checked, violate atomic.Uint64
@@ -90,8 +90,10 @@ func (c *Contract) Violations(m archive.Message, d *fieldtable.Dialect) (all []V
 	if !ok {
 		return nil, false
 	}
-	for _, name := range c.ignored {
-		delete(value, name)
+	for name := range value {
+		if addedInTransit(name) && !c.named[name] {
+			delete(value, name)
+		}
 	}
 	for i, s := range c.schemasFor(m, d) {
 		if s == nil {

@@ -1,11 +1,9 @@
 package contract
 
 import (
-	"bytes"
 	"fmt"
 	"net/url"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -16,7 +14,7 @@ import (
 
 // Load reads documents. An error names the file and the place in it.
 func Load(files ...string) (*Contract, error) {
-	c := &Contract{byName: map[string][]*jsonschema.Schema{}, byAddress: map[string][]*jsonschema.Schema{}, ignored: brokerHeaders()}
+	c := &Contract{byName: map[string][]*jsonschema.Schema{}, byAddress: map[string][]*jsonschema.Schema{}, named: map[string]bool{}}
 	for _, file := range files {
 		text, err := spelled.ReadFile(file, maxFileMiB)
 		if err == nil {
@@ -66,9 +64,9 @@ func (c *Contract) add(file string, text []byte) (err error) {
 	} else if len(c.strict) == before {
 		return fmt.Errorf("%s constrains nothing; a JSON Schema lists the headers under properties", file)
 	}
-	c.ignored = slices.DeleteFunc(c.ignored, func(header string) bool {
-		return slices.ContainsFunc(d.text, func(text []byte) bool { return bytes.Contains(text, []byte(header)) })
-	})
+	for _, text := range d.text {
+		c.noteNamedHeaders(text)
+	}
 	return nil
 }
 
@@ -107,16 +105,4 @@ func (c *Contract) declare(compiler *jsonschema.Compiler, address string, m *dec
 func sentence(err error) string {
 	text := strings.NewReplacer(partURL, "", url.QueryEscape(fileURL), "", fileURL, "", "%23", "#", "%2F", "/").Replace(err.Error())
 	return strings.Join(strings.Fields(text), " ")
-}
-
-// brokerHeaders are those that RabbitMQ or a redrive adds. They are left out unless a contract names them, so
-// that a closed schema does not refuse every dead letter.
-func brokerHeaders() []string {
-	return []string{
-		"x-death", "x-first-death-exchange", "x-first-death-queue", "x-first-death-reason",
-		"x-last-death-exchange", "x-last-death-queue", "x-last-death-reason", "x-delivery-count", "x-acquired-count",
-		"x-stream-offset", "x-received-from", "x-shovelled", "x-shovelled-timestamp", "timestamp_in_ms", "x-routed-by",
-		"x-opt-rabbitmq-received-time", "x-opt-rabbitmq-sent-time", "x-headerglass-redrives", "x-headerglass-target",
-		"x-headerglass-source", "x-headerglass-overruled", "x-headerglass-deaths", "x-headerglass-routing-key",
-	}
 }
