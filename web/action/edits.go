@@ -57,7 +57,8 @@ func ParseEdits(sets, unset []string) (e Edits, err error) {
 	return e, nil
 }
 
-// words returns the edits as the journal records them.
+// words returns the edits as the journal records them. They are a stored format: a repeated command finds the action
+// that it continues by them.
 func (e *Edits) words() (list []string) {
 	for _, one := range e.list {
 		if one.Kind == headeredit.Unset {
@@ -78,6 +79,9 @@ func (e *Edits) unmatched(p *queuePlan) (notes []string) {
 		return nil
 	}
 	for _, one := range e.list {
+		if one.Kind == headeredit.Unset && len(one.Path) == 1 && addedByRedrive(one.Path[0].Name) { // it keeps the header from being added
+			continue
+		}
 		typed, _ := one.Aliased()
 		if p.Changes[edit{Edit: one}.change()] > 0 || p.Changes[edit{Edit: typed}.change()] > 0 {
 			continue
@@ -103,6 +107,7 @@ func (e edit) change() actionplan.Change {
 	return actionplan.Change{Kind: e.shown, Text: e.describe()}
 }
 
+// describe is a part of the stored format of words, except for Unset.
 func (e edit) describe() string {
 	switch {
 	case e.Kind == headeredit.Unset:

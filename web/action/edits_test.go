@@ -117,3 +117,29 @@ func TestEdits_ConvertOnlyWhatStaysTheSame(t *testing.T) {
 		}
 	}
 }
+
+func TestEdits_UnsettingWhatARedriveAddsIsNoMisspelling(t *testing.T) {
+	for name, want := range map[string]int{counterHeader: 0, overruledHeader: 0, deathsHeader: 0, "x-headerglass-redrive": 1} {
+		edits, err := ParseEdits(nil, []string{name})
+		must(t, err)
+		_, out := prepared(t, Request{Verb: Redrive, Queue: "dlq", To: "work", Edits: edits}, messageWith(t, "", "dlq", "", func(*encode.Encoder) {}))
+		plan := newPlan(Redrive, &Record{})
+		plan.add(new(item), &out)
+
+		if got := edits.unmatched(plan); len(got) != want {
+			t.Errorf("--unset %s: got %q, want %d remarks", name, got, want)
+		}
+	}
+}
+
+// A repeated command finds an interrupted action by these words, also in the journal of an older release.
+func TestEdits_WordsAreAStoredFormat(t *testing.T) {
+	edits, err := ParseEdits([]string{"a=1", "b:int32=2", "c:int32", counterHeader + "=0"}, []string{"d", "$user_id"})
+	must(t, err)
+
+	const want = `set header a to "1"; set header b to int32 "2"; convert header c to int32; ` +
+		`count the redrive in header x-headerglass-redrives; unset d; unset $user_id`
+	if got := strings.Join(edits.words(), "; "); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

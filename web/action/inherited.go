@@ -13,12 +13,6 @@ import (
 // A service that passes the headers of one message on to the next also passes on what a redrive has left in them:
 // targetHeader, and home-made headers such as x-original-queue. When the next service parks its own message, both
 // name the first service. Two more headers let the following redrive notice that.
-const (
-	// sourceHeader names the queue that the last redrive took the message from. Release 6dc49e1 did not write it.
-	sourceHeader = "x-headerglass-source"
-	// overruledHeader names the queue that home-made headers suggested, if the last redrive went elsewhere.
-	overruledHeader = "x-headerglass-overruled"
-)
 
 const sharedQueue = "it may have inherited the headers of a message that was redriven to queue %q, " +
 	"since this queue serves several services" + needsTarget + " for the messages of each service"

@@ -39,6 +39,13 @@ const (
 	defaultDeliveryLimit = 20
 )
 
+// These texts are a stored format. Nothing else marks the entries of lastDeliveries in the journals that users have,
+// so another wording would change what --skip-sent sends.
+const (
+	droppedFilterPrefix = stamps.DeliveryCount + " >= "
+	droppedMarker       = "on the last delivery, and left queue"
+)
+
 var errDropped = errors.New("messages have left their queue at its delivery limit")
 
 func newLastDeliveries(j journal.Journal, of *Record) lastDeliveries {
@@ -48,14 +55,14 @@ func newLastDeliveries(j journal.Journal, of *Record) lastDeliveries {
 	}}
 }
 
-// droppedAtLimit tells such an entry from a delete that somebody has asked for. Nothing but its texts marks it.
+// droppedAtLimit tells such an entry from a delete that somebody has asked for.
 func (r *Record) droppedAtLimit() bool {
-	if r.Verb != Delete || !strings.HasPrefix(r.Filter, stamps.DeliveryCount+" >= ") {
+	if r.Verb != Delete || !strings.HasPrefix(r.Filter, droppedFilterPrefix) {
 		return false
 	}
 
 	result := r.ownResult()
-	return result == nil || (len(result.Lines) == 1 && strings.Contains(result.Lines[0], "on the last delivery, and left queue"))
+	return result == nil || (len(result.Lines) == 1 && strings.Contains(result.Lines[0], droppedMarker))
 }
 
 func (l *lastDeliveries) expect(st source.Status) {
@@ -70,7 +77,7 @@ func (l *lastDeliveries) expect(st source.Status) {
 	case mentions(source.RiskUnknownLimit) && st.Broker().AtLeast(4, 0):
 		l.limit, l.assumed = defaultDeliveryLimit, true
 	}
-	l.record.Filter = fmt.Sprintf("%s >= %d", stamps.DeliveryCount, l.limit)
+	l.record.Filter = fmt.Sprintf("%s%d", droppedFilterPrefix, l.limit)
 }
 
 func (l *lastDeliveries) add(m archive.Message) (err error) {
@@ -161,7 +168,7 @@ func (l *lastDeliveries) conclude(accounted bool) string {
 	}
 	defer l.entry.Close()
 
-	line := fmt.Sprintf("%s on the last delivery, and left queue %q when requeued", l.counted(" was", " were"), l.record.Queue)
+	line := fmt.Sprintf("%s %s %q when requeued", l.counted(" was", " were"), droppedMarker, l.record.Queue)
 	if l.saveErr != nil {
 		return fmt.Sprintf("%s: %v.", line, l.saveErr)
 	}

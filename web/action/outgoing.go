@@ -10,6 +10,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action/internal/framework"
 	"github.com/headerglass/headerglass/web/internal/actionplan"
+	"github.com/headerglass/headerglass/web/internal/stamps"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -45,10 +46,13 @@ func (p *preparer) prepare(ctx context.Context, m archive.Message, queue string,
 		return out, "it is too large to be journaled"
 	}
 	out = outgoing{queue: queue, key: string(m.RoutingKey()), header: m.Header().Payload(), body: m.Body()}
-	// A copy would go to the queues that these name, and would hide that the target is missing.
-	edit := splice{drop: func(name string) bool {
-		return name == "CC" || name == "BCC" || (name == keyHeader && p.Verb != Restore)
-	}}
+	edit := splice{textOnly: framework.Message{Headers: headersOf(m)}.NeedsTextHeaders()}
+	edit.drop = func(name string) bool {
+		// A copy would go to the queues that these name, and would hide that the target is missing.
+		routes := name == "CC" || name == "BCC" || (name == keyHeader && p.Verb != Restore)
+		// The broker's stamps are numbers, and our own reading may have caused them.
+		return routes || (edit.textOnly && stamps.Named(name))
+	}
 	switch p.Verb {
 	case Delete:
 		out.queue, out.key = "", ""
@@ -86,6 +90,9 @@ func (p *preparer) prepare(ctx context.Context, m archive.Message, queue string,
 	}
 	if reason = edit.apply(&out); reason == "" && as.mayNotSend(out.header) {
 		reason = "it has the user_id of another user, which only that user or an impersonator may publish"
+	}
+	if edit.textOnly && p.Verb != Restore {
+		out.warnOfHeadersBesidesText(p.Verb)
 	}
 	return out, reason
 }

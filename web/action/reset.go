@@ -16,12 +16,6 @@ import (
 	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
-// counterHeader counts how often a message was redriven. RabbitMQ's own count starts again each time.
-const counterHeader = "x-headerglass-redrives"
-
-// targetHeader names the queue of the last redrive. That drops x-death, which may have been the only record of the origin.
-const targetHeader = "x-headerglass-target"
-
 // resetForRetry undoes what the broker and the framework have recorded of a failure, so that the consumer sees the
 // message as it did the first time.
 func (p *preparer) resetForRetry(ctx context.Context, m archive.Message, out *outgoing, s *splice) (reason string) {
@@ -36,7 +30,11 @@ func (p *preparer) resetForRetry(ctx context.Context, m archive.Message, out *ou
 	}
 	if earlier := p.earlierFailures(ctx, out); len(earlier) > 0 {
 		s.deaths = encodeDeaths(earlier)
-		out.note("keep the earlier failure in x-death and " + deathsHeader)
+		keptIn := "x-death and " + deathsHeader
+		if s.textOnly {
+			keptIn = deathsHeader
+		}
+		out.note("keep the earlier failure in " + keptIn)
 	}
 
 	p.noteCounters(out)
@@ -49,7 +47,7 @@ func (p *preparer) resetForRetry(ctx context.Context, m archive.Message, out *ou
 	s.properties = p.Edits.properties
 	s.drop = func(name string) bool {
 		if name == "x-death" || name == deathsHeader {
-			return s.deaths == nil
+			return s.deaths == nil || (s.textOnly && name == "x-death")
 		}
 		return routing(name) || stamps.Named(name) || name == "x-deduplication-header" ||
 			strings.HasPrefix(name, "x-first-death-") || strings.HasPrefix(name, "x-last-death-") || (f != nil && f.Resets(name))

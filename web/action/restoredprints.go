@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/web/action/internal/framework"
 	"github.com/headerglass/headerglass/web/action/internal/journal"
 )
 
@@ -18,6 +19,10 @@ type restoredInto struct {
 }
 
 func printAcrossRestores(m archive.Message) journal.Fingerprint {
+	if headers := headersOf(m); (framework.Message{Headers: headers}).NeedsTextHeaders() && headers.Valid() == nil {
+		table, _ := m.HeaderTable()
+		m = new(preparer).withTable(m, withOwnHeadersAsText(table)) // as a restore publishes it
+	}
 	return journal.FingerprintWithoutRoute(m, "CC", "BCC", keyHeader)
 }
 

@@ -19,6 +19,7 @@ type splice struct {
 	count             bool   // raise counterHeader, and record the redrive
 	source, overruled string // for sourceHeader and overruledHeader
 	deaths            []byte // the value that x-death keeps, or nil
+	textOnly          bool   // write our own headers as text
 }
 
 func (s *splice) apply(out *outgoing) (reason string) {
@@ -39,14 +40,17 @@ func (s *splice) apply(out *outgoing) (reason string) {
 		table = headeredit.With(table, "x-death", s.deaths)
 		table = headeredit.With(table, deathsHeader, s.deaths)
 	}
+	counterType := "int32"
+	if s.textOnly {
+		table = withOwnHeadersAsText(table)
+		counterType = "longstr"
+	}
 
 	if s.count {
 		table = s.recordRedrive(table, out.queue)
 	}
 	if s.count && !slices.ContainsFunc(edits, func(e edit) bool { return e.Path[0].Name == counterHeader }) {
-		before, _ := view.Get(counterHeader)
-		n, _ := before.Int64()
-		count := headeredit.Edit{Name: counterHeader, Path: headeredit.TopLevel(counterHeader), TypeName: "int32", Value: fmt.Sprint(min(max(n, 0), 1<<30) + 1)}
+		count := headeredit.Edit{Name: counterHeader, Path: headeredit.TopLevel(counterHeader), TypeName: counterType, Value: fmt.Sprint(redrivesIn(view) + 1)}
 		edits = append(edits, edit{Edit: count, shown: actionplan.Routine})
 	}
 	for _, e := range edits {

@@ -63,7 +63,7 @@ func (p *preparer) trailOf(m archive.Message) *trail {
 	t.overruledOrigin = queueNameIn(t.headers, overruledHeader)
 
 	recorded := readDeaths(t.headers, "x-death")
-	saved := slices.DeleteFunc(readDeaths(t.headers, deathsHeader), func(d death) bool {
+	saved := slices.DeleteFunc(savedDeaths(t.headers), func(d death) bool {
 		return slices.ContainsFunc(recorded, func(other death) bool { return other.queue == d.queue })
 	})
 	for i, d := range append(recorded, saved...) {
@@ -109,9 +109,6 @@ func (p *preparer) withTable(m archive.Message, table []byte) archive.Message {
 	}
 	return other
 }
-
-// deathsHeader repeats the entries that a redrive leaves in x-death, which RabbitMQ 4 overwrites at the next rejection.
-const deathsHeader = "x-headerglass-deaths"
 
 func readDeaths(headers fieldtable.Table, name string) (deaths []death) {
 	v, _ := headers.Get(name)

@@ -41,12 +41,6 @@ func sampleOf(name string, out *outgoing) *sample {
 	return s
 }
 
-func redrivesIn(headers fieldtable.Table) int64 {
-	header, _ := headers.Get(counterHeader)
-	n, _ := header.Int64()
-	return n
-}
-
 func (t *trialSamples) add(name string, out *outgoing) { t.sent = append(t.sent, sampleOf(name, out)) }
 
 // recognize looks for an arrival among the samples: by its id, or else by its body and its count of redrives.

@@ -101,7 +101,12 @@ func (m Message) Parked() bool {
 func (m Message) Route() Route { return celeryRoute(m) }
 
 // ID returns the id that the message keeps through retries, if that is not its message_id.
-func (m Message) ID() (string, bool) { return celeryID(m) }
+func (m Message) ID() (string, bool) {
+	if id, ok := watermillID(m); ok {
+		return id, true
+	}
+	return celeryID(m)
+}
 
 // Resets returns the edits that give the message its retries back.
 func (m Message) Resets() []headeredit.Edit {
