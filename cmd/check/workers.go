@@ -12,6 +12,10 @@ import (
 var (
 	pythonWorkers = []string{"celery==5.7.0", "dramatiq==2.2.1", "pika==1.5.2"}
 	nodeWorkers   = append([]string{"rascal@21.0.1"}, nodeClients...)
+	goWorkers     = []string{
+		"github.com/ThreeDotsLabs/watermill/message/router/middleware@v1.5.3",
+		"github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp@v3.0.2",
+	}
 )
 
 // springProject gives Spring AMQP and Spring Cloud Stream one class path, with versions that belong together.
@@ -49,18 +53,32 @@ func workerTools() []tool {
 
 // workersStep has real workers fail messages, reads their dead-letter queues and redrives them.
 func workersStep() func(context.Context, io.Writer) error {
-	others := addition{releases: fmt.Sprint(nodeWorkers, springProject), tools: append(testTools(), workerTools()...), install: installWorkers}
+	others := addition{releases: fmt.Sprint(nodeWorkers, springProject, goWorkers), tools: append(testTools(), workerTools()...), install: installWorkers}
 	return pythonStep(pythonWorkers, others, "HEADERGLASS_VENV", "-tags", "workers", "-run", "^TestWorkers", "./cmd/headerglass")
 }
 
-// installWorkers fills the directories node_modules and spring of home.
+// installWorkers fills the directories node_modules, spring and watermill of home.
 func installWorkers(ctx context.Context, out io.Writer, home string) error {
 	pom := filepath.Join(home, "spring.xml")
 	if err := os.WriteFile(pom, []byte(springProject), 0o600); err != nil {
 		return err
 	}
+	if err := installWatermill(ctx, out, filepath.Join(home, "watermill")); err != nil {
+		return err
+	}
 	return runAll(ctx, out,
 		append([]string{"npm", "install", "--prefix", home, "--no-audit", "--no-fund", "--silent"}, nodeWorkers...),
 		[]string{"mvn", "-q", "-B", "-f", pom, "dependency:copy-dependencies", "-DoutputDirectory=" + filepath.Join(home, "spring")},
+	)
+}
+
+// installWatermill makes dir a Go module in which the test builds its worker, so that go.mod stays free of Watermill.
+func installWatermill(ctx context.Context, out io.Writer, dir string) error {
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		return err
+	}
+	return runAll(ctx, out,
+		[]string{"go", "-C", dir, "mod", "init", "worker"},
+		append([]string{"go", "-C", dir, "get"}, goWorkers...),
 	)
 }

@@ -25,6 +25,10 @@ const (
 	shipper     = "shipper"     // parks its own message with those headers
 	latecomer   = "latecomer"   // rejects what arrives during an action
 
+	// Those that park a message record another error after a redrive.
+	errorAtFirst = "late"
+	errorLater   = "out of stock"
+
 	messagesPerService = 6
 	// alternatingMessages changes the exchange more often than maxExchangeChanges in package action.
 	alternatingMessages = 110
@@ -46,6 +50,11 @@ func (s *plainService) handle(ch *amqp.Channel, d amqp.Delivery) {
 	}
 
 	retries, _ := d.Headers["x-retry-count"].(int32)
+	failure := errorAtFirst
+	if d.Headers["x-headerglass-target"] == s.name {
+		failure = errorLater
+	}
+
 	switch {
 	case s.repaired.Load() && s.name == parker:
 		_ = ch.Publish("", shipper, false, false, amqp.Publishing{Headers: d.Headers, Body: append([]byte("parcel "), d.Body...)})
@@ -55,13 +64,13 @@ func (s *plainService) handle(ch *amqp.Channel, d amqp.Delivery) {
 	case s.name == waiter && retries == 0:
 		forward("", "wait", amqp.Table{"x-retry-count": retries + 1})
 	case s.name == waiter:
-		forward("", "dlq", amqp.Table{"x-error": "late"})
+		forward("", "dlq", amqp.Table{"x-error": failure})
 	case s.name == republisher && retries < 2:
 		forward(d.Exchange, d.RoutingKey, amqp.Table{"x-retry-count": retries + 1})
 	case s.name == parker:
-		forward("", "dlq", amqp.Table{"x-error": "late", "x-original-queue": s.name})
+		forward("", "dlq", amqp.Table{"x-error": failure, "x-original-queue": s.name})
 	case s.name == shipper:
-		forward("", s.parksIn, amqp.Table{"x-error": "no address"})
+		forward("", s.parksIn, amqp.Table{"x-error": "no address: " + failure})
 	default:
 		_ = d.Reject(false)
 	}
@@ -138,7 +147,7 @@ func (s *plainService) expectEachOnce(a *actingOn, deadLetters []string) {
 		}
 
 		maps.Copy(want, amqp.Table{"x-headerglass-redrives": int32(2), "x-headerglass-source": "dlq", "x-headerglass-target": s.name})
-		maps.Copy(want, map[string]amqp.Table{waiter: {"x-error": "late"}, parker: {"x-error": "late", "x-original-queue": parker}}[s.name])
+		maps.Copy(want, map[string]amqp.Table{waiter: {"x-error": errorLater}, parker: {"x-error": errorLater, "x-original-queue": parker}}[s.name])
 		if !reflect.DeepEqual(d.Headers, want) {
 			a.t.Errorf("%s got %v, want %v", s.name, d.Headers, want)
 		}

@@ -3,8 +3,10 @@
 package main
 
 import (
+	"fmt"
 	"maps"
 	"net/http"
+	"strings"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 )
@@ -69,34 +71,73 @@ func inheritedInAnotherQueue(a *actingOn) {
 func inheritedInASharedQueue(a *actingOn) {
 	const several = "serves several services"
 	d := a.redrivenToOrders("q")
+	withoutID := amqp.Delivery{Headers: d.Headers}
 	refused := func(says string) {
 		a.t.Helper()
-		a.act(exitFailed, "redrive", "--all|--queue|q", says)
+		a.act(exitFailed, "redrive", "--all|--queue|q", says, "--accept inherited-origin")
 		a.expect("q", "parcel")
 	}
 
-	a.passOn(amqp.Delivery{Headers: d.Headers}, "q", "parcel", amqp.Table{"x-error": "no address"})
-	refused("it is another message")
+	a.passOn(withoutID, "q", "parcel", amqp.Table{"x-error": "no address"})
+	refused("the journal has no message like it")
 	a.passOn(amqp.Delivery{Headers: d.Headers, MessageId: "parcel"}, "q", "parcel", nil)
-	refused("it is another message")
+	refused("the journal has no message like it")
 
 	a.queue("shipping", amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "q"})
-	a.passOn(d, "q", "parcel", nil)
+	a.passOn(withoutID, "q", "parcel", nil)
 	refused(several) // by the bindings
 	a.node.Do(a.t, http.MethodDelete, "queues/"+a.vhost+"/shipping", nil)
 
 	a.queue("billing", nil)
-	a.passOn(d, "q", "parcel", nil)
+	a.passOn(withoutID, "q", "parcel", nil)
 	a.passOn(amqp.Delivery{Headers: amqp.Table{"x-error": "unpaid", "x-original-queue": "billing"}}, "q", "bill", nil)
 	refused(several) // by the plan
 	a.expect("billing", "bill")
 
-	a.passOn(d, "q", "parcel", nil)
+	a.passOn(withoutID, "q", "parcel", nil)
 	refused(several) // by the journal
 
-	a.passOn(d, "q", "0", nil)
+	a.passOn(withoutID, "q", "0", amqp.Table{"x-error": "another"})
+	a.passOn(d, "q", "changed", amqp.Table{"x-error": "a third"})
 	a.act(exitOK, "redrive", "--all|--queue|q")
-	a.expect("orders", "0")
+	a.expect("orders", "0 changed")
+
+	a.passOn(withoutID, "q", "unknown", nil)
+	a.passOn(amqp.Delivery{Headers: amqp.Table{"x-error": "unpaid", "x-original-queue": "billing"}}, "q", "bill", nil)
+	a.act(exitOK, "redrive", "--all|--queue|q|--accept|inherited-origin")
+	a.expect("orders", "unknown")
+	a.expect("billing", "bill")
+	a.expectOnly(map[string]int{})
+}
+
+// Both services park through one exchange, each with its name as the key. shipping gets the messages of orders unchanged.
+func forwardedUnchanged(a *actingOn) {
+	for _, queue := range []string{"orders", "shipping", "quarantine"} {
+		a.queue(queue, nil)
+	}
+	a.exchange("errors", "fanout", "q", "")
+	a.put("errors", "orders.failed", 0, 1, withHeaders(amqp.Table{"x-error": "no stock", "x-original-queue": "orders"}))
+	a.untilWaiting(a.t, "q", 1)
+
+	var d amqp.Delivery
+	for i, quarantine := range []string{"move", "redrive", ""} {
+		from := "q"
+		if quarantine != "" {
+			a.act(exitOK, quarantine, "--all|--queue|q|--to|quarantine")
+			from = "quarantine"
+		}
+		a.act(exitOK, "redrive", "--all|--queue|"+from)
+
+		d = a.expect("orders", "0")[0]
+		d.Headers["x-error"] = fmt.Sprint("error ", strings.Repeat("x", i))
+		a.park(d, "errors", "orders.failed")
+		a.untilWaiting(a.t, "q", 1)
+	}
+
+	a.park(d, "errors", "shipping.failed")
+	a.untilWaiting(a.t, "q", 2)
+	a.act(exitFailed, "redrive", "--all|--queue|q|--accept|inherited-origin", `named after queue "shipping"`)
+	a.expectOnly(map[string]int{"orders": 1, "q": 1})
 }
 
 func evidenceOutranksInheritedHeaders(a *actingOn) {
@@ -117,4 +158,22 @@ func evidenceOutranksInheritedHeaders(a *actingOn) {
 		}
 	}
 	a.expectOnly(map[string]int{})
+}
+
+func inheritedOriginIsAcceptedInTheExplorer(a *actingOn) {
+	a.queue("parking-lot", nil)
+	a.passOn(a.redrivenToOrders("q"), "parking-lot", "0", nil)
+
+	for sent, flags := range [][]string{nil, {"--accept", "inherited-origin"}} {
+		w, end := a.follow(append([]string{a.url, "parking-lot"}, flags...)...)
+		awaitStored(a.t, w.site, 1)
+		plan := w.expectPlan("", "do=redrive", pageCounts{Count: sent})
+		if sent > 0 {
+			w.carryOut(plan)
+		} else if !strings.Contains(strings.Join(plan.Plan, "\n"), "--accept inherited-origin") {
+			a.t.Errorf("the plan is %q, want it to name the risk", plan.Plan)
+		}
+		end()
+	}
+	a.expectOnly(map[string]int{"orders": 1})
 }

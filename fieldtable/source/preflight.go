@@ -23,6 +23,7 @@ const (
 	RiskDelayedRetry    Risk = "delayed-retry"      // requeued messages are hidden for a while
 	RiskSharedQueue     Risk = "shared-queue"       // peek withholds messages from the queue's consumers
 	RiskAtLeastOnce     Risk = "at-least-once"      // a copy takes dead letters that would wait for a route
+	RiskInheritedOrigin Risk = "inherited-origin"   // a redrive trusts headers that may be another service's
 )
 
 // Risks returns all risks.
@@ -30,7 +31,7 @@ func Risks() []Risk {
 	return []Risk{
 		RiskLoss, RiskRedeliveryCount, RiskUnknownLimit, RiskLowLimit, RiskAutoDelete, RiskDelayQueue, RiskSingleActive,
 		RiskUndeliverable, RiskAlternate, RiskExchangeType, RiskCopyDeadLetters, RiskMandatory, RiskNoMatch,
-		RiskBrokerMemory, RiskFederated, RiskDelayedRetry, RiskSharedQueue, RiskAtLeastOnce,
+		RiskBrokerMemory, RiskFederated, RiskDelayedRetry, RiskSharedQueue, RiskAtLeastOnce, RiskInheritedOrigin,
 	}
 }
 

@@ -1,29 +1,25 @@
 package action
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/action/internal/framework"
 	"github.com/headerglass/headerglass/web/action/internal/journal"
 )
 
-// maxEarlierMessages is the count after which no older redrive is read, because a journal grows without end.
-const maxEarlierMessages = 100_000
-
-// likeness is how a message compares with those that earlier redrives took from its queue.
-type likeness uint8
-
 const (
-	unknownLikeness likeness = iota
-	// sameFailure: one had its body, id and cause, and was parked with the same exchange and key.
-	sameFailure
-	// otherMessage: none had its id, and at least two of its body, id and cause are new.
-	otherMessage
+	// maxEarlierMessages is the count after which no older redrive is read, because a journal grows without end.
+	maxEarlierMessages = 100_000
+	// maxParkings limits what is kept for a body or an id that many messages share.
+	maxParkings = 32
 )
 
 type digest = [sha256.Size]byte
@@ -31,20 +27,31 @@ type digest = [sha256.Size]byte
 // earlierRedrives tells a message that has failed again from one that has only inherited its headers. It reads the
 // journal as far back as a question needs. A nil *earlierRedrives knows nothing.
 type earlierRedrives struct {
-	journal journal.Journal
-	records func() []Record // of this virtual host, the oldest first
-	moved   func() movedAside
-	queues  map[string]*redrivenFromQueue
+	journal     journal.Journal
+	records     func() []Record // of this virtual host, the oldest first
+	relocations func() relocations
+	queues      map[string]*redrivenFromQueue
 }
 
 // redrivenFromQueue is what the redrives from one queue have taken.
 type redrivenFromQueue struct {
-	journal journal.Journal
+	all     *earlierRedrives
 	targets []string
 	unread  []Record // the oldest first
+	read    int      // messages
 
-	failures, bodies map[digest]bool
-	ids, causes      map[string]bool
+	failures    map[digest][]earlierFailure // by marks
+	bodies      map[digest]bool
+	ids, causes map[string]bool
+}
+
+// earlierFailure is how a message was parked before it was redriven.
+type earlierFailure struct {
+	parking
+	// namedTarget says that it already had a header with the name of its target, which others can then inherit.
+	namedTarget bool
+	// byBroker says that it was dead-lettered, which does not show how its consumer parks a message.
+	byBroker bool
 }
 
 // newEarlierRedrives reads here only at the first question, when the broker has told its name.
@@ -54,22 +61,15 @@ func newEarlierRedrives(j journal.Journal, here *Record) *earlierRedrives {
 		records, _ := listRecords(j) // what cannot be read proves nothing
 		return slices.DeleteFunc(records, func(r Record) bool { return !r.sameVHost(here) })
 	})
-	e.moved = sync.OnceValue(func() movedAside {
-		moves := slices.DeleteFunc(slices.Clone(e.records()), func(r Record) bool { return r.Verb != Move })
-		return readMovedAside(j, moves, here)
-	})
+	e.relocations = sync.OnceValue(func() relocations { return readRelocations(j, e.records(), here.Queue) })
 	return e
 }
 
-// movedFrom returns the queue from which an action has moved a message to the one being read, or "".
-func (e *earlierRedrives) movedFrom(m archive.Message) string {
-	if e == nil || len(e.moved()) == 0 {
-		return ""
+func (e *earlierRedrives) parkingOf(m archive.Message, queue string) parking {
+	if e == nil {
+		return parkingIn(queue, m)
 	}
-	if move := e.moved()[failureIdentityOf(m)]; move != nil {
-		return move.Queue
-	}
-	return ""
+	return e.relocations().parkingOf(m, queue)
 }
 
 func (e *earlierRedrives) from(queue string) *redrivenFromQueue {
@@ -81,8 +81,8 @@ func (e *earlierRedrives) from(queue string) *redrivenFromQueue {
 	}
 
 	q := &redrivenFromQueue{
-		journal:  e.journal,
-		failures: map[digest]bool{}, bodies: map[digest]bool{}, ids: map[string]bool{}, causes: map[string]bool{},
+		all:      e,
+		failures: map[digest][]earlierFailure{}, bodies: map[digest]bool{}, ids: map[string]bool{}, causes: map[string]bool{},
 	}
 	for _, r := range e.records() {
 		if r.Verb == Redrive && r.Queue == queue {
@@ -95,55 +95,124 @@ func (e *earlierRedrives) from(queue string) *redrivenFromQueue {
 	return q
 }
 
-func (q *redrivenFromQueue) compare(m archive.Message, d *fieldtable.Dialect) likeness {
-	now := describeFailure(m, d)
-	for !q.failures[now.whole] && len(q.unread) > 0 && len(q.failures) < maxEarlierMessages {
+// find returns the failures of the messages that have one of the marks. It stops at one that was parked the same way.
+func (q *redrivenFromQueue) find(marks []digest, at parking, d *fieldtable.Dialect) []earlierFailure {
+	for {
+		var found []earlierFailure
+		for _, mark := range marks {
+			found = append(found, q.failures[mark]...)
+		}
+
+		if parkedSameWay(found, at) || len(q.unread) == 0 || q.read >= maxEarlierMessages {
+			return found
+		}
 		q.readNewest(d)
 	}
+}
 
+func parkedSameWay(earlier []earlierFailure, at parking) bool {
+	return slices.ContainsFunc(earlier, func(f earlierFailure) bool { return f.sameWay(at) })
+}
+
+// isUnlike reports whether no message had this id, and at least two of the body, the id and the cause are new. It is
+// asked after find has found nothing.
+func (q *redrivenFromQueue) isUnlike(now failureDescription) bool {
 	newBody := !q.bodies[now.body]
 	newCause := !q.causes[now.cause]
+
 	switch {
-	case q.failures[now.whole]:
-		return sameFailure
-	case len(q.failures) == 0, len(q.unread) > 0:
-	case now.id == "" && newBody && newCause, now.id != "" && !q.ids[now.id] && (newBody || newCause):
-		return otherMessage
+	case q.read == 0, len(q.unread) > 0:
+		return false
+	case now.messageID == "":
+		return newBody && newCause
 	}
-	return unknownLikeness
+	return !q.ids[now.messageID] && (newBody || newCause)
 }
 
 func (q *redrivenFromQueue) readNewest(d *fieldtable.Dialect) {
 	newest := q.unread[len(q.unread)-1]
 	q.unread = q.unread[:len(q.unread)-1]
 
-	q.journal.EachTaken(newest.ID, func(taken journal.Taken) {
-		original, err := taken.Read()
-		if err != nil {
-			return
+	q.all.journal.EachTaken(newest.ID, func(taken journal.Taken) {
+		if original, err := taken.Read(); err == nil {
+			q.add(original, newest.Queue, taken.Target(), d)
 		}
-
-		then := describeFailure(original, d)
-		q.failures[then.whole] = true
-		q.bodies[then.body] = true
-		q.ids[then.id] = true
-		q.causes[then.cause] = true
 	})
 }
 
+func (q *redrivenFromQueue) add(m archive.Message, queue, target string, d *fieldtable.Dialect) {
+	then := describeFailure(m, d)
+	q.read++
+	q.bodies[then.body] = true
+	q.ids[then.messageID] = true
+	q.causes[then.cause] = true
+
+	// The broker may have dead-lettered it from the queue in which it was parked.
+	parkings := []parking{q.all.parkingOf(m, queue)}
+	for _, death := range readDeaths(headersOf(m), "x-death") {
+		parkings = append(parkings, death.parking())
+	}
+
+	named := namesQueue(headersOf(m), target)
+	for _, mark := range then.marks(target) {
+		for _, at := range parkings {
+			if f := (earlierFailure{at, named, then.byBroker}); len(q.failures[mark]) < maxParkings && !slices.Contains(q.failures[mark], f) {
+				q.failures[mark] = append(q.failures[mark], f)
+			}
+		}
+	}
+}
+
+// namesQueue reports whether a header that is neither the broker's nor ours has a queue's name.
+func namesQueue(headers fieldtable.Table, queue string) bool {
+	for scan := headers.Scan(); scan.Next(); {
+		name := string(scan.Name())
+		brokers := name == "x-death" || strings.HasPrefix(name, "x-first-death-") || strings.HasPrefix(name, "x-last-death-")
+		if !brokers && !addedByRedrive(name) && bytes.Contains(scan.Value().Encoded(), []byte(queue)) {
+			return true
+		}
+	}
+	return false
+}
+
 type failureDescription struct {
-	whole, body digest
-	id, cause   string
+	body                   digest
+	hasBody, byBroker      bool
+	messageID, frameworkID string
+	cause, key             string
 }
 
 func describeFailure(m archive.Message, d *fieldtable.Dialect) (described failureDescription) {
 	if f := query.FailureOf(m, d); f != nil {
 		described.cause = f.Cause
+		described.byBroker = !framework.Message{Failure: f}.Parked()
 	}
 
 	id, _ := m.Header().Property("message_id")
-	described.id = string(id.Raw)
+	described.messageID = string(id.Raw)
+	if id, ok := (framework.Message{Headers: headersOf(m)}).ID(); ok {
+		described.frameworkID = id
+	}
+
 	described.body = sha256.Sum256(m.Body())
-	described.whole = sha256.Sum256(fmt.Appendf(nil, "%x %q %q %q %q", described.body, described.id, described.cause, m.Exchange(), m.RoutingKey()))
+	described.hasBody = len(m.Body()) > 0
+	described.key = string(m.RoutingKey())
 	return described
+}
+
+// marks returns what a message that was redriven to a target is recognized by. Any one of them is enough. An empty
+// body or id is no mark, since the messages of any service can have it; there, everything must be as before.
+func (f failureDescription) marks(target string) (marks []digest) {
+	add := func(parts ...string) { marks = append(marks, sha256.Sum256(fmt.Appendf(nil, "%q %q", target, parts))) }
+
+	add("whole", string(f.body[:]), f.messageID, f.cause, f.key)
+	if f.hasBody {
+		add("body", string(f.body[:]))
+	}
+	for _, id := range []string{f.messageID, f.frameworkID} {
+		if id != "" {
+			add("id", id)
+		}
+	}
+	return marks
 }

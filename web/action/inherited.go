@@ -5,17 +5,19 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/capability"
 	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 // A service that passes the headers of one message on to the next also passes on what a redrive has left in them:
 // targetHeader, and home-made headers such as x-original-queue. When the next service parks its own message, both
-// name the first service. Two more headers let the following redrive notice that.
+// name the first service. The following redrive notices that by sourceHeader, overruledHeader and the journal.
 
-const sharedQueue = "it may have inherited the headers of a message that was redriven to queue %q, " +
-	"since this queue serves several services" + needsTarget + " for the messages of each service"
+const sharedQueue = "this queue serves several services"
 
 // origin returns the queue in which the message has failed, or why that is not known.
 func (p *preparer) origin(ctx context.Context, m archive.Message, t *trail) (queue, reason string) {
@@ -69,25 +71,105 @@ func (p *preparer) withoutGuess(ctx context.Context, t *trail, queue string) *tr
 // whyInherited returns why the last target, which only a guess names, is not the origin. It returns "" if it is.
 func (p *preparer) whyInherited(ctx context.Context, m archive.Message, t *trail) string {
 	target := t.redrivenTo
-	parkedIn := cmp.Or(p.redriven.movedFrom(m), p.Queue)
-	ownQueue := routing.Namesake(parkedIn) == target
-	cameBack := t.redrivenFrom == parkedIn || t.deathIn(t.redrivenFrom) >= 0
-	if !cameBack && !ownQueue {
-		return fmt.Sprintf("it may have inherited the headers of a message that was redriven from queue %q to queue %q%s",
-			t.redrivenFrom, target, needsTarget)
+	at := p.redriven.parkingOf(m, p.Queue)
+	if i := t.deathIn(t.redrivenFrom); i >= 0 && at.queue != t.redrivenFrom { // the broker has sent it on
+		at = t.deaths[i].parking()
 	}
 
-	switch likeness := p.redriven.from(parkedIn).compare(m, p.Dialect); {
-	case likeness == sameFailure:
+	now := describeFailure(m, p.Dialect)
+	marks := now.marks(target)
+	earlier := p.redriven.from(t.redrivenFrom).find(marks, at, p.Dialect)
+	if !parkedSameWay(earlier, at) && at.queue != t.redrivenFrom {
+		earlier = append(earlier, p.redriven.from(at.queue).find(marks, at, p.Dialect)...)
+	}
+	if parkedSameWay(earlier, at) {
 		return ""
-	case p.servesOthers(ctx, parkedIn, target):
-		return fmt.Sprintf(sharedQueue, target)
-	case likeness == otherMessage && !ownQueue:
-		return fmt.Sprintf("it has the headers of a message that was redriven to queue %q, but the journal shows that it is "+
-			"another message%s", target, needsTarget)
 	}
 
-	t.originUnproven = parkedIn == p.Queue
+	var doubt string
+	if len(earlier) > 0 {
+		doubt = p.doubtOfKnownMessage(ctx, t, at, earlier)
+	} else if doubt = p.doubtOfUnknownMessage(ctx, t, at, now); doubt == "" {
+		p.markUnproven(t, at)
+		return ""
+	}
+
+	if other := p.otherService(ctx, t, at, earlier); other != "" {
+		return fmt.Sprintf("it has the headers of a message that was redriven to queue %q, but its exchange, key or queue is named "+
+			"after queue %q%s", target, other, needsTarget)
+	}
+	if doubt == "" || p.acceptsInheritedOrigin() {
+		return ""
+	}
+	return mayHaveInherited(target, doubt)
+}
+
+// doubtOfKnownMessage is for a message whose body or id the journal has, but which was parked in another way then.
+func (p *preparer) doubtOfKnownMessage(ctx context.Context, t *trail, at parking, earlier []earlierFailure) string {
+	target := t.redrivenTo
+	sameQueue := slices.ContainsFunc(earlier, func(f earlierFailure) bool { return f.queue == at.queue })
+	inheritable := slices.ContainsFunc(earlier, func(f earlierFailure) bool { return f.namedTarget })
+	parkedByConsumer := slices.ContainsFunc(earlier, func(f earlierFailure) bool { return !f.byBroker })
+
+	switch {
+	case !inheritable && t.message().Parked() && t.failure.Queue == target: // the target's consumer has added that header
+	case sameQueue && (at.key == target || routing.Namesake(at.key) == target):
+	case routing.Namesake(at.queue) == target && !p.servesOthers(ctx, at.queue, target):
+	case sameQueue && !parkedByConsumer && !p.servesOthers(ctx, at.queue, target):
+		p.markUnproven(t, at)
+	default:
+		return "it was parked with another exchange, key or queue than that message"
+	}
+	return ""
+}
+
+// doubtOfUnknownMessage is for a message that the journal does not have, as after a colleague's redrive.
+func (p *preparer) doubtOfUnknownMessage(ctx context.Context, t *trail, at parking, now failureDescription) string {
+	ownQueue := routing.Namesake(at.queue) == t.redrivenTo || routing.Namesake(p.Queue) == t.redrivenTo
+
+	switch {
+	case at.queue != t.redrivenFrom && !ownQueue:
+		return fmt.Sprintf("that message was taken from queue %q", t.redrivenFrom)
+	case p.servesOthers(ctx, at.queue, t.redrivenTo):
+		return sharedQueue
+	case !ownQueue && p.redriven.from(at.queue).isUnlike(now):
+		return "the journal has no message like it"
+	}
+	return ""
+}
+
+// markUnproven leaves the decision to refuseUnprovenOrigins.
+func (p *preparer) markUnproven(t *trail, at parking) {
+	t.originUnproven = at.queue == p.Queue && !p.acceptsInheritedOrigin()
+}
+
+func mayHaveInherited(target, doubt string) string {
+	return fmt.Sprintf("it may have inherited the headers of a message that was redriven to queue %q: %s%s; "+
+		"or --accept %s sends it to that queue", target, doubt, needsTarget, source.RiskInheritedOrigin)
+}
+
+func (p *preparer) acceptsInheritedOrigin() bool {
+	b, ok := p.broker.(capability.RiskAccepter)
+	return ok && b.Accepts(source.RiskInheritedOrigin)
+}
+
+// otherService returns a queue other than the target after which a new part of a parking is named, or "".
+func (p *preparer) otherService(ctx context.Context, t *trail, at parking, earlier []earlierFailure) string {
+	names := []string{at.queue, at.key}
+	if len(earlier) > 0 { // without them, it may be the exchange of all services
+		names = append(names, at.exchange)
+	}
+
+	for _, name := range names {
+		usedBefore := slices.ContainsFunc(earlier, func(f earlierFailure) bool { return f.queue == name || f.exchange == name || f.key == name })
+		owner := cmp.Or(routing.Namesake(name), name)
+		holdsFailures := routing.NamedForFailures(owner) || slices.Contains([]string{at.queue, p.Queue, t.redrivenFrom}, owner)
+
+		// orders.error may also serve orders.urgent.
+		if !usedBefore && !holdsFailures && !strings.HasPrefix(t.redrivenTo, owner) && p.exists(ctx, owner) == yes {
+			return owner
+		}
+	}
 	return ""
 }
 
@@ -109,7 +191,7 @@ func (p *queuePlan) refuseUnprovenOrigins() {
 	}
 
 	for _, t := range p.targets {
-		reason := fmt.Sprintf(sharedQueue, t.queue)
+		reason := mayHaveInherited(t.queue, sharedQueue)
 		p.refuse(t, func(it *item) string {
 			if it.originUnproven {
 				return reason

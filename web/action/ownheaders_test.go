@@ -41,11 +41,17 @@ func messageWith(t *testing.T, exchange, key, body string, headers fields) archi
 // listedQueues is a broker that has these queues, and tells nothing else.
 type listedQueues struct {
 	Broker
+	Inspector
 	names []string
 }
 
-func (b listedQueues) Exists(_ context.Context, queue string) (bool, error) {
-	return slices.Contains(b.names, queue), nil
+func (b listedQueues) Depth(_ context.Context, queue string) (Depth, error) {
+	exists := slices.Contains(b.names, queue)
+	return Depth{Counted: exists, Gone: !exists}, nil
+}
+
+func (listedQueues) DeadLettering(context.Context, string) (DeadLettering, error) {
+	return DeadLettering{}, nil
 }
 
 func preparerOf(r Request, b Broker) *preparer {

@@ -128,9 +128,9 @@ func (e *Entry) ReadOriginal(o *Original, into *sources.Batch) (m archive.Messag
 	return m.As(line.Seq, m.Origin()), nil
 }
 
-// TargetOf returns the member that names the queue which a message was to go to. Older journals have none.
+// TargetOf returns the queue which a message was to go to. Older journals have none.
 func (e *Entry) TargetOf(o *Original) string {
-	var line struct{ Target json.RawMessage }
+	var line struct{ Target typedjson.Octets }
 	text := make([]byte, o.size)
 	if _, err := e.originals.ReadAt(text, o.offset); err == nil {
 		_ = json.Unmarshal(text, &line) // damage leaves it unknown

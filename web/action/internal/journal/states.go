@@ -99,8 +99,9 @@ func (e *Entry) LogStates(events []Event) (err error) {
 type Taken struct {
 	Print    Fingerprint
 	Restored bool
-	// Read decodes the message. It can be called only during the visit.
-	Read func() (archive.Message, error)
+	// Read decodes the message, and Target returns the queue that it was sent to. Both work only during the visit.
+	Read   func() (archive.Message, error)
+	Target func() string
 }
 
 // EachTaken visits the messages that an action has acted on, as far as they can be read.
@@ -109,7 +110,8 @@ func (j Journal) EachTaken(id string, visit func(Taken)) {
 	j.eachWithStates(id, func(e *Entry, o Original, states StateSet) {
 		if states.Has(Done) {
 			read := func() (archive.Message, error) { return e.ReadOriginal(&o, &batch) }
-			visit(Taken{Print: o.Print, Restored: states.Has(Restored), Read: read})
+			target := func() string { return e.TargetOf(&o) }
+			visit(Taken{Print: o.Print, Restored: states.Has(Restored), Read: read, Target: target})
 		}
 	})
 }
