@@ -71,9 +71,9 @@ func prepared(t *testing.T, r Request, m archive.Message) (_ archive.Message, ou
 }
 
 func headersBesidesText(m archive.Message) (names []string) {
-	for f := range headersOf(m).All() {
-		if f.Value.Tag() != 'S' {
-			names = append(names, string(f.Name))
+	for scan := headersOf(m).Scan(); scan.Next(); {
+		if scan.Value().Tag() != 'S' {
+			names = append(names, string(scan.Name()))
 		}
 	}
 	return names
