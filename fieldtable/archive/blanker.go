@@ -64,6 +64,16 @@ func (b *blanker) hits(name []byte) bool {
 	return hit
 }
 
+// hitsDeathsAsText reports whether a text is a redrive's encoded copy of x-death, in which a field is to be removed.
+func (b *blanker) hitsDeathsAsText(name []byte) bool {
+	if string(name) != "x-headerglass-deaths" {
+		return false
+	}
+
+	fields := []string{"queue", "reason", "count", "time", "exchange", "routing-keys", "original-expiration"}
+	return slices.ContainsFunc(fields, func(field string) bool { return b.hits([]byte(field)) })
+}
+
 // newBlanker returns nil where nothing is to be removed. Messages are read in d, and as those of
 // all read them that disagree with it on where a value ends.
 func newBlanker(r *Redaction, d *fieldtable.Dialect, all []*fieldtable.Dialect) *blanker {
@@ -177,7 +187,7 @@ func (b *blanker) walk(s fieldtable.Scanner, end int, mode walkMode) {
 				b.walk(a.Scan(), v.End(), inner)
 			}
 		case fieldtable.KindLongStr, fieldtable.KindShortStr:
-			if hit {
+			if hit || b.hitsDeathsAsText(name) {
 				b.remove(payload, '*')
 			}
 		default:

@@ -21,3 +21,14 @@ func TestRedactionCoversTheCopyOfDeaths(t *testing.T) {
 		}
 	}
 }
+
+func TestRedactionCoversTheCopyOfDeathsAsText(t *testing.T) {
+	header := headerOf(table(func(e *encode.Encoder) { e.Str("x-headerglass-deaths", secret) }), 0)
+
+	for list, want := range map[string]int{"x-death": 0, "queue": 0, "routing-*": 0, "token": 1} {
+		m := stored(t, redacting(t, list, nil), header)
+		if got := bytes.Count(m.Header().Payload(), []byte(secret)); got != want {
+			t.Errorf("%s: the text is stored %d times, want %d", list, got, want)
+		}
+	}
+}
