@@ -125,6 +125,7 @@ func (f *brokerSource) read(
 	if f.followMode == source.Copy && cfg.ManagementURL == "" {
 		return sources.Coverage{}, errCopyNeedsManagement
 	}
+	cfg.AwaitIdle = f.DeadLetters
 	f.watchDeliveryLimits(&cfg, std.env)
 	if f.Window.messages > 0 {
 		cfg.Window, cfg.Scan = f.Window.messages, broker.ScanNever

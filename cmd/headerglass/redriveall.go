@@ -10,6 +10,7 @@ import (
 
 // redriveDeadLetters carries out redrive --dead-letters.
 func redriveDeadLetters(ctx context.Context, std stdio, cfg broker.Config, r action.Request) (action.Report, error) {
+	cfg.AwaitIdle = true
 	found, err := findDeadLetterQueues(ctx, std.err, cfg)
 	if err != nil {
 		return action.Report{}, err

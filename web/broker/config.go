@@ -89,6 +89,9 @@ type Config struct {
 	// Snapshot makes peek requeue everything as soon as it has read all that it may, and read again
 	// only after [Consumer.LookOn].
 	Snapshot bool
+	// AwaitIdle makes [Lister.FindDeadLetters] and a Snapshot wait a few seconds for a queue's consumers to leave, as
+	// an explorer does that rereads the queue.
+	AwaitIdle bool
 	// OnPass, if set, is called when a Snapshot has requeued and stored its messages. It must not block.
 	OnPass func(source.Pass)
 	// Shared, if set, makes a Snapshot wait until no other consumer with the same value reads.

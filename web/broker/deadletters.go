@@ -3,6 +3,7 @@ package broker
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
 	"slices"
@@ -96,7 +97,7 @@ type FoundQueue struct {
 // FindDeadLetters returns the dead-letter queues that hold messages. Its errors are as those of List.
 func (l *Lister) FindDeadLetters(ctx context.Context, everyVHost bool) (found FoundDeadLetters, err error) {
 	hosts, err := l.survey(ctx, everyVHost)
-	var others []string
+	var others, held []string
 	for _, host := range hosts {
 		found.Incomplete = cmp.Or(found.Incomplete, host.Incomplete)
 		host.Queues = slices.DeleteFunc(host.Queues, func(q source.Queue) bool {
@@ -107,11 +108,22 @@ func (l *Lister) FindDeadLetters(ctx context.Context, everyVHost bool) (found Fo
 		}
 
 		counter, end := l.openDepthCounter(ctx, host.Name)
-		backlogs := counter.countAll(&host)
-		for i, q := range host.Queues {
-			q.HoldsDeadLetters = host.HoldsDeadLetters(q)
+		listed := slices.Clone(host.Queues)
+		for i := range host.Queues {
+			counter.countBacklog(&host, i)
+		}
+		var heldHere map[string]bool
+		if l.cfg.AwaitIdle && counter.ch != nil {
+			heldHere = l.awaitIdle(ctx, counter, &host, listed)
+		}
+		counter.recountEmpty(&host)
+
+		for _, q := range host.Queues {
+			q.HoldsDeadLetters = host.HoldsDeadLetters(q) || heldHere[q.Name]
 			if q.HoldsDeadLetters && (q.Depth() > 0 || q.DepthUnknown) {
-				found.add(&host, q, backlogs[i], counter, l.cfg.Remedies)
+				if found.add(&host, q, counter, l.cfg.Remedies) && heldHere[q.Name] {
+					held = append(held, q.Name)
+				}
 			} else if deadletters.Unattended(q) {
 				others = append(others, q.Name)
 			}
@@ -119,13 +131,16 @@ func (l *Lister) FindDeadLetters(ctx context.Context, everyVHost bool) (found Fo
 		end()
 	}
 
+	if len(held) > 0 {
+		found.Incomplete = errors.Join(found.Incomplete, errHeldByHeaderglass(held))
+	}
 	if len(others) > 0 {
 		found.Notes = append(found.Notes, "Other queues that hold messages and have no consumer: "+quoteFirst(others)+".")
 	}
 	return found, err
 }
 
-func (f *FoundDeadLetters) add(host *deadletters.VHost, q source.Queue, backlog action.Backlog, counter *depthCounter, remedies Remedies) {
+func (f *FoundDeadLetters) add(host *deadletters.VHost, q source.Queue, counter *depthCounter, remedies Remedies) (toRead bool) {
 	// Copies stay for good, so reading them in every run would use up their deliveries.
 	copies := host.Roles.CopiesIn(q.Name)
 	if len(copies.Homes) > 0 && !copies.Own && (q.Counts() || q.Type == "stream" || q.AutoDelete) {
@@ -135,12 +150,13 @@ func (f *FoundDeadLetters) add(host *deadletters.VHost, q source.Queue, backlog 
 			f.Unread = append(f.Unread, counter.compareWithHomes(host, q, copies.Homes))
 		}
 		f.Notes = append(f.Notes, note)
-		return
+		return false
 	}
 
 	rule := newRule(host.Wiring, q.Name, remedies)
 	rule.failuresOnly = host.Roles.Of(q.Name) == routing.Ambiguous
-	f.Queues = append(f.Queues, FoundQueue{source.DeadLetterQueue{Queue: q, VHost: host.Name}, rule, backlog})
+	f.Queues = append(f.Queues, FoundQueue{source.DeadLetterQueue{Queue: q, VHost: host.Name}, rule, counter.backlogs[q.Name]})
+	return true
 }
 
 func quoteFirst(names []string) string {

@@ -24,17 +24,25 @@ import (
 type depthCounter struct {
 	conn *amqp.Connection
 	ch   *amqp.Channel // nil: nothing can be counted
+
+	backlogs map[string]action.Backlog // by queue
 }
 
 func (l *Lister) openDepthCounter(ctx context.Context, vhost string) (_ *depthCounter, end func()) {
 	cfg := l.cfg
 	cfg.VHost = vhost
-	conn, _, end, err := dialBriefly(ctx, cfg)
-	if err != nil {
-		return &depthCounter{}, func() {}
+	var wait time.Duration
+	if cfg.AwaitIdle {
+		wait = deadletters.ReportTime
 	}
 
-	c := &depthCounter{conn: conn}
+	c := &depthCounter{backlogs: map[string]action.Backlog{}}
+	conn, _, end, err := dialFor(ctx, cfg, wait)
+	if err != nil {
+		return c, func() {}
+	}
+
+	c.conn = conn
 	c.openChannel()
 	return c, end
 }
@@ -66,28 +74,31 @@ func (c *depthCounter) count(q *source.Queue) {
 	q.ConsumersUnknown = false
 }
 
-// countAll returns the backlog of each queue. An empty queue would not be read, so it is counted again if a later
-// queue has messages, which may be its copies.
-func (c *depthCounter) countAll(host *deadletters.VHost) (backlogs []action.Backlog) {
-	queues := host.Queues
-	lastFilled := 0
-	for i := range queues {
-		q := &queues[i]
-		counted := time.Now()
-		c.count(q)
+func (c *depthCounter) countBacklog(host *deadletters.VHost, i int) {
+	q := &host.Queues[i]
+	counted := time.Now()
+	c.count(q)
+	c.backlogs[q.Name] = backlogOf(*q, host.Orders[q.Name], counted)
+}
 
-		backlogs = append(backlogs, backlogOf(*q, host.Orders[q.Name], counted))
-		if q.Ready > 0 && host.HoldsDeadLetters(*q) {
-			lastFilled = i
+// recountEmpty counts an empty queue again if one that was counted later has messages, which may be its copies. It
+// would not be read otherwise.
+func (c *depthCounter) recountEmpty(host *deadletters.VHost) {
+	var lastFilled time.Time
+	for _, q := range host.Queues {
+		if counted := c.backlogs[q.Name].Counted; q.Ready > 0 && host.HoldsDeadLetters(q) && counted.After(lastFilled) {
+			lastFilled = counted
 		}
 	}
 
-	for i := range queues[:lastFilled] {
-		if q := &queues[i]; q.Depth() == 0 && host.HoldsDeadLetters(*q) {
+	for i := range host.Queues {
+		q := &host.Queues[i]
+		if q.Depth() == 0 && host.HoldsDeadLetters(*q) && !c.backlogs[q.Name].Counted.After(lastFilled) {
+			consumers := q.Consumers
 			c.count(q)
+			q.Consumers = min(q.Consumers, consumers) // a newcomer may be an explorer that has seen the same arrival
 		}
 	}
-	return backlogs
 }
 
 func orderOf(q *management.Queue, policies *policy.Set) deadletters.Order {

@@ -3,6 +3,7 @@ package broker
 import (
 	"context"
 	"strings"
+	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
@@ -67,6 +68,11 @@ func (cfg *Config) NamesVHost() bool {
 // dialBriefly opens a connection for a few declares, which end closes. It breaks off after the dial timeout. It uses a
 // dialer of its own, since failover changes one.
 func dialBriefly(ctx context.Context, cfg Config) (conn *amqp.Connection, raw *dial.Socket, end func(), err error) {
+	return dialFor(ctx, cfg, 0)
+}
+
+// dialFor is dialBriefly for a connection that also waits for so long.
+func dialFor(ctx context.Context, cfg Config, wait time.Duration) (conn *amqp.Connection, raw *dial.Socket, end func(), err error) {
 	d, err := newDialer(cfg)
 	if err != nil {
 		return nil, nil, nil, err
@@ -75,7 +81,7 @@ func dialBriefly(ctx context.Context, cfg Config) (conn *amqp.Connection, raw *d
 	if failed != nil {
 		return nil, nil, nil, errorOf(failed)
 	}
-	ctx, cancel := context.WithTimeout(ctx, d.Timeout())
+	ctx, cancel := context.WithTimeout(ctx, d.Timeout()+wait)
 	context.AfterFunc(ctx, func() { _ = raw.Close() })
 	return conn, raw, func() {
 		_ = conn.Close()

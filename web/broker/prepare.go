@@ -79,7 +79,7 @@ func (s *session) gatherQueue() *Error {
 	var declared amqp.Queue
 	// RabbitMQ 4.2.6 and 4.3.0 refuse a passive declare to users who may still consume.
 	told, e := s.permitted(func() (err error) {
-		declared, err = s.firstCount()
+		declared, err = s.idleCount()
 		return err
 	})
 	if e != nil {
