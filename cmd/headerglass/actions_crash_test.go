@@ -17,9 +17,9 @@ import (
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 )
 
-// killedMove kills a move at a random moment after its plan, or sometimes before it.
-func (a *actingOn) killedMove(flags ...string) {
-	cmd := childCommand(a.t.Context(), a.args("move", append(flags, "--queue", "dlq", "--all", "--to", "target", "--yes")...)...)
+// killedAction kills a move or a redrive at a random moment after its plan, or sometimes before it.
+func (a *actingOn) killedAction(command string, flags ...string) {
+	cmd := childCommand(a.t.Context(), a.args(command, append(flags, "--queue", "dlq", "--all", "--yes")...)...)
 	out, err := cmd.StdoutPipe()
 	noError(a.t, err)
 	noError(a.t, cmd.Start())
@@ -42,13 +42,15 @@ func TestNodeMoveLosesNothingWhenKilled(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			a := startActing(t, sharedNode.Node(t))
-			a.queue("dlq", args)
-			a.queue("target", args)
-			for range rounds(10) {
-				a.put("", "dlq", 0, n)
-				a.untilWaiting(t, "dlq", n)
+			a.wireMixedRoutes(args)
+			for round := range rounds(10) {
+				a.failOverMixedRoutes(n)
 				for range kills {
-					a.killedMove()
+					if round%2 == 0 {
+						a.killedAction("move", "--to", "target")
+					} else {
+						a.killedAction("redrive")
+					}
 				}
 				a.finishMove(n, kills*100)
 				a.journal = a.t.TempDir() // the next round has the same messages
@@ -126,11 +128,8 @@ func TestVersion4ClusterMove(t *testing.T) {
 	defer cluster.Stop()
 	const n = 1000
 	a := startActing(t, cluster.Nodes[0])
-	for _, queue := range []string{"dlq", "target"} {
-		a.queue(queue, amqp.Table{"x-queue-type": "quorum"}) // this node leads both
-	}
-	a.put("", "dlq", 0, n)
-	a.untilWaiting(t, "dlq", n)
+	a.wireMixedRoutes(amqp.Table{"x-queue-type": "quorum"}) // this node leads both queues
+	a.failOverMixedRoutes(n)
 	a.reconnect(cluster.Nodes[1])
 	move := a.args("move", "--queue", "dlq", "--all", "--to", "target", "--yes")
 	said := make(chan string)

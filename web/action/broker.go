@@ -122,6 +122,9 @@ type Route struct {
 	// Exchange is empty for the default exchange, where the routing key or the BCC header of each message must name
 	// Queue. It is set only for a Broker of package broker.
 	Exchange string
+	// ExchangeOf, if set, replaces OwnExchange and Exchange for the message with an index. OwnExchange then says that
+	// some message uses that exchange. It is set only for a Broker of package broker.
+	ExchangeOf func(index int) (exchange string, own bool)
 	// Deprecated: the exchange is named after Queue alone.
 	Owner string
 	// Rate limits the messages a second. 0: no limit.

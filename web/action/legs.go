@@ -1,32 +1,38 @@
 package action
 
-import "slices"
+import (
+	"slices"
 
-// maxExchangeChanges is how often the messages of one target may change the exchange before our own replaces the
-// original ones. Each change waits for the confirms and syncs the journal.
-const maxExchangeChanges = 100
+	"github.com/headerglass/headerglass/web/internal/capability"
+)
 
 func (r *chosenRoute) sharesExchange(other *chosenRoute) bool {
 	return r.exchange == other.exchange && (r.kind == byExchange) == (other.kind == byExchange)
 }
 
-func interleaved(items []*item) bool {
-	changes := 0
-	for i := 1; i < len(items); i++ {
-		if !items[i].route.sharesExchange(items[i-1].route) {
-			changes++
-		}
-	}
-	return changes > maxExchangeChanges
-}
+func (it *item) usesOwnExchange() bool { return it.route.kind == byExchange }
 
-// nextLeg returns the messages up to the first change of exchange, since one Send publishes to one exchange.
-func nextLeg(items []*item) []*item {
-	end := slices.IndexFunc(items, func(it *item) bool { return !it.route.sharesExchange(items[0].route) })
-	if end < 0 {
-		end = len(items)
+// nextLeg returns the messages of the next Send, and their route.
+//
+// RabbitMQ routes a channel's messages one after the other, so a queue gets them in order through any mix of exchanges.
+// Another implementation of Broker knows one exchange for each Send, and gets the messages up to the first change.
+func (t *transfer) nextLeg() (leg []*item, route Route) {
+	first := t.items[0].route
+	route = Route{Queue: t.queue, OwnExchange: first.kind == byExchange, Exchange: first.exchange, InFlight: maxInFlight}
+
+	change := slices.IndexFunc(t.items, func(it *item) bool { return !it.route.sharesExchange(first) })
+	if change < 0 {
+		return slices.Clone(t.items), route
 	}
-	return slices.Clone(items[:end])
+	if _, mixes := t.c.broker.(capability.ExchangePublisher); !mixes {
+		return slices.Clone(t.items[:change]), route
+	}
+
+	leg = slices.Clone(t.items)
+	route.Exchange = ""
+	route.OwnExchange = slices.ContainsFunc(leg, (*item).usesOwnExchange)
+	route.ExchangeOf = func(index int) (string, bool) { return leg[index].route.exchange, leg[index].usesOwnExchange() }
+	return leg, route
 }
 
 // afterLeg returns the messages that are still to be sent. Its cost is that of the leg, which may be one of thousands.

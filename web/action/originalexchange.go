@@ -85,8 +85,12 @@ func (l *lookup) stillLeadsTo(ctx context.Context, r *chosenRoute, target string
 	if !time.Now().Before(l.bindings.expires) {
 		l.listBindings(ctx)
 	}
-	if r.kind == byExchange { // the next Send binds it again
-		return len(l.bindings.sent.lost) == lostBefore
+	// Whichever message has caused the listing, it may show that our exchange is unbound. The next Send binds it again.
+	if len(l.bindings.sent.lost) > lostBefore {
+		return false
+	}
+	if r.kind == byExchange {
+		return true
 	}
 
 	alone, copied := l.leadsOnlyTo(ctx, address{exchange: r.exchange, key: r.key}, target)

@@ -179,28 +179,24 @@ func (l *lookup) chooseRoutes(ctx context.Context, p *queuePlan, t *target) (err
 		},
 	}
 
-	choose := func(original func(address) (usable, copied bool)) {
-		for a, r := range t.routes {
-			facts.address = a
-			facts.original = func() (bool, bool) { return original(a) }
-			facts.queueLikeKey = func() answer { return l.queueLikeKey(ctx, a) }
-			*r = chooseRoute(facts)
-			if r.kind == byExchange && p.Verb == Redrive {
-				r.copied = l.ownExchangeCopied(ctx, t.queue)
+	// Our exchange takes any number of keys without a check for each.
+	checksKeys := len(t.routes) <= maxKeys || facts.missing(true) != ""
+	for a, r := range t.routes {
+		facts.address = a
+		facts.original = func() (usable, copied bool) {
+			if !checksKeys {
+				return false, false
 			}
-			r.text = r.kind.describe(a.keyRecorded)
-		}
-	}
-
-	// Our exchange takes any number of keys without a check for each, and any mix of them in their order.
-	if len(t.routes) <= maxKeys || facts.missing(true) != "" {
-		choose(func(a address) (bool, bool) {
 			alone, copied := l.leadsOnlyTo(ctx, a, t.queue)
 			return alone && l.mayPublish(ctx, a), copied
-		})
-	}
-	if (len(t.routes) > maxKeys || interleaved(t.items)) && facts.missing(true) == "" {
-		choose(func(address) (bool, bool) { return false, false })
+		}
+		facts.queueLikeKey = func() answer { return l.queueLikeKey(ctx, a) }
+
+		*r = chooseRoute(facts)
+		if r.kind == byExchange && p.Verb == Redrive {
+			r.copied = l.ownExchangeCopied(ctx, t.queue)
+		}
+		r.text = r.kind.describe(a.keyRecorded)
 	}
 
 	p.refuse(t, func(it *item) string { return it.route.refusal })

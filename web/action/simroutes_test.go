@@ -66,7 +66,12 @@ func (c wiredConnection) FreshRouting(context.Context) *routing.Model {
 
 func (wiredConnection) MayPublish(context.Context, string, string) bool { return true }
 
-func (s *shopExchange) check(route action.Route, m action.Message) {
+func (s *shopExchange) check(route action.Route, index int, m action.Message) {
+	bound := route.OwnExchange
+	if route.ExchangeOf != nil {
+		route.Exchange, route.OwnExchange = route.ExchangeOf(index)
+	}
+
 	var right bool
 	switch key := string(m.RoutingKey); {
 	case key == route.Queue:
@@ -75,7 +80,7 @@ func (s *shopExchange) check(route action.Route, m action.Message) {
 	case s.subscriber == neverBound:
 		right = route.Exchange == "shop"
 	default:
-		right = route.OwnExchange
+		right = route.OwnExchange && bound
 	}
 
 	if !right || !bytes.Contains(m.Header, []byte("card_declined")) {

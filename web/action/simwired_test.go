@@ -171,7 +171,7 @@ func (c wiredConnection) Send(_ context.Context, route action.Route, messages it
 
 			f := failure{parseMessage(m.Body), int32(redrives)} // #nosec G115 -- small
 			c.b.sent = append(c.b.sent, placed{f, route.Queue})
-			c.b.shop.check(route, m)
+			c.b.shop.check(route, index, m)
 			c.b.deliver(route.Queue, f)
 			outcome.Fate = action.Confirmed
 		}

@@ -55,13 +55,13 @@ func newTransfer(c *courier, to *target) *transfer {
 func (t *transfer) send(ctx context.Context) (err error) {
 	t.leaveUnroutable()
 	for t.retry = true; t.retry && t.halt == "" && len(t.items) > 0; {
-		t.leg = nextLeg(t.items)
-		own := t.leg[0].route.kind == byExchange
+		var route Route
+		t.leg, route = t.nextLeg()
 		t.broken, t.retry = false, false
-		err = t.publish(ctx, Route{Queue: t.queue, OwnExchange: own, Exchange: t.leg[0].route.exchange, InFlight: maxInFlight})
+		err = t.publish(ctx, route)
 		t.items = afterLeg(t.items, t.leg)
 		switch {
-		case errors.Is(err, ErrNoRoute) && own && t.reroute(ctx, err):
+		case errors.Is(err, ErrNoRoute) && route.OwnExchange && t.reroute(ctx, err):
 			t.retry = true
 			err = nil
 		case errors.Is(err, ErrNoRoute):
@@ -96,11 +96,12 @@ func (t *transfer) conclude(ctx context.Context, err error) error {
 // reroute chooses the routes again after the broker has refused our exchange, as it does at a limit on exchanges,
 // which no plan can see. It reports whether the messages have another route.
 func (t *transfer) reroute(ctx context.Context, refusal error) bool {
-	if t.chooseAgain(ctx) != nil || slices.ContainsFunc(t.items, func(it *item) bool { return it.route.kind == byExchange }) {
+	refused := slices.DeleteFunc(slices.Clone(t.leg), func(it *item) bool { return !it.usesOwnExchange() })
+	if t.chooseAgain(ctx) != nil || slices.ContainsFunc(t.items, (*item).usesOwnExchange) {
 		return false
 	}
 
-	t.remarkOnRoutes(strings.TrimPrefix(refusal.Error(), ErrNoRoute.Error()+": "), t.leg)
+	t.remarkOnRoutes(strings.TrimPrefix(refusal.Error(), ErrNoRoute.Error()+": "), refused)
 	t.leaveUnroutable()
 	return true
 }

@@ -121,15 +121,16 @@ func expirationOf(m Publication) (set, valid bool) {
 // accepted is what the broker has taken so far without closing the channel. Its limits on size and
 // on routing keys (topic permissions) cannot be asked for, only tried.
 type accepted struct {
-	any     bool
-	largest int             // body
-	keys    map[string]bool // up to maxAcceptedKeys
+	exchanges map[string]bool
+	largest   int             // body
+	keys      map[string]bool // up to maxAcceptedKeys
 	// distrust is set when the broker closed the channel with several messages in flight.
 	distrust bool
 }
 
-func (a *accepted) add(m Publication) {
-	a.any, a.largest = true, max(a.largest, len(m.Body))
+func (a *accepted) add(m *sent) {
+	a.exchanges[m.exchange] = true
+	a.largest = max(a.largest, len(m.Body))
 	if len(a.keys) < maxAcceptedKeys {
 		a.keys[string(m.RoutingKey)] = true
 	}
@@ -137,8 +138,9 @@ func (a *accepted) add(m Publication) {
 
 // travelsAlone reports whether m must be the only message in flight. When RabbitMQ closes the
 // channel at a message, it does not say at which. It also drops the confirms that it still owes and
-// the messages that follow, so the fate of every neighbour would be unknown.
-func (p *Publisher) travelsAlone(m Publication) bool {
+// the messages that follow, so the fate of every neighbour would be unknown. The first message to each
+// exchange shows whether that is there and may be written to.
+func (p *Publisher) travelsAlone(m Publication, exchange string) bool {
 	for _, c := range p.caveats {
 		if c.closes && c.applies(p, m) {
 			return true
@@ -149,7 +151,7 @@ func (p *Publisher) travelsAlone(m Publication) bool {
 	a := &p.accepted
 	mayBeTopic := p.exchange != "" && !p.routed // a Router's exchanges are fanouts
 	newKey := mayBeTopic && len(a.keys) < maxAcceptedKeys && !a.keys[string(m.RoutingKey)]
-	return !a.any || a.distrust || len(m.Body) > a.largest || newKey
+	return !a.exchanges[exchange] || a.distrust || len(m.Body) > a.largest || newKey
 }
 
 // blamesMessage reports whether the broker closed the channel or connection because of one message,
@@ -163,6 +165,17 @@ func blamesMessage(reply *amqp.Error) bool {
 		return strings.Contains(reply.Reason, "access to topic")
 	}
 	return true
+}
+
+// blamedExchange names the exchange, of several, that the broker's error is about.
+func blamedExchange(err error) string {
+	if reply, ok := errors.AsType[*amqp.Error](err); ok {
+		_, rest, _ := strings.Cut(reply.Reason, "exchange '")
+		if name, _, found := strings.Cut(rest, "' in vhost '"); found {
+			return fmt.Sprintf("exchange %q", name)
+		}
+	}
+	return "the exchanges of the target"
 }
 
 // checkTarget returns the outcome that a confirm of m will stand for, or a Refused one if m must

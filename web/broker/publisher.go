@@ -96,6 +96,8 @@ type Publisher struct {
 	// inFlight is how many messages may be unconfirmed. routed says that a Router has checked where they go.
 	inFlight int
 	routed   bool
+	// exchangeOf, if set, replaces exchange for the message with an index.
+	exchangeOf func(index int) string
 	// Blocked, if set, is called when the broker stops reading, with its reason, and with "" when
 	// it reads on.
 	Blocked func(reason string)
@@ -112,7 +114,8 @@ type Publisher struct {
 
 // sent is a message that the broker has not settled yet.
 type sent struct {
-	index int
+	index    int
+	exchange string
 	Publication
 	returned string  // why the broker returned it; empty: it did not
 	ifAcked  Outcome // what a confirm without a return means
@@ -136,7 +139,7 @@ func NewPublisher(cfg Config, rate float64) (*Publisher, error) {
 	p := &Publisher{
 		dialer: d, exchange: cfg.Exchange, closeTimeout: cfg.CloseTimeout,
 		rate: rate, inFlight: underWay, waiting: make(map[uint64]*sent),
-		caveats: caveats(), accepted: accepted{keys: map[string]bool{}},
+		caveats: caveats(), accepted: accepted{keys: map[string]bool{}, exchanges: map[string]bool{}},
 	}
 	p.settled = sync.NewCond(&p.mu)
 	return p, nil
@@ -152,6 +155,9 @@ func (p *Publisher) Target() string {
 }
 
 func (p *Publisher) explain(raw *dial.Socket, err error) *Error {
+	if p.exchangeOf != nil {
+		return explain(raw, blamedExchange(err), err)
+	}
 	return explain(raw, fmt.Sprintf("exchange %q", p.exchange), err)
 }
 
@@ -229,7 +235,11 @@ func (p *Publisher) sendAll(ctx context.Context, t *publishConnection, messages 
 			p.tell(Outcome{Index: index, Fate: Refused, Reason: why})
 			continue
 		}
-		alone := p.travelsAlone(m)
+		exchange := p.exchange
+		if p.exchangeOf != nil {
+			exchange = p.exchangeOf(index)
+		}
+		alone := p.travelsAlone(m, exchange)
 		room := min(p.inFlight, reading.Fitting(uint64(len(m.Body)))) - 1
 		if alone {
 			room = 0
@@ -244,11 +254,11 @@ func (p *Publisher) sendAll(ctx context.Context, t *publishConnection, messages 
 			continue
 		}
 		t.lastTag++
-		if !p.expect(t.lastTag, &sent{index: index, Publication: m, ifAcked: target}) {
+		if !p.expect(t.lastTag, &sent{index: index, exchange: exchange, Publication: m, ifAcked: target}) {
 			p.tell(Outcome{Index: index, Fate: Unsent, Reason: p.why()})
 			continue
 		}
-		frames = appendPublish(frames[:0], t.confirmChannel(), p.exchange, m, frameMax)
+		frames = appendPublish(frames[:0], t.confirmChannel(), exchange, m, frameMax)
 		if err := t.send(frames); err != nil {
 			p.end(p.explain(t.Socket, err))
 		}
@@ -434,7 +444,7 @@ func (p *Publisher) onSettled(tag uint64, multiple, accepted bool) {
 			continue
 		}
 		delete(p.waiting, t)
-		p.accepted.add(s.Publication)
+		p.accepted.add(s)
 		switch {
 		case s.returned != "":
 			p.outcomes(Outcome{Index: s.index, Fate: Returned, Reason: s.returned})

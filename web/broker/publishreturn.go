@@ -15,8 +15,8 @@ import (
 // onReturn finds the message that came back. basic.return does not name it; messages come back in
 // the order they were sent in, each before its confirm (https://www.rabbitmq.com/docs/confirms).
 //
-// RabbitMQ 3.13 and later encode the table anew. Of the messages in flight with the same routing
-// key and body it is therefore the one whose headers differ least: on a headers exchange, its
+// RabbitMQ 3.13 and later encode the table anew. Of the messages in flight with the same exchange,
+// routing key and body it is therefore the one whose headers differ least: on a headers exchange, its
 // neighbours may have been routed.
 func (p *Publisher) onReturn(r returned) {
 	p.mu.Lock()
@@ -30,6 +30,9 @@ func (p *Publisher) onReturn(r returned) {
 			continue
 		}
 		n := headerDistance(s.Header, r.header)
+		if s.exchange != string(r.exchange) {
+			n += math.MaxInt / 4
+		}
 		if n < least && crc32.ChecksumIEEE(s.Body) != r.bodyCRC {
 			n += math.MaxInt / 2 // a last resort: a return that matched nothing would count as confirmed
 		}

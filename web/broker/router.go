@@ -168,6 +168,9 @@ func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq
 		return err
 	}
 	p.inFlight, p.routed = route.InFlight, true
+	if route.ExchangeOf != nil {
+		p.exchangeOf = exchangesOf(route)
+	}
 	p.Blocked = func(reason string) {
 		if reason != "" {
 			route.Blocked(reason)
@@ -224,6 +227,18 @@ func exchangeOf(route action.Route) string {
 		return fmt.Sprintf("%s%.16x", management.OwnExchangePrefix, sha256.Sum256([]byte(route.Queue)))
 	}
 	return management.OwnExchangePrefix + route.Queue
+}
+
+// exchangesOf names the exchange of each message of a route that has several.
+func exchangesOf(route action.Route) func(index int) string {
+	ownName := exchangeOf(action.Route{Queue: route.Queue, OwnExchange: true})
+	return func(index int) string {
+		name, own := route.ExchangeOf(index)
+		if own {
+			return ownName
+		}
+		return name
+	}
 }
 
 // bindOwnExchange declares an auto-delete exchange, which the broker deletes with its only binding.
