@@ -227,6 +227,9 @@ func (c *queryCmd) ask(
 		p.Sourced = c.several()
 		c.needs = a.Needs
 		covered, err := c.read(ctx, std, c.contract, c.Follow, func(ctx context.Context, v sources.View) error {
+			if c.Follow {
+				a.AdvanceClock()
+			}
 			return cmp.Or(a.AddBatch(ctx, v), flush())
 		})
 		if err == nil && c.CompareLive {

@@ -1,26 +1,19 @@
 package query
 
-import (
-	"math/big"
-	"time"
-)
-
 // compared returns the values that one side of a calculation offers to the other: the elements of an array, or else
 // its one value. hidden is as for eachElement, and also says that there is no value.
-func (s *Scratch) compared(values []result, side, other expression) (_ []result, hidden truths) {
+func (s *Scratch) compared(values []result, side expression) (_ []result, hidden truths) {
 	r := side.value(s)
 	if r.state != isYes {
 		return values, r.state
 	}
-	if _, isOperand := side.(*operandExpression); !isOperand {
+	operand, isOperand := side.(*operandExpression)
+	if !isOperand {
 		return append(values, r), isNo
 	}
 
 	d := &s.datum // where value has left it
-	if !d.nested() {
-		return append(values, timeAgainst(other, d, r)), isNo
-	}
-	if d.value == nil && !d.isArray() {
+	if !d.nested() || (d.value == nil && !d.isArray()) {
 		return append(values, r), isNo
 	}
 	if d.value == nil { // a field of a body also matches by its JSON text
@@ -33,7 +26,7 @@ func (s *Scratch) compared(values []result, side, other expression) (_ []result,
 		if element.isTable() {
 			tables = isUnknown
 		} else if element.class != classVoid {
-			values = append(values, timeAgainst(other, element, resultOf(s, element)))
+			values = append(values, operand.resultOf(s, element))
 		}
 		return len(values) <= maxComparedElements
 	})
@@ -45,28 +38,6 @@ func (s *Scratch) compared(values []result, side, other expression) (_ []result,
 
 // maxComparedElements bounds the work of comparing two arrays, which is the product of their lengths.
 const maxComparedElements = 256
-
-// timeAgainst returns r, the value of d. If the other side is NOW() with an offset, and d is a timestamp that does not
-// count seconds, it returns the seconds of that timestamp.
-func timeAgainst(other expression, d *datum, r result) result {
-	at, guessed := d.guessedTime()
-	if !guessed || !isOffsetFromNow(other) {
-		return r
-	}
-
-	seconds := big.NewRat(int64(at.Nanosecond()), int64(time.Second))
-	return exactResult(resultDecimal, seconds.Add(seconds, big.NewRat(at.Unix(), 1)))
-}
-
-func isOffsetFromNow(e expression) bool {
-	switch e := e.(type) {
-	case *constant:
-		return e.text == "NOW()"
-	case *arithmetic:
-		return (e.op == '+' || e.op == '-') && isOffsetFromNow(e.left)
-	}
-	return false
-}
 
 // comparePair is the positive test of c for one value of each side.
 func (c *calculation) comparePair(a, b *result) truths {

@@ -87,7 +87,7 @@
 // Without a fraction, that form stands for the whole second. A zone abbreviation with several
 // meanings, such as CST, makes a comparison with a timestamp unknown. A timestamp that is too large
 // for its dialect's unit is read as milliseconds, microseconds or nanoseconds where it is compared
-// with a time, or with NOW() plus or minus an offset.
+// with a time, and where it is in a sum or comparison with NOW().
 //
 // A byte array or char8 that is printable is its text. It also equals its hex digits, written as a
 // word or after 0x. Any other byte array is displayed as its hex digits, and has no order.
@@ -185,7 +185,7 @@
 //     duplicate.go, malformed.go, malformedbody.go, violates.go, calculated.go.
 //   - The values that conditions test: datum.go, operand.go, props.go, failureprops.go,
 //     bodyfield.go, bodylayers.go, elements.go, timeliteral.go, expression.go, calculationvalues.go,
-//     number.go, fold.go.
+//     clock.go, number.go, fold.go.
 //   - Matching one message: matcher.go, shape.go, layoutplan.go, required.go, live.go.
 //   - Columns: answers.go, columnplan.go, columnreader.go, columnkey.go, columntime.go,
 //     shelvedcolumns.go.
@@ -200,5 +200,7 @@
 //     redactedreads.go.
 //   - Help with typing a filter: help.go, complete.go, completevalue.go, notes.go, nearmiss.go,
 //     lone.go.
+//   - Hints from the values that conditions meet: valuesample.go, valueprobes.go, valuenotes.go,
+//     nearvalue.go, nearpath.go, mismatch.go, logicnotes.go, excludedsearch.go, offer.go.
 //   - Earlier names: deprecated.go.
 package query

@@ -95,7 +95,11 @@ func (*constant) conditions(func(*condition))              {}
 func (c *constant) append(dst []byte, strength int) []byte { return append(dst, c.text...) }
 
 // operandExpression is a header or property.
-type operandExpression struct{ *condition }
+type operandExpression struct {
+	*condition
+
+	inSeconds bool // see markTimes
+}
 
 func (o *operandExpression) conditions(visit func(*condition)) { visit(o.condition) }
 func (o *operandExpression) append(dst []byte, strength int) []byte {
@@ -109,7 +113,7 @@ func (o *operandExpression) value(s *Scratch) (r result) {
 	case p == absent || (d.removed && !d.nested()) || d.class == classVoid:
 		return unknownResult()
 	}
-	return resultOf(s, d)
+	return o.resultOf(s, d)
 }
 
 // resultOf copies what it keeps, but for text.
@@ -423,8 +427,8 @@ type calculation struct {
 
 func (c *calculation) eval(s *Scratch) truths {
 	var leftRoom, rightRoom [1]result
-	left, leftHidden := s.compared(leftRoom[:0], c.left, c.right)
-	right, rightHidden := s.compared(rightRoom[:0], c.right, c.left)
+	left, leftHidden := s.compared(leftRoom[:0], c.left)
+	right, rightHidden := s.compared(rightRoom[:0], c.right)
 	if (len(left) == 0 && leftHidden == isUnknown) || (len(right) == 0 && rightHidden == isUnknown) {
 		return isUnknown
 	}

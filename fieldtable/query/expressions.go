@@ -223,7 +223,7 @@ func (p *parser) atom() (expression, *Error) {
 		return nil, p.expected("Expected a value or a header's name (in double quotes if it is spelled like that)")
 	case t.kind == tokWord && t.text[0] == '$':
 		c, err := p.propertyName()
-		return &operandExpression{c}, err
+		return &operandExpression{condition: c}, err
 	}
 	name, err := p.headerName()
 	if err != nil {
@@ -233,7 +233,7 @@ func (p *parser) atom() (expression, *Error) {
 		return nil, unknownFunction(name)
 	}
 	c, err := p.path(name)
-	return &operandExpression{c}, err
+	return &operandExpression{condition: c}, err
 }
 
 // headerName reads a bare or quoted name, or one in brackets.
@@ -360,7 +360,12 @@ func (p *parser) compare(left expression, op string, right expression) (node, *E
 		}
 		return of.finish(), nil
 	}
-	return &calculation{op, left, right}, p.calculable(left, right)
+	if operand, ok := left.(*operandExpression); ok { // BETWEEN and IN compare it several times, not always with NOW()
+		left = new(*operand)
+	}
+	calculated := &calculation{op, left, right}
+	markTimes(calculated.summands())
+	return calculated, p.calculable(left, right)
 }
 
 // calculable says which header or property in the expressions has no value to calculate with.

@@ -3,6 +3,8 @@ package query
 import (
 	"slices"
 	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
 )
 
 // quotedNameNotes are for a header's name in single quotes, which makes it a text: 'Tenant Name' <> 'acme' is always true.
@@ -105,4 +107,25 @@ func (s *ValueSample) tautologyNote(j *junction) (_ Note, ok bool) {
 		}, true
 	}
 	return Note{}, false
+}
+
+// lengthNotes are for length() of a header that is never a string. The condition is then unknown for every message.
+func (q *Filter) lengthNotes(e Evidence) (notes []Note) {
+	visit(q.root, func(c *condition) {
+		if _, isLength := c.test.(*lengthCheck); !isLength || c.prop != nil || len(c.path.steps) > 0 {
+			return
+		}
+
+		i := slices.IndexFunc(e.Names, func(k archive.KeyCount) bool { return k.Key == c.path.name })
+		if i < 0 || e.Names[i].Tags['S']+e.Names[i].Tags['s'] > 0 {
+			return
+		}
+
+		text := "length() counts the characters of a string, and " + c.operand() + " is none."
+		if e.Names[i].Tags['A'] > 0 {
+			text += " An array has more than two elements if EXISTS(" + c.operand() + "[2])."
+		}
+		notes = append(notes, Note{Text: text})
+	})
+	return notes
 }

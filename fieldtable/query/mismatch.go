@@ -26,6 +26,7 @@ const (
 	wordAgainstOther
 	againstTable
 	keyOfTable
+	packedText
 	notATime
 	unordered
 )
@@ -55,6 +56,11 @@ func (t *sampledTerm) observeType(c *sampledCondition, s *Scratch, d *datum) {
 	const maxMismatches = 8
 
 	if !t.typed && d.class == classText {
+		t.comparable = true
+		return
+	}
+
+	if _, guessed := d.guessedTime(); guessed && c.inSeconds {
 		t.comparable = true
 		return
 	}
@@ -105,14 +111,39 @@ func (t *sampledTerm) observeKeys(c *sampledCondition, d *datum) {
 	}
 }
 
-func (t *sampledTerm) observeSpelling(s *Scratch, d *datum) {
-	l := &t.literals[0]
-	if t.otherSpelling != "" || !isEquality(t.test) || l.kind != literalNumber || d.class != classText {
+// observePacked notes that the text which CONTAINS looks for is in a header that an opened message shows unpacked.
+func (t *sampledTerm) observePacked(c *sampledCondition, s *Scratch, text []byte) {
+	const maxUnpackedBytes = 1 << 20
+
+	_, isLike := t.test.(*likePattern)
+	if !isLike || t.held || len(t.mismatches) > 0 || c.source.prop != nil || t.unpacked > maxUnpackedBytes {
 		return
 	}
-	if len(d.bytes) <= maxSampledBytes && !bytes.Equal(l.text, d.bytes) && t.test.holds(s, d) == isYes {
+
+	layers, produced := UnpackHeader(text)
+	t.unpacked += produced
+	if len(layers) > 0 && t.test.holds(s, &datum{class: classText, bytes: layers[len(layers)-1].Inside}) == isYes {
+		t.mismatches = append(t.mismatches, &mismatch{kind: packedText})
+	}
+}
+
+func (t *sampledTerm) observeSpelling(s *Scratch, d *datum) {
+	l := &t.literals[0]
+	if !isEquality(t.test) || l.kind != literalNumber || d.class != classText {
+		return
+	}
+
+	if bytes.Equal(l.text, d.bytes) {
+		t.ownSpelling = true
+	} else if t.otherSpelling == "" && len(d.bytes) <= maxSampledBytes && t.test.holds(s, d) == isYes {
 		t.otherSpelling = string(d.bytes)
 	}
+}
+
+// confusesSpellings is true for version = 1.10 beside "1.1". It is false for price = 19.9 if every such price is
+// written "19.90": whoever leaves out zeros means the number.
+func (t *sampledTerm) confusesSpellings() bool {
+	return t.otherSpelling != "" && (t.ownSpelling || len(t.literals[0].text) >= len(t.otherSpelling))
 }
 
 func (t *sampledTerm) mismatchOf(s *Scratch, d *datum) (_ mismatchKind, variant string) {
@@ -291,7 +322,14 @@ func (c *sampledCondition) newMismatch(t *sampledTerm, kind mismatchKind, varian
 		if variant == "true" {
 			operand = "instant(" + operand + ")"
 		}
-		m.meant = operand + " >= " + Text(day.Format(time.DateOnly)) + " AND " + operand + " < " + Text(day.AddDate(0, 0, 1).Format(time.DateOnly))
+		next := day.AddDate(0, 0, 1)
+		m.meant = operand + " >= " + Text(day.Format(time.DateOnly)) + " AND " + operand + " < " + Text(next.Format(time.DateOnly))
+
+		// A message at midnight fulfils the term, and the others of that day must still raise the hint.
+		within, _, _ := parse(operand + " BETWEEN " + Text(day.Format(time.RFC3339)) + " AND " + Text(next.Add(-1).Format(time.RFC3339Nano)))
+		if within, ok := within.(*condition); ok {
+			m.test = within.test
+		}
 	case againstTable:
 		if variant != "" {
 			m.meant = string(t.test.append(nil, c.operandOfField(variant)))
@@ -304,7 +342,7 @@ func (c *sampledCondition) newMismatch(t *sampledTerm, kind mismatchKind, varian
 	}
 
 	// A filter with NOW() must go on following the clock.
-	if calculated, ok := c.written.(*calculation); ok && m.meant != "" {
+	if calculated := solved(c.written); calculated != nil && m.meant != "" {
 		m.meant = ""
 		if kind == otherTimeUnit {
 			m.meant = c.withNowInUnit(calculated, variant)
@@ -315,14 +353,8 @@ func (c *sampledCondition) newMismatch(t *sampledTerm, kind mismatchKind, varian
 
 // comparisonWithNow returns created > NOW() - 3600 as a comparison with the number, or nil for any other node.
 func comparisonWithNow(n node) *condition {
-	calculated, ok := n.(*calculation)
-	if !ok {
-		return nil
-	}
-
-	left, ok := calculated.left.(*operandExpression)
-	calculated.right.conditions(func(*condition) { ok = false })
-	if !ok || calculated.op == "=" || calculated.op == "<>" {
+	calculated := solved(n)
+	if calculated == nil || calculated.op == "=" || calculated.op == "<>" {
 		return nil
 	}
 
@@ -334,6 +366,7 @@ func comparisonWithNow(n node) *condition {
 	if _, _, isTime := epochTime(number); !isTime {
 		return nil
 	}
+	left, _ := calculated.left.(*operandExpression)
 	return left.with(&comparison{op: calculated.op, to: newLiteral(token{kind: tokWord, text: number})})
 }
 
@@ -378,6 +411,9 @@ func (m *mismatch) explain(c *sampledCondition, t *sampledTerm) string {
 		return c.operand + " holds a table, which cannot be compared with " + sought + ". Name one of its fields, or use CONTAINS."
 	case keyOfTable:
 		return "CONTAINS looks at the values of the table " + c.operand + ", and not at the names of its fields."
+	case packedText:
+		return c.operand + " has that text only when it is unpacked, and a filter compares it as it was sent. " +
+			"For a failure, use $failure.stack, $failure.message or search()."
 	case notATime:
 		return c.operand + " holds times, but " + sought + " is not read as one. Write a time such as '2026-01-31T18:00:00Z'."
 	}

@@ -258,7 +258,7 @@ func naiveExpression(e expression, table *naiveValue, m archive.Message) naiveAm
 	}
 	if c.also != nil && (table == nil || !table.damaged) {
 		if table == nil || len(naiveValues(*table, c.path)) == 0 {
-			return naiveExpression(&operandExpression{c.also}, table, m)
+			return naiveExpression(&operandExpression{condition: c.also}, table, m)
 		}
 	}
 	if table == nil {

@@ -33,7 +33,8 @@ func (q *Filter) NearMisses(e Evidence) []Note {
 		e.Values = q.sampleOfPaths(e)
 	}
 
-	mistakes := slices.Concat(e.Values.pathNotes(e.none()), e.Values.valueNotes(e.none()), e.Values.tautologyNotes())
+	mistakes := slices.Concat(e.Values.pathNotes(e.none()), e.Values.valueNotes(e.none()), e.Values.tautologyNotes(),
+		e.Values.excludedSearchNotes(), q.lengthNotes(e))
 	notes := slices.Concat(q.quotedNameNotes(e), q.nameNotes(e), mistakes, q.arithmeticNotes(), q.sentenceNotes(e),
 		q.olderBodyNotes(), q.misspelledNameNotes(e))
 	if e.TimesAsText {

@@ -278,6 +278,7 @@ func hasDigit(s string) bool { return strings.ContainsAny(s, "0123456789") }
 // typos, because zone-a is not zone-b and a similar id is another id.
 func isTypo(a, b string) bool {
 	const minLetters, lettersForTwo = 4, 10
+	const lettersForSwap = 3
 
 	if len(a) > len(b)+2 || len(b) > len(a)+2 {
 		return false
@@ -285,13 +286,13 @@ func isTypo(a, b string) bool {
 
 	a, b = differingWords(strings.ToLower(strings.TrimSpace(a)), strings.ToLower(strings.TrimSpace(b)))
 	letters := max(utf8.RuneCountInString(a), utf8.RuneCountInString(b))
-	if letters < minLetters || strings.ContainsFunc(a+b, func(r rune) bool { return !unicode.IsLetter(r) }) {
+	if letters < lettersForSwap || strings.ContainsFunc(a+b, func(r rune) bool { return !unicode.IsLetter(r) }) {
 		return false
 	}
 
 	x, y := withoutCommonEnds([]rune(a), []rune(b))
 	swapped := len(x) == 2 && len(y) == 2 && x[0] == y[1] && x[1] == y[0]
-	if swapped || max(len(x), len(y)) == 1 {
+	if swapped || (max(len(x), len(y)) == 1 && letters >= minLetters) {
 		return true
 	}
 

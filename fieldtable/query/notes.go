@@ -206,7 +206,11 @@ func (q *Filter) missing(c *condition, names map[string]bool, e Evidence) (n Not
 	if filter, ok := q.withColon(name, names); ok {
 		n.Readings = append(n.Readings, filter)
 	}
-	for _, filter := range q.nearest(name, e.Names) {
+	candidates := e.Names
+	if operand != "" { // beside an explanation, a name that is merely similar is noise
+		candidates = slices.DeleteFunc(slices.Clone(e.Names), func(k archive.KeyCount) bool { return fold(k.Key) != fold(name) })
+	}
+	for _, filter := range q.nearest(name, candidates) {
 		if !slices.Contains(n.Readings, filter) {
 			n.Readings = append(n.Readings, filter)
 		}

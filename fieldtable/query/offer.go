@@ -36,7 +36,7 @@ func (q *Filter) replaced(replacements map[node]string) []string {
 		switch n := n.(type) {
 		case negation:
 			return "NOT (" + write(n.of) + ")"
-		case *condition, *calculation, *calculatedTest, *junction:
+		case *condition, *calculation, *calculatedTest, *junction, *search:
 			if text, ok := replacements[n]; ok {
 				return text
 			}
@@ -112,9 +112,12 @@ func negatedTest(p predicate) (_ predicate, ok bool) {
 // opposite writes the filter for the messages that fail a positive one. Under [*] that takes a NOT in front.
 func opposite(positive string) string {
 	root, _, _ := parse(positive)
-	if c, ok := root.(*condition); ok && !c.hasEach() {
-		if negated, ok := negatedTest(c.test); ok {
-			return string(negated.append(nil, c.operand()))
+	if c, ok := root.(*condition); ok {
+		// tags <> vip also selects an empty array, for which NOT tags[*] = vip is unknown.
+		array, _, err := parseOperand(strings.TrimSuffix(c.operand(), "[*]"))
+		isPlain := err == nil && !array.hasEach() && c.operand() != "$body[*]"
+		if negated, ok := negatedTest(c.test); ok && isPlain {
+			return string(negated.append(nil, array.operand()))
 		}
 	}
 	return "NOT (" + positive + ")"

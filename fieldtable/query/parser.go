@@ -375,7 +375,7 @@ func (p *parser) asked(c *condition) (node, *Error) {
 	if _, more := operatorOf(p.tok); !more {
 		return p.condition(c)
 	}
-	left, err := p.sum(&operandExpression{c})
+	left, err := p.sum(&operandExpression{condition: c})
 	if err != nil {
 		return nil, err
 	}
@@ -647,7 +647,7 @@ func (p *parser) condition(c *condition) (node, *Error) {
 			if err != nil {
 				return nil, err
 			}
-			return p.compare(&operandExpression{c}, start.text, right)
+			return p.compare(&operandExpression{condition: c}, start.text, right)
 		}
 		l, err := p.literal(c, "after "+start.text, start.text == "=" || start.text == "<>")
 		c.test = &comparison{op: start.text, to: l}
@@ -793,7 +793,7 @@ func (p *parser) in(c *condition, not bool) (node, *Error) {
 				return nil, err
 			}
 		}
-		n, err := p.compare(&operandExpression{c}, "=", e)
+		n, err := p.compare(&operandExpression{condition: c}, "=", e)
 		if err != nil {
 			return nil, err
 		}
@@ -851,7 +851,7 @@ func (p *parser) between(c *condition, not bool) (node, *Error) {
 	if err != nil {
 		return nil, err
 	}
-	return p.within(&operandExpression{c}, lowExpression, highExpression, not)
+	return p.within(&operandExpression{condition: c}, lowExpression, highExpression, not)
 }
 
 // bound reads a value, or an expression where there is more.

@@ -108,7 +108,7 @@ func (s *ValueSample) judge(c *sampledCondition, t *sampledTerm, none string) (f
 
 	f = finding{in: c, term: t}
 	switch {
-	case t.otherSpelling != "" && !c.excludes():
+	case t.confusesSpellings() && !c.excludes():
 		number := string(t.literals[0].text)
 		f.text = number + " is compared as a number, so it also selects the text " + Text(t.otherSpelling) + " in " + c.operand + "."
 		f.meant = []string{c.operand + " = " + Text(number)}
@@ -140,7 +140,7 @@ func (c *sampledCondition) judgeType(t *sampledTerm) (f finding, ok bool) {
 		switch m.kind {
 		case numbersAsText, spelledBool: // text is compared all the same
 			due = false
-		case keyOfTable, wholeDay, patternOfTime:
+		case keyOfTable, packedText, wholeDay, patternOfTime:
 			due = t.never() && !c.redacted
 		case notATime, otherTimeUnit:
 			due = !t.comparable

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 )
@@ -11,7 +12,7 @@ import (
 // Settled reports whether no further message can lead to a hint. matched says that the filter has a match, which
 // shows that the conditions that it requires have held.
 func (s *ValueSample) Settled(matched bool) bool {
-	settled := true
+	settled := len(s.searches) == 0
 	for _, c := range s.conditions {
 		if matched && c.required && len(c.terms) == 1 {
 			c.terms[0].held = true
@@ -32,6 +33,9 @@ func (s *ValueSample) Probes(matched bool, names []archive.KeyCount) (probes []*
 	}
 
 	var filters []string
+	for _, e := range s.searches {
+		filters = append(filters, e.trimmed.filter)
+	}
 	for _, c := range s.conditions {
 		if c.mayOccur(names) {
 			filters = append(filters, c.probes(names)...)
@@ -172,10 +176,16 @@ func (c *sampledCondition) typeProbe(t *sampledTerm, hasText, hasOther bool) []s
 	switch {
 	case isEquality(t.test) && l.isBool && hasText:
 		return []string{c.operand + " MATCHES " + Text("(?i)^"+text+"$") + " AND NOT " + t.filter}
-	case isEquality(t.test) && l.kind == literalNumber && hasText && t.otherSpelling == "" && !c.excludes():
-		return []string{t.filter + " AND " + c.operand + " NOT LIKE " + string(appendQuoted(nil, text))}
+	case isEquality(t.test) && l.kind == literalNumber && hasText && !t.confusesSpellings() && !c.excludes():
+		otherSpelling := t.filter + " AND " + c.operand + " NOT LIKE " + string(appendQuoted(nil, text))
+		if t.ownSpelling {
+			return []string{otherSpelling}
+		}
+		return []string{otherSpelling, c.operand + " = " + Text(text)}
 	case isEquality(t.test) && l.kind == literalText && (isNumber(text) || isBoolWord(text)) && hasOther:
 		return []string{unquoted + " AND NOT " + t.filter}
+	case isEquality(t.test) && l.isTime && len(text) == len(time.DateOnly): // the other messages of that day
+		return []string{c.operand + " > " + Text(text) + " AND " + c.operand + " < " + Text(l.time.AddDate(0, 0, 1).Format(time.DateOnly))}
 	case isRange(t.test) && l.kind != literalNumber && isNumber(text):
 		return []string{
 			unquoted + " AND (NOT " + t.filter + " OR (" + t.filter + ") IS NULL) OR " + t.filter + " AND NOT " + unquoted,
@@ -200,6 +210,9 @@ func (s *ValueSample) Verify(names []archive.KeyCount, moreFollow bool, search f
 		o.unverified = o.unverified || !complete
 	}
 
+	for _, e := range s.searches {
+		verify(&e.asTyped, e.trimmed.held)
+	}
 	for _, c := range s.conditions {
 		if c.path != nil && !c.path.held {
 			verify(&c.path.occurrence, c.path.suspected())

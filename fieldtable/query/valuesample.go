@@ -22,6 +22,7 @@ const (
 type ValueSample struct {
 	filter     *Filter
 	conditions []*sampledCondition
+	searches   []*excludedSearch
 	scratch    Scratch
 }
 
@@ -37,6 +38,8 @@ type sampledCondition struct {
 	required bool
 	// typeChecked is set if the filter also tests the operand's type, so its author knows of mixed types.
 	typeChecked bool
+	// inSeconds is set if the operand is compared with NOW(), see markTimes.
+	inSeconds bool
 
 	terms []*sampledTerm
 	path  *sampledPath // nil unless the operand has steps
@@ -72,6 +75,9 @@ type sampledTerm struct {
 	comparable bool
 	// otherSpelling is a text that equals a number although it is spelled differently, as "1.1" equals 1.10.
 	otherSpelling string
+	// ownSpelling is set once a text was spelled like that number.
+	ownSpelling bool
+	unpacked    int // bytes, by observePacked
 }
 
 // occurrence is what is known of whether any message matches a filter.
@@ -113,6 +119,10 @@ func (q *Filter) NewValueSample() *ValueSample {
 	sample := &ValueSample{filter: q}
 	var typeChecked []string
 	walkConditions(q.root, position{required: true}, func(n node, at position) {
+		if e := newExcludedSearch(n); e != nil && at.underNot && len(sample.searches) < maxSampledConditions {
+			sample.searches = append(sample.searches, e)
+		}
+
 		source, ok := n.(*condition)
 		if !ok {
 			source = comparisonWithNow(n)
@@ -147,6 +157,10 @@ func newSampledCondition(written node, source *condition, at position) *sampledC
 	c := &sampledCondition{
 		written: written, source: source, operand: source.operand(), underNot: at.underNot, path: newSampledPath(source),
 		values: map[sampledValue]int{},
+	}
+
+	if calculated, ok := written.(*calculation); ok {
+		c.inSeconds = slices.ContainsFunc(calculated.summands(), summand.isNow)
 	}
 
 	positive, negated := withoutNegation(source.test)
@@ -215,6 +229,10 @@ func testedLiterals(p predicate) []literal {
 // Add reads the compared values of a message.
 func (s *ValueSample) Add(m archive.Message, d *fieldtable.Dialect) {
 	d = orLenient(d)
+	for _, e := range s.searches {
+		e.asTyped.add(m, d, &s.scratch)
+		e.trimmed.add(m, d, &s.scratch)
+	}
 	for _, c := range s.conditions {
 		if c.asValue != nil {
 			c.asValue.add(m, d, &s.scratch)
@@ -338,6 +356,7 @@ func (c *sampledCondition) observeElement(s *Scratch, d *datum) {
 	for i, t := range c.terms {
 		if !t.held && (i < maxGuessedTerms || bytes.EqualFold(bytes.TrimSpace(text), t.literals[0].text)) {
 			t.observeText(whole, c.several)
+			t.observePacked(c, s, text)
 		}
 	}
 }

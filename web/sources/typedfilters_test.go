@@ -1,6 +1,7 @@
 package sources
 
 import (
+	"encoding/base64"
 	"fmt"
 	"slices"
 	"strings"
@@ -79,6 +80,17 @@ func shopMessage(i int) (header, body []byte) {
 		e.Bool("gift", i%3 == 0)
 		e.Int64("created", sent.UnixMilli())
 		e.Timestamp("sent", sent.Unix())
+		e.Timestamp("due", sent.UnixMilli())
+		e.Timestamp("batch", time.Date(2026, 12, 1, i, 0, 0, 0, time.UTC).Unix())
+		e.Str("amount", nth(i, "19.90", "5.00"))
+		e.Str("version", nth(i, "1.1", "1.10", "2.0"))
+		e.Str("shipper", nth(i, "dhl", "ups"))
+		e.Str("packed", base64.StdEncoding.EncodeToString([]byte("Error: declined at /app/zebrafish.js:41")))
+		e.Array("roles", func(e *encode.Encoder) {
+			for _, role := range nth(i, []string{"admin", "ops"}, []string{"ops"}, nil) {
+				e.Str("", role)
+			}
+		})
 		e.Str("eta", sent.Format(time.RFC3339))
 		e.Bytes("owner", []byte(nth(i, "alice", "bob")))
 		e.Str("ctx", nth(i, `{"tenant": "acme"}`, `{"tenant":"acme-eu"}`))
@@ -201,6 +213,13 @@ func TestTypedMistakesWithoutACorrectionGetAHint(t *testing.T) {
 		"meta != platinum":                   "holds a table",
 		"$body.customer != platinum":         "holds a table",
 		"retries != three":                   "only a string can equal three",
+		"packed NOT CONTAINS zebrafish":      "only when it is unpacked",
+		"NOT search('ORD-104*')":             "Did you mean: NOT search(",
+		"length(tags) > 1":                   "EXISTS(tags[2])",
+		"NOW() - created < 3600":             "created > (NOW() - 3600) * 1000",
+		"created + 3600 > NOW()":             "created > (NOW() - 3600) * 1000",
+		"version = 1.1":                      "Did you mean: version = '1.1'",
+		"version = 1.10":                     "Did you mean: version = '1.10'",
 		"meta > 3":                           "holds a table",
 		"sent != yesterday":                  "is not read as one",
 		"eta < yesterday":                    "is not read as one",
@@ -263,6 +282,9 @@ func TestAnEmptyQueueGetsNoHint(t *testing.T) {
 }
 
 const typedMistakes = `
+batch != 2026-12-01                   => batch >= 2026-12-02
+shipper != dlh                        => shipper = ups
+roles[*] != admin                     => roles != admin
 tenant != Acme                        => tenant != acme
 tenant = ACME                         => tenant = acme
 tenant != 'acme '                     => tenant != acme
@@ -379,6 +401,13 @@ $body NOT CONTAINS Timeout            => $body.note = fine
 `
 
 const rightFilters = `
+amount = 19.9
+amount = 5
+shipper != dpd
+due > NOW() - 604800
+NOW() - due < 604800
+due / 1000 > NOW() - 604800
+NOT search('no such text*')
 tenant = acme
 tenant != acme
 tenant != globex

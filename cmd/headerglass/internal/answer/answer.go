@@ -83,6 +83,16 @@ func (a *Answer) Add(ctx context.Context, v sources.View) error {
 	return err
 }
 
+// AdvanceClock makes NOW() in the filter the present. It is otherwise the moment at which the filter was compiled.
+func (a *Answer) AdvanceClock() {
+	if a.Filter == nil || (!strings.Contains(a.Filter.String(), "NOW()") && !strings.Contains(a.Filter.String(), "UTC()")) {
+		return
+	}
+	if filter, err := query.Compile(a.Filter.String()); err == nil {
+		a.Filter = filter
+	}
+}
+
 // Needs returns how many more messages complete the answer, whichever they are. It returns 0 if there is no such number.
 func (a *Answer) Needs() int {
 	selects := (a.Filter != nil && !a.Filter.MatchesAll()) || !a.From.IsZero() || !a.To.IsZero()
