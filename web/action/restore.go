@@ -11,7 +11,7 @@ import (
 	"github.com/headerglass/headerglass/web/internal/actionplan"
 )
 
-// interruptedRun is the error of a restore in the journal until that restore ends.
+// interruptedRun is the error of a restore in the journal until that restore ends. The word is a stored format.
 const interruptedRun = "interrupted"
 
 // planRestore plans to publish the originals that one action has taken to their queue.

@@ -117,7 +117,8 @@ func (a *Answer) NewHints() (hints []string) {
 
 	for _, hint := range a.Hints() {
 		_, key, hasOffer := strings.Cut(hint, " Did you mean: ")
-		if words := strings.Fields(hint); !hasOffer {
+		if !hasOffer {
+			words := strings.Fields(hint)
 			key = strings.Join(words[:min(len(words), keyWords)], " ")
 		}
 		if len(a.toldHints) < mostTold && !slices.Contains(a.toldHints, key) {
