@@ -5,7 +5,6 @@ import * as inspector from "./inspect.js";
 import * as live from "./live.js";
 import * as list from "./rows.js";
 import { summarise } from "./summary.js";
-import { setZone } from "./zone.js";
 
 const densities = ["compact", "normal", "comfortable"];
 
@@ -16,7 +15,7 @@ function check(name, value) {
 }
 
 function set(name, value) {
-  if (name === "zone") return setZone(value);
+  if (name === "zone") return dispatchEvent(new CustomEvent("zonechange", { detail: { ...remembered(), zone: value } })); // see prefs.js
   const plain = { theme: "auto", density: "normal", keyboard: "on", sources: "line" };
   remember({ [name]: value });
   if (value === plain[name]) delete root.dataset[name];
@@ -62,6 +61,8 @@ function nothing() {
   tell(inspector.chosen() ? "This value cannot be used in that filter" : "Hover over or focus a header first");
 }
 
+const choice = () => import("./choice.js");
+
 const actions = {
   next: () => list.step(1),
   previous: () => list.step(-1),
@@ -80,8 +81,8 @@ const actions = {
   hex: () => inspector.focusBytes(),
   pause: () => live.toggle(),
   "show-new": () => live.showNew(),
-  mark: () => import("./marks.js").then((marks) => marks.mark()),
-  diff: () => import("./marks.js").then((marks) => marks.diff()),
+  mark: () => choice().then((module) => module.toggle()),
+  diff: () => choice().then((module) => module.diff()),
   zone: () => set("zone", root.dataset.zone === "local" ? "page" : "local"),
   denser: () => denser(-1),
   roomier: () => denser(1),
@@ -100,7 +101,7 @@ let prefix = "";
 document.addEventListener("keydown", (event) => {
   const target = event.target;
   if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
-  const typing = target.matches?.("input:not([type=radio]), select, textarea, [contenteditable]");
+  const typing = target.matches?.("input:not([type=radio], .pick *), select, textarea, [contenteditable]");
   if (event.key === "Escape") {
     const sheet = $("details.range[open]");
     if (sheet) fold(sheet, true);
@@ -130,7 +131,7 @@ document.addEventListener("pointerdown", (event) => {
   for (const sheet of $$("details.range[open]")) if (!sheet.contains(event.target)) fold(sheet);
 });
 
-on("click", "#mark", () => import("./marks.js").then((marks) => marks.mark($("#inspector article").dataset.seq)));
+on("click", "#mark", () => choice().then((module) => module.toggleOpen()));
 
 on("click", "#more [popovertarget]", () => fold($("#more"), true));
 
@@ -197,5 +198,5 @@ live.start();
 if ($("#rows")) import("./columns.js");
 if (root.dataset.heartbeat) import("./heartbeat.js");
 if ($("#search")) import("./onward.js");
-if (sessionStorage.getItem("headerglass-marks")?.length > 2) import("./marks.js"); // more than []
+if (sessionStorage.getItem("headerglass-marks")?.length > 2) choice(); // more than []
 resume();

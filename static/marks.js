@@ -1,26 +1,31 @@
-// Messages marked for comparison. Loaded with the first mark, or where there are marks already.
+// Marked messages and their comparison. choice.js loads this, and uses the marks for actions.
 import { $, $$, count, tell } from "./dom.js";
 import { current } from "./rows.js";
 
 const key = "headerglass-marks";
 const runKey = "headerglass-marks-run";
-const most = 8;
+export const most = 8;
 
-function marked() {
+export function marked() {
   try {
-    return JSON.parse(sessionStorage.getItem(key) || "[]").filter((seq) => /^([\w.-]+:)?\d+$/.test(seq)).slice(0, most);
+    return JSON.parse(sessionStorage.getItem(key) || "[]").filter((seq) => /^([\w.-]+:)?\d+$/.test(seq));
   } catch {
     return [];
   }
 }
 
-function keep(seqs) {
+/** @param {string[]} seqs all marks from now on */
+export function keep(seqs) {
+  const before = marked();
+  for (const seq of seqs.slice(0, most)) if (!before.slice(0, most).includes(seq)) copyOf(seq);
   try {
+    if (!seqs.length) sessionStorage.removeItem(copies);
     sessionStorage.setItem(key, JSON.stringify(seqs));
   } catch {
     // Without a memory there is nothing to compare later.
   }
   draw();
+  dispatchEvent(new Event("marks"));
 }
 
 // What is marked can still be compared when the explorer has evicted it: its headers and properties are kept here.
@@ -64,11 +69,10 @@ export function mark(seq = here()) {
   if (seqs.includes(seq)) {
     keep(seqs.filter((s) => s !== seq));
     tell(`Message ${seq} unmarked`);
-  } else if (seqs.length === most) {
+  } else if (seqs.length >= most) {
     tell(`At most ${most} messages can be compared at once`);
   } else {
     keep([...seqs, seq]);
-    copyOf(seq);
     tell(`Message ${seq} marked, ${count(seqs.length + 1, "message")} in total`);
   }
 }
@@ -79,6 +83,7 @@ export function diff() {
   const seq = here();
   if (seqs.length === 1 && seq && seq !== seqs[0]) seqs = [...seqs, seq];
   if (seqs.length < 2) tell("Mark two messages with x first");
+  else if (seqs.length > most) tell(`At most ${most} messages can be compared at once`);
   else location.assign(address(seqs));
 }
 
@@ -100,15 +105,12 @@ function draw() {
     bar.children[1].textContent = "Compare";
     bar.children[2].type = "button";
     bar.children[2].textContent = "Clear";
-    bar.children[2].onclick = () => {
-      sessionStorage.removeItem(copies);
-      keep([]);
-    };
+    bar.children[2].onclick = () => keep([]);
     document.body.append(bar);
   }
   bar.children[0].textContent = `${seqs.length} marked`;
-  bar.children[1].hidden = seqs.length < 2;
-  bar.children[1].href = address(seqs);
+  bar.children[1].hidden = seqs.length < 2 || seqs.length > most;
+  bar.children[1].href = address(seqs.slice(0, most));
 }
 
 /** Drops marks of an earlier run of the explorer, whose numbers mean other messages now. */

@@ -324,7 +324,7 @@ export function start() {
   on("pointerdown", "#rows", (event) => (pressed = event.target.closest("tr[data-seq]")));
   on("click", "#rows", (event) => {
     const row = event.detail ? pressed : event.target.closest("tr[data-seq]");
-    if (!row || !plain(event) || !getSelection().isCollapsed) return;
+    if (!row || event.target.closest(".pick") || !plain(event) || !getSelection().isCollapsed) return;
     event.preventDefault();
     open(row);
   });

@@ -86,7 +86,7 @@ func TestEmbeddedFiles(t *testing.T) {
 
 // The scripts are part of the first view, so they stay small: 21,000 bytes compressed, each by
 // itself as they travel. The bound is on what is written here; htmx comes on top, complete.js comes
-// with the focus of the filter, marks.js with the first mark, lastcopy.js with an eviction,
+// with the focus of the filter, choice.js and marks.js with checkboxes or the first mark, lastcopy.js with an eviction,
 // onward.js with a search that takes long, views.js where something is watched, drop.js, columns.js with alike.js,
 // and heartbeat.js once the page is there, moment.js with the sheet of times, widths.js with the heads of columns,
 // and copy.js with the first copied value. current.js with its imports, sections.js and command.js belong to other
@@ -100,7 +100,7 @@ func TestScriptsAreSmall(t *testing.T) {
 	later := []string{
 		"complete.js", "marks.js", "lastcopy.js", "onward.js", "views.js", "drop.js", "moment.js", "widths.js",
 		"copy.js", "current.js", "steady.js", "morph.js", "command.js", "session.js", "columns.js", "heartbeat.js",
-		"alike.js", "sections.js",
+		"alike.js", "sections.js", "choice.js",
 	}
 	for name, hashed := range a.hashed {
 		if path.Ext(name) == ".js" && path.Dir(name) == "." && !slices.Contains(later, name) {

@@ -30,7 +30,7 @@ function addEdge(head) {
   head.append(edge);
 }
 
-const addEdges = () => $$(".rows thead th:not(.marks)").forEach(addEdge);
+const addEdges = () => $$(".rows thead th:not(.marks, .pick)").forEach(addEdge);
 addEdges();
 addEventListener("columns", addEdges);
 

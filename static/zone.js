@@ -1,14 +1,10 @@
 // The server writes every time, in the zone of the URL or of the cookie that prefs.js sets.
-import { $$, remembered, root } from "./dom.js";
+import { $$, root } from "./dom.js";
 
 /** A time of the day as the page shows it. */
 export function moment(t) {
   const page = new URL(location).searchParams.get("tz") || "UTC";
   return t.toLocaleTimeString("en-GB", { timeZone: root.dataset.zone === "local" ? undefined : page });
-}
-
-export function setZone(zone) {
-  dispatchEvent(new CustomEvent("zonechange", { detail: { ...remembered(), zone } }));
 }
 
 // A URL must mean the same range in a colleague's browser.

@@ -32,6 +32,11 @@ func (s *Server) operator(r *http.Request) (user string, err error) {
 	return v.User, nil
 }
 
+func (s *Server) mayAct(r *http.Request) bool {
+	_, refused := s.operator(r)
+	return refused == nil
+}
+
 // serveActions serves the choice of messages, or with an id the plan, the progress or the result of an action.
 func (s *Server) serveActions(w http.ResponseWriter, r *http.Request) error {
 	req, err := s.params.Parse(r)

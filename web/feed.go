@@ -17,6 +17,7 @@ import (
 	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/budget"
+	"github.com/headerglass/headerglass/web/internal/acting"
 	"github.com/headerglass/headerglass/web/internal/api"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/live"
@@ -71,6 +72,7 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 	drawn := page.req
 	drawn.Telling = req.Telling
 	layout := layoutOf(&drawn, nil)
+	checkboxes := s.mayAct(r)
 	in := s.gate.Still(r)
 	stream := live.Stream{
 		Filter:   page.req.Query.Filter,
@@ -81,7 +83,8 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 		Anew:     r.URL.Query().Has("run") && r.URL.Query().Get("run") != s.runOf(&req),
 		Rows: func(ctx context.Context, w io.Writer, snaps []archive.Snapshot, ms []archive.Message) error {
 			v := view.At(snaps)
-			l := listing.List{Rows: rows(v, ms, drawn, layout, v.Status().Gaps), Sourced: together}
+			l := listing.List{Rows: rows(v, ms, drawn, layout, v.Status().Gaps), Sourced: together, Checkboxes: checkboxes}
+			acting.FillCheckboxes(v, ms, &l)
 			l.Columns = columns(layout, &drawn)
 			for i := range l.Rows {
 				l.Rows[i].New = len(ms) <= 12 // many at once leave no time to fade in

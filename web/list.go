@@ -61,7 +61,7 @@ func (s *Server) pageAround(r *http.Request, req params.Request, selected archiv
 	if p.Cause, err = s.causePage(r, &req); err != nil {
 		return p, err
 	}
-	if p.Page, err = s.listPage(r.Context(), req, selected); p.Cause != nil {
+	if p.Page, err = s.listPage(r, req, selected); p.Cause != nil {
 		p.Title, p.Section = p.Cause.Name(), shell.SectionFailures
 		p.Current = s.stillCurrent(current, req.View, p.Broker)
 		p.Reminders = s.reminders(r)
@@ -71,7 +71,8 @@ func (s *Server) pageAround(r *http.Request, req params.Request, selected archiv
 
 // listPage builds the page of the list that req asks for, with selected as
 // the opened message; the zero Message opens none.
-func (s *Server) listPage(ctx context.Context, req params.Request, selected archive.Message) (listing.Page, error) {
+func (s *Server) listPage(r *http.Request, req params.Request, selected archive.Message) (listing.Page, error) {
+	ctx := r.Context()
 	p := listing.Page{Frame: s.frame(&req), Sources: s.overview()}
 	p.Section = shell.SectionMessages
 	p.Bar = listing.QueryBar{Query: req.Q, Run: s.runOf(&req), Started: s.started, Acts: acting.Offered(req.View), HidesLeft: req.HidesLeft}
@@ -89,9 +90,10 @@ func (s *Server) listPage(ctx context.Context, req params.Request, selected arch
 		err := showFilterError(ctx, &p, req)
 		return p, err
 	}
+	p.List.Checkboxes = s.mayAct(r)
 	page := fitting{
 		view: req.View, gaps: p.Broker.Gaps, links: p.Links,
-		list: listing.List{Selected: p.List.Selected, Sourced: req.Together},
+		list: listing.List{Selected: p.List.Selected, Sourced: req.Together, Checkboxes: p.List.Checkboxes},
 	}
 	if req.Steps {
 		page.steps = s.steps(&req)

@@ -8,6 +8,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/listing"
+	"github.com/headerglass/headerglass/web/internal/acting"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/preview"
 	"github.com/headerglass/headerglass/web/sources"
@@ -112,12 +113,14 @@ func (f fitting) fit(
 		slices.Reverse(ms)
 		l.Rows = rows(f.view, ms, req, layout, nil)
 		l.Columns = columnsOfRows(layout, &req, l.Rows)
+		acting.FillCheckboxes(f.view, ms, &l)
 		f.steps(ms, l.Rows)
 		err := l.Fit(ctx, f.links, room(maxRowsBytes, f.links))
 		return ms[:len(l.Rows)], l.Rows, err
 	}
 	l.Rows = rows(f.view, ms, req, layout, f.gaps)
 	l.Columns = columnsOfRows(layout, &req, l.Rows)
+	acting.FillCheckboxes(f.view, ms, &l)
 	if req.Query.Ascending {
 		slices.Reverse(l.Rows)
 	}

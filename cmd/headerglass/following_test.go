@@ -106,7 +106,7 @@ func TestNodeActionsTakeCopiesOfAQueueInUseAfterAPass(t *testing.T) {
 	awaitMatches(t, w.site, isCopied, 3)
 
 	w.post("/queues", url.Values{"do": {"read"}}, nil)
-	eventually.Contains(t, hangTimeout, "the copies can be ticked", func() string { return string(get(t, w.site+"/actions", 200)) }, `name="m"`)
+	eventually.Contains(t, hangTimeout, "the copies can be chosen", func() string { return string(get(t, w.site+"/?view=list", 200)) }, `1@`)
 	w.actOnPage("i = 2", url.Values{"do": {"delete"}}, 1)
 	a.untilWaiting(t, "dlq", 1)
 }

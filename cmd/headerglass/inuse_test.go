@@ -391,11 +391,11 @@ func TestNodeActionBesideACopyFindsTheCopiedArrivals(t *testing.T) {
 
 	p.open("/")
 	p.picture("backlog")
+	if got := eval[int](t, p.ctx, `document.querySelectorAll('.pick input:not([value=""])').length`); got != backlog {
+		t.Errorf("an action can take %d rows, want %d", got, backlog)
+	}
 	p.hitAmong("#list-menu summary", "⋯")
 	p.click("Move or delete…")
-	if got := eval[int](t, p.ctx, `document.querySelectorAll("input[name=m]").length`); got != backlog {
-		t.Errorf("%d messages can be ticked, want %d", got, backlog)
-	}
 	p.click("Plan a delete")
 	do(t, p.ctx, "type the number", chromedp.SendKeys("input[name=count]", fmt.Sprint(backlog+copied)))
 	p.hitAmong("button", "Delete 5")

@@ -68,8 +68,10 @@ func TestNodeActionsOnThePage(t *testing.T) {
 
 	user.open("/actions?q=x-exception-message")
 	user.audit("choice")
-	do(t, user.ctx, "tick two of three twins", chromedp.Click(`input[value="41"]`), chromedp.Click(`input[value="43"]`))
-	user.click("Plan a delete")
+	user.open("/?q=x-exception-message")
+	user.clickBox("41", 0)
+	user.clickBox("43", 0)
+	user.click("Delete 2…")
 	user.reads("h1", "Delete 2 messages")
 	do(t, user.ctx, "type the count", chromedp.SendKeys(`input[name=count]`, "2"))
 	user.hit("Delete 2 messages")

@@ -4,7 +4,6 @@ package actions
 import (
 	"cmp"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 
@@ -15,7 +14,7 @@ import (
 	"github.com/headerglass/headerglass/views/shell"
 )
 
-// Choice is the page on which messages and an action are chosen.
+// Choice is the page on which an action is chosen for the matches of a filter.
 type Choice struct {
 	shell.Frame
 	Back shell.WayBack
@@ -24,10 +23,11 @@ type Choice struct {
 	QueueNames []string
 	// TrialWait is how long a trial watches by default.
 	TrialWait time.Duration
-	// Filter is that of the list, with its time range. Matches counts its messages, and Rows are the newest.
+	// Filter is that of the list, with its time range. Matches counts its messages.
 	Filter  string
 	Matches uint64
-	Rows    []Row
+	// Deprecated: Rows are not rendered, because messages are chosen in the list.
+	Rows []Row
 	// Incomplete says that a queue may have matches that the page has not stored.
 	Incomplete bool
 	// Refusal says why this page cannot act; it then shows the commands only.
@@ -49,7 +49,9 @@ type Selection struct {
 	Withheld bool
 }
 
-// Row is a message that can be ticked.
+// Row is an element of Choice.Rows.
+//
+// Deprecated: Messages are chosen in the list.
 type Row struct {
 	Seq       uint64
 	ID, Cause string
@@ -137,10 +139,6 @@ func (c *Choice) heading() shell.Heading {
 		h.Note += " with " + c.Filter
 	}
 	return h
-}
-
-func (c *Choice) causesDiffer() bool {
-	return slices.ContainsFunc(c.Rows, func(r Row) bool { return r.Cause != c.Rows[0].Cause })
 }
 
 func (j *Job) title() string {

@@ -51,6 +51,8 @@ type List struct {
 	Telling []string
 	// Sourced: the rows say which source they come from.
 	Sourced bool
+	// Checkboxes lets the user choose rows for an action.
+	Checkboxes bool
 	// Steps is how many messages a story has room for; 0: the list is none. Later is the place that
 	// the next steps are after, "" where these are the last ones.
 	Steps int
@@ -107,6 +109,8 @@ type Row struct {
 	Moments     []time.Time  // the times that cells say, zero where they say none; nil: none does
 	New         bool         // arrived while the page was open: fades in
 	Gaps        []source.Gap // between this message and the one below it, newest first
+	// CheckboxValue names the message to an action. It is empty if no action can take the message.
+	CheckboxValue string
 	// Step is what led to this message from the one above it in a story; nil: there is none.
 	Step  *Step
 	drawn string // the row and its gaps as they are drawn, from Fit; "": not yet

@@ -32,7 +32,7 @@ type Redrive struct {
 	// Set is a change of a header, and Trial says that five messages go first.
 	Set   string
 	Trial bool
-	// Seq, if set, is the number of the only message to send.
+	// Seq, if set, names the only message to send, as the field m does.
 	Seq string
 }
 

@@ -193,7 +193,7 @@ func RedriveButton(f Frame, r Redrive) templ.Component {
 	})
 }
 
-// MoveOrDelete leads to the page on which single messages and any action are chosen.
+// MoveOrDelete leads to the page on which any action is chosen for the messages of a filter.
 func MoveOrDelete(url string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

@@ -20,6 +20,7 @@ type Chosen struct {
 	added  []identity
 	seqs   []uint64 // of added
 	left   []uint64 // of those that an action has taken
+	gone   int      // selected, but known not to be in the queue
 
 	// Of the current reading:
 	queue stamps.Set
@@ -48,6 +49,9 @@ func NewChosen(of *archive.Archive) *Chosen {
 func (c *Chosen) Add(m archive.Message) {
 	c.added, c.seqs = append(c.added, identityOf(m, journal.FingerprintOf(m))), append(c.seqs, m.Seq())
 }
+
+// AddMissing counts a selected message that is no longer stored, or has left the queue, so that the plan says so.
+func (c *Chosen) AddMissing() { c.gone++ }
 
 // Len returns the number of selected messages.
 func (c *Chosen) Len() int { return len(c.added) }
@@ -126,7 +130,8 @@ func copyInto(b *sources.Batch, m archive.Message) (archive.Message, error) {
 	}, m.Received(), m.Body(), nil)
 }
 
-func (c *Chosen) missing() (n int) {
+func (c *Chosen) missing() int {
+	n := c.gone
 	for _, one := range c.byKey {
 		n += max(one.wanted-one.met, 0)
 	}

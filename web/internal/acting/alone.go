@@ -11,16 +11,11 @@ import (
 	"github.com/headerglass/headerglass/web/sources"
 )
 
-// OfferAlone adds the actions on an open message, if it could be ticked.
+// OfferAlone adds the actions on an open message, if it could be chosen in the list.
 func OfferAlone(all sources.View, m archive.Message, frame shell.Frame, o *opened.Opened) {
 	name := all.Key(m).Source
-	v, err := all.Alone(name)
-	if err != nil || !readsQueue(v.Status()) {
-		return
-	}
-
-	filter, err := query.Compile(lastSeenInQueue(v.Status()))
-	if err != nil || filter.Match(m, nil, new(query.Scratch)) != query.Yes {
+	filter := choosable(all, name)
+	if filter == nil || filter.Match(m, nil, new(query.Scratch)) != query.Yes {
 		return
 	}
 
@@ -31,7 +26,8 @@ func OfferAlone(all sources.View, m archive.Message, frame shell.Frame, o *opene
 	o.ActionsURL = links.Actions()
 
 	if o.Failure != nil {
+		v, _ := all.Alone(name) // choosable has found it
 		frame.PlanCountsDelivery = PlanCountsDelivery(v)
-		o.Redrive = shell.RedriveButton(frame, shell.Redrive{Label: "Redrive this message…", URL: o.ActionsURL, Seq: seq})
+		o.Redrive = shell.RedriveButton(frame, shell.Redrive{Label: "Redrive this message…", URL: o.ActionsURL, Seq: rowValue(all, m)})
 	}
 }

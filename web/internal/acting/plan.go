@@ -50,10 +50,9 @@ type choice struct {
 	copyMatches bool
 }
 
-// plan chooses what the explorer shows: the ticked messages, or else all that match.
+// plan chooses what the explorer shows: the messages that the fields m name, or else all that match.
 func plan(ctx context.Context, desk *action.Desk, req *params.Request, r action.Request, form url.Values) (id string, err error) {
-	views := Sources(req.View)
-	if len(views) == 0 {
+	if len(Sources(req.View)) == 0 {
 		return "", action.UsageError("actions need a source that reads a queue and requeues its messages")
 	}
 	if err := readOptions(&r, form); err != nil {
@@ -64,31 +63,44 @@ func plan(ctx context.Context, desk *action.Desk, req *params.Request, r action.
 		r.Filter = req.Query.Filter
 	}
 
-	matched, unmatched, err := storedMatches(ctx, views, req.Query)
-	if err != nil {
-		return "", err
-	}
-	if len(matched) > 1 && (r.Verb != action.Redrive || form.Has("m")) {
-		return "", action.UsageError("these messages are in several queues, which only a redrive of all of them can take at once")
-	}
-
 	var parts []action.SourcePart
-	if form.Has("m") {
-		parts, err = tickedPart(matched, unmatched, form["m"])
+	if isFromList(form["m"]) {
+		parts, err = chosenRows(req.View, form["m"])
 	} else {
-		parts, err = filteredParts(ctx, desk, req.Query, r.Verb, matched, unmatched, form)
+		parts, err = matchingParts(ctx, desk, req, r.Verb, form)
 	}
 	if err != nil {
 		return "", err
-	}
-	if len(parts) == 0 {
-		return "", noMatch(ctx, req, unmatched)
 	}
 
 	if r.Verb == action.Redrive && (req.Together || req.View.Skips()) {
 		r.Leave = req.View.Leaving()
 	}
 	return desk.PlanAll(parts, r)
+}
+
+// matchingParts returns the matches of the filter, or the messages whose plain numbers are in the fields m. The filter
+// then only tells which queue the numbers are of.
+func matchingParts(
+	ctx context.Context, desk *action.Desk, req *params.Request, verb action.Verb, form url.Values,
+) (parts []action.SourcePart, err error) {
+	matched, unmatched, err := storedMatches(ctx, Sources(req.View), req.Query)
+	if err != nil {
+		return nil, err
+	}
+	if len(matched) > 1 && (verb != action.Redrive || form.Has("m")) {
+		return nil, action.UsageError("these messages are in several queues, which only a redrive of all of them can take at once")
+	}
+
+	if form.Has("m") {
+		parts, err = tickedPart(matched, unmatched, form["m"])
+	} else {
+		parts, err = filteredParts(ctx, desk, req.Query, verb, matched, unmatched, form)
+	}
+	if err == nil && len(parts) == 0 {
+		err = noMatch(ctx, req, unmatched)
+	}
+	return parts, err
 }
 
 func storedMatches(ctx context.Context, views []sources.View, q sources.Query) (matched, unmatched []choice, err error) {
@@ -192,8 +204,13 @@ func ticked(v sources.View, seqs []string) (*action.Chosen, error) {
 		if err != nil {
 			return nil, errors.Join(action.UsageError("a ticked message is no longer stored"), err)
 		}
+
+		before := chosen.Len()
 		if err := add(m); err != nil {
 			return nil, err
+		}
+		if chosen.Len() == before {
+			chosen.AddMissing()
 		}
 	}
 	return chosen, nil
@@ -202,6 +219,10 @@ func ticked(v sources.View, seqs []string) (*action.Chosen, error) {
 // readOptions reads what the flags of the command say. A field that was left empty is its default.
 func readOptions(r *action.Request, form url.Values) (err error) {
 	field := func(name string) string { return cmp.Or(strings.TrimSpace(form.Get(name)), "0") }
+	// The list has one form for all actions, so its field must not become the target of a redrive.
+	if r.Verb == action.Move && form.Has("move_to") {
+		form.Set("to", form.Get("move_to"))
+	}
 	r.To = form.Get("to")
 	if r.Verb == action.Delete {
 		r.To = ""

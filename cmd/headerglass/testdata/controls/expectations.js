@@ -467,6 +467,13 @@ const keys = [
 /** @type {Expectation[]} */
 const acting = [
   {
+    name: "choose a row", selector: "#rows .pick input", inEachTour: true, turn: 0,
+    does: "one chosen row, and no other message",
+    holds: (before, now) => textOf($("#chosen")) === "1 chosen" && $$("#rows :checked").length === 1 && now.message === before.message,
+    then: named("clear the choice"),
+  },
+  { name: "clear the choice", selector: "#choice [type=reset]", does: "no chosen row", holds: (_, now) => !now.marked && !$("#rows :checked") },
+  {
     family: "redrive", label: /^Redrive(…| all| these| \d)/, inEachTour: true,
     does: "a plan for as many messages as it says, or else for those of the list",
     holds: async (before, now, { label, href }) => {
