@@ -30,7 +30,7 @@ const (
 	errorLater   = "out of stock"
 
 	messagesPerService = 6
-	// alternatingMessages changes the exchange more often than maxExchangeChanges in package action.
+	// alternatingMessages is more than one batch of confirms, with another exchange for each message.
 	alternatingMessages = 110
 )
 
@@ -185,6 +185,13 @@ func (a *actingOn) openExplorer() (end func()) {
 	return end
 }
 
+// openRereader returns while an explorer holds the dead letters. It requeues them after a second, and reads them again.
+func (a *actingOn) openRereader(deadLetters int) (end func()) {
+	site, end := startPicking(a.t, "--amqp", a.url, "--management", a.management, "--queue", "dlq", "--mode", "peek", "--hold", "1s")
+	sourcesWhen(a.t, site, "it has read them", func(s checkedSource) bool { return s.Stored == deadLetters })
+	return end
+}
+
 func TestNodeCompatPlainConsumersSurviveTwoRedrives(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(4) {
@@ -226,7 +233,15 @@ func TestNodeCompatPlainConsumersSurviveTwoRedrives(t *testing.T) {
 			}
 			flags := management + "|--queue|dlq|--all|--set|x-retry-count=0"
 
-			plan := a.act(exitOK, "redrive", flags, route, "--unset failure_reason")
+			first := flags
+			endRereader := func() {}
+			if seed%4 == 0 {
+				first = management + "|--dead-letters|--all|--set|x-retry-count=0"
+				endRereader = a.openRereader(failures)
+			}
+
+			plan := a.act(exitOK, "redrive", first, route, "--unset failure_reason", fmt.Sprintf("%d messages redriven.", failures))
+			endRereader()
 			if strings.Contains(plan, "the original exchange") != (route == "the original exchange") {
 				t.Errorf("the route is not %s:\n%s", route, plan)
 			}
