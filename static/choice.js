@@ -54,8 +54,8 @@ const storeRows = (rows) => store({ ...stored(), rows });
 
 /** @returns {HTMLElement[]} */
 const shownRows = () => $$("#rows tr:has(> .pick)");
-/** @type {(row: HTMLElement) => HTMLInputElement} */
-const boxOf = (row) => $(".pick input", row);
+/** @param {HTMLElement} row */
+const boxOf = (row) => /** @type {HTMLInputElement} */ (row.querySelector(".pick input"));
 /** @param {HTMLElement} row */
 const keyOf = (row) => row.dataset.seq ?? "";
 /** @param {string} key */
@@ -252,7 +252,7 @@ function drawExports(keys) {
 
 /** Tab stops at one row, and so at one checkbox. */
 function roveBoxes() {
-  for (const row of shownRows()) boxOf(row).tabIndex = $("a", row).tabIndex;
+  for (const row of shownRows()) boxOf(row).tabIndex = row.querySelector("a")?.tabIndex ?? 0;
 }
 
 function draw() {
