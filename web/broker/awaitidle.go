@@ -65,6 +65,9 @@ func (l *Lister) awaitIdle(ctx context.Context, counter *depthCounter, host *dea
 			continue
 		}
 
+		if counter.refused[q.Name] && holders != nil && holders[q.Name] == deadletters.Unlisted { // only old statistics had a consumer
+			q.Consumers = 0
+		}
 		if q.Depth() == 0 && holders[q.Name] != deadletters.Application && host.Name == l.vhost { // the messages may have become unacked since the listing
 			if unacked := l.api().UnackedNow(ctx, q.Name); unacked != nil {
 				q.Unacknowledged = int64(asCount(*unacked))

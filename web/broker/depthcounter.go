@@ -26,6 +26,7 @@ type depthCounter struct {
 	ch   *amqp.Channel // nil: nothing can be counted
 
 	backlogs map[string]action.Backlog // by queue
+	refused  map[string]bool           // likewise
 }
 
 func (l *Lister) openDepthCounter(ctx context.Context, vhost string) (_ *depthCounter, end func()) {
@@ -36,7 +37,7 @@ func (l *Lister) openDepthCounter(ctx context.Context, vhost string) (_ *depthCo
 		wait = deadletters.ReportTime
 	}
 
-	c := &depthCounter{backlogs: map[string]action.Backlog{}}
+	c := &depthCounter{backlogs: map[string]action.Backlog{}, refused: map[string]bool{}}
 	conn, _, end, err := dialFor(ctx, cfg, wait)
 	if err != nil {
 		return c, func() {}
@@ -55,7 +56,7 @@ func (c *depthCounter) openChannel() {
 }
 
 func (c *depthCounter) count(q *source.Queue) {
-	if c.ch == nil {
+	if c.ch == nil || c.refused[q.Name] {
 		return
 	}
 	if q.Type == "stream" { // its readers take nothing away
@@ -65,6 +66,7 @@ func (c *depthCounter) count(q *source.Queue) {
 
 	declared, refused := c.ch.QueueDeclarePassive(q.Name, false, false, false, false, nil)
 	if refused != nil {
+		c.refused[q.Name] = true
 		c.openChannel()
 		return
 	}

@@ -121,6 +121,7 @@ func expirationOf(m Publication) (set, valid bool) {
 // accepted is what the broker has taken so far without closing the channel. Its limits on size and
 // on routing keys (topic permissions) cannot be asked for, only tried.
 type accepted struct {
+	any       bool
 	exchanges map[string]bool
 	largest   int             // body
 	keys      map[string]bool // up to maxAcceptedKeys
@@ -129,6 +130,7 @@ type accepted struct {
 }
 
 func (a *accepted) add(m *sent) {
+	a.any = true
 	a.exchanges[m.exchange] = true
 	a.largest = max(a.largest, len(m.Body))
 	if len(a.keys) < maxAcceptedKeys {
@@ -151,7 +153,7 @@ func (p *Publisher) travelsAlone(m Publication, exchange string) bool {
 	a := &p.accepted
 	mayBeTopic := p.exchange != "" && !p.routed // a Router's exchanges are fanouts
 	newKey := mayBeTopic && len(a.keys) < maxAcceptedKeys && !a.keys[string(m.RoutingKey)]
-	return !a.exchanges[exchange] || a.distrust || len(m.Body) > a.largest || newKey
+	return !a.any || !a.exchanges[exchange] || a.distrust || len(m.Body) > a.largest || newKey
 }
 
 // blamesMessage reports whether the broker closed the channel or connection because of one message,

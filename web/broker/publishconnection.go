@@ -23,6 +23,8 @@ type publishConnection struct {
 	lastTag uint64        // the publishing sequence number
 	// largestBody is the largest that the broker has accepted.
 	largestBody int
+	// exchanges have accepted a message. Targets take turns, and each turn would otherwise try them one by one.
+	exchanges map[string]bool
 
 	publisher atomic.Pointer[Publisher] // nil between two of them
 	blocked   atomic.Bool               // at any time so far
@@ -30,7 +32,7 @@ type publishConnection struct {
 }
 
 func dialPublishing(ctx context.Context, d *dial.Dialer) (*publishConnection, error) {
-	c := &publishConnection{}
+	c := &publishConnection{exchanges: map[string]bool{}}
 	conn, _, failed := d.DialAny(ctx, func(raw *dial.Socket) io.ReadWriteCloser {
 		c.publishing = &publishing{
 			Socket: raw, in: bufio.NewReaderSize(raw, 64<<10),

@@ -182,6 +182,7 @@ func (r *Router) Send(ctx context.Context, route action.Route, messages iter.Seq
 	}
 
 	p.accepted.largest = r.publishing.largestBody
+	p.accepted.exchanges = r.publishing.exchanges
 	err = p.publishOn(ctx, r.publishing, func(yield func(Publication) bool) {
 		messages(func(m action.Message) bool { return yield(Publication(m)) })
 	}, func(o Outcome) {
