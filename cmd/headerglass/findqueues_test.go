@@ -52,7 +52,8 @@ func TestNodeDeadLettersBesideAConsumer(t *testing.T) {
 
 			hold := func() {
 				a.untilWaiting(t, tc.queue, n)
-				if release := a.holdAll(tc.queue, tc.tag, n); tc.leaves {
+				release := a.holdAll(tc.queue, tc.tag, n)
+				if tc.leaves {
 					time.AfterFunc(time.Second, release)
 				}
 			}
