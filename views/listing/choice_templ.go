@@ -74,7 +74,7 @@ func choiceBar(p Page) templ.Component {
 			return templ_7745c5c3_Err
 		}
 		if !p.NoFailures {
-			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 5, "<button type=\"submit\" class=\"go\" name=\"do\" value=\"redrive\">")
+			templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 5, "<button type=\"submit\" class=\"go\" name=\"do\" value=\"redrive\" formnovalidate>")
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -95,7 +95,7 @@ func choiceBar(p Page) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 8, "</summary><div class=\"sheet small\"><label>To queue <input type=\"text\" name=\"move_to\" autocapitalize=\"off\" spellcheck=\"false\"></label> <button type=\"submit\" name=\"do\" value=\"move\">Plan the move</button></div></details> <button type=\"submit\" name=\"do\" value=\"delete\">")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 8, "</summary><div class=\"sheet small\"><label>To queue <input type=\"text\" name=\"move_to\" required autocapitalize=\"off\" spellcheck=\"false\"></label> <button type=\"submit\" name=\"do\" value=\"move\">Plan the move</button></div></details> <button type=\"submit\" name=\"do\" value=\"delete\" formnovalidate>")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

@@ -468,9 +468,21 @@ const keys = [
 const acting = [
   {
     name: "choose a row", selector: "#rows .pick input", inEachTour: true, turn: 0,
+    variant: () => (pageName() === "message" && $("#rows .pick input").value ? " for an action" : ""),
     does: "one chosen row, and no other message",
     holds: (before, now) => textOf($("#chosen")) === "1 chosen" && $$("#rows :checked").length === 1 && now.message === before.message,
     then: named("clear the choice"),
+  },
+  {
+    selector: "#choice :is(.takes > button, [name=move_to])", sample: () => "orders",
+    does: "a plan for the chosen row",
+    holds: (_, now) => now.page === "actions" && $$("#change [name=m]").filter((field) => field.value).length === 1,
+    then: (control) => /^Cancel$/.test(control.label),
+  },
+  {
+    name: "move without a target", selector: "#choice .sheet button", times: 1,
+    does: "the focus on the missing queue",
+    holds: () => document.activeElement.matches("[name=move_to]:invalid"),
   },
   { name: "clear the choice", selector: "#choice [type=reset]", does: "no chosen row", holds: (_, now) => !now.marked && !$("#rows :checked") },
   {
