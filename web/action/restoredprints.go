@@ -1,6 +1,7 @@
 package action
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -21,7 +22,9 @@ type restoredInto struct {
 func printAcrossRestores(m archive.Message) journal.Fingerprint {
 	if headers := headersOf(m); (framework.Message{Headers: headers}).NeedsTextHeaders() && headers.Valid() == nil {
 		table, _ := m.HeaderTable()
-		m = new(preparer).withTable(m, withOwnHeadersAsText(table)) // as a restore publishes it
+		if restored := withOwnHeadersAsText(table); !bytes.Equal(restored, table) {
+			m = new(preparer).withTable(m, restored)
+		}
 	}
 	return journal.FingerprintWithoutRoute(m, "CC", "BCC", keyHeader)
 }
