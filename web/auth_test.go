@@ -195,6 +195,28 @@ func TestFailedLoginsOfAnAddressAreLimited(t *testing.T) {
 	g.get("/", "Authorization", basic("ann", testPassword)).want(200)
 }
 
+func TestABrowserThatHasLoggedInIsNotSlowedByGuesses(t *testing.T) {
+	g := newGuarded(t)
+	ann := basic("ann", testPassword)
+	var cookie string
+	for _, c := range g.get("/", "Authorization", ann, "Accept", "text/html").want(200).Cookies() {
+		if c.Name == "headerglass_browser" && c.HttpOnly && c.Path == "/" {
+			cookie = c.Name + "=" + c.Value
+		}
+	}
+	for i := range 20 {
+		g.get("/", "Authorization", basic("ann", fmt.Sprint(i))).want(401)
+	}
+
+	g.get("/", "Cookie", cookie).want(401)
+	metrics := string(g.get("/metrics", "Authorization", ann, "Cookie", cookie).want(200).body)
+	for _, want := range []string{"headerglass_login_failures_total 20\n", "headerglass_logins_throttled_total 0\n"} {
+		if !strings.Contains(metrics, want) {
+			t.Errorf("the metrics lack %q", want)
+		}
+	}
+}
+
 func TestLoginsAreNotLogged(t *testing.T) {
 	g := newGuarded(t)
 	g.get("/", "Authorization", basic("typed-in-the-wrong-field", "mistyped")).want(401)
@@ -228,7 +250,7 @@ func TestLiveFeedNeedsALogin(t *testing.T) {
 	srv := g.listen(t)
 	page := g.get("/", "Accept", "text/html", "Authorization", basic("ann", testPassword)).want(200)
 	cookies := page.Cookies()
-	if len(cookies) != 1 || !cookies[0].HttpOnly || cookies[0].SameSite != http.SameSiteStrictMode ||
+	if len(cookies) != 2 || !cookies[0].HttpOnly || cookies[0].SameSite != http.SameSiteStrictMode ||
 		cookies[0].Path != "/live" ||
 		cookies[0].Domain != "" {
 		t.Fatalf("cookies %v", page.Header.Values("Set-Cookie"))

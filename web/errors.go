@@ -272,7 +272,8 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, err error) {
 		return
 	}
 	level := slog.LevelDebug
-	if _, logged := errors.AsType[*access.SignOnError](err); f.Status >= 500 && !logged {
+	_, logged := errors.AsType[*access.SignOnError](err)
+	if f.Status >= 500 && !logged && !errors.Is(err, access.ErrBusy) { // the guard logs logins, at a bounded rate
 		level = slog.LevelWarn
 	}
 	s.logger.Log(r.Context(), level, "request failed",

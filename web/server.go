@@ -276,7 +276,7 @@ func New(cfg Config) (*Server, error) {
 		Version: cfg.Version, Sources: s.sources, Watches: cfg.Watches, Feeds: s.live, Budget: s.budget,
 		Ready:    func() bool { return s.RootSources().View().Ready() },
 		Admitted: s.admitted, Pages: s.pages, Long: s.long,
-		FullDecodes: &s.fullDecodes, ExportsCutOff: &s.exportsCutOff,
+		FullDecodes: &s.fullDecodes, ExportsCutOff: &s.exportsCutOff, Guard: cfg.Guard,
 	})
 	s.handler = s.newRouter()
 	return s, nil

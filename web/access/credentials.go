@@ -8,9 +8,10 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"crypto/subtle"
+	"encoding/binary"
 	"errors"
 	"fmt"
-	"net/netip"
+	"hash"
 	"runtime"
 	"strings"
 	"sync"
@@ -59,6 +60,8 @@ type user struct {
 	hash []byte // bcrypt
 	cost int
 	id   Identity
+	// cookie is the value of the user's browser cookie.
+	cookie string
 	// proved is the digest of the password that was found right last.
 	proved atomic.Pointer[digest]
 }
@@ -66,6 +69,7 @@ type user struct {
 // hasher makes digests and bounds how many passwords are hashed at once.
 type hasher struct {
 	key   [32]byte
+	macs  sync.Pool // every request needs two digests
 	slots chan struct{}
 	lines lines
 }
@@ -73,19 +77,22 @@ type hasher struct {
 func newHasher() *hasher {
 	h := &hasher{slots: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))}
 	rand.Read(h.key[:])
+	h.macs.New = func() any { return hmac.New(sha256.New, h.key[:]) }
 	return h
 }
 
 // digest hashes parts so that no two lists of parts hash the same.
-func (h *hasher) digest(kind string, parts ...[]byte) (d digest) {
-	m := hmac.New(sha256.New, h.key[:])
-	fmt.Fprintf(m, "%s %d", kind, len(parts))
+func (h *hasher) digest(kind string, parts ...[]byte) digest {
+	m := h.macs.Get().(hash.Hash)
+	defer h.macs.Put(m)
+	m.Reset()
+
+	text := append(append(make([]byte, 0, 128), kind...), 0)
 	for _, p := range parts {
-		fmt.Fprintf(m, " %d ", len(p))
-		m.Write(p)
+		text = append(binary.AppendUvarint(text, uint64(len(p))), p...)
 	}
-	m.Sum(d[:0])
-	return d
+	m.Write(text)
+	return digest(m.Sum(text[:0]))
 }
 
 // readCredentials reads a file of users as htpasswd -B writes it and a file
@@ -124,6 +131,7 @@ func (h *hasher) addUser(c *credentials, line string) error {
 		return errors.New("this user is also on an earlier line")
 	}
 	u := &user{hash: []byte(hash), cost: cost, id: Identity(h.digest("user", []byte(name), []byte(hash)))}
+	u.cookie = signName(name, u.hash)
 	c.users[name] = u
 	c.ids[u.id] = true
 	if c.decoys[cost] == nil {
@@ -149,6 +157,7 @@ func eachLine(name string, f func(line string) error) error {
 	if err != nil {
 		return err
 	}
+	raw = bytes.ReplaceAll(bytes.ReplaceAll(raw, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n"))
 	lines, n := bufio.NewScanner(bytes.NewReader(raw)), 0
 	lines.Buffer(nil, maxCredentialsBytes+1)
 	empty := true
@@ -178,48 +187,59 @@ type presented struct {
 	secret []byte
 }
 
-// known returns whose p is, if that can be told without hashing a password: a
-// token, or a password that was found right before.
-func (h *hasher) known(c *credentials, p presented) (id Identity, ok bool) {
-	d := h.digest("token", p.secret)
+// token returns whose token a secret is.
+func (h *hasher) token(c *credentials, secret []byte) (id Identity, ok bool) {
+	if len(c.tokens) == 0 {
+		return id, false
+	}
+
+	d := h.digest("token", secret)
 	for _, t := range c.tokens {
 		if subtle.ConstantTimeCompare(t[:], d[:]) == 1 {
 			return Identity(t), true
 		}
 	}
-	u := c.users[p.user]
+	return id, false
+}
+
+// hasPasswords is false where only a token can be right. It does not tell whether the name exists.
+func (c *credentials) hasPasswords(name string) bool { return len(c.decoys) > 0 && name != "" }
+
+// cached reports whether a password is the one that was last found right for a name.
+func (c *credentials) cached(name string, password digest) (id Identity, ok bool) {
+	u := c.users[name]
 	if u == nil {
 		return id, false
 	}
 	proved := u.proved.Load()
-	if proved == nil {
+	if proved == nil || subtle.ConstantTimeCompare(proved[:], password[:]) != 1 {
 		return id, false
 	}
-	d = h.digest("password", []byte(p.user), p.secret)
-	return u.id, subtle.ConstantTimeCompare(proved[:], d[:]) == 1
+	return u.id, true
 }
 
-// prove is known for a password that has to be hashed. It waits its turn and fails with ErrBusy
+// prove compares a password, and hashes it unless it is cached. It waits for the CPU, and fails with ErrBusy
 // when that takes too long. Whoever shares an address waits in one line, and so does whoever tries
 // one name from there: a flood of one makes nobody else wait longer than for one more.
-func (h *hasher) prove(
-	ctx context.Context, c *credentials, p presented, from netip.Prefix,
-) (id Identity, ok bool, err error) {
-	if len(c.decoys) == 0 || p.user == "" {
-		return id, false, nil
+func (h *hasher) prove(ctx context.Context, c *credentials, a *loginAttempt) (id Identity, ok bool, err error) {
+	if id, ok := c.cached(a.user, a.password); ok || !c.hasPasswords(a.user) {
+		return id, ok, nil
 	}
-	if len(p.secret) > bcryptBytes {
-		return id, false, ErrLongPassword
+
+	// The budget bounds this line, so it needs no timeout, which would refuse a right password after slow wrong ones.
+	leave, err := h.lines.enter(ctx, a.who)
+	if err != nil {
+		return id, false, ErrBusy
 	}
+	defer leave()
+
 	ctx, cancel := context.WithTimeout(ctx, hashWait)
 	defer cancel()
-	for _, line := range []party{{from, p.user}, {network: from}} {
-		leave, err := h.lines.enter(ctx, line, 0)
-		if err != nil {
-			return id, false, ErrBusy
-		}
-		defer leave()
+	leave, err = h.lines.enter(ctx, party{network: a.who.network, hasCookie: a.who.hasCookie})
+	if err != nil {
+		return id, false, ErrBusy
 	}
+	defer leave()
 	select {
 	case h.slots <- struct{}{}:
 		defer func() { <-h.slots }()
@@ -227,9 +247,10 @@ func (h *hasher) prove(
 		return id, false, ErrBusy
 	}
 	// The same password may have been proved while this one waited.
-	if id, ok := h.known(c, p); ok {
+	if id, ok := c.cached(a.user, a.password); ok {
 		return id, true, nil
 	}
+	p := a.presented
 	u := c.users[p.user]
 	right := false
 	for cost, decoy := range c.decoys {
@@ -242,8 +263,7 @@ func (h *hasher) prove(
 	if !right {
 		return id, false, nil
 	}
-	d := h.digest("password", []byte(p.user), p.secret)
-	u.proved.Store(&d)
+	u.proved.Store(new(a.password))
 	return u.id, true, nil
 }
 
@@ -258,9 +278,8 @@ type line struct {
 	n    int           // who is in it; guarded by lines.mu
 }
 
-// enter waits for the caller's turn in a line, which leave ends. Where as many as most are in it,
-// it fails with ErrBusy; 0: any number may be.
-func (l *lines) enter(ctx context.Context, key party, most int) (leave func(), err error) {
+// enter waits for the caller's turn in a line, which leave ends.
+func (l *lines) enter(ctx context.Context, key party) (leave func(), err error) {
 	l.mu.Lock()
 	if l.open == nil {
 		l.open = make(map[party]*line)
@@ -269,10 +288,6 @@ func (l *lines) enter(ctx context.Context, key party, most int) (leave func(), e
 	if one == nil {
 		one = &line{turn: make(chan struct{}, 1)}
 		l.open[key] = one
-	}
-	if most > 0 && one.n >= most {
-		l.mu.Unlock()
-		return nil, ErrBusy
 	}
 	one.n++
 	l.mu.Unlock()

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/http/httptest"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
@@ -171,9 +170,21 @@ func TestEachCostIsCompared(t *testing.T) {
 		t.Errorf("%d costs, want 2", len(c.decoys))
 	}
 	for user, password := range map[string]string{"ann": testPassword, "carl": "carl's", "bob": "bob's"} {
-		_, ok, err := g.hash.prove(t.Context(), c, presented{user: user, secret: []byte(password)}, netip.Prefix{})
+		_, ok, err := g.hash.prove(t.Context(), c, &loginAttempt{who: party{name: 1}, presented: presented{user: user, secret: []byte(password)}})
 		if !ok || err != nil {
 			t.Errorf("%s is not let in: %v", user, err)
 		}
 	}
+}
+
+func TestBareCarriageReturnsEndLines(t *testing.T) {
+	other := strings.Repeat("f", 40)
+	g := newGuarded(t)
+	write(t, g.tokens, "# scripts\r"+testToken+"\r"+other+"\r")
+	write(t, g.users, "ann:"+hashed(t, "a")+"\rbob:"+hashed(t, "b")+"\r")
+	g.clock.forward(reloadInterval)
+
+	g.admits("the first token", g.bearer(testToken))
+	g.admits("the second token", g.bearer(other))
+	g.admits("the second user", g.basic("bob", "b"))
 }

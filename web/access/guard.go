@@ -7,8 +7,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"log/slog"
 	"net/http"
+	"net/netip"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -60,8 +62,8 @@ type Guard struct {
 	hash     *hasher
 	creds    *reloaded[credentials]
 	limiter  *limiter
-	lates    lines // of those who log in beyond the limit
-	tokens   bool  // bearer tokens are offered
+	nameSeed maphash.Seed
+	tokens   bool // bearer tokens are offered
 
 	lastRefusal atomic.Pointer[string] // of a user without a role
 }
@@ -78,12 +80,16 @@ func New(cfg Config) (*Guard, error) {
 		cfg.Now = time.Now
 	}
 	g := &Guard{
-		cfg:     cfg,
-		logger:  cfg.Logger,
-		now:     cfg.Now,
-		hash:    newHasher(),
-		limiter: newLimiter(cfg.Now),
-		tokens:  cfg.TokenFile != "",
+		cfg:      cfg,
+		logger:   cfg.Logger,
+		now:      cfg.Now,
+		hash:     newHasher(),
+		nameSeed: maphash.MakeSeed(),
+		tokens:   cfg.TokenFile != "",
+	}
+	g.limiter = &limiter{
+		now: cfg.Now, check: g.check, log: newGuessLog(cfg.Logger),
+		budgets: map[party]*budget{}, waitingRequests: map[netip.Prefix]int{},
 	}
 	if cfg.OIDC != nil {
 		o := *cfg.OIDC
@@ -121,47 +127,36 @@ func (g *Guard) Login(r *http.Request) (Identity, error) {
 	if !ok {
 		return Identity{}, ErrLogin
 	}
-	if id, ok := g.hash.known(c, p); ok {
+	if id, ok := g.hash.token(c, p.secret); ok {
 		return id, nil
 	}
-	finish, wait := g.limiter.begin(r.RemoteAddr, p.user)
-	if wait > 0 {
-		return g.late(r, c, p, wait)
+	if len(p.secret) > bcryptBytes && c.hasPasswords(p.user) {
+		return Identity{}, ErrLongPassword
 	}
-	id, ok, err := g.hash.prove(r.Context(), c, p, Network(r.RemoteAddr))
-	finish(err == nil && !ok)
-	switch {
-	case err != nil:
-		return Identity{}, err
-	case !ok:
-		// Neither the name nor anything else that was typed: it may be a
-		// password in the wrong field.
-		g.logger.Warn("login refused", "remote", r.RemoteAddr)
-		return Identity{}, ErrLogin
+
+	a := &loginAttempt{presented: p, remote: r.RemoteAddr, network: Network(r.RemoteAddr), creds: c}
+	a.password = g.hash.digest("password", []byte(p.user), p.secret)
+	a.who = party{name: maphash.String(g.nameSeed, p.user), hasCookie: hasBrowserCookie(r, c.users[p.user])}
+	if !a.who.hasCookie {
+		a.who.network = a.network
 	}
-	return id, nil
+
+	for {
+		id, err := g.limiter.submit(r.Context(), a)
+		if !errors.Is(err, errAbandoned) {
+			return id, err
+		}
+	}
 }
 
-// late checks a password although too many have failed: what is right is not refused for others'
-// failures. These take turns, so that guessing goes no faster.
-func (g *Guard) late(r *http.Request, c *credentials, p presented, wait time.Duration) (Identity, error) {
-	if p.user == "" {
-		return Identity{}, &LimitError{wait} // no token is like it
+// check uses the files as they are now, because they may have changed while the attempt waited.
+func (g *Guard) check(ctx context.Context, a *loginAttempt) (Identity, *credentials, error) {
+	c := g.creds.get()
+	id, ok, err := g.hash.prove(ctx, c, a)
+	if err == nil && !ok {
+		err = ErrLogin
 	}
-	who := party{Network(r.RemoteAddr), p.user}
-	ctx, cancel := context.WithTimeout(r.Context(), lateWait)
-	defer cancel()
-	leave, err := g.lates.enter(ctx, who, lateLine)
-	if err != nil {
-		return Identity{}, &LimitError{wait}
-	}
-	id, ok, err := g.hash.prove(r.Context(), c, p, who.network)
-	if err == nil && ok {
-		leave()
-		return id, nil
-	}
-	time.AfterFunc(addrFailInterval, leave)
-	return Identity{}, &LimitError{wait}
+	return id, c, err
 }
 
 // offered reads the Authorization of r.

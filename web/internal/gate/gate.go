@@ -72,6 +72,7 @@ func (g *Gate) Admit(w http.ResponseWriter, r *http.Request, route Route) (ok bo
 		}
 		if isBasic := v.By == access.ByPassword || v.By == access.ByToken; isBasic && !route.Feed && wantsPage(r) {
 			g.Guard.GivePass(w, r, v.ID, g.Base+route.PageFeed)
+			g.Guard.RememberBrowser(w, r, v.Login, g.Base)
 		}
 	}
 	if !v.Role.Allows(route.Role) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/contract"
 	"github.com/headerglass/headerglass/web/live"
@@ -33,6 +34,7 @@ type Config struct {
 	Admitted, Pages, Long *budget.Limiter
 
 	FullDecodes, ExportsCutOff *atomic.Uint64
+	Guard                      *access.Guard // may be nil
 }
 
 // Metrics is an http.Handler that serves a registry of its own.
@@ -117,6 +119,10 @@ func metrics() []metric {
 		{"exports_cut_off_total", counter,
 			"Exports cut off because messages were evicted before they were written.",
 			func(r *reading) float64 { return float64(r.server.ExportsCutOff.Load()) }},
+		{"login_failures_total", counter, "Wrong passwords and tokens. One that a client repeats counts once.",
+			func(r *reading) float64 { failed, _ := r.server.Guard.LoginCounts(); return float64(failed) }},
+		{"logins_throttled_total", counter, "Logins that had to wait, or were refused, because too many had failed. A rise means guessing.",
+			func(r *reading) float64 { _, throttled := r.server.Guard.LoginCounts(); return float64(throttled) }},
 		{"websocket_clients", gauge, "Open websockets.",
 			func(r *reading) float64 { return float64(r.server.Feeds.Conns()) }},
 		{"budget_max_bytes", gauge, "Memory budget of active requests, in bytes.",
