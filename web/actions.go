@@ -71,7 +71,7 @@ func (s *Server) serveJob(w http.ResponseWriter, r *http.Request, req *params.Re
 	p := acting.DescribeJob(&j)
 	p.Frame = s.frame(req)
 	p.Back = wayBack(r.Context(), req, &p.Frame)
-	p.Rows = planRows(req, &j)
+	p.Rows = planRows(r.Context(), req, &j)
 	p.TrialWait = cmp.Or(s.cfg.Actions.TrialWait, action.DefaultTrialWait)
 
 	// The filter selects what has just been sent, so every page under it would be empty.

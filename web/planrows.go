@@ -1,6 +1,7 @@
 package web
 
 import (
+	"context"
 	"slices"
 
 	"github.com/a-h/templ"
@@ -10,18 +11,22 @@ import (
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/preview"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 // planColumns is how many columns fit into a plan, beside those that the filter requires.
 const planColumns = 4
 
 // planRows renders the first messages of a job's plan with the columns of the list. It returns nil if there are none.
-func planRows(req *params.Request, j *action.Job) templ.Component {
+func planRows(ctx context.Context, req *params.Request, j *action.Job) templ.Component {
 	if len(j.Rows) == 0 {
 		return nil
 	}
 
-	layout := layoutOf(req, j.Rows)
+	// A few rows differ in little, so the newest stored messages help to find the columns that the list has.
+	newest, _ := req.View.Run(ctx, sources.Query{Limit: preview.SampleSize})
+	sample := slices.Concat(j.Rows, newest.Messages)
+	layout := layoutOf(req, sample[:min(len(sample), preview.SampleSize)])
 	layout.Columns = slices.DeleteFunc(layout.Columns, func(c preview.Column) bool {
 		return c.NarrowOnly || (c.Rank >= planColumns && !c.Required)
 	})

@@ -47,6 +47,7 @@ func TestNodeActionsOnThePage(t *testing.T) {
 	user.click("Redrive…")
 	user.reads("h1", "Redrive 40 messages from dlq to orders")
 	user.reads(".page-head", "virtual host "+a.vhost)
+	user.reads(".plan-rows", "and 30 more")
 	user.audit("first-plan")
 	user.hit("Send all 40 without a trial")
 	user.reads("h1", "40 sent to orders")
@@ -63,6 +64,7 @@ func TestNodeActionsOnThePage(t *testing.T) {
 	user.audit("activity")
 	user.click("Restore…")
 	user.reads("#plan", "The messages that were redriven also remain")
+	user.reads(".plan-rows", "and 30 more")
 	user.hit("Restore 40 messages")
 	user.reads("#step", "40 messages restored.")
 

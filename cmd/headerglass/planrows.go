@@ -22,6 +22,7 @@ func printPlanRows(std stdio, r *action.Request, p *action.Plan) {
 	// An action has no --redact. But whoever has set the explorer's variable does not want those values on the screen.
 	redaction, err := archive.ParseRedaction(std.env.get("HEADERGLASS_REDACT"))
 	if err != nil {
+		printNotes(std.err, []string{"the messages are not shown, because HEADERGLASS_REDACT is not valid: " + err.Error()})
 		return
 	}
 
@@ -29,6 +30,7 @@ func printPlanRows(std stdio, r *action.Request, p *action.Plan) {
 	table.Filter = r.Filter
 	table.Dialect = r.Dialect
 	printer.Sourced = len(p.Queues) > 1
+	printer.WithBody = true
 	printer.Attach(table)
 	copies := sources.Batch{Redact: redaction}
 	for _, m := range p.Rows {

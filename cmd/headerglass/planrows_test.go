@@ -23,7 +23,7 @@ func TestNodePlanShowsItsRowsOnlyOnATerminal(t *testing.T) {
 	screenOf := func(env string, args ...string) string {
 		cmd := childCommand(t.Context(), args...)
 		cmd.Env = append(cmd.Env, "NO_COLOR=1", env)
-		terminal, err := pty.StartWithSize(cmd, &pty.Winsize{Rows: 24, Cols: 160})
+		terminal, err := pty.StartWithSize(cmd, &pty.Winsize{Rows: 24, Cols: 80})
 		noError(t, err)
 		screen, _ := io.ReadAll(terminal) // on Linux it ends with EIO
 		noError(t, cmd.Wait())
@@ -51,7 +51,7 @@ func TestNodePlanShowsItsRowsOnlyOnATerminal(t *testing.T) {
 	a.untilWaiting(t, "q", 14)
 	screen := screenOf("HEADERGLASS_REDACT=token", dryRun...)
 	expectRows("dry run", screen)
-	if strings.Contains(screen, "secret") || !strings.Contains(screen, "(redacted)") {
+	if strings.Contains(screen, "secret") || !strings.Contains(screen, "(redact") {
 		t.Errorf("the token is not redacted:\n%s", screen)
 	}
 

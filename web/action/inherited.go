@@ -110,12 +110,13 @@ func (p *preparer) doubtOfKnownMessage(ctx context.Context, t *trail, at parking
 	sameQueue := slices.ContainsFunc(earlier, func(f earlierFailure) bool { return f.queue == at.queue })
 	inheritable := slices.ContainsFunc(earlier, func(f earlierFailure) bool { return f.namedTarget })
 	parkedByConsumer := slices.ContainsFunc(earlier, func(f earlierFailure) bool { return !f.byBroker })
+	similarKey := slices.ContainsFunc(earlier, func(f earlierFailure) bool { return f.differsInEndOfKey(at) })
 
 	switch {
 	case !inheritable && t.message().Parked() && t.failure.Queue == target: // the target's consumer has added that header
 	case sameQueue && (at.key == target || routing.Namesake(at.key) == target):
 	case routing.Namesake(at.queue) == target && !p.servesOthers(ctx, at.queue, target):
-	case sameQueue && !parkedByConsumer && !p.servesOthers(ctx, at.queue, target):
+	case sameQueue && (!parkedByConsumer || similarKey) && !p.servesOthers(ctx, at.queue, target):
 		p.markUnproven(t, at)
 	default:
 		return "it was parked with another exchange, key or queue than that message"
@@ -157,16 +158,19 @@ func (p *preparer) acceptsInheritedOrigin() bool {
 func (p *preparer) otherService(ctx context.Context, t *trail, at parking, earlier []earlierFailure) string {
 	names := []string{at.queue, at.key}
 	if len(earlier) > 0 { // without them, it may be the exchange of all services
-		names = append(names, at.exchange)
+		names = slices.Concat(names, []string{at.exchange}, keyWords(at.key))
 	}
 
 	for _, name := range names {
-		usedBefore := slices.ContainsFunc(earlier, func(f earlierFailure) bool { return f.queue == name || f.exchange == name || f.key == name })
+		usedBefore := slices.ContainsFunc(earlier, func(f earlierFailure) bool {
+			return f.queue == name || f.exchange == name || f.key == name || slices.Contains(keyWords(f.key), name)
+		})
 		owner := cmp.Or(routing.Namesake(name), name)
 		holdsFailures := routing.NamedForFailures(owner) || slices.Contains([]string{at.queue, p.Queue, t.redrivenFrom}, owner)
 
 		// orders.error may also serve orders.urgent.
-		if !usedBefore && !holdsFailures && !strings.HasPrefix(t.redrivenTo, owner) && p.exists(ctx, owner) == yes {
+		ofTarget := strings.HasPrefix(t.redrivenTo, owner) || slices.Contains(keyWords(t.redrivenTo), owner)
+		if !usedBefore && !holdsFailures && !ofTarget && p.exists(ctx, owner) == yes {
 			return owner
 		}
 	}

@@ -112,6 +112,11 @@ func TestOrigin_OfAMessageWithTheHeadersOfARedrive(t *testing.T) {
 		"forwarded, some exchange":      {alone, parked{exchange: "parcels"}, doubted},
 		"forwarded, some queue":         {alone, parked{queue: "lot"}, doubted},
 
+		"a key for each error": {alone, parked{key: "order.timeout", err: "timeout"}, sent},
+		"the same, shared":     {shared, parked{key: "order.timeout", err: "timeout"}, doubted},
+		"another's first word": {alone, parked{key: "shipping.timeout"}, refused},
+		"another's last word":  {alone, parked{key: "order.shipping"}, refused},
+
 		"the target's key":       {shared, parked{key: "orders"}, sent},
 		"the target's queue":     {shared, parked{queue: "orders.error"}, sent},
 		"a growing key":          {shared, parked{key: "order.order.failed.2"}, sent},

@@ -33,6 +33,13 @@ func (at parking) sameWay(other parking) bool {
 	return at.queue == other.queue && sameExchange && slices.Equal(keyWords(at.key), keyWords(other.key))
 }
 
+// differsInEndOfKey is true for orders.invalid and orders.timeout: one service may end its key with the kind of error.
+func (at parking) differsInEndOfKey(other parking) bool {
+	at.key, _, _ = strings.Cut(at.key, ".")
+	other.key, _, _ = strings.Cut(other.key, ".")
+	return at.sameWay(other)
+}
+
 // keyWords leaves out what one service changes from failure to failure: a count, as in retry.2, and a prefix that it
 // adds each time, as in error.error.order.
 func keyWords(key string) []string {

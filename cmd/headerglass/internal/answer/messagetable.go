@@ -2,6 +2,7 @@ package answer
 
 import (
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -81,10 +82,22 @@ func (t *messageTable) chooseColumns() (names []string) {
 	}
 
 	names, t.cells = export.Preview(t.held, t.answer.Filter, t.answer.DialectOf, limit)
+	if t.printer.WithBody && !slices.Contains(names, "$body") {
+		names = t.endWithBody(max(limit-1, 1))
+	}
 	for i, name := range names {
 		names[i] = strings.TrimPrefix(name, "$")
 	}
 	return names
+}
+
+// endWithBody chooses up to so many columns, and adds the body after them.
+func (t *messageTable) endWithBody(limit int) (names []string) {
+	names, chosen := export.Preview(t.held, t.answer.Filter, t.answer.DialectOf, limit)
+	body, _ := query.CompileOperand("$body")
+	t.answer.Columns = []*query.Operand{body}
+	t.cells = func(m archive.Message) []query.Cell { return append(chosen(m), t.namedCells(m)...) }
+	return append(names, "$body")
 }
 
 // namedCells reads the columns of --cols.

@@ -28,6 +28,8 @@ type Printer struct {
 	Bold  bool
 	// Sourced says that the messages are of several sources.
 	Sourced bool
+	// WithBody makes a table show the body, even if that leaves no room for a column that differs more.
+	WithBody bool
 
 	messages *messageTable
 	table    *table
