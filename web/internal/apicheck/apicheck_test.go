@@ -1,7 +1,7 @@
 // Package apicheck tests that programs written against a release still compile.
 //
 // testdata/RELEASE.api.gz has the exported API of a release, and RELEASE.txt the incompatible
-// changes that static/manual/upgrading.md explains. apidiff also reports every use of a type that
+// changes that UPGRADING.md explains. apidiff also reports every use of a type that
 // has become an alias for one in another package, although such programs compile; those reports are
 // in RELEASE.aliases.txt. To add a release:
 //
@@ -110,11 +110,8 @@ func TestReleasedAPIIsKept(t *testing.T) {
 	if len(names) < 7 {
 		t.Fatalf("the APIs of releases are missing: %v, %v", names, err)
 	}
-	manual, err := os.ReadFile("../../../static/manual/upgrading.md")
+	upgrading, err := os.ReadFile("UPGRADING.md")
 	noError(t, err)
-	renamed, err := os.ReadFile("../../UPGRADING.md")
-	noError(t, err)
-	manual = append(manual, renamed...)
 	for _, name := range names {
 		release := strings.TrimSuffix(name, ".api.gz")
 		api, err := fs.ReadFile(data, name)
@@ -134,8 +131,8 @@ func TestReleasedAPIIsKept(t *testing.T) {
 		}
 		for _, change := range broken {
 			name, _, _ := strings.Cut(change, ": ")
-			if !bytes.Contains(manual, []byte(name[strings.LastIndexAny(name, ". ")+1:]+"`")) {
-				t.Errorf("upgrading.md does not name %s", name)
+			if !bytes.Contains(upgrading, []byte(name[strings.LastIndexAny(name, ". ")+1:]+"`")) {
+				t.Errorf("UPGRADING.md does not name %s", name)
 			}
 		}
 	}
