@@ -14,6 +14,11 @@ import (
 
 // BenchmarkMixedRoutes redrives 1,000 messages of which every tenth came through the default exchange, and 1,000 that
 // all came through one exchange. It compares the fastest of three runs of each.
+//
+// On 2 cores of an AMD EPYC, the mixed redrive takes 0.9 times as long on loopback. At a round trip of 30 ms it takes
+// 1.0 times as long, which is 2.2 s.
+//
+//	go test -run '^$' -bench MixedRoutes -benchtime 1x ./cmd/headerglass
 func BenchmarkMixedRoutes(b *testing.B) {
 	const runs = 3
 

@@ -21,6 +21,16 @@ import (
 const clicksPerTurn = 12
 
 // BenchmarkOpenMessage times a click on a row until the message is painted, in turns with release 694f3ea.
+//
+// It builds that release, which paints only the headers, and clicks in Chromium at 1280 × 720. The goal is a median of at
+// most 1.5 times that release's. Each of these ratios is of 72 clicks in each version, on 2 cores of an Intel Xeon:
+//
+//	body                  1 KiB   64 KiB
+//	JSON                  1.1     1.2
+//	text in short lines   1.1     1.3
+//	binary                1.2     1.3
+//
+//	go test -run '^$' -bench OpenMessage -benchtime 3x ./cmd/headerglass
 func BenchmarkOpenMessage(b *testing.B) {
 	dir := buildNowAndThen(b, "694f3ea")
 	ctx := browsertest.Start(b)

@@ -32,6 +32,15 @@ func echoing(t *testing.T) string {
 	return l.Addr().String()
 }
 
+// TestRelayMemory checks the memory bound of a relay with --memory 16MiB and busy connections. These figures are from
+// 2 cores of an AMD EPYC. RSS includes about 40 MiB of the mapped executable.
+//
+//	connections   peak RSS   bound
+//	200           86 MiB     119 MiB
+//	2,000         136 MiB    161 MiB
+//	6,000         205 MiB    255 MiB
+//
+//	HEADERGLASS_SOAK=2m go test -tags soak -v -parallel 1 -run RelayMemory ./cmd/headerglass
 func TestRelayMemory(t *testing.T) {
 	for _, connections := range []int64{200, 2000, 6000} {
 		t.Run(fmt.Sprint(connections), func(t *testing.T) { floodRelay(t, connections) })

@@ -13,6 +13,17 @@ import (
 )
 
 // BenchmarkRoundTrips counts the round trips and AMQP connections of commands whose broker is 40 ms away.
+//
+// It counts the round trips that happen one after the other, including TCP handshakes and requests to the management API.
+// These are the counts for classic queues on RabbitMQ 4.2. Quorum queues need more, and so does a redrive that has to
+// declare an exchange to reach its target.
+//
+//	redrive 12 queues of 20 messages each              306
+//	query those 12 queues                              79
+//	move one message out of 10,000                     59
+//	redrive 500 messages with different routing keys   53, or 75 without the management API
+//
+//	go test -run '^$' -bench RoundTrips -benchtime 1x ./cmd/headerglass
 func BenchmarkRoundTrips(b *testing.B) {
 	keepAPIConnections()
 	q := startBenchQueues(b, rabbittest.Options{})

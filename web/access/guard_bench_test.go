@@ -11,6 +11,10 @@ import (
 )
 
 // BenchmarkLoggedIn compares the requests of a browser that has logged in with those of a token, which nothing limits.
+//
+// On 2 cores of an AMD EPYC, checking the password of a user who has logged in takes 2.5 µs for each request:
+//
+//	go test -run '^$' -bench LoggedIn ./web/access
 func BenchmarkLoggedIn(b *testing.B) {
 	hash, err := bcrypt.GenerateFromPassword([]byte(testPassword), bcrypt.MinCost)
 	if err != nil {

@@ -15,7 +15,15 @@ import (
 // BenchmarkClusterCopy measures the CPU time of three nodes without a copy, with the durable temporary queue, and with
 // the exclusive one that a copy without the management API gets. All clients are on one node.
 //
-//	HEADERGLASS_BROKER=rabbitmq-newest go test -run '^$' -bench ClusterCopy -benchtime 6x ./web/broker
+// The three cases take turns. These are the times of all nodes together, for one message of 1 KiB that a worker consumes
+// from a classic queue, with RabbitMQ 4.3 on 2 cores of an AMD EPYC:
+//
+//	messages                                               no copy   exclusive   durable
+//	transient, as fast as flow control allows              74 µs     129 µs      129 µs
+//	persistent, each after the confirm of the one before   840 µs    890 µs      1,075 µs
+//
+//	HEADERGLASS_BROKER=rabbitmq-newest go test -run '^$' -bench ClusterCopy/flood -benchtime 6x ./web/broker
+//	HEADERGLASS_BROKER=rabbitmq-newest go test -run '^$' -bench ClusterCopy/confirmed -benchtime 12x ./web/broker
 func BenchmarkClusterCopy(b *testing.B) {
 	rabbittest.Require(b, rabbittest.Any)
 	cluster, err := rabbittest.StartCluster(3, rabbittest.Options{Config: rabbittest.DefaultStatistics})

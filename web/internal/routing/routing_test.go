@@ -136,6 +136,10 @@ func TestCovers(t *testing.T) {
 }
 
 // BenchmarkRoute has all 50,000 bindings of 5,000 queues on one exchange.
+//
+// On 2 cores of an AMD EPYC, the route of one message takes 2 µs:
+//
+//	go test -run '^$' -bench Route ./web/internal/routing
 func BenchmarkRoute(b *testing.B) {
 	for _, kind := range []string{Direct, Topic, Headers} {
 		b.Run(kind, func(b *testing.B) {

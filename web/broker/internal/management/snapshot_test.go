@@ -6,6 +6,10 @@ import (
 	"time"
 )
 
+// TestLoadOfPolling counts the requests to a mock of the API. Following 3 of 1,000 idle queues without the broker's
+// statistics takes 148 requests a minute.
+//
+//	go test -run LoadOfPolling ./web/broker/internal/management
 func TestLoadOfPolling(t *testing.T) {
 	for _, tc := range []struct {
 		name                      string
