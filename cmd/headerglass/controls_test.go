@@ -33,6 +33,15 @@ func TestControlsOfTheDemosListWork(t *testing.T) {
 	tour.wantPages("list")
 }
 
+// TestEveryControlWorks finds the page's links, buttons, menus, fields and listed keys in Chromium. After live arrivals,
+// it presses one of each kind, and then its opposite or the same again. Each press must do what its label says, keep the
+// queue and the filter, and cause no error. testdata/controls/expectations.js says what each label promises. A new
+// control needs an entry there only if it changes the queue or the filter. Without one, it must have a visible effect.
+//
+// It makes about 700 presses. In the demo it presses every kind. With all queues, URL QUEUE, a queue opened from the
+// queue list, a history and a replay, it presses only the kinds that depend on how messages are read. The flag
+// -control-all presses every kind there too, and -control-kinds REGEXP repeats a failure.
+//
 // The name does not begin with TestNode, so that it is not repeated for another version of RabbitMQ.
 func TestEveryControlWorks(t *testing.T) {
 	testtier.Long(t)

@@ -7,6 +7,39 @@
 //
 // A test that -run selects always runs, and so does every test if HEADERGLASS_REQUIRE is 1. Tests of other modules,
 // which get here through helpers such as rabbittest, have no tiers.
+//
+// # Choosing a tier
+//
+//   - A test that takes about a second or less declares nothing. A slower one calls [Long].
+//   - A test that starts a broker, a browser or another program declares nothing either, because helpers such as
+//     programs.Need call Long for it.
+//   - A test with many seeds or generated cases gets their number from [Pick], or the cases from [Sample].
+//   - A test that does one of the user's main jobs from start to end calls [Journey]. Put it into cmd/headerglass, and
+//     use that package's sharedNode and sharedBrowser instead of starting another RabbitMQ or Chromium. A journey must
+//     be quick, so it must never wait for a timeout to expire.
+//
+// # Names
+//
+//   - If a test needs a RabbitMQ node, start its name with TestNode. cmd/check -all then runs it against both the
+//     installed RabbitMQ and the newest one.
+//   - If it depends on RabbitMQ's version, start its name with TestNodeCompat, so that it also runs against 4.0 and 4.2.
+//     Do not call t.Skip for a version, because a skipped test fails -all. Ask for the version with Node.AtLeast, and
+//     assert what each version does.
+//   - If it kills headerglass at many different moments, end its name with WhenKilled or Kills. The step "race" skips
+//     such tests, because they would be too slow there.
+//
+// # Rules for every tier
+//
+//   - Use the node that the package's tests share, with a virtual host of your own.
+//   - Call t.Parallel in a test that needs a node, unless it changes something outside its virtual host. In
+//     cmd/headerglass, also leave it out of a test that drives a browser, boots a cluster or changes the working directory.
+//   - In cmd/headerglass, do not call t.Setenv. Pass a command's environment variables to runCLIWith instead.
+//   - Get the path of another program from programs.Need in web/programs, and add the program to testTools in
+//     cmd/check/tools.go.
+//   - Never assert how long something takes. Assert a count instead, such as the number of requests. If a duration
+//     matters, report it as a benchmark metric or with t.Attr, and add its target to cmd/check/targets.go.
+//   - Use a timeout only to detect a hang, and make it generous.
+//   - Wait for a condition with the package web/eventually, which prints the last value that it saw if the wait times out.
 package testtier
 
 import (

@@ -62,6 +62,9 @@ func historyCount() uint64 {
 
 // TestSimulation runs random histories of actions, faults and restores over a model of the broker and the disk.
 // Repeat a failure with -seed N -histories 1.
+//
+// Each seed gives a sequence of events: for example, a redrive starts, headerglass is killed, or the power fails. After
+// each event, no message may be lost. TestNodeCompatSimulation checks that the model behaves like RabbitMQ.
 func TestSimulation(t *testing.T) {
 	t.Parallel()
 	if err := firstFailure(t, *firstSeed, historyCount(), nil, func(*model) {}); err != nil {

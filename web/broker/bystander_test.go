@@ -70,6 +70,9 @@ func waysOfReading() []wayOfReading {
 }
 
 // TestNodeCompatBystander runs a publisher and a consumer beside headerglass and alone, and compares what they see.
+//
+// If you add a way of reading queues, or a new action, add a row for it to waysOfReading.
+// TestNodeCompatBystander_NodeEnds does the same in a cluster of three nodes, from RabbitMQ 4.2 on.
 func TestNodeCompatBystander(t *testing.T) {
 	t.Parallel()
 	next := *bystanderSeed

@@ -21,6 +21,17 @@ var (
 // A seed fixes the setup, the steps and their times. Two things are left to chance, so repeat a failing seed with -count:
 //   - the order of goroutines within one instant, and which of several ready channels a select takes
 //   - the reader's own jitter, before it reconnects and after a pass that has met a consumer
+//
+// The real code that reads queues runs in virtual time, and a model of RabbitMQ 4.2 and 4.3 answers its AMQP and management
+// API requests. Workers come and go, the broker restarts, and headerglass's machine sleeps. siminvariants_test.go and
+// simliveness_test.go check these rules:
+//   - A result that is reported as complete has every message.
+//   - No message is stored twice, and every message that was read is requeued.
+//   - A queue that an application uses is not read without the user's consent.
+//   - A minute after the last fault, every waiting message is stored, or the status tells the user how to see the rest.
+//
+// Queues with a length limit are not covered. If you change the code that decides when to read a queue, also add a case
+// to the files in internal/reading/testdata.
 func TestSimulation(t *testing.T) {
 	for i := range cmp.Or(*simHistories, testtier.Pick[uint64](20, 100)) {
 		simulateSeed(t, *simSeed+i)
