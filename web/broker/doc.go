@@ -28,6 +28,17 @@
 //   - Actions: router, target, topology, permissions, ackstatistics, hold, holdread, holdchannels, holdwriter.
 //   - Publishing: publish*.
 //
+// # The order of locks
+//
+// To avoid deadlocks, goroutines take the locks of each line from left to right. The first line is
+// that of web/supervisor, which starts the consumers.
+//
+//   - Supervisor.starting, Supervisor.mu, sources.Set.mu
+//   - session.subscribing, tracker.mu, counters.settling
+//   - follower.mu, tracker.mu, counters.settling
+//   - delivered.storing, seen.mu
+//   - delivered.storing, History.writing, archive.Pool.mu, an archive's mu
+//
 // # What each mode does to the queue
 //
 //   - Peek holds up to Window messages unacknowledged and gives them back with one
