@@ -66,6 +66,8 @@ func incomplete(ctx context.Context, stderr io.Writer, covered sources.Coverage,
 		why = "the queue has a consumer, and was only sampled"
 	case covered.Why == sources.ShortBody:
 		why = "the bodies of the rest are truncated, so their causes are unknown; raise --body-limit"
+	case covered.Why == sources.ShortHeld && covered.Shared:
+		why = "the queue's worker holds the rest; to see new messages as they arrive, use query --follow"
 	case covered.Why == sources.ShortHeld:
 		why = "another client holds the rest unacked"
 	case covered.Why == sources.ShortDelayed:
@@ -89,7 +91,7 @@ func noteReadyOnly(stderr io.Writer, readyOnly bool) {
 
 func brokerAdvice() map[sources.Shortfall]string {
 	return map[sources.Shortfall]string{
-		sources.ShortWindow: "the rest is beyond --window or a limit named above, or other consumers have it; " +
+		sources.ShortWindow: "the rest is beyond --window or a limit named above; " +
 			"with other consumers, a read stops at 1000 messages unless --window gives a number",
 	}
 }

@@ -27,8 +27,8 @@ func TestNodeCompatMessagesHeldWithGetMakeAnswersIncomplete(t *testing.T) {
 			outcome{exitIncomplete, "only 60 of the queue's 100 messages were read"},
 		},
 		"quorum": { // it counts the client as consumers
-			outcome{exitIncomplete, "incomplete (window): searched 60 of"},
-			outcome{exitIncomplete, "incomplete (window): searched 60 of"},
+			outcome{exitIncomplete, "incomplete (held): searched 60 of"},
+			outcome{exitIncomplete, "incomplete (held): searched 60 of"},
 			outcome{exitIncomplete, "only 60 of its messages were read"},
 		},
 	} {

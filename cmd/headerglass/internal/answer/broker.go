@@ -73,11 +73,23 @@ func (r Reading) Run(ctx context.Context) (sources.Coverage, error) {
 	if err = cmp.Or(b.flush(), err); errors.Is(err, ErrEnough) {
 		return sources.Coverage{}, nil
 	}
-	covered := sources.CoverageOfReading(consumer.Status())
+	covered := coverageAtEnd(consumer.Status())
 	if !b.finished.Load() && covered.Why != sources.ShortWindow {
 		covered.Why, covered.TotalKnown = sources.ShortWindow, false
 	}
 	return covered, err
+}
+
+// coverageAtEnd tells apart the two reasons why a reading beside a consumer is incomplete. If the pass got all that
+// the queue would deliver, the consumer has the rest, and a larger window would not help. A busy consumer takes some
+// of the counted messages first, so such a pass can end in silence.
+func coverageAtEnd(s source.Status) sources.Coverage {
+	covered := sources.CoverageOfReading(s)
+	readAllReady := s.Pass.End == source.PassWhole || s.Pass.End == source.PassSilence
+	if covered.Why == sources.ShortWindow && covered.Shared && readAllReady {
+		covered.Why = sources.ShortHeld
+	}
+	return covered
 }
 
 // await reports progress until the consumer has ended. It stops a consumer whose end no pass announces.

@@ -1,0 +1,27 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/headerglass/headerglass/web/sources"
+)
+
+func TestIncompleteAdvisesWhatHelps(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		covered   sources.Coverage
+		want, not string
+	}{
+		{sources.Coverage{Why: sources.ShortHeld, Shared: true}, "worker holds the rest; to see new messages as they arrive, use query --follow", "window"},
+		{sources.Coverage{Why: sources.ShortWindow, Shared: true}, "--window", "--follow"},
+		{sources.Coverage{Why: sources.ShortHeld}, "another client holds the rest", "--follow"},
+	} {
+		var said strings.Builder
+		err := incomplete(t.Context(), &said, c.covered, brokerAdvice())
+
+		if got := said.String(); err == nil || !strings.Contains(got, c.want) || strings.Contains(got, c.not) {
+			t.Errorf("%+v: got %v and %q, want %q and no %q", c.covered, err, got, c.want, c.not)
+		}
+	}
+}
