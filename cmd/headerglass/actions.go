@@ -64,7 +64,7 @@ type moveCmd struct {
 type deleteCmd struct{ takeFlags }
 
 type restoreCmd struct {
-	ID         string `arg:"" name:"id" help:"Id of the action to undo, as headerglass journal lists it. Write 'last' for the latest redrive, move or delete. A redrive of several queues prints an id that starts with plan-. Give that id to restore the messages of all those queues."`
+	ID         string `arg:"" name:"id" help:"Id of the action to undo, as headerglass journal lists it, or 'last' for the latest redrive, move or delete. An id that starts with plan- restores all queues of a redrive of several queues."`
 	SameBroker bool   `help:"Confirm that you are restoring to the broker on which the action ran. You may need this flag if you now connect to another host name or cluster node than the action did." env:"-"`
 	actionFlags
 }
@@ -128,12 +128,12 @@ func (f *takeFlags) take(ctx context.Context, std stdio, r action.Request) error
 		return usageError{fmt.Sprintf("%s takes one --queue, not %d: run it once for each", r.Verb, len(f.Queue))}
 	case err != nil:
 		return err
-	case f.All && f.Q != "", !f.All && q.Filter.MatchesAll(): // an empty --q is often an unset shell variable
-		return usageError{"choose the messages with either --q FILTER or --all"}
+	case f.All && f.Q != "", !f.All && q.Filter.MatchesAll(): // an empty -q is often an unset shell variable
+		return usageError{"choose the messages with either -q FILTER or --all"}
 	case q.Filter.NeedsContract():
-		return usageError{"--q: violates() needs a contract, which this command does not take"}
+		return usageError{"-q: violates() needs a contract, which this command does not take"}
 	case q.ReadingProperty() != "":
-		return usageError{"--q: " + q.ReadingProperty() + " describes one reading of the queue and not a message, " +
+		return usageError{"-q: " + q.ReadingProperty() + " describes one reading of the queue and not a message, " +
 			"so it would select other messages now; use headers, $message_id or $failure.time"}
 	case !f.All:
 		r.Filter = q.Filter

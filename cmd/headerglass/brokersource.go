@@ -40,9 +40,9 @@ type brokerSource struct {
 // accessToBroker is how a command that ends by itself reaches a broker, and which risks it may take.
 type accessToBroker struct {
 	connectionFlags       `group:"Broker:"`
-	Management            secret        `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672. Write @FILE to read the URL from a file. With --management auto, headerglass looks for the API on the broker's host. With --management off, it does not use the API. The queue list, queue patterns, --mode copy and some safety checks need the API."`
+	Management            secret        `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672, or @FILE, auto or off. The queue list, queue patterns, --mode copy and some safety checks need the API. See headerglass help sources."`
 	AcceptRedeliveryCount bool          `group:"Broker:" help:"Allow reading a quorum queue even if each read counts toward its delivery limit. If headerglass cannot get that limit from the management API, give --accept unknown-limit too."`
-	Accept                []source.Risk `group:"Broker:" placeholder:"RISK" help:"Continue in spite of a risk that the preflight check names. For example, --accept auto-delete allows reading an auto-delete queue, although the broker may then delete the queue. Repeatable."`
+	Accept                []source.Risk `group:"Broker:" placeholder:"RISK" help:"Continue in spite of a risk that the preflight check or a redrive's plan names, such as auto-delete or inherited-origin. Repeatable. See headerglass help reading-queues."`
 
 	urlForm bool
 }

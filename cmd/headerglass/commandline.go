@@ -83,6 +83,14 @@ func findFlag(command *kong.Node, spelling string) *kong.Flag {
 	return nil
 }
 
+// flagSpelling returns a flag as the manual writes it: -q, but --queue.
+func flagSpelling(f *kong.Flag) string {
+	if f.Name == string(f.Short) {
+		return "-" + f.Name
+	}
+	return "--" + f.Name
+}
+
 // takes reports whether the command has a flag of this name.
 func (l commandLine) takes(name string) bool { return findFlag(l.command, "--"+name) != nil }
 

@@ -34,7 +34,7 @@ func (l commandLine) correct(app *kong.Application, env environment) error {
 	}
 	if at := slices.IndexFunc(l.items, isUnknownFlag); at >= 0 { // a secret may follow, and half a line is no offer
 		reasons = append(reasons, "there is no flag "+l.items[at].flag)
-		return usageError{strings.Join(reasons, ", and ") + "; see headerglass " + l.command.Name + " --help"}
+		return usageError{strings.Join(reasons, ", and ")}
 	}
 	return usageError{strings.Join(reasons, ", and ") + ". Try:\n  " + l.offered(nil, -1)}
 }

@@ -29,7 +29,7 @@ func TestCorrect_OffersTheCommandThatWasMeant(t *testing.T) {
 		"delete h:5672 q --vhost v --amqp-password zq":              "delete 'amqp://h:5672' q --vhost v --amqp-password SECRET",
 	} {
 		code, out, errs := runCLI(t, "", strings.Fields(typed)...)
-		if code != exitUsage || !strings.HasSuffix(errs, "Try:\n  headerglass "+want+"\n") || strings.Contains(out+errs, "zq") {
+		if code != exitUsage || !strings.Contains(errs, "Try:\n  headerglass "+want+"\nFor help") || strings.Contains(out+errs, "zq") {
 			t.Errorf("%s: exit code %d: %s%swant %s", typed, code, out, errs, want)
 		}
 	}

@@ -70,7 +70,7 @@ func (a *actingOn) withCatchAll() {
 }
 
 func catchAllHoldsCopies(a *actingOn) {
-	const command = `headerglass redrive --skip-sent --queue all.dlq --q "x-death[0].queue = 'pay'"`
+	const command = `headerglass redrive --skip-sent --queue all.dlq -q "x-death[0].queue = 'pay'"`
 	a.withCatchAll()
 	a.countsDeadLetters(exitOK, 5, command)
 

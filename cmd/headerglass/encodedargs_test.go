@@ -57,14 +57,14 @@ func TestOfferedCommandsSelectWhatThePageShows(t *testing.T) {
 		"--redact=tenant": {
 			"tenant = acme OR $size >= 0": none,
 			"anywhere('acme')":            none,
-			"tenant":                      "headerglass move --queue orders --to QUEUE --q tenant<",
-			"$failure.reason = rejected":  "headerglass delete --queue orders --q '$failure.reason = rejected'<",
-			"note = 'a; b'":               "headerglass delete --queue orders --q 'base64(bm90ZSA9ICdhOyBiJw)'<",
+			"tenant":                      "headerglass move --queue orders --to QUEUE -q tenant<",
+			"$failure.reason = rejected":  "headerglass delete --queue orders -q '$failure.reason = rejected'<",
+			"note = 'a; b'":               "headerglass delete --queue orders -q 'base64(bm90ZSA9ICdhOyBiJw)'<",
 			"note = 'ä b'":                "<bdi>note = 'ä b'</bdi>",
 		},
-		"--redact=x-first-*": {"$failure.reason = rejected": none, "tenant = acme": "--q 'tenant = acme'"},
-		"--redact=$body":     {"$body.price = 2": none, "tenant = acme": "--q 'tenant = acme'"},
-		"--body-limit=12":    {"$body.price = 2": none, "tenant = acme": "--q 'tenant = acme'"},
+		"--redact=x-first-*": {"$failure.reason = rejected": none, "tenant = acme": "-q 'tenant = acme'"},
+		"--redact=$body":     {"$body.price = 2": none, "tenant = acme": "-q 'tenant = acme'"},
+		"--body-limit=12":    {"$body.price = 2": none, "tenant = acme": "-q 'tenant = acme'"},
 	} {
 		t.Run(flag, func(t *testing.T) {
 			t.Parallel()

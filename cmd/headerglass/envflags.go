@@ -77,7 +77,7 @@ func warnOfRepeatedFlags(stderr io.Writer, kctx *kong.Context) {
 		if f := p.Flag; f != nil && !p.Resolved && !f.IsCumulative() && !f.IsBool() && f.Target.Type() != reflect.TypeFor[redaction]() {
 			given[f]++
 			if given[f] == 2 {
-				_, _ = fmt.Fprintf(stderr, "headerglass: warning: --%s is given more than once; the last value is used\n", f.Name)
+				_, _ = fmt.Fprintf(stderr, "headerglass: warning: %s is given more than once; the last value is used\n", flagSpelling(f))
 			}
 		}
 	}

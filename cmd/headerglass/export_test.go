@@ -79,7 +79,7 @@ func TestExportRefuses(t *testing.T) {
 		{"a file that is there", []string{"--out", there, source}, exitUsage, "already exists; add --overwrite"},
 		{"no format", []string{"--out", filepath.Join(dir, "x"), source}, exitUsage, "add --format"},
 		{"an unknown format", []string{"--out", none, "--format", "xml", source}, exitUsage, "must be one of"},
-		{"a filter that does not read", []string{"--out", none, "--q", "(", source}, exitUsage, "--q: "},
+		{"a filter that does not read", []string{"--out", none, "--q", "(", source}, exitUsage, "headerglass: -q: "},
 		{"a column that does not read", []string{"--out", none, "--cols", "a[", source}, exitUsage, "--cols a["},
 		{"no source", []string{"--out", none, filepath.Join(dir, "nothing")}, exitUsage, "nothing"},
 		{"a damaged source", []string{"--out", none, broken}, exitFailed, "line 2"},

@@ -30,7 +30,7 @@ type pageFlags struct {
 type keepFlags struct {
 	Memory    byteSize  `default:"${memory}" placeholder:"SIZE" help:"Memory limit for messages; the oldest are evicted first (${default})."`
 	BodyLimit byteSize  `default:"${body_limit}" placeholder:"SIZE" help:"Bytes of each body to keep in memory (${default}). This limit does not apply to the bodies that --history stores on disk."`
-	Redact    redaction `placeholder:"PATTERNS" help:"Values to remove from each message before it is stored, such as authorization,x-api-*,$$user_id,$$body. A plain name matches a header, or a field nested inside a header. A name with $$ is a property or the body. The wildcards are * and ?. Patterns from the command line, the environment and the config file all apply together. Repeatable."`
+	Redact    redaction `placeholder:"PATTERNS" help:"Values to remove from each message before it is stored, such as authorization,x-api-*,$$user_id,$$body. Repeatable. See headerglass help redaction."`
 	Lake      string    `placeholder:"DIR" help:"Also write every message to Parquet files in DIR/source=NAME/date=DATE/hour=HOUR, for DuckDB, Spark and others. A crash loses the file that is being written. With --mode drain, add --history so that a crash loses no message."`
 	LakeMode  fileMode  `placeholder:"MODE" default:"0600" help:"Permissions of the Parquet files in --lake (${default}). For example, 0640 lets the files' group read them. The directories get matching permissions."`
 }

@@ -22,7 +22,11 @@ type helpCmd struct {
 func (c *helpCmd) Run(kctx *kong.Context, std stdio) error {
 	name := strings.ReplaceAll(strings.ToLower(strings.TrimSuffix(c.Page, ".md")), " ", "-")
 	if page, ok := manual.Markdown(name); ok {
-		_, err := fmt.Fprint(std.out, wrapPage(string(forTerminal(page)), textWidth(std.out)))
+		render := wrapPage
+		if isTerminal(std.out) {
+			render = plainPage
+		}
+		_, err := fmt.Fprint(std.out, render(string(forTerminal(page)), textWidth(std.out)))
 		return err
 	}
 	if slices.ContainsFunc(kctx.Model.Children, func(n *kong.Node) bool { return n.Name == name }) {
@@ -71,28 +75,28 @@ func examples(command string) []string {
 		},
 		"query": {
 			"query " + exampleURL + " orders.dlq --failures",
-			"query " + exampleURL + " orders.dlq --q 'tenant = acme' --count",
+			"query " + exampleURL + " orders.dlq -q 'tenant = acme' --count",
 			"query export.zip --top tenant",
 		},
 		"export": {
 			"export " + exampleURL + " orders.dlq --out backup.jsonl",
 			"export ./history --out all.parquet",
-			"export export.zip --q 'retries > 2' --cols tenant,retries --out retried.csv",
+			"export export.zip -q 'retries > 2' --cols tenant,retries --out retried.csv",
 		},
 		"publish": {
 			"publish " + exampleURL + " --exchange orders --dry-run export.zip",
 			"publish " + exampleURL + " --exchange '' --routing-key test.queue export.zip",
 		},
 		"redrive": {
-			"redrive " + exampleURL + " orders.dlq --q '$failure.reason = rejected' --dry-run",
-			"redrive " + exampleURL + " orders.dlq --q 'tenant = acme' --set retries=0",
+			"redrive " + exampleURL + " orders.dlq -q '$failure.reason = rejected' --dry-run",
+			"redrive " + exampleURL + " orders.dlq -q 'tenant = acme' --set retries=0",
 		},
 		"move": {
-			"move " + exampleURL + " orders.dlq --q 'tenant = acme' --to test.queue",
+			"move " + exampleURL + " orders.dlq -q 'tenant = acme' --to test.queue",
 			"move " + exampleURL + " orders.dlq --all --limit 1 --to test.queue",
 		},
 		"delete": {
-			"delete " + exampleURL + " orders.dlq --q '$failure.reason = expired'",
+			"delete " + exampleURL + " orders.dlq -q '$failure.reason = expired'",
 			"delete " + exampleURL + " orders.dlq --all --dry-run",
 		},
 		"journal":    {"journal", "journal last"},
@@ -105,12 +109,21 @@ func examples(command string) []string {
 	}[command]
 }
 
-// help prints a command's usage line, its examples, and then what it does and its flags.
+// help prints a command's usage line, its examples, and then what it does and its flags. It changes the parser's model,
+// which is of no use once help has been printed.
 func help(options kong.HelpOptions, ctx *kong.Context) error {
-	out, command := ctx.Stdout, ""
-	if selected := ctx.Selected(); selected != nil {
-		command = selected.Name
+	node := cmp.Or(ctx.Selected(), ctx.Model.Node)
+	variables := aboutEnv(node)
+	ctx.Model.HelpFlag.Help = "Show the common flags (-h), or all flags (--help)."
+
+	command := ""
+	if ctx.Selected() != nil {
+		command = node.Name
+		putCommonFlagsFirst(node)
+		spellAsInManual(node)
 	}
+
+	out := ctx.Stdout
 	var text strings.Builder
 	ctx.Stdout = &text
 	err := kong.DefaultHelpPrinter(options, ctx)
@@ -118,10 +131,47 @@ func help(options kong.HelpOptions, ctx *kong.Context) error {
 	if err != nil {
 		return err
 	}
+
 	usage, rest, _ := strings.Cut(text.String(), "\n")
 	usage += urlUsage(ctx.Selected()) + "\n" + exampleSection(command)
-	_, err = io.WriteString(out, usage+rest+aboutEnv(cmp.Or(ctx.Selected(), ctx.Model.Node)))
+
+	// kong has no options for these: it writes --flag=VALUE, and points to --help.
+	rest = regexp.MustCompile(`(?m)^( {2}(?:-\w, | {4})?--[\w-]+)=`).ReplaceAllString(rest, "$1 ")
+	rest = regexp.MustCompile(`(?m)^Run ".*\n`).ReplaceAllString(rest, aboutCommandHelp)
+
+	_, err = io.WriteString(out, usage+rest+variables)
 	return err
+}
+
+// putCommonFlagsFirst moves the flags of -h to a group of their own.
+func putCommonFlagsFirst(command *kong.Node) {
+	var common []*kong.Flag
+	for _, row := range commonFlags(command.Name) {
+		f := findFlag(command, strings.TrimSuffix(strings.Fields(row)[0], ","))
+		f.Group = &kong.Group{Key: commonFlagsTitle, Title: commonFlagsTitle}
+		common = append(common, f)
+	}
+
+	others := slices.DeleteFunc(slices.Clone(command.Flags), func(f *kong.Flag) bool { return slices.Contains(common, f) })
+	for _, f := range others { // kong prints flags without a group first
+		f.Group = cmp.Or(f.Group, &kong.Group{Key: "other", Title: "Other flags:"})
+	}
+	command.Flags = slices.Concat(common, others)
+}
+
+// spellAsInManual makes kong print "-q, --filter" for "-q, --q", and "RISK" for "RISK,...". The flags no longer parse
+// as before.
+func spellAsInManual(node *kong.Node) {
+	const noSeparator = -1
+
+	eachFlag(node, func(f *kong.Flag) {
+		switch f.Name {
+		case "q":
+			f.Name = "filter"
+		case "accept":
+			f.Tag.Sep = noSeparator
+		}
+	})
 }
 
 // urlUsage returns the second usage line of a command that takes a URL. nil stands for the program.
@@ -160,7 +210,7 @@ func flagsWithoutVariable(command *kong.Node) (names []string) {
 		}
 
 		if len(f.Envs) == 0 || f.Envs[0] == "-" {
-			names = append(names, "--"+f.Name)
+			names = append(names, flagSpelling(f))
 		}
 	}
 	return names

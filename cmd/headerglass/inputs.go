@@ -30,7 +30,7 @@ func (f *inputFlags) useContract(std stdio, filter *query.Filter) (err error) {
 	case !filter.NeedsContract():
 		return nil
 	case len(f.Contract) == 0:
-		return usageError{"--q: violates() needs --contract FILE"}
+		return usageError{"-q: violates() needs --contract FILE"}
 	}
 	f.contract, err = loadContract(f.Contract, slog.New(slog.NewTextHandler(std.err, nil)))
 	return err

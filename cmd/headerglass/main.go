@@ -66,24 +66,24 @@ type cli struct {
 	// Images often set HEADERGLASS_VERSION for their own ends, so this flag has no variable.
 	ShowVersion kong.VersionFlag `name:"version" env:"-" help:"Print the version."`
 
-	Serve   serveCmd   `cmd:"" default:"withargs" help:"Browse queues, exchanges and streams (the default command)."`
-	Demo    demoCmd    `cmd:""                    help:"Browse sample traffic from a built-in broker."`
-	Replay  replayCmd  `cmd:""                    help:"Browse exports, packet captures and histories, without a broker."`
-	Relay   relayCmd   `cmd:""                    help:"Proxy client connections to a broker, and browse their messages."`
-	Query   queryCmd   `cmd:""                    help:"Count or print messages from a broker, files or another headerglass."`
-	Export  exportCmd  `cmd:""                    help:"Write the messages of a queue, files or histories to a file."`
-	Publish publishCmd `cmd:""                    help:"Publish exported messages to an exchange, byte for byte."`
-	Redrive redriveCmd `cmd:"" help:"Send chosen dead letters back to the queues where they failed."`
-	Move    moveCmd    `cmd:"" help:"Move chosen messages to another queue."`
-	Delete  deleteCmd  `cmd:"" help:"Remove chosen messages from a queue, and keep them in the journal."`
-	Journal journalCmd `cmd:"" help:"List past actions, or describe one."`
-	Restore restoreCmd `cmd:"" help:"Put back the messages that a redrive, move or delete has removed."`
-	Decode  decodeCmd  `cmd:""                    help:"Decode one field table, content header or frame."`
-	Version versionCmd `cmd:""                    help:"Print the version."`
-	Help    helpCmd    `cmd:"" help:"Print a page of the manual."`
+	Serve   serveCmd   `cmd:"" group:"Browse messages on a web page:" default:"withargs" help:"Browse queues, exchanges and streams (the default command)."`
+	Demo    demoCmd    `cmd:"" group:"Browse messages on a web page:" help:"Browse sample traffic from a built-in broker."`
+	Replay  replayCmd  `cmd:"" group:"Browse messages on a web page:" help:"Browse exports, packet captures and histories, without a broker."`
+	Relay   relayCmd   `cmd:"" group:"Browse messages on a web page:" help:"Proxy client connections to a broker, and browse their messages."`
+	Query   queryCmd   `cmd:"" group:"Read and save messages:" help:"Count or print messages from a broker, files or another headerglass."`
+	Export  exportCmd  `cmd:"" group:"Read and save messages:" help:"Write the messages of a queue, files or histories to a file."`
+	Publish publishCmd `cmd:"" group:"Send and remove messages:" help:"Publish exported messages to an exchange, byte for byte."`
+	Redrive redriveCmd `cmd:"" group:"Send and remove messages:" help:"Send chosen dead letters back to the queues where they failed."`
+	Move    moveCmd    `cmd:"" group:"Send and remove messages:" help:"Move chosen messages to another queue."`
+	Delete  deleteCmd  `cmd:"" group:"Send and remove messages:" help:"Remove chosen messages from a queue, and keep them in the journal."`
+	Journal journalCmd `cmd:"" group:"Send and remove messages:" help:"List past actions, or describe one."`
+	Restore restoreCmd `cmd:"" group:"Send and remove messages:" help:"Put back the messages that a redrive, move or delete has removed."`
+	Decode  decodeCmd  `cmd:"" group:"Read and save messages:" help:"Decode one field table, content header or frame."`
+	Version versionCmd `cmd:"" group:"Other commands:" help:"Print the version."`
+	Help    helpCmd    `cmd:"" group:"Other commands:" help:"Print a page of the manual."`
 
-	Completion completionCmd `cmd:"" help:"Print a shell completion script."`
-	Man        manCmd        `cmd:"" help:"Print the man page." hidden:""`
+	Completion completionCmd `cmd:"" group:"Other commands:" help:"Print a shell completion script."`
+	Man        manCmd        `cmd:"" group:"Other commands:" help:"Print the man page." hidden:""`
 }
 
 // What help and the manual page say first.
@@ -135,8 +135,7 @@ func run(ctx context.Context, args []string, std stdio) int {
 	secrets := newScrubber(std.err, args, std.env)
 	std.err = secrets
 	if err := onlyText(args, std.env); err != nil {
-		fmt.Fprintln(std.err, "headerglass:", seen(err))
-		return exitUsage
+		return wrongUsage(std.err, err, "")
 	}
 	var c cli
 	var line commandLine
@@ -149,15 +148,14 @@ func run(ctx context.Context, args []string, std stdio) int {
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
 		kong.ValueFormatter(func(v *kong.Value) string { return v.Help }),
 		kong.Help(func(options kong.HelpOptions, kctx *kong.Context) error {
-			if line.has("-h") && !line.has("--help") {
+			if len(args) == 0 || (line.has("-h") && !line.has("--help")) {
 				return shortHelp(options, kctx)
 			}
 			return help(options, kctx)
 		}),
 	)
 	if err != nil {
-		fmt.Fprintln(std.err, "headerglass:", seen(err))
-		return exitUsage
+		return wrongUsage(std.err, err, "")
 	}
 	if complete(parser, std.env) {
 		return exitOK
@@ -169,8 +167,10 @@ func run(ctx context.Context, args []string, std stdio) int {
 	}
 	line = splitCommandLine(parser.Model, args)
 	if err := line.refuseManagementURL(); err != nil {
-		_, _ = fmt.Fprintln(std.err, "headerglass:", seen(err))
-		return exitUsage
+		return wrongUsage(std.err, err, line.helpTopic())
+	}
+	if line.has("-h", "--help") && line.helpTopic() != "" {
+		line.named = true // for the help of serve, and not that of the program
 	}
 	expanded, form := line.expandURL()
 	kctx, err := parser.Parse(expanded)
@@ -195,15 +195,17 @@ func run(ctx context.Context, args []string, std stdio) int {
 	if corrected := line.correct(parser.Model, std.env); corrected != nil {
 		err = corrected
 	}
-	fmt.Fprintln(std.err, "headerglass:", seen(withoutSecretTail(err, args)))
-	if _, wrong := errors.AsType[*kong.ParseError](err); wrong {
-		fmt.Fprintln(std.err, "headerglass: run with --help to see the flags")
-		return exitUsage
-	}
+	_, unparsed := errors.AsType[*kong.ParseError](err)
 	_, badSpec := errors.AsType[*supervisor.SpecError](err)
-	if _, wrong := errors.AsType[usageError](err); wrong || badSpec {
-		return exitUsage
+	_, wrong := errors.AsType[usageError](err)
+	err = withoutSecretTail(err, args)
+	if unparsed { // the parser knows -q by its long name
+		err = errors.New(strings.NewReplacer("--q: ", "-q: ", `"--q"`, `"-q"`).Replace(err.Error()))
 	}
+	if unparsed || badSpec || wrong {
+		return wrongUsage(std.err, err, line.helpTopic())
+	}
+	fmt.Fprintln(std.err, "headerglass:", seen(err))
 	return exitFailed
 }
 

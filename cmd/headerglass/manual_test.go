@@ -184,7 +184,7 @@ func TestHelp(t *testing.T) {
 		want string
 	}{
 		{nil, exitUsage, "Usage: headerglass <command> [flags]\n       headerglass URL [QUEUE] [flags]\n\nExamples:\n  headerglass demo\n"},
-		{[]string{"delete", "--help"}, exitOK, "These are never read from it: --q, --dialect, --all, --channels, --limit, --rate, --yes, --vhost.\n"},
+		{[]string{"delete", "--help"}, exitOK, "These are never read from it: -q, --dialect, --all, --channels, --limit, --rate, --yes, --vhost.\n"},
 		{[]string{"--version"}, exitOK, versionLine() + "\n"},
 		{[]string{"help"}, exitOK, "# The headerglass manual\n"},
 		{[]string{"help", "Filters.md"}, exitOK, "grammar.\n\n| Filter |"},

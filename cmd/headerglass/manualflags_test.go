@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +13,9 @@ import (
 
 // minSharedFlags is how many flags the same commands must share to get a table of their own.
 const minSharedFlags = 4
+
+// seeManual matches the sentence with which a help text links to a page.
+var seeManual = regexp.MustCompile(`See headerglass help ([a-z-]+)\.`)
 
 // listedFlag is a row of commands.md. Flags with the same name and the same help are one flag.
 type listedFlag struct {
@@ -23,7 +27,7 @@ type listedFlag struct {
 
 func (f *listedFlag) row() string {
 	usage := code(f.usage)
-	help := cell(f.help)
+	help := seeManual.ReplaceAllString(cell(f.help), "See [$1]($1.md).")
 
 	switch {
 	case len(f.noVariable) == len(f.commands):
@@ -62,7 +66,7 @@ func listedFlags(t *testing.T, commands []*kong.Node) (flags []*listedFlag) {
 			}
 
 			flags[i].commands = append(flags[i].commands, command.Name)
-			if slices.Contains(flagsWithoutVariable(command), "--"+f.Name) {
+			if slices.Contains(flagsWithoutVariable(command), flagSpelling(f)) {
 				flags[i].noVariable = append(flags[i].noVariable, command.Name)
 			}
 		}
@@ -73,10 +77,10 @@ func listedFlags(t *testing.T, commands []*kong.Node) (flags []*listedFlag) {
 
 func flagWithPlaceholder(f *kong.Flag) string {
 	if f.IsBool() {
-		return "--" + f.Name
+		return flagSpelling(f)
 	}
 
-	return "--" + f.Name + " " + cmp.Or(f.PlaceHolder, "VALUE")
+	return flagSpelling(f) + " " + cmp.Or(f.PlaceHolder, "VALUE")
 }
 
 // flagRows returns the rows of the flags that exactly these commands have.

@@ -32,7 +32,7 @@ func TestNodeActionsOnThePage(t *testing.T) {
 
 	site, end := startPicking(t, a.url, "dlq")
 	sourcesWhen(t, site, "it is read", func(s checkedSource) bool { return s.Stored == 43 })
-	if page := string(get(t, site+"/actions?q=i%3D1", http.StatusOK)); !strings.Contains(page, "--queue dlq --q &#39;i = 1&#39;") || strings.Contains(page, "Plan a") {
+	if page := string(get(t, site+"/actions?q=i%3D1", http.StatusOK)); !strings.Contains(page, "--queue dlq -q &#39;i = 1&#39;") || strings.Contains(page, "Plan a") {
 		t.Errorf("without --allow-actions: %s", page)
 	}
 	get(t, site+"/api/actions", http.StatusForbidden)

@@ -34,7 +34,7 @@ type publishCmd struct {
 	Rate            float64  `placeholder:"N"    help:"Maximum messages per second; 0 for no limit." default:"0"`
 	Count           int      `placeholder:"N"    help:"Publish only the first N messages; 0 for all." default:"0"`
 	Memory          byteSize `placeholder:"SIZE" help:"Memory limit for the messages of each input file (${default})." default:"1GiB"`
-	Direction       string   `placeholder:"WHICH" help:"Which messages to take from a relay export or a packet capture: published, delivered or auto (the default). Such a file can have each message twice, as published and as delivered. The value auto takes the published messages if the file has any." default:"auto" enum:"auto,published,delivered"`
+	Direction       string   `placeholder:"WHICH" help:"Which messages to take from a relay export or a packet capture, which can have each message twice: published, delivered or auto (the default). The value auto takes the published messages if the file has any." default:"auto" enum:"auto,published,delivered"`
 	Accept          []string `placeholder:"RISK" help:"Give --accept redacted to publish messages from which --redact has removed values. Those values are sent as zeros and asterisks." env:"-"`
 	DryRun          bool     `                   help:"Print the plan, and change nothing."`
 	Yes             bool     `                   help:"Do not ask for confirmation. Required without a terminal."`

@@ -46,7 +46,7 @@ type queryCmd struct {
 	Token  secret `group:"Explorer:" placeholder:"TOKEN" help:"Token for logging in at --server, or @FILE. The token must be in that server's --token-file."`
 
 	brokerSource
-	Mode source.Mode `group:"Broker:" placeholder:"MODE" help:"How --follow reads a queue. By default, it reads the waiting messages, requeues them at once, and goes on to print new messages. Mode peek keeps the waiting messages unacked. Mode copy prints only new messages, which it gets through a temporary queue."`
+	Mode source.Mode `group:"Broker:" placeholder:"MODE" help:"How --follow reads a queue: peek keeps the waiting messages unacked, and copy prints only new messages. Without this flag, it reads the waiting messages, requeues them, and goes on to print new ones. See headerglass help reading-queues."`
 
 	inputFlags `group:"Files:"`
 }
@@ -287,7 +287,7 @@ func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answe
 	}
 	err := incomplete(ctx, stderr, covered.WithTruncated(a.Truncated), advice)
 	if a.Bounded {
-		_, _ = fmt.Fprintln(stderr, "headerglass: incomplete: there are too many distinct values, so rare ones are not listed; narrow it with --q")
+		_, _ = fmt.Fprintln(stderr, "headerglass: incomplete: there are too many distinct values, so rare ones are not listed; narrow it with -q")
 		return exitCode(exitIncomplete)
 	}
 	return err

@@ -260,6 +260,7 @@ func TestQuery_EachMistakeGetsOneSentence(t *testing.T) {
 		filepath.Join(t.TempDir(), "missing.zip"): {exitUsage, "missing.zip"},
 	} {
 		code, out, errs := runCLI(t, "", append([]string{"query"}, strings.Fields(flags)...)...)
+		errs = strings.TrimSuffix(errs, "For help, run: headerglass query -h\n")
 		if code != want.code || out != "" || strings.Count(errs, "\n") != 1 || !strings.Contains(errs, want.says) {
 			t.Errorf("%s: exit code %d: %s%s", flags, code, out, errs)
 		}

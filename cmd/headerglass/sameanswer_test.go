@@ -468,8 +468,8 @@ func TestThePageOffersOnlyCommandsThatSelectTheSame(t *testing.T) {
 		"q=$left":                         "No command",
 		"time=event&from=" + since:        "$time &gt;=",
 		"q=NOT+$left":                     "--queue orders --all",
-		"q=tenant+AND+$left+%3D+false":    "--q tenant",
-		"q=tenant&dialect=qpid-java":      "--dialect qpid-java --q tenant",
+		"q=tenant+AND+$left+%3D+false":    " -q tenant",
+		"q=tenant&dialect=qpid-java":      "--dialect qpid-java -q tenant",
 		"q=tenant+%3D+%27$redelivered%27": "headerglass delete",
 	} {
 		page := string(get(t, site+"/actions?"+parameters, http.StatusOK))

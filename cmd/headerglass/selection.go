@@ -15,13 +15,13 @@ import (
 
 // selectionFlags select messages in every command that takes a filter.
 type selectionFlags struct {
-	Q       string `group:"Selection:" short:"q" aliases:"filter" placeholder:"FILTER" help:"Only the messages that match this filter. Also spelled -q and --filter."`
+	Q       string `group:"Selection:" short:"q" aliases:"filter" placeholder:"FILTER" help:"Only the messages that match this filter. See headerglass help filters."`
 	Dialect string `group:"Selection:" default:"auto" enum:"auto,${dialects}" help:"How to read the type tags of headers. The default, ${default}, chooses qpid-java for Qpid Broker-J, and lenient for everything else. The choices are ${enum}."`
 }
 
 // rangeFlags narrow a selection to a time. The actions do not take them, because their --to names a queue.
 type rangeFlags struct {
-	From moment `group:"Selection:" placeholder:"TIME" help:"Take only messages from this time on, such as '2026-12-25 14:05', or 15m for the last 15 minutes. A message's time is when it failed, if that is known. Otherwise it is when the message was sent. If neither time is known, it is when headerglass received the message."`
+	From moment `group:"Selection:" placeholder:"TIME" help:"Take only messages from this time on, such as '2026-12-25 14:05', or 15m for the last 15 minutes. See headerglass help query."`
 	To   moment `group:"Selection:" placeholder:"TIME" help:"Take only messages from before this time. Write the time as for --from." env:"-"`
 }
 
@@ -91,9 +91,9 @@ func compileFlags(text sources.QueryText) (sources.Query, error) {
 		return q, err
 	case invalid.Field == "filter":
 		if hint := q.Hint(); hint != "" {
-			return q, usageError{"--q: " + invalid.Err.Error() + "\n" + hint}
+			return q, usageError{"-q: " + invalid.Err.Error() + "\n" + hint}
 		}
-		return q, usageError{"--q: " + invalid.Err.Error()}
+		return q, usageError{"-q: " + invalid.Err.Error()}
 	case invalid.Field == "columns":
 		return q, usageError{fmt.Sprintf("--cols %s: %v", invalid.Text, invalid.Err)}
 	case invalid.Field == "sort", invalid.Field == "by":

@@ -21,7 +21,7 @@ type sourceFlags struct {
 	namedFlags      `group:"Sources:"`
 	modeFlags       `group:"Reading:"`
 	connectionFlags `group:"Broker:"`
-	Management      secret `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672. Write @FILE to read the URL from a file. With --management auto, headerglass looks for the API on the broker's host. With --management off, it does not use the API. The queue list, queue patterns, --mode copy and some safety checks need the API."`
+	Management      secret `group:"Broker:" placeholder:"URL" help:"URL of the RabbitMQ management API, such as http://host:15672, or @FILE, auto or off. The queue list, queue patterns, --mode copy and some safety checks need the API. See headerglass help sources."`
 	historyFlags    `group:"Storage:"`
 	spoolFlags
 
@@ -35,7 +35,7 @@ type sourceFlags struct {
 
 // namedFlags name what is read.
 type namedFlags struct {
-	Queue            []string `placeholder:"NAME" help:"Queue to read, or a pattern with * and ?, such as orders.*. A pattern needs the management API, and also finds queues that are created later. If a queue's name contains * or ?, put a backslash before that character. Repeatable." sep:"none"`
+	Queue            []string `placeholder:"NAME" help:"Queue to read, or a pattern with * and ?, such as orders.*. If a queue's name contains * or ?, put a backslash before that character. Repeatable. See headerglass help sources." sep:"none"`
 	DeadLetters      bool     `help:"Read all non-empty dead-letter queues of the virtual host, one after the other. This needs the management API."`
 	Exchange         []string `placeholder:"NAME" help:"Exchange to copy messages from, through a temporary queue. Repeatable." sep:"none"`
 	Binding          []string `placeholder:"KEY" help:"Binding key for --exchange (by default #, which matches everything on a topic exchange). Repeatable." sep:"none"`
@@ -49,19 +49,19 @@ type namedFlags struct {
 
 // modeFlags say how it is read.
 type modeFlags struct {
-	Mode                  string        `help:"How to read a queue. By default, headerglass reads the waiting messages, requeues them at once, and goes on to show new messages. With --pick, the page asks you before it reads a queue that an application is using. Mode peek keeps the waiting messages unacked for the time that --hold sets. Mode snapshot reads the whole queue once, requeues it, and shows no later messages. Mode copy shows only new messages, which it gets through a temporary queue. Mode drain removes each message from the queue after storing it." default:"peek" enum:"peek,snapshot,copy,drain"`
-	Window                window        `placeholder:"N" help:"Maximum number of waiting messages to read from a queue: 1 to 65535, all, or auto (the default). If the queue has another consumer, the values all and auto both mean 1000. Otherwise, auto means 10000, or a number that depends on the free memory of the broker if the management API shows it."`
+	Mode                  string        `placeholder:"MODE" help:"How to read a queue: peek, snapshot, copy, or drain, which removes messages. Without this flag, headerglass reads the waiting messages, requeues them, and goes on to show new ones. See headerglass help reading-queues." default:"peek" enum:"peek,snapshot,copy,drain"`
+	Window                window        `placeholder:"N" help:"Maximum number of waiting messages to read from a queue: 1 to 65535, all, or auto (the default). See headerglass help reading-queues."`
 	Hold                  time.Duration `default:"${hold}" help:"How long --mode peek keeps messages unacked before it requeues them (${default}). Keep this time below the broker's consumer timeout. Giving --hold makes the default mode hold messages like peek, but only while the queue has no other consumer."`
 	Prefetch              int           `default:"${prefetch}" help:"Maximum number of unacked messages: 1 to 65535 (default: ${default}). Applies to streams, temporary queues and --mode drain."`
 	AcceptLoss            bool          `help:"Allow --mode drain without --history. The removed messages then exist only in memory."`
 	AcceptRedeliveryCount bool          `help:"Allow reading a quorum queue even if each read counts toward its delivery limit. If headerglass cannot get that limit from the management API, give --accept unknown-limit too."`
-	Accept                []source.Risk `placeholder:"RISK" help:"Continue in spite of a risk that the preflight check names. For example, --accept auto-delete allows reading an auto-delete queue, although the broker may then delete the queue. Repeatable."`
+	Accept                []source.Risk `placeholder:"RISK" help:"Continue in spite of a risk that the preflight check or a redrive's plan names, such as auto-delete or inherited-origin. Repeatable. See headerglass help reading-queues."`
 }
 
 type serveCmd struct {
 	sourceFlags
 	Config          configFile `group:"Sources:" placeholder:"FILE" help:"TOML file whose keys are the names of flags. To give a queue its own flags, put them in a [[source]] table. The command line and the environment override the file."`
-	Pick            bool       `group:"Sources:" help:"Let users of the page open queues and streams, and copy messages from exchanges. This removes no message. An opened queue stays live until ${hold} after its last page has closed. With --hold, it stops that long after it was opened."`
+	Pick            bool       `group:"Sources:" help:"Let users of the page open queues and streams, and copy messages from exchanges. This removes no message. See headerglass help sources."`
 	ExitOnError     bool       `group:"Broker:" help:"Exit with code 1 at the first error instead of retrying."`
 	pageActionFlags `group:"Actions:"`
 	explorerFlags
@@ -368,7 +368,7 @@ func brokerRemedies() broker.Remedies {
 		Shared:      "leave out --mode, or use --mode copy",
 		Hold:        "--mode peek shows more, but withholds the messages from consumers",
 		Browse:      "copy its traffic with --exchange NAME",
-		SomeCopies:  "if those are lost, send these with: headerglass redrive --skip-sent --queue QUEUE --q FILTER",
+		SomeCopies:  "if those are lost, send these with: headerglass redrive --skip-sent --queue QUEUE -q FILTER",
 		OtherVHost:  "--vhost NAME",
 		AllCopies:   "if those are lost, send these with: headerglass redrive --skip-sent --queue QUEUE --all",
 		Channels:    "run the command with --channels COUNT",

@@ -48,6 +48,7 @@ func (manCmd) Run(std stdio) error {
 	if err != nil {
 		return err
 	}
+	spellAsInManual(parser.Model.Node)
 	page := mangokong.NewManPage(1, parser.Model)
 	_, err = fmt.Fprintln(std.out, page.Build(roff.NewDocument()))
 	return err

@@ -14,6 +14,31 @@ import (
 // shortHelpWidth is the width of the smallest usual terminal.
 const shortHelpWidth = 80
 
+const (
+	commonFlagsTitle = "Common flags:"
+	aboutCommandHelp = "headerglass COMMAND -h shows the common flags, and --help all of them.\n"
+)
+
+// wrongUsage prints a usage error, points to the short help of a command, and returns the exit code. The empty name
+// stands for the program.
+func wrongUsage(stderr io.Writer, err error, command string) int {
+	_, _ = fmt.Fprintln(stderr, "headerglass:", seen(err))
+	_, _ = fmt.Fprintf(stderr, "For help, run: %s -h\n", strings.TrimSpace("headerglass "+command))
+	return exitUsage
+}
+
+// helpTopic returns the command whose help fits the line, or "" for the program's. A line without a command is
+// serve's if it has a URL or one of serve's flags.
+func (l commandLine) helpTopic() string {
+	hasFlag := slices.ContainsFunc(l.items, func(a argument) bool { return l.takes(a.flag) })
+	startsWithWord := len(l.items) > 0 && l.items[0].flag == "" // such as a mistyped command
+
+	if l.named || l.urlIndex() >= 0 || (hasFlag && !startsWithWord) {
+		return l.command.Name
+	}
+	return ""
+}
+
 // commonFlags returns the rows of a command's -h: a flag, a tab, and what it does.
 func commonFlags(command string) []string {
 	const (
@@ -98,12 +123,8 @@ func shortHelp(_ kong.HelpOptions, ctx *kong.Context) error {
 
 	if command == nil {
 		text.WriteString("Usage: headerglass <command> [flags]" + urlUsage(nil) + "\n" + exampleSection(""))
-		var rows []string
-		for _, child := range ctx.Model.Leaves(true) {
-			rows = append(rows, child.Name+"\t"+child.Help)
-		}
-		writeRows(&text, "Commands:", rows)
-		text.WriteString("\nheaderglass COMMAND -h shows the common flags, and --help all of them.\n")
+		writeCommands(&text, ctx.Model.Leaves(true))
+		text.WriteString(aboutCommandHelp)
 	} else {
 		text.WriteString("Usage: headerglass " + command.Summary() + urlUsage(command) + "\n\n")
 		printer := comment.Printer{TextWidth: shortHelpWidth}
@@ -115,12 +136,33 @@ func shortHelp(_ kong.HelpOptions, ctx *kong.Context) error {
 			text.WriteString("URL is " + exampleURL + ", or amqps:// for TLS.\n")
 		}
 
-		writeRows(&text, "Common flags:", commonFlags(command.Name))
+		writeRows(&text, commonFlagsTitle, commonFlags(command.Name))
 		fmt.Fprintf(&text, "\nheaderglass %s --help describes every argument and flag.\n", command.Name)
 	}
 
 	_, err := io.WriteString(ctx.Stdout, text.String())
 	return err
+}
+
+// writeCommands lists the commands by job. The last group has only names, so that the list fits on one screen.
+func writeCommands(text *strings.Builder, commands []*kong.Node) {
+	var jobs []string
+	rows := map[string][]string{}
+	names := map[string][]string{}
+	for _, command := range commands {
+		job := command.Group.Title
+		if !slices.Contains(jobs, job) {
+			jobs = append(jobs, job)
+		}
+		rows[job] = append(rows[job], command.Name+"\t"+command.Help)
+		names[job] = append(names[job], command.Name)
+	}
+
+	last := len(jobs) - 1
+	for _, job := range jobs[:last] {
+		writeRows(text, job, rows[job])
+	}
+	fmt.Fprintf(text, "\n%s %s\n", jobs[last], strings.Join(names[jobs[last]], ", "))
 }
 
 func writeRows(text *strings.Builder, title string, rows []string) {

@@ -142,3 +142,12 @@ func (r *runningTerminal) readUntil(text string) {
 		}
 	}
 }
+
+func TestHelpFitsATerminal(t *testing.T) {
+	t.Parallel()
+
+	code, screen := onTerminal(t, "", "help", "commands")
+	if code != exitOK || strings.Contains(screen, ".md") || !strings.Contains(screen, "\nFlag: `--queue NAME`\r\nMeaning: ") {
+		t.Errorf("got exit code %d and %s, want labelled lines and no link targets", code, screen)
+	}
+}

@@ -67,7 +67,7 @@ func TestManagementURLGetsTheCommandThatWasMeant(t *testing.T) {
 		{"http://h:15672/#/login/al/zq@zq", "'amqp://USER:PASSWORD@h:5672'"},
 	} {
 		code, out, errs := runCLI(t, "", strings.Fields(tc[0])...)
-		if code != exitUsage || !strings.HasSuffix(errs, "\n  headerglass "+tc[1]+"\n") || strings.Contains(out+errs, "zq") {
+		if code != exitUsage || !strings.Contains(errs, "\n  headerglass "+tc[1]+"\nFor help") || strings.Contains(out+errs, "zq") {
 			t.Errorf("%s: exit code %d: %s%swant %s", tc[0], code, out, errs, tc[1])
 		}
 	}

@@ -26,7 +26,7 @@ func TestDotNetAddressGetsTheURLThatWasMeant(t *testing.T) {
 	for _, address := range []string{"rabbitmq://al:zq@h/v", "host=h;virtualHost=v;username=al;password=zq"} {
 		for _, line := range []string{"URL", "URL q", "query URL q", "query --amqp URL --queue q"} {
 			code, _, errs := runCLI(t, "", strings.Fields(strings.Replace(line, "URL", address, 1))...)
-			if code != exitUsage || !strings.HasSuffix(errs, "Try: amqp://al:PASSWORD@h/v\n") || strings.Contains(errs, "zq") {
+			if code != exitUsage || !strings.Contains(errs, "Try: amqp://al:PASSWORD@h/v\nFor help") || strings.Contains(errs, "zq") {
 				t.Errorf("%s with %s: exit code %d: %s", line, address, code, errs)
 			}
 		}

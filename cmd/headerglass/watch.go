@@ -15,8 +15,8 @@ import (
 // watchFlags say what is counted as it arrives, and who is told.
 type watchFlags struct {
 	Views        string   `placeholder:"FILE"        type:"existingfile" help:"TOML file with saved views for all users. Each view is a [[view]] table, which can have the keys name, filter, columns, sort, time (an age such as 1h) and source."`
-	Watch        []string `placeholder:"NAME=FILTER" sep:"none" help:"Count the arriving messages that match FILTER. The counts appear on the page and in /metrics. To be notified, add a rate per second, minute or hour (/s, /m or /h). For example, 'poison=malformed() above 5/m' calls the webhook in --notify when more than 5 messages match in a minute. Repeatable."`
-	Notify       secret   `placeholder:"URL"                    help:"Webhook URL, or @FILE. The webhook is called when a --watch exceeds its rate, or a dead-letter queue grows. It is also called when messages fail with a new error, or have a new combination of header names and types. headerglass calls at most once a minute, and retries a failed call for an hour."`
+	Watch        []string `placeholder:"NAME=FILTER" sep:"none" help:"Count the arriving messages that match FILTER. With a rate, as in 'poison=malformed() above 5/m', also call the webhook in --notify. Repeatable. See headerglass help watches."`
+	Notify       secret   `placeholder:"URL"                    help:"Webhook URL, or @FILE. It is called when a --watch exceeds its rate, a dead-letter queue grows, or a new cause of failure or kind of message appears. See headerglass help watches."`
 	NotifyFormat string   `default:"standard" enum:"standard,slack,mattermost,teams,discord" help:"Webhook format: standard (the default), slack, mattermost, teams or discord."`
 	NotifySecret secret   `placeholder:"SECRET"                 help:"Secret, or @FILE, for signing webhook calls as Standard Webhooks specifies (HMAC-SHA256)."`
 }

@@ -48,26 +48,33 @@ func wrapPage(page string, width int) string {
 	return out.String() + fillBlock(block, width)
 }
 
-func fillBlock(block string, width int) (filled string) {
+func fillBlock(block string, width int) string {
 	words := strings.Fields(block)
 	if len(words) == 0 {
 		return block
 	}
 
-	line := block[:strings.Index(block, words[0])]
-	indent := line
+	first := block[:strings.Index(block, words[0])]
+	indent := first
 	if blockStart.MatchString(block) {
 		indent += strings.Repeat(" ", len(words[0])+1)
 	}
+	return fillLines(block, first, indent, width)
+}
 
-	line += words[0]
-	for _, word := range words[1:] {
-		if utf8.RuneCountInString(line+word) < width {
+// fillLines breaks text at spaces. The first line starts with first, and the others with indent.
+func fillLines(text, first, indent string, width int) (filled string) {
+	line := first
+	for i, word := range strings.Fields(text) {
+		switch {
+		case i == 0:
+			line += word
+		case utf8.RuneCountInString(line+word) < width:
 			line += " " + word
-			continue
+		default:
+			filled += line + "\n"
+			line = indent + word
 		}
-		filled += line + "\n"
-		line = indent + word
 	}
 	return filled + line + "\n"
 }

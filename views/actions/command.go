@@ -24,7 +24,7 @@ func (c *Choice) command(verb, more string) string {
 	}
 	selection := " --all"
 	if c.Command.Filter != "" {
-		selection = " --q " + shellword.Arg(c.Command.Filter)
+		selection = " -q " + shellword.Arg(c.Command.Filter)
 	}
 
 	queues := c.commandQueues()
@@ -69,6 +69,6 @@ func (c *Choice) encodedValues() (values []encodedValue) {
 	add("--vhost", c.Command.VHosts...)
 	add("--queue", c.commandQueues()...)
 	add("--set", c.Links.State.Convert)
-	add("--q", c.Command.Filter)
+	add("-q", c.Command.Filter)
 	return values
 }
