@@ -15,6 +15,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
+	"github.com/headerglass/headerglass/web/eventually"
 )
 
 var worldSeed = flag.Uint64("world-seed", 1, "seed of the steps that change a broker under an open page")
@@ -122,7 +123,12 @@ func (w *changingWorld) overflow() {
 
 func (w *changingWorld) restart() {
 	noError(w.t, w.node.Terminate())
-	eventual(w.t, "the page says that it cannot tell", w.saysOld)
+	status := func() string { return statusOnPage(w.t, w.site+"/failures") }
+	eventually.Value(w.t, hangTimeout, "the page says that it cannot tell", status, func(says string) bool {
+		// The read after the last Refresh may not have begun when the broker stops.
+		wasReading := !strings.HasPrefix(says, "Read ") && !w.coverage().Complete
+		return wasReading || w.saysOld()
+	})
 	noError(w.t, w.node.Restart())
 
 	conn, err := amqp.Dial(w.url)

@@ -107,6 +107,7 @@ func TestNodeTrialOnThePage(t *testing.T) {
 	for _, change := range []string{"header a to", "header b to int8", "header small"} {
 		user.reads("#plan", change)
 	}
+	user.hitAmong("summary", "Details") // below ten rows, the open details push the button out of the window
 	user.hit("Try 5 of 38 messages")
 	eventually.Equal(t, hangTimeout, "the trial is sent", handled.Load, 5)
 	user.open("/failures")
