@@ -180,7 +180,8 @@ func TestBehindNginx(t *testing.T) {
 		t.Errorf("%s %s, and links not under the path", resp.Proto, resp.Status)
 	}
 	cookies := resp.Cookies()
-	if len(cookies) != 1 || !cookies[0].Secure || cookies[0].Path != "/headerglass/live" {
+	if len(cookies) != 2 || !cookies[0].Secure || cookies[0].Path != "/headerglass/live" ||
+		!cookies[1].Secure || cookies[1].Path != "/headerglass/" {
 		t.Fatalf("cookies %v", cookies)
 	}
 	long := "/?q=" + strings.Repeat("tenant+OR+", 3000) + "tenant"

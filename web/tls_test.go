@@ -38,7 +38,7 @@ func TestOverTLS(t *testing.T) {
 		t.Errorf("%s %s", resp.Proto, resp.Status)
 	}
 	cookies := resp.Cookies()
-	if len(cookies) != 1 || !cookies[0].Secure {
+	if len(cookies) != 2 || !cookies[0].Secure || !cookies[1].Secure {
 		t.Fatalf("cookies %v", cookies)
 	}
 	d := websocket.Dialer{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}
