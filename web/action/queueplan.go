@@ -81,7 +81,8 @@ const (
 	furtherChanges = "change further headers"
 )
 
-func (p *queuePlan) add(it *item, out *outgoing) {
+// add returns the target to which it has added the message.
+func (p *queuePlan) add(it *item, out *outgoing) *target {
 	t := p.byQueue[out.queue]
 	if t == nil {
 		t = &target{queue: out.queue, routes: map[address]*chosenRoute{}}
@@ -109,6 +110,7 @@ func (p *queuePlan) add(it *item, out *outgoing) {
 		}
 		p.Changes[change]++
 	}
+	return t
 }
 
 // named returns the names of the planned messages for which is reports true.

@@ -102,8 +102,7 @@ func (q *queueRun) selectOriginals(ctx context.Context, p *queuePlan) error {
 		}
 		it := &item{Original: o, name: q.censor.nameOf(m), repeat: s.Has(journal.Unconfirmed) || (crashed && planned < maxInFlight)}
 		if out, reason := q.prepare(ctx, m, q.record.Queue, as); reason == "" {
-			p.add(it, &out)
-			rows.keep(m, it, p.byQueue[out.queue])
+			rows.keep(m, it, p.add(it, &out))
 			planned++
 		} else {
 			p.Refused.Add(it.name, reason)

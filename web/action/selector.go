@@ -99,8 +99,8 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 		s.chosen, it.stored = append(s.chosen, chosenItem{it, key}), s.q.Chosen.latest(key)
 	}
 	it.repeat = s.q.earlier.mayHavePublished(it.Print)
-	s.plan.add(it, &out)
-	s.rows.keep(m, it, s.plan.byQueue[out.queue])
+	to := s.plan.add(it, &out)
+	s.rows.keep(m, it, to)
 	if s.q.Verb == Delete {
 		it.headerBytes += routeBytes(string(m.RoutingKey()), s.q.Queue, framework.Route{})
 	} else if len(s.plan.targets[0].items) == 1 {
@@ -110,7 +110,7 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 		it.second = s.forecast.of(ctx, &out)
 	}
 	s.staying--
-	return s.batch.add(ctx, it, s.plan.byQueue[out.queue])
+	return s.batch.add(ctx, it, to)
 }
 
 func (s *selector) whySkipped(m archive.Message, sum journal.Fingerprint) (why string) {
