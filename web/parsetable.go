@@ -22,7 +22,7 @@ func ParseNotation(file []byte) ([]byte, error) {
 	return data, err
 }
 
-// isPlainJSON reports whether data begins with a JSON object that is no message.
+// isPlainJSON reports whether data begins with a JSON object other than an exported message.
 func isPlainJSON(data []byte) bool {
 	var members map[string]json.RawMessage
 	if json.NewDecoder(bytes.NewReader(data)).Decode(&members) != nil || !pasted.IsCapture(data) {

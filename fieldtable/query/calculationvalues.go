@@ -1,7 +1,7 @@
 package query
 
 // compared returns the values that one side of a calculation offers to the other: the elements of an array, or else
-// its one value. hidden is as for eachElement, and also says that there is no value.
+// its one value. hidden is as for eachElement; it is also unknown if the value is absent.
 func (s *Scratch) compared(values []result, side expression) (_ []result, hidden truths) {
 	r := side.value(s)
 	if r.state != isYes {

@@ -121,7 +121,7 @@ func (q *Filter) lengthNotes(e Evidence) (notes []Note) {
 			return
 		}
 
-		text := "length() counts the characters of a string, and " + c.operand() + " is none."
+		text := "length() counts the characters of a string, and " + c.operand() + " is not a string."
 		if e.Names[i].Tags['A'] > 0 {
 			text += " An array has more than two elements if EXISTS(" + c.operand() + "[2])."
 		}

@@ -397,7 +397,7 @@ func isAbbreviation(sought, text string) bool {
 }
 
 // looseBodyTest writes a test that finds the text of another anywhere in a body, whatever its case and the spaces
-// beside JSON's punctuation. It returns "" if that is no looser.
+// beside JSON's punctuation. It returns "" if the new test would match nothing more.
 func looseBodyTest(test predicate) string {
 	var sought string
 	like, isLike := test.(*likePattern)

@@ -201,7 +201,7 @@ func describeFailure(m archive.Message, d *fieldtable.Dialect) (described failur
 }
 
 // marks returns what a message that was redriven to a target is recognized by. Any one of them is enough. An empty
-// body or id is no mark, since the messages of any service can have it; there, everything must be as before.
+// body or id identifies nothing, since any service can send one. Such a message must also match in cause and key.
 func (f failureDescription) marks(target string) (marks []digest) {
 	add := func(parts ...string) { marks = append(marks, sha256.Sum256(fmt.Appendf(nil, "%q %q", target, parts))) }
 

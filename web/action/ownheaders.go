@@ -33,7 +33,7 @@ func addedByRedrive(header string) bool {
 	return slices.Contains([]string{counterHeader, targetHeader, sourceHeader, overruledHeader, deathsHeader}, header)
 }
 
-// redrivesIn reads counterHeader in either form. It returns 0 if there is no count.
+// redrivesIn reads counterHeader in either form. It returns 0 if the header is absent or not a number.
 func redrivesIn(headers fieldtable.Table) int64 {
 	const maxRedrives = 1 << 30 // one more still fits into an int32
 

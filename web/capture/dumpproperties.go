@@ -150,7 +150,7 @@ func checkNames(value any) error {
 	return nil
 }
 
-// unknownProperties returns a warning for each member of the management API's properties that is no property.
+// unknownProperties returns a warning for each member of a dump's "properties" that AMQP does not define.
 func unknownProperties(properties map[string]any) (warnings []string) {
 	for _, member := range slices.Sorted(maps.Keys(properties)) {
 		if propertyNamed(member) == "" {
