@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"net/http"
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -16,7 +17,7 @@ func (c *client) publishTwins(t *testing.T, exchange string, n int) {
 // The first twins are only copied, so no pass has counted their deliveries. The later ones come while the copy is away.
 func TestNodeCompatTwinsThatHaveLeftHideNoNewOnes(t *testing.T) {
 	t.Parallel()
-	const someTaken = "some were taken, and the rest read"
+	const someDropped = "some were dropped, and the rest read"
 	for name, remove := range map[string]func(*testing.T, *client, *running){
 		"redeclared": func(t *testing.T, c *client, r *running) {
 			_, err := c.QueueDelete("q", false, false, false)
@@ -29,13 +30,15 @@ func TestNodeCompatTwinsThatHaveLeftHideNoNewOnes(t *testing.T) {
 			r.untilStatus(t, "it has counted 0", func(s source.Status) bool { return s.Ready == 0 })
 			r.untilCounted(t, 3)
 		},
-		someTaken: func(t *testing.T, c *client, r *running) {
+		someDropped: func(t *testing.T, c *client, r *running) {
 			r.untilCounted(t, 3)
-			for range 4 {
-				_, _, err := c.Get("q", true)
-				must(t, err)
-			}
+
+			// A basic.get would count as a worker, which may hold a twin, as soon as the statistics report it.
+			policy := "policies/" + c.vhost + "/short"
+			c.node.Do(t, http.MethodPut, policy, map[string]any{"pattern": "^q$", "definition": map[string]any{"max-length": 1}})
 			r.untilStatus(t, "it has counted 1", func(s source.Status) bool { return s.Ready == 1 })
+			c.node.Do(t, http.MethodDelete, policy, nil)
+
 			must(t, r.Peek(source.ReadBacklog))
 			r.untilStatus(t, "4 have left", func(s source.Status) bool { return s.Left == 4 })
 			r.untilCounted(t, 2)
@@ -60,7 +63,7 @@ func TestNodeCompatTwinsThatHaveLeftHideNoNewOnes(t *testing.T) {
 			})
 
 			want := uint64(7)
-			if name == someTaken && c.node.AtLeast(4, 3) { // after a restart, the one that was read would look new too
+			if name == someDropped && c.node.AtLeast(4, 3) { // after a restart, the one that was read would look new too
 				want--
 			}
 			r.untilStatus(t, "all are stored, and those that are not ready have left", func(s source.Status) bool {
