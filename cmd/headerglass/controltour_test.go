@@ -169,18 +169,21 @@ func (c *controlTour) pressFrom(starts ...pageRoute) {
 	}
 }
 
-// afterBurst presses what a list offers only when more messages have arrived at once than it shows.
+// afterBurst presses the link that a list has only when more messages have arrived at once than it shows.
 func (c *controlTour) afterBurst(path string) {
 	start := pageRoute{URL: path + "?view=list", Arrivals: true}
-	usual := c.kindsAt(start)
+	c.travel(start)
 	c.await("a burst of messages", "controls.stall()")
 	c.states[start.String()] = c.whereabouts().State
 	defer clear(c.states)
 
-	for _, kind := range c.kindsHere(start) {
-		if !slices.ContainsFunc(usual, func(k foundKind) bool { return k.Kind == kind.Kind }) {
-			c.pressTwice(kind)
-		}
+	kinds := c.kindsHere(start)
+	link := slices.IndexFunc(kinds, func(k foundKind) bool { return k.Family == "not shown" })
+	if link < 0 {
+		c.t.Fatal("the list has no link to the messages that it does not show")
+	}
+	if _, wasThere := c.pressTwice(kinds[link]); !wasThere {
+		c.t.Errorf("%s was gone before it was pressed", kinds[link].Kind)
 	}
 }
 
