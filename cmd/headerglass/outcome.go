@@ -95,3 +95,14 @@ func brokerAdvice() map[sources.Shortfall]string {
 			"with other consumers, a read stops at 1000 messages unless --window gives a number",
 	}
 }
+
+// explorerAdvice names no remedy for unread messages, because the coverage does not say which one applies. Scan all is
+// not offered beside a worker, nor for a stream, a file or a refused queue.
+func explorerAdvice() map[sources.Shortfall]string {
+	return map[sources.Shortfall]string{
+		sources.ShortWindow: "the explorer has not read the rest; the status on its page says why",
+		sources.ShortStale:  "a queue may have changed since the explorer read it; use Refresh on its page",
+		sources.ShortOfTime: "the explorer ran out of time; narrow it with --from and --to",
+		sources.ShortMemory: "the explorer has evicted the rest",
+	}
+}

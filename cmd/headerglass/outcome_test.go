@@ -25,3 +25,13 @@ func TestIncompleteAdvisesWhatHelps(t *testing.T) {
 		}
 	}
 }
+
+func TestAnExplorersAdviceNamesNoButtonThatItMayLack(t *testing.T) {
+	t.Parallel()
+	var said strings.Builder
+	err := incomplete(t.Context(), &said, sources.Coverage{Why: sources.ShortWindow}, explorerAdvice())
+
+	if got := said.String(); err == nil || !strings.Contains(got, "status on its page") || strings.Contains(got, "Scan all") {
+		t.Errorf("got %v and %q, want the status, which knows whether the queue has a worker", err, got)
+	}
+}

@@ -274,12 +274,7 @@ func (c *queryCmd) report(ctx context.Context, stderr io.Writer, a *answer.Answe
 	}
 	advice := brokerAdvice()
 	if c.Server != "" {
-		advice = map[sources.Shortfall]string{
-			sources.ShortWindow: "the explorer has not read the rest; use Scan all on its page",
-			sources.ShortStale:  "a queue may have changed since the explorer read it; use Refresh on its page",
-			sources.ShortOfTime: "the explorer ran out of time; narrow it with --from and --to",
-			sources.ShortMemory: "the explorer has evicted the rest",
-		}
+		advice = explorerAdvice()
 		if covered.Unlisted { // the reason is not printed here, as it is after a search of this command
 			covered.Unlisted = false
 			advice[covered.Why] = "the explorer may not have found every queue; its page says why"
