@@ -35,7 +35,7 @@ type selector struct {
 	copies    *copyCheck
 	moved     func() movedAside // read at the first delivery, when the broker has told its name
 	hinter    *sources.Hinter
-	excludes  bool // the filter has not matched some message
+	pastLimit int // matches that were read after the limit was reached
 }
 
 type chosenItem struct {
@@ -68,8 +68,12 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 	s.plan.Read++
 	s.batch.received(m.Redelivered())
 	if s.q.Filter != nil {
-		s.hinter.AddMessage(s.q.censor.shown(s.q.filtered(m)))
-		s.excludes = s.excludes || s.q.Filter.MatchQueued(s.q.filtered(m), s.q.Dialect, &s.scratch) != query.Yes
+		// A hint that depended on a redacted value would tell whether a guess of it is right.
+		shown := s.q.censor.shown(s.q.filtered(m))
+		s.hinter.AddMessage(shown)
+		if s.batch.full() && s.q.Filter.MatchQueued(shown, s.q.Dialect, &s.scratch) == query.Yes {
+			s.pastLimit++
+		}
 	}
 	if s.batch.full() {
 		return nil
@@ -266,13 +270,14 @@ func (s *selector) noteOthers() {
 }
 
 func (s *selector) hints() []string {
-	matched := s.selected+s.plan.Skipped.Total+s.plan.Others.Omitted+s.plan.Others.Undecided > 0
+	matches := s.selected + s.plan.Skipped.Total + s.plan.Others.Omitted
+	matched := matches+s.plan.Others.Undecided > 0
 	if !matched && s.q.NoMatchHint != "" {
 		return []string{"Nothing matches: " + s.q.NoMatchHint + "."}
 	}
 
 	hints := s.hinter.PlanHints(matched).Lines()
-	if s.q.Filter != nil && !s.q.Filter.MatchesAll() && !s.excludes && s.plan.Read > 0 {
+	if s.q.Filter != nil && !s.q.Filter.MatchesAll() && s.plan.Read > 0 && matches+s.pastLimit == s.plan.Read {
 		hints = append(hints, "The filter excludes nothing: it matches every message that was read.")
 	}
 	return hints
