@@ -11,6 +11,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/deadletters"
+	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
 
 // An explorer rereads a queue whenever it changes. For the length of that pass the queue has a consumer and may have no
@@ -65,20 +66,25 @@ func (l *Lister) awaitIdle(ctx context.Context, counter *depthCounter, host *dea
 			continue
 		}
 
-		if counter.refused[q.Name] && holders != nil && holders[q.Name] == deadletters.Unlisted { // only old statistics had a consumer
-			q.Consumers = 0
+		holder := holders[q.Name]
+		if holders != nil && holder != deadletters.Application && q.Consumers > 0 {
+			ofAnyUser, known := l.holderOf(ctx, host.Name, q.Name)
+			holder = max(holder, ofAnyUser)
+			if known && holder == deadletters.Unlisted && counter.refused[q.Name] { // only old statistics had a consumer
+				q.Consumers = 0
+			}
 		}
-		if q.Depth() == 0 && holders[q.Name] != deadletters.Application && host.Name == l.vhost { // the messages may have become unacked since the listing
+		if q.Depth() == 0 && holder != deadletters.Application && host.Name == l.vhost { // the messages may have become unacked since the listing
 			if unacked := l.api().UnackedNow(ctx, q.Name); unacked != nil {
 				q.Unacknowledged = int64(asCount(*unacked))
 			}
 		}
-		held[q.Name] = q.Consumers > 0 && holders[q.Name] == deadletters.Headerglass && (q.Depth() > 0 || q.DepthUnknown)
+		held[q.Name] = q.Consumers > 0 && holder == deadletters.Headerglass && (q.Depth() > 0 || q.DepthUnknown)
 	}
 	return held
 }
 
-// listHolders returns nil if the broker has no statistics.
+// listHolders returns nil if the broker has no statistics. A user without the tag monitoring sees only their own consumers.
 func (l *Lister) listHolders(ctx context.Context, vhost string) deadletters.Holders {
 	var consumers []struct {
 		Tag   string `json:"consumer_tag"`
@@ -90,13 +96,29 @@ func (l *Lister) listHolders(ctx context.Context, vhost string) deadletters.Hold
 
 	holders := deadletters.Holders{}
 	for _, c := range consumers {
-		holder := deadletters.Application
-		if strings.HasPrefix(c.Tag, consumerTag) {
-			holder = deadletters.Headerglass
-		}
-		holders[c.Queue.Name] = max(holders[c.Queue.Name], holder)
+		holders[c.Queue.Name] = max(holders[c.Queue.Name], holderWithTag(c.Tag))
 	}
 	return holders
+}
+
+// holderOf asks about one queue, whose details have the consumers of every user.
+func (l *Lister) holderOf(ctx context.Context, vhost, queue string) (holder deadletters.Holder, known bool) {
+	var stats management.Stats
+	if l.api().Get(ctx, nil, &stats, "the queue", "queues", vhost, queue) != nil {
+		return deadletters.Unlisted, false
+	}
+
+	for _, c := range stats.Details {
+		holder = max(holder, holderWithTag(c.Tag))
+	}
+	return holder, true
+}
+
+func holderWithTag(tag string) deadletters.Holder {
+	if strings.HasPrefix(tag, consumerTag) {
+		return deadletters.Headerglass
+	}
+	return deadletters.Application
 }
 
 func errHeldByHeaderglass(queues []string) error {
