@@ -15,6 +15,9 @@ import (
 	"github.com/headerglass/headerglass/web/internal/params"
 )
 
+// maxActionFormBytes has room for the 1,000 rows that can be chosen in the list, each with the longest name of a source.
+const maxActionFormBytes = 160 << 10
+
 var errNoActions = errors.New("web: actions are switched off")
 
 // operator returns who is recorded for the actions of a request, or why it may take none.
@@ -143,7 +146,7 @@ func (s *Server) serveActionStep(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	r.Body = http.MaxBytesReader(w, r.Body, 64<<10)
+	r.Body = http.MaxBytesReader(w, r.Body, maxActionFormBytes)
 	if err := r.ParseForm(); err != nil {
 		return params.Invalid("form", "The form data is not valid.")
 	}
