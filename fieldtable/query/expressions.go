@@ -76,7 +76,7 @@ func (p *parser) beginsExpression() bool {
 	if p.headerWord != "" && p.tok.kind == tokWord && p.tok.text == p.headerWord {
 		return true
 	}
-	if !beginsOperand(p.tok) {
+	if _, isTime := p.withOffset(p.tok); isTime || !beginsOperand(p.tok) {
 		return false
 	}
 	next := p.peek()

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -97,6 +98,11 @@ func (l *literal) timeKeys() (keys [][]byte, ok bool) {
 // withTimeOfDay extends a bare date by the time of day and the zone that follow it, as in 2026-12-01 15:00:00 UTC.
 // No valid filter has two values in a row, so this takes nothing from the grammar.
 func (p *parser) withTimeOfDay(date token) token {
+	if whole, ok := p.withOffset(date); ok {
+		p.tok = whole
+		p.lex.pos = whole.end
+		return whole
+	}
 	if date.kind != tokWord || len(date.text) != len(time.DateOnly) {
 		return date
 	}
@@ -118,4 +124,17 @@ func (p *parser) withTimeOfDay(date token) token {
 		}
 	}
 	return date
+}
+
+// withOffset extends a bare time by the offset in 2026-12-01T15:00:00+02:00, whose plus would otherwise add two headers.
+func (p *parser) withOffset(local token) (whole token, ok bool) {
+	rest, hasPlus := strings.CutPrefix(p.lex.src[local.end:], "+")
+	if local.kind != tokWord || !hasPlus {
+		return local, false
+	}
+
+	offset := "+" + strings.TrimSuffix(rest, strings.TrimLeft(rest, "0123456789:"))
+	whole = token{kind: tokWord, off: local.off, end: local.end + len(offset), text: local.text + offset}
+	_, ok = parseTime(whole.text)
+	return whole, ok
 }
