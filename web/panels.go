@@ -58,13 +58,13 @@ func (s *Server) summaryOfPage(
 
 // chart is the histogram of a summary as a page draws it.
 func chart(sum sources.Summary, req params.Request) listing.Histogram {
-	return listing.Histogram{Histogram: sum.Histogram, Filtered: sum.Filtered, From: req.From, To: req.To}
+	return listing.Histogram{Histogram: histogramAsShown(sum.Histogram, sum.Facet), Filtered: sum.Filtered, From: req.From, To: req.To}
 }
 
 // facet is the values of the header that req names; nil: it names none.
 func facet(v sources.View, sum sources.Summary, req params.Request) *listing.Facet {
 	if sum.Facet != nil {
-		return &listing.Facet{Facet: *sum.Facet, Kept: v.Kept()}
+		return &listing.Facet{Facet: facetAsShown(*sum.Facet), Kept: v.Kept()}
 	}
 	if req.Facet == "" {
 		return nil
