@@ -57,58 +57,6 @@ func quotedName(n node, e *Evidence) (name, rest string, ok bool) {
 	return string(text.result.text), rest, ok
 }
 
-// tautologyNotes are for tenant <> a OR tenant <> b, which every tenant fulfils.
-func (s *ValueSample) tautologyNotes() (notes []Note) {
-	var look func(n node)
-	look = func(n node) {
-		switch n := n.(type) {
-		case negation:
-			look(n.of)
-		case *junction:
-			if note, ok := s.tautologyNote(n); ok {
-				notes = append(notes, note)
-			}
-			for _, of := range n.written {
-				look(of)
-			}
-		}
-	}
-	look(s.filter.root)
-	return notes
-}
-
-func (s *ValueSample) tautologyNote(j *junction) (_ Note, ok bool) {
-	var inequalities []*sampledCondition
-	for _, c := range s.conditions {
-		single := len(c.terms) == 1 && c.met && !c.several && !c.source.hasEach()
-		if j.or && c.negated && single && isEquality(c.terms[0].test) && slices.Contains(j.written, c.written) {
-			inequalities = append(inequalities, c)
-		}
-	}
-
-	for _, first := range inequalities {
-		var excluded, alternatives []string
-		for _, of := range j.written {
-			i := slices.IndexFunc(inequalities, func(c *sampledCondition) bool { return c.written == of && c.operand == first.operand })
-			if i >= 0 {
-				excluded = append(excluded, inequalities[i].terms[0].filter)
-			} else {
-				alternatives = append(alternatives, string(of.append(nil)))
-			}
-		}
-		if len(excluded) == 1 {
-			continue
-		}
-
-		alternatives = slices.Insert(alternatives, 0, opposite(anyOf(first.operand, excluded)))
-		return Note{
-			Text:     "Every value of " + first.operand + " differs from at least one of these, so the OR excludes none of them.",
-			Readings: s.filter.replaced(map[node]string{j: strings.Join(alternatives, " OR ")}),
-		}, true
-	}
-	return Note{}, false
-}
-
 // lengthNotes are for length() of a header that is never a string. The condition is then unknown for every message.
 func (q *Filter) lengthNotes(e Evidence) (notes []Note) {
 	visit(q.root, func(c *condition) {

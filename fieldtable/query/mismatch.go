@@ -28,6 +28,8 @@ const (
 	keyOfTable
 	packedText
 	notATime
+	unreadTime
+	numberWithUnit
 	unordered
 )
 
@@ -68,7 +70,7 @@ func (t *sampledTerm) observeType(c *sampledCondition, s *Scratch, d *datum) {
 	kind, variant := t.mismatchOf(s, d)
 	if kind == fits {
 		t.comparable = true
-		t.observeSpelling(s, d)
+		t.observeSpelling(c, s, d)
 		return
 	}
 
@@ -100,7 +102,7 @@ func (t *sampledTerm) observeKeys(c *sampledCondition, d *datum) {
 	}
 
 	table, _ := d.value.Table()
-	name, value, hasValue := strings.Cut(string(like.pieces[1].text), ":")
+	name, value, hasValue := strings.Cut(strings.Replace(string(like.pieces[1].text), "=", ":", 1), ":")
 	if _, err := table.Lookup(name); err == nil {
 		field := c.operandOfField(string(steps{{name, byName}}.append(nil)))
 		meant := "EXISTS(" + field + ")"
@@ -127,12 +129,15 @@ func (t *sampledTerm) observePacked(c *sampledCondition, s *Scratch, text []byte
 	}
 }
 
-func (t *sampledTerm) observeSpelling(s *Scratch, d *datum) {
+func (t *sampledTerm) observeSpelling(c *sampledCondition, s *Scratch, d *datum) {
 	l := &t.literals[0]
 	if !isEquality(t.test) || l.kind != literalNumber || d.class != classText {
 		return
 	}
 
+	if len(d.bytes) <= maxSampledBytes && bytes.Contains(l.text, []byte(".")) {
+		c.fractions.observe(string(d.bytes))
+	}
 	if bytes.Equal(l.text, d.bytes) {
 		t.ownSpelling = true
 	} else if t.otherSpelling == "" && len(d.bytes) <= maxSampledBytes && t.test.holds(s, d) == isYes {
@@ -172,6 +177,8 @@ func (t *sampledTerm) mismatchOf(s *Scratch, d *datum) (_ mismatchKind, variant 
 		return quotedNumber, ""
 	case quoted && isText && isRange(t.test) && isNumber(string(text)):
 		return numbersAsText, ""
+	case isRange(t.test) && isText && isNumber(string(text)) && hasUnit(l):
+		return numberWithUnit, ""
 	case isRange(t.test) && t.test.holds(s, d) == isUnknown:
 		return unordered, ""
 	case isRange(t.test) || t.test.holds(s, d) == isYes:
@@ -188,6 +195,31 @@ func (t *sampledTerm) mismatchOf(s *Scratch, d *datum) (_ mismatchKind, variant 
 		return wordAgainstOther, ""
 	}
 	return fits, ""
+}
+
+// hasUnit is true for 10s and 5kg.
+func hasUnit(l *literal) bool {
+	digits := leadingDigits(l.text)
+	return l.kind != literalNumber && digits > 0 && digits < len(l.text) && !hasDigit(string(l.text[digits:]))
+}
+
+// isCompactDate is true for 2026 and 20261201, which a timestamp takes for seconds in 1970.
+func isCompactDate(text string) bool {
+	const layout = "20060102150405"
+
+	_, err := time.Parse(layout[:min(len(text), len(layout))], text)
+	return err == nil && len(text) >= len("2006") && strings.HasPrefix(text, "20")
+}
+
+// sameLayout reports whether two times have their digits and separators in the same places, up to the seconds. Only
+// then is their order as texts their order in time.
+func sameLayout(a, b []byte) bool {
+	for i := range min(len(a), len(b), len(time.DateTime)) {
+		if a[i] != b[i] && (!isDigitRune(rune(a[i])) || !isDigitRune(rune(b[i]))) {
+			return false
+		}
+	}
+	return true
 }
 
 // looksLikeDate reports whether a pattern begins like the date that a page shows beside a timestamp.
@@ -233,10 +265,10 @@ func (t *sampledTerm) timeMismatchOf(s *Scratch, d *datum) (_ mismatchKind, plac
 
 	if !l.isTime && !isEpoch {
 		isWord := l.kind != literalNumber && !isNumber(string(l.text))
-		if isWord && d.class == classTime {
+		if d.class == classTime && (isWord || isCompactDate(string(l.text))) {
 			return notATime, ""
 		}
-		if isWord && isText && isRange(t.test) && leadingDigits(l.text) != len("2006") {
+		if isWord && isText && isRange(t.test) && !sameLayout(l.text, text) {
 			if _, isTime := parseTime(string(text)); isTime {
 				return notATime, ""
 			}
@@ -258,7 +290,10 @@ func (t *sampledTerm) timeMismatchOf(s *Scratch, d *datum) (_ mismatchKind, plac
 	}
 
 	_, foundPlaces, ok := epochTime(string(s.displayed(d)))
+	_, isInstant := t.test.(*instantCheck)
 	switch {
+	case !ok && l.isTime && isText && !textIsTime && isRange(t.test) && !isInstant && !sameLayout(l.text, text):
+		return unreadTime, ""
 	case !ok:
 		return fits, ""
 	case l.isTime:
@@ -414,6 +449,10 @@ func (m *mismatch) explain(c *sampledCondition, t *sampledTerm) string {
 	case packedText:
 		return c.operand + " has that text only when it is unpacked, and a filter compares it as it was sent. " +
 			"For a failure, use $failure.stack, $failure.message or search()."
+	case unreadTime:
+		return has + ", which is not read as a time, and is ordered against " + sought + " character by character."
+	case numberWithUnit:
+		return has + ", but " + sought + " is not a number, and orders them as text. Leave out the unit."
 	case notATime:
 		return c.operand + " holds times, but " + sought + " is not read as one. Write a time such as '2026-01-31T18:00:00Z'."
 	}

@@ -33,7 +33,7 @@ func (q *Filter) NearMisses(e Evidence) []Note {
 		e.Values = q.sampleOfPaths(e)
 	}
 
-	mistakes := slices.Concat(e.Values.pathNotes(e.none()), e.Values.valueNotes(e.none()), e.Values.tautologyNotes(),
+	mistakes := slices.Concat(e.Values.pathNotes(e.none()), e.Values.valueNotes(e.none()), e.Values.junctionNotes(e.Written),
 		e.Values.excludedSearchNotes(), q.lengthNotes(e))
 	notes := slices.Concat(q.quotedNameNotes(e), q.nameNotes(e), mistakes, q.arithmeticNotes(), q.sentenceNotes(e),
 		q.olderBodyNotes(), q.misspelledNameNotes(e))
@@ -80,13 +80,15 @@ func (q *Filter) rewritten(edit func(*condition)) []string {
 	return []string{edited.text}
 }
 
-// withOperand returns the filter with another operand in place of a header, whose steps are kept.
-func (q *Filter) withOperand(header, operand string) []string {
+// withMeantOperands returns the filter with what each missing header stands for in its place. Their steps are kept.
+func (q *Filter) withMeantOperands(e Evidence) []string {
 	return q.rewritten(func(c *condition) {
-		if c.prop != nil || c.path.name != header {
+		if c.prop != nil || e.hasName(c.path.name) || (c.also != nil && (c.also.prop != nil || e.hasName(c.also.path.name))) {
 			return
 		}
-		c.moveTo(string(c.path.steps.append([]byte(operand))))
+		if operand, _ := meantOperand(c, e); operand != "" {
+			c.moveTo(string(c.path.steps.append([]byte(operand))))
+		}
 	})
 }
 
@@ -119,6 +121,9 @@ func meantOperand(c *condition, e Evidence) (operand, sentence string) {
 	}
 	if field := bodyFieldNamed(name, e.BodyPaths); field != "" {
 		return field, "The body has a field " + field + "."
+	}
+	if i := header(first); dotted && i >= 0 && e.Names[i].Tags['S'] > 0 {
+		return "", Name([]byte(e.Names[i].Key)) + " is a string. A filter cannot name fields in it, but CONTAINS finds its text."
 	}
 	if dotted && first != "" && len(e.Names) == 0 {
 		return nestedOperand(archive.KeyCount{Key: first}, rest)

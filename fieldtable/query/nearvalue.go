@@ -67,6 +67,7 @@ func resemblance(test predicate) func(text string) (nearValue, bool) {
 		sought = string(test.to.text)
 		if exact {
 			patterns = append(listPatterns(sought), wildcardPatterns(sought, "", "")...)
+			patterns = append(patterns, expressionPatterns(sought)...)
 		}
 	case *likePattern:
 		pattern := string(test.pattern.text)
@@ -83,22 +84,30 @@ func resemblance(test predicate) func(text string) (nearValue, bool) {
 			before, after, _ := strings.Cut(pattern, sought)
 			patterns = append(patterns, wildcardPatterns(sought, before, after)...)
 		}
+		if exact {
+			patterns = append(patterns, listPatterns(sought)...)
+		}
+		patterns = append(patterns, expressionPatterns(sought)...)
 	case *regularExpression:
 		pattern := string(test.pattern.text)
 		patterns = appendPattern(patterns, slipSpelling, anyCaseTest(test))
 		if strings.Contains(pattern, "%") {
 			patterns = appendPattern(patterns, slipWildcard, " LIKE "+Text(pattern))
 		}
+		patterns = append(patterns, slashedPatterns(pattern)...)
 	}
 
 	like, _ := test.(*likePattern)
 	var scratch Scratch
 	return func(text string) (nearValue, bool) {
 		whole := exact && len(text) <= maxSampledBytes
-		if whole && (sameSpelling(sought, text) || sought == "["+text+"]") {
+		if whole && (sameSpelling(sought, text) || sameNumber(sought, text) || sought == "["+text+"]") {
 			return nearValue{slip: slipSpelling, test: equalTo(text)}, true
 		}
 		for _, p := range patterns {
+			if p.slashed && strings.Contains(text, "/") {
+				continue
+			}
 			if p.predicate.holds(&scratch, &datum{class: classText, bytes: []byte(text)}) == isYes {
 				near := nearValue{slip: p.slip, test: p.test}
 				if matches, ok := p.predicate.(*regularExpression); ok {
@@ -121,7 +130,7 @@ func resemblance(test predicate) func(text string) (nearValue, bool) {
 				return near, true
 			}
 		}
-		if whole && isAbbreviation(sought, text) {
+		if whole && (isAbbreviation(sought, text) || isAbbreviation(text, sought)) {
 			return nearValue{slip: slipPart, test: equalTo(text)}, true
 		}
 		return nearPart(sought, text)
@@ -142,12 +151,14 @@ type nearPattern struct {
 	slip      slip
 	test      string
 	predicate predicate
+	// slashed is set if the test leaves out the slashes of /acme/. In a path they are meant.
+	slashed bool
 }
 
 func appendPattern(patterns []nearPattern, kind slip, test string) []nearPattern {
 	root, _, _ := parse("x" + test)
 	if c, ok := root.(*condition); ok && test != "" {
-		return append(patterns, nearPattern{kind, test, c.test})
+		return append(patterns, nearPattern{slip: kind, test: test, predicate: c.test})
 	}
 	return patterns
 }
@@ -162,6 +173,35 @@ func listPatterns(sought string) []nearPattern {
 		return nil
 	}
 	return appendPattern(nil, slipWildcard, " IN ("+strings.Join(values, ", ")+")")
+}
+
+// expressionPatterns reads ^acme and acme|initech as regular expressions.
+func expressionPatterns(sought string) []nearPattern {
+	if !strings.HasPrefix(sought, "^") && !strings.HasSuffix(sought, "$") && !strings.Contains(sought, "|") {
+		return nil
+	}
+	if matchesAll, _ := regexp.MatchString(sought, ""); matchesAll {
+		return nil
+	}
+	return appendPattern(nil, slipWildcard, " MATCHES "+Text(sought))
+}
+
+// slashedPatterns reads /acme/ and /acme/i as JavaScript does.
+func slashedPatterns(pattern string) []nearPattern {
+	rest, opened := strings.CutPrefix(pattern, "/")
+	expression, flags, closed := strings.Cut(rest, "/")
+	if !opened || !closed || expression == "" || (flags != "" && flags != "i") {
+		return nil
+	}
+	if flags != "" {
+		expression = "(?i)" + expression
+	}
+
+	patterns := appendPattern(nil, slipWildcard, " MATCHES "+Text(expression))
+	for i := range patterns {
+		patterns[i].slashed = true
+	}
+	return patterns
 }
 
 // wildcardPatterns reads the wildcards of SQL, shells, topic bindings and regular expressions.
@@ -262,6 +302,12 @@ func sameSpelling(a, b string) bool {
 	}
 }
 
+// sameNumber reports whether two texts differ only in the zeros or the v in front of a number, as 1.9 and v1.9 do.
+func sameNumber(a, b string) bool {
+	a = strings.TrimLeft(a, "vV0")
+	return a != "" && isDigitRune(rune(a[0])) && a == strings.TrimLeft(b, "vV0")
+}
+
 // firstRun returns the digits at the start of s, or else its first character.
 func firstRun(s string) string {
 	_, size := utf8.DecodeRuneInString(s)
@@ -292,13 +338,21 @@ func isTypo(a, b string) bool {
 
 	x, y := withoutCommonEnds([]rune(a), []rune(b))
 	swapped := len(x) == 2 && len(y) == 2 && x[0] == y[1] && x[1] == y[0]
-	if swapped || (max(len(x), len(y)) == 1 && letters >= minLetters) {
+	if swapped || isTranscribed(x, y) || isTranscribed(y, x) || (max(len(x), len(y)) == 1 && letters >= minLetters) {
 		return true
 	}
 
 	// Two letters in front make another word, as in authorized and unauthorized.
 	_, near := nearest.Within(a, b, 2)
 	return near && letters >= lettersForTwo && a[:2] == b[:2] && len(x) > 2 && len(y) > 2
+}
+
+// isTranscribed reports whether ascii may stand for a letter with an accent, as a does for ã, and ue for ü.
+func isTranscribed(letter, ascii []rune) bool {
+	const maxLetters = 2
+
+	isAccented := len(letter) == 1 && letter[0] >= utf8.RuneSelf && unicode.Is(unicode.Latin, letter[0])
+	return isAccented && len(ascii) > 0 && len(ascii) <= maxLetters && slices.Max(ascii) < utf8.RuneSelf
 }
 
 // differingWords removes the words with which both texts begin and end.
@@ -371,7 +425,7 @@ func nearPiece(like *likePattern, sought, text string) (nearValue, bool) {
 // likeFound writes the LIKE for what a regular expression finds in text.
 func likeFound(re *regexp.Regexp, text string) string {
 	pattern, escape := containingPattern([]byte(re.FindString(text)))
-	if strings.Contains(re.String(), ")^") {
+	if strings.Contains(re.String(), ")^") || strings.HasPrefix(re.String(), "^") {
 		pattern = pattern[1:]
 	}
 	if strings.HasSuffix(re.String(), "$") {

@@ -47,7 +47,7 @@ func (q *Filter) nameNotes(e Evidence) (notes []Note) {
 			}
 		}
 		for _, word := range words(c.test) {
-			if !noted["word "+word] && names[word] && e.mayBeName(c, word) {
+			if !noted["word "+word] && (names[word] || namesProperty(word)) && e.mayBeName(c, word) {
 				noted["word "+word] = true
 				notes = append(notes, q.alsoName(word))
 			}
@@ -171,8 +171,19 @@ func words(p predicate) (found []string) {
 	return found
 }
 
+func namesProperty(word string) bool {
+	if !strings.HasPrefix(word, "$") {
+		return false
+	}
+	_, _, err := parseOperand(word)
+	return err == nil
+}
+
 func (q *Filter) alsoName(word string) Note {
 	n := Note{Text: word + " is compared as text here, and is also the name of a header."}
+	if namesProperty(word) {
+		n.Text = word + " is compared as text here. To compare with its value, put it in parentheses."
+	}
 	if filter, ok := q.reread(&parser{headerWord: word}); ok {
 		n.Readings = []string{filter}
 	}
@@ -197,7 +208,7 @@ func (q *Filter) missing(c *condition, names map[string]bool, e Evidence) (n Not
 		n.Text += " " + sentence
 	}
 	if operand != "" {
-		n.Readings = q.withOperand(name, operand)
+		n.Readings = q.withMeantOperands(e)
 	}
 	if filter, ok := q.apart(name, names); ok {
 		n.Text += " Names may contain - and /: arithmetic needs spaces around them."
@@ -295,7 +306,8 @@ func (q *Filter) nearest(missing string, seen []archive.KeyCount) []string {
 		if i >= maxCompare && !strings.EqualFold(missing, k.Key) {
 			continue
 		}
-		if first, rest, _ := strings.Cut(missing, "."); rest == k.Key && (&Evidence{Names: seen}).hasName(first) {
+		first, rest, _ := strings.Cut(missing, ".")
+		if (rest == k.Key || first == k.Key) && (&Evidence{Names: seen}).hasName(first) {
 			continue // a field of that header was meant
 		}
 		if d, ok := nearest.Within(fold(missing), fold(k.Key), max(len(missing)/3, 1)); ok {

@@ -102,13 +102,21 @@ func (s *ValueSample) corrected(findings []finding, term *sampledTerm, meant str
 }
 
 func (s *ValueSample) judge(c *sampledCondition, t *sampledTerm, none string) (f finding, ok bool) {
+	if f, ok = c.judgeParts(t); ok {
+		return f, true
+	}
 	if f, ok = c.judgeType(t); ok {
 		return f, true
 	}
 
 	f = finding{in: c, term: t}
+	between, isBetween := t.test.(*betweenBounds)
 	switch {
-	case t.confusesSpellings() && !c.excludes():
+	case isBetween && isBelow(&between.high, &between.low) && !c.holdsVersions():
+		f.text = "No value is " + strings.TrimPrefix(t.filter, c.operand+" ") + ": the lower limit comes first."
+		f.meant = []string{string((&betweenBounds{low: between.high, high: between.low}).append(nil, c.operand))}
+		return f, true
+	case (t.confusesSpellings() || (t.otherSpelling != "" && c.holdsVersions())) && !c.excludes():
 		number := string(t.literals[0].text)
 		f.text = number + " is compared as a number, so it also selects the text " + Text(t.otherSpelling) + " in " + c.operand + "."
 		f.meant = []string{c.operand + " = " + Text(number)}
@@ -136,13 +144,17 @@ func (c *sampledCondition) judgeType(t *sampledTerm) (f finding, ok bool) {
 
 	var meant []string
 	for _, m := range t.mismatches {
+		if m.kind == numbersAsText && t.ordersParts() && c.holdsVersions() { // decimals would be no better than texts
+			continue
+		}
+
 		due := hopeless
 		switch m.kind {
 		case numbersAsText, spelledBool: // text is compared all the same
 			due = false
 		case keyOfTable, packedText, wholeDay, patternOfTime:
 			due = t.never() && !c.redacted
-		case notATime, otherTimeUnit:
+		case notATime, otherTimeUnit, unreadTime, numberWithUnit:
 			due = !t.comparable
 		}
 		if !due && (!m.decisive || c.typeChecked) {

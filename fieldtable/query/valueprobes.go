@@ -85,6 +85,9 @@ func (c *sampledCondition) probes(names []archive.KeyCount) (filters []string) {
 		if len(filters) < maxProbedTerms {
 			filters = append(filters, c.typeProbe(t, hasText, hasOther)...)
 		}
+		if hasText {
+			filters = append(filters, c.partProbes(t)...)
+		}
 	}
 	return filters
 }
@@ -141,7 +144,7 @@ func probedPieces(sought string) []string {
 	const minPiece, maxPiece = 2, 64
 
 	var longest []rune
-	for piece := range strings.FieldsFuncSeq(sought, func(r rune) bool { return strings.ContainsRune("%*#?^$", r) }) {
+	for piece := range strings.FieldsFuncSeq(sought, func(r rune) bool { return strings.ContainsRune("%*#?^$|", r) }) {
 		if runes := []rune(strings.TrimSpace(piece)); len(runes) > len(longest) {
 			longest = runes[:min(len(runes), maxPiece)]
 		}

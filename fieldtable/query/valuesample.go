@@ -49,6 +49,8 @@ type sampledCondition struct {
 
 	reader *condition // shows the operand's values to observe
 	values map[sampledValue]int
+
+	fractions fractions
 	// met is set once there was a value, redacted once one was hidden, several once a message had more than one.
 	met, redacted, several bool
 	// mixed is set if a message had a value that passes the positive test beside one that fails it.
@@ -70,6 +72,7 @@ type sampledTerm struct {
 	near       []nearValue
 	resembles  func(text string) (nearValue, bool)
 	mismatches []*mismatch
+	parts      partOrder
 	typed      bool // see dependsOnType
 	// comparable is set once a value had a type that fits the literal.
 	comparable bool
@@ -329,6 +332,7 @@ func (c *sampledCondition) observeElement(s *Scratch, d *datum) {
 	unheld := false
 	for _, t := range c.terms {
 		t.observeType(c, s, d)
+		t.observeParts(c, s, d)
 		unheld = unheld || !t.held
 	}
 	if !unheld || d.nested() {
@@ -345,6 +349,10 @@ func (c *sampledCondition) observeElement(s *Scratch, d *datum) {
 		c.values[value]++
 	}
 
+	if !isText && d.isBinary() {
+		c.observeHex(text)
+	}
+
 	const maxComparedBytes = 64 << 10
 	if !isText || len(text) > maxComparedBytes || (known && len(text) <= maxSampledBytes) {
 		return
@@ -357,6 +365,15 @@ func (c *sampledCondition) observeElement(s *Scratch, d *datum) {
 		if !t.held && (i < maxGuessedTerms || bytes.EqualFold(bytes.TrimSpace(text), t.literals[0].text)) {
 			t.observeText(whole, c.several)
 			t.observePacked(c, s, text)
+		}
+	}
+}
+
+// observeHex is shown a byte array as its row shows it, which is in lower case.
+func (c *sampledCondition) observeHex(shown []byte) {
+	for _, t := range c.terms {
+		if !t.held && t.literals[0].kind == literalWord && bytes.EqualFold(shown, t.literals[0].text) {
+			t.observeText(string(shown), c.several)
 		}
 	}
 }

@@ -84,6 +84,16 @@ func shopMessage(i int) (header, body []byte) {
 		e.Timestamp("batch", time.Date(2026, 12, 1, i, 0, 0, 0, time.UTC).Unix())
 		e.Str("amount", nth(i, "19.90", "5.00"))
 		e.Str("version", nth(i, "1.1", "1.10", "2.0"))
+		e.Str("api", nth(i, "1.9", "1.10", "1.2"))
+		e.Str("release", nth(i, "2.9.1", "2.10.0"))
+		e.Str("sdk", nth(i, "v1.9", "v1.10"))
+		e.Str("weight", nth(i, "2.5", "2.25", "12.1"))
+		e.Str("conversion", nth(i, "0.5", "0.25"))
+		e.Str("city", nth(i, "São Paulo", "München"))
+		e.Str("stage", nth(i, "prod", "test"))
+		e.Str("path", "/administrator/users")
+		e.Str("posted", sent.Format(time.RFC1123))
+		e.Bytes("digest", []byte{0xde, 0xad, 0, byte(i % 2)})
 		e.Str("shipper", nth(i, "dhl", "ups"))
 		e.Str("packed", base64.StdEncoding.EncodeToString([]byte("Error: declined at /app/zebrafish.js:41")))
 		e.Array("roles", func(e *encode.Encoder) {
@@ -124,9 +134,11 @@ func shopMessage(i int) (header, body []byte) {
 		if i == 0 {
 			e.Str("carrier", "Fedex")
 			e.Str("channel", "partner")
+			e.Str("schemaVersion", "1.9")
 		} else {
 			e.Str("carrier", "fedex")
 			e.Str("channel", "web")
+			e.Str("schemaVersion", "1.12")
 		}
 	})
 
@@ -220,6 +232,21 @@ func TestTypedMistakesWithoutACorrectionGetAHint(t *testing.T) {
 		"created + 3600 > NOW()":             "created > (NOW() - 3600) * 1000",
 		"version = 1.1":                      "Did you mean: version = '1.1'",
 		"version = 1.10":                     "Did you mean: version = '1.10'",
+		"version > 1.2":                      "does not order them by their numbers",
+		"api > 1.10":                         "does not order them by their numbers",
+		"api < '1.9'":                        "does not order them by their numbers",
+		"api BETWEEN 1.9 AND 1.12":           "does not order them by their numbers",
+		"schemaVersion > 1.11":               `such as "1.9"`,
+		"release >= 2.10.0":                  `such as "2.9.1"`,
+		"sdk > v1.10":                        `such as "v1.9"`,
+		"id < ORD-999":                       "does not order them by their numbers",
+		"attempts > 5x":                      "Leave out the unit",
+		"sent > 20261202":                    "is not read as one",
+		"eta < '2026/12/02'":                 "is not read as one",
+		"eta < '2026-9-1'":                   "is not read as one",
+		"posted > 2026-12-02":                "is not read as a time",
+		"ctx.id != 7":                        "ctx is a string",
+		"api = 1.1":                          "Did you mean: api = '1.1'",
 		"meta > 3":                           "holds a table",
 		"sent != yesterday":                  "is not read as one",
 		"eta < yesterday":                    "is not read as one",
@@ -232,6 +259,24 @@ func TestTypedMistakesWithoutACorrectionGetAHint(t *testing.T) {
 		for where, hints := range s.hints(t, filter) {
 			if !strings.Contains(hints.String(), want) {
 				t.Errorf("%s, %s: got %q, want %q", filter, where, hints, want)
+			}
+		}
+	}
+}
+
+func TestAnAndBesideAlternativesGetsAHintUnlessItHasParentheses(t *testing.T) {
+	s := newShop(t)
+	for filter, want := range map[string]string{
+		"tenant = acme OR tenant = initech AND gift":                "tenant IN (acme, initech) AND gift",
+		"gift AND tenant = acme OR tenant = initech":                "tenant IN (acme, initech) AND gift",
+		"tenant = acme OR (tenant = initech AND gift)":              "",
+		"tenant = acme AND gift OR tenant = initech AND code = 500": "",
+		"retries > 3 OR retries > 1 AND gift":                       "",
+		"ctx.id != 7":                                               "",
+	} {
+		for where, hints := range s.hints(t, filter) {
+			if _, got, _ := strings.Cut(hints.String(), "Did you mean: "); got != want {
+				t.Errorf("%s, %s: got %q, want the offer %q", filter, where, hints, want)
 			}
 		}
 	}
@@ -282,6 +327,25 @@ func TestAnEmptyQueueGetsNoHint(t *testing.T) {
 }
 
 const typedMistakes = `
+NOT tenant = acme OR NOT tenant = initech        => tenant = umbrella
+NOT tenant = acme OR tenant = initech            => tenant = umbrella
+tenant = acme AND tenant = initech               => tenant != umbrella
+tenant NOT LIKE 'ac%' OR tenant NOT LIKE 'in%'   => tenant = umbrella
+$body.total > 10 OR $body.total < 20             => $body.total BETWEEN 11 AND 19
+meta.plan = gold AND meta.coupon = X1            => "meta".plan = gold AND "meta".coupon = X1
+retries NOT BETWEEN 3 AND 1           => retries IN (0, 4)
+tenant NOT LIKE '^ac'                 => tenant != acme
+tenant NOT LIKE 'acme|initech'        => tenant = umbrella
+tenant NOT CONTAINS 'acm|init'        => tenant = umbrella
+tenant NOT MATCHES '/ACM/i'           => tenant != acme
+tags NOT LIKE '^v'                    => tags != vip
+city != 'Sao Paulo'                   => city = München
+city != Muenchen                      => city != München
+stage != production                   => stage = test
+sdk != 1.9                            => sdk = v1.10
+digest != DEAD0001                    => digest = dead0000
+meta NOT CONTAINS 'plan=gold'         => "meta".plan = free
+status != $body.state                 => status IS NOT NULL
 batch != 2026-12-01                   => batch >= 2026-12-02
 shipper != dlh                        => shipper = ups
 roles[*] != admin                     => roles != admin
@@ -401,6 +465,19 @@ $body NOT CONTAINS Timeout            => $body.note = fine
 `
 
 const rightFilters = `
+weight > 2.3
+amount > 19.5
+conversion > 0.3
+version > 1.0
+release < 3.0.0
+id > ORD-1100
+eta >= '2026-12'
+sent > 0
+path NOT MATCHES '/admin/'
+tenant NOT CONTAINS '|'
+tags = vip AND tags = eu
+tenant LIKE 'a%' AND tenant LIKE '%e'
+$body.total < 10 OR $body.total > 20
 amount = 19.9
 amount = 5
 shipper != dpd
