@@ -397,8 +397,16 @@ func TestDemoLiveInBrowser(t *testing.T) {
 	})()`)
 	until(t, ctx, "the list goes on", fmt.Sprintf(`%s > %d`, newest, stalled))
 	// As the page has them, each row's number and, negative, how many each gap says are not shown.
-	shown := eval[[]int](t, ctx, `[...document.querySelector("#rows").children].map((r) =>
-		Number(r.dataset.seq ?? -r.textContent.match(/^([\d,\s]+) messages? not shown$/)[1].replace(/\D/g, "")))`)
+	// The link is read in the same script, because the next batch changes both.
+	list := eval[struct {
+		Shown []int
+		Older string
+	}](t, ctx, `({
+		shown: [...document.querySelector("#rows").children].map((r) =>
+			Number(r.dataset.seq ?? -r.textContent.match(/^([\d,\s]+) messages? not shown$/)[1].replace(/\D/g, ""))),
+		older: document.querySelector("#older [rel=next]")?.href ?? "",
+	})`)
+	shown, older := list.Shown, list.Older
 	next, gaps := shown[0], 0
 	for _, n := range shown {
 		switch {
@@ -411,7 +419,6 @@ func TestDemoLiveInBrowser(t *testing.T) {
 			next--
 		}
 	}
-	older := eval[string](t, ctx, `document.querySelector("#older [rel=next]")?.href ?? ""`)
 	if gaps == 0 && !strings.Contains(older, fmt.Sprintf("before=%d&", next+1)) {
 		t.Errorf("nothing leads to what was not shown while the page stood still: %v, then %s", shown, older)
 	}
