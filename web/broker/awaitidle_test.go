@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -70,7 +71,7 @@ func TestAwaitIdle_SeesTheConsumersOfOtherUsers(t *testing.T) {
 				host := deadletters.VHost{Name: "/", Queues: []source.Queue{listed}, Wiring: deadletters.Wiring{Model: model, Roles: model.Roles()}}
 				counter := &depthCounter{backlogs: map[string]action.Backlog{}, refused: map[string]bool{busyQueue: true}}
 
-				held := lister.awaitIdle(t.Context(), counter, &host, []source.Queue{listed})[busyQueue]
+				held := lister.awaitIdle(t.Context(), counter, &host, slices.Clone(host.Queues))[busyQueue]
 				if idle := host.Queues[0].Consumers == 0; idle != c.idle || held != c.held {
 					t.Errorf("got idle %t and held by headerglass %t, want %t and %t", idle, held, c.idle, c.held)
 				}

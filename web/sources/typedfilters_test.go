@@ -93,7 +93,7 @@ func shopMessage(i int) (header, body []byte) {
 		e.Str("stage", nth(i, "prod", "test"))
 		e.Str("path", "/administrator/users")
 		e.Str("posted", sent.Format(time.RFC1123))
-		e.Bytes("digest", []byte{0xde, 0xad, 0, byte(i % 2)})
+		e.Bytes("digest", []byte(nth(i, "\xde\xad\x00\x00", "\xde\xad\x00\x01")))
 		e.Str("shipper", nth(i, "dhl", "ups"))
 		e.Str("packed", base64.StdEncoding.EncodeToString([]byte("Error: declined at /app/zebrafish.js:41")))
 		e.Array("roles", func(e *encode.Encoder) {
