@@ -91,7 +91,7 @@ func (p *preparer) whyInherited(ctx context.Context, m archive.Message, t *trail
 		doubt = p.doubtOfKnownMessage(ctx, t, at, earlier)
 	} else if doubt = p.doubtOfUnknownMessage(ctx, t, at, now); doubt == "" {
 		p.markUnproven(t, at)
-		return p.whyKeyIsAnothers(ctx, t, at)
+		return ""
 	}
 
 	if other := p.otherService(ctx, t, at, earlier); other != "" {
@@ -139,19 +139,6 @@ func (p *preparer) doubtOfUnknownMessage(ctx context.Context, t *trail, at parki
 	return ""
 }
 
-// whyKeyIsAnothers is for a message that the journal does not have, and that only a key such as shipping.failed speaks
-// against. That may also be the key of an event, so the user can overrule it.
-func (p *preparer) whyKeyIsAnothers(ctx context.Context, t *trail, at parking) string {
-	if at.key == at.queue || routing.Namesake(at.key) == "" || p.acceptsInheritedOrigin() {
-		return ""
-	}
-
-	if other := p.otherOwner(ctx, t, at, at.key); other != "" {
-		return mayHaveInherited(t.redrivenTo, fmt.Sprintf("its key is named after queue %q", other))
-	}
-	return ""
-}
-
 // markUnproven leaves the decision to refuseUnprovenOrigins.
 func (p *preparer) markUnproven(t *trail, at parking) {
 	t.originUnproven = at.queue == p.Queue && !p.acceptsInheritedOrigin()
@@ -178,28 +165,16 @@ func (p *preparer) otherService(ctx context.Context, t *trail, at parking, earli
 		usedBefore := slices.ContainsFunc(earlier, func(f earlierFailure) bool {
 			return f.queue == name || f.exchange == name || f.key == name || slices.Contains(keyWords(f.key), name)
 		})
-		if usedBefore {
-			continue
-		}
+		owner := cmp.Or(routing.Namesake(name), name)
+		holdsFailures := routing.NamedForFailures(owner) || slices.Contains([]string{at.queue, p.Queue, t.redrivenFrom}, owner)
 
-		if owner := p.otherOwner(ctx, t, at, name); owner != "" {
+		// orders.error may also serve orders.urgent.
+		ofTarget := strings.HasPrefix(t.redrivenTo, owner) || slices.Contains(keyWords(t.redrivenTo), owner)
+		if !usedBefore && !holdsFailures && !ofTarget && p.exists(ctx, owner) == yes {
 			return owner
 		}
 	}
 	return ""
-}
-
-// otherOwner returns the queue of another service that a name stands for, or "".
-func (p *preparer) otherOwner(ctx context.Context, t *trail, at parking, name string) string {
-	owner := cmp.Or(routing.Namesake(name), name)
-	holdsFailures := routing.NamedForFailures(owner) || slices.Contains([]string{at.queue, p.Queue, t.redrivenFrom}, owner)
-
-	// orders.error may also serve orders.urgent.
-	ofTarget := strings.HasPrefix(t.redrivenTo, owner) || slices.Contains(keyWords(t.redrivenTo), owner)
-	if holdsFailures || ofTarget || p.exists(ctx, owner) != yes {
-		return ""
-	}
-	return owner
 }
 
 // servesOthers reports whether the bindings or the journal show that a queue gets the failures of another service.

@@ -99,8 +99,6 @@ func TestOrigin_OfAMessageWithTheHeadersOfARedrive(t *testing.T) {
 		"an empty journal":       {nil, parked{}, sent},
 		"and another queue":      {nil, parked{queue: "lot"}, doubted},
 		"and another's queue":    {nil, parked{queue: "shipping.error"}, refused},
-		"and another's key":      {nil, parked{key: "shipping.failed"}, doubted},
-		"and an event's key":     {nil, parked{key: "shipping"}, sent},
 
 		"empty, and the same error": {bare, parked{body: "-", id: "-"}, sent},
 		"empty, and another error":  {bare, parked{body: "-", id: "-", err: "no address"}, doubted},
