@@ -18,6 +18,16 @@ func TestAPlanSaysWhenItsFilterExcludesNothing(t *testing.T) {
 	}
 }
 
+func TestAPlanThatStopsAtItsLimitDoesNotSayThatItsFilterExcludesNothing(t *testing.T) {
+	t.Parallel()
+	code, out, errs := runCLI(t, "", "delete", "--dry-run", "--journal", t.TempDir(), "--amqp", ordersBroker(t, 100).URL(), "--queue", "orders",
+		"-q", "$body NOT CONTAINS 77", "--limit", "3")
+
+	if said := out + errs; code != exitOK || !strings.Contains(said, "3 messages") || strings.Contains(said, "excludes nothing") {
+		t.Errorf("exit code %d, want a plan of 3 without the remark, in %s", code, said)
+	}
+}
+
 func TestQueryPrintsAHintOnceWhileItFollows(t *testing.T) {
 	t.Parallel()
 	site, end := startPicking(t, "--amqp", ordersBroker(t, 3).URL(), "--queue", "orders")

@@ -249,7 +249,7 @@ func (s *selector) addNotes(read source.Status) {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("The filter cannot decide %s, with damaged headers, a body that is not JSON or has an unknown encoding, "+
 			"or no time of failure or publishing for $time. They stay.", plural.Of(s.undecided, "message")))
 	}
-	p.Warnings = slices.Concat(p.Warnings, s.hints(), q.Edits.unmatched(p), p.conversions(read.Broker()), p.dropWarnings(),
+	p.Warnings = slices.Concat(p.Warnings, s.hints(read), q.Edits.unmatched(p), p.conversions(read.Broker()), p.dropWarnings(),
 		q.holding.warnings(), s.q.earlier.notes(p))
 }
 
@@ -269,7 +269,7 @@ func (s *selector) noteOthers() {
 	p.Warnings = slices.Concat(p.Others.Lines(p.Name), p.Warnings)
 }
 
-func (s *selector) hints() []string {
+func (s *selector) hints(read source.Status) []string {
 	matches := s.selected + s.plan.Skipped.Total + s.plan.Others.Omitted
 	matched := matches+s.plan.Others.Undecided > 0
 	if !matched && s.q.NoMatchHint != "" {
@@ -277,6 +277,9 @@ func (s *selector) hints() []string {
 	}
 
 	hints := s.hinter.PlanHints(matched).Lines()
+	if s.batch.full() && s.q.partialRead(read) != "" { // the first few messages often all match a right filter
+		return hints
+	}
 	if s.q.Filter != nil && !s.q.Filter.MatchesAll() && s.plan.Read > 0 && matches+s.pastLimit == s.plan.Read {
 		hints = append(hints, "The filter excludes nothing: it matches every message that was read.")
 	}
