@@ -16,6 +16,7 @@ import (
 type Cluster struct {
 	Nodes []*Node
 
+	ports          portBlock
 	epmd, watchdog *exec.Cmd
 	lifeline       io.Closer
 }
@@ -60,9 +61,10 @@ cluster_formation.classic_config.nodes.1 = %s
 
 // startRegistry starts the epmd and returns its port.
 func (c *Cluster) startRegistry() (port int, err error) {
-	if port, _, _, _, _, err = freePorts(); err != nil {
+	if c.ports, err = claimPorts(); err != nil {
 		return 0, err
 	}
+	port = c.ports.epmdPort
 	c.epmd = exec.Command(epmdPath(), "-port", strconv.Itoa(port), "-address", "127.0.0.1")
 	c.epmd.SysProcAttr = lead()
 	if err := c.epmd.Start(); err != nil {
@@ -93,6 +95,7 @@ func (c *Cluster) Stop() {
 		}
 		_ = c.lifeline.Close()
 	}
+	c.ports.release()
 }
 
 // Named is the node of this name; nil: there is none.

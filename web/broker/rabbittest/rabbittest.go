@@ -15,7 +15,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"net"
 	"net/http"
 	"net/url"
@@ -59,14 +58,14 @@ type Options struct {
 type Node struct {
 	CA *CA // signs the node's certificate, which is for localhost and 127.0.0.1
 
-	installation                                installation
-	version                                     string
-	dir                                         string
-	registry                                    int // port of the epmd that it registers with
-	port, tlsPort, httpPort, distPort, epmdPort int
-	processes                                   *processes
-	client                                      *http.Client
-	tracing                                     sync.Mutex // see SwitchTracing
+	installation installation
+	version      string
+	dir          string
+	registry     int // port of the epmd that it registers with
+	portBlock
+	processes *processes
+	client    *http.Client
+	tracing   sync.Mutex // see SwitchTracing
 }
 
 // Lazy starts a node when the first test asks for it.
@@ -129,7 +128,7 @@ func (n *Node) prepare(o Options) error {
 	if n.CA, err = NewCA(); err != nil {
 		return err
 	}
-	if n.port, n.tlsPort, n.httpPort, n.distPort, n.epmdPort, err = freePorts(); err != nil {
+	if n.portBlock, err = claimPorts(); err != nil {
 		return err
 	}
 	n.registry = cmp.Or(o.registry, n.epmdPort)
@@ -178,44 +177,6 @@ log.file.level = info
 		}
 	}
 	return nil
-}
-
-// Ports of nodes. They lie below those that systems give to connections, so that nobody has taken
-// one when a node comes back.
-const firstPort, lastPort = 20_000, 32_000
-
-// freePorts finds ports that nothing listens on now. As with RabbitMQ's defaults, the management port c is
-// 10,000 above the AMQP port a.
-func freePorts() (a, b, c, d, e int, err error) {
-	const distance = 10_000
-	var ports []int
-	for tries := 0; len(ports) < 5; tries++ {
-		l, err := listenBelow()
-		if err != nil {
-			return 0, 0, 0, 0, 0, err
-		}
-		defer l.Close()
-		port := l.Addr().(*net.TCPAddr).Port
-		if len(ports) > 0 {
-			ports = append(ports, port)
-		} else if below, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port-distance))); err == nil {
-			defer below.Close()
-			ports = []int{port - distance, port}
-		} else if tries == 100 {
-			return 0, 0, 0, 0, 0, err
-		}
-	}
-	return ports[0], ports[2], ports[1], ports[3], ports[4], nil
-}
-
-func listenBelow() (l net.Listener, err error) {
-	for range 100 {
-		port := firstPort + rand.IntN(lastPort-firstPort)
-		if l, err = net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port))); err == nil {
-			return l, nil
-		}
-	}
-	return nil, err
 }
 
 func (n *Node) environment() []string {
@@ -330,6 +291,7 @@ func (n *Node) Log() string {
 // Stop ends the node and removes its data.
 func (n *Node) Stop() {
 	n.Kill()
+	n.release()
 	_ = os.RemoveAll(n.dir)
 }
 
