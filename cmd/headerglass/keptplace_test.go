@@ -6,6 +6,8 @@ import (
 
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
+
+	"github.com/headerglass/headerglass/views/kit"
 )
 
 // hasParameter waits for a page whose URL has these values of a parameter, separated by commas.
@@ -35,6 +37,25 @@ func TestTheBoxShowsTheFilterThatIsOn(t *testing.T) {
 	p.clickCross()
 	p.hasParameter("q", "")
 	p.awaitTrue("all are listed", `document.querySelector("#rows tr") && !document.querySelector("#total").innerText.includes(" of ")`)
+}
+
+func TestTheBoxKeepsItsWidthWhileTheRateChanges(t *testing.T) {
+	p := watchDemo(t, "200", 1280, 5)
+	p.reads("#status .rate", "/s")
+
+	widthAt := func(rate float64) float64 {
+		return eval[float64](t, p.ctx, fmt.Sprintf(`(() => {
+			document.querySelector("#status .rate").textContent = " · " + %q;
+			return document.querySelector("#q").getBoundingClientRect().width;
+		})()`, kit.Rate(rate)))
+	}
+	idle := widthAt(0)
+	p.picture("idle")
+	for _, rate := range []float64{0.2, 9.9, 10, 99, 100, 999} {
+		if got := widthAt(rate); got != idle {
+			t.Errorf("the box is %v px wide at %s, and %v px without arrivals", got, kit.Rate(rate), idle)
+		}
+	}
 }
 
 func TestAnInvalidFilterGoesWithItsError(t *testing.T) {
