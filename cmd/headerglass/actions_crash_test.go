@@ -90,7 +90,8 @@ func TestNodeMoveGoesOnAfterItsBrokerWhenKilled(t *testing.T) {
 	a.account(400, 100, "target")
 
 	a = startActing(t, node)
-	code, said = a.during("10", func() { node.Eval(t, "vm_memory_monitor:set_vm_memory_high_watermark(0.0000001).") })
+	const outlastsRabbitmqctl = "2" // messages a second; on a busy machine, rabbitmqctl can take a minute to start
+	code, said = a.during(outlastsRabbitmqctl, func() { node.Eval(t, "vm_memory_monitor:set_vm_memory_high_watermark(0.0000001).") })
 	if code != exitIncomplete || !strings.Contains(said, "blocked publishing") {
 		t.Errorf("exit code %d: %s", code, said)
 	}
