@@ -154,6 +154,10 @@ const (
 // queryWait is how long a query waits for others to end before it is refused.
 const queryWait = 2 * time.Second
 
+// pageWait is how long a page waits for its turn before it is refused. With two CPUs an address has one turn, so this
+// must outlast a slow page in another tab. It is well below the server's write timeout.
+const pageWait = 30 * time.Second
+
 // Server serves the explorer. It is safe for concurrent use.
 type Server struct {
 	cfg     Config
@@ -239,7 +243,7 @@ func New(cfg Config) (*Server, error) {
 		admitted: budget.NewTurns(budget.Limits{
 			All: math.MaxInt, Each: maxRequests, Line: maxRequests / 4, Wait: budget.Wait,
 		}),
-		pages: budget.NewTurns(budget.Limits{All: 4 * procs, Each: max(1, procs-1), Line: pagesLine, Wait: queryWait}),
+		pages: budget.NewTurns(budget.Limits{All: 4 * procs, Each: max(1, procs-1), Line: pagesLine, Wait: pageWait}),
 		long:  budget.NewTurns(budget.Limits{All: max(1, procs/2)}),
 	}
 	if s.sources, err = sources.New(sources.Config{

@@ -32,7 +32,7 @@ func TestConcurrentPagesWaitForTheirOwnAddress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t)
 		f.add(message{key: "k"})
-		f.pages.Limits = budget.Limits{All: 8, Each: 2, Line: 1, Wait: queryWait}
+		f.pages.Limits = budget.Limits{All: 8, Each: 2, Line: 1, Wait: pageWait}
 		hog := budget.For(t.Context(), "192.0.2.66/32")
 		for range 2 {
 			if _, err := f.pages.Acquire(hog); err != nil {
@@ -54,11 +54,32 @@ func TestConcurrentPagesWaitForTheirOwnAddress(t *testing.T) {
 		if held := heldBy(f); held != 0 {
 			t.Errorf("%d bytes for pages that are not begun", held)
 		}
-		time.Sleep(queryWait)
+		time.Sleep(pageWait)
 		synctest.Wait()
 		if status := f.ask(page("192.0.2.66")); status != http.StatusServiceUnavailable ||
-			time.Since(begin) != 2*queryWait {
+			time.Since(begin) != 2*pageWait {
 			t.Errorf("nothing becomes free: status %d after %v", status, time.Since(begin))
+		}
+	})
+}
+
+func TestAPageWaitsForTheSlowPagesOfItsAddress(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const slowPage = 10 * time.Second
+		f := newFixture(t)
+		f.add(message{key: "k"})
+		for range f.pages.Each {
+			release, err := f.pages.Acquire(budget.For(t.Context(), "192.0.2.9/32"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			time.AfterFunc(slowPage, release)
+		}
+
+		begin := time.Now()
+		status := f.ask(from("192.0.2.9", httptest.NewRequest(http.MethodGet, "http://localhost/", nil)))
+		if status != http.StatusOK || time.Since(begin) != slowPage {
+			t.Errorf("status %d after %v", status, time.Since(begin))
 		}
 	})
 }
