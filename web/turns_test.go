@@ -137,6 +137,29 @@ func TestUploadsArriveFirst(t *testing.T) {
 	}
 }
 
+func TestAnUploadThatGivesWayWhileItWaitsIsToldToRetry(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const size = 10 << 20
+		f := newFixture(t, func(c *Config, _ *archiveConfig) { c.Budget = size })
+		f.pages.Limits = budget.Limits{All: 1, Each: 1}
+		if _, err := f.pages.Acquire(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		status := make(chan int, 1)
+		go func() {
+			status <- f.ask(from("192.0.2.66", httptest.NewRequest(http.MethodPost, "http://localhost/inspect", nil)))
+		}()
+		synctest.Wait()
+
+		if _, err := f.budget.Take(t.Context(), budget.Page, "192.0.2.9/32", size/2, nil); err != nil {
+			t.Fatal(err)
+		}
+		if got := <-status; got != http.StatusServiceUnavailable {
+			t.Errorf("status %d", got)
+		}
+	})
+}
+
 // With the budget full, eight new feeds of an address wait for it, and the next is refused at once.
 func TestConcurrentFeedsBeyondEightAreRefusedAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -48,10 +48,11 @@ func (s *Responder) Buffer(work int64, turns *budget.Limiter, h Handler) Handler
 			switch {
 			case errors.Is(err, budget.ErrBusy):
 				return budget.ErrFull
-			case err == nil:
-				leave = next
+			case err != nil:
+				return context.Cause(ctx) // an upload may have given way meanwhile
 			}
-			return err
+			leave = next
+			return nil
 		}
 		upload := r.Method == http.MethodPost
 		if !upload {
