@@ -13,16 +13,10 @@ function find() {
   for (const line of $$("#names > ul > li")) line.hidden = !$("bdi", line).textContent.toLowerCase().includes(text);
 }
 
-/** Puts newly counted names in place. The values of the one that is open have a part of their own. */
-function names(html) {
-  const values = $("#facet");
-  if (!put("#names", html)) return;
-  if (values) $("#facet")?.replaceWith(values);
+/** Applies the search and the stop for Tab to names that are new. */
+function prepareNames() {
   roveNames();
   find();
-  // New lines are empty until the next frame, and a click on one would be lost.
-  const seen = $$("#names > ul > li").filter((line) => line.getBoundingClientRect().top < innerHeight);
-  for (const line of seen) line.style.contentVisibility = "visible";
 }
 
 function startNames() {
@@ -44,8 +38,7 @@ let brushing = false;
 /** Puts in place what was counted since the page was drawn. */
 export function summary(counted) {
   if (!brushing) put("#chart", counted.chart);
-  names(counted.keys);
-  put("#facet", counted.facet);
+  if (counted.keys || counted.facet) import("./recount.js").then((module) => module.recount(counted, prepareNames));
   const redrive = put("#total", counted.total) && $("#redrive-list");
   if (redrive) redrive.textContent = redrive.textContent.replace(/[\d,]+/, $("#total strong")?.textContent.trim());
 }
