@@ -163,6 +163,13 @@ func startBusyShop(t *testing.T) busyShop {
 	noError(t, shop.ch.ExchangeDeclare("shop", "topic", true, false, false, false, nil))
 	noError(t, shop.ch.QueueBind("orders", "order.*", "shop", false, nil))
 
+	// amqp091-go may send the frame of a call, such as Consume, between those of a publish on the same channel.
+	conn, err := amqp.Dial(shop.url)
+	noError(t, err)
+	t.Cleanup(func() { _ = conn.Close() })
+	publisher, err := conn.Channel()
+	noError(t, err)
+
 	stopped := make(chan struct{})
 	t.Cleanup(func() { <-stopped })
 	go func() {
@@ -170,7 +177,7 @@ func startBusyShop(t *testing.T) busyShop {
 		tick := time.NewTicker(40 * time.Millisecond)
 		defer tick.Stop()
 		for i := 0; t.Context().Err() == nil; i++ {
-			if err := shop.ch.Publish("shop", "order.placed", false, false, busyOrder(i)); err != nil {
+			if err := publisher.Publish("shop", "order.placed", false, false, busyOrder(i)); err != nil {
 				t.Errorf("publishing order %d: %v", i, err)
 				return
 			}

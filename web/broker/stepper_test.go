@@ -206,6 +206,10 @@ func TestNodeCompatReadingOnceLeavesArrivalsToTheConsumer(t *testing.T) {
 		worker.connect(t)
 		deliveries, err := worker.Consume("q", "worker", true, false, false, false, nil)
 		must(t, err)
+		// amqp091-go may send the frame of a call, such as Cancel, between those of a publish on the same channel.
+		publisher := &client{vhost: c.vhost, node: c.node}
+		publisher.connect(t)
+
 		// Each message is published when the one before it has reached the consumer.
 		passed := make(chan amqp.Delivery, 1)
 		ended := make(chan struct{})
@@ -216,7 +220,7 @@ func TestNodeCompatReadingOnceLeavesArrivalsToTheConsumer(t *testing.T) {
 				case passed <- d:
 				default:
 				}
-				_ = worker.Publish("", "q", false, false, amqp.Publishing{}) // fails when the test ends
+				_ = publisher.Publish("", "q", false, false, amqp.Publishing{}) // flows notices a failure
 			}
 		}()
 		c.publish(t, "", "q", 0, 1)
@@ -237,7 +241,6 @@ func TestNodeCompatReadingOnceLeavesArrivalsToTheConsumer(t *testing.T) {
 		}
 		flows()
 
-		// A publish on a channel that is closing is a connection error.
 		must(t, worker.Cancel("worker", false))
 		<-ended
 		must(t, worker.Close())
