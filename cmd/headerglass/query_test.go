@@ -192,13 +192,13 @@ func TestNodeCompatQueryNeedsTheSameConsentAsAPeek(t *testing.T) {
 	p.fill(t, "counted", false, amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)}, 30)
 	args := []string{"query", "--amqp", p.url, "--queue", "counted", "--management", p.management, "--count"}
 	code, out, errs := runCLIWith(t, env, "", args...)
-	refused := code == exitFailed && out == "" && strings.Count(errs, "--accept-redelivery-count") == 1
+	refused := code == exitFailed && out == "" && strings.Count(errs, "--accept redelivery-count") == 1
 	answered := code == exitOK && out == "30\n"
 	if (p.freeRequeue && !answered) || (!p.freeRequeue && !refused) {
 		t.Errorf("exit code %d: %s%s", code, out, errs)
 	}
 	p.untilWaiting(t, "counted", 30)
-	if got := askedWith(t, env, "", append(args, "--accept-redelivery-count")...); got != "30\n" {
+	if got := askedWith(t, env, "", append(args, "--accept", "redelivery-count")...); got != "30\n" {
 		t.Error(got)
 	}
 	p.untilWaiting(t, "counted", 30)

@@ -356,8 +356,8 @@ func (c *serveCmd) all(
 // brokerRemedies name the flags that help where the consumer says what is wrong.
 func brokerRemedies() broker.Remedies {
 	return broker.Remedies{
-		Loss:        "add --history DIR to store them on disk, or --accept-loss",
-		Counted:     "add --accept-redelivery-count",
+		Loss:        "add --history DIR to store them on disk, or --accept loss",
+		Counted:     "add --accept redelivery-count",
 		Limit:       "add --management URL to look up the limit (or --accept unknown-limit)",
 		Few:         "add --accept low-limit (--mode copy shows arrivals instead, and counts nothing)",
 		Accept:      "add --accept RISK",
