@@ -189,6 +189,9 @@ func (l *followSession) afterPass(ctx context.Context, p *session, plan reading.
 		if l.facts.Queue.Counts() && p.sink.begun.Load() && p.conn.IsClosed() {
 			l.c.recount.raised.Store(true) // a lost connection counts on every version
 		}
+		if e.Kind == KindLost && !p.consumeSent.Load() { // the loss says nothing about the queue's first message
+			p.attempt.waiting = 0
+		}
 		p.attempt.consumed = l.c.now()
 		l.attempt = p.attempt
 		l.lastPass = p

@@ -78,6 +78,7 @@ func (s *session) brief() bool { return s.plan != nil && s.plan.Brief }
 func (s *session) startConsumer(tag string, prefetch int, args amqp.Table) error {
 	hurried := s.brief() && s.tags > 1 // the first subscription has shown that this one will work
 	consume := func() error {
+		s.consumeSent.Store(true)
 		deliveries, err := s.ch.Consume(s.queue, tag, false, false, false, s.pipelines() || hurried, args)
 		if err == nil {
 			go discard(deliveries)

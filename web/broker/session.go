@@ -38,6 +38,7 @@ type session struct {
 	// acknowledge.
 	subscribing roundTripLock
 	leaving     atomic.Bool // there shall be none any more
+	consumeSent atomic.Bool // from then on, the broker may have counted a delivery
 	reading     string      // the consumer tag of the subscription; empty: there is none
 	width       int         // messages that the subscription may have in flight
 	tags        int         // consumer tags used

@@ -66,11 +66,12 @@ type simFaults struct {
 // simBroker is a model of one virtual host of RabbitMQ. Its methods need mu, except where they say otherwise.
 type simBroker struct {
 	simSetup
-	mu      sync.Mutex
-	faults  simFaults
-	tracing bool
-	down    bool
-	ended   bool
+	mu         sync.Mutex
+	faults     simFaults
+	tracing    bool
+	down       bool
+	dropsAtQos bool
+	ended      bool
 	// While amqp10 is set, messages come from an AMQP 1.0 publisher, which moves no publish counter.
 	// While identical is set, they have the same bytes.
 	amqp10, identical bool

@@ -157,6 +157,16 @@ func TestSimulation_Outages(t *testing.T) {
 				s.expectComplete()
 			}
 		}},
+		{name: "connections end before basic.consume", history: func(s *simulation) {
+			s.openSettled()
+			s.step(func() { s.broker.dropsAtQos = true }, "connections end at basic.qos")
+			s.publish("", 10)
+			s.wait(simSettle)
+
+			s.step(func() { s.broker.dropsAtQos = false }, "connections last")
+			s.wait(simRecovery)
+			s.expect("no message is blamed", func() bool { return s.status.State.Ready() })
+		}},
 		{name: "jobs are replaced during a sleep", history: func(s *simulation) {
 			s.subscribe(10, simJob)
 			s.openSettled()

@@ -264,6 +264,10 @@ func (ch *simChannel) handleBasic(method uint16, args *wire.Arguments, reply fun
 	switch method {
 	case 10: // qos
 		args.Uint32()
+		if ch.conn.broker.dropsAtQos {
+			ch.conn.drop()
+			return
+		}
 		ch.prefetch = int(args.Uint16())
 		reply()
 	case 20: // consume
@@ -286,6 +290,19 @@ func (ch *simChannel) handleBasic(method uint16, args *wire.Arguments, reply fun
 	default:
 		b.fail("the model lacks method %d of class basic", method)
 	}
+}
+
+// awaitsConsume reports whether a channel's first basic.qos has been answered, and its basic.consume has not arrived. If
+// the connection ends now, the reader cannot tell that it has spent no delivery.
+func (b *simBroker) awaitsConsume() bool {
+	for _, c := range b.conns {
+		for _, ch := range c.channels {
+			if !c.closed && ch.prefetch > 0 && len(ch.consumers) == 0 && ch.lastTag == 0 {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func (ch *simChannel) consume(q *simQueue, tag string) bool {

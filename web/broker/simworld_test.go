@@ -232,7 +232,7 @@ func (s *simulation) disconnect(outage time.Duration) {
 		b.down = true
 		s.wasCutOff = true
 		s.counted = s.counted || (b.Quorum && b.queue.unacked > 0)
-		if b.Quorum && slices.ContainsFunc(b.published, (*simMessage).heldByReader) {
+		if b.Quorum && (slices.ContainsFunc(b.published, (*simMessage).heldByReader) || b.awaitsConsume()) {
 			s.cutReads++
 		}
 		for _, c := range b.conns {
