@@ -20,7 +20,7 @@ import (
 // What scripts read of actions is as the releases had it: exit codes, and the JSON of the API, the journal and the audit log.
 func TestNodeReleasedActionSurfaceIsKept(t *testing.T) {
 	t.Parallel()
-	wantSurfacesKept(t, "testdata/releases/actions", 4, append(commandSurface(t), actionAPISurface(t)...))
+	wantSurfacesKept(t, "testdata/releases/actions", "2abac08", append(commandSurface(t), actionAPISurface(t)...))
 }
 
 // withTwoDeadLetterQueues has 9 messages in "a.dlq" and 6 in "b.dlq".

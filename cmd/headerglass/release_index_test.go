@@ -18,14 +18,34 @@ import (
 
 // A stored index that is misread gives wrong answers without an error, so each filter uses another part of it.
 func TestRelease_IndexedHistoryOpensWhole(t *testing.T) {
-	t.Parallel()
-	for release := range storedIndexVersions() {
-		t.Run(release, func(t *testing.T) { indexedHistoryOpensWhole(t, filepath.Join(storedBy(t, release), "indexed")) })
-	}
+	forReleasesSince(t, "faf471e", func(t *testing.T, release string) {
+		indexedHistoryOpensWhole(t, filepath.Join(storedBy(t, release), "indexed"))
+	})
 }
 
-func storedIndexVersions() map[string]int {
-	return map[string]int{"faf471e": 2, "2abac08": 4, "19136d8": 5, "6dc49e1": 6, "694f3ea": 7}
+// Version 8 of the index added words that a header has only after decoding or case folding.
+func TestRelease_IndexHasDecodedValues(t *testing.T) {
+	forReleasesSince(t, "fee19a8", indexHasDecodedValues)
+}
+
+func indexHasDecodedValues(t *testing.T, release string) {
+	dir := storedBy(t, release)
+	for _, tt := range []struct {
+		history, filter string
+		want            int
+	}{
+		{"indexed", "amount = 90042", 1}, // the byte array "090042.0"
+		{"indexed", "tags = vip", 4},
+		{"indexed", "tags <> vip", 196},
+		{"indexed", "search(kelvinscale)", 1}, // written with the Kelvin sign
+		{"indexed-packed", "search(discountOf)", 1},
+		{"indexed-packed", "$failure.site = 'app/orders.js:priceOf'", 9},
+	} {
+		got := asked(t, "", "query", filepath.Join(dir, tt.history), "--q", tt.filter, "--count")
+		if got != fmt.Sprintln(tt.want) {
+			t.Errorf("%s: %s matches %s, want %d", tt.history, tt.filter, got, tt.want)
+		}
+	}
 }
 
 func indexedHistoryOpensWhole(t *testing.T, dir string) {
@@ -64,19 +84,19 @@ func indexedHistoryOpensWhole(t *testing.T, dir string) {
 // an older version must be discarded.
 func TestRelease_IndexIsUsedUntilItsVersionChanges(t *testing.T) {
 	t.Parallel()
-	for release, storedVersion := range storedIndexVersions() {
-		h, err := history.View(filepath.Join(storedBy(t, release), "indexed", "orders"), slog.New(slog.DiscardHandler))
+	for _, release := range releasesSince(t, "faf471e") {
+		h, err := history.View(filepath.Join(storedBy(t, release.name), "indexed", "orders"), slog.New(slog.DiscardHandler))
 		noError(t, err)
-		if unindexed := h.Stats().Unindexed; (unindexed == 0) != (query.IndexVersion == storedVersion) {
+		if unindexed := h.Stats().Unindexed; (unindexed == 0) != (query.IndexVersion == release.indexVersion) {
 			t.Errorf("index version %d finds %d unindexed messages in a history with index version %d",
-				query.IndexVersion, unindexed, storedVersion)
+				query.IndexVersion, unindexed, release.indexVersion)
 		}
 		noError(t, h.Close())
 	}
 }
 
 func TestRelease_AnOlderIndexIsBuiltAgain(t *testing.T) {
-	forRecentReleases(t, olderIndexIsBuiltAgain)
+	forReleasesSince(t, "2abac08", olderIndexIsBuiltAgain)
 }
 
 func olderIndexIsBuiltAgain(t *testing.T, release string) {

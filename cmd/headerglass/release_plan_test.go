@@ -54,13 +54,19 @@ func openInterruptedPlan(t *testing.T, release string) storedPlan {
 	t.Helper()
 	p := openStoredPlan(t, release, "plan-interrupted")
 	for queue, left := range map[string]int{"a.dlq": 1, "b.dlq": 4, "c.dlq": 4} {
-		file := filepath.Join(p.journal+"-queues", queue+".jsonl")
-		if code, _, said := runCLI(t, "", "publish", file, "--amqp", p.url, "--exchange", "", "--routing-key", queue, "--yes"); code != exitOK {
-			t.Fatalf("publish %s: exit code %d: %s", file, code, said)
-		}
-		p.untilWaiting(t, queue, left)
+		p.refill(queue, left)
 	}
 	return p
+}
+
+// refill publishes the n messages that the release exported from a queue.
+func (p storedPlan) refill(queue string, n int) {
+	p.t.Helper()
+	file := filepath.Join(p.journal+"-queues", queue+".jsonl")
+	if code, _, said := runCLI(p.t, "", "publish", file, "--amqp", p.url, "--exchange", "", "--routing-key", queue, "--yes"); code != exitOK {
+		p.t.Fatalf("publish %s: exit code %d: %s", file, code, said)
+	}
+	p.untilWaiting(p.t, queue, n)
 }
 
 func (p storedPlan) wantOutcome(queue, outcome string) {
@@ -82,7 +88,7 @@ func (p storedPlan) wantQueues(bodies map[string]string) {
 }
 
 func TestNodeReleasedPlanIsRestored(t *testing.T) {
-	forRecentReleases(t, releasedPlanIsRestored)
+	forReleasesSince(t, "2abac08", releasedPlanIsRestored)
 }
 
 func releasedPlanIsRestored(t *testing.T, release string) {
@@ -105,7 +111,7 @@ func releasedPlanIsRestored(t *testing.T, release string) {
 
 // The release was killed after all of a.dlq and two messages of b.dlq. The subtests take turns in the journal's virtual host.
 func TestNodeReleasedInterruptedPlan(t *testing.T) {
-	forRecentReleases(t, releasedInterruptedPlan)
+	forReleasesSince(t, "2abac08", releasedInterruptedPlan)
 }
 
 func releasedInterruptedPlan(t *testing.T, release string) {

@@ -20,16 +20,14 @@ func releasedRefusalName(address, vhost string) string {
 
 // If an upgrade lost a refusal, the next scheduled command would cost the queue's first message another delivery.
 func TestNodeCompatRelease_RefusalIsHonored(t *testing.T) {
-	t.Parallel()
-	for release, name := range map[string]string{
+	names := map[string]string{
 		"6dc49e1": releasedRefusalName("127.0.0.1:16844", "/"),
 		"694f3ea": releasedRefusalName("127.0.0.1:15272", "test-TestZZRefusal"),
-	} {
-		t.Run(release, func(t *testing.T) {
-			t.Parallel()
-			refusalIsHonored(t, read(t, filepath.Join("testdata/releases/refusals", release, name)))
-		})
+		"fee19a8": releasedRefusalName("127.0.0.1:19681", "release-fee19a8"),
 	}
+	forReleasesSince(t, "6dc49e1", func(t *testing.T, release string) {
+		refusalIsHonored(t, read(t, filepath.Join("testdata/releases/refusals", release, names[release])))
+	})
 }
 
 func refusalIsHonored(t *testing.T, stored string) {

@@ -74,17 +74,6 @@ func storedBy(t *testing.T, release string) string {
 	}
 }
 
-// forRecentReleases runs a test, in parallel, for each release that stored a plan and an index.
-func forRecentReleases(t *testing.T, test func(t *testing.T, release string)) {
-	t.Parallel()
-	for _, release := range []string{"2abac08", "19136d8", "6dc49e1", "694f3ea"} {
-		t.Run(release, func(t *testing.T) {
-			t.Parallel()
-			test(t, release)
-		})
-	}
-}
-
 func contentsOf(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	files, root := map[string]string{}, os.DirFS(dir)
@@ -132,16 +121,14 @@ func exportOf(t *testing.T, path string, flags ...string) []storedMessage {
 
 // Each file has, byte for byte, the messages that its release listed in export.jsonl.
 func TestRelease_StoredFilesOpenWhole(t *testing.T) {
-	t.Parallel()
-	for release, names := range map[string][]string{
-		"e44430a": {"export.jsonl", "export.zip", "export.pcapng", "spool", "spool/messages.bolt"},
-		"b182346": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
-		"faf471e": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
-		"2abac08": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
-		"19136d8": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
-		"6dc49e1": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
-		"694f3ea": {"export.jsonl", "export.zip", "export.pcapng", "export.parquet", "history", "lake/*/*/*/*.parquet"},
-	} {
+	forReleasesSince(t, "e44430a", func(t *testing.T, release string) {
+		names := []string{"export.jsonl", "export.zip", "export.pcapng"}
+		if release == "e44430a" {
+			names = append(names, "spool", "spool/messages.bolt")
+		} else {
+			names = append(names, "export.parquet", "history", "lake/*/*/*/*.parquet")
+		}
+
 		dir := storedBy(t, release)
 		before, want := contentsOf(t, dir), readJSONL(t, dir, "export.jsonl")
 		for _, name := range names {
@@ -153,7 +140,7 @@ func TestRelease_StoredFilesOpenWhole(t *testing.T) {
 		if !maps.Equal(before, contentsOf(t, dir)) {
 			t.Errorf("%s: reading has changed the files", release)
 		}
-	}
+	})
 }
 
 func TestRelease_SegmentFilesOpenWhole(t *testing.T) {
@@ -196,19 +183,36 @@ func TestRelease_ConfigAndViewsOpen(t *testing.T) {
 }
 
 func TestRelease_ViewsWithSearchOpenWhole(t *testing.T) {
+	forReleasesSince(t, "694f3ea", func(t *testing.T, release string) {
+		wantViewsToList(t, release, "views.toml", map[string]string{
+			"A phrase of the body":    "42",
+			"An id, and a condition":  "77",
+			"Bodies since a time":     "43",
+			"Failures without a text": "200 180 160 140 120 100 80 60 40",
+		})
+	})
+}
+
+// The file begins with a view of "$timestamp > 7d", which the release accepted. A version that refuses this filter
+// must still start, and offer the other views.
+func TestRelease_ViewsWithDurationsOpen(t *testing.T) {
 	t.Parallel()
-	dir := storedBy(t, "694f3ea")
+	wantViewsToList(t, "fee19a8", "views-durations.toml", map[string]string{
+		"Older than 30 days":   "3 2 1",
+		"First orders of acme": "6 4 2",
+	})
+}
+
+// wantViewsToList replays a release's indexed history with a views file, and checks the message numbers of the named views.
+func wantViewsToList(t *testing.T, release, file string, rowsByView map[string]string) {
+	t.Helper()
+	dir := storedBy(t, release)
 	c := startReleased(t, nil, "replay", filepath.Join(dir, "indexed"), "--listen", "127.0.0.1:0",
-		"--views", filepath.Join(dir, "views.toml"))
+		"--views", filepath.Join(dir, file))
 	views := string(get(t, c.site+"/views", http.StatusOK))
 	row := regexp.MustCompile(`<tr[^>]* data-seq="(\d+)"`)
 
-	for name, want := range map[string]string{
-		"A phrase of the body":    "42",
-		"An id, and a condition":  "77",
-		"Bodies since a time":     "43",
-		"Failures without a text": "200 180 160 140 120 100 80 60 40",
-	} {
+	for name, want := range rowsByView {
 		link := regexp.MustCompile(`<a href="([^"]+)">` + name + "<").FindStringSubmatch(views)
 		if link == nil {
 			t.Fatalf("the view %q is missing: %s", name, views)

@@ -212,11 +212,11 @@ func TestRelease_SurfaceIsKept(t *testing.T) {
 	if *releaseBinary == "" {
 		now = append(now, flagSurface(parser.Model.Node)...)
 	}
-	wantSurfacesKept(t, "testdata/releases", 7, now)
+	wantSurfacesKept(t, "testdata/releases", "e44430a", now)
 }
 
 // wantSurfacesKept compares the lines with those of the releases in dir, or records them there.
-func wantSurfacesKept(t *testing.T, dir string, minReleases int, now []string) {
+func wantSurfacesKept(t *testing.T, dir, firstRelease string, now []string) {
 	t.Helper()
 	now = slices.Compact(slices.Sorted(slices.Values(now)))
 	if *recordRelease != "" {
@@ -240,8 +240,8 @@ func wantSurfacesKept(t *testing.T, dir string, minReleases int, now []string) {
 	names, err := fs.Glob(releases, "*.txt")
 	noError(t, err)
 	names = slices.DeleteFunc(names, func(name string) bool { return name == "changed.txt" })
-	if len(names) < minReleases {
-		t.Fatalf("the surfaces of releases are missing: %v", names)
+	if want := releasesSince(t, firstRelease); len(names) != len(want) {
+		t.Fatalf("got the surfaces %v, want those of %v", names, want)
 	}
 	for _, name := range names {
 		for _, line := range read(name) {
