@@ -27,6 +27,8 @@ func TestNodeRedrive(t *testing.T) {
 		"parked again":                   parkedAgain,
 		"inherited in another queue":     inheritedInAnotherQueue,
 		"inherited in a shared queue":    inheritedInASharedQueue,
+		"inherited with the id":          inheritedWithTheID,
+		"poisoned on another topic":      poisonedOnAnotherTopic,
 		"forwarded unchanged":            forwardedUnchanged,
 		"accepted in the explorer":       inheritedOriginIsAcceptedInTheExplorer,
 		"other evidence than inherited":  evidenceOutranksInheritedHeaders,

@@ -98,7 +98,7 @@ func inheritedInASharedQueue(a *actingOn) {
 	refused(several) // by the journal
 
 	a.passOn(withoutID, "q", "0", amqp.Table{"x-error": "another"})
-	a.passOn(d, "q", "changed", amqp.Table{"x-error": "a third"})
+	a.passOn(d, "q", "changed", nil)
 	a.act(exitOK, "redrive", "--all|--queue|q")
 	a.expect("orders", "0 changed")
 
@@ -108,6 +108,55 @@ func inheritedInASharedQueue(a *actingOn) {
 	a.expect("orders", "unknown")
 	a.expect("billing", "bill")
 	a.expectOnly(map[string]int{})
+}
+
+// shipping passes on the id with the headers, and parks its failures exactly as orders does.
+func inheritedWithTheID(a *actingOn) {
+	a.queue("shipping", nil)
+	d := a.redrivenToOrders("q")
+	noAddress := amqp.Table{"x-error": "no address"}
+
+	// While nothing shows a second service, the id is enough.
+	a.passOn(d, "q", "attempt-2", amqp.Table{"x-error": "timeout"})
+	a.act(exitOK, "redrive", "--all|--queue|q")
+	a.expect("orders", "attempt-2")
+
+	a.passOn(d, "q", "parcel", noAddress)
+	a.passOn(amqp.Delivery{Headers: amqp.Table{"x-original-queue": "shipping"}}, "q", "letter", noAddress)
+	a.act(exitFailed, "redrive", "--all|--queue|q", "serves several services") // by the plan
+	a.act(exitOK, "redrive", "--all|--queue|q|--to|shipping")
+	a.expect("shipping", "letter parcel")
+
+	// The ordinary second failures go, beside the next message of shipping.
+	a.passOn(d, "q", "0", nil)
+	a.passOn(d, "q", "0", amqp.Table{"x-error": "deadlock"})
+	a.passOn(d, "q", "attempt-3", nil)
+	a.passOn(d, "q", "crate", noAddress)
+	a.act(exitFailed, "redrive", "--all|--queue|q", "another body and another cause", "--accept inherited-origin")
+	a.expect("orders", "0 0 attempt-3")
+	a.expectOnly(map[string]int{"q": 1})
+
+	a.act(exitOK, "redrive", "--all|--queue|q|--accept|inherited-origin")
+	a.expectOnly(map[string]int{"orders": 1})
+}
+
+func poisonedOnAnotherTopic(a *actingOn) {
+	poisoned := func(topic string) amqp.Table {
+		return amqp.Table{"_watermill_message_uuid": "1", "reason_poisoned": "timeout", "topic_poisoned": topic}
+	}
+	a.queue("orders", nil)
+	a.passOn(amqp.Delivery{Headers: poisoned("placed")}, "q", "order", nil)
+	a.act(exitOK, "redrive", "--all|--queue|q|--to|orders")
+	d := a.expect("orders", "order")[0]
+
+	a.passOn(d, "q", "order", poisoned("placed"))
+	a.passOn(d, "q", "parcel", poisoned("packed"))
+	a.act(exitFailed, "redrive", "--all|--queue|q", "another topic_poisoned", "--accept inherited-origin")
+	a.expect("orders", "order")
+	a.expectOnly(map[string]int{"q": 1})
+
+	a.act(exitOK, "redrive", "--all|--queue|q|--accept|inherited-origin")
+	a.expectOnly(map[string]int{"orders": 1})
 }
 
 // Both services park through one exchange, each with its name as the key. shipping gets the messages of orders unchanged.

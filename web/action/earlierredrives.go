@@ -43,6 +43,9 @@ type redrivenFromQueue struct {
 	failures    map[digest][]earlierFailure // by marks
 	bodies      map[digest]bool
 	ids, causes map[string]bool
+
+	contents map[digest]bool     // by contentMarks
+	topics   map[digest][]string // Watermill's, by marks
 }
 
 // earlierFailure is how a message was parked before it was redriven.
@@ -83,6 +86,7 @@ func (e *earlierRedrives) from(queue string) *redrivenFromQueue {
 	q := &redrivenFromQueue{
 		all:      e,
 		failures: map[digest][]earlierFailure{}, bodies: map[digest]bool{}, ids: map[string]bool{}, causes: map[string]bool{},
+		contents: map[digest]bool{}, topics: map[digest][]string{},
 	}
 	for _, r := range e.records() {
 		if r.Verb == Redrive && r.Queue == queue {
@@ -96,18 +100,44 @@ func (e *earlierRedrives) from(queue string) *redrivenFromQueue {
 }
 
 // find returns the failures of the messages that have one of the marks. It stops at one that was parked the same way.
-func (q *redrivenFromQueue) find(marks []digest, at parking, d *fieldtable.Dialect) []earlierFailure {
-	for {
-		var found []earlierFailure
+func (q *redrivenFromQueue) find(marks []digest, at parking, d *fieldtable.Dialect) (found []earlierFailure) {
+	q.readUntil(d, func() bool {
+		found = nil
 		for _, mark := range marks {
 			found = append(found, q.failures[mark]...)
 		}
+		return parkedSameWay(found, at)
+	})
+	return found
+}
 
-		if parkedSameWay(found, at) || len(q.unread) == 0 || q.read >= maxEarlierMessages {
-			return found
+// hasContent reports whether a message had one of these content marks.
+func (q *redrivenFromQueue) hasContent(marks []digest, d *fieldtable.Dialect) bool {
+	return q.readUntil(d, func() bool {
+		return slices.ContainsFunc(marks, func(mark digest) bool { return q.contents[mark] })
+	})
+}
+
+// findTopics returns the topics on which the messages with one of the marks were poisoned. It stops at the wanted one.
+func (q *redrivenFromQueue) findTopics(marks []digest, wanted string, d *fieldtable.Dialect) (topics []string) {
+	q.readUntil(d, func() bool {
+		for _, mark := range marks {
+			topics = appendNew(topics, q.topics[mark]...)
+		}
+		return slices.Contains(topics, wanted)
+	})
+	return topics
+}
+
+// readUntil reads ever older redrives until found is true, and reports whether it has become so.
+func (q *redrivenFromQueue) readUntil(d *fieldtable.Dialect, found func() bool) bool {
+	for !found() {
+		if len(q.unread) == 0 || q.read >= maxEarlierMessages {
+			return false
 		}
 		q.readNewest(d)
 	}
+	return true
 }
 
 func parkedSameWay(earlier []earlierFailure, at parking) bool {
@@ -146,6 +176,9 @@ func (q *redrivenFromQueue) add(m archive.Message, queue, target string, d *fiel
 	q.bodies[then.body] = true
 	q.ids[then.messageID] = true
 	q.causes[then.cause] = true
+	for _, mark := range then.contentMarks(target) {
+		q.contents[mark] = true
+	}
 
 	// The broker may have dead-lettered it from the queue in which it was parked.
 	parkings := []parking{q.all.parkingOf(m, queue)}
@@ -155,6 +188,9 @@ func (q *redrivenFromQueue) add(m archive.Message, queue, target string, d *fiel
 
 	named := namesQueue(headersOf(m), target)
 	for _, mark := range then.marks(target) {
+		if then.topic != "" && len(q.topics[mark]) < maxParkings {
+			q.topics[mark] = appendNew(q.topics[mark], then.topic)
+		}
 		for _, at := range parkings {
 			if f := (earlierFailure{at, named, then.byBroker}); len(q.failures[mark]) < maxParkings && !slices.Contains(q.failures[mark], f) {
 				q.failures[mark] = append(q.failures[mark], f)
@@ -180,6 +216,7 @@ type failureDescription struct {
 	hasBody, byBroker      bool
 	messageID, frameworkID string
 	cause, key             string
+	topic                  string // Watermill's
 }
 
 func describeFailure(m archive.Message, d *fieldtable.Dialect) (described failureDescription) {
@@ -197,13 +234,14 @@ func describeFailure(m archive.Message, d *fieldtable.Dialect) (described failur
 	described.body = sha256.Sum256(m.Body())
 	described.hasBody = len(m.Body()) > 0
 	described.key = string(m.RoutingKey())
+	described.topic = framework.Message{Headers: headersOf(m)}.PoisonedTopic()
 	return described
 }
 
 // marks returns what a message that was redriven to a target is recognized by. Any one of them is enough. An empty
 // body or id identifies nothing, since any service can send one. Such a message must also match in cause and key.
 func (f failureDescription) marks(target string) (marks []digest) {
-	add := func(parts ...string) { marks = append(marks, sha256.Sum256(fmt.Appendf(nil, "%q %q", target, parts))) }
+	add := func(parts ...string) { marks = append(marks, markOf(target, parts...)) }
 
 	add("whole", string(f.body[:]), f.messageID, f.cause, f.key)
 	if f.hasBody {
@@ -215,4 +253,14 @@ func (f failureDescription) marks(target string) (marks []digest) {
 		}
 	}
 	return marks
+}
+
+// contentMarks returns a mark for the body and one for the cause. They include the target: once a failure of shipping
+// has been redriven to shipping, its cause must not make the next one pass for a failure of orders.
+func (f failureDescription) contentMarks(target string) []digest {
+	return []digest{markOf(target, "body", string(f.body[:])), markOf(target, "cause", f.cause)}
+}
+
+func markOf(target string, parts ...string) digest {
+	return sha256.Sum256(fmt.Appendf(nil, "%q %q", target, parts))
 }

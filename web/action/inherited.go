@@ -83,7 +83,7 @@ func (p *preparer) whyInherited(ctx context.Context, m archive.Message, t *trail
 		earlier = append(earlier, p.redriven.from(at.queue).find(marks, at, p.Dialect)...)
 	}
 	if parkedSameWay(earlier, at) {
-		return ""
+		return p.whyUnlikeOriginals(ctx, t, at, now)
 	}
 
 	var doubt string
@@ -98,10 +98,43 @@ func (p *preparer) whyInherited(ctx context.Context, m archive.Message, t *trail
 		return fmt.Sprintf("it has the headers of a message that was redriven to queue %q, but its exchange, key or queue is named "+
 			"after queue %q%s", target, other, needsTarget)
 	}
-	if doubt == "" || p.acceptsInheritedOrigin() {
+	if doubt == "" {
+		return p.whyUnlikeOriginals(ctx, t, at, now)
+	}
+	if p.acceptsInheritedOrigin() {
 		return ""
 	}
 	return mayHaveInherited(target, doubt)
+}
+
+// whyUnlikeOriginals is for a message whose body or id the journal has, and whose parking raises no doubt. That does not
+// prove a second failure: a service can pass the id on with the headers, and two services can park in the same way.
+func (p *preparer) whyUnlikeOriginals(ctx context.Context, t *trail, at parking, now failureDescription) string {
+	if p.acceptsInheritedOrigin() {
+		return ""
+	}
+
+	target := t.redrivenTo
+	taken := p.redriven.from(t.redrivenFrom)
+	parked := p.redriven.from(at.queue)
+
+	if now.topic != "" {
+		marks := now.marks(target)
+		topics := slices.Concat(taken.findTopics(marks, now.topic, p.Dialect), parked.findTopics(marks, now.topic, p.Dialect))
+		if len(topics) > 0 && !slices.Contains(topics, now.topic) {
+			return mayHaveInherited(target, "that message had another topic_poisoned")
+		}
+	}
+
+	content := now.contentMarks(target)
+	if taken.hasContent(content, p.Dialect) || parked.hasContent(content, p.Dialect) {
+		return ""
+	}
+	if p.servesOthers(ctx, at.queue, target) {
+		return mayHaveInherited(target, "it has that message's id, but another body and another cause, and "+sharedQueue)
+	}
+	p.markUnproven(t, at)
+	return ""
 }
 
 // doubtOfKnownMessage is for a message whose body or id the journal has, but which was parked in another way then.

@@ -21,6 +21,7 @@ type parked struct {
 	source               string // of its last redrive
 	redrives             int32
 	rejected             bool
+	topic                string // on which Watermill has poisoned it
 }
 
 func (f parked) in() string { return cmp.Or(f.queue, "errors") }
@@ -28,8 +29,13 @@ func (f parked) in() string { return cmp.Or(f.queue, "errors") }
 func (f parked) message(t *testing.T) archive.Message {
 	or := func(value, standard string) string { return strings.TrimPrefix(cmp.Or(value, standard), "-") }
 	table := encode.Table(func(e *encode.Encoder) {
-		e.Str("x-error", or(f.err, "no stock"))
-		e.Str("x-original-queue", or(f.origin, "orders"))
+		if f.topic != "" {
+			e.Str("reason_poisoned", or(f.err, "no stock"))
+			e.Str("topic_poisoned", f.topic)
+		} else {
+			e.Str("x-error", or(f.err, "no stock"))
+			e.Str("x-original-queue", or(f.origin, "orders"))
+		}
 		if f.rejected {
 			rejectedIn("x-death", "orders")(e)
 		}
@@ -84,6 +90,8 @@ func TestOrigin_OfAMessageWithTheHeadersOfARedrive(t *testing.T) {
 	shared := []earlierAction{redriven(parked{}), ofBilling}
 	quarantined := []earlierAction{{Move, "quarantine", parked{}}, redriven(parked{queue: "quarantine", exchange: ours})}
 	bare := []earlierAction{redriven(parked{body: "-", id: "-"}), ofBilling}
+	poisoned := []earlierAction{redriven(parked{topic: "placed"})}
+	parcel := parked{body: "parcel", err: "no address"}
 
 	for name, test := range map[string]struct {
 		journal []earlierAction
@@ -93,12 +101,23 @@ func TestOrigin_OfAMessageWithTheHeadersOfARedrive(t *testing.T) {
 		"the same failure":       {shared, parked{}, sent},
 		"another error":          {shared, parked{err: "timeout"}, sent},
 		"another error and id":   {shared, parked{err: "timeout", id: "2"}, sent},
-		"another error and body": {shared, parked{err: "timeout", body: "order, attempt 2"}, sent},
+		"another error and body": {shared, parked{err: "timeout", body: "order, attempt 2"}, doubted},
 		"all is new":             {alone, parked{err: "timeout", body: "parcel", id: "2"}, doubted},
 		"redriven elsewhere":     {shared, parked{body: "bill", id: "b"}, doubted},
 		"an empty journal":       {nil, parked{}, sent},
 		"and another queue":      {nil, parked{queue: "lot"}, doubted},
 		"and another's queue":    {nil, parked{queue: "shipping.error"}, refused},
+
+		"another body":                   {shared, parked{body: "order, attempt 2"}, sent},
+		"only the id, with one service":  {alone, parcel, sent},
+		"the error of an older original": {append([]earlierAction{redriven(parked{err: parcel.err})}, shared...), parcel, sent},
+		"the error of another order":     {append(shared[:2:2], redriven(parked{id: "2", err: parcel.err})), parcel, sent},
+		"the error of another service":   {append(alone[:1:1], earlierAction{Redrive, "shipping", parcel}), parcel, doubted},
+
+		"the same topic":              {poisoned, parked{topic: "placed", err: "timeout"}, sent},
+		"another topic":               {poisoned, parked{topic: "packed"}, doubted},
+		"an older original's topic":   {append(poisoned[:1:1], redriven(parked{topic: "packed"})), parked{topic: "placed"}, sent},
+		"an original without a topic": {[]earlierAction{rejected}, parked{topic: "placed"}, sent},
 
 		"empty, and the same error": {bare, parked{body: "-", id: "-"}, sent},
 		"empty, and another error":  {bare, parked{body: "-", id: "-", err: "no address"}, doubted},

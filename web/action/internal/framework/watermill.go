@@ -15,3 +15,10 @@ func watermillID(m Message) (string, bool) {
 	id, _ := Text(m.Headers, watermillUUID)
 	return id, id != ""
 }
+
+// PoisonedTopic returns the topic on which a Watermill handler has failed, or "". Each failure overwrites it, so it is
+// never inherited from the message of another service.
+func (m Message) PoisonedTopic() string {
+	topic, _ := Text(m.Headers, "topic_poisoned")
+	return topic
+}
