@@ -2,6 +2,7 @@ package actions
 
 import (
 	"maps"
+	"net/url"
 	"slices"
 
 	"github.com/headerglass/headerglass/views/kit"
@@ -17,6 +18,19 @@ type Offer struct {
 	// Count is how many matches were counted. It is 0 if the offer is only to read further queues.
 	Count int
 }
+
+// DeadlineOffer is a new plan that removes the header whose deadline keeps messages from being redriven.
+type DeadlineOffer struct {
+	// Count is how many messages stay because of Header.
+	Count  int
+	Header string
+	// Form asks for the new plan, and is posted to URL.
+	URL  string
+	Form url.Values
+}
+
+// offersDeadline is true after a failed trial too, since the deadline may be what has stopped it.
+func (j *Job) offersDeadline() bool { return j.Deadline != nil && (j.changeable() || j.succeeded()) }
 
 // offers is false during a trial and after one that has failed, when sending more is not the next step.
 func (j *Job) offers() bool {
@@ -37,12 +51,17 @@ func (j *Job) offerLabel() string {
 
 // offerFields repeats the options of the plan.
 func (j *Job) offerFields() [][2]string {
-	fields := [][2]string{{"token", j.Token}, {"do", j.Verb}, {OthersField, "true"}}
-	for _, name := range slices.Sorted(maps.Keys(j.Asked)) {
+	return j.planFields(j.Asked, [2]string{OthersField, "true"})
+}
+
+// planFields returns the hidden fields that ask for a new plan. Those in replaced override the form's.
+func (j *Job) planFields(form url.Values, replaced ...[2]string) [][2]string {
+	fields := append([][2]string{{"token", j.Token}, {"do", j.Verb}}, replaced...)
+	for _, name := range slices.Sorted(maps.Keys(form)) {
 		if slices.ContainsFunc(fields, func(field [2]string) bool { return field[0] == name }) {
 			continue
 		}
-		for _, value := range j.Asked[name] {
+		for _, value := range form[name] {
 			fields = append(fields, [2]string{name, value})
 		}
 	}

@@ -92,6 +92,8 @@ type Job struct {
 	Sent   int
 	Onward shell.WayBack
 	Offer  Offer
+	// Deadline is nil unless messages stay because of their deadline.
+	Deadline *DeadlineOffer
 }
 
 func (c *Choice) defaults() url.Values {

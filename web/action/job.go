@@ -112,6 +112,7 @@ func (j *job) show(p *Plan) {
 		tally.Skipped = q.Skipped.Total
 		tally.Targets = j.censor.names(q.Targets())
 		tally.Others = q.Others.Omitted
+		tally.Overdue = q.Overdue
 
 		j.Partial = j.Partial || q.Partial
 		j.Others += q.Others.Omitted
@@ -135,6 +136,7 @@ func (j *job) ended(report Report, err error) Job {
 		ended.Queues[i].Done = o.Done
 		ended.Queues[i].Failed = o.Refused.Total + o.Failed.Total
 		ended.Queues[i].JournalID = o.JournalID
+		ended.Queues[i].Overdue = o.Overdue
 		ended.TrialResult = cmp.Or(ended.TrialResult, string(o.Trial))
 	}
 

@@ -23,7 +23,8 @@ type outgoing struct {
 	header, body []byte
 	changes      []actionplan.Change // for the plan
 	needs        framework.Route
-	trail        *trail // nil for Delete and Restore
+	trail        *trail              // nil for Delete and Restore
+	deadline     *framework.Deadline // nil unless a redriven message has one
 }
 
 // preparer turns the messages of one queue into what is published for them.
@@ -90,6 +91,9 @@ func (p *preparer) prepare(ctx context.Context, m archive.Message, queue string,
 	}
 	if reason = edit.apply(&out); reason == "" && as.mayNotSend(out.header) {
 		reason = "it has the user_id of another user, which only that user or an impersonator may publish"
+	}
+	if p.Verb == Redrive {
+		out.readDeadline()
 	}
 	if edit.textOnly && p.Verb != Restore {
 		out.warnOfHeadersBesidesText(p.Verb)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/web/action/internal/framework"
 	"github.com/headerglass/headerglass/web/action/internal/journal"
 	"github.com/headerglass/headerglass/web/internal/actionplan"
 )
@@ -54,8 +55,9 @@ type item struct {
 	route          *chosenRoute
 	originUnproven bool // see trail
 	traits         traits
-	cause          string         // its name, if it is redriven
-	second         *secondFailure // nil unless it is redriven
+	cause          string              // its name, if it is redriven
+	second         *secondFailure      // nil unless it is redriven
+	deadline       *framework.Deadline // nil if it has none
 	state          journal.State
 	stored         uint64 // its number in the explorer, if it was chosen there
 }

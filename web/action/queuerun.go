@@ -75,6 +75,7 @@ func (q *queueRun) makePlan(ctx context.Context) error {
 	q.plan.Label = q.part.Name
 	q.outcome.Name, q.outcome.VHost = q.plan.Name, q.plan.VHost
 	q.outcome.Refused, q.outcome.Skipped = q.plan.Refused, q.plan.Skipped
+	q.outcome.Overdue = q.plan.Overdue
 	return nil
 }
 

@@ -90,6 +90,11 @@ func (s *selector) take(ctx context.Context, m archive.Message) error {
 	}
 	s.selected++
 	out, reason := s.q.prepare(ctx, m, s.q.To, s.sender)
+	it.deadline = out.deadline
+	if reason == "" && it.overdue() {
+		reason = whyMissed(it.deadline)
+		s.plan.Overdue.Add(it.deadline.Header, 1)
+	}
 	if reason != "" {
 		s.plan.Refused.Add(it.name, reason)
 		return nil

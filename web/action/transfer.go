@@ -55,6 +55,13 @@ func newTransfer(c *courier, to *target) *transfer {
 func (t *transfer) send(ctx context.Context) (err error) {
 	t.leaveUnroutable()
 	for t.retry = true; t.retry && t.halt == "" && len(t.items) > 0; {
+		if t.items[0].overdue() {
+			if err := t.leaveOverdue(); err != nil {
+				return err
+			}
+			continue
+		}
+
 		var route Route
 		t.leg, route = t.nextLeg()
 		t.broken, t.retry = false, false
@@ -170,6 +177,9 @@ func (t *transfer) publish(parent context.Context, route Route) error {
 				return
 			}
 			if t.rebound = !t.c.stillLeadsTo(ctx, it.route, t.queue); t.rebound {
+				return
+			}
+			if it.overdue() { // outcomes are matched by position, so the others go in a new leg
 				return
 			}
 			out, err := t.c.load(ctx, it, t.queue)

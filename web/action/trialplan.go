@@ -17,9 +17,13 @@ type trialShare struct {
 
 func (s *trialShare) name() targetName { return targetName{s.from.plan.VHost, s.to.queue} }
 
-// items are spread evenly over the messages that are still planned.
+// items are spread evenly over the messages that are still planned, and can still be sent.
 func (s *trialShare) items() (items []*item) {
-	all := s.to.items
+	all := slices.DeleteFunc(slices.Clone(s.to.items), (*item).overdue)
+	if len(all) == 0 { // sending refuses them all, which ends the trial with the reason
+		return slices.Clone(s.to.items)
+	}
+
 	size := min(s.size, len(all))
 	for n := range size {
 		items = append(items, all[(2*n+1)*len(all)/(2*size)])

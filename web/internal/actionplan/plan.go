@@ -21,9 +21,25 @@ type Queue struct {
 	Changes map[Change]int
 	// Refused messages cannot go. Skipped ones stay on purpose, and do not count as failures.
 	Refused, Skipped Groups
+	Overdue          Overdue // of Refused
 	Warnings         []string
 	// RouteRemarks are those of the Warnings that only describe a route. A summary leaves them out.
 	RouteRemarks []string
+}
+
+// Overdue is the messages that a redrive leaves because of their deadline.
+type Overdue struct {
+	Count int
+	// Header holds the deadline. A redrive that removes it sends them.
+	Header string
+}
+
+// Add counts messages whose deadline is in this header.
+func (o *Overdue) Add(header string, count int) {
+	if count > 0 {
+		o.Count += count
+		o.Header = header
+	}
 }
 
 // Send is the messages that go to one queue by one route. For a delete it has only Count.
@@ -55,8 +71,9 @@ type Outcome struct {
 	// JournalID is empty if nothing was begun.
 	JournalID        string
 	Done             int
-	Refused, Skipped Groups // by the plan
-	Failed           Groups // while sending
+	Refused, Skipped Groups  // by the plan
+	Failed           Groups  // while sending
+	Overdue          Overdue // of Refused and Failed
 	// Repeated messages were published although an interrupted run may have done so. Unconfirmed ones were sent
 	// without an answer. Unremoved ones are done but for the proof that they have left the queue.
 	Repeated, Unconfirmed, Unremoved []string
@@ -72,5 +89,6 @@ type Tally struct {
 	Targets                        []string
 	Planned, Skipped, Done, Failed int
 	// Others counts the matches that the plan leaves out, because the page had not stored them.
-	Others int
+	Others  int
+	Overdue Overdue
 }

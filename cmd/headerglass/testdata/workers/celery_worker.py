@@ -41,8 +41,14 @@ def order(task, name, retries):
     raise celery.exceptions.Reject("order 4711 not found", requeue=False)
 
 
+# Nobody consumes this queue, so the broker dead-letters a task at its deadline, before any worker has seen its id.
+unattended = kombu.Queue(
+    "unattended", kombu.Exchange("unattended"), "order.created", queue_arguments={"x-dead-letter-exchange": "shop.dlx"}
+)
+options = {"expired": {"expires": 0, "queue": unattended}, "lasting": {"expires": 3600}}
+
 with start_worker(app, pool="solo", perform_ping_check=False, shutdown_timeout=60):
     report("ready")
     for line in sys.stdin:
         name, kind = line.split()
-        order.delay(name, 2 if kind == "retry" else 0)
+        order.apply_async((name, 2 if kind == "retry" else 0), **options.get(kind, {}))

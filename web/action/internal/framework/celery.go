@@ -1,6 +1,9 @@
 package framework
 
 import (
+	"strings"
+	"time"
+
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/internal/headeredit"
 )
@@ -26,3 +29,47 @@ func celeryResets(m Message) []headeredit.Edit {
 }
 
 func celeryDelayed(m Message) bool { return query.IsCeleryTask(m.Headers) && m.count("retries") > 0 }
+
+// celeryDeadline reads the header expires as celery/worker/request.py does. A null is no deadline. Nor is a value that
+// the worker cannot parse: it rejects that task, which then is a dead letter again. Only empty text crashes the worker.
+func celeryDeadline(m Message) *Deadline {
+	if _, isTask := celeryID(m); !isTask {
+		return nil
+	}
+
+	deadline := &Deadline{Framework: "Celery", Header: "expires"}
+	value, _ := m.Headers.Get(deadline.Header)
+	if stamp, isStamp := value.Timestamp(); isStamp {
+		deadline.At = time.Unix(stamp.Value, 0)
+		return deadline
+	}
+
+	text, isText := Text(m.Headers, deadline.Header)
+	if !isText {
+		return nil
+	}
+	if text == "" {
+		deadline.Empty = true
+		return deadline
+	}
+	if at, isTime := parseCeleryTime(text); isTime {
+		deadline.At = at
+		return deadline
+	}
+	return nil
+}
+
+// parseCeleryTime reads the calendar dates of ISO 8601, since a publisher may pass any such text. The worker takes a
+// time without an offset for UTC, whatever its own time zone.
+func parseCeleryTime(text string) (time.Time, bool) {
+	text = strings.Replace(strings.ToUpper(text), " ", "T", 1)
+
+	for _, layout := range []string{"2006-01-02T15:04:05", "2006-01-02T15:04", "2006-01-02T15", "2006-01-02", "20060102T150405", "20060102", "2006-01", "2006"} {
+		for _, offset := range []string{"Z07:00", "", "Z0700", "Z07"} {
+			if at, err := time.Parse(layout+offset, text); err == nil {
+				return at, true
+			}
+		}
+	}
+	return time.Time{}, false
+}

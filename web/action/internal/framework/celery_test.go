@@ -2,6 +2,7 @@ package framework
 
 import (
 	"testing"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/encode"
@@ -19,4 +20,56 @@ func TestTaskAndIDAloneAreNotCelery(t *testing.T) {
 			t.Errorf("with %s: got %q, want %q", third, got, want)
 		}
 	}
+}
+
+func TestCeleryDeadline(t *testing.T) {
+	now := time.Date(2026, 3, 2, 12, 0, 0, 0, time.UTC)
+
+	for expires, want := range map[any]bool{
+		"2026-03-02T11:59:59.999999+00:00": true,
+		"2026-03-02T12:00:00.000001+00:00": false,
+		"2026-03-02T13:00:00+02:00":        true,
+		"2026-03-02T11:00:00-02:00":        false,
+		"2026-03-02T11:59:59.5":            true,
+		"2026-03-02T12:00:01":              false,
+		"2026-03-02 13:00+0200":            true,
+		"20260302T110000Z":                 true,
+		"2026-03-02":                       true,
+		"":                                 true,
+		"yesterday":                        false,
+		"1700000000":                       false,
+		int32(60):                          false,
+		nil:                                false,
+		now.Add(-time.Second):              true,
+		now.Add(time.Second):               false,
+	} {
+		for _, lacking := range []string{"", "task", "id", "lang"} {
+			got := taskExpiring(expires, lacking).Deadline().Missed(now)
+			if want := want && lacking == ""; got != want {
+				t.Errorf("expires %#v, lacking %q: missed is %t, want %t", expires, lacking, got, want)
+			}
+		}
+	}
+}
+
+func taskExpiring(expires any, lacking string) Message {
+	table := encode.Table(func(e *encode.Encoder) {
+		for _, name := range []string{"task", "id", "lang"} {
+			if name != lacking {
+				e.Str(name, "x")
+			}
+		}
+
+		switch value := expires.(type) {
+		case string:
+			e.Str("expires", value)
+		case int32:
+			e.Int32("expires", value)
+		case time.Time:
+			e.Timestamp("expires", value.Unix())
+		default:
+			e.Void("expires")
+		}
+	})
+	return Message{Headers: fieldtable.View(table, fieldtable.RabbitMQ())}
 }

@@ -113,6 +113,21 @@ func (m Message) Resets() []headeredit.Edit {
 	return slices.Concat(rascalResets(m), laravelResets(m), celeryResets(m))
 }
 
+// Deadline is a header that makes the consumer acknowledge a message without handling it, from some time on.
+type Deadline struct {
+	Framework, Header string
+	At                time.Time
+	// Empty says that the header has no value, so that the message is never handled. At is zero then.
+	Empty bool
+}
+
+// Missed reports whether a message that is sent now would not be handled. It is false for a nil Deadline.
+func (d *Deadline) Missed(now time.Time) bool { return d != nil && now.After(d.At) }
+
+// Deadline returns nil if the message has none. Wolverine's deliver-by and the time-to-be-received of Rebus and
+// NServiceBus are none: their RabbitMQ transports set the expiration when they publish, and check nothing on delivery.
+func (m Message) Deadline() *Deadline { return celeryDeadline(m) }
+
 // RetryTime returns how long a framework has delayed the retries by its own means.
 func (m Message) RetryTime() (_ time.Duration, known bool) {
 	if massTransitDelayed(m) || celeryDelayed(m) {

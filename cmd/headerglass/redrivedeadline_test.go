@@ -1,0 +1,122 @@
+//go:build unix
+
+package main
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+const (
+	pastDeadline    = "2020-01-02T03:04:05.678901+00:00"
+	distantDeadline = "2999-01-01T00:00:00+00:00"
+)
+
+// rejectedTasks has orders reject a Celery task into dlq for each value of the header expires.
+func (a *actingOn) rejectedTasks(deadlines ...any) {
+	a.queue("dlq", nil)
+	a.queue("orders", amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dlq"})
+	for i, expires := range deadlines {
+		a.put("", "orders", i, i+1, func(m *amqp.Publishing) {
+			m.Headers = amqp.Table{"lang": "py", "task": "shop.order", "id": m.MessageId, "expires": expires}
+		})
+	}
+
+	a.take("orders", len(deadlines), true)
+	a.untilWaiting(a.t, "dlq", len(deadlines))
+}
+
+func deadlineHasPassed(a *actingOn) {
+	a.rejectedTasks(pastDeadline, distantDeadline, nil, pastDeadline)
+	a.queue("aside", nil)
+
+	a.act(exitFailed, "redrive", "--all|--queue|dlq|--limit|2", "its deadline has passed", "--unset expires sends it")
+	if got := a.expect("orders", "1 2")[0].Headers["expires"]; got != distantDeadline {
+		a.t.Errorf("expires is %v, want %s", got, distantDeadline)
+	}
+
+	for _, flags := range []string{"--to|orders", "--trial|1", "--queue|aside", "--set|expires=", "--set|expires=2021-01-01"} {
+		a.act(exitFailed, "redrive", "--all|--queue|dlq|"+flags, "2 messages cannot go", "--unset expires sends it")
+	}
+	a.expectOnly(map[string]int{"dlq": 2})
+
+	a.act(exitOK, "move", "--all|--queue|dlq|--to|aside")
+	a.act(exitOK, "restore", "last")
+	a.act(exitOK, "redrive", "--all|--queue|dlq|--limit|1|--set|expires:longstr="+distantDeadline)
+	a.act(exitOK, "redrive", "--all|--queue|dlq|--unset|expires")
+	a.expectOnly(map[string]int{"orders": 2, "aside": 2})
+}
+
+// redriveAcrossDeadline lets the tasks 1, 2 and 4 of five expire while the plan waits. On a slow machine the plan
+// itself refuses them, which must leave the same messages.
+func (a *actingOn) redriveAcrossDeadline(flags string, beforeSending func()) {
+	deadline := time.Now().Add(2 * time.Second)
+	soon := deadline.Format(time.RFC3339Nano)
+	a.rejectedTasks(nil, soon, soon, distantDeadline, soon)
+
+	code, said := a.afterThePlanOf("redrive", "--all|--queue|dlq"+flags, func() {
+		beforeSending()
+		time.Sleep(time.Until(deadline))
+	})
+	a.t.Log(said)
+	if code != exitFailed || !strings.Contains(said, "its deadline has passed") || !strings.Contains(said, "2 messages redriven.") {
+		a.t.Errorf("exit code %d, want %d, two messages redriven and the deadline named", code, exitFailed)
+	}
+	a.expect("dlq", "1 2 4")
+}
+
+func deadlinePassesAfterThePlan(a *actingOn) {
+	a.redriveAcrossDeadline("", func() {})
+	a.expect("orders", "0 3")
+
+	a.act(exitOK, "restore", "last")
+	a.expect("dlq", "0 3")
+	a.expectOnly(nil)
+}
+
+func deadlinePassesBeforeTheTrial(a *actingOn) {
+	a.redriveAcrossDeadline("|--trial|1|--trial-wait|1s|--management|off", func() {
+		a.consumeOrders(func(string) bool { return false })
+	})
+	a.expectOnly(nil)
+}
+
+func TestNodePageOffersToRemoveTheDeadline(t *testing.T) {
+	const offer = "Plan again without the deadline"
+
+	a := startActing(t, sharedNode.Node(t))
+	a.rejectedTasks(pastDeadline, nil, pastDeadline, pastDeadline)
+	w, end := a.follow(a.url, "dlq", "--redact", "expires")
+	awaitStored(t, w.site, 4)
+	user := visit(t, w.site)
+	defer user.leave()
+
+	user.open("/?view=list&q=id%3C%3E%273%27")
+	user.click("Redrive…")
+	user.reads("#plan", "2 messages cannot go: its deadline has passed")
+	user.audit("deadline-plan")
+	user.hitAmong("button.go", "Redrive 1 message")
+	user.reads("#step", "1 message redriven.")
+	user.picture("deadline-result")
+	user.click(offer)
+	user.reads("#plan", "header expires (2 messages)")
+	user.hitAmong("button.go", "Redrive 2 messages")
+	user.reads("#step", "2 messages redriven.")
+	a.expect("orders", "1 0 2")
+
+	// The offer keeps the other options, but for an edit of the deadline itself.
+	job := w.expectPlan("id = '3'", "do=redrive&set=expires%3D2021-01-01&set=tenant%3Dacme", pageCounts{})
+	user.open("/actions?id=" + job.ID)
+	user.click(offer)
+	user.hitAmong("button.go", "Redrive 1 message")
+	user.reads("#step", "1 message redriven.")
+	if got := a.expect("orders", "3")[0].Headers; got["expires"] != nil || got["tenant"] != "acme" {
+		t.Errorf("the headers are %v, want a tenant and no deadline", got)
+	}
+
+	end()
+	a.expectOnly(nil)
+}

@@ -1,0 +1,56 @@
+package action
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/action/internal/framework"
+	"github.com/headerglass/headerglass/web/action/internal/journal"
+)
+
+// A Celery worker acknowledges a task whose deadline has passed without running it. No trial can tell that from a
+// success, and no restore undoes it, because the worker remembers the task's id as revoked. So a redrive leaves such a
+// task. It checks for the plan, and again before each message is published: a plan can wait for minutes, and so can
+// the rest after a trial.
+
+// readDeadline takes the deadline from the headers that are published, so it must follow the edits.
+func (out *outgoing) readDeadline() {
+	table, _ := wire.ViewContentHeader(out.header).HeaderTable()
+	out.deadline = framework.Message{Headers: fieldtable.View(table, fieldtable.RabbitMQ())}.Deadline()
+
+	if d := out.deadline; d != nil {
+		out.note(fmt.Sprintf("note: the deadline stays, so %s discards what no worker starts in time; --unset %s removes it", d.Framework, d.Header))
+	}
+}
+
+// whyMissed leaves out the time, which may be redacted, and would give each message a reason of its own.
+func whyMissed(d *framework.Deadline) string {
+	harm := fmt.Sprintf("its deadline has passed, so %s would discard it without running it", d.Framework)
+	if d.Empty {
+		harm = fmt.Sprintf("its deadline is empty, which would crash the %s worker", d.Framework)
+	}
+	return fmt.Sprintf("%s; --unset %s sends it without a deadline", harm, d.Header)
+}
+
+func (it *item) overdue() bool { return it.deadline.Missed(time.Now()) }
+
+// leaveOverdue takes out the messages whose deadline has passed since the plan. It journals that at once, because the
+// run after a crash takes the first messages without a state for those that were in flight.
+func (t *transfer) leaveOverdue() error {
+	var left []*item
+	t.items = slices.DeleteFunc(t.items, func(it *item) bool {
+		if !it.overdue() {
+			return false
+		}
+
+		it.state = journal.Failed
+		t.c.outcome.Failed.Add(it.name, whyMissed(it.deadline))
+		t.c.outcome.Overdue.Add(it.deadline.Header, 1)
+		left = append(left, it)
+		return true
+	})
+	return t.c.settle(left)
+}
