@@ -223,6 +223,16 @@ func TestDemoTellsItsIncident(t *testing.T) {
 	if report := eval[string](t, user.ctx, `document.querySelector("main").innerText`); strings.Contains(report, "failed,") || strings.Contains(report, "Not found") {
 		t.Error(report)
 	}
+
+	user.open("/s/orders.dlq/failures")
+	user.click("shop.tasks.send_invoice")
+	user.click("Redrive…")
+	user.reads("#plan", "3 messages cannot go: its deadline has passed")
+	user.picture("demo-deadline")
+	user.click("Plan again without the deadline")
+	user.hitAmong("button.go", "Redrive 3 messages")
+	user.reads("#step", "3 messages redriven.")
+
 	user.open("/s/orders.dlq/failures")
 	user.hit("Live messages of all sources")
 	user.reads("#rows", "orders")

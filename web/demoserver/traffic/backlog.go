@@ -20,6 +20,9 @@ func (e *Estate) backlog(now time.Time) (dead []Delivery) {
 		}
 		_, failed := e.deadLetter(at, usual)
 		dead = append(dead, failed)
+		if at.Equal(incident.Add(-time.Hour)) {
+			dead = append(dead, expiredTasks(at)...)
+		}
 	}
 	e.lastIncident = now
 	return dead
