@@ -27,7 +27,7 @@ func (s *Scratch) bodyTexts() []body.Text {
 	c := s.bodyCache()
 	if !c.read {
 		var opaque bool
-		if c.texts, opaque = c.decoder.Texts(storedBody(&s.message)); opaque {
+		if c.texts, opaque = c.decoder.Texts(storedBody(&s.message)); opaque || s.isStillCompressed() {
 			c.texts = append(c.texts[:0], body.Text{})
 		}
 		c.read = true

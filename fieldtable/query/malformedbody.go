@@ -22,7 +22,10 @@ func (syntaxCheck) holds(s *Scratch, _ *datum) truths {
 	case !s.bodyContent().Whole:
 		return noOrYes
 	}
-	return truthOf(!parses(s.bodyContent().Bytes))
+
+	content := s.bodyContent().Bytes
+	wellFormed := parses(content) || (s.isBatch() && body.ParsesAsBatch(content, parses))
+	return truthOf(!wellFormed)
 }
 
 func (syntaxCheck) absent() truths { return isUnknown }

@@ -73,6 +73,15 @@ func (c *codings) add(name string) {
 	}
 }
 
+// NamesCompression reports whether the value of a header about compression says that there is one.
+func NamesCompression(name string) bool {
+	var c codings
+	if !slices.Contains([]string{"false", "no", "off", "0", "uncompressed", "disabled"}, strings.ToLower(name)) {
+		c.add(name)
+	}
+	return c.compressions+c.unknown > 0
+}
+
 func isTextType(name string) bool {
 	return strings.HasPrefix(name, "text/") || strings.HasSuffix(name, "+json") || strings.HasSuffix(name, "+xml")
 }

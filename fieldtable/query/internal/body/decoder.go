@@ -19,6 +19,7 @@ type Decoder struct {
 	declared  declaration
 	texts     [MaxLayers + 1]Text
 	unescaped []byte
+	unpacked  bool
 	tokenizer
 }
 
@@ -55,6 +56,9 @@ func (d *Decoder) Decompress(b Stored) Text {
 // its content.
 func (d *Decoder) Texts(b Stored) (texts []Text, opaque bool) { return d.decode(b, true) }
 
+// HasUnpacked reports whether the last body had a layer that d could remove.
+func (d *Decoder) HasUnpacked() bool { return d.unpacked }
+
 func (d *Decoder) decode(b Stored, throughBase64 bool) (texts []Text, opaque bool) {
 	if c := &d.declared; c.contentEncoding != string(b.ContentEncoding) || c.contentType != string(b.ContentType) {
 		name, mediaType := string(b.ContentEncoding), string(b.ContentType)
@@ -64,6 +68,7 @@ func (d *Decoder) decode(b Stored, throughBase64 bool) (texts []Text, opaque boo
 	text, left := b.Text, d.declared.codings
 	undone := text // what the last layer held that accounts for a declared name
 	layers := d.unwrapper.unwrap(b.Bytes, left, throughBase64)
+	d.unpacked = len(layers) > 0
 	for _, layer := range layers {
 		if layer.Format == formatBase64 {
 			texts = append(texts, text)

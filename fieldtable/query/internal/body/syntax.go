@@ -2,6 +2,7 @@ package body
 
 import (
 	"bytes"
+	"encoding/binary"
 	"encoding/xml"
 	"errors"
 	"io"
@@ -22,6 +23,21 @@ func ParserFor(contentType []byte) func(text []byte) bool {
 		return parsesAsXML
 	}
 	return nil
+}
+
+// ParsesAsBatch reports whether a batch of Spring AMQP consists of bodies that parse, each after its length.
+func ParsesAsBatch(batch []byte, parses func(text []byte) bool) bool {
+	const lengthBytes = 4
+
+	for len(batch) >= lengthBytes {
+		length := uint64(binary.BigEndian.Uint32(batch))
+		batch = batch[lengthBytes:]
+		if length > uint64(len(batch)) || !parses(batch[:length]) {
+			return false
+		}
+		batch = batch[length:]
+	}
+	return len(batch) == 0
 }
 
 func parsesAsJSON(text []byte) bool {
