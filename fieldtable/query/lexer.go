@@ -203,6 +203,8 @@ func (l *lexer) unexpected() *Error {
 	r, n := utf8.DecodeRuneInString(l.src[l.pos:])
 	at := token{off: l.pos, end: l.pos + n}
 	switch {
+	case r == '\\':
+		return errorAt(at, `A value with a backslash needs single quotes, as in 'App\Jobs\Send'.`)
 	case r == '&':
 		return errorAt(at, "Write AND instead of &.")
 	case r == '|':
@@ -260,7 +262,8 @@ func (l *lexer) name() (token, *Error) {
 			return token{}, &Error{
 				i,
 				min(i+2, len(l.src)),
-				`In double quotes, a backslash must be followed by ", \ or x with two hex digits.`,
+				`Put a value with a backslash in single quotes, as in 'App\Jobs\Send': ` +
+					`in double quotes, a backslash must be followed by ", \ or x with two hex digits.`,
 			}
 		}
 	}

@@ -97,6 +97,8 @@ func resemblance(test predicate) func(text string) (nearValue, bool) {
 		patterns = append(patterns, slashedPatterns(pattern)...)
 	}
 
+	patterns = append(appendPattern(nil, slipSpelling, unescapedTest(test)), patterns...)
+
 	like, _ := test.(*likePattern)
 	var scratch Scratch
 	return func(text string) (nearValue, bool) {
@@ -143,6 +145,9 @@ const containsPieces = 3
 func equalTo(text string) string {
 	if isNumber(text) { // a bare number would also equal other spellings
 		return " = " + Text(text)
+	}
+	if !isWord(text) {
+		return " = " + quotedAsShown(text)
 	}
 	return " = " + string(appendWord(nil, text))
 }

@@ -133,6 +133,9 @@ func (c *sampledCondition) nearProbe(t *sampledTerm, hasText bool) (filters []st
 		pattern := string(like.pattern.text)
 		either = append(either, c.operand+" LIKE "+Text(strings.ToLower(pattern)), c.operand+" LIKE "+Text(strings.ToUpper(pattern)))
 	}
+	if unescaped := unescapedTest(t.test); unescaped != "" {
+		either = append(either, c.operand+unescaped)
+	}
 	if either != nil {
 		filters = append(filters, strings.Join(either, " OR "))
 	}
