@@ -114,6 +114,9 @@ func showFilterError(ctx context.Context, p *listing.Page, req params.Request) (
 	p.Chart = chart(sources.Summary{Histogram: req.View.Traffic(req.Query)}, req)
 	p.Bar.Error, _ = errors.AsType[*query.Error](req.FilterErr)
 	p.List.Empty = listing.EmptyNoMatch
+	if !address.IsLong(req.Q) {
+		p.List.Notes = query.Corrections(req.Q)
+	}
 	p.Keys, err = namesPanel(ctx, sources.Summary{Names: req.View.AllNames()}, req, nil, p.Links)
 	return err
 }

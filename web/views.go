@@ -42,7 +42,7 @@ func (s *Server) serveViews(w http.ResponseWriter, r *http.Request) error {
 	for _, c := range s.cfg.Watches.Counts() {
 		one := saved.Watch{
 			Name: c.Name, Above: c.Above.String(), Matches: c.Total(), Recent: c.Recent,
-			Span: c.Above.Span(), Since: c.Since,
+			Span: c.Above.Span(), Since: c.Since, Warning: c.Warning(),
 		}
 		if c.Above.N == 0 && c.Above.Per > 0 {
 			one.Above = "any match"

@@ -165,6 +165,9 @@ func (c *queryCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error
 			return err
 		}
 	}
+	if c.Follow {
+		printHints(std.err, sources.Hints(question.Filter.LiveNotes()).Lines(), false)
+	}
 	outliveClosedPipe()
 	if c.Failures && std.env.get("GOGC") == "" { // the samples of the explanations stay in memory, and would count twice
 		defer debug.SetGCPercent(debug.SetGCPercent(50))

@@ -76,7 +76,7 @@ func readViews(file string, shown []sources.Source, growing bool) (list []web.Vi
 // view checks what a view says. Errors are plain sentences.
 func (n namedView) view(shown []sources.Source, growing bool) (v web.View, err error) {
 	v.Name = n.Name
-	if _, err := query.Compile(n.Filter); err != nil {
+	if _, err := query.CompileSaved(n.Filter); err != nil {
 		return v, watch.Unreadable(n.Filter, err)
 	}
 	for _, column := range append(slices.Clip(n.Columns), strings.TrimSuffix(n.Sort, ":desc")) {

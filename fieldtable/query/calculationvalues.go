@@ -41,6 +41,9 @@ const maxComparedElements = 256
 
 // comparePair is the positive test of c for one value of each side.
 func (c *calculation) comparePair(a, b *result) truths {
+	if a.state != isYes || b.state != isYes {
+		return isUnknown
+	}
 	if c.op == "=" || c.op == "<>" {
 		return truthOf(a.equal(*b))
 	}

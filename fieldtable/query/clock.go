@@ -1,7 +1,7 @@
 package query
 
 import (
-	"math/big"
+	"cmp"
 	"slices"
 	"time"
 )
@@ -52,13 +52,24 @@ func markTimes(sum []summand) {
 
 // resultOf is the value of d, which is the operand or one of its elements.
 func (o *operandExpression) resultOf(s *Scratch, d *datum) result {
-	at, guessed := d.guessedTime()
-	if !guessed || !o.inSeconds {
-		return resultOf(s, d)
+	if o.isInstant && d.class != classTime && !d.nested() {
+		text, _ := d.asText()
+		if at, ok := timeInText(text); ok {
+			return timeIn(at, cmp.Or(o.perSecond, perSecondOf(time.Second)))
+		}
+		return unknownResult()
 	}
 
-	seconds := big.NewRat(int64(at.Nanosecond()), int64(time.Second))
-	return exactResult(resultDecimal, seconds.Add(seconds, big.NewRat(at.Unix(), 1)))
+	at, guessed := d.guessedTime()
+	switch {
+	case guessed && o.perSecond != nil:
+		return timeIn(at, o.perSecond)
+	case guessed && o.inSeconds:
+		return timeIn(at, perSecondOf(time.Second))
+	case d.class == classTime && o.perSecond != nil:
+		return timeIn(d.inOwnUnit(), o.perSecond)
+	}
+	return resultOf(s, d)
 }
 
 // solved returns the calculation with its one operand alone on the left: NOW() - due < 60 becomes due > NOW() - 60.

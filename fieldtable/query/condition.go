@@ -19,6 +19,10 @@ type condition struct {
 	// negate turns the whole outcome round, not that of each element: IS NULL is
 	// the opposite of IS NOT NULL also under [*].
 	negate bool
+	// word is the header's name if that is bare and may be a duration, such as 2h.
+	word *token
+	// isInstant is set for the operand of instant() in a calculation.
+	isInstant bool
 }
 
 // predicate is the part of a condition that looks at a value.

@@ -29,7 +29,8 @@
 //	right     = value | sum
 //	sum       = product { ( "+" | "-" ) product }
 //	product   = signed { ( "*" | "/" | "%" ) signed }
-//	signed    = [ "+" | "-" ] ( number | text | TRUE | FALSE | operand | now "(" ")" | "(" sum ")" )
+//	signed    = [ "+" | "-" ] ( number | duration | text | TRUE | FALSE | operand | now "(" ")"
+//	          | instant "(" operand ")" | "(" sum ")" )
 //	now       = NOW | UTC
 //	operand   = path | body | failure | property
 //	path      = name { step }
@@ -118,6 +119,15 @@
 // moment that the message is tested. UTC() is the same in milliseconds,
 // as RabbitMQ's SQL filters have it, for JMSTimestamp and p.creation_time. What has no value, is no
 // number, is divided by zero or goes beyond 1,000 digits is unknown.
+//
+// # Durations
+//
+// A duration is a bare word such as 90s, 2h, 1d12h or 30D, of at most 100 years. It takes the unit
+// of the times in its sum, for which both sides of a comparison count as one sum. Timestamps,
+// instant() and dates in single quotes are converted to that unit too. If the only times are
+// timestamps of the message, the unit is theirs, and the result is open where they disagree.
+// Anywhere else 30d is Java's number 30, and 2h is a name or a word. [Compile] refuses a time
+// property that is compared with a duration alone, and a duration whose unit is unclear.
 //
 // # Names of other worlds
 //

@@ -82,6 +82,9 @@ type constant struct {
 	text    string // as it is written
 	written token  // of one word; the zero token for NOW() and UTC()
 	isClock bool   // NOW() or UTC()
+	// name and at are a clock's place in the source, and the time at which that was read.
+	name token
+	at   time.Time
 }
 
 func (c *constant) value(s *Scratch) result {
@@ -99,10 +102,18 @@ type operandExpression struct {
 	*condition
 
 	inSeconds bool // see markTimes
+	// perSecond is the unit to which a time is converted, see withDurations. It is nil if there is none.
+	perSecond *big.Rat
 }
 
 func (o *operandExpression) conditions(visit func(*condition)) { visit(o.condition) }
 func (o *operandExpression) append(dst []byte, strength int) []byte {
+	if o.isInstant {
+		return append(dst, "instant("+o.operand()+")"...)
+	}
+	if o.word == nil && looksLikeDuration(o.operand()) {
+		return appendQuoted(dst, o.operand())
+	}
 	return append(dst, o.operand()...)
 }
 func (o *operandExpression) value(s *Scratch) (r result) {

@@ -212,7 +212,9 @@ func (p *parser) atom() (expression, *Error) {
 		if p.now.IsZero() {
 			p.now = time.Now()
 		}
-		return nowConstant(strings.ToUpper(t.text)+"()", p.now), p.expect(")", "after "+t.text+"(")
+		clock := nowConstant(strings.ToUpper(t.text)+"()", p.now)
+		clock.name, clock.at = t, p.now
+		return clock, p.expect(")", "after "+t.text+"(")
 	case t.kind == tokText, t.kind == tokWord && (isBoolWord(t.text) || isNumeric(t.text)):
 		c, err := newConstant(t)
 		if err != nil {
@@ -228,6 +230,13 @@ func (p *parser) atom() (expression, *Error) {
 	name, err := p.headerName()
 	if err != nil {
 		return nil, err
+	}
+	if name.keyword("INSTANT") && p.tok.is("(") {
+		if err := p.advance(); err != nil {
+			return nil, err
+		}
+		c, err := p.instantOperand()
+		return &operandExpression{condition: c}, err
 	}
 	if name.kind == tokWord && p.tok.is("(") {
 		return nil, unknownFunction(name)
@@ -287,6 +296,9 @@ func newConstant(t token) (*constant, *Error) {
 // comparisonOf reads what is asked of an expression.
 func (p *parser) comparisonOf(left expression) (node, *Error) {
 	if o, alone := left.(*operandExpression); alone {
+		if o.isInstant {
+			return p.instantCondition(o.condition)
+		}
 		return p.condition(o.condition)
 	}
 	if p.tok.kind == tokOp {
@@ -305,7 +317,7 @@ func (p *parser) comparisonOf(left expression) (node, *Error) {
 	}
 	if p.tok.keyword("IS") {
 		not, err := p.isNull()
-		return &calculatedTest{of: left, test: nullCheck{not}, negate: !not}, err
+		return &calculatedTest{of: p.withDurations(left)[0], test: nullCheck{not}, negate: !not}, err
 	}
 	not, err := p.accept("NOT")
 	if err != nil {
@@ -330,7 +342,7 @@ func (p *parser) comparisonOf(left expression) (node, *Error) {
 	if _, err := asked(c, not); err != nil {
 		return nil, err
 	}
-	return &calculatedTest{of: left, test: c.test}, nil
+	return &calculatedTest{of: p.withDurations(left)[0], test: c.test}, nil
 }
 
 // compare makes a plain condition of a header or property and a value, whichever comes first, and a
@@ -347,10 +359,8 @@ func (p *parser) compare(left expression, op string, right expression) (node, *E
 	}
 	if plain {
 		l := newLiteral(value.written)
-		if prop := c.prop; prop != nil {
-			if problem := prop.accepts(&l, op == "=" || op == "<>"); problem != "" {
-				return nil, errorAt(value.written, "$%s %s.", prop.name, problem)
-			}
+		if err := p.checkLiteral(c.condition, &l, value.written, op == "=" || op == "<>"); err != nil {
+			return nil, err
 		}
 		of := *c.condition
 		of.test = &comparison{op: op, to: l}
@@ -358,12 +368,16 @@ func (p *parser) compare(left expression, op string, right expression) (node, *E
 			also := *of.also
 			of.also = &also
 		}
+		if of.isInstant {
+			return of.withInstantCheck(p.last)
+		}
 		return of.finish(), nil
 	}
 	if operand, ok := left.(*operandExpression); ok { // BETWEEN and IN compare it several times, not always with NOW()
 		left = new(*operand)
 	}
-	calculated := &calculation{op, left, right}
+	sides := p.withDurations(left, right)
+	calculated := &calculation{op, sides[0], sides[1]}
 	markTimes(calculated.summands())
 	return calculated, p.calculable(left, right)
 }

@@ -24,7 +24,16 @@ func Compile(src string) (*Filter, error) {
 	if src == "" { // as most pages have it
 		return &Filter{root: everything{}, byShape: true}, nil
 	}
-	root, keys, err := parse(src)
+	p := &parser{lex: lexer{src: src}}
+	return p.compile()
+}
+
+func (p *parser) compile() (*Filter, error) {
+	src := p.lex.src
+	if len(src) > MaxSource {
+		return nil, tooLong(src)
+	}
+	root, err := p.parse()
 	if err != nil {
 		return nil, err
 	}
@@ -32,14 +41,14 @@ func Compile(src string) (*Filter, error) {
 	if len(text) > MaxSource {
 		return nil, tooLong(src)
 	}
-	return &Filter{root: root, keys: keys, text: text, byShape: settledByShape(root)}, nil
+	return &Filter{root: root, keys: p.keys, text: text, byShape: settledByShape(root)}, nil
 }
 
 // String is the filter in canonical form: what it compiles to is the same filter.
 func (q *Filter) String() string { return q.text }
 
 // Keys returns the top-level header names that a match has to find.
-func (q *Filter) Keys() []string { return slices.Clone(q.keys) }
+func (q *Filter) Keys() []string { return slices.DeleteFunc(slices.Clone(q.keys), q.isDurationOnly) }
 
 // MatchesAll reports whether q is the empty filter.
 func (q *Filter) MatchesAll() bool { return q.root == everything{} }

@@ -50,7 +50,7 @@ func Help() []HelpEntry {
 		},
 		{`retries > (limit)`, `Compares two headers. Without the parentheses, retries would be compared with the string 'limit'.`},
 		{`5 < retries`, `The value can come before the header.`},
-		{`$received > NOW() - 3600`, `The message was received in the last hour. NOW() is the time in seconds since 1970.`},
+		{`$sent > NOW() - 2h`, `The message was published in the last 2 hours. A duration has the unit d, h, m, s or ms.`},
 		{`n = 0xFF OR n = 5L OR n = 1.5f`, `You can write hexadecimal, long and float numbers as in Java.`},
 		{`JMSPriority > 4`, `Tests the property $priority, unless the message has a header named JMSPriority.`},
 		{`tenant = acme /* the first */ -- of all`, `Comments in either form are ignored.`},

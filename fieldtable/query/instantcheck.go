@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/internal/failure"
 )
 
 // instantCheck reads a text as a time before it is compared, such as
@@ -41,7 +42,7 @@ func (c *instantCheck) positive(s *Scratch, d *datum) truths {
 	if !isText {
 		return isUnknown
 	}
-	at, ok := parseTime(string(text))
+	at, ok := timeInText(text)
 	if !ok {
 		return isUnknown
 	}
@@ -53,6 +54,16 @@ func (c *instantCheck) positive(s *Scratch, d *datum) truths {
 	return c.test.holds(s, &s.instant).notIf(isNegative(c.test))
 }
 
+// timeInText reads a time as a filter writes it, or as a framework records a failure's.
+func timeInText(text []byte) (at time.Time, ok bool) {
+	if at, ok = parseTime(string(text)); ok {
+		return at, true
+	}
+
+	at = failure.TimeInText(text)
+	return at, !at.IsZero()
+}
+
 func (*instantCheck) absent() truths { return isUnknown }
 
 func (*instantCheck) tag(byte, *fieldtable.Dialect) truths { return anyTruth }
@@ -62,6 +73,15 @@ func (c *instantCheck) append(dst []byte, left string) []byte {
 }
 
 func (p *parser) instant() (node, *Error) {
+	c, err := p.instantOperand()
+	if err != nil {
+		return nil, err
+	}
+	return p.instantCondition(c)
+}
+
+// instantOperand reads what follows the opening parenthesis, up to the closing one.
+func (p *parser) instantOperand() (*condition, *Error) {
 	first := p.tok
 	c, err := p.operand()
 	if err != nil {
@@ -70,21 +90,35 @@ func (p *parser) instant() (node, *Error) {
 	if c.body != nil && len(c.body.steps) == 0 {
 		return nil, errorAt(first, "The body is not a time; name a field of it, as in instant($body.eta).")
 	}
-	if err := p.expect(")", "after the name"); err != nil {
-		return nil, err
-	}
 
+	c.word = nil
+	c.isInstant = true
+	return c, p.expect(")", "after the name")
+}
+
+func (p *parser) instantCondition(c *condition) (node, *Error) {
 	operator := p.tok
-	parsed, err := p.condition(c)
-	if err != nil {
-		return nil, err
+	parsed, err := p.asked(c)
+	if err != nil || parsed != node(c) {
+		return parsed, err
 	}
-	if parsed != node(c) || !comparesTimes(c.test) {
-		return nil, errorAt(operator, "Expected a comparison with a time, as in instant(eta) > '2026-01-31T18:00:00Z'.")
+	return c.withInstantCheck(operator)
+}
+
+// withInstantCheck moves instant() from the operand to the test of a condition that is not a calculation.
+func (c *condition) withInstantCheck(at token) (node, *Error) {
+	if !comparesTimes(c.test) {
+		return nil, errorAt(at, "Expected a comparison with a time, as in instant(eta) > '2026-01-31T18:00:00Z'.")
 	}
 
+	c.isInstant = false
 	c.test = &instantCheck{c.test}
 	return c.finish(), nil
+}
+
+func (s summand) isInstant() bool {
+	operand, ok := s.expression.(*operandExpression)
+	return ok && operand.isInstant
 }
 
 // comparedLiterals returns what a comparison, BETWEEN or IN compares with.

@@ -30,6 +30,7 @@ const (
 	notATime
 	unreadTime
 	numberWithUnit
+	durationAgainstTime
 	unordered
 )
 
@@ -62,7 +63,7 @@ func (t *sampledTerm) observeType(c *sampledCondition, s *Scratch, d *datum) {
 		return
 	}
 
-	if _, guessed := d.guessedTime(); guessed && c.inSeconds {
+	if _, guessed := d.guessedTime(); (guessed && c.inSeconds) || (d.class == classTime && c.convertsTimes) {
 		t.comparable = true
 		return
 	}
@@ -263,20 +264,33 @@ func (t *sampledTerm) timeMismatchOf(s *Scratch, d *datum) (_ mismatchKind, plac
 	_, soughtPlaces, isEpoch := epochTime(string(l.text))
 	text, isText := d.asText()
 
+	if length, ok := durationOf(string(l.text)); ok && length != 0 && isOrdering(t.test) {
+		_, places, isCount := epochTime(string(s.displayed(d)))
+		_, isWritten := timeInText(text)
+		switch {
+		case d.class == classTime:
+			return durationAgainstTime, "0"
+		case isCount:
+			return durationAgainstTime, strconv.Itoa(places)
+		case isWritten:
+			return durationAgainstTime, "text"
+		}
+	}
+
 	if !l.isTime && !isEpoch {
 		isWord := l.kind != literalNumber && !isNumber(string(l.text))
 		if d.class == classTime && (isWord || isCompactDate(string(l.text))) {
 			return notATime, ""
 		}
 		if isWord && isText && isRange(t.test) && !sameLayout(l.text, text) {
-			if _, isTime := parseTime(string(text)); isTime {
+			if _, isTime := timeInText(text); isTime {
 				return notATime, ""
 			}
 		}
 		return fits, ""
 	}
 
-	_, textIsTime := parseTime(string(text))
+	_, textIsTime := timeInText(text)
 	textIsTime = textIsTime && isText
 	switch {
 	case l.isTime && isEquality(t.test) && len(l.text) == len(time.DateOnly) && (d.class == classTime || (textIsTime && len(text) > len(l.text))):
@@ -348,6 +362,8 @@ func (c *sampledCondition) newMismatch(t *sampledTerm, kind mismatchKind, varian
 		})
 	case numberAgainstTime:
 		m.meant = "instant(" + c.operand + ")" + strings.TrimPrefix(c.withLiterals(t, asTime), c.operand)
+	case durationAgainstTime:
+		m.meant = c.withAge(t, variant)
 	case wholeDay, patternOfTime:
 		day, err := time.Parse(time.DateOnly, strings.Trim(string(t.literals[0].text), "%^ "))
 		if err != nil {
@@ -382,6 +398,9 @@ func (c *sampledCondition) newMismatch(t *sampledTerm, kind mismatchKind, varian
 		if kind == otherTimeUnit {
 			m.meant = c.withNowInUnit(calculated, variant)
 		}
+		if kind == numberAgainstTime && timesOf(calculated.summands()).certain {
+			m.meant = "instant(" + c.operand + ") " + calculated.op + " " + string(calculated.right.append(nil, 0))
+		}
 	}
 	return m
 }
@@ -402,6 +421,9 @@ func comparisonWithNow(n node) *condition {
 		return nil
 	}
 	left, _ := calculated.left.(*operandExpression)
+	if left.isInstant {
+		return nil
+	}
 	return left.with(&comparison{op: calculated.op, to: newLiteral(token{kind: tokWord, text: number})})
 }
 
@@ -414,6 +436,23 @@ func (c *sampledCondition) withNowInUnit(calculated *calculation, unit string) s
 		factor = " / 1" + strings.Repeat("0", soughtPlaces-places)
 	}
 	return c.operand + " " + calculated.op + " (" + string(calculated.right.append(nil, 0)) + ")" + factor
+}
+
+// withAge writes created > 7d as a comparison with the time 7 days ago. unit is that of the operand, or "text".
+func (c *sampledCondition) withAge(t *sampledTerm, unit string) string {
+	places, _ := strconv.Atoi(unit)
+	meant := c.withLiterals(t, func(l *literal) string {
+		ago := "NOW() - " + strings.TrimLeft(string(l.text), "+-")
+		if places > 0 {
+			return "(" + ago + ") * 1" + strings.Repeat("0", places)
+		}
+		return ago
+	})
+
+	if unit == "text" {
+		return "instant(" + c.operand + ")" + strings.TrimPrefix(meant, c.operand)
+	}
+	return meant
 }
 
 // explain says what a mismatch is, in one sentence.
@@ -453,6 +492,8 @@ func (m *mismatch) explain(c *sampledCondition, t *sampledTerm) string {
 		return has + ", which is not read as a time, and is ordered against " + sought + " character by character."
 	case numberWithUnit:
 		return has + ", but " + sought + " is not a number, and orders them as text. Leave out the unit."
+	case durationAgainstTime:
+		return c.operand + " holds times, but " + sought + " alone is not a time. Subtract it from NOW()."
 	case notATime:
 		return c.operand + " holds times, but " + sought + " is not read as one. Write a time such as '2026-01-31T18:00:00Z'."
 	}

@@ -36,7 +36,7 @@ func (q *Filter) NearMisses(e Evidence) []Note {
 	mistakes := slices.Concat(e.Values.pathNotes(e.none()), e.Values.valueNotes(e.none()), e.Values.junctionNotes(e.Written),
 		e.Values.excludedSearchNotes(), q.lengthNotes(e))
 	notes := slices.Concat(q.quotedNameNotes(e), q.nameNotes(e), mistakes, q.arithmeticNotes(), q.sentenceNotes(e),
-		q.olderBodyNotes(), q.misspelledNameNotes(e))
+		q.durationNotes(e), q.olderBodyNotes(), q.misspelledNameNotes(e))
 	if e.TimesAsText {
 		notes = slices.Insert(notes, 0, q.instantNote())
 	}
@@ -73,7 +73,12 @@ func (q *Filter) rewritten(edit func(*condition)) []string {
 	}
 
 	visit(root, edit)
-	edited, err := Compile(string(root.append(nil)))
+	text := string(root.append(nil))
+	if notes := Corrections(text); notes != nil { // timestamp > 7d has become $timestamp > 7d
+		return notes[0].Readings
+	}
+
+	edited, err := Compile(text)
 	if err != nil || edited.text == q.text {
 		return nil
 	}

@@ -72,7 +72,7 @@ func TestInstant(t *testing.T) {
 		}
 	}
 
-	for _, filter := range []string{"instant(a)", "instant(a) > soon", "instant(a) > NOW()", "instant($body) > '2026-01-01'"} {
+	for _, filter := range []string{"instant(a)", "instant(a) > soon", "instant(a) > 5", "instant($body) > '2026-01-01'"} {
 		if _, err := Compile(filter); err == nil {
 			t.Errorf("%s compiles", filter)
 		}

@@ -261,7 +261,7 @@ func (q *Filter) apart(name string, names map[string]bool) (string, bool) {
 		return "", false
 	}
 	for _, part := range parts {
-		if !isNumber(part) && !names[part] {
+		if _, isDuration := durationOf(part); !isNumber(part) && !isDuration && !names[part] {
 			return "", false
 		}
 	}

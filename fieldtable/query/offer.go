@@ -147,6 +147,7 @@ func (c *condition) moveTo(operand string) {
 	}
 
 	other.test = c.test
+	other.isInstant = c.isInstant
 	if positive, negated := withoutNegation(c.test); negated && other.hasEach() {
 		other.test = notInFront{positive}
 	}

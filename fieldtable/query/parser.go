@@ -36,6 +36,9 @@ type parser struct {
 	patterns int
 	// input is set while ReadInput parses.
 	input *inputReader
+	// mistakes refuse the filter once it has been read. saved is set by CompileSaved.
+	mistakes []durationMistake
+	saved    bool
 }
 
 func parse(src string) (node, []string, *Error) {
@@ -57,6 +60,9 @@ func (p *parser) parse() (node, *Error) {
 	n, err := p.or()
 	if err == nil && p.tok.kind != tokEnd {
 		err = p.leftover()
+	}
+	if err == nil {
+		err = p.firstMistake()
 	}
 	return n, err
 }
@@ -306,6 +312,9 @@ func (p *parser) path(name token) (*condition, *Error) {
 	}
 	c.slot = p.slot(c.path.name)
 	if name.kind == tokWord && len(c.path.steps) == 0 && c.path.name == name.text {
+		if beginsLikeNumber(name.text) {
+			c.word = new(name)
+		}
 		return c, p.alias(c, name)
 	}
 	return c, nil
@@ -699,10 +708,8 @@ func (p *parser) literal(c *condition, where string, equality bool) (literal, *E
 		return literal{}, unknownFunction(t)
 	}
 	l := newLiteral(t)
-	if c.prop != nil {
-		if problem := c.prop.accepts(&l, equality); problem != "" {
-			return literal{}, errorAt(t, "$%s %s.", c.prop.name, problem)
-		}
+	if err := p.checkLiteral(c, &l, t, equality); err != nil {
+		return literal{}, err
 	}
 	return l, p.advance()
 }
@@ -841,6 +848,7 @@ func (p *parser) between(c *condition, not bool) (node, *Error) {
 	case err != nil:
 		return nil, err
 	case lowExpression == nil && highExpression == nil:
+		p.orderAges(c, &low, &high)
 		c.test = &betweenBounds{not: not, low: low, high: high}
 		return c.finish(), nil
 	case lowExpression == nil:

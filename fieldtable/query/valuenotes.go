@@ -154,7 +154,7 @@ func (c *sampledCondition) judgeType(t *sampledTerm) (f finding, ok bool) {
 			due = false
 		case keyOfTable, packedText, wholeDay, patternOfTime:
 			due = t.never() && !c.redacted
-		case notATime, otherTimeUnit, unreadTime, numberWithUnit:
+		case notATime, otherTimeUnit, unreadTime, numberWithUnit, durationAgainstTime:
 			due = !t.comparable
 		}
 		if !due && (!m.decisive || c.typeChecked) {
@@ -265,7 +265,7 @@ func (v sampledValue) String() string {
 		text = strings.ToValidUTF8(text[:shownValueBytes], "") + "…"
 	}
 	if v.isText || !isWord(text) {
-		return string(appendQuoted(nil, text))
+		return quotedAsShown(text)
 	}
 	return text
 }

@@ -40,6 +40,8 @@ type sampledCondition struct {
 	typeChecked bool
 	// inSeconds is set if the operand is compared with NOW(), see markTimes.
 	inSeconds bool
+	// convertsTimes is set if a timestamp takes the unit of what it is compared with, see withDurations.
+	convertsTimes bool
 
 	terms []*sampledTerm
 	path  *sampledPath // nil unless the operand has steps
@@ -162,7 +164,9 @@ func newSampledCondition(written node, source *condition, at position) *sampledC
 		values: map[sampledValue]int{},
 	}
 
-	if calculated, ok := written.(*calculation); ok {
+	if calculated := solved(written); calculated != nil {
+		operand, _ := calculated.left.(*operandExpression)
+		c.convertsTimes = operand.perSecond != nil
 		c.inSeconds = slices.ContainsFunc(calculated.summands(), summand.isNow)
 	}
 

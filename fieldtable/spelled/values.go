@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// Duration reads what [time.ParseDuration] does, after an optional number of days of 24 hours: 90s, 7d,
+// Duration reads what [time.ParseDuration] does, after an optional number of days of 24 hours: 90s, 7d, 7D,
 // 1.5d or 1d12h. A number other than 0 needs a unit.
 func Duration(text string) (_ time.Duration, ok bool) {
-	number, rest, hasDays := strings.Cut(text, "d")
+	number, rest, hasDays := strings.Cut(strings.Replace(text, "D", "d", 1), "d")
 	if !hasDays {
 		d, err := time.ParseDuration(text)
 		return d, err == nil

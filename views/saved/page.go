@@ -27,6 +27,7 @@ type Watch struct {
 	Matches, Recent uint64
 	Span            time.Duration
 	Since           time.Time // when it went above its rate; zero: it is not above
+	Warning         string    // why it may not count what was meant, or ""
 }
 
 func (w Watch) span() string {

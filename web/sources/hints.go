@@ -224,6 +224,9 @@ func (h *Hinter) PlanHints(matched bool) Hints {
 
 func (h *Hinter) hints(everyName bool) Hints {
 	if h.filter == nil {
+		if corrections := query.Corrections(h.query.written); corrections != nil {
+			return corrections
+		}
 		if word, lone := query.Lone(h.query.written, nil); lone { // such as 4711, which is not even a valid name
 			return Hints{{Text: "A bare word is not searched for here.", Readings: []string{(&query.Input{Typed: word}).AsText(time.Time{})}}}
 		}

@@ -17,6 +17,7 @@ func leaseEvents(t *testing.T) (View, []archive.Message) {
 	t.Helper()
 	batch := Batch{BodyLimit: 1024}
 	var all []archive.Message
+	now := time.Now()
 	for i := range 500 {
 		table := encode.Table(func(e *encode.Encoder) {
 			e.Str("tenant", []string{"Acme", "globex "}[i%2])
@@ -24,9 +25,16 @@ func leaseEvents(t *testing.T) (View, []archive.Message) {
 			e.Str("customer", fmt.Sprintf("C-%03d", i))
 			e.Str("kind", "LeaseExpired")
 			e.Int32("retries", 1)
+			e.Timestamp("due", now.Unix())
+			e.Int64("started", now.UnixMilli())
+			e.Int64("finished", now.UnixMilli())
+			e.Str("NServiceBus.TimeSent", "2026-12-01 15:00:00:123456 Z")
 			e.Array("tags", func(e *encode.Encoder) { e.Str("", "Red") })
 		})
-		body := []byte(`{"state":"PAID"}`)
+		body := []byte(`{"state":"PAID","job":"Mail"}`)
+		if i == 200 { // only a probe finds it
+			body = []byte(`{"state":"PAID","job":"App\\Jobs\\Send","path":"a\/M\u00fcller"}`)
+		}
 		size := uint64(len(body))
 		header := wire.AppendContentHeaderPayload(nil, size, wire.Property{Name: "headers", Raw: table})
 		m, err := batch.Put(wire.Delivery{RoutingKey: []byte("order.paid"), Header: header, BodySize: size}, time.Now(), body, nil)
@@ -67,6 +75,28 @@ func TestValueHintsOnPageAndPlan(t *testing.T) {
 		"app-version = 2":               "",
 		"app-version = '1.10'":          "",
 		"retries = 1.0":                 "",
+
+		`$body.job = 'App\\Jobs\\Send'`:           `there is 'App\Jobs\Send'. Did you mean: $body.job = 'App\Jobs\Send'`,
+		`$body.job != 'App\\Jobs\\Send'`:          `mean: $body.job <> 'App\Jobs\Send'`,
+		`$body.job NOT IN ('App\\Jobs\\Send', x)`: `mean: $body.job NOT IN ('App\Jobs\Send', x)`,
+		`NOT $body.job CONTAINS 'Jobs\\Send'`:     `mean: NOT $body.job LIKE '%Jobs\Send%'`,
+		`$body.path != 'a\/M\u00fcller'`:          `mean: $body.path <> a/Müller`,
+		`$body.job = "App\\Jobs\\Send"`:           "",
+
+		"NServiceBus.TimeSent < '2026-12-01T14:00:00Z'": "mean: instant(NServiceBus.TimeSent) < '2026-12-01T14:00:00Z'",
+		"NServiceBus.TimeSent < NOW() - 1d":             "mean: instant(NServiceBus.TimeSent) < NOW() - 1d",
+		"NServiceBus.TimeSent > 1d":                     "mean: instant(NServiceBus.TimeSent) > NOW() - 1d",
+
+		"due > 7d":                 "mean: due > NOW() - 7d",
+		"started > 7d":             "mean: started > (NOW() - 7d) * 1000",
+		"NOW() - started < 2h":     "mean: started > (NOW() - 2h) * 1000",
+		"timestamp > 7d":           "mean: $timestamp > NOW() - 7d",
+		"finished - started < 1d":  "mean: finished - started < 86400  Or: finished - started < 86400000",
+		"due < NOW() + 7 * 1d":     "such as 14d or 12h.",
+		"due > NOW() - 7d * 86400": "",
+		"due > NOW() - 2h":         "",
+		"due > UTC() - 2h":         "",
+		"due + 2h > due":           "",
 	} {
 		q, err := QueryText{Filter: filter}.Compile()
 		if err != nil {

@@ -86,13 +86,24 @@ func Parse(text string) (Watch, error) {
 		}
 	}
 	var err error
-	if w.Filter, err = query.Compile(strings.TrimSpace(filter)); err == nil {
+	if w.Filter, err = query.CompileSaved(strings.TrimSpace(filter)); err == nil {
 		return w, nil
 	}
 	if wrongRate != "" {
 		return w, fmt.Errorf("%s: %q is not a valid rate: use a value such as above 5/m, with s, m or h", name, wrongRate)
 	}
 	return w, fmt.Errorf("%s: %w", name, Unreadable(strings.TrimSpace(filter), err))
+}
+
+// Warning says why the watch may not count what was meant, or returns "".
+func (w Watch) Warning() string {
+	if w.Filter == nil {
+		return ""
+	}
+	if _, err := query.Compile(w.Filter.String()); err != nil {
+		return "It still counts, but " + Unreadable(w.Filter.String(), err).Error()
+	}
+	return sources.Hints(w.Filter.LiveNotes()).String()
 }
 
 // Unreadable is why a filter does not compile, as a sentence that says where.

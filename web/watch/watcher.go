@@ -109,6 +109,9 @@ func New(cfg Config) (*Watcher, error) {
 			return nil, fmt.Errorf("two watches are named %s", one.Name)
 		}
 		names[one.Name] = true
+		if warning := one.Warning(); warning != "" {
+			cfg.Logger.Warn("check the filter of a watch", "watch", one.Name, "why", warning)
+		}
 		c := &count{Watch: one, recent: window{unit: one.Above.Span() / 60}, total: make(map[string]uint64)}
 		w.counts = append(w.counts, c)
 	}

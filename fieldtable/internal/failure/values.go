@@ -150,6 +150,17 @@ func dumpedTime(text []byte) time.Time {
 	return time.Time{}
 }
 
+// TimeInText reads a time in any form in which a failure's is recorded as text. It returns the zero time for other text.
+func TimeInText(text []byte) time.Time {
+	if bytes.HasSuffix(text, []byte(" Z")) {
+		return nServiceBusTime(text)
+	}
+	if bytes.IndexByte(text, ':') < 0 { // each layout that fails allocates an error
+		return time.Time{}
+	}
+	return dumpedTime(text)
+}
+
 // plausible drops times that were never set, and those that do not fit into nanoseconds since 1970.
 func plausible(t time.Time) time.Time {
 	if year := t.UTC().Year(); year <= 1970 || year > 2200 {
