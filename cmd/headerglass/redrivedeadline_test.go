@@ -92,7 +92,6 @@ func TestNodePageOffersToRemoveTheDeadline(t *testing.T) {
 	w, end := a.follow(a.url, "dlq", "--redact", "expires")
 	awaitStored(t, w.site, 4)
 	user := visit(t, w.site)
-	defer user.leave()
 
 	user.open("/?view=list&q=id%3C%3E%273%27")
 	user.click("Redrive…")
@@ -117,6 +116,7 @@ func TestNodePageOffersToRemoveTheDeadline(t *testing.T) {
 		t.Errorf("the headers are %v, want a tenant and no deadline", got)
 	}
 
+	user.leave()
 	end()
 	a.expectOnly(nil)
 }
