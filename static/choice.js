@@ -12,6 +12,7 @@ export { diff } from "./marks.js";
  * @property {string} [scope] stands for the queue and the filter
  * @property {string} [url] of the list. A range such as from=1h has another scope each time that it is loaded.
  * @property {Record<string, string>} rows the values of the checkboxes by the rows' keys, "" if no action can take the row
+ * @property {string[]} [confirmed] the keys of the rows whose plan the previous page has asked to carry out
  */
 
 const storageKey = "headerglass-choice";
@@ -295,6 +296,16 @@ function startList(bar) {
   draw();
 }
 
+/** Only the page after a confirmation knows whether the server has refused it, as it does for a mistyped count. */
+function dropConfirmed() {
+  const { confirmed, ...choice } = stored();
+  if (!confirmed) return;
+
+  store(choice);
+  if (!$("#refusal")) unmark(confirmed);
+}
+
+dropConfirmed();
 if (list) enterList();
 if (list && form) startList(form);
 
@@ -314,5 +325,5 @@ on("submit", "#step", (event) => {
   const planned = $$("input[name=m]").map((field) => field.value);
   const keys = Object.keys(rows);
   const otherQueues = planned.length ? takeable(rows).filter((key) => !planned.includes(rows[key])) : [];
-  unmark(keys.filter((key) => !otherQueues.includes(key)));
+  store({ ...stored(), confirmed: keys.filter((key) => !otherQueues.includes(key)) });
 });

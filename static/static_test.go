@@ -90,7 +90,7 @@ func TestEmbeddedFiles(t *testing.T) {
 // onward.js with a search that takes long, views.js where something is watched, drop.js, columns.js with alike.js,
 // and heartbeat.js once the page is there, moment.js with the sheet of times, widths.js with the heads of columns,
 // copy.js with the first copied value, and recount.js with the first new counts. current.js with its imports,
-// sections.js and command.js belong to other pages, and session.js to single sign-on.
+// sections.js, plan.js and command.js belong to other pages, and session.js to single sign-on.
 func TestScriptsAreSmall(t *testing.T) {
 	a, err := New()
 	if err != nil {
@@ -100,7 +100,7 @@ func TestScriptsAreSmall(t *testing.T) {
 	later := []string{
 		"complete.js", "marks.js", "lastcopy.js", "onward.js", "views.js", "drop.js", "moment.js", "widths.js",
 		"copy.js", "current.js", "steady.js", "morph.js", "command.js", "session.js", "columns.js", "heartbeat.js",
-		"alike.js", "sections.js", "choice.js", "recount.js",
+		"alike.js", "sections.js", "choice.js", "recount.js", "plan.js",
 	}
 	for name, hashed := range a.hashed {
 		if path.Ext(name) == ".js" && path.Dir(name) == "." && !slices.Contains(later, name) {

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"net/http"
 
+	"github.com/a-h/templ"
+
 	"github.com/headerglass/headerglass/views/actions"
 	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/access"
@@ -71,10 +73,14 @@ func (s *Server) serveJob(w http.ResponseWriter, r *http.Request, req *params.Re
 	if err != nil {
 		return actionError(err)
 	}
-	p := acting.DescribeJob(&j)
+	return s.render(w, r, http.StatusOK, actions.JobDocument(s.jobPage(r, req, &j)))
+}
+
+func (s *Server) jobPage(r *http.Request, req *params.Request, j *action.Job) actions.Job {
+	p := acting.DescribeJob(j)
 	p.Frame = s.frame(req)
 	p.Back = wayBack(r.Context(), req, &p.Frame)
-	p.Rows = planRows(r.Context(), req, &j)
+	p.Rows = planRows(r.Context(), req, j)
 	p.TrialWait = cmp.Or(s.cfg.Actions.TrialWait, action.DefaultTrialWait)
 
 	// The filter selects what has just been sent, so every page under it would be empty.
@@ -94,7 +100,22 @@ func (s *Server) serveJob(w http.ResponseWriter, r *http.Request, req *params.Re
 	if j.Verb != action.Restore && j.Report.Done > 0 {
 		p.Restorable = j.Report.ID
 	}
-	return s.render(w, r, http.StatusOK, actions.JobDocument(p))
+	return p
+}
+
+// refusedStep shows err in the form of the job that it came from, with the options as they were typed.
+func (s *Server) refusedStep(r *http.Request, req *params.Request, j *action.Job, err error) error {
+	// At the other stages the page reloads itself, which would post the form again.
+	if j.Stage != action.Planned && j.Stage != action.Ended {
+		return err
+	}
+
+	return &shownError{err, func(f failure) (templ.Component, error) {
+		p := s.jobPage(r, req, j)
+		p.Refusal = f.Msg
+		p.Edited = acting.EditedOptions(j, r.PostForm)
+		return actions.JobDocument(p), nil
+	}}
 }
 
 // reminders returns the links to the actions that an operator may want to return to.
@@ -169,7 +190,7 @@ func (s *Server) serveActionStep(w http.ResponseWriter, r *http.Request) error {
 		return nil
 	}
 	if err != nil {
-		return actionError(err)
+		return s.refusedStep(r, &req, &j, actionError(err))
 	}
 	s.logger.Info("an action was asked for", "step", r.PostForm.Get("do"), "action", string(j.Verb), "source", j.Source, "user", user)
 	if api.Serves(s.relative(r.URL.Path)) {

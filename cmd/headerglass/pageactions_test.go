@@ -101,7 +101,6 @@ func TestNodeTrialOnThePage(t *testing.T) {
 	user.audit("change")
 	do(t, user.ctx, "fill in the form", chromedp.SendKeys(`[name=trial_wait]`, "3s"), chromedp.SendKeys(`[name=limit]`, "38"),
 		chromedp.SendKeys(`[name=rate]`, "500"), chromedp.SendKeys(`[name=set]`, "a=1\rb:int8=2"), chromedp.SendKeys(`[name=unset]`, "small"))
-	do(t, user.ctx, "scroll to the form's button", chromedp.ScrollIntoView("#change button"))
 	user.click("Plan again")
 	user.reads("#step", "Try 5 of 38")
 	user.hitAmong("summary", "Details")

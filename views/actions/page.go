@@ -92,6 +92,10 @@ type Job struct {
 	Sent   int
 	Onward shell.WayBack
 	Offer  Offer
+
+	// Refusal says why the form of this page was just refused. Edited is that form, if its options differ from Asked.
+	Refusal string
+	Edited  url.Values
 }
 
 func (c *Choice) defaults() url.Values {
@@ -105,6 +109,8 @@ func (c *Choice) defaults() url.Values {
 func (j *Job) selection() *address.Links { return cmp.Or(j.Selection, &j.Links) }
 
 func (j *Job) succeeded() bool { return j.Stage == "ended" && j.Sent > 0 && !j.CameBack }
+
+func (j *Job) asksCount() bool { return j.Verb == "delete" && j.Stage == "planned" }
 
 // changeable is also true for a plan without messages, which may only lack a target.
 func (j *Job) changeable() bool {

@@ -4,7 +4,6 @@ package acting
 import (
 	"context"
 	"net/url"
-	"strconv"
 	"time"
 
 	"github.com/headerglass/headerglass/web/action"
@@ -38,11 +37,8 @@ func Step(
 		User: user.Name, UserName: user.ReadableName, Anonymous: user.Anonymous,
 	}
 	switch form.Get("do") {
-	case "confirm":
-		count, _ := strconv.Atoi(form.Get("count"))
-		err = desk.Confirm(id, user.Name, count)
-	case "confirm-all":
-		err = desk.ConfirmWithoutTrial(id, user.Name)
+	case "confirm", "confirm-all":
+		err = confirm(desk, &job, user.Name, form)
 	case "stop":
 		desk.Stop(id)
 		desk.Await(ctx, id, settleTime, action.Planned)

@@ -222,6 +222,7 @@ func readOptions(r *action.Request, form url.Values) (err error) {
 	// The list has one form for all actions, so its field must not become the target of a redrive.
 	if r.Verb == action.Move && form.Has("move_to") {
 		form.Set("to", form.Get("move_to"))
+		form.Del("move_to") // or it would overrule a target that is typed later
 	}
 	r.To = form.Get("to")
 	if r.Verb == action.Delete {

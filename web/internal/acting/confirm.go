@@ -1,0 +1,71 @@
+package acting
+
+import (
+	"errors"
+	"maps"
+	"net/url"
+	"reflect"
+	"strconv"
+	"strings"
+
+	"github.com/headerglass/headerglass/views/kit"
+	"github.com/headerglass/headerglass/web/action"
+)
+
+const (
+	errEdited     action.UsageError = "nothing was done, because the fields differ from the plan; plan again"
+	errTrialEnded action.UsageError = "nothing more was sent, because the trial had already run; read its result first"
+)
+
+// confirm carries out a plan, unless the form shows that its user was looking at something else.
+func confirm(desk *action.Desk, job *action.Job, user string, form url.Values) error {
+	if job.Stage == action.Planned {
+		if err := checkConfirmation(job, form); err != nil {
+			return err
+		}
+	}
+
+	if form.Get("do") == "confirm-all" {
+		return desk.ConfirmWithoutTrial(job.ID, user)
+	}
+	return desk.Confirm(job.ID, user, typedCount(form.Get("count")))
+}
+
+func checkConfirmation(job *action.Job, form url.Values) error {
+	// A trial and its rest are confirmed by the same step. "Try 5" in a second tab would otherwise send the rest.
+	if form.Has("tried") && form.Get("tried") != strconv.Itoa(job.Tried) {
+		return errTrialEnded
+	}
+	if EditedOptions(job, form) != nil {
+		return errEdited
+	}
+	return nil
+}
+
+// EditedOptions returns the form that made a plan, with the fields of a later form in their place. It returns nil if
+// they ask for the same. A program need not repeat the options, so a field that is left out is unchanged.
+func EditedOptions(job *action.Job, form url.Values) url.Values {
+	edited := url.Values{}
+	maps.Copy(edited, job.Asked)
+	planned := action.Request{Verb: job.Verb}
+	plannedErr := readOptions(&planned, edited)
+
+	maps.Copy(edited, form)
+	wanted := action.Request{Verb: job.Verb}
+	wantedErr := readOptions(&wanted, edited)
+
+	if errors.Join(plannedErr, wantedErr) == nil && reflect.DeepEqual(planned, wanted) {
+		return nil
+	}
+	return edited
+}
+
+// typedCount also reads a number as the page writes it, such as 2,500. It returns 0 for anything else.
+func typedCount(text string) int {
+	text = strings.TrimSpace(text)
+	count, _ := strconv.Atoi(strings.ReplaceAll(text, ",", ""))
+	if strings.Contains(text, ",") && text != kit.Num(count) {
+		return 0
+	}
+	return count
+}
