@@ -81,6 +81,19 @@ function keepColumns(event) {
   link.href = url.href;
 }
 
+/**
+ * Gives a plan the columns that are shown now, which may have been chosen after the page was rendered.
+ * @param {Element} control a form or a link that leads to a plan
+ * @param {"action" | "href"} attribute
+ */
+function passColumns(control, attribute) {
+  const url = new URL(control.getAttribute(attribute), location.href);
+  if (!feed?.dataset.layout || !url.pathname.endsWith("/actions") || url.searchParams.has("id")) return;
+
+  url.searchParams.set("layout", feed.dataset.layout);
+  control.setAttribute(attribute, url.pathname + url.search);
+}
+
 const cause = () => new URLSearchParams(location.search).get("cause");
 
 /** A list's controls load a new page. That must be scrolled like this one, or a cause's summary would hide the list. */
@@ -100,6 +113,8 @@ function restoreScroll() {
 restoreScroll();
 on("click", ".rows thead a, [data-cause] :is(.pager a, #keys a, .bar [form])", (event) => event.ctrlKey || event.metaKey || keepScroll());
 document.addEventListener("click", keepColumns, { capture: true });
+on("submit", "form[action]", (_, form) => passColumns(form, "action"));
+on("click", "a[href]:not([href*='/help/'])", (_, link) => passColumns(link, "href"));
 table.addEventListener("pointermove", () => (pointed = true));
 // Once the user has sorted or turned a page, the columns stay.
 if (feed?.dataset.url && !new URLSearchParams(location.search).has("layout")) watchArrivals();

@@ -14,22 +14,17 @@ import (
 	"github.com/headerglass/headerglass/web/sources"
 )
 
-// planColumns is how many columns fit into a plan, beside those that the filter requires.
-const planColumns = 4
-
 // planRows renders the first messages of a job's plan with the columns of the list. It returns nil if there are none.
 func planRows(ctx context.Context, req *params.Request, j *action.Job) templ.Component {
 	if len(j.Rows) == 0 {
 		return nil
 	}
 
-	// A few rows differ in little, so the newest stored messages help to find the columns that the list has.
+	// The URL may not name the list's columns. A few rows differ in little, so the newest stored messages help to find them.
 	newest, _ := req.View.Run(ctx, sources.Query{Limit: preview.SampleSize})
 	sample := slices.Concat(j.Rows, newest.Messages)
 	layout := layoutOf(req, sample[:min(len(sample), preview.SampleSize)])
-	layout.Columns = slices.DeleteFunc(layout.Columns, func(c preview.Column) bool {
-		return c.NarrowOnly || (c.Rank >= planColumns && !c.Required)
-	})
+	layout.Columns = slices.DeleteFunc(layout.Columns, func(c preview.Column) bool { return c.NarrowOnly })
 
 	list := listing.List{Columns: columns(layout, req), Sourced: len(j.From) > 1}
 	var scratch query.Scratch

@@ -61,6 +61,7 @@ func (l Links) Converting(filter, change string) string {
 func (l Links) Actions() string {
 	s := l.State.fromStart()
 	s.Convert = l.State.Convert
+	s.Layout = l.State.Layout
 	return l.urlOn(l.list(PathActions), s, OnActions)
 }
 

@@ -116,7 +116,7 @@ var parameters = [...]Parameter{
 	},
 	{
 		Name: "cols", Meaning: "headers as columns",
-		Pages: onLists | OnFeed | onFiles | OnViews, Repeats: true,
+		Pages: onLists | OnFeed | onFiles | OnViews | onActions, Repeats: true,
 		read: func(s *State, v string) bool {
 			s.Columns = append(s.Columns, splitPaths(v)...)
 			return len(strings.Join(s.Columns, "")) <= maxColumns
@@ -124,7 +124,7 @@ var parameters = [...]Parameter{
 		values: func(s *State) []string { return s.Columns },
 	},
 	{
-		Name: "layout", Meaning: "the token of the previous page's columns, which stay in place", Pages: OnList | OnMessage,
+		Name: "layout", Meaning: "the token of the previous page's columns, which stay in place", Pages: OnList | OnMessage | onActions,
 		read:  func(s *State, v string) bool { s.Layout = v; return len(v) <= maxLayout },
 		write: func(s *State) string { return s.Layout },
 	},

@@ -22,7 +22,7 @@ func OfferAlone(all sources.View, m archive.Message, frame shell.Frame, o *opene
 	seq := strconv.FormatUint(m.Seq(), 10)
 	links := frame.Links
 	links.Source = name
-	links.State = address.State{Q: "$seq = " + seq, Dialect: links.State.Dialect}
+	links.State = address.State{Q: "$seq = " + seq, Dialect: links.State.Dialect, Columns: links.State.Columns}
 	o.ActionsURL = links.Actions()
 
 	if o.Failure != nil {
