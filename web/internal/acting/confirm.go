@@ -28,7 +28,13 @@ func confirm(desk *action.Desk, job *action.Job, user string, form url.Values) e
 	if form.Get("do") == "confirm-all" {
 		return desk.ConfirmWithoutTrial(job.ID, user)
 	}
-	return desk.Confirm(job.ID, user, typedCount(form.Get("count")))
+
+	count := typedCount(form.Get("count"))
+	err := desk.Confirm(job.ID, user, count)
+	if refusal, ok := errors.AsType[action.UsageError](err); ok && job.Verb == action.Delete && count != job.Count {
+		return "nothing was deleted, because the count is wrong; " + refusal
+	}
+	return err
 }
 
 func checkConfirmation(job *action.Job, form url.Values) error {
