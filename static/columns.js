@@ -88,7 +88,8 @@ function keepColumns(event) {
  */
 function passColumns(control, attribute) {
   const url = new URL(control.getAttribute(attribute), location.href);
-  if (!feed?.dataset.layout || !url.pathname.endsWith("/actions") || url.searchParams.has("id")) return;
+  if (!feed?.dataset.layout || !url.pathname.endsWith("/actions")) return;
+  if (url.searchParams.has("convert")) return; // that plan must show the header that it converts
 
   url.searchParams.set("layout", feed.dataset.layout);
   control.setAttribute(attribute, url.pathname + url.search);
@@ -114,7 +115,7 @@ restoreScroll();
 on("click", ".rows thead a, [data-cause] :is(.pager a, #keys a, .bar [form])", (event) => event.ctrlKey || event.metaKey || keepScroll());
 document.addEventListener("click", keepColumns, { capture: true });
 on("submit", "form[action]", (_, form) => passColumns(form, "action"));
-on("click", "a[href]:not([href*='/help/'])", (_, link) => passColumns(link, "href"));
+on("click", "a[href]:not([href*='/help/'], .reminder *)", (_, link) => passColumns(link, "href"));
 table.addEventListener("pointermove", () => (pointed = true));
 // Once the user has sorted or turned a page, the columns stay.
 if (feed?.dataset.url && !new URLSearchParams(location.search).has("layout")) watchArrivals();

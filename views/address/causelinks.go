@@ -54,6 +54,7 @@ func (l Links) Cause(id string) string {
 // Converting is the page of actions for the matches of a filter, with a change of a header filled in.
 func (l Links) Converting(filter, change string) string {
 	l.State.Q, l.State.Convert = filter, change
+	l.State.Layout = "" // the list may lack the column of that header
 	return l.Actions()
 }
 
