@@ -2,7 +2,7 @@
 // Chooses rows for an action. A chosen row is a mark that was set in this list: another queue or filter ends the choice,
 // and leaves the marks for a comparison.
 import { $, $$, announce, num, on, root, seqIn, tell } from "./dom.js";
-import { keep, mark, marked, most } from "./marks.js";
+import { keep, mark, marked, markOf, most, unstamped } from "./marks.js";
 import { current, open, step } from "./rows.js";
 
 export { diff } from "./marks.js";
@@ -11,7 +11,8 @@ export { diff } from "./marks.js";
  * @typedef {object} Choice
  * @property {string} [scope] stands for the queue and the filter
  * @property {string} [url] of the list. A range such as from=1h has another scope each time that it is loaded.
- * @property {Record<string, string>} rows the values of the checkboxes by the rows' keys, "" if no action can take the row
+ * @property {string} [run] changes when the messages of that list are numbered anew
+ * @property {Record<string, string>} rows the values of the checkboxes by the rows' marks, "" if no action can take the row
  * @property {string[]} [confirmed] the keys of the rows whose plan the previous page has asked to carry out
  */
 
@@ -22,6 +23,7 @@ const maxChosen = 1000; // the server limits the size of a form
 const form = $("#choice");
 const list = $("#rows");
 const url = location.href;
+const run = $("#live")?.dataset.run;
 
 /** The key of the row from which Shift chooses a range. */
 let anchor = "";
@@ -57,8 +59,6 @@ const storeRows = (rows) => store({ ...stored(), rows });
 const shownRows = () => $$("#rows tr:has(> .pick)");
 /** @param {HTMLElement} row */
 const boxOf = (row) => /** @type {HTMLInputElement} */ (row.querySelector(".pick input"));
-/** @param {HTMLElement} row */
-const keyOf = (row) => row.dataset.seq ?? "";
 /** @param {string} key */
 const queueOf = (key) => key.slice(0, Math.max(key.lastIndexOf(":"), 0));
 
@@ -71,9 +71,9 @@ function unmark(keys) {
 function enterList() {
   const before = stored();
   const scope = form?.dataset.scope;
-  const same = scope && (before.scope === scope || before.url === url);
+  const same = scope && (before.scope === scope || (before.url === url && before.run === run));
   if (!same && marked().length > most) unmark(Object.keys(before.rows));
-  store(same ? { ...before, scope } : { scope, url, rows: {} });
+  store(same ? { ...before, scope } : { scope, url, run, rows: {} });
 }
 
 /**
@@ -81,8 +81,8 @@ function enterList() {
  * @param {boolean} wanted
  */
 function choose(rows, wanted) {
-  const keys = rows.map(keyOf);
-  const values = Object.fromEntries(rows.map((row) => [keyOf(row), boxOf(row).value]));
+  const keys = rows.map(markOf);
+  const values = Object.fromEntries(rows.map((row) => [markOf(row), boxOf(row).value]));
   const all = { ...chosen(), ...values };
   if (!wanted) {
     unmark(keys);
@@ -104,10 +104,10 @@ function choose(rows, wanted) {
 function toggleRow(row, isRange) {
   const rows = shownRows();
   const to = rows.indexOf(row);
-  const last = rows.findIndex((other) => keyOf(other) === anchor);
+  const last = rows.findIndex((other) => markOf(other) === anchor);
   const from = isRange && last >= 0 ? last : to;
 
-  anchor = keyOf(row);
+  anchor = markOf(row);
   choose(rows.slice(Math.min(from, to), Math.max(from, to) + 1), !(anchor in chosen()));
 }
 
@@ -120,8 +120,8 @@ export function toggle() {
 
 /** Toggles the open message. Its button shows the mark, which may be left from another list. */
 export function toggleOpen() {
-  const key = $("#inspector article").dataset.seq;
-  const row = shownRows().find((other) => keyOf(other) === key);
+  const key = markOf($("#inspector article"));
+  const row = shownRows().find((other) => markOf(other) === key);
   if (row && !marked().includes(key)) toggleRow(row, false);
   else mark(key);
 }
@@ -135,7 +135,7 @@ function extend(by) {
   const at = rows.indexOf(current());
   if (at < 0 || !rows[at + by]) return;
 
-  anchor = keyOf(rows[at + by]);
+  anchor = markOf(rows[at + by]);
   choose([rows[at], rows[at + by]], true);
   step(by);
 }
@@ -160,18 +160,14 @@ function pressKey(event) {
 }
 
 /**
- * Takes over what the rows say now: a chosen message may have left its queue, or its number may mean another message.
+ * Takes over what the rows say now: a chosen message may have left its queue.
  * @returns {Record<string, string>} the chosen rows
  */
 function reconcile() {
   const rows = chosen();
   for (const row of shownRows()) {
-    const key = keyOf(row);
-    const { value } = boxOf(row);
-    if (!(key in rows)) continue;
-
-    if (value && rows[key] && value !== rows[key]) delete rows[key];
-    else rows[key] = value;
+    const key = markOf(row);
+    if (key in rows) rows[key] = boxOf(row).value;
   }
   storeRows(rows);
   return rows;
@@ -198,7 +194,7 @@ function drawQueues(keys) {
 /** @param {Record<string, string>} rows */
 function drawBar(rows) {
   const keys = Object.keys(rows);
-  const shown = new Set(shownRows().map(keyOf));
+  const shown = new Set(shownRows().map(markOf));
   const elsewhere = keys.filter((key) => !shown.has(key)).length;
   const untakeable = keys.length - takeable(rows).length;
   drawQueues(takeable(rows));
@@ -223,12 +219,14 @@ function drawBar(rows) {
 }
 
 /**
- * A filter for the rows with these keys.
+ * A filter for the rows with these keys. A message that has taken over one of their numbers was received after them.
  * @param {string[]} keys
  */
 function filterFor(keys) {
   return [...new Set(keys.map(queueOf))].map((queue) => {
-    const numbers = `$seq IN (${keys.filter((key) => queueOf(key) === queue).map(seqIn).join()})`;
+    const ofQueue = keys.filter((key) => queueOf(key) === queue);
+    const latest = Math.max(...ofQueue.map((key) => parseInt(key.split("@")[1], 36)));
+    const numbers = `$seq IN (${ofQueue.map(unstamped).map(seqIn).join()}) AND $received <= '${new Date(latest + 1).toISOString()}'`;
     return queue ? `($source = '${queue}' AND ${numbers})` : numbers;
   }).join(" OR ");
 }
@@ -258,7 +256,7 @@ function roveBoxes() {
 
 function draw() {
   const rows = reconcile();
-  for (const row of shownRows()) boxOf(row).checked = keyOf(row) in rows;
+  for (const row of shownRows()) boxOf(row).checked = markOf(row) in rows;
   root.toggleAttribute("data-choosing", Object.keys(rows).length > 0);
   roveBoxes();
   drawBar(rows);

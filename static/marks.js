@@ -6,9 +6,19 @@ const key = "headerglass-marks";
 const runKey = "headerglass-marks-run";
 export const most = 8;
 
+/**
+ * A mark is the key of a message with the time at which it was read, such as "orders:5@mfk2x1c0". The key alone passes
+ * to another message when its queue is opened again.
+ * @param {HTMLElement | null | undefined} message a row, or the open message
+ */
+export const markOf = (message) => (message?.dataset.seq ? message.dataset.seq + message.dataset.stamp : "");
+
+/** @param {string} stamped */
+export const unstamped = (stamped) => stamped.split("@")[0];
+
 export function marked() {
   try {
-    return JSON.parse(sessionStorage.getItem(key) || "[]").filter((seq) => /^([\w.-]+:)?\d+$/.test(seq));
+    return JSON.parse(sessionStorage.getItem(key) || "[]").filter((seq) => /^([\w.-]+:)?\d+@-?\w+$/.test(seq));
   } catch {
     return [];
   }
@@ -34,7 +44,7 @@ const kept = () => JSON.parse(sessionStorage.getItem(copies) || "{}");
 
 async function copyOf(seq) {
   try {
-    const [number, source] = seq.split(":").reverse();
+    const [number, source] = unstamped(seq).split(":").reverse();
     const answer = await fetch(`${$(".brand").getAttribute("href")}${source ? `s/${source}/` : ""}m/${number}/content-header.bin`);
     if (!answer.ok) return;
     const packed = new Response(answer.body.pipeThrough(new CompressionStream("deflate-raw")));
@@ -49,8 +59,11 @@ async function copyOf(seq) {
 /** Gives a comparison what was kept here of the messages that it lacks. */
 function restore() {
   const url = new URL(location);
-  const gone = ($("#main")?.dataset.gone || "").split(" ").filter((seq) => kept()[seq]);
-  for (const seq of gone) url.searchParams.append("kept", `${seq}~${kept()[seq]}`);
+  const lacking = ($("#main")?.dataset.gone || "").split(" ");
+  const named = url.searchParams.getAll("m");
+  const stamped = [...named, ...marked().filter((seq) => named.includes(unstamped(seq)))];
+  const gone = stamped.filter((seq) => lacking.includes(unstamped(seq)) && kept()[seq]);
+  for (const seq of gone) url.searchParams.append("kept", `${unstamped(seq)}~${kept()[seq]}`);
   if (gone.length) location.replace(url);
 }
 
@@ -59,7 +72,7 @@ function address(seqs) {
 }
 
 function here() {
-  return current()?.dataset.seq || $("#inspector article")?.dataset.seq;
+  return markOf(current()) || markOf($("#inspector article"));
 }
 
 /** Marks a message, the one in focus if none is named, or takes its mark away. */
@@ -68,12 +81,12 @@ export function mark(seq = here()) {
   const seqs = marked();
   if (seqs.includes(seq)) {
     keep(seqs.filter((s) => s !== seq));
-    tell(`Message ${seq} unmarked`);
+    tell(`Message ${unstamped(seq)} unmarked`);
   } else if (seqs.length >= most) {
     tell(`At most ${most} messages can be compared at once`);
   } else {
     keep([...seqs, seq]);
-    tell(`Message ${seq} marked, ${count(seqs.length + 1, "message")} in total`);
+    tell(`Message ${unstamped(seq)} marked, ${count(seqs.length + 1, "message")} in total`);
   }
 }
 
@@ -87,10 +100,18 @@ export function diff() {
   else location.assign(address(seqs));
 }
 
+/** @param {string[]} seqs marks, of which those are dropped whose keys the page shows with other messages */
+function withoutReplaced(seqs) {
+  const shown = new Set($$("#rows tr[data-seq], #inspector article").map(markOf));
+  const keys = new Set([...shown].map(unstamped));
+  return seqs.filter((seq) => shown.has(seq) || !keys.has(unstamped(seq)));
+}
+
 function draw() {
-  const seqs = marked();
-  for (const row of $$("#rows tr[data-seq]")) row.classList.toggle("marked", seqs.includes(row.dataset.seq));
-  $("#mark")?.setAttribute("aria-pressed", String(seqs.includes($("#inspector article")?.dataset.seq)));
+  const seqs = withoutReplaced(marked());
+  if (seqs.length < marked().length) sessionStorage.setItem(key, JSON.stringify(seqs));
+  for (const row of $$("#rows tr[data-seq]")) row.classList.toggle("marked", seqs.includes(markOf(row)));
+  $("#mark")?.setAttribute("aria-pressed", String(seqs.includes(markOf($("#inspector article")))));
   let bar = $("#marks");
   if (!seqs.length) {
     bar?.remove();

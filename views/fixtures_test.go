@@ -82,6 +82,7 @@ func fixtures(t testing.TB, assets *static.Assets) []fixture {
 		p := base(q)
 		p.List = listing.List{Rows: rows(60), Older: "12280", Total: 12340, Selected: address.Key{Seq: 12338}, Last: "12340"}
 		m.Seq, m.Received, m.DeliveryTag = 12338, viewtest.Now.Add(-90*time.Second), 4711
+		p.List.Rows[2].Received = m.Received // its row
 		if m.ContentHeader == nil {
 			m.ContentHeader = append(make([]byte, 14), m.Headers...)
 		}

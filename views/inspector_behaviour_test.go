@@ -181,12 +181,16 @@ func TestMarks(t *testing.T) {
 	b.keys("j", "x")
 	b.wait(`document.querySelector("#marks span")?.textContent === "2 marked"`)
 	b.do(chromedp.Reload(), chromedp.WaitReady("#marks a"))
-	if got := b.text(`document.querySelector("#marks a").getAttribute("href")`); got != "/diff?m=12340&m=12338" {
+	stamp := func(seq string) string {
+		return b.text(`document.querySelector("[data-seq='` + seq + `']").dataset.stamp`)
+	}
+	comparison := "/diff?m=12340" + stamp("12340") + "&m=12338" + stamp("12338")
+	if got := b.text(`document.querySelector("#marks a").getAttribute("href")`); got != comparison {
 		t.Errorf("compares %s", got)
 	}
 	b.keys("=")
 	b.do(chromedp.WaitReady(".page table.diff"))
-	if got := b.text(`location.pathname + location.search`); got != "/diff?m=12340&m=12338" {
+	if got := b.text(`location.pathname + location.search`); got != comparison {
 		t.Errorf("= leads to %s", got)
 	}
 	b.do(chromedp.Navigate(server.URL+"/list"), chromedp.WaitReady("#marks button"), chromedp.Click("#marks button"))

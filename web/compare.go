@@ -32,7 +32,8 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	values := r.URL.Query()
-	keys, err := compareKeys(values["m"])
+	marks, notes := s.currentMarks(req.View, values["m"])
+	keys, err := compareKeys(marks)
 	if err != nil {
 		return err
 	}
@@ -56,7 +57,6 @@ func (s *Server) serveCompare(w http.ResponseWriter, r *http.Request) error {
 	p := s.frame(&req)
 	p.Title = "Compare"
 	var ms []facts.Message
-	var notes []string
 	var gone []address.Key
 	var first error
 	for _, k := range keys {

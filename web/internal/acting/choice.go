@@ -7,6 +7,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/sources"
@@ -20,19 +21,9 @@ const (
 
 // rowValue is what the checkbox of a row sends in the field m, such as "orders:5@mfk2x1c0". The source is left out
 // if there can be only one.
-//
-// A number alone does not name a message: numbering starts again when a queue is closed and opened, or headerglass
-// restarts. The part after the @ is therefore the time at which the message was read.
 func rowValue(v sources.View, m archive.Message) string {
-	key := v.Key(m)
-	value := strconv.FormatUint(key.Seq, 10) + stampOf(m)
-	if key.Source == "" {
-		return value
-	}
-	return key.Source + ":" + value
+	return address.Key(v.Key(m)).String() + address.Stamp(m.Received())
 }
-
-func stampOf(m archive.Message) string { return "@" + strconv.FormatInt(m.Received().UnixMilli(), 36) }
 
 // rowKey reads the source and the number in a rowValue.
 func rowKey(value string) (key sources.Key) {
@@ -110,7 +101,7 @@ func chosenRows(all sources.View, values []string) ([]action.SourcePart, error) 
 		}
 
 		m, err := v.Get(sources.Key{Source: name, Seq: key.Seq})
-		if err == nil && strings.HasSuffix(value, stampOf(m)) && inQueue.Match(m, nil, &scratch) == query.Yes {
+		if err == nil && strings.HasSuffix(value, address.Stamp(m.Received())) && inQueue.Match(m, nil, &scratch) == query.Yes {
 			chosen.Add(m)
 		} else {
 			chosen.AddMissing()
