@@ -12,6 +12,8 @@ import (
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
 )
 
 const shiftKey = 8
@@ -57,6 +59,19 @@ func (p *newcomer) confirmDelete(count int) {
 	do(p.t, p.ctx, "type the count", chromedp.SendKeys(`input[name=count]`, fmt.Sprint(count)))
 	p.hitAmong("button.go", fmt.Sprint("Delete ", count))
 	p.reads("#step", "deleted.")
+}
+
+func (p *newcomer) openWithoutScripts(path string) {
+	p.t.Helper()
+	allowScripts := func(allowed bool) {
+		_, err := chromedp.Call(p.ctx, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: !allowed})
+		noError(p.t, err)
+	}
+
+	allowScripts(false)
+	p.open(path)
+	allowScripts(true) // for the test's own waits; the page's scripts have not run
+	p.awaitTrue("the page has no scripts", `!document.documentElement.matches(".js")`)
 }
 
 func TestNodeRowsAreChosenInTheList(t *testing.T) {
@@ -141,14 +156,7 @@ func TestNodeRowsAreChosenInTheList(t *testing.T) {
 	user.hit("Clear")
 	user.hasChecked("")
 
-	allowScripts := func(allowed bool) {
-		_, err := chromedp.Call(user.ctx, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: !allowed})
-		noError(t, err)
-	}
-	allowScripts(false)
-	user.open("/?view=list")
-	allowScripts(true) // for the test's own waits; the page's scripts have not run
-	user.awaitTrue("the page has no scripts", `!document.documentElement.matches(".js")`)
+	user.openWithoutScripts("/?view=list")
 	user.hitAmong(`[data-seq$="14"] .pick input`, "")
 	user.click("Delete chosen…")
 	user.confirmDelete(1)
@@ -203,4 +211,71 @@ func TestNodeAnActionTakesTheChosenRowsOfOneQueue(t *testing.T) {
 	user.confirmDelete(1)
 	a.untilWaiting(t, "one", 2)
 	a.untilWaiting(t, "two", 1)
+}
+
+func TestNodeATickNeverPassesToAnotherMessage(t *testing.T) {
+	a := startActing(t, sharedNode.Node(t))
+	a.queue("q", nil)
+	a.put("", "q", 0, 10)
+	a.untilWaiting(t, "q", 10)
+	x := startRestartable(t, a.url, "--management", a.management, "--allow-actions", "--journal", a.journal)
+	t.Cleanup(x.stop)
+	w := &changingWorld{actingOn: a, site: x.site}
+	user := visitOnLaptop(t, x.site)
+
+	left := 10
+	openQueue := func() {
+		w.post("/queues", url.Values{"do": {"look"}, "queue": {"q"}}, nil)
+
+		// Once the broker's statistics have the acks of a delete, the queue counts as in use, and the page asks first.
+		asks := false
+		eventual(t, "the queue is read, or the page asks", func() bool {
+			page := string(get(t, x.site+"/s/q/?view=list", http.StatusOK))
+			asks = strings.Contains(page, "Show them")
+			return asks || strings.Contains(page, `data-seq="q:1"`)
+		})
+		if asks {
+			w.post("/queues", url.Values{"do": {string(source.ReadBacklog)}, "source": {"q"}}, nil)
+		}
+		awaitMatches(t, x.site, "", left)
+	}
+	closeQueue := func() { w.post("/queues", url.Values{"do": {"end"}, "source": {"q"}}, nil) }
+	restart := func() {
+		x.stop()
+		x.start()
+	}
+
+	openQueue()
+	for _, c := range []struct {
+		list     string
+		renumber func()
+	}{{"/s/q/?left=1", closeQueue}, {"/?left=1", closeQueue}, {"/s/q/?left=1", restart}} {
+		w.actOnPage("$seq <= 2", url.Values{"do": {"delete"}}, 2)
+		left -= 2
+		user.open(c.list)
+		user.clickBox("1", 0)
+		user.clickBox("2", 0)
+		user.reads("#choice", "2 that no action can take")
+		comparison := eval[string](t, user.ctx, `document.querySelector("#compare-chosen").href`)
+		export := eval[string](t, user.ctx, `document.querySelector('.files a[href*=".jsonl"]').href`)
+
+		user.open("/help")
+		c.renumber()
+		a.untilWaiting(t, "q", left)
+		openQueue()
+		user.open(c.list)
+		user.hasChecked("")
+		user.awaitTrue("nothing is marked", `!document.querySelector("#marks, .marked, [data-choosing]")`)
+
+		// A tab that has not been reloaded still has these links.
+		if got := strings.Count(string(get(t, comparison, http.StatusOK)), "Another message has its number"); got != 2 {
+			t.Errorf("%s leaves out %d messages, want 2", comparison, got)
+		}
+		if got := get(t, export, http.StatusOK); len(got) > 0 {
+			t.Errorf("%s: got %s, want no message", export, got)
+		}
+	}
+
+	x.stop()
+	a.expect("q", "6 7 8 9")
 }
