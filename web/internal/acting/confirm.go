@@ -38,8 +38,13 @@ func confirm(desk *action.Desk, job *action.Job, user string, form url.Values) e
 }
 
 func checkConfirmation(job *action.Job, form url.Values) error {
+	// Only the page sends this field. Programs rely on the options in their confirmation being ignored.
+	if !form.Has("tried") {
+		return nil
+	}
+
 	// A trial and its rest are confirmed by the same step. "Try 5" in a second tab would otherwise send the rest.
-	if form.Has("tried") && form.Get("tried") != strconv.Itoa(job.Tried) {
+	if form.Get("tried") != strconv.Itoa(job.Tried) {
 		return errTrialEnded
 	}
 	if EditedOptions(job, form) != nil {
@@ -49,7 +54,7 @@ func checkConfirmation(job *action.Job, form url.Values) error {
 }
 
 // EditedOptions returns the form that made a plan, with the fields of a later form in their place. It returns nil if
-// they ask for the same. A program need not repeat the options, so a field that is left out is unchanged.
+// they ask for the same. A field that is left out is unchanged.
 func EditedOptions(job *action.Job, form url.Values) url.Values {
 	edited := url.Values{}
 	maps.Copy(edited, job.Asked)

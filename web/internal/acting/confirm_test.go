@@ -27,13 +27,17 @@ func TestAConfirmationMustAgreeWithItsPlan(t *testing.T) {
 		"unset=c":                       errEdited,
 		"tried=5":                       errTrialEnded,
 	} {
-		form, err := url.ParseQuery(fields)
+		form, err := url.ParseQuery(fields + "&tried=0")
 		if err != nil {
 			t.Fatal(err)
 		}
 		if got := checkConfirmation(&job, form); !errors.Is(got, want) {
 			t.Errorf("%q: got %v, want %v", fields, got, want)
 		}
+	}
+
+	if err := checkConfirmation(&job, url.Values{"trial": {"0"}}); err != nil {
+		t.Errorf("a program's confirmation: got %v, want no refusal", err)
 	}
 }
 
