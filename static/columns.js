@@ -87,7 +87,7 @@ function keepColumns(event) {
  * @param {"action" | "href"} attribute
  */
 function passColumns(control, attribute) {
-  const url = new URL(control.getAttribute(attribute), location.href);
+  const url = new URL(control.getAttribute(attribute) ?? "", location.href);
   if (!feed?.dataset.layout || !url.pathname.endsWith("/actions")) return;
   if (url.searchParams.has("convert")) return; // that plan must show the header that it converts
 

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 )
 
@@ -22,9 +23,15 @@ func (q *Filter) durationNotes(e Evidence) (notes []Note) {
 			case *duration:
 				if part.perSecond == nil && len(e.Names) > 0 && !slices.ContainsFunc(part.beside, e.mayBeTimestamp) {
 					notes = append(notes, q.untimedNotes(part, &e)...)
+				} else {
+					notes = append(notes, q.manyYearsNotes(part)...)
+				}
+			case *operandExpression:
+				if part.isInstant && e.isNumber(part) {
+					notes = append(notes, Note{Text: "instant() reads text, and " + part.operand() + " is a number. Leave instant() out."})
 				}
 			case *arithmetic:
-				if fixedNumber(part) != nil && timesOf(sum).certain {
+				if timesOf(sum).certain {
 					notes = append(notes, factorNotes(part)...)
 				}
 			}
@@ -40,6 +47,37 @@ func (e *Evidence) mayBeTimestamp(operand *operandExpression) bool {
 
 	i := slices.IndexFunc(e.Names, func(k archive.KeyCount) bool { return k.Key == operand.path.name })
 	return i < 0 || e.Names[i].Tags['T'] > 0
+}
+
+func (e *Evidence) isNumber(operand *operandExpression) bool {
+	i := slices.IndexFunc(e.Names, func(k archive.KeyCount) bool { return k.Key == operand.path.name })
+	if i < 0 || operand.prop != nil {
+		return false
+	}
+
+	for tag := range e.Names[i].Tags {
+		if !isNumberKind(fieldtable.Lenient().Kind(tag)) {
+			return false
+		}
+	}
+	return true
+}
+
+// manyYearsNotes are for NOW() - 3600d, which a JMS selector means as an hour.
+func (q *Filter) manyYearsNotes(d *duration) []Note {
+	const manyYears = 1500 * 24 * time.Hour
+
+	word := string(d.append(nil, bindsSum))
+	if d.length.Abs() < manyYears || !isNumeric(word) {
+		return nil
+	}
+
+	number := word[:len(word)-1]
+	note := Note{Text: word + " beside a time is " + number + " days, and not the number that it is in a JMS selector."}
+	if filter, ok := q.respelled(word, number); ok {
+		note.Readings = []string{filter}
+	}
+	return []Note{note}
 }
 
 // untimedNotes are for finished - started > 2d, if both are numbers. Nothing says what they count.
@@ -59,16 +97,25 @@ func (q *Filter) untimedNotes(d *duration, e *Evidence) []Note {
 	return []Note{note}
 }
 
-// factorNotes are for NOW() - 7 * 1d, which is 7 seconds ago. Whoever multiplies by 60, 1000 or 86400 converts units.
+// factorNotes are for NOW() - 7 * 1d, which is 7 seconds ago, and for (NOW() - $sent) / 1d. Whoever writes
+// 30d * 86400 or JMSTimestamp / 1000d converts units, and means the number.
 func factorNotes(product *arithmetic) (notes []Note) {
+	secondsPerUnit := []string{"60", "3600", "60000", "86400", "3600000", "86400000"}
+	isFixed := fixedNumber(product) != nil
+
 	for _, leaf := range appendLeaves(nil, product) {
-		factor := string(leaf.value(nil).displayed())
-		if slices.Contains([]string{"60", "1000", "3600", "60000", "86400", "3600000", "86400000"}, factor) {
+		number := ""
+		if c, isConstant := leaf.(*constant); isConstant {
+			number = string(c.displayed())
+		}
+
+		word, isWord := durationWord(leaf)
+		if slices.Contains(secondsPerUnit, number) && (!isWord || !isFixed) {
 			return nil
 		}
-		if word, ok := durationWord(leaf); ok {
-			notes = append(notes, Note{Text: "In a product, " + word.text + " is the number " + factor + " and not a duration. " +
-				"Write the whole duration as one word, such as 14d or 12h."})
+		if isWord && number != "1000" {
+			notes = append(notes, Note{Text: "As a factor or a divisor, " + word.text + " is not a duration. " +
+				"Write the whole duration as one word, as in NOW() - $sent > 14d."})
 		}
 	}
 	return notes

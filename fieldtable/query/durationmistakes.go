@@ -17,6 +17,9 @@ type durationMistake struct {
 	neverValid bool
 }
 
+// whichDirection stands beside an offer that keeps the operator of $timestamp > 7d, which may have meant "older than".
+const whichDirection = "Newer messages are > that time, and older ones are <."
+
 // CompileSaved is [Compile] for a filter that an earlier release may have accepted. A duration that Compile refuses,
 // as in $timestamp > 7d, stays the number or the name that it was there.
 func CompileSaved(src string) (*Filter, error) {
@@ -49,7 +52,7 @@ func Corrections(src string) []Note {
 	if err != nil {
 		return nil
 	}
-	return []Note{{Text: "A duration is added to a time or subtracted from it.", Readings: []string{corrected.text}}}
+	return []Note{{Text: "Subtract a duration from a time. " + whichDirection, Readings: []string{corrected.text}}}
 }
 
 // firstMistake returns the error of a filter that has been read to its end, or nil.

@@ -493,7 +493,7 @@ func (m *mismatch) explain(c *sampledCondition, t *sampledTerm) string {
 	case numberWithUnit:
 		return has + ", but " + sought + " is not a number, and orders them as text. Leave out the unit."
 	case durationAgainstTime:
-		return c.operand + " holds times, but " + sought + " alone is not a time. Subtract it from NOW()."
+		return c.operand + " holds times, but " + sought + " alone is not a time. Subtract it from NOW(). " + whichDirection
 	case notATime:
 		return c.operand + " holds times, but " + sought + " is not read as one. Write a time such as '2026-01-31T18:00:00Z'."
 	}

@@ -22,7 +22,7 @@ func (out *outgoing) readDeadline() {
 	out.deadline = framework.Message{Headers: fieldtable.View(table, fieldtable.RabbitMQ())}.Deadline()
 
 	if d := out.deadline; d != nil {
-		out.note(fmt.Sprintf("note: the deadline stays, so %s discards what no worker starts in time; --unset %s removes it", d.Framework, d.Header))
+		out.note(fmt.Sprintf("note: there is a deadline, so %s discards what no worker starts in time; --unset %s removes it", d.Framework, d.Header))
 	}
 }
 
