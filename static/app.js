@@ -31,7 +31,7 @@ function denser(by) {
 /** Follows a link of the header or value in focus in the panel of names. */
 function panel(name) {
   const line = document.activeElement?.closest?.("#names li");
-  const link = line && $(`:scope > .verbs ${name}`, line);
+  const link = line && $(`:scope > ${name}, :scope > .verbs ${name}`, line);
   link?.click();
   return Boolean(link);
 }

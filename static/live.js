@@ -250,8 +250,8 @@ async function poll() {
     // Of several sources the page is shown whole: only the explorer knows what is new on it.
     const added = typeof to === "number" ? all.filter((row) => seqIn(row.dataset.seq) > after) : to === after ? [] : all;
     after = to;
-    const [keys, chart, facet, total] = ["#names", "#chart", "#facet", "#total"].map((part) => $(part, page)?.innerHTML);
-    status({ html: $("#broker", page)?.outerHTML, keys, chart, facet, total });
+    const [keys, chart, total] = ["#names", "#chart", "#total"].map((part) => $(part, page)?.innerHTML);
+    status({ html: $("#broker", page)?.outerHTML, keys, chart, total });
     const html = added.map((row) => row.outerHTML).join("");
     if (html) take({ html, count: added.length, missed: 0, anew: added.length === all.length, hasOlder: !!$("#older a", page) });
   } catch {

@@ -3,8 +3,8 @@
 import { $, $$, on, put } from "./dom.js";
 
 /** Makes one line of the panel, and what can be done with it, the only stop for Tab. */
-function roveNames(line = $("#names .has")) {
-  for (const link of $$("#names a")) link.tabIndex = link === line || line?.nextElementSibling === link.parentElement ? 0 : -1;
+function roveNames(line = document.activeElement.closest("#names li") || $("#names li")) {
+  for (const link of $$("#names a")) link.tabIndex = link.closest("li") === line ? 0 : -1;
 }
 
 /** Leaves the names that hold what is typed. */
@@ -22,10 +22,10 @@ function prepareNames() {
 function startNames() {
   roveNames();
   $("#find")?.addEventListener("input", find);
-  on("focusin", "#names a", (_, link) => roveNames(link.closest(".verbs")?.previousElementSibling || link));
+  on("focusin", "#names a", () => roveNames());
   on("keydown", "#names a", (event, link) => {
-    const all = $$("#names .has, #names .do a").filter((line) => line.offsetParent);
-    const at = all.indexOf(link.closest(".verbs")?.previousElementSibling || link);
+    const all = $$("#names a.has").filter((line) => line.offsetParent);
+    const at = all.findIndex((line) => line.parentElement === link.closest("li"));
     const to = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: all.length - 1 }[event.key];
     if (to === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
     event.preventDefault();
@@ -38,7 +38,7 @@ let brushing = false;
 /** Puts in place what was counted since the page was drawn. */
 export function summary(counted) {
   if (!brushing) put("#chart", counted.chart);
-  if (counted.keys || counted.facet) import("./recount.js").then((module) => module.recount(counted, prepareNames));
+  if (counted.keys) import("./recount.js").then((module) => module.recount(counted.keys, prepareNames));
   const redrive = put("#total", counted.total) && $("#redrive-list");
   if (redrive) redrive.textContent = redrive.textContent.replace(/[\d,]+/, $("#total strong")?.textContent.trim());
 }
@@ -94,6 +94,7 @@ function brush(down, svg) {
 
 export function summarise() {
   startNames();
+  if ($("#names")) import("./facets.js");
   on("pointerdown", "#chart svg", brush);
   on("click", "#chart svg", (event) => event.preventDefault());
   if (!$("#search")) complete(); // else after the search, which would have to wait for it

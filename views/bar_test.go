@@ -155,13 +155,12 @@ func TestLiveSummary(t *testing.T) {
 	feed.send(map[string]any{
 		"t":     "status",
 		"chart": viewtest.Render(t, listing.Chart(chart, address.Links{})),
-		"keys":  viewtest.Render(t, listing.KeyPanel(fixtureKeys(), nil, listing.Histogram{}, open)),
-		"facet": viewtest.Render(t, listing.FacetPanel(fixtureFacet(), chart, open)),
+		"keys":  viewtest.Render(t, listing.KeyPanel(fixtureKeys(), fixtureFacet(), chart, open)),
 	})
 	b.wait(
 		`document.querySelectorAll("#chart svg a").length === 2 && document.querySelector("#chart .axis").textContent.includes("peak 77")`,
 	)
-	b.wait(`document.querySelectorAll("#names .open #facet li").length === 9`)
+	b.wait(`document.querySelectorAll("#names .open #facet li").length === 10`)
 	feed.send(map[string]any{"t": "reset"})
 	select {
 	case <-feed.opens:

@@ -123,17 +123,17 @@ func TestNamesHaveVerbs(t *testing.T) {
 		{"column", "/list", header + ".has", header + ".verbs .col", "?cols=x-death"},
 		{"values", "/list", header + ".has", header + ".has", "?facet=x-death"},
 		{"property", "/list", ".property-names .has", ".property-names .has", "?facet=$exchange"},
-		{"type", "/facet", ".types .has", ".types .has", "AND+type(tenant)+=+'I'"},
-		{"not a type", "/facet", ".types .has", ".types .not", "AND+type(tenant)+<>+'I'"},
-		{"value", "/facet", ".types + ul .has", ".types + ul .is", "AND+tenant+=+'acme'"},
-		{"not a value", "/facet", ".types + ul .has", ".types + ul .not", "AND+(NOT+tenant+=+'acme'+OR+tenant+IS+NULL)"},
+		{"type", "/facet", ".types .has", ".types .has", "type(tenant)+=+I"},
+		{"not a type", "/facet", ".types .has", ".types .not", "type(tenant)+!=+I"},
+		{"value", "/facet", ".types + ul .has", ".types + ul .has", "tenant+=+42"},
+		{"not a value", "/facet", ".types + ul .has", ".types + ul .not", "tenant+!=+42+OR+tenant+IS+NULL"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			b := tab{t, b.ctx}
 			b.do(chromedp.Navigate(server.URL+tt.page), chromedp.WaitReady("#announce"))
 			verb := `document.querySelector("` + tt.verb + `")`
 			seen := `(r => r.width > 0 && ` + verb + `.contains(document.elementFromPoint(r.left + r.width / 2, r.top + r.height / 2))` +
-				` && getComputedStyle(` + verb + `.parentNode).opacity === "1")(` + verb + `.getBoundingClientRect())`
+				` && getComputedStyle(` + verb + `).opacity === "1")(` + verb + `.getBoundingClientRect())`
 			if got := b.text(seen); tt.verb != tt.line && got != "false" {
 				t.Fatalf("seen before anybody points at the name: %s", got)
 			}

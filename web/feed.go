@@ -261,12 +261,12 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 		return st, err
 	}
 	st.Sources = buf.String()
-	partial := !req.Query.Filter.MatchesAll() || !req.From.IsZero()
+	partial := !req.Query.Filter.MatchesAll() || !req.From.IsZero() || req.Facet != ""
 	if !partial && (page.keys.IsZero() || now.Sub(page.keys) >= keysEvery) {
 		if v.Kept() > 0 { // a copy starts empty, and its first names should come with its first rows
 			page.keys = now
 		}
-		keys, err := drawNames(ctx, sources.Summary{Names: v.AllNames()}, req, links)
+		keys, _, err := drawNames(ctx, summary{Summary: sources.Summary{Names: v.AllNames()}}, req, links)
 		if err != nil {
 			return st, err
 		}
@@ -281,16 +281,16 @@ func (s *Server) liveStatus(ctx context.Context, page *livePage) (live.Fragments
 		case errors.Is(err, budget.ErrBusy):
 		case err != nil:
 			return st, err
-		case !sum.Histogram.Complete:
+		case !sum.isComplete():
 			// Not as much as the page has got already: it keeps that.
 		default:
 			p, err := drawParts(ctx, v, sum, req, links)
 			if err != nil {
 				return st, err
 			}
-			st.Chart, st.Facet, st.Total = p.Chart, p.Facet, p.Total
+			st.Chart, st.Total = p.Chart, p.Total
 			if partial && sum.Names.Complete {
-				if st.Keys, err = drawNames(ctx, sum, req, links); err != nil {
+				if st.Keys, st.Facet, err = drawNames(ctx, sum, req, links); err != nil {
 					return st, err
 				}
 			}

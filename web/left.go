@@ -37,6 +37,11 @@ func hideLeft(req *params.Request) {
 // or the traffic of a work queue.
 func asksForPast(req *params.Request) bool {
 	_, searches := req.Query.Filter.Searched()
+	return searches || showsTraffic(req)
+}
+
+// showsTraffic is asksForPast whatever the filter is.
+func showsTraffic(req *params.Request) bool {
 	status := req.View.Status()
-	return req.Steps || searches || ((status.CopiesQueue() || status.OnlySamples()) && !req.View.Backlog().Failed)
+	return req.Steps || ((status.CopiesQueue() || status.OnlySamples()) && !req.View.Backlog().Failed)
 }

@@ -111,13 +111,14 @@ func (s *Server) listPage(r *http.Request, req params.Request, selected archive.
 func showFilterError(ctx context.Context, p *listing.Page, req params.Request) (err error) {
 	// What is clicked on replaces a filter that cannot be added to.
 	p.Links.State.Q, p.Links.State.Facet = "", ""
-	p.Chart = chart(sources.Summary{Histogram: req.View.Traffic(req.Query)}, req)
+	sum := summary{Summary: sources.Summary{Names: req.View.AllNames(), Histogram: req.View.Traffic(req.Query)}}
+	p.Chart = chart(sum, req)
 	p.Bar.Error, _ = errors.AsType[*query.Error](req.FilterErr)
 	p.List.Empty = listing.EmptyNoMatch
 	if !address.IsLong(req.Q) {
 		p.List.Notes = query.Corrections(req.Q)
 	}
-	p.Keys, err = namesPanel(ctx, sources.Summary{Names: req.View.AllNames()}, req, nil, p.Links)
+	p.Keys, err = namesPanel(ctx, sum, req, p.Links)
 	return err
 }
 
@@ -156,18 +157,16 @@ func (s *Server) showSummary(ctx context.Context, p *listing.Page, req params.Re
 	switch {
 	case errors.Is(err, budget.ErrBusy):
 		// The page asks again by itself; until then it has what costs nothing.
-		sum = sources.Summary{Names: v.AllNames(), Histogram: v.Traffic(req.Query)}
+		sum = summary{Summary: sources.Summary{Names: v.AllNames(), Histogram: v.Traffic(req.Query)}}
 		sum.Names.Complete, sum.Histogram.Complete = false, false
 	case err != nil:
 		return err
 	}
 	p.Chart, p.List.Count = chart(sum, req), sum.Total
-	if p.Facet, err = facet(v, sum, req).Fit(ctx, p.Chart, p.Links, room(maxFacetBytes, p.Links)); err != nil {
+	if p.Keys, err = namesPanel(ctx, sum, req, p.Links); err != nil {
 		return err
 	}
-	if p.Keys, err = namesPanel(ctx, sum, req, p.Facet, p.Links); err != nil {
-		return err
-	}
+	p.Facet = p.Keys.Facets[req.Facet]
 	if req.Query.Filter.MatchesAll() && sum.Total == nil {
 		return nil
 	}

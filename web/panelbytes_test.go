@@ -22,8 +22,8 @@ func TestTheSidebarShowsAByteArrayAsItsRowDoes(t *testing.T) {
 		}
 	}
 
-	for label, want := range map[string]int{"Only this value": 2, "Not this value": 1} {
-		link, _ := attr(find(page, "aria-label", label), "href")
+	for label, want := range map[string]int{"has is": 2, "not": 1} {
+		link, _ := attr(find(page, "class", label), "href")
 		if got := len(f.get(link).want(http.StatusOK).rows()); got != want {
 			t.Errorf("%s: got %d rows, want %d", label, got, want)
 		}

@@ -2,6 +2,7 @@ package web
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -20,7 +21,7 @@ import (
 )
 
 // What a page says about everything that its filter matches: how many there
-// are, when they arrived, and the values of one header. A page gets as much of
+// are, when they arrived, and the values of the open headers. A page gets as much of
 // it as fits into pageTime; /summary counts to the end.
 const (
 	pageTime    = 100 * time.Millisecond
@@ -32,49 +33,39 @@ const (
 // values.
 func (s *Server) summarise(
 	ctx context.Context, v sources.View, req params.Request, limit time.Duration,
-) (sources.Summary, error) {
+) (summary, error) {
 	var split *query.Operand
 	if req.Facet != "" {
-		split, _ = query.CompileOperand(req.Facet) // facet says what is wrong with it
+		split, _ = query.CompileOperand(req.Facet) // countFacets says what is wrong with it
 	}
-	return v.Summary(ctx, req.Query, split, limit)
+	counted, err := v.SplitSummary(ctx, req.Query, split, limit)
+	sum := summary{Summary: counted}
+	if err == nil {
+		req.View = v // that of a live feed has no messages
+		err = sum.countFacets(ctx, &req, limit)
+	}
+	return sum, err
 }
 
 // summaryOfPage is the summary of a page with what was found. Where these are all that match, they
 // need not be looked for again.
 func (s *Server) summaryOfPage(
 	ctx context.Context, v sources.View, req params.Request, found sources.Page,
-) (sources.Summary, error) {
+) (summary, error) {
 	whole := !req.Query.Filter.MatchesAll() && !req.Damaged && req.Facet == "" &&
 		req.Query.Order == nil && req.Query.Clock == nil && req.Query.Under == nil && req.Query.Over == nil &&
 		req.From.IsZero() && req.To.IsZero()
 	if whole {
 		if sum, ok := v.Whole(found); ok {
-			return sum, nil
+			return summary{Summary: sum}, nil
 		}
 	}
 	return s.summarise(ctx, v, req, pageTime)
 }
 
 // chart is the histogram of a summary as a page draws it.
-func chart(sum sources.Summary, req params.Request) listing.Histogram {
-	return listing.Histogram{Histogram: histogramAsShown(sum.Histogram, sum.Facet), Filtered: sum.Filtered, From: req.From, To: req.To}
-}
-
-// facet is the values of the header that req names; nil: it names none.
-func facet(v sources.View, sum sources.Summary, req params.Request) *listing.Facet {
-	if sum.Facet != nil {
-		return &listing.Facet{Facet: facetAsShown(*sum.Facet), Kept: v.Kept()}
-	}
-	if req.Facet == "" {
-		return nil
-	}
-	_, err := query.CompileOperand(req.Facet)
-	wrong, ok := errors.AsType[*query.Error](err)
-	if !ok {
-		return nil
-	}
-	return &listing.Facet{Facet: query.Facet{Operand: req.Facet}, Error: wrong}
+func chart(sum summary, req params.Request) listing.Histogram {
+	return listing.Histogram{Histogram: histogramAsShown(sum.Histogram, sum.facets[req.Facet]), Filtered: sum.Filtered, From: req.From, To: req.To}
 }
 
 // maxKeys is how many header names the panel shows.
@@ -93,20 +84,21 @@ func room(most int, links address.Links) int {
 	return max(most/12, most-24*len(links.Latest()))
 }
 
-// maxFacetBytes is how much of a page the values take, drawn.
-const maxFacetBytes = 24_000
+// maxFacetBytes is how much of a page the values of one name take, drawn, and maxFacetsBytes those of all.
+const maxFacetBytes, maxFacetsBytes = 48_000, 160_000
 
-// namesPanel is the most frequent header names of a summary, with the values of the one that is
-// open: nil where these come from elsewhere. Those that a filter reads are marked; f may be nil.
+// namesPanel is the most frequent header names of a summary, with the values of those that are
+// open. Those that a filter reads are marked.
 func namesPanel(
-	ctx context.Context, sum sources.Summary, req params.Request, open *listing.Facet, links address.Links,
+	ctx context.Context, sum summary, req params.Request, links address.Links,
 ) (listing.KeyList, error) {
-	names := named(sum.Names.Keys, req.Find)
+	listed := cmp.Or(sum.listed, &sum.Names)
+	names := named(listed.Keys, req.Find)
 	_, single := req.View.Single()
 	l := listing.KeyList{
 		Keys:     names[:min(maxKeys, len(names))],
 		Active:   make(map[string]bool),
-		Messages: sum.Names.Matched,
+		Messages: listed.Matched,
 		Damaged:  sum.Names.Damaged,
 		InPart:   !sum.Names.Complete,
 		Partial:  sum.Total != nil,
@@ -122,7 +114,22 @@ func namesPanel(
 			l.Active[k] = true
 		}
 	}
-	return l.Fit(ctx, open, chart(sum, req), links, room(maxNamesBytes, links))
+	if sum.listed != nil {
+		l.Matches = &sum.Names
+	}
+	l.Facets = make(map[string]*listing.Facet, len(sum.facets))
+	for name, f := range sum.facets {
+		var split listing.Histogram
+		if name == req.Facet {
+			split = chart(sum, req)
+		}
+		fits, err := f.Fit(ctx, split, links, min(room(maxFacetBytes, links), room(maxFacetsBytes, links)/len(sum.facets)))
+		if err != nil {
+			return l, err
+		}
+		l.Facets[name] = fits
+	}
+	return l.Fit(ctx, l.Facets[req.Facet], chart(sum, req), links, room(maxNamesBytes, links))
 }
 
 // named are the names that hold a text, in upper or lower case.
@@ -149,19 +156,13 @@ type parts struct {
 }
 
 func drawParts(
-	ctx context.Context, v sources.View, sum sources.Summary, req params.Request, links address.Links,
+	ctx context.Context, v sources.View, sum summary, req params.Request, links address.Links,
 ) (parts, error) {
 	chart := chart(sum, req)
 	var p parts
 	var buf bytes.Buffer
 	err := listing.Chart(chart, links).Render(ctx, &buf)
 	p.Chart = buf.String()
-	buf.Reset()
-	f, wrong := facet(v, sum, req).Fit(ctx, chart, links, room(maxFacetBytes, links))
-	if f != nil {
-		err = errors.Join(err, wrong, listing.FacetPanel(f, chart, links).Render(ctx, &buf))
-	}
-	p.Facet = buf.String()
 	buf.Reset()
 	if sum.Total != nil {
 		err = errors.Join(err, listing.TotalOf(*sum.Total, v.Kept(), links).Render(ctx, &buf))
@@ -172,16 +173,19 @@ func drawParts(
 	return p, err
 }
 
-// drawNames is the panel of names without the values of the one that is open, which have a part of
-// their own.
-func drawNames(ctx context.Context, sum sources.Summary, req params.Request, links address.Links) (string, error) {
-	keys, err := namesPanel(ctx, sum, req, nil, links)
+// drawNames is the sidebar, and once more the values that were opened last. Only programs read that part.
+func drawNames(ctx context.Context, sum summary, req params.Request, links address.Links) (names, values string, err error) {
+	keys, err := namesPanel(ctx, sum, req, links)
 	if err != nil {
-		return "", err
+		return "", "", err
 	}
-	var buf bytes.Buffer
-	err = listing.KeyPanel(keys, nil, listing.Histogram{}, links).Render(ctx, &buf)
-	return buf.String(), err
+	last, split := keys.Facets[req.Facet], chart(sum, req)
+	var sidebar, facet bytes.Buffer
+	err = listing.KeyPanel(keys, last, split, links).Render(ctx, &sidebar)
+	if last != nil {
+		err = errors.Join(err, listing.FacetPanel(last, split, links).Render(ctx, &facet))
+	}
+	return sidebar.String(), facet.String(), err
 }
 
 // serveSummary answers a page that was drawn before everything was counted.
@@ -201,7 +205,7 @@ func (s *Server) serveSummary(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if p.Keys, err = drawNames(r.Context(), sum, req, links); err != nil {
+	if p.Keys, p.Facet, err = drawNames(r.Context(), sum, req, links); err != nil {
 		return err
 	}
 	return api.Write(w, p)

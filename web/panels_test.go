@@ -30,10 +30,10 @@ func facetRows(r *response) (values, links []string) {
 	}
 	for n := range panel.Descendants() {
 		if n.Type == html.ElementNode && n.Data == "li" {
-			value, _, _ := strings.Cut(strings.Join(strings.Fields(text(n)), " "), " =")
+			value := strings.Join(strings.Fields(text(find(n, "class", "has is"))+" "+text(find(n, "class", "n"))), " ")
 			values = append(values, value)
 			for a := range n.Descendants() {
-				if class, _ := attr(a, "class"); class == "has" {
+				if class, _ := attr(a, "class"); class == "has is" {
 					href, _ := attr(a, "href")
 					links = append(links, href)
 				}
@@ -49,26 +49,26 @@ func TestFacetPanel(t *testing.T) {
 	f.add(message{key: "k", headers: encode.Table(func(e *encode.Encoder) { e.Int32("tenant", 7) })})
 	f.add(message{key: "k"})
 
-	r := f.get("/?facet=tenant").want(http.StatusOK).wantText("10 of 11").wantText("2 types")
+	r := f.get("/?facet=tenant").want(http.StatusOK).wantText("2 types")
 	values, links := facetRows(r)
-	if got := fmt.Sprint(values); got != "[I int32 1 10% S longstr 9 90% S t0 3 S t1 3 S t2 3 I 7 1]" {
+	if got := fmt.Sprint(values); got != "[I int32 1 S longstr 9 I 7 1 S t0 3 S t1 3 S t2 3 not set 1]" {
 		t.Errorf("values %s", got)
 	}
-	if len(links) != 6 {
+	if len(links) != 7 {
 		t.Fatalf("links %q", links)
 	}
 	if got := f.get(links[0]).want(http.StatusOK).rows(); fmt.Sprint(got) != "[10]" {
 		t.Errorf("%s leads to %v", links[0], got)
 	}
-	if got := f.get(links[3]).want(http.StatusOK).rows(); fmt.Sprint(got) != "[8 5 2]" {
-		t.Errorf("%s leads to %v", links[3], got)
+	if got := f.get(links[4]).want(http.StatusOK).rows(); fmt.Sprint(got) != "[8 5 2]" {
+		t.Errorf("%s leads to %v", links[4], got)
 	}
-	if got := f.get(links[5]).want(http.StatusOK).rows(); fmt.Sprint(got) != "[10]" {
-		t.Errorf("%s leads to %v", links[5], got)
+	if got := f.get(links[2]).want(http.StatusOK).rows(); fmt.Sprint(got) != "[10]" {
+		t.Errorf("%s leads to %v", links[2], got)
 	}
 
 	// Over the filter, and over the time range.
-	values, _ = facetRows(f.get("/?facet=tenant&q=tenant+%3D+%27t1%27"))
+	values, _ = facetRows(f.get("/?facet=tenant&q=tenant+LIKE+%27t1%27"))
 	if got := fmt.Sprint(values); got != "[t1 3]" {
 		t.Errorf("under a filter %s", got)
 	}
@@ -311,12 +311,12 @@ func TestNamesFollowFilterAndRange(t *testing.T) {
 		{"all", "/", []string{"PropertiesexchangeColumn", "Headerstenant 3% Filter", "search above"}, []string{"rare-99", "damaged"}},
 		{"found", "/?find=ONLY", []string{"only-here <1% Filter"}, []string{"tenant", "rarer"}},
 		{"none", "/?find=%3Cb%3E", []string{"No name contains <b>"}, nil},
-		{"filter", "/?q=tenant+%3D+t1", []string{"Headerstenant Filter"}, []string{"only-here", "rare-"}},
+		{"filter", "/?q=tenant+%3D+t1", []string{"Headerstenant Column Clear"}, []string{"only-here", "rare-"}},
 		{"no match", "/?q=tenant+%3D+t9", []string{"PropertiesexchangeColumn", "No header names here"}, nil},
 		{"range", "/?to=2026-03-01T12:00:04Z", []string{"tenant Filter"}, []string{"rare-"}},
-		{"open", "/?facet=tenant&q=tenant", []string{"tenant Filter Column t0 3 = ≠", "9 of 9 matching have it with it as column"}, nil},
-		{"a path", "/?facet=x.y", []string{"x.y No message has a value. 0 of 260 have it without as column"}, nil},
-		{"a property", "/?facet=$exchange", []string{`exchangeColumn "" 251`, "260 of 260 have it with it as column"}, nil},
+		{"open", "/?facet=tenant&q=tenant", []string{"tenant Filter Column t0 not 3"}, nil},
+		{"a path", "/?facet=x.y", []string{"not set not 260"}, nil},
+		{"a property", "/?facet=$exchange", []string{`exchangeColumn "" not 251`}, nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			got := names(tt.path)

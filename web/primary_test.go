@@ -28,8 +28,8 @@ func TestLinksToAllQueuesIncludeThoseBesideThePrimary(t *testing.T) {
 
 	for _, c := range []struct{ page, attribute, value string }{
 		{"/s/dlq/failures", "id", "all-messages"},
-		{"/s/dlq/?facet=order", "class", "follow"},
-		{"/?facet=order", "class", "follow"},
+		{"/s/dlq/m/1", "class", "follow"},
+		{"/m/1", "class", "follow"},
 	} {
 		link, _ := attr(find(f.get(c.page).want(http.StatusOK).html(), c.attribute, c.value), "href")
 		if rows := f.get(link).want(http.StatusOK).rows(); len(rows) != 2 {

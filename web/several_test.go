@@ -301,7 +301,7 @@ func TestSourceAmongProperties(t *testing.T) {
 	f := newSeveral(t, 5) // three of orders, two of payments.dlq
 	f.get("/").want(http.StatusOK).wantText("facet=%24source")
 	page := f.get("/?facet=%24source").want(http.StatusOK)
-	for link, n := range map[string]int{"%24source+%3D+orders": 3, "%24source+%3D+payments.dlq": 2} {
+	for link, n := range map[string]int{"%24source+%3D+%27orders%27": 3, "%24source+%3D+%27payments.dlq%27": 2} {
 		page.wantText("q=" + link + `"`)
 		if got := strings.Count(string(f.get("/api/messages?q="+link).body), `"seq":`); got != n {
 			t.Errorf("%s gives %d messages, want %d", link, got, n)

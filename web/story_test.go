@@ -60,8 +60,6 @@ func TestFollow(t *testing.T) {
 	// A value of an opened message leads there, from the page of one source too.
 	f.get("/s/orders/m/1").want(http.StatusOK).wantText(
 		`<a href="/?q=id+%3D+%274711%27&amp;steps=1" class="follow">Follow across all queues`)
-	f.get("/s/orders/?facet=id").want(http.StatusOK).wantText(
-		`href="/?q=id+%3D+%274711%27&amp;steps=1" aria-label="Follow across all queues"`)
 	// Opened beside it, the message is in the story still.
 	beside := f.get("/s/payments.dlq/m/2?all=1&q=id+%3D+%274711%27&steps=1", "Accept", "text/html").want(http.StatusOK)
 	if got := strings.Join(beside.rows(), " "); got != "orders:1 orders:2 payments.dlq:2" {

@@ -76,6 +76,8 @@ func timings() []figure {
 		{columns + "facet", "columns-x", atLeast, 40, "values of a header by index, speed over a scan", scan},
 		{columns + "needle", "first/plain", atMost, 1.3, "building an index over a scan", units("first-ms", "plain-ms")},
 		{columns + "ingest", "ingest-share", atLeast, 0.97, "ingest rate with indexes over without", nil},
+		{"BenchmarkSidebar/three-open", "now/then", atMost, 3, "a click with three open headers, time over release fee19a8's with one", paints},
+		{"BenchmarkSidebar/none-open", "now/then", atMost, 1.1, "a filtered page with no open header, time over release fee19a8's", paints},
 		{opening + "json-1KiB", "now/then", atMost, 1.5, "opening 1 KiB of JSON, time over release 694f3ea's", paints},
 		{opening + "text-1KiB", "now/then", atMost, 1.5, "opening 1 KiB of text, time over release 694f3ea's", paints},
 		{opening + "binary-1KiB", "now/then", atMost, 1.5, "opening 1 KiB of bytes, time over release 694f3ea's", paints},

@@ -25,6 +25,11 @@ func takeGuidePicture(t *testing.T, name, site string) {
 	switch strings.TrimPrefix(name, guidePrefix) {
 	case "browse":
 		until(t, user.ctx, "a screenful", `document.querySelectorAll("#rows tr[data-seq]").length > 120`)
+		user.open("/?facet=retries&facet=tenant")
+		user.tick("acme", "tenant = 'acme'")
+		user.tick("globex", "tenant IN ('acme', 'globex')")
+		user.saveGuidePicture(guidePrefix + "facets")
+
 		user.open("/")
 		do(t, user.ctx, "open a message", chromedp.Click("#rows tr:nth-child(5) a"))
 		user.reads("#inspector", "event-version")
@@ -52,7 +57,11 @@ func takeGuidePicture(t *testing.T, name, site string) {
 	}
 
 	user.pointAt(2, 2)
-	picture, err := chromedp.Run(user.ctx, chromedp.CaptureScreenshot())
-	noError(t, err)
-	noError(t, os.WriteFile(filepath.Join(manualDir, name+".png"), picture, 0o600))
+	user.saveGuidePicture(name)
+}
+
+func (p *newcomer) saveGuidePicture(name string) {
+	picture, err := chromedp.Run(p.ctx, chromedp.CaptureScreenshot())
+	noError(p.t, err)
+	noError(p.t, os.WriteFile(filepath.Join(manualDir, name+".png"), picture, 0o600))
 }

@@ -128,7 +128,7 @@ func (p *newcomer) click(words string) {
 // clickType filters by one of the types of the header whose values are shown.
 func (p *newcomer) clickType(name string) {
 	p.t.Helper()
-	p.hitAmong("#facet .types a", name)
+	p.hitAmong("#facet .types a.has", name)
 	until(p.t, p.ctx, "the list is filtered", `location.search.includes("type%28") && document.readyState === "complete"`)
 }
 

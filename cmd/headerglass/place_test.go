@@ -119,7 +119,7 @@ func TestPlaceIsKeptWhilePaused(t *testing.T) {
 	position := eval[string](t, p.ctx, listPosition)
 
 	p.hitAmong("#names a.has", "Values")
-	p.reads("#facet", " it")
+	p.awaitTrue("the values are listed", `!!document.querySelector("#facet li")`)
 	p.standsStillAt(position)
 
 	p.find("$seq > 0")

@@ -195,7 +195,8 @@
 //     duplicate.go, malformed.go, malformedbody.go, violates.go, calculated.go.
 //   - The values that conditions test: datum.go, operand.go, props.go, failureprops.go,
 //     bodyfield.go, bodylayers.go, elements.go, timeliteral.go, expression.go, calculationvalues.go,
-//     clock.go, number.go, fold.go.
+//     clock.go, number.go, fold.go, bodyheaders.go.
+//   - Durations: duration.go, timeunit.go, durationmistakes.go, clocknotes.go.
 //   - Matching one message: matcher.go, shape.go, layoutplan.go, required.go, live.go.
 //   - Columns: answers.go, columnplan.go, columnreader.go, columnkey.go, columntime.go,
 //     shelvedcolumns.go.
@@ -208,9 +209,10 @@
 //   - Failures: causes.go, groupkey.go, traits.go, stackparts.go, fingerprint.go.
 //   - Building and analyzing filters: term.go, conjoin.go, anycase.go, portable.go,
 //     redactedreads.go.
+//   - What a click does to a filter: choices.go, choice.go, options.go, optionvalue.go.
 //   - Help with typing a filter: help.go, complete.go, completevalue.go, notes.go, nearmiss.go,
 //     lone.go.
 //   - Hints from the values that conditions meet: valuesample.go, valueprobes.go, valuenotes.go,
-//     nearvalue.go, nearpath.go, mismatch.go, logicnotes.go, excludedsearch.go, offer.go.
+//     nearvalue.go, nearpath.go, mismatch.go, logicnotes.go, excludedsearch.go, escapes.go, offer.go.
 //   - Earlier names: deprecated.go.
 package query

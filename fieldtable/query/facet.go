@@ -42,6 +42,8 @@ type FacetValue struct {
 	Tag   byte
 	Count uint64
 	unit  fieldtable.Unit // of timestamps
+	// inArray and redacted are set only for [Parts.Options].
+	inArray, redacted bool
 }
 
 // Type returns the name of the value's type, or "" for a property.
@@ -104,13 +106,17 @@ func (q *Filter) Facet(ctx context.Context, s archive.Snapshot, r PageRequest, o
 
 // Facet counts the values of an operand, and returns the most frequent ones, at most limit.
 func (p Parts) Facet(ctx context.Context, o *Operand, limit int) (Facet, error) {
+	return p.facet(ctx, o, limit, false)
+}
+
+func (p Parts) facet(ctx context.Context, o *Operand, limit int, forOptions bool) (Facet, error) {
 	f := Facet{Operand: o.text, Tags: map[byte]uint64{}}
 	var values, unreadable uint64
 	found, err := tally[struct{}, *facetCounter]{
 		table: heavy.New[struct{}](max(maxDistinct, limit), nil),
 		once:  limit == AllOrNone,
 		newCollector: func(part int, table *heavy.Table[struct{}], columns archive.Columns) *facetCounter {
-			c := &facetCounter{table: table}
+			c := &facetCounter{table: table, forOptions: forOptions}
 			c.valueCollector = newValueCollector(&p[part], o, columns, c.count)
 			return c
 		},
@@ -153,6 +159,8 @@ type facetCounter struct {
 	// seen has the hashes of the keys of one array.
 	seen map[uint64]bool
 	seed maphash.Seed
+	// forOptions keeps apart what a click cannot select alike; see markKey.
+	forOptions bool
 }
 
 func (c *facetCounter) count(s *Scratch, d *datum, times uint64) {
@@ -163,6 +171,7 @@ func (c *facetCounter) count(s *Scratch, d *datum, times uint64) {
 		return
 	}
 	c.key = c.appendValueKey(c.key[:0], s, d)
+	c.markKey(d, false)
 	c.addKey(times)
 }
 
@@ -178,7 +187,7 @@ func (o *operandReader) appendValueKey(dst []byte, s *Scratch, d *datum) []byte 
 	var unit fieldtable.Unit
 	text := s.displayed(d)
 	if len(text) > maxFacetText {
-		text, cut = text[:maxFacetText], 1
+		text, cut = text[:maxFacetText], keyCut
 	}
 	if d.value != nil {
 		kind, tag = d.value.Kind(), d.value.Tag()
@@ -202,5 +211,8 @@ func valueKeyTraits(key []byte) (cut bool, kind fieldtable.Kind) {
 // facetValueOf decodes the key that appendValueKey has written.
 func facetValueOf(key string) FacetValue {
 	text, rest := key[:len(key)-4], key[len(key)-4:]
-	return FacetValue{Text: text, Cut: rest[0] == 1, Kind: fieldtable.Kind(rest[1]), Tag: rest[2], unit: fieldtable.Unit(rest[3])}
+	return FacetValue{
+		Text: text, Cut: rest[0]&keyCut != 0, Kind: fieldtable.Kind(rest[1]), Tag: rest[2], unit: fieldtable.Unit(rest[3]),
+		inArray: rest[0]&keyInArray != 0, redacted: rest[0]&keyRedacted != 0,
+	}
 }

@@ -24,6 +24,7 @@ func (c *facetCounter) countElements(s *Scratch, array *datum, times uint64) (co
 		}
 
 		c.key = c.appendValueKey(c.key[:0], s, element)
+		c.markKey(element, true)
 		if hash := maphash.Bytes(c.seed, c.key); !c.seen[hash] {
 			c.seen[hash] = true
 			c.addKey(times)
@@ -41,4 +42,26 @@ func (c *facetCounter) countElements(s *Scratch, array *datum, times uint64) (co
 
 func (v FacetValue) isEmptyArray() bool {
 	return v.Kind == fieldtable.KindArray && v.Text == emptyArray
+}
+
+// The flags in the first of a key's four last bytes.
+const (
+	keyCut = 1 << iota
+	keyInArray
+	keyRedacted
+)
+
+// markKey adjusts the key of d for [Parts.Options]. All redacted values share one key, and so do the objects of a body.
+func (c *facetCounter) markKey(d *datum, inArray bool) {
+	const traitBytes = 4
+
+	switch {
+	case !c.forOptions:
+	case inArray:
+		c.key[len(c.key)-traitBytes] |= keyInArray
+	case d.nested() && d.value == nil && string(d.bytes) != emptyArray:
+		c.key = appendKeyTraits(append(c.key[:0], d.jsonKind().String()...), 0, d.jsonKind(), 0, 0)
+	case d.removed && !d.nested() && d.class != classVoid:
+		c.key = appendKeyTraits(c.key[:0], keyRedacted, fieldtable.KindInvalid, 0, 0)
+	}
 }

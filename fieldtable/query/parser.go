@@ -39,6 +39,8 @@ type parser struct {
 	// mistakes refuse the filter once it has been read. saved is set by CompileSaved.
 	mistakes []durationMistake
 	saved    bool
+	// spans is set while ReadChoices parses.
+	spans *[]sourceSpan
 }
 
 func parse(src string) (node, []string, *Error) {
@@ -160,7 +162,7 @@ func (p *parser) enter(by token) *Error {
 }
 
 func (p *parser) or() (node, *Error)  { return p.list("OR", p.and) }
-func (p *parser) and() (node, *Error) { return p.list("AND", p.not) }
+func (p *parser) and() (node, *Error) { return p.list("AND", p.conjunct) }
 
 func (p *parser) list(keyword string, operand func() (node, *Error)) (node, *Error) {
 	var nodes []node

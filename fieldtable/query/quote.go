@@ -1,6 +1,7 @@
 package query
 
 import (
+	"slices"
 	"unicode"
 	"unicode/utf8"
 )
@@ -32,7 +33,7 @@ func Text(s string) string { return string(appendText(nil, s)) }
 
 // appendText writes s in single quotes.
 func appendText(dst []byte, s string) []byte {
-	dst = append(dst, '\'')
+	dst = append(slices.Grow(dst, len(s)+len("''")), '\'')
 	for i := range len(s) {
 		if s[i] == '\'' {
 			dst = append(dst, '\'')

@@ -264,9 +264,9 @@ var parameters = [...]Parameter{
 		write: func(s *State) string { return small(s.Limit) },
 	},
 	{
-		Name: "facet", Meaning: "the header whose values are counted", Pages: onLists | OnFeed,
-		read:  func(s *State, v string) bool { s.Facet = v; return len(v) <= maxFacet },
-		write: func(s *State) string { return s.Facet },
+		Name: "facet", Meaning: "the headers whose values are counted", Pages: onLists | OnFeed, Repeats: true,
+		read:   func(s *State, v string) bool { s.openFacet(v); return len(v) <= maxFacet },
+		values: func(s *State) []string { return s.OpenFacets() },
 	},
 	{
 		Name: "find", Meaning: "text that the header names in the sidebar must contain", Pages: onLists | OnFeed,

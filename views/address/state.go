@@ -74,7 +74,7 @@ type State struct {
 	Full    bool          // view=full: the message without the list
 	All     bool          // all=1: the message beside the list of all sources
 	Limit   int           // limit: rows a page; 0 = the default
-	Facet   string        // facet: the header whose values are counted, as a filter names it
+	Facet   string        // facet: the header whose values were opened last, as a filter names it
 	Sort    Sort          // sort: the column that a page is put in order by
 	Find    string        // find: what the names in the panel hold; "" = all are listed
 	Damaged bool          // damaged=1: messages that the filter cannot decide are listed too
@@ -94,6 +94,8 @@ type State struct {
 
 	// Local is the browser's zone, if the user prefers it to Zone. It is in no URL.
 	Local *time.Location
+
+	earlierFacets []string // see OpenFacets
 
 	known keyed // a filter whose key need not be made again for each link
 }
@@ -231,6 +233,7 @@ func (s *State) fields(pages Pages) []field {
 // encode writes fields as a URL's query.
 func encode(fields []field) string {
 	var b strings.Builder
+	b.Grow(48 * len(fields)) // a page writes thousands
 	for i, f := range fields {
 		if i > 0 {
 			b.WriteByte('&')

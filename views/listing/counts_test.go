@@ -35,10 +35,6 @@ func TestCountsRead(t *testing.T) {
 			[3]string{"", "1 damaged may match too: show it", "2 damaged may match too: show them"},
 		},
 		{
-			"with a value", func(n uint64) string { return facet(query.Facet{With: n, Matched: 2, Complete: true}, 2) },
-			[3]string{"0 of 2 matching have it", "1 of 2 matching has it", "2 of 2 matching have it"},
-		},
-		{
 			"other values", func(n uint64) string { return facet(query.Facet{Other: n, Complete: true}, 2) },
 			[3]string{"", "1 other value", "2 other values"},
 		},

@@ -10,7 +10,7 @@ type Page struct {
 	Bar   QueryBar
 	Keys  KeyList
 	Chart Histogram
-	// Facet is the values of the header that the query names; nil when it names none.
+	// Facet is the values of the header that was opened last; nil when none is open.
 	Facet *Facet
 	List  List
 	// Sources are the lines of the overview; none: there is one source only.
@@ -19,5 +19,10 @@ type Page struct {
 
 // InPart reports whether something on the page has not been counted to the end.
 func (p Page) InPart() bool {
+	for _, f := range p.Keys.Facets {
+		if f.InPart() {
+			return true
+		}
+	}
 	return p.Keys.InPart || p.Chart.InPart() || p.Facet.InPart() || p.List.Count != nil && !p.List.Count.Complete
 }

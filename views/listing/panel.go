@@ -33,9 +33,13 @@ type KeyList struct {
 	SourceNoun string
 	// Properties are the names of the AMQP properties that occur, such as "message_id".
 	Properties []string
-	drawn      string // Keys as they are drawn, from Fit; "": not yet
-	facet      *Facet // of the name that is open, from Fit
-	chart      Histogram
+	// Facets has the values of the open names, by their spelling in the URL.
+	Facets map[string]*Facet
+	// Matches are the names of the filter's matches, if Keys and Messages count more messages than those.
+	Matches *query.Names
+	drawn   string // Keys as they are drawn, from Fit; "": not yet
+	facet   *Facet // of the name that was opened last, from Fit
+	chart   Histogram
 }
 
 // offeredProperty is a property, or what death left in a header, that the panel offers by itself.
@@ -72,51 +76,6 @@ func (k KeyList) lists(operand string) bool {
 // keyCondition is the filter "has this header", whose name is given as a filter has it.
 func keyCondition(name string, k archive.KeyCount) string { return query.Presence(name, k.Tags) }
 
-// Facet is how the values of a header are spread over the messages that match, or what is wrong
-// with how the header is named.
-type Facet struct {
-	query.Facet
-	// Error says what is wrong with Operand; nil = nothing, and the rest is set.
-	Error *query.Error
-	// Kept is how many messages there are, of which a count that is not complete has looked at
-	// some.
-	Kept  uint64
-	drawn string // Values as they are drawn, from Fit; "": not yet
-}
-
-// InPart reports whether the time limit ended the count.
-func (f *Facet) InPart() bool { return f != nil && f.Error == nil && !f.Complete }
-
-func (f *Facet) has() string   { return query.Presence(f.Operand, f.Tags) }
-func (f *Facet) lacks() string { return "NOT " + f.has() }
-
-// Fit leaves out values, the rarest first, until they take size bytes at most as they are drawn.
-func (f *Facet) Fit(ctx context.Context, h Histogram, links address.Links, size int) (*Facet, error) {
-	if f == nil || f.Error != nil {
-		return f, nil
-	}
-	fits := *f
-	and := links.Ands()
-	ctx = templ.InitializeContext(ctx) // once for all of them
-	var drawn bytes.Buffer
-	for i, v := range f.Values {
-		before := drawn.Len()
-		if err := valueItem(v, f, h, and, links.Follow).Render(ctx, &drawn); err != nil {
-			return f, err
-		}
-		if drawn.Len() > size {
-			drawn.Truncate(before)
-			fits.Values = f.Values[:i]
-			for _, v := range f.Values[i:] {
-				fits.Other += v.Count
-			}
-			break
-		}
-	}
-	fits.drawn = drawn.String()
-	return &fits, nil
-}
-
 // tagCount is how often a header had one type.
 type tagCount struct {
 	tag   byte
@@ -135,17 +94,11 @@ func tagCounts(tags map[byte]uint64) []tagCount {
 	return counts
 }
 
-// rareFirst turns counts round: the odd one out is what is looked for.
-func rareFirst(counts []tagCount) []tagCount {
-	slices.Reverse(counts)
-	return counts
-}
-
 // nameBytes is what a name takes as it is drawn, as a rule.
 const nameBytes = 1 << 9
 
 // Fit leaves out names, the rarest first, until the panel takes size bytes at most as it is drawn.
-// f is the values of the name that is open; nil where they come from elsewhere.
+// f is the values of the name that was opened last; nil where they come from elsewhere.
 func (k KeyList) Fit(
 	ctx context.Context, f *Facet, h Histogram, links address.Links, size int,
 ) (KeyList, error) {
@@ -153,6 +106,9 @@ func (k KeyList) Fit(
 	fits.Keys, fits.More = nil, k.More+len(k.Keys)
 	k.facet, k.chart = f, h
 	to := linksOfNames(links)
+	for _, open := range k.Facets { // they have a limit of their own
+		size += len(open.drawn)
+	}
 	ctx = templ.InitializeContext(ctx) // once for all of them
 	var drawn bytes.Buffer
 	drawn.Grow(min(size, len(k.Keys)*nameBytes))

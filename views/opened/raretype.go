@@ -18,13 +18,22 @@ type typeCounts struct {
 
 // usualType returns words such as "int32 in 98 % of messages" if the type of f is rare, and else "".
 func (c typeCounts) usualType(f fieldtable.Field) string {
-	for _, header := range c.names {
-		if header.Key == string(f.Name) {
-			return c.compare(header, f.Value.Kind())
-		}
+	if header := c.of(f); header.Tags != nil {
+		return c.compare(header, f.Value.Kind())
 	}
 
 	return ""
+}
+
+// of returns the zero value for a header that has not been counted.
+func (c typeCounts) of(f fieldtable.Field) archive.KeyCount {
+	for _, header := range c.names {
+		if header.Key == string(f.Name) {
+			return header
+		}
+	}
+
+	return archive.KeyCount{}
 }
 
 func (c typeCounts) compare(header archive.KeyCount, own fieldtable.Kind) string {

@@ -398,7 +398,12 @@ func (b *treeBuilder) node(f fieldtable.Field, index int, array bool, path strin
 		return n
 	}
 	n.copied = b.copySource(&n, f.Value)
-	n.Is, n.Not = query.ValueConditions(path, f.Value)
+	var tags map[byte]uint64
+	if n.Filter != "" {
+		tags = b.types.of(f).Tags
+	}
+	n.Is = query.ChoiceCondition(path, f.Value, tags)
+	_, n.Not = query.ValueConditions(path, f.Value)
 	if !array {
 		n.CodeURL = b.Links.Opened(b.Key, func(q *address.State) { q.Tab, q.At, q.Skip = address.TabCode, n.Offset, 0 })
 	}

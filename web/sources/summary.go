@@ -35,6 +35,15 @@ type Summary struct {
 // that they are not complete. Where split is not nil, its values are counted and split the
 // histogram. Without a filter, a range and a split no message is read. It waits for a query slot.
 func (v View) Summary(ctx context.Context, q Query, split *query.Operand, limit time.Duration) (Summary, error) {
+	return v.summary(ctx, q, split, true, limit)
+}
+
+// SplitSummary is Summary without its Facet, for a page that gets the values from [View.Options].
+func (v View) SplitSummary(ctx context.Context, q Query, split *query.Operand, limit time.Duration) (Summary, error) {
+	return v.summary(ctx, q, split, false, limit)
+}
+
+func (v View) summary(ctx context.Context, q Query, split *query.Operand, withFacet bool, limit time.Duration) (Summary, error) {
 	f, r := q.Filter, q.request()
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -55,7 +64,7 @@ func (v View) Summary(ctx context.Context, q Query, split *query.Operand, limit 
 	scan := Request{PageRequest: query.PageRequest{Dialect: r.Dialect, From: r.From, To: r.To}}
 	ended := func(err error) bool { return err != nil && !errors.Is(err, context.DeadlineExceeded) }
 	switch {
-	case split != nil:
+	case split != nil && withFacet:
 		facet, err := v.facet(ctx, f, scan, split, mostValues)
 		if ended(err) {
 			return sum, err

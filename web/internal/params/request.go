@@ -168,7 +168,7 @@ func (p *Parser) state(r *http.Request) (address.State, error) {
 	}
 	if q.Key != "" && q.Q == "" {
 		var ok bool
-		if q.Q, ok = p.filters.get(q.Key); !ok {
+		if q.Q, ok = q.FilterOfKey(p.filters.get); !ok {
 			return q, ErrForgotten
 		}
 	}
@@ -220,6 +220,18 @@ func (r *Request) compile() (err error) {
 		}
 	}
 	return nil
+}
+
+// Under returns the query of the request with another filter in the search box.
+func (r *Request) Under(filter string) (sources.Query, error) {
+	other := *r
+	other.Q = filter
+	other.Columns = nil
+	err := other.compile()
+
+	q := r.Query
+	q.Filter = other.Query.Filter
+	return q, cmp.Or(err, other.FilterErr)
 }
 
 // SetColumns replaces the columns of the request.

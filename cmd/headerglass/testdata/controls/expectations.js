@@ -199,17 +199,32 @@ const listing = [
 /** @type {Expectation[]} */
 const filtering = [
   {
+    name: "choose a value", selector: ".facet a.has", changes: ["filter"], context: (link) => link.title,
+    does: "a filter that has its condition, and its box ticked",
+    holds: (_, now, { context }) => now.filter.includes(context.slice("Only ".length)) && $(".facet [aria-checked=true]"),
+  },
+  {
+    name: "tick a value", selector: ".facet .check", changes: ["filter"],
+    does: "another filter",
+    holds: (before, now) => now.filter !== before.filter,
+  },
+  {
+    name: "clear a choice", selector: "#names .clear", changes: ["filter"], context: (link) => link.ariaLabel,
+    does: "a filter without that choice",
+    holds: (before, now, { context }) => now.filter.length < before.filter.length && !$$("#names .clear").some((link) => link.ariaLabel === context),
+  },
+  {
     name: "search", label: /^Filter$|^Search$/, selector: "#filter *", changes: ["filter"], sample: () => "tenant = acme",
     does: "the messages that match the typed filter",
     holds: async (_, now, { typed }) => now.filter === typed && $("#rows") && (!now.rows.length || matches(now.rows[0], typed)),
   },
   {
-    name: "exclude", label: /^Not |^Exclude this value$|^exclude its value$|^without$/, narrows: true, onHeader: true, times: 3, inEachTour: true,
+    name: "exclude", label: /^Not |^Exclude this value$|^exclude its value$/, narrows: true, onHeader: true, times: 3, inEachTour: true,
     does: "a filter that leaves out the value",
     holds: async (before, now) => /<>|!=|NOT|IS NULL/.test(addedCondition(before, now)) && !(before.page === "message" && await matches(before.message, now.filter)),
   },
   {
-    name: "only", label: /^Only (messages|this|[a-z]+$)|^Filter by (?!a field)|^filter by the|^Messages with this header$|\nFilter: /, narrows: true, onHeader: true,
+    name: "only", label: /^Only messages|^Filter by (?!a field)|^filter by the|^Messages with this header$/, narrows: true, onHeader: true,
     does: "a filter that keeps the messages with it",
     holds: async (before, now, { path, first }) => (first || addedCondition(before, now)) && now.rows.length && now.filter.includes(path) && matches(before.page === "message" ? before.message : now.rows[0], now.filter),
   },
@@ -270,7 +285,7 @@ const filtering = [
   {
     name: "values", label: /^Values of |^Close the values$|^Count its values$|^Show the values$/, context: (link) => link.ariaExpanded === "true", inEachTour: true,
     does: "its values, or none if they were shown",
-    holds: (_, now, { context: wasOpen }) => (wasOpen ? !$("#facet") : $("#facet .do")),
+    holds: (before, now, { context: wasOpen }) => (wasOpen ? $$(".facet").length < before.url.split("facet=").length - 1 : $("#facet > ul")),
   },
   {
     name: "find a name", label: /^Find a header/, sample: () => "custom",

@@ -13,7 +13,7 @@
  */
 
 const controlSelector = "a[href], button, summary, select, textarea, input:not([type=hidden], [type=file])";
-const regionSelector = "[popover], details.range, #rows, thead, #facet, #tree, .props, nav[aria-label], " +
+const regionSelector = "[popover], details.range, #rows, thead, .facet, #tree, .props, nav[aria-label], " +
   "section[aria-label], aside[aria-label], [role=region], header.top, main";
 
 /** The tour does not go on from these pages. The tests of actions press their controls. */

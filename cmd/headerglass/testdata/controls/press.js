@@ -230,7 +230,10 @@ function lostSelection({ before, first }, now, expectation) {
   if (!from || !selectingPages.includes(from.page) || !selectingPages.includes(now.page)) return "";
 
   if (!changes.includes("queue") && now.queue !== from.queue) return `the queue is "${now.queue}", and was "${from.queue}"`;
-  const keepsFilter = expectation.narrows ? now.filter.includes(from.filter) : now.filter === from.filter;
+  // A click on a value rewrites the condition on its own header.
+  const [header] = from.filter.split(" ");
+  const kept = expectation.onHeader && now.filter.startsWith(`${header} `) ? header : from.filter;
+  const keepsFilter = expectation.narrows ? now.filter.includes(kept) : now.filter === from.filter;
   return keepsFilter || changes.includes("filter") ? "" : `the filter is "${now.filter}", and was "${from.filter}"`;
 }
 

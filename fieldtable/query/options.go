@@ -1,0 +1,351 @@
+package query
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/headerglass/headerglass/fieldtable"
+)
+
+const (
+	// frequentOptions is how many values are listed for their counts.
+	frequentOptions = 20
+	// chosenOptions is how many more are listed because the filter names them.
+	chosenOptions = 50
+)
+
+// Options are the checkboxes of one header or property.
+type Options struct {
+	// Types is empty unless the operand has several, or the filter chooses one. The rarest comes first.
+	Types []Option
+	// Values are sorted by their text, because values that are sorted by count trade places as messages arrive.
+	// "Not set" comes last.
+	Values []Option
+	// Other counts the values that are not listed, and Redacted those that cannot be.
+	Other, Redacted uint64
+	// Estimated is set if a count may be wrong although the facet is complete.
+	Estimated bool
+}
+
+// Option is a value, a type or "not set". Its Count is the number of messages that Only selects.
+type Option struct {
+	FacetValue
+
+	Unset bool
+	// Named is set if the filter names it. Ticked is also set if the filter only excludes others.
+	Named, Ticked bool
+	// Condition selects it. It is "" for a value that is too long, which then has no filters either.
+	Condition string
+	// Only, Toggle and Not are the whole filter after a click on it, on its checkbox and on "not".
+	Only, Toggle, Not string
+
+	term    term
+	members []*countedValue
+	// needsCount is set if adding up its members does not give the number of messages.
+	needsCount bool
+}
+
+// Options counts the values of an operand for the checkboxes of a filter. The parts must select what
+// [Choices.Without] that operand does. The facet has only the totals.
+// If ctx ends first, its error comes with what was counted so far.
+func (p Parts) Options(ctx context.Context, o *Operand, c Choices) (Facet, Options, error) {
+	f, err := p.facet(ctx, o, maxDistinct, true)
+	options := c.Options(f)
+
+	for i := 0; i < len(options.Values) && err == nil; i++ {
+		if option := &options.Values[i]; option.needsCount {
+			option.Count, err = p.countWith(ctx, option.Condition, &options)
+		}
+	}
+
+	f.Complete = err == nil
+	f.Values = nil
+	return f, options, err
+}
+
+func (p Parts) countWith(ctx context.Context, condition string, options *Options) (total uint64, err error) {
+	for i := 0; i < len(p) && err == nil; i++ {
+		narrowed, tooLong := Compile(Conjoin(p[i].Filter.String(), condition))
+		if tooLong != nil {
+			options.Estimated = true
+			break
+		}
+
+		var n Count
+		n, err = narrowed.Count(ctx, p[i].Snapshot, p[i].Request)
+		total += n.Matched
+	}
+	return total, err
+}
+
+// Options returns the checkboxes for values that have been counted. [Parts.Options] also corrects the counts of
+// values that one message can have twice.
+func (c Choices) Options(f Facet) Options {
+	b := optionBuilder{facet: &f, own: c.of(f.Operand)}
+	b.readValues()
+	b.addValues()
+	b.addTypes()
+	b.addNamed()
+
+	slices.SortStableFunc(b.Values, func(x, y Option) int {
+		return cmp.Or(cmp.Compare(numberOrLast(x.Text), numberOrLast(y.Text)),
+			strings.Compare(strings.ToLower(x.Text), strings.ToLower(y.Text)), strings.Compare(x.Text, y.Text), cmp.Compare(x.Kind, y.Kind))
+	})
+	b.addUnset()
+
+	for _, list := range [...][]Option{b.Types, b.Values} {
+		for i := range list {
+			b.addClicks(&list[i], c)
+		}
+	}
+	return b.Options
+}
+
+type optionBuilder struct {
+	Options
+
+	facet *Facet
+	own   choice
+
+	values []countedValue
+	voids  uint64
+	// hasEach is set for an operand with [*], several if one message can have several values for that or any reason.
+	hasEach, several bool
+	scratch          Scratch
+}
+
+func (b *optionBuilder) readValues() {
+	var prop *property
+	if operand, _, err := parseOperand(b.facet.Operand); err == nil {
+		prop = operand.prop
+		b.hasEach = operand.hasEach()
+	}
+
+	b.several = b.hasEach
+	b.values = make([]countedValue, 0, len(b.facet.Values))
+	for _, v := range b.facet.Values {
+		switch {
+		case v.Kind == fieldtable.KindVoid:
+			b.voids += v.Count
+		case v.redacted:
+			b.Redacted += v.Count
+		default:
+			b.values = append(b.values, newCountedValue(v, prop))
+			b.several = b.several || v.inArray
+		}
+	}
+
+	// The same value may be among the unlisted ones, with another type.
+	b.Estimated = b.facet.Bounded && len(b.facet.Tags) > 1
+}
+
+func (b *optionBuilder) namedTerms() []term {
+	terms := slices.Concat(b.own.included, b.own.excluded)
+	return terms[:min(len(terms), chosenOptions)]
+}
+
+func (b *optionBuilder) addValues() {
+	named := b.namedTerms()
+	for i := range b.values {
+		v := &b.values[i]
+		isNamed := func(t term) bool { return t.selects(&b.scratch, v) }
+		if v.listed || len(b.Values) >= frequentOptions+chosenOptions || (len(b.Values) >= frequentOptions && !slices.ContainsFunc(named, isNamed)) {
+			continue
+		}
+
+		option := b.optionOf(v)
+		b.Values = slices.DeleteFunc(b.Values, func(earlier Option) bool { return option.term.value != nil && b.covers(option.term, &earlier) })
+		b.Values = append(b.Values, option)
+		v.listed = true
+		for _, member := range option.members {
+			member.listed = true
+		}
+	}
+
+	b.Other = b.facet.Other
+	for i := range b.values {
+		if !b.values[i].listed {
+			b.Other += b.values[i].Count
+		}
+	}
+}
+
+func (b *optionBuilder) optionOf(v *countedValue) Option {
+	if v.isContainer() {
+		return Option{FacetValue: v.FacetValue, term: term{types: typesNamed(v.Kind.String())}, needsCount: len(b.values) > 1 || b.hasEach}
+	}
+
+	value := v.literal(b.facet.Operand)
+	if value == nil {
+		return Option{FacetValue: v.FacetValue}
+	}
+	option := b.selectedBy(term{value: value}, v.FacetValue)
+
+	// The number 3 also selects the text 3. type() tells them apart, but does not look at the elements of an array.
+	var types []string
+	mixed := false
+	for _, member := range option.members {
+		if member.inArray || b.hasEach {
+			return option
+		}
+
+		if member.family() != v.family() {
+			mixed = true
+		} else if name := familyOf(member.Kind); !slices.Contains(types, name) {
+			types = append(types, name)
+		}
+	}
+	if mixed && types != nil {
+		return b.selectedBy(term{value, typesNamed(types...)}, v.FacetValue)
+	}
+	return option
+}
+
+// selectedBy returns the option for all the values that a term selects.
+func (b *optionBuilder) selectedBy(t term, shown FacetValue) Option {
+	option := Option{FacetValue: shown, term: t}
+	option.Count = 0
+
+	inArrays := 0
+	hasContainers := b.several
+	for i := range b.values {
+		v := &b.values[i]
+		hasContainers = hasContainers || isContainerKind(v.Kind)
+		if !t.selects(&b.scratch, v) {
+			continue
+		}
+
+		option.members = append(option.members, v)
+		option.Count += v.Count
+		if v.inArray {
+			inArrays++
+		}
+	}
+
+	mayBeUncounted := b.facet.Bounded || len(t.value.text) > maxFacetText/2 || b.voids > 0
+	option.needsCount = b.hasEach || inArrays > 1 || (hasContainers && t.value.spellsNested()) || (option.members == nil && mayBeUncounted)
+	return option
+}
+
+func (b *optionBuilder) addTypes() {
+	tags := b.facet.Tags
+	if b.hasEach || (len(tags) < 2 && !slices.ContainsFunc(b.namedTerms(), b.isUnlistedType)) {
+		return
+	}
+
+	rarestFirst := func(x, y byte) int { return cmp.Or(cmp.Compare(tags[x], tags[y]), cmp.Compare(x, y)) }
+	for _, tag := range slices.SortedFunc(maps.Keys(tags), rarestFirst) {
+		b.Types = append(b.Types, Option{
+			FacetValue: FacetValue{Kind: fieldtable.Lenient().Kind(tag), Tag: tag, Count: tags[tag]},
+			term:       term{types: &typeCheck{types: []typeName{{tag: tag}}}},
+		})
+	}
+}
+
+func (b *optionBuilder) isUnlistedType(t term) bool { return t.isType() && !b.lists(t) }
+
+func (b *optionBuilder) lists(t term) bool {
+	isCovered := func(option Option) bool { return b.covers(t, &option) }
+	return slices.ContainsFunc(b.Values, isCovered) || slices.ContainsFunc(b.Types, isCovered)
+}
+
+// addNamed lists what the filter names although no counted message has it.
+func (b *optionBuilder) addNamed() {
+	for _, t := range b.namedTerms() {
+		switch {
+		case t.isUnset() || b.lists(t):
+		case t.isType():
+			shown := FacetValue{Text: typeCondition(b.facet.Operand, t.types, false)}
+			b.Values = append(b.Values, Option{FacetValue: shown, term: t, needsCount: true})
+		default:
+			b.Values = append(b.Values, b.selectedBy(t, FacetValue{Text: string(t.value.text)}))
+		}
+	}
+}
+
+func (b *optionBuilder) addUnset() {
+	f := b.facet
+	count := f.Matched - min(f.Matched, f.With+f.Unreadable) + b.voids
+
+	// tenant != acme excludes "not set" without naming it.
+	isNamed := slices.ContainsFunc(b.own.included, term.isUnset) ||
+		(slices.ContainsFunc(b.own.excluded, term.isUnset) && !slices.ContainsFunc(b.own.excluded, term.isPlainValue))
+	if count > 0 || isNamed {
+		b.Values = append(b.Values, Option{FacetValue: FacetValue{Count: count}, Unset: true, needsCount: b.hasEach || f.Bounded})
+	}
+}
+
+// covers reports whether a term of the filter selects all of an option.
+func (b *optionBuilder) covers(t term, option *Option) bool {
+	switch {
+	case t.isUnset():
+		return option.Unset
+	case t == option.term:
+		return true
+	case t.isType():
+		return option.term.isType() && t.types.is(option.Tag, option.Kind) == isYes
+	case option.members == nil:
+		return t.sameValue(option.term)
+	}
+	return !slices.ContainsFunc(option.members, func(v *countedValue) bool { return !t.selects(&b.scratch, v) })
+}
+
+// without takes an option out of some terms. A typed retries = 3 ticks the number and the text, and one of them stays.
+func (b *optionBuilder) without(terms []term, option *Option) (rest []term) {
+	for _, t := range terms {
+		if !b.covers(t, option) {
+			rest = append(rest, t)
+			continue
+		}
+
+		for _, other := range slices.Concat(b.Types, b.Values) {
+			if b.covers(t, &other) && !b.covers(other.term, option) {
+				rest = append(rest, other.term)
+			}
+		}
+	}
+	return rest
+}
+
+func (b *optionBuilder) addClicks(option *Option, c Choices) {
+	if option.term.isUnset() && !option.Unset {
+		return
+	}
+
+	covers := func(t term) bool { return b.covers(t, option) }
+	included := slices.ContainsFunc(b.own.included, covers)
+	excluded := slices.ContainsFunc(b.own.excluded, covers)
+	onlyExcludes := len(b.own.included) == 0 && len(b.own.excluded) > 0
+	option.Named = included || excluded
+	option.Ticked = !excluded && (included || onlyExcludes)
+
+	only := choice{operand: b.own.operand, included: []term{option.term}, places: b.own.places}
+	option.Condition = only.condition(only.included, false)
+	option.Only = c.with(only)
+
+	remove := func(terms []term) []term { return b.without(terms, option) }
+	unwanted := option.term
+	if option.Kind == fieldtable.KindVoid { // OR IS NULL would bring it back
+		unwanted = term{}
+	}
+	option.Not = c.with(b.own.excluding(unwanted, remove, included, b.several))
+
+	toggled := b.own
+	switch {
+	case excluded:
+		toggled.excluded = remove(toggled.excluded)
+		if !onlyExcludes && !included {
+			toggled.included = slices.Concat(toggled.included, only.included)
+		}
+	case included:
+		toggled.included = remove(toggled.included)
+	case onlyExcludes:
+		toggled.excluded = slices.Concat(toggled.excluded, only.included)
+	default:
+		toggled.included = slices.Concat(toggled.included, only.included)
+	}
+	option.Toggle = c.with(toggled)
+}

@@ -1,0 +1,87 @@
+package listing
+
+import (
+	"slices"
+
+	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/views/address"
+)
+
+// shownNameBytes is how much of a name or a value the sidebar shows.
+const shownNameBytes = 120
+
+// nameLinks are the links of the sidebar's names.
+type nameLinks struct {
+	address.Links
+
+	and, values, column func(string) string
+	// open has the spelling in the URL of each open name, and clear the link that ends each choice. Both are by lineOf.
+	open, clear map[string]string
+}
+
+func linksOfNames(links address.Links) nameLinks {
+	to := nameLinks{
+		Links: links, and: links.Ands(), values: links.FacetToggles(), column: links.AddColumns(),
+		open: map[string]string{}, clear: map[string]string{},
+	}
+	for _, name := range links.State.OpenFacets() {
+		to.open[lineOf(name)] = name
+	}
+
+	choices := query.ReadChoices(links.State.Q)
+	if operands := choices.Operands(); operands != nil {
+		edit := links.Edits()
+		for _, operand := range operands {
+			to.clear[lineOf(operand)] = edit(choices.Without(operand))
+		}
+	}
+	return to
+}
+
+// lineOf returns the spelling of an operand that the sidebar's own links have: __TypeId__ is "__TypeId__" there.
+func lineOf(operand string) string {
+	exists, err := query.Compile(operand)
+	if err != nil {
+		return operand
+	}
+	if header, isHeader := exists.Word(); isHeader && len(exists.Keys()) == 1 && exists.Properties() == nil {
+		return query.Name([]byte(header))
+	}
+	return operand
+}
+
+func (to nameLinks) isOpen(line string) bool { return to.open[line] != "" }
+
+// unlisted returns the open names that have no line among the headers and properties, such as a field of the body.
+func (k KeyList) unlisted(to nameLinks) (lines []string) {
+	for line := range to.open {
+		if !k.lists(line) {
+			lines = append(lines, line)
+		}
+	}
+	slices.Sort(lines)
+	return lines
+}
+
+// facetOf returns the values of an open name, or nil if they were not counted. Only the last one splits the chart.
+func (k KeyList) facetOf(name string, links address.Links) (*Facet, Histogram) {
+	if name == links.State.Facet {
+		return k.facet, k.chart
+	}
+	return k.Facets[name], Histogram{}
+}
+
+// amongMatches returns how often the matches have a listed name, and how many they are.
+func (k KeyList) amongMatches(listed archive.KeyCount) (_ archive.KeyCount, messages uint64) {
+	if k.Matches == nil {
+		return listed, k.Messages
+	}
+
+	for _, key := range k.Matches.Keys {
+		if key.Key == listed.Key {
+			return key, k.Matches.Matched
+		}
+	}
+	return archive.KeyCount{Key: listed.Key}, k.Matches.Matched
+}
