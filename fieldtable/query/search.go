@@ -51,12 +51,11 @@ func newPhraseInHeaders(p *phrase) *everywhere {
 
 // shownTime reads the date that a page shows beside a timestamp. An abbreviation such as CST names several zones.
 func shownTime(text string) (at time.Time, ok bool) {
-	for _, zone := range [...]string{"", " UTC", " UTC-07", " UTC-0700"} {
-		if at, err := time.Parse(time.DateTime+zone, text); err == nil {
-			return at, true
-		}
+	local, _, _ := strings.Cut(text, " UTC")
+	if _, err := time.Parse(time.DateTime, local); err != nil {
+		return at, false
 	}
-	return at, false
+	return parseTime(text)
 }
 
 func (q *search) append(dst []byte) []byte { return appendSearch(dst, q.text, q.since) }

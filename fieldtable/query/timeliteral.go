@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 )
 
 // readTime sets the fields of l that say which time its text is.
@@ -103,27 +104,23 @@ func (p *parser) withTimeOfDay(date token) token {
 		p.lex.pos = whole.end
 		return whole
 	}
-	if date.kind != tokWord || len(date.text) != len(time.DateOnly) {
-		return date
-	}
-	if _, isDate := parseTime(date.text); !isDate {
+	if _, isDate := parseTime(date.text); !isDate || date.kind != tokWord {
 		return date
 	}
 
-	timeOfDay := regexp.MustCompile(`^( \d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d)?)( [A-Z]+(?:[+-]\d+)?\b)?`)
-	found := timeOfDay.FindStringSubmatch(p.lex.src[date.end:])
-	if found == nil {
+	// Compiling the pattern is slow, and a list may have a thousand dates.
+	if !strings.HasPrefix(p.lex.src[date.end:], " ") {
 		return date
 	}
 
-	for _, rest := range found[:2] { // what looks like a zone may be AND
-		if _, ok := parseTime(date.text + rest); ok {
-			p.tok = token{kind: tokWord, off: date.off, end: date.end + len(rest), text: date.text + rest}
-			p.lex.pos = p.tok.end
-			return p.tok
-		}
+	whole := regexp.MustCompile("^" + spelled.TimePattern()).FindString(p.lex.src[date.off:])
+	if _, ok := parseTime(whole); !ok || len(whole) <= len(date.text) {
+		return date
 	}
-	return date
+
+	p.tok = token{kind: tokWord, off: date.off, end: date.off + len(whole), text: whole}
+	p.lex.pos = p.tok.end
+	return p.tok
 }
 
 // withOffset extends a bare time by the offset in 2026-12-01T15:00:00+02:00, whose plus would otherwise add two headers.

@@ -5,10 +5,19 @@ import (
 	"time"
 )
 
-// zoneNamed reads a zone as the pages write it after a time: UTC, UTC-03, +0530 or CET. It does not know the
+// Offset writes the zone of t so that [Time] reads it back: UTC, UTC-08 or UTC+05:30. It leaves out an offset's seconds.
+func Offset(t time.Time) string {
+	offset := strings.TrimSuffix(t.Format("-07:00"), ":00")
+	if offset == "+00" {
+		return "UTC"
+	}
+	return "UTC" + offset
+}
+
+// zoneNamed reads a zone that follows a time: UTC, UTC-03, +0530 or CET. It does not know the
 // abbreviations that stand for several zones, such as CST, IST and PST.
 func zoneNamed(name string) (_ *time.Location, ok bool) {
-	if minutes, ok := minutesEast(name); ok {
+	if minutes, ok := minutesEast()[name]; ok {
 		return time.FixedZone(name, 60*minutes), true
 	}
 
@@ -21,10 +30,10 @@ func zoneNamed(name string) (_ *time.Location, ok bool) {
 	return nil, false
 }
 
-func minutesEast(abbreviation string) (minutes int, ok bool) {
+func minutesEast() map[string]int {
 	const hour = 60
 
-	minutes, ok = map[string]int{
+	return map[string]int{
 		"UTC": 0, "GMT": 0, "WET": 0,
 		"WEST": hour, "BST": hour, "CET": hour, "WAT": hour,
 		"CEST": 2 * hour, "EET": 2 * hour, "CAT": 2 * hour, "SAST": 2 * hour,
@@ -34,6 +43,5 @@ func minutesEast(abbreviation string) (minutes int, ok bool) {
 		"NZST": 12 * hour, "NZDT": 13 * hour,
 		"ADT": -3 * hour, "AST": -4 * hour, "EDT": -4 * hour, "EST": -5 * hour, "MDT": -6 * hour,
 		"MST": -7 * hour, "PDT": -7 * hour, "AKDT": -8 * hour, "AKST": -9 * hour, "HST": -10 * hour,
-	}[abbreviation]
-	return minutes, ok
+	}
 }
