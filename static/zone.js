@@ -11,7 +11,8 @@ export function moment(t) {
 document.addEventListener("formdata", ({ target, formData }) => {
   for (const { type, name, value } of root.dataset.zone ? target.elements : []) {
     const isTime = type === "datetime-local" || (type === "text" && ["from", "to"].includes(name));
-    const local = isTime && new Date(value.includes(":") ? value.replace(" ", "T") : `${value}T00:00`); // a date alone would be in UTC
+    const [, day, clock = "0:00"] = (isTime && /^\s*([\d-]{10})(?:[ T]([\d:.]+))?\s*$/.exec(value)) || [];
+    const local = day && new Date(`${day} ${clock}`); // a date alone would be in UTC
     if (+local && formData.get(name) === value) formData.set(name, local.toISOString());
   }
 });
@@ -34,5 +35,5 @@ document.addEventListener("mouseover", (event) => {
   const element = event.target.closest?.("time[datetime]");
   if (!element) return;
   const t = new Date(element.dateTime);
-  element.title = `${element.dateTime}\n${t.toLocaleString("sv", { timeZoneName: "shortOffset" })}\n${ago(t)}`;
+  element.title = `${element.dateTime}\n${t.toLocaleString("sv", { timeZoneName: "longOffset" }).replace("GMT", "UTC").replace("−", "-")}\n${ago(t)}`;
 });

@@ -170,7 +170,7 @@ func TestWords(t *testing.T) {
 		want string
 	}{
 		{"one to compare", compare.Page(shell.Frame{}, d), "Message 12,338 is selected for comparison. Add a second one."},
-		{"zone with a name", Document(zoned("Asia/Kolkata", viewtest.Now)), "Read IST"},
+		{"zone with a name", Document(zoned("Asia/Kolkata", viewtest.Now)), "Read UTC+05:30"},
 		{"zone without one", Document(zoned("America/Sao_Paulo", viewtest.Now)), "Read UTC-03"},
 		{"zone, no time", Document(zoned("Asia/Kolkata", time.Time{})), "Times Asia/KolkataLocal time zone"},
 	} {

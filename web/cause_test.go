@@ -88,7 +88,7 @@ func TestTheListOfCausesDoesNotWaitForExplanations(t *testing.T) {
 func TestThePageOfACause(t *testing.T) {
 	f := newCause(t)
 	link := f.get("/failures").link("cause")
-	page := f.get(link).want(http.StatusOK).wantText("This is new since <b>11:00 today</b>. In all 30 messages, <code>retries</code>",
+	page := f.get(link).want(http.StatusOK).wantText("This is new since <b>2026-03-01 11:00 UTC</b>. In all 30 messages, <code>retries</code>",
 		"shop.Orders.place(Orders.java:7)", "2 lines of libraries", "Redrive them as int32…")
 	if rows := len(page.rows()); rows != 30 || find(page.html(), "class", "only") != nil {
 		t.Errorf("%d rows, want 30, and no link to only these 30", rows)

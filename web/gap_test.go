@@ -28,7 +28,7 @@ func withGaps(t *testing.T, gaps ...[2]int) *fixture {
 
 // lines are the list's: sequence numbers, and the seconds of gaps.
 func lines(html string) (got []string) {
-	found := regexp.MustCompile(`data-seq="(\d+)"|not connected from [-0-9]+ 12:00:([.0-9]+) to [-0-9]+ 12:00:([.0-9]+) UTC: not copied`)
+	found := regexp.MustCompile(`data-seq="(\d+)"|not connected from [-0-9]+ 12:00:([.0-9]+) UTC to [-0-9]+ 12:00:([.0-9]+) UTC: not copied`)
 	for _, m := range found.FindAllStringSubmatch(html, -1) {
 		if m[1] != "" {
 			got = append(got, m[1])

@@ -175,10 +175,10 @@ func TestKindsUseTheClockOfTheURL(t *testing.T) {
 	rows := func(path string) string {
 		return strings.Join(tableLines(f.get(path).want(http.StatusOK), "kinds"), "\n")
 	}
-	if got := rows("/kinds?time=sent"); !strings.Contains(got, "Mar 4 05:06:07 Mar 6 05:06:07") || !strings.Contains(got, "no time no time") {
+	if got := rows("/kinds?time=sent"); !strings.Contains(got, "2020-03-04 05:06:07 UTC 2020-03-06 05:06:07 UTC") || !strings.Contains(got, "no time no time") {
 		t.Errorf("by the time of publishing:\n%s", got)
 	}
-	if got := rows("/kinds?time=event"); !strings.Contains(got, "Mar 4 05:06:07") || strings.Contains(got, "no time") {
+	if got := rows("/kinds?time=event"); !strings.Contains(got, "2020-03-04 05:06:07 UTC") || strings.Contains(got, "no time") {
 		t.Errorf("by the time of the event:\n%s", got)
 	}
 	if got := rows("/kinds?time=received"); strings.Contains(got, "Mar 4") {

@@ -198,7 +198,7 @@ func TestBrowserSummaryCutsNoPart(t *testing.T) {
 		seen = append(seen, evaluateIn[string](t, ctx, parts))
 	}
 
-	if got, want := slices.Compact(seen), []string{"www", "-ww", "--w"}; !slices.Equal(got, want) {
+	if got, want := slices.Compact(seen), []string{"www", "-ww", "-w-", "--w"}; !slices.Equal(got, want) {
 		t.Errorf("as the window narrows, publisher, time and number are %q, want %q (w: whole, -: left out)", got, want)
 	}
 }

@@ -49,10 +49,10 @@ func TestLocalTime(t *testing.T) {
 	f.add(message{headers: encode.Table(func(e *encode.Encoder) { e.Timestamp("at", 0) })})
 
 	for zone, want := range map[string]string{
-		"Asia/Tokyo": "09:00:00 JST",
+		"Asia/Tokyo": "09:00:00 UTC+09",
 		"UTC":        "00:00:00 UTC",
-		"Nowhere":    "01:00:00 CET",
-		"Local":      "01:00:00 CET",
+		"Nowhere":    "01:00:00 UTC+01",
+		"Local":      "01:00:00 UTC+01",
 	} {
 		f.get("/m/1?tz=Europe/Berlin", "Cookie", "headerglass-zone="+zone).want(http.StatusOK).wantText("1970-01-01 " + want)
 	}

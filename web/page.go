@@ -111,7 +111,7 @@ func (s *Server) problem(v sources.View, f failure, zone *time.Location) *kit.Pr
 		if some && !errors.Is(f.Err, params.ErrCursorExpired) {
 			p.Hint = "The oldest stored message is " + kit.Num(first)
 			if oldest := v.Status().Kept.Oldest; !oldest.IsZero() {
-				p.Hint += ", received " + kit.StampIn(oldest.Truncate(time.Millisecond), zone)
+				p.Hint += ", received " + kit.ZonedTime(oldest.Truncate(time.Millisecond), zone, kit.AllDigits)
 			}
 			p.Hint = remedied(p.Hint, s.cfg.Remedies.Memory)
 		}

@@ -190,7 +190,7 @@ func entry(a *Activity, e *Entry) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = text(e.Started.In(a.Links.State.Location()).Format("2006-01-02 15:04 MST")+" · "+e.User+" · "+e.ID).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = text(kit.ZonedTime(e.Started, a.Links.State.Location(), kit.ToMinute)+" · "+e.User+" · "+e.ID).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

@@ -453,7 +453,7 @@ func readStart(s *State, v string) bool {
 }
 
 func readMoment(t *time.Time, v string, zone *time.Location) bool {
-	read, ok := spelled.Time(v, zone)
+	read, ok := spelled.Time(strings.TrimSpace(v), zone)
 	if ok {
 		*t = read.UTC()
 	}

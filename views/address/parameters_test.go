@@ -70,7 +70,7 @@ func TestStatesFollowTheTable(t *testing.T) {
 
 // The scripts name no parameter that is not in the table.
 func TestScriptsNameParameters(t *testing.T) {
-	known := map[string]bool{}
+	known := map[string]bool{"contains": true} // of /api/complete, which is no page
 	for _, p := range Parameters() {
 		known[p.Name] = true
 	}

@@ -288,7 +288,7 @@ func (d *Comparison) timeText(t fieldtable.Timestamp) []kit.Part {
 	if !ok || t.NeverSet() {
 		return nil
 	}
-	return []kit.Part{{Text: at.In(d.Links.State.Location()).Format("2006-01-02 15:04:05 MST")}}
+	return []kit.Part{{Text: kit.ZonedTime(at, d.Links.State.Location(), kit.ToSecond)}}
 }
 
 // sum names bytes by their number and hash; whole is how many there were before some were not kept.

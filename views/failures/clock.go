@@ -3,6 +3,7 @@ package failures
 import (
 	"time"
 
+	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/shell"
 )
 
@@ -34,24 +35,40 @@ func (c clock) day(t time.Time) (name string, isDate bool) {
 
 func (c clock) hour(t time.Time) string { return t.In(c.zone).Format("15:04") }
 
-// at returns "03:42 today" or "Dec 25, 16:42".
-func (c clock) at(t time.Time) string {
-	day, isDate := c.day(t)
-	if isDate {
-		return day + ", " + c.hour(t)
+// at writes a time that stands outside the table, whose heading names the zone.
+func (c clock) at(t time.Time) string { return kit.ZonedTime(t, c.zone, kit.ToMinute) }
+
+func (c clock) between(from, to time.Time) string {
+	if c.at(from) == c.at(to) {
+		return c.at(from)
 	}
-	return c.hour(t) + " " + day
+	return c.at(from) + " to " + c.at(to)
 }
 
-// between returns "Dec 26, 01:42 to 03:41".
-func (c clock) between(from, to time.Time) string {
+// fitsHeading is false for a time before the last change to or from daylight saving time.
+func (c clock) fitsHeading(t time.Time) bool { return kit.ZoneOffset(c.zone, t) == zoneName(c) }
+
+// cellAt returns "03:42 today" or "2026-12-25 16:42".
+func (c clock) cellAt(t time.Time) string {
+	switch day, isDate := c.day(t); {
+	case !c.fitsHeading(t):
+		return c.at(t)
+	case isDate:
+		return t.In(c.zone).Format(kit.ToMinute)
+	default:
+		return c.hour(t) + " " + day
+	}
+}
+
+// cellBetween returns "2026-12-26 01:42 to 03:41".
+func (c clock) cellBetween(from, to time.Time) string {
 	switch day, isDate := c.day(from); {
 	case c.at(from) == c.at(to):
-		return c.at(from)
-	case !sameDay(from.In(c.zone), to.In(c.zone)):
-		return c.at(from) + " to " + c.at(to)
+		return c.cellAt(from)
+	case !sameDay(from.In(c.zone), to.In(c.zone)) || !c.fitsHeading(from) || !c.fitsHeading(to):
+		return c.cellAt(from) + " to " + c.cellAt(to)
 	case isDate:
-		return c.at(from) + " to " + c.hour(to)
+		return c.cellAt(from) + " to " + c.hour(to)
 	default:
 		return c.hour(from) + " to " + c.hour(to) + " " + day
 	}
@@ -76,15 +93,15 @@ const (
 func (c clock) when(g *Group, explained bool) string {
 	switch since, until := g.hot(); {
 	case !until.IsZero():
-		return c.between(since, until)
+		return c.cellBetween(since, until)
 	case g.New:
-		return "new since " + c.at(since)
+		return "new since " + c.cellAt(since)
 	case !since.IsZero():
-		return "since " + c.at(since)
+		return "since " + c.cellAt(since)
 	case !explained || g.Ended || g.Count == 1:
-		return "last " + c.at(g.Last)
+		return "last " + c.cellAt(g.Last)
 	case g.Last.Sub(g.First) < shortestSteady || g.Count < fewestSteady:
-		return c.between(g.First, g.Last)
+		return c.cellBetween(g.First, g.Last)
 	}
 	return "steady"
 }

@@ -932,6 +932,6 @@ func text(s string, most int) templ.Component {
 	})
 }
 
-func zoneName(c clock) string { return kit.ZoneShort(c.zone, c.now) }
+func zoneName(c clock) string { return kit.ZoneOffset(c.zone, c.now) }
 
 var _ = templruntime.GeneratedTemplate

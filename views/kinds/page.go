@@ -224,7 +224,7 @@ func moment(t time.Time, span time.Duration, zone *time.Location) string {
 	layout := "15:04"
 	switch {
 	case span > 20*time.Hour:
-		layout = "Jan 2 15:04"
+		return kit.ZonedTime(t, zone, kit.ToMinute)
 	case t.Second() != 0:
 		layout = "15:04:05"
 	}

@@ -2,8 +2,9 @@ package kit
 
 import (
 	"strconv"
-	"strings"
 	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 )
 
 // Clock is the time of day to the millisecond.
@@ -11,11 +12,6 @@ func Clock(t time.Time, loc *time.Location) string { return t.In(loc).Format("15
 
 // ISO is a moment as <time datetime> takes it.
 func ISO(t time.Time) string { return t.UTC().Format(time.RFC3339Nano) }
-
-// DayAndClock is a moment with its day and its zone.
-func DayAndClock(t time.Time, loc *time.Location) string {
-	return t.In(loc).Format("2006-01-02 15:04:05.000 MST")
-}
 
 // ZoneName is a zone as people and addresses name it.
 func ZoneName(loc *time.Location) string {
@@ -25,16 +21,33 @@ func ZoneName(loc *time.Location) string {
 	return loc.String()
 }
 
-// ZoneShort names a zone as its clocks do at t: CET, UTC-03.
-func ZoneShort(loc *time.Location, t time.Time) string {
+// ZoneOffset names a zone by its offset at t, such as UTC-08, or by its name if t is not known.
+func ZoneOffset(loc *time.Location, t time.Time) string {
 	if t.IsZero() {
 		return ZoneName(loc)
 	}
-	name, _ := t.In(loc).Zone()
-	if strings.HasPrefix(name, "+") || strings.HasPrefix(name, "-") {
-		return "UTC" + name
+	return spelled.Offset(t.In(loc))
+}
+
+// The layouts for [ZonedTime].
+const (
+	ToMinute      = "2006-01-02 15:04"
+	ToSecond      = time.DateTime
+	ToMillisecond = ToSecond + ".000"
+	AllDigits     = ToSecond + ".999999999"
+)
+
+// ZonedTime writes a date and time so that filters and time ranges read it back. It ends with an offset, because an
+// abbreviation such as CST stands for several zones.
+func ZonedTime(t time.Time, loc *time.Location, layout string) string {
+	const lastYear = 9999
+
+	// Placeholders such as the years 1 and 9999 are common. In a zone they get an offset with seconds, or a fifth digit.
+	t = t.In(loc)
+	if _, offset := t.Zone(); offset%60 != 0 || t.Year() > lastYear {
+		t = t.UTC()
 	}
-	return name
+	return t.Format(layout) + " " + spelled.Offset(t)
 }
 
 // InputTime is a moment as <input type="datetime-local"> takes it.
@@ -46,12 +59,7 @@ func InputTime(t time.Time, loc *time.Location) string {
 }
 
 // Stamp writes a moment in UTC with no more digits than it has.
-func Stamp(t time.Time) string { return StampIn(t, time.UTC) }
-
-// StampIn is Stamp in another zone.
-func StampIn(t time.Time, loc *time.Location) string {
-	return t.In(loc).Format("2006-01-02 15:04:05.999999999 ") + ZoneShort(loc, t)
-}
+func Stamp(t time.Time) string { return ZonedTime(t, time.UTC, AllDigits) }
 
 // Relative says how far t is from now: "3 min ago", "in 2 d". It is empty when now is not known.
 func Relative(t, now time.Time) string {

@@ -7,8 +7,8 @@ import (
 	"github.com/headerglass/headerglass/views/kit"
 )
 
-// gapWords say when an exchange copy was not connected. The zone stands once.
+// gapWords say when an exchange copy was not connected.
 func gapWords(g source.Gap, loc *time.Location) string {
-	return "not connected from " + g.From.In(loc).Format("2006-01-02 15:04:05.000") +
-		" to " + kit.DayAndClock(g.To, loc) + ": not copied"
+	return "not connected from " + kit.ZonedTime(g.From, loc, kit.ToMillisecond) +
+		" to " + kit.ZonedTime(g.To, loc, kit.ToMillisecond) + ": not copied"
 }

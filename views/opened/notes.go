@@ -22,7 +22,7 @@ type Note struct {
 func timestampNotes(ts fieldtable.Timestamp, now time.Time) []Note {
 	var notes []Note
 	if t, ok := ts.Time(); ok {
-		notes = append(notes, Note{Text: kit.StampIn(t, now.Location()), Time: t})
+		notes = append(notes, Note{Text: kit.ZonedTime(t, now.Location(), kit.AllDigits), Time: t})
 		if r := kit.Relative(t, now); r != "" {
 			notes = append(notes, Note{Text: r, Time: t, Ago: true})
 		}
@@ -30,7 +30,7 @@ func timestampNotes(ts fieldtable.Timestamp, now time.Time) []Note {
 		notes = append(notes, Note{Text: "outside the years 1 to 9999"})
 	}
 	if unit, t, ok := ts.Guess(); ok {
-		notes = append(notes, Note{Text: unit + "? " + kit.StampIn(t, now.Location()), Guess: true, Time: t})
+		notes = append(notes, Note{Text: unit + "? " + kit.ZonedTime(t, now.Location(), kit.AllDigits), Guess: true, Time: t})
 	} else if ts.NeverSet() {
 		notes = append(notes, Note{Text: ".NET's DateTime.MinValue: never set?", Guess: true})
 	}

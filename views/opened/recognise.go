@@ -34,7 +34,7 @@ func recognise(name, s []byte, now time.Time, traceURL string) []Note {
 		return []Note{note}
 	}
 	if t, ok := momentOf(string(s)); ok {
-		note := Note{Text: "time " + kit.StampIn(t, now.Location()), Guess: true, Time: t}
+		note := Note{Text: "time " + kit.ZonedTime(t, now.Location(), kit.AllDigits), Guess: true, Time: t}
 		if r := kit.Relative(t, now); r != "" {
 			note.Text += ", " + r
 		}
@@ -59,7 +59,7 @@ func uuidNote(s []byte, zone *time.Location) (Note, bool) {
 
 	ms, _ := strconv.ParseInt(string(s[:8])+string(s[9:13]), 16, 64) // the first 48 bits
 	created := time.UnixMilli(ms).UTC()
-	return Note{Text: "UUID version 7, created " + kit.StampIn(created, zone), Guess: true, Time: created}, true
+	return Note{Text: "UUID version 7, created " + kit.ZonedTime(created, zone, kit.AllDigits), Guess: true, Time: created}, true
 }
 
 // momentOf reads RFC 3339, and Unix seconds and milliseconds between 2001 and 2096.

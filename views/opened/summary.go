@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/views/address"
-	"github.com/headerglass/headerglass/views/kit"
 )
 
 // maxFact limits a publisher's name or a cause, in bytes.
@@ -21,21 +20,21 @@ func (in *Opened) publisher() string {
 	return app + user
 }
 
-// headTime is the time that the message's row shows, in words that say what happened then. It is zero if the row has none.
-func (in *Opened) headTime() (at time.Time, text string) {
+// headTime is the time that the message's row shows, and a word for what happened then. It is zero if the row has none.
+func (in *Opened) headTime() (at time.Time, event string) {
 	state := in.Links.State
 	if in.Time == nil || in.Time.Equal(in.Message.Received) {
-		return in.Message.Received, "Read " + kit.Clock(in.Message.Received, state.Location())
+		return in.Message.Received, "Read"
 	}
 
-	event := "Sent"
+	event = "Sent"
 	switch {
 	case state.Clock == address.ClockDied:
 		event = "Died"
 	case state.Clock == address.ClockEvent && in.Failure != nil && !in.Failure.Time.IsZero():
 		event = "Failed"
 	}
-	return *in.Time, event + " " + in.Time.In(state.Location()).Format(time.DateTime)
+	return *in.Time, event
 }
 
 // died is the reason and the queue of the last death; "": it is not told.

@@ -292,9 +292,9 @@ func deathsSentence(d *Deaths, zone *time.Location) string {
 	switch {
 	case d.First.IsZero():
 	case d.First.Equal(d.Last):
-		s += ", at " + kit.StampIn(d.Last, zone)
+		s += ", at " + kit.ZonedTime(d.Last, zone, kit.AllDigits)
 	default:
-		s += ", from " + kit.StampIn(d.First, zone) + " to " + kit.StampIn(d.Last, zone)
+		s += ", from " + kit.ZonedTime(d.First, zone, kit.AllDigits) + " to " + kit.ZonedTime(d.Last, zone, kit.AllDigits)
 	}
 	switch {
 	case uncounted == 1:

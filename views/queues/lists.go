@@ -146,9 +146,14 @@ func (l *lists) origin() string {
 	return strings.Join(append(parts, count), " · ")
 }
 
+// hasOneHit reports whether a search has found one queue. That gets the focus but is not opened, because opening reads it.
+func (l *lists) hasOneHit() bool {
+	return l.Find != "" && l.deadLetterCount+l.otherCount == 1
+}
+
 // takenAt has the day, because a page may be left open overnight.
 func (l *lists) takenAt(zone *time.Location) string {
-	return l.Taken.In(zone).Format("Jan 2, 15:04:05 MST")
+	return kit.ZonedTime(l.Taken, zone, kit.ToSecond)
 }
 
 func (l *lists) summary() string {

@@ -172,5 +172,5 @@ func (p Frame) readAt() string {
 	if p.readToday() {
 		return at.Format("15:04")
 	}
-	return at.Format("2 Jan 15:04")
+	return at.Format(time.DateOnly) // the top bar has no room for a time with its offset, which the tooltip has
 }

@@ -163,9 +163,9 @@ func safetyFacts(s source.Status, now time.Time) []fact {
 		if t.IsZero() {
 			return ""
 		}
-		w := kit.DayAndClock(t, now.Location())
+		w := kit.ZonedTime(t, now.Location(), kit.ToMillisecond)
 		if d := t.Sub(now).Abs(); !now.IsZero() && d < 12*time.Hour {
-			w = t.In(now.Location()).Format("15:04:05 MST")
+			w = t.In(now.Location()).Format("15:04:05 ") + kit.ZoneOffset(now.Location(), t)
 		}
 		if r := kit.Relative(t, now); r != "" {
 			w += " (" + r + ")"
@@ -340,7 +340,7 @@ func notes(s source.Status) (list []statusNote) {
 func TroubleWords(s source.Status, now time.Time) string {
 	var words []string
 	if !s.Since.IsZero() {
-		w := " " + s.State.String() + " since " + s.Since.In(now.Location()).Format("15:04:05 MST")
+		w := " " + s.State.String() + " since " + s.Since.In(now.Location()).Format("15:04:05 ") + kit.ZoneOffset(now.Location(), s.Since)
 		if r := kit.Relative(s.Since, now); r != "" {
 			w += " (" + r + ")"
 		}

@@ -100,7 +100,7 @@ func (k *copier) unbindRemoved(ctx context.Context, couldDivert bool) *Error {
 // window names the time since the last check that passed.
 func (k *copier) window() string {
 	const layout = "15:04:05 MST"
-	return fmt.Sprintf("between %s and %s", k.checkedAt.Format(layout), k.s.c.now().Format(layout))
+	return fmt.Sprintf("between %s and %s", k.checkedAt.UTC().Format(layout), k.s.c.now().UTC().Format(layout))
 }
 
 // mayDivert reports whether the copy is harmless only while an application's binding exists.
