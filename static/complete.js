@@ -53,6 +53,7 @@ async function ask() {
   const cursor = input.selectionStart;
   const url = new URL(input.dataset.complete, location);
   url.searchParams.set("q", input.value);
+  url.searchParams.set("contains", "1");
   url.searchParams.set("at", bytes(input.value.slice(0, cursor)).length);
   try {
     const answer = await fetch(url);

@@ -115,7 +115,7 @@ func showFilterError(ctx context.Context, p *listing.Page, req params.Request) (
 	p.Bar.Error, _ = errors.AsType[*query.Error](req.FilterErr)
 	p.List.Empty = listing.EmptyNoMatch
 	if !address.IsLong(req.Q) {
-		p.List.Notes = query.Corrections(req.Q)
+		p.List.Notes = offersAndHints(searchOffers(ctx, &req, false), query.Corrections(req.Q))
 	}
 	p.Keys, err = namesPanel(ctx, sources.Summary{Names: req.View.AllNames()}, req, nil, p.Links)
 	return err
@@ -145,7 +145,7 @@ func (s *Server) showWindow(ctx context.Context, p *listing.Page, req *params.Re
 		l.Empty, l.NewerIsLatest = emptyReason(req.View, *req), req.Before != ""
 	}
 	if matched := len(w.found.Messages) > 0; matched || (l.Empty == listing.EmptyNoMatch && l.Search == nil) {
-		l.Notes = append(searchOffers(ctx, req, matched), hints(ctx, req, sources.Outcome{Matched: matched, Decided: w.found.Damaged == 0})...)
+		l.Notes = offersAndHints(searchOffers(ctx, req, matched), hints(ctx, req, sources.Outcome{Matched: matched, Decided: w.found.Damaged == 0}))
 	}
 }
 

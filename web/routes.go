@@ -177,7 +177,7 @@ func (s *Server) routes() []route {
 			answers: "Each header name, with the number of messages that have it, in total and for each type",
 			schema:  "Names", get: s.api.Keys, work: 1 << 20},
 		{path: address.PathComplete, role: viewer, scoped: true, answers: "Names and values that complete a filter",
-			also: []address.Parameter{unfinished, cursor}, schema: "Completions", get: s.api.Completions, work: 1 << 20},
+			also: []address.Parameter{unfinished, cursor, partOfName}, schema: "Completions", get: s.api.Completions, work: 1 << 20},
 		{path: "/api/sources", role: viewer,
 			answers: "Each source with its mode, state, message counts and warnings",
 			schema:  "Sources", get: s.api.Sources, work: 64 << 10},
@@ -369,6 +369,9 @@ var (
 	}
 	prefixOnly = address.Parameter{
 		Name: "prefix", Meaning: "1: return the stored prefix of a truncated body", Values: []string{"1"},
+	}
+	partOfName = address.Parameter{
+		Name: "contains", Meaning: "1: also names that contain the word, and properties without their $", Values: []string{"1"},
 	}
 	unfinished = address.Parameter{Name: "q", Meaning: "the incomplete filter"}
 	cursor     = address.Parameter{

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/address"
@@ -43,7 +44,22 @@ func boxOf(req *params.Request) searchbox.Box {
 
 // searchOffers returns the filters that a text in the search box may have meant.
 func searchOffers(ctx context.Context, req *params.Request, matched bool) sources.Hints {
-	return boxOf(req).Offers(ctx, req.Q, matched)
+	box := boxOf(req)
+	offers := box.Offers(ctx, req.Q, matched)
+	if address.IsLong(req.Q) {
+		return offers
+	}
+	return append(offers, box.TimeOffers(ctx, req.Q, req.ClockPath(), req.Location(), matched)...)
+}
+
+// offersAndHints leaves out an offer that a hint makes too, because the hint says more.
+func offersAndHints(offers, hints sources.Hints) sources.Hints {
+	for _, hint := range hints {
+		offers = slices.DeleteFunc(offers, func(offer query.Note) bool {
+			return len(offer.Readings) == 1 && slices.Contains(hint.Readings, offer.Readings[0])
+		})
+	}
+	return append(offers, hints...)
 }
 
 func readInput(ctx context.Context, req *params.Request, values url.Values) searchbox.Reading {
@@ -102,7 +118,8 @@ func otherReading(req *params.Request) listing.Reading {
 
 	typed := query.InputOf(req.Q)
 	if typed == req.Q {
-		if in := query.ReadInput(typed, req.View.Names()); in.Known && !searchbox.HasUnknownWord(&in) {
+		in := query.ReadInput(typed, req.View.Names())
+		if (in.Known || searchbox.IsComparison(typed)) && !searchbox.HasUnknownWord(&in) {
 			return listing.Unambiguous
 		}
 		return listing.ReadAsUnknownFilter

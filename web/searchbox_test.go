@@ -126,7 +126,7 @@ func TestTheSearchBox(t *testing.T) {
 		{`tenant = globex AND NOT x-death`, "2", none},
 		{`tenant = globex`, "2", none},
 		{`tenant = acme`, "1 3", "4"},
-		{`region = eu`, "", ""},
+		{`region = eu`, "", none},
 		{`NOT x-death`, "1 2 3 4 5", ""},
 		{`"amount":4711`, "5", none},
 		{`$size > 30`, "1 2", none},

@@ -11,6 +11,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
 	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/searchbox"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -113,6 +114,8 @@ func (a *API) Completions(w http.ResponseWriter, r *http.Request) error {
 		if items, err = v.CompleteValue(r.Context(), typed, maxCompletions); err != nil {
 			return err
 		}
+	} else if values.Get("contains") == "1" {
+		items, start = searchbox.Box{View: v}.Complete(q, at, maxCompletions)
 	} else {
 		items, start = v.Complete(q, at, maxCompletions)
 	}

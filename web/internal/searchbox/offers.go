@@ -10,15 +10,29 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
 // Offers returns the filters that a searched text may have meant, if it is written as other tools' searches are: a list of
-// ids, a pattern with *, or name:value. matched says that the search has found something.
+// ids, a pattern with *, or name:value. It also reads the page's own labels and rows.
+// matched says that the search has found something.
 func (b Box) Offers(ctx context.Context, filter string, matched bool) []query.Note {
+	if filter == "" {
+		return nil
+	}
+
 	typed := query.InputOf(filter)
 	if !matched && isArray(typed) {
 		return b.listOffers(ctx, listedIDs(typed)) // as a filter, it is one header's name in brackets
+	}
+	if offers := b.labelOffers(ctx, typed); offers != nil {
+		return offers
+	}
+	if !matched && (typed != filter || !isValid(filter)) { // a value with = makes a row an invalid filter
+		if offers := b.rowOffers(ctx, typed); offers != nil {
+			return offers
+		}
 	}
 	if typed == filter { // nothing in it is searched for
 		return nil
@@ -31,6 +45,9 @@ func (b Box) Offers(ctx context.Context, filter string, matched bool) []query.No
 		return nil
 	}
 
+	if _, isTime := spelled.Time(typed, time.UTC); isTime { // its parts are no list
+		return nil
+	}
 	if ids := listedIDs(typed); len(ids) > 1 {
 		return b.listOffers(ctx, ids)
 	}

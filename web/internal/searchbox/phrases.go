@@ -48,8 +48,8 @@ func (b Box) withPhrases(ctx context.Context, typed string, names []archive.KeyC
 
 // splitConditions also works on input that the filter's lexer refuses. hasKeyword says that an AND or OR is in capitals.
 func splitConditions(typed string) (conditions []condition, hasKeyword bool) {
-	// A quote that follows a letter is an apostrophe.
-	landmarks := regexp.MustCompile(`(?i)\B'[^']*'|"[^"]*"|\sBETWEEN\s+\S+\s+AND\b|\s(AND|OR)\s`)
+	// A quote that follows a letter is an apostrophe. The first bound of BETWEEN may be a date, a time and a zone.
+	landmarks := regexp.MustCompile(`(?i)\B'[^']*'|"[^"]*"|\sBETWEEN\s+\S+(?: \d+:\S+(?: \S+)??)?\s+AND\b|\s(AND|OR)\s`)
 
 	from := 0
 	for _, at := range landmarks.FindAllStringSubmatchIndex(typed, -1) {

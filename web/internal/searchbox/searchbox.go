@@ -72,13 +72,18 @@ func (b Box) Typed(ctx context.Context, typed, was string) Reading {
 	}
 
 	occurs, certain := b.occurs(ctx, in.AsText(time.Time{}), budget)
+
+	// Among many messages the quick probe never ends, which is no reason to doubt a plain comparison.
+	isPlain := staysFilter && IsComparison(typed)
+	alsoText := occurs || (!certain && !isPlain)
+
 	switch {
 	case occurs && !staysFilter:
 		return Reading{Filter: b.asText(ctx, &in)}
 	case typed == was:
-		return Reading{Filter: was, AlsoText: occurs || !certain}
+		return Reading{Filter: was, AlsoText: alsoText}
 	}
-	return Reading{Filter: b.asFilter(ctx, &composed), AlsoText: occurs || !certain}
+	return Reading{Filter: b.asFilter(ctx, &composed), AlsoText: alsoText}
 }
 
 // Linked reads the q of a URL. A valid filter stays as it is, because links and bookmarks must keep their meaning.
