@@ -103,6 +103,7 @@ func hasAnyPrefix(name string, prefixes ...string) bool {
 }
 
 // isOpaque reports whether a value is a generated id or a time, by which nobody recognizes a message.
+// It also decides the columns of an export, which must not change. A narrow list asks field.obscurity.
 func isOpaque(value string) bool {
 	return isTime(value) || (len(value) >= minIDLength && strings.Trim(value, "0123456789abcdefABCDEF-") == "")
 }
