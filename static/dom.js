@@ -37,13 +37,6 @@ export function announce(text) {
  */
 export const seqIn = (key) => Number(key.split(":").at(-1));
 
-/** Says which numbers the rows have, by the names of the oldest and the newest. Together, sources have none. */
-export function numbered(oldest, newest) {
-  if ($(".rows th.source")) return;
-  const first = num(seqIn(oldest));
-  $("#shown").textContent = oldest === newest ? `Message ${first}` : `${first} – ${num(seqIn(newest))}`;
-}
-
 let fading = 0;
 /** Says what the reader's own doing came to, to everyone. */
 export function tell(text) {

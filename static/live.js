@@ -1,5 +1,5 @@
 // The live feed: rows put above the others as they arrive, at the pace this browser paints them.
-import { $, announce, count, num, numbered, put, root, seqIn, tell } from "./dom.js";
+import { $, announce, count, num, put, root, seqIn, tell } from "./dom.js";
 import { keepPause, listHeaders, noteRestart, wasPaused } from "./place.js";
 import { adopt, rove } from "./rows.js";
 import { summary } from "./summary.js";
@@ -132,7 +132,6 @@ function flush() {
   if (!$("a[tabindex='0']", rows)) rove();
   const seqs = [...rows.children].flatMap((row) => row.dataset.seq || []);
   if (!seqs[0]) return;
-  numbered(seqs.at(-1), seqs[0]);
   const older = $("#older [rel=next]");
   if (older) older.href = page(cursorAt(seqs.at(-1)));
 }

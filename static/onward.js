@@ -1,6 +1,6 @@
 // Goes on with a search that took longer than a page may: until the page is full, everything was looked at, or
 // somebody stops it.
-import { $, announce, count, numbered, on } from "./dom.js";
+import { $, announce, count, on } from "./dom.js";
 import { adopt, rove } from "./rows.js";
 import { complete } from "./summary.js";
 
@@ -31,8 +31,6 @@ function add(html, anew) {
   $("#scroll").classList.remove("bare");
   adopt(added);
   if (!last) rove();
-  const seqs = [...rows.children].map((row) => row.dataset.seq).filter(Boolean);
-  if (seqs.length && !anew) numbered(seqs.at(-1), seqs[0]);
 }
 
 /** Shows how far it has come, and reports whether it goes on. What can be pressed stays as it is until the end. */

@@ -187,7 +187,7 @@ func TestLiveFeed(t *testing.T) {
 	if got := b.text(`document.querySelector("#rows tr .k").textContent`); got != "<b>live</b>" {
 		t.Errorf("a live row's key is %q", got)
 	}
-	if got := b.text(`document.querySelector("#shown").textContent`); got != "12,241 – 12,342" {
+	if got := b.text(`document.querySelector("#shown").textContent`); got != "" {
 		t.Errorf("the pager says %q", got)
 	}
 

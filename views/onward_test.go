@@ -99,7 +99,7 @@ func TestSearchGoesOn(t *testing.T) {
 	ask.answer <- listing.List{Rows: rows[5:50], Older: "5000"}
 	<-counted
 	b.wait(`!document.querySelector("#search") && document.querySelectorAll("#rows tr").length === 50`)
-	if got := b.text(`document.querySelector("#shown").textContent`); got != "12,291 – 12,340" {
+	if got := b.text(`document.querySelector("#shown").textContent`); got != "" {
 		t.Errorf("the pager says %q", got)
 	}
 	if got := b.text(`document.querySelector(".pager [rel=next]").search`); got != "?before=5000" {

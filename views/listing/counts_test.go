@@ -84,12 +84,11 @@ func TestReplayIsNotLive(t *testing.T) {
 	}
 }
 
-func TestPager_NamesOneMessageOnce(t *testing.T) {
-	for want, rows := range map[string][]Row{"Message 8": {{Seq: 8}}, "7 – 8": {{Seq: 8}, {Seq: 7}}} {
-		var p Page
-		p.List.Rows = rows
-		if got := viewtest.Words(viewtest.Render(t, pager(p))); !strings.Contains(got, want) {
-			t.Errorf("got %s, want %s", got, want)
+func TestPager_NamesNoSequenceNumbers(t *testing.T) {
+	for want, isCut := range map[string]bool{"": false, "truncated to the page size": true} {
+		p := Page{List: List{Rows: []Row{{Seq: 320}, {Seq: 6}}, Cut: isCut}}
+		if got := strings.TrimSpace(viewtest.Words(viewtest.Render(t, pager(p)))); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
