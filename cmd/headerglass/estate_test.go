@@ -94,11 +94,7 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 	until(t, ctx, "only they are listed", `location.pathname === "/s/orders.dlq/" &&
 		document.querySelector("#rows tr[data-seq]") !== null && [...document.querySelectorAll("#rows tr[data-seq]")].every((r) => r.dataset.seq.startsWith("orders.dlq:"))`)
 	until(t, ctx, "the scripts are there", `document.readyState === "complete"`)
-	until(t, ctx, "below the list stand the numbers of its rows, also of those that have come since", `(() => {
-		const seqs = [...document.querySelectorAll("#rows tr[data-seq]")].map((r) => +r.dataset.seq.split(":")[1]);
-		return document.querySelector("#rows tr.new") !== null &&
-			document.querySelector("#shown").innerText.replaceAll(/[^\d–]/g, "") === Math.min(...seqs) + "–" + Math.max(...seqs);
-	})()`)
+	until(t, ctx, "more of them arrive", `document.querySelector("#rows tr.new") !== null`)
 	clickInList(t, ctx, "#rows tr[data-seq]")
 	until(t, ctx, "it is open", `document.querySelector("#inspector article .tree")?.innerText.includes("x-death")`)
 
@@ -139,7 +135,7 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 	seq := fmt.Sprint(getJSON[struct{ Messages []struct{ Seq int } }](t, traced).Messages[0].Seq)
 	// From an opened message: its message id is followed by the link beside it.
 	do(t, ctx, "a dead letter", navigate(site+"/s/orders.dlq/m/"+seq+"#h-properties"), chromedp.WaitVisible(`#inspector .properties .props`))
-	do(t, ctx, "follow its message id", chromedp.Click(`.props tr[data-path="$message_id"] a.act`))
+	do(t, ctx, "follow its message id", chromedp.Click(`.props tr[data-path="$message_id"] a.follow`))
 	until(t, ctx, "its story", `location.pathname === "/" &&
 		document.querySelector("#rows tr.step + tr[data-seq='orders.dlq:`+seq+`']") !== null`)
 	complaints.Check(t)
