@@ -37,10 +37,10 @@ const (
 
 // SetWidths sets the Width and LaptopWidth of the list's columns.
 //
-// A column that has them from the previous page shrinks only to keep the body on the screen. It grows only if it is
-// not to the left of the sort key, whose heading must stay under the pointer.
+// A column that has them from the previous page never shrinks: the list scrolls sideways instead. It grows only if it
+// is not to the left of the sort key, whose heading must stay under the pointer.
 func (p *Page) SetWidths() {
-	var all, added, mayGrow []*Column
+	var added, mayGrow []*Column
 	for i := range p.List.Columns {
 		c := &p.List.Columns[i]
 		if c.Path == p.Links.State.Sort.Path {
@@ -55,20 +55,26 @@ func (p *Page) SetWidths() {
 			c.LaptopWidth = c.Width
 			added = append(added, c)
 		}
-		all = append(all, c)
 		mayGrow = append(mayGrow, c)
 	}
 
-	if p.spareWidth(minCutSteps) >= p.forBody(minBodyWidth) { // otherwise the list scrolls sideways anyway
-		p.cutLongest(added, p.forBody(goodBodyWidth))
-		p.cutLongest(all, p.forBody(minBodyWidth))
-	}
+	p.cutLongest(added)
 	p.grow(mayGrow)
 }
 
-// cutLongest narrows the widest of some columns until so many pixels are spare. Short values thus stay whole.
-func (p *Page) cutLongest(columns []*Column, spare int) {
-	for limit := maxSteps - 1; limit >= minCutSteps && p.spareWidth(maxSteps) < spare; limit-- {
+// cutLongest narrows the widest of some columns to make room for the body. Short values thus stay whole.
+func (p *Page) cutLongest(columns []*Column) {
+	mostSpare := p.spareWidth()
+	for _, c := range columns {
+		if !c.NarrowOnly {
+			mostSpare += max(c.LaptopWidth-minCutSteps, 0) * stepWidth
+		}
+	}
+	if mostSpare < p.forBody(minBodyWidth) {
+		return // the list scrolls sideways anyway
+	}
+
+	for limit := maxSteps - 1; limit >= minCutSteps && p.spareWidth() < p.forBody(goodBodyWidth); limit-- {
 		for _, c := range columns {
 			c.LaptopWidth = min(c.LaptopWidth, limit)
 		}
@@ -84,7 +90,7 @@ func (p *Page) grow(columns []*Column) {
 		}
 
 		c.Width = max(c.Width, p.List.neededSteps(i))
-		for c.LaptopWidth < c.Width && p.spareWidth(maxSteps)-stepWidth >= p.forBody(goodBodyWidth) {
+		for c.LaptopWidth < c.Width && p.spareWidth()-stepWidth >= p.forBody(goodBodyWidth) {
 			c.LaptopWidth++
 		}
 	}
@@ -98,8 +104,8 @@ func (p *Page) forBody(pixels int) int {
 	return 0
 }
 
-// spareWidth is what a laptop has left for the body if no other column has more than limit steps.
-func (p *Page) spareWidth(limit int) int {
+// spareWidth is what a laptop has left for the body.
+func (p *Page) spareWidth() int {
 	width := laptopList - clockWidth - marksWidth
 	if p.showsDates() {
 		width -= dateWidth
@@ -110,7 +116,7 @@ func (p *Page) spareWidth(limit int) int {
 
 	for _, c := range p.List.Columns {
 		if c.Path != bodyPath && !c.NarrowOnly {
-			width -= min(c.LaptopWidth, limit)*stepWidth + cellPadding
+			width -= c.LaptopWidth*stepWidth + cellPadding
 		}
 	}
 	return width
@@ -122,7 +128,7 @@ func (p *Page) tableClass() string {
 	if p.showsDates() {
 		classes = append(classes, "days")
 	}
-	if p.spareWidth(maxSteps) < p.forBody(minBodyWidth) {
+	if p.spareWidth() < p.forBody(minBodyWidth) {
 		classes = append(classes, "overflows")
 	}
 
