@@ -195,7 +195,11 @@ if (filter) {
 }
 if ($("#views[data-watches], #own")) import("./views.js");
 live.start();
-if ($("#rows")) import("./columns.js");
+if ($("#rows")) {
+  import("./columns.js");
+  import("./newtab.js");
+}
+if ($("#inspector")) import("./pagekeys.js");
 if (root.dataset.heartbeat) import("./heartbeat.js");
 if ($("#search")) import("./onward.js");
 if (sessionStorage.getItem("headerglass-marks")?.length > 2) choice(); // more than []

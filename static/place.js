@@ -3,6 +3,7 @@
 //
 // The URL of a live list means "the newest messages", so loading it again on Back would show other rows. A list that
 // stands still is therefore saved when its page is left. The feed then counts the new messages from the saved cursor.
+import { $, $$, root } from "./dom.js";
 import { scrolledIn } from "./message-sections.js";
 
 /**
@@ -20,7 +21,7 @@ import { scrolledIn } from "./message-sections.js";
  * @typedef {object} Saved
  * @property {string} [paused] the source that was paused with the button
  * @property {string} [tab] the query string of the message that was open last
- * @property {{source: string, top: number}} [reading] how far that message was scrolled within its section
+ * @property {{paths?: string[], top: number}} [reading] that message and its neighbours, and how far it was scrolled in its section
  * @property {Record<string, string>} [sections] the links of the last page that showed a queue, by their ids
  * @property {Place[]} [places] the latest first
  * @property {"still" | "running" | "full"} [left] what the previous page was: a list, or a message without one
@@ -31,14 +32,14 @@ const maxPlaces = 5;
 const tabParameters = ["tab", "lang"];
 const sidebarParameters = ["facet", "find"];
 
-const live = document.getElementById("live");
-const scroll = document.getElementById("scroll");
+const live = $("#live");
+const scroll = $("#scroll");
 
 /** Sequence numbers mean something else in another source, and after a restart. */
 const source = `${live?.dataset.run} ${live?.dataset.page?.split("?")[0]}`;
 
 /** Saved rows have their times in this zone. */
-const zone = document.documentElement.dataset.zone;
+const zone = root.dataset.zone;
 
 /** @returns {Saved} */
 function saved() {
@@ -74,25 +75,27 @@ export const keepTab = () => save({ tab: location.search });
 function withParameters(href, names, query) {
   const url = new URL(href || "", location.href);
   for (const name of names) {
-    const value = new URLSearchParams(query).get(name);
-    if (value) url.searchParams.set(name, value);
-    else url.searchParams.delete(name);
+    url.searchParams.delete(name);
+    for (const value of new URLSearchParams(query).getAll(name)) if (value) url.searchParams.append(name, value);
   }
   return url.href;
 }
 
-/** @param {string} href of a message, which is to open on the tab and in the order that were shown last */
+/**
+ * Only an open message passes on its tab. Scrolling changes the tab, so a lasting one would hide all later headers.
+ * @param {string} href of a message, which is to open in the order that was shown last
+ */
 export function withTab(href) {
-  const { tab } = saved();
-  const ordered = withParameters(href, ["order"], /[?&]order=/.test(location.search) ? location.search : tab);
-  return withParameters(withParameters(ordered, tabParameters, tab), ["dialect"], location.search);
+  const ordered = withParameters(href, ["order"], /[?&]order=/.test(location.search) ? location.search : saved().tab);
+  const open = root.dataset.view === "list" ? "" : location.search;
+  return withParameters(withParameters(ordered, tabParameters, open), ["dialect"], location.search);
 }
 
-/** How far the previous page's message was scrolled, if this page goes on with that queue and tab. */
+/** How far the previous page's message was scrolled, if this page shows it or its neighbour on the same tab. */
 export function scrolledBefore() {
   const { reading, tab } = saved();
   const sameTab = new URLSearchParams(tab).get("tab") === new URLSearchParams(location.search).get("tab");
-  return reading?.source === source && sameTab ? reading.top : 0;
+  return reading?.paths?.includes(location.pathname) && sameTab ? reading.top : 0;
 }
 
 export const lastSections = () => saved().sections || {};
@@ -112,9 +115,9 @@ const withSidebar = (href) => withParameters(href, sidebarParameters, location.s
 const listKey = () => zone + withParameters(withParameters(live?.dataset.page, sidebarParameters), ["before", "after"], location.search);
 
 /** @param {string} selector */
-const seqOf = (selector) => document.querySelector(selector)?.getAttribute("data-seq") || undefined;
+const seqOf = (selector) => $(selector)?.getAttribute("data-seq") || undefined;
 
-const rowTop = () => document.querySelector("#rows .sel")?.getBoundingClientRect().top || 0;
+const rowTop = () => $("#rows .sel")?.getBoundingClientRect().top || 0;
 
 /**
  * Leaves out what resizing a column adds, because the content security policy refuses style attributes.
@@ -128,11 +131,12 @@ function markupOf(list) {
 }
 
 function savePlace() {
-  if (document.documentElement.hidden) return; // prefs.js is replacing this page
+  if (root.hidden) return; // prefs.js is replacing this page
 
-  const sections = [...document.querySelectorAll("#sections[data-shown] a:not(#queues)")];
+  const sections = $$("#sections[data-shown] a:not(#queues)");
   if (sections.length) save({ sections: Object.fromEntries(sections.map((link) => [link.id, link.getAttribute("href") || ""])) });
-  save({ reading: { source, top: scrolledIn() } });
+  const paths = [location, ...$$("#inspector .title a[rel]")].map((link) => link.pathname);
+  save({ reading: { paths, top: scrolledIn() } });
   if (!live || !scroll) return save({ left: live ? "full" : undefined });
 
   const list = listKey();
@@ -143,7 +147,7 @@ function savePlace() {
       list,
       source,
       // Any other list is the same when it is loaded again, or has a search to finish.
-      html: live.dataset.url && !document.getElementById("search") ? markupOf(scroll) : "",
+      html: live.dataset.url && !$("#search") ? markupOf(scroll) : "",
       feed: { ...live.dataset },
       scrolled: [scroll.scrollTop, scrollY],
       seq: seqOf("#rows tr:is(.sel, :focus-within)"),
@@ -155,17 +159,17 @@ function savePlace() {
 
 /** @param {Place} place */
 function restoreRows(place) {
-  const rows = document.getElementById("rows");
+  const rows = $("#rows");
   if (!live || !scroll || !rows || !place.html) return;
 
   // The other modules hold on to the element of the rows.
   scroll.innerHTML = place.html;
-  const restored = document.getElementById("rows");
+  const restored = $("#rows");
   rows.replaceChildren(...(restored?.children || []));
   restored?.replaceWith(rows);
   scroll.classList.toggle("bare", !rows.children.length);
   for (const row of rows.children) row.classList.remove("new");
-  for (const link of scroll.querySelectorAll("a")) link.href = withSidebar(link.href);
+  for (const link of $$("a", scroll)) link.href = withSidebar(link.href);
 
   delete live.dataset.latest;
   Object.assign(live.dataset, place.feed, { url: withSidebar(place.feed.url), page: live.dataset.page });
@@ -191,7 +195,7 @@ export function restorePlace() {
   const seq = returns ? same?.seq : filterChanged && places[0].seq;
   if (!returns && seq === open) scroll?.scrollBy(0, rowTop() - places[0].top);
 
-  const link = !open && document.querySelector(`#rows [data-seq="${seq}"] a`);
+  const link = !open && $(`#rows [data-seq="${seq}"] a`);
   if (link instanceof HTMLElement) link.focus({ preventScroll: returns });
 }
 

@@ -206,7 +206,8 @@ function pushURL(url) {
 }
 
 /** Whether an arrow key is meant for the list, and not for something that scrolls or has arrows of its own. */
-export const takesArrow = ({ target, shiftKey }) => !shiftKey && rows?.offsetParent && target.matches("body, #main, #list, #list *");
+export const takesArrow = ({ target, shiftKey }) => !shiftKey && rows?.offsetParent &&
+  target.matches("body, #main, #list, #list *, #inspector :is(a, button, summary):not(.menu[open] *)");
 
 /** Keeps the marked row with the message that is shown, when another cannot be loaded. */
 function unreachable() {

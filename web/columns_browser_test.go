@@ -38,10 +38,16 @@ func driftingQueue(t *testing.T) *fixture {
 
 func awaitColumnScript(t *testing.T, ctx context.Context) {
 	t.Helper()
-	doIn(t, ctx, chromedp.Evaluate[chromedp.Void](`{ window.columnsRun = false;
-		const loaded = () => performance.getEntriesByType("resource").find((entry) => entry.name.includes("/columns."));
-		const wait = () => (loaded() ? import(loaded().name).then(() => (window.columnsRun = true)) : setTimeout(wait, 20));
-		wait(); }`), until("window.columnsRun"))
+	awaitScript(t, ctx, "columns")
+}
+
+// awaitScript waits until a module has run that the page loads later.
+func awaitScript(t *testing.T, ctx context.Context, name string) {
+	t.Helper()
+	doIn(t, ctx, chromedp.Evaluate[chromedp.Void](`{ window.scriptRun = false;
+		const loaded = () => performance.getEntriesByType("resource").find((entry) => entry.name.includes("/`+name+`."));
+		const wait = () => (loaded() ? import(loaded().name).then(() => (window.scriptRun = true)) : setTimeout(wait, 20));
+		wait(); }`), until("window.scriptRun"))
 }
 
 func TestBrowserSortingAndPagingLeaveTheColumnsInPlace(t *testing.T) {
@@ -115,6 +121,30 @@ func TestBrowserAddingAColumnChangesNoOtherCell(t *testing.T) {
 	}
 }
 
+func TestBrowserAFullListScrollsForOneMoreColumn(t *testing.T) {
+	f := newFixture(t)
+	for i := range 50 {
+		long := strings.Repeat(nth(i, "x", "y"), 28)
+		f.add(message{headers: table("a", long, "b", long, "c", long, "d", long, "e", long), body: fmt.Append(nil, i)})
+	}
+	ctx, load := startAt1280x800(t, f)
+	load("/?cols=a,b,c")
+
+	const widths = `[...document.querySelectorAll(".rows th.col:not(.text)")].map((head) => head.offsetWidth)`
+	for _, name := range []string{"d", "e"} {
+		before := evaluateIn[[]int](t, ctx, widths)
+		link := fmt.Sprintf(`[aria-label="Show %s as a column"]`, name)
+		awaitColumnScript(t, ctx)
+		doIn(t, ctx, chromedp.Focus("#names li:has("+link+") .has"))
+		clickToLoad(t, ctx, "#names "+link)
+
+		if after := evaluateIn[[]int](t, ctx, widths); !slices.Equal(after[:len(after)-1], before) {
+			t.Errorf("with %s the widths are %v, want %v and one more", name, after, before)
+		}
+	}
+	awaitPage(t, ctx, `document.querySelector("#scroll").scrollWidth > document.querySelector("#scroll").clientWidth`, "true")
+}
+
 func TestBrowserRowsDifferBesideAnOpenMessage(t *testing.T) {
 	// What a row shows beside its time: the letters that lie within their cell.
 	const looks = `[...document.querySelectorAll("#rows [data-seq]")].map((row) => [...row.querySelectorAll(".col")].map((cell) => {
@@ -164,6 +194,10 @@ func TestBrowserRowsDifferBesideAnOpenMessage(t *testing.T) {
 				if !slices.ContainsFunc(queue.messages[:i], isTwin) {
 					different++
 				}
+			}
+
+			if queue.name == "recorded .NET" {
+				different -= 3 // only a checksum tells EasyNetQ's four errors apart, and it must not displace the body
 			}
 
 			// Where no single field tells all messages apart, the best one misses a few.
