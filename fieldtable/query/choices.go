@@ -77,17 +77,22 @@ func (p *parser) conjunct() (node, *Error) {
 }
 
 func newConjunct(n node, text string) conjunct {
-	var operands []string
-	visit(n, func(c *condition) { operands = append(operands, c.operand()) })
-	if len(slices.Compact(operands)) != 1 {
+	operand := ""
+	several := false
+	visit(n, func(c *condition) {
+		next := c.operand()
+		several = several || (operand != "" && operand != next)
+		operand = next
+	})
+	if several {
 		return conjunct{text: text}
 	}
 
 	if terms := includedTerms(n); terms != nil {
-		return conjunct{text: text, operand: operands[0], terms: terms}
+		return conjunct{text: text, operand: operand, terms: terms}
 	}
 	if terms := excludedTerms(n); terms != nil {
-		return conjunct{text: text, operand: operands[0], terms: terms, excludes: true}
+		return conjunct{text: text, operand: operand, terms: terms, excludes: true}
 	}
 	return conjunct{text: text}
 }
@@ -186,6 +191,10 @@ func (c Choices) with(own choice) string { return c.replacing(own.places, own.co
 
 // replacing writes the filter without the conjuncts at some places. The others stand at the first of those, or at the end.
 func (c Choices) replacing(places []int, others []conjunct) string {
+	if len(c.conjuncts) == 0 && len(others) == 1 {
+		return others[0].text
+	}
+
 	var all []conjunct
 	for i, part := range c.conjuncts {
 		if slices.Contains(places, i) {

@@ -230,7 +230,10 @@ func respelledDuration(word string) (meant string, ok bool) {
 
 	unit := strings.TrimLeft(word, "0123456789.")
 	number := strings.TrimSuffix(word, unit)
-	if _, isDuration := durationOf("1" + unit); isDuration || !isNumber(number) {
+	if number == "" || !isNumber(number) {
+		return "", false
+	}
+	if _, isDuration := durationOf("1" + unit); isDuration {
 		return "", false
 	}
 

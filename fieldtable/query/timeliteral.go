@@ -16,7 +16,7 @@ func (l *literal) readTime(text string) {
 	l.time, l.isTime = parseTime(text)
 
 	const seconds = len(time.DateTime)
-	if len(text) < seconds || text[len(time.DateOnly)] != ' ' {
+	if len(text) < seconds || text[len("2006")] != '-' || text[len(time.DateOnly)] != ' ' {
 		return
 	}
 	if _, err := time.Parse(time.DateTime, text[:seconds]); err != nil {

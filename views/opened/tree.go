@@ -61,8 +61,9 @@ const (
 
 // Node is one row of a tree.
 type Node struct {
-	Kind  NodeKind
-	Level int // 1 = outermost
+	choice string // what Filter chooses; see [query.ChoiceCondition]
+	Kind   NodeKind
+	Level  int // 1 = outermost
 	// Offset is the node's first byte and identifies it: a field's name-length octet, an element's
 	// tag. End is one past its last. Bytes from the first octet of the outermost table's length.
 	Offset, End int
@@ -402,8 +403,8 @@ func (b *treeBuilder) node(f fieldtable.Field, index int, array bool, path strin
 	if n.Filter != "" {
 		tags = b.types.of(f).Tags
 	}
-	n.Is = query.ChoiceCondition(path, f.Value, tags)
-	_, n.Not = query.ValueConditions(path, f.Value)
+	n.choice = query.ChoiceCondition(path, f.Value, tags)
+	n.Is, n.Not = query.ValueConditions(path, f.Value)
 	if !array {
 		n.CodeURL = b.Links.Opened(b.Key, func(q *address.State) { q.Tab, q.At, q.Skip = address.TabCode, n.Offset, 0 })
 	}
