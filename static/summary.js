@@ -3,7 +3,8 @@
 import { $, $$, on, put } from "./dom.js";
 
 /** Makes one line of the panel, and what can be done with it, the only stop for Tab. */
-function roveNames(line = document.activeElement.closest("#names li") || $("#names li")) {
+function roveNames() {
+  const line = document.activeElement?.closest?.("#names li") || $("#names li");
   for (const link of $$("#names a")) link.tabIndex = link.closest("li") === line ? 0 : -1;
 }
 
@@ -22,10 +23,10 @@ function prepareNames() {
 function startNames() {
   roveNames();
   $("#find")?.addEventListener("input", find);
-  on("focusin", "#names a", () => roveNames());
+  on("focusin", "#names a", roveNames);
   on("keydown", "#names a", (event, link) => {
     const all = $$("#names a.has").filter((line) => line.offsetParent);
-    const at = all.findIndex((line) => line.parentElement === link.closest("li"));
+    const at = all.indexOf($(".has", link.closest("li")));
     const to = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: all.length - 1 }[event.key];
     if (to === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
     event.preventDefault();

@@ -61,9 +61,8 @@ const (
 
 // Node is one row of a tree.
 type Node struct {
-	choice string // what Filter chooses; see [query.ChoiceCondition]
-	Kind   NodeKind
-	Level  int // 1 = outermost
+	Kind  NodeKind
+	Level int // 1 = outermost
 	// Offset is the node's first byte and identifies it: a field's name-length octet, an element's
 	// tag. End is one past its last. Bytes from the first octet of the outermost table's length.
 	Offset, End int
@@ -97,6 +96,7 @@ type Node struct {
 	Filter    string // the condition "has this name", outermost fields only
 	Is, Not   string // the conditions "has this value", "has another"; "" where there are none
 
+	choice    string      // what Filter chooses, if that may differ from Is
 	usualType string      // set if the type is rare in the queue
 	collapsed bool        // its children are hidden at first
 	copied    *copySource // nil if the value is redacted
@@ -403,7 +403,9 @@ func (b *treeBuilder) node(f fieldtable.Field, index int, array bool, path strin
 	if n.Filter != "" {
 		tags = b.types.of(f).Tags
 	}
-	n.choice = query.ChoiceCondition(path, f.Value, tags)
+	if f.Value.Kind() != fieldtable.KindLongStr {
+		n.choice = query.ChoiceCondition(path, f.Value, tags)
+	}
 	n.Is, n.Not = query.ValueConditions(path, f.Value)
 	if !array {
 		n.CodeURL = b.Links.Opened(b.Key, func(q *address.State) { q.Tab, q.At, q.Skip = address.TabCode, n.Offset, 0 })
