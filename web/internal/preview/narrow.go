@@ -174,6 +174,11 @@ func (s *sample) bestSpare(l *Layout, limit obscurity) (best *field, most int) {
 	if limit == technical {
 		slices.SortStableFunc(fields, func(a, b *field) int { return cmp.Compare(a.obscurity(), b.obscurity()) })
 		fields = append(fields, s.checksums())
+	} else {
+		// All values decide, or an amount would replace the order number whenever the newest one is small.
+		slices.SortFunc(fields, func(a, b *field) int {
+			return cmp.Or(cmp.Compare(a.tier, b.tier), cmp.Compare(longest(a.values), longest(b.values)), cmp.Compare(a.path, b.path))
+		})
 	}
 
 	for _, f := range fields {
