@@ -103,7 +103,7 @@ on("click", "#names li > a", keepSpot);
 addEventListener("pointermove", release);
 
 // The page's own keys would take Space for Pause.
-sidebar.addEventListener("keydown", (event) => {
+sidebar?.addEventListener("keydown", (event) => {
   const box = event.target instanceof Element && event.target.closest(".facet li")?.querySelector(".check");
   if (event.key !== " " || !(box instanceof HTMLElement)) return;
 
@@ -112,4 +112,4 @@ sidebar.addEventListener("keydown", (event) => {
 });
 
 returnToSpot();
-sidebar.dataset.ready = ""; // this module loads after the page, and tests must wait for it
+sidebar?.toggleAttribute("data-ready"); // this module loads after the page, and tests must wait for it

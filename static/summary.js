@@ -4,7 +4,7 @@ import { $, $$, on, put } from "./dom.js";
 
 /** Makes one line of the panel, and what can be done with it, the only stop for Tab. */
 function roveNames() {
-  const line = document.activeElement?.closest?.("#names li") || $("#names li");
+  const line = document.activeElement.closest("#names li") || $("#names li");
   for (const link of $$("#names a")) link.tabIndex = link.closest("li") === line ? 0 : -1;
 }
 
@@ -20,7 +20,7 @@ function prepareNames() {
   find();
 }
 
-function startNames() {
+export function summarise() {
   roveNames();
   $("#find")?.addEventListener("input", find);
   on("focusin", "#names a", roveNames);
@@ -32,6 +32,9 @@ function startNames() {
     event.preventDefault();
     (all[to] || link).focus();
   });
+  on("pointerdown", "#chart svg", brush);
+  on("click", "#chart svg", (event) => event.preventDefault());
+  if (!$("#search")) complete(); // else after the search, which would have to wait for it
 }
 
 let brushing = false;
@@ -91,12 +94,4 @@ function brush(down, svg) {
     target.searchParams.set("to", new Date(+start + (to + 1) * step).toISOString());
     location.assign(target);
   };
-}
-
-export function summarise() {
-  startNames();
-  if ($("#names")) import("./facets.js");
-  on("pointerdown", "#chart svg", brush);
-  on("click", "#chart svg", (event) => event.preventDefault());
-  if (!$("#search")) complete(); // else after the search, which would have to wait for it
 }
