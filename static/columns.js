@@ -112,7 +112,7 @@ function restoreScroll() {
 }
 
 restoreScroll();
-on("click", ".rows thead a, [data-cause] :is(.pager a, #keys a, .bar [form])", (event) => event.ctrlKey || event.metaKey || keepScroll());
+on("click", ".rows thead a, [data-cause] :is(.pager a, #keys a:not(li > a), .bar [form])", (event) => event.ctrlKey || event.metaKey || keepScroll());
 document.addEventListener("click", keepColumns, { capture: true });
 on("submit", "form[action]", (_, form) => passColumns(form, "action"));
 on("click", "a[href]:not([href*='/help/'], .reminder *)", (_, link) => passColumns(link, "href"));

@@ -8,6 +8,7 @@ import { $, $$, on } from "./dom.js";
  * @property {string} name
  * @property {string} option "" for the name itself
  * @property {number} top where the line was in the window
+ * @property {number} scrolled how far the window was scrolled, as it is on a phone and below a cause
  * @property {string} focus a selector of the control, if it was pressed by keyboard
  */
 
@@ -41,13 +42,14 @@ export const optionOf = (line) => line?.querySelector("a.has")?.getAttribute("ti
 function keepSpot(event, link) {
   if (event.ctrlKey || event.metaKey) return;
 
-  const control = link.matches(".check") ? ".check" : ".has";
+  const control = document.activeElement?.matches(".check") ? ".check" : ".has";
   /** @type {Spot} */
   const spot = {
     url: link.href,
     name: nameOf(link.closest("#names > ul > li")),
     option: optionOf(link.closest(".facet li")),
     top: link.closest("li")?.getBoundingClientRect().top ?? 0,
+    scrolled: scrollY,
     focus: event.detail ? "" : control,
   };
   sessionStorage.setItem(storageKey, JSON.stringify(spot));
@@ -84,15 +86,26 @@ function release(event) {
   held = null;
 }
 
+/** After Back or a typed filter, a long sidebar would start at its top. */
+function showOpenValues() {
+  const line = $("#facet")?.parentElement;
+  if (!line || sidebar.scrollTop || location.hash) return;
+
+  const top = line.getBoundingClientRect().top - sidebar.getBoundingClientRect().top;
+  if (top > sidebar.clientHeight) sidebar.scrollTop = top - sidebar.clientHeight / 3;
+}
+
 function returnToSpot() {
   /** @type {Spot | null} */
   const spot = JSON.parse(sessionStorage.getItem(storageKey) ?? "null");
   sessionStorage.removeItem(storageKey);
   const name = spot && $$("#names > ul > li").find((line) => nameOf(line) === spot.name);
-  if (!name || new URL(spot.url).pathname !== location.pathname) return;
+  if (!name || new URL(spot.url).pathname !== location.pathname) return showOpenValues();
 
   const line = $$(".facet li", name).find((other) => optionOf(other) === spot.option) ?? name;
   if (spot.option && !spot.focus) held = name;
+  if (!location.hash) scrollTo(0, spot.scrolled);
+
   const isLost = spot.option && line === name;
   if (isLost) name.scrollIntoView({ block: "nearest" });
   else if (!location.hash) moveTo(line, name, spot.top); // a name that was just opened shows its values instead

@@ -53,7 +53,7 @@ func (f *fixture) sidebar(link string) (lines []sidebarLine) {
 		if not := find(item, "class", "not"); not != nil {
 			line.not, _ = attr(not, "href")
 		}
-		line.excluded = line.not == ""
+		_, line.excluded = attr(item, "class")
 		lines = append(lines, line)
 	}
 	return lines

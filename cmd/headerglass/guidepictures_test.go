@@ -25,7 +25,7 @@ func takeGuidePicture(t *testing.T, name, site string) {
 	switch strings.TrimPrefix(name, guidePrefix) {
 	case "browse":
 		until(t, user.ctx, "a screenful", `document.querySelectorAll("#rows tr[data-seq]").length > 120`)
-		user.open("/?facet=retries&facet=tenant")
+		user.open("/s/orders/?facet=app-version&facet=tenant")
 		user.tick("acme", "tenant = 'acme'")
 		user.tick("globex", "tenant IN ('acme', 'globex')")
 		user.saveGuidePicture(guidePrefix + "facets")

@@ -20,7 +20,7 @@ func BenchmarkSidebar(b *testing.B) {
 	now := serveMillion(b, filepath.Join(dir, "now"))
 	then := serveMillion(b, filepath.Join(dir, "then"))
 
-	filters := []string{"tenant = 'acme'", "tenant IN ('acme', 'globex')", "tenant IN ('acme', 'globex') AND retries = 3", "tenant != 'acme' OR tenant IS NULL"}
+	filters := []string{"tenant = 'acme'", "tenant IN ('acme', 'globex')", "tenant IN ('acme', 'globex') AND retries IS NULL", "tenant != 'acme' OR tenant IS NULL"}
 	for _, c := range []struct{ name, now, then string }{
 		{"three-open", "facet=$routing_key&facet=retries&facet=tenant&", "facet=tenant&"},
 		{"none-open", "", ""},

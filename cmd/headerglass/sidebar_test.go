@@ -109,6 +109,8 @@ func TestNodeFilterByClickingWhileMessagesArrive(t *testing.T) {
 	user.hasFilter("tenant = 'globex'")
 	do(t, user.ctx, "add the next value", chromedp.KeyEvent(kb.ArrowDown), chromedp.KeyEvent(" "))
 	user.hasFilter("tenant IN ('globex', 'initech')")
+	do(t, user.ctx, "choose only that one", chromedp.KeyEvent(kb.Enter))
+	user.hasFilter("tenant = 'initech'")
 
 	stop()
 	q.expectUndisturbed()

@@ -58,12 +58,22 @@ func ReadChoices(filter string) Choices {
 	var c Choices
 	for i, span := range spans {
 		next := newConjunct(span.node, filter[span.off:span.end])
+		if j, ok := span.node.(*junction); ok && j.or && next.operand != "" && isParenthesized(next.text) {
+			next.text = next.text[1 : len(next.text)-1]
+			next.isOr = true
+		}
 		if i > 0 {
 			next.joiner = filter[spans[i-1].end:span.off]
 		}
 		c.conjuncts = append(c.conjuncts, next)
 	}
 	return c
+}
+
+// isParenthesized is false for (t) IN (1, (2)), which the parser turns into an OR too.
+func isParenthesized(text string) bool {
+	p := &parser{lex: lexer{src: text, pos: 1}}
+	return text[0] == '(' && p.afterGroup().kind == tokEnd
 }
 
 // conjunct reads one operand of an AND, and notes its place if it is outside all parentheses.

@@ -14,7 +14,14 @@ func TestAClickRewritesOnlyItsOwnChoice(t *testing.T) {
 		{Text: "3", Kind: fieldtable.KindInt32, Tag: 'I', Count: 1},
 		{Text: "4", Kind: fieldtable.KindInt32, Tag: 'I', Count: 1},
 	}}
-	const number3, text3, number4, a, b, unset = 0, 1, 2, 3, 4, 5
+	const (
+		number3 = iota
+		text3
+		number4
+		a
+		b
+		unset
+	)
 
 	for _, c := range []struct {
 		filter      string
@@ -24,13 +31,14 @@ func TestAClickRewritesOnlyItsOwnChoice(t *testing.T) {
 		{"", a, "only", "t = 'a'"},
 		{"", number4, "only", "t = 4"},
 		{"", number3, "only", "t = 3 AND type(t) = number"},
-		{"", text3, "only", "t = '3'"},
+		{"", text3, "only", "t = '3' AND type(t) = string"},
 		{"", a, "not", "t != 'a' OR t IS NULL"},
 		{"", unset, "not", "t IS NOT NULL"},
 		{"t = 'a' AND n = 3", b, "toggle", "t IN ('a', 'b') AND n = 3"},
 		{"t = a or t = b", b, "toggle", "t = a"},
 		{"t = a", unset, "toggle", "t = a OR t IS NULL"},
 		{"t = a", a, "toggle", ""},
+		{"(n = 1 OR n IS NULL) AND t = a", a, "toggle", "n = 1 OR n IS NULL"},
 		{"t IN (a, b)", a, "not", "t = b"},
 		{"t = 3", text3, "toggle", "t = 3 AND type(t) = number"},
 		{"t = 3 AND type(t) = number", a, "toggle", "(t = 3 AND type(t) = number) OR t = 'a'"},

@@ -39,7 +39,8 @@ type Option struct {
 	Named, Ticked bool
 	// Condition selects it. It is "" for a value that is too long, which then has no filters either.
 	Condition string
-	// Only, Toggle and Not are the whole filter after a click on it, on its checkbox and on "not".
+	// Only, Toggle and Not are the whole filter after a click on it, on its checkbox and on "not". Not is "" if that
+	// would exclude nothing.
 	Only, Toggle, Not string
 
 	term    term
@@ -186,7 +187,7 @@ func (b *optionBuilder) optionOf(v *countedValue) Option {
 
 	// The number 3 also selects the text 3. type() tells them apart, but does not look at the elements of an array.
 	var types []string
-	mixed := false
+	mixed := b.hasNamesake(v)
 	for _, member := range option.members {
 		if member.inArray || b.hasEach {
 			return option
@@ -202,6 +203,18 @@ func (b *optionBuilder) optionOf(v *countedValue) Option {
 		return b.selectedBy(term{value, typesNamed(types...)}, v.FacetValue)
 	}
 	return option
+}
+
+// hasNamesake reports whether a text such as 3 or true also occurs with another type. The quotes of '3' would do to
+// select it, but they look like a mistake, and would get a hint.
+func (b *optionBuilder) hasNamesake(v *countedValue) bool {
+	if len(b.facet.Tags) == 1 || v.family() != "string" || (!isNumber(v.Text) && !isBoolWord(v.Text)) {
+		return false
+	}
+
+	bare := term{value: new(newLiteral(token{kind: tokWord, text: v.Text}))}
+	members := b.selectedBy(bare, v.FacetValue).members
+	return slices.ContainsFunc(members, func(member *countedValue) bool { return member.family() != "string" })
 }
 
 // selectedBy returns the option for all the values that a term selects.
@@ -327,11 +340,9 @@ func (b *optionBuilder) addClicks(option *Option, c Choices) {
 	option.Only = c.with(only)
 
 	remove := func(terms []term) []term { return b.without(terms, option) }
-	unwanted := option.term
-	if option.Kind == fieldtable.KindVoid { // OR IS NULL would bring it back
-		unwanted = term{}
+	if !excluded && option.Kind != fieldtable.KindVoid { // OR IS NULL would bring a void back
+		option.Not = c.with(b.own.excluding(option.term, remove, included, b.several))
 	}
-	option.Not = c.with(b.own.excluding(unwanted, remove, included, b.several))
 
 	toggled := b.own
 	switch {

@@ -116,7 +116,7 @@ func (s *ValueSample) judge(c *sampledCondition, t *sampledTerm, none string) (f
 		f.text = "No value is " + strings.TrimPrefix(t.filter, c.operand+" ") + ": the lower limit comes first."
 		f.meant = []string{string((&betweenBounds{low: between.high, high: between.low}).append(nil, c.operand))}
 		return f, true
-	case (t.confusesSpellings() || (t.otherSpelling != "" && c.holdsVersions())) && !c.excludes():
+	case (t.confusesSpellings() || (t.otherSpelling != "" && c.holdsVersions())) && !c.excludes() && !c.onlyNumbers:
 		number := string(t.literals[0].text)
 		f.text = number + " is compared as a number, so it also selects the text " + Text(t.otherSpelling) + " in " + c.operand + "."
 		f.meant = []string{c.operand + " = " + Text(number)}

@@ -38,6 +38,8 @@ type sampledCondition struct {
 	required bool
 	// typeChecked is set if the filter also tests the operand's type, so its author knows of mixed types.
 	typeChecked bool
+	// onlyNumbers is set if that test leaves out strings.
+	onlyNumbers bool
 	// inSeconds is set if the operand is compared with NOW(), see markTimes.
 	inSeconds bool
 	// convertsTimes is set if a timestamp takes the unit of what it is compared with, see withDurations.
@@ -122,7 +124,7 @@ type sampledValue struct {
 // NewValueSample returns an empty sample for the filter's first conditions.
 func (q *Filter) NewValueSample() *ValueSample {
 	sample := &ValueSample{filter: q}
-	var typeChecked []string
+	var typeChecked, onlyNumbers []string
 	walkConditions(q.root, position{required: true}, func(n node, at position) {
 		if e := newExcludedSearch(n); e != nil && at.underNot && len(sample.searches) < maxSampledConditions {
 			sample.searches = append(sample.searches, e)
@@ -136,8 +138,11 @@ func (q *Filter) NewValueSample() *ValueSample {
 			return
 		}
 
-		if _, isType := source.test.(*typeCheck); isType {
+		if check, isType := source.test.(*typeCheck); isType {
 			typeChecked = append(typeChecked, source.operand())
+			if check.is('S', fieldtable.KindLongStr) == isNo {
+				onlyNumbers = append(onlyNumbers, source.operand())
+			}
 		}
 		if c := newSampledCondition(n, source, at); len(c.terms) > 0 || c.path != nil || c.isBareName() {
 			sample.conditions = append(sample.conditions, c)
@@ -147,6 +152,7 @@ func (q *Filter) NewValueSample() *ValueSample {
 	var compared *sampledCondition
 	for _, c := range sample.conditions {
 		c.typeChecked = slices.Contains(typeChecked, c.operand)
+		c.onlyNumbers = slices.Contains(onlyNumbers, c.operand)
 
 		if len(c.terms) > 0 && isEquality(c.terms[0].test) && !c.isWholeBody() {
 			compared = c

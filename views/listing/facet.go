@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/a-h/templ"
 
@@ -90,6 +91,18 @@ func optionLabel(o query.Option) string {
 		return "empty text"
 	}
 	return kit.VisibleText(kit.Clip([]byte(o.Text), shownNameBytes))
+}
+
+// wrappingPieces cuts a long class name or routing key after its dots, where it may wrap. It returns nil for a value
+// that fits on a line, or that is not shown as it is.
+func wrappingPieces(o query.Option) []string {
+	const lineLength = 16
+
+	isSpecial := func(r rune) bool { return r <= ' ' || r > '~' }
+	if o.Cut || len(o.Text) <= lineLength || len(o.Text) > shownNameBytes || strings.ContainsFunc(o.Text, isSpecial) {
+		return nil
+	}
+	return strings.SplitAfter(o.Text, ".")
 }
 
 // seriesOf returns the place of a value among the parts of the chart's bars, or -1.

@@ -85,3 +85,13 @@ func (k KeyList) amongMatches(listed archive.KeyCount) (_ archive.KeyCount, mess
 	}
 	return archive.KeyCount{Key: listed.Key}, k.Matches.Matched
 }
+
+// typesOf returns the types that an open name lists, and else those of the matches.
+func (k KeyList) typesOf(key archive.KeyCount, to nameLinks) map[byte]uint64 {
+	if len(k.Facets) > 0 {
+		if f := k.Facets[to.open[query.Name([]byte(key.Key))]]; f != nil {
+			return f.Tags
+		}
+	}
+	return key.Tags
+}

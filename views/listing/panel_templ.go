@@ -587,7 +587,7 @@ func keyItem(listed archive.KeyCount, k KeyList, to nameLinks) templ.Component {
 		ctx = templ.ClearChildren(ctx)
 		key, messages := k.amongMatches(listed)
 		operand := query.Name([]byte(key.Key))
-		name, types := kit.VisibleText(kit.Clip([]byte(key.Key), 120)), tagCounts(key.Tags)
+		name, types := kit.VisibleText(kit.Clip([]byte(key.Key), 120)), tagCounts(k.typesOf(key, to))
 		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 54, "<li")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
