@@ -2,12 +2,14 @@ package query
 
 import (
 	"encoding/binary"
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -109,5 +111,52 @@ func TestADurationIsNotAKey(t *testing.T) {
 
 	if got, want := again.Keys(), []string{"due", "5m", "1h"}; !slices.Equal(got, want) {
 		t.Errorf("%s: got %v, want %v", again, got, want)
+	}
+}
+
+func seededTimeFilter(r *rand.Rand) string {
+	one := func(of ...string) string { return of[r.IntN(len(of))] }
+	var sum func(depth int) string
+	sum = func(depth int) string {
+		if depth == 0 || r.IntN(2) == 0 {
+			return one("NOW()", "UTC()", "$sent", "$timestamp", "JMSTimestamp", "started", "millis", "eta", "instant(eta)", "$body.a", "$size",
+				"1d", "30D", "2h", "-2h", "+7d", "5m", `"5m"`, "'7d'", "1w", "0d", "1000", "0", "1796137200", "'2026-01-01'", "true")
+		}
+		return one("(", "(", "- (") + sum(depth-1) + one(" + ", " - ", " - ", " * ", " / ", " % ") + sum(depth-1) + ")"
+	}
+
+	return sum(2) + one(" < "+sum(2), " >= "+sum(2), " <> "+sum(1), " BETWEEN "+sum(1)+" AND "+sum(1), " IN ("+sum(1)+", "+sum(1)+")", " IS NULL")
+}
+
+// Plans, links and hints pass a filter on in its canonical form.
+func TestAFilterWithDurationsKeepsItsMeaningWhenPrinted(t *testing.T) {
+	r := rand.New(rand.NewPCG(30, 0)) // #nosec G404 -- a seeded test
+	m := tenDaysOld(time.Second)
+	names := []archive.KeyCount{{Key: "millis", Tags: map[byte]uint64{'l': 1}}}
+	now := time.Now()
+	compile := func(text string) (*Filter, error) { return (&parser{lex: lexer{src: text}, now: now}).compile() }
+
+	for range testtier.Pick(1000, 20_000) {
+		text := seededTimeFilter(r)
+		filter, err := compile(text)
+		notes := Corrections(text)
+		if err == nil {
+			again, err := compile(filter.String())
+			if err != nil || again.String() != filter.String() || again.Match(m, nil, new(Scratch)) != filter.Match(m, nil, new(Scratch)) {
+				t.Errorf("%s is printed as %s, which is %v: %v", text, filter, again, err)
+			}
+
+			values := filter.NewValueSample()
+			values.Add(m, nil)
+			notes = append(filter.NearMisses(Evidence{Names: names, Values: values}), filter.LiveNotes()...)
+		}
+
+		for _, note := range notes {
+			for _, offer := range note.Readings {
+				if _, err := Compile(offer); err != nil {
+					t.Errorf("%s offers %s: %v", text, offer, err)
+				}
+			}
+		}
 	}
 }

@@ -19,6 +19,12 @@ func operatorOf(t token) (op byte, ok bool) {
 	return 0, false
 }
 
+// continuesValue reports whether t compares the value before it, or calculates with it.
+func continuesValue(t token) bool {
+	_, calculates := operatorOf(t)
+	return calculates || t.kind == tokOp
+}
+
 // takeOperator makes what stands after the operator the token to look at.
 func (p *parser) takeOperator() *Error {
 	if t := p.tok; t.kind == tokWord && len(t.text) > 1 {
@@ -70,7 +76,7 @@ func (p *parser) isMoment() bool {
 
 // beginsExpression reports whether what stands on the right of a header is more than a value.
 func (p *parser) beginsExpression() bool {
-	if p.tok.is("(") || p.tok.is("[") || p.isLoneSign() || p.isMoment() {
+	if p.tok.is("(") || p.tok.is("[") || p.isLoneSign() || p.isMoment() || (p.tok.keyword("INSTANT") && p.peek().is("(")) {
 		return true
 	}
 	if p.headerWord != "" && p.tok.kind == tokWord && p.tok.text == p.headerWord {
@@ -90,7 +96,7 @@ func (p *parser) beginsExpression() bool {
 // isValueGroup reports whether the parenthesis here holds a value, by what stands after its end.
 func (p *parser) isValueGroup() bool {
 	t := p.afterGroup()
-	if _, ok := operatorOf(t); ok || t.kind == tokOp {
+	if continuesValue(t) {
 		return true
 	}
 	for _, keyword := range []string{"LIKE", "IN", "BETWEEN", "IS", "NOT", "MATCHES", "REGEXP", "CONTAINS"} {

@@ -20,8 +20,6 @@ func unknownFunction(name token) *Error {
 		instead = "write (a = 1 OR a IS NULL AND b = 1)"
 	case "TIME", "TIMESTAMP", "DATE", "DATETIME", "TO_TIMESTAMP":
 		instead = "write instant(eta) > '2026-01-31T18:00:00Z'"
-	case "INSTANT":
-		return errorAt(name, "instant() takes a header or a field on the left side; write a time itself as '2026-01-31T18:00:00Z'.")
 	case "MOD":
 		instead = "write n % 2"
 	case "ABS":

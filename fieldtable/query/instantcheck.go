@@ -83,6 +83,10 @@ func (p *parser) instant() (node, *Error) {
 // instantOperand reads what follows the opening parenthesis, up to the closing one.
 func (p *parser) instantOperand() (*condition, *Error) {
 	first := p.tok
+	if first.kind == tokText {
+		return nil, errorAt(first, "instant() takes a header or a field; write a time without it, as in eta > '2026-01-31T18:00:00Z'.")
+	}
+
 	c, err := p.operand()
 	if err != nil {
 		return nil, err

@@ -227,7 +227,7 @@ func (p *parser) primary() (node, *Error) {
 		return p.comparisonOf(left)
 	case t.is("("):
 		return p.group()
-	case t.kind == tokWord && isBoolWord(t.text) && p.peek().kind != tokOp:
+	case t.kind == tokWord && isBoolWord(t.text) && !continuesValue(p.peek()):
 		return truthValue(strings.EqualFold(t.text, "true")), p.advance()
 	case t.kind == tokText, t.kind == tokWord && (isBoolWord(t.text) || isNumeric(t.text)):
 		left, err := p.sum(nil)
