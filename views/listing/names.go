@@ -95,3 +95,24 @@ func (k KeyList) typesOf(key archive.KeyCount, to nameLinks) map[byte]uint64 {
 	}
 	return key.Tags
 }
+
+// neededKeys leaves out the names that no match has, unless they stand above an open one and keep it in its place.
+func (k KeyList) neededKeys(to nameLinks) []archive.KeyCount {
+	isOpen := func(p offeredProperty) bool { return to.isOpen(p.operand) }
+	if k.Matches == nil || slices.ContainsFunc(k.properties(), isOpen) {
+		return k.Keys
+	}
+
+	below := map[string]bool{}
+	for _, name := range slices.Backward(k.displayOrder()) {
+		if to.isOpen(query.Name([]byte(name))) {
+			break
+		}
+		below[name] = true
+	}
+
+	return slices.DeleteFunc(slices.Clone(k.Keys), func(listed archive.KeyCount) bool {
+		key, _ := k.amongMatches(listed)
+		return below[listed.Key] && key.Count == 0
+	})
+}

@@ -102,10 +102,11 @@ const nameBytes = 1 << 9
 func (k KeyList) Fit(
 	ctx context.Context, f *Facet, h Histogram, links address.Links, size int,
 ) (KeyList, error) {
+	to := linksOfNames(links)
+	k.Keys = k.neededKeys(to)
 	fits := k
 	fits.Keys, fits.More = nil, k.More+len(k.Keys)
 	k.facet, k.chart = f, h
-	to := linksOfNames(links)
 	for _, open := range k.Facets { // they have a limit of their own
 		size += len(open.drawn)
 	}
