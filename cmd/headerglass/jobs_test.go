@@ -129,7 +129,7 @@ func (p *newcomer) click(words string) {
 func (p *newcomer) clickType(name string) {
 	p.t.Helper()
 	p.hitAmong("#facet .types a.has", name)
-	until(p.t, p.ctx, "the list is filtered", `location.search.includes("type%28") && document.readyState === "complete"`)
+	until(p.t, p.ctx, "the list is filtered", `location.search.includes("type%28") && !!document.querySelector("#keys[data-ready]")`)
 }
 
 // hit presses the mouse on the first link, button or option with these words, in it or beside the

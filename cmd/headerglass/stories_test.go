@@ -123,6 +123,7 @@ func TestDemoTellsItsStories(t *testing.T) {
 	p.click("retries")
 	p.sees("retries") // not under the search box
 	p.clickType("longstr")
+	do(t, p.ctx, "look for the property", chromedp.SendKeys("#find", "app_id")) // the sidebar has stayed at retries
 	p.click("app_id")
 	p.sees("checkout")
 
