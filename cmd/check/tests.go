@@ -214,7 +214,7 @@ func goTest(ctx context.Context, out io.Writer, env []string, args ...string) er
 // goTest is the function of that name for a caller that needs the results.
 func (t *tally) goTest(ctx context.Context, out io.Writer, env []string, args ...string) error {
 	if !slices.Contains(args, "-timeout") && slices.Contains(env, requireEnv) {
-		args = append([]string{"-timeout", "45m"}, args...)
+		args = append([]string{"-timeout", "60m"}, args...)
 	}
 	t.run = testRun{env, args}
 	sc := currentStep(ctx)
