@@ -56,7 +56,7 @@ func TestCountsRead(t *testing.T) {
 		{
 			"hidden fields",
 			func(n int) string {
-				return viewtest.Words(viewtest.Render(t, node(Node{Kind: NodeMore, Hidden: n}, address.Links{})))
+				return viewtest.Words(viewtest.Render(t, node(Node{Kind: NodeMore, Hidden: n}, newToolLinks(address.Links{}))))
 			},
 			[3]string{"0 more: show them", "1 more: show it", "2 more: show them"},
 		},
