@@ -17,7 +17,8 @@ builds:
     goos: [linux, darwin, windows]
     goarch: [amd64, arm64]
     # The linker drops debug information (-w), so the compiler need not write it.
-    flags: [-trimpath, -gcflags=all=-dwarf=false]
+    # Only cmd/check sets the variable, to turn optimization off.
+    flags: [-trimpath, '-gcflags=all={{ envOrDefault "RELEASE_GCFLAGS" "-dwarf=false" }}']
     ldflags: ["-s -w -X main.releaseVersion={{ .Version }}"]
     mod_timestamp: "{{ .CommitTimestamp }}"
 

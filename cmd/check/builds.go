@@ -4,18 +4,19 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"strings"
 )
 
-// releaseFlags are the compiler's flags in .goreleaser.yaml. With the same flags, the step release
-// finds every package in the build cache and only links.
-const releaseFlags = "-trimpath, -gcflags=all=-dwarf=false"
+// releaseFlags are the compiler's flags in .goreleaser.yaml. The steps build and release both turn optimization off,
+// which saves a third of their time. With the same flags, release finds every package in the build cache and only links.
+const (
+	releaseFlags      = `-trimpath, '-gcflags=all={{ envOrDefault "` + releaseGCFlagsEnv + `" "-dwarf=false" }}'`
+	releaseGCFlagsEnv = "RELEASE_GCFLAGS"
+)
 
 // checkBuilds compiles every package for every platform of a release. It links nothing, because the
 // step release links the program for the same platforms.
 func checkBuilds(ctx context.Context, out io.Writer) error {
-	args := append([]string{"list", "-export", "-f", "{{/* print only errors */}}"}, strings.Split(releaseFlags, ", ")...)
-	args = append(args, browserLibraryFlag, "./...")
+	args := []string{"list", "-export", "-f", "{{/* print only errors */}}", "-trimpath", "-gcflags=all=" + unoptimized, "./..."}
 	for _, goos := range []string{"linux", "darwin", "windows"} {
 		for _, arch := range []string{"amd64", "arm64"} {
 			fmt.Fprintf(out, "%s/%s\n", goos, arch)

@@ -5,5 +5,5 @@ package main
 func compilerEnv() []string { return []string{"GOGC=400", "GOMEMLIMIT=3GiB"} }
 
 // browserLibraryFlag leaves unoptimized a large library that only the browser tests use. It is for builds
-// that share nothing with a plain go test anyway: those for a release and for the race detector.
+// that share nothing with a plain go test anyway: those for the race detector.
 const browserLibraryFlag = "-gcflags=github.com/chromedp/...=" + unoptimized

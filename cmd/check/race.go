@@ -34,7 +34,7 @@ func raceBuildFlags() []string {
 //
 // Generated tests get their few cases. The step test runs all of them, and further seeds mostly repeat the same goroutines.
 func checkRaces(ctx context.Context, out io.Writer) error {
-	packages, err := everyPackage()
+	packages, err := concurrentPackages()
 	if err != nil {
 		return err
 	}

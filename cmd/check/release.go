@@ -55,7 +55,8 @@ func checkRelease(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if err := run(ctx, out, compilerEnv(), program, strings.Fields(releaseArgs)...); err != nil {
+	env := append(compilerEnv(), releaseGCFlagsEnv+"="+unoptimized)
+	if err := run(ctx, out, env, program, strings.Fields(releaseArgs)...); err != nil {
 		return err
 	}
 	return errors.Join(

@@ -76,6 +76,13 @@ func (o options) runEveryTest(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
+	if o.everyBroker() && !o.soak { // the step newest does not build the soak tests
+		skipped, err := leftToNewest()
+		if err != nil {
+			return err
+		}
+		args = append([]string{"-skip", skipped}, args...)
+	}
 	if !o.everyBroker() {
 		// The list is part of the test cache's key, so the tests run once their program is installed.
 		without := append(leaveOut(ctx, append(testTools(), powerShellTool())...), "versions")

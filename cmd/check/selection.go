@@ -1,0 +1,54 @@
+package main
+
+import (
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// leftToNewest returns the value of -skip for the broker tests that need only one version of RabbitMQ. The step newest
+// runs them. Journeys are not among them, because the default tier runs those on the installed version.
+func leftToNewest() (string, error) {
+	all, err := testFunctions(nodeTest)
+	if err != nil {
+		return "", err
+	}
+	journeysOf, err := journeys()
+	if err != nil {
+		return "", err
+	}
+
+	kept := slices.Concat(slices.Collect(maps.Values(journeysOf))...)
+	names := slices.DeleteFunc(slices.Concat(slices.Collect(maps.Values(all))...), func(name string) bool {
+		return strings.HasPrefix(name, compatTest) || slices.Contains(kept, name)
+	})
+	slices.Sort(names)
+	return "^(" + strings.Join(names, "|") + ")$", nil
+}
+
+// concurrentPackages returns the packages whose code or tests start a goroutine, or prepare for one. In the others, the
+// race detector would only find what the tests of their dependencies find.
+func concurrentPackages() ([]string, error) {
+	sign := regexp.MustCompile(`(?m)^\s*go \w|\bchan\b|\.Parallel\(\)|AfterFunc\(|"(sync|sync/atomic|testing/synctest|net|net/http.*)"$`)
+	files, err := sourceFiles(".go")
+	if err != nil {
+		return nil, err
+	}
+
+	found := map[string]bool{}
+	for _, file := range files {
+		text, err := os.ReadFile(filepath.Clean(file))
+		if err != nil {
+			return nil, err
+		}
+		if dir := filepath.ToSlash(filepath.Dir(file)); !strings.Contains(dir, "testdata") && sign.Match(text) {
+			found["./"+dir] = true
+		}
+	}
+
+	slow, err := packagesWith(nodeTest) // first, as in everyPackage
+	return append(slow, slices.Sorted(maps.Keys(found))...), err
+}
