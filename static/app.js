@@ -197,6 +197,7 @@ if ($("#views[data-watches], #own")) import("./views.js");
 live.start();
 if ($("#rows")) {
   import("./columns.js");
+  import("./exports.js");
   import("./facets.js");
   import("./newtab.js");
 }

@@ -2,6 +2,7 @@
 // Chooses rows for an action. A chosen row is a mark that was set in this list: another queue or filter ends the choice,
 // and leaves the marks for a comparison.
 import { $, $$, announce, num, on, root, seqIn, tell } from "./dom.js";
+import { narrowExports } from "./exports.js";
 import { keep, mark, marked, markOf, most, unstamped } from "./marks.js";
 import { current, open, step } from "./rows.js";
 
@@ -231,24 +232,6 @@ function filterFor(keys) {
   }).join(" OR ");
 }
 
-/**
- * Narrows the exports to the chosen rows, or restores them if there are none.
- * @param {string[]} keys
- */
-function drawExports(keys) {
-  const scope = $(".files .sheet > p");
-  if (!scope) return;
-
-  scope.dataset.all ??= scope.textContent;
-  scope.textContent = keys.length ? `The ${num(keys.length)} chosen, as` : scope.dataset.all;
-  for (const link of $$(".files a[download]")) {
-    link.dataset.all ??= link.getAttribute("href");
-    const narrowed = new URL(link.dataset.all, url);
-    narrowed.searchParams.set("and", filterFor(keys));
-    link.href = keys.length ? narrowed.href : link.dataset.all;
-  }
-}
-
 /** Tab stops at one row, and so at one checkbox. */
 function roveBoxes() {
   for (const row of shownRows()) boxOf(row).tabIndex = row.querySelector("a")?.tabIndex ?? 0;
@@ -260,7 +243,7 @@ function draw() {
   root.toggleAttribute("data-choosing", Object.keys(rows).length > 0);
   roveBoxes();
   drawBar(rows);
-  drawExports(Object.keys(rows));
+  narrowExports(filterFor(Object.keys(rows)), Object.keys(rows).length);
 }
 
 /** @param {HTMLFormElement} bar */

@@ -100,7 +100,7 @@ func TestScriptsAreSmall(t *testing.T) {
 	later := []string{
 		"complete.js", "marks.js", "lastcopy.js", "onward.js", "views.js", "drop.js", "moment.js", "widths.js",
 		"copy.js", "current.js", "steady.js", "morph.js", "command.js", "session.js", "columns.js", "heartbeat.js",
-		"alike.js", "sections.js", "choice.js", "recount.js", "facets.js", "plan.js", "newtab.js", "pagekeys.js",
+		"alike.js", "sections.js", "choice.js", "recount.js", "facets.js", "plan.js", "newtab.js", "pagekeys.js", "exports.js",
 	}
 	for name, hashed := range a.hashed {
 		if path.Ext(name) == ".js" && path.Dir(name) == "." && !slices.Contains(later, name) {

@@ -75,7 +75,7 @@ func TestExportMenu(t *testing.T) {
 			}
 		}
 	}
-	if got := b.text(`[...document.querySelectorAll(".files a")].map(a => a.getAttribute("href")).join("\n")`); !strings.HasPrefix(
+	if got := b.text(`[...document.querySelectorAll(".files li a")].map(a => a.getAttribute("href")).join("\n")`); !strings.HasPrefix(
 		got,
 		"/export.jsonl?",
 	) ||

@@ -31,7 +31,7 @@ const pressCopyButtons = `(async () => {
 		const row = button.closest("tr");
 		if (row?.closest("#body-fields")) continue;
 		const text = await new Promise((resolve) => { copied = resolve; button.click(); });
-		copies.push({As: button.dataset.as, At: Number(row?.dataset.f ?? 0), Path: row?.dataset.path, Text: text});
+		copies.push({As: button.dataset.as, At: Number(row?.dataset.f ?? 0), Path: button.id === "copy-headers" ? "$headers" : row?.dataset.path, Text: text});
 	}
 	window.copies = copies;
 })(); null`

@@ -56,7 +56,7 @@ func (s *Server) serveBody(w http.ResponseWriter, r *http.Request) error {
 		return errBodyRedacted
 	}
 	prefix := r.URL.Query().Get(prefixOnly.Name) == "1"
-	if whole := v.Body(m); whole != nil && !prefix {
+	if v.Body(m) != nil && !prefix {
 		h := w.Header()
 		h.Set("Content-Type", "application/octet-stream")
 		h.Set("Content-Disposition", `attachment; filename="`+partName(r, "body", "bin")+`"`)
@@ -66,7 +66,7 @@ func (s *Server) serveBody(w http.ResponseWriter, r *http.Request) error {
 		}
 		v, m = sources.View{}, archive.Message{} // to wait for room may take a while
 		return s.respond.Stream(w, r, bodyPiece, false, func(_ context.Context, out *respond.Streamed) error {
-			return whole(out)
+			return s.writeBody(out, r)
 		})
 	}
 	v, m = sources.View{}, archive.Message{}
@@ -82,6 +82,27 @@ func (s *Server) serveBody(w http.ResponseWriter, r *http.Request) error {
 	})
 }
 
+// writeBody writes a body of which the archive has only a prefix. While it waits for the client, it keeps no segment alive.
+func (s *Server) writeBody(out *respond.Streamed, r *http.Request) error {
+	v, err := s.params.View(r)
+	if err != nil {
+		return err
+	}
+	m, err := params.Message(v, r)
+	if err != nil {
+		return err
+	}
+	if m.Bytes() <= bodyPiece {
+		m = m.Clone()
+	}
+
+	whole := v.Body(m)
+	if whole == nil {
+		return errBodyPrefix
+	}
+	return whole(out)
+}
+
 // serveWhole serves one message as an export of it alone.
 func (s *Server) serveWhole(w http.ResponseWriter, r *http.Request) error {
 	req, err := s.params.ParseAnyFilter(r)
@@ -89,6 +110,10 @@ func (s *Server) serveWhole(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	m, err := params.Message(req.View, r)
+	if err != nil {
+		return err
+	}
+	announced, err := announcementOf(r)
 	if err != nil {
 		return err
 	}
@@ -116,6 +141,9 @@ func (s *Server) serveWhole(w http.ResponseWriter, r *http.Request) error {
 		}
 		s.fullDecodes.Add(1)
 		m = v.Copy(m)
+		if announced.made && announced.cut == 0 && sources.IsCut(m) {
+			return errMoreCut
+		}
 		if err := file.Write(m); err != nil {
 			return err
 		}

@@ -119,6 +119,8 @@ func (s *Server) statusTable() []struct {
 			"This message has no headers property, so there is no field table to download."},
 		{errBodyPrefix, http.StatusConflict,
 			"Only a prefix of this body was stored, so it cannot be downloaded as delivered."},
+		{errMoreCut, http.StatusConflict,
+			"This download would lack more of its bodies than was announced; reload the page, or leave out the parameter cut."},
 		{errBodyRedacted, http.StatusConflict, "This body was removed by redaction, so it cannot be downloaded."},
 		{errHeaderPrefix, http.StatusConflict,
 			"Only a prefix of this content header was stored, so it cannot be downloaded as delivered."},

@@ -18,7 +18,7 @@ import (
 	"github.com/headerglass/headerglass/web/sources"
 )
 
-// wholeBodies is how large a body from a history may be to go into an export. The copies that a
+// wholeBodies is how large a body from sources.Bodies may be to go into an export. The copies that a
 // format makes of it must fit the smallest budget; body.bin has a body of any size.
 const wholeBodies = 2 << 20
 
@@ -42,10 +42,16 @@ func (s *Server) serveExport(f export.Format) handler {
 		if err != nil {
 			return err
 		}
+		var announced announcement
+		if f.Columns { // it has no bodies, and its cells must equal the list's
+			req.View = req.View.WithoutSpareBodies()
+		} else if announced, err = announcementOf(r); err != nil {
+			return err
+		}
 		incomplete := req.View.CoverageOf(req.Query).Remark()
 		req.View = req.View.At(nil) // what is evicted meanwhile is not kept
 		return s.respond.Stream(w, r, f.Memory, !f.Compressed, func(ctx context.Context, out *respond.Streamed) error {
-			over, err := req.View.LastMatches(ctx, req.Query, s.exportLimit(r, f))
+			over, mayCut, err := announced.check(ctx, &req, s.exportLimit(r, f))
 			if err != nil {
 				return err
 			}
@@ -72,7 +78,7 @@ func (s *Server) serveExport(f export.Format) handler {
 			if r.Method == http.MethodHead {
 				return nil
 			}
-			return s.writeExport(ctx, r, out, f, req, over, selected)
+			return s.writeExport(ctx, r, out, f, req, over, selected, mayCut)
 		})
 	})
 }
@@ -117,7 +123,7 @@ const yieldEvery = 64
 
 func (s *Server) writeExport(
 	ctx context.Context, r *http.Request, out *respond.Streamed, f export.Format,
-	req params.Request, over sources.Range, selected export.Selection,
+	req params.Request, over sources.Range, selected export.Selection, mayCut int,
 ) error {
 	file, err := f.Begin(out, selected)
 	if err != nil {
@@ -125,6 +131,11 @@ func (s *Server) writeExport(
 	}
 	n := 0
 	write := func(m archive.Message) error {
+		if sources.IsCut(m) {
+			if mayCut--; mayCut < 0 {
+				return errMoreCut
+			}
+		}
 		if n++; n%keptEvery == 1 {
 			if err := out.Take(keptEvery * f.Kept); err != nil {
 				return err

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -51,7 +52,11 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if wantsCopy(r) {
-		return serveCopy(w, r, s.factsOf(req.View, m), req.DialectOf(m), req.At)
+		copied := s.factsOf(req.View, m)
+		if r.URL.Query().Get("part") == "formatted" {
+			copied.Body, _ = new(query.Scratch).Body(m)
+		}
+		return serveCopy(w, r, copied, req.DialectOf(m), req.At)
 	}
 	hideLeft(&req)
 	partial := wantsPart(r)
@@ -89,6 +94,9 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 		MoreBody: r.URL.Query().Get("more") == "1",
 		Names:    queueNames(req.View, m),
 
+		ExportsWhole:     req.View.CopiesWhole(m),
+		DecompressedJSON: decompressedJSON(m, fields),
+
 		NoOlderAlike: req.View.LacksAlike(m, true),
 		NoNewerAlike: req.View.LacksAlike(m, false),
 
@@ -122,6 +130,19 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 
 // maxBodyFields is how many fields of a JSON body get verbs. Each has five links.
 const maxBodyFields = 40
+
+// decompressedJSON returns the text that the list shows of a compressed JSON body, or nil. A body without fields is not read again.
+func decompressedJSON(m archive.Message, fields []query.BodyField) []byte {
+	if len(fields) == 0 {
+		return nil
+	}
+
+	text, _ := new(query.Scratch).Body(m)
+	if bytes.Equal(text, m.Body()) || bytes.IndexAny(bytes.TrimSpace(text), "{[") != 0 {
+		return nil
+	}
+	return text
+}
 
 // wrapperOf returns the firehose's message around m, or nil.
 func wrapperOf(m archive.Message) *opened.Wrapper {

@@ -96,7 +96,7 @@ func (s *Server) routes() []route {
 			also:    []address.Parameter{prefixOnly}, media: octets, get: s.serveBody},
 		{path: address.PathMessage + "/message.zip", role: viewer, audit: access.EventDownload, scoped: true,
 			answers: "The whole message, as in a zip export",
-			on:      address.OnMessageJSON, media: export.Message().Type, get: s.serveWhole},
+			on:      address.OnMessageJSON, also: []address.Parameter{wholeOrFail()}, media: export.Message().Type, get: s.serveWhole},
 		{path: address.PathCompare, role: viewer,
 			answers: "Up to 8 messages side by side",
 			on:      address.OnCompare, get: s.serveCompare, work: 8 << 20},
@@ -143,6 +143,7 @@ func (s *Server) routes() []route {
 			get:     s.serveHelp, work: 1 << 20},
 		{path: address.PathSummary, role: viewer, scoped: true, get: s.serveSummary, work: 1 << 20, long: true},
 		{path: address.PathHeartbeat, role: viewer, scoped: true, get: s.serveHeartbeat},
+		{path: address.PathExportBodies, role: viewer, scoped: true, get: s.exporting(s.serveExportBodies), on: address.OnExport, work: 1 << 20, long: true},
 		{path: address.PathOnward, role: viewer, scoped: true, get: s.serveOnward, on: address.OnList, work: 1 << 20, long: true},
 		{path: address.PathFeed, role: viewer, scoped: true,
 			answers: "A websocket that sends new messages as they arrive",
@@ -384,6 +385,10 @@ func valuesParameters() []address.Parameter {
 		{Name: "of", Meaning: "the header path, $property or body field"},
 		{Name: "limit", Meaning: "values to return, 20 by default and 10,000 at most", Number: true},
 	}
+}
+
+func wholeOrFail() address.Parameter {
+	return address.Parameter{Name: address.CutBodies, Meaning: "0: fail if the body would be cut", Number: true}
 }
 
 func explained() address.Parameter {

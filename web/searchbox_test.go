@@ -387,7 +387,6 @@ func shownLines(root *html.Node, lines map[string][]string) {
 		var place string
 		switch {
 		case n.Type != html.ElementNode || hasClass(n, "dump"):
-		case n.Data == "bdi" && find(n.Parent.Parent.Parent, "data-path", "$headers") == n.Parent.Parent: // the size of the table
 		case hasClass(n, "v") && !hasClass(n, "vF") && !hasClass(n, "vA"):
 			place = "value"
 		case hasClass(n, "thrown"):

@@ -105,6 +105,10 @@ func timings() []figure {
 			"BenchmarkNodeCPU", "cpu-ratio", atMost, 0.5, "CPU per message from RabbitMQ over amqp091-go",
 			units("cpu-ns/message", "cpu-ns/message-amqp091-go"),
 		},
+		{
+			"BenchmarkNodeLargeBodies", "cpu-ratio", atMost, 1, "the same with bodies of 1 MiB",
+			units("cpu-ns/message", "cpu-ns/message-amqp091-go"),
+		},
 		{"BenchmarkQueueCopy", "missed", atMost, 0, "messages that the copy of a flooded queue misses", units("msgs/s")},
 		{"BenchmarkQueueCopy", "broker-ratio", atMost, 1.1, "broker CPU with a copy over a bare consumer", units("broker-ns/message")},
 		{

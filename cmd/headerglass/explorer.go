@@ -17,6 +17,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/alecthomas/kong"
+
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/web"
 	"github.com/headerglass/headerglass/web/broker"
@@ -27,7 +29,8 @@ import (
 const shutdownTime = 5 * time.Second
 
 // AfterApply refuses to show messages to a network by accident.
-func (f *explorerFlags) AfterApply() error {
+func (f *explorerFlags) AfterApply(kctx *kong.Context, env environment) error {
+	f.bodyLimitSet = flagGiven(kctx, env, "body-limit")
 	// A log line that nobody reads any more must not end what holds messages.
 	signal.Ignore(syscall.SIGPIPE)
 	host, port, err := net.SplitHostPort(f.Listen)
@@ -180,6 +183,7 @@ func (f *explorerFlags) explore(ctx context.Context, std stdio, x exploration) e
 	defer sup.Close()
 	cfg := f.pageConfig(log)
 	cfg.Remedies.Single, cfg.FirstMessages = x.single, x.firstMessages
+	cfg.Remedies.Body = f.bodyRemedy(x.specs)
 	if cfg.Dialect, err = f.dialect(); err != nil {
 		return err
 	}
@@ -235,7 +239,6 @@ func (f *explorerFlags) pageConfig(log *slog.Logger) web.Config {
 			Host:    "allow it with --allow-host",
 			Memory:  "raise --memory to keep more",
 			Paste:   "use headerglass decode for larger input",
-			Body:    "Raise --body-limit to keep the whole bodies of future messages.",
 			Queues:  "start headerglass with --management URL",
 			Actions: "start headerglass with --allow-actions",
 			Pick:    "start headerglass with --pick to allow it",

@@ -215,7 +215,7 @@ func publish(ctx context.Context, broker *demoserver.Server, rate int) {
 	table := func(fields []byte) []byte {
 		return wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: fields})
 	}
-	big := demoserver.Message{Body: bytes.Repeat([]byte{'x'}, 64<<10)}
+	big := demoserver.Message{Body: bytes.Repeat([]byte{'x'}, 1<<20)}
 	big.Header = wire.AppendContentHeaderPayload(nil, uint64(len(big.Body)), wire.Property{
 		Name: "headers", Raw: encode.Table(func(e *encode.Encoder) { e.Str("big", "yes") }),
 	})
@@ -419,7 +419,7 @@ func (s *siege) exports(ctx context.Context) {
 		case <-time.After(time.Duration(i) * 100 * time.Millisecond):
 		case <-ctx.Done():
 		}
-		path := []string{"/export.jsonl?q=big", "/export.zip?q=big", "/export.pcapng", "/export.csv?cols=big"}[i%4]
+		path := []string{"/export.jsonl?q=big", "/export.zip?q=big", "/export.pcapng", "/export.csv?cols=big", "/cut-bodies"}[i%5]
 		req, _ := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+s.site+path, nil)
 		resp, err := client.Do(req)
 		if err != nil {

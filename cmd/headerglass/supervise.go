@@ -36,6 +36,9 @@ func (f *explorerFlags) supervisor(std stdio, log *slog.Logger, journal string) 
 	if cfg.BodyLimit == 0 {
 		cfg.BodyLimit = -1 // to the archive, 0 means its default
 	}
+	if !f.bodyLimitSet {
+		cfg.WholeBodyLimit = wholeBodyLimit
+	}
 	if cfg.Dialect, err = f.dialect(); err != nil {
 		return nil, err
 	}
@@ -49,6 +52,26 @@ func (f *explorerFlags) supervisor(std stdio, log *slog.Logger, journal string) 
 		debug.SetMemoryLimit(int64(f.Memory)*115/100 + 4<<20 + f.budget())
 	}
 	return supervisor.New(cfg), nil
+}
+
+// wholeBodyLimit is RabbitMQ's default max_message_size.
+const wholeBodyLimit = 16 << 20
+
+// bodyRemedy says why a body is not stored whole, and how to keep more.
+func (f *explorerFlags) bodyRemedy(specs []supervisor.Spec) string {
+	const spare = "only up to 16 MiB, and only while --memory has room to spare."
+	var first supervisor.Spec
+	if len(specs) > 0 {
+		first = specs[0]
+	}
+
+	switch {
+	case f.bodyLimitSet || first.Relay != nil || first.Stored != "":
+		return "Raise --body-limit to keep the whole bodies of future messages."
+	case len(first.Files) > 0:
+		return "If the file has more, headerglass export reads it. This page keeps a body whole " + spare
+	}
+	return "Without --history, a body is kept whole " + spare
 }
 
 // loadContract returns nil if no file is named.

@@ -28,6 +28,9 @@ type Config struct {
 	Origin Origin
 	// where sealed segments are kept when they leave memory; nil: they are evicted
 	Shelf Shelf
+	// WholeBodyLimit is the size up to which the rest of a body, beyond BodyLimit, is kept in spare
+	// memory; 0: never. See [Archive.Rest].
+	WholeBodyLimit int
 }
 
 // The bounds of a Config that has none.
@@ -93,6 +96,9 @@ type Archive struct {
 	bell     bell
 
 	overdrawn atomic.Bool // see Overdrawn
+
+	rests     map[uint64]*rest // by sequence number; guarded by the pool's mu
+	restBytes atomic.Int64
 }
 
 // state is what readers see.
@@ -118,6 +124,7 @@ func New(cfg Config) *Archive {
 		arrivals: newArrivals(),
 		columns:  cfg.Pool.columns.cache(),
 		pinned:   new(atomic.Int64),
+		rests:    map[uint64]*rest{},
 	}
 	a.columns.indexes, _ = cfg.Shelf.(IndexedShelf)
 	a.begin()
@@ -155,7 +162,7 @@ func (a *Archive) EvictedBytes() int64 { return a.evicted.Load() }
 type Stats struct {
 	Stored   uint64 // messages ever committed
 	Evicted  uint64 // of these, messages that are gone
-	Bytes    int64  // memory of the segments, shapes and columns
+	Bytes    int64  // memory of the segments, shapes, columns and rests
 	MaxBytes int64  // the bound of its pool
 	Columns  int64  // of Bytes, memory of the columns
 	// evicted memory that snapshots still use or the garbage collector has not yet freed
@@ -168,6 +175,8 @@ type Stats struct {
 	// received; zero: none is.
 	Away     uint64
 	InMemory time.Time
+	// Rests is the part of Bytes that the rests of bodies take. They give way to messages.
+	Rests int64
 }
 
 // Stats returns figures about the archive now.
@@ -183,7 +192,9 @@ func (a *Archive) Stats() Stats {
 		Segments: len(s.st.segments),
 		Shapes:   s.st.shapes.len(),
 		Unshaped: s.ShapeCounts()[Unshaped],
+		Rests:    a.restBytes.Load(),
 	}
+	stats.Bytes += stats.Rests
 	for _, g := range s.st.segments {
 		if g.away != nil {
 			stats.Away += uint64(g.n.Load())

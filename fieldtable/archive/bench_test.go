@@ -25,7 +25,7 @@ func BenchmarkAppend(b *testing.B) {
 		b.Run(fmt.Sprintf("body=%d", bodyBytes), func(b *testing.B) {
 			headers := mixHeaders(4000, bodyBytes)
 			body := make([]byte, bodyBytes)
-			a := New(Config{MaxBytes: 256 << 20})
+			a := New(Config{MaxBytes: 256 << 20, WholeBodyLimit: 16 << 20})
 			w := a.Writer()
 			d := wire.Delivery{
 				Exchange:   []byte("amq.topic"),

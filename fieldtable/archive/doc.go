@@ -27,6 +27,10 @@
 // BodySize), and a content header larger than the whole bound likewise (HeaderSize). Nothing else
 // is dropped from a message, and no message is refused.
 //
+// With Config.WholeBodyLimit, the rest of a cut body is kept beside its record, in memory that the
+// segments do not need yet. Rests take a quarter of the bound at most. The oldest are dropped first,
+// and all before any segment. Only Archive.Rest reads them.
+//
 // With a Shelf, a sixteenth of the bound is for segments that were fetched from it. A quarter,
 // 24 MiB at most, is left free for whoever fills and indexes it. A segment that the shelf does
 // not have yet stays in memory even beyond the bound: see MaxUnshelved.

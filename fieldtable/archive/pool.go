@@ -19,6 +19,8 @@ type Pool struct {
 	archives []*Archive
 	// shelving is left to whoever fills a shelf, for what is on its way there.
 	shelving int64
+	// The rests of bodies take what the segments leave.
+	rests, arrivingRests restQueue
 }
 
 // NewPool returns memory for archives that together take at most so many bytes, of which there are
@@ -120,5 +122,6 @@ func (a *Archive) Leave() {
 	a.pool.mu.Lock()
 	defer a.pool.mu.Unlock()
 	a.pool.archives = slices.DeleteFunc(a.pool.archives, func(one *Archive) bool { return one == a })
+	a.pool.dropRestsOf(a)
 	a.columns.leave()
 }

@@ -40,6 +40,7 @@ type Writer struct {
 	bodyRoom int // octets of the body that may still be kept
 	received int64
 	shape    shapeKey
+	rest     *rest // nil unless more of the body is kept than rec takes
 
 	// If it is a wrapper of the firehose, shape is that of unwrapper.payload.
 	unwrapper     Unwrapper
@@ -111,6 +112,7 @@ func (w *Writer) Begin(d *wire.Delivery, received time.Time) { w.BeginRedacted(d
 // content header that are not those which arrived. What Config.Redact removes now is added to them.
 // If [BodySpan] is among them, the body was removed.
 func (w *Writer) BeginRedacted(d *wire.Delivery, received time.Time, removed []Span) {
+	w.Abort()
 	if len(w.seg.buf) == 0 { // the first message; archives may have come to the pool meanwhile
 		w.measure()
 	}
@@ -158,6 +160,9 @@ func (w *Writer) BeginRedacted(d *wire.Delivery, received time.Time, removed []S
 		}
 		at := int(w.at)
 		w.rec = w.seg.buf[at : at+recFixed : at+size]
+	}
+	if d.BodySize > uint64(w.bodyRoom) && !withoutBody {
+		w.beginRest(d.BodySize)
 	}
 
 	w.received = received.UnixNano()
@@ -228,9 +233,12 @@ func (w *Writer) redact(header []byte, before []Span) bool {
 	return len(w.spans) > 0
 }
 
-// Body adds the next octets of the body. What goes past Config.BodyLimit, or past the size that the
-// content header declared, is left out.
+// Body adds the next octets of the body. What goes past the size that the content header declared is
+// left out. So is what goes past Config.BodyLimit, unless Config.WholeBodyLimit keeps it.
 func (w *Writer) Body(chunk []byte) {
+	if w.rest != nil && len(chunk) > w.bodyRoom {
+		w.addToRest(chunk[w.bodyRoom:])
+	}
 	if !w.open || w.bodyRoom == 0 {
 		return
 	}
@@ -272,6 +280,9 @@ func (w *Writer) Commit() (seq uint64) {
 	if w.received > seg.newest.Load() {
 		seg.newest.Store(w.received)
 	}
+	if w.rest != nil {
+		w.endRest(seg.base + uint64(n))
+	}
 	seg.n.Store(n + 1)
 
 	w.Abort()
@@ -305,7 +316,12 @@ func (w *Writer) read(payload []byte) (at, size int) {
 }
 
 // Abort forgets the message begun.
-func (w *Writer) Abort() { w.open, w.rec = false, nil }
+func (w *Writer) Abort() {
+	if w.rest != nil {
+		w.endRest(0)
+	}
+	w.open, w.rec = false, nil
+}
 
 // room is how many octets are free between the records and the slots.
 func (w *Writer) room() int {
@@ -345,6 +361,7 @@ func (w *Writer) nextSegment(buf []byte) {
 		own += s.bytes()
 	}
 	over := own + p.others(w.a) - p.segmentBytes()
+	p.fitRests(-over)
 	next := newSegment(w.seg.base+uint64(n), buf, &w.a.cfg.Origin)
 	list := make([]*segment, 0, len(segments)+1)
 	overdrawn := false

@@ -521,13 +521,26 @@ const RowsOfPage = "have"
 // Export is a file of everything that the page lists, in the form of this extension, whatever page
 // of it is shown. columns: the file has the columns of the page.
 func (l Links) Export(extension string, columns bool) string {
+	return l.exportAt(PathExport+extension, columns)
+}
+
+func (l Links) exportAt(path string, columns bool) string {
 	s := l.State.fromStart()
 	s.Limit = 0
 	if !columns {
 		s.Columns = nil
 	}
-	return l.urlOn(l.list(PathExport)+extension, s, OnExport)
+	return l.urlOn(l.list(path), s, OnExport)
 }
+
+// CutBodies and WholeBody are the parameters that hold a download to what a page has said about its bodies.
+const (
+	CutBodies = "cut"
+	WholeBody = "whole"
+)
+
+// ExportBodies counts the bodies that an export would cut.
+func (l Links) ExportBodies() string { return l.exportAt(PathExportBodies, false) }
 
 // Complete is where the filter's input asks for names; the text before the cursor is added as q.
 func (l Links) Complete() string { return l.Base + l.list(PathComplete) }

@@ -97,7 +97,7 @@ var parameters = [...]Parameter{
 		write: func(s *State) string { return s.And },
 	},
 	{
-		Name: "before", Meaning: "messages older than this one", Pages: OnList | OnMessage | OnListJSON,
+		Name: "before", Meaning: "messages older than this one", Pages: OnList | OnMessage | onFiles,
 		read:  func(s *State, v string) bool { return readCursor(&s.Before, v) },
 		write: func(s *State) string { return string(s.Before) },
 	},
@@ -372,6 +372,8 @@ var parameters = [...]Parameter{
 	{Name: "was", Meaning: "with typed: the filter that the search box showed", Pages: OnList | OnMessage},
 	{Name: "slow", Meaning: "1: fewer, larger batches", Pages: OnFeed, Values: []string{"1"}},
 	{Name: "telling", Meaning: "a header whose value rows show, to tell messages apart", Pages: OnFeed, Repeats: true},
+	{Name: CutBodies, Meaning: "fail if more bodies than this would be cut", Pages: OnExport, Number: true},
+	{Name: WholeBody, Meaning: "with cut: also fail if the body of this message would be cut", Pages: OnExport},
 	{Name: "shown", Meaning: "a column of the list, which a CSV file gets as the list shows it", Pages: OnExport, Repeats: true},
 	{
 		Name: "part", Meaning: "a part of the message as text, in place of the page", Pages: OnMessage | OnPaste,

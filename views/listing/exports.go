@@ -38,14 +38,19 @@ func (p Page) exportScope() string {
 // exportURL spells out what the list shows and hides, because an export has every stored message and no column by default.
 func (p Page) exportURL(f ExportForm) string {
 	more := url.Values{}
-	if p.Bar.HidesLeft {
-		more.Set("and", "$left = false")
-	}
 	if f.Columns {
 		more["shown"] = p.shownPaths()
 	}
+	return p.asListed(p.Links.Export(f.Extension, f.Columns), more)
+}
 
-	link := p.Links.Export(f.Extension, f.Columns)
+func (p Page) exportBodiesURL() string { return p.asListed(p.Links.ExportBodies(), url.Values{}) }
+
+func (p Page) asListed(link string, more url.Values) string {
+	if p.Bar.HidesLeft {
+		more.Set("and", "$left = false")
+	}
+
 	switch query := more.Encode(); {
 	case query == "":
 		return link

@@ -111,6 +111,8 @@ func (in *Opened) bodyFormat() string {
 	switch {
 	case in.Body.JSON != nil:
 		return "JSON"
+	case in.decompressed != nil:
+		return "JSON in " + in.Inside.Name
 	case in.Inside != nil:
 		return in.Inside.Name
 	case in.Body.Dump != nil:

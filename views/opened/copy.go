@@ -181,19 +181,26 @@ func (b *treeBuilder) copySource(n *Node, v fieldtable.Value) *copySource {
 	return &copySource{what: "JSON", url: copyURL(b.Links, b.Key, "value", n.Offset)}
 }
 
-func (in *Opened) propertyCopy(r PropertyRow) *copySource {
-	switch {
-	case r.Removed:
+func propertyCopy(r PropertyRow) *copySource {
+	if r.Removed {
 		return nil
-	case r.Name != "headers":
-		return &copySource{}
-	case in.Headers.Damage != nil:
-		return &copySource{what: "JSON up to the damage", url: copyURL(in.Links, in.Message.Key(), "value", 0)}
 	}
-	return &copySource{what: "JSON", url: copyURL(in.Links, in.Message.Key(), "value", 0)}
+	return &copySource{}
+}
+
+func (in *Opened) headersCopy() copySource {
+	source := copySource{what: "JSON", url: copyURL(in.Links, in.Message.Key(), "value", 0)}
+	if in.Headers.Damage != nil {
+		source.what = "JSON up to the damage"
+	}
+	return source
 }
 
 func (in *Opened) bodyCopy() copySource {
+	if in.decompressed != nil {
+		return in.decompressedCopy()
+	}
+
 	source := copySource{what: "Body"}
 	if uint64(len(in.Message.Body)) < in.Message.BodySize {
 		source.what = "First " + kit.Size(in.Body.Kept) + " of the body"

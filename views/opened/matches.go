@@ -10,14 +10,22 @@ import (
 // maxMarks limits the matches that are marked in one body. Finding each takes a pass over the rest.
 const maxMarks = 50
 
-// markBody marks what the page's filter has found in the body. If that lies on a later page, it links to there.
-func (in *Opened) markBody() {
+// bodyHighlighter is nil unless the page's filter reads bodies.
+func (in *Opened) bodyHighlighter() *query.Highlighter {
 	filter, err := query.Compile(in.Links.State.Q)
 	if err != nil || !filter.NamesBody() {
+		return nil
+	}
+	return filter.Highlighter()
+}
+
+// markBody marks what the page's filter has found in the body. If that lies on a later page, it links to there.
+func (in *Opened) markBody() {
+	highlighter := in.bodyHighlighter()
+	if highlighter == nil {
 		return
 	}
 
-	highlighter := filter.Highlighter()
 	from, to := highlighter.InBody(in.Message.Body)
 	if from < to && in.Body.moreURL != "" && (in.Body.JSON != nil || (to > in.Body.To && to <= bodyPage)) {
 		// No later page has the match: formatted text has no pages, and the first one begins with the start.
@@ -26,6 +34,10 @@ func (in *Opened) markBody() {
 
 	in.Body.JSON = marked(in.Body.JSON, highlighter)
 	in.Body.Parts = marked(in.Body.Parts, highlighter)
+	if b := in.decompressed; b != nil {
+		b.JSON = marked(b.JSON, highlighter)
+		b.Parts = marked(b.Parts, highlighter)
+	}
 	if in.Inside != nil {
 		in.Inside.Text = marked(in.Inside.Text, highlighter)
 	}

@@ -52,6 +52,10 @@ type Options struct {
 	BodyHint string
 	// MoreBody shows 64 KiB of the body in place of 4 KiB.
 	MoreBody bool
+	// DecompressedJSON is the text of a compressed JSON body, or its beginning.
+	DecompressedJSON []byte
+	// ExportsWhole says that message.zip has all of a body of which the message has only a prefix.
+	ExportsWhole bool
 	// NoOlderAlike and NoNewerAlike say that no such message has the exchange and routing key of
 	// this one, so that no comparison with it is offered.
 	NoOlderAlike, NoNewerAlike bool
@@ -116,6 +120,8 @@ type Opened struct {
 	Time *time.Time
 
 	bodyHint                   string
+	exportsWhole               bool
+	decompressed               *Body
 	noOlderAlike, noNewerAlike bool
 }
 
@@ -152,7 +158,7 @@ func Build(m facts.Message, o Options) Opened {
 	in := Opened{
 		Links: o.Links, Message: m, Older: o.Older, Newer: o.Newer, Now: o.Now, Print: o.Print, Pasted: o.Pasted,
 		Violations: o.Violations, Failure: o.Failure, BodyFields: o.BodyFields, MoreBodyFields: o.MoreBodyFields, Wrapper: o.Wrapper,
-		bodyHint: o.BodyHint, noOlderAlike: o.NoOlderAlike, noNewerAlike: o.NoNewerAlike,
+		bodyHint: o.BodyHint, exportsWhole: o.ExportsWhole, noOlderAlike: o.NoOlderAlike, noNewerAlike: o.NoNewerAlike,
 	}
 	if size := len(m.ContentHeader) + wire.FrameOverhead; o.FrameMax > 0 && size > o.FrameMax {
 		in.FrameMax = o.FrameMax
@@ -183,6 +189,7 @@ func Build(m facts.Message, o Options) Opened {
 	if in.Pasted == nil && (in.Converted == nil || !in.Converted.ofBody(m)) {
 		in.Inside = buildInside(m, o.Links.State.Tab)
 	}
+	in.decompressed = in.buildDecompressed(o)
 	in.markBody()
 	in.Event = buildEvent(m, t, tree.Removed)
 	if o.Links.State.Tab == address.TabReadings {

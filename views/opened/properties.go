@@ -77,17 +77,15 @@ func NewProperty(p wire.Property, removed []archive.Span, d *fieldtable.Dialect,
 	return row
 }
 
-// propertyRows sets the row of the header table apart, because the table itself stands above the
+// propertyRows leaves out the row of the header table, because the table itself stands above the
 // properties. Pasted bytes have no other place for its size and offset.
-func (in *Opened) propertyRows() (rows, headersRow []PropertyRow) {
+func (in *Opened) propertyRows() (rows []PropertyRow) {
 	for _, r := range in.Properties {
-		if r.Name == "headers" && in.Pasted == nil {
-			headersRow = append(headersRow, r)
-		} else {
+		if r.Name != "headers" || in.Pasted != nil {
 			rows = append(rows, r)
 		}
 	}
-	return rows, headersRow
+	return rows
 }
 
 // valueClass styles the value like a header of its type.

@@ -428,7 +428,7 @@ func number(p wire.Property) (int64, bool) {
 // bodyFromFile says whether a message's body is read from the file that the page offers, instead of
 // being written out.
 func bodyFromFile(m facts.Message) bool {
-	return len(m.Body) > codeBodyBytes && uint64(len(m.Body)) == m.BodySize
+	return len(m.Body) > codeBodyBytes && (m.Whole || uint64(len(m.Body)) == m.BodySize)
 }
 
 // bodyFile is the name that the download of a body has.
@@ -439,7 +439,7 @@ func inlineBody(m facts.Message) []byte { return m.Body[:min(len(m.Body), codeBo
 
 // bodyNotes is what the code's reader must know of the body.
 func (c *coder) bodyNotes(m facts.Message) []string {
-	if uint64(len(m.Body)) < m.BodySize {
+	if uint64(len(m.Body)) < m.BodySize && !bodyFromFile(m) {
 		return []string{
 			fmt.Sprintf(
 				"only the first %d of %s of the body are kept, and %d of them are here",

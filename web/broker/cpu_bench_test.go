@@ -21,8 +21,13 @@ import (
 // RabbitMQ node with that of a program that uses the AMQP library. cpu-ratio is ours by theirs.
 //
 //	go test -run '^$' -bench NodeCPU -benchtime 3x ./web/broker
-func BenchmarkNodeCPU(b *testing.B) {
-	const n = 20_000
+func BenchmarkNodeCPU(b *testing.B) { compareCPU(b, 20_000, 1024) }
+
+// BenchmarkNodeLargeBodies is the same with bodies of 1 MiB, whose rests are kept.
+func BenchmarkNodeLargeBodies(b *testing.B) { compareCPU(b, 300, 1<<20) }
+
+func compareCPU(b *testing.B, n, bodySize int) {
+	body := make([]byte, bodySize)
 	node := node.Node(b)
 	vhost := node.VHost(b)
 	conn, err := amqp.Dial(node.URL(vhost))
@@ -45,7 +50,7 @@ func BenchmarkNodeCPU(b *testing.B) {
 	for range 500 {
 		messages = append(messages, amqp.Publishing{
 			Headers: libraryTable(fieldtable.View(specimens.Mix(r), fieldtable.RabbitMQ())),
-			Body:    make([]byte, 1024),
+			Body:    body,
 		})
 	}
 	var ourCPU, theirCPU time.Duration
@@ -64,11 +69,11 @@ func BenchmarkNodeCPU(b *testing.B) {
 				b.Fatal(err)
 			}
 			cancel()
-			a := archive.New(archive.Config{})
+			a := archive.New(archive.Config{WholeBodyLimit: 16 << 20})
 			runtime.GC()
 			before := cpuTime(b)
 			if i == 0 {
-				ours(b, Config{URL: node.URL(vhost), AcceptLoss: true, Archive: a}, n)
+				ours(b, Config{URL: node.URL(vhost), AcceptLoss: true, Archive: a}, uint64(n))
 				ourCPU += cpuTime(b) - before
 			} else {
 				theirs(b, node.URL(vhost), "q", n)

@@ -88,7 +88,7 @@ func (s *session) wantedStep(stepsLeft int) int {
 // canStore reports whether so many messages like those stored fit, with a tenth to spare.
 func (c *Consumer) canStore(messages int) bool {
 	stats := c.cfg.Archive.Stats()
-	used := stats.Bytes
+	used := stats.Bytes - stats.Rests
 	limit := stats.MaxBytes
 	stored := float64(c.cfg.Archive.Snapshot().Len())
 	if c.cfg.History != nil {

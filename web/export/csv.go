@@ -25,7 +25,7 @@ func spreadsheet() Format {
 
 // excelSheet is a CSV that Excel opens without changing a value.
 func excelSheet() Format {
-	return csvFormat("excel.csv", "CSV for Excel", "the same, with accents, leading zeros and long ids intact", true)
+	return csvFormat("excel.csv", "CSV for Excel", "keeps accents, leading zeros and long ids", true)
 }
 
 func csvFormat(extension, label, use string, excel bool) Format {

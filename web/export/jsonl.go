@@ -15,7 +15,7 @@ func jsonLines() Format {
 		Extension: "jsonl",
 		Type:      "application/jsonl",
 		Label:     "JSON Lines",
-		Use:       "typed and lossless, one message per line; headerglass replay opens it",
+		Use:       "typed headers and raw bytes, a line each",
 		Decodes:   true,
 		Begin: func(w io.Writer, s Selection) (Writer, error) {
 			return &jsonlWriter{w: w, s: s, line: openLine{w: w}}, nil

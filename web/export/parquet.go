@@ -14,7 +14,7 @@ func parquetRows() Format {
 		Extension:  "parquet",
 		Type:       "application/vnd.apache.parquet",
 		Label:      "Parquet",
-		Use:        "one row per message for DuckDB, Spark and others, with its bytes; headerglass replay opens it",
+		Use:        "for DuckDB, Spark and others",
 		Compressed: true,
 		Decodes:    true,
 		Memory:     lake.Memory,

@@ -28,7 +28,7 @@ func zipFolders() Format {
 		Extension:  "zip",
 		Type:       "application/zip",
 		Label:      "ZIP",
-		Use:        "each message's bytes as delivered, and its JSON; headerglass replay opens it",
+		Use:        "raw bytes and JSON, a directory each",
 		Compressed: true,
 		Decodes:    true,
 		Most:       zipMessages,

@@ -36,10 +36,14 @@ func (v View) restOf(m archive.Message) func(w io.Writer) error {
 		return nil
 	}
 	bodies := v.members[i].Bodies
-	return func(w io.Writer) error { return bodies.Rest(m.Seq(), int64(len(m.Body())), w) }
+	if v.members[i].hasSpareBodies() && (v.noSpareBodies || bodies.Lacks(m.Seq(), m.BodySize())) {
+		return nil
+	}
+	seq, from := m.Seq(), int64(len(m.Body()))
+	return func(w io.Writer) error { return bodies.Rest(seq, from, w) }
 }
 
-// Copy is a clone of a message for a file. It has the whole body where a history has that and
+// Copy is a clone of a message for a file. It has the whole body where Bodies has that and
 // Config.WholeBodies allows it. Else it has the part that the archive keeps, and says so as ever.
 func (v View) Copy(m archive.Message) archive.Message {
 	if rest := v.restOf(m); rest != nil && m.BodySize() <= v.set.WholeBodies {

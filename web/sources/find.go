@@ -136,6 +136,11 @@ const maxLook = 1000
 
 // LastMatches returns the range of the newest matches of q, at most most of them.
 func (v View) LastMatches(ctx context.Context, q Query, most int) (Range, error) {
+	return v.lastMatches(ctx, q, most, func(archive.Message) {})
+}
+
+// lastMatches calls visit for each message of the range, newest first.
+func (v View) lastMatches(ctx context.Context, q Query, most int, visit func(archive.Message)) (Range, error) {
 	f, r := q.Filter, q.request()
 	r.Ascending, r.IncludeDamaged = false, false
 	if r.Under == nil {
@@ -150,6 +155,7 @@ func (v View) LastMatches(ctx context.Context, q Query, most int) (Range, error)
 			found.From = v.Lowest(some, found.From)
 			for _, m := range some {
 				found.Last = max(found.Last, m.Seq())
+				visit(m)
 			}
 			found.Count += len(some)
 			found.More = len(some) < len(p.Messages)

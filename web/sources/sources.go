@@ -84,7 +84,7 @@ type Config struct {
 	Budget time.Duration
 	// Now is the clock.
 	Now func() time.Time
-	// WholeBodies is up to how many octets a body is completed from a history for a file.
+	// WholeBodies is up to how many octets a body is completed from Bodies for a file.
 	WholeBodies uint64
 }
 

@@ -14,6 +14,8 @@ import (
 // View is what sources hold at one moment. Everything on a page is read from one. Memory that it
 // refers to is not freed while it is used.
 type View struct {
+	noSpareBodies bool // see WithoutSpareBodies
+
 	set     *Set
 	members []*member
 	snaps   []archive.Snapshot // of the members, in their order

@@ -82,7 +82,8 @@ func (r *fileReader) readFile(ctx context.Context, f *capture.File) (capture.Rep
 	next, stem := slices.Index(r.files, f)+1, rotationOf(f.Name())
 	r.series.Continued = stem != "" && next < len(r.files) && rotationOf(r.files[next].Name()) == stem &&
 		r.files[next].Name() != f.Name() && r.files[next].Format() == f.Format()
-	report, err := f.Read(ctx, capture.Config{Archive: r.archive, BodyLimit: max(r.cfg.BodyLimit, 0), Series: &r.series})
+	bodyLimit := max(r.cfg.BodyLimit, r.archive.WholeBodyLimit())
+	report, err := f.Read(ctx, capture.Config{Archive: r.archive, BodyLimit: bodyLimit, Series: &r.series})
 	if report.Partial || report.Missing > 0 {
 		r.partial.Store(true)
 	}

@@ -106,8 +106,13 @@ func (s *Supervisor) openArchive(m *member) {
 		cfg.Shelf = m.history
 		cfg.Dialect = nil
 		m.Bodies = m.history
+	} else if m.spec.Broker != nil || len(m.spec.Files) > 0 {
+		cfg.WholeBodyLimit = s.cfg.WholeBodyLimit
 	}
 	m.Archive = archive.New(cfg)
+	if cfg.WholeBodyLimit > 0 {
+		m.Bodies = m.Archive
+	}
 	m.closers = append(m.closers, m.Archive.Leave)
 }
 

@@ -35,6 +35,8 @@ type Config struct {
 	BodyLimit int
 	Redact    *archive.Redaction
 	Contract  archive.Contract
+	// WholeBodyLimit is as in archive.Config, for brokers and files without a history.
+	WholeBodyLimit int
 	// Dialect is that of every source. If it is nil, each follows its broker's product.
 	Dialect *fieldtable.Dialect
 	// Lake is the directory that every message is also written to as Parquet; empty for none.
