@@ -95,12 +95,6 @@ func describeDumpQueue(text []byte) (m dumped, err error) {
 	m.properties["headers"] = about.Headers
 	m.exchange, _ = m.properties["exchange"].(string)
 	m.routingKey, _ = m.properties["routing_key"].(string)
-	// It is written by time.Time's String method, whose name of the zone adds nothing.
-	if stamp, ok := m.properties["timestamp"].(string); ok {
-		if at, err := time.Parse("2006-01-02 15:04:05 -0700", stamp[:max(strings.LastIndex(stamp, " "), 0)]); err == nil {
-			m.properties["timestamp"] = at.Format(time.RFC3339)
-		}
-	}
 	return m, nil
 }
 

@@ -8,9 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
-	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
@@ -29,7 +27,7 @@ func propertyNamed(member string) string {
 }
 
 // normalize gives each property the JSON type that encode.Properties reads, which would leave out any other without a
-// word. Scripts and editors write "2" for 2, and 60000 for "60000". What no message can carry is refused.
+// word. Scripts and editors write "2" for 2, and 60000 for "60000". What no message can carry is refused, except for a timestamp.
 func (m *dumped) normalize() error {
 	if err := checkAddress([]byte(m.exchange), []byte(m.routingKey)); err != nil {
 		return err
@@ -39,6 +37,10 @@ func (m *dumped) normalize() error {
 	for _, member := range slices.Sorted(maps.Keys(m.properties)) {
 		name := propertyNamed(member)
 		if name == "" || isUnset(m.properties[member]) {
+			continue
+		}
+		if wire.FormOf(name) == wire.FormTimestamp {
+			m.takeTimestamp(member)
 			continue
 		}
 
@@ -83,8 +85,6 @@ func normalized(form wire.Form, value any) (any, error) {
 		return text, nil
 	case wire.FormOctet:
 		return wholeNumber(text, math.MaxUint8, "a whole number from 0 to 255")
-	case wire.FormTimestamp:
-		return timestamp(text)
 	default:
 		if _, ok := value.(map[string]any); !ok {
 			return nil, mustBe("an object")
@@ -107,28 +107,6 @@ func wholeNumber(text string, most int64, form string) (json.Number, error) {
 		return "", mustBe(form)
 	}
 	return json.Number(strconv.FormatInt(n, 10)), nil
-}
-
-// timestamp returns seconds. Go's tools write the zero time for a timestamp that is not set.
-func timestamp(text string) (json.Number, error) {
-	const form = "whole seconds since 1970, or a time such as 2026-12-25T14:05:01Z"
-	if seconds, err := wholeNumber(text, math.MaxInt64, form); err == nil {
-		return seconds, nil
-	}
-
-	at, err := time.Parse(time.RFC3339, text)
-	ok := err == nil
-	if !ok {
-		at, ok = spelled.Time(text, time.UTC)
-	}
-
-	switch {
-	case !ok:
-		return "", mustBe(form)
-	case at.Year() <= 1:
-		return "0", nil
-	}
-	return wholeNumber(strconv.FormatInt(at.Unix(), 10), math.MaxInt64, form)
 }
 
 // checkNames looks at the names of tables at any depth.

@@ -55,7 +55,6 @@ func TestDumpProperties_AreNamedIfTheyCannotBeRead(t *testing.T) {
 	for text, want := range map[string]string{
 		managementDump(`{"delivery_mode":"persistent"}`):         "delivery_mode must be a whole number",
 		managementDump(`{"priority":256}`):                       "priority must be a whole number",
-		managementDump(`{"timestamp":-1}`):                       "timestamp must be whole seconds",
 		managementDump(`{"app_id":true}`):                        "app_id must be a string",
 		managementDump(`{"reply_to":"` + long + `"}`):            "reply_to must be a string of at most 255 bytes",
 		managementDump(`{"headers":"a=b"}`):                      "headers must be an object",

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/spelled"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/internal/headeredit"
@@ -30,7 +29,7 @@ type dump struct {
 	PayloadBytes    uint64 `json:"payload_bytes"`
 
 	RabtapKey      string          `json:"RoutingKey"`
-	RabtapReceived time.Time       `json:"XRabtapReceivedTimestamp"`
+	RabtapReceived any             `json:"XRabtapReceivedTimestamp"`
 	RabtapBody     json.RawMessage `json:"Body"`
 }
 
@@ -42,6 +41,7 @@ type dumped struct {
 	body                 []byte
 	size                 uint64    // of the body before it was truncated
 	received             time.Time // zero: unknown
+	timestamp            uint64    // the property, once normalize has read it
 	warnings             []string
 }
 
@@ -75,13 +75,14 @@ func parseDump(text []byte) (m dumped, ok bool, err error) {
 	}
 	m = dumped{
 		exchange: d.Exchange, routingKey: cmp.Or(append(d.RoutingKeys, d.RoutingKey, d.RabtapKey)...),
-		redelivered: d.Redelivered, size: d.PayloadBytes, received: d.RabtapReceived,
+		redelivered: d.Redelivered, size: d.PayloadBytes,
 	}
 	m.properties, ok = d.Properties.(map[string]any)
 	if !ok && !isUnset(d.Properties) {
 		return m, true, errors.New("properties must be an object")
 	}
 	m.warnings = unknownProperties(m.properties)
+	m.takeReceived(d.RabtapReceived)
 	restoreValues(m.properties["headers"])
 
 	switch _, rabtap := members["RoutingKey"]; {
@@ -132,8 +133,8 @@ func hasPayload(members map[string]any) bool {
 
 // reconstruct encodes the properties of m and records it.
 func (s *streams) reconstruct(m dumped) error {
-	received := cmp.Or(m.received, time.Now())
-	if err := cmp.Or(checkReceived(received), m.normalize()); err != nil {
+	m.normalizeReceived()
+	if err := m.normalize(); err != nil {
 		return err
 	}
 	if m.warnings != nil {
@@ -149,13 +150,13 @@ func (s *streams) reconstruct(m dumped) error {
 	}
 
 	size := max(m.size, uint64(len(m.body)))
-	header := wire.AppendContentHeaderPayload(nil, size, encode.Properties(m.properties)...)
+	header := wire.AppendContentHeaderPayload(nil, size, m.encodeProperties()...)
 	if len(header) > maxFrame {
 		return errHeader
 	}
 	s.record(&wire.Delivery{
 		ConsumerTag: []byte(wire.ReconstructedTag), Redelivered: m.redelivered, Exchange: []byte(m.exchange),
 		RoutingKey: []byte(m.routingKey), Header: header, BodySize: size,
-	}, received, m.body, nil)
+	}, m.received, m.body, nil)
 	return nil
 }
