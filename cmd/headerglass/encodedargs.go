@@ -31,6 +31,8 @@ func decodeArgs(args []string) []string {
 			decoded = append(decoded, text)
 		case flag == "-q":
 			decoded[len(decoded)-1] = "--q=" + text
+		case flag == "-o":
+			decoded[len(decoded)-1] = "--out=" + text
 		case long && name != "" && !strings.Contains(name, "="):
 			decoded[len(decoded)-1] = flag + "=" + text
 		default:

@@ -27,7 +27,7 @@ import (
 type exportCmd struct {
 	Sources []string `arg:"" optional:"" name:"source" help:"Exports, packet captures, Parquet files and history directories. A hyphen (-) means standard input."`
 
-	Out       string   `required:"" placeholder:"FILE"   help:"File to write, or - for standard output. The file appears under this name only when the export is complete."`
+	Out       string   `required:"" placeholder:"FILE"   help:"File to write, or - for standard output. The file appears under this name only when the export is complete." short:"o"`
 	Format    string   `            placeholder:"FORMAT" help:"Output format: jsonl, zip, csv, excel.csv, pcapng or parquet. By default, the file extension of --out decides. For standard output, the default is jsonl." enum:",jsonl,zip,csv,excel.csv,pcapng,parquet" default:""`
 	Cols      []string `            placeholder:"PATHS"  help:"Headers and properties to write as CSV columns, such as tenant,$$message_id."`
 	Overwrite bool     `                                help:"Replace the output file if it exists."`
@@ -91,6 +91,7 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 	if c.Exchange == "" {
 		unsearched = new(string)
 	}
+	var cut answer.CutBodies
 	written, endless := 0, c.Exchange != ""
 	a := answer.Answer{Question: answer.Question{Query: q}}
 	if err := c.write(std, func(w io.Writer) error {
@@ -105,6 +106,7 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 			if written++; f.Most > 0 && written > f.Most {
 				return fmt.Errorf("a %s file holds at most %d messages: export to jsonl or parquet", f.Extension, f.Most)
 			}
+			cut.Add(f, m)
 			return file.Write(m)
 		}
 		if covered, err = c.read(ctx, std, c.contract, endless, a.Add); err != nil {
@@ -118,6 +120,7 @@ func (c *exportCmd) fromBroker(ctx context.Context, std stdio, f export.Format, 
 		return err
 	}
 	c.wrote(std, plural.Of(written, "message"))
+	cut.Warn(std.err, brokerBodyHint)
 	printHints(std.err, a.Hints(), written == 0)
 	if endless {
 		return nil
@@ -132,7 +135,8 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 	}
 	end = sync.OnceFunc(end)
 	defer end()
-	view, truncated := set.View(), 0
+	var cut answer.CutBodies
+	view := set.View()
 	over, err := exportRange(ctx, view, q, f.Most)
 	if err != nil {
 		return err
@@ -155,9 +159,8 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 		}
 		n := 0
 		write := func(m archive.Message) error {
-			if n++; uint64(len(m.Body())) < m.BodySize() && !m.BodyRedacted() {
-				truncated++
-			}
+			n++
+			cut.Add(f, m)
 			bar.add()
 			return file.Write(m)
 		}
@@ -181,10 +184,8 @@ func (c *exportCmd) fromFiles(ctx context.Context, std stdio, f export.Format, q
 	if selected.More {
 		what = "the newest " + what + " (the limit of this format)"
 	}
-	if c.wrote(std, what); truncated > 0 && !f.Columns {
-		_, _ = fmt.Fprintf(std.err, "headerglass: warning: %s only a part of the body: the source has no more, or --body-limit is too low\n",
-			plural.Of(truncated, "message")+plural.Verb(truncated, " has", " have"))
-	}
+	c.wrote(std, what)
+	cut.Warn(std.err, c.fileBodyHint(cut.Largest))
 	printHints(std.err, hints.Lines(), selected.Count == 0)
 	return incomplete(ctx, std.err, covered, nil)
 }

@@ -22,7 +22,7 @@ func TestHelpListsEveryFlagWithTheCommonOnesFirst(t *testing.T) {
 			}
 		}
 		for _, f := range command.Flags {
-			if !f.Hidden && !strings.Contains(flags, "  "+flagSpelling(f)) {
+			if !f.Hidden && !strings.Contains(flags, "  "+withShortForm(f)) {
 				t.Errorf("%s --help lacks --%s", command.Name, f.Name)
 			}
 			if words := len(strings.Fields(f.Help)); words > mostWords {

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
@@ -71,6 +72,7 @@ func load(ctx context.Context, sup *supervisor.Supervisor, paths []string, log *
 		return err
 	}
 	for _, spec := range specs {
+		spec.MayBeEmpty = len(paths) > 1
 		name, err := sup.Start(spec)
 		if err != nil {
 			return err
@@ -88,6 +90,29 @@ func load(ctx context.Context, sup *supervisor.Supervisor, paths []string, log *
 	return nil
 }
 
+var errStdinTwice = usageError{"standard input (-) is named twice"}
+
+// openStdin returns a reader of standard input whose reads end with ctx or Close, which those of os.Stdin do not.
+// Unless paths has "-", it is empty and leaves standard input alone.
+func openStdin(ctx context.Context, paths []string, stdin io.Reader) (io.ReadCloser, error) {
+	at := slices.Index(paths, "-")
+	if at < 0 {
+		return io.NopCloser(strings.NewReader("")), nil
+	}
+	if slices.Contains(paths[at+1:], "-") {
+		return nil, errStdinTwice
+	}
+
+	r, w := io.Pipe()
+	stop := context.AfterFunc(ctx, func() { _ = w.CloseWithError(ctx.Err()) })
+	go func() {
+		defer stop()
+		_, err := io.Copy(w, stdin)
+		_ = w.CloseWithError(err) // it never fails
+	}()
+	return r, nil
+}
+
 // withStdinAsFile replaces "-" with a temporary copy of standard input, because zip and Parquet are read
 // from their ends.
 func withStdinAsFile(paths []string, stdin io.Reader) (replaced []string, remove func(), err error) {
@@ -96,7 +121,7 @@ func withStdinAsFile(paths []string, stdin io.Reader) (replaced []string, remove
 		return paths, func() {}, nil
 	}
 	if slices.Contains(paths[at+1:], "-") {
-		return nil, nil, usageError{"standard input (-) is named twice"}
+		return nil, nil, errStdinTwice
 	}
 	dir, err := os.MkdirTemp("", "headerglass-")
 	if err != nil {

@@ -80,7 +80,16 @@ func flagWithPlaceholder(f *kong.Flag) string {
 		return flagSpelling(f)
 	}
 
-	return flagSpelling(f) + " " + cmp.Or(f.PlaceHolder, "VALUE")
+	return withShortForm(f) + " " + cmp.Or(f.PlaceHolder, "VALUE")
+}
+
+// withShortForm returns a spelling such as "-o, --out".
+func withShortForm(f *kong.Flag) string {
+	if f.Short == 0 || f.Name == string(f.Short) {
+		return flagSpelling(f)
+	}
+
+	return "-" + string(f.Short) + ", " + flagSpelling(f)
 }
 
 // flagRows returns the rows of the flags that exactly these commands have.

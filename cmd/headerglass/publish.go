@@ -8,7 +8,9 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"log/slog"
 	"os"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -26,7 +28,7 @@ import (
 )
 
 type publishCmd struct {
-	Files []string `arg:"" name:"file" help:"Exports, packet captures and other tools' dumps, as for replay. To publish one message of an unpacked zip export, name its content-header.bin and then its body.bin."`
+	Files []string `arg:"" name:"file" help:"Exports, packet captures and other tools' dumps, as for replay. A hyphen (-) means standard input. To publish one message of an unpacked zip export, name its content-header.bin and then its body.bin."`
 
 	connectionFlags `group:"Broker:"`
 	Exchange        *string  `placeholder:"NAME" help:"Exchange to publish to. An empty name is the default exchange, which routes by queue name."`
@@ -101,6 +103,10 @@ func (c *publishCmd) Run(ctx context.Context, std stdio) error {
 	if err != nil {
 		return usageError{err.Error()}
 	}
+	if len(parcels) == 0 {
+		fmt.Fprintln(std.out, "Nothing was published: the files contain no messages.")
+		return nil
+	}
 	for _, line := range c.plan(parcels, notes, publisher, std.env) {
 		fmt.Fprintln(std.out, line)
 	}
@@ -113,7 +119,7 @@ func (c *publishCmd) Run(ctx context.Context, std stdio) error {
 			"for real ones; use an export made without --redact, or add --accept " + acceptRedacted}
 	}
 	if !c.Yes {
-		if err := ask(std); err != nil {
+		if err := c.confirm(std); err != nil {
 			return err
 		}
 	}
@@ -122,6 +128,12 @@ func (c *publishCmd) Run(ctx context.Context, std stdio) error {
 
 // read reads every file, in their order. The notes are lines for the plan.
 func (c *publishCmd) read(ctx context.Context, std stdio) (parcels []parcel, notes []string, err error) {
+	stdin, err := openStdin(ctx, c.Files, std.in)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer func() { _ = stdin.Close() }()
+
 	for i := 0; i < len(c.Files); i++ {
 		name := c.Files[i]
 		if header, ok := readContentHeader(name); ok {
@@ -130,7 +142,7 @@ func (c *publishCmd) read(ctx context.Context, std stdio) (parcels []parcel, not
 				if i++; i == len(c.Files) {
 					return nil, nil, usageError{name + " is a content header: pass its body file as the next argument"}
 				}
-				body, err := os.ReadFile(c.Files[i])
+				body, err := readBodyFile(c.Files[i], stdin)
 				if err != nil {
 					return nil, nil, usageError{err.Error()}
 				}
@@ -152,14 +164,12 @@ func (c *publishCmd) read(ctx context.Context, std stdio) (parcels []parcel, not
 			if len(spec.Files) == 0 {
 				return nil, nil, usageError{spec.Stored + " is a history: choose its messages with export, and publish that file"}
 			}
-			more, fileNotes, err := c.readFiles(ctx, std, spec.Files)
+			more, fileNotes, err := c.readFiles(ctx, std, supervisor.Spec{Files: spec.Files, Stdin: stdin, MayBeEmpty: len(c.Files) > 1})
 			if err != nil {
 				return nil, nil, err
 			}
 			parcels = append(parcels, more...)
-			for _, note := range fileNotes {
-				notes = append(notes, spec.Files[0]+": "+note+".")
-			}
+			notes = append(notes, fileNotes...)
 		}
 	}
 	if c.Count > 0 {
@@ -173,6 +183,13 @@ func (c *publishCmd) read(ctx context.Context, std stdio) (parcels []parcel, not
 	return parcels, notes, nil
 }
 
+func readBodyFile(name string, stdin io.Reader) ([]byte, error) {
+	if name == "-" {
+		return io.ReadAll(stdin)
+	}
+	return os.ReadFile(name) // #nosec G304 -- the user named this file
+}
+
 func isContentHeader(name string) bool {
 	_, ok := readContentHeader(name)
 	return ok
@@ -181,7 +198,7 @@ func isContentHeader(name string) bool {
 // readContentHeader reads a file that is the payload of one content header of class basic, as the
 // explorer's content-header.bin is.
 func readContentHeader(name string) (payload []byte, ok bool) {
-	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
+	if info, err := os.Stat(name); err != nil || name == "-" || !info.Mode().IsRegular() { // a pipe can be read only once
 		return nil, false
 	}
 	f, err := os.Open(name)
@@ -198,21 +215,21 @@ func readContentHeader(name string) (payload []byte, ok bool) {
 }
 
 // readFiles reads the files of one source. A file that is damaged is not published in part.
-func (c *publishCmd) readFiles(ctx context.Context, std stdio, files []string) ([]parcel, []string, error) {
-	name := files[0]
-	cfg := supervisorConfig(c.Memory, std, nil)
+func (c *publishCmd) readFiles(ctx context.Context, std stdio, spec supervisor.Spec) ([]parcel, []string, error) {
+	cfg := supervisorConfig(c.Memory, std, slog.New(warnings{std.err}))
 	cfg.Unshared, cfg.BodyLimit = true, maxPublishedBody
 	sup := supervisor.New(cfg)
 	defer sup.Close()
-	source, err := sup.Start(supervisor.Spec{Files: files})
+	source, err := sup.Start(spec)
 	if err != nil {
 		return nil, nil, err
 	}
 	loaded, err := sup.Load(ctx, source)
-	if err != nil {
+	if err != nil || len(loaded) == 0 {
 		return nil, nil, err
 	}
 	file := loaded[0]
+	name := file.Name
 	for _, next := range loaded[1:] {
 		file.Report.Add(next.Report)
 	}
@@ -236,7 +253,28 @@ func (c *publishCmd) readFiles(ctx context.Context, std stdio, files []string) (
 	if len(parcels) == 0 {
 		return nil, nil, usageError{fmt.Sprintf("%s contains no %s messages; remove --direction", name, c.Direction)}
 	}
-	return parcels, append(notes, leftOut...), nil
+	notes = append(notes, leftOut...)
+	for i, note := range notes {
+		notes[i] = name + ": " + note + "."
+	}
+	return parcels, notes, nil
+}
+
+// confirm asks whether to publish. If standard input had the messages, the answer comes from the terminal that shows the plan.
+func (c *publishCmd) confirm(std stdio) error {
+	if !slices.Contains(c.Files, "-") || !isTerminal(std.out) {
+		return ask(std)
+	}
+
+	device := "/dev/tty"
+	if platform(runtime.GOOS) == windows {
+		device = "CONIN$"
+	}
+	if terminal, err := os.Open(device); err == nil { // otherwise, ask says that there is none
+		defer func() { _ = terminal.Close() }()
+		std.in = terminal
+	}
+	return ask(std)
 }
 
 // ask asks on the terminal.

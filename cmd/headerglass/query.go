@@ -203,7 +203,9 @@ func (c *queryCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error
 	if err == nil {
 		err = p.Finish(a)
 	}
-	if err = cmp.Or(err, out.Flush(), drain()); err != nil {
+	err = cmp.Or(err, out.Flush(), drain())
+	p.Cut.Warn(std.err, c.bodyHint(p.Cut.Largest)) // also after an error or an interrupt, which take back nothing that was printed
+	if err != nil {
 		return unlessClosedPipe(err)
 	}
 	if c.Follow && ctx.Err() != nil {

@@ -2,13 +2,14 @@ package main
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/headerglass/headerglass/web/supervisor"
 )
 
 type replayCmd struct {
-	Files  []string `arg:"" name:"file" help:"Exports (jsonl, zip, pcapng, parquet), Parquet files from DuckDB or Spark, packet captures (pcap, pcapng) and history directories. All files but zip and Parquet may be gzipped."`
+	Files  []string `arg:"" name:"file" help:"Exports (jsonl, zip, pcapng, parquet), Parquet files from DuckDB or Spark, packet captures (pcap, pcapng) and history directories. All files but zip and Parquet may be gzipped. A hyphen (-) means standard input."`
 	Single bool     `help:"Treat all files as one file, in the order in which you name them. By default, each file's messages are numbered separately."`
 
 	explorerFlags
@@ -28,5 +29,22 @@ func (c *replayCmd) Run(ctx context.Context, std stdio) error {
 		}
 		specs = []supervisor.Spec{{Files: c.Files}}
 	}
-	return c.explore(ctx, std, exploration{specs: specs, single: "replay --single reads all files into one source"})
+
+	stdin, err := openStdin(ctx, c.Files, std.in)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = stdin.Close() }()
+	for i := range specs {
+		specs[i].MayBeEmpty = len(c.Files) > 1
+		if slices.Contains(specs[i].Files, "-") {
+			specs[i].Stdin = stdin
+		}
+	}
+
+	err = c.explore(ctx, std, exploration{specs: specs, single: "replay --single reads all files into one source"})
+	if errors.Is(err, context.Canceled) { // the signal came before the first bytes of the pipe
+		return nil
+	}
+	return err
 }

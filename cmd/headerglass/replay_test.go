@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/base64"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -28,13 +29,19 @@ type replaying struct {
 // replayFiles runs `headerglass replay` until stop is called.
 func replayFiles(t *testing.T, args ...string) *replaying {
 	t.Helper()
+	return replayPipe(t, strings.NewReader(""), args...)
+}
+
+// replayPipe is replayFiles with a standard input.
+func replayPipe(t *testing.T, stdin io.Reader, args ...string) *replaying {
+	t.Helper()
 	r := &replaying{done: make(chan int, 1)}
 	ctx, stop := context.WithCancel(context.Background())
 	r.stop = stop
 	t.Cleanup(stop)
 	out := &lineWriter{lines: make(chan string, 16)}
 	go func() {
-		r.done <- run(ctx, append([]string{"replay", "--listen", "127.0.0.1:0"}, args...), stdio{strings.NewReader(""), out, &r.log, testEnv()})
+		r.done <- run(ctx, append([]string{"replay", "--listen", "127.0.0.1:0"}, args...), stdio{stdin, out, &r.log, testEnv()})
 	}()
 	select {
 	case line := <-out.lines:

@@ -85,7 +85,7 @@ func commonFlags(command string) []string {
 			"--server URL\tAsk a running headerglass",
 		},
 		"export": {
-			"--out FILE\tFile to write, or - for standard output",
+			"-o, --out FILE\tFile to write, or - for standard output",
 			"--format FORMAT\tjsonl, zip, csv, excel.csv, pcapng or parquet",
 			"--cols PATHS\tCSV columns, comma-separated",
 			"--overwrite\tReplace the file if it exists",

@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,7 +23,7 @@ type fileReader struct {
 	cfg     *Config
 	files   []*capture.File
 	archive *archive.Archive
-	alone   bool
+	spec    Spec
 	series  capture.Series
 	status  atomic.Pointer[source.Status]
 	partial atomic.Bool // see source.Status.PartialExport
@@ -30,9 +31,13 @@ type fileReader struct {
 
 // openFiles opens the files, so that one of an unknown kind is refused before anything is shown.
 func (s *Supervisor) openFiles(m *member) error {
-	r := &fileReader{cfg: &s.cfg, archive: m.Archive, alone: m.spec.Alone}
+	r := &fileReader{cfg: &s.cfg, archive: m.Archive, spec: m.spec}
 	for _, name := range m.spec.Files {
-		f, err := capture.Open(name)
+		f, err := r.open(name)
+		if errors.Is(err, capture.ErrEmpty) && m.spec.MayBeEmpty {
+			r.warnOfEmpty(m.spec.fileName(name))
+			continue
+		}
 		if err != nil {
 			return err
 		}
@@ -46,13 +51,44 @@ func (s *Supervisor) openFiles(m *member) error {
 	return nil
 }
 
+func (s Spec) isStdin(path string) bool { return path == "-" && s.Stdin != nil }
+
+// fileName returns what one of Files is called in messages.
+func (s Spec) fileName(path string) string {
+	if s.isStdin(path) {
+		return "stdin"
+	}
+	return path
+}
+
+func (r *fileReader) open(path string) (*capture.File, error) {
+	if !r.spec.isStdin(path) {
+		return capture.Open(path)
+	}
+
+	name := r.spec.fileName(path)
+	f, err := capture.NewPipe(name, r.spec.Stdin, cmp.Or(r.cfg.Memory, archive.DefaultMaxBytes))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return f, nil
+}
+
+func (r *fileReader) warnOfEmpty(name string) { r.cfg.Logger.Warn(name + " contains no messages") }
+
+// skips reports whether a file is empty and may be so. A capture whose messages cannot be read, as with TLS, is not empty.
+func (r *fileReader) skips(report capture.Report) bool {
+	report.Partial = false // the queue's consumers may have held messages
+	return r.spec.MayBeEmpty && report.Messages == 0 && len(report.Notes()) == 0
+}
+
 func (r *fileReader) enter(state source.State, trouble error) {
 	const named = 3
 	var names []string
-	for _, f := range r.files[:min(len(r.files), named)] {
-		names = append(names, filepath.Base(f.Name()))
+	for _, path := range r.spec.Files[:min(len(r.spec.Files), named)] {
+		names = append(names, filepath.Base(r.spec.fileName(path)))
 	}
-	if more := len(r.files) - named; more > 0 {
+	if more := len(r.spec.Files) - named; more > 0 {
 		names = append(names, fmt.Sprintf("and %d more", more))
 	}
 	s := source.Status{State: state, Since: time.Now(), Mode: source.Replay, Name: strings.Join(names, ", ")}
@@ -76,6 +112,11 @@ func (r *fileReader) snapshot() source.Status {
 }
 
 func (r *fileReader) readFile(ctx context.Context, f *capture.File) (capture.Report, error) {
+	if r.spec.Stdin != nil {
+		stop := context.AfterFunc(ctx, func() { _ = r.spec.Stdin.Close() }) // what fills a pipe may never end
+		defer stop()
+		defer func() { _ = f.Close() }() // frees the memory of a zip or Parquet file
+	}
 	if r.cfg.Progress != nil {
 		defer r.cfg.Progress(f)()
 	}
@@ -86,6 +127,9 @@ func (r *fileReader) readFile(ctx context.Context, f *capture.File) (capture.Rep
 	report, err := f.Read(ctx, capture.Config{Archive: r.archive, BodyLimit: bodyLimit, Series: &r.series})
 	if report.Partial || report.Missing > 0 {
 		r.partial.Store(true)
+	}
+	if err == nil && r.skips(report) {
+		r.warnOfEmpty(f.Name())
 	}
 	return report, err
 }
@@ -100,6 +144,7 @@ func logNotes(log *slog.Logger, name string, report capture.Report) {
 // what was damaged. The only source of a command returns at once if there is nothing to show.
 func (r *fileReader) replay(ctx context.Context) (trouble error) {
 	log, empty := r.cfg.Logger, true
+	allSkipped := r.spec.MayBeEmpty
 	for _, f := range r.files {
 		report, err := r.readFile(ctx, f)
 		if ctx.Err() != nil {
@@ -113,10 +158,11 @@ func (r *fileReader) replay(ctx context.Context) (trouble error) {
 			log.Error(err.Error())
 		}
 		trouble, empty = errors.Join(trouble, err), empty && report.Messages == 0
+		allSkipped = allSkipped && err == nil && r.skips(report)
 	}
-	if empty {
+	if empty && !allSkipped {
 		trouble = errors.Join(trouble, errors.New("no AMQP 0-9-1 messages were found"))
-		if r.alone {
+		if r.spec.Alone {
 			return trouble
 		}
 	}
@@ -138,7 +184,7 @@ type Loaded struct {
 
 // Load reads all files of a source to their ends, for a command that does not call Run. Unlike a
 // replay, it fails if a file is damaged or does not fit into memory, so that no command acts on a
-// part. It returns nothing for a source without files.
+// part. It returns nothing for a source without files, nor for an empty file that Spec.MayBeEmpty allows.
 func (s *Supervisor) Load(ctx context.Context, name string) (loaded []Loaded, err error) {
 	for _, m := range s.all() {
 		if m.Name != name || m.files == nil {
@@ -151,6 +197,10 @@ func (s *Supervisor) Load(ctx context.Context, name string) (loaded []Loaded, er
 			}
 			if m.Archive.Stats().Evicted > 0 {
 				return nil, specErrorf("%s has more messages than fit into %s", f.Name(), s.cfg.Hints.Memory)
+			}
+			if m.files.skips(report) {
+				logNotes(s.cfg.Logger, f.Name(), report)
+				continue
 			}
 			loaded = append(loaded, Loaded{f.Name(), f.Format(), report, m.Archive})
 		}

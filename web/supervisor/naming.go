@@ -63,7 +63,7 @@ func (s Spec) derivedName() string {
 	case s.Relay != nil:
 		return "relay"
 	case len(s.Files) > 0:
-		return sources.Name(filepath.Base(s.Files[0]))
+		return sources.Name(filepath.Base(s.fileName(s.Files[0])))
 	}
 	return sources.Name(filepath.Base(s.Stored))
 }

@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"io"
 	"net"
 	"time"
 
@@ -24,6 +25,10 @@ type Spec struct {
 	Listener net.Listener
 	// Files are exports or captures, which are read one after the other into one source.
 	Files []string
+	// Stdin, if set, is read for the file "-". The Supervisor closes it to interrupt a read.
+	Stdin io.ReadCloser
+	// MayBeEmpty makes a file without messages, such as the export of an empty queue, a warning instead of an error.
+	MayBeEmpty bool
 	// Stored is the directory of a history or the file of a spool, which is opened read-only.
 	Stored string
 	// Search finds queues while the Supervisor runs, and starts a source for each.

@@ -30,10 +30,13 @@ type Printer struct {
 	Sourced bool
 	// WithBody makes a table show the body, even if that leaves no room for a column that differs more.
 	WithBody bool
+	// Cut counts the bodies that were written in part. A table has only previews, and counts none.
+	Cut CutBodies
 
-	messages *messageTable
-	table    *table
-	file     export.Writer
+	messages   *messageTable
+	table      *table
+	file       export.Writer
+	fileFormat export.Format
 }
 
 // Attach makes p write the messages that a lists.
@@ -43,6 +46,7 @@ func (p *Printer) Attach(a *Answer) {
 		flat, line := export.Flat{Columns: a.Columns, Paths: a.Paths}, []byte(nil)
 		a.Write = func(m archive.Message) error {
 			line = append(flat.Append(line[:0], m, a.DialectOf(m)), '\n')
+			p.Cut.addFlat(line, m)
 			_, err := p.W.Write(line)
 			return err
 		}
@@ -54,6 +58,7 @@ func (p *Printer) Attach(a *Answer) {
 			if err := p.beginFile(a); err != nil {
 				return err
 			}
+			p.Cut.Add(p.fileFormat, m)
 			return p.file.Write(m)
 		}
 	}
@@ -62,6 +67,7 @@ func (p *Printer) Attach(a *Answer) {
 func (p *Printer) beginFile(a *Answer) (err error) {
 	for _, f := range export.Formats() {
 		if p.file == nil && f.Extension == p.Format {
+			p.fileFormat = f
 			p.file, err = f.Begin(p.W, export.Selection{
 				Filter: a.Filter, Dialect: a.Dialect, DialectOf: a.DialectOf, Columns: a.Columns, Paths: a.Paths, Sourced: p.Sourced,
 			})
