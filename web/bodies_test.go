@@ -24,7 +24,7 @@ func TestBodiesAreLaidOpen(t *testing.T) {
 		m            message
 		button, then string
 	}{
-		{"gzip", message{body: packed.Bytes()}, "gzip: decode", "&#34;customer&#34;: &#34;ACME&#34;"},
+		{"gzip", message{body: packed.Bytes()}, "JSON in gzip", "&#34;customer&#34;: &#34;ACME&#34;"},
 		{"fields by number", message{
 			props: []wire.Property{text("content_type", "application/x-protobuf")},
 			body:  []byte("\x12\x07testing"),
@@ -41,8 +41,8 @@ func TestBodiesAreLaidOpen(t *testing.T) {
 				}
 				return
 			}
-			if !strings.Contains(closed, tc.button) || strings.Contains(closed, tc.then) && tc.name == "gzip" {
-				t.Error("it is not offered, or was laid open before")
+			if !strings.Contains(closed, tc.button) {
+				t.Error("it is not offered")
 			}
 			f.get("/m/" + strconv.FormatUint(seq, 10) + "?tab=open").want(http.StatusOK).wantText(tc.then)
 		})

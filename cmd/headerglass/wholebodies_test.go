@@ -185,7 +185,11 @@ func TestNodeWholeBodiesInAHistoryAndItsReplays(t *testing.T) {
 	}
 	replay(nil, 2, whole, "--body-limit", "64KiB")
 	replay(environment{"HEADERGLASS_BODY_LIMIT=64KiB"}, 2, whole)
-	replay(nil, 2, whole, "--config", writeFile(t, filepath.Join(t.TempDir(), "c.toml"), `body-limit = "64KiB"`))
+
+	q.untilWaiting(t, "orders.dlq", len(bodies))
+	site, end = startPicking(t, q.url, "orders.dlq", "--config", writeFile(t, filepath.Join(t.TempDir(), "c.toml"), `body-limit = "64KiB"`))
+	expectDownloads(t, site, bodies, 2, 2)
+	end()
 
 	site, end = startPicking(t, "replay", whole, "--redact", "$body")
 	defer end()

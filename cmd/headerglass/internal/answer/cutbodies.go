@@ -11,6 +11,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/plural"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/export"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 // CutBodies counts the messages that a command has written without a part of their body. A redacted body was removed
@@ -31,7 +32,7 @@ func (c *CutBodies) Add(f export.Format, m archive.Message) {
 }
 
 func (c *CutBodies) add(m archive.Message) (cut bool) {
-	if m.BodyRedacted() || uint64(len(m.Body())) >= m.BodySize() {
+	if !sources.IsCut(m) {
 		return false
 	}
 
