@@ -24,6 +24,14 @@ type backoff struct {
 
 func newBackoff() *backoff { return &backoff{random: rand.Float64} }
 
+// jitter returns a random number from 0 to 1.
+func (cfg *Config) jitter() float64 {
+	if cfg.random != nil {
+		return cfg.random()
+	}
+	return rand.Float64()
+}
+
 // reset is called after a success.
 func (b *backoff) reset() { b.since, b.refused = time.Time{}, 0 }
 

@@ -160,7 +160,8 @@ type Config struct {
 	// ExitOnError makes Run return the first error instead of trying again.
 	ExitOnError bool
 
-	ungathered bool // for tests in virtual time, where a sleep under a mutex stops the clock
+	ungathered bool           // for tests in virtual time, where a sleep under a mutex stops the clock
+	random     func() float64 // for tests that repeat a run; see jitter
 
 	refusals *refusals.Store // set by complete
 

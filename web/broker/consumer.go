@@ -233,7 +233,7 @@ func (c *Consumer) Run(ctx context.Context) error {
 	if c.follower != nil && c.follower.style == reading.CopyOnly {
 		return c.follower.runCopy(ctx)
 	}
-	wait := newBackoff()
+	wait := &backoff{random: c.cfg.jitter}
 	var suggester queueSuggester
 	tried := 0 // nodes, without a wait between them
 	for {
@@ -290,7 +290,7 @@ func (c *Consumer) Run(ctx context.Context) error {
 			}
 			tried = 0
 			continue
-		case a.asked && c.recount.raised.Load() && !c.follower.adaptive():
+		case a.asked && (a.spent || c.recount.raised.Load()) && !c.follower.adaptive():
 			c.cfg.Logger.Warn(e.Msg, "kind", string(e.Kind))
 			if !c.awaitReread(ctx, releasedRaised) {
 				return nil

@@ -27,6 +27,7 @@ type follower struct {
 	hurry chan struct{} // asks for statistics now
 
 	failures failureCheck
+	origins  failureCheck
 	inUse    atomic.Bool // as of the latest count, for the temporary queue's priority
 
 	background context.Context // of Run
@@ -113,6 +114,7 @@ func (f *follower) stop() {
 func (f *follower) step(event reading.Event) reading.Command {
 	if _, counts := event.(reading.Count); counts && f.view().WantsRole {
 		f.step(f.role())
+		f.step(f.errorQueue())
 	}
 
 	f.mu.Lock()

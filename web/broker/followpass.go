@@ -3,7 +3,6 @@ package broker
 import (
 	"cmp"
 	"context"
-	"math/rand/v2"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -46,7 +45,7 @@ func (l *followSession) read(ctx context.Context, plan reading.Plan) *Error {
 
 	result.Took = l.c.now().Sub(began)
 	if result.End == source.PassConsumer { // two explorers would meet again and again
-		result.Took = rand.N(reading.CountEvery / 2) // #nosec G404 -- jitter
+		result.Took = time.Duration(l.c.cfg.jitter() * float64(reading.CountEvery/2))
 	}
 	caughtUp := result.Read > 0 && catchUp()
 	result.AlsoCopied = l.c.delivered.seen.settle(caughtUp)

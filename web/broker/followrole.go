@@ -7,16 +7,23 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
+	"github.com/headerglass/headerglass/web/internal/routing"
 )
 
 // role tells whether the followed queue is a dead-letter queue, by its wiring or by its messages.
 func (f *follower) role() reading.DeadLetterQueue {
 	queue := f.c.cfg.Queue
 	wired := f.c.host.api.LatestRoutes().KeepsFailures(queue)
-	return reading.DeadLetterQueue(wired || f.failures.only(f.c.cfg.Archive.Snapshot(), queue))
+	return reading.DeadLetterQueue(wired || f.failures.only(f.c.cfg.Archive.Snapshot(), queue, restsIn))
 }
 
-// failureCheck finds out whether every message of a queue is a failure that has come to rest there.
+// errorQueue takes an origin, and not just an error header, because an event such as payment.failed may have that too.
+func (f *follower) errorQueue() reading.ErrorQueue {
+	queue := f.c.cfg.Queue
+	return reading.ErrorQueue(routing.NamedForFailures(queue) && f.origins.only(f.c.cfg.Archive.Snapshot(), queue, failedElsewhere))
+}
+
+// failureCheck finds out whether every message of a queue is a failure of one kind.
 type failureCheck struct {
 	mu      sync.Mutex
 	checked uint64 // the latest sequence number
@@ -24,7 +31,7 @@ type failureCheck struct {
 }
 
 // only reports false for a queue without messages. Of a flood it checks the newest, since the next count waits for it.
-func (c *failureCheck) only(stored archive.Snapshot, queue string) bool {
+func (c *failureCheck) only(stored archive.Snapshot, queue string, isOfKind func(archive.Message, string) bool) bool {
 	const mostAtOnce = 2000
 
 	c.mu.Lock()
@@ -35,7 +42,7 @@ func (c *failureCheck) only(stored archive.Snapshot, queue string) bool {
 	}
 
 	for m := range stored.Forward(max(c.checked, excess(last, mostAtOnce))) {
-		if c.refuted = !restsIn(m, queue); c.refuted {
+		if c.refuted = !isOfKind(m, queue); c.refuted {
 			return false
 		}
 	}
@@ -43,19 +50,32 @@ func (c *failureCheck) only(stored archive.Snapshot, queue string) bool {
 	return true
 }
 
-// restsIn is false for a delayed job and a retry, which a worker is still to get, and for a failure that is only guessed.
+// restsIn is false for a failure that is only guessed.
 func restsIn(m archive.Message, queue string) bool {
-	failure := query.FailureOf(m, nil)
+	failure, died := lastingFailure(m, queue)
+	return failure != nil && (died || !guessedFromNames(failure))
+}
+
+func failedElsewhere(m archive.Message, queue string) bool {
+	failure, _ := lastingFailure(m, queue)
+	return failure != nil && failure.Queue != ""
+}
+
+// lastingFailure is nil for a delayed job and a retry, which a worker is still to get. died says that the broker has recorded it.
+func lastingFailure(m archive.Message, queue string) (failure *query.Failure, died bool) {
+	failure = query.FailureOf(m, nil)
 	if failure == nil || failure.Queue == queue || failure.Reason == "expired" {
-		return false
+		return nil, false
 	}
 
 	encoded, _ := m.HeaderTable()
 	latest := firstElement(fieldtable.View(encoded, fieldtable.Lenient()), "x-death")
 	death, died := latest.Table()
 	if !died {
-		return !guessedFromNames(failure)
+		return failure, false
 	}
-	reason, _ := death.Get("reason")
-	return string(reason.Raw()) != "expired"
+	if reason, _ := death.Get("reason"); string(reason.Raw()) == "expired" {
+		return nil, false
+	}
+	return failure, true
 }

@@ -45,13 +45,45 @@ func TestOnlyFailuresMakeADeadLetterQueue(t *testing.T) {
 		stored := archive.New(archive.Config{})
 		w := stored.Writer()
 		for _, m := range c.messages {
-			check.only(stored.Snapshot(), "q")
+			check.only(stored.Snapshot(), "q", restsIn)
 			w.Begin(&wire.Delivery{Header: wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: encode.Table(m)})}, time.Now())
 			w.Commit()
 		}
 
-		if got := check.only(stored.Snapshot(), "q"); got != c.want {
+		if got := check.only(stored.Snapshot(), "q", restsIn); got != c.want {
 			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}
+
+func TestAnErrorQueueNeedsItsNameAndAnOrigin(t *testing.T) {
+	for _, c := range []struct {
+		queue   string
+		origins []string
+		want    bool
+	}{
+		{"orders.error", []string{"orders", "billing"}, true},
+		{"orders.error", nil, false},
+		{"orders.error", []string{"orders", ""}, false},
+		{"payment.failed", []string{""}, false},
+		{"payment.failed", []string{"payment.failed"}, false},
+		{"shipping", []string{"orders"}, false},
+	} {
+		stored := archive.New(archive.Config{})
+		for _, origin := range c.origins {
+			headers := encode.Table(func(e *encode.Encoder) {
+				e.Str("x-error-message", "boom")
+				if origin != "" {
+					e.Str("x-original-queue", origin)
+				}
+			})
+			stored.Writer().Begin(&wire.Delivery{Header: wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: headers})}, time.Now())
+			stored.Writer().Commit()
+		}
+
+		f := follower{c: &Consumer{cfg: Config{Queue: c.queue, Archive: stored}}}
+		if got := bool(f.errorQueue()); got != c.want {
+			t.Errorf("%s with the origins %q: got %t, want %t", c.queue, c.origins, got, c.want)
 		}
 	}
 }

@@ -53,7 +53,8 @@ func (s *session) follow(ctx context.Context, refusal *Error) (hold bool, e *Err
 	}
 
 	hold, e = l.loop(ctx)
-	if !hold && !s.attempt.asked { // a lost connection says nothing about the queue's first message
+	s.left.storedAtStart = s.storedAtCount // a hold also judges what passes and samples have stored
+	if !hold && !s.attempt.asked {         // a lost connection says nothing about the queue's first message
 		s.attempt.waiting = 0
 	}
 	return hold, e

@@ -142,6 +142,7 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 	s.attempt.refusalStands = s.facts.RefusedAt > 0 || s.refused.Load()
 	s.attempt.single = s.width == 1
 	s.attempt.counts, s.attempt.limit = s.facts.Queue.Counts(), s.facts.Queue.DeliveryLimit
+	s.attempt.spent = s.attempt.arrived && c.cfg.Mode == source.Peek && s.facts.PeekCounts() && s.attempt.limit != preflight.NoLimit
 	return s.attempt, e
 }
 

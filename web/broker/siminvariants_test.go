@@ -202,10 +202,12 @@ func (s *simulation) owes(m *simMessage) bool {
 	switch {
 	case s.coverage.ReadyOnly && m.worked:
 		return false
-	case s.status.Following == nil && m.heldByReader() && m.publishedAt.After(s.openedAt) && age < simCountLag+simLongestTransit:
+	case s.status.Following == nil && s.inTransit(m) && m.publishedAt.After(s.openedAt) && age < simCountLag+simLongestTransit:
 		return false // no count shows an arrival that is in flight to a hold
 	case s.kind == simSnapshot:
 		return !m.gone && m.publishedAt.Before(s.openedAt)
+	case m.deliveries > m.reads && time.Since(s.racedAt) <= countLag:
+		return false // a copy that overtakes a count hides another client's requeue from it, as it hides an arrival
 	case !m.gone && m.publishedAt.Before(s.openedAt) && (!m.worked || age > simStatisticsInterval):
 		return true
 	case untouched:
@@ -219,6 +221,13 @@ func (s *simulation) owes(m *simMessage) bool {
 		return m.worked && m.publishedAt.After(s.openedAt.Add(s.openingTime())) && age > simStatisticsLag
 	}
 	return age > simStatisticsLag
+}
+
+// inTransit reports whether the message is on its way to the reader, or waits for the prefetch window behind one that is.
+func (s *simulation) inTransit(m *simMessage) bool {
+	return m.heldByReader() || (m.waits() && slices.ContainsFunc(s.broker.published, func(ahead *simMessage) bool {
+		return ahead.heldByReader() && slices.Contains(ahead.holder.channel.inFlight, ahead)
+	}))
 }
 
 // openingTime is how long the reader may take to bind its temporary queue.

@@ -18,9 +18,8 @@ var (
 
 // TestSimulation runs seeded histories. It checks the invariants ten times in each virtual second, and liveness at the end.
 //
-// A seed fixes the setup, the steps and their times. Two things are left to chance, so repeat a failing seed with -count:
-//   - the order of goroutines within one instant, and which of several ready channels a select takes
-//   - the reader's own jitter, before it reconnects and after a pass that has met a consumer
+// A seed fixes the setup, the steps, their times and the reader's jitter. Go still chooses the order of goroutines within
+// one instant, and which of several ready channels a select takes. If a failing seed passes, repeat it with -count.
 //
 // The real code that reads queues runs in virtual time, and a model of RabbitMQ 4.2 and 4.3 answers its AMQP and management
 // API requests. Workers come and go, the broker restarts, and headerglass's machine sleeps. siminvariants_test.go and
@@ -52,6 +51,7 @@ func TestSimulation_RareHistories(t *testing.T) {
 	for _, seed := range testtier.Sample(4, []uint64{
 		40, 227, 239, 319, 425, 536, 622, 642, 653, 662, 866, 910, 1054, 1386, 1453, 1479, 1507, 1859, 1893, 1962, 2311, 2362, 2489, 2802,
 		2919, 3210, 3280, 3584, 3745, 4035, 5767, 6367, 6626, 1_000_945, 1_003_615, 1_003_635, 1_004_215, 1_004_510, 1_005_657,
+		1_001_692, 1_002_642, 1_002_998, 1_003_440, 1_004_474,
 	}) {
 		simulateSeed(t, seed)
 	}

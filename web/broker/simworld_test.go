@@ -3,6 +3,7 @@ package broker
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"runtime"
 	"runtime/debug"
 	"slices"
@@ -108,7 +109,7 @@ func (s *simulation) open() {
 	cfg := Config{
 		URL: "amqp://127.0.0.1:1/", Queue: simQueueName, Archive: s.archive,
 		Adaptive: true, Asks: s.kind == simAsking, Snapshot: s.kind == simSnapshot, ungathered: true,
-		AcceptRedeliveryCount: s.broker.CountAccepted,
+		AcceptRedeliveryCount: s.broker.CountAccepted, random: s.jitter,
 	}
 	if s.kind == simAsking { // as an explorer; a script takes the path of an unshared connection
 		cfg.Hosts = &Hosts{}
@@ -135,6 +136,12 @@ func (s *simulation) open() {
 			must(s.t, err)
 		}
 	}
+}
+
+// jitter depends only on the virtual time, which the seed fixes. From one generator, the reader and its copy would draw
+// in the order of their goroutines.
+func (s *simulation) jitter() float64 {
+	return rand.New(rand.NewPCG(uint64(time.Since(s.began)), 0)).Float64() // #nosec G404 G115 -- seeded on purpose
 }
 
 func (s *simulation) end() {

@@ -40,6 +40,8 @@ type attempt struct {
 	counts   bool  // the queue counts deliveries
 	limit    int64 // how many it allows, see preflight.Queue
 
+	spent bool // it has used up a delivery, for which it needed consent
+
 	consumers int // others that reading would take messages from, when it began
 	// refusalStands says that a message near its delivery limit keeps the queue from being read.
 	refusalStands bool

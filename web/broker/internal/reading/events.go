@@ -57,7 +57,7 @@ type Options struct {
 	Cycle, SamplePause time.Duration
 }
 
-// Event is a Count, Facts, Arrivals, Statistics, DeadLetterQueue, Ended, Lost, Suspended or Request.
+// Event is a Count, Facts, Arrivals, Statistics, DeadLetterQueue, ErrorQueue, Ended, Lost, Suspended or Request.
 type Event interface {
 	apply(*Machine, time.Time) Command
 }
@@ -148,6 +148,10 @@ type Statistics struct {
 
 // DeadLetterQueue is true while the queue is known to be one in which failures come to rest.
 type DeadLetterQueue bool
+
+// ErrorQueue is true while the queue is named for failures, and each of its messages names another queue as its origin.
+// That proves less than DeadLetterQueue, so it only explains the signs of use that a redrive leaves.
+type ErrorQueue bool
 
 // Ended is the result of the read that the Machine has commanded.
 type Ended struct {

@@ -39,8 +39,9 @@ func (m *Machine) fell(now time.Time) {
 		m.use.everWorked = m.use.everWorked || m.use.client != nobody
 	case byConsumer:
 		m.visitTook(now, now)
+	case m.errorQueue && m.count.Ready == 0: // a redrive between two counts; a poller would have no job left to mark
 	case again:
-		m.use.note(now, poller, "messages keep leaving it")
+		m.use.note(now, poller, fallsSign)
 	}
 }
 

@@ -25,6 +25,7 @@ type Machine struct {
 	heldAtCount int
 
 	deadLetterQueue   bool
+	errorQueue        bool
 	opened, countedAt time.Time // of the first and the latest count
 	arrivedAt         time.Time // of the latest copy or trace
 
@@ -104,6 +105,11 @@ func (a Arrivals) apply(m *Machine, now time.Time) Command {
 
 func (is DeadLetterQueue) apply(m *Machine, _ time.Time) Command {
 	m.deadLetterQueue = bool(is)
+	return Command{}
+}
+
+func (is ErrorQueue) apply(m *Machine, _ time.Time) Command {
+	m.errorQueue = bool(is)
 	return Command{}
 }
 
@@ -319,7 +325,8 @@ func (m *Machine) lapse(now time.Time) {
 	}
 
 	worked := m.use.sinceOpening
-	m.use.lapse(now, m.options, m.deadLetterQueue, m.unread() > m.depth.doubted)
+	noWorker := m.deadLetterQueue || (m.errorQueue && m.use.mayBeRedrives())
+	m.use.lapse(now, m.options, noWorker, m.unread() > m.depth.doubted)
 	if worked && !m.use.sinceOpening && m.arrivals.Traces > 0 { // no count has seen a traced message leave
 		m.replaced = true
 	}

@@ -81,6 +81,8 @@ func (r *machineRun) take(event scenarioEvent) {
 		r.arrivals.GapEndedAt = r.now()
 	case "dead-letter-queue":
 		r.step(DeadLetterQueue(true))
+	case "error-queue":
+		r.step(ErrorQueue(true))
 	case "request":
 		r.step(Request(argument))
 	case "action":

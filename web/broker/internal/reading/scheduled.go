@@ -45,11 +45,11 @@ func (v *shortVisits) took(now, since time.Time) (again bool) {
 	return again
 }
 
-// visitTook takes in acks, or a fall that stands for them. On a dead-letter queue they are those of a redrive.
+// visitTook takes in acks, or a fall that stands for them. On a dead-letter or error queue they are those of a redrive.
 func (m *Machine) visitTook(now, since time.Time) {
 	u := &m.use
 	explained := u.visit.headerglass || now.Sub(u.shortVisits.otherClientAt) < reportTime
-	if m.deadLetterQueue || m.options.Style == CopyOnly || explained {
+	if m.deadLetterQueue || m.errorQueue || m.options.Style == CopyOnly || explained {
 		return
 	}
 

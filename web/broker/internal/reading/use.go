@@ -40,8 +40,6 @@ type use struct {
 	mayPoll bool
 	// takenAt is when gets with acks were last reported.
 	takenAt time.Time
-	// dismissedAt is when the user has asked for the backlog while a poller may still have been there.
-	dismissedAt time.Time
 
 	visit       visit
 	shortVisits shortVisits
@@ -82,9 +80,6 @@ func (u *use) note(now time.Time, who client, sign string) {
 	u.noteEarlier(now, who, sign)
 	u.sinceOpening = true
 	u.everWorked = true
-	if now.Sub(u.dismissedAt) > reportTime {
-		u.dismissedAt = time.Time{}
-	}
 }
 
 func (u *use) noteEarlier(at time.Time, who client, sign string) {
@@ -99,7 +94,6 @@ func (u *use) end() {
 	u.client = nobody
 	u.sinceOpening = false
 	u.mayPoll = false
-	u.dismissedAt = time.Time{}
 }
 
 // overrule ends the use on the user's word.
@@ -109,13 +103,10 @@ func (u *use) overrule(now time.Time) {
 	u.ownUntil = now
 }
 
-// dismiss ends the use unless a worker is still there. A poller's absence takes a while to show.
+// dismiss ends the use unless a worker is still there. A poller that was just seen may be, and if it stops later, that is
+// a deployment like any other.
 func (u *use) dismiss(now time.Time) {
-	switch {
-	case !u.visit.since.IsZero():
-	case u.polledLately(now):
-		u.dismissedAt = now
-	default:
+	if u.visit.since.IsZero() && !u.polledLately(now) {
 		u.end()
 	}
 }
@@ -132,7 +123,7 @@ func (u *use) lapse(now time.Time, o Options, deadLetterQueue, unread bool) {
 	}
 
 	switch {
-	case deadLetterQueue, u.client == person, !u.dismissedAt.IsZero():
+	case deadLetterQueue, u.client == person:
 		u.end()
 	case o.Asks:
 	case u.client == poller, o.Prints:
@@ -224,9 +215,16 @@ func (u *use) statistics(now time.Time, s Statistics, o Options) (acked bool) {
 }
 
 const (
-	pollerSign = "a worker polls it"
-	personSign = "somebody has just fetched messages from it"
+	pollerSign     = "a worker polls it"
+	pastPollerSign = "a worker has polled it before, and may only be stopped"
+	fallsSign      = "messages keep leaving it"
+	personSign     = "somebody has just fetched messages from it"
 )
+
+// mayBeRedrives reports whether the sign is one that redrives from a terminal or a script also leave.
+func (u *use) mayBeRedrives() bool {
+	return u.sign == scheduledSign || u.sign == pastPollerSign || u.sign == fallsSign
+}
 
 func showsPoller(s Statistics) bool {
 	return s.EmptyGets >= pollerGets || (s.RecentAck && s.GetIntervals > 1)
@@ -251,7 +249,7 @@ func (u *use) noteGets(now time.Time, s Statistics, taken bool) {
 func (u *use) notePastPoller(now time.Time, emptyGets int, o Options) {
 	asks := o.Asks && !o.SharedAccepted && o.Style == Follow
 	if asks && emptyGets >= pollerGets && u.client == nobody {
-		u.noteEarlier(now.Add(-quietTime), subscriber, "a worker has polled it before, and may only be stopped")
+		u.noteEarlier(now.Add(-quietTime), subscriber, pastPollerSign)
 	}
 }
 

@@ -40,7 +40,7 @@ type View struct {
 	Bypassed, Traced bool
 	Statistics       Statistics // the latest
 	// WantsExchanges is set while Statistics should have the counters of the exchanges, and WantsStatistics while
-	// the next ones should come at once. WantsRole is set once DeadLetterQueue matters.
+	// the next ones should come at once. WantsRole is set once DeadLetterQueue and ErrorQueue matter.
 	WantsExchanges, WantsStatistics, WantsRole bool
 
 	Sampling      *source.Sampling
