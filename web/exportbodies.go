@@ -117,6 +117,7 @@ func (s *Server) serveExportBodies(w http.ResponseWriter, r *http.Request) error
 	req.View = req.View.Now()
 	note.Messages = over.Count
 	note.Cut, note.TooLarge = count.Cut, count.TooLarge
+	note.History = req.View.Status().History != nil
 	note.Redacted = count.Redacted
 	note.Parameters = announce(&req, over, count).Encode()
 	note.Command = acting.ExportCommand(&req, count.CutIn)

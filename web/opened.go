@@ -53,7 +53,7 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	}
 	if wantsCopy(r) {
 		copied := s.factsOf(req.View, m)
-		if r.URL.Query().Get("part") == "formatted" {
+		if r.URL.Query().Get("part") == "decompressed" {
 			copied.Body, _ = new(query.Scratch).Body(m)
 		}
 		return serveCopy(w, r, copied, req.DialectOf(m), req.At)

@@ -377,7 +377,7 @@ var parameters = [...]Parameter{
 	{Name: "shown", Meaning: "a column of the list, which a CSV file gets as the list shows it", Pages: OnExport, Repeats: true},
 	{
 		Name: "part", Meaning: "a part of the message as text, in place of the page", Pages: OnMessage | OnPaste,
-		Values: []string{"value", "bytes", "body", "formatted"},
+		Values: []string{"value", "bytes", "body", "formatted", "decompressed"},
 	},
 	{Name: "more", Meaning: "1: 64 KiB of the body in place of 4 KiB", Pages: OnMessage, Values: []string{"1"}},
 	{Name: "f", Meaning: "the fingerprint of the linked message", Pages: OnMessage},

@@ -151,7 +151,7 @@ func bodyPane(in *Opened) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		} else if in.decompressed != nil {
-			templ_7745c5c3_Err = decompressedBody(in.decompressed).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = decompressedBody(&in.decompressed.Body).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

@@ -20,8 +20,8 @@ import (
 const inlineJSONBytes = 8 << 10
 
 // Copy returns the text for a Copy button whose part of the message is not all on the page. The parts are
-// "value", which is the header at the offset at, or the whole table for 0; "bytes", the table in hex; "body"; and
-// "formatted", a JSON body with indentation.
+// "value", which is the header at the offset at, or the whole table for 0; "bytes", the table in hex; "body";
+// "formatted", a JSON body with indentation; and "decompressed", for which m.Body must be the decompressed text.
 func Copy(m facts.Message, d *fieldtable.Dialect, part string, at int) (text []byte, ok bool) {
 	switch {
 	case part == "body" && !m.BodyRedacted:
@@ -31,6 +31,11 @@ func Copy(m facts.Message, d *fieldtable.Dialect, part string, at int) (text []b
 		return spacedHex(m.Body), true
 	case part == "formatted" && !m.BodyRedacted:
 		return prettyJSON(m.Body)
+	case part == "decompressed" && !m.BodyRedacted:
+		if pretty, ok := prettyJSON(m.Body); ok {
+			return pretty, true
+		}
+		return m.Body, true
 	case part == "bytes" && m.HasHeaders:
 		return hex.AppendEncode(nil, m.Headers), true
 	case part != "value" || !m.HasHeaders:
@@ -198,7 +203,7 @@ func (in *Opened) headersCopy() copySource {
 
 func (in *Opened) bodyCopy() copySource {
 	if in.decompressed != nil {
-		return in.decompressedCopy()
+		return in.decompressed.source
 	}
 
 	source := copySource{what: "Body"}

@@ -1,10 +1,19 @@
 package opened
 
-import "github.com/headerglass/headerglass/views/kit"
+import (
+	"encoding/json"
+
+	"github.com/headerglass/headerglass/views/kit"
+)
+
+type decompressedJSON struct {
+	Body
+	source copySource
+}
 
 // buildDecompressed lays out the first page of a compressed JSON body. It is nil for every other body. Further pages
 // are those of the bytes, since a page's offset refers to them.
-func (in *Opened) buildDecompressed(o Options) *Body {
+func (in *Opened) buildDecompressed(o Options) *decompressedJSON {
 	if o.DecompressedJSON == nil || in.Inside == nil {
 		return nil
 	}
@@ -20,15 +29,13 @@ func (in *Opened) buildDecompressed(o Options) *Body {
 	if body.Dump != nil {
 		return nil
 	}
-	return &body
-}
 
-func (in *Opened) decompressedCopy() copySource {
-	switch b := in.decompressed; {
-	case b.JSON == nil:
-		return copySource{what: "First " + kit.Size(b.To) + " of the decoded body"}
-	case b.moreURL != "":
-		return copySource{what: "Decoded body", url: copyURL(in.Links, in.Message.Key(), "formatted", 0)}
+	source := copySource{what: "Decoded body"}
+	if body.JSON == nil && !json.Valid(o.DecompressedJSON) {
+		source.what = "First " + kit.Size(body.Kept) + " of the decoded body"
 	}
-	return copySource{what: "Decoded body"}
+	if body.NextURL != "" {
+		source.url = copyURL(in.Links, in.Message.Key(), "decompressed", 0)
+	}
+	return &decompressedJSON{body, source}
 }

@@ -121,7 +121,7 @@ type Opened struct {
 
 	bodyHint                   string
 	exportsWhole               bool
-	decompressed               *Body
+	decompressed               *decompressedJSON
 	noOlderAlike, noNewerAlike bool
 }
 

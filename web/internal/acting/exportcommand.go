@@ -2,6 +2,7 @@ package acting
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/shellword"
@@ -38,11 +39,15 @@ func ExportCommand(req *params.Request, names []string) (command listing.ExportC
 		lines = append(lines, line)
 		command.Unfiltered = command.Unfiltered || obstacle != ""
 		command.Held = command.Held || status.Held > 0
+		command.Risky = command.Risky || slices.ContainsFunc(status.Preflight.Findings, needsConsent)
 	}
 
 	command.Line = strings.Join(lines, "; ")
 	return command
 }
+
+// needsConsent is true even if the page has that consent. A line to paste must not pass it on unread.
+func needsConsent(f source.Finding) bool { return f.Accepted || f.Verdict == source.Refuse }
 
 func exportOf(s source.Status) string {
 	line := "headerglass export"
