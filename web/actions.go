@@ -15,6 +15,7 @@ import (
 	"github.com/headerglass/headerglass/web/internal/api"
 	"github.com/headerglass/headerglass/web/internal/gate"
 	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/respond"
 )
 
 // maxActionFormBytes has room for the 1,000 rows that can be chosen in the list, each with the longest name of a source.
@@ -72,6 +73,9 @@ func (s *Server) serveJob(w http.ResponseWriter, r *http.Request, req *params.Re
 	j, err := acting.Await(r.Context(), s.cfg.Actions, id)
 	if err != nil {
 		return actionError(err)
+	}
+	if err := respond.Resume(r.Context()); err != nil {
+		return err
 	}
 	return s.render(w, r, http.StatusOK, actions.JobDocument(s.jobPage(r, req, &j)))
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/respond"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -94,7 +95,12 @@ func (s *Server) queuesOfSource(ctx context.Context, name string) []source.Queue
 		return guess
 	}
 
+	respond.Pause(ctx)
 	listed := s.recentListing(ctx)
+	if err := respond.Resume(ctx); err != nil {
+		return guess
+	}
+
 	all := slices.Clone(listed.Rest)
 	for _, q := range listed.Queues {
 		all = append(all, source.QueueInVHost{Queue: q.Queue, VHost: q.VHost})

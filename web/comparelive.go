@@ -11,6 +11,7 @@ import (
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/internal/gate"
 	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/respond"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -52,6 +53,8 @@ func (s *Server) serveLiveComparison(w http.ResponseWriter, r *http.Request) err
 	audit.Event = access.EventSource
 	audit.Step = "compare"
 	audit.Source = g.Queue
+
+	respond.Pause(r.Context())
 	if err := req.View.CopyBaseline(g); err != nil {
 		return &sentenceError{errPick, sentence(err)}
 	}

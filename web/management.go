@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/headerglass/headerglass/web/internal/api"
+	"github.com/headerglass/headerglass/web/internal/respond"
 )
 
 // whyNoManagement returns nil unless the management API is being sought, and has not been found.
@@ -12,6 +13,7 @@ func (s *Server) whyNoManagement(ctx context.Context) error {
 	if s.cfg.Management == nil {
 		return nil
 	}
+	respond.Pause(ctx)
 	return s.cfg.Management(ctx)
 }
 

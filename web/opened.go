@@ -16,6 +16,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/views"
@@ -28,6 +29,7 @@ import (
 	"github.com/headerglass/headerglass/web/contract"
 	"github.com/headerglass/headerglass/web/internal/acting"
 	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/respond"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -58,6 +60,19 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 		}
 		return serveCopy(w, r, copied, req.DialectOf(m), req.At)
 	}
+
+	// The route comes first, so that no half-built page waits for the broker.
+	var route *routereport.Report
+	loadRouting := req.View.Routing(m)
+	if loadRouting != nil && req.Tab == address.TabRoute {
+		respond.Pause(r.Context())
+		model, incomplete := loadRouting(r.Context())
+		if err := respond.Resume(r.Context()); err != nil {
+			return err
+		}
+		route = model.Explain(m, incomplete)
+	}
+
 	hideLeft(&req)
 	partial := wantsPart(r)
 	var p views.Page
@@ -110,12 +125,8 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 
 	o.Time = clockTime(m, &req, new(query.Scratch))
 
-	loadRouting := req.View.Routing(m)
 	o.HasRoute = loadRouting != nil
-	if o.HasRoute && req.Tab == address.TabRoute {
-		model, incomplete := loadRouting(r.Context())
-		o.Route = model.Explain(m, incomplete)
-	}
+	o.Route = route
 
 	if _, refused := s.operator(r); refused == nil {
 		acting.OfferAlone(req.View, m, p.Frame, &o)

@@ -73,7 +73,7 @@ func (s *Server) errorPage(w http.ResponseWriter, r *http.Request, f failure) {
 	if wantsPart(r) {
 		page = views.InspectorPane(frame.Links, nil, problem)
 	}
-	if err := s.render(w, r, f.Status, page); err != nil {
+	if err := s.render(w, r, f.Status, page); err != nil && r.Context().Err() == nil {
 		s.logger.Error("error page failed", "error", err)
 		http.Error(w, f.text(), f.Status)
 	}

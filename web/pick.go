@@ -15,6 +15,7 @@ import (
 	"github.com/headerglass/headerglass/web/access"
 	"github.com/headerglass/headerglass/web/internal/gate"
 	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/respond"
 )
 
 // servePick opens a source or ends one, or has more looked at of one. As secure sees to, the form
@@ -50,6 +51,8 @@ func (s *Server) servePick(w http.ResponseWriter, r *http.Request) error {
 	if steers {
 		return s.steerPeek(w, r, name, action)
 	}
+
+	respond.PauseWithoutMessages(r.Context())
 	look := Look{VHost: form.Get("vhost"), Queue: form.Get("queue"), AcceptCount: form.Get("accept") == string(source.RiskRedeliveryCount)}
 	then := pageOfSource(form.Get("then"))
 	var err error
@@ -134,6 +137,8 @@ func (s *Server) steerPeek(w http.ResponseWriter, r *http.Request, name string, 
 	if name == "" && !req.Together {
 		steered = s.RootSources()
 	}
+
+	respond.Pause(r.Context())
 	if action == "more" {
 		err = steered.LookOn(name)
 	} else {

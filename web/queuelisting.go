@@ -3,7 +3,6 @@ package web
 import (
 	"context"
 	"net/http"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -24,9 +23,9 @@ type queueListing struct {
 	taken, expires time.Time
 }
 
-// sharedListing keeps pages that refresh themselves from each asking the broker.
+// sharedListing keeps open pages from each asking the broker.
 type sharedListing struct {
-	refreshing sync.Mutex
+	refreshing chan struct{} // has a token while the broker is asked
 	latest     atomic.Pointer[queueListing]
 }
 
@@ -61,16 +60,26 @@ func (s *Server) listQueues(r *http.Request, lister QueueLister, p *queues.Page)
 }
 
 func (s *Server) recentListing(ctx context.Context) *queueListing {
-	s.listing.refreshing.Lock()
-	defer s.listing.refreshing.Unlock()
-
 	if latest := s.listing.latest.Load(); latest != nil && s.cfg.Now().Before(latest.expires) {
 		return latest
 	}
 	return s.freshListing(ctx)
 }
 
+// freshListing asks the broker, or shares the listing that is in flight. A listing can take megabytes, which the
+// budget does not cover for a paused request, so only one is made at a time.
 func (s *Server) freshListing(ctx context.Context) *queueListing {
+	before := s.listing.latest.Load()
+	select {
+	case s.listing.refreshing <- struct{}{}:
+		defer func() { <-s.listing.refreshing }()
+	case <-ctx.Done():
+		return &queueListing{err: ctx.Err()}
+	}
+	if latest := s.listing.latest.Load(); latest != before {
+		return latest
+	}
+
 	found := &queueListing{taken: s.cfg.Now()}
 	found.DeadLetters, found.err = s.cfg.Overview.DeadLetters(ctx)
 

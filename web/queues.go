@@ -11,6 +11,7 @@ import (
 	"github.com/headerglass/headerglass/views/queues"
 	"github.com/headerglass/headerglass/views/shell"
 	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/respond"
 )
 
 // Look is what a person asks to see from the page of the queues: a queue, or copies of what an
@@ -73,10 +74,6 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 	if s.cfg.Queues == nil {
 		return errNoQueues
 	}
-	req, err := s.params.ParseAnyFilter(r)
-	if err != nil {
-		return err
-	}
 	p := queues.Page{
 		Find: r.URL.Query().Get("name"), In: asked.VHost, Empty: r.URL.Query().Get("empty") == "1",
 		Sources: s.sources.Queues(), Broker: s.cfg.BrokerHost, Remedy: s.cfg.Remedies.Pick,
@@ -84,6 +81,8 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 	if len(p.Find) > maxQueueName || len(look) > maxQueueName {
 		return params.Invalid("name", "A queue name is limited to 255 bytes.")
 	}
+
+	respond.PauseWithoutMessages(r.Context()) // Pick can wait for the broker too
 	lister, err := s.listerOf(asked.VHost)
 	if err != nil {
 		return err
@@ -112,6 +111,14 @@ func (s *Server) queuesPage(w http.ResponseWriter, r *http.Request, asked Look, 
 		if err := s.listQueues(r, lister, &p); err != nil && failed == nil {
 			failed = &sentenceError{errPick, sentence(err)}
 		}
+	}
+	if err := respond.Resume(r.Context()); err != nil {
+		return err
+	}
+
+	req, err := s.params.ParseAnyFilter(r)
+	if err != nil {
+		return err
 	}
 	page := s.frame(&req)
 	page.Search = shell.Search{OfQueues: !p.Unlisted, Text: p.Find}

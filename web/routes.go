@@ -84,7 +84,7 @@ func (s *Server) routes() []route {
 			on:      address.OnList, get: s.serveList, work: 1 << 20},
 		{path: address.PathMessage, role: viewer, scoped: true,
 			answers: "One message; 404 before it has arrived, 410 after it was evicted",
-			on:      address.OnMessage, get: s.serveMessage, work: 1 << 20, longIf: opensRouteTab},
+			on:      address.OnMessage, get: s.serveMessage, work: 1 << 20},
 		{path: address.PathMessage + "/headers.bin", role: viewer, audit: access.EventDownload, scoped: true,
 			answers: "The header table with its 4-byte length, or 404 if the message has no header table",
 			media:   octets, get: s.serveHeaders},
@@ -115,7 +115,7 @@ func (s *Server) routes() []route {
 		{path: address.PathDeadLetters, role: viewer,
 			answers: "The same page as /queues",
 			also:    []address.Parameter{{Name: "empty", Meaning: "1: list the empty ones", Values: []string{"1"}}},
-			get:     s.serveDeadLetters, work: 8 << 20, long: true},
+			get:     s.serveDeadLetters, work: 8 << 20},
 		{path: address.PathHealthy, role: viewer, postRole: viewer, scoped: true,
 			answers: "The latest message of a cause beside the most similar healthy one",
 			on:      address.OnActions, get: s.serveSimilar, post: s.serveLiveComparison, form: compareLive, work: 8 << 20, long: true},
@@ -306,9 +306,6 @@ func either(isLong func(*http.Request) bool, long, short handler) handler {
 func hasSort(r *http.Request) bool {
 	return strings.Contains(r.URL.RawQuery, "sort=") && r.URL.Query().Get("sort") != ""
 }
-
-// opensRouteTab reports whether a request may wait for the management API.
-func opensRouteTab(r *http.Request) bool { return r.URL.Query().Get("tab") == address.TabRoute }
 
 // route finds the line of a request; its zero value where there is none.
 func (s *Server) route(r *http.Request) (route, bool) {

@@ -239,6 +239,7 @@ func New(cfg Config) (*Server, error) {
 		hosts:   access.NewHosts(cfg.AllowedHosts),
 		gate:    gate.Gate{Guard: cfg.Guard, Audit: cfg.Audit, Base: base},
 		assets:  assets,
+		listing: sharedListing{refreshing: make(chan struct{}, 1)},
 		budget:  budget.New(cfg.Budget),
 		admitted: budget.NewTurns(budget.Limits{
 			All: math.MaxInt, Each: maxRequests, Line: maxRequests / 4, Wait: budget.Wait,

@@ -8,6 +8,7 @@ import (
 
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/respond"
 )
 
 // settleTime is how long a response waits for a job, so that a short step needs no second request.
@@ -41,15 +42,17 @@ func Step(
 		err = confirm(desk, &job, user.Name, form)
 	case "stop":
 		desk.Stop(id)
+		respond.Pause(ctx)
 		desk.Await(ctx, id, settleTime, action.Planned)
 	case "restore":
 		if form.Has("journal") {
-			id, err = planRestore(desk, req.View, r, form.Get("journal"))
+			id, err = planRestore(ctx, desk, req.View, r, form.Get("journal"))
 			break
 		}
 		if job.Report.ID == "" {
 			return job, action.ErrNoJob
 		}
+		respond.Pause(ctx)
 		id, err = desk.PlanAll(job.Undo(), r)
 	default:
 		r.Asked = form
@@ -61,8 +64,9 @@ func Step(
 	return Await(ctx, desk, id)
 }
 
-// Await returns a job, after giving it a moment to reach its next stage.
+// Await returns a job, after giving it a moment to reach its next stage. It leaves the request paused.
 func Await(ctx context.Context, desk *action.Desk, id string) (action.Job, error) {
+	respond.Pause(ctx)
 	job, ok := desk.Await(ctx, id, settleTime, action.Planning, action.Running)
 	if !ok {
 		return job, action.ErrNoJob

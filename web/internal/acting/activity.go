@@ -1,6 +1,7 @@
 package acting
 
 import (
+	"context"
 	"slices"
 	"strings"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/views/actions"
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/internal/respond"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -86,7 +88,7 @@ func sourceFor(open []sources.View, r *action.Record) (found sources.View, ok bo
 }
 
 // planRestore plans to undo an action of the journal, which may be of an earlier run or of a command.
-func planRestore(desk *action.Desk, v sources.View, r action.Request, id string) (string, error) {
+func planRestore(ctx context.Context, desk *action.Desk, v sources.View, r action.Request, id string) (string, error) {
 	record, err := action.Find(desk.Journal, id)
 	if err != nil {
 		return "", action.UsageError("the journal has no readable action with this id")
@@ -103,6 +105,8 @@ func planRestore(desk *action.Desk, v sources.View, r action.Request, id string)
 		r.ID = record.ID
 	}
 	r.Chosen = action.NewChosen(from.Archives()[0]) // for its redaction
+
+	respond.Pause(ctx)
 	return desk.Plan(name, r)
 }
 

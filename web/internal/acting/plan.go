@@ -17,6 +17,7 @@ import (
 	"github.com/headerglass/headerglass/views/actions"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/respond"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -76,6 +77,8 @@ func plan(ctx context.Context, desk *action.Desk, req *params.Request, r action.
 	if r.Verb == action.Redrive && (req.Together || req.View.Skips()) {
 		r.Leave = req.View.Leaving()
 	}
+
+	respond.Pause(ctx) // a plan that this one replaces must first requeue its messages
 	return desk.PlanAll(parts, r)
 }
 

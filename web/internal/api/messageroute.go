@@ -7,6 +7,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/routereport"
 	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/respond"
 )
 
 // ErrNoRouting is the error for the route of a message whose source has no management API.
@@ -52,7 +53,12 @@ func (a *API) MessageRoute(w http.ResponseWriter, r *http.Request) error {
 	if load == nil {
 		return ErrNoRouting
 	}
+
+	respond.Pause(r.Context())
 	model, incomplete := load(r.Context())
+	if err := respond.Resume(r.Context()); err != nil {
+		return err
+	}
 	return Write(w, messageRouteOf(model.Explain(m, incomplete)))
 }
 

@@ -35,33 +35,23 @@ const (
 // that reads slowly. It takes the bytes that making it takes, work, from the budget, and then those
 // of the answer, compressed where the browser knows gzip. Meanwhile it has one of turns: whoever
 // waits for that needs no bytes yet, but for what is uploaded, which arrives before.
+// A handler that waits for a broker calls [Pause].
 func (s *Responder) Buffer(work int64, turns *budget.Limiter, h Handler) Handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		ctx, cancel := context.WithCancelCause(r.Context())
 		defer cancel(nil)
 		control := http.NewResponseController(w)
 		var receiving, sending atomic.Bool
-		leave := func() {}
-		defer func() { leave() }()
-		turn := func() (err error) {
-			next, err := turns.Acquire(ctx)
-			switch {
-			case errors.Is(err, budget.ErrBusy):
-				return budget.ErrFull
-			case err != nil:
-				return context.Cause(ctx) // an upload may have given way meanwhile
-			}
-			leave = next
-			return nil
-		}
+		held := &slot{limiter: turns, leave: func() {}, cancel: cancel}
+		defer func() { held.leave() }()
 		upload := r.Method == http.MethodPost
 		if !upload {
-			if err := turn(); err != nil {
+			if err := held.enter(ctx, turns.Acquire); err != nil {
 				return err
 			}
 		}
 		share, err := s.Budget.Take(ctx, budget.Page, budget.Addr(ctx), work+gzipBytes, func() {
-			cancel(budget.ErrFull)
+			held.evict()
 			if receiving.Load() {
 				_ = control.SetReadDeadline(time.Now())
 			}
@@ -73,29 +63,37 @@ func (s *Responder) Buffer(work int64, turns *budget.Limiter, h Handler) Handler
 			return err
 		}
 		defer share.Release()
+		held.share = share
+		held.spare = work + gzipBytes - pausedBytes
 		if upload {
 			receiving.Store(true)
 			share.Stall()
 			// An error stays there to be read after what has arrived.
 			body, _ := io.ReadAll(io.LimitReader(r.Body, s.MaxUpload+1))
 			r.Body = io.NopCloser(io.MultiReader(bytes.NewReader(body), r.Body))
+			held.spare = max(0, held.spare-int64(cap(body)))
 			share.Resume()
 			receiving.Store(false)
 			if ctx.Err() != nil {
 				return context.Cause(ctx)
 			}
-			if err := turn(); err != nil {
+			if err := held.enter(ctx, turns.Acquire); err != nil {
 				return err
 			}
 		}
-		share.BeginReading()
+		ctx = context.WithValue(ctx, slotKey{}, held)
+		r = r.WithContext(ctx)
+		held.beginReading()
 		defer share.EndReading()
 		c := &collected{ctx: ctx, share: share, pool: &s.compressors, header: w.Header(), gzip: AcceptsGzip(r)}
-		if err := h(c, r.WithContext(ctx)); err != nil {
+		if err := h(c, r); err != nil {
 			if c.ctx.Err() != nil {
 				return context.Cause(ctx)
 			}
 			if errors.Is(err, budget.ErrFull) {
+				return err
+			}
+			if err := Resume(ctx); err != nil {
 				return err
 			}
 			c.drop()
@@ -104,7 +102,7 @@ func (s *Responder) Buffer(work int64, turns *budget.Limiter, h Handler) Handler
 		if err := c.finish(); err != nil {
 			return err
 		}
-		leave()
+		held.leave()
 		share.EndReading()
 		share.Shrink(work + gzipBytes)
 		sending.Store(true)
@@ -149,6 +147,12 @@ func (c *collected) WriteHeader(status int) {
 		return
 	}
 	c.status = status
+	// The redirect after a form renders nothing, and must not be refused once the form has taken effect.
+	if status != http.StatusSeeOther {
+		if c.err = Resume(c.ctx); c.err != nil {
+			return
+		}
+	}
 	if c.gzip && compressible(c.header) {
 		c.header.Set("Content-Encoding", "gzip")
 		c.header.Del("Content-Length")
