@@ -66,7 +66,7 @@ func TestExportMenu(t *testing.T) {
 			b.wait(ready)
 			b.do(chromedp.Focus(".files summary"))
 			b.keys(kb.Enter)
-			b.wait(open)
+			b.wait(open + ` && !!document.querySelector(".export-note")`)
 			b.wait(
 				`(r => r.left >= 0 && r.right <= innerWidth)(document.querySelector(".files .sheet").getBoundingClientRect())`,
 			)

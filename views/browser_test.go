@@ -16,7 +16,9 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/headerglass/headerglass/static"
+	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
+	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -75,6 +77,10 @@ func fixtureServer(t testing.TB, feed func(*websocket.Conn), opens chan<- *http.
 	})
 	mux.HandleFunc("GET /m/{seq}/content-header.bin", func(w http.ResponseWriter, _ *http.Request) {
 		w.Write(make([]byte, 14))
+	})
+	mux.HandleFunc("GET /cut-bodies", func(w http.ResponseWriter, r *http.Request) {
+		note := listing.ExportBodies{Messages: 30, Cut: 10, Command: listing.ExportCommand{Line: "headerglass export --queue orders"}}
+		listing.ExportNote(address.Links{}, note).Render(r.Context(), w)
 	})
 	mux.HandleFunc("GET /summary", func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")

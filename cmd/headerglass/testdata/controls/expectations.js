@@ -418,6 +418,11 @@ const reading = [
     does: "a text in the clipboard",
     holds: (_, now) => now.copied && /copied/.test(now.toast),
   },
+  {
+    name: "copy headers", selector: "#copy-headers", times: 1,
+    does: "a JSON object in the clipboard",
+    holds: (_, now) => now.copied.startsWith("{"),
+  },
   { name: "bytes", label: /^go to the bytes$/, does: "the focus on the bytes", holds: () => document.activeElement.id === "hex" },
   {
     name: "mark", label: /^[Mm]ark (the message )?for comparison$/,
