@@ -27,7 +27,7 @@ const (
 
 // TestNodeCompatBystander_NodeEnds stops the node of the temporary queues in order, starts it again, and kills the node
 // that they have moved to. The applications, their queues and the management API are on a third node. Each row has a
-// virtual host, and all rows go through both failures side by side.
+// virtual host, and the rows go through the failures side by side.
 func TestNodeCompatBystander_NodeEnds(t *testing.T) {
 	t.Parallel()
 	single := newClusterRow(t, node.Node(t), node.Node(t).VHost(t))
@@ -38,7 +38,7 @@ func TestNodeCompatBystander_NodeEnds(t *testing.T) {
 		return
 	}
 
-	cluster, err := rabbittest.StartCluster(3, rabbittest.Options{})
+	cluster, err := rabbittest.StartCluster(3, rabbittest.Options{Config: "queue_leader_locator = balanced"})
 	must(t, err)
 	t.Cleanup(cluster.Stop)
 	home, stopped := cluster.Nodes[0], cluster.Nodes[1]
@@ -53,10 +53,18 @@ func TestNodeCompatBystander_NodeEnds(t *testing.T) {
 	exiting := row("exit-on-error")
 	balanced := row("balanced")
 	restricted := row("amq.gen-only")
+	local := row("client-local")
+	limited := row("max-connections")
+	stranded := row("stranded")
 	durable := []*clusterRow{following, queueCopy, exchangeCopy, exiting, balanced}
 
 	checkFallbacks(t, restricted)
 	steerBalanced(t, balanced, killed)
+	for _, r := range []*clusterRow{balanced, limited, stranded} {
+		home.Do(t, http.MethodPut, "policies/"+r.vhost+"/balanced", map[string]any{
+			"pattern": ".*", "apply-to": "queues", "definition": map[string]any{"queue-leader-locator": "balanced"},
+		})
+	}
 
 	through := func(url string) string {
 		return strings.Replace(url, home.Addr(), stopped.Addr()+","+killed.Addr()+","+home.Addr(), 1)
@@ -70,10 +78,16 @@ func TestNodeCompatBystander_NodeEnds(t *testing.T) {
 	exiting.read(t, Config{URL: through(exiting.url()), Exchange: "amq.fanout", Mode: source.Copy, ExitOnError: true})
 	balanced.read(t, Config{URL: balanced.url(), Queue: "q", Mode: source.Copy, Hosts: &Hosts{}})
 	restricted.read(t, Config{URL: through(restricted.user(t, `^amq\.gen-`, `^amq\.gen-`)), Queue: "q", Adaptive: true})
+	local.read(t, Config{URL: local.url(), Queue: "q", Mode: source.Copy})
+	limited.read(t, Config{URL: limited.url(), Queue: "q", Adaptive: true})
+	link, proxied := via(t, stranded.url())
+	stranded.read(t, Config{URL: proxied, Queue: "q", Mode: source.Copy, Heartbeat: time.Minute})
 
-	for _, r := range durable {
+	for _, r := range append(slices.Clone(durable), limited, stranded) {
 		r.wantDurableOn(t, cluster, stopped)
 	}
+	local.wantDurableOn(t, cluster, home)
+	local.stop(t)
 	restricted.wantExclusive(t)
 	checkDefinitions(t, following)
 
@@ -88,10 +102,12 @@ func TestNodeCompatBystander_NodeEnds(t *testing.T) {
 			}
 		}
 	}
-	for _, r := range append(slices.Clone(durable), control, restricted) {
+	for _, r := range append(slices.Clone(durable), control, restricted, limited, stranded) {
 		r.startPublishing(t)
 	}
 
+	home.Do(t, http.MethodPut, "vhost-limits/"+limited.vhost+"/max-connections", map[string]int{"value": 0})
+	link.strand()
 	must(t, stopped.Terminate())
 	compare("orderly stop", append(slices.Clone(durable), restricted)...)
 	exiting.awaitExit(t)
@@ -100,6 +116,9 @@ func TestNodeCompatBystander_NodeEnds(t *testing.T) {
 		r.wantDurableOn(t, cluster, killed)
 	}
 	restricted.wantExclusive(t)
+	limited.nacksUntilConfirmed(t)
+	stranded.unbindAsWarned(t)
+	stranded.stop(t)
 
 	must(t, stopped.Restart())
 	awaitRunning(t, home, len(cluster.Nodes))
@@ -107,6 +126,10 @@ func TestNodeCompatBystander_NodeEnds(t *testing.T) {
 	restricted.followTheWarning(t)
 	compare("kill", durable...)
 	exiting.awaitExit(t)
+
+	// A warning of this row would have been due before the one that was just followed.
+	eventually.Equal(t, patience, "the warning at max-connections", limited.warning, "")
+	limited.stop(t)
 
 	for _, r := range append(durable, restricted) {
 		if r != exiting {
@@ -168,10 +191,20 @@ func newClusterRow(t *testing.T, n *rabbittest.Node, vhost string) *clusterRow {
 	t.Helper()
 	r := &clusterRow{client: &client{vhost: vhost, node: n}}
 	r.connect(t)
-	r.declare(t, "q", nil)
+	r.declareLocal(t, "q")
 	must(t, r.QueueBind("q", "", "amq.fanout", false, nil))
 	r.stalledWorker(t, "q", DefaultPrefetch).resume()
 	return r
+}
+
+// declareLocal overrides the cluster's configured locator. An older RabbitMQ gets no cluster.
+func (c *client) declareLocal(t *testing.T, queue string) {
+	t.Helper()
+	args := amqp.Table{}
+	if c.node.AtLeast(4, 2) {
+		args["x-queue-leader-locator"] = "client-local"
+	}
+	c.declare(t, queue, args)
 }
 
 func (r *clusterRow) read(t *testing.T, cfg Config) {
@@ -295,6 +328,19 @@ func (r *clusterRow) followTheWarning(t *testing.T) {
 	eventually.Equal(t, patience, "the warning", r.warning, "")
 }
 
+// unbindAsWarned sends the request of the management UI's button Unbind, for a queue whose node has stopped in order.
+func (r *clusterRow) unbindAsWarned(t *testing.T) {
+	t.Helper()
+	eventually.Contains(t, patience, "the status warns", r.warning, "unbind the temporary queue in the management UI")
+	r.nacks.Store(0)
+	until(t, "the queue causes nacks", func() bool { return r.nacks.Load() > 0 })
+
+	words := strings.Fields(r.warning())
+	queue := words[len(words)-1]
+	r.node.Do(t, http.MethodDelete, "bindings/"+r.vhost+"/e/amq.fanout/q/"+queue+"/~", nil)
+	r.nacksUntilConfirmed(t)
+}
+
 // checkFallbacks has users who may declare the durable queue, but could not use it without harm.
 func checkFallbacks(t *testing.T, r *clusterRow) {
 	const ours, generated = `^headerglass\.copy\.`, `^amq\.`
@@ -323,21 +369,17 @@ func checkFallbacks(t *testing.T, r *clusterRow) {
 	fallsBack(both, both, generated)
 }
 
-// steerBalanced adds a balanced policy. That puts a queue on the running node with the fewest, so ballast makes it
+// steerBalanced steers the balanced locator. That puts a queue on the running node with the fewest, so ballast makes it
 // choose the empty node first, then second, and never the row's own.
 func steerBalanced(t *testing.T, r *clusterRow, second *rabbittest.Node) {
-	const moreThanAllCopies = 8
+	const moreThanAllCopies = 10
 	other := &client{vhost: r.vhost, node: second}
 	other.connect(t)
 	for i := range moreThanAllCopies {
-		other.declare(t, fmt.Sprint("ballast-second-", i), nil)
-		r.declare(t, fmt.Sprint("ballast-home-", i), nil)
-		r.declare(t, fmt.Sprint("ballast-home-more-", i), nil)
+		other.declareLocal(t, fmt.Sprint("ballast-second-", i))
+		r.declareLocal(t, fmt.Sprint("ballast-home-", i))
+		r.declareLocal(t, fmt.Sprint("ballast-home-more-", i))
 	}
-
-	r.node.Do(t, http.MethodPut, "policies/"+r.vhost+"/balanced", map[string]any{
-		"pattern": ".*", "apply-to": "queues", "definition": map[string]any{"queue-leader-locator": "balanced"},
-	})
 }
 
 // checkDefinitions exports a virtual host during a copy, and imports it as a new one. Our own list leaves the copy out.

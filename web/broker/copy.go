@@ -182,9 +182,14 @@ func (k *copier) wanted() copyplan.Plan {
 // start binds the copy's queue.
 func (k *copier) start(ctx context.Context) *Error {
 	k.stopWatching = func() {}
-	if e := k.startTrace(); e != nil {
+	e := k.startTrace()
+	if k.cfg.sharesWith != nil && k.noTrace == "" { // syncTrace may bind it at any time
+		k.possible.add(&copyplan.Binding{ID: copyplan.ID{Exchange: traceExchange, Key: traceKey(k.cfg.Queue)}})
+	}
+	if e != nil {
 		return e
 	}
+
 	if e := k.bindPlan(ctx); e != nil {
 		return e
 	}

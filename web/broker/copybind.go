@@ -72,9 +72,18 @@ func (k *copier) onMainChannel(f func(*amqp.Channel) error) error {
 	return f(k.s.ch)
 }
 
+// changeBinding sends a bind or an unbind. Each takes a round trip, so many of them outlast any fixed time limit.
+func (k *copier) changeBinding(request func(*amqp.Channel) error) error {
+	err := k.onSideChannel(request)
+	if k.s.bindReplies.Add(1)%renewEvery == 0 {
+		k.renewExpiry()
+	}
+	return err
+}
+
 func (k *copier) bind(b *copyplan.Binding) error {
 	k.possible.add(b)
-	err := k.onSideChannel(func(ch *amqp.Channel) error { return ch.QueueBind(k.s.queue, b.Key, b.Exchange, false, b.Args) })
+	err := k.changeBinding(func(ch *amqp.Channel) error { return ch.QueueBind(k.s.queue, b.Key, b.Exchange, false, b.Args) })
 	if isReply(err, amqp.AccessRefused) {
 		k.possible.remove(b)
 	}
@@ -83,7 +92,7 @@ func (k *copier) bind(b *copyplan.Binding) error {
 
 func (k *copier) unbind(b *copyplan.Binding) error {
 	delete(k.bound, b.ID)
-	err := k.onSideChannel(func(ch *amqp.Channel) error { return ch.QueueUnbind(k.s.queue, b.Key, b.Exchange, b.Args) })
+	err := k.changeBinding(func(ch *amqp.Channel) error { return ch.QueueUnbind(k.s.queue, b.Key, b.Exchange, b.Args) })
 	if err != nil && !isReply(err, amqp.NotFound) {
 		return err
 	}
@@ -224,14 +233,13 @@ func (k *copier) end(drain bool) {
 	}
 	k.stopWatching()
 
-	// Deleting the queue also removes whatever bindings are left after a failure or this timeout.
-	ctx, cancel := context.WithTimeout(context.Background(), k.cfg.CloseTimeout/2)
-	defer cancel()
+	// Deleting the queue also removes whatever bindings are left after a failure.
 	k.ending.Store(true)
 	k.syncTrace()
-	if _, e := k.unbindExcept(ctx, nil); e == nil && drain && !k.handedOver {
-		k.awaitBacklog(ctx)
+	if _, e := k.unbindExcept(context.Background(), nil); e == nil && drain && !k.handedOver {
+		k.awaitBacklog()
 	}
+	k.confirmUnbound()
 
 	if k.s.broker().Product == source.RabbitMQ { // others may refuse the acknowledgements that follow
 		_ = k.onMainChannel(func(ch *amqp.Channel) error {
@@ -243,8 +251,11 @@ func (k *copier) end(drain bool) {
 	k.report()
 }
 
-func (k *copier) awaitBacklog(ctx context.Context) {
+func (k *copier) awaitBacklog() {
 	const pollEvery = 20 * time.Millisecond
+	ctx, cancel := context.WithTimeout(context.Background(), k.cfg.CloseTimeout/2)
+	defer cancel()
+
 	for !k.s.sink.withheld.Load() {
 		ready, err := k.backlog()
 		if err != nil || ready == 0 {

@@ -18,6 +18,8 @@ import (
 const (
 	// durableExpiry ends a durable temporary queue that nobody could delete, once its node is back.
 	durableExpiry = time.Minute
+	// renewEvery is how many binds and unbinds fit into durableExpiry, even at a round trip of a second or two.
+	renewEvery = 10
 	// mostFailedDeclares of a durable queue in a row may close the connection. That happens for a moment after a node
 	// has died, which is no reason to do without one for good.
 	mostFailedDeclares = 3
@@ -123,6 +125,7 @@ func (k *copier) declareDurable() (declared bool, e *Error) {
 
 	args := boundedQueue(k.s.broker(), k.cfg)
 	args["x-queue-type"] = "classic"
+	args["x-queue-leader-locator"] = "client-local" // on another node, it would stay bound when that node stops in order
 	args["x-expires"] = durableExpiry.Milliseconds()
 	declare := func(ch *amqp.Channel) error {
 		_, err := ch.QueueDeclare(name, true, true, false, false, args)
@@ -146,6 +149,18 @@ func (k *copier) declareDurable() (declared bool, e *Error) {
 		k.adopt(name)
 	}
 	return declared, e
+}
+
+// renewExpiry keeps a durable queue from expiring before it has its consumer. A declare counts as use, but a bind does not.
+func (k *copier) renewExpiry() {
+	if !k.durable || k.s.attempt.asked || k.ending.Load() {
+		return
+	}
+
+	_ = k.onSideChannel(func(ch *amqp.Channel) error { // subscribing reports a queue that is gone
+		_, err := declarePassive(ch, k.s.queue)
+		return err
+	})
 }
 
 // mayBind checks the write permission on a queue that does not exist yet, by removing a binding that it cannot have.

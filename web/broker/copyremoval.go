@@ -68,9 +68,6 @@ func (k *copier) handOver() {
 	}
 
 	bindings := k.possible.list()
-	if k.stopWatching != nil && k.cfg.sharesWith != nil && k.noTrace == "" {
-		bindings = append(bindings, copyplan.Binding{ID: copyplan.ID{Exchange: traceExchange, Key: traceKey(k.cfg.Queue)}})
-	}
 	if len(bindings) == 0 && !k.durable {
 		return
 	}
@@ -90,6 +87,21 @@ func (k *copier) handOver() {
 		Dial: func(ctx context.Context) (leftover.Conn, error) { return dialForRemoval(ctx, d) },
 		Log:  cmp.Or(c.cfg.sharesWith, c).cfg.Logger, // a follower discards the log of its copy
 	})
+}
+
+// confirmUnbound removes the bindings that are still in doubt, and then tells the remover. At a connection limit, the
+// remover cannot find that out, and would warn of nacks without end.
+func (k *copier) confirmUnbound() {
+	if !k.s.cluster.keepsDeadQueues.Load() {
+		return
+	}
+
+	for _, b := range k.possible.list() {
+		if k.unbind(&b) != nil {
+			return
+		}
+	}
+	k.s.c.host.leftovers.MarkUnbound(k.s.queue)
 }
 
 // enterHost is called by Run, and leave when that has ended its copy. Sources with Hosts can end long before the process.

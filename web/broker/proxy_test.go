@@ -113,6 +113,20 @@ func (p *proxy) cut() {
 	}
 }
 
+// strand cuts the clients off, and keeps that from the broker until thaw.
+func (p *proxy) strand() {
+	p.refuse(true)
+	p.freeze()
+
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for c := range p.conns {
+		if c.RemoteAddr().String() != p.target {
+			_ = c.Close()
+		}
+	}
+}
+
 // refuse has every new connection end at once.
 func (p *proxy) refuse(away bool) {
 	p.mu.Lock()

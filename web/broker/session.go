@@ -33,6 +33,8 @@ type session struct {
 	facts   preflight.Facts
 	cluster clusterFacts
 	copier  *copier // nil in other modes than Copy
+	// bindReplies counts the copier's finished binds and unbinds. Timeouts take it for progress.
+	bindReplies atomic.Uint64
 
 	// subscribing guards the subscription, which two goroutines change in the modes that
 	// acknowledge.

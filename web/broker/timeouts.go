@@ -58,13 +58,15 @@ func afterStall(limit time.Duration, progress func() uint64, expire func()) (sto
 	}
 }
 
-// afterStall gives the connection up once no part of a message has arrived on it for limit.
+// afterStall gives the connection up once neither a part of a message nor a reply to a bind or unbind has arrived for limit.
 func (s *session) afterStall(limit time.Duration) (stop func() bool) {
-	progress := &s.sink.received
+	received := &s.sink.received
 	if s.lease != nil {
-		progress = &s.lease.of.totals.received
+		received = &s.lease.of.totals.received
 	}
-	return s.giveUp(func(expire func()) func() bool { return afterStall(limit, progress.Load, expire) })
+
+	progress := func() uint64 { return received.Load() + s.bindReplies.Load() }
+	return s.giveUp(func(expire func()) func() bool { return afterStall(limit, progress, expire) })
 }
 
 // giveUp starts a timer whose expiry ends the session's call. Only closing the connection can do that, so on a shared
@@ -82,7 +84,7 @@ func (s *session) giveUp(start func(expire func()) (stop func() bool)) (stop fun
 	}
 }
 
-// within runs f, and gives the connection up if neither f returns nor a part of a message arrives for limit: a reply
+// within runs f, and gives the connection up if f stalls for limit. Arriving messages count as progress, because a reply
 // waits behind the deliveries that were sent before it. Once ctx is done, the limit of deadline applies too.
 func (s *session) within(ctx context.Context, limit time.Duration, f func() *Error) *Error {
 	stop := s.afterStall(limit)
@@ -115,12 +117,13 @@ func (s *session) stepTimeout() time.Duration {
 }
 
 // deadline bounds how long requeueing and closing may take. Peek waits for as long as its last step is arriving,
-// since a closed connection can count as a failed delivery. The other modes may have any number of bytes in flight.
+// since a closed connection can count as a failed delivery. The other modes may have any number of bytes in flight,
+// so only unbinding extends their time.
 func (s *session) deadline() (stop func() bool) {
 	if s.c.cfg.Mode == source.Peek && !s.browses() {
 		return s.afterStall(s.c.cfg.CloseTimeout)
 	}
-	return s.giveUp(func(expire func()) func() bool { return time.AfterFunc(s.c.cfg.CloseTimeout, expire).Stop })
+	return s.giveUp(func(expire func()) func() bool { return afterStall(s.c.cfg.CloseTimeout, s.bindReplies.Load, expire) })
 }
 
 // pause reports false if ctx is done before the time has passed.

@@ -26,7 +26,7 @@ const (
 	// broker's log, so the pause doubles from the first to the last of these.
 	firstDeletePause = 5 * time.Second
 	lastDeletePause  = 40 * time.Second
-	// exitTimeout bounds how long the last reader waits for the removal.
+	// exitTimeout bounds how long the last reader waits for a removal that makes no progress.
 	exitTimeout = 10 * time.Second
 )
 
@@ -64,7 +64,7 @@ type Remover struct {
 	worker  *worker // nil while there is no queue
 }
 
-// removal is guarded by the Remover. The worker may read its Queue without that, since nothing else changes it.
+// removal is guarded by the Remover. The worker may read its Queue without that, except for Bindings.
 type removal struct {
 	Queue
 	since       time.Time
@@ -92,6 +92,17 @@ func (r *Remover) Add(q Queue) {
 
 	r.queues = append(r.queues, added)
 	r.hurry()
+}
+
+// MarkUnbound ends the warning about a queue that another connection has unbound. The queue is still deleted.
+func (r *Remover) MarkUnbound(name string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, q := range r.queues {
+		if q.Name == name {
+			q.unbound()
+		}
+	}
 }
 
 // Warning returns what an operator must do about the queues that are still bound after warnAfter, or "".
@@ -154,11 +165,35 @@ func (r *Remover) awaitLastTry(began time.Time) {
 	pending := func(q *removal) bool {
 		return q.triedAt.Before(began) || (q.bound() && time.Since(q.since) < warnAfter)
 	}
-	for slices.ContainsFunc(r.queues, pending) && time.Since(began) < exitTimeout {
+	progressAt := began
+	for slices.ContainsFunc(r.queues, pending) && time.Since(progressAt) < exitTimeout {
+		before := r.countBindings()
 		r.mu.Unlock()
 		time.Sleep(poll)
 		r.mu.Lock()
+		if r.countBindings() < before {
+			progressAt = time.Now()
+		}
 	}
+}
+
+// countBindings needs mu.
+func (r *Remover) countBindings() (count int) {
+	for _, q := range r.queues {
+		count += len(q.Bindings)
+	}
+	return count
+}
+
+// forgetBinding notes a confirmed unbind, so that the next attempt does not repeat it.
+func (r *Remover) forgetBinding(q *removal, id copyplan.ID) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	left := slices.DeleteFunc(q.Bindings, func(b copyplan.Binding) bool { return b.ID == id })
+	if len(left) == 0 {
+		q.unbound()
+	}
+	q.Bindings = left
 }
 
 // stop keeps the queues for the next reader.

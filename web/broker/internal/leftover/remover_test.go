@@ -26,6 +26,8 @@ type mockCluster struct {
 	answers map[string]error // by request, such as "dial" or "delete a"
 	hangs   string           // a request that takes until its context ends
 	events  []string
+
+	unbindTime time.Duration
 }
 
 func inVirtualTime(t *testing.T, answers map[string]error, test func(*testing.T, *mockCluster)) {
@@ -51,6 +53,10 @@ func (m *mockCluster) request(ctx context.Context, request string) error {
 }
 
 func (m *mockCluster) Unbind(ctx context.Context, queue string, _ copyplan.Binding) error {
+	time.Sleep(m.unbindTime)
+	if ctx.Err() != nil {
+		return errBroken
+	}
 	return m.request(ctx, "unbind "+queue)
 }
 
@@ -64,9 +70,16 @@ func (m *mockCluster) Write(line []byte) (int, error) {
 	return len(line), m.request(context.Background(), "warn")
 }
 
-func (m *mockCluster) add(name string) {
+func (m *mockCluster) add(name string) { m.addWithBindings(name, 1) }
+
+func (m *mockCluster) addWithBindings(name string, count int) {
+	bindings := make([]copyplan.Binding, count)
+	for i := range bindings {
+		bindings[i].Key = fmt.Sprint(i)
+	}
+
 	m.Add(Queue{
-		Name: name, VHost: "/", Bindings: make([]copyplan.Binding, 1),
+		Name: name, VHost: "/", Bindings: bindings,
 		Dial: func(ctx context.Context) (Conn, error) { return m, m.request(ctx, "dial") },
 		Log:  slog.New(slog.NewTextHandler(m, &slog.HandlerOptions{Level: slog.LevelWarn})),
 	})
@@ -193,6 +206,28 @@ func TestRemover_RepeatsTheWarningAtExit(t *testing.T) {
 			m.want(t, "delete", want)
 		})
 	}
+}
+
+func TestRemover_MarkUnboundEndsOneWarning(t *testing.T) {
+	inVirtualTime(t, map[string]error{"dial": errBroken}, func(t *testing.T, m *mockCluster) {
+		m.add("a")
+		m.add("b")
+		time.Sleep(warnAfter)
+		m.MarkUnbound("a")
+		if got := m.Warning(); !strings.HasSuffix(got, ": rabbitmqctl delete_queue -p / b") {
+			t.Errorf("got %q, want a warning about b alone", got)
+		}
+	})
+}
+
+func TestRemover_ExitWaitsWhileItUnbinds(t *testing.T) {
+	inVirtualTime(t, nil, func(t *testing.T, m *mockCluster) {
+		m.unbindTime = 100 * time.Millisecond
+		leave := m.Enter(false)
+		m.addWithBindings("a", 120)
+		leave()
+		m.want(t, "delete", "12s delete a")
+	})
 }
 
 func TestRemover_ExitIsBounded(t *testing.T) {

@@ -29,11 +29,13 @@ func warningOf(queues []*removal, command func(*removal) string) string {
 		commands = append(commands, command(q))
 	}
 	subject := fmt.Sprintf("its temporary queue %s. If that queue's node", queues[0].Name)
+	object := "the temporary queue"
 	if len(queues) > 1 {
+		object = "the temporary queues"
 		subject = fmt.Sprintf("%d of its temporary queues. If their node", len(queues))
 	}
 	return "headerglass could not remove " + subject + " is down, your publishers get nacks, although their queues get the messages. " +
-		"To end that, run on another node: " + strings.Join(commands, "; ")
+		"To end that, unbind " + object + " in the management UI, or run on another node: " + strings.Join(commands, "; ")
 }
 
 func (q *removal) command() string {

@@ -112,19 +112,19 @@ func (w *worker) round(ctx, uninterrupted context.Context, due []*removal) {
 
 // unbind removes as many bindings as it may.
 func (w *worker) unbind(ctx context.Context, conn Conn, q *removal) (refusal error) {
-	for _, b := range q.Bindings {
+	w.of.mu.Lock()
+	bindings := slices.Clone(q.Bindings)
+	w.of.mu.Unlock()
+
+	for _, b := range bindings {
 		switch err := conn.Unbind(ctx, q.Name, b); {
 		case errors.Is(err, ErrRefused):
 			refusal = err
 		case err != nil:
 			return err
+		default:
+			w.of.forgetBinding(q, b.ID)
 		}
-	}
-
-	if refusal == nil {
-		w.of.mu.Lock()
-		defer w.of.mu.Unlock()
-		q.unbound()
 	}
 	return refusal
 }
