@@ -157,6 +157,9 @@ func theirs(b *testing.B, url, queue string, n int) {
 	}
 	kept := make([]amqp.Delivery, 0, n)
 	for d := range deliveries {
+		if len(d.Body) > archive.DefaultBodyLimit { // keeping them all would add page faults that an ordinary consumer has not
+			d.Body = nil
+		}
 		kept = append(kept, d)
 		if len(kept)%(DefaultPrefetch/4) == 0 || len(kept) == n {
 			if err := d.Ack(true); err != nil {

@@ -45,7 +45,9 @@ func TestMain(m *testing.M) {
 	node.Stop()
 	node4.Stop()
 	qpid.Stop()
-	if err := goleak.Find(toxiproxysOwn()...); err != nil && code == 0 {
+	// The clock that limits the matching of a policy's pattern outlives the last match by a second.
+	matchClock := goleak.IgnoreAnyFunction("github.com/dlclark/regexp2.runClock")
+	if err := goleak.Find(append(toxiproxysOwn(), matchClock)...); err != nil && code == 0 {
 		fmt.Fprintln(os.Stderr, err)
 		code = 1
 	}

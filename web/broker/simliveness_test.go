@@ -166,10 +166,11 @@ func (s *simulation) mayBeInUse(unread bool) bool {
 	return polled || (subscribed && !lapses)
 }
 
+// twiceInAMinute needs only the second event to be after since: a click does not end the sign that it has just given.
 func twiceInAMinute(events simCounter, since time.Time) bool {
-	events = slices.CompactFunc(slices.Clone(events[events.before(since):]), time.Time.Equal)
+	events = slices.CompactFunc(slices.Clone(events), time.Time.Equal)
 	for i := 1; i < len(events); i++ {
-		if events[i].Sub(events[i-1]) < time.Minute+simStatisticsLag {
+		if !events[i].Before(since) && events[i].Sub(events[i-1]) < time.Minute+simStatisticsLag {
 			return true
 		}
 	}
