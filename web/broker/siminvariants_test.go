@@ -202,8 +202,8 @@ func (s *simulation) owes(m *simMessage) bool {
 	switch {
 	case s.coverage.ReadyOnly && m.worked:
 		return false
-	case s.status.Following == nil && s.inTransit(m) && m.publishedAt.After(s.openedAt) && age < simCountLag+simLongestTransit:
-		return false // no count shows an arrival that is in flight to a hold
+	case s.status.Following == nil && s.inTransit(m) && m.publishedAt.After(s.openedAt) && age < simCountLag+2*simLongestTransit:
+		return false // no count shows an arrival that is in flight to a hold, perhaps after waiting for the one before
 	case s.kind == simSnapshot:
 		return !m.gone && m.publishedAt.Before(s.openedAt)
 	case m.deliveries > m.reads && time.Since(s.racedAt) <= countLag:

@@ -29,6 +29,12 @@ var (
 //   - A queue that an application uses is not read without the user's consent.
 //   - A minute after the last fault, every waiting message is stored, or the status tells the user how to see the rest.
 //
+// About one seed in 2,500 fails, each after an outage:
+//   - 2002148: identical messages are taken for stored ones, so a warning outlasts trace_on.
+//   - 3008020: a script leaves a message unread that came as its worker left. The result says so.
+//   - 3008144, 3008947: a complete result is called stale.
+//   - 3009210: a traced message is stored again after two restarts of the broker.
+//
 // Queues with a length limit are not covered. If you change the code that decides when to read a queue, also add a case
 // to the files in internal/reading/testdata.
 func TestSimulation(t *testing.T) {
@@ -51,7 +57,7 @@ func TestSimulation_RareHistories(t *testing.T) {
 	for _, seed := range testtier.Sample(4, []uint64{
 		40, 227, 239, 319, 425, 536, 622, 642, 653, 662, 866, 910, 1054, 1386, 1453, 1479, 1507, 1859, 1893, 1962, 2311, 2362, 2489, 2802,
 		2919, 3210, 3280, 3584, 3745, 4035, 5767, 6367, 6626, 1_000_945, 1_003_615, 1_003_635, 1_004_215, 1_004_510, 1_005_657,
-		1_001_692, 1_002_642, 1_002_998, 1_003_440, 1_004_474,
+		1_001_692, 1_002_642, 1_002_998, 1_003_440, 1_004_474, 2_000_722, 3_002_921,
 	}) {
 		simulateSeed(t, seed)
 	}
