@@ -145,6 +145,9 @@ func (c *Consumer) session(ctx context.Context) (attempt, *Error) {
 	s.attempt.single = s.width == 1
 	s.attempt.counts, s.attempt.limit = s.facts.Queue.Counts(), s.facts.Queue.DeliveryLimit
 	s.attempt.spent = s.attempt.arrived && c.cfg.Mode == source.Peek && s.facts.PeekCounts() && s.attempt.limit != preflight.NoLimit
+	if s.attempt.spent && s.lostChannel && !c.follower.adaptive() { // no read follows, so this one is the result
+		c.status.requeueing(s.sink.held())
+	}
 	return s.attempt, e
 }
 

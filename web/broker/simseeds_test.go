@@ -38,6 +38,17 @@ func TestSimulation_ACutOffReadWaitsForConsent(t *testing.T) {
 	}, simSnapshot)
 }
 
+func TestSimulation_ACutOffPeekKeepsItsResult(t *testing.T) {
+	simulate(t, simSetup{Quorum: true, Before43: true, CountAccepted: true}, simPeeking, func(s *simulation) {
+		s.publish("", 50)
+		s.openSettled()
+		s.disconnect(time.Second)
+		s.wait(simSettle)
+		s.expectAllStored()
+		s.expect("one read, and nothing unread", func() bool { return s.passes == 1 && s.status.Refreshable() && s.status.Unread == 0 })
+	})
+}
+
 func TestSimulation_ShowThemConsentsToOneRead(t *testing.T) {
 	runScenarios(t, []simScenario{{name: "the poller stops soon after", history: func(s *simulation) {
 		s.poll(1, time.Second)

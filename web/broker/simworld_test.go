@@ -23,6 +23,7 @@ const (
 	simAsking   simReader = "asking"
 	simScripted simReader = "scripted" // it cannot ask
 	simSnapshot simReader = "snapshot"
+	simPeeking  simReader = "peek" // only in scenarios
 )
 
 // simulation runs the real Consumer against a simBroker in virtual time. Its methods are the steps of a history.
@@ -108,7 +109,7 @@ func (s *simulation) open() {
 	s.archive = archive.New(archive.Config{})
 	cfg := Config{
 		URL: "amqp://127.0.0.1:1/", Queue: simQueueName, Archive: s.archive,
-		Adaptive: true, Asks: s.kind == simAsking, Snapshot: s.kind == simSnapshot, ungathered: true,
+		Adaptive: s.kind != simPeeking, Asks: s.kind == simAsking, Snapshot: s.kind == simSnapshot, ungathered: true,
 		AcceptRedeliveryCount: s.broker.CountAccepted, random: s.jitter,
 	}
 	if s.kind == simAsking { // as an explorer; a script takes the path of an unshared connection

@@ -271,6 +271,9 @@ func (m *Machine) takeCount(now time.Time, c Count) {
 	m.count = c
 	m.countedAt = now
 	m.heldAtCount = m.audit.unackedUnseen
+	if m.errorQueue && c.Consumers == 0 && now.Sub(m.use.visit.since) < reportTime {
+		m.use.visit.long = false // a slow redrive, which has ended before statistics could name it
+	}
 	m.use.consumers(now, c.Consumers)
 
 	resumed := m.lost

@@ -63,7 +63,7 @@ func (m *Machine) View(now time.Time) View {
 	catchingUp := !m.audit.start.caughtUp && m.audit.latest.Collected
 	v.WantsExchanges = !m.audit.started() || catchingUp || now.Sub(m.opened) < statisticsLag
 	v.WantsStatistics = m.use.unidentified(now, m.audit.latest)
-	v.WantsRole = !m.use.signAt.IsZero() || !m.depth.dippedAt.IsZero() || m.replaced
+	v.WantsRole = !m.use.signAt.IsZero() || !m.depth.dippedAt.IsZero() || m.replaced || m.use.visit.long
 
 	v.OnlyDoubted = v.Unread > 0 && v.Unread <= m.depth.doubted
 	v.Added = max(v.Unread-m.last.Unread, 0)
