@@ -66,9 +66,16 @@ func TestNodeCompatRaisedDeliveryCountEndsAutomaticPeeks(t *testing.T) {
 	}
 	holds(0)
 	p.cut()
+	reconnects := uint64(1)
+	if !c.node.AtLeast(4, 3) { // the read needed consent, which it has used up
+		reconnects = 0
+		r.untilReleased(t, 0, "raised the delivery count")
+		c.ready(t, "q", 8)
+		must(t, r.LookOn())
+	}
 	holds(8)
 	p.cut()
-	r.untilReleased(t, 1, "raised the delivery count")
+	r.untilReleased(t, reconnects, "raised the delivery count")
 	c.ready(t, "q", 8)
 	must(t, r.LookOn())
 	holds(16)
