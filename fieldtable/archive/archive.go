@@ -175,7 +175,7 @@ type Stats struct {
 	// received; zero: none is.
 	Away     uint64
 	InMemory time.Time
-	// Rests is the part of Bytes that the rests of bodies take. They give way to messages.
+	// Rests is the part of Bytes that the rests of bodies take. They are evicted before any message.
 	Rests int64
 }
 
