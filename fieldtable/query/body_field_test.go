@@ -1,7 +1,6 @@
 package query
 
 import (
-	"bytes"
 	"compress/flate"
 	"compress/gzip"
 	"compress/zlib"
@@ -12,45 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klauspost/compress/zstd"
-
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/klauspost/compress/zstd"
 )
-
-func storeBody(a *archive.Archive, text string, props ...wire.Property) archive.Message {
-	w, size := a.Writer(), uint64(len(text))
-	w.Begin(&wire.Delivery{Header: wire.AppendContentHeaderPayload(nil, size, props...), BodySize: size}, time.Now())
-	w.Body([]byte(text))
-	seq := w.Commit()
-	m, _ := a.Snapshot().Get(seq)
-	return m
-}
-
-func bodyMessage(text string, limit int, props ...wire.Property) archive.Message {
-	return storeBody(archive.New(archive.Config{MaxBytes: 4 << 20, BodyLimit: limit}), text, props...)
-}
-
-func expectVerdicts(t *testing.T, m archive.Message, want map[string]Verdict) {
-	t.Helper()
-	for src, verdict := range want {
-		f, err := Compile(src)
-		if err != nil {
-			t.Fatalf("%s: %v", src, err)
-		}
-		if again, err := Compile(f.String()); err != nil || again.String() != f.String() {
-			t.Errorf("%s is written as %s: %v", src, f, err)
-		}
-		if got := f.Match(m, nil, new(Scratch)); got != verdict {
-			t.Errorf("%s: %s, want %s", src, got, verdict)
-		}
-	}
-}
-
-const orderBody = `{"order":{"id":"A-4711","total":12345678901234567890.10,"n":3,"paid":false,"note":null},
-	"a b":"caf\u00e9","items":[{"sku":"x","q":1},{"q":2,"tags":["t"]},{"sku":"y"}],"order":0,"same":"caf\u00e9","other":"th\u00e9"}`
 
 func TestBodyFields(t *testing.T) {
 	expectVerdicts(t, bodyMessage(orderBody, 0), map[string]Verdict{
@@ -79,14 +45,6 @@ func TestBodyThatCannotBeReadIsNeverNo(t *testing.T) {
 	}
 	expectVerdicts(t, bodyMessage("", 0), map[string]Verdict{`$body.a`: No})
 	expectVerdicts(t, bodyMessage("x", -1), map[string]Verdict{`$body LIKE '%y%'`: Damaged})
-}
-
-func packed[W io.WriteCloser](text string, compressor func(io.Writer) W) string {
-	var b bytes.Buffer
-	w := compressor(&b)
-	_, _ = io.WriteString(w, text)
-	_ = w.Close()
-	return b.String()
 }
 
 func TestBodyEncodings(t *testing.T) {
@@ -262,6 +220,30 @@ func TestTracedMessages_NoTimeFromCutTimestamp(t *testing.T) {
 			if got := compile(t, "$sent").Match(m, nil, new(Scratch)); got != tc.want {
 				t.Errorf("timestamp %d from %s: $sent is %v, want %v", tc.sent, d.Exchange, got, tc.want)
 			}
+		}
+	}
+}
+
+func TestTypeOfABodyField(t *testing.T) {
+	var all []testMessage
+	for _, total := range []string{`"3"`, `3`, `3.5`, `true`, `null`, `{}`, `[3,"4"]`} {
+		body := []byte(`{"total":` + total + `}`)
+		all = append(all, testMessage{body: body, bodySize: uint64(len(body)), table: encode.Table(func(e *encode.Encoder) { e.Int32("n", 1) })})
+	}
+	s := archived(archive.Config{MaxBytes: 1 << 20}, append(all, testMessage{body: []byte(`{}`), bodySize: 2})...)
+	for filter, want := range map[string]uint64{
+		"type($body.total) = string": 1, "type($body.total) = number": 2, "type($body.total) = int64": 1, "type($body.total) <> number": 5,
+		"type($body.total) IN (boolean, 'null', object, array)": 4, "type($body.total[*]) = string": 1, "type($body.total) = null": 1,
+		"type(n) = number": 7, "type(n) = string": 0,
+	} {
+		q := compile(t, compile(t, filter).String())
+		if n, err := q.Count(t.Context(), s, PageRequest{}); err != nil || n.Matched != want {
+			t.Errorf("%s matches %d, want %d: %v", filter, n.Matched, want, err)
+		}
+	}
+	for _, filter := range []string{"type($body) = string", "type($body.total) = S"} {
+		if _, err := Compile(filter); err == nil {
+			t.Errorf("%s compiles", filter)
 		}
 	}
 }

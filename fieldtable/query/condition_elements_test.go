@@ -11,14 +11,6 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/encode"
 )
 
-func stringArray(e *encode.Encoder, name string, elements ...string) {
-	e.Array(name, func(e *encode.Encoder) {
-		for _, element := range elements {
-			e.Str("", element)
-		}
-	})
-}
-
 func nestedHeaders(e *encode.Encoder) {
 	e.Str("wanted", "eu")
 	e.Bytes("tenant", []byte("acme"))

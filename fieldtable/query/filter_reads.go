@@ -6,6 +6,8 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/internal/failure"
+	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
 // Properties returns the properties that the filter reads, such as "$size", each once. It includes those that
@@ -48,4 +50,58 @@ func (q *Filter) MatchQueued(m archive.Message, d *fieldtable.Dialect, s *Scratc
 	verdict := q.Match(m, d, s)
 	s.queued = false
 	return verdict
+}
+
+// ReadsRedacted returns a test of whether the filter may read a value that redaction has removed from a message.
+// Where the test says no, the original of the message gets the same verdict.
+func (q *Filter) ReadsRedacted(d *fieldtable.Dialect) func(archive.Message) bool {
+	d = orLenient(d)
+	properties := q.Properties()
+	readsAll := strings.Contains(q.text, "anywhere(") || strings.Contains(q.text, "search(")
+	readsBody := strings.Contains(q.text, "$body")
+
+	return func(m archive.Message) bool {
+		if q.byShape || !m.Redacted() {
+			return false
+		}
+		if readsAll || (readsBody && m.BodyRedacted()) {
+			return true
+		}
+
+		headers := redactedHeaders(&m, d)
+		return slices.ContainsFunc(q.keys, func(key string) bool { return slices.Contains(headers, key) }) ||
+			slices.ContainsFunc(properties, func(name string) bool { return propertyRedacted(name, &m, d, headers) })
+	}
+}
+
+// redactedHeaders returns the top-level headers that have lost their value or a part of it.
+func redactedHeaders(m *archive.Message, d *fieldtable.Dialect) (names []string) {
+	table, _ := m.HeaderTable()
+	for scan := fieldtable.View(table, d).Scan(); scan.Next(); {
+		if f := scan.Field(); m.ValueRemoved(&f.Value) {
+			names = append(names, string(f.Name))
+		}
+	}
+	return names
+}
+
+func propertyRedacted(name string, m *archive.Message, d *fieldtable.Dialect, headers []string) bool {
+	if flag := wire.FlagOf(name[1:]); flag != 0 {
+		_, _, removed := m.Property(flag)
+		return removed
+	}
+	if name != "$time" && !strings.HasPrefix(name, "$failure") {
+		return name == "$sent" || name == "$publisher" // many headers and properties can supply these
+	}
+
+	if m.BodyRedacted() || slices.ContainsFunc(headers, failure.Echoes) || slices.ContainsFunc(headers, failure.Marks) {
+		return true
+	}
+
+	f := FailureOf(*m, d)
+	if name == "$time" {
+		return f == nil || f.Time.IsZero() // it falls back on $sent
+	}
+	return f != nil && (strings.Contains(f.Reason+f.Type+f.Message+f.Stack+f.Queue, failure.Redacted) ||
+		slices.ContainsFunc(headers, func(header string) bool { return failure.Resets(f.Convention, header) }))
 }

@@ -5,9 +5,7 @@ import (
 	"fmt"
 	"math/rand"
 	"reflect"
-	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -15,68 +13,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/testtier"
-	"github.com/headerglass/headerglass/fieldtable/wire"
 )
-
-// indexedDrawer is a drawer with indexes. It loses the sections for which lost returns true.
-type indexedDrawer struct {
-	*drawer
-	sections map[uint64]map[string][]byte
-	ends     map[uint64][]int
-	lost     func(first uint64, name string) bool
-	parts    atomic.Int64 // that were fetched
-}
-
-func newIndexedDrawer(lost func(uint64, string) bool) *indexedDrawer {
-	return &indexedDrawer{drawer: newDrawer(false), sections: map[uint64]map[string][]byte{}, ends: map[uint64][]int{}, lost: lost}
-}
-
-func (d *indexedDrawer) FetchIndex(first uint64, name string) []byte {
-	if d.lost != nil && d.lost(first, name) {
-		return nil
-	}
-	return d.sections[first][name]
-}
-
-func (d *indexedDrawer) FetchAround(first uint64, i int) (from, n int, records, slots []byte) {
-	d.parts.Add(1)
-	ends, octets := d.ends[first], d.octets[first]
-	from = i / 10 * 10
-	n = min(10, len(ends)-1-from)
-	return from, n, slices.Clone(octets[ends[from]:ends[from+n]]), octets[ends[len(ends)-1]:]
-}
-
-func (d *indexedDrawer) fill(a *archive.Archive) {
-	if a.Unshelved() == 0 {
-		return
-	}
-	s := a.Snapshot()
-	d.drawer.fill(a)
-	for g := range s.SegmentsBackward(0) {
-		if !g.Sealed() || d.sections[g.First()] != nil {
-			continue
-		}
-		x, _ := BuildIndex(s, g, a.Dialect(), true)
-		d.sections[g.First()], d.ends[g.First()] = map[string][]byte{}, []int{0}
-		for _, section := range x.Sections {
-			d.sections[g.First()][section.Name] = section.Data
-		}
-		d.columns[g.First()] = append(x.Columns, d.columns[g.First()]...)
-		r := s.Record(g)
-		for i := range g.Len() {
-			d.ends[g.First()] = append(d.ends[g.First()], r.Ends(i))
-		}
-	}
-}
-
-// idOf is an id of one of the forms that messages have.
-func idOf(i int) string {
-	h := uint64(i+1) * 0x9e3779b97f4a7c15 // #nosec G115 -- not negative
-	return []string{
-		fmt.Sprintf("%08x-%04x-4abc-8abc-%012x", h>>32, h&0xffff, h>>16), fmt.Sprintf("%016x%016X", h, h*h),
-		fmt.Sprint("ORD-", 100000+i), fmt.Sprint(7000000 + i),
-	}[i%4]
-}
 
 func indexedMessage(r *rand.Rand, i int) (m testMessage, body []byte) {
 	m, id := columnMessage(r, i), idOf(i)
@@ -176,23 +113,6 @@ func TestIndexAnswersAsReadingDoes(t *testing.T) {
 			}
 		})
 	}
-}
-
-func appendWithBody(w *archive.Writer, m *testMessage, body []byte) {
-	props := m.props
-	if m.table != nil {
-		props = append(props, wire.Property{Name: "headers", Raw: m.table})
-	}
-	header := wire.AppendContentHeaderPayload(nil, m.bodySize, props...)
-	if m.exchange == "audit" && len(header)%5 == 0 { // the property list is cut off
-		header = header[:max(len(header)-1-len(body)%9, wire.ContentHeaderFixed)]
-	}
-	w.Begin(&wire.Delivery{
-		Exchange: []byte(m.exchange), RoutingKey: []byte(m.key), BodySize: m.bodySize,
-		Header: header,
-	}, m.received)
-	w.Body(body)
-	w.Commit()
 }
 
 func sameFailures(t *testing.T, s archive.Snapshot, q *Filter, r PageRequest, axis Axis) {

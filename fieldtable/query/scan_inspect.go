@@ -1,11 +1,14 @@
 package query
 
 import (
+	"bytes"
 	"context"
 	"time"
 
+	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/internal/failure"
+	"github.com/headerglass/headerglass/fieldtable/query/internal/body"
 )
 
 // Inspection is the current message of [Parts.Inspect]. It and its slices are valid during the call.
@@ -119,4 +122,217 @@ func (i *Inspection) Wrapped() bool {
 // Matches reports whether the message matches a filter.
 func (i *Inspection) Matches(f *Filter) bool {
 	return f.Match(i.message, i.scratch.dialect, &i.matcher) == Yes
+}
+
+// InspectedField is a property, a header or a field of a JSON body. Its slices are valid during the call.
+type InspectedField struct {
+	// Path is its operand, with [*] for the elements of arrays. An array in a body that does not begin with an
+	// object may be a tuple, such as the arguments of a call: its elements have their positions, and its plain values
+	// are shown with [*] as well.
+	Path []byte
+	// Kind is KindInvalid for a property. Every number in a body is a KindDecimal.
+	Kind fieldtable.Kind
+	// Text is the value as displayed. It is nil for a table, an array, a void, a timestamp, an id or a redacted value.
+	Text   []byte
+	Number bool
+}
+
+// These keep a large table or body from crowding out the rest.
+const (
+	inspectedDepth        = 6
+	inspectedElements     = 4
+	inspectedBodyElements = 32
+)
+
+// fieldWalker is the working memory of Inspection.Fields.
+type fieldWalker struct {
+	*Scratch
+	visit      func(InspectedField) bool
+	path       []byte
+	properties []*property
+	echoes     map[string]bool // by header name
+}
+
+// Fields calls visit for what the publisher has sent, until it returns false: properties, then headers, then fields
+// of the body. What only echoes a failure is left out. The results say whether it saw every header, and every field
+// of the body. It reads by skipping.
+func (i *Inspection) Fields(visit func(InspectedField) (more bool)) (allHeaders, wholeBody bool) {
+	w := &i.fields
+	w.Scratch, w.visit = i.scratch, visit
+	w.path = append(w.path[:0], "$failure.exchange"...)
+	w.showText(i.Exchange)
+	w.path = append(w.path[:0], "$failure.routing_key"...)
+	w.showText(i.RoutingKey)
+	w.showProperties()
+	return w.showHeaders(), w.showBody(i.Wrapped())
+}
+
+func (w *fieldWalker) showText(text []byte) {
+	if len(text) > 0 && string(text) != failure.Redacted {
+		w.visit(InspectedField{Path: w.path, Text: text})
+	}
+}
+
+func (w *fieldWalker) showProperties() {
+	if w.properties == nil {
+		for _, name := range []string{
+			"publisher", "size", "type", "content_type", "content_encoding", "priority", "delivery_mode", "user_id",
+			"message_id", "correlation_id", "reply_to",
+		} {
+			p, _ := propertyByName(name)
+			w.properties = append(w.properties, p)
+		}
+	}
+	for _, p := range w.properties {
+		w.datum = datum{}
+		if p.load(w.Scratch, &w.datum) != present {
+			continue
+		}
+		w.path = append(append(w.path[:0], '$'), p.name...)
+		switch isID := p.name == "message_id" || p.name == "correlation_id" || p.name == "reply_to"; {
+		case isID || w.datum.removed:
+			w.visit(InspectedField{Path: w.path})
+		case p.kind == propertyText:
+			w.showText(w.datum.bytes)
+		default:
+			w.visit(InspectedField{Path: w.path, Text: w.displayed(&w.datum), Number: true})
+		}
+	}
+}
+
+func (w *fieldWalker) showHeaders() (all bool) {
+	if state := w.tableState(); state != present {
+		return state == absent
+	}
+	scan := w.table().Scan()
+	for scan.Next() {
+		name, v := scan.Name(), scan.Value()
+		if w.echoesFailure(name) {
+			continue
+		}
+		w.path = appendName(w.path[:0], string(name))
+		if !w.showValue(&v) {
+			return false
+		}
+		if v.Kind() == fieldtable.KindTable { // a dot in a bare name is a part of the name
+			w.path = appendQuoted(w.path[:0], string(name))
+		}
+		if !w.showInside(&v, 1) {
+			return false
+		}
+	}
+	return scan.Err() == nil
+}
+
+func (w *fieldWalker) echoesFailure(header []byte) bool {
+	echoes, known := w.echoes[string(header)]
+	if !known {
+		if len(w.echoes) == 0 || len(w.echoes) > maxCauses {
+			w.echoes = map[string]bool{}
+		}
+		echoes = failure.Echoes(string(header))
+		w.echoes[string(header)] = echoes
+	}
+	return echoes
+}
+
+func (w *fieldWalker) showValue(v *fieldtable.Value) (more bool) {
+	f := InspectedField{Path: w.path, Kind: v.Kind()}
+	w.load(v)
+	if class := w.datum.class; !w.datum.removed && class != classOther && class != classVoid && class != classTime {
+		f.Text, f.Number = w.displayed(&w.datum), w.datum.number()
+		if w.repeatsFailure(f.Text) {
+			return true
+		}
+	}
+	return w.visit(f)
+}
+
+// repeatsFailure recognizes an application's own copy of the exception.
+func (w *fieldWalker) repeatsFailure(text []byte) bool {
+	f, _ := w.failure()
+	return f != nil && len(text) > 0 && (bytes.Equal(text, f.Type) || bytes.Equal(text, f.Message))
+}
+
+// showInside shows what a table or an array holds. w.path is that of v.
+func (w *fieldWalker) showInside(v *fieldtable.Value, depth int) (more bool) {
+	var scan fieldtable.Scanner
+	table, isTable := v.Table()
+	array, isArray := v.Array()
+	switch {
+	case depth == inspectedDepth || (!isTable && !isArray):
+		return true
+	case isTable:
+		scan = table.Scan()
+	default:
+		scan = array.Scan()
+	}
+	parent := len(w.path)
+	for n := 0; (isTable || n < inspectedElements) && scan.Next(); n++ {
+		next, inner := step{index: each}, scan.Value()
+		if isTable {
+			next = step{string(scan.Name()), byName}
+		}
+		w.path = steps{next}.append(w.path[:parent])
+		if !w.showValue(&inner) || !w.showInside(&inner, depth+1) {
+			return false
+		}
+	}
+	return true
+}
+
+func (w *fieldWalker) showBody(wrapped bool) (whole bool) {
+	if w.message.BodyRedacted() {
+		return false
+	}
+	text := w.bodyContent()
+	if len(text.Bytes) == 0 {
+		return text.Whole
+	}
+
+	var isTuple [inspectedDepth]bool // by depth, for the arrays around the current value
+	var ends [inspectedDepth + 1]int // by depth, where the path of the parent ends; 0 if that is skipped
+	w.path = append(w.path[:0], "$"+bodyProperty...)
+	ends[0] = len(w.path)
+
+	return w.body.decoder.Walk(text, inspectedDepth, func(path []body.Step, v body.Value) bool {
+		depth := len(path) - 1
+		last := path[depth]
+		echoes := failure.NamesException(last.Name) || (wrapped && depth == 0 && failure.EchoesInEnvelope(last.Name))
+		if ends[depth] == 0 || last.Index >= inspectedBodyElements || echoes {
+			ends[depth+1] = 0
+			return true
+		}
+
+		show := func(index int) bool {
+			w.path = steps{{last.Name, index}}.append(w.path[:ends[depth]])
+			ends[depth+1] = len(w.path)
+			return w.showJSON(v)
+		}
+		if last.Index == 0 {
+			isTuple[depth] = v.Kind != '{'
+		}
+
+		switch {
+		case last.Index == byName:
+			return show(byName)
+		case !isTuple[depth]:
+			return show(each)
+		case v.Kind == '{' || v.Kind == '[':
+			return show(last.Index)
+		}
+		return show(each) && show(last.Index)
+	})
+}
+
+func (w *fieldWalker) showJSON(v body.Value) (more bool) {
+	w.datum.setJSON(v)
+	f := InspectedField{Path: w.path, Kind: w.datum.jsonKind(), Number: v.Kind == '0'}
+	if f.Number {
+		f.Kind = fieldtable.KindDecimal
+	}
+	if w.datum.class != classOther && w.datum.class != classVoid {
+		f.Text = v.Text
+	}
+	return w.visit(f)
 }

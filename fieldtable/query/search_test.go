@@ -7,14 +7,11 @@ import (
 	"math"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
-
-func searchFor(text string) string { return (&Input{Typed: text}).AsText(time.Time{}) }
 
 func TestSearch(t *testing.T) {
 	body := []byte(`{"id":70,"status":"failed","city":"K\u00f6ln"}`)
@@ -91,36 +88,9 @@ func TestSearch_FindsAMessagePackFloatAsJSONWritesIt(t *testing.T) {
 	}
 }
 
-func TestHighlighter_FoldsCaseAsTheSearchDoes(t *testing.T) {
-	const text = "μια οδος"
-	if from, to := compile(t, searchFor("ΟΔΟΣ")).Highlighter().InBody([]byte(text)); text[from:to] != "οδος" {
-		t.Errorf("got %q, want οδος", text[from:to])
-	}
-}
-
 func TestSearch_WithATimeDependsOnTheReading(t *testing.T) {
 	q, err := Compile("search(a, '2026-01-01T00:00:00Z')")
 	if err != nil || !slices.Equal(q.Properties(), []string{"$received"}) {
 		t.Errorf("got %v, %v; want the property $received", q, err)
 	}
-}
-
-func FuzzInputRoundTrip(f *testing.F) {
-	for _, typed := range []string{`a OR "b c" and not (4711)`, "it's\t\xff", `$x`, `tenant = 1 AND 'search(x)'`, `[a] OR b`, `0 OR"a"`} {
-		f.Add(typed)
-	}
-
-	f.Fuzz(func(t *testing.T, typed string) {
-		in := ReadInput(typed, []archive.KeyCount{{Key: "tenant"}})
-		if in.Typed == "" || len(typed) > MaxSource/8 {
-			return
-		}
-
-		if got := InputOf(in.AsText(time.Time{})); got != in.Typed {
-			t.Errorf("as text, %q is shown as %q", in.Typed, got)
-		}
-		if _, err := Compile(in.AsFilter(func(LoneWord) bool { return true })); (err == nil) != (in.Err == nil) {
-			t.Errorf("%q: the input has the error %v, and its filter %v", in.Typed, in.Err, err)
-		}
-	})
 }

@@ -13,10 +13,6 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
-func headersOf(fill func(*encode.Encoder)) wire.Property {
-	return wire.Property{Name: "headers", Raw: encode.Table(fill)}
-}
-
 // tenDaysOld returns a message whose timestamps count in the given unit. Its work took three hours.
 func tenDaysOld(unit time.Duration) archive.Message {
 	sent := time.Now().Add(-240 * time.Hour).UTC()
