@@ -188,31 +188,28 @@
 //
 // # Files
 //
+// A file's prefix names its job. The files without a prefix are listed with the job that they belong to.
+//
 //   - Parsing and printing: filter.go, lexer.go, parser.go, expressions.go, functions.go,
 //     aliases.go, literal.go, path.go, quote.go, error.go.
-//   - Conditions: logic.go, truth.go, condition.go, compare.go, between.go, in.go, like.go,
-//     matches.go, isnull.go, exists.go, typeof.go, length.go, instantcheck.go, anywhere.go, search.go,
-//     duplicate.go, malformed.go, malformedbody.go, violates.go, calculated.go.
-//   - The values that conditions test: datum.go, operand.go, props.go, failureprops.go,
-//     bodyfield.go, bodylayers.go, elements.go, timeliteral.go, expression.go, calculationvalues.go,
-//     clock.go, number.go, fold.go, bodyheaders.go.
-//   - Durations: duration.go, timeunit.go, durationmistakes.go, clocknotes.go.
-//   - Matching one message: matcher.go, shape.go, layoutplan.go, required.go, live.go.
-//   - Columns: answers.go, columnplan.go, columnreader.go, columnkey.go, columntime.go,
-//     shelvedcolumns.go.
-//   - The indexes and caches of a history: index.go, wordindex.go, wordplan.go, needles.go,
-//     extremes.go, summaries.go, instants.go, matchcache.go.
-//   - Scanning: request.go, parts.go, scan.go, blockscan.go, inspect.go, inspectfields.go,
-//     explain.go.
-//   - Results: page.go, count.go, facet.go, facetelements.go, values.go, names.go, histogram.go,
-//     timeline.go, kinds.go, top.go, order.go, rank.go.
-//   - Failures: causes.go, groupkey.go, traits.go, stackparts.go, fingerprint.go.
-//   - Building and analyzing filters: term.go, conjoin.go, anycase.go, portable.go,
-//     redactedreads.go.
-//   - What a click does to a filter: choices.go, choice.go, options.go, optionvalue.go.
-//   - Help with typing a filter: help.go, complete.go, completevalue.go, notes.go, nearmiss.go,
-//     lone.go.
-//   - Hints from the values that conditions meet: valuesample.go, valueprobes.go, valuenotes.go,
-//     nearvalue.go, nearpath.go, mismatch.go, logicnotes.go, excludedsearch.go, escapes.go, offer.go.
+//   - Building and analyzing filters: filter_*, term.go, conjoin.go.
+//   - Conditions: condition*, logic.go, truth.go, compare.go, between.go, in.go, like.go,
+//     matches.go, isnull.go, exists.go, typeof.go, duplicate.go, malformed.go, violates.go,
+//     calculated.go.
+//   - The values that conditions test: datum.go, operand.go, props.go, expression.go, number.go.
+//   - Bodies, their encodings and their JSON fields: body_*.
+//   - Dates, durations and NOW(): time_*.
+//   - Text search, the search box and highlighting: search*, anywhere.go.
+//   - Case-insensitive matching: fold*.
+//   - Matching one message: matcher.go, shape.go, layoutplan.go, live.go.
+//   - Scanning, and the ways to skip messages: scan*, request.go, page.go, explain.go.
+//   - Columns: column*, answers.go, shelvedcolumns.go.
+//   - The indexes of a history: index*.
+//   - Counting: count*, facet.go, names.go, histogram.go, kinds.go.
+//   - Sorting: order*, top.go.
+//   - Failed messages and their causes: failure_*.
+//   - Checkboxes, and what a click does to a filter: sidebar_*.
+//   - Hints about likely mistakes: hint_*, notes.go, lone.go.
+//   - Help and completion: help.go, complete.go, completevalue.go.
 //   - Earlier names: deprecated.go.
 package query
