@@ -19,6 +19,7 @@ import (
 	"github.com/headerglass/headerglass/web/broker/internal/channels"
 	"github.com/headerglass/headerglass/web/broker/internal/dial"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
+	"github.com/headerglass/headerglass/web/internal/capability"
 )
 
 // Router implements action.Broker: it holds queues, looks them up and sends messages to them by name. It is
@@ -266,3 +267,22 @@ func (r *Router) bindOwnExchange(ctx context.Context, exchange, queue string) er
 	}
 	return fmt.Errorf("%w: exchange %s cannot be declared and bound: %s", action.ErrNoRoute, exchange, r.dialer.Mask(refusal.Reason))
 }
+
+var _ capability.RiskAccepter = (*Router)(nil)
+
+// Accepts reports whether Config.Accept has a risk. An action asks for the risks that only it can see.
+func (r *Router) Accepts(risk source.Risk) bool { return slices.Contains(r.cfg.Accept, risk) }
+
+// An action finds these by type assertions, which would fail silently.
+var (
+	_ capability.ConnectionSharer             = (*Router)(nil)
+	_ capability.DepthCounter[action.Depth]   = (*Router)(nil)
+	_ capability.ExchangePublisher            = (*Router)(nil)
+	_ capability.HoldPreparer                 = (*Router)(nil)
+	_ capability.SendPreparer                 = (*Router)(nil)
+	_ capability.RoutingProvider              = (*Router)(nil)
+	_ capability.AckCounter                   = (*Router)(nil)
+	_ capability.BlockRequeuer                = (*holder)(nil)
+	_ capability.Warner                       = (*holder)(nil)
+	_ capability.ArrivalReader[action.Writer] = (*holder)(nil)
+)

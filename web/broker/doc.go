@@ -57,8 +57,8 @@
 // # Following a queue
 //
 // With Config.Adaptive nothing is held: arrivals come through a private queue, as copies or traces, and the backlog
-// is read in passes that requeue at once (pass.go, which also serves a Snapshot). Package internal/reading decides
-// when, and follower.go names the files that carry it out.
+// is read in passes that requeue at once (peek_pass.go, which also serves a Snapshot). Package internal/reading decides
+// when, and follow.go names the files that carry it out.
 //
 // # The preflight check
 //

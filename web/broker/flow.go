@@ -25,7 +25,7 @@ type flow struct {
 	slow  int // messages that are still to be read one at a time
 	size  float64
 
-	// elastic is set for a copy on a shared connection: see flowshared.go.
+	// elastic is set for a copy on a shared connection: see conn_prefetch.go.
 	elastic bool
 	recent  int // acknowledged since the last call of relax
 	link    throughput

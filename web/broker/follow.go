@@ -17,9 +17,9 @@ import (
 
 // follower gives a reading.Machine its events. It decides nothing.
 //
-// Counts come from the queue's session, which also carries out the commands (followsession.go). The temporary queue
-// is a second Consumer with a connection of its own (arrivals.go), and a goroutine asks for statistics
-// (statistics.go). Deliveries go from their connection to the archive, and only their totals come here.
+// Counts come from the queue's session, which also carries out the commands (follow_session.go). The temporary queue
+// is a second Consumer with a connection of its own (follow_arrivals.go), and a goroutine asks for statistics
+// (follow_statistics.go). Deliveries go from their connection to the archive, and only their totals come here.
 type follower struct {
 	c     *Consumer
 	style reading.Style

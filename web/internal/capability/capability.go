@@ -1,7 +1,7 @@
 // Package capability names the optional methods through which web/action and web/broker work together.
 //
 // The interfaces that web/action exports cannot gain methods, so these are found by type assertions. A renamed method
-// would make its assertion fail silently. Each package therefore checks its side at compile time, in capabilities.go.
+// would make its assertion fail silently. Each package therefore checks its side at compile time.
 // Type parameters stand for the types of web/action, which imports this package.
 package capability
 
