@@ -55,21 +55,6 @@ func TestNodeCompatActionPromises(t *testing.T) {
 	}
 }
 
-// filled declares a queue with the messages 0 to n-1.
-func (a *actingOn) filled(queue string, args amqp.Table, n int, change ...func(*amqp.Publishing)) {
-	a.queue(queue, args)
-	a.put("", queue, 0, n, change...)
-	a.untilWaiting(a.t, queue, n)
-}
-
-// limitedUser creates a user for this test, and returns the flags that log in as it.
-func (a *actingOn) limitedUser(configure, write string) (name, flags string) {
-	name = "user-" + a.vhost
-	a.node.Do(a.t, http.MethodPut, "users/"+name, map[string]any{"password": "made-up", "tags": ""})
-	a.node.Do(a.t, http.MethodPut, "permissions/"+a.vhost+"/"+name, map[string]any{"configure": configure, "write": write, "read": ".*"})
-	return name, "|--amqp-user|" + name + "|--amqp-password|made-up|--management|off"
-}
-
 // killWhen starts a command, kills it once it has come so far, and waits until the broker has noticed.
 func (a *actingOn) killWhen(queue string, reached func() bool, command, flags string) {
 	cmd := childCommand(a.t.Context(), a.args(command, strings.Split(flags+"|--yes|--queue|"+queue, "|")...)...)

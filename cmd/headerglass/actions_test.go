@@ -2,128 +2,22 @@ package main
 
 import (
 	"bytes"
-	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
 	"os"
 	"path/filepath"
 	"reflect"
-	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
-
-	"github.com/headerglass/headerglass/web/broker/rabbittest"
 )
-
-// actingOn is a virtual host with a journal.
-type actingOn struct {
-	*publishing
-	t              *testing.T
-	node           *rabbittest.Node
-	vhost, journal string
-}
-
-func startActing(t *testing.T, node *rabbittest.Node) *actingOn {
-	p := startPublishingOn(t, node)
-	parsed, err := url.Parse(p.url)
-	noError(t, err)
-	return &actingOn{p, t, node, parsed.Path[1:], filepath.Join(t.TempDir(), "journal")}
-}
-
-func (a *actingOn) args(command string, flags ...string) []string {
-	return append([]string{
-		command, "--amqp", a.url, "--management", a.management, "--journal", a.journal, "--accept", "redelivery-count",
-	}, flags...)
-}
-
-// act runs a command with --yes, and checks its exit code and its output.
-func (a *actingOn) act(want int, command, flags string, says ...string) string {
-	a.t.Helper()
-	code, out, errs := runCLI(a.t, "", a.args(command, append(strings.Split(flags, "|"), "--yes")...)...)
-	if code != want || slices.ContainsFunc(says, func(s string) bool { return !strings.Contains(out+errs, s) }) {
-		a.t.Fatalf("%s %s: exit code %d, want %d and %q:\n%s%s", command, flags, code, want, says, out, errs)
-	}
-	return out
-}
-
-func (a *actingOn) queue(name string, args amqp.Table) { a.fill(a.t, name, false, args, 0) }
-
-// put publishes persistent messages with the ids from to to-1.
-func (a *actingOn) put(exchange, key string, from, to int, change ...func(*amqp.Publishing)) {
-	for i := from; i < to; i++ {
-		m := amqp.Publishing{MessageId: fmt.Sprint(i), DeliveryMode: amqp.Persistent, Headers: amqp.Table{"i": int32(i)}, Body: fmt.Append(nil, i)} // #nosec G115 -- small
-		for _, f := range change {
-			f(&m)
-		}
-		noError(a.t, a.ch.Publish(exchange, key, false, false, m))
-	}
-}
-
-// take removes the messages of a queue that has n, or with reject has the broker dead-letter them.
-func (a *actingOn) take(queue string, n int, reject bool) (all []amqp.Delivery) {
-	a.t.Helper()
-	a.untilWaiting(a.t, queue, n)
-	if n == 0 {
-		return nil
-	}
-	noError(a.t, a.ch.Qos(1000, 0, false))
-	deliveries, err := a.ch.Consume(queue, "take", false, false, false, false, nil)
-	noError(a.t, err)
-	for range n {
-		d := <-deliveries
-		all = append(all, d)
-		if reject {
-			noError(a.t, d.Reject(false))
-		} else {
-			noError(a.t, d.Ack(false))
-		}
-	}
-	noError(a.t, a.ch.Cancel("take", false))
-	return all
-}
-
-// expect empties a queue, and compares its bodies in their order.
-func (a *actingOn) expect(queue, bodies string) []amqp.Delivery {
-	a.t.Helper()
-	var got []string
-	all := a.take(queue, len(strings.Fields(bodies)), false)
-	for _, d := range all {
-		got = append(got, string(d.Body))
-	}
-	if strings.Join(got, " ") != bodies {
-		a.t.Errorf("%s has %.2000s, want %.2000s", queue, strings.Join(got, " "), bodies)
-	}
-	return all
-}
 
 // redrivenOnce returns the headers that a first redrive adds.
 func redrivenOnce(source, target string) amqp.Table {
 	return amqp.Table{"x-headerglass-redrives": int32(1), "x-headerglass-source": source, "x-headerglass-target": target}
-}
-
-// deadLetters rejects n messages in "orders", which has another subscriber and a direct dead-letter exchange.
-func (a *actingOn) deadLetters(n int, dlq amqp.Table) {
-	noError(a.t, a.ch.ExchangeDeclare("shop", "topic", true, false, false, false, nil))
-	noError(a.t, a.ch.ExchangeDeclare("dlx", "direct", true, false, false, false, nil))
-	a.queue("orders", amqp.Table{"x-dead-letter-exchange": "dlx"})
-	a.queue("audit", nil)
-	a.queue("dlq", dlq)
-	for _, b := range [][3]string{{"orders", "order.*", "shop"}, {"audit", "#", "shop"}, {"dlq", "order.placed", "dlx"}} {
-		noError(a.t, a.ch.QueueBind(b[0], b[1], b[2], false, nil))
-	}
-	a.put("shop", "order.placed", 0, n, func(m *amqp.Publishing) {
-		m.Headers["small"] = int16(-2)
-		m.Headers["raw"] = []byte{0, 0xff}
-		m.Headers["retries"] = int8(5)
-	})
-	a.take("audit", n, false)
-	a.take("orders", n, true)
-	a.untilWaiting(a.t, "dlq", n)
 }
 
 func TestNodeCompatActions(t *testing.T) {
@@ -377,60 +271,6 @@ func (a *actingOn) waitingToMove() {
 	a.untilWaiting(a.t, "q", 400)
 }
 
-// during moves 400 messages from q to target at a rate, and calls disturb once it has begun.
-func (a *actingOn) during(rate string, disturb func()) (code int, said string) {
-	a.waitingToMove()
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		var errs string
-		code, said, errs = runCLI(a.t, "", a.args("move", "--queue", "q", "--all", "--to", "target", "--rate", rate, "--yes")...)
-		said += errs
-	}()
-	eventual(a.t, "it has begun", func() bool { return a.waitingIn(a.t, "target") > 10 })
-	disturb()
-	<-done
-	return code, said
-}
-
-// planGate is an output whose first write waits until it is resumed.
-type planGate struct {
-	text             bytes.Buffer
-	reached, resumed chan struct{}
-}
-
-func (g *planGate) Write(b []byte) (int, error) {
-	if g.text.Len() == 0 {
-		close(g.reached)
-		<-g.resumed
-	}
-	return g.text.Write(b)
-}
-
-// afterThePlan runs a move, and calls disturb while it holds the queue and has not sent anything yet.
-func (a *actingOn) afterThePlan(flags string, disturb func()) (code int, said string) {
-	return a.afterThePlanOf("move", flags, disturb)
-}
-
-func (a *actingOn) afterThePlanOf(command, flags string, disturb func()) (code int, said string) {
-	out, done := &planGate{reached: make(chan struct{}), resumed: make(chan struct{})}, make(chan int, 1)
-	var errs bytes.Buffer
-	go func() {
-		done <- run(a.t.Context(), a.args(command, strings.Split(flags+"|--yes", "|")...), stdio{strings.NewReader(""), out, &errs, testEnv()})
-	}()
-	select {
-	case code = <-done:
-		a.t.Fatalf("exit code %d without a plan: %s", code, &errs)
-	case <-out.reached:
-	}
-	func() {
-		defer close(out.resumed)
-		disturb()
-	}()
-	code = <-done
-	return code, out.text.String() + errs.String()
-}
-
 func targetDeletedMidway(a *actingOn) {
 	code, said := a.during("100", func() {
 		_, err := a.ch.QueueDelete("target", false, false, false)
@@ -482,22 +322,4 @@ func connectionsAreCut(a *actingOn) {
 	a.act(exitOK, "move", "--queue|q|--all|--to|target", "goes on with the interrupted action")
 	a.expect("q", "")
 	a.account(400, 100, "target")
-}
-
-// consumeOrders rejects the messages that still fail, and counts all.
-func (a *actingOn) consumeOrders(fails func(id string) bool) *atomic.Int32 {
-	var handled atomic.Int32
-	deliveries, err := a.ch.Consume("orders", "worker", false, false, false, false, nil)
-	noError(a.t, err)
-	go func() {
-		for d := range deliveries {
-			if fails(d.MessageId) {
-				_ = d.Reject(false)
-			} else {
-				_ = d.Ack(false)
-			}
-			handled.Add(1)
-		}
-	}()
-	return &handled
 }

@@ -7,12 +7,6 @@ import (
 	"testing"
 )
 
-// testEnv is the environment of a command that runs inside the test process. GOMEMLIMIT stops an
-// explorer from setting a memory limit, which would apply to every test in the process.
-func testEnv(variables ...string) environment {
-	return append(environment{"GOMEMLIMIT=off"}, variables...)
-}
-
 func TestEnvironment_Precedence(t *testing.T) {
 	t.Parallel()
 	config := writeConfig(t, "prefetch = 1")

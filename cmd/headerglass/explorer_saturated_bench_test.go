@@ -1,23 +1,17 @@
 package main
 
 import (
-	"bufio"
 	"context"
 	"encoding/json"
 	"fmt"
 	"io"
-	"math/rand"
 	"net/http"
-	"os/exec"
 	"path/filepath"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/headerglass/headerglass/fieldtable/specimens"
-	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/demoserver"
 )
 
@@ -41,33 +35,6 @@ func BenchmarkSaturated(b *testing.B) {
 	b.ReportMetric(messages["now"]/messages["then"], "ingest-x")
 	b.ReportMetric(answers["now"]/answers["then"], "answers-x")
 	b.ReportMetric(messages["now"]/(turns*turn).Seconds()/float64(b.N), "msgs/s")
-}
-
-// buildNowAndThen returns a directory with the programs "now", which is this version, and "then", which is a release.
-func buildNowAndThen(b *testing.B, release string) string {
-	dir := b.TempDir()
-	build := exec.CommandContext(b.Context(), "sh", "-ec", `go build -o "$0/now" ./cmd/headerglass
-		git archive "$1" | tar -xC "$0"; cd "$0"; go build -o then ./cmd/headerglass`, dir, release) // #nosec G204 -- a temporary directory
-	build.Dir = repository
-	if out, err := build.CombinedOutput(); err != nil {
-		b.Fatalf("%v: %s", err, out)
-	}
-	return dir
-}
-
-// startBinary runs a server until stop is called. Its URL ends with a slash.
-func startBinary(b *testing.B, binary string, args ...string) (site string, stop func()) {
-	cmd := exec.CommandContext(b.Context(), binary, append(args, "--listen", "127.0.0.1:0")...) // #nosec G204 -- it was just built
-	out, err := cmd.StdoutPipe()
-	noError(b, err)
-	noError(b, cmd.Start())
-
-	line, err := bufio.NewReader(out).ReadString('\n')
-	noError(b, err)
-	return strings.TrimSpace(strings.TrimPrefix(line, "headerglass:")), func() {
-		_ = cmd.Process.Kill()
-		_ = cmd.Wait()
-	}
 }
 
 func saturate(b *testing.B, binary string, duration time.Duration) (stored, answered uint64) {
@@ -114,18 +81,4 @@ func saturate(b *testing.B, binary string, duration time.Duration) (stored, answ
 	publishMixUntil(ctx, endpoint)
 	load.Wait()
 	return newest(), answers.Load()
-}
-
-func publishMixUntil(ctx context.Context, endpoint *demoserver.Server) {
-	r := rand.New(rand.NewSource(1)) // #nosec G404 -- a seeded test
-	messages := make([]demoserver.Message, 5000)
-	for i := range messages {
-		body := make([]byte, r.Intn(2048))
-		header := wire.AppendContentHeaderPayload(nil, uint64(len(body)), wire.Property{Name: "headers", Raw: specimens.Mix(r)})
-		messages[i] = demoserver.Message{Exchange: "events", RoutingKey: "order.placed", Header: header, Body: body}
-	}
-
-	for i := 0; ctx.Err() == nil; i++ {
-		_ = endpoint.Publish(ctx, "q", messages[i%len(messages)]) // it fails only at the end
-	}
 }

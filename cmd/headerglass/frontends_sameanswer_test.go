@@ -15,9 +15,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -325,17 +323,6 @@ func (s *sameAnswer) compare(all ...frontEnd) {
 			}
 		}
 	}
-}
-
-// numbered returns the distinct numbers that a pattern captures, in order.
-func numbered(pattern, text string) (count int, numbers []int) {
-	for _, match := range regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1) {
-		n, _ := strconv.Atoi(match[1])
-		numbers = append(numbers, n)
-	}
-	slices.Sort(numbers)
-	numbers = slices.Compact(numbers)
-	return len(numbers), numbers
 }
 
 const seqMember = `"seq":(\d+)`

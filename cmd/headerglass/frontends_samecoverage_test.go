@@ -1,15 +1,12 @@
 package main
 
 import (
-	"cmp"
 	"net/http"
 	"net/url"
 	"strings"
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
-
-	"github.com/headerglass/headerglass/web/eventually"
 )
 
 // expectCoverage asks every front end of an explorer whether its answer is complete. why is empty if it must be.
@@ -81,24 +78,11 @@ func TestNodeEveryFrontEndGivesTheSameCoverage(t *testing.T) {
 	}
 }
 
-// awaitShortfall waits for the broker's statistics, on which the coverage of a followed queue depends.
-func awaitShortfall(t *testing.T, site, why string) {
-	t.Helper()
-	eventual(t, "the coverage lacks "+cmp.Or(why, "nothing"), func() bool {
-		return getJSON[struct{ Coverage coverageAnswer }](t, site+"/api/status").Coverage.Why == why
-	})
-}
-
 func holdSixty(a *actingOn) {
 	noError(a.t, a.ch.Qos(60, 0, false))
 	_, err := a.ch.Consume("q", "holder", false, false, false, false, nil)
 	noError(a.t, err)
 	a.untilWaiting(a.t, "q", 40)
-}
-
-func awaitStatus(t *testing.T, site, words string) {
-	t.Helper()
-	eventually.Contains(t, hangTimeout, "the status says "+words, func() string { return statusOnPage(t, site+"/failures") }, words)
 }
 
 func TestNodeCompatQueuesAreReadAgainWhereThatIsHarmless(t *testing.T) {

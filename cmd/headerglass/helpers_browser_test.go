@@ -6,9 +6,17 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"testing"
+	"time"
 
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+
+	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 // navigate is chromedp.Navigate for a tab whose page may be navigating itself, as after a click or on a page that
@@ -38,5 +46,158 @@ func TestNavigateLeavesAPageThatNavigatesItself(t *testing.T) {
 	for range 30 {
 		do(t, ctx, "open", navigate(server.URL))
 		do(t, ctx, "leave", navigate("about:blank"))
+	}
+}
+
+// visit starts a browser at a site's first page. The test fails if the browser complains, or if it
+// ends the server before the visitor has left.
+func visit(t *testing.T, site string) *newcomer {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(sharedBrowser.Tab(t), 5*time.Minute)
+	t.Cleanup(cancel)
+	if err := browsertest.Viewport(ctx, 1440, 900, "light"); err != nil {
+		t.Fatal(err)
+	}
+	p := &newcomer{t: t, ctx: ctx, site: site, unwatch: browsertest.Watch(t, ctx)}
+	t.Cleanup(func() {
+		if p.unwatch == nil || t.Failed() {
+			return
+		}
+		resp, err := http.Get(site + "/healthz") // #nosec G107 -- the test's own server
+		if err != nil {
+			t.Fatalf("call leave before ending the server, or a poll of the page may fail the test: %v", err)
+		}
+		_ = resp.Body.Close()
+	})
+	p.open("/")
+	return p
+}
+
+// visitOnLaptop is visit at 1280 × 800. It does not check the console, where each refused form leaves an error.
+func visitOnLaptop(t *testing.T, site string) *newcomer {
+	t.Helper()
+	p := visit(t, site)
+	p.unwatch()
+	p.unwatch = nil
+	noError(t, browsertest.Viewport(p.ctx, 1280, 800, "light"))
+	return p
+}
+
+// leave closes the page, so that the server can be ended.
+func (p *newcomer) leave() {
+	p.t.Helper()
+	p.unwatch()
+	p.unwatch = nil
+	do(p.t, p.ctx, "leave", navigate("about:blank"))
+}
+
+func (p *newcomer) open(path string) {
+	p.t.Helper()
+	p.steps = 0
+	do(p.t, p.ctx, "open "+path, navigate(p.site+path))
+}
+
+func (p *newcomer) openWithoutScripts(path string) {
+	p.t.Helper()
+	allowScripts := func(allowed bool) {
+		_, err := chromedp.Call(p.ctx, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: !allowed})
+		noError(p.t, err)
+	}
+
+	allowScripts(false)
+	p.open(path)
+	allowScripts(true) // for the test's own waits; the page's scripts have not run
+	p.awaitTrue("the page has no scripts", `!document.documentElement.matches(".js")`)
+}
+
+// reads waits until an element has a text, on a page that is not about to reload.
+func (p *newcomer) reads(selector, text string) {
+	p.t.Helper()
+	until(p.t, p.ctx, selector+" says "+text, fmt.Sprintf(`document.readyState === "complete" &&
+		!("reload" in document.documentElement.dataset) && document.querySelector(%q)?.innerText.includes(%q)`, selector, text))
+}
+
+// audit runs axe in both themes, checks that a phone shows the page's whole width, and keeps a screenshot of each.
+func (p *newcomer) audit(name string) {
+	p.t.Helper()
+	for _, screen := range []struct {
+		width  int64
+		scheme string
+	}{{390, "dark"}, {390, "light"}, {1440, "dark"}, {1440, "light"}} {
+		if err := browsertest.Viewport(p.ctx, screen.width, 900, screen.scheme); err != nil {
+			p.t.Fatal(err)
+		}
+		if screen.width > 390 {
+			browsertest.Axe(p.t, p.ctx, name)
+		} else if over := eval[int](p.t, p.ctx, `Math.max(...[...document.querySelectorAll("html, main.page, .cause-head")].map((e) => e.scrollWidth - e.clientWidth))`); over > 0 {
+			p.t.Errorf("%s is %d px wider than a phone", name, over)
+		}
+		picture, err := chromedp.Run(p.ctx, chromedp.CaptureScreenshot())
+		if err == nil {
+			err = os.WriteFile(filepath.Join(p.t.ArtifactDir(), fmt.Sprintf("%s-%d-%s.png", name, screen.width, screen.scheme)), picture, 0o600)
+		}
+		if err != nil {
+			p.t.Fatal(err)
+		}
+	}
+}
+
+// find types a text into the search box, which is one click, and presses Enter.
+func (p *newcomer) find(text string) {
+	p.t.Helper()
+	p.steps++
+	do(p.t, p.ctx, "search for "+text, chromedp.Click("#q"), chromedp.SendKeys("#q", text+kb.Enter))
+}
+
+func (p *newcomer) awaitTrue(what, expression string) {
+	p.t.Helper()
+	until(p.t, p.ctx, what, `document.readyState === "complete" && `+expression)
+}
+
+func (p *newcomer) awaitRows(n int) {
+	p.t.Helper()
+	until(p.t, p.ctx, fmt.Sprint(n, " rows"), fmt.Sprintf(`document.querySelectorAll("#rows tr[data-seq]").length === %d`, n))
+}
+
+func (p *newcomer) runScript(script string) {
+	p.t.Helper()
+	do(p.t, p.ctx, script, chromedp.Evaluate[chromedp.Void](script+", undefined"))
+}
+
+func (p *newcomer) pointAt(x, y float64) {
+	p.t.Helper()
+	do(p.t, p.ctx, "move the mouse", chromedp.MouseEvent(input.DispatchMouseEventTypeMouseMoved, x, y))
+}
+
+// clickInList points at an element of a live list before it clicks. The list replaces its rows unless the pointer is
+// on them, and chromedp.Click would then ask for the position of an element that is gone.
+func clickInList(t *testing.T, ctx context.Context, selector string) {
+	t.Helper()
+	at := awaited[[]float64](t, ctx, selector, fmt.Sprintf(`(() => {
+		const box = document.querySelector(%q)?.getBoundingClientRect();
+		return box && [box.x + box.width / 2, box.y + box.height / 2];
+	})()`, selector))
+
+	point := chromedp.MouseEvent(input.DispatchMouseEventTypeMouseMoved, at[0], at[1])
+	do(t, ctx, "click "+selector, point, chromedp.MouseClickXY(at[0], at[1]))
+}
+
+// clickBox clicks the checkbox of a row with the pointer. The key may lack its queue.
+func (p *newcomer) clickBox(key string, modifiers int64) {
+	p.t.Helper()
+	spot := fmt.Sprintf(`(() => {
+		const box = document.querySelector('#rows :is([data-seq="%[1]s"], [data-seq$=":%[1]s"]) .pick input');
+		if (!box || !document.querySelector("#chosen").textContent) return null;
+		box.scrollIntoView({ block: "nearest" });
+		const { x, y } = box.getBoundingClientRect();
+		return [x + 7, y + 7];
+	})()`, key)
+	at := awaited[[]float64](p.t, p.ctx, "the checkbox of "+key, spot)
+
+	for _, kind := range []input.DispatchMouseEventType{"mousePressed", "mouseReleased"} {
+		_, err := chromedp.Call(p.ctx, input.DispatchMouseEvent, input.DispatchMouseEventParams{
+			Type: kind, X: at[0], Y: at[1], Button: "left", ClickCount: 1, Modifiers: modifiers,
+		})
+		noError(p.t, err)
 	}
 }

@@ -1,7 +1,19 @@
 package main
 
 import (
+	"archive/tar"
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"errors"
+	"flag"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -42,4 +54,64 @@ func forReleasesSince(t *testing.T, first string, test func(t *testing.T, releas
 			test(t, release.name)
 		})
 	}
+}
+
+var releaseBinary = flag.String("release.binary", "", "start this binary, to record or check what a release does")
+
+// startReleased starts the program that -release.binary names, or else this one.
+func startReleased(t *testing.T, env []string, args ...string) *child {
+	t.Helper()
+	return startChildWith(t, func(cmd *exec.Cmd) {
+		cmd.Env = append(cmd.Env, env...)
+		if *releaseBinary != "" {
+			cmd.Path, cmd.Args = *releaseBinary, append([]string{*releaseBinary}, args...)
+		}
+	}, args...)
+}
+
+// storedBy unpacks the files that a release wrote; see testdata/releases/README.md.
+func storedBy(t *testing.T, release string) string {
+	t.Helper()
+	packed, err := fs.ReadFile(os.DirFS("testdata/releases"), release+".tar.gz")
+	noError(t, err)
+	unzipped, err := gzip.NewReader(bytes.NewReader(packed))
+	noError(t, err)
+	root, err := os.OpenRoot(t.TempDir())
+	noError(t, err)
+	defer func() { noError(t, root.Close()) }()
+	for files := tar.NewReader(unzipped); ; {
+		f, err := files.Next()
+		if errors.Is(err, io.EOF) {
+			return root.Name()
+		}
+		noError(t, err)
+		if f.Typeflag == tar.TypeReg {
+			data, err := io.ReadAll(files)
+			noError(t, errors.Join(err, root.MkdirAll(filepath.Dir(f.Name), 0o700)))
+			noError(t, root.WriteFile(f.Name, data, 0o600))
+		}
+	}
+}
+
+func readJSONL(t *testing.T, dir, name string) (messages []storedMessage) {
+	t.Helper()
+	data, err := fs.ReadFile(os.DirFS(dir), name)
+	noError(t, err)
+	for line := range bytes.Lines(data) {
+		var m storedMessage
+		noError(t, json.Unmarshal(line, &m))
+		messages = append(messages, m)
+	}
+	return messages
+}
+
+func exportOf(t *testing.T, path string, flags ...string) []storedMessage {
+	t.Helper()
+	dir := t.TempDir()
+	args := append([]string{"export", "--out", filepath.Join(dir, "x.jsonl"), path}, flags...)
+	code, _, said := runCLI(t, "", args...)
+	if code != exitOK || strings.Contains(said, "damaged") {
+		t.Fatalf("export %s: exit code %d: %s", path, code, said)
+	}
+	return readJSONL(t, dir, "x.jsonl")
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,9 +11,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/chromedp"
+	amqp "github.com/rabbitmq/amqp091-go"
 	"golang.org/x/crypto/bcrypt"
 
 	"github.com/headerglass/headerglass/static/manual"
+	"github.com/headerglass/headerglass/web/browsertest"
 	"github.com/headerglass/headerglass/web/programs"
 )
 
@@ -175,4 +179,125 @@ func TestManual_IsShortAndHasFourParts(t *testing.T) {
 			t.Errorf("%s lacks its picture or its commands (%v)", name, err)
 		}
 	}
+}
+
+const (
+	shopTimeouts = 60
+	shopBadCasts = 120
+	shopArrivals = 40
+)
+
+// startShop builds the broker of the guides: orders has a consumer, billing has a binding that matches nothing, and
+// orders.dlq has a steady cause and a new one.
+func startShop(t *testing.T) *publishing {
+	p := startPublishing(t)
+	_, err := p.ch.QueueDelete("q", false, false, false)
+	noError(t, err)
+
+	p.fill(t, "orders.dlq", false, nil, 0)
+	p.fill(t, "orders", false, amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "orders.dlq"}, 0)
+	p.fill(t, "billing", false, nil, 0)
+	noError(t, p.ch.ExchangeDeclare("events", "headers", true, false, false, false, nil))
+	noError(t, p.ch.QueueBind("orders", "", "events", false, amqp.Table{"x-match": "all", "event": "order.placed"}))
+	noError(t, p.ch.QueueBind("billing", "", "events", false, amqp.Table{"x-match": "all", "event": "order.placed", "event-version": "2"}))
+
+	deliveries, err := p.ch.Consume("orders", "application", true, false, false, false, nil)
+	noError(t, err)
+	go func() {
+		for open := true; open; {
+			_, open = <-deliveries
+		}
+	}()
+
+	release := time.Date(2026, time.March, 2, 14, 0, 0, 0, time.UTC)
+	for i := range shopTimeouts {
+		m := shopOrder(i, release.Add(time.Duration(i-50)*6*time.Minute))
+		p.deadLetter(t, m, "java.net.SocketTimeoutException", "Read timed out", "shop.StockClient.reserve(StockClient.java:88)")
+	}
+	for i := range shopBadCasts {
+		m := shopOrder(shopTimeouts+i, release.Add(time.Duration(i)*30*time.Second))
+		m.AppId = "checkout"
+		m.Headers["retries"] = fmt.Sprint(m.Headers["retries"])
+		p.deadLetter(t, m, "java.lang.ClassCastException", "String cannot be cast to Integer", "shop.OrderListener.onOrder(OrderListener.java:42)")
+	}
+	p.untilWaiting(t, "orders.dlq", shopTimeouts+shopBadCasts)
+	return p
+}
+
+func shopOrder(i int, sent time.Time) amqp.Publishing {
+	return amqp.Publishing{
+		AppId: []string{"checkout", "marketplace"}[i%2], CorrelationId: fmt.Sprint("c-", i), ContentType: "application/json", Timestamp: sent,
+		Headers: amqp.Table{
+			"event": "order.placed", "event-version": int32(2), "express": i%5 == 0,
+			"retries":  []int32{0, 0, 1, 0, 2, 0, 3}[i%7],
+			"tenant":   []string{"acme", "globex", "initech"}[i%3],
+			"total":    amqp.Decimal{Scale: 2, Value: []int32{1999, 4250, 750, 12900}[i%4]},
+			"shipping": amqp.Table{"country": "DE", "weight": 1.25},
+		},
+		Body: fmt.Appendf(nil, `{"order":"ORD-%d","items":%d}`, 1000+i, 1+i%4),
+	}
+}
+
+func (p *publishing) deadLetter(t *testing.T, m amqp.Publishing, exception, text, frame string) {
+	m.Headers["x-exception-message"] = text
+	m.Headers["x-exception-stacktrace"] = fmt.Sprintf("%s: %s\n\tat %s\n", exception, text, frame)
+	m.Headers["x-death"] = []any{amqp.Table{
+		"reason": "rejected", "queue": "orders", "count": int64(1), "exchange": "events", "routing-keys": []any{"order.placed"}, "time": m.Timestamp,
+	}}
+	noError(t, p.ch.Publish("", "orders.dlq", false, false, m))
+}
+
+// takeGuidePicture follows a guide's steps on the page, and saves what they lead to.
+func takeGuidePicture(t *testing.T, name, site string) {
+	if name == guidePrefix+"browse" { // the README shows it too
+		site = demoOfFive(t)
+	}
+	user := &newcomer{t: t, ctx: browsertest.Start(t), site: site, unwatch: func() {}}
+	noError(t, browsertest.Viewport(user.ctx, 1280, 720, "light"))
+	do(t, user.ctx, "log in", navigate(strings.Replace(site, "//", "//alice:secret@", 1)))
+	user.open("/")
+	defer user.leave()
+
+	switch strings.TrimPrefix(name, guidePrefix) {
+	case "browse":
+		until(t, user.ctx, "a screenful", `document.querySelectorAll("#rows tr[data-seq]").length > 120`)
+		user.open("/s/orders/?facet=app-version&facet=tenant")
+		user.tick("acme", "tenant = 'acme'")
+		user.tick("globex", "tenant IN ('acme', 'globex')")
+		user.saveGuidePicture(guidePrefix + "facets")
+
+		user.open("/")
+		do(t, user.ctx, "open a message", chromedp.Click("#rows tr:nth-child(5) a"))
+		user.reads("#inspector", "event-version")
+	case "find":
+		user.reads("#cause-list", "was int32")
+		user.find("ORD-1042")
+		do(t, user.ctx, "open the match", chromedp.Click("#rows a"))
+		user.hit("Body")
+		user.reads("#inspector", "ORD-1042")
+	case "route":
+		do(t, user.ctx, "open a message", chromedp.Click(`#rows [data-seq="38"] a`))
+		user.hit("Route")
+		user.reads("#inspector", "billing")
+	case "failures":
+		user.reads("#cause-list", "was int32")
+		user.click("ClassCastException")
+		user.reads("#explanations", "retries")
+	case "redrive":
+		user.reads("#cause-list", "was int32")
+		user.click("ClassCastException")
+		user.click("Redrive them as int32…")
+		user.reads("main", "Try 5")
+	case "team":
+		user.reads("#dead-letters", "180")
+	}
+
+	user.pointAt(2, 2)
+	user.saveGuidePicture(name)
+}
+
+func (p *newcomer) saveGuidePicture(name string) {
+	picture, err := chromedp.Run(p.ctx, chromedp.CaptureScreenshot())
+	noError(p.t, err)
+	noError(p.t, os.WriteFile(filepath.Join(manualDir, name+".png"), picture, 0o600))
 }

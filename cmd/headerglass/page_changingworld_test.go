@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -169,20 +168,6 @@ func (w *changingWorld) deleteFromATerminal() {
 	w.holds[queue] = w.holds[queue][1:]
 }
 
-func (w *changingWorld) post(path string, form url.Values, answer any) {
-	form.Set("token", getJSON[struct{ Token string }](w.t, w.site+"/api/actions").Token)
-	resp, err := http.PostForm(w.site+path, form)
-	noError(w.t, err)
-	defer func() { _ = resp.Body.Close() }()
-
-	if resp.StatusCode >= http.StatusBadRequest {
-		w.t.Fatalf("%s %v: %s", path, form, resp.Status)
-	}
-	if answer != nil {
-		noError(w.t, json.NewDecoder(resp.Body).Decode(answer))
-	}
-}
-
 // refresh presses the button that the page offers.
 func (w *changingWorld) refresh() {
 	button := regexp.MustCompile(`name="do" value="(more|refresh)"`).FindSubmatch(get(w.t, w.site+"/failures", http.StatusOK))
@@ -235,17 +220,4 @@ func (w *changingWorld) equal() bool {
 	_, got := numbered(`"text":"(\d+)"`, string(get(w.t, w.site+"/api/values?of=$message_id&limit=1000&q=NOT+$left", http.StatusOK)))
 	page := string(get(w.t, w.site+"/failures", http.StatusOK))
 	return slices.Equal(got, want) && strings.Contains(page, fmt.Sprintf(">%d failed messages", len(want)))
-}
-
-// statusOnPage returns the text of the status in the top bar, followed by the clauses in its dialog.
-func statusOnPage(t *testing.T, address string) string {
-	t.Helper()
-	page := get(t, address, http.StatusOK)
-	button := regexp.MustCompile(`(?s)<button[^>]* id="status".*?</button>`).Find(page)
-	if details := regexp.MustCompile(`id="status-details">.*?</strong>(.*?)</p>`).FindSubmatch(page); details != nil {
-		button = slices.Concat(button, details[1])
-	}
-
-	text := regexp.MustCompile(`<[^>]*>`).ReplaceAll(button, nil)
-	return strings.Join(strings.Fields(string(text)), " ")
 }

@@ -1,35 +1,13 @@
 package main
 
 import (
-	"context"
-	"fmt"
 	"testing"
 
-	"github.com/chromedp/cdproto/input"
-	"github.com/chromedp/chromedp"
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
-
-func (p *newcomer) pointAt(x, y float64) {
-	p.t.Helper()
-	do(p.t, p.ctx, "move the mouse", chromedp.MouseEvent(input.DispatchMouseEventTypeMouseMoved, x, y))
-}
-
-// clickInList points at an element of a live list before it clicks. The list replaces its rows unless the pointer is
-// on them, and chromedp.Click would then ask for the position of an element that is gone.
-func clickInList(t *testing.T, ctx context.Context, selector string) {
-	t.Helper()
-	at := awaited[[]float64](t, ctx, selector, fmt.Sprintf(`(() => {
-		const box = document.querySelector(%q)?.getBoundingClientRect();
-		return box && [box.x + box.width / 2, box.y + box.height / 2];
-	})()`, selector))
-
-	point := chromedp.MouseEvent(input.DispatchMouseEventTypeMouseMoved, at[0], at[1])
-	do(t, ctx, "click "+selector, point, chromedp.MouseClickXY(at[0], at[1]))
-}
 
 func TestNodeAnOpenPageKeepsItselfCurrent(t *testing.T) {
 	t.Parallel()

@@ -5,8 +5,10 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 
 	"github.com/headerglass/headerglass/fieldtable/testtier"
+	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
@@ -26,16 +28,6 @@ func watchDemo(t *testing.T, rate string, width int64, rows uint64) *newcomer {
 	}
 	p.open("/?view=list")
 	return p
-}
-
-func (p *newcomer) awaitTrue(what, expression string) {
-	p.t.Helper()
-	until(p.t, p.ctx, what, `document.readyState === "complete" && `+expression)
-}
-
-func (p *newcomer) runScript(script string) {
-	p.t.Helper()
-	do(p.t, p.ctx, script, chromedp.Evaluate[chromedp.Void](script+", undefined"))
 }
 
 // openFirstRow clicks the first row in sight and returns its sequence number.
@@ -144,4 +136,212 @@ func TestPlaceIsKeptOnAPhone(t *testing.T) {
 	p.runScript("history.back()")
 	p.awaitTrue("the list is back", `document.documentElement.dataset.view === "list"`)
 	p.standsStillAt(position)
+}
+
+// hasParameter waits for a page whose URL has these values of a parameter, separated by commas.
+func (p *newcomer) hasParameter(name, values string) {
+	p.t.Helper()
+	p.awaitTrue(fmt.Sprintf("%s is %q", name, values),
+		fmt.Sprintf(`!document.documentElement.hidden && new URL(location).searchParams.getAll(%q).join() === %q`, name, values))
+}
+
+// leaveBy runs a script that leaves the page. It is deferred, because Chromium fails an evaluation whose page has gone.
+func (p *newcomer) leaveBy(script string) {
+	p.t.Helper()
+	p.runScript("setTimeout(() => " + script + ")")
+}
+
+func TestTheBoxShowsTheFilterThatIsOn(t *testing.T) {
+	p := watchDemo(t, "200", 1280, 50)
+	p.find("tenant = acme")
+	p.reads("#total", " of ")
+
+	do(t, p.ctx, "type on", chromedp.Click("#q"), chromedp.KeyEvent("x"))
+	p.awaitTrue("a draft is marked", `!!document.querySelector(".q.draft")`)
+	p.picture("draft")
+	do(t, p.ctx, "give up", chromedp.KeyEvent(kb.Escape+kb.Escape))
+	p.awaitTrue("the filter is back", `document.querySelector(".q:not(.draft) #q")?.value === "tenant = acme"`)
+
+	p.clickCross()
+	p.hasParameter("q", "")
+	p.awaitTrue("all are listed", `document.querySelector("#rows tr") && !document.querySelector("#total").innerText.includes(" of ")`)
+}
+
+func TestTheBoxKeepsItsWidthWhileTheRateChanges(t *testing.T) {
+	p := watchDemo(t, "200", 1280, 5)
+	p.reads("#status .rate", "/s")
+
+	widthAt := func(rate float64) float64 {
+		return eval[float64](t, p.ctx, fmt.Sprintf(`(() => {
+			document.querySelector("#status .rate").textContent = " · " + %q;
+			return document.querySelector("#q").getBoundingClientRect().width;
+		})()`, kit.Rate(rate)))
+	}
+	idle := widthAt(0)
+	p.picture("idle")
+	for _, rate := range []float64{0.2, 9.9, 10, 99, 100, 999} {
+		if got := widthAt(rate); got != idle {
+			t.Errorf("the box is %v px wide at %s, and %v px without arrivals", got, kit.Rate(rate), idle)
+		}
+	}
+}
+
+func TestAnInvalidFilterGoesWithItsError(t *testing.T) {
+	p := watchDemo(t, "200", 1280, 5)
+	for _, link := range []string{"Back to the list", "Raw"} {
+		p.open("/m/3?q=tenant+%3D+%28")
+		p.hit(link)
+		p.hasParameter("q", "")
+		p.awaitTrue("the box is empty after "+link, `!document.querySelector("#q").value && !document.querySelector("#q-error")`)
+	}
+}
+
+func TestTheListStaysAfterAMessageIsClosed(t *testing.T) {
+	p := watchDemo(t, "200", 1280, 50)
+	p.openFirstRow()
+	position := eval[string](t, p.ctx, listPosition)
+
+	p.hitAmong("#close", "Back")
+	do(t, p.ctx, "click into the box", chromedp.Click("#q"))
+	p.standsStillAt(position)
+
+	p.hitAmong("#live", "Resume")
+	p.awaitTrue("the list runs", fmt.Sprintf(`%s !== %q`, listPosition, position))
+}
+
+func TestARowThatComesAfterItsMessageIsMarked(t *testing.T) {
+	p := watchDemo(t, "1", 1280, 2)
+	seq := p.openFirstRow()
+	p.reads("#pill:not([hidden])", "new")
+	p.runScript(fmt.Sprintf(`htmx.ajax("GET", "/m/%d", {target: "#inspector", push: "true"})`, seq+1)) // as the arrow to a newer message does
+	p.showsMessage(seq+1, "headers")
+
+	p.hitAmong("#pill button", "Show")
+	p.awaitTrue("its row is marked", fmt.Sprintf(`document.querySelector("#rows .sel")?.dataset.seq === "%d"`, seq+1))
+}
+
+func TestBackReopensTheMessageThatAPageCameWith(t *testing.T) {
+	p := watchDemo(t, "200", 1280, 5)
+	p.open("/m/3")
+	p.hitAmong("#close", "Back")
+	p.awaitTrue("it is closed", `document.documentElement.dataset.view === "list"`)
+	p.runScript("history.back()")
+	p.showsMessage(3, "headers")
+}
+
+func TestTheNextMessageKeepsOrderAndScroll(t *testing.T) {
+	p := visitRestartable(t, startQueuesToOpen(t))
+	p.click("errors")
+	p.open("/s/errors/?q=rbs2-msg-id")
+	p.awaitRows(7)
+	p.runScript(`document.querySelector("#main").style.maxHeight = "400px"`)
+	seq := p.openFirstRow()
+
+	p.hitAmong("#inspector .summary nav > details:last-of-type summary", "More")
+	p.hit("A–Z")
+	p.hasParameter("order", "az")
+	p.runScript(`document.querySelector("#inspector").scrollTop = 40`)
+	do(t, p.ctx, "go down a row", chromedp.KeyEvent("j"))
+	p.showsMessage(seq-1, "headers")
+	p.hasParameter("order", "az")
+	p.awaitTrue("it is scrolled as far", `document.querySelector("#inspector").scrollTop === 40`)
+}
+
+func TestAnOpenedQueueOutlivesARestart(t *testing.T) {
+	x := startQueuesToOpen(t)
+	p := visitRestartable(t, x)
+	p.click("orders")
+	p.open("/s/orders/?q=tenant")
+	p.awaitRows(50)
+	seq := p.openFirstRow()
+	p.reads(".origin", "Failed 2026-11-02 07:50:10")
+	p.reads("#rows .sel", "07:50:10")
+
+	x.stop()
+	p.reads("#news", "No updates since")
+	p.hitAmong("#rows tr:not(.sel) a", "Message")
+	p.reads("#toast", "cannot be reached")
+	p.awaitTrue("the open message's row is marked", fmt.Sprintf(`document.querySelector("#rows .sel").dataset.seq === "orders:%d"`, seq))
+	p.picture("outage")
+
+	x.start()
+	p.reads("h1", "orders is not open")
+	p.click("Open orders…")
+	p.click("Open queue")
+	p.reads(".origin", fmt.Sprint("message ", seq))
+	p.hasParameter("q", "tenant")
+
+	p.leaveBy("history.back()")
+	p.reads("#ask", "orders")
+	p.click("Open queue")
+	p.reads(".origin", fmt.Sprint("message ", seq))
+}
+
+func TestEachQueueKeepsItsColumns(t *testing.T) {
+	p := visitRestartable(t, startQueuesToOpen(t))
+	p.click("errors")
+	p.click("Queues")
+	p.click("orders")
+	p.open("/s/orders/?cols=tenant&cols=%24exchange&q=tenant")
+	p.hitAmong("th[data-column=tenant] a", "Remove")
+	p.hasParameter("cols", "$exchange")
+	p.picture("columns")
+
+	p.click("Queues")
+	p.reads(".picker", "orders")
+	p.click("Messages")
+	p.awaitTrue("the queue is back", `location.pathname === "/s/orders/"`)
+	p.hasParameter("cols", "$exchange")
+	p.hasParameter("q", "tenant")
+
+	for _, visit := range [][2]string{
+		{"/s/orders/?cols=retries", "retries"},
+		{"/s/errors/?view=list", ""},
+		{"/s/orders/?view=list", "$exchange"},
+	} {
+		p.runScript("window.left = true")
+		p.leaveBy(fmt.Sprintf("location.assign(%q)", visit[0]))
+		p.awaitTrue("the next page", "!window.left")
+		p.hasParameter("cols", visit[1])
+	}
+
+	p.click("Reset columns")
+	p.hasParameter("cols", "")
+	p.open("/s/orders/?q=tenant")
+	p.hasParameter("cols", "")
+}
+
+func TestAListThatOpensEmptyFitsTheTimesOfItsFirstMessages(t *testing.T) {
+	x := startQueuesToOpen(t)
+	p := visitRestartable(t, x)
+	p.open("/queues?look=empty")
+	p.click("Open queue")
+	p.reads("thead .time", "Read")
+
+	publishDotnet(t, x.broker, "empty")
+	p.awaitRows(12)
+	p.reads("thead .time", "Time")
+	p.awaitTrue("the times fit", `[...document.querySelectorAll(".rows .time")].every((cell) => cell.scrollWidth <= cell.clientWidth)`)
+}
+
+func TestAQueueThatIsClosedElsewhereOffersToOpenAgain(t *testing.T) {
+	x := startQueuesToOpen(t)
+	p := visitRestartable(t, x)
+	p.click("orders")
+	p.awaitRows(50)
+
+	p.runScript(`fetch("/queues", {method: "POST", body: new URLSearchParams({
+		do: "end", source: "orders", token: document.querySelector("[name=token]").value})})`)
+	p.reads("h1", "orders is not open")
+}
+
+func TestTheDemosMenuIsQuiet(t *testing.T) {
+	p := visit(t, demoOfFive(t))
+	eventual(t, "a built-in watch counts", func() bool {
+		counts := getJSON[struct{ Watches []struct{ Matches int } }](t, p.site+"/api/watches").Watches
+		return counts[len(counts)-1].Matches > 0
+	})
+
+	p.open("/")
+	p.awaitTrue("the count is shown in the menu alone", `document.querySelector("#views b") && !document.querySelector("#more .above")`)
 }

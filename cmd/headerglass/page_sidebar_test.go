@@ -42,11 +42,6 @@ func (p *newcomer) clickInLine(value, control, filter string) (top float64) {
 	return at[2]
 }
 
-func (p *newcomer) tick(value, filter string) {
-	p.t.Helper()
-	p.clickInLine(value, ".check", filter)
-}
-
 func (p *newcomer) hasTicked(values string) {
 	p.t.Helper()
 	p.awaitTrue("ticked are "+values, fmt.Sprintf(
@@ -114,4 +109,9 @@ func TestNodeFilterByClickingWhileMessagesArrive(t *testing.T) {
 
 	stop()
 	q.expectUndisturbed()
+}
+
+func (p *newcomer) tick(value, filter string) {
+	p.t.Helper()
+	p.clickInLine(value, ".check", filter)
 }

@@ -1,11 +1,7 @@
 package main
 
 import (
-	"context"
-	"fmt"
 	"net/http"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -15,85 +11,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/testtier"
-	"github.com/headerglass/headerglass/web/browsertest"
 )
-
-// visit starts a browser at a site's first page. The test fails if the browser complains, or if it
-// ends the server before the visitor has left.
-func visit(t *testing.T, site string) *newcomer {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(sharedBrowser.Tab(t), 5*time.Minute)
-	t.Cleanup(cancel)
-	if err := browsertest.Viewport(ctx, 1440, 900, "light"); err != nil {
-		t.Fatal(err)
-	}
-	p := &newcomer{t: t, ctx: ctx, site: site, unwatch: browsertest.Watch(t, ctx)}
-	t.Cleanup(func() {
-		if p.unwatch == nil || t.Failed() {
-			return
-		}
-		resp, err := http.Get(site + "/healthz") // #nosec G107 -- the test's own server
-		if err != nil {
-			t.Fatalf("call leave before ending the server, or a poll of the page may fail the test: %v", err)
-		}
-		_ = resp.Body.Close()
-	})
-	p.open("/")
-	return p
-}
-
-// leave closes the page, so that the server can be ended.
-func (p *newcomer) leave() {
-	p.t.Helper()
-	p.unwatch()
-	p.unwatch = nil
-	do(p.t, p.ctx, "leave", navigate("about:blank"))
-}
-
-func (p *newcomer) open(path string) {
-	p.t.Helper()
-	p.steps = 0
-	do(p.t, p.ctx, "open "+path, navigate(p.site+path))
-}
-
-// reads waits until an element has a text, on a page that is not about to reload.
-func (p *newcomer) reads(selector, text string) {
-	p.t.Helper()
-	until(p.t, p.ctx, selector+" says "+text, fmt.Sprintf(`document.readyState === "complete" &&
-		!("reload" in document.documentElement.dataset) && document.querySelector(%q)?.innerText.includes(%q)`, selector, text))
-}
-
-// audit runs axe in both themes, checks that a phone shows the page's whole width, and keeps a screenshot of each.
-func (p *newcomer) audit(name string) {
-	p.t.Helper()
-	for _, screen := range []struct {
-		width  int64
-		scheme string
-	}{{390, "dark"}, {390, "light"}, {1440, "dark"}, {1440, "light"}} {
-		if err := browsertest.Viewport(p.ctx, screen.width, 900, screen.scheme); err != nil {
-			p.t.Fatal(err)
-		}
-		if screen.width > 390 {
-			browsertest.Axe(p.t, p.ctx, name)
-		} else if over := eval[int](p.t, p.ctx, `Math.max(...[...document.querySelectorAll("html, main.page, .cause-head")].map((e) => e.scrollWidth - e.clientWidth))`); over > 0 {
-			p.t.Errorf("%s is %d px wider than a phone", name, over)
-		}
-		picture, err := chromedp.Run(p.ctx, chromedp.CaptureScreenshot())
-		if err == nil {
-			err = os.WriteFile(filepath.Join(p.t.ArtifactDir(), fmt.Sprintf("%s-%d-%s.png", name, screen.width, screen.scheme)), picture, 0o600)
-		}
-		if err != nil {
-			p.t.Fatal(err)
-		}
-	}
-}
-
-// find types a text into the search box, which is one click, and presses Enter.
-func (p *newcomer) find(text string) {
-	p.t.Helper()
-	p.steps++
-	do(p.t, p.ctx, "search for "+text, chromedp.Click("#q"), chromedp.SendKeys("#q", text+kb.Enter))
-}
 
 func (p *newcomer) firstRowIsInTheTopThird() {
 	p.t.Helper()
@@ -187,10 +105,6 @@ func (p *publishing) backlogFromURL(t *testing.T, quorum bool) {
 	user.leave()
 	end()
 	p.untilWaiting(t, "orders.dlq", backlogSize)
-}
-
-func deadLetterQueueKinds() map[string]amqp.Table {
-	return map[string]amqp.Table{"classic": nil, "quorum": {"x-queue-type": "quorum"}}
 }
 
 func TestNodeBacklogFromTheBrokersURL(t *testing.T) {

@@ -11,16 +11,6 @@ import (
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
-// visitOnLaptop is visit at 1280 × 800. It does not check the console, where each refused form leaves an error.
-func visitOnLaptop(t *testing.T, site string) *newcomer {
-	t.Helper()
-	p := visit(t, site)
-	p.unwatch()
-	p.unwatch = nil
-	noError(t, browsertest.Viewport(p.ctx, 1280, 800, "light"))
-	return p
-}
-
 func (p *newcomer) fillIn(name, keys string) {
 	p.t.Helper()
 	do(p.t, p.ctx, "fill in "+name, chromedp.SendKeys("#step [name="+name+"]", keys))

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
 
@@ -17,26 +16,6 @@ import (
 )
 
 const shiftKey = 8
-
-// clickBox clicks the checkbox of a row with the pointer. The key may lack its queue.
-func (p *newcomer) clickBox(key string, modifiers int64) {
-	p.t.Helper()
-	spot := fmt.Sprintf(`(() => {
-		const box = document.querySelector('#rows :is([data-seq="%[1]s"], [data-seq$=":%[1]s"]) .pick input');
-		if (!box || !document.querySelector("#chosen").textContent) return null;
-		box.scrollIntoView({ block: "nearest" });
-		const { x, y } = box.getBoundingClientRect();
-		return [x + 7, y + 7];
-	})()`, key)
-	at := awaited[[]float64](p.t, p.ctx, "the checkbox of "+key, spot)
-
-	for _, kind := range []input.DispatchMouseEventType{"mousePressed", "mouseReleased"} {
-		_, err := chromedp.Call(p.ctx, input.DispatchMouseEvent, input.DispatchMouseEventParams{
-			Type: kind, X: at[0], Y: at[1], Button: "left", ClickCount: 1, Modifiers: modifiers,
-		})
-		noError(p.t, err)
-	}
-}
 
 func (p *newcomer) pressKey(key string, modifiers int64) {
 	p.t.Helper()
@@ -59,19 +38,6 @@ func (p *newcomer) confirmDelete(count int) {
 	do(p.t, p.ctx, "type the count", chromedp.SendKeys(`input[name=count]`, fmt.Sprint(count)))
 	p.hitAmong("button.go", fmt.Sprint("Delete ", count))
 	p.reads("#step", "deleted.")
-}
-
-func (p *newcomer) openWithoutScripts(path string) {
-	p.t.Helper()
-	allowScripts := func(allowed bool) {
-		_, err := chromedp.Call(p.ctx, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: !allowed})
-		noError(p.t, err)
-	}
-
-	allowScripts(false)
-	p.open(path)
-	allowScripts(true) // for the test's own waits; the page's scripts have not run
-	p.awaitTrue("the page has no scripts", `!document.documentElement.matches(".js")`)
 }
 
 func TestNodeRowsAreChosenInTheList(t *testing.T) {

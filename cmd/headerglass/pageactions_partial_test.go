@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
 	"net/url"
@@ -19,44 +18,6 @@ type pageJob struct {
 	Plan      []string
 	Done      int
 	pageCounts
-}
-
-type pageCounts struct {
-	Count, Others int
-	Partial       bool
-	Unknown       bool `json:"others_unknown"`
-}
-
-// step posts a form such as "do=move&to=q", and returns the job once it waits or has ended.
-func (w *changingWorld) step(path, form string) (job pageJob) {
-	w.t.Helper()
-	values, err := url.ParseQuery(form)
-	noError(w.t, err)
-
-	var jobs struct{ Actions []pageJob }
-	w.post(path, values, &jobs)
-	eventual(w.t, "the step ends", func() bool {
-		job = getJSON[struct{ Actions []pageJob }](w.t, w.site+"/api/actions?id="+jobs.Actions[0].ID).Actions[0]
-		return job.Stage == "planned" || job.Stage == "ended"
-	})
-	return job
-}
-
-func (w *changingWorld) expectPlan(filter, form string, want pageCounts) pageJob {
-	w.t.Helper()
-	job := w.step("/api/actions?q="+url.QueryEscape(filter), form)
-	if job.pageCounts != want {
-		w.t.Fatalf("%q, %s: got %+v, want %+v; the plan is %q", filter, form, job.pageCounts, want, job.Plan)
-	}
-	return job
-}
-
-func (w *changingWorld) carryOut(plan pageJob) {
-	w.t.Helper()
-	job := w.step("/api/actions?id="+plan.ID, fmt.Sprint("do=confirm&count=", plan.Count))
-	if job.Done != plan.Count || job.pageCounts != plan.pageCounts {
-		w.t.Fatalf("got %+v, want the end of %+v", job, plan)
-	}
 }
 
 func TestNodePartialPlanOffersTheOthersOnThePage(t *testing.T) {

@@ -44,21 +44,6 @@ func relayedOrder() string {
 		lineWith("order", `,"method":"deliver"`) + lineWith("order", `,"method":"return"`)
 }
 
-func wantSaid(t *testing.T, said string, wants ...string) {
-	t.Helper()
-	for _, want := range wants {
-		if !strings.Contains(said, want) {
-			t.Errorf("%q is not in:\n%s", want, said)
-		}
-	}
-}
-
-// dryRun needs no broker.
-func dryRun(t *testing.T, args ...string) (code int, said string) {
-	t.Helper()
-	return dryRunWith(t, nil, args...)
-}
-
 func dryRunWith(t *testing.T, env environment, args ...string) (code int, said string) {
 	t.Helper()
 	code, out, errs := runCLIWith(t, env, "", append([]string{"publish", "--dry-run", "--exchange", ""}, args...)...)

@@ -4,12 +4,10 @@ import (
 	"bufio"
 	"bytes"
 	"compress/gzip"
-	"context"
 	"encoding/json"
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
@@ -49,22 +47,6 @@ func (p *publishing) fillOrders(t *testing.T, queue string, args amqp.Table) {
 	p.untilWaiting(t, queue, queryOrders)
 }
 
-// asked runs a command that must succeed, and returns its output.
-func asked(t *testing.T, input string, args ...string) string {
-	t.Helper()
-	return askedWith(t, nil, input, args...)
-}
-
-// askedWith is asked with environment variables.
-func askedWith(t *testing.T, env environment, input string, args ...string) string {
-	t.Helper()
-	code, out, errs := runCLIWith(t, env, input, args...)
-	if code != exitOK {
-		t.Fatalf("%q: exit code %d: %s", args, code, errs)
-	}
-	return out
-}
-
 // expectAnswers asks the same questions of a source that has what fillOrders published.
 func expectAnswers(t *testing.T, env environment, after func(), source ...string) {
 	t.Helper()
@@ -98,12 +80,6 @@ func expectAnswers(t *testing.T, env environment, after func(), source ...string
 		}
 	}
 	after()
-}
-
-func childCommand(ctx context.Context, args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, os.Args[0], append([]string{"-test.run=^TestChild$", "--"}, args...)...) // #nosec G204 G702 -- this binary
-	cmd.Env = append(os.Environ(), "TEST_CHILD=1")
-	return cmd
 }
 
 func TestNodeQuery(t *testing.T) {

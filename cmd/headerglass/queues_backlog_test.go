@@ -71,12 +71,6 @@ func (p *publishing) makeBacklog(t *testing.T, args amqp.Table) {
 	p.untilWaiting(t, "orders.dlq", backlogSize)
 }
 
-type coverageAnswer struct {
-	Complete        bool
-	Searched, Total int
-	Why             string
-}
-
 // TestNodeBacklog goes from a full dead-letter queue to its causes by pointer, without the management API.
 func TestNodeBacklog(t *testing.T) {
 	p := startPublishing(t)

@@ -14,47 +14,10 @@ import (
 	"github.com/headerglass/headerglass/web/watch"
 )
 
-// startTracing switches the firehose on in the test's virtual host.
-func (p *publishing) startTracing(t *testing.T) {
-	t.Helper()
-	parsed, err := url.Parse(p.url)
-	noError(t, err)
-	sharedNode.Node(t).TraceOn(t, parsed.Path[1:])
-}
-
-// follow starts an explorer that allows actions.
-func (a *actingOn) follow(args ...string) (w *changingWorld, end func()) {
-	site, end := startPicking(a.t, append(args, "--allow-actions", "--journal", a.journal)...)
-	return &changingWorld{actingOn: a, site: site}, end
-}
-
 // rejectMore adds to the dead letters of deadLetters.
 func (a *actingOn) rejectMore(from, to int) {
 	a.put("shop", "order.placed", from, to)
 	a.take("orders", to-from, true)
-}
-
-func awaitMatches(t *testing.T, site, filter string, want int) {
-	t.Helper()
-	eventual(t, fmt.Sprint(want, " messages match ", filter), func() bool {
-		return getJSON[struct{ Count int }](t, site+"/api/count?q="+url.QueryEscape(filter)).Count == want
-	})
-}
-
-// actOnPage plans an action, confirms it for so many messages, and waits for its end.
-func (w *changingWorld) actOnPage(filter string, form url.Values, count int) {
-	w.t.Helper()
-	type jobs struct{ Actions []struct{ ID, Stage string } }
-	var planned jobs
-	w.post("/api/actions?q="+url.QueryEscape(filter), form, &planned)
-
-	job := "/api/actions?id=" + planned.Actions[0].ID
-	await := func(stage string) {
-		eventually.Equal(w.t, hangTimeout, "the action is "+stage, func() string { return getJSON[jobs](w.t, w.site+job).Actions[0].Stage }, stage)
-	}
-	await("planned")
-	w.post(job, url.Values{"do": {"confirm"}, "count": {fmt.Sprint(count)}}, nil)
-	await("ended")
 }
 
 const (

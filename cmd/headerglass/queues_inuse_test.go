@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -17,35 +16,6 @@ import (
 	"github.com/headerglass/headerglass/web/eventually"
 	"github.com/headerglass/headerglass/web/history"
 )
-
-// busyQueue is the queue "orders", bound to the exchange "shop", and its application.
-type busyQueue struct {
-	*publishing
-	t                     *testing.T
-	sent                  int64
-	received, redelivered atomic.Int64
-}
-
-func startBusyQueue(t *testing.T, queueArgs, exchangeArgs amqp.Table) *busyQueue {
-	t.Helper()
-	q := &busyQueue{publishing: startPublishing(t), t: t}
-	q.fill(t, "orders", false, queueArgs, 0)
-	noError(t, q.ch.ExchangeDeclare("shop", "topic", true, false, false, false, exchangeArgs))
-	noError(t, q.ch.QueueBind("orders", "order.*", "shop", false, nil))
-
-	deliveries, err := q.ch.Consume("orders", "application", true, false, false, false, nil)
-	noError(t, err)
-	go func() {
-		for d := range deliveries {
-			if d.Redelivered {
-				q.redelivered.Add(1)
-			}
-			q.received.Add(1)
-		}
-	}()
-
-	return q
-}
 
 // startStuckQueue has a consumer that holds one message, and a backlog after it.
 func startStuckQueue(t *testing.T, backlog int) *busyQueue {
@@ -61,8 +31,6 @@ func startStuckQueue(t *testing.T, backlog int) *busyQueue {
 	return q
 }
 
-func (q *busyQueue) send(n int) { q.sendThrough("shop", "order.placed", n) }
-
 func (q *busyQueue) sendThrough(exchange, key string, n int) {
 	for range n {
 		q.sent++
@@ -76,37 +44,6 @@ func (q *busyQueue) awaitConsumed() {
 	q.untilWaiting(q.t, "orders", 0)
 }
 
-func (q *busyQueue) expectUndisturbed() {
-	q.t.Helper()
-	q.awaitConsumed()
-	if n := q.redelivered.Load(); n != 0 {
-		q.t.Errorf("the application got %d redeliveries, want none", n)
-	}
-}
-
-// explore opens the page of "headerglass URL ARGS".
-func (q *busyQueue) explore(args ...string) *newcomer {
-	q.t.Helper()
-	site, end := startPicking(q.t, append([]string{q.url}, args...)...)
-	q.t.Cleanup(end)
-	p := visit(q.t, site)
-	q.t.Cleanup(p.leave)
-
-	return p
-}
-
-func awaitCopy(t *testing.T, site string) checkedSource {
-	t.Helper()
-	return sourcesWhen(t, site, "the copy is bound", func(s checkedSource) bool {
-		return s.Copying != nil && s.Copying.Bindings > 0 && s.State == "consuming"
-	})
-}
-
-func (p *newcomer) awaitRows(n int) {
-	p.t.Helper()
-	until(p.t, p.ctx, fmt.Sprint(n, " rows"), fmt.Sprintf(`document.querySelectorAll("#rows tr[data-seq]").length === %d`, n))
-}
-
 // fitsPhoneAndDesktop checks that the page does not scroll sideways.
 func (p *newcomer) fitsPhoneAndDesktop(name string) {
 	p.t.Helper()
@@ -115,11 +52,6 @@ func (p *newcomer) fitsPhoneAndDesktop(name string) {
 		until(p.t, p.ctx, name+" fits", `document.documentElement.scrollWidth <= innerWidth`)
 		p.picture(fmt.Sprint(name, "-", width))
 	}
-}
-
-func shortfall(t *testing.T, site string) string {
-	t.Helper()
-	return getJSON[struct{ Coverage struct{ Why string } }](t, site+"/api/count").Coverage.Why
 }
 
 func expectShortfall(t *testing.T, site, want string) {

@@ -7,63 +7,7 @@ import (
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
-
-	"github.com/headerglass/headerglass/web/eventually"
 )
-
-// checkedSource is what /api/sources says about a source and its preflight check.
-type checkedSource struct {
-	Name, State, Error string
-	Mode               string
-	Adaptive           bool
-	Copying            *struct{ Bindings, Missed int }
-	Stored, Held       int
-	Pass               struct{ Read int }
-	Notes              []string
-	Preflight          *struct {
-		Verdict  string
-		Findings []struct{ Risk, Text string }
-	}
-}
-
-// sourcesWhen waits until the only source is as ok says, and returns it.
-func sourcesWhen(t *testing.T, site, what string, ok func(checkedSource) bool) (s checkedSource) {
-	t.Helper()
-	defer func() {
-		if t.Failed() {
-			t.Logf("the source: %+v", s)
-		}
-	}()
-	eventual(t, what, func() bool {
-		all := getJSON[struct{ Sources []checkedSource }](t, site+"/api/sources").Sources
-		if len(all) == 1 {
-			s = all[0]
-		}
-		return len(all) == 1 && ok(s)
-	})
-	return s
-}
-
-// fill declares a durable queue and publishes n messages to it.
-func (p *publishing) fill(t *testing.T, queue string, autoDelete bool, args amqp.Table, n int) {
-	t.Helper()
-	if _, err := p.ch.QueueDeclare(queue, true, autoDelete, false, false, args); err != nil {
-		t.Fatal(err)
-	}
-	for i := range n {
-		if err := p.ch.Publish("", queue, false, false, amqp.Publishing{Headers: amqp.Table{"i": i}}); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if args["x-queue-type"] != "stream" {
-		p.untilWaiting(t, queue, n)
-	}
-}
-
-func (p *publishing) untilWaiting(t *testing.T, queue string, n int) {
-	t.Helper()
-	eventually.Equal(t, hangTimeout, "the count of "+queue, func() int { return p.waitingIn(t, queue) }, n)
-}
 
 func TestNodeCompatPreflight(t *testing.T) {
 	t.Parallel()

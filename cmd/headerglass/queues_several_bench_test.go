@@ -1,12 +1,8 @@
 package main
 
 import (
-	"context"
 	"fmt"
-	"io"
-	"net/http"
 	"net/url"
-	"strings"
 	"testing"
 	"time"
 
@@ -14,27 +10,6 @@ import (
 
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 )
-
-// explore starts an explorer of the benchmark's broker. end returns when it has requeued everything.
-func (q *benchQueues) explore(tb testing.TB, flags ...string) (site string, end func()) {
-	ctx, stop := context.WithCancel(tb.Context())
-	out, done := &lineWriter{lines: make(chan string, 4)}, make(chan int)
-	args := append([]string{"--amqp", q.url, "--listen", "127.0.0.1:0"}, flags...)
-	go func() { done <- run(ctx, args, stdio{strings.NewReader(""), out, io.Discard, nil}) }()
-	return strings.TrimSpace(strings.TrimPrefix(<-out.lines, "headerglass:")), func() {
-		stop()
-		<-done
-	}
-}
-
-// answerHas reports whether the answer to a request contains a text.
-func answerHas(tb testing.TB, address, text string) bool {
-	resp, err := http.Get(address) // #nosec G107 -- the benchmark's own servers
-	noError(tb, err)
-	defer func() { _ = resp.Body.Close() }()
-	body, _ := io.ReadAll(resp.Body)
-	return strings.Contains(string(body), text)
-}
 
 // BenchmarkReadAll compares --dead-letters with a consumer that discards one queue after the other, and requeues each.
 func BenchmarkReadAll(b *testing.B) {

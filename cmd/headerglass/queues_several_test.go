@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -27,42 +26,12 @@ import (
 
 const outage = "java.net.ConnectException"
 
-// service declares a work queue with a dead-letter exchange of its own, and puts failures into its dead-letter queue:
-// old ones of a cause of its own, and then recent ones of the outage. Their bodies count from 0.
-func (a *actingOn) service(name, dlq string, args amqp.Table, old, recent int) {
-	noError(a.t, a.ch.ExchangeDeclare(name+".x", "fanout", true, false, false, false, nil))
-	a.queue(name, amqp.Table{"x-dead-letter-exchange": name + ".x"})
-	a.queue(dlq, args)
-	noError(a.t, a.ch.QueueBind(dlq, "", name+".x", false, nil))
-	a.put("", dlq, 0, old+recent, func(m *amqp.Publishing) {
-		i, _ := m.Headers["i"].(int32)
-		at, stack := time.Now().Add(-time.Duration(old-int(i))*time.Hour), "java.lang.IllegalStateException: bad\n\tat shop.Step"+string(rune('A'+len(dlq)%3))+".run(Step.java:1)"
-		if int(i) >= old {
-			at, stack = time.Now().Add(-time.Minute), outage+": Connection refused\n\tat shop.Database.open(Database.java:7)"
-		}
-		m.Headers["x-exception-message"], m.Headers["x-exception-stacktrace"] = "secret text", stack
-		m.Headers["x-death"] = []any{amqp.Table{
-			"reason": "rejected", "queue": name, "count": int64(1), "exchange": "", "routing-keys": []any{name}, "time": at,
-		}}
-	})
-	a.untilWaiting(a.t, dlq, old+recent)
-}
-
 func countTo(n int) string {
 	var numbers []string
 	for i := range n {
 		numbers = append(numbers, fmt.Sprint(i))
 	}
 	return strings.Join(numbers, " ")
-}
-
-func (a *actingOn) ask(want int, args ...string) (out, errs string) {
-	a.t.Helper()
-	code, out, errs := runCLI(a.t, "", append(args, "--amqp", a.url, "--management", a.management)...)
-	if code != want {
-		a.t.Fatalf("%q: exit code %d, want %d:\n%s%s", args, code, want, out, errs)
-	}
-	return out, errs
 }
 
 func TestNodeCompatSeveralQueuesInATerminal(t *testing.T) {
@@ -220,12 +189,6 @@ func estateRecent(i int) int {
 		return 10
 	}
 	return 0
-}
-
-// untilOverviewSays waits for the management API, which learns the depth of a quorum queue every 5 seconds.
-func untilOverviewSays(t *testing.T, site, text string) {
-	t.Helper()
-	eventual(t, "the overview says "+text, func() bool { return bytes.Contains(get(t, site+"/dead-letters", http.StatusOK), []byte(text)) })
 }
 
 func TestNodeCompatAllDeadLetterQueuesOnThePage(t *testing.T) {

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"net/http"
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -67,39 +66,6 @@ func TestNodeRedrive(t *testing.T) {
 	}
 }
 
-func (a *actingOn) exchange(name, kind string, bindings ...string) {
-	noError(a.t, a.ch.ExchangeDeclare(name, kind, true, false, false, false, nil))
-	for queueAndKey := range slices.Chunk(bindings, 2) {
-		noError(a.t, a.ch.QueueBind(queueAndKey[0], queueAndKey[1], name, false, nil))
-	}
-}
-
-// depths returns the queues of the virtual host that have messages.
-func (a *actingOn) depths() map[string]int {
-	var queues []struct{ Name string }
-	noError(a.t, a.node.API(http.MethodGet, "queues/"+a.vhost+"?disable_stats=true", nil, &queues))
-	all := map[string]int{}
-	for _, q := range queues {
-		if strings.HasPrefix(q.Name, "amq.gen-") { // an explorer's, and exclusive
-			continue
-		}
-		if n := a.waitingIn(a.t, q.Name); n > 0 {
-			all[q.Name] = n
-		}
-	}
-	return all
-}
-
-func (a *actingOn) expectOnly(want map[string]int) {
-	a.t.Helper()
-	for queue, n := range want {
-		a.untilWaiting(a.t, queue, n)
-	}
-	if got := a.depths(); !maps.Equal(got, want) {
-		a.t.Fatalf("the queues have %v, want %v", got, want)
-	}
-}
-
 func withHeaders(headers amqp.Table) func(*amqp.Publishing) {
 	return func(m *amqp.Publishing) { m.Headers = headers }
 }
@@ -142,11 +108,6 @@ func narrowPermissions(a *actingOn) {
 	if a.node.API(http.MethodGet, "exchanges/"+a.vhost+"/headerglass.to.q", nil, nil) == nil {
 		a.t.Error("a dry run has declared an exchange")
 	}
-}
-
-// park publishes a delivery to a queue with its headers, as a consumer does that has given up.
-func (a *actingOn) park(d amqp.Delivery, exchange, key string) {
-	noError(a.t, a.ch.Publish(exchange, key, false, false, amqp.Publishing{Headers: d.Headers, Body: d.Body}))
 }
 
 func waitingQueuesAreNoOrigin(a *actingOn) {

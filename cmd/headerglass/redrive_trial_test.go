@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -66,26 +65,7 @@ func runAtOnce(t *testing.T, tests map[string]func(*actingOn)) {
 	cases.Wait()
 }
 
-// work consumes a queue on a connection of its own until the test ends.
-func (a *actingOn) work(queue string, prefetch int, handle func(*amqp.Channel, amqp.Delivery)) {
-	conn, err := amqp.Dial(a.url)
-	noError(a.t, err)
-	ch, err := conn.Channel()
-	noError(a.t, err)
-	noError(a.t, ch.Qos(prefetch, 0, false))
-	deliveries, err := ch.Consume(queue, "", false, false, false, false, nil)
-	noError(a.t, err)
-
-	context.AfterFunc(a.t.Context(), func() { _ = conn.Close() })
-	go func() {
-		for d := range deliveries {
-			handle(ch, d)
-		}
-	}()
-}
-
-func acknowledging(_ *amqp.Channel, d amqp.Delivery) { _ = d.Ack(false) }
-func rejecting(_ *amqp.Channel, d amqp.Delivery)     { _ = d.Reject(false) }
+func rejecting(_ *amqp.Channel, d amqp.Delivery) { _ = d.Reject(false) }
 
 func trialFromParking(a *actingOn) {
 	a.deadLetters(20, nil)

@@ -40,15 +40,6 @@ func storedActions() []storedAction {
 	}
 }
 
-// numbers returns from to to-1, separated by spaces.
-func numbers(from, to int) string {
-	var all []string
-	for i := from; i < to; i++ {
-		all = append(all, fmt.Sprint(i))
-	}
-	return strings.Join(all, " ")
-}
-
 func TestRelease_JournalsOpenWhole(t *testing.T) {
 	t.Parallel()
 	dir := storedBy(t, "faf471e")

@@ -1,20 +1,11 @@
 package main
 
 import (
-	"archive/tar"
 	"bytes"
-	"compress/gzip"
-	"encoding/json"
-	"errors"
-	"flag"
 	"fmt"
 	"html"
-	"io"
-	"io/fs"
 	"maps"
 	"net/http"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"reflect"
 	"regexp"
@@ -30,93 +21,12 @@ import (
 	"github.com/headerglass/headerglass/web/history"
 )
 
-var releaseBinary = flag.String("release.binary", "", "start this binary, to record or check what a release does")
-
-// startReleased starts the program that -release.binary names, or else this one.
-func startReleased(t *testing.T, env []string, args ...string) *child {
-	t.Helper()
-	return startChildWith(t, func(cmd *exec.Cmd) {
-		cmd.Env = append(cmd.Env, env...)
-		if *releaseBinary != "" {
-			cmd.Path, cmd.Args = *releaseBinary, append([]string{*releaseBinary}, args...)
-		}
-	}, args...)
-}
-
-func noError(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-// storedBy unpacks the files that a release wrote; see testdata/releases/README.md.
-func storedBy(t *testing.T, release string) string {
-	t.Helper()
-	packed, err := fs.ReadFile(os.DirFS("testdata/releases"), release+".tar.gz")
-	noError(t, err)
-	unzipped, err := gzip.NewReader(bytes.NewReader(packed))
-	noError(t, err)
-	root, err := os.OpenRoot(t.TempDir())
-	noError(t, err)
-	defer func() { noError(t, root.Close()) }()
-	for files := tar.NewReader(unzipped); ; {
-		f, err := files.Next()
-		if errors.Is(err, io.EOF) {
-			return root.Name()
-		}
-		noError(t, err)
-		if f.Typeflag == tar.TypeReg {
-			data, err := io.ReadAll(files)
-			noError(t, errors.Join(err, root.MkdirAll(filepath.Dir(f.Name), 0o700)))
-			noError(t, root.WriteFile(f.Name, data, 0o600))
-		}
-	}
-}
-
-func contentsOf(t *testing.T, dir string) map[string]string {
-	t.Helper()
-	files, root := map[string]string{}, os.DirFS(dir)
-	noError(t, fs.WalkDir(root, ".", func(name string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
-			return err
-		}
-		data, err := fs.ReadFile(root, name)
-		files[name] = string(data)
-		return err
-	}))
-	return files
-}
-
 // storedMessage is what every format keeps of a message.
 type storedMessage struct {
 	Exchange   string
 	RoutingKey string `json:"routing_key"`
 	Header     []byte `json:"content_header_base64"`
 	Body       []byte `json:"body_base64"`
-}
-
-func readJSONL(t *testing.T, dir, name string) (messages []storedMessage) {
-	t.Helper()
-	data, err := fs.ReadFile(os.DirFS(dir), name)
-	noError(t, err)
-	for line := range bytes.Lines(data) {
-		var m storedMessage
-		noError(t, json.Unmarshal(line, &m))
-		messages = append(messages, m)
-	}
-	return messages
-}
-
-func exportOf(t *testing.T, path string, flags ...string) []storedMessage {
-	t.Helper()
-	dir := t.TempDir()
-	args := append([]string{"export", "--out", filepath.Join(dir, "x.jsonl"), path}, flags...)
-	code, _, said := runCLI(t, "", args...)
-	if code != exitOK || strings.Contains(said, "damaged") {
-		t.Fatalf("export %s: exit code %d: %s", path, code, said)
-	}
-	return readJSONL(t, dir, "x.jsonl")
 }
 
 // Each file has, byte for byte, the messages that its release listed in export.jsonl.
@@ -153,20 +63,6 @@ func TestRelease_SegmentFilesOpenWhole(t *testing.T) {
 	if n := len(exportOf(t, dir, "--q", "retries = 010 AND tenant = acme")); n != 10 {
 		t.Errorf("%d matches, want 10", n)
 	}
-}
-
-// ordersBroker returns a broker with n messages in the queue "orders".
-func ordersBroker(t *testing.T, n int) *demoserver.Server {
-	t.Helper()
-	broker, err := demoserver.Listen("127.0.0.1:0", demoserver.Config{})
-	noError(t, err)
-	t.Cleanup(func() { noError(t, broker.Close()) })
-	broker.Declare("orders")
-	broker.DeclareExchange("amq.topic", "topic")
-	for i := range n {
-		noError(t, broker.Publish(t.Context(), "orders", demoserver.Message{Body: fmt.Append(nil, "new ", i)}))
-	}
-	return broker
 }
 
 func TestRelease_ConfigAndViewsOpen(t *testing.T) {

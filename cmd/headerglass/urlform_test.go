@@ -12,9 +12,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/testtier"
-	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/broker"
-	"github.com/headerglass/headerglass/web/demoserver"
 )
 
 func TestURLFormBecomesFlags(t *testing.T) {
@@ -98,23 +96,6 @@ func TestManagementPortIsRecognized(t *testing.T) {
 	}
 }
 
-// brokerWithOneDeadLetter returns the URLs of a built-in broker and of its management API.
-func brokerWithOneDeadLetter(t *testing.T) (address, management string) {
-	t.Helper()
-	server, err := demoserver.Listen("127.0.0.1:0", demoserver.Config{Username: "al", Password: "hunter2"})
-	noError(t, err)
-	t.Cleanup(func() { _ = server.Close() })
-
-	server.Declare("orders")
-	server.Declare("orders.dlq")
-	server.ListDeadLetterQueue("orders", "orders.dlq")
-	noError(t, server.Publish(t.Context(), "orders.dlq", demoserver.Message{Header: wire.AppendContentHeaderPayload(nil, 0)}))
-
-	api := httptest.NewServer(server.Management())
-	t.Cleanup(api.Close)
-	return "amqp://al:hunter2@" + server.Addr().String(), api.URL
-}
-
 func TestURLFormReadsOrSuggestsAQueue(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct {
@@ -183,4 +164,49 @@ func firstErrorLine(t *testing.T, args []string) (line string) {
 	stop()
 	<-done
 	return line
+}
+
+func TestURLWorksAsItWasPasted(t *testing.T) {
+	t.Parallel()
+	for _, form := range []string{`"URL"`, " URL\r\n", "pyURL//"} {
+		address, api := brokerWithOneDeadLetter(t)
+		address = strings.Replace(form, "URL", address, 1)
+		env := environment{"HEADERGLASS_AMQP=" + address, "HEADERGLASS_MANAGEMENT='" + api + "'\n"}
+
+		for _, before := range []string{address, "--queue"} {
+			code, out, errs := runCLIWith(t, env, "", "query", before, "orders.dlq", "--count")
+			if code != exitOK || out != "1\n" {
+				t.Errorf("%q: exit code %d: %s%swant 1", before, code, out, errs)
+			}
+		}
+	}
+}
+
+func TestDotNetAddressGetsTheURLThatWasMeant(t *testing.T) {
+	t.Parallel()
+	for _, address := range []string{"rabbitmq://al:zq@h/v", "host=h;virtualHost=v;username=al;password=zq"} {
+		for _, line := range []string{"URL", "URL q", "query URL q", "query --amqp URL --queue q"} {
+			code, _, errs := runCLI(t, "", strings.Fields(strings.Replace(line, "URL", address, 1))...)
+			if code != exitUsage || !strings.Contains(errs, "Try: amqp://al:PASSWORD@h/v\nFor help") || strings.Contains(errs, "zq") {
+				t.Errorf("%s with %s: exit code %d: %s", line, address, code, errs)
+			}
+		}
+
+		if _, _, errs := runCLI(t, "", "version", address); strings.Contains(errs, "zq") {
+			t.Errorf("a stray argument shows the password: %s", errs)
+		}
+	}
+}
+
+func TestPasswordThatIsAWordLeavesOurSentenceWhole(t *testing.T) {
+	t.Parallel()
+	const want = `the broker refused the login of user "al": wrong user name or password`
+	address, _ := brokerWithOneDeadLetter(t)
+
+	for _, word := range []string{"wrong", "password", "user", "name", "broker", "login", "refused"} {
+		_, _, errs := runCLI(t, "", "query", strings.Replace(address, "hunter2", word, 1), "q", "--management", "off")
+		if !strings.Contains(errs, want) {
+			t.Errorf("%s: got %swant %s", word, errs, want)
+		}
+	}
 }
