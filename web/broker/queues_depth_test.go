@@ -25,15 +25,15 @@ type consumersAPI struct {
 }
 
 func (a consumersAPI) RoundTrip(r *http.Request) (*http.Response, error) {
-	describe := func(tags []string) (list []simJSON) {
+	describe := func(tags []string) (list []map[string]any) {
 		for _, tag := range tags {
-			list = append(list, simJSON{"consumer_tag": tag, "queue": simJSON{"name": busyQueue}})
+			list = append(list, map[string]any{"consumer_tag": tag, "queue": map[string]any{"name": busyQueue}})
 		}
 		return list
 	}
 
 	w := httptest.NewRecorder()
-	var resource any = simJSON{"consumer_details": append(describe(a.own), describe(a.others)...)}
+	var resource any = map[string]any{"consumer_details": append(describe(a.own), describe(a.others)...)}
 	if strings.HasPrefix(r.URL.Path, "/api/consumers/") {
 		resource = describe(a.own)
 	} else if a.failing {

@@ -1,4 +1,4 @@
-package action_test
+package simulation
 
 import (
 	"flag"
@@ -31,6 +31,7 @@ func TestPlantedBugs(t *testing.T) {
 		{"trial goes on where failures are dropped", "secondfailure.go", "path.dropped && !parked", "false"},
 		{"a plan replaces a colleague's", "deskconflicts.go", " && j.belongsTo(user)", ""},
 	} {
+		bug.File = "../../" + bug.File // in web/action
 		suite.Bugs = append(suite.Bugs, bug)
 	}
 	suite.Check(t, *plant)

@@ -1,4 +1,4 @@
-package action_test
+package simulation
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/action/internal/testhook"
 )
 
 // world is a broker with the queues of a history: the model, or a real node.
@@ -208,7 +209,7 @@ func (s *simulation) act(ctx context.Context, st step) *outcome {
 		}
 	}
 	r := action.Request{Verb: st.verb, Broker: counting{conn, p}, Queue: dlq, Journal: "journal", Limit: st.limit, DryRun: st.dryRun}
-	r.SetDisk(disk{s.root, p})
+	testhook.SetDisk(&r, disk{s.root, p})
 	switch {
 	case st.verb == action.Restore:
 		r.ID = s.actions[len(s.actions)-1-st.first].id

@@ -1,4 +1,4 @@
-package action_test
+package simulation
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/action/internal/testhook"
 )
 
 var (
@@ -88,7 +89,7 @@ func (s *wiredSimulation) request(verb action.Verb, p *process) action.Request {
 	r := action.Request{Verb: verb, Journal: "journal", User: "first", TrialWait: 2 * time.Second}
 	r.Broker = wiredConnection{&modelConnection{p: p}, s.wiredBroker}
 	r.Confirm = func(context.Context, *action.Plan) error { return nil }
-	r.SetDisk(disk{s.root, p})
+	testhook.SetDisk(&r, disk{s.root, p})
 	return r
 }
 

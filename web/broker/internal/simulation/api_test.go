@@ -1,6 +1,7 @@
-package broker
+package simulation
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"net/http"
@@ -224,4 +225,12 @@ func (b *simBroker) messageStats(counters map[string]simCounter, query url.Value
 		return nil
 	}
 	return stats
+}
+
+// pause ends early if ctx is done.
+func pause(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
 }

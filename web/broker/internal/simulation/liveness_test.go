@@ -1,4 +1,4 @@
-package broker
+package simulation
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker"
 )
 
 // The invariants would let a reader show nothing for ever. Liveness is the other half: a minute after the last
@@ -79,7 +80,8 @@ func (s *simulation) refusedAtOpening() bool { return s.refusedReads() && !s.fol
 
 // gaveUp reports whether the reader has rightly stopped, because each of several lost connections has cost a delivery.
 func (s *simulation) gaveUp() bool {
-	return s.cutReads >= patienceBarren && s.status.Kind == KindUndeliverable
+	const mostCutReads = 2 // patienceBarren in web/broker
+	return s.cutReads >= mostCutReads && s.status.Kind == broker.KindUndeliverable
 }
 
 func (s *simulation) readsAreCostly() bool {

@@ -1,4 +1,4 @@
-package broker
+package simulation
 
 import (
 	"cmp"
@@ -22,8 +22,8 @@ var (
 // one instant, and which of several ready channels a select takes. If a failing seed passes, repeat it with -count.
 //
 // The real code that reads queues runs in virtual time, and a model of RabbitMQ 4.2 and 4.3 answers its AMQP and management
-// API requests. Workers come and go, the broker restarts, and headerglass's machine sleeps. siminvariants_test.go and
-// simliveness_test.go check these rules:
+// API requests. Workers come and go, the broker restarts, and headerglass's machine sleeps. invariants_test.go and
+// liveness_test.go check these rules:
 //   - A result that is reported as complete has every message.
 //   - No message is stored twice, and every message that was read is requeued.
 //   - A queue that an application uses is not read without the user's consent.
@@ -36,7 +36,7 @@ var (
 //   - 3009210: a traced message is stored again after two restarts of the broker.
 //
 // Queues with a length limit are not covered. If you change the code that decides when to read a queue, also add a case
-// to the files in internal/reading/testdata.
+// to the files in ../reading/testdata.
 func TestSimulation(t *testing.T) {
 	for i := range cmp.Or(*simHistories, testtier.Pick[uint64](20, 100)) {
 		simulateSeed(t, *simSeed+i)

@@ -1,4 +1,4 @@
-package broker
+package simulation
 
 import (
 	"bufio"
@@ -17,6 +17,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/encode"
 	"github.com/headerglass/headerglass/fieldtable/wire"
+	"github.com/headerglass/headerglass/web/broker"
 	"github.com/headerglass/headerglass/web/broker/internal/declare"
 )
 
@@ -28,9 +29,16 @@ const (
 	simBasicClass      = 60
 )
 
+// The consumer tags of headerglass, as a broker sees them.
+const (
+	consumerTag = "headerglass"
+	probeTag    = consumerTag + " probe"
+)
+
 // simConn is a connection of the reader to a simBroker.
 type simConn struct {
-	scriptConn
+	net.Conn
+	out      chan []byte // frames for writeDelayed; nil closes the connection
 	broker   *simBroker
 	channels map[uint16]*simChannel
 	closed   bool
@@ -56,7 +64,7 @@ func (b *simBroker) dial(context.Context, string, string) (net.Conn, error) {
 	}
 
 	client, server := net.Pipe()
-	c := &simConn{scriptConn: scriptConn{Conn: server, out: make(chan []byte, 1<<11)}, broker: b, channels: map[uint16]*simChannel{}}
+	c := &simConn{Conn: server, out: make(chan []byte, 1<<11), broker: b, channels: map[uint16]*simChannel{}}
 	b.conns = append(b.conns, c)
 	go c.serve()
 	go c.writeDelayed()
@@ -85,6 +93,10 @@ func (c *simConn) writeDelayed() {
 			_, _ = c.Write(f.bytes)
 		}
 	}
+}
+
+func (c *simConn) method(channel, class, method uint16, args []byte) {
+	c.out <- wire.AppendMethod(nil, channel, class, method, args)
 }
 
 func (c *simConn) serve() {
@@ -126,7 +138,7 @@ func (c *simConn) greet() {
 }
 
 func (c *simConn) beat() {
-	c.broker.after(DefaultHeartbeat/2, func() {
+	c.broker.after(broker.DefaultHeartbeat/2, func() {
 		if !c.closed {
 			c.out <- wire.AppendHeartbeat(nil)
 			c.beat()
@@ -144,7 +156,7 @@ func (c *simConn) drop() {
 	c.broker.private = slices.DeleteFunc(c.broker.private, func(q *simQueue) bool { return q.owner == c })
 
 	c.closed = true
-	c.hangUp()
+	c.out <- nil
 	close(c.out)
 }
 
@@ -379,7 +391,8 @@ func (ch *simChannel) flush(n int) {
 			Channel: ch.id, ConsumerTag: []byte(m.holder.tag), DeliveryTag: ch.lastTag, Redelivered: m.deliveries > 1,
 			Exchange: []byte(m.exchange), RoutingKey: []byte(m.key),
 		})
-		frames = wire.AppendContentHeader(frames, ch.id, content(headers, []byte(m.body)))
+		content := wire.AppendContentHeaderPayload(nil, uint64(len(m.body)), wire.Property{Name: "headers", Raw: headers})
+		frames = wire.AppendContentHeader(frames, ch.id, content)
 		ch.conn.out <- wire.AppendFrame(frames, wire.FrameBody, ch.id, []byte(m.body))
 
 		if m.holder.queue == b.queue {
@@ -424,7 +437,10 @@ func (ch *simChannel) settle(last uint64, multiple, requeue bool) {
 
 func (ch *simChannel) refuse(code uint16, text string) {
 	ch.end()
-	ch.conn.close(ch.id, code, text)
+
+	cause := []byte{0, simBasicClass, 0, 20} // basic.consume
+	args := slices.Concat(binary.BigEndian.AppendUint16(nil, code), simShortString(text), cause)
+	ch.conn.method(ch.id, simChannelClass, 40, args) // close
 }
 
 func (ch *simChannel) end() {

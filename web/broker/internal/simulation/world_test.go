@@ -1,4 +1,4 @@
-package broker
+package simulation
 
 import (
 	"context"
@@ -14,6 +14,8 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker"
+	"github.com/headerglass/headerglass/web/broker/internal/testhook"
 )
 
 // simReader is a way to open the queue.
@@ -33,7 +35,7 @@ type simulation struct {
 	kind   simReader
 	began  time.Time
 
-	reader  *Consumer // nil until open
+	reader  *broker.Consumer // nil until open
 	archive *archive.Archive
 	stop    func()
 
@@ -107,23 +109,20 @@ func (s *simulation) wait(d time.Duration) {
 
 func (s *simulation) open() {
 	s.archive = archive.New(archive.Config{})
-	cfg := Config{
+	cfg := broker.Config{
 		URL: "amqp://127.0.0.1:1/", Queue: simQueueName, Archive: s.archive,
-		Adaptive: s.kind != simPeeking, Asks: s.kind == simAsking, Snapshot: s.kind == simSnapshot, ungathered: true,
-		AcceptRedeliveryCount: s.broker.CountAccepted, random: s.jitter,
+		Adaptive: s.kind != simPeeking, Asks: s.kind == simAsking, Snapshot: s.kind == simSnapshot,
+		AcceptRedeliveryCount: s.broker.CountAccepted,
 	}
 	if s.kind == simAsking { // as an explorer; a script takes the path of an unshared connection
-		cfg.Hosts = &Hosts{}
+		cfg.Hosts = &broker.Hosts{}
 	}
 	if !s.broker.NoAPI {
 		cfg.ManagementURL = "http://127.0.0.1:1"
 	}
-	reader, err := New(cfg)
+	consumer, err := testhook.NewConsumer(cfg, testhook.Environment{Dial: s.broker.dial, Management: s.broker, Random: s.jitter})
 	must(s.t, err)
-	reader.dialer.Reach = s.broker.dial
-	if reader.api() != nil {
-		reader.api().HTTP.Transport = s.broker
-	}
+	reader := consumer.(*broker.Consumer)
 
 	s.step(s.noteOpening, "open")
 	ctx, cancel := context.WithCancel(s.t.Context())
