@@ -10,32 +10,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/fieldtable/encode"
-	"github.com/headerglass/headerglass/fieldtable/wire"
 )
-
-// deadLetters is a queue of messages with an id, each of which died in the queue that its body names.
-type deadLetters struct {
-	fakeBroker
-	refuses bool
-}
-
-func storeDeadLetter(w Writer, tag uint64, origin string) uint64 {
-	headers := encode.Table(func(e *encode.Encoder) {
-		e.Array("x-death", func(e *encode.Encoder) {
-			e.Nested("", func(e *encode.Encoder) {
-				e.Str("queue", origin)
-				e.Str("reason", map[bool]string{true: "expired", false: "rejected"}[strings.HasSuffix(origin, "waiting")])
-			})
-		})
-	})
-	d := delivery(origin)
-	d.DeliveryTag, d.Header = tag, wire.AppendContentHeaderPayload(nil, d.BodySize,
-		wire.Property{Name: "headers", Raw: headers}, wire.Property{Name: "message_id", Raw: fmt.Append(nil, "id-", tag)})
-	w.Begin(&d, time.Now())
-	w.Body([]byte(origin))
-	return w.Commit()
-}
 
 func (b *deadLetters) Hold(ctx context.Context, _ string, w Writer, use func(context.Context, Held) error) error {
 	tag := uint64(0)

@@ -4,24 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action/internal/journal"
-	"github.com/headerglass/headerglass/web/sources"
 )
-
-// bareDeadLetter returns a message without properties.
-func bareDeadLetter(t *testing.T, exchange string, received time.Time) archive.Message {
-	t.Helper()
-	header := make([]byte, 14)
-	header[1] = 60 // the class basic
-
-	m, err := new(sources.Batch).Put(wire.Delivery{Exchange: []byte(exchange), RoutingKey: []byte("pay"), Header: header}, received, nil, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return m
-}
 
 // journaled is an action on one message.
 type journaled struct {

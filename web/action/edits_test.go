@@ -9,8 +9,6 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/wire"
 )
 
-type fields = func(e *encode.Encoder)
-
 func headerWith(write fields) []byte {
 	return wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: encode.Table(write)})
 }

@@ -8,35 +8,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/encode"
-	"github.com/headerglass/headerglass/fieldtable/wire"
-	"github.com/headerglass/headerglass/web/sources"
 )
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-func delivered(t *testing.T, exchange, key string, header, body []byte) archive.Message {
-	t.Helper()
-	d := wire.Delivery{Exchange: []byte(exchange), RoutingKey: []byte(key), Header: header, BodySize: uint64(len(body))}
-	m, err := new(sources.Batch).Put(d, time.Now(), body, nil)
-	must(t, err)
-	return m
-}
-
-func messageWith(t *testing.T, exchange, key, body string, headers fields) archive.Message {
-	t.Helper()
-	header := wire.AppendContentHeaderPayload(nil, uint64(len(body)), wire.Property{Name: "headers", Raw: encode.Table(headers)})
-	return delivered(t, exchange, key, header, []byte(body))
-}
 
 // listedQueues is a broker that has these queues, and tells nothing else.
 type listedQueues struct {
@@ -77,16 +53,6 @@ func headersBesidesText(m archive.Message) (names []string) {
 		}
 	}
 	return names
-}
-
-func rejectedIn(name string, queues ...string) fields {
-	return func(e *encode.Encoder) {
-		e.Array(name, func(e *encode.Encoder) {
-			for _, queue := range queues {
-				e.Nested("", func(e *encode.Encoder) { e.Str("queue", queue); e.Str("reason", "rejected") })
-			}
-		})
-	}
 }
 
 func TestOwnHeaders_AreTextForWatermill(t *testing.T) {

@@ -4,23 +4,14 @@ import (
 	"context"
 	"slices"
 	"testing"
-	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 )
-
-type discardingWriter struct{}
-
-func (discardingWriter) Begin(*wire.Delivery, time.Time) {}
-func (discardingWriter) Body([]byte)                     {}
-func (discardingWriter) Commit() uint64                  { return 0 }
-func (discardingWriter) Abort()                          {}
 
 // holdQueue returns once cfg.Queue is held, which it is until the test ends or the connection is lost.
 func holdQueue(t *testing.T, cfg Config) action.Held {

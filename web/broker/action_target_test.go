@@ -17,14 +17,6 @@ import (
 	"github.com/headerglass/headerglass/web/eventually"
 )
 
-func newRouter(t *testing.T, cfg Config) *Router {
-	t.Helper()
-	r, err := NewRouter(cfg)
-	must(t, err)
-	t.Cleanup(r.Close)
-	return r
-}
-
 func wantTarget(t *testing.T, r *Router, queue string, want action.Target) {
 	t.Helper()
 	if got, err := r.Target(t.Context(), queue); err != nil || got != want {

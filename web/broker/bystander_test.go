@@ -119,16 +119,6 @@ func compareWithAlone(t *testing.T, c *client, way wayOfReading, wired wiring) {
 	}
 }
 
-func (r *running) copies() bool {
-	s := r.Status()
-	return s.Mode == source.Copy && s.State == source.Consuming
-}
-
-func (r *running) samples() bool {
-	s := r.Status()
-	return s.Mode == source.Peek && s.Sampling != nil && s.State == source.Consuming
-}
-
 func (r *running) stopAmid(t *testing.T, w *world) {
 	t.Helper()
 	r.cancel()

@@ -3,8 +3,6 @@ package broker
 import (
 	"fmt"
 	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
 	"net/url"
 	"sync/atomic"
 	"testing"
@@ -15,25 +13,6 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
-
-// countedAPI passes requests on to the node's management API, and counts them.
-func (c *client) countedAPI(t *testing.T) (address string, requests, polls *atomic.Int64) {
-	t.Helper()
-	target, err := url.Parse(c.node.ManagementURL())
-	must(t, err)
-	forward := httputil.NewSingleHostReverseProxy(target)
-	forward.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) }
-	requests, polls = new(atomic.Int64), new(atomic.Int64)
-	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		requests.Add(1)
-		if r.URL.Path == "/api/vhosts" {
-			polls.Add(1)
-		}
-		forward.ServeHTTP(w, r)
-	}))
-	t.Cleanup(api.Close)
-	return api.URL, requests, polls
-}
 
 // connections counts those of the virtual host, without the client's own.
 func (c *client) connections(t *testing.T) int {

@@ -66,11 +66,6 @@ func TestNodeCompatQueueCopyHasTheSameTypedBindings(t *testing.T) {
 	c.ready(t, "q", 100)
 }
 
-func (r *running) untilBindings(t *testing.T, n int) {
-	t.Helper()
-	r.untilStatus(t, fmt.Sprintf("%d bindings", n), func(s source.Status) bool { return s.Copying != nil && s.Copying.Bindings == n })
-}
-
 func TestNodeCompatQueueCopyFollowsChanges(t *testing.T) {
 	t.Parallel()
 	c := newClient(t)

@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,47 +13,6 @@ import (
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 	"github.com/headerglass/headerglass/web/history"
 )
-
-// subscribed declares the queue "q" on amq.fanout, and returns the default way to read it.
-func (c *client) subscribed(t *testing.T, arguments amqp.Table) Config {
-	t.Helper()
-	c.declare(t, "q", arguments)
-	must(t, c.QueueBind("q", "", "amq.fanout", false, nil))
-	c.managed(t, "q")
-	return Config{URL: c.url(), Queue: "q", Adaptive: true, Scan: ScanAuto, ManagementURL: c.node.ManagementURL()}
-}
-
-func (r *running) untilStatus(t *testing.T, what string, ok func(source.Status) bool) (s source.Status) {
-	t.Helper()
-	defer func() {
-		if t.Failed() {
-			t.Logf("following %+v, unseen %+v", s.Following, s.Unseen())
-			if f := r.follower; f != nil {
-				f.mu.Lock()
-				defer f.mu.Unlock()
-				t.Logf("machine: %+v", *f.machine)
-			}
-		}
-	}()
-	until(t, what, func() bool {
-		s = r.Status()
-		return ok(s)
-	})
-	return s
-}
-
-// untilComplete waits until n messages are stored, none is held, and none is said to be missing.
-func (r *running) untilComplete(t *testing.T, n uint64) source.Status {
-	t.Helper()
-	return r.untilStatus(t, fmt.Sprint("complete with ", n), func(s source.Status) bool {
-		return s.Stored == n && s.Held == 0 && s.State == source.Consuming && !s.Loading() && !s.Unseen().Any()
-	})
-}
-
-func (r *running) untilInUse(t *testing.T) source.Status {
-	t.Helper()
-	return r.untilStatus(t, "in use", func(s source.Status) bool { return s.Following != nil && s.Following.InUse != "" })
-}
 
 func TestNodeCompatDefaultStoresOnceWhileWorkersComeAndGo(t *testing.T) {
 	t.Parallel()

@@ -11,16 +11,6 @@ import (
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 )
 
-// interrupt cuts the source off, and keeps it away until it has failed to reconnect and during has returned.
-func (p *proxy) interrupt(t *testing.T, r *running, during func()) {
-	t.Helper()
-	p.refuse(true)
-	p.cut()
-	r.untilStatus(t, "it has failed to reconnect", func(s source.Status) bool { return s.Attempts > 1 })
-	during()
-	p.refuse(false)
-}
-
 func TestNodeCompatACopiedQueueIsNotRefusedAfterAnOutage(t *testing.T) {
 	t.Parallel()
 	c := newClient(t)

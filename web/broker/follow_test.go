@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,23 +14,8 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/history"
 )
-
-func (c *client) traceOn(t *testing.T) {
-	t.Helper()
-	c.node.TraceOn(t, c.vhost)
-}
-
-// withStatistics waits until the broker reports the queue's statistics.
-func (c *client) withStatistics(t *testing.T, queue string) {
-	t.Helper()
-	until(t, "the queue has statistics", func() bool {
-		var q management.Queue
-		return c.node.API(http.MethodGet, "queues/"+c.vhost+"/"+queue, nil, &q) == nil && q.Consumers != nil
-	})
-}
 
 func TestNodeCompatTracedMessagesAreThoseThatTheWorkerGot(t *testing.T) {
 	t.Parallel()

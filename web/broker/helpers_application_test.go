@@ -130,10 +130,3 @@ func (w *worker) handled(t *testing.T, n int) (bodies, redelivered []string) {
 	})
 	return bodies, redelivered
 }
-
-func sameMessages(t *testing.T, what string, got, want []string) {
-	t.Helper()
-	if !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))) {
-		t.Errorf("%s: got %d: %v\nwant %d in any order: %v", what, len(got), got, len(want), want)
-	}
-}

@@ -15,10 +15,6 @@ import (
 	"github.com/headerglass/headerglass/web/internal/stamps"
 )
 
-func countingRisks() []source.Risk {
-	return []source.Risk{source.RiskRedeliveryCount, source.RiskUnknownLimit}
-}
-
 // untilReleased waits until peek reads only on request, and checks the reason that it gives.
 func (r *running) untilReleased(t *testing.T, reconnects uint64, reason string) {
 	t.Helper()

@@ -16,24 +16,6 @@ import (
 
 func largeArchive() *archive.Archive { return archive.New(archive.Config{MaxBytes: 64 << 20}) }
 
-// sameOrder takes everything out of the queue, and compares it with what was sent.
-func (c *client) sameOrder(t *testing.T, queue string, sent []string) {
-	t.Helper()
-	c.ready(t, queue, len(sent))
-	must(t, c.Qos(500, 0, false))
-	deliveries, err := c.Consume(queue, "", false, false, false, false, nil)
-	must(t, err)
-	for i, want := range sent {
-		d := <-deliveries
-		if string(d.Body) != want {
-			t.Fatalf("message %d of the queue is %q, want %q", i, d.Body, want)
-		}
-		if i%100 == 99 {
-			must(t, d.Ack(true))
-		}
-	}
-}
-
 // TestNodeCompatScanReadsTheWholeQueue: unasked up to AutoWindow, the rest on request, and after a release the
 // queue is as it was.
 func TestNodeCompatScanReadsTheWholeQueue(t *testing.T) {

@@ -7,23 +7,8 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 )
-
-// exchange declares a durable exchange, and a queue that is bound to it with each key.
-func (c *client) exchange(t *testing.T, name, kind string, args amqp.Table, queue string, keys ...string) {
-	t.Helper()
-	must(t, c.ExchangeDeclare(name, kind, true, false, false, false, args))
-	c.declare(t, queue, nil)
-	for _, key := range keys {
-		must(t, c.QueueBind(queue, key, name, false, nil))
-	}
-}
-
-func (c *client) copyOf(exchange, apiURL string, keys ...string) Config {
-	return Config{URL: c.url(), Mode: source.Copy, Exchange: exchange, Bindings: keys, ManagementURL: apiURL}
-}
 
 func TestNodeCopyLeavesTheAlternateExchangeItsMessages(t *testing.T) {
 	t.Parallel()

@@ -3,7 +3,6 @@ package broker
 import (
 	"fmt"
 	"net/http"
-	"net/url"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,49 +17,6 @@ import (
 	"github.com/headerglass/headerglass/web/history"
 	"github.com/headerglass/headerglass/web/internal/stamps"
 )
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-// managements are the two ways to run: without the management API, and with it.
-func (c *client) managements() []string { return []string{"", c.node.ManagementURL()} }
-
-// policy sets a policy; kind is "policies" or "operator-policies".
-func (c *client) policy(t *testing.T, kind, pattern, applyTo string, definition map[string]any) {
-	t.Helper()
-	c.node.Do(t, http.MethodPut, kind+"/"+c.vhost+"/p", map[string]any{
-		"pattern": pattern, "apply-to": applyTo, "definition": definition,
-	})
-}
-
-// user creates a user with these permissions, and returns the AMQP URL for it.
-func (c *client) user(t *testing.T, configure, write string) string {
-	t.Helper()
-	name := "user-" + c.vhost
-	c.node.Do(t, http.MethodPut, "users/"+name, map[string]string{"password": "secret-word", "tags": "management"})
-	c.node.Do(t, http.MethodPut, "permissions/"+c.vhost+"/"+name,
-		map[string]string{"configure": configure, "write": write, "read": ".*"})
-	u, err := url.Parse(c.url())
-	must(t, err)
-	u.User = url.UserPassword(name, "secret-word")
-	return u.String()
-}
-
-// checked runs a consumer until its preflight check has decided, and returns it with its status.
-func checked(t *testing.T, cfg Config, want string) (*running, source.Status) {
-	t.Helper()
-	r := run(t, cfg)
-	until(t, "it reads or stops", func() bool { st := r.Status(); return st.State.Ready() || st.Error != "" })
-	st := r.Status()
-	if got := outline(st.Preflight); got != want || st.Error != st.Preflight.Refusal {
-		t.Fatalf("management %q: got %q, want %q; error: %s", cfg.ManagementURL, got, want, st.Error)
-	}
-	return r, st
-}
 
 func TestNodeCompatAutoDeleteQueueIsRefusedAndKeepsItsMessages(t *testing.T) {
 	t.Parallel()

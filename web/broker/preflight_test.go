@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -13,19 +12,6 @@ import (
 	"github.com/headerglass/headerglass/web/broker/internal/preflight"
 	"github.com/headerglass/headerglass/web/internal/stamps"
 )
-
-// outline is a preflight result in short: each risk with its verdict, and "?" if it is unknown.
-func outline(p source.Preflight) string {
-	var parts []string
-	for _, f := range p.Findings {
-		part := fmt.Sprintf("%s %s", f.Verdict, f.Risk)
-		if !f.Known {
-			part += "?"
-		}
-		parts = append(parts, part)
-	}
-	return strings.Join(parts, ", ")
-}
 
 func TestDecide(t *testing.T) {
 	peek := func(q preflight.Queue) preflight.Facts {
@@ -100,11 +86,6 @@ func TestDecide_OneRefusalNamesEverythingNeeded(t *testing.T) {
 		!strings.HasSuffix(got, "To continue, allow counting, and name the API, and accept undeliverable.") {
 		t.Error(got)
 	}
-}
-
-// deliverOnce gives each subscription one message.
-func deliverOnce(redelivered bool, table []byte) func(*scriptConn, string, uint16, []byte) {
-	return func(c *scriptConn, tag string, _ uint16, _ []byte) { c.deliver(tag, redelivered, table) }
 }
 
 func TestRabbitMQ43_PeekNeedsNoFlagAndNacks(t *testing.T) {

@@ -95,12 +95,3 @@ func TestNodeCompatHeldTwinsHideNoneOfARedeclaredQueue(t *testing.T) {
 	}
 	r.untilStatus(t, "all are stored, and 2 are in the queue", func(s source.Status) bool { return s.Stored == want && s.Stored-s.Left == 2 })
 }
-
-// untilCounted waits for n further counts of a followed queue.
-func (r *running) untilCounted(t *testing.T, n int) {
-	t.Helper()
-	for range n {
-		before := r.Status().ObservedAt
-		r.untilStatus(t, "another count", func(s source.Status) bool { return s.ObservedAt.After(before) })
-	}
-}

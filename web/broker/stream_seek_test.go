@@ -16,13 +16,6 @@ import (
 	"github.com/headerglass/headerglass/web/history"
 )
 
-func (r *running) untilNote(t *testing.T, words string) {
-	t.Helper()
-	until(t, fmt.Sprintf("a note with %q", words), func() bool {
-		return slices.ContainsFunc(r.Status().Notes, func(note string) bool { return strings.Contains(note, words) })
-	})
-}
-
 func (c *client) recreateStream(t *testing.T) {
 	t.Helper()
 	_, err := c.QueueDelete("s", false, false, false)
