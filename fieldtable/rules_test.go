@@ -125,9 +125,9 @@ func checkRoom(t *testing.T, p pkg) {
 		"web/access":        {"fieldtable/spelled"},
 		"web/action":        {"fieldtable", "web/sources", "web/action/internal", "web/internal/headeredit", "web/internal/ackproof", "web/internal/capability", "web/internal/actionplan", "web/internal/durable", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
 		"web/budget":        {},
-		"web/sources":       {"fieldtable", "web/budget", "web/internal/contrast", "web/internal/explain", "web/internal/routing"},
-		"web/export":        {"fieldtable", "web/capture", "web/lake", "web/internal/preview"},
-		"web/capture":       {"fieldtable", "web/lake", "web/internal/headeredit", "web/internal/redacted"},
+		"web/sources":       {"fieldtable", "web/budget", "web/internal/contrast", "web/internal/explain", "web/internal/exportcomment", "web/internal/routing"},
+		"web/export":        {"fieldtable", "web/capture", "web/lake", "web/internal/exportcomment", "web/internal/preview"},
+		"web/capture":       {"fieldtable", "web/lake", "web/internal/exportcomment", "web/internal/headeredit", "web/internal/redacted"},
 		"web/lake":          {"fieldtable", "web/internal/durable", "web/internal/redacted", "web/internal/stamps"},
 		"web/history":       {"fieldtable", "web/internal/durable"},
 		"web/broker":        {"fieldtable", "web/history", "web/action", "web/broker/internal", "web/internal/ackproof", "web/internal/capability", "web/internal/durable", "web/internal/routing", "web/internal/stamps", "web/internal/unacked"},
@@ -163,6 +163,8 @@ func checkRoom(t *testing.T, p pkg) {
 		"web/internal/unacked":    {},
 		"web/internal/redacted":   {"fieldtable"},
 		"web/internal/gate":       {"views/address", "views/shell", "web/access", "web/internal/params"},
+
+		"web/internal/exportcomment": {},
 	}
 	room := strings.TrimPrefix(p.ImportPath, module+"/")
 	allowed, ok := rooms[room]

@@ -4,10 +4,9 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"regexp"
-	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/plural"
+	"github.com/headerglass/headerglass/web/internal/exportcomment"
 )
 
 // CutMember is the member of a line of an export.jsonl that is no message, but says how many
@@ -20,7 +19,7 @@ func CutOff(missing int) string {
 		"messages were evicted before they were written")
 }
 
-const cutOff = "headerglass: cut off: %d "
+const cutOff = exportcomment.Prefix + "cut off: %d "
 
 // cut is how many messages a comment says are missing.
 func cut(comment string) (missing uint64) {
@@ -43,6 +42,5 @@ func marksIncomplete(line []byte) bool {
 // saysIncomplete reports whether the comment of an export says that it lacks matches. That is at its end, after
 // a filter whose texts could say anything.
 func saysIncomplete(comment string) bool {
-	return strings.HasPrefix(comment, "headerglass: ") &&
-		regexp.MustCompile(`( \(only the newest \d+\)|; incomplete \(\w+\): [\w ]+)$`).MatchString(comment)
+	return exportcomment.SaysIncomplete(comment)
 }

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"github.com/headerglass/headerglass/web/internal/exportcomment"
 )
 
 const (
@@ -36,7 +38,7 @@ func readZip(ctx context.Context, f *File, s *streams, _ Config) error {
 		// Windows PowerShell writes backslashes.
 		entries[i] = &entry{strings.ReplaceAll(file.Name, `\`, "/"), file.Modified, file.Open}
 	}
-	return s.folders(ctx, entries, strings.Contains(z.Comment, "headerglass: "), f.size*maxInflation)
+	return s.folders(ctx, entries, strings.Contains(z.Comment, exportcomment.Prefix), f.size*maxInflation)
 }
 
 // directoryReader bounds how much is read while left is not negative.

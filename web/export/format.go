@@ -13,6 +13,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/internal/exportcomment"
 )
 
 // Format is a form that messages leave the explorer in.
@@ -104,22 +105,22 @@ func (s Selection) dialect(m archive.Message) *fieldtable.Dialect {
 // String says what a file holds, for those who find it later.
 func (s Selection) String() string {
 	if s.Alone {
-		return fmt.Sprintf("headerglass: message %d", s.Last)
+		return exportcomment.Prefix + fmt.Sprintf("message %d", s.Last)
 	}
-	what := "headerglass: every message that was kept"
+	what := exportcomment.Prefix + "every message that was kept"
 	if !s.Filter.MatchesAll() {
 		filter := s.Filter.String()
 		if len(filter) > maxFilterText {
 			filter = strings.ToValidUTF8(filter[:maxFilterText], "") + "…"
 		}
-		what = "headerglass: messages that match " + filter
+		what = exportcomment.Prefix + "messages that match " + filter
 	}
 	// Package capture recognizes the rest.
 	if s.More {
-		what += fmt.Sprintf(" (only the newest %d)", s.Count)
+		what = exportcomment.WithLimit(what, s.Count)
 	}
 	if unsearched := s.unsearched(); unsearched != "" {
-		what += "; " + unsearched
+		what = exportcomment.WithUnsearched(what, unsearched)
 	}
 	return what
 }

@@ -11,10 +11,13 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/capture"
+	"github.com/headerglass/headerglass/web/internal/exportcomment"
+	"github.com/headerglass/headerglass/web/sources"
 )
 
 func TestIncompleteExportsAreReadAsIncomplete(t *testing.T) {
 	const unsearched = "incomplete (window): searched 2 of an unknown number of messages"
+	coverage := sources.Coverage{Why: sources.ShortMemory, Searched: 2, Total: 5000, TotalKnown: true}
 	a := archive.New(archive.Config{BodyLimit: 1 << 20})
 	for _, body := range []string{strings.Repeat("long", 20_000), ""} {
 		size := uint64(len(body))
@@ -39,6 +42,7 @@ func TestIncompleteExportsAreReadAsIncomplete(t *testing.T) {
 			"limit":                {Selection: Selection{More: true}, partial: true},
 			"limit, in bulk":       {Selection: Selection{More: true, Bulk: true}, partial: true},
 			"unsearched":           {Selection: Selection{Incomplete: unsearched}, partial: true},
+			"a source's coverage":  {Selection: Selection{Incomplete: coverage.Remark()}, partial: true},
 			"known late":           {Selection: Selection{Late: new(string)}, late: unsearched, partial: true},
 			"long filter": {
 				Selection: Selection{More: true, Incomplete: unsearched}, filter: "a = " + strings.Repeat("x", 2000), partial: true,
@@ -79,6 +83,26 @@ func TestIncompleteExportsAreReadAsIncomplete(t *testing.T) {
 					t.Errorf("%+v, %v, want 2 messages and Partial %v", report, err, tc.partial)
 				}
 			})
+		}
+	}
+}
+
+func TestEveryShortfallIsReadAsIncomplete(t *testing.T) {
+	everything, err := query.Compile("")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, why := range []sources.Shortfall{
+		sources.ShortOfTime, sources.ShortSample, sources.ShortWindow, sources.ShortHeld, sources.ShortMemory,
+		sources.ShortGap, sources.ShortDelayed, sources.ShortExport, sources.ShortStale, sources.ShortBody,
+	} {
+		for _, known := range []bool{false, true} {
+			coverage := sources.Coverage{Why: why, Searched: 1000, Total: 5000, TotalKnown: known}
+			comment := Selection{Filter: everything, Incomplete: coverage.Remark()}.String()
+			if !exportcomment.SaysIncomplete(comment) {
+				t.Errorf("%q: got complete, want incomplete", comment)
+			}
 		}
 	}
 }

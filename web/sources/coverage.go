@@ -2,15 +2,15 @@ package sources
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/internal/exportcomment"
 )
 
-// Shortfall is why an answer does not cover every message.
+// Shortfall is why an answer does not cover every message. It is one word, which exports store.
 type Shortfall string
 
 // If several apply, the first of these is reported.
@@ -73,7 +73,7 @@ func (c Coverage) Remark() string {
 	if c.TotalKnown {
 		total = strconv.FormatUint(c.Total, 10)
 	}
-	return fmt.Sprintf("incomplete (%s): searched %d of %s messages", c.Why, c.Searched, total)
+	return exportcomment.Unsearched(string(c.Why), c.Searched, total)
 }
 
 // Add makes c the coverage of one more source.
