@@ -15,6 +15,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/bodies"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/views/internal/bodyformat"
 )
 
 const (
@@ -30,15 +31,15 @@ func Contents(said string, b []byte) string {
 	said = strings.ToLower(said)
 	switch {
 	case len(b) >= 10 && b[0] == 0xc3 && b[1] == 0x01:
-		return "Avro"
+		return bodyformat.Avro
 	case query.IsMessagePack(said, b):
-		return "MessagePack"
+		return bodyformat.MessagePack
 	case strings.Contains(said, "protobuf") || strings.Contains(said, "google.protobuf"):
-		return "Protocol Buffers"
+		return bodyformat.Protobuf
 	case len(b) < 4 || len(b) > sniffed || utf8.Valid(b) && !bytes.ContainsAny(b, "\x00\x01\x02\x03\x04\x05\x06\x07\x08"):
 		return ""
 	case likelyProtobuf(b):
-		return "Protocol Buffers"
+		return bodyformat.Protobuf
 	}
 	return ""
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/facts"
+	"github.com/headerglass/headerglass/views/internal/bodyformat"
 	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/layers"
 )
@@ -60,14 +61,14 @@ func buildInside(m facts.Message, tab string) *Inside {
 	in.Size, in.Contents = len(b), layers.Contents(said, b)
 	part := LaidOpen{Title: in.Contents}
 	switch in.Contents {
-	case "Protocol Buffers":
+	case bodyformat.Protobuf:
 		part.Rows, part.More = layers.Protobuf(b, maxLaidOpen)
-	case "MessagePack":
+	case bodyformat.MessagePack:
 		part.Rows, part.More = layers.MessagePack(b, maxLaidOpen)
 		if asJSON := query.MessagePackAsJSON(b, prettyBytes); len(asJSON) < prettyBytes {
 			in.asJSON = string(asJSON)
 		}
-	case "Avro":
+	case bodyformat.Avro:
 		part.Rows = layers.Avro(b)
 	default:
 		in.plain(b)
