@@ -3,11 +3,11 @@ package sources
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/internal/explain"
 )
 
 // with returns the query that a filter and r stand for.
@@ -156,7 +156,7 @@ func (v View) Traits(ctx context.Context, q Query, found *Failures, limit time.D
 	for _, g := range found.Groups {
 		for _, e := range slices.Concat(g.Explanations, g.InCommon) {
 			name := e.Clauses[0].Path
-			if value, ok := strings.CutPrefix(e.Text, name+" = "); ok && len(e.Clauses) == 1 && name[0] != '$' {
+			if value, ok := explain.EqualValue(e); ok && name[0] != '$' {
 				traits[g.Cause] = append(traits[g.Cause], query.Trait{Cause: g.Cause, Name: name, Value: value, Count: e.Count, All: e.Count})
 			}
 		}

@@ -13,6 +13,8 @@ import (
 
 const goneWords = " (changed over time: no longer in live traffic)"
 
+const equalSign = "= "
+
 func filterOf(conditions []contrast.Condition) string {
 	var parts []string
 	for _, c := range conditions {
@@ -122,7 +124,8 @@ func wordsOf(conditions []contrast.Condition) (clauses []Clause, text string) {
 	for _, c := range conditions {
 		clause := clauseOf(c)
 		if c.Gone {
-			clause.Says = strings.Replace(clause.Says, ", was "+typeWords(c.Section, c.Was), "", 1) + goneWords
+			c.Was = 0 // the words leave out the other type, but Restore keeps it
+			clause.Says = clauseOf(c).Says + goneWords
 		}
 		clauses, parts = append(clauses, clause), append(parts, clause.Path+" "+clause.Says)
 	}
@@ -155,7 +158,7 @@ func clauseOf(c contrast.Condition) Clause {
 	case contrast.Present:
 		clause.Says = "is set"
 	case contrast.Equal:
-		clause.Says = "= " + c.Value
+		clause.Says = equalSign + c.Value
 		if !utf8.ValidString(c.Value) || strings.ContainsFunc(c.Value, func(r rune) bool { return !unicode.IsPrint(r) || r == ' ' }) {
 			clause.Says = strings.TrimPrefix(conditionOf(c), c.Path+" ")
 		}
@@ -177,6 +180,14 @@ func clauseOf(c contrast.Condition) Clause {
 		clause.Says = strings.TrimPrefix(conditionOf(c), c.Path+" ")
 	}
 	return clause
+}
+
+// EqualValue returns the value of an explanation that is a single equality, as clauseOf has written it.
+func EqualValue(e Explanation) (value string, ok bool) {
+	if len(e.Clauses) != 1 {
+		return "", false
+	}
+	return strings.CutPrefix(e.Text, e.Clauses[0].Path+" "+equalSign)
 }
 
 func isConvertible(code uint8) bool {
