@@ -103,22 +103,41 @@ func (a *Answer) Needs() int {
 }
 
 // Hints returns what the filter may have meant, a line for each hint.
-func (a *Answer) Hints() []string {
+func (a *Answer) Hints() []string { return a.currentHints().Lines() }
+
+func (a *Answer) currentHints() sources.Hints {
 	if a.hinter != nil {
-		return a.hinter.Hints().Lines()
+		return a.hinter.Hints()
 	}
-	return strings.FieldsFunc(a.remoteHint, func(r rune) bool { return r == '\n' })
+	return parseHints(a.remoteHint)
+}
+
+// parseHints reads the hints of an explorer, whose API has them only as text. A hint's offers stay in one piece.
+func parseHints(text string) (hints sources.Hints) {
+	// An empty hint with an empty offer prints only the words between the two.
+	separator := sources.Hints{{Readings: []string{""}}}.String()
+
+	for line := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == '\n' }) {
+		problem, offers, hasOffers := strings.Cut(line, separator)
+		hint := query.Note{Text: problem}
+		if hasOffers {
+			hint.Readings = []string{offers}
+		}
+		hints = append(hints, hint)
+	}
+	return hints
 }
 
 // NewHints returns the hints that it has not returned before, for a command that prints them while it reads. A hint
 // whose examples have changed is not new.
-func (a *Answer) NewHints() (hints []string) {
+func (a *Answer) NewHints() []string {
 	const mostTold, keyWords = 10, 4
 
-	for _, hint := range a.Hints() {
-		_, key, hasOffer := strings.Cut(hint, " Did you mean: ")
-		if !hasOffer {
-			words := strings.Fields(hint)
+	var hints sources.Hints
+	for _, hint := range a.currentHints() {
+		key := strings.Join(hint.Readings, "\n")
+		if len(hint.Readings) == 0 {
+			words := strings.Fields(hint.Text)
 			key = strings.Join(words[:min(len(words), keyWords)], " ")
 		}
 		if len(a.toldHints) < mostTold && !slices.Contains(a.toldHints, key) {
@@ -126,7 +145,7 @@ func (a *Answer) NewHints() (hints []string) {
 			a.toldHints = append(a.toldHints, key)
 		}
 	}
-	return hints
+	return hints.Lines()
 }
 
 func (a *Answer) addMatches(ctx context.Context, v sources.View) (err error) {

@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -32,4 +33,28 @@ func TestAdvanceClock(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestNewHints_OfAnExplorerDifferByTheirOffers(t *testing.T) {
+	var a Answer
+	for _, step := range []struct {
+		hint  string
+		isNew bool
+	}{
+		{sources.Hints{{Text: "1 message has b.", Readings: []string{"b = 1", "c = 1"}}}.String(), true},
+		{"2 messages have b. Did you mean: b = 1  Or: c = 1", false}, // as released explorers send it
+		{"2 messages have b. Did you mean: b = 2", true},
+		{"No value is above 5.", true},
+		{"No value is above 6.", false},
+	} {
+		var want []string
+		if step.isNew {
+			want = []string{step.hint}
+		}
+
+		a.remoteHint = step.hint
+		if got := a.NewHints(); !slices.Equal(got, want) {
+			t.Errorf("%q: got %q, want %q", step.hint, got, want)
+		}
+	}
 }
