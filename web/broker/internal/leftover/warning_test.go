@@ -1,9 +1,14 @@
 package leftover
 
 import (
+	"html"
 	"strconv"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/views/shell"
 )
 
 func TestWarningOf_Commands(t *testing.T) {
@@ -29,6 +34,27 @@ func TestLoggedCommand_SurvivesTheLogsQuoting(t *testing.T) {
 		command := (&removal{Queue: Queue{Name: "q", VHost: vhost}}).loggedCommand()
 		if quoted := strconv.Quote(command); quoted != `"`+command+`"` {
 			t.Errorf("the log turns %s into %s", command, quoted)
+		}
+	}
+}
+
+// A colon in the warning's words would put a part of them into the command that the user copies.
+func TestTheBannerFindsTheCommandOfAWarning(t *testing.T) {
+	q := &removal{Queue: Queue{Name: "copy", VHost: "shop: north"}}
+
+	for want, queues := range map[string][]*removal{
+		q.command():                      {q},
+		q.command() + "; " + q.command(): {q, q},
+	} {
+		var status source.Status
+		status.AddNote(source.NoteLeftQueue, warningOf(queues, (*removal).command))
+
+		var page strings.Builder
+		if err := shell.BrokerStrip(status, time.Time{}).Render(t.Context(), &page); err != nil {
+			t.Fatal(err)
+		}
+		if got := html.UnescapeString(page.String()); !strings.Contains(got, "<span hidden>"+want+"</span>") {
+			t.Errorf("got %s\nwant the command %s to copy", got, want)
 		}
 	}
 }
