@@ -4,7 +4,6 @@ import (
 	"context"
 	"log/slog"
 	"slices"
-	"strings"
 	"sync/atomic"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
@@ -17,8 +16,11 @@ type typoLog struct {
 	waiting *atomic.Bool
 }
 
+// managementFailure is the context with which web/broker logs a failed request to the management API.
+type managementFailure interface{ ManagementRequestFailed() }
+
 func (h typoLog) Handle(ctx context.Context, r slog.Record) error {
-	sameByAPI := strings.HasPrefix(r.Message, "the management API at ") // which refuses the same name or password
+	_, sameByAPI := ctx.(managementFailure) // the API refuses the same name or password
 	buries := r.Level == slog.LevelInfo || sameByAPI
 	r.Attrs(func(a slog.Attr) bool {
 		buries = buries || (a.Key == "kind" && slices.Contains(typoKinds(), source.ErrorKind(a.Value.String())))

@@ -55,7 +55,7 @@ func (k *copier) recheck(ctx context.Context, snapshot *management.Snapshot, pro
 		return k.recheckFailed(ctx, errors.New("the management API no longer lists bindings and policies"), probe)
 	}
 
-	c.status.managementFailed("")
+	c.status.managementFailed(nil)
 	k.trouble = ""
 	*probe = existenceProbe{}
 	if k.s.transport.raw.Rescoped() { // the new token may allow them
@@ -122,7 +122,7 @@ func (k *copier) recheckFailed(ctx context.Context, err error, probe *existenceP
 
 	_, deleted := errors.AsType[management.NotListedError](err)
 	if !deleted {
-		c.status.managementFailed(err.Error())
+		c.status.managementFailed(err)
 	}
 	if _, stray := errors.AsType[management.StrayNotFoundError](err); stray {
 		deleted = probe.deleted(k)

@@ -150,10 +150,10 @@ func (c *Consumer) ask(ctx context.Context) (m management.Facts) {
 	}
 
 	if m.Err != nil {
-		c.status.managementFailed(m.Err.Error())
+		c.status.managementFailed(m.Err)
 		return management.Facts{Err: m.Err}
 	}
-	c.status.managementFailed("")
+	c.status.managementFailed(nil)
 	return m
 }
 

@@ -422,11 +422,16 @@ func (t *tracker) facts(f preflight.Queue) {
 	t.s.DelayedRetry = t.s.Mode == source.Peek && f.FreeRequeue && f.DelayedRetry == yes
 }
 
-func (t *tracker) managementFailed(sentence string) {
+func (t *tracker) managementFailed(err error) {
+	sentence := ""
+	if err != nil {
+		sentence = err.Error()
+	}
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.s.Management != sentence && sentence != "" {
-		t.log.Warn(sentence)
+		t.log.WarnContext(managementLogContext(err), sentence)
 	}
 	t.s.Management = sentence
 }
