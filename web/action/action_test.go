@@ -1,96 +1,16 @@
 package action
 
 import (
-	"context"
-	"errors"
 	"flag"
-	"iter"
-	"math"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
-	"github.com/headerglass/headerglass/fieldtable/source"
-	"github.com/headerglass/headerglass/fieldtable/wire"
 	"github.com/headerglass/headerglass/web/action/internal/journal"
 )
-
-// fakeBroker has one queue of bodies. It can lose acknowledgements at a chosen moment, which a real broker
-// does only by chance.
-type fakeBroker struct {
-	queue, sent []string
-	redelivered bool
-	losesAcks   bool
-	beforeAck   func()
-	acked       []uint64
-}
-
-func (*fakeBroker) Location() (string, string)                   { return "broker:5672", "/" }
-func (*fakeBroker) User(context.Context) (string, bool)          { return "guest", false }
-func (*fakeBroker) Exists(context.Context, string) (bool, error) { return false, nil }
-func (*fakeBroker) Close()                                       {}
-func (*fakeBroker) Status() source.Status                        { return source.Status{} }
-func (*fakeBroker) Target(context.Context, string) (Target, error) {
-	return Target{Room: math.MaxInt64, RoomBytes: math.MaxInt64, LimitKnown: true}, nil
-}
-
-func delivery(body string) wire.Delivery {
-	size := uint64(len(body))
-	return wire.Delivery{RoutingKey: []byte("key"), Header: wire.AppendContentHeaderPayload(nil, size), BodySize: size}
-}
-
-func (b *fakeBroker) Hold(ctx context.Context, _ string, w Writer, use func(context.Context, Held) error) error {
-	for i, body := range b.queue {
-		d := delivery(body)
-		d.DeliveryTag, d.Redelivered = uint64(i+1), b.redelivered
-		w.Begin(&d, time.Now())
-		w.Body([]byte(body))
-		w.Commit()
-	}
-	err := use(ctx, b)
-	tag := uint64(0)
-	b.queue = slices.DeleteFunc(b.queue, func(string) bool { tag++; return !b.losesAcks && slices.Contains(b.acked, tag) })
-	b.redelivered, b.acked = true, nil
-	return err
-}
-
-func (b *fakeBroker) Ack(tags []uint64) error {
-	if b.beforeAck != nil {
-		b.beforeAck()
-	}
-	b.acked = append(b.acked, tags...)
-	return nil
-}
-
-func (b *fakeBroker) Sync() error {
-	if b.losesAcks {
-		return errors.New("the connection was lost")
-	}
-	return nil
-}
-
-func (b *fakeBroker) Send(_ context.Context, _ Route, messages iter.Seq[Message], tell func(Outcome)) error {
-	i := 0
-	for m := range messages {
-		b.sent = append(b.sent, string(m.Body))
-		tell(Outcome{Index: i, Fate: Confirmed})
-		i++
-	}
-	return nil
-}
-
-func (b *fakeBroker) run(t *testing.T, journal string, r Request) (Report, error) {
-	r.Broker = b
-	r.Queue = "dlq"
-	r.Journal = journal
-	r.User = "ann"
-	r.Confirm = func(context.Context, *Plan) error { return nil }
-	return Run(t.Context(), r)
-}
 
 func TestRun_PublishesAgainWhatAnInterruptedRunHasPublished(t *testing.T) {
 	b, journal := &fakeBroker{queue: []string{"a", "twin", "twin", "b", "c"}, losesAcks: true}, t.TempDir()

@@ -2,8 +2,6 @@ package action
 
 import (
 	"context"
-	"fmt"
-	"iter"
 	"slices"
 	"strings"
 	"testing"
@@ -11,22 +9,6 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 )
-
-func (b *deadLetters) Hold(ctx context.Context, _ string, w Writer, use func(context.Context, Held) error) error {
-	tag := uint64(0)
-	for _, origin := range b.queue {
-		tag++
-		storeDeadLetter(w, tag, origin)
-	}
-	return use(ctx, b)
-}
-
-func (b *deadLetters) Send(ctx context.Context, r Route, messages iter.Seq[Message], tell func(Outcome)) error {
-	if b.refuses || r.Queue == "secret.refusing" {
-		return fmt.Errorf("%w: exchange headerglass.to.%s is refused for queue '%[2]s'", ErrNoRoute, r.Queue)
-	}
-	return b.fakeBroker.Send(ctx, r, messages, tell)
-}
 
 func TestDeskHidesWhatTheExplorerRedacts(t *testing.T) {
 	names := []string{"id-1", "id-2", "id-3", "secret.orders", "secret.refusing", "secret.waiting"}

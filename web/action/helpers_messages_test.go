@@ -43,12 +43,6 @@ func delivered(t *testing.T, exchange, key string, header, body []byte) archive.
 	return m
 }
 
-// deadLetters is a queue of messages with an id, each of which died in the queue that its body names.
-type deadLetters struct {
-	fakeBroker
-	refuses bool
-}
-
 func storeDeadLetter(w Writer, tag uint64, origin string) uint64 {
 	headers := encode.Table(func(e *encode.Encoder) {
 		e.Array("x-death", func(e *encode.Encoder) {
@@ -80,3 +74,8 @@ func bareDeadLetter(t *testing.T, exchange string, received time.Time) archive.M
 }
 
 type fields = func(e *encode.Encoder)
+
+func delivery(body string) wire.Delivery {
+	size := uint64(len(body))
+	return wire.Delivery{RoutingKey: []byte("key"), Header: wire.AppendContentHeaderPayload(nil, size), BodySize: size}
+}
