@@ -7,26 +7,27 @@
 //
 // # Files by job
 //
-//   - Configuration and errors: config, remedies, errors, errno_*, deprecated.
-//   - A source's life: consumer, session, backoff, timeouts, stuck, stopped, habits.
-//   - Connections: dialer, tokens, transport, gather. Shared at the same time: hosts, pool, overdue, flowshared, quotas, logingate.
-//     Passed from one queue to the next: shared, link. Saving round trips: overlap, pipeline.
-//   - The management API (internal/management): management, discover.
-//   - The preflight check (internal/preflight): preflight, prepare, queue, probe, declare, expiry.
-//   - Following a queue (internal/reading): follower, followsession, followpass, followstatus, followtraffic,
-//     followrole, arrivals, statistics.
-//   - The private queue (internal/copyplan): copy, copyqueue, copybind, copywatch, copyreport, trace, baseline.
-//     Removing it after its node has died (internal/leftover): copyremoval.
-//   - Reading a queue: pass (once), peek, holdalone and holdend (holding), subscribe, peekstep, fullsteps, stepper,
-//     scan, scanlimits, recount. Draining it: settle, flow, aside.
-//   - Counting a queue: observe, observation, depth, unackedcount, elsewhere, changewatch.
-//   - Streams: stream*, offset, partitions.
-//   - Storing: sink, memory, recorder, deferredstore, writer. Once only: fingerprint, dedup, delivered, seen,
-//     recent, redacted, sharedstore. Marking what has left: left, removed.
-//   - Status: status, readstatus, counters, firstarrival.
-//   - Listing queues (internal/deadletters): queues, overview, deadletters, deadletterrule, nearestqueue.
-//   - Actions: router, target, topology, permissions, ackstatistics, hold, holdread, holdchannels, holdwriter.
-//   - Publishing: publish*.
+// A file's prefix names its job. The files after a colon belong to that job too.
+//
+//   - config, what a caller sets and gets back: errors, errno_*, remedies, deprecated.
+//   - session*, a source's life: consumer, backoff, stuck, habits.
+//   - conn_*, opening and sharing connections (internal/dial): transport, gather.
+//   - management, finding the management API (internal/management).
+//   - preflight*, the check before a read (internal/preflight): queue, probe.
+//   - follow*, following a queue (internal/reading).
+//   - copy*, the temporary queue for copies and traces (internal/copyplan, internal/leftover).
+//   - peek*, reading a queue and requeuing its messages: subscribe.
+//   - settle, draining a queue: flow, aside.
+//   - stream*, reading a stream: offset, partitions.
+//   - observe*, counting a queue.
+//   - sink*, storing each message once: memory, recorder, fingerprint, delivered, seen, recent.
+//   - status*, what a source reports: counters.
+//   - queues*, listing queues and finding dead-letter queues (internal/deadletters).
+//   - action_*, the broker's side of web/action.
+//   - publish*, publishing with confirms.
+//
+// Among the tests, helpers_* are shared, and bystander* check what applications notice. The simulation is in
+// internal/simulation, and gets in through testhook.
 //
 // # The order of locks
 //
