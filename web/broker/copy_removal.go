@@ -6,7 +6,6 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -132,7 +131,7 @@ func dialForRemoval(ctx context.Context, d *dial.Dialer) (leftover.Conn, error) 
 		return &removalConn{dialer: d, socket: socket, conn: conn}, nil
 	case failed.Kind == KindLogin:
 		return nil, leftover.ErrLogin
-	case failed.Kind == KindVHost && strings.Contains(failed.Msg, `" does not exist (`):
+	case failed.VHostMissing:
 		return nil, leftover.ErrNoVHost
 	}
 	return nil, errorOf(failed)

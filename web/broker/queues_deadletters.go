@@ -235,6 +235,14 @@ func (l *Lister) CopyRule(ctx context.Context, queue string) *DeadLetterRule {
 
 // Skip returns why a message does not count, or "".
 func (r *DeadLetterRule) Skip(m archive.Message) (why string) {
+	if why := r.whyNoFailure(m); why != "" {
+		return why
+	}
+	return r.whyCopy(m)
+}
+
+// whyNoFailure returns "" for a message that counts as failed.
+func (r *DeadLetterRule) whyNoFailure(m archive.Message) string {
 	if r.failuresOnly {
 		switch failure := query.FailureOf(m, nil); {
 		case failure == nil:
@@ -243,7 +251,11 @@ func (r *DeadLetterRule) Skip(m archive.Message) (why string) {
 			return "waiting for another attempt in the queue of the failure"
 		}
 	}
+	return ""
+}
 
+// whyCopy returns "" unless the message's home is another queue.
+func (r *DeadLetterRule) whyCopy(m archive.Message) (why string) {
 	encoded, _ := m.HeaderTable()
 	headers := fieldtable.View(encoded, fieldtable.Lenient())
 	address := deathAddress{exchange: string(m.Exchange()), key: string(m.RoutingKey())}
@@ -310,10 +322,11 @@ func (r *DeadLetterRule) parkedByNamesake(m archive.Message, origin string) bool
 
 // AddTo records a message of the queue as at home, or as a copy whose twin is still to be seen.
 func (r *DeadLetterRule) AddTo(twins *action.Twins, m archive.Message) {
-	switch why := r.Skip(m); {
-	case why == "":
+	switch {
+	case r.whyNoFailure(m) != "":
+	case r.whyCopy(m) == "":
 		twins.AddAtHome(m)
-	case strings.HasPrefix(why, copiesReason) && !m.Left():
+	case !m.Left():
 		twins.AddCopy(r.queue, m, cmp.Or(query.FailureOf(m, nil), new(query.Failure)).Time)
 	}
 }

@@ -37,7 +37,22 @@ func (d *Dialer) explain(p phase, subject string, err error, seen evidence) *Fai
 		err = seen.closed
 	}
 	kind, msg := d.sentence(p, subject, err, seen)
-	return &Failure{Kind: kind, Msg: msg, Err: err, Cause: causeOf(kind, seen.err)}
+	return &Failure{Kind: kind, Msg: msg, Err: err, Cause: causeOf(kind, seen.err), VHostMissing: kind == KindVHost && saysNoVHost(err)}
+}
+
+// saysNoVHost reports whether a refusal in the handshake means that the virtual host does not exist.
+func saysNoVHost(err error) bool {
+	reply, ok := errors.AsType[*amqp.Error](err)
+	if !ok || !reply.Server {
+		return false
+	}
+	return reply.Code == amqp.NotFound || (strings.Contains(reply.Reason, "not found") && !refusesUser(reply))
+}
+
+// refusesUser reports whether the user has no access to the virtual host.
+// At a connection limit, RabbitMQ begins with the same words as for a missing permission.
+func refusesUser(reply *amqp.Error) bool {
+	return strings.Contains(reply.Reason, "refused for user") && !strings.Contains(reply.Reason, "connection limit")
 }
 
 func causeOf(kind source.ErrorKind, from error) Cause {
@@ -241,15 +256,14 @@ func (d *Dialer) replySentence(p phase, what string, e *amqp.Error) (source.Erro
 		)
 	case amqp.NotAllowed:
 		if p == phaseHandshake {
-			// At a connection limit, RabbitMQ begins with the same words as for a missing permission.
-			if strings.Contains(e.Reason, "refused for user") && !strings.Contains(e.Reason, "connection limit") {
+			if refusesUser(e) {
 				return KindVHost, fmt.Sprintf(
 					"%s has no access to vhost %q (530)",
 					d.who(),
 					d.vhost,
 				)
 			}
-			if strings.Contains(e.Reason, "not found") {
+			if saysNoVHost(e) {
 				return KindVHost, fmt.Sprintf("vhost %q does not exist (530)", d.vhost)
 			}
 			return KindVHost, fmt.Sprintf("the broker does not open vhost %q (530): %s", d.vhost, said(e))

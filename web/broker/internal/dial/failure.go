@@ -32,6 +32,8 @@ type Failure struct {
 	Msg   string
 	Err   error
 	Cause Cause
+	// VHostMissing tells a virtual host that does not exist from the other failures of KindVHost.
+	VHostMissing bool
 }
 
 // Remedies are the program's words for what cures a failure. The fields mean what those of broker.Remedies mean.

@@ -189,7 +189,7 @@ func (h *handshake) refine(d *Dialer, err error, e *Failure) *Failure {
 		return said("%s (%d)", d.refusedLogin(), h.closed.code)
 	case refusedAt(methodOpen) && h.closed.code == amqp.NotFound:
 		return &Failure{
-			Kind: KindVHost, Err: err,
+			Kind: KindVHost, Err: err, VHostMissing: true,
 			Msg: fmt.Sprintf("vhost %q does not exist (404)", d.Mask(d.vhost)),
 		}
 	}
