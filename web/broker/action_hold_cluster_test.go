@@ -92,7 +92,7 @@ func ownNodeIsKilled(t *testing.T, c *client, own *rabbittest.Node) {
 	}
 
 	for name, management := range map[string]string{"managed": c.node.ManagementURL(), "unmanaged": ""} {
-		run(t, fill("peeked-"+name, management)).untilStored(t, depth)
+		run(t, fill("peeked-"+name, management)).untilRead(t, depth)
 		holdQueue(t, fill("planned-"+name, management))
 
 		queue := "half-done-" + name

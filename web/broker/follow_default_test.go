@@ -100,7 +100,7 @@ func TestNodeCompatQuorumQueueIsCopiedWithoutAQuestion(t *testing.T) {
 	} else {
 		must(t, r.Peek(source.ReadBacklog))
 	}
-	r.untilStored(t, 24)
+	r.untilRead(t, 24)
 
 	w.resume()
 	handled, _ := w.handled(t, 25)
@@ -142,7 +142,7 @@ func TestNodeCopySamplesTheDefaultExchangeOnRequest(t *testing.T) {
 			sent := slices.Concat(c.publish(t, "amq.fanout", "", 0, 1), c.publish(t, "", "q", 1, 1), c.publish(t, "amq.fanout", "", 2, 5))
 
 			must(t, r.Peek(source.TakeSample))
-			r.untilStored(t, 7)
+			r.untilRead(t, 7)
 			c.ready(t, "q", 6)
 			must(t, r.stop(t))
 			sameMessages(t, "shown", r.bodies(), sent)

@@ -130,7 +130,7 @@ func TestNodeCompatHoldMakesWayForASingleActiveWorker(t *testing.T) {
 			}
 			c.withStatistics(t, "q")
 			sent := c.publish(t, "", "q", 0, 10)
-			run(t, cfg).untilStored(t, 10)
+			run(t, cfg).untilRead(t, 10)
 
 			handled, _ := c.worker(t, "q", 1).handled(t, 10)
 			sameMessages(t, "handled", handled, sent)

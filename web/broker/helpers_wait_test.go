@@ -30,6 +30,14 @@ func (r *running) untilStatus(t *testing.T, what string, ok func(source.Status) 
 	return s
 }
 
+// untilRead waits for the end of a read that brings the archive to n messages. The last message is stored a moment
+// before the reader knows that there are no more, so untilStored is only for a test that looks at the archive.
+func (r *running) untilRead(t *testing.T, n uint64) {
+	t.Helper()
+	r.untilStored(t, n)
+	r.untilStatus(t, "the read has ended", func(s source.Status) bool { return !s.Loading() })
+}
+
 // untilComplete waits until n messages are stored, none is held, and none is said to be missing.
 func (r *running) untilComplete(t *testing.T, n uint64) source.Status {
 	t.Helper()

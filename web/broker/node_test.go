@@ -172,7 +172,7 @@ func TestNodePeekLooksOn(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	r.untilStored(t, 25)
+	r.untilRead(t, 25)
 	if err := r.LookOn(); err == nil || !slices.Equal(r.bodies(), sent) {
 		t.Errorf("%v; %v", err, r.bodies())
 	}

@@ -81,7 +81,7 @@ func TestNodeSecondExplorerSaysWhoHoldsTheMessages(t *testing.T) {
 	c := newClient(t)
 	c.declare(t, "q", nil)
 	c.publish(t, "", "q", 0, 40)
-	run(t, Config{URL: c.url(), Queue: "q"}).untilStored(t, 40)
+	run(t, Config{URL: c.url(), Queue: "q"}).untilRead(t, 40)
 	run(t, Config{URL: c.url(), Queue: "q"}).untilNote(t, "another headerglass holds unacked cannot be seen")
 	run(t, Config{URL: c.url(), Queue: "q", ManagementURL: c.node.ManagementURL()}).
 		untilNote(t, "Another headerglass holds 40 messages")

@@ -40,7 +40,7 @@ func TestNodeCompatScanReadsTheWholeQueue(t *testing.T) {
 				return s.Held == AutoWindow && s.Scan.Offered && s.Unread == n-AutoWindow
 			})
 			must(t, r.Peek(source.ScanAll))
-			r.untilStored(t, n)
+			r.untilRead(t, n)
 			until(t, "nothing is unread", func() bool { return r.Status().Unread == 0 })
 			if !slices.Equal(r.bodies(), sent) {
 				t.Error("the messages are not stored in the queue's order")
@@ -61,7 +61,7 @@ func TestNodeScanYieldsToAnotherConsumer(t *testing.T) {
 	c.declare(t, "q", nil)
 	sent := c.publish(t, "", "q", 0, 3000)
 	r := run(t, Config{URL: c.url(), Queue: "q", Scan: ScanAuto, Archive: largeArchive()})
-	r.untilStored(t, 3000)
+	r.untilRead(t, 3000)
 	other := &client{vhost: c.vhost, node: c.node}
 	other.connect(t)
 	must(t, other.Qos(1, 0, false))
@@ -90,7 +90,7 @@ func TestNodeCompatScanOfAQuorumQueueYields(t *testing.T) {
 		URL: c.url(), Queue: "q", Scan: ScanAuto,
 		Accept: []source.Risk{source.RiskRedeliveryCount, source.RiskUnknownLimit},
 	})
-	r.untilStored(t, 3000)
+	r.untilRead(t, 3000)
 	must(t, c.Qos(1, 0, false))
 	_, err := c.Consume("q", "", false, false, false, false, nil)
 	must(t, err)

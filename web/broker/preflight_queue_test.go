@@ -40,7 +40,7 @@ func TestNodeCompatAutoDeleteQueueIsRefusedAndKeepsItsMessages(t *testing.T) {
 		}
 	}
 	r := run(t, Config{URL: c.url(), Queue: "durable-true", Accept: []source.Risk{source.RiskAutoDelete}})
-	r.untilStored(t, 5)
+	r.untilRead(t, 5)
 }
 
 func TestNodeCompatFailingDeclaresCreateNothing(t *testing.T) {
@@ -73,7 +73,7 @@ func TestNodeCompatReadOnlyUserIsToldWhatCouldNotBeChecked(t *testing.T) {
 	if len(st.Notes) != 1 || !strings.Contains(st.Notes[0], "Could not check whether queue \"q\" is auto-delete") {
 		t.Errorf("notes: %q", st.Notes)
 	}
-	r.untilStored(t, 5)
+	r.untilRead(t, 5)
 	must(t, r.stop(t))
 	c.ready(t, "q", 5)
 }
@@ -199,7 +199,7 @@ func TestNodeCompatQuorumPeekIsNotItsOwnOtherConsumer(t *testing.T) {
 	c.unlimitedQuorum(t, "q", amqp.Table{"x-single-active-consumer": true})
 	c.publish(t, "", "q", 0, 5)
 	r := run(t, Config{URL: c.url(), Queue: "q", ManagementURL: c.node.ManagementURL(), AcceptRedeliveryCount: true})
-	r.untilStored(t, 5)
+	r.untilRead(t, 5)
 	held := time.Now()
 	until(t, "the broker was asked again", func() bool { return r.Status().ObservedAt.After(held) })
 	if st := r.Status(); st.Consumers != 0 || st.Held != 5 || st.GivenBack != 0 {
@@ -218,7 +218,7 @@ func TestNodeCompatQuorumPeekIgnoresACopiedDeliveryCount(t *testing.T) {
 	}
 	c.ready(t, "q", 3)
 	r := run(t, Config{URL: c.url(), Queue: "q", ManagementURL: c.node.ManagementURL(), AcceptRedeliveryCount: true})
-	r.untilStored(t, 3)
+	r.untilRead(t, 3)
 	if st := r.Status(); st.Error != "" || st.DeliveryCount != 0 {
 		t.Errorf("%+v", st)
 	}

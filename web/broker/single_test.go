@@ -28,7 +28,7 @@ func makesWay(t *testing.T, kind string) {
 		URL: c.url(), Queue: "q", ManagementURL: c.node.ManagementURL(), Hold: time.Hour,
 		AcceptRedeliveryCount: kind == "quorum",
 	})
-	r.untilStored(t, 3)
+	r.untilRead(t, 3)
 	if st := r.Status(); len(st.Notes) != 1 || !strings.Contains(st.Notes[0], "one consumer at a time") {
 		t.Errorf("notes: %q", st.Notes)
 	}

@@ -80,7 +80,7 @@ func TestNodeCompatHeldTwinsHideNoneOfARedeclaredQueue(t *testing.T) {
 	c.publishTwins(t, "", 5)
 	network, address := via(t, c.url())
 	r := run(t, Config{URL: address, Queue: "q"})
-	r.untilStored(t, 5)
+	r.untilRead(t, 5)
 
 	network.interrupt(t, r, func() {
 		_, err := c.QueueDelete("q", false, false, false)

@@ -130,9 +130,9 @@ func TestNodeFirstArrivalFollowsTheBacklog(t *testing.T) {
 				c.publish(t, "", "q", int(earlier), backlog)
 				stored := openHistory(t, dir, history.Config{})
 				r := run(t, Config{URL: c.url(), Queue: "q", Mode: mode, History: stored})
-				r.untilStored(t, uint64(earlier+backlog))
+				r.untilRead(t, uint64(earlier+backlog))
 				c.publish(t, "", "q", int(earlier+backlog), arrivals)
-				r.untilStored(t, uint64(earlier+backlog+arrivals))
+				r.untilRead(t, uint64(earlier+backlog+arrivals))
 				r.untilState(t, source.Consuming)
 
 				if got, want := r.Status().FirstArrival, uint64(earlier+backlog+1); got != want {
