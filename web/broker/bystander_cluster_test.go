@@ -277,11 +277,12 @@ func (r *clusterRow) wantDurableOn(t *testing.T, cluster *rabbittest.Cluster, n 
 }
 
 func (r *clusterRow) startPublishing(t *testing.T) {
+	publisher := r.another(t)
 	var publishing sync.WaitGroup
 	t.Cleanup(publishing.Wait)
 	publishing.Go(func() {
 		for pause(t.Context(), publishEvery) {
-			confirm, err := r.PublishWithDeferredConfirm("amq.fanout", "", false, false, amqp.Publishing{DeliveryMode: amqp.Persistent})
+			confirm, err := publisher.PublishWithDeferredConfirm("amq.fanout", "", false, false, amqp.Publishing{DeliveryMode: amqp.Persistent})
 			if err != nil {
 				t.Errorf("%s: %v", r.vhost, err)
 				return

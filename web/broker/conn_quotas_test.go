@@ -93,8 +93,7 @@ func (x *tenant) openQuiet(t *testing.T) *quietSource {
 		return s.Copying != nil && (s.Copying.Bindings == 1 || x.cfg.ManagementURL == "")
 	})
 
-	publisher := &client{vhost: x.vhost, node: x.node}
-	publisher.connect(t)
+	publisher := x.another(t)
 	quit := make(chan struct{})
 	sending := inBackground(func() (sent []string) {
 		for {

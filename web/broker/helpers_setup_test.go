@@ -73,3 +73,12 @@ func newRouter(t *testing.T, cfg Config) *Router {
 	t.Cleanup(r.Close)
 	return r
 }
+
+// another connects a second client to the virtual host. Whatever publishes in the background needs one: amqp091-go may
+// send the frame of a call between those of a publish on the same channel, and the broker then closes the connection.
+func (c *client) another(t *testing.T) *client {
+	t.Helper()
+	other := &client{vhost: c.vhost, node: c.node}
+	other.connect(t)
+	return other
+}

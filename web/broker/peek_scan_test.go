@@ -62,8 +62,7 @@ func TestNodeScanYieldsToAnotherConsumer(t *testing.T) {
 	sent := c.publish(t, "", "q", 0, 3000)
 	r := run(t, Config{URL: c.url(), Queue: "q", Scan: ScanAuto, Archive: largeArchive()})
 	r.untilRead(t, 3000)
-	other := &client{vhost: c.vhost, node: c.node}
-	other.connect(t)
+	other := c.another(t)
 	must(t, other.Qos(1, 0, false))
 	_, err := other.Consume("q", "", false, false, false, false, nil)
 	must(t, err)

@@ -202,13 +202,10 @@ func TestNodeReadingOverASlowLink(t *testing.T) {
 func TestNodeCompatReadingOnceLeavesArrivalsToTheConsumer(t *testing.T) {
 	t.Parallel()
 	onEachQueueType(t, func(t *testing.T, c *client, kind string) {
-		worker := &client{vhost: c.vhost, node: c.node}
-		worker.connect(t)
+		worker := c.another(t)
 		deliveries, err := worker.Consume("q", "worker", true, false, false, false, nil)
 		must(t, err)
-		// amqp091-go may send the frame of a call, such as Cancel, between those of a publish on the same channel.
-		publisher := &client{vhost: c.vhost, node: c.node}
-		publisher.connect(t)
+		publisher := c.another(t)
 
 		// Each message is published when the one before it has reached the consumer.
 		passed := make(chan amqp.Delivery, 1)
