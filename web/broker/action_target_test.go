@@ -3,6 +3,8 @@ package broker
 import (
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -24,12 +26,20 @@ func wantTarget(t *testing.T, r *Router, queue string, want action.Target) {
 	}
 }
 
-// suspend stops the process of a quorum queue for a while, and returns at once.
-func (c *client) suspend(t *testing.T, queue string, pause time.Duration) {
+// suspend stops the process of a quorum queue until resume is called. The gate is a file, because a second rabbitmqctl
+// could take longer than any timeout.
+func (c *client) suspend(t *testing.T, queue string) (resume func()) {
 	t.Helper()
+	gate := filepath.Join(c.node.Dir(), c.vhost+".suspended")
+	must(t, os.WriteFile(gate, nil, 0o600))
+	resume = func() { _ = os.Remove(gate) }
+	t.Cleanup(resume)
+
 	c.node.Eval(t, fmt.Sprintf(`{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<%q>>, queue, <<%q>>)),
 		{Name, _} = amqqueue:get_pid(Q),
-		spawn(fun() -> erlang:suspend_process(whereis(Name)), timer:sleep(%d) end).`, c.vhost, queue, pause.Milliseconds()))
+		Wait = fun Again() -> timer:sleep(50), filelib:is_file(%q) andalso Again() end,
+		spawn(fun() -> erlang:suspend_process(whereis(Name)), Wait() end).`, c.vhost, queue, gate))
+	return resume
 }
 
 func TestNodeCompatTargetFromArguments(t *testing.T) {
@@ -202,12 +212,19 @@ func TestNodeDepthOfAPausedQuorumQueue(t *testing.T) {
 	c := newClient(t)
 	c.declare(t, "q", amqp.Table{"x-queue-type": "quorum"})
 	c.publish(t, "", "q", 0, 5)
-	c.suspend(t, "q", 6*time.Second)
+
+	// The short timeout is for the count, and a busy machine could miss it in the handshake.
+	hurried := newRouter(t, Config{URL: c.url()})
+	must(t, hurried.connect(t.Context()))
+	hurried.dialer = newRouter(t, Config{URL: c.url(), DialTimeout: 500 * time.Millisecond}).dialer
+
+	resume := c.suspend(t, "q")
 	c.ready(t, "q", 0) // the answer that must not be believed
-	if got, err := newRouter(t, Config{URL: c.url(), DialTimeout: 500 * time.Millisecond}).Depth(t.Context(), "q"); err != nil ||
-		got.Gone || (got.Counted && got.Ready != 5) {
+	if got, err := hurried.Depth(t.Context(), "q"); err != nil || got.Gone || (got.Counted && got.Ready != 5) {
 		t.Errorf("with a short timeout: %+v, %v", got, err)
 	}
+
+	time.AfterFunc(12*leaderTimeout, resume) // after several wrong answers
 	want := action.Depth{Counted: true, Ready: 5}
 	if got, err := newRouter(t, Config{URL: c.url()}).Depth(t.Context(), "q"); err != nil || got != want {
 		t.Errorf("got %+v, %v, want %+v", got, err, want)
