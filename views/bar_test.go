@@ -87,7 +87,7 @@ func TestExportMenu(t *testing.T) {
 	b.wait(`!` + open + ` && document.activeElement === document.querySelector(".files summary")`)
 	b.keys(kb.Enter)
 	b.wait(open)
-	b.do(chromedp.Click(".range:not(.files) summary"))
+	b.do(browsertest.Click(".range:not(.files) summary"))
 	b.wait(`!` + open + ` && document.querySelector(".range:not(.files)").open`)
 }
 

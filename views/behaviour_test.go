@@ -192,7 +192,7 @@ func TestLiveFeed(t *testing.T) {
 	}
 
 	// By hand: nothing moves until it is asked for.
-	b.do(chromedp.Click("#live"))
+	b.do(browsertest.Click("#live"))
 	feed.rows(12342, 12345, 0)
 	b.wait(`!` + hidden + ` && ` + pill + ` === "Show 3 new"`)
 	if got := b.text(first); got != "12342" {
@@ -202,7 +202,7 @@ func TestLiveFeed(t *testing.T) {
 	b.wait(first + ` === "12345" && ` + hidden)
 	feed.rows(12345, 12346, 0)
 	b.wait(pill + ` === "Show 1 new"`)
-	b.do(chromedp.Click("#live"))
+	b.do(browsertest.Click("#live"))
 	b.wait(first + ` === "12346"`)
 	b.do(chromedp.Evaluate[chromedp.Void](`document.activeElement.blur()`))
 
@@ -254,13 +254,13 @@ func TestLiveFeed(t *testing.T) {
 	}
 	b.wait(first + ` === "` + kit.Itoa(seq) + `" && document.querySelectorAll("#rows tr").length === 150`)
 	b.wait(`document.querySelector("#older a").href.endsWith("before=" + document.querySelector("#rows tr:last-child").dataset.seq)`)
-	b.do(chromedp.Click("#live"))
+	b.do(browsertest.Click("#live"))
 	for range 20 {
 		feed.rows(seq, seq+50, 0)
 		seq += 50
 	}
 	b.wait(pill + ` === "Show 1,000 new"`)
-	b.do(chromedp.Click("#live"))
+	b.do(browsertest.Click("#live"))
 	b.wait(first + ` === "` + kit.Itoa(seq) + `" && document.querySelectorAll("#rows tr").length === 150`)
 	b.do(chromedp.Evaluate[chromedp.Void](`document.activeElement.blur()`))
 

@@ -85,18 +85,18 @@ func TestHeadersAtAGlance(t *testing.T) {
 	b.wait(fmt.Sprintf(`document.elementFromPoint(%f, %f).search.includes("Data-12")`, x, y))
 
 	b.wait(height + ` < 30`)
-	b.do(chromedp.Click(row + " .line > .v"))
+	b.do(browsertest.Click(row + " .line > .v"))
 	b.wait(height + ` > 100`)
-	b.do(chromedp.Click(row + " summary"))
+	b.do(browsertest.Click(row + " summary"))
 	browsertest.Axe(t, b.ctx, "the menu of an expanded row")
 
 	for _, pane := range []string{"raw", "properties", "body"} {
-		b.do(chromedp.Click("[data-pane="+pane+"]"), chromedp.WaitReady("[data-shows="+pane+"]"))
+		b.do(browsertest.Click("[data-pane="+pane+"]"), chromedp.WaitReady("[data-shows="+pane+"]"))
 		b.wait(`location.search === "?tab=` + pane + `"`)
 		browsertest.Axe(t, b.ctx, pane)
 	}
 	b.wait(`inspector.innerText.split("ORD-1").length === 2 && inspector.innerText.includes('  "order": ')`)
 
-	b.do(chromedp.Click("#message-menu summary"))
+	b.do(browsertest.Click("#message-menu summary"))
 	browsertest.Axe(t, b.ctx, "the message's menu")
 }

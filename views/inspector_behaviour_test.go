@@ -26,17 +26,17 @@ func TestBytesAreCopied(t *testing.T) {
 	b.wait(`document.querySelector("#tree tr[tabindex='0']") !== null`)
 
 	// A field that is pinned: its name's length, name, tag, length, value.
-	b.do(chromedp.Click("#tree tr[data-path='tenant'] .type"))
+	b.do(browsertest.Click("#tree tr[data-path='tenant'] .type"))
 	b.wait(`document.querySelector("#tree tr[data-path='tenant']").classList.contains("on")`)
-	b.do(chromedp.Click(".copyas [data-as=hex]"))
+	b.do(browsertest.Click(".copyas [data-as=hex]"))
 	copied(`"06 74 65 6e 61 6e 74 53 00 00 00 04 61 63 6d 65"`)
-	b.do(chromedp.Click(".copyas [data-as=ascii]"))
+	b.do(browsertest.Click(".copyas [data-as=ascii]"))
 	copied(`".tenantS....acme"`)
-	b.do(chromedp.Click(".copyas [data-as=base64]"))
+	b.do(browsertest.Click(".copyas [data-as=base64]"))
 	copied(`"BnRlbmFudFMAAAAEYWNtZQ=="`)
 
 	// The link that means this message and no other.
-	b.do(chromedp.Click("#message-menu summary"), chromedp.Click("#link"))
+	b.do(browsertest.Click("#message-menu summary"), browsertest.Click("#link"))
 	copied(`location.origin + "/m/12338?f=1a2b3c4d"`)
 
 	// A selection by keys, drawn, in the address, and copied.
@@ -46,7 +46,7 @@ func TestBytesAreCopied(t *testing.T) {
 	b.do(chromedp.KeyEvent(kb.ArrowRight, chromedp.KeyModifiers(kb.ModifierShift)))
 	b.wait(`/[?&]b=\d+-\d+/.test(location.search) && CSS.highlights.get("bytes").size > 0`)
 	b.wait(`document.querySelector("#where").textContent.startsWith("bytes ")`)
-	b.do(chromedp.Click(".copyas [data-as=hex]"))
+	b.do(browsertest.Click(".copyas [data-as=hex]"))
 	b.wait(`/^([0-9a-f]{2} ){2}[0-9a-f]{2}$/.test(window.copied)`)
 
 	// A selection by dragging, from the name to the value in the same row, in either column, and
@@ -106,7 +106,7 @@ func TestBytesAreCopied(t *testing.T) {
 		if column == 0 {
 			b.keys(kb.Escape)
 		} else {
-			b.do(chromedp.Click("#tree tr[data-path='tenant'] .type"), chromedp.Click(".copyas [data-as=ascii]"))
+			b.do(browsertest.Click("#tree tr[data-path='tenant'] .type"), browsertest.Click(".copyas [data-as=ascii]"))
 			copied(`".tenantS....acme"`)
 		}
 		b.wait(
@@ -149,7 +149,7 @@ func TestBytesAreCopied(t *testing.T) {
 		),
 	)
 	b.wait(`!document.querySelector("#toast").hidden && document.activeElement.id === "close"`)
-	b.do(chromedp.Evaluate[chromedp.Void](spy), chromedp.Click(".copycode"))
+	b.do(chromedp.Evaluate[chromedp.Void](spy), browsertest.Click(".copycode"))
 	b.wait(
 		`window.copied === document.querySelector("pre.code").textContent && window.copied.includes("\nerr := ch.PublishWithContext(ctx, \"amq.topic\"")`,
 	)
@@ -193,17 +193,17 @@ func TestMarks(t *testing.T) {
 	if got := b.text(`location.pathname + location.search`); got != comparison {
 		t.Errorf("= leads to %s", got)
 	}
-	b.do(chromedp.Navigate(server.URL+"/list"), chromedp.WaitReady("#marks button"), chromedp.Click("#marks button"))
+	b.do(chromedp.Navigate(server.URL+"/list"), chromedp.WaitReady("#marks button"), browsertest.Click("#marks button"))
 	b.wait(`!document.querySelector("#marks") && !document.querySelector("#rows tr.marked")`)
 
 	// By pointer, on the opened message.
-	b.do(chromedp.Navigate(server.URL+"/message"), chromedp.WaitReady("#mark"), chromedp.Click("#message-menu summary"), chromedp.Click("#mark"))
+	b.do(chromedp.Navigate(server.URL+"/message"), chromedp.WaitReady("#mark"), browsertest.Click("#message-menu summary"), browsertest.Click("#mark"))
 	b.wait(
 		`document.querySelector("#mark").ariaPressed === "true" && document.querySelector("#marks span")?.textContent === "1 marked"`,
 	)
 	b.wait(`document.querySelector("#rows tr.marked")?.dataset.seq === "12338"`)
 	browsertest.Axe(t, b.ctx, "a marked message")
-	b.do(chromedp.Click("#message-menu summary"), chromedp.Click("#mark"))
+	b.do(browsertest.Click("#message-menu summary"), browsertest.Click("#mark"))
 	b.wait(`document.querySelector("#mark").ariaPressed === "false" && !document.querySelector("#marks")`)
 }
 

@@ -5,6 +5,8 @@ import (
 
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
+
+	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 // What a reader sets with the pointer is kept in the browser: the width of a column,
@@ -37,7 +39,7 @@ func TestSettingsOfThePointerAreKept(t *testing.T) {
 	}
 	b.wait(width + ` === ` + before)
 
-	b.do(chromedp.Click(".range:not(.menu) summary"), chromedp.WaitVisible("#moment"), chromedp.Click("#moment"))
-	b.do(chromedp.WaitVisible("#since"), chromedp.Click("#since"))
+	b.do(browsertest.Click(".range:not(.menu) summary"), chromedp.WaitVisible("#moment"), browsertest.Click("#moment"))
+	b.do(chromedp.WaitVisible("#since"), browsertest.Click("#since"))
 	b.waitAcross(`new URL(location).searchParams.get("from") === JSON.parse(localStorage.headerglass).marked`)
 }

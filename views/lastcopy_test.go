@@ -50,11 +50,11 @@ func TestLastCopy(t *testing.T) {
 
 	b.do(chromedp.Navigate(server.URL + "/list"))
 	b.wait(ready)
-	b.do(chromedp.Click("#rows tr:nth-child(3) .route"))
+	b.do(browsertest.Click("#rows tr:nth-child(3) .route"))
 	b.wait(`document.querySelector("#tree tr[data-path='tenant']") !== null && /f=1a2b3c4d/.test(location.search)`)
 	gone.Store(true)
 	address := b.text(`location.href`)
-	b.do(chromedp.Click(`#inspector nav a[href*="tab=readings"]`))
+	b.do(browsertest.Click(`#inspector nav a[href*="tab=readings"]`))
 	b.wait(`document.querySelector(".lastcopy")?.checkVisibility() && document.querySelector("#tree tr[data-path='tenant']").checkVisibility()`)
 	b.wait(`document.querySelector("#toast").textContent.startsWith("Evicted")`) // the note may be scrolled out of sight
 	if got := b.text(`location.href`); got != address {
@@ -62,7 +62,7 @@ func TestLastCopy(t *testing.T) {
 	}
 	browsertest.Axe(t, b.ctx, "last copy")
 	for _, name := range []string{"headers-12338.bin", "message-12338.txt"} {
-		b.do(chromedp.Click(`.lastcopy a[download="` + name + `"]`))
+		b.do(browsertest.Click(`.lastcopy a[download="` + name + `"]`))
 		select {
 		case file := <-saved:
 			got, err := os.ReadFile(filepath.Join(dir, file.GUID))
@@ -76,8 +76,8 @@ func TestLastCopy(t *testing.T) {
 			t.Fatalf("%s was not saved", name)
 		}
 	}
-	b.do(chromedp.Click("[data-pane=body]"), chromedp.WaitVisible("#body"))
+	b.do(browsertest.Click("[data-pane=body]"), chromedp.WaitVisible("#body"))
 	// Another message that is gone says so in its place.
-	b.do(chromedp.Click("#rows tr:nth-child(4) .route"))
+	b.do(browsertest.Click("#rows tr:nth-child(4) .route"))
 	b.wait(`document.querySelector("#inspector").textContent.trim() === "evicted"`)
 }

@@ -74,7 +74,7 @@ func TestLayout(t *testing.T) {
 		`(() => { const e = document.querySelector("#where"); return e.scrollWidth <= e.clientWidth && e.textContent; })()`,
 		"byte 37 (0x25), length of x-death[0].reason",
 	)
-	b.do(chromedp.Click("[data-pane=headers]"), chromedp.WaitReady("[data-shows=headers] tr[tabindex='0']"))
+	b.do(browsertest.Click("[data-pane=headers]"), chromedp.WaitReady("[data-shows=headers] tr[tabindex='0']"))
 	is("a tag's name", `document.querySelector("#tree .kind").offsetWidth > 20`, "true")
 
 	is(
@@ -94,7 +94,7 @@ func TestLayout(t *testing.T) {
 	long("88:88:88.888")
 
 	// Dumps in a narrow column are whole lines.
-	b.do(chromedp.Click("#tree tr[data-path=digest] .name"))
+	b.do(browsertest.Click("#tree tr[data-path=digest] .name"))
 	lines := `Math.round(document.querySelector("#tree tr[data-path='digest'] .dump").offsetHeight / 24)`
 	size(1920, 900)
 	is("lines of a dump", lines, "2")
@@ -120,7 +120,7 @@ func TestLayout(t *testing.T) {
 	)
 
 	size(1440, 900)
-	b.do(chromedp.Navigate(server.URL+"/range"), chromedp.WaitReady(".range:not(.menu) summary"), chromedp.Click(".range:not(.menu) summary"))
+	b.do(chromedp.Navigate(server.URL+"/range"), chromedp.WaitReady(".range:not(.menu) summary"), browsertest.Click(".range:not(.menu) summary"))
 	is(
 		"the sheet of times",
 		`(() => { const e = document.querySelector(".range:not(.menu) .sheet"); return e.scrollWidth <= e.clientWidth && getComputedStyle(e.querySelector("button")).justifyContent; })()`,

@@ -6,21 +6,19 @@ import (
 	"net/http/httptest"
 	"testing"
 
-	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
 
 	"github.com/headerglass/headerglass/static"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/views/viewtest"
+	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 // click presses what a selector finds where a person would.
 func (b tab) click(selector string) {
 	b.t.Helper()
-	x, y := b.middle(selector)
-	b.mouse(input.DispatchMouseEventTypeMousePressed, x, y, 1)
-	b.mouse(input.DispatchMouseEventTypeMouseReleased, x, y, 0)
+	b.do(browsertest.Click(selector))
 }
 
 // A search that took longer than a page may goes on by itself, rests when it is told to, and ends

@@ -93,7 +93,7 @@ func TestNarrow(t *testing.T) {
 	server := fixtureServer(t, silent, nil)
 	b.do(chromedp.Navigate(server.URL + "/list"))
 	b.wait(ready)
-	b.do(chromedp.Click("#rows tr:nth-child(4) .route"))
+	b.do(browsertest.Click("#rows tr:nth-child(4) .route"))
 	b.waitAcross(`location.pathname === "/m/12337" && ` + ready)
 
 	if err := browsertest.Viewport(b.ctx, 700, 800, "light"); err != nil {
@@ -101,7 +101,7 @@ func TestNarrow(t *testing.T) {
 	}
 	b.do(chromedp.Navigate(server.URL + "/list"))
 	b.wait(ready)
-	b.do(chromedp.Click("#rows tr:nth-child(60) .route"))
+	b.do(browsertest.Click("#rows tr:nth-child(60) .route"))
 	b.wait(
 		`document.querySelector("#inspector article") && (r => r.top > -1 && r.top < innerHeight / 2)(document.querySelector("#inspector").getBoundingClientRect())`,
 	)
@@ -140,10 +140,7 @@ func TestNamesHaveVerbs(t *testing.T) {
 			x, y := b.middle(tt.line)
 			b.mouse(input.DispatchMouseEventTypeMouseMoved, x, y, 0)
 			b.wait(seen)
-			x, y = b.middle(tt.verb)
-			b.mouse(input.DispatchMouseEventTypeMouseMoved, x, y, 0)
-			b.mouse(input.DispatchMouseEventTypeMousePressed, x, y, 1)
-			b.mouse(input.DispatchMouseEventTypeMouseReleased, x, y, 0)
+			b.click(tt.verb)
 			b.waitAcross(`decodeURIComponent(location.search).includes("` + tt.leads + `")`)
 		})
 	}
@@ -157,7 +154,7 @@ func TestNamesAreLookedThrough(t *testing.T) {
 	b.do(chromedp.Navigate(server.URL + "/list"))
 	<-feed.opens
 	left := `[...document.querySelectorAll("#names > ul > li")].filter(l => l.offsetParent).map(l => l.querySelector("bdi").textContent).join()`
-	b.do(chromedp.Click("#find"))
+	b.do(browsertest.Click("#find"))
 	b.keys("DEATH-", "q")
 	b.wait(left + ` === "x-first-death-queue"`)
 	feed.send(map[string]any{
@@ -246,11 +243,12 @@ func TestMessageStaysOpen(t *testing.T) {
 	server := fixtureServer(t, silent, nil)
 	b.do(chromedp.Navigate(server.URL + "/list"))
 	b.wait(ready)
-	b.do(chromedp.Click("#rows tr:nth-child(3) .route"))
+	b.do(browsertest.Click("#rows tr:nth-child(3) .route"))
 	b.wait(`location.pathname === "/m/12338" && document.querySelector("#inspector article") !== null`)
-	b.do(chromedp.Click(".rows thead .time a"))
+	b.do(browsertest.Click(".rows thead .time a"))
 	b.waitAcross(`location.pathname === "/m/12338" && new URL(location).searchParams.has("sort") && ` + ready)
-	b.do(chromedp.Evaluate[chromedp.Void](`document.querySelector("#tree tr[data-path='retries'] .col").click()`))
+	b.do(browsertest.PointAtElement(`document.querySelector("#tree tr[data-path='retries']")`))
+	b.click("#tree tr[data-path='retries'] .col")
 	b.waitAcross(`location.pathname === "/m/12338" && new URL(location).searchParams.get("cols") === "retries" && ` + ready)
 
 	for _, page := range []string{"/evicted", "/diff", "/inspect", "/error"} {
@@ -350,13 +348,13 @@ func TestPagesFollow(t *testing.T) {
 	)
 
 	head := `(r => r.top >= 0 && r.bottom < innerHeight)(document.querySelector(".headers .head").getBoundingClientRect())`
-	b.do(chromedp.Click("#tree .more a"))
+	b.do(browsertest.Click("#tree .more a"))
 	b.waitAcross(
 		`location.search.includes("at=4&skip=100") && document.querySelectorAll("#tree tr[data-f]").length === 500`,
 	)
 	b.do(chromedp.ScrollIntoView(".headers .turn a:last-child"))
 	b.wait(`!` + head)
-	b.do(chromedp.Click(".headers .turn a:last-child"))
+	b.do(browsertest.Click(".headers .turn a:last-child"))
 	b.waitAcross(
 		`location.search.includes("skip=600") && document.querySelector("#tree .nm").textContent === "[600]" && ` + head,
 	)
@@ -381,7 +379,7 @@ func TestFocusFollowsVerbs(t *testing.T) {
 	b.waitAcross(`location.search === "?q=tenant" && document.activeElement.querySelector("bdi")?.textContent === "tenant"`)
 	b.do(chromedp.Navigate(server.URL + "/m/12338"))
 	b.wait(`document.querySelector("#tree tr[tabindex='0']") !== null`)
-	b.do(chromedp.Click(`[data-pane="properties"]`), chromedp.WaitVisible(".props"))
+	b.do(browsertest.Click(`[data-pane="properties"]`), chromedp.WaitVisible(".props"))
 	b.do(chromedp.Focus(".props tr[data-path='$content_type'] .rowtools a"))
 	b.keys("f")
 	b.waitAcross(`location.search.startsWith("?q=%24content_type") && document.activeElement.closest(".props") !== null`)

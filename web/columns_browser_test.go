@@ -61,8 +61,9 @@ func TestBrowserSortingAndPagingLeaveTheColumnsInPlace(t *testing.T) {
 	}
 
 	at := evaluateIn[[2]float64](t, ctx, `(({ x, y }) => [x + 20, y + 14])(document.querySelector("[data-column=tenant]").getBoundingClientRect())`)
+	samePoint := fmt.Sprintf(`{ element: document.querySelector("[data-column=tenant]"), x: %v, y: %v }`, at[0], at[1])
 	for _, order := range []string{"ascending", "descending", "none"} {
-		doIn(t, ctx, chromedp.Evaluate[chromedp.Void](`document.body.dataset.old = ""`), chromedp.MouseClickXY(at[0], at[1]))
+		doIn(t, ctx, chromedp.Evaluate[chromedp.Void](`document.body.dataset.old = ""`), browsertest.ClickElement(samePoint))
 		awaitNextPage(t, ctx)
 		if got := evaluateIn[string](t, ctx, `document.querySelector("[data-column=tenant]").ariaSort`); got != order {
 			t.Fatalf("the click sorts %s, want %s", got, order)

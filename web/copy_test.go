@@ -129,7 +129,7 @@ func TestBrowserCopiesWhatIsShown(t *testing.T) {
 		copiesOn(t, ctx, site.URL+"/m/2?view=full&tab=raw")
 		doIn(t, ctx,
 			chromedp.Evaluate[chromedp.Void](`navigator.clipboard.writeText = async (text) => { window.field = text; }; null`),
-			chromedp.Click("#tree [data-path=text] .type"), chromedp.Click(".copyas [data-as=ascii]"),
+			browsertest.Click("#tree [data-path=text] .type"), browsertest.Click(".copyas [data-as=ascii]"),
 			until(`window.field?.length === 80010 && window.field.endsWith("line ...")`))
 	})
 

@@ -80,14 +80,14 @@ func TestBrowserLongNamesAndValuesStayLegible(t *testing.T) {
 		t.Errorf("the sidebar shows %q, want %q", got, want)
 	}
 
-	doIn(t, ctx, chromedp.Click("#rows a"), until(`!!document.querySelector("#tree [tabindex='0']")`))
+	doIn(t, ctx, browsertest.Click("#rows a"), until(`!!document.querySelector("#tree [tabindex='0']")`))
 	if evaluateIn[bool](t, ctx, `document.querySelector("#tree [data-path*=ConversationId]").hasAttribute("aria-expanded")`) {
 		t.Error("a random UUID has an arrow")
 	}
 
 	for _, name := range []string{"short", "long"} {
 		row := "#tree [data-path=" + name + "]"
-		doIn(t, ctx, chromedp.Click(row+" .name"), chromedp.WaitVisible(row+" .whole"))
+		doIn(t, ctx, browsertest.Click(row+" .name"), chromedp.WaitVisible(row+" .whole"))
 
 		got := evaluateIn[string](t, ctx, `document.querySelector("`+row+`").innerText`)
 		if strings.Contains(got, `\`) || !strings.Contains(got, "42)\n\tat shop.Main") {
@@ -96,7 +96,7 @@ func TestBrowserLongNamesAndValuesStayLegible(t *testing.T) {
 	}
 
 	// The test's browser hides scrollbars, so this checks that their room is reserved.
-	doIn(t, ctx, chromedp.Click("[data-pane=raw]"), chromedp.WaitVisible("#hex"))
+	doIn(t, ctx, browsertest.Click("[data-pane=raw]"), chromedp.WaitVisible("#hex"))
 	const fits = `(() => {
 		const hex = document.querySelector("#hex");
 		return hex.scrollWidth === hex.clientWidth && getComputedStyle(hex).scrollbarGutter === "stable";

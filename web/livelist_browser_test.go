@@ -74,7 +74,7 @@ func clickToLoad(t *testing.T, ctx context.Context, selector string) {
 	ctx, cancel := context.WithTimeout(ctx, hangTimeout)
 	defer cancel()
 
-	doIn(t, ctx, chromedp.Evaluate[chromedp.Void](`document.body.dataset.old = ""`), chromedp.Click(selector))
+	doIn(t, ctx, chromedp.Evaluate[chromedp.Void](`document.body.dataset.old = ""`), browsertest.Click(selector))
 	awaitNextPage(t, ctx)
 }
 
@@ -114,7 +114,7 @@ func TestBrowserGapLeadsToTheMessagesNotShown(t *testing.T) {
 
 		list.addAll(1, 5)
 		list.open(t, ctx)
-		doIn(t, ctx, chromedp.WaitReady("#rows a[tabindex='0']"), chromedp.Click("#live"))
+		doIn(t, ctx, chromedp.WaitReady("#rows a[tabindex='0']"), browsertest.Click("#live"))
 		list.addAll(6, 125)
 		close(burst)
 		doIn(t, ctx, until(`document.querySelector("#pill").textContent === "Show 120 new"`))
@@ -123,7 +123,7 @@ func TestBrowserGapLeadsToTheMessagesNotShown(t *testing.T) {
 		if err := browsertest.Viewport(ctx, 1280, 2000, "light"); err != nil {
 			t.Fatal(err)
 		}
-		doIn(t, ctx, chromedp.Click("#pill button"), firstRowIs(125))
+		doIn(t, ctx, browsertest.Click("#pill button"), firstRowIs(125))
 
 		clickToLoad(t, ctx, "#rows .gap a")
 		if got := evaluateIn[[]int](t, ctx, shownNumbers); len(got) == 0 || got[0] != 75 {

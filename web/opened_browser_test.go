@@ -68,7 +68,7 @@ func TestBrowserShowsAMessageInOneView(t *testing.T) {
 	}
 	press := func(t *testing.T, section string) {
 		t.Helper()
-		doIn(t, ctx, chromedp.Click("[data-pane="+section+"]"))
+		doIn(t, ctx, browsertest.Click("[data-pane="+section+"]"))
 	}
 	inSight := func(selector string) string {
 		return `[...document.querySelectorAll("` + selector + `")].filter((e) => e.checkVisibility() && e.getBoundingClientRect().bottom <= innerHeight).length`
@@ -93,7 +93,7 @@ func TestBrowserShowsAMessageInOneView(t *testing.T) {
 			}
 			awaitSection(t, ctx, 1, section)
 
-			doIn(t, ctx, chromedp.Click("#rows [data-seq='3'] a"))
+			doIn(t, ctx, browsertest.Click("#rows [data-seq='3'] a"))
 			awaitSection(t, ctx, 3, section)
 			doIn(t, ctx, chromedp.Focus("#older-message"), chromedp.KeyEvent(kb.Enter))
 			awaitSection(t, ctx, 2, section)
@@ -109,7 +109,7 @@ func TestBrowserShowsAMessageInOneView(t *testing.T) {
 		open(t, "/m/2?view=full")
 		evaluateIn[any](t, ctx, `void document.querySelector("#inspector").scrollTo(0, 1e6)`)
 		awaitSection(t, ctx, 2, "body")
-		doIn(t, ctx, chromedp.Click("#older-message"))
+		doIn(t, ctx, browsertest.Click("#older-message"))
 		awaitSection(t, ctx, 1, "body")
 
 		press(t, "raw")
@@ -125,7 +125,7 @@ func TestBrowserShowsAMessageInOneView(t *testing.T) {
 		const scrolled = `document.querySelector("#inspector").scrollTop`
 		before := evaluateIn[string](t, ctx, "String("+scrolled+")")
 
-		doIn(t, ctx, chromedp.Click("#body > .turn a"), until(`document.querySelector("#body").innerText.includes("A-02999")`))
+		doIn(t, ctx, browsertest.Click("#body > .turn a"), until(`document.querySelector("#body").innerText.includes("A-02999")`))
 		awaitPage(t, ctx, scrolled, before)
 	})
 
@@ -136,9 +136,9 @@ func TestBrowserShowsAMessageInOneView(t *testing.T) {
 		doIn(t, ctx, chromedp.KeyEvent(kb.ArrowDown+kb.ArrowDown))
 		awaitSection(t, ctx, 2, "headers")
 
-		doIn(t, ctx, chromedp.Click("#tree tbody .name"), chromedp.KeyEvent(kb.ArrowDown))
+		doIn(t, ctx, browsertest.Click("#tree tbody .name"), chromedp.KeyEvent(kb.ArrowDown))
 		awaitPage(t, ctx, `document.activeElement.dataset.path`, "header-1")
-		doIn(t, ctx, chromedp.Click(".title h1"), chromedp.KeyEvent(kb.ArrowDown))
+		doIn(t, ctx, browsertest.Click(".title h1"), chromedp.KeyEvent(kb.ArrowDown))
 		awaitPage(t, ctx, `document.querySelector("#inspector").scrollTop > 0 && document.querySelector("#rows .sel").dataset.seq`, "2")
 	})
 
@@ -160,7 +160,7 @@ func TestBrowserShowsAMessageInOneView(t *testing.T) {
 		open(t, "/m/5")
 		press(t, "body")
 		awaitSection(t, ctx, 5, "body")
-		doIn(t, ctx, chromedp.Click("#older-message"))
+		doIn(t, ctx, browsertest.Click("#older-message"))
 		awaitSection(t, ctx, 4, "body")
 	})
 
@@ -176,7 +176,7 @@ func TestBrowserShowsAMessageInOneView(t *testing.T) {
 		awaitSection(t, ctx, 2, "body")
 		press(t, "properties")
 		awaitSection(t, ctx, 2, "properties")
-		doIn(t, ctx, chromedp.Click("#older-message"))
+		doIn(t, ctx, browsertest.Click("#older-message"))
 		awaitSection(t, ctx, 1, "properties")
 	})
 }

@@ -2,7 +2,6 @@ package web
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -50,7 +49,7 @@ func TestBrowserAMessageOpensOnItsHeaders(t *testing.T) {
 		func() { doIn(t, ctx, chromedp.KeyEvent(kb.Escape)) },
 		func() { load("/?q=header-1") },
 		func() {
-			doIn(t, ctx, chromedp.Click("#close"))
+			doIn(t, ctx, browsertest.Click("#close"))
 			clickToLoad(t, ctx, ".rows thead .by")
 		},
 	} {
@@ -63,7 +62,7 @@ func TestBrowserAMessageOpensOnItsHeaders(t *testing.T) {
 		awaitSection(t, ctx, 4, "body")
 
 		leave()
-		doIn(t, ctx, chromedp.Click("#rows [data-seq='2'] a"))
+		doIn(t, ctx, browsertest.Click("#rows [data-seq='2'] a"))
 		awaitSection(t, ctx, 2, "headers")
 	}
 
@@ -82,13 +81,13 @@ func TestBrowserKeysBesideAnOpenMessage(t *testing.T) {
 
 	for _, tab := range []string{"body", "properties", "raw"} {
 		load("/m/5")
-		doIn(t, ctx, chromedp.Click("[data-pane="+tab+"]"), chromedp.WaitReady("[data-shows="+tab+"] [data-pane]:focus"))
+		doIn(t, ctx, browsertest.Click("[data-pane="+tab+"]"), chromedp.WaitReady("[data-shows="+tab+"] [data-pane]:focus"))
 		doIn(t, ctx, chromedp.KeyEvent(kb.ArrowDown))
 		awaitPage(t, ctx, `document.querySelector("article[data-seq='4']")?.dataset.shows`, tab)
 	}
 
 	load("/?view=list")
-	doIn(t, ctx, chromedp.Click("#rows [data-seq='2'] a"))
+	doIn(t, ctx, browsertest.Click("#rows [data-seq='2'] a"))
 	awaitSection(t, ctx, 2, "headers")
 	awaitScript(t, ctx, "pagekeys")
 	doIn(t, ctx, chromedp.KeyEvent(kb.PageDown))
@@ -109,8 +108,7 @@ func TestBrowserAWholeRowOpensInANewTab(t *testing.T) {
 	awaitScript(t, ctx, "newtab")
 
 	click := func(selector string, how chromedp.MouseOption) {
-		at := evaluateIn[[2]float64](t, ctx, fmt.Sprintf(`(({ x, y }) => [x + 20, y + 12])(document.querySelector(%q).getBoundingClientRect())`, selector))
-		doIn(t, ctx, chromedp.MouseClickXY(at[0], at[1], how))
+		doIn(t, ctx, browsertest.Click(selector, how))
 	}
 	click("[data-seq='1'] a", chromedp.ButtonMiddle)
 	click("[data-seq='2'] .col", chromedp.ButtonMiddle)

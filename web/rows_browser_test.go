@@ -68,7 +68,8 @@ func TestBrowserColumnsFollowTheFirstArrivals(t *testing.T) {
 
 	resize(1280)
 	do(chromedp.WaitReady("#keys [href*='cols=region']"))
-	do(chromedp.Evaluate[chromedp.Void](`document.querySelector("#keys [href*='cols=region']").click()`))
+	do(browsertest.PointAtElement(`document.querySelector("#keys li:has([href*='cols=region']) > .has")`))
+	do(browsertest.Click("#keys [href*='cols=region']"))
 	do(chromedp.WaitVisible("[data-column=region]"), chromedp.WaitReady(".pager"))
 	do(columns("__TypeId__ $routing_key tenant app-version region $body"))
 }
@@ -89,9 +90,10 @@ func TestBrowserOpenRowStaysWhenAColumnIsAdded(t *testing.T) {
 	err := chromedp.Do(ctx,
 		chromedp.Navigate(site.URL),
 		chromedp.Evaluate[chromedp.Void](`document.getElementById("scroll").scrollTo(0, 400)`),
-		chromedp.MouseClickXY(300, 310),
+		browsertest.ClickElement(`{ element: document.querySelector("#rows"), x: 300, y: 310 }`),
 		chromedp.WaitVisible("#tree"),
-		chromedp.Evaluate[chromedp.Void](`document.querySelector("#tree [href*='cols=region']").click()`),
+		browsertest.PointAtElement(`document.querySelector("#tree [data-path=region]")`),
+		browsertest.Click("#tree [href*='cols=region']"),
 		chromedp.WaitVisible("[data-column=region]"),
 		chromedp.Poll[chromedp.Void](`document.elementFromPoint(300, 310).matches(".sel *")`),
 	)

@@ -9,6 +9,8 @@ import (
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
+
+	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 const listedSeqs = `[...document.querySelectorAll("#rows tr[data-seq]")].map((row) => row.dataset.seq).sort().join(" ")`
@@ -67,7 +69,7 @@ func TestBrowserTakesBackWhatThePageShows(t *testing.T) {
 
 		for i := range count {
 			dragAndCopy(t, ctx, fmt.Sprintf("%s[%d]", rows, i))
-			doIn(t, ctx, chromedp.Click("#q"))
+			doIn(t, ctx, browsertest.Click("#q"))
 			pressControl(t, ctx, 'A')
 			pressControl(t, ctx, 'V')
 
@@ -76,12 +78,12 @@ func TestBrowserTakesBackWhatThePageShows(t *testing.T) {
 			if got := f.offeredRows(page); got != "1" {
 				t.Errorf("the offer for %q has the rows %q, want 1", pasted, got)
 			}
-			doIn(t, ctx, chromedp.Click("#h-properties"))
+			doIn(t, ctx, browsertest.Click("#h-properties"))
 		}
 	})
 
 	t.Run("completion", func(t *testing.T) {
-		doIn(t, ctx, chromedp.Navigate(site+"/?view=list"), chromedp.Click("#q"), chromedp.KeyEvent("typeid"))
+		doIn(t, ctx, chromedp.Navigate(site+"/?view=list"), browsertest.Click("#q"), chromedp.KeyEvent("typeid"))
 		awaitPage(t, ctx, `document.querySelector("#q-names").innerText.split(/\s/)[0]`, "__TypeId__")
 		pressEnter(t, ctx)
 		awaitPage(t, ctx, `document.querySelector("#q").value`, "typeid")
@@ -94,12 +96,12 @@ func TestBrowserTakesBackWhatThePageShows(t *testing.T) {
 		dragAndCopy(t, ctx, `document.querySelector(".origin time")`)
 
 		list := chromedp.Navigate(site + "/?time=received&tz=" + zone)
-		doIn(t, ctx, list, chromedp.Click("#q"), chromedp.KeyEvent("$received >= "))
+		doIn(t, ctx, list, browsertest.Click("#q"), chromedp.KeyEvent("$received >= "))
 		pressControl(t, ctx, 'V')
 		pressEnter(t, ctx)
 		awaitPage(t, ctx, listedSeqs, "2")
 
-		doIn(t, ctx, list, chromedp.Click(".range:has([name=to]) summary"), chromedp.Click(".range [name=to]"))
+		doIn(t, ctx, list, browsertest.Click(".range:has([name=to]) summary"), browsertest.Click(".range [name=to]"))
 		pressControl(t, ctx, 'V')
 		pressEnter(t, ctx)
 		awaitPage(t, ctx, listedSeqs, "1")
@@ -112,7 +114,7 @@ func TestBrowserTakesBackWhatThePageShows(t *testing.T) {
 		doIn(t, ctx, chromedp.Evaluate[chromedp.Void](`document.cookie = "headerglass-zone=America/St_Johns; path=/"`))
 		pasteTime(t, "UTC", "2026-03-01 08:30:01 UTC-03:30")
 
-		doIn(t, ctx, chromedp.Click(".range:has([name=to]) summary"), chromedp.Click(".range [name=from]"), chromedp.KeyEvent("2026-03-01 08:"))
+		doIn(t, ctx, browsertest.Click(".range:has([name=to]) summary"), browsertest.Click(".range [name=from]"), chromedp.KeyEvent("2026-03-01 08:"))
 		awaitPage(t, ctx, `document.activeElement.validity.patternMismatch`, "true")
 		doIn(t, ctx, chromedp.KeyEvent("30"))
 		pressEnter(t, ctx)
@@ -126,7 +128,7 @@ func TestBrowserFocusesTheOnlyQueueFound(t *testing.T) {
 	ctx := openOnLaptop(t, f, "/queues?name=q499")
 	awaitPage(t, ctx, `document.querySelector("main [autofocus]")`, "null")
 
-	doIn(t, ctx, chromedp.Click("#q"), chromedp.KeyEvent("9"))
+	doIn(t, ctx, browsertest.Click("#q"), chromedp.KeyEvent("9"))
 	pressEnter(t, ctx)
 	awaitPage(t, ctx, `document.activeElement.textContent.trim()`, "q4999")
 }

@@ -216,11 +216,11 @@ func TestDemoInBrowser(t *testing.T) {
 	do(t, ctx, "open the list", navigate(site+"/"))
 	until(t, ctx, "rows, newest first", `document.querySelector("#rows tr[data-seq]")?.dataset.seq === "300"`)
 
-	do(t, ctx, "click the key x-death", chromedp.Evaluate[chromedp.Void](
-		`[...document.querySelectorAll("#keys a")].find(a => a.textContent.trim().startsWith("x-death")).click()`))
+	do(t, ctx, "click the key x-death", browsertest.ClickElement(
+		`[...document.querySelectorAll("#keys a")].find(a => a.textContent.trim().startsWith("x-death"))`))
 	const withIt = `document.querySelector("#keys .open:has(.facet li) > .verbs .is")`
 	until(t, ctx, "its values are shown", withIt+` !== null`)
-	do(t, ctx, "click Filter", chromedp.Evaluate[chromedp.Void](withIt+`.click()`))
+	do(t, ctx, "click Filter", browsertest.PointAtElement(withIt+`.parentElement.previousElementSibling`), browsertest.ClickElement(withIt))
 	until(
 		t,
 		ctx,
@@ -251,7 +251,7 @@ func TestDemoInBrowser(t *testing.T) {
 		t.Errorf("listing and filtering decoded %d messages", n)
 	}
 
-	clickInList(t, ctx, "#rows tr[data-seq] a")
+	do(t, ctx, "open a message", browsertest.Click("#rows tr[data-seq] a"))
 	until(
 		t,
 		ctx,
@@ -281,8 +281,8 @@ func TestDemoInBrowser(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"headers.bin", "content-header.bin", "body.bin"} {
-		do(t, ctx, "open the downloads", chromedp.Click(".downloads summary"))
-		do(t, ctx, "download "+name, chromedp.Click(fmt.Sprintf(`.downloads a[href$=%q]`, name)))
+		do(t, ctx, "open the downloads", browsertest.Click(".downloads summary"))
+		do(t, ctx, "download "+name, browsertest.Click(fmt.Sprintf(`.downloads a[href$=%q]`, name)))
 		select {
 		case file := <-finished:
 			got, err := os.ReadFile(filepath.Join(dir, file.GUID))
@@ -364,7 +364,7 @@ func TestDemoLiveInBrowser(t *testing.T) {
 	start := eval[int](t, ctx, newest)
 	until(t, ctx, "new rows come by themselves", fmt.Sprintf(`%s > %d`, newest, start+20))
 
-	do(t, ctx, "pause", chromedp.Click("#live"))
+	do(t, ctx, "pause", browsertest.Click("#live"))
 	until(
 		t,
 		ctx,
@@ -376,7 +376,7 @@ func TestDemoLiveInBrowser(t *testing.T) {
 	if now := eval[int](t, ctx, newest); now != paused {
 		t.Errorf("the list moved from %d to %d while paused", paused, now)
 	}
-	do(t, ctx, "resume", chromedp.Click("#live"))
+	do(t, ctx, "resume", browsertest.Click("#live"))
 	until(
 		t,
 		ctx,

@@ -88,22 +88,22 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 		+r.cells[5].innerText.replace(/\D/g, "") > 0 && /^[\d,]+$/.test(r.cells[6].innerText) &&
 		/^[\d,]+$/.test(r.cells[7].innerText) && /^(–|\d+)$/.test(r.cells[8].innerText))`)
 
-	do(t, ctx, "narrow to the dead letters", chromedp.Click(`table.sources tr:nth-child(3) a`))
+	do(t, ctx, "narrow to the dead letters", browsertest.Click(`table.sources tr:nth-child(3) a`))
 	until(t, ctx, "their causes", `location.pathname === "/s/orders.dlq/failures" && document.readyState === "complete"`)
 	press(t, ctx, "Messages")
 	until(t, ctx, "only they are listed", `location.pathname === "/s/orders.dlq/" &&
 		document.querySelector("#rows tr[data-seq]") !== null && [...document.querySelectorAll("#rows tr[data-seq]")].every((r) => r.dataset.seq.startsWith("orders.dlq:"))`)
 	until(t, ctx, "the scripts are there", `document.readyState === "complete"`)
 	until(t, ctx, "more of them arrive", `document.querySelector("#rows tr.new") !== null`)
-	clickInList(t, ctx, "#rows tr[data-seq]")
+	do(t, ctx, "open a message", browsertest.Click("#rows tr[data-seq]"))
 	until(t, ctx, "it is open", `document.querySelector("#inspector article .tree")?.innerText.includes("x-death")`)
 
 	do(t, ctx, "back to all", navigate(site+"/?view=list"), chromedp.WaitVisible("#q"))
 	until(t, ctx, "the scripts are there again", `document.readyState === "complete"`)
-	do(t, ctx, "paste the id, and Enter", chromedp.Click("#q"), chromedp.SendKeys("#q", customer+kb.Enter))
+	do(t, ctx, "paste the id, and Enter", browsertest.Click("#q"), chromedp.SendKeys("#q", customer+kb.Enter))
 	until(t, ctx, "the plain list", `document.querySelector("#steps") !== null && document.readyState === "complete" &&
 		document.querySelector("#rows tr.step") === null`)
-	do(t, ctx, "ask for the steps", chromedp.Click("#steps"))
+	do(t, ctx, "ask for the steps", browsertest.Click("#steps"))
 	until(t, ctx, "the page of the story", `new URL(location).searchParams.get("steps") === "1" &&
 		document.querySelector("#rows tr.step") !== null && document.readyState !== "loading"`)
 	rows := eval[[]string](t, ctx, `[...document.querySelectorAll("#rows tr[data-seq]")].map(
@@ -127,7 +127,7 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 	if n := strings.Count(all, "compare"); n != len(rows)-1 {
 		t.Errorf("%d steps between %d messages", n, len(rows))
 	}
-	do(t, ctx, "compare two of them", chromedp.Click(`#rows tr.step a`))
+	do(t, ctx, "compare two of them", browsertest.Click(`#rows tr.step a`))
 	until(t, ctx, "the whole comparison", `location.pathname === "/diff" &&
 		new URL(location).searchParams.getAll("m").length === 2`)
 
@@ -135,7 +135,7 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 	seq := fmt.Sprint(getJSON[struct{ Messages []struct{ Seq int } }](t, traced).Messages[0].Seq)
 	// From an opened message: its message id is followed by the link beside it.
 	do(t, ctx, "a dead letter", navigate(site+"/s/orders.dlq/m/"+seq+"#h-properties"), chromedp.WaitVisible(`#inspector .properties .props`))
-	do(t, ctx, "follow its message id", chromedp.Click(`.props tr[data-path="$message_id"] a.follow`))
+	do(t, ctx, "follow its message id", browsertest.Click(`.props tr[data-path="$message_id"] a.follow`))
 	until(t, ctx, "its story", `location.pathname === "/" &&
 		document.querySelector("#rows tr.step + tr[data-seq='orders.dlq:`+seq+`']") !== null`)
 	complaints.Check(t)

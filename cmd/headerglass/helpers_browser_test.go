@@ -146,7 +146,7 @@ func (p *newcomer) audit(name string) {
 func (p *newcomer) find(text string) {
 	p.t.Helper()
 	p.steps++
-	do(p.t, p.ctx, "search for "+text, chromedp.Click("#q"), chromedp.SendKeys("#q", text+kb.Enter))
+	do(p.t, p.ctx, "search for "+text, browsertest.Click("#q"), chromedp.SendKeys("#q", text+kb.Enter))
 }
 
 func (p *newcomer) awaitTrue(what, expression string) {
@@ -169,35 +169,11 @@ func (p *newcomer) pointAt(x, y float64) {
 	do(p.t, p.ctx, "move the mouse", chromedp.MouseEvent(input.DispatchMouseEventTypeMouseMoved, x, y))
 }
 
-// clickInList points at an element of a live list before it clicks. The list replaces its rows unless the pointer is
-// on them, and chromedp.Click would then ask for the position of an element that is gone.
-func clickInList(t *testing.T, ctx context.Context, selector string) {
-	t.Helper()
-	at := awaited[[]float64](t, ctx, selector, fmt.Sprintf(`(() => {
-		const box = document.querySelector(%q)?.getBoundingClientRect();
-		return box && [box.x + box.width / 2, box.y + box.height / 2];
-	})()`, selector))
-
-	point := chromedp.MouseEvent(input.DispatchMouseEventTypeMouseMoved, at[0], at[1])
-	do(t, ctx, "click "+selector, point, chromedp.MouseClickXY(at[0], at[1]))
-}
-
 // clickBox clicks the checkbox of a row with the pointer. The key may lack its queue.
 func (p *newcomer) clickBox(key string, modifiers int64) {
 	p.t.Helper()
-	spot := fmt.Sprintf(`(() => {
-		const box = document.querySelector('#rows :is([data-seq="%[1]s"], [data-seq$=":%[1]s"]) .pick input');
-		if (!box || !document.querySelector("#chosen").textContent) return null;
-		box.scrollIntoView({ block: "nearest" });
-		const { x, y } = box.getBoundingClientRect();
-		return [x + 7, y + 7];
-	})()`, key)
-	at := awaited[[]float64](p.t, p.ctx, "the checkbox of "+key, spot)
-
-	for _, kind := range []input.DispatchMouseEventType{"mousePressed", "mouseReleased"} {
-		_, err := chromedp.Call(p.ctx, input.DispatchMouseEvent, input.DispatchMouseEventParams{
-			Type: kind, X: at[0], Y: at[1], Button: "left", ClickCount: 1, Modifiers: modifiers,
-		})
-		noError(p.t, err)
-	}
+	box := fmt.Sprintf(`document.querySelector("#chosen")?.textContent &&
+		document.querySelector('#rows :is([data-seq="%[1]s"], [data-seq$=":%[1]s"]) .pick input')`, key)
+	withKeys := func(event *input.DispatchMouseEventParams) { event.Modifiers = modifiers }
+	do(p.t, p.ctx, "click the checkbox of "+key, browsertest.ClickElement(box, withKeys))
 }

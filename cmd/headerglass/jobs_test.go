@@ -147,18 +147,13 @@ func (p *newcomer) hitAmong(selector, words string) {
 		for (const e of document.querySelectorAll(%q)) {
 			const box = e.getBoundingClientRect();
 			const x = box.x + Math.min(box.width / 2, 60), y = box.y + box.height / 2;
-			if (box.width && has(e.innerText + " " + e.title) && e.contains(document.elementFromPoint(x, y))) return [x, y];
+			if (box.width && has(e.innerText + " " + e.title) && e.contains(document.elementFromPoint(x, y))) return { element: e, x, y };
 		}
 		return null;
 	})()`, words, selector)
-	at := awaited[[]float64](p.t, p.ctx, "somebody sees "+words, `document.readyState === "complete" && `+spot)
 
 	// A live panel may reorder its entries until the pointer is on it, so aim again from there.
-	do(p.t, p.ctx, "point at "+words, chromedp.MouseEvent(input.DispatchMouseEventTypeMouseMoved, at[0], at[1]))
-	if again, err := chromedp.Run(p.ctx, chromedp.Evaluate[[]float64](spot)); err == nil && again != nil {
-		at = again
-	}
-	do(p.t, p.ctx, "click "+words, chromedp.MouseClickXY(at[0], at[1]))
+	do(p.t, p.ctx, "click "+words, browsertest.ClickElement(`document.readyState === "complete" && `+spot))
 }
 
 // sees waits until each of the texts can be seen without scrolling.
@@ -271,7 +266,7 @@ func TestJobsTakeFewSteps(t *testing.T) {
 		p.within(4)
 	})
 	job("a value that one half remembers", func(p *newcomer) {
-		do(p.t, ctx, "begin to type", chromedp.Click("#q"), chromedp.KeyEvent("$app_id = sched"))
+		do(p.t, ctx, "begin to type", browsertest.Click("#q"), chromedp.KeyEvent("$app_id = sched"))
 		p.hit("scheduler")
 		do(p.t, ctx, "press Enter", chromedp.KeyEvent(kb.Enter))
 		until(p.t, ctx, "a third of the 5,000 jobs match",

@@ -43,7 +43,7 @@ func TestLoginInBrowser(t *testing.T) {
 
 	do(t, ctx, "filter for a redacted header", navigate(site+"/?q=x-death"))
 	until(t, ctx, "rows are marked", `document.querySelector("#rows tr[data-seq] .marks [title*='redacted']") !== null`)
-	clickInList(t, ctx, "#rows tr[data-seq] a")
+	do(t, ctx, "open a message", browsertest.Click("#rows tr[data-seq] a"))
 	until(
 		t,
 		ctx,

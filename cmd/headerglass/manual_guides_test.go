@@ -267,16 +267,16 @@ func takeGuidePicture(t *testing.T, name, site string) {
 		user.saveGuidePicture(guidePrefix + "facets")
 
 		user.open("/")
-		do(t, user.ctx, "open a message", chromedp.Click("#rows tr:nth-child(5) a"))
+		do(t, user.ctx, "open a message", browsertest.Click("#rows tr:nth-child(5) a"))
 		user.reads("#inspector", "event-version")
 	case "find":
 		user.reads("#cause-list", "was int32")
 		user.find("ORD-1042")
-		do(t, user.ctx, "open the match", chromedp.Click("#rows a"))
+		do(t, user.ctx, "open the match", browsertest.Click("#rows a"))
 		user.hit("Body")
 		user.reads("#inspector", "ORD-1042")
 	case "route":
-		do(t, user.ctx, "open a message", chromedp.Click(`#rows [data-seq="38"] a`))
+		do(t, user.ctx, "open a message", browsertest.Click(`#rows [data-seq="38"] a`))
 		user.hit("Route")
 		user.reads("#inspector", "billing")
 	case "failures":

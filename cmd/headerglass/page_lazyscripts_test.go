@@ -12,6 +12,8 @@ import (
 
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
+
+	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 // holdModule proxies a site and answers the request for one script only after release.
@@ -49,12 +51,12 @@ func TestInputIsKeptWhileAScriptLoads(t *testing.T) {
 	}{
 		{
 			"moment", "/",
-			steps{chromedp.Click(".range:not(.menu) summary"), chromedp.Click("#moment")},
+			steps{browsertest.Click(".range:not(.menu) summary"), browsertest.Click("#moment")},
 			`document.querySelector("#since") !== null`,
 		},
 		{
 			"views", "/views",
-			steps{chromedp.Click("#save input"), chromedp.SendKeys("#save input", "mine"+kb.Enter)},
+			steps{browsertest.Click("#save input"), chromedp.SendKeys("#save input", "mine"+kb.Enter)},
 			`document.querySelector("#own .mine a")?.innerText === "mine"`,
 		},
 		{
@@ -68,7 +70,7 @@ func TestInputIsKeptWhileAScriptLoads(t *testing.T) {
 		},
 		{
 			"marks", "/m/1",
-			steps{chromedp.Click("#message-menu summary"), chromedp.Click("#mark")},
+			steps{browsertest.Click("#message-menu summary"), browsertest.Click("#mark")},
 			`document.querySelector("#mark").ariaPressed === "true"`,
 		},
 	} {

@@ -115,7 +115,7 @@ func timeClicks(ctx context.Context, b *testing.B, site string) (milliseconds []
 	noError(b, chromedp.Do(ctx, navigate(site+"?view=list"), chromedp.WaitReady("#rows [tabindex='0']")))
 
 	for seq := range clicksPerTurn + 1 {
-		noError(b, chromedp.Do(ctx, chromedp.Evaluate[chromedp.Void](timeNextClick), chromedp.Click(fmt.Sprintf(`#rows [data-seq="%d"] a`, seq+1))))
+		noError(b, chromedp.Do(ctx, chromedp.Evaluate[chromedp.Void](timeNextClick), browsertest.Click(fmt.Sprintf(`#rows [data-seq="%d"] a`, seq+1))))
 		elapsed, err := chromedp.Run(ctx, chromedp.Evaluate[float64]("window.painted", chromedp.EvalAwaitPromise))
 		noError(b, err)
 		milliseconds = append(milliseconds, elapsed)

@@ -156,7 +156,7 @@ func TestTheBoxShowsTheFilterThatIsOn(t *testing.T) {
 	p.find("tenant = acme")
 	p.reads("#total", " of ")
 
-	do(t, p.ctx, "type on", chromedp.Click("#q"), chromedp.KeyEvent("x"))
+	do(t, p.ctx, "type on", browsertest.Click("#q"), chromedp.KeyEvent("x"))
 	p.awaitTrue("a draft is marked", `!!document.querySelector(".q.draft")`)
 	p.picture("draft")
 	do(t, p.ctx, "give up", chromedp.KeyEvent(kb.Escape+kb.Escape))
@@ -202,7 +202,7 @@ func TestTheListStaysAfterAMessageIsClosed(t *testing.T) {
 	position := eval[string](t, p.ctx, listPosition)
 
 	p.hitAmong("#close", "Back")
-	do(t, p.ctx, "click into the box", chromedp.Click("#q"))
+	do(t, p.ctx, "click into the box", browsertest.Click("#q"))
 	p.standsStillAt(position)
 
 	p.hitAmong("#live", "Resume")

@@ -14,6 +14,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"github.com/headerglass/headerglass/fieldtable/testtier"
+	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 var (
@@ -164,6 +165,7 @@ func (w *randomWalk) clickAny(selector string) string {
 		return ""
 	}
 
+	// browsertest.Click would wait for a target that has gone. For the walk, a miss is as good a step as a hit.
 	w.pointAt(target.X, target.Y)
 	do(w.t, w.ctx, "click", chromedp.MouseClickXY(target.X, target.Y))
 	return fmt.Sprintf("click %s %q", selector, target.Text)
@@ -201,13 +203,11 @@ func (w *randomWalk) clearBox() string {
 // clickCross clicks the browser's own button that empties the search box.
 func (p *newcomer) clickCross() {
 	p.t.Helper()
-	at := eval[[]float64](p.t, p.ctx, `(() => {
-		const box = document.querySelector("#q");
-		const { right, top, height } = box.getBoundingClientRect();
-		return [right - parseFloat(getComputedStyle(box).paddingRight) - 7, top + height / 2];
-	})()`)
-	p.pointAt(at[0], at[1])
-	do(p.t, p.ctx, "click the ×", chromedp.MouseClickXY(at[0], at[1]))
+	do(p.t, p.ctx, "click the ×", browsertest.ClickElement(`(() => {
+		const element = document.querySelector("#q");
+		const { right, top, height } = element.getBoundingClientRect();
+		return { element, x: right - parseFloat(getComputedStyle(element).paddingRight) - 7, y: top + height / 2 };
+	})()`))
 }
 
 func (w *randomWalk) typeInBox() string {

@@ -30,16 +30,15 @@ func (p *newcomer) clickInLine(value, control, filter string) (top float64) {
 	spot := fmt.Sprintf(`(() => {
 		const line = %s;
 		const box = line?.querySelector(%q).getBoundingClientRect();
-		return box && [box.x + box.width / 2, box.y + box.height / 2, line.getBoundingClientRect().top];
+		return box && { element: line, x: box.x + box.width / 2, y: box.y + box.height / 2 };
 	})()`, valueLine(value), control)
 
 	// The lines stand still once the pointer is on the sidebar.
-	at := awaited[[]float64](p.t, p.ctx, "the value "+value, spot)
-	p.pointAt(at[0], at[1])
-	at = awaited[[]float64](p.t, p.ctx, "the value "+value, spot)
-	do(p.t, p.ctx, "click "+value, chromedp.MouseClickXY(at[0], at[1]))
+	do(p.t, p.ctx, "point at "+value, browsertest.PointAtElement(spot))
+	top = eval[float64](p.t, p.ctx, valueLine(value)+".getBoundingClientRect().top")
+	do(p.t, p.ctx, "click "+value, browsertest.ClickElement(spot))
 	p.hasFilter(filter)
-	return at[2]
+	return top
 }
 
 func (p *newcomer) hasTicked(values string) {

@@ -11,6 +11,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/testtier"
+	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 func (p *newcomer) firstRowIsInTheTopThird() {
@@ -37,7 +38,7 @@ func TestDemoTellsItsStories(t *testing.T) {
 	p.open("/?view=list")
 	p.firstRowIsInTheTopThird()
 	// Names are listed by frequency, so after a few seconds of the demo's traffic this one is below the fold.
-	do(t, p.ctx, "look for the name", chromedp.Click("#find"), chromedp.KeyEvent("retr"))
+	do(t, p.ctx, "look for the name", browsertest.Click("#find"), chromedp.KeyEvent("retr"))
 	p.click("retries")
 	p.sees("retries") // not under the search box
 	p.clickType("longstr")
@@ -51,8 +52,9 @@ func TestDemoTellsItsStories(t *testing.T) {
 
 	p.open("/s/orders.dlq/m/1")
 	p.sees("Stack trace", "int32")
-	eval[any](t, p.ctx, `Object.defineProperty(navigator, "clipboard", {value: {writeText: async (s) => { window.copied = s; }}});
-		document.querySelector("tr[data-path='x-exception-stacktrace'] .copy").click(); null`)
+	eval[any](t, p.ctx, `Object.defineProperty(navigator, "clipboard", {value: {writeText: async (s) => { window.copied = s; }}}); null`)
+	const trace = `document.querySelector("tr[data-path='x-exception-stacktrace']")`
+	do(t, p.ctx, "copy the trace", browsertest.PointAtElement(trace), browsertest.ClickElement(trace+`.querySelector(".copy")`))
 	until(t, p.ctx, "the real value is copied", `window.copied?.endsWith("\n\tat shop.OrderListener.onOrder(OrderListener.java:42)\n")`)
 	p.hit("Body")
 	p.sees("orderId")

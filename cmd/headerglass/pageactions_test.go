@@ -101,14 +101,13 @@ func TestNodeTrialOnThePage(t *testing.T) {
 	user.audit("change")
 	do(t, user.ctx, "fill in the form", chromedp.SendKeys(`[name=trial_wait]`, "3s"), chromedp.SendKeys(`[name=limit]`, "38"),
 		chromedp.SendKeys(`[name=rate]`, "500"), chromedp.SendKeys(`[name=set]`, "a=1\rb:int8=2"), chromedp.SendKeys(`[name=unset]`, "small"))
-	user.click("Plan again")
+	press(t, user.ctx, "Plan again")
 	user.reads("#step", "Try 5 of 38")
 	user.hitAmong("summary", "Details")
 	for _, change := range []string{"header a to", "header b to int8", "header small"} {
 		user.reads("#plan", change)
 	}
-	user.hitAmong("summary", "Details") // below ten rows, the open details push the button out of the window
-	user.hit("Try 5 of 38 messages")
+	press(t, user.ctx, "Try 5 of 38 messages")
 	eventually.Equal(t, hangTimeout, "the trial is sent", handled.Load, 5)
 	user.open("/failures")
 	user.reads(".reminder", "the rest waits for you")

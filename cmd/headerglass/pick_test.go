@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chromedp/chromedp"
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/web/browsertest"
@@ -22,17 +21,9 @@ func press(t *testing.T, ctx context.Context, text string) {
 	t.Helper()
 	find := fmt.Sprintf(`[...document.querySelectorAll("a, button")].find(e => {
 		if (e.textContent.trim() !== %q && e.ariaLabel !== %[1]q) return false;
-		e.scrollIntoView({block: "center"});
-		const r = e.getBoundingClientRect();
-		return e.contains(document.elementFromPoint(r.left + r.width / 2, r.top + r.height / 2));
+		return e.checkVisibility();
 	})`, text)
-	until(t, ctx, text+" is seen", find+` !== undefined`)
-	at, err := chromedp.Run(ctx, chromedp.Evaluate[[]float64](
-		`(r => [r.left + r.width / 2, r.top + r.height / 2])(`+find+`.getBoundingClientRect())`))
-	if err != nil {
-		t.Fatal(err)
-	}
-	do(t, ctx, "press "+text, chromedp.MouseClickXY(at[0], at[1]))
+	do(t, ctx, "press "+text, browsertest.ClickElement(find))
 }
 
 // pickFromPage looks into a queue, a quorum queue and a stream from the page of the queues, by

@@ -13,6 +13,7 @@ import (
 	"github.com/creack/pty"
 
 	"github.com/headerglass/headerglass/fieldtable/testtier"
+	"github.com/headerglass/headerglass/web/browsertest"
 	"github.com/headerglass/headerglass/web/demoserver"
 )
 
@@ -29,7 +30,7 @@ func TestATypedSearchFindsArrivalsInTheirBodies(t *testing.T) {
 
 	for _, typed := range []string{"ORD-4711", "order not found"} {
 		user.open("/?view=list")
-		do(t, user.ctx, "search", chromedp.Click("#q"), chromedp.KeyEvent(typed+kb.Enter))
+		do(t, user.ctx, "search", browsertest.Click("#q"), chromedp.KeyEvent(typed+kb.Enter))
 		until(t, user.ctx, "the result", `location.search.includes("q=") && document.readyState === "complete"`)
 
 		for _, body := range []string{"another", "about " + strings.ToUpper(typed)} {
@@ -41,7 +42,7 @@ func TestATypedSearchFindsArrivalsInTheirBodies(t *testing.T) {
 
 	for typed, stays := range map[string]string{"about": "true", "another": "false"} {
 		user.open("/m/2?tab=body")
-		do(t, user.ctx, "search beside a message", chromedp.Click("#q"), chromedp.KeyEvent(typed+kb.Enter))
+		do(t, user.ctx, "search beside a message", browsertest.Click("#q"), chromedp.KeyEvent(typed+kb.Enter))
 		until(t, user.ctx, "the message stays open only if it has "+typed, `document.querySelectorAll("#rows tr[data-seq]").length === 2 &&
 			Boolean(document.querySelector("#inspector [data-shows=body]")) === `+stays)
 	}

@@ -15,22 +15,22 @@ import (
 func viewsAndWatches(t *testing.T, ctx context.Context, site string) {
 	t.Helper()
 	do(t, ctx, "open a page that stands still", navigate(site+"/inspect"), chromedp.WaitVisible(`#more [data-news]:not([data-news=""])`),
-		chromedp.Click("#more summary"), chromedp.WaitVisible("#views b"))
+		browsertest.Click("#more summary"), chromedp.WaitVisible("#views b"))
 	browsertest.Axe(t, ctx, "the count of what is new")
 	do(t, ctx, "open", navigate(site+"/?q=tenant+%3D+acme&cols=tenant"), chromedp.WaitReady("#rows a"))
 	until(t, ctx, "the title counts what is new", `/^\([1-9][\d,]*\) demo · headerglass$/.test(document.title) &&
 		document.querySelector("#views b").textContent === document.title.match(/[\d,]+/)[0] &&
 		document.querySelector("#views span").textContent.includes("acme")`)
-	do(t, ctx, "look at the watches", chromedp.Click("#more summary"), chromedp.Click("#views"), chromedp.WaitVisible("#save input"))
+	do(t, ctx, "look at the watches", browsertest.Click("#more summary"), browsertest.Click("#views"), chromedp.WaitVisible("#save input"))
 	until(t, ctx, "its matches, and the title without them", `document.title === "Views · demo · headerglass" &&
 		[...document.querySelectorAll("#main table tbody tr")].some((r) =>
 			r.cells[0].innerText === "acme" && r.cells[1].innerText === "tenant = acme" && parseInt(r.cells[2].innerText) > 0)`)
-	do(t, ctx, "save the list", chromedp.Click("#save input"), chromedp.SendKeys("#save input", "Of <acme>"+kb.Enter))
+	do(t, ctx, "save the list", browsertest.Click("#save input"), chromedp.SendKeys("#save input", "Of <acme>"+kb.Enter))
 	until(t, ctx, "it is there", `document.querySelector("#own .mine a")?.innerText === "Of <acme>"`)
 	browsertest.Axe(t, ctx, "the page of the views")
-	do(t, ctx, "open the saved one", chromedp.Click("#own .mine a"), chromedp.WaitVisible("#rows a"))
+	do(t, ctx, "open the saved one", browsertest.Click("#own .mine a"), chromedp.WaitVisible("#rows a"))
 	until(t, ctx, "it is as it was", `new URL(location).searchParams.get("q") === "tenant = acme" &&
 		document.querySelector("#rows td.col") !== null`)
-	do(t, ctx, "delete it", chromedp.Click("#more summary"), chromedp.Click("#views"), chromedp.WaitVisible("#own .mine button"), chromedp.Click("#own .mine button"))
+	do(t, ctx, "delete it", browsertest.Click("#more summary"), browsertest.Click("#views"), chromedp.WaitVisible("#own .mine button"), browsertest.Click("#own .mine button"))
 	until(t, ctx, "it is gone", `document.querySelector("#own .mine") === null`)
 }
