@@ -4,7 +4,6 @@ package main
 
 import (
 	"bufio"
-	"fmt"
 	"math/rand/v2"
 	"os"
 	"os/exec"
@@ -85,13 +84,18 @@ func TestNodeMoveGoesOnAfterItsBrokerWhenKilled(t *testing.T) {
 		t.Errorf("exit code %d: %s", code, said)
 	}
 	noError(t, node.Restart())
+	throughGate := a.url
 	a.reconnect(node)
+	a.url = throughGate // the same command as before
 	t.Log(a.act(exitOK, "move", "--queue|q|--all|--to|target"))
 	a.account(400, 100, "target")
 
 	a = startActing(t, node)
-	const outlastsRabbitmqctl = "2" // messages a second; on a busy machine, rabbitmqctl can take a minute to start
-	code, said = a.during(outlastsRabbitmqctl, func() { node.Eval(t, "vm_memory_monitor:set_vm_memory_high_watermark(0.0000001).") })
+	code, said = a.during("100", func() {
+		// The alarm's handler tells the connections, so they have been told when it lists the alarm.
+		node.Eval(t, `vm_memory_monitor:set_vm_memory_high_watermark(0.0000001),
+			(fun Wait() -> case rabbit_alarm:get_alarms() of [] -> timer:sleep(20), Wait(); _ -> ok end end)().`)
+	})
 	if code != exitIncomplete || !strings.Contains(said, "blocked publishing") {
 		t.Errorf("exit code %d: %s", code, said)
 	}
@@ -132,14 +136,6 @@ func TestVersion4ClusterMove(t *testing.T) {
 	a.wireMixedRoutes(amqp.Table{"x-queue-type": "quorum"}) // this node leads both queues
 	a.failOverMixedRoutes(n)
 	a.reconnect(cluster.Nodes[1])
-	move := a.args("move", "--queue", "dlq", "--all", "--to", "target", "--yes")
-	said := make(chan string)
-	go func() {
-		code, out, errs := runCLI(t, "", append(move, "--rate", "200")...)
-		said <- fmt.Sprint(code, out, errs)
-	}()
-	eventual(t, "it has begun", func() bool { return a.waitingIn(t, "target") > 50 })
-	cluster.Nodes[0].Kill()
-	t.Log(<-said)
+	t.Log(a.disturbAfter(51, "target", "move", "--queue|dlq|--all|--to|target|--rate|200", cluster.Nodes[0].Kill))
 	a.finishMove(n, 100)
 }

@@ -71,7 +71,9 @@ func (a *actingOn) killWhen(queue string, reached func() bool, command, flags st
 func killedMoveIsMovedBack(a *actingOn) {
 	a.filled("dlq", nil, 300)
 	a.queue("parking", nil)
+	gate := a.gateAfter(31)
 	a.killWhen("dlq", func() bool { return a.waitingIn(a.t, "parking") > 30 }, "move", "--all|--to|parking|--rate|30")
+	gate.dropAndOpen()
 	a.act(exitOK, "move", "--queue|parking|--all|--to|dlq")
 	a.act(exitOK, "move", "--queue|dlq|--all|--to|parking|--dry-run", "Nothing was changed: this was a dry run.")
 	a.act(exitOK, "move", "--queue|dlq|--all|--to|parking", "goes on with the interrupted action", `Queue "dlq" has 0 messages ready, as expected.`)

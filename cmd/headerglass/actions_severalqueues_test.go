@@ -92,7 +92,9 @@ func roomIsShared(a *actingOn) {
 func limitHoldsOverAKill(a *actingOn) {
 	a.service("a", "a.dlq", nil, 80, 0)
 	a.service("b", "b.dlq", nil, 150, 0)
+	gate := a.gateAfter(80 + 1)
 	a.killWhen("b.dlq", func() bool { return a.waitingIn(a.t, "b") > 0 }, "redrive", "--all|--limit|160|--rate|10|--queue|a.dlq")
+	gate.dropAndOpen()
 
 	// Discovery no longer finds the first queue, which is empty. A message in flight at the kill may be sent twice.
 	a.act(exitOK, "redrive", "--dead-letters|--all|--limit|160", "The limit includes")

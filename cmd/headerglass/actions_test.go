@@ -300,22 +300,13 @@ func twoOperators(a *actingOn) {
 }
 
 func connectionsAreCut(a *actingOn) {
-	a.waitingToMove()
-	// The node itself waits for the moment, since a call to it can take longer than the move. The command closes its
-	// other connections when it loses one, so each call can find its connection gone.
-	a.node.Eval(a.t, `{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"`+a.vhost+`">>, queue, <<"target">>)),
-		spawn(fun Wait() ->
-			case rabbit_amqqueue:stat(Q) of
-				{ok, Ready, _} when Ready > 10 ->
-					[catch rabbit_networking:close_connection(C, "cut") || C <- rabbit_networking:connections(),
-						Info <- [catch rabbit_networking:connection_info(C, [client_properties, vhost])],
-						is_list(Info), lists:member({vhost, <<"`+a.vhost+`">>}, Info),
-						string:find(io_lib:format("~p", [Info]), "headerglass move") =/= nomatch];
-				_ -> timer:sleep(20), Wait()
-			end
-		end).`)
-	code, out, errs := runCLI(a.t, "", a.args("move", "--queue", "q", "--all", "--to", "target", "--rate", "10", "--yes")...)
-	said := out + errs
+	// The command closes its other connections when it loses one, so each call can find its connection gone.
+	code, said := a.during("100", func() {
+		a.node.Eval(a.t, `[catch rabbit_networking:close_connection(C, "cut") || C <- rabbit_networking:connections(),
+			Info <- [catch rabbit_networking:connection_info(C, [client_properties, vhost])],
+			is_list(Info), lists:member({vhost, <<"`+a.vhost+`">>}, Info),
+			string:find(io_lib:format("~p", [Info]), "headerglass move") =/= nomatch].`)
+	})
 	if code != exitFailed {
 		a.t.Errorf("exit code %d: %s", code, said)
 	}

@@ -159,7 +159,9 @@ func killedBetweenBlocks(a *actingOn, args amqp.Table) {
 	a.filled("dlq", args, 2400, s.mark)
 	a.queue("target", nil)
 
+	gate := a.gateAfter(len(s.chosen)/2 + 1)
 	a.killWhen("dlq", func() bool { return a.waitingIn(a.t, "target") > len(s.chosen)/2 }, "move", "--q|chosen|--to|target|--rate|200")
+	gate.dropAndOpen()
 	a.act(exitOK, "move", "--queue|dlq|--q|chosen|--to|target")
 	a.expect("dlq", strings.Join(s.others, " "))
 

@@ -247,20 +247,10 @@ func (a *actingOn) consumeOrders(fails func(id string) bool) *atomic.Int32 {
 	return &handled
 }
 
-// during moves 400 messages from q to target at a rate, and calls disturb once it has begun.
+// during moves 400 messages from q to target at a rate, and calls disturb while the move is stopped midway.
 func (a *actingOn) during(rate string, disturb func()) (code int, said string) {
 	a.waitingToMove()
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		var errs string
-		code, said, errs = runCLI(a.t, "", a.args("move", "--queue", "q", "--all", "--to", "target", "--rate", rate, "--yes")...)
-		said += errs
-	}()
-	eventual(a.t, "it has begun", func() bool { return a.waitingIn(a.t, "target") > 10 })
-	disturb()
-	<-done
-	return code, said
+	return a.disturbAfter(11, "target", "move", "--queue|q|--all|--to|target|--rate|"+rate, disturb)
 }
 
 // planGate is an output whose first write waits until it is resumed.

@@ -27,20 +27,10 @@ func (a *actingOn) rejectedFromShop(exchangeArgs amqp.Table) {
 	a.untilWaiting(a.t, "q", reboundMessages)
 }
 
-// redriveWhile calls disturb as soon as a slow redrive has reached orders.
+// redriveWhile calls disturb when the first message of a redrive has reached orders. At its rate, the rest takes long
+// enough for the redrive to list the bindings again.
 func (a *actingOn) redriveWhile(flags string, disturb func()) (code int, said string) {
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		var errs string
-		code, said, errs = runCLI(a.t, "", a.args("redrive", strings.Split("--queue|q|--all|--rate|30|--yes"+flags, "|")...)...)
-		said += errs
-	}()
-
-	eventual(a.t, "it has begun", func() bool { return a.waitingIn(a.t, "orders") > 0 })
-	disturb()
-	<-done
-	return code, said
+	return a.disturbAfter(1, "orders", "redrive", "--queue|q|--all|--rate|30"+flags, disturb)
 }
 
 // bindPrivateQueue is an explorer that has not yet seen the bindings change.

@@ -1,0 +1,152 @@
+package main
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/binary"
+	"io"
+	"net"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/wire"
+)
+
+// publishGate is an AMQP proxy that stops an action midway, for as long as a test needs. A low --rate alone would
+// leave it to the machine's speed whether the action is still running when the test disturbs it.
+//
+// Once its number of messages has passed, the gate holds back further publishes and the broker's confirms.
+type publishGate struct {
+	// left counts body frames, so that the empty messages with which a plan probes its permissions pass freely.
+	left   atomic.Int64
+	opened chan struct{}
+	drops  atomic.Bool
+}
+
+// gateAfter routes the test's later commands through a gate that closes after so many messages.
+func (a *actingOn) gateAfter(messages int) *publishGate {
+	node, err := url.Parse(a.url)
+	noError(a.t, err)
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	noError(a.t, err)
+	a.t.Cleanup(func() { _ = listener.Close() })
+	a.url = strings.Replace(a.url, node.Host, listener.Addr().String(), 1)
+
+	g := &publishGate{opened: make(chan struct{})}
+	g.left.Store(int64(messages))
+	go func() {
+		for {
+			client, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			go g.serve(client, node.Host)
+		}
+	}()
+	return g
+}
+
+// open lets everything pass from now on.
+func (g *publishGate) open() { close(g.opened) }
+
+// dropAndOpen is open for a client that was killed: the connections that wait are closed, and their frames are lost.
+func (g *publishGate) dropAndOpen() {
+	g.drops.Store(true)
+	g.open()
+}
+
+func (g *publishGate) isClosed() bool {
+	select {
+	case <-g.opened:
+		return false
+	default:
+		return g.left.Load() <= 0
+	}
+}
+
+func (g *publishGate) serve(client net.Conn, node string) {
+	const protocolHeaderSize = 8
+	basicPublish := []byte{0, 60, 0, 40}
+	basicAck := []byte{0, 60, 0, 80}
+
+	defer func() { _ = client.Close() }()
+	server, err := net.Dial("tcp", node)
+	if err != nil {
+		return
+	}
+	defer func() { _ = server.Close() }()
+	if _, err := io.CopyN(server, client, protocolHeaderSize); err != nil {
+		return
+	}
+
+	go func() {
+		g.forward(client, server, basicAck, func() {})
+		_ = client.Close()
+	}()
+	g.forward(server, client, basicPublish, func() { g.left.Add(-1) })
+}
+
+// forward copies frames until a connection ends. A frame of heldMethod waits while the gate is closed.
+func (g *publishGate) forward(to, from net.Conn, heldMethod []byte, onBody func()) {
+	const sizeOffset = 3
+
+	for in := bufio.NewReader(from); ; {
+		head, err := in.Peek(wire.FrameHead)
+		if err != nil {
+			return
+		}
+		frame := make([]byte, wire.FrameOverhead+binary.BigEndian.Uint32(head[sizeOffset:]))
+		if _, err := io.ReadFull(in, frame); err != nil {
+			return
+		}
+
+		if frame[0] == wire.FrameBody {
+			onBody()
+		}
+		isHeld := frame[0] == wire.FrameMethod && bytes.HasPrefix(frame[wire.FrameHead:], heldMethod)
+		if isHeld && g.isClosed() && !g.wait(to) {
+			return
+		}
+		if _, err := to.Write(frame); err != nil {
+			return
+		}
+	}
+}
+
+// wait reports whether the connection goes on. It sends heartbeats, because the real ones are behind the held frame.
+func (g *publishGate) wait(to net.Conn) bool {
+	for {
+		select {
+		case <-g.opened:
+			return !g.drops.Load()
+		case <-time.After(time.Second):
+			if _, err := to.Write(wire.AppendHeartbeat(nil)); err != nil {
+				return false
+			}
+		}
+	}
+}
+
+// disturbAfter runs a command with --yes, and calls disturb while it waits at a gate with so many messages in target.
+func (a *actingOn) disturbAfter(messages int, target, command, flags string, disturb func()) (code int, said string) {
+	a.t.Helper()
+	gate := a.gateAfter(messages)
+	args := a.args(command, strings.Split(flags+"|--yes", "|")...)
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		var errs string
+		code, said, errs = runCLI(a.t, "", args...)
+		said += errs
+	}()
+
+	func() {
+		defer gate.open()
+		a.untilWaiting(a.t, target, messages)
+		disturb()
+	}()
+	<-done
+	return code, said
+}
