@@ -39,9 +39,9 @@ func orderIn(currency string, i int64) amqp.Publishing {
 
 // keepOrdering publishes healthy orders until its result is called.
 func (q *busyQueue) keepOrdering() (stop func()) {
-	return q.keepPublishing(func() error {
+	return q.keepPublishing(func(ch *amqp.Channel) error {
 		q.sent++
-		return q.ch.Publish("shop", "order.placed", false, false, orderIn("EUR", q.sent))
+		return ch.Publish("shop", "order.placed", false, false, orderIn("EUR", q.sent))
 	})
 }
 
@@ -165,7 +165,7 @@ func TestNodeCompareLiveEndsWithoutErrorOnASlowLink(t *testing.T) {
 
 // springOrders publishes n orders from one process. Four in five fail, and are republished as Spring does it: without
 // a queue or a time.
-func (q *busyQueue) springOrders(process string, n int) error {
+func (q *busyQueue) springOrders(ch *amqp.Channel, process string, n int) error {
 	for range n {
 		q.sent++
 		fails := q.sent%5 > 0
@@ -177,12 +177,12 @@ func (q *busyQueue) springOrders(process string, n int) error {
 		}
 		m.AppId = process
 
-		err := q.ch.Publish("shop", "order.placed", false, false, m)
+		err := ch.Publish("shop", "order.placed", false, false, m)
 		if err == nil && fails {
 			m.Headers = amqp.Table{
 				"tenant": m.Headers["tenant"], "x-exception-message": "no rate", "x-original-exchange": "shop", "x-original-routingKey": "order.placed",
 			}
-			err = q.ch.Publish("", "orders.dlq", false, false, m)
+			err = ch.Publish("", "orders.dlq", false, false, m)
 		}
 		if err != nil {
 			return err
@@ -194,7 +194,7 @@ func (q *busyQueue) springOrders(process string, n int) error {
 func TestNodeCompareLiveAfterSpringsPublisherRestarted(t *testing.T) {
 	q := startBusyQueue(t, nil, nil)
 	q.fill(t, "orders.dlq", false, nil, 0)
-	noError(t, q.springOrders("gen1@vm", 25))
+	noError(t, q.springOrders(q.ch, "gen1@vm", 25))
 	q.untilWaiting(t, "orders.dlq", 20)
 
 	_, _, errs := runCLI(t, "", "query", "--amqp", q.url, "--queue", "orders.dlq", "--q", "$failure.cause = 'abc123'")
@@ -205,7 +205,7 @@ func TestNodeCompareLiveAfterSpringsPublisherRestarted(t *testing.T) {
 	user.open("/failures")
 	user.click("no rate")
 
-	defer q.keepPublishing(func() error { return q.springOrders("gen2@vm", 1) })()
+	defer q.keepPublishing(func(ch *amqp.Channel) error { return q.springOrders(ch, "gen2@vm", 1) })()
 	healthy := fmt.Sprintf(`Compared with %d healthy messages of "orders"`, source.BaselineMessages/5)
 
 	out, errs := q.compareLive(q.management)

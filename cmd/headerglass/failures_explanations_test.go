@@ -132,17 +132,13 @@ func TestNodeFromACauseToItsRepair(t *testing.T) {
 	a, now := startActing(t, sharedNode.Node(t)), time.Now()
 	a.plantIncidents(now, n)
 	var handled atomic.Int32
-	deliveries, err := a.ch.Consume("orders", "worker", false, false, false, false, nil)
-	noError(t, err)
-	go func() {
-		for d := range deliveries {
-			if _, sound := d.Headers["retries"].(int32); sound && d.Ack(false) == nil {
-				handled.Add(1)
-			} else {
-				_ = d.Reject(false)
-			}
+	a.work("orders", 0, func(_ *amqp.Channel, d amqp.Delivery) {
+		if _, sound := d.Headers["retries"].(int32); sound && d.Ack(false) == nil {
+			handled.Add(1)
+		} else {
+			_ = d.Reject(false)
 		}
-	}()
+	})
 	site, end := startPicking(t, a.url, "dlq", "--management", a.management, "--allow-actions", "--journal", a.journal)
 	defer end()
 	awaitStored(t, site, 100) // the first page is the list until a failure has been read

@@ -209,8 +209,8 @@ func (a *actingOn) limitedUser(configure, write string) (name, flags string) {
 	return name, "|--amqp-user|" + name + "|--amqp-password|made-up|--management|off"
 }
 
-// work consumes a queue on a connection of its own until the test ends.
-func (a *actingOn) work(queue string, prefetch int, handle func(*amqp.Channel, amqp.Delivery)) {
+// work consumes a queue on a connection of its own until the test ends or calls stop.
+func (a *actingOn) work(queue string, prefetch int, handle func(*amqp.Channel, amqp.Delivery)) (stop func()) {
 	conn, err := amqp.Dial(a.url)
 	noError(a.t, err)
 	ch, err := conn.Channel()
@@ -219,12 +219,14 @@ func (a *actingOn) work(queue string, prefetch int, handle func(*amqp.Channel, a
 	deliveries, err := ch.Consume(queue, "", false, false, false, false, nil)
 	noError(a.t, err)
 
-	context.AfterFunc(a.t.Context(), func() { _ = conn.Close() })
+	stop = func() { _ = conn.Close() }
+	context.AfterFunc(a.t.Context(), stop)
 	go func() {
 		for d := range deliveries {
 			handle(ch, d)
 		}
 	}()
+	return stop
 }
 
 func acknowledging(_ *amqp.Channel, d amqp.Delivery) { _ = d.Ack(false) }
@@ -232,18 +234,14 @@ func acknowledging(_ *amqp.Channel, d amqp.Delivery) { _ = d.Ack(false) }
 // consumeOrders rejects the messages that still fail, and counts all.
 func (a *actingOn) consumeOrders(fails func(id string) bool) *atomic.Int32 {
 	var handled atomic.Int32
-	deliveries, err := a.ch.Consume("orders", "worker", false, false, false, false, nil)
-	noError(a.t, err)
-	go func() {
-		for d := range deliveries {
-			if fails(d.MessageId) {
-				_ = d.Reject(false)
-			} else {
-				_ = d.Ack(false)
-			}
-			handled.Add(1)
+	a.work("orders", 0, func(_ *amqp.Channel, d amqp.Delivery) {
+		if fails(d.MessageId) {
+			_ = d.Reject(false)
+		} else {
+			_ = d.Ack(false)
 		}
-	}()
+		handled.Add(1)
+	})
 	return &handled
 }
 

@@ -90,3 +90,16 @@ func numbered(pattern, text string) (count int, numbers []int) {
 	numbers = slices.Compact(numbers)
 	return len(numbers), numbers
 }
+
+// ownChannel opens a connection and a channel for a helper that sends from another goroutine. amqp091-go may put the
+// frame of a call, such as Cancel, between those of a publish on the same channel, which closes the connection.
+func (p *publishing) ownChannel(t *testing.T) *amqp.Channel {
+	t.Helper()
+	conn, err := amqp.Dial(p.url)
+	noError(t, err)
+	t.Cleanup(func() { _ = conn.Close() })
+
+	ch, err := conn.Channel()
+	noError(t, err)
+	return ch
+}

@@ -41,16 +41,19 @@ func startBusyQueue(t *testing.T, queueArgs, exchangeArgs amqp.Table) *busyQueue
 
 func (q *busyQueue) send(n int) { q.sendThrough("shop", "order.placed", n) }
 
-func (q *busyQueue) keepPublishing(publish func() error) (stop func()) {
+func (q *busyQueue) keepPublishing(publish func(*amqp.Channel) error) (stop func()) {
+	ch := q.ownChannel(q.t)
 	ctx, cancel := context.WithCancel(q.t.Context())
 	var ordering sync.WaitGroup
 	ordering.Go(func() {
 		for range time.Tick(3 * time.Millisecond) {
-			if ctx.Err() != nil || publish() != nil {
+			if ctx.Err() != nil || publish(ch) != nil {
 				return
 			}
 		}
 	})
+	q.t.Cleanup(ordering.Wait) // before the channel is closed
+
 	return func() {
 		cancel()
 		ordering.Wait()

@@ -58,12 +58,12 @@ func TestNodeFilterByClickingWhileMessagesArrive(t *testing.T) {
 		{"tenant": "acme", "retries": int32(0)}, {"tenant": "acme", "retries": int32(3), "express": true},
 		{"tenant": "globex", "retries": int32(3)}, {"tenant": "initech", "retries": int32(1)}, {"retries": int32(0)},
 	}
-	publish := func() error {
+	publish := func(ch *amqp.Channel) error {
 		q.sent++
-		return q.ch.Publish("shop", "order.placed", false, false, amqp.Publishing{Headers: kinds[int(q.sent)%len(kinds)]})
+		return ch.Publish("shop", "order.placed", false, false, amqp.Publishing{Headers: kinds[int(q.sent)%len(kinds)]})
 	}
 	for range kinds {
-		noError(t, publish())
+		noError(t, publish(q.ch))
 	}
 	awaitStored(t, user.site, uint64(len(kinds)))
 	stop := q.keepPublishing(publish)

@@ -250,10 +250,16 @@ func trialPasses(a *actingOn) {
 func trialComesBack(a *actingOn) {
 	for i, dlq := range []amqp.Table{nil, {"x-queue-type": "quorum"}} {
 		a.deadLetters(20, dlq)
-		a.consumeOrders(func(id string) bool { return id == "15" })
+		stop := a.work("orders", 0, func(ch *amqp.Channel, d amqp.Delivery) {
+			if d.MessageId == "15" {
+				rejecting(ch, d)
+			} else {
+				acknowledging(ch, d)
+			}
+		})
 		a.act(exitFailed, "redrive", "--queue|dlq|--all|--trial|2|--trial-wait|4s",
 			`1 message of the trial came back: rejected (#16 "15")`, "2 messages redriven.", "the rest was not sent")
-		noError(a.t, a.ch.Cancel("worker", false))
+		stop()
 		a.expect("dlq", "0 1 2 3 4 6 7 8 9 10 11 12 13 14 16 17 18 19 15")
 		if i == 0 {
 			_, err := a.ch.QueueDelete("dlq", false, false, false)
