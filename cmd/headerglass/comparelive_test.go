@@ -66,7 +66,7 @@ func TestNodeCompatCompareWithLiveTraffic(t *testing.T) {
 	}
 
 	user := q.explore("orders.dlq", "--management", q.management)
-	awaitStored(t, user.site, 20)
+	awaitRead(t, user.site, 20)
 	user.open("/")
 	user.click("Rejected in orders")
 	user.hit("Compare with live traffic")
@@ -106,7 +106,7 @@ func TestNodeCompareLiveFindsTheQueueAsARedriveDoes(t *testing.T) {
 	wantSaid(t, errs, `healthy messages of "orders"`)
 
 	user := q.explore("orders.dlq", "--management", q.management)
-	awaitStored(t, user.site, 20)
+	awaitRead(t, user.site, 20)
 	user.open("/failures")
 	user.click("no rate")
 	user.hit("Compare with live traffic")
@@ -201,7 +201,7 @@ func TestNodeCompareLiveAfterSpringsPublisherRestarted(t *testing.T) {
 	wantSaid(t, errs, query.MissingCauseHint)
 
 	user := q.explore("orders.dlq", "--management", q.management, "--mode", "snapshot")
-	awaitStored(t, user.site, 20)
+	awaitRead(t, user.site, 20)
 	user.open("/failures")
 	user.click("no rate")
 

@@ -269,7 +269,7 @@ func pageOutlastsARefusal(mode ...string) func(*actingOn) {
 		defer p.start(state, args...)()
 		p.await("An earlier run stopped")
 		a.setDeliveryLimit(100)
-		sourcesWhen(a.t, p.site, "it has read the queue", func(s checkedSource) bool { return s.Stored == 2 })
+		awaitRead(a.t, p.site, 2)
 		p.press("do=release&source=dlq")
 		p.expectRequeues(2*6 + 1)
 	}

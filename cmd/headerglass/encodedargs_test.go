@@ -76,7 +76,7 @@ func TestOfferedCommandsSelectWhatThePageShows(t *testing.T) {
 
 			site, end := startPicking(t, "--amqp", broker.URL(), "--queue", "orders", flag)
 			defer end()
-			awaitStored(t, site, 1)
+			awaitRead(t, site, 1)
 
 			for filter, want := range wants {
 				page := html.UnescapeString(string(get(t, site+"/actions?q="+url.QueryEscape(filter), http.StatusOK)))

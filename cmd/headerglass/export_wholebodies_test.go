@@ -78,7 +78,7 @@ func firstGroup(page []byte, pattern string) string {
 // expectDownloads takes every download that the page offers. Of the bodies, notStored have no body.bin, and cut are cut in exports.
 func expectDownloads(t *testing.T, site string, bodies [][]byte, notStored, cut int) (exports []string) {
 	t.Helper()
-	awaitStored(t, site, uint64(len(bodies)))
+	awaitRead(t, site, len(bodies))
 
 	note := get(t, site+"/cut-bodies", http.StatusOK)
 	if got := firstGroup(note, `(\d+) of \d+ messages lack`); got != fmt.Sprint(cut) {
@@ -193,7 +193,7 @@ func TestNodeWholeBodiesInAHistoryAndItsReplays(t *testing.T) {
 
 	site, end = startPicking(t, "replay", whole, "--redact", "$body")
 	defer end()
-	awaitStored(t, site, 3)
+	awaitRead(t, site, 3)
 	get(t, site+"/m/2/body.bin", http.StatusConflict)
 	if size := len(get(t, site+"/export.jsonl?cut=0", http.StatusOK)); size > 10_000 {
 		t.Errorf("the redacted export has %d bytes", size)

@@ -115,10 +115,8 @@ func TestNodeExplanationsAreTheSameHoweverAsked(t *testing.T) {
 	a.untilWaiting(t, "dlq", n)
 	site, end := startPicking(t, a.url, "dlq")
 	defer end()
-	sourcesWhen(t, site, "it is read", func(s checkedSource) bool { return s.Stored == n })
-	eventual(t, "the read has ended", func() bool {
-		return getJSON[struct{ Coverage coverageAnswer }](t, site+"/api/status").Coverage.Complete
-	})
+	awaitRead(t, site, n)
+	awaitShortfall(t, site, "")
 	for name, source := range map[string][]string{"a file": {file}, "an explorer": {"--server", site}} {
 		if got := asked(t, "", append([]string{"query", "--failures"}, source...)...); got != fromBroker {
 			t.Errorf("%s gives\n%s\nand the broker\n%s", name, got, fromBroker)

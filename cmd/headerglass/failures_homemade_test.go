@@ -74,7 +74,7 @@ func TestNodeSmallCausesShareARow(t *testing.T) {
 
 	site, end := startPicking(t, a.url, "parked")
 	defer end()
-	awaitStored(t, site, 22)
+	awaitRead(t, site, 22)
 	user := visit(t, site)
 	defer user.leave()
 
@@ -106,7 +106,7 @@ func TestMessagesWithoutACauseAreCounted(t *testing.T) {
 
 	site, end := startPicking(t, "--amqp", broker.URL(), "--queue", "orders", "--body-limit", "1KiB")
 	defer end()
-	awaitStored(t, site, 4)
+	awaitRead(t, site, 4)
 	eventual(t, "only the body is missing", func() bool {
 		return getJSON[struct{ Coverage struct{ Why string } }](t, site+"/api/failures").Coverage.Why == "truncated"
 	})

@@ -447,7 +447,7 @@ func TestThePageOffersOnlyCommandsThatSelectTheSame(t *testing.T) {
 	t.Parallel()
 	site, end := startPicking(t, "--amqp", ordersBroker(t, 3).URL(), "--queue", "orders")
 	defer end()
-	awaitStored(t, site, 3)
+	awaitRead(t, site, 3)
 	since := url.QueryEscape(time.Now().Add(-time.Hour).UTC().Format(time.RFC3339))
 	for parameters, want := range map[string]string{
 		"from=" + since:                   "No command",

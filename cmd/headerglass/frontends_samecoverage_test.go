@@ -94,7 +94,7 @@ func TestNodeCompatQueuesAreReadAgainWhereThatIsHarmless(t *testing.T) {
 	a.service("c", "purged.dlq", quorum, 1, 0)
 	site, end := startPicking(t, "--amqp", a.url, "--management", a.management, "--dead-letters", "--accept", "redelivery-count", "--hold", "8s")
 	defer end()
-	awaitStored(t, site, 3)
+	awaitRead(t, site, 3)
 	for _, queue := range []string{"classic.dlq", "quorum.dlq", "purged.dlq"} {
 		a.untilWaiting(t, queue, 1) // a reader that still holds its queue would get the arrivals
 	}
@@ -134,5 +134,5 @@ func TestNodeAQueueFromThePageResumesAfterItsTime(t *testing.T) {
 	awaitStatus(t, site, "Stopped · 2 new")
 	w.refresh()
 	awaitStatus(t, site, "Live · holding 5")
-	awaitStored(t, site, 5)
+	awaitRead(t, site, 5)
 }

@@ -54,6 +54,41 @@ type coverageAnswer struct {
 	Why             string
 }
 
+// awaitRead waits until an explorer has read its queues to their ends, and has n messages.
+//
+// A count of stored messages does not say that. The last one is stored before the explorer knows that it is the last,
+// and until then answers are incomplete and plans are partial. awaitStored is for arrivals, which have no end.
+func awaitRead(t *testing.T, site string, n int) {
+	t.Helper()
+	awaitReadOfWindow(t, site, n, 0)
+}
+
+// awaitReadOfWindow is awaitRead where --window leaves so many messages unread.
+func awaitReadOfWindow(t *testing.T, site string, n, unread int) {
+	t.Helper()
+	type sourceProgress struct {
+		State     string
+		Following struct{ Reading bool }
+	}
+	type readProgress struct {
+		Stored   int
+		Coverage coverageAnswer
+		Sources  []sourceProgress
+	}
+	current := func() readProgress { return getJSON[readProgress](t, site+"/api/status") }
+	isBusy := func(s sourceProgress) bool { return s.State == "connecting" || s.Following.Reading }
+
+	eventually.Value(t, hangTimeout, fmt.Sprintf("the read has ended with %d messages", n), current, func(p readProgress) bool {
+		if p.Stored != n || slices.ContainsFunc(p.Sources, isBusy) {
+			return false
+		}
+		if unread > 0 {
+			return p.Coverage.Total == n+unread
+		}
+		return p.Coverage.Why != "window"
+	})
+}
+
 func awaitCopy(t *testing.T, site string) checkedSource {
 	t.Helper()
 	return sourcesWhen(t, site, "the copy is bound", func(s checkedSource) bool {

@@ -103,7 +103,7 @@ func (r *guideReader) startExplorer(line string) {
 
 	switch args[1] {
 	case "orders.dlq":
-		awaitStored(r.t, r.site, shopTimeouts+shopBadCasts)
+		awaitRead(r.t, r.site, shopTimeouts+shopBadCasts)
 	case "orders":
 		awaitCopy(r.t, r.site)
 		for i := range shopArrivals {

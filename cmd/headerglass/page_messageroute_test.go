@@ -54,7 +54,7 @@ func TestNodeCompatRouteOfAMessage(t *testing.T) {
 	noError(t, p.ch.Publish("", "nobody", false, false, amqp.Publishing{Headers: amqp.Table{"BCC": []any{"blind"}}}))
 
 	site, end := startPicking(t, "--amqp", p.url, "--management", p.management, "--queue", "q", "--queue", "blind")
-	awaitStored(t, site, 2)
+	awaitRead(t, site, 2)
 	expectRoute(t, site+"/s/q/api/messages/1/route", "q work",
 		"shop>versions true",
 		"versions>work true `x-priority` is ignored",

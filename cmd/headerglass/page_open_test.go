@@ -35,7 +35,7 @@ func pageKeepsItselfCurrent(t *testing.T, holds bool) {
 	}
 	site, end := startPicking(t, args...)
 	defer end()
-	awaitStored(t, site, 8)
+	awaitRead(t, site, 8)
 	user := visit(t, site)
 	defer user.leave()
 	user.open("/failures")

@@ -41,7 +41,7 @@ func startWithDeadLetters(t *testing.T) (w *changingWorld, user *newcomer, end f
 	a.deadLetters(12, nil)
 	a.queue("hold", nil)
 	w, end = a.follow(a.url, "dlq", "--management", a.management)
-	awaitStored(t, w.site, 12)
+	awaitRead(t, w.site, 12)
 	return w, visitOnLaptop(t, w.site), end
 }
 

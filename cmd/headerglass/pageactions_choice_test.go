@@ -45,7 +45,7 @@ func TestNodeRowsAreChosenInTheList(t *testing.T) {
 	a.deadLetters(12, nil)
 	w, end := a.follow(a.url, "dlq", "--management", a.management)
 	defer end()
-	awaitStored(t, w.site, 12)
+	awaitRead(t, w.site, 12)
 	user := visit(t, w.site)
 	defer user.leave()
 
@@ -140,7 +140,7 @@ func TestNodeAnActionTakesTheChosenRowsOfOneQueue(t *testing.T) {
 	a.untilWaiting(t, "two", 3)
 	w, end := a.follow("--amqp", a.url, "--queue", "one", "--queue", "two", "--management", a.management)
 	defer end()
-	awaitMatches(t, w.site, "", 6)
+	awaitRead(t, w.site, 6)
 	user := visit(t, w.site)
 	defer user.leave()
 

@@ -25,7 +25,7 @@ func TestNodePartialPlanOffersTheOthersOnThePage(t *testing.T) {
 	a.deadLetters(25, nil)
 	w, end := a.follow(a.url, "dlq", "--window", "10")
 	defer end()
-	awaitStored(t, w.site, 10)
+	awaitReadOfWindow(t, w.site, 10, 15)
 	user := visit(t, w.site)
 	defer user.leave()
 
@@ -74,7 +74,7 @@ func TestNodePartialPlanCountsTheOthers(t *testing.T) {
 	a.untilWaiting(t, "q", 15)
 	w, end := a.follow(a.url, "q", "--window", "10", "--redact", "secret")
 	defer end()
-	awaitStored(t, w.site, 10)
+	awaitReadOfWindow(t, w.site, 10, 5)
 
 	for _, c := range []struct {
 		filter, form string
@@ -109,7 +109,7 @@ func TestNodePartialPlanCountsAnArrivalWithAStoredTwin(t *testing.T) {
 	a.untilWaiting(t, "q", 1)
 	w, end := a.follow(a.url, "q", "--window", "1", "--redact", "secret")
 	defer end()
-	awaitStored(t, w.site, 1)
+	awaitRead(t, w.site, 1)
 
 	// The page cannot tell the arrival from the message that it has stored, which matters only if one of them is to stay.
 	a.put("", "q", 0, 1, twin("b"))
@@ -135,7 +135,7 @@ func TestNodePartialPlanOfSeveralQueues(t *testing.T) {
 	a.untilWaiting(t, "second", 5)
 	w, end := a.follow("--amqp", a.url, "--queue", "first", "--queue", "second", "--window", "3")
 	defer end()
-	awaitMatches(t, w.site, "", 6)
+	awaitReadOfWindow(t, w.site, 6, 3)
 
 	job := w.expectPlan("i >= 10", "do=delete", pageCounts{Count: 3, Others: 1, Partial: true, Unknown: true})
 	if plan := strings.Join(job.Plan, "\n"); !strings.Contains(plan, `does not read "second"`) {

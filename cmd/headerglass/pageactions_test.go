@@ -31,7 +31,7 @@ func TestNodeActionsOnThePage(t *testing.T) {
 	a.untilWaiting(t, "dlq", 43)
 
 	site, end := startPicking(t, a.url, "dlq")
-	sourcesWhen(t, site, "it is read", func(s checkedSource) bool { return s.Stored == 43 })
+	awaitRead(t, site, 43)
 	if page := string(get(t, site+"/actions?q=i%3D1", http.StatusOK)); !strings.Contains(page, "--queue dlq -q &#39;i = 1&#39;") || strings.Contains(page, "Plan a") {
 		t.Errorf("without --allow-actions: %s", page)
 	}
@@ -41,7 +41,7 @@ func TestNodeActionsOnThePage(t *testing.T) {
 	site, end = startPicking(t, a.url, "dlq", "--allow-actions", "--journal", a.journal, "--redact", "raw")
 	end = sync.OnceFunc(end)
 	defer end()
-	sourcesWhen(t, site, "it is read", func(s checkedSource) bool { return s.Stored == 43 })
+	awaitRead(t, site, 43)
 	user := visit(t, site)
 	user.click("Rejected in orders")
 	user.click("Redrive…")
@@ -91,7 +91,7 @@ func TestNodeTrialOnThePage(t *testing.T) {
 	handled := a.consumeOrders(func(string) bool { return false })
 	site, end := startPicking(t, a.url, "dlq", "--allow-actions", "--journal", a.journal)
 	defer end()
-	sourcesWhen(t, site, "it is read", func(s checkedSource) bool { return s.Stored == 40 })
+	awaitRead(t, site, 40)
 	user := visit(t, site)
 	defer user.leave()
 	user.click("Rejected in orders")
@@ -133,7 +133,7 @@ func TestNodeOneMessageIsSentAndRestoredOnThePage(t *testing.T) {
 	a.deadLetters(10, nil)
 	w, end := a.follow(a.url, "dlq", "--management", a.management)
 	defer end()
-	awaitStored(t, w.site, 10)
+	awaitRead(t, w.site, 10)
 	user := visit(t, w.site)
 	defer user.leave()
 
@@ -201,7 +201,6 @@ func TestNodeActionsNeedAnOperator(t *testing.T) {
 	defer end()
 	type answer struct {
 		Token   string
-		Stored  int
 		Actions []struct {
 			ID, Stage string
 			Done      int
@@ -227,7 +226,7 @@ func TestNodeActionsNeedAnOperator(t *testing.T) {
 		}
 		return got
 	}
-	eventual(t, "it is read", func() bool { return call(200, "bob:secret", "/api/status", nil).Stored == 3 })
+	awaitRead(t, strings.Replace(site, "//", "//bob:secret@", 1), 3)
 	key := call(200, "ann:secret", "/api/actions", nil).Token
 	plan := url.Values{"token": {key}, "do": {"delete"}}
 	call(403, "bob:secret", "/api/actions", plan)

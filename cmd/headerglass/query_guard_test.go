@@ -66,8 +66,8 @@ func TestNodeCompatAnswersAboutDelayedRetryAreIncomplete(t *testing.T) {
 	}
 	site, end := startPicking(t, "--amqp", p.url, "--queue", "failed")
 	defer end()
-	sourcesWhen(t, site, "it has read", func(s checkedSource) bool { return s.Stored == 8 })
-	awaitShortfall(t, site, "delayed") // the pass has ended
+	awaitRead(t, site, 8)
+	awaitShortfall(t, site, "delayed")
 	if code, out, errs := runCLI(t, "", "query", "--count", "--server", site); code != exitIncomplete || !strings.Contains(errs, "(delayed)") {
 		t.Errorf("--server: exit code %d, want 3: %s%s", code, out, errs)
 	}

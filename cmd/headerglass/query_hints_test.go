@@ -32,7 +32,7 @@ func TestQueryPrintsAHintOnceWhileItFollows(t *testing.T) {
 	t.Parallel()
 	site, end := startPicking(t, "--amqp", ordersBroker(t, 3).URL(), "--queue", "orders")
 	defer end()
-	awaitStored(t, site, 3)
+	awaitRead(t, site, 3)
 
 	code, _, errs := runCLI(t, "", "query", "--server", site, "--follow", "--limit", "3", "-q", "$body NOT CONTAINS New")
 	if code != exitOK || strings.Count(errs, "Did you mean: $body NOT MATCHES") != 1 {
@@ -44,7 +44,7 @@ func TestAPlanOfTheExplorerHasHints(t *testing.T) {
 	t.Parallel()
 	site, end := startPicking(t, "--amqp", ordersBroker(t, 3).URL(), "--queue", "orders", "--allow-actions", "--journal", t.TempDir())
 	defer end()
-	awaitStored(t, site, 3)
+	awaitRead(t, site, 3)
 
 	w := changingWorld{actingOn: &actingOn{t: t}, site: site}
 	plan := fmt.Sprint(w.step("/api/actions?q="+url.QueryEscape("$body NOT CONTAINS New"), "do=delete").Plan)

@@ -41,11 +41,11 @@ func TestNodeEverySpellingOfATimeRangeSelectsTheSame(t *testing.T) {
 	a.putAged("shown", ages...)
 	history := t.TempDir()
 	site, end := startPicking(t, "--amqp", a.url, "--queue", "stored", "--mode", "drain", "--history", history)
-	awaitStored(t, site, uint64(len(ages)))
+	awaitRead(t, site, len(ages))
 	end()
 	site, end = startPicking(t, "--amqp", a.url, "--queue", "shown", "--mode", "drain", "--accept", "loss")
 	defer end()
-	awaitStored(t, site, uint64(len(ages)))
+	awaitRead(t, site, len(ages))
 
 	for round, spell := range []func(days, hours int) (string, int){
 		func(d, _ int) (string, int) { return fmt.Sprint(d, "d"), d * 24 },
@@ -95,7 +95,7 @@ func TestNodeThePageCorrectsABareDuration(t *testing.T) {
 	a := startActing(t, sharedNode.Node(t))
 	a.putAged("dlq", 1, 29*24, 31*24, 40*24)
 	w, end := a.follow(a.url, "dlq", "--watch", "old=$timestamp < 30d")
-	awaitStored(t, w.site, 4)
+	awaitRead(t, w.site, 4)
 	user := visit(t, w.site)
 	user.unwatch() // the browser logs the status of a refused filter
 

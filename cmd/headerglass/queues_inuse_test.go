@@ -316,7 +316,7 @@ func TestNodeActionBesideACopyFindsTheCopiedArrivals(t *testing.T) {
 
 	p := q.explore("orders", "--accept", "shared-queue", "--allow-actions", "--journal", t.TempDir())
 	awaitCopy(t, p.site)
-	awaitStored(t, p.site, backlog)
+	awaitRead(t, p.site, backlog)
 	q.untilWaiting(t, "orders", backlog)
 	q.sendThrough("amq.direct", "k", copied)
 	awaitStored(t, p.site, backlog+copied)

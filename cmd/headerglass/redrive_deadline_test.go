@@ -90,7 +90,7 @@ func TestNodePageOffersToRemoveTheDeadline(t *testing.T) {
 	a := startActing(t, sharedNode.Node(t))
 	a.rejectedTasks(pastDeadline, nil, pastDeadline, pastDeadline)
 	w, end := a.follow(a.url, "dlq", "--redact", "expires")
-	awaitStored(t, w.site, 4)
+	awaitRead(t, w.site, 4)
 	user := visit(t, w.site)
 
 	user.open("/?view=list&q=id%3C%3E%273%27")

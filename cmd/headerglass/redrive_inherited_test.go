@@ -215,7 +215,7 @@ func inheritedOriginIsAcceptedInTheExplorer(a *actingOn) {
 
 	for sent, flags := range [][]string{nil, {"--accept", "inherited-origin"}} {
 		w, end := a.follow(append([]string{a.url, "parking-lot"}, flags...)...)
-		awaitStored(a.t, w.site, 1)
+		awaitRead(a.t, w.site, 1)
 		plan := w.expectPlan("", "do=redrive", pageCounts{Count: sent})
 		if sent > 0 {
 			w.carryOut(plan)

@@ -187,7 +187,7 @@ func actionAPISurface(t *testing.T) (lines []string) {
 			server := startReleased(t, nil, a.args("serve", "--queue", "a.dlq", "--queue", "b.dlq", "--listen", "127.0.0.1:0",
 				"--allow-actions", "--auth-file", users, "--operator", "ann", "--audit-log", filepath.Join(logs, "audit"))...)
 			c := &actionClient{t: t, site: strings.Replace(server.site, "//", "//ann:secret@", 1)}
-			awaitStored(t, c.site, 15)
+			awaitRead(t, c.site, 15)
 			c.token = getJSON[struct{ Token string }](t, c.site+"/api/actions").Token
 			get(t, strings.Replace(c.site, "secret", "wrong", 1)+"/api/actions", http.StatusUnauthorized)
 			for _, audited := range []string{"/api/messages", "/export.jsonl", "/s/a.dlq/m/1/body.bin"} {

@@ -192,7 +192,7 @@ func (s workerScenario) redrive() {
 
 func (s workerScenario) expectShownFailure() {
 	site, end := startPicking(s.t, s.url, s.dlq())
-	sourcesWhen(s.t, site, "it is stored", func(source checkedSource) bool { return source.Stored == 1 })
+	awaitRead(s.t, site, 1)
 	type group struct {
 		shownFailure
 		Publishers []string
