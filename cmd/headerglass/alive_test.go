@@ -6,7 +6,6 @@ import (
 	"context"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/chromedp"
@@ -18,7 +17,7 @@ import (
 // network, and not when it was started again and its numbers mean other messages.
 func TestDeadFeedInBrowser(t *testing.T) {
 	tab := browsertest.Start(t)
-	ctx, cancel := context.WithTimeout(tab, 3*time.Minute)
+	ctx, cancel := context.WithTimeout(tab, browserTimeout)
 	defer cancel()
 	broker, c := peeking(t, 20, func(args ...string) *child { return startChild(t, nil, args...) })
 

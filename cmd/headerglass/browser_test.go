@@ -201,7 +201,7 @@ func do(t *testing.T, ctx context.Context, what string, actions ...chromedp.Acti
 func TestDemoInBrowser(t *testing.T) {
 	testtier.Journey(t)
 	tab := sharedBrowser.Tab(t)
-	ctx, cancel := context.WithTimeout(tab, 4*time.Minute)
+	ctx, cancel := context.WithTimeout(tab, browserTimeout)
 	defer cancel()
 	site := demo(t, "--rate", "0", "--messages", "300")
 	awaitStored(t, site, 300)
@@ -346,7 +346,7 @@ func TestDemoInBrowser(t *testing.T) {
 // in its place as not shown, since a batch has room for 50, or is on the page that Older leads to.
 func TestDemoLiveInBrowser(t *testing.T) {
 	tab := browsertest.Start(t)
-	ctx, cancel := context.WithTimeout(tab, 2*time.Minute)
+	ctx, cancel := context.WithTimeout(tab, browserTimeout)
 	defer cancel()
 	site := demo(t, "--rate", "40")
 	awaitStored(t, site, 5)
@@ -441,7 +441,7 @@ func TestRowsComeWithoutWebsockets(t *testing.T) {
 		r.Out.Header.Del("Connection")
 	}})
 	defer proxy.Close()
-	ctx, cancel := context.WithTimeout(ctx, 40*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, browserTimeout)
 	defer cancel()
 	if err := chromedp.Do(ctx, navigate(proxy.URL+"/")); err != nil {
 		t.Fatal(err)
@@ -452,7 +452,7 @@ func TestRowsComeWithoutWebsockets(t *testing.T) {
 		`(window.newest = +document.querySelector("#rows tr").dataset.seq) > 0`,
 		`+document.querySelector("#rows tr").dataset.seq > window.newest`,
 	} {
-		if _, err := chromedp.Run(ctx, chromedp.Poll[bool](until)); err != nil {
+		if _, err := chromedp.Run(ctx, chromedp.Poll[bool](until, chromedp.WithPollingTimeout(hangTimeout))); err != nil {
 			t.Fatalf("%s does not come true: %v", until, err)
 		}
 	}

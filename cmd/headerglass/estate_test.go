@@ -61,7 +61,7 @@ func awaitDead(t *testing.T, site string) (customer string, sources []string) {
 // of it; and has the whole story of a customer by pasting an id and Enter.
 func TestDemoOfFiveInBrowser(t *testing.T) {
 	tab := browsertest.Start(t)
-	ctx, cancel := context.WithTimeout(tab, 4*time.Minute)
+	ctx, cancel := context.WithTimeout(tab, browserTimeout)
 	defer cancel()
 	// A busy machine has time to find the whole story, too.
 	site := demoOfFive(t, "--rate", "150", "--query-budget", "1m")

@@ -19,6 +19,9 @@ import (
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
+// browserTimeout limits a whole test in a browser. It only detects a hang: each wait has a shorter limit of its own.
+const browserTimeout = 15 * time.Minute
+
 // navigate is chromedp.Navigate for a tab whose page may be navigating itself, as after a click or on a page that
 // reloads. The browser then aborts one of the two navigations. If that is ours, it is sent again.
 func navigate(url string) chromedp.Action[chromedp.Void] {
@@ -53,7 +56,7 @@ func TestNavigateLeavesAPageThatNavigatesItself(t *testing.T) {
 // ends the server before the visitor has left.
 func visit(t *testing.T, site string) *newcomer {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(sharedBrowser.Tab(t), 5*time.Minute)
+	ctx, cancel := context.WithTimeout(sharedBrowser.Tab(t), browserTimeout)
 	t.Cleanup(cancel)
 	if err := browsertest.Viewport(ctx, 1440, 900, "light"); err != nil {
 		t.Fatal(err)

@@ -208,7 +208,7 @@ func (p *newcomer) press(key, does string) {
 
 // Each job of a bad night takes few steps, on what a person sees, without scrolling.
 func TestJobsTakeFewSteps(t *testing.T) {
-	ctx, cancel := context.WithTimeout(browsertest.Start(t), 4*time.Minute)
+	ctx, cancel := context.WithTimeout(browsertest.Start(t), browserTimeout)
 	defer cancel()
 	site, customer := evening(t)
 	if err := browsertest.Viewport(ctx, 1440, 900, "light"); err != nil {

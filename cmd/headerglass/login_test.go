@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"golang.org/x/crypto/bcrypt"
 
@@ -20,7 +19,7 @@ import (
 func TestLoginInBrowser(t *testing.T) {
 	testtier.Journey(t)
 	tab := sharedBrowser.Tab(t)
-	ctx, cancel := context.WithTimeout(tab, 2*time.Minute)
+	ctx, cancel := context.WithTimeout(tab, browserTimeout)
 	defer cancel()
 	hash, err := bcrypt.GenerateFromPassword([]byte("correct-horse"), bcrypt.MinCost)
 	if err != nil {

@@ -52,7 +52,7 @@ func pickFromPage(t *testing.T, p *publishing) {
 	}
 	site, end := startPicking(t, "--amqp", p.url, "--management", p.management, "--pick", "--accept-redelivery-count")
 	tab := sharedBrowser.Tab(t)
-	ctx, cancel := context.WithTimeout(tab, 3*time.Minute)
+	ctx, cancel := context.WithTimeout(tab, browserTimeout)
 	defer cancel()
 	var complaints browsertest.Complaints
 	if err := complaints.Listen(ctx); err != nil {
