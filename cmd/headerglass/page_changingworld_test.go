@@ -124,9 +124,11 @@ func (w *changingWorld) restart() {
 	noError(w.t, w.node.Terminate())
 	status := func() string { return statusOnPage(w.t, w.site+"/failures") }
 	eventually.Value(w.t, hangTimeout, "the page says that it cannot tell", status, func(says string) bool {
-		// The read after the last Refresh may not have begun when the broker stops.
-		wasReading := !strings.HasPrefix(says, "Read ") && !w.coverage().Complete
-		return wasReading || w.saysOld()
+		// The search for queues runs every minute. If it fails first, queues may be missing, and the word is Partial.
+		if w.searchHasFailed() {
+			return says == "Partial · may have changed" && !w.coverage().Complete
+		}
+		return w.saysOld()
 	})
 	noError(w.t, w.node.Restart())
 
@@ -181,8 +183,7 @@ func (w *changingWorld) refresh() {
 func (w *changingWorld) awaitEqual(step string) {
 	_, atLimit := w.holds["bounded.dlq"]
 	eventual(w.t, "the page equals the broker after "+step, func() bool {
-		rests := strings.HasPrefix(statusOnPage(w.t, w.site+"/failures"), "Read ") &&
-			getJSON[struct{ Held int }](w.t, w.site+"/api/status").Held == 0
+		rests := w.rests()
 		if rests && w.equal() && (atLimit || w.coverage().Complete) {
 			return true
 		}
@@ -192,6 +193,22 @@ func (w *changingWorld) awaitEqual(step string) {
 		return false
 	})
 	w.awaitBroker()
+}
+
+// rests reports whether every queue has been read and released. The status alone does not say so: it is "Read" already
+// while the reader of an empty queue is still subscribed, and that reader would lose its connection in a restart.
+func (w *changingWorld) rests() bool {
+	for _, s := range getJSON[struct{ Sources []checkedSource }](w.t, w.site+"/api/sources").Sources {
+		if s.Held > 0 || (s.State != "paused" && s.State != "ended") {
+			return false
+		}
+	}
+	return strings.HasPrefix(statusOnPage(w.t, w.site+"/failures"), "Read ")
+}
+
+func (w *changingWorld) searchHasFailed() bool {
+	notes := getJSON[struct{ Notes []string }](w.t, w.site+"/api/status").Notes
+	return strings.Contains(fmt.Sprint(notes), "Could not list the queues")
 }
 
 func (w *changingWorld) awaitBroker() {
