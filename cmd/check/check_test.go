@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 func TestTally(t *testing.T) {
@@ -24,7 +26,7 @@ func TestTally(t *testing.T) {
 		{Action: "output", Package: "p", Test: "TestD", Output: "panic: test timed out after 8m0s\n"},
 		{Action: "output", Package: "p", Test: "TestD", Output: "goroutine 22 [sleep]:\n"},
 		{Action: "output", Package: "pq", Test: "TestE", Output: "goes on\n"},
-		{Action: "output", Package: "p", Test: "TestF", Output: "    f_test.go:3: left out by HEADERGLASS_WITHOUT\n"},
+		{Action: "attr", Package: "p", Test: "TestF", Key: testtier.AttrWithout},
 		{Action: "skip", Package: "p", Test: "TestF"},
 		{Action: "fail", Package: "p"},
 		{Action: "build-output", ImportPath: "q", Output: "q/q.go:3: syntax error\n"},

@@ -16,6 +16,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 )
 
@@ -39,6 +40,7 @@ type event struct {
 	Test    string
 	Output  string
 	Elapsed float64
+	Key     string // of an attribute
 	// ImportPath stands in place of Package on build output.
 	ImportPath string
 }
@@ -57,16 +59,17 @@ type tally struct {
 	times        []event                  // the last events of the top-level tests
 	output       map[string]*bytes.Buffer // by package and test, until it passed
 	subtestRan   map[string]bool          // by package and test; false if all subtests were left out
+	excused      map[string]bool          // by package and test: it is left out on purpose
 	messages     failureMessages
 }
 
 // failure is a top-level test, or without one a package.
 type failure struct{ pkg, test string }
 
-// excuses reports whether a skipped test with this output was left out on purpose.
-func (t *tally) excuses(output string) bool {
-	byTier := strings.Contains(output, "left out by its tier") && !slices.Contains(t.run.env, requireEnv)
-	return t.allowSkips || byTier || strings.Contains(output, "left out by "+withoutEnv)
+// excuses reports whether a skipped test with this attribute was left out on purpose.
+func (t *tally) excuses(attribute string) bool {
+	byTier := attribute == testtier.AttrTier && !slices.Contains(t.run.env, requireEnv)
+	return byTier || attribute == testtier.AttrWithout
 }
 
 // count notes a test that passed or was left out. go test reports a test as passed when all its
@@ -123,6 +126,11 @@ func (t *tally) add(out io.Writer, e event) {
 			t.output[key] = new(bytes.Buffer)
 		}
 		_, _ = t.output[key].WriteString(e.Output)
+	case "attr":
+		if t.excused == nil {
+			t.excused = map[string]bool{}
+		}
+		t.excused[key] = t.excuses(e.Key)
 	case "pass":
 		if e.Test != "" {
 			t.count(e, true)
@@ -133,7 +141,7 @@ func (t *tally) add(out io.Writer, e event) {
 	case "skip":
 		switch reason := skipReason(t.output[key]); {
 		case e.Test == "":
-		case t.excuses(t.output[key].String()):
+		case t.allowSkips || t.excused[key]:
 			t.count(e, false)
 			t.leftOutNames = append(t.leftOutNames, e.Test)
 		default:

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 )
 
 func TestTally_CountsTopLevelTestsThatRan(t *testing.T) {
@@ -27,10 +29,10 @@ func TestTally_CountsTopLevelTestsThatRan(t *testing.T) {
 }
 
 func TestTally_ExcusesOnlyTheTiersOwnSkips(t *testing.T) {
-	const byTier = "a_test.go:9: left out by its tier: name it with -run"
+	const byTier = testtier.AttrTier
 	fast, all := tally{run: testRun{env: fastEnv()}}, tally{run: testRun{env: []string{requireEnv}}}
 
-	got := []bool{fast.excuses(byTier), fast.excuses("a_test.go:9: later"), all.excuses(byTier)}
+	got := []bool{fast.excuses(byTier), fast.excuses("seconds"), all.excuses(byTier)}
 	if want := []bool{true, false, false}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}

@@ -86,7 +86,7 @@ func Sample[T any](few int, cases []T) []T {
 func skipUnlessRequested(tb testing.TB, command string) {
 	tb.Helper()
 	if _, benchmark := tb.(*testing.B); !benchmark && !requested() {
-		// cmd/check tells this from other skips by its first words.
+		tb.Attr(AttrTier, command)
 		tb.Skipf("left out by its tier: name it with -run, or use %s", command)
 	}
 }

@@ -4,8 +4,6 @@ package browsertest
 import (
 	"context"
 	"os"
-	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -16,6 +14,7 @@ import (
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/programs"
 )
 
@@ -33,9 +32,7 @@ func Start(t testing.TB) context.Context {
 // require returns the path of Chromium, or ends a test that cannot have one.
 func require(t testing.TB) string {
 	t.Helper()
-	if slices.Contains(strings.Split(os.Getenv("HEADERGLASS_WITHOUT"), ","), "browser") {
-		t.Skip("left out by HEADERGLASS_WITHOUT")
-	}
+	testtier.Needs(t, "browser")
 	if testing.Short() {
 		t.Skip("drives a browser, which -short leaves out")
 	}

@@ -7,8 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
-	"strings"
 	"testing"
 
 	"github.com/headerglass/headerglass/fieldtable/testtier"
@@ -57,9 +55,7 @@ func places(candidate string) []string {
 func Need(tb testing.TB, name string) string {
 	tb.Helper()
 	testtier.Long(tb)
-	if slices.Contains(strings.Split(os.Getenv("HEADERGLASS_WITHOUT"), ","), name) {
-		tb.Skip("left out by HEADERGLASS_WITHOUT, for lack of " + name)
-	}
+	testtier.Needs(tb, name)
 
 	// Read in any case, so that the test cache tells strict runs from others.
 	required := os.Getenv("HEADERGLASS_REQUIRE") == "1"

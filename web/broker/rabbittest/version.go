@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -148,9 +147,9 @@ func epmdPath() string {
 func Require(tb testing.TB, v Version) {
 	tb.Helper()
 	testtier.Long(tb)
-	without := strings.Split(os.Getenv("HEADERGLASS_WITHOUT"), ",")
-	if slices.Contains(without, "broker") || v != Any && slices.Contains(without, "versions") {
-		tb.Skip("left out by HEADERGLASS_WITHOUT")
+	testtier.Needs(tb, "broker")
+	if v != Any {
+		testtier.Needs(tb, "versions")
 	}
 	if v == Any && os.Getenv(BrokerEnv) == "" {
 		programs.Need(tb, startScript)
