@@ -70,6 +70,8 @@ func fuzz(ctx context.Context, out io.Writer, tmp, folder, name string, d time.D
 	switch {
 	case bytes.Contains(log, []byte("without coverage guidance")):
 		err = errors.New("go test -c has left out what fuzzing is guided by")
+	case bytes.Contains(log, []byte("no fuzz tests to fuzz")):
+		err = errNoTestRan
 	case err != nil && fuzzTimeIsUp.Match(log):
 		// An input that was being minimized at that moment is in testdata, but not in the log.
 		log, err = test("-test.run=^" + name + "$")

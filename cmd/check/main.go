@@ -39,10 +39,12 @@ type step struct {
 type result struct {
 	step
 	took, cpu  time.Duration
-	overlapped bool // it ran beside other steps, at the lowest priority
+	idle       time.Duration // of all cores, while it ran
+	overlapped bool          // it ran beside other steps, at the lowest priority
 	note       string
 	missing    []tool
 	passed     int
+	ran        []string
 	failures   []string
 	err        error
 }
@@ -80,7 +82,12 @@ func main() {
 	defer stop()
 	start := time.Now()
 	results := (&scheduler{out: os.Stdout}).run(ctx, steps)
-	os.Exit(o.summarise(os.Stdout, results, len(steps), time.Since(start)))
+	planned := len(steps)
+	if o.all && o.only == "" && ctx.Err() == nil {
+		results = append(results, checkEveryTestRan(results))
+		planned++
+	}
+	os.Exit(o.summarise(os.Stdout, results, planned, time.Since(start)))
 }
 
 // summarise prints a line a step and the closing count, and returns the exit code. planned is the
@@ -106,6 +113,8 @@ func (o options) summarise(out io.Writer, results []result, planned int, wall ti
 		fmt.Fprintf(out, "%s %-10s %6.1f s %7.1f s CPU", word, r.name, r.took.Seconds(), r.cpu.Seconds())
 		if r.overlapped {
 			fmt.Fprint(out, "  in the background")
+		} else if r.idle > 0 {
+			fmt.Fprintf(out, " %6.1f s idle", r.idle.Seconds())
 		}
 		if r.note != "" {
 			fmt.Fprint(out, "  ", r.note)

@@ -10,6 +10,9 @@ import (
 	"github.com/headerglass/headerglass/web/programs"
 )
 
+// sparkTest needs a large download, so only -soak runs it.
+const sparkTest = "TestSpark"
+
 // checkLake has DuckDB and pandas read what is written for them, and reads what they have written;
 // with soak Spark, too.
 func (o options) checkLake(ctx context.Context, out io.Writer) error {
@@ -20,7 +23,7 @@ func (o options) checkLake(ctx context.Context, out io.Writer) error {
 
 	packages, tests := []string{"duckdb==2.0.1", "pandas==3.1.2", "pyarrow==27.0.0"}, "^Test(DuckDB|Pandas)"
 	if o.soak {
-		packages, tests = append(packages, "pyspark==4.1.1"), "^Test(DuckDB|Pandas|Spark)"
+		packages, tests = append(packages, "pyspark==4.1.1"), tests+"|^"+sparkTest
 	}
 	err := pythonStep(packages, addition{}, "HEADERGLASS_LAKE", "-tags", "lake", "-run", tests, "./web/lake")(ctx, out)
 	if errors.Is(err, errPip) && !o.strict() && ctx.Err() == nil {

@@ -109,6 +109,7 @@ func (s *scheduler) runStep(ctx context.Context, out io.Writer, st step, sc *ste
 	defer done()
 
 	start := time.Now()
+	idleBefore := idleTime()
 	err := st.run(context.WithValue(ctx, stepContextKey{}, sc), out)
 	if err != nil && ctx.Err() != nil {
 		err = fmt.Errorf("interrupted: %w", err)
@@ -118,6 +119,6 @@ func (s *scheduler) runStep(ctx context.Context, out io.Writer, st step, sc *ste
 	}
 	return result{
 		step: st, took: time.Since(start), cpu: time.Duration(sc.cpu.Load()), overlapped: sc.lowPriority, note: sc.note, err: err,
-		missing: sc.missing, passed: sc.passed, failures: sc.failures,
+		missing: sc.missing, passed: sc.passed, ran: sc.ran, failures: sc.failures, idle: idleTime() - idleBefore,
 	}
 }

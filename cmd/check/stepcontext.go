@@ -15,9 +15,12 @@ type stepContext struct {
 	cpu         atomic.Int64 // nanoseconds, of the programs that have ended
 	note        string       // for the step's line in the summary
 	missing     []tool       // whose tests the step left out
-	passed      int          // top-level tests
-	failures    []string     // for each failed test, the command that repeats it
 	activity    atomic.Pointer[string]
+
+	reporting sync.Mutex // guards the rest, because a step may run go test twice at once
+	passed    int        // top-level tests
+	ran       []string   // "package Test"
+	failures  []string   // for each failed test, the command that repeats it
 }
 
 // setActivity says what the step is doing, for the lines that report progress.

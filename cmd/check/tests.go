@@ -52,6 +52,7 @@ type tally struct {
 	run          testRun
 	allowSkips   bool
 	passed       int
+	ran          []string // "package Test", of those that passed or failed
 	failures     []failure
 	skipped      []string                 // "package Test: reason"
 	leftOut      int                      // tests that a higher tier or another step runs
@@ -90,6 +91,7 @@ func (t *tally) count(e event, ran bool) {
 	case strings.Contains(e.Test, "/"):
 	case ran:
 		t.passed++
+		t.ran = append(t.ran, e.Package+" "+e.Test)
 	default:
 		t.leftOut++
 	}
@@ -104,6 +106,7 @@ func (t *tally) fail(out io.Writer, pkg, test string) {
 	})
 	if !known {
 		t.failures = append(t.failures, failure{pkg, test})
+		t.ran = append(t.ran, pkg+" "+test)
 		fmt.Fprintln(out, "to repeat it:", t.run.repeat(pkg, test))
 	}
 }
@@ -265,7 +268,10 @@ func (t *tally) goTest(ctx context.Context, out io.Writer, env []string, args ..
 		err = errNoTestRan
 	}
 
+	sc.reporting.Lock()
+	defer sc.reporting.Unlock()
 	sc.passed += t.passed
+	sc.ran = append(sc.ran, t.ran...)
 	for _, f := range t.failures {
 		sc.failures = append(sc.failures, t.messages.comment(f)+t.run.repeat(f.pkg, f.test))
 	}
