@@ -86,12 +86,8 @@ func checkNewest(ctx context.Context, out io.Writer) error {
 	packages = append([]string{"-count", "1"}, packages...)
 	var raced tally
 	err = raced.goTest(ctx, out, append(env, withoutEnv+"=browser"),
-		slices.Concat(raceFlags(), []string{"-run", "^" + nodeTest, "-skip", crashTests}, packages)...)
-	rest := "^" + nodeTest + ".*" + crashTests
-	for _, name := range raced.leftOutNames {
-		rest += "|" + runPattern(name)
-	}
-	return errors.Join(err, goTest(ctx, out, env, append([]string{"-run", rest}, packages...)...))
+		slices.Concat(raceFlags(), []string{"-run", "^" + nodeTest, "-skip", notRaced()}, packages)...)
+	return errors.Join(err, runUnraced(ctx, out, env, raced.leftOutNames))
 }
 
 // runPattern returns the value of -run that selects exactly this test or subtest.

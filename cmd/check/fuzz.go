@@ -17,7 +17,7 @@ import (
 
 // fuzzBuildFlag adds the coverage counters of go test -fuzz, but only to the module's own code: everything else is
 // compiled already.
-const fuzzBuildFlag = "-gcflags=" + module + "/...=-d=libfuzzer"
+const fuzzBuildFlag = "-gcflags=" + module + "/...=-d=libfuzzer -dwarf=false"
 
 // fuzzStep runs every fuzz target in the module for a while, starting from the seeds in the code
 // and in testdata.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"slices"
+	"strings"
 )
 
 // raceEnv removes the second that a program under the race detector sleeps before it exits. It also has the detector
@@ -13,23 +14,51 @@ const raceEnv = "GORACE=atexit_sleep_ms=0 clear_shadow_mmap_threshold=67108864"
 // crashTests matches the names of crash matrices, which are too slow under the race detector.
 const crashTests = `(WhenKilled|Kills)$`
 
+// bulkTests are the beginnings of the names of tests that check results or wording over much data or many command
+// lines. The race detector slows them five- to tenfold, and smaller tests take it through the same goroutines.
+func bulkTests() []string {
+	return []string{
+		// cmd/headerglass
+		"TestAHistoryThatLostMessagesGivesAnIncompleteAnswer", "TestCorrect_", "TestEnvironment_WarnsOfMisspeltVariables",
+		"TestHelpSpellsFlags", "TestManagementURLGetsTheCommand", "TestNodeExplanationsAreTheSame", "TestNodeQuery$",
+		"TestNodeReleasedActionSurfaceIsKept", "TestUsageErrors", "TestWholeWordsComeBefore", "TestWrongConfig", "TestWrongViews",
+		// fieldtable
+		"TestEndlessTables", "TestFrequentKeysAreListed", "TestMatchAgreesWithNaive", "TestStoredValuesEqualWhatTheyShow",
+		// views
+		"TestCodeReadsBack", "TestPagesHoldNoInlineCode", "TestShellsReadAWordAlike",
+		// web
+		"TestExplain_ASampleGives", "TestExplain_OneCauseInMany", "TestExplain_WithoutAPast", "TestIndexChangesNoAnswer",
+		"TestIndexHasNothingRedacted", "TestLongFiltersStandOnce", "TestMemory_IdleConnections", "TestPagesDecompressNoFurther",
+		"TestRightFiltersGetNoHint", "TestTypedMistakesGetAnOffer", "TestZipHasItsOwnLimit",
+		// the seeds of fuzz targets
+		"Fuzz",
+	}
+}
+
+// notRaced matches the tests that run only without the race detector.
+func notRaced() string {
+	return crashTests + "|" + pageTests + "|^(" + strings.Join(bulkTests(), "|") + ")"
+}
+
 // raceFlags are the flags of go test for the race detector. The steps race and newest both use
 // them, and so share their compilation.
 func raceFlags() []string { return append(raceBuildFlags(), "-timeout", "45m") }
 
 func raceBuildFlags() []string {
-	flags := []string{"-race", browserLibraryFlag}
+	// The detector's reports need no debug information, and the module has no unsafe pointers to check.
+	const lean = "-dwarf=false -d=checkptr=0"
+	flags := []string{"-race", "-gcflags=all=" + lean, browserLibraryFlag}
 	// These libraries only compute, and instrumenting them would take much of the step's time.
 	for _, library := range []string{
 		"regexp/...", "compress/...", "github.com/klauspost/compress/...", "github.com/alecthomas/kong", "github.com/yuin/goldmark/...",
 		"github.com/tdewolff/...", "golang.org/x/net/html/...",
 	} {
-		flags = append(flags, "-gcflags="+library+"=-race=false")
+		flags = append(flags, "-gcflags="+library+"=-race=false "+lean)
 	}
 	return flags
 }
 
-// checkRaces leaves out the browser tests, whose time goes into Chromium, the crash matrices, and
+// checkRaces leaves out the browser tests, whose time goes into Chromium, what notRaced matches, and
 // the tests of other RabbitMQ versions and of PowerShell. The step newest runs the TestNode tests under the detector.
 //
 // Generated tests get their few cases. The step test runs all of them, and further seeds mostly repeat the same goroutines.
@@ -40,6 +69,6 @@ func checkRaces(ctx context.Context, out io.Writer) error {
 	}
 
 	env := []string{requireEnv, withoutEnv + "=browser,versions,pwsh", casesEnv + "=few", raceEnv}
-	selection := []string{"-p", "3", "-skip", crashTests + "|^" + nodeTest}
+	selection := []string{"-p", "3", "-skip", notRaced() + "|^" + nodeTest}
 	return goTest(ctx, out, env, slices.Concat(raceFlags(), selection, packages)...)
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -81,6 +82,9 @@ func (o options) runEveryTest(ctx context.Context, out io.Writer) error {
 		if err != nil {
 			return err
 		}
+		if o.all {
+			skipped += "|" + pageTests
+		}
 		args = append([]string{"-skip", skipped}, args...)
 	}
 	if !o.everyBroker() {
@@ -91,11 +95,13 @@ func (o options) runEveryTest(ctx context.Context, out io.Writer) error {
 	return goTest(ctx, out, env, args...)
 }
 
-// everyPackage starts with the packages that use a broker. They take longest, and the run should not end with one of
-// them on a single core.
+// everyPackage starts with the packages that take longest, so that the run does not end on a single core. Those with a
+// browser come before those with only a broker, whose tests watch timers and should not have Chromium beside them.
 func everyPackage() ([]string, error) {
-	slow, err := packagesWith(nodeTest)
-	return append(slow, "./..."), err
+	withBrowser, browserErr := findInTests(regexp.MustCompile(`(?m)^\t"(\S+/browsertest)"$`))
+	withBroker, brokerErr := packagesWith(nodeTest)
+	packages := slices.Concat(slices.Sorted(maps.Keys(withBrowser)), withBroker, []string{"./..."})
+	return packages, errors.Join(browserErr, brokerErr)
 }
 
 // checkPlantedBugs requires the simulations to catch each planted bug. They run in virtual time, so the step can run in

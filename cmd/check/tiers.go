@@ -76,6 +76,7 @@ func (o options) steps() []step {
 		{"brokers", tierAll, foreground, "the tests that depend on the broker, against RabbitMQ 4.0, 4.2 and Qpid Broker-J", checkBrokers},
 		{"clients", tierAll, foreground, "what the page says of clients, against their releases", checkClients},
 		{"figures", tierAll, foreground, "documented counts: allocations, heap, bytes read, size on disk", checkCounts},
+		{"pages", tierAll, foreground, "every page fits the screen and is accessible, and every control works", checkPages},
 		{"race", tierAll, foreground, "the tests that need no browser, under the race detector; newest has the TestNode tests", checkRaces},
 		{"fuzz", tierAll, foreground, "every fuzz target for a short time", fuzzStep(cmp.Or(o.fuzzTime, 2*time.Second))},
 		{"release", tierAll, alone, "archives, packages and the image, as a snapshot", checkRelease},

@@ -19,7 +19,7 @@ func TestPlan(t *testing.T) {
 		{options{quick: true}, "tools format generated vet test"},
 		{options{}, standard},
 		{options{all: true}, "tools modules format compile generated vet static lint build planted test lake workers newest " +
-			"brokers clients figures race fuzz release siege"},
+			"brokers clients figures pages race fuzz release siege"},
 		{options{soak: true}, standard + " lake"},
 		{options{bench: true}, "tools bench peers"},
 		{options{brokers: "all", release: true, clients: true}, "tools test lake newest brokers clients release"},

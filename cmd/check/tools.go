@@ -53,7 +53,7 @@ func testTools() []tool {
 // would install for themselves, so that dpkg runs once, and not beside the tests.
 func (o options) tools() []tool {
 	if o.all {
-		return slices.Concat(testTools(), clientTools(), workerTools(), releaseTools())
+		return slices.Concat(testTools(), clientTools(), workerTools(), pageTools(), releaseTools())
 	}
 	if o.everyTest() || o.bench {
 		return append(testTools(), venvTool())

@@ -22,7 +22,7 @@ var sharedNode = rabbittest.NewLazy(rabbittest.Options{})
 var sharedBrowser browsertest.Lazy
 
 // Tests that drive a browser or boot a cluster do not call t.Parallel. They therefore run one at a
-// time, before the others, and do not compete with them for CPU. TestEveryControlWorks is the exception.
+// time, before the others, and do not compete with them for CPU.
 func TestMain(m *testing.M) {
 	// Child processes inherit the environment, and must not write to the user's state directory.
 	state := filepath.Join(os.TempDir(), "headerglass-state-"+rand.Text())

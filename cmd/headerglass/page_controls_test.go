@@ -45,8 +45,6 @@ func TestControlsOfTheDemosListWork(t *testing.T) {
 // The name does not begin with TestNode, so that it is not repeated for another version of RabbitMQ.
 func TestEveryControlWorks(t *testing.T) {
 	testtier.Long(t)
-	// Unlike other browser tests, it runs beside those that wait for a broker: it is long, and waits only for conditions.
-	t.Parallel()
 
 	tours := []struct {
 		name string
