@@ -28,7 +28,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/action/internal/journal"
 	"github.com/headerglass/headerglass/web/internal/actionplan"
-	"github.com/headerglass/headerglass/web/internal/durable"
+	"github.com/headerglass/headerglass/web/internal/capability"
 )
 
 // Verb is what an action does.
@@ -101,16 +101,14 @@ type Request struct {
 	// Ended, if set, is called by a Desk when the job is over.
 	Ended func(Job)
 
-	disk durable.FS // nil: the operating system's
-
 	// Set by a Desk:
 	listRules listRules
 	censor    *censor
 }
 
 func (r *Request) openJournal() journal.Journal {
-	if r.disk != nil {
-		return journal.At(r.disk, r.Journal)
+	if simulated, ok := r.Broker.(capability.SimulatedDisk); ok {
+		return journal.At(simulated.JournalDisk(), r.Journal)
 	}
 	return onDisk(r.Journal)
 }

@@ -75,6 +75,10 @@ type Consumer struct {
 
 // New checks the configuration and loads the history. It dials nothing.
 func New(cfg Config) (*Consumer, error) {
+	if simulated := cfg.simulatedNetwork(); simulated != nil {
+		return newSimulated(cfg, simulated.Network())
+	}
+
 	c, err := newFollowing(cfg)
 	if err == nil {
 		c.reserveChannels()

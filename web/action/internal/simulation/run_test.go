@@ -10,7 +10,6 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/action"
-	"github.com/headerglass/headerglass/web/action/internal/testhook"
 )
 
 // world is a broker with the queues of a history: the model, or a real node.
@@ -83,6 +82,7 @@ func (p *process) write() error {
 // counting makes each publish an operation.
 type counting struct {
 	connection
+	journalOn
 	p *process
 }
 
@@ -208,8 +208,8 @@ func (s *simulation) act(ctx context.Context, st step) *outcome {
 			s.act(ctx, step{verb: action.Move, fault: colleague})
 		}
 	}
-	r := action.Request{Verb: st.verb, Broker: counting{conn, p}, Queue: dlq, Journal: "journal", Limit: st.limit, DryRun: st.dryRun}
-	testhook.SetDisk(&r, disk{s.root, p})
+	r := action.Request{Verb: st.verb, Queue: dlq, Journal: "journal", Limit: st.limit, DryRun: st.dryRun}
+	r.Broker = counting{conn, journalOn{disk{s.root, p}}, p}
 	switch {
 	case st.verb == action.Restore:
 		r.ID = s.actions[len(s.actions)-1-st.first].id

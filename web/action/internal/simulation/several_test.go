@@ -13,7 +13,6 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/web/action"
-	"github.com/headerglass/headerglass/web/action/internal/testhook"
 )
 
 var (
@@ -87,9 +86,8 @@ func newWiredSimulation(seed uint64) *wiredSimulation {
 
 func (s *wiredSimulation) request(verb action.Verb, p *process) action.Request {
 	r := action.Request{Verb: verb, Journal: "journal", User: "first", TrialWait: 2 * time.Second}
-	r.Broker = wiredConnection{&modelConnection{p: p}, s.wiredBroker}
+	r.Broker = wiredConnection{&modelConnection{p: p}, journalOn{disk{s.root, p}}, s.wiredBroker}
 	r.Confirm = func(context.Context, *action.Plan) error { return nil }
-	testhook.SetDisk(&r, disk{s.root, p})
 	return r
 }
 

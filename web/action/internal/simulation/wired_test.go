@@ -111,6 +111,7 @@ func (b *wiredBroker) deliver(queue string, f failure) {
 // wiredConnection takes what does not depend on the wiring from the model of one queue.
 type wiredConnection struct {
 	*modelConnection
+	journalOn
 	b *wiredBroker
 }
 

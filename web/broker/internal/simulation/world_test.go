@@ -3,6 +3,7 @@ package simulation
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"runtime"
 	"runtime/debug"
@@ -15,7 +16,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
 	"github.com/headerglass/headerglass/web/broker"
-	"github.com/headerglass/headerglass/web/broker/internal/testhook"
+	"github.com/headerglass/headerglass/web/internal/capability"
 )
 
 // simReader is a way to open the queue.
@@ -107,6 +108,18 @@ func (s *simulation) wait(d time.Duration) {
 	}
 }
 
+// networkHandler connects a Consumer to the model.
+type networkHandler struct {
+	slog.Handler
+	s *simulation
+}
+
+var _ capability.SimulatedNetwork = networkHandler{}
+
+func (h networkHandler) Network() capability.Network {
+	return capability.Network{Dial: h.s.broker.dial, Management: h.s.broker, Random: h.s.jitter}
+}
+
 func (s *simulation) open() {
 	s.archive = archive.New(archive.Config{})
 	cfg := broker.Config{
@@ -120,9 +133,9 @@ func (s *simulation) open() {
 	if !s.broker.NoAPI {
 		cfg.ManagementURL = "http://127.0.0.1:1"
 	}
-	consumer, err := testhook.NewConsumer(cfg, testhook.Environment{Dial: s.broker.dial, Management: s.broker, Random: s.jitter})
+	cfg.Logger = slog.New(networkHandler{slog.DiscardHandler, s})
+	reader, err := broker.New(cfg)
 	must(s.t, err)
-	reader := consumer.(*broker.Consumer)
 
 	s.step(s.noteOpening, "open")
 	ctx, cancel := context.WithCancel(s.t.Context())
