@@ -188,28 +188,5 @@
 //
 // # Files
 //
-// A file's prefix names its job. The files without a prefix are listed with the job that they belong to.
-//
-//   - Parsing and printing: filter.go, lexer.go, parser.go, expressions.go, functions.go,
-//     aliases.go, literal.go, path.go, quote.go, error.go.
-//   - Building and analyzing filters: filter_*, term.go, conjoin.go.
-//   - Conditions: condition*, logic.go, truth.go, compare.go, between.go, in.go, like.go,
-//     matches.go, isnull.go, exists.go, typeof.go, duplicate.go, malformed.go, violates.go,
-//     calculated.go.
-//   - The values that conditions test: datum.go, operand.go, props.go, expression.go, number.go.
-//   - Bodies, their encodings and their JSON fields: body_*.
-//   - Dates, durations and NOW(): time_*.
-//   - Text search, the search box and highlighting: search*, anywhere.go.
-//   - Case-insensitive matching: fold*.
-//   - Matching one message: matcher.go, shape.go, layoutplan.go, live.go.
-//   - Scanning, and the ways to skip messages: scan*, request.go, page.go, explain.go.
-//   - Columns: column*, answers.go, shelvedcolumns.go.
-//   - The indexes of a history: index*.
-//   - Counting: count*, facet.go, names.go, histogram.go, kinds.go.
-//   - Sorting: order*, top.go.
-//   - Failed messages and their causes: failure_*.
-//   - Checkboxes, and what a click does to a filter: sidebar_*.
-//   - Hints about likely mistakes: hint_*, notes.go, lone.go.
-//   - Help and completion: help.go, complete.go, completevalue.go.
-//   - Earlier names: deprecated.go.
+// A file's prefix names its job. static/manual/architecture.md lists the jobs.
 package query
