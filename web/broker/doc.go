@@ -7,27 +7,7 @@
 //
 // # Files by job
 //
-// A file's prefix names its job. The files after a colon belong to that job too.
-//
-//   - config, what a caller sets and gets back: errors, errno_*, remedies, deprecated.
-//   - session*, a source's life: consumer, backoff, stuck, habits.
-//   - conn_*, opening and sharing connections (internal/dial): transport, gather.
-//   - management, finding the management API (internal/management).
-//   - preflight*, the check before a read (internal/preflight): queue, probe.
-//   - follow*, following a queue (internal/reading).
-//   - copy*, the temporary queue for copies and traces (internal/copyplan, internal/leftover).
-//   - peek*, reading a queue and requeuing its messages: subscribe.
-//   - settle, draining a queue: flow, aside.
-//   - stream*, reading a stream: offset, partitions.
-//   - observe*, counting a queue.
-//   - sink*, storing each message once: memory, recorder, fingerprint, delivered, seen, recent.
-//   - status*, what a source reports: counters.
-//   - queues*, listing queues and finding dead-letter queues (internal/deadletters).
-//   - action_*, the broker's side of web/action.
-//   - publish*, publishing with confirms.
-//
-// Among the tests, helpers_* are shared, and bystander* check what applications notice. The simulation is in
-// internal/simulation, and gets in through testhook.
+// A file's prefix names its job. static/manual/architecture.md lists the jobs.
 //
 // # The order of locks
 //
