@@ -161,13 +161,7 @@ func startBusyShop(t *testing.T) busyShop {
 	noError(t, shop.ch.ExchangeDeclare("shop", "topic", true, false, false, false, nil))
 	noError(t, shop.ch.QueueBind("orders", "order.*", "shop", false, nil))
 
-	// amqp091-go may send the frame of a call, such as Consume, between those of a publish on the same channel.
-	conn, err := amqp.Dial(shop.url)
-	noError(t, err)
-	t.Cleanup(func() { _ = conn.Close() })
-	publisher, err := conn.Channel()
-	noError(t, err)
-
+	publisher := shop.ownChannel(t)
 	stopped := make(chan struct{})
 	t.Cleanup(func() { <-stopped })
 	go func() {
@@ -187,7 +181,7 @@ func startBusyShop(t *testing.T) busyShop {
 
 // work consumes the orders until the test ends.
 func (s busyShop) work() {
-	deliveries, err := s.ch.Consume("orders", "worker", true, false, false, false, nil)
+	deliveries, err := s.ownChannel(s.t).Consume("orders", "worker", true, false, false, false, nil)
 	noError(s.t, err)
 	go func() {
 		for range deliveries { // until the connection is closed

@@ -328,7 +328,7 @@ func (c *controlTour) operate(p *controlPress) (wasThere bool, problem string) {
 			return true, "cannot be pressed: " + m.Why
 		case m.Do == "point":
 			do(c.t, c.ctx, "point", chromedp.MouseEvent(input.DispatchMouseEventTypeMouseMoved, m.X, m.Y))
-		case m.Do == "click":
+		case m.Do == "click": // press.js checks what it hits, because it must record the page at that very moment
 			do(c.t, c.ctx, "click", chromedp.MouseClickXY(m.X, m.Y))
 		case m.Do == "type":
 			_, err := chromedp.Call(c.ctx, input.InsertText, input.InsertTextParams{Text: m.Text})

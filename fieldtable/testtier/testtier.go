@@ -40,6 +40,13 @@
 //     matters, report it as a benchmark metric or with t.Attr, and add its target to cmd/check/targets.go.
 //   - Use a timeout only to detect a hang, and make it generous.
 //   - Wait for a condition with the package web/eventually, which prints the last value that it saw if the wait times out.
+//
+// # Avoiding false failures
+//
+//   - A read has not ended when its last message is stored. Wait with awaitRead in cmd/headerglass, or untilRead in web/broker.
+//   - A live page moves. Click with browsertest.Click, which checks what it has hit.
+//   - Do not try to be faster than a timer or the broker's statistics. Stop the other side at a gate, such as publishGate.
+//   - A goroutine that uses the broker needs its own channel: ownChannel in cmd/headerglass, or another in web/broker.
 package testtier
 
 import (

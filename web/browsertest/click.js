@@ -1,5 +1,8 @@
 // The page's half of Click, see click.go. It is one function, called for each look at the target.
-(find, previous, presses) => {
+/** @typedef {{x: number, y: number}} ClickPoint */
+(/** @type {() => any} */ find, /** @type {ClickPoint | null} */ previous, /** @type {boolean} */ presses) => {
+  /** @type {{browsertestGuard?: AbortController, browsertestReport: (report: string) => void}} */
+  const page = /** @type {any} */ (window);
   const locate = () => {
     const found = find();
     return found instanceof Element ? { element: found } : found || {};
@@ -8,8 +11,11 @@
   if (!element) return { obstacle: "there is no such element" };
   if (!element.checkVisibility({ visibilityProperty: true })) return { obstacle: "it is hidden" };
 
+  /** @param {any} other */
   const describe = (other) => other?.cloneNode(false).outerHTML ?? "the edge of the window";
+  /** @param {ClickPoint} point */
   const topAt = (point) => document.elementFromPoint(point.x, point.y);
+  /** @param {DOMRect} box */
   const pointsIn = (box) => [0.5, 0.15, 0.85].map((part) => ({ x: box.x + box.width * part, y: box.y + box.height / 2 }));
 
   const points = x === undefined ? [...element.getClientRects()].flatMap(pointsIn) : [{ x, y }];
@@ -25,23 +31,25 @@
   if (!element.matches(":hover")) return { point, obstacle: "the pointer does not reach it" };
   if (!presses) return { point };
 
-  window.browsertestGuard?.abort();
-  const guard = (window.browsertestGuard = new AbortController());
+  page.browsertestGuard?.abort();
+  const guard = (page.browsertestGuard = new AbortController());
+  /** @type {(type: string, listener: (event: Event) => unknown) => void} */
   const on = (type, listener) => addEventListener(type, listener, { capture: true, signal: guard.signal });
+  /** @param {Event} event */
   const isOnTarget = (event) => element.contains(event.target) || locate().element?.contains(event.target);
 
   let missed = false;
   on("pointerdown", (event) => {
     missed = !isOnTarget(event);
-    if (!missed) browsertestReport("pressed");
+    if (!missed) page.browsertestReport("pressed");
   });
   on("pointerup", (event) => {
-    if (missed) return browsertestReport("withheld");
+    if (missed) return page.browsertestReport("withheld");
 
     guard.abort();
     // A field takes the focus on the press, and a suggestion is gone after it.
     const pressSuffices = element.matches(":read-write") || !element.checkVisibility();
-    browsertestReport(pressSuffices || isOnTarget(event) ? "released" : describe(event.target));
+    page.browsertestReport(pressSuffices || isOnTarget(event) ? "released" : describe(event.target));
   });
   for (const type of ["pointerdown", "mousedown", "pointerup", "mouseup", "click", "auxclick"]) {
     on(type, (event) => {
