@@ -174,7 +174,6 @@ func (c *controlTour) afterBurst(path string) {
 	start := pageRoute{URL: path + "?view=list", Arrivals: true}
 	c.travel(start)
 	c.await("a burst of messages", "controls.stall()")
-	c.states[start.String()] = c.whereabouts().State
 	defer clear(c.states)
 
 	kinds := c.kindsHere(start)
@@ -182,7 +181,8 @@ func (c *controlTour) afterBurst(path string) {
 	if link < 0 {
 		c.t.Fatal("the list has no link to the messages that it does not show")
 	}
-	if _, wasThere := c.pressTwice(kinds[link]); !wasThere {
+	// Travelling would load the page anew, without the link, if the feed's button has said Reconnecting meanwhile.
+	if _, wasThere := c.pressTwiceHere(kinds[link]); !wasThere {
 		c.t.Errorf("%s was gone before it was pressed", kinds[link].Kind)
 	}
 }
@@ -248,7 +248,10 @@ func (c *controlTour) pressTwice(kind foundKind) (further []foundKind, wasThere 
 		c.t.Logf("the way to %s is gone: %v", kind.Kind, kind.route)
 		return nil, false
 	}
+	return c.pressTwiceHere(kind)
+}
 
+func (c *controlTour) pressTwiceHere(kind foundKind) (further []foundKind, wasThere bool) {
 	const mostPresses = 4
 	here := kind.route
 	next := &controlPress{Kind: kind.Kind, Arrivals: here.Arrivals}
