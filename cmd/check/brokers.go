@@ -125,7 +125,8 @@ func checkBrokers(ctx context.Context, out io.Writer) error {
 	}
 	var errs []error
 	for _, version := range versions {
-		errs = append(errs, against(string(version), compatTest, []string{rabbittest.BrokerEnv + "=" + string(version)}))
+		env := []string{rabbittest.BrokerEnv + "=" + string(version)}
+		errs = append(errs, against(string(version), compatTest, env, "-skip", anyOf(sameOnEveryVersion())))
 	}
 	return errors.Join(append(errs, against("Qpid Broker-J", qpidTest, nil, "-tags", "qpid"))...)
 }

@@ -9,6 +9,28 @@ import (
 	"strings"
 )
 
+// sameOnEveryVersion are the Compat tests that check only headerglass's own logic. Other Compat tests pin what they
+// need from the broker.
+func sameOnEveryVersion() []string {
+	return []string{
+		"TestNodeCompatCommandsUseTheTraceWithoutTheManagementAPI",
+		"TestNodeCompatCompareWithLiveTraffic",
+		"TestNodeCompatEndingACopyStoresItsBacklog",
+		"TestNodeCompatListMarksDeadLetterQueues",
+		"TestNodeCompatOneClickOpensAnyQueueBesideTheNamedOne",
+		"TestNodeCompatRedactedPeekStoresEachMessageOnce",
+		"TestNodeCompatRouterReportsALastingChannelLimit",
+		"TestNodeCompatSourcesShareConnections",
+	}
+}
+
+func dependsOnVersion(test string) bool {
+	return strings.HasPrefix(test, compatTest) && !slices.Contains(sameOnEveryVersion(), test)
+}
+
+// anyOf returns the value of -run or -skip that matches exactly these tests.
+func anyOf(tests []string) string { return "^(" + strings.Join(tests, "|") + ")$" }
+
 // leftToNewest returns the value of -skip for the broker tests that need only one version of RabbitMQ. The step newest
 // runs them. Journeys are not among them, because the default tier runs those on the installed version.
 func leftToNewest() (string, error) {
@@ -23,10 +45,10 @@ func leftToNewest() (string, error) {
 
 	kept := slices.Concat(slices.Collect(maps.Values(journeysOf))...)
 	names := slices.DeleteFunc(slices.Concat(slices.Collect(maps.Values(all))...), func(name string) bool {
-		return strings.HasPrefix(name, compatTest) || slices.Contains(kept, name)
+		return dependsOnVersion(name) || slices.Contains(kept, name)
 	})
 	slices.Sort(names)
-	return "^(" + strings.Join(names, "|") + ")$", nil
+	return anyOf(names), nil
 }
 
 // concurrentPackages returns the packages whose code or tests start a goroutine, or prepare for one. In the others, the
@@ -49,6 +71,6 @@ func concurrentPackages() ([]string, error) {
 		}
 	}
 
-	slow, err := packagesWith(nodeTest) // first, as in everyPackage
+	slow, err := packagesWith(nodeTest) // first, so that the run does not end on a single core
 	return append(slow, slices.Sorted(maps.Keys(found))...), err
 }

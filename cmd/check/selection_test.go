@@ -19,14 +19,19 @@ func TestOnlyWhatNewestRunsIsLeftToIt(t *testing.T) {
 	skips := regexp.MustCompile(pattern).MatchString
 	for dir, names := range all {
 		for _, name := range names {
-			needsInstalled := strings.HasPrefix(name, compatTest) || slices.Contains(journeysOf[dir], name)
+			needsInstalled := dependsOnVersion(name) || slices.Contains(journeysOf[dir], name)
 			if skips(name) && (needsInstalled || !strings.HasPrefix(name, nodeTest)) {
 				t.Errorf("%s %s is skipped", dir, name)
 			}
 		}
 	}
-	if !skips("TestNodeQuery") {
-		t.Error("TestNodeQuery runs on two versions")
+	for _, name := range append(sameOnEveryVersion(), "TestNodeQuery") {
+		if !skips(name) {
+			t.Errorf("%s runs on two versions, or does not exist", name)
+		}
+	}
+	if skips("TestNodeCompatPoison") {
+		t.Error("TestNodeCompatPoison is left out on the installed version")
 	}
 }
 

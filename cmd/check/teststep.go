@@ -52,7 +52,7 @@ func runJourneys(ctx context.Context, out io.Writer, flags ...string) error {
 	}
 
 	// The test cache cannot see an upgrade of the broker or the browser.
-	selection := []string{"-count", "1", "-run", "^(" + strings.Join(names, "|") + ")$"}
+	selection := []string{"-count", "1", "-run", anyOf(names)}
 	err = goTest(ctx, out, env, slices.Concat(flags, selection, packages)...)
 	if errors.Is(err, errNoTestRan) && len(missing) > 0 {
 		return nil

@@ -59,7 +59,7 @@ func unracedShards(leftOut []string) (shards [2]shard, err error) {
 				}
 			}
 
-			hasRun := slices.Contains(journeysOf[dir], test) && !strings.HasPrefix(test, compatTest)
+			hasRun := slices.Contains(journeysOf[dir], test) && !dependsOnVersion(test)
 			if len(patterns) == 0 || hasRun {
 				continue
 			}
