@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"testing"
 	"time"
 
@@ -120,7 +118,7 @@ func (p *newcomer) reads(selector, text string) {
 		!("reload" in document.documentElement.dataset) && document.querySelector(%q)?.innerText.includes(%q)`, selector, text))
 }
 
-// audit runs axe in both themes, checks that a phone shows the page's whole width, and keeps a screenshot of each.
+// audit runs axe in both themes, and checks that a phone shows the page's whole width. -pictures keeps the screenshots.
 func (p *newcomer) audit(name string) {
 	p.t.Helper()
 	for _, screen := range []struct {
@@ -130,18 +128,21 @@ func (p *newcomer) audit(name string) {
 		if err := browsertest.Viewport(p.ctx, screen.width, 900, screen.scheme); err != nil {
 			p.t.Fatal(err)
 		}
-		if screen.width > 390 {
+		const nextFrame = `new Promise((done) => requestAnimationFrame(() => setTimeout(done)))`
+		do(p.t, p.ctx, "let the page adapt", chromedp.Evaluate[chromedp.Void](nextFrame, chromedp.EvalAwaitPromise))
+
+		switch {
+		case screen.width == 390:
+			const overflow = `Math.max(...[...document.querySelectorAll("html, main.page, .cause-head")].map((e) => e.scrollWidth - e.clientWidth))`
+			if over := eval[int](p.t, p.ctx, overflow); over > 0 {
+				p.t.Errorf("%s is %d px wider than a phone", name, over)
+			}
+		case screen.scheme == "dark": // only the colors differ from light
+			browsertest.AxeColors(p.t, p.ctx, name)
+		default:
 			browsertest.Axe(p.t, p.ctx, name)
-		} else if over := eval[int](p.t, p.ctx, `Math.max(...[...document.querySelectorAll("html, main.page, .cause-head")].map((e) => e.scrollWidth - e.clientWidth))`); over > 0 {
-			p.t.Errorf("%s is %d px wider than a phone", name, over)
 		}
-		picture, err := chromedp.Run(p.ctx, chromedp.CaptureScreenshot())
-		if err == nil {
-			err = os.WriteFile(filepath.Join(p.t.ArtifactDir(), fmt.Sprintf("%s-%d-%s.png", name, screen.width, screen.scheme)), picture, 0o600)
-		}
-		if err != nil {
-			p.t.Fatal(err)
-		}
+		p.picture(fmt.Sprintf("%s-%d-%s", name, screen.width, screen.scheme))
 	}
 }
 
