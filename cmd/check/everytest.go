@@ -2,10 +2,12 @@ package main
 
 import (
 	"fmt"
+	"go/ast"
 	"go/build"
+	"go/parser"
+	"go/token"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -43,20 +45,41 @@ func testsOfCI() ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	files = slices.DeleteFunc(files, func(file string) bool {
-		built, err := platform.MatchFile(filepath.Split(file))
-		return strings.Contains(file, "testdata") || (err == nil && !built)
-	})
 
-	byPackage, err := findInFiles(files, regexp.MustCompile(`(?m)^func (Test\w*)\(\w* ?\*testing\.T\)`))
 	var tests []string
-	for dir, names := range byPackage {
+	for _, file := range files {
+		if !strings.HasSuffix(file, "_test.go") || strings.Contains(file, "testdata") {
+			continue
+		}
+		names, err := testsInFile(platform, file)
+		if err != nil {
+			return nil, err
+		}
 		for _, name := range names {
-			if name != sparkTest {
-				tests = append(tests, path.Join(module, dir)+" "+name)
-			}
+			tests = append(tests, path.Join(module, filepath.ToSlash(filepath.Dir(file)))+" "+name)
 		}
 	}
-	slices.Sort(tests)
-	return tests, err
+	return tests, nil
+}
+
+// testsInFile parses the file, because a string in a test can hold the source of another.
+func testsInFile(platform build.Context, file string) (names []string, err error) {
+	if built, err := platform.MatchFile(filepath.Split(file)); !built {
+		return nil, err
+	}
+	parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.SkipObjectResolution)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, declaration := range parsed.Decls {
+		function, ok := declaration.(*ast.FuncDecl)
+		if !ok || function.Recv != nil {
+			continue
+		}
+		if name := function.Name.Name; strings.HasPrefix(name, "Test") && name != "TestMain" && name != sparkTest {
+			names = append(names, name)
+		}
+	}
+	return names, nil
 }

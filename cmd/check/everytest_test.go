@@ -16,6 +16,9 @@ func TestATestThatNoStepRanFailsTheRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if slices.Contains(all, module+"/web/internal/planted TestPrint") {
+		t.Error("a test that is only the text of a string is expected to run")
+	}
 	tagged := slices.Index(all, module+"/web/broker TestQpidDrain")
 	if tagged < 0 {
 		t.Fatal("the tests with a build tag are not expected to run")

@@ -26,10 +26,6 @@ func findInTests(declaration *regexp.Regexp) (map[string][]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	return findInFiles(files, declaration)
-}
-
-func findInFiles(files []string, declaration *regexp.Regexp) (map[string][]string, error) {
 	names := map[string][]string{}
 	for _, file := range files {
 		if !strings.HasSuffix(file, "_test.go") {
