@@ -22,11 +22,14 @@ func bulkTests() []string {
 		"TestAHistoryThatLostMessagesGivesAnIncompleteAnswer", "TestCorrect_", "TestEnvironment_WarnsOfMisspeltVariables",
 		"TestHelpSpellsFlags", "TestManagementURLGetsTheCommand", "TestNodeExplanationsAreTheSame", "TestNodeQuery$",
 		"TestNodeReleasedActionSurfaceIsKept", "TestUsageErrors", "TestWholeWordsComeBefore", "TestWrongConfig", "TestWrongViews",
+		"TestEveryFrontEndGivesTheSameAnswer", "TestRelease_StoredFilesOpenWhole",
 		// fieldtable
+		"TestColumnsAnswerAsReadingDoes", "TestIndexAnswersAsReadingDoes", "TestTruncatedAtEveryOctet", "TestValidAgreesWithAll",
 		"TestEndlessTables", "TestFrequentKeysAreListed", "TestMatchAgreesWithNaive", "TestStoredValuesEqualWhatTheyShow",
 		// views
 		"TestCodeReadsBack", "TestPagesHoldNoInlineCode", "TestShellsReadAWordAlike",
 		// web
+		"TestAnyShownTextFindsItsMessage", "TestSortedAPI_NextGivesEveryMatch",
 		"TestExplain_ASampleGives", "TestExplain_OneCauseInMany", "TestExplain_WithoutAPast", "TestIndexChangesNoAnswer",
 		"TestIndexHasNothingRedacted", "TestLongFiltersStandOnce", "TestMemory_IdleConnections", "TestPagesDecompressNoFurther",
 		"TestRightFiltersGetNoHint", "TestTypedMistakesGetAnOffer", "TestZipHasItsOwnLimit",
