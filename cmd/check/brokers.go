@@ -71,7 +71,7 @@ const (
 // brokersTimeout is for each run of the broker tests. A test that hangs shows its goroutines then.
 const brokersTimeout = "15m"
 
-// checkNewest runs every TestNode test against the newest RabbitMQ. The race detector is on, which
+// checkNewest runs the TestNode tests against the newest RabbitMQ. The race detector is on, which
 // saves a third run of these tests in the step race. The crash matrices and the tests that need a
 // browser are too slow under it, so a second pass runs them without.
 func checkNewest(ctx context.Context, out io.Writer) error {

@@ -72,7 +72,7 @@ func (o options) steps() []step {
 		{"test", tierQuick, foreground, "the tests of this tier", o.runTests},
 		{"lake", tierAll, foreground, "DuckDB and pandas read and write Parquet", o.checkLake},
 		{"workers", tierAll, foreground, "real workers of frameworks fail messages, and get them redriven", workersStep()},
-		{"newest", tierAll, foreground, "every TestNode test against the newest RabbitMQ, most under the race detector", checkNewest},
+		{"newest", tierAll, foreground, "the TestNode tests against the newest RabbitMQ, most under the race detector", checkNewest},
 		{"brokers", tierAll, foreground, "the tests that depend on the broker, against RabbitMQ 4.0, 4.2 and Qpid Broker-J", checkBrokers},
 		{"clients", tierAll, foreground, "what the page says of clients, against their releases", checkClients},
 		{"figures", tierAll, foreground, "documented counts: allocations, heap, bytes read, size on disk", checkCounts},
