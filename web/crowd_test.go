@@ -129,7 +129,7 @@ func (c crowd) run(t *testing.T) {
 	eventually.Equal(t, time.Minute, "all feeds have shown the message", seen.Load, int64(c.n))
 	// A crowd looking at a quiet queue, as most crowds do.
 	crowded := latency(func() {})
-	grown := heap() - min(before, heap())
+	grown := max(heap(), before) - before
 	t.Logf(
 		"%d feeds: a page takes %v, %v without them; %d KiB a feed, both ends",
 		c.n,

@@ -696,6 +696,7 @@ func memoryFigures(messages int) (bytesPer, encodedPer float64, objects uint64) 
 	}
 	var before, after runtime.MemStats
 	runtime.GC()
+	runtime.GC() // what earlier tests left in a sync.Pool survives one collection
 	runtime.ReadMemStats(&before)
 	a := New(Config{MaxBytes: 2 << 30, SegmentBytes: maxSegment})
 	w := a.Writer()
@@ -712,13 +713,7 @@ func memoryFigures(messages int) (bytesPer, encodedPer float64, objects uint64) 
 	if a.Snapshot().Len() != messages {
 		panic("messages were evicted")
 	}
-	return float64(
-			after.HeapAlloc-before.HeapAlloc,
-		) / float64(
-			messages,
-		), float64(
-			encoded,
-		) / float64(
-			messages,
-		), after.HeapObjects - before.HeapObjects
+	grown := float64(after.HeapAlloc) - float64(before.HeapAlloc)
+	objects = max(after.HeapObjects, before.HeapObjects) - before.HeapObjects
+	return grown / float64(messages), float64(encoded) / float64(messages), objects
 }

@@ -26,7 +26,7 @@ func TestCompiledFiltersAreSmall(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if each := (heap() - min(before, heap())) / n; each > 128*uint64(len(tt.filter)) {
+			if each := (max(heap(), before) - before) / n; each > 128*uint64(len(tt.filter)) {
 				t.Errorf("%d bytes of filter are %d when compiled", len(tt.filter), each)
 			}
 			runtime.KeepAlive(qs)

@@ -63,7 +63,7 @@ func newScale(messages int) *scale {
 	}
 	runtime.GC()
 	runtime.ReadMemStats(&after)
-	s.heap = float64(after.HeapAlloc-before.HeapAlloc) / float64(messages)
+	s.heap = (float64(after.HeapAlloc) - float64(before.HeapAlloc)) / float64(messages)
 	return s
 }
 
