@@ -57,10 +57,8 @@ func (b tab) do(steps ...chromedp.Action[chromedp.Void]) {
 // wait waits until an expression is true.
 func (b tab) wait(expression string) {
 	b.t.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, 30*time.Second)
-	defer cancel()
-	if _, err := chromedp.Run(ctx, chromedp.Poll[bool](expression)); err != nil {
-		b.t.Fatalf("%s does not come true: %v", expression, err)
+	if _, err := chromedp.Run(b.ctx, browsertest.Until[bool](expression)); err != nil {
+		b.t.Fatal(err)
 	}
 }
 

@@ -59,7 +59,7 @@ func doIn(t *testing.T, ctx context.Context, steps ...browserStep) {
 	}
 }
 
-func until(script string) browserStep { return chromedp.Poll[chromedp.Void](script) }
+func until(script string) browserStep { return browsertest.Until[chromedp.Void](script) }
 
 func copiesOn(t *testing.T, ctx context.Context, url string) []copiedText {
 	t.Helper()

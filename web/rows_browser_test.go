@@ -36,10 +36,10 @@ func TestBrowserColumnsFollowTheFirstArrivals(t *testing.T) {
 		}
 	}
 	columns := func(want string) browserStep {
-		return chromedp.Poll[chromedp.Void](fmt.Sprintf("%s === %q", columnsInView, want))
+		return browsertest.Until[chromedp.Void](fmt.Sprintf("%s === %q", columnsInView, want))
 	}
 	rows := func(want int) browserStep {
-		return chromedp.Poll[chromedp.Void](fmt.Sprintf(`document.querySelectorAll("#rows [data-seq]").length === %d`, want))
+		return browsertest.Until[chromedp.Void](fmt.Sprintf(`document.querySelectorAll("#rows [data-seq]").length === %d`, want))
 	}
 	resize := func(width int64) {
 		if err := browsertest.Viewport(ctx, width, 720, "light"); err != nil {
@@ -95,7 +95,7 @@ func TestBrowserOpenRowStaysWhenAColumnIsAdded(t *testing.T) {
 		browsertest.PointAtElement(`document.querySelector("#tree [data-path=region]")`),
 		browsertest.Click("#tree [href*='cols=region']"),
 		chromedp.WaitVisible("[data-column=region]"),
-		chromedp.Poll[chromedp.Void](`document.elementFromPoint(300, 310).matches(".sel *")`),
+		browsertest.Until[chromedp.Void](`document.elementFromPoint(300, 310).matches(".sel *")`),
 	)
 	if err != nil {
 		t.Fatal(err)

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -172,20 +171,14 @@ func until(t *testing.T, ctx context.Context, what, expression string) {
 // awaited is what an expression is in the page as soon as it is something, as until waits for it.
 func awaited[T any](t *testing.T, ctx context.Context, what, expression string) T {
 	t.Helper()
-	deadline := time.Now().Add(60 * time.Second)
-	for {
-		v, err := chromedp.Run(ctx, chromedp.Poll[T](expression, chromedp.WithPollingTimeout(time.Until(deadline))))
-		if err == nil {
-			return v
-		}
-		// Leaving a page ends the polling in it; the page that follows is asked anew.
-		if ctx.Err() != nil || errors.Is(err, chromedp.ErrPollingTimeout) || time.Now().After(deadline) {
-			shot, _ := chromedp.Run(ctx, chromedp.CaptureScreenshot())
-			file := filepath.Join(os.TempDir(), "headerglass-failed.png")
-			os.WriteFile(file, shot, 0o600)
-			t.Fatalf("%s: %s: %v (picture: %s)", what, expression, err, file)
-		}
+	v, err := chromedp.Run(ctx, browsertest.Until[T](expression))
+	if err != nil {
+		shot, _ := chromedp.Run(ctx, chromedp.CaptureScreenshot())
+		file := filepath.Join(os.TempDir(), "headerglass-failed.png")
+		os.WriteFile(file, shot, 0o600)
+		t.Fatalf("%s: %v (picture: %s)", what, err, file)
 	}
+	return v
 }
 
 // do runs actions that must succeed.
@@ -452,8 +445,8 @@ func TestRowsComeWithoutWebsockets(t *testing.T) {
 		`(window.newest = +document.querySelector("#rows tr").dataset.seq) > 0`,
 		`+document.querySelector("#rows tr").dataset.seq > window.newest`,
 	} {
-		if _, err := chromedp.Run(ctx, chromedp.Poll[bool](until, chromedp.WithPollingTimeout(hangTimeout))); err != nil {
-			t.Fatalf("%s does not come true: %v", until, err)
+		if _, err := chromedp.Run(ctx, browsertest.Until[bool](until)); err != nil {
+			t.Fatal(err)
 		}
 	}
 	rows := `[...document.querySelectorAll("#rows tr")].map((row) => +row.dataset.seq)`

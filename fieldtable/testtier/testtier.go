@@ -44,7 +44,7 @@
 // # Avoiding false failures
 //
 //   - A read has not ended when its last message is stored. Wait with awaitRead in cmd/headerglass, or untilRead in web/broker.
-//   - A live page moves. Click with browsertest.Click, which checks what it has hit.
+//   - A live page moves. Click with browsertest.Click, which checks what it has hit, and wait with browsertest.Until.
 //   - Do not try to be faster than a timer or the broker's statistics. Stop the other side at a gate, such as publishGate.
 //   - A goroutine that uses the broker needs its own channel: ownChannel in cmd/headerglass, or another in web/broker.
 package testtier
