@@ -92,7 +92,7 @@ func TestBrowserTakesBackWhatThePageShows(t *testing.T) {
 	pasteTime := func(t *testing.T, zone, want string) {
 		t.Helper()
 		doIn(t, ctx, chromedp.Navigate(site+"/m/2?time=received&tz="+zone))
-		awaitPage(t, ctx, `document.querySelector(".origin time").textContent`, "Read "+want)
+		awaitPage(t, ctx, `document.querySelector(".origin time").innerText`, "Read "+want)
 		dragAndCopy(t, ctx, `document.querySelector(".origin time")`)
 
 		list := chromedp.Navigate(site + "/?time=received&tz=" + zone)
@@ -106,13 +106,13 @@ func TestBrowserTakesBackWhatThePageShows(t *testing.T) {
 		pressEnter(t, ctx)
 		awaitPage(t, ctx, listedSeqs, "1")
 	}
-	t.Run("the page's zone", func(t *testing.T) { pasteTime(t, "America/Los_Angeles", "2026-03-01 04:00:01 UTC-08") })
+	t.Run("the page's zone", func(t *testing.T) { pasteTime(t, "America/Los_Angeles", "2026-03-01 04:00:01.000 UTC-08") })
 	t.Run("the browser's zone", func(t *testing.T) {
 		if _, err := chromedp.Call(ctx, emulation.SetTimezoneOverride, emulation.SetTimezoneOverrideParams{TimezoneID: "America/St_Johns"}); err != nil {
 			t.Fatal(err)
 		}
 		doIn(t, ctx, chromedp.Evaluate[chromedp.Void](`document.cookie = "headerglass-zone=America/St_Johns; path=/"`))
-		pasteTime(t, "UTC", "2026-03-01 08:30:01 UTC-03:30")
+		pasteTime(t, "UTC", "2026-03-01 08:30:01.000 UTC-03:30")
 
 		doIn(t, ctx, browsertest.Click(".range:has([name=to]) summary"), browsertest.Click(".range [name=from]"), chromedp.KeyEvent("2026-03-01 08:"))
 		awaitPage(t, ctx, `document.activeElement.validity.patternMismatch`, "true")

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/kit"
 )
 
 // maxFact limits a publisher's name or a cause, in bytes.
@@ -35,6 +36,17 @@ func (in *Opened) headTime() (at time.Time, event string) {
 		event = "Failed"
 	}
 	return *in.Time, event
+}
+
+// headTimeParts is [kit.ZonedTime] in parts, so that a narrow pane can omit the fraction. Only the time of reading has one.
+func (in *Opened) headTimeParts(at time.Time) (seconds, fraction, offset string) {
+	if at.Equal(in.Message.Received) {
+		fraction = at.Format(".000")
+	}
+
+	text := kit.ZonedTime(at, in.Links.State.Location(), kit.ToSecond)
+	cut := strings.LastIndexByte(text, ' ')
+	return text[:cut], fraction, text[cut:]
 }
 
 // died is the reason and the queue of the last death; "": it is not told.
