@@ -50,7 +50,8 @@ func raceFlags() []string { return append(raceBuildFlags(), "-timeout", "45m") }
 func raceBuildFlags() []string {
 	// The detector's reports need no debug information, and the module has no unsafe pointers to check.
 	const lean = "-dwarf=false -d=checkptr=0"
-	flags := []string{"-race", "-gcflags=all=" + lean, browserLibraryFlag}
+	// With -trimpath, a fresh clone finds its unchanged packages in the build cache.
+	flags := []string{"-race", "-trimpath", "-gcflags=all=" + lean, browserLibraryFlag}
 	// These libraries only compute, and instrumenting them would take much of the step's time.
 	for _, library := range []string{
 		"regexp/...", "compress/...", "github.com/klauspost/compress/...", "github.com/alecthomas/kong", "github.com/yuin/goldmark/...",

@@ -32,7 +32,7 @@ func caseLine(text string, callers *runtime.Frames) string {
 	for more := true; more; {
 		var frame runtime.Frame
 		frame, more = callers.Next()
-		src, err := os.ReadFile(frame.File)
+		src, err := os.ReadFile(filepath.Base(frame.File))
 		if err != nil || !strings.HasSuffix(frame.File, "_test.go") {
 			continue
 		}
