@@ -105,7 +105,8 @@ func newestNote(release string, unavailable error) string {
 }
 
 // checkBrokers runs the tests that depend on the version against the versions between the installed
-// RabbitMQ and the newest, and then the tests of Qpid Broker-J.
+// RabbitMQ and the newest, and then the tests of Qpid Broker-J. It starts no browser, which would
+// starve the tests that watch a timer.
 func checkBrokers(ctx context.Context, out io.Writer) error {
 	versions := []rabbittest.Version{rabbittest.Version4, rabbittest.Version42}
 	if rabbittest.InstalledMajor("/") >= 4 {
@@ -125,8 +126,8 @@ func checkBrokers(ctx context.Context, out io.Writer) error {
 	}
 	var errs []error
 	for _, version := range versions {
-		env := []string{rabbittest.BrokerEnv + "=" + string(version)}
-		errs = append(errs, against(string(version), compatTest, env, "-skip", anyOf(sameOnEveryVersion())))
+		env := []string{rabbittest.BrokerEnv + "=" + string(version), withoutEnv + "=browser"}
+		errs = append(errs, against(string(version), compatTest, env, "-skip", anyOf(leftOutOn(version))))
 	}
 	return errors.Join(append(errs, against("Qpid Broker-J", qpidTest, nil, "-tags", "qpid"))...)
 }

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/headerglass/headerglass/web/broker/rabbittest"
 )
 
 // sameOnEveryVersion are the Compat tests that check only headerglass's own logic. Other Compat tests pin what they
@@ -22,6 +24,22 @@ func sameOnEveryVersion() []string {
 		"TestNodeCompatRouterReportsALastingChannelLimit",
 		"TestNodeCompatSourcesShareConnections",
 	}
+}
+
+// leftOutOn returns the Compat tests that the step brokers does not run on a version.
+func leftOutOn(version rabbittest.Version) []string {
+	if version != rabbittest.Version4 {
+		return sameOnEveryVersion()
+	}
+
+	// These are slow, and expect the same of every version. They still run on the installed one, 4.2 and the newest.
+	return append(sameOnEveryVersion(),
+		"TestNodeCompatBystander_Restarts",
+		"TestNodeCompatMessageLargerThanTheHistory",
+		"TestNodeCompatPublishAndLake",
+		"TestNodeCompatRoutingModelAgreesWithTheBroker",
+		"TestNodeCompatThePageStaysTrue",
+	)
 }
 
 func dependsOnVersion(test string) bool {

@@ -22,7 +22,7 @@
 //
 //   - If a test needs a RabbitMQ node, start its name with TestNode. cmd/check -all then runs it against the newest RabbitMQ.
 //   - If it depends on RabbitMQ's version, start its name with TestNodeCompat, so that it also runs against 4.0, 4.2 and
-//     the installed version. cmd/check/selection.go lists the few exceptions.
+//     the installed version. With a browser it skips 4.0 and 4.2, and cmd/check/selection.go lists the other exceptions.
 //     Do not call t.Skip for a version, because a skipped test fails -all. Ask for the version with Node.AtLeast, and
 //     assert what each version does.
 //   - If it kills headerglass at many different moments, end its name with WhenKilled or Kills. The step "race" skips
