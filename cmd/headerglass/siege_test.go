@@ -48,8 +48,8 @@ const (
 	person  = "127.0.0.9"
 )
 
-// hugeTableBytes is the size of the largest header table. The tap buffers such a table beside the archive's copy, which
-// neither --memory nor the request budget counts.
+// hugeTableBytes is the size of the largest header table. Beside the archive's copy, the tap buffers such a table, and so
+// does a history until it is written. Neither --memory nor the request budget counts those buffers.
 const hugeTableBytes = 8_000_000
 
 // besieged says to the test binary what to besiege: the besiegers are a process of their own, as
@@ -65,12 +65,12 @@ func TestSiege(t *testing.T) {
 		besiege(t, site)
 		return
 	}
-	t.Run("memory", func(t *testing.T) { withstand(t, "--accept-loss") })
-	t.Run("history", func(t *testing.T) { withstand(t, "--history="+filepath.Join(t.TempDir(), "history")) })
+	t.Run("memory", func(t *testing.T) { withstand(t, "--accept-loss", hugeTableBytes) })
+	t.Run("history", func(t *testing.T) { withstand(t, "--history="+filepath.Join(t.TempDir(), "history"), 2*hugeTableBytes) })
 }
 
 // withstand besieges an explorer that keeps messages as a flag says.
-func withstand(t *testing.T, keep string) {
+func withstand(t *testing.T, keep string, tableBuffers int64) {
 	const (
 		memory = 64 << 20
 		budget = 32 << 20
@@ -142,7 +142,7 @@ func withstand(t *testing.T, keep string) {
 		" without the siege %v at the 95th",
 		peak>>20, got, unbesieged, visit.percentile(50), p95, visit.percentile(100), calm)
 	t.Logf("the budget: %s", budgetFigures(t, client, c.site))
-	if most := int64(memory*115/100 + 64<<20 + budget + hugeTableBytes); peak > most {
+	if most := memory*115/100 + 64<<20 + budget + tableBuffers; peak > most {
 		t.Errorf("the process took %d MiB, want at most %d", peak>>20, most>>20)
 	}
 	if got == 0 {
