@@ -104,7 +104,8 @@ func withstand(t *testing.T, keep string, tableBuffers int64) {
 	s := &siege{site: strings.TrimPrefix(c.site, "https://")}
 	defer s.wg.Wait()
 	defer stop()
-	s.wg.Go(func() { publish(ctx, broker, rate) })
+	credit := make(publishCredit, rate)
+	s.wg.Go(func() { publish(ctx, broker, rate, credit) })
 	client := s.client(person)
 	defer client.CloseIdleConnections()
 	arrived := func() float64 {
@@ -115,9 +116,10 @@ func withstand(t *testing.T, keep string, tableBuffers int64) {
 		if time.Now().After(end) {
 			t.Fatal("no messages")
 		}
+		credit.refill()
 		<-time.After(50 * time.Millisecond)
 	}
-	visit := &visits{client: client, site: c.site, failed: map[string]int{}}
+	visit := &visits{client: client, site: c.site, credit: credit, failed: map[string]int{}}
 	unbesieged := visit.during(alone, arrived)
 	calm := visit.percentile(95)
 
@@ -156,10 +158,23 @@ func withstand(t *testing.T, keep string, tableBuffers int64) {
 	}
 }
 
+// publishCredit limits how many messages are published while one page is rendered. The request budget charges a page
+// for the messages that are evicted meanwhile, and cancels it once its client takes the most. Without this limit, the
+// machine's speed would decide whether that happens.
+type publishCredit chan struct{}
+
+// refill must be called by one goroutine only.
+func (c publishCredit) refill() {
+	for range cap(c) - len(c) {
+		c <- struct{}{}
+	}
+}
+
 // visits are the pages that one person looks at, several a second.
 type visits struct {
 	client *http.Client
 	site   string
+	credit publishCredit
 	took   []time.Duration
 	failed map[string]int // by what was wrong
 }
@@ -176,17 +191,18 @@ func (v *visits) during(d time.Duration, arrived func() float64) float64 {
 }
 
 func (v *visits) look(path string) {
+	v.credit.refill()
 	at := time.Now()
 	resp, err := v.client.Get(v.site + path)
 	if err != nil {
 		v.failed[err.Error()]++
 		return
 	}
-	_, err = io.Copy(io.Discard, resp.Body)
+	body, err := io.ReadAll(resp.Body)
 	resp.Body.Close()
 	v.took = append(v.took, time.Since(at))
 	if err != nil || resp.StatusCode != http.StatusOK && resp.StatusCode != http.StatusGone {
-		v.failed[fmt.Sprint(path, " ", resp.Status, " ", err)]++
+		v.failed[fmt.Sprintf("%s: %s after %v (%v): %.200s", path, resp.Status, time.Since(at), err, body)]++
 	}
 }
 
@@ -210,7 +226,7 @@ func besiege(t *testing.T, site string) {
 // publish sends so many messages a second: what the demo sends, among them every half second one of
 // 64 KiB with a header "big", every ten seconds a table of four million fields, and every twenty a
 // body of 125 MiB, RabbitMQ 3's limit.
-func publish(ctx context.Context, broker *demoserver.Server, rate int) {
+func publish(ctx context.Context, broker *demoserver.Server, rate int, credit publishCredit) {
 	g := traffic.New(1)
 	table := func(fields []byte) []byte {
 		return wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: fields})
@@ -227,6 +243,11 @@ func publish(ctx context.Context, broker *demoserver.Server, rate int) {
 	large.Header = wire.AppendContentHeaderPayload(nil, uint64(len(large.Body)))
 	begin := time.Now()
 	for i := 0; ; i++ {
+		select {
+		case <-credit:
+		case <-ctx.Done():
+			return
+		}
 		m := g.Next()
 		switch {
 		case i%(20*rate) == 3*rate:
