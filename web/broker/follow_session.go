@@ -239,7 +239,8 @@ func (l *followSession) check() {
 // retryAPI ends a refusal or a warning that is due to a management API that has failed, or to a delivery limit that
 // has been raised. No pass would come to refresh the facts.
 func (l *followSession) retryAPI(ctx context.Context) *Error {
-	refusalMayEnd := l.refusal != nil && (l.managed.Err != nil || l.facts.RefusedAt > 0)
+	limitUntold := l.managed.Queue != nil && !l.facts.Queue.LimitKnown() // the request for the policies can fail alone
+	refusalMayEnd := l.refusal != nil && (l.managed.Err != nil || limitUntold || l.facts.RefusedAt > 0)
 	if !l.factsAreDue() || (!refusalMayEnd && !l.c.apiHasRecovered()) {
 		return nil
 	}

@@ -2,7 +2,11 @@ package broker
 
 import (
 	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -60,6 +64,47 @@ func TestNodeCompatAQueueIsReadOnceTheAPIIsBackFromAnOutage(t *testing.T) {
 	})
 	r.untilStatus(t, "it is back", func(s source.Status) bool { return s.Reconnects > 0 })
 	api.refuse(false)
+	r.untilStatus(t, "the queue may be read", func(s source.Status) bool {
+		return s.Following != nil && s.Following.ReadOffered
+	})
+}
+
+// A broker that has just started has no statistics, so only its policies tell a queue's delivery limit.
+func TestNodeCompatAQueueIsReadOnceTheAPIListsThePolicies(t *testing.T) {
+	t.Parallel()
+	c := newClient(t)
+	cfg := c.subscribed(t, amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int32(20)})
+	cfg.AcceptRedeliveryCount = true
+	target, err := url.Parse(cfg.ManagementURL)
+	must(t, err)
+
+	var starting atomic.Bool
+	forward := httputil.NewSingleHostReverseProxy(target)
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case !starting.Load():
+		case strings.Contains(r.URL.Path, "policies/"):
+			w.WriteHeader(http.StatusBadGateway)
+			return
+		case strings.HasSuffix(r.URL.Path, "/q"):
+			r.URL.RawQuery = "columns=name,type,arguments,auto_delete"
+		}
+		forward.ServeHTTP(w, r)
+	}))
+	t.Cleanup(api.Close)
+	cfg.ManagementURL = api.URL
+
+	var network *proxy
+	network, cfg.URL = via(t, cfg.URL)
+	c.stalledWorker(t, "q", 1)
+	r := run(t, cfg)
+	r.untilInUse(t)
+
+	network.interrupt(t, r, func() { starting.Store(true) })
+	r.untilStatus(t, "it is back, without the limit", func(s source.Status) bool {
+		return s.Reconnects > 0 && s.DeliveryLimit == 0 && s.Following != nil && s.Following.ReadOffered == c.freeRequeue()
+	})
+	starting.Store(false)
 	r.untilStatus(t, "the queue may be read", func(s source.Status) bool {
 		return s.Following != nil && s.Following.ReadOffered
 	})
