@@ -175,8 +175,11 @@ func (s *plainService) recoverParcels(a *actingOn, flags string) {
 }
 
 // openExplorer returns when an explorer copies what the exchange shop sends to rejecter.
+//
+// Its page can ask. Any other may take samples once the statistics show messages that it has not copied, and a
+// sample changes the order.
 func (a *actingOn) openExplorer() (end func()) {
-	_, end = startPicking(a.t, "--amqp", a.url, "--management", a.management, "--queue", rejecter)
+	_, end = startPicking(a.t, a.url, rejecter, "--management", a.management)
 	eventual(a.t, "the explorer's queue is bound", func() bool {
 		var bindings []struct{ Destination string }
 		noError(a.t, a.node.API(http.MethodGet, "exchanges/"+a.vhost+"/shop/bindings/source", nil, &bindings))
