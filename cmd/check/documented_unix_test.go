@@ -110,6 +110,8 @@ func (w workspace) try(t *testing.T, line string) {
 		w.run(t, w.checkout, line+" -list") // it checks the flags and the names of steps first
 	case strings.HasPrefix(line, "go build "):
 		w.run(t, w.checkout, strings.Replace(line, "go build", `go build -o "$SCRATCH/built"`, 1))
+	case line == "go clean -testcache":
+		w.run(t, w.scratch, `GOCACHE="$SCRATCH/cache" `+line) // the developer's own results stay
 	case strings.HasPrefix(line, "go tool "):
 		w.run(t, w.scratch, line)
 	case strings.HasPrefix(line, "go test "):
