@@ -26,7 +26,7 @@ func TestCompletion(t *testing.T) {
 	open := `document.querySelector("#q").getAttribute("aria-expanded") === "true"`
 	value := `document.querySelector("#q").value`
 	b.do(chromedp.Navigate(server.URL+"/list"), chromedp.WaitReady("#rows a"))
-	b.do(chromedp.Focus("#q"))
+	b.do(browsertest.Focus("#q"))
 	b.keys("t", "e") // maybe before the script of the names is there
 	b.wait(open + ` && document.querySelectorAll("#q-names [role=option]").length === 2`)
 	if got := b.text(`document.querySelector("#q-names li:nth-child(2)").textContent`); got != `"<b>tenants</b>"in 3` {
@@ -64,7 +64,7 @@ func TestExportMenu(t *testing.T) {
 			}
 			b.do(chromedp.Navigate(server.URL+"/filtered"), chromedp.WaitReady("#announce"))
 			b.wait(ready)
-			b.do(chromedp.Focus(".files summary"))
+			b.do(browsertest.Focus(".files summary"))
 			b.keys(kb.Enter)
 			b.wait(open + ` && !!document.querySelector(".export-note")`)
 			b.wait(

@@ -318,7 +318,7 @@ func TestKeyboardWalk(t *testing.T) {
 	// The tree.
 	b.keys("h")
 	b.wait(`document.activeElement.id === "hex"`)
-	b.do(chromedp.Focus("#tree tr[data-f]"))
+	b.do(browsertest.Focus("#tree tr[data-f]"))
 	b.keys(kb.ArrowDown)
 	b.wait(active + `.dataset.path === "x-death[0]"`)
 	b.keys(kb.ArrowLeft)
@@ -367,7 +367,7 @@ func TestKeyboardWalk(t *testing.T) {
 	b.wait(
 		`document.documentElement.dataset.density === "comfortable" && document.documentElement.dataset.zone === "local"`,
 	)
-	b.do(chromedp.Focus("#splitter"))
+	b.do(browsertest.Focus("#splitter"))
 	width := b.text(`document.querySelector("#list").offsetWidth`)
 	b.keys(kb.ArrowRight)
 	b.wait(`document.querySelector("#list").offsetWidth > ` + width)

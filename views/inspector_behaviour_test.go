@@ -40,7 +40,7 @@ func TestBytesAreCopied(t *testing.T) {
 	copied(`location.origin + "/m/12338?f=1a2b3c4d"`)
 
 	// A selection by keys, drawn, in the address, and copied.
-	b.do(chromedp.Focus("#hex"))
+	b.do(browsertest.Focus("#hex"))
 	b.keys(kb.Home)
 	b.do(chromedp.KeyEvent(kb.ArrowRight, chromedp.KeyModifiers(kb.ModifierShift)))
 	b.do(chromedp.KeyEvent(kb.ArrowRight, chromedp.KeyModifiers(kb.ModifierShift)))

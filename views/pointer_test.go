@@ -198,7 +198,7 @@ func TestTabStops(t *testing.T) {
 	if got := b.text(`document.querySelector(".skip").getAttribute("href")`); got != "#list" {
 		t.Errorf("the list is skipped to by %s", got)
 	}
-	b.do(chromedp.Focus("#names a"))
+	b.do(browsertest.Focus("#names a"))
 	for range 2 {
 		b.keys(kb.ArrowDown)
 	}
@@ -217,7 +217,7 @@ func TestTabStops(t *testing.T) {
 	b.wait(stops + ` === "Values of tenant"`)
 
 	// The panel of help has the focus while it is open.
-	b.do(chromedp.Focus("#rows a"))
+	b.do(browsertest.Focus("#rows a"))
 	b.keys("?")
 	b.wait(`document.activeElement.closest("#help") !== null`)
 	b.keys(kb.Escape)
@@ -227,7 +227,7 @@ func TestTabStops(t *testing.T) {
 
 	b.do(chromedp.Navigate(server.URL + "/message"))
 	b.wait(`document.querySelector("#tree tr[tabindex='0']") !== null`)
-	b.do(chromedp.Focus("#tree tr[data-path='tenant']"))
+	b.do(browsertest.Focus("#tree tr[data-path='tenant']"))
 	for range 4 {
 		b.keys(kb.Tab)
 		b.wait(`document.activeElement.closest(".rowtools")?.closest("tr").dataset.path === "tenant"`)
@@ -321,7 +321,7 @@ func TestPagesFollow(t *testing.T) {
 	server := arrayServer(t)
 	b.do(chromedp.Navigate(server.URL + "/m/7?tab=raw"))
 	b.wait(`document.querySelector("#tree tr[tabindex='0']") !== null`)
-	b.do(chromedp.Focus("#tree tr[data-f]"))
+	b.do(browsertest.Focus("#tree tr[data-f]"))
 	b.keys(kb.End)
 	b.do(chromedp.Evaluate[chromedp.Void](`window.row = document.activeElement; null`))
 	// 4 octets of length, 1 + 7 of the name, 5 before 3000 elements of 5 octets.
@@ -352,7 +352,7 @@ func TestPagesFollow(t *testing.T) {
 	b.waitAcross(
 		`location.search.includes("at=4&skip=100") && document.querySelectorAll("#tree tr[data-f]").length === 500`,
 	)
-	b.do(chromedp.ScrollIntoView(".headers .turn a:last-child"))
+	b.do(browsertest.PointAtElement(`document.querySelector(".headers .turn a:last-child")`))
 	b.wait(`!` + head)
 	b.do(browsertest.Click(".headers .turn a:last-child"))
 	b.waitAcross(
@@ -374,13 +374,13 @@ func TestFocusFollowsVerbs(t *testing.T) {
 	server := fixtureServer(t, silent, nil)
 	b.do(chromedp.Navigate(server.URL + "/list"))
 	b.wait(`document.querySelector("#rows a[tabindex='0']") !== null`)
-	b.do(chromedp.Focus("#names > ul:first-of-type .has"))
+	b.do(browsertest.Focus("#names > ul:first-of-type .has"))
 	b.keys("f")
 	b.waitAcross(`location.search === "?q=tenant" && document.activeElement.querySelector("bdi")?.textContent === "tenant"`)
 	b.do(chromedp.Navigate(server.URL + "/m/12338"))
 	b.wait(`document.querySelector("#tree tr[tabindex='0']") !== null`)
 	b.do(browsertest.Click(`[data-pane="properties"]`), chromedp.WaitVisible(".props"))
-	b.do(chromedp.Focus(".props tr[data-path='$content_type'] .rowtools a"))
+	b.do(browsertest.Focus(".props tr[data-path='$content_type'] .rowtools a"))
 	b.keys("f")
 	b.waitAcross(`location.search.startsWith("?q=%24content_type") && document.activeElement.closest(".props") !== null`)
 }

@@ -107,7 +107,7 @@ func TestBrowserAddingAColumnChangesNoOtherCell(t *testing.T) {
 		before := evaluateIn[map[string]string](t, ctx, cells)
 		link := fmt.Sprintf(`#names [aria-label="Show %s as a column"]`, name)
 		awaitColumnScript(t, ctx)
-		doIn(t, ctx, chromedp.Focus("#names li:has("+strings.TrimPrefix(link, "#names ")+") .has"))
+		doIn(t, ctx, browsertest.Focus("#names li:has("+strings.TrimPrefix(link, "#names ")+") .has"))
 		clickToLoad(t, ctx, link)
 
 		after := evaluateIn[map[string]string](t, ctx, cells)
@@ -136,7 +136,7 @@ func TestBrowserAFullListScrollsForOneMoreColumn(t *testing.T) {
 		before := evaluateIn[[]int](t, ctx, widths)
 		link := fmt.Sprintf(`[aria-label="Show %s as a column"]`, name)
 		awaitColumnScript(t, ctx)
-		doIn(t, ctx, chromedp.Focus("#names li:has("+link+") .has"))
+		doIn(t, ctx, browsertest.Focus("#names li:has("+link+") .has"))
 		clickToLoad(t, ctx, "#names "+link)
 
 		if after := evaluateIn[[]int](t, ctx, widths); !slices.Equal(after[:len(after)-1], before) {

@@ -95,7 +95,7 @@ func TestBrowserShowsAMessageInOneView(t *testing.T) {
 
 			doIn(t, ctx, browsertest.Click("#rows [data-seq='3'] a"))
 			awaitSection(t, ctx, 3, section)
-			doIn(t, ctx, chromedp.Focus("#older-message"), chromedp.KeyEvent(kb.Enter))
+			doIn(t, ctx, browsertest.Focus("#older-message"), chromedp.KeyEvent(kb.Enter))
 			awaitSection(t, ctx, 2, section)
 
 			press(t, "headers")

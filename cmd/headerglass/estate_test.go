@@ -100,7 +100,7 @@ func TestDemoOfFiveInBrowser(t *testing.T) {
 
 	do(t, ctx, "back to all", navigate(site+"/?view=list"), chromedp.WaitVisible("#q"))
 	until(t, ctx, "the scripts are there again", `document.readyState === "complete"`)
-	do(t, ctx, "paste the id, and Enter", browsertest.Click("#q"), chromedp.SendKeys("#q", customer+kb.Enter))
+	do(t, ctx, "paste the id, and Enter", browsertest.Click("#q"), browsertest.SendKeys("#q", customer+kb.Enter))
 	until(t, ctx, "the plain list", `document.querySelector("#steps") !== null && document.readyState === "complete" &&
 		document.querySelector("#rows tr.step") === null`)
 	do(t, ctx, "ask for the steps", browsertest.Click("#steps"))

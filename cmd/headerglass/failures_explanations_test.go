@@ -16,6 +16,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/testtier"
+	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 // incident adds failures to a queue from some time on.
@@ -181,7 +182,7 @@ func TestNodeFromACauseToItsRepair(t *testing.T) {
 // reachesByKeyboard follows the skip link, and presses Tab until an element has the focus.
 func (p *newcomer) reachesByKeyboard(selector string, stops int) {
 	p.t.Helper()
-	do(p.t, p.ctx, "skip to the content", chromedp.Focus("a.skip"), chromedp.KeyEvent(kb.Enter))
+	do(p.t, p.ctx, "skip to the content", browsertest.Focus("a.skip"), chromedp.KeyEvent(kb.Enter))
 	for range stops {
 		do(p.t, p.ctx, "press Tab", chromedp.KeyEvent(kb.Tab))
 		if eval[bool](p.t, p.ctx, fmt.Sprintf("document.activeElement.matches(%q)", selector)) {

@@ -150,7 +150,7 @@ func (p *newcomer) audit(name string) {
 func (p *newcomer) find(text string) {
 	p.t.Helper()
 	p.steps++
-	do(p.t, p.ctx, "search for "+text, browsertest.Click("#q"), chromedp.SendKeys("#q", text+kb.Enter))
+	do(p.t, p.ctx, "search for "+text, browsertest.Click("#q"), browsertest.SendKeys("#q", text+kb.Enter))
 }
 
 func (p *newcomer) awaitTrue(what, expression string) {

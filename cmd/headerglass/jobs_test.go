@@ -280,7 +280,7 @@ func TestJobsTakeFewSteps(t *testing.T) {
 	})
 	t.Run("the story of a customer", func(t *testing.T) {
 		p := &newcomer{t: t, ctx: ctx, site: site}
-		do(t, ctx, "a ticket", navigate("data:text/html,<input autofocus value="+customer+">"), chromedp.Focus("input"))
+		do(t, ctx, "a ticket", navigate("data:text/html,<input autofocus value="+customer+">"), browsertest.Focus("input"))
 		p.press("a", "selectAll")
 		p.press("c", "copy")
 		p.begin()

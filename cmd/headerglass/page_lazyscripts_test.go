@@ -56,14 +56,14 @@ func TestInputIsKeptWhileAScriptLoads(t *testing.T) {
 		},
 		{
 			"views", "/views",
-			steps{browsertest.Click("#save input"), chromedp.SendKeys("#save input", "mine"+kb.Enter)},
+			steps{browsertest.Click("#save input"), browsertest.SendKeys("#save input", "mine"+kb.Enter)},
 			`document.querySelector("#own .mine a")?.innerText === "mine"`,
 		},
 		{
 			"widths", "/",
 			steps{
 				chromedp.Evaluate[chromedp.Void](`window.before = ` + width),
-				chromedp.Focus(".rows thead a"),
+				browsertest.Focus(".rows thead a"),
 				chromedp.KeyEvent(kb.ArrowRight, chromedp.KeyModifiers(kb.ModifierShift)),
 			},
 			width + ` === window.before + 16`,

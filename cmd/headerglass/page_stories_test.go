@@ -42,7 +42,7 @@ func TestDemoTellsItsStories(t *testing.T) {
 	p.click("retries")
 	p.sees("retries") // not under the search box
 	p.clickType("longstr")
-	do(t, p.ctx, "look for the property", chromedp.SendKeys("#find", "app_id")) // the sidebar has stayed at retries
+	do(t, p.ctx, "look for the property", browsertest.SendKeys("#find", "app_id")) // the sidebar has stayed at retries
 	p.click("app_id")
 	p.sees("checkout")
 
@@ -172,7 +172,7 @@ func TestNodeQueueIsNamedWithoutTheManagementAPI(t *testing.T) {
 	p.fill(t, "named", false, nil, 3)
 	site, end := startPicking(t, p.url, "--management", "off")
 	user := visit(t, site)
-	do(t, user.ctx, "name it", chromedp.SendKeys(`[name="look"]`, "named"+kb.Enter))
+	do(t, user.ctx, "name it", browsertest.SendKeys(`[name="look"]`, "named"+kb.Enter))
 	user.click("Open queue")
 	user.awaitRows(3)
 	user.reads("#status", "Live")

@@ -6,14 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/chromedp"
-
 	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 func (p *newcomer) fillIn(name, keys string) {
 	p.t.Helper()
-	do(p.t, p.ctx, "fill in "+name, chromedp.SendKeys("#step [name="+name+"]", keys))
+	do(p.t, p.ctx, "fill in "+name, browsertest.SendKeys("#step [name="+name+"]", keys))
 }
 
 // canPress waits until a plan has these buttons in the window, and no others that can be pressed.
@@ -182,7 +180,7 @@ func TestNodeAPlanKeepsTheChoiceAndTheColumns(t *testing.T) {
 	user.hasChecked("")
 	user.clickBox("12", 0)
 	user.hitAmong("#choice summary", "Move 1…")
-	do(t, user.ctx, "name the target", chromedp.SendKeys(`[name=move_to]`, "orders\r"))
+	do(t, user.ctx, "name the target", browsertest.SendKeys(`[name=move_to]`, "orders\r"))
 	user.reads("h1", "to orders")
 	user.openWithoutScripts(user.currentPath())
 	user.hitAmong("summary", "Change…")

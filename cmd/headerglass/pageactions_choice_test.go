@@ -13,6 +13,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 const shiftKey = 8
@@ -35,7 +36,7 @@ func (p *newcomer) hasChecked(numbers string) {
 func (p *newcomer) confirmDelete(count int) {
 	p.t.Helper()
 	p.reads("h1", fmt.Sprint("Delete ", count, " message"))
-	do(p.t, p.ctx, "type the count", chromedp.SendKeys(`input[name=count]`, fmt.Sprint(count)))
+	do(p.t, p.ctx, "type the count", browsertest.SendKeys(`input[name=count]`, fmt.Sprint(count)))
 	p.hitAmong("button.go", fmt.Sprint("Delete ", count))
 	p.reads("#step", "deleted.")
 }
@@ -162,7 +163,7 @@ func TestNodeAnActionTakesTheChosenRowsOfOneQueue(t *testing.T) {
 	}
 	user.hitAmong("#choice summary", "Move 2…")
 	user.audit("chosen-of-two-queues")
-	do(t, user.ctx, "name the target", chromedp.SendKeys(`[name=move_to]`, "target\r"))
+	do(t, user.ctx, "name the target", browsertest.SendKeys(`[name=move_to]`, "target\r"))
 	user.reads("h1", "Move 2 messages from two to target")
 	user.hitAmong("button.go", "Move 2 messages")
 	user.reads("#step", "2 messages moved.")

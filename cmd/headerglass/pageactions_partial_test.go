@@ -8,8 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/chromedp"
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/headerglass/headerglass/web/browsertest"
 )
 
 // pageJob is an action in the API.
@@ -40,7 +41,7 @@ func TestNodePartialPlanOffersTheOthersOnThePage(t *testing.T) {
 	user.reads("#plan", "partial: it leaves 2 other matching messages")
 	confirmDelete := func(count string) {
 		user.reads("h1", "Delete "+count+" messages")
-		do(t, user.ctx, "type the count", chromedp.SendKeys(`input[name=count]`, count))
+		do(t, user.ctx, "type the count", browsertest.SendKeys(`input[name=count]`, count))
 		user.hitAmong("button.go", "Delete "+count+" messages")
 		user.reads("#step", count+" messages deleted.")
 	}

@@ -12,11 +12,11 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/chromedp/chromedp"
 	amqp "github.com/rabbitmq/amqp091-go"
 	"golang.org/x/crypto/bcrypt"
 
 	"github.com/headerglass/headerglass/fieldtable/testtier"
+	"github.com/headerglass/headerglass/web/browsertest"
 	"github.com/headerglass/headerglass/web/eventually"
 )
 
@@ -75,7 +75,7 @@ func TestNodeActionsOnThePage(t *testing.T) {
 	user.clickBox("43", 0)
 	user.click("Delete 2…")
 	user.reads("h1", "Delete 2 messages")
-	do(t, user.ctx, "type the count", chromedp.SendKeys(`input[name=count]`, "2"))
+	do(t, user.ctx, "type the count", browsertest.SendKeys(`input[name=count]`, "2"))
 	user.hit("Delete 2 messages")
 	user.reads("#step", "2 messages deleted.")
 	user.leave()
@@ -99,8 +99,8 @@ func TestNodeTrialOnThePage(t *testing.T) {
 	user.reads("#step", "Try 5 of 40")
 	user.hitAmong("summary", "Change…")
 	user.audit("change")
-	do(t, user.ctx, "fill in the form", chromedp.SendKeys(`[name=trial_wait]`, "3s"), chromedp.SendKeys(`[name=limit]`, "38"),
-		chromedp.SendKeys(`[name=rate]`, "500"), chromedp.SendKeys(`[name=set]`, "a=1\rb:int8=2"), chromedp.SendKeys(`[name=unset]`, "small"))
+	do(t, user.ctx, "fill in the form", browsertest.SendKeys(`[name=trial_wait]`, "3s"), browsertest.SendKeys(`[name=limit]`, "38"),
+		browsertest.SendKeys(`[name=rate]`, "500"), browsertest.SendKeys(`[name=set]`, "a=1\rb:int8=2"), browsertest.SendKeys(`[name=unset]`, "small"))
 	press(t, user.ctx, "Plan again")
 	user.reads("#step", "Try 5 of 38")
 	user.hitAmong("summary", "Details")

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/chromedp"
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/testtier"
@@ -181,7 +180,7 @@ func helloWorldAfterItsConsumer(t *testing.T) {
 		`[...document.querySelectorAll("#broker button:not(#status)")].map((b) => b.matches(".go")).join() === "true"`)
 	p.audit("waiting")
 
-	do(t, p.ctx, "open Why? by keyboard", chromedp.SendKeys("#why summary", "\r"))
+	do(t, p.ctx, "open Why? by keyboard", browsertest.SendKeys("#why summary", "\r"))
 	p.sees("in use", "count as a failure")
 	eval[any](t, p.ctx, `document.querySelector("#broker").prepend("a part that the next status lacks"); null`)
 	q.sendThrough("", "orders", 1)
@@ -329,7 +328,7 @@ func TestNodeActionBesideACopyFindsTheCopiedArrivals(t *testing.T) {
 	p.hitAmong("#list-menu summary", "⋯")
 	p.click("Move or delete…")
 	p.click("Plan a delete")
-	do(t, p.ctx, "type the number", chromedp.SendKeys("input[name=count]", fmt.Sprint(backlog+copied)))
+	do(t, p.ctx, "type the number", browsertest.SendKeys("input[name=count]", fmt.Sprint(backlog+copied)))
 	p.hitAmong("button", "Delete 5")
 	eventual(t, "the action has ended", func() bool {
 		jobs := getJSON[struct{ Actions []struct{ Stage string } }](t, p.site+"/api/actions").Actions

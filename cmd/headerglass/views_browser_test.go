@@ -25,7 +25,7 @@ func viewsAndWatches(t *testing.T, ctx context.Context, site string) {
 	until(t, ctx, "its matches, and the title without them", `document.title === "Views · demo · headerglass" &&
 		[...document.querySelectorAll("#main table tbody tr")].some((r) =>
 			r.cells[0].innerText === "acme" && r.cells[1].innerText === "tenant = acme" && parseInt(r.cells[2].innerText) > 0)`)
-	do(t, ctx, "save the list", browsertest.Click("#save input"), chromedp.SendKeys("#save input", "Of <acme>"+kb.Enter))
+	do(t, ctx, "save the list", browsertest.Click("#save input"), browsertest.SendKeys("#save input", "Of <acme>"+kb.Enter))
 	until(t, ctx, "it is there", `document.querySelector("#own .mine a")?.innerText === "Of <acme>"`)
 	browsertest.Axe(t, ctx, "the page of the views")
 	do(t, ctx, "open the saved one", browsertest.Click("#own .mine a"), chromedp.WaitVisible("#rows a"))
