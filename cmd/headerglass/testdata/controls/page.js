@@ -105,7 +105,7 @@ function look() {
     part: textOf($("#inspector .tabs [aria-current]")),
     feed: textOf($("#live")),
     marked: numberIn(textOf($("#marks"))) || 0,
-    settings: { ...document.documentElement.dataset },
+    settings: { ...document.documentElement?.dataset }, // a page that has just begun to load is empty
     opened: $$("details[open], :popover-open").length,
     scrolled: $$("html, main, #inspector").map((part) => Math.round(part.scrollTop)).join(),
     text: stillText(),
