@@ -56,6 +56,7 @@ func TestEveryControlWorks(t *testing.T) {
 		{"opened from Queues", tourOfAnOpenedQueue},
 		{"history", tourOfAHistory},
 		{"replay", tourOfAReplay},
+		{"messages that left", tourAfterMessagesLeft},
 	}
 
 	// A tour waits for one thing at a time, and so uses about one core.
@@ -117,6 +118,32 @@ func tourOfAReplay(t *testing.T) {
 	site := startExplorerToTour(t, "replay", file).site
 	awaitStored(t, site, recordedMessages)
 	newControlTour(t, site).throughQueue("/", false)
+}
+
+// tourAfterMessagesLeft presses the controls for messages that have left their queue. The other tours meet them only by
+// chance, when a read finds a busy queue empty.
+func tourAfterMessagesLeft(t *testing.T) {
+	a := startActing(t, sharedNode.Node(t))
+	a.queue("orders.dlq", nil)
+	const orders, deleted = 6, 2
+	for i := range orders {
+		noError(t, a.ch.Publish("", "orders.dlq", false, false, busyOrder(5*i)))
+	}
+	a.untilWaiting(t, "orders.dlq", orders)
+	site := startExplorerToTour(t, a.url, "orders.dlq", "--management", a.management, "--allow-actions", "--journal", a.journal).site
+	awaitRead(t, site, orders)
+
+	pages := []pageRoute{{URL: "/" + filteredBy}, {URL: "/failures" + filteredBy}}
+	tour := newControlTour(t, site)
+	tour.ignoreKindsAt(pages...)
+
+	explorer := &changingWorld{actingOn: a, site: site}
+	explorer.actOnPage("tenant = 'acme'", url.Values{"do": {"delete"}}, deleted)
+	awaitMatches(t, site, "$left = true", deleted)
+	awaitRead(t, site, orders)
+
+	tour.pressFrom(pages...)
+	tour.wantPressed("with those that left", "without those that left", "failures with those that left", "by whether they left")
 }
 
 // throughQueue presses what a filtered list leads to.

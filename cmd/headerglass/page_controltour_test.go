@@ -141,6 +141,16 @@ func (c *controlTour) pressContentOf(start pageRoute) {
 	}
 }
 
+// ignoreKindsAt leaves to the other tours what these pages offer now.
+func (c *controlTour) ignoreKindsAt(starts ...pageRoute) {
+	for _, start := range starts {
+		for _, kind := range c.kindsAt(start) {
+			c.pressed[c.nameOf(kind)] = true
+		}
+	}
+	clear(c.states)
+}
+
 // pressFrom presses every kind that can be reached from the pages.
 func (c *controlTour) pressFrom(starts ...pageRoute) {
 	var waiting []foundKind
@@ -192,6 +202,15 @@ func (c *controlTour) wantPages(pages ...string) {
 	for _, want := range pages {
 		if *controlKinds == "" && !c.pages[want] {
 			c.t.Errorf("the tour did not reach the page %s, only %v", want, c.pages)
+		}
+	}
+}
+
+func (c *controlTour) wantPressed(families ...string) {
+	c.t.Helper()
+	for _, want := range families {
+		if !c.thorough && !c.pressed[want] {
+			c.t.Errorf("the tour did not press %q", want)
 		}
 	}
 }

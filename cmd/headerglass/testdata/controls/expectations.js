@@ -295,6 +295,33 @@ const filtering = [
 ];
 
 /** @type {Expectation[]} */
+const leaving = [
+  {
+    name: "failures with those that left", selector: ".failures #with-left", inEachTour: true,
+    does: "the causes with the messages that left, or without them",
+    holds: (_, now, { label }) => now.page === "failures" && Boolean(parameter("left")) === label.startsWith("Include"),
+  },
+  {
+    name: "with those that left", label: /^(Include|Show) those that left$/, inEachTour: true,
+    does: "a list that no longer offers to include them",
+    holds: (_, now) => now.rows.length && parameter("left") && !textOf($("#with-left")).startsWith("Include"),
+    then: named("without those that left"),
+  },
+  {
+    name: "without those that left", label: /^Hide those that left$/, inEachTour: true,
+    does: "a list that no longer offers to hide them",
+    holds: () => !parameter("left") && !textOf($("#with-left")).startsWith("Hide"),
+    then: named("with those that left"),
+  },
+  {
+    name: "by whether they left", selector: "#left a", changes: ["filter"], inEachTour: true,
+    does: "all messages that left, or all others",
+    holds: (_, now, { label }) => now.filter === `$left = ${label === "show"}`,
+    then: (control, _, label) => named("by whether they left")(control) && control.label !== label,
+  },
+];
+
+/** @type {Expectation[]} */
 const timing = [
   {
     name: "bar", selector: "#chart a", inEachTour: true,
@@ -600,7 +627,7 @@ const arranging = [
 
 /** @type {Expectation[]} */
 const expectations = [
-  ...keys, ...timing, ...arranging, ...acting, ...navigating, ...listing, ...filtering, ...reading,
+  ...keys, ...leaving, ...timing, ...arranging, ...acting, ...navigating, ...listing, ...filtering, ...reading,
   { inEachTour: true, does: "a visible effect", holds: changesWhatIsSeen },
 ];
 
