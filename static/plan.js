@@ -36,3 +36,6 @@ on("click", "#change summary", () => requestAnimationFrame(() => $("#step").scro
 // A browser may restore the fields after Back or a reload, without an input event.
 addEventListener("pageshow", () => setTimeout(draw));
 draw();
+
+// Autofocus scrolls only as far as the page has been parsed, which can be without the buttons below a refusal.
+if ($(".next-step").contains(document.activeElement)) $("#refusal")?.scrollIntoView({ block: "nearest" });

@@ -1,10 +1,18 @@
 package main
 
 import (
+	"context"
 	"fmt"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/chromedp/chromedp"
 
 	"github.com/headerglass/headerglass/web/browsertest"
 )
@@ -112,6 +120,53 @@ func TestNodeAnEditedPlanMustBeMadeAgain(t *testing.T) {
 	user.hitAmong("button.go", "Redrive 1 message")
 	user.reads("h1", "1 sent to hold")
 	w.hasDepths(11, 0, 1)
+}
+
+// A browser may scroll to the refusal as soon as it has its start tag, and at most to the end of what it has then.
+func TestNodeARefusalShowsButtonsThatArriveAfterIt(t *testing.T) {
+	w, user, end := startWithDeadLetters(t)
+	defer end()
+	user.click("Rejected in orders")
+	user.click("Redrive…")
+	user.reads("#step", "Try 5 of 12")
+
+	proxied, sendRest := pauseAfterRefusal(t, w.site)
+	user.site = proxied
+	user.openWithoutScripts(user.currentPath())
+	user.hitAmong("summary", "Change…")
+	user.fillIn("to", "hold")
+	user.hit("Try 5 of 12")
+	do(t, user.ctx, "the refusal has the focus", browsertest.Until[chromedp.Void](`document.activeElement.id === "refusal"`))
+
+	sendRest()
+	user.canPress("Cancel, Plan again")
+	do(t, user.ctx, "leave", navigate("about:blank"))
+}
+
+// pauseAfterRefusal is a proxy that holds back what follows the refusal's start tag.
+func pauseAfterRefusal(t *testing.T, site string) (proxied string, sendRest func()) {
+	t.Helper()
+	target, err := url.Parse(site)
+	noError(t, err)
+	paused, sendRest := context.WithCancel(t.Context())
+
+	forward := httputil.NewSingleHostReverseProxy(target)
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r.Header.Del("Accept-Encoding")
+		answer := httptest.NewRecorder()
+		forward.ServeHTTP(answer, r)
+		maps.Copy(w.Header(), answer.Header())
+		w.WriteHeader(answer.Code)
+
+		if at := regexp.MustCompile(`id="refusal"[^>]*>`).FindIndex(answer.Body.Bytes()); at != nil {
+			_, _ = w.Write(answer.Body.Next(at[1]))
+			_ = http.NewResponseController(w).Flush()
+			<-paused.Done()
+		}
+		_, _ = answer.Body.WriteTo(w)
+	}))
+	t.Cleanup(proxy.Close)
+	return proxy.URL, sendRest
 }
 
 func TestNodeTheButtonOfATrialNeverSendsTheRest(t *testing.T) {
