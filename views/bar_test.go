@@ -164,7 +164,7 @@ func TestLiveSummary(t *testing.T) {
 	feed.send(map[string]any{"t": "reset"})
 	select {
 	case <-feed.opens:
-	case <-time.After(20 * time.Second):
+	case <-time.After(hangTimeout):
 		t.Fatal("the page is not loaded again")
 	}
 }

@@ -130,7 +130,7 @@ func (f *feedLine) send(m map[string]any) {
 	}
 	select {
 	case f.out <- string(b):
-	case <-time.After(10 * time.Second):
+	case <-time.After(hangTimeout):
 		f.t.Fatal("nobody is connected")
 	}
 }
@@ -162,7 +162,7 @@ func (f *feedLine) rows(from, to uint64, skipped int) {
 		if ack != to {
 			f.t.Fatalf("acknowledged %d, want %d", ack, to)
 		}
-	case <-time.After(10 * time.Second):
+	case <-time.After(hangTimeout):
 		f.t.Fatalf("%d is not acknowledged", to)
 	}
 }
@@ -285,7 +285,7 @@ func TestLiveFeed(t *testing.T) {
 		if got := r.URL.Query().Get("after"); got != kit.Itoa(seq) {
 			t.Errorf("comes back with after=%s, want %d", got, seq)
 		}
-	case <-time.After(20 * time.Second):
+	case <-time.After(hangTimeout):
 		t.Fatal("does not come back")
 	}
 	feed.rows(seq, seq+1, 0)

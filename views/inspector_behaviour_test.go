@@ -115,6 +115,7 @@ func TestBytesAreCopied(t *testing.T) {
 	}
 
 	// By key: a text as it is, a table and an array as JSON.
+	fade := b.holdTimeouts(toastDelay)
 	for path, want := range map[string]string{
 		"tenant":     `window.copied === "acme"`,
 		"x-death":    `window.copied.startsWith("[") && "reason" in JSON.parse(window.copied)[0]`,
@@ -131,6 +132,7 @@ func TestBytesAreCopied(t *testing.T) {
 	b.wait(
 		`!document.querySelector("#toast").hidden && document.querySelector("#toast").textContent.endsWith("copied")`,
 	)
+	fade()
 
 	b.do(
 		chromedp.Evaluate[chromedp.Void](
@@ -143,12 +145,14 @@ func TestBytesAreCopied(t *testing.T) {
 
 	b.do(chromedp.Navigate(server.URL+"/code-go"), chromedp.WaitReady(".copycode"))
 	// Without a clipboard the focus still stays where it is.
+	fade = b.holdTimeouts(toastDelay)
 	b.do(
 		chromedp.Evaluate[chromedp.Void](
 			`navigator.clipboard.writeText = () => Promise.reject(); document.querySelector("#toast").hidden = true; document.querySelector("#close").focus(); document.querySelector(".copycode").click()`,
 		),
 	)
 	b.wait(`!document.querySelector("#toast").hidden && document.activeElement.id === "close"`)
+	fade()
 	b.do(chromedp.Evaluate[chromedp.Void](spy), browsertest.Click(".copycode"))
 	b.wait(
 		`window.copied === document.querySelector("pre.code").textContent && window.copied.includes("\nerr := ch.PublishWithContext(ctx, \"amq.topic\"")`,
@@ -162,12 +166,14 @@ func TestMarks(t *testing.T) {
 	b.do(chromedp.Navigate(server.URL+"/list"), chromedp.WaitReady("#rows a"))
 	b.wait(`document.querySelectorAll("#rows a[tabindex='0']").length === 1`)
 	toast := `!document.querySelector("#toast").hidden && document.querySelector("#toast").textContent`
+	fade := b.holdTimeouts(toastDelay)
 	b.keys("=")
 	b.wait(toast + ` === "Mark two messages with x first"`)
 	b.keys("y")
 	b.wait(toast + ` === "Hover over or focus a header first"`)
 	b.keys("j", "x")
 	b.wait(toast + ` === "Message 12340 marked, 1 message in total"`)
+	fade()
 	b.wait(
 		`document.querySelector("#marks span")?.textContent === "1 marked" && document.querySelector("#marks a").hidden`,
 	)

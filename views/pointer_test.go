@@ -61,11 +61,13 @@ func TestRowsHoldStill(t *testing.T) {
 	x, y := b.middle("#rows tr:nth-child(5) .route")
 
 	// The mouse moves over the rows.
+	rest := b.holdTimeouts(aimingDelay)
 	b.mouse(input.DispatchMouseEventTypeMouseMoved, x, y, 0)
 	b.wait(still)
 	feed.rows(12340, 12342, 0)
 	b.wait(pill + ` && ` + first + ` === "12340"`)
 	// It rests, and they come by themselves.
+	rest()
 	b.wait(first + ` === "12342" && !(` + pill + `) && !(` + still + `)`)
 
 	// A press without a move before it.
@@ -339,6 +341,7 @@ func TestPagesFollow(t *testing.T) {
 			`Object.defineProperty(navigator, "clipboard", {value: {writeText: async (s) => { window.copied = s; }}}); null`,
 		),
 	)
+	fade := b.holdTimeouts(toastDelay)
 	b.keys(kb.Home, "y")
 	b.wait(
 		`window.copied && JSON.parse(copied).length === 3000 && JSON.parse(copied).every((n, i) => n === i)`,
@@ -346,6 +349,7 @@ func TestPagesFollow(t *testing.T) {
 	b.wait(
 		`!document.querySelector("#toast").hidden && document.querySelector("#toast").textContent === "JSON copied"`,
 	)
+	fade()
 
 	head := `(r => r.top >= 0 && r.bottom < innerHeight)(document.querySelector(".headers .head").getBoundingClientRect())`
 	b.do(browsertest.Click("#tree .more a"))

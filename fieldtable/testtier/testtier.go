@@ -47,6 +47,7 @@
 //   - A live page moves. Click with browsertest.Click, which checks what it has hit, and wait with browsertest.Until.
 //     Type with browsertest.Focus and browsertest.SendKeys.
 //   - Do not try to be faster than a timer or the broker's statistics. Stop the other side at a gate, such as publishGate.
+//     In views, holdTimeouts does that for the timers of a page.
 //   - A goroutine that uses the broker needs its own channel: ownChannel in cmd/headerglass, or another in web/broker.
 package testtier
 
