@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/wire"
@@ -78,6 +79,7 @@ func (p *streamPosition) passed(at place, counts *counters) {
 	if (p.resumes || p.fromFirst) && p.filter == nil && at.offset > p.next && !p.readEarlier(p.next, at.offset-1) {
 		p.gaps.add(p.next, at.offset-1, p.subscribed)
 	}
+	p.gaps.clearTrailing()
 	p.next = at.offset + 1
 	p.resumes = true
 	p.fromFirst = false
@@ -311,7 +313,6 @@ func (g *offsetGaps) add(from, to int64, leading bool) {
 	if leading {
 		list, cause = &g.leading, retentionCause
 	}
-	g.trailing = ""
 	if len(list.first) == named {
 		list.more++
 		return
@@ -332,6 +333,12 @@ func (g *offsetGaps) setTrailing(from, to int64) {
 		g.log.Warn(note)
 	}
 	g.trailing = note
+}
+
+func (g *offsetGaps) clearTrailing() {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.trailing = ""
 }
 
 func (g *offsetGaps) reset() {
@@ -362,11 +369,19 @@ func (g *offsetGaps) notes() (notes []string) {
 	return notes
 }
 
+// tailPatience is how long nothing must arrive before the rest of a stream counts as undelivered. It
+// is shorter than the pause that ends a query, so that the query can report the gap.
+const tailPatience = 8 * whileReading
+
 // unreadTail notices offsets at the end of a stream that do not arrive. No later delivery reveals
 // such a gap, but a stream of n messages has at least the offsets up to n-1.
+//
+// Its fields describe the stream at the time since.
 type unreadTail struct {
-	next  int64
-	depth int // at the last observation; the broker had these messages long enough to send them
+	since    time.Time
+	next     int64
+	received uint64
+	depth    int
 }
 
 func (u *unreadTail) observe(s *session, depth int) {
@@ -375,10 +390,15 @@ func (u *unreadTail) observe(s *session, depth int) {
 		return
 	}
 	next, resumes := p.resumeAt()
-	last := next - 1
-	if idle := next == u.next && s.sink.held() == 0; idle && (resumes || s.c.offset.word == "first") {
-		last = int64(min(depth, u.depth)) - 1
+	now := unreadTail{since: s.c.now(), next: next, received: s.sink.received.Load(), depth: depth}
+	idle := !u.since.IsZero() && next == u.next && now.received == u.received && s.sink.held() == 0
+	switch {
+	case !idle:
+		p.gaps.clearTrailing()
+	case now.since.Sub(u.since) < tailPatience:
+		return
+	case resumes || s.c.offset.word == "first":
+		p.gaps.setTrailing(next, int64(min(depth, u.depth))-1)
 	}
-	p.gaps.setTrailing(next, last)
-	u.next, u.depth = next, depth
+	*u = now
 }

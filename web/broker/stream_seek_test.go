@@ -133,6 +133,43 @@ func TestNodeCompatStreamShowsTheGapOfCompressedEntries(t *testing.T) {
 	r.untilNote(t, "offsets 2–5. Likely cause: retention removed them, or a stream client published them as compressed")
 }
 
+func TestStreamHasNoGapWhereDeliveriesAreLate(t *testing.T) {
+	for name, test := range map[string]struct {
+		stall  time.Duration
+		warned bool
+	}{
+		"a short stall is no gap":         {time.Second, false},
+		"a delivery takes a warning back": {3 * observeEvery, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				deliveries := make(chan func(), 1)
+				s := &script{product: "RabbitMQ", version: "4.2.5", queueType: "stream", waiting: 1}
+				s.consume = func(c *scriptConn, tag string, _ uint16, _ []byte) {
+					deliveries <- func() {
+						c.deliver(tag, false, encode.Table(func(e *encode.Encoder) { e.Int64(streamOffsetKey, 0) }))
+					}
+				}
+				c, stop := s.start(t, Config{Mode: source.Stream, Offset: "first"})
+				defer stop()
+
+				deliver := <-deliveries
+				time.Sleep(test.stall)
+				synctest.Wait()
+				if notes := c.Status().Notes; (len(notes) > 0) != test.warned {
+					t.Errorf("notes during the stall: %q", notes)
+				}
+
+				deliver()
+				synctest.Wait()
+				if st := c.Status(); st.Stored != 1 || len(st.Notes) > 0 {
+					t.Errorf("%d stored, with the notes %q", st.Stored, st.Notes)
+				}
+			})
+		})
+	}
+}
+
 func TestStreamShowsAGapAtItsEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &script{product: "RabbitMQ", version: "4.2.5", waiting: 7}
@@ -143,6 +180,19 @@ func TestStreamShowsAGapAtItsEnd(t *testing.T) {
 		synctest.Wait()
 		if notes := c.Status().Notes; len(notes) != 1 || !strings.Contains(notes[0], "offsets 1–6") {
 			t.Errorf("notes: %q", notes)
+		}
+	})
+}
+
+// A query ends when it has caught up, so it must know of the gap by then.
+func TestStreamShowsAGapAtItsEndBeforeItHasCaughtUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &script{product: "RabbitMQ", version: "4.2.5", queueType: "stream", waiting: 7}
+		c, stop := s.start(t, Config{Mode: source.Stream, Offset: "first"})
+		defer stop()
+		until(t, "the gap is noticed", func() bool { return len(c.Status().Notes) > 0 })
+		if st := c.Status(); !st.Behind || !strings.Contains(st.Notes[0], "offsets 0–6") {
+			t.Errorf("behind: %t, notes: %q", st.Behind, st.Notes)
 		}
 	})
 }
