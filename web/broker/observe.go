@@ -82,6 +82,7 @@ func (s *session) observe(ctx context.Context) {
 			others := max(q.Consumers-own, s.waitingConsumers(ctx))
 			settled := s.c.cfg.Mode == source.Peek && end.settled(reading.PassCount{Ready: q.Messages, Others: others, Unanswered: late})
 			s.c.status.observed(observation{ready: q.Messages, others: others, deliveredBefore: held + acknowledged, settled: settled})
+			tail.observe(s, q.Messages)
 			if s.c.cfg.Mode == source.Peek && !s.browses() {
 				if soon := s.steerPeek(ctx, q.Messages, others, settled); soon > 0 {
 					next = time.After(soon)
@@ -95,7 +96,6 @@ func (s *session) observe(ctx context.Context) {
 				s.c.status.browsedBeside(start)
 			}
 			idle.observe(s, q.Messages, others)
-			tail.observe(s, q.Messages)
 			if silent++; q.Messages == 0 || others == 0 || s.sink.arrived.Load() > 0 {
 				silent = 0
 			}

@@ -375,10 +375,10 @@ const tailPatience = 8 * whileReading
 
 // unreadTail notices offsets at the end of a stream that do not arrive. No later delivery reveals
 // such a gap, but a stream of n messages has at least the offsets up to n-1.
-//
-// Its fields describe the stream at the time since.
 type unreadTail struct {
-	since    time.Time
+	idleSince time.Time
+
+	// At the last observation:
 	next     int64
 	received uint64
 	depth    int
@@ -390,15 +390,16 @@ func (u *unreadTail) observe(s *session, depth int) {
 		return
 	}
 	next, resumes := p.resumeAt()
-	now := unreadTail{since: s.c.now(), next: next, received: s.sink.received.Load(), depth: depth}
-	idle := !u.since.IsZero() && next == u.next && now.received == u.received && s.sink.held() == 0
-	switch {
-	case !idle:
-		p.gaps.clearTrailing()
-	case now.since.Sub(u.since) < tailPatience:
-		return
-	case resumes || s.c.offset.word == "first":
-		p.gaps.setTrailing(next, int64(min(depth, u.depth))-1)
+	now, received := s.c.now(), s.sink.received.Load()
+	if u.idleSince.IsZero() || next != u.next || received != u.received || s.sink.held() > 0 {
+		u.idleSince = now
 	}
-	*u = now
+	last := next - 1
+	if now.Sub(u.idleSince) >= tailPatience && (resumes || s.c.offset.word == "first") {
+		last = int64(min(depth, u.depth)) - 1
+	}
+	p.gaps.setTrailing(next, last)
+	u.next = next
+	u.received = received
+	u.depth = depth
 }

@@ -184,15 +184,24 @@ func TestStreamShowsAGapAtItsEnd(t *testing.T) {
 	})
 }
 
-// A query ends when it has caught up, so it must know of the gap by then.
+// A query ends when it has caught up, so it must know of the gap by then, also if the broker counts it late.
 func TestStreamShowsAGapAtItsEndBeforeItHasCaughtUp(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s := &script{product: "RabbitMQ", version: "4.2.5", queueType: "stream", waiting: 7}
-		c, stop := s.start(t, Config{Mode: source.Stream, Offset: "first"})
-		defer stop()
-		until(t, "the gap is noticed", func() bool { return len(c.Status().Notes) > 0 })
-		if st := c.Status(); !st.Behind || !strings.Contains(st.Notes[0], "offsets 0–6") {
-			t.Errorf("behind: %t, notes: %q", st.Behind, st.Notes)
-		}
-	})
+	for lag := time.Duration(0); lag < tailPatience; lag += whileReading {
+		synctest.Test(t, func(t *testing.T) {
+			countedAt := time.Now().Add(lag)
+			s := &script{product: "RabbitMQ", version: "4.2.5", queueType: "stream"}
+			s.counted = func(*scriptConn) {
+				if !time.Now().Before(countedAt) {
+					s.waiting = 7
+				}
+			}
+			c, stop := s.start(t, Config{Mode: source.Stream, Offset: "first"})
+			defer stop()
+
+			until(t, "it has caught up", func() bool { return !c.Status().Behind })
+			if notes := c.Status().Notes; len(notes) != 1 || !strings.Contains(notes[0], "offsets 0–6") {
+				t.Errorf("counted after %s: notes: %q", lag, notes)
+			}
+		})
+	}
 }
