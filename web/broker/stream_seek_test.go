@@ -138,8 +138,8 @@ func TestStreamHasNoGapWhereDeliveriesAreLate(t *testing.T) {
 		stall  time.Duration
 		warned bool
 	}{
-		"a short stall is no gap":         {time.Second, false},
-		"a delivery takes a warning back": {3 * observeEvery, true},
+		"a short stall gives no warning": {time.Second, false},
+		"a delivery clears the warning":  {3 * observeEvery, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
