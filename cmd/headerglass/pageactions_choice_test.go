@@ -59,6 +59,7 @@ func TestNodeRowsAreChosenInTheList(t *testing.T) {
 	user.hasChecked("11 10 9")
 	user.reads("#choice", "3 chosen")
 	user.awaitTrue("the filter's button is gone", `!document.querySelector("#redrive-list").checkVisibility()`)
+	user.showsOnlyTheChoice()
 	user.audit("chosen")
 
 	// The choice outlasts arrivals, an open message, another page and a cancelled plan.
@@ -125,9 +126,17 @@ func TestNodeRowsAreChosenInTheList(t *testing.T) {
 
 	user.openWithoutScripts("/?view=list")
 	user.hitAmong(`[data-seq$="14"] .pick input`, "")
+	user.showsOnlyTheChoice()
 	user.click("Delete chosen…")
 	user.confirmDelete(1)
 	a.untilWaiting(t, "dlq", 9)
+}
+
+// showsOnlyTheChoice catches a new part of the bar that app.css does not hide while rows are chosen.
+func (p *newcomer) showsOnlyTheChoice() {
+	p.t.Helper()
+	p.awaitTrue("the bar offers nothing for the whole filter",
+		`![...document.querySelectorAll(".bar > :not(#choice, .pill, .files, .live)")].some((part) => part.checkVisibility())`)
 }
 
 func TestNodeAnActionTakesTheChosenRowsOfOneQueue(t *testing.T) {

@@ -1,0 +1,10 @@
+package web
+
+import "testing"
+
+func noError(tb testing.TB, err error) {
+	tb.Helper()
+	if err != nil {
+		tb.Fatal(err)
+	}
+}
