@@ -65,7 +65,8 @@ func launch(t testing.TB, path string) (context.Context, func()) {
 		),
 		chromedp.Flag("disable-quic", true),
 		// Chromium preloads the popups of its address bar even when headless, which is most of the CPU time of a start.
-		chromedp.Flag("disable-features", "WebUIOmniboxPopup,WebUIOmniboxAimPopup"),
+		// RenderDocument builds a new frame and compositor for each page of the same site.
+		chromedp.Flag("disable-features", "WebUIOmniboxPopup,WebUIOmniboxAimPopup,RenderDocument"),
 		// Without a screen there would be no mouse, so that nothing could be pointed at.
 		chromedp.Flag(
 			"blink-settings",
