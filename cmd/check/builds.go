@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 )
 
 // releaseFlags are the compiler's flags in .goreleaser.yaml. The steps build and release both turn optimization off,
@@ -13,10 +14,13 @@ const (
 	releaseGCFlagsEnv = "RELEASE_GCFLAGS"
 )
 
+func crossBuildFlags() []string { return []string{"-trimpath", "-gcflags=all=" + unoptimized} }
+
 // checkBuilds compiles every package for every platform of a release. It links nothing, because the
 // step release links the program for the same platforms.
 func checkBuilds(ctx context.Context, out io.Writer) error {
-	args := []string{"list", "-export", "-f", "{{/* print only errors */}}", "-trimpath", "-gcflags=all=" + unoptimized, "./..."}
+	list := []string{"list", "-export", "-f", "{{/* print only errors */}}"}
+	args := slices.Concat(list, crossBuildFlags(), []string{"./..."})
 	for _, goos := range []string{"linux", "darwin", "windows"} {
 		for _, arch := range []string{"amd64", "arm64"} {
 			fmt.Fprintf(out, "%s/%s\n", goos, arch)

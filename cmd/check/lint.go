@@ -12,6 +12,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 )
@@ -146,7 +147,7 @@ func runGolangci(ctx context.Context, program, goos, tags string, files []string
 		"run", "--issues-exit-code=0", "--build-tags=" + tags, "--output.json.path=" + filepath.Join(tmp, "report"),
 	}
 	var log bytes.Buffer
-	if err := run(ctx, &log, []string{"GOOS=" + goos}, program, append(args, slices.Compact(packages)...)...); err != nil {
+	if err := run(ctx, &log, lintEnv(goos), program, append(args, slices.Compact(packages)...)...); err != nil {
 		return nil, fmt.Errorf("%w: %s", err, log.Bytes())
 	}
 	text, err := os.ReadFile(filepath.Clean(filepath.Join(tmp, "report")))
@@ -161,4 +162,18 @@ func runGolangci(ctx context.Context, program, goos, tags string, files []string
 	return slices.DeleteFunc(report.Issues, func(f finding) bool {
 		return f.FromLinter != "typecheck" && !slices.Contains(files, filepath.ToSlash(f.Pos.Filename))
 	}), nil
+}
+
+// lintEnv has the linter load another system's packages with the flags of the step build, so that they compile once.
+func lintEnv(goos string) []string {
+	env := append(compilerEnv(), "GOOS="+goos)
+	if goos == runtime.GOOS {
+		return env
+	}
+
+	flags := os.Getenv("GOFLAGS")
+	for _, flag := range crossBuildFlags() {
+		flags += " '" + flag + "'"
+	}
+	return append(env, "GOFLAGS="+flags)
 }
