@@ -11,6 +11,11 @@ linters:
   enable: [errcheck, gocritic, gosec, ineffassign]
   exclusions:
     generated: strict
+    rules:
+      # gosec does not see that min bounds the value.
+      - linters: [gosec]
+        text: G115
+        source: 'int64\(min\([\w.]+, math\.MaxInt64\)\)'
   settings:
     errcheck:
       # A failed print to a terminal or a log has nowhere to be reported.

@@ -15,6 +15,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/static"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
@@ -388,6 +389,7 @@ func TestKeyboardWalk(t *testing.T) {
 // which is different in nothing else. With the build tag soak it looks at every state in both
 // themes at four widths.
 func TestAxe(t *testing.T) {
+	testtier.Exhaustive(t)
 	b := tab{t, browsertest.Start(t)}
 	server := fixtureServer(t, silent, nil)
 	assets, err := static.New()

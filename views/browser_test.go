@@ -15,6 +15,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/gorilla/websocket"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/static"
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/kit"
@@ -140,6 +141,7 @@ func silent(ws *websocket.Conn) { new(feedLine).serve(ws) }
 // is not higher either, and the page has nothing to complain of. Themes differ in colours alone, so
 // the dark one is only visited for its pictures.
 func TestScreens(t *testing.T) {
+	testtier.Exhaustive(t)
 	ctx := browsertest.Start(t)
 	server := fixtureServer(t, silent, nil)
 	var c browsertest.Complaints

@@ -8,13 +8,14 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 	"github.com/headerglass/headerglass/web/programs"
 )
 
-// installRabbitMQ42 installs conda-forge's RabbitMQ below the user's cache. Only the run against
-// all brokers needs it, so that the plain test command works without micromamba.
+// installRabbitMQ42 installs conda-forge's RabbitMQ below the user's cache. The default tier does not
+// use it, so that the plain test command works without micromamba.
 func installRabbitMQ42(ctx context.Context, out io.Writer) error {
 	const name = "RabbitMQ " + rabbittest.CondaRelease
 	prefix, err := rabbittest.CondaPrefix()
@@ -40,6 +41,21 @@ func installPowerShell(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	return installFromConda(ctx, out, "PowerShell", prefix, "powershell="+programs.PowerShellRelease)
+}
+
+// golangciLint is the release of the linter. conda-forge has it ready, and building it would take minutes of the gate.
+const golangciLint = "2.12.2"
+
+// installGoLinter returns the path of golangci-lint. It is a single executable, so its environment can be renamed.
+func installGoLinter(ctx context.Context, out io.Writer) (string, error) {
+	const name = "golangci-lint"
+	dir, err := cached(name+"-"+golangciLint, func(dir string) error {
+		return installFromConda(ctx, out, name, filepath.Join(dir, "env"), name+"="+golangciLint)
+	})
+	if err != nil {
+		return "", err
+	}
+	return exec.LookPath(filepath.Join(dir, "env", "bin", name))
 }
 
 func powerShellTool() tool {

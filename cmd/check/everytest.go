@@ -16,7 +16,7 @@ import (
 // is renamed or moved could drop out of every step without failing one.
 func checkEveryTestRan(results []result) result {
 	checked := result{step: step{name: "every test"}}
-	missed, err := testsOfCI()
+	missed, err := testsOfReleaseCheck()
 	if err != nil {
 		checked.err = err
 		return checked
@@ -36,8 +36,8 @@ func checkEveryTestRan(results []result) result {
 	return checked
 }
 
-// testsOfCI returns "package Test" for each test of this platform, except those that need -soak.
-func testsOfCI() ([]string, error) {
+// testsOfReleaseCheck returns "package Test" for each test of this platform, except those that need -soak.
+func testsOfReleaseCheck() ([]string, error) {
 	platform := build.Default
 	platform.BuildTags = slices.DeleteFunc(strings.Split(allTags, ","), func(tag string) bool { return tag == "soak" })
 

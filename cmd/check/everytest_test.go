@@ -12,7 +12,7 @@ import (
 
 func TestATestThatNoStepRanFailsTheRun(t *testing.T) {
 	t.Chdir("../..")
-	all, err := testsOfCI()
+	all, err := testsOfReleaseCheck()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // strict reports whether a missing program fails the run. Otherwise its tests are left out.
-func (o options) strict() bool { return o.everyBroker() || o.bench }
+func (o options) strict() bool { return o.gate || o.everyBroker() || o.bench }
 
 // leaveOut returns the names of the missing tools, and notes them for the summary.
 func leaveOut(ctx context.Context, tools ...tool) (names []string) {

@@ -17,8 +17,6 @@ import (
 	"strings"
 )
 
-const golangciLint = "github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0"
-
 // allTags are the build tags that select further tests.
 const allTags = "soak,qpid,siege,clients,lake,workers,peers"
 
@@ -46,16 +44,16 @@ func newFiles(extensions ...string) ([]string, error) {
 
 // checkLint lints the new Go and JavaScript files. Each linter must first reject a faulty sample,
 // so that a broken configuration cannot pass everything.
-func checkLint(ctx context.Context, out io.Writer) error {
-	return errors.Join(checkGoLint(ctx, out), checkScriptLint(ctx, out))
+func (o options) checkLint(ctx context.Context, out io.Writer) error {
+	return errors.Join(o.checkGoLint(ctx, out), checkScriptLint(ctx, out))
 }
 
-func checkGoLint(ctx context.Context, out io.Writer) error {
-	program, err := goProgram(ctx, out, golangciLint)
+func (o options) checkGoLint(ctx context.Context, out io.Writer) error {
+	program, err := installGoLinter(ctx, out)
 	if err != nil {
 		return err
 	}
-	sample, err := lintGo(ctx, program, []string{"cmd/check/lint/testdata/faulty.go"})
+	sample, err := o.lintGo(ctx, program, []string{"cmd/check/lint/testdata/faulty.go"})
 	if err != nil {
 		return err
 	}
@@ -68,7 +66,7 @@ func checkGoLint(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	findings, err := lintGo(ctx, program, files)
+	findings, err := o.lintGo(ctx, program, files)
 	if err != nil {
 		return err
 	}
@@ -92,8 +90,9 @@ type finding struct {
 }
 
 // lintGo returns the findings in files. The linter sees only what build constraints select, so it
-// runs again with other constraints until every file was included once.
-func lintGo(ctx context.Context, program string, files []string) ([]finding, error) {
+// runs again with other constraints until every file was included once. The gate leaves out the files
+// of other systems, because loading them compiles the module again.
+func (o options) lintGo(ctx context.Context, program string, files []string) ([]finding, error) {
 	all, err := lintReadability(files)
 	if err != nil {
 		return nil, err
@@ -117,7 +116,7 @@ func lintGo(ctx context.Context, program string, files []string) ([]finding, err
 			}
 		}
 		files = rest
-		if len(included) == 0 {
+		if len(included) == 0 || (o.gate && target.goos != "linux") {
 			continue
 		}
 		found, err := runGolangci(ctx, program, target.goos, target.tags, included)

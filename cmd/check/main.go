@@ -1,11 +1,12 @@
 // Command check is the project's one test command: it installs what the tests need, runs the
 // checks and tests of a tier, and says at the end what passed, what failed and what could not run. It
-// exits 1 if anything failed. A program that cannot be installed fails -all; the default tier
+// exits 1 if anything failed. A program that cannot be installed fails -gate and -all; the default tier
 // leaves out its tests.
 //
 //	go run ./cmd/check -quick      static checks and fast tests, without a broker or a browser
 //	go run ./cmd/check             the fast tests, and the journeys with RabbitMQ and Chromium
-//	go run ./cmd/check -all        everything that CI runs
+//	go run ./cmd/check -gate       what CI runs: the linters, and each test once on RabbitMQ 4.2
+//	go run ./cmd/check -all        the release check: everything
 //	go run ./cmd/check -bench      times and ratios beside their targets; gates nothing
 //	go run ./cmd/check -only lint  one step (or several, separated by commas)
 //	go run ./cmd/check -list       the steps, and the lowest tier that runs each
@@ -43,6 +44,7 @@ type result struct {
 	overlapped bool          // it ran beside other steps, at the lowest priority
 	note       string
 	missing    []tool
+	leftFor    lackedBy
 	passed     int
 	ran        []string
 	failures   []string
@@ -52,7 +54,8 @@ type result struct {
 func main() {
 	var o options
 	flag.BoolVar(&o.quick, "quick", false, "run the static checks and the fast tests, without a broker or a browser")
-	flag.BoolVar(&o.all, "all", false, "run everything that CI runs")
+	flag.BoolVar(&o.gate, "gate", false, "run what CI runs: the linters, and each test once on RabbitMQ 4.2")
+	flag.BoolVar(&o.all, "all", false, "run the release check: every test, with every broker and all seeds")
 	flag.BoolVar(&o.bench, "bench", false, "print times and ratios beside their targets; a miss does not fail")
 	flag.StringVar(&o.only, "only", "", "run these steps only, separated by commas")
 	list := flag.Bool("list", false, "list the steps")
@@ -125,7 +128,13 @@ func (o options) summarise(out io.Writer, results []result, planned int, wall ti
 		fmt.Fprintln(out)
 	}
 	printLeftOut(out, results)
+	if o.gate {
+		o.printLeftToAll(out, results)
+	}
 	fmt.Fprintf(out, "%.1f minutes in all, %.1f minutes of CPU time\n", wall.Minutes(), cpu.Minutes())
+	if o.gate && wall > gateTarget {
+		fmt.Fprintf(out, "warning: the gate took more than %.0f minutes; leave slow tests to -all with testtier.Exhaustive\n", gateTarget.Minutes())
+	}
 	if len(failures) > 0 {
 		fmt.Fprintf(out, "to repeat what failed:\n    %s\n", strings.ReplaceAll(strings.Join(failures, "\n"), "\n", "\n    "))
 	}

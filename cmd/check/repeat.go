@@ -52,6 +52,7 @@ func (o options) repeatStep(name string) string {
 		flag string
 	}{
 		{o.quick, "-quick"},
+		{o.gate, "-gate"},
 		{o.all, "-all"},
 		{o.bench, "-bench"},
 		{o.soak, "-soak"},

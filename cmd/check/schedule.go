@@ -119,6 +119,6 @@ func (s *scheduler) runStep(ctx context.Context, out io.Writer, st step, sc *ste
 	}
 	return result{
 		step: st, took: time.Since(start), cpu: time.Duration(sc.cpu.Load()), overlapped: sc.lowPriority, note: sc.note, err: err,
-		missing: sc.missing, passed: sc.passed, ran: sc.ran, failures: sc.failures, idle: idleTime() - idleBefore,
+		missing: sc.missing, leftFor: sc.leftFor, passed: sc.passed, ran: sc.ran, failures: sc.failures, idle: idleTime() - idleBefore,
 	}
 }

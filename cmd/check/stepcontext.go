@@ -21,6 +21,7 @@ type stepContext struct {
 	passed    int        // top-level tests
 	ran       []string   // "package Test"
 	failures  []string   // for each failed test, the command that repeats it
+	leftFor   lackedBy
 }
 
 // setActivity says what the step is doing, for the lines that report progress.

@@ -27,7 +27,7 @@ const module = "github.com/headerglass/headerglass"
 const requireEnv = "HEADERGLASS_REQUIRE=1"
 
 // withoutEnv lists what rabbittest and browsertest leave out: "broker", "versions" (of RabbitMQ
-// other than the installed one), "browser", and the names of missing programs.
+// other than the chosen one), "browser", "exhaustive", and the names of missing programs.
 const withoutEnv = "HEADERGLASS_WITHOUT"
 
 // casesEnv, set to "few", keeps a seeded test to its few cases when -run repeats it.
@@ -41,6 +41,7 @@ type event struct {
 	Output  string
 	Elapsed float64
 	Key     string // of an attribute
+	Value   string // likewise
 	// ImportPath stands in place of Package on build output.
 	ImportPath string
 }
@@ -61,6 +62,7 @@ type tally struct {
 	output       map[string]*bytes.Buffer // by package and test, until it passed
 	subtestRan   map[string]bool          // by package and test; false if all subtests were left out
 	excused      map[string]bool          // by package and test: it is left out on purpose
+	leftFor      lackedBy
 	messages     failureMessages
 }
 
@@ -134,6 +136,9 @@ func (t *tally) add(out io.Writer, e event) {
 			t.excused = map[string]bool{}
 		}
 		t.excused[key] = t.excuses(e.Key)
+		if e.Key == testtier.AttrWithout {
+			t.leftFor = append(t.leftFor, lack{e.Value, e.Package, e.Test})
+		}
 	case "pass":
 		if e.Test != "" {
 			t.count(e, true)
@@ -272,6 +277,7 @@ func (t *tally) goTest(ctx context.Context, out io.Writer, env []string, args ..
 	defer sc.reporting.Unlock()
 	sc.passed += t.passed
 	sc.ran = append(sc.ran, t.ran...)
+	sc.leftFor = append(sc.leftFor, t.leftFor...)
 	for _, f := range t.failures {
 		sc.failures = append(sc.failures, t.messages.comment(f)+t.run.repeat(f.pkg, f.test))
 	}

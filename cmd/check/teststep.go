@@ -16,6 +16,8 @@ func (o options) runTests(ctx context.Context, out io.Writer) error {
 	switch {
 	case o.quick:
 		return (&tally{allowSkips: true}).goTest(ctx, out, fastEnv(), "./...")
+	case o.gate:
+		return runGateTests(ctx, out)
 	case o.everyTest():
 		return o.runEveryTest(ctx, out)
 	}

@@ -15,12 +15,15 @@ type tier int
 const (
 	tierQuick tier = iota
 	tierDefault
+	tierGate
 	tierAll
 	tierBench // in no tier: only -bench and -only run it
 	tierNone  // only -only runs it
 )
 
-func (t tier) String() string { return [...]string{"-quick", "default", "-all", "-bench", "-only"}[t] }
+func (t tier) String() string {
+	return [...]string{"-quick", "default", "-gate", "-all", "-bench", "-only"}[t]
+}
 
 // runs reports whether the tier has this step. The default tier spends its time on tests alone.
 func (t tier) runs(s step) bool {
@@ -32,16 +35,18 @@ func (t tier) runs(s step) bool {
 
 // options are the command line's flags.
 type options struct {
-	quick, all, bench      bool
-	soak, release, clients bool
-	only, brokers          string
-	fuzzTime               time.Duration
+	quick, gate, all, bench bool
+	soak, release, clients  bool
+	only, brokers           string
+	fuzzTime                time.Duration
 }
 
 func (o options) tier() tier {
 	switch {
 	case o.all:
 		return tierAll
+	case o.gate:
+		return tierGate
 	case o.quick:
 		return tierQuick
 	}
@@ -60,13 +65,13 @@ func (o options) everyTest() bool { return o.everyBroker() || o.soak }
 func (o options) steps() []step {
 	return []step{
 		{"tools", tierQuick, alone, "install the programs that this tier needs, and compile its tests", o.toolsStep(o.tools())},
-		{"modules", tierAll, foreground, "go.mod is tidy, module sums match", checkModules},
+		{"modules", tierGate, foreground, "go.mod is tidy, module sums match", checkModules},
 		{"format", tierQuick, background, "gofmt", checkFormat},
-		{"compile", tierAll, background, "the tests, for the race detector and for fuzzing", precompile},
+		{"compile", tierGate, background, "the tests, for the steps that need other compiler flags", o.precompile},
 		{"generated", tierQuick, background, "templ output is what is committed", checkGenerated},
 		{"vet", tierQuick, background, "go vet, with all build tags", command("go", "vet", "-tags", allTags, "./...")},
 		{"static", tierAll, background, "staticcheck", command("go", "tool", "staticcheck", "./...")},
-		{"lint", tierAll, background, "golangci-lint, ESLint and tsc on new files", checkLint},
+		{"lint", tierGate, background, "golangci-lint, ESLint and tsc on new files", o.checkLint},
 		{"build", tierAll, background, "Linux, macOS and Windows on amd64 and arm64", checkBuilds},
 		{"planted", tierAll, background, "the simulations catch each planted bug", checkPlantedBugs},
 		{"test", tierQuick, foreground, "the tests of this tier", o.runTests},
@@ -77,7 +82,7 @@ func (o options) steps() []step {
 		{"clients", tierAll, foreground, "what the page says of clients, against their releases", checkClients},
 		{"figures", tierAll, foreground, "documented counts: allocations, heap, bytes read, size on disk", checkCounts},
 		{"pages", tierAll, foreground, "every page fits the screen and is accessible, and every control works", checkPages},
-		{"race", tierAll, foreground, "the tests that need no browser, under the race detector; newest has the TestNode tests", checkRaces},
+		{"race", tierGate, foreground, "the tests of concurrent code that need no broker or browser, under the race detector", o.checkRaces},
 		{"fuzz", tierAll, foreground, "every fuzz target for a short time", fuzzStep(cmp.Or(o.fuzzTime, 2*time.Second))},
 		{"release", tierAll, alone, "archives, packages and the image, as a snapshot", checkRelease},
 		{"siege", tierAll, alone, "the overload test: bounded memory, and every page is served", checkSiege},
@@ -94,6 +99,8 @@ func (o options) plan() ([]step, error) {
 		return nil, fmt.Errorf(`-brokers %q is unknown: it is "all" or left out`, o.brokers)
 	case o.quick && (o.all || o.soak || o.brokers != ""):
 		return nil, errors.New("-quick cannot be combined with -all, -soak or -brokers")
+	case o.gate && (o.quick || o.bench || o.everyTest()):
+		return nil, errors.New("-gate cannot be combined with -quick, -all, -bench, -soak or -brokers")
 	}
 	steps := o.steps()
 	if o.only != "" {

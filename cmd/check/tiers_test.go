@@ -18,6 +18,7 @@ func TestPlan(t *testing.T) {
 	}{
 		{options{quick: true}, "tools format generated vet test"},
 		{options{}, standard},
+		{options{gate: true}, "tools modules format compile generated vet lint test race"},
 		{options{all: true}, "tools modules format compile generated vet static lint build planted test lake workers newest " +
 			"brokers clients figures pages race fuzz release siege"},
 		{options{soak: true}, standard + " lake"},
@@ -28,6 +29,7 @@ func TestPlan(t *testing.T) {
 		{options{only: "nothing"}, ""},
 		{options{brokers: "some"}, ""},
 		{options{quick: true, all: true}, ""},
+		{options{gate: true, all: true}, ""},
 	} {
 		steps, err := tt.options.plan()
 		var names []string
@@ -66,7 +68,7 @@ func TestTools_OfTheDefaultTier(t *testing.T) {
 
 func TestDocumentedCommands(t *testing.T) {
 	want := map[string][]string{
-		".ci/run":                     {"go run ./cmd/check -all"},
+		".ci/run":                     {"go run ./cmd/check -gate\n"},
 		".goreleaser.yaml":            {"flags: [" + releaseFlags + "]"},
 		"static/manual/deployment.md": {releaseCommand},
 	}

@@ -22,7 +22,7 @@ type tool struct {
 	need  string   // what cannot be tested without it
 }
 
-// journeyTools are all that the default tier installs.
+// journeyTools are all that the default tier installs. The gate needs them too: its RabbitMQ uses the system's epmd.
 func journeyTools() []tool {
 	return []tool{
 		{"rabbitmq-server", []string{"rabbitmq-server"}, "the tests against a real RabbitMQ node"},
@@ -31,7 +31,12 @@ func journeyTools() []tool {
 }
 
 func testTools() []tool {
-	return append(journeyTools(), []tool{
+	return append(journeyTools(), furtherTools()...)
+}
+
+// furtherTools are those whose tests only -all runs.
+func furtherTools() []tool {
+	return []tool{
 		{"jq", []string{"jq"}, "the test that edits an export, and the benchmarks of query"},
 		{"bash", []string{"bash"}, "the tests that read offered commands in bash"},
 		{"dash", []string{"dash"}, "the tests that read offered commands in dash"},
@@ -46,7 +51,7 @@ func testTools() []tool {
 		{"php-cli", []string{"php"}, "the tests that read generated PHP back"},
 		{"php-amqplib", []string{"php-amqplib"}, "the tests that encode as php-amqplib does"},
 		{"default-jdk-headless", []string{"java"}, "the tests that read generated Java back"},
-	}...)
+	}
 }
 
 // tools returns what the step tools installs. With -all that includes the packages which later steps
@@ -106,6 +111,9 @@ func (o options) toolsStep(tools []tool) func(context.Context, io.Writer) error 
 		var downloadErr error
 		out = &shared{to: out}
 		downloading.Go(func() { downloadErr = o.downloadForBackground(ctx, out) })
+		if o.gate {
+			err = installRabbitMQ42(ctx, out)
+		}
 		if o.everyBroker() {
 			err = errors.Join(installRabbitMQ4(ctx, out), installNewest(ctx, out), installRabbitMQ42(ctx, out), installQpid(ctx, out),
 				installPowerShell(ctx, out))
@@ -125,7 +133,7 @@ func (o options) downloadForBackground(ctx context.Context, out io.Writer) error
 		return nil // it needs only some of the modules, and may have those offline
 	}
 
-	_, goErr := goProgram(ctx, out, golangciLint)
+	_, goErr := installGoLinter(ctx, out)
 	_, scriptErr := installScriptLinters(ctx, out)
 	return errors.Join(err, goErr, scriptErr)
 }

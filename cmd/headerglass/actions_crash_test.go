@@ -13,6 +13,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 )
 
@@ -35,6 +36,7 @@ func (a *actingOn) killedAction(command string, flags ...string) {
 }
 
 func TestNodeMoveLosesNothingWhenKilled(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	const kills, n = 5, 1500 // few kills a round, since each costs a quorum queue's messages a delivery
 	for kind, args := range deadLetterQueueKinds() {
@@ -72,6 +74,7 @@ func (a *actingOn) reconnect(node *rabbittest.Node) {
 }
 
 func TestNodeMoveGoesOnAfterItsBrokerWhenKilled(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	lazy := rabbittest.NewLazy(rabbittest.Options{})
 	t.Cleanup(lazy.Stop)
@@ -127,6 +130,7 @@ func TestNodeMoveOnAFullDisk(t *testing.T) {
 }
 
 func TestVersion4ClusterMove(t *testing.T) {
+	testtier.Exhaustive(t)
 	rabbittest.Require(t, rabbittest.Version4)
 	cluster, err := rabbittest.StartCluster(3, rabbittest.Options{Version: rabbittest.Version4})
 	noError(t, err)

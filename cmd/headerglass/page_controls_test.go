@@ -44,7 +44,7 @@ func TestControlsOfTheDemosListWork(t *testing.T) {
 //
 // The name does not begin with TestNode, so that it is not repeated for another version of RabbitMQ.
 func TestEveryControlWorks(t *testing.T) {
-	testtier.Long(t)
+	testtier.Exhaustive(t)
 
 	tours := []struct {
 		name string

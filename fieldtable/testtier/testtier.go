@@ -1,18 +1,20 @@
 // Package testtier lets a test of headerglass declare which command runs it.
 //
-//	declaration   go test ./...   cmd/check   cmd/check -all
-//	none          yes             yes         yes
-//	Journey       no              yes         yes
-//	Long          no              no          yes
+//	declaration   go test ./...   cmd/check   cmd/check -gate   cmd/check -all
+//	none          yes             yes         yes               yes
+//	Journey       no              yes         yes               yes
+//	Long          no              no          yes               yes
+//	Exhaustive    no              no          no                yes
 //
-// A test that -run selects always runs, and so does every test if HEADERGLASS_REQUIRE is 1. Tests of other modules,
-// which get here through helpers such as rabbittest, have no tiers.
+// A test that -run selects runs, and so does every test if HEADERGLASS_REQUIRE is 1, unless HEADERGLASS_WITHOUT lists
+// what it needs. Tests of other modules, which get here through helpers such as rabbittest, have no tiers.
 //
 // # Choosing a tier
 //
 //   - A test that takes about a second or less declares nothing. A slower one calls [Long].
 //   - A test that starts a broker, a browser or another program declares nothing either, because helpers such as
-//     programs.Need call Long for it.
+//     programs.Need call Long for it. The gate has only RabbitMQ 4.2 and Chromium, and leaves other programs to -all.
+//   - A test that boots a cluster, kills headerglass at many moments or visits every page calls [Exhaustive].
 //   - A test with many seeds or generated cases gets their number from [Pick], or the cases from [Sample].
 //   - A test that does one of the user's main jobs from start to end calls [Journey]. Put it into cmd/headerglass, and
 //     use that package's sharedNode and sharedBrowser instead of starting another RabbitMQ or Chromium. A journey must
@@ -34,7 +36,7 @@
 //   - Call t.Parallel in a test that needs a node, unless it changes something outside its virtual host. In
 //     cmd/headerglass, also leave it out of a test that drives a browser, boots a cluster or changes the working directory.
 //   - In cmd/headerglass, do not call t.Setenv. Pass a command's environment variables to runCLIWith instead.
-//   - Get the path of another program from programs.Need in web/programs, and add the program to testTools in
+//   - Get the path of another program from programs.Need in web/programs, and add the program to furtherTools in
 //     cmd/check/tools.go.
 //   - Never assert how long something takes. Assert a count instead, such as the number of requests. If a duration
 //     matters, report it as a benchmark metric or with t.Attr, and add its target to cmd/check/targets.go.
@@ -60,11 +62,18 @@ import (
 
 const module = "github.com/headerglass/headerglass"
 
-// Long leaves the test to cmd/check -all. The helpers that start a broker, a browser or another program call it.
+// Long leaves the test to cmd/check -gate and -all. The helpers that start a broker, a browser or another program call it.
 // Any other slow test calls it in its first line.
 func Long(tb testing.TB) {
 	tb.Helper()
 	skipUnlessRequested(tb, "go run ./cmd/check -all")
+}
+
+// Exhaustive leaves the test to cmd/check -all, the release check. The gate lists "exhaustive" in HEADERGLASS_WITHOUT.
+func Exhaustive(tb testing.TB) {
+	tb.Helper()
+	Long(tb)
+	Needs(tb, "exhaustive")
 }
 
 // Journey adds the test to the default tier of cmd/check. It must be the first statement of a top-level test, because

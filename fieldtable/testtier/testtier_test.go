@@ -16,6 +16,8 @@ type skipRecorder struct {
 }
 
 func (r *skipRecorder) Skipf(string, ...any) { r.skips++ }
+func (r *skipRecorder) Skip(...any)          { r.skips++ }
+func (r *skipRecorder) Attr(_, _ string)     {}
 
 func setRunFlag(t *testing.T, pattern string) {
 	t.Helper()
@@ -48,6 +50,18 @@ func TestHigherTiersRunOnlyOnRequest(t *testing.T) {
 		picked := fmt.Sprint(Pick("few ", "all "), Sample(2, []int{1, 2, 3, 4}))
 		if recorder.skips != tt.skips || picked != tt.picked {
 			t.Errorf("%+v: got %d skips and %s", tt, recorder.skips, picked)
+		}
+	}
+}
+
+func TestOnlyTheGateLeavesOutExhaustiveTests(t *testing.T) {
+	t.Setenv("HEADERGLASS_REQUIRE", "1")
+	for without, want := range map[string]int{"": 0, "browser,versions": 0, "exhaustive,versions": 1} {
+		t.Setenv("HEADERGLASS_WITHOUT", without)
+		recorder := &skipRecorder{TB: t}
+		Exhaustive(recorder)
+		if recorder.skips != want {
+			t.Errorf("without %q: got %d skips, want %d", without, recorder.skips, want)
 		}
 	}
 }

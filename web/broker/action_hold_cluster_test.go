@@ -9,6 +9,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/action"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 )
@@ -39,6 +40,7 @@ func holdQueue(t *testing.T, cfg Config) action.Held {
 }
 
 func TestVersion4ClusterHolding(t *testing.T) {
+	testtier.Exhaustive(t)
 	rabbittest.Require(t, rabbittest.Version42)
 	cluster, err := rabbittest.StartCluster(3, rabbittest.Options{Version: rabbittest.Version42, Config: "channel_max_per_node = 20\n"})
 	must(t, err)

@@ -14,6 +14,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 	"github.com/headerglass/headerglass/web/eventually"
@@ -29,6 +30,7 @@ const (
 // that they have moved to. The applications, their queues and the management API are on a third node. Each row has a
 // virtual host, and the rows go through the failures side by side.
 func TestNodeCompatBystander_NodeEnds(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	single := newClusterRow(t, node.Node(t), node.Node(t).VHost(t))
 	single.read(t, Config{URL: single.url(), Mode: source.Copy, Queue: "q"})

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker/internal/management"
 	"github.com/headerglass/headerglass/web/broker/internal/reading"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
@@ -16,6 +17,7 @@ import (
 // TestNodeCompatBystander_Restarts follows queues whose only worker restarts. It has two nodes of its own, with
 // RabbitMQ's default statistics interval. Applications and queue leaders are on the first.
 func TestNodeCompatBystander_Restarts(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	options := rabbittest.Options{Config: rabbittest.DefaultStatistics}
 	rabbittest.Require(t, options.Version)

@@ -19,6 +19,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/history"
 )
 
@@ -149,6 +150,7 @@ func TestNodePeekRemovesNothingWhenKilled(t *testing.T) {
 // TestNodeHistoryIsWholeWhenKilled: a drain is killed again and again while messages arrive. Each
 // of them is then in the history or still in the queue, and in the end each is shown once.
 func TestNodeHistoryIsWholeWhenKilled(t *testing.T) {
+	testtier.Exhaustive(t)
 	t.Parallel()
 	for _, kind := range []string{"classic", "quorum"} {
 		t.Run(kind, func(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/fieldtable/testtier"
 	"github.com/headerglass/headerglass/web/broker/rabbittest"
 	"github.com/headerglass/headerglass/web/eventually"
 	"github.com/headerglass/headerglass/web/history"
@@ -107,6 +108,7 @@ func (p *stubborn) check(t *testing.T, bodies []string) {
 // messages arrive. The leaders' node is killed, and then the one that the explorer is attached to
 // is restarted in good order. Nothing is lost, and nothing is shown twice.
 func TestVersion4Cluster(t *testing.T) {
+	testtier.Exhaustive(t)
 	rabbittest.Require(t, rabbittest.Version4)
 	began := time.Now()
 	cluster, err := rabbittest.StartCluster(3, rabbittest.Options{Version: rabbittest.Version4})

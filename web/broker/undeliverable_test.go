@@ -13,6 +13,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/headerglass/headerglass/fieldtable/source"
+	"github.com/headerglass/headerglass/web/broker/rabbittest"
 )
 
 // amqp1Send publishes with AMQP 1.0.
@@ -55,6 +56,7 @@ func undeliverables() map[string]map[string]any {
 // up.
 func TestVersion4MessageThatTheBrokerCannotDeliver(t *testing.T) {
 	t.Parallel()
+	rabbittest.Require(t, rabbittest.Version4) // the gate has only 4.2, and these messages need 4.0
 	c := dialNode(t, node4)
 	for _, tc := range []struct {
 		name  string

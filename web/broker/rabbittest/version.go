@@ -142,13 +142,13 @@ func epmdPath() string {
 
 // Require skips the test where the RabbitMQ of that version is missing, or fails it where
 // RequireEnv is 1. It also skips the test if HEADERGLASS_WITHOUT lists "broker", or lists
-// "versions" and the test asks for a particular one. Within headerglass, the test is a long one
+// "versions" and the test asks for another one than BrokerEnv names. Within headerglass, the test is a long one
 // (see testtier).
 func Require(tb testing.TB, v Version) {
 	tb.Helper()
 	testtier.Long(tb)
 	testtier.Needs(tb, "broker")
-	if v != Any {
+	if v != Any && v != Version(os.Getenv(BrokerEnv)) {
 		testtier.Needs(tb, "versions")
 	}
 	if v == Any && os.Getenv(BrokerEnv) == "" {
