@@ -36,6 +36,7 @@ func releasesSince(t *testing.T, first string) []heldRelease {
 		{"6dc49e1", 6},
 		{"694f3ea", 7},
 		{"fee19a8", 8},
+		{"84886e1", 9},
 	}
 
 	i := slices.IndexFunc(all, func(r heldRelease) bool { return r.name == first })

@@ -48,6 +48,29 @@ func indexHasDecodedValues(t *testing.T, release string) {
 	}
 }
 
+// Version 9 of the index leaves a body undecided that Celery has compressed with bzip2 or lzma. An index that took
+// those two for text would rule them out without a word.
+func TestRelease_IndexLeavesCompressedBodiesUndecided(t *testing.T) {
+	forReleasesSince(t, "84886e1", indexLeavesCompressedBodiesUndecided)
+}
+
+func indexLeavesCompressedBodiesUndecided(t *testing.T, release string) {
+	dir := filepath.Join(storedBy(t, release), "indexed-encoded")
+	for filter, want := range map[string]int{
+		"search(initech)":        1, // all three tasks have the word, but only zlib is read
+		"$body CONTAINS initech": 1,
+		"NOT search(initech)":    197,
+		"search(hooli)":          2, // both of Spring's batches
+		"malformed($body)":       1, // the batch with a broken body
+	} {
+		code, got, said := runCLI(t, "", "query", dir, "--q", filter, "--count")
+		if code != exitOK || got != fmt.Sprintln(want) {
+			t.Errorf("%s matches %s with exit code %d, want %d", filter, got, code, want)
+		}
+		wantSaid(t, said, ": 2 other messages may match too")
+	}
+}
+
 func indexedHistoryOpensWhole(t *testing.T, dir string) {
 	before, messages := contentsOf(t, dir), exportOf(t, dir)
 	if len(messages) != 200 {

@@ -53,6 +53,27 @@ func TestRelease_StoredFilesOpenWhole(t *testing.T) {
 	})
 }
 
+// 84886e1 also wrote the files that other tests take from only one earlier release.
+func TestRelease_EveryKindOfFileOpens(t *testing.T) {
+	t.Parallel()
+	dir := storedBy(t, "84886e1")
+	for name, want := range map[string]int{
+		"spool":               200,
+		"spool-redacted":      20,
+		"sealed":              200,
+		"stream":              20,
+		"copy":                20,
+		"relay":               20,
+		"journal":             62,
+		"journal-interrupted": 30,
+		"journal-lost":        30,
+	} {
+		if n := len(exportOf(t, filepath.Join(dir, name))); n != want {
+			t.Errorf("%s has %d messages, want %d", name, n, want)
+		}
+	}
+}
+
 func TestRelease_SegmentFilesOpenWhole(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(storedBy(t, "b182346"), "sealed")
@@ -96,6 +117,19 @@ func TestRelease_ViewsWithDurationsOpen(t *testing.T) {
 	wantViewsToList(t, "fee19a8", "views-durations.toml", map[string]string{
 		"Older than 30 days":   "3 2 1",
 		"First orders of acme": "6 4 2",
+	})
+}
+
+// Messages 1, 2 and 3 were sent in 2023, and finished after a minute, two hours and two days.
+func TestRelease_ViewsWithDurationsSelectTheSame(t *testing.T) {
+	forReleasesSince(t, "84886e1", func(t *testing.T, release string) {
+		wantViewsToList(t, release, "views-durations.toml", map[string]string{
+			"Older than 30 days":              "3 2 1",
+			"Newer than 36000 days":           "3 2 1",
+			"Finished within 90 seconds":      "1",
+			"Finished within 3 hours":         "2 1",
+			"Finished after a day and a half": "3",
+		})
 	})
 }
 

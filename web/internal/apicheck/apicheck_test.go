@@ -107,7 +107,7 @@ func TestReleasedAPIIsKept(t *testing.T) {
 	}
 	data := os.DirFS("testdata")
 	names, err := fs.Glob(data, "*.api.gz")
-	if len(names) < 8 {
+	if len(names) < 9 {
 		t.Fatalf("the APIs of releases are missing: %v, %v", names, err)
 	}
 	upgrading, err := os.ReadFile("UPGRADING.md")
