@@ -107,7 +107,8 @@ func (w workspace) try(t *testing.T, line string) {
 	case strings.HasPrefix(line, "go run ./cmd/headerglass "):
 		// TestNodeManualCommandsRun starts it, and waits until it is ready.
 	case strings.HasPrefix(line, "go run ./cmd/check"):
-		w.run(t, w.checkout, line+" -list") // it checks the flags and the names of steps first
+		// It checks the flags and the names of steps first. At the end of the line, -list could be part of a comment.
+		w.run(t, w.checkout, strings.Replace(line, "./cmd/check", "./cmd/check -list", 1))
 	case strings.HasPrefix(line, "go build "):
 		w.run(t, w.checkout, strings.Replace(line, "go build", `go build -o "$SCRATCH/built"`, 1))
 	case line == "go clean -testcache":
