@@ -131,14 +131,14 @@ func (c *facetCounter) countElements(s *Scratch, array *datum, times uint64) (co
 		c.markKey(element, true)
 		if hash := maphash.Bytes(c.seed, c.key); !c.seen[hash] {
 			c.seen[hash] = true
-			c.addKey(times)
+			c.addKey(element, times)
 		}
 		return true
 	})
 
 	if array.value != nil && len(array.value.Raw()) == 0 {
 		c.key = appendKeyTraits(append(c.key[:0], emptyArray...), 0, fieldtable.KindArray, array.value.Tag(), 0)
-		c.addKey(times)
+		c.addKey(array, times)
 		return true
 	}
 	return len(c.seen) > 0
@@ -148,17 +148,20 @@ func (v FacetValue) isEmptyArray() bool {
 	return v.Kind == fieldtable.KindArray && v.Text == emptyArray
 }
 
-// The flags in the first of a key's four last bytes.
+// traitBytes follow the text in a key.
+const traitBytes = 4
+
+// The flags in the first of those bytes.
 const (
 	keyCut = 1 << iota
 	keyInArray
 	keyRedacted
+	keyField
+	keyMissed
 )
 
 // markKey adjusts the key of d for [Parts.Options]. All redacted values share one key, and so do the objects of a body.
 func (c *facetCounter) markKey(d *datum, inArray bool) {
-	const traitBytes = 4
-
 	switch {
 	case !c.forOptions:
 	case inArray:

@@ -44,6 +44,10 @@ type FacetValue struct {
 	unit  fieldtable.Unit // of timestamps
 	// inArray and redacted are set only for [Parts.Options].
 	inArray, redacted bool
+	// isField is set if Text is the name of a field of the operand's tables, and Tag its type. missed is set for a value that
+	// a search has not found. Both are set only for [Parts.Browse].
+	isField, missed bool
+	depth           int // of a field: how many arrays lie around its table
 }
 
 // Type returns the name of the value's type, or "" for a property.
@@ -106,23 +110,24 @@ func (q *Filter) Facet(ctx context.Context, s archive.Snapshot, r PageRequest, o
 
 // Facet counts the values of an operand, and returns the most frequent ones, at most limit.
 func (p Parts) Facet(ctx context.Context, o *Operand, limit int) (Facet, error) {
-	return p.facet(ctx, o, limit, false)
+	return p.facet(ctx, o, limit, false, nil)
 }
 
-func (p Parts) facet(ctx context.Context, o *Operand, limit int, forOptions bool) (Facet, error) {
+func (p Parts) facet(ctx context.Context, o *Operand, limit int, forOptions bool, browsed *browsedValues) (Facet, error) {
 	f := Facet{Operand: o.text, Tags: map[byte]uint64{}}
 	var values, unreadable uint64
 	found, err := tally[struct{}, *facetCounter]{
 		table: heavy.New[struct{}](max(maxDistinct, limit), nil),
 		once:  limit == AllOrNone,
 		newCollector: func(part int, table *heavy.Table[struct{}], columns archive.Columns) *facetCounter {
-			c := &facetCounter{table: table, forOptions: forOptions}
+			c := &facetCounter{table: table, forOptions: forOptions, browser: browsed.newBrowser()}
 			c.valueCollector = newValueCollector(&p[part], o, columns, c.count)
 			return c
 		},
 		done: func(c *facetCounter) {
 			f.Matched, f.With = f.Matched+c.matched, f.With+c.with
 			values, unreadable = values+c.values, unreadable+c.unreadable
+			browsed.add(c.browser)
 			for tag, n := range c.tags {
 				if n > 0 {
 					f.Tags[byte(tag)] += n
@@ -161,21 +166,30 @@ type facetCounter struct {
 	seed maphash.Seed
 	// forOptions keeps apart what a click cannot select alike; see markKey.
 	forOptions bool
+	// browser is set for [Parts.Browse].
+	browser *valueBrowser
 }
 
 func (c *facetCounter) count(s *Scratch, d *datum, times uint64) {
 	if d.value != nil {
 		c.tags[d.value.Tag()] += times
 	}
+	if c.browser != nil {
+		c.browse(s, d, times)
+	}
 	if d.isArray() && c.countElements(s, d, times) {
 		return
 	}
 	c.key = c.appendValueKey(c.key[:0], s, d)
 	c.markKey(d, false)
-	c.addKey(times)
+	c.addKey(d, times)
 }
 
-func (c *facetCounter) addKey(times uint64) {
+// addKey counts the key of d.
+func (c *facetCounter) addKey(d *datum, times uint64) {
+	if c.browser != nil && !c.browser.admits(d, c.key) {
+		return
+	}
 	c.table.Add(c.key, times)
 	c.values += times
 }
@@ -211,8 +225,11 @@ func valueKeyTraits(key []byte) (cut bool, kind fieldtable.Kind) {
 // facetValueOf decodes the key that appendValueKey has written.
 func facetValueOf(key string) FacetValue {
 	text, rest := key[:len(key)-4], key[len(key)-4:]
+	if rest[0]&keyField != 0 {
+		return FacetValue{Text: text, Tag: rest[2], isField: true, depth: int(rest[3])}
+	}
 	return FacetValue{
 		Text: text, Cut: rest[0]&keyCut != 0, Kind: fieldtable.Kind(rest[1]), Tag: rest[2], unit: fieldtable.Unit(rest[3]),
-		inArray: rest[0]&keyInArray != 0, redacted: rest[0]&keyRedacted != 0,
+		inArray: rest[0]&keyInArray != 0, redacted: rest[0]&keyRedacted != 0, missed: rest[0]&keyMissed != 0,
 	}
 }

@@ -15,10 +15,21 @@ type choice struct {
 	places []int
 }
 
-// term is a value, some types, or a value of those types. The zero term is "not set", which IS NULL selects.
+// isAlwaysSet reports whether every message has the operand, so that no condition needs to mention "not set".
+func (c choice) isAlwaysSet() bool {
+	switch c.operand {
+	case "$exchange", "$routing_key", "$source", "$consumer_tag", "$delivery_tag", "$method", "$redelivered", "$left", "$skipped",
+		"$received", "$seq", "$size", "$header_count":
+		return true
+	}
+	return false
+}
+
+// term is a value, some types, a value of those types, or the start of a long text. The zero term is "not set", which IS NULL selects.
 type term struct {
 	value *literal
 	types *typeCheck
+	start *likePattern
 }
 
 func (t term) isUnset() bool { return t == term{} }
@@ -29,6 +40,9 @@ func (t term) isType() bool { return t.value == nil && t.types != nil }
 
 // sameValue compares two terms by their spelling. The word acme is the text 'acme', but the number 3 is not '3'.
 func (t term) sameValue(other term) bool {
+	if t.start != nil && other.start != nil {
+		return t.startText() == other.startText()
+	}
 	if t.value == nil || other.value == nil {
 		return t == other
 	}
@@ -112,6 +126,8 @@ func testedTerms(test predicate) (terms []term, negated bool) {
 		return []term{{}}, test.not
 	case *typeCheck:
 		return []term{{types: &typeCheck{types: test.types}}}, test.not
+	case *likePattern:
+		return startTerms(test), test.not
 	case *inList:
 		negated = test.not
 	case *comparison:
@@ -145,7 +161,7 @@ func withTypes(values, types []term) (typed []term) {
 		if !t.isPlainValue() {
 			return nil
 		}
-		typed = append(typed, term{t.value, types[0].types})
+		typed = append(typed, term{value: t.value, types: types[0].types})
 	}
 	return typed
 }
@@ -180,7 +196,7 @@ func (c choice) exclusion() conjunct {
 	}
 
 	text := strings.Join(conditions, " AND ")
-	if slices.ContainsFunc(c.excluded, term.isUnset) {
+	if slices.ContainsFunc(c.excluded, term.isUnset) || c.isAlwaysSet() {
 		return conjunct{text: text}
 	}
 	if len(conditions) > 1 {
@@ -197,6 +213,8 @@ func groupByTypes(terms []term) (groups [][]term) {
 		switch {
 		case t.isUnset():
 			continue
+		case t.start != nil:
+			key = "LIKE " + t.startText()
 		case t.isType():
 			key = typeCondition("alone", t.types, false)
 		case t.types != nil:
@@ -225,8 +243,12 @@ func (c choice) condition(group []term, not bool) string {
 	if first.isType() {
 		return typeCondition(c.operand, first.types, not)
 	}
-	if not && (first.types != nil || strings.Contains(c.operand, "[*]")) { // != would hold as soon as one element differs
+	if not && (first.types != nil || first.start != nil || strings.Contains(c.operand, "[*]")) { // != would hold as soon as one element differs
 		return "NOT (" + c.condition(group, false) + ")"
+	}
+
+	if first.start != nil {
+		return string(first.start.append(nil, c.operand))
 	}
 
 	var values []string

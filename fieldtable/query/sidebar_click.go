@@ -24,6 +24,8 @@ type conjunct struct {
 	operand  string
 	terms    []term
 	excludes bool
+
+	bounds bounds
 }
 
 // sourceSpan is where a node stands in the text of a filter.
@@ -104,7 +106,7 @@ func newConjunct(n node, text string) conjunct {
 	if terms := excludedTerms(n); terms != nil {
 		return conjunct{text: text, operand: operand, terms: terms, excludes: true}
 	}
-	return conjunct{text: text}
+	return conjunct{text: text, bounds: boundsOf(n)}
 }
 
 // Operands returns the headers and properties that have a choice, as [Operand.String] writes them.
@@ -122,6 +124,27 @@ func (c Choices) Without(operands ...string) string {
 	var places []int
 	for _, operand := range operands {
 		places = append(places, c.of(operand).places...)
+	}
+	return c.replacing(places, nil)
+}
+
+// Chosen returns the operands that have a choice or a range, such as amount >= 100.
+func (c Choices) Chosen() []string {
+	operands := c.Operands()
+	for _, part := range c.conjuncts {
+		if operand := part.bounds.operand; operand != "" && !slices.Contains(operands, operand) {
+			operands = append(operands, operand)
+		}
+	}
+	return operands
+}
+
+// Cleared returns the filter without the choices and the ranges of these operands.
+func (c Choices) Cleared(operands ...string) string {
+	var places []int
+	for _, operand := range operands {
+		_, ofRange := c.rangeOf(operand)
+		places = slices.Concat(places, ofRange, c.of(operand).places)
 	}
 	return c.replacing(places, nil)
 }
@@ -193,6 +216,10 @@ func (c Choices) of(operand string) choice {
 			continue
 		}
 		own.places = append(own.places, i)
+	}
+
+	if own.isAlwaysSet() {
+		own.excluded = slices.DeleteFunc(own.excluded, term.isUnset)
 	}
 	return own
 }

@@ -3,7 +3,6 @@ package query
 import (
 	"cmp"
 	"context"
-	"encoding/hex"
 	"maps"
 	"math"
 	"slices"
@@ -11,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
-	"github.com/headerglass/headerglass/fieldtable/encode"
 )
 
 const (
@@ -26,12 +24,26 @@ type Options struct {
 	// Types is empty unless the operand has several, or the filter chooses one. The rarest comes first.
 	Types []Option
 	// Values are sorted by their text, because values that are sorted by count trade places as messages arrive.
-	// "Not set" comes last.
+	// With Many, they are sorted by count. "Not set" comes last.
 	Values []Option
-	// Other counts the values that are not listed, and Redacted those that cannot be.
+	// Other counts how often the values occur that are not listed, and Redacted those that cannot be.
+	// [Parts.Browse] sets More instead of Other.
 	Other, Redacted uint64
 	// Estimated is set if a count may be wrong although the facet is complete.
 	Estimated bool
+	// Several is set if one message can have several values.
+	Several bool
+
+	// Only [Parts.Browse] sets the rest.
+
+	Fields []Field
+	// Many is set if there are too many values or fields to list them all, and for a search.
+	Many bool
+	// Distinct is the number of values and fields that were found, and More of those that are not listed. Both may be too
+	// low if the facet is Bounded or not Complete.
+	Distinct, More int
+	// Range is set if the values are many, and all numbers.
+	Range *Range
 }
 
 // Option is a value, a type or "not set". Its Count is the number of messages that Only selects.
@@ -42,6 +54,7 @@ type Option struct {
 	// Named is set if the filter names it. Ticked is also set if the filter only excludes others.
 	Named, Ticked bool
 	// Condition selects it. It is "" for a value that is too long, which then has no filters either.
+	// [Parts.Browse] selects a long text by its start.
 	Condition string
 	// Only, Toggle and Not are the whole filter after a click on it, on its checkbox and on "not". Not is "" if that
 	// would exclude nothing.
@@ -53,34 +66,43 @@ type Option struct {
 	needsCount bool
 }
 
-// Options counts the values of an operand for the checkboxes of a filter. The parts must select what
-// [Choices.Without] that operand does. The facet has only the totals.
+// Options counts the values of an operand for the checkboxes of a filter, and lists the 20 most frequent ones. The parts
+// must select what [Choices.Without] that operand does. The facet has only the totals.
 // If ctx ends first, its error comes with what was counted so far.
+//
+// The sidebar uses [Parts.Browse].
 func (p Parts) Options(ctx context.Context, o *Operand, c Choices) (Facet, Options, error) {
-	f, err := p.facet(ctx, o, maxDistinct, true)
+	f, err := p.facet(ctx, o, maxDistinct, true, nil)
 	options := c.Options(f)
-
-	for i := 0; i < len(options.Values) && err == nil; i++ {
-		if option := &options.Values[i]; option.needsCount {
-			option.Count, err = p.countWith(ctx, option.Condition, &options)
-		}
-	}
+	err = p.correctCounts(ctx, &options, err)
 
 	f.Complete = err == nil
 	f.Values = nil
 	return f, options, err
 }
 
-func (p Parts) countWith(ctx context.Context, condition string, options *Options) (total uint64, err error) {
-	for i := 0; i < len(p) && err == nil; i++ {
-		narrowed, tooLong := Compile(Conjoin(p[i].Filter.String(), condition))
-		if tooLong != nil {
-			options.Estimated = true
-			break
+// correctCounts scans once more for each option that needs it, unless the count before has ended with err.
+func (p Parts) correctCounts(ctx context.Context, options *Options, err error) error {
+	for i := 0; i < len(options.Values) && err == nil; i++ {
+		option := &options.Values[i]
+		if !option.needsCount {
+			continue
 		}
 
+		narrow, tooLong := p.narrowed(option.Condition)
+		if tooLong {
+			options.Estimated = true
+			continue
+		}
+		option.Count, err = narrow.count(ctx)
+	}
+	return err
+}
+
+func (p Parts) count(ctx context.Context) (total uint64, err error) {
+	for i := 0; i < len(p) && err == nil; i++ {
 		var n Count
-		n, err = narrowed.Count(ctx, p[i].Snapshot, p[i].Request)
+		n, err = p[i].Filter.Count(ctx, p[i].Snapshot, p[i].Request)
 		total += n.Matched
 	}
 	return total, err
@@ -90,8 +112,13 @@ func (p Parts) countWith(ctx context.Context, condition string, options *Options
 // values that one message can have twice.
 func (c Choices) Options(f Facet) Options {
 	b := optionBuilder{facet: &f, own: c.of(f.Operand)}
+	b.build(c)
+	return b.Options
+}
+
+func (b *optionBuilder) build(c Choices) {
 	b.readValues()
-	b.addValues()
+	b.addValues(b.listingOf(b.rankValues()))
 	b.addTypes()
 	b.addNamed()
 
@@ -106,7 +133,6 @@ func (c Choices) Options(f Facet) Options {
 			b.addClicks(&list[i], c)
 		}
 	}
-	return b.Options
 }
 
 type optionBuilder struct {
@@ -114,12 +140,14 @@ type optionBuilder struct {
 
 	facet *Facet
 	own   choice
+	// browsing is nil but for [Parts.Browse].
+	browsing *Browsing
 
 	values []countedValue
 	voids  uint64
-	// hasEach is set for an operand with [*], several if one message can have several values for that or any reason.
-	hasEach, several bool
-	scratch          Scratch
+	// hasEach is set for an operand with [*].
+	hasEach bool
+	scratch Scratch
 }
 
 func (b *optionBuilder) readValues() {
@@ -129,22 +157,25 @@ func (b *optionBuilder) readValues() {
 		b.hasEach = operand.hasEach()
 	}
 
-	b.several = b.hasEach
+	b.Several = b.hasEach
 	b.values = make([]countedValue, 0, len(b.facet.Values))
 	for _, v := range b.facet.Values {
 		switch {
+		case v.isField:
 		case v.Kind == fieldtable.KindVoid:
 			b.voids += v.Count
 		case v.redacted:
 			b.Redacted += v.Count
 		default:
-			b.values = append(b.values, newCountedValue(v, prop))
-			b.several = b.several || v.inArray
+			counted := newCountedValue(v, prop)
+			counted.listed = b.opensToFields(&counted)
+			b.values = append(b.values, counted)
+			b.Several = b.Several || v.inArray
 		}
 	}
 
 	// The same value may be among the unlisted ones, with another type.
-	b.Estimated = b.facet.Bounded && len(b.facet.Tags) > 1
+	b.Estimated = b.Estimated || (b.facet.Bounded && len(b.facet.Tags) > 1)
 }
 
 func (b *optionBuilder) namedTerms() []term {
@@ -152,12 +183,13 @@ func (b *optionBuilder) namedTerms() []term {
 	return terms[:min(len(terms), chosenOptions)]
 }
 
-func (b *optionBuilder) addValues() {
+func (b *optionBuilder) addValues(rule listing) {
 	named := b.namedTerms()
 	for i := range b.values {
 		v := &b.values[i]
 		isNamed := func(t term) bool { return t.selects(&b.scratch, v) }
-		if v.listed || len(b.Values) >= frequentOptions+chosenOptions || (len(b.Values) >= frequentOptions && !slices.ContainsFunc(named, isNamed)) {
+		isFrequent := !v.missed && rule.admits(len(b.Values), v.rank)
+		if v.listed || len(b.Values) >= rule.most+chosenOptions || (!isFrequent && !slices.ContainsFunc(named, isNamed)) {
 			continue
 		}
 
@@ -168,6 +200,11 @@ func (b *optionBuilder) addValues() {
 		for _, member := range option.members {
 			member.listed = true
 		}
+	}
+
+	if b.browsing != nil {
+		b.More = b.countUnlisted()
+		return
 	}
 
 	b.Other = b.facet.Other
@@ -181,6 +218,10 @@ func (b *optionBuilder) addValues() {
 func (b *optionBuilder) optionOf(v *countedValue) Option {
 	if v.isContainer() {
 		return Option{FacetValue: v.FacetValue, term: term{types: typesNamed(v.Kind.String())}, needsCount: len(b.values) > 1 || b.hasEach}
+	}
+
+	if b.browsing != nil && v.isCutText() {
+		return b.startingWith(startTerm(v.Text), v.FacetValue)
 	}
 
 	value := v.literal(b.facet.Operand)
@@ -204,7 +245,7 @@ func (b *optionBuilder) optionOf(v *countedValue) Option {
 		}
 	}
 	if mixed && types != nil {
-		return b.selectedBy(term{value, typesNamed(types...)}, v.FacetValue)
+		return b.selectedBy(term{value: value, types: typesNamed(types...)}, v.FacetValue)
 	}
 	return option
 }
@@ -227,7 +268,7 @@ func (b *optionBuilder) selectedBy(t term, shown FacetValue) Option {
 	option.Count = 0
 
 	inArrays := 0
-	hasContainers := b.several
+	hasContainers := b.Several
 	for i := range b.values {
 		v := &b.values[i]
 		hasContainers = hasContainers || isContainerKind(v.Kind)
@@ -243,7 +284,9 @@ func (b *optionBuilder) selectedBy(t term, shown FacetValue) Option {
 	}
 
 	mayBeUncounted := b.facet.Bounded || len(t.value.text) > maxFacetText/2 || b.voids > 0
-	option.needsCount = b.hasEach || inArrays > 1 || (hasContainers && t.value.spellsNested()) || (option.members == nil && mayBeUncounted)
+	mayCountTwice := inArrays > 1 || (b.hasEach && (b.browsing == nil || len(option.members) > 1))
+	option.needsCount = mayCountTwice || (hasContainers && t.value.spellsNested()) || (option.members == nil && mayBeUncounted) ||
+		(b.searches() && mayEqualMissed(t.value))
 	return option
 }
 
@@ -277,6 +320,8 @@ func (b *optionBuilder) addNamed() {
 		case t.isType():
 			shown := FacetValue{Text: typeCondition(b.facet.Operand, t.types, false)}
 			b.Values = append(b.Values, Option{FacetValue: shown, term: t, needsCount: true})
+		case t.start != nil:
+			b.Values = append(b.Values, b.startingWith(t, FacetValue{Text: t.startText(), Cut: true}))
 		default:
 			b.Values = append(b.Values, b.selectedBy(t, FacetValue{Text: string(t.value.text)}))
 		}
@@ -290,8 +335,9 @@ func (b *optionBuilder) addUnset() {
 	// tenant != acme excludes "not set" without naming it.
 	isNamed := slices.ContainsFunc(b.own.included, term.isUnset) ||
 		(slices.ContainsFunc(b.own.excluded, term.isUnset) && !slices.ContainsFunc(b.own.excluded, term.isPlainValue))
-	if count > 0 || isNamed {
-		b.Values = append(b.Values, Option{FacetValue: FacetValue{Count: count}, Unset: true, needsCount: b.hasEach || f.Bounded})
+	if (count > 0 && !b.searches()) || isNamed {
+		needsCount := (b.hasEach && b.voids+f.Unreadable > 0) || f.Bounded
+		b.Values = append(b.Values, Option{FacetValue: FacetValue{Count: count}, Unset: true, needsCount: needsCount})
 	}
 }
 
@@ -345,7 +391,7 @@ func (b *optionBuilder) addClicks(option *Option, c Choices) {
 
 	remove := func(terms []term) []term { return b.without(terms, option) }
 	if !excluded && option.Kind != fieldtable.KindVoid { // OR IS NULL would bring a void back
-		option.Not = c.with(b.own.excluding(option.term, remove, included, b.several))
+		option.Not = c.with(b.own.excluding(option.term, remove, included, b.Several))
 	}
 
 	toggled := b.own
@@ -363,129 +409,6 @@ func (b *optionBuilder) addClicks(option *Option, c Choices) {
 		toggled.included = slices.Concat(toggled.included, only.included)
 	}
 	option.Toggle = c.with(toggled)
-}
-
-// countedValue is a value of a facet in a form that a filter's literal can be tested on. So the filter language
-// itself decides which values a checkbox stands for, and which boxes a typed filter ticks.
-type countedValue struct {
-	FacetValue
-
-	datum datum
-	// listed is set once an option stands for it.
-	listed bool
-}
-
-// newCountedValue gives a printable byte array the text that a row shows. prop is nil for a header.
-func newCountedValue(v FacetValue, prop *property) countedValue {
-	d := datum{bytes: []byte(v.Text)}
-
-	switch kind := kindOf(v, prop); {
-	case kind == fieldtable.KindLongStr || kind == fieldtable.KindShortStr:
-		d.class = classText
-	case kind == fieldtable.KindBool:
-		d.class = classBool
-		d.bool = v.Text == "true"
-	case kind == fieldtable.KindFloat32:
-		d.class = classFloat
-		d.narrow = true
-		d.float, _ = strconv.ParseFloat(v.Text, 32) // the digits are our own
-	case kind == fieldtable.KindFloat64:
-		d.class = classFloat
-		d.float, _ = strconv.ParseFloat(v.Text, 64)
-	case isNumberKind(kind):
-		d.class = classNumber
-	case kind == fieldtable.KindTimestamp:
-		count, _ := strconv.ParseInt(v.Text, 10, 64)
-		d.setTimestamp(fieldtable.Timestamp{Value: count, Unit: v.unit})
-		if at, isInstant := parseTime(v.Text); isInstant {
-			d.setInstant(at.UnixNano())
-		}
-	case kind == fieldtable.KindBytes || kind == fieldtable.KindChar8:
-		raw, _ := hex.DecodeString(v.Text)
-		table := encode.Table(func(e *encode.Encoder) { e.Bytes("value", raw) })
-		value, _ := fieldtable.View(table, fieldtable.Lenient()).Lookup("value")
-		d.setValue(&value)
-		if text, isText := d.asText(); isText {
-			v.Text = string(text)
-		}
-	}
-	return countedValue{FacetValue: v, datum: d}
-}
-
-// kindOf returns the closest kind for the value of a property, which has none.
-func kindOf(v FacetValue, prop *property) fieldtable.Kind {
-	switch {
-	case v.Kind != fieldtable.KindInvalid || prop == nil:
-		return v.Kind
-	case prop.kind == propertyNumber:
-		return fieldtable.KindInt64
-	case prop.kind == propertyTime:
-		return fieldtable.KindTimestamp
-	case prop.kind == propertyBool:
-		return fieldtable.KindBool
-	}
-	return fieldtable.KindLongStr
-}
-
-// isContainer reports whether no literal names the value, so that only its type selects it.
-func (v *countedValue) isContainer() bool { return isContainerKind(v.Kind) && !v.isEmptyArray() }
-
-// literal returns what selects the value, or nil if nothing does.
-func (v *countedValue) literal(operand string) *literal {
-	filter := v.Filter(operand)
-	if _, isText := v.datum.asText(); isText && filter != "" {
-		filter = equal("value", fieldtable.KindLongStr, 0, v.Text)
-	}
-
-	root, _, err := parse(filter)
-	if err != nil {
-		return nil
-	}
-	if terms := includedTerms(root); len(terms) == 1 {
-		return terms[0].value
-	}
-	return nil
-}
-
-// family is the same for the values that are one option if they are equal, such as an int32 and an int64.
-func (v *countedValue) family() string {
-	if _, isText := v.datum.asText(); isText {
-		return "string"
-	}
-	return familyOf(v.Kind)
-}
-
-// familyOf returns the name by which type() knows a kind, together with those like it.
-func familyOf(kind fieldtable.Kind) string {
-	switch {
-	case isNumberKind(kind):
-		return "number"
-	case kind == fieldtable.KindLongStr || kind == fieldtable.KindShortStr:
-		return "string"
-	}
-	return kind.String()
-}
-
-func typesNamed(names ...string) *typeCheck {
-	check := &typeCheck{}
-	for _, name := range names {
-		named, _ := newTypeName(name) // the names are our own
-		check.types = append(check.types, named)
-	}
-	return check
-}
-
-// selects reports whether a term with a value holds for the messages that have v.
-func (t term) selects(s *Scratch, v *countedValue) bool {
-	if t.value == nil || v.Cut || v.isContainer() {
-		return false
-	}
-
-	tag, kind := v.Tag, v.Kind
-	if v.inArray {
-		tag, kind = 'A', fieldtable.KindArray
-	}
-	return (t.types == nil || t.types.is(tag, kind) == isYes) && t.value.equals(s, &v.datum) == isYes
 }
 
 // numberOrLast orders numbers by their value, and before all other texts.

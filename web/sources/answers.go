@@ -31,23 +31,6 @@ func (v View) Values(
 	return f, covered, err
 }
 
-// Options returns the checkboxes of an operand; see [query.Parts.Options]. A timeout shows in the facet.
-func (v View) Options(
-	ctx context.Context, q Query, of *query.Operand, choices query.Choices, limit time.Duration,
-) (query.Facet, query.Options, error) {
-	ctx, end, err := v.ask(ctx, limit)
-	if err != nil {
-		return query.Facet{}, query.Options{}, err
-	}
-	defer end()
-
-	f, options, err := v.parts(q.Filter, q.whole()).Options(ctx, of, choices)
-	if timedOutOrNil(err) {
-		err = nil
-	}
-	return f, options, err
-}
-
 // Histogram counts the matches of q over time, in the bars that the page shows.
 func (v View) Histogram(ctx context.Context, q Query, limit time.Duration) (query.Histogram, Coverage, error) {
 	h := query.Histogram{Complete: true}

@@ -38,7 +38,7 @@ func (v View) Summary(ctx context.Context, q Query, split *query.Operand, limit 
 	return v.summary(ctx, q, split, true, limit)
 }
 
-// SplitSummary is Summary without its Facet, for a page that gets the values from [View.Options].
+// SplitSummary is Summary without its Facet, for a page that gets the values from [View.Browse].
 func (v View) SplitSummary(ctx context.Context, q Query, split *query.Operand, limit time.Duration) (Summary, error) {
 	return v.summary(ctx, q, split, false, limit)
 }
