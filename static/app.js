@@ -38,23 +38,19 @@ function panel(name) {
 
 // A verb leads to a new page; there the focus is where it was, or in the list.
 const spot = "headerglass-focus";
-const place = (link) => {
-  const row = link?.closest("[data-path]");
-  const line = link?.closest("#names > ul > li");
-  return row ? ["path", row.dataset.path] : line ? ["name", $("bdi", line).textContent] : [];
-};
 function leave(done) {
-  if (done && document.activeElement !== document.body) sessionStorage.setItem(spot, JSON.stringify(place(document.activeElement)));
+  const focused = document.activeElement;
+  const isKept = done && focused !== document.body && !focused.closest("#names"); // facets.js does it for the sidebar
+  if (isKept) sessionStorage.setItem(spot, JSON.stringify(focused.closest("[data-path]")?.dataset.path ?? null));
   return done;
 }
 function resume() {
   const kept = sessionStorage.getItem(spot);
   sessionStorage.removeItem(spot);
   if (!kept || location.hash) return;
-  const [kind, what] = JSON.parse(kept);
-  const row = kind === "path" && $(`#tree tr[data-path="${CSS.escape(what)}"], .props tr[data-path="${CSS.escape(what)}"] .rowtools a`);
-  const line = kind === "name" && $$("#names > ul > li").find((li) => $("bdi", li).textContent === what);
-  (row || (line && $(".has", line)) || $("#rows a") || $("#q"))?.focus();
+  const what = JSON.parse(kept);
+  const row = what !== null && $(`#tree tr[data-path="${CSS.escape(what)}"], .props tr[data-path="${CSS.escape(what)}"] .rowtools a`);
+  (row || $("#rows a") || $("#q"))?.focus();
 }
 
 function nothing() {

@@ -29,7 +29,7 @@ function clear(box) {
 on("input", boxes, (_, box) => markDraft(box));
 
 // The browser's × is the only input that has no inputType.
-on("input", "input[type=search]", (event, box) => {
+on("input", "input[type=search]:not(.among *)", (event, box) => {
   if (!event.inputType && !box.value && box.defaultValue) clear(box);
 });
 

@@ -1,15 +1,21 @@
 // @ts-check
 // A click in the sidebar loads a new page. This puts the clicked line back under the pointer, and the focus back on it.
-import { $, $$, on } from "./dom.js";
+import { $, $$, on, root } from "./dom.js";
+import { findLine, idOf, nameLineOf } from "./lines.js";
+import { holdRankings, rankingsOf, releaseRankings } from "./ranking.js";
+import { flush, follow, linger, open, press, resumeClicks, sendRange } from "./ticks.js";
 
 /**
  * @typedef {object} Spot
- * @property {string} url of the page that the click leads to
+ * @property {string} path of the page that the click leads to
  * @property {string} name
  * @property {string} option "" for the name itself
  * @property {number} top where the line was in the window
  * @property {number} scrolled how far the window was scrolled, as it is on a phone and below a cause
- * @property {string} focus a selector of the control, if it was pressed by keyboard
+ * @property {DOMRect} frame of the sidebar, for earlypresses.js
+ * @property {boolean} pointed the pointer is still in the sidebar
+ * @property {string} focus a selector of the control within the line, if it had the focus for the keyboard
+ * @property {import("./ranking.js").Ranking[]} rankings
  */
 
 const storageKey = "headerglass-sidebar";
@@ -17,73 +23,81 @@ const storageKey = "headerglass-sidebar";
 /** @type {HTMLElement} */
 const sidebar = $("#keys");
 
-/** @type {HTMLElement | null} the name that was clicked in, until the pointer leaves the sidebar */
+/** @type {HTMLElement | null} the name that was clicked in, until the pointer and the focus leave the sidebar */
 let held = null;
+
+/** @type {((pointed?: boolean) => void) | null} saves the spot of the click whose page is loading */
+let saveSpot = null;
 
 /** A new page has no :hover before the pointer moves, although the pointer is still where it has clicked. */
 export const isHeld = () => held !== null;
 
-/**
- * Identifies the line of a name. A header and a property can have the same one.
- * @param {Element | null} line
- */
-export const nameOf = (line) => `${line?.parentElement?.className} ${line?.querySelector("bdi")?.textContent}`;
-
-/**
- * Identifies a value or a type by its condition.
- * @param {Element | null} line
- */
-export const optionOf = (line) => line?.querySelector("a.has")?.getAttribute("title") ?? line?.querySelector("bdi")?.textContent ?? "";
-
-/**
- * @param {MouseEvent} event
- * @param {HTMLAnchorElement} link
- */
-function keepSpot(event, link) {
-  if (event.ctrlKey || event.metaKey) return;
-
-  const control = document.activeElement?.matches(".check") ? ".check" : ".has";
-  /** @type {Spot} */
-  const spot = {
-    url: link.href,
-    name: nameOf(link.closest("#names > ul > li")),
-    option: optionOf(link.closest(".facet li")),
-    top: link.closest("li")?.getBoundingClientRect().top ?? 0,
-    scrolled: scrollY,
-    focus: event.detail ? "" : control,
-  };
-  sessionStorage.setItem(storageKey, JSON.stringify(spot));
+/** @param {Element | null} control */
+function selectorOf(control) {
+  if (control instanceof HTMLInputElement) return `:scope > .facet > form > [name=${control.name}]`;
+  return control?.matches(".check") ? ":scope > .check" : ":scope > .has";
 }
 
 /**
- * Scrolls a line to its place. If the values above it have become too few for that, a gap stands in for them until the
+ * @param {Element} control
+ * @param {string} path
+ * @param {boolean} byKeyboard
+ */
+function keepSpot(control, path, byKeyboard) {
+  // After "more", the keyboard goes on from the last value.
+  const lastValue = control.closest(".more")?.closest(".values")?.querySelector(":scope > [aria-label] > li:last-child");
+  const line = lastValue ?? control.closest("[data-is], [data-name], .fold") ?? control;
+  const name = line.matches("[data-name]") ? line : nameLineOf(line);
+  const focus = byKeyboard ? selectorOf(document.activeElement) : "";
+  const rankings = control.closest(".more, .among") ? [] : rankingsOf(sidebar, control);
+  let wasPointed = !byKeyboard;
+
+  saveSpot = (pointed = wasPointed) => {
+    wasPointed = pointed;
+    /** @type {Spot} */
+    const spot = {
+      path, focus, rankings, pointed,
+      name: idOf(name),
+      option: line === name ? "" : idOf(line),
+      top: line.getBoundingClientRect().top,
+      scrolled: scrollY,
+      frame: sidebar.getBoundingClientRect(),
+    };
+    sessionStorage.setItem(storageKey, JSON.stringify(spot));
+  };
+  saveSpot();
+}
+
+/**
+ * Scrolls a line to its place. If the lines above it have become too few for that, a gap stands in for them until the
  * pointer leaves.
  * @param {Element} line
  * @param {HTMLElement} name the line of its header
- * @param {number} top
+ * @param {Spot} spot
  */
-function moveTo(line, name, top) {
-  const shift = () => line.getBoundingClientRect().top - top;
+function moveTo(line, name, spot) {
+  const shift = () => line.getBoundingClientRect().top - spot.top;
 
   // A line that has not been in sight has only an estimated height.
   for (const other of $$("#names > ul > li")) other.style.contentVisibility = "visible";
   sidebar.scrollTop += shift();
   if (line === name || Math.abs(shift()) < 1) return;
-  if (document.documentElement.scrollHeight > innerHeight) return scrollBy(0, shift());
-  if (!held) return;
+  if (root.scrollHeight > innerHeight) return scrollBy(0, shift());
+  if (!spot.pointed) return;
 
   if (shift() < 0) name.style.marginTop = `${-shift()}px`;
   else $("#names").style.paddingBottom = "100vh";
   sidebar.scrollTop += shift();
 }
 
-/** @param {PointerEvent} event */
-function release(event) {
-  if (!held || event.composedPath().includes(sidebar)) return;
+/** @param {EventTarget | null} [focused] */
+function release(focused = document.activeElement) {
+  if (!held || sidebar.matches(":hover") || (focused instanceof Node && sidebar.contains(focused))) return;
 
   held.style.marginTop = "";
   $("#names").style.paddingBottom = "";
   held = null;
+  releaseRankings();
 }
 
 /** After Back or a typed filter, a long sidebar would start at its top. */
@@ -99,30 +113,103 @@ function returnToSpot() {
   /** @type {Spot | null} */
   const spot = JSON.parse(sessionStorage.getItem(storageKey) ?? "null");
   sessionStorage.removeItem(storageKey);
-  const name = spot && $$("#names > ul > li").find((line) => nameOf(line) === spot.name);
-  if (!name || new URL(spot.url).pathname !== location.pathname) return showOpenValues();
+  const name = spot?.name && findLine(spot.name, sidebar);
+  if (!spot || !name || spot.path !== location.pathname) return showOpenValues();
 
-  const line = $$(".facet li", name).find((other) => optionOf(other) === spot.option) ?? name;
-  if (spot.option && !spot.focus) held = name;
+  if (spot.pointed || spot.focus) {
+    held = name;
+    holdRankings(sidebar, spot.rankings);
+  }
   if (!location.hash) scrollTo(0, spot.scrolled);
 
+  const line = (spot.option && findLine(spot.option, name)) || name;
   const isLost = spot.option && line === name;
   if (isLost) name.scrollIntoView({ block: "nearest" });
-  else if (!location.hash) moveTo(line, name, spot.top); // a name that was just opened shows its values instead
-  if (spot.focus) ($(`:scope > ${spot.focus}`, line) ?? $(".has", name)).focus();
+  else if (!location.hash) moveTo(line, name, spot); // a name that was just opened shows its values instead
+  if (spot.focus) ($(spot.focus, line) ?? $(".has", name)).focus({ preventScroll: !location.hash });
 }
 
-on("click", "#names li > a", keepSpot);
-addEventListener("pointermove", release);
+/** earlypresses.js has kept the presses that came before the sidebar was in its place. */
+function replayEarlyPresses() {
+  /** @type {{ x: number, y: number }[]} */
+  const presses = JSON.parse(root.dataset.presses ?? "[]");
+  delete root.dataset.presses;
+  dispatchEvent(new Event("sidebarready"));
 
-// The page's own keys would take Space for Pause.
-sidebar?.addEventListener("keydown", (event) => {
-  const box = event.target instanceof Element && event.target.closest(".facet li")?.querySelector(".check");
-  if (event.key !== " " || !(box instanceof HTMLElement)) return;
+  for (const { x, y } of presses) {
+    const link = document.elementFromPoint(x, y)?.closest("#names li a");
+    if (!(link instanceof HTMLAnchorElement)) continue;
+    keepSpot(link, link.pathname, false);
+    follow(link);
+  }
+  if (!presses.length) return;
+
+  // The button may still be down.
+  const ignore = (/** @type {Event} */ event) => event.preventDefault();
+  sidebar.addEventListener("click", ignore, { once: true });
+  addEventListener("pointerdown", () => sidebar.removeEventListener("click", ignore), { once: true });
+}
+
+/** @param {MouseEvent} event */
+function plainLinkOf(event) {
+  const isPlain = !event.button && !event.ctrlKey && !event.metaKey && !event.shiftKey && !event.altKey && !event.defaultPrevented;
+  const link = isPlain && event.target instanceof Element && event.target.closest("#names a");
+  return link instanceof HTMLAnchorElement ? link : null;
+}
+
+// This listens on the window, because listeners on the document complete the link first.
+addEventListener("click", (event) => {
+  const link = plainLinkOf(event);
+  if (!link) return;
 
   event.preventDefault();
-  box.click();
+  keepSpot(link, link.pathname, !event.detail);
+  follow(link);
 });
 
-returnToSpot();
-sidebar?.toggleAttribute("data-ready"); // this module loads after the page, and tests must wait for it
+addEventListener("pointerdown", (event) => {
+  const link = plainLinkOf(event);
+  if (link) press(link);
+});
+
+on("submit", "#names form", (event, /** @type {HTMLFormElement} */ form) => {
+  event.preventDefault();
+  const url = new URL(form.action);
+  keepSpot(form, url.pathname, true);
+  if (form.matches(".between")) return sendRange(form);
+
+  for (const [name, value] of new FormData(form)) url.searchParams.append(name, String(value));
+  url.hash = "";
+  open(url.href);
+});
+
+on("pointerover", ".check", linger);
+on("focusin", "[data-is]", linger);
+on("focusin", ".among", () => import("./valuesearch.js"));
+
+addEventListener("pointermove", (event) => event.composedPath().includes(sidebar) || release());
+addEventListener("pageshow", (event) => event.persisted && (saveSpot = null));
+
+if (sidebar) {
+  sidebar.addEventListener("focusout", (event) => event.relatedTarget && release(event.relatedTarget));
+  sidebar.addEventListener("scroll", () => saveSpot?.());
+  sidebar.addEventListener("pointerleave", (event) => {
+    if (event.pointerType === "touch") return; // a finger leaves with each tap
+    saveSpot?.(false);
+    flush();
+  });
+
+  // The page's own keys would take Space for Pause.
+  sidebar.addEventListener("keydown", (event) => {
+    const box = event.target instanceof Element && event.target.closest("[data-is]")?.querySelector(".check");
+    if (event.key !== " " || !(box instanceof HTMLElement)) return;
+
+    event.preventDefault();
+    box.click();
+  });
+
+  returnToSpot();
+  resumeClicks(sidebar);
+  replayEarlyPresses();
+  sidebar.toggleAttribute("data-ready"); // without an open name, this module loads after the page, and tests must wait for it
+}

@@ -1,7 +1,8 @@
 // @ts-check
 // Puts new counts into the sidebar without moving the names that are being read.
 import { $, $$, put } from "./dom.js";
-import { isHeld, nameOf, optionOf } from "./facets.js";
+import { isHeld } from "./facets.js";
+import { findLine, idOf, nameLineOf, valuesOf } from "./lines.js";
 
 /** @returns {HTMLElement[]} */
 const lines = () => $$("#names > ul > li");
@@ -23,20 +24,25 @@ function anchorIn(sidebar) {
   return open ?? (sidebar.scrollTop ? inSight[0] : undefined);
 }
 
+/** @param {Element} within */
+const hasDraft = (within) => [...within.querySelectorAll("input")].some((field) => field.value !== field.defaultValue);
+
 /**
- * Updates the open names while the pointer or the focus is in the sidebar. No line comes or goes, unless a count had timed out.
+ * Updates the open names while the user is in the sidebar. No line comes or goes, unless a count had timed out.
  * @param {string} html
  */
 function recountValues(html) {
   const shown = $$("#names .facet");
   if (!shown.length) return;
 
-  const counted = [...new DOMParser().parseFromString(html, "text/html").querySelectorAll(".facet")];
+  const counted = new DOMParser().parseFromString(html, "text/html");
   for (const facet of shown) {
-    const wanted = counted.find((other) => nameOf(other.parentElement) === nameOf(facet.parentElement));
-    if (!wanted?.firstChild) continue;
+    const wanted = findLine(idOf(facet.parentElement), counted)?.querySelector(":scope > .facet");
+    if (!wanted?.firstChild || !facet.isConnected) continue;
 
-    if ($(".partial", facet) || !$("li", facet)) replaceValues(facet, wanted);
+    const values = valuesOf(facet.parentElement);
+    const isUnfinished = !values?.querySelector("li") || values.querySelector(":scope > .partial");
+    if (isUnfinished && !hasDraft(facet)) replaceValues(facet, wanted);
     else copyCounts(facet, wanted);
   }
 }
@@ -46,12 +52,15 @@ function recountValues(html) {
  * @param {Element} wanted
  */
 function replaceValues(facet, wanted) {
-  const focused = optionOf(facet.querySelector("li:focus-within"));
+  const focused = facet.contains(document.activeElement) ? document.activeElement : null;
+  const line = idOf(focused?.closest("li"));
+  const name = nameLineOf(facet);
   facet.replaceWith(wanted);
-  if (!focused) return;
+  if (!focused || !name) return;
 
-  const line = [...wanted.querySelectorAll("li")].find((other) => optionOf(other) === focused) ?? wanted.parentElement;
-  line?.querySelector("a")?.focus();
+  const selector = focused instanceof HTMLInputElement ? `[name=${focused.name}]` : "a";
+  const successor = (findLine(line, wanted) ?? name).querySelector(selector);
+  if (successor instanceof HTMLElement) successor.focus();
 }
 
 /**
@@ -59,10 +68,11 @@ function replaceValues(facet, wanted) {
  * @param {Element} wanted
  */
 function copyCounts(facet, wanted) {
-  const counts = new Map([...wanted.querySelectorAll("li")].map((line) => [optionOf(line), line.querySelector(".n")]));
-  for (const line of facet.querySelectorAll("li")) {
-    const count = counts.get(optionOf(line));
-    if (count) line.querySelector(".n")?.replaceWith(count);
+  const counts = new Map([...wanted.querySelectorAll("[data-is]")].map((line) => [idOf(line), line.querySelector(".n")?.textContent]));
+  for (const line of facet.querySelectorAll("[data-is]")) {
+    const count = counts.get(idOf(line));
+    const shown = line.querySelector(".n");
+    if (count && shown && shown.textContent !== count) shown.textContent = count;
   }
 }
 
@@ -76,13 +86,13 @@ export function recount(html, prepare) {
   if (!sidebar || !html) return;
 
   const anchor = anchorIn(sidebar);
-  const place = anchor && { name: nameOf(anchor), top: topOf(anchor) };
-  const replaced = !isHeld() && put("#names", html);
+  const place = anchor && { name: idOf(anchor), top: topOf(anchor) };
+  const replaced = !isHeld() && !hasDraft($("#names")) && put("#names", html);
   if (!replaced) recountValues(html);
   prepare();
   if (!replaced) return;
 
-  const successor = place && lines().find((line) => nameOf(line) === place.name && line.offsetParent);
+  const successor = place && lines().find((line) => idOf(line) === place.name && line.offsetParent);
   const shift = () => (place && successor ? topOf(successor) - place.top : 0);
 
   // New lines are empty until the next frame, and a click on one would be lost.

@@ -89,6 +89,7 @@ func TestEmbeddedFiles(t *testing.T) {
 // with the focus of the filter, choice.js and marks.js with checkboxes or the first mark, lastcopy.js with an eviction,
 // onward.js with a search that takes long, views.js where something is watched, drop.js, columns.js with alike.js,
 // and heartbeat.js once the page is there, moment.js with the sheet of times, widths.js with the heads of columns,
+// facets.js with its imports once the page is there or with an open name, valuesearch.js with the focus of its field,
 // copy.js with the first copied value, and recount.js with the first new counts. current.js with its imports,
 // sections.js, plan.js and command.js belong to other pages, and session.js to single sign-on.
 func TestScriptsAreSmall(t *testing.T) {
@@ -101,6 +102,7 @@ func TestScriptsAreSmall(t *testing.T) {
 		"complete.js", "marks.js", "lastcopy.js", "onward.js", "views.js", "drop.js", "moment.js", "widths.js",
 		"copy.js", "current.js", "steady.js", "morph.js", "command.js", "session.js", "columns.js", "heartbeat.js",
 		"alike.js", "sections.js", "choice.js", "recount.js", "facets.js", "plan.js", "newtab.js", "pagekeys.js", "exports.js",
+		"earlypresses.js", "lines.js", "ranking.js", "ticks.js", "valuesearch.js",
 	}
 	for name, hashed := range a.hashed {
 		if path.Ext(name) == ".js" && path.Dir(name) == "." && !slices.Contains(later, name) {

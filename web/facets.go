@@ -3,12 +3,16 @@ package web
 import (
 	"context"
 	"errors"
+	"net/http"
+	"strings"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/internal/params"
+	"github.com/headerglass/headerglass/web/internal/preview"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -43,19 +47,25 @@ func (sum *summary) countFacets(ctx context.Context, req *params.Request, limit 
 		}
 		operands = append(operands, operand.String())
 
-		rest, err := restOf(req, choices.Without(operand.String()))
+		rest, err := restOf(req, choices.Cleared(operand.String()))
 		if err != nil {
 			return err
 		}
 		share := max(time.Until(deadline)/time.Duration(len(open)-i), limit/time.Duration(len(open)))
-		counted, options, err := req.View.Options(ctx, rest, operand, choices, share)
+		want := query.Browsing{Open: open}
+		if name == req.Among.Facet {
+			want.Search = strings.TrimSpace(req.Among.Text)
+			want.Top = req.Among.Top
+		}
+
+		counted, options, err := req.View.Browse(ctx, rest, operand, choices, want, share)
 		if err != nil {
 			return err
 		}
-		sum.facets[name] = &listing.Facet{Facet: counted, Options: &options, Kept: req.View.Kept()}
+		sum.facets[name] = &listing.Facet{Facet: counted, Options: &options, Kept: req.View.Kept(), Shorten: preview.Shortener(operand)}
 	}
 
-	if filter := choices.Without(operands...); filter != choices.Without() {
+	if filter := choices.Cleared(operands...); filter != choices.Cleared() {
 		return sum.listNames(ctx, req, filter, limit/2)
 	}
 	return nil
@@ -97,4 +107,26 @@ func (sum *summary) isComplete() bool {
 		}
 	}
 	return sum.Histogram.Complete
+}
+
+// urlAfterClicks returns the URL that has the resulting filter in place of clicks, or "" if r has none. A long filter
+// gets its key, because proxies refuse a long redirect.
+func urlAfterClicks(r *http.Request, req *params.Request) string {
+	values := r.URL.Query()
+	if !values.Has("click") {
+		return ""
+	}
+
+	for _, name := range [...]string{"click", "min", "max", "q", "filter", "and", "before", "after", "damaged"} {
+		values.Del(name)
+	}
+	switch {
+	case address.IsLong(req.Q) && len(req.Q) <= query.MaxSource:
+		values.Set("filter", address.FilterKey(req.Q))
+	case req.Q != "":
+		values.Set("q", req.Q)
+	case len(values) == 0:
+		values.Set("view", "list") // the bare URL may lead to Failures
+	}
+	return "?" + values.Encode()
 }

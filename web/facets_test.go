@@ -28,16 +28,32 @@ type sidebarLine struct {
 	only, toggle, not string
 }
 
-// sidebar returns the lines that can be clicked. It asks /summary, which a busy machine does not cut short.
-func (f *fixture) sidebar(link string) (lines []sidebarLine) {
+// sidebarOf asks /summary, which a busy machine does not cut short.
+func (f *fixture) sidebarOf(link string) *html.Node {
 	f.t.Helper()
+	link, _, _ = strings.Cut(link, "#")
 	counted := f.get("/summary" + strings.TrimPrefix(link, "/")).want(http.StatusOK).json()
 	root, err := html.Parse(strings.NewReader(fmt.Sprint(counted["keys"])))
 	if err != nil {
 		f.t.Fatal(err)
 	}
+	return root
+}
 
-	for box := range root.Descendants() {
+// nameAbove returns the operand of the line that a node belongs to.
+func nameAbove(n *html.Node) string {
+	for outer := range n.Ancestors() {
+		if name, ok := attr(outer, "data-name"); ok {
+			return name
+		}
+	}
+	return ""
+}
+
+// sidebar returns the lines that can be clicked.
+func (f *fixture) sidebar(link string) (lines []sidebarLine) {
+	f.t.Helper()
+	for box := range f.sidebarOf(link).Descendants() {
 		checked, isBox := attr(box, "aria-checked")
 		if !isBox {
 			continue
@@ -45,8 +61,8 @@ func (f *fixture) sidebar(link string) (lines []sidebarLine) {
 
 		item := box.Parent
 		value := find(item, "class", "has is")
-		line := sidebarLine{name: text(find(item.Parent.Parent.Parent, "class", "mono")), ticked: checked == "true"}
-		line.condition, _ = attr(value, "title")
+		line := sidebarLine{name: nameAbove(item), ticked: checked == "true"}
+		line.condition, _ = attr(item, "data-is")
 		line.count, _ = strconv.Atoi(strings.TrimSpace(text(find(item, "class", "n"))))
 		line.only, _ = attr(value, "href")
 		line.toggle, _ = attr(box, "href")
@@ -71,6 +87,8 @@ func (f *fixture) sameLine(link string, line sidebarLine) (_ sidebarLine, listed
 // seededScalar has many ways to write 3, since those are what a filter can confuse.
 func seededScalar(r *rand.Rand, e *encode.Encoder, name string) {
 	texts := []string{"3", "3.0", "03", "true", "acme", "it's", "", "a\nb", "\xff", `a\b`, "[]", "void", "NaN", "and", strings.Repeat("long", 30)}
+	long := strings.Repeat("50%_of\nthé ", 21) + "abcé"
+	texts = append(texts, long+"a3", long+"b")
 	writers := []func(){
 		func() { e.Str(name, texts[r.IntN(len(texts))]) },
 		func() { e.Str(name, texts[r.IntN(len(texts))]) },
@@ -93,6 +111,19 @@ func seededScalar(r *rand.Rand, e *encode.Encoder, name string) {
 	writers[r.IntN(len(writers))]()
 }
 
+func seededAmount(r *rand.Rand, e *encode.Encoder) {
+	n := r.Int32N(80) - 20
+	switch r.IntN(8) {
+	case 0:
+	case 1:
+		e.Float64("amount", float64(n)/2)
+	case 2:
+		e.Decimal("amount", 1, 10*n)
+	default:
+		e.Int32("amount", n)
+	}
+}
+
 const oddName = `and "so", on`
 
 func seededSidebarMessage(r *rand.Rand) message {
@@ -101,6 +132,20 @@ func seededSidebarMessage(r *rand.Rand) message {
 			e.Str("tenant", []string{"acme", "globex", "initech"}[r.IntN(3)])
 		}
 		seededScalar(r, e, oddName)
+		e.Str("order", fmt.Sprint("Ord-", r.IntN(60)))
+		seededAmount(r, e)
+		e.Nested("context", func(e *encode.Encoder) {
+			e.Nested("user", func(e *encode.Encoder) { seededScalar(r, e, "id") })
+			e.Str("token", "secret")
+		})
+		e.Array("deaths", func(e *encode.Encoder) {
+			for range r.IntN(3) {
+				e.Nested("", func(e *encode.Encoder) {
+					e.Str("reason", []string{"expired", "rejected"}[r.IntN(2)])
+					seededScalar(r, e, "count")
+				})
+			}
+		})
 		switch r.IntN(6) {
 		case 0:
 			seededScalar(r, e, "tags")
@@ -125,19 +170,20 @@ func seededSidebarMessage(r *rand.Rand) message {
 
 func TestClickingThroughTheSidebar(t *testing.T) {
 	names := []string{"tenant", query.Name([]byte(oddName)), "tags", "tags[*]", "token", "$routing_key", "$priority", "$body.v"}
+	nested := []string{`"context".user.id`, `"context".token`, "deaths[*].reason", "deaths[*].count"}
 	typed := []string{
 		"", "tenant != acme", "tenant in (acme, hooli) and $size > 0", "tenant LIKE '%e%'", "tenant = acme OR $priority = 3",
-		names[1] + " = 3", "NOT tags = 3", "search(acme)",
+		names[1] + " = 3", "NOT tags = 3", "search(acme)", "amount BETWEEN -3 AND 30.5",
 	}
 	redact, err := archive.ParseRedaction("token")
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	for seed := range testtier.Pick(2, 32) {
+	for seed := range testtier.Pick(4, 36) {
 		r := rand.New(rand.NewPCG(97, uint64(seed))) // #nosec G404 G115 -- a seeded test
 		f := newFixture(t, func(_ *Config, a *archive.Config) { a.Redact = redact })
-		for range 40 {
+		for range 48 {
 			f.add(seededSidebarMessage(r))
 		}
 
@@ -145,17 +191,39 @@ func TestClickingThroughTheSidebar(t *testing.T) {
 		for _, i := range r.Perm(len(names))[:3] {
 			open.Add("facet", names[i])
 		}
+		open["facet"] = append(open["facet"], nested[seed%len(nested)], "order", "amount")
+		if seed%2 == 1 {
+			open.Set("among", open["facet"][r.IntN(len(open["facet"])-1)])
+			open.Set("contain", []string{"3", "3.0", "E", "a3"}[r.IntN(4)])
+		}
+		if seed%3 == 2 {
+			open.Set("q", strings.TrimPrefix(open.Get("q")+" AND amount >= 7", " AND "))
+		}
 		link := "/?" + open.Encode()
-		for range 10 {
+		for step := range 10 {
 			lines := f.sidebar(link)
 			if len(lines) == 0 {
 				break
 			}
 
 			line := lines[r.IntN(len(lines))]
+			f.checkCounts(link, []sidebarLine{line})
+			if step == 0 || step == 3 {
+				f.checkCounts(link, lines)
+			}
 			f.checkClicks(link, line, lines)
 			links := slices.DeleteFunc([]string{line.only, line.toggle, line.toggle, line.not}, func(link string) bool { return link == "" })
 			link = links[r.IntN(len(links))]
+		}
+	}
+}
+
+// checkCounts compares each count with the rows after a click.
+func (f *fixture) checkCounts(link string, lines []sidebarLine) {
+	for _, line := range lines {
+		if got := len(f.get(line.only).want(http.StatusOK).rows()); got != line.count {
+			from, _ := url.QueryUnescape(link)
+			f.t.Errorf("%s, %s: got %d rows, want its count %d", from, line.condition, got, line.count)
 		}
 	}
 }
@@ -168,14 +236,11 @@ func (f *fixture) checkClicks(link string, line sidebarLine, all []sidebarLine) 
 	}
 
 	only := rows(line.only)
-	if len(only) != line.count {
-		fail("got %d rows, want its count %d", len(only), line.count)
-	}
 	if after, _ := f.sameLine(line.only, line); !after.ticked || after.count != line.count {
 		fail("after choosing it, it is %+v", after)
 	}
 
-	isValue := !strings.HasPrefix(line.condition, "Only type(")
+	isValue := !strings.HasPrefix(line.condition, "type(")
 	hasType := strings.Contains(link, "type%28")
 	if !line.excluded && isValue && !hasType && slices.ContainsFunc(rows(line.not), func(row string) bool { return slices.Contains(only, row) }) {
 		fail("not leaves some of its messages")
@@ -202,7 +267,7 @@ func TestValuesAreCountedWithoutTheirOwnChoice(t *testing.T) {
 	link := "/?facet=tenant&facet=__TypeId__&q=" + url.QueryEscape("tenant IN (acme, hooli) AND __TypeId__ = x")
 	var got []string
 	for _, line := range f.sidebar(link) {
-		got = append(got, fmt.Sprint(strings.TrimPrefix(line.condition, "Only "), " ", line.count, line.ticked))
+		got = append(got, fmt.Sprint(line.condition, " ", line.count, line.ticked))
 	}
 	want := []string{
 		"__TypeId__ = 'x' 1 true", "__TypeId__ = 'y' 1 false",
@@ -227,7 +292,7 @@ func TestAChosenValueIsCountedAmongTooManyToList(t *testing.T) {
 		f.add(message{headers: table("id", fmt.Sprint("n", i))})
 	}
 
-	if line, _ := f.sameLine("/?facet=id&q=id%3D'n12345'", sidebarLine{condition: "Only id = 'n12345'"}); !line.ticked || line.count != 1 {
+	if line, _ := f.sameLine("/?facet=id&q=id%3D'n12345'", sidebarLine{condition: "id = 'n12345'"}); !line.ticked || line.count != 1 {
 		t.Errorf("got %+v, want it ticked with the count 1", line)
 	}
 }

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -33,7 +34,7 @@ func (s *Server) serveList(w http.ResponseWriter, r *http.Request) error {
 		http.Redirect(w, r, first, http.StatusSeeOther)
 		return nil
 	}
-	if to := urlOfFilter(r, &req); to != "" {
+	if to := cmp.Or(urlOfFilter(r, &req), urlAfterClicks(r, &req)); to != "" {
 		redirect(w, to)
 		return nil
 	}

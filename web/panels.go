@@ -87,6 +87,9 @@ func room(most int, links address.Links) int {
 // maxFacetBytes is how much of a page the values of one name take, drawn, and maxFacetsBytes those of all.
 const maxFacetBytes, maxFacetsBytes = 48_000, 160_000
 
+// askedValueBytes is added for each value that the user has asked to see.
+const askedValueBytes = 1500
+
 // namesPanel is the most frequent header names of a summary, with the values of those that are
 // open. Those that a filter reads are marked.
 func namesPanel(
@@ -123,7 +126,11 @@ func namesPanel(
 		if name == req.Facet {
 			split = chart(sum, req)
 		}
-		fits, err := f.Fit(ctx, split, links, min(room(maxFacetBytes, links), room(maxFacetsBytes, links)/len(sum.facets)))
+		size := min(room(maxFacetBytes, links), room(maxFacetsBytes, links)/len(sum.facets))
+		if name == req.Among.Facet {
+			size += req.Among.Top * askedValueBytes
+		}
+		fits, err := f.Fit(ctx, split, links, size)
 		if err != nil {
 			return l, err
 		}

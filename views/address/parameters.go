@@ -269,6 +269,28 @@ var parameters = [...]Parameter{
 		values: func(s *State) []string { return s.OpenFacets() },
 	},
 	{
+		Name: "among", Meaning: "the open header that contain and top are for", Pages: onLists | OnFeed,
+		read:  func(s *State, v string) bool { s.Among.Facet = v; return len(v) <= maxFacet },
+		write: func(s *State) string { return s.valueSearch().Facet },
+	},
+	{
+		Name: "contain", Meaning: "text that its values or fields must contain", Pages: onLists | OnFeed,
+		read:  func(s *State, v string) bool { s.Among.Text = v; return len(v) <= maxFind },
+		write: func(s *State) string { return s.valueSearch().Text },
+	},
+	{
+		Name: "top", Meaning: "how many of them are listed", Pages: onLists | OnFeed, Number: true,
+		read: func(s *State, v string) bool {
+			ok := readSmall(&s.Among.Top, v)
+			s.Among.Top = min(s.Among.Top, maxTop)
+			return ok
+		},
+		write: func(s *State) string { return small(s.valueSearch().Top) },
+	},
+	{Name: "click", Meaning: "a click in the sidebar that changes the filter, such as toggle tenant = 'acme'", Pages: OnList | OnMessage, Repeats: true},
+	{Name: "min", Meaning: "for each click on a range: its lower bound", Pages: OnList | OnMessage, Repeats: true},
+	{Name: "max", Meaning: "for each click on a range: its upper bound", Pages: OnList | OnMessage, Repeats: true},
+	{
 		Name: "find", Meaning: "text that the header names in the sidebar must contain", Pages: onLists | OnFeed,
 		read:  func(s *State, v string) bool { s.Find = v; return len(v) <= maxFind },
 		write: func(s *State) string { return s.Find },
@@ -413,7 +435,7 @@ const (
 
 // Most is how many bytes the values of a parameter may have together; 0: no bound of its own.
 func Most(name string) int {
-	return map[string]int{"facet": maxFacet, "by": maxFacet, "find": maxFind, "cols": maxColumns, "against": maxAgainst}[name]
+	return map[string]int{"facet": maxFacet, "by": maxFacet, "among": maxFacet, "find": maxFind, "contain": maxFind, "cols": maxColumns, "against": maxAgainst}[name]
 }
 
 func number(n uint64) string {

@@ -88,6 +88,9 @@ type State struct {
 
 	Steps bool // steps=1: oldest first, with what changed from each message to the next
 
+	// Among is the search among the values of an open name.
+	Among ValueSearch
+
 	// Layout names the columns of the page that the link was on, so that they stay in place.
 	// If the server has forgotten them, it chooses columns as usual.
 	Layout string

@@ -36,7 +36,7 @@ func TestCountsRead(t *testing.T) {
 		},
 		{
 			"other values", func(n uint64) string { return facet(query.Facet{Other: n, Complete: true}, 2) },
-			[3]string{"", "1 other value", "2 other values"},
+			[3]string{"", "1 message with other values", "2 messages with other values"},
 		},
 		{
 			"looked at", func(n uint64) string { return facet(query.Facet{}, n) },

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/a-h/templ"
 
@@ -22,6 +21,8 @@ type Facet struct {
 	Error *query.Error
 	// Kept is how many messages are stored. A count that has timed out has read only some.
 	Kept uint64
+	// Shorten returns the values as lines of a width show them, in characters. If it is nil, a line only cuts their ends.
+	Shorten func(values []string, width int) []string
 
 	drawn string // the values as Fit has rendered them, or ""
 }
@@ -36,7 +37,7 @@ func (f *Facet) options(links address.Links) query.Options {
 	return query.ReadChoices(links.State.Q).Options(f.Facet)
 }
 
-// Fit leaves out values until they render in size bytes: the rarest first, and those that the filter names last.
+// Fit leaves out values and fields until they render in size bytes: the rarest first, and those that the filter names last.
 func (f *Facet) Fit(ctx context.Context, h Histogram, links address.Links, size int) (*Facet, error) {
 	if f == nil || f.Error != nil {
 		return f, nil
@@ -48,27 +49,48 @@ func (f *Facet) Fit(ctx context.Context, h Histogram, links address.Links, size 
 	ctx = templ.InitializeContext(ctx) // once for all of them
 
 	var items [][]byte
-	for _, option := range options.Values {
+	for _, line := range f.lines(options, h) {
 		var item bytes.Buffer
-		if err := valueItem(option, f, h, edit).Render(ctx, &item); err != nil {
+		if err := valueItem(line, edit).Render(ctx, &item); err != nil {
 			return f, err
 		}
 		items = append(items, item.Bytes())
 		size -= item.Len()
 	}
 
+	listed := len(options.Values) + len(options.Fields)
 	for size < 0 && len(items) > 0 {
 		i := leastNeeded(options.Values)
 		size += len(items[i])
-		options.Other += options.Values[i].Count
 		items = slices.Delete(items, i, i+1)
 		options.Values = slices.Delete(options.Values, i, i+1)
+	}
+	options.Fields = fieldsThatFit(options.Fields, links, size)
+
+	if dropped := listed - len(options.Values) - len(options.Fields); dropped > 0 {
+		options.More += dropped
+		options.Many = true
 	}
 
 	fits := *f
 	fits.Options = &options
 	fits.drawn = string(bytes.Join(items, nil))
 	return &fits, nil
+}
+
+// fieldsThatFit estimates, because a field is rendered later, around its own values. An open one stays in any case.
+func fieldsThatFit(fields []query.Field, links address.Links, size int) []query.Field {
+	if len(fields) == 0 {
+		return nil
+	}
+
+	const linksOfField, mentionsOfName = 3, 12
+	to := linksOfNames(links)
+	link := len(links.Latest())
+	return slices.DeleteFunc(slices.Clone(fields), func(field query.Field) bool {
+		size -= nameBytes + linksOfField*link + mentionsOfName*len(field.Operand)
+		return size < 0 && !to.isOpen(lineOf(field.Operand))
+	})
 }
 
 func leastNeeded(options []query.Option) (least int) {
@@ -82,6 +104,80 @@ func leastNeeded(options []query.Option) (least int) {
 	return least
 }
 
+// valueLine is a value as its line shows it.
+type valueLine struct {
+	query.Option
+
+	short string
+	// isCut is set if the line may not show all of the value.
+	isCut bool
+	// showsType is set if the operand has several, and series is the place among the parts of the chart's bars, or -1.
+	showsType bool
+	series    int
+}
+
+func (f *Facet) lines(options query.Options, h Histogram) []valueLine {
+	var texts []string
+	var most uint64
+	for _, option := range options.Values {
+		texts = append(texts, wholeText(option))
+		most = max(most, option.Count)
+	}
+
+	width := f.lineWidth(most)
+	short := texts
+	if f.Shorten != nil {
+		short = f.Shorten(texts, width)
+	}
+
+	lines := make([]valueLine, len(texts))
+	for i, option := range options.Values {
+		lines[i] = valueLine{
+			Option: option, short: short[i], isCut: short[i] != texts[i] || kit.Width(texts[i]) > width,
+			showsType: option.Tag != 0 && len(f.Tags) > 1, series: seriesOf(option, h),
+		}
+	}
+	return lines
+}
+
+// lineWidth returns how many characters of a value fit beside the largest count, at least. See sidebar.css.
+func (f *Facet) lineWidth(count uint64) int {
+	const (
+		whole, least = 22, 8
+		shortCount   = 3
+		indent       = 2
+		typeLetter   = 3
+	)
+
+	width := whole - max(len(kit.Num(count)), shortCount) - indent*depthOf(f.Operand)
+	if len(f.Tags) > 1 {
+		width -= typeLetter
+	}
+	return max(width, least)
+}
+
+// depthOf returns in how many tables a field lies.
+func depthOf(operand string) (depth int) {
+	for {
+		o, err := query.CompileOperand(operand)
+		if err != nil {
+			return depth
+		}
+		if operand, _ = o.Field(); operand == "" {
+			return depth
+		}
+		depth++
+	}
+}
+
+// wholeText is as much of a value as was counted.
+func wholeText(o query.Option) string {
+	if o.Cut {
+		return string(kit.Clip([]byte(o.Text), len(o.Text)-1)) + "…" // the cut may have split a character
+	}
+	return o.Text
+}
+
 // optionLabel names a value for a screen reader.
 func optionLabel(o query.Option) string {
 	switch {
@@ -90,19 +186,7 @@ func optionLabel(o query.Option) string {
 	case o.Text == "":
 		return "empty text"
 	}
-	return kit.VisibleText(kit.Clip([]byte(o.Text), shownNameBytes))
-}
-
-// wrappingPieces cuts a long class name or routing key after its dots, where it may wrap. It returns nil for a value
-// that fits on a line, or that is not shown as it is.
-func wrappingPieces(o query.Option) []string {
-	const lineLength = 16
-
-	isSpecial := func(r rune) bool { return r <= ' ' || r > '~' }
-	if o.Cut || len(o.Text) <= lineLength || len(o.Text) > shownNameBytes || strings.ContainsFunc(o.Text, isSpecial) {
-		return nil
-	}
-	return strings.SplitAfter(o.Text, ".")
+	return kit.VisibleText([]byte(wholeText(o)))
 }
 
 // seriesOf returns the place of a value among the parts of the chart's bars, or -1.

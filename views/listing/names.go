@@ -6,10 +6,13 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/kit"
 )
 
-// shownNameBytes is how much of a name or a value the sidebar shows.
+// shownNameBytes is how much of a name the sidebar shows.
 const shownNameBytes = 120
+
+func shownName(name string) string { return kit.VisibleText(kit.Clip([]byte(name), shownNameBytes)) }
 
 // nameLinks are the links of the sidebar's names.
 type nameLinks struct {
@@ -30,10 +33,10 @@ func linksOfNames(links address.Links) nameLinks {
 	}
 
 	choices := query.ReadChoices(links.State.Q)
-	if operands := choices.Operands(); operands != nil {
+	if operands := choices.Chosen(); operands != nil {
 		edit := links.Edits()
 		for _, operand := range operands {
-			to.clear[lineOf(operand)] = edit(choices.Without(operand))
+			to.clear[lineOf(operand)] = edit(choices.Cleared(operand))
 		}
 	}
 	return to
@@ -48,6 +51,12 @@ func lineOf(operand string) string {
 	if header, isHeader := exists.Word(); isHeader && len(exists.Keys()) == 1 && exists.Properties() == nil {
 		return query.Name([]byte(header))
 	}
+
+	if o, err := query.CompileOperand(operand); err == nil {
+		if table, _ := o.Field(); table != "" {
+			return o.String()
+		}
+	}
 	return operand
 }
 
@@ -56,12 +65,23 @@ func (to nameLinks) isOpen(line string) bool { return to.open[line] != "" }
 // unlisted returns the open names that have no line among the headers and properties, such as a field of the body.
 func (k KeyList) unlisted(to nameLinks) (lines []string) {
 	for line := range to.open {
-		if !k.lists(line) {
+		if !k.lists(line) && !k.listsField(line) {
 			lines = append(lines, line)
 		}
 	}
 	slices.Sort(lines)
 	return lines
+}
+
+// listsField reports whether an open table has a line for an operand.
+func (k KeyList) listsField(line string) bool {
+	isLine := func(field query.Field) bool { return field.Operand == line }
+	for _, f := range k.Facets {
+		if f.Options != nil && slices.ContainsFunc(f.Options.Fields, isLine) {
+			return true
+		}
+	}
+	return false
 }
 
 // facetOf returns the values of an open name, or nil if they were not counted. Only the last one splits the chart.
@@ -87,13 +107,11 @@ func (k KeyList) amongMatches(listed archive.KeyCount) (_ archive.KeyCount, mess
 }
 
 // typesOf returns the types that an open name lists, and else those of the matches.
-func (k KeyList) typesOf(key archive.KeyCount, to nameLinks) map[byte]uint64 {
-	if len(k.Facets) > 0 {
-		if f := k.Facets[to.open[query.Name([]byte(key.Key))]]; f != nil {
-			return f.Tags
-		}
+func (k KeyList) typesOf(line string, ofMatches map[byte]uint64, to nameLinks) map[byte]uint64 {
+	if f := k.Facets[to.open[line]]; f != nil {
+		return f.Tags
 	}
-	return key.Tags
+	return ofMatches
 }
 
 // neededKeys leaves out the names that no match has, unless they stand above an open one and keep it in its place.

@@ -107,9 +107,6 @@ func (k KeyList) Fit(
 	fits := k
 	fits.Keys, fits.More = nil, k.More+len(k.Keys)
 	k.facet, k.chart = f, h
-	for _, open := range k.Facets { // they have a limit of their own
-		size += len(open.drawn)
-	}
 	ctx = templ.InitializeContext(ctx) // once for all of them
 	var drawn bytes.Buffer
 	drawn.Grow(min(size, len(k.Keys)*nameBytes))
@@ -118,6 +115,9 @@ func (k KeyList) Fit(
 		before := drawn.Len()
 		if err := keyItem(key, k, to).Render(ctx, &drawn); err != nil {
 			return k, err
+		}
+		if len(to.open) > 0 && to.isOpen(query.Name([]byte(key.Key))) { // its values have a limit of their own
+			size += drawn.Len() - before
 		}
 		if drawn.Len() > size {
 			break

@@ -175,6 +175,9 @@ func (p *Parser) state(r *http.Request) (address.State, error) {
 	if q.And != "" {
 		q.Q = query.Conjoin(q.Q, q.And)
 	}
+	if q.Q, err = afterClicks(q.Q, values); err != nil {
+		return address.State{}, err
+	}
 	q.Key, q.And = "", ""
 	if address.IsLong(q.Q) && len(q.Q) <= query.MaxSource {
 		p.filters.put(address.FilterKey(q.Q), q.Q, len(q.Q), budget.Addr(r.Context()))
