@@ -85,13 +85,19 @@ func (q *Filter) rewritten(edit func(*condition)) []string {
 	return []string{edited.text}
 }
 
-// withMeantOperands returns the filter with what each missing header stands for in its place. Their steps are kept.
-func (q *Filter) withMeantOperands(e Evidence) []string {
+// withMeantOperands returns the filter with chosen in place of the header name, and with what each other missing header
+// stands for in its place. Their steps are kept.
+func (q *Filter) withMeantOperands(e Evidence, name, chosen string) []string {
 	return q.rewritten(func(c *condition) {
 		if c.prop != nil || e.hasName(c.path.name) || (c.also != nil && (c.also.prop != nil || e.hasName(c.also.path.name))) {
 			return
 		}
-		if operand, _ := meantOperand(c, e); operand != "" {
+
+		operand := chosen
+		if c.path.name != name {
+			operand, _ = meantOperand(c, e)
+		}
+		if operand != "" {
 			c.moveTo(string(c.path.steps.append([]byte(operand))))
 		}
 	})
@@ -126,6 +132,9 @@ func meantOperand(c *condition, e Evidence) (operand, sentence string) {
 	}
 	if field := bodyFieldNamed(name, e.BodyPaths); field != "" {
 		return field, "The body has a field " + field + "."
+	}
+	if fields := e.nestedFields(name); len(fields) > 0 {
+		return fields[0], "There is a nested field " + fields[0] + "."
 	}
 	if i := header(first); dotted && i >= 0 && e.Names[i].Tags['S'] > 0 {
 		return "", Name([]byte(e.Names[i].Key)) + " is a string. A filter cannot name fields in it, but CONTAINS finds its text."

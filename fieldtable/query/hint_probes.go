@@ -9,8 +9,8 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/archive"
 )
 
-// Settled reports whether no further message can lead to a hint. matched says that the filter has a match, which
-// shows that the conditions that it requires have held.
+// Settled reports whether no further message can lead to a hint about a value. matched says that the filter has a match,
+// which shows that the conditions that it requires have held.
 func (s *ValueSample) Settled(matched bool) bool {
 	settled := len(s.searches) == 0
 	for _, c := range s.conditions {
@@ -28,11 +28,21 @@ func (s *ValueSample) Settled(matched bool) bool {
 // Probes returns filters for the stored messages that are worth adding, where not all can be. matched says that the
 // filter has a match. The fewer questions the added messages leave open, the fewer probes there are.
 func (s *ValueSample) Probes(matched bool, names []archive.KeyCount) (probes []*Filter) {
-	if s.Settled(matched) {
-		return nil
+	filters := s.fieldProbes(names)
+	if !s.Settled(matched) {
+		filters = append(filters, s.valueProbes(names)...)
 	}
 
-	var filters []string
+	slices.Sort(filters)
+	for _, filter := range slices.Compact(filters) {
+		if probe, err := Compile(filter); err == nil {
+			probes = append(probes, probe)
+		}
+	}
+	return probes
+}
+
+func (s *ValueSample) valueProbes(names []archive.KeyCount) (filters []string) {
 	for _, e := range s.searches {
 		filters = append(filters, e.trimmed.filter)
 	}
@@ -43,14 +53,7 @@ func (s *ValueSample) Probes(matched bool, names []archive.KeyCount) (probes []*
 			filters = append(filters, c.asValue.filter)
 		}
 	}
-
-	slices.Sort(filters)
-	for _, filter := range slices.Compact(filters) {
-		if probe, err := Compile(filter); err == nil {
-			probes = append(probes, probe)
-		}
-	}
-	return probes
+	return filters
 }
 
 func (c *sampledCondition) mayOccur(names []archive.KeyCount) bool {

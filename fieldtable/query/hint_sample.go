@@ -23,6 +23,7 @@ type ValueSample struct {
 	filter     *Filter
 	conditions []*sampledCondition
 	searches   []*excludedSearch
+	fields     []*soughtField
 	scratch    Scratch
 }
 
@@ -123,7 +124,7 @@ type sampledValue struct {
 
 // NewValueSample returns an empty sample for the filter's first conditions.
 func (q *Filter) NewValueSample() *ValueSample {
-	sample := &ValueSample{filter: q}
+	sample := &ValueSample{filter: q, fields: newSoughtFields(q)}
 	var typeChecked, onlyNumbers []string
 	walkConditions(q.root, position{required: true}, func(n node, at position) {
 		if e := newExcludedSearch(n); e != nil && at.underNot && len(sample.searches) < maxSampledConditions {
@@ -242,6 +243,9 @@ func testedLiterals(p predicate) []literal {
 // Add reads the compared values of a message.
 func (s *ValueSample) Add(m archive.Message, d *fieldtable.Dialect) {
 	d = orLenient(d)
+	for _, f := range s.fields {
+		f.add(m, d)
+	}
 	for _, e := range s.searches {
 		e.asTyped.add(m, d, &s.scratch)
 		e.trimmed.add(m, d, &s.scratch)

@@ -208,7 +208,12 @@ func (q *Filter) missing(c *condition, names map[string]bool, e Evidence) (n Not
 		n.Text += " " + sentence
 	}
 	if operand != "" {
-		n.Readings = q.withMeantOperands(e)
+		n.Readings = q.withMeantOperands(e, name, operand)
+	}
+	for _, field := range e.nestedFields(name) {
+		if field != operand {
+			n.Readings = append(n.Readings, q.withMeantOperands(e, name, field)...)
+		}
 	}
 	if filter, ok := q.apart(name, names); ok {
 		n.Text += " Names may contain - and /: arithmetic needs spaces around them."

@@ -416,6 +416,12 @@ x-death[0].reason != Rejected         => x-death[0].reason = expired
 x-death[0].Reason != rejected         => x-death[0].reason = expired
 x-death[1].raeson IS NULL             => x-death[1].reason IS NULL
 x-death NOT CONTAINS Expired          => NOT x-death[*].reason = expired
+plan = gold                           => "meta".plan = gold
+Plan != gold                          => "meta".plan = free
+coupon IS NULL                        => "meta".coupon IS NULL
+EXISTS(coupon)                        => "meta".coupon IS NOT NULL
+plan = gold AND reason = expired      => "meta".plan = gold AND x-death[*].reason = expired
+reason != rejected                    => NOT x-death[*].reason = rejected
 meta != gold                          => "meta".plan = free
 meta.plan != gold                     => "meta".plan = free
 "meta".cupon IS NULL                  => "meta".coupon IS NULL

@@ -41,10 +41,9 @@ func (h *Hinter) sampleValues(ctx context.Context, v View) {
 		}
 	}
 
-	if values.Settled(h.evidence.Matched) {
-		return
+	if !values.Settled(h.evidence.Matched) {
+		add(v.set.all, sampledFirst)
 	}
-	add(v.set.all, sampledFirst)
 	for _, probe := range values.Probes(h.evidence.Matched, h.names.all) {
 		add(probe, sampledValues)
 	}

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"encoding/hex"
 	"net/http"
 	"net/url"
@@ -88,7 +89,7 @@ type completion struct {
 
 const maxCompletions = 12
 
-// Completions offers header names and values really seen, and properties, for the word that
+// Completions offers header names, nested fields and values really seen, and properties, for the word that
 // ends at byte "at" of the filter "q", by default its end. They stand in the place
 // of the bytes from "start" to there.
 func (a *API) Completions(w http.ResponseWriter, r *http.Request) error {
@@ -114,12 +115,20 @@ func (a *API) Completions(w http.ResponseWriter, r *http.Request) error {
 		if items, err = v.CompleteValue(r.Context(), typed, maxCompletions); err != nil {
 			return err
 		}
-	} else if values.Get("contains") == "1" {
-		items, start = searchbox.Box{View: v}.Complete(q, at, maxCompletions)
 	} else {
-		items, start = v.Complete(q, at, maxCompletions)
+		items, start = completeName(r.Context(), v, q, at, values.Get("contains") == "1")
 	}
 	return Write(w, &completions{start, convert(items, func(c query.Completion) completion {
 		return completion{c.Insert, octets(c.Name), c.Meaning, c.Count}
 	})})
+}
+
+func completeName(ctx context.Context, v sources.View, typed string, at int, anyPart bool) (items []query.Completion, start int) {
+	box := searchbox.Box{View: v}
+	if anyPart {
+		items, start = box.Complete(typed, at, maxCompletions)
+	} else {
+		items, start = v.Complete(typed, at, maxCompletions)
+	}
+	return box.WithFields(ctx, items, typed[:at], start, maxCompletions, anyPart)
 }
