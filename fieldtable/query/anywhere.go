@@ -5,8 +5,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -57,7 +55,7 @@ func Anywhere(text string) string { return string(newEverywhere(text).append(nil
 
 func (q *everywhere) append(dst []byte) []byte {
 	dst = append(dst, "anywhere("...)
-	if utf8.ValidString(q.text) && !strings.ContainsFunc(q.text, unicode.IsControl) {
+	if !needsEscapes(q.text) {
 		dst = appendText(dst, q.text)
 	} else {
 		dst = appendQuoted(dst, q.text)

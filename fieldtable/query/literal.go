@@ -137,6 +137,10 @@ func (l *literal) constant() (*constant, *Error) {
 func (l *literal) append(dst []byte) []byte {
 	switch l.kind {
 	case literalText:
+		// As a word it selects the same, because only text is displayed with such a character.
+		if bytes.ContainsFunc(l.text, turnsText) {
+			return appendQuoted(dst, string(l.text))
+		}
 		return appendText(dst, string(l.text))
 	case literalNumber:
 		return append(dst, l.text...)

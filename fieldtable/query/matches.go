@@ -69,7 +69,11 @@ func (r *regularExpression) append(dst []byte, left string) []byte {
 	if r.not {
 		dst = append(dst, " NOT"...)
 	}
-	return r.pattern.append(append(dst, " MATCHES "...))
+	dst = append(dst, " MATCHES "...)
+	if r.pattern.kind == literalText { // never as a word, which would also match the digits of a number
+		return appendText(dst, string(r.pattern.text))
+	}
+	return r.pattern.append(dst)
 }
 
 func (p *parser) matches(c *condition, not bool) (node, *Error) {

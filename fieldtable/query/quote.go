@@ -2,6 +2,7 @@ package query
 
 import (
 	"slices"
+	"strings"
 	"unicode"
 	"unicode/utf8"
 )
@@ -16,7 +17,7 @@ func appendQuoted(dst []byte, s string) []byte {
 		switch {
 		case r == '"' || r == '\\':
 			dst = append(dst, '\\', byte(r))
-		case r == utf8.RuneError && n == 1, unicode.In(r, unicode.Cc, unicode.Bidi_Control, unicode.Zl, unicode.Zp):
+		case r == utf8.RuneError && n == 1, isEscaped(r):
 			for i := range n {
 				dst = append(dst, '\\', 'x', hex[s[i]>>4], hex[s[i]&15])
 			}
@@ -27,6 +28,16 @@ func appendQuoted(dst []byte, s string) []byte {
 	}
 	return append(dst, '"')
 }
+
+func isEscaped(r rune) bool { return unicode.IsControl(r) || turnsText(r) }
+
+// turnsText reports whether r changes the direction or the line of what follows it, as U+202E does.
+func turnsText(r rune) bool {
+	return r >= utf8.RuneSelf && unicode.In(r, unicode.Bidi_Control, unicode.Zl, unicode.Zp)
+}
+
+// needsEscapes reports whether a value has to be in double quotes, because single quotes have no escapes.
+func needsEscapes(s string) bool { return !utf8.ValidString(s) || strings.ContainsFunc(s, isEscaped) }
 
 // Text writes s as a string of the filter language.
 func Text(s string) string { return string(appendText(nil, s)) }

@@ -4,8 +4,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 )
 
 // search is the condition of the search box, such as
@@ -65,7 +63,7 @@ func appendSearch(dst []byte, text, since string) []byte {
 	switch {
 	case string(appendName(nil, text)) == text:
 		dst = append(dst, text...)
-	case utf8.ValidString(text) && !strings.ContainsFunc(text, unicode.IsControl):
+	case !needsEscapes(text):
 		dst = appendText(dst, text)
 	default:
 		dst = appendQuoted(dst, text)

@@ -4,8 +4,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/wire"
@@ -122,7 +120,7 @@ func equal(operand string, kind fieldtable.Kind, unit fieldtable.Unit, text stri
 	case fieldtable.KindTable, fieldtable.KindArray, fieldtable.KindInvalid:
 		return operand
 	case fieldtable.KindLongStr, fieldtable.KindShortStr:
-		if utf8.ValidString(text) && !strings.ContainsFunc(text, unicode.IsControl) {
+		if !needsEscapes(text) {
 			return operand + " = " + string(appendText(nil, text))
 		}
 	case fieldtable.KindTimestamp:
