@@ -77,7 +77,7 @@ func (s *Server) listPage(r *http.Request, req params.Request, selected archive.
 	p := listing.Page{Frame: s.frame(&req), Sources: s.overview()}
 	p.Section = shell.SectionMessages
 	p.Bar = listing.QueryBar{Query: req.Q, Run: s.runOf(&req), Started: s.started, Acts: acting.Offered(req.View), HidesLeft: req.HidesLeft}
-	p.Bar.Reading = otherReading(&req)
+	p.Bar.Reading = otherReading(ctx, &req)
 	if !s.cfg.NoExports {
 		p.Bar.Exports, p.Bar.ExportLimit = exportForms(), s.cfg.ExportLimit
 	}

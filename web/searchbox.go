@@ -56,7 +56,13 @@ func searchOffers(ctx context.Context, req *params.Request, matched bool) source
 func offersAndHints(offers, hints sources.Hints) sources.Hints {
 	for _, hint := range hints {
 		offers = slices.DeleteFunc(offers, func(offer query.Note) bool {
-			return len(offer.Readings) == 1 && slices.Contains(hint.Readings, offer.Readings[0])
+			if len(offer.Readings) != 1 {
+				return false
+			}
+
+			// A hint has the canonical spelling, such as version = 2.4.0 for version = "2.4.0".
+			offered, err := query.Compile(offer.Readings[0])
+			return err == nil && slices.Contains(hint.Readings, offered.String())
 		})
 	}
 	return append(offers, hints...)
@@ -108,7 +114,7 @@ func redirect(w http.ResponseWriter, to string) {
 }
 
 // otherReading says how the search box's input was understood, if it can be understood the other way too.
-func otherReading(req *params.Request) listing.Reading {
+func otherReading(ctx context.Context, req *params.Request) listing.Reading {
 	if req.Q == "" || req.FilterErr != nil || req.Steps {
 		return listing.Unambiguous
 	}
@@ -127,7 +133,7 @@ func otherReading(req *params.Request) listing.Reading {
 
 	asFilter, err := query.Compile(typed)
 	switch written, _ := query.Compile(req.Q); {
-	case err != nil || asFilter.MatchesAll():
+	case err != nil || asFilter.MatchesAll() || !boxOf(req).MatchesAsFilter(ctx, req.Q):
 		return listing.Unambiguous
 	case searchbox.IsSearch(written):
 		return listing.ReadAsText

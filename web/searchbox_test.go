@@ -107,20 +107,21 @@ func TestTheSearchBox(t *testing.T) {
 	for _, tt := range []struct{ typed, rows, other string }{
 		{`"status": "failed",`, "1", none},
 		{`"id": 7,`, "1", none},
-		{`KeyError: 'currency'`, "3", ""},
-		{`"order not found"`, "3", ""},
+		{`KeyError: 'currency'`, "3", none},
+		{`"order not found"`, "3", none},
 		{`not found`, "3", "1 2 3 4 5"},
 		{`https://shop.example/o?order=7`, "4", none},
-		{`ORD-1`, "1", ""},
-		{`ORD-1 OR ORD-2`, "1 2", ""},
+		{`ORD-1`, "1", none},
+		{`ORD-1 OR ORD-2`, "1 2", none},
+		{`ORD-1 OR tenant = globex`, "1 2", "2"},
 		{`ord-1 or 4711`, "1 5", none},
-		{`tenant = acme AND ORD-1`, "1", ""},
-		{`tenant = acme and "not found"`, "3", ""},
+		{`tenant = acme AND ORD-1`, "1", none},
+		{`tenant = acme and "not found"`, "3", none},
 		{`tenant = acme AND NOT ORD-1`, "3", "1 3"},
 		{`tenant = acme AND not found`, "3", "1 3"},
-		{`not found AND currency`, "3", ""},
+		{`not found AND currency`, "3", none},
 		{`order not found AND tenant = acme`, "3", none},
-		{`tenant = acme and KeyError: 'currency'`, "3", ""},
+		{`tenant = acme and KeyError: 'currency'`, "3", none},
 		{`tenant = acme AND NOT (order not found)`, "1", none},
 		{`(https://shop.example/o?order=7 OR ORD-2) AND $size BETWEEN 1 AND 99`, "2 4", none},
 		{`tenant = globex AND NOT x-death`, "2", none},
@@ -228,7 +229,10 @@ func TestAURLWithAValidFilterKeepsItsMeaning(t *testing.T) {
 		{`(anywhere('ORD-') OR $body MATCHES '(?i)ORD-') AND tenant = acme`, "1", "", `ORD- AND tenant = acme`},
 	} {
 		page := f.get("/?q=" + url.QueryEscape(tt.q)).want(http.StatusOK)
-		got := [...]string{sortedRows(page), sortedRows(f.otherReading(page)), boxText(page)}
+		got := [...]string{sortedRows(page), "", boxText(page)}
+		if other := f.otherReading(page); other != nil {
+			got[1] = sortedRows(other)
+		}
 		if want := [...]string{tt.rows, tt.other, tt.box}; got != want {
 			t.Errorf("%s: got rows, other rows and box %q, want %q", tt.q, got, want)
 		}

@@ -73,3 +73,16 @@ func TestTheSearchBox_Offers(t *testing.T) {
 		})
 	}
 }
+
+func TestTheSearchBox_ANameWithAColonGetsOneBanner(t *testing.T) {
+	f := newFixture(t)
+	f.add(message{headers: table("tenant", "acme", "version", "2.4.0"), body: []byte("tenant:acme")})
+
+	for _, typed := range []string{"tenant:x", "tenant:acme", "version:2.4.0", "version:7", "tenant:ac*"} {
+		page, _ := f.submit(f.get("/"), typed)
+		offers := strings.Count(string(page.body), "Did you mean")
+		if hasReading := find(page.html(), "id", "reading") != nil; offers != 1 || hasReading {
+			t.Errorf("%s: got %d offers, and a line about the reading: %v, want one offer alone", typed, offers, hasReading)
+		}
+	}
+}

@@ -163,6 +163,18 @@ func (b Box) Filter(ctx context.Context, search string) string {
 	return filter
 }
 
+// MatchesAsFilter reports whether [Box.Filter] would find a stored message. If that takes too long to tell, it reports
+// whether the filter names anything that they have.
+func (b Box) MatchesAsFilter(ctx context.Context, search string) bool {
+	filter := b.Filter(ctx, search)
+	if filter == "" {
+		return false
+	}
+
+	occurs, certain := b.occurs(ctx, filter, quickProbe)
+	return occurs || (!certain && query.ReadInput(filter, b.View.Names()).Known)
+}
+
 // IsSearch reports whether a filter is nothing but the search for one text.
 func IsSearch(filter *query.Filter) bool {
 	_, searches := filter.Searched()
