@@ -477,7 +477,11 @@ func readStart(s *State, v string) bool {
 }
 
 func readMoment(t *time.Time, v string, zone *time.Location) bool {
-	read, ok := spelled.Time(strings.TrimSpace(v), zone)
+	v = strings.TrimSpace(v)
+	read, ok := spelled.Time(v, zone)
+	if !ok {
+		read, ok = unixTime(v)
+	}
 	if ok {
 		*t = read.UTC()
 	}

@@ -271,7 +271,9 @@ func TimeRange(state address.State, form, anyTime string) templ.Component {
 // timePattern lets the browser point out a typing error in place. A pasted time may have spaces around it, and a range
 // may begin with an age, as --from does.
 func timePattern(name string) string {
-	pattern := `\s*` + spelled.TimePattern() + `\s*`
+	const unixTime = `[1-9]\d{9}(?:\.\d{1,9}|(?:\d{3}){0,3})`
+
+	pattern := `\s*(?:` + spelled.TimePattern() + `|` + unixTime + `)\s*`
 	if name == "from" {
 		pattern += `|(\d+(\.\d+)?(ms|[dDhms]))+`
 	}
@@ -286,7 +288,8 @@ func fieldValue(t time.Time, zone *time.Location) string {
 	return kit.ZonedTime(t, zone, kit.AllDigits)
 }
 
-// timeField is a text field, because a browser's datetime-local refuses a date without a time.
+// timeField is a text field, because a browser's datetime-local refuses a date without a time. A browser shows
+// the title when the pattern fails.
 func timeField(label, name, form string, value time.Time, zone *time.Location) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
@@ -311,7 +314,7 @@ func timeField(label, name, form string, value time.Time, zone *time.Location) t
 		var templ_7745c5c3_Var15 string
 		templ_7745c5c3_Var15, templ_7745c5c3_Err = templ.JoinStringErrs(label)
 		if templ_7745c5c3_Err != nil {
-			return templ.Error{Err: templ_7745c5c3_Err, FileName: `views/shell/timerange.templ`, Line: 67, Col: 9}
+			return templ.Error{Err: templ_7745c5c3_Err, FileName: `views/shell/timerange.templ`, Line: 70, Col: 9}
 		}
 		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ.EscapeString(templ_7745c5c3_Var15))
 		if templ_7745c5c3_Err != nil {
@@ -324,7 +327,7 @@ func timeField(label, name, form string, value time.Time, zone *time.Location) t
 		var templ_7745c5c3_Var16 string
 		templ_7745c5c3_Var16, templ_7745c5c3_Err = templruntime.NewAttributeExpression(form).Resolve(ctx)
 		if templ_7745c5c3_Err != nil {
-			return templ.Error{Err: templ_7745c5c3_Err, FileName: `views/shell/timerange.templ`, Line: 69, Col: 14}
+			return templ.Error{Err: templ_7745c5c3_Err, FileName: `views/shell/timerange.templ`, Line: 72, Col: 14}
 		}
 		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ_7745c5c3_Var16)
 		if templ_7745c5c3_Err != nil {
@@ -337,7 +340,7 @@ func timeField(label, name, form string, value time.Time, zone *time.Location) t
 		var templ_7745c5c3_Var17 string
 		templ_7745c5c3_Var17, templ_7745c5c3_Err = templruntime.NewAttributeExpression(name).Resolve(ctx)
 		if templ_7745c5c3_Err != nil {
-			return templ.Error{Err: templ_7745c5c3_Err, FileName: `views/shell/timerange.templ`, Line: 70, Col: 14}
+			return templ.Error{Err: templ_7745c5c3_Err, FileName: `views/shell/timerange.templ`, Line: 73, Col: 14}
 		}
 		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ_7745c5c3_Var17)
 		if templ_7745c5c3_Err != nil {
@@ -350,7 +353,7 @@ func timeField(label, name, form string, value time.Time, zone *time.Location) t
 		var templ_7745c5c3_Var18 string
 		templ_7745c5c3_Var18, templ_7745c5c3_Err = templruntime.NewAttributeExpression(fieldValue(value, zone)).Resolve(ctx)
 		if templ_7745c5c3_Err != nil {
-			return templ.Error{Err: templ_7745c5c3_Err, FileName: `views/shell/timerange.templ`, Line: 71, Col: 34}
+			return templ.Error{Err: templ_7745c5c3_Err, FileName: `views/shell/timerange.templ`, Line: 74, Col: 34}
 		}
 		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ_7745c5c3_Var18)
 		if templ_7745c5c3_Err != nil {
@@ -363,13 +366,13 @@ func timeField(label, name, form string, value time.Time, zone *time.Location) t
 		var templ_7745c5c3_Var19 string
 		templ_7745c5c3_Var19, templ_7745c5c3_Err = templruntime.NewAttributeExpression(timePattern(name)).Resolve(ctx)
 		if templ_7745c5c3_Err != nil {
-			return templ.Error{Err: templ_7745c5c3_Err, FileName: `views/shell/timerange.templ`, Line: 72, Col: 30}
+			return templ.Error{Err: templ_7745c5c3_Err, FileName: `views/shell/timerange.templ`, Line: 75, Col: 30}
 		}
 		_, templ_7745c5c3_Err = templ_7745c5c3_Buffer.WriteString(templ_7745c5c3_Var19)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 30, "\" placeholder=\"YYYY-MM-DD hh:mm\" title=\"A date such as 2026-03-31, or with a time, such as 2026-03-31 14:30 or 2026-03-31 14:30 UTC-08\" autocomplete=\"off\"></label>")
+		templ_7745c5c3_Err = templruntime.WriteString(templ_7745c5c3_Buffer, 30, "\" placeholder=\"YYYY-MM-DD hh:mm\" title=\"A time of day needs its date, as in 2026-03-31 14:30 or 2026-03-31 14:30 UTC-08. A date alone will do, and so will a timestamp such as 1774967400.\" autocomplete=\"off\"></label>")
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

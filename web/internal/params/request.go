@@ -157,6 +157,8 @@ func (p *Parser) state(r *http.Request) (address.State, error) {
 		case most > 0 && len(value) > most:
 			// Every link of the page would carry it.
 			what = "has more than " + strconv.Itoa(most) + " bytes; the name of one header has at most 255."
+		case slices.Contains([]string{"from", "to", "last", "since"}, bad[0]):
+			what = "is not valid. A time of day needs its date, as in 2026-03-31 14:30."
 		}
 		return address.State{}, Invalid(bad[0], "The parameter "+bad[0]+" "+what)
 	}

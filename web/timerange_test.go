@@ -1,0 +1,31 @@
+package web
+
+import (
+	"net/http"
+	"net/url"
+	"regexp"
+	"strconv"
+	"testing"
+)
+
+func TestTheTimeFieldsTakeWhatTheServerReads(t *testing.T) {
+	f := fixtureWith(t, []message{{}, {}})
+	field := find(f.get("/").html(), "name", "to")
+	pattern, _ := attr(field, "pattern")
+	takes := regexp.MustCompile("^(?:" + pattern + ")$").MatchString
+
+	second := strconv.FormatInt(noon.Unix()+1, 10)
+	for _, given := range []string{second, " " + second + " ", second + "000", second + ".000", "2026-03-01 12:00:01"} {
+		if rows := sortedRows(f.get("/?to=" + url.QueryEscape(given))); rows != "1" || !takes(given) {
+			t.Errorf("%q: got the rows %q, and the field takes it: %v, want 1 and true", given, rows, takes(given))
+		}
+	}
+
+	const missing = "A time of day needs its date"
+	for _, given := range []string{"12:00:01", "12:00:01.000", "20260301", second + "0"} {
+		f.get("/?to=" + url.QueryEscape(given)).want(http.StatusBadRequest).wantText(missing)
+		if title, _ := attr(field, "title"); takes(given) || title[:len(missing)] != missing {
+			t.Errorf("%q: the field takes it: %v, and says %q, want a refusal with %q", given, takes(given), title, missing)
+		}
+	}
+}
