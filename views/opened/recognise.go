@@ -33,14 +33,20 @@ func recognise(name, s []byte, now time.Time, traceURL string) []Note {
 	if note, ok := uuidNote(s, now.Location()); ok {
 		return []Note{note}
 	}
-	if t, ok := momentOf(string(s)); ok {
-		note := Note{Text: "time " + kit.ZonedTime(t, now.Location(), kit.AllDigits), Guess: true, Time: t}
-		if r := kit.Relative(t, now); r != "" {
-			note.Text += ", " + r
-		}
-		return []Note{note}
+	return timeNotes(string(s), now)
+}
+
+// timeNotes says which time a text or the digits of a number may be.
+func timeNotes(s string, now time.Time) []Note {
+	t, ok := momentOf(s)
+	if !ok {
+		return nil
 	}
-	return nil
+	note := Note{Text: "time " + kit.ZonedTime(t, now.Location(), kit.AllDigits), Guess: true, Time: t}
+	if r := kit.Relative(t, now); r != "" {
+		note.Text += ", " + r
+	}
+	return []Note{note}
 }
 
 // uuidNote reads the time in a UUID of version 7 (RFC 9562, section 5.7). Others say nothing that cannot be seen.

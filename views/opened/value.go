@@ -74,7 +74,9 @@ func newValue(v fieldtable.Value, now time.Time, b *valueBudget, alone bool, ski
 	case fieldtable.KindVoid:
 		out.Parts = []kit.Part{{Text: "null"}} // the type beside it already says void
 	default:
-		out.Parts = []kit.Part{{Text: string(v.AppendText(nil))}}
+		digits := string(v.AppendText(nil))
+		out.Parts = []kit.Part{{Text: digits}}
+		out.Notes = timeNotes(digits, now)
 	}
 	return out
 }
