@@ -41,6 +41,18 @@ async function fetchNote(parameters) {
   $("#export-note").innerHTML = await response.text();
   announced = $(".export-note").dataset.parameters;
   drawLinks();
+  mentionLimit();
+}
+
+/** The menu leaves out a limit that the list was below, but messages may have arrived since. */
+function mentionLimit() {
+  const limit = Number($("[data-limit]", menu)?.dataset.limit);
+  const note = $(".export-note");
+  if (!(Number(note.dataset.messages) >= limit)) return;
+
+  const line = document.createElement("p");
+  line.textContent = `A file has at most the newest ${num(limit)}.`;
+  note.prepend(line);
 }
 
 /**

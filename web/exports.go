@@ -11,6 +11,7 @@ import (
 	"unicode"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/web/export"
 	"github.com/headerglass/headerglass/web/internal/params"
@@ -22,9 +23,17 @@ import (
 // format makes of it must fit the smallest budget; body.bin has a body of any size.
 const wholeBodies = 2 << 20
 
-// exportForms are the formats as a page offers them.
-func exportForms() (forms []listing.ExportForm) {
+// exportForms are the formats as a page offers them for its list. The menu itself names the limit that all of them have.
+func (s *Server) exportForms(l *listing.List) (forms []listing.ExportForm) {
+	most := l.Total
+	if l.Count != nil && l.Count.Complete {
+		most = l.Count.Matched
+	}
+
 	for _, f := range export.Formats() {
+		if f.Most > 0 && f.Most < s.cfg.ExportLimit && most > uint64(f.Most) {
+			f.Use += "; at most the newest " + kit.Num(f.Most)
+		}
 		forms = append(forms, listing.ExportForm{
 			Extension: f.Extension, Label: f.Label, Use: f.Use, Columns: f.Columns,
 		})

@@ -78,9 +78,6 @@ func (s *Server) listPage(r *http.Request, req params.Request, selected archive.
 	p.Section = shell.SectionMessages
 	p.Bar = listing.QueryBar{Query: req.Q, Run: s.runOf(&req), Started: s.started, Acts: acting.Offered(req.View), HidesLeft: req.HidesLeft}
 	p.Bar.Reading = otherReading(ctx, &req)
-	if !s.cfg.NoExports {
-		p.Bar.Exports, p.Bar.ExportLimit = exportForms(), s.cfg.ExportLimit
-	}
 	p.List = listing.List{
 		Total: p.Broker.Kept.Messages, Last: req.CursorAbove(req.View.End()), Sourced: req.Together,
 	}
@@ -105,6 +102,9 @@ func (s *Server) listPage(r *http.Request, req params.Request, selected archive.
 	}
 	s.showWindow(ctx, &p, &req, &w)
 	err = s.showSummary(ctx, &p, req, w.found)
+	if !s.cfg.NoExports {
+		p.Bar.Exports, p.Bar.ExportLimit = s.exportForms(&p.List), s.cfg.ExportLimit
+	}
 	return p, err
 }
 

@@ -35,6 +35,15 @@ func (p Page) exportScope() string {
 	return exportWords(p.Links.State)
 }
 
+// exceedsExportLimit reports whether the list may have more messages than a file takes.
+func (p Page) exceedsExportLimit() bool {
+	most := p.List.Total
+	if count := p.List.Count; count != nil && count.Complete {
+		most = count.Matched
+	}
+	return most > uint64(p.Bar.ExportLimit)
+}
+
 // exportURL spells out what the list shows and hides, because an export has every stored message and no column by default.
 func (p Page) exportURL(f ExportForm) string {
 	more := url.Values{}
