@@ -334,7 +334,6 @@ export function start() {
   on("click", ".rows thead a", (event, link) => {
     if (!$("#inspector article") || !plain(event)) return;
     const [to, here] = [new URL(link.href), new URL(location)];
-    if (to.searchParams.get("q") !== here.searchParams.get("q")) return;
     event.preventDefault();
     for (const name of ["cols", "sort", "layout"]) {
       here.searchParams.delete(name);
