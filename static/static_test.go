@@ -91,7 +91,7 @@ func TestEmbeddedFiles(t *testing.T) {
 // and heartbeat.js once the page is there, moment.js with the sheet of times, widths.js with the heads of columns,
 // facets.js with its imports once the page is there or with an open name, valuesearch.js with the focus of its field,
 // copy.js with the first copied value, and recount.js with the first new counts. current.js with its imports,
-// sections.js, plan.js and command.js belong to other pages, and session.js to single sign-on.
+// sections.js, plan.js and command.js belong to other pages, session.js to single sign-on, and longfilter.js to a long filter.
 func TestScriptsAreSmall(t *testing.T) {
 	a, err := New()
 	if err != nil {
@@ -101,6 +101,7 @@ func TestScriptsAreSmall(t *testing.T) {
 	later := []string{
 		"complete.js", "marks.js", "lastcopy.js", "onward.js", "views.js", "drop.js", "moment.js", "widths.js",
 		"copy.js", "current.js", "steady.js", "morph.js", "command.js", "session.js", "columns.js", "heartbeat.js",
+		"longfilter.js",
 		"alike.js", "sections.js", "choice.js", "recount.js", "facets.js", "plan.js", "newtab.js", "pagekeys.js", "exports.js",
 		"earlypresses.js", "lines.js", "ranking.js", "ticks.js", "valuesearch.js",
 	}
