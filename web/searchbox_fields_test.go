@@ -107,6 +107,9 @@ func TestAMissingHeaderLeadsToTheNestedField(t *testing.T) {
 	f.fillWithTables()
 
 	for filter, want := range map[string]string{
+		"channel":                         `EXISTS("context".channel)`,
+		"coupon:X1":                       `"context".user.coupon = X1`,
+		"chan":                            "",
 		"channel = web":                   `"context".channel = web`,
 		"Channel IS NULL":                 `"context".channel IS NULL`,
 		"tenant = acme AND NOT channel":   `tenant = acme AND NOT "context".channel`,

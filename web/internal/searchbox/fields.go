@@ -136,6 +136,33 @@ func merged(names []query.Completion, found *[fitsNot][]query.Completion, word s
 	return items[:min(len(items), limit)]
 }
 
+// fieldOffers is for channel or channel:web, which are searched for as text because no header has that name.
+func (b Box) fieldOffers(ctx context.Context, typed string, matched bool) []query.Note {
+	const mostOffers = 3
+
+	_, isLone := query.Lone(typed, b.View.Names())
+	name, value, _ := strings.Cut(typed, ":")
+	isFoundID := matched && strings.ContainsAny(name, "0123456789") // an index may have found it, so no sample is read
+	if !isLone || isFoundID {
+		return nil
+	}
+
+	sought := fieldBefore(name, 0)
+	note := query.Note{Text: "This is searched for as text. A nested field has this name."}
+	for _, field := range b.fields(ctx, &sought, mostOffers)[fitsWhole] {
+		if value == "" {
+			note.Readings = append(note.Readings, "EXISTS("+field.Insert+")")
+		} else {
+			note.Readings = append(note.Readings, comparedWith(field.Insert, value))
+		}
+	}
+
+	if note.Readings == nil {
+		return nil
+	}
+	return []query.Note{note}
+}
+
 // fields returns at most limit fields for each fit. They have no count, which a sample cannot tell.
 func (b Box) fields(ctx context.Context, sought *unfinishedField, limit int) (found [fitsNot][]query.Completion) {
 	var current fit

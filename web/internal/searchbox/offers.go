@@ -41,6 +41,9 @@ func (b Box) Offers(ctx context.Context, filter string, matched bool) []query.No
 	if comparisons := asComparisons(typed, b.View.Names()); comparisons != "" {
 		return []query.Note{{Text: "This is searched for as text. To test one header, compare it.", Readings: []string{comparisons}}}
 	}
+	if offers := b.fieldOffers(ctx, typed, matched); offers != nil {
+		return offers
+	}
 	if compiled, err := query.Compile(filter); matched || err != nil || !IsSearch(compiled) {
 		return nil
 	}
@@ -122,17 +125,22 @@ func asComparison(word string, names []archive.KeyCount) string {
 			continue
 		}
 
-		value := word[at+1:]
-		if strings.Contains(value, "*") {
-			pattern := strings.NewReplacer("*", "%", "%", "!%", "_", "!_", "!", "!!").Replace(value)
-			if strings.Contains(pattern, "!") {
-				return operand + " LIKE " + query.Text(pattern) + " ESCAPE '!'"
-			}
-			return operand + " LIKE " + query.Text(pattern)
-		}
-		return operand + " = " + asValue(value)
+		return comparedWith(operand, word[at+1:])
 	}
 	return ""
+}
+
+// comparedWith writes the test for a value in which * stands for any text.
+func comparedWith(operand, value string) string {
+	if !strings.Contains(value, "*") {
+		return operand + " = " + asValue(value)
+	}
+
+	pattern := strings.NewReplacer("*", "%", "%", "!%", "_", "!_", "!", "!!").Replace(value)
+	if strings.Contains(pattern, "!") {
+		return operand + " LIKE " + query.Text(pattern) + " ESCAPE '!'"
+	}
+	return operand + " LIKE " + query.Text(pattern)
 }
 
 // asValue writes a value so that it equals what is displayed as it, whatever its type.
