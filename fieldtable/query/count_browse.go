@@ -95,11 +95,8 @@ func (c *facetCounter) countFields(v fieldtable.Value, depth byte, times uint64)
 
 // admitsField leaves out what a search misses, and the asterisks that a redacted table has for names.
 func (b *valueBrowser) admitsField(scan *fieldtable.Scanner) bool {
-	if m := b.redacted; m != nil {
-		start := m.Header().HeaderTableOffset() + scan.Field().Offset
-		if m.RemovedWithin(start, start+1+len(scan.Name())) {
-			return false
-		}
+	if b.redacted != nil && isNameRedacted(b.redacted, new(scan.Field())) {
+		return false
 	}
 	return b.finder == nil || b.finder.in(scan.Name())
 }

@@ -35,7 +35,7 @@ func (w *fieldWalk) table(t fieldtable.Table) (more bool) {
 	more = true
 	for fields := t.Scan(); more && fields.Next(); {
 		field := fields.Field()
-		if w.isNameRedacted(&field) {
+		if isNameRedacted(&w.message, &field) {
 			continue
 		}
 
@@ -47,13 +47,13 @@ func (w *fieldWalk) table(t fieldtable.Table) (more bool) {
 }
 
 // isNameRedacted looks at the name alone. A table also counts as redacted if just one of its values is.
-func (w *fieldWalk) isNameRedacted(field *fieldtable.Field) bool {
-	if !w.message.Redacted() {
+func isNameRedacted(m *archive.Message, field *fieldtable.Field) bool {
+	if !m.Redacted() {
 		return false
 	}
 
-	table := w.message.Header().HeaderTableOffset()
-	return w.message.RemovedWithin(table+field.Offset, table+field.Value.Offset())
+	table := m.Header().HeaderTableOffset()
+	return m.RemovedWithin(table+field.Offset, table+field.Value.Offset())
 }
 
 // enter takes one step, to the value v.
