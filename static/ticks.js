@@ -165,7 +165,7 @@ export function press(link) {
 
 /** Waits longer, because the user has moved on to another checkbox. */
 export function linger() {
-  if (timer) postpone();
+  if (timer || (isLoading && all.length)) postpone();
 }
 
 /** Ends the wait for further clicks. */

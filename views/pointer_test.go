@@ -127,8 +127,8 @@ func TestNamesHaveVerbs(t *testing.T) {
 		{"property", "/list", ".property-names .has", ".property-names .has", "?facet=$exchange"},
 		{"type", "/facet", ".types .has", ".types .has", "type(tenant)+=+I"},
 		{"not a type", "/facet", ".types .has", ".types .not", "type(tenant)+!=+I"},
-		{"value", "/facet", ".types + ul .has", ".types + ul .has", "tenant+=+42"},
-		{"not a value", "/facet", ".types + ul .has", ".types + ul .not", "tenant+!=+42+OR+tenant+IS+NULL"},
+		{"value", "/facet", ".values .has", ".values .has", "tenant+=+42"},
+		{"not a value", "/facet", ".values .has", ".values .not", "tenant+!=+42+OR+tenant+IS+NULL"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			b := tab{t, b.ctx}

@@ -80,7 +80,7 @@ func TestNodeFilterByClickingWhileMessagesArrive(t *testing.T) {
 	// Two values of retries go from above the pointer, and the line stays under it.
 	top := user.clickInLine("globex", ".has", "tenant = 'globex'")
 	user.awaitTrue("globex is in its place", fmt.Sprintf(`Math.abs(%s.getBoundingClientRect().top - %v) < 2`, valueLine("globex"), top))
-	user.clickInLine("acme", ".n", "tenant = 'acme'")
+	user.clickInLine("acme", "bdi", "tenant = 'acme'")
 	user.tick("globex", "tenant IN ('acme', 'globex')")
 	user.tick("3", "tenant IN ('acme', 'globex') AND retries = 3")
 	user.hasTicked("3,acme,globex")
