@@ -175,7 +175,7 @@ const listing = [
   },
   {
     name: "column", label: /as a column/, onHeader: true, inEachTour: true,
-    context: (element) => (element.closest("#names > ul > li") ? textOf($("bdi", element.closest("#names > ul > li"))) : ""),
+    context: (element) => (element.closest("#names li") ? textOf($("bdi", element.closest("#names li"))) : ""),
     does: "that column, beside the others",
     holds: (before, now, { path, context }) => now.columns.some((column) => column.includes(path || context)) && before.shownColumns.every((column) => now.columns.includes(column)),
     then: named("reset columns"),
@@ -199,14 +199,29 @@ const listing = [
 /** @type {Expectation[]} */
 const filtering = [
   {
-    name: "choose a value", selector: ".facet a.has", changes: ["filter"], context: (link) => link.title,
+    name: "choose a value", selector: "[data-is] > a.has", changes: ["filter"], context: (link) => link.parentElement.dataset.is,
     does: "a filter that has its condition, and its box ticked",
-    holds: (_, now, { context }) => now.filter.includes(context.slice("Only ".length)) && $(".facet [aria-checked=true]"),
+    holds: (_, now, { context }) => now.filter.includes(context) && $(".facet [aria-checked=true]"),
   },
   {
     name: "tick a value", selector: ".facet .check", changes: ["filter"],
     does: "another filter",
     holds: (before, now) => now.filter !== before.filter,
+  },
+  {
+    name: "find a value", selector: ".among input", sample: () => "E",
+    does: "only the values with that text, beside the chosen ones",
+    holds: () => parameter("contain") === "E" && $$("#found > ul > [data-is]:not(.excluded) > [aria-checked=false]").every((box) => /e|…$/i.test(box.ariaLabel)),
+  },
+  {
+    name: "more values", selector: "#names .more a", context: (link) => $$("li", link.closest(".values")).length,
+    does: "more lines",
+    holds: (_, __, { context }) => $$("#found li").length > context,
+  },
+  {
+    name: "range", selector: ".between :is(input, button)", changes: ["filter"], sample: (field) => field.placeholder,
+    does: "a filter with that bound, which its field shows",
+    holds: (_, now, { typed }) => now.filter.includes(typed) && $$(".between input").some((field) => field.defaultValue === typed),
   },
   {
     name: "clear a choice", selector: "#names .clear", changes: ["filter"], context: (link) => link.ariaLabel,
@@ -285,7 +300,7 @@ const filtering = [
   {
     name: "values", label: /^Values of |^Close the values$|^Count its values$|^Show the values$/, context: (link) => link.ariaExpanded === "true", inEachTour: true,
     does: "its values, or none if they were shown",
-    holds: (before, now, { context: wasOpen }) => (wasOpen ? $$(".facet").length < before.url.split("facet=").length - 1 : $("#facet > ul")),
+    holds: (before, now, { context: wasOpen }) => (wasOpen ? $$(".facet").length < before.url.split("facet=").length - 1 : $("#facet > .values")),
   },
   {
     name: "find a name", label: /^Find a header/, sample: () => "custom",
@@ -315,8 +330,8 @@ const leaving = [
   },
   {
     name: "by whether they left", selector: "#left a", changes: ["filter"], inEachTour: true,
-    does: "all messages that left, or all others",
-    holds: (_, now, { label }) => now.filter === `$left = ${label === "show"}`,
+    does: "the filter's messages that left, or its others",
+    holds: (before, now, { label }) => now.filter.endsWith(`$left = ${label === "show"}`) && now.filter.startsWith(before.filter.replace(/\$left = \w+$/, "")),
     then: (control, _, label) => named("by whether they left")(control) && control.label !== label,
   },
 ];
