@@ -34,9 +34,15 @@ function save(pressed = []) {
   sessionStorage.setItem(storageKey, JSON.stringify({ unsent: [...unsent, ...pressed], lastClick }));
 }
 
-function load() {
+/** @param {boolean} waits */
+function setTimer(waits) {
   clearTimeout(timer);
-  timer = 0;
+  timer = waits ? setTimeout(load, pauseMs) : 0;
+  document.querySelector("#keys")?.toggleAttribute("data-waiting", waits); // for tests, which must expect the load
+}
+
+function load() {
+  setTimer(false);
   isLoading = true;
   unsent = [];
   save();
@@ -50,8 +56,7 @@ function load() {
 function postpone() {
   if (isLoading) stop();
   isLoading = false;
-  clearTimeout(timer);
-  timer = setTimeout(load, pauseMs);
+  setTimer(true);
 }
 
 /**
@@ -197,8 +202,7 @@ addEventListener("pageshow", (event) => {
   if (!event.persisted) return;
 
   for (const step of undo.splice(0).reverse()) step();
-  clearTimeout(timer);
-  timer = 0;
+  setTimer(false);
   isLoading = false;
   base = "";
   queued = [];
