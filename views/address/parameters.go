@@ -129,6 +129,16 @@ var parameters = [...]Parameter{
 		write: func(s *State) string { return s.Layout },
 	},
 	{
+		Name: "sidebar", Meaning: "1: a narrow window shows the sidebar above the list", Pages: onLists | OnFeed, Values: []string{"1"},
+		read: func(s *State, v string) bool { s.Sidebar = v == "1"; return s.Sidebar },
+		write: func(s *State) string {
+			if s.Sidebar {
+				return "1"
+			}
+			return ""
+		},
+	},
+	{
 		Name: "tz", Meaning: "the time zone of the page", Pages: onLists | OnFeed | onFiles | OnPaste | OnKinds | OnViews | OnFailures,
 		read:  readZone,
 		write: func(s *State) string { return s.Zone },

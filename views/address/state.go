@@ -91,6 +91,9 @@ type State struct {
 	// Among is the search among the values of an open name.
 	Among ValueSearch
 
+	// Sidebar (sidebar=1) shows the sidebar above the list, in a window that has no room for it beside the list.
+	Sidebar bool
+
 	// Layout names the columns of the page that the link was on, so that they stay in place.
 	// If the server has forgotten them, it chooses columns as usual.
 	Layout string
