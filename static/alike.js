@@ -4,6 +4,7 @@ import { $, $$ } from "./dom.js";
 
 const lettersPerStep = 4;
 const bodySteps = 10;
+const shortValue = 20;
 const firstPause = 1000;
 const longestPause = 8000;
 
@@ -15,6 +16,12 @@ let checked = newest();
 let pause = firstPause;
 let nextCheck = 0;
 
+/** The newest row whose short values are known to fit, or to have been reported. */
+let measured = newest();
+
+/** @param {Element} head */
+const lettersOf = (head) => lettersPerStep * Number(head.className.match(/\bw(\d+)/)?.[1] ?? bodySteps);
+
 function newest() {
   return $("[data-seq]", rows)?.dataset.seq;
 }
@@ -24,7 +31,7 @@ function newest() {
  * @returns {Map<string, string>} what fits into the cells of each row, newest first
  */
 function looks(page) {
-  const widths = $$(".rows th.col:not(.spare)", page).map((head) => lettersPerStep * Number(head.className.match(/\bw(\d+)/)?.[1] ?? bodySteps));
+  const widths = $$(".rows th.col:not(.spare)", page).map(lettersOf);
   /**
    * @param {HTMLElement} cell
    * @param {number} column
@@ -35,6 +42,19 @@ function looks(page) {
   };
 
   return new Map($$("#rows [data-seq]", page).map((row) => [row.dataset.seq, $$(".col:not(.spare)", row).map(visible).join("\n")]));
+}
+
+/** Reports whether a short value has arrived that its column is too narrow for. */
+export function cutArrived() {
+  const all = $$("[data-seq]", rows);
+  const known = all.findIndex((row) => row.dataset.seq === measured);
+  const arrivals = known < 0 ? all : all.slice(0, known);
+  measured = newest();
+
+  return $$(".rows th.col:not(.text)").some((head) => arrivals.some((row) => {
+    const letters = $("bdi", row.cells[head.cellIndex])?.textContent.length;
+    return letters > lettersOf(head) && letters <= shortValue;
+  }));
 }
 
 /** Reports whether a row has arrived that looks like another, and it is time to ask for better columns. */

@@ -1,5 +1,6 @@
 // Automatic columns: they are chosen again as the first messages arrive or when later ones look alike, and stay when the user adds one.
-import { tellsMoreApart, twinArrived } from "./alike.js";
+import { cutArrived, tellsMoreApart, twinArrived } from "./alike.js";
+import "./clicks.js";
 import { $, $$, on } from "./dom.js";
 import { restart } from "./live.js";
 import { adopt, rove } from "./rows.js";
@@ -40,13 +41,16 @@ function replaceTable(page) {
   dispatchEvent(new Event("columns"));
 }
 
-async function chooseAgain() {
+/** @param {boolean} widens the columns stay, and only grow for the values that have arrived */
+async function chooseAgain(widens) {
   const count = rowCount();
-  const response = await fetch(feed.dataset.page, { signal: AbortSignal.timeout(fetchTimeout) });
+  const url = new URL(feed.dataset.page, location.href);
+  if (widens) url.searchParams.set("layout", feed.dataset.layout);
+  const response = await fetch(url, { signal: AbortSignal.timeout(fetchTimeout) });
   const page = new DOMParser().parseFromString(await response.text(), "text/html");
   if (!$("#rows tr", page) || $("#live", page).dataset.run !== feed.dataset.run) throw new Error("not the same list");
 
-  const changed = table.hasAttribute("data-provisional") ? layout(page) !== layout(document) : tellsMoreApart(page);
+  const changed = widens || table.hasAttribute("data-provisional") ? layout(page) !== layout(document) : tellsMoreApart(page);
   if (changed && (inUse() || !restart(() => replaceTable(page)))) return;
 
   chosenFor = changed ? rowCount() : count;
@@ -55,10 +59,24 @@ async function chooseAgain() {
 
 async function watchArrivals() {
   const due = table.hasAttribute("data-provisional") ? rowCount() !== chosenFor : twinArrived();
-  if (due && !inUse() && !$("#live[data-paused], #search")) {
-    await chooseAgain().catch(() => (chosenFor = rowCount())); // the next arrival tries again
+  if (!inUse() && !$("#live[data-paused], #search") && (due || cutArrived())) {
+    await chooseAgain(!due).catch(() => (chosenFor = rowCount())); // the next arrival tries again
   }
   setTimeout(watchArrivals, checkInterval);
+}
+
+/** The automatic columns that only a wider screen has. They must not become the user's choice. */
+const unseen = () => $$("th:is(.r8, .r9)", table).filter((head) => !head.offsetWidth).map((head) => head.dataset.column);
+
+/** @param {HTMLAnchorElement} link that removes a column, and makes the others the user's choice */
+function dropUnseen(link) {
+  const url = new URL(link.href);
+  const seen = url.searchParams.getAll("cols").filter((path) => !unseen().includes(path));
+  if (!seen.length) return;
+
+  url.searchParams.delete("cols");
+  for (const path of seen) url.searchParams.append("cols", path);
+  link.href = url.href;
 }
 
 /**
@@ -67,7 +85,7 @@ async function watchArrivals() {
  */
 function keepColumns(event) {
   const link = /** @type {Element} */ (event.target).closest("a");
-  const automatic = $$("th[data-automatic]", table).map((head) => head.dataset.column);
+  if (link?.matches(".rows thead a:not(.by)")) return dropUnseen(link);
   if (!link?.matches(":is(#keys, #inspector) [href*='cols=']")) return;
 
   const url = new URL(link.href);
@@ -75,6 +93,7 @@ function keepColumns(event) {
   const chosen = new URLSearchParams(location.search).getAll("cols");
   if (added.join() === chosen.join()) return;
 
+  const automatic = $$("th[data-automatic]", table).map((head) => head.dataset.column).filter((path) => !unseen().includes(path));
   if (feed?.dataset.layout) url.searchParams.set("layout", feed.dataset.layout);
   url.searchParams.delete("cols");
   for (const path of [...automatic.filter((path) => !added.includes(path)), ...added]) url.searchParams.append("cols", path);
@@ -117,5 +136,4 @@ document.addEventListener("click", keepColumns, { capture: true });
 on("submit", "form[action]", (_, form) => passColumns(form, "action"));
 on("click", "a[href]:not([href*='/help/'], .reminder *)", (_, link) => passColumns(link, "href"));
 table.addEventListener("pointermove", () => (pointed = true));
-// Once the user has sorted or turned a page, the columns stay.
-if (feed?.dataset.url && !new URLSearchParams(location.search).has("layout")) watchArrivals();
+if (feed?.dataset.url) watchArrivals();

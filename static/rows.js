@@ -312,12 +312,6 @@ export function start() {
   });
   document.addEventListener("htmx:after:request", answered);
   document.addEventListener("htmx:error", ({ detail }) => detail.ctx === awaited && unreachable());
-  // A page that was loaded with a message has links that keep it open, also after it has been closed.
-  on("click", "#keys a, .rows thead a, #shown a", (_, link) => {
-    if (root.dataset.view !== "list" || !messagePath.test(link.pathname)) return;
-    link.pathname = location.pathname;
-    link.search = link.search.replace(/[?&]all=1\b/, "").replace(/^&/, "") || "view=list";
-  });
 
   const plain = (event) => !event.defaultPrevented && event.button === 0 && !event.metaKey && !event.ctrlKey && !event.shiftKey && !event.altKey;
   // The row that was pressed is the one that is meant, whatever has come under the pointer since.

@@ -87,7 +87,7 @@ func TestEmbeddedFiles(t *testing.T) {
 // The scripts are part of the first view, so they stay small: 21,000 bytes compressed, each by
 // itself as they travel. The bound is on what is written here; htmx comes on top, complete.js comes
 // with the focus of the filter, choice.js and marks.js with checkboxes or the first mark, lastcopy.js with an eviction,
-// onward.js with a search that takes long, views.js where something is watched, drop.js, columns.js with alike.js,
+// onward.js with a search that takes long, views.js where something is watched, drop.js, columns.js with its imports,
 // and heartbeat.js once the page is there, moment.js with the sheet of times, widths.js with the heads of columns,
 // facets.js with its imports once the page is there or with an open name, valuesearch.js with the focus of its field,
 // copy.js with the first copied value, and recount.js with the first new counts. current.js with its imports,
@@ -101,7 +101,7 @@ func TestScriptsAreSmall(t *testing.T) {
 	later := []string{
 		"complete.js", "marks.js", "lastcopy.js", "onward.js", "views.js", "drop.js", "moment.js", "widths.js",
 		"copy.js", "current.js", "steady.js", "morph.js", "command.js", "session.js", "columns.js", "heartbeat.js",
-		"longfilter.js",
+		"longfilter.js", "clicks.js",
 		"alike.js", "sections.js", "choice.js", "recount.js", "facets.js", "plan.js", "newtab.js", "pagekeys.js", "exports.js",
 		"earlypresses.js", "lines.js", "ranking.js", "ticks.js", "valuesearch.js",
 	}

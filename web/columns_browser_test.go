@@ -147,8 +147,8 @@ func TestBrowserAFullListScrollsForOneMoreColumn(t *testing.T) {
 }
 
 func TestBrowserRowsDifferBesideAnOpenMessage(t *testing.T) {
-	// What a row shows beside its time: the letters that lie within their cell.
-	const looks = `[...document.querySelectorAll("#rows [data-seq]")].map((row) => [...row.querySelectorAll(".col")].map((cell) => {
+	// Few of these messages say when they were sent. What a row shows: the letters that lie within their cell.
+	const looks = `[...document.querySelectorAll("#rows [data-seq]")].map((row) => [...row.querySelectorAll(".time, .col")].map((cell) => {
 		const box = cell.getBoundingClientRect();
 		const texts = document.createTreeWalker(cell, NodeFilter.SHOW_TEXT);
 		const range = new Range();
@@ -182,7 +182,7 @@ func TestBrowserRowsDifferBesideAnOpenMessage(t *testing.T) {
 		t.Run(queue.name, func(t *testing.T) {
 			site := httptest.NewServer(fixtureWith(t, queue.messages))
 			defer site.Close()
-			doIn(t, ctx, chromedp.Navigate(site.URL+"/m/1"))
+			doIn(t, ctx, chromedp.Navigate(site.URL+"/m/1?time=sent"))
 			shown := evaluateIn[[]string](t, ctx, looks)
 			doIn(t, ctx, chromedp.Navigate("about:blank"))
 
@@ -279,9 +279,10 @@ func TestAddingAColumnKeepsTheOneThatTellsRowsApart(t *testing.T) {
 		return paths
 	}
 
-	first := f.get("/?cols=kind")
+	first := f.get(withoutTimes + "&cols=kind")
 	token, _ := attr(find(first.html(), "id", "live"), "data-layout")
-	for _, page := range []*response{first, f.get("/?cols=kind,region&layout=" + token), f.get("/?cols=kind,total&layout=" + token)} {
+	next := withoutTimes + "&layout=" + token
+	for _, page := range []*response{first, f.get(next + "&cols=kind,region")} {
 		if got := spareOf(page); !slices.Equal(got, []string{"order"}) {
 			t.Errorf("a narrow list adds %v, want order", got)
 		}

@@ -11,6 +11,9 @@ import (
 	"testing"
 )
 
+// withoutTimes lists by a clock that the test's messages lack, so that only columns can tell the rows apart.
+const withoutTimes = "/?time=sent"
+
 // narrowColumnsOf names the columns that the narrowest list keeps.
 func narrowColumnsOf(page *response) string {
 	var paths []string
@@ -57,19 +60,19 @@ func orderEvent(i int) string { return nth(i, "placed", "paid", "shipped") }
 
 func TestNarrowListTellsOrdinaryRowsApart(t *testing.T) {
 	for _, format := range []string{"%d", "ORD-%d", "DE12%04d", "anna%d@example.com"} {
-		wantNarrowColumns(t, "/", "event order-number", func(i int) message {
+		wantNarrowColumns(t, withoutTimes, "event order-number", func(i int) message {
 			return message{headers: table("event", orderEvent(i), "tenant", nth(i, "acme", "globex"), "zone", nth(i/2, "eu", "us"),
 				"order-number", fmt.Sprintf(format, i))}
 		})
 	}
-	wantNarrowColumns(t, "/", "__TypeId__ $body", springMessage)
+	wantNarrowColumns(t, withoutTimes, "__TypeId__ $body", springMessage)
 	wantNarrowColumns(t, "/?cols=X-Request-ID,tenant", "X-Request-ID tenant", springMessage)
 
 	// Nothing else could have the second place.
-	wantNarrowColumns(t, "/", "event id", func(i int) message {
+	wantNarrowColumns(t, withoutTimes, "event id", func(i int) message {
 		return message{headers: table("event", orderEvent(i), "id", generatedID(i))}
 	})
-	wantNarrowColumns(t, "/", "event $checksum", func(i int) message {
+	wantNarrowColumns(t, withoutTimes, "event $checksum", func(i int) message {
 		return message{headers: table("event", orderEvent(i)), body: fmt.Append([]byte{0}, i)}
 	})
 }
@@ -78,9 +81,9 @@ func TestNarrowListKeepsAHeaderThatOneMessageLacks(t *testing.T) {
 	f := fixtureWith(t, []message{{}})
 	for i := range 12 {
 		headers := table("event", orderEvent(i), "tenant", nth(i, "acme", "globex"), "zone", nth(i/2, "eu", "us"), "order", fmt.Sprint(i))
-		f.add(message{headers: headers, body: fmt.Appendf(nil, `{"cents":%d}`, i)})
+		f.add(message{headers: headers, body: fmt.Appendf(nil, `{"amountInCents":%d}`, i)})
 	}
-	if got, want := narrowColumnsOf(f.get("/")), "event order"; got != want {
+	if got, want := narrowColumnsOf(f.get(withoutTimes)), "event order"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -91,24 +94,39 @@ func TestNarrowListPrefersReadableFieldsToIDs(t *testing.T) {
 	for kind := range opaqueIDs(0) {
 		id := func(i int) string { return opaqueIDs(i)[kind] }
 		t.Run(kind, func(t *testing.T) {
-			wantNarrowColumns(t, "/", "event order", func(i int) message {
+			wantNarrowColumns(t, withoutTimes, "event order", func(i int) message {
 				return message{headers: table("event", orderEvent(i), "id", id(i), "zone", nth(i/4, "eu", "us"), "order", order(i))}
 			})
-			wantNarrowColumns(t, "/", "event $body", func(i int) message {
+			wantNarrowColumns(t, withoutTimes, "event $body", func(i int) message {
 				body := fmt.Appendf(nil, `{"order":%q}`, order(i))
 				return message{headers: table("event", orderEvent(i)), props: textProperty("message_id", id(i)), body: body}
 			})
-			wantNarrowColumns(t, "/", "event $correlation_id", func(i int) message {
-				body := fmt.Appendf(nil, `{"id":%q}`, id(i))
+			wantNarrowColumns(t, withoutTimes, "event $correlation_id", func(i int) message {
+				body := fmt.Appendf(nil, `{"transactionNumber":%q}`, id(i))
 				return message{headers: table("event", orderEvent(i)), props: textProperty("correlation_id", order(i)), body: body}
 			})
 		})
 	}
 
-	wantNarrowColumns(t, "/", "event order", func(i int) message {
+	wantNarrowColumns(t, withoutTimes, "event order", func(i int) message {
 		return message{headers: table("event", orderEvent(i), "order", order(i), "x-crc32", fmt.Sprint(i*7919)), body: fmt.Append([]byte{0}, i)}
 	})
-	wantNarrowColumns(t, "/", "event tenant", func(i int) message {
+	wantNarrowColumns(t, withoutTimes, "event tenant", func(i int) message {
 		return message{headers: table("event", orderEvent(i), "tenant", nth(i, "acme", "globex")), body: fmt.Append([]byte{0}, i)}
+	})
+}
+
+func TestNarrowListAddsNothingWhereTimesTellRowsApart(t *testing.T) {
+	withAmount := func(i int) message {
+		headers := table("event", orderEvent(i), "tenant", nth(i, "acme", "globex"), "zone", nth(i/2, "eu", "us"), "amount", fmt.Sprint(i))
+		return message{headers: headers, body: fmt.Appendf(nil, `{"reference":"ORD-%d"}`, i)}
+	}
+	wantNarrowColumns(t, "/", "event zone", withAmount)
+	wantNarrowColumns(t, withoutTimes, "event amount", withAmount)
+}
+
+func TestNarrowListShowsOneColumnLessInsteadOfCutting(t *testing.T) {
+	wantNarrowColumns(t, "/", "event", func(i int) message {
+		return message{headers: table("event", nth(i, "subscription.renewed", "paid"), "tenant", nth(i/2, "cyberdyne-systems-eu", "acme"))}
 	})
 }

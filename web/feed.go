@@ -19,6 +19,7 @@ import (
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/internal/acting"
 	"github.com/headerglass/headerglass/web/internal/api"
+	"github.com/headerglass/headerglass/web/internal/listwidth"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/live"
 	"github.com/headerglass/headerglass/web/sources"
@@ -71,7 +72,7 @@ func (s *Server) serveFeed(w http.ResponseWriter, r *http.Request) error {
 	defer s.parts.close(page)
 	drawn := page.req
 	drawn.Telling = req.Telling
-	layout := layoutOf(&drawn, nil)
+	layout := layoutOf(r.Context(), &drawn, listwidth.Frame{}, nil)
 	checkboxes := s.mayAct(r)
 	in := s.gate.Still(r)
 	stream := live.Stream{

@@ -67,7 +67,7 @@ func TestBrowserArrivalsThatDifferLookDifferent(t *testing.T) {
 func TestBrowserLongNamesAndValuesStayLegible(t *testing.T) {
 	const trace = "java.lang.IllegalStateException: no\n\tat shop.Listener.on(Listener.java:42)\r\n\tat shop.Main.run(Main.java:7)\n"
 	f := fixtureWith(t, []message{{headers: table(
-		"NServiceBus.ConversationId", "6f1c2d0e-8c1b-4d3e-9a53-ff7e0d2a91aa", "x-retry-count", "1",
+		"NServiceBusTransport.ConversationId", "6f1c2d0e-8c1b-4d3e-9a53-ff7e0d2a91aa", "x-retry-count", "1",
 		"short", trace, "long", strings.Repeat(trace, 8),
 	)}})
 	ctx := openOnLaptop(t, f, "/")

@@ -74,7 +74,7 @@ func (s *Server) serveOnward(w http.ResponseWriter, r *http.Request) error {
 	}
 	p := listing.Page{Frame: s.frame(&req), Bar: listing.QueryBar{Query: req.Q}}
 	page := fitting{view: req.View, gaps: p.Broker.Gaps, links: p.Links, list: listing.List{Sourced: req.Together, Checkboxes: s.mayAct(r)}}
-	shown, rows, err := page.fit(r.Context(), found.Messages, req, layoutOf(&req, found.Messages))
+	shown, rows, err := page.fit(r.Context(), found.Messages, req, layoutOf(r.Context(), &req, page.frame, found.Messages))
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/web/internal/acting"
+	"github.com/headerglass/headerglass/web/internal/listwidth"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/preview"
 	"github.com/headerglass/headerglass/web/sources"
@@ -49,7 +50,7 @@ func (f fitting) fetch(ctx context.Context, req *params.Request) (w listWindow, 
 	if w.found, err = req.View.Run(ctx, req.Query); err != nil {
 		return w, err
 	}
-	w.layout = layoutOf(req, w.found.Messages)
+	w.layout = layoutOf(ctx, req, f.frame, w.found.Messages)
 	w.shown, w.rows, err = f.fit(ctx, w.found.Messages, *req, w.layout)
 	return w, err
 }
@@ -97,6 +98,7 @@ type fitting struct {
 	view  sources.View
 	gaps  []source.Gap
 	links address.Links
+	frame listwidth.Frame
 	list  listing.List // what it says about its rows
 	// steps tells a story of its messages, the oldest first; nil: they are in the usual order.
 	steps func([]archive.Message, []listing.Row)

@@ -9,6 +9,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/web/action"
+	"github.com/headerglass/headerglass/web/internal/listwidth"
 	"github.com/headerglass/headerglass/web/internal/params"
 	"github.com/headerglass/headerglass/web/internal/preview"
 	"github.com/headerglass/headerglass/web/sources"
@@ -23,7 +24,7 @@ func planRows(ctx context.Context, req *params.Request, j *action.Job) templ.Com
 	// The URL may not name the list's columns. A few rows differ in little, so the newest stored messages help to find them.
 	newest, _ := req.View.Run(ctx, sources.Query{Limit: preview.SampleSize})
 	sample := slices.Concat(j.Rows, newest.Messages)
-	layout := layoutOf(req, sample[:min(len(sample), preview.SampleSize)])
+	layout := layoutOf(ctx, req, listwidth.Frame{}, sample[:min(len(sample), preview.SampleSize)])
 	layout.Columns = slices.DeleteFunc(layout.Columns, func(c preview.Column) bool { return c.NarrowOnly })
 
 	list := listing.List{Columns: columns(layout, req), Sourced: len(j.From) > 1}

@@ -64,7 +64,7 @@ func TestBrowserColumnsFollowTheFirstArrivals(t *testing.T) {
 	browsertest.Axe(t, ctx, "the list")
 
 	resize(390)
-	do(columns("__TypeId__ $body"))
+	do(columns("__TypeId__ tenant"))
 
 	resize(1280)
 	do(chromedp.WaitReady("#keys [href*='cols=region']"))

@@ -103,6 +103,7 @@ func markedText(cell *html.Node) (shown string) {
 func TestAutomaticColumns(t *testing.T) {
 	testtier.Long(t)
 	const spring = `__TypeId__=…OrderPlaced | $routing_key=order.placed | tenant=acme | app-version=2.3.1 | $body={"order":"ORD-0"}`
+	springWith := func(cell string) string { return strings.Replace(spring, "$body", cell+" | $body", 1) }
 	identical := func(int) message { return message{key: "k", headers: table("v", "2"), body: []byte{0, 1}} }
 	lateMatch := func(i int) message {
 		return message{body: fmt.Appendf(nil, "%sConnection <refused> %d", strings.Repeat("é ", 900), i)}
@@ -117,6 +118,9 @@ func TestAutomaticColumns(t *testing.T) {
 	}
 	uneven := func(i int) message {
 		return message{headers: table("task", "shop.tasks."+nth(i, "add", "resize_image"))}
+	}
+	lateNumber := func(i int) message {
+		return message{body: fmt.Appendf(nil, "{\n    \"orderReference\": \"ORD-2026-%d\"\n}", i)}
 	}
 	scattered := func(i int) message { return message{headers: table(nth(i, "a", "b"), generatedID(0))} }
 
@@ -133,16 +137,17 @@ func TestAutomaticColumns(t *testing.T) {
 		{"NServiceBus", nServiceBusMessage, "", "", `NServiceBus.EnclosedMessageTypes=…OrderPlaced… | $body={"Id":0}`},
 		{"several frameworks", mixed, "", "", "$anytype=shop.billing.tasks.charge"},
 		{"only constants", identical, "", "", "$routing_key=k | v=2"},
-		{"a key", springMessage, "region", "", "region=«eu» | " + spring},
+		{"a key", springMessage, "region", "", springWith("region=«eu»")},
 		{"an absent key", springMessage, "NOT voucher", "", spring},
 		{"one side of OR", identical, "v = '3' OR $routing_key = k", "", "v=2 | $routing_key=«k»"},
-		{"a pattern", springMessage, "region LIKE 'e%'", "", "region=«e»u | " + spring},
-		{"a search", springMessage, "anywhere('EU')", "", "region=«eu» | " + spring},
+		{"a pattern", springMessage, "region LIKE 'e%'", "", springWith("region=«e»u")},
+		{"a search", springMessage, "anywhere('EU')", "", springWith("region=«eu»")},
 		{"a search in bodies", lateMatch, "$body MATCHES '(?i)connection <'", "", "$body=…é é é «Connection <»refused> 0"},
 		{"a search in several headers", scattered, "anywhere('4f00')", "", "$match=…08df63f9«4f00» (a)"},
 		{"a table", nested, "to", "", "to={country: DE}"},
 		{"a search in a table", nested, "anywhere('de')", "", `"to".country=«DE»`},
 		{"the user's choice", springMessage, "", "&cols=region", `region=eu | $body={"order":"ORD-0"}`},
+		{"bodies that differ late", lateNumber, "", "", `$body={ "orderReference": "ORD-2026-0" }`},
 		{"an earlier choice", springMessage, "", "&telling=tenant&telling=__TypeId__%091%09org.other.", "tenant=acme | " +
 			"__TypeId__=com.example.shop.events.OrderPlaced"},
 	} {

@@ -151,5 +151,5 @@ func (s *Server) listWithoutMessage(r *http.Request, req *params.Request) string
 	if err == nil && req.Query.Filter.Match(m, req.DialectOf(m), new(query.Scratch)) == query.Yes {
 		return ""
 	}
-	return s.links(req).Latest()
+	return s.links(req).Newest()
 }

@@ -16,7 +16,7 @@ func TestTimesInColumns(t *testing.T) {
 	f := newFixture(t)
 	f.add(message{headers: []byte{0, 0, 0, 13, 3, 'd', 'u', 'e', 'T', 0, 0, 0, 0, 0x6a, 0xe8, 0x43, 0x42}})
 	f.get("/?cols=due&tz=Asia/Kolkata").want(http.StatusOK).
-		wantText(`<time datetime="2026-11-02T08:01:06Z"><span class="day" hidden>2026-11-02 </span>13:31:06</time>`)
+		wantText(`<time datetime="2026-11-02T08:01:06Z"><span class="day" hidden><span class="year">2026-</span>11-02 </span>13:31:06</time>`)
 }
 
 // The list may be about the time that messages were sent or died at: its column, its range and its
@@ -38,7 +38,7 @@ func TestTimesThatMessagesSay(t *testing.T) {
 	if got := strings.Join(page.rows(), " "); got != "3 2" {
 		t.Errorf("sent in the range: %s, want 3 2", got)
 	}
-	page.wantText("2026-01-05 </span>12:00:00</time>", "2 matching messages from 10:00:00 to")
+	page.wantText("2026-</span>01-05 </span>12:00:00</time>", "2 matching messages from 10:00:00 to")
 	f.get("/?time=sent").want(http.StatusOK).wantText("3 arrivals from 10:00:00 to")
 	f.get("/?time=never").want(http.StatusBadRequest)
 	// An age is counted from now, and what was said of an earlier range goes.

@@ -21,7 +21,7 @@ func (l Links) editsOfLongFilter() func(filter string) string {
 	spelled := l.Filters()
 	current := l.State.Q
 
-	s := l.State.fromStart()
+	s := l.firstPage()
 	s.Q = ""
 	s.Damaged = false
 	keyed := l.around(l.list(PathList), s, "filter")

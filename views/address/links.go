@@ -132,6 +132,13 @@ func (l Links) firstPage() State {
 	return s
 }
 
+// samePage is the state of the page of the list that is shown, with the same columns.
+func (l Links) samePage() State {
+	s := l.State.inList()
+	s.Layout = cmp.Or(l.Layout, l.State.Layout)
+	return s
+}
+
 // Newest is Latest with the columns that are shown.
 func (l Links) Newest() string { return l.url(l.list(PathList), l.firstPage()) }
 
@@ -156,9 +163,9 @@ func (l Links) Filter(filter string) string {
 	return l.url(l.list(PathList), q)
 }
 
-// Filters is Filter for many short filters.
+// Filters is Filter for many short filters, with the columns that are shown.
 func (l Links) Filters() func(filter string) string {
-	s := l.State.fromStart()
+	s := l.firstPage()
 	s.Q, s.Damaged = "", false
 	return l.around(l.list(PathList), s, "q")
 }
@@ -203,12 +210,12 @@ func (l Links) And(condition string) string { return l.Ands()(condition) }
 // Ands is And for many conditions.
 func (l Links) Ands() func(condition string) string {
 	if IsLong(l.State.Q) {
-		q := l.State.fromStart()
+		q := l.firstPage()
 		q.And, q.Damaged = "", false
 		return l.around(l.list(PathList), q, "and")
 	}
 	conjoin := query.Conjoiner(l.State.Q)
-	q := l.State.fromStart()
+	q := l.firstPage()
 	q.Q, q.Damaged = "", false
 	under := l.around(l.list(PathList), q, "q")
 	return func(condition string) string { return under(conjoin(condition)) }
@@ -241,6 +248,7 @@ func (l Links) Between(from, to time.Time) string {
 // stay is the path and the state of the current page, the opened message included. It is not a page
 // without a list.
 func (l Links) stay() (string, State) {
+	l.State.Layout = cmp.Or(l.Layout, l.State.Layout)
 	if l.Open == (Key{}) {
 		return l.list(PathList), l.State.inList()
 	}
@@ -355,6 +363,7 @@ func (l Links) Form(k Key) string {
 // the page's state without what the form asks for.
 func (l Links) HiddenFields(without ...string) [][2]string {
 	l.State.All = l.Open.Source != "" && l.Source == ""
+	l.State.Layout = cmp.Or(l.Layout, l.State.Layout)
 	fields := l.State.HiddenFields(without...)
 	pasted, err := url.ParseQuery(l.Pasted)
 	if err != nil {
@@ -371,15 +380,15 @@ func (l Links) HiddenFields(without ...string) [][2]string {
 // FilterFields are those that the filter's form carries along. It asks for the filter and the time
 // range, and leads to the newest page.
 func (l Links) FilterFields() [][2]string {
-	return l.State.fromStart().HiddenFields("q", "filter", "and", "from", "to", "time", "damaged")
+	return l.firstPage().HiddenFields("q", "filter", "and", "from", "to", "time", "damaged")
 }
 
 // FindFields are those that the form which looks for a name carries along.
-func (l Links) FindFields() [][2]string { return l.State.inList().HiddenFields("find") }
+func (l Links) FindFields() [][2]string { return l.samePage().HiddenFields("find") }
 
 // Finding is the list with the names in its panel that contain a text.
 func (l Links) Finding(text string) string {
-	s := l.State.inList()
+	s := l.samePage()
 	s.Find = text
 	return l.url(l.list(PathList), s)
 }

@@ -21,12 +21,12 @@ type Column struct {
 	Tags []byte // the types of its values
 	// Automatic is set if the user has not chosen the column, and Required if it cannot be removed either.
 	Automatic, Required bool
-	// Rank orders the columns by importance, from 0. A narrow list keeps the lowest.
+	// Rank says how wide a list must be to show the column, from 0. A narrow list keeps the lowest.
 	Rank int
 	// NarrowOnly is set for a column that stands in for those that a narrow list hides.
 	NarrowOnly bool
 	// Width is what the column needs, in steps of four letters, and LaptopWidth is what it gets in a window of
-	// 1280 pixels. See [Page.SetWidths].
+	// 1280 pixels.
 	Width, LaptopWidth int
 }
 
@@ -43,9 +43,10 @@ const (
 	// longCell is the length from which a cell may be truncated, and therefore has a tooltip.
 	longCell = 24
 
-	// Columns below alwaysShown fit any list. The style sheet knows ranks up to maxRank.
+	// Columns below alwaysShown fit any list, and those up to laptopRank a laptop's. The style sheet knows ranks up to maxRank.
 	alwaysShown = 2
-	maxRank     = 5
+	laptopRank  = 7
+	maxRank     = 9
 )
 
 func (c *Column) label() string {

@@ -15,83 +15,30 @@ const (
 	maxSteps    = 14
 	// maxAutomaticSteps keeps one long value from displacing the other columns.
 	maxAutomaticSteps = 9
-	// minCutSteps is the width below which cutting values makes them useless, so that the list scrolls sideways instead.
-	minCutSteps = 3
 	// badgeLetters is the width of a type's badge.
 	badgeLetters = 3
 	// fewColumns can share a list that is narrower than a laptop's.
 	fewColumns = 4
 )
 
-// In pixels, as in rows.css. The laptop's list is that of a window of 1280.
+// In pixels, as in rows.css. The laptop's list is that of a window of 1280, without its scrollbar.
 const (
-	laptopList    = 1060
+	laptopList    = 1008
 	stepWidth     = 29
 	cellPadding   = 18
 	clockWidth    = 118
 	dateWidth     = 44
 	marksWidth    = 62
-	goodBodyWidth = 190
+	checkboxWidth = 32
 	minBodyWidth  = 96
 )
 
-// SetWidths sets the Width and LaptopWidth of the list's columns.
-//
-// A column that has them from the previous page never shrinks: the list scrolls sideways instead. It grows only if it
-// is not to the left of the sort key, whose heading must stay under the pointer.
+// SetWidths gives each of the list's columns that has no Width one that fits its heading and its cells.
 func (p *Page) SetWidths() {
-	var added, mayGrow []*Column
 	for i := range p.List.Columns {
-		c := &p.List.Columns[i]
-		if c.Path == p.Links.State.Sort.Path {
-			mayGrow = slices.Clone(added)
-		}
-		if c.Path == bodyPath {
-			continue
-		}
-
-		if c.Width == 0 {
+		if c := &p.List.Columns[i]; c.Path != bodyPath && c.Width == 0 {
 			c.Width = p.List.neededSteps(i)
 			c.LaptopWidth = c.Width
-			added = append(added, c)
-		}
-		mayGrow = append(mayGrow, c)
-	}
-
-	p.cutLongest(added)
-	p.grow(mayGrow)
-}
-
-// cutLongest narrows the widest of some columns to make room for the body. Short values thus stay whole.
-func (p *Page) cutLongest(columns []*Column) {
-	mostSpare := p.spareWidth()
-	for _, c := range columns {
-		if !c.NarrowOnly {
-			mostSpare += max(c.LaptopWidth-minCutSteps, 0) * stepWidth
-		}
-	}
-	if mostSpare < p.forBody(minBodyWidth) {
-		return // the list scrolls sideways anyway
-	}
-
-	for limit := maxSteps - 1; limit >= minCutSteps && p.spareWidth() < p.forBody(goodBodyWidth); limit-- {
-		for _, c := range columns {
-			c.LaptopWidth = min(c.LaptopWidth, limit)
-		}
-	}
-}
-
-// grow widens some columns for longer values, as far as there is room.
-func (p *Page) grow(columns []*Column) {
-	for i := range p.List.Columns {
-		c := &p.List.Columns[i]
-		if !slices.Contains(columns, c) {
-			continue
-		}
-
-		c.Width = max(c.Width, p.List.neededSteps(i))
-		for c.LaptopWidth < c.Width && p.spareWidth()-stepWidth >= p.forBody(goodBodyWidth) {
-			c.LaptopWidth++
 		}
 	}
 }
@@ -110,12 +57,15 @@ func (p *Page) spareWidth() int {
 	if p.showsDates() {
 		width -= dateWidth
 	}
+	if p.List.Checkboxes {
+		width -= checkboxWidth
+	}
 	if p.List.Sourced {
 		width -= p.sourceSteps()*stepWidth + cellPadding
 	}
 
 	for _, c := range p.List.Columns {
-		if c.Path != bodyPath && !c.NarrowOnly {
+		if c.Path != bodyPath && !c.NarrowOnly && c.Rank <= laptopRank {
 			width -= c.LaptopWidth*stepWidth + cellPadding
 		}
 	}
@@ -133,8 +83,11 @@ func (p *Page) tableClass() string {
 	}
 
 	alwaysThere := slices.DeleteFunc(slices.Clone(p.List.Columns), func(c Column) bool { return c.Rank > alwaysShown })
-	if p.List.hasChosenColumns() && len(alwaysThere) > fewColumns {
-		classes = append(classes, "wide")
+	if p.List.hasChosenColumns() {
+		classes = append(classes, "own")
+		if len(alwaysThere) > fewColumns {
+			classes = append(classes, "wide")
+		}
 	}
 	return strings.Join(classes, " ")
 }

@@ -183,8 +183,9 @@ func mostDistinguishing(rows looks, candidates []*field) (best *field) {
 }
 
 func (l *Layout) addBeforeBody(c Column) {
+	last := len(l.Columns)
 	l.add(c)
-	if last := len(l.Columns) - 1; last > 0 && l.Columns[last-1].Path == bodyPath {
+	if last > 0 && last < len(l.Columns) && l.Columns[last-1].Path == bodyPath {
 		l.Columns[last-1], l.Columns[last] = l.Columns[last], l.Columns[last-1]
 	}
 }

@@ -16,7 +16,7 @@ const (
 	fewColumns = 3
 	// narrowColumns fit beside an open message.
 	narrowColumns = 2
-	// wideOnly is the first rank that only a wide list has room for.
+	// wideOnly is the first rank that only a wide terminal has room for.
 	wideOnly = 5
 	// maxPathBytes keeps the URL of the live feed short.
 	maxPathBytes = 300
@@ -70,15 +70,16 @@ func Choose(r Request, messages []archive.Message) *Layout {
 
 	l.findSharedParts(s)
 	l.numberRanks(s, body)
-	if r.OnPage {
-		l.fitNarrowList(s)
+	if r.Page != nil {
+		l.searchDigest = l.digestSearches()
+		l.fitPage(s, messages)
 	}
 	return l
 }
 
 // addException shows what a list of failures has failed with, even if that tells no rows apart.
 func (l *Layout) addException(s *sample) {
-	if !l.request.OnPage || 2*s.read(failureReasonPath).rows <= len(s.messages) {
+	if l.request.Page == nil || 2*s.read(failureReasonPath).rows <= len(s.messages) {
 		return
 	}
 
@@ -97,18 +98,24 @@ func (l *Layout) addSortKey() {
 }
 
 // needsColumn reports whether a path is not shown anyway.
-func (l *Layout) needsColumn(path string) bool {
+func (l *Layout) needsColumn(path string) bool { return mayBeColumn(path) && l.ChosenIndex(path) < 0 }
+
+func mayBeColumn(path string) bool {
 	shown := []string{"", bodyPath, "$received", "$time", "$source", "$headers", "$failure.cause", "$left"}
-	return len(path) <= maxPathBytes && !slices.Contains(shown, path) && l.ChosenIndex(path) < 0
+	return len(path) <= maxPathBytes && !slices.Contains(shown, path)
 }
 
+// addFilterKeys leaves out a field that no row has, unless a click on one of its values may come next.
 func (l *Layout) addFilterKeys(s *sample) {
+	expectsValues := len(s.messages) == 0 || (l.request.Page != nil && l.request.Page.OffersValues)
+	keys := l.filterKeys()
+
 	for _, path := range l.highlighter.Operands() {
 		if len(l.Columns) == maxFilterColumns {
 			return
 		}
-		if l.needsColumn(path) && (len(s.messages) == 0 || s.read(path).exists) {
-			l.add(Column{Path: path, Required: true})
+		if l.needsColumn(path) && (expectsValues || s.read(path).exists) {
+			l.add(Column{Path: path, Required: true, Filtered: slices.Contains(keys, path), origin: fromFirstFilter})
 		}
 	}
 }
@@ -128,9 +135,9 @@ func (l *Layout) addSearchResult(s *sample) {
 	}
 
 	if len(paths) > 1 || len(s.messages) == 0 {
-		l.add(Column{Path: matchPath, Required: true})
+		l.add(Column{Path: matchPath, Required: true, origin: fromFirstFilter})
 	} else if len(paths) == 1 && l.needsColumn(paths[0]) {
-		l.add(Column{Path: paths[0], Required: true})
+		l.add(Column{Path: paths[0], Required: true, origin: fromFirstFilter})
 	}
 }
 
@@ -232,9 +239,6 @@ func (l *Layout) numberRanks(s *sample, body bodySummary) {
 	for rank, c := range byRank {
 		if c.Rank == rankRareTie && rank > fewColumns {
 			rank += wideOnly // it would squeeze every row for the sake of a few
-		}
-		if l.ChosenIndex(c.Path) >= 0 {
-			rank = min(rank, narrowColumns) // only the narrowest list hides what the user has chosen
 		}
 		c.Rank = rank
 	}

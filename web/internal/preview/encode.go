@@ -1,18 +1,21 @@
 package preview
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
 	"strconv"
 	"strings"
+
+	"github.com/headerglass/headerglass/web/internal/listwidth"
 )
 
 const (
 	// maxEncoded limits the columns that a URL can ask for.
 	maxEncoded = 24
-	// maxEncodedWidth limits the widths likewise.
-	maxEncodedWidth = 64
+	// maxEncodedNumber limits their ranks and widths likewise.
+	maxEncodedNumber = 64
 	// digestBytes is how much of a hash identifies a shared part.
 	digestBytes = 6
 )
@@ -31,6 +34,10 @@ const (
 	encodedWidth
 	encodedLaptopWidth
 	encodedLead
+	encodedSize
+	encodedLeastWidth
+	encodedOrigin
+	encodedSearches // of the layout, in its first column
 	encodedFields
 )
 
@@ -38,6 +45,9 @@ const (
 const (
 	flagRequired   = "r"
 	flagNarrowOnly = "n"
+	flagFiltered   = "f"
+	flagDisplaced  = "d"
+	flagHasReserve = "o"
 )
 
 // Encode returns a text for each column, with which later rows get the same layout.
@@ -53,20 +63,36 @@ func (l *Layout) Encode() []string {
 		if c.keepsEnd {
 			fields[encodedKeepsEnd] = "1"
 		}
-		if c.Required {
-			fields[encodedFlags] += flagRequired
-		}
-		if c.NarrowOnly {
-			fields[encodedFlags] += flagNarrowOnly
-		}
+		fields[encodedFlags] = c.flags()
 		fields[encodedTags] = hex.EncodeToString(c.Tags)
 		fields[encodedWidth] = strconv.Itoa(c.Width)
 		fields[encodedLaptopWidth] = strconv.Itoa(c.LaptopWidth)
 		fields[encodedLead] = l.encodePart(c.lead)
+		fields[encodedSize] = strconv.Itoa(int(c.Size))
+		fields[encodedLeastWidth] = strconv.Itoa(c.leastWidth)
+		fields[encodedOrigin] = strconv.Itoa(int(c.origin))
+		if i == 0 {
+			fields[encodedSearches] = l.searchDigest
+		}
 
 		texts[i] = strings.TrimRight(strings.Join(fields[:], "\t"), "\t")
 	}
 	return texts
+}
+
+func (c *Column) flags() (letters string) {
+	for _, flag := range []struct {
+		letter string
+		isSet  bool
+	}{
+		{flagRequired, c.Required}, {flagNarrowOnly, c.NarrowOnly}, {flagFiltered, c.Filtered},
+		{flagDisplaced, c.isDisplaced}, {flagHasReserve, c.hasReserve},
+	} {
+		if flag.isSet {
+			letters += flag.letter
+		}
+	}
+	return letters
 }
 
 // Decode reverses Encode. It also accepts bare paths, and skips invalid ones.
@@ -84,22 +110,31 @@ func decode(r Request, texts []string) *Layout {
 		var fields [encodedFields]string
 		copy(fields[:], strings.Split(text, "\t"))
 
-		rank, _ := strconv.Atoi(fields[encodedRank]) // a bare path has rank 0
-		width, _ := strconv.Atoi(fields[encodedWidth])
-		laptopWidth, _ := strconv.Atoi(fields[encodedLaptopWidth])
+		number := func(field int) int {
+			n, _ := strconv.Atoi(fields[field]) // a bare path has zeros
+			return min(max(n, 0), maxEncodedNumber)
+		}
 		tags, _ := hex.DecodeString(fields[encodedTags])
+		l.searchDigest = cmp.Or(l.searchDigest, fields[encodedSearches])
+
 		l.add(Column{
 			Path:        fields[encodedPath],
-			Rank:        rank,
+			Rank:        number(encodedRank),
 			prefix:      l.decodePart(fields[encodedPrefix], fields[encodedPlainPrefix]),
 			suffix:      l.decodePart(fields[encodedSuffix], fields[encodedPlainSuffix]),
 			keepsEnd:    fields[encodedKeepsEnd] != "",
 			lead:        l.decodePart(fields[encodedLead], ""),
 			Required:    strings.Contains(fields[encodedFlags], flagRequired),
 			NarrowOnly:  strings.Contains(fields[encodedFlags], flagNarrowOnly),
+			Filtered:    strings.Contains(fields[encodedFlags], flagFiltered),
+			isDisplaced: strings.Contains(fields[encodedFlags], flagDisplaced),
+			hasReserve:  strings.Contains(fields[encodedFlags], flagHasReserve),
 			Tags:        tags,
-			Width:       min(max(width, 0), maxEncodedWidth),
-			LaptopWidth: min(max(laptopWidth, 0), maxEncodedWidth),
+			Size:        listwidth.Size(number(encodedSize)),
+			Width:       number(encodedWidth),
+			LaptopWidth: number(encodedLaptopWidth),
+			leastWidth:  number(encodedLeastWidth),
+			origin:      origin(number(encodedOrigin)),
 		})
 	}
 	return l

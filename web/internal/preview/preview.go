@@ -7,6 +7,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/query"
+	"github.com/headerglass/headerglass/web/internal/listwidth"
 )
 
 const (
@@ -29,8 +30,8 @@ type Request struct {
 	DialectOf func(archive.Message) *fieldtable.Dialect
 	// Secret keys the digests in an encoded layout, so that nobody can test a guess against them.
 	Secret string
-	// OnPage is set for a list in a browser, which gets narrow when a message is opened.
-	OnPage bool
+	// Page is nil unless the list is in a browser.
+	Page *Page
 }
 
 // Column is one column of a list.
@@ -40,13 +41,26 @@ type Column struct {
 	Rank int
 	// Required is set if the user cannot remove the column, such as the body or a filter's key.
 	Required bool
+	// Filtered is set if the filter names the column's field.
+	Filtered bool
 	// Operand is nil for a column whose field differs by message.
 	Operand *query.Operand
 	// NarrowOnly is set for a column that stands in for those that a narrow list hides.
 	NarrowOnly bool
-	// Tags are the wire types of the values, and the widths are in the page's units. The caller sets them, and Encode keeps them.
-	Tags               []byte
+	// Tags are the wire types of the values. The caller sets them, and Encode keeps them.
+	Tags []byte
+	// Size is the narrowest list of a page that shows the column.
+	Size listwidth.Size
+	// Width is what the values need, in steps, and LaptopWidth what they get in a window of 1280 pixels.
 	Width, LaptopWidth int
+
+	// leastWidth is what the short values need.
+	leastWidth int
+	// hasReserve is set if the widths also suit [Page.Others].
+	hasReserve bool
+	// isDisplaced is set while a filter's column has the place of this one.
+	isDisplaced bool
+	origin      origin
 
 	// prefix and suffix are what all values of the sample share.
 	prefix, suffix sharedPart
@@ -66,6 +80,8 @@ type Layout struct {
 	types       []Column // that the column anyTypePath merges
 	// decodesBody is set if the user has asked for the body. Otherwise no row decompresses it.
 	decodesBody bool
+	// searchDigest identifies the searches under which the columns were chosen.
+	searchDigest string
 }
 
 func newLayout(r Request) *Layout {
@@ -83,8 +99,14 @@ func (l *Layout) ChosenIndex(path string) int {
 	return slices.IndexFunc(l.request.Chosen, func(o *query.Operand) bool { return o.String() == path })
 }
 
-func (l *Layout) has(path string) bool {
-	return slices.ContainsFunc(l.Columns, func(c Column) bool { return c.Path == path })
+func (l *Layout) has(path string) bool { return l.column(path) != nil }
+
+// column returns nil if there is none. The pointer is valid until a column is added or removed.
+func (l *Layout) column(path string) *Column {
+	if i := slices.IndexFunc(l.Columns, func(c Column) bool { return c.Path == path }); i >= 0 {
+		return &l.Columns[i]
+	}
+	return nil
 }
 
 // add appends a column, unless its path is invalid or already there.

@@ -22,11 +22,17 @@ type sample struct {
 	messages []archive.Message
 	fields   map[string]*field // by path
 	scratch  query.Scratch
+
+	// These cache the results of cellsOf, countLooks and others.
+	cells         map[string][]Cell
+	times         []string
+	otherMessages []archive.Message
+	hasOthers     bool
 }
 
 // newSample takes the first messages, which are those in view.
 func newSample(l *Layout, messages []archive.Message) *sample {
-	return &sample{layout: l, messages: messages[:min(len(messages), SampleSize)], fields: map[string]*field{}}
+	return &sample{layout: l, messages: messages[:min(len(messages), SampleSize)], fields: map[string]*field{}, cells: map[string][]Cell{}}
 }
 
 // read returns the values at a path. An invalid path has none.

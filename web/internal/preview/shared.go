@@ -118,10 +118,33 @@ func (s *sample) sharedByBodies() string {
 
 	common := string(first[:shared])
 	prefix := throughLast(common, ",{[<\n") // so that the value that differs keeps its name
+	if s.layout.request.Page != nil {
+		return legibleBodyPrefix(common, prefix)
+	}
 	if len(common)-len(prefix) >= minSharedBody {
 		prefix = throughLast(common, separators)
 	}
 	return prefix
+}
+
+// legibleBodyPrefix returns as little of what all bodies share as lets a page show where they differ.
+// An end such as …79" } says nothing without its field's name, or at least the start of its value.
+func legibleBodyPrefix(common, beforeName string) string {
+	if len(oneLine(common)) < minSharedBody {
+		return ""
+	}
+
+	isJustOpening := strings.Trim(beforeName, "{[< \t\r\n") == ""
+	if isJustOpening {
+		beforeName = ""
+	}
+
+	for _, prefix := range []string{beforeName, throughLast(common, `">`)} {
+		if len(oneLine(common[len(prefix):])) <= maxColumnWidth {
+			return prefix
+		}
+	}
+	return throughLast(common, separators)
 }
 
 func commonLength[T string | []byte](a, b T) (n int) {
