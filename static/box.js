@@ -1,6 +1,6 @@
 // @ts-check
 // A search box shows the filter that is applied, unless it is marked as holding a draft.
-import { $$, on } from "./dom.js";
+import { $, $$, on } from "./dom.js";
 
 const boxes = ".q input[type=search]";
 
@@ -27,6 +27,13 @@ function clear(box) {
 }
 
 on("input", boxes, (_, box) => markDraft(box));
+
+on("click", "#q-clear", (event) => {
+  event.preventDefault();
+  const box = $("#q");
+  if (box.defaultValue) clear(box);
+  else revert(box);
+});
 
 // The browser's × is the only input that has no inputType.
 on("input", "input[type=search]:not(.among *)", (event, box) => {

@@ -200,14 +200,10 @@ func (w *randomWalk) clearBox() string {
 	return "click the box's ×"
 }
 
-// clickCross clicks the browser's own button that empties the search box.
+// clickCross clicks the button that empties the search box.
 func (p *newcomer) clickCross() {
 	p.t.Helper()
-	do(p.t, p.ctx, "click the ×", browsertest.ClickElement(`(() => {
-		const element = document.querySelector("#q");
-		const { right, top, height } = element.getBoundingClientRect();
-		return { element, x: right - parseFloat(getComputedStyle(element).paddingRight) - 7, y: top + height / 2 };
-	})()`))
+	do(p.t, p.ctx, "click the ×", browsertest.Click("#q-clear"))
 }
 
 func (w *randomWalk) typeInBox() string {
