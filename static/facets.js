@@ -109,12 +109,18 @@ function showOpenValues() {
   if (top > sidebar.clientHeight) sidebar.scrollTop = top - sidebar.clientHeight / 3;
 }
 
+/**
+ * A click beside a message leads to the list alone if the message does not match the new filter.
+ * @param {string} path
+ */
+const listOf = (path) => path.replace(/m\/\d+$/, "");
+
 function returnToSpot() {
   /** @type {Spot | null} */
   const spot = JSON.parse(sessionStorage.getItem(storageKey) ?? "null");
   sessionStorage.removeItem(storageKey);
   const name = spot?.name && findLine(spot.name, sidebar);
-  if (!spot || !name || spot.path !== location.pathname) return showOpenValues();
+  if (!spot || !name || listOf(spot.path) !== listOf(location.pathname)) return showOpenValues();
 
   if (spot.pointed || spot.focus) {
     held = name;

@@ -45,7 +45,7 @@ func (s *Server) serveMessage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if to := cmp.Or(urlOfFilter(r, &req), s.listWithoutMessage(r, &req)); to != "" {
+	if to := cmp.Or(urlOfFilter(r, &req), s.listWithoutMessage(r, &req), urlAfterClicks(r, &req)); to != "" {
 		redirect(w, to)
 		return nil
 	}
