@@ -8,6 +8,8 @@ import { $, root } from "./dom.js";
 const feed = $("#live");
 const messagePath = /m\/\d+$/;
 
+const isBesideMessage = () => root.dataset.view === "message" && messagePath.test(location.pathname);
+
 /**
  * @param {Element} control a link or a form
  * @param {URLSearchParams | FormData} fields
@@ -15,7 +17,7 @@ const messagePath = /m\/\d+$/;
  */
 function keepView(control, fields) {
   if (feed?.dataset.layout) fields.set("layout", feed.dataset.layout);
-  if (!control.closest("#keys") || root.dataset.view !== "message" || !messagePath.test(location.pathname)) return false;
+  if (!control.closest("#keys") || !isBesideMessage()) return false;
 
   const here = new URLSearchParams(location.search);
   for (const name of ["all", "tab", "lang", "order"]) {
@@ -52,14 +54,19 @@ function followLink(event) {
 }
 
 /** @param {FormDataEvent} event */
-function sendForm({ target, formData }) {
-  const form = /** @type {HTMLFormElement} */ (target);
-  if (!form.matches("#filter, #keys form")) return;
+function completeForm({ target, formData }) {
+  if (target instanceof Element && target.matches("#filter, #keys form")) keepView(target, formData);
+}
 
-  if (keepView(form, formData)) form.action = location.pathname;
-  else if (messagePath.test(new URL(form.action).pathname) && root.dataset.view === "list") form.action = location.pathname;
+/** @param {Event} event */
+function aimForm({ target: form }) {
+  if (!(form instanceof HTMLFormElement) || !form.closest("#keys")) return;
+
+  const url = new URL(form.action);
+  if (isBesideMessage() || messagePath.test(url.pathname)) form.action = location.pathname + url.hash;
 }
 
 // These run first, so that the other handlers see the finished URL.
 document.addEventListener("click", followLink, { capture: true });
-document.addEventListener("formdata", sendForm, { capture: true });
+document.addEventListener("submit", aimForm, { capture: true });
+document.addEventListener("formdata", completeForm, { capture: true });

@@ -153,6 +153,12 @@ func checkSidebarBesideAMessage(p *newcomer, c ordinaryCase) {
 	if got, want := pathsOf(p.shownColumns()), pathsOf(columns); !slices.Equal(got, want) {
 		p.t.Errorf("after a click in the sidebar the columns are %q, want %q", got, want)
 	}
+
+	// The message has one of these values at most, and stays open only while it matches.
+	for i := range 2 {
+		p.clickValue(i)
+		p.awaitTrue("an open message is in the list", `!document.querySelector("#inspector article") || !!document.querySelector("#rows .sel")`)
+	}
 }
 
 func checkSidebarInANarrowWindow(p *newcomer, c ordinaryCase) {
@@ -294,7 +300,7 @@ func (p *newcomer) typeFilter(filter string) {
 }
 
 // valueLinks is a script for the links of the values that were opened last.
-const valueLinks = `document.querySelectorAll("#facet li a.has")`
+const valueLinks = `document.querySelectorAll("#facet [data-is] > a.has")`
 
 func (p *newcomer) openValues(header string) {
 	p.t.Helper()
