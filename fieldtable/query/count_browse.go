@@ -1,6 +1,7 @@
 package query
 
 import (
+	"bytes"
 	"hash/maphash"
 
 	"github.com/headerglass/headerglass/fieldtable"
@@ -25,11 +26,10 @@ type valueBrowser struct {
 	finder  *finder // nil without a search
 	numbers extent
 
-	// inMessage has the hashes of the keys of one message, for an operand with [*].
-	inMessage map[uint64]bool
-	seed      maphash.Seed
-	// lastFields are the entries of the previous value's fields. The next one mostly has the same, which saves the look-ups.
-	lastFields []*heavy.Entry[struct{}]
+	// inMessage makes a count under [*] the number of messages, also where one has a value in several elements.
+	inMessage keySet
+	// lastFields are the previous value's fields. The next one mostly has the same, which saves the look-ups.
+	lastFields []countedField
 	field      int    // the index in lastFields
 	text       []byte // scratch
 	// redacted is the message, if a part of the current value was removed from it.
@@ -45,10 +45,6 @@ func (v *browsedValues) newBrowser() *valueBrowser {
 	if v.search != "" {
 		b.finder = new(newFoldingFinder(v.search))
 	}
-	if v.hasEach {
-		b.inMessage = map[uint64]bool{}
-		b.seed = maphash.MakeSeed()
-	}
 	return b
 }
 
@@ -58,43 +54,53 @@ func (v *browsedValues) add(b *valueBrowser) {
 	}
 }
 
-// browse is called for each value of the operand, before its keys are counted.
-func (c *facetCounter) browse(s *Scratch, d *datum, times uint64) {
-	if isFirstOfMessage := *c.n == 1; isFirstOfMessage && c.browser.inMessage != nil {
-		clear(c.browser.inMessage)
+// browse is called for each value of the operand, before its keys are counted. It reports whether the value is an array
+// that has nothing but tables, and so no element to count.
+func (c *facetCounter) browse(s *Scratch, d *datum, times uint64) (onlyTables bool) {
+	if isFirstOfMessage := *c.n == 1; isFirstOfMessage {
+		c.browser.inMessage.reset()
 	}
-	if d.value != nil && d.nested() {
-		c.browser.field = 0
-		c.browser.redacted = nil
-		if d.removed {
-			c.browser.redacted = &s.message
-		}
-		c.countFields(*d.value, 0, times)
+	if d.value == nil || !d.nested() {
+		return false
 	}
+
+	c.browser.field = 0
+	c.browser.redacted = nil
+	if d.removed {
+		c.browser.redacted = &s.message
+	}
+	return c.countFields(d.value, 0, times)
 }
 
-// countFields counts the names in a table, or in the tables of an array.
-func (c *facetCounter) countFields(v fieldtable.Value, depth byte, times uint64) {
+// countFields counts the names in a table, or in the tables of an array. Anything deeper than fieldtable.MaxDepth is read
+// as damage, which ends the recursion.
+func (c *facetCounter) countFields(v *fieldtable.Value, depth byte, times uint64) (onlyTables bool) {
 	if array, ok := v.Array(); ok {
+		onlyTables = len(v.Raw()) > 0
 		for scan := array.Scan(); scan.Next(); {
-			if element := scan.Value(); isContainer(&element) {
-				c.countFields(element, depth+1, times) // anything deeper than fieldtable.MaxDepth is read as damage
-			}
+			element := scan.Value()
+			onlyTables = isContainer(&element) && c.countFields(&element, depth+1, times) && onlyTables
 		}
-		return
+		return onlyTables
 	}
 
+	// A field's tag follows its name. Reading it from there is much cheaper than making its Value.
 	table, _ := v.Table()
-	for scan := table.Scan(); scan.Next(); {
-		if c.browser.admitsField(&scan) {
-			c.key = append(append(c.key[:0], scan.Name()...), keyField, 0, scan.Value().Tag(), depth)
-			c.addField(times)
+	scan := table.Scan()
+	raw, first := v.Raw(), scan.Offset()
+	for at := first; scan.Next(); at = scan.Offset() {
+		if name := scan.Name(); c.browser.admitsField(&scan) {
+			c.addField(name, [traitBytes]byte{keyField, 0, raw[at-first+1+len(name)], depth}, times)
 		}
 	}
+	return true
 }
 
 // admitsField leaves out what a search misses, and the asterisks that a redacted table has for names.
 func (b *valueBrowser) admitsField(scan *fieldtable.Scanner) bool {
+	if b.redacted == nil && b.finder == nil {
+		return true
+	}
 	if b.redacted != nil && isNameRedacted(b.redacted, new(scan.Field())) {
 		return false
 	}
@@ -104,20 +110,33 @@ func (b *valueBrowser) admitsField(scan *fieldtable.Scanner) bool {
 // rememberedFields bounds lastFields.
 const rememberedFields = 64
 
-func (c *facetCounter) addField(times uint64) {
+// countedField is a field with its entry, which is nil if the table does not keep it.
+type countedField struct {
+	name   string
+	traits [traitBytes]byte
+	entry  *heavy.Entry[struct{}]
+}
+
+func (c *facetCounter) addField(name []byte, traits [traitBytes]byte, times uint64) {
 	b := c.browser
 	i := b.field
 	b.field++
 	c.values += times
 
-	if i < len(b.lastFields) && b.lastFields[i] != nil && b.lastFields[i].Key == string(c.key) {
-		b.lastFields[i].Count += times
-		return
+	if i < len(b.lastFields) {
+		if last := &b.lastFields[i]; last.entry != nil && last.traits == traits && last.name == string(name) {
+			last.entry.Count += times
+			return
+		}
 	}
 
-	entry := c.table.Add(c.key, times)
+	c.key = append(append(c.key[:0], name...), traits[:]...)
+	counted := countedField{traits: traits, entry: c.table.Add(c.key, times)}
+	if counted.entry != nil {
+		counted.name = counted.entry.Key[:len(name)]
+	}
 	if i < rememberedFields {
-		b.lastFields = append(b.lastFields[:i], entry)
+		b.lastFields = append(b.lastFields[:i], counted)
 	}
 }
 
@@ -140,7 +159,7 @@ func (b *valueBrowser) admits(d *datum, key []byte) bool {
 		}
 		*flags |= keyMissed
 	}
-	return b.inMessage == nil || b.isNewInMessage(key)
+	return !b.of.hasEach || b.inMessage.add(key)
 }
 
 // searchedText returns all of a value as the sidebar shows it. keyText may be only its start.
@@ -156,12 +175,33 @@ func (b *valueBrowser) searchedText(d *datum, keyText []byte) []byte {
 	return b.text
 }
 
-// isNewInMessage makes a count the number of messages, also where one has a value in several elements.
-func (b *valueBrowser) isNewInMessage(key []byte) bool {
-	hash := maphash.Bytes(b.seed, key)
-	if b.inMessage[hash] {
-		return false
+// keySet has the keys of one message. Most have only one, which needs no hash.
+type keySet struct {
+	first  []byte
+	others map[uint64]bool
+	seed   maphash.Seed
+}
+
+func (s *keySet) reset() {
+	s.first = s.first[:0]
+	if len(s.others) > 0 {
+		clear(s.others)
 	}
-	b.inMessage[hash] = true
-	return true
+}
+
+// add reports whether the key is new.
+func (s *keySet) add(key []byte) bool {
+	if len(s.first) == 0 {
+		s.first = append(s.first, key...)
+		return true
+	}
+	if s.others == nil {
+		s.others = map[uint64]bool{}
+		s.seed = maphash.MakeSeed()
+	}
+
+	hash := maphash.Bytes(s.seed, key)
+	isNew := !s.others[hash] && !bytes.Equal(key, s.first)
+	s.others[hash] = true
+	return isNew
 }

@@ -174,10 +174,8 @@ func (c *facetCounter) count(s *Scratch, d *datum, times uint64) {
 	if d.value != nil {
 		c.tags[d.value.Tag()] += times
 	}
-	if c.browser != nil {
-		c.browse(s, d, times)
-	}
-	if d.isArray() && c.countElements(s, d, times) {
+	onlyTables := c.browser != nil && c.browse(s, d, times)
+	if !onlyTables && d.isArray() && c.countElements(s, d, times) {
 		return
 	}
 	c.key = c.appendValueKey(c.key[:0], s, d)
