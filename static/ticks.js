@@ -53,9 +53,16 @@ function load() {
   else location.assign(url);
 }
 
-function postpone() {
-  if (isLoading) stop();
+/** Cancelling a load also cancels the imports of this page, whose failures do not matter on a page that is about to go. */
+function cancelLoad() {
+  addEventListener("unhandledrejection", (event) => event.preventDefault());
+  undo.push(() => location.reload());
+  stop();
   isLoading = false;
+}
+
+function postpone() {
+  if (isLoading) cancelLoad();
   setTimer(true);
 }
 
