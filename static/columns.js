@@ -18,6 +18,9 @@ let chosenFor = Number(table.dataset.provisional);
 /** A pointer that happened to rest where the first rows appeared aims at nothing. */
 let pointed = chosenFor > 0;
 
+/** Whoever clicks through the values of a filter expects the same columns, whatever arrives. */
+const staysChosen = /[?&]layout=/.test(location.search) && /[?&](q|filter)=/.test(location.search);
+
 const rowCount = () => $$("[data-seq]", rows).length;
 const inUse = () => (pointed && table.matches(":hover")) || table.contains(document.activeElement);
 
@@ -58,7 +61,7 @@ async function chooseAgain(widens) {
 }
 
 async function watchArrivals() {
-  const due = table.hasAttribute("data-provisional") ? rowCount() !== chosenFor : twinArrived();
+  const due = table.hasAttribute("data-provisional") ? rowCount() !== chosenFor : !staysChosen && twinArrived();
   if (!inUse() && !$("#live[data-paused], #search") && (due || cutArrived())) {
     await chooseAgain(!due).catch(() => (chosenFor = rowCount())); // the next arrival tries again
   }

@@ -66,6 +66,25 @@ func TestOrdinaryQueuesAreLegible(t *testing.T) {
 	}
 }
 
+func TestTheDemosTenantsChangeNoColumn(t *testing.T) {
+	site := demo(t, "--single", "--rate", "50", "--messages", "0")
+	awaitStored(t, site, 200)
+
+	p := visit(t, site)
+	p.resize(1280)
+	p.loadList()
+	p.openValues("tenant")
+	p.clickValue(0)
+
+	first := p.shownColumns()
+	for i := range eval[int](t, p.ctx, valueLinks+".length") {
+		p.clickValue(i)
+		p.hasColumns(first)
+		p.cutsNoShortValue()
+	}
+	p.leave()
+}
+
 func checkColumnsStandStill(p *newcomer, c ordinaryCase) {
 	const clicks = 4
 
