@@ -43,7 +43,7 @@ const (
 	// longCell is the length from which a cell may be truncated, and therefore has a tooltip.
 	longCell = 24
 
-	// Columns below alwaysShown fit any list, and those up to laptopRank a laptop's. The style sheet knows ranks up to maxRank.
+	// Columns below alwaysShown fit any list, and those up to laptopRank a laptop's. No list shows one of maxRank.
 	alwaysShown = 2
 	laptopRank  = 7
 	maxRank     = 9

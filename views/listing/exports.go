@@ -76,7 +76,7 @@ func (p Page) shownPaths() (paths []string) {
 		paths = append(paths, clock)
 	}
 	for _, c := range p.List.Columns {
-		if !c.NarrowOnly {
+		if !c.NarrowOnly && c.Rank < maxRank {
 			paths = append(paths, c.Path)
 		}
 	}
