@@ -13,7 +13,8 @@ const leadEnds = `:="'>[{, `
 // breakNarrowTies changes the narrowest list only if its rows look alike, times included, as those of a burst do.
 // Its second place then goes to what tells them apart, which may be a field that the list has no column for.
 func (l *Layout) breakNarrowTies(s *sample) {
-	for _, limit := range []obscurity{readable, technical} {
+	// A column that is too wide for the second place takes the first, and may then need a partner itself.
+	for _, limit := range []obscurity{readable, readable, technical} {
 		shown := l.narrowest()
 		looks := l.countNarrowLooks(s, shown)
 		if rows := len(s.messages); len(shown) == 0 || looks >= rows-rows/twinShare {
@@ -42,18 +43,23 @@ func (l *Layout) countNarrowLooks(s *sample, columns []*Column) int {
 	})
 }
 
-// bestTieBreaker returns the first column that tells about the most rows apart, or nil if that is hardly more than looks.
+// bestTieBreaker returns the first column that tells about the most rows apart, or nil if that is no more than looks.
 func (l *Layout) bestTieBreaker(s *sample, first *Column, looks int, limit obscurity) *Column {
 	candidates := l.tieBreakerColumns(s, limit)
 	counts := make([]int, len(candidates))
 	most := looks
 	for i := range candidates {
-		counts[i] = l.countNarrowLooks(s, []*Column{first, &candidates[i]})
+		shown := []*Column{first, &candidates[i]}
+		if len(l.request.Chosen) == 0 && !l.fits(shown, listwidth.Narrowest) {
+			shown = shown[1:]
+		}
+
+		counts[i] = l.countNarrowLooks(s, shown)
 		most = max(most, counts[i])
 	}
 
 	for i, count := range counts {
-		if count >= most-most/twinShare && count > looks+looks/twinShare {
+		if count >= most-most/twinShare && count > looks {
 			return &candidates[i]
 		}
 	}
