@@ -102,7 +102,7 @@ func TestNarrowListPrefersReadableFieldsToIDs(t *testing.T) {
 				return message{headers: table("event", orderEvent(i)), props: textProperty("message_id", id(i)), body: body}
 			})
 			wantNarrowColumns(t, withoutTimes, "event $correlation_id", func(i int) message {
-				body := fmt.Appendf(nil, `{"transactionNumber":%q}`, id(i))
+				body := fmt.Appendf(nil, `{"paymentTransactionId":%q}`, id(i))
 				return message{headers: table("event", orderEvent(i)), props: textProperty("correlation_id", order(i)), body: body}
 			})
 		})

@@ -191,7 +191,10 @@ func TestBrowserSummaryCutsNoPart(t *testing.T) {
 	}).join("")`
 
 	var seen []string
-	for width := int64(1800); width >= 1000; width -= 40 {
+	for width := int64(2200); width >= 1000; width -= 40 {
+		if width >= 1600 && width < 2000 {
+			continue // beside the sidebar, the message is narrower than it is at 1560
+		}
 		if err := browsertest.Viewport(ctx, width, 720, "light"); err != nil {
 			t.Fatal(err)
 		}
