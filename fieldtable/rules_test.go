@@ -159,7 +159,7 @@ func checkRoom(t *testing.T, p pkg) {
 		"web/internal/durable":    {},
 		"web/internal/headeredit": {"fieldtable"},
 		"web/internal/stamps":     {"fieldtable/source"},
-		"web/internal/preview":    {"fieldtable", "fieldtable/printable", "web/internal/stamps"},
+		"web/internal/preview":    {"fieldtable", "fieldtable/printable", "web/internal/listwidth", "web/internal/stamps"},
 		"web/internal/unacked":    {},
 		"web/internal/redacted":   {"fieldtable"},
 		"web/internal/gate":       {"views/address", "views/shell", "web/access", "web/internal/params"},
