@@ -132,7 +132,9 @@ function returnToSpot() {
   const isLost = spot.option && line === name;
   if (isLost) name.scrollIntoView({ block: "nearest" });
   else if (!location.hash) moveTo(line, name, spot); // a name that was just opened shows its values instead
-  if (spot.focus) ($(spot.focus, line) ?? $(".has", name)).focus({ preventScroll: !location.hash });
+
+  const focused = spot.focus && (line.querySelector(spot.focus) ?? name.querySelector(".has"));
+  if (focused instanceof HTMLElement) focused.focus({ preventScroll: !location.hash });
 }
 
 /** earlypresses.js has kept the presses that came before the sidebar was in its place. */

@@ -9,6 +9,7 @@ import (
 
 	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/views/address"
+	"github.com/headerglass/headerglass/views/kit"
 	"github.com/headerglass/headerglass/views/listing"
 	"github.com/headerglass/headerglass/web/budget"
 	"github.com/headerglass/headerglass/web/internal/params"
@@ -62,7 +63,7 @@ func (sum *summary) countFacets(ctx context.Context, req *params.Request, limit 
 		if err != nil {
 			return err
 		}
-		sum.facets[name] = &listing.Facet{Facet: counted, Options: &options, Kept: req.View.Kept(), Shorten: preview.Shortener(operand)}
+		sum.facets[name] = &listing.Facet{Facet: counted, Options: &options, Kept: req.View.Kept(), Shorten: preview.Shortener(operand, kit.Width)}
 	}
 
 	if filter := choices.Cleared(operands...); filter != choices.Cleared() {

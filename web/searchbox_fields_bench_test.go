@@ -16,7 +16,11 @@ import (
 
 // BenchmarkNestedFields completes and hints among a million messages, of which every 500th has a table of 5,000 keys.
 func BenchmarkNestedFields(b *testing.B) {
-	const messages, largeEvery, keys = 1_000_000, 500, 5000
+	const (
+		messages   = 1_000_000
+		largeEvery = 500
+		keys       = 5000
+	)
 
 	header := func(keys int) []byte {
 		return wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: encode.Table(func(e *encode.Encoder) {

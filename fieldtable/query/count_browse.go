@@ -89,7 +89,8 @@ func (c *facetCounter) countFields(v *fieldtable.Value, depth byte, times uint64
 	scan := table.Scan()
 	raw, first := v.Raw(), scan.Offset()
 	for at := first; scan.Next(); at = scan.Offset() {
-		if name := scan.Name(); c.browser.admitsField(&scan) {
+		if c.browser.admitsField(&scan) {
+			name := scan.Name()
 			c.addField(name, [traitBytes]byte{keyField, 0, raw[at-first+1+len(name)], depth}, times)
 		}
 	}

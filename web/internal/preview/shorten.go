@@ -6,12 +6,12 @@ import (
 	"unicode/utf8"
 
 	"github.com/headerglass/headerglass/fieldtable/query"
-	"github.com/headerglass/headerglass/views/kit"
 )
 
 // Shortener returns the function that shortens an operand's values for lines of a width, in characters. They lose what
 // they share, as in a column. A line cuts its own end, so values that differ only after that also lose their middle.
-func Shortener(o *query.Operand) func(values []string, width int) []string {
+// widthOf measures a text.
+func Shortener(o *query.Operand, widthOf func(string) int) func(values []string, width int) []string {
 	path := o.String()
 	name := strings.Trim(path, `"`)
 	if table, field := o.Field(); table != "" {
@@ -30,7 +30,7 @@ func Shortener(o *query.Operand) func(values []string, width int) []string {
 		short := make([]string, len(values))
 		for i, v := range values {
 			if at := slices.Index(f.values, v); at >= 0 {
-				short[i] = showingDifferences(lines[at], lines, width)
+				short[i] = showingDifferences(lines[at], lines, func(text string) int { return width - widthOf(text) })
 			}
 		}
 		return short
@@ -59,8 +59,8 @@ func (f *field) unsharedValues() (lines []string) {
 type surroundings struct{ head, lead, trail int }
 
 // showingDifferences shortens a line until each place is in sight at which it first differs from another. No two lines
-// look alike then, however many share their beginnings.
-func showingDifferences(line string, all []string, width int) string {
+// look alike then, however many share their beginnings. roomAfter returns how many characters a text leaves free.
+func showingDifferences(line string, all []string, roomAfter func(string) int) string {
 	var places []int
 	for _, other := range all {
 		if other != line {
@@ -70,7 +70,7 @@ func showingDifferences(line string, all []string, width int) string {
 	slices.Sort(places)
 	places = slices.Compact(places)
 
-	if len(places) == 0 || kit.Width(line) <= width {
+	if len(places) == 0 || roomAfter(line) >= 0 {
 		return line
 	}
 
@@ -78,7 +78,7 @@ func showingDifferences(line string, all []string, width int) string {
 	for _, keep := range []surroundings{{head: len(line)}, {6, 8, 4}, {0, 8, 3}, {0, 3, 1}, {}} {
 		var inSight int
 		short, inSight = keep.around(line, places)
-		if kit.Width(short[:inSight]) < width { // the line's own ellipsis needs a character too
+		if roomAfter(short[:inSight]) > 0 { // the line's own ellipsis needs a character too
 			break
 		}
 	}

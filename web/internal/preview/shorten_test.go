@@ -17,7 +17,7 @@ func onLines(t *testing.T, operand string, width int, values []string) []string 
 		t.Fatal(err)
 	}
 
-	lines := Shortener(o)(values, width)
+	lines := Shortener(o, utf8.RuneCountInString)(values, width)
 	for i, line := range lines {
 		if !utf8.ValidString(line) {
 			t.Errorf("%q is cut inside a character", line)
