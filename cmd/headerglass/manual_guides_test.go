@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -261,12 +262,7 @@ func takeGuidePicture(t *testing.T, name, site string) {
 	switch strings.TrimPrefix(name, guidePrefix) {
 	case "browse":
 		until(t, user.ctx, "a screenful", `document.querySelectorAll("#rows tr[data-seq]").length > 120`)
-		user.open("/s/orders/?facet=app-version&facet=tenant")
-		user.tick("acme", "tenant = 'acme'")
-		user.tick("globex", "tenant IN ('acme', 'globex')")
-		user.saveGuidePicture(guidePrefix + "facets")
-
-		user.open("/")
+		takeSidebarPicture(t)
 		do(t, user.ctx, "open a message", browsertest.Click("#rows tr:nth-child(5) a"))
 		user.reads("#inspector", "event-version")
 	case "find":
@@ -294,6 +290,24 @@ func takeGuidePicture(t *testing.T, name, site string) {
 
 	user.pointAt(2, 2)
 	user.saveGuidePicture(name)
+}
+
+// takeSidebarPicture shows ordinary data, since the demo has few values.
+func takeSidebarPicture(t *testing.T) {
+	user := visit(t, ordinaryOrders().serve(t, 0))
+	defer user.leave()
+	user.resize(1280)
+
+	open := url.Values{"facet": {`"__TypeId__"`, "amount", "context", `"context".channel`, "tenant"}, "q": {"amount >= 100"}}
+	user.open("/?" + open.Encode())
+	user.awaitTrue("the sidebar is ready", isSettled)
+	user.clickToLoad(valueLine("ios") + `.querySelector(".check")`)
+	user.clickToLoad(`document.querySelectorAll("#facet .check")[0]`)
+	user.clickToLoad(`document.querySelectorAll("#facet .check")[2]`)
+
+	user.pointAt(2, 2)
+	user.runScript(`document.querySelector("#keys").scrollTop = 0`)
+	user.saveGuidePicture(guidePrefix + "facets")
 }
 
 func (p *newcomer) saveGuidePicture(name string) {

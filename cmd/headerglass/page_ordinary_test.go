@@ -33,6 +33,8 @@ func TestOrdinaryQueuesAreLegible(t *testing.T) {
 		{ordinaryFaults(), []string{"MT-Fault-ExceptionType", "MT-Host-MachineName"}},
 	}
 	ofEveryQueue := []ordinaryCheck{
+		{"a value takes one line", checkValuesTakeOneLine},
+		{"no tick is lost", checkNoTickIsLost},
 		{"another value changes no column", checkColumnsStandStill},
 		{"an open message takes some of the columns", checkColumnsBesideAMessage},
 	}

@@ -14,7 +14,7 @@ import (
 
 // valueLine is a script for the sidebar's line of a value.
 func valueLine(value string) string {
-	return fmt.Sprintf(`document.querySelector('.facet li:has([aria-label=%q])')`, value)
+	return fmt.Sprintf(`document.querySelector('[data-is]:has([aria-label=%q])')`, value)
 }
 
 // hasFilter waits for the page of a filter, with its counts and the sidebar's script.
