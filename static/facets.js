@@ -15,10 +15,12 @@ import { flush, follow, linger, open, press, resumeClicks, sendRange } from "./t
  * @property {DOMRect} frame of the sidebar, for earlypresses.js
  * @property {boolean} pointed the pointer is still in the sidebar
  * @property {string} focus a selector of the control within the line, if it had the focus for the keyboard
+ * @property {string[][]} draft the names and values of the fields that were being filled in meanwhile
  * @property {import("./ranking.js").Ranking[]} rankings
  */
 
 const storageKey = "headerglass-sidebar";
+const typingPauseMs = 1500;
 
 /** @type {HTMLElement} */
 const sidebar = $("#keys");
@@ -49,6 +51,8 @@ function keepSpot(control, path, byKeyboard) {
   const line = lastValue ?? control.closest("[data-is], [data-name], .fold") ?? control;
   const name = line.matches("[data-name]") ? line : nameLineOf(line);
   const focus = byKeyboard ? selectorOf(document.activeElement) : "";
+  const fields = control instanceof HTMLInputElement ? [...(control.form?.querySelectorAll("input") ?? [])] : [];
+  const draft = fields.filter((field) => field.value !== field.defaultValue).map((field) => [field.name, field.value]);
   const rankings = control.closest(".more, .among") ? [] : rankingsOf(sidebar, control);
   let wasPointed = !byKeyboard;
 
@@ -56,7 +60,8 @@ function keepSpot(control, path, byKeyboard) {
     wasPointed = pointed;
     /** @type {Spot} */
     const spot = {
-      path, focus, rankings, pointed,
+      path, draft, rankings, pointed,
+      focus: sidebar.contains(document.activeElement) ? focus : "",
       name: idOf(name),
       option: line === name ? "" : idOf(line),
       top: line.getBoundingClientRect().top,
@@ -90,9 +95,8 @@ function moveTo(line, name, spot) {
   sidebar.scrollTop += shift();
 }
 
-/** @param {EventTarget | null} [focused] */
-function release(focused = document.activeElement) {
-  if (!held || sidebar.matches(":hover") || (focused instanceof Node && sidebar.contains(focused))) return;
+function release() {
+  if (!held || sidebar.matches(":hover, :focus-within")) return;
 
   held.style.marginTop = "";
   $("#names").style.paddingBottom = "";
@@ -133,8 +137,26 @@ function returnToSpot() {
   if (isLost) name.scrollIntoView({ block: "nearest" });
   else if (!location.hash) moveTo(line, name, spot); // a name that was just opened shows its values instead
 
+  for (const [field, value] of spot.draft) {
+    const input = name.querySelector(`:scope > .facet > form > [name=${field}]`);
+    if (input instanceof HTMLInputElement) input.value = value;
+  }
+
   const focused = spot.focus && (line.querySelector(spot.focus) ?? name.querySelector(".has"));
-  if (focused instanceof HTMLElement) focused.focus({ preventScroll: !location.hash });
+  if (focused instanceof HTMLElement) giveFocus(focused);
+}
+
+/**
+ * The browser takes the focus away again when it scrolls to #facet, which may be as late as the end of the load.
+ * @param {HTMLElement} control
+ */
+function giveFocus(control) {
+  const focus = () => document.activeElement === document.body && control.focus({ preventScroll: true });
+  focus();
+  if (!location.hash) return;
+
+  requestAnimationFrame(focus);
+  addEventListener("load", () => requestAnimationFrame(focus));
 }
 
 /** earlypresses.js has kept the presses that came before the sidebar was in its place. */
@@ -191,20 +213,34 @@ on("submit", "#names form", (event, /** @type {HTMLFormElement} */ form) => {
   open(url.href);
 });
 
-on("pointerover", ".check", linger);
-on("focusin", "[data-is]", linger);
+on("pointerover", ".check", () => linger());
+on("focusin", "[data-is]", () => linger());
+
+// Whoever goes on to a field before the next page has come finds it there as they left it.
+for (const type of ["focusin", "input"]) {
+  on(type, "#names input", (_, field) => {
+    if (!saveSpot) return;
+    keepSpot(field, location.pathname, true);
+    linger(typingPauseMs);
+  });
+}
 on("focusin", ".among", () => import("./valuesearch.js"));
 
 addEventListener("pointermove", (event) => event.composedPath().includes(sidebar) || release());
 addEventListener("pageshow", (event) => event.persisted && (saveSpot = null));
 
 if (sidebar) {
-  sidebar.addEventListener("focusout", (event) => event.relatedTarget && release(event.relatedTarget));
+  addEventListener("focusin", ({ target }) => {
+    if (target instanceof Node && sidebar.contains(target)) return;
+    saveSpot?.();
+    flush();
+    release();
+  });
   sidebar.addEventListener("scroll", () => saveSpot?.());
   sidebar.addEventListener("pointerleave", (event) => {
     if (event.pointerType === "touch") return; // a finger leaves with each tap
     saveSpot?.(false);
-    flush();
+    if (!document.activeElement?.matches("#names input")) flush();
   });
 
   // The page's own keys would take Space for Pause.

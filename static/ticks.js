@@ -175,8 +175,12 @@ export function press(link) {
   save(clicksOf(link));
 }
 
-/** Waits longer, because the user has moved on to another checkbox. */
-export function linger() {
+/**
+ * Waits longer, because the user has moved on to another checkbox, or is typing.
+ * @param {number} [ms] at least
+ */
+export function linger(ms = 0) {
+  pauseMs = Math.max(pauseMs, ms);
   if (timer || (isLoading && all.length)) postpone();
 }
 

@@ -189,6 +189,26 @@ func TestEveryValueCanBeReached(t *testing.T) {
 		})
 	}
 
+	t.Run("the focus and a draft outlast a load", func(t *testing.T) {
+		p := visit(t, site)
+		defer p.leave()
+		p.resize(1280)
+		p.open("/?facet=tenant")
+		p.awaitTrue("the sidebar is ready", isSettled)
+
+		p.runScript(`window.isOldPage = true, document.querySelector("[data-name=region] > .has").focus()`)
+		do(t, p.ctx, "open a name", chromedp.KeyEvent(kb.Enter))
+		p.awaitTrue("the name has the focus", isSettled+` && document.readyState === "complete" &&
+			document.activeElement.matches("[data-name=region].open > .has")`)
+
+		// A script does this within one task, so that the load cannot come in between.
+		const field = `document.querySelector("[data-name=tenant] [name=contain]")`
+		p.runScript(valueLine("eu-west-1") + `.querySelector(".check").click(), ` + field + `.focus(), document.execCommand("insertText", false, "wonka")`)
+		p.hasFilter("region = 'eu-west-1'")
+		p.awaitTrue("the draft has its hits", `document.activeElement === `+field+` && document.activeElement.value === "wonka" &&
+			[...document.querySelectorAll("[data-name=tenant] .check")].every((box) => box.ariaLabel.startsWith("wonka"))`)
+	})
+
 	t.Run("the order holds, and hits come while typing", func(t *testing.T) {
 		const order = `[...document.querySelectorAll('[data-name=tenant] .check')].map((box) => box.ariaLabel)`
 		const isByCount = `[...document.querySelectorAll('[data-name=tenant] [data-is]:has(.mono) .n')]
