@@ -113,6 +113,9 @@ func (b Box) WithFields(
 	if !anyPart {
 		found[fitsPart] = nil
 	}
+	if len(slices.Concat(found[:]...)) == 0 {
+		return names, start
+	}
 	if sought.start != start { // no header can follow a path
 		names = nil
 	}
