@@ -32,6 +32,7 @@ func gateEnv() []string {
 }
 
 // runGateTests runs each test once. Most tests with a broker wait for it, so more of them run at once than there are cores.
+// With 12, those that compute starve each other past the time limits of pages.
 func runGateTests(ctx context.Context, out io.Writer) error {
 	packages, err := everyPackage()
 	if err != nil {
@@ -39,7 +40,7 @@ func runGateTests(ctx context.Context, out io.Writer) error {
 	}
 
 	// The test cache cannot see an upgrade of the browser.
-	flags := []string{"-count", "1", "-p", "2", "-parallel", "12"}
+	flags := []string{"-count", "1", "-p", "2", "-parallel", "8"}
 	return goTest(ctx, out, gateEnv(), append(flags, packages...)...)
 }
 
