@@ -145,8 +145,14 @@ func runGolangci(ctx context.Context, program, goos, tags string, files []string
 	args := []string{
 		"run", "--issues-exit-code=0", "--build-tags=" + tags, "--output.json.path=" + filepath.Join(tmp, "report"),
 	}
+	cache, err := lintCache()
+	if err != nil {
+		return nil, err
+	}
+	env := append(lintEnv(goos), "GOLANGCI_LINT_CACHE="+cache)
+
 	var log bytes.Buffer
-	if err := run(ctx, &log, lintEnv(goos), program, append(args, slices.Compact(packages)...)...); err != nil {
+	if err := run(ctx, &log, env, program, append(args, slices.Compact(packages)...)...); err != nil {
 		return nil, fmt.Errorf("%w: %s", err, log.Bytes())
 	}
 	text, err := os.ReadFile(filepath.Clean(filepath.Join(tmp, "report")))
@@ -161,6 +167,17 @@ func runGolangci(ctx context.Context, program, goos, tags string, files []string
 	return slices.DeleteFunc(report.Issues, func(f finding) bool {
 		return f.FromLinter != "typecheck" && !slices.Contains(files, filepath.ToSlash(f.Pos.Filename))
 	}), nil
+}
+
+// lintCache returns a cache directory that only this checkout uses. golangci-lint looks findings up
+// by a file's content but stores its absolute path. With a shared cache, a second checkout gets
+// findings in the files of the first, and they would be dropped as those of other files.
+func lintCache() (string, error) {
+	checkout, err := os.Getwd()
+	if err != nil {
+		return "", err
+	}
+	return cached(cacheName("lint-cache", checkout), func(string) error { return nil })
 }
 
 // lintEnv has the linter load another system's packages with the flags of the step build, so that they compile once.
