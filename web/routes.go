@@ -152,7 +152,7 @@ func (s *Server) routes() []route {
 		{path: "/api/messages", role: viewer, audit: access.EventRead, scoped: true,
 			answers: "A page of matching messages as JSON",
 			on:      address.OnListJSON,
-			also:    []address.Parameter{explain}, schema: "Listing", get: s.api.Messages, work: 1 << 20, longIf: hasSort},
+			also:    []address.Parameter{explain, unattended()}, schema: "Listing", get: s.api.Messages, work: 1 << 20, longIf: hasSort},
 		{path: address.PathMessageJSON, role: viewer, scoped: true,
 			answers: "One message as JSON, with the type of each header",
 			on:      address.OnMessageJSON, schema: "Message", get: s.api.Message},
@@ -161,10 +161,10 @@ func (s *Server) routes() []route {
 			schema:  "MessageRoute", get: s.api.MessageRoute, work: 8 << 20, long: true},
 		{path: "/api/messages.jsonl", role: viewer, audit: access.EventExport, scoped: true,
 			answers: "A page of whole matching messages, as JSON Lines",
-			on:      address.OnListJSON, media: "application/jsonl", get: s.exporting(s.api.WholeMessages)},
+			on:      address.OnListJSON, also: []address.Parameter{unattended()}, media: "application/jsonl", get: s.exporting(s.api.WholeMessages)},
 		{path: "/api/count", role: viewer, scoped: true,
 			answers: "The number of matching messages",
-			on:      address.OnFailures, schema: "Count", get: s.api.Count, work: 64 << 10, long: true},
+			on:      address.OnFailures, also: []address.Parameter{unattended()}, schema: "Count", get: s.api.Count, work: 64 << 10, long: true},
 		{path: "/api/values", role: viewer, scoped: true,
 			answers: "The most frequent values of one header, property or body field in the matching messages",
 			on:      address.OnFailures, also: valuesParameters(), schema: "Values", get: s.api.Values, work: 8 << 20, long: true},
@@ -173,7 +173,8 @@ func (s *Server) routes() []route {
 			on:      address.OnFailures, schema: "Histogram", get: s.api.Histogram, work: 1 << 20, long: true},
 		{path: "/api/failures", role: viewer, scoped: true,
 			answers: "Failed messages grouped by cause, as JSON",
-			on:      address.OnFailureGroups, also: []address.Parameter{explanations()}, schema: "FailureGroups", get: s.api.Failures, work: 8 << 20, long: true},
+			on:      address.OnFailureGroups, also: []address.Parameter{explanations(), unattended()},
+			schema: "FailureGroups", get: s.api.Failures, work: 8 << 20, long: true},
 		{path: "/api/keys", role: viewer, scoped: true,
 			answers: "Each header name, with the number of messages that have it, in total and for each type",
 			schema:  "Names", get: s.api.Keys, work: 1 << 20},
@@ -381,7 +382,12 @@ func valuesParameters() []address.Parameter {
 	return []address.Parameter{
 		{Name: "of", Meaning: "the header path, $property or body field"},
 		{Name: "limit", Meaning: "values to return, 20 by default and 10,000 at most", Number: true},
+		unattended(),
 	}
+}
+
+func unattended() address.Parameter {
+	return address.Parameter{Name: "unattended", Meaning: "1: leave out the hints that only say that a property or field is absent", Values: []string{"1"}}
 }
 
 func wholeOrFail() address.Parameter {

@@ -115,7 +115,7 @@ func (c *restoreCmd) Run(ctx context.Context, std stdio) error {
 }
 
 func (f *takeFlags) take(ctx context.Context, std stdio, r action.Request) error {
-	q, err := compileFlags(f.text(rangeFlags{}))
+	q, err := compileFlags(std, f.text(rangeFlags{}))
 	f.Queue = distinctNames(f.Queue)
 	f.severalQueues = len(f.Queue) > 1
 	switch {

@@ -69,7 +69,7 @@ func (c *exportCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) erro
 	}
 	text := c.text(c.rangeFlags)
 	text.Columns = c.Cols
-	q, err := compileFlags(text)
+	q, err := compileFlags(std, text)
 	if err != nil {
 		return err
 	}

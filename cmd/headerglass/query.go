@@ -100,7 +100,7 @@ func (c *queryCmd) checkMode(kctx *kong.Context) error {
 }
 
 // question compiles the flags, and returns them as the parameters of the API too.
-func (c *queryCmd) question() (q answer.Question, parameters url.Values, err error) {
+func (c *queryCmd) question(std stdio) (q answer.Question, parameters url.Values, err error) {
 	text := c.text(c.rangeFlags)
 	text.Filter = sources.FilterOrSearch(c.Q)
 	text.Columns = c.Cols
@@ -119,13 +119,14 @@ func (c *queryCmd) question() (q answer.Question, parameters url.Values, err err
 		}
 	}
 	q = answer.Question{Count: c.Count, Failures: c.Failures, Rows: c.Limit}
-	if q.Query, err = compileFlags(text); err != nil || c.Top == "" {
+	if q.Query, err = compileFlags(std, text); err != nil || c.Top == "" {
 		return q, parameters, err
 	}
 	if q.Top, err = query.CompileOperand(c.Top); err != nil {
-		err = usageError{fmt.Sprintf("--top %s: %v", c.Top, err)}
+		return q, parameters, usageError{fmt.Sprintf("--top %s: %v", c.Top, err)}
 	}
-	return q, parameters, err
+	q.Query = q.Counting(q.Top)
+	return q, parameters, nil
 }
 
 // printer returns the printer for out, which stands for standard output.
@@ -156,7 +157,7 @@ func (c *queryCmd) Run(ctx context.Context, kctx *kong.Context, std stdio) error
 	if err := c.check(kctx); err != nil {
 		return err
 	}
-	question, parameters, err := c.question()
+	question, parameters, err := c.question(std)
 	if err != nil {
 		return err
 	}

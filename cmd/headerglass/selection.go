@@ -83,8 +83,9 @@ func (m *moment) UnmarshalText(text []byte) error {
 }
 
 // compileFlags compiles a query, and words its error as that of a flag.
-func compileFlags(text sources.QueryText) (sources.Query, error) {
+func compileFlags(std stdio, text sources.QueryText) (sources.Query, error) {
 	q, err := text.Compile()
+	q.Unattended = !isTerminal(std.err)
 	invalid, ok := errors.AsType[*sources.QueryError](err)
 	switch {
 	case !ok:

@@ -315,8 +315,8 @@ type BodyField struct {
 	Value FacetValue
 }
 
-// BodyFields returns the first fields of m's body, or nil if it is not a JSON object or array. more reports
-// whether there are others.
+// BodyFields returns the first fields of m's body, or nil if it is not a JSON object or array. They include those
+// of JSON inside a string. more reports whether there are others.
 func BodyFields(m archive.Message, limit int) (fields []BodyField, more bool) {
 	var s Scratch
 	s.message = m

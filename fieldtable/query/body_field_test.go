@@ -33,6 +33,18 @@ func TestBodyFields(t *testing.T) {
 	})
 }
 
+func TestBodyFieldsIncludeThoseOfJSONInAString(t *testing.T) {
+	fields, _ := BodyFields(bodyMessage(`{"oslo.message":"{\"event_type\":\"up\"}","text":"{no JSON","n":1}`, 0), 10)
+
+	var got []string
+	for _, field := range fields {
+		got = append(got, field.Path)
+	}
+	if want := `$body."oslo.message" $body."oslo.message".event_type $body.text $body.n`; strings.Join(got, " ") != want {
+		t.Errorf("got %q, want %s", got, want)
+	}
+}
+
 func TestBodyThatCannotBeReadIsNeverNo(t *testing.T) {
 	expectVerdicts(t, bodyMessage(`{"a":1,"list":[1,2],"n":12345,"z":"end"}`, len(`{"a":1,"list":[1,2],"n":123`)), map[string]Verdict{
 		`$body.a = 1`: Yes, `$body.a = 2`: No, `$body.list[*] = 3`: No,

@@ -21,6 +21,14 @@ type Evidence struct {
 	Matched bool
 	// EveryName asks for a note on a missing header even if there is nothing to suggest instead.
 	EveryName bool
+	// Messages counts them. If it is set, EveryName extends to properties and fields, and a note says how many of the
+	// messages could be checked.
+	Messages uint64
+	// Unattended says that a script reads the answer, for which an absent property or field may be good news. EveryName
+	// then does not extend to them.
+	Unattended bool
+	// EveryNote asks for all notes, and not only for the first few.
+	EveryNote bool
 	// TimesAsText says that a filter of [Filter.TimesAsText] has matched.
 	TimesAsText bool
 	// Values are those that the comparisons have met. It may be nil.
@@ -33,9 +41,10 @@ func (q *Filter) NearMisses(e Evidence) []Note {
 		e.Values = q.sampleOfPaths(e)
 	}
 
-	mistakes := slices.Concat(e.Values.pathNotes(e.none()), e.Values.valueNotes(e.none()), e.Values.junctionNotes(e.Written),
-		e.Values.excludedSearchNotes(), q.lengthNotes(e))
-	notes := slices.Concat(q.quotedNameNotes(e), q.nameNotes(e), mistakes, q.arithmeticNotes(), q.sentenceNotes(e),
+	mistakenPaths, absentPaths := e.Values.pathNotes(&e)
+	mistakes := slices.Concat(mistakenPaths, e.Values.valueNotes(e.none()), e.Values.junctionNotes(e.Written),
+		e.Values.excludedSearchNotes(), e.Values.markupNotes(), q.lengthNotes(e), q.lifetimeNotes(e))
+	notes := slices.Concat(q.quotedNameNotes(e), q.nameNotes(e), mistakes, absentPaths, q.arithmeticNotes(), q.sentenceNotes(e),
 		q.durationNotes(e), q.olderBodyNotes(), q.misspelledNameNotes(e))
 	if e.TimesAsText {
 		notes = slices.Insert(notes, 0, q.instantNote())
@@ -47,6 +56,9 @@ func (q *Filter) NearMisses(e Evidence) []Note {
 	}
 	if !e.Matched && len(mistakes) == 0 {
 		notes = append(notes, e.Values.emptyResultNotes()...)
+	}
+	if e.EveryNote {
+		return notes
 	}
 	return notes[:min(len(notes), maxNotes)]
 }
@@ -178,7 +190,7 @@ func nearestProperty(name string) string {
 // bodyFieldNamed returns the path that is a name but for case and punctuation, or else one that ends in it.
 func bodyFieldNamed(name string, paths []string) (found string) {
 	anyElement := strings.NewReplacer("[0]", "[*]")
-	noElement := strings.NewReplacer("[0]", "", "[*]", "")
+	noElement := strings.NewReplacer("[0]", "", "[*]", "", `"`, "")
 
 	name = fold(noElement.Replace(name))
 	for _, path := range paths {
@@ -204,12 +216,15 @@ func (q *Filter) sampleOfPaths(e Evidence) *ValueSample {
 				t.anyCase.held = true
 			}
 		}
-		if c.path == nil || c.source.body == nil || e.Matched {
+	}
+	for _, p := range sample.paths {
+		if p.source.body == nil || e.Matched {
+			p.unverified = true
 			continue
 		}
 		for _, path := range e.BodyPaths {
 			if field, _, err := parseOperand(path); err == nil {
-				c.path.see(field.allSteps())
+				p.near.see(field.allSteps())
 			}
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -12,72 +13,99 @@ import (
 
 const maxSampledPaths = 400
 
-// sampledPath is the evidence about an operand with steps: whether any message has it, and which paths others have.
-type sampledPath struct {
-	occurrence
-
+// nearPaths collects the paths that messages have in place of an operand with steps.
+type nearPaths struct {
 	source *condition
 	// root is the header or $body, in which the steps begin.
 	root   string
 	reader *Operand
-	read   int // messages whose paths were collected
+	// lastName is the end of the operand, after its last dot. A message that mentions it may have the path that is meant.
+	lastName string
+	mention  finder
+
+	read, mentioning int // messages
 	// seen are the paths of values, with [*] for every index.
 	seen []steps
 	// inString is set if the header is a string of JSON with the path's last name in it.
 	inString bool
 }
 
-func newSampledPath(c *condition) *sampledPath {
+func newNearPaths(c *condition) *nearPaths {
 	if len(c.allSteps()) == 0 {
 		return nil
 	}
 
-	p := &sampledPath{source: c, root: "$" + bodyProperty}
-	p.filter = "EXISTS(" + c.operand() + ")"
+	p := &nearPaths{source: c, root: "$" + bodyProperty}
 	if c.body == nil {
 		p.root = string(appendQuoted(nil, c.path.name))
+	}
+
+	dotted := c.allSteps().names().dotted()
+	if p.lastName = dotted[strings.LastIndexByte(dotted, '.')+1:]; p.lastName != "" {
+		p.mention = newFinder(p.lastName)
 	}
 	return p
 }
 
-func (p *sampledPath) add(m archive.Message, d *fieldtable.Dialect, s *Scratch) {
-	// Past the first messages, only every so many are worth their cost.
-	const firstMessages, laterStride = 32, 16
-
-	p.occurrence.add(m, d, s)
-	if p.held {
-		return
-	}
-	if p.source.body != nil && m.BodyRedacted() {
-		p.unverified = true
-		return
-	}
-
-	p.read++
-	if p.read > firstMessages && p.read%laterStride != 0 && len(p.seen) > 0 {
-		return
-	}
-
+// add is shown a message that lacks the operand, and s has just matched it. It returns false if redaction hides its paths.
+func (p *nearPaths) add(m archive.Message, d *fieldtable.Dialect, s *Scratch) (isVisible bool) {
 	if p.source.body != nil {
-		s.body.decoder.Leaves(s.bodyContent(), maxSteps, func(path []body.Step, _ body.Value) bool {
-			return p.see((&condition{body: &bodyPath{path}}).allSteps())
-		})
-		return
+		if content := s.bodyContent(); p.isWorthReading(content.Bytes) {
+			s.body.decoder.Leaves(content, maxSteps, func(path []body.Step, _ body.Value) bool {
+				return p.see((&condition{body: &bodyPath{path}}).allSteps())
+			})
+		}
+		return true
 	}
 
 	if p.reader == nil {
 		p.reader, _ = CompileOperand(p.root) // a quoted name is valid
 	}
-	switch cell := p.reader.Cell(m, d, s); {
-	case cell.Removed:
-		p.unverified = true
-	case cell.Set:
+	cell := p.reader.Cell(m, d, s)
+	if cell.Set && !cell.Removed && p.isWorthReading(m.Header().Payload()) {
 		p.seeValue(nil, cell.Value)
 		written := p.source.path.steps
 		name := []byte(`"` + written[len(written)-1].name + `"`)
 		text, isText := (&datum{}).textOf(&cell.Value)
 		p.inString = p.inString || (isText && bytes.Contains(text, name) && bytes.ContainsAny(text[:1], "{["))
 	}
+	return !cell.Removed
+}
+
+// isWorthReading chooses the messages whose paths are collected. Past the first ones, few are worth their cost.
+func (p *nearPaths) isWorthReading(encoded []byte) bool {
+	const firstMessages, laterStride, mostMentioning = 32, 16, 200
+
+	p.read++
+	if p.read <= firstMessages || p.read%laterStride == 0 || len(p.seen) == 0 {
+		return true
+	}
+	if p.lastName == "" || p.mentioning == mostMentioning || !p.mention.in(encoded) {
+		return false
+	}
+	p.mentioning++
+	return true
+}
+
+// probes find the messages that may have the path that is meant, which can be rare.
+func (p *nearPaths) probes() []string {
+	switch {
+	case len(p.seen) == 0:
+		return append(p.mentionProbes(), exists(p.root))
+	case p.meant() == "":
+		return p.mentionProbes()
+	}
+	return nil
+}
+
+func (p *nearPaths) mentionProbes() []string {
+	switch {
+	case p.lastName == "":
+		return nil
+	case p.source.body != nil:
+		return []string{InBody(p.lastName)}
+	}
+	return []string{exists(p.root) + " AND " + Anywhere(p.lastName)}
 }
 
 func (d *datum) textOf(v *fieldtable.Value) (text []byte, ok bool) {
@@ -85,8 +113,8 @@ func (d *datum) textOf(v *fieldtable.Value) (text []byte, ok bool) {
 	return d.asText()
 }
 
-func (p *sampledPath) seeValue(at steps, v fieldtable.Value) {
-	if len(at) == maxSteps || len(p.seen) == maxSampledPaths {
+func (p *nearPaths) seeValue(at steps, v fieldtable.Value) {
+	if len(at) == maxSteps || len(p.seen) == 2*maxSampledPaths {
 		return
 	}
 
@@ -103,24 +131,24 @@ func (p *sampledPath) seeValue(at steps, v fieldtable.Value) {
 	}
 }
 
-func (p *sampledPath) see(path steps) (more bool) {
+func (p *nearPaths) see(path steps) (more bool) {
 	for i := range path {
 		if path[i].index != byName {
 			path[i] = step{index: each}
 		}
 	}
 
-	more = len(p.seen) < maxSampledPaths
-	if more && !slices.ContainsFunc(p.seen, func(known steps) bool { return slices.Equal(known, path) }) {
+	// Bodies with ids as keys must leave room for the path that is meant.
+	isWanted := len(p.seen) < maxSampledPaths || (p.lastName != "" && p.mention.in([]byte(path.names().dotted())))
+	more = len(p.seen) < 2*maxSampledPaths
+	if more && isWanted && !slices.ContainsFunc(p.seen, func(known steps) bool { return slices.Equal(known, path) }) {
 		p.seen = append(p.seen, path)
 	}
 	return more
 }
 
-func (p *sampledPath) suspected() bool { return p.inString || p.meant() != "" }
-
 // meant returns the operand that resembles the written one most, or "".
-func (p *sampledPath) meant() string {
+func (p *nearPaths) meant() string {
 	written := p.source.allSteps()
 	sameName := func(a, b string) bool { return fold(a) == fold(b) }
 	identical := func(a, b string) bool { return a == b }
@@ -128,7 +156,7 @@ func (p *sampledPath) meant() string {
 
 	for _, same := range []func(a, b string) bool{identical, sameName, similar} {
 		for _, seen := range p.seen {
-			if path, ok := alignSteps(written, seen, same); ok {
+			if path, ok := alignDotted(written, seen, same); ok {
 				return p.operandUnless(written, path)
 			}
 		}
@@ -137,7 +165,7 @@ func (p *sampledPath) meant() string {
 	// The written path may lack its first steps.
 	for _, seen := range p.seen {
 		for start := 1; start < len(seen); start++ {
-			if path, ok := alignSteps(written, seen[start:], sameName); ok && len(written.names()) > 0 {
+			if path, ok := alignDotted(written, seen[start:], sameName); ok && len(written.names()) > 0 {
 				return p.operandUnless(written, slices.Concat(seen[:start], path))
 			}
 		}
@@ -145,7 +173,7 @@ func (p *sampledPath) meant() string {
 	return ""
 }
 
-func (p *sampledPath) operandUnless(written, path steps) string {
+func (p *nearPaths) operandUnless(written, path steps) string {
 	if slices.Equal(written, path) { // only an index is out of range
 		return ""
 	}
@@ -154,6 +182,40 @@ func (p *sampledPath) operandUnless(written, path steps) string {
 
 func (st steps) names() steps {
 	return slices.DeleteFunc(slices.Clone(st), func(s step) bool { return s.index != byName })
+}
+
+// dotted joins steps by name as a flat key would have them.
+func (st steps) dotted() string {
+	names := make([]string, len(st))
+	for i, s := range st {
+		names[i] = s.name
+	}
+	return strings.Join(names, ".")
+}
+
+// spelling returns how many of the first steps are the parts of a name with dots, or 0.
+func (st steps) spelling(name string, same func(a, b string) bool) int {
+	n := strings.Count(name, ".") + 1
+	if n == 1 || n > len(st) || len(st[:n].names()) < n || !same(st[:n].dotted(), name) {
+		return 0
+	}
+	return n
+}
+
+// alignDotted is alignSteps, but the dots in a written name may also separate steps.
+func alignDotted(written, seen steps, same func(a, b string) bool) (path steps, ok bool) {
+	hasDot := func(s step) bool { return strings.Contains(s.name, ".") }
+	if path, ok = alignSteps(written, seen, same); ok || !slices.ContainsFunc(written, hasDot) {
+		return path, ok
+	}
+
+	var split steps
+	for _, s := range written {
+		for name := range strings.SplitSeq(s.name, ".") {
+			split = append(split, step{name, s.index})
+		}
+	}
+	return alignSteps(split, seen, same)
 }
 
 // alignSteps returns the start of seen that has the names of written, with the indexes of written where it has any.
@@ -168,11 +230,12 @@ func alignSteps(written, seen steps, same func(a, b string) bool) (path steps, o
 			written = written[1:] // an index of what is no array
 			continue
 		case seen[0].index == byName:
-			if !same(w.name, seen[0].name) {
+			n := written.spelling(seen[0].name, same)
+			if n == 0 && !same(w.name, seen[0].name) {
 				return nil, false
 			}
 			path = append(path, seen[0])
-			written = written[1:]
+			written = written[max(n, 1):]
 		case w.index != byName:
 			path = append(path, w)
 			written = written[1:]
@@ -191,40 +254,16 @@ func alignSteps(written, seen steps, same func(a, b string) bool) (path steps, o
 	return path, true
 }
 
-// pathNotes are for operands with steps that no message has.
-func (s *ValueSample) pathNotes(none string) (notes []Note) {
-	noted := map[string]bool{}
-	for _, c := range s.conditions {
-		if c.path == nil || !c.path.never() || noted[c.operand] {
-			continue
-		}
-		noted[c.operand] = true
-
-		if c.path.inString {
-			notes = append(notes, s.jsonStringNote(c))
-		}
-		meant, _, err := parseOperand(c.path.meant())
-		if err != nil {
-			continue
-		}
-
-		text := "The body has a field " + meant.operand() + "."
-		if c.source.body == nil {
-			text = none + " has " + c.operand + ", but there is " + meant.operand() + "."
-		}
-		notes = append(notes, Note{Text: text, Readings: s.filter.rewritten(func(other *condition) {
-			if other.operand() == c.operand {
-				other.moveTo(meant.operand())
-			}
-		})})
-	}
-	return notes
-}
-
-func (s *ValueSample) jsonStringNote(c *sampledCondition) Note {
-	header := Name([]byte(c.source.path.name))
+func (s *ValueSample) jsonStringNote(p *sampledPath) Note {
+	header := Name([]byte(p.source.path.name))
 	note := Note{Text: header + " is a string of JSON, and a filter cannot name the fields in it."}
 
+	i := slices.IndexFunc(s.conditions, func(c *sampledCondition) bool { return c.operand == p.operand })
+	if i < 0 {
+		return note
+	}
+
+	c := s.conditions[i]
 	written := c.source.path.steps
 	meant := map[*sampledTerm]string{}
 	for _, t := range c.terms {

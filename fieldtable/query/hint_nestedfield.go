@@ -26,10 +26,11 @@ type soughtField struct {
 	sameCase, otherCase []string
 }
 
-func newSoughtFields(q *Filter) (sought []*soughtField) {
-	for _, name := range q.keys[:min(len(q.keys), maxSampledConditions)] {
+func appendSoughtFields(sought []*soughtField, names []string) []*soughtField {
+	for _, name := range names[:min(len(names), maxSampledConditions)] {
 		parts := strings.Split(name, ".")
-		if last := parts[len(parts)-1]; last != "" {
+		isSought := slices.ContainsFunc(sought, func(f *soughtField) bool { return f.name == name })
+		if last := parts[len(parts)-1]; last != "" && !isSought {
 			sought = append(sought, &soughtField{name: name, parts: parts, lastPart: newFinder(last)})
 		}
 	}

@@ -12,15 +12,16 @@ import (
 // Settled reports whether no further message can lead to a hint about a value. matched says that the filter has a match,
 // which shows that the conditions that it requires have held.
 func (s *ValueSample) Settled(matched bool) bool {
-	settled := len(s.searches) == 0
+	settled := len(s.searches) == 0 && len(s.markup) == 0
+	for _, p := range s.paths {
+		p.held = p.held || (matched && p.required)
+		settled = settled && (p.held || p.near == nil)
+	}
 	for _, c := range s.conditions {
 		if matched && c.required && len(c.terms) == 1 {
 			c.terms[0].held = true
-			if c.path != nil {
-				c.path.held = true
-			}
 		}
-		settled = settled && c.settled() && (c.path == nil || c.path.held)
+		settled = settled && c.settled()
 	}
 	return settled
 }
@@ -46,6 +47,14 @@ func (s *ValueSample) valueProbes(names []archive.KeyCount) (filters []string) {
 	for _, e := range s.searches {
 		filters = append(filters, e.trimmed.filter)
 	}
+	for _, t := range s.markup {
+		filters = append(filters, t.probes()...)
+	}
+	for _, p := range s.paths[:min(len(s.paths), maxSampledConditions)] {
+		if p.near != nil && p.never() && !(&Evidence{Names: names}).lacksHeader(p.source) {
+			filters = append(filters, p.near.probes()...)
+		}
+	}
 	for _, c := range s.conditions {
 		if c.mayOccur(names) {
 			filters = append(filters, c.probes(names)...)
@@ -64,9 +73,6 @@ func (c *sampledCondition) mayOccur(names []archive.KeyCount) bool {
 func (c *sampledCondition) probes(names []archive.KeyCount) (filters []string) {
 	const maxProbedTerms = 8
 
-	if c.path != nil && !c.path.held && len(c.path.seen) == 0 {
-		filters = append(filters, "EXISTS("+c.path.root+")")
-	}
 	if c.negatesEach() && !c.mixed && len(c.terms) > 0 {
 		positive, _ := withoutNegation(c.source.test)
 		filters = append(filters, string(c.source.append(nil))+" AND "+string(positive.append(nil, c.operand)))
@@ -222,10 +228,12 @@ func (s *ValueSample) Verify(names []archive.KeyCount, moreFollow bool, search f
 	for _, e := range s.searches {
 		verify(&e.asTyped, e.trimmed.held)
 	}
-	for _, c := range s.conditions {
-		if c.path != nil && !c.path.held {
-			verify(&c.path.occurrence, c.path.suspected())
+	for _, p := range s.paths {
+		if !s.searchesPaths {
+			verify(&p.occurrence, s.isSuspected(p, &Evidence{Names: names}))
 		}
+	}
+	for _, c := range s.conditions {
 		for _, t := range c.terms {
 			suspected := len(t.near) > 0 || len(t.mismatches) > 0 || (t.anyCase != nil && t.anyCase.held)
 			isName := t.literals[0].bare && (&Evidence{Names: names}).hasName(string(t.literals[0].text))

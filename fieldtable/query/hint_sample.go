@@ -23,8 +23,12 @@ type ValueSample struct {
 	filter     *Filter
 	conditions []*sampledCondition
 	searches   []*excludedSearch
+	markup     []*markupText
+	paths      []*sampledPath
 	fields     []*soughtField
 	scratch    Scratch
+	// searchesPaths is set once the added messages are known to be only a sample of those that SearchPaths searches.
+	searchesPaths bool
 }
 
 // sampledCondition is the evidence about one condition.
@@ -47,7 +51,6 @@ type sampledCondition struct {
 	convertsTimes bool
 
 	terms []*sampledTerm
-	path  *sampledPath // nil unless the operand has steps
 
 	// asValue is tenant = globex for the name alone in tenant = acme OR globex, and otherwise nil.
 	asValue *occurrence
@@ -124,11 +127,16 @@ type sampledValue struct {
 
 // NewValueSample returns an empty sample for the filter's first conditions.
 func (q *Filter) NewValueSample() *ValueSample {
-	sample := &ValueSample{filter: q, fields: newSoughtFields(q)}
+	sample := &ValueSample{filter: q, fields: appendSoughtFields(nil, q.keys)}
+	sample.addFilterPaths()
+
 	var typeChecked, onlyNumbers []string
 	walkConditions(q.root, position{required: true}, func(n node, at position) {
 		if e := newExcludedSearch(n); e != nil && at.underNot && len(sample.searches) < maxSampledConditions {
 			sample.searches = append(sample.searches, e)
+		}
+		if t := newMarkupText(n); t != nil && len(sample.markup) < maxSampledConditions {
+			sample.markup = append(sample.markup, t)
 		}
 
 		source, ok := n.(*condition)
@@ -145,7 +153,7 @@ func (q *Filter) NewValueSample() *ValueSample {
 				onlyNumbers = append(onlyNumbers, source.operand())
 			}
 		}
-		if c := newSampledCondition(n, source, at); len(c.terms) > 0 || c.path != nil || c.isBareName() {
+		if c := newSampledCondition(n, source, at); len(c.terms) > 0 || c.isBareName() {
 			sample.conditions = append(sample.conditions, c)
 		}
 	})
@@ -157,7 +165,7 @@ func (q *Filter) NewValueSample() *ValueSample {
 
 		if len(c.terms) > 0 && isEquality(c.terms[0].test) && !c.isWholeBody() {
 			compared = c
-		} else if compared != nil && c.isBareName() && c.path == nil && c.source.prop == nil {
+		} else if compared != nil && c.isBareName() && len(c.source.path.steps) == 0 && c.source.prop == nil {
 			c.asValue = &occurrence{filter: compared.operand + " = " + string(appendWord(nil, c.source.path.name))}
 			c.negated = compared.negated
 		}
@@ -167,7 +175,7 @@ func (q *Filter) NewValueSample() *ValueSample {
 
 func newSampledCondition(written node, source *condition, at position) *sampledCondition {
 	c := &sampledCondition{
-		written: written, source: source, operand: source.operand(), underNot: at.underNot, path: newSampledPath(source),
+		written: written, source: source, operand: source.operand(), underNot: at.underNot,
 		values: map[sampledValue]int{},
 	}
 
@@ -250,12 +258,15 @@ func (s *ValueSample) Add(m archive.Message, d *fieldtable.Dialect) {
 		e.asTyped.add(m, d, &s.scratch)
 		e.trimmed.add(m, d, &s.scratch)
 	}
+	for _, t := range s.markup {
+		t.add(m, d, &s.scratch)
+	}
+	for _, p := range s.paths {
+		p.add(m, d, &s.scratch)
+	}
 	for _, c := range s.conditions {
 		if c.asValue != nil {
 			c.asValue.add(m, d, &s.scratch)
-		}
-		if c.path != nil {
-			c.path.add(m, d, &s.scratch)
 		}
 		if !c.isWholeBody() {
 			continue

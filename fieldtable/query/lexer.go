@@ -204,7 +204,7 @@ func (l *lexer) unexpected() *Error {
 	at := token{off: l.pos, end: l.pos + n}
 	switch {
 	case r == '\\':
-		return errorAt(at, `A value with a backslash needs single quotes, as in 'App\Jobs\Send'.`)
+		return errorAt(at, "%s.", l.backslashAdvice())
 	case r == '&':
 		return errorAt(at, "Write AND instead of &.")
 	case r == '|':
@@ -262,12 +262,41 @@ func (l *lexer) name() (token, *Error) {
 			return token{}, &Error{
 				i,
 				min(i+2, len(l.src)),
-				`Put a value with a backslash in single quotes, as in 'App\Jobs\Send': ` +
-					`in double quotes, a backslash must be followed by ", \ or x with two hex digits.`,
+				l.backslashAdvice() + `: in double quotes, a backslash must be followed by ", \ or x with two hex digits.`,
 			}
 		}
 	}
 	return token{}, &Error{l.pos, len(l.src), "This name has no closing double quote."}
+}
+
+// backslashAdvice says how to write the name or the value at l.pos. Single quotes would make a text of a name.
+func (l *lexer) backslashAdvice() string {
+	isName := true
+	inBetween := false
+	var last token
+
+	before := lexer{src: l.src[:l.pos]}
+	for t, err := before.next(); err == nil && t.kind != tokEnd; t, err = before.next() {
+		switch {
+		case t.kind == tokWord && t.end == l.pos && strings.HasSuffix(t.text, "."):
+			return `Put a field's name with a backslash in double quotes, and write the backslash twice`
+		case t.kind == tokWord && t.end == l.pos && !isKeyword(t.text): // the word that the backslash interrupts
+		case t.keyword("AND"):
+			isName = !inBetween
+			inBetween = false
+		case t.is("("):
+			isName = !last.keyword("IN") && !last.keyword("SEARCH") && !last.keyword("ANYWHERE")
+		default:
+			isName = t.keyword("OR") || t.keyword("NOT")
+			inBetween = inBetween || t.keyword("BETWEEN")
+		}
+		last = t
+	}
+
+	if isName {
+		return `Put a header's name with a backslash in brackets, as in [App\Tenant]`
+	}
+	return `Put a value with a backslash in single quotes, as in 'App\Jobs\Send'`
 }
 
 func unhex(c byte) int {

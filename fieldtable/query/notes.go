@@ -40,7 +40,7 @@ func (q *Filter) nameNotes(e Evidence) (notes []Note) {
 
 	noted := map[string]bool{}
 	visit(q.root, func(c *condition) {
-		if c.prop == nil && !noted["name "+c.path.name] && !names[c.path.name] && len(notes) < maxNotes {
+		if c.prop == nil && !noted["name "+c.path.name] && !names[c.path.name] && (len(notes) < maxNotes || e.EveryNote) {
 			noted["name "+c.path.name] = true
 			if note, ok := q.missing(c, names, e); ok {
 				notes = append(notes, note)
@@ -201,7 +201,12 @@ func (q *Filter) missing(c *condition, names map[string]bool, e Evidence) (n Not
 		return Note{}, false
 	}
 
-	n.Text = e.none() + " has a header " + string(appendName(nil, name)) + "."
+	if n.Text = e.missingHeader(c); n.Text == "" {
+		return Note{}, false
+	}
+	if header := e.dottedHeader(c); header != "" {
+		return Note{Text: n.Text + " There is a header " + header + ".", Readings: q.movedTo(c.operand(), header)}, true
+	}
 
 	operand, sentence := meantOperand(c, e)
 	if sentence != "" {

@@ -102,7 +102,7 @@ func (p *parser) search() (node, *Error) {
 }
 
 // misspelledNameNotes are for a searched word within AND or OR that resembles a header's name. The search then often
-// matches that name, and so selects more than the header would.
+// matches that name, and so selects more than the header would. So does b3 OR search(b3), which a command makes of an id.
 func (q *Filter) misspelledNameNotes(e Evidence) (notes []Note) {
 	if _, isJunction := q.root.(*junction); !isJunction {
 		return nil
@@ -112,6 +112,13 @@ func (q *Filter) misspelledNameNotes(e Evidence) (notes []Note) {
 		call := string(appendSearch(nil, text, ""))
 		named, err := Compile(text)
 		if err != nil || !isWord(text) || !strings.Contains(q.text, call) {
+			continue
+		}
+
+		if e.hasName(text) {
+			if q.text == named.text+" OR "+call {
+				notes = append(notes, Note{Text: text + " is a header, and is also searched for as text.", Readings: []string{exists(named.text)}})
+			}
 			continue
 		}
 

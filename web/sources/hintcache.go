@@ -26,6 +26,8 @@ type hintKey struct {
 	from, to        int64
 	dialect         *fieldtable.Dialect
 	found           Outcome
+	paths, counted  string
+	unattended      bool
 }
 
 // cachedHints returns hints that the caller must not change.
@@ -35,7 +37,16 @@ func (v View) cachedHints(q *Query, found Outcome, compute func() Hints) Hints {
 	}
 
 	c := &v.names.hints
-	key := hintKey{q.written, q.Filter.String(), q.From.Unix(), q.To.Unix(), q.Dialect, found}
+	key := hintKey{
+		written: q.written, filter: q.Filter.String(), from: q.From.Unix(), to: q.To.Unix(), dialect: q.Dialect, found: found,
+		unattended: q.Unattended,
+	}
+	for _, path := range q.named {
+		key.paths += path.String() + ","
+	}
+	if q.counted != nil {
+		key.counted = q.counted.String()
+	}
 
 	c.mu.Lock()
 	if now := v.names.now(); c.hints == nil || now.Sub(c.since) >= namesFor || len(c.hints) >= mostCachedHints {

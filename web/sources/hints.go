@@ -12,7 +12,7 @@ import (
 	"github.com/headerglass/headerglass/fieldtable/query"
 )
 
-// Hints say what a filter may have meant. The page, the API, commands and plans all get them from a [Hinter].
+// Hints say what a filter or a path may have meant. The page, the API, commands and plans all get them from a [Hinter].
 // A hint never changes what a filter selects.
 type Hints []query.Note
 
@@ -58,7 +58,6 @@ type Hinter struct {
 	evidence query.Evidence
 	names    nameTotals
 	read     bool // a source was read, though it may be empty
-	messages uint64
 	sampled  int
 	scratch  query.Scratch
 
@@ -66,21 +65,36 @@ type Hinter struct {
 	moreTruncated bool // counting them has timed out
 }
 
-// NewHinter returns a Hinter for the filter of q.
+// NewHinter returns a Hinter for the filter of q, and for the paths that it shows, sorts by or counts.
 func NewHinter(q Query) *Hinter {
-	h := &Hinter{query: q, evidence: query.Evidence{Written: q.written, Streamed: true}}
+	h := &Hinter{query: q, evidence: query.Evidence{Written: q.written, Streamed: true, Unattended: q.Unattended}}
 
 	filter := q.Filter
 	if q.written != "" || q.Clock != nil { // a suggestion must not repeat the cause or the time range
 		filter, _ = query.Compile(q.written)
 	}
-	if filter != nil && !filter.MatchesAll() {
-		h.filter = filter
-		h.keys = filter.Keys()
-		h.probes = filter.TimesAsText()
-		h.evidence.Values = filter.NewValueSample()
+	if filter == nil || (filter.MatchesAll() && len(q.named) == 0 && q.counted == nil) {
+		return h
+	}
+
+	h.filter = filter
+	h.keys = filter.Keys()
+	h.probes = filter.TimesAsText()
+	h.evidence.Values = filter.NewValueSample()
+	for _, path := range q.named {
+		h.addPath(path, false)
+	}
+	if q.counted != nil {
+		h.addPath(q.counted, true)
 	}
 	return h
+}
+
+func (h *Hinter) addPath(path *query.Operand, counted bool) {
+	h.evidence.Values.AddOperand(path, counted)
+	if exists, err := query.Compile("EXISTS(" + path.String() + ")"); err == nil {
+		h.keys = append(h.keys, exists.Keys()...)
+	}
 }
 
 // Hints returns the hints for a query that has run on v.
@@ -109,10 +123,8 @@ func (h *Hinter) AddView(ctx context.Context, v View, found Outcome) {
 	defer cancel()
 
 	h.read = true
-	h.messages += v.Kept()
-	if len(h.keys) > 0 || !h.evidence.Matched {
-		h.names.add(v.Names())
-	}
+	h.evidence.Messages += v.Kept()
+	h.names.add(v.Names())
 	if h.wantsBody() {
 		sample, _ := v.look(ctx, v.set.all, Request{PageRequest: query.PageRequest{Limit: sampledBodies}}) // hints can do without
 		for _, m := range sample.Messages {
@@ -141,7 +153,7 @@ func (h *Hinter) AddMessage(m archive.Message) {
 		return
 	}
 
-	h.messages++
+	h.evidence.Messages++
 	encoded, _ := m.Unwrapped().HeaderTable()
 	dialect := h.query.Dialect
 	if dialect == nil {
@@ -214,10 +226,12 @@ func (h *Hinter) countTruncated(ctx context.Context, v View) {
 // Hints returns the hints for the views that were added. Beside matches, it has only likely mistakes.
 func (h *Hinter) Hints() Hints { return h.hints(!h.evidence.Matched) }
 
-// PlanHints is Hints for an action. It names every header that no message has, because a test for the absence of
+// PlanHints is Hints for an action. It names every path that no message has, because a test for the absence of
 // one selects the whole queue.
 func (h *Hinter) PlanHints(matched bool) Hints {
 	h.evidence.Matched = matched
+	h.evidence.Unattended = false
+	h.evidence.EveryNote = true
 	h.read = true
 	return h.hints(true)
 }
@@ -237,13 +251,11 @@ func (h *Hinter) hints(everyName bool) Hints {
 		return nil
 	}
 
-	if h.read && h.messages == 0 { // without messages, every name is missing
+	if h.read && h.evidence.Messages == 0 { // without messages, every name is missing
 		return nil
 	}
 
-	e := h.evidence
-	e.Names = h.names.all
-	e.EveryName = everyName && h.messages > 0
+	e := h.collected(everyName)
 	hints := h.filter.NearMisses(e)
 	for i := range hints {
 		hints[i].Readings = slices.DeleteFunc(hints[i].Readings, func(filter string) bool { return len(filter) > longestSuggestion })
@@ -253,6 +265,13 @@ func (h *Hinter) hints(everyName bool) Hints {
 		hints = append(hints, h.truncatedHint())
 	}
 	return hints
+}
+
+func (h *Hinter) collected(everyName bool) query.Evidence {
+	e := h.evidence
+	e.Names = h.names.all
+	e.EveryName = everyName && e.Messages > 0
+	return e
 }
 
 func (h *Hinter) truncatedHint() query.Note {

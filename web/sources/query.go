@@ -46,9 +46,23 @@ type Query struct {
 	// Budget is how long to search for one page. 0: [Config.Budget].
 	Budget time.Duration
 
+	// Unattended says that a script reads the answer. A property or field that no message has then gets a hint only
+	// if another one was probably meant.
+	Unattended bool
+
 	written string // the filter as the user wrote it
+	// named are the paths that the user wrote outside the filter, and counted the one whose values are the answer.
+	named   []*query.Operand
+	counted *query.Operand
 	// given replaces every field but Filter. Only the deprecated methods set it.
 	given *Request
+}
+
+// Counting returns q for an answer that lists the values of a path, so that its hints cover that path too.
+func (q *Query) Counting(of *query.Operand) Query {
+	counting := *q
+	counting.counted = of
+	return counting
 }
 
 // request returns q in the form that a scan takes beside q.Filter.
@@ -120,11 +134,13 @@ func (t QueryText) Compile() (q Query, err error) {
 			return Query{}, &QueryError{"columns", path, err}
 		}
 		q.Columns = append(q.Columns, o)
+		q.named = append(q.named, o)
 	}
 	if t.By != "" {
 		if q.By, err = query.CompileOperand(t.By); err != nil {
 			return Query{}, &QueryError{"by", t.By, err}
 		}
+		q.named = append(q.named, q.By)
 	}
 	if len(t.Sort) > maxSortTerms {
 		return Query{}, &QueryError{"sort", strings.Join(t.Sort, ","), errors.New("a sort has at most 4 keys")}
@@ -139,6 +155,7 @@ func (t QueryText) Compile() (q Query, err error) {
 			return Query{}, &QueryError{"sort", path, err}
 		}
 		q.Order = append(q.Order, query.SortTerm{By: o, Descending: descending})
+		q.named = append(q.named, o)
 	}
 	if q.Filter, err = query.Compile(t.Filter); err != nil {
 		return q, &QueryError{"filter", t.Filter, err}
@@ -158,6 +175,9 @@ func (t QueryText) Compile() (q Query, err error) {
 		}
 		if err != nil {
 			return Query{}, &QueryError{"clock", t.Clock, err}
+		}
+		if !t.From.IsZero() || !t.To.IsZero() {
+			q.named = append(q.named, q.Clock)
 		}
 	}
 	return q, nil

@@ -3,6 +3,7 @@ package sources
 import (
 	"encoding/base64"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -283,6 +284,7 @@ func TestAnAndBesideAlternativesGetsAHintUnlessItHasParentheses(t *testing.T) {
 }
 
 func TestRightFiltersGetNoHint(t *testing.T) {
+	absentPath := regexp.MustCompile(`message has (x-death\[5]\.reason|"meta"\.discount|\$body\.refund)\.$`)
 	s := newShop(t)
 	for line := range strings.Lines(strings.TrimSpace(rightFilters)) {
 		for _, around := range surroundings() {
@@ -291,7 +293,8 @@ func TestRightFiltersGetNoHint(t *testing.T) {
 
 			for where, hints := range s.hints(t, filter) {
 				listsValues := len(selected) == 0 && len(hints) == 1 && strings.HasPrefix(hints[0].Text, "Values of")
-				if len(hints) > 0 && !listsValues {
+				namesAbsentPath := (len(selected) == 0 || where == "plan") && len(hints) == 1 && absentPath.MatchString(hints.String())
+				if len(hints) > 0 && !listsValues && !namesAbsentPath {
 					t.Errorf("%s, %s: got %q, want no hint", filter, where, hints)
 				}
 			}

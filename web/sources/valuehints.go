@@ -48,6 +48,16 @@ func (h *Hinter) sampleValues(ctx context.Context, v View) {
 		add(probe, sampledValues)
 	}
 
+	stored := query.Names{Matched: v.Kept(), Damaged: v.AllNames().Damaged}
+	values.SearchPaths(h.collected(!h.evidence.Matched), stored, func(probe *query.Filter) (found bool, failing uint64) {
+		p, err := v.look(ctx, probe, all)
+		searched := min(p.Scanned+p.Skipped+p.Answered, stored.Matched)
+		if err == nil && p.Complete {
+			searched = stored.Matched
+		}
+		return len(p.Messages) > 0, searched - min(p.Damaged, searched)
+	})
+
 	values.Verify(h.names.all, h.evidence.Streamed, func(probe *query.Filter) (found, complete bool) {
 		p, err := v.look(ctx, probe, all)
 		return len(p.Messages) > 0, err == nil && p.Complete

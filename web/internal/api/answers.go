@@ -25,7 +25,7 @@ type matchCount struct {
 
 // hinted is a part of the responses to a filter.
 type hinted struct {
-	Hint string `json:"hint,omitempty" doc:"what the filter may have meant, a line for each hint"`
+	Hint string `json:"hint,omitempty" doc:"what the filter or a path may have meant, a line for each hint"`
 }
 
 func hintFor(r *http.Request, req *params.Request, matched, undecided uint64) hinted {
@@ -95,6 +95,9 @@ func (a *API) Values(w http.ResponseWriter, r *http.Request) error {
 	values := convert(f.Values, func(v query.FacetValue) valueCount {
 		return valueCount{octets(v.Text), nullIfEmpty(v.Type()), v.Count, v.Cut}
 	})
+	if f.With == 0 {
+		req.Query = req.Query.Counting(of)
+	}
 	return Write(w, &valueCounts{
 		values, f.Matched, f.Damaged + f.Unreadable, f.Unreadable, f.With, f.Other, f.Bounded, newCoverage(covered),
 		hintFor(r, &req, f.Matched, f.Damaged),

@@ -133,6 +133,7 @@ func (p *Parser) ParseAnyFilter(r *http.Request) (req Request, err error) {
 	req.Query.Under = under
 	req.Query.Over = over
 	req.Query.Resume = resume
+	req.Query.Unattended = r.URL.Query().Get("unattended") == "1"
 	req.Query.Ascending = req.Before == "" && over != nil
 	req.Query.Limit, req.Query.IncludeDamaged = min(cmp.Or(q.Limit, defaultLimit), maxLimit), q.Damaged
 	if req.Query.Dialect == nil {

@@ -131,21 +131,33 @@ func parseHints(text string) (hints sources.Hints) {
 // NewHints returns the hints that it has not returned before, for a command that prints them while it reads. A hint
 // whose examples have changed is not new.
 func (a *Answer) NewHints() []string {
-	const mostTold, keyWords = 10, 4
+	const mostTold = 10
 
 	var hints sources.Hints
 	for _, hint := range a.currentHints() {
-		key := strings.Join(hint.Readings, "\n")
-		if len(hint.Readings) == 0 {
-			words := strings.Fields(hint.Text)
-			key = strings.Join(words[:min(len(words), keyWords)], " ")
-		}
+		key := hintKey(hint)
 		if len(a.toldHints) < mostTold && !slices.Contains(a.toldHints, key) {
 			hints = append(hints, hint)
 			a.toldHints = append(a.toldHints, key)
 		}
 	}
 	return hints.Lines()
+}
+
+// hintKey leaves out what changes as more messages are read: examples, and how many messages lack a path.
+func hintKey(hint query.Note) string {
+	const keyWords = 4
+
+	if len(hint.Readings) > 0 {
+		return strings.Join(hint.Readings, "\n")
+	}
+	for _, subject := range [...]string{" message has ", " none has "} {
+		if _, path, ok := strings.Cut(hint.Text, subject); ok {
+			return path
+		}
+	}
+	words := strings.Fields(hint.Text)
+	return strings.Join(words[:min(len(words), keyWords)], " ")
 }
 
 func (a *Answer) addMatches(ctx context.Context, v sources.View) (err error) {

@@ -10,12 +10,14 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/headerglass/headerglass/fieldtable"
 	"github.com/headerglass/headerglass/fieldtable/archive"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
+	"github.com/headerglass/headerglass/views/address"
 	"github.com/headerglass/headerglass/web/sources"
 )
 
@@ -52,6 +54,7 @@ func (c remoteCoverage) local() sources.Coverage {
 
 // Ask has the explorer answer the question of a.
 func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
+	s.Parameters = withHintParameters(s.Parameters, &a.Query)
 	if a.Lists() {
 		return s.list(ctx, a)
 	}
@@ -99,6 +102,28 @@ func (s *Server) Ask(ctx context.Context, a *Answer) (sources.Coverage, error) {
 		a.Unexplained = errors.New("the explorer ran out of time, or is too old")
 	}
 	return got.Coverage.local(), err
+}
+
+// withHintParameters adds what the explorer needs only for its hints. The columns are read here, and may be more than the
+// explorer accepts, so those that do not fit are left out.
+func withHintParameters(parameters url.Values, q *sources.Query) url.Values {
+	const mostColumns = 16
+
+	with := url.Values{}
+	maps.Copy(with, parameters)
+	if q.Unattended {
+		with.Set("unattended", "1")
+	}
+
+	room := address.Most("cols")
+	for _, column := range q.Columns {
+		path := column.String()
+		if len(path) <= room && len(with["cols"]) < mostColumns && !slices.Contains(with["cols"], path) {
+			with.Add("cols", path)
+			room -= len(path)
+		}
+	}
+	return with
 }
 
 type remoteValue struct {

@@ -166,9 +166,15 @@ func (s *search) value() (Value, bool) {
 }
 
 // Leaves calls visit for each value that is neither an object nor an array, until it returns false or the
-// text stops being JSON. Its arguments are valid during the call.
+// text stops being JSON. A string that holds JSON is followed by the values in it. The arguments are valid during the call.
 func (d *Decoder) Leaves(text Text, maxDepth int, visit func([]Step, Value) (more bool)) {
-	d.walk(text, nil, maxDepth, func(path []Step, v Value) bool {
+	if quoted := bytes.TrimSpace(text.Bytes); bytes.HasPrefix(quoted, []byte(`"`)) { // JSON that was encoded twice
+		if content, err := jsontext.AppendUnquote(nil, quoted); err == nil && holdsJSON(content) {
+			text = Text{content, true}
+		}
+	}
+
+	d.walkThroughStrings(text, nil, maxDepth, func(path []Step, v Value) bool {
 		return ((v.Kind == '{' || v.Kind == '[') && len(path) < maxDepth) || visit(path, v)
 	})
 }
