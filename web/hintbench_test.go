@@ -51,6 +51,8 @@ func BenchmarkHints(b *testing.B) {
 		{"list", "tenant IN (acme, nobody, none)"}, {"name", "x-death"}, {"nested", "x-death[0].reason != maxlen"},
 		{"each", "x-death[*].reason != rejected"}, {"id", "$message_id != ORD-1043"}, {"number", "x-death[0].count > 1"},
 		{"field", "$body.state != refunded"}, {"fieldmistake", "$body.state != Paid"}, {"body", "$body NOT CONTAINS refunded"},
+		{"property", "$message_id IS NOT NULL"}, {"absentproperty", "$user_id IS NULL"}, {"absentfield", "$body.error IS NULL"},
+		{"time", "$sent < NOW() OR tenant = acme"},
 	} {
 		b.Run(of.name, func(b *testing.B) {
 			var page, hints float64

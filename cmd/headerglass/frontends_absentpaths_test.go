@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
@@ -226,6 +227,31 @@ func TestEveryFrontEndNamesAnAbsentPath(t *testing.T) {
 				w.tryInFlags(c)
 			}
 		})
+	}
+}
+
+func TestEveryHeadingLeadsToItsPath(t *testing.T) {
+	t.Parallel()
+	broker := ordersBroker(t, 0)
+	table := encode.Table(func(e *encode.Encoder) {
+		e.Str("region", "eu")
+		e.Str("MT-Reason", "fault")
+		e.Str("MT-Fault-ExceptionType", "System.TimeoutException")
+		e.Str("MT-Fault-Message", "Timed out")
+	})
+	header := wire.AppendContentHeaderPayload(nil, 0, wire.Property{Name: "headers", Raw: table})
+	noError(t, broker.Publish(t.Context(), "orders", demoserver.Message{Header: header}))
+	source := []string{"query", "--amqp", broker.URL(), "--queue", "orders"}
+
+	paths := map[string]string{"reason": "$failure.reason", "type": "$failure.type", "cause": "$failure.cause", "body_bytes": "$size"}
+	headings, _, _ := strings.Cut(asked(t, "", append(source, "--format", "csv")...), "\n")
+	for heading := range strings.SplitSeq(strings.TrimSpace(headings), ",") {
+		paths[heading] = cmp.Or(paths[heading], "$"+heading)
+	}
+
+	for heading, path := range paths {
+		_, _, errs := runCLI(t, "", append(source, "--top", heading)...)
+		wantSaid(t, errs, "a header "+heading+", but there is "+path+".")
 	}
 }
 

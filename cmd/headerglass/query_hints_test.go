@@ -40,6 +40,20 @@ func TestQueryPrintsAHintOnceWhileItFollows(t *testing.T) {
 	}
 }
 
+func TestAPlanOfTheExplorerNamesOnlyThePathsThatAreAbsent(t *testing.T) {
+	t.Parallel()
+	site, end := startPicking(t, "--amqp", ordersBroker(t, 3).URL(), "--queue", "orders", "--allow-actions", "--journal", t.TempDir())
+	defer end()
+	awaitRead(t, site, 3)
+
+	w := changingWorld{actingOn: &actingOn{t: t}, site: site}
+	filter := "$type IS NULL AND $queue = orders AND $source IS NOT NULL"
+	plan := fmt.Sprint(w.step("/api/actions?q="+url.QueryEscape(filter), "do=delete").Plan)
+	if !strings.Contains(plan, "no message has $type.") || strings.Count(plan, "no message has") != 1 {
+		t.Errorf("got the plan %s, want it to name $type alone", plan)
+	}
+}
+
 func TestAPlanOfTheExplorerHasHints(t *testing.T) {
 	t.Parallel()
 	site, end := startPicking(t, "--amqp", ordersBroker(t, 3).URL(), "--queue", "orders", "--allow-actions", "--journal", t.TempDir())

@@ -179,6 +179,9 @@ func nearestProperty(name string) string {
 	}
 
 	name = fold(name)
+	if name == "bodybytes" || name == "bodysize" { // as the exports and the API call it
+		return "$size"
+	}
 	for _, p := range properties() {
 		if _, ok := nearest.Within(name, fold(p.name), len(name)/lettersPerTypo); ok {
 			return "$" + p.name

@@ -302,10 +302,19 @@ func (e *Evidence) dottedHeader(c *condition) string {
 	return ""
 }
 
-// candidates returns what a filter would be offered for a missing header that is outside the filter.
+// candidates returns what a missing header outside the filter may stand for, which includes what a filter is offered.
 func (p *sampledPath) candidates(e *Evidence) (operands []string) {
 	if p.inFilter || !e.lacksHeader(p.source) || p.probe() == nil {
 		return nil
+	}
+
+	// The headings of query --failures are fields of $failure, and a property of the same name comes first.
+	name := p.source.path.name
+	if property := nearestProperty(name); property != "" && p.near == nil {
+		operands = append(operands, property)
+	}
+	if field, ok := propertyByName("failure." + name); ok && p.near == nil {
+		operands = append(operands, "$"+field.name)
 	}
 
 	own := *e
@@ -314,7 +323,7 @@ func (p *sampledPath) candidates(e *Evidence) (operands []string) {
 	for _, note := range p.compiled.nameNotes(own) {
 		for _, filter := range note.Readings {
 			root, _, _ := parse(filter)
-			if c, ok := root.(*condition); ok {
+			if c, ok := root.(*condition); ok && !slices.Contains(operands, c.operand()) {
 				operands = append(operands, c.operand())
 			}
 		}
