@@ -248,8 +248,15 @@ func TestACompressionInAHeaderLeavesTheBodyUndecided(t *testing.T) {
 	decided := map[string]Verdict{"$body[0] = acme": Yes, "NOT $body CONTAINS other": Yes, "malformed($body)": No}
 	expectVerdicts(t, jsonWithHeader(packed(task, zlib.NewWriter), "compression", "application/x-gzip"), decided)
 	expectVerdicts(t, jsonWithHeader(task, "compression", "application/x-bz2"), decided)
-	for _, none := range []string{"", "None", "false"} {
-		expectVerdicts(t, jsonWithHeader("\xff acme", "compression", none), map[string]Verdict{"$body CONTAINS acme": Yes, "malformed($body)": Yes})
+}
+
+func TestAnApplicationsOwnCompressionHeaderHidesNoBody(t *testing.T) {
+	const protobuf = "\x08\x96\x01\x12\x04acme"
+
+	for _, name := range []string{"", "None", "false", "COMPRESSION_NONE", "lossless", "gzip", "bzip2", "image/jpeg", "application/json"} {
+		expectVerdicts(t, jsonWithHeader(protobuf, "compression", name), map[string]Verdict{
+			"search(acme)": Yes, "$body CONTAINS acme": Yes, "NOT $body CONTAINS other": Yes, "malformed($body)": Yes,
+		})
 	}
 }
 

@@ -73,10 +73,11 @@ func (c *codings) add(name string) {
 	}
 }
 
-// NamesCompression reports whether the value of a header about compression says that there is one.
+// NamesCompression reports whether the value of the header compression is a media type as Celery writes it, such as
+// application/x-bz2. Other applications use that name for their own ends: "gzip" may be about a file that a job makes.
 func NamesCompression(name string) bool {
 	var c codings
-	if !slices.Contains([]string{"false", "no", "off", "0", "uncompressed", "disabled"}, strings.ToLower(name)) {
+	if strings.HasPrefix(name, "application/") {
 		c.add(name)
 	}
 	return c.compressions+c.unknown > 0
