@@ -180,6 +180,27 @@ func (b *bodyPath) eval(s *Scratch, c *condition) truths {
 	return result
 }
 
+// findPattern tests a text for LIKE or MATCHES. A field of a body is also tested without its JSON escapes, as the whole
+// body is. The pattern has to know inBodyField, because a value from a column does not tell where it came from.
+func (s *Scratch) findPattern(matches func([]byte) bool, text []byte, inBodyField bool) truths {
+	found := truthOf(matches(text))
+	if found == isYes || !inBodyField {
+		return found
+	}
+
+	s.bodyCache().decoder.EachUnescapedForm(text, func(form body.Text) (more bool) {
+		if matches(form.Bytes) {
+			found = isYes
+		} else if !form.Whole {
+			found = noOrYes
+		}
+		return found != isYes
+	})
+	return found
+}
+
+func (c *condition) testsBodyField() bool { return c.body != nil && len(c.body.steps) > 0 }
+
 // evalBodyText tests $body. A pattern or a value matches if it matches any form of the body, and its negation
 // if it matches none.
 func evalBodyText(s *Scratch, c *condition) truths {

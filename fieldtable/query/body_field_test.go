@@ -33,6 +33,49 @@ func TestBodyFields(t *testing.T) {
 	})
 }
 
+// inString returns JSON as the content of a JSON string, so many times over.
+func inString(text string, times int) string {
+	for range times {
+		quoted, _ := json.Marshal(text)
+		text = `{"m":` + string(quoted) + `}`
+	}
+	return text
+}
+
+func TestAPatternSeesThroughTheEscapesOfAField(t *testing.T) {
+	const host = `{"host": "web-\u00e4", "url": "a\/b"}`
+
+	for _, text := range []string{inString(host, 1), inString(host, 3), `{"m":[` + inString(host, 1) + `]}`, `{"m":` + inString(host, 1) + `}`} {
+		for _, operand := range []string{"$body", "$body.m"} {
+			expectVerdicts(t, bodyMessage(text, 0), map[string]Verdict{
+				operand + ` CONTAINS 'web-ä'`: Yes, "NOT " + operand + ` CONTAINS 'web-ä'`: No, operand + ` NOT LIKE '%web-ä%'`: No,
+				operand + ` LIKE '%"web-_"%a/b%'`: Yes, operand + ` MATCHES "web-[äö]"`: Yes, operand + ` NOT MATCHES "web-ä"`: No,
+				operand + ` CONTAINS 'u00e4'`: Yes, operand + ` CONTAINS 'web-ö'`: No,
+			})
+		}
+	}
+
+	expectVerdicts(t, bodyMessage(inString(`C:\u00e4`, 1), 0), map[string]Verdict{`$body.m CONTAINS 'ä'`: No, `$body CONTAINS 'ä'`: No})
+	expectVerdicts(t, bodyMessage(inString(host, 12), 0), map[string]Verdict{`NOT $body.m CONTAINS 'ä'`: Damaged})
+	expectVerdicts(t, jsonWithHeader("{}", "m", host), map[string]Verdict{`m CONTAINS 'ä'`: No})
+}
+
+// The later rounds are answered from columns.
+func TestAColumnOfFieldsWithEscapesGivesTheSameCount(t *testing.T) {
+	a := archive.New(archive.Config{SegmentBytes: 16 << 10})
+	for i := range 2000 {
+		storeBody(a, inString([]string{`["web-\u00e4"]`, `["web-ä"]`, `["web-\u00f6"]`, `[]`}[i%4], 1))
+	}
+
+	for _, filter := range []string{`$body.m CONTAINS 'web-ä'`, `NOT $body.m MATCHES 'web-ä'`} {
+		for range 3 {
+			if n, err := compile(t, filter).Count(t.Context(), a.Snapshot(), PageRequest{}); err != nil || n.Matched != 1000 {
+				t.Errorf("%s matches %d, want 1000: %v", filter, n.Matched, err)
+			}
+		}
+	}
+}
+
 func TestBodyThatCannotBeReadIsNeverNo(t *testing.T) {
 	expectVerdicts(t, bodyMessage(`{"a":1,"list":[1,2],"n":12345,"z":"end"}`, len(`{"a":1,"list":[1,2],"n":123`)), map[string]Verdict{
 		`$body.a = 1`: Yes, `$body.a = 2`: No, `$body.list[*] = 3`: No,

@@ -20,6 +20,8 @@ type likePattern struct {
 	pattern literal
 	escape  string // one character, or empty
 	pieces  []piece
+
+	inBodyField bool
 }
 
 // piece is a run of the pattern without %. A pattern may have thousands, so it is small.
@@ -255,7 +257,7 @@ func (l *likePattern) matches(b []byte) bool {
 }
 
 func (l *likePattern) holds(s *Scratch, d *datum) truths {
-	if d.class == classText {
+	if d.class == classText && !l.inBodyField {
 		return truthOf(l.matches(d.bytes) != l.not)
 	}
 	return s.testValue(l, d, true).notIf(l.not)
@@ -263,12 +265,15 @@ func (l *likePattern) holds(s *Scratch, d *datum) truths {
 
 func (l *likePattern) positive(s *Scratch, d *datum) truths {
 	if text, ok := d.asText(); ok {
-		return truthOf(l.matches(text))
+		return s.findPattern(l.matches, text, l.inBodyField)
 	}
 	if d.class == classVoid {
 		return isUnknown
 	}
-	return truthOf(l.pattern.kind != literalText && l.matches(s.displayed(d)))
+	if l.pattern.kind == literalText {
+		return isNo
+	}
+	return s.findPattern(l.matches, s.displayed(d), l.inBodyField)
 }
 
 func (*likePattern) absent() truths { return isUnknown }

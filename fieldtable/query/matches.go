@@ -31,6 +31,8 @@ type regularExpression struct {
 	pattern literal
 	re      *regexp.Regexp
 	anyCase *finder // nil unless it can stand in for re
+
+	inBodyField bool
 }
 
 func (r *regularExpression) holds(s *Scratch, d *datum) truths {
@@ -42,12 +44,15 @@ func (r *regularExpression) holds(s *Scratch, d *datum) truths {
 
 func (r *regularExpression) positive(s *Scratch, d *datum) truths {
 	if text, ok := d.asText(); ok {
-		return truthOf(r.foundIn(text))
+		return s.findPattern(r.foundIn, text, r.inBodyField)
 	}
 	if d.class == classVoid {
 		return isUnknown
 	}
-	return truthOf(r.pattern.kind != literalText && r.re.Match(s.displayed(d)))
+	if r.pattern.kind == literalText {
+		return isNo
+	}
+	return s.findPattern(r.re.Match, s.displayed(d), r.inBodyField)
 }
 
 // mayTestEnd reports whether a match may depend on where the text ends.
@@ -73,7 +78,7 @@ func (r *regularExpression) append(dst []byte, left string) []byte {
 	if r.pattern.kind == literalText { // never as a word, which would also match the digits of a number
 		return appendText(dst, string(r.pattern.text))
 	}
-	return r.pattern.append(dst)
+	return appendQuoted(dst, string(r.pattern.text)) // MATCHES takes no bare word
 }
 
 func (p *parser) matches(c *condition, not bool) (node, *Error) {
@@ -108,7 +113,7 @@ func (p *parser) matches(c *condition, not bool) (node, *Error) {
 	if err != nil {
 		return nil, errorAt(at, "Go's regexp does not compile this regular expression.")
 	}
-	c.test = &regularExpression{not: not, pattern: newLiteral(at), re: re, anyCase: anyCaseFinder(parsed)}
+	c.test = &regularExpression{not: not, pattern: newLiteral(at), re: re, anyCase: anyCaseFinder(parsed), inBodyField: c.testsBodyField()}
 	return c.finish(), p.advance()
 }
 

@@ -744,6 +744,7 @@ func (p *parser) like(c *condition, not bool) (node, *Error) {
 	if problem != "" {
 		return nil, errorAt(at, "%s", problem)
 	}
+	l.inBodyField = c.testsBodyField()
 	c.test = l
 	return c.finish(), nil
 }
@@ -769,6 +770,7 @@ func (p *parser) containing(c *condition, not bool) (node, *Error) {
 	if problem != "" {
 		return nil, errorAt(at, "%s", problem)
 	}
+	l.inBodyField = c.testsBodyField()
 	c.test = l
 	return c.finish(), nil
 }

@@ -21,9 +21,20 @@ func (d *Decoder) EachForm(texts []Text, visit func(Text) (more bool)) {
 		}
 	}
 	text := texts[len(texts)-1]
-	if bytes.IndexByte(text.Bytes, '\\') < 0 || !d.isJSON(text) {
-		return
+	if bytes.IndexByte(text.Bytes, '\\') >= 0 && d.isJSON(text) {
+		d.eachUnescaped(text, visit)
 	}
+}
+
+// EachUnescapedForm visits the further forms that EachForm gives a field which is JSON, or a string that holds JSON.
+// Unlike EachForm, it may be called during Find.
+func (d *Decoder) EachUnescapedForm(field []byte, visit func(Text) (more bool)) {
+	if bytes.IndexByte(field, '\\') >= 0 && holdsJSON(field) {
+		d.eachUnescaped(Text{field, true}, visit)
+	}
+}
+
+func (d *Decoder) eachUnescaped(text Text, visit func(Text) (more bool)) {
 	for depth, deeper := 1, true; deeper; depth++ {
 		d.unescaped, deeper = appendUnescaped(d.unescaped[:0], text.Bytes, depth)
 		last := depth == maxEscapeDepth
