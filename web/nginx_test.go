@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"context"
 	"crypto/tls"
+	"fmt"
 	"io"
 	"mime/multipart"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -55,6 +57,27 @@ func nginxBlock(t *testing.T) string {
 // replaced: the port, the certificate and the folders. It returns nginx's address.
 func startNginx(t *testing.T, upstream string) string {
 	t.Helper()
+	return runNginx(t, func(dir, address string) string {
+		block := nginxBlock(t)
+		for old, is := range map[string]string{
+			"listen 443 ":                       "listen " + address + " ",
+			"/etc/ssl/explorer.pem":             filepath.Join(dir, "cert.pem"),
+			"/etc/ssl/private/explorer.key":     filepath.Join(dir, "key.pem"),
+			"proxy_pass http://127.0.0.1:8080;": "proxy_pass " + upstream + ";",
+		} {
+			if strings.Count(block, old) != 1 {
+				t.Fatalf("deployment.md's block does not have %q once", old)
+			}
+			block = strings.Replace(block, old, is, 1)
+		}
+		selfsigned.New(t, 1, proxied).Write(t, filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem"))
+		return block
+	})
+}
+
+// runNginx returns the address of an nginx whose http section is the result of configure.
+func runNginx(t *testing.T, configure func(dir, address string) string) string {
+	t.Helper()
 	program := programs.Need(t, "nginx")
 	dir := t.TempDir()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -63,19 +86,7 @@ func startNginx(t *testing.T, upstream string) string {
 	}
 	address := l.Addr().String()
 	l.Close()
-	block := nginxBlock(t)
-	for old, is := range map[string]string{
-		"listen 443 ":                       "listen " + address + " ",
-		"/etc/ssl/explorer.pem":             filepath.Join(dir, "cert.pem"),
-		"/etc/ssl/private/explorer.key":     filepath.Join(dir, "key.pem"),
-		"proxy_pass http://127.0.0.1:8080;": "proxy_pass " + upstream + ";",
-	} {
-		if strings.Count(block, old) != 1 {
-			t.Fatalf("deployment.md's block does not have %q once", old)
-		}
-		block = strings.Replace(block, old, is, 1)
-	}
-	selfsigned.New(t, 1, proxied).Write(t, filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem"))
+	block := configure(dir, address)
 	config := "daemon off;\nmaster_process off;\npid " + dir + "/pid;\nerror_log stderr;\nevents {}\nhttp {\naccess_log off;\n"
 	for _, kind := range []string{"client_body", "proxy", "fastcgi", "uwsgi", "scgi"} {
 		config += kind + "_temp_path " + filepath.Join(dir, kind) + ";\n"
@@ -188,6 +199,18 @@ func TestBehindNginx(t *testing.T) {
 	if resp, _ := do(http.MethodGet, long, testPassword, nil); resp.StatusCode != http.StatusBadRequest {
 		t.Errorf("a filter too long for the explorer: %s, want the explorer's own answer", resp.Status)
 	}
+	for _, n := range []int{80, 200} {
+		var ids []string
+		for i := range n {
+			ids = append(ids, fmt.Sprintf("%08x-58cc-4372-a567-0e02b2c3d479", i))
+		}
+		f.add(message{key: "k", headers: table("order", ids[n-1])})
+		typed := url.Values{"typed": {"any"}, "q": {"order IN (" + strings.Join(ids, ", ") + ")"}}
+		resp, page := do(http.MethodGet, "/?"+typed.Encode(), testPassword, nil)
+		if resp.StatusCode != http.StatusOK || !strings.Contains(page, fmt.Sprint("/headerglass/m/", f.stored)) {
+			t.Errorf("a typed list of %d ids: %s, want the last message", n, resp.Status)
+		}
+	}
 	var form bytes.Buffer
 	m := multipart.NewWriter(&form)
 	_ = m.WriteField("bytes", "00000000")
@@ -218,7 +241,7 @@ func TestBehindNginx(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if bytes.Contains(b, []byte(`"t":"rows"`)) && bytes.Contains(b, []byte("/headerglass/m/2")) {
+		if bytes.Contains(b, []byte(`"t":"rows"`)) && bytes.Contains(b, fmt.Append(nil, "/headerglass/m/", f.stored)) {
 			break
 		}
 	}

@@ -23,6 +23,7 @@ func (s *Server) observe(next http.Handler) http.Handler {
 		r = r.WithContext(budget.For(ctx, access.Network(r.RemoteAddr).String()))
 		ww := middleware.NewWrapResponseWriter(w, r.ProtoMajor)
 		start := s.cfg.Now()
+		endResponse := resetUnlessFinished(r)
 		defer func() {
 			p := recover()
 			if p != nil && p != http.ErrAbortHandler {
@@ -77,6 +78,7 @@ func (s *Server) observe(next http.Handler) http.Handler {
 				"remote",
 				r.RemoteAddr,
 			)
+			endResponse(p == nil)
 			if p != nil {
 				panic(p)
 			}

@@ -329,6 +329,7 @@ func HTTPServer(h http.Handler) *http.Server {
 		WriteTimeout:      60 * time.Second,
 		IdleTimeout:       2 * time.Minute,
 		MaxHeaderBytes:    maxHeaderBytes,
+		ConnContext:       withConn,
 		// OPTIONS * is answered like everything else.
 		DisableGeneralOptionsHandler: true,
 	}
