@@ -1,5 +1,5 @@
 // @ts-check
-// The Export menu counts the cut bodies when it opens, and its links hold a download to that count.
+// The Export menu counts the cut bodies when it opens, and if there is none, its links hold a download to that.
 import { $, $$, num, on } from "./dom.js";
 
 const menu = $(".files");
@@ -83,7 +83,6 @@ async function explainFailure(link) {
   if (!announced) return;
 
   await fetchNote(announced).catch(() => {});
-  // On a busy queue, every count may be outdated before the click.
   const anyway = $("#export-anyway");
   if (anyway) Object.assign(anyway, { href: urlOf(link, ""), download: "" });
 }

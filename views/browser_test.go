@@ -80,7 +80,7 @@ func fixtureServer(t testing.TB, feed func(*websocket.Conn), opens chan<- *http.
 		w.Write(make([]byte, 14))
 	})
 	mux.HandleFunc("GET /cut-bodies", func(w http.ResponseWriter, r *http.Request) {
-		note := listing.ExportBodies{Messages: 30, Cut: 10, Command: listing.ExportCommand{Line: "headerglass export --queue orders"}}
+		note := listing.ExportBodies{Messages: 30, Cut: 10, Command: listing.ExportCommand{Line: "headerglass export --queue orders", OfQueue: true}}
 		listing.ExportNote(address.Links{}, note).Render(r.Context(), w)
 	})
 	mux.HandleFunc("GET /summary", func(w http.ResponseWriter, r *http.Request) {

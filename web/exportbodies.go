@@ -73,21 +73,26 @@ func (a announcement) lostRest(v sources.View) bool {
 	return err != nil || !v.CopiesWhole(m)
 }
 
-// announce returns the parameters that hold a download to a count. If no body is cut, the file may also have later
-// arrivals, since it has them whole or fails. Otherwise it ends where the count did.
-func announce(req *params.Request, over sources.Range, count sources.BodyCount) url.Values {
-	values := url.Values{address.CutBodies: {strconv.Itoa(count.Cut)}}
+// announce returns the parameters that hold a download to "Every body is whole". The file may also have later arrivals,
+// since it has them whole or fails.
+//
+// Announced cuts are only a lower limit. Once spare memory is full, each large arrival cuts another body, so on a live
+// queue an exact number would be outdated before every click.
+func announce(count sources.BodyCount) url.Values {
 	if count.Cut > 0 {
-		values.Set("before", string(req.CursorBelow(over.To)))
+		return nil
 	}
+
+	values := url.Values{address.CutBodies: {"0"}}
 	if count.OldestSpare.Seq != 0 {
 		values.Set(address.WholeBody, address.Key(count.OldestSpare).String())
 	}
 	return values
 }
 
-// serveExportBodies says how many bodies an export would cut. Given the parameters of a download that has just been
-// asked for, it also says whether that has failed, since a browser shows no reason.
+// serveExportBodies says how many bodies an export would cut, and how many possible matches it would leave out.
+// Given the parameters of a download that has just been asked for, it also says whether that has failed, since a
+// browser shows no reason.
 func (s *Server) serveExportBodies(w http.ResponseWriter, r *http.Request) error {
 	req, err := s.params.Parse(r)
 	if err != nil {
@@ -114,13 +119,20 @@ func (s *Server) serveExportBodies(w http.ResponseWriter, r *http.Request) error
 		return err
 	}
 
+	undecided, err := req.View.CountUndecided(r.Context(), req.Query, over)
+	if err != nil {
+		return err
+	}
+
 	req.View = req.View.Now()
 	note.Messages = over.Count
 	note.Cut, note.TooLarge = count.Cut, count.TooLarge
 	note.History = req.View.Status().History != nil
 	note.Redacted = count.Redacted
-	note.Parameters = announce(&req, over, count).Encode()
-	note.Command = acting.ExportCommand(&req, count.CutIn)
+	note.CutInCSV, note.CSVLimit = count.Spare, req.View.SureBodyLimit()
+	note.UndecidedCut, note.Unreadable = undecided.Cut, undecided.Unreadable
+	note.Parameters = announce(count).Encode()
+	note.Command = acting.ExportCommand(&req, count, undecided)
 	if wantsPart(r) {
 		return s.render(w, r, http.StatusOK, listing.ExportNote(s.links(&req), note))
 	}

@@ -24,7 +24,7 @@ import (
 const wholeBodies = 2 << 20
 
 // exportForms are the formats as a page offers them for its list. The menu itself names the limit that all of them have.
-func (s *Server) exportForms(l *listing.List) (forms []listing.ExportForm) {
+func (s *Server) exportForms(l *listing.List, cellLimit int) (forms []listing.ExportForm) {
 	most := l.Total
 	if l.Count != nil && l.Count.Complete {
 		most = l.Count.Matched
@@ -33,6 +33,9 @@ func (s *Server) exportForms(l *listing.List) (forms []listing.ExportForm) {
 	for _, f := range export.Formats() {
 		if f.Most > 0 && f.Most < s.cfg.ExportLimit && most > uint64(f.Most) {
 			f.Use += "; at most the newest " + kit.Num(f.Most)
+		}
+		if f.Columns {
+			f.Use += "; " + listing.CutsBodiesOver(cellLimit)
 		}
 		forms = append(forms, listing.ExportForm{
 			Extension: f.Extension, Label: f.Label, Use: f.Use, Columns: f.Columns,

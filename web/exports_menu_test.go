@@ -44,7 +44,7 @@ func TestTheExportMenuNamesTheLimitOfAFormat(t *testing.T) {
 		{listing.List{Total: 50_000, Count: &query.Count{Matched: 20, Complete: true}}, 0},
 	} {
 		limited := 0
-		for _, form := range f.exportForms(&tt.list) {
+		for _, form := range f.exportForms(&tt.list, archive.DefaultBodyLimit) {
 			limited += strings.Count(form.Use, "at most the newest 16,383")
 		}
 		if limited != tt.limited {

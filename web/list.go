@@ -103,7 +103,7 @@ func (s *Server) listPage(r *http.Request, req params.Request, selected archive.
 	s.showWindow(ctx, &p, &req, &w)
 	err = s.showSummary(ctx, &p, req, w.found)
 	if !s.cfg.NoExports {
-		p.Bar.Exports, p.Bar.ExportLimit = s.exportForms(&p.List), s.cfg.ExportLimit
+		p.Bar.Exports, p.Bar.ExportLimit = s.exportForms(&p.List, req.View.SureBodyLimit()), s.cfg.ExportLimit
 	}
 	return p, err
 }

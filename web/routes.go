@@ -161,7 +161,7 @@ func (s *Server) routes() []route {
 			schema:  "MessageRoute", get: s.api.MessageRoute, work: 8 << 20, long: true},
 		{path: "/api/messages.jsonl", role: viewer, audit: access.EventExport, scoped: true,
 			answers: "A page of whole matching messages, as JSON Lines",
-			on:      address.OnListJSON, media: "application/jsonl", get: s.exporting(s.api.WholeMessages)},
+			on:      address.OnListJSON, also: []address.Parameter{prefixOnly}, media: "application/jsonl", get: s.exporting(s.api.WholeMessages)},
 		{path: "/api/count", role: viewer, scoped: true,
 			answers: "The number of matching messages",
 			on:      address.OnFailures, schema: "Count", get: s.api.Count, work: 64 << 10, long: true},

@@ -222,11 +222,23 @@ func TestNodeTheExportMenuSaysWhatIsCut(t *testing.T) {
 	}
 
 	awaitCopy(t, user.site)
-	q.sendBodies("shop", "order.placed", bodies[:3])
-	awaitStored(t, user.site, 3)
+	q.sendBodies("shop", "order.placed", bodies[:2])
+	awaitStored(t, user.site, 2)
 	user.open("/")
 	user.hitAmong("summary", "Export")
-	user.sees("1 of 3 messages lacks", "headerglass export --queue orders")
+	user.sees("Every body is whole, except in CSV")
+	download("ZIP", bodies[:2], 0)
+
+	q.sendBodies("shop", "order.placed", bodies[2:3])
+	awaitStored(t, user.site, 3)
+	user.hitAmong(".files a", "ZIP")
+	user.sees("That download fails")
+	user.picture("export-failed")
+	download("Download it anyway", bodies[:3], 1)
+
+	user.open("/")
+	user.hitAmong("summary", "Export")
+	user.sees("At least 1 of 3 messages lacks", "headerglass export --queue orders")
 	user.picture("export-menu")
 	user.awaitTrue("the menu takes half a screen at most", `document.querySelector(".files .sheet").offsetHeight <= innerHeight / 2`)
 	browsertest.Axe(t, user.ctx, "the Export menu")
@@ -234,10 +246,7 @@ func TestNodeTheExportMenuSaysWhatIsCut(t *testing.T) {
 
 	q.sendBodies("shop", "order.placed", bodies[3:])
 	awaitStored(t, user.site, 5)
-	user.hitAmong(".files a", "ZIP")
-	user.sees("That download fails", "2 of 5 messages lack")
-	user.picture("export-failed")
-	download("Download it anyway", bodies, 2)
+	download("ZIP", bodies, 2)
 
 	user.open("/m/2?tab=body")
 	user.reads("#body", "--history")

@@ -226,6 +226,7 @@ func (c *queryCmd) ask(
 		}
 		server := answer.Server{
 			URL: u, Token: c.Token.value, Parameters: parameters, Follow: c.Follow, Flush: flush, Sourced: func() { p.Sourced = true },
+			BodyPrefixes: !p.NeedsWholeBodies(a),
 		}
 		return server.Ask(ctx, a)
 	case c.named() > 0:

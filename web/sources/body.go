@@ -32,7 +32,7 @@ func (v View) Body(m archive.Message) func(w io.Writer) error {
 // restOf is what writes the part of a body that its message lacks; nil where nothing can.
 func (v View) restOf(m archive.Message) func(w io.Writer) error {
 	i := v.of(m)
-	if i < 0 || v.members[i].Bodies == nil || uint64(len(m.Body())) == m.BodySize() || m.Lost() {
+	if i < 0 || v.onlyPrefixes || v.members[i].Bodies == nil || uint64(len(m.Body())) == m.BodySize() || m.Lost() {
 		return nil
 	}
 	bodies := v.members[i].Bodies

@@ -2,6 +2,7 @@ package sources
 
 import (
 	"context"
+	"math"
 	"slices"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
@@ -12,8 +13,12 @@ type BodyCount struct {
 	// Cut is how many lack a part. TooLarge of them are stored whole, but exceed Config.WholeBodies.
 	Cut, TooLarge int
 	Redacted      int
+	// Spare is how many are whole only thanks to spare memory; see [View.WithoutSpareBodies].
+	Spare int
 	// CutIn names the sources that have a cut body.
 	CutIn []string
+	// Largest is the whole size of the largest body that exceeds what a filter reads.
+	Largest uint64
 	// OldestSpare is the oldest message that spare memory completes, and so the first to lose its rest. Its Seq may be 0.
 	OldestSpare Key
 }
@@ -44,9 +49,11 @@ func (c *BodyCount) add(v View, m archive.Message) {
 		return
 	}
 
+	c.Largest = max(c.Largest, m.BodySize())
 	from := v.members[v.of(m)]
 	if v.CopiesWhole(m) {
 		if from.hasSpareBodies() {
+			c.Spare++
 			c.OldestSpare = v.Key(m)
 		}
 		return
@@ -64,6 +71,25 @@ func (c *BodyCount) add(v View, m archive.Message) {
 // WithoutSpareBodies returns a view whose copies do not depend on how much memory is spare.
 func (v View) WithoutSpareBodies() View {
 	v.noSpareBodies = true
+	return v
+}
+
+// SureBodyLimit returns up to which size every source has a body whole in the copies of [View.WithoutSpareBodies].
+func (v View) SureBodyLimit() int {
+	least := math.MaxInt
+	for _, m := range v.members {
+		limit := m.Archive.BodyLimit()
+		if m.Bodies != nil && !m.hasSpareBodies() {
+			limit = max(limit, int(v.set.WholeBodies&math.MaxInt))
+		}
+		least = min(least, limit)
+	}
+	return least
+}
+
+// WithBodyPrefixes returns a view whose copies have only the part of a body that a filter reads.
+func (v View) WithBodyPrefixes() View {
+	v.onlyPrefixes = true
 	return v
 }
 

@@ -129,6 +129,8 @@ type Range struct {
 	More bool
 	// Last is the largest sequence number among them.
 	Last uint64
+
+	metUndecided bool // see CountUndecided
 }
 
 // maxLook is how many messages of a range are looked for at a time.
@@ -159,6 +161,7 @@ func (v View) lastMatches(ctx context.Context, q Query, most int, visit func(arc
 			}
 			found.Count += len(some)
 			found.More = len(some) < len(p.Messages)
+			found.metUndecided = found.metUndecided || p.Damaged > 0
 			r.Under = p.Next
 		})
 		if err != nil || r.Under == nil || found.More {

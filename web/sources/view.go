@@ -15,6 +15,7 @@ import (
 // refers to is not freed while it is used.
 type View struct {
 	noSpareBodies bool // see WithoutSpareBodies
+	onlyPrefixes  bool // see WithBodyPrefixes
 
 	set     *Set
 	members []*member

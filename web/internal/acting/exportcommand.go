@@ -2,6 +2,7 @@ package acting
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -12,18 +13,33 @@ import (
 	"github.com/headerglass/headerglass/web/sources"
 )
 
-// ExportCommand returns the command that reads the matches again from the broker, with their whole bodies. It leaves out
-// the named sources that cannot be read again, such as a file, an exchange or a drained queue.
-func ExportCommand(req *params.Request, names []string) (command listing.ExportCommand) {
+// ExportCommand returns the command that reads the matches again, with their whole bodies, from the sources that have
+// cut some. It leaves out those that cannot be read again, such as an exchange or a drained queue.
+func ExportCommand(req *params.Request, bodies sources.BodyCount, undecided sources.UndecidedCount) (command listing.ExportCommand) {
+	names := slices.Concat(bodies.CutIn, undecided.CutIn)
+	slices.Sort(names)
+
 	var lines []string
-	for _, name := range names {
+	for _, name := range slices.Compact(names) {
 		v, err := req.View.Alone(name)
 		if err != nil {
 			continue
 		}
+
 		status := v.Status()
-		line := exportOf(status)
-		if line == "" {
+		var line string
+		switch {
+		case status.Mode == source.Stream:
+			line = exportFromBroker(status, "--stream")
+			command.OfStream = true
+		case readsQueue(status) || (status.Mode == source.Copy && status.OfQueue):
+			line = exportFromBroker(status, "--queue")
+			command.OfQueue = true
+			command.Held = command.Held || status.Held > 0
+		case status.Mode == source.Replay && status.History == nil && slices.Contains(undecided.CutIn, name):
+			line = exportFromFile(max(bodies.Largest, undecided.Largest))
+			command.OfFile = true
+		default:
 			continue
 		}
 
@@ -38,7 +54,7 @@ func ExportCommand(req *params.Request, names []string) (command listing.ExportC
 
 		lines = append(lines, line)
 		command.Unfiltered = command.Unfiltered || obstacle != ""
-		command.Held = command.Held || status.Held > 0
+		command.Unredacted = command.Unredacted || v.Archives()[0].Redaction() != nil
 		command.Risky = command.Risky || slices.ContainsFunc(status.Preflight.Findings, needsConsent)
 	}
 
@@ -49,17 +65,16 @@ func ExportCommand(req *params.Request, names []string) (command listing.ExportC
 // needsConsent is true even if the page has that consent. A line to paste must not pass it on unread.
 func needsConsent(f source.Finding) bool { return f.Accepted || f.Verdict == source.Refuse }
 
-func exportOf(s source.Status) string {
+func exportFromBroker(s source.Status, flag string) string {
 	line := "headerglass export"
 	if vhost := chosenVHost(s); vhost != "" && vhost != "/" {
 		line += " --vhost " + shellword.Arg(vhost)
 	}
+	return line + " " + flag + " " + shellword.Arg(s.Name)
+}
 
-	switch {
-	case s.Mode == source.Stream:
-		return line + " --stream " + shellword.Arg(s.Name)
-	case readsQueue(s) || (s.Mode == source.Copy && s.OfQueue):
-		return line + " --queue " + shellword.Arg(s.Name)
-	}
-	return ""
+// exportFromFile has a placeholder, because a page does not show the server's paths.
+func exportFromFile(largestBody uint64) string {
+	const mebibyte = 1 << 20
+	return fmt.Sprintf("headerglass export FILE --body-limit %dMiB", largestBody/mebibyte+1)
 }

@@ -56,6 +56,9 @@ func (a *API) WholeMessages(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	req.View = req.View.At(nil) // a slow reader must not keep evicted messages in memory
+	if r.URL.Query().Get("prefix") == "1" {
+		req.View = req.View.WithBodyPrefixes()
+	}
 	return a.Responder.Stream(w, r, flushBytes, true, func(_ context.Context, out *respond.Streamed) error {
 		w.Header().Set("Content-Type", "application/jsonl")
 		w.Header().Set(pageHeader, strings.ReplaceAll(string(header), "\x7f", `\u007f`)) // JSON allows DEL, and HTTP does not

@@ -5,8 +5,11 @@ import (
 	"encoding/csv"
 	"fmt"
 	"io"
+	"slices"
+	"strings"
 
 	"github.com/headerglass/headerglass/fieldtable/archive"
+	"github.com/headerglass/headerglass/fieldtable/query"
 	"github.com/headerglass/headerglass/fieldtable/typedjson"
 	"github.com/headerglass/headerglass/web/export"
 )
@@ -62,6 +65,22 @@ func (p *Printer) Attach(a *Answer) {
 			return p.file.Write(m)
 		}
 	}
+}
+
+// NeedsWholeBodies reports whether what p writes of a message may lie anywhere in its body.
+func (p *Printer) NeedsWholeBodies(a *Answer) bool {
+	if p.Format != Table && p.Format != CSV {
+		return true
+	}
+
+	return slices.ContainsFunc(a.Columns, func(column *query.Operand) bool {
+		path := column.String()
+		if path == "$body" {
+			return p.Format == CSV // a table shows its beginning
+		}
+		// Some frameworks record a failure, and its time, in the body.
+		return strings.Contains(path, "$body") || strings.Contains(path, "$failure") || path == "$time"
+	})
 }
 
 func (p *Printer) beginFile(a *Answer) (err error) {

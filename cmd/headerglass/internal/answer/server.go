@@ -26,6 +26,8 @@ type Server struct {
 	Token string
 	// Parameters select the messages, as in the URL of a page.
 	Parameters url.Values
+	// BodyPrefixes asks for no more of a body than the explorer's page shows.
+	BodyPrefixes bool
 	// Follow goes on with arrivals until the context ends.
 	Follow bool
 	// Flush is called after each page. Sourced is called before a page with messages of several sources.
@@ -162,7 +164,11 @@ func (s *Server) page(ctx context.Context, a *Answer, cursor string) (page remot
 	if a.Rows > 0 {
 		rows = min(rows, a.Rows-a.listed)
 	}
-	resp, err := s.get(ctx, "messages.jsonl", url.Values{"after": {cursor}, "limit": {strconv.Itoa(rows)}})
+	more := url.Values{"after": {cursor}, "limit": {strconv.Itoa(rows)}}
+	if s.BodyPrefixes {
+		more.Set("prefix", "1")
+	}
+	resp, err := s.get(ctx, "messages.jsonl", more)
 	if err != nil {
 		return page, err
 	}
