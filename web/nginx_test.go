@@ -199,7 +199,7 @@ func TestBehindNginx(t *testing.T) {
 	if resp, _ := do(http.MethodGet, long, testPassword, nil); resp.StatusCode != http.StatusBadRequest {
 		t.Errorf("a filter too long for the explorer: %s, want the explorer's own answer", resp.Status)
 	}
-	for _, n := range []int{80, 200} {
+	for _, n := range []int{80, 250} {
 		var ids []string
 		for i := range n {
 			ids = append(ids, fmt.Sprintf("%08x-58cc-4372-a567-0e02b2c3d479", i))

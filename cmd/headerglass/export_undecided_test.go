@@ -27,7 +27,7 @@ func lateFieldBodies() (bodies [][]byte) {
 func expectOfferedCommandToGetAll(t *testing.T, site string, env environment, file string) {
 	t.Helper()
 	const filter = "$body.status = failed"
-	awaitStored(t, site, len(lateFieldBodies()))
+	awaitStored(t, site, uint64(len(lateFieldBodies())))
 
 	note := get(t, site+"/cut-bodies?q=%24body.status%3Dfailed", http.StatusOK)
 	wantSaid(t, string(note), "leaves out 6 messages that may match too")
@@ -95,7 +95,7 @@ func TestNodeTheMenusAdviceGetsTheUndecidedOfAHistory(t *testing.T) {
 
 	history := filepath.Join(t.TempDir(), "history")
 	site, end := startPicking(t, q.url, "orders.dlq", "--mode", "drain", "--history", history)
-	awaitStored(t, site, len(bodies))
+	awaitStored(t, site, uint64(len(bodies)))
 	wantSaid(t, string(get(t, site+"/cut-bodies?q=%24body.status%3Dfailed", http.StatusOK)), "leaves out 6", "without a filter")
 	wantSaid(t, string(get(t, site+"/?view=list", http.StatusOK)), "cuts bodies over 2 MiB")
 	if size := len(get(t, site+"/export.csv?cols=%24body", http.StatusOK)); size < 5*100_000+64<<10 || size > 2<<20 {

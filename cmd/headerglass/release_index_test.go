@@ -126,6 +126,17 @@ func olderIndexIsBuiltAgain(t *testing.T, release string) {
 	dir := filepath.Join(storedBy(t, release), "indexed")
 	scanned := asked(t, "", "query", dir, "--failures")
 
+	rebuildIndex(t, dir)
+
+	indexedHistoryOpensWhole(t, dir)
+	if indexed := asked(t, "", "query", dir, "--failures"); indexed != scanned {
+		t.Errorf("the new index gives %s, want %s", indexed, scanned)
+	}
+}
+
+func rebuildIndex(t *testing.T, dir string) {
+	t.Helper()
+
 	// The settings are those of the release. Others would also replace an index of the current version.
 	h, err := history.Open(filepath.Join(dir, "orders"), history.Config{Index: true, IndexBodies: true})
 	noError(t, err)
@@ -140,9 +151,31 @@ func olderIndexIsBuiltAgain(t *testing.T, release string) {
 		t.Errorf("%d messages have no stored index", n)
 	}
 	noError(t, reopened.Close())
+}
 
-	indexedHistoryOpensWhole(t, dir)
-	if indexed := asked(t, "", "query", dir, "--failures"); indexed != scanned {
-		t.Errorf("the new index gives %s, want %s", indexed, scanned)
+// Version 9 of the index has no words of a binary body with any header compression, and version 10 only lacks those
+// that Celery has compressed.
+func TestRelease_IndexGetsBodiesWithAnApplicationsCompressionHeader(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(storedBy(t, "84886e1-protobuf"), "indexed-protobuf")
+	expectCounts := func(index string) {
+		for filter, want := range map[string]int{
+			"search(initech)":                           3,
+			"$body CONTAINS initech":                    3,
+			"NOT search(initech)":                       196,
+			`$body."oslo.message" CONTAINS 'web-ä'`:     2,
+			`NOT $body."oslo.message" CONTAINS 'web-ä'`: 0,
+			`NOT $body."oslo.message" CONTAINS 'web-ö'`: 2,
+		} {
+			if code, got, said := runCLI(t, "", "query", dir, "--q", filter, "--count"); code != exitOK || got != fmt.Sprintln(want) {
+				t.Errorf("%s index: %s matches %s with exit code %d, want %d: %s", index, filter, got, code, want, said)
+			}
+		}
+		_, _, said := runCLI(t, "", "query", dir, "--q", "search(initech)", "--count")
+		wantSaid(t, said, ": 1 other message may match too")
 	}
+
+	expectCounts("old")
+	rebuildIndex(t, dir)
+	expectCounts("new")
 }
